@@ -33,6 +33,7 @@ static const struct {
 } kinds[] = {
 	{"path", locker_path_create},
 	{"flock", locker_flock_create},
+	{"unlock", locker_unlock_create},
 	{"redis", locker_redis_create},
 	{"none", none_create},
 };

@@ -22,6 +22,7 @@ struct locker {
  * after fork(). Kinds:
  *   path   open(2) takes, close(2) releases: a mount of Lokt or of the floor; `where` is a directory
  *   flock  open(2), flock(2), close(2) of a file in the directory `where`, as flock(1) does
+ *   unlock flock(2) with LOCK_EX and LOCK_UN on a file in the directory `where`, which stays open
  *   redis  SET NX PX and a compare-and-delete script; `where` is a port on 127.0.0.1
  *   none   no lock at all: what the loop itself costs, and proof that it notices
  */
@@ -37,7 +38,7 @@ static inline int locker_release(struct locker *locker)
 	return locker->ops->release(locker);
 }
 
-/* Releases nothing; NULL is fine. */
+/* The lock must not be held. NULL is fine. */
 static inline void locker_destroy(struct locker *locker)
 {
 	if (locker != NULL)
@@ -47,4 +48,5 @@ static inline void locker_destroy(struct locker *locker)
 /* The kinds, for locker.c. */
 struct locker *locker_path_create(const char *dir, const char *name);
 struct locker *locker_flock_create(const char *dir, const char *name);
+struct locker *locker_unlock_create(const char *dir, const char *name);
 struct locker *locker_redis_create(const char *port, const char *name);

@@ -1,4 +1,4 @@
-/* Locks that are files: by open(2) alone, or by open(2) and flock(2). */
+/* Locks that are files: by open(2) alone, by open(2) and flock(2), or by flock(2) on an open file. */
 #include "locker.h"
 
 #include <errno.h>
@@ -11,7 +11,7 @@
 
 struct file_lock {
 	struct locker base;
-	int fd; /* -1 while not held */
+	int fd; /* -1 while not open */
 	char path[PATH_MAX];
 };
 
@@ -43,6 +43,16 @@ static int path_acquire(struct locker *locker)
 	return file_open((struct file_lock *)locker, O_RDWR);
 }
 
+/* Calls flock(2) until no signal interferes; 0 or an errno. */
+static int file_flock(const struct file_lock *file, int operation)
+{
+	while (flock(file->fd, operation) != 0) {
+		if (errno != EINTR)
+			return errno;
+	}
+	return 0;
+}
+
 static int flock_acquire(struct locker *locker)
 {
 	struct file_lock *file = (struct file_lock *)locker;
@@ -50,18 +60,34 @@ static int flock_acquire(struct locker *locker)
 
 	if (err != 0)
 		return err;
-	while (flock(file->fd, LOCK_EX) != 0) {
-		if (errno == EINTR)
-			continue;
-		err = errno;
+	err = file_flock(file, LOCK_EX);
+	if (err != 0)
 		file_close(locker);
-		return err;
-	}
-	return 0;
+	return err;
+}
+
+static int unlock_acquire(struct locker *locker)
+{
+	struct file_lock *file = (struct file_lock *)locker;
+
+	return file->fd < 0 ? flock_acquire(locker) : file_flock(file, LOCK_EX);
+}
+
+static int unlock_release(struct locker *locker)
+{
+	return file_flock((struct file_lock *)locker, LOCK_UN);
+}
+
+static void unlock_destroy(struct locker *locker)
+{
+	if (((struct file_lock *)locker)->fd >= 0)
+		file_close(locker);
+	file_destroy(locker);
 }
 
 static const struct locker_ops path_ops = {path_acquire, file_close, file_destroy};
 static const struct locker_ops flock_ops = {flock_acquire, file_close, file_destroy};
+static const struct locker_ops unlock_ops = {unlock_acquire, unlock_release, unlock_destroy};
 
 static struct locker *file_create(const struct locker_ops *ops, const char *dir, const char *name)
 {
@@ -89,4 +115,9 @@ struct locker *locker_path_create(const char *dir, const char *name)
 struct locker *locker_flock_create(const char *dir, const char *name)
 {
 	return file_create(&flock_ops, dir, name);
+}
+
+struct locker *locker_unlock_create(const char *dir, const char *name)
+{
+	return file_create(&unlock_ops, dir, name);
 }

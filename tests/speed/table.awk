@@ -145,6 +145,18 @@ function goal(text, number, met, note) {
 		printf "- %s: %.2f%s — %s\n", text, number, note, met ? "met" : "**missed**"
 }
 
+# Compares flock(2) and unlock in run/ with open and close in locks/, in the row where run/ does worst.
+function run_goal(i, each, least, at) {
+	for (i = 1; i <= rows; i++) {
+		each = row[i] ~ /^cycles/ ? ratio(row[i], "run", row[i], "lokt") : ""
+		if (each != "" && (least == "" || each < least)) {
+			least = each
+			at = row[i]
+		}
+	}
+	goal("as many cycles in run/ as in locks/ in every row, the lowest ratio being", least, least >= 1, " (" at ")")
+}
+
 function goals(i, least, at, note) {
 	for (i = 1; i <= rows; i++)
 		if (speed(row[i], "floor") != "" && (least == "" || speed(row[i], "floor") < least)) {
@@ -153,6 +165,7 @@ function goals(i, least, at, note) {
 		}
 	print "\nGoals:\n"
 	goal("at least 0.75 of the floor in every row, the lowest being", least, least >= 0.75, " (" at ")")
+	run_goal()
 	if ("floor" in gap)
 		note = sprintf(" (the floor itself: %.0f)", gap["floor"])
 	goal("at most 20 ms without a grant", gap["lokt"], gap["lokt"] <= 20, note)
