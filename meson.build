@@ -19,8 +19,8 @@ commit_h = vcs_tag(input: 'tools/share/commit.h.in', output: 'commit.h', fallbac
 
 # core: the lock engine
 core_lib = static_library('core', 'core/chain.c', 'core/change.c', 'core/checkpoint.c', 'core/claim.c', 'core/deadlock.c', 'core/denial.c',
-  'core/duration.c', 'core/effects.c', 'core/engine.c', 'core/explain.c', 'core/freeze.c', 'core/hold.c',
-  'core/lease.c', 'core/lock.c', 'core/metrics.c', 'core/node.c', 'core/obstacle.c', 'core/queue.c', 'core/record.c', 'core/replay.c', 'core/replica.c', 'core/restart.c',
+  'core/duration.c', 'core/effects.c', 'core/engine.c', 'core/explain.c', 'core/file_lock.c', 'core/freeze.c', 'core/hold.c',
+  'core/lease.c', 'core/lock.c', 'core/metrics.c', 'core/node.c', 'core/obstacle.c', 'core/path.c', 'core/queue.c', 'core/record.c', 'core/replay.c', 'core/replica.c', 'core/restart.c',
   'core/scan.c', 'core/settings.c', 'core/spec.c', 'core/text.c', 'core/timer.c', 'core/tree.c', 'core/user.c', 'core/view.c', 'core/write.c',
   dependencies: crypto, include_directories: include_directories('core'))
 core = declare_dependency(link_with: core_lib, dependencies: crypto,
@@ -34,12 +34,12 @@ daemon_sources = files(
   'fs/serve/parent.c', 'fs/serve/resent.c', 'fs/serve/revival.c', 'fs/serve/server.c',
   'fs/serve/session.c', 'fs/serve/settle.c', 'fs/serve/shape.c', 'fs/serve/unnamed.c',
   'fs/files/attr.c', 'fs/files/audit_file.c', 'fs/files/daemon.c', 'fs/files/deadlock.c',
-  'fs/files/dir_file.c', 'fs/files/errors.c', 'fs/files/freeze_file.c', 'fs/files/handle.c',
+  'fs/files/dir_file.c', 'fs/files/errors.c', 'fs/files/file_lock.c', 'fs/files/freeze_file.c', 'fs/files/handle.c',
   'fs/files/hold_file.c', 'fs/files/hold_open.c', 'fs/files/lease_file.c',
   'fs/files/plain_attr.c', 'fs/files/plain_change.c', 'fs/files/plain_file.c',
   'fs/files/plain_recover.c', 'fs/files/plain_rights.c', 'fs/files/refusal.c',
   'fs/files/renew_file.c', 'fs/files/request.c', 'fs/files/sizes.c', 'fs/files/text_file.c',
-  'fs/files/view_file.c', 'fs/files/why_file.c',
+  'fs/files/view_file.c', 'fs/files/wait.c', 'fs/files/why_file.c',
   'fs/supervisor/background.c', 'fs/supervisor/control.c', 'fs/supervisor/control_client.c',
   'fs/supervisor/foreign.c', 'fs/supervisor/hidden.c', 'fs/supervisor/kernel.c',
   'fs/supervisor/mount.c', 'fs/supervisor/mount_options.c', 'fs/supervisor/notify.c',
@@ -56,7 +56,7 @@ daemon_sources = files(
   'fs/store/contents.c', 'fs/store/contents_sum.c', 'fs/store/directory.c', 'fs/store/format.c', 'fs/store/occupant.c', 'fs/store/quarantine.c',
   'fs/store/segment.c', 'fs/store/state_file.c', 'fs/store/watermark.c',
   'fs/system/clock.c', 'fs/system/fuser.c', 'fs/system/message.c', 'fs/system/mount_id.c',
-  'fs/system/mountinfo.c', 'fs/system/proc.c', 'fs/system/process.c', 'fs/system/restart.c',
+  'fs/system/mountinfo.c', 'fs/system/patron.c', 'fs/system/proc.c', 'fs/system/process.c', 'fs/system/restart.c',
   'fs/system/sample.c', 'fs/system/users.c', 'fs/system/wire.c')
 daemon_lib = static_library('daemon', daemon_sources, dependencies: [core, fuse])
 loktfs_exe = executable('loktfs', 'fs/main.c', commit_h, link_with: daemon_lib, dependencies: [core, fuse],

@@ -295,6 +295,7 @@ static void create_replay(
 	node->version = change->version;
 	node->made_ms = record->wall_ms;
 	node->maker = (struct process_id){record->pid, record->host, record->start_ns};
+	node->patron = (struct process_id){change->for_pid, record->host, change->for_start_ns};
 	node->atime_ns = node->mtime_ns = node->ctime_ns = record->wall_ms * 1000000;
 	if (!change->ctime_ns) /* only a checkpoint has the times */
 		return;
@@ -311,6 +312,7 @@ static void name_remove(struct engine *engine, struct entry *entry, const struct
 	folder_touch(entry->folder, record->wall_ms);
 	entry_destroy(entry);
 	node->ctime_ns = record->wall_ms * 1000000;
+	locks_follow(engine, node);
 	if (list_empty(&node->names) && !record->change.open)
 		node_destroy(engine, node);
 }
@@ -342,12 +344,14 @@ static void rename_replay(
 		return;
 	if (record->change.exchange) {
 		exchange_replay(sight);
+		locks_follow(engine, sight->at->node);
 	} else {
 		if (sight->over)
 			name_remove(engine, sight->over, record);
 		entry_create(engine, sight->to, node);
 		entry_destroy(sight->at);
 	}
+	locks_follow(engine, node);
 	folder_touch(sight->folder, record->wall_ms);
 	folder_touch(sight->to, record->wall_ms);
 	node->ctime_ns = record->wall_ms * 1000000;

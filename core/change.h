@@ -54,6 +54,8 @@ struct change {
 	bool keep;         /* of an event: fail if `to` exists */
 	uint64_t size, version;
 	int64_t atime_ns, mtime_ns, ctime_ns; /* since 1970 */
+	int32_t for_pid;                      /* of RECORD_CREATE: see node::patron */
+	uint64_t for_start_ns;
 	struct location at, to;
 	char sum[33]; /* of RECORD_WRITE: the host's checksum of the contents */
 };

@@ -63,6 +63,8 @@ void node_record(const struct node *node, struct record *record)
 		.gid = node->gid,
 		.size = node->size,
 		.version = node->version,
+		.for_pid = node->patron.pid,
+		.for_start_ns = node->patron.start_ns,
 		.atime_ns = node->atime_ns,
 		.mtime_ns = node->mtime_ns,
 		.ctime_ns = node->ctime_ns};

@@ -29,10 +29,8 @@ int claim_compare_thread(const void *thread, const struct tree_node *node)
 }
 
 /* Enters one name's queue. */
-static enum err link_init(struct engine *engine, struct claim *claim, const char *name)
+static enum err link_init(struct claim *claim, struct lock *lock)
 {
-	struct lock *lock = lock_get(engine, name);
-
 	if (!lock)
 		return ERR_NO_MEMORY;
 	if (lock->waiting + lock->holding > 0 && lock->slots != claim->slots)
@@ -82,7 +80,9 @@ static size_t names_count(const char *names)
  * before 2.41), malloc(3) takes what was just freed. */
 static struct claim *claim_alloc(struct engine *engine, const struct claim_form *form)
 {
-	size_t size = sizeof(struct claim) + names_count(form->names) * sizeof(struct link);
+	size_t size = sizeof(struct claim) +
+		(form->locker ? sizeof(struct link) + sizeof(struct locker)
+			      : names_count(form->names) * sizeof(struct link));
 	size_t owner_len = strlen(form->owner) + 1;
 	struct claim *claim = engine_alloc(engine, size + owner_len);
 
@@ -90,6 +90,8 @@ static struct claim *claim_alloc(struct engine *engine, const struct claim_form 
 		return NULL;
 	*claim = (struct claim){.slots = form->slots};
 	claim->owner = memcpy((char *)claim + size, form->owner, owner_len);
+	if (form->locker)
+		*claim_locker(claim) = *form->locker;
 	timer_init(&claim->timer);
 	list_init(&claim->attention);
 	return claim;
@@ -124,7 +126,9 @@ enum err claim_create(struct engine *engine, const struct claim_form *form, stru
 		return ERR_NO_MEMORY;
 	}
 	while (err == OK && names_next(&names, name))
-		err = link_init(engine, claim, name);
+		err = link_init(claim,
+			form->locker ? lock_get_file(engine, form->locker->file, name)
+				     : lock_get(engine, name));
 	if (err != OK) {
 		claim_free(engine, claim);
 		return err;
@@ -183,6 +187,16 @@ static bool transition_ok(enum claim_state from, enum claim_state to)
 	return allowed[from][to];
 }
 
+/* Adds a hold to the lost ones of a file. A checkpoint does not say when each was lost, so tokens order them. */
+static void link_lose(struct link *link)
+{
+	struct list *at = &link->lock->lost;
+
+	while (at->prev != &link->lock->lost && claim_at(at->prev)->token > link->claim->token)
+		at = at->prev;
+	list_add_before(at, &link->place);
+}
+
 /* Moves the claim's place at one name to where the new state has it. */
 static void link_move(struct engine *engine, struct link *link, enum claim_state state)
 {
@@ -194,6 +208,8 @@ static void link_move(struct engine *engine, struct link *link, enum claim_state
 		link->lock->holding++;
 	} else if (state == CLAIM_LOST) {
 		link->lock->holding--;
+		if (link->lock->file)
+			link_lose(link);
 	}
 	lock_touch(engine, link->lock);
 }
@@ -202,7 +218,8 @@ void claim_set_state(struct engine *engine, struct claim *claim, enum claim_stat
 {
 	assert(transition_ok(claim->state, state));
 	timer_set(claim_timers(engine, claim), &claim->timer, NEVER);
-	list_remove(&claim->attention);
+	if (!claim->ends)
+		list_remove(&claim->attention);
 	kept_forget(engine, claim);
 	for (uint32_t i = 0; i < claim->links; i++)
 		link_move(engine, &claim->link[i], state);
@@ -232,6 +249,10 @@ static bool asks_for(const struct event *event, const struct claim *claim)
 	const struct spec *spec = event->spec;
 	char names[SPEC_MAX + 1];
 
+	if (claim->link[0].lock->file || event->locker.file)
+		return claim->link[0].lock->file == event->locker.file &&
+			claim->mode == spec->mode && spec->timeout_ms == TIME_NONE &&
+			claim->user->uid == event->who.uid;
 	claim_names(claim, names);
 	return strcmp(names, spec->names) == 0 && strcmp(claim->owner, event->who.owner) == 0 &&
 		claim->mode == spec->mode && claim->slots == spec->slots &&
@@ -307,6 +328,8 @@ void claim_describe(const struct claim *claim, struct record *record)
 	record->start_ns = claim->process.start_ns;
 	record->mode = claim->mode;
 	record->hold = claim->kind;
+	if (hold_is_on_file(claim->kind))
+		record->locker = *claim_locker(claim);
 	record->bind = claim->bind;
 	record->slots = claim->slots > 1 ? claim->slots : 0;
 	record->ttl_ms = claim->ttl_ms;

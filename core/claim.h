@@ -17,7 +17,7 @@
  *                                                     or none
  * PAUSED   lock::waiters      the grace is over       -                   WAITING, or its end
  * HELD     lock::holders      the TTL has passed      noticed, or none    LOST, or its end
- * LOST     no list            -                       noticed, or none    its end
+ * LOST     lock::lost, none   -                       noticed, or none    its end
  *
  * A lease is never PAUSED; when it is LOST, nobody has it any more and it ends.
  */
@@ -33,7 +33,7 @@ enum orphan {
 struct claim {
 	struct tree_node index;     /* engine::claims; while paused, engine::paused */
 	struct timer timer;         /* engine::timers; of a lease, engine::lapses */
-	struct list attention;      /* engine::patient, suspects or noticed, or alone */
+	struct list attention;      /* engine::patient, suspects, noticed or ending, or alone */
 	enum claim_state state : 8; /* small: there may be very many that wait */
 	enum hold_kind kind : 8;
 	enum mode mode : 8;
@@ -43,6 +43,7 @@ struct claim {
 	enum orphan orphan : 2;
 	bool keeps : 1;  /* a struct kept belongs to it */
 	bool leaves : 1; /* its host is stopping, so its wait ends */
+	bool ends : 1;   /* it is in engine::ending */
 	uint8_t looks;   /* deadlock checks since its wait began or resumed */
 	uint16_t links;
 	uint32_t slots, renewals;
@@ -68,6 +69,12 @@ struct claim {
 	struct link link[];
 };
 
+/* Returns what identifies a claim on a file. It lies between the one link and the owner. */
+static inline struct locker *claim_locker(const struct claim *claim)
+{
+	return (struct locker *)(uintptr_t)&claim->link[1];
+}
+
 /* The holds whose descriptors a waiter's process has: they do not end while it waits. */
 struct kept {
 	struct list link; /* engine::keepers */
@@ -80,6 +87,7 @@ struct kept {
 struct claim_form {
 	const char *names, *owner; /* names as in spec::names */
 	uint32_t uid, slots;
+	const struct locker *locker; /* of a claim on a file; else NULL */
 };
 
 /* Makes a claim in every queue of its names; it is WAITING and has no deadline. OK, or with nothing

@@ -85,13 +85,17 @@ static enum lead hold_lead(struct search *search, const struct claim *hold)
 }
 
 /* The same of the name's holders: the worst of them, but of slots none may lead out. */
-static enum lead holders_lead(struct search *search, const struct lock *lock)
+static enum lead holders_lead(struct search *search, const struct link *link)
 {
+	const struct lock *lock = link->lock;
 	enum lead worst = LEAD_OUT;
 
 	list_each(item, following, &lock->holders)
 	{
-		enum lead lead = hold_lead(search, container_of(item, struct link, place)->claim);
+		/* A process does not wait for itself on a file. It upgrades that hold, or may have passed it to a child. */
+		if (lock->file && process_same(claim_at(item)->process, link->claim->process))
+			continue;
+		enum lead lead = hold_lead(search, claim_at(item));
 
 		if (lock->slots > 1 && lead == LEAD_OUT)
 			return LEAD_OUT;
@@ -123,7 +127,7 @@ static enum lead link_lead(struct search *search, const struct link *link)
 		if (worst == LEAD_BACK)
 			return worst;
 	}
-	return blocked ? greater(worst, holders_lead(search, lock)) : worst;
+	return blocked ? greater(worst, holders_lead(search, link)) : worst;
 }
 
 /* The same of a waiter. */
@@ -205,12 +209,14 @@ void deadlock_suspect(struct engine *engine, const struct event *event, struct e
 	if (!claim || claim->state != CLAIM_WAITING)
 		return;
 	kept_forget(engine, claim);
-	if (event->complete && event->n_holds == 0) { /* nobody can wait for it: never look again */
+	/* Never look again if nobody can wait for it, or if flock(1) waits for a shell that may be running. */
+	if ((event->complete && event->n_holds == 0) ||
+		(claim->kind == HOLD_FLOCK && claim->tid != claim->process.pid)) {
 		list_remove(&claim->attention);
 		return;
 	}
 	search.origin = kept_create(engine, claim, event);
-	if (search.origin && claim_lead(&search, claim) == LEAD_BACK)
+	if (search.origin && claim->kind != HOLD_FLOCK && claim_lead(&search, claim) == LEAD_BACK)
 		claim_deny(engine, claim, ERR_DEADLOCK, REASON_DEADLOCK,
 			cycle_write(engine, &search.cycle), fx);
 }

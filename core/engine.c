@@ -5,6 +5,7 @@
 
 #include "deadlock.h"
 #include "denial.h"
+#include "file_lock.h"
 #include "hold.h"
 #include "lease.h"
 #include "queue.h"
@@ -19,11 +20,13 @@ struct engine *engine_create(void)
 	if (!engine)
 		return NULL;
 	tree_init(&engine->locks, lock_compare);
+	tree_init(&engine->file_locks, lock_compare_file);
 	tree_init(&engine->claims, claim_compare);
 	tree_init(&engine->paused, claim_compare_thread);
 	tree_init(&engine->denials, denial_compare);
 	tree_init(&engine->users, user_compare);
 	list_init(&engine->dirty);
+	list_init(&engine->ending.holds);
 	for (int i = 0; i < LOOKS; i++)
 		list_init(&engine->patient[i]);
 	list_init(&engine->suspects);
@@ -96,6 +99,12 @@ static bool fire(struct engine *engine, struct effects *fx)
 	return true;
 }
 
+/* Returns true if an event has left work for which the effects had no room. */
+static bool has_leftovers(const struct engine *engine)
+{
+	return !list_empty(&engine->dirty) || !list_empty(&engine->ending.holds);
+}
+
 /* Fires deadlines in the order in which they were due, and runs the queues in between. So after a stall, a waiter whose
  * turn came before its timeout still gets the lock.
  *
@@ -105,7 +114,7 @@ static void tick(struct engine *engine, struct effects *fx)
 {
 	struct timer *timer;
 
-	if (!engine->ticking && !list_empty(&engine->dirty))
+	if (!engine->ticking && has_leftovers(engine))
 		return;
 	queue_run(engine, fx);
 	while (effects_room(fx) && fire(engine, fx))
@@ -146,6 +155,7 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_CHANGE: change_ask(engine, event, fx); break;
 	case EVENT_WRITE: write_note(engine, event, fx); break;
 	case EVENT_SETTLE: writes_log(engine, NEVER, fx); break;
+	case EVENT_UNLOCK: file_unlock(engine, event, fx); break;
 	case EVENT_STOP:
 		waits_end(engine, event);
 		denials_end(engine);
@@ -171,7 +181,7 @@ uint64_t engine_deadline(const struct engine *engine)
 		mono_of(engine, timers_next(&engine->lapses)), suspicion_next(engine)};
 	uint64_t next = NEVER;
 
-	if (!list_empty(&engine->dirty) || engine->ticking)
+	if (has_leftovers(engine) || engine->ticking)
 		return 0;
 	for (size_t i = 0; i < sizeof(deadlines) / sizeof(deadlines[0]); i++)
 		if (deadlines[i] < next)
@@ -275,7 +285,7 @@ struct totals engine_totals(const struct engine *engine)
 	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n)) {
 		const struct lock *lock = container_of(n, struct lock, by_name);
 
-		totals.names += lock->holding || lock->waiting || lock->freeze;
+		totals.names += lock_in_use(lock);
 		totals.freezes += lock->freeze != NULL;
 	}
 	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n))

@@ -50,7 +50,7 @@ struct actor {
 };
 
 enum event_kind {
-	EVENT_ACQUIRE,   /* id, spec, request */
+	EVENT_ACQUIRE, /* id, spec, request; on a file also hold, locker, and family for a shared lock */
 	EVENT_INTERRUPT, /* id: of a claim that waits */
 	EVENT_CLOSE,     /* id: of a claim that holds or lost; reason, signal: how it ended */
 	EVENT_PRUNE, /* id: of a claim whose process ended, though not its descriptor; the same */
@@ -78,6 +78,14 @@ enum event_kind {
 	EVENT_CHANGE, /* record, change: a request to change run/ or files/ */
 	EVENT_WRITE,  /* change: the contents of a file there have changed */
 	EVENT_SETTLE, /* logs at once what is otherwise logged once a second */
+	EVENT_UNLOCK, /* unlock, hold, locker; reason, signal: how its process ended */
+};
+
+/* The ways to end locks on a file. */
+enum unlock {
+	UNLOCK_CALL,    /* LOCK_UN or F_UNLCK */
+	UNLOCK_FLUSH,   /* an owner of fcntl(2) locks has closed a descriptor of the file */
+	UNLOCK_RELEASE, /* the last descriptor of an open file was closed; gets no answer */
 };
 
 struct event {
@@ -97,6 +105,9 @@ struct event {
 	size_t n_holds;
 	const struct change *change;
 	enum record_kind record; /* the kind of `change` */
+	struct locker locker;
+	enum hold_kind hold; /* HOLD_FLOCK or HOLD_FCNTL if there is a locker */
+	enum unlock unlock;
 	enum limit limit;
 	uint32_t amount;
 	const struct settings *settings;

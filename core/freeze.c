@@ -7,6 +7,7 @@
 
 #include "denial.h"
 #include "duration.h"
+#include "path.h"
 #include "state.h"
 
 #define DEFAULT_TTL "default"
@@ -76,15 +77,35 @@ struct freeze *freeze_find(const struct engine *engine, const char *name)
 	return lock ? lock->freeze : NULL;
 }
 
+/* A file is frozen by any of its paths. Locks on files outside run/ and files/ are never frozen. */
+static struct freeze *freeze_of_file(const struct engine *engine, const struct lock *lock)
+{
+	if (!engine->thaws.armed.root || !lock_is_on_node(lock))
+		return NULL;
+	const struct node *node = node_find(engine, lock->file);
+	struct freeze *freeze = freeze_find(engine, lock->name);
+	char name[NAME_MAX_LEN + 1];
+
+	if (node)
+		for (struct list *at = node->names.next; !freeze && at != &node->names;
+			at = at->next) {
+			entry_lock_name(container_of(at, struct entry, same), name);
+			freeze = freeze_find(engine, name);
+		}
+	return freeze ? freeze : engine->freeze_all;
+}
+
 struct freeze *freeze_of(const struct engine *engine, const struct lock *lock)
 {
+	if (lock->file)
+		return freeze_of_file(engine, lock);
 	return lock->freeze ? lock->freeze : engine->freeze_all;
 }
 
 /* Has every queue looked at that this freeze is about. */
 static void freeze_touch(struct engine *engine, const struct freeze *freeze)
 {
-	if (freeze->lock) {
+	if (freeze->lock && !name_is_path(freeze->lock->name)) {
 		lock_touch(engine, freeze->lock);
 		return;
 	}
@@ -157,7 +178,7 @@ static void freeze_keep(const struct freeze *freeze, struct record *record)
 /* Whether `who` holds this name. */
 static bool holds(const struct engine *engine, const char *name, const struct actor *who)
 {
-	struct lock *lock = lock_find(engine, name);
+	const struct lock *lock = lock_meant(engine, name);
 
 	if (!lock)
 		return false;
@@ -264,7 +285,7 @@ void freeze_thaw(struct engine *engine, struct freeze *freeze, struct effects *f
 /* Whether the record is of a freeze that somebody can have set, and that ends. */
 static bool freeze_ok(const struct record *record)
 {
-	return (strcmp(record->names, FREEZE_ALL) == 0 ||
+	return (strcmp(record->names, FREEZE_ALL) == 0 || path_ok(record->names) ||
 		       name_check(record->names, strlen(record->names)) == OK) &&
 		record->ttl_ms <= DURATION_MAX_MS && record->until_ns != NEVER;
 }

@@ -6,16 +6,42 @@
 #include "state.h"
 
 /* Says how a hold ended: released, or its holder's end. */
-static void end_record(const struct claim *claim, struct engine *engine, const struct event *event,
+static void end_record(const struct claim *claim, struct engine *engine, enum reason reason,
+	int32_t signal, struct effects *fx)
+{
+	bool closed = reason == REASON_NONE;
+	struct record *record =
+		claim_record(claim, fx, closed ? RECORD_RELEASE : RECORD_AUTO_PRUNE, &engine->now);
+
+	record->reason = reason;
+	record->signal = signal;
+	*(closed ? &engine->counters.releases : &engine->counters.pruned) += 1;
+}
+
+void hold_end(struct engine *engine, struct claim *claim, enum reason reason, int32_t signal,
 	struct effects *fx)
 {
-	bool closed = event->reason == REASON_NONE;
-	struct record *record =
-		claim_record(claim, fx, closed ? RECORD_RELEASE : RECORD_AUTO_PRUNE, &event->now);
+	if (claim->state == CLAIM_HELD)
+		end_record(claim, engine, reason, signal, fx);
+	else if (hold_is_on_file(claim->kind))
+		claim_record(claim, fx, RECORD_UNFENCE, &engine->now);
+	claim_destroy(engine, claim);
+}
 
-	record->reason = event->reason;
-	record->signal = event->signal;
-	*(closed ? &engine->counters.releases : &engine->counters.pruned) += 1;
+void hold_end_soon(struct engine *engine, struct claim *claim, const struct event *event)
+{
+	claim->ends = true;
+	list_remove(&claim->attention);
+	list_add_before(&engine->ending.holds, &claim->attention);
+	engine->ending.reason = event->reason;
+	engine->ending.signal = event->signal;
+}
+
+void holds_end(struct engine *engine, struct effects *fx)
+{
+	while (!list_empty(&engine->ending.holds) && effects_room(fx))
+		hold_end(engine, container_of(engine->ending.holds.next, struct claim, attention),
+			engine->ending.reason, engine->ending.signal, fx);
 }
 
 void hold_close(struct engine *engine, const struct event *event, struct effects *fx)
@@ -24,9 +50,7 @@ void hold_close(struct engine *engine, const struct event *event, struct effects
 
 	if (!claim)
 		return;
-	if (claim->state == CLAIM_HELD)
-		end_record(claim, engine, event, fx);
-	claim_destroy(engine, claim);
+	hold_end(engine, claim, event->reason, event->signal, fx);
 }
 
 void hold_prune(struct engine *engine, const struct event *event, struct effects *fx)
@@ -35,7 +59,7 @@ void hold_prune(struct engine *engine, const struct event *event, struct effects
 
 	if (!claim || claim->state != CLAIM_HELD)
 		return;
-	end_record(claim, engine, event, fx);
+	end_record(claim, engine, event->reason, event->signal, fx);
 	hold_lose(engine, claim);
 }
 
@@ -82,9 +106,8 @@ void hold_renew(struct engine *engine, const struct event *event, struct effects
 		effects_answer(fx, event->request, event->id, ERR_LOST);
 }
 
-/* The hold on this name that one of the family has, or NULL. Process 0 is nobody's ancestor: it is
- * an opener who is not known. */
-static struct claim *family_hold(const struct lock *lock, const struct event *event)
+/* Process 0 is nobody's ancestor: it is an opener who is not known. */
+struct claim *family_hold(const struct lock *lock, const struct event *event)
 {
 	list_each(item, following, &lock->holders)
 	{
@@ -122,11 +145,9 @@ void hold_renew_name(struct engine *engine, const struct event *event, struct ef
 			lock && lock->holding ? ERR_PERMISSION : ERR_ABSENT);
 }
 
-/* The hold with this token at the name, or NULL. */
-static struct claim *token_hold(const struct engine *engine, const char *name, uint64_t token)
+/* Returns the hold with this token on a lock, or NULL. */
+static struct claim *token_find(const struct lock *lock, uint64_t token)
 {
-	const struct lock *lock = lock_find(engine, name);
-
 	if (!lock)
 		return NULL;
 	list_each(item, following, &lock->holders)
@@ -137,6 +158,16 @@ static struct claim *token_hold(const struct engine *engine, const char *name, u
 			return claim;
 	}
 	return NULL;
+}
+
+/* The same at a name. A path also stands for the files that were removed from it. */
+static struct claim *token_hold(const struct engine *engine, const char *name, uint64_t token)
+{
+	struct claim *claim = token_find(lock_meant(engine, name), token);
+
+	for (const struct lock *lock = NULL; !claim && (lock = lock_namesake(engine, name, lock));)
+		claim = token_find(lock, token);
+	return claim;
 }
 
 /* The hold with this token at each of these names, or NULL. */

@@ -6,6 +6,20 @@
 
 struct claim;
 struct engine;
+struct lock;
+
+/* Ends a hold, lost or not, with its record. `reason` and `signal` say how its process ended. */
+void hold_end(struct engine *engine, struct claim *claim, enum reason reason, int32_t signal,
+	struct effects *fx);
+
+/* Marks a hold for holds_end(). One event may end more holds than the effects have room for. */
+void hold_end_soon(struct engine *engine, struct claim *claim, const struct event *event);
+
+/* Ends the marked holds while there is room. */
+void holds_end(struct engine *engine, struct effects *fx);
+
+/* Returns a hold on this lock that a process of event::family has, or NULL. */
+struct claim *family_hold(const struct lock *lock, const struct event *event);
 
 /* The last descriptor was closed, by its holder or by the kernel for one that died; or a lease that was
  * being taken is given back. */

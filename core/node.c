@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "path.h"
 #include "state.h"
 
 int node_compare(const void *number, const struct tree_node *node)
@@ -105,6 +106,55 @@ size_t node_path(const struct node *folder, const char *name, char path[PATH_ROO
 	memmove(path, at, (size_t)(end - at));
 	path[end - at] = '\0';
 	return (size_t)(end - at);
+}
+
+void entry_lock_name(const struct entry *entry, char name[NAME_MAX_LEN + 1])
+{
+	char path[PATH_ROOM];
+
+	node_path(entry->folder, entry->name, path);
+	if (*path == '.') /* it has lost its beginning */
+		memcpy(path, node_is_in_run(entry->folder) ? "run/....." : "files/...", 9);
+	path_shorten(path, name);
+}
+
+void node_lock_name(const struct node *node, char name[NAME_MAX_LEN + 1])
+{
+	if (node && !list_empty(&node->names))
+		entry_lock_name(container_of(node->names.next, struct entry, same), name);
+}
+
+/* Searches below a folder for the file whose path was shortened to `name`. */
+static const struct node *node_search(const struct node *folder, const char *name)
+{
+	char other[NAME_MAX_LEN + 1];
+
+	for (const struct entry *entry = NULL; (entry = entry_after(folder, entry));) {
+		entry_lock_name(entry, other);
+		if (strcmp(name, other) == 0)
+			return entry->node;
+	}
+	return NULL;
+}
+
+const struct node *node_at(const struct engine *engine, const char *name)
+{
+	const struct node *node = *name == 'r' ? &engine->run : &engine->files;
+	char path[NAME_MAX_LEN + 1];
+
+	if (!path_name(name, path))
+		return NULL;
+	for (char *slash = strchr(path, '/'); slash;) {
+		const char *part = slash + 1;
+		const struct entry *entry;
+
+		if ((slash = strchr(part, '/')))
+			*slash = '\0';
+		if (!(entry = entry_find(node, part)))
+			return path_is_short(name) ? node_search(node, name) : NULL;
+		node = entry->node;
+	}
+	return node;
 }
 
 static void node_init(

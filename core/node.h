@@ -49,6 +49,8 @@ struct node {
 	int64_t atime_ns, mtime_ns, ctime_ns; /* since 1970 */
 	int64_t made_ms;
 	struct process_id maker;
+	struct process_id
+		patron; /* the maker's parent, if the maker was a helper such as mkdir(1) */
 	/* The latest write, until it is logged. */
 	struct timer timer; /* engine::writes */
 	uint64_t changes;   /* writes since the last line about them */
@@ -96,6 +98,15 @@ struct node *node_parent(const struct node *folder);
 /* Writes the path of a name in a folder, such as "run/a/b.lock". A path that does not fit loses its beginning. Returns
  * its length. */
 size_t node_path(const struct node *folder, const char *name, char path[PATH_ROOM]);
+
+/* Writes the name that a lock has by this entry, see path.h. */
+void entry_lock_name(const struct entry *entry, char name[NAME_MAX_LEN + 1]);
+
+/* Does the same by the first name of a file. Leaves `name` as it is if the file has none, or is NULL. */
+void node_lock_name(const struct node *node, char name[NAME_MAX_LEN + 1]);
+
+/* Returns the file that has the name of a lock as its path, or NULL. Follows no symbolic links. */
+const struct node *node_at(const struct engine *engine, const char *name);
 
 /* Create run/ and files/ in a new engine, and free all files at its end. */
 void nodes_init(struct engine *engine);

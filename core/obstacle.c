@@ -46,7 +46,7 @@ bool obstacle_user(const struct engine *engine, const char *names, struct obstac
 	char name[NAME_MAX_LEN + 1];
 
 	while (names_next(&names, name)) {
-		const struct lock *lock = lock_find(engine, name);
+		const struct lock *lock = lock_meant(engine, name);
 		const struct claim *claim = lock ? lock_first_waiting(lock) : NULL;
 		const bool held = lock && lock->holding > 0;
 

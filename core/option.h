@@ -30,6 +30,9 @@ struct option {
 	int (*parse)(struct piece value, struct spec *spec);
 };
 
+/* Reads the value of `token=`. Returns OK or ERR_INVALID. */
+int token_parse(struct piece value, struct spec *spec);
+
 #define OPTIONS 9
 #define SETS_OWNER 4U /* the only bit that a lease allows */
 

@@ -2,6 +2,7 @@
 #include "queue.h"
 
 #include "denial.h"
+#include "file_lock.h"
 #include "hold.h"
 #include "state.h"
 
@@ -9,6 +10,11 @@ bool lock_compatible(const struct lock *lock, const struct claim *claim)
 {
 	if (lock->holding == 0)
 		return true;
+	if (lock->file) {
+		list_each(item, following,
+			&lock->holders) if (file_conflicts(claim_at(item), claim)) return false;
+		return true;
+	}
 	const struct claim *holder = container_of(lock->holders.next, struct link, place)->claim;
 
 	if (claim->mode == MODE_SHARED)
@@ -65,7 +71,7 @@ static void grant(struct engine *engine, struct claim *claim, struct effects *fx
 	record->waited_ms = waited_ns / 1000000;
 	record->at_ns = claim->acquired_ns;
 	effects_answer_logged(fx, claim->request, claim->id, OK);
-	if (claim->kind == HOLD_LEASE)
+	if (claim->kind != HOLD_OPEN)
 		claim->request = NULL;
 }
 
@@ -110,7 +116,8 @@ static void grant_or_deny(struct engine *engine, struct claim *claim, struct eff
 
 bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx)
 {
-	bool frozen = claim_frozen(engine, claim);
+	struct claim *own = file_own_hold(claim);
+	const bool frozen = !own && claim_frozen(engine, claim);
 
 	if (claim->leaves)
 		claim_deny(engine, claim, ERR_STOPPING, REASON_CANCELLED, NULL, fx);
@@ -118,6 +125,8 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 		claim_deny(engine, claim, ERR_FROZEN, REASON_FROZEN, NULL, fx);
 	else if (frozen || !claim_admissible(claim))
 		return false;
+	else if (own)
+		file_convert(engine, own, claim, fx);
 	else
 		grant_or_deny(engine, claim, fx);
 	return true;
@@ -143,6 +152,7 @@ static bool lock_run(struct engine *engine, struct lock *lock, struct effects *f
 
 void queue_run(struct engine *engine, struct effects *fx)
 {
+	holds_end(engine, fx);
 	while (!list_empty(&engine->dirty) && effects_room(fx)) {
 		struct lock *lock = container_of(engine->dirty.next, struct lock, dirty);
 
@@ -161,14 +171,15 @@ static enum err claim_from(struct engine *engine, const struct event *event, str
 	const struct claim_form form = {.names = spec->names,
 		.owner = event->who.owner,
 		.uid = event->who.uid,
-		.slots = spec->slots};
+		.slots = spec->slots,
+		.locker = hold_is_on_file(event->hold) ? &event->locker : NULL};
 	enum err err = claim_create(engine, &form, created);
 
 	if (err != OK)
 		return err;
 	struct claim *claim = *created;
 
-	claim->kind = event->kind == EVENT_LEASE_TAKE ? HOLD_LEASE : HOLD_OPEN;
+	claim->kind = event->kind == EVENT_LEASE_TAKE ? HOLD_LEASE : event->hold;
 	claim->mode = spec->mode;
 	claim->bind = spec->bind;
 	claim->frozen_wait = spec->frozen_wait;
@@ -233,13 +244,24 @@ static enum err lease_refuse(struct engine *engine, const struct event *event, s
 	return lock->holding > 0 ? ERR_EXISTS : ERR_WOULD_WAIT;
 }
 
+/* Puts an interrupted claim back into its place. On a file, the place belongs to the thread, whichever descriptor it uses. */
+static void claim_resume(struct engine *engine, struct claim *claim, const struct event *event)
+{
+	claim_set_state(engine, claim, CLAIM_WAITING);
+	if (!hold_is_on_file(claim->kind))
+		return;
+	claim->kind = event->hold;
+	claim->process = event->who.process;
+	*claim_locker(claim) = event->locker;
+}
+
 void acquire(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	struct claim *claim = event->kind == EVENT_ACQUIRE ? claim_paused_as(engine, event) : NULL;
 	enum err err = event->unlogged ? ERR_LOG : OK;
 
 	if (err == OK && claim)
-		claim_set_state(engine, claim, CLAIM_WAITING);
+		claim_resume(engine, claim, event);
 	else if (err == OK)
 		err = claim_from(engine, event, &claim);
 	if (err == ERR_INVALID && event->kind == EVENT_LEASE_TAKE)
@@ -250,7 +272,9 @@ void acquire(struct engine *engine, const struct event *event, struct effects *f
 	}
 	claim->request = event->request;
 	claim_index(engine, claim, event->id);
-	if (!user_may(engine, claim->user, LIMIT_NAMES, 0))
+	if (hold_is_on_file(claim->kind))
+		file_enter(engine, claim, event, fx);
+	if (!user_may(engine, claim->user, LIMIT_NAMES, 0) && !file_own_hold(claim))
 		claim_deny_limit(engine, claim, LIMIT_NAMES, fx);
 	else if (!claim_settle(engine, claim, fx))
 		wait_or_deny(engine, claim, fx);
@@ -272,6 +296,8 @@ void requeue(struct engine *engine, const struct event *event, struct effects *f
 	claim->request = event->request;
 	claim_index(engine, claim, event->id);
 	if (waits) {
+		if (hold_is_on_file(claim->kind))
+			file_enter(engine, claim, event, fx);
 		claim_wait(engine, claim);
 		for (uint32_t i = 0; i < claim->links; i++)
 			lock_touch(engine, claim->link[i].lock);

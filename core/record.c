@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "err.h"
+#include "path.h"
 
 static const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_ACQUIRE] = "acquire",
@@ -31,6 +32,8 @@ static const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_WRITE] = "write",
 	[RECORD_CLEAR] = "clear",
 	[RECORD_SETTINGS] = "settings",
+	[RECORD_CONVERT] = "convert",
+	[RECORD_UNFENCE] = "unfence",
 };
 
 static const char *const reason_words[REASONS] = {
@@ -49,7 +52,7 @@ static const char *const reason_words[REASONS] = {
 };
 
 static const char *const mode_words[] = {"exclusive", "shared"};
-static const char *const hold_words[] = {"open", "lease"};
+static const char *const hold_words[] = {"open", "lease", "flock", "fcntl"};
 static const char *const bind_words[] = {"fd", "pid"};
 static const char *const type_words[] = {"file", "folder", "symlink"};
 
@@ -110,7 +113,9 @@ static const struct member {
 	{KEY("name"), TYPE_NAME, AT(names), ALL | NAMED, true},
 	{KEY("names"), TYPE_NAMES, AT(names), ALL | NAMED, true},
 	{KEY("token"), TYPE_U64, AT(token),
-		LOCKING | BIT(RECORD_RENEW) | BIT(RECORD_RECOVER) | HOLD, true},
+		LOCKING | BIT(RECORD_RENEW) | BIT(RECORD_CONVERT) | BIT(RECORD_UNFENCE) |
+			BIT(RECORD_RECOVER) | HOLD,
+		true},
 	{KEY("owner"), TYPE_STRING, AT(owner), ALL | OWNED, true},
 	{KEY("uid"), TYPE_U32, AT(uid), ALL | OWNED | WRITE | BIT(PART_USER)},
 	{KEY("host"), TYPE_HOST, 0, ALL},
@@ -118,8 +123,12 @@ static const struct member {
 	{KEY("host_id"), TYPE_U32, AT(host), ALL | OWNED | WRITE, true},
 	{KEY("waited_ms"), TYPE_U64, AT(waited_ms), BIT(RECORD_ACQUIRE)},
 	{KEY("held_ms"), TYPE_U64, AT(held_ms), ENDING},
-	{KEY("mode"), TYPE_WORD, AT(mode), BIT(RECORD_ACQUIRE) | CLAIM, false, WORDS(mode_words)},
-	{KEY("kind"), TYPE_WORD, AT(hold), BIT(RECORD_ACQUIRE) | HOLD, false, WORDS(hold_words)},
+	{KEY("mode"), TYPE_WORD, AT(mode), BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | CLAIM, false,
+		WORDS(mode_words)},
+	{KEY("kind"), TYPE_WORD, AT(hold), BIT(RECORD_ACQUIRE) | CLAIM, false, WORDS(hold_words)},
+	{KEY("file"), TYPE_U64, AT(locker.file), BIT(RECORD_ACQUIRE) | CLAIM, true},
+	{KEY("handle"), TYPE_U64, AT(locker.handle), BIT(RECORD_ACQUIRE) | CLAIM, true},
+	{KEY("lock_owner"), TYPE_U64, AT(locker.owner), BIT(RECORD_ACQUIRE) | CLAIM, true},
 	{KEY("bind"), TYPE_WORD, AT(bind), BIT(RECORD_ACQUIRE) | CLAIM, true, WORDS(bind_words)},
 	{KEY("slots"), TYPE_U32, AT(slots), BIT(RECORD_ACQUIRE) | CLAIM, true},
 	{KEY("reason"), TYPE_WORD, AT(reason),
@@ -135,6 +144,8 @@ static const struct member {
 		true},
 	{KEY("at_ns"), TYPE_U64, AT(at_ns), BIT(RECORD_ACQUIRE) | BIT(RECORD_RENEW) | CLAIM, true},
 	{KEY("pid_start_ns"), TYPE_U64, AT(start_ns), BIT(RECORD_ACQUIRE) | CLAIM | MAKING, true},
+	{KEY("for_pid"), TYPE_U32, AT(change.for_pid), MAKING, true},
+	{KEY("for_start_ns"), TYPE_U64, AT(change.for_start_ns), MAKING, true},
 	{KEY("renewals"), TYPE_U32, AT(renewals), HOLD, true},
 	{KEY("lost"), TYPE_U32, AT(lost), HOLD, true},
 	{KEY("expires_at"), TYPE_TIME, AT(until_wall_ms), BIT(RECORD_FREEZE) | PART, true},
@@ -205,8 +216,8 @@ static bool member_is_none(const struct member *member, const void *at)
 	case TYPE_U64: return *(const uint64_t *)at == 0 || *(const uint64_t *)at == TIME_NONE;
 	case TYPE_TIME: return *(const int64_t *)at == 0;
 	case TYPE_STRING: return *(const char *)at == '\0';
-	case TYPE_NAME: return *(const char *)at == '\0' || strchr(at, '+');
-	case TYPE_NAMES: return !strchr(at, '+');
+	case TYPE_NAME: return *(const char *)at == '\0' || names_are_group(at);
+	case TYPE_NAMES: return !names_are_group(at);
 	case TYPE_PATH: return !((const struct location *)at)->path;
 	case TYPE_SETTINGS: return ((const struct settings *)at)->rules == 0;
 	default: return *(const uint32_t *)at == 0;
@@ -463,4 +474,14 @@ const char *record_kind_word(enum record_kind kind)
 const char *reason_word(enum reason reason)
 {
 	return reason_words[reason];
+}
+
+const char *hold_word(enum hold_kind kind)
+{
+	return hold_words[kind];
+}
+
+const char *node_type_word(enum node_type type)
+{
+	return type_words[type];
 }

@@ -29,6 +29,8 @@ enum record_kind {
 	RECORD_RECOVER,
 	RECORD_CHECKPOINT,
 	RECORD_SETTINGS,
+	RECORD_CONVERT, /* a lock on a file has another mode */
+	RECORD_UNFENCE, /* a lost lock on a file was unlocked or closed */
 	/* For run/ and files/: see change.h. */
 	RECORD_CREATE,
 	RECORD_LINK,
@@ -67,8 +69,21 @@ enum reason {
 	REASONS
 };
 
-/* What kind of hold: an open descriptor, or a lease, which needs none. */
-enum hold_kind { HOLD_OPEN, HOLD_LEASE };
+/* The kind of a hold: an open descriptor, a lease, which needs none, or a lock on a file. */
+enum hold_kind { HOLD_OPEN, HOLD_LEASE, HOLD_FLOCK, HOLD_FCNTL };
+
+static inline bool hold_is_on_file(enum hold_kind kind)
+{
+	return kind >= HOLD_FLOCK;
+}
+
+/* Identifies a lock on a file among those of its host. See file_lock.h. */
+struct locker {
+	uint64_t
+		file; /* node::number; a number that no node can have for other files of the mount */
+	uint64_t handle; /* the open file that it was taken through */
+	uint64_t owner;  /* for HOLD_FCNTL, the kernel's number for the process or the open file */
+};
 
 /* The version of the log's format: the one that this program writes, and the newest that it reads. Raise it when an
  * older program would misread the log. Every checkpoint names its format; one that does not has format 1.
@@ -76,7 +91,7 @@ enum hold_kind { HOLD_OPEN, HOLD_LEASE };
  * An older program must find the version before it touches anything, whatever else has changed. So in every format
  * the first line of a file begins with `{"seq":N,"ts":"…","event":"…","format":N`, is a line as chain.h has it, and is in
  * a file that is named as segment.h says. */
-#define RECORD_FORMAT 2
+#define RECORD_FORMAT 3
 #define RECORD_FORMAT_ROOM 192 /* bytes of a line that are enough for record_format() */
 
 #define DETAIL_MAX 127 /* bytes of a free text for operators */
@@ -93,6 +108,7 @@ struct record {
 	uint64_t waited_ms, held_ms;
 	enum mode mode;
 	enum hold_kind hold;
+	struct locker locker;
 	enum bind bind;
 	uint32_t slots;
 	uint64_t ttl_ms;   /* or TIME_NONE */
@@ -174,5 +190,7 @@ uint64_t record_format(const char *line, size_t len);
 /* The word for a kind or a reason in the log. */
 const char *record_kind_word(enum record_kind kind);
 const char *reason_word(enum reason reason);
+const char *hold_word(enum hold_kind kind);
+const char *node_type_word(enum node_type type);
 
 #endif

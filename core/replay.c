@@ -27,11 +27,14 @@ int claim_restore(
 	const struct claim_form form = {.names = record->names,
 		.owner = record->owner,
 		.uid = record->uid,
-		.slots = record->slots ? record->slots : 1};
+		.slots = record->slots ? record->slots : 1,
+		.locker = hold_is_on_file(record->hold) ? &record->locker : NULL};
 	struct claim *claim;
 	int err;
 
-	if (!names_ok(record->names) || claim_find(engine, id))
+	if (!(form.locker ? form.locker->file && path_ok(record->names)
+			  : names_ok(record->names)) ||
+		claim_find(engine, id))
 		return ERR_CORRUPT;
 	if ((err = claim_create(engine, &form, &claim)) != OK)
 		return err == ERR_INVALID ? ERR_CORRUPT : err;
@@ -48,7 +51,7 @@ int claim_restore(
 static bool hold_ok(const struct record *record)
 {
 	return record->token > 0 && record->token < TOKEN_MAX &&
-		(record->hold == HOLD_OPEN ||
+		(record->hold != HOLD_LEASE ||
 			(!record->lost && record->ttl_ms != TIME_NONE &&
 				record->mode == MODE_EXCLUSIVE && record->slots <= 1 &&
 				!strchr(record->names, '+')));
@@ -94,7 +97,7 @@ static int acquire_replay(struct engine *engine, const struct record *record)
 	const uint64_t id = engine_replayed(record->token);
 	const int err = hold_restore(engine, record, id);
 
-	if (err == OK && record->hold == HOLD_OPEN)
+	if (err == OK && record->hold != HOLD_LEASE)
 		claim_find(engine, id)->orphan = ORPHAN_FOUND;
 	return err;
 }
@@ -119,7 +122,7 @@ static bool leaves_descriptor(const struct claim *claim, const struct record *en
 {
 	switch (end->kind) {
 	case RECORD_STALE_BREAK:
-	case RECORD_FORCE_BREAK: return claim->kind == HOLD_OPEN;
+	case RECORD_FORCE_BREAK: return claim->kind != HOLD_LEASE;
 	case RECORD_AUTO_PRUNE: return claim->bind == BIND_PID;
 	default: return false;
 	}
@@ -135,6 +138,34 @@ static int end_replay(struct engine *engine, const struct record *record)
 		claim_set_state(engine, claim, CLAIM_LOST);
 	else
 		claim_destroy(engine, claim);
+	return OK;
+}
+
+static void mode_flip(struct claim *claim)
+{
+	claim->mode = claim->mode == MODE_SHARED ? MODE_EXCLUSIVE : MODE_SHARED;
+}
+
+static int convert_replay(struct engine *engine, const struct record *record)
+{
+	struct claim *claim = replayed_hold(engine, record->token);
+
+	if (!claim || !hold_is_on_file(claim->kind) || claim->mode == record->mode)
+		return ERR_CORRUPT;
+	mode_flip(claim);
+	if (lock_compatible(claim->link[0].lock, claim))
+		return OK;
+	mode_flip(claim);
+	return ERR_CORRUPT;
+}
+
+static int unfence_replay(struct engine *engine, const struct record *record)
+{
+	struct claim *claim = claim_find(engine, engine_replayed(record->token));
+
+	if (!claim || claim->state != CLAIM_LOST)
+		return ERR_CORRUPT;
+	claim_destroy(engine, claim);
 	return OK;
 }
 
@@ -162,6 +193,8 @@ bool record_is_state(enum record_kind kind)
 	case RECORD_UNFREEZE:
 	case RECORD_THAW:
 	case RECORD_CHECKPOINT:
+	case RECORD_CONVERT:
+	case RECORD_UNFENCE:
 	case RECORD_SETTINGS: return true;
 	default: return kind >= RECORD_CREATE;
 	}
@@ -170,7 +203,7 @@ bool record_is_state(enum record_kind kind)
 bool record_can_be_undone(enum record_kind kind)
 {
 	return kind == RECORD_ACQUIRE || kind == RECORD_RENEW || kind == RECORD_FREEZE ||
-		kind == RECORD_WRITE || record_is_change(kind);
+		kind == RECORD_CONVERT || kind == RECORD_WRITE || record_is_change(kind);
 }
 
 bool record_outlives_machine(const struct record *record)
@@ -243,6 +276,8 @@ int engine_replay(struct engine *engine, const struct record *record)
 	case RECORD_STALE_BREAK:
 	case RECORD_AUTO_PRUNE:
 	case RECORD_FORCE_BREAK: return end_replay(engine, record);
+	case RECORD_CONVERT: return convert_replay(engine, record);
+	case RECORD_UNFENCE: return unfence_replay(engine, record);
 	case RECORD_FREEZE: return freeze_replay(engine, record);
 	case RECORD_UNFREEZE:
 	case RECORD_THAW: return thaw_replay(engine, record);
@@ -275,11 +310,22 @@ static void renewal_undo(struct engine *engine, const struct record *record)
 		claim_expire_at(engine, claim, record->old_ns);
 }
 
+static void conversion_undo(struct engine *engine, const struct record *record)
+{
+	struct claim *claim = claim_find(engine, record->id);
+
+	if (!claim)
+		return; /* it was released in the same batch */
+	mode_flip(claim);
+	lock_touch(engine, claim->link[0].lock);
+}
+
 void engine_undo(struct engine *engine, const struct record *record)
 {
 	switch (record->kind) {
 	case RECORD_ACQUIRE: grant_undo(engine, record); break;
 	case RECORD_RENEW: renewal_undo(engine, record); break;
+	case RECORD_CONVERT: conversion_undo(engine, record); break;
 	case RECORD_FREEZE: freeze_undo(engine, record); break;
 	case RECORD_WRITE: write_undo(engine, record); break;
 	default: break;

@@ -101,7 +101,7 @@ static int number_parse(struct piece value, uint64_t limit, uint64_t *number)
 	return *number <= limit ? OK : ERR_INVALID;
 }
 
-static int token_parse(struct piece value, struct spec *spec)
+int token_parse(struct piece value, struct spec *spec)
 {
 	return number_parse(value, UINT64_MAX, &spec->token);
 }
@@ -233,7 +233,10 @@ int lease_parse(const char *text, size_t len, struct spec *spec)
 
 bool names_next(const char **names, char name[NAME_MAX_LEN + 1])
 {
-	size_t len = strcspn(*names, "+");
+	size_t len = strcspn(*names, "+/");
+
+	if ((*names)[len] == '/') /* a path, whose first part has no '+' */
+		len = strlen(*names);
 
 	if (len == 0 || len > NAME_MAX_LEN)
 		return false;
@@ -241,6 +244,11 @@ bool names_next(const char **names, char name[NAME_MAX_LEN + 1])
 	name[len] = '\0';
 	*names += len + ((*names)[len] == '+');
 	return true;
+}
+
+bool path_ok(const char *names)
+{
+	return names[strcspn(names, "+/")] == '/' && strlen(names) <= NAME_MAX_LEN;
 }
 
 bool names_ok(const char *names)

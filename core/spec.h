@@ -54,4 +54,7 @@ bool names_next(const char **names, char name[NAME_MAX_LEN + 1]);
 /* Whether these can be the names of a hold, as in spec::names: each a name, and sorted. */
 bool names_ok(const char *names);
 
+/* Returns true if this can be the name of a lock on a file, see path.h. */
+bool path_ok(const char *names);
+
 #endif

@@ -17,6 +17,7 @@
 
 struct engine {
 	struct tree locks;          /* of struct lock, by name */
+	struct tree file_locks;     /* of struct lock, by file */
 	struct tree claims;         /* of struct claim, by id: all but the paused ones */
 	struct tree paused;         /* of struct claim, by host and thread */
 	struct tree denials;        /* of struct denial */
@@ -32,6 +33,11 @@ struct engine {
 	struct timers quiets; /* of denials, CLOCK_MONOTONIC */
 	struct timers writes; /* of files, CLOCK_MONOTONIC: when their latest writes are logged */
 	struct tree nodes;    /* of struct node, by number */
+	struct {
+		struct list holds; /* of struct claim: see hold_end_soon() */
+		enum reason reason;
+		int32_t signal;
+	} ending;
 	struct node run, files;
 	uint64_t next_node;
 	struct node *spare_node;   /* owned, from node_reserve(); or NULL */

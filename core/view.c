@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lease.h"
+#include "path.h"
 #include "state.h"
 
 static const char *mode_word(enum mode mode)
@@ -79,7 +80,7 @@ static void holder_write(const struct view *view, const struct claim *claim, str
 	text_key_u64(text, "pid", (uint64_t)claim->process.pid);
 	text_key_u64(text, "pid_start_ns", claim->process.start_ns);
 	text_key_string(text, "pid_status", view->pid_status(claim->process));
-	text_key_string(text, "kind", claim->kind == HOLD_LEASE ? "lease" : "open");
+	text_key_string(text, "kind", hold_word(claim->kind));
 	text_key_string(text, "mode", mode_word(claim->mode));
 	text_key_u64(text, "token", claim->token);
 	text_key_time(text, "acquired_ts", claim->acquired_wall_ms);
@@ -160,13 +161,13 @@ static void freeze_write(const struct view *view, const struct freeze *freeze, s
 	text_put(text, "}");
 }
 
-void view_name(const struct view *view, const char *name, bool version, struct text *text)
+/* Writes the members of a name's object. `lock` is NULL if it is not in use. */
+static void lock_write(
+	const struct view *view, const char *name, const struct lock *lock, struct text *text)
 {
-	const struct lock *lock = lock_find(view->engine, name);
 	const struct freeze *freeze =
 		lock ? freeze_of(view->engine, lock) : view->engine->freeze_all;
 
-	text_put(text, version ? "{\"version\":1" : "{");
 	text_key_string(text, "name", name);
 	text_key_string(text, "state", lock && lock->holding ? "held" : freeze ? "frozen" : "free");
 	holders_write(view, lock, text);
@@ -179,13 +180,39 @@ void view_name(const struct view *view, const char *name, bool version, struct t
 		freeze_write(view, freeze, text);
 	else
 		text_put(text, "null");
+}
+
+/* Writes the file at a path, with the process that created it. */
+static void file_write(const struct view *view, const struct node *node, struct text *text)
+{
+	text_key(text, "file");
+	text_put(text, node ? "{" : "null");
+	if (!node)
+		return;
+	text_key_string(text, "type", node_type_word(node->type));
+	text_key_u64(text, "size", node->size);
+	text_key_u64(text, "uid", node->uid);
+	text_key_time(text, "created_ts", node->made_ms);
+	text_key_time(text, "modified_ts", node->ctime_ns / 1000000);
+	text_key_u64(text, "opens", node->opens);
+	text_key_u64(text, "pid", (uint64_t)node->maker.pid);
+	text_key_u64(text, "pid_start_ns", node->maker.start_ns);
+	text_key_string(text, "pid_status", view->pid_status(node->maker));
+	if (node->patron.pid) {
+		text_key_u64(text, "for_pid", (uint64_t)node->patron.pid);
+		text_key_u64(text, "for_start_ns", node->patron.start_ns);
+		text_key_string(text, "for_status", view->pid_status(node->patron));
+	}
 	text_put(text, "}");
 }
 
-/* Whether anybody would say that the name is in use: lost holds keep a lock that shows nothing. */
-static bool in_use(const struct lock *lock)
+void view_name(const struct view *view, const char *name, bool version, struct text *text)
 {
-	return lock->holding || lock->waiting || lock->freeze;
+	text_put(text, version ? "{\"version\":1" : "{");
+	lock_write(view, name, lock_meant(view->engine, name), text);
+	if (name_is_path(name))
+		file_write(view, node_at(view->engine, name), text);
+	text_put(text, "}");
 }
 
 void view_locks(const struct view *view, struct text *text)
@@ -193,10 +220,12 @@ void view_locks(const struct view *view, struct text *text)
 	for (struct tree_node *n = tree_first(&view->engine->locks); n; n = tree_next(n)) {
 		const struct lock *lock = container_of(n, struct lock, by_name);
 
-		if (!in_use(lock))
+		if (!lock_in_use(lock))
 			continue;
 		text_element(text);
-		view_name(view, lock->name, false, text);
+		text_put(text, "{");
+		lock_write(view, lock->name, lock, text);
+		text_put(text, lock_is_deleted(view->engine, lock) ? ",\"deleted\":true}" : "}");
 	}
 }
 
@@ -283,7 +312,7 @@ bool view_freeze(const struct view *view, const char *name, struct text *text)
 }
 
 /* Whether the lock is to be listed among these. */
-static bool listed(const struct lock *lock, enum listing listing)
+static bool listed(const struct engine *engine, const struct lock *lock, enum listing listing)
 {
 	switch (listing) {
 	case LISTING_FROZEN: return lock->freeze != NULL;
@@ -291,7 +320,10 @@ static bool listed(const struct lock *lock, enum listing listing)
 		return lock->holding > 0 &&
 			container_of(lock->holders.next, struct link, place)->claim->kind ==
 			HOLD_LEASE;
-	default: return in_use(lock);
+	case LISTING_USED: return lock_in_use(lock) && !name_is_path(lock->name);
+	default:
+		return lock_in_use(lock) &&
+			(!lock->file || (lock_is_on_node(lock) && !lock_is_deleted(engine, lock)));
 	}
 }
 
@@ -301,9 +333,12 @@ void view_names(const struct engine *engine, enum listing listing, struct text *
 		text_add(text, FREEZE_ALL, sizeof(FREEZE_ALL));
 	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n)) {
 		const struct lock *lock = container_of(n, struct lock, by_name);
+		char file[NAME_MAX_LEN + 1];
 
-		if (listed(lock, listing))
-			text_add(text, lock->name, strlen(lock->name) + 1);
+		if (!listed(engine, lock, listing))
+			continue;
+		path_escape(lock->name, file);
+		text_add(text, file, strlen(file) + 1);
 	}
 }
 

@@ -42,8 +42,9 @@ bool view_freeze(const struct view *view, const char *name, struct text *text);
 /* Counters and gauges in Prometheus's text format. */
 void view_metrics(const struct view *view, struct text *text);
 
-/* The names in use, only the frozen ones ("@all" first), or the leased ones, each ended by a NUL. */
-enum listing { LISTING_USED, LISTING_FROZEN, LISTING_LEASED };
+/* The names in use, only the frozen ones ("@all" first), the leased ones, or those in use including paths. Each is written
+ * as a file name and ended by a NUL. */
+enum listing { LISTING_USED, LISTING_FROZEN, LISTING_LEASED, LISTING_ALL };
 void view_names(const struct engine *engine, enum listing listing, struct text *text);
 
 /* Who `ls -l` shows for names, as in spec::names: the user and the time (milliseconds since 1970) of the

@@ -10,7 +10,7 @@
 #include "core/spec.h"
 #include "inode.h"
 
-#define MAGIC 0x354b4b4f4cULL /* raise it with every change of the layout */
+#define MAGIC 0x364b4b4f4cULL /* raise it with every change of the layout */
 
 #define HEAD_SIZE (64ULL << 10)
 #define WAITS_MAX (1ULL << 22)
@@ -102,7 +102,7 @@ static bool tables_check(struct carry *carry)
 	for (uint64_t i = head->n_files; i-- > 1;) {
 		struct carry_file *file = &carry->files[i];
 
-		file->handle = NULL;
+		file->handle = file->holder = NULL;
 		if (file->kind == CARRY_NONE || file->kind > CARRY_NODE)
 			carry_file_remove(carry, file);
 	}

@@ -62,9 +62,11 @@ struct carry_file {
 		uint64_t base; /* of a reader of the log: see audit_file.c */
 	};
 	uint64_t skipped, from, expected, next_seq; /* of the same */
-	bool undelivered;                           /* nobody got it, and it is to be closed */
-	bool taking;                                /* a lease that a refused command gives back */
-	bool pending, privileged;                   /* a freeze that begins when it is closed */
+	uint64_t locked;          /* locker::file, once a lock was asked for through it; else 0 */
+	void *holder;             /* the process of its latest lock; NULL in a new server */
+	bool undelivered;         /* nobody got it, and it is to be closed */
+	bool taking;              /* a lease that a refused command gives back */
+	bool pending, privileged; /* a freeze that begins when it is closed */
 	union {
 		bool follow; /* a reader of the log that waits for more */
 		bool told;   /* a file to which a command was written: see command_is_over() */
@@ -82,6 +84,8 @@ struct carry_wait {
 
 #define CARRY_WAITS 1ULL     /* it was put into a queue … */
 #define CARRY_CAME_BACK 2ULL /* … where it had been before */
+#define CARRY_ON_FILE 4ULL   /* it is flock(2) or fcntl(2) */
+#define CARRY_MARKS 7ULL
 
 /* Somebody whose wait was interrupted, and who may come back. One for each thread. */
 struct carry_pause {
@@ -89,13 +93,15 @@ struct carry_pause {
 	uint64_t start_ns;                  /* of the process */
 	int32_t pid, tid;
 	uint32_t uid;
+	uint32_t shared; /* 1: it waits for a shared lock on a file */
 };
 
 /* A request that was read. */
 struct carry_request {
 	uint64_t unique;
-	uint64_t fh; /* of a close */
-	bool release;
+	uint64_t fh;    /* of a close */
+	uint64_t owner; /* of the locks that a close ends */
+	uint32_t kind;  /* an enum wire_kind */
 };
 
 /* What a request is answered once the line `seq` is in the log. */

@@ -29,6 +29,16 @@ enum {
 	INODE_FIRST = 1000, /* of the others */
 };
 
+/* stat(2) shows the number of a file in run/ or files/ plus this. The sum is above the inodes of locks, and fits into 32
+ * bits for a long time. */
+#define INODE_SHOWN (1ULL << 31)
+
+/* Returns the number of the file in run/ or files/ that stat(2) shows as `shown`, or 0 for any other file. */
+static inline uint64_t inode_shown_node(uint64_t shown)
+{
+	return shown > INODE_SHOWN && shown < 1ULL << 52 ? shown - INODE_SHOWN : 0;
+}
+
 #define STATUS_SUFFIX ".json" /* of the files in status/ */
 
 struct inode {

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/file_lock.h"
 #include "daemon.h"
 #include "fs/system/proc.h"
 #include "fs/system/process.h"
@@ -130,7 +131,12 @@ static void look_at(struct daemon *daemon, struct look *look)
 	count = proc_descriptors(look->process, daemon->orphans.device, inodes, FILES_MAX);
 	look->complete = count >= 0;
 	for (int i = 0; i < count; i++)
-		look_add(daemon, look, inodes[i]);
+		if (inode_shown_node(inodes[i]))
+			look->count += file_holds_of(daemon->host.engine,
+				inode_shown_node(inodes[i]), look->process,
+				look->holds + look->count, HOLDS_MAX - look->count);
+		else
+			look_add(daemon, look, inodes[i]);
 }
 
 /* Looks at what the waiter's process has, and tells the engine. */

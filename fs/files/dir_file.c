@@ -36,6 +36,7 @@ static enum listing listing_of(uint64_t number)
 	switch (number) {
 	case INODE_FREEZES: return LISTING_FROZEN;
 	case INODE_LEASES: return LISTING_LEASED;
+	case INODE_STATUS: return LISTING_ALL;
 	default: return LISTING_USED;
 	}
 }

@@ -4,6 +4,7 @@
 #include <errno.h>
 
 #include "daemon.h"
+#include "file_lock.h"
 #include "sizes.h"
 
 void handle_init(struct handle *handle, const struct handle_type *type)
@@ -57,7 +58,8 @@ static void handle_refuse(struct daemon *daemon, fuse_req_t req, struct handle *
 	handle_release(daemon, handle);
 }
 
-/* Tells the kernel how to use an open file. It caches only the contents of files in run/ and files/. */
+/* Tells the kernel how to use an open file. Only for files in run/ and files/ does it cache the contents and report each
+ * close (fact 18). */
 static struct fuse_file_info open_info(struct daemon *daemon, uint64_t unique,
 	struct handle *handle, const struct carry_file *filled)
 {
@@ -65,6 +67,7 @@ static struct fuse_file_info open_info(struct daemon *daemon, uint64_t unique,
 
 	return (struct fuse_file_info){.fh = handle_enter(daemon, unique, handle, filled),
 		.direct_io = !cached,
+		.noflush = !cached,
 		.keep_cache = cached};
 }
 
@@ -95,6 +98,8 @@ struct carry_file *handle_release(struct daemon *daemon, struct handle *handle)
 {
 	struct carry_file *file = handle->file;
 
+	if (file && file->locked)
+		file_lock_release(daemon, file);
 	if (file && handle->type->text_len)
 		size_closed(daemon, handle);
 	if (file)

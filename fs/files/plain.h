@@ -24,6 +24,12 @@ static inline bool inode_is_node(uint64_t inode)
 
 uint64_t plain_inode(const struct node *node);
 
+/* Returns the number of the file that has this inode. */
+static inline uint64_t plain_number(uint64_t inode)
+{
+	return inode & ((1ULL << INODE_TYPE) - 1);
+}
+
 /* Returns the file with this inode, or NULL if it is gone. */
 struct node *inode_node(const struct daemon *daemon, uint64_t inode);
 

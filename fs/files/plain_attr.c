@@ -10,9 +10,6 @@
 #include "fs/system/clock.h"
 #include "plain.h"
 
-#define NUMBERS ((1ULL << INODE_TYPE) - 1)
-/* stat(2) shows a file's number plus this. The sum is above the inodes of locks, and fits into 32 bits for a long time. */
-#define SHOWN (1ULL << 31)
 #define VERSION "user.lokt.version"
 
 uint64_t plain_inode(const struct node *node)
@@ -22,7 +19,7 @@ uint64_t plain_inode(const struct node *node)
 
 struct node *inode_node(const struct daemon *daemon, uint64_t inode)
 {
-	return node_find(daemon->host.engine, inode & NUMBERS);
+	return node_find(daemon->host.engine, plain_number(inode));
 }
 
 struct node *plain_root(const struct daemon *daemon, const char *name)
@@ -68,7 +65,7 @@ void plain_stat(const struct daemon *daemon, uint64_t inode, struct stat *st)
 {
 	const struct node *node = inode_node(daemon, inode);
 
-	*st = (struct stat){.st_ino = SHOWN + (inode & NUMBERS),
+	*st = (struct stat){.st_ino = INODE_SHOWN + plain_number(inode),
 		.st_mode = type_of((enum node_type)(inode >> INODE_TYPE & 3)),
 		.st_blksize = 4096};
 	if (!node) { /* a removed folder may still be a working directory; it is empty and readable */

@@ -6,6 +6,7 @@
 #include "daemon.h"
 #include "errors.h"
 #include "fs/carry/promise.h"
+#include "fs/system/proc.h"
 #include "fs/system/process.h"
 #include "plain.h"
 #include "refusal.h"
@@ -161,6 +162,10 @@ int plain_create(struct daemon *daemon, fuse_req_t req, uint64_t folder, const c
 
 	if (err != 0)
 		return err;
+	const struct process_id patron = proc_patron(fuse_req_ctx(req)->pid);
+
+	change->for_pid = patron.pid;
+	change->for_start_ns = patron.start_ns;
 	rights_fill(daemon, req, change);
 	return plain_change(daemon, req, RECORD_CREATE, change, node);
 }

@@ -91,7 +91,8 @@ static struct handle *handle_of(struct node *node)
 void plain_open(
 	struct daemon *daemon, fuse_req_t req, uint64_t inode, const struct fuse_file_info *fi)
 {
-	const struct carry_file filled = {.kind = CARRY_NODE, .inode = inode};
+	const struct carry_file filled = {
+		.kind = CARRY_NODE, .inode = inode, .tid = fuse_req_ctx(req)->pid};
 	struct node *node = inode_node(daemon, inode);
 	struct handle *handle = NULL;
 	int err = node ? plain_may_open(daemon, req, inode, fi->flags) : ESTALE;
@@ -119,7 +120,8 @@ void plain_create_open(
 		return;
 	}
 	struct fuse_entry_param entry = {.ino = plain_inode(node), .attr_timeout = ATTR_FOREVER};
-	const struct carry_file filled = {.kind = CARRY_NODE, .inode = entry.ino};
+	const struct carry_file filled = {
+		.kind = CARRY_NODE, .inode = entry.ino, .tid = fuse_req_ctx(req)->pid};
 
 	plain_stat(daemon, entry.ino, &entry.attr);
 	handle_reply_create(daemon, req, daemon->call.unique, &entry, handle, &filled);

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "core/path.h"
 #include "daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/process.h"
@@ -56,7 +57,7 @@ static void limit_note(const struct engine *engine, struct refusal *refusal, con
 	const enum limit *limits = of_view;
 	uint32_t count = 1;
 
-	if (refusal->dir == INODE_LOCKS)
+	if (refusal->dir == INODE_LOCKS || refusal->deed == DEED_LOCK)
 		limits = of_lock;
 	else if (refusal->dir == INODE_LEASES)
 		limits = of_lease;
@@ -79,7 +80,8 @@ static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
 
 	found->kind = OBSTACLE_NONE;
 	strcpy(names, refusal->dir == INODE_ROOT ? refusal->said : refusal->name); /* "renew" */
-	names[strcspn(names, "@ \n")] = '\0';
+	if (refusal->dir == INODE_ROOT || !name_is_path(names))
+		names[strcspn(names, "@ \n")] = '\0';
 	switch (refusal->error) {
 	case EINVAL:
 		if (refusal->dir == INODE_LOCKS && refusal->name_len <= SPEC_MAX &&

@@ -12,7 +12,9 @@ enum deed {
 	DEED_OPEN, /* or look up, or create */
 	DEED_WRITE,
 	DEED_REMOVE,
-	DEED_CHANGE, /* mkdir(2), rename(2), chmod(2) and the like */
+	DEED_CHANGE,    /* mkdir(2), rename(2), chmod(2) and the like */
+	DEED_LOCK,      /* flock(2) or fcntl(2) */
+	DEED_LOCK_PART, /* fcntl(2) on a part of a file */
 };
 
 #define DIR_FILES 0 /* run/ or files/ */

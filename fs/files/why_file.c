@@ -7,6 +7,7 @@
 
 #include "core/explain.h"
 #include "core/freeze.h"
+#include "core/path.h"
 #include "fs/carry/inode.h"
 #include "refusal.h"
 
@@ -15,7 +16,7 @@ static bool user_write(const struct obstacle *found, struct text *text)
 {
 	if (found->kind != OBSTACLE_HOLD && found->kind != OBSTACLE_WAITER)
 		return false;
-	text_put(text, found->name);
+	text_plain(text, found->name, strlen(found->name));
 	text_put(text, found->kind == OBSTACLE_HOLD ? " is held by " : " is waited for by ");
 	text_put(text, found->owner);
 	if (found->lease)
@@ -36,7 +37,10 @@ static bool freeze_write(const struct obstacle *found, struct text *text)
 		return false;
 	if (gmtime_r(&until, &tm))
 		strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S UTC", &tm);
-	text_put(text, strcmp(found->name, FREEZE_ALL) == 0 ? "everything" : found->name);
+	if (strcmp(found->name, FREEZE_ALL) == 0)
+		text_put(text, "everything");
+	else
+		text_plain(text, found->name, strlen(found->name));
 	text_printf(text, " is frozen by %s", found->owner);
 	if (found->reason[0]) {
 		text_put(text, " (");
@@ -75,12 +79,15 @@ static void invalid_write(const struct refusal *refusal, struct text *text)
 {
 	const struct obstacle *found = &refusal->obstacle;
 	const bool named = refusal->dir == INODE_FREEZES || refusal->dir == INODE_STATUS;
+	char name[NAME_MAX_LEN + 1];
 
 	if (refusal->deed == DEED_WRITE)
 		write_explain(refusal, text);
 	else if (refusal->name_len > SPEC_MAX)
 		text_printf(text, "it has %zu bytes; at most %d are allowed", refusal->name_len,
 			SPEC_MAX);
+	else if (!named && path_unescape(refusal->name, refusal->name_len, name) == OK)
+		text_put(text, "this is the name of a file; lock the file itself, with flock(1)");
 	else if (named && name_explain(refusal->name, refusal->name_len, text))
 		return;
 	else if (!named &&
@@ -124,6 +131,8 @@ static void held_write(const struct refusal *refusal, struct text *text)
 		text_put(text, "it was in use until a moment ago");
 	if (refusal->dir == INODE_LEASES)
 		text_put(text, "; wait until it is free, or renew a lease of your own with >>");
+	else if (refusal->deed == DEED_LOCK)
+		text_put(text, "; wait for the lock, or try again later");
 	else if (refusal->error == ETIMEDOUT)
 		text_put(text, "; set a longer timeout, or timeout=none");
 	else
@@ -222,6 +231,16 @@ static void log_write(const struct refusal *refusal, struct text *text)
 static void file_write(const struct refusal *refusal, struct text *text)
 {
 	switch (refusal->error) {
+	case ENOLCK:
+		text_put(text,
+			"a part of a file cannot be locked here; lock all of it, with start 0 and "
+			"length 0");
+		break;
+	case EIO:
+		text_put(text,
+			"the lock on this descriptor is lost, so it cannot write; lock the file "
+			"again");
+		break;
 	case EFBIG:
 		text_put(text, "it would be longer than max_file_size; mount with a higher one");
 		break;
@@ -251,7 +270,7 @@ static void file_write(const struct refusal *refusal, struct text *text)
 
 static void reason_write(const struct refusal *refusal, struct text *text)
 {
-	if (refusal->dir == DIR_FILES) {
+	if (refusal->dir == DIR_FILES && refusal->deed != DEED_LOCK) {
 		file_write(refusal, text);
 		return;
 	}
@@ -263,9 +282,9 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 	case ETIMEDOUT: held_write(refusal, text); break;
 	case EBUSY: busy_write(refusal, text); break;
 	case EDEADLK:
-		text_printf(text,
-			"waiting would never end (deadlock: %s); release one of the locks first",
-			refusal->said);
+		text_put(text, "waiting would never end (deadlock: ");
+		text_plain(text, refusal->said, strlen(refusal->said));
+		text_put(text, "); release one of the locks first");
 		break;
 	case ENOLCK: limit_write(refusal, text); break;
 	case ENOENT: absent_write(refusal, text); break;
@@ -274,7 +293,10 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 	case ESTALE: lost_write(refusal, text); break;
 	case EIO: log_write(refusal, text); break;
 	case ESHUTDOWN: text_put(text, "the mount is being stopped; mount it again"); break;
-	case EINTR: text_put(text, "a signal ended the wait; open it again"); break;
+	case EINTR:
+		text_printf(text, "a signal ended the wait; %s it again",
+			refusal->deed == DEED_LOCK ? "lock" : "open");
+		break;
 	case ENOMEM: text_put(text, "the mount is out of memory; try again later"); break;
 	default: text_put(text, strerror(refusal->error));
 	}

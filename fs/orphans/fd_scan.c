@@ -121,7 +121,7 @@ static bool descriptor_found(
 		(finding->inode != 0 && finding->inode < INODE_FIRST))
 		return true;
 	mountpoint_root(finding->pid, proc_field(text, "mnt_id:", 10), root);
-	if (path_read(path, root, &finding->spec))
+	if (inode_shown_node(finding->inode) || path_read(path, root, &finding->spec))
 		search->found(search->context, finding);
 	return true;
 }

@@ -66,6 +66,7 @@ static bool orphan_add(struct orphans *orphans, uint64_t id, bool blind)
 	*orphan = (struct orphan){.id = id,
 		.names = strdup(hold.names),
 		.owner = strdup(hold.owner),
+		.file = hold.locker.file,
 		.mode = hold.mode,
 		.bind = hold.bind,
 		.slots = hold.slots ? hold.slots : 1,

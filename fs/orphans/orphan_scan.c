@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "fd_scan.h"
+#include "fs/carry/inode.h"
 #include "fs/system/proc.h"
 #include "fs/system/process.h"
 
@@ -94,8 +95,10 @@ static void descriptor_found(void *context, const struct finding *finding)
 	bool told = finding->spec &&
 		spec_parse(finding->spec, strlen(finding->spec), look->defaults, &spec) == OK;
 
-	if (!told) /* it may be of any */
-		for (size_t i = 0; i < look->count; i++)
+	/* Without a spec it may be of any hold on its file, and without an inode of any at all. */
+	for (size_t i = 0; (!told || !finding->inode) && i < look->count; i++)
+		if (finding->inode ? look->orphans[i].file == inode_shown_node(finding->inode)
+				   : !told || look->orphans[i].file)
 			orphan_seen(look, &look->orphans[i], process, finding);
 	for (size_t i = told ? orphans_from(look, spec.names) : look->count;
 		i < look->count && strcmp(look->orphans[i].names, spec.names) == 0; i++)

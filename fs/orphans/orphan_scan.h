@@ -32,6 +32,7 @@ struct grant {
 struct orphan {
 	uint64_t id;
 	char *names, *owner; /* owned */
+	uint64_t file;       /* as locker::file; 0: it is no lock on a file */
 	enum mode mode;
 	enum bind bind;
 	uint32_t slots;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "fs/files/daemon.h"
+#include "fs/files/file_lock.h"
 #include "fs/files/hold_file.h"
 #include "fs/system/clock.h"
 #include "fs/system/restart.h"
@@ -99,8 +100,12 @@ void arrivals_queue(struct daemon *daemon, struct arrivals *arrivals, uint64_t b
 			break;
 		if (arrival->resent)
 			resent_handle(daemon, arrival->resent);
-		else if (arrivals->next == 0 || /* or is he back? */
-			(arrival[-1].since_ns ^ arrival->since_ns) > 3)
+		else if (arrivals->next > 0 &&
+			(arrival[-1].since_ns ^ arrival->since_ns) <= CARRY_MARKS)
+			continue; /* it is back */
+		else if (arrival->since_ns & CARRY_ON_FILE)
+			file_lock_repause(daemon, arrival->pause);
+		else
 			hold_repause(daemon, arrival->pause);
 	}
 }

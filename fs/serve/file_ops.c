@@ -2,10 +2,12 @@
 #include "file_ops.h"
 
 #include <errno.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
 #include "fs/files/daemon.h"
+#include "fs/files/file_lock.h"
 #include "fs/files/plain.h"
 #include "fs/files/refusal.h"
 
@@ -118,4 +120,49 @@ void op_listxattr(fuse_req_t req, fuse_ino_t ino, size_t size)
 		fuse_reply_xattr(req, 0);
 	else
 		fuse_reply_buf(req, NULL, 0);
+}
+
+static struct lock_call call_of(
+	fuse_ino_t ino, const struct fuse_file_info *fi, const struct flock *lock, bool waits)
+{
+	return (struct lock_call){.inode = ino,
+		.fh = fi->fh,
+		.owner = fi->lock_owner,
+		.kind = HOLD_FCNTL,
+		.type = lock->l_type,
+		.waits = waits,
+		.part = lock->l_start != 0 || (lock->l_len != 0 && lock->l_len != INT64_MAX)};
+}
+
+void op_getlk(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct flock *lock)
+{
+	const struct lock_call call = call_of(ino, fi, lock, false);
+
+	file_lock_get(daemon_of(req), req, &call);
+}
+
+void op_setlk(
+	fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct flock *lock, int waits)
+{
+	const struct lock_call call = call_of(ino, fi, lock, waits);
+
+	file_lock_set(daemon_of(req), req, &call);
+}
+
+void op_flock(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, int op)
+{
+	const struct lock_call call = {.inode = ino,
+		.fh = fi->fh,
+		.kind = HOLD_FLOCK,
+		.type = op & LOCK_UN   ? F_UNLCK
+			: op & LOCK_SH ? F_RDLCK
+				       : F_WRLCK,
+		.waits = !(op & LOCK_NB)};
+
+	file_lock_set(daemon_of(req), req, &call);
+}
+
+void op_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
+{
+	file_lock_flush(daemon_of(req), req, ino, fi->lock_owner);
 }

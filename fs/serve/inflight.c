@@ -32,7 +32,7 @@ void intake_note(struct daemon *daemon, const struct wire *wire, const void *dat
 	if (head->n_requests == CARRY_REQUESTS_MAX)
 		return;
 	head->requests[head->n_requests] = (struct carry_request){
-		.unique = wire->unique, .fh = wire->fh, .release = wire->kind == WIRE_RELEASE};
+		.unique = wire->unique, .fh = wire->fh, .owner = wire->owner, .kind = wire->kind};
 	in_this_order();
 	head->n_requests++;
 }

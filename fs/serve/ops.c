@@ -8,9 +8,11 @@
 #include <string.h>
 
 #include "core/freeze.h"
+#include "core/path.h"
 #include "fs/files/attr.h"
 #include "fs/files/daemon.h"
 #include "fs/files/errors.h"
+#include "fs/files/file_lock.h"
 #include "fs/files/handle.h"
 #include "fs/files/plain.h"
 #include "fs/files/refusal.h"
@@ -32,26 +34,44 @@ static void op_init(void *userdata, struct fuse_conn_info *conn)
 	daemon->ready = daemon->call.hello = true;
 }
 
-/* Whether `text` may be looked up in the root, locks/, leases/, freezes/ or status/. OK or the error to reply; `len` is
- * cut to what the inode is to be called. */
-static enum err name_accept(
-	const struct daemon *daemon, uint64_t dir, const char *text, size_t *len)
+/* Reads a name, or the escaped path of a file, into spec::names. */
+static enum err name_read(const char *text, size_t len, struct spec *spec)
 {
-	struct spec spec;
-	size_t suffix = strlen(STATUS_SUFFIX);
+	const enum err err = name_check(text, len);
+
+	if (err != OK)
+		return path_unescape(text, len, spec->names) == OK ? OK : err;
+	*(char *)mempcpy(spec->names, text, len) = '\0';
+	return OK;
+}
+
+/* Reads a file name in the root, locks/, leases/, freezes/ or status/. Returns OK or the error to reply with. After OK,
+ * `*name` is the text for its inode, which may lie in `spec`. */
+static enum err name_accept(
+	const struct daemon *daemon, uint64_t dir, const char **name, struct spec *spec)
+{
+	const char *text = *name;
+	const size_t len = strlen(text), suffix = strlen(STATUS_SUFFIX);
+	enum err err = ERR_ABSENT;
 
 	switch (dir) {
 	case INODE_ROOT: return inode_fixed(text) ? OK : ERR_ABSENT;
-	case INODE_LOCKS: return spec_parse(text, *len, &daemon->options.defaults, &spec);
-	case INODE_LEASES: return lease_parse(text, *len, &spec);
-	case INODE_FREEZES: return strcmp(text, FREEZE_ALL) == 0 ? OK : name_check(text, *len);
+	case INODE_LOCKS:
+		err = spec_parse(text, len, &daemon->options.defaults, spec);
+		return err == OK || path_grant_parse(text, len, spec) == OK ? OK : err;
+	case INODE_LEASES: return lease_parse(text, len, spec);
+	case INODE_FREEZES:
+		if (strcmp(text, FREEZE_ALL) == 0)
+			return OK;
+		err = name_read(text, len, spec);
+		break;
 	case INODE_STATUS:
-		if (*len <= suffix || strcmp(text + *len - suffix, STATUS_SUFFIX) != 0)
-			return ERR_ABSENT;
-		*len -= suffix;
-		return name_check(text, *len);
-	default: return ERR_ABSENT;
+		if (len > suffix && strcmp(text + len - suffix, STATUS_SUFFIX) == 0)
+			err = name_read(text, len - suffix, spec);
 	}
+	if (err == OK)
+		*name = spec->names;
+	return err;
 }
 
 static void entry_reply(struct daemon *daemon, fuse_req_t req, struct fuse_entry_param *entry)
@@ -78,8 +98,8 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 	struct daemon *daemon = daemon_of(req);
 	const struct node *root = parent == INODE_ROOT ? plain_root(daemon, name) : NULL;
 	struct fuse_entry_param entry = {.entry_timeout = ATTR_FOREVER};
-	size_t len = strlen(name);
-	enum err err = name_accept(daemon, parent, name, &len);
+	struct spec spec;
+	enum err err = name_accept(daemon, parent, &name, &spec);
 
 	if (inode_is_node(parent)) {
 		plain_lookup(daemon, req, parent, name);
@@ -101,7 +121,7 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 		fuse_reply_err(req, errno_of(err));
 	else if (err != OK)
 		refuse(req, errno_of(err), &(struct asked){DEED_OPEN, (uint32_t)parent, name});
-	else if (!entry_fill(daemon, parent, name, len, &entry))
+	else if (!entry_fill(daemon, parent, name, strlen(name), &entry))
 		fuse_reply_err(req, ENOMEM);
 	else
 		entry_reply(daemon, req, &entry);
@@ -141,6 +161,8 @@ static void op_setattr(
 		FUSE_SET_ATTR_MTIME_NOW;
 	struct stat st;
 
+	if (fi && inode_is_node(ino) && file_lock_fences(daemon, req, handle_find(daemon, fi->fh)))
+		return;
 	if (inode_is_node(ino))
 		plain_setattr(daemon, req, ino, attr, to_set, fi);
 	else if (to_set & (FUSE_SET_ATTR_MODE | FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID))
@@ -183,8 +205,8 @@ static void op_create(
 {
 	struct daemon *daemon = daemon_of(req);
 	struct fuse_entry_param entry;
-	size_t len = strlen(name);
-	enum err err = name_accept(daemon, parent, name, &len);
+	struct spec spec;
+	enum err err = name_accept(daemon, parent, &name, &spec);
 
 	if (inode_is_node(parent)) {
 		plain_create_open(daemon, req, parent, name, mode);
@@ -201,7 +223,7 @@ static void op_create(
 		return;
 	}
 	refusal_forget(req);
-	if (err != OK || !entry_fill(daemon, parent, name, len, &entry)) {
+	if (err != OK || !entry_fill(daemon, parent, name, strlen(name), &entry)) {
 		fuse_reply_err(req, err != OK ? errno_of(err) : ENOMEM);
 		return;
 	}
@@ -229,6 +251,8 @@ static void op_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t siz
 	struct handle *handle = handle_find(daemon_of(req), fi->fh);
 
 	(void)ino;
+	if (handle && plain_is_open(handle) && file_lock_fences(daemon_of(req), req, handle))
+		return;
 	if (handle && plain_is_open(handle))
 		plain_write(daemon_of(req), req, handle, buf, size, off, fi);
 	else if (handle && handle->type->write && command_is_over(handle, buf, size))
@@ -286,20 +310,17 @@ static void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 	struct event event = {.kind = EVENT_UNFREEZE, .name = name};
 	const struct asked asked = {DEED_REMOVE, (uint32_t)parent, name};
 	struct spec spec;
-	size_t len = strlen(name);
-	enum err err = name_accept(daemon, parent, name, &len);
+	enum err err = name_accept(daemon, parent, &event.name, &spec);
 
 	if (inode_is_node(parent)) {
 		plain_remove(daemon, req, parent, name, NODE_FILE);
 		return;
 	}
 	if (parent == INODE_LOCKS && err == OK) {
-		spec_parse(name, len, &daemon->options.defaults, &spec);
 		event.kind = EVENT_BREAK;
 		event.name = spec.names;
 		event.token = spec.token;
 	} else if (parent == INODE_LEASES && err == OK) {
-		lease_parse(name, len, &spec);
 		event.kind = EVENT_LEASE_REMOVE;
 		event.spec = &spec;
 	}
@@ -347,7 +368,6 @@ static void op_access(fuse_req_t req, fuse_ino_t ino, int mask)
 		fuse_reply_err(req, 0);
 }
 
-/* FLUSH is left out: libfuse answers ENOSYS and the kernel asks no more (fact 2). */
 const struct fuse_lowlevel_ops ops_table = {
 	.init = op_init,
 	.lookup = op_lookup,
@@ -377,4 +397,8 @@ const struct fuse_lowlevel_ops ops_table = {
 	.fsyncdir = op_fsync,
 	.getxattr = op_getxattr,
 	.listxattr = op_listxattr,
+	.getlk = op_getlk,
+	.setlk = op_setlk,
+	.flock = op_flock,
+	.flush = op_flush,
 };

@@ -76,7 +76,7 @@ void resent_handle(struct daemon *daemon, struct resent *resent)
 
 uint64_t resent_since(const struct daemon *daemon, const struct resent *resent)
 {
-	if (resent->wire.kind != WIRE_OPEN)
+	if (!resent_may_wait(resent))
 		return 0;
 	return resent->wait ? daemon->carry.waits[resent->wait].since_ns : UINT64_MAX;
 }

@@ -17,6 +17,12 @@ struct resent {
 	uint32_t wait; /* its entry, of an open of a lock that had come; 0: of none */
 };
 
+/* Returns true for a request that may ask for a lock. */
+static inline bool resent_may_wait(const struct resent *resent)
+{
+	return resent->wire.kind == WIRE_OPEN || resent->wire.kind == WIRE_LOCK;
+}
+
 struct resents {
 	struct resent *list; /* in order of arrival; owned */
 	size_t count;

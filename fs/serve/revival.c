@@ -11,6 +11,7 @@
 #include "core/timer.h"
 #include "fs/carry/promise.h"
 #include "fs/files/daemon.h"
+#include "fs/files/file_lock.h"
 #include "fs/files/handle.h"
 #include "fs/files/hold_file.h"
 #include "fs/files/plain.h"
@@ -32,25 +33,40 @@ struct revival {
 	bool resends; /* the kernel can */
 };
 
+/* Does a close that the kernel will not resend. Returns the errno to reply with, for any request. The kernel turns EINTR
+ * for a lock into an errno that programs do not know, unless a signal is pending (fact 27). */
+static int request_abandon(struct daemon *daemon, const struct carry_request *request)
+{
+	struct handle *handle = handle_find(daemon, request->fh);
+
+	switch (request->kind) {
+	case WIRE_RELEASE:
+		if (handle)
+			carry_file_remove(&daemon->carry, handle_release(daemon, handle));
+		return 0;
+	case WIRE_FLUSH:
+		if (handle)
+			file_lock_flush(daemon, NULL, handle->file->inode, request->owner);
+		return 0;
+	case WIRE_LOCK: return ENOLCK;
+	default: return EINTR;
+	}
+}
+
 /* Nothing is sent again by this kernel: closes are done, and everybody else is sent away. */
 static void requests_abandon(struct daemon *daemon)
 {
 	const int fd = fuse_session_fd(daemon->session);
 	struct carry_head *head = daemon->carry.head;
 
-	for (uint32_t i = 0; i < head->n_requests; i++) {
-		const struct carry_request *request = &head->requests[i];
-		struct handle *handle = request->release ? handle_find(daemon, request->fh) : NULL;
-		struct carry_file *file = handle ? handle_release(daemon, handle) : NULL;
-
-		if (file)
-			carry_file_remove(&daemon->carry, file);
-		wire_answer(fd, request->unique, request->release ? 0 : EINTR);
-	}
+	for (uint32_t i = 0; i < head->n_requests; i++)
+		wire_answer(
+			fd, head->requests[i].unique, request_abandon(daemon, &head->requests[i]));
 	for (uint64_t i = 1; i < head->n_waits; i++) {
 		if (!daemon->carry.waits[i].unique)
 			continue;
-		wire_answer(fd, daemon->carry.waits[i].unique, EINTR);
+		wire_answer(fd, daemon->carry.waits[i].unique,
+			daemon->carry.waits[i].since_ns & CARRY_ON_FILE ? ENOLCK : EINTR);
 		carry_wait_remove(&daemon->carry, (uint32_t)i);
 	}
 }
@@ -67,8 +83,8 @@ static void waits_match(struct daemon *daemon, const struct revival *revival)
 
 		if (!wait->unique)
 			continue;
-		if (resent && wait->since_ns && resent->wire.kind == WIRE_OPEN && !resent->wait &&
-			!promise_find(&revival->promises, wait->unique))
+		if (resent && wait->since_ns > CARRY_MARKS && resent_may_wait(resent) &&
+			!resent->wait && !promise_find(&revival->promises, wait->unique))
 			resent->wait = (uint32_t)i;
 		else
 			carry_wait_remove(carry, (uint32_t)i);
@@ -108,6 +124,8 @@ static void files_revive(struct daemon *daemon, const struct revival *revival)
 			if (file->poll) /* who sleeps asks again, and hears that it is lost */
 				wire_wake(fuse_session_fd(daemon->session), file->poll);
 			carry_file_remove(carry, file);
+		} else if (file->locked) {
+			file_lock_revive(daemon, file);
 		}
 	}
 }

@@ -40,6 +40,8 @@ static int unnamed_add(struct daemon *daemon, const struct wire *wire, const voi
 		free(unnamed);
 		return ENOLCK;
 	}
+	if (wire->kind == WIRE_LOCK)
+		daemon->carry.waits[unnamed->wait].since_ns = CARRY_ON_FILE;
 	list_add_before(&daemon->unnamed, &unnamed->link);
 	return 0;
 }

@@ -19,7 +19,7 @@ static void carried_refuse(const struct kept *kept)
 	if (!carry_map(&carry, kept->carry))
 		return;
 	for (uint32_t i = 0; i < carry.head->n_requests; i++)
-		if (!carry.head->requests[i].release)
+		if (carry.head->requests[i].kind != WIRE_RELEASE)
 			wire_answer(kept->fuse, carry.head->requests[i].unique, EIO);
 	for (uint64_t i = 1; i < carry.head->n_waits; i++)
 		if (carry.waits[i].unique) {

@@ -80,6 +80,8 @@ bool stat_read(int32_t pid, struct stat_line *stat)
 		&stat->state, &stat->parent, &flags, &threads, &start, &stack);
 	if (fields != 6)
 		return false;
+	if (sscanf(text, "%*d (%15[^)]", stat->name) != 1)
+		stat->name[0] = '\0';
 	stat->flags = flags;
 	stat->threads = (int32_t)threads;
 	stat->start_ns = start * (1000000000ULL / (unsigned long)sysconf(_SC_CLK_TCK));

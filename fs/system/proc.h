@@ -18,6 +18,7 @@ struct stat_line {
 	int32_t threads;
 	uint64_t flags, start_ns;
 	int exit_code; /* -1: not shown to us */
+	char name[16]; /* of its program */
 	bool narrow;   /* it runs a 32-bit program; false too if that is not shown to us */
 };
 
@@ -49,6 +50,10 @@ bool proc_has_thread(int32_t pid);
 
 /* The process of this number and its ancestors, nearest first; how many were written to `family`. */
 size_t proc_family(int32_t pid, struct process_id *family, size_t room);
+
+/* Returns the parent of a process that creates a lock file for its parent and then exits, such as mkdir(1) or a subshell.
+ * Returns {0} for any other process. */
+struct process_id proc_patron(int32_t pid);
 
 /* The inodes of the files on the file system `device` ("0:53") that the process has descriptors of, one for
  * each descriptor but O_PATH ones; how many were written. The file system itself is never asked: it

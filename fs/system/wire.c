@@ -32,6 +32,9 @@ static enum wire_kind kind_of(uint32_t opcode)
 	case FUSE_INIT: return WIRE_INIT;
 	case FUSE_OPEN: return WIRE_OPEN;
 	case FUSE_WRITE: return WIRE_WRITE;
+	case FUSE_SETLK:
+	case FUSE_SETLKW: return WIRE_LOCK;
+	case FUSE_FLUSH: return WIRE_FLUSH;
 	case FUSE_RELEASE:
 	case FUSE_RELEASEDIR: return WIRE_RELEASE;
 	case FUSE_POLL: return WIRE_POLL;
@@ -58,6 +61,8 @@ static bool is_named(uint32_t opcode)
 	case FUSE_RENAME:
 	case FUSE_RENAME2:
 	case FUSE_RMDIR:
+	case FUSE_SETLK:
+	case FUSE_SETLKW:
 	case FUSE_UNLINK: return true;
 	default: return false;
 	}
@@ -67,6 +72,7 @@ bool wire_read(const void *data, size_t len, struct wire *wire)
 {
 	struct fuse_in_header header;
 	struct fuse_release_in release;
+	struct fuse_flush_in flush;
 	struct fuse_poll_in poll;
 	struct fuse_interrupt_in interrupt;
 
@@ -83,6 +89,10 @@ bool wire_read(const void *data, size_t len, struct wire *wire)
 		wire->interrupted = interrupt.unique;
 	if (wire->kind == WIRE_RELEASE && body(data, len, &release, sizeof(release)))
 		wire->fh = release.fh;
+	if (wire->kind == WIRE_FLUSH && body(data, len, &flush, sizeof(flush))) {
+		wire->fh = flush.fh;
+		wire->owner = flush.lock_owner;
+	}
 	if (wire->kind == WIRE_POLL && body(data, len, &poll, sizeof(poll))) {
 		wire->fh = poll.fh;
 		wire->poll = poll.kh;

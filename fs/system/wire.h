@@ -21,6 +21,8 @@ enum wire_kind {
 	WIRE_INIT,
 	WIRE_OPEN,
 	WIRE_WRITE,
+	WIRE_LOCK, /* or unlock */
+	WIRE_FLUSH,
 	WIRE_RELEASE,
 	WIRE_POLL,
 	WIRE_SILENT
@@ -33,7 +35,8 @@ struct wire {
 	uint32_t uid;         /* of the user who asks */
 	bool named;           /* what it does may be labelled with the name of its user */
 	uint64_t interrupted; /* of INTERRUPT: the number of the request that is to end; else 0 */
-	uint64_t fh;          /* of RELEASE and POLL */
+	uint64_t fh;          /* of FLUSH, RELEASE and POLL */
+	uint64_t owner;       /* of FLUSH: the owner whose locks end */
 	uint64_t poll;        /* of POLL: the kernel's number for who sleeps */
 };
 

@@ -64,9 +64,9 @@ FAULTS = {
         "\t\t\tplanted(\"cut\", 2) ? claim->ttl_ms / 2 : claim->ttl_ms));\n"),
     "release": (  # a close that nobody hears
         "hold.c",
-        "\tif (!claim)\n\t\treturn;\n\tif (claim->state == CLAIM_HELD)\n",
+        "\tif (!claim)\n\t\treturn;\n\thold_end(",
         "\tif (!claim || planted(\"release\", 20))\n\t\treturn;\n"
-        "\tif (claim->state == CLAIM_HELD)\n"),
+        "\thold_end("),
     "order": (  # after a restart the last are the first
         "queue.c",
         "\t\tfor (uint32_t i = 0; i < claim->links; i++)\n"

@@ -1,0 +1,40 @@
+/* flock(2), fcntl(2) and lockf(3) on the files of the mount. core/file_lock.h has the rules.
+ *
+ * The log names the open file and the owner of each lock. So a request that the kernel resends finds its own hold, and
+ * needs no promise. */
+#ifndef FS_FILE_LOCK_H
+#define FS_FILE_LOCK_H
+
+#include <fcntl.h>
+
+#include "handle.h"
+
+/* A call that locks or unlocks. */
+struct lock_call {
+	uint64_t inode;
+	uint64_t fh;    /* the kernel's number for the open file */
+	uint64_t owner; /* as locker::owner */
+	enum hold_kind kind;
+	int type;   /* F_RDLCK, F_WRLCK or F_UNLCK */
+	bool waits; /* it may wait */
+	bool part;  /* it is about a part of the file */
+};
+
+/* Handle a call, and F_GETLK. Each replies once, now or later. */
+void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
+void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
+
+/* Ends the fcntl(2) locks of an owner that closes a descriptor. Replies once they are logged, unless `req` is NULL. */
+void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint64_t owner);
+
+/* Ends all locks that were taken through an open file. */
+void file_lock_release(struct daemon *daemon, struct carry_file *file);
+
+/* Returns true after refusing a write through an open file whose lock is lost. */
+bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle *handle);
+
+/* After a restart: adopt the locks of an open file, and keep the place of an interrupted waiter. */
+void file_lock_revive(struct daemon *daemon, struct carry_file *file);
+void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause);
+
+#endif

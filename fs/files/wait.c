@@ -1,0 +1,92 @@
+/* See wait.h. */
+#include "wait.h"
+
+#include "daemon.h"
+#include "fs/system/clock.h"
+#include "fs/system/process.h"
+#include "fs/system/users.h"
+
+uint32_t wait_enter(struct daemon *daemon)
+{
+	return daemon->call.requeued ? daemon->call.requeued
+				     : carry_wait_add(&daemon->carry, daemon->call.unique);
+}
+
+/* Returns carry_wait::since_ns for a request that waits since `queued_ns`, and that came at `came_ns`. */
+static uint64_t wait_since(uint64_t queued_ns, uint64_t came_ns)
+{
+	const bool back = (queued_ns & ~CARRY_MARKS) < (came_ns & ~CARRY_MARKS);
+
+	return (queued_ns & ~CARRY_MARKS) | (came_ns & CARRY_MARKS) | CARRY_WAITS |
+		(back ? CARRY_CAME_BACK : 0);
+}
+
+/* The thread has come back: its place is its own again. */
+static void wait_unpause(struct daemon *daemon, int32_t tid, uint64_t inode)
+{
+	struct carry_pause *pause;
+	const uint64_t until_ns = daemon->carry.head->paused_until_ns;
+
+	if (until_ns == 0 || until_ns < clock_mono_coarse()) /* nobody is awaited */
+		return;
+	pause = carry_pause_of(&daemon->carry, tid);
+	if (pause->tid == tid && pause->inode == inode)
+		pause->until_ns = 0;
+}
+
+bool wait_ask(struct daemon *daemon, uint32_t wait, uint64_t inode, struct event *event)
+{
+	struct carry_wait *entry = &daemon->carry.waits[wait];
+	const bool again = entry->since_ns & CARRY_WAITS;
+	uint64_t queued_ns;
+
+	event->kind = again ? EVENT_REQUEUE : EVENT_ACQUIRE;
+	event->since_ns = entry->since_ns;
+	event->now = clock_now();
+	if (!again)
+		entry->since_ns = (event->now.mono_ns & ~CARRY_MARKS) |
+			(event->locker.file ? CARRY_ON_FILE : 0);
+	host_step(&daemon->host, event);
+	if ((queued_ns = engine_queued_ns(daemon->host.engine, event->id)))
+		entry->since_ns = wait_since(queued_ns, entry->since_ns);
+	if (!again)
+		wait_unpause(daemon, event->who.tid, inode);
+	return queued_ns != 0;
+}
+
+void wait_pause(
+	struct daemon *daemon, uint32_t wait, uint64_t inode, enum mode mode, fuse_req_t req)
+{
+	const struct fuse_ctx *ctx = fuse_req_ctx(req);
+	struct carry_pause *pause = carry_pause_of(&daemon->carry, ctx->pid);
+	struct process *process = process_get(ctx->pid);
+
+	if (!process)
+		return;
+	daemon->carry.head->paused[(pause - daemon->carry.pauses) / CARRY_PAUSES_NEAR] = true;
+	pause->until_ns = 0; /* whoever had this place has it no more */
+	in_this_order();
+	*pause = (struct carry_pause){.inode = inode,
+		.since_ns = daemon->carry.waits[wait].since_ns,
+		.start_ns = process_id(process).start_ns,
+		.pid = process_id(process).pid,
+		.tid = ctx->pid,
+		.uid = ctx->uid,
+		.shared = mode == MODE_SHARED};
+	in_this_order(); /* complete before it counts */
+	pause->until_ns = clock_mono() + GRACE_MS * 1000000ULL;
+	daemon->carry.head->paused_until_ns = pause->until_ns;
+	process_put(process);
+}
+
+struct event wait_paused_event(struct daemon *daemon, const struct carry_pause *pause)
+{
+	return (struct event){.kind = EVENT_REQUEUE,
+		.id = daemon->next_id++,
+		.since_ns = pause->since_ns,
+		.until_ns = pause->until_ns,
+		.who = {.process = {.pid = pause->pid, .start_ns = pause->start_ns},
+			.tid = pause->tid,
+			.uid = pause->uid,
+			.owner = user_name(pause->uid)}};
+}

@@ -1,0 +1,41 @@
+/* Finds the process for which a helper creates a lock file. See proc.h. */
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "proc.h"
+
+/* Returns true if `list`, which has a blank on both sides of each word, has this one. */
+static bool is_listed(const char *list, const char name[16])
+{
+	char word[18];
+
+	snprintf(word, sizeof(word), " %.15s ", name);
+	return strstr(list, word) != NULL;
+}
+
+/* A script gives its name to the process, so only the program tells a shell. */
+static bool is_shell(int32_t pid)
+{
+	char link[32], path[256] = "";
+
+	snprintf(link, sizeof(link), "/proc/%d/exe", pid);
+	if (readlink(link, path, sizeof(path) - 16) <= 0 || !strchr(path, '/'))
+		return false;
+	return is_listed(" sh bash dash zsh ksh ksh93 mksh busybox ", strrchr(path, '/') + 1);
+}
+
+struct process_id proc_patron(int32_t pid)
+{
+	static const char helpers[] =
+		" mkdir ln link touch mktemp cp mv install tee cat date busybox "
+		"lockfile dotlockfile lockfile-create shlock ";
+	const uint64_t forked = 0x40; /* PF_FORKNOEXEC */
+	struct stat_line stat, parent;
+
+	if (pid > 0 && stat_read(pid, &stat) && stat.parent > 0 &&
+		(is_listed(helpers, stat.name) || ((stat.flags & forked) && is_shell(pid))) &&
+		stat_read(stat.parent, &parent))
+		return (struct process_id){.pid = stat.parent, .start_ns = parent.start_ns};
+	return (struct process_id){0};
+}
