@@ -14,6 +14,7 @@ echo renew >&9                          # renew it
 head -n 1 <&9                           # show this hold, with its fencing token
 echo 10m >/mnt/lokt/leases/build        # a hold that outlives this process
 echo 10m >/mnt/lokt/freezes/deploy      # no new holds for ten minutes
+flock -n /mnt/lokt/run/job.lock ./job   # any program's lock file works in run/
 cat /mnt/lokt/status/db.json            # who holds it, who waits
 cat /mnt/lokt/why                       # why the last request was refused
 ```
@@ -33,7 +34,8 @@ command works through the same files.
 :  Write a TTL to refuse new holds for that time. *rm* lifts the freeze, *cat* shows it, *ls* lists
    the frozen names.
 |  *run/*, *files/*
-:  Small ordinary files, such as PID files. See *FILES*. A reboot empties *run/*.
+:  Small ordinary files, such as lock files and PID files. See *FILES* and *LOCKS ON FILES*. A reboot
+   empties *run/*.
 |  *status.json*
 :  All holders, waiters and freezes, with counters.
 |  *status/*_name_*.json*
@@ -322,7 +324,55 @@ A file has at most 1 MiB (*EFBIG*). All files together have at most 64 MiB, and 
 
 The log tells everybody the names of these files, and never what is in them. Sockets, pipes and devices cannot
 be made here. Everybody can put a link there under any free name, so root's programs should use a folder of their
-own, such as _run/backup/_. SQLite's write-ahead log soon needs a higher *max_file_size*.
+own, such as _run/backup/_.
+
+# LOCKS ON FILES
+
+*flock*(2), *fcntl*(2), open file description locks and *lockf*(3) on the files in *run/* and *files/* are
+Lokt's locks. They end as on a disk. They wait in one fair queue for each file, show in *status.json* and
+*audit* under the file's path, and can be frozen and broken. Where one file name is needed, write
+_%2F_ for _/_ and _%25_ for _%_:
+
+```
+cat /mnt/lokt/status/run%2Fbackup.lock.json
+echo 10m >/mnt/lokt/freezes/run%2Fbackup.lock
+rm /mnt/lokt/locks/run%2Fbackup.lock@token=91
+```
+
+A lock belongs to the file and follows it through a rename. If the escaped path has more than 128 bytes,
+a hash replaces the end of the name. The mount options *ttl* and *timeout* do not apply.
+
+*Waiting*
+	A wait continues after a stop, after a signal with *SA_RESTART*, and after a crash or an
+	upgrade of the server. A waiter that is stopped for more than a second goes to the end of
+	the queue. A new reader waits behind a waiting writer, unless it or an ancestor holds a
+	shared lock on the file.
+
+*Converting*
+	A converted lock keeps its token. A downgrade happens at once. An upgrade by *fcntl* keeps
+	the shared lock and goes first in the queue. An upgrade by *flock* that has to wait, or fails,
+	releases the shared lock, as on a disk.
+
+*Freezes*
+	A freeze is set on a path, whether a file is there or not. Calls that may wait do so until it
+	ends, and the others fail with *EWOULDBLOCK*. A freeze does not stop creating the file.
+
+*Fencing*
+	After a lock is broken, *write*(2) and *ftruncate*(2) through its descriptor fail with *EIO*,
+	until the process unlocks it or gets the lock again. Other descriptors and other files are
+	not protected: use the token for those.
+
+These are the differences from a disk:
+
+- A part of a file cannot be locked (*ENOLCK*), so SQLite does not work here. *lockf*(3) needs the
+  offset 0. Unlocking a part changes nothing.
+- *flock* and *fcntl* locks exclude each other, unless they were taken through the same open file.
+- *fcntl* fails with *EDEADLK* by the rules in *DEADLOCKS*. *flock* never does.
+- The kernel handles *flock* on a folder itself. Such a lock works, but Lokt does not see it.
+
+On *locks/*_spec_ these calls succeed at once, since the open holds the lock already. On other files of
+the mount they are locks on the whole file, with names such as _./status.json_. Those are never frozen,
+and last until they are unlocked or the last descriptor is closed.
 
 # STATUS
 
@@ -348,7 +398,8 @@ own, such as _run/backup/_. SQLite's write-ahead log soon needs a higher *max_fi
 *holder*, *holders*
 	*holders* lists all holders. *holder* is the first of them, or null. *pid* is the process,
 	not the thread. *pid_start_ns* is when it started after boot. *pid_status* is _alive_,
-	_dead_ or _unknown_. *kind* is _open_ or _lease_; *mode* is _exclusive_ or _shared_. *slots*
+	_dead_ or _unknown_. *kind* is _open_, _lease_, _flock_ or _fcntl_. After _exec 9>file; flock 9_ the
+	holder is the shell. *mode* is _exclusive_ or _shared_. *slots*
 	appears if the spec gave it, and *names* in a group. *orphan* is true for a hold whose mount
 	is gone, and *kept_by* is the process that still has a descriptor of it: see *WHEN THE
 	DAEMON ENDS*.
@@ -361,6 +412,11 @@ own, such as _run/backup/_. SQLite's write-ahead log soon needs a higher *max_fi
 	*ttl_ms*, *expires_at*, *remaining_ms*, and *reason* if one was given. *freezes/*_name_
 	shows the same.
 
+*file*
+	For a path: null, or the file's *type*, *size*, *uid*, *created_ts*, *modified_ts* and number of
+	*opens*, with *pid*, *pid_start_ns* and *pid_status* of the process that created it. If that was a
+	helper such as *mkdir*(1) or a subshell, *for_pid*, *for_start_ns* and *for_status* describe its parent.
+
 *status.json* describes the whole mount:
 
 ```
@@ -369,7 +425,8 @@ own, such as _run/backup/_. SQLite's write-ahead log soon needs a higher *max_fi
  "log":{"seq","h"},"locks":[...],"freezes":[...],"totals":{...}}
 ```
 
-*locks* has an object as above for each name that is held, waited for or frozen. *log* has the number
+*locks* has an object as above for each name that is held, waited for or frozen. The lock on a removed
+file has *deleted*, and may share its name with a newer one. *log* has the number
 and the hash of the newest line of the log. *supervisor_pid* is null while there is no supervisor.
 *totals*, and the counters in *metrics*, start at 0 with each server.
 
@@ -384,9 +441,11 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
 
 |[ *acquire*
 :< The lock was granted: *waited_ms*, *mode*, *kind*, and *slots*, *bind* and *ttl_ms* if the spec
-   gave them.
+   gave them. *file*, *handle* and *lock_owner* identify a lock on a file.
 |  *release*
-:  The descriptor was closed, or the lease removed: *held_ms*.
+:  The descriptor was closed or unlocked, or the lease removed: *held_ms*.
+|  *convert*, *unfence*
+:  A lock on a file changed its *mode*. A broken one was unlocked or closed.
 |  *renew*
 :  The hold was renewed: *ttl_ms*.
 |  *deny*
@@ -478,6 +537,9 @@ status, with the process as *kept_by*. It ends when no process has the descripto
 passes, or when it is broken. The daemon also finds descriptors that were passed to other processes,
 and memory mappings, except one whose descriptor was closed before the daemon first looked.
 
+A lock on a file cannot be unlocked through the old mount. It ends when no process has that file of the
+old mount open.
+
 *kept_by* is null when the daemon cannot see such a process: in another pid namespace, or another user's
 if the daemon is not root's. That hold stays until its TTL passes, until it is broken, or until nothing
 of the old mount is open any more. *lokt doctor* lists it.
@@ -499,7 +561,7 @@ In dash and *bash --posix* a failing *exec* redirection ends the shell. Write *c
 _( ... ) 9>locks/x_.
 
 *flock locks/x cmd* works, but *-n*, *-w* and *-s* of *flock*(1) act only after the open. Use
-*locks/x@try*, *@timeout=5s* and *@shared*.
+*locks/x@try*, *@timeout=5s* and *@shared*, or lock a file in *run/*.
 
 A second *read* or *write* on one descriptor waits for the first. To renew beside a blocked read, use
 *pwrite*(2) or another descriptor.

@@ -278,7 +278,7 @@ Do not add settings that give the unit its own mount namespace, such as *Private
 *loktfs* runs on Linux 5.3 or later with /proc, libfuse 3.14 or later, and glibc 2.36 or later. It
 serves one machine. Older kernels lack some of what it uses:
 
-- Before Linux 6.9 the kernel does not resend requests, so a wait ends with *EINTR* when the server
+- Before Linux 6.9 the kernel does not resend requests, so a wait ends with *EINTR* (*flock* and *fcntl*: *ENOLCK*) when the server
   crashes. Holds survive.
 - Before Linux 5.6 a restart of the server can release a lock whose only descriptor is being passed
   through a socket.
