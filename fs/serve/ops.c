@@ -161,7 +161,8 @@ static void op_setattr(
 		FUSE_SET_ATTR_MTIME_NOW;
 	struct stat st;
 
-	if (fi && inode_is_node(ino) && file_lock_fences(daemon, req, handle_find(daemon, fi->fh)))
+	if (fi && (to_set & FUSE_SET_ATTR_SIZE) && inode_is_node(ino) &&
+		file_lock_fences(daemon, req, handle_find(daemon, fi->fh)))
 		return;
 	if (inode_is_node(ino))
 		plain_setattr(daemon, req, ino, attr, to_set, fi);
@@ -251,7 +252,9 @@ static void op_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t siz
 	struct handle *handle = handle_find(daemon_of(req), fi->fh);
 
 	(void)ino;
-	if (handle && plain_is_open(handle) && file_lock_fences(daemon_of(req), req, handle))
+	/* The kernel writes a mapped page through any open file that has mapped it, also a fenced one. */
+	if (handle && plain_is_open(handle) && !fi->writepage &&
+		file_lock_fences(daemon_of(req), req, handle))
 		return;
 	if (handle && plain_is_open(handle))
 		plain_write(daemon_of(req), req, handle, buf, size, off, fi);
