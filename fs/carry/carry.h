@@ -99,8 +99,8 @@ struct carry_pause {
 /* A request that was read. */
 struct carry_request {
 	uint64_t unique;
-	uint64_t fh;    /* of a close */
-	uint64_t owner; /* of the locks that a close ends */
+	uint64_t fh;    /* of a close, a lock or an unlock */
+	uint64_t owner; /* of the locks that it takes or ends */
 	uint32_t kind;  /* an enum wire_kind */
 };
 

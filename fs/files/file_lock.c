@@ -208,10 +208,20 @@ static struct event event_of(
 {
 	struct event event = {.hold = call->kind};
 
-	file->locked = file_of(daemon, call->inode);
+	if (!file->locked)
+		file->locked = file_of(daemon, call->inode);
 	event.locker = locker_of(daemon, file);
 	event.locker.owner = call->owner;
 	return event;
+}
+
+void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_call *call,
+	struct carry_file *file)
+{
+	struct event event = event_of(daemon, call, file);
+
+	event.kind = EVENT_UNLOCK;
+	unlock_ask(daemon, req, &event);
 }
 
 void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
@@ -228,10 +238,7 @@ void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call
 	} else if (part) {
 		lock_refuse(daemon, req, ENOLCK, DEED_LOCK_PART, call->inode);
 	} else if (call->type == F_UNLCK) {
-		struct event event = event_of(daemon, call, handle->file);
-
-		event.kind = EVENT_UNLOCK;
-		unlock_ask(daemon, req, &event);
+		file_lock_unset(daemon, req, call, handle->file);
 	} else {
 		lock_ask(daemon, req, call, handle->file, event_of(daemon, call, handle->file));
 	}

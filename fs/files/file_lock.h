@@ -24,6 +24,10 @@ struct lock_call {
 void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
 void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
 
+/* Ends the lock of an owner through an open file. Replies once that is logged, unless `req` is NULL. */
+void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_call *call,
+	struct carry_file *file);
+
 /* Ends the fcntl(2) locks of an owner that closes a descriptor. Replies once they are logged, unless `req` is NULL. */
 void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint64_t owner);
 

@@ -33,8 +33,40 @@ struct revival {
 	bool resends; /* the kernel can */
 };
 
-/* Does a close that the kernel will not resend. Returns the errno to reply with, for any request. The kernel turns EINTR
- * for a lock into an errno that programs do not know, unless a signal is pending (fact 27). */
+/* Returns the errno for a lock on a file that the kernel will not resend, or 0 if its grant is logged. The kernel would
+ * turn EINTR into an errno that programs do not know, unless a signal is pending (fact 27). */
+static int lock_abandon(const struct daemon *daemon, uint64_t unique)
+{
+	const struct carry_promise *promise = promise_find(daemon->promises, unique);
+
+	return promise && !promise->error ? 0 : ENOLCK;
+}
+
+/* Repeats an unlock or a FLUSH, unless the owner has locked the file later in the same batch. The previous server may
+ * have answered both, and then the new lock must stay. */
+static void unlock_repeat(
+	struct daemon *daemon, const struct carry_request *request, struct carry_file *file)
+{
+	const struct carry_head *head = daemon->carry.head;
+	const struct lock_call call = {.inode = file->inode,
+		.owner = request->owner,
+		.kind = request->kind == WIRE_UNFLOCK ? HOLD_FLOCK : HOLD_FCNTL};
+
+	for (size_t i = (size_t)(request - head->requests) + 1; i < head->n_requests; i++) {
+		const struct carry_request *later = &head->requests[i];
+		const struct carry_file *other = carry_file_find(&daemon->carry, later->fh);
+
+		if (later->kind == WIRE_LOCK && later->owner == request->owner && other &&
+			other->inode == file->inode)
+			return;
+	}
+	if (request->kind == WIRE_FLUSH)
+		file_lock_flush(daemon, NULL, call.inode, call.owner);
+	else
+		file_lock_unset(daemon, NULL, &call, file);
+}
+
+/* Does a close or an unlock that the kernel will not resend. Returns the errno to reply with, for any request. */
 static int request_abandon(struct daemon *daemon, const struct carry_request *request)
 {
 	struct handle *handle = handle_find(daemon, request->fh);
@@ -44,11 +76,13 @@ static int request_abandon(struct daemon *daemon, const struct carry_request *re
 		if (handle)
 			carry_file_remove(&daemon->carry, handle_release(daemon, handle));
 		return 0;
+	case WIRE_UNFLOCK:
+	case WIRE_UNLOCK:
 	case WIRE_FLUSH:
 		if (handle)
-			file_lock_flush(daemon, NULL, handle->file->inode, request->owner);
+			unlock_repeat(daemon, request, handle->file);
 		return 0;
-	case WIRE_LOCK: return ENOLCK;
+	case WIRE_LOCK: return lock_abandon(daemon, request->unique);
 	default: return EINTR;
 	}
 }
@@ -66,7 +100,9 @@ static void requests_abandon(struct daemon *daemon)
 		if (!daemon->carry.waits[i].unique)
 			continue;
 		wire_answer(fd, daemon->carry.waits[i].unique,
-			daemon->carry.waits[i].since_ns & CARRY_ON_FILE ? ENOLCK : EINTR);
+			daemon->carry.waits[i].since_ns & CARRY_ON_FILE
+				? lock_abandon(daemon, daemon->carry.waits[i].unique)
+				: EINTR);
 		carry_wait_remove(&daemon->carry, (uint32_t)i);
 	}
 }

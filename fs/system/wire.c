@@ -2,6 +2,7 @@
 #include "wire.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/fuse.h>
 #include <string.h>
 #include <sys/uio.h>
@@ -68,11 +69,23 @@ static bool is_named(uint32_t opcode)
 	}
 }
 
+/* Reads the body of SETLK. An unlock needs no name of a user, so it never waits for one. */
+static void lock_read(const struct fuse_lk_in *in, struct wire *wire)
+{
+	wire->fh = in->fh;
+	wire->owner = in->owner;
+	if (in->lk.type == F_UNLCK && in->lk.start == 0 && in->lk.end >= INT64_MAX - 1) {
+		wire->kind = in->lk_flags & FUSE_LK_FLOCK ? WIRE_UNFLOCK : WIRE_UNLOCK;
+		wire->named = false;
+	}
+}
+
 bool wire_read(const void *data, size_t len, struct wire *wire)
 {
 	struct fuse_in_header header;
 	struct fuse_release_in release;
 	struct fuse_flush_in flush;
+	struct fuse_lk_in lock;
 	struct fuse_poll_in poll;
 	struct fuse_interrupt_in interrupt;
 
@@ -93,6 +106,8 @@ bool wire_read(const void *data, size_t len, struct wire *wire)
 		wire->fh = flush.fh;
 		wire->owner = flush.lock_owner;
 	}
+	if (wire->kind == WIRE_LOCK && body(data, len, &lock, sizeof(lock)))
+		lock_read(&lock, wire);
 	if (wire->kind == WIRE_POLL && body(data, len, &poll, sizeof(poll))) {
 		wire->fh = poll.fh;
 		wire->poll = poll.kh;

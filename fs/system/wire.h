@@ -21,7 +21,9 @@ enum wire_kind {
 	WIRE_INIT,
 	WIRE_OPEN,
 	WIRE_WRITE,
-	WIRE_LOCK, /* or unlock */
+	WIRE_LOCK,
+	WIRE_UNFLOCK, /* flock(2) with LOCK_UN */
+	WIRE_UNLOCK,  /* fcntl(2) with F_UNLCK for the whole file */
 	WIRE_FLUSH,
 	WIRE_RELEASE,
 	WIRE_POLL,
@@ -35,8 +37,8 @@ struct wire {
 	uint32_t uid;         /* of the user who asks */
 	bool named;           /* what it does may be labelled with the name of its user */
 	uint64_t interrupted; /* of INTERRUPT: the number of the request that is to end; else 0 */
-	uint64_t fh;          /* of FLUSH, RELEASE and POLL */
-	uint64_t owner;       /* of FLUSH: the owner whose locks end */
+	uint64_t fh;          /* of SETLK, FLUSH, RELEASE and POLL */
+	uint64_t owner;       /* of SETLK and FLUSH: the owner of the locks */
 	uint64_t poll;        /* of POLL: the kernel's number for who sleeps */
 };
 
