@@ -86,6 +86,18 @@ if [ -d "$M/files" ]; then
 	exec 8>"$F/open"; echo gone >&8; rm "$F/open"; exec 8>&-             # forget
 	exec 8>"$F/nameless"; echo gone >&8; rm "$F/nameless"                # still open when the machine dies
 	echo $$ >"$M/run/d/pid"; ln -s x "$M/run/link"
+	# Locks on files: released, converted, denied, broken, and unlocked after the break.
+	break_path() { rm "$L/$1@token=$(grep -o '"token":[0-9]*' "$M/status/$1.json" | sed 's/.*://;q')"; }
+	exec 7>"$F/fenced"; flock -s 7; flock 7; no flock -n "$F/fenced" true; flock -u 7
+	flock 7; break_path files%2Ffenced; flock -u 7
+	# These are fenced, held (renamed, removed, under an odd name, outside the tree) and frozen when the machine dies.
+	flock 7; break_path files%2Ffenced
+	exec 6<"$F/a name ä %2F" 5>"$M/run/old.lock" 4<"$M/status.json"; flock -s 6; flock 5; flock 4; flock 8
+	mv "$M/run/old.lock" "$M/run/d/new.lock"
+	python3 -c 'import fcntl, signal, sys
+with open(sys.argv[1], "r+") as f: fcntl.lockf(f, fcntl.LOCK_SH); fcntl.lockf(f, fcntl.LOCK_EX); signal.pause()' "$F/d/file" & jobs_+=($!)
+	until grep -q exclusive "$M/status/files%2Fd%2Ffile.json"; do kill -0 $!; sleep 0.05; done
+	echo 720h >"$M/freezes/files%2Flarge"; echo 720h >"$M/freezes/run%2Fabsent.lock"
 	sleep 1.2 # until the writes are logged
 	(cd "$F" && find . -mindepth 1 -printf '%P\n' | sort | while IFS= read -r name; do
 		echo "file $(state_of "$name") $name"
@@ -145,7 +157,7 @@ for lock in status["locks"]:
     for h in lock["holders"]:
         if h["kind"] == "lease":
             print("lease", lock["name"], h["owner"], h["uid"], h["token"], h["ttl_ms"], h["renewals"])
-tokens = sorted({h["token"] for l in status["locks"] for h in l["holders"] if h["kind"] == "open"})
+tokens = sorted({h["token"] for l in status["locks"] for h in l["holders"] if h["kind"] != "lease"})
 for token in tokens: print("open", token)
 for f in status["freezes"]: print("freeze", f["name"], f["owner"], f["uid"], f["ttl_ms"])
 lines = [json.loads(l) for f in sorted(glob.glob(t + "/state/log.*")) for l in open(f)]

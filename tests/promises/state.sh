@@ -75,7 +75,7 @@ kept() {
 			is "$1: its 30 days" yes "$( ((left > ttl - 600000 && left <= ttl)) && echo yes || echo "$left")"
 			;;
 		freeze) # NAME OWNER UID TTL
-			line=$(cat "$M/freezes/$name" 2>&1)
+			line=$(cat "$M/freezes/${name//\//%2F}" 2>&1)
 			is "$1: freeze $name" "$name $owner $uid $token" \
 				"$(member "$line" name) $(member "$line" owner) $(member "$line" uid) $(member "$line" ttl_ms)"
 			left=$(member "$line" remaining_ms)
@@ -145,9 +145,15 @@ while read -r kind name owner uid _; do
 		fi
 		rm "$M/leases/$name@owner=$owner"
 		is "lease $name can be released" 0 $? ;;
-	freeze) [ "$name" = @all ] || { rm "$M/freezes/$name"; is "freeze $name can be lifted" 0 $?; } ;;
+	freeze)
+		[[ $name != */* ]] || { flock -n "$M/$name" true; is "$name is frozen" 1 $?; }
+		[ "$name" = @all ] || { rm "$M/freezes/${name//\//%2F}"; is "freeze $name can be lifted" 0 $?; } ;;
 	esac
 done <"$T/expected"
+while IFS= read -r file; do
+	(flock -n 9 && echo >&9) 9>>"$file"
+	is "${file#"$M/"} is neither locked nor fenced" 0 $?
+done < <(find "$M/files" -type f)
 is "nothing is left" '"locks":[],"freezes":[]' "$(grep -o '"locks":.*"freezes":\[[^]]*\]' "$M/status.json")"
 
 echo "$passed passed, $failed failed"
