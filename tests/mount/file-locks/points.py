@@ -1,0 +1,127 @@
+"""Stories in which the server crashes at each append, request and reply. See ../dying.c."""
+import itertools
+import os
+from signal import SIGUSR1, SIGUSR2
+
+import twin
+from harness import KINDS, Process, T, at, events, force, holders, main, overview, read, same, shell, story, until
+
+POINTS = ("a b", "a h", "a a", "r b", "r a", "q b")
+
+
+def crashes():
+    return overview()["daemon"]["restarts"]
+
+
+def disarm():
+    """Cancels the planned crash. Returns false if it has not happened."""
+    happened = read(T + "/dying").split()[2] == "00000"
+    shell("dying x b 0")
+    return happened
+
+
+@story(*POINTS)
+def counting(path, point):
+    processes, before = [Process(path) for _ in KINDS], crashes()
+    shell(f"dying {point} 1 {7 if point[0] == 'a' else 15}")
+    for process, lock in zip(processes, KINDS):
+        process.start(f"count({lock}, {at(path)!r}, {T + '/inside'!r}, 6)")
+    signals = itertools.cycle([SIGUSR1, SIGUSR2])
+    until(lambda: all([process.signal(next(signals)).has_result() for process in processes]))
+    for process in processes:
+        process.gets()
+    disarm()
+    assert crashes() > before
+    same("18", read(path))
+    lines = events(path, "acquire", "convert", "release", "auto-prune")
+    same(["acquire", "convert", "release"] * 18, [line["event"].replace("auto-prune", "release") for line in lines])
+    same(18, len({line["token"] for line in lines}))
+
+
+def steps(a, b, lock):
+    """One request of each sort, with its result."""
+    a.does(f"{lock}(SH | NB)").does(f"{lock}(EX)")
+    b.does(f"{lock}(EX | NB)", "EAGAIN").start(f"{lock}(EX)").sleeps()
+    a.does(f"{lock}(UN)")
+    b.gets().does("close(9)")
+
+
+@story(*POINTS)
+def each_point(path, point):
+    """LOKT_POINTS=1 tries each kind of lock at each point. Otherwise the kinds take turns."""
+    a, b = Process(path), Process(None)
+    rounds = 0
+    for number in itertools.count(1):
+        for lock in KINDS if "LOKT_POINTS" in os.environ else [KINDS[(number + POINTS.index(point)) % 3]]:
+            b.opens(9, path)
+            shell(f"dying {point} {number}")
+            steps(a, b, lock)
+            os.statvfs(at(path))  # close(2) does not wait for the server
+            happened = disarm()
+            rounds += 1
+            same(([], 2 * rounds), (holders(path), len(events(path, "acquire"))), f"{lock} at {number}")
+        if not happened:
+            break
+    assert number > 3
+
+
+@story("a b", "a h", "a a")
+def fence(path, point):
+    a, b = Process(path, "flock(EX)"), Process(path).waits("posix(EX)")
+    shell(f"dying {point} 1")
+    force(path)
+    b.gets()
+    a.does("write()", "EIO")
+    assert disarm()
+    shell(f"dying {point} 1")
+    a.does("flock(UN)").does("write()")
+    assert disarm()
+    same(["force-break", "unfence"], [line["event"] for line in events(path, "force-break", "unfence")])
+
+
+@story(("flock",), ("posix",), ("ofd",))
+def as_linux(path, kinds):
+    shell("dying x a 5 19")
+    twin.compare(path, kinds, int(os.environ.get("LOKT_SEED", 2)), int(os.environ.get("LOKT_STEPS", 100)))
+    disarm()
+
+
+@story(*KINDS)
+def no_resend(path, lock):
+    """A call may fail, but then it has changed nothing. Programs do not check whether an unlock or a close failed."""
+    shell("remount no_resend")
+    a = Process(None)
+    for point, release in itertools.product(("a b", "a a"), (f"{lock}(UN)", "close(9)")):
+        a.ask("close(9)")
+        a.opens(9, path)
+        shell(f"dying {point} 1")
+        result = a.ask(f"{lock}(EX)")
+        assert disarm()
+        same({"OK": [a.pid], "ENOLCK": []}[result], holders(path), f"{result} at {point}")
+        a.does(f"{lock}(EX)")
+        shell(f"dying {point} 1")
+        a.does(release).ask("os.statvfs(os.environ['T'] + '/m')")
+        until(lambda: read(T + "/dying").split()[2] == "00000")
+        same([], holders(path), f"{release} at {point}")
+
+
+@story()
+def no_resend_repeats_no_release(path):
+    """The server crashes in a batch in which it has answered a close, and then a lock of the same owner."""
+    shell("remount no_resend")
+    a = Process(path)
+    for _ in range(int(os.environ.get("LOKT_STEPS", 10))):
+        # Both requests share a batch if the client preempts the server.
+        server = overview()["daemon"]["pid"]
+        for pid in a.pid, server:
+            os.sched_setaffinity(pid, [min(os.sched_getaffinity(0))])
+        os.setpriority(os.PRIO_PROCESS, server, min(19, os.nice(0) + 3))
+        a.does("posix(UN)")
+        os.statvfs(at(path))
+        shell("dying r a 2")
+        result = a.ask("close(os.dup(9)) or posix(EX)")
+        until(lambda: read(T + "/dying").split()[2] == "00000")
+        same({"OK": [a.pid], "ENOLCK": []}[result], holders(path))
+
+
+main()
