@@ -73,7 +73,7 @@ lokt_exe = executable('lokt', commit_h,
   'tools/process.c', 'tools/reasons.c', 'tools/refusal.c', 'tools/renew.c', 'tools/request.c',
   'tools/seal.c', 'tools/status.c', 'tools/statusline.c', 'tools/supervise.c', 'tools/table.c',
   'tools/timed_call.c', 'tools/unlock.c', 'tools/user.c', 'tools/verify.c', 'tools/why.c',
-  'tools/word.c',
+  'tools/word.c', 'tools/clues.c', 'tools/lockfile.c', 'tools/spelling.c', 'tools/target.c',
   'tools/doctor/daemon.c', 'tools/doctor/doctor.c', 'tools/doctor/hidden.c', 'tools/doctor/log.c',
   'tools/doctor/machine.c', 'tools/doctor/mounted.c', 'tools/doctor/people.c',
   'tools/doctor/rights.c', 'tools/doctor/settings.c', 'tools/doctor/state.c',
@@ -135,13 +135,13 @@ foreach name : ['busy', 'mosaic', 'mosaic-private', 'mosaic-scale', 'mosaic-scen
   mount_build += {name: 'once'}
 endforeach
 foreach name : ['audit-command', 'command-line', 'doctor', 'exits', 'flags', 'freeze-command', 'guard', 'lock-command',
-    'mosaic-corrupt', 'mosaic-hostile', 'mosaic-modes', 'prime', 'renew-command', 'settings', 'status-command',
+    'mosaic-corrupt', 'mosaic-hostile', 'mosaic-modes', 'paths-command', 'prime', 'renew-command', 'settings', 'status-command',
     'top', 'why-command']
   mount_build += {name: 'checked'}
 endforeach
 foreach name : ['audit-command', 'doctor', 'flags', 'freeze-command', 'guard', 'lock-command',
     'mosaic', 'mosaic-corrupt', 'mosaic-hostile', 'mosaic-modes', 'mosaic-private',
-    'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'prime', 'renew-command', 'status-command',
+    'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'paths-command', 'prime', 'renew-command', 'status-command',
     'top', 'why-command']
   test(name, find_program('bash'), args: files('tests/mount' / name + '.sh'),
     suite: ['mount', mount_build.get(name, 'both')],

@@ -13,6 +13,7 @@
 #include "lease.h"
 #include "output.h"
 #include "process.h"
+#include "reasons.h"
 
 /* Adds a line: `does` as it is, the command from the format. */
 static void advice_add(struct advice *advice, const char *does, const char *format, ...)
@@ -104,7 +105,7 @@ static void release_advise(
 		"lokt unlock %s --force", name);
 }
 
-static void thaw_advise(struct advice *advice, const cJSON *status, bool owner)
+static void thaw_advise(struct advice *advice, const cJSON *status, const char *name, bool owner)
 {
 	const cJSON *freeze = json_object(status, "freeze");
 
@@ -116,7 +117,7 @@ static void thaw_advise(struct advice *advice, const cJSON *status, bool owner)
 		advice_add(advice,
 			is_caller(freeze) ? "lifts your freeze"
 					  : "for an admin: lifts another user's freeze",
-			"lokt unfreeze %s", json_text(freeze, "name"));
+			"lokt unfreeze %s", json_is(freeze, "name", "@all") ? "@all" : name);
 }
 
 void advice_find(struct advice *advice, const cJSON *status, const char *label, bool owner)
@@ -143,5 +144,73 @@ void advice_find(struct advice *advice, const cJSON *status, const char *label, 
 		return;
 	advice_add(advice, "follows its events", "lokt audit --tail --name %s", name);
 	release_advise(advice, status, name, label, owner);
-	thaw_advise(advice, status, owner);
+	thaw_advise(advice, status, name, owner);
+}
+
+/* Offers to remove a stale file. rmdir(1) fails if a folder has got other files meanwhile. */
+static void remove_advise(struct advice *advice, const struct reasons *reasons, const char *word)
+{
+	const cJSON *file = json_object(reasons->status, "file");
+	const char *does = "removes the stale lock";
+	char inner[SPELLING_WORD];
+
+	spelling_quote(inner, reasons->lockfile.clues.inner);
+	if (!is_caller(file) && !reasons->owner)
+		snprintf(
+			advice->ask, sizeof(advice->ask), "ask its owner or an admin to remove it");
+	else if (*inner)
+		advice_add(advice, does, "rm %s/%s && rmdir %s", word, inner, word);
+	else
+		advice_add(advice, does, "%s %s", json_is(file, "type", "folder") ? "rmdir" : "rm",
+			word);
+}
+
+static void flock_advise(struct advice *advice, const cJSON *status, const char *word)
+{
+	const cJSON *holder = json_object(status, "holder"), *file = json_object(status, "file");
+	const bool queued = json_object(status, "freeze") || json_count(status, "waiters") > 0;
+
+	if (file && !json_is(file, "type", "file"))
+		return;
+	if (json_is(holder, "mode", "shared") && !queued)
+		advice_add(
+			advice, "shares it with its holders at once", "flock -s %s COMMAND", word);
+	advice_add(advice,
+		holder || queued ? "waits for its turn; -w SECONDS limits the wait"
+				 : "locks it and runs the command",
+		"flock %s COMMAND", word);
+}
+
+static void break_advise(struct advice *advice, const cJSON *holder, const char *word, bool owner)
+{
+	if (!is_caller(holder))
+		ask_advise(advice, holder, "to release it");
+	if (is_caller(holder) || owner)
+		advice_add(advice,
+			is_caller(holder)
+				? "force-releases it, if the holder is stuck"
+				: "for an admin: force-releases it, if the holder is stuck",
+			"lokt unlock %s --force", word);
+}
+
+void advice_find_file(struct advice *advice, const struct reasons *reasons, const char *path)
+{
+	const cJSON *status = reasons->status, *holder = json_object(status, "holder");
+	const cJSON *removed = cJSON_GetObjectItemCaseSensitive(status, "removed");
+	const cJSON *former = json_object(cJSON_GetArrayItem(removed, 0), "holder");
+	char word[SPELLING_WORD];
+
+	*advice = (struct advice){0};
+	spelling_quote(word, path);
+	if (reasons->lockfile.use == USE_STALE)
+		remove_advise(advice, reasons, word);
+	else if (lockfile_blocks(&reasons->lockfile))
+		snprintf(advice->ask, sizeof(advice->ask),
+			"leave it in place while its program may be running");
+	else if (!former) /* a new lock would not wait for that holder */
+		flock_advise(advice, status, word);
+	advice_add(advice, "follows its events", "lokt audit --tail --name %s", word);
+	if (holder || former)
+		break_advise(advice, holder ? holder : former, word, reasons->owner);
+	thaw_advise(advice, status, word, reasons->owner);
 }

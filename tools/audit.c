@@ -16,11 +16,12 @@
 #include "name.h"
 #include "output.h"
 #include "refusal.h"
+#include "target.h"
 #include "verify.h"
 
 struct audit {
-	struct mount mount;
-	const char *name;         /* NULL: all */
+	struct target target;
+	const char *name;         /* as it was typed; NULL: all */
 	char since[MOMENT_STAMP]; /* skips events with a smaller `ts`; "": skips none */
 	bool tail, json, colour;
 	bool verify;      /* check it in place of printing it */
@@ -36,12 +37,6 @@ static bool since_parse(struct audit *audit, const char *text)
 		return false;
 	moment_stamp(audit->since, ms);
 	return true;
-}
-
-/* Returns true for the path of a file in run/ or files/. */
-static bool is_path(const char *name)
-{
-	return strncmp(name, "run/", 4) == 0 || strncmp(name, "files/", 6) == 0;
 }
 
 /* Takes what is no flag: nothing, or `verify [FILE]`. False, having said why, if it does not fit. */
@@ -70,13 +65,13 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 		{"tail", FLAG_ON, &audit->tail, NULL, "print new events as they happen"},
 		{"since", FLAG_TEXT, &since, "WHEN",
 			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15:12Z"},
-		{"name", FLAG_TEXT, &audit->name, "NAME",
-			"only of this lock or file, such as run/x.pid"},
+		{"name", FLAG_TEXT, &audit->name, "LOCK",
+			"only of this name or path, such as run/x.pid"},
 		{"json", FLAG_ON, &audit->json, NULL, "print the log's own lines"},
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {"audit",
-		"[--tail] [--since WHEN] [--name NAME] [--json]\n"
+		"[--tail] [--since WHEN] [--name LOCK] [--json]\n"
 		"       lokt audit verify [FILE] [--json]",
 		"Prints the events in the log. --tail prints new ones as they happen; with\n"
 		"--since it begins with those since that time.\n\n"
@@ -93,10 +88,20 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 			"--since takes a time like 10m ago, yesterday, 18:00 or "
 			"2026-01-28T20:15:12Z, not '%s'",
 			since);
-	else if (audit_operands(audit, &args) &&
-		(!audit->name || is_path(audit->name) || name_accept(audit->name)))
-		*code = !audit->file && mount_find(&audit->mount, where) < 0 ? CODE_ERROR : CODE_OK;
+	else if (!audit_operands(audit, &args))
+		return false;
+	else if (audit->name)
+		*code = target_find(&audit->target, audit->name, name_accept, where);
+	else
+		*code = !audit->file && mount_find(&audit->target.mount, where) < 0 ? CODE_ERROR
+										    : CODE_OK;
 	return *code == CODE_OK;
+}
+
+static bool is_about(const cJSON *event, const struct target *target)
+{
+	return event_concerns(event, target->name) ||
+		(*target->link && event_concerns(event, target->link));
 }
 
 static void line_print(const struct audit *audit, const char *line, size_t len)
@@ -108,7 +113,7 @@ static void line_print(const struct audit *audit, const char *line, size_t len)
 	if (!event) {
 		say("a line of the log is not JSON");
 	} else if ((*ts && strcmp(ts, audit->since) < 0) ||
-		(audit->name && !event_concerns(event, audit->name))) {
+		(audit->name && !is_about(event, &audit->target))) {
 		/* not asked for */
 	} else if (audit->json) {
 		fwrite(line, 1, len, stdout);
@@ -150,14 +155,15 @@ int audit_main(int argc, char **argv)
 	if (!audit_parse(&audit, argc, argv, &code))
 		return code;
 	if (audit.verify)
-		return output_end(verify_log(&audit.mount, audit.file, audit.json));
-	err = mount_path(&audit.mount, "", audit.tail ? "audit" : "audit.jsonl", path);
+		return output_end(verify_log(&audit.target.mount, audit.file, audit.json));
+	err = mount_path(&audit.target.mount, "", audit.tail ? "audit" : "audit.jsonl", path);
 	fd = err ? -1 : open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
-		return refusal_say(&audit.mount, DEED_READ, "audit", err ? err : errno, 0);
+		return refusal_say(&audit.target.mount, DEED_READ, "audit", err ? err : errno, 0);
 	if (audit.tail && !*audit.since)
 		lseek(fd, 0, SEEK_END);
 	err = audit_follow(&audit, fd);
 	close(fd);
-	return err ? refusal_say(&audit.mount, DEED_READ, "audit", err, 0) : output_end(CODE_OK);
+	return err ? refusal_say(&audit.target.mount, DEED_READ, "audit", err, 0)
+		   : output_end(CODE_OK);
 }

@@ -9,14 +9,24 @@
 #include "duration.h"
 #include "json.h"
 #include "refusal.h"
+#include "spelling.h"
 #include "user.h"
+
+bool event_has_path(const cJSON *event, const char *key, const char *name)
+{
+	char path[PATH_MAX], lock[SPELLING_ROOM];
+	const char *text = json_text(event, key);
+
+	return *text && spelling_read(path, text) && spelling_of_lock(lock, path) &&
+		strcmp(lock, name) == 0;
+}
 
 bool event_concerns(const cJSON *event, const char *name)
 {
 	const cJSON *item;
 
-	if (json_is(event, "name", name) || json_is(event, "path", name) ||
-		json_is(event, "to", name))
+	if (json_is(event, "name", name) || event_has_path(event, "path", name) ||
+		event_has_path(event, "to", name))
 		return true;
 	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(event, "names"))
 	{
@@ -57,7 +67,7 @@ static void names_add(char *out, const cJSON *event)
 	if (*names)
 		out_add(out, "%-16s", names);
 	if (*json_text(event, "path"))
-		out_add(out, "%.256s", json_text(event, "path"));
+		out_add(out, "%-16.256s", json_text(event, "path"));
 	if (*json_text(event, "to"))
 		out_add(out, "to %.256s", json_text(event, "to"));
 }
@@ -107,10 +117,12 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	number_add(out, event, "by_pid", "by pid");
 	if (json_int(event, "count", 1) != 1)
 		number_add(out, event, "count", "times");
-	if (json_is(event, "mode", "shared"))
+	if (json_is(event, "event", "convert"))
+		out_add(out, "to %s", json_is(event, "mode", "shared") ? "shared" : "exclusive");
+	else if (json_is(event, "mode", "shared"))
 		out_add(out, "shared");
-	if (json_is(event, "kind", "lease"))
-		out_add(out, "lease");
+	if (json_is(event, "kind", "lease") || holder_call(event))
+		out_add(out, "%s", json_text(event, "kind"));
 	if (cycle_spell(cycle, event))
 		out_add(out, "%s", cycle);
 	if (*json_text(event, "detail"))
@@ -125,6 +137,8 @@ const char *event_colour(const char *kind)
 		{"acquire", "\033[32m"},
 		{"release", "\033[2m"},
 		{"renew", "\033[36m"},
+		{"convert", "\033[36m"},
+		{"unfence", "\033[2m"},
 		{"deny", "\033[33m"},
 		{"stale-break", "\033[31m"},
 		{"auto-prune", "\033[31m"},

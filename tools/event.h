@@ -11,6 +11,9 @@
 /* Whether the event is about the lock `name`, alone or in a group. */
 bool event_concerns(const cJSON *event, const char *name);
 
+/* Whether the member `key` is the path of the file whose lock is `name`. */
+bool event_has_path(const cJSON *event, const char *key, const char *name);
+
 /* Whether such an event ends a hold. */
 bool event_ends(const char *kind);
 

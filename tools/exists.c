@@ -11,6 +11,7 @@
 #include "name.h"
 #include "output.h"
 #include "refusal.h"
+#include "target.h"
 
 int exists_main(int argc, char **argv)
 {
@@ -20,25 +21,27 @@ int exists_main(int argc, char **argv)
 		{"json", FLAG_ON, &json, NULL, "print the answer as JSON"},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"exists", "NAME [--json]",
-		"Exits with 0 if NAME is held, with 3 if it is not. Prints nothing.\n", flags,
-		sizeof(flags) / sizeof(flags[0])};
-	struct mount mount;
+	struct args args = {"exists", "NAME|PATH [--json]",
+		"Exits with 0 if the lock is held, with 3 if it is not. Prints "
+		"nothing.\n" TARGET_HELP,
+		flags, sizeof(flags) / sizeof(flags[0])};
+	struct target target;
 	cJSON *status;
 	int code;
 
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
-	code = name_settle(&args, name_accept, &mount, where);
+	code = target_settle(&target, &args, name_accept, where);
 	if (code != CODE_OK)
 		return code;
-	status = mount_status(&mount, args.operands[0]);
+	status = mount_status(&target.mount, target.name);
 	if (!status)
-		return refusal_say(&mount, DEED_READ, args.operands[0], errno, 0);
+		return refusal_say(&target.mount, DEED_READ, target.name, errno, 0);
 	held = json_is(status, "state", "held");
-	if (json)
-		printf("{\"name\":\"%s\",\"exists\":%s}\n", args.operands[0],
-			held ? "true" : "false");
+	if (json) {
+		json_begin("name", target.name);
+		printf(",\"exists\":%s}\n", held ? "true" : "false");
+	}
 	cJSON_Delete(status);
 	return output_end(held ? CODE_OK : CODE_NOT_FOUND);
 }

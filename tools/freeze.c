@@ -19,6 +19,7 @@
 #include "name.h"
 #include "output.h"
 #include "refusal.h"
+#include "target.h"
 
 #define EVERYTHING "@all"
 #define REASON_MAX 127 /* bytes that the mount takes */
@@ -33,7 +34,7 @@ static int reason_write(
 	const struct mount *mount, const char *name, int64_t ttl_ms, const char *reason)
 {
 	char path[PATH_MAX], ttl[32], text[REASON_MAX + 32];
-	int err = mount_path(mount, "freezes", name, path), fd, len;
+	int err = mount_entry(mount, "freezes", name, "", path), fd, len;
 
 	if (err)
 		return err;
@@ -59,7 +60,7 @@ int freeze_write(const struct mount *mount, const char *name, int64_t ttl_ms)
 int freeze_lift(const struct mount *mount, const char *name)
 {
 	char path[PATH_MAX];
-	int err = mount_path(mount, "freezes", name, path);
+	int err = mount_entry(mount, "freezes", name, "", path);
 
 	return err == 0 && unlink(path) < 0 ? errno : err;
 }
@@ -90,7 +91,7 @@ static bool until_parse(const struct args *args, const char *text, int64_t *ttl_
 static void freeze_report(const struct mount *mount, const char *name, bool as_json, bool until)
 {
 	char path[PATH_MAX], text[DURATION_TEXT], end[MOMENT_TEXT];
-	int err = mount_path(mount, "freezes", name, path);
+	int err = mount_entry(mount, "freezes", name, "", path);
 	cJSON *freeze = err || as_json ? NULL : json_read(path);
 	int64_t left = json_int(freeze, "remaining_ms", 0);
 
@@ -126,12 +127,12 @@ int freeze_main(int argc, char **argv)
 		{"json", FLAG_ON, &json, NULL, "print the freeze as JSON"},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"freeze", "NAME [DUR | --until TIME] [--reason TEXT] [--json]",
+	struct args args = {"freeze", "NAME|PATH [DUR | --until TIME] [--reason TEXT] [--json]",
 		"Denies every new hold on NAME until DUR has passed or lokt unfreeze lifts\n"
 		"the freeze. Present holders keep theirs. Freezing again changes the time.\n"
-		"The NAME @all freezes the whole mount.\n",
+		"The NAME @all freezes the whole mount.\n" TARGET_HELP,
 		flags, sizeof(flags) / sizeof(flags[0])};
-	struct mount mount;
+	struct target target;
 	int code, err;
 
 	if (!args_parse(&args, argc, argv, &code))
@@ -144,14 +145,14 @@ int freeze_main(int argc, char **argv)
 		return CODE_USAGE;
 	if (strlen(reason) > REASON_MAX)
 		return args_refuse(&args, "--reason takes up to %d bytes", REASON_MAX);
-	code = name_settle(&args, freeze_name_check, &mount, where);
+	code = target_settle(&target, &args, freeze_name_check, where);
 	if (code != CODE_OK)
 		return code;
-	err = reason_write(&mount, args.operands[0], ttl_ms, reason);
+	err = reason_write(&target.mount, target.name, ttl_ms, reason);
 	if (err)
-		return freeze_refuse(&mount, args.operands[0], err);
-	freeze_report(&mount, args.operands[0], json, until);
-	if (strcmp(args.operands[0], "all") == 0)
+		return freeze_refuse(&target.mount, target.name, err);
+	freeze_report(&target.mount, target.name, json, until);
+	if (strcmp(target.name, "all") == 0)
 		say("only the lock named all is frozen; to freeze the whole mount: lokt "
 		    "freeze " EVERYTHING);
 	return CODE_OK;
@@ -174,6 +175,17 @@ static void unfreeze_report(const struct mount *mount, const char *name, bool li
 	cJSON_Delete(status);
 }
 
+/* Lifts the freeze. A path may have been frozen before it became a symbolic link. */
+static int target_thaw(struct target *target)
+{
+	int err = freeze_lift(&target->mount, target->name);
+
+	if (err != ENOENT || !*target->link)
+		return err;
+	strcpy(target->name, target->link);
+	return freeze_lift(&target->mount, target->name);
+}
+
 int unfreeze_main(int argc, char **argv)
 {
 	const char *where = NULL;
@@ -182,29 +194,31 @@ int unfreeze_main(int argc, char **argv)
 		{"json", FLAG_ON, &json, NULL, "print the result as JSON"},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"unfreeze", "NAME [--json]",
+	struct args args = {"unfreeze", "NAME|PATH [--json]",
 		"Lifts the freeze of NAME, or with @all that of the whole mount. Exits with 3\n"
-		"if it is not frozen.\n",
+		"if it is not frozen.\n" TARGET_HELP,
 		flags, sizeof(flags) / sizeof(flags[0])};
-	struct mount mount;
+	struct target target;
 	int code, err;
 
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
-	code = name_settle(&args, freeze_name_check, &mount, where);
+	code = target_settle(&target, &args, freeze_name_check, where);
 	if (code != CODE_OK)
 		return code;
-	err = freeze_lift(&mount, args.operands[0]);
+	err = target_thaw(&target);
 	if (err == EPERM || err == EACCES) {
 		say("%s is not yours to unfreeze; only the user who froze it, its holder, the "
 		    "mount's owner or an admin can",
-			freeze_what(args.operands[0]));
+			freeze_what(target.name));
 		return CODE_NOT_YOURS;
 	}
 	if (err && err != ENOENT)
-		return refusal_say(&mount, DEED_FREEZE, args.operands[0], err, 0);
-	unfreeze_report(&mount, args.operands[0], err == 0);
-	if (err == 0 && json)
-		printf("{\"unfrozen\":\"%s\"}\n", args.operands[0]);
+		return refusal_say(&target.mount, DEED_FREEZE, target.name, err, 0);
+	unfreeze_report(&target.mount, target.name, err == 0);
+	if (err == 0 && json) {
+		json_begin("unfrozen", target.name);
+		puts("}");
+	}
 	return err == 0 ? CODE_OK : CODE_NOT_FOUND;
 }

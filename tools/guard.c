@@ -18,6 +18,7 @@
 #include "refusal.h"
 #include "request.h"
 #include "supervise.h"
+#include "target.h"
 
 struct guard {
 	struct mount mount;
@@ -43,13 +44,15 @@ static int on_lost_parse(const struct args *args, const char *text, enum on_lost
 }
 
 /* What the flags and operands must be to one another. */
-static int guard_check(struct guard *guard, const struct args *args)
+static int guard_check(struct guard *guard, const struct args *args, const char *where)
 {
 	struct request *request = &guard->request;
 	uint64_t ms;
 
 	if (args->noperands == 0)
 		return args_refuse(args, "missing NAME and COMMAND");
+	if (target_redirect("guard", args->operands[0], where))
+		return CODE_USAGE;
 	if (args->noperands > 1 && request->thaw &&
 		duration_parse(args->operands[0], strlen(args->operands[0]), &ms) == OK)
 		return args_refuse(args, "--wait takes no value; to limit the wait use -w %s",
@@ -112,7 +115,7 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 		return false;
 	*code = on_lost_parse(&args, on_lost, &guard->on_lost);
 	if (*code == CODE_OK)
-		*code = guard_check(guard, &args);
+		*code = guard_check(guard, &args, mount);
 	if (*code == CODE_OK && !label_choose(&args, owner, guard->label))
 		*code = CODE_USAGE;
 	if (*code == CODE_OK && mount_find(&guard->mount, mount) < 0)

@@ -139,10 +139,10 @@ void hold_drop(struct hold *hold)
 
 int hold_break(const struct mount *mount, const char *name, uint64_t token)
 {
-	char file[NAME_MAX + 1], path[PATH_MAX];
+	char suffix[32], path[PATH_MAX];
 	int err;
 
-	snprintf(file, sizeof(file), "%s@token=%" PRIu64, name, token);
-	err = mount_path(mount, "locks", file, path);
+	snprintf(suffix, sizeof(suffix), "@token=%" PRIu64, token);
+	err = mount_entry(mount, "locks", name, suffix, path);
 	return err == 0 && unlink(path) < 0 ? errno : err;
 }

@@ -10,12 +10,61 @@
 #include <unistd.h>
 
 #include "output.h"
+#include "spelling.h"
+
+/* Whether a string is the path of a file in run/ or files/. */
+static bool is_path(const cJSON *item)
+{
+	return cJSON_IsString(item) && item->string && spelling_is_path(item->valuestring) &&
+		(strcmp(item->string, "name") == 0 || strcmp(item->string, "path") == 0 ||
+			strcmp(item->string, "to") == 0);
+}
+
+static void path_spell(cJSON *item)
+{
+	char *spelt = malloc(3 * strlen(item->valuestring) + 1);
+
+	if (!spelt)
+		return;
+	spelling_make(spelt, item->valuestring);
+	cJSON_SetValuestring(item, spelt);
+	free(spelt);
+}
+
+/* In a path the mount writes \u00ff for the byte 0xff, which cJSON would read as a character of two bytes. Puts such
+ * bytes themselves into the text. */
+static void bytes_restore(char *text)
+{
+	static const char *const keys[] = {"\"name\":\"", "\"path\":\"", "\"to\":\""};
+	const char *from = text, *value = NULL; /* where the path begins that is being copied */
+
+	while (*from) {
+		if (*from == '"' && (!value || from >= value)) {
+			value = NULL;
+			for (size_t i = 0; i < sizeof(keys) / sizeof(*keys); i++)
+				if (strncmp(from, keys[i], strlen(keys[i])) == 0)
+					value = from + strlen(keys[i]);
+		}
+		if (value && strncmp(from, "\\u00", 4) == 0 && from[4] >= '8' &&
+			isxdigit((unsigned char)from[4]) && isxdigit((unsigned char)from[5])) {
+			*text++ = (char)strtol((char[]){from[4], from[5], '\0'}, NULL, 16);
+			from += 6;
+			continue;
+		}
+		if (*from == '\\' && from[1])
+			*text++ = *from++;
+		*text++ = *from++;
+	}
+	*text = '\0';
+}
 
 static void tree_clean(cJSON *item)
 {
 	for (; item; item = item->next) {
 		if (item->string)
 			text_clean(item->string);
+		if (is_path(item))
+			path_spell(item);
 		if (cJSON_IsString(item))
 			text_clean(item->valuestring);
 		tree_clean(item->child);
@@ -24,8 +73,13 @@ static void tree_clean(cJSON *item)
 
 cJSON *json_parse(const char *text)
 {
-	cJSON *object = cJSON_ParseWithOpts(text, NULL, true);
+	char *copy = strstr(text, "\\u00") ? strdup(text) : NULL;
+	cJSON *object;
 
+	if (copy)
+		bytes_restore(copy);
+	object = cJSON_ParseWithOpts(copy ? copy : text, NULL, true);
+	free(copy);
 	if (object && !cJSON_IsObject(object)) {
 		cJSON_Delete(object);
 		return NULL;
@@ -102,6 +156,11 @@ bool json_is(const cJSON *object, const char *key, const char *text)
 	return strcmp(json_text(object, key), text) == 0;
 }
 
+bool json_true(const cJSON *object, const char *key)
+{
+	return cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(object, key));
+}
+
 int json_count(const cJSON *object, const char *key)
 {
 	return cJSON_GetArraySize(cJSON_GetObjectItemCaseSensitive(object, key));
@@ -161,4 +220,12 @@ bool json_u64(const char *line, const char *key, uint64_t *value)
 	errno = 0;
 	*value = strtoull(at + strlen(needle), &end, 10);
 	return errno == 0;
+}
+
+void json_begin(const char *key, const char *text)
+{
+	printf("{\"%s\":\"", key);
+	for (; *text; text++)
+		printf("%s%c", *text == '"' || *text == '\\' ? "\\" : "", *text);
+	putchar('"');
 }

@@ -9,7 +9,7 @@
 #include <cjson/cJSON.h>
 
 /* Parses one JSON object and cleans every string in it (text_clean), so that all of it may go to
- * a terminal. The caller deletes it. NULL if `text` is anything else. */
+ * a terminal. Paths become spellings (spelling.h). The caller deletes it. NULL if `text` is anything else. */
 cJSON *json_parse(const char *text);
 
 /* Reads a whole file that holds one object. NULL with errno set; EBADMSG if it is not one. */
@@ -23,6 +23,9 @@ const char *json_text(const cJSON *object, const char *key);
 
 /* Returns true if this member is a string equal to `text`. */
 bool json_is(const cJSON *object, const char *key, const char *text);
+
+/* Returns true if this member is true. */
+bool json_true(const cJSON *object, const char *key);
 
 /* Returns the length of a member that is an array, or 0 if there is none. */
 int json_count(const cJSON *object, const char *key);
@@ -43,5 +46,8 @@ int json_copy(const char *path);
 /* The number after "key": in one line of JSON, exact to 64 bits. A string in the line cannot look
  * like the key, for its quotes would be escaped. False if there is none. */
 bool json_u64(const char *line, const char *key, uint64_t *value);
+
+/* Prints the beginning of an object, {"key":"text". The text must be clean. */
+void json_begin(const char *key, const char *text);
 
 #endif

@@ -24,8 +24,10 @@ struct hunt {
 	} * left; /* owned */
 	size_t count;
 	struct statx root;
-	int64_t opener;  /* the last one that was looked at: many locks may be of one process */
-	bool opener_has; /* something of the mount open */
+	int64_t opener;   /* the last one that was looked at: many locks may be of one process */
+	bool opener_has;  /* something of the mount open */
+	const char *file; /* openers_find(): the path, and the pids found */
+	cJSON *pids;
 };
 
 /* Reads the path of a descriptor that may be a hold on this mount: one that was opened with O_PATH is none, and its
@@ -153,14 +155,15 @@ static void lock_note(struct hunt *hunt, cJSON *lock)
 	}
 }
 
-static void processes_look(const struct hunt *hunt)
+static void processes_look(const struct hunt *hunt,
+	void (*found)(const struct hunt *hunt, int64_t pid, const char *path))
 {
 	DIR *dir = opendir("/proc");
 	const struct dirent *entry;
 
 	while (dir && (entry = readdir(dir)))
 		if (isdigit((unsigned char)*entry->d_name))
-			process_look(hunt, strtoll(entry->d_name, NULL, 10), keeper_add);
+			process_look(hunt, strtoll(entry->d_name, NULL, 10), found);
 	if (dir)
 		closedir(dir);
 }
@@ -179,7 +182,7 @@ void keepers_find(const struct mount *mount, cJSON *status)
 		lock_note(&hunt, lock);
 	}
 	if (hunt.count > 0)
-		processes_look(&hunt);
+		processes_look(&hunt, keeper_add);
 	for (size_t i = 0; i < hunt.count; i++) { /* "holder" is the first of "holders" */
 		cJSON *holders = cJSON_GetObjectItemCaseSensitive(hunt.left[i].lock, "holders");
 
@@ -194,4 +197,22 @@ int64_t keeper_first(const cJSON *holder)
 	const cJSON *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
 
 	return keepers && keepers->child ? (int64_t)keepers->child->valuedouble : 0;
+}
+
+static void opener_add(const struct hunt *hunt, int64_t pid, const char *path)
+{
+	const cJSON *last = cJSON_GetArrayItem(hunt->pids, cJSON_GetArraySize(hunt->pids) - 1);
+
+	if (pid != getpid() && strcmp(path, hunt->file) == 0 &&
+		!(last && last->valuedouble == (double)pid))
+		cJSON_AddItemToArray(hunt->pids, cJSON_CreateNumber((double)pid));
+}
+
+cJSON *openers_find(const struct mount *mount, const char *path)
+{
+	struct hunt hunt = {.file = path, .pids = cJSON_CreateArray()};
+
+	if (statx(AT_FDCWD, mount->root, AT_STATX_DONT_SYNC, 0, &hunt.root) == 0)
+		processes_look(&hunt, opener_add);
+	return hunt.pids;
 }

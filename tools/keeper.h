@@ -17,4 +17,8 @@ void keepers_find(const struct mount *mount, cJSON *status);
 /* The first of them; 0: nobody is seen, or the opener still has the hold. */
 int64_t keeper_first(const cJSON *holder);
 
+/* Returns an array of the visible processes that opened a file of the mount by this path; the caller deletes it. /proc
+ * does not show which of them has the lock. */
+cJSON *openers_find(const struct mount *mount, const char *path);
+
 #endif

@@ -16,6 +16,7 @@
 #include "output.h"
 #include "refusal.h"
 #include "request.h"
+#include "target.h"
 
 /* A hold that only stands in the queue for a lease: over soon, should this process be stopped. */
 #define QUEUE_TTL_MS 5000
@@ -60,7 +61,8 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		args_refuse(&args, "it takes one NAME");
 	else if (wish->try && (wish->wait || wish->timeout_ms != DURATION_UNSET))
 		args_refuse(&args, "--try does not wait; leave out --wait and --timeout");
-	else if (name_accept(wish->name) && label_choose(&args, owner, wish->label))
+	else if (!target_redirect("lock", wish->name, where) && name_accept(wish->name) &&
+		label_choose(&args, owner, wish->label))
 		*code = mount_find(&wish->mount, where) < 0 ? CODE_ERROR : CODE_OK;
 	return *code == CODE_OK;
 }

@@ -13,6 +13,7 @@
 #include "keeper.h"
 #include "mounts.h"
 #include "output.h"
+#include "spelling.h"
 
 /* Whether a mount serves there. Returns 0 or an errno. */
 static int mount_check(const struct mount *mount)
@@ -110,14 +111,20 @@ int mount_path(const struct mount *mount, const char *folder, const char *file, 
 	return ENAMETOOLONG;
 }
 
-int mount_status_path(const struct mount *mount, const char *name, char path[PATH_MAX])
+int mount_entry(const struct mount *mount, const char *folder, const char *name, const char *suffix,
+	char path[PATH_MAX])
 {
 	char file[NAME_MAX + 1];
-	int len = name ? snprintf(file, sizeof(file), "%s.json", name) : 0;
 
-	if (len >= (int)sizeof(file))
-		return ENAMETOOLONG;
-	return mount_path(mount, name ? "status" : "", name ? file : "status.json", path);
+	spelling_entry(file, name);
+	text_append(file, sizeof(file), "%s", suffix);
+	return mount_path(mount, folder, file, path);
+}
+
+int mount_status_path(const struct mount *mount, const char *name, char path[PATH_MAX])
+{
+	return name ? mount_entry(mount, "status", name, ".json", path)
+		    : mount_path(mount, "", "status.json", path);
 }
 
 cJSON *mount_status(const struct mount *mount, const char *name)

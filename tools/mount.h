@@ -22,6 +22,10 @@ int mount_find_any(struct mount *mount, const char *flag);
 int mount_path(
 	const struct mount *mount, const char *folder, const char *file, char path[PATH_MAX]);
 
+/* Does the same for the file of a lock, with `suffix` behind it. `name` may be the spelling of a path. */
+int mount_entry(const struct mount *mount, const char *folder, const char *name, const char *suffix,
+	char path[PATH_MAX]);
+
 /* Writes the path of the status of one name, or of all (NULL). Returns 0, or ENAMETOOLONG. */
 int mount_status_path(const struct mount *mount, const char *name, char path[PATH_MAX]);
 

@@ -22,21 +22,27 @@ static void octal_undo(char *text)
 	*to = '\0';
 }
 
-/* Parses a line of proc_pid_mountinfo(5). Returns false for a bind mount of only a part of a lokt mount. */
+/* Parses a line of proc_pid_mountinfo(5). */
 static bool line_parse(const char *line, struct mounted *mounted)
 {
 	const char *type = strstr(line, " - "), *options = strrchr(line, ' '), *owner;
-	char root[PATH_MAX];
 
 	if (!type || sscanf(type, " - %63s", mounted->type) != 1 ||
-		sscanf(line, "%*d %*d %31s %4095s %4095s", mounted->device, root, mounted->point) !=
-			3)
+		sscanf(line, "%*d %*d %31s %4095s %4095s", mounted->device, mounted->root,
+			mounted->point) != 3)
 		return false;
 	octal_undo(mounted->point);
+	octal_undo(mounted->root);
 	owner = strstr(options, "user_id=");
 	mounted->owner = owner ? (uid_t)strtoul(owner + strlen("user_id="), NULL, 10) : 0;
 	mounted->allow_other = strstr(options, "allow_other");
-	return strcmp(mounted->type, MOUNTS_TYPE) != 0 || strcmp(root, "/") == 0;
+	return true;
+}
+
+/* Whether it is a bind mount of only a part of a lokt mount. */
+static bool is_part(const struct mounted *mounted)
+{
+	return strcmp(mounted->type, MOUNTS_TYPE) == 0 && strcmp(mounted->root, "/") != 0;
 }
 
 /* Reads the next mount, in the order of mounting. Returns false at the end. */
@@ -61,19 +67,43 @@ static bool is_within(const char *path, const char *point)
 
 /* A later mount covers the earlier ones at and below its mount point. The root covers none, because an initramfs mounts
  * /proc and others before it. */
-bool mounts_find(const char *path, struct mounted *mounted)
+static void cover_find(const char *path, bool parts, struct mounted *mounted)
 {
 	FILE *table = fopen("/proc/self/mountinfo", "re");
 	struct mounted next;
 
 	*mounted = (struct mounted){0};
 	while (table_next(table, &next))
-		if (is_within(path, next.point) &&
+		if (is_within(path, next.point) && (parts || !is_part(&next)) &&
 			(!*mounted->point || strcmp(next.point, "/") != 0))
 			*mounted = next;
 	if (table)
 		fclose(table);
+}
+
+bool mounts_find(const char *path, struct mounted *mounted)
+{
+	cover_find(path, false, mounted);
 	return strcmp(mounted->type, MOUNTS_TYPE) == 0;
+}
+
+void mounts_unbind(char path[PATH_MAX])
+{
+	struct mounted part, next;
+	char whole[PATH_MAX];
+	bool found = false;
+	FILE *table;
+
+	cover_find(path, true, &part);
+	if (!is_part(&part) || !(table = fopen("/proc/self/mountinfo", "re")))
+		return;
+	while (!found && table_next(table, &next))
+		found = strcmp(next.device, part.device) == 0 && !is_part(&next);
+	fclose(table);
+	if (found &&
+		snprintf(whole, sizeof(whole), "%s%s%s", next.point, part.root,
+			path + strlen(part.point)) < PATH_MAX)
+		strcpy(path, whole);
 }
 
 void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
@@ -85,7 +115,7 @@ void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
 	while (table_next(table, &next)) {
 		const size_t len = strlen(mounts->points);
 
-		if (strcmp(next.type, MOUNTS_TYPE) != 0 ||
+		if (strcmp(next.type, MOUNTS_TYPE) != 0 || is_part(&next) ||
 			strcmp(next.device, mounts->first.device) == 0 ||
 			(accept && !accept(next.point)))
 			continue;

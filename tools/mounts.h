@@ -11,6 +11,7 @@
 struct mounted {
 	char device[32]; /* "0:53"; a bind mount has the device of its origin */
 	char point[PATH_MAX];
+	char root[PATH_MAX]; /* the folder of the file system that is mounted there */
 	char type[64];
 	uid_t owner;      /* the user who mounted it; 0 if it is not a FUSE mount */
 	bool allow_other; /* other users may use it */
@@ -19,6 +20,9 @@ struct mounted {
 /* Finds the mount that has the absolute path `path`. Bind mounts of only a part of a lokt mount are skipped. Returns true
  * if it is a lokt mount. Otherwise `mounted` describes the mount that is there; its point is "" if that is unknown. */
 bool mounts_find(const char *path, struct mounted *mounted);
+
+/* If the absolute `path` is in a bind mount of a part of a lokt mount, rewrites it as a path in the whole mount. */
+void mounts_unbind(char path[PATH_MAX]);
 
 /* The lokt mounts that a search found. */
 struct mounts {

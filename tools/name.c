@@ -3,10 +3,8 @@
 
 #include <string.h>
 
-#include "args.h"
 #include "core/err.h"
 #include "core/spec.h"
-#include "mount.h"
 #include "output.h"
 
 static bool name_refuse(const char *text)
@@ -43,14 +41,4 @@ bool name_accept_group(const char *text)
 		return true;
 	say("'%s' has the same name twice", text);
 	return false;
-}
-
-int name_settle(const struct args *args, bool (*accept)(const char *name), struct mount *mount,
-	const char *where)
-{
-	if (args->noperands != 1)
-		return args_refuse(args, "it takes one NAME");
-	if (!accept(args->operands[0]))
-		return CODE_USAGE;
-	return mount_find(mount, where) < 0 ? CODE_ERROR : CODE_OK;
 }

@@ -10,12 +10,4 @@ bool name_accept(const char *text);
 /* Does the same for one name, or several joined by '+'. */
 bool name_accept_group(const char *text);
 
-struct args;
-struct mount;
-
-/* Does the first steps of a command about one NAME: checks that there is one and that `accept` takes it, and finds the
- * mount (`where`: --mount). Returns CODE_OK, or the exit code after a message. */
-int name_settle(const struct args *args, bool (*accept)(const char *name), struct mount *mount,
-	const char *where);
-
 #endif

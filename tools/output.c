@@ -15,9 +15,23 @@ static size_t sequence_length(const unsigned char *at)
 	for (size_t i = 1; i < len; i++)
 		if ((at[i] & 0xc0) != 0x80)
 			return 0;
-	if (*at == 0xc2 && len && at[1] < 0xa0)
+	if (((*at == 0xc2 || *at == 0xe0) && at[1] < 0xa0) || (*at == 0xed && at[1] >= 0xa0) ||
+		(*at == 0xf0 && at[1] < 0x90) || (*at == 0xf4 && at[1] >= 0x90))
 		return 0;
 	return len;
+}
+
+/* Length of the character at `at` if it is safe to print, else 0. */
+static size_t clean_length(const unsigned char *at)
+{
+	return *at >= 0x20 && *at < 0x7f ? 1 : sequence_length(at);
+}
+
+bool text_is_clean(const char *text)
+{
+	for (size_t len; (len = clean_length((const unsigned char *)text)) > 0;)
+		text += len;
+	return *text == '\0';
 }
 
 void text_clean(char *text)
@@ -25,7 +39,7 @@ void text_clean(char *text)
 	unsigned char *at = (unsigned char *)text;
 
 	while (*at) {
-		size_t len = *at >= 0x20 && *at < 0x7f ? 1 : sequence_length(at);
+		size_t len = clean_length(at);
 
 		if (len == 0)
 			*at = '?';

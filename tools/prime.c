@@ -10,9 +10,9 @@
 #include "args.h"
 #include "mounts.h"
 #include "output.h"
+#include "spelling.h"
 
 #define MOUNT_USUAL "/mnt/lokt"
-#define SAFE "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789/._-+:@%,"
 
 /* What each tool's rules file looks like around the paragraph. */
 static const struct format {
@@ -64,19 +64,17 @@ static const char after[] =
 	"- Never use `lokt unlock --force` or `lokt unfreeze`, and delete nothing under the "
 	"mount,\n"
 	"  unless your user tells you to.\n"
-	"- Two things at once: `lokt guard a+b`, never one lock inside another.\n";
+	"- Two things at once: `lokt guard a+b`, never one lock inside another.\n"
+	"- A program's own lock file may be in the mount's `run/` or `files/`. If one is in your\n"
+	"  way, `lokt why PATH` says who has it or that it is stale; report that to your user.\n";
 
 /* A path as a word of the shell. */
 static void word_print(const char *path)
 {
-	if (strspn(path, SAFE) == strlen(path)) {
-		fputs(path, stdout);
-		return;
-	}
-	putchar('\'');
-	for (; *path; path++)
-		fputs(*path == '\'' ? "'\\''" : (char[]){*path, '\0'}, stdout);
-	putchar('\'');
+	char word[SPELLING_WORD];
+
+	spelling_quote(word, path);
+	fputs(word, stdout);
 }
 
 static void block_print(const char *root)

@@ -1,7 +1,10 @@
 /* See process.h. */
 #include "process.h"
 
+#include <dirent.h>
+#include <errno.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -117,4 +120,45 @@ bool process_name(const cJSON *holder, char out[PROCESS_NAME])
 		text_append(out, PROCESS_NAME, ", stopped");
 	text_clean(out);
 	return *out != '\0';
+}
+
+/* Returns the last number in the line of proc_pid_status(5) that begins with `key`, or 0. */
+static int64_t status_number(int64_t pid, const char *key)
+{
+	char path[64], *text, *line;
+	int64_t number = 0;
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/status", pid);
+	text = json_slurp(path);
+	line = text ? strstr(text, key) : NULL;
+	if (line) {
+		*strchrnul(line + 1, '\n') = '\0';
+		number = strtoll(strrchr(line, '\t'), NULL, 10);
+	}
+	free(text);
+	return number;
+}
+
+bool process_runs(int64_t pid)
+{
+	if (pid <= 0 || (kill((pid_t)pid, 0) < 0 && errno == ESRCH))
+		return false;
+	return process_state(pid) != 'Z' || status_number(pid, "\nThreads:\t") > 1;
+}
+
+bool process_runs_nested(int64_t pid)
+{
+	DIR *dir = opendir("/proc");
+	const struct dirent *entry;
+	bool found = false;
+
+	while (!found && dir && (entry = readdir(dir))) {
+		const int64_t outer = strtoll(entry->d_name, NULL, 10);
+
+		found = outer > 0 && status_number(outer, "\nNSpid:\t") == pid &&
+			process_runs(outer);
+	}
+	if (dir)
+		closedir(dir);
+	return found;
 }

@@ -25,4 +25,10 @@ int64_t process_start_ns(int64_t pid);
 /* Its command line, with blanks between the arguments, cut to fit and cleaned; "" if it has ended. */
 void process_command(int64_t pid, char out[PROCESS_COMMAND]);
 
+/* Returns true if a process has this pid and has not ended, even if /proc hides it. */
+bool process_runs(int64_t pid);
+
+/* Returns true if a visible process has this pid in its own pid namespace, such as a container's. */
+bool process_runs_nested(int64_t pid);
+
 #endif

@@ -18,9 +18,34 @@
 #include "mount.h"
 #include "process.h"
 #include "refusal.h"
+#include "target.h"
 #include "user.h"
 
 #define SHOWN 5 /* holders, and waiters, before "and N more" */
+
+/* Notes whether the file that has the path now was ever locked. */
+static void past_note(struct reasons *reasons, const cJSON *event)
+{
+	if (json_is(event, "event", "create") || json_is(event, "event", "link") ||
+		event_has_path(event, "to", reasons->name)) {
+		reasons->past = PAST_NEVER_LOCKED;
+		reasons->node = json_int(event, "node", 0);
+	} else if (json_is(event, "event", "acquire") || event_ends(json_text(event, "event"))) {
+		reasons->past = PAST_LOCKED;
+	}
+}
+
+/* The file may have been locked under another name, before a rename or through a hard link. */
+static enum past past_find(const struct reasons *reasons, const struct mount *mount)
+{
+	cJSON *grant = reasons->past == PAST_NEVER_LOCKED
+		? history_last(mount, "acquire", NULL, "file", reasons->node)
+		: NULL;
+	const enum past past = grant ? PAST_LOCKED : reasons->past;
+
+	cJSON_Delete(grant);
+	return past;
+}
 
 /* Keeps the denials and the end of the last hold; history_each(). */
 static bool history_see(cJSON *event, void *data)
@@ -31,6 +56,7 @@ static bool history_see(cJSON *event, void *data)
 
 	if (!event_concerns(event, reasons->name))
 		return false;
+	past_note(reasons, event);
 	if (strcmp(kind, "deny") == 0) {
 		cJSON_Delete(reasons->denials[0]);
 		memmove(reasons->denials, reasons->denials + 1,
@@ -58,20 +84,28 @@ static void command_add(cJSON *holder)
 	}
 }
 
-int reasons_ask(struct reasons *reasons, const struct mount *mount, const char *name)
+int reasons_ask(struct reasons *reasons, const struct target *target)
 {
-	char needle[160];
+	const struct mount *mount = &target->mount;
+	const char *name = target->name;
+	char needle[SPELLING_ROOM + 2];
 	struct stat st;
 	cJSON *holder;
 
-	*reasons = (struct reasons){.name = name, .status = mount_status(mount, name)};
+	*reasons = (struct reasons){.name = name, .status = target_status(target)};
 	if (!reasons->status)
 		return errno;
 	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "holders"))
 		command_add(holder);
 	snprintf(needle, sizeof(needle), "\"%s\"", name);
+	if (*target->path) /* the log may spell odd bytes and long paths differently */
+		needle[1 + strcspn(name, "/%")] = '\0';
 	history_each(mount, needle, history_see, reasons);
+	if (*target->path)
+		lockfile_judge(
+			&reasons->lockfile, target, reasons->status, past_find(reasons, mount));
+	cJSON_DeleteItemFromObjectCaseSensitive(reasons->status, "daemon");
 	reasons->owner = getuid() == 0 || (stat(mount->root, &st) == 0 && st.st_uid == getuid());
 	return 0;
 }
@@ -122,6 +156,8 @@ static void holder_print(const cJSON *holder)
 		printf(", shared");
 	if (*names)
 		printf(", in the group %s", names);
+	if (holder_call(holder))
+		printf(", with %s", holder_call(holder));
 	if (lease)
 		printf(", as a lease");
 	else if (is_above(holder))
@@ -204,6 +240,15 @@ static void end_print(const cJSON *event)
 	putchar('\n');
 }
 
+static void verdict_print(const struct reasons *reasons)
+{
+	static const char *const uses[] = {
+		"is free", "is held", "is in use", "may be in use", "is stale"};
+
+	printf("%s %s: %s\n", reasons->name, uses[reasons->lockfile.use],
+		reasons->lockfile.because);
+}
+
 void reasons_print(const struct reasons *reasons)
 {
 	const cJSON *freeze = json_object(reasons->status, "freeze");
@@ -216,14 +261,20 @@ void reasons_print(const struct reasons *reasons)
 		printf("%s is %s: no new holders until then\n", reasons->name, text);
 	else if (obstacle_spell(text, reasons->status))
 		printf("%s is %s\n", reasons->name, text);
+	else if (*reasons->lockfile.because)
+		verdict_print(reasons);
 	else
 		printf("%s is free\n", reasons->name);
 	if (freeze && strcmp(state, "frozen") != 0) {
 		freeze_spell(text, freeze, true);
 		printf("  and is  %s: no new holders until then\n", text);
 	}
+	if (freeze && lockfile_blocks(&reasons->lockfile))
+		verdict_print(reasons);
 	list_print(reasons->status, "holders", holder_print);
 	list_print(reasons->status, "waiters", waiter_print);
+	lockfile_print(&reasons->lockfile, reasons->status);
+	removed_print(reasons->status, "  beware  ");
 	for (int i = 0; i < DENIALS; i++)
 		if (reasons->denials[i])
 			denial_print(reasons->denials[i]);

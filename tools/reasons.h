@@ -6,20 +6,23 @@
 
 #include <cjson/cJSON.h>
 
-struct mount;
+#include "lockfile.h"
 
 #define DENIALS 3 /* the last ones that are told */
 
 struct reasons {
 	const char *name;
-	cJSON *status;           /* as status/<name>.json, with "command" in what holds it */
-	cJSON *denials[DENIALS]; /* events, the last is the latest; NULL in front if fewer */
-	cJSON *end;              /* the event that ended the last hold; NULL: not known */
-	bool owner;              /* the caller is root, or whose the mount is */
+	cJSON *status;            /* as status/<name>.json, with "command" in what holds it */
+	cJSON *denials[DENIALS];  /* events, the last is the latest; NULL in front if fewer */
+	cJSON *end;               /* the event that ended the last hold; NULL: not known */
+	bool owner;               /* the caller is root, or whose the mount is */
+	int64_t node;             /* the number of the file in the log; 0: not known */
+	enum past past;           /* of a file */
+	struct lockfile lockfile; /* of a file; USE_FREE for a name */
 };
 
-/* Asks the mount about `name`. Returns 0 or an errno; either way, finish it. */
-int reasons_ask(struct reasons *reasons, const struct mount *mount, const char *name);
+/* Asks the mount about the target. Returns 0 or an errno; either way, finish it. */
+int reasons_ask(struct reasons *reasons, const struct target *target);
 void reasons_finish(struct reasons *reasons);
 
 /* Prints them for a person. */

@@ -29,6 +29,13 @@ static void process_add(char out[REFUSAL_TEXT], const cJSON *item)
 		text_append(out, REFUSAL_TEXT, "a process that the daemon cannot see");
 }
 
+const char *holder_call(const cJSON *holder)
+{
+	return json_is(holder, "kind", "flock") || json_is(holder, "kind", "fcntl")
+		? json_text(holder, "kind")
+		: NULL;
+}
+
 /* How a hold that its opener has no more was inherited; nothing of another. */
 static void heir_add(char out[REFUSAL_TEXT], const cJSON *holder)
 {
@@ -43,6 +50,8 @@ static void heir_add(char out[REFUSAL_TEXT], const cJSON *holder)
 	else if (keepers)
 		text_append(out, REFUSAL_TEXT, "inherited from pid %" PRId64 "%s",
 			json_int(holder, "pid", 0), ended ? ", which has ended" : "");
+	else if (ended && holder_call(holder) && !json_true(holder, "orphan"))
+		text_append(out, REFUSAL_TEXT, "its process has ended; another inherited the file");
 	if (count > 1)
 		text_append(out, REFUSAL_TEXT, ", also by %d more", count - 1);
 }
@@ -110,6 +119,20 @@ bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status)
 		text_append(out, REFUSAL_TEXT, "; %d wait%s for it first", waiting,
 			waiting > 1 ? "" : "s");
 	return true;
+}
+
+void removed_print(const cJSON *status, const char *indent)
+{
+	char text[REFUSAL_TEXT];
+	const cJSON *lock;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "removed"))
+	{
+		if (json_object(lock, "holder") && obstacle_spell(text, lock))
+			printf("%sa removed file of this name is still %s; that does not lock a "
+			       "new file\n",
+				indent, text);
+	}
 }
 
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope)
@@ -185,11 +208,11 @@ static bool reason_say(const struct mount *mount, const char *names, int err, co
 	bool found = false;
 
 	snprintf(list, sizeof(list), "%s", names);
-	while (!found && (name = strsep(&rest, "+"))) {
+	while (!found && (name = strsep(&rest, strchr(names, '/') ? "" : "+"))) {
 		cJSON *status = mount_status(mount, name);
 
 		found = status && reason_spell(text, status, err);
-		if (found && strchr(names, '+'))
+		if (found && strcmp(name, names) != 0)
 			say("%s: %s is %s%s", names, name, text, how);
 		else if (found)
 			say("%s is %s%s", name, text, how);

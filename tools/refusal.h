@@ -27,6 +27,12 @@ void keeper_spell(char out[REFUSAL_TEXT], const cJSON *holder);
  * waited for, who goes first. False if there is neither. */
 bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status);
 
+/* Returns "flock" or "fcntl" for the holder of a file, or for its event. Returns NULL for any other. */
+const char *holder_call(const cJSON *holder);
+
+/* Prints a line for each removed file in a target_status() that is still locked. */
+void removed_print(const cJSON *status, const char *indent);
+
 /* "frozen by ada (new disks), thaws in 7 s" of a freeze as status/<name>.json has it; with `scope`, it says so
  * when that is a freeze of the whole mount. */
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope);

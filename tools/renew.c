@@ -17,6 +17,7 @@
 #include "name.h"
 #include "output.h"
 #include "refusal.h"
+#include "target.h"
 
 /* Says who holds it, if anybody does, and that it is not the caller. */
 static int renew_refuse(const cJSON *status, const char *name)
@@ -61,6 +62,16 @@ static void renew_report(const struct mount *mount, const char *name, bool as_js
 	cJSON_Delete(status);
 }
 
+/* Checks the NAME and finds the mount. Returns CODE_OK, or the exit code after a message. */
+static int name_settle(const struct args *args, struct mount *mount, const char *where)
+{
+	if (args->noperands != 1)
+		return args_refuse(args, "it takes one NAME");
+	if (target_redirect("renew", args->operands[0], where) || !name_accept(args->operands[0]))
+		return CODE_USAGE;
+	return mount_find(mount, where) < 0 ? CODE_ERROR : CODE_OK;
+}
+
 int renew_main(int argc, char **argv)
 {
 	const char *where = NULL, *owner = NULL;
@@ -87,7 +98,7 @@ int renew_main(int argc, char **argv)
 		return code;
 	if (!args_take_time(&args, &ttl_ms) || !label_choose(&args, owner, label))
 		return CODE_USAGE;
-	code = name_settle(&args, name_accept, &mount, where);
+	code = name_settle(&args, &mount, where);
 	if (code != CODE_OK)
 		return code;
 	status = mount_status(&mount, args.operands[0]);

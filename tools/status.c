@@ -15,6 +15,7 @@
 #include "output.h"
 #include "refusal.h"
 #include "table.h"
+#include "target.h"
 
 #define BOLD "1"
 #define DIM "2"
@@ -69,12 +70,15 @@ static void lock_row(struct table *table, const cJSON *lock)
 {
 	const cJSON *holder = cJSON_GetObjectItemCaseSensitive(lock, "holders"), *freeze;
 	const char *state = json_text(lock, "state");
+	char name[SPELLING_ROOM + 16];
 
+	snprintf(name, sizeof(name), "%s%s", json_text(lock, "name"),
+		json_true(lock, "deleted") ? " (removed)" : "");
 	holder = holder ? holder->child : NULL;
 	freeze = json_object(lock, "freeze");
 	for (bool first = true; first || holder; first = false) {
 		table_row(table);
-		table_cell(table, 0, first ? json_text(lock, "name") : "", BOLD);
+		table_cell(table, 0, first ? name : "", BOLD);
 		table_cell(table, 1, first ? state : "", state_style(state));
 		table_cell(
 			table, 2, holder ? json_text(holder, "owner") : "-", holder ? NULL : DIM);
@@ -128,6 +132,8 @@ static void cell_grant(struct table *table, size_t column, const cJSON *holder)
 	json_names(names, sizeof(names), holder);
 	keeper_spell(keeper, holder);
 	snprintf(text, sizeof(text), "%.32s", json_text(holder, "mode"));
+	if (holder_call(holder))
+		text_append(text, sizeof(text), " %s", holder_call(holder));
 	if (slots > 1)
 		snprintf(text, sizeof(text), "one of %" PRId64 " slots", slots);
 	text_append(text, sizeof(text), ", token %" PRId64 ", uid %" PRId64 " on %.64s",
@@ -200,19 +206,23 @@ static void one_print(const cJSON *status)
 	waiter_rows(&table, status);
 	table_print(&table, colour);
 	table_finish(&table);
+	if (json_object(status, "file") && !json_object(status, "holder"))
+		printf("the %s exists and is not locked; lokt why says whether it is in use\n",
+			json_text(json_object(status, "file"), "type"));
+	removed_print(status, "");
 	if (freeze) {
 		freeze_spell(text, freeze, true);
 		printf(colour ? "\033[" CYAN "m%s\033[0m\n" : "%s\n", text);
 	}
 }
 
-static int status_print(const struct mount *mount, const char *name)
+static int status_print(const struct target *target)
 {
-	cJSON *status = mount_status(mount, name);
+	cJSON *status = *target->name ? target_status(target) : mount_status(&target->mount, NULL);
 
 	if (!status)
 		return errno;
-	if (name)
+	if (*target->name)
 		one_print(status);
 	else
 		all_print(status);
@@ -228,22 +238,25 @@ int status_main(int argc, char **argv)
 		{"json", FLAG_ON, &json, NULL, "print the mount's JSON"},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"status", "[NAME] [--json]",
-		"Shows every lock that is held, waited for or frozen, or the details of NAME.\n",
+	struct args args = {"status", "[NAME|PATH] [--json]",
+		"Shows every lock that is held, waited for or frozen, or the details of "
+		"one.\n" TARGET_HELP,
 		flags, 2};
-	struct mount mount;
+	struct target target = {0};
 	int code, err;
 
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
 	if (args.noperands > 1)
 		return args_refuse(&args, "it takes one NAME at most");
-	name = args.noperands ? args.operands[0] : NULL;
-	if (name && !name_accept(name))
-		return CODE_USAGE;
-	if (mount_find(&mount, where) < 0)
-		return CODE_ERROR;
-	err = json ? mount_status_copy(&mount, name) : status_print(&mount, name);
-	return err ? refusal_say(&mount, DEED_READ, name ? name : "status", err, 0)
+	if (args.noperands)
+		code = target_find(&target, args.operands[0], name_accept, where);
+	else
+		code = mount_find(&target.mount, where) < 0 ? CODE_ERROR : CODE_OK;
+	if (code != CODE_OK)
+		return code;
+	name = args.noperands ? target.name : NULL;
+	err = json ? mount_status_copy(&target.mount, name) : status_print(&target);
+	return err ? refusal_say(&target.mount, DEED_READ, name ? name : "status", err, 0)
 		   : output_end(CODE_OK);
 }

@@ -14,11 +14,11 @@
 #include "name.h"
 #include "output.h"
 #include "refusal.h"
+#include "target.h"
 
 /* What a user wants to be released. */
 struct wish {
-	struct mount mount;
-	const char *name;
+	struct target target;
 	char label[LABEL_ROOM];
 	bool force, json;
 };
@@ -32,20 +32,22 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 		{"json", FLAG_ON, &wish->json, NULL, "print the released tokens as JSON"},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"unlock", "NAME [--force] [flags]",
+	struct args args = {"unlock",
+		"NAME [--force] [flags]\n       lokt unlock PATH --force [flags]",
 		"Releases the lease that lokt lock took under the same label. --force breaks\n"
 		"every hold on NAME: its holder gets an error, and the log records who broke\n"
-		"it. Exits with 3 if there is nothing to release, with 4 if it is not yours.\n",
+		"it. Exits with 3 if there is nothing to release, with 4 if it is not "
+		"yours.\n" TARGET_HELP,
 		flags, sizeof(flags) / sizeof(flags[0])};
 
 	if (!args_parse(&args, argc, argv, code))
 		return false;
-	wish->name = args.operands[0];
 	*code = CODE_USAGE;
-	if (args.noperands != 1)
-		args_refuse(&args, "it takes one NAME");
-	else if (name_accept(wish->name) && label_choose(&args, owner, wish->label))
-		*code = mount_find(&wish->mount, where) < 0 ? CODE_ERROR : CODE_OK;
+	if (args.noperands == 1 && !wish->force &&
+		target_redirect("unlock", args.operands[0], where))
+		return false;
+	if (label_choose(&args, owner, wish->label))
+		*code = target_settle(&wish->target, &args, name_accept, where);
 	return *code == CODE_OK;
 }
 
@@ -57,7 +59,7 @@ static int unlock_refuse(const struct wish *wish, const cJSON *holder)
 	char text[REFUSAL_TEXT];
 
 	holder_spell(text, holder);
-	say("%s is %s: not yours%s; " ASK, wish->name, text,
+	say("%s is %s: not yours%s; " ASK, wish->target.name, text,
 		json_int(holder, "uid", -1) == (int64_t)getuid() ? ", it has another label" : "");
 	return CODE_NOT_YOURS;
 }
@@ -68,10 +70,10 @@ static int absent_say(const struct wish *wish, const cJSON *status)
 	char text[REFUSAL_TEXT];
 
 	if (obstacle_spell(text, status))
-		say("there is no lease on %s: it is %s%s", wish->name, text,
+		say("there is no lease on %s: it is %s%s", wish->target.name, text,
 			json_object(status, "holder") ? "; " ASK : "");
 	else
-		say("there is no lease on %s: nobody holds it", wish->name);
+		say("there is no lease on %s: nobody holds it", wish->target.name);
 	return CODE_NOT_FOUND;
 }
 
@@ -85,19 +87,19 @@ static int unlock_lease(const struct wish *wish, const cJSON *status, cJSON *tok
 		return absent_say(wish, status);
 	if (!lease_mine(holder, wish->label))
 		return unlock_refuse(wish, holder);
-	err = lease_drop(&wish->mount, wish->name, wish->label);
+	err = lease_drop(&wish->target.mount, wish->target.name, wish->label);
 	if (err == EPERM)
 		return unlock_refuse(wish, holder);
 	if (err == ENOENT)
 		return absent_say(wish, NULL);
 	if (err)
-		return refusal_say(&wish->mount, DEED_LEASE, wish->name, err, 0);
+		return refusal_say(&wish->target.mount, DEED_LEASE, wish->target.name, err, 0);
 	cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)json_int(holder, "token", 0)));
 	return CODE_OK;
 }
 
 /* Breaks every hold that `status` has. */
-static int unlock_force(const struct wish *wish, const cJSON *status, cJSON *tokens)
+static int holders_break(const struct wish *wish, const cJSON *status, cJSON *tokens)
 {
 	const cJSON *holder;
 	char text[REFUSAL_TEXT];
@@ -105,23 +107,43 @@ static int unlock_force(const struct wish *wish, const cJSON *status, cJSON *tok
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
 	{
 		int64_t token = json_int(holder, "token", 0);
-		int err = hold_break(&wish->mount, wish->name, (uint64_t)token);
+		int err = hold_break(&wish->target.mount, wish->target.name, (uint64_t)token);
 
 		holder_spell(text, holder);
 		if (err == EPERM || err == EACCES) {
-			say("%s is %s; only its user or an admin can break that", wish->name, text);
+			say("%s is %s; only its user or an admin can break that", wish->target.name,
+				text);
 			return CODE_NOT_YOURS;
 		}
 		if (err && err != ESTALE && err != ENOENT)
-			return refusal_say(&wish->mount, DEED_HOLD, wish->name, err, 0);
+			return refusal_say(
+				&wish->target.mount, DEED_HOLD, wish->target.name, err, 0);
 		if (err == 0)
 			cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)token));
 		if (err == 0 && !wish->json)
-			printf("broken: %s was %s\n", wish->name, text);
+			printf("broken: %s%s was %s\n", wish->target.name,
+				json_true(status, "deleted") ? " (removed)" : "", text);
 	}
-	if (cJSON_GetArraySize(tokens) > 0)
-		return CODE_OK;
-	say("nobody holds %s", wish->name);
+	return CODE_OK;
+}
+
+/* Breaks every hold under the name, also on files that were removed. */
+static int unlock_force(const struct wish *wish, const cJSON *status, cJSON *tokens)
+{
+	int code = holders_break(wish, status, tokens);
+	const cJSON *lock;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "removed"))
+	{
+		if (code == CODE_OK)
+			code = holders_break(wish, lock, tokens);
+	}
+	if (code != CODE_OK || cJSON_GetArraySize(tokens) > 0)
+		return code;
+	say("nobody holds %s%s", wish->target.name,
+		json_object(status, "file")
+			? "; the file stays, and lokt why says whether it is stale"
+			: "");
 	return CODE_NOT_FOUND;
 }
 
@@ -130,7 +152,8 @@ static void tokens_print(const struct wish *wish, const cJSON *tokens)
 {
 	char *list = cJSON_PrintUnformatted(tokens);
 
-	printf("{\"name\":\"%s\",\"released\":%s}\n", wish->name, list ? list : "[]");
+	json_begin("name", wish->target.name);
+	printf(",\"released\":%s}\n", list ? list : "[]");
 	cJSON_free(list);
 }
 
@@ -142,9 +165,9 @@ int unlock_main(int argc, char **argv)
 
 	if (!unlock_parse(&wish, argc, argv, &code))
 		return code;
-	status = mount_status(&wish.mount, wish.name);
+	status = target_status(&wish.target);
 	if (!status)
-		return refusal_say(&wish.mount, DEED_READ, wish.name, errno, 0);
+		return refusal_say(&wish.target.mount, DEED_READ, wish.target.name, errno, 0);
 	tokens = cJSON_CreateArray();
 	code = wish.force ? unlock_force(&wish, status, tokens)
 			  : unlock_lease(&wish, status, tokens);

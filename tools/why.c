@@ -17,6 +17,7 @@
 #include "output.h"
 #include "reasons.h"
 #include "refusal.h"
+#include "target.h"
 
 static void advice_print(const struct advice *advice)
 {
@@ -81,44 +82,56 @@ static int refusal_print(const char *where)
 	return output_end(CODE_OK);
 }
 
-int why_main(int argc, char **argv)
+static int target_explain(const struct target *target, bool json)
 {
-	const char *where = NULL;
-	bool json = false, is_free;
-	const struct flag flags[] = {
-		{"json", FLAG_ON, &json, NULL, "print all of it as JSON"},
-		FLAG_MOUNT(&where),
-	};
-	struct args args = {"why", "[NAME] [--json]",
-		"Explains why NAME is not available: holders, waiters, freezes, the last\n"
-		"denials, and what you can do. Exits with 0 if it is free, with 2 if it is\n"
-		"not. Without NAME it explains why your shell's last request was denied.\n",
-		flags, sizeof(flags) / sizeof(flags[0])};
 	struct reasons reasons;
 	struct advice advice;
-	struct mount mount;
 	char label[LABEL_ROOM];
-	int code, err;
+	const int err = reasons_ask(&reasons, target);
+	bool is_free;
 
-	if (!args_parse(&args, argc, argv, &code))
-		return code;
-	if (args.noperands == 0 && !json)
-		return refusal_print(where);
-	code = name_settle(&args, name_accept, &mount, where);
-	if (code != CODE_OK)
-		return code;
-	err = reasons_ask(&reasons, &mount, args.operands[0]);
 	if (err)
-		return refusal_say(&mount, DEED_READ, args.operands[0], err, 0);
-	label_choose(&args, NULL, label);
-	advice_find(&advice, reasons.status, label, reasons.owner);
-	is_free = json_is(reasons.status, "state", "free");
+		return refusal_say(&target->mount, DEED_READ, target->name, err, 0);
+	label_choose(NULL, NULL, label);
+	if (*target->path)
+		advice_find_file(&advice, &reasons, target->path);
+	else
+		advice_find(&advice, reasons.status, label, reasons.owner);
+	is_free = json_is(reasons.status, "state", "free") && !lockfile_blocks(&reasons.lockfile);
 	if (json) {
 		json_print(&reasons, &advice);
 	} else {
+		if (*target->link)
+			printf("%s is a symbolic link to %s\n", target->link, target->name);
 		reasons_print(&reasons);
 		advice_print(&advice);
 	}
 	reasons_finish(&reasons);
 	return output_end(is_free ? CODE_OK : CODE_HELD);
+}
+
+int why_main(int argc, char **argv)
+{
+	const char *where = NULL;
+	bool json = false;
+	const struct flag flags[] = {
+		{"json", FLAG_ON, &json, NULL, "print all of it as JSON"},
+		FLAG_MOUNT(&where),
+	};
+	struct args args = {"why", "[NAME|PATH] [--json]",
+		"Explains why NAME is not available: holders, waiters, freezes, the last\n"
+		"denials, and what you can do. Exits with 0 if it is free, with 2 if it is\n"
+		"not. Without NAME it explains why your shell's last request was "
+		"denied.\n" TARGET_HELP
+		"For a file it also says which process made it, and whether it is stale.\n",
+		flags, sizeof(flags) / sizeof(flags[0])};
+	struct target target;
+	int code;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	if (args.noperands == 0 && !json)
+		return refusal_print(where);
+	code = target_settle(&target, &args, name_accept, where);
+	return code == CODE_OK ? target_explain(&target, json) : code;
 }

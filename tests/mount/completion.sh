@@ -8,7 +8,10 @@ share=$lib_tree/tools/share
 lokt_start
 exec 7>"$L/db" 8>"$L/deploy"
 echo 1h >"$M/freezes/cold"
-mkdir "$T/dir" "$T/dir/sub"
+echo 1h >"$M/freezes/run%2Fx.lock"
+echo 1h >"$M/freezes/run%2F\$(touch expanded)"
+mkdir "$T/dir" "$T/dir/sub" "$M/run/app"
+touch "$M/run/x.lock" "$M/run/app/a.pid"
 export LOKT_MOUNT=$M PATH=$LOKT_BUILD:$PATH TERM=dumb HOME=$T INPUTRC=/dev/null
 export ZF="$share" OUT=$T/out # for the shells
 
@@ -40,7 +43,12 @@ lokt status --mount $M d|db deploy
 lokt status --mount di|dir
 lokt status --mount $M/leases d|db deploy
 lokt freeze |@all cold db deploy
-lokt unfreeze |cold
+lokt unfreeze co|cold
+lokt unfreeze run/x|run/x.lock
+lokt why fil|files
+lokt why run/|run/app run/x.lock
+lokt audit --name run/app/|run/app/a.pid
+lokt status m/run/x|m/run/x.lock
 lokt demo |mosaic
 lokt demo mosaic --mode |broken lokt nolock
 lokt demo mosaic --scenario |all corrupt crash freeze happy nolock timeout
@@ -100,3 +108,4 @@ for shell in bash zsh fish; do
 		same "$shell: $line" "$wanted" "$got"
 	done 3<"$T/cases" 4<"$OUT"
 done
+check "a frozen path is not run as a command" test ! -e "$T/expanded"

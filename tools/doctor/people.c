@@ -9,6 +9,7 @@
 #include "keeper.h"
 #include "output.h"
 #include "refusal.h"
+#include "spelling.h"
 
 #define DAY_MS (24LL * 3600 * 1000)
 #define SOON_MS 60000
@@ -24,12 +25,15 @@ static const char *hold_odd(const cJSON *holder, char text[REFUSAL_TEXT])
 		return strcmp(process, "dead") == 0
 			? "its process has ended, another inherited the lock"
 			: "its process closed it, another inherited the lock";
+	if (holder_call(holder) && strcmp(process, "dead") == 0)
+		return "the lock lasts until that process closes the file";
 	keeper_spell(text, holder);
 	if (*text)
 		return text;
 	if (!lease && strcmp(process, "unknown") == 0)
 		return "the daemon cannot see its process";
-	if (json_int(holder, "age_ms", 0) > DAY_MS && json_int(holder, "ttl_ms", -1) < 0)
+	if (!holder_call(holder) && json_int(holder, "age_ms", 0) > DAY_MS &&
+		json_int(holder, "ttl_ms", -1) < 0)
 		return "held for over a day without a TTL";
 	return NULL;
 }
@@ -37,17 +41,23 @@ static const char *hold_odd(const cJSON *holder, char text[REFUSAL_TEXT])
 /* One line for a hold that is odd. */
 static void hold_note(struct doctor *doctor, const char *name, const cJSON *holder, const char *odd)
 {
-	char text[REFUSAL_TEXT], todo[FINDING_TEXT] = "";
+	char text[REFUSAL_TEXT], todo[FINDING_TEXT] = "", word[SPELLING_WORD];
 
 	holder_spell(text, holder);
 	if (keeper_first(holder))
 		snprintf(todo, sizeof(todo), "kill %" PRId64 " ends that process; ",
 			keeper_first(holder));
-	text_append(todo, sizeof(todo),
-		"if it is stuck, its user or an admin can break it: lokt unlock --force %.128s, or "
-		"rm "
-		"'%.128s/locks/%.128s@token=%" PRId64 "'",
-		name, doctor->mount.root, name, json_int(holder, "token", 0));
+	spelling_quote(word, name);
+	if (spelling_is_path(name))
+		text_append(todo, sizeof(todo), "for details run lokt why %s", word);
+	else if (holder_call(holder))
+		text_append(todo, sizeof(todo),
+			"if it is stuck, end the process that has the file open");
+	else
+		text_append(todo, sizeof(todo),
+			"if it is stuck, its user or an admin can break it: lokt unlock --force "
+			"%.128s, or rm '%.128s/locks/%.128s@token=%" PRId64 "'",
+			name, doctor->mount.root, name, json_int(holder, "token", 0));
 	doctor_add(doctor, LEVEL_NOTE, "holders", todo, "%.128s is %.256s: %s", name, text, odd);
 }
 
@@ -61,7 +71,9 @@ static void holders_check(struct doctor *doctor)
 		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders"))
 		{
 			char text[REFUSAL_TEXT];
-			const char *what = hold_odd(holder, text);
+			const char *what = json_true(lock, "deleted")
+				? "its file was removed, so it does not lock a new one"
+				: hold_odd(holder, text);
 
 			all++;
 			if (what && odd++ < EACH)

@@ -63,25 +63,28 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	leases. The holder's user, the mount's owner and an admin may do that. Exits with 3 if there
 	is nothing to release.
 
+*lokt unlock* _PATH_ *--force*
+	Breaks every lock on the file, and on removed files that had this path. It removes no file.
+
 *lokt renew* _NAME_ [_DUR_] [*--owner* _LABEL_]
 	Renews your lease, or the hold that this command runs under. *--ttl* _DUR_ is the same as
 	the operand _DUR_. Without it the last TTL is used again. Exits with 3 if nobody holds the
 	lock, and with 4 if it is not yours.
 
-*lokt status* [_NAME_]
+*lokt status* [_NAME_ | _PATH_]
 	Shows every name that is held, waited for or frozen, or the details of one. It exits with 0
 	even if the name is free.
 
-*lokt exists* _NAME_
+*lokt exists* _NAME_ | _PATH_
 	Exits with 0 if the lock is held, with 3 if not.
 
-*lokt why* [_NAME_]
+*lokt why* [_NAME_ | _PATH_]
 	Says why the lock cannot be acquired: who holds it, who waits, who froze it, and which
 	commands help. Exits with 0 if the lock is free, else with 2. Without _NAME_ it says why
 	your shell's last request was refused. *--json* adds *keepers*, the processes that inherited
-	a hold.
+	a hold. For a _PATH_ see *STALE LOCK FILES*.
 
-*lokt freeze* _NAME_ [_DUR_ | *--until* _TIME_] [*--reason* _TEXT_]
+*lokt freeze* _NAME_ | _PATH_ [_DUR_ | *--until* _TIME_] [*--reason* _TEXT_]
 	Refuses every new hold on _NAME_. Current holders keep theirs. _@all_ freezes the whole
 	mount.
 
@@ -90,22 +93,22 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	  _2026-01-28T20:15_.
 	- *--reason* _TEXT_: the reason, shown to everyone who is refused.
 
-*lokt unfreeze* _NAME_
+*lokt unfreeze* _NAME_ | _PATH_
 	Lifts a freeze. Exits with 3 if _NAME_ is not frozen.
 
-*lokt audit* [*--tail*] [*--since* _TIME_] [*--name* _NAME_]
+*lokt audit* [*--tail*] [*--since* _TIME_] [*--name* _NAME_ | _PATH_]
 	Prints the history. *--since* begins at a time: _10m ago_, _yesterday_, _18:00_, or a date
 	and time. *--tail* prints new events as they happen. With both, the events since that time
-	come first. *--name* picks one lock.
+	come first. *--name* picks one lock or file.
 
 *lokt audit verify* [_FILE_]
 	Checks the hash chain of the mount's log and compares its end with *status.json*, or checks
 	a file; - is standard input. It reports the first line that is wrong.
 
-*lokt top*
+*lokt top* [_PATH_]
 	Shows holders, waiters and events live. It can sort and filter, and it can break holds and
 	freeze names after you confirm. *?* shows the keys. Without a terminal it prints the table
-	once.
+	once. A _PATH_ sets the filter.
 
 *lokt doctor*
 	Checks the mount, its state directory, the clock, the kernel and your rights, and says how
@@ -137,6 +140,58 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 version* prints the version.
 
 A time without a zone is local.
+
+# PATHS
+
+A _PATH_ is a file in *run/* or *files/*. It need not exist.
+
+|[ _run/x.lock_
+:< From the root of the mount. That is the one of *--mount*, else the one that the current directory
+   is in, else the usual one.
+|  _/mnt/lokt/run/x.lock_, _./x.lock_
+:  Any other path with a slash. It chooses the mount, and may lead there through symbolic links or a
+   bind mount.
+|  _run%2Fx.lock_
+:  Without a slash, _%XX_ is a byte. *lokt* prints a path in this form if it has control characters
+   or is not UTF-8.
+
+_x.lock_ alone is always a _NAME_. A symbolic link in the mount stands for its target if that is a
+regular file in *run/* or *files/*, and otherwise for itself.
+
+*status* and *exists* report locks of *flock*(2) and *fcntl*(2), not whether the file exists. A file
+that was removed while it is locked is marked _removed_; its lock does not exclude one on a new file
+of that name. *guard*, *lock* and *renew* take no _PATH_: use *flock*(1).
+
+# STALE LOCK FILES
+
+Many programs take the existence of a file, folder or symbolic link for their lock, and leave it
+behind when they crash. *lokt why* _PATH_ says which process made it, when, and whether that process
+runs. It gives the first verdict that applies:
+
+|[ *locked*
+:< A process holds it with *flock*(2) or *fcntl*(2).
+|  *free*
+:  It does not exist, it is an unlocked file that was locked before, or it looks like data.
+|  *live*
+:  The PID in it is running, it is open, or its creator is running. For a helper such as *mkdir*(1),
+   the process that started the helper counts too.
+|  *unknown*
+:  It may be live. It cannot be read, a process cannot be checked, the PID has ended while the creator
+   runs, or a folder has other files in it. Or it is recent: touched within five minutes, or made
+   within one and without a PID.
+|  *stale*
+:  None of these. Only then *why* suggests removing it.
+
+It exits with 0 if the verdict is *free* and the path is not frozen, else with 2. The PID is read from
+the contents, the target of a symbolic link, or a file in the folder with _pid_ in its name. A file
+counts as data unless its name has the word _lock_, _lck_ or _pid_, it has its creator's PID, or it is
+in *run/* and is empty or has a PID. Earlier locks are looked up in the last megabyte of the log. An
+older file without a PID may be a flock file, so it is *free* instead of *stale*.
+
+*--json* adds *verdict*, *because* and *removed* (the locks on removed files), and in *file* also
+*named_pid*, *named_status* and *open_by*. A verdict is true for a moment: do not let competing
+scripts remove a file by it. A process that left its creator, closed the file and wrote no PID cannot
+be seen.
 
 # EXIT STATUS
 

@@ -7,8 +7,8 @@ _lokt_help() {
 	"${COMP_WORDS[0]/#\~/$HOME}" "$@" --help 2>/dev/null
 }
 
-# _lokt_names DIR: what DIR of the mount lists; the mount is --mount, LOKT_MOUNT or the first.
-_lokt_names() {
+# _lokt_list DIR: what DIR of the mount lists; the mount is --mount, LOKT_MOUNT or the first.
+_lokt_list() {
 	local i mount=${LOKT_MOUNT-}
 	for ((i = 1; i < COMP_CWORD - 1; i++)); do
 		[[ ${COMP_WORDS[i]} = --mount ]] || continue
@@ -17,8 +17,34 @@ _lokt_names() {
 	done
 	[[ $mount ]] || mount=$(awk '$3 == "fuse.loktfs" { print $2; exit }' /proc/self/mounts)
 	mount=$(printf %b "${mount/#\~/$HOME}")
-	timeout 1 ls -- "$mount/$1/" 2>/dev/null ||
-		timeout 1 ls -- "$mount/../$1/" 2>/dev/null # it is a directory inside the mount
+	timeout 1 ls -p -- "$mount/$1/" 2>/dev/null ||
+		timeout 1 ls -p -- "$mount/../$1/" 2>/dev/null # it is a directory inside the mount
+}
+
+# _lokt_locks CURRENT [WORD]: names, and once their beginning is typed, paths.
+_lokt_locks() {
+	local cur=${1//\\/} entry
+	case $cur in
+	run/* | files/*)
+		while IFS= read -r entry; do
+			[[ ${cur%/*}/$entry != "$cur"* ]] || COMPREPLY+=("${cur%/*}/$entry")
+		done < <(_lokt_list "${cur%/*}")
+		compopt -o filenames 2>/dev/null
+		;;
+	*/*) compopt -o default 2>/dev/null ;;
+	*) COMPREPLY=($(compgen -W "$(_lokt_list locks) ${2-} ${cur:+run/ files/}" -- "$cur")) ;;
+	esac
+	[[ ${COMPREPLY[0]-} != */ ]] || compopt -o nospace 2>/dev/null
+}
+
+# _lokt_frozen CURRENT: what is frozen. A path may have any bytes, so compgen -W must not expand it.
+_lokt_frozen() {
+	local entry
+	while IFS= read -r entry; do
+		entry=${entry//%2F//} entry=${entry//%25/%}
+		[[ $entry != "${1//\\/}"* ]] || COMPREPLY+=("$entry")
+	done < <(_lokt_list freezes)
+	[[ ${COMPREPLY[*]} != */* ]] || compopt -o filenames 2>/dev/null
 }
 
 # _lokt_value KIND CURRENT: candidates for what the help calls KIND.
@@ -28,8 +54,9 @@ _lokt_value() {
 	DIR) compopt -o filenames 2>/dev/null && COMPREPLY=($(compgen -d -- "$2")) ;;
 	FILE) compopt -o filenames 2>/dev/null && COMPREPLY=($(compgen -f -- "$2")) ;;
 	NAME) # in a group a+b, the part behind the last +
-		COMPREPLY=($(compgen -P "${2%"${2##*+}"}" -W "$(_lokt_names locks)" -- "${2##*+}"))
+		COMPREPLY=($(compgen -P "${2%"${2##*+}"}" -W "$(_lokt_list locks)" -- "${2##*+}"))
 		;;
+	LOCK) _lokt_locks "$2" ;;
 	DUR) words='10s 1m 10m 1h' ;;
 	WHAT) words='kill term warn' ;;
 	MODE) words='lokt nolock broken' ;;
@@ -44,12 +71,14 @@ _lokt_value() {
 # _lokt_operand COMMAND CURRENT: what may follow the command that is no flag.
 _lokt_operand() {
 	case $1 in
-	freeze) COMPREPLY=($(compgen -W "$(_lokt_names locks) @all" -- "$2")) ;;
-	unfreeze) COMPREPLY=($(compgen -W "$(_lokt_names freezes)" -- "$2")) ;;
+	freeze) _lokt_locks "$2" @all ;;
+	unfreeze) _lokt_frozen "$2" ;;
 	demo) COMPREPLY=($(compgen -W mosaic -- "$2")) ;;
 	audit) COMPREPLY=($(compgen -W verify -- "$2")) ;;
 	'audit verify') _lokt_value FILE "$2" ;;
-	guard | run | lock | unlock | renew | status | list | ls | exists | why) _lokt_value NAME "$2" ;;
+	guard | run | lock | renew) _lokt_value NAME "$2" ;;
+	unlock | status | list | ls | exists | why) _lokt_locks "$2" ;;
+	top) [[ $2 != */* ]] || _lokt_locks "$2" ;;
 	esac
 }
 

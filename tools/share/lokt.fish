@@ -2,7 +2,7 @@
 # lists, names are those that the mount has in use.
 
 # What DIR of the mount lists; the mount is --mount, LOKT_MOUNT or the first.
-function __lokt_names --argument-names dir
+function __lokt_list --argument-names dir
 	set -l words (commandline -opc)
 	set -l at (contains -i -- --mount $words)
 	set -l mount $LOKT_MOUNT
@@ -11,9 +11,28 @@ function __lokt_names --argument-names dir
 	else if test -z "$mount"
 		set mount (string unescape -- (awk '$3 == "fuse.loktfs" { print $2; exit }' /proc/self/mounts))
 	end
+	timeout 1 ls -p -- $mount/$dir/ 2>/dev/null
+	or timeout 1 ls -p -- $mount/../$dir/ 2>/dev/null # it is a directory inside the mount
+end
+
+function __lokt_names
 	set -l head (string match -r '.*\+' -- (commandline -ct)) # of a group a+b
-	printf "$head%s\n" (timeout 1 ls -- $mount/$dir/ 2>/dev/null
-		or timeout 1 ls -- $mount/../$dir/ 2>/dev/null) # it is a directory inside the mount
+	printf '%s\n' "$head"(__lokt_list locks)
+end
+
+# Names, and once their beginning is typed, paths.
+function __lokt_locks
+	set -l typed (string unescape -- (commandline -ct))
+	switch "$typed"
+		case 'run/*' 'files/*'
+			set -l folder (string replace -r '/[^/]*$' '' -- $typed)
+			printf '%s\n' $folder/(__lokt_list $folder)
+		case '*/*'
+			__lokt_value FILE
+		case '*'
+			__lokt_list locks
+			test -z "$typed"; or printf '%s\n' run/ files/
+	end
 end
 
 # Candidates for what the help calls KIND.
@@ -24,7 +43,9 @@ function __lokt_value --argument-names kind
 		case FILE
 			__fish_complete_path (commandline -ct)
 		case NAME
-			__lokt_names locks
+			__lokt_names
+		case LOCK
+			__lokt_locks
 		case DUR
 			string split ' ' '10s 1m 10m 1h'
 		case WHAT
@@ -46,18 +67,22 @@ end
 function __lokt_operand --argument-names command
 	switch $command
 		case freeze
-			__lokt_names locks
+			__lokt_locks
 			echo @all
 		case unfreeze
-			__lokt_names freezes
+			__lokt_list freezes | string replace -a %2F / | string replace -a %25 %
 		case demo
 			echo mosaic
 		case audit
 			echo verify
 		case 'audit verify'
 			__lokt_value FILE
-		case guard run lock unlock renew status list ls exists why
-			__lokt_names locks
+		case guard run lock renew
+			__lokt_names
+		case unlock status list ls exists why
+			__lokt_locks
+		case top
+			__lokt_locks | string match '*/*'
 	end
 end
 

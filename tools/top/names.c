@@ -7,6 +7,7 @@
 
 #include "json.h"
 #include "keeper.h"
+#include "refusal.h"
 
 const struct column names_columns[NAMES_COLUMNS] = {
 	[NAMES_NAME] = {"NAME", 10, .grows = true},
@@ -76,6 +77,8 @@ static void mode_put(char *cell, const cJSON *person)
 	if (*names)
 		snprintf(cell, GRID_CELL, "%s%s", strcmp(mode, "shared") == 0 ? "shared " : "",
 			names);
+	else if (holder_call(person))
+		snprintf(cell, GRID_CELL, "%s %s", mode, holder_call(person));
 	else if (slots > 1)
 		snprintf(cell, GRID_CELL, "1 of %" PRId64, slots);
 	else

@@ -15,11 +15,16 @@
 #define MESSAGE_MS 5000
 #define RATE_MS 1000 /* the least that a rate is worked out over */
 
+static bool is_chosen(const struct top *top, const struct row *row)
+{
+	return strcmp(row->name, top->chosen) == 0 && row->removed == top->chosen_removed;
+}
+
 const struct row *top_chosen(const struct top *top)
 {
 	const struct row *row = top->at < top->rows.count ? &top->rows.all[top->at] : NULL;
 
-	return row && strcmp(row->name, top->chosen) == 0 ? row : NULL;
+	return row && is_chosen(top, row) ? row : NULL;
 }
 
 const cJSON *row_person(const struct row *row, size_t number)
@@ -36,8 +41,10 @@ void top_choose(struct top *top, size_t at)
 	const struct rows *rows = &top->rows;
 
 	top->at = at < rows->count ? at : rows->count > 0 ? rows->count - 1 : 0;
-	if (top->at < rows->count)
-		snprintf(top->chosen, sizeof(top->chosen), "%s", rows->all[top->at].name);
+	if (top->at >= rows->count)
+		return;
+	top->chosen_removed = rows->all[top->at].removed;
+	snprintf(top->chosen, sizeof(top->chosen), "%s", rows->all[top->at].name);
 }
 
 void top_say(struct top *top, const char *format, ...)
@@ -59,7 +66,7 @@ static void chosen_find(struct top *top)
 	size_t people;
 
 	for (size_t i = 0; i < rows->count; i++) {
-		if (strcmp(rows->all[i].name, top->chosen) != 0)
+		if (!is_chosen(top, &rows->all[i]))
 			continue;
 		top->at = i;
 		people = rows->all[i].holders + rows->all[i].waiters;
@@ -109,16 +116,19 @@ static void status_take(struct top *top, const char *text)
 /* Says what came of a request. */
 static void done_say(struct top *top, const char *text)
 {
-	char verb[16] = "", name[256] = "", spelt[DURATION_TEXT];
+	char verb[16] = "", name[512] = "", spelt[DURATION_TEXT];
 	int64_t number = 0;
 	int err = EIO;
 
-	sscanf(text, "%d %15s %" SCNd64 " %255s", &err, verb, &number, name);
+	sscanf(text, "%d %15s %" SCNd64 " %511[^\n]", &err, verb, &number, name);
 	duration_spell(spelt, number);
 	if (err == EACCES || err == EPERM)
 		top_say(top, "%s is not yours; only its user or an admin can change it", name);
 	else if (err == ESTALE || err == ENOENT)
 		top_say(top, "%s: it had ended already", name);
+	else if (err == EINVAL && strchr(name, '/') && !spelling_is_path(name))
+		top_say(top, "cannot %s %s: it is not in run/ or files/; end its holder", verb,
+			name);
 	else if (err != 0)
 		top_say(top, "%s: %s", name, strerror(err));
 	else if (strcmp(verb, "break") == 0)

@@ -71,6 +71,8 @@ static void name_attrs(attr_t attrs[GRID_COLUMNS], const struct row *row)
 		attrs[NAMES_STATE] = attrs[NAMES_THAW] = screen_tint(TINT_FROZEN);
 	if (row->waiters > 0)
 		attrs[NAMES_WAIT] = attrs[NAMES_LONGEST] = screen_tint(TINT_WAIT);
+	if (row->removed)
+		attrs[NAMES_STATE] = screen_tint(TINT_BAD);
 	if (dead)
 		attrs[NAMES_PID] = screen_tint(TINT_BAD);
 }
@@ -143,8 +145,11 @@ static int one_title_draw(const struct top *top, const struct row *row, int y)
 {
 	char text[TOP_TEXT], frozen[REFUSAL_TEXT];
 
-	snprintf(text, sizeof(text), "%s is %s", top->chosen,
-		row ? json_text(row->lock, "state") : "free by now");
+	snprintf(text, sizeof(text), "%s%s is %s", top->chosen,
+		top->chosen_removed ? " (removed)" : "",
+		row                                     ? json_text(row->lock, "state")
+			: spelling_is_path(top->chosen) ? "free, renamed or removed by now"
+							: "free by now");
 	text_draw(y, 0, COLS, A_BOLD, text);
 	if (!row || !row->freeze)
 		return 1;
@@ -193,6 +198,7 @@ static const char *const help[] = {
 	"",
 	"STATE    held, shared by n, slots n/N,",
 	"         lease, group (several names),",
+	"         removed (a file, still locked),",
 	"         frozen, or waited for",
 	"HOLDER   label of the (first) holder",
 	"AGE      of its hold",

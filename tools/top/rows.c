@@ -52,6 +52,8 @@ static struct row row_make(const cJSON *lock)
 		.longest_ms = -1,
 	};
 
+	if (json_true(lock, "deleted"))
+		row.removed = json_int(row.holder, "token", -1);
 	row.age_ms = json_int(row.holder, "age_ms", -1);
 	cJSON_ArrayForEach(waiter, list(lock, "waiters"))
 	{
@@ -66,7 +68,10 @@ static struct row row_make(const cJSON *lock)
 
 static int by_name(const void *a, const void *b)
 {
-	return strcmp(((const struct row *)a)->name, ((const struct row *)b)->name);
+	const struct row *left = a, *right = b;
+	const int order = strcmp(left->name, right->name);
+
+	return order ? order : (left->removed > right->removed) - (left->removed < right->removed);
 }
 
 /* The longest held first. */
@@ -144,7 +149,9 @@ void row_state(char out[ROW_STATE], const struct row *row)
 	const cJSON *holder = row->holder;
 	int64_t slots = json_int(holder, "slots", json_int(row->lock, "slots", 1));
 
-	if (!holder)
+	if (row->removed)
+		snprintf(out, ROW_STATE, "removed");
+	else if (!holder)
 		snprintf(out, ROW_STATE, "%s", row->freeze ? "frozen" : "waited");
 	else if (slots > 1)
 		snprintf(out, ROW_STATE, "slots %zu/%" PRId64, row->holders, slots);

@@ -36,7 +36,7 @@ static void table_lay(const struct rows *rows, struct grid *grid)
 	grid_fit(grid);
 }
 
-int snapshot_print(const struct mount *mount)
+int snapshot_print(const struct mount *mount, const char *filter)
 {
 	struct grid grid = {.columns = names_columns, .count = NAMES_COLUMNS};
 	cJSON *status = mount_status(mount, NULL);
@@ -46,7 +46,7 @@ int snapshot_print(const struct mount *mount)
 
 	if (!status)
 		return refusal_say(mount, DEED_READ, "status", errno, 0);
-	if (!rows_set(&rows, status, "", ORDER_NAME))
+	if (!rows_set(&rows, status, filter, ORDER_NAME))
 		return refusal_say(mount, DEED_READ, "status", ENOMEM, 0);
 	if (rows.frozen_all) {
 		freeze_spell(text, rows.frozen_all, false);

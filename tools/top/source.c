@@ -142,7 +142,7 @@ static bool obey(struct source *source, const char *line)
 		source->paused = strcmp(line, "pause") == 0;
 		return true;
 	}
-	if (sscanf(line, "%15s %" SCNd64 " %511s", verb, &number, name) != 3)
+	if (sscanf(line, "%15s %" SCNd64 " %511[^\n]", verb, &number, name) != 3)
 		return true;
 	if (strcmp(verb, "break") == 0)
 		err = hold_break(source->mount, name, (uint64_t)number);

@@ -17,6 +17,7 @@
 #include "mount.h"
 #include "output.h"
 #include "refusal.h"
+#include "target.h"
 #include "top/screen.h"
 #include "top/top.h"
 
@@ -101,13 +102,14 @@ static int top_run(struct top *top, const sigset_t *waiting)
 }
 
 /* The live view. An exit code; or -1: there is no terminal for it. */
-static int top_live(const struct mount *mount)
+static int top_live(const struct mount *mount, const char *filter)
 {
 	static struct top top;
 	sigset_t waiting;
 	int err;
 
 	top = (struct top){.mount = mount, .rate = -1, .writable = -1, .heard_ms = monotonic_ms()};
+	snprintf(top.filter, sizeof(top.filter), "%s", filter);
 	signals_take(&waiting);
 	if (feed_open(&top.feed, mount) < 0) {
 		say("cannot start: %s", strerror(errno));
@@ -130,6 +132,13 @@ static int top_live(const struct mount *mount)
 	return err ? refusal_say(mount, DEED_READ, "top", err, 0) : CODE_OK;
 }
 
+static bool name_refuse(const char *text)
+{
+	say("top: unexpected argument '%s'; it takes a PATH like run/x.lock (see lokt top --help)",
+		text);
+	return false;
+}
+
 int top_main(int argc, char **argv)
 {
 	const char *where = NULL;
@@ -138,24 +147,26 @@ int top_main(int argc, char **argv)
 		{"json", FLAG_ON, &json, NULL, "print status.json and exit"},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"top", "[--json]",
+	struct args args = {"top", "[PATH] [--json]",
 		"Shows holders, waiters, freezes and events live; ? lists the keys. Without a\n"
-		"terminal it prints the table once.\n",
+		"terminal it prints the table once. A PATH sets the filter.\n" TARGET_HELP,
 		flags, 2};
-	struct mount mount;
+	struct target target = {0};
 	int code, err;
 
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
 	if (args.noperands > 0)
-		return args_refuse(&args, "unexpected argument '%s'", args.operands[0]);
-	if (mount_find(&mount, where) < 0)
-		return CODE_ERROR;
+		code = target_settle(&target, &args, name_refuse, where);
+	else
+		code = mount_find(&target.mount, where) < 0 ? CODE_ERROR : CODE_OK;
+	if (code != CODE_OK)
+		return code;
 	if (json) {
-		err = mount_status_copy(&mount, NULL);
-		return err ? refusal_say(&mount, DEED_READ, "status", err, 0) : CODE_OK;
+		err = mount_status_copy(&target.mount, *target.name ? target.name : NULL);
+		return err ? refusal_say(&target.mount, DEED_READ, "status", err, 0) : CODE_OK;
 	}
 	setlocale(LC_CTYPE, "");
-	code = isatty(STDOUT_FILENO) ? top_live(&mount) : -1;
-	return code >= 0 ? code : snapshot_print(&mount);
+	code = isatty(STDOUT_FILENO) ? top_live(&target.mount, target.name) : -1;
+	return code >= 0 ? code : snapshot_print(&target.mount, target.name);
 }

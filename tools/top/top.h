@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "spelling.h"
 #include "top/feed.h"
 #include "top/recent.h"
 #include "top/rows.h"
@@ -17,8 +18,8 @@ enum page { PAGE_NAMES, PAGE_ONE, PAGE_HELP };
 /* What the last line asks for. */
 enum ask { ASK_NOTHING, ASK_FILTER, ASK_BREAK, ASK_FREEZE, ASK_UNFREEZE };
 
-#define TOP_TEXT 512
-#define TOP_FILTER 64
+#define TOP_TEXT 768
+#define TOP_FILTER SPELLING_ROOM
 
 struct top {
 	const struct mount *mount;
@@ -31,16 +32,18 @@ struct top {
 	char filter[TOP_FILTER];
 	bool paused, done;
 
-	char chosen[256]; /* the name that is chosen; it may be gone */
-	size_t at;        /* its row, or where it was */
-	size_t person;    /* on PAGE_ONE: which holder or waiter, holders first */
-	size_t first[3];  /* of each page: the first line that is shown below its heads */
-	size_t lines;     /* how many lines of the page are shown */
+	char chosen[SPELLING_ROOM]; /* the name that is chosen; it may be gone */
+	int64_t chosen_removed;     /* its row::removed */
+	size_t at;                  /* its row, or where it was */
+	size_t person;              /* on PAGE_ONE: which holder or waiter, holders first */
+	size_t first[3];            /* of each page: the first line that is shown below its heads */
+	size_t lines;               /* how many lines of the page are shown */
 
 	enum ask ask;
 	char question[TOP_TEXT];
 	char answer[TOP_FILTER];
-	char target[256]; /* what the question is about: a name, and the token of a hold of it */
+	char target
+		[SPELLING_ROOM]; /* what the question is about: a name, and the token of a hold of it */
 	int64_t token;
 
 	char message[TOP_TEXT]; /* what came of the last key; shown until message_ms */
@@ -74,7 +77,7 @@ void top_again(struct top *top);
 /* What a key does. */
 void key_press(struct top *top, int key);
 
-/* Prints the table to standard output, once. Returns an exit code. */
-int snapshot_print(const struct mount *mount);
+/* Prints the rows that pass `filter` to standard output, once. Returns an exit code. */
+int snapshot_print(const struct mount *mount, const char *filter);
 
 #endif
