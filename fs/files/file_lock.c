@@ -226,7 +226,7 @@ void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_ca
 
 void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
 {
-	const struct handle *handle = handle_find(daemon, call->fh);
+	const struct handle *handle = call->inode ? handle_find(daemon, call->fh) : NULL;
 	const bool part = call->part && inode_is_node(call->inode);
 
 	if (!handle || daemon->stopping) {

@@ -67,6 +67,7 @@ static long answer_len(uint32_t opcode)
 	case FUSE_CREATE: return sizeof(struct fuse_entry_out) + sizeof(struct fuse_open_out);
 	case FUSE_WRITE: return sizeof(struct fuse_write_out);
 	case FUSE_STATFS: return sizeof(struct fuse_statfs_out);
+	case FUSE_GETLK: return sizeof(struct fuse_lk_out);
 	case FUSE_POLL: return sizeof(struct fuse_poll_out);
 	case FUSE_READ:
 	case FUSE_READDIR:

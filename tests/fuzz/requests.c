@@ -8,6 +8,7 @@
 #include "core/list.h"
 #include "fs/files/hold_file.h"
 #include "fs/files/plain.h"
+#include "holders.h"
 #include "shape.h"
 
 #define DEATHS_MAX 6 /* of servers */
@@ -89,13 +90,14 @@ static bool names_meet(const char *names, const char *others)
 	return false;
 }
 
-/* No two hold a name together who may not. */
+/* No two hold a name or a file together who may not. */
 static void holds_check(const struct daemon *daemon)
 {
 	const struct handle *one, *other;
 	struct spec a, b;
 
 	for (uint64_t at = 0; (one = handle_next(daemon, &at));) {
+		holders_check(daemon->host.engine, one->file->locked);
 		if (!held(daemon, one, &a))
 			continue;
 		for (uint64_t rest = at; (other = handle_next(daemon, &rest));)

@@ -8,7 +8,8 @@
  *	4, 8  so many bytes as they come		z, Z  so many zeros, four and eight
  *	f  flags of an open	h  an open file		o, s  where and how much to read
  *	k  a poll's handle	q  an earlier request	n  a name	c  a command, its length before it at w
- *	N  an inode		g  how often it was looked up */
+ *	N  an inode		g  how often it was looked up
+ *	u  a lock's owner	r  its range	t  its type	l  flags of a lock or of a release */
 static const struct shape {
 	uint32_t opcode;
 	const char *body;
@@ -54,6 +55,11 @@ static const struct shape {
 	{FUSE_READLINK, ""},
 	{FUSE_WRITE, "howzZfzc"},
 	{FUSE_FSYNCDIR, "hzz"},
+	{FUSE_SETLK, "hurtzlz"},
+	{FUSE_SETLKW, "hurtzlz"},
+	{FUSE_GETLK, "hurtzlz"},
+	{FUSE_FLUSH, "hzzu"},
+	{FUSE_RELEASE, "hzlu"},
 };
 
 #define COUNT(table) (sizeof(table) / sizeof((table)[0]))
@@ -119,6 +125,20 @@ uint64_t node_pick(struct kernel *kernel, struct input *input)
 	return kernel->nodes[(choice - INODE_METRICS - 2) % known];
 }
 
+/* Returns true while a lock request through this open file is unanswered. The kernel does not release the file then. */
+static bool is_locking(const struct kernel *kernel, uint64_t fh)
+{
+	const size_t at = sizeof(struct fuse_in_header);
+
+	for (const struct asked *asked = kernel->asked; asked < kernel->asked + kernel->n_asked;
+		asked++)
+		if (!asked->answered && asked->opcode == FUSE_SETLKW &&
+			asked->len >= at + sizeof(fh) &&
+			memcmp(asked->message + at, &fh, sizeof(fh)) == 0)
+			return true;
+	return false;
+}
+
 /* An open file, one that was closed, or none at all. */
 static uint64_t fh_pick(struct body *body)
 {
@@ -129,6 +149,7 @@ static uint64_t fh_pick(struct body *body)
 
 	if (!body->rude &&
 		(choice == 255 || !kernel->n_opened || !opened->open ||
+			(closes && is_locking(kernel, opened->fh)) ||
 			opened->directory !=
 				(body->opcode == FUSE_RELEASEDIR ||
 					body->opcode == FUSE_READDIR))) {
@@ -176,6 +197,15 @@ static uint32_t flags_pick(struct input *input)
 	return choice < COUNT(flags) ? flags[choice] : (uint32_t)input_number(input, 3);
 }
 
+/* The first and the last byte of a lock: usually the whole file. */
+static void range_add(struct body *body)
+{
+	const bool whole = input_byte(body->input) < 240;
+
+	body_number(body, whole ? 0 : number_pick(body->input), 8);
+	body_number(body, whole ? INT64_MAX : number_pick(body->input), 8);
+}
+
 static void member_add(struct body *body, char member)
 {
 	struct input *input = body->input;
@@ -195,6 +225,10 @@ static void member_add(struct body *body, char member)
 	case 'q': body_number(body, unique_pick(body->kernel, input), 8); break;
 	case 'g': body_number(body, number_pick(input), 8); break;
 	case 'N': body_number(body, node_pick(body->kernel, input), 8); break;
+	case 'u': body_number(body, input_byte(input) % 8, 8); break;
+	case 'r': range_add(body); break;
+	case 't': body_number(body, input_byte(input) % 3, 4); break;
+	case 'l': body_number(body, input_byte(input) % 4, 4); break;
 	case 'n':
 		len = text_pick(input, names, COUNT(names), text);
 		body_add(body, text, len + 1);

@@ -1,0 +1,12 @@
+/* Mutual exclusion for locks on files, checked inside the engine. */
+#ifndef FUZZ_HOLDERS_H
+#define FUZZ_HOLDERS_H
+
+#include <stdint.h>
+
+struct engine;
+
+/* Fails the run if two holds on this file (as locker::file) conflict. */
+void holders_check(const struct engine *engine, uint64_t file);
+
+#endif
