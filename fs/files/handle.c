@@ -5,6 +5,7 @@
 
 #include "daemon.h"
 #include "file_lock.h"
+#include "fs/system/wire.h"
 #include "sizes.h"
 
 void handle_init(struct handle *handle, const struct handle_type *type)
@@ -58,17 +59,18 @@ static void handle_refuse(struct daemon *daemon, fuse_req_t req, struct handle *
 	handle_release(daemon, handle);
 }
 
-/* Tells the kernel how to use an open file. Only for files in run/ and files/ does it cache the contents and report each
- * close (fact 18). */
+/* Tells the kernel how to use an open file. Only for files in run/ and files/ does it report each close (fact 18).
+ * Their reads and writes use the page cache only if shared mappings need that, because it keeps refused writes (fact 29). */
 static struct fuse_file_info open_info(struct daemon *daemon, uint64_t unique,
 	struct handle *handle, const struct carry_file *filled)
 {
-	const bool cached = filled->kind == CARRY_NODE;
+	const struct carry_head *head = daemon->carry.head;
+	const bool plain = filled->kind == CARRY_NODE;
 
 	return (struct fuse_file_info){.fh = handle_enter(daemon, unique, handle, filled),
-		.direct_io = !cached,
-		.noflush = !cached,
-		.keep_cache = cached};
+		.direct_io = !plain || wire_maps_direct(head->init, head->init_len),
+		.noflush = !plain,
+		.keep_cache = plain};
 }
 
 void handle_reply_open(struct daemon *daemon, fuse_req_t req, uint64_t unique,

@@ -1,4 +1,4 @@
-/* Open files in run/ and files/. The kernel caches their contents, and all changes go through that cache. */
+/* Open files in run/ and files/. All changes come through the kernel, so the pages that it caches stay valid. */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>

@@ -10,6 +10,9 @@
 
 #define SENT_AGAIN (1ULL << 63) /* FUSE_UNIQUE_RESEND of Linux 6.9 */
 #define NOTIFY_RESEND 7         /* FUSE_NOTIFY_RESEND */
+#define INIT_EXT (1U << 30)     /* FUSE_INIT_EXT: there is a second word of flags */
+#define MAPS_DIRECT (1U << 4)   /* FUSE_DIRECT_IO_ALLOW_MMAP of Linux 6.6, in that word */
+#define REPLY_FLAGS2 8          /* the index of that word in struct fuse_init_out */
 
 size_t wire_room(void)
 {
@@ -120,6 +123,14 @@ uint64_t wire_order(uint64_t unique)
 	return unique & ~SENT_AGAIN;
 }
 
+bool wire_maps_direct(const void *hello, size_t len)
+{
+	uint32_t asked[5]; /* its version, the read-ahead, two words of flags */
+
+	return body(hello, len, asked, sizeof(asked)) && (asked[3] & INIT_EXT) &&
+		(asked[4] & MAPS_DIRECT);
+}
+
 void wire_hello(const void *hello, size_t len, void *reply)
 {
 	struct fuse_init_out *out = reply;
@@ -127,6 +138,10 @@ void wire_hello(const void *hello, size_t len, void *reply)
 
 	if (body(hello, len, asked, sizeof(asked)))
 		out->flags |= asked[3] & FUSE_HANDLE_KILLPRIV_V2;
+	if (wire_maps_direct(hello, len)) {
+		out->flags |= INIT_EXT;
+		((uint32_t *)reply)[REPLY_FLAGS2] |= MAPS_DIRECT;
+	}
 }
 
 /* Writes a message of a header and what may follow. 0, or an errno. */

@@ -53,6 +53,10 @@ uint64_t wire_order(uint64_t unique);
  * is that request, `reply` is what follows the header of the reply. */
 void wire_hello(const void *hello, size_t len, void *reply);
 
+/* Returns true if the kernel's first request offers shared mappings of files that bypass the page cache. wire_hello()
+ * accepts that offer. */
+bool wire_maps_direct(const void *hello, size_t len);
+
 /* Asks the kernel to send every request again that was read and not answered. 0, or an errno: EINVAL before
  * Linux 6.9. */
 int wire_resend(int fd);

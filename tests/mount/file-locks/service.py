@@ -132,6 +132,15 @@ def fence(path, lock):
     assert events(path, "unfence")
 
 
+@story(3, 4096)
+def fenced_write_does_not_reach_the_page_cache(path, size):
+    a = Process(path, "flock(EX)", "write('n' * 5000)")
+    read(path)  # fills the cache
+    force(path)
+    a.does(f"os.pwrite(9, b'o' * {size}, 0)", "EIO")
+    same({"n"}, set(read(path)))
+
+
 @story()
 def fence_spares_the_next_holders_mapping(path):
     b, a = Process(path, "write('abc')", "store('b')"), Process(path, "flock(EX)", "store('a')")
