@@ -20,7 +20,7 @@ commit_h = vcs_tag(input: 'tools/share/commit.h.in', output: 'commit.h', fallbac
 # core: the lock engine
 core_lib = static_library('core', 'core/chain.c', 'core/change.c', 'core/checkpoint.c', 'core/claim.c', 'core/deadlock.c', 'core/denial.c',
   'core/duration.c', 'core/effects.c', 'core/engine.c', 'core/explain.c', 'core/file_lock.c', 'core/freeze.c', 'core/hold.c',
-  'core/lease.c', 'core/lock.c', 'core/metrics.c', 'core/node.c', 'core/obstacle.c', 'core/path.c', 'core/queue.c', 'core/record.c', 'core/replay.c', 'core/replica.c', 'core/restart.c',
+  'core/hosts.c', 'core/lease.c', 'core/lock.c', 'core/metrics.c', 'core/node.c', 'core/obstacle.c', 'core/path.c', 'core/queue.c', 'core/record.c', 'core/replay.c', 'core/replica.c', 'core/restart.c',
   'core/scan.c', 'core/settings.c', 'core/spec.c', 'core/text.c', 'core/timer.c', 'core/tree.c', 'core/user.c', 'core/view.c', 'core/write.c',
   dependencies: crypto, include_directories: include_directories('core'))
 core = declare_dependency(link_with: core_lib, dependencies: crypto,
@@ -28,6 +28,12 @@ core = declare_dependency(link_with: core_lib, dependencies: crypto,
 # (end core)
 
 # fs: the daemon
+replicated_sources = []
+foreach name : ['answers', 'batch', 'checkpoint', 'cluster', 'commit', 'dispute', 'follow', 'load', 'machine', 'pack',
+    'queue', 'quota', 'reconcile', 'roster', 'session', 'snapshot', 'tree', 'view']
+  replicated_sources += files('fs/log/replicated' / name + '.c')
+endforeach
+replicated_lib = static_library('replicated', replicated_sources, dependencies: core)
 # All of it but main(), for tests/ too.
 daemon_sources = files(
   'fs/serve/arrivals.c', 'fs/serve/file_ops.c', 'fs/serve/inflight.c', 'fs/serve/loop.c', 'fs/serve/ops.c',

@@ -142,7 +142,9 @@ enum err claim_create(struct engine *engine, const struct claim_form *form, stru
 /* The timers that the claim's own is among. */
 static struct timers *claim_timers(struct engine *engine, const struct claim *claim)
 {
-	return claim->kind == HOLD_LEASE ? &engine->lapses : &engine->timers;
+	if (claim->kind == HOLD_LEASE)
+		return &engine->lapses;
+	return claim->process.host && claim->state == CLAIM_HELD ? &engine->terms : &engine->timers;
 }
 
 void claim_destroy(struct engine *engine, struct claim *claim)

@@ -7,6 +7,7 @@
 #include "denial.h"
 #include "file_lock.h"
 #include "hold.h"
+#include "hosts.h"
 #include "lease.h"
 #include "queue.h"
 #include "restart.h"
@@ -33,6 +34,7 @@ struct engine *engine_create(void)
 	list_init(&engine->keepers);
 	list_init(&engine->noticed);
 	timers_init(&engine->timers);
+	timers_init(&engine->terms);
 	timers_init(&engine->lapses);
 	timers_init(&engine->thaws);
 	timers_init(&engine->quiets);
@@ -156,6 +158,9 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_WRITE: write_note(engine, event, fx); break;
 	case EVENT_SETTLE: writes_log(engine, NEVER, fx); break;
 	case EVENT_UNLOCK: file_unlock(engine, event, fx); break;
+	case EVENT_WITHDRAW: claim_withdraw(engine, event, fx); break;
+	case EVENT_YIELD: hold_yield(engine, event, fx); break;
+	case EVENT_GONE: host_gone(engine, event); break;
 	case EVENT_STOP:
 		waits_end(engine, event);
 		denials_end(engine);

@@ -27,6 +27,7 @@ enum err {
 	ERR_TOO_BIG,     /* the file would exceed the maximum size */
 	ERR_FULL,        /* the limit for the files of all users is reached */
 	ERR_QUOTA,       /* the limit for this user's files is reached */
+	ERR_FENCED,      /* a write through a descriptor whose lock is lost */
 	ERR_NO_MEMORY,   /* an allocation failed; nothing has changed */
 	ERR_CORRUPT,     /* a log line that fails its check or contradicts those before it */
 };

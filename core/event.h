@@ -40,6 +40,16 @@ static inline uint64_t claim_id(uint32_t host, uint64_t n)
 	return (uint64_t)host << 44 | n;
 }
 
+/* The two parts of such an id. */
+static inline uint32_t claim_host(uint64_t id)
+{
+	return (uint32_t)(id >> 44);
+}
+static inline uint64_t claim_number(uint64_t id)
+{
+	return id & (claim_id(1, 0) - 1);
+}
+
 /* Who asks. */
 struct actor {
 	struct process_id process;
@@ -79,6 +89,10 @@ enum event_kind {
 	EVENT_WRITE,  /* change: the contents of a file there have changed */
 	EVENT_SETTLE, /* logs at once what is otherwise logged once a second */
 	EVENT_UNLOCK, /* unlock, hold, locker; reason, signal: how its process ended */
+	/* Only in a cluster. */
+	EVENT_WITHDRAW, /* id: of a request that its host has refused itself; reason: REASON_NONE keeps its place */
+	EVENT_YIELD, /* id: of a hold whose host has told its process that it is lost; who: broke it, else its TTL passed */
+	EVENT_GONE,  /* who: ends the holds and waits of its host, but no leases; reason */
 };
 
 /* The ways to end locks on a file. */

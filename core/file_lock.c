@@ -91,6 +91,8 @@ void file_enter(
 void file_convert(
 	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx)
 {
+	if (hold->process.host) /* see claim_withdraw() */
+		hold->renewals++;
 	if (hold->mode != claim->mode) {
 		hold->mode = claim->mode;
 		claim_record(hold, fx, RECORD_CONVERT, &engine->now);

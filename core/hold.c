@@ -223,6 +223,8 @@ void hold_break(struct engine *engine, const struct event *event, struct effects
 		effects_answer(fx, event->request, event->id, ERR_PERMISSION);
 	} else if (claim->kind == HOLD_LEASE && event->unlogged) {
 		effects_answer(fx, event->request, event->id, ERR_LOG);
+	} else if (claim->kind != HOLD_LEASE && claim->process.host) { /* see hosts.h */
+		effects_answer(fx, event->request, claim->id, OK);
 	} else {
 		hold_force_break(engine, claim, event, fx);
 	}

@@ -252,6 +252,7 @@ void node_destroy(struct engine *engine, struct node *node)
 	user_add(engine, node->owner, LIMIT_SPACE, -(int)node->charged);
 	user_put(engine, node->owner);
 	tree_remove(&engine->nodes, &node->by_number);
+	free(node->contents);
 	free(node);
 }
 

@@ -51,6 +51,9 @@ struct node {
 	struct process_id maker;
 	struct process_id
 		patron; /* the maker's parent, if the maker was a helper such as mkdir(1) */
+	/* The host's own in a cluster, see fs/log/replicated/machine.h. */
+	char *contents; /* `size` bytes; freed with the file */
+	uint64_t doomed;
 	/* The latest write, until it is logged. */
 	struct timer timer; /* engine::writes */
 	uint64_t changes;   /* writes since the last line about them */
@@ -87,6 +90,14 @@ bool node_is_in_run(const struct node *folder);
 static inline bool node_is_nameless(const struct node *node)
 {
 	return list_empty(&node->names) && node->number >= NODE_FIRST;
+}
+
+/* Returns the mode for a file with a new owner or new contents, so that nobody can run it with another user's rights. */
+static inline uint32_t node_tame_mode(const struct node *node)
+{
+	const uint32_t set_ids = node->mode & 0010 ? 06000 : 04000;
+
+	return node->type == NODE_FILE ? node->mode & ~set_ids : node->mode;
 }
 
 /* Returns the link count for stat(2). */

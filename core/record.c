@@ -34,6 +34,8 @@ static const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_SETTINGS] = "settings",
 	[RECORD_CONVERT] = "convert",
 	[RECORD_UNFENCE] = "unfence",
+	[RECORD_JOIN] = "join",
+	[RECORD_GONE] = "gone",
 };
 
 static const char *const reason_words[REASONS] = {
@@ -49,6 +51,7 @@ static const char *const reason_words[REASONS] = {
 	[REASON_EXITED] = "exited",
 	[REASON_REBOOT] = "reboot",
 	[REASON_UNKNOWN] = "unknown",
+	[REASON_GONE] = "gone",
 };
 
 static const char *const mode_words[] = {"exclusive", "shared"};

@@ -31,6 +31,8 @@ enum record_kind {
 	RECORD_SETTINGS,
 	RECORD_CONVERT, /* a lock on a file has another mode */
 	RECORD_UNFENCE, /* a lost lock on a file was unlocked or closed */
+	RECORD_JOIN,    /* a host has begun a session in its cluster */
+	RECORD_GONE,    /* a session has ended */
 	/* For run/ and files/: see change.h. */
 	RECORD_CREATE,
 	RECORD_LINK,
@@ -66,6 +68,7 @@ enum reason {
 	REASON_EXITED,
 	REASON_REBOOT,
 	REASON_UNKNOWN,
+	REASON_GONE, /* the session of its host has ended */
 	REASONS
 };
 

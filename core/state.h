@@ -28,6 +28,8 @@ struct engine {
 	struct list keepers;  /* of struct kept: who waits and has what others may wait for */
 	struct list noticed;  /* of struct claim: hosts to tell, see engine_notice() */
 	struct timers timers; /* of claims, CLOCK_MONOTONIC */
+	struct timers
+		terms; /* of holds in a cluster. They never fire: the holder's host ends the hold */
 	struct timers lapses; /* of leases, CLOCK_BOOTTIME */
 	struct timers thaws;  /* of freezes, CLOCK_BOOTTIME */
 	struct timers quiets; /* of denials, CLOCK_MONOTONIC */

@@ -29,6 +29,7 @@ int errno_of(enum err err)
 		[ERR_TOO_BIG] = EFBIG,
 		[ERR_FULL] = ENOSPC,
 		[ERR_QUOTA] = EDQUOT,
+		[ERR_FENCED] = EIO,
 		[ERR_NO_MEMORY] = ENOMEM,
 		[ERR_CORRUPT] = EIO,
 	};

@@ -134,19 +134,11 @@ static struct change attributes_of(const struct node *node)
 		.mtime_ns = node->mtime_ns};
 }
 
-/* Returns the mode for a file with a new owner or new contents, so that nobody can run it with another user's rights. */
-static uint32_t mode_tame(const struct node *node)
-{
-	const uint32_t rights = S_ISUID | (node->mode & S_IXGRP ? S_ISGID : 0);
-
-	return node->type == NODE_FILE ? node->mode & ~rights : node->mode;
-}
-
 int plain_tame(struct daemon *daemon, fuse_req_t req, const struct node *node)
 {
 	struct change change = attributes_of(node);
 
-	change.mode = mode_tame(node);
+	change.mode = node_tame_mode(node);
 	if (fuse_req_ctx(req)->uid == 0 || change.mode == node->mode)
 		return 0;
 	return plain_change(daemon, req, RECORD_CHANGE, &change, NULL);
@@ -158,7 +150,7 @@ static int attributes_set(struct daemon *daemon, fuse_req_t req, const struct no
 	struct change change = attributes_of(node);
 
 	if (to_set & (FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID))
-		change.mode = mode_tame(node);
+		change.mode = node_tame_mode(node);
 	if (to_set & FUSE_SET_ATTR_MODE)
 		change.mode = attr->st_mode & 07777;
 	if (to_set & FUSE_SET_ATTR_UID)

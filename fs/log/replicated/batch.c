@@ -1,0 +1,343 @@
+/* See batch.h. */
+#include "batch.h"
+
+#include "core/chain.h"
+#include "core/duration.h"
+#include "core/freeze.h"
+
+#define CLOCK_MAX (1ULL << 62)    /* nanoseconds, so that sums do not overflow */
+#define WALL_MAX 9000000000000ULL /* milliseconds, so that nanoseconds fit into 63 bits */
+
+void session_id_pack(struct pack *pack, struct session_id *id)
+{
+	PACK(pack, id->mount);
+	PACK(pack, id->ordinal);
+}
+
+void card_pack(struct pack *pack, struct host_card *card)
+{
+	pack_string(pack, card->name, sizeof(card->name));
+	PACK(pack, card->id);
+	PACK(pack, card->boot);
+	PACK(pack, card->ttl_ms);
+}
+
+void report_pack(struct pack *pack, struct report *report)
+{
+	PACK(pack, report->rules);
+	PACK_UP_TO(pack, report->sent_ns, CLOCK_MAX);
+	PACK_UP_TO(pack, report->time_ns, CLOCK_MAX);
+	PACK_UP_TO(pack, report->wall_ms, WALL_MAX);
+	PACK(pack, report->applied);
+	PACK(pack, report->seq);
+	PACK(pack, report->h);
+	PACK(pack, report->settled);
+	PACK(pack, report->checkpoint);
+}
+
+void batch_pack(struct pack *pack, struct batch *batch)
+{
+	PACK_UP_TO(pack, batch->kind, BATCH_ASK);
+	session_id_pack(pack, &batch->sender);
+	report_pack(pack, &batch->report);
+	if (batch->kind == BATCH_JOIN) {
+		card_pack(pack, &batch->card);
+		PACK(pack, batch->epoch);
+	}
+	if (batch->kind == BATCH_GONE)
+		session_id_pack(pack, &batch->gone);
+	pack_bytes(pack, &batch->pins);
+	pack_bytes(pack, &batch->proposals);
+}
+
+/* The parts of an event. */
+enum {
+	WHO = 1,
+	CLAIM = 2,
+	SPEC = 4,
+	NAME = 8,
+	TTL = 16,
+	END = 32,
+	LOCKER = 64,
+	FAMILY = 128,
+	HOLDS = 256,
+	CHANGE = 512,
+	EDIT = 1024,
+	SETTINGS = 2048
+};
+
+/* The events that a host may propose. A row's place is its number in the log, so new ones go last. */
+static const struct form {
+	enum event_kind kind;
+	unsigned parts;
+} forms[] = {
+	{EVENT_TICK, 0},
+	{EVENT_ACQUIRE, WHO | SPEC | LOCKER | FAMILY},
+	{EVENT_WITHDRAW, CLAIM | END},
+	{EVENT_CLOSE, CLAIM | END},
+	{EVENT_PRUNE, CLAIM | END},
+	{EVENT_YIELD, CLAIM},
+	{EVENT_UNLOCK, LOCKER | END},
+	{EVENT_RENEW, CLAIM | TTL},
+	{EVENT_RENEW_NAME, WHO | NAME | TTL | FAMILY},
+	{EVENT_BREAK, WHO | NAME},
+	{EVENT_LEASE_TAKE, WHO | SPEC},
+	{EVENT_LEASE_OPEN, WHO | SPEC},
+	{EVENT_LEASE_RENEW, WHO | SPEC | TTL},
+	{EVENT_LEASE_REMOVE, WHO | SPEC},
+	{EVENT_FREEZE, WHO | NAME | TTL},
+	{EVENT_UNFREEZE, WHO | NAME},
+	{EVENT_SUSPECT, CLAIM | HOLDS},
+	{EVENT_CHANGE, WHO | CHANGE | EDIT},
+	{EVENT_WRITE, WHO | LOCKER | EDIT},
+	{EVENT_SETTINGS, WHO | SETTINGS},
+};
+
+#define FORMS (sizeof(forms) / sizeof(forms[0]))
+
+/* TIME_NONE is written as 0. */
+static void duration_pack(struct pack *pack, uint64_t *ms)
+{
+	*ms = pack_number(pack, *ms + 1, DURATION_MAX_MS + 1) - 1;
+}
+
+static void process_pack(struct pack *pack, struct process_id *process)
+{
+	PACK_UP_TO(pack, process->pid, INT32_MAX);
+	PACK(pack, process->start_ns);
+}
+
+static void who_pack(struct pack *pack, struct actor *who, struct proposal_room *room)
+{
+	process_pack(pack, &who->process);
+	PACK_UP_TO(pack, who->tid, INT32_MAX);
+	PACK(pack, who->uid);
+	PACK(pack, who->privileged);
+	pack_string(pack, room->owner, sizeof(room->owner));
+}
+
+static void spec_pack(struct pack *pack, struct spec *spec)
+{
+	pack_string(pack, spec->names, sizeof(spec->names));
+	pack_string(pack, spec->owner, sizeof(spec->owner));
+	PACK_UP_TO(pack, spec->mode, MODE_SHARED);
+	PACK(pack, spec->slots);
+	duration_pack(pack, &spec->ttl_ms);
+	duration_pack(pack, &spec->timeout_ms);
+	PACK(pack, spec->frozen_wait);
+	PACK_UP_TO(pack, spec->bind, BIND_PID);
+}
+
+static void locker_pack(struct pack *pack, struct event *event)
+{
+	PACK_UP_TO(pack, event->hold, HOLD_FCNTL);
+	PACK_UP_TO(pack, event->unlock, UNLOCK_RELEASE);
+	PACK(pack, event->locker.file);
+	PACK(pack, event->locker.handle);
+	PACK(pack, event->locker.owner);
+}
+
+static void location_pack(struct pack *pack, struct location *place)
+{
+	PACK(pack, place->folder);
+	pack_string(pack, place->name, sizeof(place->name));
+}
+
+static void change_pack(struct pack *pack, struct event *event, struct change *change)
+{
+	event->record = RECORD_CREATE +
+		pack_number(pack, event->record - RECORD_CREATE, RECORD_CHANGE - RECORD_CREATE);
+	PACK_UP_TO(pack, change->type, NODE_LINK);
+	PACK_UP_TO(pack, change->mode, 07777);
+	PACK(pack, change->owner);
+	PACK(pack, change->gid);
+	PACK_UP_TO(pack, change->exchange, 1);
+	PACK(pack, change->keep);
+	PACK(pack, change->atime_ns);
+	PACK(pack, change->mtime_ns);
+	PACK_UP_TO(pack, change->for_pid, INT32_MAX);
+	PACK(pack, change->for_start_ns);
+	location_pack(pack, &change->at);
+	location_pack(pack, &change->to);
+}
+
+static void edit_pack(struct pack *pack, struct proposal *proposal, struct change *change)
+{
+	PACK(pack, change->node);
+	PACK_UP_TO(pack, proposal->edit, EDIT_OPEN);
+	PACK_UP_TO(pack, proposal->offset, INT64_MAX);
+	PACK(pack, proposal->sets);
+	pack_bytes(pack, &proposal->data);
+}
+
+static void settings_pack(struct pack *pack, struct settings *settings)
+{
+	duration_pack(pack, &settings->deadlock_ms);
+	PACK(pack, settings->max_file);
+	for (enum limit i = 0; i < LIMITS; i++) {
+		PACK(pack, settings->limits.user[i]);
+		PACK(pack, settings->limits.total[i]);
+	}
+}
+
+static void lists_pack(
+	struct pack *pack, unsigned parts, struct event *event, struct proposal_room *room)
+{
+	if (parts & FAMILY) {
+		PACK_UP_TO(pack, event->relatives, PROPOSAL_FAMILY);
+		for (size_t i = 0; i < event->relatives; i++)
+			process_pack(pack, &room->family[i]);
+	}
+	if (parts & HOLDS) {
+		PACK(pack, event->complete);
+		PACK_UP_TO(pack, event->n_holds, PROPOSAL_HOLDS);
+		for (size_t i = 0; i < event->n_holds; i++)
+			PACK(pack, room->holds[i]);
+	}
+}
+
+static void parts_pack(
+	struct pack *pack, unsigned parts, struct proposal *proposal, struct proposal_room *room)
+{
+	struct event *event = &proposal->event;
+
+	if (parts & WHO)
+		who_pack(pack, &event->who, room);
+	if (parts & CLAIM)
+		PACK(pack, event->id);
+	if (parts & SPEC)
+		spec_pack(pack, &room->spec);
+	if (parts & NAME) {
+		pack_string(pack, room->name, sizeof(room->name));
+		pack_string(pack, room->why, sizeof(room->why));
+		PACK(pack, event->token);
+	}
+	if (parts & TTL)
+		duration_pack(pack, &event->ttl_ms);
+	if (parts & END) {
+		PACK_UP_TO(pack, event->reason, REASONS - 1);
+		PACK_UP_TO(pack, event->signal, 127);
+	}
+	if (parts & LOCKER)
+		locker_pack(pack, event);
+	if (parts & CHANGE)
+		change_pack(pack, event, &room->change);
+	if (parts & EDIT)
+		edit_pack(pack, proposal, &room->change);
+	if (parts & SETTINGS)
+		settings_pack(pack, &room->settings);
+	lists_pack(pack, parts, event, room);
+}
+
+static void string_copy(char *to, size_t room, const char *from)
+{
+	*(char *)mempcpy(to, from ? from : "", from ? strnlen(from, room - 1) : 0) = '\0';
+}
+
+/* Copies what an event points to. */
+static void room_fill(struct proposal_room *room, struct event *event)
+{
+	if (event->spec)
+		room->spec = *event->spec;
+	if (event->change)
+		room->change = *event->change;
+	if (event->settings)
+		room->settings = *event->settings;
+	string_copy(room->owner, sizeof(room->owner), event->who.owner);
+	string_copy(room->name, sizeof(room->name), event->name);
+	string_copy(room->why, sizeof(room->why), event->why);
+	if (event->relatives > PROPOSAL_FAMILY)
+		event->relatives = PROPOSAL_FAMILY;
+	if (event->n_holds > PROPOSAL_HOLDS)
+		event->n_holds = PROPOSAL_HOLDS;
+	for (size_t i = 0; i < event->relatives; i++)
+		room->family[i] = event->family[i];
+	for (size_t i = 0; i < event->n_holds; i++)
+		room->holds[i] = event->holds[i];
+}
+
+void proposal_write(const struct proposal *proposal, struct text *out)
+{
+	struct pack pack = {.out = out};
+	struct proposal copy = *proposal;
+	struct proposal_room room;
+	size_t form = 0;
+
+	while (form < FORMS && forms[form].kind != copy.event.kind)
+		form++;
+	room_fill(&room, &copy.event);
+	PACK(&pack, copy.ticket);
+	PACK(&pack, form);
+	if (form < FORMS)
+		parts_pack(&pack, forms[form].parts, &copy, &room);
+}
+
+static bool name_ok(const char *name)
+{
+	return name_check(name, strlen(name)) == OK;
+}
+
+/* Returns true if the state that an event leads to can be saved and loaded again. */
+static bool event_ok(const struct event *event)
+{
+	const struct spec *spec = event->spec;
+
+	switch (event->kind) {
+	case EVENT_ACQUIRE:
+		if (hold_is_on_file(event->hold))
+			return event->locker.file && spec->slots == 1 && path_ok(spec->names);
+		return event->hold == HOLD_OPEN && !event->locker.file && spec->slots > 0 &&
+			names_ok(spec->names);
+	case EVENT_LEASE_TAKE:
+		return name_ok(spec->names) && spec->ttl_ms != TIME_NONE && spec->slots == 1 &&
+			spec->mode == MODE_EXCLUSIVE;
+	case EVENT_FREEZE:
+		return event->ttl_ms != TIME_NONE &&
+			(strcmp(event->name, FREEZE_ALL) == 0 || name_ok(event->name) ||
+				path_ok(event->name));
+	default: return true;
+	}
+}
+
+bool proposal_read(
+	struct bytes bytes, uint32_t host, struct proposal *proposal, struct proposal_room *room)
+{
+	struct pack pack = pack_reader(bytes);
+	struct event *event = &proposal->event;
+	const struct form *form;
+
+	memset(room, 0, sizeof(*room));
+	*proposal = (struct proposal){.event = {.who = {.process.host = host, .owner = room->owner},
+					      .spec = &room->spec,
+					      .name = room->name,
+					      .why = room->why,
+					      .family = room->family,
+					      .holds = room->holds,
+					      .change = &room->change,
+					      .settings = &room->settings}};
+	PACK_UP_TO(&pack, proposal->ticket, claim_number(UINT64_MAX));
+	form = &forms[pack_number(&pack, 0, FORMS - 1)];
+	event->kind = form->kind;
+	parts_pack(&pack, form->parts, proposal, room);
+	for (size_t i = 0; i < event->relatives; i++)
+		room->family[i].host = host;
+	return !pack.bad && event_ok(event);
+}
+
+uint64_t hash_bits(const char *hex)
+{
+	uint64_t bits = 0;
+
+	for (int i = 0; i < 16 && hex[i]; i++)
+		bits = bits << 4 | ((hex[i] & 15) + (hex[i] > '9' ? 9U : 0));
+	return bits;
+}
+
+uint64_t hash_of(struct bytes bytes)
+{
+	static const char no_key[CHAIN_KEY];
+	char hex[CHAIN_HEX + 1];
+
+	chain_sum(no_key, bytes.data, bytes.len, hex);
+	return hash_bits(hex);
+}

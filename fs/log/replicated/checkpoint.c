@@ -1,0 +1,188 @@
+/* Stores checkpoints in etcd and compacts its history. See replica.h.
+ *
+ * All hosts compute the checkpoint after the same batch and report its hash. One of them writes the parts and then
+ * switches the pointer. It begins once another host has reported the same hash, or at once if there is no other host. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "replica.h"
+
+#define CONFIRM_NS                                                                                 \
+	(50 * MS) /* until a host reports its hash, unless it has a batch to send before */
+#define MARK_LEN (POINTER_LEN / 2)
+
+static void mark_write(const struct mark *mark, char *text)
+{
+	sprintf(text,
+		"%016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64 "\n",
+		mark->revision, mark->count, mark->seq, mark->size, mark->hash);
+}
+
+static struct mark mark_read(const char *text)
+{
+	return (struct mark){hash_bits(text), hash_bits(text + 17), hash_bits(text + 34),
+		hash_bits(text + 51), hash_bits(text + 68)};
+}
+
+/* It begins with the oldest revision that the cluster needs, so that ETCD_LEAST finds that of all clusters. */
+void pointer_write(const struct pointer *pointer, char text[POINTER_LEN + 1])
+{
+	mark_write(&pointer->older, text);
+	mark_write(&pointer->newer, text + MARK_LEN);
+}
+
+bool pointer_read(struct pointer *pointer, const struct etcd_reply *reply)
+{
+	if (reply->len < POINTER_LEN)
+		return false;
+	*pointer = (struct pointer){mark_read(reply->value), mark_read(reply->value + MARK_LEN)};
+	return true;
+}
+
+void part_key(
+	const struct cluster *cluster, const struct mark *mark, size_t offset, char key[KEY_ROOM])
+{
+	snprintf(key, KEY_ROOM, "lokt/%s/parts/%016" PRIx64 ".%016" PRIx64 ".%zu",
+		cluster->config.name, mark->count, mark->hash, offset);
+}
+
+void checkpoint_drop(struct cluster *cluster)
+{
+	text_finish(&cluster->store.bytes);
+	cluster->store.step = STORE_NONE;
+	cluster->store.errand.id = 0;
+}
+
+static void step_begin(struct cluster *cluster, int step)
+{
+	cluster->store.step = step;
+	errand_begin(cluster, &cluster->store.errand, 0);
+}
+
+/* The sender of the batch is the writer, since it was alive a moment ago. Without one, every host writes the same parts. */
+static void checkpoint_compute(struct cluster *cluster, const struct session *sender)
+{
+	struct machine *machine = cluster->machine;
+	const bool writes = !sender || sender->ended || sender->number == cluster->own.number;
+	const bool busy = cluster->store.step != STORE_NONE && cluster->store.step < STORE_FLOOR &&
+		cluster->store.confirmed;
+	struct text bytes = {0};
+
+	machine_save(machine, &bytes);
+	cluster->store.computed = bytes.failed ? 0 : hash_of((struct bytes){bytes.data, bytes.len});
+	commit_urge(cluster, CONFIRM_NS);
+	if (!writes || busy || bytes.failed || !cluster->own.number) {
+		text_finish(&bytes);
+		return;
+	}
+	checkpoint_drop(cluster);
+	cluster->store.bytes = bytes;
+	cluster->store.done = 0;
+	cluster->store.confirmed = false;
+	cluster->store.pointer.newer = (struct mark){(uint64_t)machine->revision, machine->count,
+		machine->chain.head.seq, bytes.len, cluster->store.computed};
+	step_begin(cluster, STORE_PARTS);
+}
+
+void checkpoint_note(
+	struct cluster *cluster, const struct session *sender, const struct batch *batch)
+{
+	const struct machine *machine = cluster->machine;
+	const struct session *first = session_after(machine, NULL);
+
+	if (sender && sender->id.mount != cluster->membership->mount &&
+		batch->report.checkpoint == cluster->store.pointer.newer.hash)
+		cluster->store.confirmed = true;
+	if (machine->checkpoint.count == machine->count)
+		checkpoint_compute(cluster, sender);
+	if (first && !session_after(machine, first))
+		cluster->store.confirmed = true;
+}
+
+static size_t part_len(const struct cluster *cluster)
+{
+	const size_t left = cluster->store.bytes.len - cluster->store.done;
+
+	return left < cluster->config.part_size ? left : cluster->config.part_size;
+}
+
+static void part_send(struct cluster *cluster)
+{
+	struct etcd_call call = txn_guarded(cluster);
+	char key[KEY_ROOM];
+
+	part_key(cluster, &cluster->store.pointer.newer, cluster->store.done, key);
+	call.compares[2] =
+		(struct etcd_compare){key, ETCD_VERSION_IS, 0}; /* a repeat takes no room */
+	call.changes[0] = (struct etcd_change){
+		key, cluster->store.bytes.data + cluster->store.done, part_len(cluster)};
+	errand_send(cluster, &cluster->store.errand, &call, part_len(cluster));
+}
+
+/* Switches the pointer, and deletes the parts of all checkpoints before the two that it names. */
+static void switch_send(struct cluster *cluster)
+{
+	const struct pointer *pointer = &cluster->store.pointer;
+	struct etcd_call call = txn_guarded(cluster);
+	char value[POINTER_LEN + 1], first[KEY_ROOM], from[KEY_ROOM], to[KEY_ROOM];
+
+	pointer_write(pointer, value);
+	part_key(cluster, &pointer->newer, 0, first);
+	part_key(cluster, &(struct mark){0}, 0, from);
+	part_key(cluster, &(struct mark){.count = pointer->older.count}, 0, to);
+	call.compares[2] = (struct etcd_compare){
+		cluster->pointer_key, ETCD_VERSION_IS, cluster->store.version};
+	call.compares[3] = (struct etcd_compare){first, ETCD_VERSION_ABOVE, 0};
+	call.changes[0] = (struct etcd_change){cluster->pointer_key, value, POINTER_LEN};
+	if (pointer->older.count)
+		call.changes[1] = (struct etcd_change){.key = from, .end = to};
+	errand_send(cluster, &cluster->store.errand, &call, 0);
+}
+
+/* Compaction is for all of etcd, so it stops at the oldest revision that any cluster there needs. */
+void checkpoint_run(struct cluster *cluster)
+{
+	struct errand *errand = &cluster->store.errand;
+
+	if (!cluster->store.confirmed || !errand_is_due(cluster, errand))
+		return;
+	if (cluster->store.step == STORE_PARTS)
+		part_send(cluster);
+	else if (cluster->store.step == STORE_READ)
+		errand_send(cluster, errand,
+			&(struct etcd_call){.kind = ETCD_GET, .key = cluster->pointer_key}, 0);
+	else if (cluster->store.step == STORE_SWITCH)
+		switch_send(cluster);
+	else if (cluster->store.step == STORE_FLOOR)
+		errand_send(cluster, errand,
+			&(struct etcd_call){
+				.kind = ETCD_LEAST, .key = POINTERS, .end = POINTERS_END},
+			0);
+	else
+		errand_send(cluster, errand,
+			&(struct etcd_call){.kind = ETCD_COMPACT, .revision = cluster->store.floor},
+			0);
+}
+
+void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct pointer *own = &cluster->store.pointer, found;
+	const bool valid = pointer_read(&found, reply);
+
+	if (cluster->store.step == STORE_PARTS) {
+		cluster->store.done += part_len(cluster);
+		step_begin(cluster, part_len(cluster) ? STORE_PARTS : STORE_READ);
+	} else if (cluster->store.step == STORE_READ &&
+		(!valid || found.newer.count < own->newer.count)) {
+		own->older = valid ? found.newer : own->newer;
+		cluster->store.version = reply->version;
+		step_begin(cluster, STORE_SWITCH);
+	} else if (cluster->store.step == STORE_SWITCH) {
+		step_begin(cluster, STORE_FLOOR);
+	} else if (cluster->store.step == STORE_FLOOR && valid) {
+		cluster->store.floor = (int64_t)found.older.revision;
+		step_begin(cluster, STORE_COMPACT);
+	} else {
+		checkpoint_drop(cluster);
+	}
+}

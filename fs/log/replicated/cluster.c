@@ -1,0 +1,197 @@
+/* See cluster.h. Passes replies and turns to the parts of a host, and repeats their calls. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <syslog.h>
+
+#include "replica.h"
+
+#define REPEAT_NS (100 * MS) /* an unanswered call goes to the next member after this */
+#define EAGER 20             /* tries, after which it is repeated less often */
+#define BYTE_NS 400          /* more for each byte */
+#define JUMP_NS (100 * MS)   /* the two clocks may differ by this between two readings */
+
+/* If CLOCK_BOOTTIME has advanced more than the wall clock, one of them has jumped. Only this host's own deadline believes
+ * the longer time. Leases and the sessions of others must not end early. */
+void clocks_read(struct cluster *cluster)
+{
+	const struct now before = cluster->now, now = cluster->ops.now(cluster->ops.context);
+	const uint64_t wall_ns =
+		now.wall_ms > before.wall_ms ? (uint64_t)(now.wall_ms - before.wall_ms) * MS : 0;
+	const uint64_t boot_ns = now.boot_ns - before.boot_ns;
+
+	cluster->now = now;
+	if (boot_ns <= wall_ns + JUMP_NS)
+		return;
+	cluster->membership->lead_ns -= (int64_t)(boot_ns - wall_ns);
+	sessions_each(session, cluster->machine) session->heard_ns += boot_ns - wall_ns;
+}
+
+bool is_due(struct cluster *cluster, uint64_t when_ns)
+{
+	if (when_ns <= cluster->now.boot_ns)
+		return true;
+	if (when_ns < cluster->wake_ns)
+		cluster->wake_ns = when_ns;
+	return false;
+}
+
+void say(struct cluster *cluster, int priority, const char *format, ...)
+{
+	char text[sizeof(cluster->trouble)];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	if (strcmp(text, cluster->trouble) == 0)
+		return;
+	if (priority <= LOG_WARNING)
+		strcpy(cluster->trouble, text);
+	cluster->ops.say(cluster->ops.context, priority, text);
+}
+
+void errand_begin(struct cluster *cluster, struct errand *errand, uint64_t delay_ns)
+{
+	*errand =
+		(struct errand){.id = ++cluster->calls, .due_ns = cluster->now.boot_ns + delay_ns};
+}
+
+bool errand_is_due(struct cluster *cluster, const struct errand *errand)
+{
+	return errand->id && is_due(cluster, errand->due_ns);
+}
+
+void errand_send(
+	struct cluster *cluster, struct errand *errand, struct etcd_call *call, size_t size)
+{
+	call->id = errand->id;
+	call->member = (cluster->member + errand->tries++) % cluster->config.members;
+	errand->due_ns = cluster->now.boot_ns +
+		(REPEAT_NS + (uint64_t)size * BYTE_NS) * (errand->tries < EAGER ? 1 : 3);
+	is_due(cluster, errand->due_ns);
+	cluster->ops.call(cluster->ops.context, call);
+}
+
+/* Returns true if a reply ends this errand. After an error the other members are tried at once. */
+static bool errand_ends(
+	struct cluster *cluster, struct errand *errand, const struct etcd_reply *reply)
+{
+	if (errand->id != reply->id)
+		return false;
+	if (reply->result == ETCD_OK || reply->result == ETCD_COMPACTED) {
+		if (errand !=
+			&cluster->quota
+				 .errand) /* a member tells its status even without a quorum */
+			cluster->member = reply->member;
+		errand->id = 0;
+		return true;
+	}
+	if (errand->tries < cluster->config.members)
+		errand->due_ns = cluster->now.boot_ns;
+	if (reply->result != ETCD_UNAVAILABLE || !cluster->trouble[0])
+		snprintf(cluster->trouble, sizeof(cluster->trouble), "%s",
+			reply->why ? reply->why : "");
+	return false;
+}
+
+struct etcd_call txn_guarded(const struct cluster *cluster)
+{
+	return (struct etcd_call){.kind = ETCD_TXN,
+		.compares = {{cluster->id_key, ETCD_VALUE_IS, .value = cluster->charter},
+			{cluster->log_key, ETCD_VERSION_ABOVE,
+				(int64_t)cluster->machine->count - 1}}};
+}
+
+struct cluster *cluster_create(const struct cluster_config *config, const struct cluster_ops *ops,
+	struct membership *membership)
+{
+	struct cluster *cluster = calloc(1, sizeof(*cluster));
+
+	if (!cluster || !(cluster->machine = machine_create())) {
+		free(cluster);
+		return NULL;
+	}
+	cluster->config = *config;
+	cluster->ops = *ops;
+	cluster->membership = membership;
+	cluster->now = ops->now(ops->context);
+	cluster->audit.head = config->logged;
+	cluster->quota.size = config->quota;
+	cluster->own.phase = membership->deadline_ns ? PHASE_FENCING : PHASE_JOINING;
+	cluster->own.newcomer = config->logged.seq == 0;
+	cluster->own.urged_ns = NEVER;
+	if (!membership->mount)
+		membership->mount = config->random[0] | 1;
+	snprintf(cluster->id_key, KEY_ROOM, "lokt/%s/id", config->name);
+	snprintf(cluster->log_key, KEY_ROOM, "lokt/%s/log", config->name);
+	snprintf(cluster->pointer_key, KEY_ROOM, POINTERS "%s", config->name);
+	tickets_init(cluster);
+	load_begin(cluster, 0);
+	return cluster;
+}
+
+void cluster_destroy(struct cluster *cluster)
+{
+	if (!cluster)
+		return;
+	tickets_finish(cluster);
+	machine_destroy(cluster->machine);
+	machine_destroy(cluster->load.machine);
+	text_finish(&cluster->load.parts);
+	text_finish(&cluster->store.bytes);
+	text_finish(&cluster->flight.bytes);
+	text_finish(&cluster->audit.lines);
+	free(cluster);
+}
+
+/* The reply to a batch only ends its repeats. A batch counts when it comes back on the watch. */
+void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	if (cluster->own.phase == PHASE_ENDED)
+		return;
+	clocks_read(cluster);
+	own_expire(cluster);
+	if (reply->id == cluster->watch.id)
+		follow_receive(cluster, reply);
+	else if (errand_ends(cluster, &cluster->watch.probe, reply))
+		follow_probed(cluster, reply);
+	else if (errand_ends(cluster, &cluster->load.errand, reply))
+		load_receive(cluster, reply);
+	else if (errand_ends(cluster, &cluster->store.errand, reply))
+		checkpoint_receive(cluster, reply);
+	else if (errand_ends(cluster, &cluster->quota.errand, reply))
+		quota_receive(cluster, reply);
+	else
+		errand_ends(cluster, &cluster->flight.errand, reply);
+}
+
+uint64_t cluster_run(struct cluster *cluster)
+{
+	clocks_read(cluster);
+	cluster->wake_ns = NEVER;
+	own_expire(cluster);
+	own_run(cluster);
+	tickets_run(cluster);
+	audit_flush(cluster);
+	if (cluster->own.phase == PHASE_ENDED)
+		return NEVER;
+	if (cluster->load.step == LOAD_NONE) {
+		commit_run(cluster);
+		checkpoint_run(cluster);
+		quota_run(cluster);
+	}
+	load_run(cluster);
+	follow_run(cluster);
+	return cluster->wake_ns;
+}
+
+void cluster_resume(struct cluster *cluster)
+{
+	cluster->resumed = true;
+}
+
+void cluster_leave(struct cluster *cluster)
+{
+	cluster->leaving = true;
+	tickets_refuse(cluster, ERR_STOPPING, false);
+}

@@ -1,0 +1,127 @@
+/* One host of a cluster: propose, commit, step, answer. README.md in this folder has the rules.
+ *
+ * It does no I/O and reads no clock itself. Its user passes in requests and etcd's replies, and then calls cluster_run(). */
+#ifndef FS_CLUSTER_H
+#define FS_CLUSTER_H
+
+#include "batch.h"
+#include "core/chain.h"
+#include "core/engine.h"
+#include "etcd.h"
+#include "fs/carry/membership.h"
+
+#define CLUSTER_NAME_MAX 64
+#define CLUSTER_PATIENCE_MS                                                                        \
+	5000 /* a request that cannot wait fails with ERR_LOG after this. It may still happen */
+
+struct cluster;
+
+struct cluster_config {
+	char name[CLUSTER_NAME_MAX + 1];
+	struct host_card card;
+	unsigned members; /* of etcd */
+	uint64_t quota;   /* etcd's, in bytes, where it does not tell */
+	struct settings
+		settings; /* for a new cluster; settings::rules is the newest that this host knows */
+	bool imposes;     /* they replace those of an existing cluster too */
+	struct chain_head
+		logged;     /* the last line of this host's audit log; `seq` is 0 if it has none */
+	uint64_t random[4]; /* for the ids of a new mount and a new cluster */
+	uint64_t
+		checkpoint_work; /* for a new cluster: about the bytes of log between two checkpoints */
+	size_t part_size;        /* bytes of one part of a checkpoint */
+};
+
+/* The outside world. `answer` and `notice` may call cluster_propose(). No other function may change the cluster. */
+struct cluster_ops {
+	/* Reads now::boot_ns and now::wall_ms. */
+	struct now (*now)(void *context);
+	/* Sends a call. Its replies go to cluster_receive(), but not before this has returned. */
+	void (*call)(void *context, const struct etcd_call *call);
+	/* Answers a request. answer::id is the id of its claim. answer::token is the token of a grant or the number of a file. */
+	void (*answer)(void *context, const struct answer *answer);
+	/* Wakes the process of a hold, which may be lost or waited for by now. */
+	void (*notice)(void *context, void *request);
+	/* Appends whole lines to the audit log; `head` is the last of them. `gap`: they do not continue the lines before. */
+	void (*lines)(void *context, struct bytes lines, const struct chain_head *head, bool gap);
+	/* cluster_engine() is another one now. Its node::opens are all 0. */
+	void (*reloaded)(void *context);
+	/* membership::lasting has changed, and must be saved in the state directory. */
+	void (*remember)(void *context);
+	/* A message for the operator, with a priority of syslog(3). */
+	void (*say)(void *context, int priority, const char *text);
+	void *context;
+};
+
+enum cluster_state {
+	CLUSTER_LOADING, /* it has not read the state from etcd yet */
+	CLUSTER_JOINING, /* it has no session, or is not sure what the previous server did in it */
+	CLUSTER_WAITING, /* it has a session but grants nothing yet: others must answer, or a TTL must pass after a restore */
+	CLUSTER_SERVING,
+	CLUSTER_STALLED,  /* its last batch has waited for a second */
+	CLUSTER_DISPUTED, /* another host has a different chain, and no majority has decided */
+	CLUSTER_ENDED,    /* it has left for good, see cluster_trouble() */
+};
+
+/* Makes a host. `membership` outlives the server; for a new mount all but membership::lasting is 0. Returns NULL if there is no
+ * memory. Destroying it answers nothing and leaves the session as it is. */
+struct cluster *cluster_create(const struct cluster_config *config, const struct cluster_ops *ops,
+	struct membership *membership);
+void cluster_destroy(struct cluster *cluster);
+
+/* After a restart of the server, these name the holds that processes still have: by the id of the claim and the `request` for
+ * notices, or by locker::handle. `session` was cluster_session() at the grant. Return false if there is no memory. */
+bool cluster_adopt(struct cluster *cluster, uint64_t id, uint32_t session, void *request);
+bool cluster_adopt_file(struct cluster *cluster, uint64_t handle, uint32_t session);
+
+/* All holds are adopted, and all unanswered requests are proposed again with their old tickets. The session's other claims
+ * end. Call it for a new mount too. */
+void cluster_resume(struct cluster *cluster);
+
+/* Queues a proposal. Returns OK if its request is going to be answered, else the error to answer it with. Without a request,
+ * ERR_NO_MEMORY means that it has to be proposed again.
+ *
+ * EVENT_INTERRUPT names a claim by its ticket. EVENT_CLOSE must follow each grant of HOLD_OPEN, even if the hold is lost.
+ * EVENT_TICK is answered when the proposals before it are applied, or after a short time. */
+enum err cluster_propose(struct cluster *cluster, const struct proposal *proposal);
+
+/* Takes a reply of etcd. */
+void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply);
+
+/* Does all that is due, and sends the next batch if it can. Returns when to call it again at the latest, on CLOCK_BOOTTIME. */
+uint64_t cluster_run(struct cluster *cluster);
+
+/* Ends all waits with ERR_STOPPING, and leaves the cluster once the queue is committed. If holds are left, the session stays
+ * until its TTL has passed. */
+void cluster_leave(struct cluster *cluster);
+
+/* Returns this host's copy of the state. It is empty while CLUSTER_LOADING. */
+struct engine *cluster_engine(const struct cluster *cluster);
+
+/* Returns the cluster's time as this host estimates it. The times in the engine are on this clock. */
+struct now cluster_time(const struct cluster *cluster);
+
+/* Returns the ordinal of the session, or 0 if there is none or its deadline has passed. Reads the clock. */
+uint32_t cluster_session(const struct cluster *cluster);
+
+/* Returns process_id::host of this host's processes; 0 without a session. */
+uint32_t cluster_host(const struct cluster *cluster);
+
+/* Returns true if the process of this hold of HOLD_OPEN may still rely on it. Reads the clock. */
+bool cluster_holds(const struct cluster *cluster, uint64_t id);
+
+/* Returns true if the engine does not show yet what a process has done without waiting for an answer. */
+bool cluster_lags(const struct cluster *cluster);
+
+/* Returns the name of a host by its number, and whether its processes are those of this machine since its boot. */
+const char *cluster_host_name(const struct cluster *cluster, uint32_t host);
+bool cluster_host_is_local(const struct cluster *cluster, uint32_t host);
+
+/* Return the state, and the last problem as `what failed: why; what to do`. It is "" after each commit. */
+enum cluster_state cluster_state(const struct cluster *cluster);
+const char *cluster_trouble(const struct cluster *cluster);
+
+/* Writes the members of the object "cluster" in status.json. */
+void cluster_view(const struct cluster *cluster, struct text *text);
+
+#endif

@@ -1,0 +1,256 @@
+/* Watches the log, and feeds each batch to the machine exactly once. See replica.h.
+ *
+ * A watch begins with the last batch that was applied. If etcd has another one there, it has another history. A watch that
+ * is silent while a batch is expected is checked by a probe, which reads the log's key. */
+#include <syslog.h>
+
+#include "core/hosts.h"
+#include "fs/carry/barrier.h"
+#include "replica.h"
+
+#define SILENT_NS (100 * MS) /* until a probe */
+#define SLOW_NS (50 * MS)    /* a watch may be so much slower than a probe */
+#define START_NS (300 * MS)  /* or so much at its start: etcd serves old revisions every 100 ms */
+#define LINES_BYTES (1 << 20)
+
+/* Returns the machine that the watch feeds, or NULL. */
+static struct machine *followed(const struct cluster *cluster)
+{
+	if (cluster->load.step == LOAD_NONE)
+		return cluster->machine;
+	return cluster->load.step == LOAD_REPLAY ? cluster->load.machine : NULL;
+}
+
+void audit_flush(struct cluster *cluster)
+{
+	struct text *lines = &cluster->audit.lines;
+
+	if (lines->len == 0)
+		return;
+	cluster->ops.lines(cluster->ops.context, (struct bytes){lines->data, lines->len},
+		&cluster->audit.head, cluster->audit.gap);
+	lines->len = 0;
+	cluster->audit.gap = false;
+	if (cluster->membership->lasting.disowned) {
+		cluster->membership->lasting.disowned = false;
+		cluster->ops.remember(cluster->ops.context);
+	}
+}
+
+/* A replay brings lines again that the audit log has already. */
+static void line_take(void *context, struct bytes line, const struct chain_head *head)
+{
+	struct cluster *cluster = context;
+	const struct chain_head *last = &cluster->audit.head;
+	const bool gap = head->seq != last->seq + 1;
+
+	if (head->seq == last->seq && strcmp(head->h, last->h) != 0)
+		cluster->load.other_line = true;
+	if (head->seq <= last->seq || cluster->load.other_line)
+		return;
+	if (gap || cluster->audit.lines.len > LINES_BYTES)
+		audit_flush(cluster);
+	cluster->audit.lines.failed = false;
+	text_add(&cluster->audit.lines, line.data, line.len);
+	if (cluster->audit.lines.failed) {
+		followed(cluster)->starved = true;
+		return;
+	}
+	cluster->audit.gap |= gap;
+	cluster->audit.head = *head;
+}
+
+static void outcome_take(
+	void *context, const struct session *session, const struct outcome *outcome)
+{
+	struct cluster *cluster = context;
+
+	if (cluster->load.step == LOAD_NONE && session->number == cluster->own.number &&
+		cluster->own.phase != PHASE_FENCING)
+		tickets_decide(cluster, outcome);
+}
+
+static void watch_again(struct cluster *cluster, unsigned member, uint64_t delay_ns)
+{
+	if (cluster->now.boot_ns + delay_ns >= cluster->watch.due_ns)
+		return;
+	cluster->watch.due_ns = cluster->now.boot_ns + delay_ns;
+	cluster->watch.member = member % cluster->config.members;
+}
+
+static void probe_begin(struct cluster *cluster)
+{
+	cluster->watch.probed = followed(cluster)->count;
+	errand_begin(cluster, &cluster->watch.probe, 0);
+}
+
+void follow_begin(struct cluster *cluster)
+{
+	followed(cluster)->listener = (struct machine_listener){line_take, outcome_take, cluster};
+	cluster->watch.due_ns = NEVER;
+	watch_again(cluster, cluster->member, 0);
+	probe_begin(cluster);
+}
+
+void follow_remember(struct cluster *cluster)
+{
+	struct membership *membership = cluster->membership;
+
+	if (membership->lasting.epoch < cluster->machine->epoch) {
+		membership->lasting.epoch = cluster->machine->epoch;
+		cluster->ops.remember(cluster->ops.context);
+	}
+	membership->count = 0;
+	in_this_order();
+	membership->last = cluster->machine->last;
+	in_this_order();
+	membership->count = cluster->machine->count;
+	cluster->watch.applied_ns = cluster->now.boot_ns;
+}
+
+bool follow_knows_rules(struct cluster *cluster, const struct machine *machine)
+{
+	const uint32_t rules = hosts_settings(machine->engine)->rules;
+
+	if (rules <= cluster->config.settings.rules)
+		return true;
+	say(cluster, LOG_ERR,
+		"cannot join %s: its hosts use version %u of the rules, and this loktfs knows "
+		"version %u; upgrade it",
+		cluster->config.name, rules, cluster->config.settings.rules);
+	own_end(cluster);
+	return false;
+}
+
+static void batch_take(
+	struct cluster *cluster, struct machine *machine, const struct etcd_reply *reply)
+{
+	struct batch batch;
+	struct session *sender = machine_apply(
+		machine, (struct bytes){reply->value, reply->len}, reply->changed, &batch);
+
+	if (machine->starved) {
+		say(cluster, LOG_ERR,
+			"cannot apply the log of %s: not enough memory; reading it again",
+			cluster->config.name);
+		load_begin(cluster, SILENT_NS);
+		return;
+	}
+	if (machine != cluster->machine) {
+		load_progress(cluster);
+		return;
+	}
+	if (!follow_knows_rules(cluster, machine))
+		return;
+	if (sender && batch.kind != BATCH_GONE)
+		sender->heard_ns = cluster->now.boot_ns;
+	if (batch.kind == BATCH_JOIN)
+		commit_urge(cluster, 0);
+	cluster->quota.since += reply->len;
+	follow_remember(cluster);
+	own_update(cluster);
+	checkpoint_note(cluster, sender, &batch);
+	chains_compare(cluster, sender, &batch);
+}
+
+/* Returns true if etcd has the last batch of a machine in the same place. */
+static bool is_last_batch(const struct machine *machine, const struct etcd_reply *reply)
+{
+	return (uint64_t)reply->version == machine->count &&
+		(machine->count == 0 ||
+			(reply->changed == machine->revision &&
+				hash_of((struct bytes){reply->value, reply->len}) ==
+					machine->last));
+}
+
+static void watch_fail(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	cluster->watch.id = 0;
+	if (reply->result != ETCD_COMPACTED)
+		watch_again(cluster, reply->member + 1,
+			cluster->watch.tries < cluster->config.members ? 0 : SILENT_NS);
+	else if (cluster->load.step == LOAD_REPLAY)
+		load_skip(cluster);
+	else
+		load_begin(cluster, 0);
+}
+
+void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct machine *machine = followed(cluster);
+
+	if (reply->result != ETCD_OK) {
+		watch_fail(cluster, reply);
+		return;
+	}
+	cluster->watch.heard_ns = cluster->now.boot_ns;
+	cluster->watch.due_ns = NEVER;
+	cluster->watch.tries = 0;
+	if (!cluster->watch.verified) {
+		cluster->watch.verified = true;
+		if (!is_last_batch(machine, reply))
+			load_begin(cluster, SLOW_NS);
+	} else if ((uint64_t)reply->version == machine->count + 1) {
+		batch_take(cluster, machine, reply);
+	} else { /* an event is missing */
+		cluster->watch.id = 0;
+		watch_again(cluster, reply->member, SLOW_NS);
+	}
+}
+
+void follow_probed(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	const struct machine *machine = followed(cluster);
+	const uint64_t count = (uint64_t)reply->version;
+	const unsigned tries = cluster->watch.tries < 10 ? cluster->watch.tries : 10;
+	const bool starting = !cluster->watch.verified || cluster->load.step == LOAD_REPLAY;
+
+	cluster->watch.heard_ns = cluster->now.boot_ns;
+	if (count < cluster->watch.probed ||
+		(count == machine->count && !is_last_batch(machine, reply))) {
+		load_begin(cluster, SLOW_NS);
+		return;
+	}
+	if (count > machine->count && machine->count == cluster->watch.probed)
+		watch_again(cluster, reply->member + (tries > 1 ? cluster->watch.tries : 0),
+			starting ? START_NS * (tries ? tries : 1) : SLOW_NS);
+	if (cluster->load.step == LOAD_REPLAY && count < cluster->load.target) {
+		cluster->load.target = count;
+		load_progress(cluster);
+	}
+}
+
+static void watch_send(struct cluster *cluster, const struct machine *machine)
+{
+	const struct etcd_call call = {.kind = ETCD_WATCH,
+		.id = ++cluster->calls,
+		.member = cluster->watch.member,
+		.key = cluster->log_key,
+		.revision = machine->revision + (machine->count == 0)};
+
+	cluster->watch.id = call.id;
+	cluster->watch.verified = machine->count == 0;
+	cluster->watch.due_ns = NEVER;
+	cluster->watch.heard_ns = cluster->now.boot_ns;
+	cluster->watch.tries++;
+	cluster->ops.call(cluster->ops.context, &call);
+}
+
+void follow_run(struct cluster *cluster)
+{
+	const struct machine *machine = followed(cluster);
+	const bool expects = cluster->load.step == LOAD_REPLAY || cluster->flight.bytes.len ||
+		cluster->own.gone.id;
+
+	if (!machine)
+		return;
+	if (is_due(cluster, cluster->watch.due_ns))
+		watch_send(cluster, machine);
+	if (expects && !cluster->watch.probe.id &&
+		is_due(cluster, cluster->flight.sent_ns + SILENT_NS) &&
+		is_due(cluster, cluster->watch.heard_ns + SILENT_NS))
+		probe_begin(cluster);
+	if (errand_is_due(cluster, &cluster->watch.probe))
+		errand_send(cluster, &cluster->watch.probe,
+			&(struct etcd_call){.kind = ETCD_GET, .key = cluster->log_key}, 0);
+}

@@ -1,0 +1,294 @@
+/* Reads the state from etcd: the cluster's charter, the pointer, the parts of a checkpoint, and the batches since.
+ *
+ * The charter is the value of the key "id", in hex digits: the cluster's id (16), machine::key (32) and
+ * machine::checkpoint_work (16). The first host makes it, and it never changes. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <syslog.h>
+
+#include "replica.h"
+
+#define AGAIN_NS (250 * MS) /* after an attempt has failed */
+#define ASK_NS (2000 * MS)  /* between two requests for a checkpoint */
+
+static void step_begin(struct cluster *cluster, int step, uint64_t delay_ns)
+{
+	cluster->load.step = step;
+	errand_begin(cluster, &cluster->load.errand, delay_ns);
+}
+
+void load_begin(struct cluster *cluster, uint64_t delay_ns)
+{
+	machine_destroy(cluster->load.machine);
+	text_finish(&cluster->load.parts);
+	cluster->load.machine = NULL;
+	cluster->load.target = NEVER;
+	cluster->load.same_batch = cluster->load.other_batch = cluster->load.other_line = false;
+	cluster->watch.id = cluster->watch.probe.id = 0;
+	checkpoint_drop(cluster);
+	step_begin(cluster, LOAD_CHARTER, delay_ns);
+}
+
+void load_skip(struct cluster *cluster)
+{
+	cluster->load.useless = cluster->load.mark.revision + 1;
+	load_begin(cluster, 0);
+}
+
+static void found_send(struct cluster *cluster)
+{
+	const struct cluster_config *config = &cluster->config;
+	const struct mark beginning = {.revision = (uint64_t)cluster->load.revision};
+	char charter[CHARTER_LEN + 1], pointer[POINTER_LEN + 1];
+	struct etcd_call call = {.kind = ETCD_TXN,
+		.compares = {{cluster->id_key, ETCD_VERSION_IS, 0}},
+		.changes = {{cluster->id_key, charter, CHARTER_LEN},
+			{cluster->pointer_key, pointer, POINTER_LEN}}};
+
+	snprintf(charter, sizeof(charter), "%016" PRIx64 "%016" PRIx64 "%016" PRIx64 "%016" PRIx64,
+		config->random[1] | 1, config->random[2], config->random[3],
+		config->checkpoint_work);
+	pointer_write(&(struct pointer){beginning, beginning}, pointer);
+	errand_send(cluster, &cluster->load.errand, &call, 0);
+}
+
+/* A mount that has served keeps trying: the right etcd may come back. */
+static void charter_refuse(struct cluster *cluster, const char *found)
+{
+	say(cluster, LOG_ERR,
+		"cannot join %s: this host belongs to the cluster with the id %016" PRIx64
+		", but etcd has %.16s; check etcd=, or use an empty state directory",
+		cluster->config.name, cluster->membership->lasting.cluster, found);
+	cluster->member++;
+	if (cluster->membership->ordinal == 0)
+		own_end(cluster);
+	else
+		load_begin(cluster, AGAIN_NS);
+}
+
+static void charter_take(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct lasting *lasting = &cluster->membership->lasting;
+
+	cluster->load.revision = reply->revision;
+	if (reply->version == 0 && !lasting->cluster) {
+		step_begin(cluster, LOAD_FOUND, 0);
+	} else if (reply->len != CHARTER_LEN) {
+		charter_refuse(cluster, "no such cluster");
+	} else if (lasting->cluster && lasting->cluster != hash_bits(reply->value)) {
+		charter_refuse(cluster, reply->value);
+	} else {
+		memcpy(cluster->charter, reply->value, CHARTER_LEN);
+		if (!lasting->cluster) {
+			lasting->cluster = hash_bits(cluster->charter);
+			cluster->ops.remember(cluster->ops.context);
+		}
+		step_begin(cluster, LOAD_POINTER, 0);
+	}
+}
+
+/* Asks the hosts that have the state to store a checkpoint. */
+static void checkpoint_ask(struct cluster *cluster)
+{
+	struct etcd_call call = txn_guarded(cluster);
+	struct text bytes = {0};
+	struct errand once;
+
+	if (cluster->load.asked_ns && cluster->now.boot_ns < cluster->load.asked_ns + ASK_NS)
+		return;
+	say(cluster, LOG_WARNING,
+		"cannot read the state of %s: its checkpoint is damaged, or etcd has compacted the "
+		"log since; "
+		"waiting for a running host to store a new one. Turn etcd's auto-compaction off",
+		cluster->config.name);
+	cluster->load.asked_ns = cluster->now.boot_ns;
+	cluster->load.useless = 0; /* a restore may bring that history back */
+	batch_pack(&(struct pack){.out = &bytes}, &(struct batch){.kind = BATCH_ASK});
+	call.compares[1].key = NULL;
+	call.changes[0] = (struct etcd_change){cluster->log_key, bytes.data, bytes.len};
+	errand_begin(cluster, &once, 0);
+	if (!bytes.failed)
+		errand_send(cluster, &once, &call, 0);
+	text_finish(&bytes);
+}
+
+static void replay_begin(struct cluster *cluster)
+{
+	const struct bytes parts = {cluster->load.parts.data, cluster->load.parts.len};
+	const struct mark *mark = &cluster->load.mark;
+	struct machine *machine;
+
+	if (mark->count && hash_of(parts) != mark->hash) {
+		load_skip(cluster);
+		return;
+	}
+	machine = cluster->load.machine = machine_create();
+	if (!machine || (mark->count && !machine_load(machine, parts))) {
+		say(cluster, LOG_ERR,
+			"cannot load the checkpoint of %s: not enough memory, or it is from a "
+			"newer loktfs; retrying",
+			cluster->config.name);
+		load_begin(cluster, AGAIN_NS);
+		return;
+	}
+	text_finish(&cluster->load.parts);
+	memcpy(machine->key, cluster->charter + 16, CHAIN_KEY);
+	machine->checkpoint_work = hash_bits(cluster->charter + 16 + CHAIN_KEY);
+	machine->revision = machine->checkpoint.revision = (int64_t)mark->revision;
+	cluster->load.step = LOAD_REPLAY;
+	follow_begin(cluster);
+	load_progress(cluster);
+}
+
+static void parts_continue(struct cluster *cluster)
+{
+	if (cluster->load.parts.failed)
+		load_begin(cluster, AGAIN_NS);
+	else if (cluster->load.parts.len < cluster->load.mark.size)
+		step_begin(cluster, LOAD_PARTS, 0);
+	else
+		replay_begin(cluster);
+}
+
+/* The parts are read at the pointer's revision, so a writer that replaces them meanwhile does no harm. */
+static void pointer_take(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct pointer pointer;
+
+	if (!pointer_read(&pointer, reply) || pointer.newer.revision < cluster->load.useless) {
+		checkpoint_ask(cluster);
+		load_begin(cluster, AGAIN_NS);
+		return;
+	}
+	const bool behind = cluster->audit.head.seq < pointer.newer.seq;
+
+	cluster->load.mark = behind && pointer.older.revision >= cluster->load.useless
+		? pointer.older
+		: pointer.newer;
+	cluster->load.revision = reply->revision;
+	parts_continue(cluster);
+}
+
+void load_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	if (cluster->load.step == LOAD_FOUND && reply->succeeded)
+		say(cluster, LOG_NOTICE, "created the cluster %s: etcd had none of that name",
+			cluster->config.name);
+	if (reply->result != ETCD_OK || cluster->load.step == LOAD_FOUND) {
+		load_begin(cluster, 0);
+	} else if (cluster->load.step == LOAD_CHARTER) {
+		charter_take(cluster, reply);
+	} else if (cluster->load.step == LOAD_POINTER) {
+		pointer_take(cluster, reply);
+	} else if (reply->len == 0) {
+		load_skip(cluster);
+	} else {
+		text_add(&cluster->load.parts, reply->value, reply->len);
+		parts_continue(cluster);
+	}
+}
+
+void load_run(struct cluster *cluster)
+{
+	struct etcd_call call = {.kind = ETCD_GET, .key = cluster->id_key};
+	char key[KEY_ROOM];
+
+	if (!errand_is_due(cluster, &cluster->load.errand))
+		return;
+	if (cluster->load.step == LOAD_POINTER)
+		call.key = cluster->pointer_key;
+	if (cluster->load.step == LOAD_PARTS) {
+		part_key(cluster, &cluster->load.mark, cluster->load.parts.len, key);
+		call.key = key;
+		call.revision = cluster->load.revision;
+	}
+	if (cluster->load.step == LOAD_FOUND)
+		found_send(cluster);
+	else
+		errand_send(cluster, &cluster->load.errand, &call,
+			call.revision ? cluster->config.part_size : 0);
+}
+
+/* Returns true if etcd no longer has what this host has seen in it. */
+static bool history_is_lost(const struct cluster *cluster, bool lines_lost)
+{
+	const struct membership *membership = cluster->membership;
+	const struct session *own = own_session(cluster);
+
+	if (cluster->load.same_batch)
+		return false;
+	return cluster->load.other_batch || cluster->machine->count < membership->count ||
+		(own && own_deadline(own) < membership->deadline_ns) ||
+		(lines_lost && !membership->lasting.disowned);
+}
+
+/* The next join reports the restore by its higher epoch, unless another host has done so. */
+static void restore_note(struct cluster *cluster)
+{
+	struct lasting *lasting = &cluster->membership->lasting;
+
+	say(cluster, LOG_ERR,
+		"etcd was restored from a backup: all locks of %s are lost, and leases, freezes "
+		"and files are as in "
+		"that backup; new locks are granted after session_ttl",
+		cluster->config.name);
+	own_lose(cluster, NULL);
+	if (lasting->epoch >= cluster->machine->epoch) {
+		lasting->epoch++;
+		cluster->ops.remember(cluster->ops.context);
+	}
+}
+
+static void load_finish(struct cluster *cluster)
+{
+	struct machine *machine = cluster->load.machine;
+	const bool lines_lost =
+		cluster->load.other_line || machine->chain.head.seq < cluster->audit.head.seq;
+
+	sessions_each(session, machine)
+	{
+		const struct session *known = session_find(cluster->machine, session->id);
+
+		session->heard_ns = known && known->slot == session->slot &&
+				cluster->load.same_batch && !cluster->machine->starved
+			? known->heard_ns
+			: cluster->now.boot_ns;
+	}
+	machine_destroy(cluster->machine);
+	cluster->machine = machine;
+	cluster->load.machine = NULL;
+	cluster->load.step = LOAD_NONE;
+	cluster->load.useless = 0;
+	cluster->load.other_line = false;
+	cluster->loaded = true;
+	memset(cluster->chains, 0, sizeof(cluster->chains));
+	cluster->ops.reloaded(cluster->ops.context);
+	if (history_is_lost(cluster, lines_lost))
+		restore_note(cluster);
+	if (lines_lost) {
+		audit_flush(cluster);
+		cluster->audit.head = machine->chain.head;
+		cluster->audit.gap = true;
+	}
+	follow_remember(cluster);
+	own_update(cluster);
+	chains_compare(cluster, NULL, NULL);
+	tickets_catch_up(cluster);
+	commit_urge(cluster, 0);
+}
+
+void load_progress(struct cluster *cluster)
+{
+	const struct machine *machine = cluster->load.machine;
+	const struct chain_head *head = &machine->chain.head;
+
+	if (machine->count && machine->count == cluster->membership->count) {
+		cluster->load.same_batch = machine->last == cluster->membership->last;
+		cluster->load.other_batch = !cluster->load.same_batch;
+	}
+	if (head->seq && head->seq == cluster->audit.head.seq &&
+		strcmp(head->h, cluster->audit.head.h) != 0)
+		cluster->load.other_line = true;
+	if (follow_knows_rules(cluster, machine) && machine->count >= cluster->load.target)
+		load_finish(cluster);
+}

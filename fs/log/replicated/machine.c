@@ -1,0 +1,312 @@
+/* From a batch to lines and outcomes. See machine.h. */
+#include "machine.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "core/hosts.h"
+#include "core/node.h"
+
+#define EPOCH_TOKENS 1000000000000ULL /* more than a cluster grants between two restores */
+#define EPOCH_NODES 10000000000ULL
+
+/* A checkpoint is due when replaying the log costs more than loading one. Costs are in bytes. Other users of etcd make
+ * revisions too, and none can be compacted past the last checkpoint. */
+#define WORK_BATCH 2048
+#define WORK_FILE 1024
+#define CHECKPOINT_NS (600000 * MS)
+#define CHECKPOINT_REVISIONS 100000
+
+void machine_begin_epoch(struct machine *machine, uint32_t epoch)
+{
+	struct record record = record_new(RECORD_CHECKPOINT, 0);
+
+	machine->epoch = epoch;
+	record.next_token = epoch * EPOCH_TOKENS + 1;
+	record.token_limit = INT64_MAX;
+	record.change.node =
+		epoch * EPOCH_NODES < NODE_LAST - EPOCH_NODES ? epoch * EPOCH_NODES : 0;
+	engine_replay(machine->engine, &record);
+}
+
+struct machine *machine_create(void)
+{
+	struct machine *machine = calloc(1, sizeof(*machine));
+
+	if (!machine || !(machine->engine = engine_create()) ||
+		!(machine->fx = malloc(sizeof(*machine->fx)))) {
+		machine_destroy(machine);
+		return NULL;
+	}
+	machine->fx->n_records = machine->fx->n_answers = machine->fx->n_paths = 0;
+	machine->now.mono_ns = machine->now.boot_ns = MS;
+	chain_init(&machine->chain);
+	machine_begin_epoch(machine, 0);
+	return machine;
+}
+
+void machine_destroy(struct machine *machine)
+{
+	if (!machine)
+		return;
+	for (size_t i = 0; i < ARRAY_COUNT(&machine->sessions, struct session); i++) {
+		text_finish(&ARRAY_AT(&machine->sessions, struct session, i)->outcomes);
+		text_finish(&ARRAY_AT(&machine->sessions, struct session, i)->pins);
+	}
+	text_finish(&machine->sessions);
+	text_finish(&machine->recalls);
+	text_finish(&machine->doomed);
+	text_finish(&machine->line);
+	engine_destroy(machine->engine);
+	free(machine->fx);
+	free(machine);
+}
+
+static void line_add(struct machine *machine, const struct record *record)
+{
+	const struct session *session = session_numbered(machine, record->host);
+	struct text *line = &machine->line;
+
+	line->len = 0;
+	chain_begin(&machine->chain, line);
+	record_write(record, session ? session->card.name : "", line);
+	chain_seal(&machine->chain, line, 0);
+	machine->starved |= line->failed;
+	if (!machine->starved)
+		machine->listener.line(machine->listener.context,
+			(struct bytes){line->data, line->len}, &machine->chain.head);
+}
+
+void machine_log(struct machine *machine, enum record_kind kind, uint32_t host, const char *detail)
+{
+	struct record record = record_new(kind, machine->now.wall_ms);
+
+	record.host = host;
+	snprintf(record.detail, sizeof(record.detail), "%s", detail);
+	line_add(machine, &record);
+}
+
+static void outcome_add(
+	struct machine *machine, uint32_t host, uint64_t ticket, struct outcome outcome)
+{
+	struct session *session = session_numbered(machine, host);
+
+	if (!ticket || !session || session->ended)
+		return;
+	outcome.ticket = ticket;
+	outcome.count = machine->count;
+	ARRAY_ADD(&session->outcomes, outcome);
+	machine->starved |= session->outcomes.failed;
+	if (!machine->starved)
+		machine->listener.outcome(machine->listener.context, session, &outcome);
+}
+
+/* Logs a record. Adds the checksum of a write, and applies a change. */
+static void record_do(struct machine *machine, struct record *record)
+{
+	if (record->kind == RECORD_WRITE) {
+		const struct node *node = node_find(machine->engine, record->change.node);
+		char sum[CHAIN_HEX + 1];
+
+		chain_sum(machine->key, node->contents, node->size, sum);
+		memcpy(record->change.sum, sum, sizeof(record->change.sum) - 1);
+	}
+	line_add(machine, record);
+	if (record_is_change(record->kind))
+		engine_replay(machine->engine, record);
+}
+
+/* Steps once, and empties the effects. The answer with a request is the event's own. */
+static void step_once(struct machine *machine, const struct event *event, struct outcome *own)
+{
+	struct effects *fx = machine->fx;
+
+	engine_step(machine->engine, event, fx);
+	machine->starved |= engine_starved(machine->engine);
+	for (size_t i = 0; i < fx->n_records && !machine->starved; i++)
+		record_do(machine, &fx->records[i]);
+	for (size_t i = 0; i < fx->n_answers; i++) {
+		const struct answer *answer = &fx->answers[i];
+		const struct record *record =
+			answer->record >= 0 ? &fx->records[answer->record] : NULL;
+
+		if (answer->request)
+			*own = (struct outcome){
+				.err = answer->err, .value = record ? record->id : answer->id};
+		else
+			outcome_add(machine, claim_host(answer->id), claim_number(answer->id),
+				(struct outcome){
+					.err = answer->err, .value = record ? record->token : 0});
+	}
+	fx->n_records = fx->n_answers = fx->n_paths = 0;
+}
+
+static bool is_claim(const struct event *event)
+{
+	return event->kind == EVENT_ACQUIRE || event->kind == EVENT_LEASE_TAKE;
+}
+
+struct outcome machine_step(struct machine *machine, struct event *event)
+{
+	struct outcome own = {0};
+
+	event->now = machine->now;
+	event->request = is_claim(event) ? NULL : machine;
+	if (!machine->starved)
+		step_once(machine, event, &own);
+	while (!machine->starved && engine_deadline(machine->engine) == 0)
+		step_once(machine, &(struct event){.kind = EVENT_TICK, .now = machine->now}, &own);
+	return machine->starved ? (struct outcome){.err = ERR_NO_MEMORY} : own;
+}
+
+static const struct recall *recall_find(const struct machine *machine, uint64_t claim)
+{
+	for (size_t i = 0; i < ARRAY_COUNT(&machine->recalls, struct recall); i++)
+		if (ARRAY_AT(&machine->recalls, struct recall, i)->claim == claim)
+			return ARRAY_AT(&machine->recalls, struct recall, i);
+	return NULL;
+}
+
+static struct outcome break_apply(struct machine *machine, struct event *event)
+{
+	const struct outcome outcome = machine_step(machine, event);
+	const struct recall recall = {
+		outcome.value, event->who.uid, event->who.process.host, event->who.process.pid};
+
+	if (outcome.err == OK && !recall_find(machine, recall.claim))
+		ARRAY_ADD(&machine->recalls, recall);
+	machine->starved |= machine->recalls.failed;
+	return outcome;
+}
+
+static struct outcome yield_apply(struct machine *machine, struct event *event)
+{
+	const struct recall *recall = recall_find(machine, event->id);
+
+	event->who = recall
+		? (struct actor){.process = {recall->pid, recall->host}, .uid = recall->uid}
+		: (struct actor){0};
+	return machine_step(machine, event);
+}
+
+/* Forgets the recalls of holds that have ended. */
+static void recalls_prune(struct machine *machine)
+{
+	struct text *recalls = &machine->recalls;
+	size_t left = 0;
+
+	for (size_t i = 0; i < ARRAY_COUNT(recalls, struct recall); i++)
+		if (engine_holds(machine->engine, ARRAY_AT(recalls, struct recall, i)->claim))
+			*ARRAY_AT(recalls, struct recall, left++) =
+				*ARRAY_AT(recalls, struct recall, i);
+	recalls->len = left * sizeof(struct recall);
+}
+
+/* Returns true if a host may act on a claim by its id. A lease belongs to no host. */
+static bool may_touch(const struct machine *machine, uint32_t host, uint64_t id)
+{
+	struct record hold;
+
+	return !id || claim_host(id) == host ||
+		(engine_hold(machine->engine, id, &hold) && hold.hold == HOLD_LEASE);
+}
+
+static struct outcome command_apply(
+	struct machine *machine, struct proposal *proposal, struct proposal_room *room)
+{
+	struct event *event = &proposal->event;
+
+	if (!may_touch(machine, event->who.process.host, event->id))
+		return (struct outcome){.err = ERR_LOST};
+	if (event->kind == EVENT_SETTINGS) {
+		room->settings.rules = hosts_settings(machine->engine)->rules;
+		machine->configured = true;
+	}
+	switch (event->kind) {
+	case EVENT_BREAK: return break_apply(machine, event);
+	case EVENT_YIELD: return yield_apply(machine, event);
+	case EVENT_CHANGE: return tree_change(machine, proposal);
+	case EVENT_WRITE: return tree_edit(machine, proposal);
+	default: return machine_step(machine, event);
+	}
+}
+
+static void proposal_apply(struct machine *machine, uint32_t host, struct bytes bytes)
+{
+	struct proposal proposal;
+	struct proposal_room room;
+
+	if (!proposal_read(bytes, host, &proposal, &room)) {
+		outcome_add(machine, host, proposal.ticket, (struct outcome){.err = ERR_INVALID});
+	} else if (is_claim(&proposal.event)) {
+		proposal.event.id = claim_id(host, proposal.ticket);
+		if (proposal.ticket && !engine_process(machine->engine, proposal.event.id).host)
+			machine_step(machine, &proposal.event);
+	} else {
+		outcome_add(
+			machine, host, proposal.ticket, command_apply(machine, &proposal, &room));
+	}
+}
+
+/* Requests come before deadlines, since they were made before the batch's time. */
+static void batch_apply(struct machine *machine, struct session *sender, const struct batch *batch)
+{
+	struct pack proposals = pack_reader(batch->proposals);
+	struct session *gone =
+		batch->kind == BATCH_GONE ? session_find(machine, batch->gone) : NULL;
+
+	while (sender && pack_has_more(&proposals) && !machine->starved) {
+		struct bytes bytes = {0};
+
+		pack_bytes(&proposals, &bytes);
+		proposal_apply(machine, sender->number, bytes);
+	}
+	if (gone)
+		session_end(machine, gone, "silent");
+	if (sender && batch->kind == BATCH_LEAVE)
+		session_end(machine, sender, "left");
+	machine_step(machine, &(struct event){.kind = EVENT_TICK});
+	recalls_prune(machine);
+	tree_sweep(machine);
+	rules_raise(machine);
+}
+
+static bool checkpoint_is_due(const struct machine *machine)
+{
+	const struct room files = change_room(machine->engine, 0, LIMIT_FILES);
+	const struct room space = change_room(machine->engine, 0, LIMIT_SPACE);
+	const uint64_t size = (uint64_t)(files.total - files.free) * WORK_FILE +
+		(uint64_t)(space.total - space.free) * 1024;
+
+	return machine->checkpoint.work >= machine->checkpoint_work + size ||
+		machine->now.mono_ns - machine->checkpoint.time_ns >= CHECKPOINT_NS ||
+		machine->revision - machine->checkpoint.revision >= CHECKPOINT_REVISIONS;
+}
+
+struct session *machine_apply(
+	struct machine *machine, struct bytes bytes, int64_t revision, struct batch *batch)
+{
+	struct pack pack = pack_reader(bytes);
+	struct session *sender = NULL;
+
+	machine->count++;
+	machine->revision = revision;
+	machine->last = hash_of(bytes);
+	machine->checkpoint.work += WORK_BATCH + bytes.len;
+	*batch = (struct batch){0};
+	batch_pack(&pack, batch);
+	if (pack.bad)
+		return NULL;
+	if (batch->kind == BATCH_JOIN)
+		sender = session_begin(machine, batch);
+	else if (batch->kind != BATCH_ASK && (sender = session_find(machine, batch->sender)))
+		session_hear(machine, sender, batch);
+	batch_apply(machine, sender, batch);
+	if (batch->kind == BATCH_ASK || checkpoint_is_due(machine)) {
+		machine->checkpoint.count = machine->count;
+		machine->checkpoint.time_ns = machine->now.mono_ns;
+		machine->checkpoint.revision = revision;
+		machine->checkpoint.work = 0;
+	}
+	return sender;
+}

@@ -1,0 +1,160 @@
+/* The replicated state: the engine, the sessions, the contents of files, the time and the chain. The same batches give the
+ * same state and the same lines on every host. Nothing here reads a clock or knows which host it runs on. */
+#ifndef FS_MACHINE_H
+#define FS_MACHINE_H
+
+#include "batch.h"
+#include "core/chain.h"
+#include "core/engine.h"
+
+struct node;
+
+#define MS 1000000ULL /* nanoseconds */
+
+/* The answer to a proposal. It is kept until its host has given it, since that host's server may crash first. */
+struct outcome {
+	uint64_t ticket;
+	uint64_t count; /* of the batch that decided it */
+	enum err err;
+	uint64_t
+		value; /* the token of a grant, the number of a file, or the id of a renewed or broken hold */
+};
+
+/* A session stays in the table after its end, as long as a lease, a freeze or a file has its number. */
+struct session {
+	struct session_id id;
+	uint32_t number; /* process_id::host of its processes */
+	struct host_card card;
+	struct report report;         /* its latest */
+	uint64_t slot;                /* the number of its batches: the version of its key */
+	uint64_t joined, last, ended; /* counts of batches; `ended` is 0 while it lives */
+	uint64_t last_ns;             /* the cluster's time at its last batch, or at its end */
+	int64_t wall_lead_ms;         /* its wall clock less the cluster's time */
+	struct text outcomes;         /* of struct outcome, the oldest first */
+	struct text pins;             /* as batch::pins */
+	bool in_use;                  /* while the table is pruned */
+
+	/* This host's own notes. They are not saved and decide nothing here. */
+	uint64_t heard_ns; /* when it applied that last batch */
+	uint64_t agrees,
+		differs; /* the last count at which the chains were the same, and the first at which they were not */
+};
+
+/* A hold that is to be broken, once its host has told its process. */
+struct recall {
+	uint64_t claim;
+	uint32_t uid, host; /* of the process that broke it */
+	int32_t pid;
+	bool yielded; /* this host's own note */
+};
+
+/* Gets what a batch brings about, in order. It must not change the machine. */
+struct machine_listener {
+	void (*line)(void *context, struct bytes line, const struct chain_head *head);
+	void (*outcome)(
+		void *context, const struct session *session, const struct outcome *outcome);
+	void *context;
+};
+
+struct machine {
+	struct engine *engine; /* owned */
+	struct chain chain;
+	uint64_t count;   /* of batches so far: the version of the log's key */
+	int64_t revision; /* of the last one in etcd */
+	uint64_t last;    /* its hash */
+	struct now now; /* the cluster's time stands for both CLOCK_MONOTONIC and CLOCK_BOOTTIME */
+	uint32_t epoch; /* how often etcd was restored */
+	uint64_t quiet_ns; /* until this time, holders from before a restore may still be working */
+	bool configured;   /* a host has proposed its settings */
+	struct text sessions; /* of struct session, the oldest first */
+	uint32_t last_number;
+	uint64_t forgotten; /* sessions that ended up to this count may be missing from the table */
+	struct text recalls; /* of struct recall */
+	/* Of struct node *: files without a name, and those in run/ whose host has rebooted. Opens are not logged, so such a file
+	 * stays until each host has applied batch number node::doomed and does not have it open. */
+	struct text doomed;
+	struct {
+		uint64_t count, time_ns, work;
+		int64_t revision;
+	} checkpoint; /* the last one; `work` measures the batches since */
+
+	/* The same on all hosts from the cluster's beginning. */
+	char key[CHAIN_KEY];      /* for the checksums of contents */
+	uint64_t checkpoint_work; /* the least between two checkpoints */
+
+	struct machine_listener listener;
+	struct effects *fx; /* owned; empty between two steps */
+	struct text line;
+	bool starved; /* an allocation has failed, so this machine may differ from the others */
+};
+
+#define sessions_each(each, machine)                                                               \
+	for (struct session *each = NULL; (each = session_after(machine, each));)
+
+/* machine.c */
+
+/* Returns the state before the first batch, or NULL if there is no memory. */
+struct machine *machine_create(void);
+void machine_destroy(struct machine *machine);
+
+/* Applies the next batch, and reads it into `batch`. Returns its sender. Returns NULL if it is invalid or its sender has no
+ * session; such a batch is only counted. */
+struct session *machine_apply(
+	struct machine *machine, struct bytes bytes, int64_t revision, struct batch *batch);
+
+/* Steps the engine with an event and with all ticks that follow from it. Returns the answer to the event itself, unless it
+ * is a claim. Claims are answered through the listener. */
+struct outcome machine_step(struct machine *machine, struct event *event);
+
+/* Adds a line about a host. */
+void machine_log(struct machine *machine, enum record_kind kind, uint32_t host, const char *detail);
+
+/* Begins an epoch. Its tokens and the numbers of its files are above those of all earlier ones. */
+void machine_begin_epoch(struct machine *machine, uint32_t epoch);
+
+/* roster.c */
+
+/* Steps through the live sessions. Begin with NULL. Returns NULL at the end. */
+struct session *session_after(const struct machine *machine, const struct session *session);
+
+/* Return the live session with this id, and the session with this number, live or not. NULL: there is none. */
+struct session *session_find(const struct machine *machine, struct session_id id);
+struct session *session_numbered(const struct machine *machine, uint32_t number);
+
+/* Returns true if two cards are of the same host, and if the host of a session has begun a later one. */
+bool card_same_host(const struct host_card *a, const struct host_card *b);
+bool session_is_superseded(const struct machine *machine, const struct session *session);
+
+/* Applies a BATCH_JOIN. Returns the new session, or NULL if the batch is out of date. */
+struct session *session_begin(struct machine *machine, const struct batch *batch);
+
+/* Takes in what a batch says about its sender, and advances the time. */
+void session_hear(struct machine *machine, struct session *session, const struct batch *batch);
+
+/* Ends a session with its holds and waits. `why` is for the log. */
+void session_end(struct machine *machine, struct session *session, const char *why);
+
+/* Raises the version of the rules to the newest that all live sessions know. */
+void rules_raise(struct machine *machine);
+
+/* tree.c */
+
+/* Apply the proposal of an EVENT_CHANGE, and of an EVENT_WRITE. */
+struct outcome tree_change(struct machine *machine, struct proposal *proposal);
+struct outcome tree_edit(struct machine *machine, struct proposal *proposal);
+
+/* Dooms the files in run/ that this host created before its last boot. */
+void tree_reboot(struct machine *machine, const struct host_card *card);
+
+/* Removes the doomed files that no host has open. */
+void tree_sweep(struct machine *machine);
+
+/* snapshot.c */
+
+/* Writes the whole state. It is the same on every host, byte for byte. */
+void machine_save(struct machine *machine, struct text *out);
+
+/* Reads such a state into a new machine. Returns false if it is invalid or there is no memory. */
+bool machine_load(struct machine *machine, struct bytes bytes);
+
+#endif

@@ -1,0 +1,261 @@
+/* The table of sessions, and the time that they agree on. See machine.h. */
+#include <stdio.h>
+
+#include "core/hosts.h"
+#include "machine.h"
+
+#define NUMBERS ((1U << 19) - 1)     /* that fit into the id of a claim */
+#define KEEP_NS (60000 * MS)         /* a session stays in the table so long after its end, */
+#define KEEP_LAST_NS (86400000 * MS) /* and the last one of a host so long, for the status */
+#define JITTER_MS 1000               /* the wall time does not go back by less than this */
+
+static size_t sessions_count(const struct machine *machine)
+{
+	return ARRAY_COUNT(&machine->sessions, struct session);
+}
+
+static struct session *session_at(const struct machine *machine, size_t i)
+{
+	return ARRAY_AT(&machine->sessions, struct session, i);
+}
+
+/* Returns the place in the table after that of a session. */
+static size_t place_after(const struct machine *machine, const struct session *session)
+{
+	return session ? (size_t)(session - session_at(machine, 0)) + 1 : 0;
+}
+
+struct session *session_after(const struct machine *machine, const struct session *session)
+{
+	for (size_t i = place_after(machine, session); i < sessions_count(machine); i++)
+		if (!session_at(machine, i)->ended)
+			return session_at(machine, i);
+	return NULL;
+}
+
+struct session *session_find(const struct machine *machine, struct session_id id)
+{
+	sessions_each(session, machine) if (session->id.mount == id.mount &&
+		session->id.ordinal == id.ordinal) return session;
+	return NULL;
+}
+
+struct session *session_numbered(const struct machine *machine, uint32_t number)
+{
+	for (size_t i = sessions_count(machine); i-- > 0;)
+		if (session_at(machine, i)->number == number)
+			return session_at(machine, i);
+	return NULL;
+}
+
+bool card_same_host(const struct host_card *a, const struct host_card *b)
+{
+	return a->id == b->id && strcmp(a->name, b->name) == 0;
+}
+
+bool session_is_superseded(const struct machine *machine, const struct session *session)
+{
+	for (size_t i = place_after(machine, session); i < sessions_count(machine); i++)
+		if (card_same_host(&session_at(machine, i)->card, &session->card))
+			return true;
+	return false;
+}
+
+/* Returns the median of the hosts' wall clocks, less the cluster's time. Of two in the middle it takes the earlier. */
+static int64_t wall_lead(const struct machine *machine, const struct session *sender)
+{
+	int64_t leads[15] = {sender->wall_lead_ms};
+	size_t count = 1;
+
+	sessions_each(session, machine)
+	{
+		size_t at = count;
+
+		if (count == sizeof(leads) / sizeof(leads[0]))
+			break;
+		if (session == sender || session_is_superseded(machine, session))
+			continue;
+		for (count++; at > 0 && leads[at - 1] > session->wall_lead_ms; at--)
+			leads[at] = leads[at - 1];
+		leads[at] = session->wall_lead_ms;
+	}
+	return leads[(count - 1) / 2];
+}
+
+/* A live host commits within its TTL, so its time cannot have advanced by more. A host that joins does not know the time. */
+static void time_advance(
+	struct machine *machine, struct session *session, const struct batch *batch)
+{
+	const uint64_t most_ns = session->last_ns + session->card.ttl_ms * MS;
+	struct now *now = &machine->now;
+	uint64_t time_ns = batch->kind == BATCH_JOIN ? now->mono_ns : batch->report.time_ns;
+	int64_t wall_ms;
+
+	if (time_ns > most_ns)
+		time_ns = most_ns;
+	if (time_ns > now->mono_ns)
+		now->mono_ns = now->boot_ns = time_ns;
+	session->wall_lead_ms = batch->report.wall_ms - (int64_t)(time_ns / MS);
+	wall_ms = (int64_t)(now->mono_ns / MS) + wall_lead(machine, session);
+	if (wall_ms > now->wall_ms || wall_ms < now->wall_ms - JITTER_MS)
+		now->wall_ms = wall_ms;
+}
+
+/* Forgets the outcomes that the host has given. */
+static void outcomes_prune(struct session *session)
+{
+	struct text *outcomes = &session->outcomes;
+	size_t given = 0;
+
+	while (given < ARRAY_COUNT(outcomes, struct outcome) &&
+		ARRAY_AT(outcomes, struct outcome, given)->count <= session->report.settled)
+		given++;
+	outcomes->len -= given * sizeof(struct outcome);
+	if (given)
+		memmove(outcomes->data, ARRAY_AT(outcomes, struct outcome, given), outcomes->len);
+}
+
+void session_hear(struct machine *machine, struct session *session, const struct batch *batch)
+{
+	time_advance(machine, session, batch);
+	if (batch->kind == BATCH_GONE)
+		return;
+	session->slot++;
+	session->report = batch->report;
+	session->last = machine->count;
+	session->last_ns = machine->now.mono_ns;
+	session->pins.len = 0;
+	if (batch->pins.len)
+		text_add(&session->pins, batch->pins.data, batch->pins.len);
+	machine->starved |= session->pins.failed;
+	outcomes_prune(session);
+}
+
+/* Ends a session, but leaves its claims. */
+static void session_close(struct machine *machine, struct session *session, const char *why)
+{
+	session->ended = machine->count;
+	session->last_ns = machine->now.mono_ns;
+	text_finish(&session->outcomes);
+	text_finish(&session->pins);
+	machine_log(machine, RECORD_GONE, session->number, why);
+}
+
+void session_end(struct machine *machine, struct session *session, const char *why)
+{
+	struct event event = {
+		.kind = EVENT_GONE, .who.process.host = session->number, .reason = REASON_GONE};
+
+	session_close(machine, session, why);
+	machine_step(machine, &event);
+}
+
+static void session_use(void *machine, uint32_t number)
+{
+	struct session *session = session_numbered(machine, number);
+
+	if (session)
+		session->in_use = true;
+}
+
+/* Takes the sessions out of the table that nothing refers to. */
+static void sessions_prune(struct machine *machine)
+{
+	size_t left = 0;
+
+	hosts_in_use(machine->engine, session_use, machine);
+	for (size_t i = 0; i < sessions_count(machine); i++) {
+		struct session *session = session_at(machine, i);
+		const uint64_t keep_ns =
+			session_is_superseded(machine, session) ? KEEP_NS : KEEP_LAST_NS;
+		const bool stays = !session->ended || session->in_use ||
+			machine->now.mono_ns < session->last_ns + keep_ns;
+
+		session->in_use = false;
+		if (stays)
+			*session_at(machine, left++) = *session;
+		else if (machine->forgotten < session->ended)
+			machine->forgotten = session->ended;
+	}
+	machine->sessions.len = left * sizeof(struct session);
+}
+
+/* A join compares a key that is not there, so a late copy can land again once its session has ended. */
+static bool join_is_stale(const struct machine *machine, const struct batch *batch)
+{
+	for (size_t i = 0; i < sessions_count(machine); i++) {
+		const struct session_id id = session_at(machine, i)->id;
+
+		if (id.mount == batch->sender.mount && id.ordinal >= batch->sender.ordinal)
+			return true;
+	}
+	return batch->report.applied < machine->forgotten ||
+		batch->report.rules < hosts_settings(machine->engine)->rules;
+}
+
+/* etcd has lost batches, and with them holds that may last for another TTL. All waits end first, so that none is granted. */
+static void restore_apply(struct machine *machine, const struct session *reporter, uint32_t epoch)
+{
+	char detail[DETAIL_MAX + 1];
+
+	snprintf(detail, sizeof(detail), "restored,epoch=%u", epoch);
+	machine_log(machine, RECORD_RECOVER, reporter->number, detail);
+	machine_begin_epoch(machine, epoch);
+	for (size_t i = 0; i < sessions_count(machine); i++) {
+		const uint64_t until_ns =
+			machine->now.mono_ns + session_at(machine, i)->card.ttl_ms * MS;
+
+		if (machine->quiet_ns < until_ns)
+			machine->quiet_ns = until_ns;
+	}
+	sessions_each(session, machine) if (session != reporter)
+		session_close(machine, session, "restored");
+	for (int pass = 0; pass < 2; pass++)
+		for (size_t i = 0; i < sessions_count(machine); i++)
+			if (session_at(machine, i)->ended == machine->count)
+				machine_step(machine,
+					&(struct event){.kind = pass ? EVENT_GONE : EVENT_STOP,
+						.who.process.host = session_at(machine, i)->number,
+						.reason = REASON_GONE});
+}
+
+struct session *session_begin(struct machine *machine, const struct batch *batch)
+{
+	struct session fresh = {.id = batch->sender,
+		.card = batch->card,
+		.joined = machine->count,
+		.last_ns = machine->now.mono_ns};
+	struct session *session;
+
+	if (join_is_stale(machine, batch))
+		return NULL;
+	sessions_prune(machine);
+	do
+		fresh.number = machine->last_number = machine->last_number % NUMBERS + 1;
+	while (session_numbered(machine, fresh.number));
+	ARRAY_ADD(&machine->sessions, fresh);
+	if ((machine->starved |= machine->sessions.failed))
+		return NULL;
+	session = session_at(machine, sessions_count(machine) - 1);
+	session_hear(machine, session, batch);
+	if (batch->epoch > machine->epoch)
+		restore_apply(machine, session, batch->epoch);
+	sessions_each(earlier, machine) if (earlier != session &&
+		earlier->id.mount == session->id.mount) session_end(machine, earlier, "expired");
+	machine_log(machine, RECORD_JOIN, session->number, "");
+	tree_reboot(machine, &session->card);
+	return session;
+}
+
+void rules_raise(struct machine *machine)
+{
+	struct settings settings = *hosts_settings(machine->engine);
+	uint32_t known = UINT32_MAX;
+
+	sessions_each(session, machine) if (session->report.rules < known) known =
+		session->report.rules;
+	if (known == UINT32_MAX || known <= settings.rules)
+		return;
+	settings.rules = known;
+	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
+}

@@ -1,0 +1,152 @@
+/* This host's own session: its deadline, and the way from a join to serving. See replica.h. */
+#include <syslog.h>
+
+#include "core/hosts.h"
+#include "fs/carry/barrier.h"
+#include "replica.h"
+
+#define MARGIN                                                                                     \
+	10 /* the deadline is earlier than the TTL by this part of it, for the drift of two clocks */
+#define GREETING 20 /* a host that knows the cluster waits this part of its TTL for the others */
+
+struct session *own_session(const struct cluster *cluster)
+{
+	return session_find(cluster->machine,
+		(struct session_id){cluster->membership->mount, cluster->membership->ordinal});
+}
+
+uint32_t cluster_session(const struct cluster *cluster)
+{
+	const struct membership *membership = cluster->membership;
+
+	return cluster->ops.now(cluster->ops.context).boot_ns < membership->deadline_ns
+		? membership->ordinal
+		: 0;
+}
+
+bool own_may_grant(const struct cluster *cluster)
+{
+	return cluster->own.phase == PHASE_SERVING && !cluster->own.disputed &&
+		cluster->load.step == LOAD_NONE && cluster_session(cluster) != 0;
+}
+
+void own_lose(struct cluster *cluster, const char *why)
+{
+	const bool had = cluster->membership->deadline_ns != 0;
+
+	cluster->membership->deadline_ns = 0;
+	in_this_order(); /* before any process is told */
+	cluster->own.phase = PHASE_JOINING;
+	cluster->own.number = 0;
+	commit_drop(cluster);
+	checkpoint_drop(cluster);
+	if (had && why)
+		say(cluster, LOG_ERR, "all locks of this host are lost, and it joins %s again: %s",
+			cluster->config.name, why);
+	if (had)
+		tickets_lose(cluster);
+}
+
+void own_end(struct cluster *cluster)
+{
+	own_lose(cluster, NULL);
+	cluster->own.phase = PHASE_ENDED;
+	tickets_refuse(cluster, cluster->leaving ? ERR_STOPPING : ERR_LOG, true);
+}
+
+void own_expire(struct cluster *cluster)
+{
+	if (cluster->membership->deadline_ns && is_due(cluster, cluster->membership->deadline_ns))
+		own_lose(cluster,
+			cluster->trouble[0] ? cluster->trouble
+					    : "nothing was committed within session_ttl; check "
+					      "etcd's quorum and the network");
+}
+
+/* The others count the TTL from when they saw the batch, which is never before it was sent. */
+uint64_t own_deadline(const struct session *session)
+{
+	const uint64_t ttl_ns = session->card.ttl_ms * MS;
+
+	return session->report.sent_ns + ttl_ns - ttl_ns / MARGIN;
+}
+
+static void greeting_begin(struct cluster *cluster)
+{
+	cluster->own.phase = PHASE_GREETING;
+	cluster->own.greeted_ns = cluster->own.newcomer
+		? NEVER
+		: cluster->now.boot_ns + cluster->config.card.ttl_ms * MS / GREETING;
+}
+
+void own_update(struct cluster *cluster)
+{
+	struct membership *membership = cluster->membership;
+	const struct session *session = own_session(cluster);
+	const int64_t lead_ns = (int64_t)(cluster->machine->now.mono_ns - cluster->now.boot_ns);
+	const bool joining = cluster->own.phase == PHASE_JOINING;
+
+	if (joining || membership->lead_ns < lead_ns)
+		membership->lead_ns = lead_ns;
+	if (!session && !joining)
+		own_lose(cluster,
+			cluster->leaving
+				? NULL
+				: "another host has ended its session; the audit log says why");
+	if (!session ||
+		(joining && !cluster->flight.bytes.len)) /* a lost session never comes back */
+		return;
+	if (joining) {
+		greeting_begin(cluster);
+		commit_urge(cluster, 0);
+	}
+	if (cluster->flight.bytes.len && session->slot > cluster->flight.slot) {
+		commit_drop(cluster);
+		if (!cluster->own.disputed)
+			cluster->trouble[0] = '\0';
+	}
+	if (!cluster->own.fence)
+		cluster->own.fence = session->slot;
+	cluster->own.number = session->number;
+	membership->deadline_ns = own_deadline(session);
+}
+
+/* The others' answers tell the cluster's time and their chains. After a restore they cannot answer in their old sessions. */
+static bool is_greeted(struct cluster *cluster, const struct session *own)
+{
+	sessions_each(session, cluster->machine) if (session->report.applied < own->joined &&
+		!session_is_superseded(cluster->machine, session)) return is_due(cluster,
+		cluster->own.greeted_ns);
+	return true;
+}
+
+static void serving_begin(struct cluster *cluster)
+{
+	const struct event settings = {
+		.kind = EVENT_SETTINGS, .settings = &cluster->config.settings};
+
+	if (!cluster->machine->configured ||
+		(cluster->config.imposes && !cluster->membership->configured))
+		tickets_push(cluster, &settings);
+	cluster->membership->configured = true;
+	cluster->own.phase = PHASE_SERVING;
+	cluster->own.newcomer = false;
+}
+
+void own_run(struct cluster *cluster)
+{
+	const struct session *session = own_session(cluster);
+
+	if (cluster->leaving && cluster->own.phase == PHASE_JOINING)
+		own_end(cluster);
+	if (cluster->load.step != LOAD_NONE || !session)
+		return;
+	if (cluster->own.phase == PHASE_FENCING && session->slot > cluster->own.fence &&
+		cluster->resumed) {
+		tickets_reconcile(cluster);
+		greeting_begin(cluster);
+	}
+	if (cluster->own.phase == PHASE_GREETING && is_greeted(cluster, session) &&
+		cluster->machine->now.mono_ns >= cluster->machine->quiet_ns)
+		serving_begin(cluster);
+}

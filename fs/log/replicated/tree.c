@@ -1,0 +1,214 @@
+/* The files of run/ and files/ in a cluster. Their contents come through the log and lie in memory. See machine.h. */
+#include <stdlib.h>
+
+#include "core/file_lock.h"
+#include "core/lock.h"
+#include "core/node.h"
+#include "machine.h"
+
+#define SPARED UINT64_MAX /* node::doomed of a file that stays after all */
+
+static void doom(struct machine *machine, struct node *node)
+{
+	if (!node->doomed)
+		ARRAY_ADD(&machine->doomed, node);
+	node->doomed = machine->count;
+	machine->starved |= machine->doomed.failed;
+}
+
+/* Gives contents of `had` bytes another size. Returns false if there is no memory. */
+static bool contents_resize(struct machine *machine, struct node *node, uint64_t had, uint64_t size)
+{
+	char *contents = size < SIZE_MAX ? realloc(node->contents, size + 1) : NULL;
+
+	if (!contents) {
+		machine->starved = true;
+		return false;
+	}
+	if (size > had)
+		memset(contents + had, 0, size - had);
+	node->contents = contents;
+	return true;
+}
+
+/* Fills in the attributes that a change does not set. */
+static void attributes_keep(const struct node *node, unsigned sets, struct change *change)
+{
+	if (!(sets & SETS_MODE))
+		change->mode = sets & (SETS_UID | SETS_GID) ? node_tame_mode(node) : node->mode;
+	if (!(sets & SETS_UID))
+		change->owner = node->uid;
+	if (!(sets & SETS_GID))
+		change->gid = node->gid;
+	if (!(sets & SETS_ATIME))
+		change->atime_ns = node->atime_ns;
+	if (!(sets & SETS_MTIME))
+		change->mtime_ns = node->mtime_ns;
+}
+
+/* Returns the file that loses a name by a change and must outlive it, or NULL. */
+static struct node *loser_of(
+	const struct machine *machine, enum record_kind kind, const struct change *change)
+{
+	const struct location *place = kind == RECORD_RENAME ? &change->to : &change->at;
+	const struct node *folder = node_find(machine->engine, place->folder);
+	const struct entry *entry = folder ? entry_find(folder, place->name) : NULL;
+
+	if (!entry || (kind != RECORD_REMOVE && kind != RECORD_RENAME))
+		return NULL;
+	return entry->node->type == NODE_FILE || entry->node->doomed ? entry->node : NULL;
+}
+
+static struct outcome change_step(struct machine *machine, const struct actor *who,
+	enum record_kind kind, const struct change *change)
+{
+	return machine_step(machine,
+		&(struct event){
+			.kind = EVENT_CHANGE, .who = *who, .record = kind, .change = change});
+}
+
+struct outcome tree_change(struct machine *machine, struct proposal *proposal)
+{
+	const enum record_kind kind = proposal->event.record;
+	struct change change = *proposal->event.change;
+	struct node *node = node_find(machine->engine, change.node);
+	struct node *loser = loser_of(machine, kind, &change);
+	struct outcome outcome;
+
+	change.open = loser != NULL;
+	if (kind == RECORD_CREATE && change.type == NODE_LINK)
+		change.size = proposal->data.len;
+	if (kind == RECORD_CHANGE && node)
+		attributes_keep(node, proposal->sets, &change);
+	outcome = change_step(machine, &proposal->event.who, kind, &change);
+	if (outcome.err != OK)
+		return outcome;
+	if (loser && node_is_nameless(loser))
+		doom(machine, loser);
+	if (change.size && (node = node_find(machine->engine, outcome.value)) &&
+		contents_resize(machine, node, 0, change.size))
+		memcpy(node->contents, proposal->data.data, change.size);
+	return outcome;
+}
+
+/* Clears the set-user-ID and set-group-ID bits of a file that a user other than root writes to. */
+static void tame(struct machine *machine, const struct actor *who, const struct node *node)
+{
+	struct change change = {.node = node->number, .mode = node_tame_mode(node)};
+
+	attributes_keep(node, SETS_MODE, &change);
+	if (who->uid != 0 && change.mode != node->mode)
+		change_step(machine, who, RECORD_CHANGE, &change);
+}
+
+static enum err contents_edit(
+	struct machine *machine, struct node *node, const struct proposal *proposal)
+{
+	const struct actor *who = &proposal->event.who;
+	const uint64_t from = proposal->edit == EDIT_APPEND ? node->size : proposal->offset;
+	const uint64_t end = from + proposal->data.len;
+	const struct change change = {.node = node->number,
+		.size = proposal->edit == EDIT_TRUNCATE || end > node->size ? end : node->size};
+	const enum err err = change_may_write(machine->engine, node->number, change.size);
+
+	if (file_fenced(machine->engine, who->process.host, &proposal->event.locker))
+		return ERR_FENCED;
+	if (err != OK)
+		return err;
+	tame(machine, who, node);
+	if (machine->starved || !contents_resize(machine, node, node->size, change.size))
+		return ERR_NO_MEMORY;
+	memcpy(node->contents + from, proposal->data.data, proposal->data.len);
+	if (node->doomed &&
+		!node_is_nameless(node)) { /* a live process takes a stale PID file over */
+		node->doomed = SPARED;
+		node->maker = who->process;
+		node->patron = (struct process_id){0};
+	}
+	return machine_step(
+		machine, &(struct event){.kind = EVENT_WRITE, .who = *who, .change = &change})
+		.err;
+}
+
+struct outcome tree_edit(struct machine *machine, struct proposal *proposal)
+{
+	struct node *node = node_find(machine->engine, proposal->event.change->node);
+
+	if (!node || node->type != NODE_FILE)
+		return (struct outcome){.err = ERR_LOST};
+	if (node->doomed &&
+		node->doomed != SPARED) /* its host has to report again whether it is open */
+		doom(machine, node);
+	return (struct outcome){
+		.err = proposal->edit == EDIT_OPEN ? OK : contents_edit(machine, node, proposal),
+		.value = node->number};
+}
+
+void tree_reboot(struct machine *machine, const struct host_card *card)
+{
+	const struct node *run = node_find(machine->engine, NODE_RUN);
+
+	for (const struct entry *entry = NULL; (entry = entry_after(run, entry));) {
+		const struct session *maker = session_numbered(machine, entry->node->maker.host);
+
+		if (maker && card_same_host(&maker->card, card) && maker->card.boot != card->boot)
+			doom(machine, entry->node);
+	}
+}
+
+static bool is_pinned(const struct machine *machine, const struct node *node)
+{
+	sessions_each(session, machine)
+	{
+		struct pack pins =
+			pack_reader((struct bytes){session->pins.data, session->pins.len});
+
+		while (pack_has_more(&pins))
+			if (pack_number(&pins, 0, UINT64_MAX) == node->number)
+				return true;
+	}
+	return lock_of_file(machine->engine, node->number) && !node_is_nameless(node);
+}
+
+/* Removes a file with all its names. */
+static void node_end(struct machine *machine, const struct node *node)
+{
+	const struct actor nobody = {
+		.process.host = node->maker.host, .privileged = true, .owner = ""};
+
+	while (!machine->starved && !node_is_nameless(node)) {
+		const struct entry *entry = container_of(node->names.next, struct entry, same);
+		struct change change = {
+			.type = node->type, .open = 1, .at.folder = entry->folder->number};
+
+		strcpy(change.at.name, entry->name);
+		change_step(machine, &nobody, RECORD_REMOVE, &change);
+	}
+	change_step(machine, &nobody, RECORD_FORGET, &(struct change){.node = node->number});
+}
+
+/* Goes from the last to the first, so that a folder comes after its contents. */
+void tree_sweep(struct machine *machine)
+{
+	struct text *doomed = &machine->doomed;
+	const size_t count = ARRAY_COUNT(doomed, struct node *);
+	uint64_t settled = machine->count;
+	size_t first = count;
+
+	if (count == 0)
+		return;
+	sessions_each(session, machine) if (session->report.settled < settled &&
+		!session_is_superseded(machine, session)) settled = session->report.settled;
+	for (size_t i = count; i-- > 0;) {
+		struct node *node = *ARRAY_AT(doomed, struct node *, i);
+
+		if (node->doomed == SPARED || (node->doomed <= settled && node->entries.root))
+			node->doomed = 0;
+		else if (node->doomed <= settled && !is_pinned(machine, node))
+			node_end(machine, node);
+		else
+			*ARRAY_AT(doomed, struct node *, --first) = node;
+	}
+	doomed->len = (count - first) * sizeof(struct node *);
+	memmove(doomed->data, ARRAY_AT(doomed, struct node *, first), doomed->len);
+}

@@ -1,0 +1,147 @@
+/* What a host can tell about its cluster without changing anything. See cluster.h. */
+#include <inttypes.h>
+
+#include "core/hosts.h"
+#include "replica.h"
+
+#define STALL_NS (1000 * MS)
+
+struct engine *cluster_engine(const struct cluster *cluster)
+{
+	return cluster->machine->engine;
+}
+
+struct now cluster_time(const struct cluster *cluster)
+{
+	const struct now last = cluster->machine->now,
+			 local = cluster->ops.now(cluster->ops.context);
+	const int64_t since_ns =
+		(int64_t)(local.boot_ns + (uint64_t)cluster->membership->lead_ns - last.mono_ns);
+	const uint64_t more_ns = since_ns > 0 ? (uint64_t)since_ns : 0;
+
+	if (last.wall_ms == 0)
+		return local;
+	return (struct now){last.mono_ns + more_ns, last.boot_ns + more_ns,
+		last.wall_ms + (int64_t)(more_ns / MS)};
+}
+
+uint32_t cluster_host(const struct cluster *cluster)
+{
+	return cluster->own.number;
+}
+
+bool cluster_lags(const struct cluster *cluster)
+{
+	return cluster->tickets.silent > 0 || cluster->flight.silent;
+}
+
+const char *cluster_host_name(const struct cluster *cluster, uint32_t host)
+{
+	const struct session *session = session_numbered(cluster->machine, host);
+
+	return session ? session->card.name : "";
+}
+
+bool cluster_host_is_local(const struct cluster *cluster, uint32_t host)
+{
+	const struct session *session = session_numbered(cluster->machine, host);
+
+	return session && card_same_host(&session->card, &cluster->config.card) &&
+		session->card.boot == cluster->config.card.boot;
+}
+
+enum cluster_state cluster_state(const struct cluster *cluster)
+{
+	const enum phase phase = cluster->own.phase;
+	const uint64_t now_ns = cluster->ops.now(cluster->ops.context).boot_ns;
+
+	if (phase == PHASE_ENDED)
+		return CLUSTER_ENDED;
+	if (!cluster->loaded)
+		return CLUSTER_LOADING;
+	if (phase == PHASE_FENCING || !cluster_session(cluster))
+		return CLUSTER_JOINING;
+	if (cluster->own.disputed)
+		return CLUSTER_DISPUTED;
+	if (cluster->load.step != LOAD_NONE ||
+		(cluster->flight.bytes.len && now_ns > cluster->flight.sent_ns + STALL_NS))
+		return CLUSTER_STALLED;
+	return phase == PHASE_SERVING ? CLUSTER_SERVING : CLUSTER_WAITING;
+}
+
+const char *cluster_trouble(const struct cluster *cluster)
+{
+	return cluster->trouble;
+}
+
+static uint64_t ms_between(uint64_t from_ns, uint64_t to_ns)
+{
+	return to_ns > from_ns ? (to_ns - from_ns) / MS : 0;
+}
+
+/* A host reports only with its own batches. So an idle one is as far behind as it was then, and one whose heartbeat is
+ * overdue has missed all batches since. */
+static void host_write(
+	const struct cluster *cluster, const struct session *session, struct text *text)
+{
+	const struct now now = cluster_time(cluster);
+	const uint64_t silent_ms = ms_between(session->last_ns, now.mono_ns);
+	const bool silent = silent_ms > session->card.ttl_ms / 2;
+	const uint64_t seen =
+		session->ended || silent ? cluster->machine->count : session->last - 1;
+
+	text_element(text);
+	text_put(text, "{");
+	text_key_string(text, "name", session->card.name);
+	text_key_u64(text, "id", session->number);
+	text_key_string(text, "state",
+		session->ended             ? "gone"
+			: session->differs ? "differs"
+			: silent           ? "silent"
+					   : "live");
+	text_put(text,
+		session->id.mount == cluster->membership->mount ? ",\"self\":true"
+								: ",\"self\":false");
+	text_key_u64(text, "behind",
+		seen > session->report.applied ? seen - session->report.applied : 0);
+	text_key_u64(text, "seq", session->report.seq);
+	text_key_u64(text, "silent_ms", silent_ms);
+	text_key_u64(text, "ttl_ms", session->card.ttl_ms);
+	text_printf(text, ",\"clock_ms\":%" PRId64,
+		session->ended ? 0
+			       : session->wall_lead_ms + (int64_t)(now.mono_ns / MS) - now.wall_ms);
+	text_key_u64(text, "rules", session->report.rules);
+	text_put(text, "}");
+}
+
+void cluster_view(const struct cluster *cluster, struct text *text)
+{
+	static const char *const states[] = {
+		"loading", "joining", "waiting", "serving", "stalled", "disputed", "ended"};
+	const uint64_t now_ns = cluster->ops.now(cluster->ops.context).boot_ns;
+	const struct machine *machine = cluster->machine;
+
+	text_key_string(text, "name", cluster->config.name);
+	text_printf(text, ",\"id\":\"%016" PRIx64 "\"", cluster->membership->lasting.cluster);
+	text_key_string(text, "state", states[cluster_state(cluster)]);
+	if (cluster->trouble[0])
+		text_key_string(text, "trouble", cluster->trouble);
+	text_key_u64(text, "age_ms",
+		cluster->loaded ? ms_between(cluster->watch.applied_ns, now_ns) : 0);
+	text_key_u64(text, "deadline_ms", ms_between(now_ns, cluster->membership->deadline_ns));
+	text_key_u64(text, "batches", machine->count);
+	text_key_u64(text, "revision", (uint64_t)machine->revision);
+	text_key_u64(text, "checkpoint", machine->checkpoint.count);
+	text_key_u64(text, "epoch", machine->epoch);
+	text_key_u64(text, "rules", hosts_settings(machine->engine)->rules);
+	text_key_u64(text, "used_bytes", cluster->quota.used);
+	text_key_u64(text, "quota_bytes", cluster->quota.size);
+	text_put(text, ",\"hosts\":[");
+	for (size_t i = 0; i < ARRAY_COUNT(&machine->sessions, struct session); i++) {
+		const struct session *session = ARRAY_AT(&machine->sessions, struct session, i);
+
+		if (!session->ended || !session_is_superseded(machine, session))
+			host_write(cluster, session, text);
+	}
+	text_put(text, "]");
+}
