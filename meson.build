@@ -237,7 +237,7 @@ test('lint', bash, suite: ['mount', 'once'], timeout: 300,
   args: [files('tests/lint.sh'), meson.current_source_dir()])
 # promises: what every later version keeps
 foreach name, args : {'surface': ['surface.sh'], 'state': ['state.sh', 'format-1.tgz'],
-    'files': ['state.sh', 'format-2.tgz']}
+    'files': ['state.sh', 'format-2.tgz'], 'file-locks': ['state.sh', 'format-3.tgz']}
   test('promises-' + name, bash, suite: ['mount', mount_build.get(name, 'both')],
     timeout: 240, depends: [loktfs_exe, lokt_exe],
     args: [files('tests/promises' / args[0]), meson.current_build_dir(),
@@ -246,7 +246,7 @@ endforeach
 foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'bind', 'bind-survives', 'break', 'busy', 'chain', 'churn', 'command-line',
     'contention', 'copy', 'covered', 'crash', 'crowd', 'deadlock', 'denials', 'descriptors', 'detach',
     'disk-background', 'disk-clocks', 'disk-damage', 'disk-elsewhere', 'disk-errors', 'disk-gone', 'disk-mounted', 'disk-newest', 'exits',
-    'expiry', 'fifo', 'files', 'files-damage', 'files-elsewhere', 'files-full', 'files-moved', 'files-points', 'files-power', 'files-survive', 'freeze', 'full-disk', 'groups', 'hidden-files', 'hold', 'holder-dies', 'inherit', 'keeper', 'kept-mount', 'leases',
+    'expiry', 'fifo', 'file-locks', 'file-locks-points', 'file-locks-survive', 'files', 'files-damage', 'files-elsewhere', 'files-full', 'files-moved', 'files-points', 'files-power', 'files-survive', 'freeze', 'full-disk', 'groups', 'hidden-files', 'hold', 'holder-dies', 'inherit', 'keeper', 'kept-mount', 'leases',
     'leases-survive', 'limits', 'look', 'names', 'namespaces', 'narrow', 'older', 'newer-format', 'orphans', 'orphans-clock', 'orphans-hidden', 'orphans-life', 'orphans-moved', 'orphans-user', 'pages', 'poll', 'power', 'power-files', 'reboot', 'refuse',
     'renew', 'restart', 'rotate', 'settings', 'shared', 'shells', 'signals', 'slots', 'spellings', 'stall', 'start-limits', 'start-user', 'status', 'stop-closes', 'storm', 'survive',
     'survive-aimed', 'survive-damage', 'survive-denied', 'survive-ends', 'survive-points', 'survive-supervisor',
@@ -258,6 +258,11 @@ foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'bind', 'bind-surviv
     depends: [loktfs_exe, lokt_exe, lokt_try, lokt_crowd, lokt_dying, lokt_fault, lokt_headless, lokt_odd, lokt_people,
       lokt_twin],
     env: ['LOKT_BUILD=' + meson.current_build_dir()])
+endforeach
+# programs: lock files of programs that were written elsewhere
+foreach name : ['flock', 'habits', 'run']
+  test('programs-' + name, bash, args: files('tests/programs' / name + '.sh'), suite: ['mount', 'once'], timeout: 300,
+    depends: [loktfs_exe, lokt_exe, lokt_try], env: ['LOKT_BUILD=' + meson.current_build_dir()])
 endforeach
 # memory and coverage: proofs, see tests/README.md
 test('coverage', files('tests/coverage'), suite: 'proof', timeout: 300)

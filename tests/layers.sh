@@ -80,7 +80,7 @@ check_includes() {
 	done
 }
 
-rooms='serve files supervisor orphans engine log log/local carry store system'
+rooms='serve files supervisor orphans engine log log/replicated log/local carry store net system'
 
 # room FOLDER: its place among the rooms
 room() {

@@ -265,6 +265,14 @@ void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call
 	fuse_reply_lock(req, &found);
 }
 
+/* Fills in how the process of a lock ended. To exit is the usual way to release a lock file, as flock(1) does. */
+static void end_fill(struct process *process, struct event *event)
+{
+	event->reason = process_end(process, &event->signal);
+	if (event->reason == REASON_EXITED)
+		event->reason = REASON_NONE;
+}
+
 void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint64_t owner)
 {
 	struct event event = {.kind = EVENT_UNLOCK,
@@ -279,7 +287,7 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 		return;
 	}
 	if (req && (process = process_get(fuse_req_ctx(req)->pid))) {
-		event.reason = process_end(process, &event.signal);
+		end_fill(process, &event);
 		process_put(process);
 	}
 	unlock_ask(daemon, req, &event);
@@ -292,7 +300,7 @@ void file_lock_release(struct daemon *daemon, struct carry_file *file)
 
 	if (!daemon->stopping && file_has_locks(daemon->host.engine, &event)) {
 		if (file->holder)
-			event.reason = process_end(file->holder, &event.signal);
+			end_fill(file->holder, &event);
 		else if (file->tid > 0) /* the holder could be seen, and has ended unwatched */
 			event.reason = REASON_UNKNOWN;
 		host_step(&daemon->host, &event);

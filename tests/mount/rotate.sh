@@ -25,7 +25,7 @@ last=$(tail -n 1 "$T/log" | jq .seq)
 [ "$last" -gt 2000 ] || fail "only $last events"
 [ "$first" -gt 1 ] || fail "nothing was trimmed"
 within "bytes retained" $((max / 4)) $((max * 2)) "$(wc -c <"$T/log")"
-same "the head in the status" "$last" "$(jq .log.seq "$M/status.json")"
+same "the head in the status" "$last" "${head-}"
 
 # On the disk: every file begins with a checkpoint, and the chain goes on over the files.
 files=0

@@ -7,8 +7,8 @@
 #include "batch.h"
 #include "core/chain.h"
 #include "core/engine.h"
-#include "etcd.h"
 #include "fs/carry/membership.h"
+#include "fs/net/etcd.h"
 
 #define CLUSTER_NAME_MAX 64
 #define CLUSTER_PATIENCE_MS                                                                        \

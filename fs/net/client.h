@@ -1,0 +1,41 @@
+/* The calls of etcd.h to a real etcd, by gRPC. It runs in its user's loop and never blocks. Every call has a deadline. */
+#ifndef FS_CLIENT_H
+#define FS_CLIENT_H
+
+#include "core/text.h"
+#include "etcd.h"
+
+#define CLIENT_MEMBERS 9 /* at most */
+#define CLIENT_WHY 320   /* bytes of an error message */
+
+/* The mount options of the same names. The texts must outlive the client. NULL: not given. */
+struct client_options {
+	char *etcd[CLIENT_MEMBERS]; /* https://HOST:PORT or http://HOST:PORT */
+	unsigned members;
+	char *ca, *cert, *key; /* files */
+	char *user, *password_file;
+};
+
+struct client;
+
+/* Gets a reply. It may call client_call(). */
+typedef void client_receiver(void *context, const struct etcd_reply *reply);
+
+/* Checks the addresses and reads the files, but does not connect yet. Returns NULL after writing `why`. */
+struct client *client_create(const struct client_options *options, client_receiver *receiver,
+	void *context, char why[CLIENT_WHY]);
+void client_destroy(struct client *client);
+
+/* Sends a call at once if its member is connected. Replies and errors come from a later client_run(). */
+void client_call(struct client *client, const struct etcd_call *call);
+
+/* Returns one descriptor that is readable whenever client_run() has work, including its timers. */
+int client_fd(const struct client *client);
+
+/* Reads, writes and passes replies on, as far as that does not block. */
+void client_run(struct client *client);
+
+/* Writes the member "members" of status.json's "cluster": what is known of each member of etcd. */
+void client_view(const struct client *client, struct text *text);
+
+#endif
