@@ -72,19 +72,35 @@ struct claim *file_own_hold(const struct claim *claim)
 		: NULL;
 }
 
+/* Returns the place right behind another waiter of a claim's owner, or NULL. The two get the lock together. */
+static struct list *place_of(struct lock *lock, const struct claim *claim)
+{
+	const struct party party = party_of(claim);
+
+	list_each(item, following, &lock->waiters) if (claim_at(item) != claim &&
+		claim_at(item)->state == CLAIM_WAITING &&
+		is_own(claim_at(item), party)) return following;
+	return NULL;
+}
+
 void file_enter(
 	struct engine *engine, struct claim *claim, const struct event *event, struct effects *fx)
 {
 	struct link *link = &claim->link[0];
 	struct claim *own = file_own_hold(claim);
 	const bool fits = lock_compatible(link->lock, claim);
+	struct list *place;
 
 	if (own && !fits && claim->kind == HOLD_FLOCK)
 		hold_end(engine, own, REASON_NONE, 0, fx);
 	if (hold_find(link->lock, is_own, party_of(claim)) ||
-		(fits && family_hold(link->lock, event))) {
+		(fits && family_hold(link->lock, event)))
+		place = link->lock->waiters.next;
+	else
+		place = place_of(link->lock, claim);
+	if (place && place != &link->place) {
 		list_remove(&link->place);
-		list_add_before(link->lock->waiters.next, &link->place);
+		list_add_before(place, &link->place);
 	}
 }
 

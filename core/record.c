@@ -426,7 +426,7 @@ static int parts_read(struct scan *scan, enum record_kind kind, record_part *par
 		record_init(&one, kind, 0);
 		err = record_read(scan, &one, NULL, NULL);
 		if (err == OK)
-			err = part(context, &one);
+			err = one.kind == kind ? part(context, &one) : ERR_CORRUPT;
 	}
 	return err;
 }

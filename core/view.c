@@ -193,7 +193,7 @@ static void file_write(const struct view *view, const struct node *node, struct 
 	text_key_u64(text, "size", node->size);
 	text_key_u64(text, "uid", node->uid);
 	text_key_time(text, "created_ts", node->made_ms);
-	text_key_time(text, "modified_ts", node->mtime_ns > 0 ? node->mtime_ns / 1000000 : 0);
+	text_key_time(text, "modified_ts", node->ctime_ns / 1000000);
 	text_key_u64(text, "opens", node->opens);
 	text_key_u64(text, "pid", (uint64_t)node->maker.pid);
 	text_key_u64(text, "pid_start_ns", node->maker.start_ns);

@@ -20,6 +20,12 @@ cycles 2000
 
 cat "$M/audit.jsonl" >"$T/log"
 verify_chain "$T/log" '*'
+# The last checkpoint follows when the file before it is synced.
+caught_up() {
+	cat "$M/audit.jsonl" >"$T/log" && head=$(jq .log.seq "$M/status.json") &&
+		[ "$(tail -n 1 "$T/log" | jq .seq)" = "$head" ]
+}
+wait_until 5 caught_up
 first=$(head -n 1 "$T/log" | jq .seq)
 last=$(tail -n 1 "$T/log" | jq .seq)
 [ "$last" -gt 2000 ] || fail "only $last events"

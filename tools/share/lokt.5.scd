@@ -340,7 +340,8 @@ rm /mnt/lokt/locks/run%2Fbackup.lock@token=91
 ```
 
 A lock belongs to the file and follows it through a rename. If the escaped path has more than 128 bytes,
-a hash replaces the end of the name. The mount options *ttl* and *timeout* do not apply.
+a hash replaces the end of the name. The mount options *ttl* and *timeout* do not apply. Opening a file
+here takes no lock, so a shell needs _exec 9>run/x; flock 9_.
 
 *Waiting*
 	A wait continues after a stop, after a signal with *SA_RESTART*, and after a crash or an
@@ -355,19 +356,23 @@ a hash replaces the end of the name. The mount options *ttl* and *timeout* do no
 
 *Freezes*
 	A freeze is set on a path, whether a file is there or not. Calls that may wait do so until it
-	ends, and the others fail with *EWOULDBLOCK*. A freeze does not stop creating the file.
+	ends, and the others fail with *EWOULDBLOCK*. A freeze does not stop creating the file, or
+	converting a lock.
 
 *Fencing*
 	After a lock is broken, *write*(2) and *ftruncate*(2) through its descriptor fail with *EIO*,
-	until the process unlocks it or gets the lock again. Other descriptors and other files are
-	not protected: use the token for those.
+	until the process unlocks it or gets the lock again. Other descriptors, shared mappings and
+	other files are not protected: use the token for those. Before Linux 6.6 readers may see a
+	refused write in the page cache.
 
 These are the differences from a disk:
 
 - A part of a file cannot be locked (*ENOLCK*), so SQLite does not work here. *lockf*(3) needs the
   offset 0. Unlocking a part changes nothing.
 - *flock* and *fcntl* locks exclude each other, unless they were taken through the same open file.
-- *fcntl* fails with *EDEADLK* by the rules in *DEADLOCKS*. *flock* never does.
+- *fcntl* fails with *EDEADLK* by the rules in *DEADLOCKS*, for open file description locks too. *flock*
+  never does.
+- Set-group-ID programs such as *dotlockfile*(1) need the mount option *allow_other*.
 - The kernel handles *flock* on a folder itself. Such a lock works, but Lokt does not see it.
 
 On *locks/*_spec_ these calls succeed at once, since the open holds the lock already. On other files of
@@ -413,7 +418,7 @@ and last until they are unlocked or the last descriptor is closed.
 	shows the same.
 
 *file*
-	For a path: null, or the file's *type*, *size*, *uid*, *created_ts*, *modified_ts* and number of
+	For a path: null, or the file's *type*, *size*, *uid*, *created_ts*, *modified_ts* (its ctime) and number of
 	*opens*, with *pid*, *pid_start_ns* and *pid_status* of the process that created it. If that was a
 	helper such as *mkdir*(1) or a subshell, *for_pid*, *for_start_ns* and *for_status* describe its parent.
 
