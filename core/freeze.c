@@ -285,7 +285,10 @@ void freeze_thaw(struct engine *engine, struct freeze *freeze, struct effects *f
 /* Whether the record is of a freeze that somebody can have set, and that ends. */
 static bool freeze_ok(const struct record *record)
 {
-	return (strcmp(record->names, FREEZE_ALL) == 0 || path_ok(record->names) ||
+	char name[NAME_MAX_LEN + 1];
+
+	return (strcmp(record->names, FREEZE_ALL) == 0 ||
+		       (path_ok(record->names) && path_name(record->names, name)) ||
 		       name_check(record->names, strlen(record->names)) == OK) &&
 		record->ttl_ms <= DURATION_MAX_MS && record->until_ns != NEVER;
 }

@@ -195,6 +195,7 @@ static const char *const possible[] = {
 	FREEZE("free", ",\"ttl_ms\":2592000000,\"until_ns\":4000000000000"),
 	FREEZE("free", END),
 	FREEZE("@all", END),
+	FREEZE("run/a+b", END),
 	FREEZE("build", END),
 	FREEZE("free", ",\"ttl_ms\":1000,\"until_ns\":18446744073709551614"),
 	"{\"event\":\"renew\",\"token\":1}",

@@ -20,6 +20,8 @@ static const struct {
 	[RECORD_THAW] = {true, false, false, false},
 	[RECORD_CHECKPOINT] = {true, false, false, false},
 	[RECORD_SETTINGS] = {true, false, false, false},
+	[RECORD_CONVERT] = {true, true, false, false},
+	[RECORD_UNFENCE] = {true, false, false, false},
 	[RECORD_CREATE] = {true, true, false, false},
 	[RECORD_LINK] = {true, true, false, false},
 	[RECORD_REMOVE] = {true, true, false, false},
