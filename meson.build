@@ -34,6 +34,17 @@ foreach name : ['answers', 'batch', 'checkpoint', 'cluster', 'commit', 'dispute'
   replicated_sources += files('fs/log/replicated' / name + '.c')
 endforeach
 replicated_lib = static_library('replicated', replicated_sources, dependencies: core)
+# The client of etcd. Only `cluster=` needs it.
+nghttp2 = dependency('libnghttp2', required: false)
+net_sources = files('fs/net/absent.c')
+net_needs = [core]
+if nghttp2.found()
+  net_sources = files('fs/net/address.c', 'fs/net/calls.c', 'fs/net/client.c', 'fs/net/failure.c', 'fs/net/grpc.c',
+    'fs/net/login.c', 'fs/net/member.c', 'fs/net/protobuf.c', 'fs/net/schema.c', 'fs/net/tls.c', 'fs/net/transport.c',
+    'fs/net/view.c')
+  net_needs += [nghttp2, dependency('libssl'), dependency('threads')]
+endif
+net = declare_dependency(link_with: static_library('net', net_sources, dependencies: net_needs), dependencies: net_needs)
 # All of it but main(), for tests/ too.
 daemon_sources = files(
   'fs/serve/arrivals.c', 'fs/serve/file_ops.c', 'fs/serve/inflight.c', 'fs/serve/loop.c', 'fs/serve/ops.c',

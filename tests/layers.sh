@@ -5,7 +5,8 @@
 #
 # core/   itself, downwards only; the C library's string and integer headers; libcrypto for the chain
 # fs/     core/, libfuse, POSIX; only the few files that speak FUSE include its header. A folder of it includes itself
-#         and those that stand below it in `rooms`; of the log, journal.h and its neighbours, never log/local/
+#         and those that stand below it in `rooms`; of the log, journal.h and its neighbours, never log/local/.
+#         Only fs/net/ uses OpenSSL and libnghttp2
 # tools/  the pure rules of core/: durations, names and the hash chain; otherwise it uses the mount
 # examples/   none of these: they use the mount
 # tests/  core/, and the mount; fuzz/ and sim/ the daemon too
@@ -60,7 +61,8 @@ check_includes() {
 			name=${what:1:${#what}-2}
 			case $layer:$what in
 			core:\<*) [[ $name =~ ^($headers)(\.h)$ ]] && continue ;;
-			fs:\<curses* | fs:\<ncurses* | fs:\<cjson* | fs:\<openssl*) ;;
+			fs:\<curses* | fs:\<ncurses* | fs:\<cjson*) ;;
+			fs:\<openssl* | fs:\<nghttp2*) [[ $file = fs/net/*.c ]] && continue ;;
 			tools:\<fuse* | examples:\<fuse*) ;;
 			tests:\<fuse*) [[ $file = tests/@(speed|fuzz|sim)/* ]] && continue ;; # the benchmark's floor, and below
 			*:\<*) continue ;;

@@ -1,0 +1,40 @@
+/* client.h in a build without libnghttp2. No client ever exists. */
+#include "client.h"
+
+#include <stdio.h>
+
+struct client *client_create(const struct client_options *options, client_receiver *receiver,
+	void *context, char why[CLIENT_WHY])
+{
+	(void)options, (void)receiver, (void)context;
+	snprintf(why, CLIENT_WHY,
+		"cannot join a cluster: this loktfs was built without libnghttp2; "
+		"install libnghttp2-dev and build it in a new build directory");
+	return NULL;
+}
+
+void client_destroy(struct client *client)
+{
+	(void)client;
+}
+
+void client_call(struct client *client, const struct etcd_call *call)
+{
+	(void)client, (void)call;
+}
+
+int client_fd(const struct client *client)
+{
+	(void)client;
+	return -1;
+}
+
+void client_run(struct client *client)
+{
+	(void)client;
+}
+
+void client_view(const struct client *client, struct text *text)
+{
+	(void)client, (void)text;
+}

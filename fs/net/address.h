@@ -1,0 +1,41 @@
+/* A member's address, and the IP addresses that its name resolves to. */
+#ifndef FS_ADDRESS_H
+#define FS_ADDRESS_H
+
+#include <netinet/in.h>
+
+#include "failure.h"
+
+#define ADDRESS_TARGETS 8
+
+union target {
+	struct sockaddr any;
+	struct sockaddr_in v4;
+	struct sockaddr_in6 v6;
+};
+
+struct targets {
+	union target list[ADDRESS_TARGETS];
+	unsigned count;
+	int error; /* of getaddrinfo(3) */
+};
+
+struct address {
+	bool tls, numeric;
+	char host[256], port[6];
+	char authority[266];    /* HOST:PORT or [HOST]:PORT */
+	struct targets targets; /* a failed lookup keeps the previous list */
+	struct lookup *lookup;  /* running in a thread, or NULL */
+	uint64_t lookup_ns;     /* no new lookup begins before this time */
+};
+
+/* Parses [http[s]://]HOST[:PORT]. `tls` applies if there is no scheme. Returns false if `text` is malformed. */
+bool address_parse(struct address *address, const char *text, bool tls);
+
+/* Collects the result of a finished lookup, or begins a new one. Never blocks. */
+void address_refresh(struct address *address, uint64_t now_ns);
+
+/* Abandons a running lookup. */
+void address_finish(struct address *address);
+
+#endif

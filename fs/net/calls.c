@@ -1,0 +1,204 @@
+/* The calls to one member, from the request to the reply. See member.h. */
+#include <stdlib.h>
+
+#include "member.h"
+
+#define COPIES 3 /* of a repeated call */
+#define CALLS 64 /* of the user */
+
+#define call_of(item) container_of(item, struct call, link)
+
+static void call_free(struct call *call)
+{
+	list_remove(&call->link);
+	text_finish(&call->rpc.request);
+	text_finish(&call->rpc.responses);
+	free(call);
+}
+
+struct call *call_add(struct member *member, const struct etcd_call *request)
+{
+	struct call *call = calloc(1, sizeof(*call));
+
+	if (!call)
+		return NULL;
+	list_add_before(&member->calls, &call->link);
+	call->deadline_ns = member->client->now_ns + GRPC_DEADLINE_S * 1000 * MS;
+	if (request) {
+		call->id = request->id;
+		call->kind = request->kind;
+		call->rpc.path = schema_call(&call->rpc.request, request);
+	}
+	call->rpc.stream = call->kind == ETCD_WATCH;
+	call->rpc.needs_leader = call->kind != ETCD_STATUS;
+	client_wake(member->client, call->deadline_ns);
+	return call;
+}
+
+/* A login needs a quorum. The status is of most interest without one, so it is then requested without a token. */
+bool call_start(struct member *member, struct call *call)
+{
+	const bool allowed = member->login.state == LOGIN_DONE || call->purpose == FOR_LOGIN ||
+		(call->purpose == FOR_VIEW && member->login.failure.result);
+
+	if (!member->grpc.ready || !allowed || call->rpc.request.failed)
+		return false;
+	call->state = CALL_STARTED;
+	call->started_ns = member->client->now_ns;
+	call->login = member->login.count;
+	grpc_start(&member->grpc, &call->rpc, member->login.token);
+	return true;
+}
+
+static void call_end(struct member *member, struct call *call)
+{
+	grpc_stop(&member->grpc, &call->rpc);
+	call->state = CALL_DONE;
+}
+
+/* The first copies of a call stay, because etcd may be slow. The newest is needed, because etcd may have lost the others. */
+bool calls_replace(struct member *member, const struct etcd_call *request)
+{
+	unsigned copies = 0, count = 0;
+	bool any = false;
+
+	list_each(item, following, &member->calls)
+	{
+		struct call *call = call_of(item);
+		bool replaced;
+
+		if (call->purpose != FOR_USER || call->state == CALL_DONE)
+			continue;
+		if (call->kind == ETCD_WATCH)
+			replaced = request->kind == ETCD_WATCH;
+		else
+			replaced = request->member == member->index &&
+				(++count >= CALLS ||
+					(call->id == request->id && ++copies >= COPIES));
+		if (replaced)
+			call_end(member, call);
+		any |= replaced;
+	}
+	return any;
+}
+
+static void call_fail(struct member *member, struct call *call, const struct failure *failure)
+{
+	const struct failure whole = member_blame(member, failure);
+	const struct etcd_reply reply = {call->id, member->index, whole.result, whole.why};
+
+	call_end(member, call);
+	view_fail(member, call, failure);
+	if (call->purpose == FOR_LOGIN)
+		login_fail(member, call, failure);
+	else if (call->purpose == FOR_USER)
+		member->client->receiver(member->client->context, &reply);
+}
+
+/* Handles an error from etcd. */
+static void call_reject(struct member *member, struct call *call)
+{
+	struct failure failure;
+
+	if (!call->final && login_renew(member, call)) {
+		grpc_stop(&member->grpc, &call->rpc);
+		call->state = CALL_WAITING;
+		call->final = true;
+		return;
+	}
+	failure_from_etcd(&failure, call->rpc.error);
+	call_fail(member, call, &failure);
+}
+
+static void reply_receive(struct member *member, struct call *call)
+{
+	struct etcd_reply reply = {call->id, member->index};
+	struct pb message;
+
+	if (!call->rpc.succeeded || !grpc_response(&call->rpc, &message) || !pb_is_valid(message)) {
+		call_reject(member, call);
+		return;
+	}
+	call_end(member, call);
+	member->failures = 0;
+	if (call->purpose == FOR_LOGIN) {
+		login_receive(member, message);
+	} else if (call->purpose == FOR_VIEW) {
+		view_receive(member, call, message);
+	} else {
+		schema_reply(message, call->kind, &reply);
+		member->client->receiver(member->client->context, &reply);
+	}
+}
+
+/* The receiver may replace the watch at any event. */
+static void watch_receive(struct member *member, struct call *call)
+{
+	struct etcd_reply reply = {call->id, member->index};
+	struct rpc *rpc = &call->rpc;
+	struct pb message;
+
+	while (call->state == CALL_STARTED && grpc_response(rpc, &message)) {
+		if (!pb_is_valid(message) ||
+			schema_cancelled(message, rpc->error, sizeof(rpc->error))) {
+			rpc->ended = true;
+			break;
+		}
+		call->deadline_ns = NEVER;
+		call->final = true;
+		schema_reply(message, ETCD_WATCH, &reply);
+		while (call->state == CALL_STARTED && schema_event(&message, &reply))
+			member->client->receiver(member->client->context, &reply);
+	}
+	if (call->state == CALL_STARTED && rpc->ended)
+		call_reject(member, call);
+}
+
+static void call_run(struct member *member, struct call *call)
+{
+	static const struct failure late = {
+		ETCD_UNAVAILABLE, "the call timed out; check etcd's quorum, disks and load"};
+	static const struct failure starved = {
+		ETCD_UNAVAILABLE, "out of memory; check the limits of loktfs on this host"};
+
+	if (call->state == CALL_WAITING)
+		call_start(member, call);
+	else if (call->state == CALL_STARTED && call->rpc.stream)
+		watch_receive(member, call);
+	else if (call->state == CALL_STARTED && call->rpc.ended)
+		reply_receive(member, call);
+	if (call->state == CALL_DONE)
+		return;
+	if (call->rpc.request.failed)
+		call_fail(member, call, &starved);
+	else if (member->down.result)
+		call_fail(member, call, &member->down);
+	else if (call->state == CALL_WAITING && member->login.failure.result)
+		call_fail(member, call, &member->login.failure);
+	else if (client_is_due(member->client, call->deadline_ns))
+		call_fail(member, call, &late);
+}
+
+/* Calls that the receiver adds wait for the next run, or one that always fails would never let this loop end. */
+void calls_run(struct member *member)
+{
+	const struct list *last = member->calls.prev;
+
+	for (struct list *item = &member->calls; item != last;) {
+		item = item->next;
+		call_run(member, call_of(item));
+	}
+	list_each(item, following, &member->calls)
+	{
+		if (call_of(item)->state == CALL_DONE)
+			call_free(call_of(item));
+	}
+}
+
+void calls_finish(struct member *member)
+{
+	list_each(item, following, &member->calls)
+	{
+		call_free(call_of(item));
+	}
+}

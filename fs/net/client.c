@@ -1,0 +1,173 @@
+/* See client.h. One epoll descriptor holds the members' sockets and a timer. */
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/epoll.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "fs/system/clock.h"
+#include "member.h"
+
+#define TIMER_TAG CLIENT_MEMBERS /* a socket's tag is its member's index */
+
+void client_wake(struct client *client, uint64_t time_ns)
+{
+	if (time_ns < client->wake_ns)
+		client->wake_ns = time_ns;
+}
+
+bool client_is_due(struct client *client, uint64_t time_ns)
+{
+	if (time_ns <= client->now_ns)
+		return true;
+	client_wake(client, time_ns);
+	return false;
+}
+
+/* A timer that will fire too early is left alone, which saves a system call for most calls. Setting it also clears it. */
+static void timer_arm(struct client *client)
+{
+	const uint64_t time_ns = client->wake_ns;
+	const struct itimerspec when = {
+		.it_value = {(time_t)(time_ns / (1000 * MS)), (long)(time_ns % (1000 * MS))}};
+
+	if (time_ns >= client->armed_ns)
+		return;
+	timerfd_settime(client->timer, TFD_TIMER_ABSTIME, &when, NULL);
+	client->armed_ns = time_ns;
+}
+
+static bool member_add(struct client *client, struct failure *failure)
+{
+	const struct client_options *options = &client->options;
+	const char *text = options->etcd[client->count];
+	const bool certificates = options->ca || options->cert;
+	struct member *member = &client->members[client->count];
+	struct transport *transport = &member->grpc.transport;
+
+	member->client = client;
+	member->index = client->count++;
+	list_init(&member->calls);
+	login_reset(member);
+	*transport = (struct transport){.tls = {.options = options, .address = &transport->address},
+		.epoll = client->epoll,
+		.fd = -1,
+		.tag = member->index};
+	if (!address_parse(&transport->address, text, certificates))
+		return failure_set(failure, ETCD_REFUSED,
+			"cannot use etcd=%.200s: not an address; write https://HOST:PORT or "
+			"http://HOST:PORT, with IPv6 in brackets",
+			text);
+	if (transport->address.tls)
+		return tls_check(options, failure);
+	return !certificates ||
+		failure_set(failure, ETCD_REFUSED,
+			"cannot use etcd=%s: ca= and cert= need TLS; write https://", text);
+}
+
+static bool client_prepare(struct client *client, struct failure *failure)
+{
+	const struct client_options *options = &client->options;
+	struct epoll_event event = {EPOLLIN, {.u64 = TIMER_TAG}};
+
+	client->epoll = epoll_create1(EPOLL_CLOEXEC);
+	client->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
+	if (client->epoll < 0 || client->timer < 0 ||
+		epoll_ctl(client->epoll, EPOLL_CTL_ADD, client->timer, &event) < 0)
+		return failure_set(failure, ETCD_UNAVAILABLE,
+			"cannot use etcd: %s; raise the limit on open files", strerror(errno));
+	if (options->members == 0 || options->members > CLIENT_MEMBERS)
+		return failure_set(failure, ETCD_REFUSED,
+			"cannot use etcd: %u addresses are given; give etcd= 1 to %d times",
+			options->members, CLIENT_MEMBERS);
+	if (options->key && !options->cert)
+		return failure_set(failure, ETCD_REFUSED,
+			"cannot use key=: no certificate is given; add cert=");
+	while (client->count < options->members)
+		if (!member_add(client, failure))
+			return false;
+	return login_check(options, failure);
+}
+
+struct client *client_create(const struct client_options *options, client_receiver *receiver,
+	void *context, char why[CLIENT_WHY])
+{
+	struct client *client = calloc(1, sizeof(*client));
+	struct failure failure = {.why = "cannot use etcd: out of memory; free some"};
+
+	if (client)
+		client->options = *options;
+	if (!client || !client_prepare(client, &failure)) {
+		strcpy(why, failure.why);
+		client_destroy(client);
+		return NULL;
+	}
+	client->receiver = receiver;
+	client->context = context;
+	client->wake_ns = clock_mono();
+	client->armed_ns = NEVER;
+	timer_arm(client);
+	return client;
+}
+
+void client_destroy(struct client *client)
+{
+	if (!client)
+		return;
+	for (unsigned i = 0; i < client->count; i++) {
+		struct member *member = &client->members[i];
+
+		grpc_close(&member->grpc);
+		address_finish(&member->grpc.transport.address);
+		calls_finish(member);
+		login_reset(member);
+	}
+	if (client->timer >= 0)
+		close(client->timer);
+	if (client->epoll >= 0)
+		close(client->epoll);
+	free(client);
+}
+
+/* Without memory the call is lost, as etcd.h allows. */
+void client_call(struct client *client, const struct etcd_call *request)
+{
+	struct member *member = &client->members[request->member];
+	bool work = false;
+	struct call *call;
+
+	/* A run keeps its time. Otherwise a slow receiver would make members look silent whose answers are unread. */
+	if (!client->running)
+		client->now_ns = clock_mono();
+	for (unsigned i = 0; i < client->count; i++)
+		work |= calls_replace(&client->members[i], request);
+	call = call_add(member, request);
+	work |= call && !call_start(member, call);
+	grpc_send(&member->grpc);
+	if (work || member->grpc.transport.failure.result)
+		client_wake(client, client->now_ns);
+	timer_arm(client);
+}
+
+int client_fd(const struct client *client)
+{
+	return client->epoll;
+}
+
+void client_run(struct client *client)
+{
+	struct epoll_event events[TIMER_TAG + 1];
+	bool reported[TIMER_TAG + 1] = {false};
+
+	client->now_ns = clock_mono();
+	for (int i = epoll_wait(client->epoll, events, TIMER_TAG + 1, 0); i > 0; i--)
+		reported[events[i - 1].data.u64] = true;
+	if (reported[TIMER_TAG])
+		client->armed_ns = NEVER;
+	client->wake_ns = NEVER;
+	client->running = true;
+	for (unsigned i = 0; i < client->count; i++)
+		member_run(&client->members[i], reported[i]);
+	client->running = false;
+	timer_arm(client);
+}

@@ -1,0 +1,61 @@
+/* See failure.h. */
+#include "failure.h"
+
+#include <stdio.h>
+
+/* A cancelled watch has a message but no status code, so errors are recognized by their words. */
+static const struct {
+	const char *words;
+	enum etcd_result result;
+	const char *why;
+} known[] = {
+	{"has been compacted", ETCD_COMPACTED,
+		"the revision was compacted; turn off etcd's auto-compaction"},
+	{"future revision", ETCD_COMPACTED,
+		"it does not have the revision; check whether it was restored from a backup"},
+	{"space exceeded", ETCD_FULL,
+		"its quota is reached; raise --quota-backend-bytes or run `etcdctl defrag`, then "
+		"`etcdctl alarm disarm`"},
+	{"no leader", ETCD_UNAVAILABLE,
+		"it has no leader; check that a majority of the members is running and connected"},
+	{"authentication failed", ETCD_REFUSED,
+		"the user name or password is wrong; check user= and password_file="},
+	{"user name is empty", ETCD_REFUSED,
+		"it requires a user; mount with user= and password_file="},
+	{"permission denied", ETCD_REFUSED,
+		"permission denied; run `etcdctl role grant-permission ROLE --prefix readwrite "
+		"lokt/` for a role of this user"},
+	{"request is too large", ETCD_REFUSED,
+		"the request is too large; restore the default of etcd's --max-request-bytes"},
+};
+
+bool failure_set(struct failure *failure, enum etcd_result result, const char *format, ...)
+{
+	va_list args;
+
+	failure->result = result;
+	va_start(args, format);
+	vsnprintf(failure->why, sizeof(failure->why), format, args);
+	va_end(args);
+	for (char *at = failure->why; *at; at++)
+		if ((unsigned char)*at < ' ' || *at == 0x7f)
+			*at = ' ';
+	return false;
+}
+
+bool failure_local(struct failure *failure, int error)
+{
+	return failure_set(failure, ETCD_UNAVAILABLE, "%s; check the limits of loktfs on this host",
+		strerror(error));
+}
+
+void failure_from_etcd(struct failure *failure, const char *message)
+{
+	for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++) {
+		if (strstr(message, known[i].words)) {
+			failure_set(failure, known[i].result, "%s", known[i].why);
+			return;
+		}
+	}
+	failure_set(failure, ETCD_UNAVAILABLE, "it replied \"%s\"; see etcd's log", message);
+}

@@ -1,0 +1,22 @@
+/* Why a call or a connection failed. */
+#ifndef FS_FAILURE_H
+#define FS_FAILURE_H
+
+#include "client.h"
+
+struct failure {
+	enum etcd_result result; /* ETCD_OK: nothing failed */
+	char why[CLIENT_WHY];    /* `why; what to do`, in one line */
+};
+
+/* Fills in `failure`. Always returns false. */
+bool failure_set(struct failure *failure, enum etcd_result result, const char *format, ...)
+	__attribute__((format(printf, 3, 4)));
+
+/* The same for a failed system call or allocation on this host. */
+bool failure_local(struct failure *failure, int error);
+
+/* Translates an error message of etcd. */
+void failure_from_etcd(struct failure *failure, const char *message);
+
+#endif

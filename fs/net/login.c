@@ -1,0 +1,148 @@
+/* Exchanges the user's password for a token, on each connection and whenever the token expires. See member.h. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "member.h"
+
+#define RETRY_NS (100 * MS)
+#define REFUSED_NS (2000 * MS) /* each attempt costs etcd a bcrypt hash */
+#define FRESH_NS (1000 * MS)   /* no token expires sooner */
+#define LOGIN_NS (3000 * MS)   /* the deadline: all calls wait for a login that etcd has lost */
+
+struct account {
+	char name[256], password[1024];
+};
+
+/* The password is the file's first line. */
+static bool password_read(const char *file, struct account *account, struct failure *failure)
+{
+	const int fd = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	const ssize_t len =
+		fd < 0 ? -1 : read(fd, account->password, sizeof(account->password) - 1);
+	const char *why = len < 0 ? strerror(errno) : "its first line is empty";
+
+	if (fd >= 0)
+		close(fd);
+	account->password[len < 0 ? 0 : len] = '\0';
+	account->password[strcspn(account->password, "\r\n")] = '\0';
+	return account->password[0] ||
+		failure_set(failure, ETCD_REFUSED,
+			"cannot load password_file=%s: %s; give a file with the password of user=",
+			file, why);
+}
+
+static bool account_read(
+	const struct client_options *options, struct account *account, struct failure *failure)
+{
+	const char *user = options->user;
+	const size_t len = options->password_file ? strlen(user) : strcspn(user, ":");
+
+	pb_copy(account->name, sizeof(account->name), (struct pb){user, len});
+	if (options->password_file)
+		return password_read(options->password_file, account, failure);
+	if (!user[len])
+		return failure_set(failure, ETCD_REFUSED,
+			"cannot use user=%s: it has no password; add password_file=", user);
+	snprintf(account->password, sizeof(account->password), "%s", user + len + 1);
+	return true;
+}
+
+bool login_check(const struct client_options *options, struct failure *failure)
+{
+	struct account account;
+
+	if (options->user)
+		return account_read(options, &account, failure);
+	return !options->password_file ||
+		failure_set(failure, ETCD_REFUSED,
+			"cannot use password_file=: no user is given; add user=");
+}
+
+void login_reset(struct member *member)
+{
+	free(member->login.token);
+	member->login.token = NULL;
+	member->login.state = member->client->options.user ? LOGIN_NEEDED : LOGIN_DONE;
+	member->login.failure.result = ETCD_OK;
+	member->login.due_ns = 0;
+}
+
+void login_run(struct member *member)
+{
+	struct client *client = member->client;
+	struct account account;
+	struct call *call;
+
+	if (member->login.state != LOGIN_NEEDED || !client_is_due(client, member->login.due_ns))
+		return;
+	member->login.due_ns = client->now_ns + REFUSED_NS;
+	if (!account_read(&client->options, &account, &member->login.failure) ||
+		!(call = call_add(member, NULL)))
+		return;
+	call->purpose = FOR_LOGIN;
+	call->final = true;
+	call->deadline_ns = client->now_ns + LOGIN_NS;
+	call->rpc.path = schema_login(&call->rpc.request, account.name, account.password);
+	member->login.state = LOGIN_RUNNING;
+}
+
+static void login_succeed(struct member *member)
+{
+	member->login.state = LOGIN_DONE;
+	member->login.failure.result = ETCD_OK;
+	member->login.done_ns = member->client->now_ns;
+	member->login.count++;
+	client_wake(member->client, member->client->now_ns);
+}
+
+void login_receive(struct member *member, struct pb message)
+{
+	const struct pb token = schema_token(message);
+
+	member->login.token = strndup(token.data, token.len);
+	if (member->login.token)
+		login_succeed(member);
+	else
+		member->login.state = LOGIN_NEEDED;
+}
+
+/* Hosts may get their password before etcd begins to require it. */
+void login_fail(struct member *member, const struct call *call, const struct failure *failure)
+{
+	if (strstr(call->rpc.error, "authentication is not enabled")) {
+		login_succeed(member);
+		return;
+	}
+	member->login.state = LOGIN_NEEDED;
+	member->login.failure = *failure;
+	member->login.due_ns =
+		member->client->now_ns + (failure->result == ETCD_REFUSED ? REFUSED_NS : RETRY_NS);
+	client_wake(member->client, member->client->now_ns);
+}
+
+/* etcd 3.4 denies permission to a watch with an expired token. Without a token etcd takes the certificate's name as the user. */
+static bool token_is_stale(const struct member *member, const struct call *call)
+{
+	const char *error = call->rpc.error;
+
+	if (strstr(error, "permission denied"))
+		return (call->rpc.stream || !member->login.token) &&
+			(call->login != member->login.count ||
+				member->client->now_ns > member->login.done_ns + FRESH_NS);
+	return strstr(error, "invalid auth token") || strstr(error, "user name is empty") ||
+		strstr(error, "revision of auth store is old") ||
+		strstr(error, "revision in header is old");
+}
+
+bool login_renew(struct member *member, const struct call *call)
+{
+	if (!member->client->options.user || !token_is_stale(member, call))
+		return false;
+	if (member->login.state == LOGIN_DONE && call->login == member->login.count)
+		login_reset(member);
+	client_wake(member->client, member->client->now_ns);
+	return true;
+}

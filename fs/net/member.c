@@ -1,0 +1,103 @@
+/* Keeps a member connected. See member.h.
+ *
+ * TCP notices neither a stopped process nor a healed partition in time. So a quiet connection is probed, and a silent one is
+ * replaced. */
+#include "member.h"
+
+#include <netdb.h>
+
+#define QUIET_NS (400 * MS)  /* until a probe */
+#define SILENT_NS (800 * MS) /* for its answer, and for each step of a handshake */
+#define BACKOFF_NS (25 * MS) /* grows by so much with each failure */
+#define BACKOFF_STEPS 10
+#define REFUSED_NS (1000 * MS) /* the backoff after a wrong certificate */
+#define LOOKUP_NS (10 * MS)    /* between two checks for the first lookup's result */
+
+struct failure member_blame(const struct member *member, const struct failure *failure)
+{
+	struct failure whole;
+
+	failure_set(&whole, failure->result, "cannot use etcd at %s: %s",
+		member->client->options.etcd[member->index], failure->why);
+	return whole;
+}
+
+static void connection_open(struct member *member)
+{
+	struct transport *transport = &member->grpc.transport;
+	const struct targets *targets = &transport->address.targets;
+	const uint64_t now_ns = member->client->now_ns;
+
+	address_refresh(&transport->address, now_ns);
+	member->expected_ns = now_ns + SILENT_NS;
+	member->connect_ns = now_ns + LOOKUP_NS;
+	if (targets->count)
+		grpc_open(&member->grpc, &targets->list[member->target % targets->count]);
+	else if (targets->error)
+		failure_set(&transport->failure, ETCD_UNAVAILABLE,
+			"its name does not resolve (%s); check etcd= and DNS",
+			gai_strerror(targets->error));
+}
+
+/* A name may have IP addresses where nothing listens. Their errors count only if all addresses fail that way. */
+static void connection_close(struct member *member)
+{
+	const struct transport *transport = &member->grpc.transport;
+	uint64_t delay_ns = 0;
+
+	member->unreached = transport->connected ? 0 : member->unreached + 1;
+	if (transport->connected || member->unreached >= transport->address.targets.count) {
+		member->down = transport->failure;
+		member->failures += member->failures < BACKOFF_STEPS;
+		delay_ns = member->down.result == ETCD_REFUSED ? REFUSED_NS
+							       : member->failures * BACKOFF_NS;
+	}
+	member->target += !member->grpc.ready;
+	member->connect_ns = member->client->now_ns + delay_ns;
+	grpc_close(&member->grpc);
+	calls_run(member);
+	login_reset(member);
+	member->view.due_ns = 0;
+}
+
+static void connection_check(struct member *member)
+{
+	struct client *client = member->client;
+	/* Rounded, so that one wakeup probes all members. */
+	const uint64_t probe_ns = (member->heard_ns + QUIET_NS * 3 / 2) / QUIET_NS * QUIET_NS;
+
+	if (member->expected_ns == NEVER && client_is_due(client, probe_ns)) {
+		grpc_probe(&member->grpc);
+		member->expected_ns = client->now_ns + SILENT_NS;
+	}
+	if (client_is_due(client, member->expected_ns))
+		failure_set(&member->grpc.transport.failure, ETCD_UNAVAILABLE,
+			"it does not respond; check that etcd is running and reachable, and has a "
+			"quorum");
+}
+
+void member_run(struct member *member, bool event)
+{
+	struct client *client = member->client;
+	struct grpc *grpc = &member->grpc;
+
+	if (event && grpc_receive(grpc)) {
+		member->heard_ns = client->now_ns;
+		member->expected_ns = grpc->ready ? NEVER : client->now_ns + SILENT_NS;
+	}
+	if (!grpc->session && client->now_ns >= member->connect_ns)
+		connection_open(member);
+	if (grpc->session && !grpc->transport.failure.result)
+		connection_check(member);
+	if (grpc->ready) {
+		member->down.result = ETCD_OK;
+		login_run(member);
+		view_run(member);
+	}
+	calls_run(member);
+	grpc_send(grpc);
+	if (grpc->transport.failure.result)
+		connection_close(member);
+	if (!grpc->session)
+		client_wake(client, member->connect_ns);
+}

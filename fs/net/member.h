@@ -1,0 +1,113 @@
+/* The client's state, for the files of this folder. Each member of etcd has its own connection, calls and token. */
+#ifndef FS_MEMBER_H
+#define FS_MEMBER_H
+
+#include "grpc.h"
+#include "schema.h"
+
+#define MS UINT64_C(1000000)
+#define NEVER UINT64_MAX
+
+struct call {
+	struct list link;
+	struct rpc rpc;
+	enum { FOR_USER, FOR_VIEW, FOR_LOGIN } purpose;
+	enum { CALL_WAITING, CALL_STARTED, CALL_DONE } state; /* only calls_run() frees a call */
+	enum etcd_kind kind;
+	uint64_t id;
+	uint64_t started_ns, deadline_ns;
+	unsigned login; /* the member's count of logins when the call started */
+	bool final;     /* it is not repeated with a new token */
+};
+
+struct member {
+	struct client *client;
+	unsigned index;
+	struct grpc grpc;
+	struct list calls;    /* oldest first */
+	struct failure down;  /* of the last connection, until a new one is ready */
+	unsigned target;      /* counts through the IP addresses */
+	unsigned failures;    /* connections that failed in a row */
+	unsigned unreached;   /* those of them that failed before TCP connected */
+	uint64_t connect_ns;  /* the next attempt */
+	uint64_t heard_ns;    /* the last sign of life */
+	uint64_t expected_ns; /* the connection fails without another one by then */
+	struct {
+		enum { LOGIN_NEEDED, LOGIN_RUNNING, LOGIN_DONE } state;
+		char *token; /* owned; NULL: none */
+		unsigned count;
+		uint64_t due_ns, done_ns;
+		struct failure failure; /* of the last one */
+	} login;
+	struct {
+		struct etcd_status status;
+		uint64_t due_ns, seen_ns, rtt_ns; /* `seen_ns` 0: no status yet */
+		struct failure failure;           /* of the last request for it */
+	} view;
+};
+
+struct client {
+	struct client_options options;
+	client_receiver *receiver;
+	void *context;
+	int epoll, timer;
+	bool running; /* inside client_run() */
+	uint64_t now_ns;
+	uint64_t wake_ns, armed_ns; /* when the timer should fire, and when it will */
+	unsigned count;
+	struct member members[CLIENT_MEMBERS];
+};
+
+/* client.c: Makes the client run at this time, or earlier. */
+void client_wake(struct client *client, uint64_t time_ns);
+
+/* Returns true if this time has come. Otherwise the client will run at that time. */
+bool client_is_due(struct client *client, uint64_t time_ns);
+
+/* member.c: Reads, passes replies on, reconnects and writes. `event`: epoll has reported its socket. */
+void member_run(struct member *member, bool event);
+
+/* Returns `failure` as a whole message, with the member's address. */
+struct failure member_blame(const struct member *member, const struct failure *failure);
+
+/* calls.c: Adds a waiting call. Without `request` the caller fills in its `rpc`. Returns NULL without memory. */
+struct call *call_add(struct member *member, const struct etcd_call *request);
+
+/* Starts a waiting call. Returns false if it needs a connection or a token first. */
+bool call_start(struct member *member, struct call *call);
+
+/* Drops the calls that `request` replaces, without a reply. Returns true if there were any. */
+bool calls_replace(struct member *member, const struct etcd_call *request);
+
+/* Starts waiting calls, and passes on replies and errors. */
+void calls_run(struct member *member);
+
+/* Frees all calls. The connection must be closed. */
+void calls_finish(struct member *member);
+
+/* login.c: Returns true if the user and the password are complete and readable, or not given. */
+bool login_check(const struct client_options *options, struct failure *failure);
+
+/* Forgets the token. */
+void login_reset(struct member *member);
+
+/* Adds a call for a token, if one is needed. */
+void login_run(struct member *member);
+
+/* Take the response to that call, or its failure. */
+void login_receive(struct member *member, struct pb message);
+void login_fail(struct member *member, const struct call *call, const struct failure *failure);
+
+/* Returns true if etcd rejected the token of `call`, and arranges for a new one. */
+bool login_renew(struct member *member, const struct call *call);
+
+/* view.c: Adds a call for the member's status, if one is due. */
+void view_run(struct member *member);
+
+/* Takes the response to that call. */
+void view_receive(struct member *member, const struct call *call, struct pb message);
+
+/* Takes the failure of any call. */
+void view_fail(struct member *member, const struct call *call, const struct failure *failure);
+
+#endif

@@ -1,0 +1,34 @@
+/* The messages of etcd's API, versions 3.4 to 3.6. */
+#ifndef FS_SCHEMA_H
+#define FS_SCHEMA_H
+
+#include "etcd.h"
+#include "protobuf.h"
+
+/* A member's report on itself. */
+struct etcd_status {
+	uint64_t id, cluster_id, leader, term, raft_index, db_bytes, used_bytes;
+	char version[32];
+	bool no_space, corrupt; /* alarms */
+};
+
+/* Append a request, and return the path of its method. */
+const char *schema_call(struct text *out, const struct etcd_call *call);
+const char *schema_login(struct text *out, const char *user, const char *password);
+
+/* Reads a response into `reply`. The events of a watch are left to schema_event(). */
+void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *reply);
+
+/* Takes the next event off a watch's response. Returns false if none is left. */
+bool schema_event(struct pb *message, struct etcd_reply *reply);
+
+/* Returns true if this response ends its watch, and writes the reason. */
+bool schema_cancelled(struct pb message, char *reason, size_t room);
+
+/* Reads the response to ETCD_STATUS. */
+struct etcd_status schema_status(struct pb message);
+
+/* Returns the token in the response to a login. */
+struct pb schema_token(struct pb message);
+
+#endif

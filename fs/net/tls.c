@@ -1,0 +1,227 @@
+/* See tls.h. */
+#include "tls.h"
+
+#include <errno.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+#include <time.h>
+
+#define RECORD_BYTES 16384
+
+static const char *reason_of(unsigned long error)
+{
+	const char *reason = ERR_SYSTEM_ERROR(error) ? strerror(ERR_GET_REASON(error))
+						     : ERR_reason_error_string(error);
+
+	return reason ? reason : "unknown error";
+}
+
+static bool file_fail(
+	struct failure *failure, const char *option, const char *file, const char *what)
+{
+	return failure_set(failure, ETCD_REFUSED, "cannot load %s=%s: %s; give a PEM file with %s",
+		option, file, reason_of(ERR_peek_error()), what);
+}
+
+/* Parsing the system's bundle would block the server at each reconnect, so it is read once. */
+static bool trust_system(SSL_CTX *context)
+{
+	static X509_STORE *store;
+
+	if (!store && (store = X509_STORE_new()))
+		X509_STORE_set_default_paths(store);
+	return store && SSL_CTX_set1_verify_cert_store(context, store);
+}
+
+static bool files_load(
+	SSL_CTX *context, const struct client_options *options, struct failure *failure)
+{
+	static char no_passphrase[] = ""; /* or OpenSSL would prompt for one */
+	const char *key = options->key ? options->key : options->cert;
+
+	if (!context || (!options->ca && !trust_system(context)))
+		return failure_local(failure, ENOMEM);
+	ERR_clear_error();
+	SSL_CTX_set_default_passwd_cb_userdata(context, no_passphrase);
+	if (options->ca && !SSL_CTX_load_verify_file(context, options->ca))
+		return file_fail(failure, "ca", options->ca, "the certificate of etcd's CA");
+	if (!options->cert)
+		return true;
+	if (!SSL_CTX_use_certificate_chain_file(context, options->cert))
+		return file_fail(failure, "cert", options->cert, "this host's client certificate");
+	if (!SSL_CTX_use_PrivateKey_file(context, key, SSL_FILETYPE_PEM) ||
+		!SSL_CTX_check_private_key(context))
+		return file_fail(failure, "key", key, "the unencrypted key of cert=");
+	return true;
+}
+
+bool tls_check(const struct client_options *options, struct failure *failure)
+{
+	SSL_CTX *context = SSL_CTX_new(TLS_client_method());
+	const bool usable = files_load(context, options, failure);
+
+	SSL_CTX_free(context);
+	return usable;
+}
+
+static int64_t expiry_ms(const X509 *certificate)
+{
+	struct tm end;
+
+	if (!certificate || !ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end))
+		return 0;
+	return (int64_t)timegm(&end) * 1000;
+}
+
+/* Notes the expiry even of a certificate that is rejected. The verdict stays OpenSSL's. */
+static int on_verify(int verdict, X509_STORE_CTX *chain)
+{
+	const SSL *ssl = X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx());
+	struct tls *tls = SSL_get_app_data(ssl);
+
+	tls->expires_ms = expiry_ms(X509_STORE_CTX_get0_cert(chain));
+	return verdict;
+}
+
+static bool name_require(SSL *ssl, const struct address *address)
+{
+	const union target *target = &address->targets.list[0];
+	X509_VERIFY_PARAM *rules = SSL_get0_param(ssl);
+
+	SSL_set_hostflags(ssl, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+	if (!address->numeric)
+		return SSL_set1_host(ssl, address->host) &&
+			SSL_set_tlsext_host_name(ssl, address->host);
+	if (target->any.sa_family == AF_INET6)
+		return X509_VERIFY_PARAM_set1_ip(rules, target->v6.sin6_addr.s6_addr, 16);
+	return X509_VERIFY_PARAM_set1_ip(rules, (const unsigned char *)&target->v4.sin_addr, 4);
+}
+
+static bool handshake_prepare(struct tls *tls)
+{
+	SSL *ssl = tls->ssl;
+
+	tls->own_expires_ms = expiry_ms(SSL_get_certificate(ssl));
+	SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+	SSL_set_connect_state(ssl);
+	SSL_set_verify(ssl, SSL_VERIFY_PEER, on_verify);
+	/* As for etcdctl, ca= may be an intermediate CA. */
+	X509_VERIFY_PARAM_set_flags(SSL_get0_param(ssl), X509_V_FLAG_PARTIAL_CHAIN);
+	return SSL_get_rbio(ssl) && SSL_get_wbio(ssl) && SSL_set_app_data(ssl, tls) &&
+		SSL_set_min_proto_version(ssl, TLS1_2_VERSION) && name_require(ssl, tls->address) &&
+		SSL_set_alpn_protos(ssl, (const unsigned char *)"\2h2", 3) == 0;
+}
+
+bool tls_begin(struct tls *tls, struct failure *failure)
+{
+	SSL_CTX *context = SSL_CTX_new(TLS_client_method());
+	const bool loaded = files_load(context, tls->options, failure);
+
+	tls->ssl = loaded ? SSL_new(context) : NULL;
+	SSL_CTX_free(context);
+	if (!loaded)
+		return false;
+	return (tls->ssl && handshake_prepare(tls)) || failure_local(failure, ENOMEM);
+}
+
+void tls_end(struct tls *tls)
+{
+	SSL_free(tls->ssl);
+	tls->ssl = NULL;
+}
+
+bool tls_is_ready(const struct tls *tls)
+{
+	return tls->ssl && SSL_is_init_finished(tls->ssl);
+}
+
+static bool member_certificate_fail(const struct tls *tls, long verdict, struct failure *failure)
+{
+	if (verdict == X509_V_ERR_HOSTNAME_MISMATCH || verdict == X509_V_ERR_IP_ADDRESS_MISMATCH)
+		return failure_set(failure, ETCD_REFUSED,
+			"its certificate is not for %s; use a name that the certificate lists",
+			tls->address->host);
+	if (verdict == X509_V_ERR_CERT_HAS_EXPIRED)
+		return failure_set(failure, ETCD_REFUSED,
+			"%s has expired; renew it, or correct this host's clock",
+			tls->expires_ms / 1000 <= time(NULL) ? "its certificate"
+							     : "the certificate of its CA");
+	if (verdict == X509_V_ERR_CERT_NOT_YET_VALID)
+		return failure_set(failure, ETCD_REFUSED,
+			"its certificate is not valid yet; correct this host's clock");
+	return failure_set(failure, ETCD_REFUSED,
+		"its certificate is not trusted (%s); set ca= to the CA that signed it",
+		X509_verify_cert_error_string(verdict));
+}
+
+/* Older versions of etcd send the same alert for every fault of a client certificate. */
+static bool own_certificate_fail(const struct tls *tls, struct failure *failure)
+{
+	const char *file = tls->options->cert;
+
+	if (!file)
+		return failure_set(failure, ETCD_REFUSED,
+			"it requires a client certificate; mount with cert= and key=");
+	if (tls->own_expires_ms / 1000 <= time(NULL))
+		return failure_set(failure, ETCD_REFUSED,
+			"the client certificate %s has expired; renew it", file);
+	return failure_set(failure, ETCD_REFUSED,
+		"it rejects the client certificate %s; use one that its --trusted-ca-file has "
+		"signed for clients",
+		file);
+}
+
+static bool read_fail(const struct tls *tls, struct failure *failure)
+{
+	const unsigned long error = ERR_peek_error();
+	const long verdict = SSL_get_verify_result(tls->ssl);
+
+	if (verdict != X509_V_OK)
+		return member_certificate_fail(tls, verdict, failure);
+	switch (ERR_GET_REASON(error)) {
+	case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
+	case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
+	case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
+	case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED: return own_certificate_fail(tls, failure);
+	case SSL_R_WRONG_VERSION_NUMBER:
+		return failure_set(failure, ETCD_REFUSED, "it does not use TLS; write http://");
+	default:
+		return failure_set(failure, ETCD_UNAVAILABLE, "TLS failed (%s); see etcd's log",
+			reason_of(error));
+	}
+}
+
+bool tls_read(
+	struct tls *tls, const char *data, size_t len, struct text *plain, struct failure *failure)
+{
+	int got;
+
+	ERR_clear_error();
+	if (len && BIO_write(SSL_get_rbio(tls->ssl), data, (int)len) <= 0)
+		return failure_local(failure, ENOMEM);
+	do {
+		if (!text_reserve(plain, RECORD_BYTES))
+			return failure_local(failure, ENOMEM);
+		got = SSL_read(tls->ssl, plain->data + plain->len, RECORD_BYTES);
+		plain->len += got > 0 ? (size_t)got : 0;
+	} while (got > 0);
+	const int error = SSL_get_error(tls->ssl, got);
+
+	return error == SSL_ERROR_WANT_READ || error == SSL_ERROR_ZERO_RETURN ||
+		read_fail(tls, failure);
+}
+
+void tls_write(struct tls *tls, struct text *plain, struct text *out)
+{
+	BIO *records = SSL_get_wbio(tls->ssl);
+	size_t len;
+
+	if (plain->len && tls_is_ready(tls)) {
+		out->failed |= SSL_write(tls->ssl, plain->data, (int)plain->len) <= 0;
+		plain->len = 0;
+	}
+	len = BIO_ctrl_pending(records);
+	if (len && text_reserve(out, len) && BIO_read_ex(records, out->data + out->len, len, &len))
+		out->len += len;
+}

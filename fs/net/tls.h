@@ -1,0 +1,32 @@
+/* TLS between two buffers. It never touches a socket. */
+#ifndef FS_TLS_H
+#define FS_TLS_H
+
+#include "address.h"
+
+struct tls {
+	struct ssl_st *ssl; /* NULL: not begun */
+	const struct client_options *options;
+	const struct address *address;
+	/* When the member's certificate and this host's expire, since 1970. 0: unknown. They outlast tls_end(). */
+	int64_t expires_ms, own_expires_ms;
+};
+
+/* Returns true if the files of `options` can be used. */
+bool tls_check(const struct client_options *options, struct failure *failure);
+
+/* Reads the files again and prepares a handshake, which tls_read() drives. Returns false on failure. */
+bool tls_begin(struct tls *tls, struct failure *failure);
+void tls_end(struct tls *tls);
+
+/* Returns true once the handshake is complete. */
+bool tls_is_ready(const struct tls *tls);
+
+/* Takes bytes from the network, and appends their plaintext to `plain`. Returns false on failure. */
+bool tls_read(
+	struct tls *tls, const char *data, size_t len, struct text *plain, struct failure *failure);
+
+/* Appends all bytes that are due for the network to `out`. Empties `plain`, once the handshake is complete. */
+void tls_write(struct tls *tls, struct text *plain, struct text *out);
+
+#endif
