@@ -54,10 +54,10 @@ daemon_sources = files(
   'fs/files/dir_file.c', 'fs/files/errors.c', 'fs/files/file_lock.c', 'fs/files/freeze_file.c', 'fs/files/handle.c',
   'fs/files/hold_file.c', 'fs/files/hold_open.c', 'fs/files/lease_file.c',
   'fs/files/plain_attr.c', 'fs/files/plain_change.c', 'fs/files/plain_file.c',
-  'fs/files/plain_recover.c', 'fs/files/plain_rights.c', 'fs/files/refusal.c',
+  'fs/files/plain_recover.c', 'fs/files/plain_rights.c', 'fs/files/plain_shared.c', 'fs/files/refusal.c',
   'fs/files/renew_file.c', 'fs/files/request.c', 'fs/files/sizes.c', 'fs/files/text_file.c',
   'fs/files/view_file.c', 'fs/files/wait.c', 'fs/files/why_file.c',
-  'fs/supervisor/background.c', 'fs/supervisor/control.c', 'fs/supervisor/control_client.c',
+  'fs/supervisor/background.c', 'fs/supervisor/cluster_options.c', 'fs/supervisor/control.c', 'fs/supervisor/control_client.c',
   'fs/supervisor/foreign.c', 'fs/supervisor/hidden.c', 'fs/supervisor/kernel.c',
   'fs/supervisor/mount.c', 'fs/supervisor/mount_options.c', 'fs/supervisor/notify.c',
   'fs/supervisor/options.c', 'fs/supervisor/refuse.c', 'fs/supervisor/restarts.c',
@@ -65,17 +65,17 @@ daemon_sources = files(
   'fs/supervisor/upgrade.c',
   'fs/orphans/fd_scan.c', 'fs/orphans/orphan.c', 'fs/orphans/orphan_scan.c',
   'fs/orphans/orphan_watch.c',
-  'fs/engine/files.c', 'fs/engine/host.c', 'fs/engine/takeover.c',
-  'fs/log/findings.c', 'fs/log/journal.c', 'fs/log/journal_open.c', 'fs/log/recovery.c',
+  'fs/engine/files.c', 'fs/engine/host.c', 'fs/engine/takeover.c', 'fs/engine/uplink.c',
+  'fs/log/copy.c', 'fs/log/findings.c', 'fs/log/journal.c', 'fs/log/journal_open.c', 'fs/log/recovery.c',
   'fs/log/local/damage.c', 'fs/log/local/disk.c', 'fs/log/local/history.c',
   'fs/log/local/rotation.c', 'fs/log/local/syncer.c',
   'fs/carry/carry.c', 'fs/carry/inode.c', 'fs/carry/promise.c',
-  'fs/store/contents.c', 'fs/store/contents_sum.c', 'fs/store/directory.c', 'fs/store/format.c', 'fs/store/occupant.c', 'fs/store/quarantine.c',
+  'fs/store/contents.c', 'fs/store/contents_sum.c', 'fs/store/directory.c', 'fs/store/format.c', 'fs/store/member.c', 'fs/store/occupant.c', 'fs/store/quarantine.c',
   'fs/store/segment.c', 'fs/store/state_file.c', 'fs/store/watermark.c',
   'fs/system/clock.c', 'fs/system/fuser.c', 'fs/system/message.c', 'fs/system/mount_id.c',
   'fs/system/mountinfo.c', 'fs/system/patron.c', 'fs/system/proc.c', 'fs/system/process.c', 'fs/system/restart.c',
   'fs/system/sample.c', 'fs/system/users.c', 'fs/system/wire.c')
-daemon_lib = static_library('daemon', daemon_sources, dependencies: [core, fuse])
+daemon_lib = static_library('daemon', daemon_sources, link_with: replicated_lib, dependencies: [core, fuse, net])
 loktfs_exe = executable('loktfs', 'fs/main.c', commit_h, link_with: daemon_lib, dependencies: [core, fuse],
   install: true, install_dir: get_option('sbindir'))
 # (end fs)
@@ -312,7 +312,7 @@ endforeach
 sim_plain = get_option('b_sanitize') == 'none'
 # Its stores are told to the simulation, which has functions in the place of that sanitizer's. With LTO the linker
 # could not wrap functions of the daemon.
-sim_daemon = sim_plain ? static_library('daemon-told', daemon_sources, dependencies: [core, fuse],
+sim_daemon = sim_plain ? static_library('daemon-told', daemon_sources, link_with: replicated_lib, dependencies: [core, fuse, net],
   c_args: '-fsanitize=thread', override_options: 'b_lto=false', build_by_default: false) : daemon_lib
 lokt_sim = executable('lokt-sim',
   'tests/sim/acts.c', 'tests/sim/calls.c', 'tests/sim/dice.c', 'tests/sim/entry.c',

@@ -57,6 +57,7 @@ bool obstacle_user(const struct engine *engine, const char *names, struct obstac
 		*found = (struct obstacle){.kind = held ? OBSTACLE_HOLD : OBSTACLE_WAITER,
 			.lease = claim->kind == HOLD_LEASE,
 			.pid = claim->process.pid,
+			.host = claim->process.host,
 			.token = claim->token};
 		strcpy(found->name, name);
 		strcpy(found->owner, claim->owner);

@@ -23,6 +23,7 @@ struct obstacle {
 	uint32_t
 		count; /* OBSTACLE_SLOTS: how many; OBSTACLE_LIMIT: what it is set to, 0: not known */
 	int32_t pid;   /* who holds, waits or froze it; 0: not known */
+	uint32_t host;               /* of `pid`, as process_id::host */
 	uint64_t token;              /* OBSTACLE_HOLD */
 	int64_t until_wall_ms;       /* OBSTACLE_FREEZE: when it thaws, since 1970 */
 	char name[NAME_MAX_LEN + 1]; /* which of the names; FREEZE_ALL: every name is frozen */

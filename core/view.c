@@ -27,6 +27,19 @@ static uint64_t ms_since(uint64_t then_ns, uint64_t now_ns)
 	return now_ns > then_ns ? (now_ns - then_ns) / 1000000 : 0;
 }
 
+/* Writes the host of a process in a cluster. Returns true if the process is one of this machine. */
+static bool host_write(const struct view *view, uint32_t host, struct text *text)
+{
+	bool local = true;
+
+	if (view->host_name) {
+		text_key_string(text, "host", view->host_name(view->cluster, host, &local));
+		text_key_u64(text, "host_id", host);
+		text_put(text, local ? ",\"local\":true" : ",\"local\":false");
+	}
+	return local;
+}
+
 /* "ttl_ms" and "expires_at", null without a TTL. */
 static void ttl_write(const struct view *view, const struct claim *claim, struct text *text)
 {
@@ -76,10 +89,13 @@ static void holder_write(const struct view *view, const struct claim *claim, str
 	text_put(text, "{");
 	text_key_string(text, "owner", claim->owner);
 	text_key_u64(text, "uid", claim->user->uid);
-	text_key_string(text, "host", view->host);
+	if (!view->host_name)
+		text_key_string(text, "host", view->host);
+	const bool local = host_write(view, claim->process.host, text);
+
 	text_key_u64(text, "pid", (uint64_t)claim->process.pid);
 	text_key_u64(text, "pid_start_ns", claim->process.start_ns);
-	text_key_string(text, "pid_status", view->pid_status(claim->process));
+	text_key_string(text, "pid_status", local ? view->pid_status(claim->process) : "unknown");
 	text_key_string(text, "kind", hold_word(claim->kind));
 	text_key_string(text, "mode", mode_word(claim->mode));
 	text_key_u64(text, "token", claim->token);
@@ -138,6 +154,7 @@ static void waiters_write(const struct view *view, const struct lock *lock, stru
 		text_key_u64(text, "pid", (uint64_t)claim->process.pid);
 		text_key_string(text, "mode", mode_word(claim->mode));
 		text_key_u64(text, "waited_ms", ms_since(claim->queued_ns, view->now.mono_ns));
+		host_write(view, claim->process.host, text);
 		group_write(claim, text);
 		text_put(text, "}");
 	}
@@ -151,6 +168,7 @@ static void freeze_write(const struct view *view, const struct freeze *freeze, s
 	text_key_string(text, "owner", freeze->owner);
 	text_key_u64(text, "uid", freeze->uid);
 	text_key_u64(text, "pid", (uint64_t)freeze->pid);
+	host_write(view, freeze->host, text);
 	text_key_time(text, "since", freeze->since_wall_ms);
 	text_key_u64(text, "ttl_ms", freeze->ttl_ms);
 	text_key_time(text, "expires_at",
@@ -195,13 +213,16 @@ static void file_write(const struct view *view, const struct node *node, struct 
 	text_key_time(text, "created_ts", node->made_ms);
 	text_key_time(text, "modified_ts", node->ctime_ns / 1000000);
 	text_key_u64(text, "opens", node->opens);
+	const bool local = host_write(view, node->maker.host, text);
+
 	text_key_u64(text, "pid", (uint64_t)node->maker.pid);
 	text_key_u64(text, "pid_start_ns", node->maker.start_ns);
-	text_key_string(text, "pid_status", view->pid_status(node->maker));
+	text_key_string(text, "pid_status", local ? view->pid_status(node->maker) : "unknown");
 	if (node->patron.pid) {
 		text_key_u64(text, "for_pid", (uint64_t)node->patron.pid);
 		text_key_u64(text, "for_start_ns", node->patron.start_ns);
-		text_key_string(text, "for_status", view->pid_status(node->patron));
+		text_key_string(
+			text, "for_status", local ? view->pid_status(node->patron) : "unknown");
 	}
 	text_put(text, "}");
 }

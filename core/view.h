@@ -18,6 +18,9 @@ struct view {
 	/* The process that was seen to have an orphan; 0: nobody was. NULL: nobody looks. */
 	int32_t (*keeper)(const void *context, uint64_t id);
 	const void *context;
+	/* In a cluster: returns the name of a host, and stores whether its processes are this machine's. NULL on a single host. */
+	const char *(*host_name)(const void *cluster, uint32_t host, bool *local);
+	const void *cluster;
 };
 
 /* The contract's object for one name, used or not; `version` puts {"version":1 first. */

@@ -16,6 +16,7 @@
 #include "core/event.h"
 #include "fs/system/mountinfo.h"
 #include "log_mark.h"
+#include "membership.h"
 
 #define CARRY_INIT_MAX 256 /* bytes of the kernel's first request */
 #define CARRY_PROMISES_MAX (4 * EFFECTS_MAX)
@@ -62,8 +63,11 @@ struct carry_file {
 		uint64_t base; /* of a reader of the log: see audit_file.c */
 	};
 	uint64_t skipped, from, expected, next_seq; /* of the same */
-	uint64_t locked;          /* locker::file, once a lock was asked for through it; else 0 */
-	void *holder;             /* the process of its latest lock; NULL in a new server */
+	uint64_t locked; /* locker::file, once a lock was asked for through it; else 0 */
+	void *holder;    /* the process of its latest lock; NULL in a new server */
+	uint64_t claim;  /* in a cluster: the id of its hold, or of the lease that writing renews */
+	uint32_t
+		session; /* in a cluster: the ordinal of the session that granted its lock; 0: it has none */
 	bool undelivered;         /* nobody got it, and it is to be closed */
 	bool taking;              /* a lease that a refused command gives back */
 	bool pending, privileged; /* a freeze that begins when it is closed */
@@ -134,6 +138,7 @@ struct carry_head {
 	int64_t started_wall_ms;
 	char mount[MOUNT_TEXT]; /* mountpoint_identity() of it, when it was made */
 	struct seen seen;
+	struct membership membership;
 	uint64_t first;       /* where audit.jsonl begins */
 	uint64_t first_token; /* that this mount may grant: lower ones are of mounts before it */
 	uint64_t

@@ -121,7 +121,7 @@ void host_flush(struct host *host)
 
 	while (host->fx->n_records || host->fx->n_answers)
 		batch_flush(host);
-	if ((err = journal_rotate_if_due(&host->journal)) != 0)
+	if (!host->cluster && (err = journal_rotate_if_due(&host->journal)) != 0)
 		journal_fail(&host->journal, err);
 }
 
@@ -159,14 +159,38 @@ static void log_retry(struct host *host)
 
 void host_look(struct host *host)
 {
-	if (journal_writable(&host->journal) && !journal_there(&host->journal))
+	if (!host->cluster && journal_writable(&host->journal) && !journal_there(&host->journal))
 		log_retry(host);
+}
+
+/* Steps the engine that a host of a cluster keeps for its own limits. Its lines belong in no log. */
+static void local_step(struct host *host, struct event *event)
+{
+	event->now = clock_now();
+	engine_step(host->journal.engine, event, host->fx);
+	host->fx->n_records = 0;
+}
+
+static void cluster_step(struct host *host, struct event *event)
+{
+	switch (event->kind) {
+	case EVENT_SETTINGS:
+	case EVENT_ADMIT:
+	case EVENT_DISMISS:
+	case EVENT_READMIT: local_step(host, event); break;
+	case EVENT_REQUEUE: break; /* the cluster's state has all waiters */
+	default: uplink_propose(host, &(struct proposal){.event = *event});
+	}
 }
 
 void host_step(struct host *host, struct event *event)
 {
 	if (!effects_room(host->fx))
 		host_flush(host);
+	if (host->cluster) {
+		cluster_step(host, event);
+		return;
+	}
 	if (event->now.mono_ns == 0)
 		event->now = clock_now();
 	event->unlogged = !journal_writable(&host->journal);
@@ -192,6 +216,8 @@ void host_clocks(struct host *host, const struct now *now)
 {
 	const struct clock_jump jump = clock_look(&host->clocks, now);
 
+	if (host->cluster)
+		return;
 	if (jump.slept_s)
 		snprintf(journal_record(&host->journal, host->fx, RECORD_RECOVER)->detail,
 			DETAIL_MAX + 1, "slept_s=%" PRIu64, jump.slept_s);
@@ -202,6 +228,10 @@ void host_clocks(struct host *host, const struct now *now)
 
 void host_tick(struct host *host, const struct now *now)
 {
+	if (host->cluster) {
+		uplink_run(host);
+		return;
+	}
 	if (host->journal.retry_ns <= now->mono_ns)
 		log_retry(host);
 	if (host->contents->sweep_ns <= now->mono_ns)
@@ -217,7 +247,7 @@ void host_tick(struct host *host, const struct now *now)
 
 uint64_t host_deadline(const struct host *host)
 {
-	uint64_t next = engine_deadline(host->engine);
+	uint64_t next = host->cluster ? uplink_deadline(host) : engine_deadline(host->engine);
 
 	if (next > host->contents->sweep_ns)
 		next = host->contents->sweep_ns;
@@ -238,9 +268,35 @@ bool host_init(struct host *host, const char *state, int lock, uint64_t keep, st
 	return false;
 }
 
+bool host_init_copy(struct host *host, const char *state, int lock, uint64_t keep)
+{
+	*host = (struct host){0};
+	if (!journal_open_copy(&host->journal, state, lock, keep))
+		return false;
+	if ((host->fx = calloc(1, sizeof(*host->fx))) && (host->journal.engine = engine_create()))
+		return true;
+	message(LOG_ERR, "cannot open the log: not enough memory");
+	return false;
+}
+
+bool host_holds(const struct host *host, uint64_t id)
+{
+	return host->cluster ? cluster_holds(host->cluster, id) : engine_holds(host->engine, id);
+}
+
+uint64_t host_granted_ns(const struct host *host, uint64_t id)
+{
+	const uint64_t granted_ns = engine_granted_ns(host->engine, id);
+
+	if (!host->cluster || !granted_ns)
+		return granted_ns;
+	return granted_ns + clock_now().boot_ns - cluster_time(host->cluster).boot_ns;
+}
+
 void host_finish(struct host *host)
 {
-	engine_destroy(host->engine);
+	uplink_close(host);
+	engine_destroy(host->journal.engine);
 	journal_close(&host->journal);
 	free(host->fx);
 	free(host->spare);
@@ -284,6 +340,10 @@ void host_start(struct host *host, const struct settings *settings, int signal)
 	char own[DETAIL_MAX + 1];
 	int err;
 
+	if (host->cluster) {
+		host_configure(host, settings);
+		return;
+	}
 	event.keep = event.same_boot;
 	strcpy(own, journal->mount);
 	mounts_join(journal->mount, sizeof(journal->mount), own,
@@ -314,6 +374,10 @@ void host_halt(struct host *host)
 {
 	struct event event = {.kind = EVENT_STOP};
 
+	if (host->cluster) {
+		cluster_leave(host->cluster);
+		return;
+	}
 	host_settle(host);
 	host->stopping = true;
 	host_step(host, &event);
@@ -323,6 +387,10 @@ void host_halt(struct host *host)
 void host_stop(struct host *host)
 {
 	host_halt(host);
+	if (host->cluster) {
+		uplink_stop(host);
+		return;
+	}
 	journal_record(&host->journal, host->fx, RECORD_STOP)->count =
 		engine_totals(host->engine).holders;
 	host_flush(host);

@@ -9,9 +9,10 @@
 #include "fs/log/journal.h"
 #include "fs/store/contents.h"
 #include "fs/system/clock.h"
+#include "uplink.h"
 
 struct host {
-	struct engine *engine; /* owned */
+	struct engine *engine; /* journal::engine, which the host owns; or the cluster's */
 	struct journal journal;
 	struct effects *fx;    /* of the batch; owned */
 	struct effects *spare; /* for the next batch; owned, or NULL */
@@ -23,12 +24,41 @@ struct host {
 	void (*promise)(void *context, const struct effects *fx, uint64_t seq);
 	void *context;
 	struct contents *contents; /* of the files in run/ and files/; not owned */
+
+	/* In a cluster, events are proposed and answered later. journal::engine then counts only this host's open views and readers. */
+	struct cluster *cluster; /* NULL on a single host */
+	struct uplink *uplink;
+	struct {
+		uint64_t unique;                      /* the kernel's number for it */
+		uint32_t relies;                      /* as proposal::relies */
+	} call;                                       /* the request in hand */
+	void (*notice)(void *context, void *request); /* as in struct cluster_ops */
+	void (*reloaded)(void *context);
 };
 
 /* Opens the log in `state`, whose lock `lock` is, checks it and recovers from it. `seen` says the last line that a
  * server before saw in it, and will say ours. False after a message. */
 bool host_init(struct host *host, const char *state, int lock, uint64_t keep, struct seen *seen);
 void host_finish(struct host *host);
+
+/* Does the same for a host of a cluster, up to uplink_open(). */
+bool host_init_copy(struct host *host, const char *state, int lock, uint64_t keep);
+
+/* Return process_id::host of local processes, and the ordinal of the session. Both are 0 on a single host. */
+static inline uint32_t host_number(const struct host *host)
+{
+	return host->cluster ? cluster_host(host->cluster) : 0;
+}
+static inline uint32_t host_session(const struct host *host)
+{
+	return host->cluster ? cluster_session(host->cluster) : 0;
+}
+
+/* Returns true if the process that opened this hold may rely on it. */
+bool host_holds(const struct host *host, uint64_t id);
+
+/* Returns engine_granted_ns() on this machine's CLOCK_BOOTTIME. */
+uint64_t host_granted_ns(const struct host *host, uint64_t id);
 
 /* Logs the start of the daemon and what recovery found, or that this server replaces one that crashed. `signal` is what
  * killed that server (0: unknown; -1: there was none). If the log cannot be written, the lines follow later. `settings`

@@ -6,6 +6,7 @@
 #include "fs/system/process.h"
 #include "fs/system/users.h"
 #include "handle.h"
+#include "hold_file.h"
 #include "plain.h"
 #include "request.h"
 
@@ -13,6 +14,36 @@
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
+
+static void engine_reloaded(void *context)
+{
+	struct daemon *daemon = context;
+
+	plain_recount(daemon);
+	daemon->reloaded = true;
+}
+
+/* Opens the log, or joins the cluster. Returns false after a message. */
+static bool host_open(struct daemon *daemon, const char *state, int lock)
+{
+	const struct options *options = &daemon->options;
+	struct carry_head *head = daemon->carry.head;
+	struct host *host = &daemon->host;
+
+	if (options->uplink.cluster
+			? !host_init_copy(host, state, lock, options->audit_max)
+			: !host_init(host, state, lock, options->audit_max, &head->seen))
+		return false;
+	host->answer = request_answer;
+	host->promise = requests_promise;
+	host->notice = hold_notify;
+	host->reloaded = engine_reloaded;
+	host->context = daemon;
+	host->contents = &daemon->contents;
+	return !options->uplink.cluster ||
+		uplink_open(host, &options->uplink, &options->settings, &head->membership,
+			head->init_len > 0);
+}
 
 bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 {
@@ -30,13 +61,8 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 			strerror(errno));
 		return false;
 	}
-	if (!host_init(&daemon->host, state, lock, daemon->options.audit_max,
-		    &daemon->carry.head->seen))
+	if (!host_open(daemon, state, lock))
 		return false;
-	daemon->host.answer = request_answer;
-	daemon->host.promise = requests_promise;
-	daemon->host.context = daemon;
-	daemon->host.contents = &daemon->contents;
 	daemon->orphans.host = &daemon->host;
 	daemon->orphans.defaults = &daemon->options.defaults;
 	if (inodes_init(&daemon->inodes, &daemon->carry))

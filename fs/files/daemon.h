@@ -28,6 +28,7 @@ struct call {
 	uint64_t unique;   /* the kernel's number for it */
 	uint32_t requeued; /* its entry, if it waited before a restart */
 	uint64_t token;    /* of the grant whose answer is being given; 0: it is another answer */
+	uint64_t claim;    /* the id of that grant's claim */
 	bool hello;        /* it is the kernel's first, and has no reply yet */
 	bool heard;        /* libfuse has called one of our operations for it … */
 	bool lacked;       /* … or had no memory for it, and it has to be done again */
@@ -69,6 +70,7 @@ struct daemon {
 	uint64_t doubt_ns;        /* when doubts_settle() is due; NEVER */
 	uint64_t requests;        /* read from the kernel */
 	bool ready;               /* the kernel has said hello */
+	bool reloaded;            /* the cluster's state was read anew, see holds_rewatch() */
 	bool stopping;            /* no more waiting */
 };
 
@@ -76,6 +78,12 @@ struct daemon {
  * carried over. False after a message; daemon_finish() takes everything back in any case. */
 bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry);
 void daemon_finish(struct daemon *daemon);
+
+/* Returns an id for the claim of the request in hand. In a cluster it is the request's ticket, until the grant. */
+static inline uint64_t daemon_claim(struct daemon *daemon)
+{
+	return daemon->host.cluster ? claim_number(daemon->call.unique) : daemon->next_id++;
+}
 
 /* What the views need. */
 struct view daemon_view(const struct daemon *daemon);

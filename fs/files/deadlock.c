@@ -31,7 +31,7 @@ static uint64_t oldest_ns(const struct daemon *daemon)
 	const struct hold *hold;
 
 	for (uint64_t at = 0; (hold = hold_next(daemon, &at));) {
-		uint64_t granted = engine_granted_ns(daemon->host.engine, hold->id);
+		uint64_t granted = host_granted_ns(&daemon->host, hold->id);
 
 		if (engine_holds(daemon->host.engine, hold->id) && granted < oldest)
 			oldest = granted;
@@ -69,7 +69,7 @@ static struct candidates candidates_of(
 
 		found.own += own;
 		found.lost |= !engine_holds(engine, hold->id);
-		found.older |= !own && engine_granted_ns(engine, hold->id) <= process.start_ns;
+		found.older |= !own && host_granted_ns(&daemon->host, hold->id) <= process.start_ns;
 	}
 	return found;
 }
@@ -162,6 +162,7 @@ bool deadlocks_look(struct daemon *daemon)
 	uint64_t id = 0;
 
 	for (int i = 0; i < LOOKS && (id = engine_suspect(daemon->host.engine)) != 0; i++)
-		suspect_look(daemon, id);
+		if (!daemon->host.cluster || claim_host(id) == host_number(&daemon->host))
+			suspect_look(daemon, id);
 	return id != 0;
 }

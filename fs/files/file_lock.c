@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "core/file_lock.h"
+#include "core/lock.h"
 #include "core/path.h"
 #include "daemon.h"
 #include "errors.h"
@@ -39,7 +40,7 @@ static uint64_t file_of(const struct daemon *daemon, uint64_t number)
 }
 
 /* Holds outlive their mount, so the number of an open file includes what tells this mount from those before. */
-static struct locker locker_of(const struct daemon *daemon, const struct carry_file *file)
+struct locker locker_of(const struct daemon *daemon, const struct carry_file *file)
 {
 	return (struct locker){
 		file->locked, daemon->carry.head->first_token << 32 | file->generation};
@@ -73,8 +74,7 @@ static void spec_fill(const struct daemon *daemon, const struct lock_call *call,
 	name_fill(daemon, call->inode, spec->names);
 }
 
-static void lock_refuse(
-	struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode)
+void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode)
 {
 	char name[NAME_MAX_LEN + 1];
 
@@ -84,13 +84,40 @@ static void lock_refuse(
 	refuse(req, error, &(struct asked){deed, DIR_FILES, name});
 }
 
-/* Keeps the process of a new hold, to tell at the last close how it ended. */
-static void holder_note(struct daemon *daemon, const struct locking *locking)
+/* Returns the event that ends all locks through an open file. */
+static struct event release_of(const struct daemon *daemon, const struct carry_file *file)
 {
-	struct carry_file *file = carry_file_find(&daemon->carry, locking->fh);
+	return (struct event){.kind = EVENT_UNLOCK,
+		.unlock = UNLOCK_RELEASE,
+		.locker = locker_of(daemon, file),
+		.who.process.host = host_number(&daemon->host)};
+}
 
-	if (!file || !file->handle ||
-		(file->holder && process_same(process_id(file->holder), locking->process)))
+/* Returns false if an EVENT_UNLOCK is sure to end nothing. A new server may not have its cluster's state yet. */
+static bool may_unlock(const struct daemon *daemon, const struct event *event)
+{
+	return (!host_number(&daemon->host) && host_session(&daemon->host)) ||
+		file_has_locks(daemon->host.engine, event);
+}
+
+/* Returns carry_file::session, after clearing it if the file's locks have ended within that session. */
+static uint32_t session_of(const struct daemon *daemon, struct carry_file *file)
+{
+	if (file->session && file->session == host_session(&daemon->host)) {
+		const struct event release = release_of(daemon, file);
+
+		if (!may_unlock(daemon, &release))
+			file->session = 0;
+	}
+	return file->session;
+}
+
+/* Keeps the process of a new hold, to tell at the last close how it ended. */
+static void holder_note(
+	struct daemon *daemon, const struct locking *locking, struct carry_file *file)
+{
+	file->session = daemon->carry.head->membership.ordinal;
+	if (file->holder && process_same(process_id(file->holder), locking->process))
 		return;
 	process_put(file->holder);
 	file->holder = process_revive(locking->process);
@@ -99,14 +126,18 @@ static void holder_note(struct daemon *daemon, const struct locking *locking)
 static void locking_done(struct daemon *daemon, struct request *request, enum err err)
 {
 	struct locking *locking = container_of(request, struct locking, request);
+	const struct handle *handle = handle_find(daemon, locking->fh);
 	fuse_req_t req = request_take(request);
 
 	if (err == ERR_NO_MEMORY && daemon->revival)
 		server_restart();
 	if (err == ERR_INTERRUPTED)
 		wait_pause(daemon, locking->wait, locking->inode, locking->mode, req);
-	if (err == OK && locking->wait)
-		holder_note(daemon, locking);
+	if (handle && err == OK && locking->wait)
+		holder_note(daemon, locking, handle->file);
+	if (handle && !locking->wait &&
+		session_of(daemon, handle->file) != host_session(&daemon->host))
+		handle->file->session = 0; /* an unlock lifts the fence of a lost session */
 	if (err == OK)
 		fuse_reply_err(req, 0);
 	else
@@ -141,7 +172,9 @@ static void family_fill(const struct daemon *daemon, const struct carry_file *fi
 	const bool inherited = event->hold == HOLD_FLOCK && file->kind == CARRY_NODE &&
 		file->tid != event->who.tid && file->tid != event->who.process.pid;
 	const bool reads = event->spec->mode == MODE_SHARED &&
-		file_contended(daemon->host.engine, event->locker.file);
+		(daemon->host.cluster ? lock_of_file(daemon->host.engine, event->locker.file) !=
+					NULL /* a writer may be on its way */
+				      : file_contended(daemon->host.engine, event->locker.file));
 
 	if (!inherited && !reads)
 		return;
@@ -153,7 +186,7 @@ static void family_fill(const struct daemon *daemon, const struct carry_file *fi
 }
 
 static void lock_ask(struct daemon *daemon, fuse_req_t req, const struct lock_call *call,
-	const struct carry_file *file, struct event event)
+	struct carry_file *file, struct event event)
 {
 	const uint32_t wait = wait_enter(daemon);
 	struct locking *locking = wait ? malloc(sizeof(*locking)) : NULL;
@@ -169,7 +202,8 @@ static void lock_ask(struct daemon *daemon, fuse_req_t req, const struct lock_ca
 		return;
 	}
 	spec_fill(daemon, call, &spec);
-	event.id = daemon->next_id++;
+	daemon->host.call.relies = session_of(daemon, file);
+	event.id = daemon_claim(daemon);
 	event.spec = &spec;
 	event.request = &locking->request;
 	event.who = request_actor(req, &process);
@@ -186,12 +220,12 @@ static void lock_ask(struct daemon *daemon, fuse_req_t req, const struct lock_ca
 }
 
 /* Sends an EVENT_UNLOCK. It cannot fail: without memory the reply does not wait for the batch, but ends it. */
-static void unlock_ask(struct daemon *daemon, fuse_req_t req, struct event *event)
+static void unlock_ask(struct daemon *daemon, fuse_req_t req, uint64_t fh, struct event *event)
 {
 	struct locking *locking = req ? malloc(sizeof(*locking)) : NULL;
 
 	if (locking) {
-		*locking = (struct locking){0};
+		*locking = (struct locking){.fh = fh};
 		request_init(&locking->request, req, &unlock_type);
 		event->request = &locking->request;
 	}
@@ -206,7 +240,7 @@ static void unlock_ask(struct daemon *daemon, fuse_req_t req, struct event *even
 static struct event event_of(
 	const struct daemon *daemon, const struct lock_call *call, struct carry_file *file)
 {
-	struct event event = {.hold = call->kind};
+	struct event event = {.hold = call->kind, .who.process.host = host_number(&daemon->host)};
 
 	if (!file->locked)
 		file->locked = file_of(daemon, call->inode);
@@ -221,7 +255,7 @@ void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_ca
 	struct event event = event_of(daemon, call, file);
 
 	event.kind = EVENT_UNLOCK;
-	unlock_ask(daemon, req, &event);
+	unlock_ask(daemon, req, call->fh, &event);
 }
 
 void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
@@ -260,7 +294,7 @@ void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call
 		if (engine_hold(engine, file_blocker(engine, &event), &hold))
 			found = (struct flock){
 				.l_type = hold.mode == MODE_SHARED ? F_RDLCK : F_WRLCK,
-				.l_pid = hold.pid};
+				.l_pid = hold.host == event.who.process.host ? hold.pid : 0};
 	}
 	fuse_reply_lock(req, &found);
 }
@@ -278,10 +312,11 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 	struct event event = {.kind = EVENT_UNLOCK,
 		.unlock = UNLOCK_FLUSH,
 		.hold = HOLD_FCNTL,
+		.who.process.host = host_number(&daemon->host),
 		.locker = {.file = file_of(daemon, inode), .owner = owner}};
 	struct process *process;
 
-	if (daemon->stopping || !file_has_locks(daemon->host.engine, &event)) {
+	if (daemon->stopping || !may_unlock(daemon, &event)) {
 		if (req)
 			fuse_reply_err(req, 0);
 		return;
@@ -290,15 +325,14 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 		end_fill(process, &event);
 		process_put(process);
 	}
-	unlock_ask(daemon, req, &event);
+	unlock_ask(daemon, req, 0, &event);
 }
 
 void file_lock_release(struct daemon *daemon, struct carry_file *file)
 {
-	struct event event = {
-		.kind = EVENT_UNLOCK, .unlock = UNLOCK_RELEASE, .locker = locker_of(daemon, file)};
+	struct event event = release_of(daemon, file);
 
-	if (!daemon->stopping && file_has_locks(daemon->host.engine, &event)) {
+	if (!daemon->stopping && may_unlock(daemon, &event)) {
 		if (file->holder)
 			end_fill(file->holder, &event);
 		else if (file->tid > 0) /* the holder could be seen, and has ended unwatched */
@@ -315,7 +349,8 @@ bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle
 		return false;
 	const struct locker locker = locker_of(daemon, handle->file);
 
-	if (!file_fenced(daemon->host.engine, 0, &locker))
+	daemon->host.call.relies = session_of(daemon, handle->file);
+	if (daemon->host.cluster || !file_fenced(daemon->host.engine, 0, &locker))
 		return false;
 	lock_refuse(daemon, req, EIO, DEED_WRITE, handle->file->inode);
 	return true;
@@ -325,7 +360,11 @@ void file_lock_revive(struct daemon *daemon, struct carry_file *file)
 {
 	const struct locker locker = locker_of(daemon, file);
 
-	file->holder = process_revive(file_adopt(daemon->host.engine, 0, &locker));
+	file->holder = process_revive(
+		file_adopt(daemon->host.engine, host_number(&daemon->host), &locker));
+	if (daemon->host.cluster &&
+		!cluster_adopt_file(daemon->host.cluster, locker.handle, file->session))
+		server_restart();
 }
 
 void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause)

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 
 #include "handle.h"
+#include "refusal.h"
 
 /* A call that locks or unlocks. */
 struct lock_call {
@@ -34,7 +35,14 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 /* Ends all locks that were taken through an open file. */
 void file_lock_release(struct daemon *daemon, struct carry_file *file);
 
-/* Returns true after refusing a write through an open file whose lock is lost. */
+/* Returns what identifies the locks through an open file, without an owner. */
+struct locker locker_of(const struct daemon *daemon, const struct carry_file *file);
+
+/* Replies with an errno, and keeps the reason for the file "why". */
+void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode);
+
+/* Returns true after refusing a write through an open file whose lock is lost. In a cluster the log decides that, so this only
+ * notes in host::call which session the write relies on. */
 bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle *handle);
 
 /* After a restart: adopt the locks of an open file, and keep the place of an interrupted waiter. */

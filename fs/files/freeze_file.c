@@ -134,30 +134,17 @@ static void freeze_write(
 }
 
 /* Nobody hears how a freeze by closing ends: the log says it. */
-static void silent_done(struct daemon *daemon, struct request *request, enum err err)
-{
-	(void)daemon;
-	(void)err;
-	free(request);
-}
-
-static const struct request_type silent_type = {.done = silent_done};
-
 static void freeze_release(struct daemon *daemon, struct handle *handle)
 {
 	struct freeze_file *file = container_of(handle, struct freeze_file, handle);
 	const struct carry_file *kept = handle->file;
-	struct request *request =
-		kept && kept->pending && !daemon->stopping ? calloc(1, sizeof(*request)) : NULL;
 
-	if (request) {
+	if (kept && kept->pending && !daemon->stopping) {
 		struct process *process;
 		struct event event = {.kind = EVENT_FREEZE,
 			.name = file->name,
-			.ttl_ms = daemon->options.freeze_ttl_ms,
-			.request = request};
+			.ttl_ms = daemon->options.freeze_ttl_ms};
 
-		request_init(request, NULL, &silent_type);
 		event.who = actor_of(kept->uid, kept->tid, &process);
 		event.who.privileged = kept->privileged;
 		host_step(&daemon->host, &event);

@@ -68,9 +68,10 @@ static struct fuse_file_info open_info(struct daemon *daemon, uint64_t unique,
 	const bool plain = filled->kind == CARRY_NODE;
 
 	return (struct fuse_file_info){.fh = handle_enter(daemon, unique, handle, filled),
-		.direct_io = !plain || wire_maps_direct(head->init, head->init_len),
+		.direct_io = !plain || daemon->host.cluster ||
+			wire_maps_direct(head->init, head->init_len),
 		.noflush = !plain,
-		.keep_cache = plain};
+		.keep_cache = plain && !daemon->host.cluster};
 }
 
 void handle_reply_open(struct daemon *daemon, fuse_req_t req, uint64_t unique,

@@ -97,7 +97,7 @@ void holds_rewatch(struct daemon *daemon)
 		for (uint64_t at = 0; (handle = handle_next(daemon, &at));) {
 			struct hold *hold = container_of(handle, struct hold, handle);
 
-			if (handle->type == &hold_type &&
+			if (handle->type == &hold_type && !hold->process &&
 				engine_bound(daemon->host.engine, hold->id) == bound)
 				hold_rewatch(daemon, hold);
 		}
@@ -137,8 +137,12 @@ bool hold_revive(struct daemon *daemon, struct carry_file *file)
 	if (!hold)
 		server_restart();
 	hold_init(hold);
-	hold->id = engine_replayed(file->token);
-	if (!engine_adopt(daemon->host.engine, hold->id, &hold->request)) { /* it is released */
+	hold->id = daemon->host.cluster ? file->claim : engine_replayed(file->token);
+	if (daemon->host.cluster) {
+		if (!cluster_adopt(daemon->host.cluster, hold->id, file->session, &hold->request))
+			server_restart();
+	} else if (!engine_adopt(
+			   daemon->host.engine, hold->id, &hold->request)) { /* it is released */
 		free(hold);
 		return false;
 	}
@@ -193,6 +197,22 @@ static void hold_place_set(const struct daemon *daemon, const struct hold *hold,
 	file->expected = part ? from + part : 0;
 }
 
+/* Writes the line of a hold that a host of a cluster knows better than its engine: it is lost, or the state is not loaded. */
+static void line_make(const struct daemon *daemon, const struct hold *hold, struct text *line)
+{
+	const struct inode *inode = inode_find(&daemon->inodes, hold_inode(hold));
+	struct spec spec;
+
+	text_put(line, "{");
+	if (inode &&
+		spec_parse(inode->text, strlen(inode->text), &daemon->options.defaults, &spec) ==
+			OK)
+		text_key_string(line, "name", spec.names);
+	text_key_u64(line, "token", hold->handle.file->token);
+	text_key_string(line, "state", host_holds(&daemon->host, hold->id) ? "held" : "lost");
+	text_put(line, "}\n");
+}
+
 /* Makes the line that is read from `at` on; it may have gone with an earlier server, half read. False: there is
  * no memory. */
 static bool hold_line(struct daemon *daemon, struct hold *hold, size_t *at)
@@ -203,7 +223,9 @@ static bool hold_line(struct daemon *daemon, struct hold *hold, size_t *at)
 	if (*at > 0 && line->len > 0)
 		return true;
 	line->len = 0;
-	view_hold(&view, hold->id, line);
+	if (host_holds(&daemon->host, hold->id) != engine_holds(view.engine, hold->id) ||
+		!view_hold(&view, hold->id, line))
+		line_make(daemon, hold, line);
 	if (line->failed) {
 		text_finish(line);
 		return false;
@@ -277,23 +299,29 @@ static unsigned hold_poll(
 	} else if (poll) {
 		fuse_pollhandle_destroy(poll);
 	}
-	if (!engine_holds(engine, hold->id))
+	if (!host_holds(&daemon->host, hold->id))
 		return POLLERR | POLLHUP;
 	return engine_waited_for(engine, hold->id) ? ready | POLLPRI : ready;
+}
+
+void hold_notify(void *daemon, void *request)
+{
+	struct hold *hold = container_of(request, struct hold, request);
+
+	(void)daemon;
+	if (!hold->more || !hold->more->poll)
+		return;
+	fuse_lowlevel_notify_poll(hold->more->poll);
+	poll_forget(hold->more);
 }
 
 void holds_notify(struct daemon *daemon)
 {
 	struct request *request;
 
-	while (!daemon->stopping && (request = engine_notice(daemon->host.engine))) {
-		struct hold *hold = container_of(request, struct hold, request);
-
-		if (!hold->more || !hold->more->poll)
-			continue;
-		fuse_lowlevel_notify_poll(hold->more->poll);
-		poll_forget(hold->more);
-	}
+	while (!daemon->stopping && !daemon->host.cluster &&
+		(request = engine_notice(daemon->host.engine)))
+		hold_notify(daemon, request);
 }
 
 /* The next hold that is bound to this process, or NULL. */

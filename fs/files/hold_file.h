@@ -34,7 +34,7 @@ void hold_rewatch(struct daemon *daemon, struct hold *hold);
 const struct hold *hold_of(const struct handle *handle);
 uint64_t hold_inode(const struct hold *hold);
 
-/* Watches the processes of the holds from before the restart again. */
+/* Watches the processes of the holds from before the restart again, once the engine has those holds. */
 void holds_rewatch(struct daemon *daemon);
 
 /* Keeps the place of somebody who was interrupted before the restart. */
@@ -42,6 +42,9 @@ void hold_repause(struct daemon *daemon, const struct carry_pause *pause);
 
 /* Wakes those who sleep in poll(2) on a hold that is lost, or that others wait for by now. */
 void holds_notify(struct daemon *daemon);
+
+/* host::notice: does that for one hold. */
+void hold_notify(void *daemon, void *request);
 
 /* Takes the holds that are bound to a process which has ended. */
 void holds_unbind(struct daemon *daemon);

@@ -25,8 +25,11 @@ static void hold_unwait(struct daemon *daemon, struct hold *hold)
 static void hold_reply(struct daemon *daemon, struct hold *hold, fuse_req_t req, uint64_t token)
 {
 	const uint32_t wait = hold->handle.asked.wait;
-	const struct carry_file filled = {
-		.kind = CARRY_HOLD, .inode = hold->handle.asked.inode, .token = token};
+	const struct carry_file filled = {.kind = CARRY_HOLD,
+		.inode = hold->handle.asked.inode,
+		.token = token,
+		.claim = hold->id,
+		.session = daemon->carry.head->membership.ordinal};
 
 	if (!hold->process) /* it was let go of for the time of the wait */
 		hold->process = process_again(engine_process(daemon->host.engine, hold->id));
@@ -53,6 +56,7 @@ static void hold_done(struct daemon *daemon, struct request *request, enum err e
 	struct hold *hold = container_of(request, struct hold, request);
 	fuse_req_t req = request_take(request);
 
+	hold->id = daemon->call.claim;
 	if (err == ERR_INTERRUPTED)
 		wait_pause(daemon, hold->handle.asked.wait, hold->handle.asked.inode,
 			MODE_EXCLUSIVE, req);
@@ -132,7 +136,7 @@ static struct hold *hold_create(
 	request_init(&hold->request, req, &hold_request);
 	hold->handle.asked.inode = inode->number;
 	hold->handle.asked.wait = wait;
-	hold->id = daemon->next_id++;
+	hold->id = daemon_claim(daemon);
 	return hold;
 }
 

@@ -44,6 +44,7 @@ static void lease_reply(struct daemon *daemon, struct lease_file *file, fuse_req
 	struct carry_file filled = {.kind = CARRY_LEASE,
 		.inode = file->inode,
 		.token = engine_token(daemon->host.engine, file->id),
+		.claim = file->id,
 		.taking = file->taking};
 	struct fuse_entry_param entry;
 
@@ -69,7 +70,8 @@ static void lease_done(struct daemon *daemon, struct request *request, enum err 
 		lease_file_free(file);
 		return;
 	}
-	file->id = engine_lease(daemon->host.engine, file->spec.names);
+	file->id = file->taking ? daemon->call.claim
+				: engine_lease(daemon->host.engine, file->spec.names);
 	lease_reply(daemon, file, req);
 }
 
@@ -172,6 +174,8 @@ bool lease_file_revive(struct daemon *daemon, struct carry_file *kept)
 		server_restart();
 	file->inode = kept->inode;
 	file->id = kept->token ? engine_replayed(kept->token) : 0;
+	if (daemon->host.cluster)
+		file->id = kept->claim;
 	file->taking = kept->taking;
 	handle_revive(&file->handle, kept);
 	size_revived(daemon, &file->handle, file->line.len);

@@ -43,6 +43,9 @@ void plain_names(const struct daemon *daemon, uint64_t folder, struct text *name
 /* Fills in the attributes for stat(2), even of a file that is gone. */
 void plain_stat(const struct daemon *daemon, uint64_t inode, struct stat *st);
 
+/* Returns for how many seconds the kernel may remember attributes. In a cluster, other hosts change them. */
+double plain_timeout(const struct daemon *daemon);
+
 /* Replies with this file to a request that looked it up or created it. */
 void plain_reply_entry(const struct daemon *daemon, fuse_req_t req, const struct node *node);
 
@@ -58,13 +61,16 @@ int plain_may_open(const struct daemon *daemon, fuse_req_t req, uint64_t inode, 
 int plain_may_set(const struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
 	int to_set, bool opened);
 
+/* In place of an errno: the change was proposed to the cluster, and its reply follows. */
+#define PLAIN_PROPOSED (-1)
+
 /* Replies with `err`, which is not 0, to a request about `name` in a folder, or about the inode itself if `name` is NULL.
  * If the error needs an explanation, the file "why" has it. */
 void plain_refuse(
 	const struct daemon *daemon, fuse_req_t req, int err, uint64_t inode, const char *name);
 
 /* Sends a change to the engine and waits until it is logged. Stores the changed file in `node`, if that is not NULL.
- * Returns 0 or an errno. */
+ * Returns 0, an errno or PLAIN_PROPOSED. */
 int plain_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
 	const struct change *change, struct node **node);
 
@@ -74,16 +80,16 @@ int plain_tame(struct daemon *daemon, fuse_req_t req, const struct node *node);
 /* Removes the contents of a deleted file. `run`: at once, because a reboot never restores it. */
 void plain_bury(struct daemon *daemon, uint64_t number, bool run);
 
-/* Creates a file of this type, mode and size. Returns 0 or an errno. */
-int plain_create(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
-	struct change *change, struct node **node);
+/* Checks the user's rights for a new file of this type, mode and size, and fills in the rest of the change. Returns 0 or an errno. */
+int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	struct change *change);
 
 /* Handlers of the kernel's requests. Each replies once. `opened`: the request is ftruncate(2), which sets the time even
  * if the size stays the same. */
 void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name);
 void plain_getattr(struct daemon *daemon, fuse_req_t req, uint64_t inode);
 void plain_setattr(struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
-	int to_set, bool opened);
+	int to_set, const struct handle *opened);
 void plain_getxattr(
 	struct daemon *daemon, fuse_req_t req, uint64_t inode, const char *name, size_t size);
 void plain_readlink(struct daemon *daemon, fuse_req_t req, uint64_t inode);
@@ -101,13 +107,20 @@ void plain_rename(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 /* Open files. */
 void plain_open(
 	struct daemon *daemon, fuse_req_t req, uint64_t inode, const struct fuse_file_info *fi);
-void plain_create_open(
-	struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name, mode_t mode);
+void plain_create_open(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	mode_t mode, int flags);
 bool plain_revive(struct daemon *daemon, struct carry_file *file);
 bool plain_is_open(const struct handle *handle);
 void plain_write(struct daemon *daemon, fuse_req_t req, struct handle *handle, const char *data,
 	size_t size, off_t offset, const struct fuse_file_info *fi);
 void plain_fsync(struct daemon *daemon, fuse_req_t req, uint64_t inode);
+
+/* Replies to request `unique` that the file is open, with its entry if it was `created`. */
+void plain_reply_open(
+	struct daemon *daemon, fuse_req_t req, uint64_t unique, struct node *node, bool created);
+
+/* Counts node::opens in a new engine. */
+void plain_recount(struct daemon *daemon);
 
 /* Ends a file that has no name and is no longer open. */
 void plain_forget(struct daemon *daemon, struct node *node);

@@ -8,7 +8,7 @@
 #include "attr.h"
 #include "daemon.h"
 #include "fs/system/clock.h"
-#include "plain.h"
+#include "plain_shared.h"
 
 #define VERSION "user.lokt.version"
 
@@ -85,12 +85,17 @@ void plain_stat(const struct daemon *daemon, uint64_t inode, struct stat *st)
 		root_stat(daemon, st);
 }
 
+double plain_timeout(const struct daemon *daemon)
+{
+	return daemon->host.cluster ? 0 : ATTR_FOREVER;
+}
+
 void plain_reply_entry(const struct daemon *daemon, fuse_req_t req, const struct node *node)
 {
 	/* The kernel has to look up a name each time, because only the server knows who may search its folder. */
 	struct fuse_entry_param entry = {.ino = plain_inode(node),
 		.entry_timeout = node->number < NODE_FIRST ? ATTR_FOREVER : 0,
-		.attr_timeout = ATTR_FOREVER};
+		.attr_timeout = plain_timeout(daemon)};
 
 	plain_stat(daemon, entry.ino, &entry.attr);
 	fuse_reply_entry(req, &entry);
@@ -101,7 +106,7 @@ void plain_getattr(struct daemon *daemon, fuse_req_t req, uint64_t inode)
 	struct stat st;
 
 	plain_stat(daemon, inode, &st);
-	fuse_reply_attr(req, &st, ATTR_FOREVER);
+	fuse_reply_attr(req, &st, plain_timeout(daemon));
 }
 
 /* Returns nanoseconds since 1970. A time out of range becomes the nearest one in range, as on a disk. */
@@ -161,11 +166,19 @@ static int attributes_set(struct daemon *daemon, fuse_req_t req, const struct no
 		FUSE_SET_ATTR_ATIME_NOW, &attr->st_atim);
 	change.mtime_ns = time_set(node->mtime_ns, to_set, FUSE_SET_ATTR_MTIME,
 		FUSE_SET_ATTR_MTIME_NOW, &attr->st_mtim);
-	return plain_change(daemon, req, RECORD_CHANGE, &change, NULL);
+	if (!daemon->host.cluster)
+		return plain_change(daemon, req, RECORD_CHANGE, &change, NULL);
+	shared_change(daemon, req, RECORD_CHANGE, &change, NULL,
+		(to_set & FUSE_SET_ATTR_MODE ? SETS_MODE : 0) |
+			(to_set & FUSE_SET_ATTR_UID ? SETS_UID : 0) |
+			(to_set & FUSE_SET_ATTR_GID ? SETS_GID : 0) |
+			(to_set & FUSE_SET_ATTR_ATIME ? SETS_ATIME : 0) |
+			(to_set & FUSE_SET_ATTR_MTIME ? SETS_MTIME : 0));
+	return PLAIN_PROPOSED;
 }
 
 void plain_setattr(struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
-	int to_set, bool opened)
+	int to_set, const struct handle *opened)
 {
 	const int times = FUSE_SET_ATTR_ATIME | FUSE_SET_ATTR_MTIME;
 	const int logged = FUSE_SET_ATTR_MODE | FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID |
@@ -176,6 +189,12 @@ void plain_setattr(struct daemon *daemon, fuse_req_t req, uint64_t inode, struct
 		? EPERM
 		: plain_may_set(daemon, req, inode, attr, to_set, opened);
 
+	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE) && daemon->host.cluster) {
+		shared_edit(daemon, req, inode, opened,
+			&(struct proposal){
+				.edit = EDIT_TRUNCATE, .offset = (uint64_t)attr->st_size});
+		return;
+	}
 	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE))
 		err = plain_tame(daemon, req, node);
 	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE) &&

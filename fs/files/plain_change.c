@@ -8,7 +8,7 @@
 #include "fs/carry/promise.h"
 #include "fs/system/proc.h"
 #include "fs/system/process.h"
-#include "plain.h"
+#include "plain_shared.h"
 #include "refusal.h"
 #include "request.h"
 
@@ -18,7 +18,8 @@
 /* Returns true if an error needs an explanation. The others are known from every disk. */
 static bool needs_reason(int err)
 {
-	return err == EFBIG || err == ENOSPC || err == EDQUOT || err == EXDEV || err == EPERM;
+	return err == EFBIG || err == ENOSPC || err == EDQUOT || err == EXDEV || err == EPERM ||
+		err == EIO;
 }
 
 void plain_refuse(
@@ -27,6 +28,8 @@ void plain_refuse(
 	const struct node *folder = inode_node(daemon, inode);
 	char path[PATH_ROOM];
 
+	if (err == PLAIN_PROPOSED)
+		return;
 	if (folder && !name && !list_empty(&folder->names)) {
 		const struct entry *entry = container_of(folder->names.next, struct entry, same);
 
@@ -77,6 +80,10 @@ int plain_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
 
 	if (daemon->stopping)
 		return ESHUTDOWN;
+	if (daemon->host.cluster) {
+		shared_change(daemon, req, kind, change, NULL, 0);
+		return PLAIN_PROPOSED;
+	}
 	if ((kind == RECORD_CREATE || kind == RECORD_LINK) && !promise &&
 		!contents_room(journal_directory(&daemon->host.journal), 0))
 		return ENOSPC;
@@ -155,8 +162,8 @@ void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 		fuse_reply_entry(req, &none);
 }
 
-int plain_create(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
-	struct change *change, struct node **node)
+int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	struct change *change)
 {
 	const int err = place_fill(daemon, req, folder, name, &change->at);
 
@@ -167,7 +174,7 @@ int plain_create(struct daemon *daemon, fuse_req_t req, uint64_t folder, const c
 	change->for_pid = patron.pid;
 	change->for_start_ns = patron.start_ns;
 	rights_fill(daemon, req, change);
-	return plain_change(daemon, req, RECORD_CREATE, change, node);
+	return 0;
 }
 
 /* Replies with the file that was created at this name, or with the error. */
@@ -185,8 +192,10 @@ void plain_make(struct daemon *daemon, fuse_req_t req, uint64_t folder, const ch
 {
 	struct change change = {.type = type, .mode = mode & 07777};
 	struct node *node = NULL;
-	const int err = plain_create(daemon, req, folder, name, &change, &node);
+	int err = plain_prepare(daemon, req, folder, name, &change);
 
+	if (err == 0)
+		err = plain_change(daemon, req, RECORD_CREATE, &change, &node);
 	made_reply(daemon, req, err, node, folder, name);
 }
 
@@ -198,12 +207,16 @@ void plain_symlink(struct daemon *daemon, fuse_req_t req, uint64_t folder, const
 	const uint64_t next = node_next(daemon->host.engine);
 	struct change change = {.type = NODE_LINK, .mode = 0777, .size = strlen(target)};
 	struct node *node = NULL;
-	int err = 0;
+	int err = plain_prepare(daemon, req, folder, name, &change);
 
-	if (!request_promised(daemon))
+	if (err == 0 && daemon->host.cluster) {
+		shared_change(daemon, req, RECORD_CREATE, &change, target, 0);
+		return;
+	}
+	if (err == 0 && !request_promised(daemon))
 		err = contents_link(&daemon->contents, state, next, target);
 	if (err == 0)
-		err = plain_create(daemon, req, folder, name, &change, &node);
+		err = plain_change(daemon, req, RECORD_CREATE, &change, &node);
 	if (err != 0)
 		contents_remove(&daemon->contents, state, next);
 	made_reply(daemon, req, err, node, folder, name);

@@ -1,4 +1,4 @@
-/* Open files in run/ and files/. All changes come through the kernel, so the pages that it caches stay valid. */
+/* Open files in run/ and files/. On a single host all changes come through the kernel, so the pages that it caches stay valid. */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -10,9 +10,10 @@
 #include "errors.h"
 #include "fs/engine/files.h"
 #include "fs/system/restart.h"
-#include "plain.h"
+#include "plain_shared.h"
 #include "fs/system/wire.h"
 #include "request.h"
+#include "text_file.h"
 
 struct plain_file {
 	struct handle handle;
@@ -34,6 +35,11 @@ static void plain_read(struct daemon *daemon, struct handle *handle, fuse_req_t 
 	off_t offset, int flags)
 {
 	const struct node *node = node_of(daemon, handle);
+
+	if (node && daemon->host.cluster) {
+		reply_part(req, &(struct text){node->contents, node->size}, size, offset);
+		return;
+	}
 	char *data = malloc(size + 1);
 	ssize_t len = data && node ? contents_read(&daemon->contents, state_of(daemon),
 					     node->number, node->size, data, size, (uint64_t)offset)
@@ -63,7 +69,8 @@ static void plain_release(struct daemon *daemon, struct handle *handle)
 
 	if (node)
 		node->opens--;
-	if (node && node->opens == 0 && node_is_nameless(node) && !daemon->stopping)
+	if (node && node->opens == 0 && node_is_nameless(node) && !daemon->stopping &&
+		!daemon->host.cluster)
 		plain_forget(daemon, node);
 	free(container_of(handle, struct plain_file, handle));
 }
@@ -76,67 +83,94 @@ bool plain_is_open(const struct handle *handle)
 }
 
 /* Returns a handle for an open file, or NULL if there is no memory. */
-static struct handle *handle_of(struct node *node)
+static struct handle *handle_of(struct daemon *daemon, uint64_t inode)
 {
 	struct plain_file *file = malloc(sizeof(*file));
+	struct node *node = inode_node(daemon, inode);
 
 	if (!file)
 		return NULL;
 	handle_init(&file->handle, &plain_type);
-	file->node = node->number;
-	node->opens++;
+	file->node = plain_number(inode);
+	if (node)
+		node->opens++;
 	return &file->handle;
+}
+
+void plain_reply_open(
+	struct daemon *daemon, fuse_req_t req, uint64_t unique, struct node *node, bool created)
+{
+	struct fuse_entry_param entry = {
+		.ino = plain_inode(node), .attr_timeout = plain_timeout(daemon)};
+	const struct carry_file filled = {
+		.kind = CARRY_NODE, .inode = entry.ino, .tid = fuse_req_ctx(req)->pid};
+	struct handle *handle = handle_of(daemon, entry.ino);
+
+	if (!handle) {
+		fuse_reply_err(req, ENOMEM);
+	} else if (created) {
+		plain_stat(daemon, entry.ino, &entry.attr);
+		handle_reply_create(daemon, req, unique, &entry, handle, &filled);
+	} else {
+		handle_reply_open(daemon, req, unique, handle, &filled);
+	}
 }
 
 void plain_open(
 	struct daemon *daemon, fuse_req_t req, uint64_t inode, const struct fuse_file_info *fi)
 {
-	const struct carry_file filled = {
-		.kind = CARRY_NODE, .inode = inode, .tid = fuse_req_ctx(req)->pid};
 	struct node *node = inode_node(daemon, inode);
-	struct handle *handle = NULL;
 	int err = node ? plain_may_open(daemon, req, inode, fi->flags) : ESTALE;
 
+	if (node && err == 0 && daemon->host.cluster &&
+		((fi->flags & O_TRUNC) || (node->doomed && !node->opens))) {
+		shared_open(daemon, req, inode, fi->flags);
+		return;
+	}
 	if (err == 0 && (fi->flags & O_TRUNC))
 		err = plain_truncate(daemon, req, node, 0);
-	if (err == 0 && !(handle = handle_of(node)))
-		err = ENOMEM;
 	if (err != 0)
 		fuse_reply_err(req, err);
 	else
-		handle_reply_open(daemon, req, daemon->call.unique, handle, &filled);
+		plain_reply_open(daemon, req, daemon->call.unique, node, false);
 }
 
-void plain_create_open(
-	struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name, mode_t mode)
+void plain_create_open(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	mode_t mode, int flags)
 {
 	struct change change = {.type = NODE_FILE, .mode = mode & 07777};
 	struct node *node;
-	int err = plain_create(daemon, req, folder, name, &change, &node);
-	struct handle *handle = err == 0 ? handle_of(node) : NULL;
+	int err = plain_prepare(daemon, req, folder, name, &change);
 
-	if (!handle) {
-		fuse_reply_err(req, err ? err : ENOMEM);
-		return;
-	}
-	struct fuse_entry_param entry = {.ino = plain_inode(node), .attr_timeout = ATTR_FOREVER};
-	const struct carry_file filled = {
-		.kind = CARRY_NODE, .inode = entry.ino, .tid = fuse_req_ctx(req)->pid};
-
-	plain_stat(daemon, entry.ino, &entry.attr);
-	handle_reply_create(daemon, req, daemon->call.unique, &entry, handle, &filled);
+	if (err == 0 && daemon->host.cluster)
+		shared_create(daemon, req, &change, flags);
+	else if (err == 0 && (err = plain_change(daemon, req, RECORD_CREATE, &change, &node)) == 0)
+		plain_reply_open(daemon, req, daemon->call.unique, node, true);
+	else
+		plain_refuse(daemon, req, err, folder, name);
 }
 
+/* A host of a cluster may not have the state yet. */
 bool plain_revive(struct daemon *daemon, struct carry_file *file)
 {
-	struct node *node = inode_node(daemon, file->inode);
-	struct handle *handle = node ? handle_of(node) : NULL;
+	struct handle *handle;
 
-	if (node && !handle)
+	if (!inode_node(daemon, file->inode) && !daemon->host.cluster)
+		return false;
+	if (!(handle = handle_of(daemon, file->inode)))
 		server_restart();
-	if (handle)
-		handle_revive(handle, file);
-	return handle;
+	handle_revive(handle, file);
+	return true;
+}
+
+void plain_recount(struct daemon *daemon)
+{
+	struct handle *handle;
+	struct node *node;
+
+	for (uint64_t at = 0; (handle = handle_next(daemon, &at));)
+		if (plain_is_open(handle) && (node = node_of(daemon, handle)))
+			node->opens++;
 }
 
 void plain_note(struct daemon *daemon, const struct node *node, uint64_t unique)
@@ -199,6 +233,13 @@ void plain_write(struct daemon *daemon, fuse_req_t req, struct handle *handle, c
 	const uint64_t from = appends ? node->size : (uint64_t)offset, end = from + size;
 	int err = node ? 0 : ESTALE;
 
+	if (node && daemon->host.cluster) {
+		shared_edit(daemon, req, plain_inode(node), fi->writepage ? NULL : handle,
+			&(struct proposal){.edit = appends ? EDIT_APPEND : EDIT_WRITE,
+				.offset = from,
+				.data = {data, size}});
+		return;
+	}
 	if (err == 0 && !was_written(daemon)) {
 		const uint64_t len = end > node->size ? end : node->size;
 		const uint32_t mode = node->mode;
@@ -225,21 +266,23 @@ void plain_readlink(struct daemon *daemon, fuse_req_t req, uint64_t inode)
 
 	if (!node)
 		fuse_reply_err(req, ESTALE);
+	else if (daemon->host.cluster)
+		fuse_reply_buf(req, node->contents, node->size);
 	else if (contents_target(&daemon->contents, state_of(daemon), node->number, target))
 		fuse_reply_readlink(req, target);
 	else
 		fuse_reply_err(req, EIO);
 }
 
-/* Syncs the contents of a file, then the log, which has its name. */
+/* Syncs the contents of a file, then the log, which has its name. In a cluster, etcd has synced each change. */
 void plain_fsync(struct daemon *daemon, fuse_req_t req, uint64_t inode)
 {
 	const struct node *node = inode_node(daemon, inode);
 	int err = 0;
 
-	if (node && node->type == NODE_FILE)
+	if (node && node->type == NODE_FILE && !daemon->host.cluster)
 		err = contents_sync(&daemon->contents, state_of(daemon), node->number);
-	if (err == 0)
+	if (err == 0 && !daemon->host.cluster)
 		err = journal_sync(&daemon->host.journal);
 	fuse_reply_err(req, err);
 }

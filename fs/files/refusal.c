@@ -3,6 +3,7 @@
 #include "refusal.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -107,6 +108,15 @@ static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
 	}
 }
 
+/* Adds the name of its host to the owner of an obstacle. */
+static void host_note(const struct daemon *daemon, struct obstacle *found)
+{
+	const size_t len = strlen(found->owner);
+
+	snprintf(found->owner + len, sizeof(found->owner) - len, " on %s",
+		cluster_host_name(daemon->host.cluster, found->host));
+}
+
 static void refusal_note(
 	struct daemon *daemon, const struct fuse_ctx *ctx, int error, const struct asked *asked)
 {
@@ -129,7 +139,12 @@ static void refusal_note(
 	refusal->name_len = asked->name ? strlen(asked->name) : 0;
 	text_keep(refusal->name, sizeof(refusal->name), asked->name, refusal->name_len);
 	text_keep(refusal->said, SAID_MAX, asked->said, asked->said ? asked->size : 0);
+	refusal->in_cluster = daemon->host.cluster;
 	obstacle_note(daemon, refusal);
+	if (refusal->in_cluster &&
+		(refusal->obstacle.kind == OBSTACLE_HOLD ||
+			refusal->obstacle.kind == OBSTACLE_WAITER))
+		host_note(daemon, &refusal->obstacle);
 }
 
 void refuse(fuse_req_t req, int error, const struct asked *asked)

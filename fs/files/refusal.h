@@ -38,6 +38,7 @@ struct refusal {
 	uint64_t waited_ms;
 	int error;     /* an errno */
 	int log_error; /* EIO: why the log could not be written; 0: not known */
+	bool in_cluster;
 	enum deed deed;
 	uint32_t dir;
 	size_t name_len; /* before it was cut */

@@ -62,6 +62,7 @@ void request_answer(void *context, const struct answer *answer)
 	if (!request) /* no process waits for this answer */
 		return;
 	daemon->call.token = answer->token;
+	daemon->call.claim = answer->id;
 	request->type->done(daemon, request, answer->err);
 }
 

@@ -21,15 +21,26 @@ struct opening {
 	fuse_req_t req;
 	uint64_t number, unique; /* of the file, and of the request for it */
 	bool measures;           /* only the size is asked for */
+	struct request sync;     /* in a cluster: waits until this host's closes are committed */
 };
 
 static const struct handle_type view_type;
 
+static const char *host_name(const void *cluster, uint32_t host, bool *local)
+{
+	*local = cluster_host_is_local(cluster, host);
+	return cluster_host_name(cluster, host);
+}
+
 struct view daemon_view(const struct daemon *daemon)
 {
+	const struct cluster *cluster = daemon->host.cluster;
+
 	return (struct view){
 		.engine = daemon->host.engine,
-		.now = clock_now(),
+		.now = cluster ? cluster_time(cluster) : clock_now(),
+		.host_name = cluster ? host_name : NULL,
+		.cluster = cluster,
 		.host = daemon->host.journal.host,
 		.pid_status = process_status,
 		.keeper = orphan_keeper,
@@ -63,6 +74,8 @@ static void status_render(const struct daemon *daemon, const struct view *view, 
 	view_freezes(view, text);
 	text_put(text, "],\"totals\":");
 	view_totals(view, text);
+	if (daemon->host.cluster)
+		uplink_view(&daemon->host, text);
 	text_put(text, "}\n");
 }
 
@@ -80,7 +93,9 @@ static void metrics_render(const struct daemon *daemon, const struct view *view,
 	text_put(text,
 		"\n# HELP lokt_log_writable Whether grants can be logged.\n"
 		"# TYPE lokt_log_writable gauge\nlokt_log_writable ");
-	text_u64(text, journal_writable(&daemon->host.journal));
+	text_u64(text,
+		daemon->host.cluster ? cluster_state(daemon->host.cluster) == CLUSTER_SERVING
+				     : journal_writable(&daemon->host.journal));
 	text_put(text,
 		"\n# HELP lokt_requests_total Requests of the kernel.\n"
 		"# TYPE lokt_requests_total counter\nlokt_requests_total ");
@@ -120,6 +135,14 @@ static void view_render(struct daemon *daemon, struct text_file *file)
 	node_render(daemon, NULL, file->inode, &file->text);
 }
 
+static void sync_done(struct daemon *daemon, struct request *request, enum err err)
+{
+	(void)err;
+	list_add_before(&daemon->openings, &container_of(request, struct opening, sync)->link);
+}
+
+static const struct request_type sync_type = {.done = sync_done};
+
 /* Has a request wait for the answers of its batch. */
 static void opening_add(struct daemon *daemon, fuse_req_t req, uint64_t number, bool measures)
 {
@@ -133,7 +156,13 @@ static void opening_add(struct daemon *daemon, fuse_req_t req, uint64_t number, 
 	opening->number = number;
 	opening->unique = daemon->call.unique;
 	opening->measures = measures;
-	list_add_before(&daemon->openings, &opening->link);
+	request_init(&opening->sync, NULL, &sync_type);
+	if (daemon->host.cluster && cluster_lags(daemon->host.cluster) &&
+		cluster_state(daemon->host.cluster) == CLUSTER_SERVING)
+		host_step(&daemon->host,
+			&(struct event){.kind = EVENT_TICK, .request = &opening->sync});
+	else
+		sync_done(daemon, &opening->sync, OK);
 }
 
 void view_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi)

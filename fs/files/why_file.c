@@ -128,7 +128,10 @@ static void held_write(const struct refusal *refusal, struct text *text)
 		text_put(text, ", but ");
 	}
 	if (!user_write(&refusal->obstacle, text) && !freeze_write(&refusal->obstacle, text))
-		text_put(text, "it was in use until a moment ago");
+		text_put(text,
+			refusal->in_cluster && refusal->error == ETIMEDOUT
+				? "the cluster did not commit the request"
+				: "it was in use until a moment ago");
 	if (refusal->dir == INODE_LEASES)
 		text_put(text, "; wait until it is free, or renew a lease of your own with >>");
 	else if (refusal->deed == DEED_LOCK)
@@ -211,6 +214,10 @@ static void lost_write(const struct refusal *refusal, struct text *text)
 {
 	if (refusal->deed == DEED_REMOVE)
 		text_put(text, "that grant has ended; status has the token of the current one");
+	else if (refusal->dir == INODE_LOCKS && refusal->in_cluster)
+		text_put(text,
+			"the hold is lost, since its TTL passed, somebody broke it, or this host "
+			"was cut off; close the file and open it again");
 	else if (refusal->dir == INODE_LOCKS || refusal->dir == INODE_LEASES)
 		text_put(text,
 			"the hold is lost, since its TTL passed or somebody broke it; "
@@ -221,6 +228,12 @@ static void lost_write(const struct refusal *refusal, struct text *text)
 
 static void log_write(const struct refusal *refusal, struct text *text)
 {
+	if (refusal->in_cluster) {
+		text_put(text,
+			"the cluster did not commit this in time, and a change may still happen; "
+			"see lokt status --hosts");
+		return;
+	}
 	text_put(text, "the mount cannot write its log");
 	if (refusal->log_error)
 		text_printf(text, " (%s)", strerror(refusal->log_error));
@@ -237,9 +250,13 @@ static void file_write(const struct refusal *refusal, struct text *text)
 			"length 0");
 		break;
 	case EIO:
-		text_put(text,
-			"the lock on this descriptor is lost, so it cannot write; lock the file "
-			"again");
+		if (refusal->deed != DEED_WRITE)
+			log_write(refusal, text);
+		else
+			text_put(text,
+				"the lock on this descriptor is lost, so it cannot write; lock the "
+				"file "
+				"again");
 		break;
 	case EFBIG:
 		text_put(text, "it would be longer than max_file_size; mount with a higher one");
@@ -250,8 +267,9 @@ static void file_write(const struct refusal *refusal, struct text *text)
 			"a higher limit");
 		break;
 	case ENOSPC:
+		text_put(text, refusal->in_cluster ? "etcd is almost" : "the disk is");
 		text_put(text,
-			"the disk is full, or all users have reached max_files or max_space; "
+			" full, or all users have reached max_files or max_space; "
 			"remove some files");
 		break;
 	case EXDEV:

@@ -46,6 +46,18 @@ bool journal_open(
 	struct journal *journal, const char *state, int lock, uint64_t keep, struct seen *seen);
 void journal_close(struct journal *journal);
 
+/* In a cluster, etcd has the state. The journal is then only a copy of the lines for readers, without checkpoints, and it is
+ * never down. Opening it returns false after a message. Checking it finds its last valid line, and quarantines the rest. */
+bool journal_open_copy(struct journal *journal, const char *state, int lock, uint64_t keep);
+void journal_check_copy(struct journal *journal);
+
+/* Appends lines to such a copy. `head` is the last of them. `gap`: they do not continue the lines before. */
+void journal_copy(struct journal *journal, const char *lines, size_t len,
+	const struct chain_head *head, bool gap);
+
+/* Writes the name of this machine. */
+void journal_host_name(char name[65]);
+
 /* Begins a new file if the one that is there cannot be appended to. `again`: a server goes on for another. `same_boot`:
  * the state is of this boot. Returns 0 or an errno. */
 int journal_begin(struct journal *journal, bool again, bool same_boot);

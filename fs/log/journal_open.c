@@ -7,11 +7,12 @@
 #include <syslog.h>
 
 #include "core/timer.h"
+#include "fs/store/member.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "journal.h"
 
-static void host_name(char name[65])
+void journal_host_name(char name[65])
 {
 	struct utsname system;
 
@@ -24,9 +25,10 @@ bool journal_open(
 	struct journal *journal, const char *state, int lock, uint64_t keep, struct seen *seen)
 {
 	const struct known known = {.boot = journal->boot, .head = seen_head(seen)};
+	struct member member;
 
 	*journal = (struct journal){.retry_ns = NEVER, .seen = seen};
-	host_name(journal->host);
+	journal_host_name(journal->host);
 	if (!clock_boot_id(journal->boot)) {
 		message(LOG_ERR, "cannot read the boot id: %s; check that /proc is mounted",
 			strerror(errno));
@@ -34,7 +36,13 @@ bool journal_open(
 	}
 	if (!disk_open(&journal->disk, state, lock, known.head.seq ? &known.head : NULL, keep))
 		return false;
-	if (recover(&journal->disk, &known, &journal->engine, &journal->chain, &journal->found))
+	if (member_read(journal->disk.dir, &member) == 0)
+		message(LOG_ERR,
+			"cannot use %s alone: it belongs to a host of a cluster; mount with "
+			"cluster=%s, or give another state=",
+			state, member.name);
+	else if (recover(&journal->disk, &known, &journal->engine, &journal->chain,
+			 &journal->found))
 		return true;
 	disk_close(&journal->disk);
 	engine_destroy(journal->engine);

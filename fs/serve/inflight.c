@@ -24,7 +24,8 @@ void intake_note(struct daemon *daemon, const struct wire *wire, const void *dat
 	daemon->call.unique = 0;
 	if (wire->kind == WIRE_SILENT)
 		return;
-	daemon->call.unique = wire->unique;
+	daemon->call.unique = daemon->host.call.unique = wire->unique;
+	daemon->host.call.relies = 0;
 	if (wire->kind == WIRE_INIT)
 		init_keep(head, data, len);
 	if (wire->kind == WIRE_POLL && (file = carry_file_find(&daemon->carry, wire->fh)))

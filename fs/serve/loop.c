@@ -96,9 +96,11 @@ static bool request_read(struct loop *loop)
 /* Handles all that has arrived; how many requests that was. */
 static unsigned requests_handle(struct loop *loop)
 {
+	const unsigned most =
+		loop->daemon->host.cluster ? BATCH : TURN; /* etcd's replies must not wait */
 	unsigned count = 0;
 
-	while (count < TURN && request_read(loop))
+	while (count < most && request_read(loop))
 		if (++count % BATCH == 0)
 			requests_settle(loop->daemon);
 	requests_settle(loop->daemon);
@@ -227,6 +229,23 @@ static void mounts_change(struct loop *loop)
 	host_look(&loop->daemon->host);
 }
 
+static int etcd_fd(const struct loop *loop)
+{
+	return uplink_fd(&loop->daemon->host);
+}
+
+static void etcd_replies(struct loop *loop)
+{
+	struct daemon *daemon = loop->daemon;
+
+	uplink_receive(&daemon->host);
+	if (daemon->reloaded)
+		holds_rewatch(daemon);
+	daemon->reloaded = false;
+	requests_settle(daemon); /* an answered process may read the log at once */
+	loop->suspects = deadlocks_look(daemon);
+}
+
 /* What the loop listens to, in the order in which it is served. A new source is a line here. */
 static const struct source {
 	int (*fd)(const struct loop *loop); /* -1: there is none for now */
@@ -240,6 +259,7 @@ static const struct source {
 	{supervisor_fd, POLLIN, supervisor_end},
 	{names_fd, POLLIN, names_found},
 	{mounts_fd, POLLPRI, mounts_change},
+	{etcd_fd, POLLIN, etcd_replies},
 };
 
 #define SOURCES (sizeof(sources) / sizeof(sources[0]))
@@ -258,7 +278,7 @@ static void loop_look(struct loop *loop, int timeout)
 		fds[i] = (struct pollfd){sources[i].fd(loop), sources[i].events, 0};
 	if (poll(fds, SOURCES, timeout) < 0)
 		return;
-	loop->spin = clock_mono() - before < SPIN_GAP_NS;
+	loop->spin = !loop->daemon->host.cluster && clock_mono() - before < SPIN_GAP_NS;
 	for (size_t i = 0; i < SOURCES; i++)
 		if (fds[i].revents && sources[i].ready)
 			sources[i].ready(loop);
@@ -295,7 +315,7 @@ static void loop_turn(struct loop *loop)
 		loop->suspects = deadlocks_look(loop->daemon);
 		requests_settle(loop->daemon);
 	}
-	if (count == 0 && !loop->suspects && !spin(loop) &&
+	if ((count == 0 || loop->daemon->host.cluster) && !loop->suspects && !spin(loop) &&
 		!fuse_session_exited(loop->daemon->session))
 		loop_look(loop, -1);
 	else if (loop->looked_ns + LOOK_NS <= now.mono_ns)

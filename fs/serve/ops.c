@@ -165,7 +165,8 @@ static void op_setattr(
 		file_lock_fences(daemon, req, handle_find(daemon, fi->fh)))
 		return;
 	if (inode_is_node(ino))
-		plain_setattr(daemon, req, ino, attr, to_set, fi);
+		plain_setattr(
+			daemon, req, ino, attr, to_set, fi ? handle_find(daemon, fi->fh) : NULL);
 	else if (to_set & (FUSE_SET_ATTR_MODE | FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID))
 		refuse_inode(req, EPERM, DEED_CHANGE, ino);
 	else if ((to_set & FUSE_SET_ATTR_SIZE) && attr_fill(daemon, ino, &st) &&
@@ -210,7 +211,7 @@ static void op_create(
 	enum err err = name_accept(daemon, parent, &name, &spec);
 
 	if (inode_is_node(parent)) {
-		plain_create_open(daemon, req, parent, name, mode);
+		plain_create_open(daemon, req, parent, name, mode, fi->flags);
 		return;
 	}
 	if (err == OK && parent == INODE_LEASES) {

@@ -209,14 +209,15 @@ static bool denied_again(
 }
 
 /* Waits for the names of those who stand in a queue or were promised an answer: nobody may get ahead of them. The other
- * requests are handled when the names of their users are known, as ever. */
-static void names_await(const struct revival *revival)
+ * requests are handled when the names of their users are known, as ever. A cluster needs `all` of them before it resumes. */
+static void names_await(const struct revival *revival, bool all)
 {
 	for (size_t i = 0; i < revival->requests.count; i++) {
 		const struct resent *resent = &revival->requests.list[i];
 
 		if (resent->wire.named &&
-			(resent->wait || promise_find(&revival->promises, resent->wire.unique)) &&
+			(all || resent->wait ||
+				promise_find(&revival->promises, resent->wire.unique)) &&
 			user_ask(resent->wire.uid) == ENOMEM)
 			server_restart();
 	}
@@ -229,7 +230,7 @@ static void requests_again(struct daemon *daemon, struct revival *revival)
 	const struct resents *requests = &revival->requests;
 	struct arrivals arrivals = arrivals_make(daemon, requests);
 
-	names_await(revival);
+	names_await(revival, daemon->host.cluster);
 	for (size_t i = 0; i < requests->count; i++) {
 		if (!requests->list[i].data || /* he is back */
 			denied_again(daemon, revival, &requests->list[i]))
@@ -277,7 +278,10 @@ void revival_finish(struct daemon *daemon)
 	if (!revival->resends)
 		requests_abandon(daemon);
 	requests_again(daemon, revival);
-	unclaimed_prune(daemon);
+	if (daemon->host.cluster)
+		cluster_resume(daemon->host.cluster);
+	else
+		unclaimed_prune(daemon);
 	requests_settle(daemon);
 	polls_wake(daemon);
 	daemon->carry.head->n_kept = 0;

@@ -78,7 +78,8 @@ static bool begin(struct daemon *daemon)
 		head->first_token = host_next_token(&daemon->host);
 	}
 	daemon->orphans.first_token = head->first_token;
-	plain_recover(daemon, again);
+	if (!daemon->host.cluster)
+		plain_recover(daemon, again);
 	if (again) {
 		ready(daemon); /* from here on it answers */
 		revival_finish(daemon);

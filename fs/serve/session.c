@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "fs/files/daemon.h"
+#include "fs/files/plain.h"
 #include "fs/system/fuse.h"
 #include "fs/system/message.h"
 #include "fs/system/wire.h"
@@ -121,6 +122,19 @@ void *session_buffer(struct daemon *daemon)
 	return daemon->buffer;
 }
 
+/* Returns true if a request would be answered from a cluster's state that this server has not read yet. It would find no file
+ * and no lease. */
+static bool is_blind(const struct daemon *daemon, const struct wire *wire)
+{
+	const uint64_t inode = wire->inode;
+
+	return daemon->host.cluster &&
+		(wire->kind == WIRE_OTHER || wire->kind == WIRE_OPEN || wire->kind == WIRE_WRITE) &&
+		(inode_is_node(inode) || inode == INODE_LEASES || inode == INODE_FREEZES ||
+			inode == INODE_STATUS) &&
+		cluster_state(daemon->host.cluster) == CLUSTER_LOADING;
+}
+
 void session_handle(struct daemon *daemon, void *data, size_t len)
 {
 	const struct fuse_buf buffer = {.mem = data, .size = len};
@@ -129,6 +143,10 @@ void session_handle(struct daemon *daemon, void *data, size_t len)
 	shape_check(data, len);
 	wire_read(data, len, &wire);
 	intake_note(daemon, &wire, data, len);
+	if (is_blind(daemon, &wire)) {
+		wire_answer(fuse_session_fd(daemon->session), wire.unique, EIO);
+		return;
+	}
 	if (unnamed_keep(daemon, &wire, data, len))
 		return;
 	/* A close or an interrupt is told once, and must not be lost because there is no memory: everything

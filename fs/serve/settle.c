@@ -11,6 +11,8 @@
 void requests_settle(struct daemon *daemon)
 {
 	requests_interrupt(daemon);
+	if (daemon->host.cluster)
+		uplink_run(&daemon->host);
 	host_flush(&daemon->host);
 	if (daemon->undelivered) {
 		undelivered_close(daemon);

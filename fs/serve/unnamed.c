@@ -76,10 +76,11 @@ static bool unnamed_interrupt(struct daemon *daemon, uint64_t unique)
 }
 
 /* Returns true if a request has to wait for the user's name. Writes in run/ and files/ do not: the log has only the
- * user's number for them. */
-static bool is_waiting(const struct wire *wire)
+ * user's number for them, unless they are proposed to a cluster. */
+static bool is_waiting(const struct daemon *daemon, const struct wire *wire)
 {
-	return wire->named && !(wire->kind == WIRE_WRITE && inode_is_node(wire->inode));
+	return wire->named &&
+		!(wire->kind == WIRE_WRITE && inode_is_node(wire->inode) && !daemon->host.cluster);
 }
 
 bool unnamed_keep(struct daemon *daemon, const struct wire *wire, const void *data, size_t len)
@@ -88,7 +89,7 @@ bool unnamed_keep(struct daemon *daemon, const struct wire *wire, const void *da
 
 	if (wire->interrupted)
 		return unnamed_interrupt(daemon, wire->interrupted);
-	if (!is_waiting(wire) || daemon->stopping || (err = user_ask(wire->uid)) == 0)
+	if (!is_waiting(daemon, wire) || daemon->stopping || (err = user_ask(wire->uid)) == 0)
 		return false;
 	if (err == EINPROGRESS)
 		err = unnamed_add(daemon, wire, data, len);

@@ -30,7 +30,7 @@
 struct own {
 	const char *word;
 	bool (*parse)(const struct own *own, const char *value, struct options *options);
-	size_t at;       /* in struct options: a bool, or a uint64_t of milliseconds */
+	size_t at;       /* in struct options: a bool, a text, or a uint64_t */
 	bool none, zero; /* whether a duration may be that */
 	enum limit limit;
 	uint32_t standard; /* of that limit */
@@ -54,12 +54,28 @@ static bool time_parse(const struct own *own, const char *value, struct options 
 	return value && duration_parse(value, strlen(value), ms) == OK && (own->zero || *ms > 0);
 }
 
-static bool state_parse(const struct own *own, const char *value, struct options *options)
+static bool text_parse(const struct own *own, const char *value, struct options *options)
 {
+	char **text = (char **)(void *)((char *)options + own->at);
+
+	free(*text);
+	*text = value ? strdup(value) : NULL;
+	return *text && *value;
+}
+
+/* `user` without a value is an option of mount(8). */
+static bool user_parse(const struct own *own, const char *value, struct options *options)
+{
+	return !value || !*value || text_parse(own, value, options);
+}
+
+static bool member_parse(const struct own *own, const char *value, struct options *options)
+{
+	struct client_options *client = &options->uplink.client;
+
 	(void)own;
-	free(options->state);
-	options->state = value ? strdup(value) : NULL;
-	return options->state && *value;
+	return value && *value && client->members < CLIENT_MEMBERS &&
+		(client->etcd[client->members++] = strdup(value));
 }
 
 /* Bytes with an optional K, M or G. */
@@ -161,11 +177,23 @@ static bool space_parse(const struct own *own, const char *value, struct options
 }
 
 #define FLAG(member) flag_parse, offsetof(struct options, member)
+#define TEXT(member) text_parse, offsetof(struct options, member)
 #define TIME(member) time_parse, offsetof(struct options, member)
 #define SIZE(member) size_parse, offsetof(struct options, member)
 
 static const struct own owns[] = {
-	{"state", state_parse},
+	{"state", TEXT(state)},
+	{"cluster", TEXT(uplink.cluster)},
+	{"etcd", member_parse},
+	{"ca", TEXT(uplink.client.ca)},
+	{"cert", TEXT(uplink.client.cert)},
+	{"key", TEXT(uplink.client.key)},
+	{"user", user_parse, offsetof(struct options, uplink.client.user)},
+	{"etcd_user", TEXT(uplink.client.user)},
+	{"password_file", TEXT(uplink.client.password_file)},
+	{"host", TEXT(uplink.host)},
+	{"session_ttl", TIME(uplink.ttl_ms)},
+	{"etcd_quota", SIZE(uplink.quota), .least = 1 << 20},
 	{"ttl", TIME(defaults.ttl_ms), .none = true},
 	{"timeout", TIME(defaults.timeout_ms), .none = true, .zero = true},
 	{"freeze_ttl", TIME(freeze_ttl_ms)},
@@ -275,8 +303,14 @@ static int option_parse(struct options *options, const char *text)
 		return 0;
 	if (!apart_check(text))
 		return OPTIONS_USAGE;
+	/* etcd's own tools take a list of members with commas. */
+	if (!own && !value && options->uplink.client.members && strchr(text, ':') &&
+		member_parse(NULL, text, options))
+		return 0;
 	if (!own)
 		return foreign_parse(options, text);
+	options->uplink.imposes |= own->standard ||
+		own->at - offsetof(struct options, settings) < sizeof(struct settings);
 	if (own->parse(own, value, options))
 		return 0;
 	message(LOG_ERR, "invalid value '%s' for the option %s; see loktfs --help",

@@ -11,6 +11,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "cluster_options.h"
 #include "fs/system/message.h"
 #include "mount_options.h"
 
@@ -41,6 +42,16 @@ const char options_usage[] =
 	"  audit_max=SIZE        history to keep (256M)\n"
 	"  fsname=NAME           source in the list of mounts (lokt)\n"
 	"  no_resend             for tests: act as on Linux before 6.9\n"
+	"\n"
+	"Many hosts:\n"
+	"  cluster=NAME          share this mount with all hosts that give this name\n"
+	"  etcd=URL              a member of etcd, as https://HOST:2379; give each member\n"
+	"  ca=FILE               certificate that signed etcd's (those of the system)\n"
+	"  cert=FILE,key=FILE    this host's certificate and key\n"
+	"  user=NAME             user in etcd, with password_file=FILE\n"
+	"  host=NAME             name of this host in status and audit (that of the machine)\n"
+	"  session_ttl=DUR       the locks of a silent host are free after this (10s)\n"
+	"  etcd_quota=SIZE       etcd's --quota-backend-bytes, before version 3.6 (2G)\n"
 	"\n"
 	"Limits for each user; N/TOTAL also limits all users together (4 times N):\n"
 	"  max_holds=N           holds (16384)\n"
@@ -130,7 +141,7 @@ int options_parse(struct options *options, int argc, char **argv)
 		{"debug", no_argument, NULL, 'd'}, {"help", no_argument, NULL, 'h'},
 		{"version", no_argument, NULL, 'V'}, {"upgrade", no_argument, NULL, 'U'},
 		{"state", required_argument, NULL, 's'}, {"admins", required_argument, NULL, 'a'},
-		{0}};
+		{"base", required_argument, NULL, 'b'}, {0}};
 	int c, code;
 
 	*options = (struct options){0};
@@ -154,6 +165,10 @@ int options_parse(struct options *options, int argc, char **argv)
 			if (!admins_handed_on(optarg, options))
 				return OPTIONS_USAGE;
 			break;
+		case 'b': /* for ourselves: relative paths in the options start there */
+			free(options->uplink.base);
+			options->uplink.base = strdup(optarg);
+			break;
 		case 'o':
 			if ((code = mount_options_parse(options, optarg)) != 0)
 				return code;
@@ -171,6 +186,8 @@ int options_parse(struct options *options, int argc, char **argv)
 	}
 	if ((code = operands_check(options, argv + optind, argc - optind)) != 0)
 		return code;
+	if (!cluster_options_check(&options->uplink))
+		return OPTIONS_USAGE;
 	options->flags = argv + 1;
 	options->n_flags = optind - 1;
 	return paths_settle(options, argv[argc - 1]);
@@ -197,12 +214,12 @@ void options_resolve(struct options *options)
 static bool is_ours(const char *flag)
 {
 	return strcmp(flag, "--") == 0 || strncmp(flag, "--state=", 8) == 0 ||
-		strncmp(flag, "--admins=", 9) == 0;
+		strncmp(flag, "--admins=", 9) == 0 || strncmp(flag, "--base=", 7) == 0;
 }
 
 char **options_argv(const struct options *options, const char *role)
 {
-	char **argv = calloc((size_t)options->n_flags + 7, sizeof(*argv)), *state, *admins;
+	char **argv = calloc((size_t)options->n_flags + 8, sizeof(*argv)), *state, *admins;
 	char **next = argv;
 
 	if (!argv || asprintf(&state, "--state=%s", options->state) < 0 ||
@@ -215,6 +232,8 @@ char **options_argv(const struct options *options, const char *role)
 	for (int i = 0; i < options->n_flags; i++)
 		if (!is_ours(options->flags[i]))
 			*next++ = options->flags[i];
+	if (options->uplink.base && asprintf(next++, "--base=%s", options->uplink.base) < 0)
+		return NULL;
 	*next++ = state;
 	*next = options->mountpoint;
 	return argv;
@@ -226,5 +245,6 @@ void options_finish(struct options *options)
 	free(options->mountpoint);
 	free(options->fuse);
 	free(options->idle);
+	cluster_options_finish(&options->uplink);
 	*options = (struct options){0};
 }

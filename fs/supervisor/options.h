@@ -7,6 +7,7 @@
 
 #include "core/engine.h"
 #include "core/spec.h"
+#include "fs/engine/uplink.h"
 
 #define OPTIONS_USAGE 64 /* the exit code for what is no usage */
 
@@ -17,7 +18,8 @@ struct options {
 	int n_flags;
 	struct spec_defaults defaults;
 	uint64_t freeze_ttl_ms, lease_ttl_ms;
-	struct settings settings; /* of the engine */
+	struct settings settings;     /* of the engine */
+	struct uplink_options uplink; /* its texts are owned */
 	bool has_admins;
 	uint32_t admins;       /* the group whose members may do what the mount's owner may */
 	bool admins_handed_on; /* and it is not to be looked for */

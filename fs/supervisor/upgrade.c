@@ -200,5 +200,7 @@ int upgrade_tried(const struct options *options, int carry)
 			"instead");
 		return EXIT_FAILURE;
 	}
+	if (options->uplink.cluster)
+		return uplink_try(&options->uplink) ? EXIT_SUCCESS : EXIT_FAILURE;
 	return recovery_try(options->state) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -130,7 +130,7 @@ static struct process *process_create(struct process_id id)
 	if (!process)
 		return NULL;
 	list_init(&process->idle);
-	process->id = id;
+	process->id = (struct process_id){.pid = id.pid, .start_ns = id.start_ns};
 	process->pidfd = pidfd_keep(id.pid);
 	process->statm = -1;
 	tree_insert(&processes, &id.pid, &process->by_pid);

@@ -195,3 +195,8 @@ void cluster_leave(struct cluster *cluster)
 	cluster->leaving = true;
 	tickets_refuse(cluster, ERR_STOPPING, false);
 }
+
+void cluster_quit(struct cluster *cluster)
+{
+	own_end(cluster);
+}

@@ -95,6 +95,9 @@ uint64_t cluster_run(struct cluster *cluster);
  * until its TTL has passed. */
 void cluster_leave(struct cluster *cluster);
 
+/* Stops waiting for that, and answers all requests that are left. */
+void cluster_quit(struct cluster *cluster);
+
 /* Returns this host's copy of the state. It is empty while CLUSTER_LOADING. */
 struct engine *cluster_engine(const struct cluster *cluster);
 

@@ -1,0 +1,89 @@
+/* See cluster_options.h. */
+#include "cluster_options.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "fs/system/message.h"
+
+#define TTL_DEFAULT_MS 10000
+#define TTL_LEAST_MS 1000
+#define TTL_MOST_MS 3600000
+#define QUOTA_DEFAULT (2ULL << 30) /* as etcd's */
+
+static bool name_ok(const char *option, const char *name)
+{
+	if (!name || (name_check(name, strlen(name)) == OK && strlen(name) <= CLUSTER_NAME_MAX))
+		return true;
+	message(LOG_ERR, "invalid value '%s' for the option %s; use up to %d of A-Z a-z 0-9 . _ -",
+		name, option, CLUSTER_NAME_MAX);
+	return false;
+}
+
+/* The daemon leaves the directory in which it was started. */
+static bool path_settle(struct uplink_options *options, char **path)
+{
+	char *whole;
+
+	if (!*path || **path == '/')
+		return true;
+	if ((!options->base && !(options->base = getcwd(NULL, 0))) ||
+		asprintf(&whole, "%s/%s", options->base, *path) < 0) {
+		message(LOG_ERR, "cannot find %s: %s; give an absolute path", *path,
+			strerror(errno));
+		return false;
+	}
+	free(*path);
+	*path = whole;
+	return true;
+}
+
+/* Returns what is wrong, or NULL. A host that was meant to join must never serve locks alone. */
+static const char *mistake_find(const struct uplink_options *options)
+{
+	const struct client_options *client = &options->client;
+
+	if (!options->cluster &&
+		(client->members || client->ca || client->cert || client->key ||
+			client->password_file || options->host || options->ttl_ms ||
+			options->quota))
+		return "missing cluster=NAME: the options for many hosts need it; give the same "
+		       "name on each host";
+	if (options->cluster && !client->members)
+		return "missing etcd=URL: cluster= needs it; give each member, as in "
+		       "etcd=https://e1:2379,etcd=https://e2:2379";
+	if (options->ttl_ms && (options->ttl_ms < TTL_LEAST_MS || options->ttl_ms > TTL_MOST_MS))
+		return "invalid value for the option session_ttl; use 1s to 1h";
+	return NULL;
+}
+
+bool cluster_options_check(struct uplink_options *options)
+{
+	struct client_options *client = &options->client;
+	const char *mistake = mistake_find(options);
+
+	if (mistake)
+		message(LOG_ERR, "%s", mistake);
+	if (!options->ttl_ms)
+		options->ttl_ms = TTL_DEFAULT_MS;
+	if (!options->quota)
+		options->quota = QUOTA_DEFAULT;
+	return !mistake && name_ok("cluster", options->cluster) && name_ok("host", options->host) &&
+		path_settle(options, &client->ca) && path_settle(options, &client->cert) &&
+		path_settle(options, &client->key) && path_settle(options, &client->password_file);
+}
+
+void cluster_options_finish(struct uplink_options *options)
+{
+	struct client_options *client = &options->client;
+	char *texts[] = {options->cluster, options->host, options->base, client->ca, client->cert,
+		client->key, client->user, client->password_file};
+
+	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+		free(texts[i]);
+	for (unsigned i = 0; i < client->members; i++)
+		free(client->etcd[i]);
+}
