@@ -33,9 +33,9 @@ static const struct rule {
 static const char *const ignored[] = {"rw", "dev", "nodev", "suid", "nosuid", "exec", "noexec",
 	"atime", "noatime", "diratime", "nodiratime", "relatime", "norelatime", "strictatime",
 	"nostrictatime", "lazytime", "nolazytime", "async", "sync", "dirsync", "auto", "noauto",
-	"user", "user=*", "nouser", "users", "owner", "group", "defaults", "nofail", "_netdev",
-	"iversion", "noiversion", "mand", "nomand", "silent", "loud", "symfollow", "nosymfollow",
-	"comment=*", "x-*", "X-*",
+	"nouser", "users", "owner", "group", "defaults", "nofail", "_netdev", "iversion",
+	"noiversion", "mand", "nomand", "silent", "loud", "symfollow", "nosymfollow", "comment=*",
+	"x-*", "X-*",
 
 	"default_permissions", "nonempty", "auto_unmount", "big_writes", "large_read",
 	"kernel_cache", "auto_cache", "noauto_cache", "direct_io", "hard_remove", "use_ino",

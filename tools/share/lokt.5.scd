@@ -549,6 +549,51 @@ old mount open.
 if the daemon is not root's. That hold stays until its TTL passes, until it is broken, or until nothing
 of the old mount is open any more. *lokt doctor* lists it.
 
+# MANY HOSTS
+
+With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differences:
+
+- First come, first served means the order of commits in etcd.
+- Reads are local, and may be some milliseconds behind another host. After a grant they show all that
+  was done before it. A close reaches the other hosts a moment after it returns.
+- A hold is also lost when its host is cut off, or its daemon ends. There are no orphans. Lost locks on
+  files fence their descriptors.
+- The holder's host ends a hold that expires or is broken, after it has told the holder. If that host
+  is silent, the hold stays until its session ends, although *rm* has succeeded.
+- A request that cannot wait fails with *EIO* if it is not committed within 5 s. A change may still
+  happen after that. A write is safe from a power failure when it returns.
+- Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
+- A file in *run/* is removed when the host that created it has rebooted and no process has it open.
+- A PID in a file means nothing on another host. Use *flock* instead.
+
+Holders, waiters, freezes and *file* then have *host*, *host_id* and *local*. *pid_status* is
+_unknown_ on other hosts. *status.json* has the object *cluster*:
+
+*name*, *id*, *state*, *trouble*
+	*state* is _serving_, _loading_, _joining_ (no session), _waiting_ (for the other hosts, or after a
+	restore), _stalled_ (a commit has waited for a second), _disputed_ (logs differ) or _ended_.
+	*trouble* is the last problem since a commit.
+
+*age_ms*, *deadline_ms*
+	How old this host's state may be, and how long its holds last without another commit.
+
+*batches*, *revision*, *checkpoint*, *epoch*, *rules*, *used_bytes*, *quota_bytes*
+	The number of commits, etcd's revision of the last, the commit of the last checkpoint, the
+	number of restores, the version of the rules, and etcd's size.
+
+*hosts*
+	Each has *name*, *id*, *self*, *state* (_live_, _silent_, _differs_ or _gone_), *ttl_ms*, *rules*,
+	and what it last reported: its *seq*, how many commits it is *behind*, how long ago that was
+	(*silent_ms*), and how far its clock is ahead (*clock_ms*).
+
+*members*
+	Each member of etcd with its *address*, whether it is *reachable* and the *leader*, its
+	*version*, and an *error* or *alarms*.
+
+The audit log is the same on all hosts, byte for byte. It has no *start*, *stop* or *checkpoint*.
+*join* and *gone* say that a session began and ended, and _gone_ is the *reason* of the *auto-prune*
+of its holds. *host_id* is the number of the session.
+
 # CONTAINERS
 
 A daemon on the host sees the processes in its containers, and shows their pids as the host has them.

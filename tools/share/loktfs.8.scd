@@ -100,6 +100,28 @@ Durations are as in *lokt*(5).
 *context=*_CONTEXT_, *fscontext=*, *defcontext=*, *rootcontext=*
 	Passed on to SELinux.
 
+*cluster=*_name_, *etcd=*_url_
+	Share the mount with all hosts that give this name, see *MANY HOSTS*. Give *etcd=* once for
+	each member of etcd, up to nine.
+
+*ca=*_file_, *cert=*_file_, *key=*_file_
+	The certificate that signed etcd's (default: those of the system), and this host's
+	certificate and key.
+
+*user=*_name_, *password_file=*_file_
+	A user of etcd, who may read and write the prefix _lokt/_. In /etc/fstab write *etcd_user=*,
+	since *mount*(8) keeps *user=* for itself.
+
+*host=*_name_
+	The name of this host in the status and the log. Default: that of the machine.
+
+*session_ttl=*_dur_
+	The other hosts free this host's locks when it has been silent so long. Default: 10s; from
+	1s to 1h.
+
+*etcd_quota=*_size_
+	etcd's *--quota-backend-bytes*, which it does not tell before version 3.6. Default: 2G.
+
 *no_resend*
 	For tests: act as on a kernel before Linux 6.9, which does not resend requests.
 
@@ -227,6 +249,97 @@ that appeared. A lease whose lock is held by then is lost, and the log has a *fo
 
 Each checkpoint names the format of the log. *loktfs* refuses a log of a newer format and changes
 nothing in it.
+
+# MANY HOSTS
+
+```
+loktfs -o cluster=prod,etcd=https://e1:2379,etcd=https://e2:2379,\\
+etcd=https://e3:2379,ca=/etc/lokt/ca.pem /mnt/lokt
+```
+
+Each host commits what its processes do to one log in etcd (3.4 to 3.6), and applies that log. So all
+hosts have the same locks, leases, freezes, files and audit log. *lokt*(5) lists what differs from a
+single host. Hosts trust each other, and a user must have the same number on all of them.
+
+The first host creates the cluster, with its limits and *deadlock_timeout*. A later host that is
+mounted with any of these options replaces all of them with its own. Other options apply to each
+host's own processes.
+
+A host has a _session_, which it keeps by a commit every third of *session_ttl*. Its locks are lost
+nine tenths of *session_ttl* after it sent its last successful commit. The other hosts wait for all of
+*session_ttl*. The difference covers clocks that run at different rates.
+
+*Joining*
+	Mount with an empty state directory, or with the one from any earlier time. It holds only
+	the ids and this host's copy of the audit log, which has a gap after a long absence. The
+	directory of a single host is refused and stays as it is. Without a quorum the mount fails
+	after 8 seconds.
+
+*Leaving*
+	Unmount. If the daemon is stopped while locks are held, they end after *session_ttl*.
+
+*Upgrading*
+	Run *loktfs --upgrade* on one host after another. New rules begin once all hosts know them.
+	An older *loktfs* is refused from then on.
+
+*etcd*
+	Turn auto-compaction off. Lokt stores checkpoints and compacts etcd itself, up to the oldest
+	revision that any Lokt cluster there needs. That drops the history of other keys too, so
+	prefer an etcd of its own. To remove a cluster, delete the prefix _lokt/NAME/_ and the key
+	_lokt/@checkpoints/NAME_. etcd has the contents of all files unencrypted.
+
+*lokt status --hosts* and *lokt doctor* show each of these failures:
+
+[[ *failure*
+:[ *what users see*
+:< *what to do*
+|  A host crashes
+:  Its locks are free after *session_ttl*. Its leases stay.
+:  Nothing. When it is back, its unused files in *run/* are removed.
+|  Its server crashes
+:  A pause. Holds and waits continue.
+:  Nothing.
+|  A host is cut off
+:  Its holders get *POLLERR* and *ESTALE*, and *lokt guard* ends its command, before another host gets
+   their locks. Its waiters queue again when it is back.
+:  Mend the network. It joins by itself.
+|  A host is paused
+:  Its holders learn of the loss only when it continues. Their writes to locked files fail.
+:  Check the token in all other storage.
+|  A member of etcd fails
+:  A pause of 100 ms, or of one election if it was the leader.
+:  Replace it. If its address changes, mount again, host by host.
+|  etcd loses its quorum
+:  Opens wait within their timeout. Changes and tries fail with *EIO* after 5 s, and may still happen.
+   Reads show the last state. All holds are lost after 0.57 to 0.9 of *session_ttl*.
+:  Bring the members back. Leases and freezes last longer by the time without a session.
+|  etcd fills up
+:  A warning at 60% of the quota. From 75% on, writes to files fail with *ENOSPC*. When it is full, all
+   is as without a quorum.
+:  Remove files or raise the quota. Then *etcdctl defrag* and *etcdctl alarm disarm*.
+|  A host's disk is full
+:  Its copy of the audit log gets a gap. Locks work.
+:  Free some space.
+|  A clock is wrong or jumps
+:  Nothing ends early by a wall clock. The log has the median time of the hosts.
+:  Run a time service.
+|  etcd is restored from a backup
+:  All holds are lost, and none is granted for *session_ttl*. Leases, freezes and files are those of the
+   backup. Tokens jump above all earlier ones.
+:  Keep etcd down for *session_ttl* before the restored one starts. Mount a host with its old state
+   directory first: a new host cannot notice the restore.
+|  etcd is empty, or another one
+:  The mount fails, or acts as without a quorum.
+:  Check *etcd=*, or restore a backup. Empty state directories start a new cluster, with tokens from 1.
+|  Another program compacts etcd
+:  A host that joins waits until a running one has stored a checkpoint.
+:  Turn that off. If no host runs, restore a backup.
+|  A certificate expires
+:  Connections that are open continue. After a reconnect all is as without a quorum.
+:  Replace the files. They are read at each reconnect.
+|  The logs of hosts differ
+:  The minority leaves and fails with *EIO*. Of two hosts, neither grants.
+:  Check the memory and the version of that host, then mount it again.
 
 # FILES
 
