@@ -270,6 +270,12 @@ foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'bind', 'bind-surviv
       lokt_twin],
     env: ['LOKT_BUILD=' + meson.current_build_dir()])
 endforeach
+# cluster: hosts on real members of etcd
+foreach name, build : {
+    }
+  test(name, bash, args: files('tests/mount' / name + '.sh'), suite: ['mount', build], timeout: 240,
+    depends: [loktfs_exe, lokt_exe, lokt_try, lokt_dying, lokt_twin], env: ['LOKT_BUILD=' + meson.current_build_dir()])
+endforeach
 # programs: lock files of programs that were written elsewhere
 foreach name : ['flock', 'habits', 'run']
   test('programs-' + name, bash, args: files('tests/programs' / name + '.sh'), suite: ['mount', 'once'], timeout: 300,

@@ -19,7 +19,7 @@
 static bool needs_reason(int err)
 {
 	return err == EFBIG || err == ENOSPC || err == EDQUOT || err == EXDEV || err == EPERM ||
-		err == EIO;
+		err == EIO || err == EACCES;
 }
 
 void plain_refuse(

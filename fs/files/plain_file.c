@@ -130,7 +130,7 @@ void plain_open(
 	if (err == 0 && (fi->flags & O_TRUNC))
 		err = plain_truncate(daemon, req, node, 0);
 	if (err != 0)
-		fuse_reply_err(req, err);
+		plain_refuse(daemon, req, err, inode, NULL);
 	else
 		plain_reply_open(daemon, req, daemon->call.unique, node, false);
 }

@@ -258,6 +258,11 @@ static void file_write(const struct refusal *refusal, struct text *text)
 				"file "
 				"again");
 		break;
+	case EACCES:
+		text_put(text,
+			"its mode, or that of its folder, does not allow this; flock(2) also works "
+			"on a file that is open for reading");
+		break;
 	case EFBIG:
 		text_put(text, "it would be longer than max_file_size; mount with a higher one");
 		break;
