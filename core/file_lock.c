@@ -45,12 +45,6 @@ static bool is_own(const struct claim *hold, struct party party)
 	return hold->kind == party.kind ? same_owner(hold, party) : same_handle(hold, party);
 }
 
-static bool conflicts(const struct claim *hold, struct party party)
-{
-	return (hold->mode == MODE_EXCLUSIVE || party.mode == MODE_EXCLUSIVE) &&
-		!is_own(hold, party);
-}
-
 /* Returns the first hold of a lock that passes a test, or NULL. */
 static struct claim *hold_find(const struct lock *lock,
 	bool (*test)(const struct claim *, struct party), struct party party)
@@ -58,6 +52,17 @@ static struct claim *hold_find(const struct lock *lock,
 	list_each(item, following, &lock->holders) if (test(claim_at(item), party)) return claim_at(
 		item);
 	return NULL;
+}
+
+/* A converted hold keeps its open file. So that one counts against the other kind of lock, and not the caller's. */
+static bool conflicts(const struct claim *hold, struct party party)
+{
+	if (hold->mode == MODE_SHARED && party.mode == MODE_SHARED)
+		return false;
+	const struct claim *own =
+		hold->kind == party.kind ? NULL : hold_find(hold->link[0].lock, same_owner, party);
+
+	return !is_own(hold, own ? party_of(own) : party);
 }
 
 bool file_conflicts(const struct claim *hold, const struct claim *claim)
@@ -83,6 +88,17 @@ static struct list *place_of(struct lock *lock, const struct claim *claim)
 	return NULL;
 }
 
+/* Ends the lost holds of an owner that gives up a later hold. They would fence it again. They cannot end with the grant
+ * of that hold, because a grant may be undone. */
+static void fences_end(struct engine *engine, const struct claim *hold, const struct event *event)
+{
+	list_each(item, following, &hold->link[0].lock->lost)
+	{
+		if (same_owner(claim_at(item), party_of(hold)))
+			hold_end_soon(engine, claim_at(item), event);
+	}
+}
+
 void file_enter(
 	struct engine *engine, struct claim *claim, const struct event *event, struct effects *fx)
 {
@@ -91,8 +107,10 @@ void file_enter(
 	const bool fits = lock_compatible(link->lock, claim);
 	struct list *place;
 
-	if (own && !fits && claim->kind == HOLD_FLOCK)
+	if (own && !fits && claim->kind == HOLD_FLOCK) {
+		fences_end(engine, own, event);
 		hold_end(engine, own, REASON_NONE, 0, fx);
+	}
 	if (hold_find(link->lock, is_own, party_of(claim)) ||
 		(fits && family_hold(link->lock, event)))
 		place = link->lock->waiters.next;
@@ -147,8 +165,11 @@ void file_unlock(struct engine *engine, const struct event *event, struct effect
 	const struct lock *lock = lock_of_file(engine, event->locker.file);
 
 	for (struct claim *hold = NULL; (hold = hold_after(lock, hold));)
-		if (is_unlocked(hold, event))
+		if (is_unlocked(hold, event)) {
 			hold_end_soon(engine, hold, event);
+			if (hold->state == CLAIM_HELD)
+				fences_end(engine, hold, event);
+		}
 	holds_end(engine, fx);
 	if (event->unlock != UNLOCK_RELEASE)
 		effects_answer(fx, event->request, event->id, OK);
