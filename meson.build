@@ -181,12 +181,13 @@ core_story = static_library('story', 'tests/core/any_change.c', 'tests/core/chec
   'tests/core/deed.c', 'tests/core/file_deed.c', 'tests/core/journal.c', 'tests/core/lease_deed.c', 'tests/core/life.c',
   'tests/core/model.c', 'tests/core/model_act.c', 'tests/core/model_time.c', 'tests/core/picture.c',
   'tests/core/sight.c', 'tests/core/story.c', 'tests/core/survive.c',
-  'tests/core/teller.c', dependencies: core)
+  'tests/core/any_lock.c', 'tests/core/lock_deed.c', 'tests/core/teller.c', dependencies: core)
 foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock_story', 'contradiction_table',
     'crowd_story', 'deadlock_none_story', 'deadlock_story', 'deadlock_test', 'denial_story',
     'duration_table', 'explain_table', 'freeze_story', 'group_story', 'interrupt_story', 'language_view_test',
     'lease_owner_story', 'lease_restart_story', 'lease_story', 'limit_count_story', 'limit_story',
     'lines_story', 'log_story', 'model_test', 'name_table', 'obstacle_test', 'owed_table',
+    'fence_story', 'file_lock_story', 'file_lock_test', 'file_queue_story', 'path_story', 'path_table',
     'permission_story', 'queue_story',
     'record_test', 'replay_test', 'replica_test', 'restart_story', 'shared_story', 'slots_story', 'spec_table',
     'stranger_story', 'survival_story', 'text_test', 'ttl_story', 'view_test', 'watch_story']

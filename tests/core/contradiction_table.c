@@ -3,13 +3,14 @@
 #include <string.h>
 
 #include "core/timer.h"
-#include "story.h"
+#include "lock_deed.h"
 
 #define HOLD "\"ts\":\"2026-01-28T20:15:12.123Z\",\"owner\":\"o\",\"uid\":1,\"pid\":1"
 #define ACQUIRE(name, token)                                                                       \
 	"{\"event\":\"acquire\",\"name\":\"" name "\",\"token\":" token "," HOLD "}"
 #define GRANT(members, token) "{\"event\":\"acquire\"," members ",\"token\":" token "," HOLD "}"
 #define FREEZE(name, rest) "{\"event\":\"freeze\",\"name\":\"" name "\"," HOLD rest "}"
+#define ON_FILE(name, rest) GRANT("\"name\":\"" name "\",\"kind\":\"flock\"" rest, "9")
 #define END ",\"ttl_ms\":1000,\"until_ns\":4000000000000"
 
 #define A14 "aaaaaaaaaaaaaa"
@@ -97,7 +98,8 @@ static void contradictions_change_nothing(void)
 }
 
 /* Each after a log that says: token 1 has one of the two slots of gpu, token 2 shares data, token 3
- * is a lease on build, token 4 a group of a and b. */
+ * is a lease on build, token 4 a group of a and b. Tokens 5 and 6 share file 16, and token 7 has lost it. Token 8
+ * has another file to itself. */
 static const char *const no_such_language[] = {
 	/* what leaves no room for it */
 	GRANT("\"name\":\"gpu\",\"slots\":3", "9"),
@@ -114,6 +116,18 @@ static const char *const no_such_language[] = {
 	GRANT("\"name\":\"a\"", "9"),
 	GRANT("\"names\":[\"b\",\"c\"]", "9"),
 	GRANT("\"names\":[\"c\",\"gpu\"],\"slots\":3", "9"),
+	/* impossible locks on files */
+	ON_FILE("run/x", ",\"file\":16"),
+	ON_FILE("run/y", ""),
+	ON_FILE("y", ",\"file\":17"),
+	ON_FILE("a+run/y", ",\"file\":17"),
+	ON_FILE("run/" A126, ",\"file\":17"),
+	"{\"event\":\"convert\",\"token\":2,\"mode\":\"exclusive\"}",
+	"{\"event\":\"convert\",\"token\":5,\"mode\":\"exclusive\"}",
+	"{\"event\":\"convert\",\"token\":7,\"mode\":\"exclusive\"}",
+	"{\"event\":\"convert\",\"token\":8,\"mode\":\"exclusive\"}",
+	"{\"event\":\"unfence\",\"token\":5}",
+	"{\"event\":\"unfence\",\"token\":9}",
 	/* names that are no group */
 	GRANT("\"names\":[\"d\",\"c\"]", "9"),
 	GRANT("\"names\":[\"c\",\"c\"]", "9"),
@@ -137,6 +151,10 @@ static const char *const no_such_language[] = {
 };
 
 static const char *const such_language[] = {
+	ON_FILE("run/x", ",\"file\":16,\"mode\":\"shared\""),
+	ON_FILE("run/x", ",\"file\":17"),
+	"{\"event\":\"convert\",\"token\":8,\"mode\":\"shared\"}",
+	"{\"event\":\"unfence\",\"token\":7}",
 	GRANT("\"name\":\"gpu\",\"slots\":2", "9"),
 	GRANT("\"name\":\"data\",\"mode\":\"shared\"", "9"),
 	GRANT("\"names\":[\"c\",\"gpu\"],\"slots\":2", "9"),
@@ -161,6 +179,11 @@ static struct world *fluent(void)
 	opens(w, "bob", "data@shared");
 	takes(w, "carol", "build", "1m");
 	opens(w, "dave", "a+b");
+	creates(w, "run/x", NODE_FILE);
+	for (uint64_t handle = 1; handle <= 3; handle++)
+		locks(w, (struct opened){"erin", NODE_FIRST, handle}, HOLD_FLOCK, "shared");
+	breaks(w, "root", "run/x", 7);
+	locks(w, (struct opened){"erin", OTHER_FILE, 4}, HOLD_FLOCK, "exclusive");
 	return w;
 }
 

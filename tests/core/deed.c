@@ -70,8 +70,7 @@ const struct spec *spec_of(const char *text, struct spec *spec)
 	return spec;
 }
 
-/* Who was interrupted and comes back with the same has his place again. */
-static void comes_back(struct world *world, const char *who, const char *spec)
+void comes_back(struct world *world, const char *who, const char *spec)
 {
 	for (size_t i = 0; i < world->n_requests; i++) {
 		struct request *before = &world->requests[i];

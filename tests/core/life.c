@@ -66,7 +66,8 @@ static bool can_be(const struct world *world, uint64_t id, enum act_kind kind)
 {
 	const struct request *request = &world->requests[id - 1];
 
-	if (!request->acquire || (request->lease && (kind == ACT_DIE || kind == ACT_PRUNE)))
+	if (!request->acquire || hold_is_on_file(request->hold) ||
+		(request->lease && (kind == ACT_DIE || kind == ACT_PRUNE)))
 		return false;
 	if (kind == ACT_INTERRUPT)
 		return !request->answered;

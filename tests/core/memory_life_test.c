@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "any_lock.h"
 #include "life.h"
 #include "memory.h"
 
@@ -18,7 +19,10 @@ static struct world *scarce_life(uint64_t seed, int steps)
 		struct act act = life_choose(&life, world);
 
 		memory_fail(1 + (long)(check_random(&life.seed) % 4), false);
-		life_do(world, &act);
+		if (i % 3 == 0)
+			locks_any(world, check_random(&life.seed));
+		else
+			life_do(world, &act);
 	}
 	memory_fail(ENOUGH, false);
 	world_stop(world);

@@ -69,6 +69,11 @@ void expect_at(const char *file, int line, struct world *world, const char *line
 	world->told += len;
 }
 
+void expect_from_here(struct world *world)
+{
+	world->told = world->story.len;
+}
+
 uint64_t world_deadline_ms(const struct world *world)
 {
 	uint64_t deadline = engine_deadline(world->engine);

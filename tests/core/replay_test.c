@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "any_lock.h"
 #include "life.h"
 
 #define STEPS 25000
@@ -60,6 +61,8 @@ static struct run run_life(uint64_t seed, int steps)
 			(act.kind >= ACT_ADVANCE || !effects_room(&run.world->fx)))
 			world_commit(run.world);
 		life_do(run.world, &act);
+		if (i % 3 == 0 && effects_room(&run.world->fx))
+			locks_any(run.world, check_random(&life.seed));
 		if (!run.world->batching)
 			fate(&run, check_random(&life.seed), i);
 	}

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "any_change.h"
+#include "any_lock.h"
 #include "deed.h"
 #include "life.h"
 
@@ -56,7 +57,9 @@ static void note(struct engine *engine, struct told *told, const struct effects 
 static void replica_step(struct replica *replica, const struct event *event)
 {
 	const struct event tick = {.kind = EVENT_TICK, .now = event->now};
-	const size_t used = check_random(&seed) % (EFFECTS_MAX - EFFECTS_STEP + 1);
+	const size_t most = EFFECTS_MAX - EFFECTS_STEP;
+	const size_t spread = check_random(&seed) % 2 ? most : 2; /* often almost full */
+	const size_t used = most - check_random(&seed) % (spread + 1);
 	struct effects *fx = &replica->fx;
 	struct event own = *event;
 
@@ -227,6 +230,8 @@ static void fate(struct world *w, uint64_t dice)
 	default:
 		if (dice % 100 < 50)
 			changes_any(w, who, dice);
+		else
+			locks_any(w, dice);
 	}
 }
 

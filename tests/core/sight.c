@@ -39,6 +39,8 @@ static bool sees(const struct world *world, int32_t pid, uint64_t id)
 {
 	const struct request *opened = &world->requests[id - 1];
 
+	if (hold_is_on_file(opened->hold) && !engine_holds(world->engine, opened->id))
+		return false;
 	return opened->acquire && !opened->lease && opened->answered && opened->err == OK &&
 		!opened->closed && sight_of(world, pid, id, pid_of(opened->who) == pid);
 }

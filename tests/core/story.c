@@ -91,7 +91,8 @@ static void check_answers(const struct effects *fx)
 	}
 	for (size_t i = 0; i < fx->n_records; i++)
 		if (fx->records[i].kind == RECORD_ACQUIRE || fx->records[i].kind == RECORD_RENEW ||
-			fx->records[i].kind == RECORD_FREEZE)
+			fx->records[i].kind == RECORD_FREEZE ||
+			fx->records[i].kind == RECORD_CONVERT)
 			CHECK(owing-- > 0);
 }
 

@@ -25,6 +25,8 @@ struct request {
 	uint64_t token;                     /* once it is granted */
 	uint64_t id;                        /* of its claim */
 	uint64_t queued_ns, interrupted_ns; /* for world_survive() */
+	enum hold_kind hold;                /* of a lock on a file */
+	struct locker locker;
 };
 
 /* What the host sees of a process, where it is not that the opener has what he opened. */
@@ -156,6 +158,9 @@ void wall_jumps(struct world *world, int64_t ms);
  * of the test that called it. */
 #define expect(world, lines) expect_at(__FILE__, __LINE__, world, lines)
 void expect_at(const char *file, int line, struct world *world, const char *lines);
+
+/* Passes over the lines so far: the next expect() begins after them. */
+void expect_from_here(struct world *world);
 
 /* When the next tick is due, in milliseconds since the beginning; NEVER: never. */
 uint64_t world_deadline_ms(const struct world *world);

@@ -3,6 +3,7 @@
 
 #include "core/timer.h"
 #include "deed.h"
+#include "lock_deed.h"
 #include "teller.h"
 
 #define GRACE_NS 1000000000ULL /* how long the place of who was interrupted is kept */
@@ -34,8 +35,12 @@ static void adopt(struct world *world)
 			request->closed)
 			continue;
 		request->id = engine_replayed(request->token);
-		CHECK(request->lease ||
-			engine_adopt(world->engine, request->id, (void *)(uintptr_t)(i + 1)));
+		if (hold_is_on_file(request->hold))
+			file_adopt(world->engine, 0, &request->locker);
+		else
+			CHECK(request->lease ||
+				engine_adopt(
+					world->engine, request->id, (void *)(uintptr_t)(i + 1)));
 	}
 }
 
@@ -51,6 +56,7 @@ static void requeue(struct world *world, const struct request *request)
 		.id = (uint64_t)(request - world->requests) + 1,
 		.since_ns = request->queued_ns};
 
+	locker_fill(request, &event, &spec);
 	if (spec.owner[0])
 		event.who.owner = spec.owner;
 	if (request->answered)

@@ -64,6 +64,11 @@ static void tell_hold(struct world *world, const struct record *r)
 		else
 			tell(world, "%s: renewed by %s for %" PRIu64, name, owner, r->ttl_ms);
 		break;
+	case RECORD_CONVERT:
+		tell(world, "%s: token %" PRIu64 " converted to %s", name, r->token,
+			r->mode == MODE_SHARED ? "shared" : "exclusive");
+		break;
+	case RECORD_UNFENCE: tell(world, "%s: token %" PRIu64 " unfenced", name, r->token); break;
 	case RECORD_STALE_BREAK: tell(world, "%s: expired under %s", name, owner); break;
 	case RECORD_AUTO_PRUNE:
 		tell(world, "%s: pruned, %s %s %d", name, owner, reason_word(r->reason), r->signal);
@@ -94,6 +99,8 @@ void tell_record(struct world *world, const struct record *r)
 		tell(world, "%s: token %" PRIu64 " stays, %s", r->names, r->token, r->detail);
 		break;
 	case RECORD_SETTINGS: break;
-	default: tell_hold(world, r);
+	default:
+		if (r->kind < RECORD_CREATE)
+			tell_hold(world, r);
 	}
 }
