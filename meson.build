@@ -171,7 +171,8 @@ speed_crew = files('tests/speed/crew.c', 'tests/speed/locker.c', 'tests/speed/lo
   'tests/speed/locker_redis.c')
 executable('floor', 'tests/speed/floor.c', dependencies: fuse)
 executable('handover', 'tests/speed/handover.c', speed_crew)
-cycles = executable('cycles', 'tests/speed/cycles.c', speed_crew)
+cycles = executable('cycles', 'tests/speed/cycles.c', speed_crew, nghttp2.found() ? 'tests/speed/locker_etcd.c' : [],
+  c_args: nghttp2.found() ? '-DWITH_ETCD' : [], dependencies: nghttp2)
 test('cycles of a lock', cycles, suite: 'speed',
   args: ['flock', meson.current_build_dir(), '8', 'one', '0.2', '0.1'])
 test('cycles without a lock are noticed', cycles, args: ['none', '-', '8', 'one', '0.2', '0.1'],

@@ -11,9 +11,21 @@
 /* What is measured; read only once the crew has started. */
 struct plan {
 	const char *kind;  /* as in locker_create */
-	const char *where; /* likewise */
+	const char *where; /* likewise; the processes take turns among several with commas */
 	bool one;          /* one lock for all processes */
 };
+
+/* Returns the place of member `id` in a list with commas. */
+static const char *where_of(const char *list, int id)
+{
+	static char where[4096];
+	const char *at = list;
+
+	for (; id > 0; id--)
+		at = strchr(at, ',') ? strchr(at, ',') + 1 : list;
+	snprintf(where, sizeof(where), "%.*s", (int)strcspn(at, ","), at);
+	return where;
+}
 
 /* A member: takes and releases until told to stop. */
 static bool cycle(struct crew_board *board, int id, void *arg)
@@ -25,7 +37,7 @@ static bool cycle(struct crew_board *board, int id, void *arg)
 
 	if (!plan->one)
 		snprintf(name, sizeof(name), "bench-%d", id);
-	locker = locker_create(plan->kind, plan->where, name);
+	locker = locker_create(plan->kind, where_of(plan->where, id), name);
 	if (locker == NULL)
 		return crew_fail(board, plan->where, errno);
 	crew_ready(board);
@@ -74,7 +86,7 @@ static int usage(void)
 	fprintf(stderr,
 		"usage: cycles KIND WHERE PROCESSES own|one SECONDS WARMUP\n"
 		"Prints cycles a second, and the longest time without a grant in microseconds.\n"
-		"KIND is path, flock, unlock, redis or none.\n");
+		"KIND is path, flock, unlock, redis, etcd, commit or none.\n");
 	return EXIT_FAILURE;
 }
 

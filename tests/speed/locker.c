@@ -35,6 +35,10 @@ static const struct {
 	{"flock", locker_flock_create},
 	{"unlock", locker_unlock_create},
 	{"redis", locker_redis_create},
+#ifdef WITH_ETCD
+	{"etcd", locker_etcd_create},
+	{"commit", locker_commit_create},
+#endif
 	{"none", none_create},
 };
 

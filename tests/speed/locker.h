@@ -24,6 +24,8 @@ struct locker {
  *   flock  open(2), flock(2), close(2) of a file in the directory `where`, as flock(1) does
  *   unlock flock(2) with LOCK_EX and LOCK_UN on a file in the directory `where`, which stays open
  *   redis  SET NX PX and a compare-and-delete script; `where` is a port on 127.0.0.1
+ *   etcd   Lock and Unlock of etcd's API, under one lease; `where` is a port on 127.0.0.1
+ *   commit no lock, but one put in that etcd
  *   none   no lock at all: what the loop itself costs, and proof that it notices
  */
 struct locker *locker_create(const char *kind, const char *where, const char *name);
@@ -50,3 +52,5 @@ struct locker *locker_path_create(const char *dir, const char *name);
 struct locker *locker_flock_create(const char *dir, const char *name);
 struct locker *locker_unlock_create(const char *dir, const char *name);
 struct locker *locker_redis_create(const char *port, const char *name);
+struct locker *locker_etcd_create(const char *port, const char *name);
+struct locker *locker_commit_create(const char *port, const char *name);
