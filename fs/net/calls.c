@@ -85,8 +85,11 @@ bool calls_replace(struct member *member, const struct etcd_call *request)
 static void call_fail(struct member *member, struct call *call, const struct failure *failure)
 {
 	const struct failure whole = member_blame(member, failure);
-	const struct etcd_reply reply = {call->id, member->index, whole.result, whole.why};
+	struct etcd_reply reply = {call->id, member->index, whole.result, whole.why};
 
+	/* A cluster works without the status, and the view shows why it is missing. */
+	if (call->kind == ETCD_STATUS && strstr(call->rpc.error, "permission denied"))
+		reply = (struct etcd_reply){call->id, member->index, ETCD_OK};
 	call_end(member, call);
 	view_fail(member, call, failure);
 	if (call->purpose == FOR_LOGIN)
@@ -106,7 +109,7 @@ static void call_reject(struct member *member, struct call *call)
 		call->final = true;
 		return;
 	}
-	failure_from_etcd(&failure, call->rpc.error);
+	failure_from_etcd(&failure, call->kind, call->rpc.error);
 	call_fail(member, call, &failure);
 }
 

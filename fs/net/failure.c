@@ -49,8 +49,18 @@ bool failure_local(struct failure *failure, int error)
 		strerror(error));
 }
 
-void failure_from_etcd(struct failure *failure, const char *message)
+void failure_from_etcd(struct failure *failure, enum etcd_kind kind, const char *message)
 {
+	/* Compaction needs root since 3.4.42, 3.5.28 and 3.6.9. The status needs it in some versions. */
+	if ((kind == ETCD_COMPACT || kind == ETCD_STATUS) && strstr(message, "permission denied")) {
+		failure_set(failure, ETCD_REFUSED, "%s",
+			kind == ETCD_COMPACT
+				? "this version lets only root compact, so it will fill up; grant "
+				  "this user the role root"
+				: "this version shows its status only to root, so its quota is not "
+				  "monitored; upgrade etcd, or grant this user the role root");
+		return;
+	}
 	for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++) {
 		if (strstr(message, known[i].words)) {
 			failure_set(failure, known[i].result, "%s", known[i].why);

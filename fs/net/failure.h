@@ -16,7 +16,7 @@ bool failure_set(struct failure *failure, enum etcd_result result, const char *f
 /* The same for a failed system call or allocation on this host. */
 bool failure_local(struct failure *failure, int error);
 
-/* Translates an error message of etcd. */
-void failure_from_etcd(struct failure *failure, const char *message);
+/* Translates etcd's error message for a call. */
+void failure_from_etcd(struct failure *failure, enum etcd_kind kind, const char *message);
 
 #endif

@@ -10,7 +10,7 @@
 #define RETRY_NS (100 * MS)
 #define REFUSED_NS (2000 * MS) /* each attempt costs etcd a bcrypt hash */
 #define FRESH_NS (1000 * MS)   /* no token expires sooner */
-#define LOGIN_NS (3000 * MS)   /* the deadline: all calls wait for a login that etcd has lost */
+#define LOGIN_NS (3000 * MS)   /* for the first attempt: etcd may lose it, and all calls wait */
 
 struct account {
 	char name[256], password[1024];
@@ -84,7 +84,8 @@ void login_run(struct member *member)
 		return;
 	call->purpose = FOR_LOGIN;
 	call->final = true;
-	call->deadline_ns = client->now_ns + LOGIN_NS;
+	if (!member->login.failure.result)
+		call->deadline_ns = client->now_ns + LOGIN_NS;
 	call->rpc.path = schema_login(&call->rpc.request, account.name, account.password);
 	member->login.state = LOGIN_RUNNING;
 }

@@ -6,6 +6,8 @@
 
 #include <netdb.h>
 
+#include "fs/system/clock.h"
+
 #define QUIET_NS (400 * MS)  /* until a probe */
 #define SILENT_NS (800 * MS) /* for its answer, and for each step of a handshake */
 #define BACKOFF_NS (25 * MS) /* grows by so much with each failure */
@@ -22,6 +24,12 @@ struct failure member_blame(const struct member *member, const struct failure *f
 	return whole;
 }
 
+/* Reads the clock again, since the time that the receiver took is not the member's fault. */
+static uint64_t answer_deadline(void)
+{
+	return clock_mono() + SILENT_NS;
+}
+
 static void connection_open(struct member *member)
 {
 	struct transport *transport = &member->grpc.transport;
@@ -29,7 +37,7 @@ static void connection_open(struct member *member)
 	const uint64_t now_ns = member->client->now_ns;
 
 	address_refresh(&transport->address, now_ns);
-	member->expected_ns = now_ns + SILENT_NS;
+	member->expected_ns = answer_deadline();
 	member->connect_ns = now_ns + LOOKUP_NS;
 	if (targets->count)
 		grpc_open(&member->grpc, &targets->list[member->target % targets->count]);
@@ -68,7 +76,7 @@ static void connection_check(struct member *member)
 
 	if (member->expected_ns == NEVER && client_is_due(client, probe_ns)) {
 		grpc_probe(&member->grpc);
-		member->expected_ns = client->now_ns + SILENT_NS;
+		member->expected_ns = answer_deadline();
 	}
 	if (client_is_due(client, member->expected_ns))
 		failure_set(&member->grpc.transport.failure, ETCD_UNAVAILABLE,
@@ -83,18 +91,18 @@ void member_run(struct member *member, bool event)
 
 	if (event && grpc_receive(grpc)) {
 		member->heard_ns = client->now_ns;
-		member->expected_ns = grpc->ready ? NEVER : client->now_ns + SILENT_NS;
+		member->expected_ns = grpc->ready ? NEVER : answer_deadline();
 	}
 	if (!grpc->session && client->now_ns >= member->connect_ns)
 		connection_open(member);
-	if (grpc->session && !grpc->transport.failure.result)
-		connection_check(member);
 	if (grpc->ready) {
 		member->down.result = ETCD_OK;
 		login_run(member);
 		view_run(member);
 	}
 	calls_run(member);
+	if (grpc->session && !grpc->transport.failure.result)
+		connection_check(member);
 	grpc_send(grpc);
 	if (grpc->transport.failure.result)
 		connection_close(member);

@@ -42,6 +42,8 @@ void view_fail(struct member *member, const struct call *call, const struct fail
 		member->view.due_ns = client->now_ns + REFRESH_NS;
 		return;
 	}
+	if (failure->result == ETCD_REFUSED)
+		return;
 	for (struct member *each = client->members; each < client->members + client->count; each++)
 		if (each->view.due_ns != NEVER && each->view.due_ns > soon_ns)
 			each->view.due_ns = soon_ns;
