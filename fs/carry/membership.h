@@ -17,8 +17,8 @@ struct membership {
 	bool configured;      /* it has proposed its settings */
 	uint64_t deadline_ns; /* CLOCK_BOOTTIME: when its holds are lost; 0: it has no session */
 	int64_t lead_ns;      /* the cluster's time less CLOCK_BOOTTIME */
-	uint64_t count,
-		last; /* as in struct machine, to notice a restore; `count` is 0 if not known */
+	/* As in struct machine, to notice a restore. `count` is 0 if they are not known. */
+	uint64_t count, history;
 };
 
 #endif

@@ -29,6 +29,7 @@ void report_pack(struct pack *pack, struct report *report)
 	PACK_UP_TO(pack, report->time_ns, CLOCK_MAX);
 	PACK_UP_TO(pack, report->wall_ms, WALL_MAX);
 	PACK(pack, report->applied);
+	PACK(pack, report->history);
 	PACK(pack, report->seq);
 	PACK(pack, report->h);
 	PACK(pack, report->settled);

@@ -32,6 +32,7 @@ struct report {
 	uint64_t time_ns;    /* its estimate of the cluster's time */
 	int64_t wall_ms;     /* its wall clock */
 	uint64_t applied;    /* the number of batches that it has applied */
+	uint64_t history;    /* machine::history after those */
 	uint64_t seq, h;     /* its chain after those: the last line, and 64 bits of its hash */
 	uint64_t settled;    /* it has given the answers of so many batches */
 	uint64_t checkpoint; /* 64 bits of the hash of the last checkpoint that it computed */

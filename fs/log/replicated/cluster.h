@@ -70,7 +70,8 @@ struct cluster *cluster_create(const struct cluster_config *config, const struct
 void cluster_destroy(struct cluster *cluster);
 
 /* After a restart of the server, these name the holds that processes still have: by the id of the claim and the `request` for
- * notices, or by locker::handle. `session` was cluster_session() at the grant. Return false if there is no memory. */
+ * notices, or by locker::handle. `session` was membership::ordinal at the grant, as for proposal::relies. It is 0 for a
+ * hold that cluster_holds() has called lost, so `notice` must note that for the next server. Return false if there is no memory. */
 bool cluster_adopt(struct cluster *cluster, uint64_t id, uint32_t session, void *request);
 bool cluster_adopt_file(struct cluster *cluster, uint64_t handle, uint32_t session);
 
@@ -81,7 +82,8 @@ void cluster_resume(struct cluster *cluster);
 /* Queues a proposal. Returns OK if its request is going to be answered, else the error to answer it with. Without a request,
  * ERR_NO_MEMORY means that it has to be proposed again.
  *
- * EVENT_INTERRUPT names a claim by its ticket. EVENT_CLOSE must follow each grant of HOLD_OPEN, even if the hold is lost.
+ * EVENT_INTERRUPT names an EVENT_ACQUIRE by its ticket, and leaves other requests alone.
+ * EVENT_CLOSE must follow each grant of HOLD_OPEN, even if the hold is lost.
  * EVENT_TICK is answered when the proposals before it are applied, or after a short time. */
 enum err cluster_propose(struct cluster *cluster, const struct proposal *proposal);
 

@@ -47,6 +47,7 @@ static struct batch batch_of(const struct cluster *cluster, enum batch_kind kind
 			.time_ns = cluster->now.boot_ns + (uint64_t)membership->lead_ns,
 			.wall_ms = cluster->now.wall_ms,
 			.applied = machine->count,
+			.history = machine->history,
 			.seq = machine->chain.head.seq,
 			.h = hash_bits(machine->chain.head.h),
 			.settled = settled ? tickets_settled(cluster) : 0,

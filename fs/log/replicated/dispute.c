@@ -3,6 +3,18 @@
 
 #include "replica.h"
 
+bool history_differs(const struct cluster *cluster, struct bytes bytes)
+{
+	struct pack pack = pack_reader(bytes);
+	struct batch batch = {0};
+
+	batch_pack(&pack, &batch);
+	const size_t at = batch.report.applied % CHAINS;
+
+	return !pack.bad && cluster->chains[at].count == batch.report.applied &&
+		cluster->chains[at].history != batch.report.history;
+}
+
 static void vote_note(struct cluster *cluster, struct session *sender, const struct report *report)
 {
 	const size_t at = report->applied % CHAINS;
@@ -66,6 +78,7 @@ void chains_compare(struct cluster *cluster, struct session *sender, const struc
 	const size_t at = machine->count % CHAINS;
 
 	cluster->chains[at].count = machine->count;
+	cluster->chains[at].history = machine->history;
 	cluster->chains[at].seq = machine->chain.head.seq;
 	cluster->chains[at].h = hash_bits(machine->chain.head.h);
 	if (sender && sender->id.mount != cluster->membership->mount)

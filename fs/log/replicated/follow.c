@@ -92,6 +92,18 @@ void follow_begin(struct cluster *cluster)
 	probe_begin(cluster);
 }
 
+/* See machine::anchor. */
+static void lead_limit(struct cluster *cluster)
+{
+	struct membership *membership = cluster->membership;
+	const struct machine *machine = cluster->machine;
+	const int64_t most_ns = (int64_t)(machine->now.mono_ns + AHEAD_NS - cluster->now.boot_ns);
+	const bool own = machine->anchor.host == cluster->own.number;
+
+	if (machine->anchor.count > membership->count + own && membership->lead_ns > most_ns)
+		membership->lead_ns = most_ns;
+}
+
 void follow_remember(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;
@@ -100,9 +112,11 @@ void follow_remember(struct cluster *cluster)
 		membership->lasting.epoch = cluster->machine->epoch;
 		cluster->ops.remember(cluster->ops.context);
 	}
+	lead_limit(cluster);
+	in_this_order();
 	membership->count = 0;
 	in_this_order();
-	membership->last = cluster->machine->last;
+	membership->history = cluster->machine->history;
 	in_this_order();
 	membership->count = cluster->machine->count;
 	cluster->watch.applied_ns = cluster->now.boot_ns;
@@ -190,11 +204,14 @@ void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		cluster->watch.verified = true;
 		if (!is_last_batch(machine, reply))
 			load_begin(cluster, SLOW_NS);
-	} else if ((uint64_t)reply->version == machine->count + 1) {
-		batch_take(cluster, machine, reply);
-	} else { /* an event is missing */
+	} else if ((uint64_t)reply->version != machine->count + 1) { /* an event is missing */
 		cluster->watch.id = 0;
 		watch_again(cluster, reply->member, SLOW_NS);
+	} else if (machine == cluster->machine &&
+		history_differs(cluster, (struct bytes){reply->value, reply->len})) {
+		load_begin(cluster, 0);
+	} else {
+		batch_take(cluster, machine, reply);
 	}
 }
 

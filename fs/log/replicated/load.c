@@ -283,7 +283,7 @@ void load_progress(struct cluster *cluster)
 	const struct chain_head *head = &machine->chain.head;
 
 	if (machine->count && machine->count == cluster->membership->count) {
-		cluster->load.same_batch = machine->last == cluster->membership->last;
+		cluster->load.same_batch = machine->history == cluster->membership->history;
 		cluster->load.other_batch = !cluster->load.same_batch;
 	}
 	if (head->seq && head->seq == cluster->audit.head.seq &&

@@ -9,6 +9,7 @@
 
 #define EPOCH_TOKENS 1000000000000ULL /* more than a cluster grants between two restores */
 #define EPOCH_NODES 10000000000ULL
+#define HISTORY_FACTOR 0x9e3779b97f4a7c15 /* any large odd number */
 
 /* A checkpoint is due when replaying the log costs more than loading one. Costs are in bytes. Other users of etcd make
  * revisions too, and none can be compacted past the last checkpoint. */
@@ -231,6 +232,16 @@ static struct outcome command_apply(
 	}
 }
 
+/* Returns true if an event may begin a TTL or a timeout. Members that its kind does not have are 0. */
+static bool begins_term(const struct event *event)
+{
+	const struct spec *spec = event->spec;
+
+	if (!is_claim(event))
+		return event->ttl_ms != 0;
+	return spec->ttl_ms != TIME_NONE || (spec->timeout_ms && spec->timeout_ms != TIME_NONE);
+}
+
 static void proposal_apply(struct machine *machine, uint32_t host, struct bytes bytes)
 {
 	struct proposal proposal;
@@ -238,7 +249,14 @@ static void proposal_apply(struct machine *machine, uint32_t host, struct bytes 
 
 	if (!proposal_read(bytes, host, &proposal, &room)) {
 		outcome_add(machine, host, proposal.ticket, (struct outcome){.err = ERR_INVALID});
-	} else if (is_claim(&proposal.event)) {
+		return;
+	}
+	if (begins_term(&proposal.event)) {
+		machine->anchor.count = machine->count;
+		machine->anchor.time_ns = machine->now.mono_ns;
+		machine->anchor.host = host;
+	}
+	if (is_claim(&proposal.event)) {
 		proposal.event.id = claim_id(host, proposal.ticket);
 		if (proposal.ticket && !engine_process(machine->engine, proposal.event.id).host)
 			machine_step(machine, &proposal.event);
@@ -292,6 +310,7 @@ struct session *machine_apply(
 	machine->count++;
 	machine->revision = revision;
 	machine->last = hash_of(bytes);
+	machine->history = machine->history * HISTORY_FACTOR + machine->last;
 	machine->checkpoint.work += WORK_BATCH + bytes.len;
 	*batch = (struct batch){0};
 	batch_pack(&pack, batch);

@@ -9,7 +9,8 @@
 
 struct node;
 
-#define MS 1000000ULL /* nanoseconds */
+#define MS 1000000ULL       /* nanoseconds */
+#define AHEAD_NS (100 * MS) /* see machine::anchor */
 
 /* The answer to a proposal. It is kept until its host has given it, since that host's server may crash first. */
 struct outcome {
@@ -62,6 +63,7 @@ struct machine {
 	uint64_t count;   /* of batches so far: the version of the log's key */
 	int64_t revision; /* of the last one in etcd */
 	uint64_t last;    /* its hash */
+	uint64_t history; /* the hash of all batches */
 	struct now now; /* the cluster's time stands for both CLOCK_MONOTONIC and CLOCK_BOOTTIME */
 	uint32_t epoch; /* how often etcd was restored */
 	uint64_t quiet_ns; /* until this time, holders from before a restore may still be working */
@@ -77,6 +79,12 @@ struct machine {
 		uint64_t count, time_ns, work;
 		int64_t revision;
 	} checkpoint; /* the last one; `work` measures the batches since */
+	/* The last batch that began a TTL or a timeout. Its sender may have been behind with the time, so other hosts give up all
+	 * but AHEAD_NS of their lead. Otherwise their next batch would cut that term short. */
+	struct {
+		uint64_t count, time_ns;
+		uint32_t host;
+	} anchor;
 
 	/* The same on all hosts from the cluster's beginning. */
 	char key[CHAIN_KEY];      /* for the checksums of contents */

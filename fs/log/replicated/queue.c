@@ -193,7 +193,8 @@ static void patience_set(struct cluster *cluster, struct ticket *ticket, const s
 		&cluster->tickets.timers, &ticket->timer, deadline_after(cluster->now.boot_ns, ms));
 }
 
-/* The next cluster_run() answers a waiter. A killed process must not hang while etcd is away. */
+/* The next cluster_run() answers a waiter. A killed process must not hang while etcd is away. Other requests
+ * cannot be withdrawn, and a process would repeat them after EINTR. */
 static void interrupt_note(struct cluster *cluster, uint64_t number)
 {
 	struct ticket *ticket = ticket_find(cluster, number);
@@ -201,7 +202,8 @@ static void interrupt_note(struct cluster *cluster, uint64_t number)
 		engine_waits(cluster->machine->engine, claim_id(cluster->own.number, number));
 	const uint64_t due_ns = cluster->now.boot_ns + (waits ? 0 : INTERRUPT_NS);
 
-	if (!ticket || ticket->state >= TICKET_HOLDING || ticket->timer.deadline_ns < due_ns)
+	if (!ticket || ticket->kind != EVENT_ACQUIRE || ticket->state >= TICKET_HOLDING ||
+		ticket->timer.deadline_ns < due_ns)
 		return;
 	ticket->late = ERR_INTERRUPTED;
 	timer_set(&cluster->tickets.timers, &ticket->timer, due_ns);
@@ -222,12 +224,19 @@ static bool takes_room(const struct proposal *proposal)
 	return proposal->data.len > 0 || (proposal->edit == EDIT_TRUNCATE && proposal->offset > 0);
 }
 
+/* Returns true if the previous server may have committed a request that must not happen twice. */
+static bool is_in_doubt(const struct proposal *proposal)
+{
+	const struct event *event = &proposal->event;
+
+	return proposal->resent && event->request && event->kind != EVENT_ACQUIRE &&
+		event->kind != EVENT_UNLOCK;
+}
+
 /* Returns the error for a proposal that this host refuses by itself, or OK. */
 static enum err proposal_check(const struct cluster *cluster, const struct proposal *proposal)
 {
 	const enum event_kind kind = proposal->event.kind;
-	const bool repeatable =
-		kind == EVENT_ACQUIRE || kind == EVENT_UNLOCK || !proposal->event.request;
 
 	if (kind == EVENT_RENEW && ticket_of_hold(cluster, proposal->event.id) &&
 		!cluster_holds(cluster, proposal->event.id))
@@ -238,7 +247,7 @@ static enum err proposal_check(const struct cluster *cluster, const struct propo
 		return ERR_STOPPING;
 	/* The outcomes of a lost session are gone, and its requests must not happen twice. */
 	if (cluster->own.phase == PHASE_ENDED ||
-		(proposal->resent && !repeatable && cluster->own.phase != PHASE_FENCING))
+		(is_in_doubt(proposal) && cluster->own.phase != PHASE_FENCING))
 		return ERR_LOG;
 	return takes_room(proposal) && !proposal->resent && quota_is_tight(cluster) ? ERR_FULL : OK;
 }
@@ -283,5 +292,5 @@ enum err cluster_propose(struct cluster *cluster, const struct proposal *proposa
 		ticket_destroy(cluster, hold);
 	else if (hold && err != ERR_NO_MEMORY && event->kind == EVENT_PRUNE)
 		ticket_lose(cluster, hold);
-	return err;
+	return err != OK && err != ERR_LOST && is_in_doubt(proposal) ? ERR_LOG : err;
 }

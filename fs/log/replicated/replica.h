@@ -158,7 +158,7 @@ struct cluster {
 	} audit;
 
 	struct {
-		uint64_t count, seq, h;
+		uint64_t count, history, seq, h;
 	} chains[CHAINS];
 };
 
@@ -277,6 +277,9 @@ bool follow_knows_rules(struct cluster *cluster, const struct machine *machine);
 void audit_flush(struct cluster *cluster);
 
 /* dispute.c */
+
+/* Returns true if the sender of a batch has applied other batches than this host. One of the two has missed a restore. */
+bool history_differs(const struct cluster *cluster, struct bytes bytes);
 
 /* Keeps this host's chain after a batch, and compares it with that of the batch's sender, which may be NULL. */
 void chains_compare(struct cluster *cluster, struct session *sender, const struct batch *batch);

@@ -93,6 +93,9 @@ static void time_advance(
 
 	if (time_ns > most_ns)
 		time_ns = most_ns;
+	if (batch->report.applied < machine->anchor.count &&
+		time_ns > machine->anchor.time_ns + AHEAD_NS)
+		time_ns = machine->anchor.time_ns + AHEAD_NS;
 	if (time_ns > now->mono_ns)
 		now->mono_ns = now->boot_ns = time_ns;
 	session->wall_lead_ms = batch->report.wall_ms - (int64_t)(time_ns / MS);

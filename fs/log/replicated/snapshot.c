@@ -44,6 +44,14 @@ static void session_pack(struct pack *pack, struct session *session)
 	}
 }
 
+static void recall_pack(struct pack *pack, struct recall *recall)
+{
+	PACK(pack, recall->claim);
+	PACK(pack, recall->uid);
+	PACK(pack, recall->host);
+	PACK(pack, recall->pid);
+}
+
 static void engine_pack(struct pack *pack, struct machine *machine)
 {
 	struct text saved = {0};
@@ -106,6 +114,10 @@ static void machine_pack(struct pack *pack, struct machine *machine)
 	PACK(pack, machine->count);
 	PACK(pack, machine->revision);
 	PACK(pack, machine->last);
+	PACK(pack, machine->history);
+	PACK(pack, machine->anchor.count);
+	PACK(pack, machine->anchor.time_ns);
+	PACK(pack, machine->anchor.host);
 	PACK(pack, machine->chain.head.seq);
 	pack_string(pack, machine->chain.head.h, sizeof(machine->chain.head.h));
 	machine->now.boot_ns = PACK(pack, machine->now.mono_ns);
@@ -123,14 +135,8 @@ static void machine_pack(struct pack *pack, struct machine *machine)
 		i++)
 		session_pack(pack, ARRAY_AT(&machine->sessions, struct session, i));
 	for (size_t i = 0, n = array_pack(pack, &machine->recalls, sizeof(struct recall)); i < n;
-		i++) {
-		struct recall *recall = ARRAY_AT(&machine->recalls, struct recall, i);
-
-		PACK(pack, recall->claim);
-		PACK(pack, recall->uid);
-		PACK(pack, recall->host);
-		PACK(pack, recall->pid);
-	}
+		i++)
+		recall_pack(pack, ARRAY_AT(&machine->recalls, struct recall, i));
 	engine_pack(pack, machine);
 	files_pack(pack, machine);
 }
