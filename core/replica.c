@@ -180,15 +180,12 @@ static int part_restore(void *engine, const struct record *part)
 	switch (part->kind) {
 	case RECORD_ACQUIRE:
 	case PART_WAITER: return hold_or_place_restore(engine, part);
-	case RECORD_FREEZE:
-	case RECORD_CREATE:
-	case RECORD_LINK: return engine_replay(engine, part);
 	case PART_WRITE: return write_restore(engine, part);
 	case PART_DEADLINE: return deadline_restore(engine, part);
 	case PART_KEPT: return kept_restore(engine, part);
 	case PART_DENIAL: return denial_restore(engine, part);
 	case PART_USER: return user_restore(engine, part);
-	default: return ERR_CORRUPT;
+	default: return engine_replay(engine, part); /* a freeze, a file or a link */
 	}
 }
 

@@ -10,6 +10,7 @@
 #include "any_lock.h"
 #include "deed.h"
 #include "life.h"
+#include "lock_deed.h"
 
 #define REPLICAS 3
 #define STEPS 3000
@@ -351,6 +352,19 @@ static void a_thread_is_of_its_host(void)
 	world_destroy(w);
 }
 
+/* Each host numbers its own open files, so the same number on two hosts stands for two owners. */
+static void an_open_file_is_of_its_host(void)
+{
+	const struct opened here = {"u0", OTHER_FILE, 1}, there = {"u1", OTHER_FILE, 1};
+	struct world *w = cluster_create();
+
+	locks(w, here, HOLD_FLOCK, "exclusive");
+	closes_last(w, there, 0);
+	CHECK(got(w, locks(w, there, HOLD_FLOCK, "exclusive,try"), ERR_WOULD_WAIT));
+	CHECK(got(w, locks(w, there, HOLD_FCNTL, "exclusive,try"), ERR_WOULD_WAIT));
+	cluster_destroy(w);
+}
+
 /* Objects that engine_save() never writes. */
 static void what_is_no_state(void)
 {
@@ -386,6 +400,7 @@ int main(int argc, char **argv)
 	static const struct check_case cases[] = {
 		{"a process is of its host", a_process_is_of_its_host},
 		{"a thread is of its host", a_thread_is_of_its_host},
+		{"an open file is of its host", an_open_file_is_of_its_host},
 		{"a crowd comes in", a_crowd_comes_in},
 		{"a host stops", a_host_stops},
 		{"a host cannot write its log", a_host_cannot_write_its_log},

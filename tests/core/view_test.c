@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "story.h"
+#include "lock_deed.h"
 
 #define HOLDER                                                                                     \
 	"{\"owner\":\"alice\",\"uid\":1001,\"host\":\"box\",\"pid\":1001,\"pid_start_ns\":7007,"   \
@@ -183,6 +183,57 @@ static void one_hold(void)
 	world_destroy(w);
 }
 
+static void step_on_host_2(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	struct event own = *event;
+
+	own.who.process.host = 2;
+	engine_step(engine, &own, fx);
+}
+
+static const char *host_name(const void *self, uint32_t host, bool *local)
+{
+	*local = host == *(const uint32_t *)self;
+	return host == 2 ? "two" : "other";
+}
+
+static size_t occurrences(const char *text, const char *part)
+{
+	size_t count = 0;
+
+	for (; (text = strstr(text, part)); text++)
+		count++;
+	return count;
+}
+
+static void hosts(void)
+{
+	struct world *w = world_create();
+
+	w->step = step_on_host_2;
+	creates(w, "run/x", NODE_FILE);
+	locks(w, (struct opened){"alice", NODE_FIRST, 1}, HOLD_FLOCK, "exclusive");
+	locks(w, (struct opened){"bob", NODE_FIRST, 2}, HOLD_FLOCK, "exclusive");
+	freezes(w, "root", "run/x", "1s");
+	for (uint32_t self = 1; self <= 2; self++) {
+		struct view view = world_view(w, w->engine);
+		struct text text = {0};
+		char *json;
+
+		view.host_name = host_name;
+		view.cluster = &self;
+		view_name(&view, "run/x", true, &text);
+		json = string_of(&text);
+		/* the holder twice, the waiter, the freeze and the file's creator */
+		CHECK_EQUAL(occurrences(json, "\"host\":"), 5);
+		CHECK_EQUAL(occurrences(json, "\"host\":\"two\",\"host_id\":2,"), 5);
+		CHECK_EQUAL(occurrences(json, self == 2 ? "\"local\":true" : "\"local\":false"), 5);
+		CHECK_EQUAL(occurrences(json, self == 2 ? "\"alive\"" : "\"unknown\""), 3);
+		free(json);
+	}
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -192,6 +243,7 @@ int main(void)
 		{"owners and times for ls", owners},
 		{"totals and metrics", numbers},
 		{"what a descriptor reads", one_hold},
+		{"a cluster names hosts, and checks only local processes", hosts},
 	};
 
 	return CHECK_RUN(cases);
