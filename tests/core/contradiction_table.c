@@ -295,6 +295,36 @@ static void a_damaged_checkpoint_harms_nobody(void)
 	world_destroy(w);
 }
 
+/* Objects that engine_save() never writes. */
+static void what_is_no_state(void)
+{
+#define STATE(parts) "{\"event\":\"checkpoint\",\"next_token\":9,\"token_limit\":9," parts "}"
+#define WAITER "\"waiters\":[{\"name\":\"a\",\"id\":1}]"
+	static const char *const good[] = {
+		STATE(WAITER), STATE(WAITER ",\"kept\":[{\"id\":1,\"keeps\":2}]")};
+	static const char *const bad[] = {"", "{}", "{\"event\":\"start\"}", STATE(WAITER) " ",
+		STATE("\"waiters\":[{\"name\":\"/\",\"id\":1}]"),
+		STATE("\"waiters\":[{\"name\":\"a\",\"id\":1},{\"name\":\"b\",\"id\":1}]"),
+		STATE("\"waiters\":[{\"name\":\"a\",\"id\":1},{\"name\":\"a\",\"slots\":2,\"id\":2}"
+		      "]"),
+		STATE("\"holds\":[{\"name\":\"a\",\"id\":1}]"),
+		STATE("\"holds\":[{\"name\":\"a\",\"id\":1,\"event\":\"start\"}]"),
+		STATE("\"deadlines\":[{\"id\":1,\"until_ns\":1}]"),
+		STATE(WAITER ",\"deadlines\":[{\"id\":1}]"), STATE("\"kept\":[{\"id\":1}]"),
+		STATE("\"denials\":[{\"name\":\"a\"}]"),
+		STATE("\"writes\":[{\"node\":16,\"until_ns\":1}]")};
+
+	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
+		struct engine *engine = engine_load(good[i], strlen(good[i]));
+
+		CHECK(engine && engine_waits(engine, 1));
+		engine_destroy(engine);
+	}
+	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
+		if (engine_load(bad[i], strlen(bad[i])))
+			check_fail(__FILE__, __LINE__, "this is read: %s", bad[i]);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -302,6 +332,7 @@ int main(void)
 		{"so are those that are no language", the_language_is_checked},
 		{"the rest is believed, and time goes on", the_rest_is_believed},
 		{"a damaged checkpoint harms nobody", a_damaged_checkpoint_harms_nobody},
+		{"what is no state is not read", what_is_no_state},
 	};
 
 	return CHECK_RUN(cases);
