@@ -274,6 +274,7 @@ foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'bind', 'bind-surviv
 endforeach
 # cluster: hosts on real members of etcd
 foreach name, build : {
+    'cluster-tls': 'checked',
     }
   test(name, bash, args: files('tests/mount' / name + '.sh'), suite: ['mount', build], timeout: 240,
     depends: [loktfs_exe, lokt_exe, lokt_try, lokt_dying, lokt_twin], env: ['LOKT_BUILD=' + meson.current_build_dir()])

@@ -23,8 +23,8 @@ static const struct {
 	{"user name is empty", ETCD_REFUSED,
 		"it requires a user; mount with user= and password_file="},
 	{"permission denied", ETCD_REFUSED,
-		"permission denied; run `etcdctl role grant-permission ROLE --prefix readwrite "
-		"lokt/` for a role of this user"},
+		"permission denied; mount with a user= whose role may read and write the prefix "
+		"lokt/"},
 	{"request is too large", ETCD_REFUSED,
 		"the request is too large; restore the default of etcd's --max-request-bytes"},
 };

@@ -37,9 +37,13 @@ void view_fail(struct member *member, const struct call *call, const struct fail
 	struct client *client = member->client;
 	const uint64_t soon_ns = client->now_ns + TROUBLE_NS;
 
+	/* Without a leader there is no new token, and so perhaps no new status. */
+	if (strstr(call->rpc.error, "no leader"))
+		member->view.status.leader = 0;
 	if (call->purpose == FOR_VIEW) {
 		member->view.failure = *failure;
-		member->view.due_ns = client->now_ns + REFRESH_NS;
+		member->view.due_ns =
+			failure->result == ETCD_REFUSED ? client->now_ns + REFRESH_NS : soon_ns;
 		return;
 	}
 	if (failure->result == ETCD_REFUSED)
