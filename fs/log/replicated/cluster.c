@@ -8,7 +8,7 @@
 #define REPEAT_NS (100 * MS) /* an unanswered call goes to the next member after this */
 #define EAGER 20             /* tries, after which it is repeated less often */
 #define BYTE_NS 400          /* more for each byte */
-#define JUMP_NS (100 * MS)   /* the two clocks may differ by this between two readings */
+#define JUMP_NS (5 * MS)     /* the two clocks may differ by this between two readings */
 
 /* If CLOCK_BOOTTIME has advanced more than the wall clock, one of them has jumped. Only this host's own deadline believes
  * the longer time. Leases and the sessions of others must not end early. */

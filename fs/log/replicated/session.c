@@ -79,15 +79,24 @@ static void greeting_begin(struct cluster *cluster)
 		: cluster->now.boot_ns + cluster->config.card.ttl_ms * MS / GREETING;
 }
 
+/* A host is never behind the log's time. It also goes back to it if the log has clamped the time of its batch. */
+static void lead_update(struct cluster *cluster, const struct session *own)
+{
+	const struct machine *machine = cluster->machine;
+	const int64_t lead_ns = (int64_t)(machine->now.mono_ns - cluster->now.boot_ns);
+
+	if (cluster->own.phase == PHASE_JOINING || cluster->membership->lead_ns < lead_ns ||
+		(own && own->last == machine->count && own->report.time_ns > machine->now.mono_ns))
+		cluster->membership->lead_ns = lead_ns;
+}
+
 void own_update(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;
 	const struct session *session = own_session(cluster);
-	const int64_t lead_ns = (int64_t)(cluster->machine->now.mono_ns - cluster->now.boot_ns);
 	const bool joining = cluster->own.phase == PHASE_JOINING;
 
-	if (joining || membership->lead_ns < lead_ns)
-		membership->lead_ns = lead_ns;
+	lead_update(cluster, session);
 	if (!session && !joining)
 		own_lose(cluster,
 			cluster->leaving
