@@ -336,6 +336,31 @@ lokt_sim = executable('lokt-sim',
 if sim_plain
   test('sim', lokt_sim, args: ['--seeds', '1-560'], suite: 'proof', timeout: 600)
 endif
+# cluster: three hosts and their etcd in memory
+cluster_sim = []
+foreach name : ['acts', 'damage', 'heap', 'host', 'judge', 'judge_log', 'judge_rest', 'main', 'net', 'ops', 'process',
+    'schedule', 'session_stories', 'state_stories', 'store', 'story', 'world']
+  cluster_sim += files('tests/cluster' / name + '.c')
+endforeach
+cluster_heap = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'
+lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: replicated_lib, link_args: cluster_heap,
+  dependencies: core, override_options: 'b_lto=false')
+foreach name, args : {'rules': '1-18', 'seeds': '1-16', 'damage': '1-8'}
+  test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: ['cluster-sim', 'both'], timeout: 240)
+endforeach
+if sim_plain
+  cluster_plant = find_program('tests/cluster/plant.py')
+  cluster_planted = []
+  foreach source : replicated_sources + files('core/claim.c', 'core/hold.c', 'core/replica.c')
+    cluster_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
+      command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: 'tests/cluster/plant.py')
+  endforeach
+  lokt_cluster_planted = executable('lokt-cluster-planted', cluster_planted,
+    objects: lokt_cluster_sim.extract_objects(cluster_sim), link_args: cluster_heap, dependencies: core,
+    include_directories: include_directories('fs/log/replicated', 'core'), override_options: ['b_lto=false', 'optimization=0'])
+  test('cluster-sim-planted', cluster_plant, args: ['check', lokt_cluster_planted], suite: 'proof', timeout: 240)
+  test('cluster-sim', lokt_cluster_sim, args: ['--seeds', '1-2000'], suite: 'proof', timeout: 600)
+endif
 # install: what is installed, and the package
 foreach name : ['completion', 'fstab', 'install', 'manual', 'notify', 'package', 'unit']
   test(name, find_program('bash'), args: files('tests/mount' / name + '.sh'),

@@ -73,7 +73,7 @@ check_includes() {
 				[[ $name = core/@(duration|spec|path|chain|err).h ]] && continue
 				;;
 			tests:*)
-				[[ $file = tests/@(fuzz|sim)/* && $name = fs/* ]] && continue # the daemon, without a kernel
+				[[ $file = tests/@(cluster|fuzz|sim)/* && $name = fs/* ]] && continue # the daemon, without a kernel
 				[[ $name = core/* ]] || own "$tree" "$file" "$name" tests && continue
 				;;
 			esac

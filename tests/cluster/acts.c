@@ -1,0 +1,209 @@
+/* What processes do. See process.h. */
+#include <stdio.h>
+
+#include "core/node.h"
+#include "process.h"
+
+#define ANY(array) (array)[dice(COUNT(array))]
+
+uint64_t acts_end, acts_pause;
+
+static const char *const files[] = {"f", "g", "h"};
+
+void act_interrupt(struct process *process)
+{
+	tell("#%u is interrupted", TICKET(process->last));
+	process->last->interrupted = true;
+	host_wake(process->host);
+}
+
+void act_release(struct process *process)
+{
+	const struct request *hold = process->hold;
+	struct event *event;
+
+	if (KIND(hold) == EVENT_LEASE_TAKE) {
+		ask(process, EVENT_LEASE_REMOVE, hold->spec.names)->proposal.event.who.privileged =
+			false;
+	} else if (ON_FILE(hold)) {
+		event = &ask(process, EVENT_UNLOCK, NULL)->proposal.event;
+		event->hold = hold->proposal.event.hold;
+		event->locker = hold->proposal.event.locker;
+		event->unlock = one_in(2) ? UNLOCK_CALL : UNLOCK_RELEASE;
+		if (event->unlock == UNLOCK_RELEASE)
+			event->request = NULL;
+	} else {
+		event = &ask(process, EVENT_CLOSE, NULL)->proposal.event;
+		event->id = hold->answer.id;
+		event->request = NULL;
+	}
+	process->hold = NULL;
+}
+
+struct request *act_renew(struct process *process)
+{
+	struct request *hold = process->hold;
+
+	hold->due = NEVER;
+	if (KIND(hold) == EVENT_LEASE_TAKE)
+		return ask(process, EVENT_LEASE_RENEW, hold->spec.names);
+	if (!strchr(hold->spec.names, '+') && one_in(3))
+		return ask(process, EVENT_RENEW_NAME, hold->spec.names);
+	ask(process, EVENT_RENEW, NULL)->proposal.event.id = hold->answer.id;
+	return process->last;
+}
+
+struct request *act_break(struct process *process, struct request *hold)
+{
+	struct request *request = ask(process, EVENT_BREAK, NULL);
+
+	request->proposal.event.name = hold->spec.names;
+	request->proposal.event.token = hold->answer.token;
+	hold->broken = true;
+	return request;
+}
+
+struct request *act_change(struct process *process, enum record_kind kind, const char *name)
+{
+	struct request *request = ask(process, EVENT_CHANGE, name);
+
+	request->proposal.event.record = kind;
+	request->change = (struct change){.mode = 0666, .at.folder = NODE_FILES};
+	strcpy(request->change.at.name, name);
+	if (kind == RECORD_RENAME) {
+		request->change.to.folder = NODE_FILES;
+		strcpy(request->change.to.name, strcmp(name, "h") == 0 ? "g" : "h");
+	}
+	return request;
+}
+
+struct request *act_flock(struct process *process, uint64_t file)
+{
+	static const char *const specs[] = {"f", "f", "f@try", "f@shared"};
+	struct request *request = ask(process, EVENT_ACQUIRE, ANY(specs));
+
+	strcpy(request->spec.names, "files/f");
+	request->proposal.event.hold = one_in(2) ? HOLD_FLOCK : HOLD_FCNTL;
+	request->proposal.event.locker = (struct locker){file, TICKET(request), TICKET(request)};
+	request->proposal.event.relatives = 0;
+	return request;
+}
+
+struct request *act_append(struct process *process, uint64_t file)
+{
+	struct request *request = ask(process, EVENT_WRITE, NULL);
+	struct proposal *proposal = &request->proposal;
+
+	request->change.node = file;
+	proposal->edit = EDIT_APPEND;
+	proposal->data = (struct bytes){(const char *)&proposal->ticket, sizeof(proposal->ticket)};
+	if (process->hold) {
+		proposal->event.locker = process->hold->proposal.event.locker;
+		proposal->relies = process->hold->session;
+	}
+	return request;
+}
+
+static void lock_any(struct process *process)
+{
+	static const char *const names[] = {
+		"a@", "a@", "b@", "a@shared,", "b@shared,", "a+b@", "b+c@", "s@slots=2,"};
+	static const char *const options[] = {"frozen=wait", "frozen=wait", "try", "timeout=300ms",
+		"timeout=4s", "ttl=200ms", "ttl=2s"};
+	const char *name = ANY(names);
+	char spec[SPEC_MAX];
+
+	snprintf(spec, sizeof(spec), "%s%s", name, ANY(options));
+	ask(process, EVENT_ACQUIRE, spec);
+}
+
+static void break_any(struct process *process)
+{
+	processes_each(other) if (other->hold && one_in(3))
+	{
+		act_break(process, other->hold);
+		return;
+	}
+}
+
+/* The file "f" stays. Names in run/ are left for a reboot to remove. */
+static void file_any(struct process *process)
+{
+	const struct cluster *cluster = process->host->busy ? NULL : process->host->cluster;
+	const char *name = one_in(2) ? "f" : ANY(files);
+	const struct entry *entry =
+		cluster ? entry_find(node_find(cluster_engine(cluster), NODE_FILES), name) : NULL;
+
+	if (one_in(20))
+		act_change(process, RECORD_CREATE, name)->change.at.folder = NODE_RUN;
+	else if (!entry)
+		act_change(process, RECORD_CREATE, name);
+	else if (one_in(4))
+		act_append(process, entry->node->number);
+	else if (*name == 'f')
+		act_flock(process, entry->node->number);
+	else
+		act_change(process, one_in(2) ? RECORD_RENAME : RECORD_REMOVE, name);
+}
+
+/* A lease belongs to a user. Each has a new one, so that a late removal cannot mean the next lease. */
+static void lease_any(struct process *process)
+{
+	static const char *const specs[] = {"l@ttl=1s", "l@ttl=3s", "c@ttl=2s"};
+
+	process->who.uid += 10000;
+	ask(process, EVENT_LEASE_TAKE, ANY(specs));
+}
+
+static void idle_act(struct process *process)
+{
+	const uint64_t choice = dice(40);
+
+	if (choice < 18)
+		lock_any(process);
+	else if (choice < 30)
+		file_any(process);
+	else if (choice < 35)
+		lease_any(process);
+	else if (choice < 37)
+		break_any(process);
+	else if (choice < 38)
+		ask(process, EVENT_FREEZE, one_in(2) ? "b@ttl=100ms" : "c@ttl=1s");
+	else
+		ask(process, choice < 39 ? EVENT_UNFREEZE : EVENT_TICK, "c");
+}
+
+static void holder_act(struct process *process)
+{
+	if (one_in(2))
+		act_release(process);
+	else if (ON_FILE(process->hold))
+		act_append(process, process->hold->proposal.event.locker.file);
+	else
+		act_renew(process);
+}
+
+void act_on(void *what)
+{
+	struct process *process = what;
+	const struct request *last = process->last;
+
+	if (world.now >= acts_end)
+		return;
+	if (process->hold && one_in(20)) {
+		later(some_time(8 * SECOND), act_on, process);
+		return;
+	}
+	if (last && !last->done) {
+		if (one_in(30))
+			act_interrupt(process);
+	} else if (process->hold) {
+		holder_act(process);
+	} else if (last && last->answer.err == ERR_INTERRUPTED && KIND(last) == EVENT_ACQUIRE &&
+		!ON_FILE(last) && one_in(2)) {
+		ask(process, EVENT_ACQUIRE, NULL)->spec = last->spec;
+	} else {
+		idle_act(process);
+	}
+	later(some_time(acts_pause), act_on, process);
+}

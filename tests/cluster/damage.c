@@ -1,0 +1,125 @@
+/* Feeds a schedule's batches to machines again, some of them damaged, and loads damaged checkpoints. No input may crash a
+ * machine. Whatever the batches were, a machine from a checkpoint must continue like the one that wrote it. */
+#include <stdlib.h>
+
+#include "fs/log/replicated/machine.h"
+#include "store.h"
+
+#define ROUNDS 4
+#define SPAN 30 /* batches between two checkpoints */
+
+static void line_drop(void *context, struct bytes line, const struct chain_head *head)
+{
+	(void)context, (void)head;
+	tell("  %.*s", (int)line.len - 1, line.data);
+}
+
+static void outcome_drop(
+	void *context, const struct session *session, const struct outcome *outcome)
+{
+	(void)context, (void)session, (void)outcome;
+}
+
+static struct machine *machine_new(void)
+{
+	struct machine *machine = machine_create();
+
+	machine->listener = (struct machine_listener){line_drop, outcome_drop};
+	return machine;
+}
+
+/* Returns a copy with some wrong bytes. It has no room to spare, so that the sanitizer sees a read past its end. */
+static struct bytes damaged(const char *data, size_t len, uint64_t wounds)
+{
+	const size_t kept = wounds && one_in(10) ? dice(len) : len;
+	char *copy = memcpy(malloc(kept), data, kept);
+
+	while (kept && wounds--) {
+		const size_t at = dice(kept);
+
+		switch (dice(5)) {
+		case 0: copy[at] = (char)dice(256); break;
+		case 1: copy[at] = (char)dice(20); break;
+		case 2: copy[at] ^= (char)(1 << dice(8)); break;
+		case 3: copy[at] = (char)('0' + dice(10)); break;
+		default: memset(copy + at, 0xff, dice(10) % (kept - at)); break;
+		}
+	}
+	return (struct bytes){copy, kept};
+}
+
+/* Returns a machine from the checkpoint of another, or NULL if that is refused. */
+static struct machine *machine_copy(const struct text *saved, uint64_t wounds)
+{
+	const struct bytes bytes = damaged(saved->data, saved->len, wounds);
+	struct machine *machine = machine_new();
+
+	if (!machine_load(machine, bytes)) {
+		machine_destroy(machine);
+		machine = NULL;
+	}
+	free((void *)bytes.data);
+	return machine;
+}
+
+/* The first machine has seen all batches. The second is from its last checkpoint, and the others from damaged copies. */
+static struct machine *machines[8];
+
+static void machines_renew(void)
+{
+	struct text saved = {0}, twin = {0};
+
+	machine_save(machines[0], &saved);
+	machine_save(machines[1], &twin);
+	for (size_t at = 0; at < saved.len; at++) {
+		const int shown = at < 200 ? (int)at : 200;
+
+		must(at < twin.len && saved.data[at] == twin.data[at],
+			"a machine from a checkpoint differs at byte %zu, after %.*s", at, shown,
+			saved.data + at - shown);
+	}
+	for (size_t i = 1; i < COUNT(machines); i++) {
+		machine_destroy(machines[i]);
+		machines[i] = machine_copy(&saved, i / 2);
+	}
+	must(machines[1], "a checkpoint cannot be loaded");
+	text_finish(&saved);
+	text_finish(&twin);
+}
+
+static void round_run(void)
+{
+	machines[0] = machine_new();
+	machines[1] = machine_new();
+	for (const struct put *put = NULL;
+		(put = store_change(LOG_KEY, put ? put->revision + 1 : 1));) {
+		const struct bytes bytes =
+			damaged(put->value, put->len, put->version > SPAN ? dice(3) : 0);
+		struct batch batch;
+
+		for (size_t i = 0; i < COUNT(machines); i++)
+			if (machines[i] && !machines[i]->starved)
+				machine_apply(machines[i], bytes, put->revision, &batch);
+		free((void *)bytes.data);
+		if (machines[0]->starved) /* the limits were lost, and a file is huge */
+			break;
+		if (put->version % SPAN == 0)
+			machines_renew();
+	}
+	for (size_t i = 0; i < COUNT(machines); i++) {
+		machine_destroy(machines[i]);
+		machines[i] = NULL;
+	}
+}
+
+void damage_run(uint64_t seed)
+{
+	static struct heap heap;
+
+	schedule_run(seed);
+	list_init(&heap.blocks);
+	world.heap = &heap;
+	for (int i = 0; i < ROUNDS; i++)
+		round_run();
+	must(list_empty(&heap.blocks), "a machine has leaked memory");
+}

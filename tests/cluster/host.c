@@ -1,0 +1,207 @@
+/* See host.h. */
+#include "host.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "judge.h"
+#include "net.h"
+
+#define TURN_NS 20000 /* until a server that is woken runs */
+
+struct host hosts[HOSTS];
+
+struct letter {
+	struct list line;
+	struct etcd_reply reply;
+};
+
+static void host_turn(void *what);
+
+uint64_t host_clock(const struct host *host)
+{
+	return host->boot_lead + world.now * (uint64_t)(1000 + host->drift) / 1000;
+}
+
+static void turn_at(struct host *host, uint64_t when)
+{
+	if (when < host->away)
+		when = host->away;
+	if (when >= host->due)
+		return;
+	host->due = when;
+	later(when - world.now, host_turn, host);
+}
+
+void host_wake(struct host *host)
+{
+	turn_at(host, world.now + TURN_NS);
+}
+
+void hosts_create(uint32_t ttl_ms)
+{
+	hosts_each(host)
+	{
+		host->config = (struct cluster_config){"sim", {.id = dice(NEVER), .ttl_ms = ttl_ms},
+			MEMBERS, store.quota, .checkpoint_work = 100000, .part_size = 1000};
+		sprintf(NAME(host), "h%d", (int)(host - hosts));
+		settings_init(&host->config.settings);
+		host->config.settings.max_file = 1 << 20;
+		host->boot_lead = SECOND + dice(1000 * SECOND);
+		host->wall_lead_ms = 1800000000000 + (int64_t)dice(50);
+		host->due = NEVER;
+		list_init(&host->heap.blocks);
+		list_init(&host->requests);
+		list_init(&host->replies);
+		host_wake(host);
+	}
+}
+
+void host_receive(struct host *host, const struct etcd_reply *reply)
+{
+	struct letter *letter = malloc(sizeof(*letter));
+
+	*letter = (struct letter){.reply = *reply};
+	list_add_before(&host->replies, &letter->line);
+	host_wake(host);
+}
+
+static struct letter letter_take(struct host *host)
+{
+	struct letter *first = container_of(host->replies.next, struct letter, line), copy = *first;
+
+	list_remove(&first->line);
+	free(first);
+	return copy;
+}
+
+static void server_end(struct host *host)
+{
+	cluster_destroy(host->cluster);
+	must(list_empty(&host->heap.blocks), "the server of %s has leaked memory", NAME(host));
+	host->cluster = NULL;
+	host->servers++;
+	world.tally->crashes++;
+	net_unwatch(host, true);
+	while (!list_empty(&host->replies))
+		letter_take(host);
+	requests_each(request, host)
+	{
+		request->proposal.resent |= request->read;
+		request->read = false;
+	}
+}
+
+void host_strike(struct host *host, enum blow blow, uint64_t time)
+{
+	static const char *const words[] = {
+		"pauses", "loses its server", "loses its mount", "reboots"};
+
+	if (host->busy)
+		return;
+	tell("%s %s, for %llu ms", NAME(host), words[blow], time / MS);
+	if (blow >= BLOW_SERVER)
+		server_end(host);
+	if (blow >= BLOW_MOUNT) {
+		processes_kill(host);
+		host->membership = (struct membership){.lasting = host->saved};
+		host->leaves = host->witness = false;
+	}
+	if (blow == BLOW_MACHINE) {
+		host->config.card.boot++;
+		host->config.logged = host->synced;
+		host->boot_lead -= host_clock(host) - SECOND;
+	}
+	host->away = world.now + time;
+	host->due = NEVER;
+	host_wake(host);
+}
+
+/* Passes on what the kernel has queued. A pause inside may add requests, but only this server removes any. */
+static void requests_read(struct host *host)
+{
+	requests_each(request, host)
+	{
+		if (!request->read)
+			request_propose(request);
+		if (request->interrupted && !request->done)
+			request_withdraw(request);
+	}
+}
+
+/* Returns false if there is no memory. */
+static bool server_start(struct host *host)
+{
+	const struct cluster_ops ops = host_ops(host);
+	struct cluster *cluster;
+
+	for (size_t i = 0; i < COUNT(host->config.random); i++)
+		host->config.random[i] = dice(NEVER);
+	SERVER(host, cluster = cluster_create(&host->config, &ops, &host->membership));
+	if (!cluster || !holds_adopt(host, cluster)) {
+		cluster_destroy(cluster);
+		return false;
+	}
+	host->cluster = cluster;
+	processes_each(process) if (process->host == host && process->hold)
+		hold_poll(process->hold);
+	requests_read(host);
+	SERVER(host, cluster_resume(cluster));
+	return true;
+}
+
+static void server_run(struct host *host)
+{
+	uint64_t wake_ns;
+
+	requests_read(host);
+	while (!list_empty(&host->replies)) {
+		const struct letter letter = letter_take(host);
+
+		SERVER(host, cluster_receive(host->cluster, &letter.reply));
+	}
+	if (host->leaves)
+		SERVER(host, cluster_leave(host->cluster));
+	SERVER(host, wake_ns = cluster_run(host->cluster));
+	judge_sleep(host, wake_ns);
+	if (wake_ns <= host_clock(host))
+		host_wake(host);
+	else if (wake_ns != NEVER)
+		turn_at(host,
+			world.now + TURN_NS +
+				(wake_ns - host_clock(host)) * 1000 /
+					(uint64_t)(1000 + host->drift));
+}
+
+static void host_turn(void *what)
+{
+	struct host *host = what;
+	const uint64_t began = world.now;
+
+	if (host->due != world.now)
+		return;
+	host->due = NEVER;
+	if (host->busy)
+		return;
+	host->busy = true;
+	host->dozed = false;
+	if (setjmp(host->crash))
+		return;
+	if (host->cluster || server_start(host))
+		server_run(host);
+	host->busy = false;
+	if (!host->cluster || world.now != began)
+		host_wake(host);
+	if (host->leaves && host_is(host, CLUSTER_ENDED))
+		host_strike(host, BLOW_MOUNT, some_time(3 * SECOND));
+}
+
+bool host_is(const struct host *host, enum cluster_state state)
+{
+	return host->cluster && cluster_state(host->cluster) == state;
+}
+
+bool host_said(const struct host *host, const char *words)
+{
+	return host->said.len && memmem(host->said.data, host->said.len, words, strlen(words));
+}

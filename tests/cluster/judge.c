@@ -1,0 +1,163 @@
+/* What processes see. See judge.h. */
+#include "judge.h"
+
+#define TERM_SLACK_MS (100 * HOSTS) /* a lease or a freeze may end so much early */
+#define BREAK_NS SECOND             /* a committed break may wait so long for the holder's host */
+#define EPOCH_TOKENS                                                                               \
+	1000000000000ULL /* tokens jump to a multiple of this when a restore is reported */
+
+/* Returns the true time in which the fastest clock advances by `ms`. */
+static uint64_t fastest(uint64_t ms)
+{
+	return ms * MS * 1000 / (1000 + DRIFT);
+}
+
+uint64_t term_of(uint64_t ttl_ms)
+{
+	return ttl_ms > TERM_SLACK_MS ? fastest(ttl_ms - TERM_SLACK_MS) : 0;
+}
+
+/* Names are single letters. */
+bool requests_meet(const struct request *a, const struct request *b)
+{
+	if (ON_FILE(a) || ON_FILE(b))
+		return a->proposal.event.locker.file == b->proposal.event.locker.file;
+	for (const char *name = a->spec.names; *name; name++)
+		if (*name != '+' && strchr(b->spec.names, *name))
+			return true;
+	return false;
+}
+
+static bool session_lasts(const struct request *hold)
+{
+	const struct host *host = hold->process->host;
+
+	return hold->session == host->membership.ordinal &&
+		host_clock(host) < host->membership.deadline_ns;
+}
+
+/* Returns true if a process that asked now would hear that it still has its hold. */
+static bool is_relied_on(const struct request *hold)
+{
+	const struct cluster *cluster = hold->process->host->cluster;
+
+	if (KIND(hold) == EVENT_LEASE_TAKE) /* a restore takes leases back to the backup */
+		return !hold->broken && !store.restores &&
+			world.now < hold->renewed + term_of(hold->spec.ttl_ms);
+	if (ON_FILE(hold))
+		return !hold->broken && session_lasts(hold);
+	return (!hold->lost && session_lasts(hold)) ||
+		(cluster && cluster_holds(cluster, hold->answer.id));
+}
+
+/* Returns true for a grant that etcd committed after a restore, and before any host reported that. */
+static bool is_blind(const struct request *hold)
+{
+	return hold->fates[1].ok && hold->fates[1].value == hold->answer.token &&
+		hold->answer.token < EPOCH_TOKENS &&
+		!(hold->fates[0].ok && hold->fates[0].value == hold->answer.token);
+}
+
+/* Returns true if a hold was granted by batches that the restore took away, and the other by a host that could not know. */
+static bool is_excused(const struct request *hold, const struct request *blind)
+{
+	return is_blind(blind) && hold->fates[0].ok &&
+		!(hold->fates[1].ok && hold->fates[1].value == hold->answer.token);
+}
+
+void judge_deadline(const struct answer *answer)
+{
+	const struct request *request = answer->request;
+	const struct host *host = request->process->host;
+
+	must(KIND(request) != EVENT_ACQUIRE || answer->err != OK || host->dozed ||
+			host_clock(host) < host->membership.deadline_ns,
+		"%s grants #%u after its deadline", NAME(host), TICKET(request));
+}
+
+void judge_grant(const struct request *hold)
+{
+	unsigned holders = 1;
+
+	world.tally->grants++;
+	must(!is_blind(hold) || !hold->process->host->witness,
+		"#%u gets an old token from a host that can tell the restore", TICKET(hold));
+	if (!is_relied_on(hold))
+		return;
+	processes_each(process)
+	{
+		const struct request *other = process->hold;
+
+		if (!other || other == hold ||
+			(hold->spec.mode == MODE_SHARED && other->spec.mode == MODE_SHARED) ||
+			!requests_meet(hold, other) || !is_relied_on(other))
+			continue;
+		if (is_excused(hold, other) || is_excused(other, hold))
+			world.tally->excused++;
+		else
+			must(++holders <= hold->spec.slots, "#%u gets %s while #%u holds it",
+				TICKET(hold), hold->spec.names, TICKET(other));
+	}
+}
+
+void judge_loss(const struct request *hold)
+{
+	const uint64_t ttl_ms = hold->spec.ttl_ms;
+
+	must(hold->broken || hold->process->hold != hold || !session_lasts(hold) ||
+			store.restores || hold->process->host->leapt ||
+			(ttl_ms != TIME_NONE &&
+				world.now >= hold->renewed +
+						(hold->process->host->servers ? term_of(ttl_ms)
+									      : fastest(ttl_ms))),
+		"#%u is lost without a reason", TICKET(hold));
+}
+
+void judge_answer(const struct request *request)
+{
+	const struct answer *answer = &request->answer;
+	const struct fate *fates = request->fates;
+	const bool numbered = KIND(request) == EVENT_ACQUIRE || KIND(request) == EVENT_CHANGE;
+	bool logged = KIND(request) == EVENT_TICK || KIND(request) == EVENT_UNLOCK;
+
+	for (int i = 0; i < 2; i++)
+		logged |= fates[i].ok && (!numbered || fates[i].value == answer->token);
+	must(answer->err != OK || logged || request->process->host->faulty,
+		"#%u succeeds, but not in the log", TICKET(request));
+	must(answer->err != ERR_INTERRUPTED || request->interrupted, "#%u had no signal",
+		TICKET(request));
+	must(answer->err != ERR_INVALID, "#%u is called invalid", TICKET(request));
+	if (KIND(request) != EVENT_ACQUIRE || request->process->host->leaves)
+		return;
+	must(answer->err != ERR_STOPPING &&
+			(answer->err != ERR_LOG || request->spec.timeout_ms == 0 ||
+				host_is(request->process->host, CLUSTER_ENDED)),
+		"the waiter #%u is sent away", TICKET(request));
+	must(answer->err != ERR_TIMEOUT || request->spec.timeout_ms != TIME_NONE,
+		"#%u had no timeout", TICKET(request));
+}
+
+void judge_sleep(struct host *host, uint64_t wake_ns)
+{
+	const uint64_t now_ns = host_clock(host);
+
+	if (wake_ns <= now_ns)
+		return;
+	must(wake_ns != NEVER || host_is(host, CLUSTER_ENDED), "%s sleeps for ever", NAME(host));
+	must(!host->membership.deadline_ns || wake_ns <= host->membership.deadline_ns,
+		"%s sleeps past its deadline", NAME(host));
+	requests_each(request, host) must(!request->read || wake_ns <= request->due ||
+			(KIND(request) == EVENT_BREAK && wake_ns <= now_ns + BREAK_NS),
+		"the answer to #%u is late", TICKET(request));
+	processes_each(process)
+	{
+		const struct request *hold = process->hold;
+
+		if (process->host != host || !hold || KIND(hold) != EVENT_ACQUIRE || ON_FILE(hold))
+			continue;
+		must(hold->lost != cluster_holds(host->cluster, hold->answer.id), "#%u %s",
+			TICKET(hold),
+			hold->lost ? "was lost, and is back" : "is lost without a notice");
+		must(hold->lost || wake_ns <= hold->due, "#%u outlives its TTL", TICKET(hold));
+	}
+}

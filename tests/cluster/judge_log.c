@@ -1,0 +1,226 @@
+/* What etcd has. The observer turns batches into lines and outcomes, and the judge checks those. See judge.h. */
+#include "fs/log/replicated/machine.h"
+#include "judge.h"
+
+struct machine *observer;
+
+static struct text chains[2]; /* of struct chain_head, by line: before and after a restore */
+static struct ledger {
+	uint64_t order, token;
+	uint64_t frozen[128]; /* by name: the true time until which it must stay so */
+} ledger;
+static bool replays;
+
+static struct fate *fate_of(struct request *request)
+{
+	return &request->fates[store.restores];
+}
+
+static void line_take(void *context, struct bytes line, const struct chain_head *head)
+{
+	static const char unfreeze[] = "\"unfreeze\",\"name\":\"";
+	const char *end = memmem(line.data, line.len, ",\"prev\"", 7);
+	const char *name = memmem(line.data, line.len, unfreeze, strlen(unfreeze));
+
+	(void)context;
+	if (name)
+		ledger.frozen[(int)name[strlen(unfreeze)]] = 0;
+	if (!replays)
+		tell("  %.*s}", (int)(end - line.data), line.data);
+	ARRAY_ADD(&chains[store.restores], *head);
+}
+
+/* First committed, first served. A thread that was interrupted may come back to its earlier place. */
+static void turn_check(struct request *granted)
+{
+	processes_each(process)
+	{
+		struct request *other = process->last;
+
+		if (!other || other->done || KIND(other) != EVENT_ACQUIRE ||
+			!requests_meet(granted, other))
+			continue;
+		const struct fate *fate = fate_of(other);
+
+		must(!fate->order || fate->decided || fate->order >= fate_of(granted)->place ||
+				!session_find(observer, fate->session),
+			"#%u overtakes #%u", TICKET(granted), TICKET(other));
+	}
+}
+
+static void grant_check(struct request *request, uint64_t token)
+{
+	must(token > ledger.token, "the token of #%u is not new", TICKET(request));
+	ledger.token = token;
+	if (replays)
+		return;
+	turn_check(request);
+	for (const char *name = request->spec.names; *name && !ON_FILE(request); name++)
+		must(world.now >= ledger.frozen[(int)*name], "#%u gets a frozen name",
+			TICKET(request));
+}
+
+static void outcome_take(
+	void *context, const struct session *session, const struct outcome *outcome)
+{
+	struct request *request = request_find(outcome->ticket);
+	struct fate *fate = fate_of(request);
+
+	(void)context;
+	if (!replays)
+		tell("  #%u in session %u: error %d", TICKET(request), session->number,
+			outcome->err);
+	must(fate->order && !fate->decided, "#%u is decided twice, or without a session",
+		TICKET(request));
+	must(outcome->err != ERR_TIMEOUT || store.restores || request->done ||
+			request->proposal.resent || fate->place != fate->order ||
+			world.now >= request->asked + term_of(request->spec.timeout_ms),
+		"#%u times out early", TICKET(request));
+	fate->decided = true;
+	if (outcome->err == ERR_INTERRUPTED)
+		request->process->place_until = observer->now.mono_ns + GRACE_MS * MS;
+	if (outcome->err != OK)
+		return;
+	fate->ok = true;
+	fate->value = outcome->value;
+	if (KIND(request) == EVENT_ACQUIRE || KIND(request) == EVENT_LEASE_TAKE)
+		grant_check(request, outcome->value);
+	if (KIND(request) == EVENT_FREEZE && !store.restores)
+		ledger.frozen[(int)request->spec.names[0]] =
+			request->asked + term_of(request->spec.ttl_ms);
+}
+
+/* A waiter queues again in each session, and an unlock may be repeated. All else is committed at most once. */
+static void proposal_note(struct request *request, struct session_id session)
+{
+	struct fate *fate = fate_of(request);
+	struct process *process = request->process;
+
+	must(!fate->order || KIND(request) == EVENT_UNLOCK ||
+			(KIND(request) == EVENT_ACQUIRE && fate->session.ordinal < session.ordinal),
+		"#%u is committed twice", TICKET(request));
+	if (process->place_until < observer->now.mono_ns)
+		process->place = 0;
+	fate->order = ++ledger.order;
+	fate->place = process->place ? process->place : fate->order;
+	fate->session = session;
+	fate->decided = false;
+}
+
+/* Notes that a thread may come back to its place, before the same batch brings its next request. */
+static void withdrawal_note(struct request *request)
+{
+	struct process *process = request->process;
+
+	if (!process->place || fate_of(request)->place < process->place)
+		process->place = fate_of(request)->place;
+	if (process->place_until < observer->now.mono_ns)
+		process->place_until = observer->now.mono_ns;
+}
+
+static void proposals_note(const struct batch *batch)
+{
+	struct pack pack = pack_reader(batch->proposals);
+
+	if (!session_find(observer, batch->sender))
+		return;
+	while (pack_has_more(&pack)) {
+		struct proposal_room room;
+		struct proposal proposal;
+		struct bytes bytes = {0};
+
+		pack_bytes(&pack, &bytes);
+		must(proposal_read(bytes, 1, &proposal, &room), "a proposal is invalid");
+		if (proposal.ticket)
+			proposal_note(request_find(proposal.ticket), batch->sender);
+		if (proposal.event.kind == EVENT_WITHDRAW)
+			withdrawal_note(request_find(claim_number(proposal.event.id)));
+	}
+}
+
+/* No host may still count on a session that another ends. */
+static void gone_check(struct session_id gone)
+{
+	hosts_each(host) must(host->membership.mount != gone.mount ||
+			host->membership.ordinal != gone.ordinal ||
+			host_clock(host) >= host->membership.deadline_ns,
+		"the session of %s is ended before its deadline", NAME(host));
+}
+
+static void observer_create(void)
+{
+	const struct etcd_reply charter = store_get("lokt/sim/id");
+
+	machine_destroy(observer);
+	observer = machine_create();
+	observer->listener = (struct machine_listener){line_take, outcome_take};
+	if (charter.value)
+		memcpy(observer->key, charter.value + 16, CHAIN_KEY);
+}
+
+void judge_commit(const struct put *put)
+{
+	static const char *const kinds[] = {"events", "join", "leave", "gone", "ask"};
+	const struct bytes bytes = {put->value, put->len};
+	struct pack pack = pack_reader(bytes);
+	struct batch batch = {0};
+
+	if (put->version == 1)
+		observer_create();
+	batch_pack(&pack, &batch);
+	must(!pack.bad, "a batch is invalid");
+	if (!replays) {
+		const struct session *sender = session_find(observer, batch.sender);
+
+		tell("batch %lld at revision %lld: %s from %s.%u, time %llu ms",
+			(long long)put->version, (long long)put->revision, kinds[batch.kind],
+			sender ? sender->card.name : batch.card.name, batch.sender.ordinal,
+			batch.report.time_ns / MS);
+		world.tally->batches++;
+		world.tally->sessions += batch.kind == BATCH_JOIN;
+	}
+	if (batch.kind == BATCH_GONE && !store.restores)
+		gone_check(batch.gone);
+	proposals_note(&batch);
+	machine_apply(observer, bytes, put->revision, &batch);
+	must(engine_deadline(observer->engine) != 0, "a batch leaves work undone");
+}
+
+void judge_restore(void)
+{
+	ledger = (struct ledger){0};
+	processes_each(process) process->place = 0;
+	observer_create();
+	replays = true;
+	for (const struct put *put = NULL;
+		(put = store_change(LOG_KEY, put ? put->revision + 1 : 1));)
+		judge_commit(put);
+	replays = false;
+	hosts_each(host) host->witness = host->membership.count > observer->count;
+}
+
+static bool chain_has(const struct text *chain, const struct chain_head *head)
+{
+	return head->seq <= ARRAY_COUNT(chain, struct chain_head) &&
+		strcmp(ARRAY_AT(chain, struct chain_head, head->seq - 1)->h, head->h) == 0;
+}
+
+void judge_lines(
+	const struct host *host, struct bytes lines, const struct chain_head *head, bool gap)
+{
+	struct chain chain = {host->config.logged};
+
+	if (chain.head.seq == 0)
+		chain_init(&chain);
+	for (const char *line = lines.data, *end; line < lines.data + lines.len; line = end + 1) {
+		end = memchr(line, '\n', lines.len - (size_t)(line - lines.data));
+		must(end, "%s logs half a line", NAME(host));
+		if (gap && line == lines.data)
+			chain_adopt(&chain, line, (size_t)(end - line));
+		must(chain_check(&chain, line, (size_t)(end - line)) == OK,
+			"%s breaks its chain: %.40s", NAME(host), line);
+	}
+	must(strcmp(chain.head.h, head->h) == 0, "%s names the wrong last line", NAME(host));
+	must(host->faulty || chain_has(&chains[0], head) || chain_has(&chains[1], head),
+		"the log of %s differs: %.*s", NAME(host), (int)lines.len, lines.data);
+}

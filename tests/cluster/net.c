@@ -1,0 +1,193 @@
+/* See net.h. */
+#include "net.h"
+
+#include <stdlib.h>
+
+#include "host.h"
+#include "store.h"
+
+struct net net;
+
+/* A call on its way, and then its reply. */
+struct packet {
+	struct host *host;
+	unsigned server;
+	struct etcd_call call;
+	struct etcd_reply reply;
+	char *end, texts[];
+};
+
+static struct watch {
+	uint64_t id; /* 0: there is none */
+	unsigned member;
+	int64_t revision; /* the next one to send */
+	uint64_t due;
+} watches[HOSTS];
+
+static uint64_t latest(uint64_t a, uint64_t b)
+{
+	return a > b ? a : b;
+}
+
+static uint64_t latency(void)
+{
+	return one_in(net.late) ? some_time(net.lateness) : MS / 5 + dice(MS);
+}
+
+static void watch_fail(struct host *host, enum etcd_result result)
+{
+	struct watch *watch = &watches[host - hosts];
+
+	if (watch->id)
+		host_receive(host,
+			&(struct etcd_reply){
+				watch->id, watch->member, result, "the watch has ended"});
+	watch->id = 0;
+}
+
+void net_unwatch(struct host *host, bool silent)
+{
+	if (!silent)
+		watch_fail(host, ETCD_UNAVAILABLE);
+	watches[host - hosts].id = 0;
+}
+
+static void watch_send(struct watch *watch)
+{
+	const size_t i = (size_t)(watch - watches);
+
+	for (const struct put *put; (put = store_change(LOG_KEY, watch->revision));) {
+		watch->revision = put->revision + 1;
+		if (net.hosts[i].skip)
+			net.hosts[i].skip--;
+		else if (!one_in(net.skips))
+			host_receive(&hosts[i],
+				&(struct etcd_reply){watch->id, watch->member,
+					.revision = store.revision, .version = put->version,
+					.changed = put->revision, .value = put->value,
+					.len = put->len});
+	}
+	watch->revision = latest(watch->revision, store.revision + 1);
+}
+
+static void watch_run(void *what)
+{
+	struct watch *watch = what;
+	const size_t i = (size_t)(watch - watches), member = watch->member;
+
+	if (!watch->id || watch->due != world.now)
+		return;
+	watch->due = latest(latest(net.hosts[i].cut, net.hosts[i].deaf),
+		latest(net.members[member].paused, net.members[member].deposed));
+	if (watch->due > world.now) {
+		later(watch->due - world.now, watch_run, watch);
+		return;
+	}
+	watch->due = 0;
+	if (net.members[member].down > world.now)
+		watch_fail(&hosts[i], ETCD_UNAVAILABLE);
+	else if (watch->revision < store.compacted)
+		watch_fail(&hosts[i], ETCD_COMPACTED);
+	else
+		watch_send(watch);
+}
+
+static void watch_wake(struct watch *watch, uint64_t delay)
+{
+	if (!watch->id || watch->due)
+		return;
+	watch->due = world.now + delay + latency();
+	later(watch->due - world.now, watch_run, watch);
+}
+
+static void reply_arrive(void *what)
+{
+	struct packet *packet = what;
+
+	packet->reply.id = packet->call.id;
+	packet->reply.member = packet->call.member;
+	if (packet->server == packet->host->servers && !one_in(net.never))
+		host_receive(packet->host, &packet->reply);
+	free(packet);
+}
+
+static void call_arrive(void *what)
+{
+	struct packet *packet = what;
+	const unsigned member = packet->call.member;
+	const bool needs_leader = packet->call.kind != ETCD_STATUS;
+	const uint64_t until =
+		latest(latest(net.members[member].paused, needs_leader ? net.leaderless : 0),
+			packet->call.kind == ETCD_TXN ? net.hosts[packet->host - hosts].mute : 0);
+
+	if (until > world.now) {
+		later(until - world.now + dice(MS), call_arrive, packet);
+		return;
+	}
+	packet->reply =
+		(struct etcd_reply){.result = ETCD_UNAVAILABLE, .why = "no reply from etcd"};
+	if (needs_leader && net.members[member].deposed > world.now) {
+		later(5 * SECOND, reply_arrive, packet);
+		return;
+	}
+	if (net.members[member].down <= world.now)
+		packet->reply = store_apply(&packet->call);
+	for (int i = 0; i < HOSTS && packet->reply.succeeded; i++)
+		watch_wake(&watches[i], 0);
+	later(latency(), reply_arrive, packet);
+}
+
+static void bytes_keep(struct packet *packet, const char **bytes, size_t len)
+{
+	if (!*bytes)
+		return;
+	*bytes = memcpy(packet->end, *bytes, len);
+	packet->end += len;
+}
+
+static void string_keep(struct packet *packet, const char **string)
+{
+	bytes_keep(packet, string, *string ? strlen(*string) + 1 : 0);
+}
+
+static struct packet *packet_of(struct host *host, const struct etcd_call *call)
+{
+	size_t size = 2048; /* for the keys */
+	struct packet *packet;
+
+	for (int i = 0; i < ETCD_TERMS; i++)
+		size += call->changes[i].len;
+	packet = malloc(sizeof(*packet) + size);
+	*packet = (struct packet){host, host->servers, *call, .end = packet->texts};
+	string_keep(packet, &packet->call.key);
+	string_keep(packet, &packet->call.end);
+	for (int i = 0; i < ETCD_TERMS; i++) {
+		string_keep(packet, &packet->call.compares[i].key);
+		string_keep(packet, &packet->call.compares[i].value);
+		string_keep(packet, &packet->call.changes[i].key);
+		string_keep(packet, &packet->call.changes[i].end);
+		bytes_keep(packet, &packet->call.changes[i].value, call->changes[i].len);
+	}
+	return packet;
+}
+
+void net_call(struct host *host, const struct etcd_call *call)
+{
+	static const char *const kinds[] = {"txn", "get", "least", "watch", "compact", "status"};
+	const bool lost = net.hosts[host - hosts].cut > world.now || one_in(net.never);
+	struct watch *watch = &watches[host - hosts];
+	const char *key = call->key ? call->key : call->changes[0].key;
+
+	must(call->member < MEMBERS, "etcd has no member %u", call->member);
+	tell("%s calls member %u: %s %s %lld%s", NAME(host), call->member, kinds[call->kind],
+		key ? key : "", (long long)call->revision, lost ? ", lost" : "");
+	if (call->kind == ETCD_WATCH) { /* etcd serves old revisions every 100 ms */
+		must(strcmp(call->key, LOG_KEY) == 0, "only the log can be watched");
+		*watch = (struct watch){lost ? 0 : call->id, call->member, call->revision};
+		watch_wake(watch, call->revision <= store.revision ? dice(100 * MS) : 0);
+	} else if (!lost) {
+		later(latency(), call_arrive, packet_of(host, call));
+		if (one_in(net.twice))
+			later(some_time(net.lateness), call_arrive, packet_of(host, call));
+	}
+}

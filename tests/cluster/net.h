@@ -1,0 +1,34 @@
+/* etcd's three members, and the network between them and the hosts. */
+#ifndef TESTS_CLUSTER_NET_H
+#define TESTS_CLUSTER_NET_H
+
+#include "world.h"
+
+struct host;
+
+/* The faults. A time is the one until which a fault lasts. */
+extern struct net {
+	unsigned late, twice, never; /* one in so many calls or replies */
+	unsigned skips;              /* one in so many events of a watch is lost */
+	uint64_t lateness;           /* at most */
+	uint64_t leaderless;         /* calls wait for the election */
+	struct {
+		uint64_t paused;  /* it continues with its calls afterwards */
+		uint64_t deposed; /* it tells its status, but commits and learns nothing */
+		uint64_t down;    /* it refuses connections */
+	} members[MEMBERS];
+	struct {
+		uint64_t cut;  /* its calls are lost */
+		uint64_t mute; /* its transactions wait */
+		uint64_t deaf; /* the events of its watch wait */
+		unsigned skip; /* so many of them are lost */
+	} hosts[HOSTS];
+} net;
+
+/* Sends a host's call. */
+void net_call(struct host *host, const struct etcd_call *call);
+
+/* Ends a host's watch, with an error or in silence. */
+void net_unwatch(struct host *host, bool silent);
+
+#endif

@@ -1,0 +1,121 @@
+/* The callbacks of a server. It may pause or crash in each, before or after the effect. See host.h. */
+#include "judge.h"
+#include "net.h"
+
+static void trap_check(struct host *host, enum point point)
+{
+	struct trap *trap = &host->traps[point];
+
+	if (!trap->in || --trap->in)
+		return;
+	if (trap->blow == BLOW_PAUSE) {
+		tell("%s pauses in callback %d", NAME(host), point);
+		host->dozed |= point == AT_NOW;
+		pass(trap->time);
+		return;
+	}
+	tell("%s crashes in callback %d", NAME(host), point);
+	host->cluster = NULL;
+	host->busy = false;
+	heap_clear(&host->heap);
+	host_strike(host, trap->blow, trap->time);
+	longjmp(host->crash, 1);
+}
+
+static void enter(struct host *host, enum point point)
+{
+	world.heap = NULL;
+	trap_check(host, point);
+}
+
+static void leave(struct host *host, enum point point)
+{
+	host->dozed &= point == AT_NOW;
+	trap_check(host, point);
+	world.heap = &host->heap;
+}
+
+/* The judge's own questions read the clock too, and run into no trap. */
+static struct now on_now(void *context)
+{
+	struct host *host = context;
+	const bool server = world.heap;
+	struct now now = {0};
+
+	if (server)
+		enter(host, AT_NOW);
+	now.boot_ns = host_clock(host);
+	now.wall_ms = host->wall_lead_ms + (int64_t)((now.boot_ns - host->boot_lead) / MS);
+	if (server)
+		leave(host, AT_NOW);
+	return now;
+}
+
+static void on_call(void *host, const struct etcd_call *call)
+{
+	enter(host, AT_CALL);
+	net_call(host, call);
+	leave(host, AT_CALL);
+}
+
+static void on_answer(void *host, const struct answer *answer)
+{
+	judge_deadline(answer);
+	enter(host, AT_ANSWER);
+	request_answer(answer);
+	leave(host, AT_ANSWER);
+}
+
+static void on_notice(void *host, void *request)
+{
+	enter(host, AT_NOTICE);
+	hold_poll(request);
+	leave(host, AT_NOTICE);
+}
+
+static void on_lines(void *context, struct bytes lines, const struct chain_head *head, bool gap)
+{
+	struct host *host = context;
+
+	enter(host, AT_LINES);
+	judge_lines(host, lines, head, gap);
+	host->config.logged = *head;
+	host->gaps += gap;
+	if (gap || one_in(4))
+		host->synced = *head;
+	leave(host, AT_LINES);
+}
+
+static void on_reloaded(void *context)
+{
+	struct host *host = context;
+
+	enter(host, AT_RELOADED);
+	tell("%s has loaded the state", NAME(host));
+	leave(host, AT_RELOADED);
+}
+
+static void on_remember(void *context)
+{
+	struct host *host = context;
+
+	enter(host, AT_REMEMBER);
+	host->saved = host->membership.lasting;
+	leave(host, AT_REMEMBER);
+}
+
+static void on_say(void *context, int priority, const char *text)
+{
+	struct host *host = context;
+
+	enter(host, AT_SAY);
+	tell("%s says <%d> %s", NAME(host), priority, text);
+	text_put(&host->said, text);
+	leave(host, AT_SAY);
+}
+
+struct cluster_ops host_ops(struct host *host)
+{
+	return (struct cluster_ops){on_now, on_call, on_answer, on_notice, on_lines, on_reloaded,
+		on_remember, on_say, host};
+}

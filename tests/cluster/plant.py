@@ -1,0 +1,119 @@
+#!/usr/bin/env python3
+"""Plants faults in copies of the cluster's sources, and checks that the simulator catches each.
+
+    plant.py write OUT-DIRECTORY SOURCE…   writes the copies; LOKT_PLANT=<fault> wakes a fault in them
+    plant.py check PROGRAM [ARGUMENT…]     runs each fault with the story of its rule, or with these arguments
+
+Exit: 0 all are planted or caught · 1 one is not.
+"""
+
+import os
+import re
+import subprocess
+import sys
+
+HEAD = """#include <stdlib.h>
+#include <string.h>
+#define PLANTED(name) (getenv("LOKT_PLANT") && strcmp(getenv("LOKT_PLANT"), name) == 0)
+"""
+
+# fault: (rule, file, what is there, what takes its place, and so on for more places).
+# In the new text @ is the old one, and ON is true if the fault is awake.
+FAULTS = {
+    "no-heartbeat": (1, "commit.c", "own->card.ttl_ms * MS / BEATS", "@ * (ON ? 9 : 1)"),
+    "deadline-from-reply": (1, "session.c", "session->report.sent_ns", "(ON ? session->heard_ns : @)"),
+    "old-leader": (  # a reply without a commit extends the deadline
+        1, "quota.c", "cluster->quota.since = 0;",
+        "@ if (ON && own_session(cluster)) { own_session(cluster)->report.sent_ns = cluster->now.boot_ns; }"),
+    "gone-blind": (1, "commit.c", "(int64_t)silent->slot};", "@ if (ON) { call.compares[2].key = NULL; }"),
+    "no-dedup": (
+        2, "commit.c", "(int64_t)cluster->flight.slot};",
+        "@ if (ON && cluster->flight.slot) { call.compares[2] = (struct etcd_compare){key, ETCD_VERSION_ABOVE, 0}; }"),
+    "late-batch": (  # the end of a session does not stop its batches
+        2, "commit.c", "(struct etcd_change){key};", "@ if (ON) { call.changes[1].key = NULL; }",
+        "machine.c", "batch_apply(machine, sender, batch);",
+        "for (size_t i = 0; ON && !sender && i < ARRAY_COUNT(&machine->sessions, struct session); i++) {"
+        " struct session *old = ARRAY_AT(&machine->sessions, struct session, i);"
+        " if (old->id.mount == batch->sender.mount) sender = old; } @"),
+    "lossy": (2, "follow.c", "(uint64_t)reply->version != machine->count + 1", "@ && !ON"),
+    "ttl-by-others": (3, "claim.c", "claim->process.host && claim->state == CLAIM_HELD", "@ && !ON"),
+    "break-by-others": (3, "hold.c", "claim->kind != HOLD_LEASE && claim->process.host", "@ && !ON"),
+    "untold": (3, "answers.c", "ticket_set_state(cluster, ticket, TICKET_LOST);", "@ if (ON) { return; }"),
+    "no-fence": (4, "answers.c", "cluster_session(cluster) != 0", "(@ || ON)"),
+    "tell-unchecked": (4, "session.c", "cluster_session(cluster) != 0", "(@ || ON)"),
+    "keep-holds": (4, "reconcile.c", "if (ticket->state >= TICKET_HOLDING)", "@ { if (ON) return; } @"),
+    "lost-waiter": (4, "reconcile.c", "ticket, TICKET_QUEUED)", "ticket, ON ? ticket->state : TICKET_QUEUED)"),
+    "unfenced-write": (4, "queue.c", "proposal->relies != cluster_session(cluster)", "@ && !ON"),
+    "no-margin": (5, "session.c", "ttl_ns / MARGIN", "(ON ? 0 : @)"),
+    "restart-new-deadline": (
+        6, "cluster.c", "tickets_init(cluster);",
+        "@ if (ON && membership->deadline_ns) { membership->deadline_ns = cluster->now.boot_ns + config->card.ttl_ms * MS / 10 * 9; }"),
+    "restart-same-slot": (6, "session.c", "session->slot > cluster->own.fence", "(@ || ON)"),
+    "restart-keeps-claims": (6, "reconcile.c", ".kind = EVENT_CLOSE", ".kind = ON ? EVENT_TICK : EVENT_CLOSE"),
+    "same-member": (7, "cluster.c", "errand->tries++", "@ * (ON ? 0 : 1)"),
+    "no-ticks": (8, "machine.c", "engine_deadline(machine->engine) == 0", "@ && !ON"),
+    "local-settings": (
+        9, "load.c", "cluster->loaded = true;",
+        "@ if (ON && machine->configured) {"
+        " machine_step(machine, &(struct event){EVENT_SETTINGS, .settings = &cluster->config.settings}); }"),
+    "rules-early": (9, "roster.c", "session->report.rules < known", "@ && !(ON && session->report.rules == RULES)"),
+    "starved-goes-on": (10, "machine.c", "engine_starved(machine->engine)", "@ && !ON"),
+    "pid-without-host": (
+        11, "hold.c", "process_same(claim->process, event->family[i])", "(ON ? claim->process.pid == event->family[i].pid : @)"),
+    "unconfirmed": (12, "checkpoint.c", "cluster->store.confirmed = false", "@ || ON"),
+    "no-compaction": (12, "checkpoint.c", "STORE_FLOOR && valid", "@ && !ON"),
+    "no-waiters": (12, "replica.c", "waiter_write(claim, text);", "if (!ON) { @ }"),
+    "restore-unnoticed": (13, "load.c", "history_is_lost(cluster, lines_lost)", "@ && !ON"),
+    "restore-no-wait": (13, "roster.c", "machine->quiet_ns < until_ns", "@ && !ON"),
+    "restore-old-tokens": (13, "machine.c", "epoch * EPOCH_TOKENS", "(ON ? 0 : @)"),
+    "any-cluster": (14, "load.c", "lasting->cluster != hash_bits(reply->value)", "@ && !ON"),
+    "leap-believed": (15, "cluster.c", "boot_ns <= wall_ns + JUMP_NS", "@ || ON"),
+    "time-unclamped": (15, "roster.c", "time_ns > most_ns", "@ && !ON"),
+    "wall-of-sender": (15, "roster.c", "leads[(count - 1) / 2]", "ON ? sender->wall_lead_ms : @"),
+    "no-anchor": (15, "machine.c", "begins_term(&proposal.event)", "@ && !ON"),
+    "quota-ignored": (16, "queue.c", "quota_is_tight(cluster)", "@ && !ON"),
+    "minority-stays": (17, "dispute.c", "2 * differ > hosts", "@ && !ON"),
+    "dispute-grants": (17, "session.c", "PHASE_SERVING && !cluster->own.disputed", "PHASE_SERVING && (!cluster->own.disputed || ON)"),
+    "uncapped": (18, "queue.c", "size + len > BATCH_BYTES", "@ && !ON"),
+    "last-first": (18, "claim.c", "list_add_before(&lock->waiters,", "list_add_before(ON ? lock->waiters.next : &lock->waiters,"),
+}
+
+
+def alter(name, text):
+    """Plants the faults of one file. Its layout does not matter."""
+    for fault, (_, *places) in FAULTS.items():
+        for file, there, instead in zip(places[::3], places[1::3], places[2::3]):
+            if file != name:
+                continue
+            instead = re.sub(r"\bON\b", f'PLANTED("{fault}")', instead).replace("@", there)
+            text, count = re.subn(r"\s*".join(map(re.escape, re.findall(r"\w+|\S", there))), instead, text)
+            if count != 1:
+                sys.exit(f"cannot plant {fault}: {name} has its place {count} times; plant it anew in {__file__}")
+    return HEAD + text
+
+
+def write(directory, *sources):
+    for source in sources:
+        name = os.path.basename(source)
+        with open(source, encoding="utf-8") as old, open(f"{directory}/planted_{name}", "w", encoding="utf-8") as new:
+            new.write(alter(name, old.read()))
+
+
+def violation(fault, command):
+    """Returns the judge's first complaint, or None. A crash does not count."""
+    with subprocess.Popen(command, env={**os.environ, "LOKT_PLANT": fault}, stdout=subprocess.PIPE, text=True) as run:
+        return next((line.split("violation: ")[1].strip()[:100] for line in run.stdout if "violation: " in line), None)
+
+
+def check(program, *arguments):
+    subprocess.run([program, "--rules", "1-18"], check=True)
+    missed = 0
+    for fault, (rule, *_) in FAULTS.items():
+        found = violation(fault, [program, *(arguments or ["--rules", str(rule)])])
+        print(f"{rule:2} {fault:21} {found or 'NOT CAUGHT'}", flush=True)
+        missed += not found
+    return missed > 0
+
+
+if __name__ == "__main__":
+    sys.exit({"write": write, "check": check}[sys.argv[1]](*sys.argv[2:]))

@@ -1,0 +1,167 @@
+/* A request's way through the kernel and the server. See process.h. */
+#include "process.h"
+
+#include <stdlib.h>
+
+#include "judge.h"
+
+#define LATE_MS 250     /* a timeout may be so late while etcd is away, */
+#define INTERRUPT_MS 50 /* and an interrupt */
+
+struct process *processes;
+static struct text requests; /* of struct request *, by ticket */
+
+struct process *process_create(struct host *host)
+{
+	static int32_t pids[HOSTS];
+	struct process *process = malloc(sizeof(*process));
+	const int32_t pid = ++pids[host - hosts];
+
+	*process = (struct process){processes, host,
+		{{pid, 0, 1}, pid, (uint32_t)(1000 * (host - hosts) + pid), true, "user"}};
+	return processes = process;
+}
+
+static void request_end(struct request *request)
+{
+	list_remove(&request->line);
+	request->done = true;
+	request->due = NEVER;
+}
+
+void processes_kill(struct host *host)
+{
+	requests_each(request, host) request_end(request);
+	processes_each(process) if (process->host == host) process->hold = NULL;
+}
+
+struct request *request_find(uint64_t ticket)
+{
+	return ticket - 1 < ARRAY_COUNT(&requests, struct request *)
+		? *ARRAY_AT(&requests, struct request *, ticket - 1)
+		: NULL;
+}
+
+struct request *ask(struct process *process, enum event_kind kind, const char *spec)
+{
+	static const struct spec_defaults defaults = {TIME_NONE, TIME_NONE};
+	struct request *request = malloc(sizeof(*request));
+
+	ARRAY_ADD(&requests, request);
+	*request = (struct request){.process = process,
+		.under = process->hold,
+		.asked = world.now,
+		.renewed = world.now,
+		.due = NEVER,
+		.answer.err = ERR_LOG};
+	must(!spec || spec_parse(spec, strlen(spec), &defaults, &request->spec) == OK,
+		"%s is no spec", spec);
+	request->proposal.ticket = ARRAY_COUNT(&requests, struct request *);
+	request->proposal.event = (struct event){kind, .who = process->who, .request = request,
+		.spec = &request->spec, .name = request->spec.names,
+		.ttl_ms = spec ? request->spec.ttl_ms : TIME_NONE, .change = &request->change,
+		.family = &process->who.process, .relatives = 1};
+	tell("%s pid %d asks #%u: event %d %s", NAME(process->host), process->who.tid,
+		TICKET(request), kind, spec ? spec : "");
+	list_add_before(&process->host->requests, &request->line);
+	host_wake(process->host);
+	return process->last = request;
+}
+
+static uint64_t patience_ms(const struct request *request)
+{
+	const uint64_t timeout_ms = request->spec.timeout_ms;
+
+	if (KIND(request) != EVENT_ACQUIRE || timeout_ms == 0)
+		return CLUSTER_PATIENCE_MS;
+	return timeout_ms == TIME_NONE ? TIME_NONE : timeout_ms + LATE_MS;
+}
+
+void request_propose(struct request *request)
+{
+	struct host *host = request->process->host;
+	struct proposal proposal = request->proposal;
+	enum err err;
+
+	if (!proposal.event.request)
+		proposal.ticket = 0;
+	request->read = true;
+	do
+		SERVER(host, err = cluster_propose(host->cluster, &proposal));
+	while (err == ERR_NO_MEMORY && (!proposal.event.request || KIND(request) == EVENT_UNLOCK));
+	request->due = deadline_after(host_clock(host), patience_ms(request));
+	if (!proposal.event.request)
+		request_end(request);
+	else if (err != OK)
+		request_answer(&(struct answer){request, .err = err});
+}
+
+void request_withdraw(struct request *request)
+{
+	struct host *host = request->process->host;
+	const struct proposal proposal = {.event = {EVENT_INTERRUPT, .id = TICKET(request)}};
+
+	SERVER(host, cluster_propose(host->cluster, &proposal));
+	if (KIND(request) == EVENT_ACQUIRE && request->due > host_clock(host) + INTERRUPT_MS * MS)
+		request->due = host_clock(host) + INTERRUPT_MS * MS;
+}
+
+void request_answer(const struct answer *answer)
+{
+	struct request *request = answer->request;
+	struct process *process = request->process;
+	const bool renews = KIND(request) == EVENT_RENEW || KIND(request) == EVENT_RENEW_NAME;
+
+	tell("%s answers #%u: error %d, value %llu", NAME(process->host), TICKET(request),
+		answer->err, (unsigned long long)answer->token);
+	must(!request->done, "#%u is answered twice", TICKET(request));
+	request_end(request);
+	request->answer = *answer;
+	request->session = process->host->membership.ordinal;
+	judge_answer(request);
+	if (answer->err != OK)
+		return;
+	if (KIND(request) == EVENT_ACQUIRE || KIND(request) == EVENT_LEASE_TAKE) {
+		process->hold = request;
+		judge_grant(request);
+	} else if (process->hold && (renews || KIND(request) == EVENT_LEASE_RENEW)) {
+		process->hold->renewed = request->asked;
+	}
+	if (process->hold && (renews || KIND(request) == EVENT_ACQUIRE))
+		process->hold->due =
+			deadline_after(host_clock(process->host), process->hold->spec.ttl_ms);
+}
+
+bool holds_adopt(struct host *host, struct cluster *cluster)
+{
+	bool ok = true;
+
+	processes_each(process)
+	{
+		struct request *hold = process->hold;
+
+		if (process->host != host || !hold || KIND(hold) != EVENT_ACQUIRE)
+			continue;
+		hold->due = NEVER;
+		if (ON_FILE(hold))
+			SERVER(host,
+				ok &= cluster_adopt_file(cluster, TICKET(hold), hold->session));
+		else
+			SERVER(host,
+				ok &= cluster_adopt(cluster, hold->answer.id,
+					hold->lost ? 0 : hold->session, hold));
+	}
+	return ok;
+}
+
+void hold_poll(struct request *hold)
+{
+	const struct host *host = hold->process->host;
+
+	if (KIND(hold) != EVENT_ACQUIRE || ON_FILE(hold) || hold->lost ||
+		cluster_holds(host->cluster, hold->answer.id))
+		return;
+	tell("%s reports that #%u is lost", NAME(host), TICKET(hold));
+	hold->lost = true;
+	judge_loss(hold);
+}

@@ -1,0 +1,101 @@
+/* Processes and their requests. A process has one request and one hold at a time. */
+#ifndef TESTS_CLUSTER_PROCESS_H
+#define TESTS_CLUSTER_PROCESS_H
+
+#include "host.h"
+
+/* Requests are never freed. One that was granted stands for its hold too. */
+struct request {
+	struct list line; /* host::requests */
+	struct process *process;
+	struct proposal proposal; /* its ticket is unique among all hosts */
+	struct spec spec;
+	struct change change;
+	struct request *under; /* the hold that its process had */
+	bool read, interrupted, done;
+	uint64_t asked; /* true time */
+	uint64_t due;   /* on its host's clock: for its answer, or for the end of its hold's TTL */
+	struct answer answer;
+
+	/* Of a hold. */
+	uint32_t session;
+	uint64_t renewed; /* true time: when the request was made from which its TTL runs */
+	bool lost;        /* its process knows */
+	bool broken;      /* a process has asked for that */
+
+	/* What the log in etcd says, before and after a restore. */
+	struct fate {
+		uint64_t order; /* of its last commit; 0: it has none */
+		uint64_t place; /* the earliest order that it may be served by */
+		struct session_id session;
+		bool decided, ok;
+		uint64_t value;
+	} fates[2];
+};
+
+struct process {
+	struct process *next;
+	struct host *host;
+	struct actor who; /* the same pids are in use on all hosts */
+	struct request *last, *hold;
+	uint64_t
+		place; /* fate::order of its first interrupted request that may have kept its place; 0: none */
+	uint64_t place_until; /* in the log's time */
+};
+
+extern struct process *processes;
+
+#define processes_each(each) for (struct process *each = processes; each; each = each->next)
+#define requests_each(each, host)                                                                  \
+	list_each(item_, following_, &(host)->requests) for (struct request *each = container_of(  \
+								     item_, struct request, line); \
+							     each; each = NULL)
+#define KIND(request) ((request)->proposal.event.kind)
+#define TICKET(request) ((unsigned)(request)->proposal.ticket)
+#define ON_FILE(request) hold_is_on_file((request)->proposal.event.hold)
+
+/* process.c */
+
+/* Starts a process, and ends all requests and holds of a host without a word to its server. */
+struct process *process_create(struct host *host);
+void processes_kill(struct host *host);
+
+/* Queues a request in the kernel. `spec` is a name under locks/, or NULL. The caller may fill in more until time passes. */
+struct request *ask(struct process *process, enum event_kind kind, const char *spec);
+
+/* Returns the request with this ticket, or NULL. */
+struct request *request_find(uint64_t ticket);
+
+/* The server's part: it proposes a request or its interrupt, and passes on an answer. */
+void request_propose(struct request *request);
+void request_withdraw(struct request *request);
+void request_answer(const struct answer *answer);
+
+/* Names a host's holds to its new server. Returns false if there is no memory. */
+bool holds_adopt(struct host *host, struct cluster *cluster);
+
+/* Has a process ask whether its hold is lost. */
+void hold_poll(struct request *hold);
+
+/* acts.c */
+
+/* Sends a signal to a process that waits for an answer. */
+void act_interrupt(struct process *process);
+
+/* End and renew the process's own hold, and break any hold. */
+void act_release(struct process *process);
+struct request *act_renew(struct process *process);
+struct request *act_break(struct process *process, struct request *hold);
+
+/* Creates, removes or renames a name in files/. */
+struct request *act_change(struct process *process, enum record_kind kind, const char *name);
+
+/* Lock a file, and append the request's own ticket to one, through the locked descriptor if there is one. */
+struct request *act_flock(struct process *process, uint64_t file);
+struct request *act_append(struct process *process, uint64_t file);
+
+/* Has a process act at random until `acts_end`, with pauses of up to `acts_pause`. */
+void act_on(void *process);
+extern uint64_t acts_end, acts_pause;
+
+#endif

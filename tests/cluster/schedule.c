@@ -1,0 +1,209 @@
+/* A seed's schedule. Each has only some kinds of fault, since a lost session would clean up after many mistakes. */
+#include "judge.h"
+#include "net.h"
+
+#define STORM (20 * SECOND)
+#define CALM (90 * SECOND) /* for the hosts to come to rest */
+
+/* The faults before FAULT_LATE cost no session as long as they are short and rare. */
+enum fault {
+	FAULT_PAUSE,
+	FAULT_SERVER,
+	FAULT_WATCH,
+	FAULT_LEADER,
+	FAULT_MEMBER,
+	FAULT_CUT,
+	FAULT_MUTE,
+	FAULT_DEAF,
+	FAULT_WALL,
+	FAULT_FULL,
+	FAULT_LATE,
+	FAULT_TWICE,
+	FAULT_NEVER,
+	FAULT_SKIP,
+	FAULT_MEMORY,
+	FAULT_MOUNT,
+	FAULT_MACHINE,
+	FAULT_LEAVE,
+	FAULT_LEAP,
+	FAULT_RESTORE,
+	FAULTS
+};
+
+static struct {
+	bool has[FAULTS];
+	uint64_t gap, length; /* between two faults, and of one, at most */
+	struct backup backup;
+} plan;
+
+static void strike(struct host *host, enum blow blow, uint64_t time)
+{
+	const enum point point = (enum point)dice(POINTS);
+
+	if (one_in(4))
+		host_strike(host, blow, time);
+	else
+		host->traps[point] = (struct trap){1 +
+				(unsigned)dice(point == AT_NOW       ? 60
+						: point <= AT_ANSWER ? 10
+								     : 2),
+			blow, time};
+}
+
+static void ballast_drop(void *unused)
+{
+	(void)unused;
+	store.ballast = 0;
+}
+
+/* The first call makes the backup, and the second restores it. */
+static void restore(uint64_t until)
+{
+	if (store.restores || !observer)
+		return;
+	if (!plan.backup.revision) {
+		plan.backup = (struct backup){store.revision, store.compacted};
+		return;
+	}
+	store_restore(plan.backup);
+	for (int i = 0; i < MEMBERS; i++)
+		net.members[i].down = until;
+	hosts_each(host) net_unwatch(host, one_in(2));
+}
+
+static void etcd_fault(enum fault fault, uint64_t time)
+{
+	const size_t member = dice(MEMBERS);
+
+	switch (fault) {
+	case FAULT_LEADER:
+		net.members[member].paused = world.now + time;
+		net.members[member].deposed = world.now + dice(2 * time);
+		net.leaderless = world.now + some_time(plan.length);
+		break;
+	case FAULT_MEMBER: net.members[member].down = world.now + time; break;
+	case FAULT_FULL:
+		store.ballast = one_in(2) ? store.quota : store.quota / 10 * 8;
+		later(time, ballast_drop, NULL);
+		break;
+	case FAULT_LATE: net.late = 10U << dice(6); break;
+	case FAULT_TWICE: net.twice = 2U << dice(6); break;
+	case FAULT_NEVER: net.never = 4U << dice(6); break;
+	case FAULT_SKIP: net.skips = 10U << dice(6); break;
+	default: restore(world.now + time); break;
+	}
+}
+
+static void host_fault(enum fault fault, struct host *host, uint64_t time)
+{
+	tell("fault %d at %s, for %llu ms", fault, NAME(host), time / MS);
+	switch (fault) {
+	case FAULT_PAUSE: strike(host, BLOW_PAUSE, time); break;
+	case FAULT_SERVER: strike(host, BLOW_SERVER, some_time(time)); break;
+	case FAULT_MOUNT: strike(host, BLOW_MOUNT, time); break;
+	case FAULT_MACHINE: strike(host, BLOW_MACHINE, time); break;
+	case FAULT_LEAVE: host->leaves = true; break;
+	case FAULT_WATCH: net_unwatch(host, one_in(2)); break;
+	case FAULT_CUT: net.hosts[host - hosts].cut = world.now + time; break;
+	case FAULT_MUTE: net.hosts[host - hosts].mute = world.now + time; break;
+	case FAULT_DEAF: net.hosts[host - hosts].deaf = world.now + time; break;
+	case FAULT_WALL: host->wall_lead_ms += (int64_t)dice(7200000) - 3600000; break;
+	case FAULT_LEAP:
+		host->boot_lead += 10 * time;
+		host->leapt = true;
+		host_wake(host);
+		break;
+	case FAULT_MEMORY:
+		host->heap.fails_in = (unsigned)dice(60);
+		host->heap.failures = one_in(2) ? 1 : (unsigned)dice(20);
+		break;
+	default: etcd_fault(fault, time); break;
+	}
+}
+
+static void fault_next(void *unused)
+{
+	struct host *host = &hosts[dice(HOSTS)];
+	enum fault fault;
+
+	if (world.now >= STORM)
+		return;
+	while (!plan.has[fault = (enum fault)dice(FAULTS)])
+		continue;
+	world.tally->faults++;
+	host_fault(fault, host, some_time(plan.length));
+	later(dice(plan.gap), fault_next, unused);
+}
+
+static void rest_await(void)
+{
+	const uint64_t end = world.now + CALM;
+	const char *unrest;
+
+	do {
+		processes_each(process) if (process->hold && process->last->done)
+			act_release(process);
+		pass(23 * MS);
+		unrest = judge_unrest();
+		must(!unrest || world.now < end, "%s, long after the last fault", unrest);
+	} while (unrest);
+}
+
+void schedule_end(void)
+{
+	tell("the faults end");
+	net = (struct net){0};
+	store.ballast = 0;
+	hosts_each(host)
+	{
+		memset(host->traps, 0, sizeof(host->traps));
+		host->heap.failures = 0;
+		ask(process_create(host), EVENT_ACQUIRE, "a+b+c+l@frozen=wait");
+	}
+	rest_await();
+	judge_rest();
+	world.tally->seconds += world.now / SECOND;
+}
+
+static void hosts_vary(bool mild)
+{
+	hosts_each(host)
+	{
+		host->drift = DRIFT * ((int)dice(3) - 1);
+		host->config.checkpoint_work = 20000U << dice(6);
+		host->config.part_size = 500U << dice(6);
+		if (one_in(8))
+			host->config.card.ttl_ms *= 2;
+		if (!mild && one_in(8))
+			host_strike(host, BLOW_PAUSE, dice(STORM));
+		for (uint64_t n = 1 + dice(4); n > 0; n--)
+			later(dice(SECOND), act_on, process_create(host));
+	}
+}
+
+void schedule_run(uint64_t seed)
+{
+	const bool mild = seed % 8 == 0;
+	const uint32_t ttl_ms = mild || one_in(8) ? 10000 : 1000 * (1 + (uint32_t)dice(3));
+
+	for (uint64_t n = 1 + dice(one_in(4) ? 30 : 6); n > 0; n--)
+		plan.has[dice(mild ? FAULT_LATE : FAULTS)] = true;
+	plan.has[FAULT_SERVER] |= one_in(3);
+	plan.has[FAULT_WALL] &=
+		!plan.has[FAULT_LEAP]; /* if both clocks jump, it looks like a pause */
+	plan.gap = mild ? 2 * SECOND : 250 * MS << dice(5);
+	plan.length = net.lateness = mild ? SECOND / 2 : ttl_ms * MS * (1 + dice(6)) / 2;
+	acts_end = STORM;
+	acts_pause = 200 * MS << dice(5);
+	hosts_create(ttl_ms);
+	hosts_vary(mild);
+	later(some_time(plan.gap), fault_next, NULL);
+	pass(STORM);
+	schedule_end();
+	hosts_each(host)
+	{
+		must(!mild || !host_said(host, "are lost"), "%s lost its session to short faults",
+			NAME(host));
+		must(!host_said(host, "differs"), "%s imagines that chains differ", NAME(host));
+	}
+}

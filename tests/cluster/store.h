@@ -1,0 +1,39 @@
+/* etcd's data: keys with versions, revisions, compaction, a quota and backups. */
+#ifndef TESTS_CLUSTER_STORE_H
+#define TESTS_CLUSTER_STORE_H
+
+#include "world.h"
+
+#define LOG_KEY "lokt/sim/log"
+
+/* A put, or a deletion if `version` is 0. */
+struct put {
+	int64_t revision, version;
+	char *value;
+	size_t len;
+};
+
+struct backup {
+	int64_t revision, compacted;
+};
+
+extern struct store {
+	int64_t revision, compacted;
+	uint64_t used, quota; /* bytes */
+	uint64_t ballast;     /* bytes of etcd's other users */
+	unsigned restores;
+} store;
+
+/* Applies any call but a watch. */
+struct etcd_reply store_apply(const struct etcd_call *call);
+
+/* Returns the first change of a key from a revision on, even a compacted one, or NULL. */
+const struct put *store_change(const char *key, int64_t revision);
+
+/* Returns the newest version of a key. */
+struct etcd_reply store_get(const char *key);
+
+/* Forgets all that came after a backup. */
+void store_restore(struct backup backup);
+
+#endif

@@ -1,0 +1,60 @@
+/* See story.h. */
+#include "story.h"
+
+struct process *on(int host)
+{
+	return process_create(&hosts[host]);
+}
+
+struct request *ends(struct request *request, enum err err)
+{
+	for (const uint64_t end = world.now + 3 * TTL; !request->done; pass(MS))
+		must(world.now < end, "#%u gets no answer", TICKET(request));
+	must(request->answer.err == err, "#%u ends with error %d, not %d", TICKET(request),
+		request->answer.err, err);
+	return request;
+}
+
+struct request *succeeds(struct request *request)
+{
+	return ends(request, OK);
+}
+
+struct request *holder(int host, const char *spec)
+{
+	return succeeds(ask(on(host), EVENT_ACQUIRE, spec));
+}
+
+struct request *waiter(int host, const char *spec)
+{
+	struct request *request = ask(on(host), EVENT_ACQUIRE, spec);
+
+	pass(10 * MS);
+	expect(!request->done);
+	return request;
+}
+
+void beats(int host, int count)
+{
+	while (count-- > 0)
+		succeeds(ask(on(host), EVENT_TICK, NULL));
+}
+
+uint64_t file_create(void)
+{
+	return succeeds(act_change(on(0), RECORD_CREATE, "f"))->answer.token;
+}
+
+void all_serve(void)
+{
+	hosts_each(host) await(3 * TTL, host_is(host, CLUSTER_SERVING));
+}
+
+void rule_run(uint64_t rule)
+{
+	must(rule <= 2 * STORIES, "there is no such rule");
+	hosts_create(TTL / MS);
+	all_serve();
+	(rule <= STORIES ? session_stories : state_stories)[(rule - 1) % STORIES]();
+	schedule_end();
+}

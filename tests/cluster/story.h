@@ -1,0 +1,37 @@
+/* The stories of the rules, and the words that they are told in. The judge watches them like any schedule. */
+#ifndef TESTS_CLUSTER_STORY_H
+#define TESTS_CLUSTER_STORY_H
+
+#include "judge.h"
+#include "net.h"
+
+#define TTL (10 * SECOND) /* of sessions */
+#define HOUR (3600 * SECOND)
+
+#define expect(condition) must(condition, "%s() expected %s", __func__, #condition)
+
+/* The stories of the rules 1 to 9, and 10 to 18. Each begins with three hosts that serve. */
+#define STORIES 9
+extern void (*const session_stories[STORIES])(void), (*const state_stories[STORIES])(void);
+
+/* Returns a new process on a host. */
+struct process *on(int host);
+
+/* Wait for the answer to a request. It must be this error, or a success. */
+struct request *ends(struct request *request, enum err err);
+struct request *succeeds(struct request *request);
+
+/* A new process gets a lock, or has to wait for it. */
+struct request *holder(int host, const char *spec);
+struct request *waiter(int host, const char *spec);
+
+/* Has a host commit so many batches. */
+void beats(int host, int count);
+
+/* Creates files/f. Returns its number. */
+uint64_t file_create(void);
+
+/* Waits until all hosts serve. */
+void all_serve(void);
+
+#endif
