@@ -71,7 +71,7 @@ for order in hilbert spiral; do
 		"$T/$order/$lines"
 	same "$order: each place once" "$(seq 0 47 | xargs)" \
 		"$(jq '.y * 8 + .x' "$T/$order/$lines" | sort -n | xargs)"
-	refute "$order is another picture" cmp -s "$T/line/mosaic.ppm" "$T/$order/mosaic.ppm"
+	check "$order paints the same picture" cmp "$T/line/mosaic.ppm" "$T/$order/mosaic.ppm"
 done
 check "the spiral goes outwards" jq -e -s 'map([.x, 7 - .x, .y, 5 - .y] | min) |
 	.[0] == 2 and . == (sort | reverse)' "$T/spiral/$lines"

@@ -53,7 +53,7 @@ sees 'chain +whole, [1-9][0-9]* lines'
 sees 'rate 1 s +[0-9.]+ /s'
 sees 'workers +4'
 sees '[0-9:]{8}  renew 2 s'
-wait_until 10 has_colours '48;2;(230;46;[0-9]+|46;[0-9]+;230|[0-9]+;230;46)m' ||
+wait_until 10 has_colours "8;2;$(head -n 1 "$T/m1/mosaic.ledger.jsonl" | jq -r '.rgb | join(";")')m" ||
 	fail "no colours of tiles: $(tm capture-pane -e -p -t show)"
 
 # ---- keys ----

@@ -38,6 +38,8 @@ ledger() {
 "$LOKT" demo mosaic --verify "$T/whole" >"$T/out" || fail "$(<"$T/out")"
 check "VERIFIED" grep -q '^VERIFIED  16 tiles, each once and in order' "$T/out"
 
+found 4 'place and colour fit the index' ledger sed '5s/"i":4/"i":4000000000/'
+found 0 'the picture is whole' sed -i 's/,"picture":"padlock"//' mosaic.state.json
 found 4 'no tile missing' ledger sed 5d
 found 4 'as many lines as tiles' ledger sed 5d
 found 4 'no tile twice' ledger sed 5p
@@ -56,3 +58,10 @@ rm "$T/copy/mosaic.state.json"
 "$LOKT" demo mosaic --verify "$T/copy" >"$T/out" 2>&1
 same "nothing says what was to be painted" 1 $?
 check "said" grep -q 'there is no mosaic in' "$T/out"
+
+# Earlier versions painted noise. Their directories still verify, and damage to them is found.
+rm -r "$T/whole"
+cp -r "${lib_self%/*}/mosaic-noise" "$T/whole"
+code 0 demo mosaic --verify "$T/whole"
+told 'VERIFIED  6 tiles'
+found 4 'place and colour fit the index' ledger sed '5s/"rgb":\[[0-9]*/"rgb":[1/'

@@ -18,6 +18,7 @@ int board_open(struct board *board, const struct mosaic *mosaic)
 	*board = (struct board){.gx = mosaic->gx,
 		.gy = mosaic->gy,
 		.places = mosaic->places,
+		.hosts = &mosaic->hosts,
 		.first = UINT64_MAX,
 		.h = SEAL_FIRST};
 	board->total = mosaic_total(mosaic);
@@ -62,7 +63,7 @@ static bool board_chained(struct board *board, const char *line, size_t len)
 static void board_line(struct board *board, const char *line, size_t len)
 {
 	bool chained = board_chained(board, line, len);
-	struct ledger_entry entry;
+	struct ledger_entry entry = {0};
 	struct board_tile *tile;
 
 	board->lines_read++;
@@ -72,6 +73,10 @@ static void board_line(struct board *board, const char *line, size_t len)
 	}
 	tile = &board->tiles[board->places[entry.i]];
 	memcpy(tile->rgb, entry.rgb, sizeof(tile->rgb));
+	for (size_t i = 0; i < board->hosts->count; i++)
+		if (ledger_has_host(line, board->hosts->all[i].name))
+			tile->host = (uint8_t)i;
+	board->by_host[tile->host]++;
 	if (!chained)
 		board_fault(board, &board->unchained, entry.i);
 	if (tile->paint)

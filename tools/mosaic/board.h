@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "lines.h"
+#include "mosaic/hosts.h"
 #include "seal.h"
 
 struct mosaic;
@@ -23,6 +24,7 @@ enum paint {
 struct board_tile {
 	uint8_t rgb[3];
 	uint8_t paint; /* an enum paint */
+	uint8_t host;  /* the index of the host that painted it */
 };
 
 struct board {
@@ -30,6 +32,8 @@ struct board {
 	const uint32_t *places;   /* by index: y * gx + x */
 	struct board_tile *tiles; /* by place; owned */
 	uint64_t done;            /* tiles painted at least once */
+	const struct hosts *hosts;
+	uint64_t by_host[HOSTS_MAX]; /* lines of each host */
 	uint64_t lines_read;
 	uint64_t repeated;   /* lines of tiles that were there already */
 	uint64_t unchained;  /* lines that break the chain */

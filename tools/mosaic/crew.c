@@ -40,23 +40,20 @@ int crew_start(struct crew *crew, const struct mosaic *mosaic)
 	while (crew->size < mosaic->workers && (pid = fork()) >= 0) {
 		if (pid == 0)
 			crew_work(mosaic, crew->size, coordinator);
-		crew->all[crew->size++] = (struct painter){pid, true};
+		crew->all[crew->size] =
+			(struct painter){pid, true, hosts_deal(&mosaic->hosts, crew->size)};
+		crew->size++;
 		crew->alive++;
 	}
 	return pid < 0 ? errno : 0;
 }
 
-static struct painter *crew_find(const struct crew *crew, pid_t pid)
+struct painter *crew_find(const struct crew *crew, pid_t pid)
 {
 	for (size_t i = 0; i < crew->size; i++)
 		if (crew->all[i].alive && crew->all[i].pid == pid)
 			return &crew->all[i];
 	return NULL;
-}
-
-bool crew_has(const struct crew *crew, pid_t pid)
-{
-	return crew_find(crew, pid);
 }
 
 bool crew_ended(struct crew *crew, pid_t pid, int status)

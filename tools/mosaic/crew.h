@@ -6,11 +6,13 @@
 #include <stddef.h>
 #include <sys/types.h>
 
+struct host;
 struct mosaic;
 
 struct painter {
 	pid_t pid;
 	bool alive;
+	const struct host *host;
 };
 
 struct crew {
@@ -28,8 +30,8 @@ int crew_start(struct crew *crew, const struct mosaic *mosaic);
  * workers. */
 bool crew_ended(struct crew *crew, pid_t pid, int status);
 
-/* Whether `pid` is one of the workers that have not ended: so it is safe to signal. */
-bool crew_has(const struct crew *crew, pid_t pid);
+/* Returns the worker with this pid if it has not ended, and so is safe to signal. Otherwise returns NULL. */
+struct painter *crew_find(const struct crew *crew, pid_t pid);
 
 /* Asks all workers to stop, kills them after three seconds, and returns when none is left. */
 void crew_finish(struct crew *crew);

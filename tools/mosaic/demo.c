@@ -1,6 +1,7 @@
 /* lokt demo mosaic: the options of the demo. */
 #include "commands.h"
 
+#include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -101,13 +102,35 @@ static const struct flag flags[] = {
 		"paint N bytes of a tile at a time (256)", 1, 1 << 20},
 	{"chunk-delay", FLAG_TIME, &mosaic.chunk_delay_ms, "DUR",
 		"rest between two of those, under the lock (3ms)"},
-	FLAG_MOUNT(&wish.stage.mount),
+	{"mount", FLAG_TEXT, wish.stage.mounts, "DIR",
+		"the mount (or LOKT_MOUNT); repeat it for hosts of one cluster"},
 	{"private", FLAG_ON, &wish.stage.private, NULL,
 		"start a lock service of its own, as it does if there is none"},
 	{"dir", FLAG_TEXT, &wish.dir, "DIR",
 		"where to paint ($LOKT_ROOT/demo/mosaic, or .lokt/demo/mosaic)"},
 	{"verify", FLAG_TEXT, &wish.verify, "DIR", "only check the mosaic in DIR"},
 };
+
+/* Collects every --mount from valid arguments, because args_parse() keeps only the last. Returns false if there are too many. */
+static bool mounts_collect(int argc, char **argv)
+{
+	struct option options[sizeof(flags) / sizeof(*flags) + 1] = {0};
+	size_t count = 0;
+	int found;
+
+	for (size_t i = 0; i < sizeof(flags) / sizeof(*flags); i++)
+		options[i] =
+			(struct option){.name = flags[i].name, .has_arg = flags[i].kind != FLAG_ON};
+	optind = 0;
+	while (getopt_long(argc + 1, argv - 1, "+", options, &found) == 0) {
+		if (flags[found].value != wish.stage.mounts)
+			continue;
+		if (count == HOSTS_MAX)
+			return false;
+		wish.stage.mounts[count++] = optarg;
+	}
+	return true;
+}
 
 /* What is painted, and where. CODE_OK, or the code to exit with having said why. */
 static int wish_picture(const struct args *args)
@@ -176,7 +199,7 @@ static int wish_clash(const struct args *args)
 	if (!locked && plan_is_set(&plan))
 		return args_refuse(args,
 			"without a lock there is nothing to freeze, to kill for or to wait for");
-	if (wish.stage.mount && wish.stage.private)
+	if (wish.stage.mounts[0] && wish.stage.private)
 		return args_refuse(args, "either --mount or --private");
 	return CODE_OK;
 }
@@ -203,7 +226,7 @@ static const char about[] =
 	"Without a lock the picture fails; so it does with a broken one, unless\n"
 	"the files check the fencing token.\n\n"
 	"Keys: f freeze, u unfreeze, k kill the holder, v the picture itself,\n"
-	"p pause the drawing, ? help, q quit.\n";
+	"h the host of each tile, p pause the drawing, ? help, q quit.\n";
 
 static int mosaic_main(int argc, char **argv)
 {
@@ -219,6 +242,8 @@ static int mosaic_main(int argc, char **argv)
 	if (wish.verify)
 		return verify_print(wish.verify);
 	code = wish_apply(&args);
+	if (code == CODE_OK && !mounts_collect(argc, argv))
+		code = args_refuse(&args, "--mount can be given at most %d times", HOSTS_MAX);
 	return code == CODE_OK ? play(&mosaic, &plan, &wish.stage) : code;
 }
 

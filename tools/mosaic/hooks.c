@@ -44,8 +44,8 @@ static bool lock_freeze(struct run *run, bool freeze)
 	const struct mosaic *mosaic = run->mosaic;
 	int64_t ms = run->plan->freeze_ms;
 	char time[DURATION_TEXT];
-	int err = freeze ? freeze_write(&mosaic->mount, mosaic->name, ms)
-			 : freeze_lift(&mosaic->mount, mosaic->name);
+	int err = freeze ? freeze_write(run->watch.mount, mosaic->name, ms)
+			 : freeze_lift(run->watch.mount, mosaic->name);
 
 	duration_spell(time, ms);
 	if (err == ENOENT)
@@ -62,12 +62,10 @@ static bool lock_freeze(struct run *run, bool freeze)
 /* ---- killing the holder ---- */
 
 /* Returns the process that holds the lock `name`, with the token of its hold, or 0 if there is none. */
-static pid_t holder_find(const struct mosaic *mosaic, const char *name, uint64_t *token)
+static pid_t holder_find(const struct mount *mount, const char *name, uint64_t *token)
 {
 	char path[PATH_MAX], text[HEAD + 1], *at;
-	int fd = mount_status_path(&mosaic->mount, name, path) == 0
-		? open(path, O_RDONLY | O_CLOEXEC)
-		: -1;
+	int fd = mount_status_path(mount, name, path) == 0 ? open(path, O_RDONLY | O_CLOEXEC) : -1;
 	ssize_t n = fd < 0 ? -1 : read(fd, text, HEAD);
 	uint64_t pid;
 
@@ -102,13 +100,16 @@ static pid_t holder_kill(const struct run *run)
 {
 	uint64_t token, again;
 	char name[NAME_MAX];
-	pid_t pid = name_choose(run->mosaic, name) ? holder_find(run->mosaic, name, &token) : 0;
+	pid_t pid =
+		name_choose(run->mosaic, name) ? holder_find(run->watch.mount, name, &token) : 0;
+	const struct painter *painter = crew_find(&run->crew, pid);
 
-	if (pid && !crew_has(&run->crew, pid))
+	if (pid && !painter)
 		return -1;
-	if (!pid || kill(pid, SIGSTOP) < 0)
+	if (!painter || kill(pid, SIGSTOP) < 0)
 		return 0;
-	if (holder_find(run->mosaic, name, &again) == pid && again == token) {
+	/* Its own host is the first to know of a release. */
+	if (holder_find(&painter->host->mount, name, &again) == pid && again == token) {
 		kill(pid, SIGKILL);
 		return pid;
 	}

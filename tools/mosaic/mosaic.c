@@ -143,8 +143,11 @@ static int file_make(const char *dir, const char *file, const char *text)
 
 static int state_write(const struct mosaic *mosaic, int fd)
 {
-	char stamp[MOMENT_STAMP];
+	char stamp[MOMENT_STAMP], hosts[HOSTS_MAX * (HOST_WORD + 3)] = "";
 
+	for (size_t i = 0; i < mosaic->hosts.count; i++)
+		text_append(
+			hosts, sizeof(hosts), "%s\"%s\"", i ? "," : "", mosaic->hosts.all[i].name);
 	moment_stamp(stamp, moment_now_ms());
 	if (ftruncate(fd, 0) < 0)
 		return -1;
@@ -152,11 +155,11 @@ static int state_write(const struct mosaic *mosaic, int fd)
 		"{\"version\":1,\"name\":\"%s\",\"mode\":\"%s\",\"gx\":%" PRIu64 ",\"gy\":%" PRIu64
 		",\"total\":%" PRIu64 ",\"order\":\"%s\",\"seed\":%" PRIu64 ",\"tile\":%" PRIu64
 		",\"two_phase\":%s,\"check_token\":%s,\"workers\":%" PRIu64
-		",\"started_ts\":\"%s\"}\n",
+		",\"started_ts\":\"%s\",\"picture\":\"padlock\",\"hosts\":[%s]}\n",
 		mosaic->name, modes[mosaic->mode], mosaic->gx, mosaic->gy, mosaic_total(mosaic),
 		order_word(mosaic->order), mosaic->seed, mosaic->tile,
 		mosaic->two_phase ? "true" : "false", mosaic->check_token ? "true" : "false",
-		mosaic->workers, stamp);
+		mosaic->workers, stamp, hosts);
 }
 
 /* Makes what the workers write to, and takes away what another mosaic here had besides. Returns 0 or
@@ -231,13 +234,15 @@ bool mosaic_is_busy(const char *dir)
 static bool state_read(struct mosaic *mosaic, const char *text)
 {
 	cJSON *state = json_parse(text);
+	const bool padlock = json_is(state, "picture", "padlock");
 
+	mosaic->noise = !cJSON_HasObjectItem(state, "picture");
 	mosaic->mode = mode_parse(json_text(state, "mode"));
 	mosaic->order = order_parse(json_text(state, "order"));
 	mosaic->two_phase = cJSON_IsTrue(cJSON_GetObjectItem(state, "two_phase"));
 	mosaic->check_token = cJSON_IsTrue(cJSON_GetObjectItem(state, "check_token"));
 	cJSON_Delete(state);
-	return mosaic->mode != MODES && mosaic->order != ORDERS &&
+	return (padlock || mosaic->noise) && mosaic->mode != MODES && mosaic->order != ORDERS &&
 		json_u64(text, "gx", &mosaic->gx) && json_u64(text, "gy", &mosaic->gy) &&
 		json_u64(text, "seed", &mosaic->seed) && json_u64(text, "tile", &mosaic->tile) &&
 		mosaic->gx - 1 < GRID_MAX && mosaic->gy - 1 < GRID_MAX &&

@@ -6,8 +6,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "mosaic/hosts.h"
 #include "mosaic/order.h"
-#include "mount.h"
 
 #define MOSAIC_LEDGER "mosaic.ledger.jsonl"   /* one line a tile, chained; the truth */
 #define MOSAIC_NEXT "mosaic.next"             /* the next index, decimal */
@@ -33,6 +33,7 @@ struct mosaic {
 	enum mode mode;
 	enum order order;
 	bool two_phase; /* claim a tile, paint it meanwhile, commit it; false: all under one hold */
+	bool noise;     /* a random hue for each tile, as earlier versions painted */
 	bool sample;    /* show the picture itself, not what the ledger says of it */
 	bool check_token; /* the files refuse whoever comes with an older token than they have seen */
 	uint64_t gx, gy; /* tiles across and down */
@@ -43,7 +44,7 @@ struct mosaic {
 	int64_t tile_delay_ms;      /* the most that a worker rests before a tile */
 	uint64_t chunk_size;        /* bytes painted at a time */
 	int64_t chunk_delay_ms;     /* between two of those */
-	struct mount mount;         /* unused without a lock */
+	struct hosts hosts;         /* unused without a lock */
 	uint32_t *places;           /* by index: y * gx + x; owned, of order_lay() */
 	char dir[PATH_MAX];
 };

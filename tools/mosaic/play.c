@@ -19,13 +19,24 @@
  * said what is wrong. */
 static int stage_find(const struct stage *stage, struct mosaic *mosaic)
 {
-	const char *named = stage->mount ? stage->mount : getenv("LOKT_MOUNT");
+	const char *named = stage->mounts[0] ? stage->mounts[0] : getenv("LOKT_MOUNT");
+	struct host *all = mosaic->hosts.all;
+	size_t count = 1;
 	int found;
 
+	mosaic->hosts.count = 0;
+	*all->name = '\0';
 	if (!mosaic_locked(mosaic))
 		return 0;
-	found = stage->private ? ENOENT : mount_find_any(&mosaic->mount, stage->mount);
-	return found == 0 && !(named && *named) && private_is(&mosaic->mount) ? ENOENT : found;
+	found = stage->private ? ENOENT : mount_find_any(&all->mount, stage->mounts[0]);
+	if (found != 0)
+		return found;
+	if (!(named && *named) && private_is(&all->mount))
+		return ENOENT;
+	for (; count < HOSTS_MAX && stage->mounts[count]; count++)
+		if (mount_find(&all[count].mount, stage->mounts[count]) < 0)
+			return -1;
+	return hosts_identify(&mosaic->hosts, count) ? 0 : -1;
 }
 
 /* Paints under a lock service of its own. */
@@ -35,9 +46,9 @@ static int play_private(struct mosaic *mosaic, const struct plan *plan, bool *se
 	struct private private;
 	int code;
 
-	if (private_start(&private, mosaic->dir, &mosaic->mount) < 0)
+	if (private_start(&private, mosaic->dir, &mosaic->hosts.all[0].mount) < 0)
 		return CODE_ERROR;
-	snprintf(root, sizeof(root), "%s", mosaic->mount.root);
+	snprintf(root, sizeof(root), "%s", mosaic->hosts.all[0].mount.root);
 	text_clean(root);
 	printf("A lock service of the demo's own serves at %s\n", root);
 	code = run_mosaic(mosaic, plan, &private, seen);

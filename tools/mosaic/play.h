@@ -4,16 +4,18 @@
 
 #include <stdbool.h>
 
+#include "mosaic/hosts.h"
+
 struct mosaic;
 struct plan;
 
 /* Where the lock service is to be. */
 struct stage {
-	const char *mount; /* --mount; NULL: not said */
-	bool private;      /* one of our own, whatever there is */
+	const char *mounts[HOSTS_MAX]; /* each --mount, then NULL */
+	bool private;                  /* one of our own, whatever there is */
 };
 
-/* Plays what the plan says with the mosaic, whose places and mount are found here. Returns the exit
+/* Plays what the plan says with the mosaic, whose places and hosts are found here. Returns the exit
  * code of the command. */
 int play(struct mosaic *mosaic, struct plan *plan, const struct stage *stage);
 

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "duration.h"
-#include "mosaic/mosaic.h"
+#include "mount.h"
 
 #define RETRY_MS 250
 
@@ -15,16 +15,16 @@ static void tail_begin(struct tail *tail)
 {
 	char path[PATH_MAX];
 
-	if (mount_path(&tail->mosaic->mount, "", "audit", path) == 0)
+	if (mount_path(tail->mount, "", "audit", path) == 0)
 		tail->fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	lines_init(&tail->lines, tail->fd);
 	tail->retry_ms = monotonic_ms() + RETRY_MS;
 }
 
-void tail_open(struct tail *tail, const struct mosaic *mosaic)
+void tail_open(struct tail *tail, const struct mount *mount)
 {
-	*tail = (struct tail){.mosaic = mosaic, .fd = -1};
-	if (!mosaic_locked(mosaic))
+	*tail = (struct tail){.mount = mount, .fd = -1};
+	if (!mount)
 		return;
 	tail_begin(tail);
 	if (tail->fd >= 0)
@@ -38,6 +38,13 @@ void tail_close(struct tail *tail)
 	if (tail->fd >= 0)
 		close(tail->fd);
 	tail->fd = -1;
+}
+
+void tail_move(struct tail *tail, const struct mount *mount)
+{
+	tail_close(tail);
+	tail->mount = mount;
+	tail->again = true;
 }
 
 /* Whether the line is new, by its time: after damage the numbers of events may come again. */
@@ -60,16 +67,14 @@ char *tail_next(struct tail *tail)
 	size_t len;
 	int more;
 
-	if (tail->fd < 0 && mosaic_locked(tail->mosaic) && monotonic_ms() >= tail->retry_ms)
+	if (tail->fd < 0 && tail->mount && monotonic_ms() >= tail->retry_ms)
 		tail_begin(tail);
 	if (tail->fd < 0)
 		return NULL;
 	while ((more = lines_next(&tail->lines, &line, &len)) > 0)
 		if (line_is_new(tail, line))
 			return line;
-	if (more < 0) {
-		tail_close(tail);
-		tail->again = true;
-	}
+	if (more < 0)
+		tail_move(tail, tail->mount);
 	return NULL;
 }

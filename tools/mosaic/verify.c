@@ -45,11 +45,13 @@ static void tile_judge(struct verify *verify, const struct ledger_entry *entry)
 	const struct mosaic *mosaic = &verify->mosaic;
 	uint8_t want[3];
 
-	colour_of(want, entry->i, mosaic->seed);
-	if (entry->i >= verify->total)
+	if (entry->i >= verify->total) {
 		verdict_break(verify->verdict, INVARIANT_TILE, entry->i,
 			"line %" PRIu64 ": there is no tile %" PRIu64, verify->lines, entry->i);
-	else if (entry->y * mosaic->gx + entry->x != mosaic->places[entry->i] ||
+		return;
+	}
+	colour_of(want, mosaic, entry->i);
+	if (entry->y * mosaic->gx + entry->x != mosaic->places[entry->i] ||
 		memcmp(entry->rgb, want, sizeof(want)) != 0)
 		verdict_break(verify->verdict, INVARIANT_TILE, entry->i,
 			"line %" PRIu64 ": tile %" PRIu64 " has another place or colour",
@@ -87,7 +89,7 @@ static void token_judge(struct verify *verify, const struct ledger_entry *entry)
 static void ledger_judge(struct verify *verify)
 {
 	int fd = mosaic_open(verify->mosaic.dir, MOSAIC_LEDGER, O_RDONLY);
-	struct ledger_entry entry;
+	struct ledger_entry entry = {0};
 	struct lines lines;
 	char *line;
 	size_t len;
@@ -143,7 +145,7 @@ static bool tile_is_whole(const struct mosaic *mosaic, const uint8_t *pixels, ui
 	const uint64_t edge = mosaic->tile, wide = mosaic->gx * edge;
 	uint8_t want[3];
 
-	colour_of(want, i, mosaic->seed);
+	colour_of(want, mosaic, i);
 	for (uint64_t row = 0; row < edge; row++)
 		for (uint64_t column = 0; column < edge; column++)
 			if (memcmp(pixels + ((y * edge + row) * wide + x * edge + column) * 3, want,

@@ -14,11 +14,12 @@
 #include "mosaic/mosaic.h"
 
 #define SHARE 20 /* between two looks at the status it rests so many times as long as one takes */
+#define HOSTS_MS 1000 /* the longest rest in a cluster, so that a failed host shows soon */
 
 void watch_open(struct watch *watch, const struct mosaic *mosaic)
 {
-	*watch = (struct watch){.mosaic = mosaic};
-	tail_open(&watch->tail, mosaic);
+	*watch = (struct watch){.mosaic = mosaic, .mount = &mosaic->hosts.all[0].mount};
+	tail_open(&watch->tail, mosaic_locked(mosaic) ? watch->mount : NULL);
 }
 
 void watch_close(struct watch *watch)
@@ -167,7 +168,7 @@ static void watch_status(struct watch *watch)
 	cJSON *status = NULL;
 
 	errno = ENAMETOOLONG;
-	if (mount_status_path(&mosaic->mount, mosaic->name, path) == 0)
+	if (mount_status_path(watch->mount, mosaic->name, path) == 0)
 		text = json_slurp(path);
 	if (text) {
 		errno = EBADMSG;
@@ -183,6 +184,29 @@ static void watch_status(struct watch *watch)
 	free(text);
 }
 
+/* Reads the state of each host, and leaves the watched one if it does not serve. The log of a host that is away is closed even
+ * if no other serves, because it would keep the daemon of a detached mount alive. */
+static void watch_hosts(struct watch *watch)
+{
+	const struct hosts *hosts = &watch->mosaic->hosts;
+	const struct mount *best = NULL;
+	bool away = false;
+
+	for (size_t i = 0; i < hosts->count; i++) {
+		const struct host *host = &hosts->all[i];
+		const bool watched = &host->mount == watch->mount;
+
+		watch->serving[i] = host_serves(hosts, host, watch->states[i]);
+		away |= watched && strcmp(watch->states[i], "away") == 0;
+		if (watch->serving[i] && (watched || !best))
+			best = &host->mount;
+	}
+	if (best)
+		watch->mount = best;
+	if (away || watch->mount != watch->tail.mount)
+		tail_move(&watch->tail, watch->mount);
+}
+
 void watch_pull(struct watch *watch)
 {
 	int64_t now = monotonic_ms(), rest;
@@ -194,8 +218,11 @@ void watch_pull(struct watch *watch)
 		watch_line(watch, line);
 	if (now < watch->due_ms)
 		return;
+	watch_hosts(watch);
 	watch_status(watch);
 	rest = (monotonic_ms() - now) * SHARE;
+	if (watch->mosaic->hosts.count && rest > HOSTS_MS)
+		rest = HOSTS_MS;
 	watch->due_ms = now + (rest > WATCH_POLL_MS ? rest : WATCH_POLL_MS);
 }
 

@@ -10,6 +10,7 @@
 #include "duration.h"
 #include "label.h"
 #include "moment.h"
+#include "mosaic/hosts.h"
 #include "mosaic/tail.h"
 
 struct mosaic;
@@ -40,6 +41,9 @@ struct evidence {
 
 struct watch {
 	const struct mosaic *mosaic;
+	const struct mount *mount; /* the coordinator uses it; in a cluster, one that serves */
+	bool serving[HOSTS_MAX];
+	char states[HOSTS_MAX][HOST_WORD]; /* see host_serves() */
 	struct tail tail;
 	struct happening last[WATCH_EVENTS]; /* each kind once, the newest first */
 	uint64_t events;

@@ -11,7 +11,9 @@
 #include "json.h"
 #include "lines.h"
 #include "moment.h"
+#include "output.h"
 
+#define HOST_KEY ",\"host\":\""
 #define TAIL 2048 /* bytes from the end in which a whole last line must be */
 
 bool ledger_parse(const char *line, struct ledger_entry *entry)
@@ -26,6 +28,14 @@ bool ledger_parse(const char *line, struct ledger_entry *entry)
 		return false;
 	entry->pid = (pid_t)pid;
 	return sscanf(rgb, "\"rgb\":[%3hhu,%3hhu,%3hhu]", &to[0], &to[1], &to[2]) == 3;
+}
+
+bool ledger_has_host(const char *line, const char *host)
+{
+	const char *name = strstr(line, HOST_KEY);
+
+	name = name ? name + strlen(HOST_KEY) : "";
+	return strncmp(name, host, strlen(host)) == 0 && name[strlen(host)] == '"';
 }
 
 /* Reads the index and the hash out of the last line. False if it is not one of ours. */
@@ -97,6 +107,8 @@ int ledger_compose(
 		",\"rgb\":[%u,%u,%u],\"owner\":\"%s\",\"pid\":%d,\"ts\":\"%s\",\"token\":%" PRIu64,
 		entry->i, entry->x, entry->y, entry->rgb[0], entry->rgb[1], entry->rgb[2],
 		entry->owner, (int)entry->pid, stamp, entry->token);
+	if (*entry->host)
+		text_append(line->text, sizeof(line->text), HOST_KEY "%s\"", entry->host);
 	line->len = seal_add(line->text, sizeof(line->text), end->h);
 	return line->len ? 0 : EMSGSIZE;
 }

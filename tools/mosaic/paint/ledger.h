@@ -21,12 +21,16 @@ struct ledger_entry {
 	uint64_t i, x, y;
 	uint8_t rgb[3];
 	const char *owner; /* user@host, needing no escapes in JSON */
+	const char *host;  /* the name of the host in the cluster; "": none */
 	pid_t pid;
 	uint64_t token; /* of the hold it is written under; 0: no lock */
 };
 
-/* Parses an entry except for its owner. Returns false if the line is not from a ledger. */
+/* Parses an entry except for its owner and host. Returns false if the line is not from a ledger. */
 bool ledger_parse(const char *line, struct ledger_entry *entry);
+
+/* Returns true if the line says that this host painted the tile. */
+bool ledger_has_host(const char *line, const char *host);
 
 /* Finds the end from the file's last few bytes. A torn last line is passed over; with `repair`,
  * which only the lock's holder may ask for, ledger_append() cuts it off. Returns 0 or an errno;

@@ -54,7 +54,7 @@ static int hold_rest(struct worker *worker, struct hold *hold, int64_t ms)
 
 		worker_rest(worker, piece, piece);
 		ms -= piece;
-		err = careful(worker) ? hold_sure(hold) : 0;
+		err = careful(worker) ? worker_mount_error(worker, hold_sure(hold)) : 0;
 	} while (ms > 0 && err == 0 && !wake_stopping());
 	return err;
 }
@@ -86,7 +86,7 @@ int tile_paint(struct worker *worker, struct hold *hold, uint64_t i, bool nap)
 	const struct brush brush = {painting_before, painting_after, &painting};
 	uint8_t rgb[3];
 
-	colour_of(rgb, i, mosaic->seed);
+	colour_of(rgb, mosaic, i);
 	return picture_paint(mosaic, worker->picture, i, rgb, &brush);
 }
 
@@ -115,15 +115,16 @@ int tile_commit(struct worker *worker, const struct ledger_end *end, uint64_t i)
 		.x = mosaic->places[i] % mosaic->gx,
 		.y = mosaic->places[i] / mosaic->gx,
 		.owner = worker->owner,
+		.host = worker->host->name,
 		.pid = getpid(),
 		.token = worker->hold.token};
-	struct ledger_line line;
+	struct ledger_line line = {0};
 	int err;
 
-	colour_of(entry.rgb, i, mosaic->seed);
+	colour_of(entry.rgb, mosaic, i);
 	err = ledger_compose(&line, end, &entry);
 	if (err == 0)
-		err = holds_confirm(worker);
+		err = worker_mount_error(worker, holds_confirm(worker));
 	if (err == 0)
 		err = fence_enter(worker->fence, worker->hold.token);
 	if (err)

@@ -81,7 +81,7 @@ static int twophase_next(struct worker *worker, uint64_t *i)
 	}
 	behind = *i < total ? *i + 1 : total;
 	if (err == 0)
-		err = hold_confirm_if_due(&worker->hold);
+		err = worker_mount_error(worker, hold_confirm_if_due(&worker->hold));
 	return err || behind == first ? err : next_write(worker->next, behind);
 }
 

@@ -22,11 +22,12 @@ static int wait_once(
 	if (kept)
 		hold_confirm_if_due(kept);
 	while (err == EINTR && !wake_stopping()) {
-		err = hold_take(hold, &worker->mosaic->mount, text, wake_listen());
+		err = hold_take(hold, &worker->host->mount, text, wake_listen());
 		if (err == EINTR && kept)
 			hold_renew(kept);
 	}
-	return err == ENOENT ? ENOTCONN : err; /* every lock is there, unless the mount is not */
+	/* Every lock exists, unless the mount is gone. */
+	return worker_mount_error(worker, err == ENOENT ? ENOTCONN : err);
 }
 
 static bool wait_impatient(const struct worker *worker)

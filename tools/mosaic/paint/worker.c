@@ -40,9 +40,7 @@ static void owner_find(char out[WORKER_OWNER])
 
 	gethostname(host, sizeof(host) - 1);
 	snprintf(out, WORKER_OWNER, "%.60s@%.60s", user ? user->pw_name : "nobody", host);
-	for (char *at = out; *at; at++)
-		if (*at < '!' || *at > '~' || *at == '"' || *at == '\\')
-			*at = '_';
+	host_name_clean(out);
 }
 
 static int worker_open(struct worker *worker)
@@ -72,6 +70,23 @@ static int worker_open(struct worker *worker)
 	return 0;
 }
 
+int worker_mount_error(const struct worker *worker, int err)
+{
+	const bool away = err == ENOTCONN || err == ECONNABORTED || err == ESHUTDOWN || err == EIO;
+
+	return away && worker->mosaic->hosts.count ? EHOSTDOWN : err;
+}
+
+/* Waits until the worker's host serves again. No file of the mount stays open, so it can be unmounted. */
+static void host_await(struct worker *worker)
+{
+	char state[HOST_WORD];
+
+	do {
+		worker_rest(worker, 100, 500);
+	} while (!wake_stopping() && !host_serves(&worker->mosaic->hosts, worker->host, state));
+}
+
 /* A tile, or none if somebody was faster or something came in between. */
 static enum turn worker_turn(struct worker *worker)
 {
@@ -83,6 +98,7 @@ static enum turn worker_turn(struct worker *worker)
 	case 0: return complete ? TURN_COMPLETE : TURN_AGAIN;
 	case EINTR: return TURN_AGAIN; /* stopping */
 	case ESTALE: report_write(worker->reports, REPORT_LOST, 1); return TURN_AGAIN;
+	case EHOSTDOWN: host_await(worker); return TURN_AGAIN;
 	case FENCE_REFUSED: report_write(worker->reports, REPORT_FENCED, 1); return TURN_AGAIN;
 	default: report_write(worker->reports, REPORT_ERROR, (uint64_t)err); return TURN_FAILED;
 	}
@@ -90,8 +106,11 @@ static enum turn worker_turn(struct worker *worker)
 
 int worker_run(const struct mosaic *mosaic, uint64_t index)
 {
-	struct worker worker = {
-		.mosaic = mosaic, .index = index, .hold = {.fd = -1}, .tile = {.fd = -1}};
+	struct worker worker = {.mosaic = mosaic,
+		.index = index,
+		.host = hosts_deal(&mosaic->hosts, index),
+		.hold = {.fd = -1},
+		.tile = {.fd = -1}};
 	enum turn turn = TURN_AGAIN;
 	int err;
 
@@ -107,6 +126,6 @@ int worker_run(const struct mosaic *mosaic, uint64_t index)
 			turn = worker_turn(&worker);
 	}
 	if (mosaic_locked(mosaic))
-		mount_settle(&mosaic->mount);
+		mount_settle(&worker.host->mount);
 	return turn == TURN_FAILED;
 }

@@ -7,6 +7,7 @@
 
 #include "hold.h"
 
+struct host;
 struct mosaic;
 
 #define WORKER_OWNER 128
@@ -14,6 +15,7 @@ struct mosaic;
 struct worker {
 	const struct mosaic *mosaic;
 	uint64_t index;                     /* among the workers, from 0 */
+	const struct host *host;            /* whose mount it uses */
 	int ledger, next, picture, reports; /* the mosaic's files; owned */
 	int claims;                         /* -1 unless in two phases; owned */
 	int fence;                          /* -1 unless the files check tokens; owned */
@@ -29,6 +31,10 @@ struct worker {
  * mosaic's files. Returns the process's exit code: 0, or 1 after an error that it cannot go on from
  * (which it has reported). */
 int worker_run(const struct mosaic *mosaic, uint64_t index);
+
+/* Translates the result of a request to the mount. In a cluster, every errno of a host that is dead, unmounted or cut off
+ * becomes EHOSTDOWN. A turn that ends with it is retried when the host is back. */
+int worker_mount_error(const struct worker *worker, int err);
 
 /* The next of its random numbers. */
 uint64_t worker_random(struct worker *worker);

@@ -26,7 +26,10 @@ static struct cell cell_mark(bool coloured)
 
 static struct cell cell_plain(const struct patch *patch)
 {
+	const bool bright = patch->rgb[0] > 150 && patch->rgb[1] > 140;
+
 	return (struct cell){.c = patch->worst == PAINT_UNCHAINED ? L'x'
+			: patch->all && bright                    ? L'o'
 			: patch->all                              ? L'#'
 			: patch->some                             ? L'+'
 								  : L'.'};

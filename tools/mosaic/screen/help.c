@@ -17,6 +17,7 @@ static const struct {
 	{"f  u", "freeze the lock for a while; lift that", TINT_STRONG, true},
 	{"k", "kill the worker that holds the lock", TINT_STRONG, true},
 	{"v", "show the ledger's tiles, or the picture's pixels", TINT_STRONG},
+	{"h", "in a cluster, colour each tile by its host", TINT_STRONG, true},
 	{"p", "stop drawing, go on; the work goes on all the time", TINT_STRONG},
 	{"q", "stop it all", TINT_STRONG},
 	{"", ""},

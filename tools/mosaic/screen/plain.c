@@ -59,6 +59,11 @@ void plain_line(const struct run *run)
 		board_percent(board), board_rate(board, 1), time);
 	if (mosaic_locked(run->mosaic))
 		lock_print(&run->reports, &run->watch);
+	for (size_t i = 0; i < board->hosts->count; i++) {
+		printf(", %s: %" PRIu64, board->hosts->all[i].name, board->by_host[i]);
+		if (!run->watch.serving[i])
+			printf(" (%s)", run->watch.states[i]);
+	}
 	if (board_damaged(board))
 		printf(", BROKEN: %" PRIu64 " painted twice, %" PRIu64 " out of the chain",
 			board->repeated, board->unchained + board->unreadable);

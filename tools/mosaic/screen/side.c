@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "duration.h"
+#include "mosaic/colour.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
 #include "mosaic/screen/layout.h"
@@ -228,6 +229,23 @@ static void lock_draw(const struct watch *watch, struct flow *flow)
 		entry_draw(flow, FACT, TINT_QUIET, "frozen", "", "no");
 }
 
+/* Draws a line for each host of a cluster: its colour, name, state and number of tiles. */
+static void hosts_draw(const struct run *run, struct flow *flow)
+{
+	for (size_t i = 0; i < run->mosaic->hosts.count && flow->box.high > 0; i++) {
+		const struct box line = flow->box;
+		char tiles[24];
+
+		snprintf(tiles, sizeof(tiles), "%" PRIu64, run->board.by_host[i]);
+		entry_draw(flow, FACT, run->watch.serving[i] ? TINT_PLAIN : TINT_BAD, "host", tiles,
+			"%.16s  %s", run->mosaic->hosts.all[i].name, run->watch.states[i]);
+		if (paint_is_coloured() && line.wide > LABEL)
+			paint_put(line.y, line.x + LABEL - 2, MB_CUR_MAX > 1 ? L'■' : L'#',
+				A_NORMAL, colour_of_host(i), NULL);
+		flow_break(flow, 0);
+	}
+}
+
 /* Draws the facts about the run. `all`: includes the unimportant one. */
 static void facts_draw(const struct run *run, struct flow *flow, bool all)
 {
@@ -325,6 +343,8 @@ void side_draw(const struct side *side, const struct box *box)
 	if (flow.box.high > 0)
 		progress_draw(side, &flow.box, lines);
 	flow_break(&flow, lines + air);
+	hosts_draw(side->run, &flow);
+	flow_break(&flow, air && side->run->mosaic->hosts.count);
 	if (!air)
 		brief_draw(side->run, &flow);
 	figures_draw(side, &flow);

@@ -9,6 +9,7 @@
 
 #include "duration.h"
 #include "mosaic/board.h"
+#include "mosaic/colour.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/claims.h"
 #include "mosaic/screen/layout.h"
@@ -137,7 +138,7 @@ void tiles_pull(struct tiles *tiles, bool frozen)
 static bool tile_colour(int sum[3], const struct tiles *tiles, uint64_t place, enum corner corner)
 {
 	const struct board_tile *tile = &tiles->board->tiles[place];
-	const uint8_t *one = tile->rgb, *other = tile->rgb;
+	const uint8_t *one = tiles->by_host ? colour_of_host(tile->host) : tile->rgb, *other = one;
 	bool painted = tile->paint != PAINT_NONE;
 	int dim = 1;
 

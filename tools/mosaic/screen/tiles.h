@@ -26,6 +26,7 @@ struct tiles {
 	uint8_t *row;     /* room for a row of the picture; owned */
 	int64_t read_ms;  /* when those were read */
 	uint64_t lines;   /* of the ledger */
+	bool by_host;     /* tiles of the ledger have the colour of their host */
 	bool frozen;      /* nobody paints, and it shows */
 	uint64_t version; /* another one whenever a tile may look otherwise */
 };

@@ -116,6 +116,9 @@ static void keys_draw(const struct view *view)
 		}
 		statusline_add(&bar, 5, A_NORMAL, "p", view->paused ? "go on" : "pause");
 		statusline_add(&bar, 6, A_NORMAL, "v", view->sampled ? "ledger" : "picture");
+		if (view->run->mosaic->hosts.count)
+			statusline_add(
+				&bar, 3, A_NORMAL, "h", view->tiles.by_host ? "tiles" : "hosts");
 		statusline_add(&bar, 4, A_NORMAL, "?", "help");
 		statusline_add(&bar, 0, A_NORMAL, "q", "quit");
 	}
@@ -163,6 +166,16 @@ void view_draw(struct view *view)
 	frame_count(view);
 }
 
+/* Switches between the colours of the tiles and those of their hosts. */
+static void hosts_toggle(struct view *view)
+{
+	if (!view->run->mosaic->hosts.count)
+		return;
+	view->tiles.by_host = !view->tiles.by_host;
+	view->sampled = false;
+	tiles_sample(&view->tiles, false);
+}
+
 char view_key(struct view *view)
 {
 	for (int key; view->keys && (key = getch()) != ERR;) {
@@ -179,9 +192,11 @@ char view_key(struct view *view)
 		case 'q': return (char)key;
 		case 'p': view->paused = !view->paused; break;
 		case 'v':
+			view->tiles.by_host = false;
 			view->sampled = !view->sampled;
 			tiles_sample(&view->tiles, view->sampled);
 			break;
+		case 'h': hosts_toggle(view); break;
 		case '?': view->help = true; break;
 		}
 	}

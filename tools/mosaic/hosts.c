@@ -1,0 +1,89 @@
+/* See hosts.h. */
+#include "mosaic/hosts.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "json.h"
+#include "output.h"
+
+void host_name_clean(char *name)
+{
+	for (; *name; name++)
+		if (*name < '!' || *name > '~' || *name == '"' || *name == '\\')
+			*name = '_';
+}
+
+/* Returns the object `cluster` of a host's status, or NULL. The caller deletes it. */
+static cJSON *cluster_read(const struct host *host)
+{
+	char path[PATH_MAX];
+	cJSON *status = mount_status_path(&host->mount, NULL, path) == 0 ? json_read(path) : NULL;
+	cJSON *cluster = cJSON_DetachItemFromObject(status, "cluster");
+
+	cJSON_Delete(status);
+	return cluster;
+}
+
+/* Reads the name of a host and the id of its cluster. Both are "" outside a cluster. */
+static void host_identify(struct host *host, char id[HOST_WORD])
+{
+	cJSON *cluster = cluster_read(host);
+	const cJSON *all = cJSON_GetObjectItem(cluster, "hosts");
+
+	snprintf(id, HOST_WORD, "%s", json_text(cluster, "id"));
+	strcpy(host->name, *id ? "host" : ""); /* a host that has not joined yet is not listed */
+	for (const cJSON *one = all ? all->child : NULL; one; one = one->next)
+		if (json_true(one, "self"))
+			snprintf(host->name, HOST_WORD, "%.64s", json_text(one, "name"));
+	host_name_clean(host->name);
+	cJSON_Delete(cluster);
+}
+
+/* Adds a host after the first. Returns false after a message if it does not fit the earlier ones. */
+static bool host_add(struct hosts *hosts, size_t index)
+{
+	struct host *host = &hosts->all[index];
+	char id[HOST_WORD];
+
+	host_identify(host, id);
+	for (const struct host *other = hosts->all; other < host; other++) {
+		if (strcmp(other->mount.root, host->mount.root) == 0) {
+			say("cannot paint: the mount %s is given twice; leave one out",
+				host->mount.root);
+			return false;
+		}
+		if (strcmp(other->name, host->name) == 0)
+			text_append(host->name, HOST_WORD, "#%zu", index + 1);
+	}
+	if (*id && strcmp(id, hosts->cluster) == 0)
+		return true;
+	say("cannot paint: %s and %s do not share their locks; use mounts of one cluster",
+		hosts->all[0].mount.root, host->mount.root);
+	return false;
+}
+
+bool hosts_identify(struct hosts *hosts, size_t count)
+{
+	host_identify(&hosts->all[0], hosts->cluster);
+	for (size_t i = 1; i < count; i++)
+		if (!host_add(hosts, i))
+			return false;
+	hosts->count = *hosts->cluster ? count : 0;
+	return true;
+}
+
+const struct host *hosts_deal(const struct hosts *hosts, size_t worker)
+{
+	return &hosts->all[hosts->count ? worker % hosts->count : 0];
+}
+
+bool host_serves(const struct hosts *hosts, const struct host *host, char state[HOST_WORD])
+{
+	cJSON *cluster = cluster_read(host);
+
+	snprintf(state, HOST_WORD, "%s",
+		json_is(cluster, "id", hosts->cluster) ? json_text(cluster, "state") : "away");
+	cJSON_Delete(cluster);
+	return strcmp(state, "serving") == 0;
+}

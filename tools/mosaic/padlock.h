@@ -1,0 +1,11 @@
+/* The picture: a brass padlock on a gradient. It uses only integers, so every machine computes the same colours. The verifier
+ * computes them too, so a changed drawing needs a new `picture` in mosaic.state.json. */
+#ifndef MOSAIC_PADLOCK_H
+#define MOSAIC_PADLOCK_H
+
+#include <stdint.h>
+
+/* Computes the colour of the tile at `place`, y * gx + x. The bits of `random` choose the gradient. No tile is black. */
+void padlock_colour(uint8_t rgb[3], int gx, int gy, int place, uint64_t random);
+
+#endif
