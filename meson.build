@@ -186,7 +186,7 @@ core_story = static_library('story', 'tests/core/any_change.c', 'tests/core/chec
   'tests/core/any_lock.c', 'tests/core/lock_deed.c', 'tests/core/teller.c', dependencies: core)
 foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock_story', 'contradiction_table',
     'crowd_story', 'deadlock_none_story', 'deadlock_story', 'deadlock_test', 'denial_story',
-    'duration_table', 'explain_table', 'freeze_story', 'group_story', 'interrupt_story', 'language_view_test',
+    'duration_table', 'explain_table', 'freeze_story', 'group_story', 'hosts_test', 'interrupt_story', 'language_view_test',
     'lease_owner_story', 'lease_restart_story', 'lease_story', 'limit_count_story', 'limit_story',
     'lines_story', 'log_story', 'model_test', 'name_table', 'obstacle_test', 'owed_table',
     'fence_story', 'file_lock_story', 'file_lock_test', 'file_queue_story', 'path_story', 'path_table',
@@ -339,7 +339,7 @@ if sim_plain
 endif
 # cluster: three hosts and their etcd in memory
 cluster_sim = []
-foreach name : ['acts', 'damage', 'heap', 'host', 'judge', 'judge_log', 'judge_rest', 'main', 'net', 'ops', 'process',
+foreach name : ['acts', 'damage', 'file_acts', 'heap', 'host', 'judge', 'judge_log', 'judge_rest', 'main', 'net', 'ops', 'process',
     'schedule', 'session_stories', 'state_stories', 'store', 'story', 'world']
   cluster_sim += files('tests/cluster' / name + '.c')
 endforeach

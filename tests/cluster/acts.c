@@ -1,14 +1,9 @@
 /* What processes do. See process.h. */
 #include <stdio.h>
 
-#include "core/node.h"
 #include "process.h"
 
-#define ANY(array) (array)[dice(COUNT(array))]
-
 uint64_t acts_end, acts_pause;
-
-static const char *const files[] = {"f", "g", "h"};
 
 void act_interrupt(struct process *process)
 {
@@ -63,45 +58,25 @@ struct request *act_break(struct process *process, struct request *hold)
 	return request;
 }
 
-struct request *act_change(struct process *process, enum record_kind kind, const char *name)
+void act_at_once(const struct request *hold)
 {
-	struct request *request = ask(process, EVENT_CHANGE, name);
+	struct process *process = hold->process;
 
-	request->proposal.event.record = kind;
-	request->change = (struct change){.mode = 0666, .at.folder = NODE_FILES};
-	strcpy(request->change.at.name, name);
-	if (kind == RECORD_RENAME) {
-		request->change.to.folder = NODE_FILES;
-		strcpy(request->change.to.name, strcmp(name, "h") == 0 ? "g" : "h");
-	}
-	return request;
+	if (world.now >= acts_end || process->hold != hold || !process->last->done || !one_in(8))
+		return;
+	act_release(process);
+	request_propose(process->last);
 }
 
-struct request *act_flock(struct process *process, uint64_t file)
+/* The opener of a hold ends, and its child keeps the descriptor. */
+static void hold_prune(struct process *process)
 {
-	static const char *const specs[] = {"f", "f", "f@try", "f@shared"};
-	struct request *request = ask(process, EVENT_ACQUIRE, ANY(specs));
+	struct event *event = &ask(process, EVENT_PRUNE, NULL)->proposal.event;
 
-	strcpy(request->spec.names, "files/f");
-	request->proposal.event.hold = one_in(2) ? HOLD_FLOCK : HOLD_FCNTL;
-	request->proposal.event.locker = (struct locker){file, TICKET(request), TICKET(request)};
-	request->proposal.event.relatives = 0;
-	return request;
-}
-
-struct request *act_append(struct process *process, uint64_t file)
-{
-	struct request *request = ask(process, EVENT_WRITE, NULL);
-	struct proposal *proposal = &request->proposal;
-
-	request->change.node = file;
-	proposal->edit = EDIT_APPEND;
-	proposal->data = (struct bytes){(const char *)&proposal->ticket, sizeof(proposal->ticket)};
-	if (process->hold) {
-		proposal->event.locker = process->hold->proposal.event.locker;
-		proposal->relies = process->hold->session;
-	}
-	return request;
+	event->id = process->hold->answer.id;
+	event->reason = REASON_KILLED;
+	event->request = NULL;
+	process->hold->broken = true;
 }
 
 static void lock_any(struct process *process)
@@ -126,26 +101,6 @@ static void break_any(struct process *process)
 	}
 }
 
-/* The file "f" stays. Names in run/ are left for a reboot to remove. */
-static void file_any(struct process *process)
-{
-	const struct cluster *cluster = process->host->busy ? NULL : process->host->cluster;
-	const char *name = one_in(2) ? "f" : ANY(files);
-	const struct entry *entry =
-		cluster ? entry_find(node_find(cluster_engine(cluster), NODE_FILES), name) : NULL;
-
-	if (one_in(20))
-		act_change(process, RECORD_CREATE, name)->change.at.folder = NODE_RUN;
-	else if (!entry)
-		act_change(process, RECORD_CREATE, name);
-	else if (one_in(4))
-		act_append(process, entry->node->number);
-	else if (*name == 'f')
-		act_flock(process, entry->node->number);
-	else
-		act_change(process, one_in(2) ? RECORD_RENAME : RECORD_REMOVE, name);
-}
-
 /* A lease belongs to a user. Each has a new one, so that a late removal cannot mean the next lease. */
 static void lease_any(struct process *process)
 {
@@ -162,7 +117,7 @@ static void idle_act(struct process *process)
 	if (choice < 18)
 		lock_any(process);
 	else if (choice < 30)
-		file_any(process);
+		act_on_file(process);
 	else if (choice < 35)
 		lease_any(process);
 	else if (choice < 37)
@@ -179,6 +134,8 @@ static void holder_act(struct process *process)
 		act_release(process);
 	else if (ON_FILE(process->hold))
 		act_append(process, process->hold->proposal.event.locker.file);
+	else if (KIND(process->hold) == EVENT_ACQUIRE && one_in(10))
+		hold_prune(process);
 	else
 		act_renew(process);
 }

@@ -154,6 +154,7 @@ static void server_run(struct host *host)
 {
 	uint64_t wake_ns;
 
+	opens_count(host);
 	requests_read(host);
 	while (!list_empty(&host->replies)) {
 		const struct letter letter = letter_take(host);

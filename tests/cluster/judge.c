@@ -113,6 +113,14 @@ void judge_loss(const struct request *hold)
 		"#%u is lost without a reason", TICKET(hold));
 }
 
+static bool is_kept_open(const struct request *write)
+{
+	const struct process *process = write->process;
+
+	return KIND(write) == EVENT_WRITE && write->change.node == process->open &&
+		write->session == process->open_session && !store.restores;
+}
+
 void judge_answer(const struct request *request)
 {
 	const struct answer *answer = &request->answer;
@@ -127,6 +135,8 @@ void judge_answer(const struct request *request)
 	must(answer->err != ERR_INTERRUPTED || request->interrupted, "#%u had no signal",
 		TICKET(request));
 	must(answer->err != ERR_INVALID, "#%u is called invalid", TICKET(request));
+	must(answer->err != ERR_LOST || !is_kept_open(request), "the open file of #%u is gone",
+		TICKET(request));
 	if (KIND(request) != EVENT_ACQUIRE || request->process->host->leaves)
 		return;
 	must(answer->err != ERR_STOPPING &&

@@ -63,6 +63,7 @@ static void on_answer(void *host, const struct answer *answer)
 	judge_deadline(answer);
 	enter(host, AT_ANSWER);
 	request_answer(answer);
+	act_at_once(answer->request);
 	leave(host, AT_ANSWER);
 }
 
@@ -70,6 +71,7 @@ static void on_notice(void *host, void *request)
 {
 	enter(host, AT_NOTICE);
 	hold_poll(request);
+	act_at_once(request);
 	leave(host, AT_NOTICE);
 }
 
@@ -92,6 +94,7 @@ static void on_reloaded(void *context)
 
 	enter(host, AT_RELOADED);
 	tell("%s has loaded the state", NAME(host));
+	opens_count(host);
 	leave(host, AT_RELOADED);
 }
 

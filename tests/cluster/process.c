@@ -32,7 +32,13 @@ static void request_end(struct request *request)
 void processes_kill(struct host *host)
 {
 	requests_each(request, host) request_end(request);
-	processes_each(process) if (process->host == host) process->hold = NULL;
+	processes_each(process)
+	{
+		if (process->host != host)
+			continue;
+		process->hold = NULL;
+		process->open = 0;
+	}
 }
 
 struct request *request_find(uint64_t ticket)
@@ -124,6 +130,7 @@ void request_answer(const struct answer *answer)
 	if (KIND(request) == EVENT_ACQUIRE || KIND(request) == EVENT_LEASE_TAKE) {
 		process->hold = request;
 		judge_grant(request);
+		engine_watch(cluster_engine(process->host->cluster), answer->id);
 	} else if (process->hold && (renews || KIND(request) == EVENT_LEASE_RENEW)) {
 		process->hold->renewed = request->asked;
 	}

@@ -38,6 +38,8 @@ struct process {
 	struct host *host;
 	struct actor who; /* the same pids are in use on all hosts */
 	struct request *last, *hold;
+	uint64_t open;         /* the number of a file that it keeps open, or 0 */
+	uint32_t open_session; /* in which it opened that */
 	uint64_t
 		place; /* fate::order of its first interrupted request that may have kept its place; 0: none */
 	uint64_t place_until; /* in the log's time */
@@ -87,6 +89,15 @@ void act_release(struct process *process);
 struct request *act_renew(struct process *process);
 struct request *act_break(struct process *process, struct request *hold);
 
+/* Sometimes closes a hold from inside the callback about it, as the daemon does if the process has ended. */
+void act_at_once(const struct request *hold);
+
+/* Has a process act at random until `acts_end`, with pauses of up to `acts_pause`. */
+void act_on(void *process);
+extern uint64_t acts_end, acts_pause;
+
+/* file_acts.c */
+
 /* Creates, removes or renames a name in files/. */
 struct request *act_change(struct process *process, enum record_kind kind, const char *name);
 
@@ -94,8 +105,10 @@ struct request *act_change(struct process *process, enum record_kind kind, const
 struct request *act_flock(struct process *process, uint64_t file);
 struct request *act_append(struct process *process, uint64_t file);
 
-/* Has a process act at random until `acts_end`, with pauses of up to `acts_pause`. */
-void act_on(void *process);
-extern uint64_t acts_end, acts_pause;
+/* Does something at random to a file. */
+void act_on_file(struct process *process);
+
+/* Sets node::opens in a host's engine from what its processes have open. */
+void opens_count(const struct host *host);
 
 #endif

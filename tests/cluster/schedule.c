@@ -153,6 +153,7 @@ void schedule_end(void)
 {
 	tell("the faults end");
 	net = (struct net){0};
+	processes_each(process) process->open = 0;
 	store.ballast = 0;
 	hosts_each(host)
 	{
@@ -188,7 +189,7 @@ void schedule_run(uint64_t seed)
 
 	for (uint64_t n = 1 + dice(one_in(4) ? 30 : 6); n > 0; n--)
 		plan.has[dice(mild ? FAULT_LATE : FAULTS)] = true;
-	plan.has[FAULT_SERVER] |= one_in(3);
+	plan.has[FAULT_SERVER] |= one_in(2);
 	plan.has[FAULT_WALL] &=
 		!plan.has[FAULT_LEAP]; /* if both clocks jump, it looks like a pause */
 	plan.gap = mild ? 2 * SECOND : 250 * MS << dice(5);
@@ -198,7 +199,11 @@ void schedule_run(uint64_t seed)
 	hosts_create(ttl_ms);
 	hosts_vary(mild);
 	later(some_time(plan.gap), fault_next, NULL);
-	pass(STORM);
+	for (int i = 0; i < 2 && seed % 8 == 1; i++) {
+		pass(i ? some_time(STORM / 2) : dice(STORM / 2));
+		restore(world.now + some_time(plan.length));
+	}
+	pass(world.now < STORM ? STORM - world.now : 0);
 	schedule_end();
 	hosts_each(host)
 	{

@@ -38,6 +38,7 @@ void heap_clear(struct heap *heap);
 uint64_t dice(uint64_t n);
 bool one_in(uint64_t n);
 uint64_t some_time(uint64_t most);
+#define ANY(array) (array)[dice(COUNT(array))]
 
 /* Calls `act` after a delay. */
 void later(uint64_t delay, void (*act)(void *), void *what);

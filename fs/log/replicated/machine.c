@@ -242,6 +242,18 @@ static bool begins_term(const struct event *event)
 	return spec->ttl_ms != TIME_NONE || (spec->timeout_ms && spec->timeout_ms != TIME_NONE);
 }
 
+/* After a restore, a process may have a file open whose number is still to be given out. */
+static void claim_apply(struct machine *machine, uint32_t host, struct proposal *proposal)
+{
+	struct event *event = &proposal->event;
+
+	event->id = claim_id(host, proposal->ticket);
+	if (event->locker.file >= node_next(machine->engine) && event->locker.file <= NODE_LAST)
+		outcome_add(machine, host, proposal->ticket, (struct outcome){.err = ERR_LOST});
+	else if (proposal->ticket && !engine_process(machine->engine, event->id).host)
+		machine_step(machine, event);
+}
+
 static void proposal_apply(struct machine *machine, uint32_t host, struct bytes bytes)
 {
 	struct proposal proposal;
@@ -256,14 +268,11 @@ static void proposal_apply(struct machine *machine, uint32_t host, struct bytes 
 		machine->anchor.time_ns = machine->now.mono_ns;
 		machine->anchor.host = host;
 	}
-	if (is_claim(&proposal.event)) {
-		proposal.event.id = claim_id(host, proposal.ticket);
-		if (proposal.ticket && !engine_process(machine->engine, proposal.event.id).host)
-			machine_step(machine, &proposal.event);
-	} else {
+	if (is_claim(&proposal.event))
+		claim_apply(machine, host, &proposal);
+	else
 		outcome_add(
 			machine, host, proposal.ticket, command_apply(machine, &proposal, &room));
-	}
 }
 
 /* Requests come before deadlines, since they were made before the batch's time. */

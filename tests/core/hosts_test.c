@@ -1,0 +1,151 @@
+/* Claims whose process has a host: only that host, or the end of its session, ends their holds. */
+#include "check.h"
+#include "core/engine.h"
+#include "core/hosts.h"
+#include "core/node.h"
+
+static struct engine *engine;
+static struct effects fx; /* of the last step, with its ticks */
+static struct now now;
+
+static void begin(void)
+{
+	struct record record = record_new(RECORD_CHECKPOINT, 0);
+
+	engine_destroy(engine);
+	engine = engine_create();
+	engine_checkpoint(engine, &record);
+	engine_checkpointed(engine, &record);
+	now = (struct now){1, 1, 1};
+}
+
+static void step(uint32_t host, struct event event)
+{
+	event.now = now;
+	event.who = (struct actor){{7, host, 1}, 7, 0, true, "root"};
+	fx.n_records = fx.n_answers = fx.n_paths = 0;
+	engine_step(engine, &event, &fx);
+	while (engine_deadline(engine) <= now.mono_ns)
+		engine_step(engine, &(struct event){EVENT_TICK, now}, &fx);
+}
+
+/* Returns the id of the claim. */
+static uint64_t claim(uint32_t host, enum hold_kind hold, const char *text)
+{
+	static uint64_t number;
+	struct spec spec;
+	struct event event = {hold == HOLD_LEASE ? EVENT_LEASE_TAKE : EVENT_ACQUIRE,
+		.id = claim_id(host, ++number), .spec = &spec, .hold = hold};
+
+	CHECK(spec_parse(text, strlen(text), &(struct spec_defaults){TIME_NONE, TIME_NONE},
+		      &spec) == OK);
+	if (hold_is_on_file(hold)) {
+		strcpy(spec.names, "files/f");
+		event.locker = (struct locker){.file = 99, .handle = 5};
+	}
+	step(host, event);
+	return event.id;
+}
+
+static void a_ttl_waits_for_the_yield(void)
+{
+	begin();
+	const uint64_t hold = claim(1, HOLD_OPEN, "a@ttl=1ms"), wait = claim(2, HOLD_OPEN, "a");
+
+	now.mono_ns += 1000000000;
+	step(0, (struct event){EVENT_YIELD, .id = wait});
+	CHECK(engine_holds(engine, hold) && engine_waits(engine, wait));
+	step(0, (struct event){EVENT_YIELD, .id = hold});
+	CHECK(fx.records[0].kind == RECORD_STALE_BREAK && engine_holds(engine, wait));
+}
+
+static void a_break_waits_for_the_yield(void)
+{
+	begin();
+	const uint64_t hold = claim(1, HOLD_OPEN, "a");
+
+	engine_watch(engine, hold);
+	step(2, (struct event){EVENT_BREAK, .name = "a", .token = 1});
+	CHECK(fx.answers[0].err == OK && fx.answers[0].id == hold && engine_holds(engine, hold));
+	CHECK_EQUAL(host_notice(engine), 0);
+	step(2, (struct event){EVENT_YIELD, .id = hold});
+	CHECK(fx.records[0].kind == RECORD_FORCE_BREAK && fx.records[0].by_host == 2);
+	CHECK_EQUAL(host_notice(engine), hold);
+	CHECK_EQUAL(host_notice(engine), 0);
+}
+
+static void a_withdrawal_ends_a_wait_or_its_grant(void)
+{
+	begin();
+	const uint64_t hold = claim(1, HOLD_OPEN, "a"), early = claim(2, HOLD_OPEN, "a"),
+		       late = claim(3, HOLD_OPEN, "a");
+
+	step(2, (struct event){EVENT_WITHDRAW, .id = early});
+	CHECK_EQUAL(fx.answers[0].err, ERR_INTERRUPTED);
+	const uint64_t again = claim(2, HOLD_OPEN, "a");
+
+	step(1, (struct event){EVENT_WITHDRAW, .id = hold});
+	CHECK(engine_holds(engine, again));
+	step(3, (struct event){EVENT_WITHDRAW, .id = late, .reason = REASON_TIMEOUT});
+	CHECK(fx.records[0].reason == REASON_TIMEOUT && engine_totals(engine).waiters == 0);
+	step(3, (struct event){EVENT_WITHDRAW, .id = late});
+	CHECK_EQUAL(fx.n_records + fx.n_answers, 0);
+}
+
+static void a_withdrawal_leaves_another_threads_lock(void)
+{
+	uint64_t hold, handle;
+
+	begin();
+	step(1, (struct event){EVENT_WITHDRAW, .id = claim(1, HOLD_FLOCK, "f")});
+	CHECK_EQUAL(engine_totals(engine).holders, 0);
+	hold = claim(1, HOLD_FLOCK, "f");
+	claim(1, HOLD_FLOCK, "f");
+	step(1, (struct event){EVENT_WITHDRAW, .id = hold});
+	CHECK(host_claim_after(engine, claim_id(1, 0), &handle) == hold && handle == 5);
+}
+
+static void host_mark(void *bits, uint32_t host)
+{
+	*(unsigned *)bits |= 1U << host;
+}
+
+static void a_session_ends_all_but_leases_and_freezes(void)
+{
+	unsigned used = 0;
+	uint64_t handle;
+
+	begin();
+	claim(1, HOLD_OPEN, "a");
+	claim(1, HOLD_OPEN, "a");
+	const uint64_t lease = claim(1, HOLD_LEASE, "l@ttl=1m"), other = claim(2, HOLD_OPEN, "a");
+
+	step(4, (struct event){EVENT_FREEZE, .name = "b", .ttl_ms = 1000});
+	step(5,
+		(struct event){EVENT_CHANGE, .record = RECORD_CREATE,
+			.change = &(struct change){.at = {NODE_RUN, .name = "f"}}});
+	CHECK(engine_replay(engine, &fx.records[0]) == OK);
+	step(4, (struct event){EVENT_GONE, .reason = REASON_GONE});
+	step(1, (struct event){EVENT_GONE, .reason = REASON_GONE});
+	CHECK(engine_holds(engine, lease) && engine_token(engine, other) == 3);
+	CHECK_EQUAL(host_claim_after(engine, claim_id(1, 0), &handle), 0);
+	CHECK_EQUAL(host_claim_after(engine, other, &handle), 0);
+	hosts_in_use(engine, host_mark, &used);
+	CHECK_EQUAL(used & ~1U, 1 << 1 | 1 << 2 | 1 << 4 | 1 << 5);
+	CHECK_EQUAL(hosts_settings(engine)->rules, RULES);
+}
+
+int main(void)
+{
+	static const struct check_case cases[] = {
+		{"a TTL waits for the yield", a_ttl_waits_for_the_yield},
+		{"a break waits for the yield", a_break_waits_for_the_yield},
+		{"a withdrawal ends a wait or its grant", a_withdrawal_ends_a_wait_or_its_grant},
+		{"a withdrawal leaves another thread's lock",
+			a_withdrawal_leaves_another_threads_lock},
+		{"a session ends all but leases and freezes",
+			a_session_ends_all_but_leases_and_freezes},
+	};
+
+	return CHECK_RUN(cases);
+}
