@@ -24,14 +24,14 @@ static size_t head_write(char *to, unsigned tag, enum wire_type type, uint64_t n
 
 void pb_put_number(struct text *out, unsigned tag, uint64_t number)
 {
-	char head[HEAD_BYTES];
+	char head[HEAD_BYTES] = "";
 
 	text_add(out, head, head_write(head, tag, VARINT, number));
 }
 
 void pb_put_bytes(struct text *out, unsigned tag, const char *data, size_t len)
 {
-	char head[HEAD_BYTES];
+	char head[HEAD_BYTES] = "";
 
 	text_add(out, head, head_write(head, tag, SIZED, len));
 	if (len)
@@ -46,7 +46,7 @@ void pb_put_string(struct text *out, unsigned tag, const char *string)
 
 void pb_wrap(struct text *out, unsigned tag, size_t start)
 {
-	char head[HEAD_BYTES];
+	char head[HEAD_BYTES] = "";
 	const size_t len = head_write(head, tag, SIZED, out->len - start);
 
 	if (!text_reserve(out, len))
