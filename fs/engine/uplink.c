@@ -16,6 +16,7 @@
 
 #define CHECKPOINT_WORK (4 << 20)
 #define PART_SIZE (512 << 10)
+#define TELL_MS 60000 /* between two messages that etcd has refused a call */
 
 /* How long to wait without serving, in milliseconds. Replies with a part of the state extend the first two. */
 #define JOIN_MS 8000   /* for the session of a new mount */
@@ -30,6 +31,7 @@ struct uplink {
 	uint64_t due_ns;      /* CLOCK_MONOTONIC, as all times here */
 	uint64_t progress_ns; /* when etcd last sent a newer part of the state */
 	int64_t revision;     /* of that part */
+	uint64_t quiet_ns;    /* until then, no refusal of etcd is logged */
 	unsigned refusals;    /* replies in a row that were ETCD_REFUSED */
 };
 
@@ -49,6 +51,11 @@ static void reply_take(void *context, const struct etcd_reply *reply)
 	struct host *host = context;
 	struct uplink *uplink = host->uplink;
 
+	if (reply->result >= ETCD_FULL && cluster_host(host->cluster) &&
+		clock_mono() >= uplink->quiet_ns) {
+		message(LOG_WARNING, "%s", reply->why);
+		uplink->quiet_ns = deadline_after(clock_mono(), TELL_MS);
+	}
 	if (reply->result != ETCD_UNAVAILABLE)
 		uplink->refusals = reply->result == ETCD_REFUSED ? uplink->refusals + 1 : 0;
 	if (reply->result == ETCD_OK &&

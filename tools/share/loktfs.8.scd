@@ -106,11 +106,13 @@ Durations are as in *lokt*(5).
 
 *ca=*_file_, *cert=*_file_, *key=*_file_
 	The certificate that signed etcd's (default: those of the system), and this host's
-	certificate and key.
+	certificate and key. With these, an address without a scheme uses TLS.
 
 *user=*_name_, *password_file=*_file_
 	A user of etcd, who may read and write the prefix _lokt/_. In /etc/fstab write *etcd_user=*,
-	since *mount*(8) keeps *user=* for itself.
+	since *mount*(8) keeps *user=* for itself. The user also needs the role _root_ on etcd
+	3.4.42, 3.5.28, 3.6 and later. Without it, those may refuse to compact or to tell their size,
+	and fill up without a warning. *user=*_name_*:*_password_ works too, but *ps*(1) shows it.
 
 *host=*_name_
 	The name of this host in the status and the log. Default: that of the machine.
