@@ -17,6 +17,9 @@ struct membership {
 	bool configured;      /* it has proposed its settings */
 	uint64_t deadline_ns; /* CLOCK_BOOTTIME: when its holds are lost; 0: it has no session */
 	int64_t lead_ns;      /* the cluster's time less CLOCK_BOOTTIME */
+			      /* The last reading of the two clocks, to notice a jump. */
+	uint64_t boot_ns;
+	int64_t wall_ms;
 	/* As in struct machine, to notice a restore. `count` is 0 if they are not known. */
 	uint64_t count, history;
 };

@@ -105,7 +105,8 @@ void host_strike(struct host *host, enum blow blow, uint64_t time)
 	if (blow >= BLOW_MOUNT) {
 		processes_kill(host);
 		host->membership = (struct membership){.lasting = host->saved};
-		host->leaves = host->witness = false;
+		host->leaves = false;
+		host->witness = 0;
 	}
 	if (blow == BLOW_MACHINE) {
 		host->config.card.boot++;

@@ -53,10 +53,10 @@ extern struct host {
 	jmp_buf crash;
 
 	/* For the judge and the stories. */
-	bool witness;  /* it has applied a batch that a restore took away */
-	bool leapt;    /* its CLOCK_BOOTTIME has jumped */
-	bool faulty;   /* a story has corrupted its state */
-	unsigned gaps; /* in its audit log */
+	uint64_t witness; /* its membership::history, if a restore has taken that away; else 0 */
+	bool leapt;       /* its CLOCK_BOOTTIME has jumped */
+	bool faulty;      /* a story has corrupted its state */
+	unsigned gaps;    /* in its audit log */
 	struct text said;
 } hosts[HOSTS];
 

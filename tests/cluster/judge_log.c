@@ -184,6 +184,11 @@ void judge_commit(const struct put *put)
 	proposals_note(&batch);
 	machine_apply(observer, bytes, put->revision, &batch);
 	must(engine_deadline(observer->engine) != 0, "a batch leaves work undone");
+	hosts_each(host)
+	{
+		if (host->witness == observer->history) /* late copies have undone the restore */
+			host->witness = 0;
+	}
 }
 
 void judge_restore(void)
@@ -196,7 +201,8 @@ void judge_restore(void)
 		(put = store_change(LOG_KEY, put ? put->revision + 1 : 1));)
 		judge_commit(put);
 	replays = false;
-	hosts_each(host) host->witness = host->membership.count > observer->count;
+	hosts_each(host) host->witness =
+		host->membership.count > observer->count ? host->membership.history : 0;
 }
 
 static bool chain_has(const struct text *chain, const struct chain_head *head)

@@ -77,6 +77,7 @@ static void one_bad_clock_ends_no_lease(void)
 	succeeds(ask(on(0), EVENT_LEASE_TAKE, "l@ttl=1m"));
 	succeeds(ask(on(0), EVENT_LEASE_TAKE, "a@ttl=4s"));
 	pass(10 * MS);
+	host_strike(&hosts[1], BLOW_SERVER, 0);
 	hosts[1].boot_lead += 5 * SECOND;
 	holder(1, "a");
 	hosts[1].wall_lead_ms += HOUR / MS;

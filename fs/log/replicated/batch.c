@@ -5,9 +5,6 @@
 #include "core/duration.h"
 #include "core/freeze.h"
 
-#define CLOCK_MAX (1ULL << 62)    /* nanoseconds, so that sums do not overflow */
-#define WALL_MAX 9000000000000ULL /* milliseconds, so that nanoseconds fit into 63 bits */
-
 void session_id_pack(struct pack *pack, struct session_id *id)
 {
 	PACK(pack, id->mount);
@@ -322,6 +319,9 @@ bool proposal_read(
 	parts_pack(&pack, form->parts, proposal, room);
 	for (size_t i = 0; i < event->relatives; i++)
 		room->family[i].host = host;
+	if (((form->parts & TTL) && event->ttl_ms == 0) ||
+		(event_is_claim(event) && room->spec.ttl_ms == 0))
+		return false;
 	return !pack.bad && event_ok(event);
 }
 

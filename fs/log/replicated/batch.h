@@ -11,6 +11,9 @@
 #define PROPOSAL_FAMILY 64 /* relatives in one event; further ones are left out */
 #define PROPOSAL_HOLDS 256 /* the same for event::holds */
 
+#define CLOCK_MAX (1ULL << 62)    /* nanoseconds, so that sums do not overflow */
+#define WALL_MAX 9000000000000ULL /* milliseconds, so that nanoseconds fit into 63 bits */
+
 /* Identifies a session: the n-th of a mount. It is never used again. */
 struct session_id {
 	uint64_t mount; /* random */
@@ -93,6 +96,12 @@ struct proposal_room {
 	struct process_id family[PROPOSAL_FAMILY];
 	uint64_t holds[PROPOSAL_HOLDS];
 };
+
+/* Returns true if an event asks for a lock or a lease. */
+static inline bool event_is_claim(const struct event *event)
+{
+	return event->kind == EVENT_ACQUIRE || event->kind == EVENT_LEASE_TAKE;
+}
 
 /* Write or read a batch, and its parts. */
 void batch_pack(struct pack *pack, struct batch *batch);

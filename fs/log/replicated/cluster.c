@@ -14,15 +14,19 @@
  * the longer time. Leases and the sessions of others must not end early. */
 void clocks_read(struct cluster *cluster)
 {
-	const struct now before = cluster->now, now = cluster->ops.now(cluster->ops.context);
-	const uint64_t wall_ns =
-		now.wall_ms > before.wall_ms ? (uint64_t)(now.wall_ms - before.wall_ms) * MS : 0;
-	const uint64_t boot_ns = now.boot_ns - before.boot_ns;
+	struct membership *membership = cluster->membership;
+	const struct now now = cluster->ops.now(cluster->ops.context);
+	const uint64_t wall_ns = now.wall_ms > membership->wall_ms
+		? (uint64_t)(now.wall_ms - membership->wall_ms) * MS
+		: 0;
+	const uint64_t boot_ns = now.boot_ns - membership->boot_ns;
 
 	cluster->now = now;
+	membership->boot_ns = now.boot_ns;
+	membership->wall_ms = now.wall_ms;
 	if (boot_ns <= wall_ns + JUMP_NS)
 		return;
-	cluster->membership->lead_ns -= (int64_t)(boot_ns - wall_ns);
+	membership->lead_ns -= (int64_t)(boot_ns - wall_ns);
 	sessions_each(session, cluster->machine) session->heard_ns += boot_ns - wall_ns;
 }
 
@@ -114,7 +118,7 @@ struct cluster *cluster_create(const struct cluster_config *config, const struct
 	cluster->config = *config;
 	cluster->ops = *ops;
 	cluster->membership = membership;
-	cluster->now = ops->now(ops->context);
+	clocks_read(cluster);
 	cluster->audit.head = config->logged;
 	cluster->quota.size = config->quota;
 	cluster->own.phase = membership->deadline_ns ? PHASE_FENCING : PHASE_JOINING;

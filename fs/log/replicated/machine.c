@@ -69,6 +69,8 @@ static void line_add(struct machine *machine, const struct record *record)
 	struct text *line = &machine->line;
 
 	line->len = 0;
+	if ((machine->starved |= !text_reserve(line, 1)))
+		return;
 	chain_begin(&machine->chain, line);
 	record_write(record, session ? session->card.name : "", line);
 	chain_seal(&machine->chain, line, 0);
@@ -142,17 +144,12 @@ static void step_once(struct machine *machine, const struct event *event, struct
 	fx->n_records = fx->n_answers = fx->n_paths = 0;
 }
 
-static bool is_claim(const struct event *event)
-{
-	return event->kind == EVENT_ACQUIRE || event->kind == EVENT_LEASE_TAKE;
-}
-
 struct outcome machine_step(struct machine *machine, struct event *event)
 {
 	struct outcome own = {0};
 
 	event->now = machine->now;
-	event->request = is_claim(event) ? NULL : machine;
+	event->request = event_is_claim(event) ? NULL : machine;
 	if (!machine->starved)
 		step_once(machine, event, &own);
 	while (!machine->starved && engine_deadline(machine->engine) == 0)
@@ -237,7 +234,7 @@ static bool begins_term(const struct event *event)
 {
 	const struct spec *spec = event->spec;
 
-	if (!is_claim(event))
+	if (!event_is_claim(event))
 		return event->ttl_ms != 0;
 	return spec->ttl_ms != TIME_NONE || (spec->timeout_ms && spec->timeout_ms != TIME_NONE);
 }
@@ -268,7 +265,7 @@ static void proposal_apply(struct machine *machine, uint32_t host, struct bytes 
 		machine->anchor.time_ns = machine->now.mono_ns;
 		machine->anchor.host = host;
 	}
-	if (is_claim(&proposal.event))
+	if (event_is_claim(&proposal.event))
 		claim_apply(machine, host, &proposal);
 	else
 		outcome_add(

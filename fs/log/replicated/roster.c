@@ -99,7 +99,9 @@ static void time_advance(
 	if (time_ns > now->mono_ns)
 		now->mono_ns = now->boot_ns = time_ns;
 	session->wall_lead_ms = batch->report.wall_ms - (int64_t)(time_ns / MS);
-	wall_ms = (int64_t)(now->mono_ns / MS) + wall_lead(machine, session);
+	wall_ms = (int64_t)(now->mono_ns / MS + (uint64_t)wall_lead(machine, session));
+	if ((uint64_t)wall_ms > WALL_MAX)
+		return;
 	if (wall_ms > now->wall_ms || wall_ms < now->wall_ms - JITTER_MS)
 		now->wall_ms = wall_ms;
 }

@@ -58,7 +58,7 @@ static void engine_pack(struct pack *pack, struct machine *machine)
 	struct engine *engine;
 	struct bytes bytes;
 
-	if (pack->out)
+	if (pack->out && text_reserve(&saved, 1))
 		engine_save(machine->engine, &saved);
 	bytes = (struct bytes){saved.data, saved.len};
 	pack_bytes(pack, &bytes);
@@ -120,8 +120,8 @@ static void machine_pack(struct pack *pack, struct machine *machine)
 	PACK(pack, machine->anchor.host);
 	PACK(pack, machine->chain.head.seq);
 	pack_string(pack, machine->chain.head.h, sizeof(machine->chain.head.h));
-	machine->now.boot_ns = PACK(pack, machine->now.mono_ns);
-	PACK(pack, machine->now.wall_ms);
+	machine->now.boot_ns = PACK_UP_TO(pack, machine->now.mono_ns, CLOCK_MAX);
+	PACK_UP_TO(pack, machine->now.wall_ms, WALL_MAX);
 	PACK(pack, machine->epoch);
 	PACK(pack, machine->quiet_ns);
 	PACK(pack, machine->configured);
