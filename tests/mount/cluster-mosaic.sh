@@ -8,10 +8,13 @@
 mounts=(--mount "$T/a" "--mount=$T/b" --mount "$T/c")
 small=(--grid 6x3 --tile 2 --workers 6 --tile-delay 0 --chunk-size 6)
 
-# holder_stop HOST: stops the holder of the lock $name if it is on that host, and sets `holder`.
+# holder_stop HOST: stops a worker of $run that holds a lock on that host, and sets `holder`.
 holder_stop() {
-	local pattern='"holder":\{[^}]*"host":"'$1'"[^}]*"pid":([0-9]+)'
-	[[ $(<"$T/$1/status/$name.json") =~ $pattern ]] || return
+	local pids=()
+	read -ra pids <"/proc/$run/task/$run/children"
+	[ ${#pids[@]} -gt 0 ] || return
+	pids=("${pids[@]/#//proc/}")
+	[[ $(find "${pids[@]/%//fd}" -lname "$T/$1/locks/*") =~ ^/proc/([0-9]+) ]] || return
 	holder=${BASH_REMATCH[1]}
 	kill -STOP "$holder"
 	wait_until 5 lib_stopped "$holder"
@@ -69,7 +72,7 @@ leader_pause() {
 }
 
 host_colours() {
-	[[ $(tm capture-pane -e -p -t show) = *'48;2;240;190;40m'* ]]
+	tm capture-pane -e -p -t show | grep -v ' host ' | grep -q '8;2;240;190;40m'
 }
 
 lokt_start
