@@ -276,6 +276,7 @@ endforeach
 # cluster: hosts on real members of etcd
 foreach name, build : {
     'cluster-tls': 'checked',
+    'cluster-mosaic': 'once',
     }
   test(name, bash, args: files('tests/mount' / name + '.sh'), suite: ['mount', build], timeout: 240,
     depends: [loktfs_exe, lokt_exe, lokt_try, lokt_dying, lokt_twin], env: ['LOKT_BUILD=' + meson.current_build_dir()])

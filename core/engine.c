@@ -42,6 +42,8 @@ struct engine *engine_create(void)
 	nodes_init(engine);
 	engine->next_token = 1;
 	settings_init(&engine->settings);
+	engine->settings.rules =
+		1; /* only the log raises them, or two versions would replay it differently */
 	return engine;
 }
 

@@ -15,6 +15,7 @@
 #include "host.h"
 
 #define CHECKPOINT_WORK (4 << 20)
+#define QUOTA_WORKS 32 /* of those must fit into etcd's quota */
 #define PART_SIZE (512 << 10)
 #define TELL_MS 60000 /* between two messages that etcd has refused a call */
 
@@ -169,6 +170,8 @@ static bool config_fill(
 	config->card.ttl_ms = (uint32_t)options->ttl_ms;
 	config->members = options->client.members;
 	config->quota = options->quota;
+	if (config->checkpoint_work > options->quota / QUOTA_WORKS)
+		config->checkpoint_work = options->quota / QUOTA_WORKS;
 	config->imposes = options->imposes;
 	config->logged = journal->chain.head;
 	return true;

@@ -316,8 +316,8 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
    Reads show the last state. All holds are lost after 0.57 to 0.9 of *session_ttl*.
 :  Bring the members back. Leases and freezes last longer by the time without a session.
 |  etcd fills up
-:  A warning at 60% of the quota. From 75% on, writes to files fail with *ENOSPC*. When it is full, all
-   is as without a quorum.
+:  A warning at 60% of the quota. Writes to files fail with *ENOSPC* from 75% on, or once the files take a
+   tenth of the quota. When it is full, all is as without a quorum.
 :  Remove files or raise the quota. Then *etcdctl defrag* and *etcdctl alarm disarm*.
 |  A host's disk is full
 :  Its copy of the audit log gets a gap. Locks work.

@@ -39,7 +39,7 @@ bool is_due(struct cluster *cluster, uint64_t when_ns)
 	return false;
 }
 
-void say(struct cluster *cluster, int priority, const char *format, ...)
+void cluster_say(struct cluster *cluster, int priority, const char *format, ...)
 {
 	char text[sizeof(cluster->trouble)];
 	va_list args;

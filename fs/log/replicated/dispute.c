@@ -32,7 +32,7 @@ static void vote_note(struct cluster *cluster, struct session *sender, const str
 
 static void minority_leave(struct cluster *cluster)
 {
-	say(cluster, LOG_CRIT,
+	cluster_say(cluster, LOG_CRIT,
 		"this host has left %s, and its locks are lost: its audit log differs from that of "
 		"most hosts; "
 		"check its memory and its version of loktfs, then mount again",
@@ -66,7 +66,7 @@ static void votes_count(struct cluster *cluster)
 	if (2 * differ > hosts)
 		minority_leave(cluster);
 	else if (cluster->own.disputed)
-		say(cluster, LOG_CRIT,
+		cluster_say(cluster, LOG_CRIT,
 			"no locks are granted: the audit log of %s differs from this host's; "
 			"if no majority decides, compare the two and stop the faulty host",
 			first->card.name);

@@ -128,7 +128,7 @@ bool follow_knows_rules(struct cluster *cluster, const struct machine *machine)
 
 	if (rules <= cluster->config.settings.rules)
 		return true;
-	say(cluster, LOG_ERR,
+	cluster_say(cluster, LOG_ERR,
 		"cannot join %s: its hosts use version %u of the rules, and this loktfs knows "
 		"version %u; upgrade it",
 		cluster->config.name, rules, cluster->config.settings.rules);
@@ -144,7 +144,7 @@ static void batch_take(
 		machine, (struct bytes){reply->value, reply->len}, reply->changed, &batch);
 
 	if (machine->starved) {
-		say(cluster, LOG_ERR,
+		cluster_say(cluster, LOG_ERR,
 			"cannot apply the log of %s: not enough memory; reading it again",
 			cluster->config.name);
 		load_begin(cluster, SILENT_NS);

@@ -55,7 +55,7 @@ static void found_send(struct cluster *cluster)
 /* A mount that has served keeps trying: the right etcd may come back. */
 static void charter_refuse(struct cluster *cluster, const char *found)
 {
-	say(cluster, LOG_ERR,
+	cluster_say(cluster, LOG_ERR,
 		"cannot join %s: this host belongs to the cluster with the id %016" PRIx64
 		", but etcd has %.16s; check etcd=, or use an empty state directory",
 		cluster->config.name, cluster->membership->lasting.cluster, found);
@@ -96,7 +96,7 @@ static void checkpoint_ask(struct cluster *cluster)
 
 	if (cluster->load.asked_ns && cluster->now.boot_ns < cluster->load.asked_ns + ASK_NS)
 		return;
-	say(cluster, LOG_WARNING,
+	cluster_say(cluster, LOG_WARNING,
 		"cannot read the state of %s: its checkpoint is damaged, or etcd has compacted the "
 		"log since; "
 		"waiting for a running host to store a new one. Turn etcd's auto-compaction off",
@@ -124,7 +124,7 @@ static void replay_begin(struct cluster *cluster)
 	}
 	machine = cluster->load.machine = machine_create();
 	if (!machine || (mark->count && !machine_load(machine, parts))) {
-		say(cluster, LOG_ERR,
+		cluster_say(cluster, LOG_ERR,
 			"cannot load the checkpoint of %s: not enough memory, or it is from a "
 			"newer loktfs; retrying",
 			cluster->config.name);
@@ -172,8 +172,8 @@ static void pointer_take(struct cluster *cluster, const struct etcd_reply *reply
 void load_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	if (cluster->load.step == LOAD_FOUND && reply->succeeded)
-		say(cluster, LOG_NOTICE, "created the cluster %s: etcd had none of that name",
-			cluster->config.name);
+		cluster_say(cluster, LOG_NOTICE,
+			"created the cluster %s: etcd had none of that name", cluster->config.name);
 	if (reply->result != ETCD_OK || cluster->load.step == LOAD_FOUND) {
 		load_begin(cluster, 0);
 	} else if (cluster->load.step == LOAD_CHARTER) {
@@ -227,7 +227,7 @@ static void restore_note(struct cluster *cluster)
 {
 	struct lasting *lasting = &cluster->membership->lasting;
 
-	say(cluster, LOG_ERR,
+	cluster_say(cluster, LOG_ERR,
 		"etcd was restored from a backup: all locks of %s are lost, and leases, freezes "
 		"and files are as in "
 		"that backup; new locks are granted after session_ttl",

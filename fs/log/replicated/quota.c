@@ -8,9 +8,15 @@
 #define LOOK_PART 64 /* it also looks whenever the log has grown by this part of the quota */
 #define WARN_PERCENT 60
 #define TIGHT_PERCENT 75
+#define COPIES                                                                                     \
+	10 /* etcd needs room for the files in several checkpoints, and in the log between them */
 
 bool quota_is_tight(const struct cluster *cluster)
 {
+	const struct room space = change_room(cluster->machine->engine, 0, LIMIT_SPACE);
+
+	if ((uint64_t)(space.total - space.free) * 1024 > cluster->quota.size / COPIES)
+		return true;
 	return cluster->quota.used + cluster->quota.since >=
 		cluster->quota.size / 100 * TIGHT_PERCENT;
 }
@@ -26,7 +32,7 @@ void quota_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	cluster->quota.due_ns = cluster->now.boot_ns + LOOK_NS;
 	cluster->quota.warned = reply->used >= cluster->quota.size / 100 * WARN_PERCENT;
 	if (cluster->quota.warned && !warned)
-		say(cluster, LOG_WARNING,
+		cluster_say(cluster, LOG_WARNING,
 			"etcd is filling up: %" PRIu64 " of %" PRIu64
 			" MiB are in use, and from %d%% on writes to "
 			"files fail; remove files, or raise its --quota-backend-bytes",

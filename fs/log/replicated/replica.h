@@ -171,7 +171,7 @@ void clocks_read(struct cluster *cluster);
 bool is_due(struct cluster *cluster, uint64_t when_ns);
 
 /* Tells the operator, unless it was the last thing said. Warnings and errors become cluster_trouble(). */
-void say(struct cluster *cluster, int priority, const char *format, ...)
+void cluster_say(struct cluster *cluster, int priority, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
 /* Begins an errand that is due after `delay_ns`. Replies to the one before are ignored from now on. */

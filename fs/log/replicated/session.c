@@ -41,7 +41,8 @@ void own_lose(struct cluster *cluster, const char *why)
 	commit_drop(cluster);
 	checkpoint_drop(cluster);
 	if (had && why)
-		say(cluster, LOG_ERR, "all locks of this host are lost, and it joins %s again: %s",
+		cluster_say(cluster, LOG_ERR,
+			"all locks of this host are lost, and it joins %s again: %s",
 			cluster->config.name, why);
 	if (had)
 		tickets_lose(cluster);
