@@ -273,10 +273,16 @@ enum err change_may_write(const struct engine *engine, uint64_t number, uint64_t
 				   : OK;
 }
 
+/* A log may have times after the year 2262, which do not fit. */
+static int64_t ns_of(int64_t wall_ms)
+{
+	return wall_ms < INT64_MAX / 1000000 ? wall_ms * 1000000 : INT64_MAX;
+}
+
 /* Updates the times of a folder whose entries have changed. */
 static void folder_touch(struct node *folder, int64_t wall_ms)
 {
-	folder->mtime_ns = folder->ctime_ns = wall_ms * 1000000;
+	folder->mtime_ns = folder->ctime_ns = ns_of(wall_ms);
 }
 
 static void create_replay(
@@ -296,7 +302,7 @@ static void create_replay(
 	node->made_ms = record->wall_ms;
 	node->maker = (struct process_id){record->pid, record->host, record->start_ns};
 	node->patron = (struct process_id){change->for_pid, record->host, change->for_start_ns};
-	node->atime_ns = node->mtime_ns = node->ctime_ns = record->wall_ms * 1000000;
+	node->atime_ns = node->mtime_ns = node->ctime_ns = ns_of(record->wall_ms);
 	if (!change->ctime_ns) /* only a checkpoint has the times */
 		return;
 	node->atime_ns = change->atime_ns;
@@ -311,7 +317,7 @@ static void name_remove(struct engine *engine, struct entry *entry, const struct
 
 	folder_touch(entry->folder, record->wall_ms);
 	entry_destroy(entry);
-	node->ctime_ns = record->wall_ms * 1000000;
+	node->ctime_ns = ns_of(record->wall_ms);
 	locks_follow(engine, node);
 	if (list_empty(&node->names) && !record->change.open)
 		node_destroy(engine, node);
@@ -354,7 +360,7 @@ static void rename_replay(
 	locks_follow(engine, node);
 	folder_touch(sight->folder, record->wall_ms);
 	folder_touch(sight->to, record->wall_ms);
-	node->ctime_ns = record->wall_ms * 1000000;
+	node->ctime_ns = ns_of(record->wall_ms);
 }
 
 static void link_replay(
@@ -364,7 +370,7 @@ static void link_replay(
 	if (!record->wall_ms) /* the times came with the checkpoint */
 		return;
 	folder_touch(sight->folder, record->wall_ms);
-	sight->node->ctime_ns = record->wall_ms * 1000000;
+	sight->node->ctime_ns = ns_of(record->wall_ms);
 }
 
 static void attributes_replay(struct engine *engine, struct node *node, const struct record *record)
@@ -378,7 +384,7 @@ static void attributes_replay(struct engine *engine, struct node *node, const st
 	node->gid = change->gid;
 	node->atime_ns = change->atime_ns;
 	node->mtime_ns = change->mtime_ns;
-	node->ctime_ns = record->wall_ms * 1000000;
+	node->ctime_ns = ns_of(record->wall_ms);
 }
 
 static void write_replay(struct engine *engine, struct node *node, const struct change *change)
