@@ -10,11 +10,12 @@
 #include "core/spec.h"
 #include "inode.h"
 
-#define MAGIC 0x364b4b4f4cULL /* raise it with every change of the layout */
+#define MAGIC 0x374b4b4f4cULL /* raise it with every change of the layout */
 
 #define HEAD_SIZE (64ULL << 10)
 #define WAITS_MAX (1ULL << 22)
 #define FILES_MAX (1ULL << 22)
+#define PROPOSED_MAX (1U << 17)
 #define NAMES_MAX (1ULL << 22)
 
 #define NAME_SHORT (sizeof(struct carry_name) + CARRY_TEXT_SHORT)
@@ -27,7 +28,8 @@
 #define WRITES_AT (PAUSES_AT + CARRY_PAUSES * sizeof(struct carry_pause))
 #define SHORT_AT (WRITES_AT + CARRY_WRITES * sizeof(struct carry_write))
 #define LONG_AT (SHORT_AT + NAMES_MAX * NAME_SHORT)
-#define SIZE (LONG_AT + NAMES_MAX * NAME_LONG)
+#define PROPOSED_AT (LONG_AT + NAMES_MAX * NAME_LONG)
+#define SIZE (PROPOSED_AT + PROPOSED_MAX * sizeof(struct carry_request))
 
 _Static_assert(sizeof(struct carry_head) <= HEAD_SIZE, "the first pages are too few");
 _Static_assert(CARRY_TEXT_LONG > SPEC_MAX + 5, "the longest file name must fit");
@@ -97,7 +99,7 @@ static bool tables_check(struct carry *carry)
 	if (head->magic != MAGIC || head->n_files > FILES_MAX || head->n_waits > WAITS_MAX ||
 		head->n_names[0] > NAMES_MAX || head->n_names[1] > NAMES_MAX ||
 		head->init_len > CARRY_INIT_MAX || head->n_requests > CARRY_REQUESTS_MAX ||
-		head->n_promises > CARRY_PROMISES_MAX)
+		head->n_promises > CARRY_PROMISES_MAX || head->n_proposed > PROPOSED_MAX)
 		return false;
 	for (uint64_t i = head->n_files; i-- > 1;) {
 		struct carry_file *file = &carry->files[i];
@@ -122,6 +124,7 @@ bool carry_map(struct carry *carry, int fd)
 	if (base == MAP_FAILED)
 		return false;
 	carry->head = (struct carry_head *)(void *)base;
+	carry->proposed = (struct carry_request *)(void *)(base + PROPOSED_AT);
 	carry->waits = (struct carry_wait *)(void *)(base + WAITS_AT);
 	carry->files = (struct carry_file *)(void *)(base + FILES_AT);
 	carry->pauses = (struct carry_pause *)(void *)(base + PAUSES_AT);
@@ -202,6 +205,40 @@ void carry_write_add(struct carry *carry, const struct carry_write *write)
 	carry->writes[carry->head->n_writes % CARRY_WRITES] = *write;
 	in_this_order();
 	carry->head->n_writes++;
+}
+
+void carry_proposed_add(struct carry *carry, const struct carry_request *request)
+{
+	uint32_t i = 0;
+
+	while (i < carry->head->n_proposed && carry->proposed[i].unique)
+		i++;
+	if (i == PROPOSED_MAX)
+		return;
+	carry->proposed[i] = (struct carry_request){
+		.fh = request->fh, .owner = request->owner, .kind = request->kind};
+	in_this_order();
+	carry->proposed[i].unique = request->unique;
+	in_this_order();
+	if (i == carry->head->n_proposed)
+		carry->head->n_proposed++;
+}
+
+/* The kernel's numbers are even. An odd ticket is the second one of its request. */
+struct carry_request *carry_proposed_find(const struct carry *carry, uint64_t ticket)
+{
+	for (uint32_t i = 0; i < carry->head->n_proposed; i++)
+		if (carry->proposed[i].unique &&
+			claim_number(carry->proposed[i].unique) / 2 == ticket / 2)
+			return &carry->proposed[i];
+	return NULL;
+}
+
+void carry_proposed_remove(struct carry *carry, struct carry_request *request)
+{
+	request->unique = 0;
+	while (carry->head->n_proposed > 0 && !carry->proposed[carry->head->n_proposed - 1].unique)
+		carry->head->n_proposed--;
 }
 
 uint32_t carry_wait_add(struct carry *carry, uint64_t unique)

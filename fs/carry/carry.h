@@ -147,6 +147,7 @@ struct carry_head {
 	uint64_t next_inode, next_generation;
 	uint64_t n_files, n_waits, n_names[2]; /* entries that were ever in use */
 	uint64_t n_writes;                     /* number of writes so far */
+	uint32_t n_proposed; /* entries of carry::proposed up to the last one in use */
 	uint32_t init_len;
 	uint32_t n_requests, n_promises;
 	uint32_t n_kept; /* promises from before a restart that was not finished: the first ones */
@@ -175,6 +176,8 @@ struct carry {
 	struct carry_file *files;
 	struct carry_pause *pauses;
 	struct carry_write *writes;
+	struct carry_request
+		*proposed;  /* requests that wait for a commit; `unique` is 0 in a free entry */
 	char *names[2];     /* short ones, long ones */
 	uint64_t free_wait; /* the first free entry of each table; 0: none */
 	uint64_t free_file;
@@ -194,6 +197,11 @@ void carry_unmap(struct carry *carry);
 
 /* The first pages alone, for the supervisor. NULL: it cannot be mapped. */
 struct carry_head *carry_head_map(int fd);
+
+/* Add, find and remove a request in carry::proposed. Finding returns NULL if no request has this ticket. */
+void carry_proposed_add(struct carry *carry, const struct carry_request *request);
+struct carry_request *carry_proposed_find(const struct carry *carry, uint64_t ticket);
+void carry_proposed_remove(struct carry *carry, struct carry_request *request);
 
 /* An entry for a file that is being opened, with its kind set last; NULL when there are too many. `unique` is
  * of the request. It has no handle yet. */

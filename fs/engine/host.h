@@ -29,9 +29,10 @@ struct host {
 	struct cluster *cluster; /* NULL on a single host */
 	struct uplink *uplink;
 	struct {
-		uint64_t unique;                      /* the kernel's number for it */
-		uint32_t relies;                      /* as proposal::relies */
-	} call;                                       /* the request in hand */
+		uint64_t unique;         /* the kernel's number for it */
+		uint32_t relies;         /* as proposal::relies */
+	} call;                          /* the request in hand */
+	void (*proposed)(void *context); /* that request waits for a commit, and is no acquire */
 	void (*notice)(void *context, void *request); /* as in struct cluster_ops */
 	void (*reloaded)(void *context);
 };

@@ -287,6 +287,8 @@ void uplink_propose(struct host *host, struct proposal *proposal)
 		proposal->resent = host->call.unique != wire_order(host->call.unique);
 		proposal->relies = host->call.relies;
 	}
+	if (event->request && event->kind != EVENT_ACQUIRE && event->kind != EVENT_TICK)
+		host->proposed(host->context);
 	while ((err = cluster_propose(host->cluster, proposal)) == ERR_NO_MEMORY && !event->request)
 		usleep(1000); /* a close must not be lost */
 	host->uplink->due_ns = 0;
@@ -294,7 +296,7 @@ void uplink_propose(struct host *host, struct proposal *proposal)
 		return;
 	if (!effects_room(host->fx))
 		host_flush(host);
-	effects_answer(host->fx, event->request, event->id, err);
+	effects_answer(host->fx, event->request, proposal->ticket, err);
 }
 
 int uplink_fd(const struct host *host)

@@ -36,6 +36,7 @@ static bool host_open(struct daemon *daemon, const char *state, int lock)
 		return false;
 	host->answer = request_answer;
 	host->promise = requests_promise;
+	host->proposed = request_proposed;
 	host->notice = hold_notify;
 	host->reloaded = engine_reloaded;
 	host->context = daemon;
@@ -49,6 +50,7 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 {
 	list_init(&daemon->interrupted);
 	list_init(&daemon->unnamed);
+	list_init(&daemon->caught_up);
 	list_init(&daemon->openings);
 	list_init(&daemon->reads);
 	list_init(&daemon->polled);

@@ -29,9 +29,11 @@ struct call {
 	uint32_t requeued; /* its entry, if it waited before a restart */
 	uint64_t token;    /* of the grant whose answer is being given; 0: it is another answer */
 	uint64_t claim;    /* the id of that grant's claim */
-	bool hello;        /* it is the kernel's first, and has no reply yet */
-	bool heard;        /* libfuse has called one of our operations for it … */
-	bool lacked;       /* … or had no memory for it, and it has to be done again */
+	struct carry_request noted; /* what a new server needs to know of it */
+	bool caught_up;             /* it has waited for the closes before it */
+	bool hello;                 /* it is the kernel's first, and has no reply yet */
+	bool heard;                 /* libfuse has called one of our operations for it … */
+	bool lacked;                /* … or had no memory for it, and it has to be done again */
 };
 
 struct daemon {
@@ -43,12 +45,13 @@ struct daemon {
 	void *buffer; /* of the request that is read; owned */
 	size_t room;  /* its bytes */
 	struct list
-		interrupted;  /* of struct request: marked by libfuse, not yet told to the engine */
-	struct list unnamed;  /* requests that wait for the name of their user */
-	struct list openings; /* of struct opening: views to render after the batch's answers */
-	struct list reads;    /* of struct audit_read: waiting for the next event */
-	struct list polled;   /* of struct audit: somebody sleeps in poll(2) on it */
-	struct list bound;    /* of struct hold_more: holds that end with their process */
+		interrupted; /* of struct request: marked by libfuse, not yet told to the engine */
+	struct list unnamed; /* requests that wait for the name of their user */
+	struct list caught_up;    /* requests that have waited for a commit, see lagging.h */
+	struct list openings;     /* of struct opening: views to render after the batch's answers */
+	struct list reads;        /* of struct audit_read: waiting for the next event */
+	struct list polled;       /* of struct audit: somebody sleeps in poll(2) on it */
+	struct list bound;        /* of struct hold_more: holds that end with their process */
 	struct orphans orphans;   /* holds from earlier mounts */
 	struct kept *kept;        /* descriptors that outlive this server */
 	int supervisor_fd;        /* readable once the supervisor has died; -1: there is none */
@@ -69,6 +72,7 @@ struct daemon {
 	uint64_t next_id;         /* of the next claim */
 	uint64_t doubt_ns;        /* when doubts_settle() is due; NEVER */
 	uint64_t requests;        /* read from the kernel */
+	unsigned closing;         /* closed freezes that wait for their commit */
 	bool ready;               /* the kernel has said hello */
 	bool reloaded;            /* the cluster's state was read anew, see holds_rewatch() */
 	bool stopping;            /* no more waiting */

@@ -17,7 +17,8 @@
 
 struct freeze_file {
 	struct handle handle;
-	struct text line; /* what a reader sees: the freeze as it was at the open */
+	struct request closing; /* see freeze_close() */
+	struct text line;       /* what a reader sees: the freeze as it was at the open */
 	char name[];
 };
 
@@ -133,24 +134,57 @@ static void freeze_write(
 		request_command(daemon, req, &event, &asked);
 }
 
-/* Nobody hears how a freeze by closing ends: the log says it. */
+/* Begins the freeze of a file that is closed without a write. Only the log says how that ends. */
+static void freeze_begin(
+	struct daemon *daemon, const struct freeze_file *file, struct request *request)
+{
+	const struct carry_file *kept = file->handle.file;
+	struct process *process;
+	struct event event = {.kind = EVENT_FREEZE,
+		.name = file->name,
+		.ttl_ms = daemon->options.freeze_ttl_ms,
+		.request = request};
+
+	event.who = actor_of(kept->uid, kept->tid, &process);
+	event.who.privileged = kept->privileged;
+	host_step(&daemon->host, &event);
+	process_put(process);
+}
+
 static void freeze_release(struct daemon *daemon, struct handle *handle)
 {
 	struct freeze_file *file = container_of(handle, struct freeze_file, handle);
-	const struct carry_file *kept = handle->file;
 
-	if (kept && kept->pending && !daemon->stopping) {
-		struct process *process;
-		struct event event = {.kind = EVENT_FREEZE,
-			.name = file->name,
-			.ttl_ms = daemon->options.freeze_ttl_ms};
-
-		event.who = actor_of(kept->uid, kept->tid, &process);
-		event.who.privileged = kept->privileged;
-		host_step(&daemon->host, &event);
-		process_put(process);
-	}
+	if (handle->file && handle->file->pending && !daemon->stopping)
+		freeze_begin(daemon, file, NULL);
 	freeze_file_free(file);
+}
+
+/* If the commit takes too long, the release queues the freeze again. */
+static void closing_done(struct daemon *daemon, struct request *request, enum err err)
+{
+	struct handle *handle = &container_of(request, struct freeze_file, closing)->handle;
+	fuse_req_t req = request_take(request);
+
+	daemon->closing--;
+	handle->file->pending = err == ERR_LOG || err == ERR_NO_MEMORY;
+	carry_file_remove(&daemon->carry, handle_release(daemon, handle));
+	fuse_reply_err(req, 0);
+}
+
+static const struct request_type closing_type = {.done = closing_done};
+
+bool freeze_close(struct daemon *daemon, fuse_req_t req, struct handle *handle)
+{
+	if (!daemon->host.cluster || handle->type != &freeze_type || !handle->file->pending ||
+		daemon->stopping)
+		return false;
+	struct freeze_file *file = container_of(handle, struct freeze_file, handle);
+
+	daemon->closing++;
+	request_init(&file->closing, req, &closing_type);
+	freeze_begin(daemon, file, &file->closing);
+	return true;
 }
 
 static size_t freeze_len(const struct handle *handle)

@@ -304,11 +304,13 @@ static unsigned hold_poll(
 	return engine_waited_for(engine, hold->id) ? ready | POLLPRI : ready;
 }
 
-void hold_notify(void *daemon, void *request)
+void hold_notify(void *context, void *request)
 {
+	const struct daemon *daemon = context;
 	struct hold *hold = container_of(request, struct hold, request);
 
-	(void)daemon;
+	if (daemon->host.cluster && hold->handle.file && !host_holds(&daemon->host, hold->id))
+		hold->handle.file->session = 0; /* it stays lost for the next server */
 	if (!hold->more || !hold->more->poll)
 		return;
 	fuse_lowlevel_notify_poll(hold->more->poll);

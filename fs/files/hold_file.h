@@ -44,7 +44,7 @@ void hold_repause(struct daemon *daemon, const struct carry_pause *pause);
 void holds_notify(struct daemon *daemon);
 
 /* host::notice: does that for one hold. */
-void hold_notify(void *daemon, void *request);
+void hold_notify(void *context, void *request);
 
 /* Takes the holds that are bound to a process which has ended. */
 void holds_unbind(struct daemon *daemon);

@@ -70,6 +70,7 @@ static void rival_open(struct daemon *daemon, fuse_req_t req, struct sharing *sh
 		sharing->name[0] = '\0';
 		/* The kernel's numbers are even, so the next one is free for a second ticket. */
 		daemon->host.call.unique = claim_number(sharing->unique) + 1;
+		daemon->call.noted = (struct carry_request){.unique = sharing->unique};
 		daemon->host.call.relies = 0;
 		edit_ask(daemon, req, sharing, (struct proposal){.edit = EDIT_TRUNCATE});
 	} else {

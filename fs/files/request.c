@@ -54,16 +54,27 @@ void requests_interrupt(struct daemon *daemon)
 	}
 }
 
+void request_proposed(void *context)
+{
+	struct daemon *daemon = context;
+
+	carry_proposed_add(&daemon->carry, &daemon->call.noted);
+}
+
 void request_answer(void *context, const struct answer *answer)
 {
 	struct request *request = answer->request;
 	struct daemon *daemon = context;
+	struct carry_request *proposed =
+		carry_proposed_find(&daemon->carry, claim_number(answer->id));
 
 	if (!request) /* no process waits for this answer */
 		return;
 	daemon->call.token = answer->token;
 	daemon->call.claim = answer->id;
 	request->type->done(daemon, request, answer->err);
+	if (proposed)
+		carry_proposed_remove(&daemon->carry, proposed);
 }
 
 struct actor actor_of(uint32_t uid, int32_t tid, struct process **process)

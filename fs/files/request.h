@@ -34,6 +34,9 @@ fuse_req_t request_take(struct request *request);
 /* Deals with the requests that libfuse marked since the last call. */
 void requests_interrupt(struct daemon *daemon);
 
+/* host::proposed: notes the request in hand until its answer, for a kernel that does not resend requests. */
+void request_proposed(void *context);
+
 /* host::answer: hands an answer to its request. */
 void request_answer(void *context, const struct answer *answer);
 

@@ -21,7 +21,6 @@ struct opening {
 	fuse_req_t req;
 	uint64_t number, unique; /* of the file, and of the request for it */
 	bool measures;           /* only the size is asked for */
-	struct request sync;     /* in a cluster: waits until this host's closes are committed */
 };
 
 static const struct handle_type view_type;
@@ -135,14 +134,6 @@ static void view_render(struct daemon *daemon, struct text_file *file)
 	node_render(daemon, NULL, file->inode, &file->text);
 }
 
-static void sync_done(struct daemon *daemon, struct request *request, enum err err)
-{
-	(void)err;
-	list_add_before(&daemon->openings, &container_of(request, struct opening, sync)->link);
-}
-
-static const struct request_type sync_type = {.done = sync_done};
-
 /* Has a request wait for the answers of its batch. */
 static void opening_add(struct daemon *daemon, fuse_req_t req, uint64_t number, bool measures)
 {
@@ -156,13 +147,7 @@ static void opening_add(struct daemon *daemon, fuse_req_t req, uint64_t number, 
 	opening->number = number;
 	opening->unique = daemon->call.unique;
 	opening->measures = measures;
-	request_init(&opening->sync, NULL, &sync_type);
-	if (daemon->host.cluster && cluster_lags(daemon->host.cluster) &&
-		cluster_state(daemon->host.cluster) == CLUSTER_SERVING)
-		host_step(&daemon->host,
-			&(struct event){.kind = EVENT_TICK, .request = &opening->sync});
-	else
-		sync_done(daemon, &opening->sync, OK);
+	list_add_before(&daemon->openings, &opening->link);
 }
 
 void view_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi)

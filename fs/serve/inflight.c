@@ -30,10 +30,11 @@ void intake_note(struct daemon *daemon, const struct wire *wire, const void *dat
 		init_keep(head, data, len);
 	if (wire->kind == WIRE_POLL && (file = carry_file_find(&daemon->carry, wire->fh)))
 		file->poll = wire->poll;
+	daemon->call.noted = (struct carry_request){
+		.unique = wire->unique, .fh = wire->fh, .owner = wire->owner, .kind = wire->kind};
 	if (head->n_requests == CARRY_REQUESTS_MAX)
 		return;
-	head->requests[head->n_requests] = (struct carry_request){
-		.unique = wire->unique, .fh = wire->fh, .owner = wire->owner, .kind = wire->kind};
+	head->requests[head->n_requests] = daemon->call.noted;
 	in_this_order();
 	head->n_requests++;
 }

@@ -26,6 +26,7 @@
 #include "fs/system/process.h"
 #include "fs/system/users.h"
 #include "inflight.h"
+#include "lagging.h"
 #include "ops.h"
 #include "parent.h"
 #include "revival.h"
@@ -33,12 +34,13 @@
 #include "settle.h"
 #include "unnamed.h"
 
-#define BATCH 32           /* requests between two appends */
-#define TURN 4096          /* requests after which deadlines get their turn all the same */
-#define SPIN_NS 40000      /* how long to read on before sleeping, while requests come fast */
-#define LOOK_NS 10000000   /* how often to look at all else while requests never cease */
-#define LINGER_NS 50000000 /* how long readers have to see the log's end when it is over */
-#define SPIN_GAP_NS 100000 /* what fast means: the last sleep was no longer than this */
+#define BATCH 32              /* requests between two appends */
+#define TURN 4096             /* requests after which deadlines get their turn all the same */
+#define SPIN_NS 40000         /* how long to read on before sleeping, while requests come fast */
+#define LOOK_NS 10000000      /* how often to look at all else while requests never cease */
+#define DRAIN_NS 500000000ULL /* an upgrade waits so long for the last commits */
+#define LINGER_NS 50000000    /* how long readers have to see the log's end when it is over */
+#define SPIN_GAP_NS 100000    /* what fast means: the last sleep was no longer than this */
 
 struct loop {
 	struct daemon *daemon;
@@ -182,6 +184,19 @@ static int signals_fd(const struct loop *loop)
 	return loop->signals;
 }
 
+/* Waits a short time for the commits of what was read. The kernel resends no answered close, and an old kernel resends nothing. */
+static void commits_await(struct daemon *daemon)
+{
+	const uint64_t until_ns = clock_mono() + DRAIN_NS;
+
+	while ((daemon->carry.head->n_proposed > 0 || lagging_closes(daemon)) &&
+		clock_mono() < until_ns) {
+		poll(&(struct pollfd){uplink_fd(&daemon->host), POLLIN, 0}, 1, 1);
+		uplink_receive(&daemon->host);
+		requests_settle(daemon);
+	}
+}
+
 /* SIGUSR1: another server is to go on from here. All that was read is dealt with, so nothing has to be done
  * but to be gone. */
 static void signals_read(struct loop *loop)
@@ -190,6 +205,7 @@ static void signals_read(struct loop *loop)
 
 	while (read(loop->signals, &info, sizeof(info)) == sizeof(info)) {
 		if (info.ssi_signo == SIGUSR1) {
+			commits_await(loop->daemon);
 			loop->daemon->carry.head->life = LIFE_LEAVING;
 			_exit(EXIT_SUCCESS);
 		}
@@ -368,6 +384,7 @@ int loop_run(struct daemon *daemon, void (*ready)(void *), void *context)
 	daemon->stopping = true;
 	releases_reply(daemon);
 	unnamed_refuse(daemon);
+	lagging_handle(daemon);
 	views_open(daemon);
 	audit_wake(daemon);
 	if (readers)

@@ -297,9 +297,12 @@ static void op_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
 {
 	struct daemon *daemon = daemon_of(req);
 	struct handle *handle = handle_find(daemon, fi->fh);
-	struct carry_file *file = handle ? handle_release(daemon, handle) : NULL;
+	struct carry_file *file;
 
 	(void)ino;
+	if (handle && freeze_close(daemon, req, handle))
+		return;
+	file = handle ? handle_release(daemon, handle) : NULL;
 	if (daemon->n_releases == RELEASES_MAX) {
 		host_flush(&daemon->host); /* a close that was answered does not come again */
 		releases_reply(daemon);

@@ -43,16 +43,16 @@ static int lock_abandon(const struct daemon *daemon, uint64_t unique)
 }
 
 /* Repeats an unlock or a FLUSH, unless the owner has locked the file later in the same batch. The previous server may
- * have answered both, and then the new lock must stay. */
-static void unlock_repeat(
-	struct daemon *daemon, const struct carry_request *request, struct carry_file *file)
+ * have answered both, and then the new lock must stay. `next` is the index of the request after it. */
+static void unlock_repeat(struct daemon *daemon, const struct carry_request *request, size_t next,
+	struct carry_file *file)
 {
 	const struct carry_head *head = daemon->carry.head;
 	const struct lock_call call = {.inode = file->inode,
 		.owner = request->owner,
 		.kind = request->kind == WIRE_UNFLOCK ? HOLD_FLOCK : HOLD_FCNTL};
 
-	for (size_t i = (size_t)(request - head->requests) + 1; i < head->n_requests; i++) {
+	for (size_t i = next; i < head->n_requests; i++) {
 		const struct carry_request *later = &head->requests[i];
 		const struct carry_file *other = carry_file_find(&daemon->carry, later->fh);
 
@@ -67,7 +67,7 @@ static void unlock_repeat(
 }
 
 /* Does a close or an unlock that the kernel will not resend. Returns the errno to reply with, for any request. */
-static int request_abandon(struct daemon *daemon, const struct carry_request *request)
+static int request_abandon(struct daemon *daemon, const struct carry_request *request, size_t next)
 {
 	struct handle *handle = handle_find(daemon, request->fh);
 
@@ -80,10 +80,24 @@ static int request_abandon(struct daemon *daemon, const struct carry_request *re
 	case WIRE_UNLOCK:
 	case WIRE_FLUSH:
 		if (handle)
-			unlock_repeat(daemon, request, handle->file);
+			unlock_repeat(daemon, request, next, handle->file);
 		return 0;
 	case WIRE_LOCK: return lock_abandon(daemon, request->unique);
 	default: return EINTR;
+	}
+}
+
+/* A change that was proposed to a cluster may have happened. It gets EIO, since a process would repeat it after EINTR. */
+static void proposed_abandon(struct daemon *daemon)
+{
+	struct carry *carry = &daemon->carry;
+
+	for (uint32_t i = 0; i < carry->head->n_proposed; i++) {
+		const struct carry_request *request = &carry->proposed[i];
+
+		if (request->unique)
+			wire_answer(fuse_session_fd(daemon->session), request->unique,
+				request_abandon(daemon, request, CARRY_REQUESTS_MAX) ? EIO : 0);
 	}
 }
 
@@ -93,9 +107,10 @@ static void requests_abandon(struct daemon *daemon)
 	const int fd = fuse_session_fd(daemon->session);
 	struct carry_head *head = daemon->carry.head;
 
+	proposed_abandon(daemon);
 	for (uint32_t i = 0; i < head->n_requests; i++)
-		wire_answer(
-			fd, head->requests[i].unique, request_abandon(daemon, &head->requests[i]));
+		wire_answer(fd, head->requests[i].unique,
+			request_abandon(daemon, &head->requests[i], i + 1));
 	for (uint64_t i = 1; i < head->n_waits; i++) {
 		if (!daemon->carry.waits[i].unique)
 			continue;
@@ -277,6 +292,7 @@ void revival_finish(struct daemon *daemon)
 	holds_rewatch(daemon);
 	if (!revival->resends)
 		requests_abandon(daemon);
+	daemon->carry.head->n_proposed = 0;
 	requests_again(daemon, revival);
 	if (daemon->host.cluster)
 		cluster_resume(daemon->host.cluster);

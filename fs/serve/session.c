@@ -17,6 +17,7 @@
 #include "fs/system/message.h"
 #include "fs/system/wire.h"
 #include "inflight.h"
+#include "lagging.h"
 #include "ops.h"
 #include "shape.h"
 #include "unnamed.h"
@@ -147,7 +148,7 @@ void session_handle(struct daemon *daemon, void *data, size_t len)
 		wire_answer(fuse_session_fd(daemon->session), wire.unique, EIO);
 		return;
 	}
-	if (unnamed_keep(daemon, &wire, data, len))
+	if (unnamed_keep(daemon, &wire, data, len) || lagging_keep(daemon, &wire, data, len))
 		return;
 	/* A close or an interrupt is told once, and must not be lost because there is no memory: everything
 	 * else waits for it. */

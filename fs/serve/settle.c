@@ -6,6 +6,7 @@
 #include "fs/files/hold_file.h"
 #include "fs/files/request.h"
 #include "inflight.h"
+#include "lagging.h"
 #include "ops.h"
 
 void requests_settle(struct daemon *daemon)
@@ -14,6 +15,7 @@ void requests_settle(struct daemon *daemon)
 	if (daemon->host.cluster)
 		uplink_run(&daemon->host);
 	host_flush(&daemon->host);
+	lagging_handle(daemon);
 	if (daemon->undelivered) {
 		undelivered_close(daemon);
 		host_flush(&daemon->host);

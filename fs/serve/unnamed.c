@@ -13,8 +13,9 @@
 #include "session.h"
 #include "settle.h"
 
-#define ROOM 8192 /* the longest request kept, in bytes: symlink(2) with a target of 4095 */
-#define BATCH 32  /* requests between two appends */
+#define ROOM                                                                                       \
+	8192 /* the longest request kept, but for writes to files: symlink(2) with a target of 4095 */
+#define BATCH 32 /* requests between two appends */
 
 struct unnamed {
 	struct list link; /* daemon::unnamed */
@@ -30,7 +31,7 @@ static int unnamed_add(struct daemon *daemon, const struct wire *wire, const voi
 {
 	struct unnamed *unnamed;
 
-	if (len > ROOM)
+	if (len > ROOM && !(wire->kind == WIRE_WRITE && inode_is_node(wire->inode)))
 		return EINVAL;
 	if (!(unnamed = malloc(sizeof(*unnamed) + len)))
 		return ENOMEM;

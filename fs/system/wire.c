@@ -49,6 +49,18 @@ static enum wire_kind kind_of(uint32_t opcode)
 	}
 }
 
+static enum wire_look look_of(uint32_t opcode)
+{
+	switch (opcode) {
+	case FUSE_LOOKUP: return WIRE_AT_NAME;
+	case FUSE_OPENDIR: return WIRE_AT_FOLDER;
+	case FUSE_OPEN:
+	case FUSE_GETATTR: return WIRE_AT_FILE;
+	case FUSE_GETLK: return WIRE_AT_LOCKS;
+	default: return WIRE_AT_NOTHING;
+	}
+}
+
 /* Whether the engine is told who asks, with a label. */
 static bool is_named(uint32_t opcode)
 {
@@ -97,6 +109,7 @@ bool wire_read(const void *data, size_t len, struct wire *wire)
 		return false;
 	memcpy(&header, data, sizeof(header));
 	*wire = (struct wire){.kind = kind_of(header.opcode),
+		.looks = look_of(header.opcode),
 		.unique = header.unique,
 		.inode = header.nodeid,
 		.uid = header.uid,

@@ -30,8 +30,12 @@ enum wire_kind {
 	WIRE_SILENT
 };
 
+/* What a request looks at: LOOKUP, OPENDIR, OPEN or GETATTR, and GETLK. */
+enum wire_look { WIRE_AT_NOTHING, WIRE_AT_NAME, WIRE_AT_FOLDER, WIRE_AT_FILE, WIRE_AT_LOCKS };
+
 struct wire {
-	enum wire_kind kind;  /* WIRE_SILENT: gets no reply */
+	enum wire_kind kind; /* WIRE_SILENT: gets no reply */
+	enum wire_look looks;
 	uint64_t unique;      /* as it came: a reply must say the same */
 	uint64_t inode;       /* that the request is about */
 	uint32_t uid;         /* of the user who asks */

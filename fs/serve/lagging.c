@@ -1,0 +1,81 @@
+/* See lagging.h. */
+#include "lagging.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "fs/files/daemon.h"
+#include "fs/files/request.h"
+#include "fs/system/wire.h"
+#include "session.h"
+
+struct lagging {
+	struct request request;
+	struct list link; /* daemon::caught_up */
+	uint32_t wait;    /* its entry, for a kernel that does not resend requests */
+	size_t len;
+	_Alignas(uint64_t) char data[];
+};
+
+/* Returns true if the reply depends on holds, leases or freezes. Such a request proposes nothing itself, so its ticket is free. */
+static bool shows_state(const struct daemon *daemon, const struct wire *wire)
+{
+	const bool listed = wire->inode == INODE_LEASES || wire->inode == INODE_FREEZES;
+	const struct inode *inode;
+
+	switch (wire->looks) {
+	case WIRE_AT_NAME: return listed;
+	case WIRE_AT_FOLDER:
+		return listed || wire->inode == INODE_LOCKS || wire->inode == INODE_STATUS;
+	case WIRE_AT_FILE:
+		inode = inode_find(&daemon->inodes, wire->inode);
+		return inode ? inode->dir == INODE_ROOT || inode->dir == INODE_STATUS
+			     : wire->inode == INODE_AUDIT || wire->inode == INODE_AUDIT_JSONL;
+	case WIRE_AT_LOCKS: return true;
+	default: return false;
+	}
+}
+
+static void lagging_done(struct daemon *daemon, struct request *request, enum err err)
+{
+	(void)err;
+	list_add_before(&daemon->caught_up, &container_of(request, struct lagging, request)->link);
+}
+
+static const struct request_type lagging_type = {.done = lagging_done};
+
+bool lagging_closes(const struct daemon *daemon)
+{
+	return daemon->host.cluster && (daemon->closing > 0 || cluster_lags(daemon->host.cluster));
+}
+
+bool lagging_keep(struct daemon *daemon, const struct wire *wire, const void *data, size_t len)
+{
+	struct lagging *lagging;
+
+	if (!lagging_closes(daemon) || daemon->call.caught_up || !shows_state(daemon, wire) ||
+		cluster_state(daemon->host.cluster) != CLUSTER_SERVING ||
+		!(lagging = malloc(sizeof(*lagging) + len)))
+		return false;
+	lagging->wait = carry_wait_add(&daemon->carry, wire->unique);
+	lagging->len = len;
+	memcpy(lagging->data, data, len);
+	request_init(&lagging->request, NULL, &lagging_type);
+	host_step(&daemon->host, &(struct event){.kind = EVENT_TICK, .request = &lagging->request});
+	return true;
+}
+
+void lagging_handle(struct daemon *daemon)
+{
+	list_each(item, following, &daemon->caught_up)
+	{
+		struct lagging *lagging = container_of(item, struct lagging, link);
+
+		daemon->call.caught_up = true;
+		session_handle(daemon, lagging->data, lagging->len);
+		daemon->call.caught_up = false;
+		carry_wait_remove(&daemon->carry, lagging->wait);
+		list_remove(&lagging->link);
+		free(lagging);
+	}
+}
