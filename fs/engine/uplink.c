@@ -8,6 +8,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/hosts.h"
 #include "core/timer.h"
 #include "fs/store/member.h"
 #include "fs/system/message.h"
@@ -314,6 +315,8 @@ void uplink_run(struct host *host)
 	const uint64_t wake_ns = cluster_run(host->cluster);
 	const struct now now = clock_now();
 
+	if (cluster_host(host->cluster))
+		host->uplink->membership->rules = hosts_settings(host->engine)->rules;
 	host->uplink->due_ns = wake_ns == NEVER
 		? NEVER
 		: now.mono_ns + (wake_ns > now.boot_ns ? wake_ns - now.boot_ns : 0);

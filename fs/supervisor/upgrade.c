@@ -192,6 +192,20 @@ void upgrade_end(struct upgrade *upgrade, const char *refusal)
 	upgrade->client = -1;
 }
 
+/* Returns false after a message if this program is too old for the mount's cluster. */
+static bool rules_known(const struct options *options, int carry)
+{
+	const struct carry_head *head = carry_head_map(carry);
+
+	if (!head || head->membership.rules <= options->settings.rules)
+		return true;
+	message(LOG_ERR,
+		"the cluster uses version %u of the rules, and this loktfs knows version %u; use a "
+		"newer one",
+		head->membership.rules, options->settings.rules);
+	return false;
+}
+
 int upgrade_tried(const struct options *options, int carry)
 {
 	if (!carry_fits(carry)) {
@@ -201,6 +215,7 @@ int upgrade_tried(const struct options *options, int carry)
 		return EXIT_FAILURE;
 	}
 	if (options->uplink.cluster)
-		return uplink_try(&options->uplink) ? EXIT_SUCCESS : EXIT_FAILURE;
+		return rules_known(options, carry) && uplink_try(&options->uplink) ? EXIT_SUCCESS
+										   : EXIT_FAILURE;
 	return recovery_try(options->state) ? EXIT_SUCCESS : EXIT_FAILURE;
 }
