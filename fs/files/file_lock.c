@@ -325,6 +325,11 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 		end_fill(process, &event);
 		process_put(process);
 	}
+	/* Without the cluster's state, every close of every file would wait for etcd here. */
+	if (req && daemon->host.cluster && !event.who.process.host) {
+		fuse_reply_err(req, 0);
+		req = NULL;
+	}
 	unlock_ask(daemon, req, 0, &event);
 }
 
