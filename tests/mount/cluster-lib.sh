@@ -28,3 +28,36 @@ logs_agree() {
 		cmp -s "$T/$1/audit.jsonl" "$T/$name/audit.jsonl" || return
 	done
 }
+
+# at NAME: `on`, and D is this host's server.
+at() {
+	on "$1"
+	lokt_started
+}
+
+# catch_up NAME…: each host shows all that is committed by now, since it has had a grant.
+catch_up() {
+	local name
+	for name; do
+		: <"$T/$name/locks/catch-up@shared" || fail "$name grants nothing"
+	done
+}
+
+# host_crash NAME: its supervisor and server are killed, and its mount is cleared.
+host_crash() {
+	local supervisor
+	at "$1"
+	supervisor=$(jq .daemon.supervisor_pid "$M/status.json")
+	kill -STOP "$supervisor" "$D" # each would start the other again
+	kill -KILL "$supervisor" "$D"
+	wait_until 5 lib_dead "$D" && wait_until 5 lib_dead "$supervisor" || fail "$1 survived SIGKILL"
+	fusermount3 -uz "$M" || fail "cannot clear the dead mount"
+}
+
+# finished PID…: each process ends with success.
+finished() {
+	local pid
+	for pid; do
+		wait "$pid" || fail "a process in the background ended with $?"
+	done
+}
