@@ -276,6 +276,9 @@ endforeach
 # cluster: hosts on real members of etcd
 foreach name, build : {
     'cluster-tls': 'checked',
+    'cluster-files': 'checked',
+    'cluster-life': 'checked',
+    'cluster-locks': 'checked',
     'cluster-mosaic': 'once',
     }
   test(name, bash, args: files('tests/mount' / name + '.sh'), suite: ['mount', build], timeout: 240,

@@ -590,7 +590,8 @@ _unknown_ on other hosts. *status.json* has the object *cluster*:
 	Each member of etcd with its *address*, whether it is *reachable* and the *leader*, its
 	*version*, and an *error* or *alarms*.
 
-The audit log is the same on all hosts, byte for byte. It has no *start*, *stop* or *checkpoint*.
+The audit log is the same on all hosts, byte for byte. It has no *start*, *stop* or *checkpoint*, no
+crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.
 *join* and *gone* say that a session began and ended, and _gone_ is the *reason* of the *auto-prune*
 of its holds. *host_id* is the number of the session.
 

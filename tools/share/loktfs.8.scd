@@ -290,7 +290,7 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 	prefer an etcd of its own. To remove a cluster, delete the prefix _lokt/NAME/_ and the key
 	_lokt/@checkpoints/NAME_. etcd has the contents of all files unencrypted.
 
-*lokt status --hosts* and *lokt doctor* show each of these failures:
+*lokt status --hosts* and *lokt doctor* help to tell these failures apart:
 
 [[ *failure*
 :[ *what users see*
@@ -299,7 +299,8 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :  Its locks are free after *session_ttl*. Its leases stay.
 :  Nothing. When it is back, its unused files in *run/* are removed.
 |  Its server crashes
-:  A pause. Holds and waits continue.
+:  A pause. Holds and waits continue. Before Linux 6.9 waits end, and a change that is on its way gets
+   *EIO* and may still happen.
 :  Nothing.
 |  A host is cut off
 :  Its holders get *POLLERR* and *ESTALE*, and *lokt guard* ends its command, before another host gets
@@ -313,7 +314,8 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :  Replace it. If its address changes, mount again, host by host.
 |  etcd loses its quorum
 :  Opens wait within their timeout. Changes and tries fail with *EIO* after 5 s, and may still happen.
-   Reads show the last state. All holds are lost after 0.57 to 0.9 of *session_ttl*.
+   Reads show the last state, but wait for such changes in their folder. A server that restarts
+   meanwhile has no state to show. All holds are lost after 0.57 to 0.9 of *session_ttl*.
 :  Bring the members back. Leases and freezes last longer by the time without a session.
 |  etcd fills up
 :  A warning at 60% of the quota. Writes to files fail with *ENOSPC* from 75% on, or once the files take a
