@@ -25,6 +25,16 @@ static void the_same_pid_elsewhere_is_a_stranger(void)
 	succeeds(ask(owner, EVENT_RENEW_NAME, "a"));
 }
 
+/* Deletes the parts of the last checkpoint. Its count is the second number in the pointer's second line. */
+static void checkpoint_damage(void)
+{
+	const struct etcd_reply pointer = store_get(POINTER_KEY);
+	char from[64] = "lokt/sim/parts/";
+
+	memcpy(from + strlen(from), pointer.value + pointer.len / 2 + 17, 16);
+	store_apply(&(struct etcd_call){ETCD_TXN, .changes = {{from, .end = "lokt/sim/parts0"}}});
+}
+
 static void a_checkpoint_replaces_the_history(void)
 {
 	succeeds(act_append(on(0), file_create()));
@@ -39,6 +49,9 @@ static void a_checkpoint_replaces_the_history(void)
 	expect(store.compacted > 200);
 	all_serve();
 	expect(hosts[2].gaps == 1);
+	checkpoint_damage();
+	hosts_each(host) host_strike(host, BLOW_SERVER, 0);
+	all_serve();
 	beats(0, 3);
 	pass(100 * MS);
 	store_apply(&(struct etcd_call){ETCD_COMPACT, .revision = store.revision}); /* etcd's own */

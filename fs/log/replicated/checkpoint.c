@@ -14,14 +14,15 @@
 static void mark_write(const struct mark *mark, char *text)
 {
 	sprintf(text,
-		"%016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64 "\n",
-		mark->revision, mark->count, mark->seq, mark->size, mark->hash);
+		"%016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64
+		" %016" PRIx64 "\n",
+		mark->revision, mark->count, mark->seq, mark->size, mark->hash, mark->part_size);
 }
 
 static struct mark mark_read(const char *text)
 {
 	return (struct mark){hash_bits(text), hash_bits(text + 17), hash_bits(text + 34),
-		hash_bits(text + 51), hash_bits(text + 68)};
+		hash_bits(text + 51), hash_bits(text + 68), hash_bits(text + 85)};
 }
 
 /* It begins with the oldest revision that the cluster needs, so that ETCD_LEAST finds that of all clusters. */
@@ -42,8 +43,8 @@ bool pointer_read(struct pointer *pointer, const struct etcd_reply *reply)
 void part_key(
 	const struct cluster *cluster, const struct mark *mark, size_t offset, char key[KEY_ROOM])
 {
-	snprintf(key, KEY_ROOM, "lokt/%s/parts/%016" PRIx64 ".%016" PRIx64 ".%zu",
-		cluster->config.name, mark->count, mark->hash, offset);
+	snprintf(key, KEY_ROOM, "lokt/%s/parts/%016" PRIx64 ".%016" PRIx64 ".%" PRIu64 ".%zu",
+		cluster->config.name, mark->count, mark->hash, mark->part_size, offset);
 }
 
 void checkpoint_drop(struct cluster *cluster)
@@ -79,8 +80,9 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 	cluster->store.bytes = bytes;
 	cluster->store.done = 0;
 	cluster->store.confirmed = false;
-	cluster->store.pointer.newer = (struct mark){(uint64_t)machine->revision, machine->count,
-		machine->chain.head.seq, bytes.len, cluster->store.computed};
+	cluster->store.pointer.newer =
+		(struct mark){(uint64_t)machine->revision, machine->count, machine->chain.head.seq,
+			bytes.len, cluster->store.computed, cluster->config.part_size};
 	step_begin(cluster, STORE_PARTS);
 }
 

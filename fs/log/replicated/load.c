@@ -31,7 +31,8 @@ void load_begin(struct cluster *cluster, uint64_t delay_ns)
 
 void load_skip(struct cluster *cluster)
 {
-	cluster->load.useless = cluster->load.mark.revision + 1;
+	cluster->load.useless[1] = cluster->load.useless[0];
+	cluster->load.useless[0] = cluster->load.mark.revision;
 	load_begin(cluster, 0);
 }
 
@@ -102,7 +103,8 @@ static void checkpoint_ask(struct cluster *cluster)
 		"waiting for a running host to store a new one. Turn etcd's auto-compaction off",
 		cluster->config.name);
 	cluster->load.asked_ns = cluster->now.boot_ns;
-	cluster->load.useless = 0; /* a restore may bring that history back */
+	/* A restore may bring that history back. */
+	cluster->load.useless[0] = cluster->load.useless[1] = 0;
 	batch_pack(&(struct pack){.out = &bytes}, &(struct batch){.kind = BATCH_ASK});
 	call.compares[1].key = NULL;
 	call.changes[0] = (struct etcd_change){cluster->log_key, bytes.data, bytes.len};
@@ -150,19 +152,27 @@ static void parts_continue(struct cluster *cluster)
 		replay_begin(cluster);
 }
 
+static bool is_useless(const struct cluster *cluster, const struct mark *mark)
+{
+	return mark->revision == cluster->load.useless[0] ||
+		mark->revision == cluster->load.useless[1];
+}
+
 /* The parts are read at the pointer's revision, so a writer that replaces them meanwhile does no harm. */
 static void pointer_take(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct pointer pointer;
 
-	if (!pointer_read(&pointer, reply) || pointer.newer.revision < cluster->load.useless) {
+	if (!pointer_read(&pointer, reply) ||
+		(is_useless(cluster, &pointer.newer) && is_useless(cluster, &pointer.older))) {
 		checkpoint_ask(cluster);
 		load_begin(cluster, AGAIN_NS);
 		return;
 	}
 	const bool behind = cluster->audit.head.seq < pointer.newer.seq;
 
-	cluster->load.mark = behind && pointer.older.revision >= cluster->load.useless
+	cluster->load.mark = (behind && !is_useless(cluster, &pointer.older)) ||
+			is_useless(cluster, &pointer.newer)
 		? pointer.older
 		: pointer.newer;
 	cluster->load.revision = reply->revision;
@@ -258,7 +268,7 @@ static void load_finish(struct cluster *cluster)
 	cluster->machine = machine;
 	cluster->load.machine = NULL;
 	cluster->load.step = LOAD_NONE;
-	cluster->load.useless = 0;
+	cluster->load.useless[0] = cluster->load.useless[1] = 0;
 	cluster->load.other_line = false;
 	cluster->loaded = true;
 	memset(cluster->chains, 0, sizeof(cluster->chains));

@@ -154,7 +154,9 @@ struct outcome machine_step(struct machine *machine, struct event *event)
 		step_once(machine, event, &own);
 	while (!machine->starved && engine_deadline(machine->engine) == 0)
 		step_once(machine, &(struct event){.kind = EVENT_TICK, .now = machine->now}, &own);
-	return machine->starved ? (struct outcome){.err = ERR_NO_MEMORY} : own;
+	if (machine->starved)
+		return (struct outcome){.err = ERR_NO_MEMORY};
+	return own;
 }
 
 static const struct recall *recall_find(const struct machine *machine, uint64_t claim)

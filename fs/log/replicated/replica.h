@@ -21,6 +21,7 @@ struct errand {
 /* A checkpoint in etcd. With `count` 0 it is the cluster's beginning, which has no parts. */
 struct mark {
 	uint64_t revision, count, seq, size, hash;
+	uint64_t part_size; /* in its keys, so that the parts of two writers always fit together */
 };
 
 /* The value of a cluster's pointer. etcd keeps the history from the older checkpoint on, so that a host that was away for a
@@ -31,7 +32,7 @@ struct pointer {
 
 #define POINTERS "lokt/@checkpoints/" /* the pointers of all clusters in this etcd */
 #define POINTERS_END "lokt/@checkpoints0"
-#define POINTER_LEN (10 * 17)
+#define POINTER_LEN (12 * 17)
 
 /*
  * phase     the host                                          leads to
@@ -116,10 +117,9 @@ struct cluster {
 		struct machine *machine; /* owned */
 		struct mark mark;
 		struct text parts;
-		int64_t revision; /* at which the parts are read */
-		uint64_t target;  /* the count to reach; NEVER: not known yet */
-		uint64_t
-			useless; /* the history after checkpoints before this revision is compacted */
+		int64_t revision;    /* at which the parts are read */
+		uint64_t target;     /* the count to reach; NEVER: not known yet */
+		uint64_t useless[2]; /* the revisions of the last checkpoints that failed */
 		uint64_t asked_ns;
 		bool same_batch, other_batch,
 			other_line; /* found at the places that this host remembers */
@@ -289,7 +289,7 @@ void chains_compare(struct cluster *cluster, struct session *sender, const struc
 /* Reads the state from etcd anew, after `delay_ns`. The session continues if it can. */
 void load_begin(struct cluster *cluster, uint64_t delay_ns);
 
-/* Tries a later checkpoint, since the history after this one is compacted. */
+/* Tries the other checkpoint, since this one is damaged or the history after it is compacted. */
 void load_skip(struct cluster *cluster);
 
 /* Compares the loaded machine with what this host remembers, and puts it to use once it has caught up. */
