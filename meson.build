@@ -112,6 +112,7 @@ lokt_exe = executable('lokt', commit_h,
   'tools/top/screen.c', 'tools/top/snapshot.c', 'tools/top/source.c', 'tools/top/top.c',
   include_directories: include_directories('tools'),
   dependencies: [core, cjson, crypto, dependency('ncursesw'), dependency('threads')], install: true)
+subdir('tools/playground')
 # (end tools)
 
 # install: what belongs beside the programs

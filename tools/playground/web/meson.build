@@ -1,0 +1,1 @@
+playground_sources += files()

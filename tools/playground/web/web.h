@@ -1,0 +1,19 @@
+/* The web server of one node. */
+#pragma once
+
+/* The number of nodes of a playground. */
+enum { WEB_NODES = 3 };
+
+/* The settings of a web server. They must stay valid while it runs. */
+struct web_options {
+	int node_id;
+	int port;
+	int ports[WEB_NODES]; /* of all nodes, by id */
+	const char *mount;    /* this node's mount point; it need not be mounted */
+	const char *dir;      /* the playground's directory */
+	const char *page;     /* the folder of the page; NULL finds it from the program's path */
+};
+
+/* Serves on loopback until SIGTERM or SIGINT, then ends the process with status 0.
+ * Returns an exit status, after printing why, if the server cannot start. */
+int web_main(const struct web_options *options);
