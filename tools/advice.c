@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "cluster.h"
 #include "json.h"
 #include "keeper.h"
 #include "lease.h"
@@ -57,7 +58,9 @@ static void share_advise(struct advice *advice, const cJSON *status, const char 
 /* Says whom to ask, and for what. */
 static void ask_advise(struct advice *advice, const cJSON *whom, const char *what)
 {
-	snprintf(advice->ask, sizeof(advice->ask), "ask %.64s %s", json_text(whom, "owner"), what);
+	snprintf(advice->ask, sizeof(advice->ask), "ask %.64s", json_text(whom, "owner"));
+	host_append(advice->ask, sizeof(advice->ask), whom);
+	text_append(advice->ask, sizeof(advice->ask), " %s", what);
 }
 
 /* Offers to end what keeps the lock in the place of its opener, if the caller may do that: the softer way. */
@@ -185,6 +188,8 @@ static void break_advise(struct advice *advice, const cJSON *holder, const char 
 {
 	if (!is_caller(holder))
 		ask_advise(advice, holder, "to release it");
+	if (is_caller(holder) || owner)
+		kill_advise(advice, holder, is_caller(holder) ? "" : "for an admin: ");
 	if (is_caller(holder) || owner)
 		advice_add(advice,
 			is_caller(holder)

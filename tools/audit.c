@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "args.h"
+#include "cluster.h"
 #include "event.h"
 #include "json.h"
 #include "lines.h"
@@ -156,6 +157,7 @@ int audit_main(int argc, char **argv)
 		return code;
 	if (audit.verify)
 		return output_end(verify_log(&audit.target.mount, audit.file, audit.json));
+	cluster_warn_mount(&audit.target.mount);
 	err = mount_path(&audit.target.mount, "", audit.tail ? "audit" : "audit.jsonl", path);
 	fd = err ? -1 : open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)

@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cluster.h"
 #include "json.h"
 #include "process.h"
 #include "target.h"
@@ -38,15 +39,25 @@ static bool began_after(int64_t pid, time_t changed)
 	return start_s > 0 && time(NULL) - up.tv_sec + start_s > changed + SLACK_S;
 }
 
+/* Returns true if another host has made or changed the file. Its pids are then not looked up here. */
+static bool is_foreign(const cJSON *file)
+{
+	return host_is_remote(file) || *json_text(file, "written_on");
+}
+
 static enum life life_find(int64_t pid, const cJSON *status, time_t changed)
 {
 	const cJSON *file = json_object(status, "file");
 
+	if (is_foreign(file))
+		return LIFE_UNKNOWN;
 	if (process_runs(pid))
 		return began_after(pid, changed) ? LIFE_REUSED : LIFE_ALIVE;
 	if ((pid == json_int(file, "pid", 0) && json_is(file, "pid_status", "dead")) ||
 		(pid == json_int(file, "for_pid", 0) && json_is(file, "for_status", "dead")))
 		return LIFE_DEAD;
+	if (host_of(file)) /* any host may have written it */
+		return LIFE_UNKNOWN;
 	return sees_daemon(status) && !process_runs_nested(pid) ? LIFE_DEAD : LIFE_UNKNOWN;
 }
 
@@ -66,7 +77,8 @@ static void pid_find(struct clues *clues, const char *text, const cJSON *file)
 		if (number == json_int(file, "pid", -1) ||
 			number == json_int(file, "for_pid", -1)) {
 			clues->pid = number;
-		} else if (number >= PID_RESERVED && number <= PID_LIMIT && process_runs(number)) {
+		} else if (number >= PID_RESERVED && number <= PID_LIMIT && !is_foreign(file) &&
+			process_runs(number)) {
 			clues->pid = number;
 			clues->guessed = true;
 			return;

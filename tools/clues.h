@@ -11,7 +11,7 @@
 struct target;
 
 enum life {
-	LIFE_UNKNOWN, /* the pid may be of another pid namespace */
+	LIFE_UNKNOWN, /* the pid may be of another pid namespace or host */
 	LIFE_ALIVE,
 	LIFE_REUSED, /* the process with that pid is younger than the file */
 	LIFE_DEAD,

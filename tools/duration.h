@@ -16,4 +16,7 @@ void duration_spell(char out[DURATION_TEXT], int64_t ms);
 int64_t monotonic_us(void);
 int64_t monotonic_ms(void);
 
+/* The current CLOCK_BOOTTIME, which also runs while the machine is suspended. */
+int64_t boot_ms(void);
+
 #endif

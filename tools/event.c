@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cluster.h"
 #include "duration.h"
 #include "json.h"
 #include "refusal.h"
@@ -99,7 +100,12 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	names_add(out, event);
 	if (*json_text(event, "owner"))
 		out_add(out, "%.128s", json_text(event, "owner"));
-	number_add(out, event, "pid", "pid");
+	if (!host_of(event) || json_int(event, "pid", 0) > 0) {
+		number_add(out, event, "pid", "pid");
+		host_append(out, EVENT_TEXT, event);
+	} else {
+		out_add(out, "host %s", host_of(event));
+	}
 	number_add(out, event, "token", "token");
 	if (*json_text(event, "reason"))
 		out_add(out, "%.64s", json_text(event, "reason"));

@@ -31,7 +31,8 @@ static int hold_read(struct hold *hold, char line[HOLD_LINE])
 	line[n] = '\0';
 	json_u64(line, "token", &hold->token);
 	json_u64(line, "ttl_ms", &ttl);
-	hold->ttl_ms = (int64_t)ttl;
+	if (strstr(line, "\"ttl_ms\":")) /* a host that is loading its state leaves it out */
+		hold->ttl_ms = (int64_t)ttl;
 	return strstr(line, "\"state\":\"lost\"") ? ESTALE : 0;
 }
 

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cluster.h"
 #include "json.h"
 #include "mount.h"
 #include "process.h"
@@ -71,7 +72,7 @@ static bool is_anothers(const struct left *left, int64_t pid)
 	for (; pid > 1; pid = process_parent(pid))
 		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(left->lock, "holders"))
 		{
-			if (json_int(holder, "pid", 0) == pid &&
+			if (json_int(holder, "pid", 0) == pid && !host_is_remote(holder) &&
 				!cJSON_GetObjectItemCaseSensitive(holder, "keepers"))
 				return true;
 		}
@@ -215,4 +216,56 @@ cJSON *openers_find(const struct mount *mount, const char *path)
 	if (statx(AT_FDCWD, mount->root, AT_STATX_DONT_SYNC, 0, &hunt.root) == 0)
 		processes_look(&hunt, opener_add);
 	return hunt.pids;
+}
+
+/* Returns the oldest ancestor of `pid` in an unbroken line of openers, or `pid` itself. */
+static int64_t opener_eldest(const cJSON *openers, int64_t pid)
+{
+	const int64_t parent = process_parent(pid);
+	const cJSON *opener;
+
+	cJSON_ArrayForEach(opener, openers)
+	{
+		if (opener->valuedouble == (double)parent)
+			return opener_eldest(openers, parent);
+	}
+	return pid;
+}
+
+static bool is_with_waiter(const cJSON *status, const cJSON *openers, int64_t pid)
+{
+	const int64_t eldest = opener_eldest(openers, pid);
+	const cJSON *waiter;
+
+	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters"))
+	{
+		if (!host_is_remote(waiter) &&
+			opener_eldest(openers, json_int(waiter, "pid", 0)) == eldest)
+			return true;
+	}
+	return false;
+}
+
+void keepers_find_flock(cJSON *status)
+{
+	const cJSON *file = json_object(status, "file"), *opener;
+	const cJSON *openers = cJSON_GetObjectItemCaseSensitive(file, "open_by");
+	cJSON *holder = cJSON_GetObjectItemCaseSensitive(status, "holder"), *keepers;
+
+	if (!json_is(holder, "kind", "flock") || !json_is(holder, "pid_status", "dead") ||
+		json_true(holder, "orphan") ||
+		json_int(file, "opens", 0) != 1 + json_count(status, "waiters"))
+		return;
+	keepers = cJSON_CreateArray();
+	cJSON_ArrayForEach(opener, openers)
+	{
+		const int64_t pid = (int64_t)opener->valuedouble;
+
+		if (process_start_ns(opener_eldest(openers, pid)) >=
+				json_int(holder, "pid_start_ns", 0) &&
+			!is_with_waiter(status, openers, pid))
+			cJSON_AddItemToArray(keepers, cJSON_CreateNumber((double)pid));
+	}
+	if (cJSON_GetArraySize(keepers) == 0 || !cJSON_AddItemToObject(holder, "keepers", keepers))
+		cJSON_Delete(keepers);
 }

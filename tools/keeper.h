@@ -21,4 +21,8 @@ int64_t keeper_first(const cJSON *holder);
  * does not show which of them has the lock. */
 cJSON *openers_find(const struct mount *mount, const char *path);
 
+/* Adds "keepers" to the "holder" of a flock whose process has ended, from the file's "open_by". It adds none if the file
+ * was also opened by a process that neither holds nor waits, because that cannot be told from a keeper. */
+void keepers_find_flock(cJSON *status);
+
 #endif

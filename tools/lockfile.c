@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cluster.h"
 #include "duration.h"
 #include "json.h"
 #include "keeper.h"
@@ -90,6 +91,15 @@ static bool doubt_judge(struct lockfile *lockfile, const cJSON *file)
 	if (clues->error)
 		return decide(
 			lockfile, USE_UNKNOWN, "it cannot be read: %s", strerror(clues->error));
+	if (*json_text(file, "written_on"))
+		return decide(lockfile, USE_UNKNOWN,
+			"it was made on %s and changed on %s; check its process there",
+			host_of(file), json_text(file, "written_on"));
+	if (host_is_remote(file))
+		return decide(lockfile, USE_UNKNOWN,
+			"it was made on %s, whose processes cannot be checked from here; run lokt "
+			"why there",
+			host_of(file));
 	if (clues->guessed)
 		return decide(lockfile, USE_UNKNOWN,
 			"the number %" PRId64 " in it is the pid of a running process", clues->pid);
@@ -98,8 +108,8 @@ static bool doubt_judge(struct lockfile *lockfile, const cJSON *file)
 			"pid %" PRId64 " in it is running, but seems younger than the file",
 			clues->pid);
 	if (clues->pid && clues->life == LIFE_UNKNOWN)
-		return decide(lockfile, USE_UNKNOWN,
-			"pid %" PRId64 " in it may be of another pid namespace", clues->pid);
+		return decide(lockfile, USE_UNKNOWN, "pid %" PRId64 " in it may be of another %s",
+			clues->pid, host_of(file) ? "host" : "pid namespace");
 	if (!json_is(file, "pid_status", "dead") || json_is(file, "for_status", "unknown"))
 		return decide(
 			lockfile, USE_UNKNOWN, "the daemon cannot see the process that made it");
@@ -182,7 +192,7 @@ static void process_print(int64_t pid, int64_t start_ns, const char *status)
 {
 	char command[PROCESS_COMMAND] = "";
 
-	if (start_ns == 0 || start_ns == process_start_ns(pid))
+	if (strcmp(status, "unknown") != 0 && (start_ns == 0 || start_ns == process_start_ns(pid)))
 		process_command(pid, command);
 	if (pid <= 0)
 		printf("a process that the daemon cannot see");
@@ -197,7 +207,7 @@ static void creator_print(const cJSON *file)
 {
 	const int64_t made = moment_age_ms(json_text(file, "created_ts"));
 	const int64_t changed = moment_age_ms(json_text(file, "modified_ts"));
-	char age[DURATION_TEXT], user[USER_TEXT];
+	char age[DURATION_TEXT], user[USER_TEXT], host[80] = "";
 
 	duration_spell(age, made > 0 ? made : 0);
 	user_spell(user, json_int(file, "uid", -1));
@@ -214,7 +224,8 @@ static void creator_print(const cJSON *file)
 		process_print(json_int(file, "for_pid", 0), json_int(file, "for_start_ns", 0),
 			json_text(file, "for_status"));
 	}
-	putchar('\n');
+	host_append(host, sizeof(host), file);
+	puts(host);
 }
 
 void lockfile_print(const struct lockfile *lockfile, const cJSON *status)

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cluster.h"
 #include "json.h"
 #include "output.h"
 
@@ -110,7 +111,7 @@ bool process_name(const cJSON *holder, char out[PROCESS_NAME])
 	int64_t pid = json_int(holder, "pid", 0);
 	struct stat_line stat;
 
-	if (pid <= 0 || !stat_read(pid, &stat) ||
+	if (pid <= 0 || host_is_remote(holder) || !stat_read(pid, &stat) ||
 		stat.start_ns != json_int(holder, "pid_start_ns", 0) ||
 		!proc_read(pid, "comm", out, PROCESS_NAME))
 		return false;

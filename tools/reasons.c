@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cluster.h"
 #include "duration.h"
 #include "event.h"
 #include "history.h"
@@ -35,6 +36,21 @@ static void past_note(struct reasons *reasons, const cJSON *event)
 	}
 }
 
+/* Sets the file's "written_on" if a host other than its creator's has changed it. */
+static void writer_note(struct reasons *reasons, const cJSON *event)
+{
+	cJSON *file = cJSON_GetObjectItemCaseSensitive(reasons->status, "file");
+	const bool foreign = host_of(file) && host_of(event) &&
+		!json_is(file, "host", json_text(event, "host")) &&
+		(json_is(event, "event", "write") || json_is(event, "event", "change") ||
+			json_is(event, "event", "rename") || json_is(event, "event", "link"));
+
+	if (foreign || json_is(event, "event", "create"))
+		cJSON_DeleteItemFromObjectCaseSensitive(file, "written_on");
+	if (foreign)
+		cJSON_AddStringToObject(file, "written_on", host_of(event));
+}
+
 /* The file may have been locked under another name, before a rename or through a hard link. */
 static enum past past_find(const struct reasons *reasons, const struct mount *mount)
 {
@@ -57,6 +73,7 @@ static bool history_see(cJSON *event, void *data)
 	if (!event_concerns(event, reasons->name))
 		return false;
 	past_note(reasons, event);
+	writer_note(reasons, event);
 	if (strcmp(kind, "deny") == 0) {
 		cJSON_Delete(reasons->denials[0]);
 		memmove(reasons->denials, reasons->denials + 1,
@@ -105,6 +122,7 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	if (*target->path)
 		lockfile_judge(
 			&reasons->lockfile, target, reasons->status, past_find(reasons, mount));
+	keepers_find_flock(reasons->status);
 	cJSON_DeleteItemFromObjectCaseSensitive(reasons->status, "daemon");
 	reasons->owner = getuid() == 0 || (stat(mount->root, &st) == 0 && st.st_uid == getuid());
 	return 0;
@@ -124,10 +142,14 @@ static void who_print(const cJSON *item)
 {
 	int64_t keeper = keeper_first(item), pid = keeper ? keeper : json_int(item, "pid", 0);
 	const char *command = json_text(item, "command");
+	char host[80] = "";
 
+	host_append(host, sizeof(host), item);
 	printf("%s", json_text(item, "owner"));
 	if (pid > 0)
-		printf(" (pid %" PRId64 "%s%s)", pid, *command ? ": " : "", command);
+		printf(" (pid %" PRId64 "%s%s%s)", pid, host, *command ? ": " : "", command);
+	else
+		fputs(host, stdout);
 }
 
 /* Whether the caller is below this hold: guard tells its command the token. */
@@ -235,6 +257,8 @@ static void end_print(const cJSON *event)
 		printf(": broken by %s", user);
 	else if (signal > 0)
 		printf(": killed by signal %" PRId64, signal);
+	else if (strcmp(reason, "gone") == 0)
+		printf(": the session of its host ended");
 	else if (*reason)
 		printf(": %s", reason);
 	putchar('\n');

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cluster.h"
 #include "duration.h"
 #include "history.h"
 #include "json.h"
@@ -27,6 +28,7 @@ static void process_add(char out[REFUSAL_TEXT], const cJSON *item)
 		text_append(out, REFUSAL_TEXT, "pid %" PRId64, pid);
 	else
 		text_append(out, REFUSAL_TEXT, "a process that the daemon cannot see");
+	host_append(out, REFUSAL_TEXT, item);
 }
 
 const char *holder_call(const cJSON *holder)
@@ -155,8 +157,11 @@ bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event)
 	*out = '\0';
 	cJSON_ArrayForEach(step, cycle)
 	{
-		text_append(out, REFUSAL_TEXT, "%spid %" PRId64 " waits for %s", *out ? ", " : "",
-			json_int(step, "pid", 0), json_text(step, "name"));
+		text_append(out, REFUSAL_TEXT, "%spid %" PRId64, *out ? ", " : "",
+			json_int(step, "pid", 0));
+		if (json_int(step, "host_id", 0) != json_int(event, "host_id", 0))
+			text_append(out, REFUSAL_TEXT, " on another host");
+		text_append(out, REFUSAL_TEXT, " waits for %s", json_text(step, "name"));
 	}
 	return *out != '\0';
 }
@@ -223,8 +228,15 @@ static bool reason_say(const struct mount *mount, const char *names, int err, co
 
 static int held_say(const struct mount *mount, const char *names, int err, const char *how)
 {
-	if (!reason_say(mount, names, err, how))
+	const bool said = reason_say(mount, names, err, how);
+	cJSON *cluster = !said || err == ETIMEDOUT ? cluster_read(mount) : NULL;
+
+	if (!said && cluster && err == ETIMEDOUT)
+		say("%s was not granted%s", names, how);
+	else if (!said)
 		say("%s was %s until a moment ago%s", names, err == EBUSY ? "frozen" : "held", how);
+	cluster_warn(cluster);
+	cJSON_Delete(cluster);
 	return CODE_HELD;
 }
 
@@ -269,15 +281,27 @@ static int invalid_say(const struct mount *mount, const char *names)
 	return CODE_ERROR;
 }
 
+static void unlogged_say(const struct mount *mount, const char *names)
+{
+	cJSON *cluster = cluster_read(mount);
+
+	if (cluster)
+		say("%s: etcd did not confirm the request, which may still take effect; run lokt "
+		    "doctor",
+			names);
+	else
+		say("%s: the mount cannot write its log and grants no locks until it can; check "
+		    "its disk",
+			names);
+	cluster_warn(cluster);
+	cJSON_Delete(cluster);
+}
+
 /* The errors that say nothing about the names. */
 static int trouble_say(const struct mount *mount, const char *names, int err)
 {
 	switch (err) {
-	case EIO:
-		say("%s: the mount cannot write its log and grants no locks until it can; check "
-		    "its disk",
-			names);
-		break;
+	case EIO: unlogged_say(mount, names); break;
 	case ENAMETOOLONG:
 		say("%s: too long: names and options together are limited to 255 bytes", names);
 		break;
@@ -328,7 +352,7 @@ static void queue_cut(cJSON *status, pid_t waiter)
 
 	cJSON_ArrayForEach(item, waiters)
 	{
-		if (json_int(item, "pid", 0) == (int64_t)waiter)
+		if (json_int(item, "pid", 0) == (int64_t)waiter && !host_is_remote(item))
 			break;
 		before++;
 	}
@@ -363,4 +387,5 @@ void waiting_say(const struct mount *mount, const struct request *request, pid_t
 	snprintf(list, sizeof(list), "%s", request->names);
 	while ((name = strsep(&rest, "+")) && !wait_say(mount, request, name, waiter))
 		continue;
+	cluster_warn_mount(mount);
 }

@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "args.h"
+#include "cluster.h"
 #include "duration.h"
+#include "hosts.h"
 #include "json.h"
 #include "keeper.h"
 #include "mount.h"
@@ -16,13 +18,6 @@
 #include "refusal.h"
 #include "table.h"
 #include "target.h"
-
-#define BOLD "1"
-#define DIM "2"
-#define RED "31"
-#define GREEN "32"
-#define YELLOW "33"
-#define CYAN "36"
 
 /* Puts a number of milliseconds into a cell; a dash where there is none. */
 static void cell_time(struct table *table, size_t column, const cJSON *object, const char *key)
@@ -34,21 +29,13 @@ static void cell_time(struct table *table, size_t column, const cJSON *object, c
 	table_cell(table, column, ms < 0 ? "-" : text, ms < 0 ? DIM : NULL);
 }
 
-static void cell_number(struct table *table, size_t column, int64_t number)
-{
-	char text[32];
-
-	snprintf(text, sizeof(text), "%" PRId64, number);
-	table_cell(table, column, number > 0 ? text : "-", number > 0 ? NULL : DIM);
-}
-
 /* Puts a holder's or waiter's process into a cell: the one that has the hold now. A lease has none. */
 static void cell_process(struct table *table, size_t column, const cJSON *item, const char *word)
 {
 	const bool orphan = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(item, "orphan"));
 	const int64_t keeper = keeper_first(item);
 	const int64_t pid = keeper ? keeper : json_int(item, orphan ? "kept_by" : "pid", 0);
-	char text[48] = "-";
+	char text[128] = "-";
 
 	if (json_is(item, "kind", "lease"))
 		strcpy(text, "lease");
@@ -57,6 +44,8 @@ static void cell_process(struct table *table, size_t column, const cJSON *item, 
 			orphan ? " (orphan)" : "");
 	else if (orphan)
 		strcpy(text, "orphan");
+	if (*word)
+		host_append(text, sizeof(text), item);
 	table_cell(table, column, text, *text == '-' ? DIM : NULL);
 }
 
@@ -66,7 +55,7 @@ static const char *state_style(const char *state)
 }
 
 /* One line for a lock; more below it when several hold. */
-static void lock_row(struct table *table, const cJSON *lock)
+static void lock_row(struct table *table, const cJSON *lock, bool cluster)
 {
 	const cJSON *holder = cJSON_GetObjectItemCaseSensitive(lock, "holders"), *freeze;
 	const char *state = json_text(lock, "state");
@@ -82,28 +71,33 @@ static void lock_row(struct table *table, const cJSON *lock)
 		table_cell(table, 1, first ? state : "", state_style(state));
 		table_cell(
 			table, 2, holder ? json_text(holder, "owner") : "-", holder ? NULL : DIM);
-		cell_process(table, 3, holder, "");
-		cell_time(table, 4, holder, "age_ms");
-		cell_time(table, 5, holder, "remaining_ms");
-		cell_number(table, 6, first ? json_count(lock, "waiters") : 0);
+		if (cluster)
+			table_cell(table, 3, host_of(holder) ? host_of(holder) : "-",
+				holder ? NULL : DIM);
+		cell_process(table, 4, holder, "");
+		cell_time(table, 5, holder, "age_ms");
+		cell_time(table, 6, holder, "remaining_ms");
+		table_number(table, 7, first ? json_count(lock, "waiters") : 0);
 		if (first)
-			cell_time(table, 7, freeze, "remaining_ms");
+			cell_time(table, 8, freeze, "remaining_ms");
 		holder = holder ? holder->next : NULL;
 	}
 }
 
 static void all_print(const cJSON *status)
 {
-	static const char *const heads[] = {
-		"NAME", "STATE", "OWNER", "PID", "HELD FOR", "EXPIRES IN", "WAITING", "THAWS IN"};
+	static const char *const heads[] = {"NAME", "STATE", "OWNER", "HOST", "PID", "HELD FOR",
+		"EXPIRES IN", "WAITING", "THAWS IN"};
 	bool colour = output_colour(stdout), all = false;
+	const bool cluster = json_object(status, "cluster");
 	struct table table = {0};
 	char text[REFUSAL_TEXT];
 	const cJSON *item;
 
 	table_row(&table);
 	for (size_t i = 0; i < TABLE_COLUMNS; i++)
-		table_cell(&table, i, heads[i], DIM);
+		if (cluster || strcmp(heads[i], "HOST") != 0)
+			table_cell(&table, i, heads[i], DIM);
 	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "freezes"))
 	{
 		const bool whole = json_is(item, "name", "@all");
@@ -115,7 +109,7 @@ static void all_print(const cJSON *status)
 		all |= whole;
 	}
 	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "locks"))
-		lock_row(&table, item);
+		lock_row(&table, item, cluster);
 	if (table.rows > 1)
 		table_print(&table, colour);
 	else if (!all)
@@ -136,9 +130,10 @@ static void cell_grant(struct table *table, size_t column, const cJSON *holder)
 		text_append(text, sizeof(text), " %s", holder_call(holder));
 	if (slots > 1)
 		snprintf(text, sizeof(text), "one of %" PRId64 " slots", slots);
-	text_append(text, sizeof(text), ", token %" PRId64 ", uid %" PRId64 " on %.64s",
-		json_int(holder, "token", 0), json_int(holder, "uid", 0),
-		json_text(holder, "host"));
+	text_append(text, sizeof(text), ", token %" PRId64 ", uid %" PRId64,
+		json_int(holder, "token", 0), json_int(holder, "uid", 0));
+	if (!host_of(holder))
+		text_append(text, sizeof(text), " on %.64s", json_text(holder, "host"));
 	text_append(text, sizeof(text), "%s%s%s%s", *names ? ", as " : "", names,
 		*keeper ? ", " : "", keeper);
 	table_cell(table, column, text, DIM);
@@ -222,10 +217,13 @@ static int status_print(const struct target *target)
 
 	if (!status)
 		return errno;
-	if (*target->name)
+	if (*target->name) {
+		cluster_warn_mount(&target->mount);
 		one_print(status);
-	else
+	} else {
+		cluster_warn(json_object(status, "cluster"));
 		all_print(status);
+	}
 	cJSON_Delete(status);
 	return 0;
 }
@@ -233,15 +231,17 @@ static int status_print(const struct target *target)
 int status_main(int argc, char **argv)
 {
 	const char *where = NULL, *name;
-	bool json = false;
+	bool json = false, hosts = false;
 	const struct flag flags[] = {
+		{"hosts", FLAG_ON, &hosts, NULL,
+			"list the hosts of a cluster and the members of its etcd"},
 		{"json", FLAG_ON, &json, NULL, "print the mount's JSON"},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"status", "[NAME|PATH] [--json]",
+	struct args args = {"status", "[NAME|PATH|--hosts] [--json]",
 		"Shows every lock that is held, waited for or frozen, or the details of "
 		"one.\n" TARGET_HELP,
-		flags, 2};
+		flags, sizeof(flags) / sizeof(flags[0])};
 	struct target target = {0};
 	int code, err;
 
@@ -249,12 +249,16 @@ int status_main(int argc, char **argv)
 		return code;
 	if (args.noperands > 1)
 		return args_refuse(&args, "it takes one NAME at most");
+	if (args.noperands && hosts)
+		return args_refuse(&args, "--hosts takes no NAME");
 	if (args.noperands)
 		code = target_find(&target, args.operands[0], name_accept, where);
 	else
 		code = mount_find(&target.mount, where) < 0 ? CODE_ERROR : CODE_OK;
 	if (code != CODE_OK)
 		return code;
+	if (hosts)
+		return hosts_show(&target.mount, json);
 	name = args.noperands ? target.name : NULL;
 	err = json ? mount_status_copy(&target.mount, name) : status_print(&target);
 	return err ? refusal_say(&target.mount, DEED_READ, name ? name : "status", err, 0)

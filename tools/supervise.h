@@ -6,6 +6,7 @@
 
 #include "child.h"
 #include "hold.h"
+#include "watchdog.h"
 
 struct mount;
 
@@ -19,6 +20,8 @@ struct job {
 	/* The members from here on are set by supervise_run(). */
 	struct child child;
 	int signals, timer;
+	bool cluster; /* then the watchdog makes all calls to the mount while the command runs */
+	struct watchdog watchdog;
 	bool warned, lost; /* said that the mount fails us; the hold is gone */
 };
 

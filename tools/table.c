@@ -1,6 +1,7 @@
 /* See table.h. */
 #include "table.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -54,6 +55,14 @@ void table_cell(struct table *table, size_t column, const char *text, const char
 	table->styles[at] = style;
 	if (!table->cells[at])
 		table->failed = true;
+}
+
+void table_number(struct table *table, size_t column, int64_t number)
+{
+	char text[32];
+
+	snprintf(text, sizeof(text), "%" PRId64, number);
+	table_cell(table, column, number > 0 ? text : "-", number > 0 ? NULL : DIM);
 }
 
 /* Columns that `text` takes on a terminal: its characters, all of them one column wide. */

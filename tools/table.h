@@ -4,8 +4,17 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
-#define TABLE_COLUMNS 8
+#define TABLE_COLUMNS 9
+
+/* Styles of cells. */
+#define BOLD "1"
+#define DIM "2"
+#define RED "31"
+#define GREEN "32"
+#define YELLOW "33"
+#define CYAN "36"
 
 struct table {
 	char **cells;        /* row by row, TABLE_COLUMNS each; owned; NULL is empty */
@@ -21,6 +30,9 @@ void table_row(struct table *table);
 
 /* Sets a cell of the last row, to a copy of `text` with the SGR parameters `style` (or NULL). */
 void table_cell(struct table *table, size_t column, const char *text, const char *style);
+
+/* Sets a cell to a number, or to a dash if that is not positive. */
+void table_number(struct table *table, size_t column, int64_t number);
 
 /* Prints it to standard output, columns two blanks apart, with `colour` or without. */
 void table_print(const struct table *table, bool colour);

@@ -6,6 +6,8 @@
 #include <unistd.h>
 
 #include "args.h"
+#include "cluster.h"
+#include "duration.h"
 #include "hold.h"
 #include "json.h"
 #include "label.h"
@@ -98,6 +100,54 @@ static int unlock_lease(const struct wish *wish, const cJSON *status, cJSON *tok
 	return CODE_OK;
 }
 
+#define NAP_MS 20
+#define PATIENCE_MS 500
+
+static bool token_is_held(const cJSON *all, int64_t token)
+{
+	const cJSON *lock, *holder;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(all, "locks"))
+	{
+		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders"))
+		{
+			if (json_int(holder, "token", 0) == token)
+				return true;
+		}
+	}
+	return false;
+}
+
+/* On a cluster a broken hold lasts until its host has told the holder, or has lost its session. Waits for that.
+ * Returns 0 or an errno. */
+static int break_await(const struct target *target, const cJSON *holder)
+{
+	const int64_t start = monotonic_ms();
+	char left[DURATION_TEXT];
+
+	for (bool said = false;; usleep((said ? 10 : 1) * NAP_MS * 1000)) {
+		cJSON *all = mount_status(&target->mount, NULL);
+
+		if (!all)
+			return errno;
+		const cJSON *cluster = json_object(all, "cluster");
+		const bool held = token_is_held(all, json_int(holder, "token", 0));
+		const bool cut_off = json_int(cluster, "deadline_ms", 0) == 0;
+
+		duration_spell(
+			left, host_left_ms(cluster_host(cluster, json_int(holder, "host_id", 0))));
+		cJSON_Delete(all);
+		if (!held || cut_off)
+			return held ? EIO : 0;
+		if (!said && monotonic_ms() - start >= PATIENCE_MS) {
+			said = true;
+			say("%s: host %s has not confirmed the break; waiting until it does, or "
+			    "its session ends in about %s",
+				target->name, host_of(holder), left);
+		}
+	}
+}
+
 /* Breaks every hold that `status` has. */
 static int holders_break(const struct wish *wish, const cJSON *status, cJSON *tokens)
 {
@@ -109,6 +159,8 @@ static int holders_break(const struct wish *wish, const cJSON *status, cJSON *to
 		int64_t token = json_int(holder, "token", 0);
 		int err = hold_break(&wish->target.mount, wish->target.name, (uint64_t)token);
 
+		if (err == 0 && host_of(holder))
+			err = break_await(&wish->target, holder);
 		holder_spell(text, holder);
 		if (err == EPERM || err == EACCES) {
 			say("%s is %s; only its user or an admin can break that", wish->target.name,

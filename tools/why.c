@@ -7,9 +7,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "advice.h"
 #include "args.h"
+#include "cluster.h"
 #include "json.h"
 #include "label.h"
 #include "mount.h"
@@ -82,6 +84,18 @@ static int refusal_print(const char *where)
 	return output_end(CODE_OK);
 }
 
+/* Points to a file of the same name, which the user may have meant. */
+static void namesake_print(const struct target *target, const char *folder)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	if (!*target->path && mount_path(&target->mount, folder, target->name, path) == 0 &&
+		lstat(path, &st) == 0)
+		printf("  note    the file %s/%s is a different lock; see: lokt why %s/%s\n",
+			folder, target->name, folder, target->name);
+}
+
 static int target_explain(const struct target *target, bool json)
 {
 	struct reasons reasons;
@@ -92,6 +106,7 @@ static int target_explain(const struct target *target, bool json)
 
 	if (err)
 		return refusal_say(&target->mount, DEED_READ, target->name, err, 0);
+	cluster_warn_mount(&target->mount);
 	label_choose(NULL, NULL, label);
 	if (*target->path)
 		advice_find_file(&advice, &reasons, target->path);
@@ -104,6 +119,8 @@ static int target_explain(const struct target *target, bool json)
 		if (*target->link)
 			printf("%s is a symbolic link to %s\n", target->link, target->name);
 		reasons_print(&reasons);
+		namesake_print(target, "run");
+		namesake_print(target, "files");
 		advice_print(&advice);
 	}
 	reasons_finish(&reasons);

@@ -58,6 +58,11 @@ lokt demo mosaic --tile-|--tile-delay
 loktfs --|--debug --foreground --help --upgrade --version
 loktfs --fore|--foreground
 loktfs dir/s|dir/sub
+lokt status --ho|--hosts
+loktfs -o c|ca= cert= cluster=
+loktfs -o ke|key=
+loktfs -o pass|password_file=
+loktfs -o et|etcd= etcd_quota=
 loktfs -o freeze_t|freeze_ttl=
 loktfs -o max_|max_file_size= max_files= max_freezes= max_holds= max_leases= max_names= max_readers= max_space= max_views= max_waiters=
 loktfs -o ttl=1s,audit|ttl=1s,audit_max=

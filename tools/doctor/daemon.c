@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "duration.h"
@@ -34,15 +33,6 @@ static bool process_is_ours(pid_t pid)
 
 	snprintf(path, sizeof(path), "/proc/%d/comm", (int)pid);
 	return pid > 0 && doctor_line(path, name, sizeof(name)) && strcmp(name, "loktfs") == 0;
-}
-
-/* CLOCK_BOOTTIME, by which /proc says when a process began. */
-static int64_t boot_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_BOOTTIME, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
 /* One of the daemon's two processes. */

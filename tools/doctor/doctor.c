@@ -117,6 +117,7 @@ int doctor_main(int argc, char **argv)
 	daemon_check(&doctor);
 	state_check(&doctor);
 	log_check(&doctor);
+	cluster_check(&doctor);
 	people_check(&doctor);
 	rights_check(&doctor);
 	if (json)

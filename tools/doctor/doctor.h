@@ -46,6 +46,7 @@ void machine_check(struct doctor *doctor);                   /* FUSE, the kernel
 void daemon_check(struct doctor *doctor);                    /* its processes, its version */
 void state_check(struct doctor *doctor);                     /* its directory */
 void log_check(struct doctor *doctor);                       /* the log's head, and the clock */
+void cluster_check(struct doctor *doctor);                   /* etcd and the other hosts */
 void people_check(struct doctor *doctor);                    /* holders and freezes */
 void rights_check(struct doctor *doctor);                    /* what the caller may do */
 

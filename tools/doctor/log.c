@@ -70,7 +70,6 @@ static char *head_read(const void *data)
 static void clock_check(struct doctor *doctor, const cJSON *line)
 {
 	int64_t age = moment_age_ms(json_text(line, "ts"));
-	struct timex now = {0};
 	char text[DURATION_TEXT];
 
 	duration_spell(text, -age);
@@ -79,6 +78,12 @@ static void clock_check(struct doctor *doctor, const cJSON *line)
 			"the wall clock is %s behind the last line of the log", text);
 	else
 		doctor_add(doctor, LEVEL_OK, "clock", "", "the wall clock is not behind the log");
+}
+
+static void ntp_check(struct doctor *doctor)
+{
+	struct timex now = {0};
+
 	if (adjtimex(&now) == TIME_ERROR || (now.status & STA_UNSYNC))
 		doctor_add(doctor, LEVEL_WARN, "ntp", "run chrony or systemd-timesyncd",
 			"the kernel reports that the clock is not synchronised");
@@ -125,6 +130,7 @@ void log_check(struct doctor *doctor)
 {
 	char *both = doctor->status ? timed_call(head_read, &doctor->mount) : NULL, *line;
 	cJSON *status = NULL, *event = NULL;
+	const bool cluster = json_object(doctor->status, "cluster");
 
 	if (!doctor->status)
 		return;
@@ -134,12 +140,18 @@ void log_check(struct doctor *doctor)
 		status = json_parse(both);
 		event = json_parse(line);
 		head_check(doctor, json_object(status, "log"), line);
+	} else if (cluster) {
+		doctor_add(doctor, LEVEL_WARN, "log", "check the disk of its state directory",
+			"this host's copy of the audit log lacks the latest line");
 	} else {
 		doctor_add(doctor, LEVEL_FAIL, "log", "for details run lokt audit verify",
 			"audit.jsonl lacks the line that status.json names: %s", strerror(errno));
 	}
-	writable_check(doctor);
-	clock_check(doctor, event);
+	if (!cluster) { /* cluster_check() covers both */
+		writable_check(doctor);
+		clock_check(doctor, event);
+	}
+	ntp_check(doctor);
 	cJSON_Delete(status);
 	cJSON_Delete(event);
 	free(both);

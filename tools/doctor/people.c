@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cluster.h"
 #include "json.h"
 #include "keeper.h"
 #include "output.h"
@@ -30,7 +31,7 @@ static const char *hold_odd(const cJSON *holder, char text[REFUSAL_TEXT])
 	keeper_spell(text, holder);
 	if (*text)
 		return text;
-	if (!lease && strcmp(process, "unknown") == 0)
+	if (!lease && !host_is_remote(holder) && strcmp(process, "unknown") == 0)
 		return "the daemon cannot see its process";
 	if (!holder_call(holder) && json_int(holder, "age_ms", 0) > DAY_MS &&
 		json_int(holder, "ttl_ms", -1) < 0)

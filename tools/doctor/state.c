@@ -10,6 +10,8 @@
 #include <sys/statvfs.h>
 #include <sys/vfs.h>
 
+#include "json.h"
+
 #define MIB (1024ULL * 1024)
 #define SPACE_LEAST (64 * MIB)
 #define INODES_LEAST 64
@@ -41,7 +43,9 @@ static void space_check(struct doctor *doctor)
 	bytes = (unsigned long long)fs.f_bavail * fs.f_frsize;
 	if (bytes < SPACE_LEAST)
 		doctor_add(doctor, bytes < MIB ? LEVEL_FAIL : LEVEL_WARN, "space",
-			"free some space: no locks are granted on a full disk",
+			json_object(doctor->status, "cluster")
+				? "free some space, or this host's audit log gets a gap"
+				: "free some space: no locks are granted on a full disk",
 			"%llu MiB are free for the log", bytes / MIB);
 	else
 		doctor_add(doctor, LEVEL_OK, "space", "", "%llu MiB are free for the log",
@@ -61,8 +65,9 @@ static void lasting_check(struct doctor *doctor)
 	if (statfs(doctor->state, &fs) == 0 &&
 		(fs.f_type == TMPFS_MAGIC || (unsigned int)fs.f_type == RAMFS_MAGIC))
 		doctor_add(doctor, LEVEL_WARN, "state", "mount with -o state=DIR on a disk",
-			"%.200s is in memory: tokens, freezes and leases are lost at a reboot",
-			doctor->state);
+			"%.200s is in memory: %s are lost at a reboot", doctor->state,
+			json_object(doctor->status, "cluster") ? "this host's ids and audit log"
+							       : "tokens, freezes and leases");
 }
 
 /* What failed its check was put there, for somebody to look at. */

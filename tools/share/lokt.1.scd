@@ -75,6 +75,11 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	Shows every name that is held, waited for or frozen, or the details of one. It exits with 0
 	even if the name is free.
 
+*lokt status --hosts*
+	Lists the hosts of a cluster: their holds and waits, how many commits each is behind, when
+	it was last heard, and how far its clock is ahead. Then it lists the members of etcd.
+	*--json* prints the object *cluster* of *status.json*. Exits with 3 on a single host.
+
 *lokt exists* _NAME_ | _PATH_
 	Exits with 0 if the lock is held, with 3 if not.
 
@@ -192,6 +197,37 @@ older file without a PID may be a flock file, so it is *free* instead of *stale*
 *named_pid*, *named_status* and *open_by*. A verdict is true for a moment: do not let competing
 scripts remove a file by it. A process that left its creator, closed the file and wrote no PID cannot
 be seen.
+
+# MANY HOSTS
+
+On a cluster (*loktfs*(8)) the commands name the host of each holder, waiter and event. *top* writes
+_label_@_host_, and its filter matches hosts too. When this host is not serving, *status*, *why*,
+*audit* and *top* say how old its state is. *examples/cluster.sh* runs three hosts on one machine.
+
+*guard*
+	The hold is also lost when the daemon ends, when this host is cut off, and when the daemon
+	does not answer before the host's deadline. *guard* then acts on *--on-lost*, a tenth of
+	*session_ttl* before another host can get the lock. It cannot act while it is stopped itself.
+
+*unlock --force*
+	Returns when the hold has ended. If the holder's host is silent, that takes up to its
+	*session_ttl*. The break stays in effect if you interrupt the wait.
+
+*why* _PATH_
+	A file is *stale* only on the host that made it, and only if it has no PID or that of its
+	creator. The log must show no change by another host, which *--json* gives as *written_on*.
+
+*audit verify*
+	A host's copy of the log may begin late. It has a gap where the host missed lines, or etcd
+	was restored. *verify* prints each gap, checks the rest and exits with 0; *--json* adds *gaps*
+	and *missing*. Lines that were cut out of a file fail the check, and so does any gap in a
+	_FILE_. A whole file that was removed from the state directory looks like a gap: compare with
+	another host.
+
+*doctor*
+	Also checks this host's session, the reach and version of each member of etcd, the quorum,
+	the quota, and the other hosts. It warns of a clock that is 2 seconds off, and of a
+	certificate that expires within 14 days.
 
 # EXIT STATUS
 

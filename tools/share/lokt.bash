@@ -133,11 +133,14 @@ _loktfs() {
 	last=${before##*[[:space:]]} last=${last##*,} # state=/va comes in three words
 	if [[ $before =~ [[:space:]]-o[[:space:]]*[^[:space:]]*$ && $last != *=* ]]; then
 		options=$(_lokt_help | sed -nE 's/^  ([a-z_]+=?).*/\1/p')
+		options+=$'\n'$(_lokt_help | sed -nE 's/.*,( with )?([a-z_]+=)FILE.*/\2/p')
 		compopt -o nospace 2>/dev/null
 		COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "$options" -- "${cur##*,}"))
 	elif [[ $cur = -* ]]; then
 		options=$(_lokt_help | sed -nE 's/^ +(-.)?,? *(--[a-z]+)? .*/\1 \2/p')
 		COMPREPLY=($(compgen -W "$options" -- "$cur"))
+	elif [[ $last =~ ^(ca|cert|key|password_file)= ]]; then
+		_lokt_value FILE "$cur"
 	elif [[ $last = state=* || $last != *=* ]]; then
 		_lokt_value DIR "$cur"
 	fi

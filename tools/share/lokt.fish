@@ -110,7 +110,9 @@ end
 
 # The options of loktfs -o.
 function __loktfs_options
-	loktfs --help | string replace -rf '^  ([a-z_]+=?)[A-Z]* +' '$1\t'
+	loktfs --help |
+		sed -E 's/^(  cert=FILE),(key=FILE)(.*)/\1\3\n  \2\3/; s/, with ([a-z_]+=FILE)/\n  \1  the password/' |
+		string replace -rf '^  ([a-z_]+=?)[A-Z]* +' '$1\t'
 end
 
 complete -c lokt -n __fish_use_subcommand -l help -d 'print help'

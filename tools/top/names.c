@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cluster.h"
 #include "json.h"
 #include "keeper.h"
 #include "refusal.h"
@@ -50,14 +51,22 @@ static void pid_put(char *cell, const cJSON *person)
 	number_put(cell, lease ? 0 : keeper ? keeper : json_int(person, "pid", 0));
 }
 
+/* "ada", or "ada@web1" on a cluster. */
+static void owner_put(char *cell, const cJSON *person)
+{
+	const char *host = host_of(person);
+
+	snprintf(cell, GRID_CELL, "%s%s%s", person ? json_text(person, "owner") : "-",
+		host ? "@" : "", host ? host : "");
+}
+
 void names_cells(struct cells *cells, const struct row *row)
 {
 	char(*text)[GRID_CELL] = cells->text;
 
 	snprintf(text[NAMES_NAME], GRID_CELL, "%s", row->name);
 	row_state(text[NAMES_STATE], row);
-	snprintf(text[NAMES_HOLDER], GRID_CELL, "%s",
-		row->holder ? json_text(row->holder, "owner") : "-");
+	owner_put(text[NAMES_HOLDER], row->holder);
 	pid_put(text[NAMES_PID], row->holder);
 	grid_time(text[NAMES_AGE], GRID_CELL, row->age_ms);
 	grid_time(text[NAMES_TTL], GRID_CELL, json_int(row->holder, "remaining_ms", -1));
@@ -89,13 +98,13 @@ void people_cells(struct cells *cells, const cJSON *person)
 {
 	char(*text)[GRID_CELL] = cells->text;
 	int64_t position = json_int(person, "position", 0);
-	const char *status = json_text(person, "pid_status");
+	const char *status = host_is_remote(person) ? "remote" : json_text(person, "pid_status");
 
 	if (position > 0)
 		snprintf(text[PEOPLE_ROLE], GRID_CELL, "%" PRId64, position);
 	else
 		strcpy(text[PEOPLE_ROLE], "holds");
-	snprintf(text[PEOPLE_OWNER], GRID_CELL, "%s", json_text(person, "owner"));
+	owner_put(text[PEOPLE_OWNER], person);
 	pid_put(text[PEOPLE_PID], person);
 	grid_time(text[PEOPLE_FOR], GRID_CELL,
 		json_int(person, position > 0 ? "waited_ms" : "age_ms", -1));

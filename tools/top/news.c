@@ -132,7 +132,10 @@ static void done_say(struct top *top, const char *text)
 	else if (err != 0)
 		top_say(top, "%s: %s", name, strerror(err));
 	else if (strcmp(verb, "break") == 0)
-		top_say(top, "token %" PRId64 " of %s is broken", number, name);
+		top_say(top, "token %" PRId64 " of %s %s", number, name,
+			json_object(top->rows.status, "cluster")
+				? "ends when its host confirms or is gone"
+				: "is broken");
 	else if (strcmp(verb, "freeze") == 0)
 		top_say(top, "%s is frozen for %s", name, spelt);
 	else

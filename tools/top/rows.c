@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster.h"
 #include "json.h"
 #include "keeper.h"
 
@@ -27,7 +28,8 @@ static bool person_passes(const cJSON *people, const char *filter)
 
 	cJSON_ArrayForEach(person, people)
 	{
-		if (strcasestr(json_text(person, "owner"), filter))
+		if (strcasestr(json_text(person, "owner"), filter) ||
+			(host_of(person) && strcasestr(host_of(person), filter)))
 			return true;
 	}
 	return false;
@@ -180,4 +182,5 @@ void row_process(char out[ROW_PROCESS], const cJSON *person)
 		snprintf(out, ROW_PROCESS, "pid %" PRId64, pid);
 	else
 		snprintf(out, ROW_PROCESS, "pid unknown");
+	host_append(out, ROW_PROCESS, person);
 }

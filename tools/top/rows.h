@@ -42,8 +42,8 @@ void row_state(char out[ROW_STATE], const struct row *row);
 #define ROW_NAMES 256
 void row_names(char out[ROW_NAMES], const struct row *row, const cJSON *person);
 
-/* "pid 4123", "pid unknown" or "lease". */
-#define ROW_PROCESS 32
+/* "pid 4123", "pid unknown" or "lease", and on a cluster its host. */
+#define ROW_PROCESS 100
 void row_process(char out[ROW_PROCESS], const cJSON *person);
 
 #endif

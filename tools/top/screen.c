@@ -81,6 +81,7 @@ void screen_stop(void)
 static void health_add(struct statusline *bar, const struct top *top)
 {
 	int64_t silent = monotonic_ms() - top->heard_ms;
+	const cJSON *cluster = json_object(top->rows.status, "cluster");
 	char text[GRID_TIME];
 
 	if (top->paused) {
@@ -89,7 +90,14 @@ static void health_add(struct statusline *bar, const struct top *top)
 		grid_time(text, sizeof(text), silent / 1000 * 1000);
 		statusline_add(bar, 0, screen_tint(TINT_BAD), "", "NO ANSWER FOR %s", text);
 	}
-	if (top->writable == 0)
+	grid_time(text, sizeof(text), json_int(cluster, "age_ms", 0));
+	if (cluster && !json_is(cluster, "state", "serving"))
+		statusline_add(
+			bar, 0, screen_tint(TINT_BAD), "", "NOT SERVING, STATE %s OLD", text);
+	else if (cluster)
+		statusline_add(bar, 5, screen_tint(TINT_GOOD), "", "cluster %s",
+			json_text(cluster, "name"));
+	else if (top->writable == 0)
 		statusline_add(bar, 0, screen_tint(TINT_BAD), "", "LOG NOT WRITABLE");
 	else if (top->writable > 0)
 		statusline_add(bar, 5, screen_tint(TINT_GOOD), "", "log ok");

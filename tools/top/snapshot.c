@@ -2,6 +2,8 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "cluster.h"
+#include "json.h"
 #include "mount.h"
 #include "output.h"
 #include "refusal.h"
@@ -48,6 +50,7 @@ int snapshot_print(const struct mount *mount, const char *filter)
 		return refusal_say(mount, DEED_READ, "status", errno, 0);
 	if (!rows_set(&rows, status, filter, ORDER_NAME))
 		return refusal_say(mount, DEED_READ, "status", ENOMEM, 0);
+	cluster_warn(json_object(status, "cluster"));
 	if (rows.frozen_all) {
 		freeze_spell(text, rows.frozen_all, false);
 		printf("the whole mount is %s\n", text);

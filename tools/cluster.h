@@ -1,0 +1,42 @@
+/* The hosts of a cluster, as the status and the log name them. All of this is also safe to call on a single host. */
+#ifndef TOOLS_CLUSTER_H
+#define TOOLS_CLUSTER_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cjson/cJSON.h>
+
+struct mount;
+
+#define CLUSTER_TEXT 512 /* room for cluster_trouble() */
+
+/* Returns the host of a holder, waiter, freeze, file or event. Returns NULL on a single host. */
+const char *host_of(const cJSON *item);
+
+/* Appends " on HOST" for such an item, or nothing on a single host. */
+void host_append(char *out, size_t room, const cJSON *item);
+
+/* Returns true if the pid of an item in the status means nothing on this machine. */
+bool host_is_remote(const cJSON *item);
+
+/* Returns the object "cluster" of status.json, which the caller deletes. Returns NULL if there is none. */
+cJSON *cluster_read(const struct mount *mount);
+
+/* Returns the host with this session number, or NULL. */
+const cJSON *cluster_host(const cJSON *cluster, int64_t id);
+
+/* Returns the time until the session of a host ends, if the host stays silent. */
+int64_t host_left_ms(const cJSON *host);
+
+/* Writes why this host does not serve, and how old its state is. Returns false if it serves, or `cluster` is NULL. */
+bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster);
+
+/* Prints that on standard error, and names the hosts that are silent. */
+void cluster_warn(const cJSON *cluster);
+
+/* Does the same for the cluster of a mount. */
+void cluster_warn_mount(const struct mount *mount);
+
+#endif
