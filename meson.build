@@ -278,6 +278,8 @@ endforeach
 # cluster: hosts on real members of etcd
 foreach name, build : {
     'cluster-tls': 'checked',
+    'cluster-commands': 'checked',
+    'cluster-example': 'once',
     'cluster-files': 'checked',
     'cluster-life': 'checked',
     'cluster-locks': 'checked',

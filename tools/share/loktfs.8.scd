@@ -275,7 +275,8 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 	Mount with an empty state directory, or with the one from any earlier time. It holds only
 	the ids and this host's copy of the audit log, which has a gap after a long absence. The
 	directory of a single host is refused and stays as it is. Without a quorum the mount fails
-	after 8 seconds.
+	after 8 seconds. A new host grants nothing until every other one has answered it or has lost its
+	session.
 
 *Leaving*
 	Unmount. If the daemon is stopped while locks are held, they end after *session_ttl*.
