@@ -23,7 +23,7 @@ cd "$1" || exit 1
 
 # sources FOLDER…: the C files below them
 sources() {
-	find "$@" -name '*.[ch]' -type f
+	find "$@" -name node_modules -prune -o -name '*.[ch]' -type f -print
 }
 
 # scripts: every file that a shell runs, but for the older ones
@@ -32,7 +32,7 @@ scripts() {
 	for name in $older; do
 		skip+=(-e "/$name\(\.sh\)\?\$")
 	done
-	grep -rIlE --exclude-dir='build*' --exclude-dir=.git '^#!(/usr)?/bin/(env )?(ba|da)?sh|^# shellcheck shell=' \
+	grep -rIlE --exclude-dir='build*' --exclude-dir=.git --exclude-dir=node_modules '^#!(/usr)?/bin/(env )?(ba|da)?sh|^# shellcheck shell=' \
 		.ci tests tools examples | grep -v "${skip[@]}"
 }
 

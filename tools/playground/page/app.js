@@ -1,0 +1,16 @@
+// Starts the page. A panel is a <section> in index.html and a module in panels/ that is imported here.
+import './panels/cluster.js';
+import './panels/story.js';
+import './panels/mosaic.js';
+import './panels/replication.js';
+import './panels/locks.js';
+import './panels/items.js';
+import './panels/audit.js';
+import { find, make } from './lib/dom.js';
+import { connect } from './lib/live.js';
+
+for (const section of document.querySelectorAll('section')) {
+	section.ariaLabel = find(section, 'h2').textContent;
+	find(document, 'nav').append(make('a', { href: `#${section.id}` }, section.ariaLabel));
+}
+connect();

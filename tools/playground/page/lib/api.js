@@ -1,0 +1,89 @@
+// Requests to the node that the feed follows.
+import { cluster, on } from './live.js';
+import { originOf } from './nodes.js';
+
+const READ_MS = 4000;
+const CHANGE_MS = 20000;
+
+/** A request failed. `status` is 0 if no answer came. */
+export class ApiError extends Error {
+	/** @param {string} message @param {number} status */
+	constructor(message, status) {
+		super(message);
+		this.status = status;
+	}
+}
+
+/** Ends the reads that still wait for a node which the feed has left. */
+let reads = new AbortController();
+let followed = -1;
+on('status', (status) => {
+	if (status.node_id === followed) return;
+	followed = status.node_id;
+	reads.abort();
+	reads = new AbortController();
+});
+
+/**
+ * Returns the JSON of the answer, or throws an ApiError. It never resends a change, which may have happened.
+ * @param {string} method
+ * @param {string} path
+ * @param {{body?: unknown, node?: number, version?: number}} [options] `version` becomes If-Match.
+ * @returns {Promise<any>}
+ */
+export async function request(method, path, { body, node = cluster?.node_id, version } = {}) {
+	const origin = cluster && node !== undefined ? originOf(cluster.nodes[node]) : location.origin;
+	const moved = reads.signal;
+	const signal = method === 'GET' ? AbortSignal.any([moved, AbortSignal.timeout(READ_MS)]) : AbortSignal.timeout(CHANGE_MS);
+	const headers = new Headers(body ? { 'Content-Type': 'application/json' } : {});
+	if (version) headers.set('If-Match', `"${version}"`);
+	let response, answer;
+	try {
+		response = await fetch(origin + path, { method, headers, signal, cache: 'no-store', body: JSON.stringify(body) });
+		answer = JSON.parse(await response.text() || '{}');
+	} catch {
+		if (method === 'GET' && moved.aborted) return request(method, path);
+		throw new ApiError(`the request failed: ${origin} did not answer; check whether it took effect, then retry`, 0);
+	}
+	if (!response.ok) throw new ApiError(answer.error ?? response.statusText, response.status);
+	return answer;
+}
+
+/** @param {string} path */
+export const get = (path) => request('GET', path);
+
+/** Runs an action of the playground. @param {string} action @param {object} [body] @param {number} [node] */
+export const post = (action, body = {}, node) => request('POST', `/_playground/${action}`, { body, node });
+
+/**
+ * Keeps a panel fresh while the tab is visible, by one `load` at a time. Marks the panel as stale while loads fail.
+ * Returns a function that loads at once.
+ * @param {HTMLElement} panel @param {number} ms @param {() => Promise<void>} load
+ */
+export function poll(panel, ms, load) {
+	let failures = 0;
+	let last = Promise.resolve();
+	let queued = false;
+	async function run() {
+		queued = false;
+		try {
+			await load();
+			failures = 0;
+		} catch (error) {
+			if (!(error instanceof ApiError)) reportError(error);
+			failures++;
+		}
+		panel.toggleAttribute('data-stale', failures > 2);
+	}
+	function refresh() {
+		if (!queued) last = last.then(run);
+		queued = true;
+		return last;
+	}
+	async function repeat() {
+		if (!document.hidden) await refresh();
+		setTimeout(repeat, ms);
+	}
+	repeat();
+	return refresh;
+}

@@ -1,0 +1,100 @@
+// The worker that follows the cluster for all tabs of one origin, and moves to another node when its node fails.
+// A browser opens only six connections to a server, so tabs cannot have streams of their own.
+// The tabs get a few summaries a second, however many events arrive.
+/** @import { Status, Topics } from './types.js' */
+import { Chain } from './chain.js';
+import { answers, healthy, originOf } from './nodes.js';
+
+const PROBE_MS = 400;
+const PATIENCE_MS = 1500;
+const BATCH_MS = 250;
+
+const tabs = new BroadcastChannel(self.name);
+/** @type {Map<string, EventSource>} */
+const streams = new Map();
+/** When each origin last failed to answer. @type {Map<string, number>} */
+const failed = new Map();
+let origins = [location.origin];
+let origin = location.origin;
+let failures = 0;
+let chain = new Chain();
+let reported = -1;
+
+/** @template {keyof Topics} T @param {T} topic @param {Topics[T]} data */
+function publish(topic, data) {
+	tabs.postMessage({ topic, data });
+}
+
+/** Opens a stream unless it is open. @param {string} name @param {(data: any) => void} receive @param {number} [after] */
+function follow(name, receive, after) {
+	if (streams.has(name)) return;
+	const stream = new EventSource(`${origin}/_playground/events/${name}${after ? `?last_event_id=${after}` : ''}`);
+	stream.onmessage = (event) => receive(JSON.parse(event.data));
+	stream.onerror = () => {
+		stream.close();
+		streams.delete(name);
+	};
+	streams.set(name, stream);
+}
+
+/** @param {string} next */
+function moveTo(next) {
+	for (const stream of streams.values()) stream.close();
+	streams.clear();
+	origin = next;
+}
+
+/** Publishes a status, and moves if a better node exists. The page's own node is the best. @param {Status} status */
+function onStatus(status) {
+	origins = status.nodes.map(originOf);
+	publish('status', status);
+	const usable = status.nodes.filter((node) => answers(node) && Date.now() - (failed.get(originOf(node)) ?? 0) > 2 * PATIENCE_MS);
+	const running = usable.filter((node) => node.state === 'running').map(originOf);
+	const best = usable.filter(healthy).map(originOf);
+	let next = origin;
+	if (best.includes(location.origin)) next = location.origin;
+	else if (!running.includes(origin)) next = best[0] ?? running[0] ?? origin;
+	else if (status.nodes[status.node_id].health === 'unhealthy') next = best[0] ?? origin;
+	if (next !== origin) moveTo(next);
+}
+
+/** @param {any} event */
+function onReplication(event) {
+	if (event.event === 'stats') publish('stats', event);
+	else if (event.seq) chain.add(event);
+}
+
+function openStreams() {
+	follow('replication', onReplication, chain.lines.at(-1)?.seq);
+	// The feeds of all three origins may meet on one node. Guests rely on the probe, which leaves connections for clicks.
+	if (origin === location.origin) follow('cluster', onStatus);
+}
+
+/** Asks for the status. The streams of a paused node stay open, so only a request shows that it hangs. */
+async function probe() {
+	const asked = origin;
+	try {
+		const response = await fetch(`${asked}/_playground/cluster/status`, { signal: AbortSignal.timeout(PATIENCE_MS) });
+		const status = await response.json();
+		if (!response.ok) throw new Error(status.error);
+		failures = 0;
+		if (asked === origin) onStatus(status);
+		openStreams();
+	} catch {
+		failed.set(asked, Date.now());
+		if (asked === origin) moveTo(origins[(origins.indexOf(asked) + 1) % origins.length]);
+		if (++failures >= origins.length) {
+			chain = new Chain(); // The next playground on these ports may have another log.
+			publish('offline', null);
+		}
+	}
+	setTimeout(probe, failures === 1 ? 0 : PROBE_MS);
+}
+
+// A new tab says hello, and gets the audit lines with the next batch.
+tabs.onmessage = () => (reported = -1);
+setInterval(() => {
+	if (reported !== chain.received) publish('audit', chain);
+	reported = chain.received;
+}, BATCH_MS);
+probe();

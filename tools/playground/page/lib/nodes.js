@@ -1,0 +1,15 @@
+// Facts about nodes, for the tabs and for the feed.
+/** @import { Member } from './types.js' */
+
+/** The node's origin, under the host name by which the page was opened. @param {Member} node */
+export function originOf(node) {
+	const url = new URL(node.url);
+	url.hostname = location.hostname;
+	return url.origin;
+}
+
+/** True if the node's web server should answer. @param {Member} node */
+export const answers = (node) => node.state === 'running' || node.state === 'partitioned';
+
+/** True if the node takes part in the cluster and is up to date. @param {Member} node */
+export const healthy = (node) => node.state === 'running' && node.health === 'healthy';

@@ -1,0 +1,42 @@
+// The newest lines of the audit log.
+/** @import { Line } from '../lib/types.js' */
+import { find, list, make, show, tinted } from '../lib/dom.js';
+import { nodeOf, on } from '../lib/live.js';
+
+/** @type {Record<string, string>} */
+const TONES = {
+	'acquire': 'good', 'join': 'good', 'freeze': 'warn', 'unfreeze': 'warn', 'thaw': 'warn',
+	'deny': 'bad', 'gone': 'bad', 'force-break': 'bad', 'stale-break': 'bad', 'auto-prune': 'bad',
+};
+
+const panel = find(document, '#audit');
+/** @type {Line[]} */
+let newest = [];
+let held = false;
+
+/** @param {Line} line */
+function row(line) {
+	const id = nodeOf(line.host);
+	const subject = [line.name ?? line.names?.join('+') ?? line.to ?? line.path, line.reason, line.detail].filter(Boolean).join(' · ');
+	return make('li', { title: JSON.stringify(line, null, 1) },
+		make('span', {}, `${line.seq}`),
+		tinted(id, id === undefined ? line.host ?? '' : `node ${id}`),
+		make('b', { 'data-tone': TONES[line.event] }, line.event),
+		make('span', {}, subject));
+}
+
+function render() {
+	if (!held && !document.hidden) list(find(panel, 'ol'), newest, (line) => line.h, row);
+}
+
+on('audit', ({ lines }) => {
+	newest = lines.toReversed();
+	render();
+});
+document.addEventListener('visibilitychange', render);
+
+find(panel, '.hold').onclick = () => {
+	held = !held;
+	show(panel, '.hold', held ? 'Follow' : 'Hold still');
+	render();
+};

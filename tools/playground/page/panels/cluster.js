@@ -1,0 +1,106 @@
+// The cluster: whether the nodes agree, a card for each, and the buttons that break them.
+/** @import { Member, Status } from '../lib/types.js' */
+import { onClick } from '../lib/action.js';
+import { post } from '../lib/api.js';
+import { find, list, show, stamp } from '../lib/dom.js';
+import { capital, count, number } from '../lib/format.js';
+import { on } from '../lib/live.js';
+import { answers, healthy, originOf } from '../lib/nodes.js';
+
+const STATES = { starting: 'Starting', killed: 'Killed', paused: 'Paused', partitioned: 'Cut off' };
+const TONES = { healthy: 'good', desynced: 'warn', unhealthy: 'bad' };
+/** @type {Record<string, string>} */
+const CURES = { killed: 'Restart', paused: 'Resume', partitioned: 'Rejoin' };
+
+const panel = find(document, '#cluster');
+
+/** The tone, headline and explanation for a status. @param {Status} status */
+function verdict(status) {
+	const running = status.nodes.filter((node) => node.state === 'running');
+	const missing = status.nodes.filter((node) => !healthy(node));
+	if (running.length < 2) {
+		return ['bad', 'No majority: changes stop', 'One node cannot know what the others did, so it grants nothing. All committed changes are safe on disk. Bring a node back.'];
+	}
+	if (!status.quorum || status.leader === null) {
+		return ['warn', 'Electing a leader…', 'Only a node that has every committed change can win the vote. Changes wait until then.'];
+	}
+	if (!status.agree || missing.length > 1) {
+		return ['warn', 'The nodes are comparing logs…', 'A node that is behind fetches the missing changes from the leader.'];
+	}
+	if (missing.length) {
+		return ['warn', 'Two nodes agree. Nothing is lost.', `Each change was on two disks before it counted, so the others have all that node ${missing[0].id} committed. Two of three are a majority, and keep working.`];
+	}
+	return ['good', 'All three nodes agree', 'Each has its own copy of every lock and file. A change counts once two have it on disk. Kill any node, even the one that served this page.'];
+}
+
+/** @param {string[]} verdict */
+function showVerdict([tone, headline, explanation]) {
+	show(panel, '.verdict strong', headline, tone);
+	show(panel, '.verdict p', explanation);
+}
+
+/** Sends the action through another node, which survives to answer. @param {string} action @param {Member} node @param {Status} status */
+async function control(action, node, status) {
+	const other = status.nodes.find((each) => each.id !== node.id && answers(each));
+	if (!other && (action === 'kill' || action === 'pause')) {
+		throw new Error(`cannot ${action} node ${node.id}: no node would be left to bring it back from this page; restart another node first`);
+	}
+	return (await post(`cluster/${action}/${node.id}`, {}, other?.id)).message;
+}
+
+/** @param {HTMLElement} card @param {Member} node @param {Status} status */
+function showButtons(card, node, status) {
+	const cure = CURES[node.state];
+	const power = find(card, '.power');
+	show(card, '.power', `${cure ?? 'Kill'} node ${node.id}`);
+	power.className = `power ${cure ? 'primary' : 'danger'}`;
+	onClick(power, () => control(cure ? 'restart' : 'kill', node, status));
+	for (const action of /** @type {const} */ (['pause', 'partition'])) {
+		const button = find(card, `button.${action}`);
+		button.disabled = node.state !== 'running';
+		button.ariaLabel = `${button.textContent} node ${node.id}`;
+		onClick(button, () => control(action, node, status));
+	}
+}
+
+/** @param {HTMLElement} card @param {Member} node @param {Status} status */
+function showCard(card, node, status) {
+	Object.assign(card.dataset, { node: node.id, role: node.role });
+	card.classList.toggle('out', node.state in CURES);
+	find(card, 'a').href = originOf(node);
+	show(card, 'a', `Node ${node.id}`);
+	show(card, '.role', capital(node.role));
+	show(card, '.health', node.state === 'running' ? capital(node.health) : `${STATES[node.state]}, ${node.health}`, TONES[node.health]);
+	find(card, '.health').title = node.trouble ?? '';
+	show(card, '.commit', number(node.commit_index || null));
+	show(card, '.seq', number(node.seq || null));
+	show(card, '.hash', node.hash?.slice(0, 8) || '–', status.agree && healthy(node) ? 'good' : '');
+	find(card, 'progress').value = node.sync_percent ?? 0;
+	show(card, '.sync span', node.lag ? `${number(node.lag)} behind` : healthy(node) ? 'In sync' : 'Waiting');
+	showButtons(card, node, status);
+}
+
+on('status', (status) => {
+	const serving = status.nodes[status.node_id];
+	const moved = originOf(serving) !== location.origin;
+	panel.classList.remove('offline');
+	show(document, '#serving', `${moved ? 'Moved to node' : 'Node'} ${serving.id} · ${capital(serving.role)}`, moved ? 'warn' : 'good');
+	showVerdict(verdict(status));
+	list(find(panel, '.nodes'), status.nodes, (node) => `${node.id}`, () => stamp(panel), (card, node) => showCard(card, node, status));
+});
+
+on('offline', () => {
+	panel.classList.add('offline');
+	show(document, '#serving', 'Offline', 'bad');
+	showVerdict(['bad', 'No node answers', 'Run "lokt demo playground start". This page reconnects by itself.']);
+});
+
+on('audit', ({ received, skipped, broken }) => {
+	const seen = `This browser has followed ${count(received, 'log line')}`;
+	if (broken) show(panel, '.proof', `${seen}. The hash chain breaks in ${count(broken, 'place')}; run "lokt audit verify".`, 'bad');
+	else if (skipped) show(panel, '.proof', `${seen}, and skipped ${number(skipped)} to keep up.`, '');
+	else if (received) show(panel, '.proof', `✓ ${seen}: none missing, none twice.`, 'good');
+	else show(panel, '.proof', 'This browser checks each new log line against the one before.', '');
+});
+
+onClick(find(panel, '.election'), async () => (await post('cluster/force-election')).message);

@@ -1,0 +1,81 @@
+// The mosaic: one pixel of the canvas for each tile.
+import { onClick } from '../lib/action.js';
+import { get, poll, post } from '../lib/api.js';
+import { find, show, tinted } from '../lib/dom.js';
+import { capital, number } from '../lib/format.js';
+import { colour } from '../lib/graph.js';
+
+/**
+ * @typedef {{x: number, y: number, node: number, rgb: string}} Tile
+ * @typedef {{run: unknown, state: keyof STATES, verdict: ?string, columns: number, rows: number, painted: number,
+ *   total: number, by_node: number[], next: number, tiles: Tile[]}} Mosaic
+ */
+
+const STATES = {
+	idle: ['Not started', ''], painting: ['Painting', 'warn'], verified: ['Verified', 'good'],
+	failed: ['Failed', 'bad'], stopped: ['Stopped', ''],
+};
+const STALL_MS = 1500;
+
+const panel = find(document, '#mosaic');
+const canvas = find(panel, 'canvas');
+const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext('2d'));
+const byNode = find(panel, 'input');
+const nodeColours = ['node-0', 'node-1', 'node-2'].map(colour);
+/** @type {Tile[]} */
+let tiles = [];
+/** @type {Mosaic | undefined} */
+let shown;
+let advancedAt = 0;
+
+/** @param {Tile} tile */
+function paint(tile) {
+	pen.fillStyle = byNode.checked ? nodeColours[tile.node] : `rgb(${[...atob(tile.rgb.slice(0, 4))].map((byte) => byte.charCodeAt(0))})`;
+	pen.fillRect(tile.x, tile.y, 1, 1);
+}
+
+/** Draws an empty chequered board. @param {Mosaic} mosaic */
+function clear(mosaic) {
+	tiles = [];
+	canvas.width = mosaic.columns || canvas.width;
+	canvas.height = mosaic.rows || canvas.height;
+	pen.fillStyle = colour('panel');
+	for (let y = 0; y < canvas.height; y++) {
+		for (let x = y % 2; x < canvas.width; x += 2) pen.fillRect(x, y, 1, 1);
+	}
+}
+
+/** @param {Mosaic} mosaic */
+function showProgress(mosaic) {
+	const painting = mosaic.state === 'painting';
+	if (!painting || mosaic.tiles.length || !mosaic.painted) advancedAt = Date.now();
+	const [state, tone] = STATES[mosaic.state];
+	show(panel, '.state', state, tone);
+	show(panel, '.paint', painting ? 'Stop painting' : 'Paint the mosaic');
+	find(panel, '.paint').classList.toggle('primary', !painting);
+	find(panel, 'progress').value = mosaic.painted / mosaic.total || 0;
+	show(panel, '.count', mosaic.total ? `${number(mosaic.painted)} of ${number(mosaic.total)} tiles` : '');
+	find(panel, '.painters').replaceChildren(...mosaic.by_node.map((painted, id) => tinted(id, `Node ${id}: ${number(painted)}`)));
+	show(panel, '.result', Date.now() - advancedAt > STALL_MS
+		? 'The workers wait for the lock. A freeze blocks it, and a lost node keeps it until its session ends.'
+		: capital(mosaic.verdict ?? ''));
+}
+
+const refresh = poll(panel, 250, async () => {
+	/** @type {Mosaic} */
+	let mosaic = await get(`/_playground/mosaic?from=${shown?.next ?? 0}`);
+	if (!shown || mosaic.run !== shown.run || mosaic.columns !== shown.columns) {
+		if (shown?.next) mosaic = await get('/_playground/mosaic?from=0');
+		clear(mosaic);
+	}
+	shown = mosaic;
+	tiles.push(...mosaic.tiles);
+	mosaic.tiles.forEach(paint);
+	showProgress(mosaic);
+});
+
+byNode.onchange = () => tiles.forEach(paint);
+onClick(find(panel, '.paint'), async () => {
+	await post(shown?.state === 'painting' ? 'mosaic/stop' : 'mosaic/start');
+	await refresh();
+});

@@ -1,0 +1,52 @@
+// The replication monitor: rates, lag, storage and snapshots.
+import { onClick } from '../lib/action.js';
+import { get, poll, post } from '../lib/api.js';
+import { find, show, tinted } from '../lib/dom.js';
+import { bytes, clock, count, duration, number } from '../lib/format.js';
+import { Graph } from '../lib/graph.js';
+import { cluster, on } from '../lib/live.js';
+
+const panel = find(document, '#replication');
+
+/** Returns a function that shows a value as text, bar and graph. @param {HTMLElement} figure @param {(value: number) => string} format */
+function gauge(figure, format) {
+	const graph = new Graph(find(figure, 'canvas'), ['good']);
+	return (/** @type {?number} */ value = null) => {
+		graph.add([value]);
+		show(figure, 'b', value === null ? '–' : format(value));
+		find(figure, 'progress').value = (value ?? 0) / graph.top;
+	};
+}
+
+const showOps = gauge(find(panel, '.ops'), number);
+const showLatency = gauge(find(panel, '.latency'), duration);
+const lag = new Graph(find(find(panel, '.lag'), 'canvas'), ['node-0', 'node-1', 'node-2']);
+
+on('stats', (stats) => {
+	showOps(stats.ops_per_sec);
+	showLatency(stats.latency_ms);
+});
+
+on('status', (status) => {
+	lag.add(status.nodes.map((node) => node.lag ?? null));
+	find(panel, '.lag b').replaceChildren(...status.nodes.map((node) => Object.assign(tinted(node.id, number(node.lag)), { title: `Node ${node.id}` })));
+	show(panel, '.term', number(status.term));
+	show(panel, '.commit', number(status.commit_index));
+});
+
+const refresh = poll(panel, 3000, async () => {
+	const { nodes, snapshots } = await get('/_playground/cluster/wal-stats');
+	const node = nodes[cluster?.node_id ?? 0];
+	const last = snapshots.at(-1);
+	show(panel, '.wal', `${bytes(node.wal_bytes)} in ${count(node.wal_files, 'file')}`);
+	show(panel, '.db', bytes(node.db_bytes));
+	show(panel, '.snapshots', last
+		? `${count(snapshots.length, 'snapshot')}. The last, at ${clock(last.ts)}: revision ${number(last.revision)}, ${bytes(last.bytes)} in ${duration(last.took_ms)}.`
+		: 'No snapshot yet. A snapshot saves the whole cluster in one file.');
+});
+
+onClick(find(panel, '.snapshot'), async () => {
+	const { message } = await post('cluster/snapshot');
+	await refresh();
+	return message;
+});

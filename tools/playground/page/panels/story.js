@@ -1,0 +1,59 @@
+// Describes each change of the cluster in a sentence, the newest first.
+/** @import { Status } from '../lib/types.js' */
+import { find, make } from '../lib/dom.js';
+import { clock, count, duration } from '../lib/format.js';
+import { on } from '../lib/live.js';
+import { healthy } from '../lib/nodes.js';
+
+const KEPT = 30;
+/** @type {Record<string, string>} */
+const FAULTS = { killed: 'was killed', paused: 'hangs', partitioned: 'is cut off from the others' };
+
+const story = find(document, '#story');
+/** The length of each absent node's log when it left. @type {Map<number, number>} */
+const absent = new Map();
+/** @type {Status | undefined} */
+let before;
+/** The term of the last leader, and when the page saw that leader fail. */
+let term = 0;
+let lostAt = 0;
+
+/** @param {string} tone @param {string} text */
+function tell(tone, text) {
+	story.prepend(make('li', { 'data-tone': tone }, make('time', {}, clock(Date.now())), text));
+	story.children[KEPT]?.remove();
+}
+
+/** @param {Status} old @param {Status} status */
+function tellNodes(old, status) {
+	for (const node of status.nodes) {
+		const left = absent.get(node.id);
+		if (node.state in FAULTS && left === undefined) {
+			absent.set(node.id, old.nodes[node.id].seq);
+			tell('bad', `Node ${node.id}${old.leader === node.id ? ', the leader,' : ''} ${FAULTS[node.state]}. Any locks it holds pass on when its session ends.`);
+		} else if (left !== undefined && healthy(node) && status.agree) {
+			absent.delete(node.id);
+			tell('good', `Node ${node.id} is back${left && node.seq > left ? ` and caught up on ${count(node.seq - left, 'log line')}` : ''}. Its log matches the others.`);
+		}
+	}
+	if (old.node_id !== status.node_id) tell('warn', `This page moved from node ${old.node_id} to node ${status.node_id}, and resumed the log there.`);
+}
+
+/** @param {Status} status */
+function tellLeader(status) {
+	if (status.leader === null || status.nodes[status.leader].state !== 'running') {
+		lostAt ||= Date.now();
+		return;
+	}
+	if (term && status.term > term) {
+		tell('good', `Node ${status.leader} was elected leader for term ${status.term}${lostAt ? `, after ${duration(Date.now() - lostAt)}` : ''}.`);
+	}
+	term = status.term;
+	lostAt = 0;
+}
+
+on('status', (status) => {
+	tellNodes(before ?? status, status);
+	tellLeader(status);
+	before = status;
+});
