@@ -16,5 +16,21 @@ foreach folder : ['items', 'nodes', 'web']
     subdir(folder)
   endif
 endforeach
+playground_page = get_option('prefix') / get_option('datadir') / 'lokt/playground'
 playground_exe = executable('lokt-playground', playground_sources, dependencies: playground_needs,
-  include_directories: include_directories('..'), install: true)
+  c_args: '-DPAGE_FOLDER="@0@"'.format(playground_page), include_directories: include_directories('..'), install: true)
+install_subdir('page', install_dir: playground_page, strip_directory: true)
+# In the build directory the program serves the checkout's page through this link.
+run_command('ln', '-sfn', meson.current_source_dir() / 'page', meson.current_build_dir() / 'page', check: true)
+
+# Every script in tests/playground/ is a test. Those of the API run under the sanitizers.
+if get_option('buildtype') == 'plain'
+  subdir_done()
+endif
+foreach script : run_command('find', meson.project_source_root() / 'tests/playground', '-maxdepth', '1',
+    '-name', '*.sh', '!', '-name', '*lib.sh', check: true).stdout().strip().split('\n')
+  name = import('fs').stem(script)
+  test('playground-' + name, find_program('bash'), args: script, timeout: 240,
+    suite: ['playground', name.split('-')[0] in ['api', 'items', 'streams'] ? 'checked' : 'once'],
+    depends: [loktfs_exe, lokt_exe, playground_exe], env: ['LOKT_BUILD=' + meson.project_build_root()])
+endforeach

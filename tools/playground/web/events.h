@@ -1,6 +1,7 @@
 /* Server-Sent Events: the streams below /_playground/events/. Any thread may publish, and
  * publishing never waits for a client. */
-#pragma once
+#ifndef TOOLS_PLAYGROUND_WEB_EVENTS_H
+#define TOOLS_PLAYGROUND_WEB_EVENTS_H
 
 #include <stdint.h>
 
@@ -13,3 +14,14 @@ void events_publish(enum stream stream, const char *json);
 
 /* Appends a copy of an audit line to the replication stream. `seq` must grow with each call. */
 void events_append(uint64_t seq, const char *json);
+
+/* Wakes the clients of the replication stream, after a batch of events_append(). */
+void events_flush(void);
+
+/* Notes that this node has committed, so its audit log is up to date. */
+void events_confirm(void);
+
+/* Returns the number of clients of a stream. */
+int events_clients(enum stream stream);
+
+#endif

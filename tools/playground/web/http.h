@@ -2,7 +2,8 @@
  *
  * Each connection has a thread, so handlers run concurrently and may block. A handler replies
  * exactly once. All strings of a request are valid UTF-8, and live until its handler returns. */
-#pragma once
+#ifndef TOOLS_PLAYGROUND_WEB_HTTP_H
+#define TOOLS_PLAYGROUND_WEB_HTTP_H
 
 #include <cjson/cJSON.h>
 #include <stdbool.h>
@@ -36,7 +37,7 @@ struct http_module {
 
 /* The parts of the API. */
 extern const struct http_module cluster_module, mosaic_module, items_module, locks_module,
-	events_module, replication_module;
+	events_module;
 
 /* Returns the server's settings. */
 const struct web_options *http_options(const struct http_request *request);
@@ -80,3 +81,5 @@ void http_error(struct http_request *request, unsigned status, const char *field
 /* Replies that `what` ("cannot read the item") failed on the mount with errno `error`:
  * 503 if the mount is away or cut off from its cluster, 507 if it is full, otherwise 500. */
 void http_mount_error(struct http_request *request, const char *what, int error);
+
+#endif

@@ -1,5 +1,6 @@
 /* The web server of one node. */
-#pragma once
+#ifndef TOOLS_PLAYGROUND_WEB_WEB_H
+#define TOOLS_PLAYGROUND_WEB_WEB_H
 
 /* The number of nodes of a playground. */
 enum { WEB_NODES = 3 };
@@ -17,3 +18,5 @@ struct web_options {
 /* Serves on loopback until SIGTERM or SIGINT, then ends the process with status 0.
  * Returns an exit status, after printing why, if the server cannot start. */
 int web_main(const struct web_options *options);
+
+#endif

@@ -1,0 +1,46 @@
+/* The inside of a request, for the files of the server itself. */
+#ifndef TOOLS_PLAYGROUND_WEB_REQUEST_H
+#define TOOLS_PLAYGROUND_WEB_REQUEST_H
+
+#include <microhttpd.h>
+
+#include "http.h"
+
+/* How often a request may call http_set_header(). */
+enum { REPLY_HEADERS_MAX = 12 };
+
+/* One request, from its headers until its reply is sent. */
+struct http_request {
+	struct MHD_Connection *connection;
+	const struct web_options *options;
+	const char *method, *path;
+	char id[256];
+	char *text;      /* the body as it arrived */
+	size_t received; /* its size; bytes beyond HTTP_BODY_MAX are only counted */
+	cJSON *body;
+	struct {
+		const char *name;
+		char *value;
+	} headers[REPLY_HEADERS_MAX]; /* of the reply */
+	int header_count;
+	bool replied;
+};
+
+/* Adds a piece of the body. Returns false if memory ran out. */
+bool request_receive(struct http_request *request, const char *data, size_t size);
+
+/* Checks the address and parses the body. Returns false after replying with an error. */
+bool request_parse(struct http_request *request);
+
+/* Reads a whole decimal number. Returns false if `text` is anything else. */
+bool request_number(const char *text, long long *value);
+
+/* Frees a request, which may be NULL. */
+void request_free(struct http_request *request);
+
+/* Sends and releases `response`, with the content type `type` unless that is NULL.
+ * A NULL response closes the connection. */
+void reply_send(struct http_request *request, unsigned status, const char *type,
+	struct MHD_Response *response);
+
+#endif

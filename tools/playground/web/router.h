@@ -1,0 +1,13 @@
+/* Passes each request to the module that has its route. */
+#ifndef TOOLS_PLAYGROUND_WEB_ROUTER_H
+#define TOOLS_PLAYGROUND_WEB_ROUTER_H
+
+#include "http.h"
+
+/* Starts all modules. Returns false, after printing why, if one fails. */
+bool router_start(const struct web_options *options);
+
+/* Answers a request by its route, with a file of the page, or with 404 or 405. */
+void router_answer(struct http_request *request);
+
+#endif

@@ -1,0 +1,142 @@
+/* Listens, and takes each request from libmicrohttpd through the checks to the router. */
+#include "web.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "page.h"
+#include "request.h"
+#include "router.h"
+#include "site.h"
+
+enum {
+	CONNECTIONS_MAX = 1024,
+	IDLE_SECONDS = 60, /* also ends a stream whose client has stopped reading */
+	/* An oversized body is read up to this size, since a client that is cut off while it sends
+	 * may never see the error. */
+	DISCARD_MAX = 64 * HTTP_BODY_MAX,
+};
+
+static enum MHD_Result answer(struct http_request *request)
+{
+	if (site_admit(request) && request_parse(request))
+		router_answer(request);
+	return request->replied ? MHD_YES : MHD_NO;
+}
+
+static enum MHD_Result begin(struct http_request *request)
+{
+	const char *length = http_header(request, "Content-Length");
+
+	if (!length || strtoull(length, NULL, 10) <= DISCARD_MAX)
+		return MHD_YES;
+	request->received = DISCARD_MAX;
+	return answer(request);
+}
+
+/* Runs once after the headers, once for each piece of the body, and once at the end. */
+static enum MHD_Result on_request(void *options, struct MHD_Connection *connection,
+	const char *path, const char *method, const char *version, const char *data, size_t *size,
+	void **state)
+{
+	struct http_request *request = *state;
+
+	(void)version;
+	if (!request) {
+		if (!(*state = request = malloc(sizeof(*request))))
+			return MHD_NO;
+		*request = (struct http_request){.connection = connection,
+			.options = options,
+			.method = method,
+			.path = path};
+		return begin(request);
+	}
+	if (*size == 0)
+		return answer(request);
+	if (!request_receive(request, data, *size) || request->received > DISCARD_MAX)
+		return MHD_NO;
+	*size = 0;
+	return MHD_YES;
+}
+
+static void on_end(void *unused, struct MHD_Connection *connection, void **state,
+	enum MHD_RequestTerminationCode why)
+{
+	(void)unused, (void)connection, (void)why;
+	request_free(*state);
+	*state = NULL;
+}
+
+/* %00 would silently cut the text short. It becomes a byte that request_parse() refuses. */
+static size_t unescape(void *unused, struct MHD_Connection *connection, char *text)
+{
+	size_t length = MHD_http_unescape(text);
+
+	(void)unused, (void)connection;
+	if (strlen(text) < length)
+		*text = '\xff';
+	return length;
+}
+
+/* Returns a listening socket, or -1 after printing why. */
+static int listen_on(int port)
+{
+	struct sockaddr_in address = {.sin_family = AF_INET,
+		.sin_port = htons((uint16_t)port),
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	int on = 1, fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
+		bind(fd, (struct sockaddr *)&address, sizeof(address)) == 0 &&
+		listen(fd, SOMAXCONN) == 0)
+		return fd;
+	fprintf(stderr, "lokt-playground: cannot listen on port %d: %s; choose another --port\n",
+		port, strerror(errno));
+	if (fd >= 0)
+		close(fd);
+	return -1;
+}
+
+static bool serve(const struct web_options *options, int fd)
+{
+	if (MHD_start_daemon(
+		    MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL_INTERNAL_THREAD | MHD_USE_ITC, 0,
+		    NULL, NULL, on_request, (void *)options, MHD_OPTION_LISTEN_SOCKET, fd,
+		    MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
+		    MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_SECONDS,
+		    MHD_OPTION_NOTIFY_COMPLETED, on_end, NULL, MHD_OPTION_UNESCAPE_CALLBACK,
+		    unescape, NULL, MHD_OPTION_END))
+		return true;
+	fprintf(stderr, "lokt-playground: cannot start the web server: %s; check `ulimit -a`\n",
+		strerror(errno));
+	return false;
+}
+
+int web_main(const struct web_options *options)
+{
+	struct rlimit files;
+	sigset_t ending;
+	int fd, received;
+
+	sigemptyset(&ending);
+	sigaddset(&ending, SIGTERM);
+	sigaddset(&ending, SIGINT);
+	sigprocmask(SIG_BLOCK, &ending, NULL);
+	signal(SIGPIPE, SIG_IGN);
+	if (getrlimit(RLIMIT_NOFILE, &files) == 0) {
+		files.rlim_cur = files.rlim_max;
+		setrlimit(RLIMIT_NOFILE, &files);
+	}
+	site_start(options);
+	if (!page_start(options) || (fd = listen_on(options->port)) < 0 || !router_start(options) ||
+		!serve(options, fd))
+		return EXIT_FAILURE;
+	sigwait(&ending, &received);
+	_exit(EXIT_SUCCESS); /* threads that wait on the mount cannot be joined */
+}
