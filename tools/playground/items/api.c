@@ -1,0 +1,286 @@
+/* The routes of /api/items. */
+#include <curl/curl.h>
+#include <string.h>
+
+#include "listing.h"
+#include "memory.h"
+#include "peers.h"
+#include "playground/web/http.h"
+#include "shard.h"
+
+#define CHECK_WAIT_MS 1000
+#define TEXT_MAX 1000 /* bytes in If-Match */
+
+static void etag_set(struct http_request *request, const struct version *version)
+{
+	char etag[32];
+
+	snprintf(etag, sizeof(etag), "\"%lld\"", version->number);
+	http_set_header(request, "ETag", etag);
+}
+
+static void refuse(struct http_request *request, const char *what, enum verdict verdict)
+{
+	static const struct {
+		unsigned status;
+		const char *field, *why;
+	} refusals[] = {
+		[ITEM_MISSING] = {404, NULL, "no item has this id; GET /api/items lists them"},
+		[ITEM_EXISTS] = {409, "id", "an item has this id already; use PUT to change it"},
+		[ITEM_CHANGED] = {412, NULL, "it has changed since you read it; read it again"},
+		[ITEM_FULL] = {507, NULL, "its shard is full; delete some items"},
+		[ITEM_INVALID] = {500, NULL, "its line in the log is invalid; report this bug"},
+	};
+
+	http_error(request, refusals[verdict].status, refusals[verdict].field, "%s: %s", what,
+		refusals[verdict].why);
+}
+
+/* Each function named *_take returns false after it has replied with an error. */
+
+static bool id_take(struct http_request *request, const char *what, char id[ITEM_ID_SIZE])
+{
+	if (model_id(http_id(request), id))
+		return true;
+	refuse(request, what, ITEM_MISSING);
+	return false;
+}
+
+/* Adds the versions of If-Match to a line. Weak tags and foreign tags match no version. */
+static bool condition_take(struct http_request *request, const char *what, cJSON *line)
+{
+	const char *header = http_header(request, "If-Match");
+	char copy[TEXT_MAX + 1], *rest = copy;
+	cJSON *numbers;
+
+	if (!header)
+		return true;
+	if (snprintf(copy, sizeof(copy), "%s", header) > TEXT_MAX) {
+		http_error(
+			request, 400, "If-Match", "%s: If-Match is too long; send one ETag", what);
+		return false;
+	}
+	numbers = allocated(cJSON_AddArrayToObject(line, "if"));
+	for (const char *tag; (tag = strsep(&rest, ", \t"));) {
+		const bool quoted = *tag == '"';
+		const size_t digits = strspn(tag + quoted, "0123456789");
+
+		if (strcmp(tag, "*") == 0) {
+			cJSON_DeleteItemFromObject(line, "if");
+			break;
+		}
+		if (digits > 0 && strcmp(tag + quoted + digits, quoted ? "\"" : "") == 0)
+			cJSON_AddItemToArray(
+				numbers, cJSON_CreateNumber(strtod(tag + quoted, NULL)));
+	}
+	return true;
+}
+
+/* Adds the fields of the body to a line. `id` is NULL for a new item. */
+static bool fields_take(struct http_request *request, const char *what, cJSON *line, const char *id)
+{
+	struct flaw flaw = {0};
+	cJSON *fields = model_fields(http_body(request), &flaw);
+	const char *sent = model_text(fields, "id");
+
+	cJSON_AddItemToObjectCS(line, "set", fields);
+	if (fields && !id && !*model_text(fields, "name"))
+		flaw = (struct flaw){"name", "is missing; give the item a name"};
+	else if (id && *sent && strcmp(sent, id) != 0)
+		flaw = (struct flaw){"id", "cannot change; leave it out"};
+	else if (fields && !fields->child)
+		flaw = (struct flaw){NULL, "sets no field; send those that are to change"};
+	if (flaw.why)
+		http_error(request, 400, flaw.field, "%s: %s %s", what,
+			flaw.field ? flaw.field : "the body", flaw.why);
+	return !flaw.why;
+}
+
+static cJSON *line_new(const char *op)
+{
+	cJSON *line = cJSON_CreateObject();
+	char now[ITEM_TIME_SIZE];
+
+	model_now(now);
+	allocated(cJSON_AddStringToObject(line, "op", op));
+	allocated(cJSON_AddStringToObject(line, "at", now));
+	return line;
+}
+
+/* Commits a line about item `id`, and replies with `status` if it succeeds. */
+static void commit(struct http_request *request, const char *what, cJSON *line, const char *id,
+	unsigned status)
+{
+	struct outcome outcome;
+	char location[64];
+	int err;
+
+	allocated(cJSON_AddStringToObject(line, "id", id));
+	err = shard_commit(line, &outcome);
+	if (outcome.version)
+		etag_set(request, outcome.version);
+	if (outcome.version && status == 201) {
+		snprintf(location, sizeof(location), "/api/items/%s", id);
+		http_set_header(request, "Location", location);
+	}
+	if (err != 0)
+		http_mount_error(request, what, err);
+	else if (outcome.verdict != ITEM_DONE)
+		refuse(request, what, outcome.verdict);
+	else if (outcome.version)
+		http_json_text(request, status, outcome.version->json);
+	else
+		http_json(request, status, NULL);
+	version_drop(outcome.version);
+}
+
+static void handle_create(struct http_request *request)
+{
+	const char *what = "cannot create the item";
+	cJSON *line = line_new("create");
+	char id[ITEM_ID_SIZE];
+
+	if (fields_take(request, what, line, NULL)) {
+		if (!model_id(model_text(http_body(request), "id"), id))
+			model_new_id(id);
+		commit(request, what, line, id, 201);
+	}
+	cJSON_Delete(line);
+}
+
+static void handle_update(struct http_request *request)
+{
+	const char *what = "cannot update the item";
+	cJSON *line = line_new("update");
+	char id[ITEM_ID_SIZE];
+
+	if (id_take(request, what, id) && condition_take(request, what, line) &&
+		fields_take(request, what, line, id))
+		commit(request, what, line, id, 200);
+	cJSON_Delete(line);
+}
+
+static void handle_delete(struct http_request *request)
+{
+	const char *what = "cannot delete the item";
+	cJSON *line = line_new("delete");
+	char id[ITEM_ID_SIZE];
+
+	if (id_take(request, what, id) && condition_take(request, what, line))
+		commit(request, what, line, id, 204);
+	cJSON_Delete(line);
+}
+
+static bool history_take(struct http_request *request, struct versions *history)
+{
+	const char *what = "cannot read the item";
+	char id[ITEM_ID_SIZE];
+	int err;
+
+	if (!id_take(request, what, id))
+		return false;
+	if ((err = shard_history(id, history)))
+		http_mount_error(request, what, err);
+	else if (history->count == 0)
+		refuse(request, what, ITEM_MISSING);
+	return history->count > 0;
+}
+
+static void handle_read(struct http_request *request)
+{
+	struct versions history = {0};
+
+	if (!history_take(request, &history))
+		return;
+	etag_set(request, history.at[history.count - 1]);
+	http_json_text(request, 200, history.at[history.count - 1]->json);
+	versions_clear(&history);
+}
+
+static void handle_history(struct http_request *request)
+{
+	struct versions history = {0};
+	cJSON *reply, *list;
+
+	if (!history_take(request, &history))
+		return;
+	reply = cJSON_CreateObject();
+	list = allocated(cJSON_AddArrayToObject(reply, "versions"));
+	for (size_t i = 0; i < history.count; i++)
+		cJSON_AddItemToArray(list, allocated(cJSON_CreateRaw(history.at[i]->json)));
+	versions_clear(&history);
+	http_json(request, 200, reply);
+}
+
+static void replication_reply(struct http_request *request, const long long numbers[WEB_NODES])
+{
+	cJSON *reply = cJSON_CreateObject();
+	cJSON *nodes = allocated(cJSON_AddArrayToObject(reply, "nodes"));
+	bool same = true;
+
+	for (int id = 0; id < WEB_NODES; id++) {
+		cJSON *node = allocated(cJSON_CreateObject());
+
+		cJSON_AddNumberToObject(node, "id", id);
+		cJSON_AddItemToObject(node, "version",
+			numbers[id] ? cJSON_CreateNumber((double)numbers[id]) : cJSON_CreateNull());
+		cJSON_AddItemToArray(nodes, node);
+		same &= numbers[id] == numbers[0];
+	}
+	cJSON_AddBoolToObject(reply, "replicated", same);
+	http_json(request, 200, reply);
+}
+
+static void handle_replication(struct http_request *request)
+{
+	const char *what = "cannot check the item";
+	const struct web_options *options = http_options(request);
+	struct versions history = {0};
+	char id[ITEM_ID_SIZE], path[64];
+	long long numbers[WEB_NODES];
+	cJSON *items[WEB_NODES];
+	bool found = false;
+	int err;
+
+	if (!id_take(request, what, id))
+		return;
+	snprintf(path, sizeof(path), "/api/items/%s", id);
+	peers_get(options, path, CHECK_WAIT_MS, items);
+	if ((err = shard_history(id, &history)) == 0 && history.count > 0)
+		items[options->node_id] = cJSON_Parse(history.at[history.count - 1]->json);
+	versions_clear(&history);
+	for (int node = 0; node < WEB_NODES; node++) {
+		numbers[node] = model_count(items[node], "version");
+		found |= numbers[node] > 0;
+		cJSON_Delete(items[node]);
+	}
+	if (found)
+		replication_reply(request, numbers);
+	else if (err != 0)
+		http_mount_error(request, what, err);
+	else
+		refuse(request, what, ITEM_MISSING);
+}
+
+static bool items_start(const struct web_options *options)
+{
+	shards_init(options->mount);
+	if (curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK)
+		return true;
+	fputs("cannot serve items: libcurl does not start; check its installation\n", stderr);
+	return false;
+}
+
+static const struct http_route routes[] = {
+	{"GET", "/api/items", ROLE_VIEWER, listing_page},
+	{"POST", "/api/items", ROLE_OPERATOR, handle_create},
+	{"GET", "/api/items/:id", ROLE_VIEWER, handle_read},
+	{"PUT", "/api/items/:id", ROLE_OPERATOR, handle_update},
+	{"DELETE", "/api/items/:id", ROLE_OPERATOR, handle_delete},
+	{"GET", "/api/items/:id/history", ROLE_VIEWER, handle_history},
+	{"GET", "/api/items/:id/replication", ROLE_VIEWER, handle_replication},
+	{"GET", POSITIONS_PATH, ROLE_VIEWER, listing_positions},
+	{0},
+};
+
+const struct http_module items_module = {routes, items_start};

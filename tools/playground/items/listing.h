@@ -1,0 +1,16 @@
+/* The list of items: search, paging, and whether each item is replicated. */
+#ifndef ITEMS_LISTING_H
+#define ITEMS_LISTING_H
+
+#include "playground/web/http.h"
+
+/* The route of listing_positions(). */
+#define POSITIONS_PATH "/_playground/items/positions"
+
+/* Replies with a page of the items that match the query. */
+void listing_page(struct http_request *request);
+
+/* Replies with an array of how many changes of each shard this node has read. */
+void listing_positions(struct http_request *request);
+
+#endif

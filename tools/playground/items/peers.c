@@ -1,0 +1,57 @@
+/* See peers.h. */
+#include "peers.h"
+
+#include <curl/curl.h>
+
+#include "memory.h"
+
+struct call {
+	CURL *curl;
+	FILE *out;
+	char *body;
+	size_t len;
+};
+
+static void call_start(struct call *call, CURLM *all, int port, const char *path, long timeout_ms)
+{
+	char url[256];
+
+	snprintf(url, sizeof(url), "http://127.0.0.1:%d%s", port, path);
+	call->curl = allocated(curl_easy_init());
+	call->out = allocated(open_memstream(&call->body, &call->len));
+	curl_easy_setopt(call->curl, CURLOPT_URL, url);
+	curl_easy_setopt(call->curl, CURLOPT_PROXY, "");
+	curl_easy_setopt(call->curl, CURLOPT_NOSIGNAL, 1L);
+	curl_easy_setopt(call->curl, CURLOPT_TIMEOUT_MS, timeout_ms);
+	curl_easy_setopt(call->curl, CURLOPT_WRITEDATA, call->out);
+	curl_multi_add_handle(all, call->curl);
+}
+
+static cJSON *call_finish(struct call *call, CURLM *all)
+{
+	cJSON *json;
+
+	curl_multi_remove_handle(all, call->curl);
+	curl_easy_cleanup(call->curl);
+	fclose(call->out);
+	json = cJSON_Parse(call->body);
+	free(call->body);
+	return json;
+}
+
+void peers_get(const struct web_options *options, const char *path, long timeout_ms,
+	cJSON *answers[WEB_NODES])
+{
+	struct call calls[WEB_NODES] = {0};
+	CURLM *all = curl_multi_init();
+	int running;
+
+	for (int id = 0; all && id < WEB_NODES; id++)
+		if (id != options->node_id)
+			call_start(&calls[id], all, options->ports[id], path, timeout_ms);
+	while (curl_multi_perform(all, &running) == CURLM_OK && running > 0)
+		curl_multi_poll(all, NULL, 0, (int)timeout_ms, NULL);
+	for (int id = 0; id < WEB_NODES; id++)
+		answers[id] = calls[id].curl ? call_finish(&calls[id], all) : NULL;
+	curl_multi_cleanup(all);
+}

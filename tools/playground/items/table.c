@@ -1,0 +1,200 @@
+/* See table.h. */
+#include "table.h"
+
+#include <search.h>
+#include <string.h>
+
+#include "memory.h"
+
+/* These limits are part of the format, since they decide the result of a line. */
+#define HISTORY_MAX 10
+#define TABLE_BYTES_MAX (512 * 1024)
+#define LINE_OVERHEAD 40
+
+struct item {
+	char id[ITEM_ID_SIZE]; /* first, so that an item is its own key */
+	size_t slot;           /* in the index */
+	struct versions history;
+};
+
+static int id_compare(const void *a, const void *b)
+{
+	return strcmp(a, b);
+}
+
+static struct item *item_find(const struct table *table, const char *id)
+{
+	void *const *node = tfind(id, &table->items, id_compare);
+
+	return node ? *node : NULL;
+}
+
+static const struct version *item_latest(const struct item *item)
+{
+	return item->history.at[item->history.count - 1];
+}
+
+static void item_free(void *item)
+{
+	versions_clear(&((struct item *)item)->history);
+	free(item);
+}
+
+static size_t cost_of(const struct version *version)
+{
+	return strlen(version->json) + LINE_OVERHEAD;
+}
+
+static void item_drop_oldest(struct table *table, struct item *item)
+{
+	struct versions *history = &item->history;
+
+	table->bytes -= cost_of(history->at[0]);
+	version_drop(history->at[0]);
+	memmove(history->at, history->at + 1, --history->count * sizeof(*history->at));
+}
+
+/* Makes `json` the latest version of its item. In a full table the item's history makes room. */
+static enum verdict item_store(struct table *table, const cJSON *json, long long seq)
+{
+	struct version *version = version_new(json, seq);
+	struct item *item = item_find(table, version->id);
+	size_t least = table->bytes + cost_of(version);
+
+	for (size_t i = 0; item && i < item->history.count && least > TABLE_BYTES_MAX; i++)
+		least -= cost_of(item->history.at[i]);
+	if (least > TABLE_BYTES_MAX) {
+		version_drop(version);
+		return ITEM_FULL;
+	}
+	if (!item) {
+		item = allocated(calloc(1, sizeof(*item)));
+		strcpy(item->id, version->id);
+		item->slot = index_slot(&table->index);
+		allocated(tsearch(item, &table->items, id_compare));
+	}
+	versions_add(&item->history, version);
+	index_set(&table->index, item->slot, version);
+	table->bytes += cost_of(version);
+	while (item->history.count > HISTORY_MAX || table->bytes > TABLE_BYTES_MAX)
+		item_drop_oldest(table, item);
+	if (seq > table->seq)
+		table->seq = seq;
+	version_drop(version);
+	return ITEM_DONE;
+}
+
+static void member_set(cJSON *json, const char *name, cJSON *value)
+{
+	if (!cJSON_ReplaceItemInObjectCaseSensitive(json, name, allocated(value)))
+		cJSON_Delete(value);
+}
+
+/* Stores `json` with the changes of `line` as version `number`, and deletes `json`. */
+static enum verdict item_edit(struct table *table, cJSON *json, const cJSON *line, long long number)
+{
+	static const char *const fields[] = {"name", "description", "status", "metadata", NULL};
+	const cJSON *set = cJSON_GetObjectItem(line, "set"), *value;
+	enum verdict verdict;
+
+	for (const char *const *field = fields; *field; field++)
+		if ((value = cJSON_GetObjectItem(set, *field)))
+			member_set(json, *field, cJSON_Duplicate(value, true));
+	if (strcmp(model_text(line, "at"), model_text(json, "updated_at")) > 0)
+		member_set(json, "updated_at", cJSON_CreateString(model_text(line, "at")));
+	member_set(json, "version", cJSON_CreateNumber((double)number));
+	verdict = item_store(table, json, table->seq + 1);
+	cJSON_Delete(json);
+	return verdict;
+}
+
+static enum verdict item_delete(struct table *table, struct item *item)
+{
+	if (item_latest(item)->number > table->floor)
+		table->floor = item_latest(item)->number;
+	index_set(&table->index, item->slot, NULL);
+	while (item->history.count > 0)
+		item_drop_oldest(table, item);
+	tdelete(item, &table->items, id_compare);
+	item_free(item);
+	table->seq++;
+	return ITEM_DONE;
+}
+
+static bool condition_holds(const cJSON *numbers, const struct item *item)
+{
+	for (const cJSON *at = numbers ? numbers->child : NULL; at; at = at->next)
+		if (at->valuedouble == (double)item_latest(item)->number)
+			return true;
+	return !numbers;
+}
+
+static enum verdict change_apply(
+	struct table *table, const cJSON *line, const char *op, const char *id)
+{
+	struct item *item = item_find(table, id);
+
+	if (strcmp(op, "create") == 0) {
+		/* A client's id may be that of a deleted item, whose ETags must not match again. */
+		const bool chosen = cJSON_HasObjectItem(cJSON_GetObjectItem(line, "set"), "id");
+
+		if (item)
+			return ITEM_EXISTS;
+		return item_edit(table, model_defaults(id, model_text(line, "at")), line,
+			chosen ? table->floor + 1 : 1);
+	}
+	if (!item)
+		return ITEM_MISSING;
+	if (!condition_holds(cJSON_GetObjectItem(line, "if"), item))
+		return ITEM_CHANGED;
+	if (strcmp(op, "update") == 0)
+		return item_edit(table, allocated(cJSON_Parse(item_latest(item)->json)), line,
+			item_latest(item)->number + 1);
+	return strcmp(op, "delete") == 0 ? item_delete(table, item) : ITEM_INVALID;
+}
+
+enum verdict table_apply(struct table *table, const cJSON *line)
+{
+	const char *op = model_text(line, "op");
+	const cJSON *kept = strcmp(op, "keep") == 0 ? cJSON_GetObjectItem(line, "item") : NULL;
+	char id[ITEM_ID_SIZE];
+
+	if (strcmp(op, "start") == 0) {
+		table->seq = model_count(line, "seq");
+		table->floor = model_count(line, "floor");
+		return ITEM_DONE;
+	}
+	if (!model_id(model_text(kept ? kept : line, "id"), id))
+		return ITEM_INVALID;
+	return kept ? item_store(table, kept, model_count(line, "seq"))
+		    : change_apply(table, line, op, id);
+}
+
+const struct versions *table_find(const struct table *table, const char *id)
+{
+	const struct item *item = item_find(table, id);
+
+	return item ? &item->history : NULL;
+}
+
+static void item_print(const void *node, VISIT visit, void *out)
+{
+	const struct item *item = *(void *const *)node;
+
+	for (size_t i = 0; (visit == postorder || visit == leaf) && i < item->history.count; i++)
+		fprintf(out, "{\"op\":\"keep\",\"seq\":%lld,\"item\":%s}\n",
+			item->history.at[i]->seq, item->history.at[i]->json);
+}
+
+void table_snapshot(const struct table *table, FILE *out)
+{
+	fprintf(out, "{\"op\":\"start\",\"seq\":%lld,\"floor\":%lld}\n", table->seq, table->floor);
+	twalk_r(table->items, item_print, out);
+}
+
+void table_clear(struct table *table)
+{
+	index_clear(&table->index);
+	tdestroy(table->items, item_free);
+	*table = (struct table){0};
+}

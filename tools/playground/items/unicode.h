@@ -1,0 +1,17 @@
+/* UTF-8 text, whatever the locale of the process is. */
+#ifndef ITEMS_UNICODE_H
+#define ITEMS_UNICODE_H
+
+#include <stdbool.h>
+#include <wchar.h>
+
+/* Returns the number of characters, or -1 if `text` is not valid UTF-8. */
+long unicode_length(const char *text);
+
+/* Returns true if `text` has nothing but white space. */
+bool unicode_is_blank(const char *text);
+
+/* Returns `text` in lower case and with plain blanks for white space, for the caller to free. */
+wchar_t *unicode_fold(const char *text);
+
+#endif
