@@ -1,0 +1,206 @@
+/* The API of the cluster: its status, the stream of that, and the faults that users can cause. */
+#include <pthread.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "etcd.h"
+#include "output.h"
+#include "playground/web/events.h"
+#include "playground/web/http.h"
+#include "report.h"
+#include "storage_api.h"
+#include "system.h"
+#include "view.h"
+
+#define PATIENCE_MS 5000 /* for a supervisor to carry out an order */
+#define REPLY_MS 250     /* a node that ends or pauses itself gets this long to reply */
+
+static int own_id;
+
+static void health_get(struct http_request *request)
+{
+	http_json(request, 200, view_health(own_id));
+}
+
+static void status_get(struct http_request *request)
+{
+	http_json(request, 200, view_status(own_id));
+}
+
+/* Returns true if the web server of another node runs, or is about to. */
+static bool another_runs(int id)
+{
+	for (int other = 0; other < NODES; other++)
+		if (other != id && node_state(other) != NODE_KILLED &&
+			node_state(other) != NODE_PAUSED)
+			return true;
+	return false;
+}
+
+/* Writes an order on the locked board. Returns NULL, or why it is refused and what to do. */
+static const char *order_write(int id, enum node_state wish, int signal)
+{
+	struct board_node *node = &board->nodes[id];
+	enum node_state state = node_state(id);
+
+	if (!node->supervisor)
+		return "it has no supervisor; run 'lokt demo playground start' with its --node-id";
+	if (state == NODE_KILLED && wish != NODE_RUNNING)
+		return "it is down; restart it first";
+	if (state == NODE_PAUSED && wish == NODE_PARTITIONED)
+		return "it is paused; restart it first";
+	if ((wish == NODE_KILLED || wish == NODE_PAUSED) && !another_runs(id))
+		return "it is the last running node, so nothing could bring it back; "
+		       "restart another node first";
+	node->due_ms = id == own_id ? clock_ms() + REPLY_MS : 0;
+	if (wish == NODE_KILLED || (wish == NODE_RUNNING && state == NODE_RUNNING))
+		node->signal = signal;
+	node->wish = wish;
+	return NULL;
+}
+
+static void order_await(const struct board_node *node)
+{
+	int64_t end_ms = clock_ms() + PATIENCE_MS;
+
+	while ((node->signal || node->paused != (node->wish == NODE_PAUSED)) && clock_ms() < end_ms)
+		sleep_ms(10);
+}
+
+/* Replies after the supervisor has acted, unless the order is for this node. */
+static void order(struct http_request *request, const char *verb, enum node_state wish, int signal)
+{
+	const char *text = http_id(request), *why = "the supervisor is busy; try again";
+	int id = text[0] - '0', lock;
+
+	if (id < 0 || id >= NODES || text[1]) {
+		http_error(request, 404, "id",
+			"cannot %s the node: there is no such node; use 0, 1 or 2", verb);
+		return;
+	}
+	lock = board_lock(PATIENCE_MS);
+	if (lock >= 0) {
+		why = order_write(id, wish, signal);
+		close(lock);
+	}
+	if (why) {
+		http_error(request, 409, NULL, "cannot %s node %d: %s", verb, id, why);
+		return;
+	}
+	if (id != own_id)
+		order_await(&board->nodes[id]);
+	http_message(request, 200, "Node %d is %s.", id, node_state_name(node_state(id)));
+}
+
+static void kill_post(struct http_request *request)
+{
+	const cJSON *given = cJSON_GetObjectItemCaseSensitive(http_body(request), "signal");
+	const char *name = given ? cJSON_GetStringValue(given) : "TERM";
+
+	if (name && strcmp(name, "TERM") == 0)
+		order(request, "kill", NODE_KILLED, SIGTERM);
+	else if (name && strcmp(name, "KILL") == 0)
+		order(request, "kill", NODE_KILLED, SIGKILL);
+	else
+		http_error(request, 400, "signal",
+			"cannot kill the node: unknown signal; use \"TERM\" or \"KILL\"");
+}
+
+static void restart_post(struct http_request *request)
+{
+	order(request, "restart", NODE_RUNNING, SIGTERM);
+}
+
+static void pause_post(struct http_request *request)
+{
+	order(request, "pause", NODE_PAUSED, 0);
+}
+
+static void partition_post(struct http_request *request)
+{
+	order(request, "partition", NODE_PARTITIONED, 0);
+}
+
+/* The leader makes the next follower campaign at once, which begins a new term. */
+static void election_post(struct http_request *request)
+{
+	struct view view = view_take();
+	int next = (view.leader + 1) % NODES;
+	char message[64];
+	cJSON *json;
+
+	if (view.leader < 0) {
+		http_error(request, 503, NULL,
+			"cannot force an election: the cluster has no leader; "
+			"wait, or restart a node that is down");
+		return;
+	}
+	if (!view.nodes[next].follows)
+		next = (next + 1) % NODES;
+	if (!etcd_move_leader(view.leader, view.nodes[next].member.id)) {
+		http_error(request, 503, NULL,
+			"cannot force an election: node %d did not hand over; try again",
+			view.leader);
+		return;
+	}
+	for (int64_t end_ms = clock_ms() + PATIENCE_MS;
+		view_take().leader != next && clock_ms() < end_ms;)
+		sleep_ms(10);
+	snprintf(message, sizeof(message), "Node %d won the election.", next);
+	json = cJSON_CreateObject();
+	cJSON_AddStringToObject(json, "message", message);
+	cJSON_AddNumberToObject(json, "leader", next);
+	http_json(request, 200, json);
+}
+
+static void status_publish(void)
+{
+	static char *last;
+	cJSON *json = view_status(own_id);
+	char *text = cJSON_PrintUnformatted(json);
+
+	if (text && (!last || strcmp(text, last) != 0))
+		events_publish(STREAM_CLUSTER, text);
+	free(last);
+	last = text;
+	cJSON_Delete(json);
+}
+
+/* Publishes halfway between two samples, when all nodes have reported. */
+static _Noreturn void *stream_main(void *unused)
+{
+	(void)unused;
+	for (;;) {
+		sleep_ms(REPORT_MS - (clock_ms() + REPORT_MS / 2) % REPORT_MS);
+		status_publish();
+	}
+}
+
+static bool cluster_start(const struct web_options *options)
+{
+	pthread_t thread;
+
+	own_id = options->node_id;
+	status_publish();
+	if (report_start(own_id) && pthread_create(&thread, NULL, stream_main, NULL) == 0)
+		return true;
+	say("cannot watch the cluster: a thread did not start; check the limits with 'ulimit -a'");
+	return false;
+}
+
+static const struct http_route routes[] = {
+	{"GET", "/_raft/health", ROLE_VIEWER, health_get},
+	{"GET", "/_playground/cluster/status", ROLE_VIEWER, status_get},
+	{"GET", "/_playground/cluster/wal-stats", ROLE_VIEWER, storage_stats},
+	{"POST", "/_playground/cluster/kill/:id", ROLE_ADMIN, kill_post},
+	{"POST", "/_playground/cluster/restart/:id", ROLE_ADMIN, restart_post},
+	{"POST", "/_playground/cluster/pause/:id", ROLE_ADMIN, pause_post},
+	{"POST", "/_playground/cluster/partition/:id", ROLE_ADMIN, partition_post},
+	{"POST", "/_playground/cluster/force-election", ROLE_ADMIN, election_post},
+	{"POST", "/_playground/cluster/snapshot", ROLE_ADMIN, storage_snapshot},
+	{0},
+};
+
+const struct http_module cluster_module = {routes, cluster_start};

@@ -1,0 +1,111 @@
+/* See directory.h. */
+#include "directory.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "output.h"
+#include "painter.h"
+#include "parts.h"
+#include "relay.h"
+#include "storage_api.h"
+#include "system.h"
+
+#define NAMES_ROOM 512 /* for the paths inside the directory */
+
+/* Returns false with errno set if the directory does not exist afterwards. */
+static bool directories_make(char *path)
+{
+	for (char *slash = path; *slash && (slash = strchr(slash + 1, '/'));) {
+		*slash = '\0';
+		mkdir(path, 0755);
+		*slash = '/';
+	}
+	return mkdir(path, 0700) == 0 || errno == EEXIST;
+}
+
+/* Returns the reason why a playground cannot use the directory, or NULL. */
+static const char *directory_check(const char *path, bool *marked)
+{
+	DIR *dir = opendir(path);
+	const struct dirent *entry;
+	int entries = 0;
+	struct stat st;
+
+	if (!dir)
+		return strerror(errno);
+	for (; (entry = readdir(dir)); entries++)
+		*marked |= strcmp(entry->d_name, BOARD_FILE) == 0;
+	closedir(dir);
+	if (!*marked && entries > 2)
+		return "it is neither empty nor a playground's directory";
+	if (stat(path, &st) < 0 || st.st_uid != geteuid())
+		return "it belongs to another user";
+	if (st.st_mode & S_IWOTH)
+		return "all users may write to it";
+	return strlen(path) > PATH_MAX - NAMES_ROOM ? strerror(ENAMETOOLONG) : NULL;
+}
+
+int directory_open(const char *wanted, bool create)
+{
+	static char absolute[PATH_MAX];
+	const char *root = getenv("LOKT_ROOT"), *why = NULL;
+	char path[PATH_MAX + 1];
+	bool marked = false;
+
+	if (wanted)
+		snprintf(path, sizeof(path), "%s", wanted);
+	else
+		snprintf(path, sizeof(path), "%s/demo/playground", root && *root ? root : ".lokt");
+	if ((!create || directories_make(path)) && realpath(path, absolute))
+		why = directory_check(absolute, &marked);
+	else if (create || errno != ENOENT)
+		why = strerror(errno);
+	if (why) {
+		say("cannot use %s: %s; choose another --dir", path, why);
+		return CODE_ERROR;
+	}
+	if (!marked && !create) {
+		say("there is no playground in %s; give --dir if it is elsewhere", path);
+		return CODE_NOT_FOUND;
+	}
+	return board_open(absolute) ? CODE_OK : CODE_ERROR;
+}
+
+static bool removed(const char *path)
+{
+	int err = tree_remove(path);
+
+	if (err)
+		say("cannot remove %s: %s; check its permissions and mounts", path, strerror(err));
+	return !err;
+}
+
+int directory_remove(void)
+{
+	/* The board goes last, so that a failed removal can be repeated. */
+	static const char *const names[] = {
+		MOSAIC_DIR, MOSAIC_LOG, SNAPSHOTS, "supervisor.log", BOARD_FILE};
+	char path[PATH_MAX];
+
+	for (int id = 0; id < NODES; id++) {
+		point_detach(board_path(path, NODE_MOUNT, id));
+		if (!removed(board_path(path, NODE_NAME, id)) ||
+			!removed(board_path(path, RELAY_SOCKET, id)) ||
+			!removed(board_path(path, PEER_SOCKET, id)))
+			return CODE_ERROR;
+	}
+	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+		if (!removed(board_path(path, "%s", names[i])))
+			return CODE_ERROR;
+	if (rmdir(board_dir) == 0)
+		printf("Removed %s.\n", board_dir);
+	else
+		printf("Removed the playground's files, but kept %s: %s.\n", board_dir,
+			strerror(errno));
+	return CODE_OK;
+}

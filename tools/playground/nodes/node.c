@@ -1,0 +1,134 @@
+/* See node.h. */
+#include "node.h"
+
+#include <signal.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "parts.h"
+#include "report.h"
+#include "system.h"
+
+#define GRACE_MS 700       /* from SIGTERM to SIGKILL */
+#define RETRY_MS 1000      /* from a crash to the restart */
+#define MOUNT_WAIT_MS 3000 /* without a quorum there is no mount, and the page must show that */
+
+static struct timers {
+	int64_t began_ms;        /* when a part was last started */
+	int64_t start_ms[PARTS]; /* a part is not started before then */
+	int64_t kill_ms[PARTS];  /* a part that is ending gets SIGKILL then */
+} timers[NODES];
+
+void node_adopt(int id)
+{
+	struct board_node *node = &board->nodes[id];
+	char path[PATH_MAX];
+
+	mkdir(board_path(path, NODE_NAME, id), 0700);
+	point_detach(board_path(path, NODE_MOUNT, id));
+	mkdir(path, 0500);
+	for (enum part part = 0; part < PARTS; part++)
+		node->groups[part] = 0;
+	node->quit = node->ready = node->paused = false;
+	node->signal = 0;
+	node->wish = NODE_RUNNING;
+	node->supervisor = getpid();
+}
+
+static enum part parts_reap(int id)
+{
+	struct board_node *node = &board->nodes[id];
+	enum part crashed = PARTS;
+	char path[PATH_MAX];
+
+	for (enum part part = 0; part < PARTS; part++) {
+		if (!group_ended(node->groups[part], NULL))
+			continue;
+		node->groups[part] = 0;
+		node->ready = false;
+		node->ended_ms = clock_ms();
+		timers[id].start_ms[part] = clock_ms() + RETRY_MS;
+		if (part == PART_MOUNT)
+			point_detach(board_path(path, NODE_MOUNT, id));
+		if (!node->signal && crashed == PARTS)
+			crashed = part;
+	}
+	return crashed;
+}
+
+/* SIGTERM goes to one part after another, so that the mount can still end its session in etcd.
+ * A killed part is not waited for, since it may be blocked on the mount. */
+static void parts_end(int id)
+{
+	struct board_node *node = &board->nodes[id];
+	bool left = false;
+
+	for (int part = PARTS - 1; part >= 0; part--) {
+		int64_t *kill_ms = &timers[id].kill_ms[part];
+
+		if (!node->groups[part])
+			continue;
+		left = true;
+		if (node->signal == SIGKILL || (*kill_ms && clock_ms() >= *kill_ms)) {
+			group_signal(node->groups[part], SIGKILL);
+			continue;
+		}
+		if (!*kill_ms) {
+			kill(node->groups[part], SIGTERM);
+			*kill_ms = clock_ms() + GRACE_MS;
+		}
+		return;
+	}
+	if (!left) {
+		timers[id] = (struct timers){0};
+		node->signal = 0;
+	}
+}
+
+static bool part_may_start(int id, enum part part)
+{
+	char path[PATH_MAX];
+
+	if (clock_ms() < timers[id].start_ms[part])
+		return false;
+	if (part == PART_MOUNT)
+		return port_listens(board->nodes[id].port + ETCD_PORT_OFFSET);
+	return part != PART_WEB || point_mounted(board_path(path, NODE_MOUNT, id)) ||
+		clock_ms() > timers[id].began_ms + MOUNT_WAIT_MS;
+}
+
+static void parts_start(int id)
+{
+	struct board_node *node = &board->nodes[id];
+	bool complete = true;
+
+	for (enum part part = 0; part < PARTS; part++) {
+		if (!node->groups[part] && part_may_start(id, part)) {
+			node->groups[part] = part_start(id, part);
+			timers[id].began_ms = clock_ms();
+		}
+		complete &= node->groups[part] != 0;
+	}
+	if (!node->ready && complete)
+		node->ready = report_serves(id, timers[id].began_ms) && port_listens(node->port);
+}
+
+enum part node_step(int id)
+{
+	struct board_node *node = &board->nodes[id];
+	enum part crashed = parts_reap(id);
+	bool pause = node->wish == NODE_PAUSED;
+
+	if (clock_ms() < node->due_ms)
+		return crashed;
+	if (pause != node->paused) {
+		for (enum part part = 0; part < PARTS; part++)
+			group_signal(node->groups[part], pause ? SIGSTOP : SIGCONT);
+		node->paused = pause;
+	}
+	if (node->signal)
+		parts_end(id);
+	else if (!pause && node->wish != NODE_KILLED)
+		parts_start(id);
+	return crashed;
+}

@@ -1,0 +1,114 @@
+/* See parts.h. */
+#include "parts.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include <curl/curl.h>
+
+#include "playground/web/web.h"
+#include "relay.h"
+#include "system.h"
+
+/* Holds survive 0.57 of session_ttl without a leader. An election takes up to a second. */
+#define MOUNT_OPTIONS "cluster=playground,session_ttl=3s,max_files=262144,max_space=192M"
+
+/* etcd takes settings from ETCD_* variables. Those of the user are meant for another etcd. */
+static void etcd_environment(void)
+{
+	for (size_t i = 0; environ[i];) {
+		char name[256];
+
+		if (sscanf(environ[i], "%255[^=]", name) == 1 && strncmp(name, "ETCD_", 5) == 0 &&
+			strcmp(name, "ETCD_UNSUPPORTED_ARCH") != 0 && getenv(name))
+			unsetenv(name);
+		else
+			i++;
+	}
+	setenv("GOGC", "400", 1);
+}
+
+/* The JSON gateway is off, because any web page in the user's browser could call it. */
+static int etcd_main(int id)
+{
+	char name[32], data[32], client[48], peer[32], relay[32];
+
+	snprintf(name, sizeof(name), NODE_NAME, id);
+	snprintf(data, sizeof(data), NODE_NAME "/etcd", id);
+	snprintf(client, sizeof(client), "http://127.0.0.1:%d",
+		board->nodes[id].port + ETCD_PORT_OFFSET);
+	snprintf(peer, sizeof(peer), "unix://" PEER_SOCKET, id);
+	snprintf(relay, sizeof(relay), "unix://" RELAY_SOCKET, id);
+	etcd_environment();
+	program_run((const char *[]){"etcd", "--name", name, "--data-dir", data,
+		"--listen-client-urls", client, "--advertise-client-urls", client,
+		"--listen-peer-urls", peer, "--initial-advertise-peer-urls", relay,
+		"--initial-cluster=node0=unix://relay:0,node1=unix://relay:1,node2=unix://relay:2",
+		"--election-timeout=500", "--heartbeat-interval=50", "--pre-vote",
+		"--enable-grpc-gateway=false", "--logger=zap", "--log-level=error", NULL});
+}
+
+/* The state's path is relative, because a comma in an absolute one would end the option. */
+static int mount_main(int id)
+{
+	char options[256], point[PATH_MAX];
+
+	snprintf(options, sizeof(options),
+		MOUNT_OPTIONS ",host=" NODE_NAME ",state=" NODE_NAME "/state,etcd=127.0.0.1:%d", id,
+		id, board->nodes[id].port + ETCD_PORT_OFFSET);
+	board_path(point, NODE_MOUNT, id);
+	unsetenv("NOTIFY_SOCKET");
+	program_run((const char *[]){"loktfs", "-f", "-o", options, point, NULL});
+}
+
+static int server_main(int id)
+{
+	static char point[PATH_MAX];
+	static struct web_options options;
+
+	options = (struct web_options){.node_id = id,
+		.port = board->nodes[id].port,
+		.mount = board_path(point, NODE_MOUNT, id),
+		.dir = board_dir};
+	for (int i = 0; i < NODES; i++)
+		options.ports[i] = board->nodes[i].port;
+	curl_global_init(CURL_GLOBAL_DEFAULT);
+	return web_main(&options);
+}
+
+static const struct {
+	const char *name;
+	int (*run)(int id);
+	int death_signal; /* loktfs would replace a process that gets SIGKILL */
+} parts[PARTS] = {
+	[PART_RELAY] = {"relay", relay_main, SIGKILL},
+	[PART_ETCD] = {"etcd", etcd_main, SIGKILL},
+	[PART_MOUNT] = {"mount", mount_main, SIGTERM},
+	[PART_WEB] = {"web", server_main, SIGKILL},
+};
+
+const char *part_name(enum part part)
+{
+	return parts[part].name;
+}
+
+char *part_log(char out[PATH_MAX], int id, enum part part)
+{
+	return board_path(out, NODE_NAME "/%s.log", id, parts[part].name);
+}
+
+pid_t part_start(int id, enum part part)
+{
+	char log[PATH_MAX], title[32];
+	pid_t child = group_fork(part_log(log, id, part), parts[part].death_signal);
+
+	if (child != 0)
+		return child > 0 ? child : 0;
+	snprintf(title, sizeof(title), "lokt-%s-%d", parts[part].name, id);
+	prctl(PR_SET_NAME, title);
+	_exit(chdir(board_dir) < 0 ? 1 : parts[part].run(id));
+}

@@ -1,0 +1,22 @@
+/* Each web server samples its own member of etcd and its own mount, and reports on the board. */
+#ifndef PLAYGROUND_NODES_REPORT_H
+#define PLAYGROUND_NODES_REPORT_H
+
+#include "board.h"
+
+/* The interval of the samples. All nodes sample at its multiples, so their numbers compare. */
+#define REPORT_MS 200
+
+/* Starts the threads that report on node `id`. Returns false if it cannot. */
+bool report_start(int id);
+
+/* Returns the latest report on a node's member. It is zeroed if there is none. */
+struct member_report report_member(int id);
+
+/* Returns the latest report on a node's mount. It is zeroed if there is none. */
+struct mount_report report_mount(int id);
+
+/* Returns true if reports made after `since_ms` show a leader and a mount that grants locks. */
+bool report_serves(int id, int64_t since_ms);
+
+#endif

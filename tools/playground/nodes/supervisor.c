@@ -1,0 +1,234 @@
+/* See supervisor.h. */
+#include "supervisor.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "janitor.h"
+#include "node.h"
+#include "output.h"
+#include "painter.h"
+#include "parts.h"
+#include "system.h"
+
+#define TICK_MS 20
+#define START_MS 60000
+
+static struct supervisor_options own;
+static sigset_t stop_signals;
+
+static bool port_accept(int port, const char *user, int id)
+{
+	int err = port_check(port);
+
+	if (err)
+		say("cannot use port %d for the %s of node %d: %s; choose another --port", port,
+			user, id, strerror(err));
+	return !err;
+}
+
+/* Claims the nodes for the life of this process. Returns false after a message. */
+static bool nodes_claim(void)
+{
+	for (int id = own.first; id <= own.last; id++) {
+		if (board_claim(id) >= 0)
+			continue;
+		say("cannot start node %d: it already runs at http://localhost:%d; "
+		    "use it, or run 'lokt demo playground stop'",
+			id, board->nodes[id].port);
+		return false;
+	}
+	for (int id = 0; id < NODES; id++) {
+		if (!board->nodes[id].port || board->nodes[id].port == own.ports[id])
+			continue;
+		say("cannot start: the running nodes expect node %d at port %d; "
+		    "correct --port or --peers",
+			id, board->nodes[id].port);
+		return false;
+	}
+	for (int id = own.first; id <= own.last; id++)
+		if (!port_accept(own.ports[id], "web server", id) ||
+			!port_accept(own.ports[id] + ETCD_PORT_OFFSET, "etcd", id))
+			return false;
+	for (int id = 0; id < NODES; id++)
+		board->nodes[id].port = own.ports[id];
+	for (int id = own.first; id <= own.last; id++)
+		node_adopt(id);
+	return true;
+}
+
+/* Carries out the orders. The lock ensures that no web server is paused while it gives one.
+ * Returns false after a message if a part has crashed. */
+static bool nodes_step(void)
+{
+	int lock = board_lock(0);
+	char log[PATH_MAX], tail[400];
+	bool fine = true;
+
+	if (lock < 0)
+		return true;
+	for (int id = own.first; id <= own.last; id++) {
+		enum part part = node_step(id);
+		const char *line;
+
+		painter_step(id);
+		if (part == PARTS)
+			continue;
+		line = file_last_line(part_log(log, id, part), tail, sizeof(tail));
+		say("the %s process of node %d ended%s%s; see %s", part_name(part), id,
+			*line ? ": " : "", line, log);
+		fine = false;
+	}
+	close(lock);
+	return fine;
+}
+
+/* Sleeps for a tick. Returns false if the supervisor must end. */
+static bool tick(void)
+{
+	const struct timespec time = {.tv_nsec = TICK_MS * 1000000};
+
+	return sigtimedwait(&stop_signals, NULL, &time) < 0 && !board->nodes[own.first].quit &&
+		board_claimed(own.first); /* false if the directory was removed */
+}
+
+/* The first node that is started alone cannot serve, so its web server is enough. */
+static bool nodes_ready(void)
+{
+	int started = 0;
+
+	for (int id = 0; id < NODES; id++)
+		started += node_state(id) == NODE_RUNNING || node_state(id) == NODE_STARTING;
+	for (int id = own.first; id <= own.last; id++)
+		if (node_state(id) == NODE_STARTING &&
+			(started > 1 || !port_listens(own.ports[id])))
+			return false;
+	return true;
+}
+
+static bool nodes_await(void)
+{
+	int64_t end_ms = clock_ms() + START_MS;
+
+	while (nodes_step() && tick()) {
+		if (nodes_ready())
+			return true;
+		if (clock_ms() > end_ms) {
+			say("cannot start: the nodes do not serve after %d s; see the logs in %s",
+				START_MS / 1000, board_dir);
+			break;
+		}
+	}
+	return false;
+}
+
+static void announce(void)
+{
+	for (int id = own.first; id <= own.last; id++)
+		printf("node %d  http://localhost:%d  %s/" NODE_MOUNT "\n", id, own.ports[id],
+			board_dir, id);
+	if (!board->nodes[own.first].ready)
+		puts("The cluster serves once a second node runs in the same directory.");
+	printf("Open http://localhost:%d in a browser. Stop with %s.\n", own.ports[own.first],
+		own.foreground ? "Ctrl-C" : "'lokt demo playground stop'");
+	fflush(stdout);
+}
+
+/* Lets the mounts end their sessions, so the next start need not wait for them to expire. */
+static void mounts_leave(void)
+{
+	int64_t end_ms = clock_ms() + 1000;
+
+	for (int id = own.first; id <= own.last; id++) {
+		struct board_node *node = &board->nodes[id];
+
+		node->wish = NODE_KILLED;
+		if (board->run.node == id)
+			group_signal(board->run.group, SIGTERM);
+		group_signal(node->groups[PART_WEB], SIGKILL);
+		group_signal(node->groups[PART_MOUNT], node->paused ? SIGKILL : SIGTERM);
+	}
+	for (int id = own.first; id <= own.last; id++) {
+		_Atomic pid_t *mount = &board->nodes[id].groups[PART_MOUNT];
+
+		while (*mount && clock_ms() < end_ms)
+			if (group_ended(*mount, NULL))
+				*mount = 0;
+			else
+				sleep_ms(5);
+	}
+}
+
+static int failure(void)
+{
+	say("cannot start a process: %s; check the limits with 'ulimit -a'", strerror(errno));
+	return CODE_ERROR;
+}
+
+/* Leaves the terminal, and lets the waiting command return. */
+static void detach(int launcher)
+{
+	char log[PATH_MAX];
+
+	setsid();
+	output_redirect(board_path(log, "supervisor.log"));
+	if (write(launcher, "", 1) < 0) /* the command was killed */
+		raise(SIGTERM);
+	close(launcher);
+}
+
+/* `launcher` is a pipe to the command that waits for the start, or -1. */
+static int supervise(int launcher)
+{
+	int lock = board_lock(5000);
+	bool started = nodes_claim();
+
+	close(lock);
+	if (!started)
+		return CODE_ERROR;
+	sigemptyset(&stop_signals);
+	sigaddset(&stop_signals, SIGINT);
+	sigaddset(&stop_signals, SIGTERM);
+	sigaddset(&stop_signals, SIGHUP);
+	sigprocmask(SIG_BLOCK, &stop_signals, NULL);
+	if (!janitor_start())
+		return failure();
+	started = nodes_await();
+	if (started) {
+		announce();
+		if (launcher >= 0)
+			detach(launcher);
+		while (tick())
+			nodes_step();
+	}
+	mounts_leave();
+	janitor_finish();
+	return started ? CODE_OK : CODE_ERROR;
+}
+
+int supervisor_start(const struct supervisor_options *options)
+{
+	int ends[2];
+	pid_t child;
+	char byte;
+
+	own = *options;
+	signal(SIGPIPE, SIG_IGN);
+	signal(SIGCHLD, SIG_DFL);
+	closefrom(STDERR_FILENO + 1); /* an inherited descriptor may be the caller's lock */
+	if (own.foreground)
+		return supervise(-1);
+	if (pipe2(ends, O_CLOEXEC) < 0 || (child = fork()) < 0)
+		return failure();
+	close(ends[child == 0 ? 0 : 1]);
+	if (child == 0)
+		return supervise(ends[1]);
+	if (read(ends[0], &byte, 1) == 1)
+		return CODE_OK;
+	waitpid(child, NULL, 0);
+	return CODE_ERROR;
+}

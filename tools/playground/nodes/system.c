@@ -1,0 +1,217 @@
+/* See system.h. */
+#include "system.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "output.h"
+
+#define BUILD_FOLDER "/tools/playground" /* of this program, below lokt in a build directory */
+
+int64_t clock_ms(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+void sleep_ms(int64_t ms)
+{
+	poll(NULL, 0, (int)ms);
+}
+
+bool program_find(char out[PATH_MAX], const char *name)
+{
+	char self[PATH_MAX] = "", folders[8 * PATH_MAX], *rest = folders;
+	const char *path = getenv("PATH"), *folder;
+
+	if (readlink("/proc/self/exe", self, sizeof(self) - 1) > 0)
+		*strrchr(self, '/') = '\0';
+	if (fnmatch("*" BUILD_FOLDER, self, 0) == 0)
+		self[strlen(self) - strlen(BUILD_FOLDER)] = '\0';
+	snprintf(folders, sizeof(folders), "%s:%s/../sbin:%s:/usr/local/sbin:/usr/sbin", self, self,
+		path ? path : "/usr/bin");
+	while ((folder = strsep(&rest, ":")))
+		if (*folder == '/' && snprintf(out, PATH_MAX, "%s/%s", folder, name) < PATH_MAX &&
+			access(out, X_OK) == 0)
+			return true;
+	return false;
+}
+
+void program_run(const char *const argv[])
+{
+	char path[PATH_MAX];
+
+	if (program_find(path, argv[0]))
+		execv(path, (char *const *)argv);
+	say("cannot run %s: %s; check its installation", argv[0], strerror(errno));
+	_exit(127);
+}
+
+static void descriptor_replace(int target, const char *path, int flags)
+{
+	int fd = open(path, flags, 0600);
+
+	if (fd >= 0 && fd != target) {
+		dup2(fd, target);
+		close(fd);
+	}
+}
+
+void output_redirect(const char *log)
+{
+	descriptor_replace(STDIN_FILENO, "/dev/null", O_RDONLY);
+	descriptor_replace(STDOUT_FILENO, log, O_WRONLY | O_CREAT | O_APPEND);
+	dup2(STDOUT_FILENO, STDERR_FILENO);
+}
+
+pid_t group_fork(const char *log, int death_signal)
+{
+	pid_t parent = getpid(), child = fork();
+	sigset_t none;
+
+	if (child >= 0)
+		setpgid(child, child);
+	if (child != 0)
+		return child;
+	prctl(PR_SET_PDEATHSIG, death_signal);
+	if (getppid() != parent)
+		_exit(1);
+	closefrom(STDERR_FILENO + 1);
+	output_redirect(log);
+	sigemptyset(&none);
+	sigprocmask(SIG_SETMASK, &none, NULL);
+	return 0;
+}
+
+void group_signal(pid_t group, int number)
+{
+	if (group > 1)
+		kill(-group, number);
+}
+
+bool group_ended(pid_t group, int *status)
+{
+	siginfo_t info = {0};
+
+	if (group <= 0 || waitid(P_PID, group, &info, WEXITED | WNOHANG | WNOWAIT) < 0 ||
+		!info.si_pid)
+		return false;
+	group_signal(group, SIGKILL); /* the unreaped leader keeps the id from being reused */
+	waitpid(group, status, 0);
+	return true;
+}
+
+/* Binds or connects a socket, and closes it again. Returns 0 or an errno. */
+static int port_try(int port, bool as_server)
+{
+	struct sockaddr_in in = {.sin_family = AF_INET,
+		.sin_port = htons(port),
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	const struct sockaddr *address = (const struct sockaddr *)&in;
+	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), on = 1, err = 0;
+	struct timeval patience = {.tv_usec = 100000};
+
+	if (fd < 0)
+		return errno;
+	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
+	if ((as_server ? bind(fd, address, sizeof(in)) : connect(fd, address, sizeof(in))) < 0)
+		err = errno;
+	close(fd);
+	return err;
+}
+
+int port_check(int port)
+{
+	return port_try(port, true);
+}
+
+bool port_listens(int port)
+{
+	return port_try(port, false) == 0;
+}
+
+bool point_mounted(const char *path)
+{
+	struct statx st;
+
+	if (statx(AT_FDCWD, path, AT_STATX_DONT_SYNC | AT_SYMLINK_NOFOLLOW, 0, &st) < 0)
+		return errno == ENOTCONN;
+	return st.stx_attributes & STATX_ATTR_MOUNT_ROOT;
+}
+
+void point_detach(const char *path)
+{
+	pid_t child;
+
+	if (!point_mounted(path) || umount2(path, MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
+		return;
+	child = fork();
+	if (child == 0)
+		program_run((const char *[]){"fusermount3", "-uzq", "--", path, NULL});
+	if (child > 0)
+		waitpid(child, NULL, 0);
+}
+
+const char *file_last_line(const char *path, char *out, size_t room)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	ssize_t count;
+	off_t from;
+	char *end;
+
+	*out = '\0';
+	if (fd < 0)
+		return "";
+	from = lseek(fd, 0, SEEK_END) - (off_t)(room - 1);
+	count = pread(fd, out, room - 1, from > 0 ? from : 0);
+	close(fd);
+	out[count > 0 ? count : 0] = '\0';
+	end = strrchr(out, '\n');
+	if (!end)
+		return "";
+	*end = '\0';
+	end = strrchr(out, '\n');
+	return end ? end + 1 : out;
+}
+
+int tree_remove(const char *path)
+{
+	const struct dirent *entry;
+	char *inner;
+	int err = 0;
+	DIR *dir;
+
+	if (point_mounted(path))
+		return EBUSY;
+	if (unlink(path) == 0 || errno == ENOENT)
+		return 0;
+	if (errno != EISDIR || !(dir = opendir(path)))
+		return errno;
+	while (!err && (entry = readdir(dir))) {
+		if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0)
+			continue;
+		if (asprintf(&inner, "%s/%s", path, entry->d_name) < 0)
+			break;
+		err = tree_remove(inner);
+		free(inner);
+	}
+	closedir(dir);
+	return err || rmdir(path) == 0 ? err : errno;
+}

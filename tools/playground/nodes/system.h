@@ -1,0 +1,54 @@
+/* Small services of the system: time, child processes, ports, mounts and files. */
+#ifndef PLAYGROUND_NODES_SYSTEM_H
+#define PLAYGROUND_NODES_SYSTEM_H
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+/* Returns the monotonic time, which is the same in all processes. */
+int64_t clock_ms(void);
+
+/* Sleeps, at most until a signal is handled. */
+void sleep_ms(int64_t ms);
+
+/* Finds a program beside this one, in PATH or in sbin. Returns false if there is none. */
+bool program_find(char out[PATH_MAX], const char *name);
+
+/* Replaces this process with the program argv[0]. */
+_Noreturn void program_run(const char *const argv[]);
+
+/* Appends standard output and error to `log`, and reads standard input from /dev/null. */
+void output_redirect(const char *log);
+
+/* Like fork(2), but the child leads a process group, keeps no descriptors, writes to `log`, and
+ * gets `death_signal` when the parent ends. */
+pid_t group_fork(const char *log, int death_signal);
+
+/* Signals a process group, unless `group` is 0. */
+void group_signal(pid_t group, int number);
+
+/* Returns true if the group's leader has ended, with its wait status. Kills the rest of it then. */
+bool group_ended(pid_t group, int *status);
+
+/* Returns 0 if a server could listen on this port of the loopback address, or else an errno. */
+int port_check(int port);
+
+/* Returns true if a server accepts connections on this port of the loopback address. */
+bool port_listens(int port);
+
+/* Returns true if `path` is a mount point. Does not wait for its daemon. */
+bool point_mounted(const char *path);
+
+/* Detaches the mount at `path`, if there is one. */
+void point_detach(const char *path);
+
+/* Reads the last `room` - 1 bytes of a file into `out`, and returns the last complete line in
+ * them. Returns "" if there is none. */
+const char *file_last_line(const char *path, char *out, size_t room);
+
+/* Removes a directory tree without following links or entering mounts. Returns 0 or an errno. */
+int tree_remove(const char *path);
+
+#endif
