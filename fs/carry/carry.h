@@ -151,7 +151,7 @@ struct carry_head {
 	uint32_t init_len;
 	uint32_t n_requests, n_promises;
 	uint32_t n_kept; /* promises from before a restart that was not finished: the first ones */
-	char init[CARRY_INIT_MAX];
+	_Alignas(uint64_t) char init[CARRY_INIT_MAX];
 	struct carry_request requests[CARRY_REQUESTS_MAX];
 	struct carry_promise promises[CARRY_PROMISES_MAX];
 };
