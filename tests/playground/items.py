@@ -1,0 +1,199 @@
+"""The client of items.sh: items.py MOUNT-OF-NODE-0 PORT PORT PORT"""
+import http.client
+import json
+import os
+import sys
+import time
+from collections import namedtuple
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from urllib.parse import quote
+
+MOUNT, *PORTS = sys.argv[1:]
+NODES = range(3)
+ITEMS = "/api/items"
+ID = "abcdef01-2345-4678-89ab-cdef01234567"
+ITEM = f"{ITEMS}/{ID}"
+SHARD = f"{MOUNT}/files/items/0a"
+Reply = namedtuple("Reply", "status json etag")
+pool = ThreadPoolExecutor(9)
+
+
+def call(node, method, path, body=None, match=None):
+    """The status is 0 if the node does not answer."""
+    headers = {"Content-Type": "application/json"} | ({"If-Match": match} if match else {})
+    if isinstance(body, dict):
+        body = json.dumps(body, ensure_ascii=False).encode()
+    try:
+        with closing(http.client.HTTPConnection("127.0.0.1", PORTS[node], timeout=30)) as link:
+            link.request(method, quote(path, "/?=&"), body, headers)
+            reply = link.getresponse()
+            return Reply(reply.status, json.loads(reply.read() or "{}"), reply.getheader("ETag"))
+    except (OSError, http.client.HTTPException):
+        return Reply(0, {}, None)
+
+
+def get(node, path):
+    return call(node, "GET", path).json
+
+
+def becomes(wanted, look):
+    for _ in range(1500):
+        if (got := look()) == wanted:
+            return
+        time.sleep(0.02)
+    raise AssertionError(f"wanted {wanted!r:.500}, got {got!r:.500}")
+
+
+def finds(query, *names):
+    for node in NODES:
+        becomes(list(names), lambda: [it["name"] for it in get(node, f"{ITEMS}?{query}")["items"]])
+
+
+def bad_input():
+    for field, values in {
+        "name": ["", " \t\u00a0\u3000", 7, None, "é" * 201],
+        "description": [[], "x" * 4097],
+        "status": ["gone", 1],
+        "id": ["../x", ID + "0", 1],
+        "metadata": ["x" * 16384, [2**63], json.loads("[" * 40 + "]" * 40)],
+        "colour": ["red"],
+    }.items():
+        for value in values:
+            reply = call(0, "POST", ITEMS, {"name": "x", field: value})
+            assert (reply.status, reply.json.get("field")) == (400, field), (value, reply)
+    for body in [b"", b"{", b"[]", b'{"name":"a"}x', b'{"name":"\xff"}', b'{"name":"a\\u0000b"}',
+                 b'{"name":"a","name":"b"}', b'{"name":"\\ud800"}', b'{"name":"a","metadata":1e999}']:
+        assert call(0, "POST", ITEMS, body).status == 400, body
+    for query in ["limit=0", "limit=1001", "limit=x", "offset=-1", "status=x", "q=" + "x" * 1001]:
+        assert get(0, f"{ITEMS}?{query}")["field"] == query.split("=")[0], query
+    for path in [ITEM, ITEM + "/history", ITEM + "/replication", ITEMS + "/x"]:
+        assert call(0, "GET", path).status == 404, path
+    finds("")
+
+
+def life_of_an_item():
+    """Each row goes to another node than the row before."""
+    largest = {"name": "🔒" * 200, "description": "\1" * 4096, "metadata": "x" * 16382}
+    for row, (method, body, match, status, members) in enumerate([
+        ("PUT", {"name": "a"}, None, 404, {}),
+        ("POST", {"id": ID.upper().replace("-", ""), "name": "a"}, None, 201,
+         {"id": ID, "status": "Draft", "description": "", "metadata": {}, "version": 1}),
+        ("POST", {"id": ID, "name": "b"}, None, 409, {"field": "id"}),
+        ("PUT", b'\xef\xbb\xbf{"status":"ACTIVE"}\r\n', '"1"', 200, {"name": "a", "status": "Active"}),
+        ("PUT", {"name": "b"}, '"1"', 412, {}),
+        ("PUT", {"name": "b"}, 'W/"2"', 412, {}),
+        ("PUT", largest, '"9", "2"', 200, largest),
+        ("PUT", {"name": 'a\n"<b>', "version": 99}, "3", 200, {"name": 'a\n"<b>', "version": 4}),
+        ("PUT", {"metadata": [0.5, None]}, "*", 200, {"metadata": [0.5, None]}),
+        ("PUT", {"id": "0" * 32}, None, 400, {"field": "id"}),
+        ("PUT", {}, None, 400, {}),
+        ("DELETE", None, '"4"', 412, {}),
+        ("DELETE", None, '"5"', 204, {}),
+        ("DELETE", None, None, 404, {}),
+        ("POST", {"id": ID, "name": "again"}, None, 201, {"version": 6}),
+    ]):
+        reply = call(row % 3, method, ITEMS if method == "POST" else ITEM, body, match)
+        assert reply.status == status and members.items() <= reply.json.items(), (row, reply)
+    after = call(0, "PUT", ITEM, reply.json | {"created_at": "2001-01-01T00:00:00Z"}).json
+    assert reply.json["created_at"] == after["created_at"] < after["updated_at"], after
+
+
+def search():
+    one = call(0, "POST", ITEMS, {"name": "Éclair", "description": "with cream"}).json["id"]
+    two = call(1, "POST", ITEMS, {"name": "東京 cream", "status": "archived"}).json["id"]
+    finds("q=REAM", "東京 cream", "Éclair")
+    for query in ["q=cream éCL", "name=éclair", "q=cream&status=draft", "limit=1&offset=1", f"q={one[:8]}"]:
+        finds(query, "Éclair")
+    finds("q=京", "東京 cream")
+    finds("name=cream")
+    finds("offset=3")
+    call(2, "PUT", f"{ITEMS}/{one}", {"name": "Tart", "description": None})
+    call(2, "DELETE", f"{ITEMS}/{two}")
+    finds("q=cream")
+    finds("q=tart", "Tart")
+    becomes([True, True], lambda: [it["replicated"] for it in get(0, ITEMS)["items"]])
+
+
+def races():
+    """The lines are long, so the nodes also race to compact the log."""
+    version = call(0, "PUT", ITEM, {"name": "race"}).json["version"]
+    for version in range(version, version + 40):
+        replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"description": str(i) * 4000}, f'"{version}"'), range(9))
+        assert sorted(reply.status for reply in replies) == [200] + [412] * 8
+    replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"description": f"{i:4000}"}).json, range(200))
+    made = sorted(replies, key=lambda item: item["version"])
+    assert [item["version"] for item in made] == list(range(version + 2, version + 202))
+    for node in NODES:
+        becomes({"versions": made[-10:]}, lambda: get(node, ITEM + "/history"))
+    becomes(["log.jsonl"], lambda: os.listdir(SHARD))
+
+
+def interrupted_compaction():
+    """Leaves what a node leaves that dies after its seal, and then a foreign, unfinished line."""
+    with open(f"{SHARD}/{ID}.jsonl", "w") as successor:
+        successor.write('{"op":"sta')
+    for text in [f'{{"op":"seal","next":"{ID}"}}\n{{"op":"delete","id":"{ID}"}}\n', '[1]\n{"op":']:
+        with open(f"{SHARD}/log.jsonl", "a") as log:
+            log.write(text)
+        version = get(0, ITEM)["version"]
+        assert call(1, "PUT", ITEM, {"name": "on"}, str(version)).status == 200
+        becomes(version + 1, lambda: get(0, ITEM)["version"])
+    assert os.listdir(SHARD) == ["log.jsonl"]
+
+
+def full_shard():
+    def create(i, size):
+        return call(i % 3, "POST", ITEMS, {"id": f"b{i:031}", "name": f"n{i}.", "metadata": "x" * size}).status
+
+    assert set(pool.map(lambda i: create(i, 6000), range(70))) == {201}
+    assert set(pool.map(lambda i: create(i, 6000), range(70, 100))) == {201, 507}
+    for i in range(70):
+        assert call(i % 3, "PUT", f"{ITEMS}/b{i:031}", {"metadata": "y" * 6000}).status == 200
+    finds("q=n69.", "n69.")
+    assert call(0, "DELETE", f"{ITEMS}/b{0:031}").status == 204
+    assert create(100, 5000) == 201
+
+
+def kill():
+    """Writers add marks to one list while the leader dies. Each acknowledged mark must stay."""
+    victim = get(0, "/_playground/cluster/status")["leader"] or 0
+    other = (victim + 1) % 3
+    acknowledged, running = [], True
+
+    def write(node):
+        while running:
+            old, mark = call(node, "GET", ITEM), os.urandom(4).hex()
+            if old.status != 200:
+                time.sleep(0.05)
+                continue
+            assert old.json["description"] == old.json["name"] * 500
+            new = {"name": mark, "description": mark * 500, "metadata": old.json["metadata"] + [mark]}
+            if call(node, "PUT", ITEM, new, old.etag).status == 200:
+                acknowledged.append(mark)
+
+    call(0, "PUT", ITEM, {"name": "k", "description": "k" * 500, "metadata": []})
+    finds("name=k", "k")
+    writers = [pool.submit(write, i % 3) for i in range(6)]
+    try:
+        becomes(True, lambda: len(acknowledged) > 30)
+        call(other, "POST", f"/_playground/cluster/kill/{victim}", {"signal": "KILL"})
+        becomes(0, lambda: call(victim, "GET", ITEM).status)
+        before = len(acknowledged)
+        becomes(True, lambda: len(acknowledged) > before + 30)
+    finally:
+        running = False
+    for writer in writers:
+        writer.result()
+    check = get(other, ITEM + "/replication")
+    assert not check["replicated"] and check["nodes"][victim]["version"] is None, check
+    assert not any(item["replicated"] for item in get(other, ITEMS)["items"])
+    call(other, "POST", f"/_playground/cluster/restart/{victim}")
+    becomes(True, lambda: get(victim, ITEM + "/replication").get("replicated"))
+    assert set(acknowledged) <= set(call(victim, "PUT", ITEM, {"name": "back"}).json["metadata"])
+    becomes(True, lambda: get(victim, ITEMS + "?limit=1000") == get(other, ITEMS + "?limit=1000"))
+
+
+for part in bad_input, life_of_an_item, search, races, interrupted_compaction, full_shard, kill:
+    print(part.__name__, flush=True)
+    part()
