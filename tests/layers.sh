@@ -7,7 +7,8 @@
 # fs/     core/, libfuse, POSIX; only the few files that speak FUSE include its header. A folder of it includes itself
 #         and those that stand below it in `rooms`; of the log, journal.h and its neighbours, never log/local/.
 #         Only fs/net/ uses OpenSSL and libnghttp2
-# tools/  the pure rules of core/: durations, names and the hash chain; otherwise it uses the mount
+# tools/  the pure rules of core/: durations, names and the hash chain; otherwise it uses the mount.
+#         Only tools/playground/ uses libcurl, and only its web/ uses libmicrohttpd
 # examples/   none of these: they use the mount
 # tests/  core/, and the mount; fuzz/ and sim/ the daemon too
 #
@@ -61,6 +62,8 @@ check_includes() {
 			name=${what:1:${#what}-2}
 			case $layer:$what in
 			core:\<*) [[ $name =~ ^($headers)(\.h)$ ]] && continue ;;
+			*:\<microhttpd*) [[ $file = tools/playground/web/* ]] && continue ;;
+			*:\<curl/*) [[ $file = tools/playground/* ]] && continue ;;
 			fs:\<curses* | fs:\<ncurses* | fs:\<cjson*) ;;
 			fs:\<openssl* | fs:\<nghttp2*) [[ $file = fs/net/*.c ]] && continue ;;
 			tools:\<fuse* | examples:\<fuse*) ;;
@@ -134,6 +137,7 @@ break_all() {
 	printf '#include "a.h"\n#include <errno.h>\n' >"$1/core/b.h"
 	printf '#include <openssl/evp.h>\n#include "tools/t.h"\n' >"$1/fs/f.h"
 	printf '#include <fuse.h>\n#include "core/a.h"\n  #  include "fs/f.h"\n' >"$1/tools/t.h"
+	printf '#include <microhttpd.h>\n#include <curl/curl.h>\n' >"$1/tools/u.h"
 	printf '#include <fuse_lowlevel.h>\n#include "core/chain.h"\n' >"$1/examples/e.c"
 	printf '#include "fs/f.h"\n#include <fuse.h>\n' >"$1/tests/x.c"
 	for i in 1 2 3 4 5 6 7; do
@@ -153,8 +157,8 @@ scratch=$(mktemp -d "${TMPDIR:-/tmp}/lokt-layers.XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
 break_all "$scratch"
 found=$(check_all "$scratch" "$scratch/calls.a" | wc -l)
-if [ "$found" -ne 18 ]; then
-	echo "of 18 breaches these were found:"
+if [ "$found" -ne 20 ]; then
+	echo "of 20 breaches these were found:"
 	check_all "$scratch" "$scratch/calls.a"
 	exit 1
 fi

@@ -6,16 +6,11 @@ foreach name : ['libmicrohttpd', 'libcurl']
     subdir_done()
   endif
 endforeach
-if not import('fs').exists('main.c')
-  subdir_done()
-endif
 
 playground_sources = files('main.c')
-foreach folder : ['items', 'nodes', 'web']
-  if import('fs').exists(folder / 'meson.build')
-    subdir(folder)
-  endif
-endforeach
+subdir('items')
+subdir('nodes')
+subdir('web')
 playground_page = get_option('prefix') / get_option('datadir') / 'lokt/playground'
 playground_exe = executable('lokt-playground', playground_sources, dependencies: playground_needs,
   c_args: '-DPAGE_FOLDER="@0@"'.format(playground_page), include_directories: include_directories('..'), install: true)

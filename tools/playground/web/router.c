@@ -7,9 +7,8 @@
 #include "request.h"
 #include "site.h"
 
-#pragma weak items_module
 static const struct http_module *const modules[] = {
-	&events_module, &cluster_module, &mosaic_module, &locks_module, &items_module, NULL};
+	&events_module, &items_module, &cluster_module, &mosaic_module, &locks_module, NULL};
 
 bool router_start(const struct web_options *options)
 {
