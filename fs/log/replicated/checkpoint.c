@@ -160,6 +160,8 @@ void checkpoint_run(struct cluster *cluster)
 			&(struct etcd_call){
 				.kind = ETCD_LEAST, .key = POINTERS, .end = POINTERS_END},
 			0);
+	else if (errand->tries) /* a repeat could reach an etcd that was restored meanwhile */
+		checkpoint_drop(cluster);
 	else
 		errand_send(cluster, errand,
 			&(struct etcd_call){.kind = ETCD_COMPACT, .revision = cluster->store.floor},
