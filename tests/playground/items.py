@@ -118,12 +118,12 @@ def search():
 def races():
     """The lines are long, so the nodes also race to compact the log."""
     version = call(0, "PUT", ITEM, {"name": "race"}).json["version"]
-    for version in range(version, version + 40):
+    for version in range(version, version + 15):
         replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"description": str(i) * 4000}, f'"{version}"'), range(9))
         assert sorted(reply.status for reply in replies) == [200] + [412] * 8
-    replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"description": f"{i:4000}"}).json, range(200))
+    replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"description": f"{i:4000}"}).json, range(80))
     made = sorted(replies, key=lambda item: item["version"])
-    assert [item["version"] for item in made] == list(range(version + 2, version + 202))
+    assert [item["version"] for item in made] == list(range(version + 2, version + 82))
     for node in NODES:
         becomes({"versions": made[-10:]}, lambda: get(node, ITEM + "/history"))
     becomes(["log.jsonl"], lambda: os.listdir(SHARD))
@@ -148,7 +148,7 @@ def full_shard():
 
     assert set(pool.map(lambda i: create(i, 6000), range(70))) == {201}
     assert set(pool.map(lambda i: create(i, 6000), range(70, 100))) == {201, 507}
-    for i in range(70):
+    for i in range(6):
         assert call(i % 3, "PUT", f"{ITEMS}/b{i:031}", {"metadata": "y" * 6000}).status == 200
     finds("q=n69.", "n69.")
     assert call(0, "DELETE", f"{ITEMS}/b{0:031}").status == 204

@@ -25,10 +25,12 @@ struct pending {
 	int err;
 };
 
+TAILQ_HEAD(pendings, pending);
+
 static struct shard {
 	pthread_mutex_t mutex;
 	pthread_cond_t written;
-	TAILQ_HEAD(, pending) queue;
+	struct pendings queue;
 	bool writing;   /* the writer uses the descriptor without the mutex, so it must stay open */
 	time_t checked; /* when a writer last read the log before it appended */
 	struct logfile log;
