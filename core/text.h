@@ -22,7 +22,7 @@ bool text_reserve(struct text *text, size_t more);
 /* Appends bytes, a string, a formatted string of at most 255 bytes, a number. */
 static inline void text_add(struct text *text, const char *data, size_t len)
 {
-	if (text->room - text->len < len && !text_reserve(text, len))
+	if (len == 0 || (text->room - text->len < len && !text_reserve(text, len)))
 		return;
 	memcpy(text->data + text->len, data, len);
 	text->len += len;
