@@ -1,11 +1,14 @@
-/* lokt demo mosaic: the options of the demo. */
+/* lokt demo mosaic: the options of the demo. lokt demo playground is a program of its own. */
 #include "commands.h"
 
+#include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "args.h"
 #include "duration.h"
@@ -247,18 +250,42 @@ static int mosaic_main(int argc, char **argv)
 	return code == CODE_OK ? play(&mosaic, &plan, &wish.stage) : code;
 }
 
+/* Executes lokt-playground from beside this program, from the build directory, or from PATH. */
+static int playground_main(char **argv)
+{
+	static const char *const folders[] = {"", "tools/playground/"};
+	char self[PATH_MAX] = "", path[PATH_MAX + 64];
+	static char name[] = "lokt-playground";
+
+	argv[0] = name;
+	if (readlink("/proc/self/exe", self, sizeof(self) - 1) > 0)
+		*strrchr(self, '/') = '\0';
+	for (size_t i = 0; *self && i < sizeof(folders) / sizeof(*folders); i++) {
+		snprintf(path, sizeof(path), "%s/%s%s", self, folders[i], name);
+		execv(path, argv);
+	}
+	execvp(name, argv);
+	say("cannot run %s: %s; in Lokt's source, run 'tools/deps playground' and build afresh",
+		name, strerror(errno));
+	return CODE_ERROR;
+}
+
 int demo_main(int argc, char **argv)
 {
+	if (argc > 0 && strcmp(argv[0], "playground") == 0)
+		return playground_main(argv);
 	if (argc > 0 && strcmp(argv[0], "mosaic") == 0)
 		return mosaic_main(argc - 1, argv + 1);
 	if (argc > 0 && (strcmp(argv[0], "--help") == 0 || strcmp(argv[0], "-h") == 0)) {
-		puts("usage: lokt demo mosaic [flags]\n\n"
-		     "The one demo there is: see lokt demo mosaic --help.");
+		puts("usage: lokt demo mosaic [flags]\n"
+		     "       lokt demo playground start|stop|status|clean [flags]\n\n"
+		     "The mosaic is a picture that many processes paint under one lock. The\n"
+		     "playground is a cluster of three nodes with a web page. Each has --help.");
 		return CODE_OK;
 	}
 	if (argc > 0)
-		say("there is no demo '%s': only mosaic", argv[0]);
+		say("there is no demo '%s': only mosaic and playground", argv[0]);
 	else
-		say("which demo? There is one: lokt demo mosaic");
+		say("missing demo: run lokt demo mosaic, or lokt demo playground start");
 	return CODE_USAGE;
 }

@@ -24,7 +24,8 @@ static const struct flag flags[] = {
 		"the first of three ports (8080); etcd's are 100 higher", 1, PORT_MAX - 2},
 	{"foreground", FLAG_ON, &foreground, NULL, "stay in the foreground until Ctrl-C"},
 	{"node-id", FLAG_NUMBER, &node_id, "N", "start or stop only node 0, 1 or 2", 0, NODES - 1},
-	{"peers", FLAG_TEXT, &peers, "PORT,PORT", "with --node-id: the other nodes' ports, by id"},
+	{"peers", FLAG_TEXT, &peers, "PORTS",
+		"with --node-id: the other two ports by id, as 8081,8082"},
 };
 
 static struct args args = {.command = "demo playground",

@@ -125,8 +125,8 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	*cursorrules*, *windsurfrules*, *copilot*, *clinerules* or *aider*.
 
 *lokt demo mosaic* [flags]
-	Hundreds of processes paint one picture under one lock. Then a verifier checks that every
-	tile was painted exactly once.
+	Hundreds of processes paint one picture, a padlock, under one lock. Then a verifier checks
+	that every tile was painted exactly once.
 
 	- What happens: *--scenario* happy, freeze, crash, timeout, nolock, corrupt or all; or by
 	  single events: *--freeze-at*, *--freeze-for*, *--kill-at*, *--corrupt-at* and
@@ -137,9 +137,25 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	- How: *--workers*, *--two-phase*, *--name*, *--ttl*, *--wait*, *--timeout*, *--fps*,
 	  *--tile-delay*, *--chunk-size*, *--chunk-delay*.
 	- *--private* starts a separate lock service. That is the default if there is no mount.
+	- *--mount* may be given up to nine times, for mounts of one cluster. The workers are dealt
+	  over them in turn.
 	- *--verify* _DIR_ only checks a mosaic.
-	- Keys: f freezes, u unfreezes, k kills the holder, v shows the picture itself, p pauses, ?
-	  helps and q quits.
+	- Keys: f freezes, u unfreezes, k kills the holder, v shows the picture itself, h shows the
+	  host of each tile, p pauses, ? helps and q quits.
+
+*lokt demo playground* *start*|*stop*|*status*|*clean* [*--dir* _DIR_] [flags]
+	Runs a cluster of three nodes on this machine, with a web page that shows it live and can kill,
+	pause or cut off a node. A node is a member of etcd, a mount and a web server. It needs *etcd*
+	and the optional program *lokt-playground*. It listens on the loopback address only, and every
+	user of the machine can control it.
+
+	- *start* prints the addresses and returns. With *--foreground* it runs until Ctrl-C. The web
+	  servers use *--port* (8080) and the next two ports. The ports of etcd are 100 higher.
+	- *start --node-id* _N_ *--port* _PORT_ *--peers* _PORT_,_PORT_ starts only node 0, 1 or 2. The
+	  peers are in the order of their ids, and all nodes need the same _DIR_.
+	- *stop* ends all nodes and keeps the data. With *--node-id* it ends a node that was started alone.
+	- *status* lists the nodes. It exits with 3 if none is started.
+	- *clean* ends all nodes and removes the playground's files.
 
 *lokt run* is the same as *lokt guard*; *lokt list* and *lokt ls* are the same as *lokt status*. *lokt
 version* prints the version.
@@ -260,6 +276,7 @@ _label_@_host_, and its filter matches hosts too. When this host is not serving,
 
 *LOKT_ROOT*
 	Where *demo mosaic* keeps its files: _$LOKT_ROOT/demo/mosaic_, else _.lokt/demo/mosaic_.
+	*demo playground* uses _playground_ beside that.
 
 *NO_COLOR*
 	If set, nothing is coloured.

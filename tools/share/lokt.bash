@@ -73,7 +73,8 @@ _lokt_operand() {
 	case $1 in
 	freeze) _lokt_locks "$2" @all ;;
 	unfreeze) _lokt_frozen "$2" ;;
-	demo) COMPREPLY=($(compgen -W mosaic -- "$2")) ;;
+	demo) COMPREPLY=($(compgen -W 'mosaic playground' -- "$2")) ;;
+	'demo playground') COMPREPLY=($(compgen -W 'start stop status clean' -- "$2")) ;;
 	audit) COMPREPLY=($(compgen -W verify -- "$2")) ;;
 	'audit verify') _lokt_value FILE "$2" ;;
 	guard | run | lock | renew) _lokt_value NAME "$2" ;;
@@ -106,7 +107,7 @@ _lokt() {
 		[[ ${COMP_WORDS[i]} != -- ]] || { _lokt_command $((i + 1)) "$cur" && return; }
 	done
 	case $command:${COMP_WORDS[2]-} in
-	demo:mosaic | audit:verify) ((COMP_CWORD > 2)) && command+=" ${COMP_WORDS[2]}" ;;
+	demo:mosaic | demo:playground | audit:verify) ((COMP_CWORD > 2)) && command+=" ${COMP_WORDS[2]}" ;;
 	esac
 	if [[ $cur = = ]]; then # --flag=value comes in three words
 		cur=

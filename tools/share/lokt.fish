@@ -72,7 +72,9 @@ function __lokt_operand --argument-names command
 		case unfreeze
 			__lokt_list freezes | string replace -a %2F / | string replace -a %25 %
 		case demo
-			echo mosaic
+			string split ' ' 'mosaic playground'
+		case 'demo playground'
+			string split ' ' 'start stop status clean'
 		case audit
 			echo verify
 		case 'audit verify'
@@ -94,7 +96,7 @@ function __lokt_candidates
 		$words[1] --help | string replace -rf '^  ([a-z]+) +' '$1\t'
 		return
 	end
-	if contains "$words[2..3]" 'demo mosaic' 'audit verify'
+	if contains "$words[2..3]" 'demo mosaic' 'demo playground' 'audit verify'
 		set command $words[2..3]
 	end
 	set -l flags ($words[1] $command --help 2>/dev/null | string replace -rf -- '^  (-., )?--' --)

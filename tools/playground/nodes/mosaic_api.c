@@ -15,7 +15,7 @@
 #define PATIENCE_MS 5000
 
 /* About half a minute of painting. */
-static const struct board_run defaults = {.columns = 48, .rows = 27, .workers = 9, .tile_ms = 15};
+static const struct board_run defaults = {.columns = 48, .rows = 27, .workers = 9, .tile_ms = 10};
 
 /* Reads an optional member of the body. Returns false after replying 400. */
 static bool number_take(struct http_request *request, const char *name, int min, int max, int *out)

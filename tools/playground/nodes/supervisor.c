@@ -219,6 +219,8 @@ int supervisor_start(const struct supervisor_options *options)
 	own = *options;
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGCHLD, SIG_DFL);
+	for (int fd = 0; fd >= 0 && fd <= STDERR_FILENO;) /* a claim must not become stdin */
+		fd = open("/dev/null", O_RDWR);
 	closefrom(STDERR_FILENO + 1); /* an inherited descriptor may be the caller's lock */
 	if (own.foreground)
 		return supervise(-1);
