@@ -4,6 +4,7 @@
 . "${lib_self%/*}/installed.sh"
 
 same "what is installed" "bin/lokt
+bin/lokt-playground
 lib/systemd/system/loktfs@.service
 sbin/loktfs
 share/bash-completion/completions/lokt
@@ -13,12 +14,13 @@ share/doc/lokt/README.md
 $(cd "$lib_tree" && find examples -type f -printf 'share/doc/lokt/%p\n' | sort)
 share/fish/vendor_completions.d/lokt.fish
 share/fish/vendor_completions.d/loktfs.fish
+$(find "$lib_tree/tools/playground/page" -type f -printf 'share/lokt/playground/%P\n' | sort)
 share/man/man1/lokt.1
 share/man/man5/lokt.5
 share/man/man8/loktfs.8
 share/zsh/site-functions/_lokt" "$(cd "$T/root$prefix" && find . ! -type d -printf '%P\n' | sort)"
 same "nothing beside the prefix" "" "$(find "$T/root" ! -type d ! -path "$T/root$prefix/*")"
-same "programs, and nothing else, can be run" "$(printf '%s\n' ./bin/lokt ./sbin/loktfs \
+same "programs, and nothing else, can be run" "$(printf '%s\n' ./bin/lokt ./bin/lokt-playground ./sbin/loktfs \
 	$(cd "$lib_tree" && find examples -type f -perm -100 -printf './share/doc/lokt/%p\n') | sort)" \
 	"$(cd "$T/root$prefix" && find . -type f -perm -111 | sort)"
 same "everybody may read it" "" "$(find "$T/root" ! -type l ! -perm -444)"

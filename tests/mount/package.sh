@@ -9,7 +9,7 @@ own_mounts
 package=$(DEB_BUILD_OPTIONS=noopt "$lib_tree/tools/package" "$T" 2>"$T/said") || fail "$(tail -n 20 "$T/said")"
 check "it can be unpacked" dpkg-deb -R "$package" "$T/root"
 usr=$T/root/usr
-same "its programs" "lokt loktfs" "$(cd "$usr" && echo bin/* sbin/* | sed 's,s*bin/,,g')"
+same "its programs" "lokt lokt-playground loktfs" "$(cd "$usr" && echo bin/* sbin/* | sed 's,s*bin/,,g')"
 for file in lib/systemd/system/loktfs@.service share/man/man{1/lokt.1,5/lokt.5,8/loktfs.8}.gz \
 	share/bash-completion/completions/lokt share/doc/lokt/examples/cron.sh share/doc/loktfs/copyright; do
 	check "it has $file" test -s "$usr/$file"
