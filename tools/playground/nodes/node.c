@@ -26,7 +26,7 @@ void node_adopt(int id)
 
 	mkdir(board_path(path, NODE_NAME, id), 0700);
 	point_detach(board_path(path, NODE_MOUNT, id));
-	mkdir(path, 0500);
+	mkdir(path, 0700);
 	for (enum part part = 0; part < PARTS; part++)
 		node->groups[part] = 0;
 	node->quit = node->ready = node->paused = false;
