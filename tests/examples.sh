@@ -9,11 +9,12 @@ lokt_start
 
 # ---- what they are: short, of three languages, and each is tried below ----
 
-same "the examples" "agents.sh cluster.sh cron.sh deploy.sh gpus.py leader.py readers.pl" \
+same "the examples" "agents.sh cluster.sh cron.sh deploy.sh gpus.py leader.py playground.sh readers.pl" \
 	"$(find "$examples" -type f -perm -100 -printf '%f\n' | sort | paste -sd ' ')"
-same "nothing else is there" 7 "$(find "$examples" | sed 1d | wc -l)"
+same "nothing else is there" 8 "$(find "$examples" | sed 1d | wc -l)"
 for file in "$examples"/*; do
 	[ "${file##*/}" != cluster.sh ] || continue # it makes its own mounts: see mount/cluster-example.sh
+	[ "${file##*/}" != playground.sh ] || continue # likewise: see playground/nodes.sh
 	within "lines of $file" 1 29 "$(wc -l <"$file")"
 	grep -qE 'LOKT_MOUNT(", "|:-|[}] // .)/mnt/lokt' "$file" || fail "$file: which mount?"
 	sed -n 2p "$file" | grep -qE '^(# |""")[A-Z]' || fail "$file does not say what it shows"
