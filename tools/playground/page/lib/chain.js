@@ -1,7 +1,7 @@
 // Follows the audit log: keeps its newest lines, and checks that each names the hash of the one before.
 /** @import { Line } from './types.js' */
 
-const KEPT = 40;
+const KEPT = 24;
 
 export class Chain {
 	/** @type {Line[]} */

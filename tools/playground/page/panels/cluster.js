@@ -42,9 +42,6 @@ function showVerdict([tone, headline, explanation]) {
 /** Sends the action through another node, which survives to answer. @param {string} action @param {Member} node @param {Status} status */
 async function control(action, node, status) {
 	const other = status.nodes.find((each) => each.id !== node.id && answers(each));
-	if (!other && (action === 'kill' || action === 'pause')) {
-		throw new Error(`cannot ${action} node ${node.id}: no node would be left to bring it back from this page; restart another node first`);
-	}
 	return (await post(`cluster/${action}/${node.id}`, {}, other?.id)).message;
 }
 
@@ -76,7 +73,7 @@ function showCard(card, node, status) {
 	show(card, '.seq', number(node.seq || null));
 	show(card, '.hash', node.hash?.slice(0, 8) || '–', status.agree && healthy(node) ? 'good' : '');
 	find(card, 'progress').value = node.sync_percent ?? 0;
-	show(card, '.sync span', node.lag ? `${number(node.lag)} behind` : healthy(node) ? 'In sync' : 'Waiting');
+	show(card, '.sync span', healthy(node) ? 'In sync' : node.lag ? `${number(node.lag)} behind` : 'Waiting');
 	showButtons(card, node, status);
 }
 

@@ -19,8 +19,8 @@ function showItem(row, item) {
 	show(row, '.link', item.name);
 	show(row, '.status', item.status);
 	show(row, '.version', `v${item.version}`);
-	show(row, '.badge', item.replicated ? 'replicated' : 'syncing', item.replicated ? 'good' : 'warn');
-	find(row, '.badge').title = item.replicated ? 'All three nodes have this version' : 'Committed, but not yet on all three nodes';
+	show(row, '.badge', item.replicated ? 'replicated' : 'committed', item.replicated ? 'good' : 'warn');
+	find(row, '.badge').title = item.replicated ? 'All three nodes have this version' : 'Safe on a majority; one node has not confirmed this version';
 	find(row, '.link').onclick = () => edit(item, refresh);
 }
 

@@ -7,7 +7,7 @@ import { colour } from '../lib/graph.js';
 
 /**
  * @typedef {{x: number, y: number, node: number, rgb: string}} Tile
- * @typedef {{run: unknown, state: keyof STATES, verdict: ?string, columns: number, rows: number, painted: number,
+ * @typedef {{run: unknown, state: keyof typeof STATES, verdict: ?string, columns: number, rows: number, painted: number,
  *   total: number, by_node: number[], next: number, tiles: Tile[]}} Mosaic
  */
 
@@ -16,6 +16,8 @@ const STATES = {
 	failed: ['Failed', 'bad'], stopped: ['Stopped', ''],
 };
 const STALL_MS = 1500;
+/** The picture that the page asks for. It fills the panel. */
+const SIZE = { columns: 32, rows: 26 };
 
 const panel = find(document, '#mosaic');
 const canvas = find(panel, 'canvas');
@@ -37,8 +39,11 @@ function paint(tile) {
 /** Draws an empty chequered board. @param {Mosaic} mosaic */
 function clear(mosaic) {
 	tiles = [];
-	canvas.width = mosaic.columns || canvas.width;
-	canvas.height = mosaic.rows || canvas.height;
+	const { columns, rows } = mosaic.state === 'idle' ? SIZE : mosaic;
+	canvas.width = columns;
+	canvas.height = rows;
+	pen.fillStyle = colour('page');
+	pen.fillRect(0, 0, columns, rows);
 	pen.fillStyle = colour('panel');
 	for (let y = 0; y < canvas.height; y++) {
 		for (let x = y % 2; x < canvas.width; x += 2) pen.fillRect(x, y, 1, 1);
@@ -54,10 +59,10 @@ function showProgress(mosaic) {
 	show(panel, '.paint', painting ? 'Stop painting' : 'Paint the mosaic');
 	find(panel, '.paint').classList.toggle('primary', !painting);
 	find(panel, 'progress').value = mosaic.painted / mosaic.total || 0;
-	show(panel, '.count', mosaic.total ? `${number(mosaic.painted)} of ${number(mosaic.total)} tiles` : '');
+	show(panel, '.count', mosaic.state !== 'idle' ? `${number(mosaic.painted)} of ${number(mosaic.total)} tiles` : '');
 	find(panel, '.painters').replaceChildren(...mosaic.by_node.map((painted, id) => tinted(id, `Node ${id}: ${number(painted)}`)));
 	show(panel, '.result', Date.now() - advancedAt > STALL_MS
-		? 'The workers wait for the lock. A freeze blocks it, and a lost node keeps it until its session ends.'
+		? 'The workers wait: the lock is frozen, or a lost node keeps it until its session ends.'
 		: capital(mosaic.verdict ?? ''));
 }
 
@@ -76,6 +81,6 @@ const refresh = poll(panel, 250, async () => {
 
 byNode.onchange = () => tiles.forEach(paint);
 onClick(find(panel, '.paint'), async () => {
-	await post(shown?.state === 'painting' ? 'mosaic/stop' : 'mosaic/start');
+	await (shown?.state === 'painting' ? post('mosaic/stop') : post('mosaic/start', SIZE));
 	await refresh();
 });

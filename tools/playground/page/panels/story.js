@@ -14,9 +14,9 @@ const story = find(document, '#story');
 const absent = new Map();
 /** @type {Status | undefined} */
 let before;
-/** The term of the last leader, and when the page saw that leader fail. */
+/** The term of the last leader, and when the page last saw it lead. */
 let term = 0;
-let lostAt = 0;
+let ledAt = 0;
 
 /** @param {string} tone @param {string} text */
 function tell(tone, text) {
@@ -41,15 +41,12 @@ function tellNodes(old, status) {
 
 /** @param {Status} status */
 function tellLeader(status) {
-	if (status.leader === null || status.nodes[status.leader].state !== 'running') {
-		lostAt ||= Date.now();
-		return;
-	}
+	if (status.leader === null || status.nodes[status.leader].state !== 'running') return;
 	if (term && status.term > term) {
-		tell('good', `Node ${status.leader} was elected leader for term ${status.term}${lostAt ? `, after ${duration(Date.now() - lostAt)}` : ''}.`);
+		tell('good', `Node ${status.leader} was elected leader for term ${status.term} within ${duration(Date.now() - ledAt)}.`);
 	}
 	term = status.term;
-	lostAt = 0;
+	ledAt = Date.now();
 }
 
 on('status', (status) => {
