@@ -1,0 +1,46 @@
+// Starts Chromium, and waits for what a person would see.
+import { chromium } from 'playwright-core';
+
+export const urls = process.env.NODE_URLS.split(' ');
+/** Uncaught exceptions and violations of the content security policy, from all tabs. */
+export const errors = [];
+export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ['--disable-gpu', '--disable-quic'] });
+const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, hasTouch: true, reducedMotion: 'reduce' });
+
+/** Waits until an element that matches shows the text. */
+export const sees = (page, selector, text) => page.locator(selector, { hasText: text }).first().waitFor();
+/** Clicks the button of that name. */
+export const click = (page, name, within = 'body') => page.locator(within).getByRole('button', { name, exact: true }).click();
+/** The selector of a node's card. */
+export const card = (id) => `.card[data-node="${id}"]`;
+/** Waits until the cluster is whole. */
+export const agreed = (page) => sees(page, '.verdict', 'All three nodes agree');
+/** The leader's number. */
+export const leader = async (page) => Number(await page.getAttribute('.card[data-role="leader"]', 'data-node'));
+/** The first number that an element shows. */
+export const figure = async (page, selector) => Number((await page.textContent(selector)).replaceAll(',', '').match(/\d+/)?.[0] ?? 0);
+
+/** Waits until the first number that an element shows is above `least`. */
+export function exceeds(page, selector, least) {
+	return page.waitForFunction(([where, limit]) => document.querySelector(where).textContent.replaceAll(',', '').match(/\d+/)?.[0] > limit,
+		[selector, least], { polling: 50 });
+}
+
+/** Opens a node's page in a new tab, which `prepare` may set up first. */
+export async function open(id, prepare) {
+	const page = await context.newPage();
+	page.setDefaultTimeout(10000 * (process.env.LOKT_TEST_PATIENCE ?? 3));
+	page.on('pageerror', (error) => errors.push(error.stack));
+	page.on('console', (message) => /Content.Security.Policy/.test(message.text()) && errors.push(message.text()));
+	await prepare?.(page);
+	await page.goto(urls[id]);
+	await agreed(page);
+	return page;
+}
+
+/** Saves a screenshot if LOKT_SCREENSHOTS is set. */
+export async function shoot(page, name) {
+	if (!process.env.LOKT_SCREENSHOTS) return;
+	await page.evaluate(() => scrollTo(0, 0));
+	await page.screenshot({ path: `${process.env.LOKT_SCREENSHOTS}/${name}.png`, fullPage: true, caret: 'initial' });
+}

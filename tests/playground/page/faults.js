@@ -1,0 +1,86 @@
+// Scenes in which nodes fail while the page is in use.
+import assert from 'node:assert/strict';
+import { agreed, card, click, exceeds, leader, open, sees, shoot, urls } from './browser.js';
+import { create } from './items.js';
+import { drawn } from './panels.js';
+
+const picture = (page) => page.$eval('#mosaic canvas', (canvas) => canvas.toDataURL());
+
+/** The page moves away from its failed node and saves an item, which that node has after the `cure`. */
+async function survives(page, id, cure) {
+	await sees(page, '#serving', 'Moved to node');
+	await sees(page, '.verdict', 'Two nodes agree');
+	await create(page, `before ${cure}`);
+	await sees(page, '#items tr', new RegExp(`before ${cure}.*committed`));
+	await shoot(page, cure);
+	await click(page, `${cure} node ${id}`);
+	await agreed(page);
+	await sees(page, '#serving', new RegExp(`^Node ${id}`));
+	await sees(page, '#items tr', new RegExp(`before ${cure}.*replicated`));
+	await sees(page, '.proof', 'none missing, none twice');
+}
+
+/** The leader, which also served the page, is killed while a small mosaic is painted. */
+async function kill(first) {
+	const id = await leader(first);
+	const page = await open(id);
+	await page.request.post(`${urls[id]}/_playground/mosaic/start`, { data: { columns: 18, rows: 14 }, failOnStatusCode: true });
+	await sees(page, '#mosaic .state', 'Painting');
+	await sees(page, '.painters', /0: [1-9].*1: [1-9].*2: [1-9]/);
+	await click(page, `Kill node ${id}`);
+	await sees(page, card(id), 'Killed, unhealthy');
+	await sees(page, '#story', new RegExp(`Node [^${id}] was elected leader`));
+	await survives(page, id, 'Restart');
+	await sees(page, '#story', `Node ${id} is back`);
+	console.log(await page.innerText('#story'));
+	await page.close();
+}
+
+async function pause(page) {
+	await click(page, 'Pause node 0');
+	await sees(page, card(0), 'Paused');
+	await survives(page, 0, 'Resume');
+}
+
+async function partition(page) {
+	await click(page, 'Cut off node 0');
+	await sees(page, `${card(0)} .health`, 'Cut off');
+	await exceeds(page, '.lag [data-node="0"]', 0);
+	await sees(page, `${card(0)} .sync`, 'behind');
+	await survives(page, 0, 'Rejoin');
+}
+
+/** The picture that `kill` began is whole, and equals the one that a fresh page draws. */
+async function mosaic(page) {
+	await sees(page, '#mosaic .state', 'Verified');
+	await sees(page, '#mosaic .count', /^([\d,]+) of \1 tiles/);
+	await shoot(page, 'desktop');
+	const watched = await picture(page);
+	await page.reload();
+	await sees(page, '#mosaic .state', 'Verified');
+	assert.equal(await picture(page), watched);
+	await page.getByLabel('Colour by node').check();
+	for (const id of [0, 1, 2]) await drawn(page, '#mosaic canvas', `node-${id}`);
+}
+
+async function minority(page) {
+	for (const id of [0, 1]) {
+		await click(page, `Kill node ${id}`);
+		await sees(page, card(id), 'Killed');
+	}
+	await sees(page, '.verdict', 'No majority');
+	await click(page, 'Kill node 2');
+	await sees(page, '#toast[data-tone="bad"]', 'last');
+	await shoot(page, 'minority');
+	for (const id of [0, 1]) await click(page, `Restart node ${id}`);
+	await agreed(page);
+}
+
+/** Ends the playground, so it is the last scene. */
+async function offline(page) {
+	process.kill(Number(process.env.SUPERVISOR));
+	await sees(page, '.verdict', 'No node answers');
+	await page.waitForSelector('#locks[data-stale]');
+}
+
+export default { kill, pause, partition, mosaic, minority, offline };

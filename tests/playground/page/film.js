@@ -1,0 +1,52 @@
+// The scene that tools/playground/record films. Writes playground.png, the frames and their list for ffmpeg to a folder.
+import { writeFileSync } from 'node:fs';
+import { agreed, browser, click, exceeds, leader, open, sees, urls } from './browser.js';
+
+const folder = process.argv[2];
+const page = await open(0);
+const frames = [];
+let filming = true;
+
+async function film() {
+	while (filming) {
+		const file = `${frames.length}.png`;
+		const start = Date.now();
+		await Promise.all([page.screenshot({ path: `${folder}/${file}`, caret: 'initial' }), page.waitForTimeout(330)]);
+		frames.push(`file ${file}\nduration ${(Date.now() - start) / 1000}\n`);
+	}
+}
+
+/** Presses a button by the keyboard, so that its focus ring shows where the action is. */
+async function press(name) {
+	await page.keyboard.press('Shift');
+	await page.getByRole('button', { name }).focus();
+	await page.waitForTimeout(800);
+	await page.keyboard.press('Enter');
+}
+
+for (const [name, status] of [['Release notes', 'Archived'], ['Backup schedule', 'Active'], ['Feature flags', 'Active'], ['Rollout plan', 'Draft']]) {
+	await page.request.post(`${urls[0]}/api/items`, { data: { name, status }, failOnStatusCode: true });
+}
+const id = await leader(page);
+await page.goto(urls[id]);
+await agreed(page);
+const camera = film();
+await press('Paint the mosaic');
+await page.waitForTimeout(4000);
+await press(`Kill node ${id}`);
+await sees(page, '.verdict', 'Two nodes agree');
+await exceeds(page, '#mosaic .count', 500);
+await press(`Restart node ${id}`);
+await agreed(page);
+await sees(page, '#mosaic .state', 'Verified');
+await page.waitForTimeout(4000);
+filming = false;
+await camera;
+writeFileSync(`${folder}/frames`, frames.join(''));
+
+for (const node of [0, 1, 2]) await click(page, `Take on node ${node}`);
+await sees(page, '#locks li', '2. node');
+await page.waitForSelector('#toast:empty');
+await page.evaluate(() => scrollTo(0, 0));
+await page.screenshot({ path: `${folder}/playground.png`, fullPage: true, caret: 'initial' });
+await browser.close();

@@ -1,0 +1,24 @@
+// Plays the scenes that are named as arguments, or all. Each gets the page of node 0 and leaves the cluster whole.
+import assert from 'node:assert/strict';
+import { browser, errors, open, shoot } from './browser.js';
+import faults from './faults.js';
+import items from './items.js';
+import panels from './panels.js';
+
+const scenes = { ...items, ...panels, ...faults };
+const page = await open(0);
+try {
+	await shoot(page, 'first');
+	for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenes)) {
+		const start = Date.now();
+		await scenes[name](page);
+		assert.deepEqual(errors, []);
+		console.log(`ok ${name} (${Date.now() - start} ms)`);
+	}
+} catch (error) {
+	console.log(errors, (await page.innerText('body')).replaceAll(/\s+/g, ' '));
+	await shoot(page, 'failure');
+	throw error;
+} finally {
+	await browser.close();
+}
