@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "core/freeze.h"
-#include "core/path.h"
 #include "fs/files/attr.h"
 #include "fs/files/daemon.h"
 #include "fs/files/errors.h"
@@ -20,6 +19,7 @@
 #include "fs/files/sizes.h"
 #include "file_ops.h"
 #include "fs/system/wire.h"
+#include "names.h"
 
 static void op_init(void *userdata, struct fuse_conn_info *conn)
 {
@@ -32,46 +32,6 @@ static void op_init(void *userdata, struct fuse_conn_info *conn)
 	conn->congestion_threshold = 65535;
 	conn->max_write = WIRE_WRITE_MAX;
 	daemon->ready = daemon->call.hello = true;
-}
-
-/* Reads a name, or the escaped path of a file, into spec::names. */
-static enum err name_read(const char *text, size_t len, struct spec *spec)
-{
-	const enum err err = name_check(text, len);
-
-	if (err != OK)
-		return path_unescape(text, len, spec->names) == OK ? OK : err;
-	*(char *)mempcpy(spec->names, text, len) = '\0';
-	return OK;
-}
-
-/* Reads a file name in the root, locks/, leases/, freezes/ or status/. Returns OK or the error to reply with. After OK,
- * `*name` is the text for its inode, which may lie in `spec`. */
-static enum err name_accept(
-	const struct daemon *daemon, uint64_t dir, const char **name, struct spec *spec)
-{
-	const char *text = *name;
-	const size_t len = strlen(text), suffix = strlen(STATUS_SUFFIX);
-	enum err err = ERR_ABSENT;
-
-	switch (dir) {
-	case INODE_ROOT: return inode_fixed(text) ? OK : ERR_ABSENT;
-	case INODE_LOCKS:
-		err = spec_parse(text, len, &daemon->options.defaults, spec);
-		return err == OK || path_grant_parse(text, len, spec) == OK ? OK : err;
-	case INODE_LEASES: return lease_parse(text, len, spec);
-	case INODE_FREEZES:
-		if (strcmp(text, FREEZE_ALL) == 0)
-			return OK;
-		err = name_read(text, len, spec);
-		break;
-	case INODE_STATUS:
-		if (len > suffix && strcmp(text + len - suffix, STATUS_SUFFIX) == 0)
-			err = name_read(text, len - suffix, spec);
-	}
-	if (err == OK)
-		*name = spec->names;
-	return err;
 }
 
 static void entry_reply(struct daemon *daemon, fuse_req_t req, struct fuse_entry_param *entry)

@@ -1,0 +1,43 @@
+/* See names.h. */
+#include "names.h"
+
+#include "core/freeze.h"
+#include "core/path.h"
+
+/* Reads a name, or the escaped path of a file, into spec::names. */
+static enum err name_read(const char *text, size_t len, struct spec *spec)
+{
+	const enum err err = name_check(text, len);
+
+	if (err != OK)
+		return path_unescape(text, len, spec->names) == OK ? OK : err;
+	*(char *)mempcpy(spec->names, text, len) = '\0';
+	return OK;
+}
+
+enum err name_accept(
+	const struct daemon *daemon, uint64_t dir, const char **name, struct spec *spec)
+{
+	const char *text = *name;
+	const size_t len = strlen(text), suffix = strlen(STATUS_SUFFIX);
+	enum err err = ERR_ABSENT;
+
+	switch (dir) {
+	case INODE_ROOT: return inode_fixed(text) ? OK : ERR_ABSENT;
+	case INODE_LOCKS:
+		err = spec_parse(text, len, &daemon->options.defaults, spec);
+		return err == OK || path_grant_parse(text, len, spec) == OK ? OK : err;
+	case INODE_LEASES: return lease_parse(text, len, spec);
+	case INODE_FREEZES:
+		if (strcmp(text, FREEZE_ALL) == 0)
+			return OK;
+		err = name_read(text, len, spec);
+		break;
+	case INODE_STATUS:
+		if (len > suffix && strcmp(text + len - suffix, STATUS_SUFFIX) == 0)
+			err = name_read(text, len - suffix, spec);
+	}
+	if (err == OK)
+		*name = spec->names;
+	return err;
+}

@@ -1,0 +1,12 @@
+/* The file names that users write outside run/ and files/. */
+#ifndef FS_NAMES_H
+#define FS_NAMES_H
+
+#include "fs/files/daemon.h"
+
+/* Reads a file name in the root, locks/, leases/, freezes/ or status/. Returns OK or the error to reply with. After OK,
+ * `*name` is the text for its inode, which may lie in `spec`. */
+enum err name_accept(
+	const struct daemon *daemon, uint64_t dir, const char **name, struct spec *spec);
+
+#endif
