@@ -149,22 +149,22 @@ endif
 mount_turn = {'disk-damage': 1, 'flags': 1, 'survive-ends': 1, 'upgrade-odd': 1,
   'busy': -1, 'churn': -1, 'contention': -1, 'crowd': -1, 'mosaic': -1, 'mosaic-scale': -1}
 # Tests that tools/test runs in one of its builds: `once` in the released one, `checked` in the one with sanitizers.
+# Most scripts are `checked`. These run in both builds, since speed, memory or the order of stores matters to them.
 mount_build = {}
+foreach name : ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'file-locks-points', 'files-points', 'hold',
+    'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade']
+  mount_build += {name: 'both'}
+endforeach
 foreach name : ['busy', 'mosaic', 'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify',
     'planted', 'spellings', 'surface', 'upgrade-odd']
   mount_build += {name: 'once'}
-endforeach
-foreach name : ['audit-command', 'command-line', 'doctor', 'exits', 'flags', 'freeze-command', 'guard', 'lock-command',
-    'mosaic-corrupt', 'mosaic-hostile', 'mosaic-modes', 'paths-command', 'prime', 'renew-command', 'settings', 'status-command',
-    'top', 'why-command']
-  mount_build += {name: 'checked'}
 endforeach
 foreach name : ['audit-command', 'doctor', 'flags', 'freeze-command', 'guard', 'lock-command',
     'mosaic', 'mosaic-corrupt', 'mosaic-hostile', 'mosaic-modes', 'mosaic-private',
     'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'paths-command', 'prime', 'renew-command', 'status-command',
     'top', 'why-command']
   test(name, find_program('bash'), args: files('tests/mount' / name + '.sh'),
-    suite: ['mount', mount_build.get(name, 'both')],
+    suite: ['mount', mount_build.get(name, 'checked')],
     timeout: 240, is_parallel: mount_turn.get(name, 0) >= 0, priority: mount_turn.get(name, 0),
     depends: [loktfs_exe, lokt_exe],
     env: ['LOKT_BUILD=' + meson.current_build_dir()])
@@ -269,7 +269,7 @@ foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'bind', 'bind-surviv
     'tail', 'try', 'twin', 'unprivileged', 'upgrade', 'upgrade-callers', 'upgrade-odd', 'upgrade-user', 'user-directory', 'users', 'written', 'why', 'why-users',
     'walkers']
   test(name, bash, args: files('tests/mount' / name + '.sh'), timeout: 240,
-    suite: ['mount', mount_build.get(name, 'both')],
+    suite: ['mount', mount_build.get(name, 'checked')],
     is_parallel: mount_turn.get(name, 0) >= 0, priority: mount_turn.get(name, 0),
     depends: [loktfs_exe, lokt_exe, lokt_try, lokt_crowd, lokt_dying, lokt_fault, lokt_headless, lokt_odd, lokt_people,
       lokt_twin],
