@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "args.h"
+#include "bench/bench.h"
 #include "nodes/directory.h"
 #include "nodes/parts.h"
 #include "nodes/supervisor.h"
@@ -29,13 +30,14 @@ static const struct flag flags[] = {
 };
 
 static struct args args = {.command = "demo playground",
-	.synopsis = "start|stop|status|clean [flags]",
+	.synopsis = "start|stop|status|clean|bench [flags]",
 	.about = "Runs a cluster of three nodes on this machine, with a web page that\n"
 		 "shows it live. Kill a node there, and watch the others carry on.\n\n"
 		 "  start   starts the nodes and prints their addresses\n"
 		 "  stop    ends them and keeps the data\n"
 		 "  status  lists them; exits with 3 if none is started\n"
-		 "  clean   ends them and removes the data\n",
+		 "  clean   ends them and removes the data\n"
+		 "  bench   measures them; see bench --help\n",
 	.flags = flags,
 	.nflags = sizeof(flags) / sizeof(*flags)};
 
@@ -160,6 +162,8 @@ int main(int argc, char **argv)
 	} actions[] = {{"start", start}, {"stop", stop}, {"status", status}, {"clean", clean}};
 	int code;
 
+	if (argc > 1 && strcmp(argv[1], "bench") == 0)
+		return bench_main(argc - 2, argv + 2);
 	if (!args_parse(&args, argc - 1, argv + 1, &code))
 		return code;
 	for (size_t i = 0; args.noperands == 1 && i < sizeof(actions) / sizeof(*actions); i++) {
@@ -173,5 +177,5 @@ int main(int argc, char **argv)
 				run == stop ? " and --node-id" : "");
 		return run();
 	}
-	return args_refuse(&args, "give one of start, stop, status and clean");
+	return args_refuse(&args, "give one of start, stop, status and clean, or bench first");
 }

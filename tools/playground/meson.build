@@ -8,6 +8,7 @@ foreach name : ['libmicrohttpd', 'libcurl']
 endforeach
 
 playground_sources = files('main.c')
+subdir('bench')
 subdir('items')
 subdir('nodes')
 subdir('web')

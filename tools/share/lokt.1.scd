@@ -157,6 +157,13 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	- *status* lists the nodes. It exits with 3 if none is started.
 	- *clean* ends all nodes and removes the playground's files.
 
+*lokt demo playground bench* [*--dir* _DIR_] [*--type* *write*|*read*|*mixed*] [flags]
+	Sends HTTP requests to a started playground for *--duration* (10s, at most 5m), over
+	*--concurrency* (100) connections, with *--payload-size* (64) bytes. It prints operations a
+	second, latencies, errors and its method, or with *--json* one object. With *--rate* _N_ it plans
+	_N_ requests a second, and latency counts from the planned time. It removes its 64 items unless
+	*--keep* is given. *--detach* returns at once. It exits with 2 if another benchmark is running.
+
 *lokt run* is the same as *lokt guard*; *lokt list* and *lokt ls* are the same as *lokt status*. *lokt
 version* prints the version.
 

@@ -74,7 +74,7 @@ _lokt_operand() {
 	freeze) _lokt_locks "$2" @all ;;
 	unfreeze) _lokt_frozen "$2" ;;
 	demo) COMPREPLY=($(compgen -W 'mosaic playground' -- "$2")) ;;
-	'demo playground') COMPREPLY=($(compgen -W 'start stop status clean' -- "$2")) ;;
+	'demo playground') COMPREPLY=($(compgen -W 'start stop status clean bench' -- "$2")) ;;
 	audit) COMPREPLY=($(compgen -W verify -- "$2")) ;;
 	'audit verify') _lokt_value FILE "$2" ;;
 	guard | run | lock | renew) _lokt_value NAME "$2" ;;
@@ -109,6 +109,7 @@ _lokt() {
 	case $command:${COMP_WORDS[2]-} in
 	demo:mosaic | demo:playground | audit:verify) ((COMP_CWORD > 2)) && command+=" ${COMP_WORDS[2]}" ;;
 	esac
+	[[ $command:${COMP_WORDS[3]-} = 'demo playground:bench' ]] && ((COMP_CWORD > 3)) && command+=' bench'
 	if [[ $cur = = ]]; then # --flag=value comes in three words
 		cur=
 	elif [[ $before = = ]]; then

@@ -74,7 +74,7 @@ function __lokt_operand --argument-names command
 		case demo
 			string split ' ' 'mosaic playground'
 		case 'demo playground'
-			string split ' ' 'start stop status clean'
+			string split ' ' 'start stop status clean bench'
 		case audit
 			echo verify
 		case 'audit verify'
@@ -99,6 +99,7 @@ function __lokt_candidates
 	if contains "$words[2..3]" 'demo mosaic' 'demo playground' 'audit verify'
 		set command $words[2..3]
 	end
+	test "$words[2..4]" = 'demo playground bench'; and set command $words[2..4]
 	set -l flags ($words[1] $command --help 2>/dev/null | string replace -rf -- '^  (-., )?--' --)
 	set -l kind (string replace -rf "^$words[-1] ([A-Z]+) .*" '$1' -- $flags)
 	if set -q kind[1]

@@ -4,11 +4,12 @@
 #include <string.h>
 
 #include "page.h"
+#include "playground/bench/bench.h"
 #include "request.h"
 #include "site.h"
 
-static const struct http_module *const modules[] = {
-	&events_module, &items_module, &cluster_module, &mosaic_module, &locks_module, NULL};
+static const struct http_module *const modules[] = {&events_module, &items_module, &cluster_module,
+	&mosaic_module, &locks_module, &bench_module, NULL};
 
 bool router_start(const struct web_options *options)
 {

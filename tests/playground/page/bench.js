@@ -1,0 +1,41 @@
+// Starts a benchmark by clicks, kills the page's own node, and compares the panel with the API.
+import assert from 'node:assert/strict';
+import { browser, card, click, errors, exceeds, figure, open, sees, shoot, urls } from './browser.js';
+
+const page = await open(0);
+const plan = { concurrency: 9, duration_secs: 120, payload_size: 1024, rate: 200 };
+try {
+	await page.selectOption('#benchmark select', 'Mixed');
+	for (const [name, value] of Object.entries(plan)) await page.fill(`#benchmark [name="${name}"]`, String(value));
+	await Promise.all([page.waitForResponse((reply) => reply.url().includes('events/benchmark') && reply.ok()), click(page, 'Start benchmark')]);
+	await exceeds(page, '#benchmark .rates b', 0);
+	assert.ok(await page.isDisabled('#benchmark .start'));
+
+	await page.click(`${card(0)} .power`);
+	await exceeds(page, '#benchmark .errors', 0);
+	await exceeds(page, '#benchmark .done', await figure(page, '#benchmark .done') + 100);
+	await click(page, 'Stop', '#benchmark');
+	await sees(page, '#benchmark .state', 'Stopped');
+
+	const run = await (await fetch(`${urls[1]}/_playground/benchmark/status`)).json();
+	assert.deepEqual(run, { ...run, ...plan, type: 'mixed' });
+	assert.equal(await figure(page, '#benchmark .done'), run.reads + run.writes);
+	for (const name of ['avg', 'p50', 'p95', 'p99']) {
+		const [value, unit] = (await page.textContent(`#benchmark .${name}`)).split(' ');
+		assert.ok(Math.abs(value - run.latency_ms[name] / (unit === 's' ? 1000 : 1)) <= 0.5, name);
+	}
+	assert.deepEqual(await page.$$eval('#benchmark .bars i', (bars) => bars.map((bar) => bar.offsetHeight > 0)), run.histogram.map((bar) => bar.count > 0));
+	await sees(page, '#benchmark .written', `${run.write_mb_per_sec.toFixed(2)} MB/s`);
+	await sees(page, '#benchmark .read', `${run.read_mb_per_sec.toFixed(2)} MB/s`);
+	await sees(page, '#benchmark .method', 'planned arrival');
+	await shoot(page, 'bench');
+	await page.setViewportSize({ width: 375, height: 700 });
+	await page.waitForFunction(() => document.documentElement.scrollWidth <= 375);
+	await shoot(page, 'bench-phone');
+	assert.deepEqual(errors, []);
+} catch (error) {
+	console.log(errors, (await page.innerText('#benchmark')).replaceAll(/\s+/g, ' '));
+	throw error;
+} finally {
+	await browser.close();
+}

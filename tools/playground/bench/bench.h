@@ -1,0 +1,13 @@
+/* The benchmark, as the rest of the playground sees it. */
+#ifndef PLAYGROUND_BENCH_BENCH_H
+#define PLAYGROUND_BENCH_BENCH_H
+
+#include "playground/web/http.h"
+
+/* The routes below /_playground/benchmark/. It also feeds the benchmark's stream. */
+extern const struct http_module bench_module;
+
+/* Runs `lokt demo playground bench` with the arguments after `bench`. Returns the exit code. */
+int bench_main(int argc, char **argv);
+
+#endif

@@ -1,0 +1,95 @@
+/* See fixture.h. */
+#include "fixture.h"
+
+#include <stdio.h>
+
+#include "duration.h"
+#include "playground/nodes/board.h"
+
+enum { PATIENCE_US = 3 * REPLY_WAIT_US };
+
+static char payload[PAYLOAD_MAX + 1];
+
+/* The first digit of an id chooses the shard, so all shards get the same share. */
+void fixture_send(struct connection *connection, int node, enum operation operation, unsigned item)
+{
+	static const char *const methods[] = {"POST", "PUT", "GET", "DELETE"};
+	char path[48], body[PAYLOAD_MAX + 128];
+
+	snprintf(path, sizeof(path), "/%xbe0c400-0000-4000-8000-%012u", item % 16, item);
+	body[0] = '\0';
+	if (operation == OP_CREATE)
+		snprintf(body, sizeof(body),
+			"{\"id\":\"%s\",\"name\":\"Benchmark %u\",\"description\":\"%s\"}",
+			path + 1, item, payload);
+	if (operation == OP_WRITE)
+		snprintf(body, sizeof(body), "{\"description\":\"%s\"}", payload);
+	connection_send(
+		connection, node, methods[operation], operation == OP_CREATE ? "" : path, body);
+}
+
+int fixture_node(int node)
+{
+	for (int i = 0; i < NODES; i++)
+		if (node_state((node + i) % NODES) == NODE_RUNNING)
+			return (node + i) % NODES;
+	return node % NODES;
+}
+
+bool fixture_gone(void)
+{
+	for (int id = 0; id < NODES; id++)
+		if (!board->nodes[id].quit && board_claimed(id))
+			return false;
+	return true;
+}
+
+/* Does an operation on every item, with retries. An item that exists already is written instead. */
+static bool for_all(enum operation operation, int first_node)
+{
+	struct connection connections[FIXTURE_ITEMS] = {0};
+	const int64_t end_us = monotonic_us() + PATIENCE_US;
+	bool done[FIXTURE_ITEMS] = {0};
+	int left = FIXTURE_ITEMS;
+
+	for (int64_t now_us; left > 0 && (now_us = monotonic_us()) < end_us && !fixture_gone();) {
+		const int node = fixture_node(first_node);
+
+		for (unsigned i = 0; i < FIXTURE_ITEMS; i++) {
+			struct connection *connection = &connections[i];
+			const int status = connection_take(connection, now_us);
+
+			if (status / 100 == 2 || (status == 404 && operation == OP_DELETE)) {
+				done[i] = true;
+				left--;
+			} else if (status == 409) {
+				fixture_send(connection, node, OP_WRITE, i);
+			} else if (!done[i] && !connection->busy &&
+				now_us - connection->began_us >= RETRY_US) {
+				fixture_send(connection, node, operation, i);
+			}
+		}
+		connections_wait(left > 0 ? now_us + RETRY_US : now_us);
+	}
+	for (int i = 0; i < FIXTURE_ITEMS; i++)
+		connection_close(&connections[i]);
+	return left == 0;
+}
+
+/* Reads are local, so each node must show the items before a run starts. */
+bool fixture_create(size_t size)
+{
+	bool ready;
+
+	for (size_t i = 0; i < size; i++)
+		payload[i] = (char)('a' + i % 26);
+	ready = for_all(OP_CREATE, 0);
+	for (int node = 1; ready && node < NODES; node++)
+		ready = for_all(OP_READ, node);
+	return ready;
+}
+
+bool fixture_remove(void)
+{
+	return for_all(OP_DELETE, 0);
+}

@@ -1,0 +1,99 @@
+/* See shared.h. The status is kept twice, so a generator that is killed halfway leaves one whole. */
+#include "shared.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdatomic.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "output.h"
+#include "playground/nodes/parts.h"
+
+enum { STATUS_SIZE = 4096, CLAIM_TRIES = 30 };
+
+static int file;
+static struct {
+	atomic_uint runs, writes;
+	atomic_bool stop;
+	char status[2][STATUS_SIZE];
+} * shared;
+
+bool shared_open(void)
+{
+	char path[PATH_MAX];
+
+	mkdir(board_path(path, NODE_NAME, 0), 0700);
+	file = open(board_path(path, NODE_NAME "/benchmark", 0),
+		O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (file >= 0 && (errno = posix_fallocate(file, 0, sizeof(*shared))) == 0) {
+		shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+		if (shared != MAP_FAILED)
+			return true;
+	}
+	say("cannot map %s: %s; check the disk and the permissions", path, strerror(errno));
+	return false;
+}
+
+unsigned shared_claim(void)
+{
+	struct flock lock = {.l_type = F_WRLCK};
+
+	/* The previous generator may have written its last status, and be about to exit. */
+	for (int tries = 0; fcntl(file, F_OFD_SETLK, &lock) != 0; usleep(10000))
+		if (++tries == CLAIM_TRIES)
+			return 0;
+	shared->stop = false;
+	return ++shared->runs;
+}
+
+static bool claimed(void)
+{
+	struct flock lock = {.l_type = F_WRLCK};
+
+	return fcntl(file, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+}
+
+void shared_write(cJSON *status)
+{
+	if (cJSON_PrintPreallocated(
+		    status, shared->status[(shared->writes + 1) % 2], STATUS_SIZE, false))
+		shared->writes++;
+	cJSON_Delete(status);
+}
+
+cJSON *shared_read(void)
+{
+	char text[STATUS_SIZE];
+	unsigned writes;
+	cJSON *status;
+	bool alive;
+
+	do {
+		writes = shared->writes;
+		memcpy(text, shared->status[writes % 2], sizeof(text));
+		alive = claimed();
+	} while (writes != shared->writes);
+	if (!(status = cJSON_ParseWithLength(text, sizeof(text))))
+		return cJSON_Parse("{\"state\":\"idle\"}");
+	if (!alive && cJSON_IsTrue(cJSON_GetObjectItem(status, "active"))) {
+		cJSON_ReplaceItemInObject(status, "active", cJSON_CreateFalse());
+		cJSON_ReplaceItemInObject(status, "state", cJSON_CreateString("failed"));
+		cJSON_ReplaceItemInObject(status, "trouble",
+			cJSON_CreateString(
+				"cannot finish the run: the generator has ended; start it again"));
+	}
+	return status;
+}
+
+void shared_stop(void)
+{
+	shared->stop = true;
+}
+
+bool shared_stopping(void)
+{
+	return shared->stop;
+}
