@@ -80,21 +80,6 @@ const char *model_status(const char *text)
 	return *status;
 }
 
-cJSON *model_defaults(const char *id, const char *time)
-{
-	cJSON *item = allocated(cJSON_CreateObject());
-
-	allocated(cJSON_AddStringToObject(item, "id", id));
-	allocated(cJSON_AddStringToObject(item, "name", ""));
-	allocated(cJSON_AddStringToObject(item, "description", ""));
-	allocated(cJSON_AddStringToObject(item, "status", "Draft"));
-	allocated(cJSON_AddObjectToObject(item, "metadata"));
-	allocated(cJSON_AddStringToObject(item, "created_at", time));
-	allocated(cJSON_AddStringToObject(item, "updated_at", time));
-	allocated(cJSON_AddNumberToObject(item, "version", 0));
-	return item;
-}
-
 /* Each check returns NULL if the value is valid, or else "why; what to do". */
 
 static const char *check_nested(const cJSON *value, int depth)

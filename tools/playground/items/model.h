@@ -18,9 +18,6 @@ struct flaw {
  * Returns NULL and fills `flaw` if the body is invalid. */
 cJSON *model_fields(const cJSON *body, struct flaw *flaw);
 
-/* Returns a new item with default fields, for the caller to delete. */
-cJSON *model_defaults(const char *id, const char *time);
-
 /* Stores a UUID in lower case and with hyphens. Returns false if `text` is not a UUID. */
 bool model_id(const char *text, char id[ITEM_ID_SIZE]);
 

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <pthread.h>
+#include <semaphore.h>
 #include <string.h>
 #include <sys/queue.h>
 #include <time.h>
@@ -19,9 +20,10 @@
 /* A line that waits for its result, on the stack of its thread. */
 struct pending {
 	TAILQ_ENTRY(pending) link;
+	sem_t wake; /* posted once it is done, or its thread is to be the writer */
 	char *line;
 	struct outcome *outcome;
-	bool done;
+	bool done, writer;
 	int err;
 };
 
@@ -29,8 +31,8 @@ TAILQ_HEAD(pendings, pending);
 
 static struct shard {
 	pthread_mutex_t mutex;
-	pthread_cond_t written;
-	struct pendings queue;
+	struct pendings queue, finished;
+	bool has_writer;
 	bool writing;   /* the writer uses the descriptor without the mutex, so it must stay open */
 	time_t checked; /* when a writer last read the log before it appended */
 	struct logfile log;
@@ -42,8 +44,8 @@ void shards_init(const char *mount)
 {
 	for (int i = 0; i < ITEM_SHARDS; i++) {
 		pthread_mutex_init(&shards[i].mutex, NULL);
-		pthread_cond_init(&shards[i].written, NULL);
 		TAILQ_INIT(&shards[i].queue);
+		TAILQ_INIT(&shards[i].finished);
 		shards[i].log = (struct logfile){.mount = mount, .shard = i, .fd = -1};
 	}
 }
@@ -56,6 +58,7 @@ int shard_of(const char *id)
 static void pending_finish(struct shard *shard, struct pending *pending, int err)
 {
 	TAILQ_REMOVE(&shard->queue, pending, link);
+	TAILQ_INSERT_TAIL(&shard->finished, pending, link);
 	pending->err = err;
 	pending->done = true;
 }
@@ -210,28 +213,55 @@ static void shard_fail(struct shard *shard, int err)
 	shard_follow(shard);
 }
 
+/* Writes until the thread's own line is done. Then it wakes the threads of the finished lines,
+ * which need no mutex to reply, and the next writer. */
+static void writer_run(struct shard *shard, const struct pending *own)
+{
+	struct pending *next, *finished;
+
+	pthread_mutex_lock(&shard->mutex);
+	for (int tries = 0, err; !own->done;)
+		if ((err = tries++ < TRIES_MAX ? shard_write(shard) : EBUSY))
+			shard_fail(shard, err);
+	finished = TAILQ_FIRST(&shard->finished);
+	TAILQ_INIT(&shard->finished);
+	next = TAILQ_FIRST(&shard->queue);
+	shard->has_writer = next;
+	pthread_mutex_unlock(&shard->mutex);
+	while (finished) {
+		sem_t *wake = &finished->wake;
+
+		finished = TAILQ_NEXT(finished, link);
+		sem_post(wake);
+	}
+	if (next) {
+		next->writer = true;
+		sem_post(&next->wake);
+	}
+}
+
 int shard_commit(cJSON *line, struct outcome *outcome)
 {
 	struct shard *shard = &shards[shard_of(model_text(line, "id"))];
 	struct pending pending = {.outcome = outcome};
 	char tag[ITEM_ID_SIZE];
+	bool first;
 
 	*outcome = (struct outcome){.verdict = ITEM_INVALID};
 	model_new_id(tag);
 	allocated(cJSON_AddStringToObject(line, "tag", tag + TAG_AT));
 	pending.line = allocated(cJSON_PrintUnformatted(line));
+	sem_init(&pending.wake, 0, 0);
 	pthread_mutex_lock(&shard->mutex);
 	TAILQ_INSERT_TAIL(&shard->queue, &pending, link);
-	for (int tries = 0, err; !pending.done;) {
-		if (shard->writing || TAILQ_FIRST(&shard->queue) != &pending) {
-			pthread_cond_wait(&shard->written, &shard->mutex);
-			continue;
-		}
-		if ((err = tries++ < TRIES_MAX ? shard_write(shard) : EBUSY))
-			shard_fail(shard, err);
-		pthread_cond_broadcast(&shard->written);
-	}
+	first = !shard->has_writer;
+	shard->has_writer = true;
 	pthread_mutex_unlock(&shard->mutex);
+	while (!first && sem_wait(&pending.wake) != 0)
+		continue;
+	if (first || pending.writer)
+		writer_run(shard, &pending);
+	sem_destroy(&pending.wake);
 	free(pending.line);
 	return pending.err;
 }
@@ -272,4 +302,16 @@ int shard_position(int number, long long *seq)
 	*seq = shard->table.seq;
 	pthread_mutex_unlock(&shard->mutex);
 	return err;
+}
+
+long long shards_new_changes(void)
+{
+	static long long seen[ITEM_SHARDS];
+	long long count = 0, seq;
+
+	for (int i = 0; i < ITEM_SHARDS && shard_position(i, &seq) == 0; i++) {
+		count += seq > seen[i] ? seq - seen[i] : 0;
+		seen[i] = seq;
+	}
+	return count;
 }

@@ -31,4 +31,7 @@ int shard_search(int number, const struct query *query, struct versions *found);
 /* Stores how many changes of a shard this node has applied. */
 int shard_position(int number, long long *seq);
 
+/* Returns how many changes all nodes have made since the last call. Only one thread may call it. */
+long long shards_new_changes(void);
+
 #endif

@@ -54,10 +54,9 @@ static void item_drop_oldest(struct table *table, struct item *item)
 	memmove(history->at, history->at + 1, --history->count * sizeof(*history->at));
 }
 
-/* Makes `json` the latest version of its item. In a full table the item's history makes room. */
-static enum verdict item_store(struct table *table, const cJSON *json, long long seq)
+/* Takes over `version` as the latest of its item. In a full table the item's history makes room. */
+static enum verdict item_store(struct table *table, struct version *version)
 {
-	struct version *version = version_new(json, seq);
 	struct item *item = item_find(table, version->id);
 	size_t least = table->bytes + cost_of(version);
 
@@ -78,34 +77,35 @@ static enum verdict item_store(struct table *table, const cJSON *json, long long
 	table->bytes += cost_of(version);
 	while (item->history.count > HISTORY_MAX || table->bytes > TABLE_BYTES_MAX)
 		item_drop_oldest(table, item);
-	if (seq > table->seq)
-		table->seq = seq;
+	if (version->seq > table->seq)
+		table->seq = version->seq;
 	version_drop(version);
 	return ITEM_DONE;
 }
 
-static void member_set(cJSON *json, const char *name, cJSON *value)
+/* Stores `old` with the changes of `line` as version `number`. `old` is NULL for a new item. */
+static enum verdict item_edit(struct table *table, const char *id, const struct version *old,
+	const cJSON *line, long long number)
 {
-	if (!cJSON_ReplaceItemInObjectCaseSensitive(json, name, allocated(value)))
-		cJSON_Delete(value);
+	struct version head = {.number = number, .seq = table->seq + 1};
+	const char *at = model_text(line, "at");
+
+	strcpy(head.id, id);
+	version_time(head.created, old ? old->created : at);
+	version_time(head.updated, old && strcmp(old->updated, at) > 0 ? old->updated : at);
+	return item_store(table, version_new(&head, cJSON_GetObjectItem(line, "set"), old));
 }
 
-/* Stores `json` with the changes of `line` as version `number`, and deletes `json`. */
-static enum verdict item_edit(struct table *table, cJSON *json, const cJSON *line, long long number)
+/* Stores a version from a snapshot. */
+static enum verdict item_restore(
+	struct table *table, const char *id, const cJSON *json, long long seq)
 {
-	static const char *const fields[] = {"name", "description", "status", "metadata", NULL};
-	const cJSON *set = cJSON_GetObjectItem(line, "set"), *value;
-	enum verdict verdict;
+	struct version head = {.number = model_count(json, "version"), .seq = seq};
 
-	for (const char *const *field = fields; *field; field++)
-		if ((value = cJSON_GetObjectItem(set, *field)))
-			member_set(json, *field, cJSON_Duplicate(value, true));
-	if (strcmp(model_text(line, "at"), model_text(json, "updated_at")) > 0)
-		member_set(json, "updated_at", cJSON_CreateString(model_text(line, "at")));
-	member_set(json, "version", cJSON_CreateNumber((double)number));
-	verdict = item_store(table, json, table->seq + 1);
-	cJSON_Delete(json);
-	return verdict;
+	strcpy(head.id, id);
+	version_time(head.created, model_text(json, "created_at"));
+	version_time(head.updated, model_text(json, "updated_at"));
+	return item_store(table, version_new(&head, json, NULL));
 }
 
 static enum verdict item_delete(struct table *table, struct item *item)
@@ -140,16 +140,14 @@ static enum verdict change_apply(
 
 		if (item)
 			return ITEM_EXISTS;
-		return item_edit(table, model_defaults(id, model_text(line, "at")), line,
-			chosen ? table->floor + 1 : 1);
+		return item_edit(table, id, NULL, line, chosen ? table->floor + 1 : 1);
 	}
 	if (!item)
 		return ITEM_MISSING;
 	if (!condition_holds(cJSON_GetObjectItem(line, "if"), item))
 		return ITEM_CHANGED;
 	if (strcmp(op, "update") == 0)
-		return item_edit(table, allocated(cJSON_Parse(item_latest(item)->json)), line,
-			item_latest(item)->number + 1);
+		return item_edit(table, id, item_latest(item), line, item_latest(item)->number + 1);
 	return strcmp(op, "delete") == 0 ? item_delete(table, item) : ITEM_INVALID;
 }
 
@@ -166,7 +164,7 @@ enum verdict table_apply(struct table *table, const cJSON *line)
 	}
 	if (!model_id(model_text(kept ? kept : line, "id"), id))
 		return ITEM_INVALID;
-	return kept ? item_store(table, kept, model_count(line, "seq"))
+	return kept ? item_restore(table, id, kept, model_count(line, "seq"))
 		    : change_apply(table, line, op, id);
 }
 

@@ -5,19 +5,53 @@
 
 #include "memory.h"
 
-struct version *version_new(const cJSON *item, long long seq)
-{
-	char *json = allocated(cJSON_PrintUnformatted(item));
-	struct version *version = allocated(malloc(sizeof(*version) + strlen(json) + 1));
+#define FRAME_BYTES 288 /* for all JSON but the values of the fields */
 
+static const struct {
+	const char *name, *fallback;
+} fields[VERSION_FIELDS] = {
+	{"name", "\"\""}, {"description", "\"\""}, {"status", "\"Draft\""}, {"metadata", "{}"}};
+
+/* Every node does this for every change, so unchanged fields are copied and not parsed. */
+struct version *version_new(const struct version *head, const cJSON *set, const struct version *old)
+{
+	size_t size = sizeof(*head) + FRAME_BYTES;
+	char *values[VERSION_FIELDS], *end;
+	struct version *version;
+
+	for (int i = 0; i < VERSION_FIELDS; i++) {
+		const cJSON *value = cJSON_GetObjectItemCaseSensitive(set, fields[i].name);
+
+		values[i] = value ? allocated(cJSON_PrintUnformatted(value)) : NULL;
+		size += values[i] ? strlen(values[i])
+			: old     ? old->starts[i + 1] - old->starts[i]
+				  : 0;
+	}
+	version = memcpy(allocated(malloc(size)), head, sizeof(*head));
 	atomic_init(&version->references, 1);
-	version->number = model_count(item, "version");
-	version->seq = seq;
-	snprintf(version->id, sizeof(version->id), "%s", model_text(item, "id"));
-	snprintf(version->created, sizeof(version->created), "%s", model_text(item, "created_at"));
-	strcpy(version->json, json);
-	free(json);
+	end = stpcpy(stpcpy(stpcpy(version->json, "{\"id\":\""), head->id), "\"");
+	for (int i = 0; i < VERSION_FIELDS; i++) {
+		version->starts[i] = (size_t)(end - version->json);
+		if (old && !values[i]) {
+			end = mempcpy(end, old->json + old->starts[i],
+				old->starts[i + 1] - old->starts[i]);
+			continue;
+		}
+		end = stpcpy(stpcpy(stpcpy(end, ",\""), fields[i].name), "\":");
+		end = stpcpy(end, values[i] ? values[i] : fields[i].fallback);
+		free(values[i]);
+	}
+	version->starts[VERSION_FIELDS] = (size_t)(end - version->json);
+	sprintf(end, ",\"created_at\":\"%s\",\"updated_at\":\"%s\",\"version\":%lld}",
+		head->created, head->updated, head->number);
 	return version;
+}
+
+void version_time(char time[ITEM_TIME_SIZE], const char *text)
+{
+	const size_t len = strspn(text, "0123456789-T:.Z");
+
+	*(char *)mempcpy(time, text, len < ITEM_TIME_SIZE ? len : ITEM_TIME_SIZE - 1) = '\0';
 }
 
 struct version *version_keep(struct version *version)

@@ -6,12 +6,17 @@
 
 #include "model.h"
 
+/* The number of fields that a client can change. */
+enum { VERSION_FIELDS = 4 };
+
 struct version {
 	atomic_int references;
 	long long number;
 	long long seq; /* the number of the change in its shard that made this version */
 	char id[ITEM_ID_SIZE];
 	char created[ITEM_TIME_SIZE];
+	char updated[ITEM_TIME_SIZE];
+	size_t starts[VERSION_FIELDS + 1]; /* in `json`: of each field, and of the rest */
 	char json[];
 };
 
@@ -21,8 +26,13 @@ struct versions {
 	size_t count, room;
 };
 
-/* Returns a version with one reference. */
-struct version *version_new(const cJSON *item, long long seq);
+/* Returns a version with one reference, and with the numbers, id and times of `head`.
+ * A field that `set` lacks comes from `old`, or has its default if `old` is NULL. */
+struct version *version_new(
+	const struct version *head, const cJSON *set, const struct version *old);
+
+/* Copies a time for a head. It ends before any character that is not part of a time. */
+void version_time(char time[ITEM_TIME_SIZE], const char *text);
 
 /* Adds a reference and returns `version`. */
 struct version *version_keep(struct version *version);
