@@ -1,4 +1,5 @@
 /* lokt demo playground: the command line. */
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,14 +10,16 @@
 #include "nodes/supervisor.h"
 #include "nodes/system.h"
 #include "output.h"
+#include "security/secrets.h"
+#include "security/settings.h"
 
 #define PORT_DEFAULT 8080
 #define PORT_MAX (65535 - ETCD_PORT_OFFSET)
 #define STOP_MS 30000
 
-static const char *dir, *peers;
+static const char *dir, *peers, *address;
 static uint64_t port, node_id = NODES;
-static bool foreground;
+static bool foreground, auth;
 
 static const struct flag flags[] = {
 	{"dir", FLAG_TEXT, &dir, "DIR",
@@ -24,20 +27,24 @@ static const struct flag flags[] = {
 	{"port", FLAG_NUMBER, &port, "PORT",
 		"the first of three ports (8080); etcd's are 100 higher", 1, PORT_MAX - 2},
 	{"foreground", FLAG_ON, &foreground, NULL, "stay in the foreground until Ctrl-C"},
+	{"auth", FLAG_ON, &auth, NULL, "ask for a login on this machine too"},
+	{"listen", FLAG_TEXT, &address, "ADDR",
+		"also serve on this IPv4 address, without TLS; implies --auth"},
 	{"node-id", FLAG_NUMBER, &node_id, "N", "start or stop only node 0, 1 or 2", 0, NODES - 1},
 	{"peers", FLAG_TEXT, &peers, "PORTS",
 		"with --node-id: the other two ports by id, as 8081,8082"},
 };
 
 static struct args args = {.command = "demo playground",
-	.synopsis = "start|stop|status|clean|bench [flags]",
+	.synopsis = "start|stop|status|clean|passwords|bench [flags]",
 	.about = "Runs a cluster of three nodes on this machine, with a web page that\n"
 		 "shows it live. Kill a node there, and watch the others carry on.\n\n"
-		 "  start   starts the nodes and prints their addresses\n"
-		 "  stop    ends them and keeps the data\n"
-		 "  status  lists them; exits with 3 if none is started\n"
-		 "  clean   ends them and removes the data\n"
-		 "  bench   measures them; see bench --help\n",
+		 "  start      starts the nodes and prints their addresses\n"
+		 "  stop       ends them and keeps the data\n"
+		 "  status     lists them; exits with 3 if none is started\n"
+		 "  clean      ends them and removes the data\n"
+		 "  passwords  prints new passwords and ends all sessions\n"
+		 "  bench      measures them; see bench --help\n",
 	.flags = flags,
 	.nflags = sizeof(flags) / sizeof(*flags)};
 
@@ -57,6 +64,17 @@ static bool peers_parse(int ports[NODES])
 		if (ports[i] < 1 || ports[i] > PORT_MAX || gap == 0 || gap == ETCD_PORT_OFFSET)
 			return false;
 	}
+	return true;
+}
+
+/* Returns false if --listen is invalid. The server must know its address to check Host headers. */
+static bool access_parse(struct supervisor_options *options)
+{
+	if (address && (!address_parse(address, &options->address) || !options->address))
+		return false;
+	if (options->address == INADDR_LOOPBACK)
+		options->address = 0;
+	options->auth = auth || address;
 	return true;
 }
 
@@ -86,6 +104,9 @@ static int start(void)
 				"--peers takes two other ports, as in 8081,8082, not '%s'", peers);
 		options.first = options.last = (int)node_id;
 	}
+	if (!access_parse(&options))
+		return args_refuse(&args,
+			"--listen takes one IPv4 address of this machine, not '%s'", address);
 	if (!installed("etcd", "it (Debian: etcd-server)") || !installed("loktfs", "Lokt"))
 		return CODE_ERROR;
 	code = directory_open(dir, true);
@@ -135,6 +156,13 @@ static int clean(void)
 	return code == CODE_OK && board ? directory_remove() : code;
 }
 
+static int passwords(void)
+{
+	int code = directory_open(dir, false);
+
+	return code == CODE_OK ? output_end(passwords_make(true) ? CODE_OK : CODE_ERROR) : code;
+}
+
 static int status(void)
 {
 	int code = directory_open(dir, false), started = 0;
@@ -159,7 +187,8 @@ int main(int argc, char **argv)
 	static const struct {
 		const char *name;
 		int (*run)(void);
-	} actions[] = {{"start", start}, {"stop", stop}, {"status", status}, {"clean", clean}};
+	} actions[] = {{"start", start}, {"stop", stop}, {"status", status}, {"clean", clean},
+		{"passwords", passwords}};
 	int code;
 
 	if (argc > 1 && strcmp(argv[1], "bench") == 0)
@@ -172,10 +201,12 @@ int main(int argc, char **argv)
 		if (strcmp(args.operands[0], actions[i].name) != 0)
 			continue;
 		if (run != start &&
-			(port || peers || foreground || (run != stop && node_id < NODES)))
+			(port || peers || foreground || auth || address ||
+				(run != stop && node_id < NODES)))
 			return args_refuse(&args, "%s takes only --dir%s", actions[i].name,
 				run == stop ? " and --node-id" : "");
 		return run();
 	}
-	return args_refuse(&args, "give one of start, stop, status and clean, or bench first");
+	return args_refuse(
+		&args, "give one of start, stop, status, passwords and clean, or bench first");
 }

@@ -1,6 +1,6 @@
 # The playground is optional: it is built only where its libraries are installed (tools/deps playground).
 playground_needs = [core, cjson, crypto, dependency('threads')]
-foreach name : ['libmicrohttpd', 'libcurl']
+foreach name : ['libmicrohttpd', 'libcurl', 'libcrypt']
   playground_needs += dependency(name, required: false)
   if not playground_needs[-1].found()
     subdir_done()
@@ -11,6 +11,7 @@ playground_sources = files('main.c')
 subdir('bench')
 subdir('items')
 subdir('nodes')
+subdir('security')
 subdir('web')
 playground_page = get_option('prefix') / get_option('datadir') / 'lokt/playground'
 playground_exe = executable('lokt-playground', playground_sources, dependencies: playground_needs,

@@ -4,9 +4,11 @@
 #include <curl/curl.h>
 
 #include "memory.h"
+#include "playground/security/secrets.h"
 
 struct call {
 	CURL *curl;
+	struct curl_slist *headers;
 	FILE *out;
 	char *body;
 	size_t len;
@@ -19,6 +21,8 @@ static void call_start(struct call *call, CURLM *all, int port, const char *path
 	snprintf(url, sizeof(url), "http://127.0.0.1:%d%s", port, path);
 	call->curl = allocated(curl_easy_init());
 	call->out = allocated(open_memstream(&call->body, &call->len));
+	call->headers = allocated(curl_slist_append(NULL, key_header()));
+	curl_easy_setopt(call->curl, CURLOPT_HTTPHEADER, call->headers);
 	curl_easy_setopt(call->curl, CURLOPT_URL, url);
 	curl_easy_setopt(call->curl, CURLOPT_PROXY, "");
 	curl_easy_setopt(call->curl, CURLOPT_NOSIGNAL, 1L);
@@ -33,6 +37,7 @@ static cJSON *call_finish(struct call *call, CURLM *all)
 
 	curl_multi_remove_handle(all, call->curl);
 	curl_easy_cleanup(call->curl);
+	curl_slist_free_all(call->headers);
 	fclose(call->out);
 	json = cJSON_Parse(call->body);
 	free(call->body);

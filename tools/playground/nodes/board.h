@@ -8,6 +8,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "playground/security/report.h"
+
 #define NODES 3
 #define ETCD_PORT_OFFSET 100 /* from a node's web port to the client port of its etcd */
 
@@ -39,6 +41,7 @@ struct board_node {
 	_Atomic enum node_state wish; /* order: any state but NODE_STARTING */
 	_Atomic int signal;           /* order: end all parts with it; 0 once they have ended */
 	_Atomic int64_t due_ms;       /* the orders wait until then */
+	_Atomic int64_t hang_ms;      /* order: the mount is stopped until then */
 	_Atomic int64_t ended_ms;     /* when a part last ended; older reports are out of date */
 	_Atomic bool paused;          /* the parts have got SIGSTOP */
 	_Atomic bool ready;           /* the node has served since it was started */
@@ -46,6 +49,7 @@ struct board_node {
 	_Atomic unsigned member_count, mount_count;
 	struct member_report members[2];
 	struct mount_report mounts[2];
+	struct security_report security;
 };
 
 /* The latest run of the mosaic. Setting `state` to RUN_PAINTING orders it. */
@@ -62,6 +66,8 @@ struct board_run {
 struct board {
 	struct board_node nodes[NODES];
 	struct board_run run;
+	uint32_t address; /* of --listen, or 0 */
+	bool auth;
 };
 
 /* The board and the playground's absolute directory, after board_open(). */

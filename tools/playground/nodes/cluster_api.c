@@ -194,12 +194,12 @@ static const struct http_route routes[] = {
 	{"GET", "/_raft/health", ROLE_VIEWER, health_get},
 	{"GET", "/_playground/cluster/status", ROLE_VIEWER, status_get},
 	{"GET", "/_playground/cluster/wal-stats", ROLE_VIEWER, storage_stats},
-	{"POST", "/_playground/cluster/kill/:id", ROLE_ADMIN, kill_post},
-	{"POST", "/_playground/cluster/restart/:id", ROLE_ADMIN, restart_post},
-	{"POST", "/_playground/cluster/pause/:id", ROLE_ADMIN, pause_post},
-	{"POST", "/_playground/cluster/partition/:id", ROLE_ADMIN, partition_post},
-	{"POST", "/_playground/cluster/force-election", ROLE_ADMIN, election_post},
-	{"POST", "/_playground/cluster/snapshot", ROLE_ADMIN, storage_snapshot},
+	{"POST", "/_playground/cluster/kill/:id", ROLE_OPERATOR, kill_post},
+	{"POST", "/_playground/cluster/restart/:id", ROLE_OPERATOR, restart_post},
+	{"POST", "/_playground/cluster/pause/:id", ROLE_OPERATOR, pause_post},
+	{"POST", "/_playground/cluster/partition/:id", ROLE_OPERATOR, partition_post},
+	{"POST", "/_playground/cluster/force-election", ROLE_OPERATOR, election_post},
+	{"POST", "/_playground/cluster/snapshot", ROLE_OPERATOR, storage_snapshot},
 	{0},
 };
 

@@ -11,6 +11,7 @@
 #include "output.h"
 #include "painter.h"
 #include "parts.h"
+#include "playground/security/secrets.h"
 #include "relay.h"
 #include "storage_api.h"
 #include "system.h"
@@ -88,8 +89,8 @@ static bool removed(const char *path)
 int directory_remove(void)
 {
 	/* The board goes last, so that a failed removal can be repeated. */
-	static const char *const names[] = {
-		MOSAIC_DIR, MOSAIC_LOG, SNAPSHOTS, "supervisor.log", BOARD_FILE};
+	static const char *const names[] = {MOSAIC_DIR, MOSAIC_LOG, SNAPSHOTS, KEY_FILE,
+		SECURITY_DIR, "supervisor.log", BOARD_FILE};
 	char path[PATH_MAX];
 
 	for (int id = 0; id < NODES; id++) {

@@ -113,6 +113,16 @@ static void parts_start(int id)
 		node->ready = report_serves(id, timers[id].began_ms) && port_listens(node->port);
 }
 
+/* Stops the mount while the test of the circuit breaker lasts. */
+static void mount_hang(struct board_node *node)
+{
+	if (!node->hang_ms || node->paused)
+		return;
+	if (node->signal || clock_ms() >= node->hang_ms)
+		node->hang_ms = 0;
+	group_signal(node->groups[PART_MOUNT], node->hang_ms ? SIGSTOP : SIGCONT);
+}
+
 enum part node_step(int id)
 {
 	struct board_node *node = &board->nodes[id];
@@ -126,6 +136,7 @@ enum part node_step(int id)
 			group_signal(node->groups[part], pause ? SIGSTOP : SIGCONT);
 		node->paused = pause;
 	}
+	mount_hang(node);
 	if (node->signal)
 		parts_end(id);
 	else if (!pause && node->wish != NODE_KILLED)

@@ -73,6 +73,8 @@ static int server_main(int id)
 	options = (struct web_options){.node_id = id,
 		.port = board->nodes[id].port,
 		.mount = board_path(point, NODE_MOUNT, id),
+		.address = board->address,
+		.auth = board->auth,
 		.dir = board_dir};
 	for (int i = 0; i < NODES; i++)
 		options.ports[i] = board->nodes[i].port;

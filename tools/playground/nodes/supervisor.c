@@ -13,6 +13,8 @@
 #include "output.h"
 #include "painter.h"
 #include "parts.h"
+#include "playground/security/secrets.h"
+#include "playground/security/settings.h"
 #include "system.h"
 
 #define TICK_MS 20
@@ -29,6 +31,19 @@ static bool port_accept(int port, const char *user, int id)
 		say("cannot use port %d for the %s of node %d: %s; choose another --port", port,
 			user, id, strerror(err));
 	return !err;
+}
+
+/* One node without a login would open all. Returns false after a message. */
+static bool access_agree(void)
+{
+	if (board->nodes[0].port && (board->auth != own.auth || board->address != own.address)) {
+		say("cannot start: the running nodes have another --auth or --listen; "
+		    "give all nodes the same");
+		return false;
+	}
+	board->auth = own.auth;
+	board->address = own.address;
+	return key_prepare();
 }
 
 /* Claims the nodes for the life of this process. Returns false after a message. */
@@ -54,6 +69,8 @@ static bool nodes_claim(void)
 		if (!port_accept(own.ports[id], "web server", id) ||
 			!port_accept(own.ports[id] + ETCD_PORT_OFFSET, "etcd", id))
 			return false;
+	if (!access_agree())
+		return false;
 	for (int id = 0; id < NODES; id++)
 		board->nodes[id].port = own.ports[id];
 	for (int id = own.first; id <= own.last; id++)
@@ -128,12 +145,16 @@ static bool nodes_await(void)
 
 static void announce(void)
 {
+	char host[16] = "localhost";
+
+	if (own.address)
+		address_text(host, own.address);
 	for (int id = own.first; id <= own.last; id++)
-		printf("node %d  http://localhost:%d  %s/" NODE_MOUNT "\n", id, own.ports[id],
+		printf("node %d  http://%s:%d  %s/" NODE_MOUNT "\n", id, host, own.ports[id],
 			board_dir, id);
 	if (!board->nodes[own.first].ready)
 		puts("The cluster serves once a second node runs in the same directory.");
-	printf("Open http://localhost:%d in a browser. Stop with %s.\n", own.ports[own.first],
+	printf("Open http://%s:%d in a browser. Stop with %s.\n", host, own.ports[own.first],
 		own.foreground ? "Ctrl-C" : "'lokt demo playground stop'");
 	fflush(stdout);
 }
@@ -150,7 +171,8 @@ static void mounts_leave(void)
 		if (board->run.node == id)
 			group_signal(board->run.group, SIGTERM);
 		group_signal(node->groups[PART_WEB], SIGKILL);
-		group_signal(node->groups[PART_MOUNT], node->paused ? SIGKILL : SIGTERM);
+		group_signal(node->groups[PART_MOUNT],
+			node->paused || node->hang_ms ? SIGKILL : SIGTERM);
 	}
 	for (int id = own.first; id <= own.last; id++) {
 		_Atomic pid_t *mount = &board->nodes[id].groups[PART_MOUNT];
@@ -197,7 +219,7 @@ static int supervise(int launcher)
 	sigprocmask(SIG_BLOCK, &stop_signals, NULL);
 	if (!janitor_start())
 		return failure();
-	started = nodes_await();
+	started = nodes_await() && passwords_make(false);
 	if (started) {
 		announce();
 		if (launcher >= 0)

@@ -7,7 +7,8 @@
 struct supervisor_options {
 	int first, last; /* the nodes to run */
 	int ports[NODES];
-	bool foreground;
+	uint32_t address; /* of --listen, or 0 */
+	bool foreground, auth;
 };
 
 /* Starts the nodes on the open board, and prints their addresses. Returns an exit code once they

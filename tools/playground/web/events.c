@@ -23,6 +23,7 @@ enum {
 };
 
 struct client {
+	struct caller caller;
 	enum stream stream;
 	uint64_t version; /* of the last state that it got */
 	uint64_t next;    /* the seq that it needs next; 0 if it has no position */
@@ -150,6 +151,8 @@ static ssize_t client_read(void *data, uint64_t offset, char *buffer, size_t roo
 	(void)offset;
 	if (client->sent == client->size && !next_batch(client))
 		return MHD_CONTENT_READER_END_WITH_ERROR;
+	if (client->sent == 0 && !gate_still_admits(&client->caller))
+		return MHD_CONTENT_READER_END_OF_STREAM;
 	if (room > client->size - client->sent)
 		room = client->size - client->sent;
 	memcpy(buffer, client->batch + client->sent, room);
@@ -167,14 +170,16 @@ static void client_free(void *data)
 }
 
 /* Returns the endless response of a new client, or NULL if there is no room for one. */
-static struct MHD_Response *client_new(enum stream stream, uint64_t next)
+static struct MHD_Response *client_new(
+	const struct caller *caller, enum stream stream, uint64_t next)
 {
 	struct client *client = malloc(sizeof(*client));
 	struct MHD_Response *response = NULL;
 
 	if (!client)
 		return NULL;
-	*client = (struct client){.stream = stream, .next = next, .commits = commits};
+	*client = (struct client){
+		.caller = *caller, .stream = stream, .next = next, .commits = commits};
 	if (++streams[stream].clients <= CLIENTS_MAX)
 		response = MHD_create_response_from_callback(
 			MHD_SIZE_UNKNOWN, BUFSIZ, client_read, client, client_free);
@@ -204,7 +209,7 @@ static void subscribe(struct http_request *request, enum stream stream)
 	if (id && *id && (!request_number(id, &last) || last < 0)) {
 		http_error(request, 400, "last_event_id",
 			"cannot resume the stream: the id is invalid; send the id of an event");
-	} else if (!(response = client_new(stream, (uint64_t)last + 1))) {
+	} else if (!(response = client_new(&request->caller, stream, (uint64_t)last + 1))) {
 		http_error(request, 503, NULL,
 			"cannot open the stream: it has too many clients; use another node");
 	} else {

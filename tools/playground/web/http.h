@@ -16,8 +16,8 @@ enum { HTTP_BODY_MAX = 128 * 1024 };
 /* One request. */
 struct http_request;
 
-/* The role that a route is meant for. Roles are not enforced: there is no login. */
-enum http_role { ROLE_VIEWER, ROLE_OPERATOR, ROLE_ADMIN };
+/* The least role that may use a route. ROLE_NONE needs no login. */
+enum http_role { ROLE_NONE, ROLE_VIEWER, ROLE_OPERATOR, ROLE_ADMIN };
 
 /* One endpoint. The first route that matches is used, and a GET route also answers HEAD. */
 struct http_route {
@@ -37,7 +37,7 @@ struct http_module {
 
 /* The parts of the API. */
 extern const struct http_module cluster_module, mosaic_module, items_module, locks_module,
-	events_module;
+	events_module, login_module, security_module;
 
 /* Returns the server's settings. */
 const struct web_options *http_options(const struct http_request *request);
@@ -55,6 +55,9 @@ bool http_query_number(struct http_request *request, const char *name, long long
 
 /* Returns a header of the request, or NULL. Its bytes are not checked. */
 const char *http_header(const struct http_request *request, const char *name);
+
+/* Returns a cookie of the request, or NULL. Its bytes are not checked. */
+const char *http_cookie(const struct http_request *request, const char *name);
 
 /* Returns the body, a JSON object that the request owns. An empty body is `{}`; the server refuses
  * other bodies before the handler runs. */

@@ -5,6 +5,7 @@
 #include <microhttpd.h>
 
 #include "http.h"
+#include "playground/security/gate.h"
 
 /* How often a request may call http_set_header(). */
 enum { REPLY_HEADERS_MAX = 12 };
@@ -14,6 +15,7 @@ struct http_request {
 	struct MHD_Connection *connection;
 	const struct web_options *options;
 	const char *method, *path;
+	struct caller caller;
 	char id[256];
 	char *text;      /* the body as it arrived */
 	size_t received; /* its size; bytes beyond HTTP_BODY_MAX are only counted */

@@ -5,11 +5,12 @@
 
 #include "page.h"
 #include "playground/bench/bench.h"
+#include "playground/security/breaker.h"
 #include "request.h"
 #include "site.h"
 
 static const struct http_module *const modules[] = {&events_module, &items_module, &cluster_module,
-	&mosaic_module, &locks_module, &bench_module, NULL};
+	&mosaic_module, &locks_module, &bench_module, &login_module, &security_module, NULL};
 
 bool router_start(const struct web_options *options)
 {
@@ -17,6 +18,25 @@ bool router_start(const struct web_options *options)
 		if (modules[i]->start && !modules[i]->start(options))
 			return false;
 	return true;
+}
+
+void router_each(void (*visit)(void *data, const struct http_route *route), void *data)
+{
+	for (int i = 0; modules[i]; i++)
+		for (const struct http_route *route = modules[i]->routes; route->path; route++)
+			visit(data, route);
+}
+
+/* Only the modules that use the mount are behind the breaker, so a node can still be restarted. */
+static void run(struct http_request *request, const struct http_module *module,
+	const struct http_route *route)
+{
+	if (!gate_authorize(request, route->role))
+		return;
+	if (module == &items_module || module == &locks_module || module == &login_module)
+		breaker_run(request, route->handle);
+	else
+		route->handle(request);
 }
 
 /* Returns true if the request's path fits `pattern`, and then sets the request's id. */
@@ -38,9 +58,8 @@ static bool match(const char *pattern, struct http_request *request)
 	return true;
 }
 
-/* Returns the route. Without one, returns NULL and lists the path's methods in `others`. */
-static const struct http_route *find(
-	struct http_request *request, const char *method, char *others, size_t room)
+/* Runs the route. Without one, returns false and lists the path's methods in `others`. */
+static bool dispatch(struct http_request *request, const char *method, char *others, size_t room)
 {
 	for (int i = 0; modules[i]; i++) {
 		for (const struct http_route *route = modules[i]->routes; route->path; route++) {
@@ -48,24 +67,25 @@ static const struct http_route *find(
 
 			if (!match(route->path, request))
 				continue;
-			if (!strcmp(route->method, method))
-				return route;
+			if (!strcmp(route->method, method)) {
+				run(request, modules[i], route);
+				return true;
+			}
 			snprintf(others + used, room - used, "%s%s", used ? ", " : "",
 				route->method);
 		}
 	}
-	return NULL;
+	return false;
 }
 
 void router_answer(struct http_request *request)
 {
 	const char *method = strcmp(request->method, "HEAD") ? request->method : "GET";
 	char others[64] = "";
-	const struct http_route *route = find(request, method, others, sizeof(others));
 
-	if (route) {
-		route->handle(request);
-	} else if (*others && !strcmp(method, "OPTIONS")) {
+	if (dispatch(request, method, others, sizeof(others)))
+		return;
+	if (*others && !strcmp(method, "OPTIONS")) {
 		site_preflight(request, others);
 	} else if (*others) {
 		http_set_header(request, "Allow", others);

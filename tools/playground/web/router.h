@@ -10,4 +10,7 @@ bool router_start(const struct web_options *options);
 /* Answers a request by its route, with a file of the page, or with 404 or 405. */
 void router_answer(struct http_request *request);
 
+/* Calls `visit` for each route. */
+void router_each(void (*visit)(void *data, const struct http_route *route), void *data);
+
 #endif

@@ -3,26 +3,28 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "playground/security/settings.h"
 #include "request.h"
 
 #define SCHEME "http://"
 
-enum { ORIGINS = 2 * WEB_NODES };
-
-static char origins[ORIGINS][32];
+static char origins[3 * WEB_NODES][32];
+static int origin_count;
 static char policy[512] = "default-src 'none'; script-src 'self'; style-src 'self'; "
 			  "img-src 'self' data:; base-uri 'none'; form-action 'none'; "
 			  "worker-src 'self'; frame-ancestors 'none'; connect-src";
 
 void site_start(const struct web_options *options)
 {
-	char *end = strchr(policy, '\0');
+	char *end = strchr(policy, '\0'), outer[16];
+	const char *hosts[] = {"localhost", "127.0.0.1", address_text(outer, options->address)};
 
-	for (int i = 0; i < ORIGINS; i++) {
-		int port = options->ports[i / 2];
+	origin_count = (options->address ? 3 : 2) * WEB_NODES;
+	for (int i = 0; i < origin_count; i++) {
+		int port = options->ports[i % WEB_NODES];
 
-		snprintf(origins[i], sizeof(origins[i]), SCHEME "%s:%d",
-			i % 2 ? "127.0.0.1" : "localhost", port);
+		snprintf(
+			origins[i], sizeof(origins[i]), SCHEME "%s:%d", hosts[i / WEB_NODES], port);
 		if (port == 80) /* clients omit the default port */
 			*strrchr(origins[i], ':') = '\0';
 		end = stpcpy(stpcpy(end, " "), origins[i]);
@@ -32,7 +34,7 @@ void site_start(const struct web_options *options)
 /* Returns true if `text` is an allowed origin without its first `skip` characters. */
 static bool is_ours(const char *text, size_t skip)
 {
-	for (int i = 0; i < ORIGINS; i++)
+	for (int i = 0; i < origin_count; i++)
 		if (!strcasecmp(text, origins[i] + skip))
 			return true;
 	return false;
@@ -65,6 +67,7 @@ bool site_admit(struct http_request *request)
 	}
 	if (origin) {
 		http_set_header(request, "Access-Control-Allow-Origin", origin);
+		http_set_header(request, "Access-Control-Allow-Credentials", "true");
 		http_set_header(
 			request, "Access-Control-Expose-Headers", "ETag, Location, Retry-After");
 	}

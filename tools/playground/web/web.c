@@ -2,7 +2,7 @@
 #include "web.h"
 
 #include <errno.h>
-#include <netinet/in.h>
+#include <arpa/inet.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,8 +16,8 @@
 #include "site.h"
 
 enum {
-	CONNECTIONS_MAX = 1024,
-	IDLE_SECONDS = 60, /* also ends a stream whose client has stopped reading */
+	CONNECTIONS_MAX = 1024, /* for each address that it listens on */
+	IDLE_SECONDS = 60,      /* also ends a stream whose client has stopped reading */
 	/* An oversized body is read up to this size, since a client that is cut off while it sends
 	 * may never see the error. */
 	DISCARD_MAX = 64 * HTTP_BODY_MAX,
@@ -25,8 +25,14 @@ enum {
 
 static enum MHD_Result answer(struct http_request *request)
 {
-	if (site_admit(request) && request_parse(request))
+	const union MHD_ConnectionInfo *info =
+		MHD_get_connection_info(request->connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
+	struct connection *own = info->socket_context;
+
+	if (own && site_admit(request) && gate_admit(request, own) && request_parse(request)) {
 		router_answer(request);
+		gate_finish(request);
+	}
 	return request->replied ? MHD_YES : MHD_NO;
 }
 
@@ -73,6 +79,25 @@ static void on_end(void *unused, struct MHD_Connection *connection, void **state
 	*state = NULL;
 }
 
+static void on_connection(void *unused, struct MHD_Connection *connection, void **state,
+	enum MHD_ConnectionNotificationCode event)
+{
+	const union MHD_ConnectionInfo *info;
+	const struct sockaddr_in *peer;
+
+	(void)unused;
+	if (event == MHD_CONNECTION_NOTIFY_CLOSED) {
+		gate_disconnect(*state);
+		return;
+	}
+	info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
+	peer = (const void *)info->client_addr;
+	if ((*state = gate_connect(ntohl(peer->sin_addr.s_addr))))
+		return;
+	info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+	shutdown(info->connect_fd, SHUT_RDWR);
+}
+
 /* %00 would silently cut the text short. It becomes a byte that request_parse() refuses. */
 static size_t unescape(void *unused, struct MHD_Connection *connection, char *text)
 {
@@ -85,19 +110,20 @@ static size_t unescape(void *unused, struct MHD_Connection *connection, char *te
 }
 
 /* Returns a listening socket, or -1 after printing why. */
-static int listen_on(int port)
+static int listen_on(uint32_t host, int port)
 {
 	struct sockaddr_in address = {.sin_family = AF_INET,
 		.sin_port = htons((uint16_t)port),
-		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+		.sin_addr.s_addr = htonl(host)};
 	int on = 1, fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
 	if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
 		bind(fd, (struct sockaddr *)&address, sizeof(address)) == 0 &&
 		listen(fd, SOMAXCONN) == 0)
 		return fd;
-	fprintf(stderr, "lokt-playground: cannot listen on port %d: %s; choose another --port\n",
-		port, strerror(errno));
+	fprintf(stderr, "lokt-playground: cannot listen on %s:%d: %s; choose another %s\n",
+		inet_ntoa(address.sin_addr), port, strerror(errno),
+		host == INADDR_LOOPBACK ? "--port" : "--listen or --port");
 	if (fd >= 0)
 		close(fd);
 	return -1;
@@ -111,7 +137,8 @@ static bool serve(const struct web_options *options, int fd)
 		    MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
 		    MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_SECONDS,
 		    MHD_OPTION_NOTIFY_COMPLETED, on_end, NULL, MHD_OPTION_UNESCAPE_CALLBACK,
-		    unescape, NULL, MHD_OPTION_END))
+		    unescape, NULL, MHD_OPTION_NOTIFY_CONNECTION, on_connection, NULL,
+		    MHD_OPTION_END))
 		return true;
 	fprintf(stderr, "lokt-playground: cannot start the web server: %s; check `ulimit -a`\n",
 		strerror(errno));
@@ -122,7 +149,7 @@ int web_main(const struct web_options *options)
 {
 	struct rlimit files;
 	sigset_t ending;
-	int fd, received;
+	int fd, outer = -1, received;
 
 	sigemptyset(&ending);
 	sigaddset(&ending, SIGTERM);
@@ -134,8 +161,11 @@ int web_main(const struct web_options *options)
 		setrlimit(RLIMIT_NOFILE, &files);
 	}
 	site_start(options);
-	if (!page_start(options) || (fd = listen_on(options->port)) < 0 || !router_start(options) ||
-		!serve(options, fd))
+	if (options->address && (outer = listen_on(options->address, options->port)) < 0)
+		return EXIT_FAILURE;
+	if (!page_start(options) || (fd = listen_on(INADDR_LOOPBACK, options->port)) < 0 ||
+		!router_start(options) || !serve(options, fd) ||
+		(outer >= 0 && !serve(options, outer)))
 		return EXIT_FAILURE;
 	sigwait(&ending, &received);
 	_exit(EXIT_SUCCESS); /* threads that wait on the mount cannot be joined */

@@ -1,0 +1,149 @@
+/* /_playground/security: the caller's session, the figures and the settings. */
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "breaker.h"
+#include "playground/nodes/board.h"
+#include "playground/web/request.h"
+#include "playground/web/router.h"
+#include "secrets.h"
+#include "settings.h"
+#include "trials.h"
+
+static void session_get(struct http_request *request)
+{
+	cJSON *json = cJSON_CreateObject();
+	char text[16];
+
+	cJSON_AddStringToObject(json, "role", role_name(request->caller.role));
+	cJSON_AddBoolToObject(json, "logged_in", *request->caller.session != '\0');
+	cJSON_AddBoolToObject(json, "ready", sessions_known());
+	cJSON_AddStringToObject(json, "address", address_text(text, request->caller.address));
+	http_json(request, 200, json);
+}
+
+static void route_add(void *list, const struct http_route *route)
+{
+	cJSON *json = cJSON_CreateObject();
+
+	cJSON_AddStringToObject(json, "method", route->method);
+	cJSON_AddStringToObject(json, "path", route->path);
+	cJSON_AddStringToObject(json, "role", role_name(route->role));
+	cJSON_AddItemToArray(list, json);
+}
+
+static void permissions_get(struct http_request *request)
+{
+	cJSON *json = cJSON_CreateObject();
+
+	router_each(route_add, cJSON_AddArrayToObject(json, "routes"));
+	http_json(request, 200, json);
+}
+
+static cJSON *node_json(int id)
+{
+	static const char *const circuits[] = {"closed", "half-open", "open"};
+	bool down = node_state(id) == NODE_KILLED || node_state(id) == NODE_PAUSED;
+	cJSON *json = cJSON_CreateObject();
+
+	cJSON_AddNumberToObject(json, "id", id);
+	cJSON_AddStringToObject(json, "circuit", down ? "down" : circuits[breaker_state(id)]);
+	cJSON_AddNumberToObject(
+		json, "connections", down ? 0 : board->nodes[id].security.connections);
+	return json;
+}
+
+/* Lists each address once, though several nodes may have blocked it. */
+static void blocked_add(cJSON *list)
+{
+	uint32_t all[NODES * BLOCKED_KEPT];
+	char text[16];
+
+	for (int i = 0; i < NODES * BLOCKED_KEPT; i++) {
+		int first = 0;
+
+		all[i] = board->nodes[i / BLOCKED_KEPT].security.blocked[i % BLOCKED_KEPT];
+		while (all[first] != all[i])
+			first++;
+		if (all[i] && first == i)
+			cJSON_AddItemToArray(list, cJSON_CreateString(address_text(text, all[i])));
+	}
+}
+
+static void stats_get(struct http_request *request)
+{
+	const struct settings settings = settings_get();
+	cJSON *json = cJSON_CreateObject(), *nodes = cJSON_AddArrayToObject(json, "nodes");
+	cJSON *by = cJSON_AddObjectToObject(json, "blocked_by");
+	double allowed = 0, blocked = 0;
+
+	for (int id = 0; id < NODES; id++) {
+		allowed += (double)board->nodes[id].security.allowed;
+		cJSON_AddItemToArray(nodes, node_json(id));
+	}
+	for (enum guard guard = 0; guard < GUARDS; guard++) {
+		double sum = 0;
+
+		for (int id = 0; id < NODES; id++)
+			sum += (double)board->nodes[id].security.refused[guard];
+		cJSON_AddNumberToObject(by, guard_name(guard), sum);
+		blocked += sum;
+	}
+	cJSON_AddNumberToObject(json, "allowed", allowed);
+	cJSON_AddNumberToObject(json, "blocked", blocked);
+	blocked_add(cJSON_AddArrayToObject(json, "blocked_ips"));
+	cJSON_AddItemToObject(json, "settings", settings_json(&settings));
+	http_json(request, 200, json);
+}
+
+static void settings_change(struct http_request *request)
+{
+	const char *force = http_query(request, "force");
+	struct settings settings = settings_get();
+	struct settings_fault fault;
+	char text[16];
+
+	if (!settings_merge(&settings, request->body, &fault))
+		http_error(request, 400, fault.field,
+			"cannot change the settings: invalid %s; send %s", fault.field,
+			fault.wanted);
+	else if (!settings_allow(&settings, request->caller.address) &&
+		(!force || strcmp(force, "1")))
+		http_error(request, 409, "rules",
+			"cannot change the rules: they would lock you out; allow %s in an earlier "
+			"rule",
+			address_text(text, request->caller.address));
+	else if (!settings_save(&settings))
+		http_error(request, 500, NULL, "cannot save the settings: %s; check %s",
+			strerror(errno), board_dir);
+	else
+		http_json(request, 200, settings_json(&settings));
+}
+
+static void settings_put(struct http_request *request)
+{
+	int lock = board_lock(5000);
+
+	if (lock < 0) {
+		http_error(request, 503, NULL,
+			"cannot change the settings: the playground is busy; try again");
+		return;
+	}
+	settings_change(request);
+	close(lock);
+}
+
+static const struct http_route routes[] = {
+	{"GET", "/_playground/security/session", ROLE_NONE, session_get},
+	{"GET", "/_playground/security/permissions", ROLE_VIEWER, permissions_get},
+	{"GET", "/_playground/security/stats", ROLE_VIEWER, stats_get},
+	{"POST", "/_playground/security/test-rate-limit", ROLE_OPERATOR, trial_rate},
+	{"POST", "/_playground/security/test-firewall", ROLE_OPERATOR, trial_firewall},
+	{"POST", "/_playground/security/test-connections", ROLE_OPERATOR, trial_connections},
+	{"POST", "/_playground/security/test-circuit", ROLE_OPERATOR, trial_circuit},
+	{"PUT", "/_playground/security/settings", ROLE_ADMIN, settings_put},
+	{0},
+};
+
+const struct http_module security_module = {routes, gate_start};

@@ -1,0 +1,63 @@
+/* See breaker.h. */
+#include "breaker.h"
+
+#include <stdatomic.h>
+#include <sys/vfs.h>
+
+#include "gate.h"
+#include "playground/nodes/board.h"
+#include "playground/nodes/system.h"
+#include "playground/web/thread.h"
+
+enum { PROBE_MS = 200, HANG_MS = 2000, TRIAL_MS = 1500 };
+
+/* The kernel never caches statfs. An error counts as an answer, since it blocks no thread. */
+static void *probe(void *data)
+{
+	const struct web_options *options = data;
+	struct security_report *report = &board->nodes[options->node_id].security;
+
+	for (;; sleep_ms(PROBE_MS)) {
+		struct statfs unused;
+
+		report->probe_ms = clock_ms();
+		statfs(options->mount, &unused);
+		if (breaker_state(options->node_id) == CIRCUIT_OPEN)
+			report->trial_ms = clock_ms() + TRIAL_MS;
+		report->probe_ms = 0;
+	}
+	return NULL;
+}
+
+bool breaker_start(const struct web_options *options)
+{
+	return web_thread(probe, options);
+}
+
+enum circuit breaker_state(int id)
+{
+	const struct security_report *report = &board->nodes[id].security;
+	int64_t now = clock_ms(), since = report->probe_ms;
+
+	if (since && now - since > HANG_MS)
+		return CIRCUIT_OPEN;
+	return now < report->trial_ms ? CIRCUIT_HALF_OPEN : CIRCUIT_CLOSED;
+}
+
+void breaker_run(struct http_request *request, void (*handle)(struct http_request *request))
+{
+	static atomic_flag trying = ATOMIC_FLAG_INIT;
+	int id = http_options(request)->node_id;
+	enum circuit state = breaker_state(id);
+
+	if (state == CIRCUIT_CLOSED) {
+		handle(request);
+	} else if (state == CIRCUIT_HALF_OPEN && !atomic_flag_test_and_set(&trying)) {
+		handle(request);
+		atomic_flag_clear(&trying);
+	} else {
+		gate_refuse(request, GUARD_CIRCUIT, 503,
+			"the mount of node %d %s; try again, or use another node", id,
+			state == CIRCUIT_OPEN ? "hangs" : "is recovering from a hang");
+	}
+}
