@@ -7,6 +7,7 @@ import './panels/locks.js';
 import './panels/benchmark.js';
 import './panels/items.js';
 import './panels/audit.js';
+import './panels/security.js';
 import { find, make } from './lib/dom.js';
 import { connect } from './lib/live.js';
 

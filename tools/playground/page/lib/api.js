@@ -39,7 +39,7 @@ export async function request(method, path, { body, node = cluster?.node_id, ver
 	if (version) headers.set('If-Match', `"${version}"`);
 	let response, answer;
 	try {
-		response = await fetch(origin + path, { method, headers, signal, cache: 'no-store', body: JSON.stringify(body) });
+		response = await fetch(origin + path, { method, headers, signal, credentials: 'include', cache: 'no-store', body: JSON.stringify(body) });
 		answer = JSON.parse(await response.text() || '{}');
 	} catch {
 		if (method === 'GET' && moved.aborted) return request(method, path);

@@ -28,7 +28,7 @@ function publish(topic, data) {
 /** Opens a stream unless it is open. @param {string} name @param {(data: any) => void} receive @param {number} [after] */
 function follow(name, receive, after) {
 	if (streams.has(name)) return;
-	const stream = new EventSource(`${origin}/_playground/events/${name}${after ? `?last_event_id=${after}` : ''}`);
+	const stream = new EventSource(`${origin}/_playground/events/${name}${after ? `?last_event_id=${after}` : ''}`, { withCredentials: true });
 	stream.onmessage = (event) => receive(JSON.parse(event.data));
 	stream.onerror = () => {
 		stream.close();
@@ -74,8 +74,13 @@ function openStreams() {
 async function probe() {
 	const asked = origin;
 	try {
-		const response = await fetch(`${asked}/_playground/cluster/status`, { signal: AbortSignal.timeout(PATIENCE_MS) });
+		const response = await fetch(`${asked}/_playground/cluster/status`, { credentials: 'include', signal: AbortSignal.timeout(PATIENCE_MS) });
 		const status = await response.json();
+		if ([401, 403, 429].includes(response.status)) { // The node is alive, and the others have the same rules.
+			publish('refused', status.error);
+			setTimeout(probe, PROBE_MS);
+			return;
+		}
 		if (!response.ok) throw new Error(status.error);
 		failures = 0;
 		if (asked === origin) onStatus(status);

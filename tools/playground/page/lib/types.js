@@ -38,6 +38,7 @@
  * @typedef {object} Topics The messages that the feed sends to the tabs.
  * @property {Status} status
  * @property {null} offline No node answers.
+ * @property {string} refused Why the node refuses this browser.
  * @property {{ops_per_sec: number, latency_ms: ?number}} stats
  * @property {{lines: Line[], received: number, skipped: number, broken: number}} audit The newest lines, and totals.
  */

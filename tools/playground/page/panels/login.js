@@ -1,0 +1,81 @@
+// The role in the top bar, and the login dialog. The session is a cookie that scripts cannot read.
+import { act } from '../lib/action.js';
+import { get, poll, post } from '../lib/api.js';
+import { find, make, show } from '../lib/dom.js';
+import { capital } from '../lib/format.js';
+import { on } from '../lib/live.js';
+
+/** What each role may do beyond the one before. */
+export const ROLES = {
+	viewer: 'See everything',
+	operator: 'Change items and locks, break nodes, run tests and benchmarks',
+	admin: 'Change limits and IP rules',
+};
+
+/** The server's view of this browser. @type {{role: string, logged_in: boolean, ready: boolean, address: string} | undefined} */
+export let session;
+
+const account = make('button', { id: 'account' }, 'Log in');
+const dialog = /** @type {HTMLDialogElement} */ (make('dialog', { id: 'login', 'aria-label': 'Log in' }, make('form', {},
+	make('h2', {}, 'Log in'),
+	make('p', { class: 'standing' }),
+	make('label', {}, 'Role', make('select', { name: 'role', autocomplete: 'username' },
+		...Object.keys(ROLES).map((role) => make('option', { value: role }, capital(role))))),
+	make('label', {}, 'Password', make('input', { type: 'password', autocomplete: 'current-password', required: '' })),
+	make('p', { class: 'hint' }, 'The first start printed the passwords in the terminal. For new ones, run ', make('code', {}, 'lokt demo playground passwords'), '.'),
+	make('p', { class: 'error', role: 'alert' }),
+	make('footer', { class: 'row' },
+		make('button', { class: 'primary' }, 'Log in'),
+		make('button', { type: 'button', class: 'dismiss' }, 'Cancel'),
+		make('button', { type: 'button', class: 'logout danger', hidden: '' }, 'Log out')))));
+const password = find(dialog, 'input');
+const logout = find(dialog, '.logout');
+find(document, '.top').append(account);
+document.body.append(dialog);
+
+/** Opens the dialog. @param {string} [role] */
+export function askLogin(role = 'admin') {
+	if (dialog.open) return;
+	find(dialog, 'select').value = role;
+	show(dialog, '.error', '');
+	dialog.showModal();
+}
+
+const refresh = poll(dialog, 1000, async () => {
+	const next = await get('/_playground/security/session');
+	const outside = next.role === 'none';
+	if (outside && !next.ready) return;
+	if (outside && session?.role !== 'none') askLogin('operator');
+	if (!outside && session?.role === 'none') dialog.close();
+	session = next;
+	logout.hidden = !next.logged_in;
+	document.body.classList.toggle('outside', outside);
+	show(document, '#account', outside ? 'Log in' : `${capital(next.role)} · ${next.logged_in ? 'Switch or log out' : 'Log in'}`);
+	if (outside) show(dialog, '.standing', 'This playground needs a login.');
+	else show(dialog, '.standing', next.logged_in ? `You are logged in as ${next.role}.` : 'On this machine you are an operator without a login.');
+});
+
+/** Shows an error in the dialog, which covers the toast. @param {HTMLElement} button @param {string} action @param {object} [body] */
+const send = (button, action, body) => act(button, async () => {
+	try {
+		await post(`security/${action}`, body);
+	} catch (error) {
+		return show(dialog, '.error', capital(/** @type {Error} */ (error).message));
+	}
+	password.value = '';
+	dialog.close();
+	await refresh();
+});
+
+on('refused', (why) => {
+	show(document, '#serving', 'No access', 'warn');
+	show(document, '.verdict strong', 'No access', 'warn');
+	show(document, '.verdict p', capital(why));
+});
+account.onclick = () => askLogin();
+logout.onclick = () => send(logout, 'logout');
+find(dialog, '.dismiss').onclick = () => dialog.close();
+dialog.onsubmit = (event) => {
+	event.preventDefault();
+	send(find(dialog, '.primary'), 'login', { role: find(dialog, 'select').value, password: password.value.trim() });
+};

@@ -1,0 +1,66 @@
+// The editor of the IP rules and limits, a part of the security panel.
+import { act, onClick } from '../lib/action.js';
+import { get, request } from '../lib/api.js';
+import { find, list, make } from '../lib/dom.js';
+
+/**
+ * @typedef {{action: string, network: string}} Rule
+ * @typedef {{rules: Rule[]} & Record<string, number>} Settings
+ */
+
+const LIMITS = { rate: 'Requests a second', connections: 'Connections', local_rate: 'Requests a second, 127.0.0.1', local_connections: 'Connections, 127.0.0.1' };
+
+const rules = make('form', {},
+	make('h3', {}, 'IP rules'),
+	make('p', { class: 'hint' }, 'The first rule that matches decides, and other addresses are allowed. An admin’s change applies to all nodes at once.'),
+	make('ol', { 'data-empty': 'There are no rules.' }),
+	make('div', { class: 'row' },
+		make('select', { 'aria-label': 'Action' }, make('option', {}, 'deny'), make('option', {}, 'allow')),
+		make('input', { class: 'grow', 'aria-label': 'Address or network', placeholder: '127.0.0.9 or 10.0.0.0/8', required: '' }),
+		make('button', { class: 'add' }, 'Add rule')));
+const limits = make('form', {},
+	make('h3', {}, 'Limits for each address and node'),
+	make('div', { class: 'limits' }, ...Object.entries(LIMITS).map(([name, text]) => make('label', {}, text, make('input', { name, type: 'number', required: '' })))),
+	make('button', {}, 'Apply limits'));
+
+/** The editor's element. */
+export const editor = make('div', { class: 'settings', hidden: '' }, rules, limits);
+
+/** @param {object} body */
+async function save(body) {
+	showSettings(await request('PUT', '/_playground/security/settings', { body }));
+	return 'the change applies to all nodes';
+}
+
+/** Replaces the rule for a network, in the newest list. @param {string} network @param {Rule[]} added */
+async function replace(network, ...added) {
+	/** @type {Rule[]} */
+	const old = (await get('/_playground/security/stats')).settings.rules;
+	return save({ rules: [...old.filter((rule) => rule.network !== network), ...added] });
+}
+
+/** @param {Rule} rule */
+function ruleRow({ action, network }) {
+	const remove = make('button', { type: 'button', 'aria-label': `Remove ${network}` }, 'Remove');
+	onClick(remove, () => replace(network));
+	return make('li', { class: 'row' }, make('span', { class: 'badge', 'data-tone': action === 'deny' ? 'bad' : 'good' }, action), make('code', { class: 'grow' }, network), remove);
+}
+
+/** A field keeps what the user has typed until its limit changes. @param {Settings} settings */
+export function showSettings(settings) {
+	list(find(rules, 'ol'), settings.rules, (rule) => `${rule.action} ${rule.network}`, ruleRow);
+	for (const input of limits.querySelectorAll('input')) {
+		const value = String(settings[input.name]);
+		if (input.defaultValue !== value) input.value = input.defaultValue = value;
+	}
+}
+
+rules.onsubmit = (event) => {
+	const network = find(rules, 'input').value.trim();
+	event.preventDefault();
+	act(find(rules, '.add'), () => replace(network, { action: find(rules, 'select').value, network }));
+};
+limits.onsubmit = (event) => {
+	event.preventDefault();
+	act(find(limits, 'button'), () => save(Object.fromEntries([...limits.querySelectorAll('input')].map((input) => [input.name, input.valueAsNumber]))));
+};
