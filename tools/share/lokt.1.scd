@@ -143,16 +143,20 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	- Keys: f freezes, u unfreezes, k kills the holder, v shows the picture itself, h shows the
 	  host of each tile, p pauses, ? helps and q quits.
 
-*lokt demo playground* *start*|*stop*|*status*|*clean* [*--dir* _DIR_] [flags]
+*lokt demo playground* *start*|*stop*|*status*|*clean*|*passwords* [*--dir* _DIR_] [flags]
 	Runs a cluster of three nodes on this machine, with a web page that shows it live and can kill,
 	pause or cut off a node. A node is a member of etcd, a mount and a web server. It needs *etcd*
-	and the optional program *lokt-playground*. It listens on the loopback address only, and every
-	user of the machine can control it.
+	and the optional program *lokt-playground*. By default it listens on the loopback address only,
+	and every user of the machine is an operator without a login.
 
 	- *start* prints the addresses and returns. With *--foreground* it runs until Ctrl-C. The web
 	  servers use *--port* (8080) and the next two ports. The ports of etcd are 100 higher.
 	- *start --node-id* _N_ *--port* _PORT_ *--peers* _PORT_,_PORT_ starts only node 0, 1 or 2. The
 	  peers are in the order of their ids, and all nodes need the same _DIR_.
+	- *start --auth* asks every client for a login as viewer, operator or admin. The first start
+	  prints the passwords. The login does not protect etcd from other users of the machine.
+	- *start --listen* _ADDR_ also serves on that IPv4 address, without TLS. It implies *--auth*.
+	- *passwords* prints new passwords and ends all sessions.
 	- *stop* ends all nodes and keeps the data. With *--node-id* it ends a node that was started alone.
 	- *status* lists the nodes. It exits with 3 if none is started.
 	- *clean* ends all nodes and removes the playground's files.
