@@ -1,11 +1,14 @@
-// Logs in with each role, and drives each guard by clicks. The playground runs with --auth.
+// Logs in with each role, and drives each guard. The playground runs with --auth.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { browser, click, errors, exceeds, sees, shoot, urls } from './browser.js';
+import { browser, errors, exceeds, sees, shoot, urls } from './browser.js';
 
 const started = readFileSync(process.env.STARTED, 'utf8');
 const page = await browser.contexts()[0].newPage();
 page.on('pageerror', (error) => errors.push(error.stack));
+
+/** Presses a button by the keyboard, which is faster than the mouse because it waits for no frame. */
+const press = (name) => page.locator(`button:is(:text-is("${name}"), [aria-label="${name}"]):visible:not([aria-busy])`).press('Enter');
 
 async function login(password) {
 	await page.getByLabel('Password').fill(password);
@@ -24,7 +27,7 @@ async function viewer() {
 	await sees(page, '#login .error', 'password is wrong');
 	await shoot(page, 'login');
 	await become('viewer');
-	await click(page, 'Kill node 1');
+	await press('Kill node 1');
 	await sees(page, '#toast', 'viewer may not do this; log in as operator');
 	await sees(page, '.permissions', /Allowed.*Forbidden.*Forbidden/);
 }
@@ -35,14 +38,14 @@ async function deny(network) {
 }
 
 async function operator() {
-	await click(page, 'Log in as operator');
+	await press('Log in as operator');
 	await become('operator');
-	await click(page, 'Test rate limit');
+	await press('Test rate limit');
 	await sees(page, '#guard-rate', /[1-9]\d* allowed, [1-9]\d* refused/);
 	await exceeds(page, '#guard-rate .refused', 0);
-	await click(page, 'Test connection limit');
+	await press('Test connection limit');
 	await sees(page, '#guard-connections', '64 allowed, 10 refused');
-	await click(page, 'View rules');
+	await press('View rules');
 	await deny('127.0.0.9');
 	await sees(page, '#toast', 'operator may not do this; log in as admin');
 }
@@ -52,40 +55,38 @@ async function circuit(meanwhile) {
 	await page.$eval('#guard-circuit strong', (state) => {
 		new MutationObserver(() => (state.title += `${state.textContent},`)).observe(state, { childList: true });
 	});
-	await click(page, 'Test circuit breaker');
+	await press('Test circuit breaker');
 	await meanwhile();
 	await page.waitForSelector('#guard-circuit [title^="Open,"][title$="Closed,"]');
 	await sees(page, '#guard-circuit', /request refused: the mount of node \d hangs/);
 }
 
 async function admin() {
-	await click(page, 'Log in as admin');
-	await become('admin');
 	await deny('127.0.0.0/8');
 	await sees(page, '#toast', 'would lock you out');
 	await deny('127.0.0.9');
 	await sees(page, '#guard-firewall', '2 rules');
 	await page.getByLabel('Address to test').fill('127.0.0.9');
-	await click(page, 'Test firewall');
+	await press('Test firewall');
 	await sees(page, '#guard-firewall', '127.0.0.9 was refused');
-	await click(page, 'Remove 127.0.0.9');
+	await press('Remove 127.0.0.9');
 	await sees(page, '#guard-firewall', '1 rule');
-	await click(page, 'Test firewall');
+	await press('Test firewall');
 	await sees(page, '#guard-firewall', '127.0.0.9 passed');
 	await page.fill('#security [name=connections]', '20');
 	await page.keyboard.press('Enter');
 	await sees(page, '#guard-connections strong', '20 connections');
-	await click(page, 'Test connection limit');
+	await press('Test connection limit');
 	await sees(page, '#guard-connections', '20 allowed, 10 refused');
 }
 
 /** The session moves with the page to another node. */
 async function failover() {
-	await click(page, 'Kill node 0');
+	await press('Kill node 0');
 	await sees(page, '.circuit-0', 'down');
 	await sees(page, '.verdict', 'Two nodes agree');
 	await page.click('#account');
-	await click(page, 'Log out');
+	await press('Log out');
 	await sees(page, '#login', 'needs a login');
 }
 
@@ -93,6 +94,8 @@ try {
 	await page.goto(urls[0]);
 	await viewer();
 	await operator();
+	await press('Log in as admin');
+	await become('admin');
 	await circuit(admin);
 	await shoot(page, 'security');
 	await failover();
