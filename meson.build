@@ -354,7 +354,7 @@ endforeach
 cluster_heap = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'
 lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: replicated_lib, link_args: cluster_heap,
   dependencies: core, override_options: 'b_lto=false')
-foreach name, args : {'rules': '1-18', 'seeds': '1-16', 'damage': '1-8'}
+foreach name, args : {'rules': '1-18', 'seeds': '1-16', 'seed': '34415', 'damage': '1-8'}
   test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: ['cluster-sim', 'both'], timeout: 240)
 endforeach
 if sim_plain

@@ -53,10 +53,12 @@ bool card_same_host(const struct host_card *a, const struct host_card *b)
 	return a->id == b->id && strcmp(a->name, b->name) == 0;
 }
 
+/* The join of a dead mount may land late. That session never has a second batch, and must not hide the live one. */
 bool session_is_superseded(const struct machine *machine, const struct session *session)
 {
 	for (size_t i = place_after(machine, session); i < sessions_count(machine); i++)
-		if (card_same_host(&session_at(machine, i)->card, &session->card))
+		if (card_same_host(&session_at(machine, i)->card, &session->card) &&
+			(session->ended || session_at(machine, i)->slot > 1))
 			return true;
 	return false;
 }
