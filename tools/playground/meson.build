@@ -27,7 +27,7 @@ endif
 foreach script : run_command('find', meson.project_source_root() / 'tests/playground', '-maxdepth', '1',
     '-name', '*.sh', '!', '-name', '*lib.sh', check: true).stdout().strip().split('\n')
   name = import('fs').stem(script)
-  test('playground-' + name, find_program('bash'), args: script, timeout: 240,
+  test('playground-' + name, find_program('bash'), args: script, timeout: 540,
     suite: ['playground', name.split('-')[0] in ['api', 'items', 'streams'] ? 'checked' : 'once'],
-    depends: [loktfs_exe, lokt_exe, playground_exe], env: ['LOKT_BUILD=' + meson.project_build_root()])
+    depends: [loktfs_exe, lokt_exe, playground_exe], env: ['LOKT_BUILD=' + meson.project_build_root(), 'LOKT_TEST_LIMIT=500'])
 endforeach
