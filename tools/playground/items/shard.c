@@ -213,8 +213,8 @@ static void shard_fail(struct shard *shard, int err)
 	shard_follow(shard);
 }
 
-/* Writes until the thread's own line is done. Then it wakes the threads of the finished lines,
- * which need no mutex to reply, and the next writer. */
+/* Writes until the thread's own line is done. Then it wakes the next writer, and the threads of the
+ * finished lines, which need no mutex to reply. */
 static void writer_run(struct shard *shard, const struct pending *own)
 {
 	struct pending *next, *finished;
@@ -228,15 +228,15 @@ static void writer_run(struct shard *shard, const struct pending *own)
 	next = TAILQ_FIRST(&shard->queue);
 	shard->has_writer = next;
 	pthread_mutex_unlock(&shard->mutex);
+	if (next) {
+		next->writer = true;
+		sem_post(&next->wake);
+	}
 	while (finished) {
 		sem_t *wake = &finished->wake;
 
 		finished = TAILQ_NEXT(finished, link);
 		sem_post(wake);
-	}
-	if (next) {
-		next->writer = true;
-		sem_post(&next->wake);
 	}
 }
 

@@ -46,7 +46,7 @@ function showFigures(run) {
 	for (const name of ['avg', 'p50', 'p95', 'p99']) show(panel, `.${name}`, latency(run, name));
 	show(panel, '.written', `${run.write_mb_per_sec.toFixed(2)} MB/s`);
 	show(panel, '.read', `${run.read_mb_per_sec.toFixed(2)} MB/s`);
-	show(panel, '.errors', number(run.errors) + (run.unsent ? `, ${number(run.unsent)} unsent` : ''));
+	show(panel, '.errors', number(run.errors) + (run.unsent ? ` (${number(run.unsent)} unsent)` : ''));
 	show(panel, '.error', capital(run.trouble));
 	show(panel, '.method', `Method: ${run.method}`);
 	showHistogram(run.histogram);
