@@ -50,7 +50,8 @@ lokt why run/|run/app run/x.lock
 lokt audit --name run/app/|run/app/a.pid
 lokt status m/run/x|m/run/x.lock
 lokt demo |mosaic playground
-lokt demo playground |clean start status stop
+lokt demo playground |bench clean passwords start status stop
+lokt demo playground bench --ra|--rate
 lokt demo mosaic --mode |broken lokt nolock
 lokt demo mosaic --scenario |all corrupt crash freeze happy nolock timeout
 lokt demo mosaic --order |hilbert scanline spiral

@@ -74,7 +74,7 @@ _lokt_operand() {
 	freeze) _lokt_locks "$2" @all ;;
 	unfreeze) _lokt_frozen "$2" ;;
 	demo) COMPREPLY=($(compgen -W 'mosaic playground' -- "$2")) ;;
-	'demo playground') COMPREPLY=($(compgen -W 'start stop status clean bench' -- "$2")) ;;
+	'demo playground') COMPREPLY=($(compgen -W 'start stop status clean bench passwords' -- "$2")) ;;
 	audit) COMPREPLY=($(compgen -W verify -- "$2")) ;;
 	'audit verify') _lokt_value FILE "$2" ;;
 	guard | run | lock | renew) _lokt_value NAME "$2" ;;

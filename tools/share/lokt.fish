@@ -74,7 +74,7 @@ function __lokt_operand --argument-names command
 		case demo
 			string split ' ' 'mosaic playground'
 		case 'demo playground'
-			string split ' ' 'start stop status clean bench'
+			string split ' ' 'start stop status clean bench passwords'
 		case audit
 			echo verify
 		case 'audit verify'

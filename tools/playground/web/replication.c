@@ -10,11 +10,12 @@
 
 #include "audit.h"
 #include "events.h"
+#include "playground/items/shard.h"
 #include "thread.h"
 
 enum { PERIOD_US = 500000, STALE_US = 2 * PERIOD_US };
 
-static _Atomic int64_t latency_us, valid_until_us;
+static _Atomic int64_t latency_us, valid_until_us, changes_per_sec;
 
 static int64_t now_us(void)
 {
@@ -42,14 +43,26 @@ static void time_commit(const char *path)
 	close(fd);
 }
 
+/* The audit log has one line for many changes of items, so the items count them. */
+static void count_changes(void)
+{
+	static int64_t before;
+	const int64_t count = shards_new_changes(), now = now_us();
+
+	changes_per_sec = now - before < 2 * STALE_US ? count * 1000000 / (now - before) : 0;
+	before = now;
+}
+
 static void *measure(void *mount)
 {
 	char path[PATH_MAX];
 
 	snprintf(path, sizeof(path), "%s/renew", (const char *)mount);
 	for (;; usleep(PERIOD_US))
-		if (events_clients(STREAM_REPLICATION) > 0)
+		if (events_clients(STREAM_REPLICATION) > 0) {
+			count_changes();
 			time_commit(path);
+		}
 	return NULL;
 }
 
@@ -65,7 +78,9 @@ static void *report(void *unused)
 			snprintf(latency, sizeof(latency), "%.2f", (double)latency_us / 1000);
 		snprintf(json, sizeof(json),
 			"{\"event\":\"stats\",\"ops_per_sec\":%.0f,\"latency_ms\":%s}",
-			(double)audit_take_count() * 1e6 / (double)(now - before), latency);
+			(double)audit_take_count() * 1e6 / (double)(now - before) +
+				(now < valid_until_us ? (double)changes_per_sec : 0),
+			latency);
 		events_publish(STREAM_REPLICATION, json);
 	}
 	return unused;
