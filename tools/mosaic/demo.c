@@ -278,7 +278,7 @@ int demo_main(int argc, char **argv)
 		return mosaic_main(argc - 1, argv + 1);
 	if (argc > 0 && (strcmp(argv[0], "--help") == 0 || strcmp(argv[0], "-h") == 0)) {
 		puts("usage: lokt demo mosaic [flags]\n"
-		     "       lokt demo playground start|stop|status|clean [flags]\n\n"
+		     "       lokt demo playground COMMAND [flags]\n\n"
 		     "The mosaic is a picture that many processes paint under one lock. The\n"
 		     "playground is a cluster of three nodes with a web page. Each has --help.");
 		return CODE_OK;
