@@ -12,6 +12,7 @@ struct net net;
 struct packet {
 	struct host *host;
 	unsigned server;
+	unsigned restores; /* of etcd, when it was sent */
 	struct etcd_call call;
 	struct etcd_reply reply;
 	char *end, texts[];
@@ -130,7 +131,9 @@ static void call_arrive(void *what)
 		later(5 * SECOND, reply_arrive, packet);
 		return;
 	}
-	if (net.members[member].down <= world.now)
+	/* A restore ends all connections. Other calls arrive all the same, but nothing can guard a compaction. */
+	if (net.members[member].down <= world.now &&
+		(packet->call.kind != ETCD_COMPACT || packet->restores == store.restores))
 		packet->reply = store_apply(&packet->call);
 	for (int i = 0; i < HOSTS && packet->reply.succeeded; i++)
 		watch_wake(&watches[i], 0);
@@ -158,7 +161,7 @@ static struct packet *packet_of(struct host *host, const struct etcd_call *call)
 	for (int i = 0; i < ETCD_TERMS; i++)
 		size += call->changes[i].len;
 	packet = malloc(sizeof(*packet) + size);
-	*packet = (struct packet){host, host->servers, *call, .end = packet->texts};
+	*packet = (struct packet){host, host->servers, store.restores, *call, .end = packet->texts};
 	string_keep(packet, &packet->call.key);
 	string_keep(packet, &packet->call.end);
 	for (int i = 0; i < ETCD_TERMS; i++) {
