@@ -53,7 +53,8 @@ static bool nodes_claim(void)
 		if (board_claim(id) >= 0)
 			continue;
 		say("cannot start node %d: it already runs at http://localhost:%d; "
-		    "use it, or run 'lokt demo playground stop'",
+		    "if it was killed, restart it in another node's page, or run 'lokt demo "
+		    "playground stop'",
 			id, board->nodes[id].port);
 		return false;
 	}
@@ -154,8 +155,11 @@ static void announce(void)
 			board_dir, id);
 	if (!board->nodes[own.first].ready)
 		puts("The cluster serves once a second node runs in the same directory.");
-	printf("Open http://%s:%d in a browser. Stop with %s.\n", host, own.ports[own.first],
-		own.foreground ? "Ctrl-C" : "'lokt demo playground stop'");
+	printf("Open http://%s:%d in a browser. ", host, own.ports[own.first]);
+	if (own.foreground)
+		puts("Stop with Ctrl-C.");
+	else
+		printf("Stop with 'lokt demo playground stop --dir %s'.\n", board_dir);
 	fflush(stdout);
 }
 

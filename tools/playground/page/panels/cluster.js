@@ -30,7 +30,7 @@ function verdict(status) {
 	if (missing.length) {
 		return ['warn', 'Two nodes agree. Nothing is lost.', `Each change was on two disks before it counted, so the others have all that node ${missing[0].id} committed. Two of three are a majority, and keep working.`];
 	}
-	return ['good', 'All three nodes agree', 'Each has its own copy of every lock and file. A change counts once two have it on disk. Kill any node, even the one that served this page.'];
+	return ['good', 'All three nodes agree', 'Lokt serves locks as files, and each node has its own copy of all of them. A change counts once two have it on disk. Kill any node, even the one that served this page.'];
 }
 
 /** @param {string[]} verdict */

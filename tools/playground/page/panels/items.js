@@ -36,7 +36,7 @@ async function load() {
 		return load();
 	}
 	list(find(panel, 'tbody'), items, (item) => item.id, () => stamp(panel), showItem);
-	const none = search.value || filter.value ? 'No item matches.' : 'No items yet. Create one: it becomes a file on all three nodes.';
+	const none = search.value || filter.value ? 'No item matches.' : 'No items yet. Create one: it is stored on all three nodes.';
 	show(panel, '.empty', total ? '' : none);
 	show(panel, '.total', (total > PAGE ? `${number(offset + 1)} to ${number(offset + items.length)} of ` : '') + count(total, 'item'));
 	find(panel, 'button.previous').disabled = offset === 0;

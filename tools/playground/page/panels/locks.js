@@ -44,7 +44,7 @@ const more = (processes) => (processes.length > SHOWN_PROCESSES ? `and ${number(
 function showLock(row, { name, holders, waiters, freeze: frozen }) {
 	show(row, '.name', name);
 	find(row, '.holders').replaceChildren(...holders.slice(0, SHOWN_PROCESSES).flatMap((holder) =>
-		['Held by ', place(holder.host), ` for ${number(holder.age_ms / 1000)} s, token ${holder.token}. `]), more(holders));
+		['Held by ', place(holder.host), `, taken ${number(holder.age_ms / 1000)} s ago, token ${holder.token}. `]), more(holders));
 	find(row, '.queue').replaceChildren(waiters.length ? 'Queue: ' : 'No waiters',
 		...waiters.slice(0, SHOWN_PROCESSES).map((waiter, index) => place(waiter.host, `${index + 1}. `)), more(waiters));
 	show(row, '.frozen', frozen ? `Frozen for ${number(frozen.remaining_ms / 1000)} s${frozen.reason ? ` (${frozen.reason})` : ''}` : '');

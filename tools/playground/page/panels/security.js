@@ -24,7 +24,7 @@ const guards = {
 	firewall: guard('firewall', 'Firewall', 'The test sends one request from this address.', 'Test firewall',
 		make('input', { 'aria-label': 'Address to test', value: '127.0.0.66' })),
 	connections: guard('connections', 'Anti-DDoS', 'The test opens ten connections more than one address may have.', 'Test connection limit', make('p', { class: 'scope' })),
-	circuit: guard('circuit', 'Circuit breaker', 'The test makes a mount hang. Its circuit opens after 2 s.', 'Test circuit breaker',
+	circuit: guard('circuit', 'Circuit breaker', 'The test makes a mount hang. Its circuit opens after 2 s, and that node loses its locks.', 'Test circuit breaker',
 		make('div', { class: 'row' }, ...[0, 1, 2].map((id) => make('span', { class: `badge circuit-${id}` })))),
 };
 const toggle = make('button', { 'aria-expanded': false }, 'View rules');

@@ -36,7 +36,7 @@ function tellNodes(old, status) {
 			tell('good', `Node ${node.id} is back${left && node.seq > left ? ` and caught up on ${count(node.seq - left, 'log line')}` : ''}. Its log matches the others.`);
 		}
 	}
-	if (old.node_id !== status.node_id) tell('warn', `This page moved from node ${old.node_id} to node ${status.node_id}, and resumed the log there.`);
+	if (old.node_id !== status.node_id) tell('warn', `This page moved from node ${old.node_id} to node ${status.node_id}, and resumed the log there. To reload it, use ${status.nodes[status.node_id].url}.`);
 }
 
 /** @param {Status} status */
