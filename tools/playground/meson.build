@@ -28,6 +28,7 @@ foreach script : run_command('find', meson.project_source_root() / 'tests/playgr
     '-name', '*.sh', '!', '-name', '*lib.sh', check: true).stdout().strip().split('\n')
   name = import('fs').stem(script)
   test('playground-' + name, find_program('bash'), args: script, timeout: 540,
+    is_parallel: name != 'bench', priority: name == 'bench' ? -1 : 0, # other tests would disturb its comparison with wrk
     suite: ['playground', name.split('-')[0] in ['api', 'items', 'streams'] ? 'checked' : 'once'],
     depends: [loktfs_exe, lokt_exe, playground_exe], env: ['LOKT_BUILD=' + meson.project_build_root(), 'LOKT_TEST_LIMIT=500'])
 endforeach
