@@ -154,8 +154,9 @@ EOF
 
 PORTS=("$lone_port")
 wait_until 10 curl -sf "http://localhost:$lone_port/" || fail "a node without a mount serves no page"
+# During each attempt to join, the mount blocks and the circuit opens. The first row waits until one has failed.
 table "a node without a mount" <<EOF
-0 GET $locks          | |                          | 503 | "not running" in text and headers["Retry-After"]
+0 GET $locks          | |                          | 503... | "not running" in text and headers["Retry-After"]
 0 POST $locks/take    | | {"name":"a","seconds":1} | 503 |
 0 POST $locks/freeze  | | {"name":"a","seconds":1} | 503 |
 0 POST $locks/thaw    | | {"name":"a"}             | 503 |
