@@ -65,7 +65,11 @@ struct carry_file {
 	uint64_t skipped, from, expected, next_seq; /* of the same */
 	uint64_t locked; /* locker::file, once a lock was asked for through it; else 0 */
 	void *holder;    /* the process of its latest lock; NULL in a new server */
-	uint64_t claim;  /* in a cluster: the id of its hold, or of the lease that writing renews */
+	union {
+		/* In a cluster: the id of its hold, or of the lease that writing renews. */
+		uint64_t claim;
+		uint64_t bridged; /* of a reader of the log */
+	};
 	uint32_t
 		session; /* in a cluster: the ordinal of the session that granted its lock; 0: it has none */
 	bool undelivered;         /* nobody got it, and it is to be closed */

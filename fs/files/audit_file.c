@@ -28,6 +28,7 @@
  * follow    a read at the end waits
  * base      offset in the log of this file's byte 0
  * skipped   bytes of the log that reading in sequence left out so far
+ * bridged   those of them that lay inside the last read
  * from      where the last read began: it may come again, from the kernel, after a restart
  * expected  where a read in sequence begins
  * next_seq  of the line that stands there; 0: not known
@@ -181,12 +182,30 @@ static void put_at(struct audit *audit, uint64_t offset)
 {
 	struct carry_file *file = audit->handle.file;
 
-	if (offset != file->from)
-		file->skipped = 0;
+	file->skipped = offset == file->from ? file->skipped - file->bridged : 0;
 	file->next_seq = 0;
 	file->within = false;
 	file->expected = offset;
 	audit->missed.len = audit->missed_at = 0;
+}
+
+/* Reads the log. A read of audit.jsonl continues after a gap, since sendfile(2) ends at a short one. */
+static ssize_t log_read(
+	struct journal *journal, struct carry_file *file, uint64_t at, char *data, size_t size)
+{
+	ssize_t len = journal_read(journal, at, data, size), more = len;
+
+	while (!file->follow && more > 0 && (size_t)len < size) {
+		const uint64_t end = at + (uint64_t)more;
+
+		at = journal_next(journal, end);
+		if ((more = journal_read(journal, at, data + len, size - (size_t)len)) <= 0)
+			break;
+		file->bridged += at - end;
+		file->skipped += at - end;
+		len += more;
+	}
+	return len;
 }
 
 /* Replies with what stands at `offset`; false, with no reply, at the end of the log. */
@@ -202,6 +221,7 @@ static bool serve(
 	if (offset != file->expected)
 		put_at(audit, offset);
 	file->from = offset;
+	file->bridged = 0;
 	at = file->base + offset + file->skipped;
 	next = journal_next(&daemon->host.journal, at);
 	if (audit->missed.len == 0 && next != at) {
@@ -214,7 +234,7 @@ static bool serve(
 	}
 	if (size > sizeof(data))
 		size = sizeof(data);
-	len = journal_read(&daemon->host.journal, at, data, size);
+	len = log_read(&daemon->host.journal, file, at, data, size);
 	if (len == 0)
 		return false;
 	if (len < 0) {

@@ -150,6 +150,8 @@ has_gap() {
 wait_until 5 has_gap || fail "$(<"$T/said")"
 code 0 audit verify --json
 same "gaps" 1 "$(jq .gaps "$T/said")"
+python3 -c 'import shutil, sys; shutil.copyfile(*sys.argv[1:])' "$M/audit.jsonl" "$T/sent"
+check "sendfile(2) copies past the gap" grep -q "^{\"seq\":$(jq .last_seq "$T/said")," "$T/sent"
 logs=("$S"/log.*)
 lines=$(sed 3d "${logs[0]}")
 echo "$lines" >"${logs[0]}"
