@@ -30,7 +30,7 @@ core = declare_dependency(link_with: core_lib, dependencies: crypto,
 # fs: the daemon
 replicated_sources = []
 foreach name : ['answers', 'batch', 'checkpoint', 'cluster', 'commit', 'dispute', 'follow', 'load', 'machine', 'pack',
-    'queue', 'quota', 'reconcile', 'roster', 'session', 'snapshot', 'tree', 'view']
+    'patrol', 'queue', 'quota', 'reconcile', 'restore', 'roster', 'session', 'snapshot', 'tree', 'view']
   replicated_sources += files('fs/log/replicated' / name + '.c')
 endforeach
 replicated_lib = static_library('replicated', replicated_sources, dependencies: core)
@@ -347,14 +347,14 @@ if sim_plain
 endif
 # cluster: three hosts and their etcd in memory
 cluster_sim = []
-foreach name : ['acts', 'damage', 'file_acts', 'heap', 'host', 'judge', 'judge_log', 'judge_rest', 'main', 'net', 'ops', 'process',
-    'schedule', 'session_stories', 'state_stories', 'store', 'story', 'world']
+foreach name : ['acts', 'damage', 'file_acts', 'heap', 'host', 'judge', 'judge_log', 'judge_rest', 'main', 'net', 'operator_stories',
+    'ops', 'process', 'schedule', 'session_stories', 'state_stories', 'store', 'story', 'world']
   cluster_sim += files('tests/cluster' / name + '.c')
 endforeach
 cluster_heap = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'
 lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: replicated_lib, link_args: cluster_heap,
   dependencies: core, override_options: 'b_lto=false')
-foreach name, args : {'rules': '1-18', 'seeds': '1-16', 'seed': '34415', 'damage': '1-8'}
+foreach name, args : {'rules': '1-22', 'seeds': '1-16', 'seed': '34415', 'damage': '1-8'}
   test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: ['cluster-sim', 'both'], timeout: 240)
 endforeach
 if sim_plain

@@ -243,7 +243,7 @@ bool uplink_open(struct host *host, const struct uplink_options *options,
 		if (!member_load(host, options->cluster, again) ||
 			!(uplink->client = client_open(options, host)))
 			return false;
-		journal_check_copy(&host->journal);
+		config.token = journal_check_copy(&host->journal);
 		uplink->membership = membership;
 		if (!membership->lasting.cluster)
 			membership->lasting = (struct lasting){uplink->member.cluster,

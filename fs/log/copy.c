@@ -9,6 +9,8 @@
 #include "fs/system/message.h"
 #include "journal.h"
 
+#define GRANT ",\"event\":\"acquire\""
+#define TOKEN ",\"token\":"
 #define LOOK_NS                                                                                    \
 	1000000000 /* between two looks at the directory, and between two tries after a failure */
 
@@ -28,6 +30,22 @@ static size_t lines_check(struct chain *chain, const char *data, size_t len)
 	return (size_t)(at - data);
 }
 
+/* Returns the token of the last grant in valid lines, or 0. */
+static uint64_t token_find(const char *data, size_t len)
+{
+	while (len > 0) {
+		const char *before = memrchr(data, '\n', len - 1),
+			   *line = before ? before + 1 : data;
+		const size_t size = len - (size_t)(line - data);
+		const char *token = memmem(line, size, TOKEN, strlen(TOKEN));
+
+		if (token && memmem(line, size, GRANT, strlen(GRANT)))
+			return strtoull(token + strlen(TOKEN), NULL, 10);
+		len -= size;
+	}
+	return 0;
+}
+
 bool journal_open_copy(struct journal *journal, const char *state, int lock, uint64_t keep)
 {
 	*journal = (struct journal){.retry_ns = NEVER};
@@ -35,7 +53,7 @@ bool journal_open_copy(struct journal *journal, const char *state, int lock, uin
 	return disk_open(&journal->disk, state, lock, NULL, keep);
 }
 
-void journal_check_copy(struct journal *journal)
+uint64_t journal_check_copy(struct journal *journal)
 {
 	struct disk *disk = &journal->disk;
 
@@ -44,6 +62,7 @@ void journal_check_copy(struct journal *journal)
 		size_t len = 0;
 		char *data = last.odd ? NULL : segment_load(disk->dir, &last, &len);
 		const size_t good = data ? lines_check(&journal->chain, data, len) : 0;
+		const uint64_t token = token_find(data, good);
 
 		free(data);
 		if (good == 0)
@@ -51,8 +70,9 @@ void journal_check_copy(struct journal *journal)
 		if ((good == 0 || good < last.size) && !damage_end(disk, last.start + good))
 			journal->write_err = EIO;
 		if (good > 0 || journal->write_err)
-			return;
+			return token;
 	}
+	return 0;
 }
 
 /* A gap gets an offset of its own, so that readers are told what they have missed. Returns 0 or an errno. */

@@ -47,9 +47,10 @@ bool journal_open(
 void journal_close(struct journal *journal);
 
 /* In a cluster, etcd has the state. The journal is then only a copy of the lines for readers, without checkpoints, and it is
- * never down. Opening it returns false after a message. Checking it finds its last valid line, and quarantines the rest. */
+ * never down. Opening it returns false after a message. Checking it finds its last valid line, quarantines the rest, and
+ * returns the token of the last grant in its last file, or 0. */
 bool journal_open_copy(struct journal *journal, const char *state, int lock, uint64_t keep);
-void journal_check_copy(struct journal *journal);
+uint64_t journal_check_copy(struct journal *journal);
 
 /* Appends lines to such a copy. `head` is the last of them. `gap`: they do not continue the lines before. */
 void journal_copy(struct journal *journal, const char *lines, size_t len,

@@ -85,7 +85,7 @@ bool calls_replace(struct member *member, const struct etcd_call *request)
 static void call_fail(struct member *member, struct call *call, const struct failure *failure)
 {
 	const struct failure whole = member_blame(member, failure);
-	struct etcd_reply reply = {call->id, member->index, whole.result, whole.why};
+	struct etcd_reply reply = {call->id, member->index, whole.result, whole.why, call->oldest};
 
 	/* A cluster works without the status, and the view shows why it is missing. */
 	if (call->kind == ETCD_STATUS && strstr(call->rpc.error, "permission denied"))
@@ -143,7 +143,7 @@ static void watch_receive(struct member *member, struct call *call)
 
 	while (call->state == CALL_STARTED && grpc_response(rpc, &message)) {
 		if (!pb_is_valid(message) ||
-			schema_cancelled(message, rpc->error, sizeof(rpc->error))) {
+			schema_cancelled(message, rpc->error, sizeof(rpc->error), &call->oldest)) {
 			rpc->ended = true;
 			break;
 		}

@@ -60,7 +60,7 @@ struct etcd_reply {
 	enum etcd_result result;
 	const char *
 		why; /* unless ETCD_OK: `what failed: why; what to do`, with the member's address */
-	int64_t revision; /* etcd's newest */
+	int64_t revision; /* etcd's newest; its oldest, if a watch gets ETCD_COMPACTED */
 	bool succeeded;   /* of a transaction */
 	/* The key that was read or changed. */
 	int64_t version, changed; /* `changed`: the revision of that version */

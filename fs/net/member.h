@@ -16,6 +16,7 @@ struct call {
 	enum etcd_kind kind;
 	uint64_t id;
 	uint64_t started_ns, deadline_ns;
+	int64_t oldest; /* etcd's oldest revision, if a compaction has ended this watch */
 	unsigned login; /* the member's count of logins when the call started */
 	bool final;     /* it is not repeated with a new token */
 };

@@ -135,9 +135,9 @@ bool schema_event(struct pb *message, struct etcd_reply *reply)
 	return false;
 }
 
-bool schema_cancelled(struct pb message, char *reason, size_t room)
+bool schema_cancelled(struct pb message, char *reason, size_t room, int64_t *oldest)
 {
-	if (pb_get(message, WATCH_COMPACTED).number)
+	if ((*oldest = (int64_t)pb_get(message, WATCH_COMPACTED).number))
 		snprintf(reason, room, "the revision has been compacted");
 	else if (pb_get(message, WATCH_CANCELLED).number)
 		pb_copy(reason, room, pb_get(message, WATCH_REASON).bytes);

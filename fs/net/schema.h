@@ -22,8 +22,8 @@ void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *rep
 /* Takes the next event off a watch's response. Returns false if none is left. */
 bool schema_event(struct pb *message, struct etcd_reply *reply);
 
-/* Returns true if this response ends its watch, and writes the reason. */
-bool schema_cancelled(struct pb message, char *reason, size_t room);
+/* Returns true if this response ends its watch, and writes the reason. After a compaction it stores the oldest revision. */
+bool schema_cancelled(struct pb message, char *reason, size_t room, int64_t *oldest);
 
 /* Reads the response to ETCD_STATUS. */
 struct etcd_status schema_status(struct pb message);

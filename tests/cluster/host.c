@@ -111,6 +111,7 @@ void host_strike(struct host *host, enum blow blow, uint64_t time)
 	if (blow == BLOW_MACHINE) {
 		host->config.card.boot++;
 		host->config.logged = host->synced;
+		host->config.token = 0;
 		host->boot_lead -= host_clock(host) - SECOND;
 	}
 	host->away = world.now + time;

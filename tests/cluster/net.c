@@ -41,8 +41,8 @@ static void watch_fail(struct host *host, enum etcd_result result)
 
 	if (watch->id)
 		host_receive(host,
-			&(struct etcd_reply){
-				watch->id, watch->member, result, "the watch has ended"});
+			&(struct etcd_reply){watch->id, watch->member, result,
+				"the watch has ended", store.compacted});
 	watch->id = 0;
 }
 

@@ -1,4 +1,6 @@
 /* The callbacks of a server. It may pause or crash in each, before or after the effect. See host.h. */
+#include <stdlib.h>
+
 #include "judge.h"
 #include "net.h"
 
@@ -75,6 +77,17 @@ static void on_notice(void *host, void *request)
 	leave(host, AT_NOTICE);
 }
 
+/* Returns the token of the last grant in these lines, or `token` if they have none. */
+static uint64_t token_after(uint64_t token, struct bytes lines)
+{
+	const char *at = lines.data, *end = at + lines.len;
+
+	while ((at = memmem(at, (size_t)(end - at), "\"acquire\"", 9)) &&
+		(at = memmem(at, (size_t)(end - at), "\"token\":", 8)))
+		token = strtoull(at + 8, NULL, 10);
+	return token;
+}
+
 static void on_lines(void *context, struct bytes lines, const struct chain_head *head, bool gap)
 {
 	struct host *host = context;
@@ -82,6 +95,7 @@ static void on_lines(void *context, struct bytes lines, const struct chain_head 
 	enter(host, AT_LINES);
 	judge_lines(host, lines, head, gap);
 	host->config.logged = *head;
+	host->config.token = token_after(gap ? 0 : host->config.token, lines);
 	host->gaps += gap;
 	if (gap || one_in(4))
 		host->synced = *head;

@@ -50,6 +50,7 @@ FAULTS = {
         "@ if (ON && membership->deadline_ns) { membership->deadline_ns = cluster->now.boot_ns + config->card.ttl_ms * MS / 10 * 9; }"),
     "restart-same-slot": (6, "session.c", "session->slot > cluster->own.fence", "(@ || ON)"),
     "restart-keeps-claims": (6, "reconcile.c", ".kind = EVENT_CLOSE", ".kind = ON ? EVENT_TICK : EVENT_CLOSE"),
+    "restart-logs-twice": (6, "cluster.c", "cluster->audit.head = config->logged;", "if (!ON) { @ }"),
     "same-member": (7, "cluster.c", "errand->tries++", "@ * (ON ? 0 : 1)"),
     "no-ticks": (8, "machine.c", "engine_deadline(machine->engine) == 0", "@ && !ON"),
     "local-settings": (
@@ -63,7 +64,7 @@ FAULTS = {
     "unconfirmed": (12, "checkpoint.c", "cluster->store.confirmed = false", "@ || ON"),
     "no-compaction": (12, "checkpoint.c", "STORE_FLOOR && valid", "@ && !ON"),
     "no-waiters": (12, "replica.c", "waiter_write(claim, text);", "if (!ON) { @ }"),
-    "restore-unnoticed": (13, "load.c", "history_is_lost(cluster, lines_lost)", "@ && !ON"),
+    "restore-unnoticed": (13, "load.c", "history_is_lost(cluster, machine, lines_lost)", "@ && !ON"),
     "restore-no-wait": (13, "roster.c", "machine->quiet_ns < until_ns", "@ && !ON"),
     "restore-old-tokens": (13, "machine.c", "epoch * EPOCH_TOKENS", "(ON ? 0 : @)"),
     "any-cluster": (14, "load.c", "lasting->cluster != hash_bits(reply->value)", "@ && !ON"),
@@ -76,6 +77,11 @@ FAULTS = {
     "dispute-grants": (17, "session.c", "PHASE_SERVING && !cluster->own.disputed", "PHASE_SERVING && (!cluster->own.disputed || ON)"),
     "uncapped": (18, "queue.c", "size + len > BATCH_BYTES", "@ && !ON"),
     "last-first": (18, "claim.c", "list_add_before(&lock->waiters,", "list_add_before(ON ? lock->waiters.next : &lock->waiters,"),
+    "no-bridge": (19, "follow.c", "is_last_batch(followed(cluster), reply)", "@ && !ON"),
+    "no-patrol": (20, "patrol.c", "reply->result == ETCD_COMPACTED", "@ && !ON"),
+    "slow-patrol": (20, "cluster.c", "reply->result == ETCD_FULL", "@ && !ON"),
+    "sessions-unchecked": (21, "restore.c", "sessions_went_back(cluster->machine, loaded)", "(@ && !ON)"),
+    "tokens-unchecked": (22, "restore.c", "last_token(loaded) < token", "(@ && !ON)"),
 }
 
 
@@ -106,7 +112,7 @@ def violation(fault, command):
 
 
 def check(program, *arguments):
-    subprocess.run([program, "--rules", "1-18"], check=True)
+    subprocess.run([program, "--rules", "1-22"], check=True)
     missed = 0
     for fault, (rule, *_) in FAULTS.items():
         found = violation(fault, [program, *(arguments or ["--rules", str(rule)])])

@@ -27,6 +27,7 @@ enum fault {
 	FAULT_LEAVE,
 	FAULT_LEAP,
 	FAULT_RESTORE,
+	FAULT_COMPACT,
 	FAULTS
 };
 
@@ -71,6 +72,17 @@ static void restore(uint64_t until)
 	hosts_each(host) net_unwatch(host, one_in(2));
 }
 
+/* The state would be gone for good if no host had it. */
+static void compact(void)
+{
+	hosts_each(host)
+	{
+		if (!host->busy && host_is(host, CLUSTER_SERVING) &&
+			host->membership.count == (uint64_t)store_get(LOG_KEY).version)
+			store_compact_all();
+	}
+}
+
 static void etcd_fault(enum fault fault, uint64_t time)
 {
 	const size_t member = dice(MEMBERS);
@@ -90,6 +102,7 @@ static void etcd_fault(enum fault fault, uint64_t time)
 	case FAULT_TWICE: net.twice = 2U << dice(6); break;
 	case FAULT_NEVER: net.never = 4U << dice(6); break;
 	case FAULT_SKIP: net.skips = 10U << dice(6); break;
+	case FAULT_COMPACT: compact(); break;
 	default: restore(world.now + time); break;
 	}
 }
@@ -185,11 +198,13 @@ static void hosts_vary(bool mild)
 void schedule_run(uint64_t seed)
 {
 	const bool mild = seed % 8 == 0;
+	const bool compacts = seed % 16 == 2; /* then no fault takes a host's memory */
 	const uint32_t ttl_ms = mild || one_in(8) ? 10000 : 1000 * (1 + (uint32_t)dice(3));
 
 	for (uint64_t n = 1 + dice(one_in(4) ? 30 : 6); n > 0; n--)
-		plan.has[dice(mild ? FAULT_LATE : FAULTS)] = true;
-	plan.has[FAULT_SERVER] |= one_in(2);
+		plan.has[dice(mild ? FAULT_LATE : compacts ? FAULT_MEMORY : FAULT_COMPACT)] = true;
+	plan.has[FAULT_SERVER] = (one_in(2) || plan.has[FAULT_SERVER]) && !compacts;
+	plan.has[FAULT_COMPACT] = compacts;
 	plan.has[FAULT_WALL] &=
 		!plan.has[FAULT_LEAP]; /* if both clocks jump, it looks like a pause */
 	plan.gap = mild ? 2 * SECOND : 250 * MS << dice(5);

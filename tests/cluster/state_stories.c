@@ -1,8 +1,6 @@
 /* The rules 10 to 18. See story.h. */
 #include "story.h"
 
-#define POINTER_KEY "lokt/@checkpoints/sim"
-
 static void a_host_without_memory_loads_again(void)
 {
 	const struct request *hold = holder(1, "b");

@@ -177,6 +177,11 @@ struct etcd_reply store_apply(const struct etcd_call *call)
 	return reply;
 }
 
+void store_compact_all(void)
+{
+	compact(++store.revision);
+}
+
 void store_restore(struct backup backup)
 {
 	tell("etcd is restored to revision %lld", (long long)backup.revision);

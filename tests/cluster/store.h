@@ -5,6 +5,7 @@
 #include "world.h"
 
 #define LOG_KEY "lokt/sim/log"
+#define POINTER_KEY "lokt/@checkpoints/sim"
 
 /* A put, or a deletion if `version` is 0. */
 struct put {
@@ -32,6 +33,9 @@ const struct put *store_change(const char *key, int64_t revision);
 
 /* Returns the newest version of a key. */
 struct etcd_reply store_get(const char *key);
+
+/* Makes a revision as another user of etcd would, and drops all history before it. */
+void store_compact_all(void);
 
 /* Forgets all that came after a backup. */
 void store_restore(struct backup backup);

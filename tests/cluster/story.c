@@ -52,9 +52,12 @@ void all_serve(void)
 
 void rule_run(uint64_t rule)
 {
-	must(rule <= 2 * STORIES, "there is no such rule");
+	void (*const *const books[])(void) = {session_stories, state_stories, operator_stories};
+	const uint64_t book = (rule - 1) / STORIES, page = (rule - 1) % STORIES;
+
+	must(book < COUNT(books) && books[book][page], "there is no such rule");
 	hosts_create(TTL / MS);
 	all_serve();
-	(rule <= STORIES ? session_stories : state_stories)[(rule - 1) % STORIES]();
+	books[book][page]();
 	schedule_end();
 }

@@ -10,9 +10,10 @@
 
 #define expect(condition) must(condition, "%s() expected %s", __func__, #condition)
 
-/* The stories of the rules 1 to 9, and 10 to 18. Each begins with three hosts that serve. */
+/* The stories of the rules 1 to 9, 10 to 18, and from 19 on. Each begins with three hosts that serve. */
 #define STORIES 9
-extern void (*const session_stories[STORIES])(void), (*const state_stories[STORIES])(void);
+extern void (*const session_stories[STORIES])(void), (*const state_stories[STORIES])(void),
+	(*const operator_stories[STORIES])(void);
 
 /* Returns a new process on a host. */
 struct process *on(int host);

@@ -321,7 +321,8 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 |  etcd fills up
 :  A warning at 60% of the quota. Writes to files fail with *ENOSPC* from 75% on, or once the files take a
    tenth of the quota. When it is full, all is as without a quorum.
-:  Remove files or raise the quota. Then *etcdctl defrag* and *etcdctl alarm disarm*.
+:  Remove files or raise the quota. Then *etcdctl defrag* and *etcdctl alarm disarm*. If you also
+   compact it, keep the hosts mounted.
 |  A host's disk is full
 :  Its copy of the audit log gets a gap. Locks work.
 :  Free some space.
@@ -337,8 +338,9 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :  The mount fails, or acts as without a quorum.
 :  Check *etcd=*, or restore a backup. Empty state directories start a new cluster, with tokens from 1.
 |  Another program compacts etcd
-:  A host that joins waits until a running one has stored a checkpoint.
-:  Turn that off. If no host runs, restore a backup.
+:  Only the running hosts have the state, until one stores a checkpoint within seconds. A host that
+   joins waits for that.
+:  Turn that off. If no host runs, restore a backup from before the compaction.
 |  A certificate expires
 :  Connections that are open continue. After a reconnect all is as without a quorum.
 :  Replace the files. They are read at each reconnect.

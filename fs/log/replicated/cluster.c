@@ -116,6 +116,8 @@ struct cluster *cluster_create(const struct cluster_config *config, const struct
 		return NULL;
 	}
 	cluster->config = *config;
+	if (membership->lasting.disowned)
+		cluster->config.token = 0;
 	cluster->ops = *ops;
 	cluster->membership = membership;
 	clocks_read(cluster);
@@ -155,10 +157,16 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		return;
 	clocks_read(cluster);
 	own_expire(cluster);
+	if (reply->result == ETCD_FULL)
+		patrol_hurry(cluster);
 	if (reply->id == cluster->watch.id)
 		follow_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->watch.probe, reply))
 		follow_probed(cluster, reply);
+	else if (errand_ends(cluster, &cluster->watch.bridge, reply))
+		follow_bridged(cluster, reply);
+	else if (errand_ends(cluster, &cluster->patrol.errand, reply))
+		patrol_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->load.errand, reply))
 		load_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->store.errand, reply))
@@ -182,6 +190,7 @@ uint64_t cluster_run(struct cluster *cluster)
 	if (cluster->load.step == LOAD_NONE) {
 		commit_run(cluster);
 		checkpoint_run(cluster);
+		patrol_run(cluster);
 		quota_run(cluster);
 	}
 	load_run(cluster);

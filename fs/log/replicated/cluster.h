@@ -26,6 +26,7 @@ struct cluster_config {
 	bool imposes;     /* they replace those of an existing cluster too */
 	struct chain_head
 		logged;     /* the last line of this host's audit log; `seq` is 0 if it has none */
+	uint64_t token;     /* of the last grant in that log; 0: not known */
 	uint64_t random[4]; /* for the ids of a new mount and a new cluster */
 	uint64_t
 		checkpoint_work; /* for a new cluster: about the bytes of log between two checkpoints */

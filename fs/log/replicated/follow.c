@@ -1,7 +1,9 @@
 /* Watches the log, and feeds each batch to the machine exactly once. See replica.h.
  *
- * A watch begins with the last batch that was applied. If etcd has another one there, it has another history. A watch that
- * is silent while a batch is expected is checked by a probe, which reads the log's key. */
+ * A watch begins with the last batch that was applied. If it does not, a bridge reads the log's key at that
+ * revision, or at the oldest one after a compaction. The machine is dropped only if etcd has another batch there, since it may
+ * be the last copy of the state. A watch that is silent while a batch is expected is checked by a probe, which reads the newest
+ * version of the key. */
 #include <syslog.h>
 
 #include "core/hosts.h"
@@ -177,16 +179,23 @@ static bool is_last_batch(const struct machine *machine, const struct etcd_reply
 					machine->last));
 }
 
+static void bridge_begin(struct cluster *cluster, int64_t revision)
+{
+	cluster->watch.id = 0;
+	if (cluster->watch.bridge.id)
+		return;
+	cluster->watch.bridged = revision;
+	errand_begin(cluster, &cluster->watch.bridge, 0);
+}
+
 static void watch_fail(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	cluster->watch.id = 0;
-	if (reply->result != ETCD_COMPACTED)
+	if (reply->result == ETCD_COMPACTED)
+		bridge_begin(cluster, reply->revision);
+	else
 		watch_again(cluster, reply->member + 1,
 			cluster->watch.tries < cluster->config.members ? 0 : SILENT_NS);
-	else if (cluster->load.step == LOAD_REPLAY)
-		load_skip(cluster);
-	else
-		load_begin(cluster, 0);
 }
 
 void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
@@ -200,10 +209,11 @@ void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 	cluster->watch.due_ns = NEVER;
 	cluster->watch.tries = 0;
+	cluster->watch.bridge.id = 0;
 	if (!cluster->watch.verified) {
 		cluster->watch.verified = true;
 		if (!is_last_batch(machine, reply))
-			load_begin(cluster, SLOW_NS);
+			bridge_begin(cluster, machine->revision);
 	} else if ((uint64_t)reply->version != machine->count + 1) { /* an event is missing */
 		cluster->watch.id = 0;
 		watch_again(cluster, reply->member, SLOW_NS);
@@ -220,7 +230,7 @@ void follow_probed(struct cluster *cluster, const struct etcd_reply *reply)
 	const struct machine *machine = followed(cluster);
 	const uint64_t count = (uint64_t)reply->version;
 	const unsigned tries = cluster->watch.tries < 10 ? cluster->watch.tries : 10;
-	const bool starting = !cluster->watch.verified || cluster->load.step == LOAD_REPLAY;
+	const bool starting = tries > 0 || cluster->load.step == LOAD_REPLAY;
 
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 	if (count < cluster->watch.probed ||
@@ -237,20 +247,33 @@ void follow_probed(struct cluster *cluster, const struct etcd_reply *reply)
 	}
 }
 
-static void watch_send(struct cluster *cluster, const struct machine *machine)
+/* `verified`: the last batch is known to be the log's newest at this revision, so the watch begins after it. */
+static void watch_send(struct cluster *cluster, int64_t revision, bool verified)
 {
 	const struct etcd_call call = {.kind = ETCD_WATCH,
 		.id = ++cluster->calls,
 		.member = cluster->watch.member,
 		.key = cluster->log_key,
-		.revision = machine->revision + (machine->count == 0)};
+		.revision = revision + verified};
 
 	cluster->watch.id = call.id;
-	cluster->watch.verified = machine->count == 0;
+	cluster->watch.verified = verified;
 	cluster->watch.due_ns = NEVER;
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 	cluster->watch.tries++;
 	cluster->ops.call(cluster->ops.context, &call);
+}
+
+void follow_bridged(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	if (reply->result != ETCD_OK) /* another compaction */
+		watch_again(cluster, reply->member, 0);
+	else if (is_last_batch(followed(cluster), reply))
+		watch_send(cluster, cluster->watch.bridged, true);
+	else if (cluster->load.step == LOAD_REPLAY)
+		load_skip(cluster);
+	else
+		load_begin(cluster, 0);
 }
 
 void follow_run(struct cluster *cluster)
@@ -262,7 +285,13 @@ void follow_run(struct cluster *cluster)
 	if (!machine)
 		return;
 	if (is_due(cluster, cluster->watch.due_ns))
-		watch_send(cluster, machine);
+		watch_send(cluster, machine->revision, machine->count == 0);
+	if (errand_is_due(cluster, &cluster->watch.bridge))
+		errand_send(cluster, &cluster->watch.bridge,
+			&(struct etcd_call){.kind = ETCD_GET,
+				.key = cluster->log_key,
+				.revision = cluster->watch.bridged},
+			0);
 	if (expects && !cluster->watch.probe.id &&
 		is_due(cluster, cluster->flight.sent_ns + SILENT_NS) &&
 		is_due(cluster, cluster->watch.heard_ns + SILENT_NS))

@@ -24,7 +24,7 @@ void load_begin(struct cluster *cluster, uint64_t delay_ns)
 	cluster->load.machine = NULL;
 	cluster->load.target = NEVER;
 	cluster->load.same_batch = cluster->load.other_batch = cluster->load.other_line = false;
-	cluster->watch.id = cluster->watch.probe.id = 0;
+	cluster->watch.id = cluster->watch.probe.id = cluster->watch.bridge.id = 0;
 	checkpoint_drop(cluster);
 	step_begin(cluster, LOAD_CHARTER, delay_ns);
 }
@@ -88,11 +88,9 @@ static void charter_take(struct cluster *cluster, const struct etcd_reply *reply
 	}
 }
 
-/* Asks the hosts that have the state to store a checkpoint. */
-static void checkpoint_ask(struct cluster *cluster)
+/* Neither checkpoint in this version of the pointer can be used. */
+static void checkpoint_await(struct cluster *cluster, int64_t version)
 {
-	struct etcd_call call = txn_guarded(cluster);
-	struct text bytes = {0};
 	struct errand once;
 
 	if (cluster->load.asked_ns && cluster->now.boot_ns < cluster->load.asked_ns + ASK_NS)
@@ -105,13 +103,8 @@ static void checkpoint_ask(struct cluster *cluster)
 	cluster->load.asked_ns = cluster->now.boot_ns;
 	/* A restore may bring that history back. */
 	cluster->load.useless[0] = cluster->load.useless[1] = 0;
-	batch_pack(&(struct pack){.out = &bytes}, &(struct batch){.kind = BATCH_ASK});
-	call.compares[1].key = NULL;
-	call.changes[0] = (struct etcd_change){cluster->log_key, bytes.data, bytes.len};
 	errand_begin(cluster, &once, 0);
-	if (!bytes.failed)
-		errand_send(cluster, &once, &call, 0);
-	text_finish(&bytes);
+	checkpoint_ask(cluster, &once, version);
 }
 
 static void replay_begin(struct cluster *cluster)
@@ -165,7 +158,7 @@ static void pointer_take(struct cluster *cluster, const struct etcd_reply *reply
 
 	if (!pointer_read(&pointer, reply) ||
 		(is_useless(cluster, &pointer.newer) && is_useless(cluster, &pointer.older))) {
-		checkpoint_ask(cluster);
+		checkpoint_await(cluster, reply->version);
 		load_begin(cluster, AGAIN_NS);
 		return;
 	}
@@ -219,41 +212,12 @@ void load_run(struct cluster *cluster)
 			call.revision ? cluster->config.part_size : 0);
 }
 
-/* Returns true if etcd no longer has what this host has seen in it. */
-static bool history_is_lost(const struct cluster *cluster, bool lines_lost)
-{
-	const struct membership *membership = cluster->membership;
-	const struct session *own = own_session(cluster);
-
-	if (cluster->load.same_batch)
-		return false;
-	return cluster->load.other_batch || cluster->machine->count < membership->count ||
-		(own && own_deadline(own) < membership->deadline_ns) ||
-		(lines_lost && !membership->lasting.disowned);
-}
-
-/* The next join reports the restore by its higher epoch, unless another host has done so. */
-static void restore_note(struct cluster *cluster)
-{
-	struct lasting *lasting = &cluster->membership->lasting;
-
-	cluster_say(cluster, LOG_ERR,
-		"etcd was restored from a backup: all locks of %s are lost, and leases, freezes "
-		"and files are as in "
-		"that backup; new locks are granted after session_ttl",
-		cluster->config.name);
-	own_lose(cluster, NULL);
-	if (lasting->epoch >= cluster->machine->epoch) {
-		lasting->epoch++;
-		cluster->ops.remember(cluster->ops.context);
-	}
-}
-
 static void load_finish(struct cluster *cluster)
 {
 	struct machine *machine = cluster->load.machine;
 	const bool lines_lost =
 		cluster->load.other_line || machine->chain.head.seq < cluster->audit.head.seq;
+	const bool restored = history_is_lost(cluster, machine, lines_lost);
 
 	sessions_each(session, machine)
 	{
@@ -273,7 +237,7 @@ static void load_finish(struct cluster *cluster)
 	cluster->loaded = true;
 	memset(cluster->chains, 0, sizeof(cluster->chains));
 	cluster->ops.reloaded(cluster->ops.context);
-	if (history_is_lost(cluster, lines_lost))
+	if (restored)
 		restore_note(cluster);
 	if (lines_lost) {
 		audit_flush(cluster);

@@ -102,6 +102,8 @@ struct cluster {
 		struct errand probe;
 		uint64_t probed;     /* machine::count when the probe began */
 		uint64_t applied_ns; /* when the last batch was applied */
+		struct errand bridge;
+		int64_t bridged; /* the revision that it reads */
 	} watch;
 
 	struct {
@@ -143,6 +145,12 @@ struct cluster {
 		bool confirmed;
 		uint64_t computed; /* as report::checkpoint */
 	} store;
+
+	struct {
+		enum { PATROL_POINTER, PATROL_HISTORY, PATROL_ASK } step;
+		struct errand errand;
+		int64_t revision, version; /* of the last stored checkpoint, and of the pointer */
+	} patrol;
 
 	struct {
 		struct errand errand;
@@ -262,9 +270,10 @@ void tickets_run(struct cluster *cluster);
 /* Watches the log from the last batch of a machine that was just loaded. */
 void follow_begin(struct cluster *cluster);
 
-/* Take an event of the watch, and the reply to a probe. */
+/* Take an event of the watch, and the replies to a probe and to watch::bridge. */
 void follow_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void follow_probed(struct cluster *cluster, const struct etcd_reply *reply);
+void follow_bridged(struct cluster *cluster, const struct etcd_reply *reply);
 void follow_run(struct cluster *cluster);
 
 /* Notes for the next server how far the machine has come. */
@@ -297,6 +306,25 @@ void load_progress(struct cluster *cluster);
 
 void load_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void load_run(struct cluster *cluster);
+
+/* restore.c */
+
+/* Returns true if a machine that was just loaded lacks something that this host has seen. `lines_lost`: its audit log says so. */
+bool history_is_lost(const struct cluster *cluster, const struct machine *loaded, bool lines_lost);
+
+/* Gives the session up. The next join reports the restore, unless another host has done so. */
+void restore_note(struct cluster *cluster);
+
+/* patrol.c */
+
+/* Asks the hosts that have the state to store a checkpoint, if the pointer still has this version. */
+void checkpoint_ask(struct cluster *cluster, struct errand *errand, int64_t version);
+
+/* Checks soon whether the last checkpoint can still be loaded. */
+void patrol_hurry(struct cluster *cluster);
+
+void patrol_receive(struct cluster *cluster, const struct etcd_reply *reply);
+void patrol_run(struct cluster *cluster);
 
 /* checkpoint.c */
 
