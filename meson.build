@@ -233,6 +233,8 @@ lokt_pages = shared_library('lokt-pages', 'tests/mount/pages.c', name_prefix: ''
 # histories: what many processes see of a storm of kills, and builds with faults that must show
 lokt_life = executable('lokt-life', 'tests/histories/diary.c', 'tests/histories/life.c',
   override_options: 'b_sanitize=none') # it forks all the time, and is not what is tested
+lokt_scribe = executable('lokt-scribe', 'tests/histories/diary.c', 'tests/histories/scribe.c',
+  override_options: 'b_sanitize=none')
 planted = custom_target('planted', output: ['claim.c', 'hold.c', 'queue.c'],
   input: ['core/claim.c', 'core/hold.c', 'core/queue.c'],
   command: [find_program('python3'), files('tests/histories/plant.py'), '@OUTDIR@', '@INPUT@'])
@@ -364,11 +366,21 @@ if sim_plain
     cluster_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
       command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: 'tests/cluster/plant.py')
   endforeach
-  lokt_cluster_planted = executable('lokt-cluster-planted', cluster_planted,
-    objects: lokt_cluster_sim.extract_objects(cluster_sim), link_args: cluster_heap, dependencies: core,
+  cluster_planted_lib = static_library('cluster-planted', cluster_planted, dependencies: core,
     include_directories: include_directories('fs/log/replicated', 'core'), override_options: ['b_lto=false', 'optimization=0'])
+  lokt_cluster_planted = executable('lokt-cluster-planted', objects: lokt_cluster_sim.extract_objects(cluster_sim),
+    link_whole: cluster_planted_lib, link_args: cluster_heap, dependencies: core, override_options: 'b_lto=false')
+  loktfs_cluster_planted = executable('loktfs-cluster-planted', 'fs/main.c', commit_h, link_whole: cluster_planted_lib,
+    link_with: daemon_lib, dependencies: [core, fuse])
   test('cluster-sim-planted', cluster_plant, args: ['check', lokt_cluster_planted], suite: 'proof', timeout: 240)
   test('cluster-sim', lokt_cluster_sim, args: ['--seeds', '1-2000'], suite: 'proof', timeout: 600)
+  # The same on real processes, in network namespaces.
+  lab = {'suite': 'proof', 'timeout': 400, 'env': ['LOKT_BUILD=' + meson.current_build_dir(), 'LOKT_TEST_LIMIT=380'],
+    'depends': [loktfs_exe, loktfs_cluster_planted, lokt_exe, lokt_fault, lokt_life, lokt_scribe]}
+  test('cluster-planted', bash, args: files('tests/mount/cluster-planted.sh'), kwargs: lab)
+  foreach name, args : {'faults': ['--faults=50'], 'failover': ['--failover=1', '--ttl=4'], 'partition': ['--mosaic']}
+    test('cluster-' + name, find_program('tests/histories/run'), args: ['--cluster', args], kwargs: lab)
+  endforeach
 endif
 # install: what is installed, and the package
 foreach name : ['completion', 'fstab', 'install', 'manual', 'notify', 'package', 'unit']

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The linters: the layout of C, likely faults in C, likely faults in shell scripts.
+# The linters: the layout of C, likely faults in C, likely faults in shell scripts, and names and types in Python.
 #
 #	lint.sh TREE
 #
@@ -13,7 +13,7 @@ older='fuzz/run admins-gone admins audit-command busy crowd deadlock denials dis
 leases-survive limits manual others painters mosaic-hostile mosaic-scenes mosaic-screen orphans-hidden orphans prime signals
 stall start-limits survive-aimed survive-ends survive-points survive top unprivileged upgrade-callers upgrade-user upgrade'
 
-for linter in clang-format cppcheck shellcheck; do
+for linter in clang-format cppcheck shellcheck pyflakes3 mypy; do
 	command -v $linter >/dev/null || {
 		echo "SKIP: no $linter here"
 		exit 77
@@ -47,4 +47,6 @@ cppcheck --quiet --enable=warning,portability --std=c11 -j 2 -D_GNU_SOURCE -I. -
 	--include="$(pkg-config --variable=includedir libcjson)/cjson/cJSON.h" "${wrong[@]/#/--suppress=}" \
 	--error-exitcode=1 core fs tools || rc=1
 scripts | xargs shellcheck || rc=1
+pyflakes3 tests/histories/hosts || rc=1
+env -C tests/histories mypy --strict --follow-imports=silent --allow-untyped-calls --cache-dir=/dev/null -p hosts || rc=1
 exit $rc

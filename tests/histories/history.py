@@ -124,6 +124,8 @@ class Open:
 class History:
     """All records of a diary."""
 
+    kind_of_open = Open
+
     def __init__(self, lines):
         self.lives, self.opens = [], []
         self.living = {}  # by pid
@@ -174,7 +176,7 @@ class History:
 
     def read_open(self, time, pid, words):
         life = self.life(pid, time)
-        life.latest = Open(life, words[0], time, words[1], words[2:])
+        life.latest = self.kind_of_open(life, words[0], time, words[1], words[2:])
         self.opens.append(life.latest)
         self.holds[words[0]] = life.latest
 

@@ -1,12 +1,15 @@
 /*
  * lokt-life: the random life of one process of a history.
  *
- *	lokt-life MOUNT DIARY FINISH SEED [hammer [LOKT]]
+ *	lokt-life MOUNT DIARY FINISH SEED [cluster | probe | hammer [LOKT]]
  *
  * It opens, holds, renews, leaves to children, closes and dies at the mount, and writes down in
  * DIARY what it does and what it is told, until there is a file FINISH. A hammer only opens and
  * closes, or has `lokt guard` do it, as fast as it can, and writes down what fails. Killed at any
  * moment a life leaves true records. Its children are its parent's, who hears of every death.
+ *
+ * In a cluster any hold can be lost at any time. There a life reads its holds often, and gives each wait a label of its own.
+ * A probe never waits. It keeps a host busy while the queues stand still, and tries the locks that others keep.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -26,7 +29,7 @@
 #include "diary.h"
 
 #define GRIPS 2      /* holds that a process has at once */
-#define SPEC_TEXT 64 /* bytes of a spec here */
+#define SPEC_TEXT 80 /* bytes of a spec here */
 
 /* A hold that this process has a descriptor of. */
 struct grip {
@@ -38,6 +41,7 @@ struct grip {
 
 static struct {
 	const char *mount, *finish;
+	bool cluster;
 	uint64_t dice;
 	int opens;
 	struct grip grips[GRIPS];
@@ -91,6 +95,8 @@ static int spec_choose(char spec[SPEC_TEXT], bool patient)
 	int len = snprintf(spec, SPEC_TEXT, "%s@%s%s%s", name, patient ? ONE_OF(waits) : "try",
 		mode, ONE_OF(binds));
 
+	if (life.cluster)
+		len += snprintf(spec + len, SPEC_TEXT - len, ",owner=%d", life.opens + 1);
 	if (ttl)
 		snprintf(spec + len, SPEC_TEXT - len, ",ttl=%dms", ttl);
 	return ttl;
@@ -148,6 +154,8 @@ static void grip_close(void)
 {
 	const struct grip *grip = &life.grips[--life.n_grips];
 
+	if (life.cluster)
+		grip_read(grip);
 	diary("close %s", grip->id);
 	close(grip->fd);
 	diary("closed %s", grip->id);
@@ -192,7 +200,7 @@ static void linger(struct grip *grip)
 static _Noreturn void heir(pid_t parent)
 {
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	diary("born %d", parent);
+	diary("born %d %s", parent, basename(life.mount));
 	for (int i = 0; i < life.n_grips; i++)
 		diary("has %s", life.grips[i].id);
 	while (life.n_grips > 1)
@@ -230,8 +238,11 @@ static void keep(void)
 
 	if (!grip)
 		return;
-	for (int i = 100 + chance(500); i > 0 && !finishing(); i--)
+	for (int i = 100 + chance(500); i > 0 && !finishing(); i--) {
 		rest(20000);
+		if (life.cluster)
+			grip_read(grip);
+	}
 	grip_read(grip);
 	grip_close();
 }
@@ -239,7 +250,7 @@ static void keep(void)
 /* One hold from its opening to some end of it. */
 static void turn(void)
 {
-	if (chance(40) == 0) {
+	if (chance(life.cluster ? 10 : 40) == 0) {
 		keep();
 		return;
 	}
@@ -258,6 +269,18 @@ static void turn(void)
 		end(chance(2)); /* whoever inherited goes on */
 	while (life.n_grips > 0)
 		grip_close();
+}
+
+static void probe(void)
+{
+	static const char *const specs[] = {"k1@try", "k2@try", "k3@try", "x@try", "y@try",
+		"p1@try", "p2@try", "p3@try,shared"};
+
+	while (!finishing()) {
+		if (grip_open(ONE_OF(specs), false))
+			grip_close();
+		rest(chance(30000));
+	}
 }
 
 /* Opens and closes as fast as it can: the load under which the others live. */
@@ -299,18 +322,23 @@ static void hammer_by(const char *lokt)
 int main(int argc, char **argv)
 {
 	if (argc < 5 || !diary_open(argv[2])) {
-		fprintf(stderr, "usage: lokt-life MOUNT DIARY FINISH SEED [hammer [LOKT]]\n");
+		fprintf(stderr,
+			"usage: lokt-life MOUNT DIARY FINISH SEED [cluster | probe | hammer "
+			"[LOKT]]\n");
 		return 64;
 	}
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	life.mount = argv[1];
 	life.finish = argv[3];
 	life.dice = (strtoull(argv[4], NULL, 10) + 1) * 0x9e3779b97f4a7c15ULL | 1;
-	diary("born 0");
+	life.cluster = argc > 5 && strcmp(argv[5], "hammer") != 0;
+	diary("born 0 %s", basename(life.mount));
 	if (argc > 6)
 		hammer_by(argv[6]);
-	else if (argc > 5)
+	else if (argc > 5 && !life.cluster)
 		hammer();
+	else if (argc > 5 && strcmp(argv[5], "probe") == 0)
+		probe();
 	while (!finishing()) {
 		turn();
 		rest(chance(4000));

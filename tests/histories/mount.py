@@ -16,16 +16,16 @@ PATIENCE = 20  # seconds for what takes a tenth of one, on a machine that does m
 class Mount:
     """What the daemon is made of is known from status.json and by pidfds."""
 
-    def __init__(self, loktfs, directory, options, diary):
-        self.loktfs, self.diary, self.options = loktfs, diary, options
-        self.path, self.state = f"{directory}/m", f"{directory}/s"
+    def __init__(self, loktfs, directory, options, diary, name="m"):
+        self.command, self.diary, self.options = [loktfs], diary, options
+        self.path, self.state = f"{directory}/{name}", f"{directory}/s"
         self.messages = open(f"{directory}/daemon.log", "ab")
         self.supervisor = self.server = 0
         os.makedirs(self.path)
         os.makedirs(self.state)
 
     def start(self):
-        command = [self.loktfs, "-o", f"state={self.state},{self.options}", self.path]
+        command = [*self.command, "-o", f"state={self.state},{self.options}", self.path]
         for _ in range(100):  # a daemon that was killed keeps its state for another moment
             done = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=self.messages,
                                   stderr=self.messages, check=False)
@@ -90,7 +90,7 @@ class Mount:
     def upgrade(self):
         """Puts the same program behind the open mount. False, with a message: it cannot be."""
         self.diary.write("server 0 upgrade")
-        command = [self.loktfs, "--upgrade", self.path]
+        command = [*self.command, "--upgrade", self.path]
         return subprocess.run(command, stdin=subprocess.DEVNULL, stdout=self.messages,
                               stderr=self.messages, timeout=PATIENCE, check=False).returncode == 0
 

@@ -1,0 +1,133 @@
+"""The members of etcd, and what an operator does to them."""
+
+import base64
+import contextlib
+import http.client
+import json
+import os
+import shutil
+import signal
+import subprocess
+from typing import Any, Optional
+
+from .network import Network
+from .waiting import command, until
+
+MEMBERS = ["e1", "e2", "e3"]
+QUOTA = 32 << 20
+POINTER = base64.b64encode(b"lokt/@checkpoints/lab").decode()
+BALLAST, BALLAST_END = "YmJi", "YmJj"  # the keys that begin with "bbb", in base64
+ETCD, ETCDCTL = os.environ.get("ETCD", "etcd"), os.environ.get("ETCDCTL", "etcdctl")
+
+
+class Etcd:
+    def __init__(self, network: Network, directory: str) -> None:
+        self.network, self.directory = network, directory
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.backup_path = f"{directory}/backup.db"
+
+    def url(self, member: str, port: int = 2379) -> str:
+        return f"http://{self.network.addresses[member]}:{port}"
+
+    def identity(self, member: str) -> list[str]:
+        return ["--name", member, "--data-dir", f"{self.directory}/{member}",
+                "--initial-advertise-peer-urls", self.url(member, 2380),
+                "--initial-cluster", ",".join(f"{each}={self.url(each, 2380)}" for each in MEMBERS)]
+
+    def start(self, *members: str) -> None:
+        for member in members:
+            with open(f"{self.directory}/{member}.log", "ab") as log:
+                self.processes[member] = subprocess.Popen(
+                    [*self.network.enter(member), "env", "GOGC=400", ETCD, *self.identity(member), "--logger=zap",
+                     "--listen-client-urls", self.url(member), "--advertise-client-urls", self.url(member),
+                     "--listen-peer-urls", self.url(member, 2380), f"--quota-backend-bytes={QUOTA}",
+                     "--election-timeout=500", "--heartbeat-interval=50", "--pre-vote"],
+                    stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def signal(self, member: str, number: int) -> None:
+        if self.processes[member].poll() is not None:
+            raise RuntimeError(f"etcd's member {member} has ended by itself; see {member}.log")
+        self.processes[member].send_signal(number)
+
+    def kill(self, *members: str) -> None:
+        for member in members:
+            self.signal(member, signal.SIGKILL)
+        for member in members:
+            self.processes[member].wait()
+
+    def call(self, member: str, path: str, timeout: float = 3, **request: Any) -> Any:
+        """Calls a member's JSON gateway. Partitions do not affect this process."""
+        with contextlib.closing(http.client.HTTPConnection(self.network.addresses[member], 2379, timeout)) as link:
+            link.request("POST", f"/v3/{path}", json.dumps(request))
+            response = link.getresponse()
+            if response.status != 200:
+                raise RuntimeError(response.read().decode())
+            return json.load(response)
+
+    def insist(self, member: str, path: str, **request: Any) -> Any:
+        return until(f"{member} answers {path}", lambda: [self.call(member, path, **request)])[0]
+
+    def leader(self) -> Optional[str]:
+        """Returns a member that takes itself for the leader."""
+        for member in MEMBERS:
+            with contextlib.suppress(OSError, RuntimeError, http.client.HTTPException):
+                status = self.call(member, "maintenance/status", timeout=0.2)
+                if status.get("leader") == status["header"]["member_id"]:
+                    return member
+        return None
+
+    def settle(self) -> str:
+        """Waits until all members are up to date. Returns the leader."""
+        for member in MEMBERS:
+            self.insist(member, "kv/range", key=BALLAST)
+        return until("etcd has a leader", self.leader)
+
+    def alarms(self) -> list[Any]:
+        return list(self.insist(MEMBERS[0], "maintenance/alarm").get("alarms", []))
+
+    def fill(self) -> None:
+        """Writes as another user of etcd would, until the quota is reached."""
+        def put() -> list[Any]:
+            with contextlib.suppress(RuntimeError):
+                self.call(MEMBERS[0], "kv/put", key=BALLAST + os.urandom(4).hex(), value="A" * (1 << 20))
+            return self.alarms()
+
+        until("etcd is full", put, pause=0)
+
+    def is_loadable(self) -> bool:
+        """Fails unless etcd has the history since the cluster's last checkpoint."""
+        pointer = base64.b64decode(self.call(MEMBERS[0], "kv/range", key=POINTER)["kvs"][0]["value"])
+        return bool(self.call(MEMBERS[0], "kv/range", key=POINTER, revision=int(pointer.split()[6], 16)))
+
+    def empty(self) -> None:
+        """Recovers from a full quota as etcd's manual says: delete, compact, defragment."""
+        revision = self.insist(MEMBERS[0], "kv/deleterange", key=BALLAST, range_end=BALLAST_END)["header"]["revision"]
+
+        def compact() -> bool:
+            try:
+                return bool(self.call(MEMBERS[0], "kv/compaction", revision=revision, physical=True))
+            except RuntimeError as error:
+                return "has been compacted" in str(error)
+
+        def defragment(member: str) -> bool:
+            self.call(member, "maintenance/defragment")
+            return int(self.call(member, "maintenance/status")["dbSize"]) < QUOTA // 2
+
+        until("etcd is compacted", compact)
+        for member in MEMBERS:
+            until(f"{member} has room", lambda: defragment(member))
+
+    def disarm(self) -> None:
+        while alarms := self.alarms():
+            self.insist(MEMBERS[0], "maintenance/alarm", action="DEACTIVATE", **alarms[0])
+
+    def backup(self) -> None:
+        """Saves a snapshot that has all commits so far."""
+        self.insist(MEMBERS[0], "kv/range", key=BALLAST)
+        command(ETCDCTL, "--endpoints", self.url(MEMBERS[0]), "snapshot", "save", self.backup_path)
+
+    def restore(self) -> None:
+        """Replaces the data of all members, which must be down."""
+        for member in MEMBERS:
+            shutil.rmtree(f"{self.directory}/{member}")
+            command(shutil.which("etcdutl") or ETCDCTL, "snapshot", "restore", self.backup_path, *self.identity(member))

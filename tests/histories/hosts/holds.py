@@ -1,0 +1,76 @@
+"""The rules of check.py, as they apply to holds and waits on many hosts."""
+
+import bisect
+from collections import defaultdict
+
+from check import GONE, Check, Violation
+from history import Call
+
+from .records import Claim
+
+COMMIT = 5 * 10**9  # a request that cannot wait fails with EIO after this
+ARRIVAL, ARRIVALS = 10**9, 10  # a request has reached its daemon after this time and so many later grants there
+
+
+class HoldsCheck(Check):
+    def run(self) -> None:
+        self.judged["sessions"] = 0
+        self.tokens()
+        self.bounds()
+        self.overlaps()
+        self.errors()
+        self.expiries()
+        self.revivals()
+        self.queues()
+        self.arrivals()
+        self.neglect()
+
+    def lost(self, hold: Claim, call: Call) -> None:
+        if call.ended <= hold.steady_until(hold.begun):
+            super().lost(hold, call)
+
+    def revivals(self) -> None:
+        for hold in self.granted:
+            told = [call.ended for call in hold.looks + hold.renewals if call.state == "lost" or call.result == "ESTALE"]
+            self.judged["sessions"] += bool(told) and hold.ttl is None and not hold.bound
+            if told and hold.surely_until() > min(told):
+                raise Violation("a lost hold came back", hold)
+
+    def excused(self, claim: Claim, call: Call | Claim, waits: bool) -> bool:
+        """Returns true for the errors of a mount that is gone, and of a request that was not committed in time."""
+        if claim.host.down.meet(claim.begun, call.ended):
+            return call.result in (*GONE, "ESHUTDOWN", "EIO")
+        late = call.ended - call.begun >= COMMIT or claim.steady_until(call.begun) < call.ended
+        return call.result == "EIO" and late and not waits
+
+    def gone(self, hold: Claim, call: Call, what: str) -> None:
+        if not self.excused(hold, call, waits=False):
+            raise Violation(what, hold)
+
+    def error(self, attempt: Claim) -> None:
+        hurried = attempt.result == "ETIMEDOUT" and attempt.timeout and attempt.host.leaps.meet(attempt.first.begun, attempt.ended)
+        if not hurried and not self.excused(attempt, attempt, waits=not attempt.tries):
+            super().error(attempt)
+
+    def overtaken(self, early: Claim, late: Claim) -> None:
+        """A waiter queues again when its host has lost its session."""
+        if early.steady_until(early.begun) >= early.ended:
+            super().overtaken(early, late)
+
+    def arrivals(self) -> None:
+        """Waiters of one host keep their order, even across its sessions. This finds one that is in no queue."""
+        grants: dict[str, list[Claim]] = defaultdict(list)
+        for claim in self.granted:
+            grants[claim.host_name].append(claim)
+        for early in self.history.opens:
+            until = min(early.waits_until() if early.result else early.life.kill, early.life.disturbed(early.begun))
+            if until - early.begun < ARRIVAL or early.host.down.meet(early.begun, until):
+                continue
+            first, last = (bisect.bisect(grants[early.host_name], time, key=lambda c: int(c.begun)) for time in (early.begun, until))
+            later = [claim for claim in grants[early.host_name][first:last] if claim.ended < until]
+            for late in later[ARRIVALS:]:
+                if late.first.begun > early.begun + ARRIVAL and set(late.names) & set(early.names):
+                    raise Violation("a waiter was lost: its host serves later ones", early, late)
+
+    def neglected(self, waiter: Claim) -> None:
+        """Faults may stall a cluster for any time. The rules above and those for the logs need no time limit."""

@@ -1,0 +1,123 @@
+"""A test cluster: three members of etcd and five hosts, each in a network namespace of its own."""
+
+import ctypes
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any, Optional
+
+from mount import Mount
+from process import Diary
+
+from .etcd import MEMBERS, QUOTA, Etcd
+from .network import Network
+from .waiting import command, until
+
+HOSTS = ["h1", "h2", "h3", "h4", "h5"]
+MNT_DETACH = 2
+UNSHARE = ["unshare", "--net", "--mount-proc", "--pid", "--kill-child"]
+
+
+def shed_mounts() -> None:
+    """Detaches this namespace's copies of other Lokt mounts and of other tests' disks. They would outlast an unmount outside."""
+    for line in reversed(Path("/proc/self/mountinfo").read_bytes().splitlines()):
+        if b" - fuse.lokt" in line or b"/lokt-test." in line:
+            path = re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), line.split()[4])
+            ctypes.CDLL(None).umount2(path, MNT_DETACH)
+
+
+def isolate() -> None:
+    """Runs this program again in new namespaces. All its processes, mounts and rules then end with it, even after SIGKILL."""
+    if os.environ.get("LOKT_LAB") == str(os.getppid()):
+        shed_mounts()
+        return
+    if not os.access("/dev/net/tun", os.W_OK) or subprocess.run([*UNSHARE, "true"], check=False).returncode != 0:
+        print("cannot make a test cluster: it needs namespaces and /dev/net/tun; run it as root")
+        sys.exit(77)
+    kept = {name: value for name, value in os.environ.items()
+            if not name.lower().endswith("_proxy") and not name.startswith(("ETCD_", "ETCDCTL_"))}
+    # unshare(1) ignores signals, so it is killed when this process ends. The shell is process 1, and reaps the daemons.
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    sys.exit(subprocess.call(["setpriv", "--pdeathsig=KILL", *UNSHARE, "sh", "-c", 'LOKT_LAB=$$ "$@"; exit', "sh",
+                              sys.executable, "-B", *sys.argv], env=kept))
+
+
+class HostDiary(Diary):
+    """Adds the name of a host to each record."""
+
+    def __init__(self, path: str, host: str) -> None:
+        super().__init__(path)
+        self.host = host
+
+    def write(self, text: str, at: Optional[int] = None) -> None:
+        super().write(f"{text} {self.host}", at)
+
+
+class Host(Mount):
+    def __init__(self, lab: "Lab", name: str, loktfs: str, options: str) -> None:
+        directory = Path(lab.directory, name)
+        directory.mkdir()
+        super().__init__(loktfs, directory, f"{options},host={name}", HostDiary(f"{lab.directory}/diary", name), name)
+        self.name, self.clocks, self.wall, self.boot = name, directory / "clocks", 0, 0
+        self.clocks.touch()
+        self.command = [*lab.network.enter(name), "env", f"LD_PRELOAD={lab.build}/lokt-fault.so", f"LOKT_FAULT={self.clocks}",
+                        "ASAN_OPTIONS=verify_asan_link_order=0", loktfs]
+
+    def status(self) -> Any:
+        return json.loads(Path(self.path, "status.json").read_bytes())
+
+    def grant(self) -> None:
+        """Waits for a grant on this host. It then shows all earlier commits."""
+        until(f"{self.name} grants a lock", lambda: command("cat", f"{self.path}/locks/ready@shared,timeout=1s"))
+
+    def kill(self) -> None:
+        self.diary.write("down")
+        for number in signal.SIGSTOP, signal.SIGKILL:  # each would start the other again
+            for role in "supervisor", "server":
+                self.signal(role, number)
+
+    def revive(self) -> None:
+        self.start()
+        self.diary.write("up")
+
+    def jump(self, wall: int = 0, boot: int = 0) -> None:
+        """Moves the daemon's wall clock and CLOCK_BOOTTIME by so many seconds. See tests/mount/fault.c."""
+        self.wall += wall
+        self.boot += boot
+        fresh = self.clocks.with_suffix(".new")
+        fresh.write_text("".join(f"{number:12}" for number in (0, 0, 0, self.wall, self.boot)))
+        fresh.replace(self.clocks)
+        self.look()  # two jumps between the same two readings would look like a pause
+
+
+class Lab:
+    def __init__(self, directory: str, build: str, loktfs: str, ttl: float) -> None:
+        self.directory, self.build, self.ttl = directory, build, ttl
+        self.diary = Diary(f"{directory}/diary")
+        self.network = Network(MEMBERS + HOSTS)
+        self.etcd = Etcd(self.network, directory)
+        self.etcd.start(*MEMBERS)
+        self.etcd.settle()
+        self.hosts: dict[str, Host] = {}
+        for i, name in enumerate(HOSTS):
+            members = "".join(f",etcd={self.etcd.url(member)}" for member in MEMBERS[i % 3:] + MEMBERS[:i % 3])
+            self.hosts[name] = Host(self, name, loktfs, f"cluster=lab{members},session_ttl={ttl * 1000:.0f}ms,"
+                                    f"etcd_quota={QUOTA},deadlock_timeout=none,audit_max=4G")
+            self.hosts[name].start()
+        self.grant()
+
+    def grant(self) -> None:
+        for host in self.hosts.values():
+            host.grant()
+
+    def end(self) -> None:
+        for host in self.hosts.values():
+            if not host.end():
+                raise RuntimeError(f"{host.name} does not end after SIGTERM")
+        for process in self.etcd.processes.values():
+            process.kill()
+            process.wait()

@@ -1,0 +1,74 @@
+"""Collects what the hosts have at the end, and judges a whole history."""
+
+import contextlib
+import json
+import shutil
+from pathlib import Path
+
+from check import Violation, tell
+
+from .files import check_files
+from .holds import HoldsCheck
+from .lab import HOSTS, Lab
+from .logs import Logs
+from .records import HostsHistory
+from .waiting import command, until
+
+
+def collect(lab: Lab) -> None:
+    """Copies the log and the files out of each mount, at a moment when nothing more happens."""
+    def ends() -> set[int]:
+        return {host.status()["log"]["seq"] for host in lab.hosts.values()}
+
+    def copy() -> bool:
+        before = ends()
+        for name, host in lab.hosts.items() if len(before) == 1 else ():
+            shutil.copyfile(f"{host.path}/audit.jsonl", f"{lab.directory}/{name}/audit.jsonl")
+            shutil.copytree(f"{host.path}/files", f"{lab.directory}/{name}/files", dirs_exist_ok=True)
+        return len(before | ends()) == 1
+
+    lab.grant()
+    until("all logs have the same length", copy)
+    for host in lab.hosts.values():
+        command(f"{lab.build}/lokt", "--mount", host.path, "audit", "verify")
+
+
+def read_logs(directory: Path, history: HostsHistory) -> Logs:
+    logs, heads = Logs(), {}
+    for host in HOSTS:
+        for state in (directory / host).glob("s.*"):  # of a host that was replaced; the kill may have torn its last line
+            logs.add(host, (line for file in sorted(state.glob("log.*.jsonl")) for line in file.open("rb") if line.endswith(b"\n")))
+        with open(directory / host / "audit.jsonl", "rb") as lines:
+            heads[host] = logs.add(host, lines)
+    logs.check(history, heads)
+    return logs
+
+
+def judge(directory: Path) -> bool:
+    """Prints the verdict on the history in a directory. Returns true if it is whole and has no violation."""
+    history = HostsHistory((directory / "diary").read_text().splitlines())
+    for line in (directory / "seen").read_text().splitlines():
+        with contextlib.suppress(json.JSONDecodeError):  # the observer was killed
+            history.look(*json.loads(line))
+    holds = HoldsCheck(history)
+    try:
+        holds.run()
+        if not (directory / HOSTS[-1] / "files").exists():
+            print("the run did not finish, so files and logs are not judged")
+            return False
+        writes = check_files(history, {host: {f"files/{file.name}": file.read_text() for file in (directory / host).glob("files/*")}
+                                       for host in HOSTS})
+        logs = read_logs(directory, history)
+        if not (holds.judged["waits"] and writes["OK"]):
+            raise Violation("no process has waited, or none has written")
+    except Violation as violation:
+        print(f"VIOLATION: {violation}")
+        tell(violation, history)
+        return False
+    print(f"holds:   {len(holds.granted)} grants to {len(history.lives)} processes, without an overlap; "
+          f"{holds.judged['sessions']} lost with a session\n"
+          f"waiters: none lost; {holds.judged['waits']} pairs in order\n"
+          f"files:   {writes['OK']} writes, all under their lock; {writes['EIO']} failed with EIO, {writes['ENOSPC']} with ENOSPC\n"
+          f"logs:    one chain of {len(logs.parents)} lines, with {logs.sessions} sessions and {len(history.restores)} restores; "
+          f"{logs.gaps} gaps in the hosts' copies")
+    return True
