@@ -67,6 +67,17 @@ class Host(Mount):
         self.command = [*lab.network.enter(name), "env", f"LD_PRELOAD={lab.build}/lokt-fault.so", f"LOKT_FAULT={self.clocks}",
                         "ASAN_OPTIONS=verify_asan_link_order=0", loktfs]
 
+    def start(self) -> None:
+        """Runs the daemon in the foreground, so that daemon.log has all its messages. It ends if etcd stays out of reach."""
+        def attempt() -> bool:
+            daemon = subprocess.Popen([*self.command, "-f", "-o", f"state={self.state},{self.options}", self.path],
+                                      stdin=subprocess.DEVNULL, stdout=self.messages, stderr=self.messages)
+            until(f"{self.name} answers", lambda: daemon.poll() is not None or self.status(), pause=0.02)
+            return daemon.poll() is None
+
+        until(f"{self.name} is mounted (see its daemon.log)", attempt)
+        self.look()
+
     def status(self) -> Any:
         return json.loads(Path(self.path, "status.json").read_bytes())
 

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -13,6 +14,9 @@ from .lab import HOSTS, Lab
 from .logs import Logs
 from .records import HostsHistory
 from .waiting import command, until
+
+# A supervisor hides a crash from the clients, but logs it.
+CRASH = re.compile(r".*(Sanitizer|runtime error|cannot continue|crashed while|keeps crashing|\) ended: (?!Killed)).*")
 
 
 def collect(lab: Lab) -> None:
@@ -52,6 +56,9 @@ def judge(directory: Path) -> bool:
             history.look(*json.loads(line))
     holds = HoldsCheck(history)
     try:
+        for host in HOSTS:
+            if crash := CRASH.search((directory / host / "daemon.log").read_text()):
+                raise Violation(f"the daemon of {host} has crashed by itself: {crash[0]}")
         holds.run()
         if not (directory / HOSTS[-1] / "files").exists():
             print("the run did not finish, so files and logs are not judged")
