@@ -286,6 +286,7 @@ foreach name, build : {
     'cluster-life': 'checked',
     'cluster-locks': 'checked',
     'cluster-mosaic': 'once',
+    'cluster-restore': 'checked',
     }
   test(name, bash, args: files('tests/mount' / name + '.sh'), suite: ['mount', build], timeout: 240,
     depends: [loktfs_exe, lokt_exe, lokt_try, lokt_dying, lokt_twin], env: ['LOKT_BUILD=' + meson.current_build_dir()])

@@ -175,6 +175,7 @@ static bool config_fill(
 		config->checkpoint_work = options->quota / QUOTA_WORKS;
 	config->imposes = options->imposes;
 	config->logged = journal->chain.head;
+	config->token = journal_copy_token(journal);
 	return true;
 }
 
@@ -243,7 +244,7 @@ bool uplink_open(struct host *host, const struct uplink_options *options,
 		if (!member_load(host, options->cluster, again) ||
 			!(uplink->client = client_open(options, host)))
 			return false;
-		config.token = journal_check_copy(&host->journal);
+		journal_check_copy(&host->journal);
 		uplink->membership = membership;
 		if (!membership->lasting.cluster)
 			membership->lasting = (struct lasting){uplink->member.cluster,

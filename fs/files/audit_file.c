@@ -135,7 +135,7 @@ static uint64_t seq_after(struct daemon *daemon, uint64_t offset)
 	return scan_u64(&scan);
 }
 
-/* The reader stands where nothing of the log is any more: puts him where it goes on. */
+/* Moves a reader to the next file of the log, and notes the lines that are missing before it. */
 static void skip_ahead(struct daemon *daemon, struct audit *audit, uint64_t at, uint64_t next)
 {
 	struct carry_file *file = audit->handle.file;
@@ -189,13 +189,38 @@ static void put_at(struct audit *audit, uint64_t offset)
 	audit->missed.len = audit->missed_at = 0;
 }
 
-/* Reads the log. A read of audit.jsonl continues after a gap, since sendfile(2) ends at a short one. */
-static ssize_t log_read(
+/* Returns how much of what was read lies before a gap. A host's copy of a cluster's log may lack lines between two files. */
+static size_t before_gap(
+	struct daemon *daemon, uint64_t seq, uint64_t at, const char *data, size_t len)
+{
+	for (uint64_t seam = at; (seam = journal_seam(&daemon->host.journal, seam + 1)) < at + len;)
+		if (seq_after(daemon, seam) != seq + newlines(data, seam - at))
+			return seam - at;
+	return len;
+}
+
+/* Reads for `audit`, and counts the lines. */
+static ssize_t stream_read(
+	struct daemon *daemon, struct carry_file *file, uint64_t at, char *data, size_t size)
+{
+	ssize_t len = journal_read(&daemon->host.journal, at, data, size);
+
+	if (len > 0 && file->next_seq == 0)
+		file->next_seq = seq_after(daemon, at);
+	if (len > 0 && daemon->host.cluster)
+		len = (ssize_t)before_gap(daemon, file->next_seq, at, data, (size_t)len);
+	if (len > 0 && file->next_seq)
+		file->next_seq += newlines(data, (size_t)len);
+	return len;
+}
+
+/* Reads in sequence for audit.jsonl. It continues where a part of the log is lost, since sendfile(2) ends at a short read. */
+static ssize_t sequence_read(
 	struct journal *journal, struct carry_file *file, uint64_t at, char *data, size_t size)
 {
 	ssize_t len = journal_read(journal, at, data, size), more = len;
 
-	while (!file->follow && more > 0 && (size_t)len < size) {
+	while (more > 0 && (size_t)len < size) {
 		const uint64_t end = at + (uint64_t)more;
 
 		at = journal_next(journal, end);
@@ -215,16 +240,18 @@ static bool serve(
 	/* As much as the kernel ever asks for: it takes a shorter reply for the end of the file, and sendfile(2) ends. */
 	static char data[READ_MOST];
 	struct carry_file *file = audit->handle.file;
+	struct journal *journal = &daemon->host.journal;
+	const bool moved = offset != file->expected;
 	uint64_t at, next;
 	ssize_t len;
 
-	if (offset != file->expected)
+	if (moved)
 		put_at(audit, offset);
 	file->from = offset;
 	file->bridged = 0;
 	at = file->base + offset + file->skipped;
-	next = journal_next(&daemon->host.journal, at);
-	if (audit->missed.len == 0 && next != at) {
+	next = journal_next(journal, at);
+	if (audit->missed.len == 0 && next == journal_seam(journal, at)) {
 		skip_ahead(daemon, audit, at, next);
 		at = next;
 	}
@@ -234,17 +261,15 @@ static bool serve(
 	}
 	if (size > sizeof(data))
 		size = sizeof(data);
-	len = log_read(&daemon->host.journal, file, at, data, size);
+	len = file->follow ? stream_read(daemon, file, at, data, size)
+		: moved    ? journal_read(journal, at, data, size)
+			   : sequence_read(journal, file, at, data, size);
 	if (len == 0)
 		return false;
 	if (len < 0) {
 		fuse_reply_err(req, EIO);
 		return true;
 	}
-	if (file->next_seq == 0)
-		file->next_seq = seq_after(daemon, at);
-	if (file->next_seq)
-		file->next_seq += newlines(data, (size_t)len);
 	file->within = data[len - 1] != '\n';
 	file->expected = offset + (uint64_t)len;
 	fuse_reply_buf(req, data, (size_t)len);

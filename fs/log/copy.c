@@ -11,6 +11,7 @@
 
 #define GRANT ",\"event\":\"acquire\""
 #define TOKEN ",\"token\":"
+#define TOKEN_FILES 8 /* are searched for a grant, so that a start stays quick */
 #define LOOK_NS                                                                                    \
 	1000000000 /* between two looks at the directory, and between two tries after a failure */
 
@@ -30,7 +31,7 @@ static size_t lines_check(struct chain *chain, const char *data, size_t len)
 	return (size_t)(at - data);
 }
 
-/* Returns the token of the last grant in valid lines, or 0. */
+/* Returns the token of the last valid line that grants one, or 0. */
 static uint64_t token_find(const char *data, size_t len)
 {
 	while (len > 0) {
@@ -38,8 +39,10 @@ static uint64_t token_find(const char *data, size_t len)
 			   *line = before ? before + 1 : data;
 		const size_t size = len - (size_t)(line - data);
 		const char *token = memmem(line, size, TOKEN, strlen(TOKEN));
+		struct chain chain;
 
-		if (token && memmem(line, size, GRANT, strlen(GRANT)))
+		if (token && memmem(line, size, GRANT, strlen(GRANT)) &&
+			lines_check(&chain, line, size) == size)
 			return strtoull(token + strlen(TOKEN), NULL, 10);
 		len -= size;
 	}
@@ -53,7 +56,23 @@ bool journal_open_copy(struct journal *journal, const char *state, int lock, uin
 	return disk_open(&journal->disk, state, lock, NULL, keep);
 }
 
-uint64_t journal_check_copy(struct journal *journal)
+uint64_t journal_copy_token(const struct journal *journal)
+{
+	const struct disk *disk = &journal->disk;
+	uint64_t token = 0;
+
+	for (size_t i = 0; i < disk->count && i < TOKEN_FILES && !token; i++) {
+		const struct segment *segment = disk_last(disk) - i;
+		size_t len = 0;
+		char *data = segment->odd ? NULL : segment_load(disk->dir, segment, &len);
+
+		token = data ? token_find(data, len) : 0;
+		free(data);
+	}
+	return token;
+}
+
+void journal_check_copy(struct journal *journal)
 {
 	struct disk *disk = &journal->disk;
 
@@ -62,7 +81,6 @@ uint64_t journal_check_copy(struct journal *journal)
 		size_t len = 0;
 		char *data = last.odd ? NULL : segment_load(disk->dir, &last, &len);
 		const size_t good = data ? lines_check(&journal->chain, data, len) : 0;
-		const uint64_t token = token_find(data, good);
 
 		free(data);
 		if (good == 0)
@@ -70,12 +88,11 @@ uint64_t journal_check_copy(struct journal *journal)
 		if ((good == 0 || good < last.size) && !damage_end(disk, last.start + good))
 			journal->write_err = EIO;
 		if (good > 0 || journal->write_err)
-			return token;
+			return;
 	}
-	return 0;
 }
 
-/* A gap gets an offset of its own, so that readers are told what they have missed. Returns 0 or an errno. */
+/* A gap begins a new file, so that readers are told what they have missed. Returns 0 or an errno. */
 static int copy_write(struct journal *journal, const char *lines, size_t len, bool gap)
 {
 	struct disk *disk = &journal->disk;
@@ -86,8 +103,6 @@ static int copy_write(struct journal *journal, const char *lines, size_t len, bo
 			return err;
 		gap = true;
 	}
-	if (gap && disk->count > 0)
-		disk_skip(disk, segment_end(disk_last(disk)) + 1);
 	return gap || disk_full(disk)
 		? disk_rotate(disk, lines, len, disk->fd < 0 || disk->state != DISK_WHOLE)
 		: disk_append(disk, lines, len);

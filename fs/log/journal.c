@@ -293,6 +293,15 @@ uint64_t journal_next(const struct journal *journal, uint64_t offset)
 	return disk_next(&journal->disk, offset);
 }
 
+uint64_t journal_seam(const struct journal *journal, uint64_t offset)
+{
+	const struct disk *disk = &journal->disk;
+	const struct segment *at = segments_at(disk->segments, disk->count, offset);
+	const size_t i = at ? (size_t)(at - disk->segments) + (at->start < offset) : 0;
+
+	return i < disk->count ? disk->segments[i].start : UINT64_MAX;
+}
+
 ssize_t journal_read(struct journal *journal, uint64_t offset, char *data, size_t len)
 {
 	return disk_read(&journal->disk, offset, data, len);

@@ -47,10 +47,12 @@ bool journal_open(
 void journal_close(struct journal *journal);
 
 /* In a cluster, etcd has the state. The journal is then only a copy of the lines for readers, without checkpoints, and it is
- * never down. Opening it returns false after a message. Checking it finds its last valid line, quarantines the rest, and
- * returns the token of the last grant in its last file, or 0. */
+ * never down. Opening it returns false after a message. Checking it finds its last valid line, and quarantines the rest. */
 bool journal_open_copy(struct journal *journal, const char *state, int lock, uint64_t keep);
-uint64_t journal_check_copy(struct journal *journal);
+void journal_check_copy(struct journal *journal);
+
+/* Returns the token of the last grant in the newest files of such a copy, or 0. */
+uint64_t journal_copy_token(const struct journal *journal);
 
 /* Appends lines to such a copy. `head` is the last of them. `gap`: they do not continue the lines before. */
 void journal_copy(struct journal *journal, const char *lines, size_t len,
@@ -128,5 +130,8 @@ uint64_t journal_next(const struct journal *journal, uint64_t offset);
 /* Reads what stands at `offset`: `len` bytes, fewer only at the end. 0 at the end; -1 when it is no longer there, or
  * cannot be read. */
 ssize_t journal_read(struct journal *journal, uint64_t offset, char *data, size_t len);
+
+/* Returns the first offset from this one on at which a file of the log begins, or UINT64_MAX. */
+uint64_t journal_seam(const struct journal *journal, uint64_t offset);
 
 #endif

@@ -95,7 +95,7 @@ static void on_lines(void *context, struct bytes lines, const struct chain_head 
 	enter(host, AT_LINES);
 	judge_lines(host, lines, head, gap);
 	host->config.logged = *head;
-	host->config.token = token_after(gap ? 0 : host->config.token, lines);
+	host->config.token = token_after(host->config.token, lines);
 	host->gaps += gap;
 	if (gap || one_in(4))
 		host->synced = *head;

@@ -152,6 +152,7 @@ code 0 audit verify --json
 same "gaps" 1 "$(jq .gaps "$T/said")"
 python3 -c 'import shutil, sys; shutil.copyfile(*sys.argv[1:])' "$M/audit.jsonl" "$T/sent"
 check "sendfile(2) copies past the gap" grep -q "^{\"seq\":$(jq .last_seq "$T/said")," "$T/sent"
+check "tac(1) reads across it" cmp -n "$(stat -c %s "$T/sent")" "$T/sent" <(tac "$M/audit.jsonl" | tac)
 logs=("$S"/log.*)
 lines=$(sed 3d "${logs[0]}")
 echo "$lines" >"${logs[0]}"

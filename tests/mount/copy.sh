@@ -79,3 +79,14 @@ EOF
 check "after a restart" python3 "$T/after.py"
 exec 8<&- 7<&-
 check "opened after it" python3 "$T/copy.py" "${files[@]/#/$M/}"
+
+# sendfile(2) continues after a file of the log that is lost.
+lokt_stop
+lokt_start audit_max=1M
+"$CROWD" churn 1 800 "$L" >"$T/churn" || fail "$(cat "$T/churn")"
+lokt_stop
+logs=("$S"/log.*)
+rm "${logs[1]}"
+lokt_start
+python3 -c 'import shutil, sys; shutil.copyfile(*sys.argv[1:])' "$M/audit.jsonl" "$T/sent"
+check "a copy has all that is left" cmp "$T/sent" <(cat "$S"/log.*)
