@@ -33,7 +33,7 @@ def count(text: str) -> int:
 
 def arguments() -> argparse.Namespace:
     parser = Parser(description=__doc__, epilog="Exit: 0 no violation, 1 a violation or a failed run, 64 usage, 77 no namespaces.")
-    parser.add_argument("--cluster", action="store_true", required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--cluster", action="store_true", required=True, help="instead of a single host")
     job = parser.add_mutually_exclusive_group()
     job.add_argument("--faults", type=count, default=50, metavar="N", help="make so many faults (50, about a minute)")
     job.add_argument("--failover", type=count, metavar="N", help="measure each kind of failover so many times")
@@ -56,8 +56,9 @@ def arguments() -> argparse.Namespace:
         parser.error(f"cannot judge {args.judge}: it has no history; give a directory that --faults has kept")
     if not os.path.isdir(args.dir):
         parser.error(f"cannot use {args.dir}: it is not a directory; check --dir")
-    for programs, advice in ((ETCD, ETCDCTL, "ip", "nft"), "tools/deps test"), \
-                            ((args.loktfs, f"{args.build}/lokt-scribe"), "meson setup build && ninja -C build"):
+    built = [f"{args.build}/{name}" for name in ("lokt", "lokt-life", "lokt-scribe", "lokt-fault.so")]
+    for programs, advice in ([ETCD, ETCDCTL, "ip", "nft"], "tools/deps test"), \
+                            ([args.loktfs, *built], "meson setup build && ninja -C build"):
         for program in programs:
             if not args.judge and not shutil.which(program):
                 parser.error(f"cannot find {program}; run `{advice}`")

@@ -97,21 +97,21 @@ class Fault:
     def kill_server(self) -> None:
         host = self.host()
         for _ in range(self.random.choice((1, 1, 2))):  # the second one may still be loading
-            host.signal("server", signal.SIGKILL)
+            host.strike("server", signal.SIGKILL)
             time.sleep(self.random.uniform(0, 0.15))
         host.look()
 
     def kill_supervisor(self) -> None:
         host = self.host()
-        host.signal("supervisor", signal.SIGKILL)
+        host.strike("supervisor", signal.SIGKILL)
         until(f"{host.name} has a supervisor", lambda: host.status()["daemon"]["supervisor_pid"] not in (None, host.supervisor))
         host.look()
 
     def stop_server(self) -> None:
         host = self.host()
-        host.signal("server", signal.SIGSTOP)
+        host.strike("server", signal.SIGSTOP)
         self.last()
-        host.signal("server", self.random.choice((signal.SIGCONT, signal.SIGCONT, signal.SIGKILL)))
+        host.strike("server", self.random.choice((signal.SIGCONT, signal.SIGCONT, signal.SIGKILL)))
         host.look()
 
     def upgrade(self) -> None:

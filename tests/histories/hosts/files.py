@@ -8,7 +8,8 @@ from .records import HostsHistory
 
 
 def check_files(history: HostsHistory, copies: dict[str, dict[str, str]]) -> Counter[str]:
-    """`copies` has the contents of each file on each host at the end. Returns how many writes had each result."""
+    """`copies` has the contents of each file on each host at the end. Marks the writes that are there, and returns how many
+    had each result."""
     first, *others = copies
     for host in others:
         if copies[host] != copies[first]:
@@ -37,6 +38,7 @@ def check_files(history: HostsHistory, copies: dict[str, dict[str, str]]) -> Cou
             if write.result == "ENOSPC" or any(after < write.begun and write.ended < down for _, after, down in history.restores):
                 raise Violation(f"write {number} was refused or undone, but is in the file", claim)
             end = place + len(line)
+            write.state = "held"
     for name, line in places:
         raise Violation(f"no process wrote this to {name}: {line!r}")
     return results

@@ -25,6 +25,17 @@ class HoldsCheck(Check):
         self.arrivals()
         self.neglect()
 
+    def writes(self) -> None:
+        """Runs after the rules for files and logs, which find the writes that landed and the locks that were broken."""
+        self.overlaps()
+        for claim in self.granted:
+            for write in claim.writes:
+                fenced = claim.broken or claim.steady_until(claim.begun) < write.ended
+                loading = claim.host.outages.meet(write.begun - COMMIT, write.ended)
+                if write.result not in ("OK", "ENOSPC", None) and not (write.result == "EIO" and (fenced or loading)) and \
+                        not (write.result == "ESTALE" and self.history.undone(0, write.ended)):
+                    self.gone(claim, write, f"a write gave {write.result}")
+
     def lost(self, hold: Claim, call: Call) -> None:
         if call.ended <= hold.steady_until(hold.begun):
             super().lost(hold, call)

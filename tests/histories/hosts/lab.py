@@ -32,6 +32,7 @@ def shed_mounts() -> None:
 
 def isolate() -> None:
     """Runs this program again in new namespaces. All its processes, mounts and rules then end with it, even after SIGKILL."""
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
     if os.environ.get("LOKT_LAB") == str(os.getppid()):
         shed_mounts()
         return
@@ -41,7 +42,6 @@ def isolate() -> None:
     kept = {name: value for name, value in os.environ.items()
             if not name.lower().endswith("_proxy") and not name.startswith(("ETCD_", "ETCDCTL_"))}
     # unshare(1) ignores signals, so it is killed when this process ends. The shell is process 1, and reaps the daemons.
-    signal.signal(signal.SIGINT, signal.SIG_DFL)
     sys.exit(subprocess.call(["setpriv", "--pdeathsig=KILL", *UNSHARE, "sh", "-c", 'LOKT_LAB=$$ "$@"; exit', "sh",
                               sys.executable, "-B", *sys.argv], env=kept))
 
@@ -85,11 +85,14 @@ class Host(Mount):
         """Waits for a grant on this host. It then shows all earlier commits."""
         until(f"{self.name} grants a lock", lambda: command("cat", f"{self.path}/locks/ready@shared,timeout=1s"))
 
+    def strike(self, role: str, number: int) -> None:
+        until(f"{self.name} has a {role} whose name begins with loktfs", lambda: self.signal(role, number), pause=0.005)
+
     def kill(self) -> None:
         self.diary.write("down")
         for number in signal.SIGSTOP, signal.SIGKILL:  # each would start the other again
             for role in "supervisor", "server":
-                self.signal(role, number)
+                self.strike(role, number)
 
     def revive(self) -> None:
         self.start()

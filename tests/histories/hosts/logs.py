@@ -3,7 +3,7 @@
 import bisect
 import hashlib
 import json
-from collections import defaultdict
+from collections import Counter, defaultdict
 from typing import Any, Iterable
 
 from check import Violation
@@ -20,11 +20,14 @@ class Logs:
         self.parents: dict[str, str] = {}
         self.grants: dict[int, Any] = {}
         self.ends: dict[int, int] = {}  # the first seq that ends the hold with this token
-        self.sessions = self.gaps = 0
+        self.sessions = 0
+        self.on_files = Counter[tuple[str, int, str]]()  # lines by their event, process and file
+        self.copies: dict[str, set[str]] = defaultdict(set)
+        self.rewinds = Counter[str]()
 
     def add(self, host: str, lines: Iterable[bytes]) -> str:
         """Takes a host's copy. Returns the hash of its last line."""
-        last, had = "GENESIS", set()
+        last, seq, had = "GENESIS", 0, set()
         for line in lines:
             body, _, tail = line.rpartition(b',"h":"')
             prev, own = body.rpartition(b'"prev":"')[2][:-1], tail[:-3].decode()
@@ -35,13 +38,16 @@ class Logs:
             had.add(own)
             if own not in self.parents:
                 self.note(json.loads(line))
-            self.gaps += self.parents[own] != last
-            last = own
+            last, before, seq = own, seq, int(line[len('{"seq":'):line.index(b",")])
+            self.rewinds[host] += seq <= before
+        self.copies[host] |= had
         return last
 
     def note(self, event: Any) -> None:
         self.parents[event["h"]] = event["prev"]
         self.sessions += event["event"] == "join"
+        if event.get("name", "").startswith("files/"):
+            self.on_files[event["event"], event["pid"], event["name"]] += 1
         if event["event"] in ENDS:
             self.ends[event["token"]] = min(event["seq"], self.ends.get(event["token"], event["seq"]))
         if event["event"] == "acquire" and self.grants.setdefault(event["token"], event) is not event:
@@ -59,7 +65,28 @@ class Logs:
         branches = len(set(self.parents) - set(self.parents.values())) - 1
         if branches != len(history.restores):
             raise Violation(f"the logs differ: {branches} dead branches after {len(history.restores)} restores")
+        self.check_copies(len(history.restores))
         self.check_grants(history)
+        self.check_file_locks(history)
+
+    def check_copies(self, restores: int) -> None:
+        """A host misses lines only while it is far behind, and few of its own requests are granted then."""
+        for host, copy in self.copies.items():
+            own = {grant["h"] for grant in self.grants.values() if grant["host"] == host}
+            if self.rewinds[host] > restores:
+                raise Violation(f"the log of {host} is out of order")
+            if len(own - copy) > 10 + len(own) // 20:
+                raise Violation(f"the log of {host} lacks {len(own - copy)} of its {len(own)} own grants")
+
+    def check_file_locks(self, history: HostsHistory) -> None:
+        """A scribe learns no token, so the grants under which it has written are counted."""
+        left = self.on_files.copy()
+        for claim in history.opens:
+            if claim.on_file and claim.granted():
+                claim.broken = left["force-break", claim.life.pid, claim.spec] > 0
+                left["acquire", claim.life.pid, claim.spec] -= any(write.result == "OK" for write in claim.writes)
+                if left["acquire", claim.life.pid, claim.spec] < 0:
+                    raise Violation("a grant is not in the log", claim)
 
     def check_grants(self, history: HostsHistory) -> None:
         """A host commits a close no later than the next open. So the log ends a hold before that open's grant."""

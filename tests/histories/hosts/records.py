@@ -29,7 +29,7 @@ class Spans:
         return self.spans[at - 1][1] if at else 0
 
     def meet(self, begun: int, ended: int) -> bool:
-        return self.reach(ended) >= begun
+        return 0 < self.reach(ended) >= begun
 
 
 class HostRecord:
@@ -61,6 +61,7 @@ class Claim(Open):
         super().__init__(life, key, begun, spec, words)
         self.host_name, self.host = "", HostRecord()
         self.on_file = spec.startswith("files/")
+        self.broken = False  # by the log, a lock of this process on this file was broken
         self.size = -1  # of the file after the grant
         self.writes: list[Call] = []
 
@@ -77,7 +78,7 @@ class Claim(Open):
     def surely_until(self) -> int:
         """A hold lasts as long as its host says so, or keeps its session. A lock on a file may be broken at any time."""
         proven = [call.begun for call in self.renewals + self.writes if call.result == "OK"]
-        proven += [call.begun for call in self.looks if call.state == "held"]
+        proven += [call.begun for call in self.looks + self.writes if call.state == "held"]
         if not self.on_file:
             proven.append(min(self.expiry(), self.steady_until(max([self.begun, *proven]))))
         return int(min(self.gripped_until(), max(proven, default=0)))

@@ -51,6 +51,9 @@ SAMPLES = [
     ("the files of h1 and h2 differ", WRITES + "file h1 21:1 0; file h2"),
     ("a file took the write of a lost lock", WRITES + "file h1 21:1 0,11:1 0"),
     ("a file took the write of a lost lock", WRITES + "file h1 11:1 0,21:1 0"),
+    ("a double grant", WRITES.replace("13 11 write", "22 11 write").replace("21:1 0", "21:1 7") + "file h1 11:1 0,21:1 0"),
+    ("a write gave EIO", WRITES + "steady h1 5 40"),
+    ("a write gave EBADF", WRITES.replace("EIO", "EBADF")),
     ("a write is twice", WRITES + "file h1 21:1 0,21:1 0"),
     ("no process wrote this", WRITES + "file h1 21:1 0,21:1 1"),
     ("write 0 succeeded, but is not in the file", WRITES + "file h1"),
@@ -62,6 +65,7 @@ SAMPLES = [
     ("the logs differ: 1 dead", CLOSED + "log h1 +1 -1 +3; log h1 +1 -1 +2"),
     ("", CLOSED + RESTORE + "log h1 +1 -1 +3; log h1 +1 -1 +2"),
     ("a grant is not in the log", CLOSED + "log h1 +1 -1"),
+    ("a grant is not in the log", WRITES + "log h1 +1 -1"),
     ("a release was lost", CLOSED + "log h1 +1 +2 -1"),
 ]
 
@@ -90,11 +94,13 @@ def check(sample: str) -> None:
             files[host] = {"files/f": "".join(f"{line}\n" for line in " ".join(words).split(",") if line)}
         elif kind == "log":
             heads[host] = logs.add(host, chain(words))
-    HoldsCheck(history).run()
+    holds = HoldsCheck(history)
+    holds.run()
     if files:
         check_files(history, files)
     if heads:
         logs.check(history, heads)
+    holds.writes()
 
 
 def main() -> bool:

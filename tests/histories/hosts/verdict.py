@@ -66,6 +66,7 @@ def judge(directory: Path) -> bool:
         writes = check_files(history, {host: {f"files/{file.name}": file.read_text() for file in (directory / host).glob("files/*")}
                                        for host in HOSTS})
         logs = read_logs(directory, history)
+        holds.writes()
         if not (holds.judged["waits"] and writes["OK"]):
             raise Violation("no process has waited, or none has written")
     except Violation as violation:
@@ -77,5 +78,5 @@ def judge(directory: Path) -> bool:
           f"waiters: none lost; {holds.judged['waits']} pairs in order\n"
           f"files:   {writes['OK']} writes, all under their lock; {writes['EIO']} failed with EIO, {writes['ENOSPC']} with ENOSPC\n"
           f"logs:    one chain of {len(logs.parents)} lines, with {logs.sessions} sessions and {len(history.restores)} restores; "
-          f"{logs.gaps} gaps in the hosts' copies")
+          f"each host has at least {100 * min(map(len, logs.copies.values())) // len(logs.parents)} % of them")
     return True
