@@ -42,8 +42,9 @@ def isolate() -> None:
     kept = {name: value for name, value in os.environ.items()
             if not name.lower().endswith("_proxy") and not name.startswith(("ETCD_", "ETCDCTL_"))}
     # unshare(1) ignores signals, so it is killed when this process ends. The shell is process 1, and reaps the daemons.
+    # Without a session of their own, a stopped process would bring SIGHUP on all when the user's shell ends.
     sys.exit(subprocess.call(["setpriv", "--pdeathsig=KILL", *UNSHARE, "sh", "-c", 'LOKT_LAB=$$ "$@"; exit', "sh",
-                              sys.executable, "-B", *sys.argv], env=kept))
+                              sys.executable, "-B", *sys.argv], env=kept, start_new_session=True))
 
 
 class HostDiary(Diary):
