@@ -157,14 +157,23 @@ function run_goal(i, each, least, at) {
 	goal("as many cycles in run/ as in locks/ in every row, the lowest ratio being", least, least >= 1, " (" at ")")
 }
 
-function goals(i, least, at, note) {
-	for (i = 1; i <= rows; i++)
-		if (speed(row[i], "floor") != "" && (least == "" || speed(row[i], "floor") < least)) {
-			least = speed(row[i], "floor")
+# Compares Lokt with another system, in the row of this kind where it does worst.
+function row_goal(text, kind, other, wanted, i, each, least, at) {
+	for (i = 1; i <= rows; i++) {
+		each = row[i] ~ "^" kind ? speed(row[i], other) : ""
+		if (each != "" && (least == "" || each < least)) {
+			least = each
 			at = row[i]
 		}
+	}
+	goal(text ", the lowest ratio being", least, least >= wanted, " (" at ")")
+}
+
+function goals(i, note) {
 	print "\nGoals:\n"
-	goal("at least 0.75 of the floor in every row, the lowest being", least, least >= 0.75, " (" at ")")
+	row_goal("at least 0.80 of the floor in every row of cycles", "cycles", "floor", 0.80)
+	row_goal("at least 0.75 of the floor in every hand-over", "handover", "floor", 0.75)
+	row_goal("no row slower than before", "", "before", 1)
 	run_goal()
 	if ("floor" in gap)
 		note = sprintf(" (the floor itself: %.0f)", gap["floor"])
