@@ -48,7 +48,7 @@ net = declare_dependency(link_with: static_library('net', net_sources, dependenc
 # All of it but main(), for tests/ too.
 daemon_sources = files(
   'fs/serve/arrivals.c', 'fs/serve/file_ops.c', 'fs/serve/inflight.c', 'fs/serve/lagging.c', 'fs/serve/loop.c', 'fs/serve/names.c', 'fs/serve/ops.c',
-  'fs/serve/parent.c', 'fs/serve/resent.c', 'fs/serve/revival.c', 'fs/serve/server.c',
+  'fs/serve/parent.c', 'fs/serve/releases.c', 'fs/serve/resent.c', 'fs/serve/revival.c', 'fs/serve/server.c',
   'fs/serve/session.c', 'fs/serve/settle.c', 'fs/serve/shape.c', 'fs/serve/unnamed.c',
   'fs/files/attr.c', 'fs/files/audit_file.c', 'fs/files/daemon.c', 'fs/files/deadlock.c',
   'fs/files/dir_file.c', 'fs/files/errors.c', 'fs/files/file_lock.c', 'fs/files/freeze_file.c', 'fs/files/handle.c',

@@ -30,6 +30,7 @@ struct call {
 	uint64_t token;    /* of the grant whose answer is being given; 0: it is another answer */
 	uint64_t claim;    /* the id of that grant's claim */
 	struct carry_request noted; /* what a new server needs to know of it */
+	int32_t opener;             /* of a close: a thread that has sent an open since, or 0 */
 	bool caught_up;             /* it has waited for the closes before it */
 	bool hello;                 /* it is the kernel's first, and has no reply yet */
 	bool heard;                 /* libfuse has called one of our operations for it … */
@@ -65,6 +66,7 @@ struct daemon {
 		struct carry_file *file; /* to be forgotten; NULL: it was */
 	} releases[RELEASES_MAX];        /* to be answered after the batch's answers */
 	size_t n_releases;
+	struct handle *closed;    /* the last of them, if it has not taken effect yet */
 	struct refusal *refusals; /* see refusal.c; owned, NULL before the first */
 	unsigned undelivered;     /* opened for somebody who was gone by then, and to be closed */
 	uint64_t woken;           /* journal::sealed when the readers of the log were last woken */

@@ -114,9 +114,9 @@ static void hold_release(struct daemon *daemon, struct handle *handle)
 		hold_free(hold);
 		return;
 	}
-	if (hold->process)
+	if (hold->process && !process_is(hold->process, daemon->call.opener))
 		event.reason = process_end(hold->process, &event.signal);
-	else if (engine_process(daemon->host.engine, hold->id).pid > 0)
+	else if (!hold->process && engine_process(daemon->host.engine, hold->id).pid > 0)
 		event.reason = REASON_UNKNOWN; /* it ended while there was no server */
 	host_step(&daemon->host, &event);
 	if (daemon->host.fx->n_answers > answers) /* the next holder is waiting for just this */

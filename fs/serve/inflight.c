@@ -41,5 +41,6 @@ void intake_note(struct daemon *daemon, const struct wire *wire, const void *dat
 
 void intake_done(struct daemon *daemon)
 {
+	in_this_order(); /* after the entries of the requests that wait */
 	daemon->carry.head->n_requests = 0;
 }

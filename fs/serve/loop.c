@@ -27,8 +27,8 @@
 #include "fs/system/users.h"
 #include "inflight.h"
 #include "lagging.h"
-#include "ops.h"
 #include "parent.h"
+#include "releases.h"
 #include "revival.h"
 #include "session.h"
 #include "settle.h"
@@ -36,7 +36,7 @@
 
 #define BATCH 32              /* requests between two appends */
 #define TURN 4096             /* requests after which deadlines get their turn all the same */
-#define SPIN_NS 40000         /* how long to read on before sleeping, while requests come fast */
+#define SPIN_NS 15000         /* how long to read on before sleeping, while requests come fast */
 #define LOOK_NS 10000000      /* how often to look at all else while requests never cease */
 #define DRAIN_NS 500000000ULL /* an upgrade waits so long for the last commits */
 #define LINGER_NS 50000000    /* how long readers have to see the log's end when it is over */
@@ -95,14 +95,26 @@ static bool request_read(struct loop *loop)
 	return len > 0;
 }
 
-/* Handles all that has arrived; how many requests that was. */
+/* Reads on for a moment: the next request is mostly near, and sleeping costs more than this. */
+static bool spin(struct loop *loop)
+{
+	uint64_t until = clock_mono() + SPIN_NS;
+
+	while (loop->spin && clock_mono() < until)
+		if (request_read(loop))
+			return true;
+	return false;
+}
+
+/* Handles all that has arrived; how many requests that was. After a close it waits a moment for the holder's next open. */
 static unsigned requests_handle(struct loop *loop)
 {
 	const unsigned most =
 		loop->daemon->host.cluster ? BATCH : TURN; /* etcd's replies must not wait */
 	unsigned count = 0;
 
-	while (count < most && request_read(loop))
+	while (count < most &&
+		(request_read(loop) || (release_can_wait(loop->daemon) && spin(loop))))
 		if (++count % BATCH == 0)
 			requests_settle(loop->daemon);
 	requests_settle(loop->daemon);
@@ -124,17 +136,6 @@ static void timer_arm(struct loop *loop, uint64_t deadline_ns)
 	when.it_value.tv_sec = (time_t)(left / 1000000000);
 	when.it_value.tv_nsec = (long)(left % 1000000000);
 	timerfd_settime(loop->timer, 0, &when, NULL);
-}
-
-/* Reads on for a moment: the next request is mostly near, and sleeping costs more than this. */
-static bool spin(struct loop *loop)
-{
-	uint64_t until = clock_mono() + SPIN_NS;
-
-	while (loop->spin && clock_mono() < until)
-		if (request_read(loop))
-			return true;
-	return false;
 }
 
 /* When there is something to do though nobody asks. */

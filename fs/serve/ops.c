@@ -20,6 +20,7 @@
 #include "file_ops.h"
 #include "fs/system/wire.h"
 #include "names.h"
+#include "releases.h"
 
 static void op_init(void *userdata, struct fuse_conn_info *conn)
 {
@@ -243,32 +244,14 @@ static void op_poll(
 	fuse_reply_poll(req, ready);
 }
 
-void releases_reply(struct daemon *daemon)
-{
-	for (size_t i = 0; i < daemon->n_releases; i++) {
-		if (daemon->releases[i].file)
-			carry_file_remove(&daemon->carry, daemon->releases[i].file);
-		fuse_reply_err(daemon->releases[i].req, 0);
-	}
-	daemon->n_releases = 0;
-}
-
 static void op_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
 	struct daemon *daemon = daemon_of(req);
 	struct handle *handle = handle_find(daemon, fi->fh);
-	struct carry_file *file;
 
 	(void)ino;
-	if (handle && freeze_close(daemon, req, handle))
-		return;
-	file = handle ? handle_release(daemon, handle) : NULL;
-	if (daemon->n_releases == RELEASES_MAX) {
-		host_flush(&daemon->host); /* a close that was answered does not come again */
-		releases_reply(daemon);
-	}
-	daemon->releases[daemon->n_releases].req = req;
-	daemon->releases[daemon->n_releases++].file = file;
+	if (!handle || !freeze_close(daemon, req, handle))
+		release_add(daemon, req, handle);
 }
 
 static void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)

@@ -19,6 +19,7 @@
 #include "inflight.h"
 #include "lagging.h"
 #include "ops.h"
+#include "releases.h"
 #include "shape.h"
 #include "unnamed.h"
 
@@ -144,6 +145,7 @@ void session_handle(struct daemon *daemon, void *data, size_t len)
 	shape_check(data, len);
 	wire_read(data, len, &wire);
 	intake_note(daemon, &wire, data, len);
+	release_apply(daemon, wire.kind == WIRE_OPEN ? wire.tid : 0);
 	if (is_blind(daemon, &wire)) {
 		wire_answer(fuse_session_fd(daemon->session), wire.unique, EIO);
 		return;

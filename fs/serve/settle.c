@@ -7,10 +7,11 @@
 #include "fs/files/request.h"
 #include "inflight.h"
 #include "lagging.h"
-#include "ops.h"
+#include "releases.h"
 
 void requests_settle(struct daemon *daemon)
 {
+	release_apply(daemon, 0);
 	requests_interrupt(daemon);
 	if (daemon->host.cluster)
 		uplink_run(&daemon->host);

@@ -270,6 +270,11 @@ struct process_id process_id(const struct process *process)
 	return process->id;
 }
 
+bool process_is(const struct process *process, int32_t tid)
+{
+	return process->id.pid == tid && process_known(tid) == process;
+}
+
 bool process_has_opened(struct process_id id)
 {
 	const struct process *process = process_known(id.pid);

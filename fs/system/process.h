@@ -25,6 +25,9 @@ void process_put(struct process *process);
 
 struct process_id process_id(const struct process *process);
 
+/* Returns true if `tid` is the main thread of this process, and not of a later one with its number. */
+bool process_is(const struct process *process, int32_t tid);
+
 /* Whether the process has a hold open that it opened itself. */
 bool process_has_opened(struct process_id id);
 

@@ -113,6 +113,7 @@ bool wire_read(const void *data, size_t len, struct wire *wire)
 		.unique = header.unique,
 		.inode = header.nodeid,
 		.uid = header.uid,
+		.tid = (int32_t)header.pid,
 		.named = is_named(header.opcode)};
 	if (header.opcode == FUSE_INTERRUPT && body(data, len, &interrupt, sizeof(interrupt)))
 		wire->interrupted = interrupt.unique;

@@ -39,6 +39,7 @@ struct wire {
 	uint64_t unique;      /* as it came: a reply must say the same */
 	uint64_t inode;       /* that the request is about */
 	uint32_t uid;         /* of the user who asks */
+	int32_t tid;          /* of the thread that asks; 0: it cannot be seen */
 	bool named;           /* what it does may be labelled with the name of its user */
 	uint64_t interrupted; /* of INTERRUPT: the number of the request that is to end; else 0 */
 	uint64_t fh;          /* of SETLK, FLUSH, RELEASE and POLL */

@@ -52,3 +52,24 @@ prunes() {
 wait_until 5 eval '[ "$(prunes)" = 24 ]' || fail "24 died, $(prunes) pruned"
 same "all by signal 9" 24 "$(count '.reason == "killed" and .signal == 9
 	and (.name | startswith("many"))')"
+
+# The server reads a close and the next request together. Only an open by the holder itself shows that it lives.
+# stalled NAME COMMAND: a shell holds NAME and has a file open, and runs COMMAND while the server is stopped.
+stalled() {
+	bash -c 'exec 7>"$2" 8>"$1" 9>"$2"; kill -STOP $$; eval "$3"' bash "$L/$1" "$M/run/open" "$2" &
+	holder=$!
+	wait_until 5 lib_stopped $holder || fail "no hold"
+	kill -STOP "$D"
+	wait_until 5 lib_stopped "$D" || fail "the server does not stop"
+	kill -CONT $holder
+	wait_until 5 test ! -L /proc/$holder/fd/8 || fail "the holder does not close"
+}
+stalled again 'exec 8>&-; exec 6>"$1"; kill -KILL $$'
+kill -CONT "$D"
+wait $holder 2>/dev/null
+same "closed, opened again and killed" "release   $holder"$'\n'"auto-prune killed 9 $holder" "$(ends again)"
+stalled other 'kill -KILL $$'
+: <"$L/again" &
+kill -CONT "$D"
+wait $holder $! 2>/dev/null
+same "killed with another file open" "auto-prune killed 9 $holder" "$(ends other)"
