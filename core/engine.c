@@ -222,14 +222,18 @@ bool engine_bound(const struct engine *engine, uint64_t id)
 	return claim && claim->state == CLAIM_HELD && claim->bind == BIND_PID;
 }
 
+uint64_t engine_successor(const struct engine *engine, uint64_t id)
+{
+	const struct claim *claim = claim_find(engine, id), *next = NULL;
+
+	for (uint32_t i = 0; claim && claim->state == CLAIM_HELD && i < claim->links && !next; i++)
+		next = lock_first_waiting(claim->link[i].lock);
+	return next ? next->id : 0;
+}
+
 bool engine_waited_for(const struct engine *engine, uint64_t id)
 {
-	const struct claim *claim = claim_find(engine, id);
-
-	for (uint32_t i = 0; claim && claim->state == CLAIM_HELD && i < claim->links; i++)
-		if (lock_first_waiting(claim->link[i].lock))
-			return true;
-	return false;
+	return engine_successor(engine, id) != 0;
 }
 
 void engine_watch(struct engine *engine, uint64_t id)

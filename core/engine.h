@@ -114,6 +114,9 @@ bool engine_bound(const struct engine *engine, uint64_t id);
 /* Whether others wait for what it holds. */
 bool engine_waited_for(const struct engine *engine, uint64_t id);
 
+/* Returns the id of the first of them, or 0. */
+uint64_t engine_successor(const struct engine *engine, uint64_t id);
+
 /* Has engine_notice() tell once that the claim is lost, or that others begin to wait for it. */
 void engine_watch(struct engine *engine, uint64_t id);
 

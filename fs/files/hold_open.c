@@ -30,11 +30,16 @@ static void hold_reply(struct daemon *daemon, struct hold *hold, fuse_req_t req,
 		.token = token,
 		.claim = hold->id,
 		.session = daemon->carry.head->membership.ordinal};
+	const struct engine *engine = daemon->host.engine;
+	const bool waited = !hold->process; /* it was let go of for the time of the wait */
 
-	if (!hold->process) /* it was let go of for the time of the wait */
-		hold->process = process_again(engine_process(daemon->host.engine, hold->id));
+	if (waited)
+		hold->process = process_again(engine_process(engine, hold->id));
 	handle_reply_open(daemon, req, daemon->carry.waits[wait].unique, &hold->handle, &filled);
 	carry_wait_remove(&daemon->carry, wait);
+	if (waited) /* in a long queue the next waiter needs a new pidfd, which would delay its grant */
+		process_put(process_again(
+			engine_process(engine, engine_successor(engine, filled.claim))));
 }
 
 static void hold_refuse(struct daemon *daemon, struct hold *hold, fuse_req_t req, int error)
