@@ -18,11 +18,11 @@ commit_h = vcs_tag(input: 'tools/share/commit.h.in', output: 'commit.h', fallbac
   command: commit.startswith('$') ? ['git', 'describe', '--always', '--dirty=+', '--exclude=*'] : ['echo', commit])
 
 # core: the lock engine
-core_lib = static_library('core', 'core/chain.c', 'core/change.c', 'core/checkpoint.c', 'core/claim.c', 'core/deadlock.c', 'core/denial.c',
+core_sources = files('core/chain.c', 'core/change.c', 'core/checkpoint.c', 'core/claim.c', 'core/deadlock.c', 'core/denial.c',
   'core/duration.c', 'core/effects.c', 'core/engine.c', 'core/explain.c', 'core/file_lock.c', 'core/freeze.c', 'core/hold.c',
   'core/hosts.c', 'core/lease.c', 'core/lock.c', 'core/metrics.c', 'core/node.c', 'core/obstacle.c', 'core/path.c', 'core/queue.c', 'core/record.c', 'core/replay.c', 'core/replica.c', 'core/restart.c',
-  'core/scan.c', 'core/settings.c', 'core/spec.c', 'core/text.c', 'core/timer.c', 'core/tree.c', 'core/user.c', 'core/view.c', 'core/write.c',
-  dependencies: crypto, include_directories: include_directories('core'))
+  'core/scan.c', 'core/settings.c', 'core/spec.c', 'core/text.c', 'core/timer.c', 'core/tree.c', 'core/user.c', 'core/view.c', 'core/write.c')
+core_lib = static_library('core', core_sources, dependencies: crypto, include_directories: include_directories('core'))
 core = declare_dependency(link_with: core_lib, dependencies: crypto,
   include_directories: include_directories('.'))
 # (end core)
@@ -76,8 +76,11 @@ daemon_sources = files(
   'fs/system/mountinfo.c', 'fs/system/patron.c', 'fs/system/proc.c', 'fs/system/process.c', 'fs/system/restart.c',
   'fs/system/sample.c', 'fs/system/users.c', 'fs/system/wire.c')
 daemon_lib = static_library('daemon', daemon_sources, link_with: replicated_lib, dependencies: [core, fuse, net])
-loktfs_exe = executable('loktfs', 'fs/main.c', commit_h, link_with: daemon_lib, dependencies: [core, fuse],
-  install: true, install_dir: get_option('sbindir'))
+# A release is optimized as one program. It has objects of its own, since tests wrap functions between those of the libraries.
+whole = get_option('buildtype') == 'release'
+loktfs_exe = executable('loktfs', 'fs/main.c', commit_h, whole ? core_sources + daemon_sources : [],
+  link_with: whole ? replicated_lib : daemon_lib, dependencies: [core, fuse, net],
+  override_options: whole ? ['b_lto=true'] : [], install: true, install_dir: get_option('sbindir'))
 # (end fs)
 
 # tools: the lokt command
