@@ -50,7 +50,7 @@ daemon_sources = files(
   'fs/serve/arrivals.c', 'fs/serve/file_ops.c', 'fs/serve/inflight.c', 'fs/serve/lagging.c', 'fs/serve/loop.c', 'fs/serve/names.c', 'fs/serve/ops.c',
   'fs/serve/parent.c', 'fs/serve/releases.c', 'fs/serve/resent.c', 'fs/serve/revival.c', 'fs/serve/server.c',
   'fs/serve/session.c', 'fs/serve/settle.c', 'fs/serve/shape.c', 'fs/serve/unnamed.c',
-  'fs/files/attr.c', 'fs/files/audit_file.c', 'fs/files/daemon.c', 'fs/files/deadlock.c',
+  'fs/files/attr.c', 'fs/files/audit_file.c', 'fs/files/audit_reader.c', 'fs/files/daemon.c', 'fs/files/deadlock.c',
   'fs/files/dir_file.c', 'fs/files/errors.c', 'fs/files/file_lock.c', 'fs/files/freeze_file.c', 'fs/files/handle.c',
   'fs/files/hold_file.c', 'fs/files/hold_open.c', 'fs/files/lease_file.c',
   'fs/files/plain_attr.c', 'fs/files/plain_change.c', 'fs/files/plain_file.c',

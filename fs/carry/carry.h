@@ -60,7 +60,7 @@ struct carry_file {
 	union {
 		uint64_t token; /* of a hold, or of the lease that writing renews; 0: none */
 		uint64_t len; /* of a text that was made at the open, and is gone with its server */
-		uint64_t base; /* of a reader of the log: see audit_file.c */
+		uint64_t base; /* of a reader of the log: see audit_reader.h */
 	};
 	uint64_t skipped, from, expected, next_seq; /* of the same */
 	uint64_t locked; /* locker::file, once a lock was asked for through it; else 0 */
