@@ -68,7 +68,7 @@ daemon_sources = files(
   'fs/engine/files.c', 'fs/engine/host.c', 'fs/engine/takeover.c', 'fs/engine/uplink.c',
   'fs/log/copy.c', 'fs/log/findings.c', 'fs/log/journal.c', 'fs/log/journal_open.c', 'fs/log/recovery.c',
   'fs/log/local/damage.c', 'fs/log/local/disk.c', 'fs/log/local/history.c',
-  'fs/log/local/rotation.c', 'fs/log/local/syncer.c',
+  'fs/log/local/rotation.c', 'fs/log/local/spares.c', 'fs/log/local/syncer.c',
   'fs/carry/carry.c', 'fs/carry/inode.c', 'fs/carry/promise.c',
   'fs/store/contents.c', 'fs/store/contents_sum.c', 'fs/store/directory.c', 'fs/store/format.c', 'fs/store/member.c', 'fs/store/occupant.c', 'fs/store/quarantine.c',
   'fs/store/segment.c', 'fs/store/state_file.c', 'fs/store/watermark.c',
@@ -264,7 +264,7 @@ foreach name, args : {'surface': ['surface.sh'], 'state': ['state.sh', 'format-1
     args: [files('tests/promises' / args[0]), meson.current_build_dir(),
       args.length() > 1 ? files('tests/promises' / args[1]) : []])
 endforeach
-foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'bind', 'bind-survives', 'break', 'busy', 'chain', 'churn', 'command-line',
+foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'audit-busy', 'bind', 'bind-survives', 'break', 'busy', 'chain', 'churn', 'command-line',
     'contention', 'copy', 'covered', 'crash', 'crowd', 'deadlock', 'denials', 'descriptors', 'detach',
     'disk-background', 'disk-clocks', 'disk-damage', 'disk-elsewhere', 'disk-errors', 'disk-gone', 'disk-mounted', 'disk-newest', 'exits',
     'expiry', 'fifo', 'file-locks', 'file-locks-points', 'file-locks-survive', 'files', 'files-damage', 'files-elsewhere', 'files-full', 'files-moved', 'files-points', 'files-power', 'files-survive', 'freeze', 'full-disk', 'groups', 'hidden-files', 'hold', 'holder-dies', 'inherit', 'keeper', 'kept-mount', 'leases',

@@ -35,6 +35,7 @@ static void open_done(struct daemon *daemon, struct request *request, enum err e
 	fuse_req_t req = request_take(request);
 
 	if (err == OK) {
+		audit_pin(daemon, audit, audit->filled.follow);
 		handle_reply_open(daemon, req, audit->unique, &audit->handle, &audit->filled);
 	} else {
 		refuse_inode(req, errno_of(err), DEED_OPEN, INODE_AUDIT);
@@ -83,6 +84,7 @@ bool audit_revive(struct daemon *daemon, struct carry_file *file)
 	handle_init(&audit->handle, &audit_type);
 	list_init(&audit->polled);
 	handle_revive(&audit->handle, file);
+	audit_pin(daemon, audit, file->follow);
 	host_step(&daemon->host, &event);
 	return true;
 }
@@ -180,6 +182,7 @@ static void audit_release(struct daemon *daemon, struct handle *handle)
 			read_interrupt(daemon, &read->request);
 	}
 	poll_forget(audit);
+	journal_unpin(&daemon->host.journal, &audit->pin);
 	text_finish(&audit->missed);
 	free(audit);
 }

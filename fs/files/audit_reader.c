@@ -8,6 +8,16 @@
 #include "daemon.h"
 
 #define READ_MOST (1 << 20) /* bytes of one read: 256 pages of 4 KiB */
+#define GROWTH                                                                                     \
+	(1 << 20) /* bytes of new lines that a pass still takes, so that a quiet log is an ordinary file */
+
+void audit_pin(struct daemon *daemon, struct audit *audit, bool follow)
+{
+	struct journal *journal = &daemon->host.journal;
+
+	audit->pin = (struct pin){journal_first(journal), follow ? 0 : journal_end(journal)};
+	journal_pin(journal, &audit->pin);
+}
 
 /* The `seq` of the first line that begins at or after `offset`; 0 if it cannot be told. */
 static uint64_t seq_after(struct daemon *daemon, uint64_t offset)
@@ -71,12 +81,19 @@ static uint64_t newlines(const char *data, size_t len)
 	return count;
 }
 
-/* The reader was put somewhere else: what was skipped counts no more, unless he reads the same again. */
+/* Returns true if a read continues the last one, or repeats a part of it, as a shell does after each line. */
+static bool is_near(const struct carry_file *file, uint64_t offset)
+{
+	return offset == file->expected || offset == file->from ||
+		(!file->follow && offset > file->from && offset < file->expected);
+}
+
+/* Moves a reader. The bytes that it has skipped count only near its last read. */
 static void put_at(struct audit *audit, uint64_t offset)
 {
 	struct carry_file *file = audit->handle.file;
 
-	file->skipped = offset == file->from ? file->skipped - file->bridged : 0;
+	file->skipped = is_near(file, offset) ? file->skipped - file->bridged : 0;
 	file->next_seq = 0;
 	file->within = false;
 	file->expected = offset;
@@ -108,23 +125,62 @@ static ssize_t stream_read(
 	return len;
 }
 
-/* Reads in sequence for audit.jsonl. It continues where a part of the log is lost, since sendfile(2) ends at a short read. */
-static ssize_t sequence_read(
-	struct journal *journal, struct carry_file *file, uint64_t at, char *data, size_t size)
+/* Sets where the pass ends, before a read at `at`. It does not grow across lines that are deleted. */
+static void pass_update(struct journal *journal, struct audit *audit, uint64_t at)
 {
-	ssize_t len = journal_read(journal, at, data, size), more = len;
+	const uint64_t end = journal_end(journal), to = audit->pin.to;
+	const bool whole = to >= journal_first(journal);
+	const bool grows = audit->goal ? whole && end - audit->goal <= GROWTH : whole || at >= to;
 
-	while (more > 0 && (size_t)len < size) {
-		const uint64_t end = at + (uint64_t)more;
+	journal_repin(journal, &audit->pin, at, grows ? end : to);
+	if (at >= audit->pin.to)
+		audit->goal = 0;
+	else if (!audit->goal)
+		audit->goal = audit->pin.to;
+}
 
-		at = journal_next(journal, end);
-		if ((more = journal_read(journal, at, data + len, size - (size_t)len)) <= 0)
+/* Reads for `audit.jsonl`. With `near` it continues where a part of the log is lost, since sendfile(2) ends at a short read. */
+static ssize_t pass_read(
+	struct journal *journal, struct audit *audit, bool near, char *data, size_t size)
+{
+	const struct pin *pin = &audit->pin;
+	struct carry_file *file = audit->handle.file;
+	size_t len = 0;
+
+	for (uint64_t end = pin->from, at; len < size;) {
+		if ((at = near ? journal_next_pinned(journal, pin, end) : end) >= pin->to)
 			break;
+		const ssize_t more = journal_read(journal, at, data + len,
+			size - len < pin->to - at ? size - len : pin->to - at);
+
+		if (more <= 0)
+			return len ? (ssize_t)len : more;
 		file->bridged += at - end;
 		file->skipped += at - end;
-		len += more;
+		len += (size_t)more;
+		end = at + (uint64_t)more;
 	}
-	return len;
+	return (ssize_t)len;
+}
+
+/* Returns where in the log a read at `offset` begins. */
+static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t offset)
+{
+	const struct journal *journal = &daemon->host.journal;
+	struct carry_file *file = audit->handle.file;
+
+	if (!is_near(file, offset))
+		audit->goal = 0;
+	if (offset != file->expected)
+		put_at(audit, offset);
+	file->from = offset;
+	file->bridged = 0;
+	const uint64_t at = file->base + offset + file->skipped;
+	const uint64_t next = journal_next_pinned(journal, &audit->pin, at);
+
+	if (audit->missed.len == 0 && (next != at || at == journal_seam(journal, at)))
+		skip_ahead(daemon, audit, at, next);
+	return next;
 }
 
 bool audit_reply(
@@ -134,29 +190,20 @@ bool audit_reply(
 	static char data[READ_MOST];
 	struct carry_file *file = audit->handle.file;
 	struct journal *journal = &daemon->host.journal;
-	const bool moved = offset != file->expected;
-	uint64_t at, next;
+	const bool near = is_near(file, offset);
+	const uint64_t at = place_find(daemon, audit, offset);
 	ssize_t len;
 
-	if (moved)
-		put_at(audit, offset);
-	file->from = offset;
-	file->bridged = 0;
-	at = file->base + offset + file->skipped;
-	next = journal_next(journal, at);
-	if (audit->missed.len == 0 && next == journal_seam(journal, at)) {
-		skip_ahead(daemon, audit, at, next);
-		at = next;
-	}
 	if (audit->missed.len > 0) {
 		missed_reply(audit, req, size);
 		return true;
 	}
 	if (size > sizeof(data))
 		size = sizeof(data);
+	if (!file->follow)
+		pass_update(journal, audit, at);
 	len = file->follow ? stream_read(daemon, file, at, data, size)
-		: moved    ? journal_read(journal, at, data, size)
-			   : sequence_read(journal, file, at, data, size);
+			   : pass_read(journal, audit, near, data, size);
 	if (len == 0)
 		return false;
 	if (len < 0) {
@@ -172,7 +219,7 @@ bool audit_reply(
 bool audit_has(const struct daemon *daemon, const struct audit *audit, uint64_t offset)
 {
 	const struct carry_file *file = audit->handle.file;
-	uint64_t skipped = offset == file->expected || offset == file->from ? file->skipped : 0;
+	uint64_t skipped = is_near(file, offset) ? file->skipped : 0;
 
 	return audit->missed.len > 0 ||
 		file->base + offset + skipped < journal_end(&daemon->host.journal);

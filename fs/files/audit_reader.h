@@ -2,12 +2,16 @@
  *
  * An offset in `audit` is one in the whole log, one in `audit.jsonl` counts from the oldest line that
  * there was when the daemon started, so that its size only grows. Where the oldest of it is gone,
- * reading skips ahead, and a reader of `audit` who was already reading is told how much was missed. */
+ * reading skips ahead, and a reader of `audit` who was already reading is told how much was missed.
+ *
+ * A busy log grows between any two reads, so a reader of `audit.jsonl` would never find its end. It therefore reads in passes. A
+ * pass begins with a read, and ends with an empty reply about where the log ended then. */
 #ifndef FS_AUDIT_READER_H
 #define FS_AUDIT_READER_H
 
 #include "core/text.h"
 #include "fs/carry/carry.h"
+#include "fs/log/journal.h"
 #include "handle.h"
 #include "request.h"
 
@@ -29,9 +33,14 @@ struct audit {
 	uint64_t unique;          /* of that request */
 	struct text missed;       /* the line that says what was missed, while it is being read */
 	size_t missed_at;
+	struct pin pin;     /* the rest of its pass; before the first, the log at the open */
+	uint64_t goal;      /* pin::to when the pass began; 0: the next read begins one */
 	struct list polled; /* daemon::polled */
 	struct fuse_pollhandle *poll;
 };
+
+/* Keeps the log as it is now for a new reader of `audit.jsonl`. Every reader ends with journal_unpin(). */
+void audit_pin(struct daemon *daemon, struct audit *audit, bool follow);
 
 /* Replies with what stands at `offset`; false, with no reply, at the end of the log. */
 bool audit_reply(

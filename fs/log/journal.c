@@ -126,6 +126,7 @@ void journal_fail(struct journal *journal, int err)
 {
 	const uint64_t now_ns = clock_mono();
 
+	spares_clear(&journal->disk.spares); /* the disk may be full */
 	if (journal->retry_ns == NEVER)
 		journal->down_ns = now_ns;
 	journal->retry_ns = now_ns + RETRY_NS;
@@ -220,6 +221,7 @@ int journal_replace(struct journal *journal, struct journal *other)
 	const uint64_t end = disk_end(&journal->disk);
 
 	disk_settle(&other->disk, true); /* its thread knows the disk by its address */
+	other->disk.spares.pins = journal->disk.spares.pins;
 	disk_leave(&journal->disk);
 	disk_close(&journal->disk);
 	journal->disk = other->disk;
@@ -304,5 +306,34 @@ uint64_t journal_seam(const struct journal *journal, uint64_t offset)
 
 ssize_t journal_read(struct journal *journal, uint64_t offset, char *data, size_t len)
 {
-	return disk_read(&journal->disk, offset, data, len);
+	return offset < journal_first(journal)
+		? spares_read(&journal->disk.spares, offset, data, len)
+		: disk_read(&journal->disk, offset, data, len);
+}
+
+void journal_pin(struct journal *journal, struct pin *pin)
+{
+	spares_pin(&journal->disk.spares, pin);
+}
+
+void journal_unpin(struct journal *journal, struct pin *pin)
+{
+	spares_unpin(&journal->disk.spares, pin);
+}
+
+void journal_repin(struct journal *journal, struct pin *pin, uint64_t from, uint64_t to)
+{
+	const bool spared = pin->from < journal_first(journal);
+
+	pin->from = from;
+	pin->to = to;
+	if (spared)
+		spares_sweep(&journal->disk.spares);
+}
+
+uint64_t journal_next_pinned(const struct journal *journal, const struct pin *pin, uint64_t offset)
+{
+	const uint64_t spared = spares_next(&journal->disk.spares, pin, offset);
+
+	return spared != UINT64_MAX ? spared : journal_next(journal, offset);
 }

@@ -131,6 +131,16 @@ uint64_t journal_next(const struct journal *journal, uint64_t offset);
  * cannot be read. */
 ssize_t journal_read(struct journal *journal, uint64_t offset, char *data, size_t len);
 
+/* Keep the part of the log that a pin names readable while old files are deleted, within the limits in spares.h, and end that. */
+void journal_pin(struct journal *journal, struct pin *pin);
+void journal_unpin(struct journal *journal, struct pin *pin);
+
+/* Changes the part that a pin names. */
+void journal_repin(struct journal *journal, struct pin *pin, uint64_t from, uint64_t to);
+
+/* As journal_next(), with the deleted files that are kept for a pin. journal_read() reads one of those at a time. */
+uint64_t journal_next_pinned(const struct journal *journal, const struct pin *pin, uint64_t offset);
+
 /* Returns the first offset from this one on at which a file of the log begins, or UINT64_MAX. */
 uint64_t journal_seam(const struct journal *journal, uint64_t offset);
 

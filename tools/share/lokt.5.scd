@@ -502,6 +502,12 @@ and misses lines gets one line outside the chain, _{"event":"missed","count":N}_
 *tail -n* on *audit.jsonl*: on *audit* they wait for ever. When another log appears in the state
 directory (*loktfs*(8)), *seq* continues from that log.
 
+A copy of *audit.jsonl* ends however fast the log grows. The reader gets all lines that were there
+when it opened the file. New lines follow until the log has grown by 1 MiB since its first read. Then
+one read returns 0, at the end of a line, and the next continues. Locks never wait for a reader. Old
+files of the log stay readable for it within the limits of *audit_max* (*loktfs*(8)); beyond those it
+skips what is gone.
+
 ## The hash chain
 
 *h* is the hexadecimal SHA-256 of *prev* followed by the line's own bytes without its last member

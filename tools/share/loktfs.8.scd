@@ -68,6 +68,8 @@ Durations are as in *lokt*(5).
 
 *audit_max=*_SIZE_
 	How much history to keep, in bytes or with K, M, G. Default: _256M_.
+	Deleted files that readers of *audit.jsonl* have not finished may take twice as much again, or
+	8M. They are dropped when the disk has less than _SIZE_ free, and when the server restarts.
 
 *allow_other*
 	Let other users use the mount. Unless root mounts, it needs *user_allow_other* in

@@ -185,6 +185,7 @@ void disk_close(struct disk *disk)
 	file_close(&disk->fd);
 	file_close(&disk->lock);
 	file_close(&disk->dir);
+	spares_clear(&disk->spares);
 	free(disk->segments);
 	free(disk->path);
 	*disk = (struct disk){.dir = -1, .lock = -1, .fd = -1, .reader = -1};

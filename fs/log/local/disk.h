@@ -33,6 +33,7 @@
 #include "core/chain.h"
 #include "damage.h"
 #include "fs/store/segment.h"
+#include "spares.h"
 #include "syncer.h"
 
 /* What can be said of the last file.
@@ -64,6 +65,7 @@ struct disk {
 	uint64_t synced;  /* what stands before this offset is safe */
 	struct syncer syncer; /* of the file before the last, and of the names */
 	struct damage damage;
+	struct spares spares;
 };
 
 #define DISK_LEFT "left"

@@ -45,6 +45,7 @@ static void trim(struct disk *disk)
 		char name[SEGMENT_NAME];
 
 		history -= segment_history(&disk->segments[gone]);
+		spares_offer(&disk->spares, disk->dir, &disk->segments[gone], disk->keep);
 		segment_name(disk->segments[gone].start, name);
 		unlinkat(disk->dir, name, 0);
 		gone++;

@@ -1,0 +1,45 @@
+/* Files of the log that are deleted, and stay open because a reader has not finished them.
+ *
+ * Locks come first. Spares take at most twice disk::keep, or 8 MiB, and an eighth of the server's descriptors, and the oldest go first. All
+ * go when the disk has less than disk::keep free. They do not outlive the server. */
+#ifndef FS_SPARES_H
+#define FS_SPARES_H
+
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "fs/store/segment.h"
+
+/* The part of the log that one reader still wants. */
+struct pin {
+	uint64_t from, to;
+	struct pin *next; /* spares::pins */
+};
+
+/* Empty when it is all zeros. */
+struct spares {
+	struct pin *pins;
+	struct spare *files; /* the oldest first; owned */
+	size_t count;
+	uint64_t size; /* bytes of all */
+};
+
+/* Add a pin, and remove one. */
+void spares_pin(struct spares *spares, struct pin *pin);
+void spares_unpin(struct spares *spares, struct pin *pin);
+
+/* Keeps a file in `dir` open if a pin wants it. Call it before the file is deleted. */
+void spares_offer(struct spares *spares, int dir, const struct segment *segment, uint64_t keep);
+
+/* Close the files that no pin wants any more, and all files. */
+void spares_sweep(struct spares *spares);
+void spares_clear(struct spares *spares);
+
+/* Returns the first offset from this one on that a spare has for a pin, or UINT64_MAX. */
+uint64_t spares_next(const struct spares *spares, const struct pin *pin, uint64_t offset);
+
+/* Reads at such an offset, up to the end of its file. Returns -1 if it cannot. */
+ssize_t spares_read(const struct spares *spares, uint64_t offset, char *data, size_t len);
+
+#endif
