@@ -259,7 +259,8 @@ int verify_log(const struct mount *mount, const char *file, bool json)
 	verify.whole = !*verify.wrong;
 	if (verify.whole && verify.lines == 0)
 		verify_wrong(&verify, "it is empty");
-	else if (verify.whole && verify.tail && !verify.tail_seen)
+	else if (verify.whole && verify.tail && !verify.tail_seen &&
+		verify.tail >= verify.first) /* a busy log may have dropped that line */
 		verify_wrong(&verify, "it ends before seq %" PRIu64 ", which status.json has%s",
 			verify.tail,
 			verify.cluster ? "; check whether this host's disk is full" : "");

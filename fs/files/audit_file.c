@@ -133,6 +133,10 @@ static void audit_read(struct daemon *daemon, struct handle *handle, fuse_req_t 
 {
 	struct audit *audit = container_of(handle, struct audit, handle);
 
+	if (!audit_allows(daemon, audit, (uint64_t)offset)) {
+		fuse_reply_err(req, EINVAL);
+		return;
+	}
 	if (audit_reply(daemon, audit, req, size, (uint64_t)offset))
 		return;
 	if (!handle->file->follow || daemon->stopping)

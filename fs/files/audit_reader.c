@@ -169,7 +169,8 @@ static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t 
 	const struct journal *journal = &daemon->host.journal;
 	struct carry_file *file = audit->handle.file;
 
-	if (!is_near(file, offset))
+	/* The page cache would fill a short reply up with zeros. The kernel ends such a copy at the size that it knows. */
+	if (!is_near(file, offset) || (daemon->call.cached && file->skipped == 0))
 		audit->goal = 0;
 	if (offset != file->expected)
 		put_at(audit, offset);
@@ -181,6 +182,15 @@ static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t 
 	if (audit->missed.len == 0 && (next != at || at == journal_seam(journal, at)))
 		skip_ahead(daemon, audit, at, next);
 	return next;
+}
+
+bool audit_allows(const struct daemon *daemon, const struct audit *audit, uint64_t offset)
+{
+	const struct carry_file *file = audit->handle.file;
+
+	return !daemon->call.cached || file->follow || file->expected > 0 ||
+		file->base + offset >= audit->pin.from ||
+		audit->pin.to == journal_end(&daemon->host.journal);
 }
 
 bool audit_reply(

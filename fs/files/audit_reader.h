@@ -42,6 +42,10 @@ struct audit {
 /* Keeps the log as it is now for a new reader of `audit.jsonl`. Every reader ends with journal_unpin(). */
 void audit_pin(struct daemon *daemon, struct audit *audit, bool follow);
 
+/* Returns false for a first read through the page cache that would skip deleted lines of a growing log. All readers share that
+ * cache, and each skips another amount. After EINVAL programs fall back to read(2). */
+bool audit_allows(const struct daemon *daemon, const struct audit *audit, uint64_t offset);
+
 /* Replies with what stands at `offset`; false, with no reply, at the end of the log. */
 bool audit_reply(
 	struct daemon *daemon, struct audit *audit, fuse_req_t req, size_t size, uint64_t offset);

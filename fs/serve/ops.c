@@ -200,6 +200,7 @@ static void op_read(
 	struct handle *handle = handle_find(daemon, fi->fh);
 
 	(void)ino;
+	daemon->call.cached = fi->lock_owner == 0;
 	if (handle && handle->type->text_len && !size_allows(daemon, handle, fi))
 		fuse_reply_err(req, EINVAL);
 	else if (handle && handle->type->read)

@@ -42,6 +42,12 @@ check "a slow copy is whole" whole "$T/slow" "$seq"
 check "reading continues after the end" grep -q after <&8
 exec 8<&-
 
+# The page cache cannot show a log that loses its beginning while it grows.
+exec 8<"$M/audit.jsonl"
+: <"$L/meanwhile"
+check "sendfile(2) is refused" grep -q 'Invalid argument' <(python3 -c 'import os; os.sendfile(1, 8, 0, 100)' 2>&1)
+exec 8<&-
+
 # Under full load.
 "$CROWD" churn 64 1000000 "$L" >/dev/null 2>&1 &
 crowd=$!

@@ -506,7 +506,8 @@ A copy of *audit.jsonl* ends however fast the log grows. The reader gets all lin
 when it opened the file. New lines follow until the log has grown by 1 MiB since its first read. Then
 one read returns 0, at the end of a line, and the next continues. Locks never wait for a reader. Old
 files of the log stay readable for it within the limits of *audit_max* (*loktfs*(8)); beyond those it
-skips what is gone.
+skips what is gone. Once old lines are deleted, *sendfile*(2) from the start fails with *EINVAL* if the
+log has grown since the open: use *read*(2) then.
 
 ## The hash chain
 
