@@ -16,6 +16,7 @@
 
 #include "core/err.h"
 #include "fs/store/directory.h"
+#include "fs/store/format.h"
 #include "fs/engine/files.h"
 #include "fs/engine/host.h"
 #include "fs/log/recovery.h"
@@ -381,6 +382,18 @@ static void starts(const struct state *state)
 	}
 }
 
+/* Returns true for a log of a newer format, which is refused before any recovery. */
+static bool is_newer(const char *directory)
+{
+	const int dir = directory_open(directory, false);
+	bool newer;
+
+	CHECK(dir >= 0);
+	newer = !format_check(dir, directory);
+	close(dir);
+	return newer;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct input input = {data, data + size};
@@ -391,7 +404,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	fuzz_ns = 0;
 	state_read(&state, &input);
 	directory = state_write(&state);
-	found = find(directory);
+	found = is_newer(directory) ? (struct found){0} : find(directory);
 	nothing_lost(&state, directory);
 	if (found.ok) {
 		holds_check(&state, &found.parts);
