@@ -8,6 +8,8 @@
 #include "daemon.h"
 
 #define READ_MOST (1 << 20) /* bytes of one read: 256 pages of 4 KiB */
+#define ENDS                                                                                       \
+	3 /* empty replies that end a pass: a buffered reader takes the first for the end of its last block */
 #define GROWTH                                                                                     \
 	(1 << 20) /* bytes of new lines that a pass still takes, so that a quiet log is an ordinary file */
 
@@ -133,7 +135,8 @@ static void pass_update(struct journal *journal, struct audit *audit, uint64_t a
 	const bool grows = audit->goal ? whole && end - audit->goal <= GROWTH : whole || at >= to;
 
 	journal_repin(journal, &audit->pin, at, grows ? end : to);
-	if (at >= audit->pin.to)
+	audit->ends = at >= audit->pin.to ? audit->ends + 1 : 0;
+	if (at >= end || audit->ends >= ENDS)
 		audit->goal = 0;
 	else if (!audit->goal)
 		audit->goal = audit->pin.to;
@@ -179,6 +182,11 @@ static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t 
 	const uint64_t at = file->base + offset + file->skipped;
 	const uint64_t next = journal_next_pinned(journal, &audit->pin, at);
 
+	if (at < audit->pin.to && next >= audit->pin.to &&
+		!audit->overrun) { /* the rest of its pass is gone */
+		audit->overrun = true;
+		audit->goal = 0;
+	}
 	if (audit->missed.len == 0 && (next != at || at == journal_seam(journal, at)))
 		skip_ahead(daemon, audit, at, next);
 	return next;

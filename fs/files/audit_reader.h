@@ -5,7 +5,7 @@
  * reading skips ahead, and a reader of `audit` who was already reading is told how much was missed.
  *
  * A busy log grows between any two reads, so a reader of `audit.jsonl` would never find its end. It therefore reads in passes. A
- * pass begins with a read, and ends with an empty reply about where the log ended then. */
+ * pass begins with a read, and ends with empty replies about where the log ended then. */
 #ifndef FS_AUDIT_READER_H
 #define FS_AUDIT_READER_H
 
@@ -35,6 +35,8 @@ struct audit {
 	size_t missed_at;
 	struct pin pin;     /* the rest of its pass; before the first, the log at the open */
 	uint64_t goal;      /* pin::to when the pass began; 0: the next read begins one */
+	unsigned ends;      /* empty replies in a row */
+	bool overrun;       /* it has lost a pass and begun another, which it may do once */
 	struct list polled; /* daemon::polled */
 	struct fuse_pollhandle *poll;
 };

@@ -39,6 +39,7 @@ for ((i = 0; $(dd bs=256K count=1 status=none <&8 | tee -a "$T/slow" | wc -c) > 
 done
 check "a slow copy is whole" whole "$T/slow" "$seq"
 : <"$L/after"
+same "two more ends" "" "$(cat - - <&8)"
 check "reading continues after the end" grep -q after <&8
 exec 8<&-
 
@@ -50,7 +51,7 @@ exec 8<&-
 
 # Under full load.
 "$CROWD" churn 64 1000000 "$L" >/dev/null 2>&1 &
-crowd=$!
+load=$!
 # shellcheck disable=SC2016 # for the inner shell
 for copier in 'cp "$1" "$2"' 'dd if="$1" of="$2" bs=8K status=none' \
 	'python3 -c "import shutil, sys; shutil.copyfile(*sys.argv[1:])" "$1" "$2"'; do
@@ -60,20 +61,22 @@ for copier in 'cp "$1" "$2"' 'dd if="$1" of="$2" bs=8K status=none' \
 	check "$copier reaches the end" test "$(tail -n 1 "$T/copy" | jq .seq)" -ge "$seq"
 done
 check "lokt audit verify" "$LOKT" --mount "$M" audit verify
-die KILL "$crowd"
+die KILL "$load"
 wait_until 5 jq -e '.locks == []' "$M/status.json" >/dev/null || fail "the crowd does not end"
 
 # Readers that never read stop no lock, and take a limited amount of space.
 fds=()
-for _ in {1..9}; do
+for _ in {1..10}; do
 	cp "$M/audit.jsonl" "$T/then"
 	exec {fd}<"$M/audit.jsonl"
 	fds+=("$fd")
+	[ ${#fds[@]} -gt 1 ] || read -r _ <&"$fd"
 	grow 1000
 done
 grow 2000
 check "at most 8 MiB" test "$(spared)" -le $((8 << 20))
 check "the newest gets the log as it was at its open" cmp "$T/then" <(cat <&"$fd")
+same "the oldest skips to what is left" "$(tail -n 1 "$M/audit.jsonl")" "$(sed -n '$p' <&"${fds[0]}")"
 for fd in "${fds[@]}"; do
 	exec {fd}<&-
 done

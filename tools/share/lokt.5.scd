@@ -504,10 +504,11 @@ directory (*loktfs*(8)), *seq* continues from that log.
 
 A copy of *audit.jsonl* ends however fast the log grows. The reader gets all lines that were there
 when it opened the file. New lines follow until the log has grown by 1 MiB since its first read. Then
-one read returns 0, at the end of a line, and the next continues. Locks never wait for a reader. Old
+three reads return 0, at the end of a line, and the next continues. Locks never wait for a reader. Old
 files of the log stay readable for it within the limits of *audit_max* (*loktfs*(8)); beyond those it
-skips what is gone. Once old lines are deleted, *sendfile*(2) from the start fails with *EINVAL* if the
-log has grown since the open: use *read*(2) then.
+skips what is gone. All this is about *read*(2). *sendfile*(2) ends at the size that the kernel last saw.
+Once old lines are deleted it may end inside a line, and from the start it fails with *EINVAL* if the
+log has grown since the open.
 
 ## The hash chain
 

@@ -87,7 +87,7 @@ class Host(Mount):
         until(f"{self.name} grants a lock", lambda: command("cat", f"{self.path}/locks/ready@shared,timeout=1s"))
 
     def strike(self, role: str, number: int) -> None:
-        until(f"{self.name} has a {role} whose name begins with loktfs", lambda: self.signal(role, number), pause=0.005)
+        until(f"{self.name} has a {role} whose name begins with loktfs", lambda: bool(self.signal(role, number)), pause=0.005)
 
     def kill(self) -> None:
         self.diary.write("down")
