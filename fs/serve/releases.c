@@ -13,7 +13,8 @@ void release_add(struct daemon *daemon, struct fuse_req *req, struct handle *han
 	}
 	daemon->releases[daemon->n_releases].req = req;
 	daemon->releases[daemon->n_releases++].file = handle ? handle->file : NULL;
-	if (handle && hold_of(handle) && !daemon->revival)
+	if (handle && hold_of(handle) && !daemon->revival &&
+		!engine_waited_for(daemon->host.engine, hold_of(handle)->id))
 		daemon->closed = handle;
 	else if (handle)
 		handle_release(daemon, handle);
@@ -21,8 +22,7 @@ void release_add(struct daemon *daemon, struct fuse_req *req, struct handle *han
 
 bool release_can_wait(const struct daemon *daemon)
 {
-	return daemon->closed && daemon->host.fx->n_answers == 0 &&
-		!engine_waited_for(daemon->host.engine, hold_of(daemon->closed)->id);
+	return daemon->closed && daemon->host.fx->n_answers == 0;
 }
 
 void release_apply(struct daemon *daemon, int32_t opener)
