@@ -69,6 +69,7 @@ async function minority(page) {
 		await sees(page, card(id), 'Killed');
 	}
 	await sees(page, '.verdict', 'No majority');
+	await sees(page, '#serving', 'Moved to node 2'); // or the request may go to node 1 while it ends
 	await click(page, 'Kill node 2');
 	await sees(page, '#toast[data-tone="bad"]', 'last');
 	await shoot(page, 'minority');
