@@ -74,7 +74,7 @@ daemon_sources = files(
   'fs/store/segment.c', 'fs/store/state_file.c', 'fs/store/watermark.c',
   'fs/system/clock.c', 'fs/system/fuser.c', 'fs/system/message.c', 'fs/system/mount_id.c',
   'fs/system/mountinfo.c', 'fs/system/patron.c', 'fs/system/proc.c', 'fs/system/process.c', 'fs/system/restart.c',
-  'fs/system/sample.c', 'fs/system/users.c', 'fs/system/wire.c')
+  'fs/system/sample.c', 'fs/system/thread.c', 'fs/system/users.c', 'fs/system/wire.c')
 daemon_lib = static_library('daemon', daemon_sources, link_with: replicated_lib, dependencies: [core, fuse, net])
 # A release is optimized as one program. It has objects of its own, since tests wrap functions between those of the libraries.
 whole = get_option('buildtype') == 'release'
@@ -266,7 +266,7 @@ foreach name, args : {'surface': ['surface.sh'], 'state': ['state.sh', 'format-1
 endforeach
 foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'audit-busy', 'bind', 'bind-survives', 'break', 'busy', 'chain', 'churn', 'command-line',
     'contention', 'copy', 'covered', 'crash', 'crowd', 'deadlock', 'denials', 'descriptors', 'detach',
-    'disk-background', 'disk-clocks', 'disk-damage', 'disk-elsewhere', 'disk-errors', 'disk-gone', 'disk-mounted', 'disk-newest', 'exits',
+    'disk-background', 'disk-clocks', 'disk-damage', 'disk-elsewhere', 'disk-errors', 'disk-freeing', 'disk-gone', 'disk-mounted', 'disk-newest', 'exits',
     'expiry', 'fifo', 'file-locks', 'file-locks-points', 'file-locks-survive', 'files', 'files-damage', 'files-elsewhere', 'files-full', 'files-moved', 'files-points', 'files-power', 'files-survive', 'freeze', 'full-disk', 'groups', 'hidden-files', 'hold', 'holder-dies', 'inherit', 'keeper', 'kept-mount', 'leases',
     'leases-survive', 'limits', 'look', 'names', 'namespaces', 'narrow', 'older', 'newer-format', 'orphans', 'orphans-clock', 'orphans-hidden', 'orphans-life', 'orphans-moved', 'orphans-user', 'pages', 'poll', 'power', 'power-files', 'reboot', 'refuse',
     'renew', 'restart', 'rotate', 'settings', 'shared', 'shells', 'signals', 'slots', 'spellings', 'stall', 'start-limits', 'start-user', 'status', 'stop-closes', 'storm', 'survive',
@@ -330,7 +330,7 @@ foreach name : [
   'proc_group', 'proc_has_thread', 'proc_descriptors', 'user_ask', 'user_name', 'clock_boot_id', 'message',
   'mountpoint_unmount', 'mountpoint_identity', 'mountpoint_number',
   'mountpoint_namespace', 'search_process', 'search_sees', 'search_all', 'closes_watch',
-  'closes_next', 'closes_finish', 'pthread_create', 'pthread_join', 'pthread_tryjoin_np']
+  'closes_next', 'closes_finish', 'pthread_create', 'pthread_join', 'pthread_tryjoin_np', 'thread_close']
   sim_calls += '-Wl,--wrap=' + name
 endforeach
 sim_plain = get_option('b_sanitize') == 'none'

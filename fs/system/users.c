@@ -4,9 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <pthread.h>
 #include <pwd.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,6 +15,7 @@
 #include "core/spec.h"
 #include "core/timer.h"
 #include "core/tree.h"
+#include "thread.h"
 
 #define PATIENCE_NS 5000000000ULL /* how long a user waits for his name */
 
@@ -62,23 +61,13 @@ static void *lookup(void *uid)
 	return NULL;
 }
 
-/* Starts a lookup. Signals are for the loop alone. Returns false if there is no memory for it. */
+/* Starts a lookup. Returns false if there is no memory for it. */
 static bool lookup_start(uint32_t uid)
 {
-	sigset_t all, before;
-	pthread_t thread;
-	int err;
-
 	if (ends[0] < 0 &&
 		(pipe2(ends, O_CLOEXEC) != 0 || fcntl(ends[0], F_SETFL, O_NONBLOCK) != 0))
 		return false;
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &before);
-	err = pthread_create(&thread, NULL, lookup, (void *)(uintptr_t)uid);
-	pthread_sigmask(SIG_SETMASK, &before, NULL);
-	if (err == 0)
-		pthread_detach(thread);
-	return err == 0;
+	return thread_start(lookup, (void *)(uintptr_t)uid);
 }
 
 static struct account *account_find(uint32_t uid)

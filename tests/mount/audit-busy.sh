@@ -9,9 +9,9 @@ grow() {
 	"$CROWD" churn 8 $(($1 / 4)) "$L" >"$T/churn" || fail "$(<"$T/churn")"
 }
 
-# spared: bytes of deleted files of the log that the server has open.
-spared() {
-	find "/proc/$D/fd" -lname '*/log.* (deleted)' -exec stat -Lc %s {} + | awk '{ sum += $1 } END { print sum + 0 }'
+# spares_at_most BYTES: of deleted files of the log that the server has open.
+spares_at_most() {
+	find "/proc/$D/fd" -lname '*/log.* (deleted)' -exec stat -Lc %s {} + | awk -v most="$1" '{ sum += $1 } END { exit sum > most }'
 }
 
 # whole FILE SEQ: the copy is one chain, and has that line.
@@ -74,11 +74,10 @@ for _ in {1..10}; do
 	grow 1000
 done
 grow 2000
-check "at most 8 MiB" test "$(spared)" -le $((8 << 20))
+check "at most 8 MiB" wait_until 5 spares_at_most $((8 << 20))
 check "the newest gets the log as it was at its open" cmp "$T/then" <(cat <&"$fd")
 same "the oldest skips to what is left" "$(tail -n 1 "$M/audit.jsonl")" "$(sed -n '$p' <&"${fds[0]}")"
 for fd in "${fds[@]}"; do
 	exec {fd}<&-
 done
-: <"$L/closed"
-same "nothing is kept after their close" 0 "$(spared)"
+check "nothing is kept after their close" wait_until 5 spares_at_most 0

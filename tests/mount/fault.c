@@ -1,8 +1,8 @@
 /* lokt-fault.so, for LD_PRELOAD: a disk and clocks that fail as the file $LOKT_FAULT says, which may be
- * written over at any time. It has six numbers of twelve characters: what writing a file fails with,
+ * written over at any time. It has seven numbers of twelve characters: what writing a file fails with,
  * what syncing does, what reading does (an errno, or 0), by how many seconds the wall clock and
- * CLOCK_BOOTTIME are off, and what listing a directory fails with. Those at the end may be left out, and
- * whoever has no such file is left alone. */
+ * CLOCK_BOOTTIME are off, what listing a directory fails with, and 1 if freeing a deleted file of the log
+ * hangs. Those at the end may be left out, and whoever has no such file is left alone. */
 #include <dirent.h>
 #include <dlfcn.h>
 #include <errno.h>
@@ -11,13 +11,23 @@
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/vfs.h>
 #include <time.h>
 #include <unistd.h>
 
-enum fault { FAULT_WRITE, FAULT_SYNC, FAULT_READ, FAULT_WALL, FAULT_BOOT, FAULT_LIST, FAULTS };
+enum fault {
+	FAULT_WRITE,
+	FAULT_SYNC,
+	FAULT_READ,
+	FAULT_WALL,
+	FAULT_BOOT,
+	FAULT_LIST,
+	FAULT_FREE,
+	FAULTS
+};
 
 #define WIDTH 12
 
@@ -94,6 +104,35 @@ int fdatasync(int fd)
 ssize_t pread(int fd, void *data, size_t len, off_t offset)
 {
 	return fails(fd, FAULT_READ) ? -1 : syscall(SYS_pread64, fd, data, len, offset);
+}
+
+static void free_await(void)
+{
+	while (fault(FAULT_FREE))
+		usleep(10000);
+}
+
+/* Frees the file unless it is open. Linux grants no lease on a file that is open elsewhere. */
+int unlinkat(int dir, const char *name, int flags)
+{
+	if (fault(FAULT_FREE) && strncmp(name, "log.", 4) == 0) {
+		const int fd = openat(dir, name, O_RDONLY);
+		const bool frees = fcntl(fd, F_SETLEASE, F_WRLCK) == 0;
+
+		close(fd);
+		if (frees)
+			free_await();
+	}
+	return (int)syscall(SYS_unlinkat, dir, name, flags);
+}
+
+int close(int fd)
+{
+	struct stat st;
+
+	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && st.st_nlink == 0)
+		free_await();
+	return (int)syscall(SYS_close, fd);
 }
 
 /* The directories of /proc are no disk's. */

@@ -1,7 +1,8 @@
-/* The server's one thread, which syncs a file while the server goes on. See fs/log/local/syncer.h. */
+/* The server's threads, which sync and close files while it goes on. See fs/log/local/syncer.h and fs/system/thread.h. */
 #include <errno.h>
 #include <pthread.h>
 #include <stddef.h>
+#include <unistd.h>
 
 #include "story.h"
 #include "world.h"
@@ -10,6 +11,7 @@ int __wrap_pthread_create(
 	pthread_t *thread, const pthread_attr_t *attr, void *(*work)(void *), void *context);
 int __wrap_pthread_join(pthread_t thread, void **result);
 int __wrap_pthread_tryjoin_np(pthread_t thread, void **result);
+void __wrap_thread_close(int fd);
 
 int __wrap_pthread_create(
 	pthread_t *thread, const pthread_attr_t *attr, void *(*work)(void *), void *context)
@@ -41,4 +43,10 @@ int __wrap_pthread_tryjoin_np(pthread_t thread, void **result)
 	struct dice dice = dice_of(world->seed, world->points, 8);
 
 	return dice_once(&dice, 8) ? __wrap_pthread_join(thread, result) : EBUSY;
+}
+
+/* The file is deleted, so it makes no difference when it is closed. */
+void __wrap_thread_close(int fd)
+{
+	close(fd);
 }

@@ -42,18 +42,13 @@ static void trim(struct disk *disk)
 		history += segment_history(&disk->segments[i]);
 	while (gone + 1 < disk->count && disk->segments[gone + 1].start < disk->synced &&
 		history - segment_history(&disk->segments[gone]) >= disk->keep) {
-		char name[SEGMENT_NAME];
-
 		history -= segment_history(&disk->segments[gone]);
-		spares_offer(&disk->spares, disk->dir, &disk->segments[gone], disk->keep);
-		segment_name(disk->segments[gone].start, name);
-		unlinkat(disk->dir, name, 0);
-		gone++;
+		if (disk->reader_start <= disk->segments[gone].start)
+			file_close(&disk->reader);
+		spares_delete(&disk->spares, disk->dir, &disk->segments[gone++], disk->keep);
 	}
 	disk->count -= gone;
 	memmove(disk->segments, disk->segments + gone, disk->count * sizeof(*disk->segments));
-	if (gone > 0 && disk->reader_start < disk_first(disk))
-		file_close(&disk->reader);
 }
 
 /* Writes a complete file under DISK_NEW. Its descriptor; -1 with errno set. */

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "fs/store/state_file.h"
+#include "fs/system/thread.h"
 
 #define KEEP_LEAST (4 << 20) /* a small log may grow by several times its size while it is read */
 
@@ -24,15 +25,17 @@ static bool is_wanted(const struct spares *spares, uint64_t start, uint64_t end)
 	return false;
 }
 
-static void spare_close(struct spares *spares, struct spare **place)
+/* Removes a spare from the list. Returns its descriptor. */
+static int spare_take(struct spares *spares, struct spare **place)
 {
 	struct spare *spare = *place;
+	const int fd = spare->fd;
 
 	*place = spare->next;
 	spares->count--;
 	spares->size -= spare->end - spare->start;
-	close(spare->fd);
 	free(spare);
+	return fd;
 }
 
 void spares_sweep(struct spares *spares)
@@ -41,14 +44,14 @@ void spares_sweep(struct spares *spares)
 		if (is_wanted(spares, (*place)->start, (*place)->end))
 			place = &(*place)->next;
 		else
-			spare_close(spares, place);
+			thread_close(spare_take(spares, place));
 	}
 }
 
 void spares_clear(struct spares *spares)
 {
 	while (spares->files)
-		spare_close(spares, &spares->files);
+		close(spare_take(spares, &spares->files));
 }
 
 void spares_pin(struct spares *spares, struct pin *pin)
@@ -84,19 +87,23 @@ static void spare_add(struct spares *spares, int dir, const struct segment *segm
 	spares->size += segment->size;
 }
 
-void spares_offer(struct spares *spares, int dir, const struct segment *segment, uint64_t keep)
+void spares_delete(struct spares *spares, int dir, const struct segment *segment, uint64_t keep)
 {
+	char name[SEGMENT_NAME];
 	struct statvfs disk;
 
-	if (!segment->odd && is_wanted(spares, segment->start, segment_end(segment)))
+	if (!segment->odd)
 		spare_add(spares, dir, segment);
+	segment_name(segment->start, name);
+	unlinkat(dir, name, 0);
 	if (spares->files &&
 		(fstatvfs(dir, &disk) != 0 || (uint64_t)disk.f_bavail * disk.f_frsize < keep))
 		spares_clear(spares);
+	spares_sweep(spares);
 	while (spares->files &&
 		(spares->size / 2 > (keep > KEEP_LEAST ? keep : KEEP_LEAST) ||
 			spares->count > (size_t)getdtablesize() / 8))
-		spare_close(spares, &spares->files);
+		thread_close(spare_take(spares, &spares->files));
 }
 
 /* Returns the first spare that ends after this offset, or NULL. */

@@ -1,7 +1,10 @@
 /* Files of the log that are deleted, and stay open because a reader has not finished them.
  *
  * Locks come first. Spares take at most twice disk::keep, or 8 MiB, and an eighth of the server's descriptors, and the oldest go first. All
- * go when the disk has less than disk::keep free. They do not outlive the server. */
+ * go when the disk has less than disk::keep free. They do not outlive the server.
+ *
+ * A disk takes milliseconds to free a file, in the last close or in the deletion of a closed file. So every file is open while it is
+ * deleted, and a thread closes it. */
 #ifndef FS_SPARES_H
 #define FS_SPARES_H
 
@@ -29,11 +32,13 @@ struct spares {
 void spares_pin(struct spares *spares, struct pin *pin);
 void spares_unpin(struct spares *spares, struct pin *pin);
 
-/* Keeps a file in `dir` open if a pin wants it. Call it before the file is deleted. */
-void spares_offer(struct spares *spares, int dir, const struct segment *segment, uint64_t keep);
+/* Deletes a file in `dir`, and keeps it open if a pin wants it. */
+void spares_delete(struct spares *spares, int dir, const struct segment *segment, uint64_t keep);
 
-/* Close the files that no pin wants any more, and all files. */
+/* Closes the files that no pin wants any more. */
 void spares_sweep(struct spares *spares);
+
+/* Closes all files, and waits until their space is free. */
 void spares_clear(struct spares *spares);
 
 /* Returns the first offset from this one on that a spare has for a pin, or UINT64_MAX. */

@@ -1,0 +1,13 @@
+/* Work that may take long, and for which the server's one thread must not wait. */
+#ifndef FS_THREAD_H
+#define FS_THREAD_H
+
+#include <stdbool.h>
+
+/* Runs `work` in a detached thread that takes no signals. Returns false if no thread can be started. */
+bool thread_start(void *(*work)(void *), void *context);
+
+/* Closes a descriptor in such a thread. If none can be started, or too many descriptors wait for it, closes it here. */
+void thread_close(int fd);
+
+#endif
