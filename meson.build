@@ -265,7 +265,7 @@ foreach name, args : {'surface': ['surface.sh'], 'state': ['state.sh', 'format-1
       args.length() > 1 ? files('tests/promises' / args[1]) : []])
 endforeach
 foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'audit-busy', 'bind', 'bind-survives', 'break', 'busy', 'chain', 'churn', 'command-line',
-    'contention', 'copy', 'covered', 'crash', 'crowd', 'deadlock', 'denials', 'descriptors', 'detach',
+    'contention', 'copy', 'covered', 'crash', 'crowd', 'deadlock', 'denials', 'descriptors', 'descriptors-table', 'detach',
     'disk-background', 'disk-clocks', 'disk-damage', 'disk-elsewhere', 'disk-errors', 'disk-freeing', 'disk-gone', 'disk-mounted', 'disk-newest', 'exits',
     'expiry', 'fifo', 'file-locks', 'file-locks-points', 'file-locks-survive', 'files', 'files-damage', 'files-elsewhere', 'files-full', 'files-moved', 'files-points', 'files-power', 'files-survive', 'freeze', 'full-disk', 'groups', 'hidden-files', 'hold', 'holder-dies', 'inherit', 'keeper', 'kept-mount', 'leases',
     'leases-survive', 'limits', 'look', 'names', 'namespaces', 'narrow', 'older', 'newer-format', 'orphans', 'orphans-clock', 'orphans-hidden', 'orphans-life', 'orphans-moved', 'orphans-user', 'pages', 'poll', 'power', 'power-files', 'reboot', 'refuse',

@@ -121,6 +121,7 @@ int serve(struct options *options, struct kept *kept)
 	static struct daemon daemon;
 	int code = EXIT_FAILURE;
 
+	rlimits_reserve_files(kept->carry);
 	processes_init(rlimits_files() / 3); /* one for each that holds, and some for the rest */
 	daemon.options = *options;
 	daemon.kept = kept;

@@ -1,11 +1,15 @@
 /* See rlimits.h. */
 #include "rlimits.h"
 
+#include <fcntl.h>
 #include <stddef.h>
 #include <sys/resource.h>
 #include <syslog.h>
+#include <unistd.h>
 
 #include "fs/system/message.h"
+
+#define RESERVED_MAX 16384 /* descriptors, at 8 bytes of the kernel's memory each */
 
 /* What it takes to begin: spawn.c puts descriptors aside, and a carry is large, though most of it is never touched. */
 static const struct least {
@@ -45,4 +49,14 @@ bool rlimits_suffice(void)
 			return false;
 		}
 	return true;
+}
+
+void rlimits_reserve_files(int fd)
+{
+	const int most = (int)rlimits_files();
+	const int last = (most < RESERVED_MAX ? most : RESERVED_MAX) - 1;
+	const int copy = fcntl(fd, F_DUPFD_CLOEXEC, last);
+
+	if (copy >= last)
+		close(copy);
 }

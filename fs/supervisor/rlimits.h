@@ -10,4 +10,8 @@ unsigned rlimits_files(void);
 /* The same, and whether all of it is enough to begin with. False after a message. */
 bool rlimits_suffice(void);
 
+/* Grows the table of descriptors in advance, with a copy of `fd`. Call it before the first thread starts. While there is one, Linux
+ * stops the caller for 10 ms or more each time the table grows (synchronize_rcu() in expand_fdtable()). */
+void rlimits_reserve_files(int fd);
+
 #endif
