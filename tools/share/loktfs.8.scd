@@ -68,6 +68,8 @@ Durations are as in *lokt*(5).
 
 *audit_max=*_SIZE_
 	How much history to keep, in bytes or with K, M, G. Default: _256M_.
+	Old files are deleted only after a new one is written, so leave room on the disk beyond _SIZE_:
+	three times as much, or 32M if that is less.
 	Deleted files that readers of *audit.jsonl* have not finished may take twice as much again, or
 	8M. They are dropped when the disk has less than _SIZE_ free, and when the server restarts.
 

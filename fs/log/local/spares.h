@@ -38,7 +38,7 @@ void spares_delete(struct spares *spares, int dir, const struct segment *segment
 /* Closes the files that no pin wants any more. */
 void spares_sweep(struct spares *spares);
 
-/* Closes all files, and waits until their space is free. */
+/* Closes all files that are still kept. It uses no thread, since their space is needed now. */
 void spares_clear(struct spares *spares);
 
 /* Returns the first offset from this one on that a spare has for a pin, or UINT64_MAX. */
