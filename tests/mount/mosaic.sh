@@ -89,7 +89,6 @@ check "the first offence" grep -q 'the hash chain holds  *line [0-9]*: prev is n
 # ---- 512 workers on 64x36 ----
 mosaic big --workers 512 --timeout 500ms --tile-delay 20ms >"$T/out" || fail "$(<"$T/out")"
 check "all tiles" grep -q '^VERIFIED  2304 tiles' "$T/out"
-check "a line a second" grep -q '/2304 tiles (' "$T/out"
 left big
 
 # ---- holders die, the lock freezes, and it completes ----
@@ -103,6 +102,7 @@ for ((killed = 0; killed < 5; killed++)); do
 	"$LOKT" freeze chaos --ttl 1h >/dev/null
 done
 wait_until 5 state_is chaos frozen || fail "somebody holds on"
+check "a line a second" wait_until 5 grep -q '/100 tiles (' "$T/out"
 before=$(tiles chaos)
 sleep 0.6
 same "nothing while frozen" "$before" "$(tiles chaos)"
