@@ -101,6 +101,15 @@ static void proposed_abandon(struct daemon *daemon)
 	}
 }
 
+/* Returns true if a request is in the last batch that the server before had read. */
+static bool is_in_batch(const struct carry_head *head, uint64_t unique)
+{
+	for (uint32_t i = 0; i < head->n_requests; i++)
+		if (head->requests[i].unique == unique)
+			return true;
+	return false;
+}
+
 /* Nothing is sent again by this kernel: closes are done, and everybody else is sent away. */
 static void requests_abandon(struct daemon *daemon)
 {
@@ -112,12 +121,15 @@ static void requests_abandon(struct daemon *daemon)
 		wire_answer(fd, head->requests[i].unique,
 			request_abandon(daemon, &head->requests[i], i + 1));
 	for (uint64_t i = 1; i < head->n_waits; i++) {
-		if (!daemon->carry.waits[i].unique)
+		const struct carry_wait *wait = &daemon->carry.waits[i];
+
+		if (!wait->unique)
 			continue;
-		wire_answer(fd, daemon->carry.waits[i].unique,
-			daemon->carry.waits[i].since_ns & CARRY_ON_FILE
-				? lock_abandon(daemon, daemon->carry.waits[i].unique)
-				: EINTR);
+		const int error =
+			wait->since_ns & CARRY_ON_FILE ? lock_abandon(daemon, wait->unique) : EINTR;
+
+		if (!is_in_batch(head, wait->unique))
+			wire_answer(fd, wait->unique, error);
 		carry_wait_remove(&daemon->carry, (uint32_t)i);
 	}
 }
