@@ -18,22 +18,9 @@
 #include "fs/files/request.h"
 #include "fs/files/sizes.h"
 #include "file_ops.h"
-#include "fs/system/wire.h"
 #include "names.h"
 #include "releases.h"
-
-static void op_init(void *userdata, struct fuse_conn_info *conn)
-{
-	struct daemon *daemon = userdata;
-
-	/* The older flag for a server that clears the set-user-ID bits itself demands more of it: see wire_hello(). */
-	conn->want &= ~(unsigned)(FUSE_CAP_READDIRPLUS | FUSE_CAP_SPLICE_READ |
-		FUSE_CAP_SPLICE_WRITE | FUSE_CAP_SPLICE_MOVE | FUSE_CAP_HANDLE_KILLPRIV);
-	conn->max_background = 65535; /* or opens overtake releases: fact 3 */
-	conn->congestion_threshold = 65535;
-	conn->max_write = WIRE_WRITE_MAX;
-	daemon->ready = daemon->call.hello = true;
-}
+#include "session.h"
 
 static void entry_reply(struct daemon *daemon, fuse_req_t req, struct fuse_entry_param *entry)
 {
@@ -320,7 +307,7 @@ static void op_access(fuse_req_t req, fuse_ino_t ino, int mask)
 }
 
 const struct fuse_lowlevel_ops ops_table = {
-	.init = op_init,
+	.init = session_init,
 	.lookup = op_lookup,
 	.forget = op_forget,
 	.getattr = op_getattr,

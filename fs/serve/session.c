@@ -72,6 +72,19 @@ static ssize_t io_writev(int fd, struct iovec *parts, int count, void *userdata)
 	return writev(fd, &one, 1);
 }
 
+void session_init(void *userdata, struct fuse_conn_info *conn)
+{
+	struct daemon *daemon = userdata;
+
+	/* The older flag for a server that clears the set-user-ID bits itself demands more of it: see wire_hello(). */
+	conn->want &= ~(unsigned)(FUSE_CAP_READDIRPLUS | FUSE_CAP_SPLICE_READ |
+		FUSE_CAP_SPLICE_WRITE | FUSE_CAP_SPLICE_MOVE | FUSE_CAP_HANDLE_KILLPRIV);
+	conn->max_background = 65535; /* or opens overtake releases: fact 3 */
+	conn->congestion_threshold = 65535;
+	conn->max_write = WIRE_WRITE_MAX;
+	daemon->ready = daemon->call.hello = true;
+}
+
 static struct fuse_session *session_create(struct daemon *daemon)
 {
 	struct fuse_args args = FUSE_ARGS_INIT(0, NULL);

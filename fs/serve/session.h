@@ -7,6 +7,10 @@
 #include <stddef.h>
 
 struct daemon;
+struct fuse_conn_info;
+
+/* Chooses the features of the connection; `init` of struct fuse_lowlevel_ops. `userdata` is a struct daemon. */
+void session_init(void *userdata, struct fuse_conn_info *conn);
 
 /* Opens daemon::session on the descriptor of a mount, which does not block from now on. False after a message. */
 bool session_open(struct daemon *daemon, int fuse);
