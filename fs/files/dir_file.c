@@ -1,4 +1,5 @@
-/* The directories: reading one lists the names that there were when it was opened. */
+/* The directories. Each read from offset 0 lists the present names, and later offsets continue in that list. The kernel
+ * caches no listing, because no open sets FOPEN_CACHE_DIR. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -89,7 +90,6 @@ void dir_open(struct daemon *daemon, fuse_req_t req, uint64_t number)
 	dir->kind = CARRY_DIR;
 	dir->inode = number;
 	dir->unique = daemon->call.unique;
-	dir_render(daemon, dir);
 	text_file_open(daemon, req, dir);
 }
 
@@ -113,7 +113,9 @@ void dir_read(struct daemon *daemon, fuse_req_t req, uint64_t number, struct han
 	char reply[4096], name[NODE_NAME_MAX + sizeof(STATUS_SUFFIX)];
 	size_t at = (size_t)offset, used = 0;
 
-	if (!text_file_ready(dir, req, offset, dir_render, daemon))
+	if (offset == 0 || (!dir->stale && names->len == 0)
+			? !text_file_renew(daemon, req, dir, dir_render)
+			: !text_file_ready(dir, req, offset, dir_render, daemon))
 		return;
 	if (size > sizeof(reply))
 		size = sizeof(reply);

@@ -100,6 +100,65 @@ bool text_file_ready(struct text_file *file, fuse_req_t req, off_t offset,
 	return false;
 }
 
+/* A request for a higher charge. host_flush() answers it. */
+struct charging {
+	struct request request;
+	enum err err;
+};
+
+static void charging_done(struct daemon *daemon, struct request *request, enum err err)
+{
+	(void)daemon;
+	container_of(request, struct charging, request)->err = err;
+}
+
+static const struct request_type charging_type = {.done = charging_done};
+
+/* Charges the opener for `kib` in place of the earlier amount. Returns OK, ERR_LIMIT or ERR_NO_MEMORY. */
+static enum err charge_set(
+	struct daemon *daemon, fuse_req_t req, struct text_file *file, uint32_t kib)
+{
+	struct charging charging = {.err = OK};
+	struct event event = {.kind = EVENT_DISMISS,
+		.limit = LIMIT_VIEWS,
+		.amount = file->charged - kib,
+		.name = "",
+		.who = {.process.pid = fuse_req_ctx(req)->pid, .uid = file->uid, .owner = ""}};
+
+	if (kib > file->charged) {
+		request_init(&charging.request, NULL, &charging_type);
+		event.kind = EVENT_ADMIT;
+		event.amount = kib - file->charged;
+		event.request = &charging.request;
+	}
+	if (kib != file->charged)
+		host_step(&daemon->host, &event);
+	if (event.request)
+		host_flush(&daemon->host);
+	if (charging.err == OK)
+		file->charged = kib;
+	return charging.err;
+}
+
+bool text_file_renew(struct daemon *daemon, fuse_req_t req, struct text_file *file,
+	void (*render)(struct daemon *, struct text_file *))
+{
+	enum err err;
+
+	text_finish(&file->text);
+	file->stale = false;
+	render(daemon, file);
+	err = file->text.failed ? ERR_NO_MEMORY
+				: charge_set(daemon, req, file, text_kib(file->text.len));
+	if (err != OK) {
+		text_finish(&file->text);
+		refuse_inode(req, errno_of(err), DEED_OPEN, file->inode);
+		return false;
+	}
+	file->handle.file->len = file->text.len;
+	return true;
+}
+
 void text_file_close(struct daemon *daemon, struct text_file *file)
 {
 	struct event event = {.kind = EVENT_DISMISS,

@@ -1,4 +1,4 @@
-/* An open file whose text was made when it was opened: a view of the state, or a directory. */
+/* An open file that has a text of its own: a view of the state, or a directory. */
 #ifndef FS_TEXT_FILE_H
 #define FS_TEXT_FILE_H
 
@@ -26,6 +26,11 @@ void text_file_open(struct daemon *daemon, fuse_req_t req, struct text_file *fil
  * after a reply. */
 bool text_file_ready(struct text_file *file, fuse_req_t req, off_t offset,
 	void (*render)(struct daemon *, struct text_file *), struct daemon *daemon);
+
+/* Replaces the text with a new one, and charges the opener for that. Returns false after replying with an error, if there
+ * is no memory or the opener has too much open. The text is empty then. */
+bool text_file_renew(struct daemon *daemon, fuse_req_t req, struct text_file *file,
+	void (*render)(struct daemon *, struct text_file *));
 
 /* Goes on with one that was open before the restart. */
 void text_file_revive(struct daemon *daemon, struct text_file *file, struct carry_file *kept);

@@ -1,6 +1,7 @@
 /* See lagging.h. */
 #include "lagging.h"
 
+#include <linux/fuse.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,16 +18,25 @@ struct lagging {
 	_Alignas(uint64_t) char data[];
 };
 
+/* Returns true if a request reads a folder from its start, which lists the present names. */
+static bool begins_listing(const void *data)
+{
+	const struct fuse_in_header *header = data;
+
+	return header->opcode == FUSE_READDIR &&
+		((const struct fuse_read_in *)(header + 1))->offset == 0;
+}
+
 /* Returns true if the reply depends on holds, leases or freezes. Such a request proposes nothing itself, so its ticket is free. */
-static bool shows_state(const struct daemon *daemon, const struct wire *wire)
+static bool shows_state(const struct daemon *daemon, const struct wire *wire, const void *data)
 {
 	const bool listed = wire->inode == INODE_LEASES || wire->inode == INODE_FREEZES;
 	const struct inode *inode;
 
+	if (begins_listing(data))
+		return listed || wire->inode == INODE_LOCKS || wire->inode == INODE_STATUS;
 	switch (wire->looks) {
 	case WIRE_AT_NAME: return listed;
-	case WIRE_AT_FOLDER:
-		return listed || wire->inode == INODE_LOCKS || wire->inode == INODE_STATUS;
 	case WIRE_AT_FILE:
 		inode = inode_find(&daemon->inodes, wire->inode);
 		return inode ? inode->dir == INODE_ROOT || inode->dir == INODE_STATUS
@@ -53,7 +63,7 @@ bool lagging_keep(struct daemon *daemon, const struct wire *wire, const void *da
 {
 	struct lagging *lagging;
 
-	if (!lagging_closes(daemon) || daemon->call.caught_up || !shows_state(daemon, wire) ||
+	if (!lagging_closes(daemon) || daemon->call.caught_up || !shows_state(daemon, wire, data) ||
 		cluster_state(daemon->host.cluster) != CLUSTER_SERVING ||
 		!(lagging = malloc(sizeof(*lagging) + len)))
 		return false;

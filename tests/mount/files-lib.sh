@@ -22,3 +22,32 @@ no_strays() {
 	files=$(find "$F" "$R" \( -type f -o -type l \) -size +0 -printf '%i\n' | sort -u | wc -l)
 	[ "$(find "$S/contents" -mindepth 1 -size +0 | wc -l)" = "$files" ]
 }
+
+# listings_follow READER WRITER: folders that are open in the first mount list what changes through the second.
+listings_follow() {
+	python3 - "$@" <<'END'
+import os, sys
+reader, writer = sys.argv[1:]
+fds = {name: os.open(f"{reader}/{name}", os.O_RDONLY)
+       for name in ("run", "files", "locks", "leases", "freezes", "status")}
+
+def listed(wanted: bool) -> None:
+    if reader != writer:
+        open(f"{reader}/locks/catch-up").close()
+    for folder, fd in fds.items():
+        names = os.listdir(fd)
+        assert any(name.startswith("listed") for name in names) == wanted, (folder, names)
+
+for _ in range(2):
+    for path in "run/listed", "files/listed", "leases/listed-lease", "freezes/listed-freeze":
+        with open(f"{writer}/{path}", "w") as file:
+            file.write("1m\n")
+    listed(True)
+    for path in "run/listed", "files/listed", "leases/listed-lease", "freezes/listed-freeze":
+        os.unlink(f"{writer}/{path}")
+    listed(False)
+    with open(f"{reader}/locks/listed"):
+        assert "listed" in os.listdir(fds["locks"])
+    assert "listed" not in os.listdir(fds["locks"])
+END
+}
