@@ -1,13 +1,17 @@
 /* See cluster.h. */
 #include "cluster.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "duration.h"
 #include "json.h"
 #include "mount.h"
 #include "output.h"
+#include "timed_call.h"
 
 const char *host_of(const cJSON *item)
 {
@@ -101,4 +105,58 @@ void cluster_warn_mount(const struct mount *mount)
 
 	cluster_warn(cluster);
 	cJSON_Delete(cluster);
+}
+
+/* Renews a lock that nobody holds. The mount refuses that only after a commit, and logs nothing. For timed_call().
+ *
+ * The write cannot be interrupted, so this process may outlive the command and must not keep its pipes open. */
+static char *commit_await(const void *mount)
+{
+	static const char name[] = "lokt.commit-probe";
+	char path[PATH_MAX];
+	int fd;
+
+	for (fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		if (fcntl(fd, F_GETFD) == 0) /* with FD_CLOEXEC it is timed_call()'s own */
+			close(fd);
+	fd = mount_path(mount, "", "renew", path) == 0 ? open(path, O_WRONLY | O_CLOEXEC) : -1;
+	if (fd < 0 || (write(fd, name, strlen(name)) < 0 && errno != ENOENT && errno != EPERM))
+		return NULL;
+	return strdup("");
+}
+
+/* Returns 0 once etcd has committed a request of this host, or an errno. */
+static int commit_probe(const struct mount *mount)
+{
+	char *done = timed_call(commit_await, mount);
+	const int err = done ? 0 : errno;
+
+	free(done);
+	return err;
+}
+
+static void doubt_say(const struct mount *mount, const char *names, int err)
+{
+	cJSON *cluster = cluster_read(mount);
+	char text[CLUSTER_TEXT];
+
+	if (!cluster_trouble(text, cluster))
+		snprintf(text, sizeof(text), "etcd did not confirm this host's state (%s)",
+			strerror(err));
+	say("the state of %s is unknown: %s; run lokt doctor", names, text);
+	cJSON_Delete(cluster);
+}
+
+enum currency cluster_confirm(const struct mount *mount, const char *names)
+{
+	cJSON *cluster = cluster_read(mount);
+	int err;
+
+	if (!cluster)
+		return CURRENT_ALONE;
+	err = json_int(cluster, "deadline_ms", 0) > 0 ? commit_probe(mount) : ETIMEDOUT;
+	cJSON_Delete(cluster);
+	if (err)
+		doubt_say(mount, names, err);
+	return err ? CURRENT_UNKNOWN : CURRENT_CONFIRMED;
 }

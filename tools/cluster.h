@@ -39,4 +39,16 @@ void cluster_warn(const cJSON *cluster);
 /* Does the same for the cluster of a mount. */
 void cluster_warn_mount(const struct mount *mount);
 
+/* Whether the status of a mount is current. */
+enum currency {
+	CURRENT_ALONE,     /* a single host always is */
+	CURRENT_CONFIRMED, /* it now shows all that any host did before the call */
+	CURRENT_UNKNOWN,   /* the caller must exit with CODE_ERROR; the cause has been printed */
+};
+
+/* Call this before the status of `names` decides a verdict or an exit code. A host that is cut off still shows its last
+ * state, and calls itself serving for some seconds. So this waits up to TIMED_CALL_MS for a commit. A host without a
+ * session fails at once. */
+enum currency cluster_confirm(const struct mount *mount, const char *names);
+
 #endif

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "args.h"
+#include "cluster.h"
 #include "json.h"
 #include "mount.h"
 #include "name.h"
@@ -22,8 +23,8 @@ int exists_main(int argc, char **argv)
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {"exists", "NAME|PATH [--json]",
-		"Exits with 0 if the lock is held, with 3 if it is not. Prints "
-		"nothing.\n" TARGET_HELP,
+		"Exits with 0 if the lock is held, with 3 if it is not, with 1 if that is\n"
+		"unknown. Prints nothing but errors.\n" TARGET_HELP,
 		flags, sizeof(flags) / sizeof(flags[0])};
 	struct target target;
 	cJSON *status;
@@ -34,6 +35,8 @@ int exists_main(int argc, char **argv)
 	code = target_settle(&target, &args, name_accept, where);
 	if (code != CODE_OK)
 		return code;
+	if (cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
+		return CODE_ERROR;
 	status = mount_status(&target.mount, target.name);
 	if (!status)
 		return refusal_say(&target.mount, DEED_READ, target.name, errno, 0);

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "args.h"
+#include "cluster.h"
 #include "commands.h"
 #include "core/duration.h"
 #include "duration.h"
@@ -182,8 +183,10 @@ static int target_thaw(struct target *target)
 
 	if (err != ENOENT || !*target->link)
 		return err;
-	strcpy(target->name, target->link);
-	return freeze_lift(&target->mount, target->name);
+	err = freeze_lift(&target->mount, target->link);
+	if (err != ENOENT)
+		strcpy(target->name, target->link);
+	return err;
 }
 
 int unfreeze_main(int argc, char **argv)
@@ -207,6 +210,10 @@ int unfreeze_main(int argc, char **argv)
 	if (code != CODE_OK)
 		return code;
 	err = target_thaw(&target);
+	if (err == ENOENT && cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
+		return CODE_ERROR;
+	if (err == ENOENT) /* the freeze may have arrived with that commit */
+		err = target_thaw(&target);
 	if (err == EPERM || err == EACCES) {
 		say("%s is not yours to unfreeze; only the user who froze it, its holder, the "
 		    "mount's owner or an admin can",

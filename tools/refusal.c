@@ -9,13 +9,17 @@
 
 #include "cluster.h"
 #include "duration.h"
+#include "event.h"
 #include "history.h"
 #include "json.h"
 #include "keeper.h"
 #include "lease.h"
+#include "moment.h"
 #include "mount.h"
 #include "output.h"
 #include "request.h"
+
+#define DENIALS_MERGED_MS 1000 /* the log has one line for equal denials within this time */
 
 /* "pid 4123", or what is known in its place. */
 static void process_add(char out[REFUSAL_TEXT], const cJSON *item)
@@ -205,8 +209,8 @@ static bool reason_spell(char out[REFUSAL_TEXT], const cJSON *status, int err)
 	return true;
 }
 
-/* Says what is in the way of the first of `names` that has something; `how` follows it. False if
- * none has by now. */
+/* Says what is in the way of the first of `names` that has something; `how` follows it. With NULL for `how` it only
+ * looks. Returns false if nothing is in the way by now. */
 static bool reason_say(const struct mount *mount, const char *names, int err, const char *how)
 {
 	char list[REFUSAL_TEXT], text[REFUSAL_TEXT], *rest = list, *name;
@@ -217,9 +221,9 @@ static bool reason_say(const struct mount *mount, const char *names, int err, co
 		cJSON *status = mount_status(mount, name);
 
 		found = status && reason_spell(text, status, err);
-		if (found && strcmp(name, names) != 0)
+		if (found && how && strcmp(name, names) != 0)
 			say("%s: %s is %s%s", names, name, text, how);
-		else if (found)
+		else if (found && how)
 			say("%s is %s%s", name, text, how);
 		cJSON_Delete(status);
 	}
@@ -229,15 +233,49 @@ static bool reason_say(const struct mount *mount, const char *names, int err, co
 static int held_say(const struct mount *mount, const char *names, int err, const char *how)
 {
 	const bool said = reason_say(mount, names, err, how);
-	cJSON *cluster = !said || err == ETIMEDOUT ? cluster_read(mount) : NULL;
 
-	if (!said && cluster && err == ETIMEDOUT)
-		say("%s was not granted%s", names, how);
-	else if (!said)
+	if (!said)
 		say("%s was %s until a moment ago%s", names, err == EBUSY ? "frozen" : "held", how);
-	cluster_warn(cluster);
-	cJSON_Delete(cluster);
+	if (!said || err == ETIMEDOUT)
+		cluster_warn_mount(mount);
 	return CODE_HELD;
+}
+
+/* What denial_see() looks for: a denial in the last `reach_ms`. One name of a group is enough to find it. */
+struct recent {
+	char name[REFUSAL_TEXT];
+	int64_t reach_ms;
+	bool found;
+};
+
+static bool denial_see(cJSON *event, void *data)
+{
+	struct recent *recent = data;
+
+	recent->found |= json_is(event, "event", "deny") && !json_is(event, "reason", "limit") &&
+		event_concerns(event, recent->name) &&
+		moment_age_ms(json_text(event, "ts")) <= recent->reach_ms;
+	return false;
+}
+
+/* Returns true if a wait timed out because the lock was in use. On a cluster a request for a free lock also times out
+ * if etcd does not commit it in time. This then prints the cause and returns false. */
+static bool timeout_confirm(const struct mount *mount, const char *names, int64_t waited_ms)
+{
+	const int64_t since_ms = monotonic_ms() - waited_ms - DENIALS_MERGED_MS;
+	const enum currency currency = cluster_confirm(mount, names);
+	struct recent recent = {.reach_ms = monotonic_ms() - since_ms};
+
+	if (currency != CURRENT_CONFIRMED)
+		return currency == CURRENT_ALONE;
+	if (reason_say(mount, names, ETIMEDOUT, NULL))
+		return true;
+	snprintf(recent.name, sizeof(recent.name), "%.*s", (int)strcspn(names, "+"), names);
+	history_each(mount, "\"deny\"", denial_see, &recent);
+	if (!recent.found)
+		say("%s was not granted: etcd did not commit the request in time; try again",
+			names);
+	return recent.found;
 }
 
 static int deadlock_say(const struct mount *mount, const char *names)
@@ -326,6 +364,8 @@ int refusal_say(
 	case EEXIST:
 	case EBUSY: return held_say(mount, names, err, "");
 	case ETIMEDOUT:
+		if (!timeout_confirm(mount, names, waited_ms))
+			return CODE_ERROR;
 		duration_spell(waited, waited_ms);
 		snprintf(how, sizeof(how), "; gave up after %s", waited);
 		return held_say(mount, names, err, how);
@@ -341,6 +381,15 @@ int refusal_say(
 bool refusal_is_held(int err)
 {
 	return err == EAGAIN || err == EEXIST || err == EBUSY || err == ETIMEDOUT || err == EDEADLK;
+}
+
+int refusal_judge(
+	const struct mount *mount, const char *names, int err, int64_t waited_ms, bool quiet)
+{
+	if (!quiet || !refusal_is_held(err))
+		return refusal_say(mount, DEED_HOLD, names, err, waited_ms);
+	return err != ETIMEDOUT || timeout_confirm(mount, names, waited_ms) ? CODE_HELD
+									    : CODE_ERROR;
 }
 
 /* Takes the waiter itself, and all behind it, out of a queue: they are not in its way. */

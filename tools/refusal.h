@@ -46,6 +46,11 @@ bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event);
 int refusal_say(
 	const struct mount *mount, enum deed deed, const char *names, int err, int64_t waited_ms);
 
+/* Does the same for a hold. Returns CODE_HELD only if the lock really was held, frozen or waited for. With `quiet` that
+ * case prints nothing; an error always prints its cause. */
+int refusal_judge(
+	const struct mount *mount, const char *names, int err, int64_t waited_ms, bool quiet);
+
 /* Whether that errno says that somebody else has the lock, or froze it. */
 bool refusal_is_held(int err);
 

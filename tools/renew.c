@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "args.h"
+#include "cluster.h"
 #include "duration.h"
 #include "hold.h"
 #include "json.h"
@@ -45,6 +46,30 @@ static bool is_foreign(const cJSON *status, const char *label)
 	const cJSON *holder = json_object(status, "holder");
 
 	return json_is(holder, "kind", "lease") && !lease_mine(holder, label);
+}
+
+/* Returns CODE_OK, or the exit code after a message. */
+static int name_renew(
+	const struct mount *mount, const char *name, const char *label, int64_t ttl_ms)
+{
+	cJSON *status = mount_status(mount, name);
+	int code = CODE_OK, err;
+
+	if (is_foreign(status, label)) {
+		cJSON_Delete(status);
+		if (cluster_confirm(mount, name) == CURRENT_UNKNOWN)
+			return CODE_ERROR;
+		status = mount_status(mount, name);
+	}
+	err = !status                       ? errno
+		: is_foreign(status, label) ? EPERM
+					    : hold_renew_name(mount, name, ttl_ms);
+	if (err == EPERM || err == ENOENT)
+		code = renew_refuse(status, name);
+	else if (err)
+		code = refusal_say(mount, DEED_LEASE, name, err, 0);
+	cJSON_Delete(status);
+	return code;
 }
 
 static void renew_report(const struct mount *mount, const char *name, bool as_json)
@@ -91,8 +116,7 @@ int renew_main(int argc, char **argv)
 		flags, sizeof(flags) / sizeof(flags[0])};
 	char label[LABEL_ROOM];
 	struct mount mount;
-	cJSON *status;
-	int code, err;
+	int code;
 
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
@@ -101,16 +125,8 @@ int renew_main(int argc, char **argv)
 	code = name_settle(&args, &mount, where);
 	if (code != CODE_OK)
 		return code;
-	status = mount_status(&mount, args.operands[0]);
-	err = !status                       ? errno
-		: is_foreign(status, label) ? EPERM
-					    : hold_renew_name(&mount, args.operands[0], ttl_ms);
-	if (err == 0)
+	code = name_renew(&mount, args.operands[0], label, ttl_ms);
+	if (code == CODE_OK)
 		renew_report(&mount, args.operands[0], json);
-	else if (err == EPERM || err == ENOENT)
-		code = renew_refuse(status, args.operands[0]);
-	else
-		code = refusal_say(&mount, DEED_LEASE, args.operands[0], err, 0);
-	cJSON_Delete(status);
 	return code == CODE_OK ? output_end(code) : code;
 }

@@ -260,6 +260,8 @@ int status_main(int argc, char **argv)
 	if (hosts)
 		return hosts_show(&target.mount, json);
 	name = args.noperands ? target.name : NULL;
+	if (json)
+		cluster_warn_mount(&target.mount);
 	err = json ? mount_status_copy(&target.mount, name) : status_print(&target);
 	return err ? refusal_say(&target.mount, DEED_READ, name ? name : "status", err, 0)
 		   : output_end(CODE_OK);

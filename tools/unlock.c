@@ -209,6 +209,15 @@ static void tokens_print(const struct wish *wish, const cJSON *tokens)
 	cJSON_free(list);
 }
 
+/* Returns true if the status shows a hold that the mount will be asked to end. */
+static bool is_releasable(const struct wish *wish, const cJSON *status)
+{
+	const cJSON *holder = json_object(status, "holder");
+
+	return wish->force ? holder || json_count(status, "removed") > 0
+			   : lease_mine(holder, wish->label);
+}
+
 int unlock_main(int argc, char **argv)
 {
 	struct wish wish = {0};
@@ -218,6 +227,12 @@ int unlock_main(int argc, char **argv)
 	if (!unlock_parse(&wish, argc, argv, &code))
 		return code;
 	status = target_status(&wish.target);
+	if (status && !is_releasable(&wish, status)) {
+		cJSON_Delete(status);
+		if (cluster_confirm(&wish.target.mount, wish.target.name) == CURRENT_UNKNOWN)
+			return CODE_ERROR;
+		status = target_status(&wish.target);
+	}
 	if (!status)
 		return refusal_say(&wish.target.mount, DEED_READ, wish.target.name, errno, 0);
 	tokens = cJSON_CreateArray();

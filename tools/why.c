@@ -79,6 +79,7 @@ static int refusal_print(const char *where)
 		return CODE_ERROR;
 	text[strcspn(text, "\n")] = '\0';
 	text_clean(text);
+	cluster_warn_mount(&mount);
 	puts(*text ? text : "no request of this shell was denied lately");
 	free(text);
 	return output_end(CODE_OK);
@@ -150,5 +151,9 @@ int why_main(int argc, char **argv)
 	if (args.noperands == 0 && !json)
 		return refusal_print(where);
 	code = target_settle(&target, &args, name_accept, where);
-	return code == CODE_OK ? target_explain(&target, json) : code;
+	if (code != CODE_OK)
+		return code;
+	if (cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
+		return CODE_ERROR;
+	return target_explain(&target, json);
 }
