@@ -48,6 +48,8 @@ static const char after[] =
 	"which\n"
 	"  ends by itself when its time passes. Keep that short (10 minutes) and renew it before\n"
 	"  half of it is gone.\n"
+	"- Keep each `|| exit`: without it a shell continues after a failure, and works without\n"
+	"  the lock. If you run the commands one by one, check each exit code instead.\n"
 	"- `LOKT_AGENT_ID` is who you are. The first two lines make an id that no other agent has\n"
 	"  and print it. Run them once, when your session begins; a subagent makes its own. If "
 	"your\n"
@@ -85,14 +87,14 @@ static void block_print(const char *root)
 	puts("\n"
 	     "echo \"$LOKT_AGENT_ID\" # your id\n"
 	     "lokt why checkout # who has it, or that it is free\n"
-	     "lokt guard checkout --ttl 1m --timeout 5m -- ./deploy.sh # one command under the "
-	     "lock\n"
-	     "lokt lock checkout --owner \"$LOKT_AGENT_ID\" --ttl 10m --timeout 5m # now it is "
-	     "yours");
+	     "lokt guard checkout --ttl 1m --timeout 5m -- ./deploy.sh || exit # one command under "
+	     "the lock\n"
+	     "lokt lock checkout --owner \"$LOKT_AGENT_ID\" --ttl 10m --timeout 5m || exit # now "
+	     "it is yours");
 	fputs("echo 10m >> ", stdout);
 	word_print(root);
-	puts("/leases/checkout@owner=\"$LOKT_AGENT_ID\" # 10 more minutes\n"
-	     "lokt unlock checkout --owner \"$LOKT_AGENT_ID\" # done");
+	puts("/leases/checkout@owner=\"$LOKT_AGENT_ID\" || exit # 10 more minutes\n"
+	     "lokt unlock checkout --owner \"$LOKT_AGENT_ID\" || exit # done");
 }
 
 /* An agent may work elsewhere. */
@@ -116,12 +118,10 @@ static void root_find(char root[PATH_MAX], const char *flag)
 		snprintf(root, PATH_MAX, "%s", from);
 		if (*root != '/')
 			absolute_make(root);
-		text_clean(root);
 		return;
 	}
 	mounts_search(&mounts, NULL);
 	strcpy(root, mounts.count > 0 ? mounts.first.point : MOUNT_USUAL);
-	text_clean(root);
 	if (mounts.count == 0)
 		say("there is no lokt mount; the text is for one at " MOUNT_USUAL);
 	else if (mounts.count > 1)

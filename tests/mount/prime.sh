@@ -120,7 +120,20 @@ check "given back" env LOKT_AGENT_ID=agent-2 lokt unlock checkout
 check "frozen" lokt freeze checkout --ttl 1m
 ends 2 lokt lock checkout --ttl 1m
 
+# ---- a script stops where a command fails ----
+# stops WHEN: a shell without -e runs nothing after any command that takes, renews or releases the lock.
+stops() {
+	local command
+	while read -r command; do
+		printf '%s\necho unlocked >continued\n' "${command/--timeout 5m/--timeout 10ms}" >script
+		refute "$1: $command" sh script
+		refute "$1, the script continues after $command" test -e continued
+	done < <(block <"$T/plain" | tail -n +4)
+}
+stops "when it is frozen"
+
 # ---- refusals ----
 ends 64 lokt prime --format nothing
 ends 64 lokt prime extra
-lokt_stop
+lokt_slay
+stops "on a dead mount"
