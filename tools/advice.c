@@ -1,37 +1,54 @@
 /* See advice.h. */
 #include "advice.h"
 
+#include <dirent.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "cluster.h"
 #include "json.h"
-#include "keeper.h"
 #include "lease.h"
 #include "output.h"
 #include "process.h"
 #include "reasons.h"
+#include "spelling.h"
 
-/* Adds a line: `does` as it is, the command from the format. */
+/* Adds a line: `does` as it is, the command from the format. Without memory the line is left out. */
 static void advice_add(struct advice *advice, const char *does, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
 static void advice_add(struct advice *advice, const char *does, const char *format, ...)
 {
+	char *command, *copy;
 	va_list args;
+	int len;
 
-	if (advice->count == ADVICE_MAX)
+	if (advice->count == ADVICE_MAX || !(copy = strdup(does)))
 		return;
 	va_start(args, format);
-	vsnprintf(advice->lines[advice->count].command, sizeof(advice->lines[0].command), format,
-		args);
+	len = vasprintf(&command, format, args);
 	va_end(args);
-	snprintf(advice->lines[advice->count].does, sizeof(advice->lines[0].does), "%s", does);
-	advice->count++;
+	if (len < 0) {
+		free(copy);
+		return;
+	}
+	advice->lines[advice->count].command = command;
+	advice->lines[advice->count++].does = copy;
+}
+
+void advice_finish(struct advice *advice)
+{
+	for (size_t i = 0; i < advice->count; i++) {
+		free(advice->lines[i].command);
+		free(advice->lines[i].does);
+	}
+	advice->count = 0;
 }
 
 static bool is_caller(const cJSON *object)
@@ -63,24 +80,129 @@ static void ask_advise(struct advice *advice, const cJSON *whom, const char *wha
 	text_append(advice->ask, sizeof(advice->ask), " %s", what);
 }
 
+static bool pids_have(const cJSON *pids, int64_t pid)
+{
+	const cJSON *item;
+
+	cJSON_ArrayForEach(item, pids)
+	{
+		if (item->valuedouble == (double)pid)
+			return true;
+	}
+	return false;
+}
+
+/* Returns true if the process is `lokt guard`. SIGTERM makes it end its job before it frees the lock. */
+static bool is_guard(int64_t pid)
+{
+	char path[64], *word = NULL;
+	size_t room = 0;
+	FILE *file;
+	bool found;
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/cmdline", pid);
+	if (!(file = fopen(path, "re")))
+		return false;
+	found = getdelim(&word, &room, '\0', file) > 0 && strcmp(basename(word), "lokt") == 0 &&
+		getdelim(&word, &room, '\0', file) > 0 && strcmp(word, "guard") == 0;
+	free(word);
+	fclose(file);
+	return found;
+}
+
+/* Returns true if the process, or an ancestor, is a guard among the keepers. */
+static bool is_guarded(const cJSON *keepers, int64_t pid)
+{
+	for (; pid > 1; pid = process_parent(pid))
+		if (pids_have(keepers, pid) && is_guard(pid))
+			return true;
+	return false;
+}
+
+/* Returns a keeper with a child that has no descriptor and no guard, or 0. Python and Node start children so. */
+static int64_t parent_find(const cJSON *keepers)
+{
+	DIR *dir = opendir("/proc");
+	const struct dirent *entry;
+	int64_t found = 0;
+
+	while (!found && dir && (entry = readdir(dir))) {
+		const int64_t pid = strtoll(entry->d_name, NULL, 10), parent = process_parent(pid);
+
+		if (pid != getpid() && pids_have(keepers, parent) && !pids_have(keepers, pid) &&
+			process_runs(pid) && !is_guarded(keepers, parent))
+			found = parent;
+	}
+	if (dir)
+		closedir(dir);
+	return found;
+}
+
+/* Returns "kill PID…" for the keepers, or NULL. It leaves out those that a guard ends. */
+static char *kill_spell(const cJSON *keepers)
+{
+	const size_t room =
+		sizeof("kill") + sizeof(" 2147483647") * (size_t)cJSON_GetArraySize(keepers);
+	char *command = calloc(1, room);
+	const cJSON *keeper;
+	bool allowed = true;
+
+	if (!command)
+		return NULL;
+	cJSON_ArrayForEach(keeper, keepers)
+	{
+		const pid_t pid = keeper->valueint;
+
+		if (pid == getpid() || !process_runs(pid) ||
+			is_guarded(keepers, process_parent(pid)))
+			continue;
+		allowed = allowed && kill(pid, 0) == 0;
+		text_append(command, room, "%s %d", *command ? "" : "kill", (int)pid);
+	}
+	if (allowed && *command)
+		return command;
+	free(command);
+	return NULL;
+}
+
+char *advice_kill(const cJSON *holder, int64_t *parent)
+{
+	const int orphan = (int)json_int(holder, "kept_by", 0);
+	cJSON *keepers = orphan > 0
+		? cJSON_CreateIntArray(&orphan, 1)
+		: cJSON_Duplicate(cJSON_GetObjectItemCaseSensitive(holder, "keepers"), true);
+	char *command = kill_spell(keepers);
+
+	*parent = command ? parent_find(keepers) : 0;
+	cJSON_Delete(keepers);
+	if (!*parent)
+		return command;
+	free(command);
+	return NULL;
+}
+
 /* Offers to end what keeps the lock in the place of its opener, if the caller may do that: the softer way. */
 static void kill_advise(struct advice *advice, const cJSON *holder, const char *who)
 {
-	const cJSON *keeper, *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
-	int64_t first = keeper_first(holder);
-	char pids[160] = "", command[PROCESS_COMMAND], does[sizeof(advice->lines[0].does)];
+	char name[PROCESS_COMMAND], does[PROCESS_COMMAND + 80];
+	int64_t parent;
+	char *command = advice_kill(holder, &parent);
+	char *rest = NULL;
 
-	cJSON_ArrayForEach(keeper, keepers)
-	{
-		text_append(pids, sizeof(pids), " %.0f", keeper->valuedouble);
-	}
-	if (!first && (first = json_int(holder, "kept_by", 0)) > 0) /* of an orphan */
-		text_append(pids, sizeof(pids), " %" PRId64, first);
-	if (first <= 0 || kill((pid_t)first, 0) != 0)
+	if (!command && !parent)
 		return;
-	process_command(first, command);
-	snprintf(does, sizeof(does), "%sends the process that keeps it: %s", who, command);
-	advice_add(advice, does, "kill%s", pids);
+	process_command(command ? strtoll(command + strlen("kill"), &rest, 10) : parent, name);
+	snprintf(does, sizeof(does), "%sends the %s it: %s%s", who,
+		rest && *rest ? "processes that keep" : "process that keeps", name,
+		rest && *rest ? " and others" : "");
+	if (command)
+		advice_add(advice, does, "%s", command);
+	else
+		snprintf(advice->warning, sizeof(advice->warning),
+			"end the children of pid %" PRId64 " (%s) first; if you kill only that "
+			"process, they continue without the lock",
+			parent, name);
+	free(command);
 }
 
 static void release_advise(

@@ -4,22 +4,23 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include <cjson/cJSON.h>
-
-#include "spelling.h"
 
 struct reasons;
 
 #define ADVICE_MAX 8
 
+/* A line has any length, because a command that is cut may do harm. */
 struct advice {
 	struct {
-		char command[2 * SPELLING_WORD + 32];
-		char does[160];
+		char *command; /* owned; quoted for a shell */
+		char *does;    /* owned */
 	} lines[ADVICE_MAX];
 	size_t count;
-	char ask[160]; /* whom to ask for what only somebody else may do; "": nobody */
+	char ask[160];     /* whom to ask for what only somebody else may do; "": nobody */
+	char warning[320]; /* why no kill is suggested; "": there is no such reason */
 };
 
 /* Finds out what helps with a lock of this status (as status/<name>.json). It never suggests to act as somebody else:
@@ -29,5 +30,13 @@ void advice_find(struct advice *advice, const cJSON *status, const char *label, 
 
 /* Does the same for the file at the absolute `path`. It suggests removing a file only if that is stale. */
 void advice_find_file(struct advice *advice, const struct reasons *reasons, const char *path);
+
+/* Frees the lines of either. */
+void advice_finish(struct advice *advice);
+
+/* Returns the command that ends the processes which keep an inherited hold; the caller frees it. Returns NULL if there
+ * are none, if the caller may not end them all, or if their job would continue without the lock. In the last case
+ * `*parent` is the process whose child would continue; otherwise it is 0. */
+char *advice_kill(const cJSON *holder, int64_t *parent);
 
 #endif

@@ -164,12 +164,12 @@ static void unfreeze_report(const struct mount *mount, const char *name, bool li
 {
 	cJSON *status = strcmp(name, EVERYTHING) == 0 ? NULL : mount_status(mount, name);
 	const cJSON *freeze = json_object(status, "freeze");
-	char text[REFUSAL_TEXT];
+	char text[REFUSAL_TEXT], word[SPELLING_WORD];
 
 	if (freeze) {
 		freeze_spell(text, freeze, true);
-		say("%s is still %s; lift that with: lokt unfreeze %s", name, text,
-			json_text(freeze, "name"));
+		spelling_quote(word, json_text(freeze, "name"));
+		say("%s is still %s; lift that with: lokt unfreeze %s", name, text, word);
 	} else if (!lifted) {
 		say("%s is not frozen", freeze_what(name));
 	}

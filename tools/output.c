@@ -57,6 +57,20 @@ void text_append(char *text, size_t room, const char *format, ...)
 	va_end(args);
 }
 
+bool text_append_whole(char *text, size_t room, const char *format, ...)
+{
+	const size_t len = strlen(text);
+	va_list args;
+	bool fits;
+
+	va_start(args, format);
+	fits = (size_t)vsnprintf(text + len, room - len, format, args) < room - len;
+	va_end(args);
+	if (!fits)
+		text[len] = '\0';
+	return fits;
+}
+
 void say(const char *format, ...)
 {
 	char *text = NULL;

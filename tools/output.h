@@ -26,6 +26,11 @@ bool text_is_clean(const char *text);
 void text_append(char *text, size_t room, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
+/* Appends all of the formatted text or none of it. Use it for a suggested command, which may do harm if it is cut.
+ * Returns false if the text does not fit. */
+bool text_append_whole(char *text, size_t room, const char *format, ...)
+	__attribute__((format(printf, 3, 4)));
+
 /* Prints "lokt: …" as one cleaned line to standard error. */
 void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 

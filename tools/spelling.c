@@ -81,7 +81,7 @@ void spelling_quote(char word[SPELLING_WORD], const char *path)
 {
 	const bool printable = is_printable(path);
 
-	if (strspn(path, PLAIN "/+:@%,") == strlen(path)) {
+	if (strspn(path, PLAIN "/+:@%,=") == strlen(path)) {
 		strcpy(word, path);
 		return;
 	}

@@ -21,16 +21,21 @@
 #include "refusal.h"
 #include "target.h"
 
+#define ALIGNED_MAX 100 /* a longer command does not widen the other lines */
+
 static void advice_print(const struct advice *advice)
 {
 	int width = 0;
 
 	for (size_t i = 0; i < advice->count; i++)
-		if ((int)strlen(advice->lines[i].command) > width)
+		if ((int)strlen(advice->lines[i].command) > width &&
+			strlen(advice->lines[i].command) <= ALIGNED_MAX)
 			width = (int)strlen(advice->lines[i].command);
 	puts("What you can do:");
 	for (size_t i = 0; i < advice->count; i++)
 		printf("  %-*s  %s\n", width, advice->lines[i].command, advice->lines[i].does);
+	if (*advice->warning)
+		printf("  %s\n", advice->warning);
 	if (*advice->ask)
 		printf("  %s\n", advice->ask);
 }
@@ -63,16 +68,17 @@ static void json_print(struct reasons *reasons, const struct advice *advice)
  * knows. */
 static int refusal_print(const char *where)
 {
-	char path[PATH_MAX], *text;
+	char path[PATH_MAX], root[SPELLING_WORD], *text;
 	struct mount mount;
 
 	if (mount_find(&mount, where) < 0)
 		return CODE_ERROR;
+	spelling_quote(root, mount.root);
 	text = mount_path(&mount, "", "why", path) == 0 ? json_slurp(path) : NULL;
 	if (!text && errno == ENOENT)
 		say("%s is missing: the mount runs an older loktfs; upgrade it with: loktfs "
 		    "--upgrade %s",
-			path, mount.root);
+			path, root);
 	else if (!text)
 		say("cannot read %s: %s", path, strerror(errno));
 	if (!text)
@@ -124,6 +130,7 @@ static int target_explain(const struct target *target, bool json)
 		namesake_print(target, "files");
 		advice_print(&advice);
 	}
+	advice_finish(&advice);
 	reasons_finish(&reasons);
 	return output_end(is_free ? CODE_OK : CODE_HELD);
 }

@@ -69,3 +69,72 @@ same "one each" "$heir" \
 kill "$heir" "$(<"$T/child")"
 wait $third
 let_go "$other"
+
+# advised: prints the kill command that lokt why suggests for a name.
+advised() {
+	"$LOKT" why --json "$1" | jq -r '.advice[] | select(startswith("kill"))'
+}
+
+# However many processes keep it, the command names each one whole.
+workers=()
+exec 9>"$L/many"
+for _ in {1..60}; do
+	sleep 1000 &
+	workers+=($!)
+done
+exec 9>&-
+same "all of them" "$(printf '%s\n' kill "${workers[@]}" | sort)" "$(advised many | tr ' ' '\n' | sort)"
+says "^  $(advised many)  ends the processes that keep it" why many
+refute "doctor names only a part" grep -E "kill [0-9]+( [0-9]+){0,58} ends" <("$LOKT" doctor)
+kill "${workers[@]}"
+
+# A keeper's child has no descriptor. To kill the keeper alone would free the lock beside that child.
+exec 9>"$L/bare"
+(
+	sleep 1000 9>&- &
+	echo $! >"$T/bare"
+	wait
+) &
+heir=$!
+exec 9>&-
+wait_until 5 test -s "$T/bare" || fail "no child"
+wait_until 5 test ! -e "/proc/$(<"$T/bare")/fd/9" || fail "the child keeps the descriptor"
+same "nothing to kill" "" "$(advised bare)"
+says "^  end the children of pid $heir " why bare
+refute "nor in doctor" grep "kill $heir" <("$LOKT" doctor)
+kill "$(<"$T/bare")"
+
+# A guard ends its own job, so it is the only process to kill.
+exec 9>"$L/outer"
+"$LOKT" guard inner -- sh -c "echo >$T/job; exec sleep 1000" &
+heir=$!
+exec 9>&-
+wait_until 5 test -s "$T/job" || fail "no job"
+same "the guard alone" "kill $heir" "$(advised outer)"
+kill $heir
+wait_until 5 state_is outer free || fail "the advice does not help"
+
+# A waiter without its ancestor's descriptor is in no certain deadlock. Its notice names that ancestor.
+# notice NAMES [FLAG…]: waits without the descriptor 9 until the notice is in $T/said.
+notice() {
+	: >"$T/said"
+	"$LOKT" guard "$@" -- true 2>"$T/said" 9>&- &
+	wait_until 5 grep -q waiting "$T/said" || fail "no notice: $(<"$T/said")"
+	die TERM $!
+}
+hold other first
+hold second mine@shared
+exec 9>"$L/mine@shared"
+notice first+mine
+told "own ancestor (pid $$) holds the lock"
+(
+	heir=$BASHPID
+	wait_until 5 test ! -e /proc/$$/fd/9 || fail "the opener keeps it"
+	notice mine
+	told "own ancestor (pid $heir) holds the lock"
+) &
+exec 9>&-
+wait $! || fail "an ancestor that inherited the lock"
+notice first
+refute "a stranger is no ancestor" grep ancestor "$T/said"
+let_go "$other" "${second:?}"

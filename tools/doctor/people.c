@@ -3,8 +3,10 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "advice.h"
 #include "cluster.h"
 #include "json.h"
 #include "keeper.h"
@@ -39,26 +41,41 @@ static const char *hold_odd(const cJSON *holder, char text[REFUSAL_TEXT])
 	return NULL;
 }
 
+/* Appends how to break the hold on a name. */
+static void break_append(
+	char todo[FINDING_TEXT], const struct mount *mount, const char *name, const cJSON *holder)
+{
+	char suffix[32], path[PATH_MAX], word[SPELLING_WORD];
+
+	snprintf(suffix, sizeof(suffix), "@token=%" PRId64, json_int(holder, "token", 0));
+	if (!text_append_whole(todo, FINDING_TEXT,
+		    "if it is stuck, its user or an admin can break it: lokt unlock --force %s",
+		    name) ||
+		mount_entry(mount, "locks", name, suffix, path) != 0)
+		return;
+	spelling_quote(word, path);
+	text_append_whole(todo, FINDING_TEXT, ", or rm %s", word);
+}
+
 /* One line for a hold that is odd. */
 static void hold_note(struct doctor *doctor, const char *name, const cJSON *holder, const char *odd)
 {
 	char text[REFUSAL_TEXT], todo[FINDING_TEXT] = "", word[SPELLING_WORD];
+	int64_t parent;
+	char *command = keeper_first(holder) ? advice_kill(holder, &parent) : NULL;
 
 	holder_spell(text, holder);
-	if (keeper_first(holder))
-		snprintf(todo, sizeof(todo), "kill %" PRId64 " ends that process; ",
-			keeper_first(holder));
+	if (command) /* a long one leaves room for the rest; lokt why prints it */
+		text_append_whole(todo, sizeof(todo) / 2, "%s ends what keeps it; ", command);
+	free(command);
 	spelling_quote(word, name);
 	if (spelling_is_path(name))
-		text_append(todo, sizeof(todo), "for details run lokt why %s", word);
+		text_append_whole(todo, sizeof(todo), "for details run lokt why %s", word);
 	else if (holder_call(holder))
 		text_append(todo, sizeof(todo),
 			"if it is stuck, end the process that has the file open");
 	else
-		text_append(todo, sizeof(todo),
-			"if it is stuck, its user or an admin can break it: lokt unlock --force "
-			"%.128s, or rm '%.128s/locks/%.128s@token=%" PRId64 "'",
-			name, doctor->mount.root, name, json_int(holder, "token", 0));
+		break_append(todo, &doctor->mount, name, holder);
 	doctor_add(doctor, LEVEL_NOTE, "holders", todo, "%.128s is %.256s: %s", name, text, odd);
 }
 
