@@ -180,6 +180,8 @@ void nodes_finish(struct engine *engine)
 {
 	struct node *node;
 
+	for (node = &engine->files; (node = node_after(engine, node->number));)
+		node->kept.keep = NULL; /* the file is not removed: another engine may have it */
 	node_clear(engine, &engine->run);
 	node_clear(engine, &engine->files);
 	while ((node = node_after(engine, NODE_FILES)))
@@ -245,6 +247,19 @@ void entry_destroy(struct entry *entry)
 	free(entry);
 }
 
+void node_keep_add(struct node *node)
+{
+	struct node_keep *keep = node->kept.keep;
+
+	node->kept.removed = true;
+	node->owner = NULL;
+	node->doomed = 0;
+	tree_insert(&keep->nodes, &node->number, &node->by_number);
+	list_add_before(&keep->closed, &node->kept.link);
+	keep->closed_load.count++;
+	keep->closed_load.kib += node->charged;
+}
+
 void node_destroy(struct engine *engine, struct node *node)
 {
 	timer_set(&engine->writes, &node->timer, NEVER);
@@ -252,6 +267,10 @@ void node_destroy(struct engine *engine, struct node *node)
 	user_add(engine, node->owner, LIMIT_SPACE, -(int)node->charged);
 	user_put(engine, node->owner);
 	tree_remove(&engine->nodes, &node->by_number);
+	if (node->kept.keep && node->opens == 0) {
+		node_keep_add(node);
+		return;
+	}
 	free(node->contents);
 	free(node);
 }

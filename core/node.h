@@ -32,6 +32,18 @@ struct entry {
 	char name[];
 };
 
+/* A number of files, and the KiB that they count for. */
+struct node_load {
+	uint64_t count, kib;
+};
+
+/* Files that have left the engine, but that a host's kernel still refers to. The host owns them, and they decide nothing. */
+struct node_keep {
+	struct tree nodes;
+	struct list closed; /* those that are not open, the oldest first */
+	struct node_load closed_load, open_load;
+};
+
 /* A file, a folder or a symbolic link. */
 struct node {
 	struct tree_node by_number; /* engine::nodes */
@@ -54,6 +66,16 @@ struct node {
 	/* The host's own in a cluster, see fs/log/replicated/machine.h. */
 	char *contents; /* `size` bytes; freed with the file */
 	uint64_t doomed;
+	/* The host's own, see fs/engine/removed.h. */
+	struct {
+		struct node_keep *keep; /* gets the file at its end; NULL: the file is freed then */
+		uint64_t lookups;       /* that the kernel has not forgotten */
+		struct list link;       /* node_keep::closed */
+		uint64_t request;       /* the kernel's number for the last write after the end */
+		bool removed;           /* it has left the engine */
+		bool stored;            /* it has a copy in the state directory */
+		bool in_run;            /* a reboot cannot restore it */
+	} kept;
 	/* The latest write, until it is logged. */
 	struct timer timer; /* engine::writes */
 	uint64_t changes;   /* writes since the last line about them */
@@ -134,8 +156,11 @@ void entry_create(struct engine *engine, struct node *folder, struct node *node)
 /* Removes a name. The file stays. */
 void entry_destroy(struct entry *entry);
 
-/* Frees a file that has no name. */
+/* Ends a file that has no name. Moves it to its node_keep if it has one and is not open, and frees it otherwise. */
 void node_destroy(struct engine *engine, struct node *node);
+
+/* Adds a file that is in no engine to the closed ones of its node_keep. */
+void node_keep_add(struct node *node);
 
 /* Removes everything in a folder. Returns the number of names removed. */
 uint64_t node_clear(struct engine *engine, struct node *folder);

@@ -20,6 +20,7 @@
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "fs/system/mount_id.h"
+#include "removed.h"
 #include "takeover.h"
 
 /* The batch could not be appended: takes back what can be, and owes the log the rest. */
@@ -296,6 +297,7 @@ uint64_t host_granted_ns(const struct host *host, uint64_t id)
 void host_finish(struct host *host)
 {
 	uplink_close(host);
+	removed_finish(host);
 	engine_destroy(host->journal.engine);
 	journal_close(&host->journal);
 	free(host->fx);

@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "core/engine.h"
+#include "core/node.h"
 #include "fs/log/journal.h"
 #include "fs/store/contents.h"
 #include "fs/system/clock.h"
@@ -24,6 +25,7 @@ struct host {
 	void (*promise)(void *context, const struct effects *fx, uint64_t seq);
 	void *context;
 	struct contents *contents; /* of the files in run/ and files/; not owned */
+	struct node_keep removed;  /* see removed.h */
 
 	/* In a cluster, events are proposed and answered later. journal::engine then counts only this host's open views and readers. */
 	struct cluster *cluster; /* NULL on a single host */

@@ -14,6 +14,7 @@
 #include "fs/system/message.h"
 #include "fs/system/wire.h"
 #include "host.h"
+#include "removed.h"
 
 #define CHECKPOINT_WORK (4 << 20)
 #define QUOTA_WORKS 32 /* of those must fit into etcd's quota */
@@ -66,6 +67,7 @@ static void reply_take(void *context, const struct etcd_reply *reply)
 		uplink->progress_ns = clock_mono();
 	}
 	cluster_receive(host->cluster, reply);
+	removed_trim(host, false);
 }
 
 static void answer_give(void *context, const struct answer *answer)

@@ -2,6 +2,7 @@
 #include "daemon.h"
 
 #include "core/timer.h"
+#include "fs/engine/removed.h"
 #include "fs/system/message.h"
 #include "fs/system/process.h"
 #include "fs/system/users.h"
@@ -20,6 +21,7 @@ static void engine_reloaded(void *context)
 	struct daemon *daemon = context;
 
 	plain_recount(daemon);
+	removed_reload(&daemon->host, daemon->carry.head->init_len > 0);
 	daemon->reloaded = true;
 }
 
@@ -41,6 +43,9 @@ static bool host_open(struct daemon *daemon, const char *state, int lock)
 	host->reloaded = engine_reloaded;
 	host->context = daemon;
 	host->contents = &daemon->contents;
+	removed_init(host);
+	if (options->uplink.cluster && head->init_len == 0)
+		removed_clean(host);
 	return !options->uplink.cluster ||
 		uplink_open(host, &options->uplink, &options->settings, &head->membership,
 			head->init_len > 0);

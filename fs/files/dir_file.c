@@ -73,7 +73,7 @@ static void kind_fill(
 	if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0)
 		st->st_mode = S_IFDIR;
 	else if (node)
-		plain_stat(daemon, plain_inode(node), st);
+		plain_stat(daemon, node, st);
 	else if (number == INODE_ROOT && inode_fixed(name))
 		st->st_ino = inode_fixed(name);
 }

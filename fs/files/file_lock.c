@@ -353,9 +353,12 @@ bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle
 	if (!handle || !handle->file->locked)
 		return false;
 	const struct locker locker = locker_of(daemon, handle->file);
+	const uint32_t session = daemon->host.call.relies = session_of(daemon, handle->file);
 
-	daemon->host.call.relies = session_of(daemon, handle->file);
-	if (daemon->host.cluster || !file_fenced(daemon->host.engine, 0, &locker))
+	if (daemon->host.cluster && !plain_removed(handle))
+		return false;
+	if (!file_fenced(daemon->host.engine, host_number(&daemon->host), &locker) &&
+		(!daemon->host.cluster || !session || session == host_session(&daemon->host)))
 		return false;
 	lock_refuse(daemon, req, EIO, DEED_WRITE, handle->file->inode);
 	return true;

@@ -42,7 +42,7 @@ struct locker locker_of(const struct daemon *daemon, const struct carry_file *fi
 void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode);
 
 /* Returns true after refusing a write through an open file whose lock is lost. In a cluster the log decides that, so this only
- * notes in host::call which session the write relies on. */
+ * notes in host::call which session the write relies on. A file that was opened after its removal has no log. */
 bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle *handle);
 
 /* After a restart: adopt the locks of an open file, and keep the place of an interrupted waiter. */

@@ -12,8 +12,7 @@
 #include "fs/system/fuse.h"
 #include "handle.h"
 
-/* An inode number consists of the file's number and, above that, its type. So a removed folder is still known to be one,
- * for a process that has it as its working directory. */
+/* An inode number consists of the file's number and, above that, its type. */
 #define INODE_TREE (1ULL << 48)
 #define INODE_TYPE 44
 
@@ -30,8 +29,11 @@ static inline uint64_t plain_number(uint64_t inode)
 	return inode & ((1ULL << INODE_TYPE) - 1);
 }
 
-/* Returns the file with this inode, or NULL if it is gone. */
+/* Returns the file with this inode, or NULL if it has left the engine. */
 struct node *inode_node(const struct daemon *daemon, uint64_t inode);
+
+/* Does the same, but also finds a removed file that is kept for the kernel, see fs/engine/removed.h. */
+struct node *inode_known(const struct daemon *daemon, uint64_t inode);
 
 /* Returns run/ or files/ for its name in the root directory, or NULL for any other name. */
 struct node *plain_root(const struct daemon *daemon, const char *name);
@@ -40,14 +42,14 @@ struct node *plain_root(const struct daemon *daemon, const char *name);
 struct node *plain_named(const struct daemon *daemon, uint64_t folder, const char *name);
 void plain_names(const struct daemon *daemon, uint64_t folder, struct text *names);
 
-/* Fills in the attributes for stat(2), even of a file that is gone. */
-void plain_stat(const struct daemon *daemon, uint64_t inode, struct stat *st);
+/* Fills in the attributes for stat(2). */
+void plain_stat(const struct daemon *daemon, const struct node *node, struct stat *st);
 
 /* Returns for how many seconds the kernel may remember attributes. In a cluster, other hosts change them. */
 double plain_timeout(const struct daemon *daemon);
 
 /* Replies with this file to a request that looked it up or created it. */
-void plain_reply_entry(const struct daemon *daemon, fuse_req_t req, const struct node *node);
+void plain_reply_entry(struct daemon *daemon, fuse_req_t req, struct node *node);
 
 /* Rights for plain_may(), with the values of the mode bits. MAY_SEARCH is the right to execute, which on a folder is the
  * right to search it. */
@@ -77,7 +79,8 @@ int plain_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
 /* Clears the set-user-ID and set-group-ID bits of a file that a user other than root writes to. Returns 0 or an errno. */
 int plain_tame(struct daemon *daemon, fuse_req_t req, const struct node *node);
 
-/* Removes the contents of a deleted file. `run`: at once, because a reboot never restores it. */
+/* Removes the contents of a deleted file, once the kernel has forgotten it. `run`: without a further delay, because a
+ * reboot never restores it. */
 void plain_bury(struct daemon *daemon, uint64_t number, bool run);
 
 /* Checks the user's rights for a new file of this type, mode and size, and fills in the rest of the change. Returns 0 or an errno. */
@@ -105,8 +108,7 @@ void plain_rename(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 	uint64_t to, const char *new_name, unsigned flags);
 
 /* Open files. */
-void plain_open(
-	struct daemon *daemon, fuse_req_t req, uint64_t inode, const struct fuse_file_info *fi);
+void plain_open(struct daemon *daemon, fuse_req_t req, uint64_t unique, uint64_t inode, int flags);
 void plain_create_open(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	mode_t mode, int flags);
 bool plain_revive(struct daemon *daemon, struct carry_file *file);
@@ -114,6 +116,9 @@ bool plain_is_open(const struct handle *handle);
 void plain_write(struct daemon *daemon, fuse_req_t req, struct handle *handle, const char *data,
 	size_t size, off_t offset, const struct fuse_file_info *fi);
 void plain_fsync(struct daemon *daemon, fuse_req_t req, uint64_t inode);
+
+/* Returns the file of a handle if that was opened after the removal, else NULL. */
+struct node *plain_removed(const struct handle *handle);
 
 /* Replies to request `unique` that the file is open, with its entry if it was `created`. */
 void plain_reply_open(

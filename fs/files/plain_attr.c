@@ -7,6 +7,7 @@
 
 #include "attr.h"
 #include "daemon.h"
+#include "fs/engine/removed.h"
 #include "fs/system/clock.h"
 #include "plain_shared.h"
 
@@ -20,6 +21,13 @@ uint64_t plain_inode(const struct node *node)
 struct node *inode_node(const struct daemon *daemon, uint64_t inode)
 {
 	return node_find(daemon->host.engine, plain_number(inode));
+}
+
+struct node *inode_known(const struct daemon *daemon, uint64_t inode)
+{
+	struct node *node = inode_node(daemon, inode);
+
+	return node ? node : removed_find(&daemon->host, plain_number(inode));
 }
 
 struct node *plain_root(const struct daemon *daemon, const char *name)
@@ -61,18 +69,11 @@ static void root_stat(const struct daemon *daemon, struct stat *st)
 		st->st_mtim = st->st_ctim = started;
 }
 
-void plain_stat(const struct daemon *daemon, uint64_t inode, struct stat *st)
+void plain_stat(const struct daemon *daemon, const struct node *node, struct stat *st)
 {
-	const struct node *node = inode_node(daemon, inode);
-
-	*st = (struct stat){.st_ino = INODE_SHOWN + plain_number(inode),
-		.st_mode = type_of((enum node_type)(inode >> INODE_TYPE & 3)),
+	*st = (struct stat){.st_ino = INODE_SHOWN + node->number,
+		.st_mode = type_of(node->type) | node->mode,
 		.st_blksize = 4096};
-	if (!node) { /* a removed folder may still be a working directory; it is empty and readable */
-		st->st_mode |= S_ISDIR(st->st_mode) ? 0777 : 0;
-		return;
-	}
-	st->st_mode |= node->mode;
 	st->st_nlink = node_links(node);
 	st->st_uid = node->uid;
 	st->st_gid = node->gid;
@@ -90,22 +91,28 @@ double plain_timeout(const struct daemon *daemon)
 	return daemon->host.cluster ? 0 : ATTR_FOREVER;
 }
 
-void plain_reply_entry(const struct daemon *daemon, fuse_req_t req, const struct node *node)
+void plain_reply_entry(struct daemon *daemon, fuse_req_t req, struct node *node)
 {
 	/* The kernel has to look up a name each time, because only the server knows who may search its folder. */
 	struct fuse_entry_param entry = {.ino = plain_inode(node),
 		.entry_timeout = node->number < NODE_FIRST ? ATTR_FOREVER : 0,
 		.attr_timeout = plain_timeout(daemon)};
 
-	plain_stat(daemon, entry.ino, &entry.attr);
-	fuse_reply_entry(req, &entry);
+	plain_stat(daemon, node, &entry.attr);
+	if (fuse_reply_entry(req, &entry) == 0)
+		removed_note_lookup(&daemon->host, node);
 }
 
 void plain_getattr(struct daemon *daemon, fuse_req_t req, uint64_t inode)
 {
+	const struct node *node = inode_known(daemon, inode);
 	struct stat st;
 
-	plain_stat(daemon, inode, &st);
+	if (!node) { /* the kernel resolves the path once more */
+		fuse_reply_err(req, ESTALE);
+		return;
+	}
+	plain_stat(daemon, node, &st);
 	fuse_reply_attr(req, &st, plain_timeout(daemon));
 }
 
@@ -149,7 +156,19 @@ int plain_tame(struct daemon *daemon, fuse_req_t req, const struct node *node)
 	return plain_change(daemon, req, RECORD_CHANGE, &change, NULL);
 }
 
-static int attributes_set(struct daemon *daemon, fuse_req_t req, const struct node *node,
+/* Changes a removed file, which is in no log. Returns 0 or an errno. */
+static int attributes_apply(struct daemon *daemon, struct node *node, const struct change *change)
+{
+	node->mode = change->mode;
+	node->uid = change->owner;
+	node->gid = change->gid;
+	node->atime_ns = change->atime_ns;
+	node->mtime_ns = change->mtime_ns;
+	node->ctime_ns = clock_now().wall_ms * 1000000;
+	return removed_save(&daemon->host, node);
+}
+
+static int attributes_set(struct daemon *daemon, fuse_req_t req, struct node *node,
 	const struct stat *attr, int to_set)
 {
 	struct change change = attributes_of(node);
@@ -166,14 +185,11 @@ static int attributes_set(struct daemon *daemon, fuse_req_t req, const struct no
 		FUSE_SET_ATTR_ATIME_NOW, &attr->st_atim);
 	change.mtime_ns = time_set(node->mtime_ns, to_set, FUSE_SET_ATTR_MTIME,
 		FUSE_SET_ATTR_MTIME_NOW, &attr->st_mtim);
+	if (node->kept.removed)
+		return attributes_apply(daemon, node, &change);
 	if (!daemon->host.cluster)
 		return plain_change(daemon, req, RECORD_CHANGE, &change, NULL);
-	shared_change(daemon, req, RECORD_CHANGE, &change, NULL,
-		(to_set & FUSE_SET_ATTR_MODE ? SETS_MODE : 0) |
-			(to_set & FUSE_SET_ATTR_UID ? SETS_UID : 0) |
-			(to_set & FUSE_SET_ATTR_GID ? SETS_GID : 0) |
-			(to_set & FUSE_SET_ATTR_ATIME ? SETS_ATIME : 0) |
-			(to_set & FUSE_SET_ATTR_MTIME ? SETS_MTIME : 0));
+	shared_setattr(daemon, req, &change, attr, to_set);
 	return PLAIN_PROPOSED;
 }
 
@@ -183,25 +199,28 @@ void plain_setattr(struct daemon *daemon, fuse_req_t req, uint64_t inode, struct
 	const int times = FUSE_SET_ATTR_ATIME | FUSE_SET_ATTR_MTIME;
 	const int logged = FUSE_SET_ATTR_MODE | FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID |
 		(to_set & FUSE_SET_ATTR_SIZE ? 0 : times);
-	struct node *node = inode_node(daemon, inode);
+	struct node *node = inode_known(daemon, inode);
 	int err = !node ? ESTALE
 		: node->number < NODE_FIRST
 		? EPERM
 		: plain_may_set(daemon, req, inode, attr, to_set, opened);
 
-	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE) && daemon->host.cluster) {
+	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE) && daemon->host.cluster &&
+		!node->kept.removed) {
 		shared_edit(daemon, req, inode, opened,
 			&(struct proposal){
 				.edit = EDIT_TRUNCATE, .offset = (uint64_t)attr->st_size});
 		return;
 	}
-	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE))
+	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE) && !node->kept.removed)
 		err = plain_tame(daemon, req, node);
 	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE) &&
 		(opened || (uint64_t)attr->st_size != node->size))
 		err = plain_truncate(daemon, req, node, (uint64_t)attr->st_size);
-	if (err == 0 && (to_set & logged))
-		err = attributes_set(daemon, req, node, attr, to_set);
+	if (err == 0 && (to_set & logged)) /* truncating may have dropped a removed file */
+		err = (node = inode_known(daemon, inode))
+			? attributes_set(daemon, req, node, attr, to_set)
+			: ESTALE;
 	if (err != 0)
 		plain_refuse(daemon, req, err, inode, NULL);
 	else
@@ -222,7 +241,7 @@ static void value_reply(fuse_req_t req, const char *value, size_t len, size_t si
 void plain_getxattr(
 	struct daemon *daemon, fuse_req_t req, uint64_t inode, const char *name, size_t size)
 {
-	const struct node *node = inode_is_node(inode) ? inode_node(daemon, inode) : NULL;
+	const struct node *node = inode_is_node(inode) ? inode_known(daemon, inode) : NULL;
 	char value[24];
 
 	if (!node || node->type != NODE_FILE || strcmp(name, VERSION) != 0) {

@@ -6,6 +6,7 @@
 #include "daemon.h"
 #include "errors.h"
 #include "fs/carry/promise.h"
+#include "fs/engine/removed.h"
 #include "fs/system/proc.h"
 #include "fs/system/process.h"
 #include "plain_shared.h"
@@ -68,6 +69,15 @@ static uint64_t asking_unique(const struct daemon *daemon, const struct request 
 
 static const struct request_type asking_type = {.done = asking_done, .unique = asking_unique};
 
+/* Returns true if the disk has room for a new name, if need be without the removed files. */
+static bool disk_has_room(struct host *host)
+{
+	if (contents_room(journal_directory(&host->journal), 0))
+		return true;
+	removed_trim(host, true);
+	return contents_room(journal_directory(&host->journal), 0);
+}
+
 int plain_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
 	const struct change *change, struct node **node)
 {
@@ -81,11 +91,11 @@ int plain_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
 	if (daemon->stopping)
 		return ESHUTDOWN;
 	if (daemon->host.cluster) {
-		shared_change(daemon, req, kind, change, NULL, 0);
+		shared_change(daemon, req, kind, change, NULL);
 		return PLAIN_PROPOSED;
 	}
 	if ((kind == RECORD_CREATE || kind == RECORD_LINK) && !promise &&
-		!contents_room(journal_directory(&daemon->host.journal), 0))
+		!disk_has_room(&daemon->host))
 		return ENOSPC;
 	if (promise) { /* the previous server made the change but crashed before it replied */
 		if (node)
@@ -150,7 +160,7 @@ void plain_names(const struct daemon *daemon, uint64_t folder, struct text *name
 void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name)
 {
 	const struct fuse_entry_param none = {0};
-	const struct node *node = plain_named(daemon, folder, name);
+	struct node *node = plain_named(daemon, folder, name);
 
 	if (strlen(name) > NODE_NAME_MAX)
 		fuse_reply_err(req, ENAMETOOLONG);
@@ -178,7 +188,7 @@ int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 }
 
 /* Replies with the file that was created at this name, or with the error. */
-static void made_reply(struct daemon *daemon, fuse_req_t req, int err, const struct node *node,
+static void made_reply(struct daemon *daemon, fuse_req_t req, int err, struct node *node,
 	uint64_t folder, const char *name)
 {
 	if (err == 0 && node)
@@ -210,7 +220,7 @@ void plain_symlink(struct daemon *daemon, fuse_req_t req, uint64_t folder, const
 	int err = plain_prepare(daemon, req, folder, name, &change);
 
 	if (err == 0 && daemon->host.cluster) {
-		shared_change(daemon, req, RECORD_CREATE, &change, target, 0);
+		shared_change(daemon, req, RECORD_CREATE, &change, target);
 		return;
 	}
 	if (err == 0 && !request_promised(daemon))
@@ -242,13 +252,18 @@ void plain_link(
 void plain_bury(struct daemon *daemon, uint64_t number, bool run)
 {
 	const int state = journal_directory(&daemon->host.journal);
+	struct node *removed = removed_find(&daemon->host, number);
 
 	if (node_find(daemon->host.engine, number))
 		return;
-	if (run)
+	if (removed) {
+		removed->kept.in_run = run;
+		removed_trim(&daemon->host, false);
+	} else if (run) {
 		contents_remove(&daemon->contents, state, number);
-	else
+	} else {
 		contents_bury(&daemon->contents, number);
+	}
 }
 
 /* A file that is about to lose a name. */

@@ -27,7 +27,7 @@ static bool is_member(fuse_req_t req, gid_t gid)
 
 int plain_may(const struct daemon *daemon, fuse_req_t req, uint64_t inode, unsigned rights)
 {
-	const struct node *node = inode_node(daemon, inode);
+	const struct node *node = inode_known(daemon, inode);
 	const uid_t uid = fuse_req_ctx(req)->uid;
 
 	if (uid == 0 || !node)
@@ -71,7 +71,7 @@ int plain_may_set(const struct daemon *daemon, fuse_req_t req, uint64_t inode, s
 	const int owners = FUSE_SET_ATTR_MODE | FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID;
 	const int now = FUSE_SET_ATTR_ATIME_NOW | FUSE_SET_ATTR_MTIME_NOW;
 	const int times = FUSE_SET_ATTR_ATIME | FUSE_SET_ATTR_MTIME;
-	const struct node *node = inode_node(daemon, inode);
+	const struct node *node = inode_known(daemon, inode);
 	const bool touches = (to_set & times) && (to_set & now) == now;
 
 	if (fuse_req_ctx(req)->uid == 0 || !node)

@@ -17,9 +17,11 @@ struct sharing {
 	struct request request;
 	enum reply reply;
 	uint64_t unique;
-	uint64_t inode; /* of its file, or of the folder of `name` */
-	size_t size;    /* of a write */
-	int flags;      /* of an open */
+	uint64_t inode;   /* of its file, or of the folder of `name` */
+	size_t size;      /* of a write */
+	int flags;        /* of an open */
+	struct stat attr; /* of SETATTR, as `to_set` */
+	int to_set;
 	char name[NODE_NAME_MAX + 1];
 };
 
@@ -97,6 +99,15 @@ static void sharing_reply(struct daemon *daemon, fuse_req_t req, const struct sh
 			daemon, req, sharing->unique, node, sharing->reply == REPLY_CREATE);
 }
 
+/* Does a request once more, whose file was removed before the commit and is kept for the kernel. */
+static void sharing_repeat(struct daemon *daemon, fuse_req_t req, struct sharing *sharing)
+{
+	if (sharing->reply == REPLY_OPEN)
+		plain_open(daemon, req, sharing->unique, sharing->inode, sharing->flags);
+	else
+		plain_setattr(daemon, req, sharing->inode, &sharing->attr, sharing->to_set, NULL);
+}
+
 static void sharing_done(struct daemon *daemon, struct request *request, enum err err)
 {
 	struct sharing *sharing = container_of(request, struct sharing, request);
@@ -106,6 +117,10 @@ static void sharing_done(struct daemon *daemon, struct request *request, enum er
 		sharing_reply(daemon, req, sharing);
 	else if (err == ERR_EXISTS && sharing->reply == REPLY_CREATE && !(sharing->flags & O_EXCL))
 		rival_open(daemon, req, sharing);
+	else if (err == ERR_LOST &&
+		(sharing->reply == REPLY_OPEN || sharing->reply == REPLY_ATTR) &&
+		!inode_node(daemon, sharing->inode) && inode_known(daemon, sharing->inode))
+		sharing_repeat(daemon, req, sharing);
 	else if (err == ERR_FENCED)
 		lock_refuse(daemon, req, EIO, DEED_WRITE, sharing->inode);
 	else
@@ -130,19 +145,31 @@ static struct sharing sharing_of(
 }
 
 void shared_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
-	const struct change *change, const char *target, unsigned sets)
+	const struct change *change, const char *target)
 {
 	const bool names = kind == RECORD_CREATE || kind == RECORD_LINK;
-	const struct sharing form = sharing_of(daemon,
-		names                           ? REPLY_ENTRY
-			: kind == RECORD_CHANGE ? REPLY_ATTR
-						: REPLY_DONE,
-		change);
+	const struct sharing form = sharing_of(daemon, names ? REPLY_ENTRY : REPLY_DONE, change);
 	struct proposal proposal = {
 		.event = {.kind = EVENT_CHANGE, .record = kind, .change = change},
-		.data = {target, target ? strlen(target) : 0},
-		.sets = sets};
+		.data = {target, target ? strlen(target) : 0}};
 
+	sharing_ask(daemon, req, &form, &proposal);
+}
+
+void shared_setattr(struct daemon *daemon, fuse_req_t req, const struct change *change,
+	const struct stat *attr, int to_set)
+{
+	struct sharing form = sharing_of(daemon, REPLY_ATTR, change);
+	struct proposal proposal = {
+		.event = {.kind = EVENT_CHANGE, .record = RECORD_CHANGE, .change = change},
+		.sets = (to_set & FUSE_SET_ATTR_MODE ? SETS_MODE : 0) |
+			(to_set & FUSE_SET_ATTR_UID ? SETS_UID : 0) |
+			(to_set & FUSE_SET_ATTR_GID ? SETS_GID : 0) |
+			(to_set & FUSE_SET_ATTR_ATIME ? SETS_ATIME : 0) |
+			(to_set & FUSE_SET_ATTR_MTIME ? SETS_MTIME : 0)};
+
+	form.attr = *attr;
+	form.to_set = to_set;
 	sharing_ask(daemon, req, &form, &proposal);
 }
 
@@ -159,7 +186,7 @@ void shared_create(struct daemon *daemon, fuse_req_t req, const struct change *c
 void shared_open(struct daemon *daemon, fuse_req_t req, uint64_t inode, int flags)
 {
 	const struct sharing form = {
-		.reply = REPLY_OPEN, .unique = daemon->call.unique, .inode = inode};
+		.reply = REPLY_OPEN, .unique = daemon->call.unique, .inode = inode, .flags = flags};
 
 	edit_ask(daemon, req, &form,
 		(struct proposal){.edit = flags & O_TRUNC ? EDIT_TRUNCATE : EDIT_OPEN});
@@ -171,7 +198,9 @@ void shared_edit(struct daemon *daemon, fuse_req_t req, uint64_t inode, const st
 	const struct sharing form = {
 		.reply = edit->edit == EDIT_TRUNCATE ? REPLY_ATTR : REPLY_WRITE,
 		.inode = inode,
-		.size = edit->data.len};
+		.size = edit->data.len,
+		.attr.st_size = (off_t)edit->offset,
+		.to_set = FUSE_SET_ATTR_SIZE};
 
 	if (handle && handle->file->locked)
 		edit->event.locker = locker_of(daemon, handle->file);

@@ -6,9 +6,13 @@
 #include "fs/log/replicated/batch.h"
 #include "plain.h"
 
-/* Proposes a change of this kind. `target` is that of a new symbolic link, or NULL. `sets` is as in struct proposal. */
+/* Proposes a change of this kind. `target` is that of a new symbolic link, or NULL. */
 void shared_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
-	const struct change *change, const char *target, unsigned sets);
+	const struct change *change, const char *target);
+
+/* Proposes the change of attributes that SETATTR asks for with `attr` and `to_set`. */
+void shared_setattr(struct daemon *daemon, fuse_req_t req, const struct change *change,
+	const struct stat *attr, int to_set);
 
 /* Creates a file and opens it with `flags` of open(2). Without O_EXCL it opens the one that another host has just created. */
 void shared_create(struct daemon *daemon, fuse_req_t req, const struct change *change, int flags);

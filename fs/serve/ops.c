@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "core/freeze.h"
+#include "fs/engine/removed.h"
 #include "fs/files/attr.h"
 #include "fs/files/daemon.h"
 #include "fs/files/errors.h"
@@ -44,7 +45,7 @@ static bool is_there(const struct daemon *daemon, uint64_t dir, const char *name
 static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
 	struct daemon *daemon = daemon_of(req);
-	const struct node *root = parent == INODE_ROOT ? plain_root(daemon, name) : NULL;
+	struct node *root = parent == INODE_ROOT ? plain_root(daemon, name) : NULL;
 	struct fuse_entry_param entry = {.entry_timeout = ATTR_FOREVER};
 	struct spec spec;
 	enum err err = name_accept(daemon, parent, &name, &spec);
@@ -77,7 +78,12 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 
 static void op_forget(fuse_req_t req, fuse_ino_t ino, uint64_t lookups)
 {
-	inode_forget(&daemon_of(req)->inodes, ino, lookups);
+	struct daemon *daemon = daemon_of(req);
+
+	if (inode_is_node(ino))
+		removed_forget(&daemon->host, plain_number(ino), lookups);
+	else
+		inode_forget(&daemon->inodes, ino, lookups);
 	fuse_reply_none(req);
 }
 
@@ -132,7 +138,7 @@ static void op_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 	const struct inode *inode = NULL;
 
 	if (inode_is_node(ino))
-		plain_open(daemon, req, ino, fi);
+		plain_open(daemon, req, daemon->call.unique, ino, fi->flags);
 	else if (ino >= INODE_FIRST ? !(inode = inode_find(&daemon->inodes, ino))
 				    : inode_is_text(ino))
 		fuse_reply_err(req, ESTALE); /* the kernel looks the name up again */
@@ -295,7 +301,7 @@ static void op_access(fuse_req_t req, fuse_ino_t ino, int mask)
 {
 	struct stat st;
 
-	if (inode_is_node(ino))
+	if (inode_is_node(ino) && inode_known(daemon_of(req), ino))
 		fuse_reply_err(req, plain_may(daemon_of(req), req, ino, (unsigned)mask));
 	else if (!attr_fill(daemon_of(req), ino, &st))
 		fuse_reply_err(req, ESTALE);

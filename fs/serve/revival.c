@@ -10,6 +10,7 @@
 #include "arrivals.h"
 #include "core/timer.h"
 #include "fs/carry/promise.h"
+#include "fs/engine/removed.h"
 #include "fs/files/daemon.h"
 #include "fs/files/file_lock.h"
 #include "fs/files/handle.h"
@@ -218,6 +219,8 @@ void revival_begin(struct daemon *daemon)
 	if (revival->resends)
 		waits_match(daemon, revival);
 	files_revive(daemon, revival);
+	if (daemon->host.cluster)
+		removed_clean(&daemon->host);
 	promises_keep(&revival->promises, daemon->carry.head);
 }
 

@@ -1,4 +1,5 @@
 /* The files of run/ and files/: the engine answers like a disk, and replaying the log gives the same files. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "any_change.h"
@@ -295,12 +296,34 @@ static void a_hostile_log_is_refused(void)
 	host_destroy(host);
 }
 
+static void a_host_may_keep_a_removed_file(void)
+{
+	struct host *host = host_create();
+	struct node *gone = node_find(host->engine, makes(host, NODE_RUN, "gone", NODE_FOLDER));
+	struct node *stays = node_find(host->engine, makes(host, NODE_RUN, "stays", NODE_FILE));
+	const uint32_t left = change_room(host->engine, 0, LIMIT_FILES).free;
+	struct node_keep keep = {0};
+
+	tree_init(&keep.nodes, node_compare);
+	list_init(&keep.closed);
+	gone->kept.keep = stays->kept.keep = &keep;
+	CHECK_EQUAL(deletes(host, NODE_RUN, "gone", NODE_FOLDER), OK);
+	CHECK(gone->kept.removed && tree_find(&keep.nodes, &gone->number));
+	CHECK(!node_find(host->engine, gone->number));
+	CHECK_EQUAL(change_room(host->engine, 0, LIMIT_FILES).free, left + 1);
+	check_replay(host);
+	host_destroy(host);
+	CHECK_EQUAL(keep.closed_load.count, 1);
+	free(gone);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
 		{"errors are those of a disk", errors_are_those_of_a_disk},
 		{"a replaced file stays for those who have it open",
 			a_replaced_file_stays_for_those_who_have_it_open},
+		{"a host may keep a removed file", a_host_may_keep_a_removed_file},
 		{"a folder is read name by name", a_folder_is_read_name_by_name},
 		{"no number is used twice", no_number_is_used_twice},
 		{"files belong to somebody", files_belong_to_somebody},

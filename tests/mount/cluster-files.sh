@@ -41,6 +41,8 @@ for folder in run files; do
 	same "$folder/" "$(tree c/$folder)" "$(tree a/$folder)"
 done
 
+check "removed files" python3 "${lib_self%/*}/removed.py" "$T/a" "$T/b"
+at a && at c
 check "listings" listings_follow "$T/a" "$T/b"
 
 for step in open:wr+creat+excl:lock unlink:lock mkdir:lock rmdir:lock symlink:lock rename:lock:% link:hard:lock; do

@@ -4,6 +4,7 @@
  *
  * Four processes work at once, each in its own folder. Every fourth step is in a folder that all share. There they take
  * turns, so a seed always gives the same run. As root they are four users. `tell` prints every step.
+ * Set LOKT_TWIN_CRASHES if the server crashes meanwhile.
  *
  * Exit: 0 both folders did the same · 1 they did not, or a process failed · 64 usage. */
 #include <dirent.h>
@@ -44,6 +45,7 @@ static const char *trees[TREES];
 static int slots[2][TREES][SLOTS]; /* open files in the own and the shared folder; -1: none */
 static int base[2][TREES], (*files)[SLOTS];
 static time_t started;
+static bool crashes;
 static unsigned long long dice;
 
 static unsigned roll(unsigned sides)
@@ -336,7 +338,7 @@ static void step_print(int worker, unsigned step, const char *name, const struct
 	fflush(stdout);
 }
 
-/* Closes a folder that was removed: Lokt keeps no attributes of it, but a disk keeps all of them. */
+/* Closes a folder that was removed. Lokt keeps its attributes only as long as the server runs. */
 static void gone_close(int slot)
 {
 	struct stat st;
@@ -357,7 +359,8 @@ static bool step(int worker, unsigned number, bool shared, bool talks)
 	const unsigned deed = deed_roll();
 
 	files = slots[shared];
-	gone_close(call.slot);
+	if (crashes)
+		gone_close(call.slot);
 	for (int tree = 0; tree < TREES; tree++) {
 		out[tree].len = 0;
 		errno = 0;
@@ -445,6 +448,7 @@ int main(int argc, char **argv)
 	}
 	trees[0] = argv[1], trees[1] = argv[2];
 	started = time(NULL);
+	crashes = getenv("LOKT_TWIN_CRASHES");
 	umask(0);
 	folder_open(-1, "shared", base[1]);
 	for (int i = 0; i < WORKERS; i++) {

@@ -43,7 +43,7 @@ while
 	story "$seed" run
 	# shellcheck disable=SC2086 # words
 	dying ${deaths[seed / 2 % ${#deaths[@]}]} 200 300
-	story "$((seed + 1))" files
+	LOKT_TWIN_CRASHES=1 story "$((seed + 1))" files
 	dying x b 0
 	((seed += 2, SECONDS < until))
 do :; done

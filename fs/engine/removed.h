@@ -1,0 +1,63 @@
+/* Removed files that the kernel still refers to.
+ *
+ * A path is resolved by one request and used by the next. A file that is removed in between must still have its attributes
+ * and contents, as on a disk. So the host counts the kernel's lookups, and keeps a file that leaves the engine until the
+ * kernel has forgotten them. Such a file is this host's own: it is in no log and counts towards no user's limit.
+ *
+ * The oldest closed files are dropped early if there are too many, and all of them when the server ends. Their requests then
+ * get ESTALE, at which the kernel resolves the path once more. A file that is opened gets a copy in the state directory, so
+ * its descriptors survive the server. */
+#ifndef FS_REMOVED_H
+#define FS_REMOVED_H
+
+#include "core/node.h"
+#include "host.h"
+
+/* The most files that are kept closed, and the most that are kept open. Each group may also have as many KiB as max_space. */
+#define REMOVED_MAX 4096
+
+/* Added to the number of a removed file, this is the number of its copy in fs/store/contents.h. */
+#define REMOVED_COPY (1ULL << 46)
+
+/* Make the empty table, and free its memory. */
+void removed_init(struct host *host);
+void removed_finish(struct host *host);
+
+/* Returns the removed file with this number, or NULL. */
+struct node *removed_find(const struct host *host, uint64_t number);
+
+/* Count that the kernel has looked up a file of the engine once more, and that it has forgotten lookups of any file. */
+void removed_note_lookup(struct host *host, struct node *node);
+void removed_forget(struct host *host, uint64_t number, uint64_t lookups);
+
+/* Drops the oldest closed files while there are too many. `all`: drops every closed file, to make room on the disk. */
+void removed_trim(struct host *host, bool all);
+
+/* The engine of a cluster was replaced. `known`: the kernel may refer to any of its files. */
+void removed_reload(struct host *host, bool known);
+
+/* Makes a removed file ready to be opened. Returns false if too many are open, or its copy cannot be written. */
+bool removed_prepare(struct host *host, struct node *node);
+
+/* Count an open of a prepared file, and its close. The close may free the file. */
+void removed_open(struct host *host, struct node *node);
+void removed_close(struct host *host, struct node *node);
+
+/* Returns a removed file that was open in the previous server. Returns NULL with errno set if there is none. */
+struct node *removed_revive(struct host *host, uint64_t number);
+
+/* Deletes the copies that no revived file needs. A single host has files_clean() for that. */
+void removed_clean(struct host *host);
+
+/* Reads from an open file, as contents_read() does. */
+ssize_t removed_read(
+	struct host *host, const struct node *node, char *data, size_t len, uint64_t offset);
+
+/* Writes to an open file, or sets its size to `offset` if `data` is NULL. Returns 0 or an errno. */
+int removed_write(
+	struct host *host, struct node *node, const char *data, size_t len, uint64_t offset);
+
+/* Saves changed attributes for the next server, if the file has a copy. Returns 0 or an errno. */
+int removed_save(struct host *host, const struct node *node);
+
+#endif
