@@ -77,7 +77,7 @@ show() {
 show a status --hosts
 
 printf '\nHost a takes the lock "deploy". Hosts b and c wait for it.\n'
-exec 9>a/locks/deploy
+exec 9>a/locks/deploy || exit
 waiters=()
 for host in b c; do
 	lokt guard deploy --quiet --mount $host -- sh -c "echo host $host has it, with token \$LOKT_TOKEN" 9>&- &

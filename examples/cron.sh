@@ -7,8 +7,9 @@ mount=${LOKT_MOUNT:-/mnt/lokt} job=$1
 shift
 
 if ! command exec 9>"$mount/locks/$job@try"; then
-	[ -e "$mount/status.json" ] || exit 1 # no lock service: let cron report it
-	echo "skipped $job: its previous run still holds the lock:" >&2
+	# Any other failure, such as a missing mount or a full disk, is an error for cron to report.
+	grep -qE '"state":"(held|frozen)"' "$mount/status/$job.json" || exit 1
+	echo "skipped $job: its lock is frozen, or its previous run still holds it:" >&2
 	cat "$mount/status/$job.json" >&2
 	exit 0
 fi

@@ -8,13 +8,15 @@ set -eu
 mount=${LOKT_MOUNT:-/mnt/lokt} install=$1
 shift
 
-exec 9>"$mount/locks/deploy" # one deploy at a time
+exec 9>"$mount/locks/deploy" || exit # one deploy at a time
 for host; do
-	echo 10m >"$mount/freezes/$host"
+	echo 10m >"$mount/freezes/$host" || exit
 	echo "$host: waiting for its jobs to finish"
-	until grep -q '"holder":null' "$mount/status/$host.json"; do
+	while grep -q '"state":"held"' "$mount/status/$host.json"; do
 		sleep 0.1
 	done
+	# Only "frozen" means idle. An error also ends the loop, and so does a freeze that has run out.
+	grep -q '"state":"frozen"' "$mount/status/$host.json" || { echo "$host: not frozen" >&2; exit 1; }
 	# If this fails, the deploy stops, and the host stays frozen until the ten minutes have passed.
 	"$install" "$host"
 	rm "$mount/freezes/$host"

@@ -63,6 +63,7 @@ wait_until 10 eval '[ "$(jobs -r | grep -c cron)" = 1 ]' || fail "the others do 
 all "${later[@]}"
 refute "two at once" grep overlap "$T/out"
 LOKT_MOUNT=$T refute "no lock service" "$examples/cron.sh" backup "$T/job"
+refute "an error is no skipped run" "$examples/cron.sh" .backup "$T/job"
 
 # ---- deploy.sh: nobody works on the host that is being changed; the others work on ----
 
@@ -108,6 +109,14 @@ check "the work went on elsewhere" test -e "$T/elsewhere"
 same "nothing stays frozen" "" "$(ls "$M/freezes")"
 refute "a step that fails" "$examples/deploy.sh" false web-0 web-1
 same "it stays frozen, and no more is changed" web-0 "$(ls "$M/freezes")"
+hold busy web-2@shared
+"$examples/deploy.sh" echo web-2 >"$T/deploy.3" 2>&1 &
+deploy=$!
+wait_until 10 grep -q waiting "$T/deploy.3" || fail "no deploy: $(cat "$T/deploy.3")"
+rm "$M/freezes/web-2"
+let_go "$busy"
+wait $deploy
+same "a deploy whose freeze has ended" "1 web-2: not frozen" "$? $(sed 1d "$T/deploy.3")"
 
 # ---- gpus.py: four at a time, each with a GPU of its own ----
 

@@ -7,16 +7,16 @@ lokt - the files of a Lokt mount
 # SYNOPSIS
 
 ```
-exec 9>/mnt/lokt/locks/deploy           # acquire: waits for its turn
-exec 9>&-                               # release
-exec 9<>/mnt/lokt/locks/db@ttl=30s,try  # with a TTL, and without waiting
-echo renew >&9                          # renew it
-head -n 1 <&9                           # show this hold, with its fencing token
-echo 10m >/mnt/lokt/leases/build        # a hold that outlives this process
-echo 10m >/mnt/lokt/freezes/deploy      # no new holds for ten minutes
-flock -n /mnt/lokt/run/job.lock ./job   # any program's lock file works in run/
-cat /mnt/lokt/status/db.json            # who holds it, who waits
-cat /mnt/lokt/why                       # why the last request was refused
+exec 9>/mnt/lokt/locks/deploy || exit       # acquire: waits for its turn
+exec 9>&-                                   # release
+exec 9<>/mnt/lokt/locks/db@ttl=1m,try || exit  # a TTL, and no waiting
+echo renew >&9 || exit                      # renew it
+head -n 1 <&9                               # this hold, with its token
+echo 10m >/mnt/lokt/leases/build || exit    # outlives this process
+echo 10m >/mnt/lokt/freezes/deploy || exit  # no new holds for ten minutes
+flock -n /mnt/lokt/run/job.lock ./job       # any lock file works in run/
+cat /mnt/lokt/status/db.json                # who holds it, who waits
+cat /mnt/lokt/why                           # why a request was refused
 ```
 
 # DESCRIPTION
@@ -283,7 +283,7 @@ and of the machine.
 A reason of up to 127 bytes may follow the TTL:
 
 ```
-echo "10m upgrade of the database" >/mnt/lokt/freezes/deploy
+echo "10m upgrade of the database" >/mnt/lokt/freezes/deploy || exit
 ```
 
 The word *default* stands for the mount's *freeze_ttl*. An empty line and *touch* use that TTL too.
@@ -301,8 +301,8 @@ may lift it. Others get *EPERM*.
 file, and for small pieces of shared state:
 
 ```
-set -o noclobber; echo $$ >/mnt/lokt/run/backup.pid   # fails if the file exists
-mkdir /mnt/lokt/run/backup.lock                       # so does this
+set -C; echo $$ >/mnt/lokt/run/backup.pid || exit  # fails if it exists
+mkdir /mnt/lokt/run/backup.lock || exit            # so does this
 ```
 
 Of several processes that create the same name at once, exactly one succeeds. Errors are those of a disk, such
@@ -335,13 +335,13 @@ _%2F_ for _/_ and _%25_ for _%_:
 
 ```
 cat /mnt/lokt/status/run%2Fbackup.lock.json
-echo 10m >/mnt/lokt/freezes/run%2Fbackup.lock
+echo 10m >/mnt/lokt/freezes/run%2Fbackup.lock || exit
 rm /mnt/lokt/locks/run%2Fbackup.lock@token=91
 ```
 
 A lock belongs to the file and follows it through a rename. If the escaped path has more than 128 bytes,
 a hash replaces the end of the name. The mount options *ttl* and *timeout* do not apply. Opening a file
-here takes no lock, so a shell needs _exec 9>run/x; flock 9_.
+here takes no lock, so a shell needs _exec 9>run/x && flock 9 || exit_.
 
 *Waiting*
 	A wait continues after a stop, after a signal with *SA_RESTART*, and after a crash or an
@@ -403,7 +403,7 @@ and last until they are unlocked or the last descriptor is closed.
 *holder*, *holders*
 	*holders* lists all holders. *holder* is the first of them, or null. *pid* is the process,
 	not the thread. *pid_start_ns* is when it started after boot. *pid_status* is _alive_,
-	_dead_ or _unknown_. *kind* is _open_, _lease_, _flock_ or _fcntl_. After _exec 9>file; flock 9_ the
+	_dead_ or _unknown_. *kind* is _open_, _lease_, _flock_ or _fcntl_. If *flock*(1) locks a shell's descriptor, the
 	holder is the shell. *mode* is _exclusive_ or _shared_. *slots*
 	appears if the spec gave it, and *names* in a group. *orphan* is true for a hold whose mount
 	is gone, and *kept_by* is the process that still has a descriptor of it: see *WHEN THE
@@ -566,6 +566,8 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
   was done before it. A close reaches the other hosts a moment after it returns.
 - A hold is also lost when its host is cut off, or its daemon ends. There are no orphans. Lost locks on
   files fence their descriptors.
+- On a host that is cut off, only *lokt guard* ends a job. A job under *flock*(1) or a shell's
+  redirection keeps running while another host gets its lock.
 - The holder's host ends a hold that expires or is broken, after it has told the holder. If that host
   is silent, the hold stays until its session ends, although *rm* has succeeded.
 - A request that cannot wait fails with *EIO* if it is not committed within 5 s. A change may still
@@ -613,11 +615,24 @@ ignores a /proc that belongs to another pid namespace.
 
 # IN SHELLS
 
+After a failed open, bash and zsh continue without the lock. After a failed *flock*(1), every shell
+does. Both fail when nothing is mounted, and when the daemon stops while the script waits, as at every
+shutdown. So always stop on failure:
+
+```
+exec 9>/mnt/lokt/locks/deploy || exit
+exec 9>/mnt/lokt/run/job.lock && flock 9 || exit
+```
+
+Do not create _locks/_ or _run/_ with *mkdir -p*. While nothing is mounted, that makes ordinary folders,
+in which every open succeeds.
+
 A process that inherits descriptor 9 holds the lock too. Close the descriptor for a process that
 should not hold it: _daemon 9>&-_.
 
+A script that handles the failure itself must test the status, as _cron.sh_ does.
 In dash and *bash --posix* a failing *exec* redirection ends the shell. Write *command exec 9>*..., or
-_( ... ) 9>locks/x_.
+_( ... ) 9>locks/x_. zsh accepts *command exec* only when it runs as *sh*.
 
 *flock locks/x cmd* works, but *-n*, *-w* and *-s* of *flock*(1) act only after the open. Use
 *locks/x@try*, *@timeout=5s* and *@shared*, or lock a file in *run/*.

@@ -309,7 +309,8 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :  Nothing.
 |  A host is cut off
 :  Its holders get *POLLERR* and *ESTALE*, and *lokt guard* ends its command, before another host gets
-   their locks. Its waiters queue again when it is back.
+   their locks. Its waiters queue again when it is back. Only *lokt guard* ends a job: one under
+   *flock*(1) or a shell's redirection keeps running without its lock.
 :  Mend the network. It joins by itself.
 |  A host is paused
 :  Its holders learn of the loss only when it continues. Their writes to locked files fail.
