@@ -292,6 +292,76 @@ _label_@_host_, and its filter matches hosts too. When this host is not serving,
 *NO_COLOR*
 	If set, nothing is coloured.
 
+# WHICH RECIPE IS SAFE
+
+A recipe is safe against a fault if a second job cannot start while the first one still works.
+
+[< *recipe*
+:[ *signal*
+:[ *server*
+:[ *daemon*
+:[ *host*
+:[ *break*
+|  lokt guard
+:  yes
+:  yes
+:  yes
+:  yes
+:  late
+|  9>locks/x
+:  yes
+:  yes
+:  yes
+:  no
+:  no
+|  flock run/x
+:  yes
+:  yes
+:  yes
+:  no
+:  no
+|  these two, via Python or Node
+:  no
+:  yes
+:  yes
+:  no
+:  no
+|  Node's proper-lockfile
+:  no
+:  yes
+:  no
+:  no
+:  no
+|  filelock's soft locks
+:  stale
+:  yes
+:  stale
+:  stale
+:  no
+
+The faults:
+
+- *signal*: the process that took the lock, or its process group, gets SIGTERM, SIGINT, SIGHUP or
+  SIGKILL, and a child keeps working.
+- *server*: the server crashes or is upgraded. Before Linux 6.9 a crash can leave a lock file stale.
+- *daemon*: on a single host, the whole daemon is killed or restarted.
+- *host*: in a cluster, the job's host is cut off, or its daemon is killed or restarted.
+- *break*: the lock is broken with *unlock --force*, or its lock file is removed.
+
+The answers:
+
+- *yes*: safe, and the next job gets its turn.
+- *late*: the next job starts at once, and *guard* kills the first one a moment later. With
+  *--kill-after* that takes up to its _DUR_.
+- *no*: both jobs can work at once.
+- *stale*: the lock file can stay behind and block all jobs. Newer versions of the library remove it
+  instead, even while the job works.
+
+Only *guard* ends a job that has lost its lock. Its row needs *--on-lost kill*, the default, or
+*--kill-after*. It does not cover a process that has closed the descriptor and outlives a command that
+ended by itself. The other recipes rely on the descriptor or on the process that took the lock. Python
+and Node do not pass the descriptor on to their children.
+
 # COOKBOOK
 
 ## A cron job that must not overlap

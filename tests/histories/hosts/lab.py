@@ -65,7 +65,8 @@ class Host(Mount):
         super().__init__(loktfs, directory, f"{options},host={name}", HostDiary(f"{lab.directory}/diary", name), name)
         self.name, self.clocks, self.wall, self.boot = name, directory / "clocks", 0, 0
         self.clocks.touch()
-        self.command = [*lab.network.enter(name), "env", f"LD_PRELOAD={lab.build}/lokt-fault.so", f"LOKT_FAULT={self.clocks}",
+        preload = "".join(map(str, Path(lab.build).glob("lokt-fault.so")))  # only jump() needs it
+        self.command = [*lab.network.enter(name), "env", f"LD_PRELOAD={preload}", f"LOKT_FAULT={self.clocks}",
                         "ASAN_OPTIONS=verify_asan_link_order=0", loktfs]
 
     def start(self) -> None:
@@ -110,15 +111,15 @@ class Host(Mount):
 
 
 class Lab:
-    def __init__(self, directory: str, build: str, loktfs: str, ttl: float) -> None:
+    def __init__(self, directory: str, build: str, loktfs: str, ttl: float, hosts: list[str] = HOSTS) -> None:
         self.directory, self.build, self.ttl = directory, build, ttl
         self.diary = Diary(f"{directory}/diary")
-        self.network = Network(MEMBERS + HOSTS)
+        self.network = Network(MEMBERS + hosts)
         self.etcd = Etcd(self.network, directory)
         self.etcd.start(*MEMBERS)
         self.etcd.settle()
         self.hosts: dict[str, Host] = {}
-        for i, name in enumerate(HOSTS):
+        for i, name in enumerate(hosts):
             members = "".join(f",etcd={self.etcd.url(member)}" for member in MEMBERS[i % 3:] + MEMBERS[:i % 3])
             self.hosts[name] = Host(self, name, loktfs, f"cluster=lab{members},session_ttl={ttl * 1000:.0f}ms,"
                                     f"etcd_quota={QUOTA},deadlock_timeout=none,audit_max=4G")

@@ -1,0 +1,120 @@
+"""Jobs contend by each documented recipe while faults hit them. Checks the table in lokt(1). It needs root."""
+
+import argparse
+import os
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+from pathlib import Path
+from typing import NoReturn
+
+from hosts.command import FAILURES, Parser, count
+from hosts.etcd import ETCD
+from hosts.lab import isolate
+
+from . import table
+from .recipes import RECIPES
+from .score import Score
+from .site import JOBS, PROGRAMS, Site
+from .storm import COLUMNS, Storm
+
+
+def parser() -> Parser:
+    parser = Parser(description=__doc__, epilog="A run continues until each fault has hit each recipe. "
+                    "Exit: 0 the table holds, 1 a violation or a cell without proof, 64 usage, 77 no namespaces.")
+    parser.add_argument("--jobs", action="store_true", required=True, help="instead of the histories of descriptors")
+    parser.add_argument("--hosts", type=int, choices=COLUMNS, default=1, help="a single host (the default) or a cluster")
+    parser.add_argument("--faults", type=count, default=0, metavar="N", help="make at least so many faults")
+    parser.add_argument("--seconds", type=count, default=0, metavar="S", help="make faults for at least so long")
+    parser.add_argument("--only", nargs="+", choices=COLUMNS[3], metavar="FAULT", help="only these faults: %(choices)s")
+    parser.add_argument("--recipes", nargs="+", choices=[recipe.name for recipe in RECIPES], metavar="RECIPE",
+                        help="only these recipes: %(choices)s")
+    parser.add_argument("--ttl", type=count, default=4, metavar="SECONDS", help="session_ttl, guard's --ttl, and the age of a stale lock (4)")
+    parser.add_argument("--seed", type=int, default=random.getrandbits(32), help="decides the faults, but not their timing")
+    parser.add_argument("--patience", type=count, default=60, metavar="SECONDS", help="until a job has starved (60)")
+    parser.add_argument("--manual", type=Path, default=table.MANUAL, metavar="FILE", help="another source of lokt(1)")
+    parser.add_argument("--keep", action="store_true", help="keep the run's directory, as after a failure")
+    parser.add_argument("--dir", default=tempfile.gettempdir(), help="where to make that directory")
+    parser.add_argument("--build", metavar="DIR", help="the build directory (LOKT_BUILD, or build)",
+                        default=os.environ.get("LOKT_BUILD", str(JOBS.parents[2] / "build")))
+    return parser
+
+
+def output(*words: str) -> str:
+    """Returns what a command prints, or nothing if it fails."""
+    try:
+        return subprocess.run(words, env={**os.environ, **PROGRAMS}, capture_output=True, text=True, check=True).stdout.strip()
+    except (OSError, subprocess.CalledProcessError):
+        return ""
+
+
+def arguments() -> argparse.Namespace:
+    usage = parser()
+    args = usage.parse_args()
+    args.dir, args.build = os.path.abspath(args.dir), os.path.abspath(args.build)
+    if not os.path.isdir(args.dir):
+        usage.error(f"cannot use {args.dir}: it is not a directory; check --dir")
+    if args.hosts == 1 and "cut-host" in (args.only or []):
+        usage.error("cannot cut off a single host; add --hosts 3")
+    for programs, advice in ([ETCD, "ip", "nft"] if args.hosts > 1 else [], "tools/deps test"), \
+                            ([f"{args.build}/loktfs", f"{args.build}/lokt"], "meson setup build && ninja -C build"):
+        for program in programs:
+            if not shutil.which(program):
+                usage.error(f"cannot find {program}; run `{advice}`")
+    try:
+        args.table = table.read(args.manual, {recipe.row for recipe in RECIPES},
+                                {column for columns in COLUMNS.values() for column in columns.values()})
+    except (OSError, ValueError) as error:
+        usage.error(f"cannot read the table in {args.manual}: {error}; see its section {table.SECTION}")
+    return args
+
+
+def libraries() -> str:
+    filelock = output("python3", "-B", str(JOBS / "soft.py"), "version")
+    proper = output("node", "-p", 'require("proper-lockfile/package.json").version')
+    if not filelock or not proper:
+        raise RuntimeError(f"cannot load {'proper-lockfile' if filelock else 'filelock'}; run `tools/deps test`")
+    return f"proper-lockfile {proper}; {filelock}"
+
+
+def run(args: argparse.Namespace) -> bool:
+    print(libraries())
+    recipes = [recipe for recipe in RECIPES if not args.recipes or recipe.name in args.recipes]
+    lacking = [] if "--kill-after" in output(f"{args.build}/lokt", "guard", "--help") else \
+        [recipe for recipe in recipes if "--kill-after" in recipe.line]
+    for recipe in lacking:
+        print(f"NOT PROVED: {recipe.name} is left out, since this guard has no --kill-after")
+    score = Score(args.table, [recipe for recipe in recipes if recipe not in lacking],
+                  {kind: column for kind, column in COLUMNS[args.hosts].items() if not args.only or kind in args.only})
+    if not score.recipes:
+        return False
+    directory = tempfile.mkdtemp(prefix="lokt-history.", dir=args.dir)
+    print(f"seed {args.seed}: in {directory}", flush=True)
+    site, begun = Site(directory, args.build, args.hosts, args.ttl), time.monotonic()
+    Storm(site, score, args.seed, args.patience).run(args.faults, args.seconds)
+    right = score.report(time.monotonic() - begun) and not lacking
+    site.end()
+    if right and not args.keep:
+        shutil.rmtree(directory)
+    return right
+
+
+def main() -> NoReturn:
+    args = arguments()
+    isolate()
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)  # the wrappers would inherit what nohup(1) has set
+    right = False
+    try:
+        right = run(args)
+    except FAILURES as error:
+        print(f"FAILED: {error}")
+    except Exception:
+        traceback.print_exc()
+    finally:
+        sys.stdout.flush()
+        os._exit(not right)  # without waiting for the threads of contenders

@@ -1,0 +1,183 @@
+"""One recipe on its way through the faults. A lock meets any number of safe faults, then at most one other, and is replaced."""
+
+import random
+import signal
+import time
+from typing import Optional
+
+from hosts.waiting import until
+
+from .contest import Contest, Job
+from .recipes import Kind, Recipe
+from .score import Score
+from .site import Site
+from .table import Answer
+
+SIGNALS = [(number, group) for number in (signal.SIGTERM, signal.SIGKILL, signal.SIGINT, signal.SIGHUP) for group in (True, False)]
+LINGER = 0.3  # seconds for a fault to take effect
+PROMPTLY = 5  # seconds for what takes milliseconds on an idle machine
+RUSH = 12  # jobs in a round of a soft lock, whose races are between one job and the next
+
+
+class Lane:
+    def __init__(self, site: Site, score: Score, recipe: Recipe, seed: int, patience: int) -> None:
+        self.site, self.score, self.recipe, self.patience = site, score, recipe, patience
+        self.random = random.Random(seed)
+        self.contest = Contest(site, recipe)
+        self.met: list[tuple[str, str]] = []  # the kind and the description of this lock's faults
+        self.job: Optional[Job] = None  # the target of the next fault
+        self.struck = 0.0  # when the last fault began
+        self.signals = [SIGNALS[0]]  # the first one shows every `no` of its column
+
+    def replace(self) -> None:
+        self.close()
+        self.contest, self.met, self.job = Contest(self.site, self.recipe), [], None
+
+    def close(self) -> None:
+        self.contest.close()
+        with self.score.mutex:
+            self.score.jobs += self.contest.begun()
+
+    def violate(self, what: str) -> None:
+        faults = ", ".join(text for _, text in self.met[-4:]) or "none"
+        self.score.violate(f"{what}; lock {self.contest.name}; its last faults: {faults}")
+
+    def is_clean(self) -> bool:
+        """Any overlap is a violation here, since the lock has met only safe faults."""
+        if self.contest.overlap:
+            self.violate(f"overlap: {self.contest.overlap}")
+            if self.met:
+                with self.score.mutex:
+                    self.score.overlaps[self.score.cell(self.recipe, self.met[-1][0])] += 1
+        return not self.contest.overlap
+
+    def rotate(self, host: Optional[str], strict: bool = True) -> bool:
+        """Ends job after job until each contender has had one, and one works on the host. Returns false after a violation."""
+        contest = self.contest
+        before = {contender: contender.jobs for contender in contest.contenders}
+        enough = contest.begun() + (RUSH if self.recipe.kind is Kind.SOFT else 0)
+
+        def turn() -> bool:
+            served = contest.begun() >= enough and all(contender.jobs > jobs for contender, jobs in before.items())
+            for job in contest.working():
+                if served and host in (None, job.contender.host):
+                    self.job = job
+                    return True
+                job.dismiss()
+            return strict and bool(contest.overlap)
+
+        if not self.met:  # the contenders of a new lock may have begun already
+            before = dict.fromkeys(before, 0)
+        done = contest.wait(turn, self.patience)
+        if not done:
+            self.violate(f"starvation: a contender had no job for {self.patience} s (see {contest.log.name})")
+        return done and (not strict or self.is_clean())
+
+    def prepare(self, kind: str, host: str) -> None:
+        """Waits until a job works on the host and another waits. Some jobs stay for several faults, such as a restart and a break."""
+        stays = self.job and self.job.works() and self.job.contender.host == host and self.random.random() < 0.6 and \
+            self.score.answer(self.recipe, kind) in (Answer.YES, Answer.LATE)
+        if not (self.is_clean() and (stays or self.rotate(host))):
+            self.replace()
+        elif not self.contest.wait(lambda: self.contest.has_waiter(host) or self.contest.overlap, self.patience, 0.03):
+            self.violate(f"starvation: no contender has queued for {self.patience} s")
+            self.replace()
+
+    def meet(self, kind: str, text: str) -> bool:
+        """Called just before a fault. Returns false if there is no job for it to hit."""
+        if not self.is_clean():
+            self.replace()
+        self.met.append((kind, text))
+        self.contest.note(text)
+        self.struck = time.monotonic()
+        if self.job and not self.job.works():
+            self.job = None
+        if self.job:
+            self.job.token = self.job.token or self.contest.token(self.job.contender.host)
+        return self.job is not None
+
+    def await_overlap(self, kind: str) -> None:
+        self.contest.wait(lambda: self.contest.overlap or not self.job or not self.score.lacks_overlap(self.recipe, kind), self.patience)
+
+    def judge(self, kind: str) -> None:
+        """Called when the fault is over."""
+        contest, answer, cell = self.contest, self.score.answer(self.recipe, kind), self.score.cell(self.recipe, kind)
+        if answer is Answer.LATE and self.job:
+            self.await_end(self.job)
+        elif self.job:
+            self.linger(self.job)
+        blocked = answer is Answer.STALE and not contest.overlap and self.is_blocked()
+        with self.score.mutex:
+            self.score.hits[self.recipe, kind] += self.job is not None
+            self.score.overlaps[cell] += answer is not Answer.YES and bool(contest.overlap)
+            self.score.blocked[cell] += blocked
+        if answer is not Answer.YES or not self.is_clean():
+            self.replace()
+
+    def linger(self, job: Job) -> None:
+        """Keeps the job at work until a rival has its chance. If the lock was handed on, the rival only needs time to start."""
+        contest, host = self.contest, job.contender.host
+        contest.wait(lambda: contest.overlap, LINGER)
+        contest.wait(lambda: contest.overlap or not job.works() or (contest.has_waiter(host) and contest.token(host) == job.token),
+                     PROMPTLY, 0.03)
+
+    def await_end(self, job: Job) -> None:
+        """The job never ends by itself. When it has been killed, all contenders must get the lock again."""
+        limit = PROMPTLY + (self.site.ttl + 1 if "$GRACE" in self.recipe.line else 0)
+        if self.contest.wait(lambda: not job.works(), limit, 0.01):
+            self.score.delays.setdefault(self.recipe.name, []).append(time.monotonic() - self.struck)
+            self.rotate(None, strict=False)
+        else:
+            self.violate(f"not ended: pid {job.pid} still works {limit} s after it lost its lock")
+
+    def is_blocked(self) -> bool:
+        begun = self.contest.begun()
+        for job in self.contest.working():
+            job.dismiss()
+        return not self.contest.wait(lambda: self.contest.begun() > begun, 1)
+
+    def pick_host(self) -> str:
+        return self.job.contender.host if self.job else self.random.choice(list(self.site.mounts))
+
+    def send_signal(self) -> None:
+        self.signals = self.signals or self.random.sample(SIGNALS, len(SIGNALS))
+        number, group = self.signals.pop()
+        self.prepare("signal", self.pick_host())
+        if self.meet("signal", f"{number.name} to the {'group' if group else 'wrapper'}") and self.job:
+            if self.job.contender.signal(number, group):
+                self.score.count("signal")
+                if (number, group) == SIGNALS[0]:
+                    self.await_overlap("signal")
+            else:
+                self.job = None
+        self.judge("signal")
+
+    def signal_blindly(self) -> None:
+        """Hits a wrapper while it waits, starts its command or ends. That is a fault, but proves no cell."""
+        if self.score.answer(self.recipe, "signal") is not Answer.YES:
+            return
+        number, group = self.random.choice(SIGNALS)
+        self.meet("signal", f"{number.name} to a {'group' if group else 'wrapper'} during a hand-over")
+        for job in self.contest.working():
+            job.dismiss()
+        time.sleep(self.random.choice((0, 0.003, 0.01, 0.05)) * self.random.random())
+        if self.random.choice(self.contest.contenders).signal(number, group):
+            self.score.count("signal")
+        self.job = None
+
+    def break_lock(self) -> None:
+        self.prepare("break", self.pick_host())
+        if self.meet("break", "break"):
+            host = self.random.choice(list(self.site.mounts))
+            until(f"{self.contest.name} is broken", lambda: self.contest.force(host))
+            self.score.count("break")
+            self.await_overlap("break")
+        self.judge("break")
+
+    def finish(self) -> None:
+        """Shows that the last faults have starved no contender."""
+        if self.met:
+            self.rotate(None)
+        else:
+            self.is_clean()
+        self.close()
