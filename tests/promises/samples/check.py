@@ -1,0 +1,143 @@
+"""Opens the samples, and compares what is found with the expected.json of each.
+
+The samples do not age. The single host wrote with its clock in 2099, and after a reboot a TTL keeps what was left of
+it. A cluster's time stands still while no host runs.
+"""
+import hashlib
+import os
+import sys
+from typing import Any
+
+from .harness import SAMPLES, etcd, etcd_member, load, mounted, read, same, sh, sh_json, summary, until, work_anew
+from .mount import contents, events
+from .playground import NODES, call, started, stored
+from .surface import Outputs, members, surface
+
+HOUR_MS = 3_600_000
+VIEWS = ["/_raft/health", "cluster/status", "cluster/wal-stats", "locks", "mosaic", "security/session",
+         "security/stats", "/api/items?name=again"]
+
+
+def unpack(name: str) -> Any:
+    """Unpacks a sample into the working directory, and returns what is expected of it."""
+    sh(f'tar -xpJf "$SAMPLES/{name}-8bc865d.txz"')
+    return load("expected.json")
+
+
+def all_is_there(what: str, want: Any) -> None:
+    same(what, want["contents"], contents("m"))
+    log = read("m/audit.jsonl")
+    same(f"{what}: the history, to the byte", want["log_sha256"], hashlib.sha256(log[:want["log_bytes"]]).hexdigest())
+    same(f"{what}: damage", False, b"corrupt-break" in log)
+    same(f"{what}: gaps", 0, sh_json("lokt audit verify --json").get("gaps", 0))
+    same(f"{what}: the lease has its time", True, load("m/status/build.json")["holder"]["remaining_ms"] > 719 * HOUR_MS)
+    # The holds of open files, and the files in run/, ended with the machine.
+    same(f"{what}: tokens grow", True, int(sh("lokt guard open+one -w 30 -- printenv LOKT_TOKEN")) > want["token"])
+    sh("flock -w 30 m/files/d/file true")
+    until("run/ is empty", lambda: not os.listdir("m/run"))
+    sh("lokt guard build -n -- true", 2)
+    sh("lokt guard frozen -n -- true", 2)
+    sh("flock -n m/files/large true", 1)
+
+
+def all_can_be_used() -> None:
+    sh("lokt renew stage --owner ci:7; lokt unlock build; lokt unfreeze frozen; lokt guard build+frozen -n -- true")
+    sh("echo Z >>m/files/linked; grep -q Z m/files/d/file")
+
+
+def single() -> Outputs:
+    want = unpack("single")
+    with mounted("state=$PWD/state"):
+        all_is_there("single", want)
+    with mounted("state=$PWD/state"):
+        all_is_there("single, restarted", want)
+        all_can_be_used()
+    return {}
+
+
+def cluster() -> Outputs:
+    want = unpack("cluster")
+    sh(f"$(command -v etcdutl || echo etcdctl) snapshot restore etcd.db {etcd_member()}")
+    with etcd() as options, mounted(options + ",host=a,state=$PWD/state,session_ttl=10s"):
+        all_is_there("cluster", want)
+        with mounted(options + ",host=c,state=$PWD/new,etcd_quota=1G", "c"):
+            same("a new host", want["contents"], contents("c"))
+            same("cluster", want["cluster"], load("c/status.json")["cluster"])
+            sh("truncate -s 600K c/files/d/file", 1)  # the cluster has max_file_size=512K
+            sh("lokt guard x -- lokt guard x -n --mount c -- true", 2)
+            all_can_be_used()
+            return {
+                "status --hosts": sh_json("lokt status --hosts --json"),
+                "cluster status": load("m/status/stage.json"),
+                "cluster verify": sh_json("lokt audit verify --json"),
+                "cluster audit": events("join gone", want["log_bytes"]),
+            }
+
+
+def playground_items(want: Any) -> Outputs:
+    again = call("POST /api/items", {"id": want["deleted"], "name": "again"}, 201)
+    same("a deleted id starts above its old version", True, again["version"] > 2)
+    item = "/api/items/" + want["items"]["order"][0]
+    call("PUT " + item, {"name": "x"}, 412, If_Match='"999"')
+    outputs = {
+        "error": call("POST /api/items", {}, 400),
+        "replication": call(f"GET {item}/replication"),
+        "item": call("PUT " + item, {"status": "archived", "metadata": 1}, If_Match="*"),
+    }
+    call("DELETE " + item, code=204)
+    call("GET " + item, code=404)
+    return outputs
+
+
+def playground_login(password: str) -> Outputs:
+    call("PUT security/settings", {"rate": 50}, 403)
+    login = call("POST security/login", {"role": "admin", "password": password})
+    call("PUT security/settings", {"rate": 50}, Authorization="Bearer " + login["token"])
+    routes = call("GET security/permissions")["routes"]
+    return {"login": login, "routes": {"{method} {path} {role}".format(**route): True for route in routes}}
+
+
+def playground_views() -> Outputs:
+    def holder() -> Any:
+        return load("pg/node0/mount/status/t.json")["holder"]
+
+    call("POST locks/freeze", {"name": "f", "seconds": 9, "reason": "r"})
+    call("POST locks/thaw", {"name": "f"})
+    call("POST locks/take", {"name": "t", "seconds": 60}, None)
+    until("t is held", holder)
+    outputs = {path: call("GET " + path) for path in VIEWS}
+    call("POST locks/break", {"name": "t", "token": holder()["token"]})
+    for name in "cluster", "replication", "benchmark":
+        same(f"events/{name}", "text/event-stream", call(f"GET events/{name}").partition(";")[0])
+    return outputs
+
+
+def playground() -> Outputs:
+    want = unpack("playground")
+    with started():
+        for node in NODES:
+            same(f"playground node {node}", want["items"], stored(node))
+        same("playground", want["freezes"], contents("pg/node1/mount")["freezes"])
+        sh("lokt audit verify --mount pg/node2/mount")
+        sh("lokt demo mosaic --verify pg/mosaic; lokt demo playground status --dir pg")
+        outputs = playground_login(want["throwaway_password"]) | playground_items(want) | playground_views()
+        outputs["snapshot"] = call("POST cluster/snapshot", {})
+        outputs["bench"] = sh_json("lokt demo playground bench --dir pg --type mixed --duration 1s --concurrency 2 "
+                                   "--payload-size 8 --rate 20 --keep --json")
+        sh("lokt demo playground passwords --dir pg")
+    sh("lokt demo playground status --dir pg", 3)
+    sh("lokt demo playground clean --dir pg; test ! -e pg")
+    return outputs
+
+
+def main(part: str) -> int:
+    work_anew()
+    outputs = {"single": single, "cluster": cluster, "playground": playground, "surface": surface}[part]()
+    for name, value in outputs.items():
+        promised = set(load(SAMPLES / "surface-8bc865d.json")[name])
+        same(f"{name} lacks", [], sorted(promised - members(value)))
+    return summary()
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1]))

@@ -1,0 +1,133 @@
+"""Comparisons, commands and servers. lib.sh sets up the environment, and ends whatever is left running."""
+import collections
+import contextlib
+import json
+import os
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+Process = subprocess.Popen[bytes]
+
+SAMPLES = Path(os.environ["SAMPLES"])
+WORK = Path(os.environ["WORK"])
+DAEMON_LOG = os.environ["DAEMON_LOG"]
+COMMAND_SECONDS = 90
+
+tally: collections.Counter[str] = collections.Counter()
+
+
+def same(what: str, want: Any, got: Any) -> None:
+    """Counts a comparison, and prints it if it fails. An object may have more members than are wanted."""
+    if isinstance(want, dict) and isinstance(got, dict):
+        for key in want:
+            same(f"{what}.{key}", want[key], got.get(key, "(missing)"))
+    elif isinstance(want, list) and isinstance(got, list) and len(want) == len(got) > 0 and isinstance(want[0], dict):
+        for index, pair in enumerate(zip(want, got)):
+            same(f"{what}[{index}]", *pair)
+    elif want == got:
+        tally["passed"] += 1
+    else:
+        tally["failed"] += 1
+        print(f"FAILED {what}: wanted {want!r:.200}, got {got!r:.200}", flush=True)
+
+
+def summary() -> int:
+    """Prints the tally, and returns the exit code."""
+    print(f"{tally['passed']} passed, {tally['failed']} failed")
+    return 1 if tally["failed"] else 0
+
+
+def sh(command: str, code: int | None = 0) -> str:
+    """Runs `bash -e`, compares its exit code with `code` unless that is None, and returns its output."""
+    # A daemon that the command starts would keep a pipe open.
+    with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
+        done = subprocess.run(["bash", "-ec", command], stdin=subprocess.DEVNULL, stdout=out, stderr=err,
+                              timeout=COMMAND_SECONDS)
+        out.seek(0)
+        err.seek(0)
+        if code is not None:
+            same(f"`{command}` {err.read(300).decode(errors='replace')}", code, done.returncode)
+        return out.read().decode(errors="replace")
+
+
+def sh_json(command: str, code: int = 0) -> Any:
+    return json.loads(sh(command, code))
+
+
+def read(path: str | Path) -> bytes:
+    return Path(path).read_bytes()
+
+
+def load(path: str | Path) -> Any:
+    return json.loads(read(path))
+
+
+def until(what: str, test: Callable[[], object]) -> None:
+    """Waits until `test` returns something true. A file that is missing or half written counts as false."""
+    for _ in range(800):
+        with contextlib.suppress(OSError, ValueError):
+            if test():
+                return
+        time.sleep(0.05)
+    raise TimeoutError(f"waited in vain until {what}")
+
+
+def work_anew() -> None:
+    """Changes into an empty working directory."""
+    os.chdir(WORK.parent)
+    subprocess.run(["rm", "-rf", "--one-file-system", WORK], check=True)
+    WORK.mkdir()
+    os.chdir(WORK)
+
+
+@contextlib.contextmanager
+def running(command: str) -> Iterator[Process]:
+    """Runs a command in the background, and kills it at the end."""
+    process = subprocess.Popen(["bash", "-c", "exec " + command], stdin=subprocess.DEVNULL)
+    try:
+        yield process
+    finally:
+        process.kill()
+        process.wait()
+
+
+def serves(point: str) -> bool:
+    status = load(f"{point}/status.json")
+    return "cluster" not in status or bool(status["cluster"]["state"] == "serving")
+
+
+@contextlib.contextmanager
+def mounted(options: str, point: str = "m", prefix: str = "") -> Iterator[None]:
+    """Mounts at `point`, and waits until it serves. `prefix` is a command that starts loktfs."""
+    os.makedirs(point, exist_ok=True)
+    with running(f"{prefix} loktfs -f -o {options} $PWD/{point} 2>>'{DAEMON_LOG}'") as daemon:
+        try:
+            until(f"{point} serves", lambda: daemon.poll() is not None or serves(point))
+            if daemon.poll() is not None:
+                raise RuntimeError(f"loktfs does not start with -o {options}")
+            yield
+        finally:
+            daemon.terminate()
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                daemon.wait(15)
+            sh(f"umount -l {point}", None)
+
+
+def etcd_member() -> str:
+    """Returns the flags that describe the only member, for etcd and for restoring its snapshot."""
+    peer = os.environ["PEER_URL"]
+    return f"--name e --data-dir etcd --initial-cluster e={peer} --initial-advertise-peer-urls {peer}"
+
+
+@contextlib.contextmanager
+def etcd() -> Iterator[str]:
+    """Runs etcd, and yields the mount options that all hosts share."""
+    client, peer = os.environ["CLIENT_URL"], os.environ["PEER_URL"]
+    with running(f"etcd {etcd_member()} --listen-peer-urls {peer} --listen-client-urls {client} "
+                 f"--advertise-client-urls {client} 2>etcd.log"):
+        until("etcd serves", lambda: "ok" in sh(f"etcdctl --endpoints {client} get x && echo ok", None))
+        yield f"allow_other,cluster=sample,etcd={client}"

@@ -1,0 +1,35 @@
+# shellcheck shell=bash
+# What check-8bc865d and make-8bc865d share. The harness of the mount tests limits their time and cleans up after them.
+# harness.py reads the variables that are exported here.
+PYTHONPATH=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
+SAMPLES=$(realpath -e "${2:-$PYTHONPATH}") || exit 1
+. "$PYTHONPATH/../mount/lib.sh" || exit 1
+export PYTHONPATH SAMPLES WORK=$T/work DAEMON_LOG=$T/daemon.log
+export LOKT_MOUNT=$WORK/m PATH=$LOKT_BUILD:$PATH ETCDCTL_API=3
+unset LOKT_OWNER LOKT_AGENT_ID NOTIFY_SOCKET
+umask 022
+
+# prepare PART…: reserves the ports of these parts, or skips the test if this machine cannot run them.
+prepare() {
+	local part
+	[ "$(id -u)" = 0 ] || skip "the samples need root"
+	(: <>/dev/fuse) 2>/dev/null || skip "no /dev/fuse here"
+	need python3 xz flock findmnt
+	[ -x "$LOKTFS" ] && [ -x "$LOKT" ] || fail "loktfs and lokt are not built in $LOKT_BUILD"
+	for part; do
+		case $part in
+		cluster)
+			. "$lib_tree/tests/mount/etcd-lib.sh"
+			CLIENT_URL=http://127.0.0.1:$(etcd_port) PEER_URL=http://127.0.0.1:$(etcd_port)
+			export CLIENT_URL PEER_URL
+			;;
+		playground)
+			. "$lib_tree/tests/playground/lib.sh"
+			# shellcheck disable=SC2034 # that library stops the playground in DIR at the exit
+			DIR=$WORK/pg
+			playground_ports
+			export PLAYGROUND_PORT=${PORTS[0]}
+			;;
+		esac
+	done
+}
