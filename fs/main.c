@@ -33,6 +33,7 @@ static int role_play(const char *role, int argc, char **argv)
 	if (code != 0)
 		return code;
 	if (strcmp(role, ROLE_SERVE) == 0) {
+		options.commit = LOKT_COMMIT;
 		code = serve(&options, &kept);
 	} else if (strcmp(role, ROLE_TRY) == 0) {
 		code = upgrade_tried(&options, kept.carry);

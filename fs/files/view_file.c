@@ -57,6 +57,8 @@ static void status_render(const struct daemon *daemon, const struct view *view, 
 	text_key_time(text, "now", view->now.wall_ms);
 	text_put(text, ",\"daemon\":{");
 	text_key_string(text, "version", LOKT_VERSION);
+	if (daemon->options.commit)
+		text_key_string(text, "commit", daemon->options.commit);
 	text_key_u64(text, "pid", (uint64_t)getpid());
 	if (supervisor > 0)
 		text_key_u64(text, "supervisor_pid", (uint64_t)supervisor);

@@ -30,6 +30,7 @@ struct options {
 	bool no_resend;     /* as if the kernel were older than 6.9 */
 	bool upgrade;       /* asked for, of the mount that is there */
 	bool help, version; /* asked for: nothing else counts */
+	const char *commit; /* of this build, for status.json; main() sets it, else it is NULL */
 };
 
 /* Reads the arguments. 0, or the exit code after a message: 64 for what is no usage, 1 for what

@@ -20,7 +20,7 @@ $(<"$T/out")"
 }
 
 lokt_start
-export LOKT_MOUNT=$M
+export LOKT_MOUNT=$M PATH=$LOKT_BUILD:$PATH
 
 # ---- nothing wrong ----
 hold ada deploy@owner=ada
@@ -30,7 +30,7 @@ says '^(ok|warn) +answer +it (answers in|took) ' # it may be busy
 says "^ok +server +it is pid $D, of uid $(id -u)$"
 supervisor=$(jq .daemon.supervisor_pid "$M/status.json")
 says "^ok +supervisor +it is pid $supervisor, of uid $(id -u)$"
-says '^ok +version +lokt and loktfs are [0-9.]+$'
+says '^ok +version +lokt and loktfs are [0-9.]+ \([^)]+\)$'
 says '^ok +timeout '
 says '^(ok|warn) +kernel +Linux '
 says '^ok +clock '

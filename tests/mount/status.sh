@@ -58,6 +58,8 @@ check "status.json" jq -e --arg h "$(hostname)" --argjson d "$D" '
 	and (.locks[] | select(.name == "z") | .state == "held" and (.waiters | length == 1))
 	and (.freezes | length == 1 and (.[0] | tostring | contains("\"w\"")))
 	and (.totals | type == "object")' "$M/status.json"
+[[ $("$LOKTFS" --version) = "loktfs $(jq -r '.daemon | "\(.version) (\(.commit)"' "$M/status.json"), "* ]] ||
+	fail "status.json and --version name different builds: $(jq -c .daemon "$M/status.json")"
 same "its members" "version host now daemon log locks freezes totals" \
 	"$(jq -r 'keys_unsorted | join(" ")' "$M/status.json")"
 check "one lock there is the same as in its own file" jq -s -e '

@@ -1,6 +1,7 @@
 /* The daemon: its two processes, and its version. */
 #include "doctor/doctor.h"
 
+#include <commit.h>
 #include <dirent.h>
 #include <inttypes.h>
 #include <stdint.h>
@@ -13,6 +14,11 @@
 #include "duration.h"
 #include "json.h"
 #include "process.h"
+#include "spelling.h"
+#include "timed_call.h"
+
+#define BUILD LOKT_VERSION " (" LOKT_COMMIT ")" /* of this lokt */
+#define BUILD_TEXT 96                           /* bytes for such a text */
 
 bool doctor_line(const char *path, char *line, size_t room)
 {
@@ -174,16 +180,75 @@ static void parts_check(struct doctor *doctor)
 	}
 }
 
+/* Returns the path of the loktfs that a shell would run, and its --version. A user's PATH may lack sbin. */
+static char *installed_ask(const void *unused)
+{
+	FILE *shell = popen("PATH=${PATH:+$PATH:}/usr/local/sbin:/usr/sbin; "
+			    "command -v loktfs && loktfs --version 2>/dev/null",
+		"re");
+	char *text = NULL;
+	size_t room = 0;
+
+	(void)unused;
+	if (!shell)
+		return NULL;
+	if (getdelim(&text, &room, '\0', shell) < 0) {
+		free(text);
+		text = NULL;
+	}
+	pclose(shell);
+	return text;
+}
+
+/* Finds the installed loktfs and its build. Returns false if there is none, or if it does not name its build. */
+static bool installed_find(char path[PATH_MAX], char build[BUILD_TEXT])
+{
+	char *text = timed_call(installed_ask, NULL), version[33], commit[49];
+	const bool found = text &&
+		sscanf(text, "%4095[^\n] loktfs %32s (%48[^,)]", path, version, commit) == 3;
+
+	if (found)
+		snprintf(build, BUILD_TEXT, "%s (%s)", version, commit);
+	free(text);
+	return found;
+}
+
+/* Writes the advice to upgrade the mount with `program`. A command that would be cut gets placeholders. */
+static void upgrade_advise(
+	char todo[FINDING_TEXT], const char *first, const char *program, const char *root)
+{
+	char program_word[SPELLING_WORD], root_word[SPELLING_WORD];
+
+	spelling_quote(program_word, program);
+	spelling_quote(root_word, root);
+	if (snprintf(todo, FINDING_TEXT, "%srun %s --upgrade %s", first, program_word, root_word) >=
+		FINDING_TEXT)
+		snprintf(todo, FINDING_TEXT, "%srun loktfs --upgrade MOUNTPOINT", first);
+}
+
+/* Compares three builds: this lokt, the loktfs that serves, and the installed one. */
 static void version_check(struct doctor *doctor)
 {
-	const char *version = json_text(json_object(doctor->status, "daemon"), "version");
+	const cJSON *daemon = json_object(doctor->status, "daemon");
+	const char *commit = json_text(daemon, "commit");
+	char serving[BUILD_TEXT], installed[BUILD_TEXT], path[PATH_MAX], todo[FINDING_TEXT];
+	const bool found = installed_find(path, installed);
+	const bool matches = found && strcmp(installed, BUILD) == 0;
 
-	if (strcmp(version, LOKT_VERSION) == 0)
-		doctor_add(doctor, LEVEL_OK, "version", "", "lokt and loktfs are " LOKT_VERSION);
+	snprintf(serving, sizeof(serving), "%.32s (%.48s)", json_text(daemon, "version"),
+		*commit ? commit : "commit not reported");
+	upgrade_advise(todo, matches ? "" : "install both from one build, then ",
+		matches ? path : "loktfs", doctor->mount.root);
+	if (strcmp(serving, BUILD) != 0)
+		doctor_add(doctor, LEVEL_WARN, "version", todo,
+			"lokt %s %s, but loktfs %s serves the mount",
+			matches ? "and the installed loktfs are" : "is", BUILD, serving);
+	else if (found && !matches)
+		doctor_add(doctor, LEVEL_WARN, "version", todo,
+			"lokt and the serving loktfs are %s, but %.200s is %s", BUILD, path,
+			installed);
 	else
-		doctor_add(doctor, LEVEL_WARN, "version",
-			"install the same version of both, then run loktfs --upgrade",
-			"lokt is " LOKT_VERSION ", the daemon %.32s", version);
+		doctor_add(doctor, LEVEL_OK, "version", "", "lokt and loktfs are %s", BUILD);
 }
 
 void daemon_check(struct doctor *doctor)
