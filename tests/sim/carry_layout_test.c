@@ -1,0 +1,242 @@
+/* This program takes over the shared memory of the release 8bc865d, as an upgrade in place must.
+ *
+ * The test writes a memfd by that release's layout, maps it with today's code, and reads each member back.
+ * Never change a number here. If the test fails, add a conversion to fs/carry/, or keep the layout. */
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "fs/carry/carry.h"
+#include "fs/carry/inode.h"
+#include "fs/system/wire.h"
+#include "tests/core/check.h"
+
+/* Layout 7. Each table's offset is that of its entry 1, so the size of an entry counts too. */
+#define OLD_MAGIC 0x374b4b4f4cULL
+#define OLD_WAIT (65536 + 16)
+#define OLD_FILE (67174400 + 128)
+#define OLD_PAUSE (604045312 + 48)
+#define OLD_WRITE (607191040 + 40)
+#define OLD_SHORT (609812480 + 64)
+#define OLD_LONG (878247936 + 288)
+#define OLD_PROPOSED (2086207488 + 32)
+#define OLD_SIZE 2090401792
+
+static int old;        /* the memfd */
+static struct carry c; /* what today's code makes of it; not mapped while it is written */
+static uint8_t counter;
+
+/* Before the mapping, writes `value` at `offset`. After it, checks that the member has read it. */
+static void member(
+	const char *name, off_t offset, size_t size, uint64_t value, uint64_t got, size_t got_size)
+{
+	if (!c.head)
+		CHECK_EQUAL(pwrite(old, &value, size, offset), size);
+	else if (got != value || got_size < size)
+		check_fail(__FILE__, __LINE__,
+			"%s has moved or shrunk: a live mount of 8bc865d cannot be upgraded; "
+			"convert the old layout in fs/carry/",
+			name);
+}
+
+/* A member with a value that the new server accepts. */
+#define WITH(name, offset, size, value)                                                            \
+	member(#name, offset, size, value, c.head ? (uint64_t)(name) : 0, sizeof(name))
+
+/* A member with a value that no other has. */
+#define ANY(name, offset, size) WITH(name, offset, size, ++counter)
+
+/* A boolean member. Only one is true in each turn, so that two cannot swap unnoticed. */
+#define FLAG(name, offset, turn) WITH(name, offset, 1, flag_turn == (turn))
+#define FLAG_TURNS 9
+static int flag_turn;
+
+static void head_members(void)
+{
+	ANY(c.head->life, 8, 4);
+	ANY(c.head->server, 12, 4);
+	ANY(c.head->supervisor, 16, 4);
+	ANY(c.head->server_start_ns, 24, 8);
+	ANY(c.head->restarts, 32, 4);
+	ANY(c.head->signal, 36, 4);
+	ANY(c.head->started_wall_ms, 40, 8);
+	WITH(c.head->mount[62], 48 + 62, 1, 'm');
+	ANY(c.head->first, 384, 8);
+	ANY(c.head->first_token, 392, 8);
+	ANY(c.head->paused_until_ns, 400, 8);
+	ANY(c.head->paused[1023], 408 + 1023, 1);
+	WITH(c.head->next_inode, 1432, 8, 2000);
+	ANY(c.head->next_generation, 1440, 8);
+	ANY(c.head->n_files, 1448, 8);
+	ANY(c.head->n_waits, 1456, 8);
+	ANY(c.head->n_names[0], 1464, 8);
+	ANY(c.head->n_names[1], 1472, 8);
+	ANY(c.head->n_writes, 1480, 8);
+	ANY(c.head->n_proposed, 1488, 4);
+	ANY(c.head->init_len, 1492, 4);
+	ANY(c.head->n_requests, 1496, 4);
+	ANY(c.head->n_promises, 1500, 4);
+	ANY(c.head->n_kept, 1504, 4);
+	WITH(c.head->init[255], 1512 + 255, 1, 'i');
+}
+
+static void log_and_cluster_members(void)
+{
+	ANY(c.head->seen.lines[1].head.seq, 200, 8);
+	WITH(c.head->seen.lines[1].head.h[63], 208 + 63, 1, 'h');
+	ANY(c.head->seen.lines[1].end, 280, 8);
+	ANY(c.head->seen.current, 288, 4);
+	FLAG(c.head->seen.syncing, 292, 0);
+	ANY(c.head->membership.lasting.cluster, 296, 8);
+	ANY(c.head->membership.lasting.epoch, 304, 4);
+	FLAG(c.head->membership.lasting.disowned, 308, 1);
+	ANY(c.head->membership.mount, 312, 8);
+	ANY(c.head->membership.ordinal, 320, 4);
+	ANY(c.head->membership.rules, 324, 4);
+	FLAG(c.head->membership.configured, 328, 2);
+	ANY(c.head->membership.deadline_ns, 336, 8);
+	ANY(c.head->membership.lead_ns, 344, 8);
+	ANY(c.head->membership.boot_ns, 352, 8);
+	ANY(c.head->membership.wall_ms, 360, 8);
+	ANY(c.head->membership.count, 368, 8);
+	ANY(c.head->membership.history, 376, 8);
+}
+
+static void request_members(void)
+{
+	ANY(c.head->requests[255].unique, 9928, 8);
+	ANY(c.head->requests[255].fh, 9936, 8);
+	ANY(c.head->requests[255].owner, 9944, 8);
+	ANY(c.head->requests[255].kind, 9952, 4);
+	ANY(c.head->promises[1023].unique, 42696, 8);
+	ANY(c.head->promises[1023].seq, 42704, 8);
+	ANY(c.head->promises[1023].token, 42712, 8);
+	ANY(c.head->promises[1023].error, 42720, 4);
+	ANY(c.proposed[1].unique, OLD_PROPOSED, 8);
+	ANY(c.waits[1].unique, OLD_WAIT, 8);
+	ANY(c.waits[1].since_ns, OLD_WAIT + 8, 8);
+	ANY(c.pauses[1].inode, OLD_PAUSE, 8);
+	ANY(c.pauses[1].since_ns, OLD_PAUSE + 8, 8);
+	ANY(c.pauses[1].until_ns, OLD_PAUSE + 16, 8);
+	ANY(c.pauses[1].start_ns, OLD_PAUSE + 24, 8);
+	ANY(c.pauses[1].pid, OLD_PAUSE + 32, 4);
+	ANY(c.pauses[1].tid, OLD_PAUSE + 36, 4);
+	ANY(c.pauses[1].uid, OLD_PAUSE + 40, 4);
+	ANY(c.pauses[1].shared, OLD_PAUSE + 44, 4);
+	ANY(c.writes[1].node, OLD_WRITE, 8);
+	ANY(c.writes[1].version, OLD_WRITE + 8, 8);
+	ANY(c.writes[1].size, OLD_WRITE + 16, 8);
+	ANY(c.writes[1].mtime_ns, OLD_WRITE + 24, 8);
+	ANY(c.writes[1].unique, OLD_WRITE + 32, 8);
+}
+
+static void file_members(void)
+{
+	WITH(c.files[1].kind, OLD_FILE, 4, 8);
+	ANY(c.files[1].generation, OLD_FILE + 4, 4);
+	ANY(c.files[1].unique, OLD_FILE + 8, 8);
+	ANY(c.files[1].poll, OLD_FILE + 24, 8);
+	ANY(c.files[1].inode, OLD_FILE + 32, 8);
+	ANY(c.files[1].uid, OLD_FILE + 40, 4);
+	ANY(c.files[1].tid, OLD_FILE + 44, 4);
+	ANY(c.files[1].token, OLD_FILE + 48, 8);
+	WITH(c.files[1].len, OLD_FILE + 48, 8, counter);
+	WITH(c.files[1].base, OLD_FILE + 48, 8, counter);
+	ANY(c.files[1].skipped, OLD_FILE + 56, 8);
+	ANY(c.files[1].from, OLD_FILE + 64, 8);
+	ANY(c.files[1].expected, OLD_FILE + 72, 8);
+	ANY(c.files[1].next_seq, OLD_FILE + 80, 8);
+	ANY(c.files[1].locked, OLD_FILE + 88, 8);
+	ANY(c.files[1].claim, OLD_FILE + 104, 8);
+	WITH(c.files[1].bridged, OLD_FILE + 104, 8, counter);
+	ANY(c.files[1].session, OLD_FILE + 112, 4);
+	FLAG(c.files[1].undelivered, OLD_FILE + 116, 3);
+	FLAG(c.files[1].taking, OLD_FILE + 117, 4);
+	FLAG(c.files[1].pending, OLD_FILE + 118, 5);
+	FLAG(c.files[1].privileged, OLD_FILE + 119, 6);
+	FLAG(c.files[1].follow, OLD_FILE + 120, 7);
+	FLAG(c.files[1].told, OLD_FILE + 120, 7);
+	FLAG(c.files[1].within, OLD_FILE + 121, 8);
+}
+
+static void name_members(int table, off_t offset)
+{
+	WITH(carry_name_at(&c, table, 1)->number, offset, 8, 1000 + table);
+	ANY(carry_name_at(&c, table, 1)->lookups, offset + 8, 8);
+	WITH(carry_name_at(&c, table, 1)->dir, offset + 16, 4, 2);
+	WITH(carry_name_at(&c, table, 1)->text[0], offset + 20, 1, 'n');
+}
+
+static void members(void)
+{
+	counter = 0;
+	head_members();
+	log_and_cluster_members();
+	request_members();
+	file_members();
+	name_members(0, OLD_SHORT);
+	name_members(1, OLD_LONG);
+}
+
+static off_t size_of(int fd)
+{
+	struct stat st;
+
+	CHECK(fstat(fd, &st) == 0);
+	return st.st_size;
+}
+
+static void every_member_is_found(void)
+{
+	const uint64_t magic = OLD_MAGIC;
+	const int fresh = carry_create();
+
+	for (flag_turn = 0; flag_turn < FLAG_TURNS; flag_turn++) {
+		old = memfd_create("old", 0);
+		CHECK(ftruncate(old, OLD_SIZE) == 0 && pwrite(old, &magic, 8, 0) == 8);
+		members();
+		CHECK(carry_fits(old));
+		CHECK(carry_map(&c, old));
+		CHECK(size_of(old) >= size_of(fresh)); /* or a table lies beyond the file's end */
+		members();
+		carry_unmap(&c);
+		close(old);
+	}
+	close(fresh);
+}
+
+/* Checks that the values count up from `first`. */
+#define COUNT_UP(first, ...)                                                                       \
+	do {                                                                                       \
+		const int values[] = {__VA_ARGS__};                                                \
+		for (size_t i = 0; i < sizeof(values) / sizeof(*values); i++)                      \
+			CHECK_EQUAL(values[i], i + (first));                                       \
+	} while (0)
+
+static void stored_numbers_keep_their_meaning(void)
+{
+	COUNT_UP(0, LIFE_STARTING, LIFE_SERVING, LIFE_LEAVING, LIFE_ENDED);
+	COUNT_UP(0, CARRY_NONE, CARRY_HOLD, CARRY_LEASE, CARRY_FREEZE, CARRY_RENEW, CARRY_AUDIT,
+		CARRY_VIEW, CARRY_DIR, CARRY_NODE);
+	COUNT_UP(0, WIRE_OTHER, WIRE_INIT, WIRE_OPEN, WIRE_WRITE, WIRE_LOCK, WIRE_UNFLOCK,
+		WIRE_UNLOCK, WIRE_FLUSH, WIRE_RELEASE, WIRE_POLL, WIRE_SILENT);
+	COUNT_UP(1, INODE_ROOT, INODE_LOCKS, INODE_LEASES, INODE_FREEZES, INODE_STATUS,
+		INODE_STATUS_JSON, INODE_AUDIT, INODE_AUDIT_JSONL, INODE_RENEW, INODE_METRICS,
+		INODE_WHY);
+	CHECK(CARRY_WAITS == 1 && CARRY_CAME_BACK == 2 && CARRY_ON_FILE == 4 && CARRY_MARKS == 7);
+}
+
+int main(void)
+{
+	static const struct check_case cases[] = {
+		{"every member of layout 7 is found", every_member_is_found},
+		{"stored numbers keep their meaning", stored_numbers_keep_their_meaning},
+	};
+
+	if (sizeof(void *) != 8 || __BYTE_ORDER__ != __ORDER_LITTLE_ENDIAN__) {
+		puts("SKIP: the offsets are those of a little-endian 64-bit machine");
+		return 77;
+	}
+	return CHECK_RUN(cases);
+}
