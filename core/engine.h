@@ -132,6 +132,11 @@ uint64_t engine_granted_ns(const struct engine *engine, uint64_t id);
 /* The claim of the lease on this name; 0: there is none. */
 uint64_t engine_lease(const struct engine *engine, const char *name);
 
+/* Finds the claim that `who` may renew by its token: an open hold of the host that asks, and of the same user unless
+ * `who` is privileged. Returns OK, ERR_LOST or ERR_PERMISSION. */
+enum err engine_renewable(const struct engine *engine, const char *name, uint64_t token,
+	const struct actor *who, uint64_t *id);
+
 /* The next who has waited long enough to be suspected of being in a deadlock; 0: nobody. The host looks at
  * its process and says by EVENT_SUSPECT what it saw. */
 uint64_t engine_suspect(struct engine *engine);

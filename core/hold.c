@@ -160,6 +160,20 @@ static struct claim *token_find(const struct lock *lock, uint64_t token)
 	return NULL;
 }
 
+enum err engine_renewable(const struct engine *engine, const char *name, uint64_t token,
+	const struct actor *who, uint64_t *id)
+{
+	const struct claim *claim = token_find(lock_find(engine, name), token);
+
+	if (!claim)
+		return ERR_LOST;
+	if (claim->kind != HOLD_OPEN || claim->process.host != who->process.host ||
+		(!who->privileged && claim->user->uid != who->uid))
+		return ERR_PERMISSION;
+	*id = claim->id;
+	return OK;
+}
+
 /* The same at a name. A path also stands for the files that were removed from it. */
 static struct claim *token_hold(const struct engine *engine, const char *name, uint64_t token)
 {

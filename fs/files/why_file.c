@@ -212,7 +212,8 @@ static void access_write(const struct refusal *refusal, struct text *text)
 
 static void lost_write(const struct refusal *refusal, struct text *text)
 {
-	if (refusal->deed == DEED_REMOVE)
+	if (refusal->deed == DEED_REMOVE ||
+		(refusal->deed == DEED_WRITE && refusal->dir == INODE_ROOT))
 		text_put(text, "that grant has ended; status has the token of the current one");
 	else if (refusal->dir == INODE_LOCKS && refusal->in_cluster)
 		text_put(text,

@@ -86,10 +86,32 @@ static void a_broken_hold_reads_as_lost(void)
 	world_destroy(w);
 }
 
+static void a_token_names_the_grant_to_renew(void)
+{
+	struct world *w = world_create();
+	const struct actor alice = {.uid = 1001}, bob = {.uid = 1002}, root = {.privileged = true},
+			   elsewhere = {.process.host = 2, .uid = 1001};
+	uint64_t id = 0;
+
+	opens(w, "alice", "deploy");
+	CHECK_EQUAL(engine_renewable(w->engine, "deploy", 1, &bob, &id), ERR_PERMISSION);
+	CHECK_EQUAL(engine_renewable(w->engine, "deploy", 1, &elsewhere, &id), ERR_PERMISSION);
+	CHECK_EQUAL(engine_renewable(w->engine, "deploy", 1, &root, &id), OK);
+	CHECK_EQUAL(engine_renewable(w->engine, "deploy", 1, &alice, &id), OK);
+	CHECK(engine_holds(w->engine, id));
+	closes(w, "alice", "deploy");
+	opens(w, "alice", "deploy");
+	CHECK_EQUAL(engine_renewable(w->engine, "deploy", 1, &alice, &id), ERR_LOST);
+	CHECK_EQUAL(engine_renewable(w->engine, "other", 2, &alice, &id), ERR_LOST);
+	closes(w, "alice", "deploy");
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
 		{"a token names the grant that is broken", a_token_names_the_grant},
+		{"a token names the grant that is renewed", a_token_names_the_grant_to_renew},
 		{"a plain rm harms nobody", a_plain_rm_harms_nobody},
 		{"a broken hold reads as lost until it is closed", a_broken_hold_reads_as_lost},
 	};

@@ -56,7 +56,7 @@ same "logged" "$said 2400000 4200000 1800000 1800000" "$(renews x)"
 
 # What is no command there.
 for text in 'x banana' 'x 0' 'x -1' 'x 721h' 'x 1s 1s' 'a b' '.x 1s' $'x\nx' $'x 1s\nx' ' ' \
-	'x@ttl=1s 1s' 'a+b 1s'; do
+	'x@ttl=1s 1s' 'a+b 1s' 'x@token=' 'x@token=0' 'x@token=1,try' 'x+y@token=1'; do
 	expect 'write EINVAL' "open:wr:$M/renew" "write:$text"
 done
 # A name that the writer does not hold: nobody does, or somebody who is no ancestor.
@@ -65,7 +65,16 @@ hold stranger s@ttl=30m
 refute "somebody else holds it" eval 'echo "s 500m" >"$M/renew"'
 within "the stranger's TTL is its own" 0 1800000 "$(status s .holder.remaining_ms)"
 same "nothing was logged" "" "$(renews s)"
+
+# A token names one grant. It never renews the next holder, nor a lease.
+token=$(status s .holder.token)
+expect 'write OK' "open:wr:$M/renew" "write:s@token=$token 40m"
+same "renewed by its token" 2400000 "$(renews s)"
 let_go "$stranger"
+echo 1h >"$M/leases/s" || fail "no lease"
+expect 'write ESTALE' "open:wr:$M/renew" "write:s@token=$token 1s"
+expect 'write EPERM' "open:wr:$M/renew" "write:s@token=$(status s .holder.token) 1s"
+same "the lease keeps its TTL" 3600000 "$(status s .holder.ttl_ms)"
 
 # A TTL for a hold that had none.
 exec 9>&-
