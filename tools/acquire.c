@@ -1,63 +1,53 @@
 /* See acquire.h. */
 #include "acquire.h"
 
-#include <errno.h>
 #include <signal.h>
-#include <stdio.h>
-#include <sys/time.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include "duration.h"
 #include "hold.h"
 #include "refusal.h"
 #include "request.h"
 #include "timed_call.h"
 
-#define PATIENCE_S 1
+#define PATIENCE_MS 1000
 
-static volatile sig_atomic_t curious;
-
-static void on_alarm(int sig)
-{
-	(void)sig;
-	curious = 1;
-}
-
-/* Says it in another process: the mount keeps the place of a waiter that comes back within a second, and asking who is
- * in the way may take longer where many wait. */
-static pid_t waiting_tell(const struct mount *mount, const struct request *request)
+/* Starts the process that prints the notice. A timer would interrupt the wait, and later waiters pass an interrupted one.
+ * A thread would turn off deadlock detection. Returns its pid, or -1. */
+static pid_t teller_start(const struct mount *mount, const struct request *request)
 {
 	const pid_t waiter = getpid(), teller = fork();
 
 	if (teller != 0)
 		return teller;
-	waiting_say(mount, request, waiter);
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	if (getppid() == waiter && usleep(PATIENCE_MS * 1000) == 0)
+		waiting_say(mount, request, waiter);
 	_exit(0);
 }
 
-/* An alarm interrupts the wait. */
+static void teller_end(pid_t teller, int64_t start_ms)
+{
+	kill(teller, SIGKILL);
+	if (monotonic_ms() - start_ms < PATIENCE_MS) /* it cannot be stuck in the mount yet */
+		waitpid(teller, NULL, 0);
+	else
+		timed_call_end(teller);
+}
+
 int acquire_hold(
 	struct hold *hold, const struct mount *mount, const struct request *request, bool quiet)
 {
-	struct sigaction action = {.sa_handler = on_alarm}, before;
-	struct itimerval soon = {.it_value = {PATIENCE_S, 0}}, never = {{0}};
+	const int64_t start_ms = monotonic_ms();
+	const pid_t teller = quiet || request->try ? -1 : teller_start(mount, request);
 	char text[REQUEST_ROOM];
-	pid_t teller;
 	int err;
 
 	request_write(request, text);
-	if (quiet)
-		return hold_take(hold, mount, text, NULL);
-	curious = 0;
-	sigaction(SIGALRM, &action, &before);
-	setitimer(ITIMER_REAL, &soon, NULL);
-	err = hold_take(hold, mount, text, &curious);
-	setitimer(ITIMER_REAL, &never, NULL);
-	sigaction(SIGALRM, &before, NULL);
-	if (err != EINTR)
-		return err;
-	teller = waiting_tell(mount, request);
 	err = hold_take(hold, mount, text, NULL);
-	if (teller > 0) /* the wait is over */
-		timed_call_end(teller);
+	if (teller > 0)
+		teller_end(teller, start_ms);
 	return err;
 }
