@@ -85,7 +85,8 @@ loktfs_exe = executable('loktfs', 'fs/main.c', commit_h, whole ? core_sources + 
 
 # tools: the lokt command
 lokt_exe = executable('lokt', commit_h,
-  'tools/acquire.c', 'tools/advice.c', 'tools/args.c', 'tools/audit.c', 'tools/child.c',
+  'tools/acquire.c', 'tools/advice.c', 'tools/args.c', 'tools/audit.c', 'tools/child.c', 'tools/job.c', 'tools/report.c', 'tools/warden.c',
+  'tools/witness.c',
   'tools/duration.c', 'tools/event.c', 'tools/exists.c', 'tools/freeze.c', 'tools/guard.c',
   'tools/history.c', 'tools/hold.c', 'tools/json.c', 'tools/keeper.c', 'tools/label.c',
   'tools/lease.c', 'tools/lines.c', 'tools/lock.c', 'tools/lokt.c', 'tools/moment.c',

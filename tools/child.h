@@ -1,33 +1,19 @@
-/* The command that guard runs: started under the lock, stopped, continued and ended with it. */
+/* Starts the command that guard runs. */
 #ifndef TOOLS_CHILD_H
 #define TOOLS_CHILD_H
 
 #include <signal.h>
 #include <sys/types.h>
 
-struct child {
-	pid_t pid;
-	int pidfd; /* becomes readable when it ends */
+/* What the command inherits from guard's caller, and when it may begin. */
+struct launch {
+	sigset_t mask;
+	struct sigaction chld;
+	int gate[2]; /* a pipe; the command begins when all have closed the end for writing */
 };
 
-/* Runs argv[0] with `fd` left open to it (LOKT_FD in its environment says which), the signal mask
- * `mask` and the action `chld` for SIGCHLD. It is killed when the calling process dies, even by
- * SIGKILL. Returns 0 or an errno; a command that cannot be run is a child that ends with 127 (not
- * found) or 126, having said so. */
-int child_start(struct child *child, char **argv, int fd, const sigset_t *mask,
-	const struct sigaction *chld);
-
-/* Sends `sig` to the command, and with `all` to every process below it as well. */
-void child_signal(const struct child *child, int sig);
-void child_signal_all(const struct child *child, int sig);
-
-/* Kills the command and all that is below it, also what that starts meanwhile. */
-void child_kill_all(const struct child *child);
-
-/* Stops the command and what is below it: politely, and after half a second for certain. */
-void child_stop(const struct child *child);
-
-/* Once its pidfd is readable: its exit code, or 128+n for signal n. */
-int child_finish(struct child *child);
+/* Runs argv[0] with `fd` left open to it, whose number is in LOKT_FD. It is killed when the caller dies. Returns its pid, or
+ * -1 with errno set. A command that cannot be run ends with 127 (not found) or 126, after a message. */
+pid_t child_start(char **argv, int fd, const struct launch *launch);
 
 #endif

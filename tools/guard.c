@@ -24,23 +24,28 @@ struct guard {
 	struct mount mount;
 	struct request request;
 	char label[LABEL_ROOM];
-	enum on_lost on_lost;
+	struct duty duty;
 	bool quiet;
 	uint64_t refused; /* the exit code when the lock is not granted */
-	char **command;
 };
 
-static int on_lost_parse(const struct args *args, const char *text, enum on_lost *on_lost)
+/* Reads --on-lost, whose value may be NULL. --kill-after implies term. */
+static int on_lost_parse(const struct args *args, const char *text, struct duty *duty)
 {
 	static const char *const names[] = {"kill", "term", "warn"};
+	const bool patient = duty->kill_after_ms != DURATION_UNSET;
+	unsigned i = 0;
 
-	for (unsigned i = 0; i < 3; i++) {
-		if (strcmp(text, names[i]) == 0) {
-			*on_lost = (enum on_lost)i;
-			return CODE_OK;
-		}
-	}
-	return args_refuse(args, "--on-lost takes kill, term or warn, not '%s'", text);
+	if (!text)
+		text = patient ? "term" : "kill";
+	while (i < 3 && strcmp(text, names[i]) != 0)
+		i++;
+	if (i == 3)
+		return args_refuse(args, "--on-lost takes kill, term or warn, not '%s'", text);
+	duty->on_lost = (enum on_lost)i;
+	if (patient && duty->on_lost != LOST_TERM)
+		return args_refuse(args, "--kill-after needs --on-lost term, not %s", text);
+	return CODE_OK;
 }
 
 /* What the flags and operands must be to one another. */
@@ -66,7 +71,7 @@ static int guard_check(struct guard *guard, const struct args *args, const char 
 		return args_refuse(args, "--try does not wait; leave out --wait and --timeout");
 	if (request->shared && request->slots)
 		return args_refuse(args, "--shared and --slots exclude each other");
-	guard->command = args->rest;
+	guard->duty.argv = args->rest;
 	request->names = args->operands[0];
 	request->owner = guard->label;
 	return name_accept_group(request->names) ? CODE_OK : CODE_USAGE;
@@ -74,7 +79,7 @@ static int guard_check(struct guard *guard, const struct args *args, const char 
 
 static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 {
-	const char *mount = NULL, *on_lost = "kill", *owner = NULL;
+	const char *mount = NULL, *on_lost = NULL, *owner = NULL;
 	struct request *request = &guard->request;
 	const struct flag flags[] = {
 		{"ttl", FLAG_LIMIT, &request->ttl_ms, "DUR",
@@ -95,6 +100,8 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 		FLAG_OWNER(&owner),
 		{"on-lost", FLAG_TEXT, &on_lost, "WHAT",
 			"when the hold is lost: kill (default), term or warn"},
+		{"kill-after", FLAG_TIME, &guard->duty.kill_after_ms, "DUR",
+			"with --on-lost term: send SIGKILL after DUR"},
 		FLAG_MOUNT(&mount),
 	};
 	struct args args = {
@@ -113,7 +120,7 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 
 	if (!args_parse(&args, argc, argv, code))
 		return false;
-	*code = on_lost_parse(&args, on_lost, &guard->on_lost);
+	*code = on_lost_parse(&args, on_lost, &guard->duty);
 	if (*code == CODE_OK)
 		*code = guard_check(guard, &args, mount);
 	if (*code == CODE_OK && !label_choose(&args, owner, guard->label))
@@ -143,19 +150,20 @@ static int guard_take(struct guard *guard, struct hold *hold)
 int guard_main(int argc, char **argv)
 {
 	struct guard guard = {.request = {.ttl_ms = DURATION_UNSET, .timeout_ms = DURATION_UNSET},
+		.duty = {.mount = &guard.mount,
+			.request = &guard.request,
+			.hold.fd = -1,
+			.kill_after_ms = DURATION_UNSET},
 		.refused = CODE_HELD};
-	struct job job = {.hold = {.fd = -1}};
+	struct hold *hold = &guard.duty.hold;
 	int code;
 
 	if (!guard_parse(&guard, argc, argv, &code))
 		return code;
-	code = guard_take(&guard, &job.hold);
-	job.mount = &guard.mount;
-	job.names = guard.request.names;
-	job.on_lost = guard.on_lost;
-	if (code == CODE_OK && job.hold.fd >= 0) /* with -E 0, a refusal is not an error */
-		code = supervise_run(&job, guard.command);
-	hold_drop(&job.hold);
+	code = guard_take(&guard, hold);
+	if (code == CODE_OK && hold->fd >= 0) /* with -E 0, a refusal is not an error */
+		code = supervise_run(&guard.duty);
+	hold_drop(hold);
 	mount_settle(&guard.mount); /* a release, and not the death of a holder */
 	return code;
 }

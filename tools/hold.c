@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -30,6 +31,7 @@ static int hold_read(struct hold *hold, char line[HOLD_LINE])
 		return errno;
 	line[n] = '\0';
 	json_u64(line, "token", &hold->token);
+	json_u64(line, "pid", &hold->pid);
 	json_u64(line, "ttl_ms", &ttl);
 	if (strstr(line, "\"ttl_ms\":")) /* a host that is loading its state leaves it out */
 		hold->ttl_ms = (int64_t)ttl;
@@ -99,6 +101,35 @@ int hold_renew_name(const struct mount *mount, const char *name, int64_t ttl_ms)
 		err = errno;
 	close(fd);
 	return err;
+}
+
+int hold_renew_token(struct hold *hold, const struct mount *mount, const char *name)
+{
+	const int64_t now = monotonic_ms();
+	char grant[NAME_MAX + 1];
+	int err;
+
+	snprintf(grant, sizeof(grant), "%s@token=%" PRIu64, name, hold->token);
+	err = hold_renew_name(mount, grant, DURATION_UNSET);
+	if (err == 0)
+		hold->since_ms = now;
+	return err;
+}
+
+/* The pid tells the hold from one with the same token in another state directory. */
+int hold_look_token(const struct hold *hold, const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX], token[48], pid[48];
+	char *status = mount_status_path(mount, name, path) == 0 ? json_slurp(path) : NULL;
+	bool held;
+
+	if (!status)
+		return errno == ESTALE ? EAGAIN : errno; /* the server restarted during the read */
+	snprintf(token, sizeof(token), "\"token\":%" PRIu64 ",", hold->token);
+	snprintf(pid, sizeof(pid), "\"pid\":%" PRIu64 ",", hold->pid);
+	held = strstr(status, token) && strstr(status, pid);
+	free(status);
+	return held ? 0 : ESTALE;
 }
 
 int hold_look(struct hold *hold)

@@ -10,6 +10,7 @@ struct mount;
 struct hold {
 	int fd;           /* close on exec; -1: none */
 	uint64_t token;   /* the fencing token of the grant */
+	uint64_t pid;     /* of the opener, as the daemon sees it */
 	int64_t ttl_ms;   /* 0: held until closed */
 	int64_t since_ms; /* CLOCK_MONOTONIC of the last moment it surely was held in full */
 };
@@ -26,6 +27,10 @@ int hold_renew(struct hold *hold);
 /* Renews the hold or lease of this process on a name through the file renew. `ttl_ms` may be DURATION_UNSET. Returns 0 or
  * an errno: ENOENT if there is none. */
 int hold_renew_name(const struct mount *mount, const char *name, int64_t ttl_ms);
+
+/* These two need no descriptor: they find the hold by its token, under one of its names. They return as hold_renew(). */
+int hold_renew_token(struct hold *hold, const struct mount *mount, const char *name);
+int hold_look_token(const struct hold *hold, const struct mount *mount, const char *name);
 
 /* Whether it is still held: renews one that has a TTL, looks at one that has none. As above. */
 int hold_confirm(struct hold *hold);

@@ -93,17 +93,30 @@ void process_command(int64_t pid, char out[PROCESS_COMMAND])
 	text_clean(out);
 }
 
+/* Reads the name of the first child of a process. Returns its pid, or 0. */
+static int64_t child_read(int64_t pid, char name[PROCESS_NAME])
+{
+	char file[64], line[32];
+	int64_t child;
+
+	snprintf(file, sizeof(file), "task/%" PRId64 "/children", pid);
+	child = proc_read(pid, file, line, sizeof(line)) ? strtoll(line, NULL, 10) : 0;
+	if (!child || !proc_read(child, "comm", name, PROCESS_NAME))
+		return 0;
+	name[strcspn(name, "\n")] = '\0';
+	return child;
+}
+
 /* The command that `lokt guard` runs says more than its own name. */
 static void name_of_child(int64_t pid, char out[PROCESS_NAME])
 {
-	char file[64], line[32], name[PROCESS_NAME];
+	char name[PROCESS_NAME];
+	int64_t child = strcmp(out, "lokt") == 0 ? child_read(pid, name) : 0;
 
-	snprintf(file, sizeof(file), "task/%" PRId64 "/children", pid);
-	if (strcmp(out, "lokt") != 0 || !proc_read(pid, file, line, sizeof(line)) ||
-		!proc_read(strtoll(line, NULL, 10), "comm", name, sizeof(name)))
-		return;
-	name[strcspn(name, "\n")] = '\0';
-	snprintf(out, PROCESS_NAME, "lokt, running %.32s", name);
+	if (child && strcmp(name, PROCESS_WARDEN) == 0)
+		child = child_read(child, name);
+	if (child)
+		snprintf(out, PROCESS_NAME, "lokt, running %.32s", name);
 }
 
 bool process_name(const cJSON *holder, char out[PROCESS_NAME])

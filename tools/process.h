@@ -8,6 +8,7 @@
 #include <cjson/cJSON.h>
 
 #define PROCESS_NAME 64
+#define PROCESS_WARDEN "lokt-warden" /* the name of the process between guard and its command */
 
 /* The name of the command that a holder's process runs (proc_pid_comm(5)), with what guard runs,
  * and whether it is stopped; cleaned. `holder` is as status/<name>.json has it. False if it cannot

@@ -2,293 +2,222 @@
 #include "supervise.h"
 
 #include <errno.h>
-#include <inttypes.h>
+#include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
+#include <sys/prctl.h>
 #include <sys/signalfd.h>
-#include <sys/timerfd.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
-#include "cluster.h"
-#include "duration.h"
-#include "history.h"
-#include "json.h"
-#include "mount.h"
 #include "output.h"
 #include "refusal.h"
-#include "user.h"
+#include "report.h"
+#include "request.h"
+#include "warden.h"
+#include "witness.h"
 
-/* The signals that guard handles itself. The command gets them as it would without guard. */
+#define STUCK_MS 500 /* a warden that takes longer to close its descriptor waits for the daemon */
+#define AGAIN_MS 20  /* between two rounds of SIGKILL */
+
+/* The signals that guard passes on. The command gets them as it would without guard. */
 static const int heard[] = {SIGINT, SIGQUIT, SIGTERM, SIGHUP, SIGUSR1, SIGUSR2, SIGWINCH, SIGTSTP,
 	SIGTTIN, SIGTTOU, SIGCONT};
 
-#define HEARD (sizeof(heard) / sizeof(heard[0]))
+struct supervisor {
+	const struct duty *duty;
+	struct job job; /* counts only after the warden's death */
+	struct witness witness;
+	pid_t warden;
+	int channel, signals;
+	int stop; /* the signal that stops guard once the job has stopped; 0: none */
+};
 
-/* Opens the descriptors for signals and for the timer of renewals. Returns 0 or an errno. */
-static int job_listen(struct job *job, const sigset_t *set)
+static void order_send(const struct supervisor *supervisor, int sig, bool shared)
 {
-	int64_t third = job->hold.ttl_ms / 3 > 0 ? job->hold.ttl_ms / 3 : 1;
-	struct itimerspec often = {.it_interval = {third / 1000, third % 1000 * 1000000}};
+	const struct order order = {sig, shared};
 
-	often.it_value = often.it_interval;
-	job->signals = signalfd(-1, set, SFD_CLOEXEC | SFD_NONBLOCK);
-	job->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
-	if (job->signals < 0 || job->timer < 0 ||
-		(job->hold.ttl_ms && !job->cluster &&
-			timerfd_settime(job->timer, 0, &often, NULL) < 0))
+	send(supervisor->channel, &order, sizeof(order), MSG_NOSIGNAL);
+}
+
+static void signals_pass(struct supervisor *supervisor)
+{
+	struct signalfd_siginfo info;
+
+	while (read(supervisor->signals, &info, sizeof(info)) == sizeof(info)) {
+		const int sig = (int)info.ssi_signo;
+
+		if (sig == SIGTSTP || sig == SIGTTIN || sig == SIGTTOU)
+			supervisor->stop = sig;
+		else if (sig == SIGCONT)
+			supervisor->stop = 0;
+		order_send(supervisor, sig, witness_saw(&supervisor->witness, sig));
+	}
+}
+
+/* Stops guard, unless it was continued meanwhile. The kernel does not stop an orphaned process group; then no SIGCONT comes,
+ * and guard continues the job itself. */
+static void guard_stop(struct supervisor *supervisor)
+{
+	sigset_t set;
+
+	signals_pass(supervisor);
+	if (!supervisor->stop)
+		return;
+	sigemptyset(&set);
+	sigaddset(&set, supervisor->stop);
+	raise(supervisor->stop);
+	sigprocmask(SIG_UNBLOCK, &set, NULL); /* guard stops here */
+	sigprocmask(SIG_BLOCK, &set, NULL);
+	supervisor->stop = 0;
+	if (sigpending(&set) == 0 && !sigismember(&set, SIGCONT))
+		order_send(supervisor, SIGCONT, false);
+}
+
+static void report_handle(struct supervisor *supervisor, const struct report *report)
+{
+	char text[REPORT_TEXT];
+
+	if (report->kind == REPORT_STOPPED) {
+		guard_stop(supervisor);
+	} else {
+		report_spell(text, supervisor->duty, report, true);
+		say("%s", text);
+	}
+}
+
+/* Runs until the command has ended, and fills in that report. Returns false if the warden has died. */
+static bool command_await(struct supervisor *supervisor, struct report *report)
+{
+	struct pollfd fds[] = {{supervisor->channel, POLLIN, 0}, {supervisor->signals, POLLIN, 0}};
+
+	for (;;) {
+		if (poll(fds, 2, -1) < 1)
+			continue;
+		if (fds[1].revents)
+			signals_pass(supervisor);
+		if (!fds[0].revents)
+			continue;
+		const ssize_t len = recv(supervisor->channel, report, sizeof(*report), 0);
+
+		if (len < 0 && errno == ECONNRESET) /* it left an order unread; reports follow */
+			continue;
+		if (len != sizeof(*report) || report->kind == REPORT_ENDED)
+			return len == sizeof(*report);
+		report_handle(supervisor, report);
+	}
+}
+
+/* Waits until the warden has closed the channel, and with it all that it need not keep. Returns false if a cluster's daemon
+ * hangs. */
+static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
+{
+	struct pollfd channel = {supervisor->channel, POLLIN, 0};
+	struct report report;
+
+	if (stays) {
+		signals_pass(supervisor);
+		order_send(supervisor, 0, false);
+	}
+	witness_stop(&supervisor->witness);
+	supervisor->stop = 0;
+	for (;;) {
+		if (poll(&channel, 1, cluster ? STUCK_MS : -1) == 0)
+			return false;
+		if (recv(channel.fd, &report, sizeof(report), 0) != sizeof(report))
+			break;
+		report_handle(supervisor, &report);
+	}
+	witness_wait(&supervisor->witness);
+	if (!stays)
+		waitpid(supervisor->warden, NULL, 0);
+	return true;
+}
+
+/* Ends the job after the warden's death, which has made its processes guard's children. Returns the exit code. */
+static int job_take_over(struct supervisor *supervisor)
+{
+	struct report report = {REPORT_KILLED};
+
+	waitpid(supervisor->warden, NULL, 0);
+	report.survivors = job_kill(&supervisor->job);
+	say("%s: the process that watched the hold has died", supervisor->duty->request->names);
+	report_handle(supervisor, &report);
+	while (job_count(&supervisor->job) > 0) {
+		usleep(AGAIN_MS * 1000);
+		job_kill(&supervisor->job);
+	}
+	while (waitpid(-1, NULL, WNOHANG) > 0)
+		continue;
+	return 128 + SIGKILL;
+}
+
+/* From here on guard handles its own signals, and inherits the job if the warden dies. Returns 0 or an errno. */
+static int supervisor_prepare(struct supervisor *supervisor, struct launch *launch)
+{
+	const struct sigaction normal = {.sa_handler = SIG_DFL};
+	siginfo_t child;
+	sigset_t set;
+
+	sigemptyset(&set);
+	for (size_t i = 0; i < sizeof(heard) / sizeof(heard[0]); i++)
+		sigaddset(&set, heard[i]);
+	sigprocmask(SIG_BLOCK, &set, &launch->mask);
+	sigaction(SIGCHLD, &normal, &launch->chld); /* if it is ignored, the exit code is lost */
+	if (waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT) ==
+		0) /* as after `a & exec lokt` */
+		job_spare(&supervisor->job, NULL);
+	if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 || pipe2(launch->gate, O_CLOEXEC) < 0 ||
+		(supervisor->signals = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)) < 0)
 		return errno;
 	return 0;
 }
 
-/* Starts the command with the original signal mask. From then on, guard handles its own signals. */
-static int job_start(struct job *job, char **argv)
+/* Starts the warden, and the witness before the command can begin. Returns 0 or an errno. */
+static int supervisor_start(struct supervisor *supervisor, struct watchdog *watchdog)
 {
-	struct sigaction chld, normal = {.sa_handler = SIG_DFL};
-	sigset_t set, mask;
-	int err;
+	struct launch launch;
+	const int err = supervisor_prepare(supervisor, &launch);
+	int ends[2];
 
-	sigemptyset(&set);
-	for (size_t i = 0; i < HEARD; i++)
-		sigaddset(&set, heard[i]);
-	sigprocmask(SIG_BLOCK, &set, &mask);
-	sigaction(SIGCHLD, &normal, &chld); /* if it is ignored, the exit code is lost */
-	err = job_listen(job, &set);
-	if (err == 0)
-		err = child_start(&job->child, argv, job->hold.fd, &mask, &chld);
-	if (err == 0 && job->cluster && (err = watchdog_start(&job->watchdog)) != 0)
-		child_kill_all(&job->child);
 	if (err)
-		say("%s: %s", argv[0], strerror(err));
-	return err;
-}
-
-/* Describes how the hold was lost, from the log. The log has it already, because everything is logged first. */
-static void loss_spell(const struct job *job, char *out, size_t room)
-{
-	int64_t token = (int64_t)job->hold.token;
-	cJSON *broken = history_last(job->mount, "force-break", NULL, "token", token);
-	cJSON *stale =
-		broken ? NULL : history_last(job->mount, "stale-break", NULL, "token", token);
-	cJSON *cluster = job->cluster ? cluster_read(job->mount) : NULL;
-	const cJSON *host = cluster_host(cluster, json_int(broken, "by_host_id", 0));
-	char ttl[DURATION_TEXT], user[USER_TEXT];
-
-	duration_spell(ttl, job->hold.ttl_ms);
-	user_spell(user, json_int(broken, "by_uid", -1));
-	if (broken)
-		snprintf(out, room, "broken by %s (pid %" PRId64 "%s%.64s)", user,
-			json_int(broken, "by_pid", 0), host ? " on " : "", json_text(host, "name"));
-	else if (stale)
-		snprintf(out, room, "not renewed within %s", ttl);
-	else if (job->cluster)
-		snprintf(out, room, "this host was cut off, or the hold expired or was broken");
-	else
-		snprintf(out, room, "it expired or was broken");
-	cJSON_Delete(cluster);
-	cJSON_Delete(broken);
-	cJSON_Delete(stale);
-}
-
-/* Acts on the loss of the hold. `err` is as from watchdog_verdict(). */
-static void job_lost(struct job *job, int err)
-{
-	static const char *const what[] = {"its command was killed", "its command was sent SIGTERM",
-		"its command continues without it"};
-	char how[256];
-
-	job->lost = true;
-	if (job->on_lost == LOST_KILL)
-		child_kill_all(&job->child);
-	if (job->on_lost == LOST_TERM) {
-		child_signal_all(&job->child, SIGTERM);
-		child_signal_all(&job->child, SIGCONT);
-	}
-	if (err == ESTALE)
-		loss_spell(job, how, sizeof(how));
-	else
-		strcpy(how,
-			err == ENOTCONN ? "the daemon has ended"
-					: "this host's session was not confirmed in time");
-	say("%s: the hold is lost (%s); %s", job->names, how, what[job->on_lost]);
-}
-
-/* Renews the hold. After a restart of the whole daemon its descriptor is dead, but the new mount keeps the hold. */
-static int job_renew(struct job *job)
-{
-	const int64_t now = monotonic_ms();
-	int err = hold_renew(&job->hold);
-	char name[NAME_MAX + 1];
-
-	if (err != ENOTCONN)
 		return err;
-	snprintf(name, sizeof(name), "%.*s", (int)strcspn(job->names, "+"), job->names);
-	err = hold_renew_name(job->mount, name, job->hold.ttl_ms);
-	if (err == 0)
-		job->hold.since_ms = now;
-	return err;
-}
-
-/* Acts on the result of hold_confirm() or hold_look(). An error that leaves open whether the hold is lost counts as a
- * loss once the TTL has passed since the hold was last confirmed. */
-static void job_judge(struct job *job, int err)
-{
-	int64_t ttl = job->hold.ttl_ms;
-
-	if (job->lost)
-		return;
-	if (err == ESTALE || (err && ttl && monotonic_ms() - job->hold.since_ms >= ttl)) {
-		job_lost(job, ESTALE);
-	} else if (err && !job->warned) {
-		job->warned = true;
-		say("%s: cannot check the hold: %s", job->names, strerror(err));
-	}
-}
-
-static void job_judge_watchdog(struct job *job)
-{
-	const int err = job->lost ? 0 : watchdog_verdict(&job->watchdog);
-
-	if (err)
-		job_lost(job, err);
-}
-
-/* Stops the command, then guard itself. When guard is continued, so is the command, if the hold still exists. */
-static void job_stop(struct job *job, int sig)
-{
-	sigset_t set;
-
-	child_stop(&job->child);
-	sigemptyset(&set);
-	sigaddset(&set, sig);
-	raise(sig);
-	sigprocmask(SIG_UNBLOCK, &set, NULL); /* guard stops here */
-	sigprocmask(SIG_BLOCK, &set, NULL);
-	if (job->cluster) {
-		watchdog_check(&job->watchdog);
-		job_judge_watchdog(job);
-	} else {
-		job_judge(job, hold_confirm(&job->hold));
-	}
-	if (!job->lost || job->on_lost != LOST_KILL)
-		child_signal_all(&job->child, SIGCONT);
-}
-
-/* Returns true if the terminal has sent this signal to the command too, because it is still in our process group. */
-static bool signal_shared(const struct job *job, const struct signalfd_siginfo *info)
-{
-	return info->ssi_code == SI_KERNEL && getpgid(job->child.pid) == getpgrp();
-}
-
-static void job_signals(struct job *job)
-{
-	struct signalfd_siginfo info;
-
-	while (read(job->signals, &info, sizeof(info)) == sizeof(info)) {
-		int sig = (int)info.ssi_signo;
-
-		if (sig == SIGTSTP || sig == SIGTTIN || sig == SIGTTOU)
-			job_stop(job, sig);
-		else if (sig == SIGCONT)
-			child_signal_all(&job->child, SIGCONT);
-		else if (!signal_shared(job, &info))
-			child_signal(&job->child, sig);
-	}
-}
-
-/* Watches all four descriptors. It avoids poll(2), which sends a request to the daemon each time, and hangs if the daemon
- * does. */
-static int job_watch(const struct job *job)
-{
-	const int fds[] = {job->child.pidfd, job->signals, job->timer};
-	struct epoll_event event = {.events = EPOLLET, .data.fd = job->hold.fd};
-	int epoll = epoll_create1(EPOLL_CLOEXEC);
-
-	if (job->cluster)
-		event = (struct epoll_event){
-			.events = EPOLLIN | EPOLLET, .data.fd = job->watchdog.timer};
-	if (epoll < 0 || epoll_ctl(epoll, EPOLL_CTL_ADD, event.data.fd, &event) < 0)
-		return -1;
-	for (int i = 0; i < 3; i++) {
-		event = (struct epoll_event){.events = EPOLLIN, .data.fd = fds[i]};
-		if (epoll_ctl(epoll, EPOLL_CTL_ADD, fds[i], &event) < 0)
-			return -1;
-	}
-	return epoll;
-}
-
-/* Handles the descriptor that is ready. The hold's descriptor reports EPOLLERR when the hold is lost. */
-static void job_act(struct job *job, int fd)
-{
-	uint64_t ticks;
-
-	if (fd == job->signals)
-		job_signals(job);
-	else if (job->cluster)
-		job_judge_watchdog(job);
-	else if (fd == job->hold.fd)
-		job_judge(job, hold_look(&job->hold));
-	else if (read(job->timer, &ticks, sizeof(ticks)) > 0 && !job->lost)
-		job_judge(job, job_renew(job));
-}
-
-/* Runs until the command ends. */
-static int job_loop(struct job *job)
-{
-	int epoll = job_watch(job);
-	struct epoll_event event;
-
-	for (;;) {
-		int count = epoll < 0 ? -1 : epoll_wait(epoll, &event, 1, -1);
-
-		if (count > 0 && event.data.fd == job->child.pidfd)
-			return child_finish(&job->child);
-		if (count > 0) {
-			job_act(job, event.data.fd);
-		} else if (count < 0 && errno != EINTR) {
-			say("epoll: %s", strerror(errno));
-			child_kill_all(&job->child);
-			return child_finish(&job->child);
-		}
-	}
-}
-
-/* Prepares the watchdog on a cluster. The status of the lock is cheaper than that of the mount, and its holder has
- * a host_id only there. Returns 0 or an errno. */
-static int job_prepare(struct job *job)
-{
-	char name[NAME_MAX + 1], path[PATH_MAX], *text;
-
-	snprintf(name, sizeof(name), "%.*s", (int)strcspn(job->names, "+"), job->names);
-	text = mount_status_path(job->mount, name, path) == 0 ? json_slurp(path) : NULL;
-	if (!text || strstr(text, "\"holder\":null")) {
-		free(text);
-		text = mount_status_path(job->mount, NULL, path) == 0 ? json_slurp(path) : NULL;
-	}
-	if (!text && errno != ENOLCK)
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0 ||
+		(supervisor->warden = fork()) < 0)
 		return errno;
-	if (!text)
-		say("%s: cannot read the status, so a cluster's deadline is not watched; raise "
-		    "max_views=",
-			job->names);
-	job->cluster = text && (strstr(text, "\"host_id\":") || strstr(text, "\"cluster\":"));
-	free(text);
-	return job->cluster ? watchdog_init(&job->watchdog, job->mount, &job->hold) : 0;
+	if (supervisor->warden == 0) {
+		close(ends[0]);
+		warden_run(supervisor->duty, watchdog, &launch, ends[1]);
+	}
+	close(ends[1]);
+	supervisor->channel = ends[0];
+	witness_start(&supervisor->witness);
+	close(launch.gate[1]);
+	return 0;
 }
 
-int supervise_run(struct job *job, char **argv)
+int supervise_run(const struct duty *duty)
 {
-	const int err = job_prepare(job);
-	int code;
+	static struct watchdog watchdog;
+	static struct supervisor supervisor;
+	struct report end;
+	int err = watchdog_init(&watchdog, duty->mount, duty->request->names, &duty->hold);
 
 	if (err)
-		return refusal_say(job->mount, DEED_READ, job->names, err, 0);
-	if (job_start(job, argv) != 0)
+		return refusal_say(duty->mount, DEED_READ, duty->request->names, err, 0);
+	supervisor.duty = duty;
+	if ((err = supervisor_start(&supervisor, &watchdog))) {
+		say("%s: %s", duty->argv[0], strerror(err));
 		return CODE_ERROR;
-	code = job_loop(job);
-	if (job->cluster && !watchdog_stop(&job->watchdog))
-		_exit(code); /* any further call to the mount would hang too */
-	return code;
+	}
+	if (!command_await(&supervisor, &end))
+		return job_take_over(&supervisor);
+	if (!warden_part(&supervisor, end.stays, watchdog.cluster) ||
+		(watchdog.cluster && end.stuck))
+		_exit(end.code); /* any further call to the mount would hang too */
+	return end.code;
 }

@@ -1,129 +1,343 @@
-/* See watchdog.h. */
+/* See watchdog.h. An open file stays in an epoll set until its last descriptor is closed, in whatever process (epoll(7)). So
+ * the set reports the loss of a hold that this process has let go, and shows when it was released. */
 #include "watchdog.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
 #include "duration.h"
 #include "json.h"
-#include "mount.h"
+#include "output.h"
+#include "process.h"
 
 #define RETRY_MS 20
-#define PAUSED_MS                                                                                  \
-	250 /* a process that is this late was paused; its thread gets as long to catch up */
-#define STOP_MS 500
+#define ORPHAN_MS 100 /* between two looks at a hold that the new mount keeps */
+#define IDLE_MS 1000  /* between two looks at whether it is still open, or guard still stopped */
+#define PAUSED_MS 250 /* a process that is this late was paused; it gets as long to catch up */
+
+static int64_t least(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static bool is_dead(int err)
+{
+	return err == ENOTCONN || err == ECONNABORTED;
+}
 
 /* Reads until when this host's holds last. The time is taken first, so a slow reply only shortens the result. */
-static int deadline_read(const struct watchdog *watchdog, int64_t *deadline_ms)
+static int session_read(const struct watchdog *watchdog, int64_t *until_ms)
 {
 	const int64_t asked_ms = boot_ms();
-	char path[64], *text;
+	char path[PATH_MAX];
+	char *text = mount_status_path(&watchdog->mount, NULL, path) == 0 ? json_slurp(path) : NULL;
 	uint64_t left_ms = 0;
 
-	snprintf(path, sizeof(path), "/proc/self/fd/%d/status.json", watchdog->root);
-	text = json_slurp(path);
 	if (!text)
-		return errno;
+		return errno == ESTALE ? EAGAIN : errno; /* the server restarted during the read */
 	json_u64(text, "deadline_ms", &left_ms);
 	free(text);
-	*deadline_ms = asked_ms + (int64_t)left_ms;
+	*until_ms = asked_ms + (int64_t)left_ms;
 	return 0;
 }
 
-static void deadline_set(struct watchdog *watchdog, int64_t ms)
+/* A deadline comes after nine tenths of a TTL, the hold's or the session's. The job must end in the middle of the last tenth. */
+static void deadline_set(struct watchdog *watchdog)
 {
+	const struct hold *hold = &watchdog->hold;
+	const int64_t session_ms = watchdog->session_ms;
+	const int64_t ttl_ms = hold->ttl_ms
+		? boot_ms() - monotonic_ms() + hold->since_ms + hold->ttl_ms - hold->ttl_ms / 10
+		: WATCHDOG_NEVER;
+	const int64_t ms = least(session_ms, ttl_ms);
 	const struct itimerspec when = {.it_value = {ms / 1000, ms % 1000 * 1000000}};
 
+	if (ms == WATCHDOG_NEVER)
+		return;
+	watchdog->overdue = ms == session_ms ? FATE_SESSION : FATE_TTL;
+	watchdog->last_ms =
+		least(session_ms + watchdog->session_span_ms / 18, ttl_ms + hold->ttl_ms / 20);
 	watchdog->deadline_ms = ms;
 	timerfd_settime(watchdog->timer, TFD_TIMER_ABSTIME, &when, NULL);
 }
 
-/* The first look finds a loss quickly. The second proves that the deadline is not that of a later session. */
-int watchdog_check(struct watchdog *watchdog)
+static bool has_descriptor(const struct watchdog *watchdog)
 {
-	int64_t deadline_ms = 0;
+	return !watchdog->closed && !watchdog->orphan;
+}
+
+/* Returns 0, ESTALE if the hold has ended, or another errno if that is not known. */
+static int look(struct watchdog *watchdog)
+{
+	if (watchdog->hung_up)
+		return ESTALE;
+	return has_descriptor(watchdog)
+		? hold_look(&watchdog->hold)
+		: hold_look_token(&watchdog->hold, &watchdog->mount, watchdog->name);
+}
+
+/* The second look proves that the deadline is not that of a later session. */
+static int session_check(struct watchdog *watchdog)
+{
+	int64_t until_ms = 0;
 	int err;
 
-	pthread_mutex_lock(&watchdog->mutex);
-	if (!(err = hold_look(&watchdog->hold)) && !(err = deadline_read(watchdog, &deadline_ms)) &&
-		!(err = hold_look(&watchdog->hold))) {
-		deadline_set(watchdog, deadline_ms);
-		err = hold_confirm_if_due(&watchdog->hold);
-	}
-	if (err == ESTALE || err == ENOTCONN || err == ECONNABORTED) {
-		watchdog->loss = err == ESTALE ? ESTALE : ENOTCONN;
-		deadline_set(watchdog, boot_ms());
-	}
-	pthread_mutex_unlock(&watchdog->mutex);
+	if ((err = session_read(watchdog, &until_ms)) || (err = look(watchdog)))
+		return err;
+	watchdog->session_ms = until_ms;
+	if (until_ms - boot_ms() > watchdog->session_span_ms)
+		watchdog->session_span_ms = until_ms - boot_ms();
+	deadline_set(watchdog);
+	return 0;
+}
+
+/* Returns the time until the next renewal, which is due after a third of the TTL. */
+static int64_t renewal_ms(const struct watchdog *watchdog)
+{
+	const struct hold *hold = &watchdog->hold;
+	const int64_t rest = hold->since_ms + hold->ttl_ms / 3 - monotonic_ms();
+
+	if (!hold->ttl_ms)
+		return WATCHDOG_NEVER;
+	return rest <= 0 && watchdog->guard && process_state(watchdog->guard) == 'T' ? IDLE_MS
+										     : rest;
+}
+
+static int renew(struct watchdog *watchdog)
+{
+	return has_descriptor(watchdog)
+		? hold_renew(&watchdog->hold)
+		: hold_renew_token(&watchdog->hold, &watchdog->mount, watchdog->name);
+}
+
+/* Checks the hold and renews it if that is due. A single host's daemon reports a loss by itself, so the hold is looked at
+ * only `in_doubt`. Returns as look(). */
+static int check(struct watchdog *watchdog, bool in_doubt)
+{
+	int err = in_doubt || watchdog->orphan || watchdog->cluster ? look(watchdog) : 0;
+
+	if (err == 0 && watchdog->cluster)
+		err = session_check(watchdog);
+	if (err == 0 && renewal_ms(watchdog) <= 0)
+		err = renew(watchdog);
+	if (err != ESTALE)
+		deadline_set(watchdog);
 	return err;
 }
 
-/* Returns the time until the next check: a third of the way to the deadline, or less if a renewal is due. */
-static int rest_ms(struct watchdog *watchdog)
+/* Returns false if no process has the hold open any more. proc_pid_fdinfo(5) has a line for each file in the set. */
+static bool is_open(const struct watchdog *watchdog)
 {
-	const struct hold *hold = &watchdog->hold;
-	int64_t rest = (watchdog->deadline_ms - boot_ms()) / 3, renewal;
+	char path[48], *text;
+	const char *first;
+	bool found;
 
-	pthread_mutex_lock(&watchdog->mutex);
-	renewal = hold->since_ms + hold->ttl_ms / 3 - monotonic_ms();
-	if (hold->ttl_ms && renewal < rest)
-		rest = renewal;
-	pthread_mutex_unlock(&watchdog->mutex);
-	return rest > 0 ? (int)rest : 1;
+	if (!watchdog->closed)
+		return true;
+	snprintf(path, sizeof(path), "/proc/self/fdinfo/%d", watchdog->epoll);
+	text = json_slurp(path);
+	first = text ? strstr(text, "tfd:") : NULL;
+	found = !first || strstr(first + 1, "tfd:"); /* the other one is `wake` */
+	free(text);
+	return found;
+}
+
+/* Returns true if a revoked hold was broken by force. That hands the lock on at once, so no deadline is left to meet. */
+static bool was_broken(const struct watchdog *watchdog)
+{
+	int64_t until_ms = 0;
+
+	return boot_ms() < watchdog->deadline_ms &&
+		(!watchdog->cluster ||
+			(session_read(watchdog, &until_ms) == 0 && until_ms > boot_ms()));
+}
+
+/* Publishes the result of a check. */
+static void judge(struct watchdog *watchdog, int err)
+{
+	if (!is_open(watchdog))
+		watchdog->fate = FATE_RELEASED;
+	else if (err == ESTALE)
+		watchdog->fate = FATE_REVOKED;
+	else if (is_dead(err) && watchdog->cluster)
+		watchdog->fate = FATE_DAEMON;
+	else if (err && !watchdog->cluster && !watchdog->trouble)
+		watchdog->trouble = err;
+	else
+		return;
+	eventfd_write(watchdog->news, 1);
+	if (watchdog->fate == FATE_REVOKED && was_broken(watchdog))
+		watchdog->last_ms = WATCHDOG_NEVER;
+}
+
+/* Returns the time until the next check, after one that returned `err`. -1: none is needed. */
+static int rest_ms(const struct watchdog *watchdog, int err)
+{
+	int64_t rest = renewal_ms(watchdog);
+
+	if (watchdog->cluster)
+		rest = least(rest, (watchdog->session_ms - boot_ms()) / 3);
+	if (watchdog->closed)
+		rest = least(rest, IDLE_MS);
+	if (err)
+		rest = watchdog->orphan && !watchdog->hold.ttl_ms ? ORPHAN_MS : RETRY_MS;
+	else if (watchdog->orphan)
+		rest = least(rest, ORPHAN_MS);
+	return rest == WATCHDOG_NEVER ? -1 : rest > 0 ? (int)least(rest, INT_MAX) : 1;
+}
+
+/* Adds the hold to the epoll set, which asks the daemon. Returns 0 or an errno. */
+static int listen_begin(struct watchdog *watchdog)
+{
+	struct epoll_event event = {.events = EPOLLET, .data.fd = watchdog->hold.fd};
+
+	if (!watchdog->listens && epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, event.data.fd, &event))
+		return errno;
+	watchdog->listens = true;
+	return 0;
+}
+
+static void descriptor_close(struct watchdog *watchdog)
+{
+	hold_drop(&watchdog->hold);
+	watchdog->closed = true;
+	eventfd_write(watchdog->news, 1);
+}
+
+/* Makes one check, after epoll has reported `events` for the hold. The daemon reports a loss with EPOLLHUP. EPOLLERR alone
+ * comes from the kernel, when the mount is dead. Returns as look(). */
+static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
+{
+	int err;
+
+	watchdog->busy_ms = boot_ms();
+	err = listen_begin(watchdog);
+	watchdog->hung_up |= (events & EPOLLHUP) != 0;
+	if (err == 0 && watchdog->letting_go && !watchdog->closed)
+		descriptor_close(watchdog);
+	if (err == 0)
+		err = check(watchdog, in_doubt || events);
+	if (!watchdog->cluster && (is_dead(err) || (watchdog->closed && events)))
+		watchdog->orphan = true;
+	judge(watchdog, err);
+	watchdog->busy_ms = 0;
+	return err;
 }
 
 static void *watchdog_run(void *data)
 {
 	struct watchdog *watchdog = data;
-	struct pollfd fds[] = {{watchdog->stop, POLLIN, 0}, {watchdog->hold.fd, 0, 0}};
+	struct epoll_event event;
 
-	for (int err = 0; !watchdog->loss; err = watchdog_check(watchdog))
-		if (poll(fds, err ? 1 : 2, err ? RETRY_MS : rest_ms(watchdog)) > 0 &&
-			fds[0].revents)
-			break;
+	for (int err = step(watchdog, 0, false); watchdog->fate == FATE_HELD;) {
+		if (epoll_wait(watchdog->epoll, &event, 1, rest_ms(watchdog, err)) < 1)
+			event.events = 0;
+		err = step(watchdog, event.events & (EPOLLERR | EPOLLHUP), err != 0);
+	}
 	return NULL;
 }
 
-int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const struct hold *hold)
+/* Sets watchdog::cluster. The status of the lock is cheaper than that of the mount, and its holder has a host_id only in a
+ * cluster. Returns 0 or an errno. */
+static int kind_find(struct watchdog *watchdog)
 {
-	*watchdog = (struct watchdog){.hold = *hold, .mutex = PTHREAD_MUTEX_INITIALIZER};
-	watchdog->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
-	watchdog->stop = eventfd(0, EFD_CLOEXEC);
-	watchdog->root = open(mount->root, O_PATH | O_CLOEXEC);
-	if (watchdog->timer < 0 || watchdog->stop < 0 || watchdog->root < 0)
+	const struct mount *mount = &watchdog->mount;
+	char path[PATH_MAX];
+	char *text = mount_status_path(mount, watchdog->name, path) == 0 ? json_slurp(path) : NULL;
+
+	if (!text || strstr(text, "\"holder\":null")) {
+		free(text);
+		text = mount_status_path(mount, NULL, path) == 0 ? json_slurp(path) : NULL;
+	}
+	if (!text && errno != ENOLCK)
 		return errno;
-	return watchdog_check(watchdog);
+	if (!text)
+		say("%s: cannot read the status, so a cluster's deadline is not watched; raise "
+		    "max_views=",
+			watchdog->name);
+	watchdog->cluster = text && (strstr(text, "\"host_id\":") || strstr(text, "\"cluster\":"));
+	free(text);
+	return 0;
+}
+
+/* Keeps to this mount, also after a lazy unmount: a cluster's hold ends with it. Returns 0 or an errno. */
+static int mount_pin(struct mount *mount)
+{
+	const int root = open(mount->root, O_PATH | O_CLOEXEC);
+
+	if (root < 0)
+		return errno;
+	snprintf(mount->root, sizeof(mount->root), "/proc/self/fd/%d", root);
+	return 0;
+}
+
+int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
+	const struct hold *hold)
+{
+	struct epoll_event wake = {.events = EPOLLIN | EPOLLET};
+	int err;
+
+	*watchdog = (struct watchdog){.last_ms = WATCHDOG_NEVER,
+		.deadline_ms = WATCHDOG_NEVER,
+		.mount = *mount,
+		.hold = *hold,
+		.session_ms = WATCHDOG_NEVER};
+	snprintf(watchdog->name, sizeof(watchdog->name), "%.*s", (int)strcspn(names, "+"), names);
+	if ((watchdog->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC)) < 0 ||
+		(watchdog->news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0 ||
+		(watchdog->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0 ||
+		(watchdog->epoll = epoll_create1(EPOLL_CLOEXEC)) < 0 ||
+		epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, watchdog->wake, &wake) < 0)
+		return errno;
+	if ((err = kind_find(watchdog)) ||
+		(watchdog->cluster && (err = mount_pin(&watchdog->mount))))
+		return err;
+	return check(watchdog, false);
 }
 
 int watchdog_start(struct watchdog *watchdog)
 {
-	return pthread_create(&watchdog->thread, NULL, watchdog_run, watchdog);
+	pthread_t thread;
+
+	return pthread_create(&thread, NULL, watchdog_run, watchdog);
 }
 
-int watchdog_verdict(const struct watchdog *watchdog)
+void watchdog_wake(const struct watchdog *watchdog)
+{
+	eventfd_write(watchdog->wake, 1);
+}
+
+enum fate watchdog_verdict(const struct watchdog *watchdog)
 {
 	const int64_t now = boot_ms();
 	const int64_t until = now - watchdog->deadline_ms > PAUSED_MS ? now + PAUSED_MS : now;
 
-	while (!watchdog->loss && watchdog->deadline_ms <= boot_ms()) {
+	while (watchdog->fate == FATE_HELD && watchdog->deadline_ms <= boot_ms()) {
 		if (boot_ms() >= until)
-			return ETIMEDOUT;
+			return watchdog->overdue;
+		watchdog_wake(watchdog);
 		usleep(1000);
 	}
-	return watchdog->loss;
+	return watchdog->fate;
 }
 
-bool watchdog_stop(struct watchdog *watchdog)
+bool watchdog_stuck(const struct watchdog *watchdog)
 {
-	const int64_t ms = monotonic_ms() + STOP_MS;
-	const struct timespec until = {ms / 1000, ms % 1000 * 1000000};
+	const int64_t busy_ms = watchdog->busy_ms;
 
-	eventfd_write(watchdog->stop, 1);
-	return pthread_clockjoin_np(watchdog->thread, NULL, CLOCK_MONOTONIC, &until) == 0;
+	return busy_ms && boot_ms() - busy_ms > PAUSED_MS;
+}
+
+void watchdog_let_go(struct watchdog *watchdog)
+{
+	watchdog->letting_go = true;
+	watchdog_wake(watchdog);
 }

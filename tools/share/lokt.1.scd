@@ -45,6 +45,8 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	- *--owner* _LABEL_: the label in status and log.
 	- *--on-lost* _WHAT_: when the hold is lost, *kill* the command and its descendants (the
 	  default), send them *term*, or only *warn*.
+	- *--kill-after* _DUR_: with *--on-lost term*, which it implies, send SIGKILL after _DUR_, or
+	  sooner if the hold's TTL or the host's session ends first. *guard* then never exits with 0.
 
 *lokt lock* _NAME_ [_DUR_]
 	Takes a lease: a hold that outlives this command. It ends with *unlock* or when its TTL has

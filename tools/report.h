@@ -1,0 +1,15 @@
+/* The warden's reports, as text for the user. */
+#ifndef TOOLS_REPORT_H
+#define TOOLS_REPORT_H
+
+#include <stdbool.h>
+
+#include "duty.h"
+
+#define REPORT_TEXT 1024
+
+/* Describes a report of trouble, a loss or a kill. With `inquire` it asks the mount who broke the hold, which may hang. */
+void report_spell(
+	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire);
+
+#endif
