@@ -87,7 +87,7 @@ loktfs_exe = executable('loktfs', 'fs/main.c', commit_h, whole ? core_sources + 
 lokt_exe = executable('lokt', commit_h,
   'tools/acquire.c', 'tools/advice.c', 'tools/args.c', 'tools/audit.c', 'tools/child.c', 'tools/job.c', 'tools/report.c', 'tools/warden.c',
   'tools/witness.c',
-  'tools/duration.c', 'tools/event.c', 'tools/exists.c', 'tools/freeze.c', 'tools/guard.c',
+  'tools/digest.c', 'tools/duration.c', 'tools/event.c', 'tools/exists.c', 'tools/freeze.c', 'tools/guard.c',
   'tools/history.c', 'tools/hold.c', 'tools/json.c', 'tools/keeper.c', 'tools/label.c',
   'tools/lease.c', 'tools/lines.c', 'tools/lock.c', 'tools/lokt.c', 'tools/moment.c',
   'tools/mount.c', 'tools/mounts.c', 'tools/name.c', 'tools/output.c', 'tools/prime.c',
@@ -116,7 +116,7 @@ lokt_exe = executable('lokt', commit_h,
   'tools/top/news.c', 'tools/top/page.c', 'tools/top/recent.c', 'tools/top/rows.c',
   'tools/top/screen.c', 'tools/top/snapshot.c', 'tools/top/source.c', 'tools/top/top.c',
   include_directories: include_directories('tools'),
-  dependencies: [core, cjson, crypto, dependency('ncursesw'), dependency('threads')], install: true)
+  dependencies: [core, cjson, dependency('ncursesw'), dependency('threads')], install: true)
 subdir('tools/playground')
 # (end tools)
 
