@@ -13,6 +13,7 @@
 #include "keeper.h"
 #include "mounts.h"
 #include "output.h"
+#include "remount.h"
 #include "spelling.h"
 
 /* Whether a mount serves there. Returns 0 or an errno. */
@@ -61,6 +62,28 @@ static void mount_name(struct mount *mount, const char *path)
 		strcpy(mount->root, mounted.point);
 }
 
+void mount_failure_say(const struct mount *mount, int err)
+{
+	char text[REMOUNT_TEXT];
+
+	if (err == ENOTCONN || err == ECONNABORTED) {
+		remount_advise(text, mount->root, true);
+		say("the daemon of the mount at %s is gone; %s", mount->root, text);
+	} else if (err == EIO) {
+		spelling_quote(text, mount->root);
+		say("the mount at %s fails: its server keeps crashing (see the system log); "
+		    "restart it with loktfs --upgrade %s, or unmount with fusermount3 -uz %s",
+			mount->root, text, text);
+	} else if (err == EACCES) {
+		say("permission denied: %s was mounted without -o allow_other, or a parent "
+		    "directory is closed",
+			mount->root);
+	} else {
+		remount_advise(text, mount->root, false);
+		say("%s is not a lokt mount; %s", mount->root, text);
+	}
+}
+
 int mount_find_any(struct mount *mount, const char *flag)
 {
 	const char *from = flag ? flag : getenv("LOKT_MOUNT");
@@ -74,29 +97,20 @@ int mount_find_any(struct mount *mount, const char *flag)
 	if (err)
 		return err;
 	err = mount_check(mount);
-	if (err == ENOTCONN || err == ECONNABORTED)
-		say("the daemon of the mount at %s is gone; restart it with the options it had: "
-		    "loktfs %s",
-			mount->root, mount->root);
-	else if (err == EIO)
-		say("the mount at %s fails: its server keeps crashing (see the system log); "
-		    "restart it with loktfs --upgrade %s, or unmount with fusermount3 -uz %s",
-			mount->root, mount->root, mount->root);
-	else if (err == EACCES)
-		say("permission denied: %s was mounted without -o allow_other, or a parent "
-		    "directory is closed",
-			mount->root);
-	else if (err)
-		say("%s is not a lokt mount; start one with: loktfs %s", mount->root, mount->root);
+	if (err)
+		mount_failure_say(mount, err);
 	return err ? -1 : 0;
 }
 
 int mount_find(struct mount *mount, const char *flag)
 {
+	char advice[REMOUNT_TEXT];
 	int err = mount_find_any(mount, flag);
 
-	if (err == ENOENT)
-		say("there is no lokt mount; start one with: loktfs DIR");
+	if (err == ENOENT) {
+		remount_advise(advice, NULL, false);
+		say("there is no lokt mount; %s", advice);
+	}
 	return err ? -1 : 0;
 }
 

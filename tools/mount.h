@@ -18,6 +18,9 @@ int mount_find(struct mount *mount, const char *flag);
  * the flag nor LOKT_MOUNT names one. */
 int mount_find_any(struct mount *mount, const char *flag);
 
+/* Says why the mount does not serve, and what to do. `err` is the errno of an access to its status. */
+void mount_failure_say(const struct mount *mount, int err);
+
 /* Writes the path of `file` under `folder` ("" for the root). Returns 0, or ENAMETOOLONG. */
 int mount_path(
 	const struct mount *mount, const char *folder, const char *file, char path[PATH_MAX]);

@@ -58,7 +58,7 @@ static bool table_next(FILE *table, struct mounted *mounted)
 	return found;
 }
 
-static bool is_within(const char *path, const char *point)
+bool mounts_is_within(const char *path, const char *point)
 {
 	const size_t len = strcmp(point, "/") == 0 ? 0 : strlen(point);
 
@@ -74,7 +74,7 @@ static void cover_find(const char *path, bool parts, struct mounted *mounted)
 
 	*mounted = (struct mounted){0};
 	while (table_next(table, &next))
-		if (is_within(path, next.point) && (parts || !is_part(&next)) &&
+		if (mounts_is_within(path, next.point) && (parts || !is_part(&next)) &&
 			(!*mounted->point || strcmp(next.point, "/") != 0))
 			*mounted = next;
 	if (table)

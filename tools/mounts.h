@@ -21,6 +21,9 @@ struct mounted {
  * if it is a lokt mount. Otherwise `mounted` describes the mount that is there; its point is "" if that is unknown. */
 bool mounts_find(const char *path, struct mounted *mounted);
 
+/* Returns true if the absolute `path` is the mount point `point`, or lies below it. */
+bool mounts_is_within(const char *path, const char *point);
+
 /* If the absolute `path` is in a bind mount of a part of a lokt mount, rewrites it as a path in the whole mount. */
 void mounts_unbind(char path[PATH_MAX]);
 

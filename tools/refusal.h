@@ -41,6 +41,9 @@ void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope);
  * event has none. */
 bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event);
 
+/* Writes the text after "NAME is …" for what is in the way of a request that got `err`. Returns false if nothing is. */
+bool reason_spell(char out[REFUSAL_TEXT], const cJSON *status, int err);
+
 /* Says why the mount did not do the deed on `names` (one name, or several joined by '+'), and
  * returns the exit code for it. `err` is the errno, `waited_ms` how long it was waited for. */
 int refusal_say(

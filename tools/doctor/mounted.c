@@ -10,6 +10,8 @@
 #include "duration.h"
 #include "json.h"
 #include "mounts.h"
+#include "output.h"
+#include "remount.h"
 #include "timed_call.h"
 
 #define SLOW_MS 250
@@ -19,6 +21,18 @@ static void mount_take(struct doctor *doctor, const struct mounted *mounted)
 	strcpy(doctor->mount.root, mounted->point);
 	doctor->allow_other = mounted->allow_other;
 	doctor->owner = mounted->owner;
+}
+
+/* Writes how to start the mount at `path` (NULL: any), and returns `todo`. */
+static const char *remount_todo(char todo[FINDING_TEXT], const char *path, bool dead)
+{
+	char advice[REMOUNT_TEXT];
+
+	*todo = '\0';
+	remount_advise(advice, path, dead);
+	if (!text_append_whole(todo, FINDING_TEXT, "%s", advice))
+		strcpy(todo, "lokt status prints the command that starts it");
+	return todo;
 }
 
 static char *path_resolve(const void *path)
@@ -31,22 +45,20 @@ static void named_find(struct doctor *doctor, const char *name)
 {
 	struct mounted mounted;
 	struct mounts all;
-	char *real;
+	char todo[FINDING_TEXT], *real;
 
 	mounts_search(&all, NULL);
 	real = timed_call(path_resolve, name);
 	if (!real && errno != ENOTCONN && errno != ETIMEDOUT && errno != EACCES)
-		doctor_add(doctor, LEVEL_FAIL, "mount",
-			"name the mount point of a lokt, or start one with: loktfs DIR",
+		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, name, false),
 			"%.200s: %s", name, strerror(errno));
 	else if (mounts_find(real ? real : name, &mounted))
 		mount_take(doctor, &mounted);
 	else if (real && strcmp(real, mounted.point) == 0)
-		doctor_add(doctor, LEVEL_FAIL, "mount",
-			"name the mount point of a lokt, or start one with: loktfs DIR",
+		doctor_add(doctor, LEVEL_FAIL, "mount", "name the mount point of a lokt",
 			"%.200s is a mount of type %s, not " MOUNTS_TYPE, name, mounted.type);
 	else
-		doctor_add(doctor, LEVEL_FAIL, "mount", "start one with: loktfs DIR",
+		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, name, false),
 			"nothing is mounted at %.200s%s%.200s", name,
 			all.count > 0 ? "; there are lokt mounts at " : "", all.points);
 	free(real);
@@ -55,11 +67,12 @@ static void named_find(struct doctor *doctor, const char *name)
 /* Looks for any. */
 static void any_find(struct doctor *doctor)
 {
+	char todo[FINDING_TEXT];
 	struct mounts all;
 
 	mounts_search(&all, NULL);
 	if (all.count == 0)
-		doctor_add(doctor, LEVEL_FAIL, "mount", "start one with: loktfs DIR",
+		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, NULL, false),
 			"there is no mount of type " MOUNTS_TYPE);
 	else
 		mount_take(doctor, &all.first);
@@ -78,7 +91,7 @@ static char *status_slurp(const void *data)
 static void answer_refused(struct doctor *doctor, int err)
 {
 	const char *root = doctor->mount.root;
-	char todo[FINDING_TEXT];
+	char todo[FINDING_TEXT], word[SPELLING_WORD];
 
 	if (err == ETIMEDOUT) {
 		doctor_add(doctor, LEVEL_FAIL, "answer",
@@ -86,15 +99,14 @@ static void answer_refused(struct doctor *doctor, int err)
 			"with fusermount3 -uz",
 			"%.200s did not answer within %d s", root, TIMED_CALL_MS / 1000);
 	} else if (err == ENOTCONN || err == ECONNABORTED) {
-		snprintf(todo, sizeof(todo), "restart it with the options it had: loktfs %.200s",
-			root);
-		doctor_add(
-			doctor, LEVEL_FAIL, "answer", todo, "the daemon of %.200s is gone", root);
+		doctor_add(doctor, LEVEL_FAIL, "answer", remount_todo(todo, root, true),
+			"the daemon of %.200s is gone", root);
 	} else if (err == EIO) {
-		snprintf(todo, sizeof(todo),
-			"see the system log; restart it with loktfs --upgrade %.200s, or unmount "
-			"with fusermount3 -uz %.200s",
-			root, root);
+		spelling_quote(word, root);
+		strcpy(todo, "see the system log");
+		text_append_whole(
+			todo, sizeof(todo), "; restart it with loktfs --upgrade %s", word);
+		text_append_whole(todo, sizeof(todo), ", or unmount with fusermount3 -uz %s", word);
 		doctor_add(doctor, LEVEL_FAIL, "answer", todo,
 			"%.200s fails: its server keeps crashing", root);
 	} else if (err == EACCES || err == EPERM) {
