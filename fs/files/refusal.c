@@ -147,9 +147,18 @@ static void refusal_note(
 		host_note(daemon, &refusal->obstacle);
 }
 
+/* Returns true for the write by which lokt(1) waits for a commit. It must not hide the user's own refusal. */
+static bool is_probe(const struct asked *asked)
+{
+	static const char name[] = "lokt.commit-probe";
+
+	return asked->said && asked->size == strlen(name) &&
+		!memcmp(asked->said, name, asked->size);
+}
+
 void refuse(fuse_req_t req, int error, const struct asked *asked)
 {
-	if (error) /* before the reply: the process may end with it */
+	if (error && !is_probe(asked)) /* before the reply: the process may end with it */
 		refusal_note(fuse_req_userdata(req), fuse_req_ctx(req), error, asked);
 	fuse_reply_err(req, error);
 }

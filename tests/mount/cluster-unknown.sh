@@ -30,10 +30,13 @@ code 0 lock taken 1h --owner other
 
 # ---- with etcd, the check adds nothing to the log ----
 
+refute "a refusal of this shell" rm "$L/nothing"
 lines=$(count true)
 code 0 exists taken
 code 3 exists free
 code 0 why free
+code 0 why
+told locks/nothing
 code 3 unlock free
 code 4 renew taken
 code 3 unfreeze free
