@@ -166,7 +166,7 @@ foreach name : ['busy', 'mosaic', 'mosaic-private', 'mosaic-scale', 'mosaic-scen
 endforeach
 foreach name : ['audit-command', 'doctor', 'flags', 'freeze-command', 'guard', 'lock-command',
     'mosaic', 'mosaic-corrupt', 'mosaic-hostile', 'mosaic-modes', 'mosaic-private',
-    'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'paths-command', 'prime', 'renew-command', 'status-command',
+    'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'paths-command', 'prime', 'remount-advice', 'renew-command', 'status-command',
     'top', 'why-command']
   test(name, find_program('bash'), args: files('tests/mount' / name + '.sh'),
     suite: ['mount', mount_build.get(name, 'checked')],
@@ -292,6 +292,7 @@ foreach name, build : {
     'cluster-locks': 'checked',
     'cluster-mosaic': 'once',
     'cluster-restore': 'checked',
+    'cluster-unknown': 'checked',
     }
   test(name, bash, args: files('tests/mount' / name + '.sh'), suite: ['mount', build], timeout: 240,
     depends: [loktfs_exe, lokt_exe, lokt_try, lokt_dying, lokt_twin], env: ['LOKT_BUILD=' + meson.current_build_dir()])

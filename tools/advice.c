@@ -92,29 +92,11 @@ static bool pids_have(const cJSON *pids, int64_t pid)
 	return false;
 }
 
-/* Returns true if the process is `lokt guard`. SIGTERM makes it end its job before it frees the lock. */
-static bool is_guard(int64_t pid)
-{
-	char path[64], *word = NULL;
-	size_t room = 0;
-	FILE *file;
-	bool found;
-
-	snprintf(path, sizeof(path), "/proc/%" PRId64 "/cmdline", pid);
-	if (!(file = fopen(path, "re")))
-		return false;
-	found = getdelim(&word, &room, '\0', file) > 0 && strcmp(basename(word), "lokt") == 0 &&
-		getdelim(&word, &room, '\0', file) > 0 && strcmp(word, "guard") == 0;
-	free(word);
-	fclose(file);
-	return found;
-}
-
 /* Returns true if the process, or an ancestor, is a guard among the keepers. */
 static bool is_guarded(const cJSON *keepers, int64_t pid)
 {
 	for (; pid > 1; pid = process_parent(pid))
-		if (pids_have(keepers, pid) && is_guard(pid))
+		if (pids_have(keepers, pid) && process_is_guard(pid))
 			return true;
 	return false;
 }

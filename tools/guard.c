@@ -135,14 +135,14 @@ static int guard_take(struct guard *guard, struct hold *hold)
 {
 	int64_t start = monotonic_ms();
 	char token[32];
-	int err = acquire_hold(hold, &guard->mount, &guard->request, guard->quiet),
-	    code = CODE_HELD;
+	const int err = acquire_hold(hold, &guard->mount, &guard->request, guard->quiet);
 
-	if (err && !(guard->quiet && refusal_is_held(err)))
-		code = refusal_say(&guard->mount, DEED_HOLD, guard->request.names, err,
-			monotonic_ms() - start);
-	if (err)
+	if (err) {
+		const int code = refusal_judge(&guard->mount, guard->request.names, err,
+			monotonic_ms() - start, guard->quiet);
+
 		return code == CODE_HELD ? (int)guard->refused : code;
+	}
 	snprintf(token, sizeof(token), "%" PRIu64, hold->token);
 	return setenv("LOKT_TOKEN", token, 1) < 0 ? CODE_ERROR : CODE_OK;
 }

@@ -10,6 +10,7 @@
 #include "args.h"
 #include "commands.h"
 #include "output.h"
+#include "spelling.h"
 #include "word.h"
 
 static int version_main(int argc, char **argv);
@@ -136,7 +137,9 @@ static int command_refuse(const char *word, const char *next)
 {
 	const char *near = NULL;
 	unsigned distance = UINT_MAX;
+	char quoted[SPELLING_WORD];
 
+	spelling_quote(quoted, word);
 	for (size_t i = 0; i < COMMANDS; i++)
 		if (word_closer(word, commands[i].name, &distance))
 			near = commands[i].name;
@@ -144,11 +147,11 @@ static int command_refuse(const char *word, const char *next)
 		say("there is no command '%s'; the nearest is %s (see lokt --help)", word, near);
 	else if (next && command_find(next))
 		say("there is no command '%s'; the command comes first: lokt %s %s", word, next,
-			word);
+			quoted);
 	else
 		say("there is no command '%s'; to run something under that lock: lokt guard %s -- "
 		    "COMMAND (see lokt --help)",
-			word, word);
+			word, quoted);
 	return CODE_USAGE;
 }
 

@@ -107,6 +107,15 @@ static int64_t child_read(int64_t pid, char name[PROCESS_NAME])
 	return child;
 }
 
+bool process_is_guard(int64_t pid)
+{
+	char name[PROCESS_NAME];
+
+	return (proc_read(pid, "comm", name, sizeof(name)) &&
+		       strcmp(name, PROCESS_WARDEN "\n") == 0) ||
+		(child_read(pid, name) && strcmp(name, PROCESS_WARDEN) == 0);
+}
+
 /* The command that `lokt guard` runs says more than its own name. */
 static void name_of_child(int64_t pid, char out[PROCESS_NAME])
 {

@@ -21,6 +21,9 @@ char process_state(int64_t pid);
 int64_t process_parent(int64_t pid);
 int64_t process_start_ns(int64_t pid);
 
+/* Returns true if the process is `lokt guard` or its warden. Either keeps the lock until its whole job has ended. */
+bool process_is_guard(int64_t pid);
+
 #define PROCESS_COMMAND 100
 
 /* Its command line, with blanks between the arguments, cut to fit and cleaned; "" if it has ended. */

@@ -375,7 +375,8 @@ int refusal_say(
 	}
 }
 
-bool refusal_is_held(int err)
+/* Whether that errno says that somebody else has the lock, or froze it. */
+static bool refusal_is_held(int err)
 {
 	return err == EAGAIN || err == EEXIST || err == EBUSY || err == ETIMEDOUT || err == EDEADLK;
 }
