@@ -139,7 +139,7 @@ static int command_refuse(const char *word, const char *next)
 	unsigned distance = UINT_MAX;
 	char quoted[SPELLING_WORD];
 
-	spelling_quote(quoted, word);
+	spelling_quote(quoted, strlen(word) <= NAME_MAX ? word : "NAME");
 	for (size_t i = 0; i < COMMANDS; i++)
 		if (word_closer(word, commands[i].name, &distance))
 			near = commands[i].name;
