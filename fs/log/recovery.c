@@ -16,6 +16,7 @@
 #include "fs/store/watermark.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
+#include "fs/system/mountinfo.h"
 
 #define AHEAD_MS 2000 /* of the log before the clock: worth a word */
 
@@ -299,4 +300,68 @@ bool recovery_try(const char *state)
 
 	file_close(&dir);
 	return ok;
+}
+
+/* Returns true if a process may still have a descriptor of one of these mounts: see mount_id.h. */
+static bool mounts_remain(const char *words)
+{
+	unsigned long long number;
+	char device[32];
+	int used;
+
+	if (!*words || access("/sys/class/bdi", F_OK) != 0)
+		return true;
+	while (sscanf(words, " %31[0-9:]/%llu%n", device, &number, &used) == 2) {
+		if (number == 0 || mountpoint_number(device) == number)
+			return true;
+		words += used;
+		words += strcspn(words, " ");
+	}
+	return *words;
+}
+
+/* Ends in a replayed engine what a start would end at once. Returns 0 or an errno. */
+static int engine_age(struct engine *engine, const struct recovery *recovery)
+{
+	struct event event = {.kind = EVENT_RECOVER, .now = clock_now()};
+	char boot[DETAIL_MAX + 1];
+	struct effects *fx;
+
+	if (!clock_boot_id(boot) || !(fx = malloc(sizeof(*fx))))
+		return errno;
+	event.same_boot = strcmp(recovery->boot, boot) == 0;
+	event.keep = event.same_boot && mounts_remain(recovery->mount);
+	do {
+		fx->n_records = fx->n_answers = fx->n_paths = 0;
+		engine_step(engine, &event, fx);
+		if (event.keep || !engine_recovering(engine))
+			event.kind = EVENT_TICK;
+	} while (event.kind == EVENT_RECOVER || engine_deadline(engine) <= event.now.mono_ns);
+	free(fx);
+	return 0;
+}
+
+int recovery_peek(int dir, struct totals *live)
+{
+	struct engine *engine = NULL;
+	struct recovery recovery = {0};
+	struct chain chain;
+	struct reading reading = {&engine, &chain, &recovery};
+	size_t len = 0, good;
+	char *data = newest_load(dir, &len);
+	int err = data ? ENOMEM : errno;
+
+	*live = (struct totals){0};
+	if (data && reading_begin(&reading)) {
+		good = lines_replay(&reading, data, len);
+		if (good > 0 && !memchr(data + good, '\n', len - good) &&
+			recovery.format <= RECORD_FORMAT)
+			err = engine_age(engine, &recovery);
+		else if (!recovery.no_memory)
+			err = EBADMSG;
+		*live = engine_totals(engine);
+	}
+	engine_destroy(engine);
+	free(data);
+	return err;
 }

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -20,9 +21,23 @@
 #define PATIENCE 50       /* tries to get the lock, */
 #define PATIENCE_US 20000 /* and how long between two of them */
 
-/* Makes `path`, for its owner alone, and what is missing above it. In a home directory that is private too, as the XDG
- * Base Directory Specification wants it; what root makes, others may need. */
-static bool directory_make(const char *path)
+char *directory_default(void)
+{
+	const char *xdg = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
+	char *path = NULL;
+
+	if (geteuid() == 0)
+		return strdup(DIRECTORY_OF_ROOT);
+	if (xdg && *xdg == '/')
+		return asprintf(&path, "%s/lokt", xdg) < 0 ? NULL : path;
+	if (home && *home == '/')
+		return asprintf(&path, "%s" DIRECTORY_IN_HOME, home) < 0 ? NULL : path;
+	return NULL;
+}
+
+/* What is missing above `path` is private too in a home directory, as the XDG Base Directory Specification wants it; what
+ * root makes, others may need. */
+bool directory_make(const char *path)
 {
 	const mode_t above = geteuid() == 0 ? 0755 : 0700;
 	char copy[4096];
@@ -94,6 +109,19 @@ int directory_claim(const char *path, const char *mountpoint)
 		occupant_sign(lock, mountpoint);
 	file_close(&dir);
 	return lock;
+}
+
+bool directory_in_use(int dir)
+{
+	int lock = file_open(dir, DIRECTORY_LOCK, O_RDONLY), tries = 0;
+
+	while (lock >= 0 && tries < PATIENCE && flock(lock, LOCK_SH | LOCK_NB) != 0 &&
+		errno == EWOULDBLOCK) {
+		usleep(PATIENCE_US);
+		tries++;
+	}
+	file_close(&lock);
+	return tries == PATIENCE;
 }
 
 bool directory_locked_by(int dir, int lock)

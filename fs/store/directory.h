@@ -4,6 +4,15 @@
 
 #include <stdbool.h>
 
+#define DIRECTORY_OF_ROOT "/var/lib/lokt"
+#define DIRECTORY_IN_HOME "/.local/state/lokt"
+
+/* Returns this user's directory for a mount without state=, allocated, or NULL. */
+char *directory_default(void);
+
+/* Makes `path`, for its owner alone, and what is missing above it. Returns false if it is not there afterwards. */
+bool directory_make(const char *path);
+
 /* Opens the directory; if `make`, it is made if it is not there. A descriptor; -1 after a message. */
 int directory_open(const char *path, bool make);
 
@@ -17,6 +26,9 @@ int directory_try_lock(int dir);
 /* Takes the lock of the directory, made if it is not there, for the supervisor; whoever is refused reads in it
  * what is mounted. A descriptor; -1 after a message. */
 int directory_claim(const char *path, const char *mountpoint);
+
+/* Returns true if a daemon has the lock of the directory and does not end within a second. Changes nothing. */
+bool directory_in_use(int dir);
 
 /* Whether `lock` is this directory's. */
 bool directory_locked_by(int dir, int lock);

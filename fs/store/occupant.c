@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -22,8 +23,8 @@
 #define ROOM (PATH_MAX + 64) /* for what the file says */
 
 struct occupant {
-	char mountpoint[ROOM]; /* "": not known */
-	int32_t pid;           /* its supervisor or its server; 0: not to be seen from here */
+	char mountpoint[PATH_MAX]; /* "": not known */
+	int32_t pid;               /* its supervisor or its server; 0: not to be seen from here */
 };
 
 void occupant_sign(int lock, const char *mountpoint)
@@ -37,25 +38,49 @@ void occupant_sign(int lock, const char *mountpoint)
 			strerror(errno));
 }
 
+/* Reads the mount point that occupant_sign() wrote. Returns false, with errno set, if there is none. */
+static bool signature_read(int lock, char mountpoint[PATH_MAX])
+{
+	char text[ROOM];
+	const ssize_t len = file_read(lock, text, sizeof(text) - 1, 0);
+	const char *start = text + strlen(BEGIN), *end;
+
+	text[len > 0 ? len : 0] = '\0';
+	end = strrchr(text, '(');
+	if (!end || strncmp(text, BEGIN, strlen(BEGIN)) != 0 || end <= start) {
+		errno = ENODATA;
+		return false;
+	}
+	snprintf(mountpoint, PATH_MAX, "%.*s", (int)(end - 1 - start), start);
+	return true;
+}
+
+int64_t occupant_last(const char *path, char mountpoint[PATH_MAX])
+{
+	int dir = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	int lock = dir < 0 ? -1 : file_open(dir, DIRECTORY_LOCK, O_RDONLY);
+	struct stat st;
+	const bool found = lock >= 0 && signature_read(lock, mountpoint) && fstat(lock, &st) == 0;
+
+	file_close(&lock);
+	file_close(&dir);
+	return found
+		? (int64_t)((uint64_t)st.st_mtim.tv_sec * 1000000000 + (uint64_t)st.st_mtim.tv_nsec)
+		: 0;
+}
+
 /* Reads where the daemon has mounted from the file. The pid there may be one of another pid namespace, or of a
  * supervisor that was replaced, so a process that has the file open is taken. */
 static struct occupant occupant_read(int dir)
 {
 	struct occupant occupant = {.pid = 0};
 	int fd = file_open(dir, DIRECTORY_LOCK, O_RDONLY);
-	char text[ROOM], device[32], *end;
+	char device[32];
 	struct sample found = {0};
-	ssize_t len;
 
 	if (fd < 0)
 		return occupant;
-	len = file_read(fd, text, sizeof(text) - 1, 0);
-	text[len > 0 ? len : 0] = '\0';
-	end = strrchr(text, '(');
-	if (end && strncmp(text, BEGIN, strlen(BEGIN)) == 0 && end > text + strlen(BEGIN)) {
-		end[-1] = '\0';
-		strcpy(occupant.mountpoint, text + strlen(BEGIN));
-	}
+	signature_read(fd, occupant.mountpoint);
 	occupant.pid =
 		fuser_find(&(struct fuser){device, .inode = fuser_device(fd, device)}, &found);
 	file_close(&fd);

@@ -2,11 +2,18 @@
 #ifndef FS_OCCUPANT_H
 #define FS_OCCUPANT_H
 
+#include <limits.h>
+#include <stdint.h>
+
 #define OCCUPANT_SOCKET                                                                            \
 	"upgrade." /* begins the name of its socket; the device of its mount follows */
 
 /* Writes into the locked file `lock` that this process serves the mount at `mountpoint`. */
 void occupant_sign(int lock, const char *mountpoint);
+
+/* Reads where the last daemon of the state directory `path` mounted. Returns when it started, in nanoseconds since 1970,
+ * or 0 with errno set. */
+int64_t occupant_last(const char *path, char mountpoint[PATH_MAX]);
 
 /* Says why the state directory `dir` cannot be used for a mount at `mountpoint`, and what to do. Only a second
  * mount is told to take another state directory: with two of them, one mount point would be two lock services. */

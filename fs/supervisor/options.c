@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "cluster_options.h"
+#include "fs/store/directory.h"
 #include "fs/system/message.h"
 #include "mount_options.h"
 
@@ -78,21 +79,6 @@ static bool admins_handed_on(const char *number, struct options *options)
 	return options->has_admins;
 }
 
-/* Where the log is kept when nothing else is said. */
-static char *state_default(void)
-{
-	const char *xdg = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
-	char *path = NULL;
-
-	if (geteuid() == 0)
-		return strdup("/var/lib/lokt");
-	if (xdg && *xdg == '/')
-		return asprintf(&path, "%s/lokt", xdg) < 0 ? NULL : path;
-	if (home && *home == '/')
-		return asprintf(&path, "%s/.local/state/lokt", home) < 0 ? NULL : path;
-	return NULL;
-}
-
 /* `path` from the root: the daemon leaves the directory it was started in. */
 static char *absolute(const char *path)
 {
@@ -109,8 +95,9 @@ static char *absolute(const char *path)
 
 static int paths_settle(struct options *options, const char *mountpoint)
 {
-	char *state = options->state ? options->state : state_default();
+	char *state = options->state ? options->state : directory_default();
 
+	options->state_given = options->state != NULL;
 	options->state = state ? absolute(state) : NULL;
 	free(state);
 	options->mountpoint = absolute(mountpoint);

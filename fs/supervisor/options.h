@@ -13,6 +13,7 @@
 
 struct options {
 	char *state;      /* the state directory, absolute; owned */
+	bool state_given; /* by state=, and not by default */
 	char *mountpoint; /* absolute; owned */
 	char **flags;     /* the arguments before SOURCE and MOUNTPOINT; of main()'s */
 	int n_flags;

@@ -27,8 +27,10 @@
 #include "kernel.h"
 #include "mount.h"
 #include "notify.h"
+#include "predecessor.h"
 #include "refuse.h"
 #include "restarts.h"
+#include "served.h"
 #include "upgrade.h"
 
 #define LEAVE_MS 1000  /* for a server to leave */
@@ -40,6 +42,7 @@ struct supervisor {
 	struct carry_head *head;
 	int program;   /* what the next server runs */
 	int launcher;  /* who waits for the mount to serve; -1 */
+	int below;     /* the directory below the mount, until the mount first serves */
 	bool told;     /* the service manager was, that it serves */
 	bool stopping; /* every server is told to end */
 	bool starved;  /* no server could be started: tried again before long */
@@ -111,6 +114,8 @@ static void server_serves(struct supervisor *supervisor)
 
 	if (read(supervisor->ready, &word, 1) == 1) {
 		supervisor->served = true;
+		if (!supervisor->told) /* only now: a mount that fails leaves the earlier note */
+			served_note(supervisor->options, supervisor->below);
 		if (!supervisor->told && supervisor->launcher < 0)
 			notify(NOTIFY_SERVES);
 		supervisor->told = true;
@@ -330,10 +335,11 @@ static bool kept_make(struct supervisor *supervisor)
 {
 	const struct options *options = supervisor->options;
 	struct kept *kept = &supervisor->kept;
-	int below;
 
 	kernel_check();
 	if (!mountpoint_prepare(options->mountpoint))
+		return false;
+	if (!options->state_given && !predecessor_check(options))
 		return false;
 	if ((kept->lock = directory_claim(options->state, options->mountpoint)) < 0)
 		return false;
@@ -341,11 +347,10 @@ static bool kept_make(struct supervisor *supervisor)
 		message(LOG_ERR, "cannot start: %s", strerror(errno));
 		return false;
 	}
-	below = open(options->mountpoint, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	supervisor->below = open(options->mountpoint, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	kept->fuse = mount_open(options, supervisor->head->mount);
 	if (kept->fuse >= 0)
-		hidden_warn(below, options->mountpoint);
-	file_close(&below);
+		hidden_warn(supervisor->below, options->mountpoint);
 	return kept->fuse >= 0;
 }
 
@@ -399,6 +404,7 @@ int supervise_on(struct options *options, const struct kept *kept)
 
 	if (!prepare(&supervisor))
 		return EXIT_FAILURE;
+	served_note_covered(options); /* the program that mounted may have left no note */
 	go_on(&supervisor, server_adopt(&supervisor) || server_ended(&supervisor));
 	return EXIT_SUCCESS;
 }

@@ -42,7 +42,7 @@ lokt_stop
 
 # ---- a user's own mount ----
 others_mount
-as_user "$T/bin/loktfs" "$M" 2>"$T/daemon.log" || fail "it does not start: $(<"$T/daemon.log")"
+as_user "$T/bin/loktfs" -o "state=$T/home/.local/state/lokt" "$M" 2>"$T/daemon.log" || fail "it does not start: $(<"$T/daemon.log")"
 D=$(as_user jq .daemon.pid "$M/status.json")
 same "rights in the home directory" "700 700 700" \
 	"$(cd "$T/home/.local" && stat -c %a . state state/lokt | paste -sd ' ')"

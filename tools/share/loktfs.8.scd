@@ -51,7 +51,7 @@ Durations are as in *lokt*(5).
 *state=*_DIR_
 	The directory of the log. Default: _/var/lib/lokt_ for root, else _$XDG_STATE_HOME/lokt_ or
 	_~/.local/state/lokt_. Each mount needs its own directory, and should keep it: the log makes
-	sure that fencing tokens only grow.
+	sure that fencing tokens only grow. See *ANOTHER STATE DIRECTORY*.
 
 *ttl=*_DUR_, *timeout=*_DUR_
 	The TTL and the timeout of specs that set none. Default: *none*.
@@ -159,7 +159,7 @@ and the log has a *recover* line for each restart.
 
 If both are killed at once, the mount is dead. Run *loktfs* again with the same options: it replaces
 the dead mount and keeps every hold whose descriptor a process still has. The systemd unit does that
-by itself.
+by itself. If it has given up, run *systemctl restart loktfs@*_name_.
 
 If the server keeps crashing, the supervisor slows down and then stops restarting it:
 
@@ -255,6 +255,34 @@ that appeared. A lease whose lock is held by then is lost, and the log has a *fo
 
 Each checkpoint names the format of the log. *loktfs* refuses a log of a newer format and changes
 nothing in it.
+
+# ANOTHER STATE DIRECTORY
+
+A mount with another state directory is another lock service: it grants every held or frozen lock
+again. So *loktfs* remembers which directory served a mount point. Without *state=*, it first looks
+into that directory, and changes nothing there:
+
+[[ *The earlier directory*
+:< *loktfs without state=*
+|  has holds, leases or freezes
+:  refuses
+|  belongs to a cluster
+:  refuses, unless *cluster=* names that cluster
+|  is in use, or its log is unreadable, damaged or of a newer format
+:  refuses
+|  has no locks, or is gone
+:  warns, and mounts
+
+The message names the directory and the command that mounts it again. To use another directory on
+purpose, give *state=*, even if it is the default one.
+
+Expired leases and freezes do not count. A hold counts until the machine reboots, its TTL passes, or
+nothing of its mount is open any more.
+
+The note is the extended attribute _user.lokt.state_ of the mount point, below the mount. *loktfs* also
+finds the default directories and the unit's without it. If the attribute cannot be written, or the mount
+point is on a tmpfs, a link in the default directory is the note. Other users may be unable to read that
+link. If neither can be written, *loktfs* warns and mounts.
 
 # MANY HOSTS
 
@@ -371,7 +399,10 @@ _state_/set-aside...
 	never deleted.
 
 _state_/lock
-	The lock of the daemon that uses the directory.
+	The lock of the daemon that uses the directory. It names the last mount point.
+
+_default state_/served._hash_
+	A link to another state directory: see *ANOTHER STATE DIRECTORY*.
 
 _state_/upgrade._device_
 	The socket through which *--upgrade* reaches the supervisor. Only root and the mount's owner

@@ -1,0 +1,145 @@
+/* See predecessor.h. */
+#include "predecessor.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <syslog.h>
+
+#include "fs/log/recovery.h"
+#include "fs/store/directory.h"
+#include "fs/store/member.h"
+#include "fs/store/state_file.h"
+#include "fs/system/message.h"
+#include "served.h"
+
+#define WORD (4 * PATH_MAX + 3) /* room for a path in quotes */
+#define WHY 256
+
+/* Writes `text` as one word for a shell. Another user may have chosen it, so control characters become '?'. */
+static const char *quoted(const char *text, char word[WORD])
+{
+	bool plain = true;
+	char *to = word + 1;
+
+	for (const char *c = text; *c && to < word + WORD - 6; c++) {
+		plain &= isalnum((unsigned char)*c) || strchr("/._-+:@", *c);
+		if (*c == '\'')
+			to = stpcpy(to, "'\\'");
+		*to++ = iscntrl((unsigned char)*c) ? '?' : *c;
+	}
+	*word = '\'';
+	strcpy(to, plain ? "" : "'");
+	return word + plain;
+}
+
+/* Says how to mount with that directory again, after `finding`. */
+static void advise(const struct options *options, const struct served *served, bool refused,
+	const char *finding)
+{
+	static char words[5][WORD], command[3 * WORD + 64];
+	const char *state = quoted(served->state, words[0]);
+	const char *mountpoint = quoted(options->mountpoint, words[1]);
+	const char *ours = strcmp(served->state, options->state) == 0
+		? "DIR"
+		: quoted(options->state, words[2]);
+
+	if (served->unit)
+		snprintf(command, sizeof(command), "systemctl restart loktfs@%s",
+			quoted(served->unit, words[3]));
+	else if (*served->cluster)
+		snprintf(command, sizeof(command),
+			"that cluster's options, as in loktfs -o cluster=%s,etcd=URL,state=%s %s",
+			quoted(served->cluster, words[4]), state, mountpoint);
+	else
+		snprintf(command, sizeof(command), "loktfs -o state=%s %s", state, mountpoint);
+	if (refused)
+		message(LOG_ERR,
+			"cannot mount at %s without state=: it was served from %s, %s; mount it "
+			"with %s, or give -o state=%s to start without those locks",
+			mountpoint, state, finding, command, ours);
+	else
+		message(LOG_WARNING,
+			"%s was served from %s, %s; now using %s%s; to go back, unmount and mount "
+			"it with %s",
+			mountpoint, state, finding, ours,
+			*served->cluster ? "" : ", with other tokens and files", command);
+}
+
+/* Returns true, and writes why, if the log of a single host has locks or cannot be read. */
+static bool log_objects(int dir, char why[WHY])
+{
+	struct totals live;
+	const int err = recovery_peek(dir, &live);
+
+	if (err == 0)
+		snprintf(why, WHY,
+			"which still has locks (holds %" PRIu64 ", leases %" PRIu64
+			", freezes %" PRIu64 ")",
+			live.holders - live.leases, live.leases, live.freezes);
+	else
+		snprintf(why, WHY, "whose log may have locks and cannot be read (%s)",
+			err == EBADMSG ? "damaged, or of a newer format" : strerror(err));
+	return err != 0 || live.holders + live.freezes > 0;
+}
+
+/* Returns true, and writes why, if a mount with another directory could grant a lock again. Fills in the cluster. */
+static bool objects(const struct options *options, struct served *served, char why[WHY])
+{
+	const char *ours = options->uplink.cluster;
+	int dir = open(served->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const int err = dir < 0 ? errno : 0;
+	struct member member;
+	bool objecting = true;
+
+	if (dir >= 0 && member_read(dir, &member) == 0)
+		snprintf(served->cluster, sizeof(served->cluster), "%s", member.name);
+	if (*served->cluster) {
+		objecting = !ours || strcmp(ours, served->cluster) != 0;
+		strcpy(why, "as a host of a cluster");
+	} else if (dir < 0) {
+		objecting = err != ENOENT && err != ENOTDIR;
+		snprintf(why, WHY, "which cannot be read (%s)", strerror(err));
+	} else if (directory_in_use(dir)) {
+		strcpy(why, "which a daemon still uses");
+	} else if (!(objecting = log_objects(dir, why))) {
+		strcpy(why, "which has no locks");
+	}
+	file_close(&dir);
+	return objecting;
+}
+
+static bool refuse(const struct options *options, const struct served *found)
+{
+	struct served served = *found;
+	char why[WHY];
+
+	if (!objects(options, &served, why))
+		return true;
+	advise(options, &served, true, why);
+	return false;
+}
+
+/* Warns of the first directory that is not our own. */
+static bool warn(const struct options *options, const struct served *found)
+{
+	struct served served = *found;
+	char why[WHY];
+
+	if (strcmp(served.state, options->state) == 0)
+		return true;
+	objects(options, &served, why);
+	advise(options, &served, false, why);
+	return false;
+}
+
+bool predecessor_check(const struct options *options)
+{
+	if (!served_each(options, refuse))
+		return false;
+	served_each(options, warn);
+	return true;
+}

@@ -1,0 +1,14 @@
+/* The check of a mount without state=. With another directory than before it would be a second lock service for the same
+ * path, and grant every held or frozen lock again. */
+#ifndef FS_PREDECESSOR_H
+#define FS_PREDECESSOR_H
+
+#include <stdbool.h>
+
+#include "options.h"
+
+/* Looks into the other directories that have served the mount point, and changes nothing there. Returns false, after a
+ * message, if one of them may still have locks. Warns if there is one without. A dead mount must be cleared first. */
+bool predecessor_check(const struct options *options);
+
+#endif

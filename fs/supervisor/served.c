@@ -1,0 +1,265 @@
+/* See served.h. */
+#include "served.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <linux/magic.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/vfs.h>
+#include <sys/xattr.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "fs/store/directory.h"
+#include "fs/store/occupant.h"
+#include "fs/store/state_file.h"
+#include "fs/system/message.h"
+
+#define ATTRIBUTE "user.lokt.state" /* "DIR", or "CLUSTER:DIR" */
+#define NOTE (CLUSTER_NAME_MAX + 1 + PATH_MAX)
+#define LINK "served." /* begins the name of a link; a hash of its target follows */
+
+struct search {
+	const struct options *options;
+	int64_t ours_ns; /* when our own directory began to serve the mount point; 0: it did not */
+	bool (*visit)(const struct options *options, const struct served *served);
+};
+
+/* Returns true if two paths lead to one directory. Does not wait for a file system that is mounted at either. */
+static bool same_place(const char *one, const char *other)
+{
+	const int flags = AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT;
+	struct statx a, b;
+
+	return strcmp(one, other) == 0 ||
+		(statx(AT_FDCWD, one, flags, STATX_INO, &a) == 0 &&
+			statx(AT_FDCWD, other, flags, STATX_INO, &b) == 0 &&
+			a.stx_ino == b.stx_ino && a.stx_dev_major == b.stx_dev_major &&
+			a.stx_dev_minor == b.stx_dev_minor);
+}
+
+static bool attribute_write(const struct options *options, int below)
+{
+	const char *cluster = options->uplink.cluster;
+	char note[NOTE], old[NOTE];
+	const int len = snprintf(note, sizeof(note), "%s%s%s", cluster ? cluster : "",
+		cluster ? ":" : "", options->state);
+
+	if (len >= NOTE)
+		return false;
+	if (fgetxattr(below, ATTRIBUTE, old, sizeof(old)) == len &&
+		memcmp(old, note, (size_t)len) == 0)
+		return true;
+	return fsetxattr(below, ATTRIBUTE, note, (size_t)len, 0) == 0 && fsync(below) == 0;
+}
+
+static bool attribute_read(const char *mountpoint, struct served *served)
+{
+	char note[NOTE] = "";
+	const char *state =
+		getxattr(mountpoint, ATTRIBUTE, note, NOTE - 1) > 0 ? strchr(note, '/') : NULL;
+
+	if (!state)
+		return false;
+	snprintf(served->cluster, sizeof(served->cluster), "%.*s",
+		state > note ? (int)(state - note - 1) : 0, note);
+	return snprintf(served->state, sizeof(served->state), "%s", state) < PATH_MAX;
+}
+
+/* Returns true if a reboot takes the mount point away and may leave the state directory. */
+static bool is_volatile(int below, const char *state)
+{
+	struct stat point, directory;
+	struct statfs fs;
+
+	return fstatfs(below, &fs) == 0 && fs.f_type == TMPFS_MAGIC && fstat(below, &point) == 0 &&
+		stat(state, &directory) == 0 && point.st_dev != directory.st_dev;
+}
+
+/* Removes the links to directories that are gone. */
+static void links_sweep(DIR *base)
+{
+	const struct dirent *entry;
+
+	while ((entry = readdir(base)))
+		if (strncmp(entry->d_name, LINK, strlen(LINK)) == 0 &&
+			faccessat(dirfd(base), entry->d_name, F_OK, 0) != 0 && errno == ENOENT)
+			unlinkat(dirfd(base), entry->d_name, 0);
+}
+
+static bool link_write(const char *base, const char *state)
+{
+	const size_t len = strlen(base);
+	uint64_t hash = 0xcbf29ce484222325; /* FNV-1a */
+	char name[32];
+	DIR *dir;
+	bool ok;
+
+	if (strncmp(state, base, len) == 0 && (!state[len] || strrchr(state, '/') == state + len))
+		return true; /* a search looks there anyway */
+	if (!directory_make(base) || !(dir = opendir(base)))
+		return false;
+	for (const char *c = state; *c; c++)
+		hash = (hash ^ (unsigned char)*c) * 0x100000001b3;
+	snprintf(name, sizeof(name), LINK "%016" PRIx64, hash);
+	links_sweep(dir);
+	ok = symlinkat(state, dirfd(dir), name) == 0 ? fsync(dirfd(dir)) == 0 : errno == EEXIST;
+	closedir(dir);
+	return ok;
+}
+
+/* Returns false, with errno set, if there is no place for the note. */
+static bool note_write(const struct options *options, int below)
+{
+	char *base;
+	bool ok;
+
+	if (attribute_write(options, below) && !is_volatile(below, options->state))
+		return true;
+	base = directory_default();
+	ok = base && link_write(base, options->state);
+	free(base);
+	return ok;
+}
+
+void served_note(const struct options *options, int below)
+{
+	if (!note_write(options, below))
+		message(LOG_WARNING,
+			"cannot note the state directory of %s: %s; always mount it with state=%s",
+			options->mountpoint, strerror(errno), options->state);
+	file_close(&below);
+}
+
+/* Opens the directory that the mount covers. Returns -1 if it cannot be reached, as for every user but root. */
+static int below_open(const char *mountpoint)
+{
+	const char *name = strrchr(mountpoint, '/') + 1;
+	char parent[PATH_MAX];
+	int tree, below;
+
+	snprintf(parent, sizeof(parent), "%.*s", (int)(name - mountpoint), mountpoint);
+	/* A copy of the parent's mount, without the mounts on it. */
+	tree = open_tree(AT_FDCWD, parent, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
+	below = tree < 0 ? -1 : openat(tree, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	file_close(&tree);
+	return below;
+}
+
+void served_note_covered(const struct options *options)
+{
+	int below = below_open(options->mountpoint);
+
+	note_write(options, below);
+	file_close(&below);
+}
+
+/* Returns the instance of loktfs@ that mounts at `mountpoint` with this directory, or NULL. systemd.unit(5) has the rules
+ * by which an instance names a path. */
+static const char *unit_of(const char *state, const char *mountpoint)
+{
+	const size_t len = strlen(DIRECTORY_OF_ROOT "/");
+	char path[PATH_MAX] = "/", *to = path + 1;
+	unsigned char code;
+	int used;
+
+	if (strncmp(state, DIRECTORY_OF_ROOT "/", len) != 0 || strchr(state + len, '/'))
+		return NULL;
+	for (const char *from = state + len; *from; from += used) {
+		if (sscanf(from, "\\x%2hhx%n", &code, &used) != 1) {
+			code = *from == '-' ? '/' : (unsigned char)*from;
+			used = 1;
+		}
+		*to++ = (char)code;
+	}
+	return same_place(path, mountpoint) ? state + len : NULL;
+}
+
+/* Returns when the last daemon of `state` started, if that was at this mount point. Else returns 0, with errno set. */
+static int64_t served_since(const char *state, const char *mountpoint)
+{
+	char signed_for[PATH_MAX];
+	const int64_t since_ns = occupant_last(state, signed_for);
+
+	if (since_ns == 0 || same_place(signed_for, mountpoint))
+		return since_ns;
+	errno = ENOENT;
+	return 0;
+}
+
+/* Visits `name` in `base`, or `base` itself, if it has served the mount point since our own directory did. */
+static bool entry_search(const struct search *search, const char *base, const char *name)
+{
+	const char *mountpoint = search->options->mountpoint;
+	struct served served = {.unit = NULL};
+	char path[PATH_MAX];
+	int64_t since_ns;
+	bool closed;
+
+	if (snprintf(path, sizeof(path), "%s%s%s", base, *name ? "/" : "", name) >= PATH_MAX)
+		return true;
+	if (strncmp(name, LINK, strlen(LINK)) != 0 ||
+		readlink(path, served.state, PATH_MAX - 1) < 0)
+		strcpy(served.state, path);
+	since_ns = served_since(served.state, mountpoint);
+	closed = since_ns == 0 && errno == EACCES;
+	served.unit = unit_of(served.state, mountpoint);
+	/* For an ordinary user, only its name tells where the unit's directory serves. */
+	if (since_ns <= search->ours_ns && !(closed && served.unit && search->ours_ns == 0))
+		return true;
+	return search->visit(search->options, &served);
+}
+
+static bool base_search(const struct search *search, const char *base)
+{
+	DIR *dir = base ? opendir(base) : NULL;
+	const struct dirent *entry;
+	bool going = !dir || entry_search(search, base, "");
+
+	while (dir && going && (entry = readdir(dir)))
+		if (entry->d_name[0] != '.' && entry->d_type != DT_REG)
+			going = entry_search(search, base, entry->d_name);
+	if (dir)
+		closedir(dir);
+	return going;
+}
+
+/* Writes the default directory of the user who owns the mount point. Returns NULL if that is root, or we. */
+static const char *base_of_owner(const char *mountpoint, char base[PATH_MAX])
+{
+	const struct passwd *owner;
+	struct stat st;
+
+	if (stat(mountpoint, &st) != 0 || st.st_uid == 0 || st.st_uid == geteuid() ||
+		!(owner = getpwuid(st.st_uid)))
+		return NULL;
+	snprintf(base, PATH_MAX, "%s" DIRECTORY_IN_HOME, owner->pw_dir);
+	return base;
+}
+
+bool served_each(const struct options *options,
+	bool (*visit)(const struct options *options, const struct served *served))
+{
+	const char *mountpoint = options->mountpoint;
+	const struct search search = {options, served_since(options->state, mountpoint), visit};
+	struct served noted;
+	char base[PATH_MAX];
+
+	if (attribute_read(mountpoint, &noted)) {
+		const bool ours = same_place(noted.state, options->state);
+
+		noted.unit = unit_of(noted.state, mountpoint);
+		if ((!ours || *noted.cluster) && !visit(options, &noted))
+			return false;
+	}
+	return base_search(&search, DIRECTORY_OF_ROOT) &&
+		(geteuid() == 0 || base_search(&search, options->state)) &&
+		base_search(&search, base_of_owner(mountpoint, base));
+}

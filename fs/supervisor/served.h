@@ -1,0 +1,35 @@
+/* Which state directories have served a mount point.
+ *
+ * The note is an extended attribute of the directory below the mount. So every user and every spelling of the path finds
+ * it, and it disappears with the mount point. The lock file of a state directory also names its mount point (occupant.h).
+ * That finds the default directories and those in them, such as the unit's, without a note. Where the attribute cannot be
+ * written or would not survive a reboot, a link in the default directory adds a state directory to these. */
+#ifndef FS_SERVED_H
+#define FS_SERVED_H
+
+#include <limits.h>
+#include <stdbool.h>
+
+#include "options.h"
+
+/* A state directory that has served the mount point. */
+struct served {
+	char state[PATH_MAX];
+	char cluster[CLUSTER_NAME_MAX + 1]; /* by the note; "": none, or not known */
+	const char *unit; /* the instance of loktfs@ that uses it for this mount point; or NULL */
+};
+
+/* Notes that the state directory of `options` serves its mount point, and warns if there is no place for the note. `below`
+ * is the directory below the mount, or -1, and is closed. */
+void served_note(const struct options *options, int below);
+
+/* The same for a supervisor that takes over a mount. It does not warn, since an earlier one may have written the note. */
+void served_note_covered(const struct options *options);
+
+/* Calls `visit` for each directory that may have served the mount point since that of `options` did, perhaps twice. That
+ * directory itself is among them only if it served a cluster. Nothing may be mounted there. Returns false as soon as
+ * `visit` does. */
+bool served_each(const struct options *options,
+	bool (*visit)(const struct options *options, const struct served *served));
+
+#endif
