@@ -390,7 +390,7 @@ if sim_plain
   endforeach
 endif
 # install: what is installed, and the package
-foreach name : ['completion', 'fstab', 'install', 'manual', 'notify', 'package', 'unit']
+foreach name : ['completion', 'fstab', 'idioms', 'install', 'manual', 'notify', 'package', 'unit']
   test(name, find_program('bash'), args: files('tests/mount' / name + '.sh'),
     suite: ['mount', 'once'], timeout: 240, depends: [loktfs_exe, lokt_exe, lokt_try, pages],
     env: ['LOKT_BUILD=' + meson.current_build_dir()])

@@ -387,8 +387,8 @@ Each step is a process of its own, so a lease keeps the lock between them. The l
 pipeline from another, and the TTL frees the lock if the pipeline never gets to its last step:
 
 ```
-lokt lock release 30m --owner "ci-$BUILD_ID" --timeout 10m
-lokt renew release --owner "ci-$BUILD_ID"
+lokt lock release 30m --owner "ci-$BUILD_ID" --timeout 10m || exit
+lokt renew release --owner "ci-$BUILD_ID" || exit
 lokt unlock release --owner "ci-$BUILD_ID"
 ```
 
@@ -416,13 +416,16 @@ lokt guard db+cache -- ./migrate.sh
 ## A maintenance window
 
 Keep new holders out, wait for the current one to finish, do the work, and lift the freeze. If the
-last step never runs, the freeze ends by itself:
+work fails, the freeze ends by itself. The loop renews the freeze, so that a long wait does not use it
+up. Only exit code 3 of *exists* means that the lock is free:
 
 ```
-lokt freeze deploy 30m --reason "database upgrade"
-while lokt exists deploy; do sleep 1; done
-./upgrade.sh
-lokt unfreeze deploy
+while :; do
+    lokt freeze deploy 30m --reason "database upgrade" || exit
+    lokt exists deploy
+    case $? in 0) sleep 5 ;; 3) break ;; *) exit 1 ;; esac
+done
+./upgrade.sh && lokt unfreeze deploy
 ```
 
 ## A lock that a hanging script loses
