@@ -51,11 +51,14 @@ class Lane:
                     self.score.overlaps[self.score.cell(self.recipe, self.met[-1][0])] += 1
         return not self.contest.overlap
 
-    def rotate(self, host: Optional[str], strict: bool = True) -> bool:
-        """Ends job after job until each contender has had one, and one works on the host. Returns false after a violation."""
+    def rotate(self, host: Optional[str], full: bool = True, strict: bool = True) -> bool:
+        """Ends job after job until one works on the host. In a `full` round each contender has had one by then.
+
+        Returns false after a violation. An overlap is one only if `strict`.
+        """
         contest = self.contest
-        before = {contender: contender.jobs for contender in contest.contenders}
-        enough = contest.begun() + (RUSH if self.recipe.kind is Kind.SOFT else 0)
+        before = {contender: contender.jobs if self.met else 0 for contender in contest.contenders if full}
+        enough = contest.begun() + (RUSH if full and self.recipe.kind is Kind.SOFT else 0)
 
         def turn() -> bool:
             served = contest.begun() >= enough and all(contender.jobs > jobs for contender, jobs in before.items())
@@ -66,22 +69,24 @@ class Lane:
                 job.dismiss()
             return strict and bool(contest.overlap)
 
-        if not self.met:  # the contenders of a new lock may have begun already
-            before = dict.fromkeys(before, 0)
         done = contest.wait(turn, self.patience)
         if not done:
             self.violate(f"starvation: a contender had no job for {self.patience} s (see {contest.log.name})")
         return done and (not strict or self.is_clean())
 
-    def prepare(self, kind: str, host: str) -> None:
+    def prepare(self, kind: str, host: Optional[str] = None) -> None:
         """Waits until a job works on the host and another waits. Some jobs stay for several faults, such as a restart and a break."""
-        stays = self.job and self.job.works() and self.job.contender.host == host and self.random.random() < 0.6 and \
-            self.score.answer(self.recipe, kind) in (Answer.YES, Answer.LATE)
-        if not (self.is_clean() and (stays or self.rotate(host))):
+        safe = self.score.answer(self.recipe, kind) in (Answer.YES, Answer.LATE)
+        stays = safe and self.job and self.job.works() and host in (None, self.job.contender.host) and self.random.random() < 0.6
+        if not (self.is_clean() and (stays or self.rotate(host, full=safe or bool(self.met))) and self.await_waiter()):
             self.replace()
-        elif not self.contest.wait(lambda: self.contest.has_waiter(host) or self.contest.overlap, self.patience, 0.03):
+
+    def await_waiter(self) -> bool:
+        assert self.job
+        contest, host = self.contest, self.job.contender.host
+        if not (waits := contest.wait(lambda: contest.overlap or contest.has_waiter(host), self.patience, 0.03)):
             self.violate(f"starvation: no contender has queued for {self.patience} s")
-            self.replace()
+        return waits
 
     def meet(self, kind: str, text: str) -> bool:
         """Called just before a fault. Returns false if there is no job for it to hit."""
@@ -136,13 +141,10 @@ class Lane:
             job.dismiss()
         return not self.contest.wait(lambda: self.contest.begun() > begun, 1)
 
-    def pick_host(self) -> str:
-        return self.job.contender.host if self.job else self.random.choice(list(self.site.mounts))
-
     def send_signal(self) -> None:
         self.signals = self.signals or self.random.sample(SIGNALS, len(SIGNALS))
         number, group = self.signals.pop()
-        self.prepare("signal", self.pick_host())
+        self.prepare("signal")
         if self.meet("signal", f"{number.name} to the {'group' if group else 'wrapper'}") and self.job:
             if self.job.contender.signal(number, group):
                 self.score.count("signal")
@@ -166,7 +168,7 @@ class Lane:
         self.job = None
 
     def break_lock(self) -> None:
-        self.prepare("break", self.pick_host())
+        self.prepare("break")
         if self.meet("break", "break"):
             host = self.random.choice(list(self.site.mounts))
             until(f"{self.contest.name} is broken", lambda: self.contest.force(host))
