@@ -102,7 +102,9 @@ class Lane:
         return self.job is not None
 
     def await_overlap(self, kind: str) -> None:
-        self.contest.wait(lambda: self.contest.overlap or not self.job or not self.score.lacks_overlap(self.recipe, kind), self.patience)
+        """Waits for the first overlap in a cell that says `no`. If none comes, the storm repeats the fault."""
+        self.contest.wait(lambda: self.contest.overlap or not self.job or not self.score.lacks_overlap(self.recipe, kind),
+                          min(self.patience, 3 * PROMPTLY))
 
     def judge(self, kind: str) -> None:
         """Called when the fault is over."""
