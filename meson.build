@@ -164,7 +164,7 @@ foreach name : ['busy', 'mosaic', 'mosaic-private', 'mosaic-scale', 'mosaic-scen
     'planted', 'spellings', 'surface', 'upgrade-odd']
   mount_build += {name: 'once'}
 endforeach
-foreach name : ['audit-command', 'doctor', 'flags', 'freeze-command', 'guard', 'lock-command',
+foreach name : ['audit-command', 'doctor', 'flags', 'freeze-command', 'guard', 'guard-job', 'guard-signals', 'lock-command',
     'mosaic', 'mosaic-corrupt', 'mosaic-hostile', 'mosaic-modes', 'mosaic-private',
     'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'paths-command', 'prime', 'remount-advice', 'renew-command', 'status-command',
     'top', 'why-command']
@@ -288,6 +288,7 @@ foreach name, build : {
     'cluster-commands': 'checked',
     'cluster-example': 'once',
     'cluster-files': 'checked',
+    'cluster-guard': 'checked',
     'cluster-life': 'checked',
     'cluster-locks': 'checked',
     'cluster-mosaic': 'once',
