@@ -279,6 +279,14 @@ static int patience(const struct supervisor *supervisor)
 	return ms;
 }
 
+/* Returns true if the kernel has ended the connection, as it does at an unmount. */
+static bool mount_is_over(int fuse)
+{
+	struct pollfd fd = {fuse, 0, 0};
+
+	return poll(&fd, 1, 0) > 0;
+}
+
 /* Waits for what happens, and sees to it. False: the mount is over. */
 static bool watch(struct supervisor *supervisor)
 {
@@ -301,6 +309,11 @@ static bool watch(struct supervisor *supervisor)
 		going = going && refuse_all(supervisor->kept.fuse);
 	if (fds[0].revents)
 		return going && server_ended(supervisor);
+	/* A caller finds us by the mount's device number, which a newer mount may have by now. */
+	if (upgrade->caller >= 0 && mount_is_over(supervisor->kept.fuse)) {
+		file_close(&upgrade->caller);
+		return going;
+	}
 	upgrade_go_on(supervisor, upgrade_handle(upgrade, fds + 4, supervisor->options));
 	return going;
 }
