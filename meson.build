@@ -178,6 +178,7 @@ endforeach
 speed_crew = files('tests/speed/crew.c', 'tests/speed/locker.c', 'tests/speed/locker_file.c',
   'tests/speed/locker_redis.c')
 executable('floor', 'tests/speed/floor.c', dependencies: fuse)
+executable('turns', 'tests/speed/turns.c')
 executable('handover', 'tests/speed/handover.c', speed_crew)
 cycles = executable('cycles', 'tests/speed/cycles.c', speed_crew, nghttp2.found() ? 'tests/speed/locker_etcd.c' : [],
   c_args: nghttp2.found() ? '-DWITH_ETCD' : [], dependencies: nghttp2)
