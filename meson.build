@@ -210,8 +210,10 @@ foreach name : ['memory_life_test', 'memory_test']
     link_args: '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'), suite: 'core',
     timeout: 120)
 endforeach
-test('restarts_test', executable('restarts_test', 'tests/sim/restarts_test.c', link_with: [core_story, daemon_lib],
-  dependencies: [core, fuse]), suite: 'core', timeout: 120)
+foreach name : ['carry_layout_test', 'restarts_test']
+  test(name, executable(name, 'tests/sim' / name + '.c', link_with: [core_story, daemon_lib],
+    dependencies: [core, fuse]), suite: 'core', timeout: 120)
+endforeach
 # memory: a daemon whose memory fails when a test says so
 lokt_scarce = shared_library('scarce', 'tests/memory/scarce.c', override_options: 'b_sanitize=none')
 lokt_inside = shared_library('inside', 'tests/memory/inside.c', override_options: 'b_sanitize=none')
@@ -267,14 +269,23 @@ foreach name, args : {'surface': ['surface.sh'], 'state': ['state.sh', 'format-1
     args: [files('tests/promises' / args[0]), meson.current_build_dir(),
       args.length() > 1 ? files('tests/promises' / args[1]) : []])
 endforeach
+foreach name : ['single', 'cluster', 'playground', 'surface']
+  test('promises-8bc865d-' + name, bash, args: [files('tests/promises/check-8bc865d'), name], suite: ['mount', 'once'],
+    timeout: 240, depends: [loktfs_exe, lokt_exe, get_variable('playground_exe', [])],
+    env: ['LOKT_BUILD=' + meson.current_build_dir()])
+endforeach
+foreach name : ['upgrade-release', 'upgrade-release-cluster']
+  test(name, bash, args: files('tests/mount' / name + '.sh'), suite: ['mount', 'once'], timeout: 420, priority: 1,
+    depends: [loktfs_exe, lokt_exe, lokt_try], env: ['LOKT_BUILD=' + meson.current_build_dir(), 'LOKT_TEST_LIMIT=400'])
+endforeach
 foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'audit-busy', 'bind', 'bind-survives', 'break', 'busy', 'chain', 'churn', 'command-line',
-    'contention', 'copy', 'covered', 'crash', 'crowd', 'deadlock', 'denials', 'descriptors', 'descriptors-table', 'detach',
+    'contention', 'copy', 'covered', 'crash', 'crowd', 'deadlock', 'denials', 'descriptors', 'descriptors-table', 'detach', 'doctor-builds',
     'disk-background', 'disk-clocks', 'disk-damage', 'disk-elsewhere', 'disk-errors', 'disk-freeing', 'disk-gone', 'disk-mounted', 'disk-newest', 'exits',
     'expiry', 'fifo', 'file-locks', 'file-locks-points', 'file-locks-survive', 'files', 'files-damage', 'files-elsewhere', 'files-full', 'files-moved', 'files-points', 'files-power', 'files-survive', 'freeze', 'full-disk', 'groups', 'hidden-files', 'hold', 'holder-dies', 'inherit', 'keeper', 'kept-mount', 'leases',
     'leases-survive', 'limits', 'look', 'names', 'namespaces', 'narrow', 'older', 'other-state', 'newer-format', 'orphans', 'orphans-clock', 'orphans-hidden', 'orphans-life', 'orphans-moved', 'orphans-user', 'pages', 'poll', 'power', 'power-files', 'reboot', 'refuse',
     'renew', 'restart', 'rotate', 'settings', 'shared', 'shells', 'signals', 'slots', 'spellings', 'stall', 'start-limits', 'start-user', 'status', 'stop-closes', 'storm', 'survive',
     'survive-aimed', 'survive-damage', 'survive-denied', 'survive-ends', 'survive-points', 'survive-supervisor',
-    'tail', 'try', 'twin', 'unprivileged', 'upgrade', 'upgrade-callers', 'upgrade-odd', 'upgrade-user', 'user-directory', 'users', 'written', 'why', 'why-users',
+    'tail', 'try', 'twin', 'unprivileged', 'upgrade', 'upgrade-callers', 'upgrade-odd', 'upgrade-stale', 'upgrade-user', 'user-directory', 'users', 'written', 'why', 'why-users',
     'walkers']
   test(name, bash, args: files('tests/mount' / name + '.sh'), timeout: 240,
     suite: ['mount', mount_build.get(name, 'checked')],

@@ -10,7 +10,7 @@
 #include "core/spec.h"
 #include "inode.h"
 
-#define MAGIC 0x374b4b4f4cULL /* raise it with every change of the layout */
+#define MAGIC 0x374b4b4f4cULL /* a change of the layout raises it, and needs a conversion */
 
 #define HEAD_SIZE (64ULL << 10)
 #define WAITS_MAX (1ULL << 22)
