@@ -14,7 +14,8 @@ lokt - take, watch, freeze and break locks of a Lokt mount
 
 *lokt* works through the files of a mount (*lokt*(5)), with the permissions of the user who runs it.
 *--mount* or LOKT_MOUNT names the mount or a directory inside it. Without them *lokt* uses the only
-mount there is.
+mount there is. If the mount is dead or missing, *lokt* names the systemd unit or the *mount*(8)
+command that starts it.
 
 Flags may stand before or after the operands. *lokt* _COMMAND_ *--help* lists them all. Every command
 takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR_ is a duration as in
@@ -26,11 +27,7 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	Acquires the lock, runs the command, releases the lock, and exits with the command's code.
 	With several names it acquires all of them or none. It waits for as long as it takes, unless
 	*--try* or *--timeout* is given. After a second it says on standard error who holds the
-	lock.
-
-	The command inherits the lock's descriptor, so the lock is held until its last descendant
-	has closed it. If *guard* is killed, its command is killed too. *guard* passes signals on to
-	the command, and stops when the command is stopped.
+	lock, and whether that is its own ancestor. *THE JOB* says how long the lock is held.
 
 	- *--ttl* _DUR_: let the hold expire after _DUR_. *guard* renews it each third of that time.
 	  *none* overrides the mount's default.
@@ -83,13 +80,15 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 	*--json* prints the object *cluster* of *status.json*. Exits with 3 on a single host.
 
 *lokt exists* _NAME_ | _PATH_
-	Exits with 0 if the lock is held, with 3 if not.
+	Exits with 0 if the lock is held, with 3 if not. 1 means that this is unknown, so do not take
+	every failure for free.
 
 *lokt why* [_NAME_ | _PATH_]
 	Says why the lock cannot be acquired: who holds it, who waits, who froze it, and which
 	commands help. Exits with 0 if the lock is free, else with 2. Without _NAME_ it says why
 	your shell's last request was refused. *--json* adds *keepers*, the processes that inherited
-	a hold. For a _PATH_ see *STALE LOCK FILES*.
+	a hold. It suggests *kill* for those, unless a child of theirs would continue without the
+	lock. For a _PATH_ see *STALE LOCK FILES*.
 
 *lokt freeze* _NAME_ | _PATH_ [_DUR_ | *--until* _TIME_] [*--reason* _TEXT_]
 	Refuses every new hold on _NAME_. Current holders keep theirs. _@all_ freezes the whole
@@ -119,8 +118,9 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 
 *lokt doctor*
 	Checks the mount, its state directory, the clock, the kernel and your rights, and says how
-	to solve each problem. It also finds files and processes that the mount hides. Exits with 1
-	if a check failed.
+	to solve each problem. It also finds files and processes that the mount hides. It warns
+	if *lokt*, the serving *loktfs* and the installed one are not the same build. Exits with 1 if
+	a check failed.
 
 *lokt prime* [*--format* _FORMAT_]
 	Prints the instructions that a coding agent needs to use the mount. _FORMAT_ is *claude-md*,
@@ -174,6 +174,41 @@ takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR
 version* prints the version.
 
 A time without a zone is local.
+
+# THE JOB
+
+The job of *guard* is its command and all descendants, also those whose parent has ended. *guard*
+returns when the command has ended. The lock may last longer:
+
+*The command ends by itself*
+	The command inherits the lock's descriptor, so the lock is held until its last descendant has
+	closed it. Until then it is renewed and watched. Descendants that have closed it are left alone.
+
+*The command is ended*
+	If a signal kills the command, or *guard* has had SIGTERM, SIGINT, SIGHUP or SIGQUIT, the lock is
+	held until the whole job has ended, whether it has the descriptor or not. *lokt why* shows how to
+	end the rest.
+
+*guard is killed*
+	The whole job is killed, and then the lock is free.
+
+*The hold is lost*
+	*--on-lost* applies to the whole job. *guard* names a process that it may not signal, such as one
+	started by *sudo*(8). With *--ttl* the hold counts as lost once nine tenths of the TTL have
+	passed without a renewal, so that the job ends before another one can begin.
+
+*The daemon is restarted*
+	On a single host the job continues, and *guard* follows its token in the new mount. With *--ttl*
+	the daemon must be back in time for a renewal.
+
+The command gets each signal once, whether it is sent to *guard*, to its process group, or by the
+terminal. SIGTSTP stops the whole job and then *guard*. While *guard* is stopped, the hold is not
+renewed.
+
+*ps*(1) shows two more processes. _lokt-warden_ is the command's parent and watches the hold. It stays
+after *guard* has returned for as long as the job needs it, keeps no pipe or terminal open, and then
+reports to *syslog*(3). _lokt-witness_ notices signals to the process group. If *guard* and the warden
+are killed at the same time, only the command ends with them.
 
 # PATHS
 
@@ -230,13 +265,18 @@ be seen.
 # MANY HOSTS
 
 On a cluster (*loktfs*(8)) the commands name the host of each holder, waiter and event. *top* writes
-_label_@_host_, and its filter matches hosts too. When this host is not serving, *status*, *why*,
-*audit* and *top* say how old its state is. *examples/cluster.sh* runs three hosts on one machine.
+_label_@_host_, and its filter matches hosts too. *examples/cluster.sh* runs three hosts on one
+machine.
+
+A host that is cut off gives no verdict. *exists* and *why* wait up to three seconds for etcd to confirm
+this host's state, and otherwise exit with 1 and the cause. So do *unlock*, *renew* and *unfreeze* before
+they report that a lock is missing or not yours, and *guard* and *lock* after a timeout, even with *-q* or
+*-E*. *status*, *audit* and *top* show the last state, and say how old it is.
 
 *guard*
 	The hold is also lost when the daemon ends, when this host is cut off, and when the daemon
 	does not answer before the host's deadline. *guard* then acts on *--on-lost*, a tenth of
-	*session_ttl* before another host can get the lock. It cannot act while it is stopped itself.
+	*session_ttl* before another host can get the lock. *--kill-after* waits for half of that at most.
 
 *unlock --force*
 	Returns when the hold has ended. If the holder's host is silent, that takes up to its
@@ -273,7 +313,8 @@ _label_@_host_, and its filter matches hosts too. When this host is not serving,
 |  64
 :  Wrong usage.
 
-*guard* exits with its command's own code, or with 128+n if signal n ended the command.
+*guard* exits with its command's own code, or with 128+n if signal n ended the command. After a lost
+hold, 1 replaces 0 if the job was to be killed.
 
 # ENVIRONMENT
 

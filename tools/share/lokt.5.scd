@@ -95,7 +95,7 @@ and has at most 255 bytes. An open fails with *ENAMETOOLONG* if the spec is too 
 	*bind=fd*.
 
 *token=*_N_
-	For *rm* alone: break the hold of grant _N_. See _Breaking a hold_.
+	Names grant _N_, to break it with *rm* or to renew it through the file *renew*. An open refuses it.
 
 ## Durations
 
@@ -273,6 +273,9 @@ Write "_name_ [_ttl_]" to the file *renew* to renew the hold that the writing pr
 ancestors has on that name, or else its user's lease. *ENOENT*: there is neither. The ancestor may
 belong to another user; only a writer that could break the hold may shorten it (*EPERM*).
 
+"_name_*@token=*_N_ [_ttl_]" renews grant _N_ and no other, also one of an earlier mount. *ESTALE*: that
+grant has ended. *EPERM*: it is a lease, a hold of another host, or one that the writer may not break.
+
 # FREEZES
 
 *echo 10s > freezes/deploy* refuses every new hold on _deploy_, by open or by lease, until the TTL
@@ -426,13 +429,15 @@ and last until they are unlocked or the last descriptor is closed.
 
 ```
 {"version":1,"host":"box","now":"...",
- "daemon":{"version","pid","supervisor_pid","started_ts","restarts"},
+ "daemon":{"version","commit","pid","supervisor_pid","started_ts",
+   "restarts"},
  "log":{"seq","h"},"locks":[...],"freezes":[...],"totals":{...}}
 ```
 
 *locks* has an object as above for each name that is held, waited for or frozen. The lock on a removed
 file has *deleted*, and may share its name with a newer one. *log* has the number
 and the hash of the newest line of the log. *supervisor_pid* is null while there is no supervisor.
+*commit* names the build of the server; version 0.1.0 lacks it.
 *totals*, and the counters in *metrics*, start at 0 with each server.
 
 Times are RFC 3339 in UTC with milliseconds. Each open takes a snapshot. Open the file again for a

@@ -178,8 +178,9 @@ first tests whether it can read the log, for up to 10 seconds, while the old ser
 the new server has 15 seconds to start. If it does not, the old program takes over again.
 The Debian package upgrades every mount of root in this way when it is installed over an older one.
 
-The upgrade is refused if the new program cannot read the log or uses an incompatible memory layout.
-In the second case, unmount and mount again. *--upgrade* also revives a mount that returns *EIO*
+A later version takes over every mount of the release 8bc865d or later. The upgrade is refused if the
+new program cannot read the log or does not know the memory layout, as can happen in a downgrade. In
+the second case, unmount and mount again. *--upgrade* also revives a mount that returns *EIO*
 because its server kept crashing.
 
 # THE LOG AND THE DISK
