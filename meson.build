@@ -72,7 +72,7 @@ daemon_sources = files(
   'fs/carry/carry.c', 'fs/carry/inode.c', 'fs/carry/promise.c',
   'fs/store/contents.c', 'fs/store/contents_sum.c', 'fs/store/directory.c', 'fs/store/format.c', 'fs/store/member.c', 'fs/store/occupant.c', 'fs/store/quarantine.c',
   'fs/store/segment.c', 'fs/store/state_file.c', 'fs/store/watermark.c',
-  'fs/system/clock.c', 'fs/system/fuser.c', 'fs/system/message.c', 'fs/system/mount_id.c',
+  'fs/system/clock.c', 'fs/system/fuser.c', 'fs/system/libfuse.c', 'fs/system/message.c', 'fs/system/mount_id.c',
   'fs/system/mountinfo.c', 'fs/system/patron.c', 'fs/system/proc.c', 'fs/system/process.c', 'fs/system/restart.c',
   'fs/system/sample.c', 'fs/system/thread.c', 'fs/system/users.c', 'fs/system/wire.c')
 daemon_lib = static_library('daemon', daemon_sources, link_with: replicated_lib, dependencies: [core, fuse, net])
@@ -236,6 +236,8 @@ lokt_dying = shared_library('lokt-dying', 'tests/mount/dying.c', name_prefix: ''
   override_options: 'b_sanitize=none')
 lokt_older = shared_library('lokt-older', 'tests/mount/older.c', name_prefix: '',
   override_options: 'b_sanitize=none')
+lokt_libfuse = shared_library('lokt-libfuse', 'tests/mount/libfuse.c', name_prefix: '',
+  override_options: 'b_sanitize=none')
 lokt_pages = shared_library('lokt-pages', 'tests/mount/pages.c', name_prefix: '',
   override_options: 'b_sanitize=none')
 # histories: what many processes see of a storm of kills, and builds with faults that must show
@@ -282,7 +284,7 @@ foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'audit-busy', 'bind'
     'contention', 'copy', 'covered', 'crash', 'crowd', 'deadlock', 'denials', 'descriptors', 'descriptors-table', 'detach', 'doctor-builds',
     'disk-background', 'disk-clocks', 'disk-damage', 'disk-elsewhere', 'disk-errors', 'disk-freeing', 'disk-gone', 'disk-mounted', 'disk-newest', 'exits',
     'expiry', 'fifo', 'file-locks', 'file-locks-points', 'file-locks-survive', 'files', 'files-damage', 'files-elsewhere', 'files-full', 'files-moved', 'files-points', 'files-power', 'files-survive', 'freeze', 'full-disk', 'groups', 'hidden-files', 'hold', 'holder-dies', 'inherit', 'keeper', 'kept-mount', 'leases',
-    'leases-survive', 'limits', 'look', 'names', 'namespaces', 'narrow', 'older', 'other-state', 'newer-format', 'orphans', 'orphans-clock', 'orphans-hidden', 'orphans-life', 'orphans-moved', 'orphans-user', 'pages', 'poll', 'power', 'power-files', 'reboot', 'refuse',
+    'leases-survive', 'libfuse', 'limits', 'look', 'names', 'namespaces', 'narrow', 'older', 'other-state', 'newer-format', 'orphans', 'orphans-clock', 'orphans-hidden', 'orphans-life', 'orphans-moved', 'orphans-user', 'pages', 'poll', 'power', 'power-files', 'reboot', 'refuse',
     'renew', 'restart', 'rotate', 'settings', 'shared', 'shells', 'signals', 'slots', 'spellings', 'stall', 'start-limits', 'start-user', 'status', 'stop-closes', 'storm', 'survive',
     'survive-aimed', 'survive-damage', 'survive-denied', 'survive-ends', 'survive-points', 'survive-supervisor',
     'tail', 'try', 'twin', 'unprivileged', 'upgrade', 'upgrade-callers', 'upgrade-odd', 'upgrade-stale', 'upgrade-user', 'user-directory', 'users', 'written', 'why', 'why-users',
@@ -290,7 +292,7 @@ foreach name : ['admins', 'admins-gone', 'attack', 'audit', 'audit-busy', 'bind'
   test(name, bash, args: files('tests/mount' / name + '.sh'), timeout: 240,
     suite: ['mount', mount_build.get(name, 'checked')],
     is_parallel: mount_turn.get(name, 0) >= 0, priority: mount_turn.get(name, 0),
-    depends: [loktfs_exe, lokt_exe, lokt_try, lokt_crowd, lokt_dying, lokt_fault, lokt_headless, lokt_odd, lokt_people,
+    depends: [loktfs_exe, lokt_exe, lokt_try, lokt_crowd, lokt_dying, lokt_fault, lokt_headless, lokt_libfuse, lokt_odd, lokt_people,
       lokt_twin],
     env: ['LOKT_BUILD=' + meson.current_build_dir()])
 endforeach
@@ -338,11 +340,11 @@ foreach name : [
   'open64', 'openat64', 'mkdir', 'mkdirat', 'flock', 'write', 'pwrite64', 'pread64', 'ftruncate64', 'fsync',
   'fstatvfs64', 'getentropy',
   'fdatasync', 'renameat', 'renameat2', 'fallocate64', 'unlinkat', 'fstat64', 'fstatat64',
-  'stat64', 'fdopendir', 'readdir64', 'closedir', 'dprintf', 'close', 'read', 'poll', 'fcntl64',
+  'stat64', 'fdopendir', 'readdir64', 'closedir', 'dprintf', 'close', 'read', 'poll',
   'timerfd_create', 'timerfd_settime', 'signalfd', 'sigprocmask', 'signal', 'epoll_create1',
   'epoll_ctl', 'epoll_wait', 'clock_gettime', 'time', 'uname', 'getpid', 'geteuid', 'getegid',
   'setrlimit64', 'closefrom', 'exit', '_exit', 'usleep', 'memfd_create', 'mmap64', 'munmap', 'memcpy',
-  'writev', 'syscall', 'ioctl', 'process_madvise', 'proc_is_ours', 'stat_read', 'proc_open',
+  'syscall', 'ioctl', 'process_madvise', 'proc_is_ours', 'stat_read', 'proc_open',
   'proc_group', 'proc_has_thread', 'proc_descriptors', 'user_ask', 'user_name', 'clock_boot_id', 'message',
   'mountpoint_unmount', 'mountpoint_identity', 'mountpoint_number',
   'mountpoint_namespace', 'search_process', 'search_sees', 'search_all', 'closes_watch',

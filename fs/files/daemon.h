@@ -33,9 +33,7 @@ struct call {
 	int32_t opener;             /* of a close: a thread that has sent an open since, or 0 */
 	bool cached;    /* of a read: it fills the page cache, for sendfile(2) or a mapping */
 	bool caught_up; /* it has waited for the closes before it */
-	bool hello;     /* it is the kernel's first, and has no reply yet */
-	bool heard;     /* libfuse has called one of our operations for it … */
-	bool lacked;    /* … or had no memory for it, and it has to be done again */
+	bool heard;     /* libfuse has called one of our operations for it */
 };
 
 struct daemon {

@@ -346,7 +346,6 @@ static void loop_linger(struct loop *loop)
 	uint64_t until = clock_mono() + LINGER_NS;
 	struct pollfd fd = {loop->session, POLLIN, 0};
 
-	fuse_session_reset(loop->daemon->session); /* or nothing more is read */
 	while (clock_mono() < until && poll(&fd, 1, (int)(LINGER_NS / 1000000)) > 0)
 		if (requests_handle(loop) == 0)
 			break;
@@ -356,7 +355,6 @@ static void loop_linger(struct loop *loop)
 static void loop_stop(struct loop *loop)
 {
 	host_halt(&loop->daemon->host);
-	fuse_session_reset(loop->daemon->session); /* or nothing more is read */
 	requests_handle(loop);
 	host_stop(&loop->daemon->host);
 }

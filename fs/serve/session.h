@@ -9,7 +9,8 @@
 struct daemon;
 struct fuse_conn_info;
 
-/* Chooses the features of the connection; `init` of struct fuse_lowlevel_ops. `userdata` is a struct daemon. */
+/* Notes that libfuse is ready for requests; `init` of struct fuse_lowlevel_ops. `userdata` is a struct daemon. `conn`
+ * has no effect on the kernel: wire_hello() chooses the features of the connection. */
 void session_init(void *userdata, struct fuse_conn_info *conn);
 
 /* Opens daemon::session on the descriptor of a mount, which does not block from now on. False after a message. */

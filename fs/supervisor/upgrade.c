@@ -16,6 +16,7 @@
 #include "fs/log/recovery.h"
 #include "fs/store/state_file.h"
 #include "fs/system/clock.h"
+#include "fs/system/libfuse.h"
 #include "fs/system/message.h"
 #include "spawn.h"
 
@@ -214,6 +215,8 @@ int upgrade_tried(const struct options *options, int carry)
 			"instead");
 		return EXIT_FAILURE;
 	}
+	if (!libfuse_try(options->fuse))
+		return EXIT_FAILURE;
 	if (options->uplink.cluster)
 		return rules_known(options, carry) && uplink_try(&options->uplink) ? EXIT_SUCCESS
 										   : EXIT_FAILURE;

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fuse.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -12,13 +13,31 @@
 #define NOTIFY_RESEND 7         /* FUSE_NOTIFY_RESEND */
 #define INIT_EXT (1U << 30)     /* FUSE_INIT_EXT: there is a second word of flags */
 #define MAPS_DIRECT (1U << 4)   /* FUSE_DIRECT_IO_ALLOW_MMAP of Linux 6.6, in that word */
-#define REPLY_FLAGS2 8          /* the index of that word in struct fuse_init_out */
+
+/* The features that the server accepts if the kernel offers them. With HANDLE_KILLPRIV_V2 the server clears the
+ * set-user-ID bits of a file that is written to; otherwise the kernel asks for an attribute before every write. */
+#define FEATURES                                                                                   \
+	(FUSE_ASYNC_READ | FUSE_POSIX_LOCKS | FUSE_ATOMIC_O_TRUNC | FUSE_BIG_WRITES |              \
+		FUSE_FLOCK_LOCKS | FUSE_AUTO_INVAL_DATA | FUSE_ASYNC_DIO | FUSE_MAX_PAGES |        \
+		FUSE_HANDLE_KILLPRIV_V2 | INIT_EXT)
 
 size_t wire_room(void)
 {
-	const size_t pages = 256 * (size_t)sysconf(_SC_PAGESIZE);
+	const size_t pages = 256 * (size_t)getpagesize();
 
 	return (pages > WIRE_WRITE_MAX ? pages : WIRE_WRITE_MAX) + 4096;
+}
+
+ssize_t wire_receive(int fd, void *buffer, size_t room)
+{
+	ssize_t len;
+
+	do
+		len = read(fd, buffer, room);
+	while (len < 0 && errno == ENOENT); /* that request was interrupted */
+	if (len < 0 && errno != EAGAIN && errno != EINTR)
+		return -1;
+	return len < (ssize_t)sizeof(struct fuse_in_header) ? 0 : len;
 }
 
 /* Copies what stands behind the header; false if there is less. */
@@ -145,17 +164,19 @@ bool wire_maps_direct(const void *hello, size_t len)
 		(asked[4] & MAPS_DIRECT);
 }
 
-void wire_hello(const void *hello, size_t len, void *reply)
+bool wire_poll_split(void *data, struct wire_poll *wakeup)
 {
-	struct fuse_init_out *out = reply;
-	uint32_t asked[4]; /* its version, the read-ahead, the flags */
+	struct {
+		struct fuse_in_header header;
+		struct fuse_poll_in in;
+	} *request = data, copy = *request;
 
-	if (body(hello, len, asked, sizeof(asked)))
-		out->flags |= asked[3] & FUSE_HANDLE_KILLPRIV_V2;
-	if (wire_maps_direct(hello, len)) {
-		out->flags |= INIT_EXT;
-		((uint32_t *)reply)[REPLY_FLAGS2] |= MAPS_DIRECT;
-	}
+	_Static_assert(sizeof(copy) == sizeof(*wakeup), "struct wire_poll has room for a POLL");
+	request->in.flags &= ~(uint32_t)FUSE_POLL_SCHEDULE_NOTIFY;
+	copy.header.len = sizeof(copy);
+	copy.header.unique = WIRE_NOBODY;
+	memcpy(wakeup, &copy, sizeof(copy));
+	return copy.in.flags & FUSE_POLL_SCHEDULE_NOTIFY;
 }
 
 /* Writes a message of a header and what may follow. 0, or an errno. */
@@ -165,6 +186,32 @@ static int message_write(int fd, struct fuse_out_header *header, const void *mor
 
 	header->len = (uint32_t)(sizeof(*header) + len);
 	return writev(fd, parts, len ? 2 : 1) < 0 ? errno : 0;
+}
+
+void wire_hello(int fd, const void *hello, size_t len, bool debug)
+{
+	struct fuse_out_header header = {.unique = ((const struct fuse_in_header *)hello)->unique};
+	struct fuse_init_in in = {0};
+
+	body(hello, len, &in, offsetof(struct fuse_init_in, flags2));
+
+	const struct fuse_init_out out = {.major = FUSE_KERNEL_VERSION,
+		.minor = WIRE_MINOR,
+		.max_readahead = in.max_readahead,
+		.flags = in.flags & FEATURES,
+		.flags2 = wire_maps_direct(hello, len) ? MAPS_DIRECT : 0,
+		.max_background = UINT16_MAX, /* or opens overtake releases: fact 3 */
+		.congestion_threshold = UINT16_MAX,
+		.max_write = WIRE_WRITE_MAX,
+		.max_pages = (uint16_t)((WIRE_WRITE_MAX - 1) / (unsigned)getpagesize() + 1),
+		.time_gran = 1};
+
+	if (debug)
+		fprintf(stderr,
+			"reply to the kernel's INIT: flags=0x%08x flags2=0x%08x max_write=%u "
+			"max_pages=%u\n",
+			out.flags, out.flags2, out.max_write, out.max_pages);
+	message_write(fd, &header, &out, sizeof(out));
 }
 
 int wire_resend(int fd)

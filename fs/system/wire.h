@@ -6,6 +6,13 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/types.h>
+
+/* The minor version of the protocol that the server speaks: that of Linux 5.2. Later features have flags. */
+#define WIRE_MINOR 31
+
+/* A number that the kernel gives to no request. It discards a reply to that number, with ENOENT. */
+#define WIRE_NOBODY (1ULL << 62)
 
 /* The longest write that the kernel is asked to send, in bytes. */
 #define WIRE_WRITE_MAX (1U << 20)
@@ -14,6 +21,10 @@
  * libfuse 3.14 agrees on writes of up to 256 pages unless it is told WIRE_WRITE_MAX, and an earlier loktfs, whose
  * mount this program may take over in an upgrade, did not tell it. */
 size_t wire_room(void);
+
+/* Reads a request without blocking; `room` is wire_room(). Returns its length, 0 if there is none, or -1 with errno set:
+ * ENODEV if the mount is gone. */
+ssize_t wire_receive(int fd, void *buffer, size_t room);
 
 /* The requests that somebody here asks after. */
 enum wire_kind {
@@ -53,10 +64,18 @@ bool wire_read(const void *data, size_t len, struct wire *wire);
 /* The same number whether a request came once or was sent again. It grows in order of arrival (fact 8). */
 uint64_t wire_order(uint64_t unique);
 
-/* Adds a flag to the reply to the kernel's first request that libfuse 3.14 does not know: this server clears the
- * set-user-ID bits of a file that is written to. Otherwise the kernel asks for an attribute before every write. `hello`
- * is that request, `reply` is what follows the header of the reply. */
-void wire_hello(const void *hello, size_t len, void *reply);
+/* A whole POLL request. */
+struct wire_poll {
+	uint64_t words[8];
+};
+
+/* Splits a well-formed POLL that asks for a wake-up. `data` then asks only for the reply, and `wakeup` is a copy of the
+ * original with the number WIRE_NOBODY. Returns false if the request asks for no wake-up. */
+bool wire_poll_split(void *data, struct wire_poll *wakeup);
+
+/* Replies to INIT, the kernel's first request, with the features that the server uses. The kernel discards the reply if an
+ * earlier server has sent one. `debug` also prints the reply to standard error. */
+void wire_hello(int fd, const void *hello, size_t len, bool debug);
 
 /* Returns true if the kernel's first request offers shared mappings of files that bypass the page cache. wire_hello()
  * accepts that offer. */

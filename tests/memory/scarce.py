@@ -82,12 +82,11 @@ def held(spec):
 
 
 def polled(fd, timeout):
-    """What poll says. That it was refused the kernel says as POLLERR alone."""
+    """What poll says. The kernel reports a refusal as POLLERR alone, which a holder would take for a lost lock."""
     poll = select.poll()
     poll.register(fd, select.POLLPRI)
     events = sum(event for _, event in poll.poll(timeout))
-    if events == select.POLLERR:
-        raise OSError(errno.ENOMEM, "poll was refused")
+    assert events != select.POLLERR, "poll was refused"
     return events
 
 
@@ -401,6 +400,8 @@ def scarce_round(scarce, deed, n):
         wrong = "the server died"
     elif no and not where:
         wrong = "refused, with memory enough"
+    elif no and deed is not survived and where.startswith("libfuse"):
+        wrong = "libfuse refused a request, and it was not retried"
     return where, no, wrong and f"{deed.__name__}, allocation {n} at {where}: {wrong}"
 
 

@@ -57,7 +57,6 @@ int __real_close(int fd);
 ssize_t __wrap_read(int fd, void *data, size_t len);
 ssize_t __real_read(int fd, void *data, size_t len);
 int __wrap_poll(struct pollfd *fds, nfds_t count, int timeout);
-int __wrap_fcntl64(int fd, int command, ...);
 int __wrap_timerfd_create(int clock, int flags);
 int __wrap_timerfd_settime(
 	int fd, int flags, const struct itimerspec *fresh, struct itimerspec *old);
@@ -88,8 +87,6 @@ void *__wrap_memcpy(void *to, const void *from, size_t len);
 void *__real_memcpy(void *to, const void *from, size_t len);
 int __wrap_munmap(void *where, size_t len);
 int __real_munmap(void *where, size_t len);
-struct iovec;
-ssize_t __wrap_writev(int fd, const struct iovec *parts, int count);
 
 long __wrap_syscall(long number, ...);
 int __wrap_ioctl(int fd, unsigned long request, ...);

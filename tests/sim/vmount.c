@@ -92,14 +92,20 @@ int __wrap_munmap(void *where, size_t len)
 	return __real_munmap(where, len);
 }
 
-ssize_t __wrap_writev(int fd, const struct iovec *parts, int count)
+/* Replaces the function of the C library, since libfuse calls it too and --wrap does not reach a shared library. */
+ssize_t writev(int fd, const struct iovec *parts, int count)
 {
 	const struct vfd *vfd = vfd_of(fd);
 
-	if (vfd && vfd->kind == VFD_KERNEL)
-		return kernel_write(parts, count);
-	errno = EBADF;
-	return -1;
+	if (!vfd || vfd->kind != VFD_KERNEL) {
+		errno = EBADF;
+		return -1;
+	}
+	const ssize_t len = kernel_write(parts, count);
+
+	if (len < 0) /* a run that branched off after the refusal has changed errno */
+		errno = ENOENT;
+	return len;
 }
 
 bool supervisor_goes_on(void)

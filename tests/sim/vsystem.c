@@ -120,7 +120,11 @@ ssize_t __wrap_read(int fd, void *data, size_t len)
 	return -1;
 }
 
-int __wrap_fcntl64(int fd, int command, ...)
+/* Replaces fcntl(2) under both of its names, since libfuse checks the kernel's descriptor with one of them. */
+int fcntl64(int fd, int command, ...);
+int fcntl(int fd, int command, ...) __attribute__((alias("fcntl64")));
+
+int fcntl64(int fd, int command, ...)
 {
 	(void)fd, (void)command;
 	return 0;

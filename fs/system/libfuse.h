@@ -1,0 +1,43 @@
+/* Sessions of libfuse, used in the same way from 3.14 to 3.18. libfuse mounts, decodes requests and encodes replies.
+ * The server reads the requests and replies to INIT itself (wire.h), so what the kernel agrees on does not depend on the
+ * version of the library. */
+#ifndef FS_LIBFUSE_H
+#define FS_LIBFUSE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct fuse_lowlevel_ops;
+struct fuse_session;
+
+/* The arguments of a new session. */
+struct libfuse_setup {
+	const struct fuse_lowlevel_ops *ops;
+	void *userdata;      /* for fuse_req_userdata() */
+	const char *flag;    /* one more argument, such as "-d"; or NULL */
+	const char *options; /* a list for -o, or NULL */
+};
+
+/* Creates a session and mounts it. Returns NULL if that fails; libfuse_error() has the reason. */
+struct fuse_session *libfuse_mount(const struct libfuse_setup *setup, const char *mountpoint);
+
+/* Returns the last message of libfuse about the session that was created last. */
+const char *libfuse_error(void);
+
+/* Creates a session on the descriptor of an existing mount; fuse_session_destroy() closes the descriptor. Later messages
+ * of libfuse are logged. Returns NULL after a message. */
+struct fuse_session *libfuse_adopt(const struct libfuse_setup *setup, int fd);
+
+/* Gives a session the INIT request that it needs before any other. That request offers no features, so libfuse starts no
+ * threads for io_uring, whatever the environment says. The kernel discards the reply. */
+void libfuse_greet(struct fuse_session *session);
+
+/* Passes a request to libfuse, which calls its operation. If libfuse has no memory for the request, this waits and
+ * retries, since the kernel sends a close or an interrupt only once. `data` is modified meanwhile, and restored. */
+void libfuse_process(struct fuse_session *session, void *data, size_t len);
+
+/* Tests the installed libfuse: a session on a pair of sockets must reply to an OPEN correctly. No mount is involved.
+ * `options` is as in struct libfuse_setup. Returns false after a message. */
+bool libfuse_try(const char *options);
+
+#endif
