@@ -147,16 +147,27 @@ static void guard_killed(struct warden *warden)
 		tell(warden, (struct report){REPORT_KILLED, .survivors = survivors});
 }
 
+static void order_follow(struct warden *warden, const struct order *order)
+{
+	if (order->sig) {
+		signal_pass(warden, order->sig, order->shared);
+		return;
+	}
+	warden->parting = GUARD_LEAVES;
+	if (!warden->cut_short)
+		watchdog_let_go(warden->watchdog);
+}
+
+/* ECONNRESET says that guard left a report unread. Its last orders follow. */
 static void orders_read(struct warden *warden)
 {
 	struct order order;
 	ssize_t len;
 
-	while ((len = recv(warden->channel, &order, sizeof(order), MSG_DONTWAIT)) > 0)
-		if (order.sig)
-			signal_pass(warden, order.sig, order.shared);
-		else
-			warden->parting = GUARD_LEAVES;
+	while ((len = recv(warden->channel, &order, sizeof(order), MSG_DONTWAIT)) > 0 ||
+		(len < 0 && errno == ECONNRESET))
+		if (len > 0)
+			order_follow(warden, &order);
 	if (len < 0 && errno == EAGAIN)
 		return;
 	if (warden->parting == GUARD_LEAVES)
@@ -295,8 +306,6 @@ static void guard_dismiss(struct warden *warden)
 	if (warden->parting == GUARD_LEAVES &&
 		(warden->cut_short || warden->lost || warden->watchdog->closed))
 		guard_part(warden);
-	else if (warden->parting == GUARD_LEAVES)
-		watchdog_let_go(warden->watchdog);
 }
 
 static void events_wait(struct warden *warden)
