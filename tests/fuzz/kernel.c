@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -19,11 +20,9 @@
 static struct kernel
 	*current; /* who is spoken to by what is linked in the place of the daemon's own */
 
-/* In the place of session_read(), and of writev(2). */
+/* In the place of session_read(). */
 size_t __real_session_read(struct daemon *daemon);
 size_t __wrap_session_read(struct daemon *daemon);
-ssize_t __real_writev(int fd, const struct iovec *parts, int count);
-ssize_t __wrap_writev(int fd, const struct iovec *parts, int count);
 
 /* Every user has a name, which is known: an input does the same each time. */
 int __wrap_user_ask(uint32_t uid);
@@ -248,20 +247,21 @@ static _Noreturn void die(struct kernel *kernel)
 	longjmp(kernel->death, 1);
 }
 
-ssize_t __wrap_writev(int fd, const struct iovec *parts, int count)
+/* Replaces the function of the C library, since libfuse calls it too and --wrap does not reach a shared library. */
+ssize_t writev(int fd, const struct iovec *parts, int count)
 {
 	struct kernel *kernel = current;
 	ssize_t len;
 
 	if (!kernel || !kernel->daemon.session || fd != fuse_session_fd(kernel->daemon.session))
-		return __real_writev(fd, parts, count);
+		return syscall(SYS_writev, fd, parts, count);
 	if (kernel->dies_in == 1)
 		die(kernel);
 	if (is_refused(kernel, parts)) {
 		errno = ENOENT;
 		return -1;
 	}
-	len = __real_writev(fd, parts, count);
+	len = syscall(SYS_writev, fd, parts, count);
 	CHECK(len > 0);
 	reply_take(kernel);
 	if (kernel->dies_in == 2)

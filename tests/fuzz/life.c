@@ -5,14 +5,12 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 #include "fs/store/directory.h"
 #include "fs/files/handle.h"
 #include "fs/files/plain.h"
 #include "fs/serve/loop.h"
-#include "fs/system/fuse.h"
 #include "fs/system/process.h"
 #include "fs/serve/revival.h"
 #include "fs/serve/session.h"
@@ -36,21 +34,6 @@ static void options_set(struct options *options)
 		options->settings.limits.user[i] = options->settings.limits.total[i] = 12;
 }
 
-static ssize_t io_read(int fd, void *buffer, size_t size, void *daemon)
-{
-	(void)daemon;
-	return read(fd, buffer, size);
-}
-
-/* Passes libfuse's replies to kernel.c, since --wrap does not reach a shared library. */
-static ssize_t io_writev(int fd, struct iovec *parts, int count, void *daemon)
-{
-	(void)daemon;
-	return writev(fd, parts, count);
-}
-
-static const struct fuse_custom_io io = {.read = io_read, .writev = io_writev};
-
 /* As begin() of fs/serve/server.c does. */
 static void server_begin(struct kernel *kernel)
 {
@@ -63,7 +46,6 @@ static void server_begin(struct kernel *kernel)
 	processes_init(64);
 	CHECK(daemon_init(daemon, kernel->directory, kernel->lock, kernel->carry));
 	CHECK(session_open(daemon, fcntl(kernel->near, F_DUPFD_CLOEXEC, 0)));
-	CHECK(fuse_session_custom_io(daemon->session, &io, fuse_session_fd(daemon->session)) == 0);
 	fuzz_hush();
 	head = daemon->carry.head;
 	again = head->init_len > 0;
