@@ -440,6 +440,10 @@ serves one machine. Older kernels lack some of what it uses:
 - Before Linux 5.6 a restart of the server can release a lock whose only descriptor is being passed
   through a socket.
 
+libfuse needs no optional features, such as custom io or io\_uring. *loktfs* tests the installed
+library before it mounts and before an upgrade. If the library cannot serve, *loktfs* reports that and
+changes nothing: a running mount keeps its server.
+
 The sysctls *fs.fuse.max_request_timeout* and *fs.fuse.default_request_timeout* must be 0. Otherwise
 the kernel aborts the whole mount when a process waits longer for a lock. *loktfs* warns about it.
 
