@@ -372,12 +372,11 @@ struct node *removed_revive(struct host *host, uint64_t number)
 	struct node *node = removed_find(host, number);
 	struct copy_head head;
 
-	if (node && node->kept.stored)
-		return node;
 	errno = ENOENT;
-	if (node ||
-		contents_read(host->contents, state_of(host), REMOVED_COPY + number, HEAD,
-			(char *)&head, HEAD, 0) != HEAD ||
+	if (node)
+		return node->kept.stored ? node : NULL;
+	if (contents_read(host->contents, state_of(host), REMOVED_COPY + number, HEAD,
+		    (char *)&head, HEAD, 0) != HEAD ||
 		head.size > NODE_SIZE_MAX || !(node = malloc(sizeof(*node))))
 		return NULL;
 	*node = (struct node){.number = number,
