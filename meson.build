@@ -65,7 +65,7 @@ daemon_sources = files(
   'fs/supervisor/upgrade.c',
   'fs/orphans/fd_scan.c', 'fs/orphans/orphan.c', 'fs/orphans/orphan_scan.c',
   'fs/orphans/orphan_watch.c',
-  'fs/engine/files.c', 'fs/engine/host.c', 'fs/engine/takeover.c', 'fs/engine/uplink.c',
+  'fs/engine/files.c', 'fs/engine/host.c', 'fs/engine/removed.c', 'fs/engine/takeover.c', 'fs/engine/uplink.c',
   'fs/log/copy.c', 'fs/log/findings.c', 'fs/log/journal.c', 'fs/log/journal_open.c', 'fs/log/recovery.c',
   'fs/log/local/damage.c', 'fs/log/local/disk.c', 'fs/log/local/history.c',
   'fs/log/local/rotation.c', 'fs/log/local/spares.c', 'fs/log/local/syncer.c',

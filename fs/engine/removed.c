@@ -1,0 +1,269 @@
+/* See removed.h. */
+#include "removed.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+#include "core/hosts.h"
+#include "fs/store/contents.h"
+#include "fs/system/clock.h"
+
+/* The beginning of a copy. The contents follow. */
+struct copy_head {
+	uint64_t mode, uid, gid, size, version, request;
+	int64_t atime_ns, mtime_ns, ctime_ns;
+};
+
+#define HEAD sizeof(struct copy_head)
+
+static int state_of(const struct host *host)
+{
+	return journal_directory(&host->journal);
+}
+
+void removed_init(struct host *host)
+{
+	tree_init(&host->removed.nodes, node_compare);
+	list_init(&host->removed.closed);
+}
+
+struct node *removed_find(const struct host *host, uint64_t number)
+{
+	struct tree_node *found = tree_find(&host->removed.nodes, &number);
+
+	return found ? container_of(found, struct node, by_number) : NULL;
+}
+
+static void removed_free(struct host *host, struct node *node)
+{
+	tree_remove(&host->removed.nodes, &node->by_number);
+	free(node->contents);
+	free(node);
+}
+
+void removed_finish(struct host *host)
+{
+	while (host->removed.nodes.root)
+		removed_free(host, container_of(host->removed.nodes.root, struct node, by_number));
+}
+
+static void load_add(struct node_load *load, const struct node *node, int sign)
+{
+	load->count += (uint64_t)sign;
+	load->kib += (uint64_t)(sign * (int64_t)node->charged);
+}
+
+/* Returns true if `count` more files with `kib` more would be within the limits. */
+static bool load_fits(
+	const struct host *host, const struct node_load *load, uint64_t count, uint64_t kib)
+{
+	return load->count + count <= REMOVED_MAX &&
+		load->kib + kib <= change_room(host->engine, 0, LIMIT_SPACE).total;
+}
+
+/* Ends a closed file with all that it has on the disk. */
+static void removed_drop(struct host *host, struct node *node)
+{
+	const bool on_disk = !host->cluster && node->type != NODE_FOLDER;
+
+	if (node->kept.stored)
+		contents_remove(host->contents, state_of(host), REMOVED_COPY + node->number);
+	if (on_disk && node->kept.in_run)
+		contents_remove(host->contents, state_of(host), node->number);
+	else if (on_disk)
+		contents_bury(host->contents, node->number);
+	list_remove(&node->kept.link);
+	load_add(&host->removed.closed_load, node, -1);
+	removed_free(host, node);
+}
+
+void removed_trim(struct host *host, bool all)
+{
+	struct node_keep *keep = &host->removed;
+
+	while (keep->closed_load.count > 0 && (all || !load_fits(host, &keep->closed_load, 0, 0)))
+		removed_drop(host, container_of(keep->closed.next, struct node, kept.link));
+}
+
+void removed_note_lookup(struct host *host, struct node *node)
+{
+	node->kept.lookups++;
+	node->kept.keep = &host->removed;
+}
+
+/* The kernel also forgets lookups that an earlier server has answered, so `lookups` may exceed the count. */
+void removed_forget(struct host *host, uint64_t number, uint64_t lookups)
+{
+	struct node *node = node_find(host->engine, number);
+
+	if (!node && !(node = removed_find(host, number)))
+		return;
+	node->kept.lookups -= lookups < node->kept.lookups ? lookups : node->kept.lookups;
+	if (node->kept.lookups > 0)
+		return;
+	if (!node->kept.removed)
+		node->kept.keep = NULL;
+	else if (node->opens == 0)
+		removed_drop(host, node);
+}
+
+/* A removal on this host follows a lookup, which is counted. A removal on another host does not. */
+void removed_reload(struct host *host, bool known)
+{
+	struct node *node = node_find(host->engine, NODE_FILES);
+
+	while ((node = node_after(host->engine, node->number))) {
+		struct node *removed = removed_find(host, node->number);
+
+		if (removed && removed->opens == 0) /* the engine is older, or was restored */
+			removed_drop(host, removed);
+		if (known && !removed_find(host, node->number))
+			removed_note_lookup(host, node);
+	}
+}
+
+static int copy_write(
+	struct host *host, const struct node *node, const void *data, size_t len, uint64_t offset)
+{
+	return contents_write(host->contents, state_of(host), REMOVED_COPY + node->number,
+		node->kept.stored ? HEAD + node->size : offset, data, len, offset);
+}
+
+static int head_write(struct host *host, const struct node *node)
+{
+	const struct copy_head head = {node->mode, node->uid, node->gid, node->size, node->version,
+		node->kept.request, node->atime_ns, node->mtime_ns, node->ctime_ns};
+
+	return copy_write(host, node, &head, HEAD, 0);
+}
+
+int removed_save(struct host *host, const struct node *node)
+{
+	return node->kept.stored ? head_write(host, node) : 0;
+}
+
+/* Copies the contents from a cluster's memory, or from a single host's disk. Returns false if that fails. */
+static bool copy_fill(struct host *host, const struct node *node)
+{
+	char data[16384];
+	ssize_t len;
+
+	if (host->cluster)
+		return copy_write(host, node, node->contents, node->size, HEAD) == 0;
+	for (uint64_t at = 0; at < node->size; at += (uint64_t)len) {
+		len = contents_read(host->contents, state_of(host), node->number, node->size, data,
+			sizeof(data), at);
+		if (len <= 0 || copy_write(host, node, data, (size_t)len, HEAD + at) != 0)
+			return false;
+	}
+	return true;
+}
+
+bool removed_prepare(struct host *host, struct node *node)
+{
+	if (node->type != NODE_FILE ||
+		(node->opens == 0 && !load_fits(host, &host->removed.open_load, 1, node->charged)))
+		return false;
+	if (node->kept.stored)
+		return true;
+	node->kept.stored = head_write(host, node) == 0 && copy_fill(host, node);
+	if (!node->kept.stored)
+		contents_remove(host->contents, state_of(host), REMOVED_COPY + node->number);
+	return node->kept.stored;
+}
+
+void removed_open(struct host *host, struct node *node)
+{
+	if (node->opens++ > 0)
+		return;
+	list_remove(&node->kept.link);
+	load_add(&host->removed.closed_load, node, -1);
+	load_add(&host->removed.open_load, node, 1);
+}
+
+void removed_close(struct host *host, struct node *node)
+{
+	if (--node->opens > 0)
+		return;
+	load_add(&host->removed.open_load, node, -1);
+	load_add(&host->removed.closed_load, node, 1);
+	list_add_before(&host->removed.closed, &node->kept.link);
+	if (node->kept.lookups == 0 || node_find(host->engine, node->number))
+		removed_drop(host, node);
+	removed_trim(host, false);
+}
+
+struct node *removed_revive(struct host *host, uint64_t number)
+{
+	struct node *node = removed_find(host, number);
+	struct copy_head head;
+
+	errno = ENOENT;
+	if (node)
+		return node->kept.stored ? node : NULL;
+	if (contents_read(host->contents, state_of(host), REMOVED_COPY + number, HEAD,
+		    (char *)&head, HEAD, 0) != HEAD ||
+		head.size > NODE_SIZE_MAX || !(node = malloc(sizeof(*node))))
+		return NULL;
+	*node = (struct node){.number = number,
+		.type = NODE_FILE,
+		.mode = head.mode & 07777,
+		.uid = (uint32_t)head.uid,
+		.gid = (uint32_t)head.gid,
+		.charged = node_kib(head.size),
+		.size = head.size,
+		.version = head.version,
+		.atime_ns = head.atime_ns,
+		.mtime_ns = head.mtime_ns,
+		.ctime_ns = head.ctime_ns,
+		.kept = {&host->removed, .lookups = 1, .request = head.request, .stored = true}};
+	list_init(&node->names);
+	node_keep_add(node);
+	return node;
+}
+
+static bool copy_stays(const void *host, uint64_t number)
+{
+	return number < REMOVED_COPY || removed_find(host, number - REMOVED_COPY);
+}
+
+void removed_clean(struct host *host)
+{
+	contents_clean(host->contents, state_of(host), 0, false, copy_stays, host);
+	while (host->contents->n_buried > 0)
+		contents_sweep(host->contents, state_of(host));
+}
+
+ssize_t removed_read(
+	struct host *host, const struct node *node, char *data, size_t len, uint64_t offset)
+{
+	return contents_read(host->contents, state_of(host), REMOVED_COPY + node->number,
+		HEAD + node->size, data, len, HEAD + offset);
+}
+
+int removed_write(
+	struct host *host, struct node *node, const char *data, size_t len, uint64_t offset)
+{
+	struct node_load *load = &host->removed.open_load;
+	const uint64_t size = !data || offset + len > node->size ? offset + len : node->size;
+	int err;
+
+	if (size > node->size &&
+		(size > hosts_settings(host->engine)->max_file || size > NODE_SIZE_MAX))
+		return EFBIG;
+	if (node_kib(size) > node->charged &&
+		!load_fits(host, load, 0, node_kib(size) - node->charged))
+		return ENOSPC;
+	err = data ? copy_write(host, node, data, len, HEAD + offset)
+		   : contents_resize(host->contents, state_of(host), REMOVED_COPY + node->number,
+			     HEAD + node->size, HEAD + size);
+	if (err != 0)
+		return err;
+	load_add(load, node, -1);
+	node->size = size;
+	node->charged = node_kib(size);
+	load_add(load, node, 1);
+	node->version++;
+	node->mtime_ns = node->ctime_ns = clock_now().wall_ms * 1000000;
+	return head_write(host, node);
+}
