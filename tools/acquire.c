@@ -6,48 +6,53 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "duration.h"
 #include "hold.h"
 #include "refusal.h"
 #include "request.h"
-#include "timed_call.h"
+#include "sibling.h"
 
 #define PATIENCE_MS 1000
 
-/* Starts the process that prints the notice. A timer would interrupt the wait, and later waiters pass an interrupted one.
- * A thread would turn off deadlock detection. Returns its pid, or -1. */
-static pid_t teller_start(const struct mount *mount, const struct request *request)
-{
-	const pid_t waiter = getpid(), teller = fork();
+struct notice {
+	const struct mount *mount;
+	const struct request *request;
+	pid_t waiter;
+};
 
-	if (teller != 0)
-		return teller;
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() == waiter && usleep(PATIENCE_MS * 1000) == 0)
-		waiting_say(mount, request, waiter);
-	_exit(0);
+static bool ends_with(pid_t parent)
+{
+	return prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;
 }
 
-static void teller_end(pid_t teller, int64_t start_ms)
+/* Prints the notice, from another process. A timer would interrupt the wait, and later waiters pass an interrupted one. A
+ * thread would turn off deadlock detection. */
+static int teller_run(void *data)
 {
-	kill(teller, SIGKILL);
-	if (monotonic_ms() - start_ms < PATIENCE_MS) /* it cannot be stuck in the mount yet */
-		waitpid(teller, NULL, 0);
-	else
-		timed_call_end(teller);
+	const struct notice *notice = data;
+	const pid_t self = getpid();
+	pid_t copy;
+
+	if (!ends_with(notice->waiter) || usleep(PATIENCE_MS * 1000) != 0)
+		return 0;
+	copy = _Fork(); /* it needs a heap of its own, and may hang in the mount */
+	if (copy == 0 && ends_with(self))
+		waiting_say(notice->mount, notice->request, notice->waiter);
+	else if (copy > 0)
+		waitpid(copy, NULL, 0);
+	return 0;
 }
 
 int acquire_hold(
 	struct hold *hold, const struct mount *mount, const struct request *request, bool quiet)
 {
-	const int64_t start_ms = monotonic_ms();
-	const pid_t teller = quiet || request->try ? -1 : teller_start(mount, request);
+	struct notice notice = {mount, request, getpid()};
+	const pid_t teller = quiet || request->try ? -1 : sibling_start(teller_run, &notice);
 	char text[REQUEST_ROOM];
 	int err;
 
 	request_write(request, text);
 	err = hold_take(hold, mount, text, NULL);
-	if (teller > 0)
-		teller_end(teller, start_ms);
+	if (teller > 0 && kill(teller, SIGKILL) == 0)
+		waitpid(teller, NULL, 0);
 	return err;
 }

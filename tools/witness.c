@@ -3,23 +3,26 @@
 
 #include <poll.h>
 #include <signal.h>
+#include <stdint.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sibling.h"
+
 #define LATE_MS 20
 #define STOPPED_MS 100
 
 /* Answers each signal number with whether that signal is pending. */
-static _Noreturn void witness_run(int socket)
+static int witness_run(void *socket)
 {
 	const struct timespec late = {0, LATE_MS * 1000000};
 	unsigned char byte;
 	sigset_t set;
 
 	prctl(PR_SET_NAME, "lokt-witness");
-	dup2(socket, 0);
+	dup2((int)(intptr_t)socket, 0);
 	closefrom(1);
 	while (read(0, &byte, 1) == 1) {
 		sigemptyset(&set);
@@ -27,7 +30,7 @@ static _Noreturn void witness_run(int socket)
 		byte = sigtimedwait(&set, NULL, &late) > 0;
 		send(0, &byte, 1, MSG_NOSIGNAL);
 	}
-	_exit(0);
+	return 0;
 }
 
 void witness_start(struct witness *witness)
@@ -37,9 +40,7 @@ void witness_start(struct witness *witness)
 	*witness = (struct witness){-1, -1};
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
 		return;
-	witness->pid = fork();
-	if (witness->pid == 0)
-		witness_run(ends[1]);
+	witness->pid = sibling_start(witness_run, (void *)(intptr_t)ends[1]);
 	close(ends[1]);
 	witness->socket = ends[0];
 }

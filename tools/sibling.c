@@ -1,0 +1,14 @@
+/* See sibling.h. */
+#include "sibling.h"
+
+#include <sched.h>
+#include <signal.h>
+
+pid_t sibling_start(int (*run)(void *data), void *data)
+{
+	static _Alignas(16) char stack[1 << 20];
+	const pid_t pid = clone(run, stack + sizeof(stack), CLONE_VM | SIGCHLD, data);
+
+	/* An emulator such as qemu-user can only copy the memory. */
+	return pid > 0 ? pid : clone(run, stack + sizeof(stack), SIGCHLD, data);
+}
