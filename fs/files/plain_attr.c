@@ -74,8 +74,6 @@ void plain_stat(const struct daemon *daemon, const struct node *node, struct sta
 	*st = (struct stat){.st_ino = INODE_SHOWN + node->number,
 		.st_mode = type_of(node->type) | node->mode,
 		.st_blksize = 4096};
-	if (daemon->host.cluster)
-		cluster_note_read(daemon->host.cluster);
 	st->st_nlink = node_links(node);
 	st->st_uid = node->uid;
 	st->st_gid = node->gid;

@@ -119,10 +119,6 @@ bool cluster_holds(const struct cluster *cluster, uint64_t id);
 /* Returns true if the engine does not show yet what a process has done without waiting for an answer. */
 bool cluster_lags(const struct cluster *cluster);
 
-/* Notes that a process is shown the attributes of a file. If this host is cut off, a live lock file may look stale. So a
- * removal that follows waits until the host has caught up, and fails with ERR_LOG if another host's file has changed since. */
-void cluster_note_read(struct cluster *cluster);
-
 /* Returns the name of a host by its number, and whether its processes are those of this machine since its boot. */
 const char *cluster_host_name(const struct cluster *cluster, uint32_t host);
 bool cluster_host_is_local(const struct cluster *cluster, uint32_t host);

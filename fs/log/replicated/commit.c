@@ -6,6 +6,7 @@
 #include "core/node.h"
 #include "replica.h"
 
+#define BEATS 3 /* heartbeats in one TTL */
 #define WAITING_NS                                                                                 \
 	(500 * MS)        /* between two of them while a process waits, to notice a silent watch */
 #define RANK_NS (20 * MS) /* each host leaves a deadline to the one before it for so long */
@@ -230,8 +231,6 @@ void commit_run(struct cluster *cluster)
 		join_run(cluster);
 	} else {
 		gone_run(cluster, own);
-		if (idle && own_may_grant(cluster))
-			tickets_screen(cluster, own);
 		if (idle && cluster->leaving &&
 			(list_empty(&cluster->tickets.queue) || !own_may_grant(cluster)))
 			leave_run(cluster, own);

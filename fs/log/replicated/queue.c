@@ -2,7 +2,6 @@
 #include <stdlib.h>
 
 #include "core/file_lock.h"
-#include "core/node.h"
 #include "ticket.h"
 
 /* A batch is capped, so that one host does not keep the others waiting. One write of 1 MiB still fits into etcd's 1.5. */
@@ -16,7 +15,6 @@
 	250 /* the log gets so long to report a timeout, and a reader to see its own changes */
 #define INTERRUPT_NS                                                                               \
 	(50 * MS) /* the same for an interrupted request that may not have to wait at all */
-#define OUTDATED_NS (1000 * MS) /* from reading the time of a lock file to removing it */
 
 static int ticket_compare(const void *number, const struct tree_node *node)
 {
@@ -30,7 +28,6 @@ void tickets_init(struct cluster *cluster)
 {
 	tree_init(&cluster->tickets.by_number, ticket_compare);
 	list_init(&cluster->tickets.queue);
-	list_init(&cluster->tickets.deferred);
 	list_init(&cluster->tickets.decided);
 	timers_init(&cluster->tickets.timers);
 }
@@ -181,90 +178,6 @@ void tickets_take(struct cluster *cluster, size_t size, struct text *proposals)
 	}
 }
 
-void cluster_note_read(struct cluster *cluster)
-{
-	clocks_read(cluster);
-	if (!own_is_overdue(cluster))
-		return;
-	if (cluster->outdated.until_ns <= cluster->now.boot_ns)
-		cluster->outdated.wall_ms = cluster->machine->now.wall_ms;
-	cluster->outdated.until_ns = cluster->now.boot_ns + OUTDATED_NS;
-}
-
-/* Returns true if a name belongs to another host's file that has changed after `wall_ms`. */
-static bool name_has_changed(
-	const struct cluster *cluster, const struct location *place, int64_t wall_ms)
-{
-	const struct node *folder = node_find(cluster->machine->engine, place->folder);
-	const struct entry *entry = folder ? entry_find(folder, place->name) : NULL;
-
-	return entry && entry->node->ctime_ns / (int64_t)MS > wall_ms &&
-		!cluster_host_is_local(cluster, entry->node->maker.host);
-}
-
-static bool rests_on_outdated(const struct cluster *cluster, const struct ticket *ticket)
-{
-	struct proposal proposal;
-	struct proposal_room room;
-
-	return proposal_read((struct bytes){ticket->bytes, ticket->len}, cluster->own.number,
-		       &proposal, &room) &&
-		(name_has_changed(cluster, &proposal.event.change->at, ticket->shown_ms) ||
-			name_has_changed(cluster, &proposal.event.change->to, ticket->shown_ms));
-}
-
-static void ticket_defer(struct cluster *cluster, struct ticket *ticket)
-{
-	list_remove(&ticket->line);
-	list_add_before(&cluster->tickets.deferred, &ticket->line);
-}
-
-/* Defers all changes to files, which would get an old time. The silent sessions end within a TTL. */
-static void changes_defer(struct cluster *cluster)
-{
-	list_each(item, following, &cluster->tickets.queue)
-	{
-		struct ticket *ticket = container_of(item, struct ticket, line);
-
-		if (ticket->request &&
-			(ticket->kind == EVENT_CHANGE || ticket->kind == EVENT_WRITE))
-			ticket_defer(cluster, ticket);
-	}
-}
-
-/* Refuses the removals that rest on outdated attributes. An overdue host first has to commit a batch without them. */
-static void removals_check(struct cluster *cluster)
-{
-	const bool overdue = own_is_overdue(cluster);
-	struct ticket *ticket;
-
-	cluster->outdated.queued = overdue;
-	tickets_each(ticket, cluster)
-	{
-		if (ticket->state != TICKET_QUEUED || !ticket->shown_ms)
-			continue;
-		if (overdue)
-			ticket_defer(cluster, ticket);
-		else if (rests_on_outdated(cluster, ticket))
-			ticket_abort(cluster, ticket, ERR_LOG);
-	}
-}
-
-void tickets_screen(struct cluster *cluster, const struct session *own)
-{
-	if (own_time_is_old(cluster, own)) {
-		changes_defer(cluster);
-		return;
-	}
-	list_each(item, following, &cluster->tickets.deferred)
-	{
-		ticket_set_state(cluster, container_of(item, struct ticket, line), TICKET_QUEUED);
-		cluster->tickets.due_ns = 0;
-	}
-	if (cluster->outdated.queued)
-		removals_check(cluster);
-}
-
 /* Sets how long a request waits for the log, and its answer after that. */
 static void patience_set(struct cluster *cluster, struct ticket *ticket, const struct event *event)
 {
@@ -353,11 +266,6 @@ static enum err proposal_queue(
 			cluster->membership->deadline_ns);
 	if (ticket->request)
 		patience_set(cluster, ticket, event);
-	if (event->kind == EVENT_CHANGE && cluster->now.boot_ns < cluster->outdated.until_ns &&
-		(event->record == RECORD_REMOVE || event->record == RECORD_RENAME)) {
-		ticket->shown_ms = cluster->outdated.wall_ms;
-		cluster->outdated.queued = true;
-	}
 	if (hold && event->kind == EVENT_RENEW)
 		hold->renewals++;
 	if (!is_lazy(cluster, event))

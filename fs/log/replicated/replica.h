@@ -7,8 +7,6 @@
 #include "core/timer.h"
 #include "machine.h"
 
-#define BEATS 3              /* heartbeats in one TTL */
-#define STALL_NS (1000 * MS) /* a batch that takes longer is overdue */
 #define KEY_ROOM 160
 #define CHARTER_LEN 64 /* bytes of the value of the key "id" */
 #define CHAINS 1024    /* batches after which this host's chain is kept, to compare */
@@ -85,7 +83,6 @@ struct cluster {
 	struct {
 		struct tree by_number; /* of struct ticket: all with a request */
 		struct list queue;     /* not sent yet */
-		struct list deferred;  /* not to be sent yet, see tickets_screen() */
 		struct list decided;   /* with an outcome that is not given yet */
 		struct timers timers;
 		struct text handles; /* of uint64_t, from cluster_adopt_file() */
@@ -95,13 +92,6 @@ struct cluster {
 			silent; /* claims that were sent; queued proposals without a request */
 		bool starved;   /* there was no memory for a proposal of this host's own */
 	} tickets;
-
-	/* This host has shown files while it may have been far behind the log, see cluster_note_read(). */
-	struct {
-		int64_t wall_ms;   /* of the last batch that it had applied then */
-		uint64_t until_ns; /* until then, a removal may rest on what it has shown */
-		bool queued;       /* a ticket may have ticket::shown_ms */
-	} outdated;
 
 	struct {
 		uint64_t id;
@@ -207,12 +197,6 @@ struct etcd_call txn_guarded(const struct cluster *cluster);
 
 /* session.c */
 
-/* Returns true if this host may be far behind the log, because its heartbeat is overdue or it has no session. */
-bool own_is_overdue(const struct cluster *cluster);
-
-/* Returns true if the cluster's wall time is in the past because silent hosts still count for the median. */
-bool own_time_is_old(const struct cluster *cluster, const struct session *own);
-
 /* Returns this host's session in the machine, or NULL. */
 struct session *own_session(const struct cluster *cluster);
 
@@ -257,10 +241,6 @@ void tickets_push(struct cluster *cluster, const struct event *event);
 /* Returns the most bytes that the proposals of the next batch have, and moves them from the queue into it. */
 size_t tickets_size(const struct cluster *cluster);
 void tickets_take(struct cluster *cluster, size_t size, struct text *proposals);
-
-/* Defers or refuses the queued changes to files that would mislead a program that locks by names and times. Call it before
- * a batch is made. */
-void tickets_screen(struct cluster *cluster, const struct session *own);
 
 /* answers.c and reconcile.c */
 

@@ -8,7 +8,6 @@
 #define MARGIN                                                                                     \
 	10 /* the deadline is earlier than the TTL by this part of it, for the drift of two clocks */
 #define GREETING 20 /* a host that knows the cluster waits this part of its TTL for the others */
-#define OLD_MS 1000 /* the time of a new file may be this far in the past */
 
 struct session *own_session(const struct cluster *cluster)
 {
@@ -71,27 +70,6 @@ uint64_t own_deadline(const struct session *session)
 	const uint64_t ttl_ns = session->card.ttl_ms * MS;
 
 	return session->report.sent_ns + ttl_ns - ttl_ns / MARGIN;
-}
-
-bool own_is_overdue(const struct cluster *cluster)
-{
-	const struct session *own = own_session(cluster);
-
-	return !own || !cluster_session(cluster) ||
-		cluster->now.boot_ns >
-		own->report.sent_ns + own->card.ttl_ms * MS / BEATS + STALL_NS;
-}
-
-/* The cluster's time stands still while all hosts are down, and so do the wall clocks of those that are not back yet. */
-bool own_time_is_old(const struct cluster *cluster, const struct session *own)
-{
-	const struct now *now = &cluster->machine->now;
-
-	if ((int64_t)(now->mono_ns / MS) + own->wall_lead_ms - now->wall_ms <= OLD_MS)
-		return false;
-	sessions_each(session, cluster->machine) if (session->last < own->joined &&
-		!session_is_superseded(cluster->machine, session)) return true;
-	return false;
 }
 
 static void greeting_begin(struct cluster *cluster)

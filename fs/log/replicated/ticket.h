@@ -6,8 +6,7 @@
 
 /*
  * state    it is in         its timer means                  leads to
- * QUEUED   tickets.queue,   it has waited too long           SENT, DECIDED, or its end
- *          or .deferred
+ * QUEUED   tickets.queue    it has waited too long           SENT, DECIDED, or its end
  * SENT     no list          the same                         DECIDED, QUEUED in the next session, or its end
  * DECIDED  tickets.decided  the same                         HOLDING, QUEUED in the next session, or its end
  * HOLDING  no list          the TTL of its hold has passed   LOST, or its end
@@ -28,7 +27,6 @@ struct ticket {
 	uint64_t number; /* as proposal::ticket */
 	uint64_t claim;  /* the id of its hold, or of the one that it renews */
 	unsigned renewals; /* of its hold, that are on their way */
-	int64_t shown_ms; /* of a removal or a rename: cluster::outdated.wall_ms; 0: it rests on nothing outdated */
 	void *request;
 	struct outcome outcome;
 	size_t len;

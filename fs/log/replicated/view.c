@@ -4,6 +4,8 @@
 #include "core/hosts.h"
 #include "replica.h"
 
+#define STALL_NS (1000 * MS)
+
 struct engine *cluster_engine(const struct cluster *cluster)
 {
 	return cluster->machine->engine;
