@@ -323,6 +323,11 @@ A file has at most 1 MiB (*EFBIG*). All files together have at most 64 MiB, and 
 (*ENOSPC*). One user may have a quarter of each (*EDQUOT*). *max_file_size*, *max_space* and *max_files* of
 *loktfs*(8) change that.
 
+A removed or replaced file stays for a process that has already resolved its path, and counts towards no
+user's limit. The daemon keeps the last 4096 such files, up to *max_space*. If one is dropped, or is not open
+when the server restarts, a descriptor made with *O_PATH* gets *ESTALE*; so does a removed folder. A read of
+any folder from its start lists the present names.
+
 *getfattr -n user.lokt.version* _FILE_ shows how often the contents have changed.
 
 The log tells everybody the names of these files, and never what is in them. Sockets, pipes and devices cannot
@@ -579,6 +584,8 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
   happen after that. A write is safe from a power failure when it returns.
 - Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
 - A file in *run/* is removed when the host that created it has rebooted and no process has it open.
+- Files get the median time of the hosts' clocks. That time is behind for up to *session_ttl* after most
+  hosts were down, and a host that is cut off shows old times. Do not judge a lock by the time of its file.
 - A PID in a file means nothing on another host. Use *flock* instead.
 
 Holders, waiters, freezes and *file* then have *host*, *host_id* and *local*. *pid_status* is
