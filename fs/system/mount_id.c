@@ -36,16 +36,25 @@ static bool is_gone(const char *word, const char *own)
 	return number != 0 && mountpoint_number(ours) != 0 && mountpoint_number(device) != number;
 }
 
+/* Writes "*" for all old mounts. It keeps our pid namespace if they all had it, so that their holders stay visible. */
+static void mounts_fold(char *words, size_t room, const char *own, const char *old)
+{
+	struct mounts mounts;
+
+	mounts_read(&mounts, old, own);
+	snprintf(words, room, "%s *%s", own, mounts.foreign ? "" : strchrnul(own, '@'));
+}
+
 void mounts_join(char *words, size_t room, const char *own, const char *old)
 {
 	size_t len = (size_t)snprintf(words, room, "%s", own);
 	char word[MOUNT_TEXT];
 
-	while (word_next(&old, word)) {
+	for (const char *rest = old; word_next(&rest, word);) {
 		if (is_gone(word, own))
 			continue;
 		if (len + 1 + strlen(word) >= room) {
-			snprintf(words, room, "%s *", own);
+			mounts_fold(words, room, own, old);
 			return;
 		}
 		len += (size_t)snprintf(words + len, room - len, " %s", word);
@@ -85,13 +94,23 @@ void mounts_read(struct mounts *mounts, const char *words, const char *own)
 	}
 }
 
+/* Returns true if /sys has a backing device for it. It has one for every FUSE mount, but none for a tmpfs or a memfd. */
+static bool has_backing(dev_t device)
+{
+	char text[MOUNT_TEXT];
+
+	snprintf(text, sizeof(text), "%u:%u", major(device), minor(device));
+	return mountpoint_number(text) != 0;
+}
+
 bool mounts_have(const struct mounts *mounts, dev_t device)
 {
 	for (int i = 0; i < mounts->count; i++)
 		if (mounts->devices[i] == device)
 			return true;
 	/* File systems without a disk have the major number 0. */
-	return mounts->any && major(device) == 0 && device != mounts->own;
+	return mounts->any && major(device) == 0 && device != mounts->own &&
+		(has_backing(device) || !has_backing(mounts->own));
 }
 
 bool mounts_gone(const struct mounts *mounts)
