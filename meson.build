@@ -403,6 +403,10 @@ if sim_plain
   foreach name, args : {'faults': ['--faults=50'], 'failover': ['--failover=1', '--ttl=4'], 'partition': ['--mosaic']}
     test('cluster-' + name, find_program('tests/histories/run'), args: ['--cluster', args], kwargs: lab)
   endforeach
+  foreach hosts : ['1', '3']
+    test('jobs-' + hosts, find_program('tests/histories/run'), args: ['--jobs', '--hosts', hosts, '--seconds=15'], kwargs: lab)
+  endforeach
+  test('jobs-caught', bash, args: files('tests/mount/jobs-caught.sh'), kwargs: lab)
 endif
 # install: what is installed, and the package
 foreach name : ['completion', 'fstab', 'idioms', 'install', 'manual', 'notify', 'package', 'unit']

@@ -122,7 +122,7 @@ take next short # in the queue, unless the two seconds are over
 granted "$next"
 let_go "$next" 2>/dev/null
 unseen ours
-"$LOKT" --mount "$M" doctor | grep -q "^note *holders *ours .*cannot be seen.*rm '$L/ours@token=" ||
+"$LOKT" --mount "$M" doctor | grep -q "^note *holders *ours .*cannot be seen.*rm $L/ours@token=" ||
 	fail "doctor does not list it: $("$LOKT" --mount "$M" doctor)"
 check "it is broken" rm "$L/ours@token=$(status ours .holder.token)"
 expect 'open OK' "open:rw:$L/ours@try"
