@@ -173,10 +173,19 @@ static void kill_advise(struct advice *advice, const cJSON *holder, const char *
 
 	if (!command && !parent)
 		return;
-	process_command(command ? strtoll(command + strlen("kill"), &rest, 10) : parent, name);
-	snprintf(does, sizeof(does), "%sends the %s it: %s%s", who,
-		rest && *rest ? "processes that keep" : "process that keeps", name,
-		rest && *rest ? " and others" : "");
+	const int64_t first = command ? strtoll(command + strlen("kill"), &rest, 10) : parent;
+
+	if (process_is_named(first, PROCESS_WARDEN)) {
+		process_command(process_child(first), name);
+		snprintf(does, sizeof(does),
+			"%sends the rest of guard's job, such as pid %" PRId64 ": %s", who,
+			process_child(first), name);
+	} else {
+		process_command(first, name);
+		snprintf(does, sizeof(does), "%sends the %s it: %s%s", who,
+			rest && *rest ? "processes that keep" : "process that keeps", name,
+			rest && *rest ? " and others" : "");
+	}
 	if (command)
 		advice_add(advice, does, "%s", command);
 	else

@@ -47,6 +47,7 @@ struct report {
 	} kind;
 	int code;
 	enum fate fate;             /* of REPORT_LOST */
+	int64_t ttl_ms;             /* of REPORT_LOST */
 	struct survivors survivors; /* of REPORT_LOST and REPORT_KILLED */
 	bool stays;                 /* of REPORT_ENDED: the warden stays with the rest of the job */
 	bool stuck;                 /* of REPORT_ENDED: the daemon does not answer */

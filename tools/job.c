@@ -100,15 +100,24 @@ static struct pids job_list(const struct job *job)
 	return pids;
 }
 
-/* Sends a signal through the process's folder, which is right even if /proc belongs to an outer pid namespace. A folder that
- * /proc hides is another user's. Returns 0 or an errno. */
+/* Returns true if /proc numbers the processes as we do. It does not after `unshare --pid` without a new /proc. */
+static bool proc_is_ours(void)
+{
+	char self[16] = "";
+
+	return readlink("/proc/self", self, sizeof(self) - 1) < 0 || atoi(self) == getpid();
+}
+
+/* Sends a signal. A number from another pid namespace works only through the process's folder. Returns 0 or an errno. */
 static int process_signal(pid_t pid, int sig)
 {
-	DIR *folder = folder_open(pid, ".");
+	DIR *folder;
 	int err;
 
-	if (!folder)
-		return kill(pid, 0) < 0 ? errno : 0;
+	if (proc_is_ours())
+		return kill(pid, sig) < 0 ? errno : 0;
+	if (!(folder = folder_open(pid, ".")))
+		return errno;
 	err = syscall(SYS_pidfd_send_signal, dirfd(folder), sig, NULL, 0) < 0 ? errno : 0;
 	closedir(folder);
 	return err;

@@ -93,39 +93,40 @@ void process_command(int64_t pid, char out[PROCESS_COMMAND])
 	text_clean(out);
 }
 
-/* Reads the name of the first child of a process. Returns its pid, or 0. */
-static int64_t child_read(int64_t pid, char name[PROCESS_NAME])
+int64_t process_child(int64_t pid)
 {
 	char file[64], line[32];
-	int64_t child;
 
 	snprintf(file, sizeof(file), "task/%" PRId64 "/children", pid);
-	child = proc_read(pid, file, line, sizeof(line)) ? strtoll(line, NULL, 10) : 0;
-	if (!child || !proc_read(child, "comm", name, PROCESS_NAME))
-		return 0;
-	name[strcspn(name, "\n")] = '\0';
-	return child;
+	return proc_read(pid, file, line, sizeof(line)) ? strtoll(line, NULL, 10) : 0;
+}
+
+bool process_is_named(int64_t pid, const char *name)
+{
+	char line[PROCESS_NAME];
+
+	return proc_read(pid, "comm", line, sizeof(line)) &&
+		strcmp(strsep(&(char *){line}, "\n"), name) == 0;
 }
 
 bool process_is_guard(int64_t pid)
 {
-	char name[PROCESS_NAME];
-
-	return (proc_read(pid, "comm", name, sizeof(name)) &&
-		       strcmp(name, PROCESS_WARDEN "\n") == 0) ||
-		(child_read(pid, name) && strcmp(name, PROCESS_WARDEN) == 0);
+	return process_is_named(pid, PROCESS_WARDEN) ||
+		process_is_named(process_child(pid), PROCESS_WARDEN);
 }
 
 /* The command that `lokt guard` runs says more than its own name. */
 static void name_of_child(int64_t pid, char out[PROCESS_NAME])
 {
 	char name[PROCESS_NAME];
-	int64_t child = strcmp(out, "lokt") == 0 ? child_read(pid, name) : 0;
+	int64_t child = strcmp(out, "lokt") == 0 ? process_child(pid) : 0;
 
-	if (child && strcmp(name, PROCESS_WARDEN) == 0)
-		child = child_read(child, name);
-	if (child)
-		snprintf(out, PROCESS_NAME, "lokt, running %.32s", name);
+	if (process_is_named(child, PROCESS_WARDEN))
+		child = process_child(child);
+	if (!proc_read(child, "comm", name, sizeof(name)))
+		return;
+	name[strcspn(name, "\n")] = '\0';
+	snprintf(out, PROCESS_NAME, "lokt, running %.32s", name);
 }
 
 bool process_name(const cJSON *holder, char out[PROCESS_NAME])

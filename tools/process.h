@@ -21,6 +21,12 @@ char process_state(int64_t pid);
 int64_t process_parent(int64_t pid);
 int64_t process_start_ns(int64_t pid);
 
+/* Returns the first child of a process, or 0. */
+int64_t process_child(int64_t pid);
+
+/* Returns true if that is its name in proc_pid_comm(5). */
+bool process_is_named(int64_t pid, const char *name);
+
 /* Returns true if the process is `lokt guard` or its warden. Either keeps the lock until its whole job has ended. */
 bool process_is_guard(int64_t pid);
 

@@ -1,6 +1,7 @@
 /* See report.h. */
 #include "report.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,11 +14,11 @@
 #include "request.h"
 #include "user.h"
 
-static void expiry_add(char out[REPORT_TEXT], const struct duty *duty)
+static void expiry_add(char out[REPORT_TEXT], int64_t ttl_ms)
 {
 	char ttl[DURATION_TEXT];
 
-	duration_spell(ttl, duty->hold.ttl_ms);
+	duration_spell(ttl, ttl_ms);
 	text_append(out, REPORT_TEXT, "not renewed within %s", ttl);
 }
 
@@ -32,7 +33,7 @@ static void break_add(char out[REPORT_TEXT], const cJSON *event, const cJSON *cl
 }
 
 /* Describes how the hold was revoked, from the log. The log has it already, because everything is logged first. */
-static void revocation_add(char out[REPORT_TEXT], const struct duty *duty)
+static void revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64_t ttl_ms)
 {
 	const int64_t token = (int64_t)duty->hold.token;
 	cJSON *broken = history_last(duty->mount, "force-break", NULL, "token", token);
@@ -43,7 +44,7 @@ static void revocation_add(char out[REPORT_TEXT], const struct duty *duty)
 	if (broken)
 		break_add(out, broken, cluster);
 	else if (stale)
-		expiry_add(out, duty);
+		expiry_add(out, ttl_ms);
 	else
 		text_append(out, REPORT_TEXT,
 			cluster ? "this host was cut off, or the hold expired or was broken"
@@ -53,16 +54,19 @@ static void revocation_add(char out[REPORT_TEXT], const struct duty *duty)
 	cJSON_Delete(stale);
 }
 
-static void cause_add(char out[REPORT_TEXT], const struct duty *duty, enum fate fate, bool inquire)
+static void cause_add(
+	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
 {
+	const enum fate fate = report->fate;
+
 	if (fate == FATE_TTL)
-		expiry_add(out, duty);
+		expiry_add(out, report->ttl_ms);
 	else if (fate == FATE_DAEMON)
 		text_append(out, REPORT_TEXT, "the daemon has ended");
 	else if (fate == FATE_SESSION)
 		text_append(out, REPORT_TEXT, "this host's session was not confirmed in time");
 	else if (inquire)
-		revocation_add(out, duty);
+		revocation_add(out, duty, report->ttl_ms);
 	else
 		text_append(out, REPORT_TEXT, "the daemon has revoked it");
 }
@@ -81,6 +85,14 @@ static void outcome_add(char out[REPORT_TEXT], const struct survivors *survivors
 		strerror(survivors->err));
 }
 
+static const char *trouble_spell(int err)
+{
+	if (err == ENOTCONN || err == ECONNABORTED || err == ENOENT)
+		return "the daemon is gone; guard will look for it in the next mount";
+	return err == EINVAL ? "this loktfs cannot renew it by its token; upgrade loktfs"
+			     : strerror(err);
+}
+
 void report_spell(
 	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
 {
@@ -90,12 +102,13 @@ void report_spell(
 
 	snprintf(out, REPORT_TEXT, "%s: ", duty->request->names);
 	if (report->kind == REPORT_TROUBLE) {
-		text_append(out, REPORT_TEXT, "cannot check the hold: %s", strerror(report->code));
+		text_append(
+			out, REPORT_TEXT, "cannot check the hold: %s", trouble_spell(report->code));
 	} else if (report->kind == REPORT_KILLED) {
 		outcome_add(out, &report->survivors, "its command was killed");
 	} else {
 		text_append(out, REPORT_TEXT, "the hold is lost (");
-		cause_add(out, duty, report->fate, inquire);
+		cause_add(out, duty, report, inquire);
 		text_append(out, REPORT_TEXT, "); ");
 		outcome_add(out, &report->survivors, done[duty->on_lost]);
 	}

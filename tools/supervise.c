@@ -29,7 +29,7 @@ static const int heard[] = {SIGINT, SIGQUIT, SIGTERM, SIGHUP, SIGUSR1, SIGUSR2, 
 	SIGTTIN, SIGTTOU, SIGCONT};
 
 struct supervisor {
-	const struct duty *duty;
+	struct duty *duty;
 	struct job job; /* counts only after the warden's death */
 	struct witness witness;
 	pid_t warden;
@@ -55,7 +55,8 @@ static void signals_pass(struct supervisor *supervisor)
 			supervisor->stop = sig;
 		else if (sig == SIGCONT)
 			supervisor->stop = 0;
-		order_send(supervisor, sig, witness_saw(&supervisor->witness, sig));
+		order_send(supervisor, sig,
+			witness_saw(&supervisor->witness, sig, (pid_t)info.ssi_pid));
 	}
 }
 
@@ -121,6 +122,8 @@ static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 
 	if (stays) {
 		signals_pass(supervisor);
+		hold_drop(&supervisor->duty
+				   ->hold); /* so the warden sees at once if no other has it */
 		order_send(supervisor, 0, false);
 	}
 	witness_stop(&supervisor->witness);
@@ -200,7 +203,7 @@ static int supervisor_start(struct supervisor *supervisor, struct watchdog *watc
 	return 0;
 }
 
-int supervise_run(const struct duty *duty)
+int supervise_run(struct duty *duty)
 {
 	static struct watchdog watchdog;
 	static struct supervisor supervisor;
@@ -211,7 +214,7 @@ int supervise_run(const struct duty *duty)
 		return refusal_say(duty->mount, DEED_READ, duty->request->names, err, 0);
 	supervisor.duty = duty;
 	if ((err = supervisor_start(&supervisor, &watchdog))) {
-		say("%s: %s", duty->argv[0], strerror(err));
+		say("cannot start %s: %s", duty->argv[0], strerror(err));
 		return CODE_ERROR;
 	}
 	if (!command_await(&supervisor, &end))

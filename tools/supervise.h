@@ -5,6 +5,6 @@
 #include "duty.h"
 
 /* Runs the command under the hold, and returns guard's exit code when the command has ended. */
-int supervise_run(const struct duty *duty);
+int supervise_run(struct duty *duty);
 
 #endif

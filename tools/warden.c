@@ -101,6 +101,16 @@ static void tell(const struct warden *warden, struct report report)
 	}
 }
 
+/* Once the command has ended by itself, processes without the descriptor are left alone. */
+static void bystanders_spare(struct warden *warden)
+{
+	char spec[REQUEST_ROOM];
+
+	request_write(warden->duty->request, spec);
+	if (!warden->job.command && !warden->cut_short && !warden->killed && !warden->lost)
+		job_spare(&warden->job, spec);
+}
+
 static struct survivors job_finish(struct warden *warden)
 {
 	const struct survivors survivors = job_kill(&warden->job);
@@ -135,6 +145,8 @@ static void signal_pass(struct warden *warden, int sig, bool shared)
 		watchdog_wake(warden->watchdog); /* a renewal may be overdue */
 	} else if (command && (!shared || getpgid(command) != group)) {
 		kill(command, sig);
+	} else if (!command && warden->parting == GUARD_WAITS && is_fatal(sig)) {
+		job_signal(&warden->job, sig, group); /* guard waits for --kill-after */
 	}
 }
 
@@ -176,7 +188,7 @@ static void orders_read(struct warden *warden)
 		guard_killed(warden);
 }
 
-/* Handles signals to the warden itself, as from `pkill lokt`. Those of init have gone to each process of the service. */
+/* Handles signals to the warden itself, as from `pkill lokt`. systemd sends its own to each process of a service. */
 static void signals_read(struct warden *warden)
 {
 	struct signalfd_siginfo info;
@@ -184,23 +196,26 @@ static void signals_read(struct warden *warden)
 	while (read(warden->signals, &info, sizeof(info)) == sizeof(info)) {
 		const int sig = (int)info.ssi_signo;
 
-		if (sig == SIGCHLD || info.ssi_pid == 1)
+		if (sig == SIGCHLD || process_is_named(info.ssi_pid, "systemd"))
 			continue;
-		if (warden->job.command)
+		if (warden->job.command) {
 			signal_pass(warden, sig, false);
-		else if (sig != SIGUSR1 && sig != SIGUSR2)
+		} else if (sig != SIGUSR1 && sig != SIGUSR2) {
+			bystanders_spare(warden);
 			job_signal(&warden->job, sig, JOB_NO_GROUP);
+		}
 	}
 }
 
+/* A shell, or another guard, passes on the death of its own child as the exit code 128+n. */
 static void command_note(struct warden *warden, int status)
 {
 	warden->stopped = WIFSTOPPED(status);
 	if (WIFSTOPPED(status) || WIFCONTINUED(status))
 		return;
 	warden->job.command = 0;
-	warden->cut_short |= WIFSIGNALED(status);
 	warden->code = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+	warden->cut_short |= warden->code > 128 && warden->code < 128 + NSIG;
 }
 
 static void children_reap(struct warden *warden)
@@ -214,16 +229,12 @@ static void children_reap(struct warden *warden)
 	warden->childless = pid < 0;
 }
 
-/* Carries out duty::on_lost. Once the command has ended by itself, processes without the descriptor are left alone. */
 static void hold_lost(struct warden *warden, enum fate fate)
 {
 	const struct duty *duty = warden->duty;
-	struct report report = {REPORT_LOST, .fate = fate};
-	char spec[REQUEST_ROOM];
+	struct report report = {REPORT_LOST, .fate = fate, .ttl_ms = warden->watchdog->ttl_ms};
 
-	request_write(duty->request, spec);
-	if (!warden->job.command && !warden->cut_short && !warden->killed)
-		job_spare(&warden->job, spec);
+	bystanders_spare(warden);
 	if (duty->on_lost == LOST_KILL) {
 		report.survivors = job_finish(warden);
 	} else if (duty->on_lost == LOST_TERM) {
@@ -360,7 +371,7 @@ _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 	const int err = warden_begin(&warden, launch);
 
 	if (err) {
-		say("%s: %s", duty->argv[0], strerror(err));
+		say("cannot start %s: %s", duty->argv[0], strerror(err));
 		tell(&warden, (struct report){REPORT_ENDED, CODE_ERROR});
 		_exit(0);
 	}

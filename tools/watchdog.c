@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "duration.h"
+#include "history.h"
 #include "json.h"
 #include "output.h"
 #include "process.h"
@@ -52,21 +53,28 @@ static int session_read(const struct watchdog *watchdog, int64_t *until_ms)
 /* A deadline comes after nine tenths of a TTL, the hold's or the session's. The job must end in the middle of the last tenth. */
 static void deadline_set(struct watchdog *watchdog)
 {
-	const struct hold *hold = &watchdog->hold;
 	const int64_t session_ms = watchdog->session_ms;
-	const int64_t ttl_ms = hold->ttl_ms
-		? boot_ms() - monotonic_ms() + hold->since_ms + hold->ttl_ms - hold->ttl_ms / 10
-		: WATCHDOG_NEVER;
-	const int64_t ms = least(session_ms, ttl_ms);
+	const int64_t ms = least(session_ms, watchdog->expiry_ms);
 	const struct itimerspec when = {.it_value = {ms / 1000, ms % 1000 * 1000000}};
 
 	if (ms == WATCHDOG_NEVER)
 		return;
 	watchdog->overdue = ms == session_ms ? FATE_SESSION : FATE_TTL;
-	watchdog->last_ms =
-		least(session_ms + watchdog->session_span_ms / 18, ttl_ms + hold->ttl_ms / 20);
+	watchdog->last_ms = least(session_ms + watchdog->session_span_ms / 18,
+		watchdog->expiry_ms + watchdog->ttl_ms / 20);
 	watchdog->deadline_ms = ms;
 	timerfd_settime(watchdog->timer, TFD_TIMER_ABSTIME, &when, NULL);
+}
+
+/* The job may have changed the TTL since the last renewal. The hold then lasts at least as long as this says. */
+static void expiry_set(struct watchdog *watchdog)
+{
+	const struct hold *hold = &watchdog->hold;
+
+	if (hold->ttl_ms)
+		watchdog->expiry_ms = boot_ms() - monotonic_ms() + hold->since_ms + hold->ttl_ms -
+			hold->ttl_ms / 10;
+	deadline_set(watchdog);
 }
 
 static bool has_descriptor(const struct watchdog *watchdog)
@@ -77,11 +85,11 @@ static bool has_descriptor(const struct watchdog *watchdog)
 /* Returns 0, ESTALE if the hold has ended, or another errno if that is not known. */
 static int look(struct watchdog *watchdog)
 {
-	if (watchdog->hung_up)
-		return ESTALE;
-	return has_descriptor(watchdog)
+	const int err = has_descriptor(watchdog)
 		? hold_look(&watchdog->hold)
 		: hold_look_token(&watchdog->hold, &watchdog->mount, watchdog->name);
+
+	return watchdog->hung_up ? ESTALE : err;
 }
 
 /* The second look proves that the deadline is not that of a later session. */
@@ -103,12 +111,16 @@ static int session_check(struct watchdog *watchdog)
 static int64_t renewal_ms(const struct watchdog *watchdog)
 {
 	const struct hold *hold = &watchdog->hold;
-	const int64_t rest = hold->since_ms + hold->ttl_ms / 3 - monotonic_ms();
 
-	if (!hold->ttl_ms)
-		return WATCHDOG_NEVER;
-	return rest <= 0 && watchdog->guard && process_state(watchdog->guard) == 'T' ? IDLE_MS
-										     : rest;
+	return hold->ttl_ms ? hold->since_ms + hold->ttl_ms / 3 - monotonic_ms() : WATCHDOG_NEVER;
+}
+
+/* Returns true if a renewal is due, but guard is stopped. */
+static bool is_suspended(const struct watchdog *watchdog)
+{
+	const pid_t guard = watchdog->guard;
+
+	return guard && renewal_ms(watchdog) <= 0 && process_state(guard) == 'T';
 }
 
 static int renew(struct watchdog *watchdog)
@@ -119,17 +131,20 @@ static int renew(struct watchdog *watchdog)
 }
 
 /* Checks the hold and renews it if that is due. A single host's daemon reports a loss by itself, so the hold is looked at
- * only `in_doubt`. Returns as look(). */
+ * only `in_doubt`, and for its TTL before a renewal. Returns as look(). */
 static int check(struct watchdog *watchdog, bool in_doubt)
 {
-	int err = in_doubt || watchdog->orphan || watchdog->cluster ? look(watchdog) : 0;
+	int err = 0;
 
+	if (in_doubt || watchdog->orphan || watchdog->cluster || renewal_ms(watchdog) <= 0)
+		err = look(watchdog);
 	if (err == 0 && watchdog->cluster)
 		err = session_check(watchdog);
-	if (err == 0 && renewal_ms(watchdog) <= 0)
+	if (err == 0 && renewal_ms(watchdog) <= 0 && !is_suspended(watchdog))
 		err = renew(watchdog);
+	watchdog->ttl_ms = watchdog->hold.ttl_ms;
 	if (err != ESTALE)
-		deadline_set(watchdog);
+		expiry_set(watchdog);
 	return err;
 }
 
@@ -140,7 +155,7 @@ static bool is_open(const struct watchdog *watchdog)
 	const char *first;
 	bool found;
 
-	if (!watchdog->closed)
+	if (watchdog->hold.fd >= 0)
 		return true;
 	snprintf(path, sizeof(path), "/proc/self/fdinfo/%d", watchdog->epoll);
 	text = json_slurp(path);
@@ -150,14 +165,21 @@ static bool is_open(const struct watchdog *watchdog)
 	return found;
 }
 
-/* Returns true if a revoked hold was broken by force. That hands the lock on at once, so no deadline is left to meet. */
-static bool was_broken(const struct watchdog *watchdog)
+/* Moves watchdog::last_ms after the daemon has revoked the hold before its deadline. A break by force leaves the job all its
+ * time. A TTL that the job has shortened leaves it none. */
+static void revocation_weigh(struct watchdog *watchdog)
 {
 	int64_t until_ms = 0;
+	cJSON *expiry;
 
-	return boot_ms() < watchdog->deadline_ms &&
-		(!watchdog->cluster ||
-			(session_read(watchdog, &until_ms) == 0 && until_ms > boot_ms()));
+	if (boot_ms() >= watchdog->deadline_ms ||
+		(watchdog->cluster && (session_read(watchdog, &until_ms) || until_ms <= boot_ms())))
+		return;
+	expiry = history_last(
+		&watchdog->mount, "stale-break", NULL, "token", (int64_t)watchdog->hold.token);
+	watchdog->last_ms = expiry ? 0 : WATCHDOG_NEVER;
+	cJSON_Delete(expiry);
+	eventfd_write(watchdog->news, 1);
 }
 
 /* Publishes the result of a check. */
@@ -174,14 +196,14 @@ static void judge(struct watchdog *watchdog, int err)
 	else
 		return;
 	eventfd_write(watchdog->news, 1);
-	if (watchdog->fate == FATE_REVOKED && was_broken(watchdog))
-		watchdog->last_ms = WATCHDOG_NEVER;
+	if (watchdog->fate == FATE_REVOKED)
+		revocation_weigh(watchdog);
 }
 
 /* Returns the time until the next check, after one that returned `err`. -1: none is needed. */
 static int rest_ms(const struct watchdog *watchdog, int err)
 {
-	int64_t rest = renewal_ms(watchdog);
+	int64_t rest = is_suspended(watchdog) ? IDLE_MS : renewal_ms(watchdog);
 
 	if (watchdog->cluster)
 		rest = least(rest, (watchdog->session_ms - boot_ms()) / 3);
@@ -208,6 +230,8 @@ static int listen_begin(struct watchdog *watchdog)
 static void descriptor_close(struct watchdog *watchdog)
 {
 	hold_drop(&watchdog->hold);
+	if (!is_open(watchdog))
+		watchdog->fate = FATE_RELEASED;
 	watchdog->closed = true;
 	eventfd_write(watchdog->news, 1);
 }
@@ -223,7 +247,7 @@ static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
 	watchdog->hung_up |= (events & EPOLLHUP) != 0;
 	if (err == 0 && watchdog->letting_go && !watchdog->closed)
 		descriptor_close(watchdog);
-	if (err == 0)
+	if (err == 0 && watchdog->fate == FATE_HELD)
 		err = check(watchdog, in_doubt || events);
 	if (!watchdog->cluster && (is_dead(err) || (watchdog->closed && events)))
 		watchdog->orphan = true;
@@ -289,6 +313,7 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		.deadline_ms = WATCHDOG_NEVER,
 		.mount = *mount,
 		.hold = *hold,
+		.expiry_ms = WATCHDOG_NEVER,
 		.session_ms = WATCHDOG_NEVER};
 	snprintf(watchdog->name, sizeof(watchdog->name), "%.*s", (int)strcspn(names, "+"), names);
 	if ((watchdog->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC)) < 0 ||

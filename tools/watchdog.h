@@ -29,10 +29,11 @@ enum fate {
 /* Times are milliseconds of CLOCK_BOOTTIME. */
 struct watchdog {
 	int timer; /* readable when watchdog_verdict() is due */
-	int news;  /* an eventfd, readable when the verdict, `closed` or `trouble` has changed */
+	int news;  /* an eventfd, readable when the verdict or a member below has changed */
 	bool cluster;
 	_Atomic bool closed;     /* watchdog_let_go() is done */
 	_Atomic int trouble;     /* the errno of the first check that failed */
+	_Atomic int64_t ttl_ms;  /* of the hold, as last seen */
 	_Atomic int64_t last_ms; /* the job must have ended by then, or WATCHDOG_NEVER */
 	_Atomic pid_t guard; /* the hold is not renewed while this process is stopped; 0: none */
 
@@ -45,6 +46,7 @@ struct watchdog {
 	struct hold hold;
 	int epoll, wake;
 	bool listens, orphan, hung_up; /* the hold is in `epoll`; its mount is dead; it is lost */
+	int64_t expiry_ms;             /* the deadline that the TTL sets */
 	int64_t session_ms, session_span_ms; /* the host's deadline; the most that it was ahead */
 };
 

@@ -14,22 +14,35 @@
 #define LATE_MS 20
 #define STOPPED_MS 100
 
-/* Answers each signal number with whether that signal is pending. */
-static int witness_run(void *socket)
+struct question {
+	int sig;
+	pid_t sender;
+};
+
+/* Takes the pending signals of this number, until one is from that sender. Others were for the witness alone. */
+static bool signal_take(const struct question *question)
 {
 	const struct timespec late = {0, LATE_MS * 1000000};
-	unsigned char byte;
+	siginfo_t info;
 	sigset_t set;
+
+	sigemptyset(&set);
+	sigaddset(&set, question->sig);
+	while (sigtimedwait(&set, &info, &late) > 0)
+		if (info.si_pid == question->sender)
+			return true;
+	return false;
+}
+
+static int witness_run(void *socket)
+{
+	struct question question;
 
 	prctl(PR_SET_NAME, "lokt-witness");
 	dup2((int)(intptr_t)socket, 0);
 	closefrom(1);
-	while (read(0, &byte, 1) == 1) {
-		sigemptyset(&set);
-		sigaddset(&set, byte);
-		byte = sigtimedwait(&set, NULL, &late) > 0;
-		send(0, &byte, 1, MSG_NOSIGNAL);
-	}
+	while (read(0, &question, sizeof(question)) == sizeof(question))
+		send(0, &(bool){signal_take(&question)}, sizeof(bool), MSG_NOSIGNAL);
 	return 0;
 }
 
@@ -38,24 +51,25 @@ void witness_start(struct witness *witness)
 	int ends[2];
 
 	*witness = (struct witness){-1, -1};
-	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0)
 		return;
 	witness->pid = sibling_start(witness_run, (void *)(intptr_t)ends[1]);
 	close(ends[1]);
 	witness->socket = ends[0];
 }
 
-bool witness_saw(const struct witness *witness, int sig)
+bool witness_saw(const struct witness *witness, int sig, pid_t sender)
 {
 	struct pollfd answer = {witness->socket, POLLIN, 0};
-	unsigned char byte = (unsigned char)sig;
+	const struct question question = {sig, sender};
+	bool saw;
 
-	if (send(witness->socket, &byte, 1, MSG_NOSIGNAL) != 1)
+	if (send(witness->socket, &question, sizeof(question), MSG_NOSIGNAL) < 0)
 		return false;
 	/* The group may have been stopped, and guard continued alone. */
 	while (poll(&answer, 1, STOPPED_MS) == 0)
 		kill(witness->pid, SIGCONT);
-	return read(witness->socket, &byte, 1) == 1 && byte;
+	return read(witness->socket, &saw, sizeof(saw)) > 0 && saw;
 }
 
 void witness_stop(const struct witness *witness)

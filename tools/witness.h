@@ -15,9 +15,9 @@ struct witness {
 /* Starts it. The caller must block the signals first. The witness keeps none of the caller's descriptors. */
 void witness_start(struct witness *witness);
 
-/* Returns true if it has got `sig` since the last call for that signal. Waits 20 ms for it, since a service manager signals
+/* Returns true if it has got `sig` from `sender` since the last call for that signal. Waits 20 ms for it, since a service manager signals
  * one process after the other. */
-bool witness_saw(const struct witness *witness, int sig);
+bool witness_saw(const struct witness *witness, int sig, pid_t sender);
 
 /* Kills it. witness_wait() then waits for its end. */
 void witness_stop(const struct witness *witness);

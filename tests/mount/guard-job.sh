@@ -37,19 +37,22 @@ check "a child that guard had before is left alone" runs bystander
 guard term --ttl 1500ms -- ./wrap ./work term
 guard polite -- bash -c 'trap "exit 0" TERM; eval "./work polite $LOKT_FD>&- &"; wait'
 guard victim -- sh -c 'echo $$ >wrapper.pid; exec ./wrap ./work victim'
+guard outer -- "$LOKT" guard inner -- sh -c 'echo $$ >inner.pid; exec ./wrap ./work outer'
 keeper=$(warden victim)
 kill -TERM "${guards[term]}" "${guards[polite]}"
-kill -KILL "$(<wrapper.pid)"
+kill -KILL "$(<wrapper.pid)" "$(<inner.pid)"
 returns term 143
 returns polite 0
 returns victim 137
+returns outer 137
 outlasts term
-for name in term polite; do
+for name in term polite outer; do
 	check "$name is held" state_is $name held
 	finish $name
 done
 code 2 why victim
 told "kill $keeper "
+told "such as pid $(<victim.pid): sleep"
 kill "$keeper"
 next victim
 
@@ -105,6 +108,29 @@ if [ "$(id -u)" = 0 ]; then # as with `lokt guard -- sudo job`
 	says immune "cannot end pid $(<immune.pid): Operation not permitted"
 	refute "a failed kill is called a kill" grep "was killed" immune.err
 fi
+
+if unshare -m true 2>/dev/null; then # /proc hides a process that has changed its group
+	lib_as=(unshare -m sh -c 'mount -t proc -o hidepid=2,gid=61000 proc /proc || exit
+		exec setpriv --bounding-set -sys_ptrace "$@"' -)
+	guard hidden -- setpriv --regid 65534 --clear-groups ./work hidden
+	lib_as=()
+	code 0 unlock hidden --force
+	ends hidden
+	returns hidden 137
+fi
+
+# ---- the job changes its TTL ----
+
+guard shorter --ttl 1h --kill-after 1h -- sh -c '(./deaf shorter &); "$LOKT" renew shorter 1s; sleep 100'
+ends shorter
+says shorter "not renewed within 1 s"
+guard longer --ttl 2s -- sh -c '"$LOKT" renew longer 1h; exec ./work longer'
+kill -STOP "${guards[longer]}"
+hold clock clock@ttl=2s
+wait_until 5 state_is clock free || fail "no TTL passes"
+kill -CONT "${guards[longer]}"
+check "the longer TTL counts" runs longer
+let_go "$clock"
 
 # ---- the daemon hangs: the job ends before its TTL does ----
 

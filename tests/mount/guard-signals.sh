@@ -55,6 +55,12 @@ kill -USR1 "${guards[member]}" "${own[@]}"
 kill -CONT "${guards[member]}"
 got member USR1
 
+# A signal to guard's children alone does not hide the next one to guard.
+env kill -USR1 "${own[@]}"
+got member USR1
+kill -USR1 "${guards[member]}"
+got member USR1
+
 # The group is stopped, and guard alone is continued.
 kill -STOP -- "-${guards[member]}"
 wait_until 5 in_state "$(<member.pid)" T || fail "the command does not stop"

@@ -182,12 +182,13 @@ returns when the command has ended. The lock may last longer:
 
 *The command ends by itself*
 	The command inherits the lock's descriptor, so the lock is held until its last descendant has
-	closed it. Until then it is renewed and watched. Descendants that have closed it are left alone.
+	closed it. Until then it is renewed and watched. Descendants that have closed it are left
+	alone. One that hides its descriptors, as *ssh-agent*(1) does, is still ended if the hold is lost.
 
 *The command is ended*
-	If a signal kills the command, or *guard* has had SIGTERM, SIGINT, SIGHUP or SIGQUIT, the lock is
-	held until the whole job has ended, whether it has the descriptor or not. *lokt why* shows how to
-	end the rest.
+	If the command ends by signal n or with the code 128+n, or *guard* has had SIGTERM, SIGINT, SIGHUP
+	or SIGQUIT, the lock is held until the whole job has ended, whether it has the descriptor or not.
+	*lokt why* shows how to end the rest.
 
 *guard is killed*
 	The whole job is killed, and then the lock is free.
@@ -202,13 +203,13 @@ returns when the command has ended. The lock may last longer:
 	the daemon must be back in time for a renewal.
 
 The command gets each signal once, whether it is sent to *guard*, to its process group, or by the
-terminal. SIGTSTP stops the whole job and then *guard*. While *guard* is stopped, the hold is not
+terminal. SIGTSTP goes to the whole job, and *guard* stops when the command has. While *guard* is stopped, the hold is not
 renewed.
 
 *ps*(1) shows two more processes. _lokt-warden_ is the command's parent and watches the hold. It stays
 after *guard* has returned for as long as the job needs it, keeps no pipe or terminal open, and then
-reports to *syslog*(3). _lokt-witness_ notices signals to the process group. If *guard* and the warden
-are killed at the same time, only the command ends with them.
+reports to *syslog*(3). _lokt-witness_ notices signals to the process group. Do not send SIGKILL to the
+warden: if *guard* is gone too, the job is not watched, and only its descriptors keep the lock.
 
 # PATHS
 
