@@ -4,14 +4,19 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-int getpagesize(void)
+static int size; /* 0: the machine's own, which a sanitizer asks for before any constructor */
+
+__attribute__((constructor)) static void size_read(void)
 {
 	const char *path = getenv("LOKT_PAGES");
 	FILE *file = path ? fopen(path, "re") : NULL;
-	int size;
 
 	if (!file || fscanf(file, "%d", &size) != 1)
 		abort();
 	fclose(file);
-	return size;
+}
+
+int getpagesize(void)
+{
+	return size ? size : (int)sysconf(_SC_PAGESIZE);
 }
