@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks tests/contract.md: each sentence stands in a manual page, and meson runs the tests beside it.
 #
-#	quotes.sh TREE
+#	[LOKT_BUILD=DIR] quotes.sh TREE
 #
 # White space and markup do not count. The script first proves that it finds each kind of wrong row.
 # Exit: 0 all rows are right · 1 some are not, with a line for each.
@@ -26,8 +26,8 @@ check() {
 		[ -n "$tests" ] || echo "no test: $row"
 		for name in ${tests//,/}; do
 			[ -f "$tree/tests/$name" ] || echo "$name does not exist: $row"
-			name=${name##*/}
-			grep -qF "'${name%.*}'" "$tree/meson.build" || echo "meson.build does not run $name: $row"
+			[[ $run = *"/tests/$name"[\"/]* || $run = *"/tests/${name%.c}\""* ]] ||
+				echo "meson does not run $name: $row"
 		done
 	done <"$1"
 	[ $rows -gt 0 ] || echo "$1 has no rows"
@@ -41,6 +41,7 @@ wrong() {
 }
 
 tree=$1
+run=$(<"${LOKT_BUILD:-$tree/build}/meson-info/intro-tests.json") || exit 1
 pages=$(plain "$tree"/tools/share/*.scd)
 row='| Locks are granted in order of arrival. | mount/fifo.sh |'
 faults=$(check <(printf '%s\n' "$row"))

@@ -19,16 +19,3 @@ playground_exe = executable('lokt-playground', playground_sources, dependencies:
 install_subdir('page', install_dir: playground_page, strip_directory: true)
 # In the build directory the program serves the checkout's page through this link.
 run_command('ln', '-sfn', meson.current_source_dir() / 'page', meson.current_build_dir() / 'page', check: true)
-
-# Every script in tests/playground/ is a test. Those of the API run under the sanitizers.
-if get_option('buildtype') == 'plain'
-  subdir_done()
-endif
-foreach script : run_command('find', meson.project_source_root() / 'tests/playground', '-maxdepth', '1',
-    '-name', '*.sh', '!', '-name', '*lib.sh', check: true).stdout().strip().split('\n')
-  name = import('fs').stem(script)
-  test('playground-' + name, find_program('bash'), args: script, timeout: 540,
-    is_parallel: name != 'bench', priority: name == 'bench' ? -1 : 0, # other tests would disturb its comparison with wrk
-    suite: ['playground', name.split('-')[0] in ['api', 'items', 'streams'] ? 'checked' : 'once'],
-    depends: [loktfs_exe, lokt_exe, playground_exe], env: ['LOKT_BUILD=' + meson.project_build_root(), 'LOKT_TEST_LIMIT=500'])
-endforeach

@@ -1,0 +1,41 @@
+# Three hosts and their etcd in memory.
+cluster_sim = files(
+  'acts.c', 'damage.c', 'file_acts.c', 'heap.c', 'host.c', 'judge.c', 'judge_log.c', 'judge_rest.c', 'main.c',
+  'net.c', 'operator_stories.c', 'ops.c', 'process.c', 'schedule.c', 'session_stories.c', 'state_stories.c',
+  'store.c', 'story.c', 'world.c',
+)
+cluster_heap = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'
+lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: replicated_lib, link_args: cluster_heap,
+  dependencies: core, override_options: 'b_lto=false')
+programs += lokt_cluster_sim
+foreach name, args : {'rules': '1-22', 'seeds': '1-16', 'seed': '34415', 'damage': '1-8'}
+  test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: ['cluster-sim', 'both'], timeout: 240)
+endforeach
+if get_option('b_sanitize') != 'none'
+  subdir_done()
+endif
+
+cluster_plant = find_program('plant.py')
+cluster_planted = []
+foreach source : replicated_sources + files('../../core/claim.c', '../../core/hold.c', '../../core/replica.c')
+  cluster_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
+    command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: 'plant.py')
+endforeach
+cluster_planted_lib = static_library('cluster-planted', cluster_planted, dependencies: core,
+  include_directories: include_directories('../../fs/log/replicated', '../../core'),
+  implicit_include_directories: false, override_options: ['b_lto=false', 'optimization=0'])
+lokt_cluster_planted = executable('lokt-cluster-planted', objects: lokt_cluster_sim.extract_objects(cluster_sim),
+  link_whole: cluster_planted_lib, link_args: cluster_heap, dependencies: core, override_options: 'b_lto=false')
+loktfs_cluster_planted = executable('loktfs-cluster-planted', daemon_main, commit_h, link_whole: cluster_planted_lib,
+  link_with: daemon_lib, dependencies: [core, fuse])
+programs += [lokt_cluster_planted, loktfs_cluster_planted]
+test('cluster-sim-planted', cluster_plant, args: ['check', lokt_cluster_planted], suite: 'proof', timeout: 240)
+test('cluster-sim', lokt_cluster_sim, args: ['--seeds', '1-2000'], suite: 'proof', timeout: 600)
+
+# The same on real processes, in network namespaces.
+lab = {'suite': 'proof', 'timeout': 400, 'env': in_build + ['LOKT_TEST_LIMIT=380'],
+  'depends': [on_mount['depends'], loktfs_cluster_planted, lokt_life, lokt_scribe]}
+test('cluster-planted', bash, args: mount_scripts['cluster-planted'], kwargs: lab)
+foreach name, args : {'faults': ['--faults=50'], 'failover': ['--failover=1', '--ttl=4'], 'partition': ['--mosaic']}
+  test('cluster-' + name, histories_run, args: ['--cluster', args], kwargs: lab)
+endforeach

@@ -1,0 +1,19 @@
+# The engine with a clock that only the tests move, and tables against hostile input.
+core_story = static_library('story', files(
+  'any_change.c', 'any_lock.c', 'check.c', 'daemon.c', 'deed.c', 'file_deed.c', 'journal.c', 'lease_deed.c', 'life.c',
+  'lock_deed.c', 'model.c', 'model_act.c', 'model_time.c', 'picture.c', 'sight.c', 'story.c', 'survive.c', 'teller.c',
+), dependencies: core)
+foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock_story', 'contradiction_table', 'crowd_story',
+    'deadlock_none_story', 'deadlock_story', 'deadlock_test', 'denial_story', 'duration_table', 'explain_table',
+    'fence_story', 'file_lock_story', 'file_lock_test', 'file_queue_story', 'freeze_story', 'group_story',
+    'hosts_test', 'interrupt_story', 'language_view_test', 'lease_owner_story', 'lease_restart_story',
+    'lease_story', 'limit_count_story', 'limit_story', 'lines_story', 'log_story', 'model_test', 'name_table',
+    'obstacle_test', 'owed_table', 'path_story', 'path_table', 'permission_story', 'queue_story', 'record_test',
+    'replay_test', 'replica_test', 'restart_story', 'shared_story', 'slots_story', 'spec_table',
+    'stranger_story', 'survival_story', 'text_test', 'ttl_story', 'view_test', 'watch_story']
+  test(name, executable(name, name + '.c', link_with: core_story, dependencies: core), suite: 'core', timeout: 120)
+endforeach
+foreach name : ['memory_life_test', 'memory_test']
+  test(name, executable(name, name + '.c', 'memory.c', link_with: core_story, dependencies: core,
+    link_args: '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'), suite: 'core', timeout: 120)
+endforeach

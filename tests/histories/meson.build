@@ -1,0 +1,20 @@
+# What many processes see of a storm of kills, and builds with faults that must show.
+lokt_life = executable('lokt-life', 'diary.c', 'life.c', override_options: unchecked)
+lokt_scribe = executable('lokt-scribe', 'diary.c', 'scribe.c', override_options: unchecked)
+planted = custom_target('planted', output: ['claim.c', 'hold.c', 'queue.c'],
+  input: ['../../core/claim.c', '../../core/hold.c', '../../core/queue.c'],
+  command: [find_program('python3'), files('plant.py'), '@OUTDIR@', '@INPUT@'])
+loktfs_planted = executable('loktfs-planted', planted, daemon_main, commit_h, link_with: daemon_lib,
+  dependencies: [core, fuse], include_directories: include_directories('../../core'))
+programs += [lokt_life, lokt_scribe, loktfs_planted]
+histories_run = find_program('run')
+foreach name, suite : {'histories': 'both', 'planted': 'once'}
+  test(name, bash, args: mount_scripts[name], suite: ['mount', suite], timeout: 240, env: in_build,
+    depends: [loktfs_exe, lokt_exe, loktfs_planted, lokt_life])
+endforeach
+foreach hosts : ['1', '3']
+  test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, '--seconds=15'], suite: 'proof',
+    kwargs: on_mount + {'timeout': 400})
+endforeach
+test('jobs-caught', bash, args: mount_scripts['jobs-caught'], suite: 'proof',
+  kwargs: on_mount + {'timeout': 400, 'env': in_build + ['LOKT_TEST_LIMIT=380']})

@@ -1,0 +1,30 @@
+# Each folder registers its own tests. tests/README.md explains the suites.
+bash = find_program('bash')
+in_build = ['LOKT_BUILD=' + meson.project_build_root()]
+unchecked = 'b_sanitize=none' # for programs that are started thousands of times, and are not what is tested
+programs = [loktfs_exe, lokt_exe] # scripts find these by their names, at the top of the build directory
+
+subdir('core')
+subdir('speed')
+subdir('mount')
+subdir('histories')
+subdir('cluster')
+subdir('memory')
+subdir('sim')
+subdir('fuzz')
+subdir('programs')
+subdir('promises')
+subdir('playground')
+
+foreach program : programs
+  if import('fs').parent(program.full_path()) != meson.project_build_root()
+    run_command('ln', '-sfr', program.full_path(), meson.project_build_root(), check: true)
+  endif
+endforeach
+
+test('layers', bash, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path()],
+  suite: ['mount', 'once'], depends: core_lib)
+test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: ['mount', 'once'], env: in_build)
+test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['mount', 'once'], timeout: 300)
+test('examples', bash, args: files('examples.sh'), suite: ['mount', 'once'], kwargs: on_mount)
+test('coverage', files('coverage'), suite: 'proof', timeout: 300)

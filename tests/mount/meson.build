@@ -1,0 +1,45 @@
+# The programs and preloaded libraries that scripts on a mount use.
+helpers = [executable('lokt-try', 'attempt.c', 'member.c', 'ready.c', 'try.c', dependencies: [cjson, dependency('threads')],
+  override_options: unchecked)]
+foreach name : ['crowd', 'headless', 'odd', 'twin']
+  helpers += executable('lokt-' + name, name + '.c', dependencies: dependency('threads'), override_options: unchecked)
+endforeach
+foreach name : ['dying', 'fault', 'libfuse', 'older', 'pages', 'people']
+  helpers += shared_library('lokt-' + name, name + '.c', name_prefix: '', override_options: unchecked)
+endforeach
+programs += helpers
+on_mount = {'timeout': 240, 'env': in_build, 'depends': [loktfs_exe, lokt_exe, helpers]}
+
+# Each script here is a test. It runs under the sanitizers (`checked`) unless it is named here.
+mount_suites = {
+  # in both builds, since speed, memory or the order of stores matters to it
+  'both': ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'file-locks-points', 'files-points', 'hold',
+    'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade'],
+  # in the released build
+  'once': ['busy', 'cluster-example', 'cluster-mosaic', 'completion', 'fstab', 'idioms', 'install', 'manual', 'mosaic',
+    'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'spellings',
+    'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-cluster'],
+}
+# When a test runs: 1 first, as it takes long; -1 last and alone, since meson waits for all others before each of these.
+mount_turn = {'disk-damage': 1, 'flags': 1, 'survive-ends': 1, 'upgrade-odd': 1, 'upgrade-release': 1,
+  'upgrade-release-cluster': 1, 'busy': -1, 'churn': -1, 'contention': -1, 'crowd': -1, 'mosaic': -1, 'mosaic-scale': -1}
+# These need programs of tests/histories or tests/cluster, which register them.
+mount_scripts = {}
+elsewhere = ['cluster-planted', 'histories', 'jobs-caught', 'planted']
+
+foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1', '-name', '*.sh', '!', '-name', '*lib.sh',
+    '!', '-name', 'others.sh', '!', '-name', 'painters.sh', '!', '-name', 'terminal.sh', '!', '-name', 'installed.sh',
+    check: true).stdout().strip().split('\n')
+  name = import('fs').stem(script)
+  mount_scripts += {name: script}
+  suite = 'checked'
+  foreach other, listed : mount_suites
+    suite = name in listed ? other : suite
+  endforeach
+  builds = name.startswith('upgrade-release') # it builds the release first
+  if name not in elsewhere
+    test(name, bash, args: script, suite: ['mount', suite], depends: [on_mount['depends'], pages],
+      timeout: builds ? 420 : 240, env: in_build + (builds ? ['LOKT_TEST_LIMIT=400'] : []),
+      is_parallel: mount_turn.get(name, 0) >= 0, priority: mount_turn.get(name, 0))
+  endif
+endforeach

@@ -1,0 +1,39 @@
+foreach name : ['carry_layout_test', 'restarts_test']
+  test(name, executable(name, name + '.c', link_with: [core_story, daemon_lib], dependencies: [core, fuse]),
+    suite: 'core', timeout: 120)
+endforeach
+
+# The daemon against a virtual clock, disk and kernel; `lokt-sim --for 8h` for a night.
+sim_calls = []
+foreach name : [
+  'open64', 'openat64', 'mkdir', 'mkdirat', 'flock', 'write', 'pwrite64', 'pread64', 'ftruncate64', 'fsync',
+  'fstatvfs64', 'getentropy',
+  'fdatasync', 'renameat', 'renameat2', 'fallocate64', 'unlinkat', 'fstat64', 'fstatat64',
+  'stat64', 'fdopendir', 'readdir64', 'closedir', 'dprintf', 'close', 'read', 'poll',
+  'timerfd_create', 'timerfd_settime', 'signalfd', 'sigprocmask', 'signal', 'epoll_create1',
+  'epoll_ctl', 'epoll_wait', 'clock_gettime', 'time', 'uname', 'getpid', 'geteuid', 'getegid',
+  'setrlimit64', 'closefrom', 'exit', '_exit', 'usleep', 'memfd_create', 'mmap64', 'munmap', 'memcpy',
+  'syscall', 'ioctl', 'process_madvise', 'proc_is_ours', 'stat_read', 'proc_open',
+  'proc_group', 'proc_has_thread', 'proc_descriptors', 'user_ask', 'user_name', 'clock_boot_id', 'message',
+  'mountpoint_unmount', 'mountpoint_identity', 'mountpoint_number',
+  'mountpoint_namespace', 'search_process', 'search_sees', 'search_all', 'closes_watch',
+  'closes_next', 'closes_finish', 'pthread_create', 'pthread_join', 'pthread_tryjoin_np', 'thread_close']
+  sim_calls += '-Wl,--wrap=' + name
+endforeach
+sim_plain = get_option('b_sanitize') == 'none'
+# Its stores are told to the simulation, which has functions in the place of that sanitizer's. With LTO the linker
+# could not wrap functions of the daemon.
+sim_daemon = sim_plain ? static_library('daemon-told', daemon_sources, link_with: replicated_lib, dependencies: [core, fuse, net],
+  c_args: '-fsanitize=thread', override_options: 'b_lto=false', build_by_default: false) : daemon_lib
+sim_sources = files(
+  'acts.c', 'calls.c', 'dice.c', 'entry.c', 'files.c', 'judge.c', 'judge_line.c', 'judge_log.c', 'judge_rest.c',
+  'judge_state.c', 'judge_tree.c', 'kernel.c', 'life.c', 'memory.c', 'people.c', 'run.c', 'schedule.c', 'shrink.c',
+  'sim.c', 'state.c', 'stores.c', 'story.c', 'tree.c', 'vcalls.c', 'vdisk.c', 'vlook.c', 'vmount.c', 'vprocess.c',
+  'vsystem.c', 'vthread.c',
+)
+lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_args: sim_calls,
+  dependencies: [core, fuse, crypto], override_options: 'b_lto=false', build_by_default: sim_plain)
+programs += lokt_sim
+if sim_plain
+  test('sim', lokt_sim, args: ['--seeds', '1-560'], suite: 'proof', timeout: 600)
+endif

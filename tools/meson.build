@@ -1,0 +1,26 @@
+# The lokt command.
+lokt_sources = files(
+  'acquire.c', 'advice.c', 'args.c', 'audit.c', 'child.c', 'clues.c', 'cluster.c', 'digest.c', 'duration.c',
+  'event.c', 'exists.c', 'freeze.c', 'guard.c', 'history.c', 'hold.c', 'hosts.c', 'job.c', 'json.c', 'keeper.c',
+  'label.c', 'lease.c', 'lines.c', 'lock.c', 'lockfile.c', 'lokt.c', 'moment.c', 'mount.c', 'mounts.c', 'name.c',
+  'output.c', 'prime.c', 'process.c', 'reasons.c', 'refusal.c', 'remount.c', 'renew.c', 'report.c', 'request.c',
+  'seal.c', 'sibling.c', 'spelling.c', 'status.c', 'statusline.c', 'supervise.c', 'table.c', 'target.c',
+  'timed_call.c', 'unlock.c', 'user.c', 'verify.c', 'waiting.c', 'warden.c', 'watchdog.c', 'why.c', 'witness.c',
+  'word.c',
+  'doctor/daemon.c', 'doctor/doctor.c', 'doctor/etcd.c', 'doctor/hidden.c', 'doctor/log.c', 'doctor/machine.c',
+  'doctor/mounted.c', 'doctor/people.c', 'doctor/rights.c', 'doctor/settings.c', 'doctor/state.c',
+  'mosaic/board.c', 'mosaic/colour.c', 'mosaic/crew.c', 'mosaic/demo.c', 'mosaic/escape.c', 'mosaic/findings.c',
+  'mosaic/hooks.c', 'mosaic/hosts.c', 'mosaic/mosaic.c', 'mosaic/order.c', 'mosaic/padlock.c', 'mosaic/plan.c',
+  'mosaic/play.c', 'mosaic/private.c', 'mosaic/reports.c', 'mosaic/run.c', 'mosaic/summary.c', 'mosaic/tail.c',
+  'mosaic/verdict.c', 'mosaic/verify.c', 'mosaic/watch.c',
+  'mosaic/paint/claims.c', 'mosaic/paint/fence.c', 'mosaic/paint/ledger.c', 'mosaic/paint/next.c',
+  'mosaic/paint/picture.c', 'mosaic/paint/single.c', 'mosaic/paint/tile.c', 'mosaic/paint/twophase.c',
+  'mosaic/paint/wait.c', 'mosaic/paint/wake.c', 'mosaic/paint/worker.c',
+  'mosaic/screen/depth.c', 'mosaic/screen/grid.c', 'mosaic/screen/help.c', 'mosaic/screen/layout.c',
+  'mosaic/screen/paint.c', 'mosaic/screen/plain.c', 'mosaic/screen/side.c', 'mosaic/screen/tiles.c',
+  'mosaic/screen/view.c',
+  'top/feed.c', 'top/grid.c', 'top/keys.c', 'top/names.c', 'top/news.c', 'top/page.c', 'top/recent.c', 'top/rows.c',
+  'top/screen.c', 'top/snapshot.c', 'top/source.c', 'top/top.c',
+)
+lokt_needs = [declare_dependency(include_directories: include_directories('.')), core, cjson, dependency('ncursesw'),
+  dependency('threads')]

@@ -1,0 +1,23 @@
+# What is installed beside the programs.
+data = get_option('prefix') / get_option('datadir')
+install_data('../../README.md', '../../LICENSE', install_dir: data / 'doc/lokt')
+install_subdir('../../examples', install_dir: data / 'doc/lokt')
+foreach file, where : {
+    'lokt.bash': 'bash-completion/completions/lokt',
+    '_lokt': 'zsh/site-functions/_lokt',
+    'lokt.fish': 'fish/vendor_completions.d/lokt.fish'}
+  install_data(file, rename: where, install_dir: data)
+endforeach
+install_symlink('loktfs', pointing_to: 'lokt', install_dir: data / 'bash-completion/completions')
+install_symlink('loktfs.fish', pointing_to: 'lokt.fish',
+  install_dir: data / 'fish/vendor_completions.d')
+configure_file(input: 'loktfs@.service.in', output: 'loktfs@.service',
+  configuration: {'sbindir': get_option('prefix') / get_option('sbindir')},
+  install_dir: get_option('prefix') / 'lib/systemd/system')
+scdoc = find_program('scdoc', required: false)
+pages = []
+foreach page : scdoc.found() ? ['lokt.1', 'lokt.5', 'loktfs.8'] : []
+  pages += custom_target(page, input: page + '.scd', output: page, command: scdoc,
+    feed: true, capture: true, install: true,
+    install_dir: get_option('prefix') / get_option('mandir') / 'man' + page.substring(-1))
+endforeach
