@@ -3,16 +3,16 @@
 
 #include <stdlib.h>
 
-#include "deadlock.h"
-#include "denial.h"
-#include "file_lock.h"
-#include "hold.h"
-#include "hosts.h"
-#include "lease.h"
-#include "queue.h"
-#include "restart.h"
-#include "state.h"
-#include "write.h"
+#include "core/rules/deadlock.h"
+#include "core/state/denial.h"
+#include "core/rules/file_lock.h"
+#include "core/rules/hold.h"
+#include "core/rules/hosts.h"
+#include "core/rules/lease.h"
+#include "core/rules/queue.h"
+#include "core/rules/restart.h"
+#include "core/state/state.h"
+#include "core/rules/write.h"
 
 struct engine *engine_create(void)
 {

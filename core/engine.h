@@ -5,9 +5,9 @@
 
 #include <stdint.h>
 
-#include "event.h"
-#include "text.h"
-#include "user.h"
+#include "core/state/event.h"
+#include "core/base/text.h"
+#include "core/state/user.h"
 
 struct engine;
 

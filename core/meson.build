@@ -1,9 +1,14 @@
 # The lock engine.
 core_sources = files(
-  'chain.c', 'change.c', 'checkpoint.c', 'claim.c', 'deadlock.c', 'denial.c', 'duration.c', 'effects.c', 'engine.c',
-  'explain.c', 'file_lock.c', 'freeze.c', 'hold.c', 'hosts.c', 'lease.c', 'lock.c', 'metrics.c', 'node.c',
-  'obstacle.c', 'path.c', 'queue.c', 'record.c', 'replay.c', 'replica.c', 'restart.c', 'scan.c', 'settings.c',
-  'spec.c', 'text.c', 'timer.c', 'tree.c', 'user.c', 'view.c', 'write.c',
+  'engine.c',
+  'base/chain.c', 'base/duration.c', 'base/explain.c', 'base/path.c', 'base/scan.c', 'base/spec.c', 'base/text.c',
+  'base/timer.c', 'base/tree.c',
+  'restore/checkpoint.c', 'restore/replay.c', 'restore/replica.c',
+  'rules/change.c', 'rules/deadlock.c', 'rules/file_lock.c', 'rules/freeze.c', 'rules/hold.c', 'rules/hosts.c',
+  'rules/lease.c', 'rules/queue.c', 'rules/restart.c', 'rules/write.c',
+  'state/claim.c', 'state/denial.c', 'state/effects.c', 'state/lock.c', 'state/node.c', 'state/record.c',
+  'state/settings.c', 'state/user.c',
+  'view/metrics.c', 'view/obstacle.c', 'view/view.c',
 )
 root = include_directories('..')
 core_lib = static_library('core', core_sources, dependencies: crypto, include_directories: root)

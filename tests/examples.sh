@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Every program of examples/ on a real mount, several processes at once: each keeps its promise.
-. "$(dirname "$0")/mount/lib.sh" || exit 1
+. "$(dirname "$0")/harness/lib.sh" || exit 1
 
 need python3 perl
 examples=$lib_tree/examples
@@ -13,7 +13,7 @@ same "the examples" "agents.sh cluster.sh cron.sh deploy.sh gpus.py leader.py pl
 	"$(find "$examples" -type f -perm -100 -printf '%f\n' | sort | paste -sd ' ')"
 same "nothing else is there" 8 "$(find "$examples" | sed 1d | wc -l)"
 for file in "$examples"/*; do
-	[ "${file##*/}" != cluster.sh ] || continue # it makes its own mounts: see mount/cluster-example.sh
+	[ "${file##*/}" != cluster.sh ] || continue # it makes its own mounts: see mount/cluster/cluster-example.sh
 	[ "${file##*/}" != playground.sh ] || continue # likewise: see playground/nodes.sh
 	within "lines of $file" 1 29 "$(wc -l <"$file")"
 	grep -qE 'LOKT_MOUNT(", "|:-|[}] // .)/mnt/lokt' "$file" || fail "$file: which mount?"

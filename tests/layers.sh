@@ -73,7 +73,7 @@ check_includes() {
 			fs:*) [[ $name = core/* ]] || own "$tree" "$file" "$name" fs && continue ;;
 			tools:*)
 				own "$tree" "$file" "$name" tools && continue
-				[[ $name = core/@(duration|spec|path|chain|err).h ]] && continue
+				[[ $name = core/base/* ]] && continue
 				;;
 			tests:*)
 				[[ $file = tests/@(cluster|fuzz|sim)/* && $name = fs/* ]] && continue # the daemon, without a kernel

@@ -6,6 +6,7 @@ programs = [loktfs_exe, lokt_exe] # scripts find these by their names, at the to
 
 subdir('core')
 subdir('speed')
+subdir('harness')
 subdir('mount')
 subdir('histories')
 subdir('cluster')

@@ -43,14 +43,14 @@ wrong() {
 tree=$1
 run=$(<"${LOKT_BUILD:-$tree/build}/meson-info/intro-tests.json") || exit 1
 pages=$(plain "$tree"/tools/share/*.scd)
-row='| Locks are granted in order of arrival. | mount/fifo.sh |'
+row='| Locks are granted in order of arrival. | mount/locks/fifo.sh |'
 faults=$(check <(printf '%s\n' "$row"))
 wrong "a changed word" "${row/order/case}"
 wrong "a missing test" "${row/fifo/nowhere}"
 wrong "the second of two tests" "${row%" |"}, mount/nowhere.sh |"
-wrong "a test that is not run" "${row/fifo/lib}"
+wrong "a test that is not run" "${row/mount\/locks\/fifo/harness/lib}"
 wrong "a row without a test" "| Locks are granted in order of arrival. |  |"
-wrong "a row without a sentence" "|  | mount/fifo.sh |"
+wrong "a row without a sentence" "|  | mount/locks/fifo.sh |"
 wrong "a table without rows" ""
 faults+=$(check "$tree/tests/contract.md")
 [ -z "$faults" ] && exit 0

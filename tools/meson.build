@@ -1,14 +1,27 @@
-# The lokt command.
+# The lokt command. The playground links base/ too.
+base_sources = files(
+  'base/args.c', 'base/duration.c', 'base/json.c', 'base/lines.c', 'base/moment.c', 'base/output.c', 'base/sibling.c',
+  'base/spelling.c', 'base/statusline.c', 'base/table.c', 'base/user.c', 'base/word.c',
+)
+base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core, cjson]),
+  dependencies: [core, cjson], include_directories: include_directories('.'))
 lokt_sources = files(
-  'acquire.c', 'advice.c', 'args.c', 'audit.c', 'child.c', 'clues.c', 'cluster.c', 'digest.c', 'duration.c',
-  'event.c', 'exists.c', 'freeze.c', 'guard.c', 'history.c', 'hold.c', 'hosts.c', 'job.c', 'json.c', 'keeper.c',
-  'label.c', 'lease.c', 'lines.c', 'lock.c', 'lockfile.c', 'lokt.c', 'moment.c', 'mount.c', 'mounts.c', 'name.c',
-  'output.c', 'prime.c', 'process.c', 'reasons.c', 'refusal.c', 'remount.c', 'renew.c', 'report.c', 'request.c',
-  'seal.c', 'sibling.c', 'spelling.c', 'status.c', 'statusline.c', 'supervise.c', 'table.c', 'target.c',
-  'timed_call.c', 'unlock.c', 'user.c', 'verify.c', 'waiting.c', 'warden.c', 'watchdog.c', 'why.c', 'witness.c',
-  'word.c',
-  'doctor/daemon.c', 'doctor/doctor.c', 'doctor/etcd.c', 'doctor/hidden.c', 'doctor/log.c', 'doctor/machine.c',
-  'doctor/mounted.c', 'doctor/people.c', 'doctor/rights.c', 'doctor/settings.c', 'doctor/state.c',
+  'client/cluster.c', 'client/history.c', 'client/hold.c', 'client/keeper.c', 'client/label.c', 'client/lease.c',
+  'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/process.c', 'client/remount.c', 'client/request.c',
+  'client/seal.c', 'client/target.c', 'client/timed_call.c',
+  'commands/acquire.c', 'commands/audit.c', 'commands/digest.c', 'commands/exists.c', 'commands/freeze.c',
+  'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/prime.c', 'commands/renew.c',
+  'commands/status.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',
+  'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',
+  'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c', 'commands/doctor/people.c',
+  'commands/doctor/rights.c', 'commands/doctor/settings.c', 'commands/doctor/state.c',
+  'commands/guard/child.c', 'commands/guard/guard.c', 'commands/guard/job.c', 'commands/guard/report.c',
+  'commands/guard/supervise.c', 'commands/guard/warden.c', 'commands/guard/watchdog.c', 'commands/guard/witness.c',
+  'commands/top/feed.c', 'commands/top/grid.c', 'commands/top/keys.c', 'commands/top/names.c', 'commands/top/news.c',
+  'commands/top/page.c', 'commands/top/recent.c', 'commands/top/rows.c', 'commands/top/screen.c',
+  'commands/top/snapshot.c', 'commands/top/source.c', 'commands/top/top.c',
+  'explain/advice.c', 'explain/clues.c', 'explain/event.c', 'explain/lockfile.c', 'explain/reasons.c',
+  'explain/refusal.c', 'explain/waiting.c',
   'mosaic/board.c', 'mosaic/colour.c', 'mosaic/crew.c', 'mosaic/demo.c', 'mosaic/escape.c', 'mosaic/findings.c',
   'mosaic/hooks.c', 'mosaic/hosts.c', 'mosaic/mosaic.c', 'mosaic/order.c', 'mosaic/padlock.c', 'mosaic/plan.c',
   'mosaic/play.c', 'mosaic/private.c', 'mosaic/reports.c', 'mosaic/run.c', 'mosaic/summary.c', 'mosaic/tail.c',
@@ -19,8 +32,5 @@ lokt_sources = files(
   'mosaic/screen/depth.c', 'mosaic/screen/grid.c', 'mosaic/screen/help.c', 'mosaic/screen/layout.c',
   'mosaic/screen/paint.c', 'mosaic/screen/plain.c', 'mosaic/screen/side.c', 'mosaic/screen/tiles.c',
   'mosaic/screen/view.c',
-  'top/feed.c', 'top/grid.c', 'top/keys.c', 'top/names.c', 'top/news.c', 'top/page.c', 'top/recent.c', 'top/rows.c',
-  'top/screen.c', 'top/snapshot.c', 'top/source.c', 'top/top.c',
 )
-lokt_needs = [declare_dependency(include_directories: include_directories('.')), core, cjson, dependency('ncursesw'),
-  dependency('threads')]
+lokt_needs = [base, dependency('ncursesw'), dependency('threads')]

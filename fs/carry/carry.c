@@ -7,7 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "core/spec.h"
+#include "core/base/spec.h"
 #include "inode.h"
 
 #define MAGIC 0x374b4b4f4cULL /* a change of the layout raises it, and needs a conversion */

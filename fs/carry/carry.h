@@ -13,7 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "core/event.h"
+#include "core/state/event.h"
 #include "fs/system/mountinfo.h"
 #include "log_mark.h"
 #include "membership.h"

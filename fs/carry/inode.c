@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "carry.h"
-#include "core/list.h"
+#include "core/base/list.h"
 
 static const struct fixed {
 	uint64_t number;

@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "core/tree.h"
+#include "core/base/tree.h"
 
 struct carry;
 struct carry_name;

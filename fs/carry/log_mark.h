@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 #include "barrier.h"
-#include "core/chain.h"
+#include "core/base/chain.h"
 
 struct seen {
 	struct {

@@ -7,8 +7,8 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "core/change.h"
-#include "core/node.h"
+#include "core/rules/change.h"
+#include "core/state/node.h"
 #include "fs/store/contents.h"
 #include "fs/system/message.h"
 #include "removed.h"

@@ -10,8 +10,8 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "core/node.h"
-#include "core/timer.h"
+#include "core/state/node.h"
+#include "core/base/timer.h"
 #include "files.h"
 #include "fs/log/findings.h"
 #include "fs/log/journal.h"

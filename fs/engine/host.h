@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "core/engine.h"
-#include "core/node.h"
+#include "core/state/node.h"
 #include "fs/log/journal.h"
 #include "fs/store/contents.h"
 #include "fs/system/clock.h"

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "core/hosts.h"
+#include "core/rules/hosts.h"
 #include "fs/store/contents.h"
 #include "fs/system/clock.h"
 

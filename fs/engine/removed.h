@@ -10,7 +10,7 @@
 #ifndef FS_REMOVED_H
 #define FS_REMOVED_H
 
-#include "core/node.h"
+#include "core/state/node.h"
 #include "host.h"
 
 /* The most files that are kept closed, and the most that are kept open. Each group may also have as many KiB as max_space. */

@@ -7,7 +7,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "core/node.h"
+#include "core/state/node.h"
 #include "files.h"
 #include "fs/system/message.h"
 

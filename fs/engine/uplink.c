@@ -8,8 +8,8 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "core/hosts.h"
-#include "core/timer.h"
+#include "core/rules/hosts.h"
+#include "core/base/timer.h"
 #include "fs/store/member.h"
 #include "fs/system/message.h"
 #include "fs/system/wire.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "core/timer.h"
+#include "core/base/timer.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "journal.h"

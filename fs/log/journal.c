@@ -9,7 +9,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "core/timer.h"
+#include "core/base/timer.h"
 #include "fs/store/watermark.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"

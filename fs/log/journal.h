@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "core/chain.h"
+#include "core/base/chain.h"
 #include "core/engine.h"
 #include "fs/carry/log_mark.h"
 #include "fs/log/local/disk.h"

@@ -6,7 +6,7 @@
 #include <sys/utsname.h>
 #include <syslog.h>
 
-#include "core/timer.h"
+#include "core/base/timer.h"
 #include "fs/store/member.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"

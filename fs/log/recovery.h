@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "core/chain.h"
+#include "core/base/chain.h"
 #include "core/engine.h"
 #include "fs/log/local/disk.h"
 

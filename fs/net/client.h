@@ -2,7 +2,7 @@
 #ifndef FS_CLIENT_H
 #define FS_CLIENT_H
 
-#include "core/text.h"
+#include "core/base/text.h"
 #include "etcd.h"
 
 #define CLIENT_MEMBERS 9 /* at most */

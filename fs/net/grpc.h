@@ -2,7 +2,7 @@
 #ifndef FS_GRPC_H
 #define FS_GRPC_H
 
-#include "core/list.h"
+#include "core/base/list.h"
 #include "protobuf.h"
 #include "transport.h"
 

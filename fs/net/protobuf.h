@@ -2,7 +2,7 @@
 #ifndef FS_PROTOBUF_H
 #define FS_PROTOBUF_H
 
-#include "core/text.h"
+#include "core/base/text.h"
 
 /* A received message, or the bytes of a field. It does not own them. */
 struct pb {

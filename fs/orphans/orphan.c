@@ -6,7 +6,7 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "core/timer.h"
+#include "core/base/timer.h"
 #include "fd_scan.h"
 #include "fs/engine/host.h"
 #include "fs/system/clock.h"

@@ -21,7 +21,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "core/record.h"
+#include "core/state/record.h"
 #include "orphan_watch.h"
 
 struct host;

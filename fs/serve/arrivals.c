@@ -4,9 +4,9 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "fs/files/daemon.h"
-#include "fs/files/file_lock.h"
-#include "fs/files/hold_file.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/plain/file_lock.h"
+#include "fs/files/locks/hold_file.h"
 #include "fs/system/clock.h"
 #include "fs/system/restart.h"
 #include "fs/system/users.h"

@@ -6,10 +6,10 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
-#include "fs/files/daemon.h"
-#include "fs/files/file_lock.h"
-#include "fs/files/plain.h"
-#include "fs/files/refusal.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/plain/file_lock.h"
+#include "fs/files/plain/plain.h"
+#include "fs/files/common/refusal.h"
 
 /* Refuses every change outside run/ and files/. */
 void change_refuse(fuse_req_t req, fuse_ino_t parent, const char *name)

@@ -2,7 +2,7 @@
 #ifndef FS_FILE_OPS_H
 #define FS_FILE_OPS_H
 
-#include "fs/files/daemon.h"
+#include "fs/files/common/daemon.h"
 #include "fs/system/fuse.h"
 
 static inline struct daemon *daemon_of(fuse_req_t req)

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "fs/files/daemon.h"
+#include "fs/files/common/daemon.h"
 #include "fs/system/wire.h"
 
 /* The first request says what the kernel can: the next server has to hear it too. */

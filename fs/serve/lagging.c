@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "fs/files/daemon.h"
-#include "fs/files/request.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/common/request.h"
 #include "fs/system/wire.h"
 #include "session.h"
 

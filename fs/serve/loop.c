@@ -15,11 +15,11 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "core/timer.h"
-#include "fs/files/deadlock.h"
-#include "fs/files/handle.h"
-#include "fs/files/hold_file.h"
-#include "fs/files/request.h"
+#include "core/base/timer.h"
+#include "fs/files/locks/deadlock.h"
+#include "fs/files/common/handle.h"
+#include "fs/files/locks/hold_file.h"
+#include "fs/files/common/request.h"
 #include "fs/system/clock.h"
 #include "fs/system/fuse.h"
 #include "fs/system/message.h"

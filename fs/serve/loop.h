@@ -2,7 +2,7 @@
 #ifndef FS_LOOP_H
 #define FS_LOOP_H
 
-#include "fs/files/daemon.h"
+#include "fs/files/common/daemon.h"
 
 /* Serves until it is unmounted or told to stop. `ready` is called once, when the mount is usable.
  * 0, or an errno. */

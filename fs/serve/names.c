@@ -1,8 +1,8 @@
 /* See names.h. */
 #include "names.h"
 
-#include "core/freeze.h"
-#include "core/path.h"
+#include "core/rules/freeze.h"
+#include "core/base/path.h"
 
 /* Reads a name, or the escaped path of a file, into spec::names. */
 static enum err name_read(const char *text, size_t len, struct spec *spec)

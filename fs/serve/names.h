@@ -2,7 +2,7 @@
 #ifndef FS_NAMES_H
 #define FS_NAMES_H
 
-#include "fs/files/daemon.h"
+#include "fs/files/common/daemon.h"
 
 /* Reads a file name in the root, locks/, leases/, freezes/ or status/. Returns OK or the error to reply with. After OK,
  * `*name` is the text for its inode, which may lie in `spec`. */

@@ -8,7 +8,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "fs/files/daemon.h"
+#include "fs/files/common/daemon.h"
 #include "fs/supervisor/spawn.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"

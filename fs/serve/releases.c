@@ -1,8 +1,8 @@
 /* See releases.h. */
 #include "releases.h"
 
-#include "fs/files/daemon.h"
-#include "fs/files/hold_file.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/locks/hold_file.h"
 #include "fs/system/fuse.h"
 
 void release_add(struct daemon *daemon, struct fuse_req *req, struct handle *handle)

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "fs/files/daemon.h"
+#include "fs/files/common/daemon.h"
 #include "session.h"
 
 static int resent_compare(const void *a, const void *b)

@@ -10,9 +10,9 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "core/timer.h"
-#include "fs/files/daemon.h"
-#include "fs/files/plain.h"
+#include "core/base/timer.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/plain/plain.h"
 #include "fs/supervisor/background.h"
 #include "fs/supervisor/mount.h"
 #include "fs/supervisor/rlimits.h"

@@ -7,8 +7,8 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "fs/files/daemon.h"
-#include "fs/files/plain.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/plain/plain.h"
 #include "fs/system/fuse.h"
 #include "fs/system/libfuse.h"
 #include "fs/system/message.h"

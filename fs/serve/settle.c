@@ -1,10 +1,10 @@
 /* See settle.h. */
 #include "settle.h"
 
-#include "fs/files/daemon.h"
-#include "fs/files/handle.h"
-#include "fs/files/hold_file.h"
-#include "fs/files/request.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/common/handle.h"
+#include "fs/files/locks/hold_file.h"
+#include "fs/files/common/request.h"
 #include "inflight.h"
 #include "lagging.h"
 #include "releases.h"

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "fs/files/daemon.h"
-#include "fs/files/plain.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/plain/plain.h"
 #include "fs/system/fuse.h"
 #include "fs/system/users.h"
 #include "fs/system/wire.h"

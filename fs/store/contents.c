@@ -11,7 +11,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "core/timer.h"
+#include "core/base/timer.h"
 #include "fs/system/clock.h"
 #include "quarantine.h"
 #include "state_file.h"

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "contents.h"
-#include "core/chain.h"
+#include "core/base/chain.h"
 #include "state_file.h"
 
 /* Reads the key of this state directory, and creates it the first time. */

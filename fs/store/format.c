@@ -8,9 +8,9 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "core/chain.h"
-#include "core/err.h"
-#include "core/record.h"
+#include "core/base/chain.h"
+#include "core/base/err.h"
+#include "core/state/record.h"
 #include "fs/system/message.h"
 #include "segment.h"
 #include "state_file.h"

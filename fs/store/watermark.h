@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "core/chain.h"
+#include "core/base/chain.h"
 
 #define NOTE_TOKENS "tokens"
 #define NOTE_END "end"

@@ -11,8 +11,8 @@
 #include <strings.h>
 #include <syslog.h>
 
-#include "core/duration.h"
-#include "core/err.h"
+#include "core/base/duration.h"
+#include "core/base/err.h"
 #include "foreign.h"
 #include "fs/system/message.h"
 #include "options.h"

@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "core/engine.h"
-#include "core/spec.h"
+#include "core/base/spec.h"
 #include "fs/engine/uplink.h"
 
 #define OPTIONS_USAGE 64 /* the exit code for what is no usage */

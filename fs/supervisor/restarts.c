@@ -3,7 +3,7 @@
 
 #include <signal.h>
 
-#include "core/timer.h"
+#include "core/base/timer.h"
 
 #define MS_NS 1000000ULL
 #define MINUTE_NS (60000 * MS_NS)

@@ -15,7 +15,7 @@
 
 #include "background.h"
 #include "control.h"
-#include "core/timer.h"
+#include "core/base/timer.h"
 #include "fs/carry/carry.h"
 #include "fs/store/directory.h"
 #include "fs/store/state_file.h"

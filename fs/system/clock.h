@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "core/event.h"
+#include "core/state/event.h"
 
 /* This moment on every clock that the engine knows. */
 struct now clock_now(void);

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "core/event.h"
+#include "core/state/event.h"
 
 #define PROC_TICK_NS 10000000ULL /* what a process's start is rounded down to */
 

@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "clock.h"
-#include "core/list.h"
-#include "core/tree.h"
+#include "core/base/list.h"
+#include "core/base/tree.h"
 #include "proc.h"
 
 #define FRESH_NS 10000000 /* how long a look at a pidfd is good for: no number comes round sooner */

@@ -11,10 +11,10 @@
 #include <unistd.h>
 
 #include "clock.h"
-#include "core/list.h"
-#include "core/spec.h"
-#include "core/timer.h"
-#include "core/tree.h"
+#include "core/base/list.h"
+#include "core/base/spec.h"
+#include "core/base/timer.h"
+#include "core/base/tree.h"
 #include "thread.h"
 
 #define PATIENCE_NS 5000000000ULL /* how long a user waits for his name */

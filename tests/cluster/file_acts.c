@@ -1,5 +1,5 @@
 /* What processes do to files. See process.h. */
-#include "core/node.h"
+#include "core/state/node.h"
 #include "process.h"
 
 static const char *const names[] = {"f", "g", "h"};

@@ -1,5 +1,5 @@
 /* The end of a run, when no fault is left and all processes have let go. See judge.h. */
-#include "core/node.h"
+#include "core/state/node.h"
 #include "fs/log/replicated/machine.h"
 #include "judge.h"
 

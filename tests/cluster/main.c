@@ -8,7 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "core/duration.h"
+#include "core/base/duration.h"
 #include "world.h"
 
 #define CPU_SECONDS 120 /* a run that takes longer is in a loop */

@@ -17,12 +17,12 @@ endif
 
 cluster_plant = find_program('plant.py')
 cluster_planted = []
-foreach source : replicated_sources + files('../../core/claim.c', '../../core/hold.c', '../../core/replica.c')
+foreach source : replicated_sources + files('../../core/state/claim.c', '../../core/rules/hold.c', '../../core/restore/replica.c')
   cluster_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
     command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: 'plant.py')
 endforeach
 cluster_planted_lib = static_library('cluster-planted', cluster_planted, dependencies: core,
-  include_directories: include_directories('../../fs/log/replicated', '../../core'),
+  include_directories: include_directories('../../fs/log/replicated', '../../core/state', '../../core/rules'),
   implicit_include_directories: false, override_options: ['b_lto=false', 'optimization=0'])
 lokt_cluster_planted = executable('lokt-cluster-planted', objects: lokt_cluster_sim.extract_objects(cluster_sim),
   link_whole: cluster_planted_lib, link_args: cluster_heap, dependencies: core, override_options: 'b_lto=false')

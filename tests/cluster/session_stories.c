@@ -1,5 +1,5 @@
 /* The rules 1 to 9. See story.h. */
-#include "core/hosts.h"
+#include "core/rules/hosts.h"
 #include "story.h"
 
 static void only_commits_keep_a_session(void)

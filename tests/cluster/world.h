@@ -2,9 +2,9 @@
 #ifndef TESTS_CLUSTER_WORLD_H
 #define TESTS_CLUSTER_WORLD_H
 
-#include "core/list.h"
+#include "core/base/list.h"
 #include "fs/log/replicated/cluster.h"
-#include "core/timer.h"
+#include "core/base/timer.h"
 
 #define MS 1000000ULL /* nanoseconds */
 #define SECOND (1000 * MS)

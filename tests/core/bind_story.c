@@ -2,7 +2,7 @@
  * the descriptor". */
 #include <string.h>
 
-#include "story.h"
+#include "harness/story.h"
 
 static void it_ends_with_its_process(void)
 {

@@ -1,5 +1,5 @@
 /* Stories about breaking: taking away exactly the hold that was meant. */
-#include "story.h"
+#include "harness/story.h"
 
 static void a_token_names_the_grant(void)
 {

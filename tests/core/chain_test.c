@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "check.h"
-#include "core/chain.h"
-#include "core/err.h"
-#include "core/record.h"
+#include "harness/check.h"
+#include "core/base/chain.h"
+#include "core/base/err.h"
+#include "core/state/record.h"
 
 /* Two lines by hand: `printf '%s' 'GENESIS{"seq":1,"event":"start","prev":"GENESIS"}' | sha256sum`
  * gives the first h; the second line's text after the first h gives the second. */

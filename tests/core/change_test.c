@@ -2,10 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "any_change.h"
-#include "check.h"
-#include "core/node.h"
-#include "file_deed.h"
+#include "harness/any_change.h"
+#include "harness/check.h"
+#include "core/state/node.h"
+#include "harness/file_deed.h"
 
 static void errors_are_those_of_a_disk(void)
 {

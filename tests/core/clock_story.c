@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 static void an_idle_engine_has_no_deadline(void)
 {

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/timer.h"
-#include "lock_deed.h"
+#include "core/base/timer.h"
+#include "harness/lock_deed.h"
 
 #define HOLD "\"ts\":\"2026-01-28T20:15:12.123Z\",\"owner\":\"o\",\"uid\":1,\"pid\":1"
 #define ACQUIRE(name, token)                                                                       \

@@ -1,8 +1,8 @@
 /* Stories about crowds: more than one step has room for. Nobody is forgotten, nobody told twice. */
 #include <stdio.h>
 
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 #define CROWD 1000 /* several times EFFECTS_MAX */
 

@@ -1,8 +1,8 @@
 /* Stories about what looks like a deadlock and is none. */
 #include <stdio.h>
 
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 #define HEIGHT 26
 

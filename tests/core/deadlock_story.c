@@ -1,5 +1,5 @@
 /* Stories about deadlocks: who waits for himself is told so, and nobody else is. */
-#include "story.h"
+#include "harness/story.h"
 
 static void two_processes(void)
 {

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 #define PEOPLE 6
 #define STEPS 3000

@@ -1,9 +1,9 @@
 /* The table of durations: valid ones with their length, and invalid ones. */
 #include <string.h>
 
-#include "check.h"
-#include "core/duration.h"
-#include "core/err.h"
+#include "harness/check.h"
+#include "core/base/duration.h"
+#include "core/base/err.h"
 
 #define H 3600000ULL
 #define M 60000ULL

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "check.h"
-#include "core/err.h"
-#include "core/explain.h"
-#include "core/spec.h"
-#include "core/text.h"
+#include "harness/check.h"
+#include "core/base/err.h"
+#include "core/base/explain.h"
+#include "core/base/spec.h"
+#include "core/base/text.h"
 
 #define X64 "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
 #define OPTIONS "options are ttl, timeout, try, shared, slots, owner, frozen, bind"

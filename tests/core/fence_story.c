@@ -1,5 +1,5 @@
 /* A broken lock on a file fences its open file, until the owner unlocks, closes it or gets the lock again. */
-#include "lock_deed.h"
+#include "harness/lock_deed.h"
 
 static const struct opened alice = {"alice", NODE_FIRST, 1};
 static const struct opened bob = {"bob", NODE_FIRST, 2};

@@ -1,6 +1,6 @@
 /* Locks on files: their owners, their conversions and their ends. */
-#include "deed.h"
-#include "lock_deed.h"
+#include "harness/deed.h"
+#include "harness/lock_deed.h"
 
 static const struct opened alice = {"alice", NODE_FIRST, 1};
 static const struct opened bob = {"bob", NODE_FIRST, 2};

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "any_lock.h"
-#include "lock_deed.h"
+#include "harness/any_lock.h"
+#include "harness/lock_deed.h"
 
 #define STEPS 600
 #define LIVES 30

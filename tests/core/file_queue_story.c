@@ -1,5 +1,5 @@
 /* Waiting for a lock on a file: the order, interrupts and deadlocks. */
-#include "lock_deed.h"
+#include "harness/lock_deed.h"
 
 static const struct opened alice = {"alice", NODE_FIRST, 1};
 static const struct opened bob = {"bob", NODE_FIRST, 2};

@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "core/freeze.h"
-#include "core/timer.h"
-#include "story.h"
+#include "core/rules/freeze.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 static void a_freeze_sends_the_queue_away(void)
 {

@@ -1,5 +1,5 @@
 /* Stories about groups: all of the names or none, one hold with one token. */
-#include "story.h"
+#include "harness/story.h"
 
 static void all_or_nothing(void)
 {

@@ -1,8 +1,8 @@
 /* Claims whose process has a host: only that host, or the end of its session, ends their holds. */
-#include "check.h"
+#include "harness/check.h"
 #include "core/engine.h"
-#include "core/hosts.h"
-#include "core/node.h"
+#include "core/rules/hosts.h"
+#include "core/state/node.h"
 
 static struct engine *engine;
 static struct effects fx; /* of the last step, with its ticks */

@@ -1,6 +1,6 @@
 /* Stories about interrupted waits: the place is kept for a second, and never waited for. */
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 static void the_place_and_the_timeout_are_kept(void)
 {

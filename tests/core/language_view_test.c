@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "story.h"
+#include "harness/story.h"
 
 /* alice has a and b, bob and carol share data, dave has one of two slots, erin a lease. */
 static struct world *fluent(void)

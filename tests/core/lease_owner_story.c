@@ -1,5 +1,5 @@
 /* Stories about leases: whose they are, and what others may do with them. */
-#include "story.h"
+#include "harness/story.h"
 
 static void only_its_owner_renews(void)
 {

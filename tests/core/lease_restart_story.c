@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 static void it_survives_the_daemon(void)
 {

@@ -1,5 +1,5 @@
 /* Stories about leases: holds that no process has, on the same locks as the others. */
-#include "story.h"
+#include "harness/story.h"
 
 static void a_lease_outlives_its_maker(void)
 {

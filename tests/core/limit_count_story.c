@@ -1,5 +1,5 @@
 /* Stories about what counts towards a limit, and until when. */
-#include "story.h"
+#include "harness/story.h"
 
 /* Whether alice may have one more hold, and one more name, in a world where she may have one. */
 static bool may_hold(struct world *w)

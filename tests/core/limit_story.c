@@ -1,7 +1,7 @@
 /* Stories about limits: who runs away is stopped before anybody else suffers. */
 #include <stdio.h>
 
-#include "story.h"
+#include "harness/story.h"
 
 static void holds(void)
 {

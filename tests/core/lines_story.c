@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "story.h"
+#include "harness/story.h"
 
 /* Checks that the log has these lines from offset `from` on, the chain's members left out. */
 static void expect_lines(struct world *w, size_t from, const char *expected)

@@ -1,8 +1,8 @@
 /* Stories about a log that cannot be written: nothing is granted that could not be remembered. */
 #include <stdlib.h>
 
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 static void a_grant_is_taken_back(void)
 {

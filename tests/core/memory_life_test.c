@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "any_lock.h"
-#include "life.h"
-#include "memory.h"
+#include "harness/any_lock.h"
+#include "harness/life.h"
+#include "harness/memory.h"
 
 /* A life in which an allocation fails now and then, one of the next few from each step on. */
 static struct world *scarce_life(uint64_t seed, int steps)

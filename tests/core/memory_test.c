@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "any_change.h"
-#include "memory.h"
+#include "harness/any_change.h"
+#include "harness/memory.h"
 
 static struct world *world; /* whose step it is */
 

@@ -1,7 +1,9 @@
 # The engine with a clock that only the tests move, and tables against hostile input.
 core_story = static_library('story', files(
-  'any_change.c', 'any_lock.c', 'check.c', 'daemon.c', 'deed.c', 'file_deed.c', 'journal.c', 'lease_deed.c', 'life.c',
-  'lock_deed.c', 'model.c', 'model_act.c', 'model_time.c', 'picture.c', 'sight.c', 'story.c', 'survive.c', 'teller.c',
+  'harness/any_change.c', 'harness/any_lock.c', 'harness/check.c', 'harness/daemon.c', 'harness/deed.c',
+  'harness/file_deed.c', 'harness/journal.c', 'harness/lease_deed.c', 'harness/life.c', 'harness/lock_deed.c',
+  'harness/model.c', 'harness/model_act.c', 'harness/model_time.c', 'harness/picture.c', 'harness/sight.c',
+  'harness/story.c', 'harness/survive.c', 'harness/teller.c',
 ), dependencies: core)
 foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock_story', 'contradiction_table', 'crowd_story',
     'deadlock_none_story', 'deadlock_story', 'deadlock_test', 'denial_story', 'duration_table', 'explain_table',
@@ -14,6 +16,6 @@ foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock
   test(name, executable(name, name + '.c', link_with: core_story, dependencies: core), suite: 'core', timeout: 120)
 endforeach
 foreach name : ['memory_life_test', 'memory_test']
-  test(name, executable(name, name + '.c', 'memory.c', link_with: core_story, dependencies: core,
+  test(name, executable(name, name + '.c', 'harness/memory.c', link_with: core_story, dependencies: core,
     link_args: '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'), suite: 'core', timeout: 120)
 endforeach

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "model.h"
+#include "harness/model.h"
 
 #define STEPS 10000
 #define LIVES 10

@@ -1,9 +1,9 @@
 /* The table of names: what a lock may be called. */
 #include <string.h>
 
-#include "check.h"
-#include "core/err.h"
-#include "core/spec.h"
+#include "harness/check.h"
+#include "core/base/err.h"
+#include "core/base/spec.h"
 
 #define X16 "xxxxxxxxxxxxxxxx"
 #define X64 X16 X16 X16 X16

@@ -1,10 +1,10 @@
 /* Who is refused can be told what stood in the way. */
 #include <string.h>
 
-#include "core/freeze.h"
-#include "core/obstacle.h"
-#include "core/user.h"
-#include "story.h"
+#include "core/rules/freeze.h"
+#include "core/view/obstacle.h"
+#include "core/state/user.h"
+#include "harness/story.h"
 
 #define ALICE 1001 /* the story's numbers for users and their processes */
 #define BOB 1002

@@ -2,9 +2,9 @@
  * cannot be written, which are owed, and which have to be synced. */
 #include <string.h>
 
-#include "check.h"
+#include "harness/check.h"
 #include "core/engine.h"
-#include "core/timer.h"
+#include "core/base/timer.h"
 
 static const struct {
 	bool state, undone, open_synced, lease_synced;

@@ -1,10 +1,10 @@
 /* A lock belongs to its file and is named by its path: renames, removals, freezes and status. */
 #include <string.h>
 
-#include "core/obstacle.h"
-#include "core/path.h"
-#include "deed.h"
-#include "lock_deed.h"
+#include "core/view/obstacle.h"
+#include "core/base/path.h"
+#include "harness/deed.h"
+#include "harness/lock_deed.h"
 
 static const struct opened alice = {"alice", NODE_FIRST, 1};
 static const struct opened bob = {"bob", NODE_FIRST, 2};

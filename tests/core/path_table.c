@@ -1,7 +1,7 @@
 /* Tables for path.h: paths as names of locks, and those names as file names. */
-#include "check.h"
-#include "core/err.h"
-#include "core/path.h"
+#include "harness/check.h"
+#include "core/base/err.h"
+#include "core/base/path.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 

@@ -1,5 +1,5 @@
 /* Stories about permission: whose lock, whose freeze, and who stands above them. */
-#include "story.h"
+#include "harness/story.h"
 
 static void who_may_freeze(void)
 {

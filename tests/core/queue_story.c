@@ -1,6 +1,6 @@
 /* Stories about the queue: who goes next, who does not wait, and how long the others do. */
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 static void first_come_first_served(void)
 {

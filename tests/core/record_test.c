@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "check.h"
+#include "harness/check.h"
 #include "core/engine.h"
-#include "core/record.h"
+#include "core/state/record.h"
 
 /* Reads a line from a copy that ends where it ends. */
 static int read_line(const char *line, size_t len, struct record *record)

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "any_lock.h"
-#include "life.h"
+#include "harness/any_lock.h"
+#include "harness/life.h"
 
 #define STEPS 25000
 #define CHECKPOINTS 8

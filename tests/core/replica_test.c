@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "any_change.h"
-#include "any_lock.h"
-#include "deed.h"
-#include "life.h"
-#include "lock_deed.h"
+#include "harness/any_change.h"
+#include "harness/any_lock.h"
+#include "harness/deed.h"
+#include "harness/life.h"
+#include "harness/lock_deed.h"
 
 #define REPLICAS 3
 #define STEPS 3000

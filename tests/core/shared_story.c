@@ -1,5 +1,5 @@
 /* Stories about shared holds: many at once, or one alone, and nobody overtakes. */
-#include "story.h"
+#include "harness/story.h"
 
 static void readers_hold_together(void)
 {

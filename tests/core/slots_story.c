@@ -1,5 +1,5 @@
 /* Stories about slots: so many at once, and all say the same number. */
-#include "story.h"
+#include "harness/story.h"
 
 static void so_many_at_once(void)
 {

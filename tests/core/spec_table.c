@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "check.h"
-#include "core/err.h"
-#include "core/spec.h"
+#include "harness/check.h"
+#include "core/base/err.h"
+#include "core/base/spec.h"
 
 #define X16 "xxxxxxxxxxxxxxxx"
 #define X64 X16 X16 X16 X16

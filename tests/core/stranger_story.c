@@ -2,8 +2,8 @@
  * gone is somebody else. */
 #include <string.h>
 
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 /* How whoever asks now differs from who had the same name in the story before. */
 static struct {

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/timer.h"
-#include "deed.h"
-#include "life.h"
+#include "core/base/timer.h"
+#include "harness/deed.h"
+#include "harness/life.h"
 
 static void nobody_notices(void)
 {

@@ -1,10 +1,10 @@
 /* Text as it grows. */
 #include <string.h>
 
-#include "check.h"
-#include "core/record.h"
-#include "core/scan.h"
-#include "core/text.h"
+#include "harness/check.h"
+#include "core/state/record.h"
+#include "core/base/scan.h"
+#include "core/base/text.h"
 
 static void room_is_kept(void)
 {

@@ -1,6 +1,6 @@
 /* Stories about TTLs: renewed, or passed while somebody holds. */
-#include "core/timer.h"
-#include "story.h"
+#include "core/base/timer.h"
+#include "harness/story.h"
 
 static void a_ttl_passes(void)
 {

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lock_deed.h"
+#include "harness/lock_deed.h"
 
 #define HOLDER                                                                                     \
 	"{\"owner\":\"alice\",\"uid\":1001,\"host\":\"box\",\"pid\":1001,\"pid_start_ns\":7007,"   \

@@ -1,6 +1,6 @@
 /* Stories about who sleeps on his descriptor: he is told once, when it is lost or others begin to
  * wait for it. */
-#include "story.h"
+#include "harness/story.h"
 
 static void told_of_a_loss(void)
 {

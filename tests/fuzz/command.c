@@ -6,8 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "core/duration.h"
-#include "core/err.h"
+#include "core/base/duration.h"
+#include "core/base/err.h"
 #include "fuzz.h"
 #include "kernel.h"
 

@@ -1,8 +1,8 @@
 /* See holders.h. */
 #include "holders.h"
 
-#include "core/claim.h"
-#include "core/lock.h"
+#include "core/state/claim.h"
+#include "core/state/lock.h"
 #include "fuzz.h"
 
 /* Checks that two holds on a file are shared and of two owners, or of both kinds through one open file. */

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "fs/files/daemon.h"
+#include "fs/files/common/daemon.h"
 
 #define ASKED_MAX 512     /* requests in one run */
 #define KNOWN_MAX 64      /* inodes and open files that are remembered; the rest are forgotten */

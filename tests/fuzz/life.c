@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "fs/store/directory.h"
-#include "fs/files/handle.h"
-#include "fs/files/plain.h"
+#include "fs/files/common/handle.h"
+#include "fs/files/plain/plain.h"
 #include "fs/serve/loop.h"
 #include "fs/system/process.h"
 #include "fs/serve/revival.h"

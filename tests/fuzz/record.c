@@ -2,9 +2,9 @@
  * at its own place and nowhere else. */
 #include <string.h>
 
-#include "core/chain.h"
-#include "core/err.h"
-#include "core/record.h"
+#include "core/base/chain.h"
+#include "core/base/err.h"
+#include "core/state/record.h"
 #include "fuzz.h"
 
 /* Reduces a path to its last part, which is all that was read of it. */

@@ -14,7 +14,7 @@
 #include <unistd.h>
 #include <dirent.h>
 
-#include "core/err.h"
+#include "core/base/err.h"
 #include "fs/store/directory.h"
 #include "fs/store/format.h"
 #include "fs/engine/files.h"

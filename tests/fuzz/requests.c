@@ -4,10 +4,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "core/err.h"
-#include "core/list.h"
-#include "fs/files/hold_file.h"
-#include "fs/files/plain.h"
+#include "core/base/err.h"
+#include "core/base/list.h"
+#include "fs/files/locks/hold_file.h"
+#include "fs/files/plain/plain.h"
 #include "holders.h"
 #include "shape.h"
 

@@ -1,9 +1,9 @@
 /* Specs: what is accepted keeps the contract's rules, and says the same when it is written anew. */
 #include <string.h>
 
-#include "core/duration.h"
-#include "core/err.h"
-#include "core/spec.h"
+#include "core/base/duration.h"
+#include "core/base/err.h"
+#include "core/base/spec.h"
 #include "fuzz.h"
 
 #define TOKENS_MOST 9999999999999999999ULL /* nineteen digits */

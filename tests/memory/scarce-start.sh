@@ -3,7 +3,7 @@
 #
 # It serves what the log says, or says why not, and leaves nothing mounted. The first 120 allocations are those of
 # a start; the more lines the log has the more there are.
-. "$(dirname "$0")/../mount/lib.sh" || exit 1
+. "$(dirname "$0")/../harness/lib.sh" || exit 1
 need python3
 
 truncate -s 4096 "$T/control"

@@ -5,7 +5,7 @@
 # behind, and the next who asks is served. The server may die while it begins in the place of a dead one;
 # then yet another begins.
 export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-280} # twenty seconds do where nobody else is at work
-. "$(dirname "$0")/../mount/lib.sh" || exit 1
+. "$(dirname "$0")/../harness/lib.sh" || exit 1
 need python3
 
 here=$lib_tree/tests/memory

@@ -1,16 +1,4 @@
-# The programs and preloaded libraries that scripts on a mount use.
-helpers = [executable('lokt-try', 'attempt.c', 'member.c', 'ready.c', 'try.c', dependencies: [cjson, dependency('threads')],
-  override_options: unchecked)]
-foreach name : ['crowd', 'headless', 'odd', 'twin']
-  helpers += executable('lokt-' + name, name + '.c', dependencies: dependency('threads'), override_options: unchecked)
-endforeach
-foreach name : ['dying', 'fault', 'libfuse', 'older', 'pages', 'people']
-  helpers += shared_library('lokt-' + name, name + '.c', name_prefix: '', override_options: unchecked)
-endforeach
-programs += helpers
-on_mount = {'timeout': 240, 'env': in_build, 'depends': [loktfs_exe, lokt_exe, helpers]}
-
-# Each script here is a test. It runs under the sanitizers (`checked`) unless it is named here.
+# Each script in a folder below is a test. It runs under the sanitizers (`checked`) unless it is named here.
 mount_suites = {
   # in both builds, since speed, memory or the order of stores matters to it
   'both': ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'file-locks-points', 'files-points', 'hold',
@@ -27,8 +15,7 @@ mount_turn = {'disk-damage': 1, 'flags': 1, 'survive-ends': 1, 'upgrade-odd': 1,
 mount_scripts = {}
 elsewhere = ['cluster-planted', 'histories', 'jobs-caught', 'planted']
 
-foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1', '-name', '*.sh', '!', '-name', '*lib.sh',
-    '!', '-name', 'others.sh', '!', '-name', 'painters.sh', '!', '-name', 'terminal.sh', '!', '-name', 'installed.sh',
+foreach script : run_command('find', meson.current_source_dir(), '-mindepth', '2', '-maxdepth', '2', '-name', '*.sh',
     check: true).stdout().strip().split('\n')
   name = import('fs').stem(script)
   mount_scripts += {name: script}

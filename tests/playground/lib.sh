@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# A private playground for a test. This file sources the harness, ../mount/lib.sh, unless the test has done so.
+# A private playground for a test. This file sources the harness, ../harness/lib.sh, unless the test has done so.
 #
 #	$PLAYGROUND   the program         ${URLS[I]} ${PORTS[I]}   the web server of node I
 #	$DIR          its directory       ${MOUNTS[I]}             the mount of node I
 #	$SUPERVISOR   the supervisor's process id, after playground_start
-[ -n "${lib_tree-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../mount/lib.sh" || exit 1
+[ -n "${lib_tree-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../harness/lib.sh" || exit 1
 
 PLAYGROUND=$LOKT_BUILD/tools/playground/lokt-playground
 DIR=$T/playground
@@ -15,7 +15,7 @@ export no_proxy=localhost,127.0.0.1
 [ -x "$PLAYGROUND" ] || skip "lokt-playground is not built"
 need etcd curl jq
 
-# playground_reserve PORT…: reserves free ports against parallel tests, as ../mount/etcd-lib.sh does.
+# playground_reserve PORT…: reserves free ports against parallel tests, as ../harness/etcd-lib.sh does.
 playground_reserve() {
 	local port claims
 	for port; do

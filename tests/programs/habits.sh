@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Common ways to use a lock file that cannot work in locks/ or leases/, and work in run/.
 here=$(cd "$(dirname "$0")" && pwd)
-. "$here/../mount/lib.sh" || exit 1
+. "$here/../harness/lib.sh" || exit 1
 . "$here/lib.sh"
 need php zsh busybox strace
 mount_run

@@ -10,7 +10,7 @@
 #include "fs/carry/carry.h"
 #include "fs/carry/inode.h"
 #include "fs/system/wire.h"
-#include "tests/core/check.h"
+#include "tests/core/harness/check.h"
 
 /* Layout 7. Each table's offset is that of its entry 1, so the size of an entry counts too. */
 #define OLD_MAGIC 0x374b4b4f4cULL

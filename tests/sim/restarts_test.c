@@ -1,9 +1,9 @@
 /* When another server is started in the place of one that died: by a clock that the test moves. */
 #include <signal.h>
 
-#include "core/timer.h"
+#include "core/base/timer.h"
 #include "fs/supervisor/restarts.h"
-#include "tests/core/check.h"
+#include "tests/core/harness/check.h"
 
 #define MS 1000000ULL
 #define SECOND (1000 * MS)

@@ -8,7 +8,7 @@
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 
-#include "core/record.h"
+#include "core/state/record.h"
 #include "fs/system/mountinfo.h"
 #include "fs/system/proc.h"
 #include "fs/orphans/fd_scan.h"

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/ledger.h"
 

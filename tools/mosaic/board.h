@@ -6,9 +6,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lines.h"
+#include "base/lines.h"
 #include "mosaic/hosts.h"
-#include "seal.h"
+#include "client/seal.h"
 
 struct mosaic;
 

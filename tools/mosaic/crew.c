@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/worker.h"
 

@@ -1,5 +1,5 @@
 /* lokt demo mosaic: the options of the demo. lokt demo playground is a program of its own. */
-#include "commands.h"
+#include "base/commands.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -10,15 +10,15 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "args.h"
-#include "duration.h"
+#include "base/args.h"
+#include "base/duration.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/picture.h"
 #include "mosaic/plan.h"
 #include "mosaic/play.h"
 #include "mosaic/verify.h"
-#include "name.h"
-#include "output.h"
+#include "client/name.h"
+#include "base/output.h"
 
 #define FREEZE_MS 10000
 #define NAME_ROOM 110              /* what a name may have, for ".tile-<index>" behind it */

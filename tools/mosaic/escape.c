@@ -8,7 +8,7 @@
 
 #include <ncurses.h>
 
-#include "output.h"
+#include "base/output.h"
 
 #define LOOK_US 500000
 #define LOOKS 8 /* checks in a row with a pending signal before the mount counts as hung */

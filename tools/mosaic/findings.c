@@ -8,15 +8,15 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "duration.h"
-#include "json.h"
-#include "lines.h"
-#include "moment.h"
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/lines.h"
+#include "base/moment.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/plan.h"
 #include "mosaic/run.h"
 #include "mosaic/verdict.h"
-#include "output.h"
+#include "base/output.h"
 
 /* Prints a line; returns what it got. */
 static bool finding(bool seen, const char *format, ...) __attribute__((format(printf, 2, 3)));

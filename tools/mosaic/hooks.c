@@ -11,14 +11,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "duration.h"
-#include "freeze.h"
-#include "json.h"
+#include "base/duration.h"
+#include "commands/freeze.h"
+#include "base/json.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/plan.h"
 #include "mosaic/private.h"
 #include "mosaic/run.h"
-#include "output.h"
+#include "base/output.h"
 
 #define KILL_TRIES 20      /* a tick */
 #define KILL_PATIENCE 5000 /* ms: so long a holder is looked for */

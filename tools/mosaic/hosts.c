@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "json.h"
-#include "output.h"
+#include "base/json.h"
+#include "base/output.h"
 
 void host_name_clean(char *name)
 {

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "mount.h"
+#include "client/mount.h"
 
 #define HOSTS_MAX 9
 #define HOST_WORD 80 /* bytes for a name, a state or the id of a cluster */

@@ -11,13 +11,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "duration.h"
-#include "event.h"
-#include "json.h"
-#include "moment.h"
+#include "base/duration.h"
+#include "explain/event.h"
+#include "base/json.h"
+#include "base/moment.h"
 #include "mosaic/paint/claims.h"
 #include "mosaic/paint/picture.h"
-#include "output.h"
+#include "base/output.h"
 
 #define PATIENCE_MS 2000
 

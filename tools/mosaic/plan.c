@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "mosaic/mosaic.h"
 
 #define FREEZE_AT 30 /* per cent */

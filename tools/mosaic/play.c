@@ -12,7 +12,7 @@
 #include "mosaic/plan.h"
 #include "mosaic/private.h"
 #include "mosaic/run.h"
-#include "output.h"
+#include "base/output.h"
 
 /* Looks for a lock service: before the files of an older mosaic are lost for nothing. The private one
  * of another demo is none, unless it is named. Returns 0; ENOENT if one is to be started; or -1 having

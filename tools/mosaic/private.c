@@ -16,10 +16,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "json.h"
+#include "base/json.h"
 #include "mosaic/mosaic.h"
-#include "mount.h"
-#include "output.h"
+#include "client/mount.h"
+#include "base/output.h"
 
 #define POINT "mount"
 #define STATE "mount.state"

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "json.h"
+#include "base/json.h"
 #include "mosaic/mosaic.h"
 
 /* The member that a report's number is in. */

@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-#include "lines.h"
+#include "base/lines.h"
 
 #define REPORTS_WAITS 4096 /* the waits that the percentiles are of: the last so many */
 

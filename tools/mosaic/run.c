@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "mosaic/findings.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/plan.h"
@@ -22,7 +22,7 @@
 #include "mosaic/screen/view.h"
 #include "mosaic/summary.h"
 #include "mosaic/verify.h"
-#include "output.h"
+#include "base/output.h"
 
 #define TICK_MS 50       /* how often to check, once the run is over */
 #define PATIENCE_MS 1500 /* for what the audit says late: repeated denials, a second */

@@ -6,12 +6,12 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "duration.h"
-#include "json.h"
-#include "moment.h"
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/moment.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
-#include "output.h"
+#include "base/output.h"
 
 static double wait_ms(const struct run *run, unsigned percent)
 {

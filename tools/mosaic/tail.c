@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "duration.h"
-#include "mount.h"
+#include "base/duration.h"
+#include "client/mount.h"
 
 #define RETRY_MS 250
 

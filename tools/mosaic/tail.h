@@ -5,8 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lines.h"
-#include "moment.h"
+#include "base/lines.h"
+#include "base/moment.h"
 
 struct mount;
 

@@ -7,7 +7,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "output.h"
+#include "base/output.h"
 
 #define RED "\033[41m"
 #define WHITE "\033[47;107m" /* brighter where there is a brighter one */

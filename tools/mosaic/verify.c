@@ -11,12 +11,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "lines.h"
+#include "base/lines.h"
 #include "mosaic/colour.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/ledger.h"
 #include "mosaic/paint/next.h"
-#include "output.h"
+#include "base/output.h"
 
 struct verify {
 	struct mosaic mosaic;

@@ -8,9 +8,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "duration.h"
-#include "json.h"
-#include "moment.h"
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/moment.h"
 #include "mosaic/mosaic.h"
 
 #define SHARE 20 /* between two looks at the status it rests so many times as long as one takes */

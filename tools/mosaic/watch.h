@@ -7,9 +7,9 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "duration.h"
-#include "label.h"
-#include "moment.h"
+#include "base/duration.h"
+#include "client/label.h"
+#include "base/moment.h"
 #include "mosaic/hosts.h"
 #include "mosaic/tail.h"
 

@@ -3,13 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "args.h"
+#include "base/args.h"
 #include "bench/bench.h"
 #include "nodes/directory.h"
 #include "nodes/parts.h"
 #include "nodes/supervisor.h"
 #include "nodes/system.h"
-#include "output.h"
+#include "base/output.h"
 #include "security/secrets.h"
 #include "security/settings.h"
 

@@ -8,7 +8,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "core/chain.h"
+#include "core/base/chain.h"
 #include "disk.h"
 #include "fs/store/state_file.h"
 #include "fs/store/watermark.h"

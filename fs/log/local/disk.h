@@ -30,7 +30,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "core/chain.h"
+#include "core/base/chain.h"
 #include "damage.h"
 #include "fs/store/segment.h"
 #include "spares.h"

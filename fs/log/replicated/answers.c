@@ -1,5 +1,5 @@
 /* From an outcome to the process that asked, and the holds that follow from it. See ticket.h. */
-#include "core/hosts.h"
+#include "core/rules/hosts.h"
 #include "ticket.h"
 
 #define BREAK_NS                                                                                   \

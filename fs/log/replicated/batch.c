@@ -1,9 +1,9 @@
 /* See batch.h. */
 #include "batch.h"
 
-#include "core/chain.h"
-#include "core/duration.h"
-#include "core/freeze.h"
+#include "core/base/chain.h"
+#include "core/base/duration.h"
+#include "core/rules/freeze.h"
 
 void session_id_pack(struct pack *pack, struct session_id *id)
 {

@@ -4,7 +4,7 @@
 #ifndef FS_BATCH_H
 #define FS_BATCH_H
 
-#include "core/event.h"
+#include "core/state/event.h"
 #include "pack.h"
 
 #define HOST_NAME_ROOM 65

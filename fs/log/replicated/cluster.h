@@ -5,7 +5,7 @@
 #define FS_CLUSTER_H
 
 #include "batch.h"
-#include "core/chain.h"
+#include "core/base/chain.h"
 #include "core/engine.h"
 #include "fs/carry/membership.h"
 #include "fs/net/etcd.h"

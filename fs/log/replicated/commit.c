@@ -2,8 +2,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "core/hosts.h"
-#include "core/node.h"
+#include "core/rules/hosts.h"
+#include "core/state/node.h"
 #include "replica.h"
 
 #define BEATS 3 /* heartbeats in one TTL */

@@ -6,7 +6,7 @@
  * version of the key. */
 #include <syslog.h>
 
-#include "core/hosts.h"
+#include "core/rules/hosts.h"
 #include "fs/carry/barrier.h"
 #include "replica.h"
 

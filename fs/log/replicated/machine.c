@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "core/hosts.h"
-#include "core/node.h"
+#include "core/rules/hosts.h"
+#include "core/state/node.h"
 
 #define EPOCH_TOKENS 1000000000000ULL /* more than a cluster grants between two restores */
 #define EPOCH_NODES 10000000000ULL

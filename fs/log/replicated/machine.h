@@ -4,7 +4,7 @@
 #define FS_MACHINE_H
 
 #include "batch.h"
-#include "core/chain.h"
+#include "core/base/chain.h"
 #include "core/engine.h"
 
 struct node;

@@ -2,7 +2,7 @@
 #ifndef FS_PACK_H
 #define FS_PACK_H
 
-#include "core/text.h"
+#include "core/base/text.h"
 
 struct pack {
 	struct text *out;     /* where to write; NULL: it reads */

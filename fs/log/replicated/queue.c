@@ -1,7 +1,7 @@
 /* From a request to its place in a batch. See ticket.h. */
 #include <stdlib.h>
 
-#include "core/file_lock.h"
+#include "core/rules/file_lock.h"
 #include "ticket.h"
 
 /* A batch is capped, so that one host does not keep the others waiting. One write of 1 MiB still fits into etcd's 1.5. */

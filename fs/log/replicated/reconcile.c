@@ -1,7 +1,7 @@
 /* Brings the tickets in line with the log: after a load, after a restart of the server, and after the end of a session. */
 #include <stdlib.h>
 
-#include "core/hosts.h"
+#include "core/rules/hosts.h"
 #include "ticket.h"
 
 bool cluster_adopt(struct cluster *cluster, uint64_t id, uint32_t session, void *request)

@@ -3,8 +3,8 @@
 #define FS_REPLICA_H
 
 #include "cluster.h"
-#include "core/list.h"
-#include "core/timer.h"
+#include "core/base/list.h"
+#include "core/base/timer.h"
 #include "machine.h"
 
 #define KEY_ROOM 160

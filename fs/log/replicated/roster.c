@@ -1,7 +1,7 @@
 /* The table of sessions, and the time that they agree on. See machine.h. */
 #include <stdio.h>
 
-#include "core/hosts.h"
+#include "core/rules/hosts.h"
 #include "machine.h"
 
 #define NUMBERS ((1U << 19) - 1)     /* that fit into the id of a claim */

@@ -1,7 +1,7 @@
 /* This host's own session: its deadline, and the way from a join to serving. See replica.h. */
 #include <syslog.h>
 
-#include "core/hosts.h"
+#include "core/rules/hosts.h"
 #include "fs/carry/barrier.h"
 #include "replica.h"
 

@@ -1,7 +1,7 @@
 /* The machine as bytes, for a checkpoint. See machine.h. */
 #include <stdlib.h>
 
-#include "core/node.h"
+#include "core/state/node.h"
 #include "machine.h"
 
 /* Writes or reads the length of an array. A reader gets so many items of zeros. */

@@ -1,9 +1,9 @@
 /* The files of run/ and files/ in a cluster. Their contents come through the log and lie in memory. See machine.h. */
 #include <stdlib.h>
 
-#include "core/file_lock.h"
-#include "core/lock.h"
-#include "core/node.h"
+#include "core/rules/file_lock.h"
+#include "core/state/lock.h"
+#include "core/state/node.h"
 #include "machine.h"
 
 #define SPARED UINT64_MAX /* node::doomed of a file that stays after all */

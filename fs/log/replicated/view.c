@@ -1,7 +1,7 @@
 /* What a host can tell about its cluster without changing anything. See cluster.h. */
 #include <inttypes.h>
 
-#include "core/hosts.h"
+#include "core/rules/hosts.h"
 #include "replica.h"
 
 #define STALL_NS (1000 * MS)

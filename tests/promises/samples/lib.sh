@@ -3,7 +3,7 @@
 # harness.py reads the variables that are exported here.
 PYTHONPATH=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
 SAMPLES=$(realpath -e "${2:-$PYTHONPATH}") || exit 1
-. "$PYTHONPATH/../mount/lib.sh" || exit 1
+. "$PYTHONPATH/../harness/lib.sh" || exit 1
 export PYTHONPATH SAMPLES WORK=$T/work DAEMON_LOG=$T/daemon.log
 export LOKT_MOUNT=$WORK/m PATH=$LOKT_BUILD:$PATH ETCDCTL_API=3
 unset LOKT_OWNER LOKT_AGENT_ID NOTIFY_SOCKET
@@ -19,7 +19,7 @@ prepare() {
 	for part; do
 		case $part in
 		cluster)
-			. "$lib_tree/tests/mount/etcd-lib.sh"
+			. "$lib_tree/tests/harness/etcd-lib.sh"
 			CLIENT_URL=http://127.0.0.1:$(etcd_port) PEER_URL=http://127.0.0.1:$(etcd_port)
 			export CLIENT_URL PEER_URL
 			;;

@@ -8,10 +8,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "json.h"
-#include "lines.h"
-#include "moment.h"
-#include "output.h"
+#include "base/json.h"
+#include "base/lines.h"
+#include "base/moment.h"
+#include "base/output.h"
 
 #define HOST_KEY ",\"host\":\""
 #define TAIL 2048 /* bytes from the end in which a whole last line must be */

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "seal.h"
+#include "client/seal.h"
 
 /* Where the ledger ends. */
 struct ledger_end {

@@ -4,8 +4,8 @@
 #include <errno.h>
 #include <unistd.h>
 
-#include "duration.h"
-#include "hold.h"
+#include "base/duration.h"
+#include "client/hold.h"
 #include "mosaic/colour.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/fence.h"

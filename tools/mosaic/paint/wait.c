@@ -3,13 +3,13 @@
 
 #include <errno.h>
 
-#include "duration.h"
-#include "hold.h"
+#include "base/duration.h"
+#include "client/hold.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/wake.h"
 #include "mosaic/paint/worker.h"
 #include "mosaic/reports.h"
-#include "request.h"
+#include "client/request.h"
 
 /* Opens once, and goes on waiting after every bell. */
 static int wait_once(

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "hold.h"
+#include "client/hold.h"
 
 struct host;
 struct mosaic;

@@ -10,7 +10,7 @@
 #include <curses.h>
 #include <term.h>
 
-#include "output.h"
+#include "base/output.h"
 
 #define DIRECT 0x1000000 /* colours */
 

@@ -9,7 +9,7 @@
 #include "mosaic/screen/layout.h"
 #include "mosaic/screen/paint.h"
 #include "mosaic/screen/tiles.h"
-#include "statusline.h"
+#include "base/statusline.h"
 
 static const uint8_t red[3] = {255, 48, 48};
 

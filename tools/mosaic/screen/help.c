@@ -4,7 +4,7 @@
 #include <ncurses.h>
 
 #include "mosaic/screen/paint.h"
-#include "statusline.h"
+#include "base/statusline.h"
 
 #define KEY 12 /* columns of the first word */
 

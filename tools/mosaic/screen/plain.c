@@ -8,7 +8,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
 #include "mosaic/screen/depth.h"

@@ -7,13 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "mosaic/colour.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
 #include "mosaic/screen/layout.h"
 #include "mosaic/screen/paint.h"
-#include "statusline.h"
+#include "base/statusline.h"
 
 #define COUNT_MS 250
 #define WIDE 60   /* columns from which the progress fits on one line */

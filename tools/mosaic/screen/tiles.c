@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "mosaic/board.h"
 #include "mosaic/colour.h"
 #include "mosaic/mosaic.h"

@@ -10,13 +10,13 @@
 
 #include <ncurses.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
 #include "mosaic/screen/depth.h"
 #include "mosaic/screen/help.h"
 #include "mosaic/screen/paint.h"
-#include "statusline.h"
+#include "base/statusline.h"
 
 /* Never called, since the run reads SIGTSTP from a descriptor. Without a handler, ncurses ignores the signal while it draws,
  * and the kernel then discards a pending one. */

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "bench.h"
-#include "output.h"
+#include "base/output.h"
 #include "plan.h"
 #include "playground/web/events.h"
 #include "playground/web/thread.h"

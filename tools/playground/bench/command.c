@@ -6,11 +6,11 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "args.h"
+#include "base/args.h"
 #include "bench.h"
 #include "fixture.h"
 #include "load.h"
-#include "output.h"
+#include "base/output.h"
 #include "playground/nodes/directory.h"
 #include "shared.h"
 

@@ -10,7 +10,7 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "playground/nodes/board.h"
 
 #define LENGTH_HEADER "\r\nContent-Length:"

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "playground/nodes/board.h"
 
 enum { PATIENCE_US = 3 * REPLY_WAIT_US };

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "duration.h"
+#include "base/duration.h"
 #include "fixture.h"
 #include "shared.h"
 

@@ -5,7 +5,7 @@
 #include <sched.h>
 
 #include "fixture.h"
-#include "output.h"
+#include "base/output.h"
 
 enum { BARS = 12, METHOD_SIZE = 768 };
 

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "output.h"
+#include "base/output.h"
 #include "playground/nodes/parts.h"
 
 enum { STATUS_SIZE = 4096, CLAIM_TRIES = 30 };

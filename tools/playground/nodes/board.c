@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "output.h"
+#include "base/output.h"
 #include "system.h"
 
 #define ORDERS_BYTE NODES /* locked for orders; the bytes before it are the claims */

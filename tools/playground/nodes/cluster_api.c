@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "etcd.h"
-#include "output.h"
+#include "base/output.h"
 #include "playground/web/events.h"
 #include "playground/web/http.h"
 #include "report.h"

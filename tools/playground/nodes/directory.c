@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "output.h"
+#include "base/output.h"
 #include "painter.h"
 #include "parts.h"
 #include "playground/security/secrets.h"

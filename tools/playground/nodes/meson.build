@@ -1,3 +1,2 @@
 playground_sources += files('board.c', 'cluster_api.c', 'directory.c', 'etcd.c', 'janitor.c', 'mosaic_api.c', 'node.c',
-  'painter.c', 'parts.c', 'relay.c', 'report.c', 'storage_api.c', 'supervisor.c', 'system.c', 'view.c',
-  '../../args.c', '../../duration.c', '../../moment.c', '../../output.c', '../../word.c')
+  'painter.c', 'parts.c', 'relay.c', 'report.c', 'storage_api.c', 'supervisor.c', 'system.c', 'view.c')

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "board.h"
-#include "output.h"
+#include "base/output.h"
 #include "system.h"
 
 /* A member names itself in this header of each Raft request. */

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "etcd.h"
-#include "moment.h"
+#include "base/moment.h"
 #include "parts.h"
 #include "report.h"
 #include "system.h"

@@ -10,7 +10,7 @@
 
 #include "janitor.h"
 #include "node.h"
-#include "output.h"
+#include "base/output.h"
 #include "painter.h"
 #include "parts.h"
 #include "playground/security/secrets.h"

@@ -18,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "output.h"
+#include "base/output.h"
 
 #define BUILD_FOLDER "/tools/playground" /* of this program, below lokt in a build directory */
 

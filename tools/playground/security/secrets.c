@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "output.h"
+#include "base/output.h"
 #include "playground/nodes/board.h"
 
 #define PASSWORDS_FILE SECURITY_DIR "/passwords"

@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "output.h"
+#include "base/output.h"
 #include "playground/nodes/board.h"
 #include "playground/web/request.h"
 #include "secrets.h"

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "events.h"
-#include "lines.h"
+#include "base/lines.h"
 
 #define LINE_START "{\"seq\":"
 

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "core/err.h"
-#include "core/path.h"
+#include "core/base/err.h"
+#include "core/base/path.h"
 #include "http.h"
 #include "taker.h"
 

@@ -1,0 +1,426 @@
+/* See change.h. */
+#include "change.h"
+
+#include <string.h>
+
+#include "core/state/node.h"
+#include "core/state/state.h"
+
+/* What a change refers to in the current state. NULL: it does not exist. */
+struct sight {
+	struct node *node, *folder, *to;
+	struct entry *at, *over;
+};
+
+static struct node *folder_find(const struct engine *engine, const struct location *place)
+{
+	struct node *node = node_find(engine, place->folder);
+
+	return node && node->type == NODE_FOLDER && !node_is_nameless(node) ? node : NULL;
+}
+
+static struct sight sight_of(const struct engine *engine, const struct change *change)
+{
+	struct sight sight = {.node = node_find(engine, change->node),
+		.folder = folder_find(engine, &change->at),
+		.to = folder_find(engine, &change->to)};
+
+	if (sight.folder)
+		sight.at = entry_find(sight.folder, change->at.name);
+	if (sight.to)
+		sight.over = entry_find(sight.to, change->to.name);
+	return sight;
+}
+
+static bool name_ok(const char *name)
+{
+	return *name && !strchr(name, '/') && strcmp(name, ".") != 0 && strcmp(name, "..") != 0;
+}
+
+static bool lies_in(const struct node *folder, const struct node *node)
+{
+	while (folder && folder != node)
+		folder = node_parent(folder);
+	return folder != NULL;
+}
+
+/* Checks whether a new name may be created there. */
+static enum err free_check(
+	const struct node *folder, const struct location *place, const struct entry *taken)
+{
+	if (!folder)
+		return ERR_ABSENT;
+	if (!name_ok(place->name))
+		return ERR_INVALID;
+	return taken ? ERR_EXISTS : OK;
+}
+
+static enum err create_check(const struct sight *sight, const struct change *change)
+{
+	if (sight->node)
+		return ERR_INVALID;
+	if (change->open && !change->at.folder) /* an open file without a name, from a checkpoint */
+		return OK;
+	return free_check(sight->folder, &change->at, sight->at);
+}
+
+static enum err link_check(const struct sight *sight, const struct change *change)
+{
+	const enum err err = free_check(sight->folder, &change->at, sight->at);
+
+	if (err != OK)
+		return err;
+	if (!sight->node || node_is_nameless(sight->node))
+		return ERR_ABSENT;
+	if (sight->node->type == NODE_FOLDER)
+		return ERR_PERMISSION;
+	const struct entry *name = container_of(sight->node->names.next, struct entry, same);
+
+	return node_is_in_run(name->folder) == node_is_in_run(sight->folder) ? OK : ERR_CROSSING;
+}
+
+/* Checks whether unlink(2) may remove a file, or rmdir(2) a folder. */
+static enum err remove_check(const struct entry *entry, enum node_type type)
+{
+	if (!entry)
+		return ERR_ABSENT;
+	if (type == NODE_FOLDER && entry->node->type != NODE_FOLDER)
+		return ERR_NO_FOLDER;
+	if (type != NODE_FOLDER && entry->node->type == NODE_FOLDER)
+		return ERR_FOLDER;
+	return entry->node->entries.root ? ERR_NOT_EMPTY : OK;
+}
+
+static enum err exchange_check(const struct sight *sight)
+{
+	if (!sight->over)
+		return ERR_ABSENT;
+	return lies_in(sight->folder, sight->over->node) ? ERR_INVALID : OK;
+}
+
+static enum err rename_check(const struct sight *sight, const struct change *change)
+{
+	if (!sight->at || !sight->to)
+		return ERR_ABSENT;
+	if (!name_ok(change->to.name) || lies_in(sight->to, sight->at->node))
+		return ERR_INVALID;
+	if (node_is_in_run(sight->folder) != node_is_in_run(sight->to))
+		return ERR_CROSSING;
+	if (change->exchange)
+		return exchange_check(sight);
+	if (!sight->over)
+		return OK;
+	return change->keep ? ERR_EXISTS : remove_check(sight->over, sight->at->node->type);
+}
+
+/* Checks a change against the current state. */
+static enum err change_check(
+	const struct sight *sight, enum record_kind kind, const struct change *change)
+{
+	switch (kind) {
+	case RECORD_CREATE: return create_check(sight, change);
+	case RECORD_LINK: return link_check(sight, change);
+	case RECORD_REMOVE: return remove_check(sight->at, change->type);
+	case RECORD_RENAME: return rename_check(sight, change);
+	case RECORD_FORGET: return sight->node && node_is_nameless(sight->node) ? OK : ERR_LOST;
+	case RECORD_CLEAR: return OK;
+	case RECORD_WRITE: return sight->node && sight->node->type != NODE_FOLDER ? OK : ERR_LOST;
+	default: return sight->node && change->node >= NODE_FIRST ? OK : ERR_LOST;
+	}
+}
+
+/* Returns true if this user may remove or replace a name. All users may write to run/ and files/, but only the owner
+ * of a file or a privileged user may remove it there. In other folders the modes decide, and the host checks them. */
+static bool entry_is_open_to(const struct entry *entry, const struct actor *who)
+{
+	return !entry || entry->folder->number >= NODE_FIRST || who->privileged ||
+		entry->node->uid == who->uid;
+}
+
+struct room change_room(const struct engine *engine, uint32_t uid, enum limit limit)
+{
+	const struct limits *limits = &engine->settings.limits;
+	const struct tree_node *node = tree_find(&engine->users, &uid);
+	const uint32_t has = node ? container_of(node, struct user, by_uid)->has[limit] : 0;
+	const uint32_t all = engine->has[limit];
+
+	return (struct room){.total = limits->total[limit],
+		.free = all < limits->total[limit] ? limits->total[limit] - all : 0,
+		.share = has < limits->user[limit] ? limits->user[limit] - has : 0};
+}
+
+/* Checks whether `count` more would stay within the limits. */
+static enum err room_check(
+	const struct engine *engine, uint32_t uid, enum limit limit, uint32_t count)
+{
+	const struct room room = change_room(engine, uid, limit);
+
+	if (count > room.free)
+		return ERR_FULL;
+	return count > room.share ? ERR_QUOTA : OK;
+}
+
+/* Checks the user's rights and limits. */
+static enum err change_allow(
+	const struct engine *engine, const struct sight *sight, const struct event *event)
+{
+	const struct change *change = event->change;
+	enum err err = OK;
+
+	if ((event->record == RECORD_REMOVE || event->record == RECORD_RENAME) &&
+		(!entry_is_open_to(sight->at, &event->who) ||
+			!entry_is_open_to(sight->over, &event->who)))
+		return ERR_PERMISSION;
+	if (event->record == RECORD_CREATE) {
+		err = room_check(engine, event->who.uid, LIMIT_FILES, 1);
+		if (err == OK)
+			err = room_check(
+				engine, event->who.uid, LIMIT_SPACE, node_kib(change->size));
+	} else if (event->record == RECORD_CHANGE && change->owner != sight->node->uid) {
+		err = room_check(engine, change->owner, LIMIT_SPACE, sight->node->charged);
+	}
+	return err;
+}
+
+/* Stores a path in the effects, for a record to point to. */
+static const char *path_note(struct effects *fx, const struct node *folder, const char *name)
+{
+	char *path = fx->paths + fx->n_paths;
+
+	fx->n_paths += node_path(folder, name, path) + 1;
+	return path;
+}
+
+const char *change_path(struct effects *fx, const struct node *node)
+{
+	if (list_empty(&node->names))
+		return NULL;
+	const struct entry *entry = container_of(node->names.next, struct entry, same);
+
+	return path_note(fx, entry->folder, entry->name);
+}
+
+/* Logs the change that an event asks for. */
+static void change_log(struct engine *engine, const struct sight *sight, const struct event *event,
+	struct effects *fx)
+{
+	struct record *record = effects_record(fx, event->record, event->now.wall_ms);
+	struct change *change = &record->change;
+
+	strcpy(record->owner, event->who.owner);
+	record->uid = event->who.uid;
+	record->pid = event->who.process.pid;
+	record->host = event->who.process.host;
+	record->start_ns = event->who.process.start_ns;
+	*change = *event->change;
+	if (event->record == RECORD_CREATE)
+		change->node = engine->next_node;
+	if (event->record == RECORD_REMOVE || event->record == RECORD_RENAME)
+		change->node = sight->at->node->number;
+	if (event->record == RECORD_CHANGE) {
+		change->size = sight->node->size;
+		change->version = sight->node->version;
+	}
+	if (sight->folder)
+		change->at.path = path_note(fx, sight->folder, change->at.name);
+	else if (sight->node)
+		change->at.path = change_path(fx, sight->node);
+	if (sight->to)
+		change->to.path = path_note(fx, sight->to, change->to.name);
+	record->id = change->node;
+}
+
+/* Allocates everything that the change by this user needs. Returns false if there is no memory. */
+static bool change_reserve(
+	struct engine *engine, enum record_kind kind, const struct change *change, uint32_t uid)
+{
+	switch (kind) {
+	case RECORD_CREATE: return node_reserve(engine, change->at.name) && user_get(engine, uid);
+	case RECORD_LINK: return node_reserve(engine, change->at.name);
+	case RECORD_RENAME: return node_reserve(engine, change->to.name);
+	case RECORD_CHANGE: return user_get(engine, change->owner);
+	default: return true;
+	}
+}
+
+void change_ask(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	const struct sight sight = sight_of(engine, event->change);
+	enum err err = change_check(&sight, event->record, event->change);
+
+	if (err == OK)
+		err = change_allow(engine, &sight, event);
+	if (err == OK && !change_reserve(engine, event->record, event->change, event->who.uid))
+		err = ERR_NO_MEMORY;
+	if (err != OK) {
+		effects_answer(fx, event->request, event->id, err);
+		return;
+	}
+	change_log(engine, &sight, event, fx);
+	effects_answer_logged(fx, event->request, event->id, OK);
+}
+
+enum err change_may_write(const struct engine *engine, uint64_t number, uint64_t size)
+{
+	const struct node *node = node_find(engine, number);
+	const uint32_t kib = node_kib(size);
+
+	if (!node || node->type == NODE_FOLDER)
+		return ERR_LOST;
+	if (size > node->size && (size > engine->settings.max_file || size > NODE_SIZE_MAX))
+		return ERR_TOO_BIG;
+	return kib > node->charged ? room_check(engine, node->uid, LIMIT_SPACE, kib - node->charged)
+				   : OK;
+}
+
+/* A log may have times after the year 2262, which do not fit. */
+static int64_t ns_of(int64_t wall_ms)
+{
+	return wall_ms < INT64_MAX / 1000000 ? wall_ms * 1000000 : INT64_MAX;
+}
+
+/* Updates the times of a folder whose entries have changed. */
+static void folder_touch(struct node *folder, int64_t wall_ms)
+{
+	folder->mtime_ns = folder->ctime_ns = ns_of(wall_ms);
+}
+
+static void create_replay(
+	struct engine *engine, const struct sight *sight, const struct record *record)
+{
+	const struct change *change = &record->change;
+	struct node *node = node_create(engine, change->node, change->type, record->uid);
+
+	if (sight->folder)
+		entry_create(engine, sight->folder, node);
+	if (sight->folder && !change->ctime_ns)
+		folder_touch(sight->folder, record->wall_ms);
+	node_resize(engine, node, change->size);
+	node->mode = change->mode;
+	node->gid = change->gid;
+	node->version = change->version;
+	node->made_ms = record->wall_ms;
+	node->maker = (struct process_id){record->pid, record->host, record->start_ns};
+	node->patron = (struct process_id){change->for_pid, record->host, change->for_start_ns};
+	node->atime_ns = node->mtime_ns = node->ctime_ns = ns_of(record->wall_ms);
+	if (!change->ctime_ns) /* only a checkpoint has the times */
+		return;
+	node->atime_ns = change->atime_ns;
+	node->mtime_ns = change->mtime_ns;
+	node->ctime_ns = change->ctime_ns;
+}
+
+/* Removes a name. If it was the last one and the file is not open, the file goes too. */
+static void name_remove(struct engine *engine, struct entry *entry, const struct record *record)
+{
+	struct node *node = entry->node;
+
+	folder_touch(entry->folder, record->wall_ms);
+	entry_destroy(entry);
+	node->ctime_ns = ns_of(record->wall_ms);
+	locks_follow(engine, node);
+	if (list_empty(&node->names) && !record->change.open)
+		node_destroy(engine, node);
+}
+
+static void exchange_replay(const struct sight *sight)
+{
+	struct node *node = sight->at->node, *other = sight->over->node;
+
+	if (sight->folder != sight->to) {
+		sight->folder->links += (other->type == NODE_FOLDER);
+		sight->folder->links -= (node->type == NODE_FOLDER);
+		sight->to->links += (node->type == NODE_FOLDER);
+		sight->to->links -= (other->type == NODE_FOLDER);
+	}
+	list_remove(&sight->at->same);
+	list_remove(&sight->over->same);
+	list_add_before(&other->names, &sight->at->same);
+	list_add_before(&node->names, &sight->over->same);
+	sight->at->node = other;
+	sight->over->node = node;
+}
+
+static void rename_replay(
+	struct engine *engine, const struct sight *sight, const struct record *record)
+{
+	struct node *node = sight->at->node;
+
+	if (sight->over && sight->over->node == node) /* the same file: nothing to do */
+		return;
+	if (record->change.exchange) {
+		exchange_replay(sight);
+		locks_follow(engine, sight->at->node);
+	} else {
+		if (sight->over)
+			name_remove(engine, sight->over, record);
+		entry_create(engine, sight->to, node);
+		entry_destroy(sight->at);
+	}
+	locks_follow(engine, node);
+	folder_touch(sight->folder, record->wall_ms);
+	folder_touch(sight->to, record->wall_ms);
+	node->ctime_ns = ns_of(record->wall_ms);
+}
+
+static void link_replay(
+	struct engine *engine, const struct sight *sight, const struct record *record)
+{
+	entry_create(engine, sight->folder, sight->node);
+	if (!record->wall_ms) /* the times came with the checkpoint */
+		return;
+	folder_touch(sight->folder, record->wall_ms);
+	sight->node->ctime_ns = ns_of(record->wall_ms);
+}
+
+static void attributes_replay(struct engine *engine, struct node *node, const struct record *record)
+{
+	const struct change *change = &record->change;
+
+	node_give(engine, node, change->owner);
+	node_resize(engine, node, change->size);
+	node->version = change->version;
+	node->mode = change->mode;
+	node->gid = change->gid;
+	node->atime_ns = change->atime_ns;
+	node->mtime_ns = change->mtime_ns;
+	node->ctime_ns = ns_of(record->wall_ms);
+}
+
+static void write_replay(struct engine *engine, struct node *node, const struct change *change)
+{
+	node_resize(engine, node, change->size);
+	node->version = change->version;
+	node->mtime_ns = change->mtime_ns;
+	node->ctime_ns = change->ctime_ns;
+}
+
+/* Checks whether a file can have this number and this size. */
+static bool numbers_ok(enum record_kind kind, const struct change *change)
+{
+	return change->size <= NODE_SIZE_MAX &&
+		(kind != RECORD_CREATE ||
+			(change->node >= NODE_FIRST && change->node <= NODE_LAST));
+}
+
+int change_replay(struct engine *engine, const struct record *record)
+{
+	const struct change *change = &record->change;
+	const struct sight sight = sight_of(engine, change);
+
+	if (!numbers_ok(record->kind, change) || change_check(&sight, record->kind, change) != OK)
+		return ERR_CORRUPT;
+	if (!change_reserve(engine, record->kind, change, record->uid))
+		return ERR_NO_MEMORY;
+	switch (record->kind) {
+	case RECORD_CREATE: create_replay(engine, &sight, record); break;
+	case RECORD_LINK: link_replay(engine, &sight, record); break;
+	case RECORD_REMOVE: name_remove(engine, sight.at, record); break;
+	case RECORD_RENAME: rename_replay(engine, &sight, record); break;
+	case RECORD_CHANGE: attributes_replay(engine, sight.node, record); break;
+	case RECORD_WRITE: write_replay(engine, sight.node, change); break;
+	case RECORD_FORGET: node_destroy(engine, sight.node); break;
+	default: node_clear(engine, &engine->run); break;
+	}
+	return OK;
+}

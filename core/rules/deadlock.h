@@ -1,0 +1,26 @@
+/* Deadlocks: whether somebody who waits waits for himself. */
+#ifndef CORE_DEADLOCK_H
+#define CORE_DEADLOCK_H
+
+#include <stddef.h>
+
+#include "core/state/event.h"
+
+struct claim;
+struct engine;
+
+/* What a waiter's process has was looked at: sends the waiter away if it waits for itself. */
+void deadlock_suspect(struct engine *engine, const struct event *event, struct effects *fx);
+
+/* When somebody who waits is next to be suspected, CLOCK_MONOTONIC; NEVER. */
+uint64_t suspicion_next(const struct engine *engine);
+
+/* Suspects everybody whose time it is: engine_suspect() gives them. */
+void suspicions_raise(struct engine *engine);
+
+/* Save the holds that the processes of waiters have, see PART_KEPT, and restore one part. Restoring returns OK,
+ * ERR_CORRUPT or ERR_NO_MEMORY. */
+void kept_write(const struct engine *engine, struct text *text);
+int kept_restore(struct engine *engine, const struct record *part);
+
+#endif

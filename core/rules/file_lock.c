@@ -1,0 +1,238 @@
+/* See file_lock.h. */
+#include "file_lock.h"
+
+#include "hold.h"
+#include "queue.h"
+#include "core/state/state.h"
+
+/* A holder or a caller. */
+struct party {
+	uint32_t host;
+	enum hold_kind kind;
+	enum mode mode;
+	struct locker locker;
+};
+
+static struct party party_of(const struct claim *claim)
+{
+	return (struct party){claim->process.host, claim->kind, claim->mode, *claim_locker(claim)};
+}
+
+static struct party caller_of(const struct event *event)
+{
+	return (struct party){event->who.process.host, event->hold,
+		event->spec ? event->spec->mode : MODE_EXCLUSIVE, event->locker};
+}
+
+static bool same_handle(const struct claim *hold, struct party party)
+{
+	return hold->process.host == party.host &&
+		claim_locker(hold)->handle == party.locker.handle;
+}
+
+static bool same_owner(const struct claim *hold, struct party party)
+{
+	if (hold->kind != party.kind || hold->process.host != party.host || hold->ends)
+		return false;
+	return hold->kind == HOLD_FLOCK ? same_handle(hold, party)
+					: claim_locker(hold)->owner == party.locker.owner;
+}
+
+/* Returns true if a hold is the party's own. Some programs take both kinds of lock through one open file, to be safe on
+ * every system. They must not wait for themselves. */
+static bool is_own(const struct claim *hold, struct party party)
+{
+	return hold->kind == party.kind ? same_owner(hold, party) : same_handle(hold, party);
+}
+
+/* Returns the first hold of a lock that passes a test, or NULL. */
+static struct claim *hold_find(const struct lock *lock,
+	bool (*test)(const struct claim *, struct party), struct party party)
+{
+	list_each(item, following, &lock->holders) if (test(claim_at(item), party)) return claim_at(
+		item);
+	return NULL;
+}
+
+/* A converted hold keeps its open file. So that one counts against the other kind of lock, and not the caller's. */
+static bool conflicts(const struct claim *hold, struct party party)
+{
+	if (hold->mode == MODE_SHARED && party.mode == MODE_SHARED)
+		return false;
+	const struct claim *own =
+		hold->kind == party.kind ? NULL : hold_find(hold->link[0].lock, same_owner, party);
+
+	return !is_own(hold, own ? party_of(own) : party);
+}
+
+bool file_conflicts(const struct claim *hold, const struct claim *claim)
+{
+	return conflicts(hold, party_of(claim));
+}
+
+struct claim *file_own_hold(const struct claim *claim)
+{
+	return hold_is_on_file(claim->kind)
+		? hold_find(claim->link[0].lock, same_owner, party_of(claim))
+		: NULL;
+}
+
+/* Returns the place right behind another waiter of a claim's owner, or NULL. The two get the lock together. */
+static struct list *place_of(struct lock *lock, const struct claim *claim)
+{
+	const struct party party = party_of(claim);
+
+	list_each(item, following, &lock->waiters) if (claim_at(item) != claim &&
+		claim_at(item)->state == CLAIM_WAITING &&
+		is_own(claim_at(item), party)) return following;
+	return NULL;
+}
+
+/* Ends the lost holds of an owner that gives up a later hold. They would fence it again. They cannot end with the grant
+ * of that hold, because a grant may be undone. */
+static void fences_end(struct engine *engine, const struct claim *hold, const struct event *event)
+{
+	list_each(item, following, &hold->link[0].lock->lost)
+	{
+		if (same_owner(claim_at(item), party_of(hold)))
+			hold_end_soon(engine, claim_at(item), event);
+	}
+}
+
+void file_enter(
+	struct engine *engine, struct claim *claim, const struct event *event, struct effects *fx)
+{
+	struct link *link = &claim->link[0];
+	struct claim *own = file_own_hold(claim);
+	const bool fits = lock_compatible(link->lock, claim);
+	struct list *place;
+
+	if (own && !fits && claim->kind == HOLD_FLOCK) {
+		fences_end(engine, own, event);
+		hold_end(engine, own, REASON_NONE, 0, fx);
+	}
+	if (hold_find(link->lock, is_own, party_of(claim)) ||
+		(fits && family_hold(link->lock, event)))
+		place = link->lock->waiters.next;
+	else
+		place = place_of(link->lock, claim);
+	if (place && place != &link->place) {
+		list_remove(&link->place);
+		list_add_before(place, &link->place);
+	}
+}
+
+void file_convert(
+	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx)
+{
+	if (hold->process.host) /* see claim_withdraw() */
+		hold->renewals++;
+	if (hold->mode != claim->mode) {
+		hold->mode = claim->mode;
+		claim_record(hold, fx, RECORD_CONVERT, &engine->now);
+	}
+	effects_answer(fx, claim->request, claim->id, OK);
+	/* The answer depends on the last line about the hold, which may be that of another thread. */
+	for (size_t i = 0; i < fx->n_records; i++)
+		if (fx->records[i].token == hold->token)
+			fx->answers[fx->n_answers - 1].record = (int)i;
+	claim_destroy(engine, claim);
+}
+
+/* Returns true if an EVENT_UNLOCK ends this hold. Closing some other descriptor lifts no fence. */
+static bool is_unlocked(const struct claim *hold, const struct event *event)
+{
+	if (event->unlock == UNLOCK_RELEASE)
+		return same_handle(hold, caller_of(event));
+	return same_owner(hold, caller_of(event)) &&
+		(event->unlock == UNLOCK_CALL || hold->state == CLAIM_HELD);
+}
+
+/* Steps through the holds on a file, then through the lost ones. Begin with NULL. Returns NULL at the end. */
+static struct claim *hold_after(const struct lock *lock, const struct claim *hold)
+{
+	if (!lock)
+		return NULL;
+	const struct list *next = hold ? hold->link[0].place.next : lock->holders.next;
+
+	if (next == &lock->holders)
+		next = lock->lost.next;
+	return next == &lock->lost ? NULL : claim_at(next);
+}
+
+void file_unlock(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	const struct lock *lock = lock_of_file(engine, event->locker.file);
+
+	for (struct claim *hold = NULL; (hold = hold_after(lock, hold));)
+		if (is_unlocked(hold, event)) {
+			hold_end_soon(engine, hold, event);
+			if (hold->state == CLAIM_HELD)
+				fences_end(engine, hold, event);
+		}
+	holds_end(engine, fx);
+	if (event->unlock != UNLOCK_RELEASE)
+		effects_answer(fx, event->request, event->id, OK);
+}
+
+bool file_has_locks(const struct engine *engine, const struct event *event)
+{
+	const struct lock *lock = lock_of_file(engine, event->locker.file);
+
+	for (const struct claim *hold = NULL; (hold = hold_after(lock, hold));)
+		if (is_unlocked(hold, event))
+			return true;
+	return false;
+}
+
+uint64_t file_blocker(const struct engine *engine, const struct event *event)
+{
+	const struct lock *lock = lock_of_file(engine, event->locker.file);
+	const struct claim *hold = lock ? hold_find(lock, conflicts, caller_of(event)) : NULL;
+
+	return hold ? hold->id : 0;
+}
+
+bool file_fenced(const struct engine *engine, uint32_t host, const struct locker *locker)
+{
+	const struct lock *lock = lock_of_file(engine, locker->file);
+	const struct party writer = {.host = host, .locker = *locker};
+
+	if (!lock)
+		return false;
+	list_each(item, following, &lock->lost) if (same_handle(claim_at(item), writer) &&
+		!file_own_hold(claim_at(item))) return true;
+	return false;
+}
+
+bool file_contended(const struct engine *engine, uint64_t file)
+{
+	const struct lock *lock = lock_of_file(engine, file);
+
+	return lock && lock->waiting > 0;
+}
+
+size_t file_holds_of(const struct engine *engine, uint64_t file, struct process_id process,
+	uint64_t *ids, size_t room)
+{
+	const struct lock *lock = lock_of_file(engine, file);
+	size_t count = 0;
+
+	for (const struct claim *hold = NULL; count < room && (hold = hold_after(lock, hold));)
+		if (process_same(hold->process, process))
+			ids[count++] = hold->id;
+	return count;
+}
+
+struct process_id file_adopt(struct engine *engine, uint32_t host, const struct locker *locker)
+{
+	const struct lock *lock = lock_of_file(engine, locker->file);
+	struct process_id process = {0};
+
+	for (struct claim *hold = NULL; (hold = hold_after(lock, hold));)
+		if (same_handle(hold, (struct party){.host = host, .locker = *locker})) {
+			hold->orphan = ORPHAN_NOT;
+			process = hold->process;
+		}
+	return process;
+}

@@ -1,0 +1,54 @@
+/* flock(2) and fcntl(2) on whole files. They are claims in the same queues as all others, with these differences:
+ *
+ * - The lock belongs to the file, not to its name. Its name follows the file's path.
+ * - An owner has at most one hold on a file. Asking again converts that hold, which keeps its token.
+ * - A request that would wait behind the waiters for its own hold goes first.
+ * - A lost hold fences the open file that it was taken through. */
+#ifndef CORE_FILE_LOCK_H
+#define CORE_FILE_LOCK_H
+
+#include "core/state/event.h"
+
+struct claim;
+struct engine;
+struct lock;
+
+/* Returns true if a hold keeps a claim on the same file waiting. */
+bool file_conflicts(const struct claim *hold, const struct claim *claim);
+
+/* Returns the hold that the owner of a claim has on its file, or NULL. Returns NULL for all other kinds of claims. */
+struct claim *file_own_hold(const struct claim *claim);
+
+/* Moves a claim that has just entered its queue to the front, if it must go first. If flock(2) cannot upgrade a hold at
+ * once, this releases the hold, as Linux does. */
+void file_enter(
+	struct engine *engine, struct claim *claim, const struct event *event, struct effects *fx);
+
+/* Gives a hold the mode that a claim of its owner asks for. Answers and ends the claim. */
+void file_convert(
+	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx);
+
+/* Applies an EVENT_UNLOCK, and answers it. */
+void file_unlock(struct engine *engine, const struct event *event, struct effects *fx);
+
+/* Returns true if EVENT_UNLOCK would end anything. */
+bool file_has_locks(const struct engine *engine, const struct event *event);
+
+/* Finds a hold that EVENT_ACQUIRE would have to wait for, for F_GETLK. Returns its id, or 0. */
+uint64_t file_blocker(const struct engine *engine, const struct event *event);
+
+/* Returns true if writes through this open file of a host must fail, because a lock taken through it is lost. */
+bool file_fenced(const struct engine *engine, uint32_t host, const struct locker *locker);
+
+/* Returns true if others wait for the lock on this file. */
+bool file_contended(const struct engine *engine, uint64_t file);
+
+/* Writes the ids of the holds that a process has on a file, at most `room`. Returns their number. */
+size_t file_holds_of(const struct engine *engine, uint64_t file, struct process_id process,
+	uint64_t *ids, size_t room);
+
+/* Notes that an open file of a host still exists after a replay, as engine_adopt() does for one hold. Returns the process
+ * of a hold that was taken through it, or {0}. */
+struct process_id file_adopt(struct engine *engine, uint32_t host, const struct locker *locker);
+
+#endif

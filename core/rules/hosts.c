@@ -1,0 +1,93 @@
+/* See hosts.h. */
+#include "hosts.h"
+
+#include "hold.h"
+#include "queue.h"
+#include "core/state/state.h"
+
+/* The claim may have been granted meanwhile. Its process does not know that, so the hold ends. It stays if another thread
+ * has been answered with the same lock on a file. */
+void claim_withdraw(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	struct claim *claim = claim_find(engine, event->id);
+
+	if (!claim)
+		return;
+	if (claim->state == CLAIM_WAITING && event->reason == REASON_NONE)
+		interrupt(engine, event, fx);
+	else if (claim->state == CLAIM_WAITING)
+		claim_deny(engine, claim, ERR_TIMEOUT, event->reason, NULL, fx);
+	else if (!hold_is_on_file(claim->kind) || claim->renewals == 0)
+		hold_end(engine, claim, REASON_NONE, 0, fx);
+}
+
+void hold_yield(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	struct claim *claim = claim_find(engine, event->id);
+
+	if (!claim || claim->state != CLAIM_HELD)
+		return;
+	if (event->who.process.host)
+		hold_force_break(engine, claim, event, fx);
+	else
+		claim_due(engine, claim, fx);
+}
+
+static struct claim *claim_after(const struct engine *engine, uint64_t id)
+{
+	const uint64_t from = id + 1;
+
+	for (struct tree_node *n = tree_from(&engine->claims, &from); n; n = tree_next(n)) {
+		struct claim *claim = container_of(n, struct claim, index);
+
+		if (claim_host(claim->id) != claim_host(id))
+			break;
+		if (claim->kind != HOLD_LEASE)
+			return claim;
+	}
+	return NULL;
+}
+
+void host_gone(struct engine *engine, const struct event *event)
+{
+	struct claim *claim = claim_after(engine, claim_id(event->who.process.host, 0));
+
+	waits_end(engine, event);
+	for (; claim; claim = claim_after(engine, claim->id))
+		if (claim->state != CLAIM_WAITING)
+			hold_end_soon(engine, claim, event);
+}
+
+uint64_t host_claim_after(const struct engine *engine, uint64_t id, uint64_t *handle)
+{
+	const struct claim *claim = claim_after(engine, id);
+
+	*handle = claim && hold_is_on_file(claim->kind) ? claim_locker(claim)->handle : 0;
+	return claim ? claim->id : 0;
+}
+
+uint64_t host_notice(struct engine *engine)
+{
+	if (list_empty(&engine->noticed))
+		return 0;
+	const uint64_t id = container_of(engine->noticed.next, struct claim, attention)->id;
+
+	engine_notice(engine);
+	return id;
+}
+
+void hosts_in_use(
+	const struct engine *engine, void (*use)(void *context, uint32_t host), void *context)
+{
+	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n))
+		use(context, container_of(n, struct claim, index)->process.host);
+	for (struct tree_node *n = tree_first(&engine->thaws.armed); n; n = tree_next(n))
+		use(context, container_of(n, struct freeze, timer.node)->host);
+	for (struct tree_node *n = tree_first(&engine->nodes); n; n = tree_next(n))
+		use(context, container_of(n, struct node, by_number)->maker.host);
+}
+
+const struct settings *hosts_settings(const struct engine *engine)
+{
+	return &engine->settings;
+}

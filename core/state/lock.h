@@ -1,0 +1,86 @@
+/* One name: who holds it, who waits for it, and in what order. */
+#ifndef CORE_LOCK_H
+#define CORE_LOCK_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/base/list.h"
+#include "core/base/tree.h"
+
+struct claim;
+struct engine;
+struct freeze;
+struct node;
+
+/* A claim's place at one of its names. */
+struct link {
+	struct list place; /* lock::waiters, then lock::holders, then lock::lost or alone */
+	struct lock *lock;
+	struct claim *claim;
+};
+
+struct lock {
+	struct tree_node by_name;     /* engine::locks */
+	struct list waiters, holders; /* of struct link, first come first */
+	struct list dirty;            /* engine::dirty: its queue has to be looked at */
+	struct freeze *freeze;        /* of this name, or NULL; owned */
+	unsigned waiting, holding, links;
+	uint32_t slots; /* what everybody says who waits or holds, while there is anybody */
+	/* The lock on a file. The freeze of its path belongs to another lock, which has the same name and no file. */
+	uint64_t file;            /* as locker::file; 0: none */
+	struct tree_node by_file; /* engine::file_locks */
+	struct list lost;         /* of struct link, by token */
+	char name[];
+};
+
+/* Returns the claim at a place in a list of a lock. */
+static inline struct claim *claim_at(const struct list *place)
+{
+	return container_of(place, struct link, place)->claim;
+}
+
+/* The lock of this name, or NULL while nobody uses it. */
+struct lock *lock_find(const struct engine *engine, const char *name);
+
+/* The same, made if it is not there; NULL when there is no memory. */
+struct lock *lock_get(struct engine *engine, const char *name);
+
+/* Returns the lock on a file, or NULL while it is not in use. */
+struct lock *lock_of_file(const struct engine *engine, uint64_t file);
+
+/* The same, created if it is not there. It gets `name` if the file has no path. Returns NULL if there is no memory. */
+struct lock *lock_get_file(struct engine *engine, uint64_t file, const char *name);
+
+/* Returns the lock that a user means by a name, or NULL. For a path, that is the lock on the file which is there now. */
+const struct lock *lock_meant(const struct engine *engine, const char *name);
+
+/* Steps through the locks on files that have this name. Removed files keep theirs, so there may be several. Begin with
+ * NULL. Returns NULL at the end. */
+const struct lock *lock_namesake(
+	const struct engine *engine, const char *name, const struct lock *lock);
+
+/* Renames the locks on a file, or in a folder, whose path has changed. */
+void locks_follow(struct engine *engine, const struct node *node);
+
+/* Returns true for a lock on a file of run/ or files/, and for one on such a file that was removed. */
+bool lock_is_on_node(const struct lock *lock);
+bool lock_is_deleted(const struct engine *engine, const struct lock *lock);
+
+/* Returns true if status shows the lock. Lost holds do not count, and a frozen path that is locked shows once. */
+bool lock_in_use(const struct lock *lock);
+
+/* Forgets the lock if nobody uses it any more. */
+void lock_put(struct engine *engine, struct lock *lock);
+
+/* Has the queue looked at before the step ends. */
+void lock_touch(struct engine *engine, struct lock *lock);
+
+/* The lease on this name, or NULL. */
+struct claim *lease_find(const struct engine *engine, const char *name);
+
+/* The orders of engine::locks and engine::file_locks. */
+int lock_compare(const void *key, const struct tree_node *node);
+int lock_compare_file(const void *file, const struct tree_node *node);
+
+#endif

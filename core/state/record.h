@@ -1,0 +1,199 @@
+/* One line of the log: what happened, to whom, and enough to do it again. */
+#ifndef CORE_RECORD_H
+#define CORE_RECORD_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/rules/change.h"
+#include "core/base/scan.h"
+#include "settings.h"
+#include "core/base/spec.h"
+#include "core/base/text.h"
+
+/* The contract's table of events. */
+enum record_kind {
+	RECORD_ACQUIRE,
+	RECORD_RELEASE,
+	RECORD_RENEW,
+	RECORD_DENY,
+	RECORD_STALE_BREAK,
+	RECORD_AUTO_PRUNE,
+	RECORD_FORCE_BREAK,
+	RECORD_CORRUPT_BREAK,
+	RECORD_FREEZE,
+	RECORD_UNFREEZE,
+	RECORD_THAW,
+	RECORD_START,
+	RECORD_STOP,
+	RECORD_RECOVER,
+	RECORD_CHECKPOINT,
+	RECORD_SETTINGS,
+	RECORD_CONVERT, /* a lock on a file has another mode */
+	RECORD_UNFENCE, /* a lost lock on a file was unlocked or closed */
+	RECORD_JOIN,    /* a host has begun a session in its cluster */
+	RECORD_GONE,    /* a session has ended */
+	/* For run/ and files/: see change.h. */
+	RECORD_CREATE,
+	RECORD_LINK,
+	RECORD_REMOVE,
+	RECORD_RENAME,
+	RECORD_CHANGE,
+	RECORD_FORGET,
+	RECORD_WRITE,
+	RECORD_CLEAR,
+	RECORD_KINDS,
+
+	/* Parts of an engine's saved state, which are never lines of the log: see engine_save(). */
+	PART_WAITER,
+	PART_PLACE,    /* of a claim with several names, in the list of one of them */
+	PART_DEADLINE, /* of a claim; equal ones are in the order in which they fire */
+	PART_KEPT,     /* a hold whose descriptor is in a waiter's process */
+	PART_DENIAL,   /* denials counted since the last line */
+	PART_USER,     /* a user's resources that the host counts */
+	PART_WRITE,    /* writes to a file that are not logged yet */
+};
+
+/* Why somebody was denied, or how a holder ended. */
+enum reason {
+	REASON_NONE,
+	REASON_HELD,
+	REASON_TIMEOUT,
+	REASON_FROZEN,
+	REASON_DEADLOCK,
+	REASON_LIMIT,
+	REASON_PERMISSION,
+	REASON_CANCELLED,
+	REASON_KILLED,
+	REASON_EXITED,
+	REASON_REBOOT,
+	REASON_UNKNOWN,
+	REASON_GONE, /* the session of its host has ended */
+	REASONS
+};
+
+/* The kind of a hold: an open descriptor, a lease, which needs none, or a lock on a file. */
+enum hold_kind { HOLD_OPEN, HOLD_LEASE, HOLD_FLOCK, HOLD_FCNTL };
+
+static inline bool hold_is_on_file(enum hold_kind kind)
+{
+	return kind >= HOLD_FLOCK;
+}
+
+/* Identifies a lock on a file among those of its host. See file_lock.h. */
+struct locker {
+	uint64_t
+		file; /* node::number; a number that no node can have for other files of the mount */
+	uint64_t handle; /* the open file that it was taken through */
+	uint64_t owner;  /* for HOLD_FCNTL, the kernel's number for the process or the open file */
+};
+
+/* The version of the log's format: the one that this program writes, and the newest that it reads. Raise it when an
+ * older program would misread the log. Every checkpoint names its format; one that does not has format 1.
+ *
+ * An older program must find the version before it touches anything, whatever else has changed. So in every format
+ * the first line of a file begins with `{"seq":N,"ts":"…","event":"…","format":N`, is a line as chain.h has it, and is in
+ * a file that is named as segment.h says. */
+#define RECORD_FORMAT 3
+#define RECORD_FORMAT_ROOM 192 /* bytes of a line that are enough for record_format() */
+
+#define DETAIL_MAX 127 /* bytes of a free text for operators */
+
+struct record {
+	enum record_kind kind;
+	int64_t wall_ms; /* when, in milliseconds since 1970 */
+	uint64_t token;  /* 0: none */
+	uint32_t uid;
+	int32_t pid;
+	uint32_t host, by_host; /* the hosts of `pid` and `by_pid`, as process_id::host */
+
+	/* What an event needs besides; a member that its kind does not have stays zero. */
+	uint64_t waited_ms, held_ms;
+	enum mode mode;
+	enum hold_kind hold;
+	struct locker locker;
+	enum bind bind;
+	uint32_t slots;
+	uint64_t ttl_ms;   /* or TIME_NONE */
+	uint64_t at_ns;    /* where a TTL runs from: CLOCK_MONOTONIC, for a lease CLOCK_BOOTTIME */
+	uint64_t start_ns; /* of the holder's process, CLOCK_BOOTTIME */
+	uint32_t renewals;
+	uint32_t lost; /* 1: of a checkpoint's hold that is lost, and its descriptor open */
+	enum reason reason;
+	int32_t signal;
+	uint64_t count;
+	uint32_t by_uid;
+	int32_t by_pid;
+	uint64_t until_ns; /* when a freeze (CLOCK_BOOTTIME) or a checkpoint's hold ends; NEVER */
+	int64_t until_wall_ms; /* the same by wall time, for the next boot */
+	uint64_t next_token, token_limit;
+	uint32_t format; /* of a checkpoint: RECORD_FORMAT; 0: it does not say */
+
+	/* Written only by engine_save(). */
+	uint64_t id;    /* of the claim; in a line, of the one granted or renewed */
+	uint64_t keeps; /* the id of a hold, see PART_KEPT */
+	int32_t tid;
+	uint32_t frozen_wait, paused, orphan; /* as in struct claim */
+	uint32_t readers, views;              /* usage of LIMIT_READERS and LIMIT_VIEWS */
+
+	/* Not written. */
+	uint64_t old_ns; /* what a renewal or a freeze replaced, to take it back */
+	uint64_t old_ttl_ms;
+	int64_t old_since_ms, old_until_ms;
+
+	/* Members for readers alone, as they are written: `,"key":value`; NULL for none. Not owned: it
+	 * has to last until the record is written. */
+	const char *more;
+
+	/* Large members come last, so that a record is quick to initialize. */
+	struct settings settings; /* settings::rules is 0 if there are none */
+	/* Texts; empty if there is none. */
+	char names[SPEC_MAX + 1]; /* as spec::names; the daemon's own events have none */
+	char owner[OWNER_MAX + 1];
+	char boot[DETAIL_MAX + 1];     /* the machine's boot id */
+	char mount[DETAIL_MAX + 1];    /* which mount the daemon serves, see host.h */
+	char detail[DETAIL_MAX + 1];   /* what an operator should know; the reason of a freeze */
+	char old_owner[OWNER_MAX + 1]; /* not written, as above */
+	char old_detail[DETAIL_MAX + 1];
+
+	struct change change; /* for RECORD_CREATE and the kinds after it */
+};
+
+/* Returns true for a change in run/ or files/, which engine_replay() applies once the record is in the log. */
+static inline bool record_is_change(enum record_kind kind)
+{
+	return kind >= RECORD_CREATE && kind <= RECORD_FORGET;
+}
+
+/* Makes a record that says nothing but its kind and its time. */
+void record_init(struct record *record, enum record_kind kind, int64_t wall_ms);
+static inline struct record record_new(enum record_kind kind, int64_t wall_ms)
+{
+	struct record record;
+
+	record_init(&record, kind, wall_ms);
+	return record;
+}
+
+/* Writes the members of a line after `"seq":N`, except prev and h. `host` is the name of record::host. */
+void record_write(const struct record *record, const char *host, struct text *text);
+
+/* Appends `record` to an array of a checkpoint, as an object with the same members but without an event. */
+void record_write_part(const struct record *record, struct text *text);
+
+/* Reads an object that either function above wrote; `scan` stands before its '{'. Passes the objects in the arrays of a
+ * checkpoint to `part`, one at a time (NULL: skips them). Skips unknown members. Returns OK, ERR_CORRUPT if this is no
+ * such object, or the first error of `part`. */
+typedef int record_part(void *context, const struct record *part);
+int record_read(struct scan *scan, struct record *record, record_part *part, void *context);
+
+/* The format that the first line of a file names, by its first `len` bytes. Returns 0 if it is no line of a log. */
+uint64_t record_format(const char *line, size_t len);
+
+/* The word for a kind or a reason in the log. */
+const char *record_kind_word(enum record_kind kind);
+const char *reason_word(enum reason reason);
+const char *hold_word(enum hold_kind kind);
+const char *node_type_word(enum node_type type);
+
+#endif

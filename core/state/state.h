@@ -1,0 +1,87 @@
+/* The engine's whole state, for the files of core/ alone. */
+#ifndef CORE_STATE_H
+#define CORE_STATE_H
+
+#include "claim.h"
+#include "core/engine.h"
+#include "core/rules/freeze.h"
+#include "core/base/list.h"
+#include "lock.h"
+#include "node.h"
+#include "core/base/timer.h"
+#include "core/base/tree.h"
+
+#define TOKEN_MAX INT64_MAX /* none as high is ever granted: what says so is no log */
+
+#define LOOKS 16 /* for a deadlock, at one waiter: each when it has waited twice as long */
+
+struct engine {
+	struct tree locks;          /* of struct lock, by name */
+	struct tree file_locks;     /* of struct lock, by file */
+	struct tree claims;         /* of struct claim, by id: all but the paused ones */
+	struct tree paused;         /* of struct claim, by host and thread */
+	struct tree denials;        /* of struct denial */
+	struct tree users;          /* of struct user */
+	struct list dirty;          /* of struct lock: queues to look at before the step ends */
+	struct list patient[LOOKS]; /* of struct claim: who waits, by times looked at … */
+	struct list suspects; /* … and, when it is time for that again, until engine_suspect() */
+	struct list keepers;  /* of struct kept: who waits and has what others may wait for */
+	struct list noticed;  /* of struct claim: hosts to tell, see engine_notice() */
+	struct timers timers; /* of claims, CLOCK_MONOTONIC */
+	struct timers
+		terms; /* of holds in a cluster. They never fire: the holder's host ends the hold */
+	struct timers lapses; /* of leases, CLOCK_BOOTTIME */
+	struct timers thaws;  /* of freezes, CLOCK_BOOTTIME */
+	struct timers quiets; /* of denials, CLOCK_MONOTONIC */
+	struct timers writes; /* of files, CLOCK_MONOTONIC: when their latest writes are logged */
+	struct tree nodes;    /* of struct node, by number */
+	struct {
+		struct list holds; /* of struct claim: see hold_end_soon() */
+		enum reason reason;
+		int32_t signal;
+	} ending;
+	struct node run, files;
+	uint64_t next_node;
+	struct node *spare_node;   /* owned, from node_reserve(); or NULL */
+	struct entry *spare_entry; /* likewise */
+	struct freeze *freeze_all; /* owned */
+	struct now now;            /* of the last event */
+	uint64_t next_token, token_limit;
+	bool starved; /* see engine_starved() */
+	bool ticking; /* the last EVENT_TICK had no room for everything due */
+	struct settings settings;
+	struct text cycle;    /* the last that was found: its record is written before the next */
+	uint32_t has[LIMITS]; /* all users together */
+	struct counters counters;
+};
+
+/* Allocates a part of the state, to be freed with free(3). Returns NULL if there is no memory; engine_starved() then
+ * returns true. */
+void *engine_alloc(struct engine *engine, size_t size);
+
+/* Creates the claim that a record describes, in every queue of its names. Returns OK. Otherwise nothing has changed, and
+ * it returns ERR_NO_MEMORY, or ERR_CORRUPT if such a claim cannot exist. */
+int claim_restore(
+	struct engine *engine, const struct record *record, uint64_t id, struct claim **restored);
+
+/* Does the same for a hold, held or lost. */
+int hold_restore(struct engine *engine, const struct record *record, uint64_t id);
+
+/* Fills in a record from which hold_restore() can create this hold, held or lost. */
+void hold_record(const struct claim *claim, struct record *record);
+
+/* Writes every freeze into an array of a checkpoint, in the order in which they end. */
+void freezes_write(const struct engine *engine, struct text *text);
+
+/* Writes the arrays "files" and "links" of a checkpoint, or nothing if there has never been a file. */
+void files_write(const struct engine *engine, struct text *text);
+
+/* Looks at every queue that a step touched: grants and denies whom it can, while there is room. */
+void queue_run(struct engine *engine, struct effects *fx);
+
+/* Takes a claim that waits out of the queue: a record, if `reason` is one, and the answer.
+ * `more`: see record::more. */
+void claim_deny(struct engine *engine, struct claim *claim, enum err err, enum reason reason,
+	const char *more, struct effects *fx);
+
+#endif

@@ -1,0 +1,95 @@
+/* See obstacle.h. */
+#include "obstacle.h"
+
+#include <string.h>
+
+#include "core/rules/queue.h"
+#include "core/state/state.h"
+
+bool obstacle_freeze(const struct engine *engine, const char *names, struct obstacle *found)
+{
+	const struct freeze *freeze = NULL;
+	char name[NAME_MAX_LEN + 1];
+
+	while (!freeze && names_next(&names, name))
+		freeze = freeze_find(engine, name);
+	if (!freeze && !(freeze = engine->freeze_all))
+		return false;
+	*found = (struct obstacle){.kind = OBSTACLE_FREEZE,
+		.pid = freeze->pid,
+		.until_wall_ms = freeze->until_wall_ms};
+	strcpy(found->name, freeze_name(freeze));
+	strcpy(found->owner, freeze->owner);
+	strcpy(found->reason, freeze->reason);
+	return true;
+}
+
+bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found)
+{
+	const char *names = spec->names;
+	char name[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name)) {
+		const struct lock *lock = lock_find(engine, name);
+
+		if (!lock || lock->waiting + lock->holding == 0 || lock->slots == spec->slots)
+			continue;
+		*found = (struct obstacle){.kind = OBSTACLE_SLOTS, .count = lock->slots};
+		strcpy(found->name, name);
+		return true;
+	}
+	return false;
+}
+
+bool obstacle_user(const struct engine *engine, const char *names, struct obstacle *found)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name)) {
+		const struct lock *lock = lock_meant(engine, name);
+		const struct claim *claim = lock ? lock_first_waiting(lock) : NULL;
+		const bool held = lock && lock->holding > 0;
+
+		if (held)
+			claim = container_of(lock->holders.next, struct link, place)->claim;
+		if (!claim)
+			continue;
+		*found = (struct obstacle){.kind = held ? OBSTACLE_HOLD : OBSTACLE_WAITER,
+			.lease = claim->kind == HOLD_LEASE,
+			.pid = claim->process.pid,
+			.host = claim->process.host,
+			.token = claim->token};
+		strcpy(found->name, name);
+		strcpy(found->owner, claim->owner);
+		return true;
+	}
+	return false;
+}
+
+void obstacle_limit(const struct engine *engine, uint32_t uid, const enum limit *limits,
+	uint32_t count, struct obstacle *found)
+{
+	const struct limits *set = &engine->settings.limits;
+	const struct tree_node *node = tree_find(&engine->users, &uid);
+	const struct user nobody = {0};
+	const struct user *user = node ? container_of(node, const struct user, by_uid) : &nobody;
+
+	*found = (struct obstacle){.kind = OBSTACLE_LIMIT};
+	for (; *limits != LIMITS; limits++) {
+		const uint32_t more = *limits == LIMIT_NAMES ? count : 1;
+
+		found->limit = *limits;
+		if (user_may(engine, user, *limits, more))
+			continue;
+		found->of_all = (uint64_t)user->has[*limits] + more <= set->user[*limits];
+		found->count = found->of_all ? set->total[*limits] : set->user[*limits];
+		return;
+	}
+}
+
+const char *engine_circle(const struct engine *engine)
+{
+	const struct text *cycle = &engine->cycle;
+
+	return cycle->len && !cycle->failed ? cycle->data + strlen(cycle->data) + 1 : "";
+}

@@ -1,0 +1,50 @@
+/* What stands in the way of a request, for telling whoever was refused. */
+#ifndef CORE_OBSTACLE_H
+#define CORE_OBSTACLE_H
+
+#include "core/state/event.h"
+
+struct engine;
+
+enum obstacle_kind {
+	OBSTACLE_NONE,
+	OBSTACLE_HOLD,   /* of somebody else, or the lease of one */
+	OBSTACLE_WAITER, /* it came earlier */
+	OBSTACLE_FREEZE,
+	OBSTACLE_SLOTS, /* the name is in use with another number of slots */
+	OBSTACLE_LIMIT,
+};
+
+struct obstacle {
+	enum obstacle_kind kind;
+	enum limit limit; /* OBSTACLE_LIMIT: which … */
+	bool of_all;      /* … and whether it is that of all users together */
+	bool lease;       /* OBSTACLE_HOLD: it is a lease */
+	uint32_t
+		count; /* OBSTACLE_SLOTS: how many; OBSTACLE_LIMIT: what it is set to, 0: not known */
+	int32_t pid;   /* who holds, waits or froze it; 0: not known */
+	uint32_t host;               /* of `pid`, as process_id::host */
+	uint64_t token;              /* OBSTACLE_HOLD */
+	int64_t until_wall_ms;       /* OBSTACLE_FREEZE: when it thaws, since 1970 */
+	char name[NAME_MAX_LEN + 1]; /* which of the names; FREEZE_ALL: every name is frozen */
+	char owner[OWNER_MAX + 1];
+	char reason[DETAIL_MAX + 1]; /* OBSTACLE_FREEZE: as its owner wrote it; "" for none */
+};
+
+/* Each of these finds one kind of obstacle to a request for `names`, which are joined by '+'. They return false, with
+ * `found` as it was, if there is none. */
+bool obstacle_freeze(const struct engine *engine, const char *names, struct obstacle *found);
+bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found);
+
+/* The first holder, or the first waiter of a name that nobody holds. */
+bool obstacle_user(const struct engine *engine, const char *names, struct obstacle *found);
+
+/* The limit that denied this user `count` more names, or one more of something else. `limits` are those that it can have
+ * been, ended by LIMITS; the last of them was it if no other is reached. */
+void obstacle_limit(const struct engine *engine, uint32_t uid, const enum limit *limits,
+	uint32_t count, struct obstacle *found);
+
+/* The last deadlock that was found, as "pid 12 waits for a, pid 17 waits for b"; "" if there was none. */
+const char *engine_circle(const struct engine *engine);
+
+#endif

@@ -1,0 +1,96 @@
+/* What the files of the daemon share. */
+#ifndef FS_DAEMON_H
+#define FS_DAEMON_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/base/list.h"
+#include "core/view/view.h"
+#include "fs/carry/carry.h"
+#include "fs/carry/inode.h"
+#include "fs/engine/host.h"
+#include "fs/orphans/orphan.h"
+#include "fs/store/contents.h"
+#include "fs/supervisor/options.h"
+
+struct fuse_req;
+struct fuse_session;
+struct kept;
+struct promises;
+struct refusal;
+struct revival;
+
+#define RELEASES_MAX 64 /* replies to a close that may be put off: nobody waits for one */
+
+/* The request in hand. */
+struct call {
+	uint64_t unique;   /* the kernel's number for it */
+	uint32_t requeued; /* its entry, if it waited before a restart */
+	uint64_t token;    /* of the grant whose answer is being given; 0: it is another answer */
+	uint64_t claim;    /* the id of that grant's claim */
+	struct carry_request noted; /* what a new server needs to know of it */
+	int32_t opener;             /* of a close: a thread that has sent an open since, or 0 */
+	bool cached;    /* of a read: it fills the page cache, for sendfile(2) or a mapping */
+	bool caught_up; /* it has waited for the closes before it */
+	bool heard;     /* libfuse has called one of our operations for it */
+};
+
+struct daemon {
+	struct options options;
+	struct call call;
+	struct host host;
+	struct inodes inodes;
+	struct fuse_session *session;
+	void *buffer; /* of the request that is read; owned */
+	size_t room;  /* its bytes */
+	struct list
+		interrupted; /* of struct request: marked by libfuse, not yet told to the engine */
+	struct list unnamed; /* requests that wait for the name of their user */
+	struct list caught_up;    /* requests that have waited for a commit, see lagging.h */
+	struct list openings;     /* of struct opening: views to render after the batch's answers */
+	struct list reads;        /* of struct audit_read: waiting for the next event */
+	struct list polled;       /* of struct audit: somebody sleeps in poll(2) on it */
+	struct list bound;        /* of struct hold_more: holds that end with their process */
+	struct orphans orphans;   /* holds from earlier mounts */
+	struct kept *kept;        /* descriptors that outlive this server */
+	int supervisor_fd;        /* readable once the supervisor has died; -1: there is none */
+	uint64_t supervisor_ns;   /* when to start another supervisor; 0: one is running */
+	struct carry carry;       /* state for the next server */
+	struct contents contents; /* of the files in run/ and files/ */
+	struct revival *revival;  /* what the previous server left to do; NULL once that is done */
+	const struct promises *promises; /* of that one; NULL too */
+	struct {
+		struct fuse_req *req;
+		struct carry_file *file; /* to be forgotten; NULL: it was */
+	} releases[RELEASES_MAX];        /* to be answered after the batch's answers */
+	size_t n_releases;
+	struct handle *closed;    /* the last of them, if it has not taken effect yet */
+	struct refusal *refusals; /* see refusal.c; owned, NULL before the first */
+	unsigned undelivered;     /* opened for somebody who was gone by then, and to be closed */
+	uint64_t woken;           /* journal::sealed when the readers of the log were last woken */
+	int64_t logged_ms;        /* when the log last grew, since 1970 */
+	uint64_t next_id;         /* of the next claim */
+	uint64_t doubt_ns;        /* when doubts_settle() is due; NEVER */
+	uint64_t requests;        /* read from the kernel */
+	unsigned closing;         /* closed freezes that wait for their commit */
+	bool ready;               /* the kernel has said hello */
+	bool reloaded;            /* the cluster's state was read anew, see holds_rewatch() */
+	bool stopping;            /* no more waiting */
+};
+
+/* Makes a server of a zeroed daemon with its options: reads the log in `state`, whose lock `lock` is, and what was
+ * carried over. False after a message; daemon_finish() takes everything back in any case. */
+bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry);
+void daemon_finish(struct daemon *daemon);
+
+/* Returns an id for the claim of the request in hand. In a cluster it is the request's ticket, until the grant. */
+static inline uint64_t daemon_claim(struct daemon *daemon)
+{
+	return daemon->host.cluster ? claim_number(daemon->call.unique) : daemon->next_id++;
+}
+
+/* What the views need. */
+struct view daemon_view(const struct daemon *daemon);
+
+#endif

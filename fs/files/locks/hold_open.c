@@ -1,0 +1,215 @@
+/* locks/<spec>: opening acquires. From the request to its answer, and again after a restart. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "fs/files/common/daemon.h"
+#include "fs/files/common/errors.h"
+#include "fs/system/proc.h"
+#include "fs/system/process.h"
+#include "fs/system/restart.h"
+#include "hold_file.h"
+#include "fs/files/common/refusal.h"
+#include "fs/files/common/request.h"
+#include "fs/files/common/wait.h"
+
+/* Gives back the entry of the request. */
+static void hold_unwait(struct daemon *daemon, struct hold *hold)
+{
+	carry_wait_remove(&daemon->carry, hold->handle.asked.wait);
+	hold->handle.asked.wait = 0;
+}
+
+/* Replies that the hold is granted. */
+static void hold_reply(struct daemon *daemon, struct hold *hold, fuse_req_t req, uint64_t token)
+{
+	const uint32_t wait = hold->handle.asked.wait;
+	const struct carry_file filled = {.kind = CARRY_HOLD,
+		.inode = hold->handle.asked.inode,
+		.token = token,
+		.claim = hold->id,
+		.session = daemon->carry.head->membership.ordinal};
+	const struct engine *engine = daemon->host.engine;
+	const bool waited = !hold->process; /* it was let go of for the time of the wait */
+
+	if (waited)
+		hold->process = process_again(engine_process(engine, hold->id));
+	handle_reply_open(daemon, req, daemon->carry.waits[wait].unique, &hold->handle, &filled);
+	carry_wait_remove(&daemon->carry, wait);
+	if (waited) /* in a long queue the next waiter needs a new pidfd, which would delay its grant */
+		process_put(process_again(
+			engine_process(engine, engine_successor(engine, filled.claim))));
+}
+
+static void hold_refuse(struct daemon *daemon, struct hold *hold, fuse_req_t req, int error)
+{
+	const struct inode *inode = inode_find(&daemon->inodes, hold->handle.asked.inode);
+	const uint64_t since_ns = daemon->carry.waits[hold->handle.asked.wait].since_ns;
+	const struct asked asked = {.deed = DEED_OPEN,
+		.dir = INODE_LOCKS,
+		.name = inode ? inode->text : NULL,
+		.since_ns = since_ns & ~CARRY_MARKS};
+
+	refuse(req, error, &asked);
+	hold_unwait(daemon, hold);
+	hold_free(hold);
+}
+
+static void hold_done(struct daemon *daemon, struct request *request, enum err err)
+{
+	struct hold *hold = container_of(request, struct hold, request);
+	fuse_req_t req = request_take(request);
+
+	hold->id = daemon->call.claim;
+	if (err == ERR_INTERRUPTED)
+		wait_pause(daemon, hold->handle.asked.wait, hold->handle.asked.inode,
+			MODE_EXCLUSIVE, req);
+	if (err == OK)
+		hold_reply(daemon, hold, req, daemon->call.token);
+	else if (err == ERR_NO_MEMORY && daemon->revival)
+		server_restart();
+	else
+		hold_refuse(daemon, hold, req, errno_of(err));
+}
+
+static void hold_interrupt(struct daemon *daemon, struct request *request)
+{
+	struct event event = {
+		.kind = EVENT_INTERRUPT, .id = container_of(request, struct hold, request)->id};
+
+	host_step(&daemon->host, &event);
+}
+
+static uint64_t hold_unique(const struct daemon *daemon, const struct request *request)
+{
+	const struct hold *hold = container_of(request, const struct hold, request);
+
+	return daemon->carry.waits[hold->handle.asked.wait].unique;
+}
+
+static const struct request_type hold_request = {
+	.done = hold_done, .unique = hold_unique, .interrupt = hold_interrupt};
+
+/* Returns true if the kernel opens the file for itself, to ask for the flags that lsattr(1) shows: a look, and
+ * looking never acquires. It does so without O_LARGEFILE, as only 32-bit programs can. */
+static bool is_kernels_own(const struct fuse_file_info *fi, int32_t tid)
+{
+	struct stat_line stat;
+
+	return sizeof(void *) == 8 && fi->flags == O_RDONLY &&
+		!(stat_read(tid, &stat) && stat.narrow);
+}
+
+/* Whether a program copies or searches whole trees: tar, rsync, cp -r, grep -r and backups open what they find with
+ * O_NOFOLLOW. Whoever wants a lock names it: shells, flock(1) and most languages open without. */
+static bool is_walker(const struct fuse_file_info *fi)
+{
+	return (fi->flags & O_ACCMODE) == O_RDONLY && (fi->flags & O_NOFOLLOW);
+}
+
+/* The spec that an open asks for. */
+static enum err hold_spec(const struct daemon *daemon, const struct inode *inode,
+	const struct fuse_file_info *fi, struct spec *spec)
+{
+	enum err err =
+		spec_parse(inode->text, strlen(inode->text), &daemon->options.defaults, spec);
+
+	if (daemon->stopping)
+		err = ERR_STOPPING;
+	if (err == OK && spec->token) /* names a grant to remove, not one to ask for */
+		err = ERR_INVALID;
+	if (err == OK && (fi->flags & O_NONBLOCK))
+		spec->timeout_ms = 0;
+	return err;
+}
+
+/* A hold that is asked for; NULL, after a reply, when there is no memory or there are too many. */
+static struct hold *hold_create(
+	struct daemon *daemon, fuse_req_t req, const struct inode *inode, uint32_t wait)
+{
+	struct hold *hold = wait ? malloc(sizeof(*hold)) : NULL;
+
+	if (!hold && wait && daemon->revival) /* who waited is not to notice */
+		server_restart();
+	if (!hold) {
+		carry_wait_remove(&daemon->carry, wait);
+		refuse_inode(req, wait ? ENOMEM : ENOLCK, DEED_OPEN, inode->number);
+		return NULL;
+	}
+	hold_init(hold);
+	request_init(&hold->request, req, &hold_request);
+	hold->handle.asked.inode = inode->number;
+	hold->handle.asked.wait = wait;
+	hold->id = daemon_claim(daemon);
+	return hold;
+}
+
+/* Asks the engine for the hold. */
+static void hold_ask(struct daemon *daemon, struct hold *hold, const struct spec *spec)
+{
+	struct event event = {.id = hold->id, .spec = spec, .request = &hold->request};
+
+	event.who = request_actor(hold->request.req, &hold->process);
+	if (spec->owner[0])
+		event.who.owner = spec->owner;
+	if (spec->bind == BIND_PID && !hold_bind(daemon, hold)) {
+		hold_refuse(daemon, hold, request_take(&hold->request),
+			hold->process ? ENOLCK : EINVAL);
+		return;
+	}
+	if (wait_ask(daemon, hold->handle.asked.wait, hold->handle.asked.inode, &event) &&
+		spec->bind == BIND_FD) {
+		process_put(hold->process);
+		hold->process = NULL;
+	}
+}
+
+/* Answers an open with the grant that it was promised: the server died before it said so. */
+static void hold_grant_again(struct daemon *daemon, struct hold *hold, uint64_t token)
+{
+	hold->id = engine_replayed(token);
+	engine_adopt(daemon->host.engine, hold->id, &hold->request);
+	hold_rewatch(daemon, hold);
+	hold_reply(daemon, hold, request_take(&hold->request), token);
+}
+
+void hold_open(
+	struct daemon *daemon, fuse_req_t req, const struct inode *inode, struct fuse_file_info *fi)
+{
+	const struct carry_promise *promise = request_promised(daemon);
+	struct spec spec;
+	struct hold *hold;
+	enum err err = hold_spec(daemon, inode, fi, &spec);
+
+	if (err == OK && !daemon->call.requeued && is_kernels_own(fi, fuse_req_ctx(req)->pid)) {
+		fuse_reply_err(req, ENOTTY);
+		return;
+	}
+	if (err != OK || is_walker(fi)) {
+		refuse_inode(req, err != OK ? errno_of(err) : EACCES, DEED_OPEN, inode->number);
+		carry_wait_remove(&daemon->carry, daemon->call.requeued);
+		return;
+	}
+	if (!(hold = hold_create(daemon, req, inode, wait_enter(daemon))))
+		return;
+	if (promise)
+		hold_grant_again(daemon, hold, promise->token);
+	else
+		hold_ask(daemon, hold, &spec);
+}
+
+void hold_repause(struct daemon *daemon, const struct carry_pause *pause)
+{
+	const struct inode *inode = inode_find(&daemon->inodes, pause->inode);
+	const struct fuse_file_info fi = {0}; /* who does not wait is not interrupted */
+	struct event event = wait_paused_event(daemon, pause);
+	struct spec spec;
+
+	if (!inode || inode->dir != INODE_LOCKS || hold_spec(daemon, inode, &fi, &spec) != OK)
+		return;
+	if (spec.owner[0])
+		event.who.owner = spec.owner;
+	event.spec = &spec;
+	host_step(&daemon->host, &event);
+}

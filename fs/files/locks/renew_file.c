@@ -1,0 +1,114 @@
+/* renew: writing "<name> [ttl]" renews what the writer, or an ancestor of it, holds. "<name>@token=N" renews that grant
+ * and no other. Reading finds it empty. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/duration.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/common/errors.h"
+#include "fs/system/process.h"
+#include "fs/system/restart.h"
+#include "fs/files/common/handle.h"
+#include "fs/files/common/refusal.h"
+#include "fs/files/common/request.h"
+
+#define FAMILY_MAX 64 /* generations looked at */
+#define TOKEN "@token="
+
+/* Reads "NAME[@token=N] [TTL]" into `spec` and event::ttl_ms. */
+static enum err command_parse(const char *data, size_t size, struct spec *spec, struct event *event)
+{
+	static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
+	const size_t len = blanks_trim(&data, size);
+	const char *space = memchr(data, ' ', len);
+	const size_t spec_len = space ? (size_t)(space - data) : len;
+	const char *token = memmem(data, spec_len, TOKEN, strlen(TOKEN));
+	enum err err = name_check(data, token ? (size_t)(token - data) : spec_len);
+
+	if (err == OK)
+		err = memchr(data, ',', spec_len) ? ERR_INVALID
+						  : spec_parse(data, spec_len, &none, spec);
+	if (err == OK && space)
+		err = duration_parse(space + 1, len - spec_len - 1, &event->ttl_ms);
+	return event->ttl_ms == 0 ? ERR_INVALID : err;
+}
+
+/* Makes the event that renews the grant which `spec` names, as its own descriptor would. */
+static enum err grant_find(
+	const struct daemon *daemon, fuse_req_t req, const struct spec *spec, struct event *event)
+{
+	const struct host *host = &daemon->host;
+	const struct actor who = {.process.host = host_number(host),
+		.uid = fuse_req_ctx(req)->uid,
+		.privileged = request_privileged(daemon, req)};
+
+	if (host->cluster && cluster_state(host->cluster) == CLUSTER_LOADING)
+		return ERR_LOG; /* the engine does not know any grant yet */
+	event->kind = EVENT_RENEW;
+	return engine_renewable(host->engine, spec->names, spec->token, &who, &event->id);
+}
+
+static void renew_write(
+	struct daemon *daemon, struct handle *handle, fuse_req_t req, const char *data, size_t size)
+{
+	struct process_id family[FAMILY_MAX];
+	struct spec spec;
+	struct event event = {.kind = EVENT_RENEW_NAME,
+		.name = spec.names,
+		.family = family,
+		.ttl_ms = TIME_NONE};
+	const struct asked asked = {DEED_WRITE, INODE_ROOT, "renew", data, size};
+	enum err err = command_parse(data, size, &spec, &event);
+
+	if (err == OK && spec.token)
+		err = grant_find(daemon, req, &spec, &event);
+	else if (err == OK)
+		event.relatives = process_family(fuse_req_ctx(req)->pid, family, FAMILY_MAX);
+	if (err != OK) {
+		refuse(req, errno_of(err), &asked);
+		return;
+	}
+	handle->file->told = true;
+	request_command(daemon, req, &event, &asked);
+}
+
+static void renew_read(struct daemon *daemon, struct handle *handle, fuse_req_t req, size_t size,
+	off_t offset, int flags)
+{
+	(void)daemon, (void)handle, (void)size, (void)offset, (void)flags;
+	fuse_reply_buf(req, NULL, 0);
+}
+
+static void renew_release(struct daemon *daemon, struct handle *handle)
+{
+	(void)daemon;
+	free(handle);
+}
+
+static const struct handle_type renew_type = {
+	.read = renew_read, .write = renew_write, .release = renew_release};
+
+void renew_open(struct daemon *daemon, fuse_req_t req)
+{
+	const struct carry_file filled = {.kind = CARRY_RENEW};
+	struct handle *renew;
+
+	if ((renew = calloc(1, sizeof(*renew)))) {
+		handle_init(renew, &renew_type);
+		handle_reply_open(daemon, req, daemon->call.unique, renew, &filled);
+	} else {
+		fuse_reply_err(req, ENOMEM);
+	}
+}
+
+bool renew_revive(struct carry_file *file)
+{
+	struct handle *renew = calloc(1, sizeof(*renew));
+
+	if (!renew)
+		server_restart();
+	handle_init(renew, &renew_type);
+	handle_revive(renew, file);
+	return true;
+}

@@ -1,0 +1,52 @@
+/* flock(2), fcntl(2) and lockf(3) on the files of the mount. core/rules/file_lock.h has the rules.
+ *
+ * The log names the open file and the owner of each lock. So a request that the kernel resends finds its own hold, and
+ * needs no promise. */
+#ifndef FS_FILE_LOCK_H
+#define FS_FILE_LOCK_H
+
+#include <fcntl.h>
+
+#include "fs/files/common/handle.h"
+#include "fs/files/common/refusal.h"
+
+/* A call that locks or unlocks. */
+struct lock_call {
+	uint64_t inode;
+	uint64_t fh;    /* the kernel's number for the open file */
+	uint64_t owner; /* as locker::owner */
+	enum hold_kind kind;
+	int type;   /* F_RDLCK, F_WRLCK or F_UNLCK */
+	bool waits; /* it may wait */
+	bool part;  /* it is about a part of the file */
+};
+
+/* Handle a call, and F_GETLK. Each replies once, now or later. */
+void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
+void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
+
+/* Ends the lock of an owner through an open file. Replies once that is logged, unless `req` is NULL. */
+void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_call *call,
+	struct carry_file *file);
+
+/* Ends the fcntl(2) locks of an owner that closes a descriptor. Replies once they are logged, unless `req` is NULL. */
+void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint64_t owner);
+
+/* Ends all locks that were taken through an open file. */
+void file_lock_release(struct daemon *daemon, struct carry_file *file);
+
+/* Returns what identifies the locks through an open file, without an owner. */
+struct locker locker_of(const struct daemon *daemon, const struct carry_file *file);
+
+/* Replies with an errno, and keeps the reason for the file "why". */
+void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode);
+
+/* Returns true after refusing a write through an open file whose lock is lost. In a cluster the log decides that, so this only
+ * notes in host::call which session the write relies on. A file that was opened after its removal has no log. */
+bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle *handle);
+
+/* After a restart: adopt the locks of an open file, and keep the place of an interrupted waiter. */
+void file_lock_revive(struct daemon *daemon, struct carry_file *file);
+void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause);
+
+#endif

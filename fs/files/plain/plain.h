@@ -1,0 +1,144 @@
+/* The files in run/ and files/, which behave as on a disk. core/state/node.h has their names and attributes, core/rules/change.h the
+ * rules, and fs/store/contents.h their contents. */
+#ifndef FS_PLAIN_H
+#define FS_PLAIN_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/rules/change.h"
+#include "core/state/node.h"
+#include "core/base/text.h"
+#include "fs/system/fuse.h"
+#include "fs/files/common/handle.h"
+
+/* An inode number consists of the file's number and, above that, its type. */
+#define INODE_TREE (1ULL << 48)
+#define INODE_TYPE 44
+
+static inline bool inode_is_node(uint64_t inode)
+{
+	return inode >= INODE_TREE;
+}
+
+uint64_t plain_inode(const struct node *node);
+
+/* Returns the number of the file that has this inode. */
+static inline uint64_t plain_number(uint64_t inode)
+{
+	return inode & ((1ULL << INODE_TYPE) - 1);
+}
+
+/* Returns the file with this inode, or NULL if it has left the engine. */
+struct node *inode_node(const struct daemon *daemon, uint64_t inode);
+
+/* Does the same, but also finds a removed file that is kept for the kernel, see fs/engine/removed.h. */
+struct node *inode_known(const struct daemon *daemon, uint64_t inode);
+
+/* Returns run/ or files/ for its name in the root directory, or NULL for any other name. */
+struct node *plain_root(const struct daemon *daemon, const char *name);
+
+/* Return the file with this name in a folder, or NULL; and write the names of all files there, each with its NUL. */
+struct node *plain_named(const struct daemon *daemon, uint64_t folder, const char *name);
+void plain_names(const struct daemon *daemon, uint64_t folder, struct text *names);
+
+/* Fills in the attributes for stat(2). */
+void plain_stat(const struct daemon *daemon, const struct node *node, struct stat *st);
+
+/* Returns for how many seconds the kernel may remember attributes. In a cluster, other hosts change them. */
+double plain_timeout(const struct daemon *daemon);
+
+/* Replies with this file to a request that looked it up or created it. */
+void plain_reply_entry(struct daemon *daemon, fuse_req_t req, struct node *node);
+
+/* Rights for plain_may(), with the values of the mode bits. MAY_SEARCH is the right to execute, which on a folder is the
+ * right to search it. */
+enum { MAY_SEARCH = 1, MAY_WRITE = 2, MAY_READ = 4 };
+
+/* Check whether the calling process has these rights to a file, may open it with `flags` of open(2), or may set these
+ * attributes. Return 0, EACCES or EPERM. `opened`: the size is set through an open file. plain_may_set() also clears the
+ * set-group-ID bit in a new mode if this user may not set it. */
+int plain_may(const struct daemon *daemon, fuse_req_t req, uint64_t inode, unsigned rights);
+int plain_may_open(const struct daemon *daemon, fuse_req_t req, uint64_t inode, int flags);
+int plain_may_set(const struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
+	int to_set, bool opened);
+
+/* In place of an errno: the change was proposed to the cluster, and its reply follows. */
+#define PLAIN_PROPOSED (-1)
+
+/* Replies with `err`, which is not 0, to a request about `name` in a folder, or about the inode itself if `name` is NULL.
+ * If the error needs an explanation, the file "why" has it. */
+void plain_refuse(
+	const struct daemon *daemon, fuse_req_t req, int err, uint64_t inode, const char *name);
+
+/* Sends a change to the engine and waits until it is logged. Stores the changed file in `node`, if that is not NULL.
+ * Returns 0, an errno or PLAIN_PROPOSED. */
+int plain_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
+	const struct change *change, struct node **node);
+
+/* Clears the set-user-ID and set-group-ID bits of a file that a user other than root writes to. Returns 0 or an errno. */
+int plain_tame(struct daemon *daemon, fuse_req_t req, const struct node *node);
+
+/* Removes the contents of a deleted file, once the kernel has forgotten it. `run`: without a further delay, because a
+ * reboot never restores it. */
+void plain_bury(struct daemon *daemon, uint64_t number, bool run);
+
+/* Checks the user's rights for a new file of this type, mode and size, and fills in the rest of the change. Returns 0 or an errno. */
+int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	struct change *change);
+
+/* Handlers of the kernel's requests. Each replies once. `opened`: the request is ftruncate(2), which sets the time even
+ * if the size stays the same. */
+void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name);
+void plain_getattr(struct daemon *daemon, fuse_req_t req, uint64_t inode);
+void plain_setattr(struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
+	int to_set, const struct handle *opened);
+void plain_getxattr(
+	struct daemon *daemon, fuse_req_t req, uint64_t inode, const char *name, size_t size);
+void plain_readlink(struct daemon *daemon, fuse_req_t req, uint64_t inode);
+void plain_make(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	enum node_type type, mode_t mode);
+void plain_symlink(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	const char *target);
+void plain_link(
+	struct daemon *daemon, fuse_req_t req, uint64_t inode, uint64_t folder, const char *name);
+void plain_remove(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	enum node_type type);
+void plain_rename(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	uint64_t to, const char *new_name, unsigned flags);
+
+/* Open files. */
+void plain_open(struct daemon *daemon, fuse_req_t req, uint64_t unique, uint64_t inode, int flags);
+void plain_create_open(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
+	mode_t mode, int flags);
+bool plain_revive(struct daemon *daemon, struct carry_file *file);
+bool plain_is_open(const struct handle *handle);
+void plain_write(struct daemon *daemon, fuse_req_t req, struct handle *handle, const char *data,
+	size_t size, off_t offset, const struct fuse_file_info *fi);
+void plain_fsync(struct daemon *daemon, fuse_req_t req, uint64_t inode);
+
+/* Returns the file of a handle if that was opened after the removal, else NULL. */
+struct node *plain_removed(const struct handle *handle);
+
+/* Replies to request `unique` that the file is open, with its entry if it was `created`. */
+void plain_reply_open(
+	struct daemon *daemon, fuse_req_t req, uint64_t unique, struct node *node, bool created);
+
+/* Counts node::opens in a new engine. */
+void plain_recount(struct daemon *daemon);
+
+/* Ends a file that has no name and is no longer open. */
+void plain_forget(struct daemon *daemon, struct node *node);
+
+/* Notes changes of a file's contents that are not logged yet, for the next server. `unique` is the request that made
+ * them; 0: there is none. */
+void plain_note(struct daemon *daemon, const struct node *node, uint64_t unique);
+
+/* Sets the size of a file. Returns 0 or an errno. */
+int plain_truncate(struct daemon *daemon, fuse_req_t req, struct node *node, uint64_t size);
+
+/* Recovers the writes that were made after the last lines of the log, and ends files that have no name and are not open.
+ * `again`: the previous server crashed, but the machine did not. */
+void plain_recover(struct daemon *daemon, bool again);
+
+#endif

@@ -1,0 +1,55 @@
+/* Recovers the files of run/ and files/ after a restart. A write reaches the disk at once, but the log only within a
+ * second. */
+#include "fs/files/common/daemon.h"
+#include "fs/engine/files.h"
+#include "plain.h"
+
+/* Reports the writes that the previous server noted to the engine. */
+static void writes_recover(struct daemon *daemon)
+{
+	const uint64_t count = daemon->carry.head->n_writes;
+
+	for (uint64_t i = count > CARRY_WRITES ? count - CARRY_WRITES : 0; i < count; i++) {
+		const struct carry_write *write = &daemon->carry.writes[i % CARRY_WRITES];
+		const struct node *node = node_find(daemon->host.engine, write->node);
+		const struct change change = {.node = write->node,
+			.version = write->version,
+			.size = write->size,
+			.mtime_ns = write->mtime_ns};
+		struct event event = {.kind = EVENT_WRITE, .change = &change};
+
+		if (node && write->version > node->version)
+			host_step(&daemon->host, &event);
+	}
+}
+
+/* Compares the files with the disk. Notes the differences for the next server, in case this one crashes before they are
+ * logged. */
+static void disk_recover(struct daemon *daemon)
+{
+	const struct node *node = node_after(daemon->host.engine, NODE_FILES);
+
+	files_compare(&daemon->host, true);
+	for (; node; node = node_after(daemon->host.engine, node->number))
+		if (node->changes)
+			plain_note(daemon, node, 0);
+}
+
+void plain_recover(struct daemon *daemon, bool again)
+{
+	struct node *node = node_after(daemon->host.engine, NODE_FILES), *next;
+
+	for (; node; node = next) {
+		next = node_after(daemon->host.engine, node->number);
+		if (node_is_nameless(node) && node->opens == 0)
+			plain_forget(daemon, node);
+	}
+	files_clean(&daemon->host);
+	if (again) {
+		writes_recover(daemon);
+	} else {
+		files_sweep(&daemon->host);
+		disk_recover(daemon);
+	}
+	host_flush(&daemon->host);
+}

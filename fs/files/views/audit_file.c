@@ -1,0 +1,220 @@
+/* audit and audit.jsonl: the log as a stream that waits for the next event, and as a file that grows. */
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "audit_reader.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/common/errors.h"
+#include "fs/system/clock.h"
+#include "fs/system/process.h"
+#include "fs/system/restart.h"
+#include "fs/files/common/handle.h"
+#include "fs/files/common/refusal.h"
+#include "fs/files/common/request.h"
+
+/* A read that waits at the end. */
+struct audit_read {
+	struct request request;
+	struct list link; /* daemon::reads */
+	struct audit *audit;
+	size_t size;
+	uint64_t offset;
+	uint32_t wait; /* its entry, see carry_wait */
+};
+
+static const struct handle_type audit_type;
+
+/* The engine has answered whether one more may read. */
+static void open_done(struct daemon *daemon, struct request *request, enum err err)
+{
+	struct audit *audit = container_of(request, struct audit, request);
+	fuse_req_t req = request_take(request);
+
+	if (err == OK) {
+		audit_pin(daemon, audit, audit->filled.follow);
+		handle_reply_open(daemon, req, audit->unique, &audit->handle, &audit->filled);
+	} else {
+		refuse_inode(req, errno_of(err), DEED_OPEN, INODE_AUDIT);
+		free(audit);
+	}
+}
+
+static const struct request_type open_type = {.done = open_done};
+
+void audit_open(struct daemon *daemon, fuse_req_t req, bool follow, struct fuse_file_info *fi)
+{
+	struct event event = {.kind = EVENT_ADMIT, .limit = LIMIT_READERS, .amount = 1, .name = ""};
+	struct process *process;
+	struct audit *audit;
+
+	if ((fi->flags & O_ACCMODE) != O_RDONLY) {
+		refuse_inode(req, EACCES, DEED_OPEN, INODE_AUDIT);
+		return;
+	}
+	if (!(audit = calloc(1, sizeof(*audit)))) {
+		fuse_reply_err(req, ENOMEM);
+		return;
+	}
+	handle_init(&audit->handle, &audit_type);
+	audit->unique = daemon->call.unique;
+	list_init(&audit->polled);
+	request_init(&audit->request, req, &open_type);
+	event.who = request_actor(req, &process);
+	event.request = &audit->request;
+	audit->filled = (struct carry_file){.kind = CARRY_AUDIT,
+		.uid = event.who.uid,
+		.follow = follow,
+		.base = follow ? 0 : daemon->carry.head->first};
+	host_step(&daemon->host, &event);
+	process_put(process);
+}
+
+bool audit_revive(struct daemon *daemon, struct carry_file *file)
+{
+	struct event event = {
+		.kind = EVENT_READMIT, .limit = LIMIT_READERS, .amount = 1, .who.uid = file->uid};
+	struct audit *audit = calloc(1, sizeof(*audit));
+
+	if (!audit)
+		server_restart();
+	handle_init(&audit->handle, &audit_type);
+	list_init(&audit->polled);
+	handle_revive(&audit->handle, file);
+	audit_pin(daemon, audit, file->follow);
+	host_step(&daemon->host, &event);
+	return true;
+}
+
+static void read_done(struct daemon *daemon, struct request *request, enum err err)
+{
+	struct audit_read *read = container_of(request, struct audit_read, request);
+	fuse_req_t req = request_take(request);
+
+	if (err != OK)
+		fuse_reply_err(req, err == ERR_INTERRUPTED ? EINTR : EIO);
+	else if (!audit_reply(daemon, read->audit, req, read->size, read->offset))
+		fuse_reply_buf(req, NULL, 0);
+	list_remove(&read->link);
+	carry_wait_remove(&daemon->carry, read->wait);
+	free(read);
+}
+
+static void read_interrupt(struct daemon *daemon, struct request *request)
+{
+	read_done(daemon, request, ERR_INTERRUPTED);
+}
+
+static const struct request_type read_type = {.done = read_done, .interrupt = read_interrupt};
+
+/* Keeps a read until there is something to reply with. */
+static void read_park(
+	struct daemon *daemon, struct audit *audit, fuse_req_t req, size_t size, uint64_t offset)
+{
+	struct audit_read *read = calloc(1, sizeof(*read));
+
+	if (!read) {
+		fuse_reply_err(req, ENOMEM);
+		return;
+	}
+	read->audit = audit;
+	read->size = size;
+	read->offset = offset;
+	read->wait = carry_wait_add(&daemon->carry, daemon->call.unique);
+	list_add_before(&daemon->reads, &read->link);
+	request_init(&read->request, req, &read_type);
+}
+
+static void audit_read(struct daemon *daemon, struct handle *handle, fuse_req_t req, size_t size,
+	off_t offset, int flags)
+{
+	struct audit *audit = container_of(handle, struct audit, handle);
+
+	if (!audit_allows(daemon, audit, (uint64_t)offset)) {
+		fuse_reply_err(req, EINVAL);
+		return;
+	}
+	if (audit_reply(daemon, audit, req, size, (uint64_t)offset))
+		return;
+	if (!handle->file->follow || daemon->stopping)
+		fuse_reply_buf(req, NULL, 0);
+	else if (flags & O_NONBLOCK)
+		fuse_reply_err(req, EAGAIN);
+	else
+		read_park(daemon, audit, req, size, (uint64_t)offset);
+}
+
+static void poll_forget(struct audit *audit)
+{
+	if (audit->poll)
+		fuse_pollhandle_destroy(audit->poll);
+	audit->poll = NULL;
+	list_remove(&audit->polled);
+}
+
+static unsigned audit_poll(
+	struct daemon *daemon, struct handle *handle, struct fuse_pollhandle *poll)
+{
+	struct audit *audit = container_of(handle, struct audit, handle);
+
+	if (poll) {
+		poll_forget(audit);
+		audit->poll = poll;
+		list_add_before(&daemon->polled, &audit->polled);
+	}
+	return audit_has(daemon, audit, handle->file->expected) ? POLLIN | POLLRDNORM : 0;
+}
+
+static void audit_release(struct daemon *daemon, struct handle *handle)
+{
+	struct audit *audit = container_of(handle, struct audit, handle);
+	struct event event = {.kind = EVENT_DISMISS,
+		.limit = LIMIT_READERS,
+		.amount = 1,
+		.who.uid = handle->file ? handle->file->uid : audit->filled.uid};
+
+	if (!daemon->stopping)
+		host_step(&daemon->host, &event);
+	list_each(item, following, &daemon->reads) /* the kernel never leaves any */
+	{
+		struct audit_read *read = container_of(item, struct audit_read, link);
+
+		if (read->audit == audit)
+			read_interrupt(daemon, &read->request);
+	}
+	poll_forget(audit);
+	journal_unpin(&daemon->host.journal, &audit->pin);
+	text_finish(&audit->missed);
+	free(audit);
+}
+
+void audit_wake(struct daemon *daemon)
+{
+	if (daemon->woken == daemon->host.journal.sealed && !daemon->stopping)
+		return;
+	daemon->woken = daemon->host.journal.sealed;
+	daemon->logged_ms = clock_now().wall_ms;
+	list_each(item, following, &daemon->reads)
+	{
+		struct audit_read *read = container_of(item, struct audit_read, link);
+
+		if (daemon->stopping || audit_has(daemon, read->audit, read->offset))
+			read_done(daemon, &read->request, OK);
+	}
+	list_each(item, following, &daemon->polled)
+	{
+		struct audit *audit = container_of(item, struct audit, polled);
+
+		fuse_lowlevel_notify_poll(audit->poll);
+		poll_forget(audit);
+	}
+}
+
+static const struct handle_type audit_type = {
+	.read = audit_read,
+	.poll = audit_poll,
+	.release = audit_release,
+};

@@ -1,0 +1,244 @@
+/* See audit_reader.h. */
+#include "audit_reader.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "core/base/scan.h"
+#include "fs/files/common/daemon.h"
+
+#define READ_MOST (1 << 20) /* bytes of one read: 256 pages of 4 KiB */
+#define ENDS                                                                                       \
+	3 /* empty replies that end a pass: a buffered reader takes the first for the end of its last block */
+#define GROWTH                                                                                     \
+	(1 << 20) /* bytes of new lines that a pass still takes, so that a quiet log is an ordinary file */
+
+void audit_pin(struct daemon *daemon, struct audit *audit, bool follow)
+{
+	struct journal *journal = &daemon->host.journal;
+
+	audit->pin = (struct pin){journal_first(journal), follow ? 0 : journal_end(journal)};
+	journal_pin(journal, &audit->pin);
+}
+
+/* The `seq` of the first line that begins at or after `offset`; 0 if it cannot be told. */
+static uint64_t seq_after(struct daemon *daemon, uint64_t offset)
+{
+	char data[8192];
+	ssize_t len = journal_read(&daemon->host.journal, offset, data, sizeof(data));
+	const char *line = data;
+	struct scan scan;
+
+	if (len <= 0)
+		return 0;
+	if (offset > journal_first(&daemon->host.journal) && *data != '{') {
+		line = memchr(data, '\n', (size_t)len);
+		line = line ? line + 1 : data + len;
+	}
+	scan = (struct scan){.at = line, .end = data + len};
+	for (const char *c = "{\"seq\":"; *c; c++)
+		scan_expect(&scan, *c);
+	return scan_u64(&scan);
+}
+
+/* Moves a reader to the next file of the log, and notes the lines that are missing before it. */
+static void skip_ahead(struct daemon *daemon, struct audit *audit, uint64_t at, uint64_t next)
+{
+	struct carry_file *file = audit->handle.file;
+	uint64_t seq = seq_after(daemon, next);
+
+	if (file->follow && file->next_seq && seq > file->next_seq) {
+		audit->missed.len = audit->missed_at = 0;
+		text_put(&audit->missed, file->within ? "\n" : ""); /* the rest of it is gone */
+		text_put(&audit->missed, "{\"event\":\"missed\",\"count\":");
+		text_u64(&audit->missed, seq - file->next_seq);
+		text_put(&audit->missed, "}\n");
+	}
+	file->skipped += next - at;
+	file->skipped -= audit->missed.len; /* its bytes count as read too */
+	file->next_seq = seq;
+	file->within = false;
+}
+
+/* Replies with the rest of the line that says what was missed. */
+static void missed_reply(struct audit *audit, fuse_req_t req, size_t size)
+{
+	size_t left = audit->missed.len - audit->missed_at;
+	size_t part = size < left ? size : left;
+
+	fuse_reply_buf(req, audit->missed.data + audit->missed_at, part);
+	audit->handle.file->expected += part;
+	audit->missed_at += part;
+	if (audit->missed_at == audit->missed.len)
+		audit->missed.len = audit->missed_at = 0;
+}
+
+static uint64_t newlines(const char *data, size_t len)
+{
+	uint64_t count = 0;
+
+	for (const char *end = data + len; (data = memchr(data, '\n', (size_t)(end - data)));
+		data++)
+		count++;
+	return count;
+}
+
+/* Returns true if a read continues the last one, or repeats a part of it, as a shell does after each line. */
+static bool is_near(const struct carry_file *file, uint64_t offset)
+{
+	return offset == file->expected || offset == file->from ||
+		(!file->follow && offset > file->from && offset < file->expected);
+}
+
+/* Moves a reader. The bytes that it has skipped count only near its last read. */
+static void put_at(struct audit *audit, uint64_t offset)
+{
+	struct carry_file *file = audit->handle.file;
+
+	file->skipped = is_near(file, offset) ? file->skipped - file->bridged : 0;
+	file->next_seq = 0;
+	file->within = false;
+	file->expected = offset;
+	audit->missed.len = audit->missed_at = 0;
+}
+
+/* Returns how much of what was read lies before a gap. A host's copy of a cluster's log may lack lines between two files. */
+static size_t before_gap(
+	struct daemon *daemon, uint64_t seq, uint64_t at, const char *data, size_t len)
+{
+	for (uint64_t seam = at; (seam = journal_seam(&daemon->host.journal, seam + 1)) < at + len;)
+		if (seq_after(daemon, seam) != seq + newlines(data, seam - at))
+			return seam - at;
+	return len;
+}
+
+/* Reads for `audit`, and counts the lines. */
+static ssize_t stream_read(
+	struct daemon *daemon, struct carry_file *file, uint64_t at, char *data, size_t size)
+{
+	ssize_t len = journal_read(&daemon->host.journal, at, data, size);
+
+	if (len > 0 && file->next_seq == 0)
+		file->next_seq = seq_after(daemon, at);
+	if (len > 0 && daemon->host.cluster)
+		len = (ssize_t)before_gap(daemon, file->next_seq, at, data, (size_t)len);
+	if (len > 0 && file->next_seq)
+		file->next_seq += newlines(data, (size_t)len);
+	return len;
+}
+
+/* Sets where the pass ends, before a read at `at`. It does not grow across lines that are deleted. */
+static void pass_update(struct journal *journal, struct audit *audit, uint64_t at)
+{
+	const uint64_t end = journal_end(journal), to = audit->pin.to;
+	const bool whole = to >= journal_first(journal);
+	const bool grows = audit->goal ? whole && end - audit->goal <= GROWTH : whole || at >= to;
+
+	journal_repin(journal, &audit->pin, at, grows ? end : to);
+	audit->ends = at >= audit->pin.to ? audit->ends + 1 : 0;
+	if (at >= end || audit->ends >= ENDS)
+		audit->goal = 0;
+	else if (!audit->goal)
+		audit->goal = audit->pin.to;
+}
+
+/* Reads for `audit.jsonl`. With `near` it continues where a part of the log is lost, since sendfile(2) ends at a short read. */
+static ssize_t pass_read(
+	struct journal *journal, struct audit *audit, bool near, char *data, size_t size)
+{
+	const struct pin *pin = &audit->pin;
+	struct carry_file *file = audit->handle.file;
+	size_t len = 0;
+
+	for (uint64_t end = pin->from, at; len < size;) {
+		if ((at = near ? journal_next_pinned(journal, pin, end) : end) >= pin->to)
+			break;
+		const ssize_t more = journal_read(journal, at, data + len,
+			size - len < pin->to - at ? size - len : pin->to - at);
+
+		if (more <= 0)
+			return len ? (ssize_t)len : more;
+		file->bridged += at - end;
+		file->skipped += at - end;
+		len += (size_t)more;
+		end = at + (uint64_t)more;
+	}
+	return (ssize_t)len;
+}
+
+/* Returns where in the log a read at `offset` begins. */
+static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t offset)
+{
+	const struct journal *journal = &daemon->host.journal;
+	struct carry_file *file = audit->handle.file;
+
+	/* The page cache would fill a short reply up with zeros. The kernel ends such a copy at the size that it knows. */
+	if (!is_near(file, offset) || (daemon->call.cached && file->skipped == 0))
+		audit->goal = 0;
+	if (offset != file->expected)
+		put_at(audit, offset);
+	file->from = offset;
+	file->bridged = 0;
+	const uint64_t at = file->base + offset + file->skipped;
+	const uint64_t next = journal_next_pinned(journal, &audit->pin, at);
+
+	if (at < audit->pin.to && next >= audit->pin.to &&
+		!audit->overrun) { /* the rest of its pass is gone */
+		audit->overrun = true;
+		audit->goal = 0;
+	}
+	if (audit->missed.len == 0 && (next != at || at == journal_seam(journal, at)))
+		skip_ahead(daemon, audit, at, next);
+	return next;
+}
+
+bool audit_allows(const struct daemon *daemon, const struct audit *audit, uint64_t offset)
+{
+	const struct carry_file *file = audit->handle.file;
+
+	return !daemon->call.cached || file->follow || file->expected > 0 ||
+		file->base + offset >= audit->pin.from ||
+		audit->pin.to == journal_end(&daemon->host.journal);
+}
+
+bool audit_reply(
+	struct daemon *daemon, struct audit *audit, fuse_req_t req, size_t size, uint64_t offset)
+{
+	/* As much as the kernel ever asks for: it takes a shorter reply for the end of the file, and sendfile(2) ends. */
+	static char data[READ_MOST];
+	struct carry_file *file = audit->handle.file;
+	struct journal *journal = &daemon->host.journal;
+	const bool near = is_near(file, offset);
+	const uint64_t at = place_find(daemon, audit, offset);
+	ssize_t len;
+
+	if (audit->missed.len > 0) {
+		missed_reply(audit, req, size);
+		return true;
+	}
+	if (size > sizeof(data))
+		size = sizeof(data);
+	if (!file->follow)
+		pass_update(journal, audit, at);
+	len = file->follow ? stream_read(daemon, file, at, data, size)
+			   : pass_read(journal, audit, near, data, size);
+	if (len == 0)
+		return false;
+	if (len < 0) {
+		fuse_reply_err(req, EIO);
+		return true;
+	}
+	file->within = data[len - 1] != '\n';
+	file->expected = offset + (uint64_t)len;
+	fuse_reply_buf(req, data, (size_t)len);
+	return true;
+}
+
+bool audit_has(const struct daemon *daemon, const struct audit *audit, uint64_t offset)
+{
+	const struct carry_file *file = audit->handle.file;
+	uint64_t skipped = is_near(file, offset) ? file->skipped : 0;
+
+	return audit->missed.len > 0 ||
+		file->base + offset + skipped < journal_end(&daemon->host.journal);
+}

@@ -1,0 +1,58 @@
+/* Where a reader of the log stands, and which bytes it gets.
+ *
+ * An offset in `audit` is one in the whole log, one in `audit.jsonl` counts from the oldest line that
+ * there was when the daemon started, so that its size only grows. Where the oldest of it is gone,
+ * reading skips ahead, and a reader of `audit` who was already reading is told how much was missed.
+ *
+ * A busy log grows between any two reads, so a reader of `audit.jsonl` would never find its end. It therefore reads in passes. A
+ * pass begins with a read, and ends with empty replies about where the log ended then. */
+#ifndef FS_AUDIT_READER_H
+#define FS_AUDIT_READER_H
+
+#include "core/base/text.h"
+#include "fs/carry/carry.h"
+#include "fs/log/journal.h"
+#include "fs/files/common/handle.h"
+#include "fs/files/common/request.h"
+
+/* What a new server needs of a reader stands in handle::file, and only there:
+ *
+ * uid       of the opener
+ * follow    a read at the end waits
+ * base      offset in the log of this file's byte 0
+ * skipped   bytes of the log that reading in sequence left out so far
+ * bridged   those of them that lay inside the last read
+ * from      where the last read began: it may come again, from the kernel, after a restart
+ * expected  where a read in sequence begins
+ * next_seq  of the line that stands there; 0: not known
+ * within    the last byte that was read is not the end of a line */
+struct audit {
+	struct handle handle;
+	struct request request;   /* of the open, until it is answered */
+	struct carry_file filled; /* until then, of the above */
+	uint64_t unique;          /* of that request */
+	struct text missed;       /* the line that says what was missed, while it is being read */
+	size_t missed_at;
+	struct pin pin;     /* the rest of its pass; before the first, the log at the open */
+	uint64_t goal;      /* pin::to when the pass began; 0: the next read begins one */
+	unsigned ends;      /* empty replies in a row */
+	bool overrun;       /* it has lost a pass and begun another, which it may do once */
+	struct list polled; /* daemon::polled */
+	struct fuse_pollhandle *poll;
+};
+
+/* Keeps the log as it is now for a new reader of `audit.jsonl`. Every reader ends with journal_unpin(). */
+void audit_pin(struct daemon *daemon, struct audit *audit, bool follow);
+
+/* Returns false for a first read through the page cache that would skip deleted lines of a growing log. All readers share that
+ * cache, and each skips another amount. After EINVAL programs fall back to read(2). */
+bool audit_allows(const struct daemon *daemon, const struct audit *audit, uint64_t offset);
+
+/* Replies with what stands at `offset`; false, with no reply, at the end of the log. */
+bool audit_reply(
+	struct daemon *daemon, struct audit *audit, fuse_req_t req, size_t size, uint64_t offset);
+
+/* Whether there is something to reply to a read at `offset` with. */
+bool audit_has(const struct daemon *daemon, const struct audit *audit, uint64_t offset);
+
+#endif

@@ -1,0 +1,256 @@
+/* status.json, status/<name>.json, metrics and why: text made at the open, one moment each; and the sizes of all such texts. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "fs/files/common/attr.h"
+#include "core/base/timer.h"
+#include "fs/files/common/daemon.h"
+#include "fs/system/clock.h"
+#include "fs/system/process.h"
+#include "fs/system/restart.h"
+#include "fs/files/common/refusal.h"
+#include "fs/files/common/text_file.h"
+#include "why_file.h"
+
+/* An open, or a question for the size, that waits for the answers of its batch: rendering must not hold those up. */
+struct opening {
+	struct list link; /* daemon::openings */
+	fuse_req_t req;
+	uint64_t number, unique; /* of the file, and of the request for it */
+	bool measures;           /* only the size is asked for */
+};
+
+static const struct handle_type view_type;
+
+static const char *host_name(const void *cluster, uint32_t host, bool *local)
+{
+	*local = cluster_host_is_local(cluster, host);
+	return cluster_host_name(cluster, host);
+}
+
+struct view daemon_view(const struct daemon *daemon)
+{
+	const struct cluster *cluster = daemon->host.cluster;
+
+	return (struct view){
+		.engine = daemon->host.engine,
+		.now = cluster ? cluster_time(cluster) : clock_now(),
+		.host_name = cluster ? host_name : NULL,
+		.cluster = cluster,
+		.host = daemon->host.journal.host,
+		.pid_status = process_status,
+		.keeper = orphan_keeper,
+		.context = &daemon->orphans,
+	};
+}
+
+static void status_render(const struct daemon *daemon, const struct view *view, struct text *text)
+{
+	const struct chain_head *head = &daemon->host.journal.chain.head;
+	const int32_t supervisor = daemon->carry.head->supervisor;
+
+	text_put(text, "{\"version\":1");
+	text_key_string(text, "host", view->host);
+	text_key_time(text, "now", view->now.wall_ms);
+	text_put(text, ",\"daemon\":{");
+	text_key_string(text, "version", LOKT_VERSION);
+	if (daemon->options.commit)
+		text_key_string(text, "commit", daemon->options.commit);
+	text_key_u64(text, "pid", (uint64_t)getpid());
+	if (supervisor > 0)
+		text_key_u64(text, "supervisor_pid", (uint64_t)supervisor);
+	else
+		text_put(text, ",\"supervisor_pid\":null");
+	text_key_time(text, "started_ts", daemon->carry.head->started_wall_ms);
+	text_key_u64(text, "restarts", daemon->carry.head->restarts);
+	text_put(text, "},\"log\":{");
+	text_key_u64(text, "seq", head->seq);
+	text_key_string(text, "h", head->h);
+	text_put(text, "},\"locks\":[");
+	view_locks(view, text);
+	text_put(text, "],\"freezes\":[");
+	view_freezes(view, text);
+	text_put(text, "],\"totals\":");
+	view_totals(view, text);
+	if (daemon->host.cluster)
+		uplink_view(&daemon->host, text);
+	text_put(text, "}\n");
+}
+
+static void metrics_render(const struct daemon *daemon, const struct view *view, struct text *text)
+{
+	view_metrics(view, text);
+	text_put(text,
+		"# HELP lokt_log_seq Lines of the log.\n# TYPE lokt_log_seq gauge\n"
+		"lokt_log_seq ");
+	text_u64(text, daemon->host.journal.chain.head.seq);
+	text_put(text,
+		"\n# HELP lokt_log_bytes_total Bytes of the log, rotated ones too.\n"
+		"# TYPE lokt_log_bytes_total counter\nlokt_log_bytes_total ");
+	text_u64(text, journal_end(&daemon->host.journal));
+	text_put(text,
+		"\n# HELP lokt_log_writable Whether grants can be logged.\n"
+		"# TYPE lokt_log_writable gauge\nlokt_log_writable ");
+	text_u64(text,
+		daemon->host.cluster ? cluster_state(daemon->host.cluster) == CLUSTER_SERVING
+				     : journal_writable(&daemon->host.journal));
+	text_put(text,
+		"\n# HELP lokt_requests_total Requests of the kernel.\n"
+		"# TYPE lokt_requests_total counter\nlokt_requests_total ");
+	text_u64(text, daemon->requests);
+	text_put(text, "\n");
+}
+
+/* Writes what an open of a file other than a lock would show. */
+static void node_render(struct daemon *daemon, fuse_req_t req, uint64_t number, struct text *text)
+{
+	const struct view view = daemon_view(daemon);
+	const struct inode *inode = inode_find(&daemon->inodes, number);
+	struct spec spec;
+
+	if (inode && inode->dir == INODE_ROOT)
+		number = inode_fixed(inode->text);
+	if (number == INODE_WHY) {
+		if (req) /* else it is read again after a restart, which forgets all refusals */
+			why_render(req, text);
+	} else if (number == INODE_STATUS_JSON) {
+		status_render(daemon, &view, text);
+	} else if (number == INODE_METRICS) {
+		metrics_render(daemon, &view, text);
+	} else if (inode && inode->dir == INODE_FREEZES) {
+		view_freeze(&view, inode->text, text);
+	} else if (inode && inode->dir == INODE_LEASES) {
+		lease_parse(inode->text, strlen(inode->text), &spec);
+		view_lease(&view, spec.names, text);
+	} else if (inode) {
+		view_name(&view, inode->text, true, text);
+		text_put(text, "\n");
+	}
+}
+
+static void view_render(struct daemon *daemon, struct text_file *file)
+{
+	node_render(daemon, NULL, file->inode, &file->text);
+}
+
+/* Has a request wait for the answers of its batch. */
+static void opening_add(struct daemon *daemon, fuse_req_t req, uint64_t number, bool measures)
+{
+	struct opening *opening = calloc(1, sizeof(*opening));
+
+	if (!opening) {
+		fuse_reply_err(req, ENOMEM);
+		return;
+	}
+	opening->req = req;
+	opening->number = number;
+	opening->unique = daemon->call.unique;
+	opening->measures = measures;
+	list_add_before(&daemon->openings, &opening->link);
+}
+
+void view_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi)
+{
+	if ((fi->flags & O_ACCMODE) != O_RDONLY)
+		refuse_inode(req, EACCES, DEED_OPEN, number);
+	else
+		opening_add(daemon, req, number, false);
+}
+
+bool view_measure(struct daemon *daemon, fuse_req_t req, uint64_t number)
+{
+	const struct inode *inode = inode_find(&daemon->inodes, number);
+
+	if (inode ? inode->dir == INODE_LOCKS || inode->opens > 0 : !inode_is_text(number))
+		return false;
+	opening_add(daemon, req, number, true);
+	return true;
+}
+
+/* Replies with the attributes of a file and the size that its text would have. */
+static void measured(struct daemon *daemon, const struct opening *opening)
+{
+	struct text text = {0};
+	struct stat st;
+
+	node_render(daemon, opening->req, opening->number, &text);
+	if (text.failed || !attr_fill(daemon, opening->number, &st)) {
+		fuse_reply_err(opening->req, text.failed ? ENOMEM : ESTALE);
+	} else {
+		st.st_size = (off_t)text.len;
+		fuse_reply_attr(opening->req, &st, 0);
+	}
+	text_finish(&text);
+}
+
+static void view_release(struct daemon *daemon, struct handle *handle)
+{
+	struct text_file *file = container_of(handle, struct text_file, handle);
+
+	text_file_close(daemon, file);
+	free(file);
+}
+
+static void opening_done(struct daemon *daemon, struct opening *opening)
+{
+	struct text_file *file = calloc(1, sizeof(*file));
+
+	if (!file) {
+		fuse_reply_err(opening->req, ENOMEM);
+		return;
+	}
+	handle_init(&file->handle, &view_type);
+	file->kind = CARRY_VIEW;
+	file->inode = opening->number;
+	file->unique = opening->unique;
+	node_render(daemon, opening->req, file->inode, &file->text);
+	text_file_open(daemon, opening->req, file);
+}
+
+void views_open(struct daemon *daemon)
+{
+	list_each(item, following, &daemon->openings)
+	{
+		struct opening *opening = container_of(item, struct opening, link);
+
+		list_remove(&opening->link);
+		if (opening->measures)
+			measured(daemon, opening);
+		else
+			opening_done(daemon, opening);
+		free(opening);
+	}
+	host_flush(&daemon->host);
+}
+
+static void view_read(struct daemon *daemon, struct handle *handle, fuse_req_t req, size_t size,
+	off_t offset, int flags)
+{
+	struct text_file *file = container_of(handle, struct text_file, handle);
+
+	(void)flags;
+	if (text_file_ready(file, req, offset, view_render, daemon))
+		reply_part(req, &file->text, size, offset);
+}
+
+bool view_revive(struct daemon *daemon, struct carry_file *file)
+{
+	struct text_file *view = calloc(1, sizeof(*view));
+
+	if (!view)
+		server_restart();
+	handle_init(&view->handle, &view_type);
+	text_file_revive(daemon, view, file);
+	return true;
+}
+
+static size_t view_len(const struct handle *handle)
+{
+	return container_of(handle, const struct text_file, handle)->text.len;
+}
+
+static const struct handle_type view_type = {
+	.read = view_read, .release = view_release, .text_len = view_len};

@@ -1,0 +1,344 @@
+/* See why_file.h. Each errno has a function that writes the reason and, after a semicolon, what to do. */
+#include "why_file.h"
+
+#include <errno.h>
+#include <string.h>
+#include <time.h>
+
+#include "core/base/explain.h"
+#include "core/rules/freeze.h"
+#include "core/base/path.h"
+#include "fs/carry/inode.h"
+#include "fs/files/common/refusal.h"
+
+/* "db is held by ada (pid 4123)"; nothing if nobody was in the way. Returns whether somebody was. */
+static bool user_write(const struct obstacle *found, struct text *text)
+{
+	if (found->kind != OBSTACLE_HOLD && found->kind != OBSTACLE_WAITER)
+		return false;
+	text_plain(text, found->name, strlen(found->name));
+	text_put(text, found->kind == OBSTACLE_HOLD ? " is held by " : " is waited for by ");
+	text_put(text, found->owner);
+	if (found->lease)
+		text_put(text, " (a lease)");
+	else if (found->pid > 0)
+		text_printf(text, " (pid %d)", found->pid);
+	return true;
+}
+
+/* "db is frozen by ada until 2026-12-18 05:12:30 UTC" */
+static bool freeze_write(const struct obstacle *found, struct text *text)
+{
+	const time_t until = (time_t)(found->until_wall_ms / 1000);
+	char when[32] = "";
+	struct tm tm;
+
+	if (found->kind != OBSTACLE_FREEZE)
+		return false;
+	if (gmtime_r(&until, &tm))
+		strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S UTC", &tm);
+	if (strcmp(found->name, FREEZE_ALL) == 0)
+		text_put(text, "everything");
+	else
+		text_plain(text, found->name, strlen(found->name));
+	text_printf(text, " is frozen by %s", found->owner);
+	if (found->reason[0]) {
+		text_put(text, " (");
+		text_plain(text, found->reason, strlen(found->reason));
+		text_put(text, ")");
+	}
+	text_printf(text, " until %s", when);
+	return true;
+}
+
+static void duration_write(uint64_t ms, struct text *text)
+{
+	if (ms < 1000)
+		text_printf(text, "%u ms", (unsigned)ms);
+	else if (ms < 120000)
+		text_printf(text, "%u s", (unsigned)(ms / 1000));
+	else
+		text_printf(text, "%llu min", (unsigned long long)ms / 60000);
+}
+
+/* A written text that is no command of this file. */
+static void write_explain(const struct refusal *refusal, struct text *text)
+{
+	text_put(text, "'");
+	text_plain(text, refusal->said, strcspn(refusal->said, "\n"));
+	text_put(text, "' is not understood; write ");
+	if (refusal->dir == INODE_LOCKS)
+		text_put(text, "renew, or renew and a time, as in renew 10m");
+	else if (refusal->dir == INODE_ROOT)
+		text_put(text, "a name, or a name and a time, as in db 10m");
+	else
+		text_put(text, "a time such as 30s or 10m, at most 30 days");
+}
+
+static void invalid_write(const struct refusal *refusal, struct text *text)
+{
+	const struct obstacle *found = &refusal->obstacle;
+	const bool named = refusal->dir == INODE_FREEZES || refusal->dir == INODE_STATUS;
+	char name[NAME_MAX_LEN + 1];
+
+	if (refusal->deed == DEED_WRITE)
+		write_explain(refusal, text);
+	else if (refusal->name_len > SPEC_MAX)
+		text_printf(text, "it has %zu bytes; at most %d are allowed", refusal->name_len,
+			SPEC_MAX);
+	else if (!named && path_unescape(refusal->name, refusal->name_len, name) == OK)
+		text_put(text, "this is the name of a file; lock the file itself, with flock(1)");
+	else if (named && name_explain(refusal->name, refusal->name_len, text))
+		return;
+	else if (!named &&
+		spec_explain(refusal->name, refusal->name_len, refusal->dir == INODE_LEASES, text))
+		return;
+	else if (found->kind == OBSTACLE_SLOTS && found->count > 1)
+		text_printf(text, "%s is in use with slots=%u; use the same value", found->name,
+			found->count);
+	else if (found->kind == OBSTACLE_SLOTS)
+		text_printf(text, "%s is in use without slots; leave slots out", found->name);
+	else if (strstr(refusal->name, "token="))
+		text_put(text, "token is for rm alone; leave it out");
+	else
+		text_put(text, "the mount cannot see this process; use bind=fd");
+}
+
+static void busy_write(const struct refusal *refusal, struct text *text)
+{
+	const struct obstacle *found = &refusal->obstacle;
+
+	if (refusal->deed == DEED_REMOVE && user_write(found, text))
+		text_printf(text, "; close it there, or remove %s@token=%llu to break the hold",
+			found->name, (unsigned long long)found->token);
+	else if (refusal->dir == INODE_LEASES && freeze_write(found, text))
+		text_put(text, "; take the lease after that");
+	else if (freeze_write(found, text))
+		text_put(text, "; add frozen=wait to wait for the thaw");
+	else
+		text_put(text, "it was in use until a moment ago; try again");
+}
+
+/* EAGAIN, EEXIST and ETIMEDOUT: it was held, or somebody came first. */
+static void held_write(const struct refusal *refusal, struct text *text)
+{
+	if (refusal->error == ETIMEDOUT) {
+		text_put(text, "waited ");
+		duration_write(refusal->waited_ms, text);
+		text_put(text, ", but ");
+	}
+	if (!user_write(&refusal->obstacle, text) && !freeze_write(&refusal->obstacle, text))
+		text_put(text,
+			refusal->in_cluster && refusal->error == ETIMEDOUT
+				? "the cluster did not commit the request"
+				: "it was in use until a moment ago");
+	if (refusal->dir == INODE_LEASES)
+		text_put(text, "; wait until it is free, or renew a lease of your own with >>");
+	else if (refusal->deed == DEED_LOCK)
+		text_put(text, "; wait for the lock, or try again later");
+	else if (refusal->error == ETIMEDOUT)
+		text_put(text, "; set a longer timeout, or timeout=none");
+	else
+		text_put(text, "; open it without try to wait, or with timeout=30s");
+}
+
+static void limit_write(const struct refusal *refusal, struct text *text)
+{
+	const struct obstacle *found = &refusal->obstacle;
+	const char *option = limit_name(found->limit);
+
+	if (!found->count && refusal->dir == INODE_LOCKS) {
+		text_put(text, "the mount has too many requests or descriptors; try again later");
+		return;
+	}
+	if (found->count)
+		text_printf(text, "%s the limit %s=%u",
+			found->of_all ? "all users together have reached" : "you have reached",
+			option, found->count);
+	else
+		text_printf(text, "the limit %s is reached", option);
+	text_printf(text, "; close or release some, or mount with a higher %s", option);
+}
+
+static void absent_write(const struct refusal *refusal, struct text *text)
+{
+	if (refusal->dir == INODE_LEASES)
+		text_put(text, "there is no such lease; create the file with > to take it");
+	else if (refusal->dir == INODE_FREEZES)
+		text_put(text, "it is not frozen; write a time such as 10m to freeze it");
+	else if (refusal->dir == INODE_STATUS)
+		text_put(text, "no such file; add .json to the name of a lock");
+	else if (refusal->dir == INODE_LOCKS)
+		text_put(text, "nobody holds it; there is nothing to remove");
+	else {
+		text_put(text, "nobody holds ");
+		text_plain(text, refusal->said, strcspn(refusal->said, " \n"));
+		text_put(text, "; lock it first");
+	}
+}
+
+/* EPERM: somebody else's. */
+static void permission_write(const struct refusal *refusal, struct text *text)
+{
+	const bool known = refusal->deed != DEED_CHANGE && user_write(&refusal->obstacle, text);
+
+	if (known)
+		text_put(text, "; ");
+	if (refusal->deed == DEED_CHANGE)
+		text_put(text,
+			"files here cannot be made, changed, renamed or removed; "
+			"open locks/NAME to take a lock");
+	else if (refusal->dir == INODE_FREEZES)
+		text_put(text,
+			"only a holder, the mount's owner or an admin may freeze and thaw it");
+	else if (refusal->dir == INODE_ROOT)
+		text_put(text, "only the holder and its child processes may renew it");
+	else if (refusal->dir == INODE_LEASES)
+		text_put(text, "open it as the same user, with @owner= and that label");
+	else
+		text_put(text, "only the same user, the mount's owner or an admin may break it");
+}
+
+static void access_write(const struct refusal *refusal, struct text *text)
+{
+	if (refusal->dir == INODE_LOCKS)
+		text_put(text,
+			"copying and searching do not acquire a lock; open it without O_NOFOLLOW");
+	else if (refusal->dir == INODE_ROOT && strcmp(refusal->name, "renew") == 0)
+		text_put(text, "the file can only be written; open it for writing");
+	else
+		text_put(text, "the file can only be read; open it for reading");
+}
+
+static void lost_write(const struct refusal *refusal, struct text *text)
+{
+	if (refusal->deed == DEED_REMOVE ||
+		(refusal->deed == DEED_WRITE && refusal->dir == INODE_ROOT))
+		text_put(text, "that grant has ended; status has the token of the current one");
+	else if (refusal->dir == INODE_LOCKS && refusal->in_cluster)
+		text_put(text,
+			"the hold is lost, since its TTL passed, somebody broke it, or this host "
+			"was cut off; close the file and open it again");
+	else if (refusal->dir == INODE_LOCKS || refusal->dir == INODE_LEASES)
+		text_put(text,
+			"the hold is lost, since its TTL passed or somebody broke it; "
+			"close the file and open it again");
+	else
+		text_put(text, "the mount was restarted meanwhile; open the file again");
+}
+
+static void log_write(const struct refusal *refusal, struct text *text)
+{
+	if (refusal->in_cluster) {
+		text_put(text,
+			"the cluster did not commit this in time, and a change may still happen; "
+			"see lokt status --hosts");
+		return;
+	}
+	text_put(text, "the mount cannot write its log");
+	if (refusal->log_error)
+		text_printf(text, " (%s)", strerror(refusal->log_error));
+	text_put(text, "; no locks are granted until it can");
+}
+
+/* Explains a refusal in run/ or files/. */
+static void file_write(const struct refusal *refusal, struct text *text)
+{
+	switch (refusal->error) {
+	case ENOLCK:
+		text_put(text,
+			"a part of a file cannot be locked here; lock all of it, with start 0 and "
+			"length 0");
+		break;
+	case EIO:
+		if (refusal->deed != DEED_WRITE)
+			log_write(refusal, text);
+		else
+			text_put(text,
+				"the lock on this descriptor is lost, so it cannot write; lock the "
+				"file "
+				"again");
+		break;
+	case EACCES:
+		text_put(text,
+			"its mode, or that of its folder, does not allow this; flock(2) also works "
+			"on a file that is open for reading");
+		break;
+	case EFBIG:
+		text_put(text, "it would be longer than max_file_size; mount with a higher one");
+		break;
+	case EDQUOT:
+		text_put(text,
+			"you have reached max_files or max_space; remove some files, or mount with "
+			"a higher limit");
+		break;
+	case ENOSPC:
+		text_put(text, refusal->in_cluster ? "etcd is almost" : "the disk is");
+		text_put(text,
+			" full, or all users have reached max_files or max_space; "
+			"remove some files");
+		break;
+	case EXDEV:
+		text_put(text,
+			"run/ and files/ are like two disks; copy it, then remove the old one");
+		break;
+	default:
+		text_put(text,
+			refusal->deed == DEED_OPEN
+				? "only files, folders and links can be made here; put sockets and "
+				  "pipes "
+				  "elsewhere"
+				: "it belongs to another user; use a folder of your own");
+	}
+}
+
+static void reason_write(const struct refusal *refusal, struct text *text)
+{
+	if (refusal->dir == DIR_FILES && refusal->deed != DEED_LOCK) {
+		file_write(refusal, text);
+		return;
+	}
+	switch (refusal->error) {
+	case EINVAL:
+	case ENAMETOOLONG: invalid_write(refusal, text); break;
+	case EAGAIN:
+	case EEXIST:
+	case ETIMEDOUT: held_write(refusal, text); break;
+	case EBUSY: busy_write(refusal, text); break;
+	case EDEADLK:
+		text_put(text, "waiting would never end (deadlock: ");
+		text_plain(text, refusal->said, strlen(refusal->said));
+		text_put(text, "); release one of the locks first");
+		break;
+	case ENOLCK: limit_write(refusal, text); break;
+	case ENOENT: absent_write(refusal, text); break;
+	case EPERM: permission_write(refusal, text); break;
+	case EACCES: access_write(refusal, text); break;
+	case ESTALE: lost_write(refusal, text); break;
+	case EIO: log_write(refusal, text); break;
+	case ESHUTDOWN: text_put(text, "the mount is being stopped; mount it again"); break;
+	case EINTR:
+		text_printf(text, "a signal ended the wait; %s it again",
+			refusal->deed == DEED_LOCK ? "lock" : "open");
+		break;
+	case ENOMEM: text_put(text, "the mount is out of memory; try again later"); break;
+	default: text_put(text, strerror(refusal->error));
+	}
+}
+
+void why_render(fuse_req_t req, struct text *text)
+{
+	const struct refusal *refusal = refusal_find(req);
+	const char *folder = refusal ? inode_fixed_name(refusal->dir) : NULL;
+
+	if (!refusal)
+		return;
+	if (refusal->dir != INODE_ROOT && folder) { /* else the name is a whole path */
+		text_put(text, folder);
+		text_put(text, "/");
+	}
+	text_plain(text, refusal->name, strlen(refusal->name));
+	text_put(text, ": ");
+	reason_write(refusal, text);
+	text_put(text, "\n");
+}

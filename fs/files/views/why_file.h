@@ -1,0 +1,11 @@
+/* The file "why": why its reader's last request was refused, in one line. */
+#ifndef FS_WHY_FILE_H
+#define FS_WHY_FILE_H
+
+#include "core/base/text.h"
+#include "fs/system/fuse.h"
+
+/* Writes the line for whoever sends this request; nothing if nothing was refused. */
+void why_render(fuse_req_t req, struct text *text);
+
+#endif

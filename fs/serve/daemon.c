@@ -1,0 +1,95 @@
+/* See daemon.h. */
+#include "fs/files/common/daemon.h"
+
+#include "core/base/timer.h"
+#include "fs/engine/removed.h"
+#include "fs/system/message.h"
+#include "fs/system/process.h"
+#include "fs/system/users.h"
+#include "fs/files/common/handle.h"
+#include "fs/files/locks/hold_file.h"
+#include "fs/files/plain/plain.h"
+#include "fs/files/common/request.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+
+static void engine_reloaded(void *context)
+{
+	struct daemon *daemon = context;
+
+	plain_recount(daemon);
+	removed_reload(&daemon->host, daemon->carry.head->init_len > 0);
+	daemon->reloaded = true;
+}
+
+/* Opens the log, or joins the cluster. Returns false after a message. */
+static bool host_open(struct daemon *daemon, const char *state, int lock)
+{
+	const struct options *options = &daemon->options;
+	struct carry_head *head = daemon->carry.head;
+	struct host *host = &daemon->host;
+
+	if (options->uplink.cluster
+			? !host_init_copy(host, state, lock, options->audit_max)
+			: !host_init(host, state, lock, options->audit_max, &head->seen))
+		return false;
+	host->answer = request_answer;
+	host->promise = requests_promise;
+	host->proposed = request_proposed;
+	host->notice = hold_notify;
+	host->reloaded = engine_reloaded;
+	host->context = daemon;
+	host->contents = &daemon->contents;
+	removed_init(host);
+	if (options->uplink.cluster && head->init_len == 0)
+		removed_clean(host);
+	return !options->uplink.cluster ||
+		uplink_open(host, &options->uplink, &options->settings, &head->membership,
+			head->init_len > 0);
+}
+
+bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
+{
+	list_init(&daemon->interrupted);
+	list_init(&daemon->unnamed);
+	list_init(&daemon->caught_up);
+	list_init(&daemon->openings);
+	list_init(&daemon->reads);
+	list_init(&daemon->polled);
+	list_init(&daemon->bound);
+	contents_init(&daemon->contents);
+	daemon->next_id = 1;
+	daemon->doubt_ns = NEVER;
+	if (!carry_map(&daemon->carry, carry)) {
+		message(LOG_ERR, "cannot read the state of the previous server: %s",
+			strerror(errno));
+		return false;
+	}
+	if (!host_open(daemon, state, lock))
+		return false;
+	daemon->orphans.host = &daemon->host;
+	daemon->orphans.defaults = &daemon->options.defaults;
+	if (inodes_init(&daemon->inodes, &daemon->carry))
+		return true;
+	message(LOG_ERR, "cannot restore the open files: not enough memory");
+	return false;
+}
+
+void daemon_finish(struct daemon *daemon)
+{
+	daemon->stopping = true;
+	if (daemon->carry.head)
+		handles_close(daemon);
+	orphans_finish(&daemon->orphans);
+	host_finish(&daemon->host);
+	inodes_finish(&daemon->inodes);
+	processes_finish();
+	users_finish();
+	carry_unmap(&daemon->carry);
+	contents_close(&daemon->contents);
+	free(daemon->refusals);
+	daemon->refusals = NULL;
+}

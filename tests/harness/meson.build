@@ -1,0 +1,11 @@
+# The programs and preloaded libraries that scripts on a mount use.
+helpers = [executable('lokt-try', 'attempt.c', 'member.c', 'ready.c', 'try.c', dependencies: [cjson, dependency('threads')],
+  override_options: unchecked)]
+foreach name : ['crowd', 'headless', 'odd', 'twin']
+  helpers += executable('lokt-' + name, name + '.c', dependencies: dependency('threads'), override_options: unchecked)
+endforeach
+foreach name : ['dying', 'fault', 'libfuse', 'older', 'pages', 'people']
+  helpers += shared_library('lokt-' + name, name + '.c', name_prefix: '', override_options: unchecked)
+endforeach
+programs += helpers
+on_mount = {'timeout': 240, 'env': in_build, 'depends': [loktfs_exe, lokt_exe, helpers]}

@@ -1,0 +1,41 @@
+#!/usr/bin/env bash
+# Jobs that begin before the mount take their locks in the plain directory below it. loktfs and lokt doctor name them.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+# doctor CODE LINE: its exit code, and what it says of the files below the mount
+doctor() {
+	"$LOKT" --mount "$M" doctor >"$T/out"
+	same "exit code of doctor" "$1" $?
+	grep -Eq "^$2" "$T/out" || fail "no '$2' in: $(grep hidden "$T/out")"
+}
+
+mkdir "$L"
+sleep 1000 9>"$L/deploy" &
+early=$!
+wait_until 5 test -e "$L/deploy" || fail "the early job does not begin"
+lokt_start
+grep -qF "loktfs: $M was not empty: the mount hides locks, with files open in pid $early (" "$T/daemon.log" ||
+	fail "it does not name the early job: $(<"$T/daemon.log")"
+exec 9>"$L/late"
+doctor 1 "fail +hidden .*: pid $early \(.* — restart them"
+refute "a job in the mount is named" grep -q "pid $$ " "$T/out"
+exec 9>&-
+die KILL "$early"
+if [ "$(id -u)" = 0 ]; then
+	doctor 0 'warn +hidden .*: locks — '
+else
+	doctor 0 'ok +hidden +no process of yours'
+fi
+lokt_stop
+
+: >"$T/daemon.log" # the files alone
+lokt_start
+grep -qF "$M was not empty: the mount hides locks; start jobs" "$T/daemon.log" || fail "it says: $(<"$T/daemon.log")"
+lokt_stop
+
+rm -r "$L"
+: >"$T/daemon.log"
+lokt_start
+refute "it warns of an empty directory" grep -q 'not empty' "$T/daemon.log"
+doctor 0 'ok +hidden '
+lokt_stop

@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# Contents are missing or truncated, or the log is damaged. A message reports it, and all other files are intact.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/files-lib.sh" || exit 1
+
+need jq python3
+# told PATTERN: the daemon has written this message.
+told() {
+	grep -qE "$1" "$T/daemon.log"
+}
+# stored FILE: the path of its contents in the state directory.
+stored() {
+	echo "$S/contents/$(jq -r "select(.path == \"$1\" and .event == \"create\").node" "$M/audit.jsonl")"
+}
+lokt_start
+mkdir "$F/d"
+for name in kept cut missing; do
+	echo "123456789" >"$F/d/$name"
+done
+cut=$(stored files/d/cut) missing=$(stored files/d/missing)
+lokt_stop
+truncate -s 4 "$cut"
+rm "$missing"
+lokt_start
+check "it is said" told 'the contents of 2 files in .* are missing or cut, the first of them files/d/cut: 4 of 10 bytes'
+same "what is there" "123456789 1234 " "$(cat "$F/d/kept") $(cat "$F/d/cut") $(cat "$F/d/missing")"
+check "it is written again" eval 'echo again >"$F/d/missing"'
+same "what it has then" again "$(cat "$F/d/missing")"
+
+# The end of the log is damaged: the file that was named there is gone, but its contents are saved.
+before=$(wc -l <"$M/audit.jsonl")
+tree "$F" >"$T/files"
+echo lost >"$F/d/lost"
+lost=$(stored files/d/lost)
+lokt_stop
+file=$(lib_stored | tail -n 1)
+sed -i "$((before + 1))s/create/cremate/" "$file"
+lokt_start
+check "the rest is there" diff "$T/files" <(tree "$F")
+check "it is said" told '1 files were named only in lost lines .*contents/set-aside'
+same "what was in it" lost "$(cat "$S"/contents/set-aside.*."${lost##*/}")"
+echo other >"$F/d/other"
+same "a new file has only its own" other "$(cat "$F/d/other")"
+lokt_stop
+
+# The daemon serves even if no contents can be opened.
+rm -r "$S/contents"
+echo odd >"$S/contents"
+lokt_start
+check "the names are there" test -e "$F/d/kept"
+refute "a write" eval 'echo x >"$F/d/kept"'
+check "a lock" "$TRY" "open:rw:$L/x" close
+lokt_stop

@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# A removed file stays until the kernel has forgotten it. It takes nothing from its owner's limits, and has limits of its own.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/files-lib.sh" || exit 1
+
+lokt_start
+check "removed files" python3 "$lib_tree/tests/harness/removed.py" "$M" "$M"
+lokt_started
+wait_until 10 no_strays || fail "contents are left: $(ls "$S/contents")"
+
+lokt_stop
+lokt_start max_space=64K,max_files=4
+check "the limits" python3 - "$R/big" "$S/contents" <<'END'
+import errno, os, sys
+path, contents = sys.argv[1:]
+paths, opened = [], []
+for i in range(60):  # each file takes all of the user's space
+    with open(path, "wb") as file:
+        file.write(bytes([i]) * os.statvfs(path).f_bavail * 1024)
+    paths.append(os.open(path, os.O_PATH))
+    os.unlink(path)
+    try:
+        opened.append(os.open(f"/proc/self/fd/{paths[-1]}", os.O_RDONLY))
+    except OSError as error:
+        assert error.errno == errno.ESTALE, error
+assert 0 < len(opened) < 60 and all(os.read(fd, 1) == bytes([i]) for i, fd in enumerate(opened))
+assert os.fstat(paths[-1]).st_size > 0
+used = sum(entry.stat().st_size for entry in os.scandir(contents))
+assert used < 4 * os.statvfs(os.path.dirname(path)).f_blocks * 1024, used
+END
+wait_until 10 no_strays || fail "contents are left: $(ls "$S/contents")"

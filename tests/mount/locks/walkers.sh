@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# What copies or searches the whole mount ends, and takes no lock: tar, rsync, cp -r, grep -r and backups.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+need python3
+lokt_start
+hold holder held
+queue waiter held
+before=$(count true)
+
+same "the root lists no file that never ends" \
+	"audit.jsonl, files, freezes, leases, locks, metrics, renew, run, status, status.json, why" "$(ls -m -w 0 "$M")"
+check "which is there by its name" test -r "$M/audit"
+same "renew reads as empty" "" "$(cat "$M/renew")"
+
+# They open with O_NOFOLLOW: a held lock and a free one are refused at once.
+cat >"$T/open.py" <<'EOF'
+import errno, os, sys
+for path in sys.argv[1:]:
+    try:
+        os.open(path, os.O_RDONLY | os.O_NOFOLLOW)
+        sys.exit(f"{path} was opened")
+    except OSError as error:
+        assert error.errno == errno.EACCES, error
+EOF
+check "locks are refused" python3 "$T/open.py" "$L/held" "$L/free" "$L/held@shared"
+same "the reason" "locks/held@shared: copying and searching do not acquire a lock; open it without O_NOFOLLOW" \
+	"$(cat "$M/why")"
+cp -r "$M" "$T/copy" 2>"$T/said"
+same "all but the lock is copied" "cp: cannot open '$L/held' for reading: Permission denied" "$(cat "$T/said")"
+check "whole" jq -e '.locks[0].name == "held"' "$T/copy/status.json"
+grep -rs nothing-has-this "$M"
+check "tar sees no file change that does not" tar -cf "$T/copy.tar" -C "$M" --exclude=locks .
+check "tar" jq -e '.locks[0].name == "held"' <(tar -xOf "$T/copy.tar" ./status.json)
+same "nothing was asked for" "$before" "$(count true)"
+
+# Whoever names a lock gets it, for writing with O_NOFOLLOW too.
+let_go "$holder"
+granted "$waiter"
+let_go "$waiter"
+exec 9<"$L/held" || fail "a shell cannot take it by reading"
+exec 9<&-
+check "for writing" python3 -c 'import os, sys; os.open(sys.argv[1], os.O_RDWR | os.O_NOFOLLOW)' "$L/held"

@@ -1,0 +1,94 @@
+#!/usr/bin/env bash
+# The file "why" says why the last request of its reader, or of a parent, was refused.
+. "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
+
+me=$(id -un)
+lokt_start max_holds=2
+
+# why TEXT: this is what the file says to a child of this shell; pid N stands for any process.
+why() {
+	same "the reason" "$1" "$(sed -E 's/pid [0-9]+/pid N/g' "$M/why")"
+}
+
+# no COMMAND…: it is refused.
+no() {
+	refute "it is refused" "$@"
+}
+
+same "nothing was refused" "" "$(cat "$M/why")"
+
+# Each shell says "Invalid argument" or less.
+options="options are ttl, timeout, try, shared, slots, owner, frozen, bind"
+for shell in bash dash zsh fish 'busybox sh'; do
+	command -v "${shell% *}" >/dev/null || continue
+	# shellcheck disable=SC2086,SC2016
+	same "$shell" "locks/${shell% *}@tll=30s: unknown option tll, the nearest is ttl; $options" \
+		"$(M=$M N=${shell% *} $shell -c 'true >"$M/locks/$N@tll=30s"; cat "$M/why"' 2>/dev/null)"
+done
+no "$TRY" "open:rw:$L/a b"
+why "locks/a b: 'a b' is not a name; use A-Z a-z 0-9 . _ - and no leading . or -, as in a_b"
+long=$(printf 'a%.0s' {1..300})
+for dir in locks leases freezes; do
+	no "$TRY" "open:rw:$M/$dir/$long"
+	why "$dir/${long:0:255}: it has 300 bytes; at most 255 are allowed"
+done
+
+# Who and what is in the way.
+hold holder x
+no "$TRY" "open:rw:$L/x@try"
+why "locks/x@try: x is held by $me (pid N); open it without try to wait, or with timeout=30s"
+no "$TRY" "open:rw:$L/x@timeout=10ms"
+case $(cat "$M/why") in
+"locks/x@timeout=10ms: waited "*" ms, but x is held by $me (pid $holder); set a longer timeout, or timeout=none") ;;
+*) fail "a timeout: $(cat "$M/why")" ;;
+esac
+no "$TRY" "open:rw:$L/w+x@slots=2"
+why "locks/w+x@slots=2: x is in use without slots; leave slots out"
+no rm "$L/x"
+why "locks/x: x is held by $me (pid N); close it there, or remove x@token=$(status x .holder.token) to break the hold"
+no rm "$L/x@token=999"
+why "locks/x@token=999: that grant has ended; status has the token of the current one"
+hold other y
+no "$TRY" "open:rw:$L/z"
+why "locks/z: you have reached the limit max_holds=2; close or release some, or mount with a higher max_holds"
+no "$TRY" "open:creat+wr+trunc:$M/leases/x"
+why "leases/x: x is held by $me (pid N); wait until it is free, or renew a lease of your own with >>"
+let_go "$other"
+
+# Freezes.
+echo 10m >"$M/freezes/f"
+no "$TRY" "open:rw:$L/f"
+[[ $(cat "$M/why") = "locks/f: f is frozen by $me until 20"*" UTC; add frozen=wait to wait for the thaw" ]] ||
+	fail "a freeze: $(cat "$M/why")"
+no bash -c "echo soon >'$M/freezes/f'"
+why "freezes/f: 'soon' is not understood; write a time such as 30s or 10m, at most 30 days"
+rm "$M/freezes/f"
+
+# A lock that would wait for itself.
+exec 9>"$L/own"
+no bash -c "exec 8>'$L/own'"
+why "locks/own: waiting would never end (deadlock: pid N waits for own); release one of the locks first"
+no bash -c "echo foo >&9"
+why "locks/own: 'foo' is not understood; write renew, or renew and a time, as in renew 10m"
+exec 9>&-
+no bash -c "echo 'own 10m' >'$M/renew'"
+why "renew: nobody holds own; lock it first"
+
+# What is no refusal does not look like one: a file that is not in the root, or one that is made.
+no cat "$M/leases/new"
+last="leases/new: there is no such lease; create the file with > to take it"
+why "$last"
+no test -e "$M/no-such-file"
+why "$last"
+check "a lease is taken" bash -c ": >'$M/leases/newer'"
+why "$last"
+
+# Two sessions, as of two terminals, have their own refusals.
+setsid -w bash -c "rm '$L/nobody' 2>/dev/null; cat '$M/why'" >"$T/said"
+same "a session" "locks/nobody: nobody holds it; there is nothing to remove" "$(cat "$T/said")"
+same "another one" "" "$(setsid -w cat "$M/why")"
+
+# The server forgets it when it is restarted.
+lokt_die
+same "after a restart" "" "$(cat "$M/why")"
+let_go "$holder"

@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# A daemon in a pid namespace frees the locks of ended holders, also when they come from more mounts than the log can name.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+if [ -z "${LOKT_UNSHARED-}" ]; then
+	unshare --pid --fork --mount-proc true 2>/dev/null || skip "no pid namespaces here"
+	LOKT_UNSHARED=1 LOKT_TEST_DIR=$T unshare --pid --kill-child --mount-proc bash "$lib_self"
+	code=$?
+	rm -f "$T/daemons" # these pids mean nothing here
+	exit $code
+fi
+umount -l -a -t fuse.loktfs
+
+holders=() holder=
+lokt_start
+for i in {1..12}; do # each holder keeps one earlier mount in use
+	hold holder "job$i"
+	holders+=("$holder")
+	lokt_stop
+	lokt_start
+done
+check "the log has no room for all mounts" happened '.event == "start" and (.mount | contains("*"))'
+for i in {1..12}; do
+	check "job$i is kept" state_is "job$i" held
+	die KILL "${holders[i - 1]}"
+	wait_until 5 state_is "job$i" free || fail "job$i stays held without its holder: $(<"$M/status/job$i.json")"
+done

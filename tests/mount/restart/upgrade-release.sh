@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# A live mount of the release 8bc865d is upgraded in place. Holders, waiters and the guards of both versions notice nothing.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
+
+lokt_start
+export LOKT_MOUNT=$M
+holds_begin x
+waiter_add x
+waiter_add x
+holds_kept x
+exec 9<>"$L/own@ttl=1h" 8>"$M/files/open"
+token=$(jq .token <&9)
+echo before >&8
+cat "$M/audit" >stream 8>&- 9>&- &
+reader=$!
+wait_until 5 reads_at_end $reader || fail "the log is not read"
+PATH=$NEW:$PATH code 0 doctor
+told "but loktfs 0.1.0 (commit not reported) serves the mount — run $NEW/loktfs --upgrade $M"
+
+upgrade
+holds_kept x
+same "the hold of a descriptor" "$token" "$(jq .token <&9)"
+check "it can be renewed" eval 'echo renew >&9'
+echo after >&8
+same "a file that was open" $'before\nafter' "$(<"$M/files/open")"
+exec 8>&- 9>&-
+waiter_add x
+PATH=$NEW:$PATH code 0 doctor
+told "lokt and loktfs are "
+
+# The next server finds the shared memory as this version left it.
+lokt_die
+holds_end x
+waiters_served x
+nothing_lost
+lokt_stop
+wait $reader
+check "the reader of the log missed nothing" cmp stream <(stored_log)

@@ -1,0 +1,224 @@
+/* See args.h. */
+#include "args.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <errno.h>
+#include <getopt.h>
+#include <limits.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/duration.h"
+#include "core/base/err.h"
+#include "duration.h"
+#include "output.h"
+#include "word.h"
+
+#define OPTIONS_MAX 40 /* of a command */
+
+int args_refuse(const struct args *args, const char *format, ...)
+{
+	char text[512];
+	va_list list;
+
+	va_start(list, format);
+	vsnprintf(text, sizeof(text), format, list);
+	va_end(list);
+	say("%s: %s (see lokt %s --help)", args->command, text, args->command);
+	return CODE_USAGE;
+}
+
+static void args_help(const struct args *args)
+{
+	printf("usage: lokt %s %s\n\n%s\n", args->command, args->synopsis, args->about);
+	for (size_t i = 0; i < args->nflags; i++) {
+		const struct flag *flag = &args->flags[i];
+		char left[48] = "";
+
+		if (flag->letter)
+			snprintf(left, sizeof(left), "-%c, ", flag->letter);
+		text_append(left, sizeof(left), "--%s%s%s", flag->name, flag->hint ? " " : "",
+			flag->hint ? flag->hint : "");
+		printf("  %-18s %s\n", left, flag->help);
+	}
+	printf("  %-18s %s\n", "-h, --help", "this text");
+}
+
+static bool number_parse(const struct flag *flag, const char *text, uint64_t *number)
+{
+	char *end;
+
+	errno = 0;
+	*number = strtoull(text, &end, 10);
+	return isdigit((unsigned char)*text) && *end == '\0' && errno == 0 &&
+		*number >= flag->least && (flag->limit == 0 || *number <= flag->limit);
+}
+
+static bool percent_parse(const char *text, unsigned *percent)
+{
+	char *end;
+	unsigned long number = strtoul(text, &end, 10);
+
+	*percent = (unsigned)number;
+	return isdigit((unsigned char)*text) && number <= 100 &&
+		strcmp(end, *end == '%' ? "%" : "") == 0;
+}
+
+static bool time_parse(const struct flag *flag, const char *text, int64_t *ms)
+{
+	uint64_t read;
+
+	if (flag->kind == FLAG_LIMIT && strcmp(text, "none") == 0) {
+		*ms = DURATION_NONE;
+		return true;
+	}
+	if (duration_parse(text, strlen(text), &read) != OK)
+		return false;
+	*ms = (int64_t)read;
+	return read >= flag->least;
+}
+
+bool args_take_time(struct args *args, int64_t *ms)
+{
+	const struct flag time = {.kind = FLAG_TIME, .least = 1};
+	const bool flagged = *ms != DURATION_UNSET;
+	char text[256] = "";
+
+	if (args->noperands < 2)
+		return true;
+	for (int i = 1; i < args->noperands; i++)
+		text_append(text, sizeof(text), "%s%s", i > 1 ? " " : "", args->operands[i]);
+	args->noperands = 1;
+	if (!flagged && time_parse(&time, text, ms))
+		return true;
+	if (flagged)
+		args_refuse(args,
+			"the duration is given twice, as '%s' and with --ttl; leave one out", text);
+	else
+		args_refuse(args, "it takes NAME and a duration like 10m or 1h30m, not '%s'", text);
+	return false;
+}
+
+/* Says what value the flag takes. */
+static void value_refuse(const struct args *args, const struct flag *flag, const char *text)
+{
+	if (flag->kind == FLAG_NUMBER && flag->limit)
+		args_refuse(args, "--%s takes a number from %llu to %llu, not '%s'", flag->name,
+			flag->least, flag->limit, text);
+	else if (flag->kind == FLAG_PERCENT)
+		args_refuse(args, "--%s takes a percentage from 0%% to 100%%, not '%s'", flag->name,
+			text);
+	else if (flag->kind == FLAG_NUMBER)
+		args_refuse(args, "--%s takes a number, not '%s'", flag->name, text);
+	else
+		args_refuse(args,
+			"--%s takes a duration like 500ms, 2s, 1h30m%s (%s30 days), not '%s'",
+			flag->name, flag->kind == FLAG_LIMIT ? " or none" : "",
+			flag->least ? "over 0, up to " : "up to ", text);
+}
+
+/* Puts `text` where the flag wants it. Returns false, having said why, if it does not fit. */
+static bool flag_set(const struct args *args, const struct flag *flag, const char *text)
+{
+	bool fits = true;
+
+	switch (flag->kind) {
+	case FLAG_ON: *(bool *)flag->value = true; break;
+	case FLAG_TEXT: *(const char **)flag->value = text; break;
+	case FLAG_TIME:
+	case FLAG_LIMIT: fits = time_parse(flag, text, flag->value); break;
+	case FLAG_PERCENT: fits = percent_parse(text, flag->value); break;
+	case FLAG_NUMBER: fits = number_parse(flag, text, flag->value); break;
+	}
+	if (!fits)
+		value_refuse(args, flag, text);
+	return fits;
+}
+
+/* Says that there is no such flag, and which is spelt like it. */
+static void flag_refuse(const struct args *args, const char *text)
+{
+	const char *typed = text + strspn(text, "-"), *near = NULL;
+	unsigned distance = UINT_MAX;
+
+	for (size_t i = 0; i < args->nflags; i++)
+		if (word_closer(typed, args->flags[i].name, &distance))
+			near = args->flags[i].name;
+	args_refuse(args, "there is no flag '%s'%s%s", text, near ? "; the nearest is --" : "",
+		near ? near : "");
+}
+
+/* getopt_long() returns this for the first flag when it is written by name, and counts up for the others. */
+#define NAMED 256
+
+/* Describes the flags to getopt_long(), which also returns operands. */
+static void options_make(const struct args *args, struct option *options, char *letters)
+{
+	letters = stpcpy(letters, "-:h");
+	for (size_t i = 0; i < args->nflags; i++) {
+		const struct flag *flag = &args->flags[i];
+		const bool takes = flag->kind != FLAG_ON;
+
+		*options++ = (struct option){flag->name, takes, NULL, NAMED + (int)i};
+		if (flag->letter)
+			letters += sprintf(letters, "%c%s", flag->letter, takes ? ":" : "");
+	}
+	*options++ = (struct option){"help", no_argument, NULL, 'h'};
+	*options = (struct option){0};
+}
+
+static const struct flag *flag_find(const struct args *args, int option)
+{
+	for (size_t i = 0; i < args->nflags; i++)
+		if (option == NAMED + (int)i || (option && option == args->flags[i].letter))
+			return &args->flags[i];
+	return NULL;
+}
+
+/* Handles an option that getopt_long() found in `text`. Returns false, after a message, if it is invalid. */
+static bool option_take(struct args *args, int option, const char *text)
+{
+	const char letter[] = {'-', (char)optopt, '\0'};
+	const bool wrong = option == '?' || option == ':';
+	const struct flag *flag = flag_find(args, wrong ? optopt : option);
+
+	if (option == 1)
+		args->operands[args->noperands++] = optarg;
+	else if (!flag)
+		flag_refuse(args, optopt ? letter : text);
+	else if (wrong)
+		args_refuse(args, "--%s %s", flag->name,
+			option == ':' ? "needs a value" : "takes no value");
+	return option == 1 || (flag && !wrong && flag_set(args, flag, optarg));
+}
+
+/* getopt_long() sees only the arguments before a `--`, so no flag takes that for its value. */
+bool args_parse(struct args *args, int argc, char **argv, int *code)
+{
+	struct option options[OPTIONS_MAX];
+	char letters[2 * OPTIONS_MAX];
+	int end = 0, option;
+
+	assert(args->nflags + 2 <= OPTIONS_MAX);
+	options_make(args, options, letters);
+	while (end < argc && strcmp(argv[end], "--") != 0)
+		end++;
+	args->operands = argv;
+	args->noperands = 0;
+	args->rest = args->takes_command && end < argc ? argv + end + 1 : NULL;
+	optind = opterr = 0;
+	while ((option = getopt_long(end + 1, argv - 1, letters, options, NULL)) >= 0) {
+		*code = option == 'h' ? CODE_OK : CODE_USAGE;
+		if (option == 'h')
+			args_help(args);
+		if (option == 'h' || !option_take(args, option, argv[optind - 2]))
+			return false;
+	}
+	while (!args->takes_command && ++end < argc)
+		args->operands[args->noperands++] = argv[end];
+	return true;
+}

@@ -1,0 +1,22 @@
+/* Durations for people to read. core/base/duration.h parses what people write. */
+#ifndef TOOLS_DURATION_H
+#define TOOLS_DURATION_H
+
+#include <stdint.h>
+
+#define DURATION_NONE INT64_MAX /* "none": a hold without a TTL, or a wait without a timeout */
+#define DURATION_UNSET (-1)     /* not given: the mount's default applies */
+
+#define DURATION_TEXT 40 /* room for duration_spell() */
+
+/* Spells milliseconds for people: "41 s", "12 ms", "1 h 30 min". */
+void duration_spell(char out[DURATION_TEXT], int64_t ms);
+
+/* The current CLOCK_MONOTONIC, for measuring durations, in microseconds and in milliseconds. */
+int64_t monotonic_us(void);
+int64_t monotonic_ms(void);
+
+/* The current CLOCK_BOOTTIME, which also runs while the machine is suspended. */
+int64_t boot_ms(void);
+
+#endif

@@ -1,0 +1,162 @@
+/* See cluster.h. */
+#include "cluster.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "mount.h"
+#include "base/output.h"
+#include "timed_call.h"
+
+const char *host_of(const cJSON *item)
+{
+	if (json_int(item, "host_id", 0) == 0)
+		return NULL;
+	return *json_text(item, "host") ? json_text(item, "host") : "a former host";
+}
+
+void host_append(char *out, size_t room, const cJSON *item)
+{
+	const char *host = host_of(item);
+
+	if (host)
+		text_append(out, room, " on %s", host);
+}
+
+bool host_is_remote(const cJSON *item)
+{
+	return cJSON_IsFalse(cJSON_GetObjectItemCaseSensitive(item, "local"));
+}
+
+cJSON *cluster_read(const struct mount *mount)
+{
+	char path[PATH_MAX];
+	char *text = mount_status_path(mount, NULL, path) == 0 ? json_slurp(path) : NULL;
+	cJSON *status = text && strstr(text, "\"cluster\":") ? json_parse(text) : NULL;
+	cJSON *cluster = cJSON_DetachItemFromObjectCaseSensitive(status, "cluster");
+
+	cJSON_Delete(status);
+	free(text);
+	return cluster;
+}
+
+const cJSON *cluster_host(const cJSON *cluster, int64_t id)
+{
+	const cJSON *host;
+
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
+	{
+		if (json_int(host, "id", -1) == id)
+			return host;
+	}
+	return NULL;
+}
+
+int64_t host_left_ms(const cJSON *host)
+{
+	const int64_t left = json_int(host, "ttl_ms", 0) - json_int(host, "silent_ms", 0);
+
+	return left > 0 ? left : 0;
+}
+
+bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster)
+{
+	const char *trouble = json_text(cluster, "trouble");
+	char age[DURATION_TEXT];
+
+	if (!cluster || json_is(cluster, "state", "serving"))
+		return false;
+	duration_spell(age, json_int(cluster, "age_ms", 0));
+	snprintf(
+		out, CLUSTER_TEXT, "this host is not serving (%.16s)", json_text(cluster, "state"));
+	if (!json_is(cluster, "state", "loading"))
+		text_append(out, CLUSTER_TEXT, ", and its state is %s old", age);
+	if (*trouble)
+		text_append(out, CLUSTER_TEXT, ": %s", trouble);
+	return true;
+}
+
+void cluster_warn(const cJSON *cluster)
+{
+	char text[CLUSTER_TEXT];
+	const cJSON *host;
+
+	if (cluster_trouble(text, cluster)) { /* then every host seems silent */
+		say("%s", text);
+		return;
+	}
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
+	{
+		duration_spell(text, host_left_ms(host));
+		if (json_is(host, "state", "silent"))
+			say("host %s is silent; unless it returns, its locks are free in about %s",
+				json_text(host, "name"), text);
+	}
+}
+
+void cluster_warn_mount(const struct mount *mount)
+{
+	cJSON *cluster = cluster_read(mount);
+
+	cluster_warn(cluster);
+	cJSON_Delete(cluster);
+}
+
+/* Renews a lock that nobody holds. The mount refuses that only after a commit, and logs nothing. For timed_call().
+ *
+ * The write cannot be interrupted, so this process may outlive the command and must not keep its pipes open. */
+static char *commit_await(const void *mount)
+{
+	static const char name[] = "lokt.commit-probe";
+	char path[PATH_MAX];
+	int fd;
+
+	for (fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		if (fcntl(fd, F_GETFD) == 0) /* with FD_CLOEXEC it is timed_call()'s own */
+			close(fd);
+	fd = mount_path(mount, "", "renew", path) == 0 ? open(path, O_WRONLY | O_CLOEXEC) : -1;
+	if (fd < 0 || (write(fd, name, strlen(name)) < 0 && errno != ENOENT && errno != EPERM))
+		return NULL;
+	return strdup("");
+}
+
+/* Returns 0 once etcd has committed a request of this host, or an errno. */
+static int commit_probe(const struct mount *mount)
+{
+	char *done = timed_call(commit_await, mount);
+	const int err = done ? 0 : errno;
+
+	free(done);
+	return err;
+}
+
+static void doubt_say(const struct mount *mount, const char *names, int err)
+{
+	cJSON *cluster = cluster_read(mount);
+	char text[CLUSTER_TEXT];
+
+	if (!cluster_trouble(text, cluster))
+		snprintf(text, sizeof(text), "etcd did not confirm this host's state (%s)",
+			strerror(err));
+	say("the state of %s is unknown: %s; run lokt doctor", names, text);
+	cJSON_Delete(cluster);
+}
+
+enum currency cluster_confirm(const struct mount *mount, const char *names)
+{
+	cJSON *cluster = cluster_read(mount);
+	int err;
+
+	if (!cluster)
+		return CURRENT_ALONE;
+	err = json_int(cluster, "deadline_ms", 0) > 0 ? commit_probe(mount) : ETIMEDOUT;
+	cJSON_Delete(cluster);
+	if (err)
+		doubt_say(mount, names, err);
+	return err ? CURRENT_UNKNOWN : CURRENT_CONFIRMED;
+}

@@ -1,0 +1,174 @@
+/* See mount.h. */
+#include "mount.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "keeper.h"
+#include "mounts.h"
+#include "base/output.h"
+#include "remount.h"
+#include "base/spelling.h"
+
+/* Whether a mount serves there. Returns 0 or an errno. */
+static int mount_check(const struct mount *mount)
+{
+	char path[PATH_MAX];
+	int err = mount_path(mount, "", "status.json", path);
+
+	return err == 0 && access(path, F_OK) < 0 ? errno : err;
+}
+
+static bool is_usable(const char *point)
+{
+	struct mount mount;
+
+	snprintf(mount.root, sizeof(mount.root), "%s", point);
+	return mount_check(&mount) == 0;
+}
+
+/* Finds the one mount that answers us, or else one that does not. Returns 0, ENOENT if there is none,
+ * or -1 having said that there are several. */
+static int mount_search(struct mount *mount)
+{
+	struct mounts mounts;
+
+	mounts_search(&mounts, is_usable);
+	if (mounts.count > 1) {
+		say("there are several lokt mounts: %s; choose one with --mount DIR or LOKT_MOUNT",
+			mounts.points);
+		return -1;
+	}
+	if (mounts.count == 0)
+		mounts_search(&mounts, NULL);
+	strcpy(mount->root, mounts.first.point);
+	return mounts.count > 0 ? 0 : ENOENT;
+}
+
+/* Takes the mount at `path`, or the one that `path` is a directory of. */
+static void mount_name(struct mount *mount, const char *path)
+{
+	struct mounted mounted;
+
+	if (!realpath(path, mount->root))
+		snprintf(mount->root, sizeof(mount->root), "%s", path);
+	if (mounts_find(mount->root, &mounted))
+		strcpy(mount->root, mounted.point);
+}
+
+void mount_failure_say(const struct mount *mount, int err)
+{
+	char text[REMOUNT_TEXT];
+
+	if (err == ENOTCONN || err == ECONNABORTED) {
+		remount_advise(text, mount->root, true);
+		say("the daemon of the mount at %s is gone; %s", mount->root, text);
+	} else if (err == EIO) {
+		spelling_quote(text, mount->root);
+		say("the mount at %s fails: its server keeps crashing (see the system log); "
+		    "restart it with loktfs --upgrade %s, or unmount with fusermount3 -uz %s",
+			mount->root, text, text);
+	} else if (err == EACCES) {
+		say("permission denied: %s was mounted without -o allow_other, or a parent "
+		    "directory is closed",
+			mount->root);
+	} else {
+		remount_advise(text, mount->root, false);
+		say("%s is not a lokt mount; %s", mount->root, text);
+	}
+}
+
+int mount_find_any(struct mount *mount, const char *flag)
+{
+	const char *from = flag ? flag : getenv("LOKT_MOUNT");
+	int err = 0;
+
+	*mount = (struct mount){0};
+	if (from && *from)
+		mount_name(mount, from);
+	else
+		err = mount_search(mount);
+	if (err)
+		return err;
+	err = mount_check(mount);
+	if (err)
+		mount_failure_say(mount, err);
+	return err ? -1 : 0;
+}
+
+int mount_find(struct mount *mount, const char *flag)
+{
+	char advice[REMOUNT_TEXT];
+	int err = mount_find_any(mount, flag);
+
+	if (err == ENOENT) {
+		remount_advise(advice, NULL, false);
+		say("there is no lokt mount; %s", advice);
+	}
+	return err ? -1 : 0;
+}
+
+int mount_path(const struct mount *mount, const char *folder, const char *file, char path[PATH_MAX])
+{
+	int len = snprintf(
+		path, PATH_MAX, "%s/%s%s%s", mount->root, folder, *folder ? "/" : "", file);
+
+	if (len >= 0 && len < PATH_MAX)
+		return 0;
+	errno = ENAMETOOLONG;
+	return ENAMETOOLONG;
+}
+
+int mount_entry(const struct mount *mount, const char *folder, const char *name, const char *suffix,
+	char path[PATH_MAX])
+{
+	char file[NAME_MAX + 1];
+
+	spelling_entry(file, name);
+	text_append(file, sizeof(file), "%s", suffix);
+	return mount_path(mount, folder, file, path);
+}
+
+int mount_status_path(const struct mount *mount, const char *name, char path[PATH_MAX])
+{
+	return name ? mount_entry(mount, "status", name, ".json", path)
+		    : mount_path(mount, "", "status.json", path);
+}
+
+cJSON *mount_status(const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX];
+	int err = mount_status_path(mount, name, path);
+
+	cJSON *status = err == 0 ? json_read(path) : NULL;
+
+	if (status)
+		keepers_find(mount, status);
+	else if (err)
+		errno = err;
+	return status;
+}
+
+int mount_status_copy(const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX];
+	int err = mount_status_path(mount, name, path);
+
+	return err ? err : json_copy(path);
+}
+
+/* Requests are answered in the order in which they come, and this open comes after the releases. */
+void mount_settle(const struct mount *mount)
+{
+	char path[PATH_MAX];
+	int fd = mount_path(mount, "", "renew", path) == 0 ? open(path, O_WRONLY | O_CLOEXEC) : -1;
+
+	if (fd >= 0)
+		close(fd);
+}

@@ -1,0 +1,188 @@
+/* See process.h. */
+#include "process.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cluster.h"
+#include "base/json.h"
+#include "base/output.h"
+
+/* Reads the first line of a file of a process. */
+static bool proc_read(int64_t pid, const char *file, char *line, int room)
+{
+	char path[96];
+	FILE *stream;
+	bool done;
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/%s", pid, file);
+	stream = fopen(path, "re");
+	done = stream && fgets(line, room, stream);
+	if (stream)
+		fclose(stream);
+	return done;
+}
+
+/* What proc_pid_stat(5) has of a process. */
+struct stat_line {
+	char state;       /* field 3: 'T' when it is stopped */
+	int64_t parent;   /* field 4 */
+	int64_t start_ns; /* field 22: when it began, in nanoseconds of CLOCK_BOOTTIME */
+};
+
+/* The second field is the name, which may hold anything: the others follow the last parenthesis. */
+static bool stat_read(int64_t pid, struct stat_line *stat)
+{
+	char line[1024];
+	const char *at = proc_read(pid, "stat", line, sizeof(line)) ? strrchr(line, ')') : NULL;
+	int64_t ticks;
+
+	if (!at || sscanf(at, ") %c %" SCNd64, &stat->state, &stat->parent) != 2)
+		return false;
+	for (int field = 2; at && field < 22; field++)
+		at = strchr(at + 1, ' ');
+	if (!at || sscanf(at, "%" SCNd64, &ticks) != 1)
+		return false;
+	stat->start_ns = ticks * (1000000000 / sysconf(_SC_CLK_TCK));
+	return true;
+}
+
+char process_state(int64_t pid)
+{
+	struct stat_line stat;
+
+	return stat_read(pid, &stat) ? stat.state : '\0';
+}
+
+int64_t process_parent(int64_t pid)
+{
+	struct stat_line stat;
+
+	return stat_read(pid, &stat) ? stat.parent : 0;
+}
+
+int64_t process_start_ns(int64_t pid)
+{
+	struct stat_line stat;
+
+	return stat_read(pid, &stat) ? stat.start_ns : 0;
+}
+
+void process_command(int64_t pid, char out[PROCESS_COMMAND])
+{
+	char path[64];
+	size_t len;
+	FILE *file;
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/cmdline", pid);
+	file = fopen(path, "re");
+	len = file ? fread(out, 1, PROCESS_COMMAND - 1, file) : 0;
+	if (file)
+		fclose(file);
+	while (len > 0 && out[len - 1] == '\0')
+		len--;
+	for (size_t i = 0; i < len; i++)
+		out[i] = out[i] ? out[i] : ' ';
+	out[len] = '\0';
+	text_clean(out);
+}
+
+int64_t process_child(int64_t pid)
+{
+	char file[64], line[32];
+
+	snprintf(file, sizeof(file), "task/%" PRId64 "/children", pid);
+	return proc_read(pid, file, line, sizeof(line)) ? strtoll(line, NULL, 10) : 0;
+}
+
+bool process_is_named(int64_t pid, const char *name)
+{
+	char line[PROCESS_NAME];
+
+	return proc_read(pid, "comm", line, sizeof(line)) &&
+		strcmp(strsep(&(char *){line}, "\n"), name) == 0;
+}
+
+bool process_is_guard(int64_t pid)
+{
+	return process_is_named(pid, PROCESS_WARDEN) ||
+		process_is_named(process_child(pid), PROCESS_WARDEN);
+}
+
+/* The command that `lokt guard` runs says more than its own name. */
+static void name_of_child(int64_t pid, char out[PROCESS_NAME])
+{
+	char name[PROCESS_NAME];
+	int64_t child = strcmp(out, "lokt") == 0 ? process_child(pid) : 0;
+
+	if (process_is_named(child, PROCESS_WARDEN))
+		child = process_child(child);
+	if (!proc_read(child, "comm", name, sizeof(name)))
+		return;
+	name[strcspn(name, "\n")] = '\0';
+	snprintf(out, PROCESS_NAME, "lokt, running %.32s", name);
+}
+
+bool process_name(const cJSON *holder, char out[PROCESS_NAME])
+{
+	int64_t pid = json_int(holder, "pid", 0);
+	struct stat_line stat;
+
+	if (pid <= 0 || host_is_remote(holder) || !stat_read(pid, &stat) ||
+		stat.start_ns != json_int(holder, "pid_start_ns", 0) ||
+		!proc_read(pid, "comm", out, PROCESS_NAME))
+		return false;
+	out[strcspn(out, "\n")] = '\0';
+	name_of_child(pid, out);
+	if (stat.state == 'T')
+		text_append(out, PROCESS_NAME, ", stopped");
+	text_clean(out);
+	return *out != '\0';
+}
+
+/* Returns the last number in the line of proc_pid_status(5) that begins with `key`, or 0. */
+static int64_t status_number(int64_t pid, const char *key)
+{
+	char path[64], *text, *line;
+	int64_t number = 0;
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/status", pid);
+	text = json_slurp(path);
+	line = text ? strstr(text, key) : NULL;
+	if (line) {
+		*strchrnul(line + 1, '\n') = '\0';
+		number = strtoll(strrchr(line, '\t'), NULL, 10);
+	}
+	free(text);
+	return number;
+}
+
+bool process_runs(int64_t pid)
+{
+	if (pid <= 0 || (kill((pid_t)pid, 0) < 0 && errno == ESRCH))
+		return false;
+	return process_state(pid) != 'Z' || status_number(pid, "\nThreads:\t") > 1;
+}
+
+bool process_runs_nested(int64_t pid)
+{
+	DIR *dir = opendir("/proc");
+	const struct dirent *entry;
+	bool found = false;
+
+	while (!found && dir && (entry = readdir(dir))) {
+		const int64_t outer = strtoll(entry->d_name, NULL, 10);
+
+		found = outer > 0 && status_number(outer, "\nNSpid:\t") == pid &&
+			process_runs(outer);
+	}
+	if (dir)
+		closedir(dir);
+	return found;
+}

@@ -1,0 +1,154 @@
+/* See remount.h. */
+#include "remount.h"
+
+#include <fcntl.h>
+#include <glob.h>
+#include <mntent.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "mounts.h"
+#include "base/output.h"
+
+#define UNIT "loktfs@"
+#define SUFFIX ".service"
+#define STATES "/var/lib/lokt/"
+
+/* Instances that are enabled or running; see systemd.unit(5). */
+#define UNITS_IN_USE                                                                               \
+	"{/{etc,run,usr/local/lib,usr/lib}/systemd/system/*.{wants,requires}/,"                    \
+	"/run/systemd/units/invocation:}" UNIT "?*" SUFFIX
+
+/* Drop-ins and state directories, which also stay when an instance is no longer used. */
+#define UNITS_KNOWN "{/{etc,run}/systemd/system/" UNIT "?*" SUFFIX "{,.d}," STATES "*/}"
+
+/* A search for the way in which a mount is set up. */
+struct setup {
+	char path[PATH_MAX];  /* what it must serve; "": anything */
+	char point[PATH_MAX]; /* the mount point that was found */
+	const char *command;  /* starts it, with `word` as its operand */
+	char word[PATH_MAX];
+	bool needs_root;
+};
+
+/* Makes a path absolute, without symbolic links as far as it exists. A path in a dead mount cannot be resolved whole. */
+static void path_resolve(char out[PATH_MAX], const char *path)
+{
+	char steps[PATH_MAX], real[PATH_MAX], *rest = NULL;
+
+	snprintf(steps, sizeof(steps), "%s", path);
+	if (*path == '/' || !getcwd(out, PATH_MAX))
+		strcpy(out, "/");
+	for (const char *step = strtok_r(steps, "/", &rest); step;
+		step = strtok_r(NULL, "/", &rest)) {
+		text_append(out, PATH_MAX, "%s%s", out[1] ? "/" : "", step);
+		if (realpath(out, real))
+			strcpy(out, real);
+	}
+}
+
+/* Notes a mount point. Returns true if it serves what is looked for. */
+static bool point_take(struct setup *setup, const char *point)
+{
+	path_resolve(setup->point, point);
+	return !*setup->path || mounts_is_within(setup->path, setup->point);
+}
+
+static bool fstab_find(struct setup *setup)
+{
+	FILE *table = setmntent("/etc/fstab", "re");
+	const struct mntent *line;
+	bool found = false;
+
+	while (!found && table && (line = getmntent(table))) {
+		found = (strcmp(line->mnt_type, MOUNTS_TYPE) == 0 ||
+				strncmp(line->mnt_fsname, "loktfs#", strlen("loktfs#")) == 0) &&
+			point_take(setup, line->mnt_dir);
+		snprintf(setup->word, sizeof(setup->word), "%s", line->mnt_dir);
+		/* Such a mount is its user's, and so is its default state directory. */
+		setup->needs_root = !hasmntopt(line, "user") && !hasmntopt(line, "users");
+	}
+	if (table)
+		endmntent(table);
+	setup->command = "mount";
+	return found;
+}
+
+/* Writes the path that the name of an instance stands for, as systemd-escape --unescape --path does. */
+static void instance_unescape(char path[NAME_MAX + 2], const char *instance)
+{
+	unsigned code;
+	int len;
+
+	*path++ = '/';
+	for (; *instance; instance += len) {
+		if (sscanf(instance, "\\x%2x%n", &code, &len) != 1) {
+			code = *instance == '-' ? '/' : (unsigned char)*instance;
+			len = 1;
+		}
+		*path++ = (char)code;
+	}
+	*path = '\0';
+}
+
+/* Returns true if the instance that `file` belongs to serves what is looked for. It changes `file`. */
+static bool unit_take(struct setup *setup, char *file)
+{
+	char *instance = strstr(file, UNIT), point[NAME_MAX + 2];
+	struct statx st;
+
+	if (strncmp(file, STATES, strlen(STATES)) != 0) {
+		instance += strlen(UNIT);
+		if (strcmp(strrchr(instance, '.'), ".d") == 0)
+			*strrchr(instance, '.') = '\0';
+		*strrchr(instance, '.') = '\0';
+		instance_unescape(point, instance);
+	} else { /* root's default state directory has other folders too */
+		*strrchr(file, '/') = '\0';
+		instance_unescape(point, instance = strrchr(file, '/') + 1);
+		if (!*setup->path && statx(AT_FDCWD, point, AT_STATX_DONT_SYNC, 0, &st) != 0)
+			return false;
+	}
+	snprintf(setup->word, sizeof(setup->word), UNIT "%s", instance);
+	return point_take(setup, point);
+}
+
+static bool unit_find(struct setup *setup, const char *pattern)
+{
+	glob_t files = {0};
+	bool found = false;
+
+	if (glob(pattern, GLOB_BRACE, NULL, &files) == 0)
+		for (size_t i = 0; !found && i < files.gl_pathc; i++)
+			found = unit_take(setup, files.gl_pathv[i]);
+	globfree(&files);
+	setup->command = "systemctl restart";
+	setup->needs_root = true;
+	return found;
+}
+
+void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead)
+{
+	struct setup setup = {0};
+	char word[SPELLING_WORD] = "DIR";
+
+	if (path)
+		path_resolve(setup.path, path);
+	if (unit_find(&setup, UNITS_IN_USE) || fstab_find(&setup) ||
+		unit_find(&setup, UNITS_KNOWN)) {
+		spelling_quote(word, setup.word);
+		snprintf(out, REMOUNT_TEXT, "%s %s%s with: %s%s %s", dead ? "restart" : "start",
+			path ? "it" : "the one at ", path ? "" : setup.point,
+			setup.needs_root && geteuid() != 0 ? "sudo " : "", setup.command, word);
+		return;
+	}
+	if (path)
+		spelling_quote(word, setup.path);
+	snprintf(out, REMOUNT_TEXT, "%s: loktfs -o OPTIONS %s",
+		dead ? "restart it with the state= and other options that it had"
+		     : "if one ran before, use its state= and other options; start one with",
+		word);
+}

@@ -1,0 +1,51 @@
+/* See request.h. */
+#include "request.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/duration.h"
+
+/* Appends an option: '@' before the first, ',' before the others. */
+static void option_add(char out[REQUEST_ROOM], const char *format, ...)
+	__attribute__((format(printf, 2, 3)));
+
+static void option_add(char out[REQUEST_ROOM], const char *format, ...)
+{
+	size_t len = strlen(out);
+	va_list args;
+
+	if (len + 1 >= REQUEST_ROOM)
+		return;
+	out[len] = strchr(out, '@') ? ',' : '@';
+	va_start(args, format);
+	vsnprintf(out + len + 1, REQUEST_ROOM - len - 1, format, args);
+	va_end(args);
+}
+
+static void time_add(char out[REQUEST_ROOM], const char *option, int64_t ms)
+{
+	if (ms == DURATION_NONE)
+		option_add(out, "%s=none", option);
+	else if (ms != DURATION_UNSET)
+		option_add(out, "%s=%" PRId64 "ms", option, ms);
+}
+
+void request_write(const struct request *request, char out[REQUEST_ROOM])
+{
+	snprintf(out, REQUEST_ROOM, "%s", request->names);
+	time_add(out, "ttl", request->ttl_ms);
+	time_add(out, "timeout", request->timeout_ms);
+	if (request->try)
+		option_add(out, "try");
+	if (request->shared)
+		option_add(out, "shared");
+	if (request->thaw)
+		option_add(out, "frozen=wait");
+	if (request->slots)
+		option_add(out, "slots=%" PRIu64, request->slots);
+	if (request->owner && *request->owner)
+		option_add(out, "owner=%s", request->owner);
+}

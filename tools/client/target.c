@@ -1,0 +1,238 @@
+/* See target.h. */
+#include "target.h"
+
+#include <fts.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "core/base/path.h"
+#include "base/json.h"
+#include "mounts.h"
+#include "base/output.h"
+
+#define LINKS_MAX 40 /* symbolic links in a row, as in the kernel */
+
+/* Appends a step to an absolute path. Returns false if that gets too long. */
+static bool step_add(char path[PATH_MAX], const char *step)
+{
+	if (strlen(path) + strlen(step) + 2 > PATH_MAX)
+		return false;
+	if (strcmp(step, "..") == 0)
+		dirname(path);
+	else if (strcmp(step, ".") != 0)
+		text_append(path, PATH_MAX, "%s%s", path[1] ? "/" : "", step);
+	return true;
+}
+
+/* Moves `path` along `steps`, which it cuts up. Resolves the folders that exist, but not the last step. */
+static bool steps_walk(char path[PATH_MAX], char *steps)
+{
+	char real[PATH_MAX], *rest = NULL;
+
+	if (*steps == '/')
+		strcpy(path, "/");
+	for (const char *step; (step = strtok_r(steps, "/", &rest)); steps = NULL) {
+		if (realpath(path, real))
+			strcpy(path, real);
+		if (!step_add(path, step))
+			return false;
+	}
+	mounts_unbind(path);
+	return true;
+}
+
+/* Follows `text` from the folder `path` until it reaches a lokt mount. Returns false if it ends elsewhere. */
+static bool path_follow(char path[PATH_MAX], const char *text, struct mounted *mounted)
+{
+	char steps[PATH_MAX];
+	ssize_t len = snprintf(steps, sizeof(steps), "%s", text);
+
+	for (int links = 0; len > 0 && len < PATH_MAX && links < LINKS_MAX; links++) {
+		steps[len] = '\0';
+		if (!steps_walk(path, steps))
+			return false;
+		if (mounts_find(path, mounted))
+			return true;
+		len = readlink(path, steps, sizeof(steps));
+		dirname(path);
+	}
+	return false;
+}
+
+/* Spells the name of the lock on an absolute path. Returns false if it is not in run/ or files/ of `root`. */
+static bool name_below(char name[SPELLING_ROOM], const char *root, const char *path)
+{
+	const size_t len = strlen(root);
+
+	return strncmp(path, root, len) == 0 && path[len] == '/' &&
+		spelling_is_path(path + len + 1) && spelling_of_lock(name, path + len + 1);
+}
+
+/* Sets the path and name of the file that `text` leads to from the folder `from`. A symbolic link in the mount is
+ * followed only to a file there, as any other may be a lock itself. */
+static bool file_locate(
+	struct target *target, const char *from, const char *text, struct mounted *mounted)
+{
+	char real[PATH_MAX], name[SPELLING_ROOM];
+	struct stat st;
+
+	if ((*text != '/' && !realpath(from, target->path)) ||
+		!path_follow(target->path, text, mounted) ||
+		!name_below(target->name, mounted->point, target->path))
+		return false;
+	if (realpath(target->path, real) && strcmp(real, target->path) != 0 &&
+		stat(real, &st) == 0 && S_ISREG(st.st_mode) &&
+		name_below(name, mounted->point, real)) {
+		strcpy(target->link, target->name);
+		strcpy(target->name, name);
+		strcpy(target->path, real);
+	}
+	return true;
+}
+
+static int path_refuse(const char *text)
+{
+	say("'%s' is not a name, nor a file in run/ or files/ of a lokt mount; give a name like "
+	    "deploy or a path like run/x.lock",
+		text);
+	return CODE_USAGE;
+}
+
+/* Finds a file by a path of the file system, which also chooses the mount. */
+static int outer_find(struct target *target, const char *text, const char *where)
+{
+	struct mounted mounted, chosen;
+
+	if (!file_locate(target, ".", text, &mounted))
+		return path_refuse(text);
+	if (where && mount_find(&target->mount, where) < 0)
+		return CODE_ERROR;
+	if (where && mounts_find(target->mount.root, &chosen) &&
+		strcmp(chosen.device, mounted.device) != 0) {
+		say("'%s' is in the mount at %s, not in %s; leave out --mount", text, mounted.point,
+			chosen.point);
+		return CODE_USAGE;
+	}
+	return mount_find(&target->mount, mounted.point) < 0 ? CODE_ERROR : CODE_OK;
+}
+
+/* Finds the file for a shortened name, as lokt status prints it. Its folder is the one in the name, or lies below that. */
+static void short_expand(struct target *target)
+{
+	char folder[PATH_MAX], name[SPELLING_ROOM];
+	char *const roots[] = {dirname(strcpy(folder, target->path)), NULL};
+	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
+	const FTSENT *entry;
+
+	while (tree && (entry = fts_read(tree)))
+		if (entry->fts_pathlen < PATH_MAX &&
+			name_below(name, target->mount.root, entry->fts_path) &&
+			strcmp(name, target->name) == 0) {
+			strcpy(target->path, entry->fts_path);
+			break;
+		}
+	if (tree)
+		fts_close(tree);
+}
+
+/* Finds a file by its path from the root of the mount. */
+static int inner_find(struct target *target, const char *text, const char *where)
+{
+	char here[PATH_MAX], path[PATH_MAX];
+	struct mounted mounted;
+
+	if (!where && getcwd(here, sizeof(here)) && mounts_find(here, &mounted))
+		where = here;
+	if (mount_find(&target->mount, where) < 0)
+		return CODE_ERROR;
+	if (!spelling_read(path, text) || !file_locate(target, target->mount.root, path, &mounted))
+		return path_refuse(text);
+	strcpy(target->mount.root, mounted.point);
+	if (path_is_short(path))
+		short_expand(target);
+	return CODE_OK;
+}
+
+/* Warns a user who stands in run/ or files/ and may have meant the file of that name. */
+static void namesake_warn(const char *name)
+{
+	char path[PATH_MAX], file[SPELLING_ROOM];
+	struct mounted mounted;
+	struct stat st;
+
+	if (getcwd(path, sizeof(path)) && mounts_find(path, &mounted) && step_add(path, name) &&
+		name_below(file, mounted.point, path) && lstat(path, &st) == 0)
+		say("'%s' is taken as a name; for the file %s write ./%s", name, file, name);
+}
+
+int target_find(struct target *target, const char *text, bool (*accept)(const char *name),
+	const char *where)
+{
+	*target = (struct target){0};
+	if (spelling_is_path(text))
+		return inner_find(target, text, where);
+	if (strchr(text, '/'))
+		return outer_find(target, text, where);
+	namesake_warn(text);
+	if (!accept(text))
+		return CODE_USAGE;
+	snprintf(target->name, sizeof(target->name), "%s", text);
+	return mount_find(&target->mount, where) < 0 ? CODE_ERROR : CODE_OK;
+}
+
+int target_settle(struct target *target, const struct args *args, bool (*accept)(const char *name),
+	const char *where)
+{
+	if (args->noperands != 1)
+		return args_refuse(args, "it takes one NAME or PATH");
+	return target_find(target, args->operands[0], accept, where);
+}
+
+bool target_redirect(const char *command, const char *text, const char *where)
+{
+	struct target target;
+	char word[SPELLING_WORD];
+
+	if (!spelling_is_path(text) && !strchr(text, '/'))
+		return false;
+	if (target_find(&target, text, spelling_is_path, where) != CODE_OK)
+		return true;
+	spelling_quote(word, target.path);
+	if (strcmp(command, "unlock") == 0)
+		say("cannot unlock %s: a file has no lease, and only its holder can unlock it; to "
+		    "break the lock: lokt unlock --force %s",
+			target.name, word);
+	else if (strcmp(command, "renew") == 0)
+		say("cannot renew %s: a lock on a file does not expire; to see its holder: lokt "
+		    "status %s",
+			target.name, word);
+	else
+		say("cannot %s %s: lokt %s takes a name like deploy; to lock the file: flock %s "
+		    "COMMAND",
+			command, target.name, command, word);
+	return true;
+}
+
+cJSON *target_status(const struct target *target)
+{
+	cJSON *status = mount_status(&target->mount, target->name), *all, *removed;
+	const cJSON *lock;
+
+	if (!status || !*target->path)
+		return status;
+	all = mount_status(&target->mount, NULL);
+	removed = cJSON_AddArrayToObject(status, "removed");
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(all, "locks"))
+	{
+		if (json_true(lock, "deleted") && json_is(lock, "name", target->name))
+			cJSON_AddItemToArray(removed, cJSON_Duplicate(lock, true));
+	}
+	cJSON_AddItemToObject(status, "daemon", cJSON_DetachItemFromObject(all, "daemon"));
+	cJSON_Delete(all);
+	return status;
+}

@@ -1,0 +1,69 @@
+/* See timed_call.h. */
+#include "timed_call.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/json.h"
+
+#define NAP_MS 2
+#define END_MS 100
+
+/* Waits up to `ms` for a process to end. Returns false if it still runs. */
+static bool process_wait(pid_t pid, int ms, int *status)
+{
+	for (; waitpid(pid, status, WNOHANG) == 0; ms -= NAP_MS) {
+		if (ms <= 0)
+			return false;
+		usleep(NAP_MS * 1000);
+	}
+	return true;
+}
+
+void timed_call_end(pid_t pid)
+{
+	int status;
+
+	kill(pid, SIGKILL);
+	process_wait(pid, END_MS, &status);
+}
+
+/* Waits for a process to end. Returns its exit code, which is an errno, or ETIMEDOUT. */
+static int outcome_wait(pid_t pid)
+{
+	int status;
+
+	if (process_wait(pid, TIMED_CALL_MS, &status))
+		return WIFEXITED(status) ? WEXITSTATUS(status) : EIO;
+	timed_call_end(pid);
+	return ETIMEDOUT;
+}
+
+/* The other process writes the text to a file without a name. */
+char *timed_call(char *(*act)(const void *data), const void *data)
+{
+	const int fd = memfd_create("timed_call", MFD_CLOEXEC);
+	char path[32], *text = NULL;
+	pid_t pid;
+	int err;
+
+	signal(SIGCHLD, SIG_DFL); /* if it is ignored, the exit code is lost */
+	fflush(NULL);
+	pid = fork();
+	if (pid == 0) {
+		text = act(data);
+		_exit(!text || dprintf(fd, "%s", text) < 0 ? errno : 0);
+	}
+	err = pid < 0 ? errno : outcome_wait(pid);
+	snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+	if (err == 0 && !(text = json_slurp(path)))
+		err = errno;
+	close(fd);
+	errno = err;
+	return text;
+}

@@ -1,0 +1,58 @@
+/* See acquire.h. */
+#include "acquire.h"
+
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "client/hold.h"
+#include "explain/refusal.h"
+#include "client/request.h"
+#include "base/sibling.h"
+
+#define PATIENCE_MS 1000
+
+struct notice {
+	const struct mount *mount;
+	const struct request *request;
+	pid_t waiter;
+};
+
+static bool ends_with(pid_t parent)
+{
+	return prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;
+}
+
+/* Prints the notice, from another process. A timer would interrupt the wait, and later waiters pass an interrupted one. A
+ * thread would turn off deadlock detection. */
+static int teller_run(void *data)
+{
+	const struct notice *notice = data;
+	const pid_t self = getpid();
+	pid_t copy;
+
+	if (!ends_with(notice->waiter) || usleep(PATIENCE_MS * 1000) != 0)
+		return 0;
+	copy = _Fork(); /* it needs a heap of its own, and may hang in the mount */
+	if (copy == 0 && ends_with(self))
+		waiting_say(notice->mount, notice->request, notice->waiter);
+	else if (copy > 0)
+		waitpid(copy, NULL, 0);
+	return 0;
+}
+
+int acquire_hold(
+	struct hold *hold, const struct mount *mount, const struct request *request, bool quiet)
+{
+	struct notice notice = {mount, request, getpid()};
+	const pid_t teller = quiet || request->try ? -1 : sibling_start(teller_run, &notice);
+	char text[REQUEST_ROOM];
+	int err;
+
+	request_write(request, text);
+	err = hold_take(hold, mount, text, NULL);
+	if (teller > 0 && kill(teller, SIGKILL) == 0)
+		waitpid(teller, NULL, 0);
+	return err;
+}

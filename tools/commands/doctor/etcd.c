@@ -1,0 +1,169 @@
+/* A cluster: this host's session, the members of etcd, and the other hosts. The daemon has asked etcd already. */
+#include "doctor.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/cluster.h"
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/moment.h"
+
+#define CLOCK_OFF_MS 2000
+#define EXPIRY_SOON_MS (14LL * 24 * 3600 * 1000)
+#define QUOTA_WARN 60 /* percent */
+#define QUOTA_FAIL 75 /* from here on, writes to files fail */
+#define MAKE_ROOM                                                                                  \
+	"remove files or raise the quota, then run etcdctl defrag and etcdctl alarm disarm"
+
+static void member_check(struct doctor *doctor, const cJSON *member)
+{
+	const char *address = json_text(member, "address"), *version = json_text(member, "version");
+	const cJSON *alarm;
+	int minor = 0;
+
+	if (*json_text(member, "error"))
+		doctor_add(doctor, LEVEL_WARN, "etcd", "", "%s", json_text(member, "error"));
+	else if (!json_true(member, "reachable") || !*version)
+		doctor_add(doctor, LEVEL_WARN, "etcd", "check that member and the network",
+			"%s does not answer", address);
+	else if (sscanf(version, "3.%3d", &minor) != 1 || minor < 4 || minor > 6)
+		doctor_add(doctor, LEVEL_WARN, "etcd", "use etcd 3.4 to 3.6",
+			"%s has the unsupported version %s", address, version);
+	else
+		doctor_add(doctor, LEVEL_OK, "etcd", "", "%s answers in %" PRId64 " ms, version %s",
+			address, json_int(member, "rtt_ms", 0), version);
+	cJSON_ArrayForEach(alarm, cJSON_GetObjectItemCaseSensitive(member, "alarms"))
+	{
+		doctor_add(doctor, LEVEL_FAIL, "etcd",
+			strcmp(alarm->valuestring, "NOSPACE") == 0 ? MAKE_ROOM
+								   : "replace the damaged member",
+			"%s reports the alarm %s", address, alarm->valuestring);
+	}
+}
+
+/* etcd= need not list every member, so a leader proves the quorum, and a count does not. */
+static void members_check(struct doctor *doctor, const cJSON *cluster)
+{
+	const int count = json_count(cluster, "members");
+	const cJSON *member;
+	int reached = 0;
+	bool led = false;
+
+	cJSON_ArrayForEach(member, cJSON_GetObjectItemCaseSensitive(cluster, "members"))
+	{
+		member_check(doctor, member);
+		if (!json_true(member, "reachable"))
+			continue;
+		reached++;
+		led |= *json_text(member, "version") && !*json_text(member, "error")
+			? json_true(member, "has_leader")
+			: json_is(cluster, "state", "serving");
+	}
+	if (!led)
+		doctor_add(doctor, LEVEL_FAIL, "quorum", "bring a majority of the members back",
+			"no leader is known; %d of %d members are reachable", reached, count);
+	else if (reached - 1 <= count / 2)
+		doctor_add(doctor, LEVEL_WARN, "quorum",
+			"run three or five members, and give each as etcd=",
+			"%d of %d members are reachable; one failure can end all holds", reached,
+			count);
+	else
+		doctor_add(doctor, LEVEL_OK, "quorum", "",
+			"etcd has a leader; %d of %d members are reachable", reached, count);
+}
+
+static void quota_check(struct doctor *doctor, const cJSON *cluster)
+{
+	const int64_t quota = json_int(cluster, "quota_bytes", 0);
+	const int64_t percent = quota > 0 ? json_int(cluster, "used_bytes", 0) * 100 / quota : 0;
+	const enum level level = percent >= QUOTA_FAIL ? LEVEL_FAIL
+		: percent >= QUOTA_WARN                ? LEVEL_WARN
+						       : LEVEL_OK;
+
+	if (json_int(cluster, "used_bytes", 0) == 0)
+		doctor_add(doctor, LEVEL_NOTE, "quota", "", "etcd has not reported its size");
+	else
+		doctor_add(doctor, level, "quota", level == LEVEL_OK ? "" : MAKE_ROOM,
+			"etcd uses %" PRId64 "%% of %" PRId64 " MiB%s", percent, quota >> 20,
+			level == LEVEL_FAIL ? "; writes to files fail" : "");
+}
+
+/* Checks the certificate under `key` that expires first. `whose` is NULL for that of a member. */
+static void certificate_check(
+	struct doctor *doctor, const cJSON *cluster, const char *key, const char *whose)
+{
+	const cJSON *member, *first = NULL;
+
+	cJSON_ArrayForEach(member, cJSON_GetObjectItemCaseSensitive(cluster, "members"))
+	{
+		if (*json_text(member, key) &&
+			(!first || strcmp(json_text(member, key), json_text(first, key)) < 0))
+			first = member;
+	}
+	if (!first)
+		return;
+	const int64_t left = -moment_age_ms(json_text(first, key));
+	const enum level level = left <= 0 ? LEVEL_FAIL
+		: left < EXPIRY_SOON_MS    ? LEVEL_WARN
+					   : LEVEL_OK;
+
+	doctor_add(doctor, level, "certificate",
+		level == LEVEL_OK ? "" : "replace it; it is read at each reconnect",
+		"that of %s %s at %s", whose ? whose : json_text(first, "address"),
+		left <= 0 ? "expired" : "expires", json_text(first, key));
+}
+
+static void host_check(struct doctor *doctor, const cJSON *cluster, const cJSON *host)
+{
+	const char *name = json_text(host, "name");
+	const int64_t clock = json_int(host, "clock_ms", 0);
+	char text[DURATION_TEXT];
+
+	duration_spell(text, json_int(host, "silent_ms", 0));
+	if (json_is(host, "state", "differs"))
+		doctor_add(doctor, LEVEL_FAIL, "hosts",
+			"check its memory and version, then mount it again",
+			"the log of %s differs", name);
+	else if (json_is(host, "state", "gone"))
+		doctor_add(doctor, LEVEL_NOTE, "hosts", "", "%s is gone, and was last heard %s ago",
+			name, text);
+	else if (json_is(host, "state", "silent") && json_is(cluster, "state", "serving"))
+		doctor_add(doctor, LEVEL_WARN, "hosts", "run lokt doctor there",
+			"%s has been silent for %s", name, text);
+	else if (json_int(host, "rules", 0) > json_int(cluster, "rules", 0))
+		doctor_add(doctor, LEVEL_NOTE, "hosts", "run loktfs --upgrade on the other hosts",
+			"%s knows newer rules than the cluster uses", name);
+	duration_spell(text, imaxabs(clock));
+	if (imaxabs(clock) > CLOCK_OFF_MS)
+		doctor_add(doctor, LEVEL_WARN, "clock", "run chrony or systemd-timesyncd there",
+			"the clock of %s is %s %s the cluster's", name, text,
+			clock < 0 ? "behind" : "ahead of");
+}
+
+void cluster_check(struct doctor *doctor)
+{
+	const cJSON *cluster = json_object(doctor->status, "cluster"), *host;
+	char text[CLUSTER_TEXT];
+	size_t before;
+
+	if (!cluster)
+		return;
+	if (cluster_trouble(text, cluster))
+		doctor_add(
+			doctor, LEVEL_FAIL, "cluster", "see MANY HOSTS in loktfs(8)", "%s", text);
+	else
+		doctor_add(doctor, LEVEL_OK, "cluster", "", "this host serves %s",
+			json_text(cluster, "name"));
+	members_check(doctor, cluster);
+	quota_check(doctor, cluster);
+	certificate_check(doctor, cluster, "cert_expires_at", NULL);
+	certificate_check(doctor, cluster, "client_cert_expires_at", "this host");
+	before = doctor->count;
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
+		host_check(doctor, cluster, host);
+	if (doctor->count == before && json_is(cluster, "state", "serving"))
+		doctor_add(doctor, LEVEL_OK, "hosts", "", "%d live, and their clocks agree",
+			json_count(cluster, "hosts"));
+}

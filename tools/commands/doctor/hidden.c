@@ -1,0 +1,134 @@
+/* The directory below the mount: a job that ran before the mount took its lock there, and holds none that counts. */
+#include "doctor.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/output.h"
+
+/* What is looked at. */
+struct below {
+	const char *root;       /* the mount point */
+	char parent[PATH_MAX];  /* the directory that it is in */
+	struct statx parent_st; /* which file system that is on */
+};
+
+/* Whether a descriptor is of a file below the mount: it has a path in the mount, and is on the file system around it.
+ * The mount itself is asked nothing. */
+static bool descriptor_is_below(const struct below *below, int dir, const char *fd)
+{
+	const size_t len = strlen(below->root);
+	char path[PATH_MAX] = "";
+	struct statx st;
+
+	return readlinkat(dir, fd, path, sizeof(path) - 1) > (ssize_t)len &&
+		strncmp(path, below->root, len) == 0 && path[len] == '/' &&
+		statx(dir, fd, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, 0, &st) == 0 &&
+		st.stx_dev_major == below->parent_st.stx_dev_major &&
+		st.stx_dev_minor == below->parent_st.stx_dev_minor;
+}
+
+static bool process_is_below(const struct below *below, const char *pid)
+{
+	char path[64];
+	const struct dirent *entry;
+	bool found = false;
+	DIR *dir;
+
+	snprintf(path, sizeof(path), "/proc/%.16s/fd", pid);
+	dir = opendir(path);
+	while (dir && !found && (entry = readdir(dir)))
+		found = isdigit((unsigned char)*entry->d_name) &&
+			descriptor_is_below(below, dirfd(dir), entry->d_name);
+	if (dir)
+		closedir(dir);
+	return found;
+}
+
+/* Names the processes that have files open there, as far as the caller may look into them. Returns how many. */
+static int processes_find(const struct below *below, char *names, size_t room)
+{
+	DIR *dir = opendir("/proc");
+	const struct dirent *entry;
+	char path[64], command[32];
+	int count = 0;
+
+	while (dir && (entry = readdir(dir))) {
+		if (!isdigit((unsigned char)*entry->d_name) ||
+			!process_is_below(below, entry->d_name))
+			continue;
+		snprintf(path, sizeof(path), "/proc/%.16s/comm", entry->d_name);
+		if (!doctor_line(path, command, sizeof(command)))
+			strcpy(command, "?");
+		text_append(names, room, "%spid %.16s (%s)", count++ ? ", " : "", entry->d_name,
+			command);
+	}
+	if (dir)
+		closedir(dir);
+	return count;
+}
+
+/* Opens the directory that the mount covers. A clone of the mount around it has nothing mounted in it, see
+ * open_tree(2); only root may make one. Returns -1 if that cannot be. */
+static int below_open(const struct below *below)
+{
+	int tree = open_tree(AT_FDCWD, below->parent, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
+	int dir = -1;
+
+	if (tree >= 0) {
+		dir = openat(
+			tree, strrchr(below->root, '/') + 1, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+		close(tree);
+	}
+	return dir;
+}
+
+/* Names the files there. Returns how many; -1 if they cannot be seen. */
+static int files_find(const struct below *below, char *names, size_t room)
+{
+	int fd = below_open(below), count = 0;
+	DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
+	const struct dirent *entry;
+
+	if (!dir)
+		return -1;
+	while ((entry = readdir(dir)))
+		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+			text_append(names, room, "%s%s", count++ ? ", " : "", entry->d_name);
+	closedir(dir);
+	return count;
+}
+
+void hidden_check(struct doctor *doctor)
+{
+	struct below below = {.root = doctor->mount.root};
+	char processes[FINDING_TEXT / 2] = "", files[FINDING_TEXT / 2] = "";
+	const char *slash = strrchr(below.root, '/');
+	int count;
+
+	if (!slash)
+		return;
+	snprintf(
+		below.parent, sizeof(below.parent), "%.*s/", (int)(slash - below.root), below.root);
+	if (statx(AT_FDCWD, below.parent, AT_STATX_DONT_SYNC, 0, &below.parent_st) != 0)
+		return;
+	count = files_find(&below, files, sizeof(files));
+	if (processes_find(&below, processes, sizeof(processes)) > 0)
+		doctor_add(doctor, LEVEL_FAIL, "hidden",
+			"restart them; locks that they took there have no effect",
+			"processes have files open below the mount, from before it was there: %s",
+			processes);
+	else if (count > 0)
+		doctor_add(doctor, LEVEL_WARN, "hidden",
+			"start jobs after the mount; to remove the files, unmount first",
+			"the mount hides files that were there before: %s", files);
+	else
+		doctor_add(doctor, LEVEL_OK, "hidden", "", "no %s below the mount",
+			count == 0 ? "files are" : "process of yours has files open");
+}

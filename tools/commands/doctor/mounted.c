@@ -1,0 +1,159 @@
+/* Where the mount is, and whether it answers. */
+#include "doctor.h"
+
+#include <errno.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "client/mounts.h"
+#include "base/output.h"
+#include "client/remount.h"
+#include "client/timed_call.h"
+
+#define SLOW_MS 250
+
+static void mount_take(struct doctor *doctor, const struct mounted *mounted)
+{
+	strcpy(doctor->mount.root, mounted->point);
+	doctor->allow_other = mounted->allow_other;
+	doctor->owner = mounted->owner;
+}
+
+/* Writes how to start the mount at `path` (NULL: any), and returns `todo`. */
+static const char *remount_todo(char todo[FINDING_TEXT], const char *path, bool dead)
+{
+	char advice[REMOUNT_TEXT];
+
+	*todo = '\0';
+	remount_advise(advice, path, dead);
+	if (!text_append_whole(todo, FINDING_TEXT, "%s", advice))
+		strcpy(todo, "lokt status prints the command that starts it");
+	return todo;
+}
+
+static char *path_resolve(const void *path)
+{
+	return realpath(path, NULL);
+}
+
+/* Uses the mount that the caller named, or in which it named a directory. */
+static void named_find(struct doctor *doctor, const char *name)
+{
+	struct mounted mounted;
+	struct mounts all;
+	char todo[FINDING_TEXT], *real;
+
+	mounts_search(&all, NULL);
+	real = timed_call(path_resolve, name);
+	if (!real && errno != ENOTCONN && errno != ETIMEDOUT && errno != EACCES)
+		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, name, false),
+			"%.200s: %s", name, strerror(errno));
+	else if (mounts_find(real ? real : name, &mounted))
+		mount_take(doctor, &mounted);
+	else if (real && strcmp(real, mounted.point) == 0)
+		doctor_add(doctor, LEVEL_FAIL, "mount", "name the mount point of a lokt",
+			"%.200s is a mount of type %s, not " MOUNTS_TYPE, name, mounted.type);
+	else
+		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, name, false),
+			"nothing is mounted at %.200s%s%.200s", name,
+			all.count > 0 ? "; there are lokt mounts at " : "", all.points);
+	free(real);
+}
+
+/* Looks for any. */
+static void any_find(struct doctor *doctor)
+{
+	char todo[FINDING_TEXT];
+	struct mounts all;
+
+	mounts_search(&all, NULL);
+	if (all.count == 0)
+		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, NULL, false),
+			"there is no mount of type " MOUNTS_TYPE);
+	else
+		mount_take(doctor, &all.first);
+	if (all.count > 1)
+		doctor_add(doctor, LEVEL_WARN, "mount", "choose one with --mount DIR or LOKT_MOUNT",
+			"there are several lokt mounts: %.300s; this checks the first", all.points);
+}
+
+static char *status_slurp(const void *data)
+{
+	char path[PATH_MAX];
+
+	return mount_status_path(data, NULL, path) == 0 ? json_slurp(path) : NULL;
+}
+
+static void answer_refused(struct doctor *doctor, int err)
+{
+	const char *root = doctor->mount.root;
+	char todo[FINDING_TEXT], word[SPELLING_WORD];
+
+	if (err == ETIMEDOUT) {
+		doctor_add(doctor, LEVEL_FAIL, "answer",
+			"see the lines on its server and supervisor; as a last resort unmount it "
+			"with fusermount3 -uz",
+			"%.200s did not answer within %d s", root, TIMED_CALL_MS / 1000);
+	} else if (err == ENOTCONN || err == ECONNABORTED) {
+		doctor_add(doctor, LEVEL_FAIL, "answer", remount_todo(todo, root, true),
+			"the daemon of %.200s is gone", root);
+	} else if (err == EIO) {
+		spelling_quote(word, root);
+		strcpy(todo, "see the system log");
+		text_append_whole(
+			todo, sizeof(todo), "; restart it with loktfs --upgrade %s", word);
+		text_append_whole(todo, sizeof(todo), ", or unmount with fusermount3 -uz %s", word);
+		doctor_add(doctor, LEVEL_FAIL, "answer", todo,
+			"%.200s fails: its server keeps crashing", root);
+	} else if (err == EACCES || err == EPERM) {
+		doctor_add(doctor, LEVEL_FAIL, "answer",
+			"run this as that user, or mount with -o allow_other",
+			"permission denied: %.200s is another user's (uid %d)", root,
+			(int)doctor->owner);
+	} else {
+		doctor_add(doctor, LEVEL_FAIL, "answer",
+			"see the messages of loktfs in the system log", "%.200s/status.json: %s",
+			root, strerror(err));
+	}
+}
+
+static void answer_check(struct doctor *doctor)
+{
+	int64_t began = monotonic_ms(), took;
+	char *text = timed_call(status_slurp, &doctor->mount), spelt[DURATION_TEXT];
+	int err = errno;
+
+	took = monotonic_ms() - began;
+	doctor->status = text ? json_parse(text) : NULL;
+	free(text);
+	duration_spell(spelt, took);
+	if (!text)
+		answer_refused(doctor, err);
+	else if (!doctor->status || json_int(doctor->status, "version", 0) != 1)
+		doctor_add(doctor, LEVEL_FAIL, "answer", "install lokt and loktfs of one version",
+			"this lokt does not understand status.json");
+	else if (took > SLOW_MS)
+		doctor_add(doctor, LEVEL_WARN, "answer", "check the load of this machine",
+			"it took %s to answer", spelt);
+	else
+		doctor_add(doctor, LEVEL_OK, "answer", "", "it answers in %s", spelt);
+}
+
+void mounted_check(struct doctor *doctor, const char *flag)
+{
+	const char *name = flag ? flag : getenv("LOKT_MOUNT");
+
+	if (name && *name)
+		named_find(doctor, name);
+	else
+		any_find(doctor);
+	if (!*doctor->mount.root)
+		return;
+	doctor_add(doctor, LEVEL_OK, "mount", "", "%.300s is of type " MOUNTS_TYPE "%s",
+		doctor->mount.root, doctor->allow_other ? ", for all users" : "");
+	answer_check(doctor);
+}

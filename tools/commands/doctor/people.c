@@ -1,0 +1,137 @@
+/* Holders and freezes that somebody may want to know of. */
+#include "doctor.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "explain/advice.h"
+#include "client/cluster.h"
+#include "base/json.h"
+#include "client/keeper.h"
+#include "base/output.h"
+#include "explain/refusal.h"
+#include "base/spelling.h"
+
+#define DAY_MS (24LL * 3600 * 1000)
+#define SOON_MS 60000
+#define EACH 8 /* at most so many lines */
+
+/* What is odd about a hold; NULL: nothing. `text` has room for it. */
+static const char *hold_odd(const cJSON *holder, char text[REFUSAL_TEXT])
+{
+	const char *process = json_text(holder, "pid_status");
+	bool lease = json_is(holder, "kind", "lease");
+
+	if (cJSON_GetObjectItemCaseSensitive(holder, "keepers"))
+		return strcmp(process, "dead") == 0
+			? "its process has ended, another inherited the lock"
+			: "its process closed it, another inherited the lock";
+	if (holder_call(holder) && strcmp(process, "dead") == 0)
+		return "the lock lasts until that process closes the file";
+	keeper_spell(text, holder);
+	if (*text)
+		return text;
+	if (!lease && !host_is_remote(holder) && strcmp(process, "unknown") == 0)
+		return "the daemon cannot see its process";
+	if (!holder_call(holder) && json_int(holder, "age_ms", 0) > DAY_MS &&
+		json_int(holder, "ttl_ms", -1) < 0)
+		return "held for over a day without a TTL";
+	return NULL;
+}
+
+/* Appends how to break the hold on a name. */
+static void break_append(
+	char todo[FINDING_TEXT], const struct mount *mount, const char *name, const cJSON *holder)
+{
+	char suffix[32], path[PATH_MAX], word[SPELLING_WORD];
+
+	snprintf(suffix, sizeof(suffix), "@token=%" PRId64, json_int(holder, "token", 0));
+	if (!text_append_whole(todo, FINDING_TEXT,
+		    "if it is stuck, its user or an admin can break it: lokt unlock --force %s",
+		    name) ||
+		mount_entry(mount, "locks", name, suffix, path) != 0)
+		return;
+	spelling_quote(word, path);
+	text_append_whole(todo, FINDING_TEXT, ", or rm %s", word);
+}
+
+/* One line for a hold that is odd. */
+static void hold_note(struct doctor *doctor, const char *name, const cJSON *holder, const char *odd)
+{
+	char text[REFUSAL_TEXT], todo[FINDING_TEXT] = "", word[SPELLING_WORD];
+	int64_t parent;
+	char *command = keeper_first(holder) ? advice_kill(holder, &parent) : NULL;
+
+	holder_spell(text, holder);
+	if (command) /* a long one leaves room for the rest; lokt why prints it */
+		text_append_whole(todo, sizeof(todo) / 2, "%s ends what keeps it; ", command);
+	free(command);
+	spelling_quote(word, name);
+	if (spelling_is_path(name))
+		text_append_whole(todo, sizeof(todo), "for details run lokt why %s", word);
+	else if (holder_call(holder))
+		text_append(todo, sizeof(todo),
+			"if it is stuck, end the process that has the file open");
+	else
+		break_append(todo, &doctor->mount, name, holder);
+	doctor_add(doctor, LEVEL_NOTE, "holders", todo, "%.128s is %.256s: %s", name, text, odd);
+}
+
+static void holders_check(struct doctor *doctor)
+{
+	const cJSON *lock, *holder;
+	int odd = 0, all = 0;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(doctor->status, "locks"))
+	{
+		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders"))
+		{
+			char text[REFUSAL_TEXT];
+			const char *what = json_true(lock, "deleted")
+				? "its file was removed, so it does not lock a new one"
+				: hold_odd(holder, text);
+
+			all++;
+			if (what && odd++ < EACH)
+				hold_note(doctor, json_text(lock, "name"), holder, what);
+		}
+	}
+	if (odd > EACH)
+		doctor_add(doctor, LEVEL_NOTE, "holders", "for all of them run lokt status",
+			"%d more like these", odd - EACH);
+	else if (odd == 0)
+		doctor_add(doctor, LEVEL_OK, "holders", "", "%d, none unusual", all);
+}
+
+static void freezes_check(struct doctor *doctor)
+{
+	const cJSON *freezes = cJSON_GetObjectItemCaseSensitive(doctor->status, "freezes"), *freeze;
+	char text[REFUSAL_TEXT];
+	int count = 0;
+
+	cJSON_ArrayForEach(freeze, freezes)
+	{
+		const char *name = json_text(freeze, "name");
+		bool all = strcmp(name, "@all") == 0;
+
+		if (!all && json_int(freeze, "remaining_ms", SOON_MS) >= SOON_MS)
+			continue;
+		freeze_spell(text, freeze, false);
+		if (count++ < EACH)
+			doctor_add(doctor, LEVEL_NOTE, "freezes",
+				all ? "to lift it run lokt unfreeze @all"
+				    : "to extend it run lokt freeze again",
+				"%.128s is %.300s", all ? "the whole mount" : name, text);
+	}
+}
+
+void people_check(struct doctor *doctor)
+{
+	if (!doctor->status)
+		return;
+	keepers_find(&doctor->mount, doctor->status);
+	holders_check(doctor);
+	freezes_check(doctor);
+}

@@ -1,0 +1,116 @@
+/* The state directory: its rights, and the room in it. */
+#include "doctor.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <linux/magic.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <sys/vfs.h>
+
+#include "base/json.h"
+
+#define MIB (1024ULL * 1024)
+#define SPACE_LEAST (64 * MIB)
+#define INODES_LEAST 64
+
+static void rights_of(struct doctor *doctor, const struct stat *st)
+{
+	const char *dir = doctor->state;
+
+	if (st->st_uid != doctor->uid)
+		doctor_add(doctor, LEVEL_WARN, "state", "give it to the daemon's user with chown",
+			"%.200s is of uid %d, the daemon of uid %d", dir, (int)st->st_uid,
+			(int)doctor->uid);
+	else if (st->st_mode & (S_IWGRP | S_IWOTH))
+		doctor_add(doctor, LEVEL_FAIL, "state", "run chmod go-w on it",
+			"other users can write to %.200s (mode %o) and change the log", dir,
+			st->st_mode & 07777U);
+	else
+		doctor_add(
+			doctor, LEVEL_OK, "state", "", "only the daemon can write to %.200s", dir);
+}
+
+static void space_check(struct doctor *doctor)
+{
+	struct statvfs fs;
+	unsigned long long bytes;
+
+	if (statvfs(doctor->state, &fs) != 0)
+		return;
+	bytes = (unsigned long long)fs.f_bavail * fs.f_frsize;
+	if (bytes < SPACE_LEAST)
+		doctor_add(doctor, bytes < MIB ? LEVEL_FAIL : LEVEL_WARN, "space",
+			json_object(doctor->status, "cluster")
+				? "free some space, or this host's audit log gets a gap"
+				: "free some space: no locks are granted on a full disk",
+			"%llu MiB are free for the log", bytes / MIB);
+	else
+		doctor_add(doctor, LEVEL_OK, "space", "", "%llu MiB are free for the log",
+			bytes / MIB);
+	if (fs.f_files > 0 && fs.f_favail < INODES_LEAST)
+		doctor_add(doctor, LEVEL_WARN, "inodes",
+			"delete some files: the log needs new ones",
+			"only %llu inodes are free in %.200s", (unsigned long long)fs.f_favail,
+			doctor->state);
+}
+
+/* Memory forgets freezes, leases and the high-water mark of tokens. */
+static void lasting_check(struct doctor *doctor)
+{
+	struct statfs fs;
+
+	if (statfs(doctor->state, &fs) == 0 &&
+		(fs.f_type == TMPFS_MAGIC || (unsigned int)fs.f_type == RAMFS_MAGIC))
+		doctor_add(doctor, LEVEL_WARN, "state", "mount with -o state=DIR on a disk",
+			"%.200s is in memory: %s are lost at a reboot", doctor->state,
+			json_object(doctor->status, "cluster") ? "this host's ids and audit log"
+							       : "tokens, freezes and leases");
+}
+
+/* What failed its check was put there, for somebody to look at. */
+static void set_aside_check(struct doctor *doctor, const char *path, const char *what)
+{
+	DIR *dir = opendir(path);
+	const struct dirent *entry;
+	char first[NAME_MAX + 1] = "";
+	int count = 0;
+
+	while (dir && (entry = readdir(dir)))
+		if (strncmp(entry->d_name, "set-aside.", 10) == 0 && count++ == 0)
+			snprintf(first, sizeof(first), "%s", entry->d_name);
+	if (dir)
+		closedir(dir);
+	if (count > 0)
+		doctor_add(doctor, LEVEL_WARN, "state",
+			"check the disk, and move these files elsewhere",
+			"%s were saved: %d, such as %s", what, count, first);
+}
+
+void state_check(struct doctor *doctor)
+{
+	char contents[sizeof(doctor->state) + sizeof("/contents")];
+	struct stat st;
+
+	if (!doctor->pid)
+		return;
+	if (!*doctor->state) {
+		doctor_add(doctor, LEVEL_NOTE, "state",
+			"run lokt doctor as root or as the daemon's user",
+			"its state directory is not visible to you");
+	} else if (stat(doctor->state, &st) != 0) {
+		doctor_add(doctor, errno == ENOENT ? LEVEL_FAIL : LEVEL_NOTE, "state",
+			errno == ENOENT ? "stop the daemon, restore the directory, and mount again"
+					: "run lokt doctor as root or as the daemon's user",
+			"%.200s: %s", doctor->state, strerror(errno));
+	} else {
+		rights_of(doctor, &st);
+		lasting_check(doctor);
+		space_check(doctor);
+		set_aside_check(doctor, doctor->state, "damaged parts of the log");
+		snprintf(contents, sizeof(contents), "%s/contents", doctor->state);
+		set_aside_check(doctor, contents, "contents of lost files");
+	}
+}

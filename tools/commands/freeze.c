@@ -1,0 +1,231 @@
+/* lokt freeze, lokt unfreeze: refuse new holds on a lock for a while. */
+#include "freeze.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "client/cluster.h"
+#include "base/commands.h"
+#include "core/base/duration.h"
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/moment.h"
+#include "client/mount.h"
+#include "client/name.h"
+#include "base/output.h"
+#include "explain/refusal.h"
+#include "client/target.h"
+
+#define EVERYTHING "@all"
+#define REASON_MAX 127 /* bytes that the mount takes */
+
+static bool freeze_name_check(const char *name)
+{
+	return strcmp(name, EVERYTHING) == 0 || name_accept(name);
+}
+
+/* freeze_write() with a reason, or "". */
+static int reason_write(
+	const struct mount *mount, const char *name, int64_t ttl_ms, const char *reason)
+{
+	char path[PATH_MAX], ttl[32], text[REASON_MAX + 32];
+	int err = mount_entry(mount, "freezes", name, "", path), fd, len;
+
+	if (err)
+		return err;
+	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+	if (fd < 0)
+		return errno;
+	snprintf(ttl, sizeof(ttl), ttl_ms == DURATION_UNSET ? "default" : "%" PRId64 "ms", ttl_ms);
+	if (*reason)
+		len = snprintf(text, sizeof(text), "%s %s\n", ttl, reason);
+	else /* what servers without reasons take too */
+		len = snprintf(text, sizeof(text), "%s\n", ttl_ms == DURATION_UNSET ? "" : ttl);
+	if (write(fd, text, (size_t)len) != len)
+		err = errno;
+	close(fd);
+	return err;
+}
+
+int freeze_write(const struct mount *mount, const char *name, int64_t ttl_ms)
+{
+	return reason_write(mount, name, ttl_ms, "");
+}
+
+int freeze_lift(const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX];
+	int err = mount_entry(mount, "freezes", name, "", path);
+
+	return err == 0 && unlink(path) < 0 ? errno : err;
+}
+
+static const char *freeze_what(const char *name)
+{
+	return strcmp(name, EVERYTHING) == 0 ? "the whole mount" : name;
+}
+
+/* Reads --until into a TTL. Returns false after a message if it is no time to come. */
+static bool until_parse(const struct args *args, const char *text, int64_t *ttl_ms)
+{
+	int64_t until;
+
+	if (moment_parse(text, MOMENT_NEXT, &until)) {
+		*ttl_ms = until - moment_now_ms();
+		if (*ttl_ms > 0 && *ttl_ms <= (int64_t)DURATION_MAX_MS)
+			return true;
+	}
+	args_refuse(args,
+		"--until takes a time in the next 30 days like 18:00, tomorrow or "
+		"2026-01-28T20:15, not '%s'; --ttl takes a duration",
+		text);
+	return false;
+}
+
+/* Says how long it is frozen, as the mount has it, and with `until` the time when that ends. */
+static void freeze_report(const struct mount *mount, const char *name, bool as_json, bool until)
+{
+	char path[PATH_MAX], text[DURATION_TEXT], end[MOMENT_TEXT];
+	int err = mount_entry(mount, "freezes", name, "", path);
+	cJSON *freeze = err || as_json ? NULL : json_read(path);
+	int64_t left = json_int(freeze, "remaining_ms", 0);
+
+	if (!err && as_json)
+		json_copy(path);
+	duration_spell(text, left < 1000 ? left : (left + 500) / 1000 * 1000);
+	moment_spell(end, moment_now_ms() + left);
+	if (freeze)
+		printf("%s is frozen for %s%s%s\n", freeze_what(name), text,
+			until ? ", until " : "", until ? end : "");
+	cJSON_Delete(freeze);
+}
+
+/* Says why `name` was not frozen; returns the exit code. */
+static int freeze_refuse(const struct mount *mount, const char *name, int err)
+{
+	if (err != EPERM && err != EACCES)
+		return refusal_say(mount, DEED_FREEZE, name, err, 0);
+	say("%s is not yours to freeze; only its holder, the mount's owner or an admin can",
+		freeze_what(name));
+	return CODE_NOT_YOURS;
+}
+
+int freeze_main(int argc, char **argv)
+{
+	const char *where = NULL, *until = NULL, *reason = "";
+	int64_t ttl_ms = DURATION_UNSET;
+	bool json = false;
+	const struct flag flags[] = {
+		{"ttl", FLAG_TIME, &ttl_ms, "DUR", "how long it lasts (default: the mount's)", 1},
+		{"until", FLAG_TEXT, &until, "TIME", "until a time: 18:00, 2026-01-28T20:15"},
+		{"reason", FLAG_TEXT, &reason, "TEXT", "the reason, which denied users see"},
+		{"json", FLAG_ON, &json, NULL, "print the freeze as JSON"},
+		FLAG_MOUNT(&where),
+	};
+	struct args args = {"freeze", "NAME|PATH [DUR | --until TIME] [--reason TEXT] [--json]",
+		"Denies every new hold on NAME until DUR has passed or lokt unfreeze lifts\n"
+		"the freeze. Present holders keep theirs. Freezing again changes the time.\n"
+		"The NAME @all freezes the whole mount.\n" TARGET_HELP,
+		flags, sizeof(flags) / sizeof(flags[0])};
+	struct target target;
+	int code, err;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	if (!args_take_time(&args, &ttl_ms))
+		return CODE_USAGE;
+	if (until && ttl_ms != DURATION_UNSET)
+		return args_refuse(&args, "give --ttl or --until, not both");
+	if (until && !until_parse(&args, until, &ttl_ms))
+		return CODE_USAGE;
+	if (strlen(reason) > REASON_MAX)
+		return args_refuse(&args, "--reason takes up to %d bytes", REASON_MAX);
+	code = target_settle(&target, &args, freeze_name_check, where);
+	if (code != CODE_OK)
+		return code;
+	err = reason_write(&target.mount, target.name, ttl_ms, reason);
+	if (err)
+		return freeze_refuse(&target.mount, target.name, err);
+	freeze_report(&target.mount, target.name, json, until);
+	if (strcmp(target.name, "all") == 0)
+		say("only the lock named all is frozen; to freeze the whole mount: lokt "
+		    "freeze " EVERYTHING);
+	return CODE_OK;
+}
+
+/* What to say when `name` itself is not frozen, or not any more: the freeze of all may be left. */
+static void unfreeze_report(const struct mount *mount, const char *name, bool lifted)
+{
+	cJSON *status = strcmp(name, EVERYTHING) == 0 ? NULL : mount_status(mount, name);
+	const cJSON *freeze = json_object(status, "freeze");
+	char text[REFUSAL_TEXT], word[SPELLING_WORD];
+
+	if (freeze) {
+		freeze_spell(text, freeze, true);
+		spelling_quote(word, json_text(freeze, "name"));
+		say("%s is still %s; lift that with: lokt unfreeze %s", name, text, word);
+	} else if (!lifted) {
+		say("%s is not frozen", freeze_what(name));
+	}
+	cJSON_Delete(status);
+}
+
+/* Lifts the freeze. A path may have been frozen before it became a symbolic link. */
+static int target_thaw(struct target *target)
+{
+	int err = freeze_lift(&target->mount, target->name);
+
+	if (err != ENOENT || !*target->link)
+		return err;
+	err = freeze_lift(&target->mount, target->link);
+	if (err != ENOENT)
+		strcpy(target->name, target->link);
+	return err;
+}
+
+int unfreeze_main(int argc, char **argv)
+{
+	const char *where = NULL;
+	bool json = false;
+	const struct flag flags[] = {
+		{"json", FLAG_ON, &json, NULL, "print the result as JSON"},
+		FLAG_MOUNT(&where),
+	};
+	struct args args = {"unfreeze", "NAME|PATH [--json]",
+		"Lifts the freeze of NAME, or with @all that of the whole mount. Exits with 3\n"
+		"if it is not frozen.\n" TARGET_HELP,
+		flags, sizeof(flags) / sizeof(flags[0])};
+	struct target target;
+	int code, err;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	code = target_settle(&target, &args, freeze_name_check, where);
+	if (code != CODE_OK)
+		return code;
+	err = target_thaw(&target);
+	if (err == ENOENT && cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
+		return CODE_ERROR;
+	if (err == ENOENT) /* the freeze may have arrived with that commit */
+		err = target_thaw(&target);
+	if (err == EPERM || err == EACCES) {
+		say("%s is not yours to unfreeze; only the user who froze it, its holder, the "
+		    "mount's owner or an admin can",
+			freeze_what(target.name));
+		return CODE_NOT_YOURS;
+	}
+	if (err && err != ENOENT)
+		return refusal_say(&target.mount, DEED_FREEZE, target.name, err, 0);
+	unfreeze_report(&target.mount, target.name, err == 0);
+	if (err == 0 && json) {
+		json_begin("unfrozen", target.name);
+		puts("}");
+	}
+	return err == 0 ? CODE_OK : CODE_NOT_FOUND;
+}

@@ -1,0 +1,56 @@
+/* What `lokt guard` is to do once it has the lock, and what its two main processes tell each other.
+ *
+ *	guard            the process that the user started: passes signals on, prints, and exits with the command's code
+ *	├─ lokt-witness  see witness.h
+ *	└─ lokt-warden   in a session of its own: watches the hold, and ends the job when that is lost or guard is killed
+ *	   └─ COMMAND    in guard's process group
+ *
+ * Both guard and the warden have the descriptor of the hold and are subreapers. So either can be killed, and the lock
+ * still lasts until the other has ended the job. */
+#ifndef TOOLS_DUTY_H
+#define TOOLS_DUTY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "client/hold.h"
+#include "job.h"
+#include "watchdog.h"
+
+struct request;
+
+enum on_lost { LOST_KILL, LOST_TERM, LOST_WARN };
+
+struct duty {
+	const struct mount *mount;
+	const struct request *request; /* that was granted */
+	struct hold hold;              /* guard takes and drops it */
+	enum on_lost on_lost;
+	int64_t kill_after_ms; /* from SIGTERM to SIGKILL, or DURATION_UNSET */
+	char **argv;           /* the command */
+};
+
+/* From guard to the warden. */
+struct order {
+	int sig; /* that guard got; 0: it got no more before REPORT_ENDED, and is about to exit */
+	bool shared; /* its whole process group got that signal */
+};
+
+/* From the warden to guard. */
+struct report {
+	enum {
+		REPORT_STOPPED, /* the job has stopped, as ordered */
+		REPORT_TROUBLE, /* the hold cannot be checked; `code` is the errno */
+		REPORT_LOST,    /* the hold is lost, and duty::on_lost was carried out */
+		REPORT_KILLED,  /* the job was killed later, or because guard was */
+		REPORT_ENDED,   /* the command has ended; `code` is guard's exit code */
+	} kind;
+	int code;
+	enum fate fate;             /* of REPORT_LOST */
+	int64_t ttl_ms;             /* of REPORT_LOST */
+	struct survivors survivors; /* of REPORT_LOST and REPORT_KILLED */
+	bool stays;                 /* of REPORT_ENDED: the warden stays with the rest of the job */
+	bool stuck;                 /* of REPORT_ENDED: the daemon does not answer */
+};
+
+#endif

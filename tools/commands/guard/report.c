@@ -1,0 +1,115 @@
+/* See report.h. */
+#include "report.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/cluster.h"
+#include "base/duration.h"
+#include "client/history.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "client/request.h"
+#include "base/user.h"
+
+static void expiry_add(char out[REPORT_TEXT], int64_t ttl_ms)
+{
+	char ttl[DURATION_TEXT];
+
+	duration_spell(ttl, ttl_ms);
+	text_append(out, REPORT_TEXT, "not renewed within %s", ttl);
+}
+
+static void break_add(char out[REPORT_TEXT], const cJSON *event, const cJSON *cluster)
+{
+	const cJSON *host = cluster_host(cluster, json_int(event, "by_host_id", 0));
+	char user[USER_TEXT];
+
+	user_spell(user, json_int(event, "by_uid", -1));
+	text_append(out, REPORT_TEXT, "broken by %s (pid %" PRId64 "%s%.64s)", user,
+		json_int(event, "by_pid", 0), host ? " on " : "", json_text(host, "name"));
+}
+
+/* Describes how the hold was revoked, from the log. The log has it already, because everything is logged first. */
+static void revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64_t ttl_ms)
+{
+	const int64_t token = (int64_t)duty->hold.token;
+	cJSON *broken = history_last(duty->mount, "force-break", NULL, "token", token);
+	cJSON *stale =
+		broken ? NULL : history_last(duty->mount, "stale-break", NULL, "token", token);
+	cJSON *cluster = cluster_read(duty->mount);
+
+	if (broken)
+		break_add(out, broken, cluster);
+	else if (stale)
+		expiry_add(out, ttl_ms);
+	else
+		text_append(out, REPORT_TEXT,
+			cluster ? "this host was cut off, or the hold expired or was broken"
+				: "it expired or was broken");
+	cJSON_Delete(cluster);
+	cJSON_Delete(broken);
+	cJSON_Delete(stale);
+}
+
+static void cause_add(
+	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
+{
+	const enum fate fate = report->fate;
+
+	if (fate == FATE_TTL)
+		expiry_add(out, report->ttl_ms);
+	else if (fate == FATE_DAEMON)
+		text_append(out, REPORT_TEXT, "the daemon has ended");
+	else if (fate == FATE_SESSION)
+		text_append(out, REPORT_TEXT, "this host's session was not confirmed in time");
+	else if (inquire)
+		revocation_add(out, duty, report->ttl_ms);
+	else
+		text_append(out, REPORT_TEXT, "the daemon has revoked it");
+}
+
+/* Adds what came of a signal: `done`, or which processes it did not reach. */
+static void outcome_add(char out[REPORT_TEXT], const struct survivors *survivors, const char *done)
+{
+	if (survivors->count == 0) {
+		text_append(out, REPORT_TEXT, "%s", done);
+		return;
+	}
+	text_append(out, REPORT_TEXT, "cannot end pid %d", (int)survivors->pid);
+	if (survivors->count > 1)
+		text_append(out, REPORT_TEXT, " and %u more", survivors->count - 1);
+	text_append(out, REPORT_TEXT, ": %s; the job still runs, so end it as root",
+		strerror(survivors->err));
+}
+
+static const char *trouble_spell(int err)
+{
+	if (err == ENOTCONN || err == ECONNABORTED || err == ENOENT)
+		return "the daemon is gone; guard will look for it in the next mount";
+	return err == EINVAL ? "this loktfs cannot renew it by its token; upgrade loktfs"
+			     : strerror(err);
+}
+
+void report_spell(
+	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
+{
+	static const char *const done[] = {[LOST_KILL] = "its command was killed",
+		[LOST_TERM] = "its command was sent SIGTERM",
+		[LOST_WARN] = "its command continues without it"};
+
+	snprintf(out, REPORT_TEXT, "%s: ", duty->request->names);
+	if (report->kind == REPORT_TROUBLE) {
+		text_append(
+			out, REPORT_TEXT, "cannot check the hold: %s", trouble_spell(report->code));
+	} else if (report->kind == REPORT_KILLED) {
+		outcome_add(out, &report->survivors, "its command was killed");
+	} else {
+		text_append(out, REPORT_TEXT, "the hold is lost (");
+		cause_add(out, duty, report, inquire);
+		text_append(out, REPORT_TEXT, "); ");
+		outcome_add(out, &report->survivors, done[duty->on_lost]);
+	}
+}

@@ -1,0 +1,226 @@
+/* See supervise.h. */
+#include "supervise.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/output.h"
+#include "explain/refusal.h"
+#include "report.h"
+#include "client/request.h"
+#include "warden.h"
+#include "witness.h"
+
+#define STUCK_MS 500 /* a warden that takes longer to close its descriptor waits for the daemon */
+#define AGAIN_MS 20  /* between two rounds of SIGKILL */
+
+/* The signals that guard passes on. The command gets them as it would without guard. */
+static const int heard[] = {SIGINT, SIGQUIT, SIGTERM, SIGHUP, SIGUSR1, SIGUSR2, SIGWINCH, SIGTSTP,
+	SIGTTIN, SIGTTOU, SIGCONT};
+
+struct supervisor {
+	struct duty *duty;
+	struct job job; /* counts only after the warden's death */
+	struct witness witness;
+	pid_t warden;
+	int channel, signals;
+	int stop; /* the signal that stops guard once the job has stopped; 0: none */
+};
+
+static void order_send(const struct supervisor *supervisor, int sig, bool shared)
+{
+	const struct order order = {sig, shared};
+
+	send(supervisor->channel, &order, sizeof(order), MSG_NOSIGNAL);
+}
+
+static void signals_pass(struct supervisor *supervisor)
+{
+	struct signalfd_siginfo info;
+
+	while (read(supervisor->signals, &info, sizeof(info)) == sizeof(info)) {
+		const int sig = (int)info.ssi_signo;
+
+		if (sig == SIGTSTP || sig == SIGTTIN || sig == SIGTTOU)
+			supervisor->stop = sig;
+		else if (sig == SIGCONT)
+			supervisor->stop = 0;
+		order_send(supervisor, sig,
+			witness_saw(&supervisor->witness, sig, (pid_t)info.ssi_pid));
+	}
+}
+
+/* Stops guard, unless it was continued meanwhile. The kernel does not stop an orphaned process group; then no SIGCONT comes,
+ * and guard continues the job itself. */
+static void guard_stop(struct supervisor *supervisor)
+{
+	sigset_t set;
+
+	signals_pass(supervisor);
+	if (!supervisor->stop)
+		return;
+	sigemptyset(&set);
+	sigaddset(&set, supervisor->stop);
+	raise(supervisor->stop);
+	sigprocmask(SIG_UNBLOCK, &set, NULL); /* guard stops here */
+	sigprocmask(SIG_BLOCK, &set, NULL);
+	supervisor->stop = 0;
+	if (sigpending(&set) == 0 && !sigismember(&set, SIGCONT))
+		order_send(supervisor, SIGCONT, false);
+}
+
+static void report_handle(struct supervisor *supervisor, const struct report *report)
+{
+	char text[REPORT_TEXT];
+
+	if (report->kind == REPORT_STOPPED) {
+		guard_stop(supervisor);
+	} else {
+		report_spell(text, supervisor->duty, report, true);
+		say("%s", text);
+	}
+}
+
+/* Runs until the command has ended, and fills in that report. Returns false if the warden has died. */
+static bool command_await(struct supervisor *supervisor, struct report *report)
+{
+	struct pollfd fds[] = {{supervisor->channel, POLLIN, 0}, {supervisor->signals, POLLIN, 0}};
+
+	for (;;) {
+		if (poll(fds, 2, -1) < 1)
+			continue;
+		if (fds[1].revents)
+			signals_pass(supervisor);
+		if (!fds[0].revents)
+			continue;
+		const ssize_t len = recv(supervisor->channel, report, sizeof(*report), 0);
+
+		if (len < 0 && errno == ECONNRESET) /* it left an order unread; reports follow */
+			continue;
+		if (len != sizeof(*report) || report->kind == REPORT_ENDED)
+			return len == sizeof(*report);
+		report_handle(supervisor, report);
+	}
+}
+
+/* Waits until the warden has closed the channel, and with it all that it need not keep. Returns false if a cluster's daemon
+ * hangs. */
+static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
+{
+	struct pollfd channel = {supervisor->channel, POLLIN, 0};
+	struct report report;
+
+	if (stays) {
+		signals_pass(supervisor);
+		hold_drop(&supervisor->duty
+				   ->hold); /* so the warden sees at once if no other has it */
+		order_send(supervisor, 0, false);
+	}
+	witness_stop(&supervisor->witness);
+	supervisor->stop = 0;
+	for (;;) {
+		if (poll(&channel, 1, cluster ? STUCK_MS : -1) == 0)
+			return false;
+		if (recv(channel.fd, &report, sizeof(report), 0) != sizeof(report))
+			break;
+		report_handle(supervisor, &report);
+	}
+	witness_wait(&supervisor->witness);
+	if (!stays)
+		waitpid(supervisor->warden, NULL, 0);
+	return true;
+}
+
+/* Ends the job after the warden's death, which has made its processes guard's children. Returns the exit code. */
+static int job_take_over(struct supervisor *supervisor)
+{
+	struct report report = {REPORT_KILLED};
+
+	waitpid(supervisor->warden, NULL, 0);
+	report.survivors = job_kill(&supervisor->job);
+	say("%s: the process that watched the hold has died", supervisor->duty->request->names);
+	report_handle(supervisor, &report);
+	while (job_count(&supervisor->job) > 0) {
+		usleep(AGAIN_MS * 1000);
+		job_kill(&supervisor->job);
+	}
+	while (waitpid(-1, NULL, WNOHANG) > 0)
+		continue;
+	return 128 + SIGKILL;
+}
+
+/* From here on guard handles its own signals, and inherits the job if the warden dies. Returns 0 or an errno. */
+static int supervisor_prepare(struct supervisor *supervisor, struct launch *launch)
+{
+	const struct sigaction normal = {.sa_handler = SIG_DFL};
+	siginfo_t child;
+	sigset_t set;
+
+	sigemptyset(&set);
+	for (size_t i = 0; i < sizeof(heard) / sizeof(heard[0]); i++)
+		sigaddset(&set, heard[i]);
+	sigprocmask(SIG_BLOCK, &set, &launch->mask);
+	sigaction(SIGCHLD, &normal, &launch->chld); /* if it is ignored, the exit code is lost */
+	if (waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT) ==
+		0) /* as after `a & exec lokt` */
+		job_spare(&supervisor->job, NULL);
+	if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 || pipe2(launch->gate, O_CLOEXEC) < 0 ||
+		(supervisor->signals = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)) < 0)
+		return errno;
+	return 0;
+}
+
+/* Starts the warden, and the witness before the command can begin. Returns 0 or an errno. */
+static int supervisor_start(struct supervisor *supervisor, struct watchdog *watchdog)
+{
+	struct launch launch;
+	const int err = supervisor_prepare(supervisor, &launch);
+	int ends[2];
+
+	if (err)
+		return err;
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0 ||
+		(supervisor->warden = fork()) < 0)
+		return errno;
+	if (supervisor->warden == 0) {
+		close(ends[0]);
+		warden_run(supervisor->duty, watchdog, &launch, ends[1]);
+	}
+	close(ends[1]);
+	supervisor->channel = ends[0];
+	witness_start(&supervisor->witness);
+	close(launch.gate[1]);
+	return 0;
+}
+
+int supervise_run(struct duty *duty)
+{
+	static struct watchdog watchdog;
+	static struct supervisor supervisor;
+	struct report end;
+	int err = watchdog_init(&watchdog, duty->mount, duty->request->names, &duty->hold);
+
+	if (err)
+		return refusal_say(duty->mount, DEED_READ, duty->request->names, err, 0);
+	supervisor.duty = duty;
+	if ((err = supervisor_start(&supervisor, &watchdog))) {
+		say("cannot start %s: %s", duty->argv[0], strerror(err));
+		return CODE_ERROR;
+	}
+	if (!command_await(&supervisor, &end))
+		return job_take_over(&supervisor);
+	if (!warden_part(&supervisor, end.stays, watchdog.cluster) ||
+		(watchdog.cluster && end.stuck))
+		_exit(end.code); /* any further call to the mount would hang too */
+	return end.code;
+}

@@ -1,0 +1,368 @@
+/* See watchdog.h. An open file stays in an epoll set until its last descriptor is closed, in whatever process (epoll(7)). So
+ * the set reports the loss of a hold that this process has let go, and shows when it was released. */
+#include "watchdog.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "base/duration.h"
+#include "client/history.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "client/process.h"
+
+#define RETRY_MS 20
+#define ORPHAN_MS 100 /* between two looks at a hold that the new mount keeps */
+#define IDLE_MS 1000  /* between two looks at whether it is still open, or guard still stopped */
+#define PAUSED_MS 250 /* a process that is this late was paused; it gets as long to catch up */
+
+static int64_t least(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static bool is_dead(int err)
+{
+	return err == ENOTCONN || err == ECONNABORTED;
+}
+
+/* Reads until when this host's holds last. The time is taken first, so a slow reply only shortens the result. */
+static int session_read(const struct watchdog *watchdog, int64_t *until_ms)
+{
+	const int64_t asked_ms = boot_ms();
+	char path[PATH_MAX];
+	char *text = mount_status_path(&watchdog->mount, NULL, path) == 0 ? json_slurp(path) : NULL;
+	uint64_t left_ms = 0;
+
+	if (!text)
+		return errno == ESTALE ? EAGAIN : errno; /* the server restarted during the read */
+	json_u64(text, "deadline_ms", &left_ms);
+	free(text);
+	*until_ms = asked_ms + (int64_t)left_ms;
+	return 0;
+}
+
+/* A deadline comes after nine tenths of a TTL, the hold's or the session's. The job must end in the middle of the last tenth. */
+static void deadline_set(struct watchdog *watchdog)
+{
+	const int64_t session_ms = watchdog->session_ms;
+	const int64_t ms = least(session_ms, watchdog->expiry_ms);
+	const struct itimerspec when = {.it_value = {ms / 1000, ms % 1000 * 1000000}};
+
+	if (ms == WATCHDOG_NEVER)
+		return;
+	watchdog->overdue = ms == session_ms ? FATE_SESSION : FATE_TTL;
+	watchdog->last_ms = least(session_ms + watchdog->session_span_ms / 18,
+		watchdog->expiry_ms + watchdog->ttl_ms / 20);
+	watchdog->deadline_ms = ms;
+	timerfd_settime(watchdog->timer, TFD_TIMER_ABSTIME, &when, NULL);
+}
+
+/* The job may have changed the TTL since the last renewal. The hold then lasts at least as long as this says. */
+static void expiry_set(struct watchdog *watchdog)
+{
+	const struct hold *hold = &watchdog->hold;
+
+	if (hold->ttl_ms)
+		watchdog->expiry_ms = boot_ms() - monotonic_ms() + hold->since_ms + hold->ttl_ms -
+			hold->ttl_ms / 10;
+	deadline_set(watchdog);
+}
+
+static bool has_descriptor(const struct watchdog *watchdog)
+{
+	return !watchdog->closed && !watchdog->orphan;
+}
+
+/* Returns 0, ESTALE if the hold has ended, or another errno if that is not known. */
+static int look(struct watchdog *watchdog)
+{
+	const int err = has_descriptor(watchdog)
+		? hold_look(&watchdog->hold)
+		: hold_look_token(&watchdog->hold, &watchdog->mount, watchdog->name);
+
+	return watchdog->hung_up ? ESTALE : err;
+}
+
+/* The second look proves that the deadline is not that of a later session. */
+static int session_check(struct watchdog *watchdog)
+{
+	int64_t until_ms = 0;
+	int err;
+
+	if ((err = session_read(watchdog, &until_ms)) || (err = look(watchdog)))
+		return err;
+	watchdog->session_ms = until_ms;
+	if (until_ms - boot_ms() > watchdog->session_span_ms)
+		watchdog->session_span_ms = until_ms - boot_ms();
+	deadline_set(watchdog);
+	return 0;
+}
+
+/* Returns the time until the next renewal, which is due after a third of the TTL. */
+static int64_t renewal_ms(const struct watchdog *watchdog)
+{
+	const struct hold *hold = &watchdog->hold;
+
+	return hold->ttl_ms ? hold->since_ms + hold->ttl_ms / 3 - monotonic_ms() : WATCHDOG_NEVER;
+}
+
+/* Returns true if a renewal is due, but guard is stopped. */
+static bool is_suspended(const struct watchdog *watchdog)
+{
+	const pid_t guard = watchdog->guard;
+
+	return guard && renewal_ms(watchdog) <= 0 && process_state(guard) == 'T';
+}
+
+static int renew(struct watchdog *watchdog)
+{
+	return has_descriptor(watchdog)
+		? hold_renew(&watchdog->hold)
+		: hold_renew_token(&watchdog->hold, &watchdog->mount, watchdog->name);
+}
+
+/* Checks the hold and renews it if that is due. A single host's daemon reports a loss by itself, so the hold is looked at
+ * only `in_doubt`, and for its TTL before a renewal. Returns as look(). */
+static int check(struct watchdog *watchdog, bool in_doubt)
+{
+	int err = 0;
+
+	if (in_doubt || watchdog->orphan || watchdog->cluster || renewal_ms(watchdog) <= 0)
+		err = look(watchdog);
+	if (err == 0 && watchdog->cluster)
+		err = session_check(watchdog);
+	if (err == 0 && renewal_ms(watchdog) <= 0 && !is_suspended(watchdog))
+		err = renew(watchdog);
+	watchdog->ttl_ms = watchdog->hold.ttl_ms;
+	if (err != ESTALE)
+		expiry_set(watchdog);
+	return err;
+}
+
+/* Returns false if no process has the hold open any more. proc_pid_fdinfo(5) has a line for each file in the set. */
+static bool is_open(const struct watchdog *watchdog)
+{
+	char path[48], *text;
+	const char *first;
+	bool found;
+
+	if (watchdog->hold.fd >= 0)
+		return true;
+	snprintf(path, sizeof(path), "/proc/self/fdinfo/%d", watchdog->epoll);
+	text = json_slurp(path);
+	first = text ? strstr(text, "tfd:") : NULL;
+	found = !first || strstr(first + 1, "tfd:"); /* the other one is `wake` */
+	free(text);
+	return found;
+}
+
+/* Moves watchdog::last_ms after the daemon has revoked the hold before its deadline. A break by force leaves the job all its
+ * time. A TTL that the job has shortened leaves it none. */
+static void revocation_weigh(struct watchdog *watchdog)
+{
+	int64_t until_ms = 0;
+	cJSON *expiry;
+
+	if (boot_ms() >= watchdog->deadline_ms ||
+		(watchdog->cluster && (session_read(watchdog, &until_ms) || until_ms <= boot_ms())))
+		return;
+	expiry = history_last(
+		&watchdog->mount, "stale-break", NULL, "token", (int64_t)watchdog->hold.token);
+	watchdog->last_ms = expiry ? 0 : WATCHDOG_NEVER;
+	cJSON_Delete(expiry);
+	eventfd_write(watchdog->news, 1);
+}
+
+/* Publishes the result of a check. */
+static void judge(struct watchdog *watchdog, int err)
+{
+	if (!is_open(watchdog))
+		watchdog->fate = FATE_RELEASED;
+	else if (err == ESTALE)
+		watchdog->fate = FATE_REVOKED;
+	else if (is_dead(err) && watchdog->cluster)
+		watchdog->fate = FATE_DAEMON;
+	else if (err && !watchdog->cluster && !watchdog->trouble)
+		watchdog->trouble = err;
+	else
+		return;
+	eventfd_write(watchdog->news, 1);
+	if (watchdog->fate == FATE_REVOKED)
+		revocation_weigh(watchdog);
+}
+
+/* Returns the time until the next check, after one that returned `err`. -1: none is needed. */
+static int rest_ms(const struct watchdog *watchdog, int err)
+{
+	int64_t rest = is_suspended(watchdog) ? IDLE_MS : renewal_ms(watchdog);
+
+	if (watchdog->cluster)
+		rest = least(rest, (watchdog->session_ms - boot_ms()) / 3);
+	if (watchdog->closed)
+		rest = least(rest, IDLE_MS);
+	if (err)
+		rest = watchdog->orphan && !watchdog->hold.ttl_ms ? ORPHAN_MS : RETRY_MS;
+	else if (watchdog->orphan)
+		rest = least(rest, ORPHAN_MS);
+	return rest == WATCHDOG_NEVER ? -1 : rest > 0 ? (int)least(rest, INT_MAX) : 1;
+}
+
+/* Adds the hold to the epoll set, which asks the daemon. Returns 0 or an errno. */
+static int listen_begin(struct watchdog *watchdog)
+{
+	struct epoll_event event = {.events = EPOLLET, .data.fd = watchdog->hold.fd};
+
+	if (!watchdog->listens && epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, event.data.fd, &event))
+		return errno;
+	watchdog->listens = true;
+	return 0;
+}
+
+static void descriptor_close(struct watchdog *watchdog)
+{
+	hold_drop(&watchdog->hold);
+	if (!is_open(watchdog))
+		watchdog->fate = FATE_RELEASED;
+	watchdog->closed = true;
+	eventfd_write(watchdog->news, 1);
+}
+
+/* Makes one check, after epoll has reported `events` for the hold. The daemon reports a loss with EPOLLHUP. EPOLLERR alone
+ * comes from the kernel, when the mount is dead. Returns as look(). */
+static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
+{
+	int err;
+
+	watchdog->busy_ms = boot_ms();
+	err = listen_begin(watchdog);
+	watchdog->hung_up |= (events & EPOLLHUP) != 0;
+	if (err == 0 && watchdog->letting_go && !watchdog->closed)
+		descriptor_close(watchdog);
+	if (err == 0 && watchdog->fate == FATE_HELD)
+		err = check(watchdog, in_doubt || events);
+	if (!watchdog->cluster && (is_dead(err) || (watchdog->closed && events)))
+		watchdog->orphan = true;
+	judge(watchdog, err);
+	watchdog->busy_ms = 0;
+	return err;
+}
+
+static void *watchdog_run(void *data)
+{
+	struct watchdog *watchdog = data;
+	struct epoll_event event;
+
+	for (int err = step(watchdog, 0, false); watchdog->fate == FATE_HELD;) {
+		if (epoll_wait(watchdog->epoll, &event, 1, rest_ms(watchdog, err)) < 1)
+			event.events = 0;
+		err = step(watchdog, event.events & (EPOLLERR | EPOLLHUP), err != 0);
+	}
+	return NULL;
+}
+
+/* Sets watchdog::cluster. The status of the lock is cheaper than that of the mount, and its holder has a host_id only in a
+ * cluster. Returns 0 or an errno. */
+static int kind_find(struct watchdog *watchdog)
+{
+	const struct mount *mount = &watchdog->mount;
+	char path[PATH_MAX];
+	char *text = mount_status_path(mount, watchdog->name, path) == 0 ? json_slurp(path) : NULL;
+
+	if (!text || strstr(text, "\"holder\":null")) {
+		free(text);
+		text = mount_status_path(mount, NULL, path) == 0 ? json_slurp(path) : NULL;
+	}
+	if (!text && errno != ENOLCK)
+		return errno;
+	if (!text)
+		say("%s: cannot read the status, so a cluster's deadline is not watched; raise "
+		    "max_views=",
+			watchdog->name);
+	watchdog->cluster = text && (strstr(text, "\"host_id\":") || strstr(text, "\"cluster\":"));
+	free(text);
+	return 0;
+}
+
+/* Keeps to this mount, also after a lazy unmount: a cluster's hold ends with it. Returns 0 or an errno. */
+static int mount_pin(struct mount *mount)
+{
+	const int root = open(mount->root, O_PATH | O_CLOEXEC);
+
+	if (root < 0)
+		return errno;
+	snprintf(mount->root, sizeof(mount->root), "/proc/self/fd/%d", root);
+	return 0;
+}
+
+int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
+	const struct hold *hold)
+{
+	struct epoll_event wake = {.events = EPOLLIN | EPOLLET};
+	int err;
+
+	*watchdog = (struct watchdog){.last_ms = WATCHDOG_NEVER,
+		.deadline_ms = WATCHDOG_NEVER,
+		.mount = *mount,
+		.hold = *hold,
+		.expiry_ms = WATCHDOG_NEVER,
+		.session_ms = WATCHDOG_NEVER};
+	snprintf(watchdog->name, sizeof(watchdog->name), "%.*s", (int)strcspn(names, "+"), names);
+	if ((watchdog->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC)) < 0 ||
+		(watchdog->news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0 ||
+		(watchdog->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0 ||
+		(watchdog->epoll = epoll_create1(EPOLL_CLOEXEC)) < 0 ||
+		epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, watchdog->wake, &wake) < 0)
+		return errno;
+	if ((err = kind_find(watchdog)) ||
+		(watchdog->cluster && (err = mount_pin(&watchdog->mount))))
+		return err;
+	return check(watchdog, false);
+}
+
+int watchdog_start(struct watchdog *watchdog)
+{
+	pthread_t thread;
+
+	return pthread_create(&thread, NULL, watchdog_run, watchdog);
+}
+
+void watchdog_wake(const struct watchdog *watchdog)
+{
+	eventfd_write(watchdog->wake, 1);
+}
+
+enum fate watchdog_verdict(const struct watchdog *watchdog)
+{
+	const int64_t now = boot_ms();
+	const int64_t until = now - watchdog->deadline_ms > PAUSED_MS ? now + PAUSED_MS : now;
+
+	while (watchdog->fate == FATE_HELD && watchdog->deadline_ms <= boot_ms()) {
+		if (boot_ms() >= until)
+			return watchdog->overdue;
+		watchdog_wake(watchdog);
+		usleep(1000);
+	}
+	return watchdog->fate;
+}
+
+bool watchdog_stuck(const struct watchdog *watchdog)
+{
+	const int64_t busy_ms = watchdog->busy_ms;
+
+	return busy_ms && boot_ms() - busy_ms > PAUSED_MS;
+}
+
+void watchdog_let_go(struct watchdog *watchdog)
+{
+	watchdog->letting_go = true;
+	watchdog_wake(watchdog);
+}

@@ -1,0 +1,73 @@
+/* Watches a hold and renews it. Another process gets the lock when the hold's TTL passes, or when this host falls silent in
+ * a cluster. A daemon that hangs or has ended cannot report either. So a thread makes all calls to the mount, and keeps a
+ * timer set to a deadline shortly before that.
+ *
+ * It goes on without a working descriptor, by the hold's token: after watchdog_let_go(), and in the next mount after the
+ * daemon of a single host was restarted. */
+#ifndef TOOLS_WATCHDOG_H
+#define TOOLS_WATCHDOG_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "client/hold.h"
+#include "client/mount.h"
+
+/* What has become of a hold. All from FATE_REVOKED on are losses. */
+enum fate {
+	FATE_HELD,
+	FATE_RELEASED, /* its last descriptor was closed, after watchdog_let_go() */
+	FATE_REVOKED,  /* the daemon says that it is lost */
+	FATE_DAEMON,   /* the daemon of a cluster's host has ended */
+	FATE_SESSION,  /* the host's session was not confirmed in time */
+	FATE_TTL,      /* no renewal was confirmed in time */
+};
+
+#define WATCHDOG_NEVER INT64_MAX
+
+/* Times are milliseconds of CLOCK_BOOTTIME. */
+struct watchdog {
+	int timer; /* readable when watchdog_verdict() is due */
+	int news;  /* an eventfd, readable when the verdict or a member below has changed */
+	bool cluster;
+	_Atomic bool closed;     /* watchdog_let_go() is done */
+	_Atomic int trouble;     /* the errno of the first check that failed */
+	_Atomic int64_t ttl_ms;  /* of the hold, as last seen */
+	_Atomic int64_t last_ms; /* the job must have ended by then, or WATCHDOG_NEVER */
+	_Atomic pid_t guard; /* the hold is not renewed while this process is stopped; 0: none */
+
+	/* The rest is private. */
+	_Atomic enum fate fate, overdue; /* what is known; what it means if the deadline passes */
+	_Atomic int64_t deadline_ms, busy_ms; /* since when a check runs, or 0 */
+	_Atomic bool letting_go;
+	struct mount mount;
+	char name[NAME_MAX + 1];
+	struct hold hold;
+	int epoll, wake;
+	bool listens, orphan, hung_up; /* the hold is in `epoll`; its mount is dead; it is lost */
+	int64_t expiry_ms;             /* the deadline that the TTL sets */
+	int64_t session_ms, session_span_ms; /* the host's deadline; the most that it was ahead */
+};
+
+/* Finds out whether the mount is a cluster's, and sets the first deadline. `names` are those of the hold. Returns 0 or an
+ * errno. The descriptors stay open until the process ends, and a child process may take over. */
+int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
+	const struct hold *hold);
+
+/* Starts the thread, which runs until the hold or the process ends. Returns 0 or an errno. */
+int watchdog_start(struct watchdog *watchdog);
+
+/* Has the thread check the hold now. */
+void watchdog_wake(const struct watchdog *watchdog);
+
+/* Returns what has become of the hold. It never calls the mount. */
+enum fate watchdog_verdict(const struct watchdog *watchdog);
+
+/* Returns true if the thread waits for a daemon that seems to hang. */
+bool watchdog_stuck(const struct watchdog *watchdog);
+
+/* Has the thread close this process's descriptor of the hold. It goes on for as long as another process has one. */
+void watchdog_let_go(struct watchdog *watchdog);
+
+#endif

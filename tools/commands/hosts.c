@@ -1,0 +1,139 @@
+/* See hosts.h. */
+#include "hosts.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+#include "client/cluster.h"
+#include "base/duration.h"
+#include "base/json.h"
+#include "client/mount.h"
+#include "base/output.h"
+#include "explain/refusal.h"
+#include "base/table.h"
+
+/* Counts the "holders" or "waiters" of a host. Leases go by its name, because they outlast sessions. */
+static int claims_count(const cJSON *status, const char *key, const cJSON *host)
+{
+	const cJSON *lock, *claim;
+	int count = 0;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "locks"))
+	{
+		cJSON_ArrayForEach(claim, cJSON_GetObjectItemCaseSensitive(lock, key)) count +=
+			json_is(claim, "kind", "lease")
+			? json_is(claim, "host", json_text(host, "name"))
+			: json_int(claim, "host_id", 0) == json_int(host, "id", -1);
+	}
+	return count;
+}
+
+static void host_row(struct table *table, const cJSON *status, const cJSON *host)
+{
+	const int64_t clock = json_int(host, "clock_ms", 0);
+	const bool gone = json_is(host, "state", "gone");
+	char text[128], time[DURATION_TEXT];
+
+	snprintf(text, sizeof(text), "%.100s%s", json_text(host, "name"),
+		json_true(host, "self") ? " (this)" : "");
+	table_cell(table, 0, text, BOLD);
+	table_cell(table, 1, json_text(host, "state"),
+		json_is(host, "state", "live") ? GREEN
+			: gone                 ? DIM
+					       : RED);
+	table_number(table, 2, claims_count(status, "holders", host));
+	table_number(table, 3, claims_count(status, "waiters", host));
+	table_number(table, 4, json_int(host, "behind", 0));
+	duration_spell(time, json_int(host, "silent_ms", 0));
+	snprintf(text, sizeof(text), "%s ago", time);
+	table_cell(table, 5, text, NULL);
+	if (gone)
+		return;
+	duration_spell(time, json_int(host, "ttl_ms", 0));
+	table_cell(table, 6, time, NULL);
+	duration_spell(time, imaxabs(clock));
+	snprintf(text, sizeof(text), "%c%s", clock < 0 ? '-' : '+', time);
+	table_cell(table, 7, text, NULL);
+}
+
+static void member_row(struct table *table, const cJSON *status, const cJSON *member)
+{
+	const char *version = json_text(member, "version");
+	char problem[CLUSTER_TEXT] = "";
+	const cJSON *alarm;
+
+	(void)status;
+	table_cell(table, 0, json_text(member, "address"), BOLD);
+	if (!json_true(member, "reachable"))
+		table_cell(table, 1, "unreachable", RED);
+	else if (!*version)
+		table_cell(table, 1, "reachable", NULL);
+	else if (!json_true(member, "has_leader"))
+		table_cell(table, 1, "no leader", RED);
+	else
+		table_cell(table, 1, json_true(member, "leader") ? "leader" : "follower", GREEN);
+	table_cell(table, 2, *version ? version : "-", NULL);
+	cJSON_ArrayForEach(alarm, cJSON_GetObjectItemCaseSensitive(member, "alarms"))
+		text_append(problem, sizeof(problem), "alarm %s ", alarm->valuestring);
+	text_append(problem, sizeof(problem), "%s", json_text(member, "error"));
+	table_cell(table, 3, *problem ? problem : "-", *problem ? RED : DIM);
+}
+
+static void list_print(const cJSON *status, const char *key, const char *const heads[],
+	void (*row)(struct table *table, const cJSON *status, const cJSON *item))
+{
+	const cJSON *cluster = json_object(status, "cluster"), *item;
+	struct table table = {0};
+
+	table_row(&table);
+	for (size_t i = 0; heads[i]; i++)
+		table_cell(&table, i, heads[i], DIM);
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(cluster, key))
+	{
+		table_row(&table);
+		row(&table, status, item);
+	}
+	putchar('\n');
+	table_print(&table, output_colour(stdout));
+	table_finish(&table);
+}
+
+static void tables_print(const cJSON *status, const cJSON *cluster)
+{
+	static const char *const hosts[] = {
+		"HOST", "STATE", "HOLDS", "WAITS", "BEHIND", "LAST HEARD", "TTL", "CLOCK", NULL};
+	static const char *const members[] = {"ETCD", "STATE", "VERSION", "PROBLEM", NULL};
+	char text[CLUSTER_TEXT];
+
+	printf("cluster %s: %s\n", json_text(cluster, "name"),
+		cluster_trouble(text, cluster) ? text : "this host is serving");
+	list_print(status, "hosts", hosts, host_row);
+	list_print(status, "members", members, member_row);
+	printf("etcd uses %" PRId64 " of %" PRId64 " MiB\n",
+		json_int(cluster, "used_bytes", 0) >> 20,
+		json_int(cluster, "quota_bytes", 0) >> 20);
+}
+
+int hosts_show(const struct mount *mount, bool json)
+{
+	cJSON *status = mount_status(mount, NULL);
+	const cJSON *cluster = json_object(status, "cluster");
+	const int code = cluster ? CODE_OK : CODE_NOT_FOUND;
+
+	if (!status)
+		return refusal_say(mount, DEED_READ, "status", errno, 0);
+	if (!cluster) {
+		say("cannot list hosts: %s is mounted without cluster=; see MANY HOSTS in "
+		    "loktfs(8)",
+			mount->root);
+	} else if (json) {
+		char *text = cJSON_PrintUnformatted(cluster);
+
+		puts(text ? text : "{}");
+		cJSON_free(text);
+	} else {
+		tables_print(status, cluster);
+	}
+	cJSON_Delete(status);
+	return output_end(code);
+}

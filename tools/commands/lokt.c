@@ -1,0 +1,203 @@
+/* lokt: the command line of a Lokt mount. Here: which command. */
+#include <commit.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "base/commands.h"
+#include "base/output.h"
+#include "base/spelling.h"
+#include "base/word.h"
+
+static int version_main(int argc, char **argv);
+
+static const struct command {
+	const char *name;
+	int (*run)(int argc, char **argv);
+	const char *help;
+	bool newer; /* than the first release: there it could be a name or a value, and still is */
+} commands[] = {
+	{"guard", guard_main, "run a command while holding a lock"},
+	{"lock", lock_main, "take a lease: a lock that outlives this command"},
+	{"unlock", unlock_main, "release a lease; --force breaks any hold"},
+	{"renew", renew_main, "extend your lease, or the lock that this command runs under", true},
+	{"status", status_main, "show holders, waiters and freezes"},
+	{"exists", exists_main, "exit 0 if a lock is held, 3 if not"},
+	{"why", why_main, "explain why a lock is not available, and what to do"},
+	{"audit", audit_main, "show past or new events; audit verify checks the log"},
+	{"freeze", freeze_main, "deny new holds on a lock for a while"},
+	{"unfreeze", unfreeze_main, "lift a freeze"},
+	{"top", top_main, "show holders, waiters and events live"},
+	{"doctor", doctor_main, "check a mount, and say how to fix it"},
+	{"prime", prime_main, "print instructions for a coding agent's rules file"},
+	{"demo", demo_main,
+		"demo mosaic: one lock, many painters; demo playground: a live cluster"},
+	{"run", guard_main, "the same as guard", true},
+	{"list", status_main, "the same as status", true},
+	{"ls", status_main, "the same as status", true},
+	{"version", version_main, "print the version", true},
+};
+
+#define COMMANDS (sizeof(commands) / sizeof(commands[0]))
+
+static void help_print(FILE *stream)
+{
+	fputs("usage: lokt COMMAND [ARG…]\n\n"
+	      "Works on a mounted Lokt file system, through its files alone.\n\n",
+		stream);
+	for (size_t i = 0; i < COMMANDS; i++)
+		fprintf(stream, "  %-10s %s\n", commands[i].name, commands[i].help);
+	fputs("\nlokt COMMAND --help explains a command.\n"
+	      "Exit: 0 done, 1 error, 2 held, frozen or timed out, 3 not found, 4 not yours,\n"
+	      "64 usage. guard exits as its command did, with 128+n if signal n ended it.\n",
+		stream);
+}
+
+/* Descriptors 0 to 2 must be something, or a lock would become somebody's standard output. */
+static void descriptors_fill(void)
+{
+	int fd;
+
+	do {
+		fd = open("/dev/null", O_RDWR);
+	} while (fd >= 0 && fd <= STDERR_FILENO);
+	if (fd > STDERR_FILENO)
+		close(fd);
+}
+
+static const struct command *command_find(const char *name)
+{
+	for (size_t i = 0; i < COMMANDS; i++)
+		if (strcmp(name, commands[i].name) == 0)
+			return &commands[i];
+	return NULL;
+}
+
+/* The same, of the first release's commands alone. */
+static const struct command *command_find_old(const char *name)
+{
+	const struct command *command = command_find(name);
+
+	return command && !command->newer ? command : NULL;
+}
+
+/* `lokt version` and `lokt --version`. */
+static int version_main(int argc, char **argv)
+{
+	struct args args = {.command = "version", .synopsis = "", .about = "Prints the version.\n"};
+	int code;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	if (args.noperands)
+		return args_refuse(&args, "unexpected argument '%s'", args.operands[0]);
+	puts("lokt " LOKT_VERSION " (" LOKT_COMMIT ")");
+	return output_end(CODE_OK);
+}
+
+/* Whether the word there may be the value of the flag before it: which flags take one is each
+ * command's own. */
+static bool is_value(char **argv, int at)
+{
+	return at > 1 && argv[at - 1][0] == '-' && !strchr(argv[at - 1], '=');
+}
+
+typedef const struct command *command_finder(const char *name);
+
+/* Where the command stands: the first word, or the second if the first may be a flag's value. What
+ * is no command there is a mistake. */
+static int command_search(int argc, char **argv, command_finder *find)
+{
+	int at = 1;
+
+	while (at < argc && (argv[at][0] == '-' || (!find(argv[at]) && is_value(argv, at))))
+		at++;
+	return at;
+}
+
+/* Puts the flags before the command behind it, and behind the word after it: so `lokt --mount DIR
+ * audit verify` is `lokt audit verify --mount DIR`. */
+static void command_lead(char **argv, int at)
+{
+	char *name = argv[at], *word = argv[at + 1];
+	int words = word && word[0] != '-' ? 2 : 1;
+
+	memmove(argv + 1 + words, argv + 1, (size_t)(at - 1) * sizeof(*argv));
+	argv[1] = name;
+	if (words == 2)
+		argv[2] = word;
+}
+
+/* Says what `word` is not, and what was perhaps meant. */
+static int command_refuse(const char *word, const char *next)
+{
+	const char *near = NULL;
+	unsigned distance = UINT_MAX;
+	char quoted[SPELLING_WORD];
+
+	spelling_quote(quoted, strlen(word) <= NAME_MAX ? word : "NAME");
+	for (size_t i = 0; i < COMMANDS; i++)
+		if (word_closer(word, commands[i].name, &distance))
+			near = commands[i].name;
+	if (near)
+		say("there is no command '%s'; the nearest is %s (see lokt --help)", word, near);
+	else if (next && command_find(next))
+		say("there is no command '%s'; the command comes first: lokt %s %s", word, next,
+			quoted);
+	else
+		say("there is no command '%s'; to run something under that lock: lokt guard %s -- "
+		    "COMMAND (see lokt --help)",
+			word, quoted);
+	return CODE_USAGE;
+}
+
+/* `lokt help`, `lokt help COMMAND`, and flags without a command. */
+static int plain_main(const char *word, char *next)
+{
+	const struct command *command = next ? command_find(next) : NULL;
+	char help[] = "--help", *argv[] = {help, help, NULL}; /* the first is the name */
+
+	if (strcmp(word, "--version") == 0 || strcmp(word, "-V") == 0 || strcmp(word, "-v") == 0)
+		return version_main(0, argv + 1);
+	if (strcmp(word, "help") == 0 && command)
+		return command->run(1, argv + 1);
+	if (strcmp(word, "help") == 0 && next)
+		return command_refuse(next, NULL);
+	if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0 || strcmp(word, "help") == 0) {
+		help_print(stdout);
+		return CODE_OK;
+	}
+	if (*word == '-')
+		say("missing COMMAND (see lokt --help)");
+	else
+		help_print(stderr);
+	return CODE_USAGE;
+}
+
+int main(int argc, char **argv)
+{
+	command_finder *find = command_find_old;
+	int at = command_search(argc, argv, find);
+
+	if (at == argc || !find(argv[at]))
+		at = command_search(argc, argv, find = command_find);
+	const struct command *command = at < argc ? find(argv[at]) : NULL;
+
+	descriptors_fill();
+	if (command && is_value(argv, at) && argv[at + 1] && find(argv[at + 1])) {
+		say("'%s' may be the command or the value of %s; put flags after the command",
+			argv[at], argv[at - 1]);
+		return CODE_USAGE;
+	}
+	if (command) {
+		command_lead(argv, at);
+		return command->run(argc - 2, argv + 2);
+	}
+	if (at == argc || strcmp(argv[at], "help") == 0)
+		return plain_main(argc > 1 ? argv[1] : "", at == 1 && argc > 2 ? argv[2] : NULL);
+	return command_refuse(argv[at], argv[at + 1]);
+}

@@ -1,0 +1,176 @@
+/* lokt prime: the paragraph that teaches a coding agent to use the mount. */
+#include "base/commands.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "client/mounts.h"
+#include "base/output.h"
+#include "base/spelling.h"
+
+#define MOUNT_USUAL "/mnt/lokt"
+
+/* What each tool's rules file looks like around the paragraph. */
+static const struct format {
+	const char *name, *head;
+} formats[] = {
+	{"claude-md", "## "},
+	{"cursorrules",
+		"---\n"
+		"description: Locks for whatever other agents, people or jobs may use too\n"
+		"globs:\n"
+		"alwaysApply: true\n"
+		"---\n\n# "},
+	{"windsurfrules", "---\ntrigger: always_on\n---\n\n# "},
+	{"copilot", "## "},
+	{"clinerules", "# "},
+	{"aider", "## "},
+};
+
+#define FORMATS (sizeof(formats) / sizeof(*formats))
+
+static const char before[] =
+	"Locks\n\n"
+	"Other agents, people and jobs work here too. Before you change or run what another\n"
+	"could use at the same time (a checkout, a branch, a database, a deployment, a port, a\n"
+	"device), take its lock; give it back when you are done, also when you failed. One name\n"
+	"for one thing: letters, digits, `.`, `_`, `-`. Reading needs no lock.\n\n"
+	"```sh\n";
+
+static const char after[] =
+	"```\n\n"
+	"- `guard` is for one command: the lock lasts as long as the command, and `--ttl` is\n"
+	"  renewed for you. `lock` and `unlock` are for work over several commands: a lease, "
+	"which\n"
+	"  ends by itself when its time passes. Keep that short (10 minutes) and renew it before\n"
+	"  half of it is gone.\n"
+	"- Keep each `|| exit`: without it a shell continues after a failure, and works without\n"
+	"  the lock. If you run the commands one by one, check each exit code instead.\n"
+	"- `LOKT_AGENT_ID` is who you are. The first two lines make an id that no other agent has\n"
+	"  and print it. Run them once, when your session begins; a subagent makes its own. If "
+	"your\n"
+	"  shell forgets variables, write the id that was printed instead of `$LOKT_AGENT_ID` in\n"
+	"  each later command. An empty id is refused.\n"
+	"- Exit 2: somebody has it, or it is frozen; the message says who and until when. Do\n"
+	"  something else, or wait with `--timeout`. Do not work around it.\n"
+	"- Exit 3, or \"No such file\" from a renewal: your lease is over. Another may have been\n"
+	"  there: take it again, and look at what changed before you go on.\n"
+	"- Exit 4, or \"Operation not permitted\": it is another's. Leave it alone.\n"
+	"- Exit 1: the lock service is in trouble (`lokt doctor` says why). Stop and ask; never "
+	"go\n"
+	"  on without the lock. `guard` ends its command when the lock is lost.\n"
+	"- Never use `lokt unlock --force` or `lokt unfreeze`, and delete nothing under the "
+	"mount,\n"
+	"  unless your user tells you to.\n"
+	"- Two things at once: `lokt guard a+b`, never one lock inside another.\n"
+	"- A program's own lock file may be in the mount's `run/` or `files/`. If one is in your\n"
+	"  way, `lokt why PATH` says who has it or that it is stale; report that to your user.\n";
+
+/* A path as a word of the shell. */
+static void word_print(const char *path)
+{
+	char word[SPELLING_WORD];
+
+	spelling_quote(word, path);
+	fputs(word, stdout);
+}
+
+static void block_print(const char *root)
+{
+	printf("export LOKT_AGENT_ID=agent-$(od -An -N4 -tx4 /dev/urandom | tr -d ' ') "
+	       "LOKT_MOUNT=");
+	word_print(root);
+	puts("\n"
+	     "echo \"$LOKT_AGENT_ID\" # your id\n"
+	     "lokt why checkout # who has it, or that it is free\n"
+	     "lokt guard checkout --ttl 1m --timeout 5m -- ./deploy.sh || exit # one command under "
+	     "the lock\n"
+	     "lokt lock checkout --owner \"$LOKT_AGENT_ID\" --ttl 10m --timeout 5m || exit # now "
+	     "it is yours");
+	fputs("echo 10m >> ", stdout);
+	word_print(root);
+	puts("/leases/checkout@owner=\"$LOKT_AGENT_ID\" || exit # 10 more minutes\n"
+	     "lokt unlock checkout --owner \"$LOKT_AGENT_ID\" || exit # done");
+}
+
+/* An agent may work elsewhere. */
+static void absolute_make(char path[PATH_MAX])
+{
+	char here[PATH_MAX], whole[PATH_MAX];
+	int len = getcwd(here, sizeof(here)) ? snprintf(whole, sizeof(whole), "%s/%s", here, path)
+					     : PATH_MAX;
+
+	if (len < PATH_MAX)
+		strcpy(path, whole);
+}
+
+/* The mount that the caller means, or the only one there is, without touching it. */
+static void root_find(char root[PATH_MAX], const char *flag)
+{
+	const char *from = flag ? flag : getenv("LOKT_MOUNT");
+	struct mounts mounts;
+
+	if (from && *from) {
+		snprintf(root, PATH_MAX, "%s", from);
+		if (*root != '/')
+			absolute_make(root);
+		return;
+	}
+	mounts_search(&mounts, NULL);
+	strcpy(root, mounts.count > 0 ? mounts.first.point : MOUNT_USUAL);
+	if (mounts.count == 0)
+		say("there is no lokt mount; the text is for one at " MOUNT_USUAL);
+	else if (mounts.count > 1)
+		say("there are several lokt mounts; the text is for %s; choose another with "
+		    "--mount DIR",
+			root);
+}
+
+static const struct format *format_find(const char *name)
+{
+	for (size_t i = 0; i < FORMATS; i++)
+		if (strcmp(formats[i].name, name) == 0)
+			return &formats[i];
+	return NULL;
+}
+
+int prime_main(int argc, char **argv)
+{
+	const char *where = NULL, *name = "claude-md";
+	const struct flag flags[] = {
+		{"format", FLAG_TEXT, &name, "FORMAT", "one of those above (default: claude-md)"},
+		FLAG_MOUNT(&where),
+	};
+	struct args args = {"prime", "[--format FORMAT]",
+		"Prints the instructions that a coding agent needs to use the mount, for the\n"
+		"file that its tool reads:\n\n"
+		"  claude-md      add it to CLAUDE.md (or AGENTS.md)\n"
+		"  cursorrules    .cursor/rules/lokt.mdc; for .cursorrules take claude-md\n"
+		"  windsurfrules  .windsurf/rules/lokt.md; for .windsurfrules take claude-md\n"
+		"  copilot        add it to .github/copilot-instructions.md\n"
+		"  clinerules     .clinerules/lokt.md\n"
+		"  aider          add it to CONVENTIONS.md, which .aider.conf.yml reads by\n"
+		"                 `read: CONVENTIONS.md`\n",
+		flags, 2};
+	const struct format *format;
+	char root[PATH_MAX];
+	int code;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	if (args.noperands > 0)
+		return args_refuse(&args, "unexpected argument '%s'", args.operands[0]);
+	format = format_find(name);
+	if (!format)
+		return args_refuse(&args, "there is no format '%s'", name);
+	root_find(root, where);
+	fputs(format->head, stdout);
+	fputs(before, stdout);
+	block_print(root);
+	fputs(after, stdout);
+	return CODE_OK;
+}

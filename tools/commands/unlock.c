@@ -1,0 +1,246 @@
+/* lokt unlock: the end of a lease, or by force of any hold. */
+#include "base/commands.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "client/cluster.h"
+#include "base/duration.h"
+#include "client/hold.h"
+#include "base/json.h"
+#include "client/label.h"
+#include "client/lease.h"
+#include "client/mount.h"
+#include "client/name.h"
+#include "base/output.h"
+#include "explain/refusal.h"
+#include "client/target.h"
+
+/* What a user wants to be released. */
+struct wish {
+	struct target target;
+	char label[LABEL_ROOM];
+	bool force, json;
+};
+
+static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
+{
+	const char *where = NULL, *owner = NULL;
+	const struct flag flags[] = {
+		{"force", FLAG_ON, &wish->force, NULL, "break every hold on NAME, whoever has it"},
+		FLAG_OWNER(&owner),
+		{"json", FLAG_ON, &wish->json, NULL, "print the released tokens as JSON"},
+		FLAG_MOUNT(&where),
+	};
+	struct args args = {"unlock",
+		"NAME [--force] [flags]\n       lokt unlock PATH --force [flags]",
+		"Releases the lease that lokt lock took under the same label. --force breaks\n"
+		"every hold on NAME: its holder gets an error, and the log records who broke\n"
+		"it. Exits with 3 if there is nothing to release, with 4 if it is not "
+		"yours.\n" TARGET_HELP,
+		flags, sizeof(flags) / sizeof(flags[0])};
+
+	if (!args_parse(&args, argc, argv, code))
+		return false;
+	*code = CODE_USAGE;
+	if (args.noperands == 1 && !wish->force &&
+		target_redirect("unlock", args.operands[0], where))
+		return false;
+	if (label_choose(&args, owner, wish->label))
+		*code = target_settle(&wish->target, &args, name_accept, where);
+	return *code == CODE_OK;
+}
+
+#define ASK "ask its holder to release it, or an admin to force it"
+
+/* Says whose the lease is that is not the caller's, by its user or by its label. */
+static int unlock_refuse(const struct wish *wish, const cJSON *holder)
+{
+	char text[REFUSAL_TEXT];
+
+	holder_spell(text, holder);
+	say("%s is %s: not yours%s; " ASK, wish->target.name, text,
+		json_int(holder, "uid", -1) == (int64_t)getuid() ? ", it has another label" : "");
+	return CODE_NOT_YOURS;
+}
+
+/* Says that there is no lease, and what there is. */
+static int absent_say(const struct wish *wish, const cJSON *status)
+{
+	char text[REFUSAL_TEXT];
+
+	if (obstacle_spell(text, status))
+		say("there is no lease on %s: it is %s%s", wish->target.name, text,
+			json_object(status, "holder") ? "; " ASK : "");
+	else
+		say("there is no lease on %s: nobody holds it", wish->target.name);
+	return CODE_NOT_FOUND;
+}
+
+/* Gives one's lease back. */
+static int unlock_lease(const struct wish *wish, const cJSON *status, cJSON *tokens)
+{
+	const cJSON *holder = json_object(status, "holder");
+	int err;
+
+	if (!holder || !json_is(holder, "kind", "lease"))
+		return absent_say(wish, status);
+	if (!lease_mine(holder, wish->label))
+		return unlock_refuse(wish, holder);
+	err = lease_drop(&wish->target.mount, wish->target.name, wish->label);
+	if (err == EPERM)
+		return unlock_refuse(wish, holder);
+	if (err == ENOENT)
+		return absent_say(wish, NULL);
+	if (err)
+		return refusal_say(&wish->target.mount, DEED_LEASE, wish->target.name, err, 0);
+	cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)json_int(holder, "token", 0)));
+	return CODE_OK;
+}
+
+#define NAP_MS 20
+#define PATIENCE_MS 500
+
+static bool token_is_held(const cJSON *all, int64_t token)
+{
+	const cJSON *lock, *holder;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(all, "locks"))
+	{
+		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders"))
+		{
+			if (json_int(holder, "token", 0) == token)
+				return true;
+		}
+	}
+	return false;
+}
+
+/* On a cluster a broken hold lasts until its host has told the holder, or has lost its session. Waits for that.
+ * Returns 0 or an errno. */
+static int break_await(const struct target *target, const cJSON *holder)
+{
+	const int64_t start = monotonic_ms();
+	char left[DURATION_TEXT];
+
+	for (bool said = false;; usleep((said ? 10 : 1) * NAP_MS * 1000)) {
+		cJSON *all = mount_status(&target->mount, NULL);
+
+		if (!all)
+			return errno;
+		const cJSON *cluster = json_object(all, "cluster");
+		const bool held = token_is_held(all, json_int(holder, "token", 0));
+		const bool cut_off = json_int(cluster, "deadline_ms", 0) == 0;
+
+		duration_spell(
+			left, host_left_ms(cluster_host(cluster, json_int(holder, "host_id", 0))));
+		cJSON_Delete(all);
+		if (!held || cut_off)
+			return held ? EIO : 0;
+		if (!said && monotonic_ms() - start >= PATIENCE_MS) {
+			said = true;
+			say("%s: host %s has not confirmed the break; waiting until it does, or "
+			    "its session ends in about %s",
+				target->name, host_of(holder), left);
+		}
+	}
+}
+
+/* Breaks every hold that `status` has. */
+static int holders_break(const struct wish *wish, const cJSON *status, cJSON *tokens)
+{
+	const cJSON *holder;
+	char text[REFUSAL_TEXT];
+
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
+	{
+		int64_t token = json_int(holder, "token", 0);
+		int err = hold_break(&wish->target.mount, wish->target.name, (uint64_t)token);
+
+		if (err == 0 && host_of(holder))
+			err = break_await(&wish->target, holder);
+		holder_spell(text, holder);
+		if (err == EPERM || err == EACCES) {
+			say("%s is %s; only its user or an admin can break that", wish->target.name,
+				text);
+			return CODE_NOT_YOURS;
+		}
+		if (err && err != ESTALE && err != ENOENT)
+			return refusal_say(
+				&wish->target.mount, DEED_HOLD, wish->target.name, err, 0);
+		if (err == 0)
+			cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)token));
+		if (err == 0 && !wish->json)
+			printf("broken: %s%s was %s\n", wish->target.name,
+				json_true(status, "deleted") ? " (removed)" : "", text);
+	}
+	return CODE_OK;
+}
+
+/* Breaks every hold under the name, also on files that were removed. */
+static int unlock_force(const struct wish *wish, const cJSON *status, cJSON *tokens)
+{
+	int code = holders_break(wish, status, tokens);
+	const cJSON *lock;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "removed"))
+	{
+		if (code == CODE_OK)
+			code = holders_break(wish, lock, tokens);
+	}
+	if (code != CODE_OK || cJSON_GetArraySize(tokens) > 0)
+		return code;
+	say("nobody holds %s%s", wish->target.name,
+		json_object(status, "file")
+			? "; the file stays, and lokt why says whether it is stale"
+			: "");
+	return CODE_NOT_FOUND;
+}
+
+/* {"name":"deploy","released":[91]} */
+static void tokens_print(const struct wish *wish, const cJSON *tokens)
+{
+	char *list = cJSON_PrintUnformatted(tokens);
+
+	json_begin("name", wish->target.name);
+	printf(",\"released\":%s}\n", list ? list : "[]");
+	cJSON_free(list);
+}
+
+/* Returns true if the status shows a hold that the mount will be asked to end. */
+static bool is_releasable(const struct wish *wish, const cJSON *status)
+{
+	const cJSON *holder = json_object(status, "holder");
+
+	return wish->force ? holder || json_count(status, "removed") > 0
+			   : lease_mine(holder, wish->label);
+}
+
+int unlock_main(int argc, char **argv)
+{
+	struct wish wish = {0};
+	cJSON *status, *tokens;
+	int code;
+
+	if (!unlock_parse(&wish, argc, argv, &code))
+		return code;
+	status = target_status(&wish.target);
+	if (status && !is_releasable(&wish, status)) {
+		cJSON_Delete(status);
+		if (cluster_confirm(&wish.target.mount, wish.target.name) == CURRENT_UNKNOWN)
+			return CODE_ERROR;
+		status = target_status(&wish.target);
+	}
+	if (!status)
+		return refusal_say(&wish.target.mount, DEED_READ, wish.target.name, errno, 0);
+	tokens = cJSON_CreateArray();
+	code = wish.force ? unlock_force(&wish, status, tokens)
+			  : unlock_lease(&wish, status, tokens);
+	if (wish.json && code == CODE_OK)
+		tokens_print(&wish, tokens);
+	cJSON_Delete(tokens);
+	cJSON_Delete(status);
+	return code;
+}

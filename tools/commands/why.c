@@ -1,0 +1,166 @@
+/* lokt why: why a lock cannot be had, and what to do about it. */
+#include "base/commands.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "explain/advice.h"
+#include "base/args.h"
+#include "client/cluster.h"
+#include "base/json.h"
+#include "client/label.h"
+#include "client/mount.h"
+#include "client/name.h"
+#include "base/output.h"
+#include "explain/reasons.h"
+#include "explain/refusal.h"
+#include "client/target.h"
+
+#define ALIGNED_MAX 100 /* a longer command does not widen the other lines */
+
+static void advice_print(const struct advice *advice)
+{
+	int width = 0;
+
+	for (size_t i = 0; i < advice->count; i++)
+		if ((int)strlen(advice->lines[i].command) > width &&
+			strlen(advice->lines[i].command) <= ALIGNED_MAX)
+			width = (int)strlen(advice->lines[i].command);
+	puts("What you can do:");
+	for (size_t i = 0; i < advice->count; i++)
+		printf("  %-*s  %s\n", width, advice->lines[i].command, advice->lines[i].does);
+	if (*advice->warning)
+		printf("  %s\n", advice->warning);
+	if (*advice->ask)
+		printf("  %s\n", advice->ask);
+}
+
+/* The mount's status with what else is known: "denials", "ended" and "advice". */
+static void json_print(struct reasons *reasons, const struct advice *advice)
+{
+	cJSON *all = reasons->status;
+	cJSON *denials = cJSON_AddArrayToObject(all, "denials");
+	char *text;
+
+	for (int i = 0; i < DENIALS; i++)
+		if (reasons->denials[i])
+			cJSON_AddItemReferenceToArray(denials, reasons->denials[i]);
+	if (reasons->end)
+		cJSON_AddItemReferenceToObject(all, "ended", reasons->end);
+	else
+		cJSON_AddNullToObject(all, "ended");
+
+	cJSON *commands = cJSON_AddArrayToObject(all, "advice");
+
+	for (size_t i = 0; i < advice->count; i++)
+		cJSON_AddItemToArray(commands, cJSON_CreateString(advice->lines[i].command));
+	text = cJSON_PrintUnformatted(all);
+	puts(text ? text : "{}");
+	cJSON_free(text);
+}
+
+/* Prints why the last request of this process, or of the shell that started it, was refused: the mount's file `why`
+ * knows. */
+static int refusal_print(const char *where)
+{
+	char path[PATH_MAX], root[SPELLING_WORD], *text;
+	struct mount mount;
+
+	if (mount_find(&mount, where) < 0)
+		return CODE_ERROR;
+	spelling_quote(root, mount.root);
+	text = mount_path(&mount, "", "why", path) == 0 ? json_slurp(path) : NULL;
+	if (!text && errno == ENOENT)
+		say("%s is missing: the mount runs an older loktfs; upgrade it with: loktfs "
+		    "--upgrade %s",
+			path, root);
+	else if (!text)
+		say("cannot read %s: %s", path, strerror(errno));
+	if (!text)
+		return CODE_ERROR;
+	text[strcspn(text, "\n")] = '\0';
+	text_clean(text);
+	cluster_warn_mount(&mount);
+	puts(*text ? text : "no request of this shell was denied lately");
+	free(text);
+	return output_end(CODE_OK);
+}
+
+/* Points to a file of the same name, which the user may have meant. */
+static void namesake_print(const struct target *target, const char *folder)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	if (!*target->path && mount_path(&target->mount, folder, target->name, path) == 0 &&
+		lstat(path, &st) == 0)
+		printf("  note    the file %s/%s is a different lock; see: lokt why %s/%s\n",
+			folder, target->name, folder, target->name);
+}
+
+static int target_explain(const struct target *target, bool json)
+{
+	struct reasons reasons;
+	struct advice advice;
+	char label[LABEL_ROOM];
+	const int err = reasons_ask(&reasons, target);
+	bool is_free;
+
+	if (err)
+		return refusal_say(&target->mount, DEED_READ, target->name, err, 0);
+	cluster_warn_mount(&target->mount);
+	label_choose(NULL, NULL, label);
+	if (*target->path)
+		advice_find_file(&advice, &reasons, target->path);
+	else
+		advice_find(&advice, reasons.status, label, reasons.owner);
+	is_free = json_is(reasons.status, "state", "free") && !lockfile_blocks(&reasons.lockfile);
+	if (json) {
+		json_print(&reasons, &advice);
+	} else {
+		if (*target->link)
+			printf("%s is a symbolic link to %s\n", target->link, target->name);
+		reasons_print(&reasons);
+		namesake_print(target, "run");
+		namesake_print(target, "files");
+		advice_print(&advice);
+	}
+	advice_finish(&advice);
+	reasons_finish(&reasons);
+	return output_end(is_free ? CODE_OK : CODE_HELD);
+}
+
+int why_main(int argc, char **argv)
+{
+	const char *where = NULL;
+	bool json = false;
+	const struct flag flags[] = {
+		{"json", FLAG_ON, &json, NULL, "print all of it as JSON"},
+		FLAG_MOUNT(&where),
+	};
+	struct args args = {"why", "[NAME|PATH] [--json]",
+		"Explains why NAME is not available: holders, waiters, freezes, the last\n"
+		"denials, and what you can do. Exits with 0 if it is free, with 2 if it is\n"
+		"not. Without NAME it explains why your shell's last request was "
+		"denied.\n" TARGET_HELP
+		"For a file it also says which process made it, and whether it is stale.\n",
+		flags, sizeof(flags) / sizeof(flags[0])};
+	struct target target;
+	int code;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	if (args.noperands == 0 && !json)
+		return refusal_print(where);
+	code = target_settle(&target, &args, name_accept, where);
+	if (code != CODE_OK)
+		return code;
+	if (cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
+		return CODE_ERROR;
+	return target_explain(&target, json);
+}

@@ -1,0 +1,334 @@
+/* See advice.h. */
+#include "advice.h"
+
+#include <dirent.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "client/cluster.h"
+#include "base/json.h"
+#include "client/lease.h"
+#include "base/output.h"
+#include "client/process.h"
+#include "reasons.h"
+#include "base/spelling.h"
+
+/* Adds a line: `does` as it is, the command from the format. Without memory the line is left out. */
+static void advice_add(struct advice *advice, const char *does, const char *format, ...)
+	__attribute__((format(printf, 3, 4)));
+
+static void advice_add(struct advice *advice, const char *does, const char *format, ...)
+{
+	char *command, *copy;
+	va_list args;
+	int len;
+
+	if (advice->count == ADVICE_MAX || !(copy = strdup(does)))
+		return;
+	va_start(args, format);
+	len = vasprintf(&command, format, args);
+	va_end(args);
+	if (len < 0) {
+		free(copy);
+		return;
+	}
+	advice->lines[advice->count].command = command;
+	advice->lines[advice->count++].does = copy;
+}
+
+void advice_finish(struct advice *advice)
+{
+	for (size_t i = 0; i < advice->count; i++) {
+		free(advice->lines[i].command);
+		free(advice->lines[i].does);
+	}
+	advice->count = 0;
+}
+
+static bool is_caller(const cJSON *object)
+{
+	return json_int(object, "uid", -1) == (int64_t)getuid();
+}
+
+/* What gets the lock at once although it is held: a share of it, or a slot. */
+static void share_advise(struct advice *advice, const cJSON *status, const char *name)
+{
+	const cJSON *holder = json_object(status, "holder");
+	int64_t slots = json_int(holder, "slots", 1);
+
+	if (!holder || json_object(status, "freeze") || json_count(status, "waiters") > 0)
+		return;
+	if (json_is(holder, "mode", "shared"))
+		advice_add(advice, "shares it with its holders at once",
+			"lokt guard %s --shared -- COMMAND", name);
+	if (slots > json_count(status, "holders"))
+		advice_add(advice, "takes a free slot at once",
+			"lokt guard %s --slots %" PRId64 " -- COMMAND", name, slots);
+}
+
+/* Says whom to ask, and for what. */
+static void ask_advise(struct advice *advice, const cJSON *whom, const char *what)
+{
+	snprintf(advice->ask, sizeof(advice->ask), "ask %.64s", json_text(whom, "owner"));
+	host_append(advice->ask, sizeof(advice->ask), whom);
+	text_append(advice->ask, sizeof(advice->ask), " %s", what);
+}
+
+static bool pids_have(const cJSON *pids, int64_t pid)
+{
+	const cJSON *item;
+
+	cJSON_ArrayForEach(item, pids)
+	{
+		if (item->valuedouble == (double)pid)
+			return true;
+	}
+	return false;
+}
+
+/* Returns true if the process, or an ancestor, is a guard among the keepers. */
+static bool is_guarded(const cJSON *keepers, int64_t pid)
+{
+	for (; pid > 1; pid = process_parent(pid))
+		if (pids_have(keepers, pid) && process_is_guard(pid))
+			return true;
+	return false;
+}
+
+/* Returns a keeper with a child that has no descriptor and no guard, or 0. Python and Node start children so. */
+static int64_t parent_find(const cJSON *keepers)
+{
+	DIR *dir = opendir("/proc");
+	const struct dirent *entry;
+	int64_t found = 0;
+
+	while (!found && dir && (entry = readdir(dir))) {
+		const int64_t pid = strtoll(entry->d_name, NULL, 10), parent = process_parent(pid);
+
+		if (pid != getpid() && pids_have(keepers, parent) && !pids_have(keepers, pid) &&
+			process_runs(pid) && !is_guarded(keepers, parent))
+			found = parent;
+	}
+	if (dir)
+		closedir(dir);
+	return found;
+}
+
+/* Returns "kill PID…" for the keepers, or NULL. It leaves out those that a guard ends. */
+static char *kill_spell(const cJSON *keepers)
+{
+	const size_t room =
+		sizeof("kill") + sizeof(" 2147483647") * (size_t)cJSON_GetArraySize(keepers);
+	char *command = calloc(1, room);
+	const cJSON *keeper;
+	bool allowed = true;
+
+	if (!command)
+		return NULL;
+	cJSON_ArrayForEach(keeper, keepers)
+	{
+		const pid_t pid = keeper->valueint;
+
+		if (pid == getpid() || !process_runs(pid) ||
+			is_guarded(keepers, process_parent(pid)))
+			continue;
+		allowed = allowed && kill(pid, 0) == 0;
+		text_append(command, room, "%s %d", *command ? "" : "kill", (int)pid);
+	}
+	if (allowed && *command)
+		return command;
+	free(command);
+	return NULL;
+}
+
+char *advice_kill(const cJSON *holder, int64_t *parent)
+{
+	const int orphan = (int)json_int(holder, "kept_by", 0);
+	cJSON *keepers = orphan > 0
+		? cJSON_CreateIntArray(&orphan, 1)
+		: cJSON_Duplicate(cJSON_GetObjectItemCaseSensitive(holder, "keepers"), true);
+	char *command = kill_spell(keepers);
+
+	*parent = command ? parent_find(keepers) : 0;
+	cJSON_Delete(keepers);
+	if (!*parent)
+		return command;
+	free(command);
+	return NULL;
+}
+
+/* Offers to end what keeps the lock in the place of its opener, if the caller may do that: the softer way. */
+static void kill_advise(struct advice *advice, const cJSON *holder, const char *who)
+{
+	char name[PROCESS_COMMAND], does[PROCESS_COMMAND + 80];
+	int64_t parent;
+	char *command = advice_kill(holder, &parent);
+	char *rest = NULL;
+
+	if (!command && !parent)
+		return;
+	const int64_t first = command ? strtoll(command + strlen("kill"), &rest, 10) : parent;
+
+	if (process_is_named(first, PROCESS_WARDEN)) {
+		process_command(process_child(first), name);
+		snprintf(does, sizeof(does),
+			"%sends the rest of guard's job, such as pid %" PRId64 ": %s", who,
+			process_child(first), name);
+	} else {
+		process_command(first, name);
+		snprintf(does, sizeof(does), "%sends the %s it: %s%s", who,
+			rest && *rest ? "processes that keep" : "process that keeps", name,
+			rest && *rest ? " and others" : "");
+	}
+	if (command)
+		advice_add(advice, does, "%s", command);
+	else
+		snprintf(advice->warning, sizeof(advice->warning),
+			"end the children of pid %" PRId64 " (%s) first; if you kill only that "
+			"process, they continue without the lock",
+			parent, name);
+	free(command);
+}
+
+static void release_advise(
+	struct advice *advice, const cJSON *status, const char *name, const char *label, bool owner)
+{
+	const cJSON *holder = json_object(status, "holder");
+
+	if (!holder)
+		return;
+	if (lease_mine(holder, label)) {
+		advice_add(advice, "releases your lease", "lokt unlock %s", name);
+		return;
+	}
+	if (holder_mine(holder, label) && json_count(status, "holders") == 1) {
+		kill_advise(advice, holder, "");
+		advice_add(advice, "force-releases your own hold, if its process is stuck",
+			"lokt unlock %s --force", name);
+		return;
+	}
+	ask_advise(advice, holder, "to release it");
+	if (!owner)
+		return;
+	kill_advise(advice, holder, "for an admin: ");
+	advice_add(advice, "for an admin: force-releases it, if the holder is stuck",
+		"lokt unlock %s --force", name);
+}
+
+static void thaw_advise(struct advice *advice, const cJSON *status, const char *name, bool owner)
+{
+	const cJSON *freeze = json_object(status, "freeze");
+
+	if (!freeze)
+		return;
+	if (!is_caller(freeze))
+		ask_advise(advice, freeze, "to lift the freeze");
+	if (is_caller(freeze) || owner)
+		advice_add(advice,
+			is_caller(freeze) ? "lifts your freeze"
+					  : "for an admin: lifts another user's freeze",
+			"lokt unfreeze %s", json_is(freeze, "name", "@all") ? "@all" : name);
+}
+
+void advice_find(struct advice *advice, const cJSON *status, const char *label, bool owner)
+{
+	const char *name = json_text(status, "name");
+	bool frozen = json_object(status, "freeze"), held = json_object(status, "holder");
+	int64_t slots = json_int(json_object(status, "holder"), "slots", 1);
+	char same[32] = "";
+
+	*advice = (struct advice){0};
+	if (slots > 1)
+		snprintf(same, sizeof(same), " --slots %" PRId64, slots);
+	share_advise(advice, status, name);
+	if (frozen)
+		advice_add(advice, "waits for the thaw and its turn; --timeout DUR limits the wait",
+			"lokt guard %s%s --wait -- COMMAND", name, same);
+	else if (held || json_count(status, "waiters") > 0)
+		advice_add(advice, "waits for its turn; --timeout DUR limits the wait",
+			"lokt guard %s%s -- COMMAND", name, same);
+	else
+		advice_add(
+			advice, "takes it and runs the command", "lokt guard %s -- COMMAND", name);
+	if (!held && !frozen)
+		return;
+	advice_add(advice, "follows its events", "lokt audit --tail --name %s", name);
+	release_advise(advice, status, name, label, owner);
+	thaw_advise(advice, status, name, owner);
+}
+
+/* Offers to remove a stale file. rmdir(1) fails if a folder has got other files meanwhile. */
+static void remove_advise(struct advice *advice, const struct reasons *reasons, const char *word)
+{
+	const cJSON *file = json_object(reasons->status, "file");
+	const char *does = "removes the stale lock";
+	char inner[SPELLING_WORD];
+
+	spelling_quote(inner, reasons->lockfile.clues.inner);
+	if (!is_caller(file) && !reasons->owner)
+		snprintf(
+			advice->ask, sizeof(advice->ask), "ask its owner or an admin to remove it");
+	else if (*inner)
+		advice_add(advice, does, "rm %s/%s && rmdir %s", word, inner, word);
+	else
+		advice_add(advice, does, "%s %s", json_is(file, "type", "folder") ? "rmdir" : "rm",
+			word);
+}
+
+static void flock_advise(struct advice *advice, const cJSON *status, const char *word)
+{
+	const cJSON *holder = json_object(status, "holder"), *file = json_object(status, "file");
+	const bool queued = json_object(status, "freeze") || json_count(status, "waiters") > 0;
+
+	if (file && !json_is(file, "type", "file"))
+		return;
+	if (json_is(holder, "mode", "shared") && !queued)
+		advice_add(
+			advice, "shares it with its holders at once", "flock -s %s COMMAND", word);
+	advice_add(advice,
+		holder || queued ? "waits for its turn; -w SECONDS limits the wait"
+				 : "locks it and runs the command",
+		"flock %s COMMAND", word);
+}
+
+static void break_advise(struct advice *advice, const cJSON *holder, const char *word, bool owner)
+{
+	if (!is_caller(holder))
+		ask_advise(advice, holder, "to release it");
+	if (is_caller(holder) || owner)
+		kill_advise(advice, holder, is_caller(holder) ? "" : "for an admin: ");
+	if (is_caller(holder) || owner)
+		advice_add(advice,
+			is_caller(holder)
+				? "force-releases it, if the holder is stuck"
+				: "for an admin: force-releases it, if the holder is stuck",
+			"lokt unlock %s --force", word);
+}
+
+void advice_find_file(struct advice *advice, const struct reasons *reasons, const char *path)
+{
+	const cJSON *status = reasons->status, *holder = json_object(status, "holder");
+	const cJSON *removed = cJSON_GetObjectItemCaseSensitive(status, "removed");
+	const cJSON *former = json_object(cJSON_GetArrayItem(removed, 0), "holder");
+	char word[SPELLING_WORD];
+
+	*advice = (struct advice){0};
+	spelling_quote(word, path);
+	if (reasons->lockfile.use == USE_STALE)
+		remove_advise(advice, reasons, word);
+	else if (lockfile_blocks(&reasons->lockfile))
+		snprintf(advice->ask, sizeof(advice->ask),
+			"leave it in place while its program may be running");
+	else if (!former) /* a new lock would not wait for that holder */
+		flock_advise(advice, status, word);
+	advice_add(advice, "follows its events", "lokt audit --tail --name %s", word);
+	if (holder || former)
+		break_advise(advice, holder ? holder : former, word, reasons->owner);
+	thaw_advise(advice, status, word, reasons->owner);
+}

@@ -1,0 +1,163 @@
+/* See clues.h. */
+#include "clues.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "client/cluster.h"
+#include "base/json.h"
+#include "client/process.h"
+#include "client/target.h"
+
+#define DIGITS "0123456789"
+#define PID_LIMIT 4194304 /* see pid_max in proc(5) */
+#define PID_RESERVED 300  /* lower numbers in a text are more often parts of a date */
+#define SLACK_S 2         /* for the rounding of two clocks */
+
+/* Whether the caller sees the daemon under its pid, and so shares its view of processes. */
+static bool sees_daemon(const cJSON *status)
+{
+	char command[PROCESS_COMMAND];
+
+	process_command(json_int(json_object(status, "daemon"), "pid", 0), command);
+	return strstr(command, "loktfs");
+}
+
+static bool began_after(int64_t pid, time_t changed)
+{
+	const int64_t start_s = process_start_ns(pid) / 1000000000;
+	struct timespec up;
+
+	clock_gettime(CLOCK_BOOTTIME, &up);
+	return start_s > 0 && time(NULL) - up.tv_sec + start_s > changed + SLACK_S;
+}
+
+/* Returns true if another host has made or changed the file. Its pids are then not looked up here. */
+static bool is_foreign(const cJSON *file)
+{
+	return host_is_remote(file) || *json_text(file, "written_on");
+}
+
+static enum life life_find(int64_t pid, const cJSON *status, time_t changed)
+{
+	const cJSON *file = json_object(status, "file");
+
+	if (is_foreign(file))
+		return LIFE_UNKNOWN;
+	if (process_runs(pid))
+		return began_after(pid, changed) ? LIFE_REUSED : LIFE_ALIVE;
+	if ((pid == json_int(file, "pid", 0) && json_is(file, "pid_status", "dead")) ||
+		(pid == json_int(file, "for_pid", 0) && json_is(file, "for_status", "dead")))
+		return LIFE_DEAD;
+	if (host_of(file)) /* any host may have written it */
+		return LIFE_UNKNOWN;
+	return sees_daemon(status) && !process_runs_nested(pid) ? LIFE_DEAD : LIFE_UNKNOWN;
+}
+
+/* Finds the pid in a text: a first line that is a number. In other forms, such as host:123 or {"pid":123}, it is a
+ * number that a running process has, or else the creator's. */
+static void pid_find(struct clues *clues, const char *text, const cJSON *file)
+{
+	char *end;
+	int64_t number = strtoll(text, &end, 10);
+
+	if (number > 0 && number <= PID_LIMIT && strchr("\r\n", end[strspn(end, " ")])) {
+		clues->pid = number;
+		return;
+	}
+	for (; (text = strpbrk(text, DIGITS)); text = end) {
+		number = strtoll(text, &end, 10);
+		if (number == json_int(file, "pid", -1) ||
+			number == json_int(file, "for_pid", -1)) {
+			clues->pid = number;
+		} else if (number >= PID_RESERVED && number <= PID_LIMIT && !is_foreign(file) &&
+			process_runs(number)) {
+			clues->pid = number;
+			clues->guessed = true;
+			return;
+		}
+	}
+}
+
+/* Reads the beginning of a file, or the target of a symbolic link. */
+static void text_read(struct clues *clues, const char *path, const cJSON *status)
+{
+	char text[1024];
+	struct stat st;
+	int fd = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	ssize_t len = fd < 0 ? -1 : read(fd, text, sizeof(text) - 1);
+
+	if (fd < 0 && errno == ELOOP)
+		len = readlink(path, text, sizeof(text) - 1);
+	if (len < 0 || lstat(path, &st) < 0) {
+		clues->error = errno;
+	} else {
+		text[len] = '\0';
+		clues->empty = len == 0;
+		pid_find(clues, text, json_object(status, "file"));
+		if (clues->pid)
+			clues->life = life_find(clues->pid, status, st.st_ctime);
+	}
+	if (fd >= 0)
+		close(fd);
+}
+
+/* Whether the mount confirms that the file is neither open nor locked. */
+static bool is_unused(const struct mount *mount, const char *path)
+{
+	char name[SPELLING_ROOM];
+	cJSON *status = spelling_of_lock(name, path + strlen(mount->root) + 1)
+		? mount_status(mount, name)
+		: NULL;
+	const bool unused = json_int(json_object(status, "file"), "opens", 1) == 0 &&
+		!json_object(status, "holder");
+
+	cJSON_Delete(status);
+	return unused;
+}
+
+/* A folder that is a lock often has a file named pid in it. */
+static void folder_read(struct clues *clues, const struct target *target, const cJSON *status)
+{
+	char path[PATH_MAX + NAME_MAX + 1];
+	DIR *dir = opendir(target->path);
+	const struct dirent *entry;
+
+	if (!dir) {
+		clues->error = errno;
+		return;
+	}
+	while ((entry = readdir(dir)))
+		if (!*clues->inner && strcasestr(entry->d_name, "pid"))
+			strcpy(clues->inner, entry->d_name);
+		else if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+			clues->crowded = true;
+	closedir(dir);
+	clues->empty = !*clues->inner && !clues->crowded;
+	if (!*clues->inner)
+		return;
+	snprintf(path, sizeof(path), "%s/%s", target->path, clues->inner);
+	clues->crowded |= !is_unused(&target->mount, path);
+	text_read(clues, path, status);
+	clues->crowded |= !clues->pid;
+}
+
+void clues_find(struct clues *clues, const struct target *target, const cJSON *status)
+{
+	struct stat st;
+
+	*clues = (struct clues){0};
+	if (lstat(target->path, &st) == 0)
+		clues->touched_ms = (int64_t)st.st_mtime * 1000 + st.st_mtim.tv_nsec / 1000000;
+	if (json_is(json_object(status, "file"), "type", "folder"))
+		folder_read(clues, target, status);
+	else
+		text_read(clues, target->path, status);
+}

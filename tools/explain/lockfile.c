@@ -1,0 +1,255 @@
+/* See lockfile.h. */
+#include "lockfile.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <regex.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/cluster.h"
+#include "base/duration.h"
+#include "base/json.h"
+#include "client/keeper.h"
+#include "base/moment.h"
+#include "client/process.h"
+#include "client/target.h"
+#include "base/user.h"
+
+#define MINUTE_MS 60000
+#define OPENERS_SHOWN 5
+
+/* Sets the verdict and its reason. Returns true. */
+static bool decide(struct lockfile *lockfile, enum use use, const char *format, ...)
+	__attribute__((format(printf, 3, 4)));
+
+static bool decide(struct lockfile *lockfile, enum use use, const char *format, ...)
+{
+	va_list args;
+
+	lockfile->use = use;
+	va_start(args, format);
+	vsnprintf(lockfile->because, sizeof(lockfile->because), format, args);
+	va_end(args);
+	return true;
+}
+
+/* Whether the last step of the path has a word like "lock" or "pid", as x.lock has and blocklist has not. */
+static bool is_named_as_lock(const char *path)
+{
+	regex_t words;
+	bool found;
+
+	if (regcomp(&words, "([^a-zA-Z](lock|lck|pid|LOCK|LCK|PID)|Lock)(file|dir)?([^a-zA-Z]|$)",
+		    REG_EXTENDED | REG_NOSUB) != 0)
+		return false;
+	found = regexec(&words, strrchr(path, '/'), 0, NULL, 0) == 0;
+	regfree(&words);
+	return found;
+}
+
+/* Data must never be called stale. A number in files/ may be a counter, and an empty file there a marker. */
+static bool is_lock_file(const struct clues *clues, const struct target *target, const cJSON *file)
+{
+	if (clues->error || is_named_as_lock(target->path))
+		return true;
+	if (clues->pid &&
+		(clues->pid == json_int(file, "pid", 0) ||
+			clues->pid == json_int(file, "for_pid", 0)))
+		return true;
+	return strncmp(target->name, "run", 3) == 0 && (clues->empty || clues->pid);
+}
+
+/* Decides if a process that belongs to the file runs. */
+static bool live_judge(struct lockfile *lockfile, const cJSON *file)
+{
+	const struct clues *clues = &lockfile->clues;
+	const bool creator = json_is(file, "pid_status", "alive");
+	const int64_t pid = json_int(file, creator ? "pid" : "for_pid", 0);
+	const char *role = creator ? "which made it" : "for which it was made";
+
+	if (clues->life == LIFE_ALIVE && !clues->guessed)
+		return decide(lockfile, USE_LIVE, "it names pid %" PRId64 ", which is running",
+			clues->pid);
+	if (json_int(file, "opens", 0) > 0)
+		return decide(lockfile, USE_LIVE, "a process has it open");
+	if (!creator && !json_is(file, "for_status", "alive"))
+		return false;
+	if (clues->life == LIFE_DEAD)
+		return decide(lockfile, USE_UNKNOWN,
+			"pid %" PRId64 " in it has ended, but pid %" PRId64 ", %s, is running",
+			clues->pid, pid, role);
+	return decide(lockfile, USE_LIVE, "pid %" PRId64 ", %s, is running", pid, role);
+}
+
+/* Decides if something that may be alive cannot be checked. */
+static bool doubt_judge(struct lockfile *lockfile, const cJSON *file)
+{
+	const struct clues *clues = &lockfile->clues;
+
+	if (clues->error)
+		return decide(
+			lockfile, USE_UNKNOWN, "it cannot be read: %s", strerror(clues->error));
+	if (*json_text(file, "written_on"))
+		return decide(lockfile, USE_UNKNOWN,
+			"it was made on %s and changed on %s; check its process there",
+			host_of(file), json_text(file, "written_on"));
+	if (host_is_remote(file))
+		return decide(lockfile, USE_UNKNOWN,
+			"it was made on %s, whose processes cannot be checked from here; run lokt "
+			"why there",
+			host_of(file));
+	if (clues->guessed)
+		return decide(lockfile, USE_UNKNOWN,
+			"the number %" PRId64 " in it is the pid of a running process", clues->pid);
+	if (clues->life == LIFE_REUSED)
+		return decide(lockfile, USE_UNKNOWN,
+			"pid %" PRId64 " in it is running, but seems younger than the file",
+			clues->pid);
+	if (clues->pid && clues->life == LIFE_UNKNOWN)
+		return decide(lockfile, USE_UNKNOWN, "pid %" PRId64 " in it may be of another %s",
+			clues->pid, host_of(file) ? "host" : "pid namespace");
+	if (!json_is(file, "pid_status", "dead") || json_is(file, "for_status", "unknown"))
+		return decide(
+			lockfile, USE_UNKNOWN, "the daemon cannot see the process that made it");
+	if (clues->crowded)
+		return decide(lockfile, USE_UNKNOWN, "the files in it may be in use");
+	return false;
+}
+
+/* Decides if the file changed lately. Some holders leave it to another process to touch their file now and then. */
+static bool recent_judge(struct lockfile *lockfile, const cJSON *file)
+{
+	const int64_t age = moment_now_ms() - lockfile->clues.touched_ms;
+	const bool touched = moment_age_ms(json_text(file, "created_ts")) - age > MINUTE_MS / 6;
+	const int64_t quiet = MINUTE_MS * (touched ? 5 : lockfile->clues.pid ? 0 : 1);
+	char left[DURATION_TEXT];
+
+	if (quiet == 0 || age >= quiet)
+		return false;
+	duration_spell(left, quiet - age);
+	return decide(lockfile, USE_UNKNOWN,
+		"its creator has ended, but it was touched recently; ask again in %s", left);
+}
+
+static bool file_judge(
+	struct lockfile *lockfile, const struct target *target, const cJSON *status, enum past past)
+{
+	const cJSON *file = json_object(status, "file");
+	const struct clues *clues = &lockfile->clues;
+
+	if (json_object(status, "holder"))
+		return decide(lockfile, USE_LOCKED, "a process holds its lock");
+	if ((clues->error == ENOENT || clues->error == ENOTDIR) && !file)
+		return decide(lockfile, USE_FREE, "there is no such file");
+	if (past == PAST_LOCKED || json_count(status, "waiters") > 0)
+		return decide(lockfile, USE_FREE,
+			"programs lock it with flock or fcntl, so the file can stay");
+	if (!is_lock_file(clues, target, file))
+		return decide(
+			lockfile, USE_FREE, "it is not locked, and does not look like a lock file");
+	if (live_judge(lockfile, file) || doubt_judge(lockfile, file) ||
+		recent_judge(lockfile, file))
+		return true;
+	if (clues->pid)
+		return decide(lockfile, USE_STALE, "it names pid %" PRId64 ", which has ended",
+			clues->pid);
+	if (past == PAST_UNKNOWN && json_is(file, "type", "file"))
+		return decide(lockfile, USE_FREE,
+			"it is not locked; it is stale only if a program takes its existence for "
+			"the lock");
+	return decide(
+		lockfile, USE_STALE, "the process that made it has ended, and none has it open");
+}
+
+void lockfile_judge(
+	struct lockfile *lockfile, const struct target *target, cJSON *status, enum past past)
+{
+	static const char *const uses[] = {"free", "locked", "live", "unknown", "stale"};
+	static const char *const lives[] = {"unknown", "alive", "reused", "dead"};
+	cJSON *file = cJSON_GetObjectItemCaseSensitive(status, "file");
+
+	clues_find(&lockfile->clues, target, status);
+	file_judge(lockfile, target, status, past);
+	cJSON_AddStringToObject(status, "verdict", uses[lockfile->use]);
+	cJSON_AddStringToObject(status, "because", lockfile->because);
+	if (json_int(file, "opens", 0) > 0)
+		cJSON_AddItemToObject(file, "open_by", openers_find(&target->mount, target->path));
+	if (cJSON_IsObject(file) && lockfile->clues.pid && !lockfile->clues.guessed) {
+		cJSON_AddNumberToObject(file, "named_pid", (double)lockfile->clues.pid);
+		cJSON_AddStringToObject(file, "named_status", lives[lockfile->clues.life]);
+	}
+}
+
+bool lockfile_blocks(const struct lockfile *lockfile)
+{
+	return lockfile->use != USE_FREE && lockfile->use != USE_LOCKED;
+}
+
+/* Prints "pid 4123 (running: backup.sh)". `start_ns` tells the process from another with its pid; 0: any. */
+static void process_print(int64_t pid, int64_t start_ns, const char *status)
+{
+	char command[PROCESS_COMMAND] = "";
+
+	if (strcmp(status, "unknown") != 0 && (start_ns == 0 || start_ns == process_start_ns(pid)))
+		process_command(pid, command);
+	if (pid <= 0)
+		printf("a process that the daemon cannot see");
+	else if (strcmp(status, "alive") == 0 || strcmp(status, "reused") == 0)
+		printf("pid %" PRId64 " (running%s%s)", pid, *command ? ": " : "", command);
+	else
+		printf("pid %" PRId64 " (%s)", pid,
+			strcmp(status, "dead") == 0 ? "ended" : "not visible");
+}
+
+static void creator_print(const cJSON *file)
+{
+	const int64_t made = moment_age_ms(json_text(file, "created_ts"));
+	const int64_t changed = moment_age_ms(json_text(file, "modified_ts"));
+	char age[DURATION_TEXT], user[USER_TEXT], host[80] = "";
+
+	duration_spell(age, made > 0 ? made : 0);
+	user_spell(user, json_int(file, "uid", -1));
+	printf("  %-7s of %s, made %s ago (%s)", json_text(file, "type"), user, age,
+		json_text(file, "created_ts"));
+	duration_spell(age, changed);
+	if (changed >= 0 && made - changed > 1000)
+		printf(", changed %s ago", age);
+	printf("\n  made    by ");
+	process_print(json_int(file, "pid", 0), json_int(file, "pid_start_ns", 0),
+		json_text(file, "pid_status"));
+	if (json_int(file, "for_pid", 0) > 0) {
+		printf(" for ");
+		process_print(json_int(file, "for_pid", 0), json_int(file, "for_start_ns", 0),
+			json_text(file, "for_status"));
+	}
+	host_append(host, sizeof(host), file);
+	puts(host);
+}
+
+void lockfile_print(const struct lockfile *lockfile, const cJSON *status)
+{
+	const cJSON *file = json_object(status, "file"), *opener;
+	int shown = 0;
+
+	if (!file)
+		return;
+	creator_print(file);
+	if (json_int(file, "named_pid", 0) && lockfile->use != USE_FREE) {
+		printf("  names   ");
+		process_print(lockfile->clues.pid, 0, json_text(file, "named_status"));
+		putchar('\n');
+	}
+	cJSON_ArrayForEach(opener, cJSON_GetObjectItemCaseSensitive(file, "open_by"))
+	{
+		if (shown++ == OPENERS_SHOWN) {
+			printf("          and %d more\n",
+				json_count(file, "open_by") - OPENERS_SHOWN);
+			break;
+		}
+		printf("  open    in ");
+		process_print((int64_t)opener->valuedouble, 0, "alive");
+		putchar('\n');
+	}
+}

@@ -1,0 +1,307 @@
+/* See reasons.h. */
+#include "reasons.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "client/cluster.h"
+#include "base/duration.h"
+#include "event.h"
+#include "client/history.h"
+#include "base/json.h"
+#include "client/keeper.h"
+#include "base/moment.h"
+#include "client/mount.h"
+#include "client/process.h"
+#include "refusal.h"
+#include "client/target.h"
+#include "base/user.h"
+
+#define SHOWN 5 /* holders, and waiters, before "and N more" */
+
+/* Notes whether the file that has the path now was ever locked. */
+static void past_note(struct reasons *reasons, const cJSON *event)
+{
+	if (json_is(event, "event", "create") || json_is(event, "event", "link") ||
+		event_has_path(event, "to", reasons->name)) {
+		reasons->past = PAST_NEVER_LOCKED;
+		reasons->node = json_int(event, "node", 0);
+	} else if (json_is(event, "event", "acquire") || event_ends(json_text(event, "event"))) {
+		reasons->past = PAST_LOCKED;
+	}
+}
+
+/* Sets the file's "written_on" if a host other than its creator's has changed it. */
+static void writer_note(struct reasons *reasons, const cJSON *event)
+{
+	cJSON *file = cJSON_GetObjectItemCaseSensitive(reasons->status, "file");
+	const bool foreign = host_of(file) && host_of(event) &&
+		!json_is(file, "host", json_text(event, "host")) &&
+		(json_is(event, "event", "write") || json_is(event, "event", "change") ||
+			json_is(event, "event", "rename") || json_is(event, "event", "link"));
+
+	if (foreign || json_is(event, "event", "create"))
+		cJSON_DeleteItemFromObjectCaseSensitive(file, "written_on");
+	if (foreign)
+		cJSON_AddStringToObject(file, "written_on", host_of(event));
+}
+
+/* The file may have been locked under another name, before a rename or through a hard link. */
+static enum past past_find(const struct reasons *reasons, const struct mount *mount)
+{
+	cJSON *grant = reasons->past == PAST_NEVER_LOCKED
+		? history_last(mount, "acquire", NULL, "file", reasons->node)
+		: NULL;
+	const enum past past = grant ? PAST_LOCKED : reasons->past;
+
+	cJSON_Delete(grant);
+	return past;
+}
+
+/* Keeps the denials and the end of the last hold; history_each(). */
+static bool history_see(cJSON *event, void *data)
+{
+	struct reasons *reasons = data;
+	const char *kind = json_text(event, "event");
+	cJSON **place = NULL;
+
+	if (!event_concerns(event, reasons->name))
+		return false;
+	past_note(reasons, event);
+	writer_note(reasons, event);
+	if (strcmp(kind, "deny") == 0) {
+		cJSON_Delete(reasons->denials[0]);
+		memmove(reasons->denials, reasons->denials + 1,
+			sizeof(reasons->denials) - sizeof(reasons->denials[0]));
+		place = &reasons->denials[DENIALS - 1];
+	} else if (event_ends(kind)) {
+		cJSON_Delete(reasons->end);
+		place = &reasons->end;
+	}
+	if (place)
+		*place = event;
+	return place != NULL;
+}
+
+static void command_add(cJSON *holder)
+{
+	const int64_t keeper = keeper_first(holder);
+	char name[PROCESS_NAME], command[PROCESS_COMMAND];
+
+	if (keeper) {
+		process_command(keeper, command);
+		cJSON_AddStringToObject(holder, "command", command);
+	} else if (cJSON_IsObject(holder) && process_name(holder, name)) {
+		cJSON_AddStringToObject(holder, "command", name);
+	}
+}
+
+int reasons_ask(struct reasons *reasons, const struct target *target)
+{
+	const struct mount *mount = &target->mount;
+	const char *name = target->name;
+	char needle[SPELLING_ROOM + 2];
+	struct stat st;
+	cJSON *holder;
+
+	*reasons = (struct reasons){.name = name, .status = target_status(target)};
+	if (!reasons->status)
+		return errno;
+	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "holders"))
+		command_add(holder);
+	snprintf(needle, sizeof(needle), "\"%s\"", name);
+	if (*target->path) /* the log may spell odd bytes and long paths differently */
+		needle[1 + strcspn(name, "/%")] = '\0';
+	history_each(mount, needle, history_see, reasons);
+	if (*target->path)
+		lockfile_judge(
+			&reasons->lockfile, target, reasons->status, past_find(reasons, mount));
+	keepers_find_flock(reasons->status);
+	cJSON_DeleteItemFromObjectCaseSensitive(reasons->status, "daemon");
+	reasons->owner = getuid() == 0 || (stat(mount->root, &st) == 0 && st.st_uid == getuid());
+	return 0;
+}
+
+void reasons_finish(struct reasons *reasons)
+{
+	cJSON_Delete(reasons->status);
+	cJSON_Delete(reasons->end);
+	for (int i = 0; i < DENIALS; i++)
+		cJSON_Delete(reasons->denials[i]);
+	*reasons = (struct reasons){0};
+}
+
+/* "ada (pid 4123: backup.sh)" */
+static void who_print(const cJSON *item)
+{
+	int64_t keeper = keeper_first(item), pid = keeper ? keeper : json_int(item, "pid", 0);
+	const char *command = json_text(item, "command");
+	char host[80] = "";
+
+	host_append(host, sizeof(host), item);
+	printf("%s", json_text(item, "owner"));
+	if (pid > 0)
+		printf(" (pid %" PRId64 "%s%s%s)", pid, host, *command ? ": " : "", command);
+	else
+		fputs(host, stdout);
+}
+
+/* Whether the caller is below this hold: guard tells its command the token. */
+static bool is_above(const cJSON *holder)
+{
+	const char *token = getenv("LOKT_TOKEN");
+
+	return token && strtoll(token, NULL, 10) == json_int(holder, "token", -1);
+}
+
+static void holder_print(const cJSON *holder)
+{
+	bool lease = json_is(holder, "kind", "lease");
+	int64_t renewals = json_int(holder, "renewals", 0);
+	const char *until = json_text(holder, "expires_at");
+	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT];
+
+	json_names(names, sizeof(names), holder);
+	keeper_spell(keeper, holder);
+	printf("  held    by ");
+	who_print(holder);
+	printf(" since %s%s%s", json_text(holder, "acquired_ts"), *until ? " until " : "", until);
+	if (renewals > 0)
+		printf(", renewed %" PRId64 " time%s", renewals, renewals == 1 ? "" : "s");
+	if (json_is(holder, "mode", "shared"))
+		printf(", shared");
+	if (*names)
+		printf(", in the group %s", names);
+	if (holder_call(holder))
+		printf(", with %s", holder_call(holder));
+	if (lease)
+		printf(", as a lease");
+	else if (is_above(holder))
+		printf("; this command runs under it");
+	if (*keeper)
+		printf("; %s", keeper);
+	putchar('\n');
+}
+
+static void waiter_print(const cJSON *waiter)
+{
+	char text[DURATION_TEXT];
+
+	duration_spell(text, json_int(waiter, "waited_ms", 0));
+	printf("  queue   %" PRId64 ". ", json_int(waiter, "position", 0));
+	who_print(waiter);
+	printf(" for %s%s\n", text, json_is(waiter, "mode", "shared") ? ", shared" : "");
+}
+
+static void list_print(const cJSON *status, const char *key, void (*print)(const cJSON *item))
+{
+	const cJSON *item, *list = cJSON_GetObjectItemCaseSensitive(status, key);
+	int shown = 0;
+
+	cJSON_ArrayForEach(item, list)
+	{
+		if (shown++ == SHOWN)
+			break;
+		print(item);
+	}
+	if (cJSON_GetArraySize(list) > SHOWN)
+		printf("          and %d more\n", cJSON_GetArraySize(list) - SHOWN);
+}
+
+/* "12 s ago", of an event. */
+static void ago_print(const cJSON *event)
+{
+	char text[DURATION_TEXT];
+
+	duration_spell(text, moment_age_ms(json_text(event, "ts")));
+	printf(" %s ago", text);
+}
+
+static void denial_print(const cJSON *event)
+{
+	const char *reason = json_text(event, "reason");
+	int64_t count = json_int(event, "count", 1);
+	char cycle[REFUSAL_TEXT];
+
+	printf("  denied  ");
+	who_print(event);
+	ago_print(event);
+	printf(": %s%s", strcmp(reason, "held") == 0 ? "already " : "", reason);
+	if (cycle_spell(cycle, event))
+		printf(": %s", cycle);
+	if (count > 1)
+		printf(", %" PRId64 " times", count);
+	putchar('\n');
+}
+
+static void end_print(const cJSON *event)
+{
+	const char *kind = json_text(event, "event"), *reason = json_text(event, "reason");
+	int64_t signal = json_int(event, "signal", 0);
+	char user[USER_TEXT];
+
+	user_spell(user, json_int(event, "by_uid", -1));
+	printf("  before  ");
+	who_print(event);
+	printf(" held it until");
+	ago_print(event);
+	if (strcmp(kind, "stale-break") == 0)
+		printf(": its TTL expired");
+	else if (strcmp(kind, "force-break") == 0)
+		printf(": broken by %s", user);
+	else if (signal > 0)
+		printf(": killed by signal %" PRId64, signal);
+	else if (strcmp(reason, "gone") == 0)
+		printf(": the session of its host ended");
+	else if (*reason)
+		printf(": %s", reason);
+	putchar('\n');
+}
+
+static void verdict_print(const struct reasons *reasons)
+{
+	static const char *const uses[] = {
+		"is free", "is held", "is in use", "may be in use", "is stale"};
+
+	printf("%s %s: %s\n", reasons->name, uses[reasons->lockfile.use],
+		reasons->lockfile.because);
+}
+
+void reasons_print(const struct reasons *reasons)
+{
+	const cJSON *freeze = json_object(reasons->status, "freeze");
+	const char *state = json_text(reasons->status, "state");
+	char text[REFUSAL_TEXT];
+
+	if (freeze)
+		freeze_spell(text, freeze, true);
+	if (freeze && strcmp(state, "frozen") == 0)
+		printf("%s is %s: no new holders until then\n", reasons->name, text);
+	else if (obstacle_spell(text, reasons->status))
+		printf("%s is %s\n", reasons->name, text);
+	else if (*reasons->lockfile.because)
+		verdict_print(reasons);
+	else
+		printf("%s is free\n", reasons->name);
+	if (freeze && strcmp(state, "frozen") != 0) {
+		freeze_spell(text, freeze, true);
+		printf("  and is  %s: no new holders until then\n", text);
+	}
+	if (freeze && lockfile_blocks(&reasons->lockfile))
+		verdict_print(reasons);
+	list_print(reasons->status, "holders", holder_print);
+	list_print(reasons->status, "waiters", waiter_print);
+	lockfile_print(&reasons->lockfile, reasons->status);
+	removed_print(reasons->status, "  beware  ");
+	for (int i = 0; i < DENIALS; i++)
+		if (reasons->denials[i])
+			denial_print(reasons->denials[i]);
+	if (reasons->end && strcmp(state, "held") != 0)
+		end_print(reasons->end);
+}

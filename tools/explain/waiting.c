@@ -1,0 +1,114 @@
+/* The notice of a process that waits for a lock. See waiting_say() in refusal.h. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/cluster.h"
+#include "base/json.h"
+#include "client/lease.h"
+#include "client/mount.h"
+#include "base/output.h"
+#include "client/process.h"
+#include "refusal.h"
+#include "client/request.h"
+
+/* Takes the waiter itself, and all behind it, out of a queue: they are not in its way. */
+static void queue_cut(cJSON *status, pid_t waiter)
+{
+	cJSON *waiters = cJSON_GetObjectItemCaseSensitive(status, "waiters");
+	const cJSON *item;
+	int before = 0;
+
+	cJSON_ArrayForEach(item, waiters)
+	{
+		if (json_int(item, "pid", 0) == (int64_t)waiter && !host_is_remote(item))
+			break;
+		before++;
+	}
+	while (cJSON_GetArraySize(waiters) > before)
+		cJSON_DeleteItemFromArray(waiters, before);
+}
+
+/* Says what is in the way of one name; false if nothing is. One's own lease ends only if one gives it back. */
+static bool wait_say(
+	const struct mount *mount, const struct request *request, const char *name, pid_t waiter)
+{
+	cJSON *status = mount_status(mount, name);
+	const cJSON *holder = json_object(status, "holder");
+	char text[REFUSAL_TEXT];
+	bool found;
+
+	queue_cut(status, waiter);
+	found = status && reason_spell(text, status, EAGAIN);
+	if (found && holder && lease_mine(holder, request->owner ? request->owner : ""))
+		say("%s is %s; waiting for your own lease; release it with: lokt unlock %s", name,
+			text, name);
+	else if (found)
+		say("%s is %s; waiting", name, text);
+	cJSON_Delete(status);
+	return found;
+}
+
+/* Returns true if this process of this host has the hold: it opened the lock and still has it, or it inherited it. */
+static bool is_held_by(const cJSON *holder, int64_t pid)
+{
+	const cJSON *keeper, *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
+
+	if (host_is_remote(holder) || json_is(holder, "kind", "lease"))
+		return false;
+	cJSON_ArrayForEach(keeper, keepers)
+	{
+		if (keeper->valuedouble == (double)pid)
+			return true;
+	}
+	return json_int(holder, "kept_by", 0) == pid ||
+		(!keepers && json_int(holder, "pid", 0) == pid &&
+			json_int(holder, "pid_start_ns", 0) == process_start_ns(pid));
+}
+
+/* Returns the nearest ancestor of the waiter that holds the lock, or 0. */
+static int64_t ancestor_find(const cJSON *status, pid_t waiter)
+{
+	const cJSON *holder;
+
+	for (int64_t pid = process_parent(waiter); pid > 0; pid = process_parent(pid))
+		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
+		{
+			if (is_held_by(holder, pid))
+				return pid;
+		}
+	return 0;
+}
+
+/* Returns false if no ancestor holds this name. The mount refuses only a deadlock that is certain, which needs the
+ * ancestor's descriptor in the waiter. */
+static bool ancestor_say(const struct mount *mount, const char *name, pid_t waiter)
+{
+	cJSON *status = mount_status(mount, name);
+	const int64_t ancestor = ancestor_find(status, waiter);
+	char text[REFUSAL_TEXT];
+
+	queue_cut(status, waiter);
+	if (ancestor && obstacle_spell(text, status))
+		say("%s is %s; waiting, but this command's own ancestor (pid %" PRId64
+		    ") holds the "
+		    "lock, and may be waiting for this command",
+			name, text, ancestor);
+	cJSON_Delete(status);
+	return ancestor != 0;
+}
+
+void waiting_say(const struct mount *mount, const struct request *request, pid_t waiter)
+{
+	char list[REFUSAL_TEXT], *rest = list, *name;
+	bool said = false;
+
+	snprintf(list, sizeof(list), "%s", request->names);
+	while (!said && (name = strsep(&rest, "+")))
+		said = ancestor_say(mount, name, waiter);
+	snprintf(list, sizeof(list), "%s", request->names);
+	for (rest = list; !said && (name = strsep(&rest, "+"));)
+		said = wait_say(mount, request, name, waiter);
+	cluster_warn_mount(mount);
+}
