@@ -257,7 +257,7 @@ uint64_t host_deadline(const struct host *host)
 
 bool host_init(struct host *host, const char *state, int lock, uint64_t keep, struct seen *seen)
 {
-	*host = (struct host){.fx = calloc(1, sizeof(*host->fx))};
+	*host = (struct host){.backend = &backend_local, .fx = calloc(1, sizeof(*host->fx))};
 	if (!host->fx)
 		message(LOG_ERR, "cannot open the log: not enough memory");
 	else if (journal_open(&host->journal, state, lock, keep, seen)) {
@@ -271,7 +271,7 @@ bool host_init(struct host *host, const char *state, int lock, uint64_t keep, st
 
 bool host_init_copy(struct host *host, const char *state, int lock, uint64_t keep)
 {
-	*host = (struct host){0};
+	*host = (struct host){.backend = &backend_cluster};
 	if (!journal_open_copy(&host->journal, state, lock, keep))
 		return false;
 	if ((host->fx = calloc(1, sizeof(*host->fx))) && (host->journal.engine = engine_create()))

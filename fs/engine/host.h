@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "backend.h"
 #include "core/engine.h"
 #include "core/state/node.h"
 #include "fs/log/journal.h"
@@ -13,6 +14,7 @@
 #include "uplink.h"
 
 struct host {
+	const struct backend *backend;
 	struct engine *engine; /* journal::engine, which the host owns; or the cluster's */
 	struct journal journal;
 	struct effects *fx;    /* of the batch; owned */

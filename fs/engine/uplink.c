@@ -343,3 +343,5 @@ void uplink_view(const struct host *host, struct text *text)
 	client_view(host->uplink->client, text);
 	text_put(text, "}");
 }
+
+const struct backend backend_cluster = {.kernel_caches = false};
