@@ -17,9 +17,9 @@ lokt - take, watch, freeze and break locks of a Lokt mount
 mount there is. If the mount is dead or missing, *lokt* names the systemd unit or the *mount*(8)
 command that starts it.
 
-Flags may stand before or after the operands. *lokt* _COMMAND_ *--help* lists them all. Every command
-takes *--mount* _DIR_ and *--help*, and *--json* where a script can use it. _DUR_ is a duration as in
-*lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of seconds.
+Flags may stand before or after the operands. *lokt* _COMMAND_ *--help* lists them all. All commands
+but *version* and *demo playground* take *--mount* _DIR_. They take *--json* where a script can use it.
+_DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of seconds.
 
 # COMMANDS
 
@@ -459,7 +459,11 @@ lokt guard db+cache -- ./migrate.sh
 
 Keep new holders out, wait for the current one to finish, do the work, and lift the freeze. If the
 work fails, the freeze ends by itself. The loop renews the freeze, so that a long wait does not use it
-up. Only exit code 3 of *exists* means that the lock is free:
+up. Only exit code 3 of *exists* means that the lock is free.
+
+Run this as root, the mount's owner or an admin. For any other user it exits with 4 before the work,
+since a holder's user may freeze a lock only while the hold lasts. The work must end within the 30
+minutes of the freeze:
 
 ```
 while :; do
@@ -469,6 +473,13 @@ while :; do
 done
 ./upgrade.sh && lokt unfreeze deploy
 ```
+
+## A program that has its own lock file
+
+Change only its path to one in *run/*. That works for *flock*(2), *fcntl*(2), PID files, and locks
+made by *mkdir*(2) such as those of Node's proper-lockfile. Node has no *flock* of its own, but can
+lend an open descriptor to *flock*(1). Choose *guard* instead when you need a TTL, slots, or the job
+ended when its lock is lost.
 
 ## A lock that a hanging script loses
 

@@ -185,8 +185,8 @@ because its server kept crashing.
 
 # THE LOG AND THE DISK
 
-The state directory has the log (_log.\*.jsonl_) and the contents of the files in _run/_ and _files/_
-(_contents/_). Back up the whole directory.
+On a single host the state directory has the log (_log.\*.jsonl_) and the contents of the files in
+_run/_ and _files/_ (_contents/_). Back up the whole directory.
 
 Users read the log in *audit.jsonl*, and the daemon recovers from it. A lock is granted only after
 its line is written. Taking a lease or setting a freeze also waits until the line is safe on disk.
@@ -292,6 +292,8 @@ loktfs -o cluster=prod,etcd=https://e1:2379,etcd=https://e2:2379,\\
 etcd=https://e3:2379,ca=/etc/lokt/ca.pem /mnt/lokt
 ```
 
+These options also work in /etc/fstab and in the unit, see *AT BOOT*.
+
 Each host commits what its processes do to one log in etcd (3.4 to 3.6), and applies that log. So all
 hosts have the same locks, leases, freezes, files and audit log. *lokt*(5) lists what differs from a
 single host. Hosts trust each other, and a user must have the same number on all of them.
@@ -384,9 +386,34 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 
 # FILES
 
+In every state directory:
+
 _state_/log._offset_.jsonl
-	The log. Each file begins with a checkpoint of the full state, so a start reads only the last
-	one.
+	The log. On a single host each file begins with a checkpoint of the full state, so a start
+	reads only the last one. In a cluster it is this host's copy of the audit log.
+
+_state_/new.jsonl
+	The next file of the log, while it is being created.
+
+_state_/lock
+	The lock of the daemon that uses the directory. It names the last mount point.
+
+_state_/upgrade._device_
+	The socket through which *--upgrade* reaches the supervisor. Only root and the mount's owner
+	can connect to it. It is removed when the mount ends.
+
+_state_/set-aside...
+	Quarantined data that failed its check, after a crash or on a bad disk. It is never used and
+	never deleted.
+
+Only on a single host:
+
+_state_/contents/_number_
+	The contents of a file or symbolic link in *run/* or *files/*. Damaged ones are quarantined
+	in the same folder.
+
+_state_/key
+	The secret key for the checksums of those contents in the log.
 
 _state_/tokens
 	A number that is higher than every token. It is used only if the log is damaged.
@@ -395,19 +422,29 @@ _state_/end
 	The last line that was written, saved once a second. It shows whether the end of the log is
 	missing.
 
-_state_/set-aside...
-	Quarantined data that failed its check, after a crash or on a bad disk. It is never used and
-	never deleted.
+_state_/left
+	Marks this log as out of date, after the daemon has switched to one in another directory.
 
-_state_/lock
-	The lock of the daemon that uses the directory. It names the last mount point.
+Only in a cluster:
+
+_state_/cluster
+	The cluster's name and id, this host's id, the number of restores, and whether the other hosts
+	have rejected this host's log. It is replaced by way of _cluster.new_.
+
+Elsewhere:
 
 _default state_/served._hash_
 	A link to another state directory: see *ANOTHER STATE DIRECTORY*.
 
-_state_/upgrade._device_
-	The socket through which *--upgrade* reaches the supervisor. Only root and the mount's owner
-	can connect to it.
+# INSTALLING
+
+In Lokt's source, *tools/package* builds a Debian package. On other systems this installs Lokt to
+/usr/local:
+
+```
+CFLAGS=-O2 meson setup build --buildtype=plain
+sudo meson install -C build
+```
 
 # AT BOOT
 
@@ -432,8 +469,9 @@ Do not add settings that give the unit its own mount namespace, such as *Private
 
 # REQUIREMENTS
 
-*loktfs* runs on Linux 5.3 or later with /proc, libfuse 3.14 or later, and glibc 2.36 or later. It
-serves one machine. Older kernels lack some of what it uses:
+*loktfs* runs on Linux 5.3 or later with /proc, libfuse 3.14 or later, and glibc 2.36 or later. A
+cluster also needs etcd 3.4 to 3.6, and has been tried with 3.4 and 3.5. Older kernels lack some of
+what *loktfs* uses:
 
 - Before Linux 6.9 the kernel does not resend requests, so a wait ends with *EINTR* (*flock* and *fcntl*: *ENOLCK*) when the server
   crashes. Holds survive.
