@@ -464,6 +464,9 @@ systemctl reload loktfs@mnt-lokt            # after another loktfs was installed
 systemctl stop loktfs@mnt-lokt              # after umount alone, it is mounted again
 ```
 
+A host of a cluster must wait for the network. In /etc/fstab add *\_netdev*. In the unit add
+*After=network-online.target* and *Wants=network-online.target* under [Unit].
+
 Do not add settings that give the unit its own mount namespace, such as *PrivateTmp=* or
 *ProtectSystem=*. No other process would see the mount.
 
