@@ -54,7 +54,6 @@ int refusal_say(
 int refusal_judge(
 	const struct mount *mount, const char *names, int err, int64_t waited_ms, bool quiet);
 
-
 /* Reports what blocks the process `waiter`, which waits for `request`. */
 void waiting_say(const struct mount *mount, const struct request *request, pid_t waiter);
 
