@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/uio.h>
 
+#include "fs/system/wire.h"
 #include "judge.h"
 #include "life.h"
 #include "people.h"
@@ -324,6 +325,9 @@ ssize_t kernel_write(const struct iovec *parts, int count)
 	size_t len = 0;
 	ssize_t result;
 
+	/* A reply to nobody changes nothing, so a death beside it is the same as one at the next point. */
+	if (((const struct fuse_out_header *)parts[0].iov_base)->unique == WIRE_NOBODY)
+		return -1;
 	point("before an answer");
 	for (int i = 0; i < count; i++) {
 		memcpy(data + len, parts[i].iov_base, parts[i].iov_len);
