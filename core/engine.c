@@ -3,9 +3,11 @@
 
 #include <stdlib.h>
 
+#include "core/rules/change.h"
 #include "core/rules/deadlock.h"
 #include "core/state/denial.h"
 #include "core/rules/file_lock.h"
+#include "core/rules/freeze.h"
 #include "core/rules/hold.h"
 #include "core/rules/hosts.h"
 #include "core/rules/lease.h"
@@ -65,14 +67,6 @@ void engine_destroy(struct engine *engine)
 	}
 	text_finish(&engine->cycle);
 	free(engine);
-}
-
-void *engine_alloc(struct engine *engine, size_t size)
-{
-	void *memory = malloc(size);
-
-	engine->starved |= !memory;
-	return memory;
 }
 
 bool engine_starved(const struct engine *engine)
@@ -242,18 +236,6 @@ void engine_watch(struct engine *engine, uint64_t id)
 
 	if (claim)
 		claim->watched = true;
-}
-
-void *engine_notice(struct engine *engine)
-{
-	struct claim *claim;
-
-	if (list_empty(&engine->noticed))
-		return NULL;
-	claim = container_of(engine->noticed.next, struct claim, attention);
-	list_remove(&claim->attention);
-	claim->watched = false;
-	return claim->request;
 }
 
 struct process_id engine_process(const struct engine *engine, uint64_t id)

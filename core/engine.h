@@ -141,6 +141,18 @@ enum err engine_renewable(const struct engine *engine, const char *name, uint64_
  * its process and says by EVENT_SUSPECT what it saw. */
 uint64_t engine_suspect(struct engine *engine);
 
+/* The room left under a limit: files for LIMIT_FILES, KiB for LIMIT_SPACE. */
+struct room {
+	uint32_t total; /* the limit for all users together */
+	uint32_t free;  /* what is left of `total` */
+	uint32_t share; /* what is left of this user's own limit; may exceed `free` */
+};
+
+struct room change_room(const struct engine *engine, uint32_t uid, enum limit limit);
+
+/* Checks whether the file `node` may have `size` bytes. Returns OK, or ERR_LOST, ERR_TOO_BIG, ERR_FULL or ERR_QUOTA. */
+enum err change_may_write(const struct engine *engine, uint64_t node, uint64_t size);
+
 /* How many names are in use; how many hold (leases too; a group once), wait (paused ones too), are frozen or
  * read the audit stream. */
 struct totals {

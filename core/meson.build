@@ -7,7 +7,7 @@ core_sources = files(
   'rules/change.c', 'rules/deadlock.c', 'rules/file_lock.c', 'rules/freeze.c', 'rules/hold.c', 'rules/hosts.c',
   'rules/lease.c', 'rules/queue.c', 'rules/restart.c', 'rules/write.c',
   'state/claim.c', 'state/denial.c', 'state/effects.c', 'state/lock.c', 'state/node.c', 'state/record.c',
-  'state/settings.c', 'state/user.c',
+  'state/settings.c', 'state/state.c', 'state/user.c',
   'view/metrics.c', 'view/obstacle.c', 'view/view.c',
 )
 root = include_directories('..')

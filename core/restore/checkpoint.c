@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "core/engine.h"
+#include "core/rules/freeze.h"
 #include "core/state/state.h"
 
 #define TOKEN_BLOCK 1000000 /* tokens that one synced checkpoint vouches for */
@@ -83,20 +84,6 @@ static void node_write(const struct node *node, const struct entry *entry, struc
 	record_write_part(&record, text);
 }
 
-const struct entry *entry_after(const struct node *root, const struct entry *entry)
-{
-	const struct tree_node *next = tree_first(entry ? &entry->node->entries : &root->entries);
-
-	while (!next && entry) {
-		next = tree_next(&entry->by_name);
-		if (!next && entry->folder == root)
-			return NULL;
-		if (!next)
-			entry = container_of(entry->folder->names.next, struct entry, same);
-	}
-	return next ? container_of(next, struct entry, by_name) : NULL;
-}
-
 static bool is_first_name(const struct entry *entry)
 {
 	return entry->node->names.next == &entry->same;
@@ -173,10 +160,4 @@ void engine_write_parts(const struct engine *engine, struct text *text)
 void engine_checkpointed(struct engine *engine, const struct record *record)
 {
 	engine->token_limit = record->token_limit;
-}
-
-uint64_t engine_tokens_left(const struct engine *engine)
-{
-	return engine->next_token < engine->token_limit ? engine->token_limit - engine->next_token
-							: 0;
 }

@@ -2,6 +2,8 @@
 #include <string.h>
 
 #include "core/engine.h"
+#include "core/rules/change.h"
+#include "core/rules/freeze.h"
 #include "core/rules/queue.h"
 #include "core/state/state.h"
 #include "core/rules/write.h"

@@ -4,21 +4,8 @@
 
 #include "core/state/event.h"
 #include "core/state/lock.h"
-#include "core/base/timer.h"
 
 #define FREEZE_ALL "@all" /* the name that stands for every name */
-
-struct freeze {
-	struct timer timer; /* engine::thaws */
-	struct lock *lock;  /* NULL: everything */
-	uint32_t uid;       /* of who set it last */
-	int32_t pid;
-	uint32_t host; /* the host of `pid`, as process_id::host */
-	uint64_t ttl_ms;
-	int64_t since_wall_ms, until_wall_ms;
-	char owner[OWNER_MAX + 1];
-	char reason[DETAIL_MAX + 1]; /* as its owner wrote it; "" for none */
-};
 
 /* Reads what is written to freezes/<name>: `TTL [REASON]`. The longest beginning of the line that is a
  * duration is the TTL; `default`, or an empty line, leaves `*ttl_ms` as it is. Before a reason the TTL needs a unit, or

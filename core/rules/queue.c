@@ -3,6 +3,7 @@
 
 #include "core/state/denial.h"
 #include "file_lock.h"
+#include "freeze.h"
 #include "hold.h"
 #include "core/state/state.h"
 

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "freeze.h"
 #include "lease.h"
 #include "core/state/state.h"
 

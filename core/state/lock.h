@@ -6,11 +6,12 @@
 #include <stdint.h>
 
 #include "core/base/list.h"
+#include "core/base/timer.h"
 #include "core/base/tree.h"
+#include "record.h"
 
 struct claim;
 struct engine;
-struct freeze;
 struct node;
 
 /* A claim's place at one of its names. */
@@ -32,6 +33,18 @@ struct lock {
 	struct tree_node by_file; /* engine::file_locks */
 	struct list lost;         /* of struct link, by token */
 	char name[];
+};
+
+struct freeze {
+	struct timer timer; /* engine::thaws */
+	struct lock *lock;  /* NULL: everything */
+	uint32_t uid;       /* of who set it last */
+	int32_t pid;
+	uint32_t host; /* the host of `pid`, as process_id::host */
+	uint64_t ttl_ms;
+	int64_t since_wall_ms, until_wall_ms;
+	char owner[OWNER_MAX + 1];
+	char reason[DETAIL_MAX + 1]; /* as its owner wrote it; "" for none */
 };
 
 /* Returns the claim at a place in a list of a lock. */

@@ -124,6 +124,20 @@ void node_lock_name(const struct node *node, char name[NAME_MAX_LEN + 1])
 		entry_lock_name(container_of(node->names.next, struct entry, same), name);
 }
 
+const struct entry *entry_after(const struct node *root, const struct entry *entry)
+{
+	const struct tree_node *next = tree_first(entry ? &entry->node->entries : &root->entries);
+
+	while (!next && entry) {
+		next = tree_next(&entry->by_name);
+		if (!next && entry->folder == root)
+			return NULL;
+		if (!next)
+			entry = container_of(entry->folder->names.next, struct entry, same);
+	}
+	return next ? container_of(next, struct entry, by_name) : NULL;
+}
+
 /* Searches below a folder for the file whose path was shortened to `name`. */
 static const struct node *node_search(const struct node *folder, const char *name)
 {

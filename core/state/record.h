@@ -5,7 +5,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "core/rules/change.h"
 #include "core/base/scan.h"
 #include "settings.h"
 #include "core/base/spec.h"
@@ -33,7 +32,7 @@ enum record_kind {
 	RECORD_UNFENCE, /* a lost lock on a file was unlocked or closed */
 	RECORD_JOIN,    /* a host has begun a session in its cluster */
 	RECORD_GONE,    /* a session has ended */
-	/* For run/ and files/: see change.h. */
+	/* For run/ and files/: see struct change. */
 	RECORD_CREATE,
 	RECORD_LINK,
 	RECORD_REMOVE,
@@ -52,6 +51,48 @@ enum record_kind {
 	PART_DENIAL,   /* denials counted since the last line */
 	PART_USER,     /* a user's resources that the host counts */
 	PART_WRITE,    /* writes to a file that are not logged yet */
+};
+
+enum node_type { NODE_FILE, NODE_FOLDER, NODE_LINK };
+
+#define NODE_NAME_MAX 255
+
+/* Bytes of a path in the log, with its NUL. A longer path loses its beginning. */
+#define PATH_ROOM 1024
+
+/* A name in a folder. */
+struct location {
+	uint64_t folder;
+	const char *path; /* from run/ or files/ on, for readers of the log; not owned */
+	char name[NODE_NAME_MAX + 1];
+};
+
+/* A change, as an event requests it and a record logs it. The kind of record is the kind of change:
+ *
+ *   RECORD_CREATE  creates the file `node` at `at`: type, mode, gid, size
+ *   RECORD_LINK    gives `node` another name, `at`
+ *   RECORD_REMOVE  removes the name `at`: rmdir(2) if `type` is NODE_FOLDER, else unlink(2)
+ *   RECORD_RENAME  renames `at` to `to`, or swaps them (`exchange`)
+ *   RECORD_CHANGE  sets the owner, gid, mode and times of `node`. Size and version show whether a write that is not
+ *                  logged yet came before it
+ *   RECORD_FORGET  ends `node`, which has no name and is no longer open
+ *   RECORD_WRITE   the contents of `node` have changed: size, version and times
+ *   RECORD_CLEAR   empties run/ after a reboot
+ */
+struct change {
+	uint64_t node;
+	enum node_type type;
+	uint32_t mode; /* without the type */
+	uint32_t owner, gid;
+	uint32_t open;     /* 1: it loses its last name but is open: see RECORD_FORGET */
+	uint32_t exchange; /* 1: `at` and `to` are swapped */
+	bool keep;         /* of an event: fail if `to` exists */
+	uint64_t size, version;
+	int64_t atime_ns, mtime_ns, ctime_ns; /* since 1970 */
+	int32_t for_pid;                      /* of RECORD_CREATE: see node::patron */
+	uint64_t for_start_ns;
+	struct location at, to;
+	char sum[33]; /* of RECORD_WRITE: the host's checksum of the contents */
 };
 
 /* Why somebody was denied, or how a holder ended. */

@@ -4,7 +4,6 @@
 
 #include "claim.h"
 #include "core/engine.h"
-#include "core/rules/freeze.h"
 #include "core/base/list.h"
 #include "lock.h"
 #include "node.h"

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/rules/freeze.h"
 #include "core/rules/queue.h"
 #include "core/state/state.h"
 

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/rules/freeze.h"
 #include "core/rules/lease.h"
 #include "core/base/path.h"
 #include "core/state/state.h"

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "commands/freeze.h"
+#include "client/freeze.h"
 #include "base/json.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/plan.h"

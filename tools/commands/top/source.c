@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "commands/freeze.h"
+#include "client/freeze.h"
 #include "client/hold.h"
 #include "base/json.h"
 #include "base/lines.h"
