@@ -1,12 +1,14 @@
 # Each folder registers its own tests. tests/README.md explains the suites.
+# Long tests start first: priority 3 is for the longest, 2 for those of a minute, and 1 for those of a quarter of a minute.
+# tools/test builds only what its tests name in `depends`.
 bash = find_program('bash')
 in_build = ['LOKT_BUILD=' + meson.project_build_root()]
 unchecked = 'b_sanitize=none' # for programs that are started thousands of times, and are not what is tested
 programs = [loktfs_exe, lokt_exe] # scripts find these by their names, at the top of the build directory
 
 subdir('core')
-subdir('speed')
 subdir('harness')
+subdir('speed')
 subdir('mount')
 subdir('histories')
 subdir('cluster')
@@ -24,8 +26,8 @@ foreach program : programs
 endforeach
 
 test('layers', bash, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path()],
-  suite: ['mount', 'once'], depends: core_lib)
-test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: ['mount', 'once'], env: in_build)
-test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['mount', 'once'], timeout: 300)
+  suite: 'once', depends: core_lib)
+test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: 'once', env: in_build)
+test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['extra', 'once'], timeout: 600, priority: 2)
 test('examples', bash, args: files('examples.sh'), suite: ['mount', 'once'], kwargs: on_mount)
-test('coverage', files('coverage'), suite: 'proof', timeout: 300)
+test('coverage', files('coverage'), suite: 'proof', timeout: 600, priority: 2)

@@ -9,7 +9,7 @@ lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: replic
   dependencies: core, override_options: 'b_lto=false')
 programs += lokt_cluster_sim
 foreach name, args : {'rules': '1-22', 'seeds': '1-16', 'seed': '34415', 'damage': '1-8'}
-  test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: ['cluster-sim', 'both'], timeout: 240)
+  test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: 'cluster-sim', timeout: 240)
 endforeach
 if get_option('b_sanitize') != 'none'
   subdir_done()
@@ -30,10 +30,10 @@ loktfs_cluster_planted = executable('loktfs-cluster-planted', daemon_main, commi
   link_with: daemon_lib, dependencies: [core, fuse])
 programs += [lokt_cluster_planted, loktfs_cluster_planted]
 test('cluster-sim-planted', cluster_plant, args: ['check', lokt_cluster_planted], suite: 'proof', timeout: 240)
-test('cluster-sim', lokt_cluster_sim, args: ['--seeds', '1-2000'], suite: 'proof', timeout: 600)
+test('cluster-sim', lokt_cluster_sim, args: ['--seeds', '1-2000'], suite: 'proof', timeout: 600, priority: 3)
 
 # The same on real processes, in network namespaces.
-lab = {'suite': 'proof', 'timeout': 400, 'env': in_build + ['LOKT_TEST_LIMIT=380'],
+lab = {'suite': ['mount', 'proof'], 'timeout': 400, 'priority': 2, 'env': in_build + ['LOKT_TEST_LIMIT=380'],
   'depends': [on_mount['depends'], loktfs_cluster_planted, lokt_life, lokt_scribe]}
 test('cluster-planted', bash, args: mount_scripts['cluster-planted'], kwargs: lab)
 foreach name, args : {'faults': ['--faults=50'], 'failover': ['--failover=1', '--ttl=4'], 'partition': ['--mosaic']}

@@ -6,7 +6,9 @@ programs += memory_helpers
 foreach name, args : {
     'scarce': files('scarce.sh'),
     'scarce-revival': files('scarce-revival.sh'),
+    'scarce-start': files('scarce-start.sh'),
     'growth': [files('growth'), '--cycles', '200000'],
     'valgrind': [files('valgrind'), 'bind', 'hold', 'slots']}
-  test(name, bash, args: args, suite: 'proof', timeout: 300, env: in_build, depends: [on_mount['depends'], memory_helpers])
+  test(name, bash, args: args, suite: ['mount', 'proof'], timeout: 300, priority: 1, env: in_build,
+    depends: [on_mount['depends'], memory_helpers])
 endforeach

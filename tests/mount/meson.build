@@ -1,32 +1,40 @@
-# Each script in a folder below is a test. It runs under the sanitizers (`checked`) unless it is named here.
-mount_suites = {
-  # in both builds, since speed, memory or the order of stores matters to it
-  'both': ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'file-locks-points', 'files-points', 'hold',
-    'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade'],
-  # in the released build
-  'once': ['busy', 'cluster-example', 'cluster-mosaic', 'completion', 'fstab', 'idioms', 'install', 'manual', 'mosaic',
-    'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'spellings',
-    'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-cluster'],
-}
-# When a test runs: 1 first, as it takes long; -1 last and alone, since meson waits for all others before each of these.
-mount_turn = {'disk-damage': 1, 'flags': 1, 'survive-ends': 1, 'upgrade-odd': 1, 'upgrade-release': 1,
-  'upgrade-release-cluster': 1, 'busy': -1, 'churn': -1, 'contention': -1, 'crowd': -1, 'mosaic': -1, 'mosaic-scale': -1}
+# Each script in a folder below is a test. tools/test --all runs it under the sanitizers only (`checked`), unless it is named here.
+# These run in both builds, since speed, memory or the order of stores matters to them.
+mount_both = ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'file-locks-points', 'files-points', 'hold',
+  'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade']
+# These run in the released build only.
+mount_once = ['busy', 'cluster-example', 'cluster-mosaic', 'completion', 'fstab', 'idioms', 'install', 'manual', 'mosaic',
+  'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'spellings',
+  'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-cluster']
+# Only tools/test --all runs these.
+mount_extra = ['package']
+# The long tests start first. Those in `alone` run last, since meson waits for all others before each of them.
+mount_long = ['audit-busy', 'cluster-commands', 'cluster-guard', 'cluster-mosaic', 'cluster-tls', 'command-line',
+  'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'flags', 'guard', 'guard-job', 'idioms', 'mosaic-modes',
+  'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'spellings', 'survive-ends',
+  'survive-supervisor', 'twin', 'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-cluster']
+mount_alone = ['busy', 'churn', 'contention', 'crowd', 'mosaic', 'mosaic-scale']
 # These need programs of tests/histories or tests/cluster, which register them.
 mount_scripts = {}
 elsewhere = ['cluster-planted', 'histories', 'jobs-caught', 'planted']
 
-foreach script : run_command('find', meson.current_source_dir(), '-mindepth', '2', '-maxdepth', '2', '-name', '*.sh',
-    check: true).stdout().strip().split('\n')
+foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_dir(), check: true).stdout().strip().split('\n')
   name = import('fs').stem(script)
   mount_scripts += {name: script}
-  suite = 'checked'
-  foreach other, listed : mount_suites
-    suite = name in listed ? other : suite
-  endforeach
-  builds = name.startswith('upgrade-release') # it builds the release first
-  if name not in elsewhere
-    test(name, bash, args: script, suite: ['mount', suite], depends: [on_mount['depends'], pages],
-      timeout: builds ? 420 : 240, env: in_build + (builds ? ['LOKT_TEST_LIMIT=400'] : []),
-      is_parallel: mount_turn.get(name, 0) >= 0, priority: mount_turn.get(name, 0))
+  if name in elsewhere
+    continue
   endif
+  suites = name in mount_once ? ['once'] : []
+  suites += name in mount_once + mount_both ? [] : ['checked']
+  suites += name in mount_extra ? ['extra'] : []
+  builds = name.startswith('upgrade-release') or name == 'package' # it compiles Lokt first
+  how = {
+    'args': script,
+    'depends': [on_mount['depends'], pages],
+    'timeout': builds ? 420 : 240,
+    'is_parallel': name not in mount_alone,
+    'priority': name in mount_alone ? -1 : (name in mount_long).to_int(),
+  }
+  variables = in_build + (builds ? ['LOKT_TEST_LIMIT=400'] : [])
+  test(name, bash, suite: ['mount'] + suites, env: variables, kwargs: how)
 endforeach

@@ -5,8 +5,9 @@ endif
 foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1', '-name', '*.sh', '!', '-name', '*lib.sh',
     check: true).stdout().strip().split('\n')
   name = import('fs').stem(script)
-  test('playground-' + name, bash, args: script, timeout: 540,
-    is_parallel: name != 'bench', priority: name == 'bench' ? -1 : 0, # other tests would disturb its comparison with wrk
-    suite: ['playground', name.split('-')[0] in ['api', 'items', 'streams'] ? 'checked' : 'once'],
-    depends: [on_mount['depends'], playground_exe], env: in_build + ['LOKT_TEST_LIMIT=500'])
+  kind = name.split('-')[0]
+  suites = ['playground', kind == 'lint' ? 'extra' : 'mount', kind in ['api', 'items', 'streams'] ? 'checked' : 'once']
+  # Other tests would disturb the comparison of `bench` with wrk.
+  test('playground-' + name, bash, args: script, suite: suites, is_parallel: name != 'bench',
+    priority: {'bench': -1, 'page': 2}.get(kind, 1), kwargs: on_mount + {'timeout': 540, 'env': in_build + ['LOKT_TEST_LIMIT=500']})
 endforeach

@@ -1,4 +1,5 @@
 # The lock files of programs that were written elsewhere.
 foreach name : ['flock', 'habits', 'run']
-  test('programs-' + name, bash, args: files(name + '.sh'), suite: ['mount', 'once'], kwargs: on_mount + {'timeout': 300})
+  test('programs-' + name, bash, args: files(name + '.sh'), suite: ['mount', 'once'], priority: name == 'run' ? 1 : 0,
+    kwargs: on_mount + {'timeout': 300})
 endforeach

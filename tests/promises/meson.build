@@ -1,11 +1,11 @@
 # What every later version keeps.
 test('promises-surface', bash, args: [files('surface.sh'), meson.project_build_root()], suite: ['mount', 'once'],
-  kwargs: on_mount)
+  priority: 1, kwargs: on_mount)
 foreach name, sample : {'state': 'format-1.tgz', 'files': 'format-2.tgz', 'file-locks': 'format-3.tgz'}
   test('promises-' + name, bash, args: [files('state.sh'), meson.project_build_root(), files(sample)],
-    suite: ['mount', 'both'], kwargs: on_mount)
+    suite: 'mount', kwargs: on_mount)
 endforeach
 foreach name : ['single', 'cluster', 'playground', 'surface']
   test('promises-8bc865d-' + name, bash, args: [files('check-8bc865d'), name], suite: ['mount', 'once'],
-    kwargs: on_mount + {'depends': [loktfs_exe, lokt_exe, get_variable('playground_exe', [])]})
+    kwargs: on_mount)
 endforeach

@@ -1,5 +1,6 @@
-foreach name : ['carry_layout_test', 'restarts_test']
-  test(name, executable(name, name + '.c', link_with: [core_story, daemon_lib], dependencies: [core, fuse]),
+# These link one file each, so that the suite `core` does not compile the whole daemon.
+foreach name, source : {'carry_layout_test': 'carry/carry.c', 'restarts_test': 'supervisor/restarts.c'}
+  test(name, executable(name, name + '.c', '../../fs' / source, link_with: core_story, dependencies: [core, fuse]),
     suite: 'core', timeout: 120)
 endforeach
 
@@ -35,5 +36,5 @@ lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_args:
   dependencies: [core, fuse, crypto], override_options: 'b_lto=false', build_by_default: sim_plain)
 programs += lokt_sim
 if sim_plain
-  test('sim', lokt_sim, args: ['--seeds', '1-560'], suite: 'proof', timeout: 600)
+  test('sim', lokt_sim, args: ['--seeds', '1-560'], suite: 'proof', timeout: 600, priority: 3)
 endif
