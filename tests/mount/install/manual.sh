@@ -20,6 +20,7 @@ fi
 named() {
 	local page=$1 word
 	shift
+	[ $# -gt 0 ] || fail "found no word to look for in $page"
 	for word; do
 		grep -qwF -e "$word" "$T/$page.txt" || fail "$page does not name $word"
 	done
@@ -31,11 +32,11 @@ flags() {
 }
 
 mapfile -t commands < <("$LOKT" --help | awk '/^  [a-z]/ { print $1 }')
+within "the commands in the help" 10 100 ${#commands[@]}
 named lokt.1 "${commands[@]/#/lokt }" "lokt audit verify" "lokt demo mosaic"
-for command in "${commands[@]}" "audit verify" "demo mosaic"; do
-	# shellcheck disable=SC2046,SC2086 # words
-	named lokt.1 --help $(flags $command)
-done
+named lokt.1 --help
+# shellcheck disable=SC2046,SC2086 # words
+named lokt.1 $(for command in "${commands[@]}" "audit verify" "demo mosaic"; do flags $command; done)
 # shellcheck disable=SC2046 # words
 named loktfs.8 $("$LOKTFS" --help | grep -oE '^ +(-., )?--[a-z]+|^  [a-z_]+' |
 	sed -E 's/^ +(-., )?//')
@@ -47,12 +48,14 @@ queue waiter a+c@slots=2
 echo 1h >"$M/freezes/f"
 cd "$M" || exit 1
 # shellcheck disable=SC2046 # words
-named lokt.5 $(ls -p | sed 's|/$||') \
-	$(jq -r '.. | objects | keys[]' status/a.json status/f.json freezes/f) \
-	$(jq -r 'keys[], (.daemon, .log | keys[])' status.json) \
-	$(sed -nE 's/^\t\t\[ERR_.*\] = (E[A-Z]+),$/\1/p' "$lib_tree/fs/files/common/errors.c") \
-	$(sed -nE 's/^\t\[RE[A-Z_]+\] = "(.*)",$/\1/p' "$lib_tree/core/state/record.c") \
-	$(sed -nE 's/^\t\{"([a-z]+)", (true|false), .*/\1/p' "$lib_tree/core/base/spec.c")
+{
+	named lokt.5 $(ls -p | sed 's|/$||')
+	named lokt.5 $(jq -r '.. | objects | keys[]' status/a.json status/f.json freezes/f)
+	named lokt.5 $(jq -r 'keys[], (.daemon, .log | keys[])' status.json)
+	named lokt.5 $(sed -nE 's/^\t+\[ERR_.*\] = (E[A-Z]+),.*/\1/p' "$lib_tree/fs/files/common/errors.c")
+	named lokt.5 $(sed -nE 's/^\t\[RE[A-Z_]+\] = "(.*)",$/\1/p' "$lib_tree/core/state/record.c")
+	named lokt.5 $(sed -nE '/ spec_options\[.*= \{$/,/^\};/s/^\t\{"([a-z_]+)",.*/\1/p' "$lib_tree/core/base/spec.c")
+}
 cd "$T" || exit 1
 die KILL "$holder"
 die KILL "$waiter"
