@@ -7,11 +7,16 @@
  * Not crippled either. What is known to cost cycles is left out: FLUSH is answered ENOSYS once and
  * then never sent, names and attributes are cached for a day, the grant goes out before the answer
  * to the RELEASE that allows it.
+ *
+ * With --log FILE it also hashes a line for each grant and release, and appends the lines before it
+ * replies. It first reads all requests that have arrived, so that they share one write.
  */
 #define FUSE_USE_VERSION 314
 
 #include <errno.h>
+#include <fcntl.h>
 #include <fuse_lowlevel.h>
+#include <poll.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -19,6 +24,8 @@
 #include <string.h>
 #include <sys/queue.h>
 #include <sys/stat.h>
+
+#include "floor_log.h"
 
 enum { DAY_S = 86400, LOCKS_INO = 2, NAME_BYTES = 129 };
 
@@ -42,6 +49,29 @@ static SLIST_HEAD(, lock) locks = SLIST_HEAD_INITIALIZER(locks);
 
 /* Some waiter is marked as interrupted: look for it once the request at hand is done. */
 static bool interrupts;
+
+/* A reply that waits for its line to be appended. */
+struct reply {
+	fuse_req_t req;
+	struct fuse_file_info fi;
+	struct lock *granted; /* NULL for a release */
+};
+
+static bool logged;
+static struct reply batch[LOG_LINES];
+static size_t batched;
+
+/* Grants a lock that is free. Without a log, the lock stays free if the opener is gone. */
+static void grant(struct lock *lock, fuse_req_t req, const struct fuse_file_info *fi)
+{
+	if (!logged) {
+		lock->held = fuse_reply_open(req, fi) == 0;
+		return;
+	}
+	lock->held = true;
+	log_add(LOG_ACQUIRE);
+	batch[batched++] = (struct reply){req, *fi, lock};
+}
 
 static struct lock *lock_of(fuse_ino_t ino)
 {
@@ -75,9 +105,33 @@ static void lock_grant(struct lock *lock)
 		struct waiter *waiter = STAILQ_FIRST(&lock->waiters);
 
 		STAILQ_REMOVE_HEAD(&lock->waiters, link);
-		/* Non-zero: the opener is gone, and the kernel took no notice of the answer. */
-		lock->held = fuse_reply_open(waiter->req, &waiter->fi) == 0;
+		if (logged) /* the request outlives the waiter */
+			fuse_req_interrupt_func(waiter->req, NULL, NULL);
+		grant(lock, waiter->req, &waiter->fi);
 		free(waiter);
+	}
+}
+
+/* Appends the batch's lines and sends its replies, the grants first. The lock of an opener that is
+   gone passes on, which begins the next batch. */
+static void batch_flush(void)
+{
+	struct lock *unwanted[LOG_LINES];
+	size_t count = 0;
+
+	log_append();
+	for (struct reply *reply = batch; reply < batch + batched; reply++) {
+		if (reply->granted != NULL && fuse_reply_open(reply->req, &reply->fi) != 0)
+			unwanted[count++] = reply->granted;
+	}
+	for (struct reply *reply = batch; reply < batch + batched; reply++) {
+		if (reply->granted == NULL)
+			fuse_reply_err(reply->req, 0);
+	}
+	batched = 0;
+	while (count-- > 0) {
+		unwanted[count]->held = false;
+		lock_grant(unwanted[count]);
 	}
 }
 
@@ -162,7 +216,7 @@ static void floor_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
 
 	fi->direct_io = 1;
 	if (!lock->held) {
-		lock->held = fuse_reply_open(req, fi) == 0;
+		grant(lock, req, fi);
 		return;
 	}
 	waiter = calloc(1, sizeof(*waiter));
@@ -182,8 +236,13 @@ static void floor_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info 
 
 	(void)fi;
 	lock->held = false;
+	if (logged) {
+		log_add(LOG_RELEASE);
+		batch[batched++] = (struct reply){.req = req};
+	}
 	lock_grant(lock);
-	fuse_reply_err(req, 0);
+	if (!logged)
+		fuse_reply_err(req, 0);
 }
 
 static const struct fuse_lowlevel_ops floor_ops = {
@@ -194,6 +253,14 @@ static const struct fuse_lowlevel_ops floor_ops = {
 	.release = floor_release,
 };
 
+/* With a log, reads do not block. This is called when one has found no request. */
+static void floor_idle(struct fuse_session *session)
+{
+	while (batched > 0)
+		batch_flush();
+	poll(&(struct pollfd){.fd = fuse_session_fd(session), .events = POLLIN}, 1, -1);
+}
+
 /* One request after the other until the mount is gone or a signal says so; 0, or -errno. */
 static int floor_loop(struct fuse_session *session)
 {
@@ -202,13 +269,17 @@ static int floor_loop(struct fuse_session *session)
 
 	while (!fuse_session_exited(session)) {
 		got = fuse_session_receive_buf(session, &buf);
-		if (got == -EINTR)
+		if (got == -EAGAIN)
+			floor_idle(session);
+		if (got == -EINTR || got == -EAGAIN)
 			continue;
 		if (got <= 0)
 			break;
 		fuse_session_process_buf(session, &buf);
 		if (interrupts)
 			interrupts_answer();
+		while (batched + 2 > LOG_LINES) /* a release and a grant must fit */
+			batch_flush();
 	}
 	free(buf.mem);
 	return fuse_session_exited(session) || got > 0 ? 0 : got;
@@ -222,17 +293,22 @@ int main(int argc, char **argv)
 	struct fuse_session *session;
 	int status = EXIT_FAILURE;
 
-	if (argc != 2) {
-		fprintf(stderr, "usage: floor MOUNTPOINT\n");
+	logged = argc == 4 && strcmp(argv[1], "--log") == 0;
+	if (argc != 2 && !logged) {
+		fprintf(stderr, "usage: floor [--log FILE] MOUNTPOINT\n");
 		return EXIT_FAILURE;
 	}
+	if (logged)
+		log_open(argv[2]);
 	session = fuse_session_new(&args, &floor_ops, sizeof(floor_ops), NULL);
 	if (session == NULL)
 		goto out;
 	if (fuse_set_signal_handlers(session) != 0)
 		goto out_session;
-	if (fuse_session_mount(session, argv[1]) != 0)
+	if (fuse_session_mount(session, argv[argc - 1]) != 0)
 		goto out_signals;
+	if (logged)
+		fcntl(fuse_session_fd(session), F_SETFL, O_NONBLOCK);
 	if (floor_loop(session) == 0)
 		status = EXIT_SUCCESS;
 	fuse_session_unmount(session);

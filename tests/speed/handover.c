@@ -112,6 +112,9 @@ static bool relay_run(struct crew *crew, const struct plan *plan, double seconds
 	pause_ns((uint64_t)(warmup * 1e9));
 	plan->baton->record = true;
 	pause_ns((uint64_t)(seconds * 1e9));
+	/* On a busy machine, a short measurement may pass without a hand-over. */
+	for (int i = 0; i < 3000 && plan->baton->count == 0; i++)
+		pause_ns(10000000);
 	plan->baton->record = false;
 	return true;
 }

@@ -2,8 +2,17 @@
 speed_crew = files('crew.c', 'locker.c', 'locker_file.c', 'locker_redis.c')
 cycles = executable('cycles', 'cycles.c', speed_crew, nghttp2.found() ? 'locker_etcd.c' : [],
   c_args: nghttp2.found() ? '-DWITH_ETCD' : [], dependencies: nghttp2)
-programs += [cycles, executable('floor', 'floor.c', dependencies: fuse), executable('handover', 'handover.c', speed_crew),
-  executable('turns', 'turns.c')]
+speed_programs = [cycles, executable('floor', 'floor.c', 'floor_log.c', dependencies: [fuse, crypto]),
+  executable('handover', 'handover.c', speed_crew), executable('turns', 'turns.c')]
+programs += speed_programs
+alias_target('bench-programs', speed_programs, loktfs_exe, lokt_exe, helpers)
 test('cycles of a lock', cycles, args: ['flock', meson.current_build_dir(), '8', 'one', '0.2', '0.1'], suite: 'speed')
 test('cycles without a lock are noticed', cycles, args: ['none', '-', '8', 'one', '0.2', '0.1'], suite: 'speed',
   should_fail: true)
+
+# A moment of each benchmark. The tables of tests/bench run 2,048 processes, which would disturb other tests.
+foreach name : ['tables', 'before', 'cluster', 'profile', 'recovery', 'revival']
+  test('bench-' + name, bash, args: [files('moment.sh'), name], suite: ['mount', 'speed', 'extra', 'once'],
+    is_parallel: name != 'tables', priority: name == 'tables' ? -1 : 0,
+    kwargs: on_mount + {'depends': [on_mount['depends'], speed_programs]})
+endforeach

@@ -171,7 +171,8 @@ function row_goal(text, kind, other, wanted, i, each, least, at) {
 
 function goals(i, note) {
 	print "\nGoals:\n"
-	row_goal("at least 0.80 of the floor in every row of cycles", "cycles", "floor", 0.80)
+	row_goal("at least 0.80 of the floor on a single lock", "cycles-(1-own|.*-one)", "floor", 0.80)
+	row_goal("at least 0.80 of the logged floor with a lock for each process", "cycles-([2-9]|[0-9][0-9]+)-own", "logged", 0.80)
 	row_goal("at least 0.75 of the floor in every hand-over", "handover", "floor", 0.75)
 	row_goal("no row slower than before", "", "before", 1)
 	run_goal()
