@@ -7,6 +7,37 @@
 
 #define QUIET_MS 1000 /* between two lines about the contents of a file */
 
+void write_keep(const struct node *node, unsigned given, struct change *change)
+{
+	if (!(given & GIVEN_MODE))
+		change->mode = given & (GIVEN_UID | GIVEN_GID) ? node_tame_mode(node) : node->mode;
+	if (!(given & GIVEN_UID))
+		change->owner = node->uid;
+	if (!(given & GIVEN_GID))
+		change->gid = node->gid;
+	if (!(given & GIVEN_ATIME))
+		change->atime_ns = node->atime_ns;
+	if (!(given & GIVEN_MTIME))
+		change->mtime_ns = node->mtime_ns;
+}
+
+bool write_tames(const struct node *node, uint32_t uid, struct change *change)
+{
+	if (uid == 0 || node_tame_mode(node) == node->mode)
+		return false;
+	*change = (struct change){.node = node->number, .mode = node_tame_mode(node)};
+	write_keep(node, GIVEN_MODE, change);
+	return true;
+}
+
+struct span write_span(
+	const struct node *node, bool appends, bool truncates, uint64_t offset, uint64_t len)
+{
+	const uint64_t from = appends ? node->size : offset, end = from + len;
+
+	return (struct span){from, truncates || end > node->size ? end : node->size};
+}
+
 void write_note(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	struct node *node = node_find(engine, event->change->node);

@@ -11,6 +11,7 @@
 #include "core/state/node.h"
 #include "fs/store/contents.h"
 #include "fs/system/message.h"
+#include "fs/system/wire.h"
 #include "removed.h"
 
 #define FILES_FORMAT 2 /* a program with an older format mistakes lines about files for damage */
@@ -102,21 +103,6 @@ void files_sweep(struct host *host)
 		contents_sweep(host->contents, journal_directory(&host->journal));
 }
 
-int files_store(
-	struct host *host, const struct node *node, const char *data, size_t len, uint64_t offset)
-{
-	const int state = journal_directory(&host->journal);
-	int err =
-		contents_write(host->contents, state, node->number, node->size, data, len, offset);
-
-	if (err != ENOSPC)
-		return err;
-	removed_trim(host, true);
-	if (host->contents->n_buried > 0)
-		files_sweep(host);
-	return contents_write(host->contents, state, node->number, node->size, data, len, offset);
-}
-
 uint64_t files_above(const struct host *host, const struct host *other)
 {
 	const uint64_t ours = node_next(host->engine), theirs = node_next(other->engine);
@@ -179,3 +165,188 @@ int files_join(struct host *host, struct host *other, uint64_t raise, struct fil
 	}
 	return err;
 }
+
+static ssize_t local_read(
+	struct host *host, const struct node *node, char *data, size_t len, uint64_t offset)
+{
+	const int state = journal_directory(&host->journal);
+
+	if (node->type != NODE_LINK)
+		return contents_read(
+			host->contents, state, node->number, node->size, data, len, offset);
+	return contents_target(host->contents, state, node->number, data) ? (ssize_t)strlen(data)
+									  : -1;
+}
+
+/* Returns true if the disk has room for a new name, if need be without the removed files. */
+static bool disk_has_room(struct host *host)
+{
+	if (contents_room(journal_directory(&host->journal), 0))
+		return true;
+	removed_trim(host, true);
+	return contents_room(journal_directory(&host->journal), 0);
+}
+
+/* Logs and applies an EVENT_CHANGE. Stores the target of a link first, so that a link always has one. Returns 0 or an errno. */
+static int local_change(
+	struct host *host, const struct proposal *proposal, struct file_request *request)
+{
+	struct event event = proposal->event;
+	struct change change = *event.change;
+	const struct node *node = node_find(host->engine, change.node);
+	const int state = journal_directory(&host->journal);
+	const char *target = proposal->data.data;
+	int err = 0;
+
+	if (event.record == RECORD_CREATE)
+		request->number = node_next(host->engine);
+	if ((event.record == RECORD_CREATE || event.record == RECORD_LINK) && !disk_has_room(host))
+		return ENOSPC;
+	if (target && (err = contents_link(host->contents, state, request->number, target)) != 0)
+		return err;
+	if (event.record == RECORD_CHANGE)
+		write_keep(node, proposal->sets, &change);
+	event.change = &change;
+	host_step(host, &event);
+	if (target && request->err != OK)
+		contents_remove(host->contents, state, request->number);
+	return 0;
+}
+
+/* Writes to a file, as contents_write() does. If the disk is full, it first frees the contents of deleted files. */
+static int files_store(
+	struct host *host, const struct node *node, const char *data, size_t len, uint64_t offset)
+{
+	const int state = journal_directory(&host->journal);
+	int err =
+		contents_write(host->contents, state, node->number, node->size, data, len, offset);
+
+	if (err != ENOSPC)
+		return err;
+	removed_trim(host, true);
+	if (host->contents->n_buried > 0)
+		files_sweep(host);
+	return contents_write(host->contents, state, node->number, node->size, data, len, offset);
+}
+
+void files_note(struct host *host, struct carry *carry, const struct node *node, uint64_t unique)
+{
+	carry_write_add(carry,
+		&(struct carry_write){.node = node->number,
+			.version = node->version,
+			.size = node->size,
+			.mtime_ns = node->mtime_ns,
+			.unique = unique});
+	if (carry->head->n_writes % (CARRY_WRITES / 2) == 0)
+		host_settle(host);
+}
+
+/* Returns true if the previous server did this request but crashed before it replied. */
+static bool was_written(const struct file_request *request)
+{
+	const struct carry *carry = request->carry;
+	const uint64_t count = carry->head->n_writes;
+
+	return request->resent && count > 0 &&
+		wire_order(carry->writes[(count - 1) % CARRY_WRITES].unique) ==
+		wire_order(request->unique);
+}
+
+/* Stores the bytes of an EVENT_WRITE, reports it to the engine, and notes it for the next server. Returns 0 or an errno. */
+static int local_write(struct host *host, const struct proposal *edit, struct file_request *request)
+{
+	const struct node *node = node_find(host->engine, request->number);
+	const struct span span = edit_span(node, edit);
+	struct change change;
+	struct event event = {.kind = EVENT_CHANGE,
+		.record = RECORD_CHANGE,
+		.change = &change,
+		.who = edit->event.who};
+	int err;
+
+	if (was_written(request) ||
+		(request->err = change_may_write(host->engine, node->number, span.size)) != OK)
+		return 0;
+	if (write_tames(node, event.who.uid, &change)) {
+		host_step(host, &event);
+		if ((request->err = node->mode == change.mode ? OK : ERR_LOG) != OK)
+			return 0;
+	}
+	err = edit->edit == EDIT_TRUNCATE
+		? contents_resize(host->contents, journal_directory(&host->journal), node->number,
+			  node->size, span.size)
+		: files_store(host, node, edit->data.data, edit->data.len, span.from);
+	if (err != 0)
+		return err;
+	change = (struct change){.node = node->number, .size = span.size};
+	host_step(host, &(struct event){.kind = EVENT_WRITE, .change = &change, .who = event.who});
+	files_note(host, request->carry, node, request->unique);
+	return 0;
+}
+
+static void local_edit(struct host *host, struct proposal *proposal, struct file_request *request)
+{
+	const int err = proposal->event.kind == EVENT_WRITE ? local_write(host, proposal, request)
+							    : local_change(host, proposal, request);
+
+	request->done(request,
+		request->err == ERR_LOG && host->journal.write_err == ENOSPC ? ENOSPC : err);
+}
+
+/* Syncs the contents of a file, then the log, which has its name. */
+static int local_sync(struct host *host, const struct node *node)
+{
+	const int err = node && node->type == NODE_FILE
+		? contents_sync(host->contents, journal_directory(&host->journal), node->number)
+		: 0;
+
+	return err == 0 ? journal_sync(&host->journal) : err;
+}
+
+static void local_drop(struct host *host, uint64_t number, bool run)
+{
+	const struct node *node = node_find(host->engine, number);
+	struct node *removed;
+
+	if (node && node_is_nameless(node) && node->opens == 0)
+		host_step(host,
+			&(struct event){.kind = EVENT_CHANGE,
+				.record = RECORD_FORGET,
+				.change = &(struct change){.node = number},
+				.who.owner = ""});
+	if (node_find(host->engine, number))
+		return;
+	if ((removed = removed_find(host, number))) {
+		removed->kept.in_run = run;
+		removed_trim(host, false);
+	} else if (run) {
+		contents_remove(host->contents, journal_directory(&host->journal), number);
+	} else {
+		contents_bury(host->contents, number);
+	}
+}
+
+const struct file_backend files_local = {
+	.read = local_read, .edit = local_edit, .sync = local_sync, .drop = local_drop};
+
+static ssize_t shared_read(
+	struct host *host, const struct node *node, char *data, size_t len, uint64_t offset)
+{
+	(void)host;
+	if (offset >= node->size)
+		return 0;
+	if (len > node->size - offset)
+		len = (size_t)(node->size - offset);
+	memcpy(data, node->contents + offset, len);
+	return (ssize_t)len;
+}
+
+static void shared_edit(struct host *host, struct proposal *proposal, struct file_request *request)
+{
+	(void)request;
+	uplink_propose(host, proposal);
+}
+
+/* etcd syncs each change, and tree_sweep() ends files. */
+const struct file_backend files_shared = {
+	.waits = true, .lags = true, .read = shared_read, .edit = shared_edit};

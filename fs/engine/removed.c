@@ -7,6 +7,7 @@
 #include "core/rules/hosts.h"
 #include "fs/store/contents.h"
 #include "fs/system/clock.h"
+#include "fs/system/wire.h"
 
 /* The beginning of a copy. The contents follow. */
 struct copy_head {
@@ -64,17 +65,17 @@ static bool load_fits(
 /* Ends a closed file with all that it has on the disk. */
 static void removed_drop(struct host *host, struct node *node)
 {
-	const bool on_disk = !host->cluster && node->type != NODE_FOLDER;
+	const struct file_backend *files = host_files(host);
+	const uint64_t number = node->number;
+	const bool drops = files->drop && node->type != NODE_FOLDER, run = node->kept.in_run;
 
 	if (node->kept.stored)
 		contents_remove(host->contents, state_of(host), REMOVED_COPY + node->number);
-	if (on_disk && node->kept.in_run)
-		contents_remove(host->contents, state_of(host), node->number);
-	else if (on_disk)
-		contents_bury(host->contents, node->number);
 	list_remove(&node->kept.link);
 	load_add(&host->removed.closed_load, node, -1);
 	removed_free(host, node);
+	if (drops)
+		files->drop(host, number, run);
 }
 
 void removed_trim(struct host *host, bool all)
@@ -137,22 +138,14 @@ static int head_write(struct host *host, const struct node *node)
 	return copy_write(host, node, &head, HEAD, 0);
 }
 
-int removed_save(struct host *host, const struct node *node)
-{
-	return node->kept.stored ? head_write(host, node) : 0;
-}
-
 /* Copies the contents from a cluster's memory, or from a single host's disk. Returns false if that fails. */
 static bool copy_fill(struct host *host, const struct node *node)
 {
 	char data[16384];
 	ssize_t len;
 
-	if (host->cluster)
-		return copy_write(host, node, node->contents, node->size, HEAD) == 0;
 	for (uint64_t at = 0; at < node->size; at += (uint64_t)len) {
-		len = contents_read(host->contents, state_of(host), node->number, node->size, data,
-			sizeof(data), at);
+		len = host_files(host)->read(host, node, data, sizeof(data), at);
 		if (len <= 0 || copy_write(host, node, data, (size_t)len, HEAD + at) != 0)
 			return false;
 	}
@@ -234,18 +227,19 @@ void removed_clean(struct host *host)
 		contents_sweep(host->contents, state_of(host));
 }
 
-ssize_t removed_read(
+static ssize_t removed_read(
 	struct host *host, const struct node *node, char *data, size_t len, uint64_t offset)
 {
 	return contents_read(host->contents, state_of(host), REMOVED_COPY + node->number,
 		HEAD + node->size, data, len, HEAD + offset);
 }
 
-int removed_write(
-	struct host *host, struct node *node, const char *data, size_t len, uint64_t offset)
+/* Stores the bytes of an EVENT_WRITE to an open file. Returns 0 or an errno. */
+static int copy_edit(struct host *host, struct node *node, const struct proposal *edit)
 {
 	struct node_load *load = &host->removed.open_load;
-	const uint64_t size = !data || offset + len > node->size ? offset + len : node->size;
+	const struct span span = edit_span(node, edit);
+	const uint64_t size = span.size;
 	int err;
 
 	if (size > node->size &&
@@ -254,9 +248,10 @@ int removed_write(
 	if (node_kib(size) > node->charged &&
 		!load_fits(host, load, 0, node_kib(size) - node->charged))
 		return ENOSPC;
-	err = data ? copy_write(host, node, data, len, HEAD + offset)
-		   : contents_resize(host->contents, state_of(host), REMOVED_COPY + node->number,
-			     HEAD + node->size, HEAD + size);
+	err = edit->edit != EDIT_TRUNCATE
+		? copy_write(host, node, edit->data.data, edit->data.len, HEAD + span.from)
+		: contents_resize(host->contents, state_of(host), REMOVED_COPY + node->number,
+			  HEAD + node->size, HEAD + size);
 	if (err != 0)
 		return err;
 	load_add(load, node, -1);
@@ -265,5 +260,53 @@ int removed_write(
 	load_add(load, node, 1);
 	node->version++;
 	node->mtime_ns = node->ctime_ns = clock_now().wall_ms * 1000000;
-	return head_write(host, node);
+	return 0;
 }
+
+/* Writes to a file or truncates it. Returns 0 or an errno. */
+static int removed_write(struct host *host, struct node *node, const struct proposal *edit,
+	const struct file_request *request)
+{
+	struct change tame;
+	int err;
+
+	if (edit->data.len && request->resent && wire_order(request->unique) == node->kept.request)
+		return 0; /* the previous server did it */
+	if (!removed_prepare(host, node))
+		return ESTALE;
+	removed_open(host, node);
+	if ((err = copy_edit(host, node, edit)) == 0) {
+		node->kept.request = wire_order(request->unique);
+		if (write_tames(node, edit->event.who.uid, &tame))
+			node->mode = tame.mode;
+		err = head_write(host, node);
+	}
+	removed_close(host, node);
+	return err;
+}
+
+/* Sets attributes, and saves them for the next server if the file has a copy. Returns 0 or an errno. */
+static int removed_change(struct host *host, struct node *node, const struct proposal *proposal)
+{
+	struct change change = *proposal->event.change;
+
+	write_keep(node, proposal->sets, &change);
+	node->mode = change.mode;
+	node->uid = change.owner;
+	node->gid = change.gid;
+	node->atime_ns = change.atime_ns;
+	node->mtime_ns = change.mtime_ns;
+	node->ctime_ns = clock_now().wall_ms * 1000000;
+	return node->kept.stored ? head_write(host, node) : 0;
+}
+
+static void removed_edit(struct host *host, struct proposal *proposal, struct file_request *request)
+{
+	struct node *node = removed_find(host, request->number);
+
+	request->done(request,
+		proposal->event.kind == EVENT_WRITE ? removed_write(host, node, proposal, request)
+						    : removed_change(host, node, proposal));
+}
+
+const struct file_backend files_removed = {.read = removed_read, .edit = removed_edit};

@@ -11,7 +11,7 @@
 #define FS_REMOVED_H
 
 #include "core/state/node.h"
-#include "host.h"
+#include "files.h"
 
 /* The most files that are kept closed, and the most that are kept open. Each group may also have as many KiB as max_space. */
 #define REMOVED_MAX 4096
@@ -49,15 +49,7 @@ struct node *removed_revive(struct host *host, uint64_t number);
 /* Deletes the copies that no revived file needs. A single host has files_clean() for that. */
 void removed_clean(struct host *host);
 
-/* Reads from an open file, as contents_read() does. */
-ssize_t removed_read(
-	struct host *host, const struct node *node, char *data, size_t len, uint64_t offset);
-
-/* Writes to an open file, or sets its size to `offset` if `data` is NULL. Returns 0 or an errno. */
-int removed_write(
-	struct host *host, struct node *node, const char *data, size_t len, uint64_t offset);
-
-/* Saves changed attributes for the next server, if the file has a copy. Returns 0 or an errno. */
-int removed_save(struct host *host, const struct node *node);
+/* Reads from a prepared file, and changes any removed file. A truncation may drop the file. */
+extern const struct file_backend files_removed;
 
 #endif

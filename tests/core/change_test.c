@@ -4,6 +4,7 @@
 
 #include "harness/any_change.h"
 #include "harness/check.h"
+#include "core/rules/write.h"
 #include "core/state/node.h"
 #include "harness/file_deed.h"
 
@@ -317,6 +318,37 @@ static void a_host_may_keep_a_removed_file(void)
 	free(gone);
 }
 
+static void a_write_ends_where_it_would_on_a_disk(void)
+{
+	const struct node node = {.size = 10};
+
+	CHECK_EQUAL(write_span(&node, false, false, 2, 3).from, 2);
+	CHECK_EQUAL(write_span(&node, false, false, 2, 3).size, 10);
+	CHECK_EQUAL(write_span(&node, false, false, 20, 3).size, 23);
+	CHECK_EQUAL(write_span(&node, true, false, 2, 3).from, 10);
+	CHECK_EQUAL(write_span(&node, true, false, 2, 3).size, 13);
+	CHECK_EQUAL(write_span(&node, false, true, 2, 0).size, 2);
+}
+
+static void a_write_or_a_new_owner_clears_set_id_bits(void)
+{
+	struct node node = {
+		.number = 20, .mode = 06755, .uid = 1, .gid = 2, .atime_ns = 3, .mtime_ns = 4};
+	struct change change = {.owner = 9};
+
+	write_keep(&node, GIVEN_UID, &change);
+	CHECK(change.mode == 0755 && change.owner == 9 && change.gid == 2);
+	change.mtime_ns = 8;
+	write_keep(&node, GIVEN_MTIME, &change);
+	CHECK(change.mode == 06755 && change.owner == 1 && change.atime_ns == 3);
+	CHECK_EQUAL(change.mtime_ns, 8);
+	CHECK(!write_tames(&node, 0, &change));
+	CHECK(write_tames(&node, 1, &change));
+	CHECK(change.node == 20 && change.mode == 0755 && change.mtime_ns == 4);
+	node.mode = 02644; /* the group may not run it */
+	CHECK(!write_tames(&node, 1, &change));
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -332,6 +364,9 @@ int main(void)
 			a_time_that_is_set_outlives_the_write_before_it},
 		{"a line that could not be written comes again",
 			a_line_that_could_not_be_written_comes_again},
+		{"a write ends where it would on a disk", a_write_ends_where_it_would_on_a_disk},
+		{"a write or a new owner clears set-ID bits",
+			a_write_or_a_new_owner_clears_set_id_bits},
 		{"a long path is cut at its front", a_long_path_is_cut_at_its_front},
 		{"shares are limited", shares_are_limited},
 		{"a reboot empties run/", a_reboot_empties_run},

@@ -63,32 +63,16 @@ int plain_may_open(const struct daemon *daemon, fuse_req_t req, uint64_t inode, 
 int plain_may_set(const struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
 	int to_set, bool opened);
 
-/* In place of an errno: the change was proposed to the cluster, and its reply follows. */
-#define PLAIN_PROPOSED (-1)
-
 /* Replies with `err`, which is not 0, to a request about `name` in a folder, or about the inode itself if `name` is NULL.
  * If the error needs an explanation, the file "why" has it. */
 void plain_refuse(
 	const struct daemon *daemon, fuse_req_t req, int err, uint64_t inode, const char *name);
 
-/* Sends a change to the engine and waits until it is logged. Stores the changed file in `node`, if that is not NULL.
- * Returns 0, an errno or PLAIN_PROPOSED. */
-int plain_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
-	const struct change *change, struct node **node);
-
-/* Clears the set-user-ID and set-group-ID bits of a file that a user other than root writes to. Returns 0 or an errno. */
-int plain_tame(struct daemon *daemon, fuse_req_t req, const struct node *node);
-
-/* Removes the contents of a deleted file, once the kernel has forgotten it. `run`: without a further delay, because a
- * reboot never restores it. */
-void plain_bury(struct daemon *daemon, uint64_t number, bool run);
-
 /* Checks the user's rights for a new file of this type, mode and size, and fills in the rest of the change. Returns 0 or an errno. */
 int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	struct change *change);
 
-/* Handlers of the kernel's requests. Each replies once. `opened`: the request is ftruncate(2), which sets the time even
- * if the size stays the same. */
+/* Handlers of the kernel's requests. Each replies once. `opened`: the request is ftruncate(2). */
 void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name);
 void plain_getattr(struct daemon *daemon, fuse_req_t req, uint64_t inode);
 void plain_setattr(struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
@@ -126,16 +110,6 @@ void plain_reply_open(
 
 /* Counts node::opens in a new engine. */
 void plain_recount(struct daemon *daemon);
-
-/* Ends a file that has no name and is no longer open. */
-void plain_forget(struct daemon *daemon, struct node *node);
-
-/* Notes changes of a file's contents that are not logged yet, for the next server. `unique` is the request that made
- * them; 0: there is none. */
-void plain_note(struct daemon *daemon, const struct node *node, uint64_t unique);
-
-/* Sets the size of a file. Returns 0 or an errno. */
-int plain_truncate(struct daemon *daemon, fuse_req_t req, struct node *node, uint64_t size);
 
 /* Recovers the writes that were made after the last lines of the log, and ends files that have no name and are not open.
  * `again`: the previous server crashed, but the machine did not. */

@@ -7,7 +7,7 @@
 
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
-#include "fs/engine/removed.h"
+#include "fs/engine/backend.h"
 #include "fs/system/clock.h"
 #include "plain_shared.h"
 
@@ -88,7 +88,7 @@ void plain_stat(const struct daemon *daemon, const struct node *node, struct sta
 
 double plain_timeout(const struct daemon *daemon)
 {
-	return daemon->host.cluster ? 0 : ATTR_FOREVER;
+	return daemon->host.backend->kernel_caches ? ATTR_FOREVER : 0;
 }
 
 void plain_reply_entry(struct daemon *daemon, fuse_req_t req, struct node *node)
@@ -127,102 +127,47 @@ static int64_t ns_of(const struct timespec *time)
 	return seconds * 1000000000 + time->tv_nsec;
 }
 
-static int64_t time_set(
-	int64_t old_ns, int to_set, int given, int is_now, const struct timespec *time)
+static int64_t time_set(bool is_now, const struct timespec *time)
 {
-	if (to_set & is_now)
-		return clock_now().wall_ms * 1000000;
-	return to_set & given ? ns_of(time) : old_ns;
+	return is_now ? clock_now().wall_ms * 1000000 : ns_of(time);
 }
 
-/* Returns a change of attributes that leaves all of them as they are. */
-static struct change attributes_of(const struct node *node)
+/* Returns the attributes that SETATTR sets, as write_keep() takes them. */
+static unsigned given_of(int to_set)
 {
-	return (struct change){.node = node->number,
-		.mode = node->mode,
-		.owner = node->uid,
-		.gid = node->gid,
-		.atime_ns = node->atime_ns,
-		.mtime_ns = node->mtime_ns};
-}
-
-int plain_tame(struct daemon *daemon, fuse_req_t req, const struct node *node)
-{
-	struct change change = attributes_of(node);
-
-	change.mode = node_tame_mode(node);
-	if (fuse_req_ctx(req)->uid == 0 || change.mode == node->mode)
-		return 0;
-	return plain_change(daemon, req, RECORD_CHANGE, &change, NULL);
-}
-
-/* Changes a removed file, which is in no log. Returns 0 or an errno. */
-static int attributes_apply(struct daemon *daemon, struct node *node, const struct change *change)
-{
-	node->mode = change->mode;
-	node->uid = change->owner;
-	node->gid = change->gid;
-	node->atime_ns = change->atime_ns;
-	node->mtime_ns = change->mtime_ns;
-	node->ctime_ns = clock_now().wall_ms * 1000000;
-	return removed_save(&daemon->host, node);
-}
-
-static int attributes_set(struct daemon *daemon, fuse_req_t req, struct node *node,
-	const struct stat *attr, int to_set)
-{
-	struct change change = attributes_of(node);
-
-	if (to_set & (FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID))
-		change.mode = node_tame_mode(node);
-	if (to_set & FUSE_SET_ATTR_MODE)
-		change.mode = attr->st_mode & 07777;
-	if (to_set & FUSE_SET_ATTR_UID)
-		change.owner = attr->st_uid;
-	if (to_set & FUSE_SET_ATTR_GID)
-		change.gid = attr->st_gid;
-	change.atime_ns = time_set(node->atime_ns, to_set, FUSE_SET_ATTR_ATIME,
-		FUSE_SET_ATTR_ATIME_NOW, &attr->st_atim);
-	change.mtime_ns = time_set(node->mtime_ns, to_set, FUSE_SET_ATTR_MTIME,
-		FUSE_SET_ATTR_MTIME_NOW, &attr->st_mtim);
-	if (node->kept.removed)
-		return attributes_apply(daemon, node, &change);
-	if (!daemon->host.cluster)
-		return plain_change(daemon, req, RECORD_CHANGE, &change, NULL);
-	shared_setattr(daemon, req, &change, attr, to_set);
-	return PLAIN_PROPOSED;
+	return (to_set & FUSE_SET_ATTR_MODE ? GIVEN_MODE : 0) |
+		(to_set & FUSE_SET_ATTR_UID ? GIVEN_UID : 0) |
+		(to_set & FUSE_SET_ATTR_GID ? GIVEN_GID : 0) |
+		(to_set & FUSE_SET_ATTR_ATIME ? GIVEN_ATIME : 0) |
+		(to_set & FUSE_SET_ATTR_MTIME ? GIVEN_MTIME : 0);
 }
 
 void plain_setattr(struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
 	int to_set, const struct handle *opened)
 {
-	const int times = FUSE_SET_ATTR_ATIME | FUSE_SET_ATTR_MTIME;
-	const int logged = FUSE_SET_ATTR_MODE | FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID |
-		(to_set & FUSE_SET_ATTR_SIZE ? 0 : times);
-	struct node *node = inode_known(daemon, inode);
-	int err = !node ? ESTALE
+	const struct node *node = inode_known(daemon, inode);
+	const int err = !node ? ESTALE
 		: node->number < NODE_FIRST
 		? EPERM
 		: plain_may_set(daemon, req, inode, attr, to_set, opened);
+	struct plain_request request = {.reply = REPLY_ATTR, .attr = *attr, .to_set = to_set};
+	const struct change change = {.node = plain_number(inode),
+		.mode = attr->st_mode & 07777,
+		.owner = attr->st_uid,
+		.gid = attr->st_gid,
+		.atime_ns = time_set(to_set & FUSE_SET_ATTR_ATIME_NOW, &attr->st_atim),
+		.mtime_ns = time_set(to_set & FUSE_SET_ATTR_MTIME_NOW, &attr->st_mtim)};
 
-	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE) && daemon->host.cluster &&
-		!node->kept.removed) {
-		shared_edit(daemon, req, inode, opened,
-			&(struct proposal){
-				.edit = EDIT_TRUNCATE, .offset = (uint64_t)attr->st_size});
-		return;
-	}
-	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE) && !node->kept.removed)
-		err = plain_tame(daemon, req, node);
-	if (err == 0 && (to_set & FUSE_SET_ATTR_SIZE) &&
-		(opened || (uint64_t)attr->st_size != node->size))
-		err = plain_truncate(daemon, req, node, (uint64_t)attr->st_size);
-	if (err == 0 && (to_set & logged)) /* truncating may have dropped a removed file */
-		err = (node = inode_known(daemon, inode))
-			? attributes_set(daemon, req, node, attr, to_set)
-			: ESTALE;
 	if (err != 0)
 		plain_refuse(daemon, req, err, inode, NULL);
+	else if (to_set & FUSE_SET_ATTR_SIZE)
+		plain_edit(daemon, req, &request, node, opened,
+			&(struct proposal){
+				.edit = EDIT_TRUNCATE, .offset = (uint64_t)attr->st_size});
+	else if (given_of(to_set))
+		plain_change(daemon, req, &request, &change,
+			&(struct proposal){
+				.event.record = RECORD_CHANGE, .sets = given_of(to_set)});
 	else
 		plain_getattr(daemon, req, inode);
 }

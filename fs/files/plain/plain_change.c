@@ -4,14 +4,9 @@
 
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
-#include "fs/files/common/errors.h"
-#include "fs/carry/promise.h"
-#include "fs/engine/removed.h"
 #include "fs/system/proc.h"
-#include "fs/system/process.h"
 #include "plain_shared.h"
 #include "fs/files/common/refusal.h"
-#include "fs/files/common/request.h"
 
 #define NOREPLACE 1 /* RENAME_NOREPLACE of renameat2(2) */
 #define EXCHANGE 2  /* RENAME_EXCHANGE */
@@ -29,8 +24,6 @@ void plain_refuse(
 	const struct node *folder = inode_node(daemon, inode);
 	char path[PATH_ROOM];
 
-	if (err == PLAIN_PROPOSED)
-		return;
 	if (folder && !name && !list_empty(&folder->names)) {
 		const struct entry *entry = container_of(folder->names.next, struct entry, same);
 
@@ -46,72 +39,6 @@ void plain_refuse(
 		&(struct asked){.deed = entry_find(folder, name) ? DEED_CHANGE : DEED_OPEN,
 			.dir = DIR_FILES,
 			.name = path});
-}
-
-/* A request for a change. host_step() answers it before it returns. */
-struct asking {
-	struct request request;
-	uint64_t unique;
-	enum err err;
-};
-
-static void asking_done(struct daemon *daemon, struct request *request, enum err err)
-{
-	(void)daemon;
-	container_of(request, struct asking, request)->err = err;
-}
-
-static uint64_t asking_unique(const struct daemon *daemon, const struct request *request)
-{
-	(void)daemon;
-	return container_of(request, const struct asking, request)->unique;
-}
-
-static const struct request_type asking_type = {.done = asking_done, .unique = asking_unique};
-
-/* Returns true if the disk has room for a new name, if need be without the removed files. */
-static bool disk_has_room(struct host *host)
-{
-	if (contents_room(journal_directory(&host->journal), 0))
-		return true;
-	removed_trim(host, true);
-	return contents_room(journal_directory(&host->journal), 0);
-}
-
-int plain_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
-	const struct change *change, struct node **node)
-{
-	const struct carry_promise *promise = request_promised(daemon);
-	const uint64_t next = node_next(daemon->host.engine);
-	struct asking asking = {.unique = daemon->call.unique};
-	struct event event = {
-		.kind = EVENT_CHANGE, .record = kind, .change = change, .request = &asking.request};
-	struct process *process;
-
-	if (daemon->stopping)
-		return ESHUTDOWN;
-	if (daemon->host.cluster) {
-		shared_change(daemon, req, kind, change, NULL);
-		return PLAIN_PROPOSED;
-	}
-	if ((kind == RECORD_CREATE || kind == RECORD_LINK) && !promise &&
-		!disk_has_room(&daemon->host))
-		return ENOSPC;
-	if (promise) { /* the previous server made the change but crashed before it replied */
-		if (node)
-			*node = node_find(daemon->host.engine, promise->token);
-		return node && !*node ? ESTALE : 0;
-	}
-	request_init(&asking.request, NULL, &asking_type);
-	event.who = request_actor(req, &process);
-	event.who.privileged = request_privileged(daemon, req);
-	host_step(&daemon->host, &event);
-	process_put(process);
-	if (node)
-		*node = node_find(daemon->host.engine, kind == RECORD_CREATE ? next : change->node);
-	if (asking.err == ERR_LOG && daemon->host.journal.write_err == ENOSPC)
-		return ENOSPC;
-	return errno_of(asking.err);
 }
 
 /* Fills in the location of a name to create or remove. Returns 0 or an errno. */
@@ -187,49 +114,36 @@ int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 	return 0;
 }
 
-/* Replies with the file that was created at this name, or with the error. */
-static void made_reply(struct daemon *daemon, fuse_req_t req, int err, struct node *node,
-	uint64_t folder, const char *name)
+/* Asks for a change that gives a file this name, or replies with `err` if that is not 0. */
+static void name_give(struct daemon *daemon, fuse_req_t req, int err, uint64_t folder,
+	const char *name, const struct change *change, struct proposal *proposal)
 {
-	if (err == 0 && node)
-		plain_reply_entry(daemon, req, node);
-	else
+	if (err != 0)
 		plain_refuse(daemon, req, err, folder, name);
+	else
+		plain_change(daemon, req, &(struct plain_request){.reply = REPLY_ENTRY}, change,
+			proposal);
 }
 
 void plain_make(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	enum node_type type, mode_t mode)
 {
 	struct change change = {.type = type, .mode = mode & 07777};
-	struct node *node = NULL;
-	int err = plain_prepare(daemon, req, folder, name, &change);
+	const int err = plain_prepare(daemon, req, folder, name, &change);
 
-	if (err == 0)
-		err = plain_change(daemon, req, RECORD_CREATE, &change, &node);
-	made_reply(daemon, req, err, node, folder, name);
+	name_give(daemon, req, err, folder, name, &change,
+		&(struct proposal){.event.record = RECORD_CREATE});
 }
 
-/* Stores the target first, so that a link always has one. */
 void plain_symlink(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	const char *target)
 {
-	const int state = journal_directory(&daemon->host.journal);
-	const uint64_t next = node_next(daemon->host.engine);
 	struct change change = {.type = NODE_LINK, .mode = 0777, .size = strlen(target)};
-	struct node *node = NULL;
-	int err = plain_prepare(daemon, req, folder, name, &change);
+	const int err = plain_prepare(daemon, req, folder, name, &change);
 
-	if (err == 0 && daemon->host.cluster) {
-		shared_change(daemon, req, RECORD_CREATE, &change, target);
-		return;
-	}
-	if (err == 0 && !request_promised(daemon))
-		err = contents_link(&daemon->contents, state, next, target);
-	if (err == 0)
-		err = plain_change(daemon, req, RECORD_CREATE, &change, &node);
-	if (err != 0)
-		contents_remove(&daemon->contents, state, next);
-	made_reply(daemon, req, err, node, folder, name);
+	name_give(daemon, req, err, folder, name, &change,
+		&(struct proposal){
+			.event.record = RECORD_CREATE, .data = {target, strlen(target)}});
 }
 
 void plain_link(
@@ -238,49 +152,13 @@ void plain_link(
 	const struct node *of = inode_node(daemon, inode);
 	struct change change = {.node = of ? of->number : 0};
 	int err = inode_is_node(inode) ? place_fill(daemon, req, folder, name, &change.at) : EXDEV;
-	struct node *node = NULL;
 
 	/* As with fs.protected_hardlinks, users cannot link files that they may not read and write. */
 	if (err == 0 && of && of->uid != fuse_req_ctx(req)->uid &&
 		plain_may(daemon, req, inode, MAY_READ | MAY_WRITE) != 0)
 		err = EPERM;
-	if (err == 0)
-		err = plain_change(daemon, req, RECORD_LINK, &change, &node);
-	made_reply(daemon, req, err, node, folder, name);
-}
-
-void plain_bury(struct daemon *daemon, uint64_t number, bool run)
-{
-	const int state = journal_directory(&daemon->host.journal);
-	struct node *removed = removed_find(&daemon->host, number);
-
-	if (node_find(daemon->host.engine, number))
-		return;
-	if (removed) {
-		removed->kept.in_run = run;
-		removed_trim(&daemon->host, false);
-	} else if (run) {
-		contents_remove(&daemon->contents, state, number);
-	} else {
-		contents_bury(&daemon->contents, number);
-	}
-}
-
-/* A file that is about to lose a name. */
-struct loser {
-	uint64_t number; /* 0: there is none */
-	bool run;
-	uint32_t open;
-};
-
-static struct loser loser_of(const struct daemon *daemon, const struct location *place)
-{
-	const struct node *folder = node_find(daemon->host.engine, place->folder);
-	const struct entry *entry = folder ? entry_find(folder, place->name) : NULL;
-
-	return entry ? (struct loser){entry->node->number, node_is_in_run(folder),
-			       entry->node->opens > 0}
-		     : (struct loser){0};
+	name_give(daemon, req, err, folder, name, &change,
+		&(struct proposal){.event.record = RECORD_LINK});
 }
 
 /* Checks whether this user may take a name from its file, if it has one. `moves`: the file moves to another folder.
@@ -302,17 +180,18 @@ static int may_take(
 		: 0;
 }
 
-/* Replies to a request that took a name away, or would have, after removing the contents of the file that lost it. */
-static void lost_reply(struct daemon *daemon, fuse_req_t req, int err, const struct loser *loser,
-	uint64_t folder, const char *name)
+/* Asks for a change that takes the name at `place` from its file, if it has one. */
+static void name_take(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
+	struct change *change, const struct location *place)
 {
-	if (err != 0) {
-		plain_refuse(daemon, req, err, folder, name);
-		return;
-	}
-	if (loser->number)
-		plain_bury(daemon, loser->number, loser->run);
-	fuse_reply_err(req, 0);
+	const struct node *folder = node_find(daemon->host.engine, place->folder);
+	const struct entry *entry = entry_find(folder, place->name);
+	struct plain_request request = {.reply = REPLY_DONE,
+		.loser = entry ? entry->node->number : 0,
+		.in_run = node_is_in_run(folder)};
+
+	change->open = entry && entry->node->opens > 0;
+	plain_change(daemon, req, &request, change, &(struct proposal){.event.record = kind});
 }
 
 void plain_remove(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
@@ -320,14 +199,13 @@ void plain_remove(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 {
 	struct change change = {.type = type};
 	int err = place_fill(daemon, req, folder, name, &change.at);
-	const struct loser loser = loser_of(daemon, &change.at);
 
-	change.open = loser.open;
 	if (err == 0)
 		err = may_take(daemon, req, &change.at, false);
 	if (err == 0)
-		err = plain_change(daemon, req, RECORD_REMOVE, &change, NULL);
-	lost_reply(daemon, req, err, &loser, folder, name);
+		name_take(daemon, req, RECORD_REMOVE, &change, &change.at);
+	else
+		plain_refuse(daemon, req, err, folder, name);
 }
 
 void plain_rename(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
@@ -342,11 +220,8 @@ void plain_rename(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 		err = may_take(daemon, req, &change.at, folder != to);
 	if (err == 0)
 		err = may_take(daemon, req, &change.to, folder != to && change.exchange);
-
-	const struct loser loser = loser_of(daemon, &change.to);
-
-	change.open = loser.open;
 	if (err == 0)
-		err = plain_change(daemon, req, RECORD_RENAME, &change, NULL);
-	lost_reply(daemon, req, err, &loser, folder, name);
+		name_take(daemon, req, RECORD_RENAME, &change, &change.to);
+	else
+		plain_refuse(daemon, req, err, folder, name);
 }

@@ -7,14 +7,8 @@
 
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
-#include "fs/files/common/errors.h"
-#include "fs/engine/files.h"
-#include "fs/engine/removed.h"
 #include "fs/system/restart.h"
 #include "plain_shared.h"
-#include "fs/system/wire.h"
-#include "fs/files/common/request.h"
-#include "fs/files/common/text_file.h"
 
 struct plain_file {
 	struct handle handle;
@@ -29,32 +23,14 @@ static struct node *node_of(const struct daemon *daemon, const struct handle *ha
 	return file->removed ? file->removed : node_find(daemon->host.engine, file->node);
 }
 
-static int state_of(const struct daemon *daemon)
-{
-	return journal_directory(&daemon->host.journal);
-}
-
-/* Reads contents that are on the disk. Returns the number of bytes, or -1. */
-static ssize_t stored_read(
-	struct daemon *daemon, const struct node *node, char *data, size_t size, uint64_t offset)
-{
-	if (node->kept.removed)
-		return removed_read(&daemon->host, node, data, size, offset);
-	return contents_read(
-		&daemon->contents, state_of(daemon), node->number, node->size, data, size, offset);
-}
-
 static void plain_read(struct daemon *daemon, struct handle *handle, fuse_req_t req, size_t size,
 	off_t offset, int flags)
 {
 	const struct node *node = node_of(daemon, handle);
-
-	if (node && daemon->host.cluster && !node->kept.removed) {
-		reply_part(req, &(struct text){node->contents, node->size}, size, offset);
-		return;
-	}
 	char *data = malloc(size + 1);
-	ssize_t len = data && node ? stored_read(daemon, node, data, size, (uint64_t)offset) : -1;
+	ssize_t len = data && node
+		? plain_files(daemon, node)->read(&daemon->host, node, data, size, (uint64_t)offset)
+		: -1;
 
 	(void)flags;
 	if (len >= 0)
@@ -64,25 +40,16 @@ static void plain_read(struct daemon *daemon, struct handle *handle, fuse_req_t 
 	free(data);
 }
 
-void plain_forget(struct daemon *daemon, struct node *node)
-{
-	const struct change change = {.node = node->number};
-	struct event event = {.kind = EVENT_CHANGE, .record = RECORD_FORGET, .change = &change};
-
-	event.who.owner = "";
-	host_step(&daemon->host, &event);
-	plain_bury(daemon, change.node, true);
-}
-
 static void plain_release(struct daemon *daemon, struct handle *handle)
 {
+	const struct file_backend *files = host_files(&daemon->host);
 	struct node *node = node_of(daemon, handle);
 
 	if (node && node->kept.removed && !daemon->stopping)
 		removed_close(&daemon->host, node);
 	else if (node && --node->opens == 0 && node_is_nameless(node) && !daemon->stopping &&
-		!daemon->host.cluster)
-		plain_forget(daemon, node);
+		files->drop)
+		files->drop(&daemon->host, node->number, true);
 	free(container_of(handle, struct plain_file, handle));
 }
 
@@ -142,47 +109,46 @@ void plain_open(struct daemon *daemon, fuse_req_t req, uint64_t unique, uint64_t
 	struct node *node = inode_known(daemon, inode);
 	int err = node ? plain_may_open(daemon, req, inode, flags) : ESTALE;
 
-	if (node && err == 0 && node->kept.removed) {
-		err = removed_prepare(&daemon->host, node) ? 0 : ESTALE;
-	} else if (node && err == 0 && daemon->host.cluster &&
-		((flags & O_TRUNC) || (node->doomed && !node->opens))) {
-		shared_open(daemon, req, inode, flags);
-		return;
-	}
-	if (err == 0 && (flags & O_TRUNC))
-		err = plain_truncate(daemon, req, node, 0);
-	if (err == 0 && (node = inode_known(daemon, inode)))
-		plain_reply_open(daemon, req, unique, node, false);
+	if (node && err == 0 && node->kept.removed && !removed_prepare(&daemon->host, node))
+		err = ESTALE;
+	if (!node || err != 0)
+		plain_refuse(daemon, req, err, inode, NULL);
+	else if ((flags & O_TRUNC) || (node->doomed && !node->opens && !node->kept.removed))
+		plain_edit(daemon, req,
+			&(struct plain_request){
+				.reply = REPLY_OPEN, .unique = unique, .flags = flags},
+			node, NULL,
+			&(struct proposal){.edit = flags & O_TRUNC ? EDIT_TRUNCATE : EDIT_OPEN});
 	else
-		plain_refuse(daemon, req, err != 0 ? err : ESTALE, inode, NULL);
+		plain_reply_open(daemon, req, unique, node, false);
 }
 
 void plain_create_open(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	mode_t mode, int flags)
 {
 	struct change change = {.type = NODE_FILE, .mode = mode & 07777};
-	struct node *node;
-	int err = plain_prepare(daemon, req, folder, name, &change);
+	struct plain_request request = {
+		.reply = REPLY_CREATE, .unique = daemon->call.unique, .flags = flags};
+	const int err = plain_prepare(daemon, req, folder, name, &change);
 
-	if (err == 0 && daemon->host.cluster)
-		shared_create(daemon, req, &change, flags);
-	else if (err == 0 && (err = plain_change(daemon, req, RECORD_CREATE, &change, &node)) == 0)
-		plain_reply_open(daemon, req, daemon->call.unique, node, true);
+	if (err == 0)
+		plain_change(daemon, req, &request, &change,
+			&(struct proposal){.event.record = RECORD_CREATE});
 	else
 		plain_refuse(daemon, req, err, folder, name);
 }
 
-/* A host of a cluster may not have the state yet. */
 bool plain_revive(struct daemon *daemon, struct carry_file *file)
 {
+	const bool lags = host_files(&daemon->host)->lags;
 	struct node *node = inode_node(daemon, file->inode), *removed = NULL;
 	struct handle *handle;
 
-	if ((!node || daemon->host.cluster) &&
+	if ((!node || lags) &&
 		!(removed = removed_revive(&daemon->host, plain_number(file->inode))) &&
 		(errno == ENOMEM || errno == EMFILE))
 		server_restart();
-	if (!node && !removed && !daemon->host.cluster)
+	if (!node && !removed && !lags)
 		return false;
 	if (!(handle = handle_of(daemon, file->inode, removed ? removed : node)))
 		server_restart();
@@ -201,155 +167,40 @@ void plain_recount(struct daemon *daemon)
 			node->opens++;
 }
 
-void plain_note(struct daemon *daemon, const struct node *node, uint64_t unique)
-{
-	carry_write_add(&daemon->carry,
-		&(struct carry_write){.node = node->number,
-			.version = node->version,
-			.size = node->size,
-			.mtime_ns = node->mtime_ns,
-			.unique = unique});
-	if (daemon->carry.head->n_writes % (CARRY_WRITES / 2) == 0)
-		host_settle(&daemon->host);
-}
-
-/* Reports a change of contents to the engine, and notes it for the next server. */
-static void written(struct daemon *daemon, fuse_req_t req, struct node *node, uint64_t size)
-{
-	const struct fuse_ctx *ctx = fuse_req_ctx(req);
-	const struct change change = {.node = node->number, .size = size};
-	struct event event = {.kind = EVENT_WRITE,
-		.change = &change,
-		.who = {.process.pid = ctx->pid, .uid = ctx->uid}};
-
-	host_step(&daemon->host, &event);
-	plain_note(daemon, node, daemon->call.unique);
-}
-
-/* Returns true if the previous server did this request but crashed before it replied. */
-static bool was_written(const struct daemon *daemon)
-{
-	const struct carry *carry = &daemon->carry;
-	const uint64_t count = carry->head->n_writes;
-
-	return daemon->revival && count > 0 &&
-		wire_order(carry->writes[(count - 1) % CARRY_WRITES].unique) ==
-		wire_order(daemon->call.unique);
-}
-
-/* Writes to a removed file that is open, or sets its size to `offset` if `data` is NULL. Returns 0 or an errno. */
-static int removed_edit(struct daemon *daemon, fuse_req_t req, struct node *node, const char *data,
-	size_t len, uint64_t offset)
-{
-	const uint64_t request = wire_order(daemon->call.unique), before = node->kept.request;
-	const uint32_t mode = node->mode;
-	int err;
-
-	if (data && daemon->revival && request == before) /* the previous server did it */
-		return 0;
-	node->kept.request = request;
-	if (fuse_req_ctx(req)->uid != 0)
-		node->mode = node_tame_mode(node);
-	if ((err = removed_write(&daemon->host, node, data, len, offset)) != 0) {
-		node->kept.request = before;
-		node->mode = mode;
-	}
-	if (mode != node->mode)
-		fuse_lowlevel_notify_inval_inode(daemon->session, plain_inode(node), -1, 0);
-	return err;
-}
-
-/* Sets the size of a removed file, which may be dropped afterwards. Returns 0 or an errno. */
-static int removed_truncate(struct daemon *daemon, fuse_req_t req, struct node *node, uint64_t size)
-{
-	int err;
-
-	if (!removed_prepare(&daemon->host, node))
-		return ESTALE;
-	removed_open(&daemon->host, node);
-	err = removed_edit(daemon, req, node, NULL, 0, size);
-	removed_close(&daemon->host, node);
-	return err;
-}
-
-int plain_truncate(struct daemon *daemon, fuse_req_t req, struct node *node, uint64_t size)
-{
-	int err = errno_of(change_may_write(daemon->host.engine, node->number, size));
-
-	if (node->kept.removed)
-		return removed_truncate(daemon, req, node, size);
-	if (was_written(daemon))
-		return 0;
-	if (err == 0)
-		err = plain_tame(daemon, req, node);
-	if (err == 0)
-		err = contents_resize(
-			&daemon->contents, state_of(daemon), node->number, node->size, size);
-	if (err == 0)
-		written(daemon, req, node, size);
-	return err;
-}
-
 void plain_write(struct daemon *daemon, fuse_req_t req, struct handle *handle, const char *data,
 	size_t size, off_t offset, const struct fuse_file_info *fi)
 {
-	struct node *node = node_of(daemon, handle);
-	const bool appends = node && (fi->flags & O_APPEND) && !fi->writepage;
-	const uint64_t from = appends ? node->size : (uint64_t)offset, end = from + size;
-	int err = node ? 0 : ESTALE;
+	const struct node *node = node_of(daemon, handle);
+	const bool appends = (fi->flags & O_APPEND) && !fi->writepage;
 
-	if (node && daemon->host.cluster && !node->kept.removed) {
-		shared_edit(daemon, req, plain_inode(node), fi->writepage ? NULL : handle,
-			&(struct proposal){.edit = appends ? EDIT_APPEND : EDIT_WRITE,
-				.offset = from,
-				.data = {data, size}});
-		return;
-	}
-	if (node && node->kept.removed) {
-		err = removed_edit(daemon, req, node, data, size, from);
-	} else if (err == 0 && !was_written(daemon)) {
-		const uint64_t len = end > node->size ? end : node->size;
-		const uint32_t mode = node->mode;
-
-		err = errno_of(change_may_write(daemon->host.engine, node->number, len));
-		if (err == 0 && (err = plain_tame(daemon, req, node)) == 0 && mode != node->mode)
-			fuse_lowlevel_notify_inval_inode(
-				daemon->session, plain_inode(node), -1, 0); /* only the mode */
-		if (err == 0)
-			err = files_store(&daemon->host, node, data, size, from);
-		if (err == 0)
-			written(daemon, req, node, len);
-	}
-	if (err != 0)
-		plain_refuse(daemon, req, err, node ? plain_inode(node) : 0, NULL);
+	if (!node)
+		fuse_reply_err(req, ESTALE);
 	else
-		fuse_reply_write(req, size);
+		plain_edit(daemon, req, &(struct plain_request){.reply = REPLY_WRITE}, node,
+			fi->writepage ? NULL : handle,
+			&(struct proposal){.edit = appends ? EDIT_APPEND : EDIT_WRITE,
+				.offset = (uint64_t)offset,
+				.data = {data, size}});
 }
 
 void plain_readlink(struct daemon *daemon, fuse_req_t req, uint64_t inode)
 {
+	struct host *host = &daemon->host;
 	const struct node *node = inode_known(daemon, inode);
 	char target[PATH_MAX];
+	const ssize_t len =
+		node ? host_files(host)->read(host, node, target, sizeof(target), 0) : -1;
 
-	if (!node)
-		fuse_reply_err(req, ESTALE);
-	else if (daemon->host.cluster)
-		fuse_reply_buf(req, node->contents, node->size);
-	else if (contents_target(&daemon->contents, state_of(daemon), node->number, target))
-		fuse_reply_readlink(req, target);
+	if (len >= 0)
+		fuse_reply_buf(req, target, (size_t)len);
 	else
-		fuse_reply_err(req, EIO);
+		fuse_reply_err(req, node ? EIO : ESTALE);
 }
 
-/* Syncs the contents of a file, then the log, which has its name. In a cluster, etcd has synced each change. */
 void plain_fsync(struct daemon *daemon, fuse_req_t req, uint64_t inode)
 {
-	const struct node *node = inode_node(daemon, inode);
-	int err = 0;
+	const struct file_backend *files = host_files(&daemon->host);
 
-	if (node && node->type == NODE_FILE && !daemon->host.cluster)
-		err = contents_sync(&daemon->contents, state_of(daemon), node->number);
-	if (err == 0 && !daemon->host.cluster)
-		err = journal_sync(&daemon->host.journal);
-	fuse_reply_err(req, err);
+	fuse_reply_err(
+		req, files->sync ? files->sync(&daemon->host, inode_node(daemon, inode)) : 0);
 }

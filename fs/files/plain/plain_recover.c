@@ -32,17 +32,19 @@ static void disk_recover(struct daemon *daemon)
 	files_compare(&daemon->host, true);
 	for (; node; node = node_after(daemon->host.engine, node->number))
 		if (node->changes)
-			plain_note(daemon, node, 0);
+			files_note(&daemon->host, &daemon->carry, node, 0);
 }
 
 void plain_recover(struct daemon *daemon, bool again)
 {
+	const struct file_backend *files = host_files(&daemon->host);
 	struct node *node = node_after(daemon->host.engine, NODE_FILES), *next;
 
+	if (files->waits) /* each write was logged before its reply */
+		return;
 	for (; node; node = next) {
 		next = node_after(daemon->host.engine, node->number);
-		if (node_is_nameless(node) && node->opens == 0)
-			plain_forget(daemon, node);
+		files->drop(&daemon->host, node->number, true);
 	}
 	files_clean(&daemon->host);
 	if (again) {

@@ -4,205 +4,198 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "file_lock.h"
+#include "fs/carry/promise.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
-#include "file_lock.h"
 #include "fs/system/process.h"
-#include "fs/files/common/request.h"
 
-enum reply { REPLY_DONE, REPLY_ENTRY, REPLY_ATTR, REPLY_WRITE, REPLY_OPEN, REPLY_CREATE };
-
-/* A request that waits for its commit. */
-struct sharing {
-	struct request request;
-	enum reply reply;
-	uint64_t unique;
-	uint64_t inode;   /* of its file, or of the folder of `name` */
-	size_t size;      /* of a write */
-	int flags;        /* of an open */
-	struct stat attr; /* of SETATTR, as `to_set` */
-	int to_set;
-	char name[NODE_NAME_MAX + 1];
-};
-
-static const struct request_type sharing_type;
-
-static void sharing_ask(struct daemon *daemon, fuse_req_t req, const struct sharing *form,
-	struct proposal *proposal)
+const struct file_backend *plain_files(const struct daemon *daemon, const struct node *node)
 {
-	struct sharing *sharing = daemon->stopping ? NULL : malloc(sizeof(*sharing));
-	struct event *event = &proposal->event;
-	struct process *process;
-
-	if (!sharing) {
-		fuse_reply_err(req, daemon->stopping ? ESHUTDOWN : ENOMEM);
-		return;
-	}
-	*sharing = *form;
-	request_init(&sharing->request, req, &sharing_type);
-	event->request = &sharing->request;
-	event->who = request_actor(req, &process);
-	event->who.privileged = event->kind == EVENT_CHANGE && request_privileged(daemon, req);
-	uplink_propose(&daemon->host, proposal);
-	process_put(process);
-}
-
-static void edit_ask(
-	struct daemon *daemon, fuse_req_t req, const struct sharing *form, struct proposal edit)
-{
-	const struct change change = {.node = plain_number(form->inode)};
-
-	edit.event.kind = EVENT_WRITE;
-	edit.event.change = &change;
-	sharing_ask(daemon, req, form, &edit);
+	return node->kept.removed ? &files_removed : host_files(&daemon->host);
 }
 
 /* Opens the file that another host created first. After ESTALE the kernel looks the name up again. */
-static void rival_open(struct daemon *daemon, fuse_req_t req, struct sharing *sharing)
+static void rival_open(struct daemon *daemon, fuse_req_t req, struct plain_request *request)
 {
-	struct node *node = plain_named(daemon, sharing->inode, sharing->name);
+	struct node *node = plain_named(daemon, request->inode, request->name);
 	const int err = node && node->type == NODE_FILE
-		? plain_may_open(daemon, req, plain_inode(node), sharing->flags)
+		? plain_may_open(daemon, req, plain_inode(node), request->flags)
 		: ESTALE;
 
 	if (!node || err != 0) {
 		fuse_reply_err(req, err);
-	} else if ((sharing->flags & O_TRUNC) && node->size > 0) {
-		sharing->inode = plain_inode(node);
-		sharing->name[0] = '\0';
+	} else if ((request->flags & O_TRUNC) && node->size > 0) {
+		request->name[0] = '\0';
 		/* The kernel's numbers are even, so the next one is free for a second ticket. */
-		daemon->host.call.unique = claim_number(sharing->unique) + 1;
-		daemon->call.noted = (struct carry_request){.unique = sharing->unique};
+		daemon->host.call.unique = claim_number(request->unique) + 1;
+		daemon->call.noted = (struct carry_request){.unique = request->unique};
 		daemon->host.call.relies = 0;
-		edit_ask(daemon, req, sharing, (struct proposal){.edit = EDIT_TRUNCATE});
+		plain_edit(daemon, req, request, node, NULL,
+			&(struct proposal){.edit = EDIT_TRUNCATE});
 	} else {
-		plain_reply_open(daemon, req, sharing->unique, node, true);
+		plain_reply_open(daemon, req, request->unique, node, true);
 	}
 }
 
-static void sharing_reply(struct daemon *daemon, fuse_req_t req, const struct sharing *sharing)
+/* Replies to a request that succeeded. `node` is its file, or NULL if that is gone. */
+static void success_reply(struct daemon *daemon, fuse_req_t req,
+	const struct plain_request *request, struct node *node)
 {
-	struct node *node = node_find(daemon->host.engine, daemon->call.token);
-
-	if (sharing->reply == REPLY_DONE)
+	if (request->loser && request->files->drop)
+		request->files->drop(&daemon->host, request->loser, request->in_run);
+	if (request->reply == REPLY_DONE)
 		fuse_reply_err(req, 0);
-	else if (sharing->reply == REPLY_WRITE)
-		fuse_reply_write(req, sharing->size);
-	else if (sharing->reply == REPLY_ATTR)
-		plain_getattr(daemon, req, sharing->inode);
+	else if (request->reply == REPLY_WRITE)
+		fuse_reply_write(req, request->size);
+	else if (request->reply == REPLY_ATTR)
+		plain_getattr(daemon, req, request->inode);
 	else if (!node)
 		fuse_reply_err(req, ESTALE);
-	else if (sharing->reply == REPLY_ENTRY)
+	else if (request->reply == REPLY_ENTRY)
 		plain_reply_entry(daemon, req, node);
 	else
 		plain_reply_open(
-			daemon, req, sharing->unique, node, sharing->reply == REPLY_CREATE);
+			daemon, req, request->unique, node, request->reply == REPLY_CREATE);
 }
 
 /* Does a request once more, whose file was removed before the commit and is kept for the kernel. */
-static void sharing_repeat(struct daemon *daemon, fuse_req_t req, struct sharing *sharing)
+static void request_repeat(struct daemon *daemon, fuse_req_t req, struct plain_request *request)
 {
-	if (sharing->reply == REPLY_OPEN)
-		plain_open(daemon, req, sharing->unique, sharing->inode, sharing->flags);
+	if (request->reply == REPLY_OPEN)
+		plain_open(daemon, req, request->unique, request->inode, request->flags);
 	else
-		plain_setattr(daemon, req, sharing->inode, &sharing->attr, sharing->to_set, NULL);
+		plain_setattr(daemon, req, request->inode, &request->attr, request->to_set, NULL);
 }
 
-static void sharing_done(struct daemon *daemon, struct request *request, enum err err)
+/* file_request::done. */
+static void request_done(struct file_request *file, int error)
 {
-	struct sharing *sharing = container_of(request, struct sharing, request);
-	fuse_req_t req = request_take(request);
+	struct plain_request *request = container_of(file, struct plain_request, file);
+	fuse_req_t req = request_take(&request->request);
+	struct daemon *daemon = fuse_req_userdata(req);
+	const enum reply reply = request->reply;
+	const enum err err = file->err;
+	struct node *node = request->files == &files_removed
+		? removed_find(&daemon->host, file->number)
+		: node_find(daemon->host.engine, file->number);
 
-	if (err == OK)
-		sharing_reply(daemon, req, sharing);
-	else if (err == ERR_EXISTS && sharing->reply == REPLY_CREATE && !(sharing->flags & O_EXCL))
-		rival_open(daemon, req, sharing);
-	else if (err == ERR_LOST &&
-		(sharing->reply == REPLY_OPEN || sharing->reply == REPLY_ATTR) &&
-		!inode_node(daemon, sharing->inode) && inode_known(daemon, sharing->inode))
-		sharing_repeat(daemon, req, sharing);
+	if (node && (reply == REPLY_WRITE || reply == REPLY_OPEN) && node->mode != request->mode)
+		fuse_lowlevel_notify_inval_inode(
+			daemon->session, request->inode, -1, 0); /* only the mode */
+	if (err == OK && error == 0)
+		success_reply(daemon, req, request, node);
+	else if (err == ERR_EXISTS && reply == REPLY_CREATE && !(request->flags & O_EXCL))
+		rival_open(daemon, req, request);
+	else if (err == ERR_LOST && (reply == REPLY_OPEN || reply == REPLY_ATTR) &&
+		!inode_node(daemon, request->inode) && inode_known(daemon, request->inode))
+		request_repeat(daemon, req, request);
 	else if (err == ERR_FENCED)
-		lock_refuse(daemon, req, EIO, DEED_WRITE, sharing->inode);
+		lock_refuse(daemon, req, EIO, DEED_WRITE, request->inode);
 	else
-		plain_refuse(daemon, req, errno_of(err), sharing->inode,
-			sharing->name[0] ? sharing->name : NULL);
-	free(sharing);
+		plain_refuse(daemon, req, error ? error : errno_of(err), request->inode,
+			request->name[0] ? request->name : NULL);
 }
 
-static const struct request_type sharing_type = {.done = sharing_done};
-
-/* Returns a request about the name in a change, or about its file if it has none. */
-static struct sharing sharing_of(
-	const struct daemon *daemon, enum reply reply, const struct change *change)
+/* Takes the engine's answer. It completes a request that has waited for its commit. */
+static void answer_take(struct daemon *daemon, struct request *base, enum err err)
 {
-	const struct node *node = node_find(
-		daemon->host.engine, change->at.folder ? change->at.folder : change->node);
-	struct sharing sharing = {
-		.reply = reply, .unique = daemon->call.unique, .inode = plain_inode(node)};
+	struct plain_request *request = container_of(base, struct plain_request, request);
 
-	strcpy(sharing.name, change->at.name);
-	return sharing;
+	request->file.err = err;
+	if (!request->files->waits)
+		return;
+	request->file.number = daemon->call.token;
+	request_done(&request->file, 0);
+	free(request);
 }
 
-void shared_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
-	const struct change *change, const char *target)
+static uint64_t request_unique(const struct daemon *daemon, const struct request *request)
 {
-	const bool names = kind == RECORD_CREATE || kind == RECORD_LINK;
-	const struct sharing form = sharing_of(daemon, names ? REPLY_ENTRY : REPLY_DONE, change);
-	struct proposal proposal = {
-		.event = {.kind = EVENT_CHANGE, .record = kind, .change = change},
-		.data = {target, target ? strlen(target) : 0}};
-
-	sharing_ask(daemon, req, &form, &proposal);
+	(void)daemon;
+	return container_of(request, const struct plain_request, request)->file.unique;
 }
 
-void shared_setattr(struct daemon *daemon, fuse_req_t req, const struct change *change,
-	const struct stat *attr, int to_set)
-{
-	struct sharing form = sharing_of(daemon, REPLY_ATTR, change);
-	struct proposal proposal = {
-		.event = {.kind = EVENT_CHANGE, .record = RECORD_CHANGE, .change = change},
-		.sets = (to_set & FUSE_SET_ATTR_MODE ? SETS_MODE : 0) |
-			(to_set & FUSE_SET_ATTR_UID ? SETS_UID : 0) |
-			(to_set & FUSE_SET_ATTR_GID ? SETS_GID : 0) |
-			(to_set & FUSE_SET_ATTR_ATIME ? SETS_ATIME : 0) |
-			(to_set & FUSE_SET_ATTR_MTIME ? SETS_MTIME : 0)};
+static const struct request_type plain_type = {.done = answer_take, .unique = request_unique};
 
-	form.attr = *attr;
-	form.to_set = to_set;
-	sharing_ask(daemon, req, &form, &proposal);
+/* Returns a request that lives until it is done, or NULL after a reply. `node` is its file, or the folder of its name. */
+static struct plain_request *request_begin(struct daemon *daemon, fuse_req_t req,
+	struct plain_request *form, const struct node *node, const struct event *event)
+{
+	const struct file_backend *files = plain_files(daemon, node);
+	const bool refused = daemon->stopping && (files->waits || event->kind == EVENT_CHANGE);
+	struct plain_request *request = refused ? NULL
+		: files->waits                  ? malloc(sizeof(*form))
+						: form;
+
+	if (!request) {
+		fuse_reply_err(req, refused ? ESHUTDOWN : ENOMEM);
+		return NULL;
+	}
+	if (request != form)
+		*request = *form;
+	request->files = files;
+	request->inode = plain_inode(node);
+	request->mode = node->mode;
+	request->file = (struct file_request){.done = request_done,
+		.number = event->change->node,
+		.unique = daemon->call.unique,
+		.resent = daemon->revival != NULL,
+		.carry = &daemon->carry};
+	request_init(&request->request, req, &plain_type);
+	return request;
 }
 
-void shared_create(struct daemon *daemon, fuse_req_t req, const struct change *change, int flags)
+/* Hands a request to its backend. It takes system calls to find the process, so that is done only if it is `logged`. */
+static void request_send(struct daemon *daemon, struct plain_request *request,
+	struct proposal *proposal, bool logged)
 {
-	struct sharing form = sharing_of(daemon, REPLY_CREATE, change);
-	struct proposal proposal = {
-		.event = {.kind = EVENT_CHANGE, .record = RECORD_CREATE, .change = change}};
+	fuse_req_t req = request->request.req;
+	const struct fuse_ctx *ctx = fuse_req_ctx(req);
+	struct event *event = &proposal->event;
+	struct process *process = NULL;
 
-	form.flags = flags;
-	sharing_ask(daemon, req, &form, &proposal);
+	event->request = &request->request;
+	event->who = logged ? request_actor(req, &process)
+			    : (struct actor){.process.pid = ctx->pid, .uid = ctx->uid};
+	event->who.privileged = event->kind == EVENT_CHANGE && request_privileged(daemon, req);
+	request->files->edit(&daemon->host, proposal, &request->file);
+	process_put(process);
 }
 
-void shared_open(struct daemon *daemon, fuse_req_t req, uint64_t inode, int flags)
+void plain_change(struct daemon *daemon, fuse_req_t req, struct plain_request *request,
+	const struct change *change, struct proposal *proposal)
 {
-	const struct sharing form = {
-		.reply = REPLY_OPEN, .unique = daemon->call.unique, .inode = inode, .flags = flags};
+	const struct carry_promise *promise = request_promised(daemon);
+	const struct node *node =
+		inode_known(daemon, change->at.folder ? change->at.folder : change->node);
 
-	edit_ask(daemon, req, &form,
-		(struct proposal){.edit = flags & O_TRUNC ? EDIT_TRUNCATE : EDIT_OPEN});
+	proposal->event.kind = EVENT_CHANGE;
+	proposal->event.change = change;
+	strcpy(request->name, change->at.name);
+	if (!(request = request_begin(daemon, req, request, node, &proposal->event)))
+		return;
+	if (promise && !request->files->waits) {
+		/* The previous server made the change but crashed before it replied. */
+		request->file.number = promise->token;
+		request_done(&request->file, 0);
+	} else {
+		request_send(daemon, request, proposal, true);
+	}
 }
 
-void shared_edit(struct daemon *daemon, fuse_req_t req, uint64_t inode, const struct handle *handle,
-	struct proposal *edit)
+void plain_edit(struct daemon *daemon, fuse_req_t req, struct plain_request *request,
+	const struct node *node, const struct handle *handle, struct proposal *edit)
 {
-	const struct sharing form = {
-		.reply = edit->edit == EDIT_TRUNCATE ? REPLY_ATTR : REPLY_WRITE,
-		.inode = inode,
-		.size = edit->data.len,
-		.attr.st_size = (off_t)edit->offset,
-		.to_set = FUSE_SET_ATTR_SIZE};
+	const struct change change = {.node = node->number};
+	struct change tame;
 
+	edit->event.kind = EVENT_WRITE;
+	edit->event.change = &change;
 	if (handle && handle->file->locked)
 		edit->event.locker = locker_of(daemon, handle->file);
-	edit_ask(daemon, req, &form, *edit);
+	request->size = edit->data.len;
+	if ((request = request_begin(daemon, req, request, node, &edit->event)))
+		request_send(daemon, request, edit,
+			request->files->waits || write_tames(node, fuse_req_ctx(req)->uid, &tame));
 }

@@ -1,27 +1,43 @@
-/* Changes to run/ and files/ in a cluster. Each function proposes one, and replies when it is committed. The caller has checked
- * the user's rights. */
+/* The one path of all changes to run/ and files/. A request goes to the backend of its file, see fs/engine/files.h, and
+ * gets its reply when that is done. The caller has checked the user's rights. */
 #ifndef FS_PLAIN_SHARED_H
 #define FS_PLAIN_SHARED_H
 
-#include "fs/log/replicated/batch.h"
+#include "fs/engine/removed.h"
+#include "fs/files/common/request.h"
 #include "plain.h"
 
-/* Proposes a change of this kind. `target` is that of a new symbolic link, or NULL. */
-void shared_change(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
-	const struct change *change, const char *target);
+enum reply { REPLY_DONE, REPLY_ENTRY, REPLY_ATTR, REPLY_WRITE, REPLY_OPEN, REPLY_CREATE };
 
-/* Proposes the change of attributes that SETATTR asks for with `attr` and `to_set`. */
-void shared_setattr(struct daemon *daemon, fuse_req_t req, const struct change *change,
-	const struct stat *attr, int to_set);
+/* A request, with what its reply needs. The caller fills in the members from `reply` on. */
+struct plain_request {
+	struct request request;
+	struct file_request file;
+	const struct file_backend *files;
+	uint64_t inode; /* of its file, or of the folder of `name` */
+	uint32_t mode;  /* of its file before a write */
+	size_t size;    /* of a write */
+	char name[NODE_NAME_MAX + 1];
 
-/* Creates a file and opens it with `flags` of open(2). Without O_EXCL it opens the one that another host has just created. */
-void shared_create(struct daemon *daemon, fuse_req_t req, const struct change *change, int flags);
+	enum reply reply;
+	uint64_t unique;  /* of an open */
+	int flags;        /* of an open */
+	struct stat attr; /* of SETATTR, as `to_set` */
+	int to_set;
+	uint64_t loser; /* the file that loses a name; 0: there is none */
+	bool in_run;    /* that name is in run/ */
+};
 
-/* Opens a file that has to be truncated, or kept from being removed. */
-void shared_open(struct daemon *daemon, fuse_req_t req, uint64_t inode, int flags);
+/* Returns the backend of a file. */
+const struct file_backend *plain_files(const struct daemon *daemon, const struct node *node);
 
-/* Writes to a file or truncates it, through `handle` if that is not NULL. */
-void shared_edit(struct daemon *daemon, fuse_req_t req, uint64_t inode, const struct handle *handle,
-	struct proposal *edit);
+/* Asks for a change of names or attributes. `proposal` has the kind of record, and the target of a new symbolic link or the
+ * attributes that are set. Without O_EXCL, REPLY_CREATE opens the file that another host has just created. */
+void plain_change(struct daemon *daemon, fuse_req_t req, struct plain_request *request,
+	const struct change *change, struct proposal *proposal);
+
+/* Asks to write to a file, to truncate it or to keep it from being removed; through `handle` if that is not NULL. */
+void plain_edit(struct daemon *daemon, fuse_req_t req, struct plain_request *request,
+	const struct node *node, const struct handle *handle, struct proposal *edit);
 
 #endif

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "core/rules/file_lock.h"
+#include "core/rules/write.h"
 #include "core/state/lock.h"
 #include "core/state/node.h"
 #include "machine.h"
@@ -29,21 +30,6 @@ static bool contents_resize(struct machine *machine, struct node *node, uint64_t
 		memset(contents + had, 0, size - had);
 	node->contents = contents;
 	return true;
-}
-
-/* Fills in the attributes that a change does not set. */
-static void attributes_keep(const struct node *node, unsigned sets, struct change *change)
-{
-	if (!(sets & SETS_MODE))
-		change->mode = sets & (SETS_UID | SETS_GID) ? node_tame_mode(node) : node->mode;
-	if (!(sets & SETS_UID))
-		change->owner = node->uid;
-	if (!(sets & SETS_GID))
-		change->gid = node->gid;
-	if (!(sets & SETS_ATIME))
-		change->atime_ns = node->atime_ns;
-	if (!(sets & SETS_MTIME))
-		change->mtime_ns = node->mtime_ns;
 }
 
 /* Returns the file that loses a name by a change and must outlive it, or NULL. */
@@ -79,7 +65,7 @@ struct outcome tree_change(struct machine *machine, struct proposal *proposal)
 	if (kind == RECORD_CREATE && change.type == NODE_LINK)
 		change.size = proposal->data.len;
 	if (kind == RECORD_CHANGE && node)
-		attributes_keep(node, proposal->sets, &change);
+		write_keep(node, proposal->sets, &change);
 	outcome = change_step(machine, &proposal->event.who, kind, &change);
 	if (outcome.err != OK)
 		return outcome;
@@ -91,34 +77,25 @@ struct outcome tree_change(struct machine *machine, struct proposal *proposal)
 	return outcome;
 }
 
-/* Clears the set-user-ID and set-group-ID bits of a file that a user other than root writes to. */
-static void tame(struct machine *machine, const struct actor *who, const struct node *node)
-{
-	struct change change = {.node = node->number, .mode = node_tame_mode(node)};
-
-	attributes_keep(node, SETS_MODE, &change);
-	if (who->uid != 0 && change.mode != node->mode)
-		change_step(machine, who, RECORD_CHANGE, &change);
-}
-
 static enum err contents_edit(
 	struct machine *machine, struct node *node, const struct proposal *proposal)
 {
 	const struct actor *who = &proposal->event.who;
-	const uint64_t from = proposal->edit == EDIT_APPEND ? node->size : proposal->offset;
-	const uint64_t end = from + proposal->data.len;
-	const struct change change = {.node = node->number,
-		.size = proposal->edit == EDIT_TRUNCATE || end > node->size ? end : node->size};
+	const struct span span = write_span(node, proposal->edit == EDIT_APPEND,
+		proposal->edit == EDIT_TRUNCATE, proposal->offset, proposal->data.len);
+	const struct change change = {.node = node->number, .size = span.size};
 	const enum err err = change_may_write(machine->engine, node->number, change.size);
+	struct change tame;
 
 	if (file_fenced(machine->engine, who->process.host, &proposal->event.locker))
 		return ERR_FENCED;
 	if (err != OK)
 		return err;
-	tame(machine, who, node);
+	if (write_tames(node, who->uid, &tame))
+		change_step(machine, who, RECORD_CHANGE, &tame);
 	if (machine->starved || !contents_resize(machine, node, node->size, change.size))
 		return ERR_NO_MEMORY;
-	memcpy(node->contents + from, proposal->data.data, proposal->data.len);
+	memcpy(node->contents + span.from, proposal->data.data, proposal->data.len);
 	if (node->doomed &&
 		!node_is_nameless(node)) { /* a live process takes a stale PID file over */
 		node->doomed = SPARED;
