@@ -41,26 +41,42 @@ struct host {
 	void (*reloaded)(void *context);
 };
 
-/* Opens the log in `state`, whose lock `lock` is, checks it and recovers from it. `seen` says the last line that a
- * server before saw in it, and will say ours. False after a message. */
-bool host_init(struct host *host, const char *state, int lock, uint64_t keep, struct seen *seen);
+/* What host_open() needs. */
+struct host_setup {
+	const char *state; /* the directory of the log */
+	int lock;          /* on that directory */
+	uint64_t keep;     /* bytes of the log */
+	struct seen *seen; /* the last line that a server before saw in it, and will say ours */
+	const struct uplink_options *uplink; /* NULL: it needs none of the members from here on */
+	const struct settings *settings;
+	struct membership *membership;
+	bool again; /* this server continues a live mount */
+};
+
+/* Chooses the backend. It opens the log, checks it and recovers from it, or joins the cluster. `host` is zeroed, but for its
+ * callbacks and `contents`. Returns false after a message. */
+bool host_open(struct host *host, const struct host_setup *setup);
 void host_finish(struct host *host);
 
-/* Does the same for a host of a cluster, up to uplink_open(). */
-bool host_init_copy(struct host *host, const char *state, int lock, uint64_t keep);
-
-/* Return process_id::host of local processes, and the ordinal of the session. Both are 0 on a single host. */
+/* Return how the host stands with its log, and two members of that. */
+static inline struct standing host_standing(const struct host *host)
+{
+	return host->backend->standing(host);
+}
 static inline uint32_t host_number(const struct host *host)
 {
-	return host->cluster ? cluster_host(host->cluster) : 0;
+	return host_standing(host).number;
 }
 static inline uint32_t host_session(const struct host *host)
 {
-	return host->cluster ? cluster_session(host->cluster) : 0;
+	return host_standing(host).session;
 }
 
 /* Returns true if the process that opened this hold may rely on it. */
-bool host_holds(const struct host *host, uint64_t id);
+static inline bool host_holds(const struct host *host, uint64_t id)
+{
+	return host->backend->holds(host, id);
+}
 
 /* Returns engine_granted_ns() on this machine's CLOCK_BOOTTIME. */
 uint64_t host_granted_ns(const struct host *host, uint64_t id);
@@ -68,37 +84,32 @@ uint64_t host_granted_ns(const struct host *host, uint64_t id);
 /* Logs the start of the daemon and what recovery found, or that this server replaces one that crashed. `signal` is what
  * killed that server (0: unknown; -1: there was none). If the log cannot be written, the lines follow later. `settings`
  * replace those of the engine; NULL keeps those from the log. */
-void host_start(struct host *host, const struct settings *settings, int signal);
+static inline void host_start(struct host *host, const struct settings *settings, int signal)
+{
+	host->backend->start(host, settings, signal);
+}
 
 /* The token of the next grant. */
 uint64_t host_next_token(const struct host *host);
-
-/* Ends all waits, and refuses new holds from now on. */
-void host_halt(struct host *host);
-
-/* Does the same, and writes the last line of the log. */
-void host_stop(struct host *host);
 
 /* Sends an event to the engine, and fills in its `now` if that is not set. Refuses what this host cannot do because it is
  * stopping or cannot write its log. Other hosts with the same events are not affected. */
 void host_step(struct host *host, struct event *event);
 
 /* Appends what the steps logged, then gives their answers. */
-void host_flush(struct host *host);
+static inline void host_flush(struct host *host)
+{
+	host->backend->flush(host);
+}
 
 /* Logs everything that waits to be logged, if the log can be written. */
 void host_settle(struct host *host);
 
-/* Looks whether the log is still where a restart would find it, and goes on in the one that is there. */
-void host_look(struct host *host);
-
-/* Logs that the machine slept, or that the wall clock was set back, if it was since the last call. */
-void host_clocks(struct host *host, const struct now *now);
-
-/* Fires the deadlines that are not after `now`, flushing as it goes. */
-void host_tick(struct host *host, const struct now *now);
-
-/* When host_tick() is next due, on CLOCK_MONOTONIC. */
+/* When backend::tick is next due, on CLOCK_MONOTONIC. */
 uint64_t host_deadline(const struct host *host);
+
+/* For the backends: flush until host::fx is empty, and send these settings to the engine. */
+void host_drain(struct host *host);
+void host_configure(struct host *host, const struct settings *settings);
 
 #endif

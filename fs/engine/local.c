@@ -1,4 +1,245 @@
-/* The backend of a single host: it steps the engine, appends to the log on its disk, and then answers. */
-#include "host.h"
+/* The backend of a single host: it steps the engine, appends to the log on its disk, and then answers. See backend.h. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
-const struct backend backend_local = {.kernel_caches = true};
+#include "files.h"
+#include "fs/carry/carry.h"
+#include "fs/log/findings.h"
+#include "fs/log/recovery.h"
+#include "fs/store/watermark.h"
+#include "fs/system/mount_id.h"
+#include "host.h"
+#include "takeover.h"
+
+static bool local_open(struct host *host, const struct host_setup *setup)
+{
+	if (journal_open(&host->journal, setup->state, setup->lock, setup->keep, setup->seen)) {
+		host->engine = host->journal.engine;
+		return true;
+	}
+	free(host->fx);
+	*host = (struct host){0};
+	return false;
+}
+
+static void local_flush(struct host *host)
+{
+	int err;
+
+	host_drain(host);
+	if ((err = journal_rotate_if_due(&host->journal)) != 0)
+		journal_fail(&host->journal, err);
+}
+
+/* Continues in a new file of the log, perhaps in another directory. Returns 0 or an errno. */
+static int log_renew(struct host *host)
+{
+	const int err =
+		contents_move(host->contents, journal_directory(&host->journal), NODE_FIRST);
+
+	return err == 0 ? journal_renew(&host->journal) : err;
+}
+
+/* Tries to make the log one that can be written again, and to write what is owed. */
+static void log_retry(struct host *host)
+{
+	int err, mended;
+
+	host_flush(host); /* or a checkpoint would have what is still to be logged */
+	err = mended = journal_mend(&host->journal);
+	if (mended == EEXIST)
+		err = log_take_over(host);
+	else if (mended == ESTALE)
+		err = log_renew(host);
+	if (err != 0) {
+		journal_fail(&host->journal, err);
+		return;
+	}
+	journal_mended(&host->journal);
+	if (mended != 0) { /* the log continues in another directory */
+		files_clean(host);
+		files_compare(host, false);
+	}
+	findings_aside(&host->journal, host->fx);
+}
+
+static void local_look(struct host *host)
+{
+	if (journal_writable(&host->journal) && !journal_there(&host->journal))
+		log_retry(host);
+}
+
+static void local_step(struct host *host, struct event *event)
+{
+	if (event->now.mono_ns == 0)
+		event->now = clock_now();
+	event->unlogged = !journal_writable(&host->journal);
+	if (host->stopping && (event->kind == EVENT_ACQUIRE || event->kind == EVENT_LEASE_TAKE))
+		effects_answer(host->fx, event->request, event->id, ERR_STOPPING);
+	else
+		engine_step(host->engine, event, host->fx);
+	if (event->kind == EVENT_CHANGE) /* the next event must see the change */
+		host_flush(host);
+}
+
+static void local_clocks(struct host *host, const struct now *now)
+{
+	const struct clock_jump jump = clock_look(&host->clocks, now);
+
+	if (jump.slept_s)
+		snprintf(journal_record(&host->journal, host->fx, RECORD_RECOVER)->detail,
+			DETAIL_MAX + 1, "slept_s=%" PRIu64, jump.slept_s);
+	if (jump.back_s)
+		snprintf(journal_record(&host->journal, host->fx, RECORD_RECOVER)->detail,
+			DETAIL_MAX + 1, "clock_back_s=%" PRIu64, jump.back_s);
+}
+
+static void local_tick(struct host *host, const struct now *now)
+{
+	if (host->journal.retry_ns <= now->mono_ns)
+		log_retry(host);
+	if (host->contents->sweep_ns <= now->mono_ns)
+		files_sweep(host);
+	do { /* once at least: the engine does not know yet that the machine slept */
+		struct event event = {.kind = EVENT_TICK, .now = *now};
+
+		host_flush(host);
+		host_step(host, &event);
+	} while (engine_deadline(host->engine) <= now->mono_ns);
+	host_flush(host);
+}
+
+static uint64_t local_deadline(const struct host *host)
+{
+	return engine_deadline(host->engine);
+}
+
+static struct standing local_standing(const struct host *host)
+{
+	return (struct standing){.serving = journal_writable(&host->journal)};
+}
+
+static bool local_holds(const struct host *host, uint64_t id)
+{
+	return engine_holds(host->engine, id);
+}
+
+static void local_notify(struct host *host)
+{
+	void *request;
+
+	while ((request = engine_notice(host->engine)))
+		host->notice(host->context, request);
+}
+
+static uint64_t local_adopt(struct host *host, const struct carry_file *file, void *request)
+{
+	const uint64_t id = file->token ? engine_replayed(file->token) : 0;
+
+	return !request || engine_adopt(host->engine, id, request) ? id : 0;
+}
+
+/* Ends the holds of this mount that nobody has a descriptor of: rule 5. */
+static void unclaimed_prune(struct host *host, uint64_t first_token)
+{
+	struct event event = {.kind = EVENT_CLOSE, .reason = REASON_UNKNOWN};
+	uint64_t id = 0;
+
+	while ((id = engine_orphan(host->engine, id)) != 0) {
+		if (engine_token(host->engine, id) < first_token)
+			continue;
+		event.id = id;
+		event.now.mono_ns = 0;
+		host_step(host, &event);
+	}
+}
+
+/* What the engine is to know of the log that was replayed. */
+static struct event recover_event(const struct host *host)
+{
+	const struct recovery *found = &host->journal.found;
+	struct event event = {.kind = EVENT_RECOVER};
+
+	event.same_boot = strcmp(found->boot, host->journal.boot) == 0;
+	event.trusted = !found->damaged && (event.same_boot || !found->boot[0]);
+	if (found->damaged ||
+		host->journal.disk.count == 0) /* what is lost may have granted any token */
+		event.token = note_tokens(host->journal.disk.dir);
+	if (found->torn &&
+		event.token < host_next_token(host) + EFFECTS_MAX) /* by the rest of that batch */
+		event.token = host_next_token(host) + EFFECTS_MAX;
+	if (found->damaged && event.token == 0)
+		event.token = (uint64_t)clock_now().wall_ms * 1000;
+	return event;
+}
+
+static void local_start(struct host *host, const struct settings *settings, int signal)
+{
+	const bool again = signal >= 0;
+	struct journal *journal = &host->journal;
+	struct event event = recover_event(host);
+	char own[DETAIL_MAX + 1];
+	int err;
+
+	event.keep = event.same_boot;
+	strcpy(own, journal->mount);
+	mounts_join(journal->mount, sizeof(journal->mount), own,
+		engine_recovering(host->engine) ? journal->found.mount : "");
+	if ((err = journal_begin(journal, again, event.same_boot)) != 0)
+		journal_fail(&host->journal, err);
+	findings_record(journal, host->fx, signal);
+	if (settings)
+		host_configure(host, settings);
+	do
+		host_step(host, &event);
+	while (!event.keep && engine_recovering(host->engine));
+	host_flush(host);
+	/* Who was to be answered after a sync may be told so by us; and a log that nobody knows is safe from here on. */
+	if (!again || journal->seen->syncing)
+		journal->seen->syncing = journal_sync(journal) != 0;
+}
+
+static void local_halt(struct host *host)
+{
+	struct event event = {.kind = EVENT_STOP};
+
+	host_settle(host);
+	host->stopping = true;
+	host_step(host, &event);
+	local_tick(host, &event.now);
+}
+
+static void local_stop(struct host *host)
+{
+	local_halt(host);
+	journal_record(&host->journal, host->fx, RECORD_STOP)->count =
+		engine_totals(host->engine).holders;
+	host_flush(host);
+	files_sweep(host);
+	journal_note_end(&host->journal);
+}
+
+const struct backend backend_local = {
+	.open = local_open,
+	.start = local_start,
+	.step = local_step,
+	.flush = local_flush,
+	.deadline = local_deadline,
+	.standing = local_standing,
+	.holds = local_holds,
+	.tick = local_tick,
+	.adopt = local_adopt,
+	.resume = unclaimed_prune,
+	.halt = local_halt,
+	.stop = local_stop,
+	.notify = local_notify,
+	.look = local_look,
+	.clocks = local_clocks,
+	.kernel_caches = true,
+	.words = {.timed_out = "it was in use until a moment ago",
+		.lost = "its TTL passed or somebody broke it",
+		.full = "the disk is"},
+};

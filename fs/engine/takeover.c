@@ -163,16 +163,17 @@ int log_take_over(struct host *host)
 	struct journal *journal = &host->journal;
 	struct seen seen = {0};
 	struct contents contents;
-	struct host other;
+	struct host other = {.contents = &contents};
+	const struct host_setup setup = {
+		journal->disk.path, journal->disk.held, journal->disk.keep, &seen};
 	int err;
 
 	if (clock_mono() < journal->takeover_ns)
 		return EEXIST;
 	journal->takeover_ns = clock_mono() + AGAIN_NS;
-	if (!host_init(&other, journal->disk.path, journal->disk.held, journal->disk.keep, &seen))
+	if (!host_open(&other, &setup))
 		return EEXIST;
 	contents_init(&contents);
-	other.contents = &contents;
 	err = other_use(host, &other);
 	if (err == 0)
 		journal->takeover_ns = 0;

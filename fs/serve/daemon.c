@@ -8,6 +8,7 @@
 #include "fs/system/users.h"
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
+#include "fs/files/plain/file_lock.h"
 #include "fs/files/plain/plain.h"
 #include "fs/files/common/request.h"
 
@@ -26,16 +27,14 @@ static void engine_reloaded(void *context)
 }
 
 /* Opens the log, or joins the cluster. Returns false after a message. */
-static bool host_open(struct daemon *daemon, const char *state, int lock)
+static bool log_open(struct daemon *daemon, const char *state, int lock)
 {
 	const struct options *options = &daemon->options;
 	struct carry_head *head = daemon->carry.head;
 	struct host *host = &daemon->host;
+	const struct host_setup setup = {state, lock, options->audit_max, &head->seen,
+		&options->uplink, &options->settings, &head->membership, head->init_len > 0};
 
-	if (options->uplink.cluster
-			? !host_init_copy(host, state, lock, options->audit_max)
-			: !host_init(host, state, lock, options->audit_max, &head->seen))
-		return false;
 	host->answer = request_answer;
 	host->promise = requests_promise;
 	host->proposed = request_proposed;
@@ -43,12 +42,7 @@ static bool host_open(struct daemon *daemon, const char *state, int lock)
 	host->reloaded = engine_reloaded;
 	host->context = daemon;
 	host->contents = &daemon->contents;
-	removed_init(host);
-	if (options->uplink.cluster && head->init_len == 0)
-		removed_clean(host);
-	return !options->uplink.cluster ||
-		uplink_open(host, &options->uplink, &options->settings, &head->membership,
-			head->init_len > 0);
+	return host_open(host, &setup);
 }
 
 bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
@@ -61,6 +55,7 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 	list_init(&daemon->polled);
 	list_init(&daemon->bound);
 	contents_init(&daemon->contents);
+	daemon->locks_release = file_lock_release;
 	daemon->next_id = 1;
 	daemon->doubt_ns = NEVER;
 	if (!carry_map(&daemon->carry, carry)) {
@@ -68,7 +63,7 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 			strerror(errno));
 		return false;
 	}
-	if (!host_open(daemon, state, lock))
+	if (!log_open(daemon, state, lock))
 		return false;
 	daemon->orphans.host = &daemon->host;
 	daemon->orphans.defaults = &daemon->options.defaults;

@@ -56,7 +56,7 @@ static const struct request_type lagging_type = {.done = lagging_done};
 
 bool lagging_closes(const struct daemon *daemon)
 {
-	return daemon->host.cluster && (daemon->closing > 0 || cluster_lags(daemon->host.cluster));
+	return daemon->closing > 0 || host_standing(&daemon->host).lags;
 }
 
 bool lagging_keep(struct daemon *daemon, const struct wire *wire, const void *data, size_t len)
@@ -64,7 +64,7 @@ bool lagging_keep(struct daemon *daemon, const struct wire *wire, const void *da
 	struct lagging *lagging;
 
 	if (!lagging_closes(daemon) || daemon->call.caught_up || !shows_state(daemon, wire, data) ||
-		cluster_state(daemon->host.cluster) != CLUSTER_SERVING ||
+		!host_standing(&daemon->host).serving ||
 		!(lagging = malloc(sizeof(*lagging) + len)))
 		return false;
 	lagging->wait = carry_wait_add(&daemon->carry, wire->unique);

@@ -44,6 +44,7 @@
 
 struct loop {
 	struct daemon *daemon;
+	const struct backend *backend;
 	int session, timer, signals;
 	int mounts; /* /proc/self/mountinfo: something was mounted, perhaps over our log; -1 */
 	uint64_t armed_ns;  /* what the timer is set to, CLOCK_MONOTONIC */
@@ -58,7 +59,9 @@ static bool loop_init(struct loop *loop, struct daemon *daemon)
 {
 	sigset_t set;
 
-	*loop = (struct loop){.daemon = daemon, .session = fuse_session_fd(daemon->session)};
+	*loop = (struct loop){.daemon = daemon,
+		.backend = daemon->host.backend,
+		.session = fuse_session_fd(daemon->session)};
 	sigemptyset(&set);
 	sigaddset(&set, SIGTERM);
 	sigaddset(&set, SIGINT);
@@ -109,8 +112,7 @@ static bool spin(struct loop *loop)
 /* Handles all that has arrived; how many requests that was. After a close it waits a moment for the holder's next open. */
 static unsigned requests_handle(struct loop *loop)
 {
-	const unsigned most =
-		loop->daemon->host.cluster ? BATCH : TURN; /* etcd's replies must not wait */
+	const unsigned most = loop->backend->fd ? BATCH : TURN; /* its replies must not wait */
 	unsigned count = 0;
 
 	while (count < most &&
@@ -192,8 +194,8 @@ static void commits_await(struct daemon *daemon)
 
 	while ((daemon->carry.head->n_proposed > 0 || lagging_closes(daemon)) &&
 		clock_mono() < until_ns) {
-		poll(&(struct pollfd){uplink_fd(&daemon->host), POLLIN, 0}, 1, 1);
-		uplink_receive(&daemon->host);
+		poll(&(struct pollfd){daemon->host.backend->fd(&daemon->host), POLLIN, 0}, 1, 1);
+		daemon->host.backend->receive(&daemon->host);
 		requests_settle(daemon);
 	}
 }
@@ -243,19 +245,20 @@ static int mounts_fd(const struct loop *loop)
 
 static void mounts_change(struct loop *loop)
 {
-	host_look(&loop->daemon->host);
+	if (loop->backend->look)
+		loop->backend->look(&loop->daemon->host);
 }
 
-static int etcd_fd(const struct loop *loop)
+static int backend_fd(const struct loop *loop)
 {
-	return uplink_fd(&loop->daemon->host);
+	return loop->backend->fd ? loop->backend->fd(&loop->daemon->host) : -1;
 }
 
-static void etcd_replies(struct loop *loop)
+static void backend_replies(struct loop *loop)
 {
 	struct daemon *daemon = loop->daemon;
 
-	uplink_receive(&daemon->host);
+	daemon->host.backend->receive(&daemon->host);
 	if (daemon->reloaded)
 		holds_rewatch(daemon);
 	daemon->reloaded = false;
@@ -276,7 +279,7 @@ static const struct source {
 	{supervisor_fd, POLLIN, supervisor_end},
 	{names_fd, POLLIN, names_found},
 	{mounts_fd, POLLPRI, mounts_change},
-	{etcd_fd, POLLIN, etcd_replies},
+	{backend_fd, POLLIN, backend_replies},
 };
 
 #define SOURCES (sizeof(sources) / sizeof(sources[0]))
@@ -295,7 +298,7 @@ static void loop_look(struct loop *loop, int timeout)
 		fds[i] = (struct pollfd){sources[i].fd(loop), sources[i].events, 0};
 	if (poll(fds, SOURCES, timeout) < 0)
 		return;
-	loop->spin = !loop->daemon->host.cluster && clock_mono() - before < SPIN_GAP_NS;
+	loop->spin = !loop->backend->fd && clock_mono() - before < SPIN_GAP_NS;
 	for (size_t i = 0; i < SOURCES; i++)
 		if (fds[i].revents && sources[i].ready)
 			sources[i].ready(loop);
@@ -305,7 +308,8 @@ static void loop_turn(struct loop *loop)
 {
 	const struct now now = clock_now();
 
-	host_clocks(&loop->daemon->host, &now);
+	if (loop->backend->clocks)
+		loop->backend->clocks(&loop->daemon->host, &now);
 	if (loop->names || users_deadline() <= now.mono_ns) {
 		loop->names = false;
 		users_update();
@@ -316,7 +320,7 @@ static void loop_turn(struct loop *loop)
 	if (loop->due || host_deadline(&loop->daemon->host) <= now.mono_ns) {
 		loop->due = false;
 		loop->armed_ns = NEVER;
-		host_tick(&loop->daemon->host, &now);
+		loop->backend->tick(&loop->daemon->host, &now);
 		requests_settle(loop->daemon);
 		loop->suspects = true;
 	}
@@ -332,7 +336,7 @@ static void loop_turn(struct loop *loop)
 		loop->suspects = deadlocks_look(loop->daemon);
 		requests_settle(loop->daemon);
 	}
-	if ((count == 0 || loop->daemon->host.cluster) && !loop->suspects && !spin(loop) &&
+	if ((count == 0 || loop->backend->fd) && !loop->suspects && !spin(loop) &&
 		!fuse_session_exited(loop->daemon->session))
 		loop_look(loop, -1);
 	else if (loop->looked_ns + LOOK_NS <= now.mono_ns)
@@ -354,9 +358,9 @@ static void loop_linger(struct loop *loop)
 /* Ends what is asked and told: nobody is granted anything from here on, but who had closed has released. */
 static void loop_stop(struct loop *loop)
 {
-	host_halt(&loop->daemon->host);
+	loop->backend->halt(&loop->daemon->host);
 	requests_handle(loop);
-	host_stop(&loop->daemon->host);
+	loop->backend->stop(&loop->daemon->host);
 }
 
 int loop_run(struct daemon *daemon, void (*ready)(void *), void *context)

@@ -10,7 +10,6 @@
 #include "arrivals.h"
 #include "core/base/timer.h"
 #include "fs/carry/promise.h"
-#include "fs/engine/removed.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/plain/file_lock.h"
 #include "fs/files/common/handle.h"
@@ -219,8 +218,6 @@ void revival_begin(struct daemon *daemon)
 	if (revival->resends)
 		waits_match(daemon, revival);
 	files_revive(daemon, revival);
-	if (daemon->host.cluster)
-		removed_clean(&daemon->host);
 	promises_keep(&revival->promises, daemon->carry.head);
 }
 
@@ -260,7 +257,7 @@ static void requests_again(struct daemon *daemon, struct revival *revival)
 	const struct resents *requests = &revival->requests;
 	struct arrivals arrivals = arrivals_make(daemon, requests);
 
-	names_await(revival, daemon->host.cluster);
+	names_await(revival, daemon->host.backend->commits_later);
 	for (size_t i = 0; i < requests->count; i++) {
 		if (!requests->list[i].data || /* he is back */
 			denied_again(daemon, revival, &requests->list[i]))
@@ -273,21 +270,6 @@ static void requests_again(struct daemon *daemon, struct revival *revival)
 	arrivals_queue(daemon, &arrivals, UINT64_MAX);
 	free(arrivals.list);
 	requests_settle(daemon);
-}
-
-/* Ends the holds of this mount that nobody has a descriptor of: rule 5. */
-static void unclaimed_prune(struct daemon *daemon)
-{
-	struct event event = {.kind = EVENT_CLOSE, .reason = REASON_UNKNOWN};
-	uint64_t id = 0;
-
-	while ((id = engine_orphan(daemon->host.engine, id)) != 0) {
-		if (engine_token(daemon->host.engine, id) < daemon->carry.head->first_token)
-			continue;
-		event.id = id;
-		event.now.mono_ns = 0;
-		host_step(&daemon->host, &event);
-	}
 }
 
 /* Whoever slept in poll(2) asks again. */
@@ -309,10 +291,7 @@ void revival_finish(struct daemon *daemon)
 		requests_abandon(daemon);
 	daemon->carry.head->n_proposed = 0;
 	requests_again(daemon, revival);
-	if (daemon->host.cluster)
-		cluster_resume(daemon->host.cluster);
-	else
-		unclaimed_prune(daemon);
+	daemon->host.backend->resume(&daemon->host, daemon->carry.head->first_token);
 	requests_settle(daemon);
 	polls_wake(daemon);
 	daemon->carry.head->n_kept = 0;

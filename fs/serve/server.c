@@ -78,7 +78,7 @@ static bool begin(struct daemon *daemon)
 		head->first_token = host_next_token(&daemon->host);
 	}
 	daemon->orphans.first_token = head->first_token;
-	if (!daemon->host.cluster)
+	if (!daemon->host.backend->logs_writes)
 		plain_recover(daemon, again);
 	if (again) {
 		ready(daemon); /* from here on it answers */
@@ -88,7 +88,7 @@ static bool begin(struct daemon *daemon)
 	if (!again) { /* what ended meanwhile ends before anybody is served */
 		const struct now now = clock_now();
 
-		host_tick(&daemon->host, &now);
+		daemon->host.backend->tick(&daemon->host, &now);
 	}
 	return true;
 }

@@ -78,11 +78,10 @@ static bool is_blind(const struct daemon *daemon, const struct wire *wire)
 {
 	const uint64_t inode = wire->inode;
 
-	return daemon->host.cluster &&
-		(wire->kind == WIRE_OTHER || wire->kind == WIRE_OPEN || wire->kind == WIRE_WRITE) &&
+	return (wire->kind == WIRE_OTHER || wire->kind == WIRE_OPEN || wire->kind == WIRE_WRITE) &&
 		(inode_is_node(inode) || inode == INODE_LEASES || inode == INODE_FREEZES ||
 			inode == INODE_STATUS) &&
-		cluster_state(daemon->host.cluster) == CLUSTER_LOADING;
+		host_standing(&daemon->host).loading;
 }
 
 /* Passes a request to libfuse. Returns true if libfuse called one of our operations. */

@@ -13,8 +13,8 @@ void requests_settle(struct daemon *daemon)
 {
 	release_apply(daemon, 0);
 	requests_interrupt(daemon);
-	if (daemon->host.cluster)
-		uplink_run(&daemon->host);
+	if (daemon->host.backend->send)
+		daemon->host.backend->send(&daemon->host);
 	host_flush(&daemon->host);
 	lagging_handle(daemon);
 	if (daemon->undelivered) {

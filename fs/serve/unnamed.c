@@ -77,11 +77,12 @@ static bool unnamed_interrupt(struct daemon *daemon, uint64_t unique)
 }
 
 /* Returns true if a request has to wait for the user's name. Writes in run/ and files/ do not: the log has only the
- * user's number for them, unless they are proposed to a cluster. */
+ * user's number for them, unless each write is an event. */
 static bool is_waiting(const struct daemon *daemon, const struct wire *wire)
 {
 	return wire->named &&
-		!(wire->kind == WIRE_WRITE && inode_is_node(wire->inode) && !daemon->host.cluster);
+		!(wire->kind == WIRE_WRITE && inode_is_node(wire->inode) &&
+			!daemon->host.backend->logs_writes);
 }
 
 bool unnamed_keep(struct daemon *daemon, const struct wire *wire, const void *data, size_t len)

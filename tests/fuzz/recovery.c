@@ -363,18 +363,19 @@ static void starts(const struct state *state)
 		int lock = directory_claim(directory, "/nowhere");
 		struct seen seen = {0};
 		struct contents contents;
-		struct host host;
+		struct host host = {0};
 
 		contents_init(&contents);
 
-		CHECK(lock >= 0 && host_init(&host, directory, lock, KEEP, &seen));
+		CHECK(lock >= 0 &&
+			host_open(&host, &(struct host_setup){directory, lock, KEEP, &seen}));
 		host.answer = nobody;
 		host.promise = no_promise;
 		host.contents = &contents;
 		host_start(&host, NULL, -1);
 		files_compare(&host, true);
 		files_clean(&host);
-		host_stop(&host);
+		host.backend->stop(&host);
 		host_finish(&host);
 		contents_close(&contents);
 		close(lock);

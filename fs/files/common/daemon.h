@@ -74,9 +74,11 @@ struct daemon {
 	uint64_t doubt_ns;        /* when doubts_settle() is due; NEVER */
 	uint64_t requests;        /* read from the kernel */
 	unsigned closing;         /* closed freezes that wait for their commit */
-	bool ready;               /* the kernel has said hello */
-	bool reloaded;            /* the cluster's state was read anew, see holds_rewatch() */
-	bool stopping;            /* no more waiting */
+	/* file_lock_release(), for handle_release(), which lies below it */
+	void (*locks_release)(struct daemon *daemon, struct carry_file *file);
+	bool ready;    /* the kernel has said hello */
+	bool reloaded; /* the cluster's state was read anew, see holds_rewatch() */
+	bool stopping; /* no more waiting */
 };
 
 /* Makes a server of a zeroed daemon with its options: reads the log in `state`, whose lock `lock` is, and what was
@@ -84,10 +86,11 @@ struct daemon {
 bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry);
 void daemon_finish(struct daemon *daemon);
 
-/* Returns an id for the claim of the request in hand. In a cluster it is the request's ticket, until the grant. */
+/* Returns an id for the claim of the request in hand. If that waits for a commit, it is the request's ticket, until the grant. */
 static inline uint64_t daemon_claim(struct daemon *daemon)
 {
-	return daemon->host.cluster ? claim_number(daemon->call.unique) : daemon->next_id++;
+	return daemon->host.backend->commits_later ? claim_number(daemon->call.unique)
+						   : daemon->next_id++;
 }
 
 /* What the views need. */

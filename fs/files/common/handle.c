@@ -4,7 +4,6 @@
 #include <errno.h>
 
 #include "daemon.h"
-#include "fs/files/plain/file_lock.h"
 #include "fs/system/wire.h"
 #include "sizes.h"
 
@@ -66,12 +65,12 @@ static struct fuse_file_info open_info(struct daemon *daemon, uint64_t unique,
 {
 	const struct carry_head *head = daemon->carry.head;
 	const bool plain = filled->kind == CARRY_NODE;
+	const bool cached = plain && daemon->host.backend->kernel_caches;
 
 	return (struct fuse_file_info){.fh = handle_enter(daemon, unique, handle, filled),
-		.direct_io = !plain || daemon->host.cluster ||
-			wire_maps_direct(head->init, head->init_len),
+		.direct_io = !cached || wire_maps_direct(head->init, head->init_len),
 		.noflush = !plain,
-		.keep_cache = plain && !daemon->host.cluster};
+		.keep_cache = cached};
 }
 
 void handle_reply_open(struct daemon *daemon, fuse_req_t req, uint64_t unique,
@@ -102,7 +101,7 @@ struct carry_file *handle_release(struct daemon *daemon, struct handle *handle)
 	struct carry_file *file = handle->file;
 
 	if (file && file->locked)
-		file_lock_release(daemon, file);
+		daemon->locks_release(daemon, file);
 	if (file && handle->type->text_len)
 		size_closed(daemon, handle);
 	if (file)

@@ -122,7 +122,7 @@ bool view_measure(struct daemon *daemon, fuse_req_t req, uint64_t number);
 void views_open(struct daemon *daemon);
 void audit_wake(struct daemon *daemon);
 
-/* Returns true if this close begins a freeze in a cluster. The release and the reply then follow the commit, so that a new server
+/* Returns true if this close begins a freeze that needs a commit. The release and the reply then follow the commit, so that a new server
  * gets the close again. */
 bool freeze_close(struct daemon *daemon, fuse_req_t req, struct handle *handle);
 

@@ -112,9 +112,10 @@ static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
 static void host_note(const struct daemon *daemon, struct obstacle *found)
 {
 	const size_t len = strlen(found->owner);
+	bool local;
 
 	snprintf(found->owner + len, sizeof(found->owner) - len, " on %s",
-		cluster_host_name(daemon->host.cluster, found->host));
+		daemon->host.backend->host_name(&daemon->host, found->host, &local));
 }
 
 static void refusal_note(
@@ -134,14 +135,14 @@ static void refusal_note(
 		: 0;
 	refusal->error = error;
 	refusal->log_error = daemon->host.journal.write_err;
+	refusal->backend = daemon->host.backend;
 	refusal->deed = asked->deed;
 	refusal->dir = asked->dir;
 	refusal->name_len = asked->name ? strlen(asked->name) : 0;
 	text_keep(refusal->name, sizeof(refusal->name), asked->name, refusal->name_len);
 	text_keep(refusal->said, SAID_MAX, asked->said, asked->said ? asked->size : 0);
-	refusal->in_cluster = daemon->host.cluster;
 	obstacle_note(daemon, refusal);
-	if (refusal->in_cluster &&
+	if (daemon->host.backend->host_name &&
 		(refusal->obstacle.kind == OBSTACLE_HOLD ||
 			refusal->obstacle.kind == OBSTACLE_WAITER))
 		host_note(daemon, &refusal->obstacle);

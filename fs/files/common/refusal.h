@@ -36,9 +36,9 @@ struct refusal {
 	uint32_t uid;
 	uint64_t at_ns; /* CLOCK_MONOTONIC; 0: this entry is free */
 	uint64_t waited_ms;
-	int error;     /* an errno */
-	int log_error; /* EIO: why the log could not be written; 0: not known */
-	bool in_cluster;
+	const struct backend *backend; /* for its words */
+	int error;                     /* an errno */
+	int log_error;                 /* EIO: why the log could not be written; 0: not known */
 	enum deed deed;
 	uint32_t dir;
 	size_t name_len; /* before it was cut */

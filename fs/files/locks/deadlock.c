@@ -162,7 +162,7 @@ bool deadlocks_look(struct daemon *daemon)
 	uint64_t id = 0;
 
 	for (int i = 0; i < LOOKS && (id = engine_suspect(daemon->host.engine)) != 0; i++)
-		if (!daemon->host.cluster || claim_host(id) == host_number(&daemon->host))
+		if (engine_process(daemon->host.engine, id).host == host_number(&daemon->host))
 			suspect_look(daemon, id);
 	return id != 0;
 }

@@ -176,8 +176,8 @@ static const struct request_type closing_type = {.done = closing_done};
 
 bool freeze_close(struct daemon *daemon, fuse_req_t req, struct handle *handle)
 {
-	if (!daemon->host.cluster || handle->type != &freeze_type || !handle->file->pending ||
-		daemon->stopping)
+	if (!daemon->host.backend->commits_later || handle->type != &freeze_type ||
+		!handle->file->pending || daemon->stopping)
 		return false;
 	struct freeze_file *file = container_of(handle, struct freeze_file, handle);
 

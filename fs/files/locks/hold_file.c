@@ -137,12 +137,8 @@ bool hold_revive(struct daemon *daemon, struct carry_file *file)
 	if (!hold)
 		server_restart();
 	hold_init(hold);
-	hold->id = daemon->host.cluster ? file->claim : engine_replayed(file->token);
-	if (daemon->host.cluster) {
-		if (!cluster_adopt(daemon->host.cluster, hold->id, file->session, &hold->request))
-			server_restart();
-	} else if (!engine_adopt(
-			   daemon->host.engine, hold->id, &hold->request)) { /* it is released */
+	hold->id = daemon->host.backend->adopt(&daemon->host, file, &hold->request);
+	if (!hold->id) { /* it is released */
 		free(hold);
 		return false;
 	}
@@ -309,7 +305,7 @@ void hold_notify(void *context, void *request)
 	const struct daemon *daemon = context;
 	struct hold *hold = container_of(request, struct hold, request);
 
-	if (daemon->host.cluster && hold->handle.file && !host_holds(&daemon->host, hold->id))
+	if (hold->handle.file && !host_holds(&daemon->host, hold->id))
 		hold->handle.file->session = 0; /* it stays lost for the next server */
 	if (!hold->more || !hold->more->poll)
 		return;
@@ -319,11 +315,8 @@ void hold_notify(void *context, void *request)
 
 void holds_notify(struct daemon *daemon)
 {
-	struct request *request;
-
-	while (!daemon->stopping && !daemon->host.cluster &&
-		(request = engine_notice(daemon->host.engine)))
-		hold_notify(daemon, request);
+	if (!daemon->stopping && daemon->host.backend->notify)
+		daemon->host.backend->notify(&daemon->host);
 }
 
 /* The next hold that is bound to this process, or NULL. */

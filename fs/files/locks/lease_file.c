@@ -173,9 +173,7 @@ bool lease_file_revive(struct daemon *daemon, struct carry_file *kept)
 	if (!(file = lease_file_create(daemon, inode->text, true)))
 		server_restart();
 	file->inode = kept->inode;
-	file->id = kept->token ? engine_replayed(kept->token) : 0;
-	if (daemon->host.cluster)
-		file->id = kept->claim;
+	file->id = daemon->host.backend->adopt(&daemon->host, kept, NULL);
 	file->taking = kept->taking;
 	handle_revive(&file->handle, kept);
 	size_revived(daemon, &file->handle, file->line.len);

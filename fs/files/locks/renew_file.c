@@ -43,7 +43,7 @@ static enum err grant_find(
 		.uid = fuse_req_ctx(req)->uid,
 		.privileged = request_privileged(daemon, req)};
 
-	if (host->cluster && cluster_state(host->cluster) == CLUSTER_LOADING)
+	if (host_standing(host).loading)
 		return ERR_LOG; /* the engine does not know any grant yet */
 	event->kind = EVENT_RENEW;
 	return engine_renewable(host->engine, spec->names, spec->token, &who, &event->id);

@@ -93,11 +93,18 @@ static struct event release_of(const struct daemon *daemon, const struct carry_f
 		.who.process.host = host_number(&daemon->host)};
 }
 
-/* Returns false if an EVENT_UNLOCK is sure to end nothing. A new server may not have its cluster's state yet. */
+/* Returns true if the session may have locks that the engine does not show. A new server may not have the state yet. */
+static bool locks_are_unknown(const struct daemon *daemon)
+{
+	const struct standing standing = host_standing(&daemon->host);
+
+	return !standing.number && standing.session;
+}
+
+/* Returns false if an EVENT_UNLOCK is sure to end nothing. */
 static bool may_unlock(const struct daemon *daemon, const struct event *event)
 {
-	return (!host_number(&daemon->host) && host_session(&daemon->host)) ||
-		file_has_locks(daemon->host.engine, event);
+	return locks_are_unknown(daemon) || file_has_locks(daemon->host.engine, event);
 }
 
 /* Returns carry_file::session, after clearing it if the file's locks have ended within that session. */
@@ -172,9 +179,10 @@ static void family_fill(const struct daemon *daemon, const struct carry_file *fi
 	const bool inherited = event->hold == HOLD_FLOCK && file->kind == CARRY_NODE &&
 		file->tid != event->who.tid && file->tid != event->who.process.pid;
 	const bool reads = event->spec->mode == MODE_SHARED &&
-		(daemon->host.cluster ? lock_of_file(daemon->host.engine, event->locker.file) !=
+		(daemon->host.backend->commits_later
+				? lock_of_file(daemon->host.engine, event->locker.file) !=
 					NULL /* a writer may be on its way */
-				      : file_contended(daemon->host.engine, event->locker.file));
+				: file_contended(daemon->host.engine, event->locker.file));
 
 	if (!inherited && !reads)
 		return;
@@ -326,7 +334,7 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 		process_put(process);
 	}
 	/* Without the cluster's state, every close of every file would wait for etcd here. */
-	if (req && daemon->host.cluster && !event.who.process.host) {
+	if (req && locks_are_unknown(daemon)) {
 		fuse_reply_err(req, 0);
 		req = NULL;
 	}
@@ -355,10 +363,10 @@ bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle
 	const struct locker locker = locker_of(daemon, handle->file);
 	const uint32_t session = daemon->host.call.relies = session_of(daemon, handle->file);
 
-	if (daemon->host.cluster && !plain_removed(handle))
+	if (daemon->host.backend->logs_writes && !plain_removed(handle))
 		return false;
 	if (!file_fenced(daemon->host.engine, host_number(&daemon->host), &locker) &&
-		(!daemon->host.cluster || !session || session == host_session(&daemon->host)))
+		(!session || session == host_session(&daemon->host)))
 		return false;
 	lock_refuse(daemon, req, EIO, DEED_WRITE, handle->file->inode);
 	return true;
@@ -370,9 +378,8 @@ void file_lock_revive(struct daemon *daemon, struct carry_file *file)
 
 	file->holder = process_revive(
 		file_adopt(daemon->host.engine, host_number(&daemon->host), &locker));
-	if (daemon->host.cluster &&
-		!cluster_adopt_file(daemon->host.cluster, locker.handle, file->session))
-		server_restart();
+	if (daemon->host.backend->adopt_locks)
+		daemon->host.backend->adopt_locks(&daemon->host, locker.handle, file->session);
 }
 
 void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause)

@@ -120,7 +120,7 @@ static ssize_t stream_read(
 
 	if (len > 0 && file->next_seq == 0)
 		file->next_seq = seq_after(daemon, at);
-	if (len > 0 && daemon->host.cluster)
+	if (len > 0 && daemon->host.backend->log_has_gaps)
 		len = (ssize_t)before_gap(daemon, file->next_seq, at, data, (size_t)len);
 	if (len > 0 && file->next_seq)
 		file->next_seq += newlines(data, (size_t)len);

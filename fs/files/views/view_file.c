@@ -25,21 +25,15 @@ struct opening {
 
 static const struct handle_type view_type;
 
-static const char *host_name(const void *cluster, uint32_t host, bool *local)
-{
-	*local = cluster_host_is_local(cluster, host);
-	return cluster_host_name(cluster, host);
-}
-
 struct view daemon_view(const struct daemon *daemon)
 {
-	const struct cluster *cluster = daemon->host.cluster;
+	const struct backend *backend = daemon->host.backend;
 
 	return (struct view){
 		.engine = daemon->host.engine,
-		.now = cluster ? cluster_time(cluster) : clock_now(),
-		.host_name = cluster ? host_name : NULL,
-		.cluster = cluster,
+		.now = backend->now ? backend->now(&daemon->host) : clock_now(),
+		.host_name = backend->host_name,
+		.cluster = &daemon->host,
 		.host = daemon->host.journal.host,
 		.pid_status = process_status,
 		.keeper = orphan_keeper,
@@ -75,8 +69,8 @@ static void status_render(const struct daemon *daemon, const struct view *view, 
 	view_freezes(view, text);
 	text_put(text, "],\"totals\":");
 	view_totals(view, text);
-	if (daemon->host.cluster)
-		uplink_view(&daemon->host, text);
+	if (daemon->host.backend->status)
+		daemon->host.backend->status(&daemon->host, text);
 	text_put(text, "}\n");
 }
 
@@ -94,9 +88,7 @@ static void metrics_render(const struct daemon *daemon, const struct view *view,
 	text_put(text,
 		"\n# HELP lokt_log_writable Whether grants can be logged.\n"
 		"# TYPE lokt_log_writable gauge\nlokt_log_writable ");
-	text_u64(text,
-		daemon->host.cluster ? cluster_state(daemon->host.cluster) == CLUSTER_SERVING
-				     : journal_writable(&daemon->host.journal));
+	text_u64(text, host_standing(&daemon->host).serving);
 	text_put(text,
 		"\n# HELP lokt_requests_total Requests of the kernel.\n"
 		"# TYPE lokt_requests_total counter\nlokt_requests_total ");

@@ -9,6 +9,7 @@
 #include "core/rules/freeze.h"
 #include "core/base/path.h"
 #include "fs/carry/inode.h"
+#include "fs/engine/backend.h"
 #include "fs/files/common/refusal.h"
 
 /* "db is held by ada (pid 4123)"; nothing if nobody was in the way. Returns whether somebody was. */
@@ -129,9 +130,8 @@ static void held_write(const struct refusal *refusal, struct text *text)
 	}
 	if (!user_write(&refusal->obstacle, text) && !freeze_write(&refusal->obstacle, text))
 		text_put(text,
-			refusal->in_cluster && refusal->error == ETIMEDOUT
-				? "the cluster did not commit the request"
-				: "it was in use until a moment ago");
+			refusal->error == ETIMEDOUT ? refusal->backend->words.timed_out
+						    : "it was in use until a moment ago");
 	if (refusal->dir == INODE_LEASES)
 		text_put(text, "; wait until it is free, or renew a lease of your own with >>");
 	else if (refusal->deed == DEED_LOCK)
@@ -215,24 +215,18 @@ static void lost_write(const struct refusal *refusal, struct text *text)
 	if (refusal->deed == DEED_REMOVE ||
 		(refusal->deed == DEED_WRITE && refusal->dir == INODE_ROOT))
 		text_put(text, "that grant has ended; status has the token of the current one");
-	else if (refusal->dir == INODE_LOCKS && refusal->in_cluster)
-		text_put(text,
-			"the hold is lost, since its TTL passed, somebody broke it, or this host "
-			"was cut off; close the file and open it again");
 	else if (refusal->dir == INODE_LOCKS || refusal->dir == INODE_LEASES)
-		text_put(text,
-			"the hold is lost, since its TTL passed or somebody broke it; "
-			"close the file and open it again");
+		text_printf(text, "the hold is lost, since %s; close the file and open it again",
+			refusal->dir == INODE_LOCKS ? refusal->backend->words.lost
+						    : "its TTL passed or somebody broke it");
 	else
 		text_put(text, "the mount was restarted meanwhile; open the file again");
 }
 
 static void log_write(const struct refusal *refusal, struct text *text)
 {
-	if (refusal->in_cluster) {
-		text_put(text,
-			"the cluster did not commit this in time, and a change may still happen; "
-			"see lokt status --hosts");
+	if (refusal->backend->words.unlogged) {
+		text_put(text, refusal->backend->words.unlogged);
 		return;
 	}
 	text_put(text, "the mount cannot write its log");
@@ -273,7 +267,7 @@ static void file_write(const struct refusal *refusal, struct text *text)
 			"a higher limit");
 		break;
 	case ENOSPC:
-		text_put(text, refusal->in_cluster ? "etcd is almost" : "the disk is");
+		text_put(text, refusal->backend->words.full);
 		text_put(text,
 			" full, or all users have reached max_files or max_space; "
 			"remove some files");

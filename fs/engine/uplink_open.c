@@ -1,0 +1,281 @@
+/* See uplink_open.h. */
+#include "uplink_open.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "core/base/timer.h"
+#include "fs/system/message.h"
+#include "removed.h"
+
+#define CHECKPOINT_WORK (4 << 20)
+#define QUOTA_WORKS 32 /* of those must fit into etcd's quota */
+#define PART_SIZE (512 << 10)
+#define TELL_MS 60000 /* between two messages that etcd has refused a call */
+
+/* How long to wait without serving, in milliseconds. Replies with a part of the state extend the first two. */
+#define JOIN_MS 8000   /* for the session of a new mount */
+#define RELOAD_MS 1500 /* for the state, after a restart of the server */
+#define GREET_MS 1000  /* for the other hosts to answer */
+
+static struct now now_read(void *host)
+{
+	(void)host;
+	return clock_now();
+}
+
+static void call_send(void *context, const struct etcd_call *call)
+{
+	client_call(((struct host *)context)->uplink->client, call);
+}
+
+static void reply_take(void *context, const struct etcd_reply *reply)
+{
+	struct host *host = context;
+	struct uplink *uplink = host->uplink;
+
+	if (reply->result >= ETCD_FULL && cluster_host(host->uplink->cluster) &&
+		clock_mono() >= uplink->quiet_ns) {
+		message(LOG_WARNING, "%s", reply->why);
+		uplink->quiet_ns = deadline_after(clock_mono(), TELL_MS);
+	}
+	if (reply->result != ETCD_UNAVAILABLE)
+		uplink->refusals = reply->result == ETCD_REFUSED ? uplink->refusals + 1 : 0;
+	if (reply->result == ETCD_OK &&
+		(reply->changed > uplink->revision || reply->len >= PART_SIZE)) {
+		uplink->revision = reply->changed;
+		uplink->progress_ns = clock_mono();
+	}
+	cluster_receive(host->uplink->cluster, reply);
+	removed_trim(host, false);
+}
+
+static void answer_give(void *context, const struct answer *answer)
+{
+	const struct host *host = context;
+
+	host->answer(host->context, answer);
+}
+
+static void notice_give(void *context, void *request)
+{
+	const struct host *host = context;
+
+	host->notice(host->context, request);
+}
+
+static void lines_copy(void *context, struct bytes lines, const struct chain_head *head, bool gap)
+{
+	journal_copy(&((struct host *)context)->journal, lines.data, lines.len, head, gap);
+}
+
+static void engine_replace(void *context)
+{
+	struct host *host = context;
+
+	host->engine = cluster_engine(host->uplink->cluster);
+	host->reloaded(host->context);
+}
+
+static void member_save(void *context)
+{
+	const struct host *host = context;
+	const struct lasting *lasting = &host->uplink->membership->lasting;
+	struct member *member = &host->uplink->member;
+	int err;
+
+	member->cluster = lasting->cluster;
+	member->epoch = lasting->epoch;
+	member->disowned = lasting->disowned;
+	if ((err = member_write(journal_directory(&host->journal), member)) != 0)
+		message(LOG_ERR,
+			"cannot write %s/cluster: %s; the next mount may need an empty state "
+			"directory",
+			host->journal.disk.path, strerror(err));
+}
+
+static void operator_tell(void *host, int priority, const char *text)
+{
+	(void)host;
+	message(priority, "%s", text);
+}
+
+/* Reads what the state directory belongs to. Returns false after a message if that is not this cluster. */
+static bool member_load(struct host *host, const char *name, bool again)
+{
+	struct member *member = &host->uplink->member;
+	const char *path = host->journal.disk.path;
+	const int err = member_read(journal_directory(&host->journal), member);
+
+	if (err == 0 && strcmp(member->name, name) != 0) {
+		message(LOG_ERR,
+			"cannot join %s: %s belongs to the cluster %s; check cluster=, or give "
+			"another state=",
+			name, path, member->name);
+	} else if (err == 0) {
+		return true;
+	} else if (err != ENOENT && !again) {
+		message(LOG_ERR,
+			"cannot read %s/cluster: %s; give an empty state=, since etcd has all "
+			"locks and files",
+			path, strerror(err));
+	} else if (journal_end(&host->journal) > 0 && !again) {
+		message(LOG_ERR,
+			"cannot join %s: %s has the leases and files of a single host; give "
+			"another state=",
+			name, path);
+	} else {
+		*member = (struct member){0};
+		snprintf(member->name, sizeof(member->name), "%s", name);
+		return true;
+	}
+	return false;
+}
+
+/* Returns false with errno set. */
+static bool config_fill(
+	struct host *host, const struct uplink_options *options, struct cluster_config *config)
+{
+	struct member *member = &host->uplink->member;
+	struct journal *journal = &host->journal;
+
+	if (getentropy(config->random, sizeof(config->random)) != 0 ||
+		!clock_boot_id(journal->boot) ||
+		(!member->host && getentropy(&member->host, sizeof(member->host)) != 0))
+		return false;
+	journal_host_name(journal->host);
+	if (options->host)
+		snprintf(journal->host, sizeof(journal->host), "%s", options->host);
+	strcpy(config->name, member->name);
+	strcpy(config->card.name, journal->host);
+	config->card.id = member->host;
+	config->card.boot = hash_of((struct bytes){journal->boot, strlen(journal->boot)});
+	config->card.ttl_ms = (uint32_t)options->ttl_ms;
+	config->members = options->client.members;
+	config->quota = options->quota;
+	if (config->checkpoint_work > options->quota / QUOTA_WORKS)
+		config->checkpoint_work = options->quota / QUOTA_WORKS;
+	config->imposes = options->imposes;
+	config->logged = journal->chain.head;
+	config->token = journal_copy_token(journal);
+	return true;
+}
+
+void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, bool patient)
+{
+	struct uplink *uplink = host->uplink;
+	const uint64_t begun_ns = uplink->progress_ns = clock_mono();
+	const uint32_t session = cluster_session(host->uplink->cluster);
+
+	for (host->backend->send(host); cluster_state(host->uplink->cluster) < state;
+		host->backend->send(host)) {
+		const uint64_t now_ns = clock_mono(), most_ns = deadline_after(begun_ns, 8 * ms);
+		uint64_t until_ns = deadline_after(patient ? uplink->progress_ns : begun_ns, ms);
+
+		if (now_ns >= until_ns || now_ns >= most_ns || uplink->refusals > CLIENT_MEMBERS ||
+			(session && !cluster_session(host->uplink->cluster)))
+			return;
+		if (uplink->due_ns < until_ns)
+			until_ns = uplink->due_ns > now_ns ? uplink->due_ns : now_ns;
+		poll(&(struct pollfd){host->backend->fd(host), POLLIN, 0}, 1,
+			(int)((until_ns - now_ns) / 1000000) + 1);
+		host->backend->receive(host);
+	}
+}
+
+/* Returns false after a message. */
+static bool join_await(struct host *host)
+{
+	const char *trouble = cluster_trouble(host->uplink->cluster);
+
+	uplink_await(host, CLUSTER_WAITING, JOIN_MS, true);
+	if (cluster_state(host->uplink->cluster) == CLUSTER_ENDED) /* it has said why */
+		return false;
+	if (!cluster_session(host->uplink->cluster)) {
+		message(LOG_ERR, "cannot join %s: %s", host->uplink->member.name,
+			*trouble ? trouble : "etcd does not answer; check its quorum");
+		return false;
+	}
+	cluster_resume(host->uplink->cluster);
+	uplink_await(host, CLUSTER_SERVING, GREET_MS, false);
+	return true;
+}
+
+/* Returns NULL after a message. */
+static struct client *client_open(const struct uplink_options *options, struct host *host)
+{
+	char why[CLIENT_WHY];
+	struct client *client = client_create(&options->client, reply_take, host, why);
+
+	if (!client)
+		message(LOG_ERR, "%s", why);
+	return client;
+}
+
+/* Joins the cluster with a host whose journal is open as a copy. A new mount waits for its session. A new server for an old
+ * mount (`again`) waits only a short time for the state. Returns false after a message. */
+static bool uplink_join(struct host *host, const struct uplink_options *options,
+	const struct settings *settings, struct membership *membership, bool again)
+{
+	const struct cluster_ops ops = {now_read, call_send, answer_give, notice_give, lines_copy,
+		engine_replace, member_save, operator_tell, host};
+	struct cluster_config config = {
+		.settings = *settings, .checkpoint_work = CHECKPOINT_WORK, .part_size = PART_SIZE};
+	struct uplink *uplink = host->uplink = calloc(1, sizeof(*uplink));
+
+	if (uplink) {
+		if (!member_load(host, options->cluster, again) ||
+			!(uplink->client = client_open(options, host)))
+			return false;
+		journal_check_copy(&host->journal);
+		uplink->membership = membership;
+		if (!membership->lasting.cluster)
+			membership->lasting = (struct lasting){uplink->member.cluster,
+				uplink->member.epoch, uplink->member.disowned};
+	}
+	if (!uplink || !config_fill(host, options, &config) ||
+		!(host->uplink->cluster = cluster_create(&config, &ops, membership))) {
+		message(LOG_ERR, "cannot join %s: %s", options->cluster, strerror(errno));
+		return false;
+	}
+	host->engine = cluster_engine(host->uplink->cluster);
+	host->cluster = uplink->cluster;
+	if (again)
+		uplink_await(host, CLUSTER_JOINING, RELOAD_MS, true);
+	return again || join_await(host);
+}
+
+bool uplink_open(struct host *host, const struct host_setup *setup)
+{
+	if (!journal_open_copy(&host->journal, setup->state, setup->lock, setup->keep))
+		return false;
+	if ((host->journal.engine = engine_create()))
+		return uplink_join(
+			host, setup->uplink, setup->settings, setup->membership, setup->again);
+	message(LOG_ERR, "cannot open the log: not enough memory");
+	return false;
+}
+
+void uplink_close(struct host *host)
+{
+	if (!host->uplink)
+		return;
+	cluster_destroy(host->uplink->cluster);
+	if (host->uplink->client)
+		client_destroy(host->uplink->client);
+	free(host->uplink);
+}
+
+bool uplink_try(const struct uplink_options *options)
+{
+	struct client *client = client_open(options, NULL);
+
+	if (!client)
+		return false;
+	client_destroy(client);
+	return true;
+}

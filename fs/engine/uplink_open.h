@@ -1,0 +1,28 @@
+/* Joins a cluster and connects it to etcd. Only uplink.c includes this. */
+#ifndef FS_UPLINK_OPEN_H
+#define FS_UPLINK_OPEN_H
+
+#include "fs/store/member.h"
+#include "host.h"
+
+struct uplink {
+	struct cluster *cluster;
+	struct client *client;
+	struct membership *membership;
+	struct member member;
+	uint64_t due_ns;      /* CLOCK_MONOTONIC, as all times here */
+	uint64_t progress_ns; /* when etcd last sent a newer part of the state */
+	int64_t revision;     /* of that part */
+	uint64_t quiet_ns;    /* until then, no refusal of etcd is logged */
+	unsigned refusals;    /* replies in a row that were ETCD_REFUSED */
+};
+
+/* Are backend::open and backend::close. */
+bool uplink_open(struct host *host, const struct host_setup *setup);
+void uplink_close(struct host *host);
+
+/* Serves etcd alone, while the cluster's state is below `state`. Gives up after `ms`; with `patient`, after so long without
+ * progress. It also returns when a session ends, since its holders have to be told. */
+void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, bool patient);
+
+#endif
