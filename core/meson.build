@@ -1,8 +1,8 @@
 # The lock engine.
 core_sources = files(
   'engine.c',
-  'base/chain.c', 'base/duration.c', 'base/explain.c', 'base/path.c', 'base/scan.c', 'base/spec.c', 'base/text.c',
-  'base/timer.c', 'base/tree.c',
+  'base/chain.c', 'base/duration.c', 'base/explain.c', 'base/linux.c', 'base/path.c', 'base/protobuf.c', 'base/scan.c',
+  'base/spec.c', 'base/text.c', 'base/timer.c', 'base/tree.c', 'base/word.c',
   'restore/checkpoint.c', 'restore/replay.c', 'restore/replica.c',
   'rules/change.c', 'rules/deadlock.c', 'rules/file_lock.c', 'rules/freeze.c', 'rules/hold.c', 'rules/hosts.c',
   'rules/lease.c', 'rules/queue.c', 'rules/restart.c', 'rules/write.c',

@@ -6,8 +6,7 @@
 #include "err.h"
 #include "option.h"
 #include "text.h"
-
-#define WORD_MAX 16 /* longer words are like no option */
+#include "word.h"
 
 void text_plain(struct text *text, const char *data, size_t len)
 {
@@ -45,34 +44,6 @@ bool name_explain(const char *text, size_t len, struct text *why)
 	return true;
 }
 
-static unsigned least(unsigned a, unsigned b)
-{
-	return a < b ? a : b;
-}
-
-/* Returns how many letters must be changed, added, left out or swapped with the next to make `word` of what was
- * written, which has at most WORD_MAX letters. */
-static unsigned distance(struct piece written, const char *word)
-{
-	const unsigned len = (unsigned)strlen(word);
-	unsigned steps[WORD_MAX + 1][WORD_MAX + 1]; /* between the beginnings of both */
-
-	for (unsigned i = 0; i <= written.len; i++)
-		for (unsigned j = 0; j <= len; j++) {
-			const char *a = written.at + i, *b = word + j;
-
-			if (i == 0 || j == 0) {
-				steps[i][j] = i + j;
-				continue;
-			}
-			steps[i][j] = least(least(steps[i - 1][j], steps[i][j - 1]) + 1,
-				steps[i - 1][j - 1] + ((a[-1] | 0x20) != b[-1]));
-			if (i > 1 && j > 1 && a[-1] == b[-2] && a[-2] == b[-1])
-				steps[i][j] = least(steps[i][j], steps[i - 2][j - 2] + 1);
-		}
-	return steps[written.len][len];
-}
-
 /* Returns the option that was probably meant, or NULL. */
 static const struct option *option_nearest(struct piece word, unsigned allowed)
 {
@@ -80,7 +51,7 @@ static const struct option *option_nearest(struct piece word, unsigned allowed)
 	unsigned best = 3;
 
 	for (size_t i = 0; i < OPTIONS && word.len <= WORD_MAX; i++) {
-		const unsigned letters = distance(word, spec_options[i].word);
+		const unsigned letters = word_distance(word.at, word.len, spec_options[i].word);
 
 		if (!(spec_options[i].sets & ~allowed) && letters < best && letters < word.len) {
 			nearest = &spec_options[i];

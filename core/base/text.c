@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "word.h"
+
 void text_finish(struct text *text)
 {
 	free(text->data);
@@ -68,31 +70,6 @@ void text_u64(struct text *text, uint64_t number)
 static bool is_plain(unsigned char c)
 {
 	return c >= ' ' && c < 0x7f && c != '"' && c != '\\';
-}
-
-/* The length of the UTF-8 character at `c` that stands for itself between quotes; 0 if there is none. The bounds of the
- * second byte leave out overlong forms, surrogates and what is above U+10FFFF (RFC 3629), and the controls
- * U+0080 to U+009F. U+2000 to U+207F are left out for the line ends and the changes of direction among them. */
-static size_t letter_len(const unsigned char *c)
-{
-	static const struct {
-		unsigned char first, last, low, high;
-	} forms[] = {{0xc2, 0xc2, 0xa0, 0xbf}, {0xc3, 0xdf, 0x80, 0xbf}, {0xe0, 0xe0, 0xa0, 0xbf},
-		{0xe1, 0xe1, 0x80, 0xbf}, {0xe2, 0xe2, 0x82, 0xbf}, {0xe3, 0xec, 0x80, 0xbf},
-		{0xed, 0xed, 0x80, 0x9f}, {0xee, 0xef, 0x80, 0xbf}, {0xf0, 0xf0, 0x90, 0xbf},
-		{0xf1, 0xf3, 0x80, 0xbf}, {0xf4, 0xf4, 0x80, 0x8f}};
-	const size_t len = *c < 0xe0 ? 2 : *c < 0xf0 ? 3 : 4;
-	size_t form = 0;
-
-	while (form < sizeof(forms) / sizeof(*forms) && *c > forms[form].last)
-		form++;
-	if (form == sizeof(forms) / sizeof(*forms) || *c < forms[form].first ||
-		c[1] < forms[form].low || c[1] > forms[form].high)
-		return 0;
-	for (size_t i = 2; i < len; i++)
-		if ((c[i] & 0xc0) != 0x80)
-			return 0;
-	return len;
 }
 
 void text_string(struct text *text, const char *string)

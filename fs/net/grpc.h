@@ -3,7 +3,7 @@
 #define FS_GRPC_H
 
 #include "core/base/list.h"
-#include "protobuf.h"
+#include "core/base/protobuf.h"
 #include "transport.h"
 
 #define GRPC_DEADLINE_S 10 /* of every call but a stream */

@@ -3,7 +3,7 @@
 #define FS_SCHEMA_H
 
 #include "etcd.h"
-#include "protobuf.h"
+#include "core/base/protobuf.h"
 
 /* A member's report on itself. */
 struct etcd_status {

@@ -101,7 +101,7 @@ int control_upgrade(const struct options *options)
 {
 	const uint64_t until = clock_mono() + CALL_S * 1000000000ULL;
 	char answer[CONTROL_WORD] = "", name[CONTROL_NAME];
-	struct mounted mounted;
+	struct mount_line mounted;
 	int err;
 
 	if (!mountpoint_find(options->mountpoint, &mounted)) {

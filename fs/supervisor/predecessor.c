@@ -1,7 +1,6 @@
 /* See predecessor.h. */
 #include "predecessor.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -9,6 +8,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "core/base/word.h"
 #include "fs/log/recovery.h"
 #include "fs/store/directory.h"
 #include "fs/store/member.h"
@@ -16,44 +16,26 @@
 #include "fs/system/message.h"
 #include "served.h"
 
-#define WORD (4 * PATH_MAX + 3) /* room for a path in quotes */
 #define WHY 256
-
-/* Writes `text` as one word for a shell. Another user may have chosen it, so control characters become '?'. */
-static const char *quoted(const char *text, char word[WORD])
-{
-	bool plain = true;
-	char *to = word + 1;
-
-	for (const char *c = text; *c && to < word + WORD - 6; c++) {
-		plain &= isalnum((unsigned char)*c) || strchr("/._-+:@", *c);
-		if (*c == '\'')
-			to = stpcpy(to, "'\\'");
-		*to++ = iscntrl((unsigned char)*c) ? '?' : *c;
-	}
-	*word = '\'';
-	strcpy(to, plain ? "" : "'");
-	return word + plain;
-}
 
 /* Says how to mount with that directory again, after `finding`. */
 static void advise(const struct options *options, const struct served *served, bool refused,
 	const char *finding)
 {
-	static char words[5][WORD], command[3 * WORD + 64];
-	const char *state = quoted(served->state, words[0]);
-	const char *mountpoint = quoted(options->mountpoint, words[1]);
+	static char words[5][WORD_QUOTED], command[3 * WORD_QUOTED + 64];
+	const char *state = word_quote(words[0], served->state);
+	const char *mountpoint = word_quote(words[1], options->mountpoint);
 	const char *ours = strcmp(served->state, options->state) == 0
 		? "DIR"
-		: quoted(options->state, words[2]);
+		: word_quote(words[2], options->state);
 
 	if (served->unit)
 		snprintf(command, sizeof(command), "systemctl restart loktfs@%s",
-			quoted(served->unit, words[3]));
+			word_quote(words[3], served->unit));
 	else if (*served->cluster)
 		snprintf(command, sizeof(command),
 			"that cluster's options, as in loktfs -o cluster=%s,etcd=URL,state=%s %s",
-			quoted(served->cluster, words[4]), state, mountpoint);
+			word_quote(words[4], served->cluster), state, mountpoint);
 	else
 		snprintf(command, sizeof(command), "loktfs -o state=%s %s", state, mountpoint);
 	if (refused)

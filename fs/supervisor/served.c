@@ -17,6 +17,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/base/linux.h"
 #include "fs/store/directory.h"
 #include "fs/store/occupant.h"
 #include "fs/store/state_file.h"
@@ -166,19 +167,11 @@ void served_note_covered(const struct options *options)
 static const char *unit_of(const char *state, const char *mountpoint)
 {
 	const size_t len = strlen(DIRECTORY_OF_ROOT "/");
-	char path[PATH_MAX] = "/", *to = path + 1;
-	unsigned char code;
-	int used;
+	char path[PATH_MAX];
 
 	if (strncmp(state, DIRECTORY_OF_ROOT "/", len) != 0 || strchr(state + len, '/'))
 		return NULL;
-	for (const char *from = state + len; *from; from += used) {
-		if (sscanf(from, "\\x%2hhx%n", &code, &used) != 1) {
-			code = *from == '-' ? '/' : (unsigned char)*from;
-			used = 1;
-		}
-		*to++ = (char)code;
-	}
+	instance_unescape(path, state + len);
 	return same_place(path, mountpoint) ? state + len : NULL;
 }
 

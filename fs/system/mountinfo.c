@@ -16,7 +16,6 @@
 #include "message.h"
 #include "proc.h"
 
-#define MOUNT_TYPE "fuse.loktfs"
 #define FIRST_NAMESPACE 0xEFFFFFFC /* PROC_PID_INIT_INO: the number of the first pid namespace */
 
 bool mountpoint_unmount(const char *path)
@@ -35,57 +34,23 @@ bool mountpoint_unmount(const char *path)
 	return child > 0 && waitpid(child, &status, 0) == child && status == 0;
 }
 
-/* mountinfo writes blanks and backslashes of a path as \040 and the like (proc(5)). */
-static void unescape(char *path)
-{
-	char *to = path;
-
-	for (const char *from = path; *from; to++) {
-		unsigned code;
-
-		if (*from == '\\' && sscanf(from, "\\%3o", &code) == 1) {
-			*to = (char)code;
-			from += 4;
-		} else {
-			*to = *from++;
-		}
-	}
-	*to = '\0';
-}
-
-/* A line of /proc/PID/mountinfo. */
-struct mount_line {
-	long long number;
-	uid_t owner;
-	char device[32], root[PATH_MAX], at[PATH_MAX], type[32];
-};
-
 /* Reads the next mount. False at the end. */
 static bool mount_read(FILE *file, struct mount_line *mount)
 {
 	char *text = NULL;
-	const char *type, *owner;
 	size_t room = 0;
 	bool found = false;
 
 	while (!found && getline(&text, &room, file) > 0)
-		found = sscanf(text, "%lld %*d %31s %4095s %4095s", &mount->number, mount->device,
-				mount->root, mount->at) == 4 &&
-			(type = strstr(text, " - ")) && sscanf(type, " - %31s", mount->type) == 1;
-	if (found) {
-		owner = strstr(strrchr(text, ' '), "user_id="); /* of the options */
-		mount->owner = owner ? (uid_t)strtoul(owner + 8, NULL, 10) : (uid_t)-1;
-		unescape(mount->root);
-		unescape(mount->at);
-	}
+		found = mount_line_parse(text, mount);
 	free(text);
 	return found;
 }
 
 /* The device is asked, and not the path looked for in mountinfo: there may be several ways to write that. */
-bool mountpoint_find(const char *path, struct mounted *mounted)
+bool mountpoint_find(const char *path, struct mount_line *mounted)
 {
-	struct mount_line mount;
+	char device[sizeof(mounted->device)];
 	struct statx st;
 	bool found = false;
 	FILE *file;
@@ -93,13 +58,11 @@ bool mountpoint_find(const char *path, struct mounted *mounted)
 	if (statx(AT_FDCWD, path, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, 0, &st) != 0 ||
 		!(file = fopen("/proc/self/mountinfo", "re")))
 		return false;
-	snprintf(mounted->device, sizeof(mounted->device), "%u:%u", st.stx_dev_major,
-		st.stx_dev_minor);
-	while (!found && mount_read(file, &mount))
-		found = strcmp(mount.device, mounted->device) == 0 &&
-			strcmp(mount.type, MOUNT_TYPE) == 0;
+	snprintf(device, sizeof(device), "%u:%u", st.stx_dev_major, st.stx_dev_minor);
+	while (!found && mount_read(file, mounted))
+		found = strcmp(mounted->device, device) == 0 &&
+			strcmp(mounted->type, MOUNT_TYPE) == 0;
 	fclose(file);
-	mounted->owner = mount.owner;
 	return found;
 }
 
@@ -130,7 +93,7 @@ static void mounted_say(const char *path, int err)
 
 bool mountpoint_prepare(const char *path)
 {
-	struct mounted mounted;
+	struct mount_line mounted;
 	int err = answer_of(path);
 
 	/* ECONNABORTED: the daemon died while we asked. */
@@ -173,7 +136,7 @@ uint64_t mountpoint_number(const char *device)
 bool mountpoint_identity(const char *path, char text[MOUNT_TEXT])
 {
 	const uint32_t ns = mountpoint_namespace();
-	struct mounted mounted;
+	struct mount_line mounted;
 	int len;
 
 	if (!mountpoint_find(path, &mounted))
@@ -209,7 +172,7 @@ bool mountpoint_seen(int32_t pid, const char *device, char at[PATH_MAX])
 	while (file && !found && mount_read(file, &mount))
 		found = strcmp(mount.device, device) == 0;
 	if (found)
-		strcpy(at, mount.at);
+		strcpy(at, mount.point);
 	if (file)
 		fclose(file);
 	return found;

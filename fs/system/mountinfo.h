@@ -7,19 +7,15 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "core/base/linux.h"
+
 /* Sees to it that one can mount at `path`: a mount whose daemon died is taken away. False after a message: one
  * cannot. */
 bool mountpoint_prepare(const char *path);
 
-/* The Lokt mount that is at a path, or that the path leads into. */
-struct mounted {
-	char device[32]; /* of its file system, as /proc/PID/mountinfo writes it: "0:53" */
-	uid_t owner;     /* who has mounted it */
-};
-
-/* Finds it, however the path is written. Nothing is asked of the file system itself, which may be dead, or ours.
- * False: there is none. */
-bool mountpoint_find(const char *path, struct mounted *mounted);
+/* Finds the Lokt mount that is at a path, or that the path leads into, however the path is written. Nothing is asked of
+ * the file system itself, which may be dead, or ours. False: there is none. */
+bool mountpoint_find(const char *path, struct mount_line *mounted);
 
 /* Takes the mount at `path` away, however it is used. False: it could not. */
 bool mountpoint_unmount(const char *path);

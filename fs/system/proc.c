@@ -64,33 +64,15 @@ static bool proc_read(int32_t pid, const char *name, char *text, size_t room)
 	return len > 0;
 }
 
-/* Reads /proc/PID/stat (proc(5)): the command's name may hold anything, so begin after its ')'. */
 bool stat_read(int32_t pid, struct stat_line *stat)
 {
-	char text[1024], *at;
-	unsigned long long flags, start, stack;
-	long threads;
-	int fields;
+	char text[1024];
 
-	if (!proc_read(pid, "stat", text, sizeof(text)) || !(at = strrchr(text, ')')))
+	if (!proc_read(pid, "stat", text, sizeof(text)) ||
+		!stat_line_parse(text, sysconf(_SC_CLK_TCK), stat))
 		return false;
-	fields = sscanf(at + 1,
-		" %c %d %*d %*d %*d %*d %llu %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %llu "
-		"%*u %*d %*u %*u %*u %llu",
-		&stat->state, &stat->parent, &flags, &threads, &start, &stack);
-	if (fields != 6)
-		return false;
-	if (sscanf(text, "%*d (%15[^)]", stat->name) != 1)
-		stat->name[0] = '\0';
-	stat->flags = flags;
-	stat->threads = (int32_t)threads;
-	stat->start_ns = start * (1000000000ULL / (unsigned long)sysconf(_SC_CLK_TCK));
 	if (stat->start_ns > INT64_MAX) /* before the clock of our time namespace began */
 		stat->start_ns = 0;
-	stat->narrow = stack != 0 && stack <= UINT32_MAX;
-	stat->exit_code = -1;
-	if ((at = strrchr(at, ' '))) /* the last field; 0 also where it is not shown */
-		stat->exit_code = atoi(at + 1);
 	return true;
 }
 

@@ -7,20 +7,10 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "core/base/linux.h"
 #include "core/state/event.h"
 
 #define PROC_TICK_NS 10000000ULL /* what a process's start is rounded down to */
-
-/* What /proc/PID/stat says. */
-struct stat_line {
-	char state;
-	int32_t parent;
-	int32_t threads;
-	uint64_t flags, start_ns;
-	int exit_code; /* -1: not shown to us */
-	char name[16]; /* of its program */
-	bool narrow;   /* it runs a 32-bit program; false too if that is not shown to us */
-};
 
 /* Whether /proc numbers processes as this one does. It may be that of another pid namespace: then nothing
  * of it is to be believed, and every function here acts as if the process were gone. */

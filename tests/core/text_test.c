@@ -1,10 +1,13 @@
-/* Text as it grows. */
+/* Text as it grows, and the small formats of core/base/. */
 #include <string.h>
 
 #include "harness/check.h"
+#include "core/base/linux.h"
+#include "core/base/protobuf.h"
 #include "core/state/record.h"
 #include "core/base/scan.h"
 #include "core/base/text.h"
+#include "core/base/word.h"
 
 static void room_is_kept(void)
 {
@@ -99,6 +102,99 @@ static void words(void)
 	}
 }
 
+static void shell_words(void)
+{
+	static const char *const rows[][2] = {{"/run/a+b@c,d=1", "/run/a+b@c,d=1"},
+		{"it's odd", "'it'\\''s odd'"}, {"j\xc3\xbcrgen", "'j\xc3\xbcrgen'"},
+		{"a b\n'", "$'a b\\012\\047'"}, {"\xe2\x80\xae", "$'\\342\\200\\256'"}};
+	static char word[WORD_QUOTED], huge[2 * PATH_MAX];
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+		CHECK_STRING(word_quote(word, rows[i][0]), rows[i][1]);
+	memset(huge, '\n', sizeof(huge) - 1);
+	CHECK_EQUAL(strlen(word_quote(word, huge)), WORD_QUOTED - 1);
+}
+
+static void mistyped_words(void)
+{
+	unsigned distance = UINT_MAX;
+
+	CHECK(!word_closer("stauts", "audit", &distance));
+	CHECK(!word_closer("statusstatusstatusstatusstatusstatus", "status", &distance));
+	CHECK(word_closer("stauts", "status", &distance) && distance == 1);
+	CHECK(!word_closer("stauts", "starts", &distance));
+	CHECK(word_closer("STATUS", "status", &distance) && distance == 0);
+}
+
+static void mount_lines(void)
+{
+	struct mount_line mount;
+	char path[32];
+
+	CHECK(mount_line_parse("71 25 0:53 /r\\134n /my\\040locks rw shared:7 - fuse.loktfs x "
+			       "rw,user_id=1000,group_id=9,allow_other\n",
+		&mount));
+	CHECK(mount.number == 71 && mount.owner == 1000 && mount.allow_other);
+	CHECK_STRING(mount.device, "0:53");
+	CHECK_STRING(mount.root, "/r\\n");
+	CHECK_STRING(mount.point, "/my locks");
+	CHECK_STRING(mount.type, MOUNT_TYPE);
+	CHECK(mount_line_parse("2 1 8:1 / /user_id=7,allow_other rw - ext4 /dev/a rw\n", &mount));
+	CHECK(mount.owner == 0 && !mount.allow_other);
+	CHECK(!mount_line_parse("2 1 8:1 / /", &mount) && !mount_line_parse("x - y", &mount));
+	instance_unescape(path, "mnt-my\\x2dlocks\\x");
+	CHECK_STRING(path, "/mnt/my-locks\\x");
+}
+
+#define STAT_REST " T 7 9 9 0 -1 4194308 1 2 3 4 5 6 7 8 20 0 3 0 250 9 9 18446744073709551615 1 2 "
+
+static void stat_lines(void)
+{
+	struct stat_line stat;
+
+	CHECK(stat_line_parse("9 (a\nb) R 1)" STAT_REST "4096 0 0 256\n", 100, &stat));
+	CHECK(stat.state == 'T' && stat.parent == 7 && stat.flags == 4194308 && stat.threads == 3);
+	CHECK(stat.start_ns == 2500000000 && stat.narrow && stat.exit_code == 256);
+	CHECK_STRING(stat.name, "a\nb");
+	CHECK(stat_line_parse("9 ()" STAT_REST "140737488347136 0\n", 100, &stat));
+	CHECK(!*stat.name && !stat.narrow && stat.exit_code == 0);
+	CHECK(!stat_line_parse("9 (a) S 1", 100, &stat) && !stat_line_parse("", 100, &stat));
+}
+
+#define PB(literal) ((struct pb){literal, sizeof(literal) - 1})
+
+/* The bytes are those of the examples in the encoding guide of Protocol Buffers. */
+static void protobuf_written(void)
+{
+	struct text text = {0}, failed = {.failed = true};
+
+	pb_put_string(&text, 2, "testing");
+	pb_put_string(&text, 4, NULL);
+	pb_put_number(&text, 1, 150);
+	pb_wrap(&text, 3, 9);
+	text_add(&text, "", 1);
+	CHECK_STRING(text.data, "\x12\x07testing\x1a\x03\x08\x96\x01");
+	text_finish(&text);
+	pb_wrap(&failed, 1, 0);
+	CHECK_EQUAL(failed.len, 0);
+}
+
+static void protobuf_read(void)
+{
+	const struct pb message = PB("\x21ghijklmn\x2dghij\x12\x07testing\x1a\x03\x08\x96\x01");
+	const struct pb malformed[] = {PB("\x08"), PB("\x08\x96"), PB("\x12\x02x"), PB("\x0b"),
+		PB("\x08\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01")};
+	char string[5];
+
+	CHECK(pb_is_valid(message));
+	CHECK_EQUAL(pb_get(pb_get(message, 3).bytes, 1).number, 150);
+	CHECK_EQUAL(pb_get(message, 9).bytes.len, 0);
+	pb_copy(string, sizeof(string), pb_get(message, 2).bytes);
+	CHECK_STRING(string, "test");
+	for (size_t i = 0; i < sizeof(malformed) / sizeof(*malformed); i++)
+		CHECK(!pb_is_valid(malformed[i]));
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -107,6 +203,12 @@ int main(void)
 		{"keys are parted where they have to be", keys},
 		{"strings are JSON, and read as what was written", strings},
 		{"a record has one word", words},
+		{"any text is one word of a shell", shell_words},
+		{"a mistyped word finds the nearest one", mistyped_words},
+		{"mounts and units have their paths", mount_lines},
+		{"a process is read whatever its name", stat_lines},
+		{"protobuf is written as its guide shows", protobuf_written},
+		{"protobuf is read, or refused", protobuf_read},
 	};
 
 	return CHECK_RUN(cases);

@@ -16,7 +16,7 @@
 #include "core/base/err.h"
 #include "duration.h"
 #include "output.h"
-#include "word.h"
+#include "core/base/word.h"
 
 #define OPTIONS_MAX 40 /* of a command */
 

@@ -7,31 +7,14 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Length of the UTF-8 sequence at `at` if it is well formed and no C1 control, else 0. */
-static size_t sequence_length(const unsigned char *at)
-{
-	size_t len = *at < 0xc2 ? 0 : *at < 0xe0 ? 2 : *at < 0xf0 ? 3 : *at < 0xf5 ? 4 : 0;
-
-	for (size_t i = 1; i < len; i++)
-		if ((at[i] & 0xc0) != 0x80)
-			return 0;
-	if (((*at == 0xc2 || *at == 0xe0) && at[1] < 0xa0) || (*at == 0xed && at[1] >= 0xa0) ||
-		(*at == 0xf0 && at[1] < 0x90) || (*at == 0xf4 && at[1] >= 0x90))
-		return 0;
-	return len;
-}
+#include "core/base/word.h"
 
 /* Length of the character at `at` if it is safe to print, else 0. */
 static size_t clean_length(const unsigned char *at)
 {
-	return *at >= 0x20 && *at < 0x7f ? 1 : sequence_length(at);
-}
-
-bool text_is_clean(const char *text)
-{
-	for (size_t len; (len = clean_length((const unsigned char *)text)) > 0;)
-		text += len;
-	return *text == '\0';
+	if (*at == 0xe2 && (at[1] & 0xfe) == 0x80 && (at[2] & 0xc0) == 0x80)
+		return 3; /* U+2000 to U+207F, such as dashes and quotation marks */
+	return *at >= 0x20 && *at < 0x7f ? 1 : letter_len(at);
 }
 
 void text_clean(char *text)

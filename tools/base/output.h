@@ -19,9 +19,6 @@ enum code {
  * UTF-8), and bytes that are not UTF-8. The text never grows. */
 void text_clean(char *text);
 
-/* Returns true if text_clean() would change nothing. */
-bool text_is_clean(const char *text);
-
 /* Appends the formatted text to `text`, which has `room` bytes, cutting it where they end. */
 void text_append(char *text, size_t room, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));

@@ -7,9 +7,6 @@
 #include <string.h>
 
 #include "core/base/path.h"
-#include "output.h"
-
-#define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 
 bool spelling_is_path(const char *text)
 {
@@ -22,18 +19,12 @@ bool spelling_is_path(const char *text)
 	return strchr(text, '/') ? text[len] == '/' : strncasecmp(text + len, "%2F", 3) == 0;
 }
 
-/* U+2000 to U+207F include invisible characters and changes of direction. */
-static bool is_printable(const char *path)
-{
-	return text_is_clean(path) && !strstr(path, "\xe2\x80") && !strstr(path, "\xe2\x81");
-}
-
 void spelling_make(char *out, const char *path)
 {
-	const bool printable = is_printable(path);
+	const bool printable = word_is_printable(path);
 
 	for (; *path; path++)
-		if (printable || strchr(PLAIN, *path))
+		if (printable || strchr(WORD_PLAIN, *path))
 			*out++ = *path;
 		else
 			out += sprintf(out, "%%%02X", (unsigned char)*path);
@@ -75,23 +66,4 @@ void spelling_entry(char file[NAME_MAX_LEN + 1], const char *name)
 		path_escape(bytes, file);
 	else
 		snprintf(file, NAME_MAX_LEN + 1, "%s", name);
-}
-
-void spelling_quote(char word[SPELLING_WORD], const char *path)
-{
-	const bool printable = is_printable(path);
-
-	if (strspn(path, PLAIN "/+:@%,=") == strlen(path)) {
-		strcpy(word, path);
-		return;
-	}
-	word = stpcpy(word, printable ? "'" : "$'");
-	for (; *path; path++)
-		if (printable && *path == '\'')
-			word = stpcpy(word, "'\\''");
-		else if (printable || strchr(PLAIN "/ ", *path))
-			*word++ = *path;
-		else
-			word += sprintf(word, "\\%03o", (unsigned char)*path);
-	strcpy(word, "'");
 }

@@ -10,9 +10,9 @@
 #include <stddef.h>
 
 #include "core/base/spec.h"
+#include "core/base/word.h"
 
 #define SPELLING_ROOM (3 * NAME_MAX_LEN + 1) /* for the spelling of any lock's name */
-#define SPELLING_WORD (4 * PATH_MAX + 4)     /* for spelling_quote() */
 
 /* Returns true if `text` begins with run/ or files/, encoded or not. */
 bool spelling_is_path(const char *text);
@@ -29,8 +29,5 @@ bool spelling_of_lock(char name[SPELLING_ROOM], const char *path);
 
 /* Writes the file name that a lock has in status/, freezes/ and locks/. */
 void spelling_entry(char file[NAME_MAX_LEN + 1], const char *name);
-
-/* Writes a path as one word of the shell that is safe to print. */
-void spelling_quote(char word[SPELLING_WORD], const char *path);
 
 #endif

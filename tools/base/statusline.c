@@ -9,28 +9,6 @@
 
 #define GAP 2
 
-size_t text_width(const char *text)
-{
-	size_t width = 0, left = strlen(text);
-	mbstate_t state = {0};
-	wchar_t wide;
-
-	while (left > 0) {
-		size_t len = mbrtowc(&wide, text, left, &state);
-		bool bad = len == (size_t)-1 || len == (size_t)-2 || len == 0;
-		int columns = bad || wcwidth(wide) < 0 ? 1 : wcwidth(wide);
-
-		if (bad) {
-			state = (mbstate_t){0};
-			len = 1;
-		}
-		width += (size_t)columns;
-		text += len;
-		left -= len;
-	}
-	return width;
-}
-
 /* The next character of `text`, '?' for what is none here, and the columns that it takes. Returns
  * its bytes, 0 at the end. */
 static size_t text_next(const char *text, wchar_t *c, int *columns)
@@ -48,6 +26,17 @@ static size_t text_next(const char *text, wchar_t *c, int *columns)
 	if (*columns < 0)
 		*c = L'?', *columns = 1;
 	return used;
+}
+
+size_t text_width(const char *text)
+{
+	size_t width = 0;
+	int columns = 0;
+	wchar_t c;
+
+	for (size_t used; (used = text_next(text, &c, &columns)) > 0; text += used)
+		width += (size_t)columns;
+	return width;
 }
 
 /* Draws as much of `text` as fits into `room` columns from the cursor on. Returns its bytes. */

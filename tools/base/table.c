@@ -2,9 +2,12 @@
 #include "table.h"
 
 #include <inttypes.h>
+#include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "statusline.h"
 
 void table_finish(struct table *table)
 {
@@ -65,16 +68,6 @@ void table_number(struct table *table, size_t column, int64_t number)
 	table_cell(table, column, number > 0 ? text : "-", number > 0 ? NULL : DIM);
 }
 
-/* Columns that `text` takes on a terminal: its characters, all of them one column wide. */
-static size_t text_width(const char *text)
-{
-	size_t width = 0;
-
-	for (; text && *text; text++)
-		width += ((unsigned char)*text & 0xc0) != 0x80;
-	return width;
-}
-
 static void row_print(const struct table *table, size_t row, const size_t widths[], bool colour)
 {
 	size_t last = TABLE_COLUMNS;
@@ -84,7 +77,7 @@ static void row_print(const struct table *table, size_t row, const size_t widths
 	for (size_t i = 0; i < last; i++) {
 		const char *text = table->cells[row * TABLE_COLUMNS + i];
 		const char *style = table->styles[row * TABLE_COLUMNS + i];
-		size_t pad = i + 1 < last ? widths[i] - text_width(text) + 2 : 0;
+		size_t pad = i + 1 < last ? widths[i] - text_width(text ? text : "") + 2 : 0;
 
 		if (widths[i] == 0)
 			continue;
@@ -101,8 +94,9 @@ void table_print(const struct table *table, bool colour)
 {
 	size_t widths[TABLE_COLUMNS] = {0};
 
+	setlocale(LC_CTYPE, "C.UTF-8"); /* cells are UTF-8 in any locale */
 	for (size_t i = 0; i < table->rows * TABLE_COLUMNS; i++) {
-		size_t width = text_width(table->cells[i]);
+		size_t width = table->cells[i] ? text_width(table->cells[i]) : 0;
 
 		if (width > widths[i % TABLE_COLUMNS])
 			widths[i % TABLE_COLUMNS] = width;

@@ -54,7 +54,7 @@ static int mount_search(struct mount *mount)
 /* Takes the mount at `path`, or the one that `path` is a directory of. */
 static void mount_name(struct mount *mount, const char *path)
 {
-	struct mounted mounted;
+	struct mount_line mounted;
 
 	if (!realpath(path, mount->root))
 		snprintf(mount->root, sizeof(mount->root), "%s", path);
@@ -70,7 +70,7 @@ void mount_failure_say(const struct mount *mount, int err)
 		remount_advise(text, mount->root, true);
 		say("the daemon of the mount at %s is gone; %s", mount->root, text);
 	} else if (err == EIO) {
-		spelling_quote(text, mount->root);
+		word_quote(text, mount->root);
 		say("the mount at %s fails: its server keeps crashing (see the system log); "
 		    "restart it with loktfs --upgrade %s, or unmount with fusermount3 -uz %s",
 			mount->root, text, text);

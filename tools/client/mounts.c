@@ -5,55 +5,21 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Decodes \040 and the like in place. proc(5) writes them for blanks in mount points. */
-static void octal_undo(char *text)
-{
-	char *to = text;
-	unsigned code;
-
-	for (; *text; to++) {
-		if (sscanf(text, "\\%3o", &code) == 1) {
-			*to = (char)code;
-			text += 4;
-		} else {
-			*to = *text++;
-		}
-	}
-	*to = '\0';
-}
-
-/* Parses a line of proc_pid_mountinfo(5). */
-static bool line_parse(const char *line, struct mounted *mounted)
-{
-	const char *type = strstr(line, " - "), *options = strrchr(line, ' '), *owner;
-
-	if (!type || sscanf(type, " - %63s", mounted->type) != 1 ||
-		sscanf(line, "%*d %*d %31s %4095s %4095s", mounted->device, mounted->root,
-			mounted->point) != 3)
-		return false;
-	octal_undo(mounted->point);
-	octal_undo(mounted->root);
-	owner = strstr(options, "user_id=");
-	mounted->owner = owner ? (uid_t)strtoul(owner + strlen("user_id="), NULL, 10) : 0;
-	mounted->allow_other = strstr(options, "allow_other");
-	return true;
-}
-
 /* Whether it is a bind mount of only a part of a lokt mount. */
-static bool is_part(const struct mounted *mounted)
+static bool is_part(const struct mount_line *mounted)
 {
-	return strcmp(mounted->type, MOUNTS_TYPE) == 0 && strcmp(mounted->root, "/") != 0;
+	return strcmp(mounted->type, MOUNT_TYPE) == 0 && strcmp(mounted->root, "/") != 0;
 }
 
 /* Reads the next mount, in the order of mounting. Returns false at the end. */
-static bool table_next(FILE *table, struct mounted *mounted)
+static bool table_next(FILE *table, struct mount_line *mounted)
 {
 	char *line = NULL;
 	size_t room = 0;
 	bool found = false;
 
 	while (!found && table && getline(&line, &room, table) > 0)
-		found = line_parse(line, mounted);
+		found = mount_line_parse(line, mounted);
 	free(line);
 	return found;
 }
@@ -67,12 +33,12 @@ bool mounts_is_within(const char *path, const char *point)
 
 /* A later mount covers the earlier ones at and below its mount point. The root covers none, because an initramfs mounts
  * /proc and others before it. */
-static void cover_find(const char *path, bool parts, struct mounted *mounted)
+static void cover_find(const char *path, bool parts, struct mount_line *mounted)
 {
 	FILE *table = fopen("/proc/self/mountinfo", "re");
-	struct mounted next;
+	struct mount_line next;
 
-	*mounted = (struct mounted){0};
+	*mounted = (struct mount_line){0};
 	while (table_next(table, &next))
 		if (mounts_is_within(path, next.point) && (parts || !is_part(&next)) &&
 			(!*mounted->point || strcmp(next.point, "/") != 0))
@@ -81,15 +47,15 @@ static void cover_find(const char *path, bool parts, struct mounted *mounted)
 		fclose(table);
 }
 
-bool mounts_find(const char *path, struct mounted *mounted)
+bool mounts_find(const char *path, struct mount_line *mounted)
 {
 	cover_find(path, false, mounted);
-	return strcmp(mounted->type, MOUNTS_TYPE) == 0;
+	return strcmp(mounted->type, MOUNT_TYPE) == 0;
 }
 
 void mounts_unbind(char path[PATH_MAX])
 {
-	struct mounted part, next;
+	struct mount_line part, next;
 	char whole[PATH_MAX];
 	bool found = false;
 	FILE *table;
@@ -109,13 +75,13 @@ void mounts_unbind(char path[PATH_MAX])
 void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
 {
 	FILE *table = fopen("/proc/self/mountinfo", "re");
-	struct mounted next;
+	struct mount_line next;
 
 	*mounts = (struct mounts){0};
 	while (table_next(table, &next)) {
 		const size_t len = strlen(mounts->points);
 
-		if (strcmp(next.type, MOUNTS_TYPE) != 0 || is_part(&next) ||
+		if (strcmp(next.type, MOUNT_TYPE) != 0 || is_part(&next) ||
 			strcmp(next.device, mounts->first.device) == 0 ||
 			(accept && !accept(next.point)))
 			continue;

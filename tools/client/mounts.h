@@ -2,24 +2,13 @@
 #ifndef TOOLS_MOUNTS_H
 #define TOOLS_MOUNTS_H
 
-#include <limits.h>
-#include <stdbool.h>
-#include <sys/types.h>
+#include <stddef.h>
 
-#define MOUNTS_TYPE "fuse.loktfs"
-
-struct mounted {
-	char device[32]; /* "0:53"; a bind mount has the device of its origin */
-	char point[PATH_MAX];
-	char root[PATH_MAX]; /* the folder of the file system that is mounted there */
-	char type[64];
-	uid_t owner;      /* the user who mounted it; 0 if it is not a FUSE mount */
-	bool allow_other; /* other users may use it */
-};
+#include "core/base/linux.h"
 
 /* Finds the mount that has the absolute path `path`. Bind mounts of only a part of a lokt mount are skipped. Returns true
  * if it is a lokt mount. Otherwise `mounted` describes the mount that is there; its point is "" if that is unknown. */
-bool mounts_find(const char *path, struct mounted *mounted);
+bool mounts_find(const char *path, struct mount_line *mounted);
 
 /* Returns true if the absolute `path` is the mount point `point`, or lies below it. */
 bool mounts_is_within(const char *path, const char *point);
@@ -30,7 +19,7 @@ void mounts_unbind(char path[PATH_MAX]);
 /* The lokt mounts that a search found. */
 struct mounts {
 	size_t count; /* without bind mounts of the first one */
-	struct mounted first;
+	struct mount_line first;
 	char points[512]; /* all mount points, separated by commas */
 };
 

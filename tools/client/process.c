@@ -11,46 +11,32 @@
 #include <unistd.h>
 
 #include "cluster.h"
+#include "core/base/linux.h"
 #include "base/json.h"
 #include "base/output.h"
 
-/* Reads the first line of a file of a process. */
-static bool proc_read(int64_t pid, const char *file, char *line, int room)
+/* Reads as much of a file of a process as fits into a terminated string. Returns its length. */
+static size_t proc_read(int64_t pid, const char *file, char *text, size_t room)
 {
 	char path[96];
 	FILE *stream;
-	bool done;
+	size_t len;
 
 	snprintf(path, sizeof(path), "/proc/%" PRId64 "/%s", pid, file);
 	stream = fopen(path, "re");
-	done = stream && fgets(line, room, stream);
+	len = stream ? fread(text, 1, room - 1, stream) : 0;
 	if (stream)
 		fclose(stream);
-	return done;
+	text[len] = '\0';
+	return len;
 }
 
-/* What proc_pid_stat(5) has of a process. */
-struct stat_line {
-	char state;       /* field 3: 'T' when it is stopped */
-	int64_t parent;   /* field 4 */
-	int64_t start_ns; /* field 22: when it began, in nanoseconds of CLOCK_BOOTTIME */
-};
-
-/* The second field is the name, which may hold anything: the others follow the last parenthesis. */
 static bool stat_read(int64_t pid, struct stat_line *stat)
 {
-	char line[1024];
-	const char *at = proc_read(pid, "stat", line, sizeof(line)) ? strrchr(line, ')') : NULL;
-	int64_t ticks;
+	char text[1024];
 
-	if (!at || sscanf(at, ") %c %" SCNd64, &stat->state, &stat->parent) != 2)
-		return false;
-	for (int field = 2; at && field < 22; field++)
-		at = strchr(at + 1, ' ');
-	if (!at || sscanf(at, "%" SCNd64, &ticks) != 1)
-		return false;
-	stat->start_ns = ticks * (1000000000 / sysconf(_SC_CLK_TCK));
-	return true;
+	return proc_read(pid, "stat", text, sizeof(text)) &&
+		stat_line_parse(text, sysconf(_SC_CLK_TCK), stat);
 }
 
 char process_state(int64_t pid)
@@ -71,20 +57,13 @@ int64_t process_start_ns(int64_t pid)
 {
 	struct stat_line stat;
 
-	return stat_read(pid, &stat) ? stat.start_ns : 0;
+	return stat_read(pid, &stat) ? (int64_t)stat.start_ns : 0;
 }
 
 void process_command(int64_t pid, char out[PROCESS_COMMAND])
 {
-	char path[64];
-	size_t len;
-	FILE *file;
+	size_t len = proc_read(pid, "cmdline", out, PROCESS_COMMAND);
 
-	snprintf(path, sizeof(path), "/proc/%" PRId64 "/cmdline", pid);
-	file = fopen(path, "re");
-	len = file ? fread(out, 1, PROCESS_COMMAND - 1, file) : 0;
-	if (file)
-		fclose(file);
 	while (len > 0 && out[len - 1] == '\0')
 		len--;
 	for (size_t i = 0; i < len; i++)
@@ -135,7 +114,7 @@ bool process_name(const cJSON *holder, char out[PROCESS_NAME])
 	struct stat_line stat;
 
 	if (pid <= 0 || host_is_remote(holder) || !stat_read(pid, &stat) ||
-		stat.start_ns != json_int(holder, "pid_start_ns", 0) ||
+		(int64_t)stat.start_ns != json_int(holder, "pid_start_ns", 0) ||
 		!proc_read(pid, "comm", out, PROCESS_NAME))
 		return false;
 	out[strcspn(out, "\n")] = '\0';

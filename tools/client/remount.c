@@ -64,7 +64,7 @@ static bool fstab_find(struct setup *setup)
 	bool found = false;
 
 	while (!found && table && (line = getmntent(table))) {
-		found = (strcmp(line->mnt_type, MOUNTS_TYPE) == 0 ||
+		found = (strcmp(line->mnt_type, MOUNT_TYPE) == 0 ||
 				strncmp(line->mnt_fsname, "loktfs#", strlen("loktfs#")) == 0) &&
 			point_take(setup, line->mnt_dir);
 		snprintf(setup->word, sizeof(setup->word), "%s", line->mnt_dir);
@@ -75,23 +75,6 @@ static bool fstab_find(struct setup *setup)
 		endmntent(table);
 	setup->command = "mount";
 	return found;
-}
-
-/* Writes the path that the name of an instance stands for, as systemd-escape --unescape --path does. */
-static void instance_unescape(char path[NAME_MAX + 2], const char *instance)
-{
-	unsigned code;
-	int len;
-
-	*path++ = '/';
-	for (; *instance; instance += len) {
-		if (sscanf(instance, "\\x%2x%n", &code, &len) != 1) {
-			code = *instance == '-' ? '/' : (unsigned char)*instance;
-			len = 1;
-		}
-		*path++ = (char)code;
-	}
-	*path = '\0';
 }
 
 /* Returns true if the instance that `file` belongs to serves what is looked for. It changes `file`. */
@@ -133,20 +116,20 @@ static bool unit_find(struct setup *setup, const char *pattern)
 void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead)
 {
 	struct setup setup = {0};
-	char word[SPELLING_WORD] = "DIR";
+	char word[WORD_QUOTED] = "DIR";
 
 	if (path)
 		path_resolve(setup.path, path);
 	if (unit_find(&setup, UNITS_IN_USE) || fstab_find(&setup) ||
 		unit_find(&setup, UNITS_KNOWN)) {
-		spelling_quote(word, setup.word);
+		word_quote(word, setup.word);
 		snprintf(out, REMOUNT_TEXT, "%s %s%s with: %s%s %s", dead ? "restart" : "start",
 			path ? "it" : "the one at ", path ? "" : setup.point,
 			setup.needs_root && geteuid() != 0 ? "sudo " : "", setup.command, word);
 		return;
 	}
 	if (path)
-		spelling_quote(word, setup.path);
+		word_quote(word, setup.path);
 	snprintf(out, REMOUNT_TEXT, "%s: loktfs -o OPTIONS %s",
 		dead ? "restart it with the state= and other options that it had"
 		     : "if one ran before, use its state= and other options; start one with",

@@ -7,7 +7,7 @@
 
 #include "base/spelling.h"
 
-#define REMOUNT_TEXT (2 * SPELLING_WORD) /* room for any advice */
+#define REMOUNT_TEXT (2 * WORD_QUOTED) /* room for any advice */
 
 /* Writes what to do, such as "restart it with: systemctl restart loktfs@mnt-lokt". `path` is the mount point or a path in
  * it; with NULL, any mount that is set up will do. `dead`: the mount is still there, without its daemon. No daemon is

@@ -47,7 +47,7 @@ static bool steps_walk(char path[PATH_MAX], char *steps)
 }
 
 /* Follows `text` from the folder `path` until it reaches a lokt mount. Returns false if it ends elsewhere. */
-static bool path_follow(char path[PATH_MAX], const char *text, struct mounted *mounted)
+static bool path_follow(char path[PATH_MAX], const char *text, struct mount_line *mounted)
 {
 	char steps[PATH_MAX];
 	ssize_t len = snprintf(steps, sizeof(steps), "%s", text);
@@ -76,7 +76,7 @@ static bool name_below(char name[SPELLING_ROOM], const char *root, const char *p
 /* Sets the path and name of the file that `text` leads to from the folder `from`. A symbolic link in the mount is
  * followed only to a file there, as any other may be a lock itself. */
 static bool file_locate(
-	struct target *target, const char *from, const char *text, struct mounted *mounted)
+	struct target *target, const char *from, const char *text, struct mount_line *mounted)
 {
 	char real[PATH_MAX], name[SPELLING_ROOM];
 	struct stat st;
@@ -106,7 +106,7 @@ static int path_refuse(const char *text)
 /* Finds a file by a path of the file system, which also chooses the mount. */
 static int outer_find(struct target *target, const char *text, const char *where)
 {
-	struct mounted mounted, chosen;
+	struct mount_line mounted, chosen;
 
 	if (!file_locate(target, ".", text, &mounted))
 		return path_refuse(text);
@@ -144,7 +144,7 @@ static void short_expand(struct target *target)
 static int inner_find(struct target *target, const char *text, const char *where)
 {
 	char here[PATH_MAX], path[PATH_MAX];
-	struct mounted mounted;
+	struct mount_line mounted;
 
 	if (!where && getcwd(here, sizeof(here)) && mounts_find(here, &mounted))
 		where = here;
@@ -162,7 +162,7 @@ static int inner_find(struct target *target, const char *text, const char *where
 static void namesake_warn(const char *name)
 {
 	char path[PATH_MAX], file[SPELLING_ROOM];
-	struct mounted mounted;
+	struct mount_line mounted;
 	struct stat st;
 
 	if (getcwd(path, sizeof(path)) && mounts_find(path, &mounted) && step_add(path, name) &&
@@ -196,13 +196,13 @@ int target_settle(struct target *target, const struct args *args, bool (*accept)
 bool target_redirect(const char *command, const char *text, const char *where)
 {
 	struct target target;
-	char word[SPELLING_WORD];
+	char word[WORD_QUOTED];
 
 	if (!spelling_is_path(text) && !strchr(text, '/'))
 		return false;
 	if (target_find(&target, text, spelling_is_path, where) != CODE_OK)
 		return true;
-	spelling_quote(word, target.path);
+	word_quote(word, target.path);
 	if (strcmp(command, "unlock") == 0)
 		say("cannot unlock %s: a file has no lease, and only its holder can unlock it; to "
 		    "break the lock: lokt unlock --force %s",

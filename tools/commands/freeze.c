@@ -124,11 +124,11 @@ static void unfreeze_report(const struct mount *mount, const char *name, bool li
 {
 	cJSON *status = strcmp(name, EVERYTHING) == 0 ? NULL : mount_status(mount, name);
 	const cJSON *freeze = json_object(status, "freeze");
-	char text[REFUSAL_TEXT], word[SPELLING_WORD];
+	char text[REFUSAL_TEXT], word[WORD_QUOTED];
 
 	if (freeze) {
 		freeze_spell(text, freeze, true);
-		spelling_quote(word, json_text(freeze, "name"));
+		word_quote(word, json_text(freeze, "name"));
 		say("%s is still %s; lift that with: lokt unfreeze %s", name, text, word);
 	} else if (!lifted) {
 		say("%s is not frozen", freeze_what(name));

@@ -123,13 +123,13 @@ static int lock_refuse(const struct wish *wish, int err, int64_t waited_ms)
 {
 	cJSON *status = err == EEXIST ? mount_status(&wish->mount, wish->name) : NULL;
 	const cJSON *holder = json_object(status, "holder");
-	char text[REFUSAL_TEXT], path[PATH_MAX], word[SPELLING_WORD];
+	char text[REFUSAL_TEXT], path[PATH_MAX], word[WORD_QUOTED];
 	int code = CODE_HELD;
 
 	if (lease_mine(holder, wish->label) &&
 		lease_path(&wish->mount, wish->name, wish->label, path) == 0) {
 		holder_spell(text, holder);
-		spelling_quote(word, path);
+		word_quote(word, path);
 		say("%s is already %s; renew it with: echo 15m >>%s", wish->name, text, word);
 	} else {
 		code = refusal_say(&wish->mount, DEED_LEASE, wish->name, err, waited_ms);

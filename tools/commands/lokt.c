@@ -11,7 +11,7 @@
 #include "base/commands.h"
 #include "base/output.h"
 #include "base/spelling.h"
-#include "base/word.h"
+#include "core/base/word.h"
 
 static int version_main(int argc, char **argv);
 
@@ -137,9 +137,9 @@ static int command_refuse(const char *word, const char *next)
 {
 	const char *near = NULL;
 	unsigned distance = UINT_MAX;
-	char quoted[SPELLING_WORD];
+	char quoted[WORD_QUOTED];
 
-	spelling_quote(quoted, strlen(word) <= NAME_MAX ? word : "NAME");
+	word_quote(quoted, strlen(word) <= NAME_MAX ? word : "NAME");
 	for (size_t i = 0; i < COMMANDS; i++)
 		if (word_closer(word, commands[i].name, &distance))
 			near = commands[i].name;

@@ -73,9 +73,9 @@ static const char after[] =
 /* A path as a word of the shell. */
 static void word_print(const char *path)
 {
-	char word[SPELLING_WORD];
+	char word[WORD_QUOTED];
 
-	spelling_quote(word, path);
+	word_quote(word, path);
 	fputs(word, stdout);
 }
 

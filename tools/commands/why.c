@@ -68,12 +68,12 @@ static void json_print(struct reasons *reasons, const struct advice *advice)
  * knows. */
 static int refusal_print(const char *where)
 {
-	char path[PATH_MAX], root[SPELLING_WORD], *text;
+	char path[PATH_MAX], root[WORD_QUOTED], *text;
 	struct mount mount;
 
 	if (mount_find(&mount, where) < 0)
 		return CODE_ERROR;
-	spelling_quote(root, mount.root);
+	word_quote(root, mount.root);
 	text = mount_path(&mount, "", "why", path) == 0 ? json_slurp(path) : NULL;
 	if (!text && errno == ENOENT)
 		say("%s is missing: the mount runs an older loktfs; upgrade it with: loktfs "

@@ -268,9 +268,9 @@ static void remove_advise(struct advice *advice, const struct reasons *reasons, 
 {
 	const cJSON *file = json_object(reasons->status, "file");
 	const char *does = "removes the stale lock";
-	char inner[SPELLING_WORD];
+	char inner[WORD_QUOTED];
 
-	spelling_quote(inner, reasons->lockfile.clues.inner);
+	word_quote(inner, reasons->lockfile.clues.inner);
 	if (!is_caller(file) && !reasons->owner)
 		snprintf(
 			advice->ask, sizeof(advice->ask), "ask its owner or an admin to remove it");
@@ -316,10 +316,10 @@ void advice_find_file(struct advice *advice, const struct reasons *reasons, cons
 	const cJSON *status = reasons->status, *holder = json_object(status, "holder");
 	const cJSON *removed = cJSON_GetObjectItemCaseSensitive(status, "removed");
 	const cJSON *former = json_object(cJSON_GetArrayItem(removed, 0), "holder");
-	char word[SPELLING_WORD];
+	char word[WORD_QUOTED];
 
 	*advice = (struct advice){0};
-	spelling_quote(word, path);
+	word_quote(word, path);
 	if (reasons->lockfile.use == USE_STALE)
 		remove_advise(advice, reasons, word);
 	else if (lockfile_blocks(&reasons->lockfile))

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -20,6 +19,7 @@
 #include "mosaic/mosaic.h"
 #include "client/mount.h"
 #include "base/output.h"
+#include "base/system.h"
 
 #define POINT "mount"
 #define STATE "mount.state"
@@ -29,22 +29,6 @@
 #define LOOK_MS 10
 
 /* ---- leftovers ---- */
-
-/* Unmounts a mount. fusermount3 does it for users other than root. */
-static void mount_detach(const char *point)
-{
-	pid_t child;
-
-	if (umount2(point, MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
-		return;
-	child = fork();
-	if (child == 0) {
-		execlp("fusermount3", "fusermount3", "-uz", "--", point, (char *)NULL);
-		_exit(127);
-	}
-	if (child > 0)
-		waitpid(child, NULL, 0);
-}
 
 /* Removes a directory and its files; loktfs creates no directories there. Returns 0 or an errno. */
 static int directory_remove(int parent, const char *name)
@@ -84,36 +68,23 @@ static int private_clear(const struct private *private)
 
 /* ---- starting and stopping ---- */
 
-/* Makes execlp(3) look for loktfs next to this program first, and in the sbin directories last. */
-static void path_extend(void)
-{
-	char self[PATH_MAX] = "", path[3 * PATH_MAX];
-	const char *old = getenv("PATH");
-
-	if (readlink("/proc/self/exe", self, sizeof(self) - 1) > 0)
-		*strrchr(self, '/') = '\0';
-	snprintf(path, sizeof(path), "%s:%s/../sbin:%.4000s:/usr/local/sbin:/usr/sbin", self, self,
-		old && *old ? old : "/usr/bin");
-	setenv("PATH", path, 1);
-}
-
 /* Turns a new process into loktfs. It gets its own session, so that no key in the terminal reaches it. The paths are
  * relative, because a comma in an absolute one would end the option. */
 static _Noreturn void daemon_run(const char *dir, pid_t coordinator)
 {
+	char program[PATH_MAX];
 	int messages;
 
 	setsid();
 	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	path_extend();
 	if (getppid() != coordinator || chdir(dir) < 0) /* the coordinator died before prctl() */
 		_exit(1);
 	unlink(MESSAGES);
 	messages = open(MESSAGES, O_WRONLY | O_CREAT | O_EXCL | O_APPEND, 0644);
 	dup2(messages, STDOUT_FILENO);
 	dup2(messages, STDERR_FILENO);
-	if (mkdir(POINT, 0755) == 0)
-		execlp("loktfs", "loktfs", "-f", "-o", "state=" STATE, POINT, (char *)NULL);
+	if (mkdir(POINT, 0755) == 0 && program_find(program, "loktfs"))
+		execl(program, "loktfs", "-f", "-o", "state=" STATE, POINT, (char *)NULL);
 	fprintf(stderr,
 		"no loktfs beside this program, in PATH or in /usr/sbin: install it, or "
 		"choose a mount with --mount DIR\n");
@@ -140,18 +111,13 @@ static bool private_serves(struct private *private)
 /* Reports why loktfs did not start, with the last line of its messages. */
 static void private_explain(const struct private *private)
 {
-	char path[PATH_MAX], *text, *line;
+	char path[PATH_MAX], text[2 * PATH_MAX];
+	const char *line;
 
 	snprintf(path, sizeof(path), "%.4000s/" MESSAGES, private->dir);
-	text = json_slurp(path);
-	if (text && *text)
-		text[strlen(text) - 1] = '\0';
-	line = text ? strrchr(text, '\n') : NULL;
+	line = file_last_line(path, text, sizeof(text));
 	say("no lock service could be started in %s: %s", private->dir,
-		line           ? line + 1
-			: text ? text
-			       : strerror(errno));
-	free(text);
+		*line ? line : "loktfs gave no reason");
 	unlink(path);
 }
 

@@ -8,7 +8,7 @@
 #include "nodes/directory.h"
 #include "nodes/parts.h"
 #include "nodes/supervisor.h"
-#include "nodes/system.h"
+#include "base/system.h"
 #include "base/output.h"
 #include "security/secrets.h"
 #include "security/settings.h"
@@ -116,12 +116,12 @@ static int start(void)
 /* Ends the supervisors of these nodes, and waits until they have cleaned up. */
 static int nodes_stop(int first, int last)
 {
-	int64_t end_ms = clock_ms() + STOP_MS;
+	int64_t end_ms = monotonic_ms() + STOP_MS;
 
 	for (int id = first; id <= last; id++)
 		board->nodes[id].quit = true;
 	for (int id = first; id <= last; id++) {
-		while (board_claimed(id) && clock_ms() < end_ms)
+		while (board_claimed(id) && monotonic_ms() < end_ms)
 			sleep_ms(10);
 		if (board_claimed(id)) {
 			say("cannot stop node %d: its supervisor does not react; kill process %d",

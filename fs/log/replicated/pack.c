@@ -1,32 +1,20 @@
-/* See pack.h. A number has seven bits in each byte, the lowest first. The eighth bit says that more follow. */
+/* See pack.h. A number is a varint of Protocol Buffers. */
 #include "pack.h"
 
-static void number_write(struct text *out, uint64_t value)
-{
-	char bytes[10];
-	size_t len = 0;
-
-	for (; value > 0x7f; value >>= 7)
-		bytes[len++] = (char)(value | 0x80);
-	bytes[len++] = (char)value;
-	text_add(out, bytes, len);
-}
+#include "core/base/protobuf.h"
 
 uint64_t pack_number(struct pack *pack, uint64_t value, uint64_t max)
 {
+	struct pb rest = {pack->at, (size_t)(pack->end - pack->at)};
+	char bytes[10] = "";
+
 	if (pack->out) {
-		number_write(pack->out, value);
+		text_add(pack->out, bytes, varint_write(bytes, value));
 		return value;
 	}
-	value = 0;
-	for (unsigned shift = 0; shift < 64 && pack_has_more(pack); shift += 7) {
-		const unsigned char byte = (unsigned char)*pack->at++;
-
-		value |= (uint64_t)(byte & 0x7f) << shift;
-		if (value > max)
-			break;
-		if (byte < 0x80)
-			return value;
+	if (!pack->bad && varint_read(&rest, &value) && value <= max) {
+		pack->at = rest.data;
+		return value;
 	}
 	pack->bad = true;
 	return 0;

@@ -217,10 +217,10 @@ static bool installed_find(char path[PATH_MAX], char build[BUILD_TEXT])
 static void upgrade_advise(
 	char todo[FINDING_TEXT], const char *first, const char *program, const char *root)
 {
-	char program_word[SPELLING_WORD], root_word[SPELLING_WORD];
+	char program_word[WORD_QUOTED], root_word[WORD_QUOTED];
 
-	spelling_quote(program_word, program);
-	spelling_quote(root_word, root);
+	word_quote(program_word, program);
+	word_quote(root_word, root);
 	if (snprintf(todo, FINDING_TEXT, "%srun %s --upgrade %s", first, program_word, root_word) >=
 		FINDING_TEXT)
 		snprintf(todo, FINDING_TEXT, "%srun loktfs --upgrade MOUNTPOINT", first);

@@ -16,7 +16,7 @@
 
 #define SLOW_MS 250
 
-static void mount_take(struct doctor *doctor, const struct mounted *mounted)
+static void mount_take(struct doctor *doctor, const struct mount_line *mounted)
 {
 	strcpy(doctor->mount.root, mounted->point);
 	doctor->allow_other = mounted->allow_other;
@@ -43,7 +43,7 @@ static char *path_resolve(const void *path)
 /* Uses the mount that the caller named, or in which it named a directory. */
 static void named_find(struct doctor *doctor, const char *name)
 {
-	struct mounted mounted;
+	struct mount_line mounted;
 	struct mounts all;
 	char todo[FINDING_TEXT], *real;
 
@@ -56,7 +56,7 @@ static void named_find(struct doctor *doctor, const char *name)
 		mount_take(doctor, &mounted);
 	else if (real && strcmp(real, mounted.point) == 0)
 		doctor_add(doctor, LEVEL_FAIL, "mount", "name the mount point of a lokt",
-			"%.200s is a mount of type %s, not " MOUNTS_TYPE, name, mounted.type);
+			"%.200s is a mount of type %s, not " MOUNT_TYPE, name, mounted.type);
 	else
 		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, name, false),
 			"nothing is mounted at %.200s%s%.200s", name,
@@ -73,7 +73,7 @@ static void any_find(struct doctor *doctor)
 	mounts_search(&all, NULL);
 	if (all.count == 0)
 		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, NULL, false),
-			"there is no mount of type " MOUNTS_TYPE);
+			"there is no mount of type " MOUNT_TYPE);
 	else
 		mount_take(doctor, &all.first);
 	if (all.count > 1)
@@ -91,7 +91,7 @@ static char *status_slurp(const void *data)
 static void answer_refused(struct doctor *doctor, int err)
 {
 	const char *root = doctor->mount.root;
-	char todo[FINDING_TEXT], word[SPELLING_WORD];
+	char todo[FINDING_TEXT], word[WORD_QUOTED];
 
 	if (err == ETIMEDOUT) {
 		doctor_add(doctor, LEVEL_FAIL, "answer",
@@ -102,7 +102,7 @@ static void answer_refused(struct doctor *doctor, int err)
 		doctor_add(doctor, LEVEL_FAIL, "answer", remount_todo(todo, root, true),
 			"the daemon of %.200s is gone", root);
 	} else if (err == EIO) {
-		spelling_quote(word, root);
+		word_quote(word, root);
 		strcpy(todo, "see the system log");
 		text_append_whole(
 			todo, sizeof(todo), "; restart it with loktfs --upgrade %s", word);
@@ -153,7 +153,7 @@ void mounted_check(struct doctor *doctor, const char *flag)
 		any_find(doctor);
 	if (!*doctor->mount.root)
 		return;
-	doctor_add(doctor, LEVEL_OK, "mount", "", "%.300s is of type " MOUNTS_TYPE "%s",
+	doctor_add(doctor, LEVEL_OK, "mount", "", "%.300s is of type " MOUNT_TYPE "%s",
 		doctor->mount.root, doctor->allow_other ? ", for all users" : "");
 	answer_check(doctor);
 }

@@ -45,7 +45,7 @@ static const char *hold_odd(const cJSON *holder, char text[REFUSAL_TEXT])
 static void break_append(
 	char todo[FINDING_TEXT], const struct mount *mount, const char *name, const cJSON *holder)
 {
-	char suffix[32], path[PATH_MAX], word[SPELLING_WORD];
+	char suffix[32], path[PATH_MAX], word[WORD_QUOTED];
 
 	snprintf(suffix, sizeof(suffix), "@token=%" PRId64, json_int(holder, "token", 0));
 	if (!text_append_whole(todo, FINDING_TEXT,
@@ -53,14 +53,14 @@ static void break_append(
 		    name) ||
 		mount_entry(mount, "locks", name, suffix, path) != 0)
 		return;
-	spelling_quote(word, path);
+	word_quote(word, path);
 	text_append_whole(todo, FINDING_TEXT, ", or rm %s", word);
 }
 
 /* One line for a hold that is odd. */
 static void hold_note(struct doctor *doctor, const char *name, const cJSON *holder, const char *odd)
 {
-	char text[REFUSAL_TEXT], todo[FINDING_TEXT] = "", word[SPELLING_WORD];
+	char text[REFUSAL_TEXT], todo[FINDING_TEXT] = "", word[WORD_QUOTED];
 	int64_t parent;
 	char *command = keeper_first(holder) ? advice_kill(holder, &parent) : NULL;
 
@@ -68,7 +68,7 @@ static void hold_note(struct doctor *doctor, const char *name, const cJSON *hold
 	if (command) /* a long one leaves room for the rest; lokt why prints it */
 		text_append_whole(todo, sizeof(todo) / 2, "%s ends what keeps it; ", command);
 	free(command);
-	spelling_quote(word, name);
+	word_quote(word, name);
 	if (spelling_is_path(name))
 		text_append_whole(todo, sizeof(todo), "for details run lokt why %s", word);
 	else if (holder_call(holder))

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "base/output.h"
-#include "system.h"
+#include "base/system.h"
 
 #define ORDERS_BYTE NODES /* locked for orders; the bytes before it are the claims */
 
@@ -62,10 +62,10 @@ bool board_claimed(int id)
 
 int board_lock(int patience_ms)
 {
-	int64_t end_ms = clock_ms() + patience_ms;
+	int64_t end_ms = monotonic_ms() + patience_ms;
 	int fd;
 
-	while ((fd = board_claim(ORDERS_BYTE)) < 0 && clock_ms() < end_ms)
+	while ((fd = board_claim(ORDERS_BYTE)) < 0 && monotonic_ms() < end_ms)
 		sleep_ms(2);
 	return fd;
 }

@@ -22,7 +22,7 @@ enum run_state { RUN_IDLE, RUN_PAINTING, RUN_VERIFIED, RUN_FAILED, RUN_STOPPED }
 
 /* The status of a member of etcd. */
 struct member_report {
-	int64_t at_ms; /* when it answered, by clock_ms() */
+	int64_t at_ms; /* when it answered, by monotonic_ms() */
 	uint64_t id, leader, term, commit_index, applied_index, revision, db_bytes;
 };
 

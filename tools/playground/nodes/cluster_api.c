@@ -11,7 +11,7 @@
 #include "playground/web/http.h"
 #include "report.h"
 #include "storage_api.h"
-#include "system.h"
+#include "base/system.h"
 #include "view.h"
 
 #define PATIENCE_MS 5000 /* for a supervisor to carry out an order */
@@ -54,7 +54,7 @@ static const char *order_write(int id, enum node_state wish, int signal)
 	if ((wish == NODE_KILLED || wish == NODE_PAUSED) && !another_runs(id))
 		return "it is the last running node, so nothing could bring it back; "
 		       "restart another node first";
-	node->due_ms = id == own_id ? clock_ms() + REPLY_MS : 0;
+	node->due_ms = id == own_id ? monotonic_ms() + REPLY_MS : 0;
 	if (wish == NODE_KILLED || (wish == NODE_RUNNING && state == NODE_RUNNING))
 		node->signal = signal;
 	node->wish = wish;
@@ -63,9 +63,10 @@ static const char *order_write(int id, enum node_state wish, int signal)
 
 static void order_await(const struct board_node *node)
 {
-	int64_t end_ms = clock_ms() + PATIENCE_MS;
+	int64_t end_ms = monotonic_ms() + PATIENCE_MS;
 
-	while ((node->signal || node->paused != (node->wish == NODE_PAUSED)) && clock_ms() < end_ms)
+	while ((node->signal || node->paused != (node->wish == NODE_PAUSED)) &&
+		monotonic_ms() < end_ms)
 		sleep_ms(10);
 }
 
@@ -145,8 +146,8 @@ static void election_post(struct http_request *request)
 			view.leader);
 		return;
 	}
-	for (int64_t end_ms = clock_ms() + PATIENCE_MS;
-		view_take().leader != next && clock_ms() < end_ms;)
+	for (int64_t end_ms = monotonic_ms() + PATIENCE_MS;
+		view_take().leader != next && monotonic_ms() < end_ms;)
 		sleep_ms(10);
 	snprintf(message, sizeof(message), "Node %d won the election.", next);
 	json = cJSON_CreateObject();
@@ -173,7 +174,7 @@ static _Noreturn void *stream_main(void *unused)
 {
 	(void)unused;
 	for (;;) {
-		sleep_ms(REPORT_MS - (clock_ms() + REPORT_MS / 2) % REPORT_MS);
+		sleep_ms(REPORT_MS - (monotonic_ms() + REPORT_MS / 2) % REPORT_MS);
 		status_publish();
 	}
 }

@@ -14,7 +14,7 @@
 #include "playground/security/secrets.h"
 #include "relay.h"
 #include "storage_api.h"
-#include "system.h"
+#include "base/system.h"
 
 #define NAMES_ROOM 512 /* for the paths inside the directory */
 
@@ -79,7 +79,7 @@ int directory_open(const char *wanted, bool create)
 
 static bool removed(const char *path)
 {
-	int err = tree_remove(path);
+	int err = folder_remove(path);
 
 	if (err)
 		say("cannot remove %s: %s; check its permissions and mounts", path, strerror(err));

@@ -6,61 +6,21 @@
 
 #include <curl/curl.h>
 
-#include "system.h"
+#include "core/base/protobuf.h"
+#include "base/system.h"
 
 #define FRAME_HEAD 5 /* gRPC puts a flag and a 32-bit length before each message */
-#define FIELDS 8     /* higher numbers are skipped */
-
-/* A field of a protobuf message: a number, or `value` bytes. */
-struct field {
-	uint64_t value;
-	const uint8_t *bytes;
-};
 
 struct call {
 	const char *method;
 	uint64_t argument; /* field 1 of the request, unless it is 0 */
 	long timeout_ms;
-	bool (*take)(const struct field *fields, void *context); /* gets each reply */
+	bool (*take)(struct pb reply, void *context); /* gets each reply */
 	void *context;
 	bool succeeded;
 	size_t used;
 	uint8_t pending[1 << 17]; /* a snapshot comes in messages of 32 KiB */
 };
-
-static bool varint_read(const uint8_t **at, const uint8_t *end, uint64_t *out)
-{
-	*out = 0;
-	for (int shift = 0; *at < end && shift < 64; shift += 7) {
-		*out |= (uint64_t)(**at & 127) << shift;
-		if (*(*at)++ < 128)
-			return true;
-	}
-	return false;
-}
-
-static bool fields_read(struct field message, struct field out[FIELDS])
-{
-	memset(out, 0, FIELDS * sizeof(*out));
-	if (!message.bytes)
-		return false;
-	for (const uint8_t *at = message.bytes, *end = at + message.value; at < end;) {
-		struct field field = {0};
-		uint64_t tag;
-
-		if (!varint_read(&at, end, &tag) || !varint_read(&at, end, &field.value))
-			return false;
-		if (tag % 8 == 2 && field.value <= (uint64_t)(end - at)) {
-			field.bytes = at;
-			at += field.value;
-		} else if (tag % 8 != 0) {
-			return false;
-		}
-		if (tag / 8 < FIELDS)
-			out[tag / 8] = field;
-	}
-	return true;
-}
 
 static size_t body_take(char *bytes, size_t size, size_t count, void *context)
 {
@@ -74,12 +34,11 @@ static size_t body_take(char *bytes, size_t size, size_t count, void *context)
 	call->used += count;
 	while (call->used >= FRAME_HEAD) {
 		size_t length = (size_t)head[1] << 24 | head[2] << 16 | head[3] << 8 | head[4];
-		struct field fields[FIELDS];
+		const struct pb reply = {(const char *)head + FRAME_HEAD, length};
 
 		if (length > call->used - FRAME_HEAD)
 			break;
-		if (!fields_read((struct field){length, head + FRAME_HEAD}, fields) ||
-			(call->take && !call->take(fields, call->context)))
+		if (!pb_is_valid(reply) || (call->take && !call->take(reply, call->context)))
 			return 0;
 		call->used -= FRAME_HEAD + length;
 		memmove(call->pending, head + FRAME_HEAD + length, call->used);
@@ -102,10 +61,10 @@ static long request_write(uint8_t out[16], uint64_t argument)
 {
 	long used = FRAME_HEAD;
 
-	if (argument)
+	if (argument) {
 		out[used++] = 1 << 3;
-	for (; argument; argument >>= 7)
-		out[used++] = (argument & 127) | (argument > 127 ? 128 : 0);
+		used += varint_write((char *)out + used, argument);
+	}
 	out[FRAME_HEAD - 1] = used - FRAME_HEAD;
 	return used;
 }
@@ -138,20 +97,20 @@ static bool call_make(int id, struct call *call)
 	return done && call->succeeded;
 }
 
-static bool status_take(const struct field *fields, void *context)
+static bool status_take(struct pb reply, void *context)
 {
-	struct field header[FIELDS];
+	const struct pb header = pb_get(reply, 1).bytes;
 
-	if (!fields_read(fields[1], header))
+	if (!header.len || !pb_is_valid(header))
 		return false;
-	*(struct member_report *)context = (struct member_report){.at_ms = clock_ms(),
-		.id = header[2].value,
-		.revision = header[3].value,
-		.db_bytes = fields[3].value,
-		.leader = fields[4].value,
-		.commit_index = fields[5].value,
-		.term = fields[6].value,
-		.applied_index = fields[7].value};
+	*(struct member_report *)context = (struct member_report){.at_ms = monotonic_ms(),
+		.id = pb_get(header, 2).number,
+		.revision = pb_get(header, 3).number,
+		.db_bytes = pb_get(reply, 3).number,
+		.leader = pb_get(reply, 4).number,
+		.commit_index = pb_get(reply, 5).number,
+		.term = pb_get(reply, 6).number,
+		.applied_index = pb_get(reply, 7).number};
 	return true;
 }
 
@@ -166,11 +125,11 @@ bool etcd_move_leader(int id, uint64_t successor)
 	return call_make(id, &(struct call){"MoveLeader", successor, 5000});
 }
 
-static bool snapshot_take(const struct field *fields, void *file)
+static bool snapshot_take(struct pb reply, void *file)
 {
-	const struct field *blob = &fields[3];
+	const struct pb blob = pb_get(reply, 3).bytes;
 
-	return !blob->bytes || fwrite(blob->bytes, 1, blob->value, file) == blob->value;
+	return fwrite(blob.data, 1, blob.len, file) == blob.len;
 }
 
 bool etcd_snapshot(int id, FILE *out)

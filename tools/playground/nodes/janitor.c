@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "parts.h"
-#include "system.h"
+#include "base/system.h"
 
 #define PATIENCE_MS 3000 /* for killed processes to disappear */
 
@@ -45,10 +45,10 @@ static bool processes_sweep(pid_t supervisor)
 
 static void sweep(pid_t supervisor)
 {
-	int64_t end_ms = clock_ms() + PATIENCE_MS;
+	int64_t end_ms = monotonic_ms() + PATIENCE_MS;
 	char path[PATH_MAX];
 
-	while (processes_sweep(supervisor) && clock_ms() < end_ms)
+	while (processes_sweep(supervisor) && monotonic_ms() < end_ms)
 		sleep_ms(10);
 	for (int id = 0; id < NODES; id++) {
 		if (board->nodes[id].supervisor != supervisor)

@@ -9,7 +9,7 @@
 #include "painter.h"
 #include "parts.h"
 #include "playground/web/http.h"
-#include "system.h"
+#include "base/system.h"
 #include "view.h"
 
 #define PATIENCE_MS 5000
@@ -48,7 +48,8 @@ static const char *run_order(struct board_run *run)
 	}
 	if (!any)
 		return "no node grants locks; wait, or restart a node that is down";
-	if (tree_remove(board_path(path, MOSAIC_DIR)) || tree_remove(board_path(path, MOSAIC_LOG)))
+	if (folder_remove(board_path(path, MOSAIC_DIR)) ||
+		folder_remove(board_path(path, MOSAIC_LOG)))
 		return "the last run's files cannot be removed; check the playground's directory";
 	run->id = board->run.id + 1;
 	run->state = RUN_PAINTING;
@@ -88,7 +89,7 @@ static void start_post(struct http_request *request)
 
 static void stop_post(struct http_request *request)
 {
-	int64_t end_ms = clock_ms() + PATIENCE_MS;
+	int64_t end_ms = monotonic_ms() + PATIENCE_MS;
 
 	if (board->run.state != RUN_PAINTING) {
 		http_error(request, 409, NULL,
@@ -96,10 +97,10 @@ static void stop_post(struct http_request *request)
 		return;
 	}
 	board->run.stop = true;
-	while (board->run.stop && board->run.state == RUN_PAINTING && clock_ms() < end_ms)
+	while (board->run.stop && board->run.state == RUN_PAINTING && monotonic_ms() < end_ms)
 		sleep_ms(10);
 	http_message(request, 200, "The mosaic %s.",
-		clock_ms() < end_ms ? "is stopped" : "stops once no node is paused");
+		monotonic_ms() < end_ms ? "is stopped" : "stops once no node is paused");
 }
 
 /* Converts a line of the ledger. Returns NULL if it is not a tile. */

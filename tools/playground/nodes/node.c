@@ -7,7 +7,7 @@
 
 #include "parts.h"
 #include "report.h"
-#include "system.h"
+#include "base/system.h"
 
 #define GRACE_MS 700       /* from SIGTERM to SIGKILL */
 #define RETRY_MS 1000      /* from a crash to the restart */
@@ -46,8 +46,8 @@ static enum part parts_reap(int id)
 			continue;
 		node->groups[part] = 0;
 		node->ready = false;
-		node->ended_ms = clock_ms();
-		timers[id].start_ms[part] = clock_ms() + RETRY_MS;
+		node->ended_ms = monotonic_ms();
+		timers[id].start_ms[part] = monotonic_ms() + RETRY_MS;
 		if (part == PART_MOUNT)
 			point_detach(board_path(path, NODE_MOUNT, id));
 		if (!node->signal && crashed == PARTS)
@@ -69,13 +69,13 @@ static void parts_end(int id)
 		if (!node->groups[part])
 			continue;
 		left = true;
-		if (node->signal == SIGKILL || (*kill_ms && clock_ms() >= *kill_ms)) {
+		if (node->signal == SIGKILL || (*kill_ms && monotonic_ms() >= *kill_ms)) {
 			group_signal(node->groups[part], SIGKILL);
 			continue;
 		}
 		if (!*kill_ms) {
 			kill(node->groups[part], SIGTERM);
-			*kill_ms = clock_ms() + GRACE_MS;
+			*kill_ms = monotonic_ms() + GRACE_MS;
 		}
 		return;
 	}
@@ -89,12 +89,12 @@ static bool part_may_start(int id, enum part part)
 {
 	char path[PATH_MAX];
 
-	if (clock_ms() < timers[id].start_ms[part])
+	if (monotonic_ms() < timers[id].start_ms[part])
 		return false;
 	if (part == PART_MOUNT)
 		return port_listens(board->nodes[id].port + ETCD_PORT_OFFSET);
 	return part != PART_WEB || point_mounted(board_path(path, NODE_MOUNT, id)) ||
-		clock_ms() > timers[id].began_ms + MOUNT_WAIT_MS;
+		monotonic_ms() > timers[id].began_ms + MOUNT_WAIT_MS;
 }
 
 static void parts_start(int id)
@@ -105,7 +105,7 @@ static void parts_start(int id)
 	for (enum part part = 0; part < PARTS; part++) {
 		if (!node->groups[part] && part_may_start(id, part)) {
 			node->groups[part] = part_start(id, part);
-			timers[id].began_ms = clock_ms();
+			timers[id].began_ms = monotonic_ms();
 		}
 		complete &= node->groups[part] != 0;
 	}
@@ -118,7 +118,7 @@ static void mount_hang(struct board_node *node)
 {
 	if (!node->hang_ms || node->paused)
 		return;
-	if (node->signal || clock_ms() >= node->hang_ms)
+	if (node->signal || monotonic_ms() >= node->hang_ms)
 		node->hang_ms = 0;
 	group_signal(node->groups[PART_MOUNT], node->hang_ms ? SIGSTOP : SIGCONT);
 }
@@ -129,7 +129,7 @@ enum part node_step(int id)
 	enum part crashed = parts_reap(id);
 	bool pause = node->wish == NODE_PAUSED;
 
-	if (clock_ms() < node->due_ms)
+	if (monotonic_ms() < node->due_ms)
 		return crashed;
 	if (pause != node->paused) {
 		for (enum part part = 0; part < PARTS; part++)

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "parts.h"
-#include "system.h"
+#include "base/system.h"
 
 #define GRACE_MS 1000 /* from SIGTERM to SIGKILL */
 
@@ -55,8 +55,8 @@ void painter_step(int id)
 		run->state = status == 0 ? RUN_VERIFIED : run->stop ? RUN_STOPPED : RUN_FAILED;
 	} else if (run->stop && !kill_ms) {
 		kill(run->group, SIGTERM);
-		kill_ms = clock_ms() + GRACE_MS;
-	} else if (run->stop && clock_ms() > kill_ms) {
+		kill_ms = monotonic_ms() + GRACE_MS;
+	} else if (run->stop && monotonic_ms() > kill_ms) {
 		group_signal(run->group, SIGKILL);
 	}
 }

@@ -12,7 +12,7 @@
 
 #include "playground/web/web.h"
 #include "relay.h"
-#include "system.h"
+#include "base/system.h"
 
 /* Holds survive 0.57 of session_ttl without a leader. An election takes up to a second. */
 #define MOUNT_OPTIONS "cluster=playground,session_ttl=3s,max_files=262144,max_space=192M"

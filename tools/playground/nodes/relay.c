@@ -11,7 +11,7 @@
 
 #include "board.h"
 #include "base/output.h"
-#include "system.h"
+#include "base/system.h"
 
 /* A member names itself in this header of each Raft request. */
 #define SENDER "\r\nX-PeerURLs: unix://relay:"

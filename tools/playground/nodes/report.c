@@ -11,7 +11,7 @@
 
 #include "etcd.h"
 #include "parts.h"
-#include "system.h"
+#include "base/system.h"
 
 static int own_id;
 
@@ -93,7 +93,7 @@ static void mount_sample(struct mount_report *report)
 		sscanf(hash, ",\"h\":\"%64[0-9a-f]", report->hash);
 	snprintf(report->state, sizeof(report->state), "%s", state ? state : "away");
 	snprintf(report->trouble, sizeof(report->trouble), "%s", trouble ? trouble : "");
-	report->at_ms = clock_ms();
+	report->at_ms = monotonic_ms();
 	cJSON_Delete(status);
 }
 
@@ -102,7 +102,7 @@ static _Noreturn void *mount_watch(void *argument)
 	struct board_node *node = argument;
 	struct mount_report report = report_mount(own_id);
 
-	for (;; sleep_ms(REPORT_MS - clock_ms() % REPORT_MS)) {
+	for (;; sleep_ms(REPORT_MS - monotonic_ms() % REPORT_MS)) {
 		mount_sample(&report);
 		copies_write(&node->mount_count, node->mounts, &report, sizeof(report));
 	}
@@ -113,7 +113,7 @@ static _Noreturn void *member_watch(void *argument)
 	struct board_node *node = argument;
 	struct member_report report;
 
-	for (;; sleep_ms(REPORT_MS - clock_ms() % REPORT_MS))
+	for (;; sleep_ms(REPORT_MS - monotonic_ms() % REPORT_MS))
 		if (etcd_status(own_id, &report))
 			copies_write(&node->member_count, node->members, &report, sizeof(report));
 }

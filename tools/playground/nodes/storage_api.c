@@ -15,7 +15,7 @@
 #include "base/moment.h"
 #include "parts.h"
 #include "report.h"
-#include "system.h"
+#include "base/system.h"
 #include "view.h"
 
 #define WAL NODE_NAME "/etcd/member/wal"
@@ -125,7 +125,7 @@ void storage_stats(struct http_request *request)
  * Returns NULL, or the reason for a failure. */
 static const char *snapshot_save(int id, const char *part, char path[PATH_MAX])
 {
-	int64_t began_ms = clock_ms();
+	int64_t began_ms = monotonic_ms();
 	FILE *file = fopen(part, "we");
 	struct member_report member;
 	char stamp[MOMENT_STAMP];
@@ -140,7 +140,7 @@ static const char *snapshot_save(int id, const char *part, char path[PATH_MAX])
 	fclose(file);
 	moment_stamp(stamp, moment_now_ms());
 	board_path(path, SNAPSHOTS "/%s-r%" PRIu64 "-%" PRId64 "ms.db", stamp, member.revision,
-		clock_ms() - began_ms);
+		monotonic_ms() - began_ms);
 	return why || rename(part, path) == 0 ? why : strerror(errno);
 }
 

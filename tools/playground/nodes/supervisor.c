@@ -15,7 +15,7 @@
 #include "parts.h"
 #include "playground/security/secrets.h"
 #include "playground/security/settings.h"
-#include "system.h"
+#include "base/system.h"
 
 #define TICK_MS 20
 #define START_MS 60000
@@ -130,12 +130,12 @@ static bool nodes_ready(void)
 
 static bool nodes_await(void)
 {
-	int64_t end_ms = clock_ms() + START_MS;
+	int64_t end_ms = monotonic_ms() + START_MS;
 
 	while (nodes_step() && tick()) {
 		if (nodes_ready())
 			return true;
-		if (clock_ms() > end_ms) {
+		if (monotonic_ms() > end_ms) {
 			say("cannot start: the nodes do not serve after %d s; see the logs in %s",
 				START_MS / 1000, board_dir);
 			break;
@@ -166,7 +166,7 @@ static void announce(void)
 /* Lets the mounts end their sessions, so the next start need not wait for them to expire. */
 static void mounts_leave(void)
 {
-	int64_t end_ms = clock_ms() + 1000;
+	int64_t end_ms = monotonic_ms() + 1000;
 
 	for (int id = own.first; id <= own.last; id++) {
 		struct board_node *node = &board->nodes[id];
@@ -181,7 +181,7 @@ static void mounts_leave(void)
 	for (int id = own.first; id <= own.last; id++) {
 		_Atomic pid_t *mount = &board->nodes[id].groups[PART_MOUNT];
 
-		while (*mount && clock_ms() < end_ms)
+		while (*mount && monotonic_ms() < end_ms)
 			if (group_ended(*mount, NULL))
 				*mount = 0;
 			else

@@ -8,7 +8,7 @@
 #include "parts.h"
 #include "report.h"
 #include "storage_api.h"
-#include "system.h"
+#include "base/system.h"
 
 #define FRESH_MS 2000 /* an older report counts as no answer */
 #define LAG_MAX 1000  /* a node that is more entries behind is desynced */
@@ -17,7 +17,7 @@ static struct node_view node_take(int id)
 {
 	struct node_view node = {node_state(id), report_member(id), report_mount(id)};
 	bool alive = node.state != NODE_KILLED && node.state != NODE_PAUSED;
-	int64_t since_ms = MAX(clock_ms() - FRESH_MS, board->nodes[id].ended_ms);
+	int64_t since_ms = MAX(monotonic_ms() - FRESH_MS, board->nodes[id].ended_ms);
 
 	node.up = alive && node.member.at_ms > since_ms;
 	if (!alive || node.mount.at_ms <= since_ms) {

@@ -6,7 +6,7 @@
 
 #include "gate.h"
 #include "playground/nodes/board.h"
-#include "playground/nodes/system.h"
+#include "base/system.h"
 #include "playground/web/thread.h"
 
 enum { PROBE_MS = 200, HANG_MS = 2000, TRIAL_MS = 1500 };
@@ -20,10 +20,10 @@ static void *probe(void *data)
 	for (;; sleep_ms(PROBE_MS)) {
 		struct statfs unused;
 
-		report->probe_ms = clock_ms();
+		report->probe_ms = monotonic_ms();
 		statfs(options->mount, &unused);
 		if (breaker_state(options->node_id) == CIRCUIT_OPEN)
-			report->trial_ms = clock_ms() + TRIAL_MS;
+			report->trial_ms = monotonic_ms() + TRIAL_MS;
 		report->probe_ms = 0;
 	}
 	return NULL;
@@ -37,7 +37,7 @@ bool breaker_start(const struct web_options *options)
 enum circuit breaker_state(int id)
 {
 	const struct security_report *report = &board->nodes[id].security;
-	int64_t now = clock_ms(), since = report->probe_ms;
+	int64_t now = monotonic_ms(), since = report->probe_ms;
 
 	if (since && now - since > HANG_MS)
 		return CIRCUIT_OPEN;

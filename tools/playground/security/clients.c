@@ -4,7 +4,7 @@
 #include <netinet/in.h>
 #include <pthread.h>
 
-#include "playground/nodes/system.h"
+#include "base/system.h"
 
 enum { ROW_BITS = 9, ROW_SIZE = 16 };
 
@@ -69,7 +69,7 @@ bool clients_take(uint32_t address, enum bucket bucket, double rate, double size
 
 	pthread_mutex_lock(&mutex);
 	if ((client = find(address))) {
-		int64_t now = clock_ms(), before = client->filled_ms[bucket];
+		int64_t now = monotonic_ms(), before = client->filled_ms[bucket];
 		double tokens = client->tokens[bucket] + (double)(now - before) * rate / 1000;
 
 		if (!before || tokens > size)

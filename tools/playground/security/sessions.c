@@ -12,7 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "playground/nodes/system.h"
+#include "base/moment.h"
+#include "base/system.h"
 #include "playground/web/thread.h"
 #include "secrets.h"
 
@@ -37,14 +38,6 @@ static _Atomic int64_t passwords_ms; /* older sessions are void */
 static struct sessions table;        /* a change needs both mutexes */
 static pthread_mutex_t table_mutex = PTHREAD_MUTEX_INITIALIZER;
 static pthread_mutex_t mount_mutex = PTHREAD_MUTEX_INITIALIZER;
-
-static long long wall_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
 
 static void hash_of(const char *token, char hash[TOKEN_HASH_SIZE])
 {
@@ -145,7 +138,7 @@ static struct session lookup(const char *hash)
 enum http_role session_role(const char *hash)
 {
 	struct session session = lookup(hash);
-	bool expired = wall_ms() - session.issued_ms > SESSION_SECONDS * 1000;
+	bool expired = moment_now_ms() - session.issued_ms > SESSION_SECONDS * 1000;
 
 	return expired || session.issued_ms < passwords_ms ? ROLE_NONE : session.role;
 }
@@ -157,7 +150,7 @@ enum http_role session_find(const char *token, char hash[TOKEN_HASH_SIZE])
 	enum http_role role;
 
 	hash_of(token, hash);
-	while ((role = session_role(hash)) == ROLE_NONE && wall_ms() - issued_ms < FRESH_MS)
+	while ((role = session_role(hash)) == ROLE_NONE && moment_now_ms() - issued_ms < FRESH_MS)
 		sleep_ms(20);
 	return role;
 }
@@ -177,7 +170,7 @@ static bool surplus(enum http_role role, struct session *oldest)
 
 int session_begin(enum http_role role, char token[TOKEN_SIZE])
 {
-	struct session session = {.role = role, .issued_ms = wall_ms()};
+	struct session session = {.role = role, .issued_ms = moment_now_ms()};
 	char path[PATH_MAX];
 	int fd;
 

@@ -6,7 +6,7 @@
 
 #include "clients.h"
 #include "playground/nodes/board.h"
-#include "playground/nodes/system.h"
+#include "base/system.h"
 #include "settings.h"
 
 #define RATE_SOURCE 0x7f0000fdu        /* 127.0.0.253 */
@@ -40,9 +40,9 @@ static CURL *client_new(uint32_t source, int port)
 static void send_all(struct trial *trial, int port)
 {
 	CURL *clients[CONNECTIONS_MAX] = {0};
-	int64_t end_ms = clock_ms() + TRIAL_MS;
+	int64_t end_ms = monotonic_ms() + TRIAL_MS;
 
-	for (; trial->sent < trial->requests && clock_ms() < end_ms; trial->sent++) {
+	for (; trial->sent < trial->requests && monotonic_ms() < end_ms; trial->sent++) {
 		CURL **client = &clients[trial->sent % trial->connections];
 		long status = 0;
 
@@ -62,7 +62,7 @@ static void run(struct http_request *request, uint32_t source, int requests, int
 {
 	static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 	struct trial trial = {.source = source, .requests = requests, .connections = connections};
-	int64_t begin_ms = clock_ms();
+	int64_t begin_ms = monotonic_ms();
 	char text[16];
 	cJSON *json;
 
@@ -78,7 +78,7 @@ static void run(struct http_request *request, uint32_t source, int requests, int
 	cJSON_AddNumberToObject(json, "allowed", trial.allowed);
 	cJSON_AddNumberToObject(json, "limited", trial.limited);
 	cJSON_AddNumberToObject(json, "denied", trial.denied);
-	cJSON_AddNumberToObject(json, "took_ms", (double)(clock_ms() - begin_ms));
+	cJSON_AddNumberToObject(json, "took_ms", (double)(monotonic_ms() - begin_ms));
 	http_json(request, 200, json);
 }
 
@@ -113,6 +113,6 @@ void trial_circuit(struct http_request *request)
 {
 	int id = http_options(request)->node_id;
 
-	board->nodes[id].hang_ms = clock_ms() + HANG_MS;
+	board->nodes[id].hang_ms = monotonic_ms() + HANG_MS;
 	http_message(request, 202, "the mount of node %d hangs for %.1f s", id, HANG_MS / 1000.0);
 }

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "audit.h"
+#include "base/duration.h"
 #include "events.h"
 #include "playground/items/shard.h"
 #include "thread.h"
@@ -17,27 +18,19 @@ enum { PERIOD_US = 500000, STALE_US = 2 * PERIOD_US };
 
 static _Atomic int64_t latency_us, valid_until_us, changes_per_sec;
 
-static int64_t now_us(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
-}
-
 /* Renews a lock that has no holder. The cluster commits the request before it refuses it, so this
  * times one commit without changing anything or adding to the audit log. */
 static void time_commit(const char *path)
 {
 	static const char command[] = "playground.latency\n";
 	int fd = open(path, O_WRONLY | O_CLOEXEC);
-	int64_t begin = now_us();
+	int64_t begin = monotonic_us();
 
 	if (fd < 0)
 		return;
 	if (write(fd, command, sizeof(command) - 1) >= 0 || errno == ENOENT) {
-		latency_us = now_us() - begin;
-		valid_until_us = now_us() + STALE_US;
+		latency_us = monotonic_us() - begin;
+		valid_until_us = monotonic_us() + STALE_US;
 		events_confirm();
 	}
 	close(fd);
@@ -47,7 +40,7 @@ static void time_commit(const char *path)
 static void count_changes(void)
 {
 	static int64_t before;
-	const int64_t count = shards_new_changes(), now = now_us();
+	const int64_t count = shards_new_changes(), now = monotonic_us();
 
 	changes_per_sec = now - before < 2 * STALE_US ? count * 1000000 / (now - before) : 0;
 	before = now;
@@ -69,11 +62,11 @@ static void *measure(void *mount)
 /* Never touches the mount, so the figures keep coming while that hangs. */
 static void *report(void *unused)
 {
-	for (int64_t before = now_us(), now;; before = now) {
+	for (int64_t before = monotonic_us(), now;; before = now) {
 		char json[128], latency[32] = "null";
 
 		usleep(PERIOD_US);
-		now = now_us();
+		now = monotonic_us();
 		if (now < valid_until_us)
 			snprintf(latency, sizeof(latency), "%.2f", (double)latency_us / 1000);
 		snprintf(json, sizeof(json),

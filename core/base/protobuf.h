@@ -1,8 +1,8 @@
 /* The wire format of Protocol Buffers. */
-#ifndef FS_PROTOBUF_H
-#define FS_PROTOBUF_H
+#ifndef CORE_PROTOBUF_H
+#define CORE_PROTOBUF_H
 
-#include "core/base/text.h"
+#include "text.h"
 
 /* A received message, or the bytes of a field. It does not own them. */
 struct pb {
@@ -15,6 +15,12 @@ struct pb_field {
 	uint64_t number; /* its value, if it is a varint */
 	struct pb bytes; /* its value otherwise */
 };
+
+/* Writes a number in at most 10 bytes: seven bits in each, the lowest first. Returns how many it took. */
+size_t varint_write(char *to, uint64_t number);
+
+/* Takes such a number off `from`. Returns false if it is cut short or too long. */
+bool varint_read(struct pb *from, uint64_t *number);
 
 /* Append a field. A NULL string is left out. */
 void pb_put_number(struct text *out, unsigned tag, uint64_t number);

@@ -15,20 +15,11 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
-#include "base/output.h"
+#include "output.h"
 
 #define BUILD_FOLDER "/tools/playground" /* of this program, below lokt in a build directory */
-
-int64_t clock_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 void sleep_ms(int64_t ms)
 {
@@ -156,17 +147,23 @@ bool point_mounted(const char *path)
 	return st.stx_attributes & STATX_ATTR_MOUNT_ROOT;
 }
 
-void point_detach(const char *path)
+void mount_detach(const char *path)
 {
 	pid_t child;
 
-	if (!point_mounted(path) || umount2(path, MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
+	if (umount2(path, MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
 		return;
 	child = fork();
 	if (child == 0)
 		program_run((const char *[]){"fusermount3", "-uzq", "--", path, NULL});
 	if (child > 0)
 		waitpid(child, NULL, 0);
+}
+
+void point_detach(const char *path)
+{
+	if (point_mounted(path))
+		mount_detach(path);
 }
 
 const char *file_last_line(const char *path, char *out, size_t room)
@@ -191,7 +188,7 @@ const char *file_last_line(const char *path, char *out, size_t room)
 	return end ? end + 1 : out;
 }
 
-int tree_remove(const char *path)
+int folder_remove(const char *path)
 {
 	const struct dirent *entry;
 	char *inner;
@@ -209,7 +206,7 @@ int tree_remove(const char *path)
 			continue;
 		if (asprintf(&inner, "%s/%s", path, entry->d_name) < 0)
 			break;
-		err = tree_remove(inner);
+		err = folder_remove(inner);
 		free(inner);
 	}
 	closedir(dir);

@@ -1,14 +1,13 @@
 /* Small services of the system: time, child processes, ports, mounts and files. */
-#ifndef PLAYGROUND_NODES_SYSTEM_H
-#define PLAYGROUND_NODES_SYSTEM_H
+#ifndef TOOLS_SYSTEM_H
+#define TOOLS_SYSTEM_H
 
 #include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Returns the monotonic time, which is the same in all processes. */
-int64_t clock_ms(void);
+#include "duration.h"
 
 /* Sleeps, at most until a signal is handled. */
 void sleep_ms(int64_t ms);
@@ -41,7 +40,8 @@ bool port_listens(int port);
 /* Returns true if `path` is a mount point. Does not wait for its daemon. */
 bool point_mounted(const char *path);
 
-/* Detaches the mount at `path`, if there is one. */
+/* Detach the mount at `path`. point_detach() first checks that there is one, which needs Linux 5.8. */
+void mount_detach(const char *path);
 void point_detach(const char *path);
 
 /* Reads the last `room` - 1 bytes of a file into `out`, and returns the last complete line in
@@ -49,6 +49,6 @@ void point_detach(const char *path);
 const char *file_last_line(const char *path, char *out, size_t room);
 
 /* Removes a directory tree without following links or entering mounts. Returns 0 or an errno. */
-int tree_remove(const char *path);
+int folder_remove(const char *path);
 
 #endif

@@ -5,7 +5,7 @@
 
 enum wire_type { VARINT = 0, FIXED64 = 1, SIZED = 2, FIXED32 = 5 };
 
-static size_t varint_write(char *to, uint64_t number)
+size_t varint_write(char *to, uint64_t number)
 {
 	size_t len = 0;
 
@@ -56,7 +56,7 @@ void pb_wrap(struct text *out, unsigned tag, size_t start)
 	out->len += len;
 }
 
-static bool varint_read(struct pb *from, uint64_t *number)
+bool varint_read(struct pb *from, uint64_t *number)
 {
 	*number = 0;
 	for (unsigned shift = 0; shift < 64 && from->len; shift += 7) {

@@ -1,0 +1,66 @@
+/* See linux.h. */
+#include "linux.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Decodes the bytes that are written in `format`, and `slash` as '/'. `to` may be `from`. */
+static void unescape(char *to, const char *from, const char *format, char slash)
+{
+	unsigned code;
+
+	for (int len; *from; from += len) {
+		if (sscanf(from, format, &code, &len) != 1) {
+			code = *from == slash ? '/' : (unsigned char)*from;
+			len = 1;
+		}
+		*to++ = (char)code;
+	}
+	*to = '\0';
+}
+
+bool mount_line_parse(const char *line, struct mount_line *mount)
+{
+	const char *type = strstr(line, " - "), *options = strrchr(line, ' '), *owner;
+
+	if (!type || sscanf(type, " - %63s", mount->type) != 1 ||
+		sscanf(line, "%lld %*d %31s %4095s %4095s", &mount->number, mount->device,
+			mount->root, mount->point) != 4)
+		return false;
+	unescape(mount->point, mount->point, "\\%3o%n", '/');
+	unescape(mount->root, mount->root, "\\%3o%n", '/');
+	owner = strstr(options, "user_id=");
+	mount->owner = owner ? (uint32_t)strtoul(owner + strlen("user_id="), NULL, 10) : 0;
+	mount->allow_other = strstr(options, "allow_other");
+	return true;
+}
+
+/* The second field is the name, which may hold anything: the others follow the last parenthesis. */
+bool stat_line_parse(const char *text, long hertz, struct stat_line *stat)
+{
+	const char *at = strrchr(text, ')');
+	uint64_t start, stack;
+
+	if (!at ||
+		sscanf(at,
+			") %c %d %*d %*d %*d %*d %" SCNu64
+			" %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %d %*d "
+			"%" SCNu64 " %*u %*d %*u %*u %*u %" SCNu64,
+			&stat->state, &stat->parent, &stat->flags, &stat->threads, &start,
+			&stack) != 6)
+		return false;
+	if (sscanf(text, "%*d (%15[^)]", stat->name) != 1)
+		stat->name[0] = '\0';
+	stat->start_ns = start * (1000000000 / (uint64_t)hertz);
+	stat->narrow = stack != 0 && stack <= UINT32_MAX;
+	stat->exit_code = (int)strtol(strrchr(at, ' '), NULL, 10); /* the last field */
+	return true;
+}
+
+void instance_unescape(char *path, const char *instance)
+{
+	*path = '/';
+	unescape(path + 1, instance, "\\x%2x%n", '-');
+}

@@ -1,0 +1,31 @@
+/* Words that people read and type: which are safe to print, how a shell needs them, and which one was probably meant. */
+#ifndef CORE_WORD_H
+#define CORE_WORD_H
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+#define WORD_PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
+#define WORD_QUOTED (4 * PATH_MAX + 4) /* room for word_quote() */
+#define WORD_MAX 32                    /* letters of a word for word_distance() */
+
+/* Returns the length of the UTF-8 character beyond ASCII at `c`. Returns 0 if it is malformed, a control (U+0080 to
+ * U+009F), or in U+2000 to U+207F, which include line ends and changes of direction. */
+size_t letter_len(const unsigned char *c);
+
+/* Returns true if `text` has only such characters and printable ASCII. */
+bool word_is_printable(const char *text);
+
+/* Writes up to PATH_MAX bytes of `text` as one word of the shell that is safe to print. Returns `word`. */
+const char *word_quote(char word[WORD_QUOTED], const char *text);
+
+/* Returns how many letters must be inserted, removed, replaced or swapped with the next to make the lower-case word `b`
+ * of `a[0..rows)`, which may have capitals. */
+unsigned word_distance(const char *a, size_t rows, const char *b);
+
+/* Whether `word` is spelt like `typed`, and more so than the word that set `*distance`; then it sets that.
+ * Begin with UINT_MAX. */
+bool word_closer(const char *typed, const char *word, unsigned *distance);
+
+#endif
