@@ -19,6 +19,8 @@ version() {
 # no_strays: the state directory has contents only for files that are not empty.
 no_strays() {
 	local files
+	unless_cluster 'Locks and files are stored in etcd, not in the state directory' || return 0
+	[ -d "$S/contents" ] || return 1
 	files=$(find "$F" "$R" \( -type f -o -type l \) -size +0 -printf '%i\n' | sort -u | wc -l)
 	[ "$(find "$S/contents" -mindepth 1 -size +0 | wc -l)" = "$files" ]
 }

@@ -16,7 +16,7 @@
 #
 # From outside: LOKT_BUILD, the build directory (build/ in the tree when unset); LOKT_TEST_LIMIT,
 # seconds a test may take (200); LOKT_TEST_PATIENCE, how many times longer it waits for what is to come
-# (3); LOKT_TEST_KEEP=1 leaves $T for a look.
+# (3); LOKT_TEST_KEEP=1 leaves $T for a look; LOKT_BACKEND=cluster, see backend-lib.sh.
 
 set -u
 export LC_ALL=C
@@ -68,6 +68,7 @@ lib_clean() {
 		printf -v mount %b "${mount//\\/\\0}"
 		umount "$mount" 2>/dev/null || fusermount3 -uz "$mount" 2>/dev/null ||
 			umount -l "$mount"
+		rmdir "$mount" 2>/dev/null # also ends its copies in mount namespaces that began meanwhile
 	done < <(lib_mounts)
 	for ((tries = 0; tries < 1000; tries++)); do
 		[ -z "$(lib_daemons)" ] && break
@@ -78,6 +79,7 @@ lib_clean() {
 		kill -KILL "$pid"
 		rc=1
 	done
+	[ ! -f "$T/backend.pid" ] || kill -KILL "$(<"$T/backend.pid")" 2>/dev/null
 	return $rc
 }
 
@@ -90,6 +92,14 @@ lib_post_mortem() {
 	for file in $(lib_stored); do
 		cat "$file"
 	done 2>/dev/null | tail -n 12 | cut -c 1-400
+}
+
+# Skips the test if /dev/fuse cannot be opened.
+lib_need_fuse() {
+	local error
+	error=$({ : </dev/fuse && : >>/dev/fuse; } 2>&1) && return
+	echo "SKIP: cannot open /dev/fuse: ${error##*: }"
+	exit 77
 }
 
 # Runs the test once more, inside; never returns.
@@ -129,6 +139,7 @@ lib_stored() {
 
 T=${LOKT_TEST_DIR-}
 if [ -z "$T" ]; then
+	lib_need_fuse
 	lib_outer "$@"
 fi
 M=$T/m
@@ -306,9 +317,11 @@ gone() {
 
 # lokt_start [OPTION,…]: mounts at $M, with its state in $S; sets D.
 lokt_start() {
-	"$LOKTFS" -o "state=$S${1:+,$1}" "$M" </dev/null >>"$T/daemon.log" 2>&1 ||
+	backend_prepare
+	"$LOKTFS" -o "state=$S$(backend_options)${1:+,$1}" "$M" </dev/null >>"$T/daemon.log" 2>&1 ||
 		fail "loktfs does not start: $(tail -n 3 "$T/daemon.log")"
 	lokt_started
+	wait_until 15 backend_serves || fail "the mount does not serve: $(jq .cluster "$M/status.json")"
 }
 
 # Notes the daemon that serves $M by now, for the cleaning; sets D.
@@ -464,12 +477,21 @@ jq() {
 	fi
 	if [ $# -gt 2 ] || [[ ! ${1-} =~ ^(\.[a-z_]+)+$ ]]; then
 		[ $step = member ] || set -- -r "$@"
-		command jq "$@"
+		if [[ " $* " =~ \ -[a-z]*e[a-z]*\  ]]; then lib_jq_e "$@"; else command jq "$@"; fi
 	elif [ $# = 2 ]; then
 		"$TRY" "$step:$1" <"$2"
 	else
 		"$TRY" "$step:$1"
 	fi
+}
+
+# lib_jq_e ARGUMENT…: jq with -e. It fails on an empty input, where jq 1.6 succeeds.
+lib_jq_e() {
+	local out rc=0
+	out=$(command jq "$@") || rc=$?
+	[ -n "$out" ] || return $((rc ? rc : 4))
+	printf '%s\n' "$out"
+	return $rc
 }
 
 # state_is NAME STATE
@@ -547,3 +569,5 @@ verify_chain() {
 	[ -z "$bad" ] || fail "the chain of $1: line $((10#$(basename "${bad%%:*}"))) was changed"
 	rm -rf "$dir"
 }
+
+. "$lib_tree/tests/harness/backend-lib.sh" || exit 1

@@ -100,10 +100,12 @@ program() {
 	) &
 }
 
+backend_prepare
 export LIMIT=
 wanted=$* started=()
 . "$here/table.sh"
 wait
+[ ${#started[@]} -gt 0 ] || [ $# -gt 0 ] || fail "table.sh has no rows"
 for name in "${started[@]}" "$@"; do
 	[ -d "$T/$name" ] || fail "cannot test '$name': no such row; see table.sh"
 	[ -e "$T/$name/passed" ] || fail "$name did not pass"

@@ -582,6 +582,9 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
   is silent, the hold stays until its session ends, although *rm* has succeeded.
 - A request that cannot wait fails with *EIO* if it is not committed within 5 s. A change may still
   happen after that. A write is safe from a power failure when it returns.
+- Locks and files are stored in etcd, not in the state directory.
+- The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
+  keeps the present values.
 - Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
 - A file in *run/* is removed when the host that created it has rebooted and no process has it open.
 - Files get the median time of the hosts' clocks. That time is behind for up to *session_ttl* after most
@@ -589,7 +592,7 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
 - A PID in a file means nothing on another host. Use *flock* instead.
 
 Holders, waiters, freezes and *file* then have *host*, *host_id* and *local*. *pid_status* is
-_unknown_ on other hosts. *status.json* has the object *cluster*:
+_unknown_ on other hosts. *why* names the host of a holder. *status.json* has the object *cluster*:
 
 *name*, *id*, *state*, *trouble*
 	*state* is _serving_, _loading_, _joining_ (no session), _waiting_ (for the other hosts, or after a
@@ -615,7 +618,7 @@ _unknown_ on other hosts. *status.json* has the object *cluster*:
 The audit log is the same on all hosts, byte for byte. It has no *start*, *stop* or *checkpoint*, no
 crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.
 *join* and *gone* say that a session began and ended, and _gone_ is the *reason* of the *auto-prune*
-of its holds. *host_id* is the number of the session.
+of its holds. *host_id* is the number of the session. Each *pid* in a *cycle* has one too.
 
 # CONTAINERS
 

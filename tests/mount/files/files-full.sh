@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # The disk is full: writes fail with ENOSPC and change nothing. Files can still be removed, which makes room again.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+skip_on_cluster 'Locks and files are stored in etcd, not in the state directory'
 . "$lib_tree/tests/harness/files-lib.sh" || exit 1
 
 need jq python3

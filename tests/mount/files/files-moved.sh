@@ -2,6 +2,7 @@
 # The state directory is moved away while a server uses it, and an older copy or an empty directory takes its place. The
 # files move to the new directory.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+skip_on_cluster 'Locks and files are stored in etcd, not in the state directory'
 . "$lib_tree/tests/harness/files-lib.sh" || exit 1
 
 need jq python3

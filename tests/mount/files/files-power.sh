@@ -2,6 +2,7 @@
 # After a power failure run/ is empty, and files/ has everything that was synced. A file that was replaced or deleted shortly
 # before is either complete or gone.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+skip_on_cluster 'Locks and files are stored in etcd, not in the state directory'
 . "$lib_tree/tests/harness/files-lib.sh" || exit 1
 . "$lib_tree/tests/harness/power-lib.sh" || exit 1
 

@@ -53,12 +53,15 @@ is '60' 'p=$(printf "d/%.0s" {1..60}); mkdir -p $p; find . -name d -type d | wc 
 is 'rmdir ENOTEMPTY rmdir ENOTDIR unlink EISDIR' 'mkdir -p a/b; : >c; try rmdir:a rmdir:c unlink:a'
 is 'rename EINVAL rename ENOTEMPTY rename EISDIR rename ENOTDIR rename OK' \
 	'mkdir -p a/b c/d; : >e; try rename:a:a/b/c rename:a:c rename:e:a rename:a:e rename:a:c/d'
-# Common programs work.
+# Common programs work. Without --modify-window=-1, rsync does not set a time that is already right to the second.
+PATH+=:/usr/local/lib/lokt-tests/usr/bin
+export copy='rsync -aH --modify-window=-1'
+type -P rsync >/dev/null || copy='cp -a'
 is 'same same same' 'mkdir -p a/b; seq 999 >a/b/c; ln -s c a/b/l; ln a/b/c a/h; chmod 600 a/h; touch -d @77 a/h a/b
-	cp -a a x; tar c --format=posix a | tar x --one-top-level=y; mkdir z; rsync -aH a z 2>/dev/null || cp -a a z
+	cp -a a x; tar c --format=posix a | tar x --one-top-level=y; mkdir z; $copy a z
 	for i in x y/a z/a; do diff <(cd a; find . -printf "%p %y %m %l %T@\n" | sort) \
 		<(cd $i; find . -printf "%p %y %m %l %T@\n" | sort) && diff -r a $i && echo same; done'
-is 'b a' 'command -v git >/dev/null || { echo b a; exit; }; export HOME=$PWD; git init -q --template= . && for i in a b; do
+! type -P git >/dev/null || is 'b a' 'export HOME=$PWD; git init -q --template= . && for i in a b; do
 	echo $i >f; git add f; git -c user.name=n -c user.email=e commit -qm $i; done; git log --format=%s'
 
 # names FOLDER: the number of names in it.
@@ -77,8 +80,20 @@ refute "with their modes" chmod 700 run
 echo 1 >run/v && echo 2 >>run/v
 same "changes are counted" "getxattr 1 2" "$("$TRY" getxattr:run/v:user.lokt.version)"
 
+# at_most NUMBER: df counts no more files than this.
+at_most() {
+	(($(stat -fc '%c - %d' "$M/run") <= $1))
+}
+
+# leave NUMBER PATH…: removes these paths, after which this number of files is left.
+leave() {
+	rm -r "${@:2}"
+	unless_known_fault 'a removed file counts towards the limits until a later commit, so a write just after rm can get EDQUOT' ||
+		wait_until 10 at_most "$1" || fail "removed files still count"
+}
+
 # The mount options limit their size: 300 files and 1 MiB for each user, 320 files and 1100 KiB for all together.
-rm -r run/* files/*
+leave 0 run/* files/*
 cd "$T" || exit 1
 lokt_stop
 lokt_start "$([ "$(id -u)" != 0 ] || echo allow_other,)max_file_size=64K,max_space=1M/1100K,max_files=300/320"
@@ -88,7 +103,7 @@ same "a large file" "File too large 65536" \
 	"$(head -c 100000 /dev/zero 2>&1 >run/a | grep -o 'File too large') $(stat -c %s run/a)"
 same "a user's space" 1024 "$(for i in {1..20}; do head -c 65536 /dev/zero; done 2>&1 |
 	split -b 65536 - run/s 2>/dev/null; du -sk run | cut -f1)"
-rm run/*
+leave 0 run/*
 same "a user's files" 300 "$(for i in {1..301}; do : >"run/$i"; done 2>"$T/said"; names run)"
 check "EDQUOT" grep -q 'Disk quota exceeded' "$T/said"
 
@@ -96,7 +111,7 @@ if [ "$(id -u)" = 0 ]; then
 	others_ready
 	same "all users' files" 20 "$(as "$ada" bash -c 'for i in {1..21}; do : >files/$i; done' 2>"$T/said"; names files)"
 	check "ENOSPC" grep -q 'No space left on device' "$T/said"
-	rm run/*
+	leave 20 run/*
 	# Files in run/ belong to their creator; in other folders the modes decide.
 	as "$ada" sh -c 'echo ada >run/a; echo ada >run/a2; chmod 666 run/a; mkdir -m 777 run/open; : >run/open/a'
 	same "others' files stay" "unlink EPERM rename EPERM rename EPERM chmod EPERM" \

@@ -22,10 +22,12 @@ check "what every line of a hold says" jq -s -e --argjson u "$(id -u)" --arg h "
 		and .host == $h and .pid > 0 and (.ts | test("^20..-..-..T..:..:..[.]...Z$")))
 	and (.[0] | .waited_ms >= 0 and .mode == "exclusive" and .kind == "open")
 	and (.[1].ttl_ms == 5000) and (.[2].held_ms >= 0)' "$T/log"
-check "prev and h are last" jq -e 'keys_unsorted | .[:3] == ["seq", "ts", "event"]
-	and .[-2:] == ["prev", "h"]' "$T/log"
-same "the first two" "checkpoint start" \
-	"$(head -n 2 "$T/log" | jq -s -r '[.[].event] | sort | join(" ")')"
+check "prev and h are last" jq -se 'all(keys_unsorted | .[:3] == ["seq", "ts", "event"]
+	and .[-2:] == ["prev", "h"])' "$T/log"
+if unless_cluster 'It has no start, stop or checkpoint'; then
+	same "the first two" "checkpoint start" \
+		"$(head -n 2 "$T/log" | jq -s -r '[.[].event] | sort | join(" ")')"
+fi
 same "the head in the status" "$(tail -n 1 "$T/log" | jq -c '[.seq, .h]')" \
 	"$(jq -c '.log | [.seq, .h]' "$M/status.json")"
 

@@ -37,12 +37,11 @@ same "h" "$(jq -r .h <<<"$line")" "$(printf '%s%s}' "$(jq -r .prev <<<"$line")" 
 	"${line%,\"h\":*}" | sha256sum | cut -d' ' -f1)"
 
 # Every byte of a line counts, and so does its place.
-for change in '5s/"uid":0/"uid":1/' '5s/"pid":/"pid": /' '5s/.*/\U&/;' '5s/"token":\([0-9]*\)/"token":9\1/' \
+for change in '5s/"uid":/"uid":1/' '5s/"pid":/"pid": /' '5s/.*/\U&/;' '0,/"token":/s//"token":9/' \
 	'$s/"host":"/"host":"x/' '1s/"seq":1/"seq":2/'; do
 	sed "$change" "$T/log" >"$T/changed"
-	cmp -s "$T/log" "$T/changed" || {
-		python3 "$T/ten.py" <"$T/changed" >/dev/null 2>&1 && fail "$change does not show"
-	}
+	refute "$change changes the log" cmp -s "$T/log" "$T/changed"
+	python3 "$T/ten.py" <"$T/changed" >/dev/null 2>&1 && fail "$change does not show"
 done
 sed '5s/"owner":"/"owner":"x/' "$T/log" >"$T/changed"
 broken "a line was changed" "$T/changed"

@@ -44,7 +44,7 @@ ends "$two" EDEADLK
 ends "$one" OK
 check "the log tells the cycle" jq -se --argjson one "$one" --argjson two "$two" '
 	[.[] | select(.event == "deny" and .reason == "deadlock")]
-	| length == 1 and (.[0] | .pid == $two and .name == "a" and (.cycle
+	| length == 1 and (.[0] | .pid == $two and .name == "a" and (.cycle | map(del(.host_id))
 		| sort_by(.pid) == ([{pid: $one, name: "b"}, {pid: $two, name: "a"}] | sort_by(.pid))))' \
 	"$M/audit.jsonl"
 
@@ -297,6 +297,7 @@ same "alarms" $alarms "$(deadlocks)"
 lokt_stop
 
 # Not before the limit, which is half a second; and never, if none is wanted.
+unless_cluster 'A host that is mounted without any of them keeps the present values' || rm -r "$S"
 lokt_start
 begin=$(now_ms)
 expect 'open EDEADLK' "open:rw:$L/a" "open:rw:$L/a"

@@ -38,7 +38,11 @@ told permission x
 exec 8<"$M/audit"
 expect 'open ENOLCK' "open:rd:$M/audit"
 exec 8<&-
-wait_until 5 happened '.event == "deny" and .reason == "limit"' || fail "no denial by a limit"
+reasons=(timeout cancelled frozen deadlock permission)
+if unless_cluster 'no denials by max_views or max_readers'; then
+	wait_until 5 happened '.event == "deny" and .reason == "limit"' || fail "no denial by a limit"
+	reasons+=(limit)
+fi
 let_go "$holder"
 check "no other reason" jq -se 'all(.[] | select(.event == "deny"); .reason | IN("held", "timeout",
 	"frozen", "deadlock", "limit", "permission", "cancelled"))' "$M/audit.jsonl"
@@ -51,8 +55,8 @@ all_told() {
 }
 wait_until 8 all_told || fail "101 denials; the log has $(logged held), metrics $(counted held)"
 within "lines of these" 2 20 "$(count '.event == "deny" and .reason == "held"')"
-for reason in timeout cancelled frozen deadlock permission limit; do
-	same "$reason" "1 1" "$(logged $reason) $(counted $reason)"
+for reason in "${reasons[@]}"; do
+	same "$reason" "1 1" "$(logged "$reason") $(counted "$reason")"
 done
 # Another name, another user: a line of their own.
 expect_as $bob 'open EAGAIN' "open:rw:$L/x@try"

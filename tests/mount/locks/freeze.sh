@@ -112,8 +112,11 @@ same "after a crash" "new disks" "$(reason why)"
 lokt_stop
 lokt_start freeze_ttl=700ms
 same "after a restart" "new disks" "$(reason why)"
-check "the default TTL" eval 'echo "default newer disks" >"$F/why"'
+check "another reason" eval 'echo "1h newer disks" >"$F/why"'
 same "another reason" "newer disks" "$(reason why)"
+check "the default TTL" eval 'echo "default other disks" >"$F/why"'
+same "its reason" "700 other disks" "$(events '.event == "freeze" and .name == "why"' | tail -n 1 |
+	jq -r '"\(.ttl_ms) \(.detail)"')"
 expect 'write EINVAL' "open:wr+creat+trunc:$F/long" "write:1h $(printf 'x%.0s' {1..128})"
 check "unfreeze" rm "$F/plain"
 wait_until 5 thawed why || fail "the default TTL with a reason does not end"

@@ -193,6 +193,8 @@ for pid in "${pids[@]}"; do
 done
 cat "$M/audit.jsonl" >"$T/log"
 verify_chain "$T/log"
+same "the log has their grants" 300 "$(count '.event == "acquire" and (.pid | IN($g[]))' \
+	--argjson g "[$(IFS=, && echo "${pids[*]}")]")"
 same "names are always sorted" 0 "$(jq -c 'select(.names and .names != (.names | sort))' "$T/log" | wc -l)"
 same "nobody held what another had" "" "$(jq -n -r '
 	reduce inputs as $e ({held: {}, bad: []};

@@ -190,6 +190,6 @@ rm "$E/kept"
 check "released with a descriptor open" state_is kept free
 exec 9>&-
 check "tokens only grow" jq -s -e '[.[] | select(.event == "acquire") | .token]
-	| . == (sort | unique)' "$M/audit.jsonl"
+	| length > 1 and . == (sort | unique)' "$M/audit.jsonl"
 cat "$M/audit.jsonl" >"$T/log"
 verify_chain "$T/log"

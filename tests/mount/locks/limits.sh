@@ -17,6 +17,7 @@ counted() {
 # limited WHO STEP…: this meets a limit.
 limited() {
 	expect_as "$1" "${2%%:*} ENOLCK" "${@:2}"
+	[[ $2 = *"$M/audit" ]] && ! unless_cluster 'no denials by max_views or max_readers' && return
 	limits=$((limits + 1))
 }
 # serves WHO: WHO has the full service.
@@ -171,6 +172,8 @@ check "it ran all the time" kill -0 $runaway
 die KILL $runaway
 same "bob was denied nothing" 0 "$(count '.event == "deny" and .uid == $u and .seq > $s' \
 	--argjson u $bob --argjson s "$begin")"
+check "the log has ada's grants" happened '.event == "acquire" and .uid == $u and .seq > $s' \
+	--argjson u $ada --argjson s "$begin"
 same "ada never had more than her share" 0 "$(jq -n --argjson u $ada 'reduce inputs as $e ({n: 0, bad: 0};
 	if $e.uid != $u then . elif $e.event == "acquire" then .n += 1
 	elif $e.event | IN("release", "auto-prune") then .n -= 1 else . end
@@ -178,6 +181,7 @@ same "ada never had more than her share" 0 "$(jq -n --argjson u $ada 'reduce inp
 lokt_stop
 
 # The defaults: 64 readers and 1,024 leases of one user are reached in no time; there are others.
+unless_cluster 'A host that is mounted without any of them keeps the present values' || rm -r "$S"
 lokt_start allow_other
 mapfile -t steps < <(for ((i = 0; i < 64; i++)); do echo "open:rd:$M/audit"; done)
 expect_as $ada 'open OK' "${steps[@]}"
@@ -196,7 +200,9 @@ mapfile -t steps < <(for ((i = 0; i < 4; i++)); do echo "open:rd:$M/status/x.jso
 expect_as $ada 'open OK' "${steps[@]}"
 expect_as $ada 'open ENOLCK' "${steps[@]}" "open:rd:$M/status.json"
 expect_as $ada 'open ENOLCK' "${steps[@]}" "open:rd:$L"
-check "it was told which" happened '.reason == "limit" and .limit == "max_views" and .uid == $u' \
-	--argjson u $ada
+if unless_cluster 'no denials by max_views or max_readers'; then
+	check "it was told which" happened '.reason == "limit" and .limit == "max_views" and .uid == $u' \
+		--argjson u $ada
+fi
 expect_as $bob 'open OK' "${steps[@]}"
 expect_as $ada 'open OK' "${steps[@]}"

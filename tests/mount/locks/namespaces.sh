@@ -54,13 +54,14 @@ elsewhere() {
 		# In mounts of its own those of other tests would last after their end.
 		[ "$(readlink /proc/self/ns/mnt)" = "$6" ] || umount -l -a -t fuse.loktfs
 		"$LOKTFS" -o "$1" "$2" </dev/null >>"$3" 2>&1
-		echo $? >"$4"; read -r _ <"$5"' bash "state=$S,deadlock_timeout=100ms" "$M" \
+		echo $? >"$4"; read -r _ <"$5"' bash "state=$S$(backend_options),deadlock_timeout=100ms" "$M" \
 		"$T/daemon.log" "$T/mounted" "$T/stay" "$(readlink /proc/self/ns/mnt)" &
 	outer=$!
 	wait_until 10 test -s "$T/mounted" || fail "it does not mount"
 	same "it mounts" 0 "$(cat "$T/mounted")"
 	rm "$T/mounted"
 	read -r place _ <"/proc/$outer/task/$outer/children"
+	M=/proc/$place/root$M wait_until 15 backend_serves || fail "the mount does not serve"
 }
 # leave: the mount goes, and its namespace with it.
 leave() {

@@ -71,6 +71,7 @@ for bad in slots slots= slots=0 slots=-1 slots=x slots=1.5 slots=999999999999999
 	slots=2,shared shared,slots=1; do
 	expect 'open EINVAL' "open:rw:$L/gpu@$bad"
 done
+check "the log has the grants" happened '.event == "acquire" and .name == "gpu"'
 same "nobody was granted more places than there are" 0 "$(jq -n 'reduce inputs as $e ({n: 0, bad: 0};
 	if $e.name != "gpu" then . elif $e.event == "acquire" then .n += 1
 	elif ["release", "auto-prune", "force-break"] | index($e.event) then .n -= 1 else . end

@@ -2,6 +2,7 @@
 # However the path of the mount is written: a hold whose process still has its descriptor is kept through one
 # death of all of Lokt after the other, and an upgrade finds the mount.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+skip_on_cluster 'There are no orphans'
 flights shared
 . "$lib_tree/tests/harness/orphans-lib.sh" || exit 1
 

@@ -27,10 +27,14 @@ check "held" jq -e --argjson p $$ --argjson w "$waiter" --argjson u "$(id -u)" -
 	and (.waiters | length == 1)
 	and (.waiters[0] | .position == 1 and .owner == $un and .uid == $u and .pid == $w
 		and .mode == "exclusive" and .waited_ms >= 0)' "$M/status/x.json"
-same "the holder's members" "owner uid host pid pid_start_ns pid_status kind mode token \
+holder_host='' waiter_host='' cluster=''
+unless_cluster 'Holders, waiters, freezes and file then have host, host_id and local' ||
+	holder_host='host_id local ' waiter_host=' host host_id local'
+unless_cluster 'status.json has the object cluster' || cluster=' cluster'
+same "the holder's members" "owner uid host ${holder_host}pid pid_start_ns pid_status kind mode token \
 acquired_ts age_ms ttl_ms expires_at remaining_ms renewals" \
 	"$(status x '.holder | keys_unsorted | join(" ")')"
-same "a waiter's members" "position owner uid pid mode waited_ms" \
+same "a waiter's members" "position owner uid pid mode waited_ms$waiter_host" \
 	"$(status x '.waiters[0] | keys_unsorted | join(" ")')"
 echo 1h >"$M/freezes/x"
 check "held and frozen" jq -e '.state == "held" and .freeze != null' "$M/status/x.json"
@@ -60,7 +64,7 @@ check "status.json" jq -e --arg h "$(hostname)" --argjson d "$D" '
 	and (.totals | type == "object")' "$M/status.json"
 [[ $("$LOKTFS" --version) = "loktfs $(jq -r '.daemon | "\(.version) (\(.commit)"' "$M/status.json"), "* ]] ||
 	fail "status.json and --version name different builds: $(jq -c .daemon "$M/status.json")"
-same "its members" "version host now daemon log locks freezes totals" \
+same "its members" "version host now daemon log locks freezes totals$cluster" \
 	"$(jq -r 'keys_unsorted | join(" ")' "$M/status.json")"
 check "one lock there is the same as in its own file" jq -s -e '
 	def still: del(.. | .age_ms?, .remaining_ms?, .waited_ms?);

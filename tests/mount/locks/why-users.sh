@@ -4,6 +4,8 @@
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
 others_ready
+host=
+unless_cluster 'why names the host of a holder' || host=" on $(hostname)"
 lokt_start allow_other
 
 # why WHO TEXT: this is what it reads; pid N stands for any process.
@@ -13,17 +15,17 @@ why() {
 
 hold_as "$ada" holder x
 refute "a lock of ada's" as "$bob" rm "$L/x@token=$(status x .holder.token)"
-why "$bob" "locks/x@token=1: x is held by $ada (pid N); only the same user, the mount's owner or an admin may break it"
+why "$bob" "locks/x@token=1: x is held by $ada$host (pid N); only the same user, the mount's owner or an admin may break it"
 why "$ada" ""
 why root ""
 
 refute "a freeze by a stranger" as "$bob" sh -c "echo 10m >'$M/freezes/x'"
-why "$bob" "freezes/x: x is held by $ada (pid N); only a holder, the mount's owner or an admin may freeze and thaw it"
+why "$bob" "freezes/x: x is held by $ada$host (pid N); only a holder, the mount's owner or an admin may freeze and thaw it"
 refute "a renewal by a stranger" as "$bob" sh -c "echo x >'$M/renew'"
-why "$bob" "renew: x is held by $ada (pid N); only the holder and its child processes may renew it"
+why "$bob" "renew: x is held by $ada$host (pid N); only the holder and its child processes may renew it"
 
 as "$ada" sh -c ": >'$M/leases/l'"
 refute "a lease of ada's" as "$bob" rm "$M/leases/l"
-why "$bob" "leases/l: l is held by $ada (a lease); open it as the same user, with @owner= and that label"
+why "$bob" "leases/l: l is held by $ada$host (a lease); open it as the same user, with @owner= and that label"
 why "$ada" ""
 let_go "$holder"

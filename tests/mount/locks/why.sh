@@ -3,6 +3,8 @@
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 me=$(id -un)
+host=
+unless_cluster 'why names the host of a holder' || host=" on $(hostname)"
 lokt_start max_holds=2
 
 # why TEXT: this is what the file says to a child of this shell; pid N stands for any process.
@@ -36,23 +38,23 @@ done
 # Who and what is in the way.
 hold holder x
 no "$TRY" "open:rw:$L/x@try"
-why "locks/x@try: x is held by $me (pid N); open it without try to wait, or with timeout=30s"
+why "locks/x@try: x is held by $me$host (pid N); open it without try to wait, or with timeout=30s"
 no "$TRY" "open:rw:$L/x@timeout=10ms"
 case $(cat "$M/why") in
-"locks/x@timeout=10ms: waited "*" ms, but x is held by $me (pid $holder); set a longer timeout, or timeout=none") ;;
+"locks/x@timeout=10ms: waited "*" ms, but x is held by $me$host (pid $holder); set a longer timeout, or timeout=none") ;;
 *) fail "a timeout: $(cat "$M/why")" ;;
 esac
 no "$TRY" "open:rw:$L/w+x@slots=2"
 why "locks/w+x@slots=2: x is in use without slots; leave slots out"
 no rm "$L/x"
-why "locks/x: x is held by $me (pid N); close it there, or remove x@token=$(status x .holder.token) to break the hold"
+why "locks/x: x is held by $me$host (pid N); close it there, or remove x@token=$(status x .holder.token) to break the hold"
 no rm "$L/x@token=999"
 why "locks/x@token=999: that grant has ended; status has the token of the current one"
 hold other y
 no "$TRY" "open:rw:$L/z"
 why "locks/z: you have reached the limit max_holds=2; close or release some, or mount with a higher max_holds"
 no "$TRY" "open:creat+wr+trunc:$M/leases/x"
-why "leases/x: x is held by $me (pid N); wait until it is free, or renew a lease of your own with >>"
+why "leases/x: x is held by $me$host (pid N); wait until it is free, or renew a lease of your own with >>"
 let_go "$other"
 
 # Freezes.

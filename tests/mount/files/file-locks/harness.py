@@ -4,6 +4,7 @@ import json
 import os
 import re
 import select
+import shlex
 import signal
 import socket
 import sys
@@ -38,6 +39,12 @@ def shell(command):
     """Has the test's script run a command, which must succeed."""
     os.write(3, command.encode() + b"\n")
     same(b"0\n", os.read(4, 10), command)
+
+
+def unless_cluster(quote: str) -> bool:
+    """Guards a case that cannot hold on a cluster; see backend-lib.sh."""
+    os.write(3, f"unless_cluster {shlex.quote(quote)}\n".encode())
+    return os.read(4, 10) == b"0\n"
 
 
 def at(path):
@@ -191,6 +198,7 @@ def run(function, path, arguments):
 
 
 def main():
+    assert stories, "no story is registered"
     failed = False
     os.umask(0)
     listener.bind(T + "/clients")

@@ -3,7 +3,7 @@ import os
 from signal import SIGALRM, SIGCONT, SIGUSR1, SIGUSR2
 
 from harness import (KINDS, Process, at, escape, events, force, holders, main, overview, put, read, same, shell, story,
-                     until, waiters)
+                     unless_cluster, until, waiters)
 
 RESTARTS = ("lokt_die", "upgrade")
 PRIVATE = "LOKT_UNSHARED" in os.environ  # the test has a mount namespace of its own
@@ -119,6 +119,8 @@ def states_survive(path, restart):
 
 @story()
 def states_survive_in_a_checkpoint(path):
+    if not unless_cluster("It has no start, stop or checkpoint"):
+        return
     shell("remount audit_max=128K")
     for _ in scene(path):
         busy, seq = Process(path + "busy"), overview()["log"]["seq"]
@@ -142,6 +144,8 @@ def no_resend(path):
 
 @story("lokt_kill", "lokt_stop")
 def orphans(path, end):
+    if not unless_cluster("There are no orphans"):
+        return
     shell("remount")
     old = {lock: Process(path + lock, f"{lock}(EX)") for lock in KINDS}
     dead, waiter = Process(path, "flock(EX)"), Process(path).waits("flock(EX)")
@@ -166,7 +170,7 @@ def orphans(path, end):
 
 @story()
 def reboot(path):
-    if not PRIVATE:
+    if not PRIVATE or not unless_cluster("A hold is also lost when its host is cut off, or its daemon ends"):
         return
     old = [Process(name, "flock(EX)") for name in (path, "files/kept", "files/fenced")]
     force("files/fenced")
@@ -184,7 +188,7 @@ def reboot(path):
 
 @story()
 def full_disk(path):
-    if not PRIVATE:
+    if not PRIVATE or not unless_cluster("Locks and files are stored in etcd, not in the state directory"):
         return
     shell("small_disk")
     holder, waiter = Process(path, "flock(EX)"), Process(path).waits("flock(EX)")

@@ -1,0 +1,69 @@
+# shellcheck shell=bash
+# The backend that a test runs on; lib.sh sources this file. With LOKT_BACKEND=cluster, lokt_start mounts the only host of
+# a cluster on a private etcd. Otherwise it mounts a single host.
+
+# on_cluster: this run uses the cluster.
+on_cluster() {
+	[ "${LOKT_BACKEND-}" = cluster ]
+}
+
+# unless_cluster QUOTE: guards a case that cannot hold on a cluster, and returns false there. QUOTE is the difference, in
+# the words of MANY HOSTS in lokt(5). The test fails if that section does not have them.
+unless_cluster() {
+	local section
+	on_cluster || return 0
+	section=$(sed -n '/^# MANY HOSTS$/,/^# /p' "$lib_tree/tools/share/lokt.5.scd" | tr -d '*' | tr -s ' \t\n' ' ')
+	[[ -n $1 && $section = *"$1"* ]] || fail "MANY HOSTS in lokt(5) does not say '$1'"
+	echo "left out on a cluster: $1"
+	return 1
+}
+
+# skip_on_cluster QUOTE: the same for a whole script.
+skip_on_cluster() {
+	unless_cluster "$1" >"$T/left-out" || skip "$(<"$T/left-out")"
+}
+
+# unless_known_fault REASON: guards a case that should hold on a cluster and does not. Returns false there.
+unless_known_fault() {
+	on_cluster || return 0
+	echo "known fault of a cluster: $1"
+	return 1
+}
+
+# skip_known_fault REASON: the same for a whole script.
+skip_known_fault() {
+	unless_known_fault "$1" >"$T/left-out" || skip "$(<"$T/left-out")"
+}
+
+# backend_prepare: starts etcd if the backend needs it. A script that mounts in subshells must call it first.
+backend_prepare() {
+	on_cluster && [ -z "${ETCD_OPTIONS-}" ] || return 0
+	backend_program=$ETCD
+	ETCD=backend_etcd etcd_start 1 --unsafe-no-fsync
+}
+
+# backend_etcd ARGUMENT…: etcd, outside the test's process group. lib_clean kills it last, because a daemon that finds no
+# etcd takes 1.5 s to end.
+backend_etcd() {
+	echo $BASHPID >"$T/backend.pid"
+	exec setsid "$backend_program" "$@"
+}
+
+# backend_options: prints the mount options for the backend, each after a comma. An empty state directory starts a new
+# cluster, as it starts a new log on a single host. The session is long, so that a busy machine does not lose it.
+backend_options() {
+	on_cluster || return 0
+	[ -e "$S.cluster" ] && [ -n "$(ls -A "$S" 2>/dev/null)" ] || echo "test$SRANDOM" >"$S.cluster"
+	echo ",cluster=$(<"$S.cluster"),$ETCD_OPTIONS,session_ttl=2m"
+}
+
+# backend_serves: the mount at $M grants locks.
+backend_serves() {
+	! on_cluster || [ "$(jq -r .cluster.state "$M/status.json")" = serving ]
+}
+
+case ${LOKT_BACKEND:-local} in
+local) ;;
+cluster) . "$lib_tree/tests/harness/etcd-lib.sh" || exit 1 ;;
+*) fail "LOKT_BACKEND=$LOKT_BACKEND is unknown; use local or cluster" ;;
+esac
