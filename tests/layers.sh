@@ -3,15 +3,16 @@
 #
 #	layers.sh TREE CORE-ARCHIVE
 #
-# core/   itself, downwards only; the C library's string and integer headers; libcrypto for the chain
-# fs/     core/, libfuse, POSIX; only the few files that speak FUSE include its header. A folder of it includes itself
-#         and those that stand below it in `rooms`; of the log, journal.h and its neighbours, never log/local/.
-#         Only fs/net/ uses OpenSSL and libnghttp2
-# tools/  the pure rules of core/: durations, names and the hash chain; otherwise it uses the mount.
+# core/   itself; the C library's string and integer headers; libcrypto for the chain
+# fs/     core/, libfuse, POSIX; only the few files that speak FUSE include its header. Of the log it includes journal.h
+#         and its neighbours, never log/local/. Only fs/net/ uses OpenSSL and libnghttp2
+# tools/  core/base/; otherwise it uses the mount.
 #         Only tools/playground/ uses libcurl, and only its web/ uses libmicrohttpd
 # examples/   none of these: they use the mount
 # tests/  core/, and the mount; fuzz/ and sim/ the daemon too
 #
+# Within core/, fs/ and tools/, a folder includes only itself and those after it in `rooms`.
+# fs/files/ and fs/serve/ reach a cluster only through fs/engine/backend.h.
 # No I/O, clock, threads, globals of the process, errno or fuse in core/. The rules are tried on a
 # tree that breaks each of them first: a check that finds nothing there finds nothing anywhere.
 # Exit: 0 all layers hold · 1 one does not, with a line for each breach · 77 no nm(1).
@@ -22,7 +23,7 @@ export LC_ALL=C
 # compilers and sanitizers add.
 calls='malloc|calloc|realloc|free|qsort|bsearch|strto(l|ll|ul|ull|imax|umax)
 mem(chr|cmp|cpy|move|set|mem|rchr|pcpy)|bcmp|st(r|p)n?cpy|str(n?len|n?cmp|n?casecmp|r?chr|str|spn|cspn|sep)
-strpbrk|v?snprintf|is[a-z]+|to(lower|upper)|__ctype_[a-z_]+|__isoc23_strto[a-z]+
+strpbrk|v?snprintf|(__isoc(99|23)_)?sscanf|is[a-z]+|to(lower|upper)|__ctype_[a-z_]+|__isoc23_strto[a-z]+
 EVP_(MD_CTX_(new|free|reset|copy_ex)|Digest(Init|Init_ex|Init_ex2|Update|Final|Final_ex)?|sha256)
 EVP_(Q_digest|MD_fetch|MD_free)|SHA256(_Init|_Update|_Final)?
 __assert_fail|abort|__[a-z]+_chk|__stack_chk_fail|_GLOBAL_OFFSET_TABLE_
@@ -85,29 +86,58 @@ check_includes() {
 	done
 }
 
-rooms='serve files supervisor orphans engine log log/replicated log/local carry store net system'
+# The folders from the top down. Two that are joined by a comma may not use each other. A folder that is not listed
+# belongs to the listed one that contains it. All of core/ but base/ may include engine.h, so it counts as core/state.
+rooms='core/view core/restore core/engine.c core/rules core/state core/base
+fs/main.c fs/serve fs/files/locks fs/files/views fs/files/plain fs/files/common fs/supervisor fs/orphans fs/engine
+fs/log fs/log/replicated fs/log/local fs/carry fs/store fs/net fs/system
+tools/commands tools/mosaic,tools/playground tools/explain tools/client tools/base'
 
-# room FOLDER: its place among the rooms
-room() {
-	local place=0 name
-	for name in $rooms; do
-		place=$((place + 1))
-		[ "$name" != "$1" ] || break
-	done
-	echo $place
+# sources TREE: the C files of the product.
+sources() {
+	(cd "$1" && find core fs tools -name '*.[ch]')
 }
 
+# edges TREE LAYER: "file header" for each include within the layer, both as paths from the top of the tree.
+edges() {
+	local file what header
+	includes "$1" "$2" | while read -r file what; do
+		[[ $what = '"'* ]] || continue
+		what=${what//\"/}
+		for header in "${file%/*}/$what" "$2/$what" "$what"; do
+			[[ $header = "$2"/* && -e $1/$header ]] && echo "$file $header" && break
+		done
+	done
+}
+
+# core_calls ARCHIVE: "room room function" for each call in core/. meson names the object of state/lock.c state_lock.c.o.
+core_calls() {
+	nm -Ag "$1" 2>/dev/null | sed -nE 's/^(.*[/:])?([a-z]+)(_[a-z_]+)?\.c\.o:[0-9a-f ]* ([A-Z]) /core\/\2 \4 /p' |
+		sed 's/^core\/engine /core\/engine.c /' |
+		awk '$2 == "U" { used[$1 " " $3] } $2 != "U" { home[$3] = $1 }
+			END { for (use in used) if (split(use, u, " ") && u[2] in home) print u[1], home[u[2]], u[2] }'
+}
+
+# Reads lines of sources, edges and core_calls, and prints those that break the order of the rooms.
 check_rooms() {
-	local file what from to
-	while read -r file what; do
-		[[ $file = fs/*/* && $what = '"fs/'*/* ]] || continue
-		from=${file%/*} from=${from#fs/} to=${what%/*} to=${to#'"fs/'}
-		if [ "$(room "$to")" -lt "$(room "$from")" ]; then
-			echo "$file includes $what, which is above it"
-		elif [ "$to" = log/local ] && [[ $from != log* ]]; then
-			echo "$file includes $what past fs/log/journal.h"
-		fi
-	done < <(includes "$1" fs)
+	awk -v rooms="${rooms//$'\n'/ }" '
+		function room(path) {
+			if (path == "core/engine.h")
+				return "core/state"
+			while (!(path in place) && sub(/\/[^\/]*$/, "", path))
+				continue
+			return path
+		}
+		BEGIN {
+			for (i = split(rooms, rows, " "); i > 0; i--)
+				for (j = split(rows[i], row, ","); j > 0; j--)
+					place[row[j]] = i
+		}
+		{ from = room($1); to = room($2); uses = NF == 3 ? " calls " $3 "() of " : " includes " }
+		NF == 1 && !(from in place) { print $1 " is in no folder that tests/layers.sh lists" }
+		!(from in place) || !(to in place) || from == to { next }
+		place[to] <= place[from] { print $1 uses $2 ", which is not below it"; next }
+		to == "fs/log/local" && from !~ /^fs\/log/ { print $1 uses $2 " past fs/log/journal.h" }'
 }
 
 # Only a few files of fs/ speak FUSE; a header of core/ includes only what lies below it.
@@ -115,37 +145,96 @@ check_shape() {
 	local speak
 	speak=$(includes "$1" fs | grep '<fuse' | cut -d' ' -f1 | sort -u)
 	[ "$(wc -w <<<"$speak")" -le 6 ] || echo "too many files speak FUSE: ${speak//$'\n'/ }"
-	includes "$1" core | sed -nE 's/^core\/([^ ]*\.h) "([^"]*)"$/\1 \2/p' | tsort 2>&1 >/dev/null |
+	edges "$1" core | tsort 2>&1 >/dev/null |
 		grep -q loop && echo "the headers of core/ include each other in a circle"
+}
+
+# The ways to tell a cluster from a single host: a member, a function, a backend's name or a header of the cluster.
+asks='[^[:space:]{](\.|->)cluster\>|\<(in|is)_cluster\>|\<(cluster|uplink)_[a-z_]+\([^)]|\<backend_(local|cluster)\>'
+asks="$asks"'|include "fs/(log/replicated/|engine/uplink)'
+
+check_backend() {
+	(cd "$1" && grep -rnE --include='*.[ch]' "$asks" fs/files fs/serve 2>&1) |
+		sed -E 's/^([^:]*):([0-9]+):.*/\1 tests for a cluster in line \2/'
 }
 
 check_all() {
 	check_calls "$2"
 	check_includes "$1"
-	check_rooms "$1"
+	{ sources "$1"; edges "$1" core; edges "$1" fs; edges "$1" tools; core_calls "$2"; } | check_rooms
 	check_shape "$1"
+	check_backend "$1"
 }
 
-# A tree with every breach there is.
+# breach FILE LINE [FINDING]: adds the line to a file of the broken tree, and prints how its finding must begin.
+breach() {
+	mkdir -p "$scratch/${1%/*}" && echo "$2" >>"$scratch/$1"
+	echo "${3:-$1 includes ${2##*include }}"
+}
+
+# upward FILE HEADER [NAME]: the file includes a header that is forbidden to its folder, by its path or as NAME.
+upward() {
+	breach "$2" '' >/dev/null
+	breach "$1" "#include \"${3:-$2}\"" "$1 includes $2"
+}
+
+# object NAME CODE: adds an object to the archive of the broken tree.
+object() {
+	"${CC:-cc}" -c -x c - -o "$scratch/$1.c.o" <<<"$2" && ar rc "$scratch/core.a" "$scratch/$1.c.o"
+}
+
+# Makes a tree with every breach there is, and prints a line for each.
 break_all() {
 	local i
-	mkdir -p "$1"/{core,fs/{serve,engine,log/local,system},tools,tests,examples}
-	printf '#include "fs/serve/loop.h"\n' >"$1/fs/system/clock.h"
-	printf '#include "fs/log/local/disk.h"\n' >"$1/fs/engine/host.h"
-	touch "$1/fs/serve/loop.h" "$1/fs/log/local/disk.h"
-	printf '#include <unistd.h>\n#include "b.h"\n#include "../fs/f.h"\n' >"$1/core/a.h"
-	printf '#include "a.h"\n#include <errno.h>\n' >"$1/core/b.h"
-	printf '#include <openssl/evp.h>\n#include "tools/t.h"\n' >"$1/fs/f.h"
-	printf '#include <fuse.h>\n#include "core/a.h"\n  #  include "fs/f.h"\n' >"$1/tools/t.h"
-	printf '#include <microhttpd.h>\n#include <curl/curl.h>\n' >"$1/tools/u.h"
-	printf '#include <fuse_lowlevel.h>\n#include "core/chain.h"\n' >"$1/examples/e.c"
-	printf '#include "fs/f.h"\n#include <fuse.h>\n' >"$1/tests/x.c"
+	upward core/restore/a.c core/view/a.h
+	upward core/engine.c core/restore/a.h
+	upward core/state/a.c core/rules/a.h
+	upward core/engine.h core/rules/a.h
+	upward core/base/a.c core/engine.h
+	upward fs/system/a.c fs/serve/a.h
+	upward fs/engine/a.c fs/files/common/a.h
+	upward fs/files/locks/a.c fs/serve/a.h
+	upward fs/files/views/a.c fs/files/locks/a.h
+	upward fs/files/plain/a.c fs/files/views/a.h
+	upward fs/files/common/a.c fs/files/plain/a.h
+	upward fs/engine/a.c fs/log/local/a.h
+	upward tools/mosaic/paint/a.c tools/commands/guard/a.h commands/guard/a.h
+	upward tools/playground/a.c tools/commands/a.h commands/a.h
+	upward tools/playground/a.c tools/mosaic/a.h mosaic/a.h
+	upward tools/mosaic/a.c tools/playground/web/a.h playground/web/a.h
+	upward tools/explain/a.c tools/mosaic/a.h mosaic/a.h
+	upward tools/client/a.c tools/explain/a.h explain/a.h
+	upward tools/base/a.c tools/client/a.h client/a.h
+	breach fs/files/a.c '' 'fs/files/a.c is in no folder'
+	breach core/state/a.h '#include "b.h"' 'the headers of core/ include each other'
+	breach core/state/b.h '#include "core/state/a.h"' >/dev/null
+	breach core/state/a.h '#include <unistd.h>'
+	breach core/state/a.h '#include <errno.h>'
+	breach core/state/a.h '#include "../../fs/serve/a.h"'
+	breach fs/store/a.c '#include <openssl/evp.h>'
+	breach fs/store/a.c '#include "tools/client/a.h"'
+	breach tools/base/b.c '#include <fuse.h>'
+	breach tools/base/b.c '#include "core/state/a.h"'
+	breach tools/base/b.c '  #  include "fs/serve/a.h"'
+	breach tools/playground/b.c '#include <microhttpd.h>'
+	breach tools/base/b.c '#include <curl/curl.h>'
+	breach examples/a.c '#include <fuse_lowlevel.h>'
+	breach examples/a.c '#include "core/engine.h"'
+	breach tests/a.c '#include "fs/serve/a.h"'
+	breach tests/a.c '#include <fuse.h>'
+	breach fs/files/plain/b.c 'if (daemon->host.cluster)' 'fs/files/plain/b.c tests for a cluster'
+	breach fs/files/views/b.c 'if (refusal->in_cluster)' 'fs/files/views/b.c tests for a cluster'
+	breach fs/files/locks/b.c 'host->backend == &backend_local' 'fs/files/locks/b.c tests for a cluster'
+	breach fs/serve/b.c 'uplink_run(host);' 'fs/serve/b.c tests for a cluster'
+	breach fs/serve/c.c '#include "fs/log/replicated/a.h"' 'fs/serve/c.c tests for a cluster'
+	breach fs/log/replicated/a.h '' >/dev/null
 	for i in 1 2 3 4 5 6 7; do
-		echo '#include <fuse_lowlevel.h>' >"$1/fs/speaker$i.c"
-	done
-	printf 'int open(const char *, int, ...); int *__errno_location(void);
-		int f(void) { return open("x", 0) + *__errno_location(); }\n' >"$1/calls.c"
-	"${CC:-cc}" -c "$1/calls.c" -o "$1/calls.o" && ar rc "$1/calls.a" "$1/calls.o"
+		breach "fs/serve/speaker$i.c" '#include <fuse_lowlevel.h>' 'too many files speak FUSE'
+	done | uniq
+	object state_lock 'int open(const char *, int, ...); int *__errno_location(void); int step(void);
+		int f(void) { return open("x", 0) + *__errno_location() + step(); }'
+	object engine 'int step(void) { return 0; }'
+	printf '%s\n' 'core calls open' 'core calls __errno_location' 'core/state calls step() of core/engine.c'
 }
 
 command -v nm >/dev/null || exit 77
@@ -155,13 +244,14 @@ if [ ! -s "$2" ] || [ ! -d "$1/core" ]; then
 fi
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/lokt-layers.XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
-break_all "$scratch"
-found=$(check_all "$scratch" "$scratch/calls.a" | wc -l)
-if [ "$found" -ne 20 ]; then
-	echo "of 20 breaches these were found:"
-	check_all "$scratch" "$scratch/calls.a"
+expected=$(break_all)
+found=$(check_all "$scratch" "$scratch/core.a")
+missed=$(while read -r line; do grep -qF -- "$line" <<<"$found" || echo "$line"; done <<<"$expected")
+if [ -n "$missed" ] || [ "$(wc -l <<<"$found")" -ne "$(wc -l <<<"$expected")" ]; then
+	printf 'the rules do not find exactly the breaches of the broken tree; missed:\n%s\nfound:\n%s\n' "$missed" "$found"
 	exit 1
 fi
+[ -n "$(core_calls "$2")" ] || { echo "found no calls between the objects of $2"; exit 1; }
 breaches=$(check_all "$1" "$2")
 [ -z "$breaches" ] && exit 0
 echo "$breaches"
