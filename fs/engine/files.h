@@ -5,7 +5,6 @@
 
 #include <stdint.h>
 
-#include "backend.h"
 #include "core/rules/write.h"
 #include "fs/carry/carry.h"
 #include "host.h"

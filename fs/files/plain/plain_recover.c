@@ -40,8 +40,6 @@ void plain_recover(struct daemon *daemon, bool again)
 	const struct file_backend *files = host_files(&daemon->host);
 	struct node *node = node_after(daemon->host.engine, NODE_FILES), *next;
 
-	if (files->waits) /* each write was logged before its reply */
-		return;
 	for (; node; node = next) {
 		next = node_after(daemon->host.engine, node->number);
 		files->drop(&daemon->host, node->number, true);
