@@ -178,12 +178,20 @@ static ssize_t local_read(
 									  : -1;
 }
 
+/* Frees the contents of deleted files, to make room on a full disk. */
+static void room_make(struct host *host)
+{
+	removed_trim(host, true);
+	if (host->contents->n_buried > 0)
+		files_sweep(host);
+}
+
 /* Returns true if the disk has room for a new name, if need be without the removed files. */
 static bool disk_has_room(struct host *host)
 {
 	if (contents_room(journal_directory(&host->journal), 0))
 		return true;
-	removed_trim(host, true);
+	room_make(host);
 	return contents_room(journal_directory(&host->journal), 0);
 }
 
@@ -223,9 +231,7 @@ static int files_store(
 
 	if (err != ENOSPC)
 		return err;
-	removed_trim(host, true);
-	if (host->contents->n_buried > 0)
-		files_sweep(host);
+	room_make(host);
 	return contents_write(host->contents, state, node->number, node->size, data, len, offset);
 }
 
