@@ -19,7 +19,7 @@ goes() {
 }
 # ends PID RESULT: what came of its second open.
 ends() {
-	wait_until 10 gone "$1" || fail "it waits for ever: $(said "$1"), $(jq -c .locks "$M/status.json")"
+	wait_until 10 lib_dead "$1" || fail "it waits for ever: $(said "$1"), $(jq -c .locks "$M/status.json")"
 	wait "$1" 2>/dev/null
 	same "what came of its second open" "$2" "$(said "$1" | sed -n '2s/^open \([A-Z]*\).*/\1/p')"
 }
