@@ -47,7 +47,7 @@ extern const struct file_backend files_local, files_shared;
 /* Returns the one that this host uses. */
 static inline const struct file_backend *host_files(const struct host *host)
 {
-	return host->backend == &backend_cluster ? &files_shared : &files_local;
+	return host->backend->files;
 }
 
 /* Returns write_span() for an EVENT_WRITE. */

@@ -223,6 +223,7 @@ static void local_stop(struct host *host)
 }
 
 const struct backend backend_local = {
+	.files = &files_local,
 	.open = local_open,
 	.start = local_start,
 	.step = local_step,

@@ -165,6 +165,7 @@ static void uplink_view(const struct host *host, struct text *text)
 }
 
 const struct backend backend_cluster = {
+	.files = &files_shared,
 	.open = uplink_open,
 	.start = uplink_start,
 	.step = uplink_step,

@@ -1,4 +1,5 @@
 /* What processes do to files. See process.h. */
+#include "core/rules/write.h"
 #include "core/state/node.h"
 #include "process.h"
 
@@ -86,7 +87,7 @@ static void run_change(struct process *process, const char *name)
 	request->change.to.folder = kind == RECORD_RENAME ? NODE_RUN : 0;
 	request->change.type = (enum node_type)(dice(4) % 3);
 	request->change.mode = (uint32_t)dice(010000);
-	request->proposal.sets = (unsigned)dice(2 * SETS_MTIME);
+	request->proposal.sets = (unsigned)dice(2 * GIVEN_MTIME);
 	request->proposal.data = (struct bytes){name, request->change.type == NODE_LINK};
 }
 

@@ -9,7 +9,7 @@
 #include "fs/files/common/daemon.h"
 #include "fs/engine/backend.h"
 #include "fs/system/clock.h"
-#include "plain_shared.h"
+#include "plain_request.h"
 
 #define VERSION "user.lokt.version"
 

@@ -5,7 +5,7 @@
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/proc.h"
-#include "plain_shared.h"
+#include "plain_request.h"
 #include "fs/files/common/refusal.h"
 
 #define NOREPLACE 1 /* RENAME_NOREPLACE of renameat2(2) */

@@ -8,7 +8,7 @@
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/restart.h"
-#include "plain_shared.h"
+#include "plain_request.h"
 
 struct plain_file {
 	struct handle handle;

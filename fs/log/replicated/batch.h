@@ -68,9 +68,6 @@ enum edit {
 	EDIT_OPEN,     /* nothing, but keeps a doomed file */
 };
 
-/* The attributes that a RECORD_CHANGE sets. Another host may change the others meanwhile. */
-enum { SETS_MODE = 1, SETS_UID = 2, SETS_GID = 4, SETS_ATIME = 8, SETS_MTIME = 16 };
-
 /* An event on its way to the log. The log gives it its time, and the sender's number as the host of its processes. */
 struct proposal {
 	struct event event;
@@ -79,7 +76,8 @@ struct proposal {
 	enum edit edit;
 	uint64_t offset;
 	struct bytes data; /* also the target of a new symbolic link */
-	unsigned sets;
+	unsigned
+		sets; /* as for write_keep(); another host may change the other attributes meanwhile */
 
 	/* Not sent. */
 	uint32_t

@@ -1,5 +1,5 @@
-/* See plain_shared.h. */
-#include "plain_shared.h"
+/* See plain_request.h. */
+#include "plain_request.h"
 
 #include <errno.h>
 #include <stdlib.h>

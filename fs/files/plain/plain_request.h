@@ -1,7 +1,7 @@
 /* The one path of all changes to run/ and files/. A request goes to the backend of its file, see fs/engine/files.h, and
  * gets its reply when that is done. The caller has checked the user's rights. */
-#ifndef FS_PLAIN_SHARED_H
-#define FS_PLAIN_SHARED_H
+#ifndef FS_PLAIN_REQUEST_H
+#define FS_PLAIN_REQUEST_H
 
 #include "fs/engine/removed.h"
 #include "fs/files/common/request.h"
