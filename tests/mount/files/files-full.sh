@@ -27,6 +27,7 @@ for ((i = 0; i < 20; i++)); do
 	grow "$F/fill$i" 200 2>"$T/said" || break
 done
 check "why it is full" grep -q 'No space left on device' "$T/said"
+head -c 8K /dev/zero >"$S/more" # as if the log had grown into its reserve
 check "a file is removed" rm "$F/fill0" "$F/fill1"
 check "its room can be used at once" grow "$F/again" 200
 
