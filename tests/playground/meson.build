@@ -7,7 +7,8 @@ foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1
   name = import('fs').stem(script)
   kind = name.split('-')[0]
   suites = ['playground', kind == 'lint' ? 'extra' : 'mount', kind in ['api', 'items', 'streams'] ? 'checked' : 'once']
-  # Other tests would disturb the comparison of `bench` with wrk.
-  test('playground-' + name, bash, args: script, suite: suites, is_parallel: name != 'bench',
-    priority: {'bench': -1, 'page': 2}.get(kind, 1), kwargs: on_mount + {'timeout': 540, 'env': in_build + ['LOKT_TEST_LIMIT=500']})
+  # Other tests would disturb the comparison of `bench` with wrk, and starve a browser beside three nodes.
+  alone = kind in ['bench', 'page']
+  test('playground-' + name, bash, args: script, suite: suites, is_parallel: not alone, priority: alone ? -1 : 1,
+    kwargs: on_mount + {'timeout': 540, 'env': in_build + ['LOKT_TEST_LIMIT=500']})
 endforeach

@@ -63,6 +63,7 @@ same "each run has an id of its own" 3 "$(events '.name == "checkout"' -r | jq -
 same "holds and leases" "3 3" "$(count '.event == "acquire" and .kind == "open"') $(
 	count '.event == "acquire" and .kind == "lease"')"
 check "all given back" state_is checkout free
+check "the text names a command" grep -q '`lokt [a-z]' "$T/plain"
 for command in $(grep -o '`lokt [a-z]*' "$T/plain" | cut -d' ' -f2 | sort -u); do
 	check "lokt $command is a command" lokt "$command" --help
 done
