@@ -30,8 +30,7 @@ struct host {
 	struct node_keep removed;  /* see removed.h */
 
 	/* In a cluster, events are proposed and answered later. journal::engine then counts only this host's open views and readers. */
-	struct cluster *cluster; /* NULL on a single host */
-	struct uplink *uplink;
+	struct uplink *uplink; /* private to that backend */
 	struct {
 		uint64_t unique;         /* the kernel's number for it */
 		uint32_t relies;         /* as proposal::relies */

@@ -243,7 +243,6 @@ static bool uplink_join(struct host *host, const struct uplink_options *options,
 		return false;
 	}
 	host->engine = cluster_engine(host->uplink->cluster);
-	host->cluster = uplink->cluster;
 	if (again)
 		uplink_await(host, CLUSTER_JOINING, RELOAD_MS, true);
 	return again || join_await(host);
