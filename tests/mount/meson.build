@@ -37,4 +37,7 @@ foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_
   }
   variables = in_build + (builds ? ['LOKT_TEST_LIMIT=400'] : [])
   test(name, bash, suite: ['mount'] + suites, env: variables, kwargs: how)
+  if script.split('/')[-2] in ['files', 'locks']
+    test(name + '-on-cluster', bash, suite: ['mount', 'extra', 'once'], env: variables + ['LOKT_BACKEND=cluster'], kwargs: how)
+  endif
 endforeach

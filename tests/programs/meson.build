@@ -2,4 +2,6 @@
 foreach name : ['flock', 'habits', 'run']
   test('programs-' + name, bash, args: files(name + '.sh'), suite: ['mount', 'once'], priority: name == 'run' ? 1 : 0,
     kwargs: on_mount + {'timeout': 300})
+  test('programs-' + name + '-on-cluster', bash, args: files(name + '.sh'), suite: ['mount', 'extra', 'once'],
+    priority: name == 'run' ? 1 : 0, kwargs: on_mount + {'timeout': 300, 'env': in_build + ['LOKT_BACKEND=cluster']})
 endforeach

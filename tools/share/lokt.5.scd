@@ -589,6 +589,7 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
 - A file in *run/* is removed when the host that created it has rebooted and no process has it open.
 - Files get the median time of the hosts' clocks. That time is behind for up to *session_ttl* after most
   hosts were down, and a host that is cut off shows old times. Do not judge a lock by the time of its file.
+- A removed file counts towards its owner's limits for a few more seconds.
 - A PID in a file means nothing on another host. Use *flock* instead.
 
 Holders, waiters, freezes and *file* then have *host*, *host_id* and *local*. *pid_status* is
