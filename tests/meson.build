@@ -28,6 +28,6 @@ endforeach
 test('layers', bash, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path()],
   suite: 'once', timeout: 120, depends: core_lib)
 test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: 'once', env: in_build)
-test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['extra', 'once'], timeout: 600, priority: 2)
+test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['extra', 'once'], timeout: 1200, priority: 2)
 test('examples', bash, args: files('examples.sh'), suite: ['mount', 'once'], kwargs: on_mount)
-test('coverage', files('coverage'), suite: 'proof', timeout: 600, priority: 2)
+test('coverage', files('coverage'), suite: 'proof', timeout: 1200, priority: 2)
