@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #define SLEPT_NS 1000000000ULL /* less may be the time between two readings */
+#define PREEMPTED_NS 250000    /* less is the time that reading the clocks may take */
 #define BACK_MS 2000           /* less is what a time service does */
 
 static uint64_t read_ns(clockid_t clock)
@@ -18,13 +19,18 @@ static uint64_t read_ns(clockid_t clock)
 	return (uint64_t)t.tv_sec * 1000000000 + (uint64_t)t.tv_nsec;
 }
 
+/* If the process is preempted between two clocks, they seem to have moved apart. So it reads them again. */
 struct now clock_now(void)
 {
-	return (struct now){
-		.mono_ns = read_ns(CLOCK_MONOTONIC),
-		.boot_ns = read_ns(CLOCK_BOOTTIME),
-		.wall_ms = (int64_t)(read_ns(CLOCK_REALTIME) / 1000000),
-	};
+	struct now now;
+	int tries = 3;
+
+	do {
+		now.mono_ns = read_ns(CLOCK_MONOTONIC);
+		now.boot_ns = read_ns(CLOCK_BOOTTIME);
+		now.wall_ms = (int64_t)(read_ns(CLOCK_REALTIME) / 1000000);
+	} while (--tries > 0 && read_ns(CLOCK_MONOTONIC) - now.mono_ns > PREEMPTED_NS);
+	return now;
 }
 
 static struct clock_watch watch_at(const struct now *now)
