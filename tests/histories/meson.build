@@ -1,4 +1,4 @@
-# What many processes see of a storm of kills, and builds with faults that must show.
+# Histories of many processes under faults, and builds with planted faults that must be caught.
 lokt_life = executable('lokt-life', 'diary.c', 'life.c', override_options: unchecked)
 lokt_scribe = executable('lokt-scribe', 'diary.c', 'scribe.c', override_options: unchecked)
 planted = custom_target('planted', output: ['claim.c', 'hold.c', 'queue.c'],

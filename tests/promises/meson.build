@@ -1,4 +1,4 @@
-# What every later version keeps.
+# Checks that the surface and the data of each release still work.
 test('promises-surface', bash, args: [files('surface.sh'), meson.project_build_root()], suite: ['mount', 'once'],
   priority: 1, kwargs: on_mount)
 foreach name, sample : {'state': 'format-1.tgz', 'files': 'format-2.tgz', 'file-locks': 'format-3.tgz'}

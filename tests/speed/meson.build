@@ -1,4 +1,4 @@
-# What tests/bench measures with.
+# The programs that tests/bench runs.
 speed_crew = files('crew.c', 'locker.c', 'locker_file.c', 'locker_redis.c')
 cycles = executable('cycles', 'cycles.c', speed_crew, nghttp2.found() ? 'locker_etcd.c' : [],
   c_args: nghttp2.found() ? '-DWITH_ETCD' : [], dependencies: nghttp2)

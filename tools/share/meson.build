@@ -1,4 +1,4 @@
-# What is installed beside the programs.
+# Installs the documents, the completions and the unit.
 data = get_option('prefix') / get_option('datadir')
 install_data('../../LICENSE', install_dir: data / 'doc/lokt')
 # The README's pictures and links lead into the source tree, so the installed copy has none.
