@@ -35,8 +35,8 @@ char *directory_default(void)
 	return NULL;
 }
 
-/* What is missing above `path` is private too in a home directory, as the XDG Base Directory Specification wants it; what
- * root makes, others may need. */
+/* Creates missing parents too. They are private for an ordinary user, as the XDG Base Directory Specification asks. Those of
+ * root get mode 0755, since other users may need them. */
 bool directory_make(const char *path)
 {
 	const mode_t above = geteuid() == 0 ? 0755 : 0700;
