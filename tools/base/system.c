@@ -71,18 +71,27 @@ void output_redirect(const char *log)
 	dup2(STDOUT_FILENO, STDERR_FILENO);
 }
 
-pid_t group_fork(const char *log, int death_signal)
+pid_t child_fork(int death_signal)
 {
 	pid_t parent = getpid(), child = fork();
+
+	if (child != 0)
+		return child;
+	prctl(PR_SET_PDEATHSIG, death_signal);
+	if (getppid() != parent) /* the parent ended before prctl() */
+		_exit(1);
+	return 0;
+}
+
+pid_t group_fork(const char *log, int death_signal)
+{
+	pid_t child = child_fork(death_signal);
 	sigset_t none;
 
 	if (child >= 0)
 		setpgid(child, child);
 	if (child != 0)
 		return child;
-	prctl(PR_SET_PDEATHSIG, death_signal);
-	if (getppid() != parent)
-		_exit(1);
 	closefrom(STDERR_FILENO + 1);
 	output_redirect(log);
 	sigemptyset(&none);
@@ -105,6 +114,14 @@ bool group_ended(pid_t group, int *status)
 		return false;
 	group_signal(group, SIGKILL); /* the unreaped leader keeps the id from being reused */
 	waitpid(group, status, 0);
+	return true;
+}
+
+bool group_await(pid_t group, int64_t end_ms)
+{
+	for (; !group_ended(group, NULL); sleep_ms(5))
+		if (group <= 0 || monotonic_ms() >= end_ms)
+			return false;
 	return true;
 }
 
@@ -188,27 +205,23 @@ const char *file_last_line(const char *path, char *out, size_t room)
 	return end ? end + 1 : out;
 }
 
-int folder_remove(const char *path)
+int folder_remove(int parent, const char *path)
 {
 	const struct dirent *entry;
-	char *inner;
-	int err = 0;
+	int fd, err = 0;
 	DIR *dir;
 
-	if (point_mounted(path))
-		return EBUSY;
-	if (unlink(path) == 0 || errno == ENOENT)
+	if (unlinkat(parent, path, 0) == 0 || errno == ENOENT ||
+		(errno == EISDIR && unlinkat(parent, path, AT_REMOVEDIR) == 0))
 		return 0;
-	if (errno != EISDIR || !(dir = opendir(path)))
+	if (errno != ENOTEMPTY && errno != EEXIST) /* a mount point gives EBUSY */
 		return errno;
-	while (!err && (entry = readdir(dir))) {
-		if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0)
-			continue;
-		if (asprintf(&inner, "%s/%s", path, entry->d_name) < 0)
-			break;
-		err = folder_remove(inner);
-		free(inner);
-	}
+	fd = openat(parent, path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	if (fd < 0 || !(dir = fdopendir(fd)))
+		return errno;
+	while (!err && (entry = readdir(dir)))
+		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+			err = folder_remove(fd, entry->d_name);
 	closedir(dir);
-	return err || rmdir(path) == 0 ? err : errno;
+	return err || unlinkat(parent, path, AT_REMOVEDIR) == 0 ? err : errno;
 }

@@ -21,8 +21,10 @@ _Noreturn void program_run(const char *const argv[]);
 /* Appends standard output and error to `log`, and reads standard input from /dev/null. */
 void output_redirect(const char *log);
 
-/* Like fork(2), but the child leads a process group, keeps no descriptors, writes to `log`, and
- * gets `death_signal` when the parent ends. */
+/* Like fork(2), but the child gets `death_signal` when the parent ends. */
+pid_t child_fork(int death_signal);
+
+/* Like child_fork(), but the child leads a process group, keeps no descriptors, and writes to `log`. */
 pid_t group_fork(const char *log, int death_signal);
 
 /* Signals a process group, unless `group` is 0. */
@@ -30,6 +32,9 @@ void group_signal(pid_t group, int number);
 
 /* Returns true if the group's leader has ended, with its wait status. Kills the rest of it then. */
 bool group_ended(pid_t group, int *status);
+
+/* Waits for group_ended(). Returns false if `group` is 0, or once monotonic_ms() reaches `end_ms`. */
+bool group_await(pid_t group, int64_t end_ms);
 
 /* Returns 0 if a server could listen on this port of the loopback address, or else an errno. */
 int port_check(int port);
@@ -48,7 +53,8 @@ void point_detach(const char *path);
  * them. Returns "" if there is none. */
 const char *file_last_line(const char *path, char *out, size_t room);
 
-/* Removes a directory tree without following links or entering mounts. Returns 0 or an errno. */
-int folder_remove(const char *path);
+/* Removes a directory tree without following links or entering mounts. `parent` is as for
+ * openat(2). Returns 0 or an errno. */
+int folder_remove(int parent, const char *path);
 
 #endif

@@ -9,20 +9,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/duration.h"
+#include "base/system.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/worker.h"
 
 #define PATIENCE_MS 3000
 
 /* In the new process. The coordinator's blocked signals are the worker's to hear again. */
-static _Noreturn void crew_work(const struct mosaic *mosaic, uint64_t index, pid_t coordinator)
+static _Noreturn void crew_work(const struct mosaic *mosaic, uint64_t index)
 {
 	sigset_t none;
 
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != coordinator) /* it died before the line above */
-		_exit(1);
 	prctl(PR_SET_NAME, "lokt-painter");
 	signal(SIGTERM, SIG_DFL);
 	sigemptyset(&none);
@@ -32,14 +29,14 @@ static _Noreturn void crew_work(const struct mosaic *mosaic, uint64_t index, pid
 
 int crew_start(struct crew *crew, const struct mosaic *mosaic)
 {
-	pid_t coordinator = getpid(), pid = 0;
+	pid_t pid = 0;
 
 	*crew = (struct crew){.all = calloc(mosaic->workers, sizeof(*crew->all))};
 	if (!crew->all)
 		return ENOMEM;
-	while (crew->size < mosaic->workers && (pid = fork()) >= 0) {
+	while (crew->size < mosaic->workers && (pid = child_fork(SIGKILL)) >= 0) {
 		if (pid == 0)
-			crew_work(mosaic, crew->size, coordinator);
+			crew_work(mosaic, crew->size);
 		crew->all[crew->size] =
 			(struct painter){pid, true, hosts_deal(&mosaic->hosts, crew->size)};
 		crew->size++;

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -30,21 +29,6 @@
 
 /* ---- leftovers ---- */
 
-/* Removes a directory and its files; loktfs creates no directories there. Returns 0 or an errno. */
-static int directory_remove(int parent, const char *name)
-{
-	int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-	DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
-	struct dirent *entry;
-
-	if (!dir)
-		return errno == ENOENT ? 0 : errno;
-	while ((entry = readdir(dir)))
-		unlinkat(fd, entry->d_name, 0);
-	closedir(dir);
-	return unlinkat(parent, name, AT_REMOVEDIR) < 0 ? errno : 0;
-}
-
 /* Removes what a private mount has left behind. Returns 0, or -1 after a message. */
 static int private_clear(const struct private *private)
 {
@@ -58,8 +42,10 @@ static int private_clear(const struct private *private)
 		mount_detach(private->mount->root);
 	if (unlinkat(dir, POINT, AT_REMOVEDIR) < 0 && errno != ENOENT)
 		err = errno;
-	if (err == 0 && (err = directory_remove(dir, STATE)) != 0)
+	if (err == 0 && fstatat(dir, STATE, &st, AT_SYMLINK_NOFOLLOW) == 0) {
 		what = STATE;
+		err = S_ISDIR(st.st_mode) ? folder_remove(dir, STATE) : ENOTDIR;
+	}
 	if (err)
 		say("%s/%s could not be removed: %s", private->dir, what, strerror(err));
 	close(dir);
@@ -70,14 +56,13 @@ static int private_clear(const struct private *private)
 
 /* Turns a new process into loktfs. It gets its own session, so that no key in the terminal reaches it. The paths are
  * relative, because a comma in an absolute one would end the option. */
-static _Noreturn void daemon_run(const char *dir, pid_t coordinator)
+static _Noreturn void daemon_run(const char *dir)
 {
 	char program[PATH_MAX];
 	int messages;
 
 	setsid();
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	if (getppid() != coordinator || chdir(dir) < 0) /* the coordinator died before prctl() */
+	if (chdir(dir) < 0)
 		_exit(1);
 	unlink(MESSAGES);
 	messages = open(MESSAGES, O_WRONLY | O_CREAT | O_EXCL | O_APPEND, 0644);
@@ -123,15 +108,13 @@ static void private_explain(const struct private *private)
 
 int private_start(struct private *private, const char *dir, struct mount *mount)
 {
-	const pid_t self = getpid();
-
 	*private = (struct private){.dir = dir, .mount = mount};
 	snprintf(mount->root, sizeof(mount->root), "%.4000s/" POINT, dir);
 	if (private_clear(private) < 0)
 		return -1;
-	private->pid = fork();
+	private->pid = child_fork(SIGTERM);
 	if (private->pid == 0)
-		daemon_run(dir, self);
+		daemon_run(dir);
 	if (private->pid > 0 && private_serves(private))
 		return 0;
 	private_explain(private);
@@ -150,10 +133,8 @@ void private_stop(struct private *private)
 	if (private->pid > 0) {
 		kill(private->pid, SIGTERM);
 		kill(private->pid, SIGCONT); /* in case it is stopped */
+		group_await(private->pid, monotonic_ms() + PATIENCE_MS);
 	}
-	for (int left = PATIENCE_MS; private->pid > 0 && left > 0;
-		left -= LOOK_MS + poll(NULL, 0, LOOK_MS))
-		private_ended(private, waitpid(private->pid, NULL, WNOHANG));
 	private_clear(private);
 }
 

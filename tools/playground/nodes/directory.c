@@ -3,6 +3,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -79,7 +80,7 @@ int directory_open(const char *wanted, bool create)
 
 static bool removed(const char *path)
 {
-	int err = folder_remove(path);
+	int err = folder_remove(AT_FDCWD, path);
 
 	if (err)
 		say("cannot remove %s: %s; check its permissions and mounts", path, strerror(err));

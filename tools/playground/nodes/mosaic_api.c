@@ -1,4 +1,5 @@
 /* The API of the mosaic: it orders runs, and reads their tiles from the ledger. */
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -48,8 +49,8 @@ static const char *run_order(struct board_run *run)
 	}
 	if (!any)
 		return "no node grants locks; wait, or restart a node that is down";
-	if (folder_remove(board_path(path, MOSAIC_DIR)) ||
-		folder_remove(board_path(path, MOSAIC_LOG)))
+	if (folder_remove(AT_FDCWD, board_path(path, MOSAIC_DIR)) ||
+		folder_remove(AT_FDCWD, board_path(path, MOSAIC_LOG)))
 		return "the last run's files cannot be removed; check the playground's directory";
 	run->id = board->run.id + 1;
 	run->state = RUN_PAINTING;

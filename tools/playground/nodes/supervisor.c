@@ -178,15 +178,9 @@ static void mounts_leave(void)
 		group_signal(node->groups[PART_MOUNT],
 			node->paused || node->hang_ms ? SIGKILL : SIGTERM);
 	}
-	for (int id = own.first; id <= own.last; id++) {
-		_Atomic pid_t *mount = &board->nodes[id].groups[PART_MOUNT];
-
-		while (*mount && monotonic_ms() < end_ms)
-			if (group_ended(*mount, NULL))
-				*mount = 0;
-			else
-				sleep_ms(5);
-	}
+	for (int id = own.first; id <= own.last; id++)
+		if (group_await(board->nodes[id].groups[PART_MOUNT], end_ms))
+			board->nodes[id].groups[PART_MOUNT] = 0;
 }
 
 static int failure(void)
