@@ -26,6 +26,18 @@ same "programs, and nothing else, can be run" "$(printf '%s\n' ./bin/lokt ./bin/
 same "everybody may read it" "" "$(find "$T/root" ! -type l ! -perm -444)"
 same "no link points nowhere" "" "$(find "$T/root" -xtype l)"
 
+# dead_links FILE: prints each relative target of a Markdown or HTML link that is not beside the installed README.
+dead_links() {
+	local target
+	grep -oP '(\]\(|^\[[^]]+\]: +|\b(href|src)=")\K(?![a-z]+:)[^#)" ]+' "$1" | while read -r target; do
+		[ -e "$T/root$prefix/share/doc/lokt/$target" ] || echo "$target"
+	done
+}
+same "the search finds dead links" $'a.gif\nb.md' \
+	"$(dead_links <(echo '![a](a.gif) [b](b.md#top) [c](LICENSE) [d](#top) [e](https://example.org)'))"
+check "the README has its text" grep -q '^## ' "$T/root$prefix/share/doc/lokt/README.md"
+same "dead links in the README" "" "$(dead_links "$T/root$prefix/share/doc/lokt/README.md")"
+
 # It runs from there, with the library paths it will have.
 check "lokt runs" "$prefix/bin/lokt" --version
 check "loktfs runs" "$prefix/sbin/loktfs" --version
