@@ -170,8 +170,7 @@ for i in 1 2 3 4 5; do
 done
 check "it ran all the time" kill -0 $runaway
 die KILL $runaway
-same "bob was denied nothing" 0 "$(count '.event == "deny" and .uid == $u and .seq > $s' \
-	--argjson u $bob --argjson s "$begin")"
+same "bob was denied nothing" 0 "$(count '.event == "deny" and (.name == "work" or .name == "bobs")')"
 check "the log has ada's grants" happened '.event == "acquire" and .uid == $u and .seq > $s' \
 	--argjson u $ada --argjson s "$begin"
 same "ada never had more than her share" 0 "$(jq -n --argjson u $ada 'reduce inputs as $e ({n: 0, bad: 0};
