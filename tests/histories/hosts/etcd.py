@@ -87,12 +87,11 @@ class Etcd:
 
     def fill(self) -> None:
         """Writes as another user of etcd would, until the quota is reached."""
-        def put() -> list[Any]:
-            with contextlib.suppress(RuntimeError):
-                self.call(MEMBERS[0], "kv/put", key=BALLAST + os.urandom(4).hex(), value="A" * (1 << 20))
-            return self.alarms()
+        def put() -> Any:
+            return self.call(MEMBERS[0], "kv/put", key=BALLAST + os.urandom(4).hex(), value="A" * (1 << 20))
 
-        until("etcd is full", put, pause=0)
+        while not self.alarms():
+            until("etcd takes a write or is full", lambda: self.alarms() or put())
 
     def is_loadable(self) -> bool:
         """Fails unless etcd has the history since the cluster's last checkpoint."""
