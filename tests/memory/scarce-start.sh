@@ -4,7 +4,7 @@
 # It serves what the log says, or says why not, and leaves nothing mounted. The first 120 allocations are those of
 # a start; the more lines the log has the more there are.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
-need python3
+need perl
 
 truncate -s 4096 "$T/control"
 printf '#!/bin/sh\nexport LD_PRELOAD=%s LOKT_SCARCE=%s\nexec %s "$@"\n' \
@@ -18,8 +18,7 @@ lokt_stop
 
 # arm N: the N-th allocation of every process fails.
 arm() {
-	python3 -c 'import struct, sys; sys.stdout.buffer.write(struct.pack("<qQQQ", 0, int(sys.argv[1]), 0, 0))' \
-		"$1" | dd of="$T/control" conv=notrunc status=none
+	perl -e 'print pack "qQQQ", 0, shift, 0, 0' "$1" 1<>"$T/control"
 }
 refusals=0
 for ((n = 1; n <= 120; n++)); do
