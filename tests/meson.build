@@ -1,5 +1,5 @@
 # Each folder registers its own tests. tests/README.md explains the suites.
-# Long tests start first: priority 3 is for the longest, 2 for those of a minute, and 1 for those of a quarter of a minute.
+# Long tests start first: priority 2 is for those of a minute, and 1 for those of a quarter of a minute.
 # tools/test builds only what its tests name in `depends`.
 bash = find_program('bash')
 in_build = ['LOKT_BUILD=' + meson.project_build_root()]
@@ -28,6 +28,6 @@ endforeach
 test('layers', bash, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path()],
   suite: 'once', timeout: 120, depends: core_lib)
 test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: 'once', env: in_build)
-test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['extra', 'once'], timeout: 1200, priority: 2)
+test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['extra', 'once', 'idle'], timeout: 3600)
 test('examples', bash, args: files('examples.sh'), suite: ['mount', 'once'], kwargs: on_mount)
-test('coverage', files('coverage'), suite: 'proof', timeout: 1200, priority: 2)
+test('coverage', files('coverage'), suite: ['proof', 'idle'], timeout: 3600)
