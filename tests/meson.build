@@ -28,6 +28,6 @@ endforeach
 test('layers', bash, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path()],
   suite: 'once', timeout: 120, depends: core_lib)
 test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: 'once', env: in_build)
-test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['extra', 'once', 'idle'], timeout: 3600)
+test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['extra', 'once', 'background'], timeout: 3600)
 test('examples', bash, args: files('examples.sh'), suite: ['mount', 'once'], kwargs: on_mount)
-test('coverage', files('coverage'), suite: ['proof', 'idle'], timeout: 3600)
+test('coverage', files('coverage'), suite: ['proof', 'background'], timeout: 3600)
