@@ -8,12 +8,11 @@ mount_once = ['busy', 'cluster-example', 'cluster-mosaic', 'completion', 'fstab'
   'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-cluster']
 # Only tools/test --all runs these.
 mount_extra = ['package']
-# The long tests start first. Those in `alone` run last, since meson waits for all others before each of them.
+# The long tests start first.
 mount_long = ['audit-busy', 'cluster-commands', 'cluster-guard', 'cluster-mosaic', 'cluster-tls', 'command-line',
-  'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'flags', 'guard', 'guard-job', 'idioms', 'mosaic-modes',
-  'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'spellings', 'survive-ends',
+  'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'flags', 'guard', 'guard-job', 'idioms', 'mosaic',
+  'mosaic-modes', 'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'spellings', 'survive-ends',
   'survive-supervisor', 'twin', 'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-cluster']
-mount_alone = ['busy', 'churn', 'contention', 'crowd', 'mosaic', 'mosaic-scale']
 # These need programs of tests/histories or tests/cluster, which register them.
 mount_scripts = {}
 elsewhere = ['cluster-planted', 'histories', 'jobs-caught', 'planted']
@@ -32,8 +31,7 @@ foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_
     'args': script,
     'depends': [on_mount['depends'], pages],
     'timeout': builds ? 420 : 240,
-    'is_parallel': name not in mount_alone,
-    'priority': name in mount_alone ? -1 : (name in mount_long).to_int(),
+    'priority': (name in mount_long).to_int(),
   }
   variables = in_build + (builds ? ['LOKT_TEST_LIMIT=400'] : [])
   test(name, bash, suite: ['mount'] + suites, env: variables, kwargs: how)

@@ -11,7 +11,7 @@ another() {
 }
 
 lokt_start
-"$CROWD" churn 256 1000000 "$L" >/dev/null 2>&1 &
+nice "$CROWD" churn 256 1000000 "$L" >/dev/null 2>&1 & # nice, or it starves this script and other tests
 crowd=$!
 wait_until 10 eval '[ "$(jq ".locks | length" "$M/status.json")" -gt 8 ]' || fail "there is no crowd"
 

@@ -7,7 +7,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 lokt_start
-"$CROWD" churn 256 100 "$L" >"$T/churn" || fail "$(cat "$T/churn")"
+nice "$CROWD" churn 256 100 "$L" >"$T/churn" || fail "$(cat "$T/churn")"
 same "none was denied" "crowd good 25600 bad 0 " "$(cat "$T/churn")"
 same "all are free" "" "$(ls -A "$L")"
 same "the status tells the same" 0 "$(jq '.locks | length' "$M/status.json")"

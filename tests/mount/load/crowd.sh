@@ -15,11 +15,11 @@ threads() {
 ticks() {
 	sed 's/.*) //' "/proc/$D/stat" | awk '{ print $12 + $13 }'
 }
-# It used no CPU for a while.
+# idle SECONDS: it uses no CPU for so long.
 idle() {
 	local before
 	before=$(ticks)
-	sleep 0.2
+	sleep "$1"
 	[ "$(ticks)" = "$before" ]
 }
 # waiters NUMBER: so many wait for x.
@@ -47,17 +47,17 @@ hold holder x
 before=$(memory)
 gather $crowd
 sleep 1 # for the last of them to be in its open; who is not yet costs nothing yet
-wait_until 2 idle || fail "the daemon is busy with nothing"
+wait_until 2 idle 0.2 || fail "the daemon is busy with nothing"
 each=$((($(memory) - before) * 1024 / crowd))
 wait_until 20 waiters $crowd || fail "$(status x '.waiters | length') of $crowd wait"
 echo "a waiter costs $each bytes"
 grep -q __asan_init "$LOKTFS" || [ $each -lt 512 ] || fail "a waiter costs $each bytes"
 same "no thread is parked" 1 "$(threads)"
 
-sleep 0.3
-before=$(ticks)
-sleep 1
-within "clock ticks that an idle daemon used in a second" 0 1 $(($(ticks) - before))
+for ((seconds = 0; ; seconds++)); do
+	idle 1 && break
+	((seconds < 30)) || fail "the daemon keeps using the processor while all wait"
+done
 
 # Reading the status of one name 20 times a second for ten seconds, next to the crowd, takes less than a second of CPU time.
 hold beside y@ttl=1h

@@ -17,10 +17,12 @@ set_aside() {
 }
 
 # ---- what failed its check is set aside, and no token comes again ----
-paint --private --freeze-at 90% --freeze-for 2s &
+paint --private --freeze-at 90% --freeze-for 1h & # it must not be over before we look
 run=$!
 wait_until 20 set_aside || fail "nothing is set aside: $(<"$T/out")"
 check "the damage is in it" grep -q '####' "$T/aside"
+wait_until 20 grep -q '"reason":"frozen"' "$dir/mount/audit.jsonl" || fail "it does not freeze: $(<"$T/out")"
+rm "$dir/mount/freezes/mosaic"
 wait $run
 same "it ends well: $(<"$T/out")" 0 $?
 check "said" grep -Eq '^  seen +the lock service was killed at [5-9][0-9] %' "$T/out"

@@ -79,7 +79,7 @@ check "the spiral goes outwards" jq -e -s 'map([.x, 7 - .x, .y, 5 - .y] | min) |
 # ---- the same seed and order: the same picture, by whatever protocol and how many ----
 verified many --grid 8x6 --workers 24 --order hilbert --two-phase
 check "two phases" cmp "$T/hilbert/mosaic.ppm" "$T/many/mosaic.ppm"
-verified many --grid 8x6 --workers 9 --order hilbert --check-token
+verified many --grid 8x6 --workers 9 --order hilbert --check-token --ttl 5m
 check "tokens" cmp "$T/hilbert/mosaic.ppm" "$T/many/mosaic.ppm"
 check "nothing of the mosaic before" [ ! -e "$T/many/mosaic.claims" ]
 refute "nobody is refused" reported many fenced 1
@@ -140,14 +140,15 @@ check "who slept did not commit" reported crash lost 1
 wait_until 5 no_lock || fail "left: $(jq -c .locks "$M/status.json")"
 
 # ---- a lock that is too short: only the token helps ----
-mosaic broken --mode broken --grid 4x4 --workers 6 --chunk-size 8
+# A worker naps over one tile in ten, and one nap that another worker uses is enough.
+mosaic broken --mode broken --grid 8x8 --workers 6 --chunk-size 8
 same "broken" 1 $?
 check "FAILED" grep -q FAILED "$T/out"
 check "a tile twice" grep -q 'no tile twice' "$T/out"
 check "the chain" grep -q 'the hash chain holds' "$T/out"
-verified broken --mode broken --check-token --grid 4x4 --workers 6 --chunk-size 8
+verified broken --mode broken --check-token --grid 8x8 --workers 6 --chunk-size 8
 check "refused" reported broken fenced 1
-each_once broken 16
+each_once broken 64
 
 # ---- the impatient give up, the others wait ----
 hold holder mosaic

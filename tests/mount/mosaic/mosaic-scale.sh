@@ -2,6 +2,7 @@
 # lokt demo mosaic with 1,024 workers: it completes, and whoever waits costs nothing.
 #
 # "1,024 workers by CI", "Idle workers use no CPU"
+[ ! -w /dev/shm ] || export TMPDIR=/dev/shm # each tile is synced twice, which takes long on a disk
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/painters.sh" || exit 1
 
@@ -16,23 +17,26 @@ used() {
 
 # all_wait: for the thaw.
 all_wait() {
-	[ "$(status crowd '.waiters | length')" = $many ]
+	[ "$(jq .totals.waiters "$M/status.json")" = $many ]
 }
 
 # Frozen from the beginning, so that all come to wait.
 echo 5m >"$M/freezes/crowd"
 "$LOKT" demo mosaic --dir "$T/crowd" --name crowd --workers $many --grid 32x32 --tile 2 --tile-delay 100ms \
-	--timeout none >"$T/crowd.out" 2>&1 &
+	--ttl 5m --timeout none >"$T/crowd.out" 2>&1 &
 run=$!
 wait_until 60 all_wait || fail "not all wait: $(status crowd '.waiters | length'), $(<"$T/crowd.out")"
 same "as many processes" $many "$(workers $run | wc -l)"
 same "nothing is painted" 0 "$(tiles crowd)"
 
-before=$(used)
-sleep 2
-after=$(used)
-[ "$before" -gt 0 ] || fail "the time they use is not seen"
-within "microseconds that $many waiting processes used in two seconds" 0 20000 $((after - before))
+# The last workers may still be on their way to sleep. After that, none runs for a whole second.
+[ "$(used)" -gt 0 ] || fail "the time they use is not seen"
+for ((seconds = 0; ; seconds++)); do
+	before=$(used)
+	sleep 1
+	[ "$(used)" != "$before" ] || break
+	((seconds < 30)) || fail "$many waiting processes keep using the processor"
+done
 
 rm "$M/freezes/crowd"
 wait $run

@@ -75,7 +75,8 @@ painted() {
 # still NAME: it is frozen by us, and nothing is painted.
 still() {
 	local before
-	[ "$(status "$1" '"\(.state) \(.freeze.owner)"')" = "frozen $me" ] || fail "$1 is not frozen"
+	wait_until 5 state_is "$1" frozen || fail "$1 is not frozen" # the last holder finishes its tile
+	same "$1: the owner of the freeze" "$me" "$(status "$1" .freeze.owner)"
 	before=$(tiles "$1")
 	sleep 0.5
 	same "$1: nothing is painted while frozen" "$before" "$(tiles "$1")"
@@ -104,12 +105,13 @@ verdict happy '^ ?VERIFIED +72 tiles' '^Scenario happy' \
 # ---- freeze ----
 stage freeze --grid 12x6 --workers 6 --scenario freeze --freeze-for 5s
 sees 'FROZEN.*[0-5]\.[0-9] s'
-still freeze
 curtain freeze 0
+same "the owner of the freeze" "$me" "$(events '.name == "freeze" and .event == "freeze"' | jq -r .owner)"
 when=(--arg from "$(moment freeze '.event == "freeze"')" --arg to "$(moment freeze '.event == "thaw"')")
 verdict freeze '^ ?VERIFIED +72 tiles' '^  seen  .* frozen at [3-9][0-9] %, and thawed by itself after [5-9]' \
 	"^  seen  .* stopped: $(painted freeze '.ts > $from and .ts < $to' "${when[@]}") tile" \
 	"^  seen  .* after the thaw: $(painted freeze '.ts >= $to' "${when[@]}") tile"
+within "tiles while it was frozen" 0 1 "$(painted freeze '.ts > $from and .ts < $to' "${when[@]}")"
 denied=$(number freeze '^  seen  .* denials .*: ([0-9]+)$')
 wait_until 5 logged_so_many freeze '.event == "deny" and .reason == "frozen"' "$denied" ||
 	fail "not so many were denied"

@@ -44,7 +44,7 @@ more_than() {
 }
 
 # ---- the picture and its figures, at the size of a terminal of old ----
-paint 80x24 -- --order hilbert
+paint 80x24 -- --order hilbert --freeze-for 50s
 sees 'm1 +32x32 hilbert'
 sees '[1-9][0-9]*/1024 +[0-9]+ %'
 sees "holder +$(id -un)  pid [0-9]+ +(expires )?[012]\\.[0-9] s"

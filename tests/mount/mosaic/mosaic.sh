@@ -4,6 +4,7 @@
 # "512 workers on a 64x36 grid must complete and verify", "`--mode nolock` must visibly fail and exit
 # non-zero", "entries count == T, i is contiguous 0..T-1 exactly once, chain verifies, all lines
 # parse", "SIGINT: stop workers, restore terminal"
+[ ! -w /dev/shm ] || export TMPDIR=/dev/shm # each tile is synced twice, which takes long on a disk
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/painters.sh" || exit 1
 
@@ -11,15 +12,18 @@ lokt_start
 export LOKT_MOUNT=$M TERM=dumb
 lines=mosaic.ledger.jsonl
 
+# A worker that stalls past its TTL just before its commit breaks the picture, so the TTL is long.
+quick=(--tile 4 --tile-delay 5ms --ttl 5m)
+
 # mosaic NAME FLAG…: paints, fast unless told otherwise.
 mosaic() {
-	"$LOKT" demo mosaic --dir "$T/$1" --name "$1" --tile 4 --tile-delay 5ms --chunk-delay 0 "${@:2}"
+	"$LOKT" demo mosaic --dir "$T/$1" --name "$1" "${quick[@]}" --chunk-delay 0 "${@:2}"
 }
 
 # start NAME FLAG…: the same in the background; sets `name` and `run`. What it says is in $T/out.
 start() {
 	name=$1
-	"$LOKT" demo mosaic --dir "$T/$1" --name "$1" --tile 4 --tile-delay 5ms "${@:2}" >"$T/out" 2>&1 &
+	"$LOKT" demo mosaic --dir "$T/$1" --name "$1" "${quick[@]}" "${@:2}" >"$T/out" 2>&1 &
 	run=$!
 }
 
@@ -43,15 +47,6 @@ signal_holder() {
 # all_wait NAME COUNT: so many wait for it.
 all_wait() {
 	[ "$(status "$1" '.waiters | length')" = "$2" ]
-}
-
-# stop_holder: stops the worker that holds the lock, while it holds it.
-stop_holder() {
-	signal_holder STOP
-	sleep 0.02
-	[ "$(status "$name" .holder.pid)" = "$holder" ] && return
-	kill -CONT "$holder" # it had just let go
-	return 1
 }
 
 # ---- a small one, looked at closely ----
@@ -99,9 +94,10 @@ wait_until 10 all_wait chaos 24 || fail "it does not begin: $(<"$T/out")"
 for ((killed = 0; killed < 5; killed++)); do
 	rm "$M/freezes/chaos"
 	signal_holder KILL
-	"$LOKT" freeze chaos --ttl 1h >/dev/null
+	echo 1h >"$M/freezes/chaos"
+	wait_until 5 state_is chaos frozen || fail "somebody holds on"
+	wait_until 5 lib_dead "$holder" || fail "worker $holder survives"
 done
-wait_until 5 state_is chaos frozen || fail "somebody holds on"
 check "a line a second" wait_until 5 grep -q '/100 tiles (' "$T/out"
 before=$(tiles chaos)
 sleep 0.6
@@ -116,20 +112,22 @@ check "killed" grep -q '5 killed' "$T/out"
 check "somebody took a tile over" grep -Eq '[1-9][0-9]* recovered' "$T/out"
 
 # ---- a worker sleeps past its TTL over a tile half painted: it must not commit ----
-# (Frozen as above.)
-stop_and_freeze() {
+# (Frozen as above.) The signal may reach a worker that has just finished its tile. The next holder is then stopped.
+oversleep() {
 	rm "$M/freezes/stopped"
-	stop_holder
-	local stopped=$?
+	signal_holder STOP
 	echo 1h >"$M/freezes/stopped"
-	return $stopped
+	wait_until 5 state_is stopped frozen || fail "it did not expire"
+	kill -CONT "$holder"
+	wait_until 10 all_wait stopped 8 || fail "the workers do not return: $(<"$T/out")"
 }
 echo 1h >"$M/freezes/stopped"
-start stopped --grid 6x5 --workers 8 --ttl 500ms --chunk-delay 20ms --chunk-size 8
+start stopped --grid 6x5 --workers 8 --ttl 500ms --check-token --chunk-delay 20ms --chunk-size 8
 wait_until 10 all_wait stopped 8 || fail "it does not begin: $(<"$T/out")"
-wait_until 5 stop_and_freeze || fail "nobody to stop"
-wait_until 5 happened '.event == "stale-break" and .name == "stopped"' || fail "it did not expire"
-kill -CONT "$holder"
+until grep -q '"lost":' "$T/stopped/mosaic.reports.jsonl"; do
+	oversleep
+done
+check "it expired" happened '.event == "stale-break" and .name == "stopped"'
 rm "$M/freezes/stopped"
 wait $run
 code=$?
@@ -155,9 +153,11 @@ for signal in INT TERM KILL; do
 		>"$T/out" 2>&1 &
 	run=$!
 	wait_until 10 begun stop 5 || fail "it does not begin: $(<"$T/out")"
-	"$LOKT" demo mosaic --dir "$T/stop" >"$T/second" 2>&1
-	same "a second one in the same directory" 1 $?
-	check "why" grep -q "another mosaic is being painted" "$T/second"
+	if [ $signal = INT ]; then # once, since a second one waits before it gives up
+		"$LOKT" demo mosaic --dir "$T/stop" >"$T/second" 2>&1
+		same "a second one in the same directory" 1 $?
+		check "why" grep -q "another mosaic is being painted" "$T/second"
+	fi
 	kill -$signal $run
 	wait $run 2>/dev/null
 	code=$?
