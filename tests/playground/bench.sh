@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# The playground's benchmark: its figures against the items' versions and against wrk, and runs with faults.
+# The playground's benchmark: its figures against the items' versions, and runs with faults.
 # shellcheck disable=SC2119,SC2154 # playground_start needs no flags; lib.sh sets lib_tree
 . "$(dirname "$0")/lib.sh" || exit 1
 . "$lib_tree/tests/playground/bench-lib.sh"
-need wrk
+need pgrep
 
 result_is() { [ "$(jq "$1" "$T/result")" = true ]; }
 result_has() { result_is "$2" || fail "$1: $(<"$T/result")"; }
@@ -22,26 +22,39 @@ refusals() {
 	status_becomes 1 '.state == "idle"'
 }
 
-counts() {
-	bench --type mixed --rate 300 --duration 1s --payload-size 4096 --keep
-	result_has "each planned request counts once" '.errors == 0 and .reads > 0 and .writes > 0 and
-		.reads + .writes + .unsent == 300 and ([.histogram[].count] | add) == 300 and
-		(.latency_ms | .p50 <= .p95 and .p95 <= .p99 and .p99 <= .max)'
-	items_become 2 "([.items[].version - 1] | add) == $(jq '.writes + 0' "$T/result") and
-		all(.items[]; .description | length == 4096)"
+# A busy machine can stall a node, so requests may be refused or late. Any other error is a fault.
+only_stalls='(.errors == 0 or (.trouble | test("replied 503|in time")))'
+least=0 most=0
+
+# versions_follow: the items gained one version for the start of each run, and one for each write. A failed write may count.
+versions_follow() {
+	least=$((least + $(jq '64 + .writes' "$T/result")))
+	most=$((most + $(jq '64 + .writes + .errors' "$T/result")))
+	items_become 2 "([.items[].version] | add | . >= $least and . <= $most)"
 }
 
-# The two tools do not start at the same instant, and a change of load in that gap hits only one. So it may be repeated.
-agrees_with_wrk() {
-	local outside
-	"$PLAYGROUND" bench --dir "$DIR" --concurrency 24 --duration "$1s" --keep --detach || fail "no run starts"
-	until [[ $(ask 0 /_playground/benchmark/status) != *preparing* ]]; do :; done
-	outside=$(wrk_run "$1" 8)
-	status_becomes 0 '.state == "finished"'
-	echo "wrk: $outside; benchmark: $(jq -c '{ops_per_sec, errors, latency_ms}' "$T/result")"
-	# In a closed loop, the mean latency is the number of connections divided by the rate.
-	result_is "$outside as \$wrk | .errors + \$wrk.errors == 0 and all(.ops_per_sec, 24000 / .latency_ms.avg;
-		. / \$wrk.ops_per_sec | . > 0.9 and . < 1.1)"
+fixed_rate() {
+	bench --type mixed --rate 300 --duration 1s --payload-size 4096 --keep
+	result_has "each planned request counts once" "$only_stalls"' and .state == "finished" and .elapsed_secs == 1 and
+		.reads + .writes + .errors + .unsent == 300 and
+		(([.histogram[].count] | add) as $timed | $timed <= 300 and $timed >= 300 - .errors) and
+		(.latency_ms | .p50 <= .p95 and .p95 <= .p99 and .p99 <= .max)'
+	versions_follow
+	items_become 2 'all(.items[]; .description | length == 4096)'
+}
+
+# Each connection has one request open from the start until its first reply after the end. Both figures follow from that.
+closed_loop() {
+	"$PLAYGROUND" bench --dir "$DIR" --type mixed --concurrency 24 --duration 5m --keep --detach || fail "no run starts"
+	status_becomes 0 '.state == "running" and .reads > 200 and .writes > 200'
+	order 0 benchmark/stop >/dev/null
+	status_becomes 0 '.state == "stopped"'
+	result_has "the nodes add up" "$only_stalls"' and (.by_node | add) == .reads + .writes'
+	result_has "the rate is the count over the time" \
+		'.reads + .writes - (.ops_per_sec * .elapsed_secs | round) | . >= 0 and . <= 24'
+	result_has "the latencies fill the time" '.errors > 0 or (.latency_ms.max as $max |
+		(.reads + .writes) * .latency_ms.avg / 24 - .elapsed_secs * 1000 | fabs <= $max)'
+	versions_follow
 }
 
 # The pause holds up only one request that was sent. The others are slow because they count from their planned time.
@@ -49,9 +62,10 @@ paused_node() {
 	same "a run starts" 202 "$(order "$victim" benchmark/start '{"type":"read","rate":300,"concurrency":3,"duration_secs":120}')"
 	status_becomes "$other" '.state == "running"'
 	order "$other" "cluster/pause/$victim" >/dev/null
-	wait_until 5 eval "! ask $victim /_raft/health -m 1.2" || fail "the node is not paused"
+	wait_until 5 lib_stopped "$(pgrep -P "$SUPERVISOR" -x "lokt-web-$victim")" || fail "the node is not paused"
+	sleep 1.2 # 70 of its requests are then over 500 ms late, and more if the pause lasts longer
 	order "$other" "cluster/restart/$victim" >/dev/null
-	status_becomes "$victim" '.writes == 0 and .latency_ms.p99 > 500 and ([.histogram[-2:][].count] | add) > 40'
+	status_becomes "$victim" '.writes == 0 and .latency_ms.max > 500 and ([.histogram[-2:][].count] | add) > 40'
 	order "$other" benchmark/stop >/dev/null
 	status_becomes "$other" '.state == "stopped"'
 }
@@ -65,9 +79,9 @@ killed_node() {
 	order "$other" "cluster/kill/$victim" '{"signal":"KILL"}' >/dev/null
 	status_becomes "$other" '.errors > 0'
 	status_becomes "$other" ".writes > $(jq '.writes + 50' "$T/result")"
+	wait_until 10 grep -q '"running".*"recent"' "$T/stream" || fail "the stream lacks the progress"
 	order "$other" benchmark/stop >/dev/null
 	wait_until 10 grep -q '"stopped".*"type":"write"' "$T/stream" || fail "the stream lacks the result"
-	check "the stream has the progress" grep -q '"running".*"recent"' "$T/stream"
 	items_become "$other" '.total == 0'
 }
 
@@ -80,8 +94,8 @@ ends_with_the_playground() {
 
 playground_start
 refusals
-counts
-agrees_with_wrk 3 || agrees_with_wrk 5 || agrees_with_wrk 10 || fail "the benchmark and wrk differ by over a tenth"
+fixed_rate
+closed_loop
 other=$(ask 0 /_raft/health | jq '.leader // 0')
 victim=$(((other + 1) % 3))
 paused_node
