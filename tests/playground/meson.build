@@ -7,8 +7,8 @@ foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1
   name = import('fs').stem(script)
   kind = name.split('-')[0]
   suites = ['playground', kind == 'lint' ? 'extra' : 'mount', kind in ['api', 'items', 'streams'] ? 'checked' : 'once']
-  # Other tests would disturb the comparison of `bench` with wrk, and starve a browser beside three nodes.
-  alone = kind in ['bench', 'page']
+  # A page leaves a node that is silent for 1.5 s, and other tests would starve a browser beside three nodes.
+  alone = kind == 'page'
   test('playground-' + name, bash, args: script, suite: suites, is_parallel: not alone, priority: alone ? -1 : 1,
     kwargs: on_mount + {'timeout': 540, 'env': in_build + ['LOKT_TEST_LIMIT=500']})
 endforeach

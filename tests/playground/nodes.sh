@@ -140,7 +140,7 @@ cluster_becomes 1 "$healthy"
 post 200 0 mosaic/start
 post 409 1 mosaic/start
 post 200 2 mosaic/stop
-check "the mosaic stops" mosaic_is 1 '.state == "stopped" and .run == 2'
+check "the mosaic stops" wait_until 10 mosaic_is 1 '.state == "stopped" and .run == 2'
 post 200 0 mosaic/start
 wait_until 10 mosaic_is 1 '.painted > 0' || fail "no third run: $(<"$DIR/mosaic.log")"
 post 200 0 cluster/kill/0

@@ -2,12 +2,9 @@
 # The security panel and the login in Chromium. The scenes are in page/security.js.
 #
 # LOKT_SCREENSHOTS names a folder for screenshots.
-. "$(dirname "$0")/lib.sh" || exit 1
-# shellcheck disable=SC2154 # lib.sh sets lib_tree
-. "$lib_tree/tests/playground/npm-lib.sh"
+. "$(dirname "$0")/page-lib.sh" || exit 1
 
-need chromium npm
-npm_ready || fail "npm ci failed"
 playground_start --auth
-CHROMIUM=$(command -v chromium) TMPDIR=$T NODE_URLS=${URLS[*]} STARTED=$T/playground.out \
-	node "$lib_tree/tests/playground/page/security.js" || fail "a scene failed"
+# A slow machine may never exceed the default rate. The page's own address has another limit.
+check "a low rate" curl -sSf -X PUT -H "X-Playground-Key: $(<"$DIR/key")" --json '{"rate":30}' "${URLS[0]}/_playground/security/settings"
+browse security.js || fail "a scene failed"

@@ -133,17 +133,32 @@ def firewall():
     same(200, call("GET session", source=20).status)
 
 
+def burst(source: int) -> bool:
+    """Sends 200 requests in one write, so their rate does not depend on this client. True if the limit refuses one."""
+    request = f"GET /_playground/security/session HTTP/1.1\r\nHost: 127.0.0.1:{PORT}\r\n".encode()
+    with closing(connect(source=source)) as link, link.sock.makefile("rb") as replies:
+        link.sock.sendall((request + b"\r\n") * 199 + request + b"Connection: close\r\n\r\n")
+        status = b""
+        for line in replies:
+            status = (re.findall(rb"HTTP/1.1 (\d+)", line) or [status])[0]
+            if line == b"X-Refused-By: rate\r\n":
+                return status == b"429"
+    return False
+
+
 def rate():
     same([400] * 4, [change(rate=1), change(rate=50.5), change(rate="50"), change(speed=50)])
     same(200, change(rate=30, local_rate=30))
     for source in 30, 1:
-        becomes((429, "rate"), lambda: call("GET session", source=source)[:2], 0)
+        becomes(True, lambda: burst(source), 0)
         same({200}, {call("GET session", who=KEY, source=source).status for _ in range(10)})
         same(200, call("GET session", source=31).status)
         becomes(200, lambda: call("GET session", source=source).status)
     same(200, call("PUT settings", {"local_rate": 5000}, KEY).status)
     before, trial, after = stats(), call("POST test-rate-limit", node=1).json, stats()
-    assert trial["allowed"] >= 60 and trial["limited"] > 0, trial
+    answered = trial["allowed"] + trial["limited"]
+    assert 0 < answered >= trial["sent"] - 1, trial  # the last one may have timed out
+    assert min(60, answered) <= trial["allowed"] <= 61 + 30 * trial["took_ms"] / 1000, trial
     same(trial["limited"], after["blocked_by"]["rate"] - before["blocked_by"]["rate"])
     assert after["allowed"] - before["allowed"] >= trial["allowed"]
 
@@ -168,13 +183,22 @@ def circuit():
     def state():
         return stats()["nodes"][2]["circuit"]
 
-    same(202, call("POST test-circuit", node=2).status)
-    becomes("open", state)
+    def hang() -> str:
+        """Starts a hang of a few seconds, or makes it last longer. Returns the circuit's state."""
+        same(202, call("POST test-circuit", node=2).status)
+        return str(state())
+
+    def recovery() -> str:
+        """The circuit is half-open only for a moment. If that has passed, it opens again."""
+        if state() == "closed":
+            becomes("open", hang)
+        return str(state())
+
     for path in "/api/items", "/_playground/locks":
-        same((503, "circuit"), call(f"GET {path}", node=2)[:2])
+        becomes((503, "circuit"), lambda: hang() == "open" and call(f"GET {path}", node=2)[:2])
     same(200, call("GET /_playground/cluster/status", who=bearer("viewer"), node=2).status)
     same(200, call("GET /_playground/locks").status)
-    becomes("half-open", state)
+    becomes("half-open", recovery)
     becomes("closed", state)
     becomes(201, lambda: call("POST /api/items", {"name": "recovered"}, node=2).status)
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { browser, card, click, errors, exceeds, figure, open, sees, shoot, urls } from './browser.js';
 
 const page = await open(0);
-const plan = { concurrency: 9, duration_secs: 120, payload_size: 1024, rate: 200 };
+const plan = { concurrency: 9, duration_secs: 300, payload_size: 1024, rate: 200 };
 try {
 	await page.selectOption('#benchmark select', 'Mixed');
 	for (const [name, value] of Object.entries(plan)) await page.fill(`#benchmark [name="${name}"]`, String(value));

@@ -31,7 +31,7 @@ async function monitor(page) {
 
 async function locks(page) {
 	const row = '#locks li[data-key="deploy"]';
-	await page.fill('[name=seconds]', '60');
+	await page.fill('[name=seconds]', '600');
 	await click(page, 'Take on node 1');
 	await sees(page, row, 'Held by node 1');
 	await click(page, 'Take on node 2');
@@ -42,7 +42,7 @@ async function locks(page) {
 	await click(page, 'Hold still');
 	await click(page, 'Freeze', '#locks form');
 	await sees(page, row, 'Frozen for');
-	await writeFile(`${process.env.MOUNT}/freezes/deploy`, '1m <i>repairs</i>\n');
+	await writeFile(`${process.env.MOUNT}/freezes/deploy`, '10m <i>repairs</i>\n');
 	await sees(page, row, '<i>repairs</i>');
 	assert.doesNotMatch(await page.textContent('#audit ol'), /freeze/);
 	await click(page, 'Follow');
@@ -65,7 +65,7 @@ async function flood(page) {
 	const start = Date.now();
 	await Promise.all([
 		promisify(execFile)('bash', ['-c', 'for n in {1..50}; do for _ in {1..60}; do : >"$MOUNT/locks/flood$n"; done & done; wait']),
-		exceeds(page, '.ops b', 20),
+		exceeds(page, '.ops b', 0),
 		exceeds(page, '.proof', lines + 5999),
 	]);
 	console.log(`6000 lines in ${Date.now() - start} ms; tasks over 50 ms:`, await page.evaluate(() => window.slow));

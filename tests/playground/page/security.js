@@ -50,13 +50,22 @@ async function operator() {
 	await sees(page, '#toast', 'operator may not do this; log in as admin');
 }
 
+/** Makes the hang last until the page has met it, however slow the page is. */
+async function prolong(url) {
+	for (let turn = 0; turn < 60 && !(await page.textContent('#guard-circuit')).includes('request refused'); turn++) {
+		await page.request.post(url, { data: {}, failOnStatusCode: true });
+		await page.waitForTimeout(500);
+	}
+}
+
 /** The states are short, so the page records them. */
 async function circuit(meanwhile) {
 	await page.$eval('#guard-circuit strong', (state) => {
 		new MutationObserver(() => (state.title += `${state.textContent},`)).observe(state, { childList: true });
 	});
-	await press('Test circuit breaker');
-	await meanwhile();
+	const [reply] = await Promise.all([page.waitForResponse((each) => each.url().endsWith('test-circuit') && each.status() === 202),
+		press('Test circuit breaker')]);
+	await Promise.all([prolong(reply.url()), meanwhile()]);
 	await page.waitForSelector('#guard-circuit [title^="Open,"][title$="Closed,"]');
 	await sees(page, '#guard-circuit', /request refused: the mount of node \d hangs/);
 }
