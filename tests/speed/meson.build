@@ -10,9 +10,9 @@ test('cycles of a lock', cycles, args: ['flock', meson.current_build_dir(), '8',
 test('cycles without a lock are noticed', cycles, args: ['none', '-', '8', 'one', '0.2', '0.1'], suite: 'speed',
   should_fail: true)
 
-# A moment of each benchmark. The tables of tests/bench run 2,048 processes, which would disturb other tests.
+# A moment of each benchmark.
 foreach name : ['tables', 'before', 'cluster', 'profile', 'recovery', 'revival']
   test('bench-' + name, bash, args: [files('moment.sh'), name], suite: ['mount', 'speed', 'extra', 'once'],
-    is_parallel: name != 'tables', priority: name == 'tables' ? -1 : 0,
+    priority: name == 'tables' ? 2 : 0,
     kwargs: on_mount + {'depends': [on_mount['depends'], speed_programs]})
 endforeach

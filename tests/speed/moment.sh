@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Runs one benchmark for a moment, and checks that it prints its figures: moment.sh NAME
-# Their values are not judged.
+# Their values are not judged, so the benchmark runs with nice(1) beside other tests.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 
 # prints COMMAND…: a command of tests/ succeeds on this build. Its output is in $T/said.
 prints() {
 	# shellcheck disable=SC2154 # lib.sh sets lib_tree
-	TMPDIR=$T "$lib_tree/tests/$1" --build "$LOKT_BUILD" "${@:2}" >"$T/said" 2>&1 || fail "$*: $(<"$T/said")"
+	TMPDIR=$T nice "$lib_tree/tests/$1" --build "$LOKT_BUILD" "${@:2}" >"$T/said" 2>&1 || fail "$*: $(<"$T/said")"
 	cat "$T/said"
 }
 
