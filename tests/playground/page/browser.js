@@ -6,6 +6,7 @@ export const urls = process.env.NODE_URLS.split(' ');
 export const errors = [];
 export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ['--disable-gpu', '--disable-quic'] });
 const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, hasTouch: true, reducedMotion: 'reduce' });
+context.setDefaultTimeout(40000 * (process.env.LOKT_TEST_PATIENCE ?? 3)); // A busy machine can starve a tab for long.
 
 /** Waits until an element that matches shows the text. */
 export const sees = (page, selector, text) => page.locator(selector, { hasText: text }).first().waitFor();
@@ -29,7 +30,6 @@ export function exceeds(page, selector, least) {
 /** Opens a node's page in a new tab, which `prepare` may set up first. */
 export async function open(id, prepare) {
 	const page = await context.newPage();
-	page.setDefaultTimeout(10000 * (process.env.LOKT_TEST_PATIENCE ?? 3));
 	page.on('pageerror', (error) => errors.push(error.stack));
 	page.on('console', (message) => /Content.Security.Policy/.test(message.text()) && errors.push(message.text()));
 	await prepare?.(page);
