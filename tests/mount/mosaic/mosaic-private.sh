@@ -90,6 +90,13 @@ wait $run 2>/dev/null
 same "a dead mount" 1 "$(grep -c ' - fuse.loktfs ' /proc/self/mountinfo)"
 painted "$T/ended" --private
 
+start "$T/ended"
+head -c 100000 /dev/zero >"$T/ended/mount/files/x" && sync "$T/ended/mount/files/x"
+check "the state has a directory" [ -d "$T/ended/mount.state/contents" ]
+kill -TERM $run
+ends 143
+check "a state with plain files is removed" [ ! -e "$T/ended/mount.state" ]
+
 # ---- beside other mounts ----
 start "$T/first"
 painted "$T/second"
