@@ -104,6 +104,7 @@ class Contest:
         self.referee, self.log = Path(site.directory, "referee", self.name), Path(site.directory, f"{recipe.name}.log")
         self.referee.touch()
         self.closed = False
+        self.lost_sessions = site.lost_sessions()  # before this lock was first used
         self.overlap = ""  # describes the first one
         self.jobs: list[Job] = []
         self.changed = threading.Condition()

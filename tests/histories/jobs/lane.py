@@ -43,8 +43,11 @@ class Lane:
         self.score.violate(f"{what}; lock {self.contest.name}; its last faults: {faults}")
 
     def is_clean(self) -> bool:
-        """Any overlap is a violation here, since the lock has met only safe faults."""
-        if self.contest.overlap:
+        """Any overlap is a violation here, since the lock has met only safe faults. A starved host is not a safe fault."""
+        if self.contest.overlap and (lost := self.site.lost_sessions()) > self.contest.lost_sessions and \
+                self.score.table[self.recipe.row, "host"] is not Answer.YES:
+            self.score.note_starved(lost)
+        elif self.contest.overlap:
             self.violate(f"overlap: {self.contest.overlap}")
             if self.met:
                 with self.score.mutex:

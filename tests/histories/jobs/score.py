@@ -6,6 +6,8 @@ from collections import Counter
 from .recipes import Recipe
 from .table import Answer, Cell, Table
 
+STARVED_MOST = 2  # sessions in a short run
+
 
 class Score:
     def __init__(self, table: Table, recipes: list[Recipe], columns: dict[str, str]) -> None:
@@ -18,6 +20,7 @@ class Score:
         self.jobs = 0
         self.delays: dict[str, list[float]] = {}  # for each recipe, the seconds from the start of `unlock --force` to the end of the job
         self.violations: list[str] = []
+        self.starved: set[int] = set()  # the numbers of the lost sessions that no fault was aimed at, and that let jobs overlap
 
     def cell(self, recipe: Recipe, kind: str) -> Cell:
         return recipe.row, self.columns[kind]
@@ -33,6 +36,13 @@ class Score:
         with self.mutex:
             self.violations.append(text)
             print(f"VIOLATION: {text}", flush=True)
+
+    def note_starved(self, session: int) -> None:
+        """A busy machine may starve a host now and then. If it happens often, some safe fault ends sessions."""
+        print("a host has lost its session unplanned, so a lock is replaced", flush=True)
+        self.starved.add(session)
+        if len(self.starved) > STARVED_MOST + self.faults.total() // 500:
+            self.violate(f"{len(self.starved)} sessions were lost without a fault of their host")
 
     def lacks_overlap(self, recipe: Recipe, kind: str) -> bool:
         """Returns true if the table says `no`, and the referee has yet to show it."""

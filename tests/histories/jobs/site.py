@@ -53,6 +53,10 @@ class Site:
         return {**os.environ, **PROGRAMS, "PATH": f"{self.programs}:{PROGRAMS['PATH']}", "JOBS": str(JOBS), "TTL": str(self.ttl),
                 "LOKT_MOUNT": self.mounts[host].path, "RUN": self.run(host)}
 
+    def lost_sessions(self) -> int:
+        """Returns how often a running host has said that its session is over."""
+        return sum(Path(self.directory, host, "daemon.log").read_text().count("all locks of this host are lost") for host in self.mounts)
+
     def strike(self, host: str, role: str, number: int) -> None:
         until(f"{host} has a {role}", lambda: bool(self.mounts[host].signal(role, number)), pause=0.005)
 
