@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "core/rules/change.h"
+#include "core/rules/cooldown.h"
 #include "core/rules/deadlock.h"
 #include "core/state/denial.h"
 #include "core/rules/file_lock.h"
@@ -39,6 +40,7 @@ struct engine *engine_create(void)
 	timers_init(&engine->terms);
 	timers_init(&engine->lapses);
 	timers_init(&engine->thaws);
+	timers_init(&engine->cooldowns);
 	timers_init(&engine->quiets);
 	timers_init(&engine->writes);
 	nodes_init(engine);
@@ -59,6 +61,8 @@ void engine_destroy(struct engine *engine)
 		claim_destroy(engine, container_of(node, struct claim, index));
 	while ((node = tree_first(&engine->thaws.armed)))
 		freeze_remove(engine, container_of(node, struct freeze, timer.node));
+	while ((node = tree_first(&engine->cooldowns.armed)))
+		cooldown_destroy(engine, container_of(node, struct cooldown, timer.node));
 	denials_finish(engine);
 	nodes_finish(engine);
 	while ((node = tree_first(&engine->users))) { /* those who read */
@@ -74,27 +78,41 @@ bool engine_starved(const struct engine *engine)
 	return engine->starved;
 }
 
-/* Fires the one deadline that has been due the longest, whichever clock it runs on. False: none is due.
- * Of equals a thaw comes first, then a lease. */
+/* Returns the timers with the deadline that has been due the longest, whichever clock it runs on, or NULL if none is due.
+ * Of equals a thaw comes first, then a cooldown, then a lease. */
+static struct timers *timers_latest(struct engine *engine)
+{
+	struct timers *all[] = {
+		&engine->thaws, &engine->cooldowns, &engine->lapses, &engine->timers};
+	struct timers *latest = NULL;
+	uint64_t most_ns = 0;
+
+	for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++) {
+		const uint64_t now_ns =
+			all[i] == &engine->timers ? engine->now.mono_ns : engine->now.boot_ns;
+		const struct timer *timer = timers_due(all[i], now_ns);
+
+		if (timer && (!latest || now_ns - timer->deadline_ns > most_ns)) {
+			latest = all[i];
+			most_ns = now_ns - timer->deadline_ns;
+		}
+	}
+	return latest;
+}
+
+/* Fires that deadline. Returns false if there is none. */
 static bool fire(struct engine *engine, struct effects *fx)
 {
-	const struct now *now = &engine->now;
-	struct timer *thaw = timers_due(&engine->thaws, now->boot_ns);
-	struct timer *lapse = timers_due(&engine->lapses, now->boot_ns);
-	struct timer *timer = timers_due(&engine->timers, now->mono_ns);
-	uint64_t thaw_late = thaw ? now->boot_ns - thaw->deadline_ns + 1 : 0;
-	uint64_t lapse_late = lapse ? now->boot_ns - lapse->deadline_ns + 1 : 0;
-	uint64_t timer_late = timer ? now->mono_ns - timer->deadline_ns + 1 : 0;
+	const struct timers *timers = timers_latest(engine);
+	struct tree_node *first = timers ? tree_first(&timers->armed) : NULL;
 
-	if (thaw && thaw_late >= lapse_late && thaw_late >= timer_late)
-		freeze_thaw(engine, container_of(thaw, struct freeze, timer), fx);
-	else if (lapse && lapse_late >= timer_late)
-		claim_due(engine, container_of(lapse, struct claim, timer), fx);
-	else if (timer)
-		claim_due(engine, container_of(timer, struct claim, timer), fx);
-	else
-		return false;
-	return true;
+	if (timers == &engine->thaws)
+		freeze_thaw(engine, container_of(first, struct freeze, timer.node), fx);
+	else if (timers == &engine->cooldowns)
+		cooldown_end(engine, container_of(first, struct cooldown, timer.node), fx);
+	else if (timers)
+		claim_due(engine, container_of(first, struct claim, timer.node), fx);
+	return timers != NULL;
 }
 
 /* Returns true if an event has left work for which the effects had no room. */
@@ -136,6 +154,7 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_RENEW: hold_renew(engine, event, fx); break;
 	case EVENT_RENEW_NAME: hold_renew_name(engine, event, fx); break;
 	case EVENT_BREAK: hold_break(engine, event, fx); break;
+	case EVENT_COOLDOWN_BREAK: cooldown_break(engine, event, fx); break;
 	case EVENT_FREEZE: freeze_set(engine, event, fx); break;
 	case EVENT_UNFREEZE: freeze_lift(engine, event, fx); break;
 	case EVENT_LEASE_OPEN: lease_open(engine, event, fx); break;
@@ -157,6 +176,7 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_WITHDRAW: claim_withdraw(engine, event, fx); break;
 	case EVENT_YIELD: hold_yield(engine, event, fx); break;
 	case EVENT_GONE: host_gone(engine, event); break;
+	case EVENT_CATCH_UP: break;
 	case EVENT_STOP:
 		waits_end(engine, event);
 		denials_end(engine);
@@ -179,7 +199,8 @@ uint64_t engine_deadline(const struct engine *engine)
 {
 	const uint64_t deadlines[] = {timers_next(&engine->timers), timers_next(&engine->quiets),
 		timers_next(&engine->writes), mono_of(engine, timers_next(&engine->thaws)),
-		mono_of(engine, timers_next(&engine->lapses)), suspicion_next(engine)};
+		mono_of(engine, timers_next(&engine->lapses)),
+		mono_of(engine, timers_next(&engine->cooldowns)), suspicion_next(engine)};
 	uint64_t next = NEVER;
 
 	if (has_leftovers(engine) || engine->ticking)
@@ -271,7 +292,6 @@ uint64_t engine_queued_ns(const struct engine *engine, uint64_t id)
 struct totals engine_totals(const struct engine *engine)
 {
 	struct totals totals = {.freezes = engine->freeze_all ? 1 : 0,
-		.leases = engine->has[LIMIT_LEASES],
 		.waiters = engine->has[LIMIT_WAITERS],
 		.readers = engine->has[LIMIT_READERS]};
 
@@ -281,8 +301,12 @@ struct totals engine_totals(const struct engine *engine)
 		totals.names += lock_in_use(lock);
 		totals.freezes += lock->freeze != NULL;
 	}
-	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n))
-		totals.holders += container_of(n, struct claim, index)->state == CLAIM_HELD;
+	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n)) {
+		const struct claim *claim = container_of(n, struct claim, index);
+
+		totals.holders += claim->state == CLAIM_HELD;
+		totals.leases += claim->state == CLAIM_HELD && claim->kind == HOLD_LEASE;
+	}
 	return totals;
 }
 

@@ -83,7 +83,7 @@ uint64_t engine_queued_ns(const struct engine *engine, uint64_t id);
  * the log then vouches for. */
 void engine_checkpoint(const struct engine *engine, struct record *record);
 
-/* Writes the state as the last members of a checkpoint's line, "holds" and "freezes". */
+/* Writes the state as the last members of a checkpoint's line, such as "holds" and "freezes". */
 void engine_write_parts(const struct engine *engine, struct text *text);
 
 /* Writes the engine's whole state as an object, including waiters and counted denials. The same events give the same
@@ -129,8 +129,10 @@ struct process_id engine_process(const struct engine *engine, uint64_t id);
 /* When it was granted, on CLOCK_BOOTTIME if the machine has not slept since; 0: it holds nothing. */
 uint64_t engine_granted_ns(const struct engine *engine, uint64_t id);
 
-/* The claim of the lease on this name; 0: there is none. */
-uint64_t engine_lease(const struct engine *engine, const char *name);
+/* Return the claim of the first lease that includes these names, and that of this user and label. 0: there is none. */
+uint64_t engine_lease(const struct engine *engine, const char *names);
+uint64_t engine_own_lease(
+	const struct engine *engine, const char *names, uint32_t uid, const char *owner);
 
 /* Finds the claim that `who` may renew by its token: an open hold of the host that asks, and of the same user unless
  * `who` is privileged. Returns OK, ERR_LOST or ERR_PERMISSION. */

@@ -30,6 +30,9 @@ enum err {
 	ERR_FENCED,      /* a write through a descriptor whose lock is lost */
 	ERR_NO_MEMORY,   /* an allocation failed; nothing has changed */
 	ERR_CORRUPT,     /* a log line that fails its check or contradicts those before it */
+	/* A cluster stores these numbers, so new ones go last. */
+	ERR_SUPERSEDED, /* a later request with `latest` has replaced this one */
+	ERR_OLD_HOST,   /* a host of the cluster does not know the rule for this request */
 };
 
 #endif

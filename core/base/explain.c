@@ -45,7 +45,7 @@ bool name_explain(const char *text, size_t len, struct text *why)
 }
 
 /* Returns the option that was probably meant, or NULL. */
-static const struct option *option_nearest(struct piece word, unsigned allowed)
+static const struct option *option_nearest(struct piece word, unsigned folder)
 {
 	const struct option *nearest = NULL;
 	unsigned best = 3;
@@ -53,7 +53,7 @@ static const struct option *option_nearest(struct piece word, unsigned allowed)
 	for (size_t i = 0; i < OPTIONS && word.len <= WORD_MAX; i++) {
 		const unsigned letters = word_distance(word.at, word.len, spec_options[i].word);
 
-		if (!(spec_options[i].sets & ~allowed) && letters < best && letters < word.len) {
+		if ((spec_options[i].folders & folder) && letters < best && letters < word.len) {
 			nearest = &spec_options[i];
 			best = letters;
 		}
@@ -61,9 +61,9 @@ static const struct option *option_nearest(struct piece word, unsigned allowed)
 	return nearest;
 }
 
-static void unknown_explain(struct piece word, unsigned allowed, struct text *why)
+static void unknown_explain(struct piece word, unsigned folder, struct text *why)
 {
-	const struct option *nearest = option_nearest(word, allowed);
+	const struct option *nearest = option_nearest(word, folder);
 	const char *before = "; options are ";
 
 	text_put(why, "unknown option ");
@@ -71,7 +71,7 @@ static void unknown_explain(struct piece word, unsigned allowed, struct text *wh
 	if (nearest)
 		text_printf(why, ", the nearest is %s", nearest->word);
 	for (size_t i = 0; i < OPTIONS; i++) {
-		if ((spec_options[i].sets & ~allowed) || spec_options[i].sets == ~0U) /* token */
+		if (!(spec_options[i].folders & folder) || spec_options[i].sets == ~0U) /* for rm */
 			continue;
 		text_put(why, before);
 		text_put(why, spec_options[i].word);
@@ -99,17 +99,20 @@ static void conflict_explain(const struct option *option, struct piece before, s
 /* Writes what is wrong with one option; `before` are those in front of it, which set the bits `set`. Returns false if
  * nothing is. */
 static bool option_explain(
-	struct piece text, struct piece before, unsigned allowed, unsigned *set, struct text *why)
+	struct piece text, struct piece before, unsigned folder, unsigned *set, struct text *why)
 {
 	struct piece value, word = piece_cut(text, '=', &value);
 	const struct option *option = NULL;
 	struct spec spec;
 
 	for (size_t i = 0; i < OPTIONS && !option; i++)
-		if (piece_is(word, spec_options[i].word) && !(spec_options[i].sets & ~allowed))
+		if (piece_is(word, spec_options[i].word))
 			option = &spec_options[i];
 	if (!option)
-		unknown_explain(word, allowed, why);
+		unknown_explain(word, folder, why);
+	else if (!(option->folders & folder))
+		text_printf(why, "%s is only for %s/; leave it out", option->word,
+			folder == IN_LOCKS ? "leases" : "locks");
 	else if (option->sets & *set)
 		conflict_explain(option, before, why);
 	else if (!option->takes && value.at)
@@ -127,7 +130,7 @@ static bool option_explain(
 	return true;
 }
 
-static bool names_explain(struct piece names, bool lease, struct text *why)
+static bool names_explain(struct piece names, struct text *why)
 {
 	struct piece rest = names, name, later, other;
 
@@ -144,15 +147,28 @@ static bool names_explain(struct piece names, bool lease, struct text *why)
 			return true;
 		}
 	}
-	if (!lease || !memchr(names.at, '+', names.len))
-		return false;
-	text_put(why, "a lease has one name; take one lease for each");
-	return true;
+	return false;
+}
+
+/* Explains a spec whose options are each right. Returns false if they also fit together. */
+static bool whole_explain(const char *text, size_t len, bool lease, struct text *why)
+{
+	const struct spec_defaults defaults = {.timeout_ms = lease ? 0 : TIME_NONE};
+	const char *conflict;
+	struct spec spec;
+
+	spec_read(text, len, lease ? IN_LEASES : IN_LOCKS, &defaults, &spec);
+	conflict = lease && spec.ttl_ms == TIME_NONE
+		? "a lease needs a TTL; write a time such as ttl=10m"
+		: spec_conflict(&spec, lease);
+	if (conflict)
+		text_put(why, conflict);
+	return conflict != NULL;
 }
 
 bool spec_explain(const char *text, size_t len, bool lease, struct text *why)
 {
-	const unsigned allowed = lease ? SETS_OWNER : ~0U;
+	const unsigned folder = lease ? IN_LEASES : IN_LOCKS;
 	struct piece rest, names = piece_cut((struct piece){text, len}, '@', &rest);
 	const char *start = rest.at;
 	unsigned set = 0;
@@ -162,14 +178,14 @@ bool spec_explain(const char *text, size_t len, bool lease, struct text *why)
 			SPEC_MAX);
 		return true;
 	}
-	if (names_explain(names, lease, why))
+	if (names_explain(names, why))
 		return true;
 	while (rest.at) {
 		const struct piece option = piece_cut(rest, ',', &rest);
 
 		if (option_explain(option, (struct piece){start, (size_t)(option.at - start)},
-			    allowed, &set, why))
+			    folder, &set, why))
 			return true;
 	}
-	return false;
+	return whole_explain(text, len, lease, why);
 }

@@ -27,14 +27,21 @@ struct option {
 	const char *word;
 	const char *takes; /* what its value looks like; NULL: it takes none */
 	unsigned sets;
+	unsigned folders; /* that allow it */
 	int (*parse)(struct piece value, struct spec *spec);
 };
 
 /* Reads the value of `token=`. Returns OK or ERR_INVALID. */
 int token_parse(struct piece value, struct spec *spec);
 
-#define OPTIONS 9
-#define SETS_OWNER 4U /* the only bit that a lease allows */
+/* Reads a spec for one of the folders below. Unlike spec_parse(), it accepts options that conflict. */
+int spec_read(const char *text, size_t len, unsigned folder, const struct spec_defaults *defaults,
+	struct spec *spec);
+
+#define OPTIONS 13
+#define IN_LOCKS 1U
+#define IN_LEASES 2U
+#define IN_BOTH (IN_LOCKS | IN_LEASES)
 
 extern const struct option spec_options[OPTIONS];
 

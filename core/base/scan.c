@@ -187,3 +187,11 @@ void scan_skip(struct scan *scan)
 			scan_u64(scan);
 	} while (!scan->bad && depth > 0);
 }
+
+uint32_t scan_u32(struct scan *scan)
+{
+	const uint64_t number = scan_u64(scan);
+
+	scan->bad |= number > UINT32_MAX;
+	return (uint32_t)number;
+}

@@ -36,6 +36,7 @@ void scan_name(struct scan *scan, char *name, size_t room);
 /* Reads a string of at most `room` - 1 bytes; a number from 0 to 2^64 - 1. */
 void scan_string(struct scan *scan, char *string, size_t room);
 uint64_t scan_u64(struct scan *scan);
+uint32_t scan_u32(struct scan *scan);
 
 /* Reads a moment as text_time() writes it, in milliseconds since 1970. */
 int64_t scan_time(struct scan *scan);

@@ -128,20 +128,51 @@ static int bind_parse(struct piece value, struct spec *spec)
 	return piece_is(value, "pid") || piece_is(value, "fd") ? OK : ERR_INVALID;
 }
 
+static int every_parse(struct piece value, struct spec *spec)
+{
+	return duration_parse(value.at, value.len, &spec->every_ms) == OK && spec->every_ms > 0
+		? OK
+		: ERR_INVALID;
+}
+
+static int latest_parse(struct piece value, struct spec *spec)
+{
+	(void)value;
+	spec->latest = true;
+	return OK;
+}
+
+static int reenter_parse(struct piece value, struct spec *spec)
+{
+	(void)value;
+	spec->reenter = true;
+	return OK;
+}
+
+static int cooldown_parse(struct piece value, struct spec *spec)
+{
+	spec->cooldown = true;
+	return token_parse(value, spec);
+}
+
 const struct option spec_options[OPTIONS] = {
-	{"ttl", "a time such as 30s or 10m, or none", 1, ttl_parse},
-	{"timeout", "a time such as 30s or 10m, or none", 2, timeout_parse},
-	{"try", NULL, 2, try_parse},
-	{"shared", NULL, 16, shared_parse},
-	{"slots", "a number from 1", 16, slots_parse},
-	{"owner", "1 to 64 of A-Z a-z 0-9 . _ - :", SETS_OWNER, owner_parse},
-	{"frozen", "wait", 8, frozen_parse},
-	{"bind", "pid or fd", 32, bind_parse},
-	{"token", "the number of a grant", ~0U, token_parse},
+	{"ttl", "a time such as 30s or 10m, or none", 1, IN_BOTH, ttl_parse},
+	{"timeout", "a time such as 30s or 10m, or none", 2, IN_BOTH, timeout_parse},
+	{"try", NULL, 2, IN_BOTH, try_parse},
+	{"shared", NULL, 16, IN_BOTH, shared_parse},
+	{"slots", "a number from 1", 16, IN_BOTH, slots_parse},
+	{"owner", "1 to 64 of A-Z a-z 0-9 . _ - :", 4, IN_BOTH, owner_parse},
+	{"frozen", "wait", 8, IN_BOTH, frozen_parse},
+	{"bind", "pid or fd", 32, IN_LOCKS, bind_parse},
+	{"every", "a time such as 30s or 10m", 64, IN_BOTH, every_parse},
+	{"latest", NULL, 128, IN_BOTH, latest_parse},
+	{"reenter", NULL, 256, IN_LEASES, reenter_parse},
+	{"token", "the number of a grant", ~0U, IN_LOCKS, token_parse},
+	{"cooldown", "the number of a grant", ~0U, IN_LOCKS, cooldown_parse},
 };
 
-/* Reads one option of those in `allowed` that is not `*set` yet. */
-static int option_parse(struct piece text, unsigned allowed, unsigned *set, struct spec *spec)
+/* Reads one option that this folder allows and that is not `*set` yet. */
+static int option_parse(struct piece text, unsigned folder, unsigned *set, struct spec *spec)
 {
 	struct piece value, word = piece_cut(text, '=', &value);
 
@@ -150,8 +181,8 @@ static int option_parse(struct piece text, unsigned allowed, unsigned *set, stru
 
 		if (!piece_is(word, option->word))
 			continue;
-		if ((option->takes != NULL) != (value.at != NULL) ||
-			(option->sets & (*set | ~allowed)))
+		if ((option->takes != NULL) != (value.at != NULL) || (option->sets & *set) ||
+			!(option->folders & folder))
 			return ERR_INVALID;
 		*set |= option->sets;
 		return option->parse(value, spec);
@@ -171,7 +202,7 @@ int piece_compare(const void *a, const void *b)
 /* Reads the names, sorts them and joins them again: `b+a` is `a+b`. */
 static int names_parse(struct piece text, char names[SPEC_MAX + 1])
 {
-	struct piece name[SPEC_MAX / 2 + 1], rest = text;
+	struct piece name[GROUP_MAX], rest = text;
 	size_t count = 0;
 	char *at = names;
 	int err;
@@ -194,8 +225,8 @@ static int names_parse(struct piece text, char names[SPEC_MAX + 1])
 	return OK;
 }
 
-static int parse(const char *text, size_t len, unsigned allowed,
-	const struct spec_defaults *defaults, struct spec *spec)
+int spec_read(const char *text, size_t len, unsigned folder, const struct spec_defaults *defaults,
+	struct spec *spec)
 {
 	struct piece rest, names = piece_cut((struct piece){text, len}, '@', &rest);
 	unsigned set = 0;
@@ -211,24 +242,56 @@ static int parse(const char *text, size_t len, unsigned allowed,
 	while (rest.at) {
 		struct piece option = piece_cut(rest, ',', &rest);
 
-		if ((err = option_parse(option, allowed, &set, spec)) != OK)
+		if ((err = option_parse(option, folder, &set, spec)) != OK)
 			return err;
 	}
 	return OK;
 }
 
+const char *spec_conflict(const struct spec *spec, bool lease)
+{
+	if (spec->latest && spec->timeout_ms == 0)
+		return lease ? "latest is for waiters; add timeout=10m, or leave it out"
+			     : "latest is for waiters; let it wait, or leave latest out";
+	if (lease && spec->frozen_wait && spec->timeout_ms == 0)
+		return "frozen=wait is for waiters; add timeout=10m, or leave it out";
+	return NULL;
+}
+
 int spec_parse(
 	const char *text, size_t len, const struct spec_defaults *defaults, struct spec *spec)
 {
-	return parse(text, len, ~0U, defaults, spec);
+	const int err = spec_read(text, len, IN_LOCKS, defaults, spec);
+
+	return err == OK && spec_conflict(spec, false) ? ERR_INVALID : err;
 }
 
 int lease_parse(const char *text, size_t len, struct spec *spec)
 {
-	static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
-	int err = parse(text, len, SETS_OWNER, &none, spec);
+	const int err = spec_read(text, len, IN_LEASES, &(struct spec_defaults){0}, spec);
 
-	return err == OK && strchr(spec->names, '+') ? ERR_INVALID : err;
+	if (err != OK)
+		return err;
+	if (spec->ttl_ms == TIME_NONE || spec_conflict(spec, true))
+		return ERR_INVALID;
+	if (spec->ttl_ms == 0)
+		spec->ttl_ms = TIME_NONE;
+	return OK;
+}
+
+bool lease_is_plain(const struct spec *spec)
+{
+	return spec->timeout_ms == 0 && spec->mode == MODE_EXCLUSIVE && spec->slots == 1 &&
+		!spec->every_ms && !spec->reenter && !strchr(spec->names, '+');
+}
+
+size_t names_count(const char *names)
+{
+	size_t count = 1;
+
+	for (const char *c = names; *c; c++)
+		count += *c == '+';
+	return count;
 }
 
 bool names_next(const char **names, char name[NAME_MAX_LEN + 1])

@@ -6,9 +6,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define SPEC_MAX 255     /* bytes of a whole spec */
-#define NAME_MAX_LEN 128 /* bytes of one name */
-#define OWNER_MAX 64     /* bytes of an owner label */
+#define SPEC_MAX 255                 /* bytes of a whole spec */
+#define NAME_MAX_LEN 128             /* bytes of one name */
+#define OWNER_MAX 64                 /* bytes of an owner label */
+#define GROUP_MAX (SPEC_MAX / 2 + 1) /* names in a group */
 
 #define TIME_NONE UINT64_MAX /* no TTL, or no limit to the wait */
 
@@ -32,7 +33,11 @@ struct spec {
 	uint64_t ttl_ms;     /* or TIME_NONE */
 	uint64_t timeout_ms; /* 0: try; or TIME_NONE */
 	uint64_t token;      /* which grant `rm` is to break; 0: none, as in every spec to open */
+	uint64_t every_ms;   /* the least time since the last grant with `every`; 0: none */
+	bool cooldown;       /* `rm` is to end the cooldown of that grant, and not its hold */
 	bool frozen_wait;    /* wait for the thaw in place of failing */
+	bool latest;         /* supersedes its user's earlier waiter that said the same */
+	bool reenter;        /* of a lease: renews it if its label has it already */
 	enum bind bind;
 };
 
@@ -44,8 +49,17 @@ int name_check(const char *text, size_t len);
 int spec_parse(
 	const char *text, size_t len, const struct spec_defaults *defaults, struct spec *spec);
 
-/* Reads what may stand under leases/, `<name>[@owner=TEXT]`, likewise. */
+/* Reads a spec under leases/, likewise. Its timeout is 0 and its TTL is TIME_NONE, unless it gives them. */
 int lease_parse(const char *text, size_t len, struct spec *spec);
+
+/* Returns true for a lease that version 1 of the rules knows: it is exclusive, has one name, and does not wait. */
+bool lease_is_plain(const struct spec *spec);
+
+/* Returns why the options of a spec make no sense together, as `why; what to do`, or NULL if they do. */
+const char *spec_conflict(const struct spec *spec, bool lease);
+
+/* Returns the number of names in a group, as in spec::names. */
+size_t names_count(const char *names);
 
 /* Steps through the names of a group, as in spec::names: the next one in `name`; false at the end.
  * `*names` is what is left. */

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "core/engine.h"
+#include "core/rules/cooldown.h"
 #include "core/rules/freeze.h"
 #include "core/state/state.h"
 
@@ -154,6 +155,7 @@ void engine_write_parts(const struct engine *engine, struct text *text)
 	text_put(text, "[");
 	freezes_write(engine, text);
 	text_put(text, "]");
+	cooldowns_write(engine, text);
 	files_write(engine, text);
 }
 

@@ -3,8 +3,10 @@
 
 #include "core/engine.h"
 #include "core/rules/change.h"
+#include "core/rules/cooldown.h"
 #include "core/rules/freeze.h"
 #include "core/rules/queue.h"
+#include "core/rules/slot.h"
 #include "core/state/state.h"
 #include "core/rules/write.h"
 
@@ -53,10 +55,7 @@ int claim_restore(
 static bool hold_ok(const struct record *record)
 {
 	return record->token > 0 && record->token < TOKEN_MAX &&
-		(record->hold != HOLD_LEASE ||
-			(!record->lost && record->ttl_ms != TIME_NONE &&
-				record->mode == MODE_EXCLUSIVE && record->slots <= 1 &&
-				!strchr(record->names, '+')));
+		(record->hold != HOLD_LEASE || (!record->lost && record->ttl_ms != TIME_NONE));
 }
 
 /* Fills in a grant from its record. A checkpoint has the moment when the TTL ends, a line has its length. */
@@ -81,7 +80,7 @@ int hold_restore(struct engine *engine, const struct record *record, uint64_t id
 
 	if (err != OK)
 		return err;
-	if (!record->lost && !claim_admissible(claim)) {
+	if ((!record->lost && !claim_admissible(claim)) || !slots_restore(claim, record)) {
 		claim_destroy(engine, claim);
 		return ERR_CORRUPT;
 	}
@@ -94,11 +93,25 @@ int hold_restore(struct engine *engine, const struct record *record, uint64_t id
 	return OK;
 }
 
+/* Removes the cooldown that the grant of this record began. Returns false if there is none. */
+static bool cooldown_forget(struct engine *engine, const struct record *record)
+{
+	struct cooldown *cooldown = cooldown_find(engine, record->names, record->token);
+
+	if (cooldown)
+		cooldown_destroy(engine, cooldown);
+	return cooldown != NULL;
+}
+
 static int acquire_replay(struct engine *engine, const struct record *record)
 {
 	const uint64_t id = engine_replayed(record->token);
-	const int err = hold_restore(engine, record, id);
+	int err = record->every_ms ? cooldown_restore(engine, record) : OK;
 
+	if (err != OK)
+		return err;
+	if ((err = hold_restore(engine, record, id)) != OK && record->every_ms)
+		cooldown_forget(engine, record);
 	if (err == OK && record->hold != HOLD_LEASE)
 		claim_find(engine, id)->orphan = ORPHAN_FOUND;
 	return err;
@@ -197,6 +210,8 @@ bool record_is_state(enum record_kind kind)
 	case RECORD_CHECKPOINT:
 	case RECORD_CONVERT:
 	case RECORD_UNFENCE:
+	case RECORD_COOLDOWN_END:
+	case RECORD_COOLDOWN_BREAK:
 	case RECORD_SETTINGS: return true;
 	default: return kind >= RECORD_CREATE;
 	}
@@ -212,8 +227,9 @@ bool record_outlives_machine(const struct record *record)
 {
 	switch (record->kind) {
 	case RECORD_FREEZE:
-	case RECORD_UNFREEZE: return true;
-	case RECORD_ACQUIRE:
+	case RECORD_UNFREEZE:
+	case RECORD_COOLDOWN_BREAK: return true;
+	case RECORD_ACQUIRE: return record->hold == HOLD_LEASE || record->every_ms;
 	case RECORD_RENEW:
 	case RECORD_RELEASE:
 	case RECORD_FORCE_BREAK: return record->hold == HOLD_LEASE;
@@ -283,6 +299,9 @@ int engine_replay(struct engine *engine, const struct record *record)
 	case RECORD_FREEZE: return freeze_replay(engine, record);
 	case RECORD_UNFREEZE:
 	case RECORD_THAW: return thaw_replay(engine, record);
+	case PART_COOLDOWN: return cooldown_restore(engine, record);
+	case RECORD_COOLDOWN_END:
+	case RECORD_COOLDOWN_BREAK: return cooldown_forget(engine, record) ? OK : ERR_CORRUPT;
 	case RECORD_CHECKPOINT: return checkpoint_replay(engine, record);
 	case RECORD_SETTINGS: return settings_replay(engine, record);
 	default: return record->kind >= RECORD_CREATE ? change_replay(engine, record) : OK;
@@ -294,6 +313,7 @@ static void grant_undo(struct engine *engine, const struct record *record)
 	struct claim *claim = claim_find(engine, record->id);
 
 	engine->counters.grants--;
+	cooldown_forget(engine, record);
 	if (claim)
 		claim_destroy(engine, claim);
 }

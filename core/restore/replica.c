@@ -4,6 +4,8 @@
  * written in full at its first name, and as its id at the others. */
 #include <string.h>
 
+#include "core/base/duration.h"
+#include "core/rules/cooldown.h"
 #include "core/rules/deadlock.h"
 #include "core/state/denial.h"
 #include "core/state/state.h"
@@ -19,6 +21,10 @@ static void waiter_write(const struct claim *claim, struct text *text)
 	part.at_ns = claim->queued_ns;
 	part.until_ns = claim->wait_until_ns;
 	part.frozen_wait = claim->frozen_wait;
+	part.every_ms = claim->every_ms;
+	part.latest = claim->latest;
+	part.reenter = claim->reenter;
+	part.superseded = claim->superseded;
 	record_write_part(&part, text);
 }
 
@@ -103,9 +109,12 @@ void engine_save(const struct engine *engine, struct text *text)
 
 	engine_checkpoint(engine, &record);
 	record.token_limit = engine->token_limit;
+	if (engine->settings.rules == 1) /* hosts that know only those must save the same bytes */
+		record.format = 3;
 	text_put(text, "{\"seq\":0");
 	record_write(&record, "", text);
 	files_write(engine, text);
+	cooldowns_write(engine, text);
 	for (size_t i = 0; i < sizeof(arrays) / sizeof(arrays[0]); i++) {
 		text_key(text, arrays[i].key);
 		text_put(text, "[");
@@ -118,7 +127,9 @@ void engine_save(const struct engine *engine, struct text *text)
 static int waiter_restore(struct engine *engine, const struct record *part)
 {
 	struct claim *claim;
-	const int err = claim_restore(engine, part, part->id, &claim);
+	const int err = part->every_ms <= DURATION_MAX_MS
+		? claim_restore(engine, part, part->id, &claim)
+		: ERR_CORRUPT;
 
 	if (err != OK)
 		return err;
@@ -126,6 +137,11 @@ static int waiter_restore(struct engine *engine, const struct record *part)
 	claim->queued_ns = part->at_ns;
 	claim->wait_until_ns = part->until_ns;
 	claim->frozen_wait = part->frozen_wait;
+	claim->every_ms = (uint32_t)part->every_ms;
+	claim->latest = part->latest;
+	claim->reenter = part->reenter;
+	claim->link[0].lock->reentered |= claim->reenter;
+	claim->superseded = part->superseded;
 	list_add_before(&engine->patient[0], &claim->attention);
 	return OK;
 }
@@ -185,7 +201,7 @@ static int part_restore(void *engine, const struct record *part)
 	case PART_KEPT: return kept_restore(engine, part);
 	case PART_DENIAL: return denial_restore(engine, part);
 	case PART_USER: return user_restore(engine, part);
-	default: return engine_replay(engine, part); /* a freeze, a file or a link */
+	default: return engine_replay(engine, part); /* a freeze, a cooldown, a file or a link */
 	}
 }
 

@@ -119,7 +119,8 @@ static enum lead link_lead(struct search *search, const struct link *link)
 		if (search->steps == 0)
 			return LEAD_OUT;
 		search->steps--;
-		if (earlier->state != CLAIM_WAITING)
+		if (earlier->state != CLAIM_WAITING ||
+			earlier->every_ms) /* it may be passed over */
 			continue;
 		blocked |= !lock_compatible(lock, earlier);
 		if (earlier->links > 1)

@@ -135,8 +135,10 @@ void hold_renew_name(struct engine *engine, const struct event *event, struct ef
 	const struct lock *lock = lock_find(engine, event->name);
 	struct claim *claim = lock ? family_hold(lock, event) : NULL;
 
-	if (!claim && (claim = lease_find(engine, event->name)) &&
-		claim->user->uid != event->who.uid)
+	/* Only its label tells one of several leases from the others. */
+	if (!claim && (claim = lease_after(engine, event->name, NULL)) &&
+		(claim->user->uid != event->who.uid || claim->mode == MODE_SHARED ||
+			claim->slots > 1))
 		claim = NULL;
 	if (claim && !cuts_short(claim, event))
 		claim_renew(engine, claim, event, fx);

@@ -1,12 +1,24 @@
 /* See hosts.h. */
 #include "hosts.h"
 
+#include "cooldown.h"
 #include "hold.h"
 #include "queue.h"
 #include "core/state/state.h"
 
-/* The claim may have been granted meanwhile. Its process does not know that, so the hold ends. It stays if another thread
- * has been answered with the same lock on a file. */
+/* Ends a hold whose process never learned of the grant. No job has run, so the cooldown ends too. */
+static void grant_withdraw(
+	struct engine *engine, struct claim *claim, enum reason reason, struct effects *fx)
+{
+	struct cooldown *cooldown = claim->link[0].lock->cooldown;
+
+	if (cooldown && cooldown->token == claim->token)
+		cooldown_end(engine, cooldown, fx);
+	hold_end(engine, claim, reason == REASON_GONE ? reason : REASON_NONE, 0, fx);
+}
+
+/* The claim may have been granted meanwhile. The hold then ends, unless another request has been answered with the same
+ * lease or lock on a file. */
 void claim_withdraw(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	struct claim *claim = claim_find(engine, event->id);
@@ -17,8 +29,8 @@ void claim_withdraw(struct engine *engine, const struct event *event, struct eff
 		interrupt(engine, event, fx);
 	else if (claim->state == CLAIM_WAITING)
 		claim_deny(engine, claim, ERR_TIMEOUT, event->reason, NULL, fx);
-	else if (!hold_is_on_file(claim->kind) || claim->renewals == 0)
-		hold_end(engine, claim, REASON_NONE, 0, fx);
+	else if (claim->kind == HOLD_OPEN || claim->renewals == 0)
+		grant_withdraw(engine, claim, event->reason, fx);
 }
 
 void hold_yield(struct engine *engine, const struct event *event, struct effects *fx)
@@ -42,7 +54,7 @@ static struct claim *claim_after(const struct engine *engine, uint64_t id)
 
 		if (claim_host(claim->id) != claim_host(id))
 			break;
-		if (claim->kind != HOLD_LEASE)
+		if (claim->kind != HOLD_LEASE || claim->state == CLAIM_WAITING)
 			return claim;
 	}
 	return NULL;
@@ -83,6 +95,8 @@ void hosts_in_use(
 		use(context, container_of(n, struct claim, index)->process.host);
 	for (struct tree_node *n = tree_first(&engine->thaws.armed); n; n = tree_next(n))
 		use(context, container_of(n, struct freeze, timer.node)->host);
+	for (struct tree_node *n = tree_first(&engine->cooldowns.armed); n; n = tree_next(n))
+		use(context, container_of(n, struct cooldown, timer.node)->host);
 	for (struct tree_node *n = tree_first(&engine->nodes); n; n = tree_next(n))
 		use(context, container_of(n, struct node, by_number)->maker.host);
 }

@@ -15,7 +15,7 @@ void claim_withdraw(struct engine *engine, const struct event *event, struct eff
 void hold_yield(struct engine *engine, const struct event *event, struct effects *fx);
 void host_gone(struct engine *engine, const struct event *event);
 
-/* Returns the id of the next claim of the same host after `id`, or 0. Leaves out leases and interrupted waiters. Stores
+/* Returns the id of the next claim of the same host after `id`, or 0. Leaves out held leases and interrupted waiters. Stores
  * locker::handle of a claim on a file, else 0. */
 uint64_t host_claim_after(const struct engine *engine, uint64_t id, uint64_t *handle);
 

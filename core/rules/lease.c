@@ -1,4 +1,4 @@
-/* See lease.h. Taking one is acquire() in queue.c: it is a claim that never waits. */
+/* See lease.h. Taking one is acquire() in queue.c. */
 #include "lease.h"
 
 #include <string.h>
@@ -7,24 +7,60 @@
 #include "hold.h"
 #include "core/state/state.h"
 
-static bool owns(const struct claim *claim, const struct event *event)
+/* Returns the lease on these names of this user and label, or NULL. */
+static struct claim *lease_of(
+	const struct engine *engine, const char *names, uint32_t uid, const char *owner)
 {
-	return claim->user->uid == event->who.uid && strcmp(claim->owner, event->who.owner) == 0;
+	struct claim *claim = NULL;
+
+	while ((claim = lease_after(engine, names, claim)))
+		if (claim->user->uid == uid && strcmp(claim->owner, owner) == 0)
+			break;
+	return claim;
 }
 
 /* The lease that is meant, if its owner asks; NULL after an answer. */
 static struct claim *lease_own(struct engine *engine, const struct event *event, struct effects *fx)
 {
-	struct claim *claim = lease_find(engine, event->spec->names);
+	const char *names = event->spec->names;
+	struct claim *claim = lease_of(engine, names, event->who.uid, event->who.owner);
 
-	if (!claim) {
+	if (!lease_after(engine, names, NULL)) {
 		effects_answer(fx, event->request, event->id, ERR_ABSENT);
-	} else if (!owns(claim, event)) {
-		deny(engine, event->spec->names, &event->who, REASON_PERMISSION, NULL, fx);
+	} else if (!claim) {
+		deny(engine, names, &event->who, REASON_PERMISSION, NULL, fx);
 		effects_answer(fx, event->request, event->id, ERR_PERMISSION);
-		claim = NULL;
 	}
 	return claim;
+}
+
+/* Returns true if a host has proposed the request for this lease again in its next session. It missed the grant. */
+static bool is_repeated(
+	const struct engine *engine, const struct claim *lease, const struct claim *claim)
+{
+	return claim->process.host && engine->settings.rules > 1 &&
+		claim_number(lease->id) == claim_number(claim->id) &&
+		lease->process.pid == claim->process.pid &&
+		lease->process.start_ns == claim->process.start_ns;
+}
+
+bool lease_reenter(struct engine *engine, struct claim *claim, struct effects *fx)
+{
+	struct claim *lease = claim->kind == HOLD_LEASE
+		? lease_labelled(claim->link[0].lock, claim->user->uid, claim->owner)
+		: NULL;
+
+	if (!lease || lease->mode != claim->mode || !claims_same_names(lease, claim) ||
+		!(claim->reenter || is_repeated(engine, lease, claim)))
+		return false;
+	claim_renew(engine, lease,
+		&(struct event){.now = engine->now,
+			.request = claim->request,
+			.id = claim->id,
+			.ttl_ms = claim->ttl_ms},
+		fx);
+	claim_destroy(engine, claim);
+	return true;
 }
 
 void lease_open(struct engine *engine, const struct event *event, struct effects *fx)
@@ -41,24 +77,32 @@ void lease_renew(struct engine *engine, const struct event *event, struct effect
 		claim_renew(engine, claim, event, fx);
 }
 
-/* Whether somebody with rights means this lease of another user: whatever its label, if he names none. */
-static bool may_break(const struct claim *claim, const struct event *event)
+/* Returns the lease of another user that an admin means: the only one with the given label, or the only one of all. */
+static struct claim *lease_to_break(const struct engine *engine, const struct event *event)
 {
 	const char *label = event->spec->owner;
+	struct claim *claim = NULL, *found = NULL;
 
-	return event->who.privileged && claim->user->uid != event->who.uid &&
-		(!*label || strcmp(label, claim->owner) == 0);
+	while (event->who.privileged && (claim = lease_after(engine, event->spec->names, claim))) {
+		if (*label && strcmp(label, claim->owner) != 0)
+			continue;
+		if (found || claim->user->uid == event->who.uid)
+			return NULL;
+		found = claim;
+	}
+	return found;
 }
 
 void lease_remove(struct engine *engine, const struct event *event, struct effects *fx)
 {
-	struct claim *claim = lease_find(engine, event->spec->names);
+	struct claim *claim = lease_to_break(engine, event);
 
-	if (claim && event->unlogged) { /* after a crash the log would bring it back */
+	/* After a crash the log would bring it back. */
+	if (event->unlogged && lease_after(engine, event->spec->names, NULL)) {
 		effects_answer(fx, event->request, event->id, ERR_LOG);
 		return;
 	}
-	if (claim && may_break(claim, event)) {
+	if (claim) {
 		hold_force_break(engine, claim, event, fx);
 		return;
 	}
@@ -70,9 +114,17 @@ void lease_remove(struct engine *engine, const struct event *event, struct effec
 	effects_answer_logged(fx, event->request, event->id, OK);
 }
 
-uint64_t engine_lease(const struct engine *engine, const char *name)
+uint64_t engine_lease(const struct engine *engine, const char *names)
 {
-	const struct claim *claim = lease_find(engine, name);
+	const struct claim *claim = lease_after(engine, names, NULL);
+
+	return claim ? claim->id : 0;
+}
+
+uint64_t engine_own_lease(
+	const struct engine *engine, const char *names, uint32_t uid, const char *owner)
+{
+	const struct claim *claim = lease_of(engine, names, uid, owner);
 
 	return claim ? claim->id : 0;
 }
@@ -82,7 +134,7 @@ void leases_by_wall(struct engine *engine)
 	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n)) {
 		struct claim *claim = container_of(n, struct claim, index);
 
-		if (claim->kind == HOLD_LEASE)
+		if (claim->kind == HOLD_LEASE && claim->state == CLAIM_HELD)
 			claim_expire_at(engine, claim,
 				deadline_by_wall(engine->now.boot_ns, engine->now.wall_ms,
 					claim->until_wall_ms, claim->ttl_ms));

@@ -1,10 +1,13 @@
-/* See queue.h. First come, first served; who is paused is passed over and never waited for. */
+/* See queue.h. First come, first served; a waiter that is paused or waits out a cooldown is passed over. */
 #include "queue.h"
 
+#include "cooldown.h"
 #include "core/state/denial.h"
 #include "file_lock.h"
 #include "freeze.h"
 #include "hold.h"
+#include "lease.h"
+#include "slot.h"
 #include "core/state/state.h"
 
 bool lock_compatible(const struct lock *lock, const struct claim *claim)
@@ -29,7 +32,7 @@ const struct claim *lock_first_waiting(const struct lock *lock)
 	{
 		const struct claim *claim = container_of(item, struct link, place)->claim;
 
-		if (claim->state == CLAIM_WAITING)
+		if (claim->state == CLAIM_WAITING && !claim_cools(claim))
 			return claim;
 	}
 	return NULL;
@@ -40,7 +43,9 @@ bool claim_admissible(const struct claim *claim)
 	for (uint32_t i = 0; i < claim->links; i++) {
 		const struct lock *lock = claim->link[i].lock;
 
-		if (!lock_compatible(lock, claim) || lock_first_waiting(lock) != claim)
+		if (!lock_compatible(lock, claim) || lock_first_waiting(lock) != claim ||
+			(claim->kind == HOLD_LEASE &&
+				lease_labelled(lock, claim->user->uid, claim->owner)))
 			return false;
 	}
 	return true;
@@ -60,6 +65,7 @@ static void grant(struct engine *engine, struct claim *claim, struct effects *fx
 	/* A tick may be older than the request. */
 	const uint64_t waited_ns = now_ns > claim->queued_ns ? now_ns - claim->queued_ns : 0;
 
+	slots_assign(engine, claim);
 	claim_set_state(engine, claim, CLAIM_HELD);
 	claim->token = engine->next_token++;
 	claim->acquired_ns = claim_clock(claim, &engine->now);
@@ -71,6 +77,9 @@ static void grant(struct engine *engine, struct claim *claim, struct effects *fx
 
 	record->waited_ms = waited_ns / 1000000;
 	record->at_ns = claim->acquired_ns;
+	record->every_ms = claim->every_ms;
+	if (claim->every_ms)
+		record->next_ns = claim->link[0].lock->cooldown->timer.deadline_ns;
 	effects_answer_logged(fx, claim->request, claim->id, OK);
 	if (claim->kind != HOLD_OPEN)
 		claim->request = NULL;
@@ -105,12 +114,17 @@ static void claim_deny_limit(
 /* Grants the claim, or denies it if a limit is reached or the log has reserved no more tokens. */
 static void grant_or_deny(struct engine *engine, struct claim *claim, struct effects *fx)
 {
-	enum limit limit = claim->kind == HOLD_LEASE ? LIMIT_LEASES : LIMIT_HOLDS;
+	const bool lease = claim->kind == HOLD_LEASE;
+	const uint32_t leases = lease + (claim->every_ms > 0);
 
 	if (engine_tokens_left(engine) == 0)
 		claim_deny(engine, claim, ERR_LOG, REASON_NONE, NULL, fx);
-	else if (!user_may(engine, claim->user, limit, 1))
-		claim_deny_limit(engine, claim, limit, fx);
+	else if (!lease && !user_may(engine, claim->user, LIMIT_HOLDS, 1))
+		claim_deny_limit(engine, claim, LIMIT_HOLDS, fx);
+	else if (leases && !user_may(engine, claim->user, LIMIT_LEASES, leases))
+		claim_deny_limit(engine, claim, LIMIT_LEASES, fx);
+	else if (claim->every_ms && !cooldown_begin(engine, claim))
+		claim_deny(engine, claim, ERR_NO_MEMORY, REASON_NONE, NULL, fx);
 	else
 		grant(engine, claim, fx);
 }
@@ -122,6 +136,10 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 
 	if (claim->leaves)
 		claim_deny(engine, claim, ERR_STOPPING, REASON_CANCELLED, NULL, fx);
+	else if (claim->superseded)
+		claim_deny(engine, claim, ERR_SUPERSEDED, REASON_SUPERSEDED, NULL, fx);
+	else if (lease_reenter(engine, claim, fx))
+		return true;
 	else if (frozen && !claim->frozen_wait)
 		claim_deny(engine, claim, ERR_FROZEN, REASON_FROZEN, NULL, fx);
 	else if (frozen || !claim_admissible(claim))
@@ -130,6 +148,19 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 		file_convert(engine, own, claim, fx);
 	else
 		grant_or_deny(engine, claim, fx);
+	return true;
+}
+
+/* Answers the waiters with `reenter` whose label has got the lease meanwhile. Returns false if the effects are full. */
+static bool reentries_run(struct engine *engine, struct lock *lock, struct effects *fx)
+{
+	list_each(item, following, &lock->waiters)
+	{
+		if (!effects_room(fx))
+			return false;
+		if (claim_at(item)->state == CLAIM_WAITING && claim_at(item)->reenter)
+			lease_reenter(engine, claim_at(item), fx);
+	}
 	return true;
 }
 
@@ -145,10 +176,11 @@ static bool lock_run(struct engine *engine, struct lock *lock, struct effects *f
 		if (!effects_room(fx))
 			return false;
 		/* Who waits for a thaw of this name holds nobody back: all of them are frozen. */
-		if (!claim_settle(engine, claim, fx) && !freeze_of(engine, lock))
+		if (!claim_settle(engine, claim, fx) && !freeze_of(engine, lock) &&
+			!claim_cools(claim))
 			break;
 	}
-	return true;
+	return !lock->reentered || reentries_run(engine, lock, fx);
 }
 
 void queue_run(struct engine *engine, struct effects *fx)
@@ -184,6 +216,10 @@ static enum err claim_from(struct engine *engine, const struct event *event, str
 	claim->mode = spec->mode;
 	claim->bind = spec->bind;
 	claim->frozen_wait = spec->frozen_wait;
+	claim->latest = spec->latest;
+	claim->reenter = spec->reenter;
+	claim->link[0].lock->reentered |= spec->reenter;
+	claim->every_ms = (uint32_t)spec->every_ms;
 	claim->process = event->who.process;
 	claim->tid = event->who.tid;
 	claim->ttl_ms = spec->ttl_ms;
@@ -214,14 +250,22 @@ static void claim_wait(struct engine *engine, struct claim *claim)
 	holders_notice(engine, claim);
 }
 
+static bool claim_meets_holder(const struct claim *claim)
+{
+	for (uint32_t i = 0; i < claim->links; i++)
+		if (claim->link[i].lock->holding > 0)
+			return true;
+	return false;
+}
+
 /* Queues the claim, or denies it where it may not wait. */
 static void wait_or_deny(struct engine *engine, struct claim *claim, struct effects *fx)
 {
-	bool lease = claim->kind == HOLD_LEASE;
+	const bool tries = claim->wait_until_ns == claim->queued_ns;
 
-	if (lease && claim->link[0].lock->holding > 0)
+	if (tries && claim->kind == HOLD_LEASE && claim_meets_holder(claim))
 		claim_deny(engine, claim, ERR_EXISTS, REASON_HELD, NULL, fx);
-	else if (lease || claim->wait_until_ns == claim->queued_ns)
+	else if (tries)
 		claim_deny(engine, claim, ERR_WOULD_WAIT,
 			claim_admissible(claim) ? REASON_FROZEN : REASON_HELD, NULL, fx);
 	else if (claim->wait_until_ns <= engine->now.mono_ns)
@@ -232,7 +276,7 @@ static void wait_or_deny(struct engine *engine, struct claim *claim, struct effe
 		claim_wait(engine, claim);
 }
 
-/* Refuses a lease on a name that is in use by slots, as on any other. */
+/* Refuses a plain lease on a name that is in use by slots, as on any other. */
 static enum err lease_refuse(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	const struct lock *lock = lock_find(engine, event->spec->names);
@@ -256,16 +300,50 @@ static void claim_resume(struct engine *engine, struct claim *claim, const struc
 	*claim_locker(claim) = event->locker;
 }
 
+/* Lets a claim with `latest` replace the one before it, which has replaced all others. An interrupted one learns of that
+ * when it comes back. */
+static void claim_supersede(struct engine *engine, const struct claim *claim, struct effects *fx)
+{
+	const struct list *head = &claim->link[0].lock->waiters;
+
+	for (const struct list *at = claim->link[0].place.prev; at != head; at = at->prev) {
+		struct claim *earlier = claim_at(at);
+
+		if (!earlier->latest || earlier->user != claim->user ||
+			!claims_same_names(earlier, claim))
+			continue;
+		earlier->superseded = true;
+		if (earlier->state == CLAIM_WAITING)
+			claim_settle(engine, earlier, fx);
+		return;
+	}
+}
+
+/* Decides about a claim that has just arrived, or come back. */
+static void claim_arrive(struct engine *engine, struct claim *claim, struct effects *fx)
+{
+	if (lease_reenter(engine, claim, fx))
+		return;
+	if (!user_may(engine, claim->user, LIMIT_NAMES, 0) && !file_own_hold(claim)) {
+		claim_deny_limit(engine, claim, LIMIT_NAMES, fx);
+		return;
+	}
+	if (claim->latest && (claim->frozen_wait || !claim_frozen(engine, claim)))
+		claim_supersede(engine, claim, fx);
+	if (!claim_settle(engine, claim, fx))
+		wait_or_deny(engine, claim, fx);
+}
+
 void acquire(struct engine *engine, const struct event *event, struct effects *fx)
 {
-	struct claim *claim = event->kind == EVENT_ACQUIRE ? claim_paused_as(engine, event) : NULL;
+	struct claim *claim = claim_paused_as(engine, event);
 	enum err err = event->unlogged ? ERR_LOG : OK;
 
 	if (err == OK && claim)
 		claim_resume(engine, claim, event);
 	else if (err == OK)
 		err = claim_from(engine, event, &claim);
-	if (err == ERR_INVALID && event->kind == EVENT_LEASE_TAKE)
+	if (err == ERR_INVALID && event->kind == EVENT_LEASE_TAKE && lease_is_plain(event->spec))
 		err = lease_refuse(engine, event, fx);
 	if (err != OK) {
 		effects_answer(fx, event->request, event->id, err);
@@ -275,10 +353,7 @@ void acquire(struct engine *engine, const struct event *event, struct effects *f
 	claim_index(engine, claim, event->id);
 	if (hold_is_on_file(claim->kind))
 		file_enter(engine, claim, event, fx);
-	if (!user_may(engine, claim->user, LIMIT_NAMES, 0) && !file_own_hold(claim))
-		claim_deny_limit(engine, claim, LIMIT_NAMES, fx);
-	else if (!claim_settle(engine, claim, fx))
-		wait_or_deny(engine, claim, fx);
+	claim_arrive(engine, claim, fx);
 }
 
 void requeue(struct engine *engine, const struct event *event, struct effects *fx)
@@ -299,6 +374,8 @@ void requeue(struct engine *engine, const struct event *event, struct effects *f
 	if (waits) {
 		if (hold_is_on_file(claim->kind))
 			file_enter(engine, claim, event, fx);
+		if (claim->latest)
+			claim_supersede(engine, claim, fx);
 		claim_wait(engine, claim);
 		for (uint32_t i = 0; i < claim->links; i++)
 			lock_touch(engine, claim->link[i].lock);
@@ -338,7 +415,7 @@ void waits_end(struct engine *engine, const struct event *event)
 
 void claim_due(struct engine *engine, struct claim *claim, struct effects *fx)
 {
-	if (claim->leaves) {
+	if (claim->leaves || claim->superseded) {
 		claim_settle(engine, claim, fx);
 	} else if (claim->state == CLAIM_WAITING) {
 		claim_deny(engine, claim, ERR_TIMEOUT, REASON_TIMEOUT, NULL, fx);

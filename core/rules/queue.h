@@ -26,7 +26,7 @@ void claim_due(struct engine *engine, struct claim *claim, struct effects *fx);
 /* Whether this lock's holders leave room for the claim. */
 bool lock_compatible(const struct lock *lock, const struct claim *claim);
 
-/* The first in the queue who is not paused, or NULL. */
+/* Returns the first waiter that is neither paused nor waits out a cooldown, or NULL. */
 const struct claim *lock_first_waiting(const struct lock *lock);
 
 /* Whether nobody who holds, and nobody who came earlier, stands in the claim's way. */

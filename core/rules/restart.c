@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "cooldown.h"
 #include "freeze.h"
 #include "lease.h"
 #include "core/state/state.h"
@@ -47,6 +48,7 @@ void holds_recover(struct engine *engine, const struct event *event, struct effe
 	if (!event->same_boot) {
 		freezes_by_wall(engine);
 		leases_by_wall(engine);
+		cooldowns_by_wall(engine);
 	}
 	if (!event->same_boot && engine->run.entries.root)
 		effects_record(fx, RECORD_CLEAR, event->now.wall_ms)->count =

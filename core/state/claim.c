@@ -67,15 +67,6 @@ static void claim_free(struct engine *engine, struct claim *claim)
 	free(claim);
 }
 
-static size_t names_count(const char *names)
-{
-	size_t count = 1;
-
-	for (const char *c = names; *c; c++)
-		count += *c == '+';
-	return count;
-}
-
 /* An empty claim with room for its links and its label. Not by calloc(3): where that is new memory each time (glibc
  * before 2.41), malloc(3) takes what was just freed. */
 static struct claim *claim_alloc(struct engine *engine, const struct claim_form *form)
@@ -142,9 +133,11 @@ enum err claim_create(struct engine *engine, const struct claim_form *form, stru
 /* The timers that the claim's own is among. */
 static struct timers *claim_timers(struct engine *engine, const struct claim *claim)
 {
+	if (claim->state != CLAIM_HELD)
+		return &engine->timers;
 	if (claim->kind == HOLD_LEASE)
 		return &engine->lapses;
-	return claim->process.host && claim->state == CLAIM_HELD ? &engine->terms : &engine->timers;
+	return claim->process.host ? &engine->terms : &engine->timers;
 }
 
 void claim_destroy(struct engine *engine, struct claim *claim)
@@ -258,7 +251,9 @@ static bool asks_for(const struct event *event, const struct claim *claim)
 	claim_names(claim, names);
 	return strcmp(names, spec->names) == 0 && strcmp(claim->owner, event->who.owner) == 0 &&
 		claim->mode == spec->mode && claim->slots == spec->slots &&
-		claim->ttl_ms == spec->ttl_ms &&
+		claim->ttl_ms == spec->ttl_ms && claim->every_ms == spec->every_ms &&
+		(claim->kind == HOLD_LEASE) == (event->kind == EVENT_LEASE_TAKE) &&
+		claim->latest == spec->latest && claim->reenter == spec->reenter &&
 		claim->wait_until_ns == deadline_after(claim->queued_ns, spec->timeout_ms) &&
 		claim->frozen_wait == spec->frozen_wait && claim->bind == spec->bind &&
 		claim->user->uid == event->who.uid &&
@@ -277,6 +272,22 @@ struct claim *claim_paused_as(const struct engine *engine, const struct event *e
 			return claim;
 	}
 	return NULL;
+}
+
+bool claims_same_names(const struct claim *a, const struct claim *b)
+{
+	for (uint32_t i = 0; a->links == b->links && i < a->links; i++)
+		if (a->link[i].lock != b->link[i].lock)
+			return false;
+	return a->links == b->links;
+}
+
+bool claim_cools(const struct claim *claim)
+{
+	for (uint32_t i = 0; claim->every_ms && i < claim->links; i++)
+		if (claim->link[i].lock->cooldown)
+			return true;
+	return false;
 }
 
 void claim_names(const struct claim *claim, char names[SPEC_MAX + 1])
@@ -334,6 +345,9 @@ void claim_describe(const struct claim *claim, struct record *record)
 		record->locker = *claim_locker(claim);
 	record->bind = claim->bind;
 	record->slots = claim->slots > 1 ? claim->slots : 0;
+	record->slot.count = claim->numbered ? claim->links : 0;
+	for (uint32_t i = 0; i < record->slot.count; i++)
+		record->slot.numbers[i] = claim->link[i].slot;
 	record->ttl_ms = claim->ttl_ms;
 }
 

@@ -19,7 +19,7 @@
  * HELD     lock::holders      the TTL has passed      noticed, or none    LOST, or its end
  * LOST     lock::lost, none   -                       noticed, or none    its end
  *
- * A lease is never PAUSED; when it is LOST, nobody has it any more and it ends.
+ * When a lease is LOST, nobody has it any more and it ends.
  */
 enum claim_state { CLAIM_WAITING, CLAIM_PAUSED, CLAIM_HELD, CLAIM_LOST };
 
@@ -32,14 +32,17 @@ enum orphan {
 
 struct claim {
 	struct tree_node index;     /* engine::claims; while paused, engine::paused */
-	struct timer timer;         /* engine::timers; of a lease, engine::lapses */
+	struct timer timer;         /* engine::timers; of a held lease, engine::lapses */
 	struct list attention;      /* engine::patient, suspects, noticed or ending, or alone */
 	enum claim_state state : 8; /* small: there may be very many that wait */
 	enum hold_kind kind : 8;
 	enum mode mode : 8;
 	enum bind bind : 8;
 	bool frozen_wait : 1;
-	bool watched : 1; /* its host wants to be told when it is lost or waited for */
+	bool latest : 1, reenter : 1; /* as in struct spec */
+	bool superseded : 1;          /* a later claim has replaced it, so its wait ends */
+	bool numbered : 1;            /* its links have slots */
+	bool watched : 1;             /* its host wants to be told when it is lost or waited for */
 	enum orphan orphan : 2;
 	bool keeps : 1;  /* a struct kept belongs to it */
 	bool leaves : 1; /* its host is stopping, so its wait ends */
@@ -47,6 +50,7 @@ struct claim {
 	uint8_t looks;   /* deadlock checks since its wait began or resumed */
 	uint16_t links;
 	uint32_t slots, renewals;
+	uint32_t every_ms; /* as in struct spec, while it waits */
 	uint64_t id;
 	void *request; /* the host's own for as long as it waits or has a descriptor */
 	struct process_id process;
@@ -113,6 +117,12 @@ void claim_notice(struct engine *engine, struct claim *claim);
 
 /* The paused claim that `event` asks for again, or NULL. */
 struct claim *claim_paused_as(const struct engine *engine, const struct event *event);
+
+/* Returns true if two claims are on the same names. */
+bool claims_same_names(const struct claim *a, const struct claim *b);
+
+/* Returns true if a waiter has to wait for the end of a cooldown. It holds back no other waiter meanwhile. */
+bool claim_cools(const struct claim *claim);
 
 /* Its names as the contract writes a group. */
 void claim_names(const struct claim *claim, char names[SPEC_MAX + 1]);

@@ -93,7 +93,8 @@ bool deny(struct engine *engine, const char *names, const struct actor *who, enu
 	record->pid = who->process.pid;
 	record->host = who->process.host;
 	record->more = more;
-	denial_create(engine, &key, deadline_after(engine->now.mono_ns, WINDOW_MS));
+	if (reason != REASON_SUPERSEDED) /* each of those is a job that will never run */
+		denial_create(engine, &key, deadline_after(engine->now.mono_ns, WINDOW_MS));
 	return true;
 }
 

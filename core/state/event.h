@@ -65,15 +65,16 @@ enum event_kind {
 	EVENT_CLOSE,     /* id: of a claim that holds or lost; reason, signal: how it ended */
 	EVENT_PRUNE, /* id: of a claim whose process ended, though not its descriptor; the same */
 	EVENT_RENEW, /* id, ttl_ms (TIME_NONE: the last one again) */
-	EVENT_RENEW_NAME,   /* name, ttl_ms, family: the writer and its ancestors */
-	EVENT_BREAK,        /* name, token (0: a plain rm) */
-	EVENT_LEASE_TAKE,   /* id, spec, request: as EVENT_ACQUIRE, but it never waits */
-	EVENT_LEASE_OPEN,   /* spec: whether this user, by this label, may renew it */
-	EVENT_LEASE_RENEW,  /* spec, ttl_ms (TIME_NONE: the last one again) */
-	EVENT_LEASE_REMOVE, /* spec */
-	EVENT_FREEZE,       /* name ("@all": everything), ttl_ms, why */
-	EVENT_UNFREEZE,     /* name */
-	EVENT_SUSPECT,      /* id: of a waiter; holds, complete: the holds found in its process */
+	EVENT_RENEW_NAME,     /* name, ttl_ms, family: the writer and its ancestors */
+	EVENT_BREAK,          /* name, token (0: a plain rm) */
+	EVENT_LEASE_TAKE,     /* id, spec, request: as EVENT_ACQUIRE, for a lease */
+	EVENT_LEASE_OPEN,     /* spec: whether this user, by this label, may renew it */
+	EVENT_LEASE_RENEW,    /* spec, ttl_ms (TIME_NONE: the last one again) */
+	EVENT_LEASE_REMOVE,   /* spec */
+	EVENT_COOLDOWN_BREAK, /* name, token: of the grant that began it */
+	EVENT_FREEZE,         /* name ("@all": everything), ttl_ms, why */
+	EVENT_UNFREEZE,       /* name */
+	EVENT_SUSPECT,        /* id: of a waiter; holds, complete: the holds found in its process */
 	EVENT_ADMIT,   /* limit, amount, name: a user wants this much more of a limited resource */
 	EVENT_DISMISS, /* limit, amount: the user gives it back */
 	EVENT_READMIT, /* limit, amount: in use since before the restart, so the limit is not checked */
@@ -82,7 +83,7 @@ enum event_kind {
 	EVENT_STOP, /* who: ends all waits on its host, and logs the denials counted so far */
 	EVENT_RECOVER, /* after a single host's log was replayed. trusted: all of it is valid; token: the lowest to grant;
 			* keep: open holds stay, and the host watches them */
-	EVENT_REQUEUE, /* id, spec, request, since_ns: a waiter from before the restart. until_ns: 0, or how long an
+	EVENT_REQUEUE, /* id, spec, hold, request, since_ns: a waiter from before the restart. until_ns: 0, or how long an
 			* interrupted one may still come back */
 	EVENT_KEEP,   /* id, name: an orphan stays, and why */
 	EVENT_CHANGE, /* record, change: a request to change run/ or files/ */
@@ -93,6 +94,7 @@ enum event_kind {
 	EVENT_WITHDRAW, /* id: of a request that its host has refused itself; reason: REASON_NONE keeps its place */
 	EVENT_YIELD, /* id: of a hold whose host has told its process that it is lost; who: broke it, else its TTL passed */
 	EVENT_GONE,  /* who: ends the holds and waits of its host, but no leases; reason */
+	EVENT_CATCH_UP, /* commits: its host answers it once it has all earlier events of the cluster */
 };
 
 /* The ways to end locks on a file. */
@@ -129,6 +131,7 @@ struct event {
 	enum reason reason;
 	int32_t signal;
 	bool trusted, same_boot, keep;
+	bool commits;  /* the host's own events must be committed too */
 	bool unlogged; /* its host cannot write the log: whatever must be logged gets ERR_LOG */
 };
 

@@ -149,7 +149,7 @@ bool lock_is_deleted(const struct engine *engine, const struct lock *lock)
 bool lock_in_use(const struct lock *lock)
 {
 	if (!lock->freeze)
-		return lock->holding || lock->waiting;
+		return lock->holding || lock->waiting || lock->cooldown;
 	while ((lock = lock_if_named(tree_next(&lock->by_name), lock->name)))
 		if (lock->holding || lock->waiting)
 			return false;
@@ -158,7 +158,7 @@ bool lock_in_use(const struct lock *lock)
 
 void lock_put(struct engine *engine, struct lock *lock)
 {
-	if (lock->links > 0 || lock->freeze)
+	if (lock->links > 0 || lock->freeze || lock->cooldown)
 		return;
 	list_remove(&lock->dirty);
 	tree_remove(&engine->locks, &lock->by_name);
@@ -173,13 +173,49 @@ void lock_touch(struct engine *engine, struct lock *lock)
 		list_add_before(&engine->dirty, &lock->dirty);
 }
 
-struct claim *lease_find(const struct engine *engine, const char *name)
+/* Returns a claim's place at the lock of this name, or NULL. */
+static const struct link *link_named(const struct claim *claim, const char *name)
 {
-	const struct lock *lock = lock_find(engine, name);
+	for (uint32_t i = 0; i < claim->links; i++)
+		if (strcmp(claim->link[i].lock->name, name) == 0)
+			return &claim->link[i];
+	return NULL;
+}
 
-	if (!lock || lock->holding == 0)
+static bool is_lease_on(const struct claim *claim, const char *names)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	while (claim->kind == HOLD_LEASE && names_next(&names, name))
+		if (!link_named(claim, name))
+			return false;
+	return claim->kind == HOLD_LEASE;
+}
+
+struct claim *lease_after(const struct engine *engine, const char *names, const struct claim *lease)
+{
+	char first[NAME_MAX_LEN + 1];
+	const struct lock *lock = names_next(&names, first) ? lock_find(engine, first) : NULL;
+
+	if (!lock)
 		return NULL;
-	struct claim *claim = container_of(lock->holders.next, struct link, place)->claim;
+	for (const struct list *at = lease ? link_named(lease, first)->place.next
+					   : lock->holders.next;
+		at != &lock->holders; at = at->next)
+		if (is_lease_on(claim_at(at), names))
+			return claim_at(at);
+	return NULL;
+}
 
-	return claim->kind == HOLD_LEASE ? claim : NULL;
+struct claim *lease_labelled(const struct lock *lock, uint32_t uid, const char *owner)
+{
+	list_each(item, following, &lock->holders)
+	{
+		struct claim *claim = claim_at(item);
+
+		if (claim->kind == HOLD_LEASE && claim->user->uid == uid &&
+			strcmp(claim->owner, owner) == 0)
+			return claim;
+	}
+	return NULL;
 }

@@ -19,6 +19,7 @@ struct link {
 	struct list place; /* lock::waiters, then lock::holders, then lock::lost or alone */
 	struct lock *lock;
 	struct claim *claim;
+	uint32_t slot; /* its number there, if claim::numbered */
 };
 
 struct lock {
@@ -26,7 +27,9 @@ struct lock {
 	struct list waiters, holders; /* of struct link, first come first */
 	struct list dirty;            /* engine::dirty: its queue has to be looked at */
 	struct freeze *freeze;        /* of this name, or NULL; owned */
+	struct cooldown *cooldown;    /* or NULL; shared by the names of a group */
 	unsigned waiting, holding, links;
+	bool reentered; /* a claim with `reenter` has waited here */
 	uint32_t slots; /* what everybody says who waits or holds, while there is anybody */
 	/* The lock on a file. The freeze of its path belongs to another lock, which has the same name and no file. */
 	uint64_t file;            /* as locker::file; 0: none */
@@ -46,6 +49,25 @@ struct freeze {
 	char owner[OWNER_MAX + 1];
 	char reason[DETAIL_MAX + 1]; /* as its owner wrote it; "" for none */
 };
+
+/* The time after a grant with `every`. See rules/cooldown.h. */
+struct cooldown {
+	struct timer timer; /* engine::cooldowns */
+	struct user *user;
+	int32_t pid;
+	uint32_t host; /* the host of `pid`, as process_id::host */
+	uint64_t token, every_ms;
+	int64_t since_wall_ms;
+	char owner[OWNER_MAX + 1];
+	uint32_t count;
+	struct lock *locks[];
+};
+
+/* Returns when a cooldown ends, in milliseconds since 1970. */
+static inline int64_t cooldown_until_ms(const struct cooldown *cooldown)
+{
+	return cooldown->since_wall_ms + (int64_t)cooldown->every_ms;
+}
 
 /* Returns the claim at a place in a list of a lock. */
 static inline struct claim *claim_at(const struct list *place)
@@ -89,8 +111,12 @@ void lock_put(struct engine *engine, struct lock *lock);
 /* Has the queue looked at before the step ends. */
 void lock_touch(struct engine *engine, struct lock *lock);
 
-/* The lease on this name, or NULL. */
-struct claim *lease_find(const struct engine *engine, const char *name);
+/* Steps through the leases that include all these names, as in spec::names. Begin with NULL. Returns NULL at the end. */
+struct claim *lease_after(
+	const struct engine *engine, const char *names, const struct claim *lease);
+
+/* Returns the lease that this user has on a lock under this label, or NULL. */
+struct claim *lease_labelled(const struct lock *lock, uint32_t uid, const char *owner);
 
 /* The orders of engine::locks and engine::file_locks. */
 int lock_compare(const void *key, const struct tree_node *node);

@@ -36,6 +36,8 @@ static const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_UNFENCE] = "unfence",
 	[RECORD_JOIN] = "join",
 	[RECORD_GONE] = "gone",
+	[RECORD_COOLDOWN_END] = "cooldown-end",
+	[RECORD_COOLDOWN_BREAK] = "cooldown-break",
 };
 
 static const char *const reason_words[REASONS] = {
@@ -52,6 +54,7 @@ static const char *const reason_words[REASONS] = {
 	[REASON_REBOOT] = "reboot",
 	[REASON_UNKNOWN] = "unknown",
 	[REASON_GONE] = "gone",
+	[REASON_SUPERSEDED] = "superseded",
 };
 
 static const char *const mode_words[] = {"exclusive", "shared"};
@@ -60,7 +63,7 @@ static const char *const bind_words[] = {"fd", "pid"};
 static const char *const type_words[] = {"file", "folder", "symlink"};
 
 /* TYPE_NAMES: an array, which replaces the member before it if there are several names. TYPE_PATH: a path, of which only
- * the last name is read. TYPE_MODE: a mode as chmod(1) takes it. */
+ * the last name is read. TYPE_MODE: a mode as chmod(1) takes it. TYPE_SLOTS replaces TYPE_SLOT in a group. */
 enum type {
 	TYPE_U64,
 	TYPE_U32,
@@ -68,6 +71,8 @@ enum type {
 	TYPE_STRING,
 	TYPE_NAME,
 	TYPE_NAMES,
+	TYPE_SLOT,
+	TYPE_SLOTS,
 	TYPE_WORD,
 	TYPE_HOST,
 	TYPE_PATH,
@@ -90,7 +95,9 @@ enum type {
 #define NAMING (MAKING | NAME | BIT(RECORD_LINK) | BIT(RECORD_REMOVE) | BIT(RECORD_RENAME))
 #define TREE (NAMING | BIT(RECORD_CHANGE) | BIT(RECORD_WRITE) | BIT(RECORD_FORGET))
 #define WRITE BIT(PART_WRITE)
-#define PART (FILES | HOLD | FREEZE)
+#define COOLING (BIT(RECORD_ACQUIRE) | BIT(PART_COOLDOWN))
+#define BREAKING (BIT(RECORD_FORCE_BREAK) | BIT(RECORD_COOLDOWN_BREAK))
+#define PART (FILES | HOLD | FREEZE | BIT(PART_COOLDOWN))
 #define CLAIM (HOLD | BIT(PART_WAITER))
 #define NAMED (PART | BIT(PART_WAITER) | BIT(PART_PLACE) | BIT(PART_DENIAL))
 #define OWNED (PART | BIT(PART_WAITER) | BIT(PART_DENIAL))
@@ -117,7 +124,7 @@ static const struct member {
 	{KEY("names"), TYPE_NAMES, AT(names), ALL | NAMED, true},
 	{KEY("token"), TYPE_U64, AT(token),
 		LOCKING | BIT(RECORD_RENEW) | BIT(RECORD_CONVERT) | BIT(RECORD_UNFENCE) |
-			BIT(RECORD_RECOVER) | HOLD,
+			BIT(RECORD_RECOVER) | HOLD | COOLING | BREAKING | BIT(RECORD_COOLDOWN_END),
 		true},
 	{KEY("owner"), TYPE_STRING, AT(owner), ALL | OWNED, true},
 	{KEY("uid"), TYPE_U32, AT(uid), ALL | OWNED | WRITE | BIT(PART_USER)},
@@ -134,14 +141,18 @@ static const struct member {
 	{KEY("lock_owner"), TYPE_U64, AT(locker.owner), BIT(RECORD_ACQUIRE) | CLAIM, true},
 	{KEY("bind"), TYPE_WORD, AT(bind), BIT(RECORD_ACQUIRE) | CLAIM, true, WORDS(bind_words)},
 	{KEY("slots"), TYPE_U32, AT(slots), BIT(RECORD_ACQUIRE) | CLAIM, true},
+	{KEY("slot"), TYPE_SLOT, AT(slot), BIT(RECORD_ACQUIRE) | HOLD, true},
+	{KEY("slot_list"), TYPE_SLOTS, AT(slot), BIT(RECORD_ACQUIRE) | HOLD, true},
+	{KEY("every_ms"), TYPE_U64, AT(every_ms), COOLING | BIT(PART_WAITER), true},
+	{KEY("next_ns"), TYPE_U64, AT(next_ns), COOLING, true},
 	{KEY("reason"), TYPE_WORD, AT(reason),
 		BIT(RECORD_DENY) | BIT(RECORD_AUTO_PRUNE) | BIT(PART_DENIAL), true,
 		WORDS(reason_words)},
 	{KEY("signal"), TYPE_U32, AT(signal), BIT(RECORD_AUTO_PRUNE) | BIT(RECORD_RECOVER), true},
 	{KEY("count"), TYPE_U64, AT(count), ALL | WRITE | BIT(PART_DENIAL), true},
-	{KEY("by_uid"), TYPE_U32, AT(by_uid), BIT(RECORD_FORCE_BREAK)},
-	{KEY("by_pid"), TYPE_U32, AT(by_pid), BIT(RECORD_FORCE_BREAK)},
-	{KEY("by_host_id"), TYPE_U32, AT(by_host), BIT(RECORD_FORCE_BREAK), true},
+	{KEY("by_uid"), TYPE_U32, AT(by_uid), BREAKING},
+	{KEY("by_pid"), TYPE_U32, AT(by_pid), BREAKING},
+	{KEY("by_host_id"), TYPE_U32, AT(by_host), BREAKING, true},
 	{KEY("ttl_ms"), TYPE_U64, AT(ttl_ms),
 		BIT(RECORD_ACQUIRE) | BIT(RECORD_RENEW) | BIT(RECORD_FREEZE) | FREEZE | CLAIM,
 		true},
@@ -190,6 +201,9 @@ static const struct member {
 	{KEY("keeps"), TYPE_U64, AT(keeps), BIT(PART_KEPT), true},
 	{KEY("tid"), TYPE_U32, AT(tid), BIT(PART_WAITER), true},
 	{KEY("frozen_wait"), TYPE_U32, AT(frozen_wait), BIT(PART_WAITER), true},
+	{KEY("latest"), TYPE_U32, AT(latest), BIT(PART_WAITER), true},
+	{KEY("reenter"), TYPE_U32, AT(reenter), BIT(PART_WAITER), true},
+	{KEY("superseded"), TYPE_U32, AT(superseded), BIT(PART_WAITER), true},
 	{KEY("paused"), TYPE_U32, AT(paused), BIT(PART_DEADLINE), true},
 	{KEY("orphan"), TYPE_U32, AT(orphan), HOLD, true},
 	{KEY("readers"), TYPE_U32, AT(readers), BIT(PART_USER), true},
@@ -197,7 +211,7 @@ static const struct member {
 };
 
 #define MEMBERS (sizeof(members) / sizeof(members[0]))
-#define LINE_MEMBERS (MEMBERS - 8)
+#define LINE_MEMBERS (MEMBERS - 11)
 
 void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)
 {
@@ -207,6 +221,7 @@ void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)
 	record->ttl_ms = TIME_NONE;
 	record->until_ns = TIME_NONE;
 	record->settings.rules = 0;
+	record->slot.count = 0;
 	record->names[0] = record->owner[0] = record->boot[0] = record->mount[0] = '\0';
 	record->detail[0] = record->old_owner[0] = record->old_detail[0] = '\0';
 	if (kind >= RECORD_CHECKPOINT)
@@ -221,6 +236,8 @@ static bool member_is_none(const struct member *member, const void *at)
 	case TYPE_STRING: return *(const char *)at == '\0';
 	case TYPE_NAME: return *(const char *)at == '\0' || names_are_group(at);
 	case TYPE_NAMES: return !names_are_group(at);
+	case TYPE_SLOT: return ((const struct slot_list *)at)->count != 1;
+	case TYPE_SLOTS: return ((const struct slot_list *)at)->count < 2;
 	case TYPE_PATH: return !((const struct location *)at)->path;
 	case TYPE_SETTINGS: return ((const struct settings *)at)->rules == 0;
 	default: return *(const uint32_t *)at == 0;
@@ -237,6 +254,15 @@ static void names_write(const char *names, struct text *text)
 		text_put(text, separator);
 		text_string(text, name);
 		separator = ",";
+	}
+	text_put(text, "]");
+}
+
+static void slots_write(const struct slot_list *list, struct text *text)
+{
+	for (uint32_t i = 0; i < list->count; i++) {
+		text_put(text, i == 0 ? "[" : ",");
+		text_u64(text, list->numbers[i]);
 	}
 	text_put(text, "]");
 }
@@ -260,6 +286,8 @@ static void member_write(
 	case TYPE_STRING:
 	case TYPE_NAME: text_string(text, at); break;
 	case TYPE_NAMES: names_write(at, text); break;
+	case TYPE_SLOT: text_u64(text, ((const struct slot_list *)at)->numbers[0]); break;
+	case TYPE_SLOTS: slots_write(at, text); break;
 	case TYPE_WORD: word_write(member->word[*(const uint32_t *)at], text); break;
 	case TYPE_HOST: text_string(text, host); break;
 	case TYPE_PATH: text_string(text, ((const struct location *)at)->path); break;
@@ -340,6 +368,21 @@ static void names_read(struct scan *scan, char names[SPEC_MAX + 1])
 	}
 }
 
+static void slot_read(struct scan *scan, struct slot_list *list)
+{
+	const uint32_t number = scan_u32(scan);
+
+	if (!(scan->bad |= list->count == GROUP_MAX))
+		list->numbers[list->count++] = number;
+}
+
+static void slots_read(struct scan *scan, struct slot_list *list)
+{
+	scan_expect(scan, '[');
+	while (scan_element(scan))
+		slot_read(scan, list);
+}
+
 /* Reads a mode as chmod(1) takes it. */
 static uint32_t mode_read(struct scan *scan)
 {
@@ -365,14 +408,14 @@ static size_t string_room(const struct member *member)
 
 static void member_read(struct scan *scan, const struct member *member, void *at)
 {
-	uint64_t number;
-
 	switch (member->type) {
 	case TYPE_U64: *(uint64_t *)at = scan_u64(scan); break;
 	case TYPE_TIME: *(int64_t *)at = scan_time(scan); break;
 	case TYPE_STRING:
 	case TYPE_NAME: scan_string(scan, at, string_room(member)); break;
 	case TYPE_NAMES: names_read(scan, at); break;
+	case TYPE_SLOT: slot_read(scan, at); break;
+	case TYPE_SLOTS: slots_read(scan, at); break;
 	case TYPE_WORD: *(uint32_t *)at = word_read(scan, member); break;
 	case TYPE_HOST: scan_skip(scan); break;
 	case TYPE_PATH:
@@ -381,11 +424,7 @@ static void member_read(struct scan *scan, const struct member *member, void *at
 		break;
 	case TYPE_MODE: *(uint32_t *)at = mode_read(scan); break;
 	case TYPE_SETTINGS: settings_read(scan, at); break;
-	case TYPE_U32:
-		number = scan_u64(scan);
-		scan->bad |= number > UINT32_MAX;
-		*(uint32_t *)at = (uint32_t)number;
-		break;
+	case TYPE_U32: *(uint32_t *)at = scan_u32(scan); break;
 	}
 }
 
@@ -404,7 +443,7 @@ static const struct {
 } arrays[] = {{"holds", RECORD_ACQUIRE}, {"freezes", RECORD_FREEZE}, {"files", RECORD_CREATE},
 	{"links", RECORD_LINK}, {"writes", PART_WRITE}, {"waiters", PART_WAITER},
 	{"deadlines", PART_DEADLINE}, {"kept", PART_KEPT}, {"denials", PART_DENIAL},
-	{"users", PART_USER}};
+	{"users", PART_USER}, {"cooldowns", PART_COOLDOWN}};
 
 /* Returns the kind of the objects in the array of this name, or RECORD_KINDS if there is no such array. */
 static enum record_kind array_kind(const char *key)

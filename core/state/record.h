@@ -32,6 +32,8 @@ enum record_kind {
 	RECORD_UNFENCE, /* a lost lock on a file was unlocked or closed */
 	RECORD_JOIN,    /* a host has begun a session in its cluster */
 	RECORD_GONE,    /* a session has ended */
+	RECORD_COOLDOWN_END,
+	RECORD_COOLDOWN_BREAK,
 	/* For run/ and files/: see struct change. */
 	RECORD_CREATE,
 	RECORD_LINK,
@@ -51,6 +53,7 @@ enum record_kind {
 	PART_DENIAL,   /* denials counted since the last line */
 	PART_USER,     /* a user's resources that the host counts */
 	PART_WRITE,    /* writes to a file that are not logged yet */
+	PART_COOLDOWN, /* also in a checkpoint */
 };
 
 enum node_type { NODE_FILE, NODE_FOLDER, NODE_LINK };
@@ -110,6 +113,7 @@ enum reason {
 	REASON_REBOOT,
 	REASON_UNKNOWN,
 	REASON_GONE, /* the session of its host has ended */
+	REASON_SUPERSEDED,
 	REASONS
 };
 
@@ -135,10 +139,15 @@ struct locker {
  * An older program must find the version before it touches anything, whatever else has changed. So in every format
  * the first line of a file begins with `{"seq":N,"ts":"…","event":"…","format":N`, is a line as chain.h has it, and is in
  * a file that is named as segment.h says. */
-#define RECORD_FORMAT 3
+#define RECORD_FORMAT 4
 #define RECORD_FORMAT_ROOM 192 /* bytes of a line that are enough for record_format() */
 
 #define DETAIL_MAX 127 /* bytes of a free text for operators */
+
+/* The slots of a hold: none, or one for each of its names. */
+struct slot_list {
+	uint32_t count, numbers[GROUP_MAX];
+};
 
 struct record {
 	enum record_kind kind;
@@ -166,7 +175,8 @@ struct record {
 	uint32_t by_uid;
 	int32_t by_pid;
 	uint64_t until_ns; /* when a freeze (CLOCK_BOOTTIME) or a checkpoint's hold ends; NEVER */
-	int64_t until_wall_ms; /* the same by wall time, for the next boot */
+	int64_t until_wall_ms;      /* the same by wall time, for the next boot */
+	uint64_t every_ms, next_ns; /* the length of a cooldown, and its end on CLOCK_BOOTTIME */
 	uint64_t next_token, token_limit;
 	uint32_t format; /* of a checkpoint: RECORD_FORMAT; 0: it does not say */
 
@@ -175,6 +185,7 @@ struct record {
 	uint64_t keeps; /* the id of a hold, see PART_KEPT */
 	int32_t tid;
 	uint32_t frozen_wait, paused, orphan; /* as in struct claim */
+	uint32_t latest, reenter, superseded; /* likewise */
 	uint32_t readers, views;              /* usage of LIMIT_READERS and LIMIT_VIEWS */
 
 	/* Not written. */
@@ -188,6 +199,7 @@ struct record {
 
 	/* Large members come last, so that a record is quick to initialize. */
 	struct settings settings; /* settings::rules is 0 if there are none */
+	struct slot_list slot;
 	/* Texts; empty if there is none. */
 	char names[SPEC_MAX + 1]; /* as spec::names; the daemon's own events have none */
 	char owner[OWNER_MAX + 1];

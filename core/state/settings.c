@@ -56,21 +56,13 @@ void settings_write(const struct settings *settings, struct text *text)
 	text_put(text, "}");
 }
 
-static uint32_t u32_read(struct scan *scan)
-{
-	const uint64_t number = scan_u64(scan);
-
-	scan->bad |= number > UINT32_MAX;
-	return (uint32_t)number;
-}
-
 /* Reads the value of a limit, `"USER/TOTAL"`. */
 static void limit_read(struct scan *scan, struct limits *limits, enum limit limit)
 {
 	scan_expect(scan, '"');
-	limits->user[limit] = u32_read(scan);
+	limits->user[limit] = scan_u32(scan);
 	scan_expect(scan, '/');
-	limits->total[limit] = u32_read(scan);
+	limits->total[limit] = scan_u32(scan);
 	scan_expect(scan, '"');
 }
 
@@ -103,7 +95,7 @@ void settings_read(struct scan *scan, struct settings *settings)
 		else if (strcmp(key, "max_file_size") == 0)
 			settings->max_file = scan_u64(scan);
 		else if (strcmp(key, "rules") == 0)
-			settings->rules = u32_read(scan);
+			settings->rules = scan_u32(scan);
 		else
 			scan_skip(scan);
 	}

@@ -11,13 +11,14 @@ struct event;
 struct scan;
 struct text;
 
-/* The version of the engine's rules. Raise it when the same events would write different lines. */
-#define RULES 1
+/* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots, and
+ * adds `every`, `latest`, and leases with a whole spec. */
+#define RULES 2
 
 enum limit {
 	LIMIT_HOLDS,   /* descriptors that hold a lock, or have lost it */
 	LIMIT_WAITERS, /* interrupted ones too */
-	LIMIT_LEASES,
+	LIMIT_LEASES,  /* cooldowns too */
 	LIMIT_FREEZES, /* counted by freeze.c */
 	LIMIT_READERS, /* of the audit stream */
 	LIMIT_VIEWS,   /* KiB of status and directory listings kept open */

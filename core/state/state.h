@@ -29,9 +29,10 @@ struct engine {
 	struct timers timers; /* of claims, CLOCK_MONOTONIC */
 	struct timers
 		terms; /* of holds in a cluster. They never fire: the holder's host ends the hold */
-	struct timers lapses; /* of leases, CLOCK_BOOTTIME */
-	struct timers thaws;  /* of freezes, CLOCK_BOOTTIME */
-	struct timers quiets; /* of denials, CLOCK_MONOTONIC */
+	struct timers lapses;    /* of leases, CLOCK_BOOTTIME */
+	struct timers thaws;     /* of freezes, CLOCK_BOOTTIME */
+	struct timers cooldowns; /* CLOCK_BOOTTIME */
+	struct timers quiets;    /* of denials, CLOCK_MONOTONIC */
 	struct timers writes; /* of files, CLOCK_MONOTONIC: when their latest writes are logged */
 	struct tree nodes;    /* of struct node, by number */
 	struct {

@@ -15,7 +15,9 @@ static void denials_write(const struct counters *counters, struct text *text)
 	text_put(text,
 		"# HELP lokt_denials_total Requests denied, by reason, since the server began.\n"
 		"# TYPE lokt_denials_total counter\n");
-	for (enum reason reason = REASON_HELD; reason <= REASON_CANCELLED; reason++) {
+	for (enum reason reason = REASON_HELD; reason < REASONS; reason++) {
+		if (reason > REASON_CANCELLED && reason != REASON_SUPERSEDED) /* it ends a hold */
+			continue;
 		text_printf(text, "lokt_denials_total{reason=\"%s\"} ", reason_word(reason));
 		text_u64(text, counters->denials[reason]);
 		text_put(text, "\n");

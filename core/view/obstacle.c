@@ -25,6 +25,29 @@ bool obstacle_freeze(const struct engine *engine, const char *names, struct obst
 	return true;
 }
 
+bool obstacle_cooldown(const struct engine *engine, const char *names, struct obstacle *found)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name)) {
+		const struct lock *lock = lock_find(engine, name);
+		const struct cooldown *cooldown = lock ? lock->cooldown : NULL;
+
+		if (!cooldown)
+			continue;
+		*found = (struct obstacle){.kind = OBSTACLE_COOLDOWN,
+			.pid = cooldown->pid,
+			.host = cooldown->host,
+			.token = cooldown->token,
+			.since_wall_ms = cooldown->since_wall_ms,
+			.until_wall_ms = cooldown_until_ms(cooldown)};
+		strcpy(found->name, name);
+		strcpy(found->owner, cooldown->owner);
+		return true;
+	}
+	return false;
+}
+
 bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found)
 {
 	const char *names = spec->names;

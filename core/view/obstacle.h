@@ -11,6 +11,7 @@ enum obstacle_kind {
 	OBSTACLE_HOLD,   /* of somebody else, or the lease of one */
 	OBSTACLE_WAITER, /* it came earlier */
 	OBSTACLE_FREEZE,
+	OBSTACLE_COOLDOWN,
 	OBSTACLE_SLOTS, /* the name is in use with another number of slots */
 	OBSTACLE_LIMIT,
 };
@@ -24,8 +25,9 @@ struct obstacle {
 		count; /* OBSTACLE_SLOTS: how many; OBSTACLE_LIMIT: what it is set to, 0: not known */
 	int32_t pid;   /* who holds, waits or froze it; 0: not known */
 	uint32_t host;               /* of `pid`, as process_id::host */
-	uint64_t token;              /* OBSTACLE_HOLD */
-	int64_t until_wall_ms;       /* OBSTACLE_FREEZE: when it thaws, since 1970 */
+	uint64_t token;              /* OBSTACLE_HOLD, OBSTACLE_COOLDOWN */
+	int64_t until_wall_ms;       /* when a freeze or a cooldown ends, since 1970 */
+	int64_t since_wall_ms;       /* when a cooldown began */
 	char name[NAME_MAX_LEN + 1]; /* which of the names; FREEZE_ALL: every name is frozen */
 	char owner[OWNER_MAX + 1];
 	char reason[DETAIL_MAX + 1]; /* OBSTACLE_FREEZE: as its owner wrote it; "" for none */
@@ -34,6 +36,7 @@ struct obstacle {
 /* Each of these finds one kind of obstacle to a request for `names`, which are joined by '+'. They return false, with
  * `found` as it was, if there is none. */
 bool obstacle_freeze(const struct engine *engine, const char *names, struct obstacle *found);
+bool obstacle_cooldown(const struct engine *engine, const char *names, struct obstacle *found);
 bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found);
 
 /* The first holder, or the first waiter of a name that nobody holds. */

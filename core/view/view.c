@@ -70,6 +70,23 @@ static void group_write(const struct claim *claim, struct text *text)
 	text_put(text, "]");
 }
 
+/* Writes the slot of a hold at `lock`. Without a lock, a group gets the slots at all its names. */
+static void slot_write(const struct claim *claim, const struct lock *lock, struct text *text)
+{
+	const bool list = !lock && claim->links > 1;
+
+	if (!claim->numbered)
+		return;
+	text_key(text, list ? "slot_list" : "slot");
+	for (uint32_t i = 0; i < claim->links; i++) {
+		if (list)
+			text_put(text, i == 0 ? "[" : ",");
+		if (!lock || claim->link[i].lock == lock)
+			text_u64(text, claim->link[i].slot);
+	}
+	text_put(text, list ? "]" : "");
+}
+
 /* Who has the hold of a mount that is gone; nothing of any other. */
 static void orphan_write(const struct view *view, const struct claim *claim, struct text *text)
 {
@@ -85,8 +102,10 @@ static void orphan_write(const struct view *view, const struct claim *claim, str
 		text_put(text, ",\"kept_by\":null");
 }
 
-static void holder_write(const struct view *view, const struct claim *claim, struct text *text)
+static void holder_write(const struct view *view, const struct list *place, struct text *text)
 {
+	const struct claim *claim = claim_at(place);
+
 	text_put(text, "{");
 	text_key_string(text, "owner", claim->owner);
 	text_key_u64(text, "uid", claim->user->uid);
@@ -111,6 +130,7 @@ static void holder_write(const struct view *view, const struct claim *claim, str
 	text_key_u64(text, "renewals", claim->renewals);
 	if (claim->slots > 1)
 		text_key_u64(text, "slots", claim->slots);
+	slot_write(claim, container_of(place, struct link, place)->lock, text);
 	group_write(claim, text);
 	orphan_write(view, claim, text);
 	text_put(text, "}");
@@ -120,8 +140,7 @@ static void holders_write(const struct view *view, const struct lock *lock, stru
 {
 	text_key(text, "holder");
 	if (lock && lock->holding)
-		holder_write(
-			view, container_of(lock->holders.next, struct link, place)->claim, text);
+		holder_write(view, lock->holders.next, text);
 	else
 		text_put(text, "null");
 	text_key(text, "holders");
@@ -130,9 +149,20 @@ static void holders_write(const struct view *view, const struct lock *lock, stru
 		list_each(item, following, &lock->holders)
 		{
 			text_element(text);
-			holder_write(view, container_of(item, struct link, place)->claim, text);
+			holder_write(view, item, text);
 		}
 	text_put(text, "]");
+}
+
+/* Writes the options of a waiter that only some have. */
+static void terms_write(const struct claim *claim, struct text *text)
+{
+	if (claim->kind == HOLD_LEASE)
+		text_key_string(text, "kind", hold_word(claim->kind));
+	if (claim->every_ms)
+		text_key_u64(text, "every_ms", claim->every_ms);
+	if (claim->latest)
+		text_put(text, ",\"latest\":true");
 }
 
 static void waiters_write(const struct view *view, const struct lock *lock, struct text *text)
@@ -157,6 +187,7 @@ static void waiters_write(const struct view *view, const struct lock *lock, stru
 		text_key_u64(text, "waited_ms", ms_since(claim->queued_ns, view->now.mono_ns));
 		host_write(view, claim->process.host, text);
 		group_write(claim, text);
+		terms_write(claim, text);
 		text_put(text, "}");
 	}
 	text_put(text, "]");
@@ -180,6 +211,26 @@ static void freeze_write(const struct view *view, const struct freeze *freeze, s
 	text_put(text, "}");
 }
 
+static void cooldown_write(
+	const struct view *view, const struct cooldown *cooldown, struct text *text)
+{
+	const uint64_t end_ns = cooldown->timer.deadline_ns;
+
+	text_key(text, "cooldown");
+	text_put(text, "{");
+	text_key_string(text, "owner", cooldown->owner);
+	text_key_u64(text, "uid", cooldown->user->uid);
+	text_key_u64(text, "pid", (uint64_t)cooldown->pid);
+	host_write(view, cooldown->host, text);
+	text_key_u64(text, "token", cooldown->token);
+	text_key_time(text, "since", cooldown->since_wall_ms);
+	text_key_u64(text, "every_ms", cooldown->every_ms);
+	text_key_time(text, "expires_at",
+		wall_of(view, end_ns, view->now.boot_ns, cooldown_until_ms(cooldown)));
+	text_key_u64(text, "remaining_ms", ms_since(view->now.boot_ns, end_ns));
+	text_put(text, "}");
+}
+
 /* Writes the members of a name's object. `lock` is NULL if it is not in use. */
 static void lock_write(
 	const struct view *view, const char *name, const struct lock *lock, struct text *text)
@@ -199,6 +250,8 @@ static void lock_write(
 		freeze_write(view, freeze, text);
 	else
 		text_put(text, "null");
+	if (lock && lock->cooldown)
+		cooldown_write(view, lock->cooldown, text);
 }
 
 /* Writes the file at a path, with the process that created it. */
@@ -293,10 +346,13 @@ static void hold_write(const struct view *view, const struct claim *claim, struc
 		text_key_string(text, "name", claim->link[0].lock->name);
 	group_write(claim, text);
 	text_key_u64(text, "token", claim->token);
+	slot_write(claim, NULL, text);
 	text_key_string(text, "mode", mode_word(claim->mode));
 	text_key_string(text, "owner", claim->owner);
 	text_key_u64(text, "uid", claim->user->uid);
 	text_key_u64(text, "pid", (uint64_t)claim->process.pid);
+	if (claim->kind == HOLD_LEASE)
+		host_write(view, claim->process.host, text);
 	text_key_time(text, "acquired_ts", claim->acquired_wall_ms);
 	ttl_write(view, claim, text);
 	text_key_string(text, "state", claim->state == CLAIM_HELD ? "held" : "lost");
@@ -313,13 +369,17 @@ bool view_hold(const struct view *view, uint64_t id, struct text *text)
 	return true;
 }
 
-bool view_lease(const struct view *view, const char *name, struct text *text)
+bool view_lease(const struct view *view, const struct spec *spec, struct text *text)
 {
-	const struct claim *claim = lease_find(view->engine, name);
+	const struct claim *claim = NULL;
+	bool labelled = false, found = false;
 
-	if (claim)
-		hold_write(view, claim, text);
-	return claim != NULL;
+	while ((claim = lease_after(view->engine, spec->names, claim)))
+		labelled |= strcmp(claim->owner, spec->owner) == 0;
+	for (; (claim = lease_after(view->engine, spec->names, claim)); found = true)
+		if (!labelled || strcmp(claim->owner, spec->owner) == 0)
+			hold_write(view, claim, text);
+	return found;
 }
 
 bool view_freeze(const struct view *view, const char *name, struct text *text)
@@ -338,10 +398,7 @@ static bool listed(const struct engine *engine, const struct lock *lock, enum li
 {
 	switch (listing) {
 	case LISTING_FROZEN: return lock->freeze != NULL;
-	case LISTING_LEASED:
-		return lock->holding > 0 &&
-			container_of(lock->holders.next, struct link, place)->claim->kind ==
-			HOLD_LEASE;
+	case LISTING_LEASED: return lease_after(engine, lock->name, NULL) != NULL;
 	case LISTING_USED: return lock_in_use(lock) && !name_is_path(lock->name);
 	default:
 		return lock_in_use(lock) &&

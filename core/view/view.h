@@ -36,8 +36,8 @@ void view_totals(const struct view *view, struct text *text);
 /* What the holder of this claim reads: one line, newline included. False: there is no such hold. */
 bool view_hold(const struct view *view, uint64_t id, struct text *text);
 
-/* The lease on this name, likewise. */
-bool view_lease(const struct view *view, const char *name, struct text *text);
+/* The leases on the names of a spec, likewise, a line each. If some have its label, it writes only those. */
+bool view_lease(const struct view *view, const struct spec *spec, struct text *text);
 
 /* The freeze set on this very name as one line; false if there is none. */
 bool view_freeze(const struct view *view, const char *name, struct text *text);

@@ -63,6 +63,8 @@ struct backend {
 	struct now (*now)(const struct host *host);
 	/* As view::host_name, with the struct host first. */
 	const char *(*host_name)(const void *host, uint32_t number, bool *local);
+	/* Returns the name of the host that causes ERR_OLD_HOST. */
+	const char *(*oldest_host)(const struct host *host);
 	/* Writes further members of status.json. */
 	void (*status)(const struct host *host, struct text *text);
 

@@ -44,6 +44,9 @@ static int part_take(void *context, const struct record *part)
 	struct record record = *part;
 	int err;
 
+	if (record.kind == PART_COOLDOWN) /* our own stays if a name has one */
+		return engine_replay(taking->host->engine, part) == ERR_NO_MEMORY ? ERR_NO_MEMORY
+										  : OK;
 	if (record.kind >= RECORD_CREATE) /* see files_join() */
 		return OK;
 	if (record.kind == RECORD_ACQUIRE && record.token < taking->next_token)

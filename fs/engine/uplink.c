@@ -23,7 +23,8 @@ void uplink_propose(struct host *host, struct proposal *proposal)
 		proposal->resent = host->call.unique != wire_order(host->call.unique);
 		proposal->relies = host->call.relies;
 	}
-	if (event->request && event->kind != EVENT_ACQUIRE && event->kind != EVENT_TICK)
+	if (event->request && !event_queues(event) && event->kind != EVENT_TICK &&
+		event->kind != EVENT_CATCH_UP)
 		host->proposed(host->context);
 	while ((err = cluster_propose(host->uplink->cluster, proposal)) == ERR_NO_MEMORY &&
 		!event->request)
@@ -156,6 +157,11 @@ static const char *uplink_host_name(const void *context, uint32_t number, bool *
 	return cluster_host_name(host->uplink->cluster, number);
 }
 
+static const char *uplink_oldest_host(const struct host *host)
+{
+	return cluster_oldest_host(host->uplink->cluster);
+}
+
 static void uplink_view(const struct host *host, struct text *text)
 {
 	text_put(text, ",\"cluster\":{");
@@ -185,6 +191,7 @@ const struct backend backend_cluster = {
 	.adopt_locks = uplink_adopt_locks,
 	.now = uplink_now,
 	.host_name = uplink_host_name,
+	.oldest_host = uplink_oldest_host,
 	.status = uplink_view,
 	.commits_later = true,
 	.logs_writes = true,

@@ -101,7 +101,9 @@ void op_readlink(fuse_req_t req, fuse_ino_t ino)
 void op_fsync(fuse_req_t req, fuse_ino_t ino, int datasync, struct fuse_file_info *fi)
 {
 	(void)datasync, (void)fi;
-	if (inode_is_node(ino))
+	if (daemon_of(req)->call.behind)
+		refuse(req, EIO, &(struct asked){DEED_OPEN, INODE_ROOT, "fsync"});
+	else if (inode_is_node(ino))
 		plain_fsync(daemon_of(req), req, ino);
 	else
 		fuse_reply_err(req, 0);

@@ -1,6 +1,7 @@
 /* See lagging.h. */
 #include "lagging.h"
 
+#include <errno.h>
 #include <linux/fuse.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,12 +9,15 @@
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/request.h"
 #include "fs/system/wire.h"
+#include "names.h"
 #include "session.h"
 
 struct lagging {
 	struct request request;
 	struct list link; /* daemon::caught_up */
 	uint32_t wait;    /* its entry, for a kernel that does not resend requests */
+	bool strict;      /* it needs the whole log */
+	bool behind;      /* as call::behind */
 	size_t len;
 	_Alignas(uint64_t) char data[];
 };
@@ -46,10 +50,29 @@ static bool shows_state(const struct daemon *daemon, const struct wire *wire, co
 	}
 }
 
+/* Returns true if a request must not be answered before this host has caught up with all others. */
+static bool needs_log(const struct daemon *daemon, const struct wire *wire, const void *data)
+{
+	const struct fuse_in_header *header = data;
+	const char *name = (const char *)(header + 1);
+	struct spec spec;
+
+	if (header->opcode == FUSE_FSYNC || header->opcode == FUSE_FSYNCDIR)
+		return true;
+	if (wire->inode != INODE_LEASES && wire->inode != INODE_FREEZES)
+		return false;
+	if (wire->looks != WIRE_AT_NAME)
+		return begins_listing(data);
+	return name_accept(daemon, wire->inode, &name, &spec) == OK &&
+		!name_exists(daemon, wire->inode, name);
+}
+
 static void lagging_done(struct daemon *daemon, struct request *request, enum err err)
 {
-	(void)err;
-	list_add_before(&daemon->caught_up, &container_of(request, struct lagging, request)->link);
+	struct lagging *lagging = container_of(request, struct lagging, request);
+
+	lagging->behind = lagging->strict && err != OK;
+	list_add_before(&daemon->caught_up, &lagging->link);
 }
 
 static const struct request_type lagging_type = {.done = lagging_done};
@@ -63,15 +86,28 @@ bool lagging_keep(struct daemon *daemon, const struct wire *wire, const void *da
 {
 	struct lagging *lagging;
 
-	if (!lagging_closes(daemon) || daemon->call.caught_up || !shows_state(daemon, wire, data) ||
-		!host_standing(&daemon->host).serving ||
-		!(lagging = malloc(sizeof(*lagging) + len)))
+	if (!daemon->host.backend->commits_later || daemon->call.caught_up)
 		return false;
+	const bool closes = lagging_closes(daemon), strict = needs_log(daemon, wire, data);
+
+	if (!strict &&
+		!(closes && shows_state(daemon, wire, data) &&
+			host_standing(&daemon->host).serving))
+		return false;
+	if (!(lagging = malloc(sizeof(*lagging) + len))) {
+		if (strict)
+			wire_answer(fuse_session_fd(daemon->session), wire->unique, ENOMEM);
+		return strict;
+	}
+	lagging->strict = strict;
 	lagging->wait = carry_wait_add(&daemon->carry, wire->unique);
 	lagging->len = len;
 	memcpy(lagging->data, data, len);
 	request_init(&lagging->request, NULL, &lagging_type);
-	host_step(&daemon->host, &(struct event){.kind = EVENT_TICK, .request = &lagging->request});
+	host_step(&daemon->host,
+		&(struct event){.kind = strict ? EVENT_CATCH_UP : EVENT_TICK,
+			.commits = closes,
+			.request = &lagging->request});
 	return true;
 }
 
@@ -82,8 +118,9 @@ void lagging_handle(struct daemon *daemon)
 		struct lagging *lagging = container_of(item, struct lagging, link);
 
 		daemon->call.caught_up = true;
+		daemon->call.behind = lagging->behind;
 		session_handle(daemon, lagging->data, lagging->len);
-		daemon->call.caught_up = false;
+		daemon->call.caught_up = daemon->call.behind = false;
 		carry_wait_remove(&daemon->carry, lagging->wait);
 		list_remove(&lagging->link);
 		free(lagging);

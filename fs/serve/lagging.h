@@ -1,5 +1,10 @@
-/* In a cluster, close(2) returns before it is committed. A request that would show the state before that close waits here for
- * the commit, so that a process sees its own changes. It does not wait long while etcd is away. */
+/* Requests that wait because the engine of a host in a cluster may be behind.
+ *
+ * close(2) returns before it is committed. A request that would show the state before that close waits for the commit, so that
+ * a process sees its own changes. It does not wait long while etcd is away.
+ *
+ * fsync(2), and a reply that would deny a lease or a freeze, also wait for all that other hosts have committed. If the host
+ * cannot catch up, they are handled with call::behind and fail. */
 #ifndef FS_LAGGING_H
 #define FS_LAGGING_H
 

@@ -41,3 +41,15 @@ enum err name_accept(
 		*name = spec->names;
 	return err;
 }
+
+bool name_exists(const struct daemon *daemon, uint64_t dir, const char *name)
+{
+	struct spec spec;
+
+	if (dir == INODE_FREEZES)
+		return freeze_find(daemon->host.engine, name) != NULL;
+	if (dir == INODE_LEASES)
+		return lease_parse(name, strlen(name), &spec) == OK &&
+			(spec.timeout_ms > 0 || engine_lease(daemon->host.engine, spec.names) != 0);
+	return true;
+}

@@ -9,4 +9,8 @@
 enum err name_accept(
 	const struct daemon *daemon, uint64_t dir, const char **name, struct spec *spec);
 
+/* Returns false for a freeze or a lease that does not exist. All other accepted names do. So does a lease that may wait,
+ * since a wait in a create would block its folder (fact 1). */
+bool name_exists(const struct daemon *daemon, uint64_t dir, const char *name);
+
 #endif

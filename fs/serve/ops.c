@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/rules/freeze.h"
 #include "fs/engine/removed.h"
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
@@ -27,19 +26,6 @@ static void entry_reply(struct daemon *daemon, fuse_req_t req, struct fuse_entry
 {
 	if (fuse_reply_entry(req, entry) != 0 && entry->ino >= INODE_FIRST)
 		inode_forget(&daemon->inodes, entry->ino, 1);
-}
-
-/* Whether there is a freeze or a lease of this name; the other files always are. */
-static bool is_there(const struct daemon *daemon, uint64_t dir, const char *name)
-{
-	struct spec spec;
-
-	if (dir == INODE_FREEZES)
-		return freeze_find(daemon->host.engine, name) != NULL;
-	if (dir == INODE_LEASES)
-		return lease_parse(name, strlen(name), &spec) == OK &&
-			engine_lease(daemon->host.engine, spec.names) != 0;
-	return true;
 }
 
 static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
@@ -64,8 +50,8 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 		fuse_reply_entry(req, &entry);
 		return;
 	}
-	if (err == OK && !is_there(daemon, parent, name))
-		err = ERR_ABSENT;
+	if (err == OK && !name_exists(daemon, parent, name))
+		err = daemon->call.behind ? ERR_LOG : ERR_ABSENT;
 	if (err != OK && parent == INODE_ROOT) /* shells look half-typed paths up */
 		fuse_reply_err(req, errno_of(err));
 	else if (err != OK)
@@ -261,7 +247,7 @@ static void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 		return;
 	}
 	if (parent == INODE_LOCKS && err == OK) {
-		event.kind = EVENT_BREAK;
+		event.kind = spec.cooldown ? EVENT_COOLDOWN_BREAK : EVENT_BREAK;
 		event.name = spec.names;
 		event.token = spec.token;
 	} else if (parent == INODE_LEASES && err == OK) {
@@ -290,7 +276,9 @@ static void op_readdir(
 {
 	struct handle *handle = handle_find(daemon_of(req), fi->fh);
 
-	if (handle && dir_is(handle))
+	if (daemon_of(req)->call.behind)
+		refuse_inode(req, EIO, DEED_OPEN, ino);
+	else if (handle && dir_is(handle))
 		dir_read(daemon_of(req), req, ino, handle, size, off);
 	else
 		refuse_inode(req, handle ? EBADF : ESTALE, DEED_OPEN, ino);

@@ -130,7 +130,7 @@ static void proposals_note(const struct batch *batch)
 		struct bytes bytes = {0};
 
 		pack_bytes(&pack, &bytes);
-		must(proposal_read(bytes, 1, &proposal, &room), "a proposal is invalid");
+		must(proposal_read(bytes, 1, RULES, &proposal, &room), "a proposal is invalid");
 		if (proposal.ticket)
 			proposal_note(request_find(proposal.ticket), batch->sender);
 		if (proposal.event.kind == EVENT_WITHDRAW)

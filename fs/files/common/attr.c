@@ -48,8 +48,7 @@ static void inode_fill(const struct daemon *daemon, const struct inode *inode, s
 		if (!view_freeze_owner(engine, inode->text, &uid, &wall_ms))
 			return;
 	} else {
-		if (spec_parse(inode->text, strlen(inode->text), &daemon->options.defaults,
-			    &spec) != OK ||
+		if (daemon_spec(daemon, inode->dir, inode->text, &spec) != OK ||
 			!view_owner(engine, spec.names, &uid, &wall_ms))
 			return;
 	}

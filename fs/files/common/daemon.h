@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "core/base/list.h"
 #include "core/view/view.h"
@@ -33,6 +34,7 @@ struct call {
 	int32_t opener;             /* of a close: a thread that has sent an open since, or 0 */
 	bool cached;    /* of a read: it fills the page cache, for sendfile(2) or a mapping */
 	bool caught_up; /* it has waited for the closes before it */
+	bool behind;    /* the host could not catch up for it, see lagging.h */
 	bool heard;     /* libfuse has called one of our operations for it */
 };
 
@@ -91,6 +93,15 @@ static inline uint64_t daemon_claim(struct daemon *daemon)
 {
 	return daemon->host.backend->commits_later ? claim_number(daemon->call.unique)
 						   : daemon->next_id++;
+}
+
+/* Reads the spec of a file in locks/ or leases/. Returns as spec_parse(). */
+static inline enum err daemon_spec(
+	const struct daemon *daemon, uint64_t dir, const char *text, struct spec *spec)
+{
+	return dir == INODE_LEASES
+		? lease_parse(text, strlen(text), spec)
+		: spec_parse(text, strlen(text), &daemon->options.defaults, spec);
 }
 
 /* What the views need. */

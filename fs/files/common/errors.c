@@ -32,6 +32,8 @@ int errno_of(enum err err)
 		[ERR_FENCED] = EIO,
 		[ERR_NO_MEMORY] = ENOMEM,
 		[ERR_CORRUPT] = EIO,
+		[ERR_SUPERSEDED] = ECANCELED,
+		[ERR_OLD_HOST] = EOPNOTSUPP,
 	};
 
 	return table[err];

@@ -83,6 +83,9 @@ bool dir_is(const struct handle *handle);
 void dir_read(struct daemon *daemon, fuse_req_t req, uint64_t number, struct handle *handle,
 	size_t size, off_t offset);
 
+/* Gives the spec of a lease the mount's TTL, if it has none. */
+void lease_complete(const struct daemon *daemon, struct spec *spec);
+
 /* Renews a lease whose times are set, and replies with its attributes. */
 void lease_touch(struct daemon *daemon, fuse_req_t req, const struct inode *inode);
 

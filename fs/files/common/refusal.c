@@ -48,10 +48,15 @@ static void text_keep(char *to, size_t room, const char *text, size_t len)
 	to[len] = '\0';
 }
 
-static void limit_note(const struct engine *engine, struct refusal *refusal, const char *names)
+static void limit_note(const struct engine *engine, struct refusal *refusal, const char *names,
+	const struct spec *spec)
 {
 	static const enum limit of_lock[] = {LIMIT_NAMES, LIMIT_HOLDS, LIMIT_WAITERS, LIMITS},
+				of_every[] = {LIMIT_NAMES, LIMIT_HOLDS, LIMIT_WAITERS, LIMIT_LEASES,
+					LIMITS},
 				of_lease[] = {LIMIT_NAMES, LIMIT_LEASES, LIMITS},
+				of_waiting_lease[] = {LIMIT_NAMES, LIMIT_WAITERS, LIMIT_LEASES,
+					LIMITS},
 				of_freeze[] = {LIMIT_FREEZES, LIMITS},
 				of_log[] = {LIMIT_READERS, LIMITS},
 				of_view[] = {LIMIT_VIEWS, LIMITS};
@@ -59,9 +64,9 @@ static void limit_note(const struct engine *engine, struct refusal *refusal, con
 	uint32_t count = 1;
 
 	if (refusal->dir == INODE_LOCKS || refusal->deed == DEED_LOCK)
-		limits = of_lock;
+		limits = spec->every_ms ? of_every : of_lock;
 	else if (refusal->dir == INODE_LEASES)
-		limits = of_lease;
+		limits = spec->timeout_ms ? of_waiting_lease : of_lease;
 	else if (refusal->dir == INODE_FREEZES)
 		limits = of_freeze;
 	else if (refusal->dir == INODE_ROOT && strncmp(refusal->name, "audit", 5) == 0)
@@ -71,6 +76,13 @@ static void limit_note(const struct engine *engine, struct refusal *refusal, con
 	obstacle_limit(engine, refusal->uid, limits, count, &refusal->obstacle);
 }
 
+static void old_host_note(const struct host *host, struct refusal *refusal)
+{
+	const char *name = host->backend->oldest_host ? host->backend->oldest_host(host) : "";
+
+	text_keep(refusal->said, SAID_MAX, name, strlen(name));
+}
+
 /* Finds what was in the way: it may be gone when somebody asks. */
 static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
 {
@@ -78,16 +90,19 @@ static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
 	struct obstacle *found = &refusal->obstacle;
 	char names[SPEC_MAX + 1];
 	struct spec spec;
+	const bool valid = (refusal->dir == INODE_LOCKS || refusal->dir == INODE_LEASES) &&
+		refusal->name_len <= SPEC_MAX &&
+		daemon_spec(daemon, refusal->dir, refusal->name, &spec) == OK;
 
+	if (!valid)
+		spec = (struct spec){0};
 	found->kind = OBSTACLE_NONE;
 	strcpy(names, refusal->dir == INODE_ROOT ? refusal->said : refusal->name); /* "renew" */
 	if (refusal->dir == INODE_ROOT || !name_is_path(names))
 		names[strcspn(names, "@ \n")] = '\0';
 	switch (refusal->error) {
 	case EINVAL:
-		if (refusal->dir == INODE_LOCKS && refusal->name_len <= SPEC_MAX &&
-			spec_parse(refusal->name, refusal->name_len, &daemon->options.defaults,
-				&spec) == OK)
+		if (valid)
 			obstacle_slots(engine, &spec, found);
 		break;
 	case EBUSY:
@@ -97,8 +112,14 @@ static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
 			break;
 		/* fall through */
 	case EEXIST:
-	case EPERM: obstacle_user(engine, names, found); break;
-	case ENOLCK: limit_note(engine, refusal, names); break;
+	case EPERM:
+		if ((refusal->deed == DEED_OPEN && refusal->error != EPERM ? !spec.every_ms
+									   : !spec.cooldown) ||
+			!obstacle_cooldown(engine, names, found))
+			obstacle_user(engine, names, found);
+		break;
+	case ENOLCK: limit_note(engine, refusal, names, &spec); break;
+	case EOPNOTSUPP: old_host_note(&daemon->host, refusal); break;
 	case EDEADLK: {
 		const char *circle = engine_circle(engine);
 
@@ -144,22 +165,14 @@ static void refusal_note(
 	obstacle_note(daemon, refusal);
 	if (daemon->host.backend->host_name &&
 		(refusal->obstacle.kind == OBSTACLE_HOLD ||
-			refusal->obstacle.kind == OBSTACLE_WAITER))
+			refusal->obstacle.kind == OBSTACLE_WAITER ||
+			refusal->obstacle.kind == OBSTACLE_COOLDOWN))
 		host_note(daemon, &refusal->obstacle);
-}
-
-/* Returns true for the write by which lokt(1) waits for a commit. It must not hide the user's own refusal. */
-static bool is_probe(const struct asked *asked)
-{
-	static const char name[] = "lokt.commit-probe";
-
-	return asked->said && asked->size == strlen(name) &&
-		!memcmp(asked->said, name, asked->size);
 }
 
 void refuse(fuse_req_t req, int error, const struct asked *asked)
 {
-	if (error && !is_probe(asked)) /* before the reply: the process may end with it */
+	if (error) /* before the reply: the process may end with it */
 		refusal_note(fuse_req_userdata(req), fuse_req_ctx(req), error, asked);
 	fuse_reply_err(req, error);
 }

@@ -29,7 +29,7 @@ struct asked {
 	uint64_t since_ns; /* when the wait began (CLOCK_MONOTONIC); 0: it did not wait */
 };
 
-/* Texts may be cut. `said` has the circle of a deadlock instead. */
+/* Texts may be cut. `said` has the circle of a deadlock instead, or the name of a host that is too old. */
 struct refusal {
 	struct process_id kin[KIN]; /* the process and its ancestors; {0} where not known */
 	int32_t tid;

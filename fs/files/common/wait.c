@@ -40,7 +40,9 @@ bool wait_ask(struct daemon *daemon, uint32_t wait, uint64_t inode, struct event
 	const bool again = entry->since_ns & CARRY_WAITS;
 	uint64_t queued_ns;
 
-	event->kind = again ? EVENT_REQUEUE : EVENT_ACQUIRE;
+	event->kind = again                 ? EVENT_REQUEUE
+		: event->hold == HOLD_LEASE ? EVENT_LEASE_TAKE
+					    : EVENT_ACQUIRE;
 	event->since_ns = entry->since_ns;
 	event->now = clock_now();
 	if (!again)

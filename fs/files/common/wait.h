@@ -11,7 +11,7 @@ struct daemon;
  * too many. */
 uint32_t wait_enter(struct daemon *daemon);
 
-/* Sends a request for a lock to the engine, as a new one or as one that waited before a restart. `wait` is its entry, and
+/* Sends a request for a lock or a lease to the engine, as a new one or as one that waited before a restart. `wait` is its entry, and
  * `inode` its file. Returns true if it waits now. Otherwise it may be answered and freed already. */
 bool wait_ask(struct daemon *daemon, uint32_t wait, uint64_t inode, struct event *event);
 

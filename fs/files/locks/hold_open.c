@@ -121,7 +121,7 @@ static enum err hold_spec(const struct daemon *daemon, const struct inode *inode
 		err = ERR_INVALID;
 	if (err == OK && (fi->flags & O_NONBLOCK))
 		spec->timeout_ms = 0;
-	return err;
+	return err == OK && spec_conflict(spec, false) ? ERR_INVALID : err;
 }
 
 /* A hold that is asked for; NULL, after a reply, when there is no memory or there are too many. */
@@ -202,12 +202,16 @@ void hold_open(
 void hold_repause(struct daemon *daemon, const struct carry_pause *pause)
 {
 	const struct inode *inode = inode_find(&daemon->inodes, pause->inode);
-	const struct fuse_file_info fi = {0}; /* who does not wait is not interrupted */
 	struct event event = wait_paused_event(daemon, pause);
 	struct spec spec;
 
-	if (!inode || inode->dir != INODE_LOCKS || hold_spec(daemon, inode, &fi, &spec) != OK)
+	if (!inode || (inode->dir != INODE_LOCKS && inode->dir != INODE_LEASES) ||
+		daemon->stopping || daemon_spec(daemon, inode->dir, inode->text, &spec) != OK)
 		return;
+	if (inode->dir == INODE_LEASES) {
+		event.hold = HOLD_LEASE;
+		lease_complete(daemon, &spec);
+	}
 	if (spec.owner[0])
 		event.who.owner = spec.owner;
 	event.spec = &spec;

@@ -116,7 +116,7 @@ static void node_render(struct daemon *daemon, fuse_req_t req, uint64_t number, 
 		view_freeze(&view, inode->text, text);
 	} else if (inode && inode->dir == INODE_LEASES) {
 		lease_parse(inode->text, strlen(inode->text), &spec);
-		view_lease(&view, spec.names, text);
+		view_lease(&view, &spec, text);
 	} else if (inode) {
 		view_name(&view, inode->text, true, text);
 		text_put(text, "\n");

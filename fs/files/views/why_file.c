@@ -27,17 +27,35 @@ static bool user_write(const struct obstacle *found, struct text *text)
 	return true;
 }
 
-/* "db is frozen by ada until 2026-12-18 05:12:30 UTC" */
-static bool freeze_write(const struct obstacle *found, struct text *text)
+/* "2026-12-18 05:12:30 UTC" */
+static void time_write(int64_t wall_ms, struct text *text)
 {
-	const time_t until = (time_t)(found->until_wall_ms / 1000);
+	const time_t seconds = (time_t)(wall_ms / 1000);
 	char when[32] = "";
 	struct tm tm;
 
+	if (gmtime_r(&seconds, &tm))
+		strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S UTC", &tm);
+	text_put(text, when);
+}
+
+/* "db was last run by ada at …, and may run again at …" */
+static bool cooldown_write(const struct obstacle *found, struct text *text)
+{
+	if (found->kind != OBSTACLE_COOLDOWN)
+		return false;
+	text_printf(text, "%s was last run by %s at ", found->name, found->owner);
+	time_write(found->since_wall_ms, text);
+	text_put(text, ", and may run again at ");
+	time_write(found->until_wall_ms + 999, text);
+	return true;
+}
+
+/* "db is frozen by ada until 2026-12-18 05:12:30 UTC" */
+static bool freeze_write(const struct obstacle *found, struct text *text)
+{
 	if (found->kind != OBSTACLE_FREEZE)
 		return false;
-	if (gmtime_r(&until, &tm))
-		strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S UTC", &tm);
 	if (strcmp(found->name, FREEZE_ALL) == 0)
 		text_put(text, "everything");
 	else
@@ -48,7 +66,8 @@ static bool freeze_write(const struct obstacle *found, struct text *text)
 		text_plain(text, found->reason, strlen(found->reason));
 		text_put(text, ")");
 	}
-	text_printf(text, " until %s", when);
+	text_put(text, " until ");
+	time_write(found->until_wall_ms, text);
 	return true;
 }
 
@@ -101,6 +120,12 @@ static void invalid_write(const struct refusal *refusal, struct text *text)
 		text_printf(text, "%s is in use without slots; leave slots out", found->name);
 	else if (strstr(refusal->name, "token="))
 		text_put(text, "token is for rm alone; leave it out");
+	else if (strstr(refusal->name, "cooldown="))
+		text_put(text, "cooldown is for rm alone; leave it out");
+	else if (!strstr(refusal->name, "bind=pid"))
+		text_put(text,
+			"it is for waiters, and O_NONBLOCK or timeout=0 forbids waiting; let it "
+			"wait");
 	else
 		text_put(text, "the mount cannot see this process; use bind=fd");
 }
@@ -113,7 +138,7 @@ static void busy_write(const struct refusal *refusal, struct text *text)
 		text_printf(text, "; close it there, or remove %s@token=%llu to break the hold",
 			found->name, (unsigned long long)found->token);
 	else if (refusal->dir == INODE_LEASES && freeze_write(found, text))
-		text_put(text, "; take the lease after that");
+		text_put(text, "; take the lease after that, or add frozen=wait and a timeout");
 	else if (freeze_write(found, text))
 		text_put(text, "; add frozen=wait to wait for the thaw");
 	else
@@ -128,12 +153,18 @@ static void held_write(const struct refusal *refusal, struct text *text)
 		duration_write(refusal->waited_ms, text);
 		text_put(text, ", but ");
 	}
+	if (cooldown_write(&refusal->obstacle, text)) {
+		text_printf(text,
+			"; wait until then, or remove locks/%s@cooldown=%llu to allow it now",
+			refusal->obstacle.name, (unsigned long long)refusal->obstacle.token);
+		return;
+	}
 	if (!user_write(&refusal->obstacle, text) && !freeze_write(&refusal->obstacle, text))
 		text_put(text,
 			refusal->error == ETIMEDOUT ? refusal->backend->words.timed_out
 						    : "it was in use until a moment ago");
-	if (refusal->dir == INODE_LEASES)
-		text_put(text, "; wait until it is free, or renew a lease of your own with >>");
+	if (refusal->dir == INODE_LEASES && refusal->error != ETIMEDOUT)
+		text_put(text, "; add timeout=30s to wait, or renew a lease of your own with >>");
 	else if (refusal->deed == DEED_LOCK)
 		text_put(text, "; wait for the lock, or try again later");
 	else if (refusal->error == ETIMEDOUT)
@@ -180,7 +211,8 @@ static void absent_write(const struct refusal *refusal, struct text *text)
 /* EPERM: somebody else's. */
 static void permission_write(const struct refusal *refusal, struct text *text)
 {
-	const bool known = refusal->deed != DEED_CHANGE && user_write(&refusal->obstacle, text);
+	const bool known = refusal->deed != DEED_CHANGE &&
+		(user_write(&refusal->obstacle, text) || cooldown_write(&refusal->obstacle, text));
 
 	if (known)
 		text_put(text, "; ");
@@ -303,6 +335,18 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 		text_put(text, "waiting would never end (deadlock: ");
 		text_plain(text, refusal->said, strlen(refusal->said));
 		text_put(text, "); release one of the locks first");
+		break;
+	case ECANCELED:
+		text_put(text,
+			"a later request of yours with latest has replaced it; leave latest out to "
+			"wait in any case");
+		break;
+	case EOPNOTSUPP:
+		text_put(text, "host ");
+		text_plain(text, refusal->said, strlen(refusal->said));
+		text_put(text,
+			" runs a loktfs that is too old for these options; upgrade it, or leave "
+			"them out");
 		break;
 	case ENOLCK: limit_write(refusal, text); break;
 	case ENOENT: absent_write(refusal, text); break;

@@ -17,6 +17,18 @@ static struct answer answer_of(
 		.token = err == OK ? ticket->outcome.value : 0};
 }
 
+static uint32_t rules_of(const struct cluster *cluster)
+{
+	return hosts_settings(cluster->machine->engine)->rules;
+}
+
+/* Returns true if the claim of a ticket may be in the log and can be taken back. The first rules cannot do that for a lease. */
+static bool is_withdrawable(const struct cluster *cluster, const struct ticket *ticket)
+{
+	return ticket->state != TICKET_QUEUED && cluster->own.number &&
+		(ticket->queues || (ticket->kind == EVENT_LEASE_TAKE && rules_of(cluster) > 1));
+}
+
 void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err)
 {
 	const bool unlocks = ticket->kind == EVENT_UNLOCK;
@@ -26,7 +38,7 @@ void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err)
 		: err == ERR_TIMEOUT                      ? REASON_TIMEOUT
 							  : REASON_CANCELLED;
 
-	if (ticket->kind == EVENT_ACQUIRE && ticket->state != TICKET_QUEUED && cluster->own.number)
+	if (is_withdrawable(cluster, ticket))
 		tickets_push(cluster,
 			&(struct event){.kind = EVENT_WITHDRAW, .id = answer.id, .reason = reason});
 	if (unlocks && ticket->state == TICKET_QUEUED)
@@ -56,6 +68,8 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket)
 	struct ticket *renewed =
 		renews && answer.err == OK ? ticket_of_hold(cluster, answer.token) : NULL;
 
+	if (answer.err == ERR_INVALID && ticket->rules > rules_of(cluster))
+		answer.err = ERR_OLD_HOST;
 	if (renewed && cluster_holds(cluster, renewed->claim))
 		hold_arm(cluster, renewed);
 	else if (renewed)
@@ -70,6 +84,14 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket)
 	cluster->ops.answer(cluster->ops.context, &answer);
 }
 
+/* Returns true if this host has committed no batch since it was granted a lease. The end of its session would end that lease. */
+static bool is_unconfirmed(const struct cluster *cluster, const struct ticket *ticket)
+{
+	const struct session *own = ticket->kind == EVENT_LEASE_TAKE ? own_session(cluster) : NULL;
+
+	return ticket->kind == EVENT_LEASE_TAKE && (!own || own->last < ticket->outcome.count);
+}
+
 /* Returns true if the outcome of a ticket may be given now. */
 static bool is_ripe(const struct cluster *cluster, const struct ticket *ticket)
 {
@@ -78,7 +100,7 @@ static bool is_ripe(const struct cluster *cluster, const struct ticket *ticket)
 	if (ticket->kind == EVENT_BREAK)
 		return !engine_holds(cluster->machine->engine, ticket->outcome.value);
 	return (ticket->kind != EVENT_ACQUIRE && ticket->kind != EVENT_LEASE_TAKE) ||
-		own_may_grant(cluster);
+		(own_may_grant(cluster) && !is_unconfirmed(cluster, ticket));
 }
 
 void tickets_decide(struct cluster *cluster, const struct outcome *outcome)
@@ -91,6 +113,8 @@ void tickets_decide(struct cluster *cluster, const struct outcome *outcome)
 	ticket_set_state(cluster, ticket, TICKET_DECIDED);
 	if (is_ripe(cluster, ticket)) {
 		ticket_give(cluster, ticket);
+	} else if (is_unconfirmed(cluster, ticket)) {
+		commit_urge(cluster, 0);
 	} else if (ticket->kind == EVENT_BREAK) {
 		ticket->late = OK;
 		timer_set(
@@ -178,8 +202,8 @@ void tickets_refuse(struct cluster *cluster, enum err err, bool all)
 {
 	struct ticket *ticket;
 
-	tickets_each(ticket, cluster) if (ticket->state < TICKET_HOLDING &&
-		(all || ticket->kind == EVENT_ACQUIRE)) ticket_abort(cluster, ticket, err);
+	tickets_each(ticket, cluster) if (ticket->state < TICKET_HOLDING && (all || ticket->queues))
+		ticket_abort(cluster, ticket, err);
 }
 
 bool cluster_holds(const struct cluster *cluster, uint64_t id)

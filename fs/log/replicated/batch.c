@@ -61,13 +61,16 @@ enum {
 	HOLDS = 256,
 	CHANGE = 512,
 	EDIT = 1024,
-	SETTINGS = 2048
+	SETTINGS = 2048,
+	TERMS = 4096
 };
 
-/* The events that a host may propose. A row's place is its number in the log, so new ones go last. */
+/* The events that a host may propose. A row's place is its number in the log, so new ones go last. An older host
+ * refuses a row that it lacks, and so does this one under that host's rules. */
 static const struct form {
 	enum event_kind kind;
 	unsigned parts;
+	uint32_t rules; /* the version that added it, if that is not the first */
 } forms[] = {
 	{EVENT_TICK, 0},
 	{EVENT_ACQUIRE, WHO | SPEC | LOCKER | FAMILY},
@@ -89,9 +92,35 @@ static const struct form {
 	{EVENT_CHANGE, WHO | CHANGE | EDIT},
 	{EVENT_WRITE, WHO | LOCKER | EDIT},
 	{EVENT_SETTINGS, WHO | SETTINGS},
+	{EVENT_ACQUIRE, WHO | SPEC | TERMS | LOCKER | FAMILY, 2},
+	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS, 2},
+	{EVENT_COOLDOWN_BREAK, WHO | NAME, 2},
 };
 
 #define FORMS (sizeof(forms) / sizeof(forms[0]))
+
+uint32_t event_rules(const struct event *event)
+{
+	switch (event->kind) {
+	case EVENT_ACQUIRE: return event->spec->every_ms || event->spec->latest ? 2 : 1;
+	case EVENT_LEASE_TAKE: return lease_is_plain(event->spec) ? 1 : 2;
+	case EVENT_COOLDOWN_BREAK: return 2;
+	default: return 1;
+	}
+}
+
+/* Returns the oldest row that can carry an event, or FORMS. */
+static size_t form_of(const struct event *event)
+{
+	const enum event_kind kind = event->kind == EVENT_CATCH_UP ? EVENT_TICK : event->kind;
+	const uint32_t rules = event_rules(event);
+	size_t form = 0;
+
+	while (form < FORMS &&
+		(forms[form].kind != kind || (rules > 1 && forms[form].rules < rules)))
+		form++;
+	return form;
+}
 
 /* TIME_NONE is written as 0. */
 static void duration_pack(struct pack *pack, uint64_t *ms)
@@ -124,6 +153,13 @@ static void spec_pack(struct pack *pack, struct spec *spec)
 	duration_pack(pack, &spec->timeout_ms);
 	PACK(pack, spec->frozen_wait);
 	PACK_UP_TO(pack, spec->bind, BIND_PID);
+}
+
+static void terms_pack(struct pack *pack, struct spec *spec)
+{
+	PACK_UP_TO(pack, spec->every_ms, DURATION_MAX_MS);
+	PACK(pack, spec->latest);
+	PACK(pack, spec->reenter);
 }
 
 static void locker_pack(struct pack *pack, struct event *event)
@@ -205,6 +241,8 @@ static void parts_pack(
 		PACK(pack, event->id);
 	if (parts & SPEC)
 		spec_pack(pack, &room->spec);
+	if (parts & TERMS)
+		terms_pack(pack, &room->spec);
 	if (parts & NAME) {
 		pack_string(pack, room->name, sizeof(room->name));
 		pack_string(pack, room->why, sizeof(room->why));
@@ -259,10 +297,8 @@ void proposal_write(const struct proposal *proposal, struct text *out)
 	struct pack pack = {.out = out};
 	struct proposal copy = *proposal;
 	struct proposal_room room;
-	size_t form = 0;
+	size_t form = form_of(&copy.event);
 
-	while (form < FORMS && forms[form].kind != copy.event.kind)
-		form++;
 	room_fill(&room, &copy.event);
 	PACK(&pack, copy.ticket);
 	PACK(&pack, form);
@@ -283,12 +319,12 @@ static bool event_ok(const struct event *event)
 	switch (event->kind) {
 	case EVENT_ACQUIRE:
 		if (hold_is_on_file(event->hold))
-			return event->locker.file && spec->slots == 1 && path_ok(spec->names);
+			return event->locker.file && spec->slots == 1 && path_ok(spec->names) &&
+				event_rules(event) == 1;
 		return event->hold == HOLD_OPEN && !event->locker.file && spec->slots > 0 &&
 			names_ok(spec->names);
 	case EVENT_LEASE_TAKE:
-		return name_ok(spec->names) && spec->ttl_ms != TIME_NONE && spec->slots == 1 &&
-			spec->mode == MODE_EXCLUSIVE;
+		return names_ok(spec->names) && spec->ttl_ms != TIME_NONE && spec->slots > 0;
 	case EVENT_FREEZE:
 		return event->ttl_ms != TIME_NONE &&
 			(strcmp(event->name, FREEZE_ALL) == 0 || name_ok(event->name) ||
@@ -297,8 +333,8 @@ static bool event_ok(const struct event *event)
 	}
 }
 
-bool proposal_read(
-	struct bytes bytes, uint32_t host, struct proposal *proposal, struct proposal_room *room)
+bool proposal_read(struct bytes bytes, uint32_t host, uint32_t rules, struct proposal *proposal,
+	struct proposal_room *room)
 {
 	struct pack pack = pack_reader(bytes);
 	struct event *event = &proposal->event;
@@ -319,10 +355,12 @@ bool proposal_read(
 	parts_pack(&pack, form->parts, proposal, room);
 	for (size_t i = 0; i < event->relatives; i++)
 		room->family[i].host = host;
+	if (event->kind == EVENT_LEASE_TAKE && !(form->parts & TERMS))
+		room->spec.timeout_ms = 0; /* such a lease never waits, whatever it says */
 	if (((form->parts & TTL) && event->ttl_ms == 0) ||
 		(event_is_claim(event) && room->spec.ttl_ms == 0))
 		return false;
-	return !pack.bad && event_ok(event);
+	return !pack.bad && form->rules <= rules && event_rules(event) <= rules && event_ok(event);
 }
 
 uint64_t hash_bits(const char *hex)

@@ -101,6 +101,16 @@ static inline bool event_is_claim(const struct event *event)
 	return event->kind == EVENT_ACQUIRE || event->kind == EVENT_LEASE_TAKE;
 }
 
+/* Returns true if such an event may wait in a queue. It can be interrupted, and is proposed again in the next session. */
+static inline bool event_queues(const struct event *event)
+{
+	return event->kind == EVENT_ACQUIRE ||
+		(event->kind == EVENT_LEASE_TAKE && event->spec->timeout_ms > 0);
+}
+
+/* Returns the least version of the rules that knows an event. */
+uint32_t event_rules(const struct event *event);
+
 /* Write or read a batch, and its parts. */
 void batch_pack(struct pack *pack, struct batch *batch);
 void session_id_pack(struct pack *pack, struct session_id *id);
@@ -110,9 +120,9 @@ void report_pack(struct pack *pack, struct report *report);
 /* Appends a proposal to `out`. */
 void proposal_write(const struct proposal *proposal, struct text *out);
 
-/* Reads a proposal of the host with this number. Returns false if no host can have made it. */
-bool proposal_read(
-	struct bytes bytes, uint32_t host, struct proposal *proposal, struct proposal_room *room);
+/* Reads a proposal of the host with this number. Returns false if no host can have made it under these rules. */
+bool proposal_read(struct bytes bytes, uint32_t host, uint32_t rules, struct proposal *proposal,
+	struct proposal_room *room);
 
 /* Returns 64 bits of a hash that is written in hex digits, and of the hash of some bytes. */
 uint64_t hash_bits(const char *hex);

@@ -132,6 +132,7 @@ struct cluster *cluster_create(const struct cluster_config *config, const struct
 	snprintf(cluster->log_key, KEY_ROOM, "lokt/%s/log", config->name);
 	snprintf(cluster->pointer_key, KEY_ROOM, POINTERS "%s", config->name);
 	tickets_init(cluster);
+	list_init(&cluster->catch_ups);
 	load_begin(cluster, 0);
 	return cluster;
 }
@@ -141,6 +142,7 @@ void cluster_destroy(struct cluster *cluster)
 	if (!cluster)
 		return;
 	tickets_finish(cluster);
+	catch_ups_finish(cluster);
 	machine_destroy(cluster->machine);
 	machine_destroy(cluster->load.machine);
 	text_finish(&cluster->load.parts);
@@ -184,6 +186,7 @@ uint64_t cluster_run(struct cluster *cluster)
 	own_expire(cluster);
 	own_run(cluster);
 	tickets_run(cluster);
+	catch_ups_run(cluster);
 	audit_flush(cluster);
 	if (cluster->own.phase == PHASE_ENDED)
 		return NEVER;

@@ -83,9 +83,10 @@ void cluster_resume(struct cluster *cluster);
 /* Queues a proposal. Returns OK if its request is going to be answered, else the error to answer it with. Without a request,
  * ERR_NO_MEMORY means that it has to be proposed again.
  *
- * EVENT_INTERRUPT names an EVENT_ACQUIRE by its ticket, and leaves other requests alone.
+ * EVENT_INTERRUPT names a request that may queue by its ticket, and leaves other requests alone.
  * EVENT_CLOSE must follow each grant of HOLD_OPEN, even if the hold is lost.
- * EVENT_TICK is answered when the proposals before it are applied, or after a short time. */
+ * EVENT_TICK is answered when the proposals before it are applied, or after a short time.
+ * EVENT_CATCH_UP is answered with ERR_LOG if that takes CLUSTER_PATIENCE_MS. Without event::commits it only reads etcd. */
 enum err cluster_propose(struct cluster *cluster, const struct proposal *proposal);
 
 /* Takes a reply of etcd. */
@@ -122,6 +123,9 @@ bool cluster_lags(const struct cluster *cluster);
 /* Returns the name of a host by its number, and whether its processes are those of this machine since its boot. */
 const char *cluster_host_name(const struct cluster *cluster, uint32_t host);
 bool cluster_host_is_local(const struct cluster *cluster, uint32_t host);
+
+/* Returns the name of a live host that knows the oldest rules, or "". */
+const char *cluster_oldest_host(const struct cluster *cluster);
 
 /* Return the state, and the last problem as `what failed: why; what to do`. It is "" after each commit. */
 enum cluster_state cluster_state(const struct cluster *cluster);

@@ -238,6 +238,7 @@ void follow_probed(struct cluster *cluster, const struct etcd_reply *reply)
 		load_begin(cluster, SLOW_NS);
 		return;
 	}
+	catch_ups_probed(cluster, reply);
 	if (count > machine->count && machine->count == cluster->watch.probed)
 		watch_again(cluster, reply->member + (tries > 1 ? cluster->watch.tries : 0),
 			starting ? START_NS * (tries ? tries : 1) : SLOW_NS);
@@ -280,7 +281,7 @@ void follow_run(struct cluster *cluster)
 {
 	const struct machine *machine = followed(cluster);
 	const bool expects = cluster->load.step == LOAD_REPLAY || cluster->flight.bytes.len ||
-		cluster->own.gone.id;
+		cluster->own.gone.id || !list_empty(&cluster->catch_ups);
 
 	if (!machine)
 		return;
@@ -293,8 +294,9 @@ void follow_run(struct cluster *cluster)
 				.revision = cluster->watch.bridged},
 			0);
 	if (expects && !cluster->watch.probe.id &&
-		is_due(cluster, cluster->flight.sent_ns + SILENT_NS) &&
-		is_due(cluster, cluster->watch.heard_ns + SILENT_NS))
+		(catch_ups_need_probe(cluster) ||
+			(is_due(cluster, cluster->flight.sent_ns + SILENT_NS) &&
+				is_due(cluster, cluster->watch.heard_ns + SILENT_NS))))
 		probe_begin(cluster);
 	if (errand_is_due(cluster, &cluster->watch.probe))
 		errand_send(cluster, &cluster->watch.probe,

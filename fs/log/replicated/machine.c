@@ -231,14 +231,15 @@ static struct outcome command_apply(
 	}
 }
 
-/* Returns true if an event may begin a TTL or a timeout. Members that its kind does not have are 0. */
+/* Returns true if an event may begin a TTL, a cooldown or a timeout. Members that its kind does not have are 0. */
 static bool begins_term(const struct event *event)
 {
 	const struct spec *spec = event->spec;
 
 	if (!event_is_claim(event))
 		return event->ttl_ms != 0;
-	return spec->ttl_ms != TIME_NONE || (spec->timeout_ms && spec->timeout_ms != TIME_NONE);
+	return spec->ttl_ms != TIME_NONE || spec->every_ms ||
+		(spec->timeout_ms && spec->timeout_ms != TIME_NONE);
 }
 
 /* After a restore, a process may have a file open whose number is still to be given out. */
@@ -258,7 +259,7 @@ static void proposal_apply(struct machine *machine, uint32_t host, struct bytes 
 	struct proposal proposal;
 	struct proposal_room room;
 
-	if (!proposal_read(bytes, host, &proposal, &room)) {
+	if (!proposal_read(bytes, host, hosts_settings(machine->engine)->rules, &proposal, &room)) {
 		outcome_add(machine, host, proposal.ticket, (struct outcome){.err = ERR_INVALID});
 		return;
 	}

@@ -139,7 +139,7 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 /* Takes in what a batch says about its sender, and advances the time. */
 void session_hear(struct machine *machine, struct session *session, const struct batch *batch);
 
-/* Ends a session with its holds and waits. `why` is for the log. */
+/* Ends a session with its holds and waits, and with the leases that were granted to it after its last batch. `why` is for the log. */
 void session_end(struct machine *machine, struct session *session, const char *why);
 
 /* Raises the version of the rules to the newest that all live sessions know. */

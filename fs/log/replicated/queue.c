@@ -67,7 +67,7 @@ struct ticket *ticket_of_hold(const struct cluster *cluster, uint64_t id)
 
 void ticket_set_state(struct cluster *cluster, struct ticket *ticket, enum ticket_state state)
 {
-	if (ticket->kind == EVENT_ACQUIRE)
+	if (ticket->queues)
 		cluster->tickets.waiting +=
 			(unsigned)((state == TICKET_SENT) - (ticket->state == TICKET_SENT));
 	list_remove(&ticket->line);
@@ -93,6 +93,9 @@ struct ticket *ticket_create(struct cluster *cluster, const struct proposal *pro
 		return NULL;
 	*ticket = (struct ticket){.kind = event->kind,
 		.on_file = hold_is_on_file(event->hold),
+		.queues = event_queues(event),
+		.latest = event_is_claim(event) && event->spec->latest,
+		.rules = event_rules(event),
 		.resent = proposal->resent,
 		.number = proposal->ticket,
 		.claim = event->id,
@@ -184,7 +187,7 @@ static void patience_set(struct cluster *cluster, struct ticket *ticket, const s
 	uint64_t ms = event->kind == EVENT_TICK ? LATE_MS : CLUSTER_PATIENCE_MS;
 
 	ticket->late = ERR_LOG;
-	if (event->kind == EVENT_ACQUIRE && event->spec->timeout_ms > 0) {
+	if (event_is_claim(event) && event->spec->timeout_ms > 0) {
 		ms = event->spec->timeout_ms == TIME_NONE ? TIME_NONE
 							  : event->spec->timeout_ms + LATE_MS;
 		ticket->late = ERR_TIMEOUT;
@@ -202,7 +205,7 @@ static void interrupt_note(struct cluster *cluster, uint64_t number)
 		engine_waits(cluster->machine->engine, claim_id(cluster->own.number, number));
 	const uint64_t due_ns = cluster->now.boot_ns + (waits ? 0 : INTERRUPT_NS);
 
-	if (!ticket || ticket->kind != EVENT_ACQUIRE || ticket->state >= TICKET_HOLDING ||
+	if (!ticket || !ticket->queues || ticket->state >= TICKET_HOLDING ||
 		ticket->timer.deadline_ns < due_ns)
 		return;
 	ticket->late = ERR_INTERRUPTED;
@@ -229,8 +232,8 @@ static bool is_in_doubt(const struct proposal *proposal)
 {
 	const struct event *event = &proposal->event;
 
-	return proposal->resent && event->request && event->kind != EVENT_ACQUIRE &&
-		event->kind != EVENT_UNLOCK;
+	return proposal->resent && event->request && !event_queues(event) &&
+		event->kind != EVENT_UNLOCK && event->kind != EVENT_CATCH_UP;
 }
 
 /* Returns the error for a proposal that this host refuses by itself, or OK. */
@@ -287,7 +290,9 @@ enum err cluster_propose(struct cluster *cluster, const struct proposal *proposa
 		return OK;
 	}
 	if ((err = proposal_check(cluster, proposal)) == OK)
-		err = proposal_queue(cluster, proposal, hold);
+		err = event->kind == EVENT_CATCH_UP && !event->commits
+			? catch_up_add(cluster, event->request)
+			: proposal_queue(cluster, proposal, hold);
 	if (hold && err != ERR_NO_MEMORY && event->kind == EVENT_CLOSE)
 		ticket_destroy(cluster, hold);
 	else if (hold && err != ERR_NO_MEMORY && event->kind == EVENT_PRUNE)

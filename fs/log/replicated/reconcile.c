@@ -105,6 +105,7 @@ void tickets_reconcile(struct cluster *cluster)
 	outcomes_give(cluster);
 }
 
+/* A waiter with `latest` does not queue again, since it would replace a request that came after it. */
 static void ticket_outlive(struct cluster *cluster, struct ticket *ticket)
 {
 	if (ticket->state >= TICKET_HOLDING)
@@ -114,8 +115,9 @@ static void ticket_outlive(struct cluster *cluster, struct ticket *ticket)
 	else if (ticket->relies)
 		ticket_abort(cluster, ticket,
 			ticket->state == TICKET_QUEUED && !ticket->resent ? ERR_FENCED : ERR_LOG);
-	else if (ticket->kind == EVENT_ACQUIRE ||
-		(ticket->state == TICKET_QUEUED && !ticket->resent))
+	else if (ticket->latest)
+		ticket_abort(cluster, ticket, ERR_LOG);
+	else if (ticket->queues || (ticket->state == TICKET_QUEUED && !ticket->resent))
 		ticket_set_state(cluster, ticket, TICKET_QUEUED); /* in order of arrival */
 	else
 		ticket_abort(cluster, ticket, ticket->late);

@@ -93,6 +93,8 @@ struct cluster {
 		bool starved;   /* there was no memory for a proposal of this host's own */
 	} tickets;
 
+	struct list catch_ups; /* see catch_up.c */
+
 	struct {
 		uint64_t id;
 		uint64_t due_ns;   /* when to watch anew; NEVER */
@@ -264,6 +266,19 @@ void tickets_refuse(struct cluster *cluster, enum err err, bool all);
 
 /* Gives the answers that had to wait, fires timers, and yields the holds that others have broken. */
 void tickets_run(struct cluster *cluster);
+
+/* catch_up.c */
+
+/* Has a request wait until this host has caught up. Returns OK or ERR_NO_MEMORY. */
+enum err catch_up_add(struct cluster *cluster, void *request);
+
+/* Returns true if such a request still has to learn how long the log is, and takes that from the reply to a probe. */
+bool catch_ups_need_probe(const struct cluster *cluster);
+void catch_ups_probed(struct cluster *cluster, const struct etcd_reply *reply);
+
+/* Answer the requests whose wait is over, and free all without an answer. */
+void catch_ups_run(struct cluster *cluster);
+void catch_ups_finish(struct cluster *cluster);
 
 /* follow.c */
 

@@ -148,13 +148,32 @@ static void session_close(struct machine *machine, struct session *session, cons
 	machine_log(machine, RECORD_GONE, session->number, why);
 }
 
+/* A host answers with a lease only once it has committed a batch since the grant. So no process has the later ones. */
+static void leases_withdraw(
+	struct machine *machine, const struct session *session, const struct text *outcomes)
+{
+	for (size_t i = 0; i < ARRAY_COUNT(outcomes, struct outcome); i++) {
+		const struct outcome *outcome = ARRAY_AT(outcomes, struct outcome, i);
+
+		if (outcome->count > session->last)
+			machine_step(machine,
+				&(struct event){.kind = EVENT_WITHDRAW,
+					.id = claim_id(session->number, outcome->ticket),
+					.reason = REASON_GONE});
+	}
+}
+
 void session_end(struct machine *machine, struct session *session, const char *why)
 {
 	struct event event = {
 		.kind = EVENT_GONE, .who.process.host = session->number, .reason = REASON_GONE};
+	struct text outcomes = session->outcomes;
 
+	session->outcomes = (struct text){0};
 	session_close(machine, session, why);
 	machine_step(machine, &event);
+	leases_withdraw(machine, session, &outcomes);
+	text_finish(&outcomes);
 }
 
 static void session_use(void *machine, uint32_t number)

@@ -53,6 +53,7 @@ void own_end(struct cluster *cluster)
 	own_lose(cluster, NULL);
 	cluster->own.phase = PHASE_ENDED;
 	tickets_refuse(cluster, cluster->leaving ? ERR_STOPPING : ERR_LOG, true);
+	catch_ups_run(cluster);
 }
 
 void own_expire(struct cluster *cluster)

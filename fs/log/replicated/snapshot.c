@@ -39,7 +39,7 @@ static void session_pack(struct pack *pack, struct session *session)
 
 		PACK(pack, outcome->ticket);
 		PACK(pack, outcome->count);
-		PACK_UP_TO(pack, outcome->err, ERR_CORRUPT);
+		PACK_UP_TO(pack, outcome->err, ERR_SUPERSEDED);
 		PACK(pack, outcome->value);
 	}
 }

@@ -22,6 +22,9 @@ struct ticket {
 	enum event_kind kind;
 	enum err late;   /* its answer if the timer fires */
 	bool on_file;    /* its claim is a lock on a file, and needs no ticket once it is granted */
+	bool queues;     /* as event_queues() */
+	bool latest;     /* as spec::latest */
+	uint32_t rules;  /* as event_rules() */
 	bool relies;     /* it must not be committed in a later session */
 	bool resent;     /* as proposal::resent */
 	uint64_t number; /* as proposal::ticket */

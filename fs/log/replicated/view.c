@@ -35,6 +35,15 @@ bool cluster_lags(const struct cluster *cluster)
 	return cluster->tickets.silent > 0 || cluster->flight.silent;
 }
 
+const char *cluster_oldest_host(const struct cluster *cluster)
+{
+	const struct session *oldest = NULL;
+
+	sessions_each(session, cluster->machine) if (!oldest ||
+		session->report.rules < oldest->report.rules) oldest = session;
+	return oldest ? oldest->card.name : "";
+}
+
 const char *cluster_host_name(const struct cluster *cluster, uint32_t host)
 {
 	const struct session *session = session_numbered(cluster->machine, host);

@@ -1,0 +1,208 @@
+/* See cooldown.h. */
+#include "cooldown.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/duration.h"
+#include "core/state/denial.h"
+#include "core/state/state.h"
+
+static struct cooldown *cooldown_at(struct tree_node *node)
+{
+	return container_of(node, struct cooldown, timer.node);
+}
+
+static void cooldown_count(struct engine *engine, const struct cooldown *cooldown, int count)
+{
+	user_add(engine, cooldown->user, LIMIT_LEASES, count);
+	user_add(engine, cooldown->user, LIMIT_NAMES, count * (int)cooldown->count);
+}
+
+static void cooldown_free(struct engine *engine, struct cooldown *cooldown)
+{
+	for (uint32_t i = 0; i < cooldown->count; i++) {
+		cooldown->locks[i]->cooldown = NULL;
+		lock_touch(engine, cooldown->locks[i]);
+		lock_put(engine, cooldown->locks[i]);
+	}
+	user_put(engine, cooldown->user);
+	free(cooldown);
+}
+
+void cooldown_destroy(struct engine *engine, struct cooldown *cooldown)
+{
+	timer_set(&engine->cooldowns, &cooldown->timer, NEVER);
+	cooldown_count(engine, cooldown, -1);
+	cooldown_free(engine, cooldown);
+}
+
+/* Puts a new cooldown on a name. Returns OK, ERR_NO_MEMORY, or ERR_CORRUPT if the name has one. */
+static int name_add(struct engine *engine, struct cooldown *cooldown, const char *name)
+{
+	struct lock *lock = lock_get(engine, name);
+
+	if (!lock || lock->cooldown)
+		return lock ? ERR_CORRUPT : ERR_NO_MEMORY;
+	lock->cooldown = cooldown;
+	cooldown->locks[cooldown->count++] = lock;
+	return OK;
+}
+
+static int cooldown_create(struct engine *engine, const struct record *record)
+{
+	const char *names = record->names;
+	struct cooldown *cooldown = engine_alloc(
+		engine, sizeof(*cooldown) + names_count(names) * sizeof(cooldown->locks[0]));
+	char name[NAME_MAX_LEN + 1];
+	int err;
+
+	if (!cooldown)
+		return ERR_NO_MEMORY;
+	*cooldown = (struct cooldown){.user = user_get(engine, record->uid),
+		.pid = record->pid,
+		.host = record->host,
+		.token = record->token,
+		.every_ms = record->every_ms,
+		.since_wall_ms = record->wall_ms};
+	strcpy(cooldown->owner, record->owner);
+	err = cooldown->user ? OK : ERR_NO_MEMORY;
+	while (err == OK && names_next(&names, name))
+		err = name_add(engine, cooldown, name);
+	if (err != OK) {
+		cooldown_free(engine, cooldown);
+		return err;
+	}
+	cooldown_count(engine, cooldown, 1);
+	timer_init(&cooldown->timer);
+	timer_set(&engine->cooldowns, &cooldown->timer, record->next_ns);
+	return OK;
+}
+
+/* A group that waits out a cooldown no longer holds back the waiters at its other names. */
+static void groups_touch(struct engine *engine, const struct lock *lock)
+{
+	list_each(item, following, &lock->waiters)
+	{
+		const struct claim *waiter = claim_at(item);
+
+		for (uint32_t i = 0; waiter->every_ms && i < waiter->links; i++)
+			lock_touch(engine, waiter->link[i].lock);
+	}
+}
+
+bool cooldown_begin(struct engine *engine, const struct claim *claim)
+{
+	struct record record = record_new(PART_COOLDOWN, engine->now.wall_ms);
+
+	claim_describe(claim, &record);
+	record.token = engine->next_token;
+	record.every_ms = claim->every_ms;
+	record.next_ns = deadline_after(engine->now.boot_ns, claim->every_ms);
+	if (cooldown_create(engine, &record) != OK)
+		return false;
+	for (uint32_t i = 0; i < claim->links; i++)
+		groups_touch(engine, claim->link[i].lock);
+	return true;
+}
+
+int cooldown_restore(struct engine *engine, const struct record *record)
+{
+	if (!names_ok(record->names) || record->token == 0 || record->every_ms == 0 ||
+		record->every_ms > DURATION_MAX_MS || record->next_ns == NEVER)
+		return ERR_CORRUPT;
+	return cooldown_create(engine, record);
+}
+
+struct cooldown *cooldown_find(const struct engine *engine, const char *names, uint64_t token)
+{
+	struct cooldown *cooldown = NULL;
+	char name[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name)) {
+		const struct lock *lock = lock_find(engine, name);
+
+		if (!lock || !(cooldown = lock->cooldown) || cooldown->token != token)
+			return NULL;
+	}
+	return cooldown;
+}
+
+static void cooldown_describe(const struct cooldown *cooldown, struct record *record)
+{
+	char *at = record->names;
+
+	for (uint32_t i = 0; i < cooldown->count; i++)
+		at = stpcpy(stpcpy(at, i > 0 ? "+" : ""), cooldown->locks[i]->name);
+	strcpy(record->owner, cooldown->owner);
+	record->token = cooldown->token;
+	record->uid = cooldown->user->uid;
+	record->pid = cooldown->pid;
+	record->host = cooldown->host;
+	record->every_ms = cooldown->every_ms;
+	record->next_ns = cooldown->timer.deadline_ns;
+}
+
+void cooldown_end(struct engine *engine, struct cooldown *cooldown, struct effects *fx)
+{
+	cooldown_describe(cooldown, effects_record(fx, RECORD_COOLDOWN_END, engine->now.wall_ms));
+	cooldown_destroy(engine, cooldown);
+}
+
+static void cooldown_clear(struct engine *engine, struct cooldown *cooldown,
+	const struct event *event, struct effects *fx)
+{
+	struct record *record = effects_record(fx, RECORD_COOLDOWN_BREAK, event->now.wall_ms);
+
+	cooldown_describe(cooldown, record);
+	record->by_uid = event->who.uid;
+	record->by_pid = event->who.process.pid;
+	record->by_host = event->who.process.host;
+	cooldown_destroy(engine, cooldown);
+	effects_answer_logged(fx, event->request, event->id, OK);
+}
+
+void cooldown_break(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	struct cooldown *cooldown = cooldown_find(engine, event->name, event->token);
+
+	if (!cooldown) {
+		effects_answer(fx, event->request, event->id, ERR_LOST);
+	} else if (!event->who.privileged && cooldown->user->uid != event->who.uid) {
+		deny(engine, event->name, &event->who, REASON_PERMISSION, NULL, fx);
+		effects_answer(fx, event->request, event->id, ERR_PERMISSION);
+	} else if (event->unlogged) { /* after a crash the log would bring it back */
+		effects_answer(fx, event->request, event->id, ERR_LOG);
+	} else {
+		cooldown_clear(engine, cooldown, event, fx);
+	}
+}
+
+void cooldowns_write(const struct engine *engine, struct text *text)
+{
+	struct tree_node *node = tree_first(&engine->cooldowns.armed);
+
+	if (!node)
+		return;
+	text_key(text, "cooldowns");
+	text_put(text, "[");
+	for (; node; node = tree_next(node)) {
+		struct record part = record_new(PART_COOLDOWN, cooldown_at(node)->since_wall_ms);
+
+		cooldown_describe(cooldown_at(node), &part);
+		record_write_part(&part, text);
+	}
+	text_put(text, "]");
+}
+
+void cooldowns_by_wall(struct engine *engine)
+{
+	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n)) {
+		struct cooldown *cooldown = container_of(n, struct lock, by_name)->cooldown;
+
+		if (cooldown)
+			timer_set(&engine->cooldowns, &cooldown->timer,
+				deadline_by_wall(engine->now.boot_ns, engine->now.wall_ms,
+					cooldown_until_ms(cooldown), cooldown->every_ms));
+	}
+}

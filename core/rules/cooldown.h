@@ -1,0 +1,36 @@
+/* Cooldowns: after a grant with `every`, its names grant nothing to other requests with `every` for that long. A cooldown
+ * outlives its hold and the machine. It counts as a lease of its user, and runs on CLOCK_BOOTTIME. */
+#ifndef CORE_COOLDOWN_H
+#define CORE_COOLDOWN_H
+
+#include "core/state/event.h"
+
+struct claim;
+struct cooldown;
+struct engine;
+
+/* Begins the cooldown of the grant that a waiting claim is about to get. Returns false, with nothing changed, if there is no
+ * memory. */
+bool cooldown_begin(struct engine *engine, const struct claim *claim);
+
+/* Returns the cooldown that the grant with this token began on these names, or NULL. */
+struct cooldown *cooldown_find(const struct engine *engine, const char *names, uint64_t token);
+
+/* Ends a cooldown with a line in the log, and without one. */
+void cooldown_end(struct engine *engine, struct cooldown *cooldown, struct effects *fx);
+void cooldown_destroy(struct engine *engine, struct cooldown *cooldown);
+
+/* Applies an EVENT_COOLDOWN_BREAK. */
+void cooldown_break(struct engine *engine, const struct event *event, struct effects *fx);
+
+/* Writes the array "cooldowns" of a checkpoint, or nothing if there are none. */
+void cooldowns_write(const struct engine *engine, struct text *text);
+
+/* Creates a cooldown from the line of its grant or from a part of a checkpoint. Returns OK. Otherwise nothing has changed,
+ * and it returns ERR_NO_MEMORY or ERR_CORRUPT. */
+int cooldown_restore(struct engine *engine, const struct record *record);
+
+/* Moves the end of every cooldown to its time on the wall clock, since another boot has begun. */
+void cooldowns_by_wall(struct engine *engine);
+
+#endif
