@@ -106,6 +106,12 @@ void hold_renew(struct engine *engine, const struct event *event, struct effects
 		effects_answer(fx, event->request, event->id, ERR_LOST);
 }
 
+/* Returns true for a lease that may be one of several on its name. Only its label tells it from the others. */
+static bool needs_label(const struct claim *claim)
+{
+	return claim->kind == HOLD_LEASE && (claim->mode == MODE_SHARED || claim->slots > 1);
+}
+
 /* Process 0 is nobody's ancestor: it is an opener who is not known. */
 struct claim *family_hold(const struct lock *lock, const struct event *event)
 {
@@ -114,7 +120,7 @@ struct claim *family_hold(const struct lock *lock, const struct event *event)
 		struct claim *claim = container_of(item, struct link, place)->claim;
 
 		for (size_t i = 0; i < event->relatives; i++)
-			if (claim->process.pid != 0 &&
+			if (claim->process.pid != 0 && !needs_label(claim) &&
 				process_same(claim->process, event->family[i]))
 				return claim;
 	}
@@ -135,10 +141,8 @@ void hold_renew_name(struct engine *engine, const struct event *event, struct ef
 	const struct lock *lock = lock_find(engine, event->name);
 	struct claim *claim = lock ? family_hold(lock, event) : NULL;
 
-	/* Only its label tells one of several leases from the others. */
 	if (!claim && (claim = lease_after(engine, event->name, NULL)) &&
-		(claim->user->uid != event->who.uid || claim->mode == MODE_SHARED ||
-			claim->slots > 1))
+		(claim->user->uid != event->who.uid || needs_label(claim)))
 		claim = NULL;
 	if (claim && !cuts_short(claim, event))
 		claim_renew(engine, claim, event, fx);
