@@ -46,6 +46,17 @@ user bash -c 'echo 720h >"$1/leases/nobodys"' bash "$M"
 echo 2591999s >"$M/leases/A.b_c-9" 2>/dev/null || echo 719h59m >"$M/leases/A.b_c-9"
 long=$(printf 'n%.0s' $(seq 1 128)); echo 720h >"$M/leases/$long"
 (exec 9>"$L/a+b")
+# Since format 4: leases with a whole spec, cooldowns that have ended, were cleared and last, and a superseded waiter.
+if true 2>/dev/null >"$M/leases/fleet@ttl=720h,slots=2,owner=web-1"; then
+	: >"$M/leases/fleet@ttl=720h,slots=2,owner=web-2"; rm "$M/leases/fleet@owner=web-1"
+	: >"$M/leases/left+right@ttl=720h,slots=3,timeout=1s"
+	: >"$M/leases/docs@ttl=720h,shared,owner=a"; : >"$M/leases/docs@ttl=720h,shared,owner=b"; : >"$M/leases/docs@ttl=720h,shared,owner=b,reenter"
+	: >"$L/often@every=20ms"; : >"$L/often@every=1h"
+	rm "$L/often@cooldown=$(grep -o '"token":[0-9]*' "$M/status/often.json" | sed '$!d; s/.*://')"
+	: >"$L/monthly@every=720h"; : >"$L/backup+restore@every=720h"
+	exec 9>"$L/newest"; no bash -c ': >"$1/newest@latest"' bash "$L" 9>&- & sleep 0.3
+	bash -c ': >"$1/newest@latest"' bash "$L" 9>&- & sleep 0.3; exec 9>&-; wait
+fi
 # stop, a line that a kill cut short, start: corrupt-break
 umount "$M"; sleep 0.4
 logs=("$S"/log.*)
@@ -157,6 +168,8 @@ for lock in status["locks"]:
     for h in lock["holders"]:
         if h["kind"] == "lease":
             print("lease", lock["name"], h["owner"], h["uid"], h["token"], h["ttl_ms"], h["renewals"])
+            if "slot" in h: print("slot", lock["name"], h["slot"])
+    if c := lock.get("cooldown"): print("cooldown", lock["name"], c["owner"], c["uid"], c["token"], c["every_ms"])
 tokens = sorted({h["token"] for l in status["locks"] for h in l["holders"] if h["kind"] != "lease"})
 for token in tokens: print("open", token)
 for f in status["freezes"]: print("freeze", f["name"], f["owner"], f["uid"], f["ttl_ms"])

@@ -1,7 +1,8 @@
 # Checks that the surface and the data of each release still work.
 test('promises-surface', bash, args: [files('surface.sh'), meson.project_build_root()], suite: ['mount', 'once'],
   priority: 1, kwargs: on_mount)
-foreach name, sample : {'state': 'format-1.tgz', 'files': 'format-2.tgz', 'file-locks': 'format-3.tgz'}
+foreach name, sample : {'state': 'format-1.tgz', 'files': 'format-2.tgz', 'file-locks': 'format-3.tgz',
+    'cooldowns': 'format-4.tgz'}
   test('promises-' + name, bash, args: [files('state.sh'), meson.project_build_root(), files(sample)],
     suite: 'mount', kwargs: on_mount)
 endforeach

@@ -60,7 +60,7 @@ state_of() {
 	if [ -L "$1" ]; then readlink "$1"; elif [ -f "$1" ]; then sha256sum <"$1" | cut -c 1-16; else echo -; fi
 }
 
-# kept: every lease, freeze and file is unchanged; $1 says when
+# kept: every lease, cooldown, freeze and file is unchanged; $1 says when
 kept() {
 	local kind name owner uid token ttl renewals line left
 	while read -r kind name owner uid token ttl renewals; do
@@ -68,9 +68,17 @@ kept() {
 		lease)
 			line=$(cat "$M/leases/$name@owner=$owner" 2>&1)
 			is "$1: lease $name" "$name $owner $uid $token $ttl held" \
-				"$(member "$line" name) $(member "$line" owner) $(member "$line" uid) $(member "$line" token) $(member "$line" ttl_ms) $(member "$line" state)"
-			line=$(<"$M/status/$name.json") line=${line#*\"holder\":}
+				"$([[ $line = *\"$name\"* ]] && echo "$name") $(member "$line" owner) $(member "$line" uid) $(member "$line" token) $(member "$line" ttl_ms) $(member "$line" state)"
+			line=$(<"$M/status/$name.json") line=${line#*\"holders\":} line=${line#*\"owner\":\""$owner"\"}
 			is "$1: its renewals, kind" "$renewals lease" "$(member "$line" renewals) $(member "$line" kind)"
+			left=$(member "$line" remaining_ms)
+			is "$1: its 30 days" yes "$( ((left > ttl - 600000 && left <= ttl)) && echo yes || echo "$left")"
+			;;
+		slot) is "$1: the slot at $name" "$owner" "$(member "$(<"$M/status/$name.json")" slot)" ;;
+		cooldown)
+			line=$(<"$M/status/$name.json") line=${line#*\"cooldown\":}
+			is "$1: cooldown $name" "$owner $uid $token $ttl" \
+				"$(member "$line" owner) $(member "$line" uid) $(member "$line" token) $(member "$line" every_ms)"
 			left=$(member "$line" remaining_ms)
 			is "$1: its 30 days" yes "$( ((left > ttl - 600000 && left <= ttl)) && echo yes || echo "$left")"
 			;;
@@ -136,8 +144,16 @@ rm -f "$M/freezes/@all"
 line=$(exec 9<>"$M/locks/free@try" && head -n 1 <&9)
 token=$(member "$line" token)
 is "fencing tokens go on growing" yes "$( ((${token:-0} > highest)) && echo yes || echo "$token after $highest")"
-while read -r kind name owner uid _; do
+declare -A ended=() # by token: a group has a line for each name
+while read -r kind name owner uid token _; do
+	if [[ $kind = lease || $kind = cooldown ]]; then
+		[ -z "${ended[$token]-}" ] || continue
+		ended[$token]=1
+	fi
 	case $kind in
+	cooldown)
+		rm "$M/locks/$name@cooldown=$token"
+		is "cooldown $name can be cleared" 0 $? ;;
 	lease)
 		if [ "$uid" = "$(id -u)" ]; then # another user's can be removed only
 			touch "$M/leases/$name@owner=$owner"
