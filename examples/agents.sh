@@ -7,11 +7,12 @@
 #	agents.sh ada give src/main.c     releases it
 set -eu
 leases=${LOKT_MOUNT:-/mnt/lokt}/leases
-name=checkout-$(printf %s "$3" | tr -c 'A-Za-z0-9.-' _)
+path=$(realpath -m -- "$3") # one file has many spellings, and only a hash of its path is always a valid name
+name=checkout-$(printf %s "${path##*/}" | tr -c 'A-Za-z0-9.-' _ | cut -c 1-64)-$(printf %s "$path" | sha256sum | cut -c 1-16)
 
 case $2 in
 take)
-	if ! echo 10m >"$leases/$name@owner=$1"; then
+	if ! true >"$leases/$name@owner=$1,ttl=10m"; then
 		cat "$leases/$name"
 		exit 2
 	fi

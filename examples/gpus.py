@@ -3,25 +3,13 @@
 
     gpus.py python3 train.py --epochs 10
 """
-import itertools
+import json
 import os
 import subprocess
 import sys
 
-LOCKS = os.environ.get("LOKT_MOUNT", "/mnt/lokt") + "/locks/"
-GPUS = 4
+hold = open(os.environ.get("LOKT_MOUNT", "/mnt/lokt") + "/locks/gpus@slots=4", "rb")  # waits for its turn
+gpu = json.loads(hold.readline())["slot"]
 
-place = open(LOCKS + f"gpus@slots={GPUS}", "rb")  # waits for its turn
-for gpu in itertools.cycle(range(GPUS)):  # one is free, or will be in a moment
-    try:
-        card = open(LOCKS + f"gpu-{gpu}@try", "rb")
-        break
-    except BlockingIOError:
-        pass
-
-# The job inherits both descriptors, so the GPU stays locked until its last process ends.
-sys.exit(subprocess.call(
-    sys.argv[1:],
-    pass_fds=(card.fileno(), place.fileno()),
-    env={**os.environ, "CUDA_VISIBLE_DEVICES": str(gpu)},
-))
+# The job inherits the descriptor, so the GPU stays locked until its last process ends.
+sys.exit(subprocess.call(sys.argv[1:], pass_fds=[hold.fileno()], env={**os.environ, "CUDA_VISIBLE_DEVICES": str(gpu)}))

@@ -6,9 +6,12 @@
 #	make-table | readers.pl table.csv -       rewrites it
 use strict;
 use warnings;
+use Cwd 'abs_path';
+use Digest::SHA 'sha256_hex';
 
 my ($file, $write) = @ARGV;
-my $lock = ($ENV{LOKT_MOUNT} // '/mnt/lokt') . '/locks/file-' . ($file =~ tr/A-Za-z0-9.-/_/cr);
+my $path = abs_path($file) // die "$file: $!\n"; # one file has many spellings
+my $lock = ($ENV{LOKT_MOUNT} // '/mnt/lokt') . '/locks/file-' . substr(sha256_hex($path), 0, 16);
 
 if ($write) {
 	my @lines = <STDIN>; # before the lock, so that a slow source blocks nobody

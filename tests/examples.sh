@@ -11,8 +11,9 @@ lokt_start
 
 same "the examples" "agents.sh cluster.sh cron.sh deploy.sh gpus.py leader.py playground.sh readers.pl" \
 	"$(find "$examples" -type f -perm -100 -printf '%f\n' | sort | paste -sd ' ')"
-same "nothing else is there" 8 "$(find "$examples" | sed 1d | wc -l)"
-for file in "$examples"/*; do
+same "nothing else is there but the README" 9 "$(find "$examples" | sed 1d | wc -l)"
+for file in "$examples"/*.{sh,py,pl}; do
+	check "the README names $file" grep -qF "| \`${file##*/}\` |" "$examples/README.md"
 	[ "${file##*/}" != cluster.sh ] || continue # it makes its own mounts: see mount/cluster/cluster-example.sh
 	[ "${file##*/}" != playground.sh ] || continue # likewise: see playground/nodes.sh
 	within "lines of $file" 1 29 "$(wc -l <"$file")"
@@ -149,7 +150,7 @@ same "what the jobs say" "" "$(cat "$T/gpus")"
 killed=$!
 wait_until 10 test -s "$T/survivor" || fail "no job"
 die KILL $killed
-same "still taken" "held held" "$(status gpus .state) $(status gpu-0 .state)"
+same "still taken" "held 0" "$(status gpus .state) $(status gpus .holder.slot)"
 kill "$(<"$T/survivor")"
 wait_until 10 state_is gpus free || fail "a place stays taken"
 
@@ -170,10 +171,10 @@ done
 all "${pids[@]}"
 same "what readers saw of writes" "" "$(cat "$T/readers")"
 same "the last one" 15 "$(uniq "$T/table")"
-name=file-$(tr -c 'A-Za-z0-9.\n-' _ <<<"$T/table")
+name=file-$(printf %s "$(realpath table)" | sha256sum | cut -c 1-16)
 exec 9<"$L/$name@shared"
 same "readers go together" 20000 "$("$examples/readers.pl" "$T/table" | wc -l)"
-"$examples/readers.pl" "$T/table" - </dev/null 9<&- &
+"$examples/readers.pl" ./table - </dev/null 9<&- &
 writer=$!
 wait_until 10 eval '[ "$(status "$name" ".waiters | length")" = 1 ]' ||
 	fail "the writer does not wait"
@@ -238,6 +239,13 @@ out=$("$examples/agents.sh" bob take src/main.c 2>/dev/null)
 same "bob does not get it" 2 $?
 same "and is told who has it" ada "$(jq -r .owner <<<"$out")"
 refute "nor does he give it away" "$examples/agents.sh" bob give src/main.c
-rm "$L/checkout-src_main.c@token=$(jq .token <<<"$out")"
+ln -s src source
+for spelling in ./src/main.c src//main.c "$T/src/main.c" lib/../src/main.c source/main.c; do
+	refute "nor as $spelling" "$examples/agents.sh" bob take "$spelling"
+done
+for other in src_main.c lib/main.c "$(printf 'ä%.0s' {1..100})"; do
+	check "$other is another file" "$examples/agents.sh" bob take "$other"
+done
+rm "$L/$(jq -r .name <<<"$out")@token=$(jq .token <<<"$out")"
 "$examples/agents.sh" ada keep src/main.c 2>/dev/null
 same "ada learns that it was taken from her" 3 $?
