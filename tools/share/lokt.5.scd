@@ -13,6 +13,7 @@ exec 9<>/mnt/lokt/locks/db@ttl=1m,try || exit  # a TTL, and no waiting
 echo renew >&9 || exit                      # renew it
 head -n 1 <&9                               # this hold, with its token
 echo 10m >/mnt/lokt/leases/build || exit    # outlives this process
+true >/mnt/lokt/leases/ci@ttl=1h,timeout=5m || exit  # a lease that waits
 echo 10m >/mnt/lokt/freezes/deploy || exit  # no new holds for ten minutes
 flock -n /mnt/lokt/run/job.lock ./job       # any lock file works in run/
 cat /mnt/lokt/status/db.json                # who holds it, who waits
@@ -27,7 +28,7 @@ command works through the same files.
 |[ *locks/*_spec_
 :< Open it to acquire the lock. The last close releases the lock, even if the process crashes. Write
    _renew_ to renew the hold, and read to see it.
-|  *leases/*_name_
+|  *leases/*_spec_
 :  Write a TTL with > to take a lease, which outlives the process. Write with >> to renew it. *rm*
    releases it.
 |  *freezes/*_name_
@@ -82,6 +83,16 @@ and has at most 255 bytes. An open fails with *ENAMETOOLONG* if the spec is too 
 	Allow up to _N_ holders. While the name is in use, all its users must give the same _N_. An
 	open without *slots* counts as 1. *slots* and *shared* cannot be combined.
 
+	Each holder gets the lowest free number from 0 as its *slot*, and keeps it through restarts.
+	Use it to choose a GPU or a test rig. A group has a slot at each of its names.
+
+*every=*_DUR_
+	Start at most one such job in _DUR_. See *Cooldowns*.
+
+*latest*
+	Replace the same user's earlier waiter for the same names, if that also said *latest*. It
+	fails with *ECANCELED*. A holder is left alone. *latest* and *try* cannot be combined.
+
 *owner=*_TEXT_
 	The label in status and log: up to 64 characters from A-Z a-z 0-9 . \_ : -. Default: the
 	user's name.
@@ -97,6 +108,9 @@ and has at most 255 bytes. An open fails with *ENAMETOOLONG* if the spec is too 
 *token=*_N_
 	Names grant _N_, to break it with *rm* or to renew it through the file *renew*. An open refuses it.
 
+*cooldown=*_N_
+	Names the cooldown that grant _N_ began, to clear it with *rm*. An open refuses it.
+
 ## Durations
 
 _DUR_ is _500ms_, _90s_, _10m_, _1h30m_, _1.5h_, _2d_, _1w_, _10 minutes_, _PT10M_ or a bare number
@@ -108,7 +122,7 @@ Every valid spec exists as a file: *stat*(2) and *open*(2) work without creating
 *stat*, *test -e* and *O_PATH* never acquire a lock. *O_EXCL* below *locks/* always fails with
 *EEXIST*.
 
-*ls locks/* lists the names that are held, waited for or frozen. *ls -l* shows the holder's user as
+*ls locks/* lists the names that are held, waited for or frozen, and those with a cooldown. *ls -l* shows the holder's user as
 the owner, and the time of the grant as the time of the last change. Setting size or times succeeds,
 so *>* and *touch* work. Changing mode or owner, and renaming, fail with *EPERM*; *mkdir* and *link*
 of a valid name fail with *EEXIST*. Only leases and freezes can be created.
@@ -120,6 +134,22 @@ one token, one TTL, and one line in the log for each event, with *names* in plac
 It waits in the queue of each name and holds back later arrivals there, so it is never starved.
 Groups alone never deadlock, whatever the order of their names. Freezing or breaking one of its
 names affects the whole group. The status of each name shows the group.
+
+## Cooldowns
+
+A grant with *every=*_DUR_ begins a _cooldown_ of _DUR_ on its names. Until that ends, no request
+with *every* is granted there, whatever its own _DUR_. With *try* it fails as if the lock were held.
+Otherwise it waits, and holds back no other waiter meanwhile. Requests without *every* ignore a
+cooldown. So one crontab on many hosts runs a short job once:
+
+```
+( ./report.sh ) 9>/mnt/lokt/locks/report@every=4m,try
+```
+
+Choose a _DUR_ that is a little shorter than the period of the job, since it counts from the grant.
+A cooldown survives a restart of the daemon and of the machine, and counts towards *max_leases*.
+*rm locks/*_name_*@cooldown=*_N_ clears it, with the *token* of the cooldown from the status. The user
+of that grant, the mount's owner and an admin may do that.
 
 # ACQUIRING
 
@@ -137,6 +167,9 @@ arrival. A shared waiter never overtakes an exclusive one that came before it.
 
 *EDEADLK*
 	The open would wait for ever. See *DEADLOCKS*.
+
+*ECANCELED*
+	A later request with *latest* has replaced this one.
 
 *EINTR*
 	The wait was interrupted by a signal, a stop, a tracer or the cgroup freezer. A thread that
@@ -160,6 +193,9 @@ arrival. A shared waiter never overtakes an exclusive one that came before it.
 
 *ENOMEM*
 	The daemon has too little memory for the request.
+
+*EOPNOTSUPP*
+	A host of the cluster is too old for an option. *why* names the host.
 
 *ESHUTDOWN*
 	The daemon is being stopped.
@@ -188,6 +224,9 @@ Reading a descriptor that is open for reading returns one JSON line:
 
 *name* (in a group *names*), *token*, *mode*, *owner*, *uid*, *pid*
 	What is held, and by whom. *mode* is _exclusive_ or _shared_.
+
+*slot* (in a group *slot_list*, in the order of *names*)
+	Only with *slots*: the holder's own number.
 
 *acquired_ts*, *ttl_ms*, *expires_at*
 	When the hold began, its TTL, and when it expires. The last two are null without a TTL.
@@ -218,7 +257,7 @@ early. The descriptor always counts as readable and writable. *select*(2) report
 exceptional, and edge-triggered *epoll*(7) wakes at each change.
 
 TTLs of open holds and *timeout* run on *CLOCK_MONOTONIC*. Leases and freezes run on
-*CLOCK_BOOTTIME*, and by the time of day across a reboot. If the daemon was stalled, it handles the
+*CLOCK_BOOTTIME*, and by the time of day across a reboot. So do cooldowns. If the daemon was stalled, it handles the
 requests that arrived in time before anything expires.
 
 ## Breaking a hold
@@ -241,10 +280,9 @@ be read, if a hold of the same spec is already lost, or if another process may f
 
 # LEASES
 
-A lease on _build_ is an exclusive hold on the same lock as *locks/build*, but no process has to
-keep it open. It is for tools whose steps are separate processes. Its spec is
-_name_[*@owner=*_LABEL_]. A lease belongs to its user and its label, which by default is the user's
-name.
+A lease on _build_ is a hold on the same lock as *locks/build*, but no process has to
+keep it open. It is for tools whose steps are separate processes. A lease belongs to its user and
+its label, which by default is the user's name. A label has at most one lease on a name.
 
 *echo 10m > leases/build*
 	takes it. *EEXIST*: the lock is already held, perhaps by yourself. *EBUSY*: it is frozen.
@@ -263,6 +301,28 @@ name.
 *cat leases/build*
 	shows the hold. A name without a lease does not exist there (*ENOENT*).
 
+A lease takes a whole spec: groups, and all options but *bind*, *token* and *cooldown*. With *ttl=*
+the open grants the lease for that time, so nothing has to be written:
+
+```
+true >/mnt/lokt/leases/reboot@ttl=30m,timeout=1h,slots=2,owner=web-1 || exit
+rm /mnt/lokt/leases/reboot@owner=web-1
+```
+
+*timeout=*_DUR_
+	Wait in the lock's queue, as an open of *locks/* does and with its errors. *none* waits for
+	ever. Without this option a lease does not wait, whatever the mount's *timeout* is. A waiter
+	that is killed leaves nothing. A spec with a timeout always exists for *stat*(2), so *O_EXCL*
+	fails on it. *frozen=wait* and *latest* need a timeout.
+
+*reenter*
+	If the label has this lease already, renew it and succeed. So a step can be retried. Without
+	*reenter* the request treats that lease like any other holder.
+
+To renew or release a lease, give its label and any of its names. If a name has several leases,
+*cat* shows a line for each, or only that of the spec's label. An admin must then give the label too.
+The descriptor that took or renews a lease reads that lease's line.
+
 Each *write*(2) is one whole command. An empty line takes the lease with the default TTL, or renews
 it by the last one. A lease survives a restart of the daemon and of the machine. Its TTL also runs
 while they are down.
@@ -270,7 +330,8 @@ while they are down.
 # RENEWING FROM ELSEWHERE
 
 Write "_name_ [_ttl_]" to the file *renew* to renew the hold that the writing process or one of its
-ancestors has on that name, or else its user's lease. *ENOENT*: there is neither. The ancestor may
+ancestors has on that name, or else its user's lease. *ENOENT*: there is neither. A lease that is
+shared or has slots is renewed only through *leases/*. The ancestor may
 belong to another user; only a writer that could break the hold may shorten it (*EPERM*).
 
 "_name_*@token=*_N_ [_ttl_]" renews grant _N_ and no other, also one of an earlier mount. *ESTALE*: that
@@ -413,12 +474,17 @@ and last until they are unlocked or the last descriptor is closed.
 	not the thread. *pid_start_ns* is when it started after boot. *pid_status* is _alive_,
 	_dead_ or _unknown_. *kind* is _open_, _lease_, _flock_ or _fcntl_. If *flock*(1) locks a shell's descriptor, the
 	holder is the shell. *mode* is _exclusive_ or _shared_. *slots*
-	appears if the spec gave it, and *names* in a group. *orphan* is true for a hold whose mount
+	and *slot* appear if the spec gave *slots*, and *names* in a group. *orphan* is true for a hold whose mount
 	is gone, and *kept_by* is the process that still has a descriptor of it: see *WHEN THE
 	DAEMON ENDS*.
 
 *waiters*
-	The waiters in order, with *slots* and *names* as above.
+	The waiters in order, with *names* as above. *kind* appears for a lease, and *every_ms* and
+	*latest* if the spec gave them.
+
+*cooldown*
+	Only during a cooldown: *owner*, *uid*, *pid* and *token* of the grant that began it, *since*,
+	*every_ms*, *expires_at* and *remaining_ms*.
 
 *freeze*
 	Null unless the name is frozen: *name* (the name or _@all_), *owner*, *uid*, *pid*, *since*,
@@ -439,7 +505,7 @@ and last until they are unlocked or the last descriptor is closed.
  "log":{"seq","h"},"locks":[...],"freezes":[...],"totals":{...}}
 ```
 
-*locks* has an object as above for each name that is held, waited for or frozen. The lock on a removed
+*locks* has an object as above for each name that is held, waited for or frozen, or has a cooldown. The lock on a removed
 file has *deleted*, and may share its name with a newer one. *log* has the number
 and the hash of the newest line of the log. *supervisor_pid* is null while there is no supervisor.
 *commit* names the build of the server; version 0.1.0 lacks it.
@@ -456,7 +522,7 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
 
 |[ *acquire*
 :< The lock was granted: *waited_ms*, *mode*, *kind*, and *slots*, *bind* and *ttl_ms* if the spec
-   gave them. *file*, *handle* and *lock_owner* identify a lock on a file.
+   gave them. *slot* or *slot_list* come with *slots*, and *every_ms* with a cooldown. *file*, *handle* and *lock_owner* identify a lock on a file.
 |  *release*
 :  The descriptor was closed or unlocked, or the lease removed: *held_ms*.
 |  *convert*, *unfence*
@@ -465,9 +531,12 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
 :  The hold was renewed: *ttl_ms*.
 |  *deny*
 :  The request was refused. *reason* is _held_, _timeout_, _frozen_, _deadlock_, _limit_,
-   _permission_ or _cancelled_. _limit_ comes with the *limit*. _deadlock_ comes with the *cycle*,
+   _permission_, _cancelled_ or _superseded_. _limit_ comes with the *limit*. _deadlock_ comes with the *cycle*,
    in which each *pid* waits for a *name*. The first refusal is logged at once. Further ones with
-   the same name, user and reason within a second share one more line with their *count*.
+   the same name, user and reason within a second share one more line with their *count*. Each
+   _superseded_ request has its own line.
+|  *cooldown-end*, *cooldown-break*
+:  The cooldown of the grant *token* ran out. It was cleared: *by_uid*, *by_pid*.
 |  *stale-break*
 :  The TTL passed.
 |  *auto-prune*
@@ -574,6 +643,14 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
 - First come, first served means the order of commits in etcd.
 - Reads are local, and may be some milliseconds behind another host. After a grant they show all that
   was done before it. A close reaches the other hosts a moment after it returns.
+- *fsync*(2) on any file, as by *sync* _FILE_, returns when the host has all that was committed before
+  and has committed its own closes. The host also catches up before it lists *leases/* or *freezes/*,
+  or says that a lease or a freeze does not exist. That takes one read of etcd, and fails with *EIO*
+  after 5 s.
+- A waiting lease that is granted to a host which has crashed ends with that host's session.
+- A waiter queues again when its host has lost its session. With *latest* it fails with *EIO* instead.
+- Until all hosts are upgraded from version 0.1.0, holders get no *slot*, and the options that it
+  lacks fail with *EOPNOTSUPP*.
 - A hold is also lost when its host is cut off, or its daemon ends. There are no orphans. Lost locks on
   files fence their descriptors.
 - On a host that is cut off, only *lokt guard* ends a job. A job under *flock*(1) or a shell's
@@ -592,7 +669,7 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
 - A removed file counts towards its owner's limits for a few more seconds.
 - A PID in a file means nothing on another host. Use *flock* instead.
 
-Holders, waiters, freezes and *file* then have *host*, *host_id* and *local*. *pid_status* is
+Holders, waiters, freezes, cooldowns, *file* and the line of a lease then have *host*, *host_id* and *local*. *pid_status* is
 _unknown_ on other hosts. *why* names the host of a holder. *status.json* has the object *cluster*:
 
 *name*, *id*, *state*, *trouble*
@@ -658,21 +735,7 @@ A second *read* or *write* on one descriptor waits for the first. To renew besid
 
 # EXAMPLES
 
-Complete short programs are in _share/doc/lokt/examples_. They take the mount from LOKT_MOUNT, else
-_/mnt/lokt_:
-
-|[ _cron.sh_
-:< a cron job that must not overlap, by *try*
-|  _deploy.sh_
-:  a rolling deploy that freezes a host, waits until it is idle, changes it and thaws it
-|  _gpus.py_
-:  a pool of four GPUs, by *slots*
-|  _readers.pl_
-:  readers and a writer of one file, by *shared*
-|  _leader.py_
-:  a leader whose database refuses the token of an earlier one
-|  _agents.sh_
-:  two agents that share one checkout, by leases
+Complete short programs are in _share/doc/lokt/examples_, with a README.
 
 A command under a lock, in any shell:
 

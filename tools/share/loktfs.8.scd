@@ -88,7 +88,7 @@ Durations are as in *lokt*(5).
 *max_names=*, *max_views=*
 	Limits for each user (_N_) and for all users together (_TOTAL_, by default four times _N_).
 	A request beyond a limit fails with *ENOLCK*. The limits count holds (default 16384),
-	waiting opens (16384), leases (1024), freezes (1024), open readers of *audit* (64), names in
+	waiting opens (16384), leases and cooldowns (1024), freezes (1024), open readers of *audit* (64), names in
 	holds and waits (32768), and KiB of open status files and directories (65536).
 
 *max_files=*_N_[/_TOTAL_], *max_space=*_SIZE_[/_TOTAL_]
@@ -189,7 +189,7 @@ On a single host the state directory has the log (_log.\*.jsonl_) and the conten
 _run/_ and _files/_ (_contents/_). Back up the whole directory.
 
 Users read the log in *audit.jsonl*, and the daemon recovers from it. A lock is granted only after
-its line is written. Taking a lease or setting a freeze also waits until the line is safe on disk.
+its line is written. A lease, a grant with *every* and a freeze also wait until the line is safe on disk.
 Other grants do not wait for the disk, since an open hold cannot survive a reboot. Each file of the
 log is synced in the background when the next one begins. After a power failure the end of the
 history may be missing.
@@ -250,7 +250,7 @@ or freeze. Reading and releasing work. A removal that is the first to find the l
 :  *auto-prune* with _reboot_
 
 If the file system with the state directory is mounted only after *loktfs* has started, the daemon
-switches to the log that appears there. It takes over the leases and freezes of that log and keeps
+switches to the log that appears there. It takes over the leases, cooldowns and freezes of that log and keeps
 all current holds. New tokens are higher than any in either log, and *seq* continues from the log
 that appeared. A lease whose lock is held by then is lost, and the log has a *force-break* for it.
 
@@ -353,7 +353,7 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :  Opens wait within their timeout. Changes and tries fail with *EIO* after 5 s, and may still happen.
    Reads show the last state, but wait for such changes in their folder. A server that restarts
    meanwhile has no state to show. All holds are lost after 0.57 to 0.9 of *session_ttl*.
-:  Bring the members back. Leases and freezes last longer by the time without a session.
+:  Bring the members back. Leases, cooldowns and freezes last longer by the time without a session.
 |  etcd fills up
 :  A warning at 60% of the quota. Writes to files fail with *ENOSPC* from 75% on, or once the files take a
    tenth of the quota. When it is full, all is as without a quorum.

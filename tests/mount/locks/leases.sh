@@ -161,8 +161,7 @@ exec 9>&-
 check "also by a later write" state_is late free
 
 # Names, and what is no option of a lease.
-for bad in .x -x 'a b' a+b a@ttl=1s a@try a@shared a@slots=2 a@owner= 'a@owner=a b' a@owner=x,owner=y \
-	a@owner=x,ttl=1s a@bogus; do
+for bad in .x -x 'a b' a+a a@ttl=none a@bind=pid a@owner= 'a@owner=a b' a@owner=x,owner=y a@bogus; do
 	refute "a lease '$bad'" eval 'echo 10m >"$E/$bad"' 2>/dev/null
 done
 same "none of these was taken" "" "$(ls -A "$E")"
