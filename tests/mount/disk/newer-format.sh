@@ -30,7 +30,7 @@ refuses() {
 	listing >"$T/before"
 	said=$("$LOKTFS" -o "state=$S" "$M" 2>&1 </dev/null)
 	same "$1: the exit code" 1 $?
-	[[ $said = *"$S: it has format 4, "*" reads formats up to 3; use the newer loktfs"* ]] ||
+	[[ $said = *"$S: it has format 5, "*" reads formats up to 4; use the newer loktfs"* ]] ||
 		fail "$1: it says: $said"
 	same "$1: one line" 1 "$(wc -l <<<"$said")"
 	! mounted || fail "$1: it is mounted"
@@ -39,12 +39,12 @@ refuses() {
 
 lokt_start
 echo 1h >"$M/leases/kept@owner=ada"
-same "a checkpoint names its format" 3 "$(head -n 1 "$M/audit.jsonl" | jq .format)"
+same "a checkpoint names its format" 4 "$(head -n 1 "$M/audit.jsonl" | jq .format)"
 lokt_stop
 file=$(lib_stored | tail -n 1)
 cp -a "$S" "$T/good"
 
-later "$file" 4
+later "$file" 5
 refuses "a newer log"
 mkdir "$S/new.jsonl" # all that a start sets aside by its name, and removes
 mkdir "$S/tokens.d" && mv "$S/tokens" "$S/tokens.d" && ln -s nowhere "$S/tokens"
@@ -67,7 +67,7 @@ lokt_stop
 
 # A format that only damage made newer is damage.
 rm -rf "$S" && cp -a "$T/good" "$S"
-sed -i '1s/"format":3/"format":4/' "$file"
+sed -i '1s/"format":4/"format":5/' "$file"
 lokt_start
 check "damage is set aside" happened '.event == "corrupt-break"'
 lokt_stop
@@ -86,5 +86,5 @@ rm -f "$S/end"
 lokt_start
 same "the lease is kept" held "$(status kept .state)"
 same "nothing is damaged" 0 "$(count '.event == "corrupt-break"')"
-same "the new file names its format" '[null,3]' "$(events '.event == "checkpoint"' | jq -sc 'map(.format)')"
+same "the new file names its format" '[null,4]' "$(events '.event == "checkpoint"' | jq -sc 'map(.format)')"
 lokt_stop

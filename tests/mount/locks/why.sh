@@ -20,7 +20,7 @@ no() {
 same "nothing was refused" "" "$(cat "$M/why")"
 
 # Each shell says "Invalid argument" or less.
-options="options are ttl, timeout, try, shared, slots, owner, frozen, bind"
+options="options are ttl, timeout, try, shared, slots, owner, frozen, bind, every, latest"
 for shell in bash dash zsh fish 'busybox sh'; do
 	command -v "${shell% *}" >/dev/null || continue
 	# shellcheck disable=SC2086,SC2016
@@ -54,7 +54,7 @@ hold other y
 no "$TRY" "open:rw:$L/z"
 why "locks/z: you have reached the limit max_holds=2; close or release some, or mount with a higher max_holds"
 no "$TRY" "open:creat+wr+trunc:$M/leases/x"
-why "leases/x: x is held by $me$host (pid N); wait until it is free, or renew a lease of your own with >>"
+why "leases/x: x is held by $me$host (pid N); add timeout=30s to wait, or renew a lease of your own with >>"
 let_go "$other"
 
 # Freezes.
