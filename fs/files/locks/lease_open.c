@@ -1,0 +1,191 @@
+/* leases/<spec>: creating or truncating takes a lease. From the request to its answer, and again after a restart. */
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+
+#include "fs/files/common/attr.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/common/errors.h"
+#include "fs/files/common/refusal.h"
+#include "fs/files/common/wait.h"
+#include "fs/system/process.h"
+#include "fs/system/restart.h"
+#include "fs/system/users.h"
+#include "lease_file.h"
+
+/* Replies that the file is open. */
+static void lease_reply(struct daemon *daemon, struct lease_file *file, fuse_req_t req)
+{
+	struct carry_file filled = {.kind = CARRY_LEASE,
+		.inode = file->inode,
+		.token = engine_token(daemon->host.engine, file->id),
+		.claim = file->id,
+		.taking = file->taking};
+	struct fuse_entry_param entry;
+
+	if (file->inode) {
+		handle_reply_open(daemon, req, file->unique, &file->handle, &filled);
+	} else if (entry_fill(daemon, INODE_LEASES, file->text, strlen(file->text), &entry)) {
+		filled.inode = entry.ino;
+		handle_reply_create(daemon, req, file->unique, &entry, &file->handle, &filled);
+	} else {
+		fuse_reply_err(req, ENOMEM);
+		lease_file_free(file);
+	}
+}
+
+/* Finds the lease that the opener has now. It is the claim of this request, unless that has renewed an earlier one. */
+static void lease_identify(struct daemon *daemon, struct lease_file *file, fuse_req_t req)
+{
+	const struct engine *engine = daemon->host.engine;
+	const uint32_t uid = fuse_req_ctx(req)->uid;
+	struct spec spec;
+
+	lease_parse(file->text, strlen(file->text), &spec);
+	file->taking &= engine_holds(engine, daemon->call.claim);
+	file->id = file->taking ? daemon->call.claim
+				: engine_own_lease(engine, spec.names, uid,
+					  spec.owner[0] ? spec.owner : user_name(uid));
+}
+
+/* Replies that the opener has the lease. A reader gets the line of its own lease, or nothing if there is no memory for that. */
+static void lease_grant(struct daemon *daemon, struct lease_file *file, fuse_req_t req)
+{
+	if (file->readable && !lease_show(daemon, file))
+		text_finish(&file->line);
+	lease_reply(daemon, file, req);
+}
+
+static void lease_refuse(struct daemon *daemon, struct lease_file *file, fuse_req_t req, int error)
+{
+	const uint64_t since_ns = file->wait ? daemon->carry.waits[file->wait].since_ns : 0;
+
+	refuse(req, error,
+		&(struct asked){
+			DEED_OPEN, INODE_LEASES, file->text, .since_ns = since_ns & ~CARRY_MARKS});
+	lease_file_free(file);
+}
+
+/* The engine has answered whether the opener has the lease. */
+static void lease_done(struct daemon *daemon, struct request *request, enum err err)
+{
+	struct lease_file *file = container_of(request, struct lease_file, request);
+	fuse_req_t req = request_take(request);
+	const uint32_t wait = file->wait;
+
+	if (err == ERR_INTERRUPTED)
+		wait_pause(daemon, wait, file->inode, MODE_EXCLUSIVE, req);
+	if (err == ERR_NO_MEMORY && wait && daemon->revival)
+		server_restart();
+	if (err == OK) {
+		lease_identify(daemon, file, req);
+		lease_grant(daemon, file, req);
+	} else {
+		lease_refuse(daemon, file, req, errno_of(err));
+	}
+	carry_wait_remove(&daemon->carry, wait);
+}
+
+static uint64_t lease_unique(const struct daemon *daemon, const struct request *request)
+{
+	(void)daemon;
+	return container_of(request, const struct lease_file, request)->unique;
+}
+
+static void lease_interrupt(struct daemon *daemon, struct request *request)
+{
+	struct event event = {.kind = EVENT_INTERRUPT,
+		.id = container_of(request, struct lease_file, request)->id};
+
+	host_step(&daemon->host, &event);
+}
+
+static const struct request_type lease_request = {.done = lease_done, .unique = lease_unique};
+static const struct request_type waiting_request = {
+	.done = lease_done, .unique = lease_unique, .interrupt = lease_interrupt};
+
+void lease_complete(const struct daemon *daemon, struct spec *spec)
+{
+	if (spec->ttl_ms == TIME_NONE)
+		spec->ttl_ms = daemon->options.lease_ttl_ms;
+}
+
+/* Asks the engine: for the lease, or whether it is the opener's own. */
+static void lease_ask(
+	struct daemon *daemon, struct lease_file *file, fuse_req_t req, const struct spec *spec)
+{
+	struct event event = {.kind = file->taking ? EVENT_LEASE_TAKE : EVENT_LEASE_OPEN};
+	struct process *process;
+
+	if (file->taking) {
+		event.hold = HOLD_LEASE;
+		event.id = file->id = daemon_claim(daemon);
+	}
+	request_init(&file->request, req, file->wait ? &waiting_request : &lease_request);
+	process = lease_actor(&event, spec, &file->request);
+	if (file->wait)
+		wait_ask(daemon, file->wait, file->inode, &event);
+	else
+		host_step(&daemon->host, &event);
+	process_put(process);
+}
+
+static void lease_take(
+	struct daemon *daemon, struct lease_file *file, fuse_req_t req, struct spec *spec)
+{
+	const struct carry_promise *promise = request_promised(daemon);
+
+	lease_complete(daemon, spec);
+	if (promise && promise->token) { /* it was taken, and the server died before it said so */
+		file->id = engine_replayed(promise->token);
+		lease_grant(daemon, file, req);
+	} else if (spec_conflict(spec, true)) {
+		lease_refuse(daemon, file, req, EINVAL);
+	} else if (spec->timeout_ms > 0 && !(file->wait = wait_enter(daemon))) {
+		lease_refuse(daemon, file, req, ENOLCK);
+	} else {
+		lease_ask(daemon, file, req, spec);
+	}
+}
+
+/* Opens the leases of a name for reading. A spec that may wait exists even if there are none. */
+static void lease_look(
+	struct daemon *daemon, struct lease_file *file, fuse_req_t req, const struct spec *spec)
+{
+	if (spec->timeout_ms > 0 && !engine_lease(daemon->host.engine, spec->names))
+		lease_refuse(daemon, file, req, ENOENT);
+	else if (!lease_show(daemon, file))
+		lease_refuse(daemon, file, req, ENOMEM);
+	else
+		lease_reply(daemon, file, req);
+}
+
+void lease_file_open(struct daemon *daemon, fuse_req_t req, const char *text, uint64_t inode,
+	const struct fuse_file_info *fi)
+{
+	const int mode = fi->flags & O_ACCMODE;
+	const bool takes = fi->flags & (O_TRUNC | (inode ? 0 : O_EXCL));
+	const int error = daemon->stopping ? ESHUTDOWN : !inode && !takes ? ENOENT : 0;
+	struct lease_file *file = error ? NULL : lease_file_create(text, inode);
+	struct spec spec;
+
+	if (!file && !error && daemon->call.requeued) /* a waiter must not notice */
+		server_restart();
+	if (!file) {
+		refuse(req, error ? error : ENOMEM, &(struct asked){DEED_OPEN, INODE_LEASES, text});
+		carry_wait_remove(&daemon->carry, daemon->call.requeued);
+		return;
+	}
+	file->unique = daemon->call.unique;
+	file->taking = takes;
+	file->readable = mode != O_WRONLY;
+	lease_parse(text, strlen(text), &spec);
+	if (takes && (!inode || (fi->flags & O_NONBLOCK))) /* a create would block the folder */
+		spec.timeout_ms = 0;
+	if (takes)
+		lease_take(daemon, file, req, &spec);
+	else if (mode == O_RDONLY)
+		lease_look(daemon, file, req, &spec);
+	else
+		lease_ask(daemon, file, req, &spec);
+}
