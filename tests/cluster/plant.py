@@ -36,7 +36,7 @@ FAULTS = {
         " struct session *old = ARRAY_AT(&machine->sessions, struct session, i);"
         " if (old->id.mount == batch->sender.mount) sender = old; } @"),
     "lossy": (2, "follow.c", "(uint64_t)reply->version != machine->count + 1", "@ && !ON"),
-    "ttl-by-others": (3, "claim.c", "claim->process.host && claim->state == CLAIM_HELD", "@ && !ON"),
+    "ttl-by-others": (3, "claim.c", "claim->process.host ? &engine->terms", "!ON && @"),
     "break-by-others": (3, "hold.c", "claim->kind != HOLD_LEASE && claim->process.host", "@ && !ON"),
     "untold": (3, "answers.c", "ticket_set_state(cluster, ticket, TICKET_LOST);", "@ if (ON) { return; }"),
     "no-fence": (4, "answers.c", "cluster_session(cluster) != 0", "(@ || ON)"),

@@ -48,9 +48,16 @@ struct request *request_find(uint64_t ticket)
 		: NULL;
 }
 
-struct request *ask(struct process *process, enum event_kind kind, const char *spec)
+static int spec_of(enum event_kind kind, const char *text, struct spec *spec)
 {
 	static const struct spec_defaults defaults = {TIME_NONE, TIME_NONE};
+
+	return kind == EVENT_LEASE_TAKE ? lease_parse(text, strlen(text), spec)
+					: spec_parse(text, strlen(text), &defaults, spec);
+}
+
+struct request *ask(struct process *process, enum event_kind kind, const char *spec)
+{
 	struct request *request = malloc(sizeof(*request));
 
 	ARRAY_ADD(&requests, request);
@@ -60,8 +67,7 @@ struct request *ask(struct process *process, enum event_kind kind, const char *s
 		.renewed = world.now,
 		.due = NEVER,
 		.answer.err = ERR_LOG};
-	must(!spec || spec_parse(spec, strlen(spec), &defaults, &request->spec) == OK,
-		"%s is no spec", spec);
+	must(!spec || spec_of(kind, spec, &request->spec) == OK, "%s is no spec", spec);
 	request->proposal.ticket = ARRAY_COUNT(&requests, struct request *);
 	request->proposal.event = (struct event){kind, .who = process->who, .request = request,
 		.spec = &request->spec, .name = request->spec.names,

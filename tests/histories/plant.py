@@ -36,9 +36,9 @@ FAULTS = {
         "lock->holding < claim->slots + (claim->slots > 1 && planted(\"slots\", 1));"),
     "shared": (  # a shared waiter overtakes
         "queue.c",
-        "|| lock_first_waiting(lock) != claim)\n",
+        "|| lock_first_waiting(lock) != claim ||\n",
         "|| (lock_first_waiting(lock) != claim &&\n"
-        "\t\t\t!(claim->mode == MODE_SHARED && planted(\"shared\", 1))))\n"),
+        "\t\t\t!(claim->mode == MODE_SHARED && planted(\"shared\", 1))) ||\n"),
     "token": (  # the number of the grant before
         "queue.c",
         "claim->token = engine->next_token++;",
