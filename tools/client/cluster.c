@@ -10,7 +10,9 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "mount.h"
+#include "name.h"
 #include "base/output.h"
+#include "base/spelling.h"
 #include "timed_call.h"
 
 const char *host_of(const cJSON *item)
@@ -31,6 +33,28 @@ void host_append(char *out, size_t room, const cJSON *item)
 bool host_is_remote(const cJSON *item)
 {
 	return cJSON_IsFalse(cJSON_GetObjectItemCaseSensitive(item, "local"));
+}
+
+static bool is_own_name(const cJSON *cluster, const char *name)
+{
+	const cJSON *host;
+
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
+	{
+		if (json_true(host, "self") && json_is(host, "name", name))
+			return true;
+	}
+	return false;
+}
+
+/* A lease is no longer "local" after its host has rebooted, so the names decide. */
+bool host_is_other(const struct mount *mount, const cJSON *item)
+{
+	cJSON *cluster = host_is_remote(item) ? cluster_read(mount) : NULL;
+	const bool other = cluster && !is_own_name(cluster, json_text(item, "host"));
+
+	cJSON_Delete(cluster);
+	return other;
 }
 
 cJSON *cluster_read(const struct mount *mount)
@@ -107,35 +131,36 @@ void cluster_warn_mount(const struct mount *mount)
 	cJSON_Delete(cluster);
 }
 
-/* Renews a lock that nobody holds. The mount refuses that only after a commit, and logs nothing. For timed_call().
- *
- * The write cannot be interrupted, so this process may outlive the command and must not keep its pipes open. */
-static char *commit_await(const void *mount)
+/* Syncs the file at `path`; for timed_call(). That may outlast the command, so this process must not keep its pipes open. */
+static char *file_sync(const void *path)
 {
-	static const char name[] = "lokt.commit-probe";
-	char path[PATH_MAX];
 	int fd;
 
 	for (fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
 		if (fcntl(fd, F_GETFD) == 0) /* with FD_CLOEXEC it is timed_call()'s own */
 			close(fd);
-	fd = mount_path(mount, "", "renew", path) == 0 ? open(path, O_WRONLY | O_CLOEXEC) : -1;
-	if (fd < 0 || (write(fd, name, strlen(name)) < 0 && errno != ENOENT && errno != EPERM))
-		return NULL;
-	return strdup("");
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	return fd < 0 || fsync(fd) < 0 ? NULL : strdup("");
 }
 
-/* Returns 0 once etcd has committed a request of this host, or an errno. */
-static int commit_probe(const struct mount *mount)
+/* The kernel locks a file during fsync(2). With the status of one name, commands about other names do not wait for that. */
+int cluster_catch_up(const struct mount *mount, const char *names)
 {
-	char *done = timed_call(commit_await, mount);
-	const int err = done ? 0 : errno;
+	char path[PATH_MAX], name[SPELLING_ROOM];
+	char *done;
+	int err;
 
+	name_first(name, sizeof(name), names);
+	err = mount_status_path(mount, *name == '@' ? NULL : name, path);
+	if (err)
+		return err;
+	done = timed_call(file_sync, path);
+	err = done ? 0 : errno;
 	free(done);
 	return err;
 }
 
-static void doubt_say(const struct mount *mount, const char *names, int err)
+void cluster_doubt_say(const struct mount *mount, const char *names, int err)
 {
 	cJSON *cluster = cluster_read(mount);
 	char text[CLUSTER_TEXT];
@@ -154,9 +179,9 @@ enum currency cluster_confirm(const struct mount *mount, const char *names)
 
 	if (!cluster)
 		return CURRENT_ALONE;
-	err = json_int(cluster, "deadline_ms", 0) > 0 ? commit_probe(mount) : ETIMEDOUT;
+	err = json_int(cluster, "deadline_ms", 0) > 0 ? cluster_catch_up(mount, names) : ETIMEDOUT;
 	cJSON_Delete(cluster);
 	if (err)
-		doubt_say(mount, names, err);
+		cluster_doubt_say(mount, names, err);
 	return err ? CURRENT_UNKNOWN : CURRENT_CONFIRMED;
 }

@@ -21,6 +21,9 @@ void host_append(char *out, size_t room, const cJSON *item);
 /* Returns true if the pid of an item in the status means nothing on this machine. */
 bool host_is_remote(const cJSON *item);
 
+/* Returns true if the host of such an item has another name than this one. */
+bool host_is_other(const struct mount *mount, const cJSON *item);
+
 /* Returns the object "cluster" of status.json, which the caller deletes. Returns NULL if there is none. */
 cJSON *cluster_read(const struct mount *mount);
 
@@ -39,6 +42,13 @@ void cluster_warn(const cJSON *cluster);
 /* Does the same for the cluster of a mount. */
 void cluster_warn_mount(const struct mount *mount);
 
+/* Waits up to TIMED_CALL_MS until this host has committed its earlier releases, and has all that other hosts have committed.
+ * It commits nothing itself. Returns 0 or an errno. */
+int cluster_catch_up(const struct mount *mount, const char *names);
+
+/* Reports that the state of `names` is unknown, because this host could not catch up. */
+void cluster_doubt_say(const struct mount *mount, const char *names, int err);
+
 /* Whether the status of a mount is current. */
 enum currency {
 	CURRENT_ALONE,     /* a single host always is */
@@ -47,7 +57,7 @@ enum currency {
 };
 
 /* Call this before the status of `names` decides a verdict or an exit code. A host that is cut off still shows its last
- * state, and calls itself serving for some seconds. So this waits up to TIMED_CALL_MS for a commit. A host without a
+ * state, and calls itself serving for some seconds. So this calls cluster_catch_up(). A host without a
  * session fails at once. */
 enum currency cluster_confirm(const struct mount *mount, const char *names);
 

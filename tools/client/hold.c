@@ -14,9 +14,8 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/moment.h"
+#include "base/output.h"
 #include "mount.h"
-
-#define HOLD_LINE 4096
 
 /* Reads the line of the hold, with its token and TTL, into `line` too. As hold_look(). */
 static int hold_read(struct hold *hold, char line[HOLD_LINE])
@@ -143,6 +142,28 @@ int hold_look(struct hold *hold)
 	return err;
 }
 
+int hold_slots(struct hold *hold, char out[SLOTS_TEXT])
+{
+	char text[HOLD_LINE];
+	const int err = hold_read(hold, text);
+	cJSON *line = err ? NULL : json_parse(text);
+
+	slots_list(out, line);
+	cJSON_Delete(line);
+	return err ? err : line ? 0 : ENOMEM;
+}
+
+void slots_list(char out[SLOTS_TEXT], const cJSON *item)
+{
+	const cJSON *slot;
+
+	*out = '\0';
+	if (json_int(item, "slot", -1) >= 0)
+		text_append(out, SLOTS_TEXT, "%" PRId64, json_int(item, "slot", 0));
+	cJSON_ArrayForEach(slot, cJSON_GetObjectItemCaseSensitive(item, "slot_list"))
+		text_append(out, SLOTS_TEXT, "%s%d", *out ? " " : "", slot->valueint);
+}
+
 int hold_glance(const struct hold *hold)
 {
 	struct pollfd fd = {.fd = hold->fd};
@@ -169,12 +190,24 @@ void hold_drop(struct hold *hold)
 	hold->fd = -1;
 }
 
-int hold_break(const struct mount *mount, const char *name, uint64_t token)
+/* Removes locks/NAME@WORD=TOKEN. */
+static int grant_remove(
+	const struct mount *mount, const char *name, const char *word, uint64_t token)
 {
-	char suffix[32], path[PATH_MAX];
+	char suffix[40], path[PATH_MAX];
 	int err;
 
-	snprintf(suffix, sizeof(suffix), "@token=%" PRIu64, token);
+	snprintf(suffix, sizeof(suffix), "@%s=%" PRIu64, word, token);
 	err = mount_entry(mount, "locks", name, suffix, path);
 	return err == 0 && unlink(path) < 0 ? errno : err;
+}
+
+int hold_break(const struct mount *mount, const char *name, uint64_t token)
+{
+	return grant_remove(mount, name, "token", token);
+}
+
+int cooldown_clear(const struct mount *mount, const char *name, uint64_t token)
+{
+	return grant_remove(mount, name, "cooldown", token);
 }

@@ -5,7 +5,12 @@
 #include <signal.h>
 #include <stdint.h>
 
+#include <cjson/cJSON.h>
+
 struct mount;
+
+#define HOLD_LINE 4096  /* room for the line of a hold or lease */
+#define SLOTS_TEXT 1536 /* room for the slots of the largest group */
 
 struct hold {
 	int fd;           /* close on exec; -1: none */
@@ -44,11 +49,21 @@ int hold_glance(const struct hold *hold);
 /* Looks at it, changing nothing. As above. */
 int hold_look(struct hold *hold);
 
+/* Writes the slots of the hold, as slots_list() does. Returns as hold_look(). */
+int hold_slots(struct hold *hold, char out[SLOTS_TEXT]);
+
+/* Writes the slot of a holder, a hold's line or an event, or "" if it has none. A group has a number for each of its sorted
+ * names, separated by spaces. */
+void slots_list(char out[SLOTS_TEXT], const cJSON *item);
+
 /* Gives it back. Nothing if there is none. */
 void hold_drop(struct hold *hold);
 
 /* Breaks the hold of `name` with that token, open or lease. Returns 0 or an errno: ESTALE or ENOENT
  * it is over, EPERM not yours to break. */
 int hold_break(const struct mount *mount, const char *name, uint64_t token);
+
+/* Ends the cooldown that the grant with this token began. Returns as hold_break(). */
+int cooldown_clear(const struct mount *mount, const char *name, uint64_t token);
 
 #endif

@@ -18,15 +18,20 @@ static const char *variable(const char *name)
 	return text && *text ? text : NULL;
 }
 
+bool label_is_valid(const char *text)
+{
+	const size_t len = strlen(text);
+
+	return len > 0 && len < LABEL_ROOM && strspn(text, allowed) == len;
+}
+
 bool label_choose(const struct args *args, const char *flag, char out[LABEL_ROOM])
 {
 	const char *from = flag ? flag : variable("LOKT_OWNER");
-	size_t len;
 
 	if (!from)
 		from = variable("LOKT_AGENT_ID");
-	len = from ? strlen(from) : 0;
-	if (flag && (len == 0 || len >= LABEL_ROOM || strspn(flag, allowed) < len)) {
+	if (flag && !label_is_valid(flag)) {
 		args_refuse(args, "--owner takes 1 to %d of A-Z a-z 0-9 . _ : -, not '%s'",
 			LABEL_ROOM - 1, flag);
 		return false;

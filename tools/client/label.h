@@ -8,6 +8,9 @@
 
 struct args;
 
+/* Returns true if a spec can have this text as its label. */
+bool label_is_valid(const char *text);
+
 /* Chooses it: `flag` (--owner) if not NULL, else LOKT_OWNER, else LOKT_AGENT_ID, else "", which is
  * the user's name. What a label cannot have becomes '_' where it comes from the environment, and is
  * refused where it comes from the flag: false, having said so. */

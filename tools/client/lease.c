@@ -5,62 +5,122 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "label.h"
 #include "mount.h"
 #include "request.h"
-#include "base/user.h"
 
-int lease_path(const struct mount *mount, const char *name, const char *label, char path[PATH_MAX])
+/* Returns the request that only names a lease. */
+static struct request request_of(const char *names, const char *label)
 {
-	const struct request request = {.names = name,
+	return (struct request){.names = names,
 		.owner = label,
 		.ttl_ms = DURATION_UNSET,
 		.timeout_ms = DURATION_UNSET};
+}
+
+static int lease_path(const struct mount *mount, const struct request *request, char path[PATH_MAX])
+{
 	char file[REQUEST_ROOM];
 
-	request_write(&request, file);
+	request_write(request, file);
 	return mount_path(mount, "leases", file, path);
 }
 
-int lease_take(const struct mount *mount, const char *name, const char *label, int64_t ttl_ms)
+/* An interrupted wait continues in its place, which the mount keeps for a second. */
+static int file_open(
+	struct lease *lease, const struct mount *mount, const struct request *request, int flags)
 {
-	char path[PATH_MAX], text[32];
-	int err = lease_path(mount, name, label, path), fd, len;
+	char path[PATH_MAX];
+	const int err = lease_path(mount, request, path);
 
+	*lease = (struct lease){.fd = -1};
 	if (err)
 		return err;
-	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-	if (fd < 0)
+	do {
+		lease->fd = open(path, flags | O_CLOEXEC, 0644);
+	} while (lease->fd < 0 && errno == EINTR);
+	if (lease->fd < 0)
 		return errno;
-	len = ttl_ms == DURATION_UNSET ? 0
-				       : snprintf(text, sizeof(text), "%" PRId64 "ms\n", ttl_ms);
-	if (len && write(fd, text, (size_t)len) != len)
-		err = errno;
-	close(fd);
+	while (pread(lease->fd, lease->line, sizeof(lease->line) - 1, 0) < 0 && errno == EINTR)
+		continue;
+	return 0;
+}
+
+/* Reads the line of a new lease again. An old daemon shows it only to a later open. */
+static void lease_reread(
+	struct lease *lease, const struct mount *mount, const struct request *request)
+{
+	const struct request plain = request_of(request->names, request->owner);
+	struct lease again;
+
+	file_open(&again, mount, &plain, O_RDONLY);
+	lease_close(&again);
+	strcpy(lease->line, again.line);
+}
+
+/* A spec that waits always exists. Without O_CREAT the kernel does not lock the folder for it. */
+int lease_take(struct lease *lease, const struct mount *mount, const struct request *request)
+{
+	const int create = request->timeout_ms > 0 ? 0 : O_CREAT;
+	const int err = file_open(lease, mount, request, O_RDWR | O_TRUNC | create);
+
+	if (err == 0 && !*lease->line)
+		lease_reread(lease, mount, request);
 	return err;
 }
 
-int lease_drop(const struct mount *mount, const char *name, const char *label)
+/* An old daemon takes no TTL in the spec. */
+int lease_take_plain(struct lease *lease, const struct mount *mount, const struct request *request)
 {
-	char path[PATH_MAX];
-	int err = lease_path(mount, name, label, path);
+	const bool writes = request->ttl_ms != DURATION_UNSET && mount_is_old(mount);
+	struct request plain = request_of(request->names, request->owner);
+	int err;
 
+	if (!writes)
+		plain.ttl_ms = request->ttl_ms;
+	err = lease_take(lease, mount, &plain);
+	if (err == 0 && writes && (err = lease_renew(lease, request->ttl_ms)) == 0)
+		lease_reread(lease, mount, request);
+	return err;
+}
+
+int lease_open(struct lease *lease, const struct mount *mount, const char *names, const char *label)
+{
+	const struct request request = request_of(names, label);
+
+	return file_open(lease, mount, &request, O_RDWR | O_APPEND);
+}
+
+int lease_renew(const struct lease *lease, int64_t ttl_ms)
+{
+	char text[32] = "\n";
+
+	if (ttl_ms != DURATION_UNSET)
+		snprintf(text, sizeof(text), "%" PRId64 "ms\n", ttl_ms);
+	return write(lease->fd, text, strlen(text)) < 0 ? errno : 0;
+}
+
+/* The lease may have passed to a waiter since the open. Without a label, an admin's unlink would break that one. */
+int lease_drop(const struct lease *lease, const struct mount *mount, const char *names)
+{
+	cJSON *line = json_parse(lease->line);
+	const char *owner = json_text(line, "owner");
+	const struct request request = request_of(names, label_is_valid(owner) ? owner : "");
+	char path[PATH_MAX];
+	const int err = line ? lease_path(mount, &request, path) : ENOMEM;
+
+	cJSON_Delete(line);
 	return err == 0 && unlink(path) < 0 ? errno : err;
 }
 
-bool holder_mine(const cJSON *holder, const char *label)
+void lease_close(struct lease *lease)
 {
-	char user[USER_TEXT];
-
-	user_spell(user, getuid());
-	return json_int(holder, "uid", -1) == (int64_t)getuid() &&
-		json_is(holder, "owner", *label ? label : user);
-}
-
-bool lease_mine(const cJSON *holder, const char *label)
-{
-	return json_is(holder, "kind", "lease") && holder_mine(holder, label);
+	if (lease->fd >= 0)
+		close(lease->fd);
+	lease->fd = -1;
 }

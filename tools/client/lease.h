@@ -1,30 +1,38 @@
-/* Leases: holds that outlive the process that takes them. */
+/* Leases: holds that outlive the process that takes them. `label` is "" for the user's name. */
 #ifndef TOOLS_LEASE_H
 #define TOOLS_LEASE_H
 
-#include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
+#include "hold.h"
 
 struct mount;
+struct request;
 
-/* Takes the lease of `name` under `label` ("": the user's name) for `ttl_ms`, or for the mount's
- * default (DURATION_UNSET). Returns 0 or an errno: EEXIST held, EBUSY frozen, EAGAIN others are before. */
-int lease_take(const struct mount *mount, const char *name, const char *label, int64_t ttl_ms);
+/* An open file of leases/. */
+struct lease {
+	int fd;
+	char line[HOLD_LINE]; /* its JSON at the time of the open; "" if that cannot be read */
+};
 
-/* Gives one's lease back. Returns 0 or an errno: ENOENT there is none, EPERM another's. */
-int lease_drop(const struct mount *mount, const char *name, const char *label);
+/* Takes the lease that `request` asks for. It waits only if the request has a timeout. Returns 0 or an errno: EEXIST if
+ * it is held, EBUSY if it is frozen, EAGAIN if others come first. */
+int lease_take(struct lease *lease, const struct mount *mount, const struct request *request);
 
-/* Writes the path of the lease of `name`. Returns 0, or ENAMETOOLONG. */
-int lease_path(const struct mount *mount, const char *name, const char *label, char path[PATH_MAX]);
+/* Does the same in a way that every release of the daemon supports. It uses only the name, the label and the TTL. */
+int lease_take_plain(struct lease *lease, const struct mount *mount, const struct request *request);
 
-/* Whether `holder`, as status/<name>.json has it, is of the caller's user and under `label` ("": the user's name).
- * Agents share a user, so a hold under another label is somebody else's. */
-bool holder_mine(const cJSON *holder, const char *label);
+/* Opens the caller's own lease. Returns 0 or an errno: ENOENT if there is no lease, EPERM if there are only others'. */
+int lease_open(
+	struct lease *lease, const struct mount *mount, const char *names, const char *label);
 
-/* The same, and it is a lease. */
-bool lease_mine(const cJSON *holder, const char *label);
+/* Renews an open lease for `ttl_ms`, or for as long as before (DURATION_UNSET). Returns 0 or an errno: ESTALE if it has ended. */
+int lease_renew(const struct lease *lease, int64_t ttl_ms);
+
+/* Releases the lease that lease_open() has found. Returns as that does. */
+int lease_drop(const struct lease *lease, const struct mount *mount, const char *names);
+
+/* Closes the file, if it is open. The lease stays, and so does `line`. */
+void lease_close(struct lease *lease);
 
 #endif

@@ -163,6 +163,26 @@ int mount_status_copy(const struct mount *mount, const char *name)
 	return err ? err : json_copy(path);
 }
 
+bool mount_is_old(const struct mount *mount)
+{
+	char path[PATH_MAX];
+
+	return mount_path(mount, "leases", "x@timeout=1s", path) == 0 && access(path, F_OK) < 0 &&
+		errno == EINVAL;
+}
+
+char *mount_why(const struct mount *mount)
+{
+	char path[PATH_MAX];
+	char *text = mount_path(mount, "", "why", path) == 0 ? json_slurp(path) : NULL;
+
+	if (text) {
+		text[strcspn(text, "\n")] = '\0';
+		text_clean(text);
+	}
+	return text;
+}
+
 /* Requests are answered in the order in which they come, and this open comes after the releases. */
 void mount_settle(const struct mount *mount)
 {

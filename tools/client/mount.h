@@ -3,6 +3,7 @@
 #define TOOLS_MOUNT_H
 
 #include <limits.h>
+#include <stdbool.h>
 
 #include <cjson/cJSON.h>
 
@@ -38,6 +39,13 @@ cJSON *mount_status(const struct mount *mount, const char *name);
 
 /* Prints the status as the mount has it. Returns 0 or an errno. */
 int mount_status_copy(const struct mount *mount, const char *name);
+
+/* Returns true if the daemon is of a release whose leases take only a name and a label. It also lacks every and latest. */
+bool mount_is_old(const struct mount *mount);
+
+/* Returns the mount's reason for the last refusal of this process or its shell, as one clean line that may be empty. The
+ * caller frees it. Returns NULL with errno set if it cannot be read. */
+char *mount_why(const struct mount *mount);
 
 /* Returns once the mount has seen what this process closed before. close(2) does not wait for it,
  * and a holder that ends right after closing would look like one that died with the lock. */

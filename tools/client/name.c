@@ -1,6 +1,7 @@
 /* See name.h. */
 #include "name.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "core/base/err.h"
@@ -41,4 +42,9 @@ bool name_accept_group(const char *text)
 		return true;
 	say("'%s' has the same name twice", text);
 	return false;
+}
+
+void name_first(char *out, size_t room, const char *names)
+{
+	snprintf(out, room, "%.*s", (int)strcspn(names, strchr(names, '/') ? "" : "+"), names);
 }

@@ -46,6 +46,12 @@ void request_write(const struct request *request, char out[REQUEST_ROOM])
 		option_add(out, "frozen=wait");
 	if (request->slots)
 		option_add(out, "slots=%" PRIu64, request->slots);
+	if (request->every_ms)
+		time_add(out, "every", request->every_ms);
+	if (request->latest)
+		option_add(out, "latest");
+	if (request->reenter)
+		option_add(out, "reenter");
 	if (request->owner && *request->owner)
 		option_add(out, "owner=%s", request->owner);
 }

@@ -11,12 +11,14 @@ struct request {
 	const char *names;          /* one name, or several joined by '+' */
 	int64_t ttl_ms, timeout_ms; /* DURATION_UNSET, DURATION_NONE or milliseconds */
 	bool try, shared;
-	bool thaw;         /* wait for a thaw too, in place of failing */
+	bool thaw; /* wait for a thaw too, in place of failing */
+	bool latest, reenter;
+	int64_t every_ms;  /* 0: not said */
 	uint64_t slots;    /* 0: not said */
 	const char *owner; /* the label; NULL or "": the user's name */
 };
 
-/* Writes it as the name of a file under locks/. Too long, it is cut: the mount refuses both. */
+/* Writes it as the name of a file under locks/ or leases/. Too long, it is cut: the mount refuses both. */
 void request_write(const struct request *request, char out[REQUEST_ROOM]);
 
 #endif

@@ -6,7 +6,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/args.h"
+#include "base/duration.h"
+#include "base/output.h"
 #include "client/hold.h"
+#include "client/lease.h"
 #include "explain/refusal.h"
 #include "client/request.h"
 #include "base/sibling.h"
@@ -15,6 +19,7 @@
 
 struct notice {
 	const struct mount *mount;
+	enum deed deed;
 	const struct request *request;
 	pid_t waiter;
 };
@@ -36,23 +41,50 @@ static int teller_run(void *data)
 		return 0;
 	copy = _Fork(); /* it needs a heap of its own, and may hang in the mount */
 	if (copy == 0 && ends_with(self))
-		waiting_say(notice->mount, notice->request, notice->waiter);
+		waiting_say(notice->mount, notice->deed, notice->request, notice->waiter);
 	else if (copy > 0)
 		waitpid(copy, NULL, 0);
 	return 0;
 }
 
+static void teller_stop(pid_t teller)
+{
+	if (teller > 0 && kill(teller, SIGKILL) == 0)
+		waitpid(teller, NULL, 0);
+}
+
+int acquire_check(const struct args *args, const struct request *request)
+{
+	if (request->try && (request->thaw || request->timeout_ms != DURATION_UNSET))
+		return args_refuse(args, "--try does not wait; leave out --wait and --timeout");
+	if (request->shared && request->slots)
+		return args_refuse(args, "--shared and --slots exclude each other");
+	if (request->latest && (request->try || request->timeout_ms == 0))
+		return args_refuse(args, "--latest is for waiters; leave out %s",
+			request->try ? "--try" : "--timeout 0");
+	return CODE_OK;
+}
+
 int acquire_hold(
 	struct hold *hold, const struct mount *mount, const struct request *request, bool quiet)
 {
-	struct notice notice = {mount, request, getpid()};
+	struct notice notice = {mount, DEED_HOLD, request, getpid()};
 	const pid_t teller = quiet || request->try ? -1 : sibling_start(teller_run, &notice);
 	char text[REQUEST_ROOM];
 	int err;
 
 	request_write(request, text);
 	err = hold_take(hold, mount, text, NULL);
-	if (teller > 0 && kill(teller, SIGKILL) == 0)
-		waitpid(teller, NULL, 0);
+	teller_stop(teller);
+	return err;
+}
+
+int acquire_lease(struct lease *lease, const struct mount *mount, const struct request *request)
+{
+	struct notice notice = {mount, DEED_LEASE, request, getpid()};
+	const pid_t teller = request->timeout_ms > 0 ? sibling_start(teller_run, &notice) : -1;
+	const int err = lease_take(lease, mount, request);
+
+	teller_stop(teller);
 	return err;
 }

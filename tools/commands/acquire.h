@@ -4,13 +4,43 @@
 
 #include <stdbool.h>
 
+struct args;
 struct hold;
+struct lease;
 struct mount;
 struct request;
+
+/* The flags that `lokt guard` and `lokt lock` share. `request` points to a struct request. */
+#define FLAG_SHARED(request, short)                                                                \
+	{                                                                                          \
+		"shared", FLAG_ON, &(request)->shared, NULL,                                       \
+			"share the lock with other --shared holders", .letter = (short)            \
+	}
+#define FLAG_SLOTS(request)                                                                        \
+	{                                                                                          \
+		"slots", FLAG_NUMBER, &(request)->slots, "N", "be one of up to N holders", 1,      \
+			1000000                                                                    \
+	}
+#define FLAG_EVERY(request)                                                                        \
+	{                                                                                          \
+		"every", FLAG_TIME, &(request)->every_ms, "DUR",                                   \
+			"no other grant with --every until DUR after this one", 1                  \
+	}
+#define FLAG_LATEST(request)                                                                       \
+	{                                                                                          \
+		"latest", FLAG_ON, &(request)->latest, NULL,                                       \
+			"replace your earlier waiter that also has --latest"                       \
+	}
+
+/* Returns CODE_OK, or CODE_USAGE after a message if the flags of a request make no sense together. */
+int acquire_check(const struct args *args, const struct request *request);
 
 /* Takes the hold that `request` asks for. If that takes longer than a second, reports once what is in the way, unless
  * `quiet`. Returns 0 or the errno of the contract. */
 int acquire_hold(
 	struct hold *hold, const struct mount *mount, const struct request *request, bool quiet);
+
+/* Does the same for a lease. */
+int acquire_lease(struct lease *lease, const struct mount *mount, const struct request *request);
 
 #endif

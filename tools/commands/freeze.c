@@ -169,11 +169,9 @@ int unfreeze_main(int argc, char **argv)
 	code = target_settle(&target, &args, freeze_name_check, where);
 	if (code != CODE_OK)
 		return code;
-	err = target_thaw(&target);
-	if (err == ENOENT && cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
+	if (cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
 		return CODE_ERROR;
-	if (err == ENOENT) /* the freeze may have arrived with that commit */
-		err = target_thaw(&target);
+	err = target_thaw(&target);
 	if (err == EPERM || err == EACCES) {
 		say("%s is not yours to unfreeze; only the user who froze it, its holder, the "
 		    "mount's owner or an admin can",

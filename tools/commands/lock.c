@@ -3,10 +3,12 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "acquire.h"
 #include "base/args.h"
 #include "base/duration.h"
+#include "client/caller.h"
 #include "client/hold.h"
 #include "base/json.h"
 #include "client/label.h"
@@ -24,76 +26,104 @@
 /* What a user asks of a lease. */
 struct wish {
 	struct mount mount;
-	const char *name;
+	struct request request;
 	char label[LABEL_ROOM];
-	int64_t ttl_ms,
-		timeout_ms; /* DURATION_UNSET, milliseconds, or DURATION_NONE for the wait */
-	bool wait, try, json;
+	bool json;
 };
+
+/* Checks the flags and operands. A lease waits only if its own spec has a timeout, so --wait gives it one. */
+static int lock_check(struct request *request, const struct args *args, const char *where)
+{
+	if (args->noperands != 1)
+		return args_refuse(args, "it takes one NAME");
+	if (acquire_check(args, request) != CODE_OK)
+		return CODE_USAGE;
+	if (request->thaw && request->timeout_ms == DURATION_UNSET)
+		request->timeout_ms = DURATION_NONE;
+	if (request->latest && request->timeout_ms == DURATION_UNSET)
+		return args_refuse(args, "--latest is for waiters; add --wait or --timeout");
+	if (request->timeout_ms == 0)
+		request->timeout_ms = DURATION_UNSET;
+	request->thaw &= request->timeout_ms > 0;
+	request->try = false;
+	request->names = args->operands[0];
+	if (target_redirect("lock", request->names, where) || !name_accept_group(request->names))
+		return CODE_USAGE;
+	return CODE_OK;
+}
 
 static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 {
 	const char *where = NULL, *owner = NULL;
+	struct request *request = &wish->request;
 	const struct flag flags[] = {
-		{"ttl", FLAG_TIME, &wish->ttl_ms, "DUR", "how long it lasts (default: the mount's)",
-			1},
+		{"ttl", FLAG_TIME, &request->ttl_ms, "DUR",
+			"how long it lasts (default: the mount's)", 1},
 		FLAG_OWNER(&owner),
-		{"wait", FLAG_ON, &wish->wait, NULL,
-			"wait, also while NAME is frozen; others may go first"},
-		{"timeout", FLAG_LIMIT, &wish->timeout_ms, "DUR", "wait for at most DUR"},
-		{"try", FLAG_ON, &wish->try, NULL, "do not wait (the default)"},
+		{"wait", FLAG_ON, &request->thaw, NULL,
+			"wait for its turn, also while NAME is frozen"},
+		{"timeout", FLAG_LIMIT, &request->timeout_ms, "DUR", "wait for at most DUR"},
+		{"try", FLAG_ON, &request->try, NULL, "do not wait (the default)"},
+		{"reenter", FLAG_ON, &request->reenter, NULL,
+			"renew the lease if your label has it already"},
+		FLAG_SHARED(request, 0),
+		FLAG_SLOTS(request),
+		FLAG_EVERY(request),
+		FLAG_LATEST(request),
 		{"json", FLAG_ON, &wish->json, NULL, "print the lease as JSON"},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"lock", "NAME [DUR] [--wait] [--timeout DUR] [flags]",
+	struct args args = {"lock", "NAME[+NAME…] [DUR] [--wait] [--timeout DUR] [flags]",
 		"Takes the lock NAME as a lease, which outlives this command. Only your user\n"
 		"under the same label can renew it (lokt renew) or release it (lokt unlock).\n"
-		"It ends by itself after DUR. Exits with 2 if NAME is held or frozen.\n",
+		"It ends by itself after DUR. Exits with 2 if it is not granted.\n",
 		flags, sizeof(flags) / sizeof(flags[0])};
 
 	if (!args_parse(&args, argc, argv, code))
 		return false;
 	*code = CODE_USAGE;
-	if (!args_take_time(&args, &wish->ttl_ms))
-		return false;
-	wish->name = args.operands[0];
-	if (args.noperands != 1)
-		args_refuse(&args, "it takes one NAME");
-	else if (wish->try && (wish->wait || wish->timeout_ms != DURATION_UNSET))
-		args_refuse(&args, "--try does not wait; leave out --wait and --timeout");
-	else if (!target_redirect("lock", wish->name, where) && name_accept(wish->name) &&
+	request->owner = wish->label;
+	if (args_take_time(&args, &request->ttl_ms) &&
+		lock_check(request, &args, where) == CODE_OK &&
 		label_choose(&args, owner, wish->label))
 		*code = mount_find(&wish->mount, where) < 0 ? CODE_ERROR : CODE_OK;
 	return *code == CODE_OK;
 }
 
+/* Returns true if lock_take_old() can do all that the request asks for. */
+static bool is_plain(const struct request *request)
+{
+	return !request->shared && request->slots < 2 && !request->every_ms && !request->latest &&
+		!request->reenter && !strchr(request->names, '+');
+}
+
 /* Waits for the lock in its queue, and lets go of it again. Returns 0 or an errno. */
 static int lock_queue(const struct wish *wish, int64_t timeout_ms)
 {
-	const struct request request = {.names = wish->name,
-		.ttl_ms = QUEUE_TTL_MS,
-		.timeout_ms = timeout_ms,
-		.thaw = wish->wait,
-		.owner = wish->label};
+	struct request request = wish->request;
 	struct hold hold;
-	int err = acquire_hold(&hold, &wish->mount, &request, false);
+	int err;
 
+	request.ttl_ms = QUEUE_TTL_MS;
+	request.timeout_ms = timeout_ms;
+	err = acquire_hold(&hold, &wish->mount, &request, false);
 	hold_drop(&hold);
 	return err;
 }
 
-/* Takes the lease. A lease cannot wait, so its turn is waited for in the queue of the lock; who came
- * to that queue meanwhile goes first, and the wait begins anew. Returns 0 or an errno. */
-static int lock_take(const struct wish *wish, int64_t start_ms)
+/* Takes the lease from an old daemon, or in a cluster with old hosts. A lease cannot wait there, so this waits for a hold
+ * and then tries again. Later waiters may go first. Returns 0 or an errno. */
+static int lock_take_old(const struct wish *wish, struct lease *lease, int64_t start_ms)
 {
-	bool wait = wish->wait || wish->timeout_ms != DURATION_UNSET;
-	bool timed = wish->timeout_ms != DURATION_UNSET && wish->timeout_ms != DURATION_NONE;
+	const struct request *request = &wish->request;
+	const bool timed = request->timeout_ms != DURATION_NONE;
 
 	for (;;) {
-		int64_t left = wish->timeout_ms - (monotonic_ms() - start_ms);
-		int err = lease_take(&wish->mount, wish->name, wish->label, wish->ttl_ms);
+		const int64_t left = request->timeout_ms - (monotonic_ms() - start_ms);
+		int err = lease_take_plain(lease, &wish->mount, request);
 
-		if (!wait || (err != EEXIST && err != EAGAIN && (err != EBUSY || !wish->wait)))
+		if (request->timeout_ms == DURATION_UNSET ||
+			(err != EEXIST && err != EAGAIN && (err != EBUSY || !request->thaw)))
 			return err;
 		if (timed && left <= 0)
 			return ETIMEDOUT;
@@ -104,51 +134,76 @@ static int lock_take(const struct wish *wish, int64_t start_ms)
 }
 
 /* Prints what was got, as the mount has it. */
-static void lock_report(const struct wish *wish)
+static void lock_report(const struct wish *wish, const struct lease *lease)
 {
-	cJSON *status = wish->json ? NULL : mount_status(&wish->mount, wish->name);
-	const cJSON *holder = json_object(status, "holder");
-	char text[DURATION_TEXT], path[PATH_MAX];
+	cJSON *line = json_parse(lease->line);
+	char ttl[DURATION_TEXT], slots[SLOTS_TEXT], names[REFUSAL_TEXT];
 
-	if (wish->json && lease_path(&wish->mount, wish->name, wish->label, path) == 0)
-		json_copy(path);
-	duration_spell(text, json_int(holder, "ttl_ms", 0));
-	if (holder)
-		printf("%s is leased to %s for %s\n", wish->name, json_text(holder, "owner"), text);
-	cJSON_Delete(status);
+	duration_spell(ttl, json_int(line, "ttl_ms", 0));
+	slots_list(slots, line);
+	json_names(names, sizeof(names), line);
+	if (line && wish->json)
+		fputs(lease->line, stdout);
+	else if (line)
+		printf("%s is leased to %s for %s%s%s\n", names, json_text(line, "owner"), ttl,
+			strchr(slots, ' ') ? ", slots "
+				: *slots   ? ", slot "
+					   : "",
+			slots);
+	cJSON_Delete(line);
 }
 
-/* Says why not; of one's own lease, how to renew it. */
-static int lock_refuse(const struct wish *wish, int err, int64_t waited_ms)
+/* Reports the caller's own lease on a name of the request. Returns false if there is none. */
+static bool own_say(const struct wish *wish)
 {
-	cJSON *status = err == EEXIST ? mount_status(&wish->mount, wish->name) : NULL;
-	const cJSON *holder = json_object(status, "holder");
-	char text[REFUSAL_TEXT], path[PATH_MAX], word[WORD_QUOTED];
-	int code = CODE_HELD;
+	char list[REQUEST_ROOM], text[REFUSAL_TEXT], *rest = list, *name;
+	struct caller caller;
+	bool found = false;
 
-	if (lease_mine(holder, wish->label) &&
-		lease_path(&wish->mount, wish->name, wish->label, path) == 0) {
-		holder_spell(text, holder);
-		word_quote(word, path);
-		say("%s is already %s; renew it with: echo 15m >>%s", wish->name, text, word);
-	} else {
-		code = refusal_say(&wish->mount, DEED_LEASE, wish->name, err, waited_ms);
+	caller_find(&caller, &wish->mount, wish->label);
+	snprintf(list, sizeof(list), "%s", wish->request.names);
+	while (!found && (name = strsep(&rest, "+"))) {
+		cJSON *status = mount_status(&wish->mount, name);
+		const cJSON *lease = caller_lease(&caller, status);
+
+		found = lease != NULL;
+		if (found) {
+			holder_spell(text, lease);
+			say("%s is already %s; %s it with: lokt %s %s%s%s%s", name, text,
+				wish->request.reenter
+					? "--reenter needs the same names and mode; release"
+					: "renew",
+				wish->request.reenter ? "unlock" : "renew", name,
+				*wish->label ? " --owner " : "", wish->label,
+				wish->request.reenter ? "" : ", or add --reenter");
+		}
+		cJSON_Delete(status);
 	}
-	cJSON_Delete(status);
-	return code;
+	return found;
 }
 
 int lock_main(int argc, char **argv)
 {
-	struct wish wish = {.ttl_ms = DURATION_UNSET, .timeout_ms = DURATION_UNSET};
-	int64_t start = monotonic_ms();
+	struct wish wish = {.request = {.ttl_ms = DURATION_UNSET, .timeout_ms = DURATION_UNSET}};
+	const int64_t start = monotonic_ms();
+	struct lease lease;
 	int code, err;
+	bool old;
 
 	if (!lock_parse(&wish, argc, argv, &code))
 		return code;
-	err = lock_take(&wish, start);
+	err = acquire_lease(&lease, &wish.mount, &wish.request);
+	old = err == EINVAL && mount_is_old(&wish.mount);
+	if ((old || err == EOPNOTSUPP) && is_plain(&wish.request))
+		err = lock_take_old(&wish, &lease, start);
+	else if (old)
+		return refusal_say_old(&wish.mount, wish.request.names);
+	lease_close(&lease);
+	if (err == EEXIST && own_say(&wish))
+		return CODE_HELD;
 	if (err)
-		return lock_refuse(&wish, err, monotonic_ms() - start);
-	lock_report(&wish);
+		return refusal_judge(
+			&wish.mount, DEED_LEASE, &wish.request, err, monotonic_ms() - start, false);
+	lock_report(&wish, &lease);
 	return CODE_OK;
 }

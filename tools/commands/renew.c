@@ -2,13 +2,10 @@
 #include "base/commands.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
-#include <unistd.h>
+#include <stdlib.h>
 
 #include "base/args.h"
-#include "client/cluster.h"
 #include "base/duration.h"
 #include "client/hold.h"
 #include "base/json.h"
@@ -17,74 +14,119 @@
 #include "client/mount.h"
 #include "client/name.h"
 #include "base/output.h"
+#include "explain/leases.h"
 #include "explain/refusal.h"
 #include "client/target.h"
 
-/* Says who holds it, if anybody does, and that it is not the caller. */
-static int renew_refuse(const cJSON *status, const char *name)
+/* What a user wants to be renewed. */
+struct wish {
+	struct mount mount;
+	const char *names;
+	char label[LABEL_ROOM];
+	int64_t ttl_ms; /* or DURATION_UNSET */
+	bool json;
+};
+
+/* Says why nothing was renewed. Returns the exit code. */
+static int renew_refuse(const struct wish *wish, int err)
 {
-	const cJSON *holder = json_object(status, "holder");
+	cJSON *status = leases_status(&wish->mount, wish->names);
 	char text[REFUSAL_TEXT];
+	int code = CODE_NOT_YOURS;
 
-	if (!holder) {
-		say("nobody holds %s; take it with: lokt lock %s", name, name);
-		return CODE_NOT_FOUND;
+	if (!status) {
+		code = refusal_say(&wish->mount, DEED_READ, wish->names, errno, 0);
+	} else if (err != EPERM && err != ENOENT && err != ESTALE) {
+		code = refusal_say(&wish->mount, DEED_LEASE, wish->names, err, 0);
+	} else if (!json_object(status, "holder")) {
+		say("nobody holds %s; take it with: lokt lock %s", wish->names, wish->names);
+		code = CODE_NOT_FOUND;
+	} else {
+		foreign_spell(text, &wish->mount, status, " to renew");
+		say("%s is %s; only its holder and the commands under it can", wish->names, text);
 	}
-	obstacle_spell(text, status);
-	say("%s is %s: not yours to renew%s; only its holder and the commands under it can", name,
-		text,
-		json_int(holder, "uid", -1) == (int64_t)getuid() && json_is(holder, "kind", "lease")
-			? ", it has another label"
-			: "");
-	return CODE_NOT_YOURS;
-}
-
-/* Whether the lock is leased to another user, or to another label of this one: the file renew asks for
- * the user alone, and agents share theirs. */
-static bool is_foreign(const cJSON *status, const char *label)
-{
-	const cJSON *holder = json_object(status, "holder");
-
-	return json_is(holder, "kind", "lease") && !lease_mine(holder, label);
-}
-
-/* Returns CODE_OK, or the exit code after a message. */
-static int name_renew(
-	const struct mount *mount, const char *name, const char *label, int64_t ttl_ms)
-{
-	cJSON *status = mount_status(mount, name);
-	int code = CODE_OK, err;
-
-	if (is_foreign(status, label)) {
-		cJSON_Delete(status);
-		if (cluster_confirm(mount, name) == CURRENT_UNKNOWN)
-			return CODE_ERROR;
-		status = mount_status(mount, name);
-	}
-	err = !status                       ? errno
-		: is_foreign(status, label) ? EPERM
-					    : hold_renew_name(mount, name, ttl_ms);
-	if (err == EPERM || err == ENOENT)
-		code = renew_refuse(status, name);
-	else if (err)
-		code = refusal_say(mount, DEED_LEASE, name, err, 0);
 	cJSON_Delete(status);
 	return code;
 }
 
-static void renew_report(const struct mount *mount, const char *name, bool as_json)
+/* Prints the new TTL, which is below 0 if there is none. */
+static int renew_report(const struct wish *wish, int64_t ttl_ms)
 {
-	cJSON *status = as_json ? NULL : mount_status(mount, name);
-	int64_t ttl_ms = json_int(json_object(status, "holder"), "ttl_ms", -1);
-	char text[DURATION_TEXT];
+	char text[DURATION_TEXT] = "", name[SPELLING_ROOM];
 
-	if (as_json)
-		mount_status_copy(mount, name);
-	duration_spell(text, ttl_ms);
-	if (!as_json)
-		printf("%s is renewed%s%s\n", name, ttl_ms < 0 ? "" : " for ",
-			ttl_ms < 0 ? "" : text);
+	name_first(name, sizeof(name), wish->names);
+	if (ttl_ms >= 0)
+		duration_spell(text, ttl_ms);
+	if (wish->json)
+		mount_status_copy(&wish->mount, name);
+	else
+		printf("%s is renewed%s%s\n", wish->names, *text ? " for " : "", text);
+	return output_end(CODE_OK);
+}
+
+/* Returns false if a lease has the lock to itself. The file renew would take another label's lease for the caller's, since
+ * it asks for the user alone. */
+static bool may_be_hold(const struct wish *wish)
+{
+	cJSON *status = leases_status(&wish->mount, wish->names);
+	const cJSON *holder = json_object(status, "holder");
+	const bool may = status &&
+		(!json_is(holder, "kind", "lease") || json_is(holder, "mode", "shared") ||
+			json_int(holder, "slots", 1) > 1);
+
 	cJSON_Delete(status);
+	return may;
+}
+
+/* Returns the TTL of a hold that was just renewed, or -1. Of several holders, guard's token names the caller's. */
+static int64_t hold_ttl_ms(const struct wish *wish)
+{
+	cJSON *status = leases_status(&wish->mount, wish->names);
+	const char *token = getenv("LOKT_TOKEN");
+	const bool alone = json_count(status, "holders") == 1;
+	int64_t ttl_ms = alone ? -1 : wish->ttl_ms;
+	const cJSON *holder;
+
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
+	{
+		if (alone || (token && strtoll(token, NULL, 10) == json_int(holder, "token", -1)))
+			ttl_ms = json_int(holder, "ttl_ms", -1);
+	}
+	cJSON_Delete(status);
+	return ttl_ms;
+}
+
+/* Renews the hold that this command runs under. Returns the exit code. */
+static int renew_hold(const struct wish *wish)
+{
+	char name[SPELLING_ROOM];
+	int err;
+
+	name_first(name, sizeof(name), wish->names);
+	err = hold_renew_name(&wish->mount, name, wish->ttl_ms);
+	return err ? renew_refuse(wish, err) : renew_report(wish, hold_ttl_ms(wish));
+}
+
+/* Renews the caller's lease, or else its hold. Returns the exit code. */
+static int renew_run(const struct wish *wish)
+{
+	struct lease lease;
+	uint64_t ttl_ms = (uint64_t)wish->ttl_ms;
+	int err = lease_open(&lease, &wish->mount, wish->names, wish->label);
+
+	if (err == EIO || err == EINVAL)
+		return lease_doubt_say(&wish->mount, wish->names, err);
+	if ((err == ENOENT || err == EPERM) && may_be_hold(wish))
+		return renew_hold(wish);
+	if (err == 0)
+		err = lease_renew(&lease, wish->ttl_ms);
+	lease_close(&lease);
+	if (err)
+		return renew_refuse(wish, err);
+	lease_host_warn(&wish->mount, &lease, wish->label, "renewed");
+	if (wish->ttl_ms == DURATION_UNSET)
+		json_u64(lease.line, "ttl_ms", &ttl_ms);
+	return renew_report(wish, (int64_t)ttl_ms);
 }
 
 /* Checks the NAME and finds the mount. Returns CODE_OK, or the exit code after a message. */
@@ -92,7 +134,8 @@ static int name_settle(const struct args *args, struct mount *mount, const char 
 {
 	if (args->noperands != 1)
 		return args_refuse(args, "it takes one NAME");
-	if (target_redirect("renew", args->operands[0], where) || !name_accept(args->operands[0]))
+	if (target_redirect("renew", args->operands[0], where) ||
+		!name_accept_group(args->operands[0]))
 		return CODE_USAGE;
 	return mount_find(mount, where) < 0 ? CODE_ERROR : CODE_OK;
 }
@@ -100,33 +143,26 @@ static int name_settle(const struct args *args, struct mount *mount, const char 
 int renew_main(int argc, char **argv)
 {
 	const char *where = NULL, *owner = NULL;
-	int64_t ttl_ms = DURATION_UNSET;
-	bool json = false;
+	struct wish wish = {.ttl_ms = DURATION_UNSET};
 	const struct flag flags[] = {
-		{"ttl", FLAG_TIME, &ttl_ms, "DUR",
+		{"ttl", FLAG_TIME, &wish.ttl_ms, "DUR",
 			"how long it lasts from now (default: as before)", 1},
 		FLAG_OWNER(&owner),
-		{"json", FLAG_ON, &json, NULL, "print the lock as JSON"},
+		{"json", FLAG_ON, &wish.json, NULL, "print the lock as JSON"},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"renew", "NAME [DUR] [flags]",
+	struct args args = {"renew", "NAME[+NAME…] [DUR] [flags]",
 		"Renews the lease that lokt lock took under the same label, or the hold that\n"
 		"this command runs under. Exits with 3 if nobody holds NAME, with 4 if it is\n"
 		"not yours.\n",
 		flags, sizeof(flags) / sizeof(flags[0])};
-	char label[LABEL_ROOM];
-	struct mount mount;
 	int code;
 
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
-	if (!args_take_time(&args, &ttl_ms) || !label_choose(&args, owner, label))
+	if (!args_take_time(&args, &wish.ttl_ms) || !label_choose(&args, owner, wish.label))
 		return CODE_USAGE;
-	code = name_settle(&args, &mount, where);
-	if (code != CODE_OK)
-		return code;
-	code = name_renew(&mount, args.operands[0], label, ttl_ms);
-	if (code == CODE_OK)
-		renew_report(&mount, args.operands[0], json);
-	return code == CODE_OK ? output_end(code) : code;
+	code = name_settle(&args, &wish.mount, where);
+	wish.names = args.operands[0];
+	return code == CODE_OK ? renew_run(&wish) : code;
 }

@@ -15,6 +15,7 @@
 #include "client/mount.h"
 #include "client/name.h"
 #include "base/output.h"
+#include "explain/leases.h"
 #include "explain/refusal.h"
 #include "client/target.h"
 
@@ -29,13 +30,14 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 {
 	const char *where = NULL, *owner = NULL;
 	const struct flag flags[] = {
-		{"force", FLAG_ON, &wish->force, NULL, "break every hold on NAME, whoever has it"},
+		{"force", FLAG_ON, &wish->force, NULL,
+			"break every hold on NAME, and clear its cooldown"},
 		FLAG_OWNER(&owner),
 		{"json", FLAG_ON, &wish->json, NULL, "print the released tokens as JSON"},
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {"unlock",
-		"NAME [--force] [flags]\n       lokt unlock PATH --force [flags]",
+		"NAME[+NAME…] [flags]\n       lokt unlock NAME|PATH --force [flags]",
 		"Releases the lease that lokt lock took under the same label. --force breaks\n"
 		"every hold on NAME: its holder gets an error, and the log records who broke\n"
 		"it. Exits with 3 if there is nothing to release, with 4 if it is not "
@@ -49,22 +51,12 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 		target_redirect("unlock", args.operands[0], where))
 		return false;
 	if (label_choose(&args, owner, wish->label))
-		*code = target_settle(&wish->target, &args, name_accept, where);
+		*code = target_settle(
+			&wish->target, &args, wish->force ? name_accept : name_accept_group, where);
 	return *code == CODE_OK;
 }
 
 #define ASK "ask its holder to release it, or an admin to force it"
-
-/* Says whose the lease is that is not the caller's, by its user or by its label. */
-static int unlock_refuse(const struct wish *wish, const cJSON *holder)
-{
-	char text[REFUSAL_TEXT];
-
-	holder_spell(text, holder);
-	say("%s is %s: not yours%s; " ASK, wish->target.name, text,
-		json_int(holder, "uid", -1) == (int64_t)getuid() ? ", it has another label" : "");
-	return CODE_NOT_YOURS;
-}
 
 /* Says that there is no lease, and what there is. */
 static int absent_say(const struct wish *wish, const cJSON *status)
@@ -74,29 +66,54 @@ static int absent_say(const struct wish *wish, const cJSON *status)
 	if (obstacle_spell(text, status))
 		say("there is no lease on %s: it is %s%s", wish->target.name, text,
 			json_object(status, "holder") ? "; " ASK : "");
+	else if (json_object(status, "cooldown"))
+		say("there is no lease on %s: nobody holds it; --force clears its cooldown",
+			wish->target.name);
 	else
 		say("there is no lease on %s: nobody holds it", wish->target.name);
 	return CODE_NOT_FOUND;
 }
 
-/* Gives one's lease back. */
-static int unlock_lease(const struct wish *wish, const cJSON *status, cJSON *tokens)
+/* Says why the mount has not released a lease. Returns the exit code. */
+static int unlock_refuse(const struct wish *wish, int err)
 {
-	const cJSON *holder = json_object(status, "holder");
-	int err;
+	const struct target *target = &wish->target;
+	cJSON *status = leases_status(&target->mount, target->name);
+	char text[REFUSAL_TEXT];
+	int code = CODE_NOT_YOURS;
 
-	if (!holder || !json_is(holder, "kind", "lease"))
-		return absent_say(wish, status);
-	if (!lease_mine(holder, wish->label))
-		return unlock_refuse(wish, holder);
-	err = lease_drop(&wish->target.mount, wish->target.name, wish->label);
-	if (err == EPERM)
-		return unlock_refuse(wish, holder);
-	if (err == ENOENT)
-		return absent_say(wish, NULL);
+	if (!status && (err == ENOENT || err == EPERM)) {
+		code = refusal_say(&target->mount, DEED_READ, target->name, errno, 0);
+	} else if (err == ENOENT) {
+		code = absent_say(wish, status);
+	} else if (err == EPERM) {
+		foreign_spell(text, &target->mount, status, "");
+		say("%s is %s; " ASK, target->name, text);
+	} else {
+		code = refusal_say(&target->mount, DEED_LEASE, target->name, err, 0);
+	}
+	cJSON_Delete(status);
+	return code;
+}
+
+/* Gives one's lease back. The mount decides whose it is, at the open: an admin's unlink alone would break another's. */
+static int unlock_lease(const struct wish *wish, cJSON *tokens)
+{
+	const struct target *target = &wish->target;
+	struct lease lease;
+	uint64_t token = 0;
+	int err = lease_open(&lease, &target->mount, target->name, wish->label);
+
+	if (err == EIO || err == EINVAL)
+		return lease_doubt_say(&target->mount, target->name, err);
+	if (err == 0)
+		err = lease_drop(&lease, &target->mount, target->name);
+	lease_close(&lease);
 	if (err)
-		return refusal_say(&wish->target.mount, DEED_LEASE, wish->target.name, err, 0);
-	cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)json_int(holder, "token", 0)));
+		return unlock_refuse(wish, err);
+	lease_host_warn(&target->mount, &lease, wish->label, "released");
+	json_u64(lease.line, "token", &token);
+	cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)token));
 	return CODE_OK;
 }
 
@@ -179,8 +196,34 @@ static int holders_break(const struct wish *wish, const cJSON *status, cJSON *to
 	return CODE_OK;
 }
 
-/* Breaks every hold under the name, also on files that were removed. */
-static int unlock_force(const struct wish *wish, const cJSON *status, cJSON *tokens)
+/* Clears the cooldown in `status`, if there is one. Sets `*cleared` if it has done so. Returns the exit code. */
+static int cooldown_break(const struct wish *wish, const cJSON *status, bool *cleared)
+{
+	const struct target *target = &wish->target;
+	const cJSON *cooldown = json_object(status, "cooldown");
+	char text[REFUSAL_TEXT];
+	int err;
+
+	if (!cooldown)
+		return CODE_OK;
+	err = cooldown_clear(
+		&target->mount, target->name, (uint64_t)json_int(cooldown, "token", 0));
+	cooldown_spell(text, cooldown);
+	if (err == EPERM || err == EACCES) {
+		say("%s is in a cooldown (%s); only its user or an admin can clear that",
+			target->name, text);
+		return CODE_NOT_YOURS;
+	}
+	if (err && err != ESTALE && err != ENOENT)
+		return refusal_say(&target->mount, DEED_HOLD, target->name, err, 0);
+	*cleared = err == 0;
+	if (err == 0 && !wish->json)
+		printf("cleared: %s was in a cooldown (%s)\n", target->name, text);
+	return CODE_OK;
+}
+
+/* Breaks every hold under the name, also on files that were removed, and clears its cooldown. */
+static int status_break(const struct wish *wish, const cJSON *status, cJSON *tokens, bool *cleared)
 {
 	int code = holders_break(wish, status, tokens);
 	const cJSON *lock;
@@ -190,7 +233,9 @@ static int unlock_force(const struct wish *wish, const cJSON *status, cJSON *tok
 		if (code == CODE_OK)
 			code = holders_break(wish, lock, tokens);
 	}
-	if (code != CODE_OK || cJSON_GetArraySize(tokens) > 0)
+	if (code == CODE_OK)
+		code = cooldown_break(wish, status, cleared);
+	if (code != CODE_OK || *cleared || cJSON_GetArraySize(tokens) > 0)
 		return code;
 	say("nobody holds %s%s", wish->target.name,
 		json_object(status, "file")
@@ -199,48 +244,45 @@ static int unlock_force(const struct wish *wish, const cJSON *status, cJSON *tok
 	return CODE_NOT_FOUND;
 }
 
+static int unlock_force(const struct wish *wish, cJSON *tokens, bool *cleared)
+{
+	const struct target *target = &wish->target;
+	cJSON *status;
+	int code;
+
+	if (cluster_confirm(&target->mount, target->name) == CURRENT_UNKNOWN)
+		return CODE_ERROR;
+	if (!(status = target_status(target)))
+		return refusal_say(&target->mount, DEED_READ, target->name, errno, 0);
+	code = status_break(wish, status, tokens, cleared);
+	cJSON_Delete(status);
+	return code;
+}
+
 /* {"name":"deploy","released":[91]} */
-static void tokens_print(const struct wish *wish, const cJSON *tokens)
+static void tokens_print(const struct wish *wish, const cJSON *tokens, bool cleared)
 {
 	char *list = cJSON_PrintUnformatted(tokens);
 
 	json_begin("name", wish->target.name);
-	printf(",\"released\":%s}\n", list ? list : "[]");
+	printf(",\"released\":%s%s}\n", list ? list : "[]",
+		cleared ? ",\"cooldown_cleared\":true" : "");
 	cJSON_free(list);
-}
-
-/* Returns true if the status shows a hold that the mount will be asked to end. */
-static bool is_releasable(const struct wish *wish, const cJSON *status)
-{
-	const cJSON *holder = json_object(status, "holder");
-
-	return wish->force ? holder || json_count(status, "removed") > 0
-			   : lease_mine(holder, wish->label);
 }
 
 int unlock_main(int argc, char **argv)
 {
 	struct wish wish = {0};
-	cJSON *status, *tokens;
+	bool cleared = false;
+	cJSON *tokens;
 	int code;
 
 	if (!unlock_parse(&wish, argc, argv, &code))
 		return code;
-	status = target_status(&wish.target);
-	if (status && !is_releasable(&wish, status)) {
-		cJSON_Delete(status);
-		if (cluster_confirm(&wish.target.mount, wish.target.name) == CURRENT_UNKNOWN)
-			return CODE_ERROR;
-		status = target_status(&wish.target);
-	}
-	if (!status)
-		return refusal_say(&wish.target.mount, DEED_READ, wish.target.name, errno, 0);
 	tokens = cJSON_CreateArray();
-	code = wish.force ? unlock_force(&wish, status, tokens)
-			  : unlock_lease(&wish, status, tokens);
+	code = wish.force ? unlock_force(&wish, tokens, &cleared) : unlock_lease(&wish, tokens);
 	if (wish.json && code == CODE_OK)
-		tokens_print(&wish, tokens);
+		tokens_print(&wish, tokens, cleared);
 	cJSON_Delete(tokens);
-	cJSON_Delete(status);
 	return code;
 }

@@ -13,7 +13,6 @@
 #include "base/args.h"
 #include "client/cluster.h"
 #include "base/json.h"
-#include "client/label.h"
 #include "client/mount.h"
 #include "client/name.h"
 #include "base/output.h"
@@ -68,23 +67,21 @@ static void json_print(struct reasons *reasons, const struct advice *advice)
  * knows. */
 static int refusal_print(const char *where)
 {
-	char path[PATH_MAX], root[WORD_QUOTED], *text;
+	char root[WORD_QUOTED], *text;
 	struct mount mount;
 
 	if (mount_find(&mount, where) < 0)
 		return CODE_ERROR;
 	word_quote(root, mount.root);
-	text = mount_path(&mount, "", "why", path) == 0 ? json_slurp(path) : NULL;
+	text = mount_why(&mount);
 	if (!text && errno == ENOENT)
-		say("%s is missing: the mount runs an older loktfs; upgrade it with: loktfs "
+		say("%s/why is missing: the mount runs an older loktfs; upgrade it with: loktfs "
 		    "--upgrade %s",
-			path, root);
+			mount.root, root);
 	else if (!text)
-		say("cannot read %s: %s", path, strerror(errno));
+		say("cannot read %s/why: %s", mount.root, strerror(errno));
 	if (!text)
 		return CODE_ERROR;
-	text[strcspn(text, "\n")] = '\0';
-	text_clean(text);
 	cluster_warn_mount(&mount);
 	puts(*text ? text : "no request of this shell was denied lately");
 	free(text);
@@ -107,18 +104,16 @@ static int target_explain(const struct target *target, bool json)
 {
 	struct reasons reasons;
 	struct advice advice;
-	char label[LABEL_ROOM];
 	const int err = reasons_ask(&reasons, target);
 	bool is_free;
 
 	if (err)
 		return refusal_say(&target->mount, DEED_READ, target->name, err, 0);
 	cluster_warn_mount(&target->mount);
-	label_choose(NULL, NULL, label);
 	if (*target->path)
 		advice_find_file(&advice, &reasons, target->path);
 	else
-		advice_find(&advice, reasons.status, label, reasons.owner);
+		advice_find(&advice, reasons.status, &reasons.caller);
 	is_free = json_is(reasons.status, "state", "free") && !lockfile_blocks(&reasons.lockfile);
 	if (json) {
 		json_print(&reasons, &advice);

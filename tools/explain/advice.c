@@ -13,7 +13,7 @@
 
 #include "client/cluster.h"
 #include "base/json.h"
-#include "client/lease.h"
+#include "client/caller.h"
 #include "base/output.h"
 #include "client/process.h"
 #include "reasons.h"
@@ -49,11 +49,6 @@ void advice_finish(struct advice *advice)
 		free(advice->lines[i].does);
 	}
 	advice->count = 0;
-}
-
-static bool is_caller(const cJSON *object)
-{
-	return json_int(object, "uid", -1) == (int64_t)getuid();
 }
 
 /* What gets the lock at once although it is held: a share of it, or a slot. */
@@ -197,46 +192,48 @@ static void kill_advise(struct advice *advice, const cJSON *holder, const char *
 }
 
 static void release_advise(
-	struct advice *advice, const cJSON *status, const char *name, const char *label, bool owner)
+	struct advice *advice, const cJSON *status, const char *name, const struct caller *caller)
 {
 	const cJSON *holder = json_object(status, "holder");
 
 	if (!holder)
 		return;
-	if (lease_mine(holder, label)) {
+	if (caller_lease(caller, status)) {
 		advice_add(advice, "releases your lease", "lokt unlock %s", name);
 		return;
 	}
-	if (holder_mine(holder, label) && json_count(status, "holders") == 1) {
+	if (caller_owns(caller, holder) && json_count(status, "holders") == 1) {
 		kill_advise(advice, holder, "");
 		advice_add(advice, "force-releases your own hold, if its process is stuck",
 			"lokt unlock %s --force", name);
 		return;
 	}
 	ask_advise(advice, holder, "to release it");
-	if (!owner)
+	if (!caller->admin)
 		return;
 	kill_advise(advice, holder, "for an admin: ");
 	advice_add(advice, "for an admin: force-releases it, if the holder is stuck",
 		"lokt unlock %s --force", name);
 }
 
-static void thaw_advise(struct advice *advice, const cJSON *status, const char *name, bool owner)
+static void thaw_advise(
+	struct advice *advice, const cJSON *status, const char *name, const struct caller *caller)
 {
 	const cJSON *freeze = json_object(status, "freeze");
 
 	if (!freeze)
 		return;
-	if (!is_caller(freeze))
+	if (!caller_is_user(caller, freeze))
 		ask_advise(advice, freeze, "to lift the freeze");
-	if (is_caller(freeze) || owner)
+	if (caller_is_user(caller, freeze) || caller->admin)
 		advice_add(advice,
-			is_caller(freeze) ? "lifts your freeze"
-					  : "for an admin: lifts another user's freeze",
+			caller_is_user(caller, freeze)
+				? "lifts your freeze"
+				: "for an admin: lifts another user's freeze",
 			"lokt unfreeze %s", json_is(freeze, "name", "@all") ? "@all" : name);
 }
 
-void advice_find(struct advice *advice, const cJSON *status, const char *label, bool owner)
+void advice_find(struct advice *advice, const cJSON *status, const struct caller *caller)
 {
 	const char *name = json_text(status, "name");
 	bool frozen = json_object(status, "freeze"), held = json_object(status, "holder");
@@ -259,8 +256,8 @@ void advice_find(struct advice *advice, const cJSON *status, const char *label, 
 	if (!held && !frozen)
 		return;
 	advice_add(advice, "follows its events", "lokt audit --tail --name %s", name);
-	release_advise(advice, status, name, label, owner);
-	thaw_advise(advice, status, name, owner);
+	release_advise(advice, status, name, caller);
+	thaw_advise(advice, status, name, caller);
 }
 
 /* Offers to remove a stale file. rmdir(1) fails if a folder has got other files meanwhile. */
@@ -271,7 +268,7 @@ static void remove_advise(struct advice *advice, const struct reasons *reasons, 
 	char inner[WORD_QUOTED];
 
 	word_quote(inner, reasons->lockfile.clues.inner);
-	if (!is_caller(file) && !reasons->owner)
+	if (!caller_is_user(&reasons->caller, file) && !reasons->caller.admin)
 		snprintf(
 			advice->ask, sizeof(advice->ask), "ask its owner or an admin to remove it");
 	else if (*inner)
@@ -297,15 +294,16 @@ static void flock_advise(struct advice *advice, const cJSON *status, const char 
 		"flock %s COMMAND", word);
 }
 
-static void break_advise(struct advice *advice, const cJSON *holder, const char *word, bool owner)
+static void break_advise(
+	struct advice *advice, const cJSON *holder, const char *word, const struct caller *caller)
 {
-	if (!is_caller(holder))
+	if (!caller_is_user(caller, holder))
 		ask_advise(advice, holder, "to release it");
-	if (is_caller(holder) || owner)
-		kill_advise(advice, holder, is_caller(holder) ? "" : "for an admin: ");
-	if (is_caller(holder) || owner)
+	if (caller_is_user(caller, holder) || caller->admin)
+		kill_advise(advice, holder, caller_is_user(caller, holder) ? "" : "for an admin: ");
+	if (caller_is_user(caller, holder) || caller->admin)
 		advice_add(advice,
-			is_caller(holder)
+			caller_is_user(caller, holder)
 				? "force-releases it, if the holder is stuck"
 				: "for an admin: force-releases it, if the holder is stuck",
 			"lokt unlock %s --force", word);
@@ -329,6 +327,6 @@ void advice_find_file(struct advice *advice, const struct reasons *reasons, cons
 		flock_advise(advice, status, word);
 	advice_add(advice, "follows its events", "lokt audit --tail --name %s", word);
 	if (holder || former)
-		break_advise(advice, holder ? holder : former, word, reasons->owner);
-	thaw_advise(advice, status, word, reasons->owner);
+		break_advise(advice, holder ? holder : former, word, &reasons->caller);
+	thaw_advise(advice, status, word, &reasons->caller);
 }

@@ -8,6 +8,7 @@
 
 #include <cjson/cJSON.h>
 
+struct caller;
 struct reasons;
 
 #define ADVICE_MAX 8
@@ -23,10 +24,8 @@ struct advice {
 	char warning[320]; /* why no kill is suggested; "": there is no such reason */
 };
 
-/* Finds out what helps with a lock of this status (as status/<name>.json). It never suggests to act as somebody else:
- * `label` is the caller's own ("": the user's name). `owner`: the caller may do everything, being root or whose the
- * mount is. */
-void advice_find(struct advice *advice, const cJSON *status, const char *label, bool owner);
+/* Finds out what helps with a lock of this status (as status/<name>.json). It never suggests to act as somebody else. */
+void advice_find(struct advice *advice, const cJSON *status, const struct caller *caller);
 
 /* Does the same for the file at the absolute `path`. It suggests removing a file only if that is stale. */
 void advice_find_file(struct advice *advice, const struct reasons *reasons, const char *path);

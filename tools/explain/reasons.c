@@ -6,8 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "client/cluster.h"
 #include "base/duration.h"
@@ -15,6 +13,7 @@
 #include "client/history.h"
 #include "base/json.h"
 #include "client/keeper.h"
+#include "client/label.h"
 #include "base/moment.h"
 #include "client/mount.h"
 #include "client/process.h"
@@ -106,7 +105,7 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	const struct mount *mount = &target->mount;
 	const char *name = target->name;
 	char needle[SPELLING_ROOM + 2];
-	struct stat st;
+	char label[LABEL_ROOM];
 	cJSON *holder;
 
 	*reasons = (struct reasons){.name = name, .status = target_status(target)};
@@ -124,7 +123,8 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 			&reasons->lockfile, target, reasons->status, past_find(reasons, mount));
 	keepers_find_flock(reasons->status);
 	cJSON_DeleteItemFromObjectCaseSensitive(reasons->status, "daemon");
-	reasons->owner = getuid() == 0 || (stat(mount->root, &st) == 0 && st.st_uid == getuid());
+	label_choose(NULL, NULL, label);
+	caller_find(&reasons->caller, mount, label);
 	return 0;
 }
 

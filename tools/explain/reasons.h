@@ -6,6 +6,7 @@
 
 #include <cjson/cJSON.h>
 
+#include "client/caller.h"
 #include "lockfile.h"
 
 #define DENIALS 3 /* the last ones that are told */
@@ -15,7 +16,7 @@ struct reasons {
 	cJSON *status;            /* as status/<name>.json, with "command" in what holds it */
 	cJSON *denials[DENIALS];  /* events, the last is the latest; NULL in front if fewer */
 	cJSON *end;               /* the event that ended the last hold; NULL: not known */
-	bool owner;               /* the caller is root, or whose the mount is */
+	struct caller caller;     /* under the label of its environment */
 	int64_t node;             /* the number of the file in the log; 0: not known */
 	enum past past;           /* of a file */
 	struct lockfile lockfile; /* of a file; USE_FREE for a name */

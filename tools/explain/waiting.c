@@ -6,7 +6,7 @@
 
 #include "client/cluster.h"
 #include "base/json.h"
-#include "client/lease.h"
+#include "client/caller.h"
 #include "client/mount.h"
 #include "base/output.h"
 #include "client/process.h"
@@ -31,21 +31,26 @@ static void queue_cut(cJSON *status, pid_t waiter)
 }
 
 /* Says what is in the way of one name; false if nothing is. One's own lease ends only if one gives it back. */
-static bool wait_say(
-	const struct mount *mount, const struct request *request, const char *name, pid_t waiter)
+static bool wait_say(const struct mount *mount, enum deed deed, const struct request *request,
+	const char *name, pid_t waiter)
 {
 	cJSON *status = mount_status(mount, name);
-	const cJSON *holder = json_object(status, "holder");
 	char text[REFUSAL_TEXT];
+	struct caller caller;
 	bool found;
 
 	queue_cut(status, waiter);
-	found = status && reason_spell(text, status, EAGAIN);
-	if (found && holder && lease_mine(holder, request->owner ? request->owner : ""))
-		say("%s is %s; waiting for your own lease; release it with: lokt unlock %s", name,
-			text, name);
-	else if (found)
+	caller_find(&caller, mount, request->owner);
+	found = status && reason_spell(text, status, request, EAGAIN);
+	if (found && !caller_lease(&caller, status))
 		say("%s is %s; waiting", name, text);
+	else if (found && deed == DEED_LEASE && !request->reenter)
+		say("%s is %s; waiting for the lease of your own label %s; to renew that one "
+		    "instead, add --reenter",
+			name, text, caller.owner);
+	else if (found)
+		say("%s is %s; waiting for your own lease; release it with: lokt unlock %s%s%s",
+			name, text, name, *request->owner ? " --owner " : "", request->owner);
 	cJSON_Delete(status);
 	return found;
 }
@@ -99,7 +104,8 @@ static bool ancestor_say(const struct mount *mount, const char *name, pid_t wait
 	return ancestor != 0;
 }
 
-void waiting_say(const struct mount *mount, const struct request *request, pid_t waiter)
+void waiting_say(
+	const struct mount *mount, enum deed deed, const struct request *request, pid_t waiter)
 {
 	char list[REFUSAL_TEXT], *rest = list, *name;
 	bool said = false;
@@ -109,6 +115,6 @@ void waiting_say(const struct mount *mount, const struct request *request, pid_t
 		said = ancestor_say(mount, name, waiter);
 	snprintf(list, sizeof(list), "%s", request->names);
 	for (rest = list; !said && (name = strsep(&rest, "+"));)
-		said = wait_say(mount, request, name, waiter);
+		said = wait_say(mount, deed, request, name, waiter);
 	cluster_warn_mount(mount);
 }

@@ -15,8 +15,8 @@ same "a lease that outlived the command" "lease held $me 2400000" \
 expect 'open EAGAIN' "open:rw:$L/x@try"
 code 2 lock x
 told "x is already held by $me (lease, "
-told "renew it with: echo 15m >>$M/leases/x"
-check "so it can" bash -c "echo 20m >>$M/leases/x"
+told "renew it with: lokt renew x, or add --reenter"
+check "a shell can too" bash -c "echo 20m >>$M/leases/x"
 same "renewed" 1200000 "$(status x .holder.ttl_ms)"
 code 0 unlock x
 code 0 lock x 20m
@@ -102,7 +102,7 @@ same "its turn" "0 x is leased to $me for 5 min" "$? $(<"$T/out")"
 code 0 unlock x
 
 # ---- usage ----
-for bad in lock unlock "lock a b" "lock a+b" "lock a/b" "lock a --ttl 0" "lock a --ttl none" \
+for bad in lock unlock "lock a b" "lock a+a" "lock a/b" "lock a --ttl 0" "lock a --ttl none" \
 	"lock a --try --wait" "lock a --try --timeout 1s" "lock a --owner a/b" "unlock a b" \
 	"unlock a --owner=" "unlock a --token 3"; do
 	# shellcheck disable=SC2086

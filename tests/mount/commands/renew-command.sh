@@ -37,7 +37,7 @@ hold holder y@ttl=1m
 refuses 4 "not yours to renew" renew y 1h
 let_go "$holder"
 
-for bad in renew "renew x y" "renew x 0" "renew x 1m --ttl 1m" "renew a+b"; do
+for bad in renew "renew x y" "renew x 0" "renew x 1m --ttl 1m" "renew a+a"; do
 	# shellcheck disable=SC2086
 	"$LOKT" $bad >"$T/out" 2>&1
 	same "usage: lokt $bad" 64 $?

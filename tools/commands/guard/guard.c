@@ -1,6 +1,7 @@
 /* lokt guard: runs a command while holding a lock. */
 #include "base/commands.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,7 +11,9 @@
 #include "base/args.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
+#include "core/base/spec.h"
 #include "base/duration.h"
+#include "client/cluster.h"
 #include "client/label.h"
 #include "client/mount.h"
 #include "client/name.h"
@@ -67,10 +70,8 @@ static int guard_check(struct guard *guard, const struct args *args, const char 
 			args->operands[0], args->operands[1]);
 	if (!args->rest || !args->rest[0])
 		return args_refuse(args, "missing COMMAND; it follows --");
-	if (request->try && (request->thaw || request->timeout_ms != DURATION_UNSET))
-		return args_refuse(args, "--try does not wait; leave out --wait and --timeout");
-	if (request->shared && request->slots)
-		return args_refuse(args, "--shared and --slots exclude each other");
+	if (acquire_check(args, request) != CODE_OK)
+		return CODE_USAGE;
 	guard->duty.argv = args->rest;
 	request->names = args->operands[0];
 	request->owner = guard->label;
@@ -93,10 +94,10 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 			"exit with CODE instead of 2 if the lock is not granted", 0, 255, 'E'},
 		{"quiet", FLAG_ON, &guard->quiet, NULL, "do not print who holds the lock",
 			.letter = 'q'},
-		{"shared", FLAG_ON, &request->shared, NULL,
-			"share the lock with other --shared holders", .letter = 's'},
-		{"slots", FLAG_NUMBER, &request->slots, "N", "be one of up to N holders", 1,
-			1000000},
+		FLAG_SHARED(request, 's'),
+		FLAG_SLOTS(request),
+		FLAG_EVERY(request),
+		FLAG_LATEST(request),
 		FLAG_OWNER(&owner),
 		{"on-lost", FLAG_TEXT, &on_lost, "WHAT",
 			"when the hold is lost: kill (default), term or warn"},
@@ -112,7 +113,7 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 			 "or with 2 if\nthe lock was not granted. COMMAND inherits the descriptor "
 			 "of the lock, so the\nlock lasts until its last child has ended too. "
 			 "LOKT_FD has the number of that\ndescriptor, LOKT_TOKEN the fencing "
-			 "token.\n",
+			 "token, and LOKT_SLOT the slot, from 0.\n",
 		.flags = flags,
 		.nflags = sizeof(flags) / sizeof(flags[0]),
 		.takes_command = true,
@@ -130,21 +131,46 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 	return *code == CODE_OK;
 }
 
-/* Takes the lock, and tells the command to come its token. */
+/* Tells the command to come its token and its slot. An outer guard's slot is not this job's. Returns 0 or an errno. */
+static int environment_set(const struct guard *guard, struct hold *hold)
+{
+	char token[32], slots[SLOTS_TEXT] = "";
+	const int err = guard->request.slots > 1 ? hold_slots(hold, slots) : 0;
+
+	if (err)
+		return err;
+	if (guard->request.slots == 1) /* the mount numbers no holder of a lock with one slot */
+		for (size_t i = 0; i < names_count(guard->request.names); i++)
+			text_append(slots, sizeof(slots), i > 0 ? " 0" : "0");
+	snprintf(token, sizeof(token), "%" PRIu64, hold->token);
+	if (setenv("LOKT_TOKEN", token, 1) < 0 ||
+		(*slots ? setenv("LOKT_SLOT", slots, 1) : unsetenv("LOKT_SLOT")) < 0)
+		return errno;
+	return 0;
+}
+
+/* Takes the lock. There is no hold after a refusal. */
 static int guard_take(struct guard *guard, struct hold *hold)
 {
 	int64_t start = monotonic_ms();
-	char token[32];
-	const int err = acquire_hold(hold, &guard->mount, &guard->request, guard->quiet);
+	int code, err = acquire_hold(hold, &guard->mount, &guard->request, guard->quiet);
 
-	if (err) {
-		const int code = refusal_judge(&guard->mount, guard->request.names, err,
-			monotonic_ms() - start, guard->quiet);
+	if (err == 0 && (err = environment_set(guard, hold)) == 0)
+		return CODE_OK;
+	hold_drop(hold);
+	code = refusal_judge(&guard->mount, DEED_HOLD, &guard->request, err, monotonic_ms() - start,
+		guard->quiet);
+	return code == CODE_HELD ? (int)guard->refused : code;
+}
 
-		return code == CODE_HELD ? (int)guard->refused : code;
-	}
-	snprintf(token, sizeof(token), "%" PRIu64, hold->token);
-	return setenv("LOKT_TOKEN", token, 1) < 0 ? CODE_ERROR : CODE_OK;
+/* Waits until the other hosts can see the release. The exit code stays the command's. */
+static void release_await(const struct guard *guard)
+{
+	if (cluster_catch_up(&guard->mount, guard->request.names) != 0)
+		say("%s: etcd has not confirmed the release yet; other hosts may still see the "
+		    "lock "
+		    "as held",
+			guard->request.names);
 }
 
 int guard_main(int argc, char **argv)
@@ -164,6 +190,9 @@ int guard_main(int argc, char **argv)
 	if (code == CODE_OK && hold->fd >= 0) /* with -E 0, a refusal is not an error */
 		code = supervise_run(&guard.duty);
 	hold_drop(hold);
-	mount_settle(&guard.mount); /* a release, and not the death of a holder */
+	if (guard.duty.replicated)
+		release_await(&guard);
+	else
+		mount_settle(&guard.mount); /* a release, and not the death of a holder */
 	return code;
 }

@@ -83,6 +83,8 @@ static void report_handle(struct supervisor *supervisor, const struct report *re
 {
 	char text[REPORT_TEXT];
 
+	if (report->kind == REPORT_LOST)
+		supervisor->duty->replicated = false;
 	if (report->kind == REPORT_STOPPED) {
 		guard_stop(supervisor);
 	} else {
@@ -213,6 +215,7 @@ int supervise_run(struct duty *duty)
 	if (err)
 		return refusal_say(duty->mount, DEED_READ, duty->request->names, err, 0);
 	supervisor.duty = duty;
+	duty->replicated = watchdog.cluster;
 	if ((err = supervisor_start(&supervisor, &watchdog))) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
 		return CODE_ERROR;

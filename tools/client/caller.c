@@ -1,0 +1,69 @@
+/* See caller.h. */
+#include "caller.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "mount.h"
+#include "mounts.h"
+
+/* Returns the number of a user outside this user namespace. */
+static int64_t uid_outside(int64_t uid)
+{
+	FILE *map = fopen("/proc/self/uid_map", "re");
+	int64_t found = uid;
+	char line[64], *at;
+
+	while (map && fgets(line, sizeof(line), map)) {
+		const int64_t inside = strtoll(line, &at, 10), outside = strtoll(at, &at, 10);
+
+		if (uid >= inside && uid - inside < strtoll(at, NULL, 10))
+			found = outside + (uid - inside);
+	}
+	if (map)
+		fclose(map);
+	return found;
+}
+
+/* The table of mounts has the mount's owner as the daemon numbers it, and stat(2) as this process does. */
+void caller_find(struct caller *caller, const struct mount *mount, const char *label)
+{
+	struct mount_line mounted;
+	struct stat root;
+	const bool known = stat(mount->root, &root) == 0;
+	const bool nested =
+		known && mounts_find(mount->root, &mounted) && mounted.owner != root.st_uid;
+
+	caller->uid = nested ? uid_outside(getuid()) : getuid();
+	caller->admin = caller->uid == 0 ||
+		(known && caller->uid == (nested ? mounted.owner : root.st_uid));
+	if (label && *label)
+		snprintf(caller->owner, sizeof(caller->owner), "%s", label);
+	else
+		user_spell(caller->owner, caller->uid);
+}
+
+bool caller_is_user(const struct caller *caller, const cJSON *item)
+{
+	return json_int(item, "uid", -1) == caller->uid;
+}
+
+bool caller_owns(const struct caller *caller, const cJSON *item)
+{
+	return caller_is_user(caller, item) && json_is(item, "owner", caller->owner);
+}
+
+const cJSON *caller_lease(const struct caller *caller, const cJSON *status)
+{
+	const cJSON *holder;
+
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
+	{
+		if (json_is(holder, "kind", "lease") && caller_owns(caller, holder))
+			return holder;
+	}
+	return NULL;
+}

@@ -1,0 +1,76 @@
+/* See leases.h. */
+#include "leases.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "base/spelling.h"
+#include "client/caller.h"
+#include "client/cluster.h"
+#include "client/lease.h"
+#include "client/mount.h"
+#include "client/name.h"
+#include "refusal.h"
+
+cJSON *leases_status(const struct mount *mount, const char *names)
+{
+	char name[SPELLING_ROOM];
+
+	name_first(name, sizeof(name), names);
+	return mount_status(mount, name);
+}
+
+static bool has_other_label(const struct caller *caller, const cJSON *status)
+{
+	const cJSON *holder;
+
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
+	{
+		if (json_is(holder, "kind", "lease") && caller_is_user(caller, holder))
+			return true;
+	}
+	return false;
+}
+
+void foreign_spell(
+	char out[REFUSAL_TEXT], const struct mount *mount, const cJSON *status, const char *deed)
+{
+	struct caller caller;
+
+	caller_find(&caller, mount, NULL);
+	if (!json_object(status, "holder") || !obstacle_spell(out, status))
+		snprintf(out, REFUSAL_TEXT, "free by now, but the last lease was another's");
+	text_append(out, REFUSAL_TEXT, ": not yours%s%s", deed,
+		has_other_label(&caller, status) ? ", it has another label" : "");
+}
+
+int lease_doubt_say(const struct mount *mount, const char *names, int err)
+{
+	cJSON *cluster = cluster_read(mount);
+	int code = CODE_ERROR;
+
+	if (err == EIO && cluster)
+		cluster_doubt_say(mount, names, err);
+	else if (err == EINVAL && mount_is_old(mount))
+		refusal_say_old(mount, names);
+	else
+		code = refusal_say(mount, DEED_LEASE, names, err, 0);
+	cJSON_Delete(cluster);
+	return code;
+}
+
+void lease_host_warn(
+	const struct mount *mount, const struct lease *lease, const char *label, const char *done)
+{
+	cJSON *line = *label ? NULL : json_parse(lease->line);
+	char names[REFUSAL_TEXT];
+
+	json_names(names, sizeof(names), line);
+	if (host_is_other(mount, line))
+		say("%s: %s a lease that was taken on %s; to keep the leases of hosts apart, give "
+		    "each a label with --owner",
+			names, done, host_of(line));
+	cJSON_Delete(line);
+}

@@ -1,0 +1,25 @@
+/* Messages that `lokt unlock` and `lokt renew` share. */
+#ifndef TOOLS_LEASES_H
+#define TOOLS_LEASES_H
+
+#include "obstacle.h"
+
+struct lease;
+struct mount;
+
+/* Returns mount_status() of the first of `names`. */
+cJSON *leases_status(const struct mount *mount, const char *names);
+
+/* Writes the text after "NAME is …" for a lock that others hold: "held by ada (…): not yours". `deed` follows those words,
+ * and then a hint if only the label differs. */
+void foreign_spell(
+	char out[REFUSAL_TEXT], const struct mount *mount, const cJSON *status, const char *deed);
+
+/* Says why lease_open() could not tell whose lease it is, after EIO or EINVAL. Returns the exit code. */
+int lease_doubt_say(const struct mount *mount, const char *names, int err);
+
+/* Warns if a lease without a label was taken on another host. `done` is "released" or "renewed". */
+void lease_host_warn(
+	const struct mount *mount, const struct lease *lease, const char *label, const char *done);
+
+#endif

@@ -1,0 +1,228 @@
+/* See obstacle.h. */
+#include "obstacle.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "client/cluster.h"
+#include "client/keeper.h"
+#include "client/request.h"
+
+/* "pid 4123", or what is known in its place. */
+static void process_add(char out[REFUSAL_TEXT], const cJSON *item)
+{
+	int64_t keeper = keeper_first(item), pid = keeper ? keeper : json_int(item, "pid", 0);
+
+	if (json_is(item, "kind", "lease"))
+		text_append(out, REFUSAL_TEXT, "lease");
+	else if (pid > 0)
+		text_append(out, REFUSAL_TEXT, "pid %" PRId64, pid);
+	else
+		text_append(out, REFUSAL_TEXT, "a process that the daemon cannot see");
+	host_append(out, REFUSAL_TEXT, item);
+}
+
+const char *holder_call(const cJSON *holder)
+{
+	return json_is(holder, "kind", "flock") || json_is(holder, "kind", "fcntl")
+		? json_text(holder, "kind")
+		: NULL;
+}
+
+/* How a hold that its opener has no more was inherited; nothing of another. */
+static void heir_add(char out[REFUSAL_TEXT], const cJSON *holder)
+{
+	const cJSON *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
+	const bool ended = json_is(holder, "pid_status", "dead");
+	const int count = cJSON_GetArraySize(keepers);
+
+	if (keepers && count == 0)
+		text_append(out, REFUSAL_TEXT,
+			"its process %s; one that you cannot see inherited it",
+			ended ? "has ended" : "closed it");
+	else if (keepers)
+		text_append(out, REFUSAL_TEXT, "inherited from pid %" PRId64 "%s",
+			json_int(holder, "pid", 0), ended ? ", which has ended" : "");
+	else if (ended && holder_call(holder) && !json_true(holder, "orphan"))
+		text_append(out, REFUSAL_TEXT, "its process has ended; another inherited the file");
+	if (count > 1)
+		text_append(out, REFUSAL_TEXT, ", also by %d more", count - 1);
+}
+
+void keeper_spell(char out[REFUSAL_TEXT], const cJSON *holder)
+{
+	const int64_t keeper = json_int(holder, "kept_by", 0);
+
+	*out = '\0';
+	heir_add(out, holder);
+	if (!cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(holder, "orphan")))
+		return;
+	text_append(out, REFUSAL_TEXT, "taken on an earlier mount, ");
+	if (keeper > 0)
+		text_append(out, REFUSAL_TEXT, "process %" PRId64 " still has it open", keeper);
+	else
+		text_append(out, REFUSAL_TEXT, "a process that cannot be seen has it open");
+}
+
+void holder_spell(char out[REFUSAL_TEXT], const cJSON *holder)
+{
+	int64_t remaining = json_int(holder, "remaining_ms", -1);
+	char age[DURATION_TEXT], left[DURATION_TEXT];
+	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT];
+
+	duration_spell(age, json_int(holder, "age_ms", 0));
+	snprintf(out, REFUSAL_TEXT, "held by %.128s (", json_text(holder, "owner"));
+	process_add(out, holder);
+	text_append(out, REFUSAL_TEXT, ", %s", age);
+	if (remaining >= 0) {
+		duration_spell(left, remaining);
+		text_append(out, REFUSAL_TEXT, ", expires in %s", left);
+	}
+	json_names(names, sizeof(names), holder);
+	keeper_spell(keeper, holder);
+	text_append(out, REFUSAL_TEXT, "%s%s%s%s)", *names ? ", as " : "", names,
+		*keeper ? ", " : "", keeper);
+}
+
+bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status)
+{
+	const cJSON *holder = json_object(status, "holder");
+	const cJSON *list =
+		cJSON_GetObjectItemCaseSensitive(status, holder ? "holders" : "waiters");
+	int64_t slots = json_int(holder, "slots", 1);
+	int waiting = json_count(status, "waiters");
+	int more = cJSON_GetArraySize(list) - 1;
+
+	if (holder) {
+		holder_spell(out, holder);
+	} else if (more >= 0) {
+		snprintf(out, REFUSAL_TEXT, "free, but %.128s (", json_text(list->child, "owner"));
+		process_add(out, list->child);
+		text_append(out, REFUSAL_TEXT, ")");
+	} else {
+		return false;
+	}
+	if (more > 0)
+		text_append(out, REFUSAL_TEXT, " and %d more", more);
+	if (!holder)
+		text_append(out, REFUSAL_TEXT, " wait%s for it first", more > 0 ? "" : "s");
+	else if (slots > 1)
+		text_append(out, REFUSAL_TEXT, ", %d of %" PRId64 " slots", more + 1, slots);
+	if (holder && waiting > 0 && (slots > more + 1 || json_is(holder, "mode", "shared")))
+		text_append(out, REFUSAL_TEXT, "; %d wait%s for it first", waiting,
+			waiting > 1 ? "" : "s");
+	return true;
+}
+
+void removed_print(const cJSON *status, const char *indent)
+{
+	char text[REFUSAL_TEXT];
+	const cJSON *lock;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "removed"))
+	{
+		if (json_object(lock, "holder") && obstacle_spell(text, lock))
+			printf("%sa removed file of this name is still %s; that does not lock a "
+			       "new file\n",
+				indent, text);
+	}
+}
+
+void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope)
+{
+	const char *owner = json_text(freeze, "owner"), *reason = json_text(freeze, "reason");
+	int64_t remaining = json_int(freeze, "remaining_ms", -1);
+	char left[DURATION_TEXT] = "";
+
+	if (remaining >= 0)
+		duration_spell(left, remaining);
+	snprintf(out, REFUSAL_TEXT, "frozen%s%.128s%s%.254s%s%s%s%s", *owner ? " by " : "", owner,
+		*reason ? " (" : "", reason, *reason ? ")" : "", *left ? ", thaws in " : "", left,
+		scope && json_is(freeze, "name", "@all") ? " (the whole mount is frozen)" : "");
+}
+
+void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown)
+{
+	const int64_t left_ms = json_int(cooldown, "remaining_ms", 0);
+	const int64_t age_ms = json_int(cooldown, "every_ms", 0) - left_ms;
+	char age[DURATION_TEXT], left[DURATION_TEXT];
+
+	duration_spell(age, age_ms > 0 ? age_ms : 0);
+	duration_spell(left, left_ms);
+	snprintf(out, REFUSAL_TEXT, "last run by %.128s", json_text(cooldown, "owner"));
+	host_append(out, REFUSAL_TEXT, cooldown);
+	text_append(out, REFUSAL_TEXT, " %s ago, next run in %s", age, left);
+}
+
+bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event)
+{
+	const cJSON *step, *cycle = cJSON_GetObjectItemCaseSensitive(event, "cycle");
+
+	*out = '\0';
+	cJSON_ArrayForEach(step, cycle)
+	{
+		text_append(out, REFUSAL_TEXT, "%spid %" PRId64, *out ? ", " : "",
+			json_int(step, "pid", 0));
+		if (json_int(step, "host_id", 0) != json_int(event, "host_id", 0))
+			text_append(out, REFUSAL_TEXT, " on another host");
+		text_append(out, REFUSAL_TEXT, " waits for %s", json_text(step, "name"));
+	}
+	return *out != '\0';
+}
+
+/* How many may hold the lock together, by those who use it now; 0 where that is one, and not said. */
+static int64_t slots_in_use(const cJSON *status)
+{
+	const cJSON *waiters = cJSON_GetObjectItemCaseSensitive(status, "waiters");
+	int64_t slots = json_int(json_object(status, "holder"), "slots", 0);
+
+	return slots ? slots : json_int(waiters ? waiters->child : NULL, "slots", 0);
+}
+
+/* The text after "NAME is …" when its users do not agree on how many may hold it. False if nobody
+ * uses it by now, or if they agree with the request. */
+static bool slots_spell(char out[REFUSAL_TEXT], const cJSON *status, int64_t asked)
+{
+	int64_t slots = slots_in_use(status);
+
+	if (slots ? slots == asked : (asked < 2 || !obstacle_spell(out, status)))
+		return false;
+	if (slots)
+		snprintf(out, REFUSAL_TEXT, "in use with --slots %" PRId64 "; use the same value",
+			slots);
+	else
+		snprintf(out, REFUSAL_TEXT, "in use without --slots; leave it out");
+	return true;
+}
+
+/* Adds a cooldown to the text of the holders, or writes it alone. */
+static void cooling_spell(char out[REFUSAL_TEXT], const cJSON *status)
+{
+	char text[REFUSAL_TEXT];
+
+	*out = '\0';
+	if (json_object(status, "holder") && obstacle_spell(out, status))
+		text_append(out, REFUSAL_TEXT, ", and ");
+	cooldown_spell(text, json_object(status, "cooldown"));
+	text_append(out, REFUSAL_TEXT, "in a cooldown (%s)", text);
+}
+
+bool reason_spell(
+	char out[REFUSAL_TEXT], const cJSON *status, const struct request *request, int err)
+{
+	const cJSON *freeze = json_object(status, "freeze");
+
+	if (err == EINVAL)
+		return slots_spell(out, status, (int64_t)request->slots);
+	if (freeze && (err == EBUSY || !json_object(status, "holder")))
+		freeze_spell(out, freeze, true);
+	else if (err != EBUSY && request->every_ms && json_object(status, "cooldown"))
+		cooling_spell(out, status);
+	else if (err == EBUSY || !obstacle_spell(out, status))
+		return false;
+	return true;
+}

@@ -1,0 +1,45 @@
+/* Words for the holders, waiters, freezes and cooldowns that are in the way of a request. */
+#ifndef TOOLS_OBSTACLE_H
+#define TOOLS_OBSTACLE_H
+
+#include <stdbool.h>
+
+#include <cjson/cJSON.h>
+
+struct request;
+
+#define REFUSAL_TEXT 512 /* room for what the functions below write */
+
+/* "held by ada (pid 4123, 41 s, expires in 19 s)" of a holder as status/<name>.json has it. */
+void holder_spell(char out[REFUSAL_TEXT], const cJSON *holder);
+
+/* How another process than the opener came to have a hold: "inherited from pid 12, which has ended", or of an
+ * orphan "from a mount that is gone, process 77 still has it"; "" while the opener has it. */
+void keeper_spell(char out[REFUSAL_TEXT], const cJSON *holder);
+
+/* The same of a lock: "… and 2 more" when it has several holders, and of one that is free but
+ * waited for, who goes first. False if there is neither. */
+bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status);
+
+/* Returns "flock" or "fcntl" for the holder of a file, or for its event. Returns NULL for any other. */
+const char *holder_call(const cJSON *holder);
+
+/* Prints a line for each removed file in a target_status() that is still locked. */
+void removed_print(const cJSON *status, const char *indent);
+
+/* "frozen by ada (new disks), thaws in 7 s" of a freeze as status/<name>.json has it; with `scope`, it says so
+ * when that is a freeze of the whole mount. */
+void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope);
+
+/* "last run by ada 12 s ago, next run in 48 s" of a cooldown as status/<name>.json has it. */
+void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown);
+
+/* "pid 12 waits for a, pid 17 waits for b": the cycle of a denial for a deadlock. False if the
+ * event has none. */
+bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event);
+
+/* Writes the text after "NAME is …" for what is in the way of a request that got `err`. Returns false if nothing is. */
+bool reason_spell(
+	char out[REFUSAL_TEXT], const cJSON *status, const struct request *request, int err);
+
+#endif
