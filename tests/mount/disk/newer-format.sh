@@ -58,10 +58,10 @@ refuses "a newer log whose last file is empty"
 rm -rf "$S" && cp -a "$T/good" "$S"
 lokt_start
 next=$S/log.00000000000099999999.jsonl
-cp "$file" "$next" && later "$next" 4
+cp "$file" "$next" && later "$next" 5
 said=$("$LOKTFS" --upgrade -o "state=$S" "$M" 2>&1)
 same "an upgrade to an older program: the exit code" 1 $?
-[[ $said = *"$S: it has format 4, "*"use the newer loktfs"* ]] || fail "an upgrade to an older program: $said"
+[[ $said = *"$S: it has format 5, "*"use the newer loktfs"* ]] || fail "an upgrade to an older program: $said"
 rm "$next"
 lokt_stop
 
