@@ -121,7 +121,7 @@ static void line_print(const struct audit *audit, const char *line, size_t len)
 		putchar('\n');
 	} else {
 		event_spell(text, event);
-		printf("%s  %s%-13s%s %s\n", *ts ? ts : "-",
+		printf("%s  %s%-14s%s %s\n", *ts ? ts : "-",
 			audit->colour ? event_colour(json_text(event, "event")) : "",
 			json_text(event, "event"), audit->colour ? "\033[0m" : "", text);
 	}

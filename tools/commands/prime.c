@@ -66,7 +66,12 @@ static const char after[] =
 	"- Never use `lokt unlock --force` or `lokt unfreeze`, and delete nothing under the "
 	"mount,\n"
 	"  unless your user tells you to.\n"
-	"- Two things at once: `lokt guard a+b`, never one lock inside another.\n"
+	"- Two things at once: `lokt guard a+b` or `lokt lock a+b`, never one lock inside "
+	"another.\n"
+	"- If you are not sure that you still have your lease, add `--reenter` to `lokt lock`: it\n"
+	"  renews your lease instead of waiting for it.\n"
+	"- One of N equal things (ports, GPUs): `lokt guard gpu --slots 4` gives its command a\n"
+	"  number from 0 in `LOKT_SLOT`; `lokt lock` prints it.\n"
 	"- A program's own lock file may be in the mount's `run/` or `files/`. If one is in your\n"
 	"  way, `lokt why PATH` says who has it or that it is stale; report that to your user.\n";
 

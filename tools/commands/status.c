@@ -19,6 +19,8 @@
 #include "base/table.h"
 #include "client/target.h"
 
+#define COLUMN_SLOT 9
+
 /* Puts a number of milliseconds into a cell; a dash where there is none. */
 static void cell_time(struct table *table, size_t column, const cJSON *object, const char *key)
 {
@@ -37,7 +39,7 @@ static void cell_process(struct table *table, size_t column, const cJSON *item, 
 	const int64_t pid = keeper ? keeper : json_int(item, orphan ? "kept_by" : "pid", 0);
 	char text[128] = "-";
 
-	if (json_is(item, "kind", "lease"))
+	if (holder_is_lease(item))
 		strcpy(text, "lease");
 	else if (pid > 0)
 		snprintf(text, sizeof(text), "%s%" PRId64 "%s", word, pid,
@@ -47,6 +49,38 @@ static void cell_process(struct table *table, size_t column, const cJSON *item, 
 	if (*word)
 		host_append(text, sizeof(text), item);
 	table_cell(table, column, text, *text == '-' ? DIM : NULL);
+}
+
+/* The table has this column only while a holder has a slot. */
+static void cell_slot(struct table *table, const cJSON *holder)
+{
+	char text[48];
+
+	snprintf(text, sizeof(text), "%" PRId64 " (of %" PRId64 ")", json_int(holder, "slot", 0),
+		json_int(holder, "slots", 1));
+	table_cell(table, COLUMN_SLOT, text, NULL);
+}
+
+static bool slots_are_held(const cJSON *status)
+{
+	const cJSON *lock;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "locks"))
+	{
+		if (json_int(json_object(lock, "holder"), "slots", 1) > 1)
+			return true;
+	}
+	return false;
+}
+
+static void cooldown_print(const cJSON *lock)
+{
+	char text[REFUSAL_TEXT];
+
+	if (!json_object(lock, "cooldown"))
+		return;
+	cooldown_spell(text, json_object(lock, "cooldown"));
+	printf("%s is %s\n", json_text(lock, "name"), text);
 }
 
 static const char *state_style(const char *state)
@@ -80,6 +114,8 @@ static void lock_row(struct table *table, const cJSON *lock, bool cluster)
 		table_number(table, 7, first ? json_count(lock, "waiters") : 0);
 		if (first)
 			cell_time(table, 8, freeze, "remaining_ms");
+		if (json_int(holder, "slot", -1) >= 0)
+			cell_slot(table, holder);
 		holder = holder ? holder->next : NULL;
 	}
 }
@@ -87,15 +123,16 @@ static void lock_row(struct table *table, const cJSON *lock, bool cluster)
 static void all_print(const cJSON *status)
 {
 	static const char *const heads[] = {"NAME", "STATE", "OWNER", "HOST", "PID", "HELD FOR",
-		"EXPIRES IN", "WAITING", "THAWS IN"};
+		"EXPIRES IN", "WAITING", "THAWS IN", "SLOT"};
 	bool colour = output_colour(stdout), all = false;
 	const bool cluster = json_object(status, "cluster");
+	const size_t columns = COLUMN_SLOT + slots_are_held(status);
 	struct table table = {0};
 	char text[REFUSAL_TEXT];
 	const cJSON *item;
 
 	table_row(&table);
-	for (size_t i = 0; i < TABLE_COLUMNS; i++)
+	for (size_t i = 0; i < columns; i++)
 		if (cluster || strcmp(heads[i], "HOST") != 0)
 			table_cell(&table, i, heads[i], DIM);
 	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "freezes"))
@@ -109,7 +146,10 @@ static void all_print(const cJSON *status)
 		all |= whole;
 	}
 	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "locks"))
+	{
+		cooldown_print(item);
 		lock_row(&table, item, cluster);
+	}
 	if (table.rows > 1)
 		table_print(&table, colour);
 	else if (!all)
@@ -130,6 +170,8 @@ static void cell_grant(struct table *table, size_t column, const cJSON *holder)
 		text_append(text, sizeof(text), " %s", holder_call(holder));
 	if (slots > 1)
 		snprintf(text, sizeof(text), "one of %" PRId64 " slots", slots);
+	if (json_int(holder, "slot", -1) >= 0)
+		text_append(text, sizeof(text), ", slot %" PRId64, json_int(holder, "slot", 0));
 	text_append(text, sizeof(text), ", token %" PRId64 ", uid %" PRId64,
 		json_int(holder, "token", 0), json_int(holder, "uid", 0));
 	if (!host_of(holder))
@@ -179,8 +221,11 @@ static void waiter_rows(struct table *table, const cJSON *status)
 		snprintf(text, sizeof(text), "for %s", waited);
 		table_cell(table, 3, text, NULL);
 		json_names(names, sizeof(names), waiter);
-		if (*names || !json_is(waiter, "mode", "exclusive"))
-			table_cell(table, 4, *names ? names : json_text(waiter, "mode"), DIM);
+		if (!*names && !json_is(waiter, "mode", "exclusive"))
+			text_append(names, sizeof(names), "%s", json_text(waiter, "mode"));
+		terms_append(names, sizeof(names), waiter);
+		if (*names)
+			table_cell(table, 4, names, DIM);
 	}
 }
 
@@ -205,6 +250,7 @@ static void one_print(const cJSON *status)
 		printf("the %s exists and is not locked; lokt why says whether it is in use\n",
 			json_text(json_object(status, "file"), "type"));
 	removed_print(status, "");
+	cooldown_print(status);
 	if (freeze) {
 		freeze_spell(text, freeze, true);
 		printf(colour ? "\033[" CYAN "m%s\033[0m\n" : "%s\n", text);
@@ -239,8 +285,8 @@ int status_main(int argc, char **argv)
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {"status", "[NAME|PATH|--hosts] [--json]",
-		"Shows every lock that is held, waited for or frozen, or the details of "
-		"one.\n" TARGET_HELP,
+		"Shows every lock that is held, waited for, frozen or in a cooldown, or the\n"
+		"details of one.\n" TARGET_HELP,
 		flags, sizeof(flags) / sizeof(flags[0])};
 	struct target target = {0};
 	int code, err;

@@ -210,15 +210,14 @@ static int cooldown_break(const struct wish *wish, const cJSON *status, bool *cl
 		&target->mount, target->name, (uint64_t)json_int(cooldown, "token", 0));
 	cooldown_spell(text, cooldown);
 	if (err == EPERM || err == EACCES) {
-		say("%s is in a cooldown (%s); only its user or an admin can clear that",
-			target->name, text);
+		say("%s is %s; only its user or an admin can clear that", target->name, text);
 		return CODE_NOT_YOURS;
 	}
 	if (err && err != ESTALE && err != ENOENT)
 		return refusal_say(&target->mount, DEED_HOLD, target->name, err, 0);
 	*cleared = err == 0;
 	if (err == 0 && !wish->json)
-		printf("cleared: %s was in a cooldown (%s)\n", target->name, text);
+		printf("cleared: %s was %s\n", target->name, text);
 	return CODE_OK;
 }
 

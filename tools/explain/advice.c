@@ -16,6 +16,7 @@
 #include "client/caller.h"
 #include "base/output.h"
 #include "client/process.h"
+#include "obstacle.h"
 #include "reasons.h"
 #include "base/spelling.h"
 
@@ -57,7 +58,7 @@ static void share_advise(struct advice *advice, const cJSON *status, const char 
 	const cJSON *holder = json_object(status, "holder");
 	int64_t slots = json_int(holder, "slots", 1);
 
-	if (!holder || json_object(status, "freeze") || json_count(status, "waiters") > 0)
+	if (!holder || json_object(status, "freeze") || waiters_ahead(status, NULL) > 0)
 		return;
 	if (json_is(holder, "mode", "shared"))
 		advice_add(advice, "shares it with its holders at once",
@@ -233,6 +234,23 @@ static void thaw_advise(
 			"lokt unfreeze %s", json_is(freeze, "name", "@all") ? "@all" : name);
 }
 
+/* For a lock that nobody holds: the same command would break a hold too. */
+static void cooldown_advise(
+	struct advice *advice, const cJSON *status, const char *name, const struct caller *caller)
+{
+	const cJSON *cooldown = json_object(status, "cooldown");
+
+	if (!cooldown)
+		return;
+	if (caller_is_user(caller, cooldown))
+		advice_add(advice, "clears the cooldown", "lokt unlock %s --force", name);
+	else if (caller->admin)
+		advice_add(advice, "for an admin: clears another user's cooldown",
+			"lokt unlock %s --force", name);
+	else
+		ask_advise(advice, cooldown, "to clear the cooldown");
+}
+
 void advice_find(struct advice *advice, const cJSON *status, const struct caller *caller)
 {
 	const char *name = json_text(status, "name");
@@ -247,12 +265,14 @@ void advice_find(struct advice *advice, const cJSON *status, const struct caller
 	if (frozen)
 		advice_add(advice, "waits for the thaw and its turn; --timeout DUR limits the wait",
 			"lokt guard %s%s --wait -- COMMAND", name, same);
-	else if (held || json_count(status, "waiters") > 0)
+	else if (held || waiters_ahead(status, NULL) > 0)
 		advice_add(advice, "waits for its turn; --timeout DUR limits the wait",
 			"lokt guard %s%s -- COMMAND", name, same);
 	else
 		advice_add(
 			advice, "takes it and runs the command", "lokt guard %s -- COMMAND", name);
+	if (!held)
+		cooldown_advise(advice, status, name, caller);
 	if (!held && !frozen)
 		return;
 	advice_add(advice, "follows its events", "lokt audit --tail --name %s", name);

@@ -8,6 +8,7 @@
 
 #include "client/cluster.h"
 #include "base/duration.h"
+#include "client/hold.h"
 #include "base/json.h"
 #include "refusal.h"
 #include "base/spelling.h"
@@ -92,6 +93,15 @@ static void number_add(char *out, const cJSON *event, const char *key, const cha
 		out_add(out, "%s %" PRId64, word, number);
 }
 
+static void slots_add(char *out, const cJSON *event)
+{
+	char slots[SLOTS_TEXT];
+
+	slots_list(slots, event);
+	if (*slots)
+		out_add(out, "slot%s %.64s", strchr(slots, ' ') ? "s" : "", slots);
+}
+
 void event_spell(char out[EVENT_TEXT], const cJSON *event)
 {
 	char cycle[REFUSAL_TEXT], user[USER_TEXT];
@@ -107,6 +117,7 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 		out_add(out, "host %s", host_of(event));
 	}
 	number_add(out, event, "token", "token");
+	slots_add(out, event);
 	if (*json_text(event, "reason"))
 		out_add(out, "%.64s", json_text(event, "reason"));
 	if (*json_text(event, "limit"))
@@ -116,6 +127,7 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	time_add(out, event, "waited_ms", "waited");
 	time_add(out, event, "held_ms", "held");
 	time_add(out, event, "ttl_ms", "ttl");
+	time_add(out, event, "every_ms", "every");
 	if (json_int(event, "by_uid", -1) >= 0) {
 		user_spell(user, json_int(event, "by_uid", -1));
 		out_add(out, "by %s", user);
@@ -153,6 +165,8 @@ const char *event_colour(const char *kind)
 		{"freeze", "\033[34m"},
 		{"unfreeze", "\033[34m"},
 		{"thaw", "\033[34m"},
+		{"cooldown-end", "\033[2m"},
+		{"cooldown-break", "\033[31m"},
 	};
 
 	for (size_t i = 0; i < sizeof(colours) / sizeof(colours[0]); i++)

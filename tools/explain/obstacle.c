@@ -12,12 +12,30 @@
 #include "client/keeper.h"
 #include "client/request.h"
 
+bool holder_is_lease(const cJSON *item)
+{
+	return json_is(item, "kind", "lease") && json_int(item, "position", 0) == 0;
+}
+
+void terms_append(char *out, size_t room, const cJSON *waiter)
+{
+	char every[DURATION_TEXT];
+
+	duration_spell(every, json_int(waiter, "every_ms", 0));
+	if (json_is(waiter, "kind", "lease") && !holder_is_lease(waiter))
+		text_append(out, room, "%sfor a lease", *out ? ", " : "");
+	if (json_int(waiter, "every_ms", 0) > 0)
+		text_append(out, room, "%severy %s", *out ? ", " : "", every);
+	if (json_true(waiter, "latest"))
+		text_append(out, room, "%slatest", *out ? ", " : "");
+}
+
 /* "pid 4123", or what is known in its place. */
 static void process_add(char out[REFUSAL_TEXT], const cJSON *item)
 {
 	int64_t keeper = keeper_first(item), pid = keeper ? keeper : json_int(item, "pid", 0);
 
-	if (json_is(item, "kind", "lease"))
+	if (holder_is_lease(item))
 		text_append(out, REFUSAL_TEXT, "lease");
 	else if (pid > 0)
 		text_append(out, REFUSAL_TEXT, "pid %" PRId64, pid);
@@ -77,6 +95,8 @@ void holder_spell(char out[REFUSAL_TEXT], const cJSON *holder)
 	duration_spell(age, json_int(holder, "age_ms", 0));
 	snprintf(out, REFUSAL_TEXT, "held by %.128s (", json_text(holder, "owner"));
 	process_add(out, holder);
+	if (json_int(holder, "slot", -1) >= 0)
+		text_append(out, REFUSAL_TEXT, ", slot %" PRId64, json_int(holder, "slot", 0));
 	text_append(out, REFUSAL_TEXT, ", %s", age);
 	if (remaining >= 0) {
 		duration_spell(left, remaining);
@@ -88,20 +108,33 @@ void holder_spell(char out[REFUSAL_TEXT], const cJSON *holder)
 		*keeper ? ", " : "", keeper);
 }
 
+int waiters_ahead(const cJSON *status, const cJSON **first)
+{
+	const cJSON *waiter;
+	int count = 0;
+
+	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters"))
+	{
+		if (json_object(status, "cooldown") && json_int(waiter, "every_ms", 0) > 0)
+			continue;
+		if (count++ == 0 && first)
+			*first = waiter;
+	}
+	return count;
+}
+
 bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status)
 {
-	const cJSON *holder = json_object(status, "holder");
-	const cJSON *list =
-		cJSON_GetObjectItemCaseSensitive(status, holder ? "holders" : "waiters");
-	int64_t slots = json_int(holder, "slots", 1);
-	int waiting = json_count(status, "waiters");
-	int more = cJSON_GetArraySize(list) - 1;
+	const cJSON *holder = json_object(status, "holder"), *first = NULL;
+	const int64_t slots = json_int(holder, "slots", 1);
+	const int waiting = waiters_ahead(status, &first);
+	const int more = (holder ? json_count(status, "holders") : waiting) - 1;
 
 	if (holder) {
 		holder_spell(out, holder);
 	} else if (more >= 0) {
-		snprintf(out, REFUSAL_TEXT, "free, but %.128s (", json_text(list->child, "owner"));
-		process_add(out, list->child);
+		snprintf(out, REFUSAL_TEXT, "free, but %.128s (", json_text(first, "owner"));
+		process_add(out, first);
 		text_append(out, REFUSAL_TEXT, ")");
 	} else {
 		return false;
@@ -153,9 +186,10 @@ void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown)
 
 	duration_spell(age, age_ms > 0 ? age_ms : 0);
 	duration_spell(left, left_ms);
-	snprintf(out, REFUSAL_TEXT, "last run by %.128s", json_text(cooldown, "owner"));
+	snprintf(out, REFUSAL_TEXT, "in a cooldown (last run by %.128s",
+		json_text(cooldown, "owner"));
 	host_append(out, REFUSAL_TEXT, cooldown);
-	text_append(out, REFUSAL_TEXT, " %s ago, next run in %s", age, left);
+	text_append(out, REFUSAL_TEXT, " %s ago, next run in %s)", age, left);
 }
 
 bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event)
@@ -208,7 +242,7 @@ static void cooling_spell(char out[REFUSAL_TEXT], const cJSON *status)
 	if (json_object(status, "holder") && obstacle_spell(out, status))
 		text_append(out, REFUSAL_TEXT, ", and ");
 	cooldown_spell(text, json_object(status, "cooldown"));
-	text_append(out, REFUSAL_TEXT, "in a cooldown (%s)", text);
+	text_append(out, REFUSAL_TEXT, "%s", text);
 }
 
 bool reason_spell(

@@ -3,6 +3,7 @@
 #define TOOLS_OBSTACLE_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #include <cjson/cJSON.h>
 
@@ -21,6 +22,16 @@ void keeper_spell(char out[REFUSAL_TEXT], const cJSON *holder);
  * waited for, who goes first. False if there is neither. */
 bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status);
 
+/* Returns how many waiters go before a newcomer, and the first of them if `first` is not NULL. Those that wait out a
+ * cooldown do not. */
+int waiters_ahead(const cJSON *status, const cJSON **first);
+
+/* Returns true for a lease that is granted. It has no process, unlike one that waits. */
+bool holder_is_lease(const cJSON *item);
+
+/* Appends the terms of a waiter, each after a comma unless it comes first: "for a lease", "every 4 min", "latest". */
+void terms_append(char *out, size_t room, const cJSON *waiter);
+
 /* Returns "flock" or "fcntl" for the holder of a file, or for its event. Returns NULL for any other. */
 const char *holder_call(const cJSON *holder);
 
@@ -31,7 +42,7 @@ void removed_print(const cJSON *status, const char *indent);
  * when that is a freeze of the whole mount. */
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope);
 
-/* "last run by ada 12 s ago, next run in 48 s" of a cooldown as status/<name>.json has it. */
+/* "in a cooldown (last run by ada 12 s ago, next run in 48 s)" of a cooldown as status/<name>.json has it. */
 void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown);
 
 /* "pid 12 waits for a, pid 17 waits for b": the cycle of a denial for a deadlock. False if the

@@ -16,6 +16,7 @@
 #include "client/label.h"
 #include "base/moment.h"
 #include "client/mount.h"
+#include "base/output.h"
 #include "client/process.h"
 #include "refusal.h"
 #include "client/target.h"
@@ -176,6 +177,8 @@ static void holder_print(const cJSON *holder)
 		printf(", renewed %" PRId64 " time%s", renewals, renewals == 1 ? "" : "s");
 	if (json_is(holder, "mode", "shared"))
 		printf(", shared");
+	if (json_int(holder, "slot", -1) >= 0)
+		printf(", in slot %" PRId64, json_int(holder, "slot", 0));
 	if (*names)
 		printf(", in the group %s", names);
 	if (holder_call(holder))
@@ -191,12 +194,26 @@ static void holder_print(const cJSON *holder)
 
 static void waiter_print(const cJSON *waiter)
 {
-	char text[DURATION_TEXT];
+	char text[REFUSAL_TEXT];
 
 	duration_spell(text, json_int(waiter, "waited_ms", 0));
+	if (json_is(waiter, "mode", "shared"))
+		text_append(text, sizeof(text), ", shared");
+	terms_append(text, sizeof(text), waiter);
 	printf("  queue   %" PRId64 ". ", json_int(waiter, "position", 0));
 	who_print(waiter);
-	printf(" for %s%s\n", text, json_is(waiter, "mode", "shared") ? ", shared" : "");
+	printf(" for %s\n", text);
+}
+
+static void cooldown_print(const cJSON *cooldown)
+{
+	char text[REFUSAL_TEXT];
+
+	if (!cooldown)
+		return;
+	cooldown_spell(text, cooldown);
+	printf("  and is  %s: no grants with --every until %s\n", text,
+		json_text(cooldown, "expires_at"));
 }
 
 static void list_print(const cJSON *status, const char *key, void (*print)(const cJSON *item))
@@ -223,7 +240,8 @@ static void ago_print(const cJSON *event)
 	printf(" %s ago", text);
 }
 
-static void denial_print(const cJSON *event)
+/* The log gives a denial for a cooldown the reason "held". */
+static void denial_print(const cJSON *event, bool cools)
 {
 	const char *reason = json_text(event, "reason");
 	int64_t count = json_int(event, "count", 1);
@@ -233,6 +251,10 @@ static void denial_print(const cJSON *event)
 	who_print(event);
 	ago_print(event);
 	printf(": %s%s", strcmp(reason, "held") == 0 ? "already " : "", reason);
+	if (strcmp(reason, "held") == 0 && cools)
+		printf(", or in the cooldown");
+	if (strcmp(reason, "superseded") == 0)
+		printf(" by a later request with --latest");
 	if (cycle_spell(cycle, event))
 		printf(": %s", cycle);
 	if (count > 1)
@@ -295,13 +317,14 @@ void reasons_print(const struct reasons *reasons)
 	}
 	if (freeze && lockfile_blocks(&reasons->lockfile))
 		verdict_print(reasons);
+	cooldown_print(json_object(reasons->status, "cooldown"));
 	list_print(reasons->status, "holders", holder_print);
 	list_print(reasons->status, "waiters", waiter_print);
 	lockfile_print(&reasons->lockfile, reasons->status);
 	removed_print(reasons->status, "  beware  ");
 	for (int i = 0; i < DENIALS; i++)
 		if (reasons->denials[i])
-			denial_print(reasons->denials[i]);
+			denial_print(reasons->denials[i], json_object(reasons->status, "cooldown"));
 	if (reasons->end && strcmp(state, "held") != 0)
 		end_print(reasons->end);
 }

@@ -38,41 +38,54 @@ _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of 
 	  acquired.
 	- *-q*, *--quiet*: do not say who holds the lock.
 	- *-s*, *--shared*: share the lock with others that say *--shared*.
-	- *--slots* _N_: allow up to _N_ holders.
+	- *--slots* _N_: allow up to _N_ holders. Each gets the lowest free number from 0, in LOKT_SLOT.
+	- *--every* _DUR_: begin a cooldown of _DUR_ with the grant. Until it ends, requests with
+	  *--every* wait, or fail with *--try* as if the lock were held. Other requests ignore it. It
+	  also runs if the command fails.
+	- *--latest*: supersede your user's earlier waiter for the same names that also has *--latest*.
+	  That one exits with 2 and does not run its command; *-E* and *-q* apply. The holder is left
+	  alone. It cannot be combined with *--try*.
 	- *--owner* _LABEL_: the label in status and log.
 	- *--on-lost* _WHAT_: when the hold is lost, *kill* the command and its descendants (the
 	  default), send them *term*, or only *warn*.
 	- *--kill-after* _DUR_: with *--on-lost term*, which it implies, send SIGKILL after _DUR_, or
 	  sooner if the hold's TTL or the host's session ends first. *guard* then never exits with 0.
 
-*lokt lock* _NAME_ [_DUR_]
+*lokt lock* _NAME_[+_NAME_...] [_DUR_]
 	Takes a lease: a hold that outlives this command. It ends with *unlock* or when its TTL has
-	passed. *lock* does not wait unless *--wait* or *--timeout* is given.
+	passed. *lock* does not wait unless *--wait* or *--timeout* is given. It waits in the same
+	queue as *guard*, and says after a second who is in the way. The TTL begins with the grant. It
+	prints the lease and its slot, or with *--json* the lease's line.
 
 	- *--ttl* _DUR_: the same as the operand _DUR_. Default: the mount's.
-	- *--wait*: wait for the lock, also while it is frozen. On a busy lock other waiters may go
-	  first.
+	- *--wait*: wait for the lock, also while it is frozen.
 	- *--timeout* _DUR_: wait, and give up after _DUR_.
 	- *--try*: do not wait, which is the default.
 	- *--owner* _LABEL_: the label. Only the same user with the same label can renew or release
-	  the lease.
+	  the lease. A label has at most one lease on a name, so a second *lock* waits or fails.
+	- *--reenter*: if your label has this lease already, renew it and succeed. The names and the
+	  mode must be the same.
+	- *--shared*, *--slots* _N_, *--every* _DUR_, *--latest*: as for *guard*. *--latest* needs
+	  *--wait* or *--timeout*.
 
-*lokt unlock* _NAME_ [*--force*] [*--owner* _LABEL_]
+*lokt unlock* _NAME_[+_NAME_...] [*--force*] [*--owner* _LABEL_]
 	Releases your lease. *--force* breaks every hold on _NAME_, including holds that are not
 	leases. The holder's user, the mount's owner and an admin may do that. Exits with 3 if there
-	is nothing to release.
+	is nothing to release. One name of a group is enough to release all of it. *--force* takes one
+	name, and also clears its cooldown; *--json* then adds *cooldown_cleared*.
 
 *lokt unlock* _PATH_ *--force*
 	Breaks every lock on the file, and on removed files that had this path. It removes no file.
 
-*lokt renew* _NAME_ [_DUR_] [*--owner* _LABEL_]
+*lokt renew* _NAME_[+_NAME_...] [_DUR_] [*--owner* _LABEL_]
 	Renews your lease, or the hold that this command runs under. *--ttl* _DUR_ is the same as
 	the operand _DUR_. Without it the last TTL is used again. Exits with 3 if nobody holds the
 	lock, and with 4 if it is not yours.
 
 *lokt status* [_NAME_ | _PATH_]
 	Shows every name that is held, waited for or frozen, or the details of one. It exits with 0
-	even if the name is free.
+	even if the name is free. It also shows each holder's slot, and for a name in a cooldown who
+	ran last and when the next run may begin.
 
 *lokt status --hosts*
 	Lists the hosts of a cluster: their holds and waits, how many commits each is behind, when
@@ -88,7 +101,7 @@ _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of 
 	commands help. Exits with 0 if the lock is free, else with 2. Without _NAME_ it says why
 	your shell's last request was refused. *--json* adds *keepers*, the processes that inherited
 	a hold. It suggests *kill* for those, unless a child of theirs would continue without the
-	lock. For a _PATH_ see *STALE LOCK FILES*.
+	lock. A lock in a cooldown counts as free. For a _PATH_ see *STALE LOCK FILES*.
 
 *lokt freeze* _NAME_ | _PATH_ [_DUR_ | *--until* _TIME_] [*--reason* _TEXT_]
 	Refuses every new hold on _NAME_. Current holders keep theirs. _@all_ freezes the whole
@@ -269,15 +282,30 @@ On a cluster (*loktfs*(8)) the commands name the host of each holder, waiter and
 _label_@_host_, and its filter matches hosts too. *examples/cluster.sh* runs three hosts on one
 machine.
 
+A command that has returned on one host is true on the next. Before *exists*, *why*, *unlock*, *renew*
+or *unfreeze* reports that a lock is free, missing or not yours, this host catches up with the others.
+That takes one read of etcd. *status*, *audit* and *top* do not wait for that.
+
 A host that is cut off gives no verdict. *exists* and *why* wait up to three seconds for etcd to confirm
-this host's state, and otherwise exit with 1 and the cause. So do *unlock*, *renew* and *unfreeze* before
-they report that a lock is missing or not yours, and *guard* and *lock* after a timeout, even with *-q* or
-*-E*. *status*, *audit* and *top* show the last state, and say how old it is.
+this host's state, and otherwise exit with 1 and the cause. So do *unfreeze* and *unlock --force*, and
+*guard* and *lock* after a timeout, even with *-q* or *-E*. *unlock* and *renew* wait up to five seconds.
+*status*, *audit* and *top* show the last state, and say how old it is.
+
+While the daemon or a host of the cluster runs Lokt 0.1.0, *--every*, *--latest*, *--reenter*, and leases
+with *--slots*, *--shared* or several names are refused. The message names the daemon or host to upgrade.
+*lock* still waits, but other waiters may go first. Slots have no numbers then, and LOKT_SLOT is not set.
 
 *guard*
 	The hold is also lost when the daemon ends, when this host is cut off, and when the daemon
 	does not answer before the host's deadline. *guard* then acts on *--on-lost*, a tenth of
 	*session_ttl* before another host can get the lock. *--kill-after* waits for half of that at most.
+
+	*guard* exits after its release is committed. If that takes more than three seconds, it warns and
+	exits with its command's code.
+
+*unlock*, *renew*
+	A lease belongs to its user and label on every host. Without a label these commands warn if the
+	lease was taken on another host, and name that host.
 
 *unlock --force*
 	Returns when the hold has ended. If the holder's host is silent, that takes up to its
@@ -306,7 +334,7 @@ they report that a lock is missing or not yours, and *guard* and *lock* after a 
 |  1
 :  An error.
 |  2
-:  Held, frozen or timed out.
+:  Held, frozen, timed out, in a cooldown or superseded.
 |  3
 :  Not found.
 |  4
@@ -328,6 +356,11 @@ hold, 1 replaces 0 if the job was to be killed.
 
 *LOKT_FD*, *LOKT_TOKEN*
 	Set by *guard* for its command: the descriptor of the lock, and the fencing token.
+
+*LOKT_SLOT*
+	Set by *guard --slots* for its command: the number of its slot, from 0. A group has a number for
+	each name, in the order of the sorted names and separated by spaces. *guard* without *--slots*
+	removes the variable.
 
 *LOKT_ROOT*
 	Where *demo mosaic* keeps its files: _$LOKT_ROOT/demo/mosaic_, else _.lokt/demo/mosaic_.
@@ -417,6 +450,44 @@ in /usr/local/bin, give the full path, because cron's PATH often lacks that fold
 */5 * * * *  lokt guard backup -n -q -E 0 -- /srv/backup.sh
 ```
 
+## One crontab on many hosts
+
+A short job has often ended before the next host's cron starts it, so a lock alone would let it run on
+each host. With *--every* only the first host runs it. Choose a time a little shorter than the period,
+and longer than the hosts' clocks and delays differ:
+
+```
+*/5 * * * *  lokt guard report -n -q -E 0 --every 4m -- /srv/report.sh
+```
+
+*lokt status report* shows who ran last. After a failed run, *lokt unlock report --force* lets the next
+one begin at once.
+
+## Deploy only the newest
+
+The running deploy finishes. Each new one supersedes the one that waits, so only the last to arrive runs
+next. All of them must run as the same user. With *-E 0* a superseded job does not fail its pipeline:
+
+```
+lokt guard deploy --latest -E 0 -- ./deploy.sh
+```
+
+## A rolling reboot
+
+On a cluster, this lets two hosts reboot at a time. A lease outlasts the reboot of its host, and its TTL
+frees the slot of a host that never returns. *--reenter* makes the line safe to repeat:
+
+```
+lokt lock reboot 30m --slots 2 --owner "$(hostname)" --wait --reenter &&
+    systemctl reboot
+```
+
+Release the lease when the host is healthy again. Exit code 3 means that it had none:
+
+```
+lokt unlock reboot --owner "$(hostname)" || [ $? = 3 ]
+```
+
 ## Wait, but not for ever
 
 ```
@@ -434,10 +505,14 @@ lokt renew release --owner "ci-$BUILD_ID" || exit
 lokt unlock release --owner "ci-$BUILD_ID"
 ```
 
+Add *--reenter* to the first line if that step can be retried. Otherwise the retry waits for its own lease.
+
 ## Four jobs at a time
 
+Each job gets a number from 0 to 3 that no other running job has:
+
 ```
-lokt guard gpu --slots 4 -- ./train.py
+lokt guard gpu --slots 4 -- sh -c 'CUDA_VISIBLE_DEVICES=$LOKT_SLOT ./train.py'
 ```
 
 ## Many readers, one writer

@@ -81,7 +81,13 @@ function __lokt_operand --argument-names command
 			__lokt_value FILE
 		case guard run lock renew
 			__lokt_names
-		case unlock status list ls exists why
+		case unlock
+			if string match -qr '^[^/]*\+[^/]*$' -- (commandline -ct)
+				__lokt_names
+			else
+				__lokt_locks
+			end
+		case status list ls exists why
 			__lokt_locks
 		case top
 			__lokt_locks | string match '*/*'

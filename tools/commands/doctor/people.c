@@ -1,4 +1,4 @@
-/* Holders and freezes that somebody may want to know of. */
+/* Holders, freezes and cooldowns that somebody may want to know of. */
 #include "doctor.h"
 
 #include <inttypes.h>
@@ -127,6 +127,28 @@ static void freezes_check(struct doctor *doctor)
 	}
 }
 
+/* Notes the cooldowns that hold up a waiter, since their locks look free. */
+static void cooldowns_check(struct doctor *doctor)
+{
+	char text[REFUSAL_TEXT], todo[FINDING_TEXT];
+	const cJSON *lock;
+	int count = 0;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(doctor->status, "locks"))
+	{
+		const int waiting = json_count(lock, "waiters") - waiters_ahead(lock, NULL);
+		const char *name = json_text(lock, "name");
+
+		if (waiting == 0 || json_object(lock, "holder") || count++ >= EACH)
+			continue;
+		cooldown_spell(text, json_object(lock, "cooldown"));
+		snprintf(todo, sizeof(todo), "to clear it run lokt unlock --force %.128s", name);
+		doctor_add(doctor, LEVEL_NOTE, "cooldowns", todo,
+			"%.128s is %.300s; %d wait%s for its end", name, text, waiting,
+			waiting > 1 ? "" : "s");
+	}
+}
+
 void people_check(struct doctor *doctor)
 {
 	if (!doctor->status)
@@ -134,4 +156,5 @@ void people_check(struct doctor *doctor)
 	keepers_find(&doctor->mount, doctor->status);
 	holders_check(doctor);
 	freezes_check(doctor);
+	cooldowns_check(doctor);
 }

@@ -28,7 +28,7 @@ struct duty {
 	enum on_lost on_lost;
 	int64_t kill_after_ms; /* from SIGTERM to SIGKILL, or DURATION_UNSET */
 	char **argv;           /* the command */
-	bool replicated; /* set by supervise_run(): a cluster has to commit the hold's release */
+	bool replicated; /* the hold is a cluster's and not lost, so supervise_run() releases it */
 };
 
 /* From guard to the warden. */

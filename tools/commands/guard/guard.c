@@ -13,7 +13,6 @@
 #include "core/base/err.h"
 #include "core/base/spec.h"
 #include "base/duration.h"
-#include "client/cluster.h"
 #include "client/label.h"
 #include "client/mount.h"
 #include "client/name.h"
@@ -163,16 +162,6 @@ static int guard_take(struct guard *guard, struct hold *hold)
 	return code == CODE_HELD ? (int)guard->refused : code;
 }
 
-/* Waits until the other hosts can see the release. The exit code stays the command's. */
-static void release_await(const struct guard *guard)
-{
-	if (cluster_catch_up(&guard->mount, guard->request.names) != 0)
-		say("%s: etcd has not confirmed the release yet; other hosts may still see the "
-		    "lock "
-		    "as held",
-			guard->request.names);
-}
-
 int guard_main(int argc, char **argv)
 {
 	struct guard guard = {.request = {.ttl_ms = DURATION_UNSET, .timeout_ms = DURATION_UNSET},
@@ -190,9 +179,7 @@ int guard_main(int argc, char **argv)
 	if (code == CODE_OK && hold->fd >= 0) /* with -E 0, a refusal is not an error */
 		code = supervise_run(&guard.duty);
 	hold_drop(hold);
-	if (guard.duty.replicated)
-		release_await(&guard);
-	else
+	if (!guard.duty.replicated)
 		mount_settle(&guard.mount); /* a release, and not the death of a holder */
 	return code;
 }

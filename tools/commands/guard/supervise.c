@@ -15,9 +15,11 @@
 #include <unistd.h>
 
 #include "base/output.h"
+#include "client/cluster.h"
 #include "explain/refusal.h"
 #include "report.h"
 #include "client/request.h"
+#include "client/timed_call.h"
 #include "warden.h"
 #include "witness.h"
 
@@ -120,6 +122,7 @@ static bool command_await(struct supervisor *supervisor, struct report *report)
 static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 {
 	struct pollfd channel = {supervisor->channel, POLLIN, 0};
+	const int patience_ms = supervisor->duty->replicated ? TIMED_CALL_MS : STUCK_MS;
 	struct report report;
 
 	if (stays) {
@@ -131,7 +134,7 @@ static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 	witness_stop(&supervisor->witness);
 	supervisor->stop = 0;
 	for (;;) {
-		if (poll(&channel, 1, cluster ? STUCK_MS : -1) == 0)
+		if (poll(&channel, 1, cluster ? patience_ms : -1) == 0)
 			return false;
 		if (recv(channel.fd, &report, sizeof(report), 0) != sizeof(report))
 			break;
@@ -205,25 +208,40 @@ static int supervisor_start(struct supervisor *supervisor, struct watchdog *watc
 	return 0;
 }
 
+/* Releases a cluster's hold, and waits until the other hosts can see that. `parted` is false if the warden still has it. */
+static void release_await(struct duty *duty, bool parted)
+{
+	if (!duty->replicated)
+		return;
+	hold_drop(&duty->hold);
+	if (!parted || cluster_catch_up(duty->mount, duty->request->names) != 0)
+		say("%s: etcd has not confirmed the release yet; other hosts may still see the "
+		    "lock as held",
+			duty->request->names);
+}
+
 int supervise_run(struct duty *duty)
 {
 	static struct watchdog watchdog;
 	static struct supervisor supervisor;
-	struct report end;
+	struct report end = {0};
+	bool parted = true;
 	int err = watchdog_init(&watchdog, duty->mount, duty->request->names, &duty->hold);
 
 	if (err)
 		return refusal_say(duty->mount, DEED_READ, duty->request->names, err, 0);
 	supervisor.duty = duty;
-	duty->replicated = watchdog.cluster;
 	if ((err = supervisor_start(&supervisor, &watchdog))) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
 		return CODE_ERROR;
 	}
-	if (!command_await(&supervisor, &end))
-		return job_take_over(&supervisor);
-	if (!warden_part(&supervisor, end.stays, watchdog.cluster) ||
-		(watchdog.cluster && end.stuck))
+	duty->replicated = watchdog.cluster;
+	if (command_await(&supervisor, &end))
+		parted = warden_part(&supervisor, end.stays, watchdog.cluster);
+	else
+		end = (struct report){REPORT_ENDED, job_take_over(&supervisor)};
+	release_await(duty, parted);
+	if (!parted || (watchdog.cluster && end.stuck))
 		_exit(end.code); /* any further call to the mount would hang too */
 	return end.code;
 }

@@ -4,7 +4,8 @@
 
 #include "duty.h"
 
-/* Runs the command under the hold, and returns guard's exit code when the command has ended. */
+/* Runs the command under the hold, and returns guard's exit code when the command has ended. On a cluster it
+ * also drops the hold, and waits a bounded time until that is committed. */
 int supervise_run(struct duty *duty);
 
 #endif

@@ -8,6 +8,7 @@
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/keeper.h"
+#include "base/output.h"
 #include "explain/refusal.h"
 
 const struct column names_columns[NAMES_COLUMNS] = {
@@ -45,7 +46,7 @@ static void number_put(char *cell, int64_t number)
 /* The process that has the hold now. A lease is of none. */
 static void pid_put(char *cell, const cJSON *person)
 {
-	bool lease = json_is(person, "kind", "lease");
+	bool lease = holder_is_lease(person);
 	int64_t keeper = keeper_first(person);
 
 	number_put(cell, lease ? 0 : keeper ? keeper : json_int(person, "pid", 0));
@@ -69,7 +70,9 @@ void names_cells(struct cells *cells, const struct row *row)
 	owner_put(text[NAMES_HOLDER], row->holder);
 	pid_put(text[NAMES_PID], row->holder);
 	grid_time(text[NAMES_AGE], GRID_CELL, row->age_ms);
-	grid_time(text[NAMES_TTL], GRID_CELL, json_int(row->holder, "remaining_ms", -1));
+	grid_time(text[NAMES_TTL], GRID_CELL,
+		json_int(row->holder || row->freeze ? row->holder : row->cooldown, "remaining_ms",
+			-1));
 	number_put(text[NAMES_WAIT], (int64_t)row->waiters);
 	grid_time(text[NAMES_LONGEST], GRID_CELL, row->longest_ms);
 	grid_time(text[NAMES_THAW], GRID_CELL, json_int(row->freeze, "remaining_ms", -1));
@@ -111,6 +114,10 @@ void people_cells(struct cells *cells, const cJSON *person)
 	grid_time(text[PEOPLE_LEFT], GRID_CELL, json_int(person, "remaining_ms", -1));
 	number_put(text[PEOPLE_TOKEN], json_int(person, "token", 0));
 	mode_put(text[PEOPLE_MODE], person);
+	if (json_int(person, "slot", -1) >= 0)
+		text_append(text[PEOPLE_MODE], GRID_CELL, ", slot %" PRId64,
+			json_int(person, "slot", 0));
+	terms_append(text[PEOPLE_MODE], GRID_CELL, person);
 	snprintf(text[PEOPLE_STATUS], GRID_CELL, "%s",
 		keeper_first(person) ? "inherited"
 			: *status    ? status

@@ -112,8 +112,9 @@ static enum tint kind_tint(const char *kind)
 		const char *kind;
 		enum tint tint;
 	} tints[] = {{"deny", TINT_WAIT}, {"stale-break", TINT_BAD}, {"auto-prune", TINT_BAD},
-		{"force-break", TINT_BAD}, {"corrupt-break", TINT_BAD}, {"freeze", TINT_FROZEN},
-		{"unfreeze", TINT_FROZEN}, {"thaw", TINT_FROZEN}};
+		{"force-break", TINT_BAD}, {"corrupt-break", TINT_BAD},
+		{"cooldown-break", TINT_BAD}, {"freeze", TINT_FROZEN}, {"unfreeze", TINT_FROZEN},
+		{"thaw", TINT_FROZEN}};
 
 	for (size_t i = 0; i < sizeof(tints) / sizeof(*tints); i++)
 		if (strcmp(kind, tints[i].kind) == 0)
@@ -134,7 +135,7 @@ void events_draw(const struct top *top, int y, int lines)
 			continue;
 		text_draw(y + i, 0, COLS, A_DIM, event->time);
 		text_draw(y + i, 9, COLS - 9, screen_tint(kind_tint(event->kind)), event->kind);
-		text_draw(y + i, 23, COLS - 23, A_NORMAL, event->text);
+		text_draw(y + i, 24, COLS - 24, A_NORMAL, event->text);
 	}
 }
 
@@ -143,7 +144,8 @@ void events_draw(const struct top *top, int y, int lines)
 /* What is to be said of the name above its people. Returns the lines that it took. */
 static int one_title_draw(const struct top *top, const struct row *row, int y)
 {
-	char text[TOP_TEXT], frozen[REFUSAL_TEXT];
+	char text[TOP_TEXT], note[REFUSAL_TEXT];
+	int lines = 1;
 
 	snprintf(text, sizeof(text), "%s%s is %s", top->chosen,
 		top->chosen_removed ? " (removed)" : "",
@@ -151,11 +153,15 @@ static int one_title_draw(const struct top *top, const struct row *row, int y)
 			: spelling_is_path(top->chosen) ? "free, renamed or removed by now"
 							: "free by now");
 	text_draw(y, 0, COLS, A_BOLD, text);
-	if (!row || !row->freeze)
-		return 1;
-	freeze_spell(frozen, row->freeze, true);
-	text_draw(y + 1, 0, COLS, screen_tint(TINT_FROZEN), frozen);
-	return 2;
+	if (row && row->freeze) {
+		freeze_spell(note, row->freeze, true);
+		text_draw(y + lines++, 0, COLS, screen_tint(TINT_FROZEN), note);
+	}
+	if (row && row->cooldown) {
+		cooldown_spell(note, row->cooldown);
+		text_draw(y + lines++, 0, COLS, A_NORMAL, note);
+	}
+	return lines;
 }
 
 /* All the holders and waiters of one name. */
@@ -199,10 +205,11 @@ static const char *const help[] = {
 	"STATE    held, shared by n, slots n/N,",
 	"         lease, group (several names),",
 	"         removed (a file, still locked),",
-	"         frozen, or waited for",
+	"         frozen, cooldown, or waited for",
 	"HOLDER   label of the (first) holder",
 	"AGE      of its hold",
-	"TTL      time left unless renewed",
+	"TTL      time left unless renewed,",
+	"         or left of the cooldown",
 	"WAIT     number of waiters",
 	"LONGEST  their longest wait",
 	"THAW     time left of the freeze",

@@ -9,6 +9,7 @@
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/keeper.h"
+#include "explain/obstacle.h"
 
 void rows_finish(struct rows *rows)
 {
@@ -50,6 +51,7 @@ static struct row row_make(const cJSON *lock)
 		.name = json_text(lock, "name"),
 		.holder = holders ? holders->child : NULL,
 		.freeze = json_object(lock, "freeze"),
+		.cooldown = json_object(lock, "cooldown"),
 		.holders = (size_t)cJSON_GetArraySize(holders),
 		.longest_ms = -1,
 	};
@@ -154,7 +156,10 @@ void row_state(char out[ROW_STATE], const struct row *row)
 	if (row->removed)
 		snprintf(out, ROW_STATE, "removed");
 	else if (!holder)
-		snprintf(out, ROW_STATE, "%s", row->freeze ? "frozen" : "waited");
+		snprintf(out, ROW_STATE, "%s",
+			row->freeze             ? "frozen"
+				: row->cooldown ? "cooldown"
+						: "waited");
 	else if (slots > 1)
 		snprintf(out, ROW_STATE, "slots %zu/%" PRId64, row->holders, slots);
 	else if (json_is(holder, "mode", "shared"))
@@ -176,7 +181,7 @@ void row_process(char out[ROW_PROCESS], const cJSON *person)
 {
 	int64_t keeper = keeper_first(person), pid = keeper ? keeper : json_int(person, "pid", 0);
 
-	if (json_is(person, "kind", "lease"))
+	if (holder_is_lease(person))
 		snprintf(out, ROW_PROCESS, "lease");
 	else if (pid > 0)
 		snprintf(out, ROW_PROCESS, "pid %" PRId64, pid);

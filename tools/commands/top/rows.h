@@ -10,6 +10,7 @@
 
 struct row {
 	const cJSON *lock, *holder, *freeze; /* in rows::status; the first holder; NULL: none */
+	const cJSON *cooldown;               /* likewise */
 	const char *name;
 	int64_t removed; /* tells removed files of one name apart; 0: it is not removed */
 	size_t holders, waiters;
@@ -34,7 +35,7 @@ bool rows_set(struct rows *rows, cJSON *status, const char *filter, enum order o
 /* The same status by another filter or in another order. */
 bool rows_again(struct rows *rows, const char *filter, enum order order);
 
-/* "held", "shared ×3", "slots 2/4", "lease", "group", "removed", "frozen", "waited": what a row's name is. */
+/* "held", "shared ×3", "slots 2/4", "lease", "group", "removed", "frozen", "cooldown", "waited": what a row's name is. */
 #define ROW_STATE 32
 void row_state(char out[ROW_STATE], const struct row *row);
 
