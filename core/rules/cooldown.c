@@ -7,6 +7,7 @@
 #include "core/base/duration.h"
 #include "core/state/denial.h"
 #include "core/state/state.h"
+#include "queue.h"
 
 static struct cooldown *cooldown_at(struct tree_node *node)
 {
@@ -19,10 +20,21 @@ static void cooldown_count(struct engine *engine, const struct cooldown *cooldow
 	user_add(engine, cooldown->user, LIMIT_NAMES, count * (int)cooldown->count);
 }
 
+/* The waiters of a cooldown that has ended now wait for the holders, which may sleep in poll(2). */
+static void waiters_announce(struct engine *engine, const struct lock *lock)
+{
+	list_each(item, following, &lock->waiters)
+	{
+		if (claim_at(item)->every_ms && !claim_cools(claim_at(item)))
+			holders_notice(engine, claim_at(item));
+	}
+}
+
 static void cooldown_free(struct engine *engine, struct cooldown *cooldown)
 {
 	for (uint32_t i = 0; i < cooldown->count; i++) {
 		cooldown->locks[i]->cooldown = NULL;
+		waiters_announce(engine, cooldown->locks[i]);
 		lock_touch(engine, cooldown->locks[i]);
 		lock_put(engine, cooldown->locks[i]);
 	}

@@ -228,8 +228,7 @@ static enum err claim_from(struct engine *engine, const struct event *event, str
 	return OK;
 }
 
-/* Has those told who hold what the claim waits for, where it is the first that waits. */
-static void holders_notice(struct engine *engine, const struct claim *claim)
+void holders_notice(struct engine *engine, const struct claim *claim)
 {
 	for (uint32_t i = 0; i < claim->links; i++) {
 		const struct lock *lock = claim->link[i].lock;

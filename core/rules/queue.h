@@ -29,6 +29,9 @@ bool lock_compatible(const struct lock *lock, const struct claim *claim);
 /* Returns the first waiter that is neither paused nor waits out a cooldown, or NULL. */
 const struct claim *lock_first_waiting(const struct lock *lock);
 
+/* Has those told who hold what the claim waits for, where it is the first that waits. */
+void holders_notice(struct engine *engine, const struct claim *claim);
+
 /* Whether nobody who holds, and nobody who came earlier, stands in the claim's way. */
 bool claim_admissible(const struct claim *claim);
 
