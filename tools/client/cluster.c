@@ -9,6 +9,7 @@
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "hold.h"
 #include "mount.h"
 #include "name.h"
 #include "base/output.h"
@@ -131,30 +132,47 @@ void cluster_warn_mount(const struct mount *mount)
 	cJSON_Delete(cluster);
 }
 
-/* Syncs the file at `path`; for timed_call(). That may outlast the command, so this process must not keep its pipes open. */
-static char *file_sync(const void *path)
+/* The mount and the status file that status_sync() uses. */
+struct syncing {
+	const struct mount *mount;
+	char path[PATH_MAX];
+};
+
+/* An old daemon answers fsync(2) at once. It refuses to break a grant that never existed only after a commit. */
+static bool old_catch_up(const struct mount *mount)
 {
+	errno = hold_break(mount, "lokt.catch-up", INT64_MAX);
+	return errno == ESTALE || errno == ENOENT;
+}
+
+/* For timed_call(). The sync may outlast the command, so this process must not keep the command's pipes open. */
+static char *status_sync(const void *data)
+{
+	const struct syncing *syncing = data;
 	int fd;
 
 	for (fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
 		if (fcntl(fd, F_GETFD) == 0) /* with FD_CLOEXEC it is timed_call()'s own */
 			close(fd);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	return fd < 0 || fsync(fd) < 0 ? NULL : strdup("");
+	fd = open(syncing->path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0 || fsync(fd) < 0 ||
+		(mount_is_old(syncing->mount) && !old_catch_up(syncing->mount)))
+		return NULL;
+	return strdup("");
 }
 
 /* The kernel locks a file during fsync(2). With the status of one name, commands about other names do not wait for that. */
 int cluster_catch_up(const struct mount *mount, const char *names)
 {
-	char path[PATH_MAX], name[SPELLING_ROOM];
-	char *done;
+	struct syncing syncing = {mount};
+	char name[SPELLING_ROOM], *done;
 	int err;
 
 	name_first(name, sizeof(name), names);
-	err = mount_status_path(mount, *name == '@' ? NULL : name, path);
+	err = mount_status_path(mount, *name == '@' ? NULL : name, syncing.path);
 	if (err)
 		return err;
-	done = timed_call(file_sync, path);
+	done = timed_call(status_sync, &syncing);
 	err = done ? 0 : errno;
 	free(done);
 	return err;

@@ -43,7 +43,7 @@ void cluster_warn(const cJSON *cluster);
 void cluster_warn_mount(const struct mount *mount);
 
 /* Waits up to TIMED_CALL_MS until this host has committed its earlier releases, and has all that other hosts have committed.
- * It commits nothing itself. Returns 0 or an errno. */
+ * It commits nothing itself, unless the daemon is old. Returns 0 or an errno. */
 int cluster_catch_up(const struct mount *mount, const char *names);
 
 /* Reports that the state of `names` is unknown, because this host could not catch up. */

@@ -112,10 +112,10 @@ static int renew_run(const struct wish *wish)
 {
 	struct lease lease;
 	uint64_t ttl_ms = (uint64_t)wish->ttl_ms;
-	int err = lease_open(&lease, &wish->mount, wish->names, wish->label);
+	int err;
 
-	if (err == EIO || err == EINVAL)
-		return lease_doubt_say(&wish->mount, wish->names, err);
+	if (!lease_find(&lease, &wish->mount, wish->names, wish->label, &err))
+		return CODE_ERROR;
 	if ((err == ENOENT || err == EPERM) && may_be_hold(wish))
 		return renew_hold(wish);
 	if (err == 0)

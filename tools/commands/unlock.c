@@ -102,10 +102,10 @@ static int unlock_lease(const struct wish *wish, cJSON *tokens)
 	const struct target *target = &wish->target;
 	struct lease lease;
 	uint64_t token = 0;
-	int err = lease_open(&lease, &target->mount, target->name, wish->label);
+	int err;
 
-	if (err == EIO || err == EINVAL)
-		return lease_doubt_say(&target->mount, target->name, err);
+	if (!lease_find(&lease, &target->mount, target->name, wish->label, &err))
+		return CODE_ERROR;
 	if (err == 0)
 		err = lease_drop(&lease, &target->mount, target->name);
 	lease_close(&lease);

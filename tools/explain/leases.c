@@ -46,19 +46,33 @@ void foreign_spell(
 		has_other_label(&caller, status) ? ", it has another label" : "");
 }
 
-int lease_doubt_say(const struct mount *mount, const char *names, int err)
+static void doubt_say(const struct mount *mount, const char *names, int err)
 {
 	cJSON *cluster = cluster_read(mount);
-	int code = CODE_ERROR;
 
 	if (err == EIO && cluster)
 		cluster_doubt_say(mount, names, err);
 	else if (err == EINVAL && mount_is_old(mount))
 		refusal_say_old(mount, names);
 	else
-		code = refusal_say(mount, DEED_LEASE, names, err, 0);
+		refusal_say(mount, DEED_LEASE, names, err, 0);
 	cJSON_Delete(cluster);
-	return code;
+}
+
+/* An old daemon says that there is no lease without catching up. */
+bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
+	const char *label, int *err)
+{
+	*err = lease_open(lease, mount, names, label);
+	if (*err == ENOENT && mount_is_old(mount)) {
+		if (cluster_confirm(mount, names) == CURRENT_UNKNOWN)
+			return false;
+		*err = lease_open(lease, mount, names, label);
+	}
+	if (*err != EIO && *err != EINVAL)
+		return true;
+	doubt_say(mount, names, *err);
+	return false;
 }
 
 void lease_host_warn(

@@ -1,4 +1,4 @@
-/* Messages that `lokt unlock` and `lokt renew` share. */
+/* The search for one's own lease, and its messages, which `lokt unlock` and `lokt renew` share. */
 #ifndef TOOLS_LEASES_H
 #define TOOLS_LEASES_H
 
@@ -15,8 +15,9 @@ cJSON *leases_status(const struct mount *mount, const char *names);
 void foreign_spell(
 	char out[REFUSAL_TEXT], const struct mount *mount, const cJSON *status, const char *deed);
 
-/* Says why lease_open() could not tell whose lease it is, after EIO or EINVAL. Returns the exit code. */
-int lease_doubt_say(const struct mount *mount, const char *names, int err);
+/* Calls lease_open(), and sets `*err` to its result. Returns false after a message if the mount could not decide. */
+bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
+	const char *label, int *err);
 
 /* Warns if a lease without a label was taken on another host. `done` is "released" or "renewed". */
 void lease_host_warn(

@@ -282,7 +282,7 @@ On a cluster (*loktfs*(8)) the commands name the host of each holder, waiter and
 _label_@_host_, and its filter matches hosts too. *examples/cluster.sh* runs three hosts on one
 machine.
 
-A command that has returned on one host is true on the next. Before *exists*, *why*, *unlock*, *renew*
+A command sees all that earlier commands did on other hosts. Before *exists*, *why*, *unlock*, *renew*
 or *unfreeze* reports that a lock is free, missing or not yours, this host catches up with the others.
 That takes one read of etcd. *status*, *audit* and *top* do not wait for that.
 
@@ -512,7 +512,7 @@ Add *--reenter* to the first line if that step can be retried. Otherwise the ret
 Each job gets a number from 0 to 3 that no other running job has:
 
 ```
-lokt guard gpu --slots 4 -- sh -c 'CUDA_VISIBLE_DEVICES=$LOKT_SLOT ./train.py'
+lokt guard gpu --slots 4 -- sh -c 'CUDA_VISIBLE_DEVICES=${LOKT_SLOT:?} ./train.py'
 ```
 
 ## Many readers, one writer

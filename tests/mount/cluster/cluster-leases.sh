@@ -52,6 +52,14 @@ on c
 code 0 unlock mine --owner ci
 same "no warning with a label" "" "$(<"$T/said")"
 
+# ---- catching up commits nothing; a heartbeat may ----
+
+batches=$(jq .cluster.batches "$M/status.json")
+for i in {1..6}; do
+	code 3 exists mine
+done
+within "commits" 0 5 $(($(jq .cluster.batches "$M/status.json") - batches))
+
 # ---- guard waits for the commit of its release, but not for ever ----
 
 # The job stops etcd, so the release cannot be committed.

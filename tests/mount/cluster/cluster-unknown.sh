@@ -38,9 +38,9 @@ code 0 why free
 code 0 why
 told locks/nothing
 code 3 unlock free
-code 4 renew taken
 code 3 unfreeze free
 same "lines in the log" "$lines" "$(count true)"
+code 4 renew taken # the mount logs this denial
 code 2 guard taken -w 50ms -- true
 told "is held by other"
 
