@@ -17,16 +17,11 @@ static struct answer answer_of(
 		.token = err == OK ? ticket->outcome.value : 0};
 }
 
-static uint32_t rules_of(const struct cluster *cluster)
-{
-	return hosts_settings(cluster->machine->engine)->rules;
-}
-
 /* Returns true if the claim of a ticket may be in the log and can be taken back. The first rules cannot do that for a lease. */
 static bool is_withdrawable(const struct cluster *cluster, const struct ticket *ticket)
 {
 	return ticket->state != TICKET_QUEUED && cluster->own.number &&
-		(ticket->queues || (ticket->kind == EVENT_LEASE_TAKE && rules_of(cluster) > 1));
+		(ticket->queues || (ticket->kind == EVENT_LEASE_TAKE && own_rules(cluster) > 1));
 }
 
 void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err)
@@ -61,6 +56,22 @@ static void hold_arm(struct cluster *cluster, struct ticket *ticket)
 		deadline_after(cluster->now.boot_ns, hold.ttl_ms));
 }
 
+/* Returns true if a lease has expired or was removed before its host could answer with it. */
+static bool has_lapsed(const struct cluster *cluster, const struct ticket *ticket)
+{
+	const struct engine *engine = cluster->machine->engine;
+	struct proposal proposal;
+	struct proposal_room room;
+
+	/* A request that has renewed a lease has no claim of its own, so the label finds it. */
+	return ticket->kind == EVENT_LEASE_TAKE &&
+		proposal_read((struct bytes){ticket->bytes, ticket->len}, 0, ticket->rules,
+			&proposal, &room) &&
+		engine_token(engine,
+			engine_own_lease(engine, room.spec.names, proposal.event.who.uid,
+				room.owner)) != ticket->outcome.value;
+}
+
 void ticket_give(struct cluster *cluster, struct ticket *ticket)
 {
 	struct answer answer = answer_of(cluster, ticket, ticket->outcome.err);
@@ -68,8 +79,10 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket)
 	struct ticket *renewed =
 		renews && answer.err == OK ? ticket_of_hold(cluster, answer.token) : NULL;
 
-	if (answer.err == ERR_INVALID && ticket->rules > rules_of(cluster))
+	if (answer.err == ERR_INVALID && ticket->rules > own_rules(cluster))
 		answer.err = ERR_OLD_HOST;
+	if (answer.err == OK && has_lapsed(cluster, ticket))
+		answer = answer_of(cluster, ticket, ERR_LOST);
 	if (renewed && cluster_holds(cluster, renewed->claim))
 		hold_arm(cluster, renewed);
 	else if (renewed)

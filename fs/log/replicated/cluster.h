@@ -117,7 +117,8 @@ uint32_t cluster_host(const struct cluster *cluster);
 /* Returns true if the process of this hold of HOLD_OPEN may still rely on it. Reads the clock. */
 bool cluster_holds(const struct cluster *cluster, uint64_t id);
 
-/* Returns true if the engine does not show yet what a process has done without waiting for an answer. */
+/* Returns true if the engine does not show yet what a process has done without waiting for an answer. A new
+ * server assumes so until it has compared its session's claims with the holds of processes. */
 bool cluster_lags(const struct cluster *cluster);
 
 /* Returns the name of a host by its number, and whether its processes are those of this machine since its boot. */

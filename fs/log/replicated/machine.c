@@ -119,6 +119,23 @@ static void record_do(struct machine *machine, struct record *record)
 		engine_replay(machine->engine, record);
 }
 
+/* See machine::anchor. */
+static void anchor_set(struct machine *machine, uint32_t host)
+{
+	if (machine->anchor.count != machine->count || !host)
+		machine->anchor.host = host;
+	machine->anchor.count = machine->count;
+	machine->anchor.time_ns = machine->now.mono_ns;
+}
+
+/* Returns true if an answer begins a term that has to run from the commit: a cooldown, or the TTL of a lease that has waited. */
+static bool begins_at_commit(
+	const struct event *event, const struct answer *answer, const struct record *record)
+{
+	return record && answer->err == OK && !answer->request &&
+		(record->every_ms || (record->hold == HOLD_LEASE && answer->id != event->id));
+}
+
 /* Steps once, and empties the effects. The answer with a request is the event's own. */
 static void step_once(struct machine *machine, const struct event *event, struct outcome *own)
 {
@@ -133,6 +150,8 @@ static void step_once(struct machine *machine, const struct event *event, struct
 		const struct record *record =
 			answer->record >= 0 ? &fx->records[answer->record] : NULL;
 
+		if (begins_at_commit(event, answer, record))
+			anchor_set(machine, 0);
 		if (answer->request)
 			*own = (struct outcome){
 				.err = answer->err, .value = record ? record->id : answer->id};
@@ -231,15 +250,14 @@ static struct outcome command_apply(
 	}
 }
 
-/* Returns true if an event may begin a TTL, a cooldown or a timeout. Members that its kind does not have are 0. */
+/* Returns true if an event may begin a TTL or a timeout. Members that its kind does not have are 0. */
 static bool begins_term(const struct event *event)
 {
 	const struct spec *spec = event->spec;
 
 	if (!event_is_claim(event))
 		return event->ttl_ms != 0;
-	return spec->ttl_ms != TIME_NONE || spec->every_ms ||
-		(spec->timeout_ms && spec->timeout_ms != TIME_NONE);
+	return spec->ttl_ms != TIME_NONE || (spec->timeout_ms && spec->timeout_ms != TIME_NONE);
 }
 
 /* After a restore, a process may have a file open whose number is still to be given out. */
@@ -263,11 +281,8 @@ static void proposal_apply(struct machine *machine, uint32_t host, struct bytes 
 		outcome_add(machine, host, proposal.ticket, (struct outcome){.err = ERR_INVALID});
 		return;
 	}
-	if (begins_term(&proposal.event)) {
-		machine->anchor.count = machine->count;
-		machine->anchor.time_ns = machine->now.mono_ns;
-		machine->anchor.host = host;
-	}
+	if (begins_term(&proposal.event))
+		anchor_set(machine, host);
 	if (event_is_claim(&proposal.event))
 		claim_apply(machine, host, &proposal);
 	else

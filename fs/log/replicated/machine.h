@@ -79,11 +79,12 @@ struct machine {
 		uint64_t count, time_ns, work;
 		int64_t revision;
 	} checkpoint; /* the last one; `work` measures the batches since */
-	/* The last batch that began a TTL or a timeout. Its sender may have been behind with the time, so other hosts give up all
+	/* The last batch that began a TTL, a cooldown or a timeout. Its sender may have been behind with the time, so other hosts give up all
 	 * but AHEAD_NS of their lead. Otherwise their next batch would cut that term short. */
 	struct {
 		uint64_t count, time_ns;
-		uint32_t host;
+		uint32_t
+			host; /* the sender, which keeps its lead; 0: the term runs from the commit, so no host does */
 	} anchor;
 
 	/* The same on all hosts from the cluster's beginning. */

@@ -232,8 +232,9 @@ static bool is_in_doubt(const struct proposal *proposal)
 {
 	const struct event *event = &proposal->event;
 
-	return proposal->resent && event->request && !event_queues(event) &&
-		event->kind != EVENT_UNLOCK && event->kind != EVENT_CATCH_UP;
+	return proposal->resent && event->request &&
+		(!event_queues(event) || event->spec->latest) && event->kind != EVENT_UNLOCK &&
+		event->kind != EVENT_CATCH_UP;
 }
 
 /* Returns the error for a proposal that this host refuses by itself, or OK. */

@@ -70,6 +70,24 @@ static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handl
 		tickets_push(cluster, &(struct event){.kind = EVENT_CLOSE, .id = id});
 }
 
+/* Withdraws the leases that were granted after the previous server's last batch, and whose requests have failed meanwhile. */
+static void leases_reconcile(struct cluster *cluster)
+{
+	const struct text *outcomes = &own_session(cluster)->outcomes;
+	const struct engine *engine = cluster->machine->engine;
+	struct record hold;
+
+	for (size_t i = 0; i < ARRAY_COUNT(outcomes, struct outcome); i++) {
+		const struct outcome *outcome = ARRAY_AT(outcomes, struct outcome, i);
+		const uint64_t id = claim_id(cluster->own.number, outcome->ticket);
+
+		if (outcome->count > cluster->own.inherited &&
+			!ticket_find(cluster, outcome->ticket) && engine_hold(engine, id, &hold) &&
+			hold.hold == HOLD_LEASE)
+			tickets_push(cluster, &(struct event){.kind = EVENT_WITHDRAW, .id = id});
+	}
+}
+
 /* Gives an adopted hold the rest of its TTL. */
 static void hold_reconcile(struct cluster *cluster, struct ticket *ticket)
 {
@@ -96,6 +114,8 @@ void tickets_reconcile(struct cluster *cluster)
 	while ((id = host_claim_after(cluster->machine->engine, id, &handle)))
 		claim_reconcile(cluster, id, handle);
 	text_finish(handles);
+	if (own_rules(cluster) > 1)
+		leases_reconcile(cluster);
 	tickets_each(ticket, cluster)
 	{
 		ticket->resent = false;

@@ -64,6 +64,7 @@ struct cluster {
 		enum phase phase;
 		uint32_t number;     /* as session::number; 0: not known */
 		uint64_t fence;      /* the slot that has to be filled; 0: not known yet */
+		uint64_t inherited;  /* session::last when that became known */
 		uint64_t greeted_ns; /* until when to wait for the others */
 		uint64_t urged_ns;   /* when to send a batch, even an empty one; NEVER */
 		struct errand gone;
@@ -201,6 +202,9 @@ struct etcd_call txn_guarded(const struct cluster *cluster);
 
 /* Returns this host's session in the machine, or NULL. */
 struct session *own_session(const struct cluster *cluster);
+
+/* Returns the version of the rules in this host's machine. */
+uint32_t own_rules(const struct cluster *cluster);
 
 /* Returns the deadline that follows from the last batch of that session. */
 uint64_t own_deadline(const struct session *session);

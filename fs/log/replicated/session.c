@@ -15,6 +15,11 @@ struct session *own_session(const struct cluster *cluster)
 		(struct session_id){cluster->membership->mount, cluster->membership->ordinal});
 }
 
+uint32_t own_rules(const struct cluster *cluster)
+{
+	return hosts_settings(cluster->machine->engine)->rules;
+}
+
 uint32_t cluster_session(const struct cluster *cluster)
 {
 	const struct membership *membership = cluster->membership;
@@ -116,8 +121,10 @@ void own_update(struct cluster *cluster)
 		if (!cluster->own.disputed)
 			cluster->trouble[0] = '\0';
 	}
-	if (!cluster->own.fence)
+	if (!cluster->own.fence) {
 		cluster->own.fence = session->slot;
+		cluster->own.inherited = session->last;
+	}
 	cluster->own.number = session->number;
 	membership->deadline_ns = own_deadline(session);
 }

@@ -32,7 +32,8 @@ uint32_t cluster_host(const struct cluster *cluster)
 
 bool cluster_lags(const struct cluster *cluster)
 {
-	return cluster->tickets.silent > 0 || cluster->flight.silent;
+	return cluster->tickets.silent > 0 || cluster->flight.silent ||
+		cluster->own.phase == PHASE_FENCING;
 }
 
 const char *cluster_oldest_host(const struct cluster *cluster)
