@@ -18,8 +18,7 @@ void act_release(struct process *process)
 	struct event *event;
 
 	if (KIND(hold) == EVENT_LEASE_TAKE) {
-		ask(process, EVENT_LEASE_REMOVE, hold->spec.names)->proposal.event.who.privileged =
-			false;
+		act_on_lease(process, EVENT_LEASE_REMOVE);
 	} else if (ON_FILE(hold)) {
 		event = &ask(process, EVENT_UNLOCK, NULL)->proposal.event;
 		event->hold = hold->proposal.event.hold;
@@ -41,8 +40,9 @@ struct request *act_renew(struct process *process)
 
 	hold->due = NEVER;
 	if (KIND(hold) == EVENT_LEASE_TAKE)
-		return ask(process, EVENT_LEASE_RENEW, hold->spec.names);
-	if (!strchr(hold->spec.names, '+') && one_in(3))
+		return act_on_lease(process, EVENT_LEASE_RENEW);
+	if (!hold->spec.names[1] && strchr("abs", hold->spec.names[0]) &&
+		one_in(3)) /* at the other names it might mean an earlier lease */
 		return ask(process, EVENT_RENEW_NAME, hold->spec.names);
 	ask(process, EVENT_RENEW, NULL)->proposal.event.id = hold->answer.id;
 	return process->last;
@@ -55,6 +55,8 @@ struct request *act_break(struct process *process, struct request *hold)
 	request->proposal.event.name = hold->spec.names;
 	request->proposal.event.token = hold->answer.token;
 	hold->broken = true;
+	if (hold->label)
+		hold->label->given_up = true;
 	return request;
 }
 
@@ -101,31 +103,24 @@ static void break_any(struct process *process)
 	}
 }
 
-/* A lease belongs to a user. Each has a new one, so that a late removal cannot mean the next lease. */
-static void lease_any(struct process *process)
-{
-	static const char *const specs[] = {"l@ttl=1s", "l@ttl=3s", "c@ttl=2s"};
-
-	process->who.uid += 10000;
-	ask(process, EVENT_LEASE_TAKE, ANY(specs));
-}
-
 static void idle_act(struct process *process)
 {
-	const uint64_t choice = dice(40);
+	const uint64_t choice = dice(50);
 
-	if (choice < 18)
+	if (choice < 16)
 		lock_any(process);
-	else if (choice < 30)
+	else if (choice < 27)
 		act_on_file(process);
-	else if (choice < 35)
-		lease_any(process);
-	else if (choice < 37)
+	else if (choice < 42)
+		act_on_queues(process);
+	else if (choice < 45)
+		ask(process, EVENT_CATCH_UP, NULL);
+	else if (choice < 47)
 		break_any(process);
-	else if (choice < 38)
+	else if (choice < 48)
 		ask(process, EVENT_FREEZE, one_in(2) ? "b@ttl=100ms" : "c@ttl=1s");
 	else
-		ask(process, choice < 39 ? EVENT_UNFREEZE : EVENT_TICK, "c");
+		ask(process, choice < 49 ? EVENT_UNFREEZE : EVENT_TICK, "c");
 }
 
 static void holder_act(struct process *process)
@@ -156,9 +151,8 @@ void act_on(void *what)
 			act_interrupt(process);
 	} else if (process->hold) {
 		holder_act(process);
-	} else if (last && last->answer.err == ERR_INTERRUPTED && KIND(last) == EVENT_ACQUIRE &&
-		!ON_FILE(last) && one_in(2)) {
-		ask(process, EVENT_ACQUIRE, NULL)->spec = last->spec;
+	} else if (last && last->answer.err == ERR_INTERRUPTED && !ON_FILE(last) && one_in(2)) {
+		act_again(process, last);
 	} else {
 		idle_act(process);
 	}

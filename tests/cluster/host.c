@@ -57,6 +57,24 @@ void hosts_create(uint32_t ttl_ms)
 	}
 }
 
+void host_make_old(struct host *host)
+{
+	host->config.settings.rules = 1;
+	hosts_each(other) if (other != host) host_strike(other, BLOW_PAUSE, 300 * MS);
+}
+
+void host_upgrade(void *what)
+{
+	struct host *host = what;
+
+	if (host->busy) {
+		later(MS, host_upgrade, host);
+		return;
+	}
+	host->config.settings.rules = RULES;
+	host_strike(host, BLOW_SERVER, 0);
+}
+
 void host_receive(struct host *host, const struct etcd_reply *reply)
 {
 	struct letter *letter = malloc(sizeof(*letter));

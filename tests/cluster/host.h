@@ -63,6 +63,12 @@ extern struct host {
 /* Makes the hosts. Their servers start as soon as time passes. */
 void hosts_create(uint32_t ttl_ms);
 
+/* Has a host that has not started yet know only the first rules, and join before the others. */
+void host_make_old(struct host *host);
+
+/* Replaces its server by one that knows all rules, as soon as it is between two turns. */
+void host_upgrade(void *host);
+
 /* Returns its CLOCK_BOOTTIME. */
 uint64_t host_clock(const struct host *host);
 

@@ -36,13 +36,12 @@ static bool session_lasts(const struct request *hold)
 		host_clock(host) < host->membership.deadline_ns;
 }
 
-/* Returns true if a process that asked now would hear that it still has its hold. */
-static bool is_relied_on(const struct request *hold)
+bool is_relied_on(const struct request *hold)
 {
 	const struct cluster *cluster = hold->process->host->cluster;
 
 	if (KIND(hold) == EVENT_LEASE_TAKE) /* a restore takes leases back to the backup */
-		return !hold->broken && !store.restores &&
+		return !hold->label->given_up && !store.restores &&
 			world.now < hold->renewed + term_of(hold->spec.ttl_ms);
 	if (ON_FILE(hold))
 		return !hold->broken && session_lasts(hold);
@@ -70,9 +69,19 @@ void judge_deadline(const struct answer *answer)
 	const struct request *request = answer->request;
 	const struct host *host = request->process->host;
 
-	must(KIND(request) != EVENT_ACQUIRE || answer->err != OK || host->dozed ||
+	must(!IS_CLAIM(request) || answer->err != OK || host->dozed ||
 			host_clock(host) < host->membership.deadline_ns,
 		"%s grants #%u after its deadline", NAME(host), TICKET(request));
+}
+
+/* Processes with one label share one lease. Returns true if this one has been counted against a grant already. */
+static bool is_counted(const struct request *hold, const struct request *grant)
+{
+	const bool counted = hold->label && hold->label->counted == TICKET(grant);
+
+	if (hold->label)
+		hold->label->counted = TICKET(grant);
+	return counted;
 }
 
 void judge_grant(const struct request *hold)
@@ -84,13 +93,16 @@ void judge_grant(const struct request *hold)
 		"#%u gets an old token from a host that can tell the restore", TICKET(hold));
 	if (!is_relied_on(hold))
 		return;
+	judge_lease(hold);
+	is_counted(hold, hold);
 	processes_each(process)
 	{
 		const struct request *other = process->hold;
 
 		if (!other || other == hold ||
 			(hold->spec.mode == MODE_SHARED && other->spec.mode == MODE_SHARED) ||
-			!requests_meet(hold, other) || !is_relied_on(other))
+			!requests_meet(hold, other) || !is_relied_on(other) ||
+			is_counted(other, hold))
 			continue;
 		if (is_excused(hold, other) || is_excused(other, hold))
 			world.tally->excused++;
@@ -121,12 +133,38 @@ static bool is_kept_open(const struct request *write)
 		write->session == process->open_session && !store.restores;
 }
 
+static void claim_check(const struct request *request)
+{
+	const struct host *host = request->process->host;
+	const enum err err = request->answer.err;
+
+	must(err != ERR_SUPERSEDED || request->spec.latest, "#%u did not say latest",
+		TICKET(request));
+	must(err != OK || !request->cools.withdrawn ||
+			request->answer.token != request->cools.token,
+		"#%u gets a grant whose cooldown has ended early", TICKET(request));
+	must(err != OK || !request->label || store.restores || host->faulty ||
+			engine_own_lease(cluster_engine(host->cluster), request->spec.names,
+				request->proposal.event.who.uid, request->label->text),
+		"#%u gets a lease that its host knows to have ended", TICKET(request));
+	if (!QUEUES(request) || host->leaves)
+		return;
+	must(err != ERR_STOPPING &&
+			(err != ERR_LOG || request->spec.timeout_ms == 0 ||
+				(request->spec.latest && !host->membership.deadline_ns) ||
+				host_is(host, CLUSTER_ENDED)),
+		"the waiter #%u is sent away", TICKET(request));
+	must(err != ERR_TIMEOUT || request->spec.timeout_ms != TIME_NONE, "#%u had no timeout",
+		TICKET(request));
+}
+
 void judge_answer(const struct request *request)
 {
 	const struct answer *answer = &request->answer;
 	const struct fate *fates = request->fates;
-	const bool numbered = KIND(request) == EVENT_ACQUIRE || KIND(request) == EVENT_CHANGE;
-	bool logged = KIND(request) == EVENT_TICK || KIND(request) == EVENT_UNLOCK;
+	const bool numbered = IS_CLAIM(request) || KIND(request) == EVENT_CHANGE;
+	bool logged = KIND(request) == EVENT_TICK || KIND(request) == EVENT_UNLOCK ||
+		KIND(request) == EVENT_CATCH_UP;
 
 	for (int i = 0; i < 2; i++)
 		logged |= fates[i].ok && (!numbered || fates[i].value == answer->token);
@@ -134,17 +172,17 @@ void judge_answer(const struct request *request)
 		"#%u succeeds, but not in the log", TICKET(request));
 	must(answer->err != ERR_INTERRUPTED || request->interrupted, "#%u had no signal",
 		TICKET(request));
-	must(answer->err != ERR_INVALID, "#%u is called invalid", TICKET(request));
+	must(answer->err != ERR_INVALID || (fates[0].early && request->rules > 1),
+		"#%u is called invalid", TICKET(request));
+	must(answer->err != ERR_OLD_HOST || fates[0].early || fates[1].early,
+		"#%u is refused without an old host", TICKET(request));
 	must(answer->err != ERR_LOST || !is_kept_open(request), "the open file of #%u is gone",
 		TICKET(request));
-	if (KIND(request) != EVENT_ACQUIRE || request->process->host->leaves)
-		return;
-	must(answer->err != ERR_STOPPING &&
-			(answer->err != ERR_LOG || request->spec.timeout_ms == 0 ||
-				host_is(request->process->host, CLUSTER_ENDED)),
-		"the waiter #%u is sent away", TICKET(request));
-	must(answer->err != ERR_TIMEOUT || request->spec.timeout_ms != TIME_NONE,
-		"#%u had no timeout", TICKET(request));
+	if (KIND(request) == EVENT_CATCH_UP && answer->err == OK && !store.restores)
+		must(request->process->host->membership.count >= request->count,
+			"#%u has not caught up", TICKET(request));
+	if (IS_CLAIM(request))
+		claim_check(request);
 }
 
 void judge_sleep(struct host *host, uint64_t wake_ns)
@@ -163,6 +201,8 @@ void judge_sleep(struct host *host, uint64_t wake_ns)
 	{
 		const struct request *hold = process->hold;
 
+		if (process->host == host && process->last)
+			judge_refusal(process->last);
 		if (process->host != host || !hold || KIND(hold) != EVENT_ACQUIRE || ON_FILE(hold))
 			continue;
 		must(hold->lost != cluster_holds(host->cluster, hold->answer.id), "#%u %s",

@@ -18,6 +18,9 @@ void judge_loss(const struct request *hold);
 /* Checks that a server owes nothing before the time until which it wants to sleep. */
 void judge_sleep(struct host *host, uint64_t wake_ns);
 
+/* Returns true if a process that asked now would hear that it still has its hold. */
+bool is_relied_on(const struct request *hold);
+
 /* Returns true if two requests are for a common lock. */
 bool requests_meet(const struct request *a, const struct request *b);
 
@@ -36,6 +39,25 @@ void judge_lines(
 
 /* The state that follows from all commits so far. It never restarts and loads no checkpoint. */
 extern struct machine *observer;
+
+/* judge_lease.c: leases, cooldowns, `latest` and slots */
+
+/* Checks the numbers of slots in the observer's next line. */
+void judge_slots(struct bytes line);
+
+/* Note the commit of a request, and check a new grant against `latest` and `every`. */
+void judge_latest(const struct request *request);
+void judge_terms(struct request *request, uint64_t token);
+
+/* Check that the log has a lease that a process relies on, and all leases after a batch. */
+void judge_lease(const struct request *hold);
+void judge_leases(const struct batch *batch);
+
+/* Checks that a host has withdrawn the lease of a request that it has refused, or is about to. */
+void judge_refusal(const struct request *request);
+
+/* Forgets all of that at a restore. */
+void terms_forget(void);
 
 /* judge_rest.c: the end */
 

@@ -1,4 +1,5 @@
 /* What etcd has. The observer turns batches into lines and outcomes, and the judge checks those. See judge.h. */
+#include "core/rules/hosts.h"
 #include "fs/log/replicated/machine.h"
 #include "judge.h"
 
@@ -27,17 +28,18 @@ static void line_take(void *context, struct bytes line, const struct chain_head 
 		ledger.frozen[(int)name[strlen(unfreeze)]] = 0;
 	if (!replays)
 		tell("  %.*s}", (int)(end - line.data), line.data);
+	judge_slots(line);
 	ARRAY_ADD(&chains[store.restores], *head);
 }
 
-/* First committed, first served. A thread that was interrupted may come back to its earlier place. */
+/* First committed, first served. A thread that was interrupted may come back to its earlier place. A waiter with `every` may be passed over. */
 static void turn_check(struct request *granted)
 {
 	processes_each(process)
 	{
 		struct request *other = process->last;
 
-		if (!other || other->done || KIND(other) != EVENT_ACQUIRE ||
+		if (!other || other->done || !QUEUES(other) || other->spec.every_ms ||
 			!requests_meet(granted, other))
 			continue;
 		const struct fate *fate = fate_of(other);
@@ -50,10 +52,22 @@ static void turn_check(struct request *granted)
 
 static void grant_check(struct request *request, uint64_t token)
 {
+	struct label *label = request->label;
+
+	if (label && fate_of(request)->count > fate_of(request)->sent && !replays)
+		request->renewed = world.now; /* a waiter cannot count its TTL from its request */
+	if (label && label->tokens[store.restores] == token) {
+		must(request->spec.reenter || fate_of(request)->first < fate_of(request)->order,
+			"#%u gets the lease of another request", TICKET(request));
+		return;
+	}
 	must(token > ledger.token, "the token of #%u is not new", TICKET(request));
 	ledger.token = token;
+	if (label)
+		label->tokens[store.restores] = token;
 	if (replays)
 		return;
+	judge_terms(request, token);
 	turn_check(request);
 	for (const char *name = request->spec.names; *name && !ON_FILE(request); name++)
 		must(world.now >= ledger.frozen[(int)*name], "#%u gets a frozen name",
@@ -77,34 +91,44 @@ static void outcome_take(
 			world.now >= request->asked + term_of(request->spec.timeout_ms),
 		"#%u times out early", TICKET(request));
 	fate->decided = true;
+	fate->claim = claim_id(session->number, outcome->ticket);
+	fate->count = outcome->count;
 	if (outcome->err == ERR_INTERRUPTED)
 		request->process->place_until = observer->now.mono_ns + GRACE_MS * MS;
 	if (outcome->err != OK)
 		return;
+	must(!fate->early, "#%u succeeds under rules that do not know it", TICKET(request));
 	fate->ok = true;
 	fate->value = outcome->value;
-	if (KIND(request) == EVENT_ACQUIRE || KIND(request) == EVENT_LEASE_TAKE)
+	if (IS_CLAIM(request))
 		grant_check(request, outcome->value);
 	if (KIND(request) == EVENT_FREEZE && !store.restores)
 		ledger.frozen[(int)request->spec.names[0]] =
 			request->asked + term_of(request->spec.ttl_ms);
 }
 
-/* A waiter queues again in each session, and an unlock may be repeated. All else is committed at most once. */
+/* A waiter queues again in each session, and an unlock or a catch-up may be repeated. All else is committed at most once. */
 static void proposal_note(struct request *request, struct session_id session)
 {
 	struct fate *fate = fate_of(request);
 	struct process *process = request->process;
 
-	must(!fate->order || KIND(request) == EVENT_UNLOCK ||
-			(KIND(request) == EVENT_ACQUIRE && fate->session.ordinal < session.ordinal),
+	must(!fate->order || KIND(request) == EVENT_UNLOCK || KIND(request) == EVENT_CATCH_UP ||
+			(QUEUES(request) && fate->session.ordinal < session.ordinal),
 		"#%u is committed twice", TICKET(request));
+	must(KIND(request) != EVENT_CATCH_UP || request->proposal.event.commits,
+		"#%u commits although it only has to read", TICKET(request));
 	if (process->place_until < observer->now.mono_ns)
 		process->place = 0;
 	fate->order = ++ledger.order;
+	fate->first = fate->first ? fate->first : fate->order;
+	fate->sent = observer->count + 1;
 	fate->place = process->place ? process->place : fate->order;
 	fate->session = session;
 	fate->decided = false;
+	fate->early =
+		event_rules(&request->proposal.event) > hosts_settings(observer->engine)->rules;
+	judge_latest(request);
 }
 
 /* Notes that a thread may come back to its place, before the same batch brings its next request. */
@@ -184,6 +208,7 @@ void judge_commit(const struct put *put)
 	proposals_note(&batch);
 	machine_apply(observer, bytes, put->revision, &batch);
 	must(engine_deadline(observer->engine) != 0, "a batch leaves work undone");
+	judge_leases(&batch);
 	hosts_each(host)
 	{
 		if (host->witness == observer->history) /* late copies have undone the restore */
@@ -194,6 +219,7 @@ void judge_commit(const struct put *put)
 void judge_restore(void)
 {
 	ledger = (struct ledger){0};
+	terms_forget();
 	processes_each(process) process->place = 0;
 	observer_create();
 	replays = true;

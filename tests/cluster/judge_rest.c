@@ -55,7 +55,8 @@ static void effect_check(const struct request *request)
 	const bool happened = request->fates[store.restores].ok;
 	const struct node *file = node_find(observer->engine, request->change.node);
 
-	must(!happened || store.restores || err == OK || err == ERR_LOG || err == ERR_STOPPING,
+	must(!happened || store.restores || err == OK || err == ERR_LOG || err == ERR_STOPPING ||
+			(err == ERR_LOST && request->label),
 		"#%u failed with error %d, but has happened", TICKET(request), err);
 	if (file && request->proposal.edit == EDIT_APPEND)
 		must(appends_count(file, TICKET(request)) == happened,
@@ -105,7 +106,7 @@ void judge_rest(void)
 	}
 	for (uint64_t ticket = 1; (request = request_find(ticket)); ticket++)
 		if (KIND(request) == EVENT_CHANGE || KIND(request) == EVENT_WRITE ||
-			KIND(request) == EVENT_LEASE_TAKE)
+			(KIND(request) == EVENT_LEASE_TAKE && !QUEUES(request)))
 			effect_check(request);
 	if (file)
 		fence_check(file);

@@ -1,14 +1,14 @@
 # Three hosts and their etcd in memory.
 cluster_sim = files(
-  'acts.c', 'damage.c', 'file_acts.c', 'heap.c', 'host.c', 'judge.c', 'judge_log.c', 'judge_rest.c', 'main.c',
-  'net.c', 'operator_stories.c', 'ops.c', 'process.c', 'schedule.c', 'session_stories.c', 'state_stories.c',
-  'store.c', 'story.c', 'world.c',
+  'acts.c', 'damage.c', 'file_acts.c', 'heap.c', 'host.c', 'judge.c', 'judge_lease.c', 'judge_log.c', 'judge_rest.c',
+  'lease_acts.c', 'lease_stories.c', 'main.c', 'net.c', 'operator_stories.c', 'ops.c', 'process.c', 'schedule.c',
+  'session_stories.c', 'state_stories.c', 'store.c', 'story.c', 'world.c',
 )
 cluster_heap = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'
 lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: replicated_lib, link_args: cluster_heap,
   dependencies: core, override_options: 'b_lto=false')
 programs += lokt_cluster_sim
-foreach name, args : {'rules': '1-22', 'seeds': '1-16', 'seed': '34415', 'damage': '1-8'}
+foreach name, args : {'rules': '1-29', 'seeds': '1-16', 'seed': '34415', 'damage': '1-8'}
   test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: 'cluster-sim', timeout: 240)
 endforeach
 if get_option('b_sanitize') != 'none'
@@ -17,7 +17,8 @@ endif
 
 cluster_plant = find_program('plant.py')
 cluster_planted = []
-foreach source : replicated_sources + files('../../core/state/claim.c', '../../core/rules/hold.c', '../../core/restore/replica.c')
+foreach source : replicated_sources + files('../../core/state/claim.c', '../../core/rules/hold.c', '../../core/rules/lease.c',
+    '../../core/rules/slot.c', '../../core/restore/replica.c')
   cluster_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
     command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: 'plant.py')
 endforeach

@@ -1,4 +1,4 @@
-/* The rules from 19 on, about what operators do to etcd. See story.h. */
+/* The rules 19 to 22, about what operators do to etcd. See story.h. */
 #include "story.h"
 
 /* An operator has compacted a full etcd, and has not lifted its alarm yet. */
@@ -11,7 +11,7 @@ static void full_and_compacted(void)
 
 static void a_compaction_takes_no_state_from_a_host(void)
 {
-	succeeds(ask(on(0), EVENT_LEASE_TAKE, "l@ttl=1m"));
+	succeeds(act_lease(on(0), "l@ttl=1m"));
 	full_and_compacted();
 	pass(2 * TTL);
 	hosts_each(host) net_unwatch(host, true);
@@ -71,9 +71,10 @@ static void a_checkpoint_shows_lost_tokens(void)
 	witness_returns_late(BLOW_MOUNT, 0);
 }
 
-void (*const operator_stories[STORIES])(void) = {
+void (*const operator_stories[])(void) = {
 	a_compaction_takes_no_state_from_a_host,
 	a_checkpoint_follows_a_compaction,
 	a_checkpoint_shows_lost_batches,
 	a_checkpoint_shows_lost_tokens,
+	NULL,
 };

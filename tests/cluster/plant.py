@@ -82,6 +82,30 @@ FAULTS = {
     "slow-patrol": (20, "cluster.c", "reply->result == ETCD_FULL", "@ && !ON"),
     "sessions-unchecked": (21, "restore.c", "sessions_went_back(cluster->machine, loaded)", "(@ && !ON)"),
     "tokens-unchecked": (22, "restore.c", "last_token(loaded) < token", "(@ && !ON)"),
+    "lease-unconfirmed": (23, "answers.c", "!is_unconfirmed(cluster, ticket)", "(@ || ON)"),
+    "slow-confirmation": (23, "answers.c", "commit_urge(cluster, 0);", "if (!ON) { @ }"),
+    "dead-waiter-keeps": (23, "roster.c", "outcome->count > session->last", "@ && !ON"),
+    "answered-withdrawn": (23, "roster.c", "leases_withdraw(machine, session, &outcomes);", "if (ON) { session->last = 0; } @"),
+    "not-repeated": (24, "lease.c", "is_repeated(engine, lease, claim)", "(@ && !ON)"),
+    "always-repeated": (24, "lease.c", "claim_number(lease->id) == claim_number(claim->id)", "(@ || ON)"),
+    "refused-keeps": (25, "answers.c", "if (is_withdrawable(cluster, ticket))", "if (is_withdrawable(cluster, ticket) && !ON)"),
+    "lapsed-granted": (25, "answers.c", "has_lapsed(cluster, ticket)", "@ && !ON"),
+    "restart-keeps-lease": (25, "reconcile.c", "outcome->count > cluster->own.inherited", "@ && !ON"),
+    "restart-takes-lease": (25, "session.c", "inherited = session->last", "inherited = ON ? 0 : session->last"),
+    "lease-from-send": (26, "machine.c", "answer->id != event->id", "@ && !ON"),
+    "cooldown-from-send": (26, "machine.c", "record->every_ms", "(@ && !ON)"),
+    "latest-again": (27, "reconcile.c", "ticket->latest", "@ && !ON"),
+    "latest-resent": (27, "queue.c", "|| event->spec->latest", "|| (event->spec->latest && !ON)"),
+    "stale-read": (28, "catch_up.c", "cluster->machine->count >= first->count", "(@ || (ON && first->count != NEVER))"),
+    "early-probe": (28, "catch_up.c", "catch_up->after < reply->id", "(@ || ON)"),
+    "slow-probe": (28, "follow.c", "catch_ups_need_probe(cluster)", "(@ && !ON)"),
+    "read-commits": (28, "queue.c", "!event->commits", "@ && !ON"),
+    "restart-hides-close": (28, "view.c", "cluster->own.phase == PHASE_FENCING", "(@ && !ON)"),
+    "new-rows-early": (29, "batch.c", "form->rules <= rules && event_rules(event) <= rules", "((@) || ON)"),
+    "old-host-unnamed": (29, "answers.c", "ticket->rules > own_rules(cluster)", "@ && !ON"),
+    "early-withdrawal": (29, "answers.c", "own_rules(cluster) > 1", "(@ || ON)"),
+    "early-slots": (29, "slot.c", "engine->settings.rules > 1", "(@ || ON)"),
+    "early-format": (29, "replica.c", "engine->settings.rules == 1", "@ && !ON"),
 }
 
 
@@ -112,7 +136,7 @@ def violation(fault, command):
 
 
 def check(program, *arguments):
-    subprocess.run([program, "--rules", "1-22"], check=True)
+    subprocess.run([program, "--rules", "1-29"], check=True)
     missed = 0
     for fault, (rule, *_) in FAULTS.items():
         found = violation(fault, [program, *(arguments or ["--rules", str(rule)])])

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "core/rules/hosts.h"
 #include "judge.h"
 
 #define LATE_MS 250     /* a timeout may be so late while etcd is away, */
@@ -66,6 +67,7 @@ struct request *ask(struct process *process, enum event_kind kind, const char *s
 		.asked = world.now,
 		.renewed = world.now,
 		.due = NEVER,
+		.count = (uint64_t)store_get(LOG_KEY).version,
 		.answer.err = ERR_LOG};
 	must(!spec || spec_of(kind, spec, &request->spec) == OK, "%s is no spec", spec);
 	request->proposal.ticket = ARRAY_COUNT(&requests, struct request *);
@@ -84,7 +86,7 @@ static uint64_t patience_ms(const struct request *request)
 {
 	const uint64_t timeout_ms = request->spec.timeout_ms;
 
-	if (KIND(request) != EVENT_ACQUIRE || timeout_ms == 0)
+	if (!IS_CLAIM(request) || timeout_ms == 0)
 		return CLUSTER_PATIENCE_MS;
 	return timeout_ms == TIME_NONE ? TIME_NONE : timeout_ms + LATE_MS;
 }
@@ -97,6 +99,10 @@ void request_propose(struct request *request)
 
 	if (!proposal.event.request)
 		proposal.ticket = 0;
+	if (KIND(request) == EVENT_CATCH_UP) {
+		proposal.event.commits = cluster_lags(host->cluster);
+		request->proposal.event.commits |= proposal.event.commits;
+	}
 	request->read = true;
 	do
 		SERVER(host, err = cluster_propose(host->cluster, &proposal));
@@ -114,7 +120,7 @@ void request_withdraw(struct request *request)
 	const struct proposal proposal = {.event = {EVENT_INTERRUPT, .id = TICKET(request)}};
 
 	SERVER(host, cluster_propose(host->cluster, &proposal));
-	if (KIND(request) == EVENT_ACQUIRE && request->due > host_clock(host) + INTERRUPT_MS * MS)
+	if (QUEUES(request) && request->due > host_clock(host) + INTERRUPT_MS * MS)
 		request->due = host_clock(host) + INTERRUPT_MS * MS;
 }
 
@@ -130,10 +136,12 @@ void request_answer(const struct answer *answer)
 	request_end(request);
 	request->answer = *answer;
 	request->session = process->host->membership.ordinal;
+	request->server = process->host->servers;
+	request->rules = hosts_settings(cluster_engine(process->host->cluster))->rules;
 	judge_answer(request);
 	if (answer->err != OK)
 		return;
-	if (KIND(request) == EVENT_ACQUIRE || KIND(request) == EVENT_LEASE_TAKE) {
+	if (IS_CLAIM(request)) {
 		process->hold = request;
 		judge_grant(request);
 		engine_watch(cluster_engine(process->host->cluster), answer->id);

@@ -4,6 +4,15 @@
 
 #include "host.h"
 
+/* The label of a lease. Each lease has a new one, so that a late removal cannot mean the next lease. */
+struct label {
+	char text[16];
+	bool given_up;      /* a process has asked to remove or break its lease */
+	uint64_t tokens[2]; /* of its last grant, before and after a restore */
+	uint64_t
+		counted; /* the ticket of the last grant for which the judge counted it as a holder */
+};
+
 /* Requests are never freed. One that was granted stands for its hold too. */
 struct request {
 	struct list line; /* host::requests */
@@ -12,10 +21,13 @@ struct request {
 	struct spec spec;
 	struct change change;
 	struct request *under; /* the hold that its process had */
+	struct label *label;   /* of a request about a lease */
 	bool read, interrupted, done;
 	uint64_t asked; /* true time */
 	uint64_t due;   /* on its host's clock: for its answer, or for the end of its hold's TTL */
+	uint64_t count; /* of the batches in etcd when it was made */
 	struct answer answer;
+	unsigned server, rules; /* host::servers and the version of the rules at the answer */
 
 	/* Of a hold. */
 	uint32_t session;
@@ -23,13 +35,24 @@ struct request {
 	bool lost;        /* its process knows */
 	bool broken;      /* a process has asked for that */
 
+	/* Of a grant with `every`. */
+	bool cleared; /* a process has asked to end its cooldown */
+	struct cooling {
+		uint64_t since, token; /* the true time of the grant's commit, and its token */
+		struct session_id session;
+		bool withdrawn; /* the next grant came before the cooldown was over */
+	} cools;
+
 	/* What the log in etcd says, before and after a restore. */
 	struct fate {
-		uint64_t order; /* of its last commit; 0: it has none */
-		uint64_t place; /* the earliest order that it may be served by */
+		uint64_t first, order; /* of its first and last commit; 0: it has none */
+		uint64_t place;        /* the earliest order that it may be served by */
 		struct session_id session;
 		bool decided, ok;
+		bool early; /* it needed newer rules than the log had */
 		uint64_t value;
+		uint64_t claim;       /* its id in that session */
+		uint64_t sent, count; /* the batches that brought it and that decided it */
 	} fates[2];
 };
 
@@ -54,6 +77,8 @@ extern struct process *processes;
 							     each; each = NULL)
 #define KIND(request) ((request)->proposal.event.kind)
 #define TICKET(request) ((unsigned)(request)->proposal.ticket)
+#define IS_CLAIM(request) event_is_claim(&(request)->proposal.event)
+#define QUEUES(request) event_queues(&(request)->proposal.event)
 #define ON_FILE(request) hold_is_on_file((request)->proposal.event.hold)
 
 /* process.c */
@@ -62,7 +87,7 @@ extern struct process *processes;
 struct process *process_create(struct host *host);
 void processes_kill(struct host *host);
 
-/* Queues a request in the kernel. `spec` is a name under locks/, or NULL. The caller may fill in more until time passes. */
+/* Queues a request in the kernel. `spec` is a name under locks/ or leases/, or NULL. The caller may fill in more until time passes. */
 struct request *ask(struct process *process, enum event_kind kind, const char *spec);
 
 /* Returns the request with this ticket, or NULL. */
@@ -95,6 +120,24 @@ void act_at_once(const struct request *hold);
 /* Has a process act at random until `acts_end`, with pauses of up to `acts_pause`. */
 void act_on(void *process);
 extern uint64_t acts_end, acts_pause;
+
+/* lease_acts.c */
+
+/* Asks for a lease with a new label. */
+struct request *act_lease(struct process *process, const char *spec);
+
+/* Repeat an earlier request with its user and label: as it was, and with `reenter`. */
+struct request *act_again(struct process *process, const struct request *earlier);
+struct request *act_reenter(struct process *process, const struct request *lease);
+
+/* Renews or removes the process's own lease. */
+struct request *act_on_lease(struct process *process, enum event_kind kind);
+
+/* Ends the cooldown that a grant began. */
+struct request *act_clear(struct process *process, struct request *grant);
+
+/* Asks at random for a lease, or for a hold with `every`, `latest` or slots. */
+void act_on_queues(struct process *process);
 
 /* file_acts.c */
 

@@ -212,6 +212,10 @@ void schedule_run(uint64_t seed)
 	acts_end = STORM;
 	acts_pause = 200 * MS << dice(5);
 	hosts_create(ttl_ms);
+	if (seed % 8 == 3) {
+		host_make_old(&hosts[2]);
+		later(dice(STORM / 2), host_upgrade, &hosts[2]);
+	}
 	hosts_vary(mild);
 	later(some_time(plan.gap), fault_next, NULL);
 	for (int i = 0; i < 2 && seed % 8 == 1; i++) {

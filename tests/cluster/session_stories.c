@@ -140,11 +140,11 @@ static void settings_and_rules_come_from_the_log(void)
 {
 	hosts[1].config.settings.limits.total[LIMIT_LEASES] = 0;
 	host_strike(&hosts[1], BLOW_MOUNT, 0);
-	succeeds(ask(on(1), EVENT_LEASE_TAKE, "l@ttl=1s"));
+	succeeds(act_lease(on(1), "l@ttl=1s"));
 	hosts[1].config.imposes = true;
 	host_strike(&hosts[1], BLOW_MOUNT, 0);
 	pass(2 * TTL);
-	ends(ask(on(0), EVENT_LEASE_TAKE, "l@ttl=1s"), ERR_LIMIT);
+	ends(act_lease(on(0), "l@ttl=1s"), ERR_LIMIT);
 	hosts_each(host)
 	{
 		expect(hosts_settings(cluster_engine(host->cluster))->rules == RULES);
@@ -159,7 +159,7 @@ static void settings_and_rules_come_from_the_log(void)
 	host_strike(&hosts[2], BLOW_MOUNT, 0);
 }
 
-void (*const session_stories[STORIES])(void) = {
+void (*const session_stories[])(void) = {
 	only_commits_keep_a_session,
 	a_batch_counts_once_and_only_in_its_session,
 	the_holder_hears_of_its_loss_first,
@@ -169,4 +169,5 @@ void (*const session_stories[STORIES])(void) = {
 	a_lost_leader_costs_little_more_than_the_election,
 	one_release_grants_a_crowd,
 	settings_and_rules_come_from_the_log,
+	NULL,
 };

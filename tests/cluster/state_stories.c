@@ -85,8 +85,8 @@ static void one_bad_clock_ends_no_lease(void)
 {
 	const int64_t wall_ms = cluster_time(hosts[0].cluster).wall_ms;
 
-	succeeds(ask(on(0), EVENT_LEASE_TAKE, "l@ttl=1m"));
-	succeeds(ask(on(0), EVENT_LEASE_TAKE, "a@ttl=4s"));
+	succeeds(act_lease(on(0), "l@ttl=1m"));
+	succeeds(act_lease(on(0), "a@ttl=4s"));
 	pass(10 * MS);
 	host_strike(&hosts[1], BLOW_SERVER, 0);
 	hosts[1].boot_lead += 5 * SECOND;
@@ -104,7 +104,7 @@ static void one_bad_clock_ends_no_lease(void)
 	}
 	host_strike(&hosts[2], BLOW_MOUNT, 5 * SECOND);
 	pass(6 * SECOND);
-	succeeds(ask(on(2), EVENT_LEASE_TAKE, "b@ttl=4s"));
+	succeeds(act_lease(on(2), "b@ttl=4s"));
 	holder(0, "b");
 }
 
@@ -178,7 +178,7 @@ static void commits_decide_the_order_and_batches_are_small(void)
 	succeeds(write);
 }
 
-void (*const state_stories[STORIES])(void) = {
+void (*const state_stories[])(void) = {
 	a_host_without_memory_loads_again,
 	the_same_pid_elsewhere_is_a_stranger,
 	a_checkpoint_replaces_the_history,
@@ -188,4 +188,5 @@ void (*const state_stories[STORIES])(void) = {
 	writes_stop_before_etcd_is_full,
 	the_minority_leaves_and_two_stop,
 	commits_decide_the_order_and_batches_are_small,
+	NULL,
 };

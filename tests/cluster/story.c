@@ -50,14 +50,26 @@ void all_serve(void)
 	hosts_each(host) await(3 * TTL, host_is(host, CLUSTER_SERVING));
 }
 
+static void story_tell(uint64_t rule)
+{
+	void (*const *const books[])(void) = {
+		session_stories, state_stories, operator_stories, lease_stories};
+
+	for (size_t book = 0; book < COUNT(books); book++)
+		for (size_t page = 0; books[book][page]; page++)
+			if (--rule == 0) {
+				books[book][page]();
+				return;
+			}
+	must(false, "there is no such rule");
+}
+
 void rule_run(uint64_t rule)
 {
-	void (*const *const books[])(void) = {session_stories, state_stories, operator_stories};
-	const uint64_t book = (rule - 1) / STORIES, page = (rule - 1) % STORIES;
-
-	must(book < COUNT(books) && books[book][page], "there is no such rule");
 	hosts_create(TTL / MS);
+	if (rule == RULE_MIXED)
+		host_make_old(&hosts[2]);
 	all_serve();
-	books[book][page]();
+	story_tell(rule);
 	schedule_end();
 }

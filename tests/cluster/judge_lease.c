@@ -1,0 +1,166 @@
+/* Leases, cooldowns, `latest` and the numbers of slots. See judge.h. */
+#include "core/base/scan.h"
+#include "core/rules/hosts.h"
+#include "fs/log/replicated/machine.h"
+#include "judge.h"
+
+#define SLOTS 2 /* the most that a name has here */
+
+static struct terms {
+	struct request *cooling[128]; /* by name: its last grant with `every` */
+	uint64_t slots[128][SLOTS];   /* by name and number: the token of the holder, or 0 */
+	uint64_t latest,
+		next_latest; /* fate::place of the newest `latest`, before and with this batch */
+} terms;
+
+void terms_forget(void)
+{
+	terms = (struct terms){0};
+}
+
+static bool has_new_rules(void)
+{
+	return hosts_settings(observer->engine)->rules > 1;
+}
+
+static void slots_take(const struct record *grant)
+{
+	uint32_t place = 0;
+
+	must(grant->slot.count ==
+			(grant->slots > 1 && has_new_rules() ? names_count(grant->names) : 0),
+		"%s has %u slot numbers", grant->names, grant->slot.count);
+	for (; place < grant->slot.count; place++) {
+		uint64_t *tokens = terms.slots[(int)grant->names[2 * place]];
+		const uint32_t lowest = tokens[0] != 0;
+
+		must(grant->slot.numbers[place] == lowest && !tokens[lowest],
+			"%s does not get the lowest free slot", grant->names);
+		tokens[lowest] = grant->token;
+	}
+}
+
+static void slots_free(const struct record *end)
+{
+	for (const char *name = end->names; *name; name++)
+		for (int i = 0; i < SLOTS; i++)
+			if (terms.slots[*name & 127][i] == end->token)
+				terms.slots[*name & 127][i] = 0;
+}
+
+void judge_slots(struct bytes line)
+{
+	struct scan scan = {line.data, line.data + line.len};
+	struct record record = record_new(RECORD_ACQUIRE, 0);
+
+	must(record_read(&scan, &record, NULL, NULL) == OK, "a line cannot be read");
+	switch (record.kind) {
+	case RECORD_ACQUIRE: slots_take(&record); break;
+	case RECORD_RELEASE:
+	case RECORD_STALE_BREAK:
+	case RECORD_FORCE_BREAK:
+	case RECORD_AUTO_PRUNE: slots_free(&record); break;
+	default: break;
+	}
+}
+
+void judge_latest(const struct request *request)
+{
+	const struct fate *fate = &request->fates[store.restores];
+
+	if (request->spec.latest && terms.next_latest < fate->place)
+		terms.next_latest = fate->place;
+}
+
+/* Returns true if a grant may have been withdrawn with its cooldown. Its process must then never get it. */
+static bool is_void(struct request *grant)
+{
+	const struct fate *fate = &grant->fates[0];
+
+	if (grant->answer.err == OK && grant->answer.token == grant->cools.token)
+		return false;
+	if (grant->done || !session_find(observer, grant->cools.session) ||
+		fate->session.ordinal != grant->cools.session.ordinal)
+		grant->cools.withdrawn = true;
+	return grant->cools.withdrawn;
+}
+
+static void cooldown_check(struct request *request, uint64_t token)
+{
+	for (const char *name = request->spec.names; *name; name++) {
+		struct request *last = terms.cooling[(int)*name];
+
+		if (*name == '+')
+			continue;
+		must(!last || last == request || last->cleared ||
+				world.now >= last->cools.since + term_of(last->spec.every_ms) ||
+				is_void(last),
+			"#%u comes too soon after #%u", TICKET(request), TICKET(last));
+		terms.cooling[(int)*name] = request;
+	}
+	request->cools = (struct cooling){world.now, token, request->fates[0].session};
+}
+
+void judge_terms(struct request *request, uint64_t token)
+{
+	must(!request->spec.latest || request->fates[store.restores].first >= terms.latest,
+		"#%u is granted although a later request has replaced it", TICKET(request));
+	if (request->spec.every_ms && !store.restores)
+		cooldown_check(request, token);
+}
+
+/* Returns true if the log still has the lease that this request began, and no other request has renewed it. */
+static bool is_left(const struct request *request)
+{
+	const struct fate *fate = &request->fates[0];
+	struct record lease;
+
+	return KIND(request) == EVENT_LEASE_TAKE && fate->ok && !store.restores &&
+		engine_hold(observer->engine, fate->claim, &lease) && lease.renewals == 0;
+}
+
+/* A session that commits nothing after a grant cannot have answered with it. */
+static void dead_waiters_check(void)
+{
+	const struct request *request;
+
+	for (uint64_t ticket = 1; (request = request_find(ticket)); ticket++) {
+		if (!is_left(request))
+			continue;
+		const struct fate *fate = &request->fates[0];
+		const struct session *session = session_numbered(observer, claim_host(fate->claim));
+
+		must(!session->ended || session->last >= fate->count,
+			"the lease of #%u outlives a session that never learned of it",
+			TICKET(request));
+	}
+}
+
+void judge_lease(const struct request *hold)
+{
+	must(KIND(hold) != EVENT_LEASE_TAKE || !is_relied_on(hold) ||
+			engine_own_lease(observer->engine, hold->spec.names,
+				hold->proposal.event.who.uid, hold->label->text),
+		"#%u was told that it has a lease, and the log has none", TICKET(hold));
+}
+
+void judge_leases(const struct batch *batch)
+{
+	terms.latest = terms.next_latest;
+	processes_each(process) if (process->hold) judge_lease(process->hold);
+	if (batch->kind != BATCH_EVENTS)
+		dead_waiters_check();
+}
+
+void judge_refusal(const struct request *request)
+{
+	const struct host *host = request->process->host;
+
+	if (!request->done || request->answer.err == OK || !is_left(request) ||
+		request->proposal.resent || request->rules == 1 ||
+		request->server != host->servers ||
+		claim_host(request->fates[0].claim) != cluster_host(host->cluster))
+		return;
+	must(cluster_lags(host->cluster), "#%u was refused, and its lease is left",
+		TICKET(request));
+}

@@ -1,0 +1,244 @@
+/* The rules from 23 on, which came with version 2. See story.h. */
+#include "core/rules/hosts.h"
+#include "fs/log/replicated/machine.h"
+#include "story.h"
+
+/* A new process has to wait for a lease. */
+static struct request *lease_waiter(int host, const char *spec)
+{
+	struct request *request = act_lease(on(host), spec);
+
+	pass(10 * MS);
+	expect(!request->done);
+	return request;
+}
+
+/* Releases a hold, and waits until the log has granted the next request. */
+static void hand_over(const struct request *hold, const struct request *next)
+{
+	act_release(hold->process);
+	await(SECOND, next->fates[0].ok);
+}
+
+static void a_lease_is_confirmed_before_its_answer(void)
+{
+	struct request *hold = holder(0, "l"), *lease = lease_waiter(1, "l@ttl=1h,timeout=1h");
+
+	act_release(hold->process); /* the answer waits for no heartbeat */
+	await(20 * MS, lease->done);
+	hold = waiter(0, "l");
+	act_release(lease->process);
+	succeeds(hold);
+	lease = lease_waiter(1, "l@ttl=1h,timeout=1h");
+	net.hosts[1].mute = world.now + 2 * TTL; /* h1 sees the grant, and cannot confirm it */
+	hand_over(hold, lease);
+	hold = holder(2, "l");
+	expect(!lease->done);
+	act_release(hold->process);
+	act_release(succeeds(lease)->process);
+	hold = holder(0, "c");
+	lease = lease_waiter(1, "c@ttl=1h,timeout=1h");
+	host_strike(&hosts[1], BLOW_MACHINE, 2 * TTL);
+	hand_over(hold, lease);
+	holder(2, "c");
+	lease = succeeds(act_lease(on(2), "b@ttl=1h")); /* its outcome is still in the session */
+	net.hosts[2].cut = world.now + 2 * TTL;
+	await(2 * TTL, !session_find(observer, lease->fates[0].session));
+}
+
+static void a_waiting_lease_finds_its_own_grant(void)
+{
+	const struct request *hold = holder(0, "l");
+	struct request *lease = lease_waiter(1, "l@ttl=1h,timeout=1h");
+
+	net.hosts[1].deaf = world.now + 2 * TTL;
+	hand_over(hold, lease);
+	const uint64_t token = lease->fates[0].value;
+
+	expect(succeeds(lease)->answer.token == token && host_said(&hosts[1], "are lost"));
+	lease = act_again(lease->process, lease); /* a new request of the same process waits */
+	lease->spec.timeout_ms = 100;
+	ends(lease, ERR_TIMEOUT);
+}
+
+/* The server of h1 is away while its waiter gets a signal and a grant. */
+static void killed_between_two_servers(void)
+{
+	const struct request *hold = holder(0, "c");
+	struct request *lease = lease_waiter(1, "c@ttl=1h,timeout=1h");
+
+	succeeds(act_lease(on(1), "b@ttl=1h")); /* the new server must leave this one alone */
+	host_strike(&hosts[1], BLOW_SERVER, SECOND);
+	net.hosts[1].mute = world.now + 2 * SECOND;
+	act_interrupt(lease->process);
+	hand_over(hold, lease);
+	ends(lease, ERR_INTERRUPTED);
+	holder(2, "c");
+}
+
+static void a_lease_and_its_answer_agree(void)
+{
+	const struct request *hold = holder(0, "l");
+	struct request *lease = lease_waiter(1, "l@ttl=1h,timeout=1s");
+
+	net.hosts[1].deaf = world.now + 2 * SECOND;
+	hand_over(hold, lease);
+	ends(lease, ERR_TIMEOUT);
+	hold = holder(0, "l");
+	lease = lease_waiter(1, "l@ttl=1s,timeout=1h");
+	net.hosts[1].mute = world.now + 3 * SECOND;
+	hand_over(hold, lease);
+	ends(lease, ERR_LOST);
+	killed_between_two_servers();
+}
+
+/* The batch of h0 that releases a hold lands after three seconds, in which no other host commits. */
+static void released_late(const struct request *hold)
+{
+	net.hosts[0].mute = world.now + 3 * SECOND;
+	net.hosts[1].mute = net.hosts[2].mute = net.hosts[0].mute + 10 * MS;
+	act_release(hold->process);
+}
+
+static void a_late_grant_keeps_its_term(void)
+{
+	const struct request *hold = holder(0, "l");
+	struct request *next = lease_waiter(1, "l@ttl=4s,timeout=1h");
+
+	released_late(hold);
+	succeeds(next);
+	holder(2, "l");
+	hold = holder(0, "e");
+	next = waiter(1, "e@every=4s");
+	released_late(hold);
+	act_release(succeeds(next)->process);
+	holder(2, "e@every=4s");
+}
+
+/* h1 loses its session while an older request waits there, and a newer one comes on h2. */
+static void latest_is_cut_off(enum blow blow)
+{
+	const struct request *hold = holder(0, "d");
+	struct request *older = waiter(1, "d@latest"), *newer;
+
+	host_strike(&hosts[1], BLOW_PAUSE, 2 * TTL);
+	pass(TTL + SECOND);
+	newer = act_again(on(2), older);
+	if (blow == BLOW_SERVER) /* the server crashes before it answers */
+		hosts[1].traps[AT_SAY] = (struct trap){1, BLOW_SERVER, 0};
+	ends(older, ERR_LOG);
+	all_serve();
+	act_release(hold->process);
+	act_release(succeeds(newer)->process);
+}
+
+static void latest_never_queues_again(void)
+{
+	latest_is_cut_off(BLOW_PAUSE);
+	latest_is_cut_off(BLOW_SERVER);
+}
+
+static struct request *catch_up(int host)
+{
+	return ask(on(host), EVENT_CATCH_UP, NULL);
+}
+
+/* A probe has read etcd and its reply is on its way when the second request comes. */
+static void catching_up_twice(void)
+{
+	struct request *first = catch_up(1), *second;
+
+	net.hosts[1].deaf = world.now + SECOND;
+	pass(100000);
+	host_strike(&hosts[1], BLOW_PAUSE, 20 * MS);
+	pass(5 * MS);
+	holder(0, "b");
+	second = catch_up(1);
+	succeeds(first);
+	succeeds(second);
+}
+
+static void catching_up_reads_and_commits_nothing(void)
+{
+	const struct request *hold = holder(0, "a");
+	uint64_t count;
+
+	beats(1, 1);
+	beats(2, 1);
+	net.hosts[1].deaf = world.now + SECOND;
+	beats(0, 1);
+	count = observer->count;
+	succeeds(catch_up(1));
+	const struct request *quick = catch_up(1);
+
+	await(10 * MS, quick->done);
+	expect(observer->count == count);
+	catching_up_twice();
+	net.hosts[0].cut = world.now + SECOND; /* a close that only the next server commits */
+	act_release(hold->process);
+	pass(10 * MS);
+	host_strike(&hosts[0], BLOW_SERVER, SECOND);
+	succeeds(catch_up(0));
+	expect(!engine_holds(observer->engine, hold->answer.id));
+	beats(1, 1);
+	net.hosts[1].cut = world.now + 6 * SECOND;
+	ends(catch_up(1), ERR_LOG);
+}
+
+/* Returns true if the state is saved as a host with the first rules saves it. */
+static bool is_saved_as_before(void)
+{
+	struct text text = {0};
+
+	engine_save(observer->engine, &text);
+	const bool same = memmem(text.data, text.len, "\"format\":3,", 11) &&
+		!memmem(text.data, text.len, "\"slot\"", 6);
+
+	text_finish(&text);
+	return same;
+}
+
+static void new_words_are_refused(void)
+{
+	static const char *const leases[] = {"l@ttl=1s,timeout=1s", "l@ttl=1s,shared",
+		"t@ttl=1s,slots=2", "c+l@ttl=1s", "l@ttl=1s,reenter", "l@ttl=1s,every=1s"};
+	const uint64_t lines = observer->chain.head.seq;
+
+	for (size_t i = 0; i < COUNT(leases); i++)
+		ends(act_lease(on(0), leases[i]), ERR_OLD_HOST);
+	ends(ask(on(1), EVENT_ACQUIRE, "e@every=1s"), ERR_OLD_HOST);
+	ends(ask(on(1), EVENT_ACQUIRE, "d@latest"), ERR_OLD_HOST);
+	ends(ask(on(1), EVENT_COOLDOWN_BREAK, "e"), ERR_OLD_HOST);
+	expect(observer->chain.head.seq == lines);
+	expect(strcmp(cluster_oldest_host(hosts[0].cluster), "h2") == 0);
+}
+
+static void an_old_host_keeps_the_first_rules(void)
+{
+	struct request *lease;
+
+	holder(0, "s@slots=2");
+	new_words_are_refused();
+	succeeds(act_lease(on(0), "l@ttl=1s"));
+	net.hosts[0].deaf =
+		world.now + 6 * SECOND; /* an old host would withdraw a renewed lease too */
+	lease = ends(act_lease(on(0), "c@ttl=8s"), ERR_LOG);
+	pass(2 * SECOND);
+	expect(engine_holds(observer->engine, lease->fates[0].claim) && is_saved_as_before());
+	host_upgrade(&hosts[2]);
+	all_serve();
+	holder(1, "e@every=1s");
+	holder(1, "t@slots=2");
+	expect(!is_saved_as_before());
+}
+
+void (*const lease_stories[])(void) = {
+	a_lease_is_confirmed_before_its_answer,
+	a_waiting_lease_finds_its_own_grant,
+	a_lease_and_its_answer_agree,
+	a_late_grant_keeps_its_term,
+	latest_never_queues_again,
+	catching_up_reads_and_commits_nothing,
+	an_old_host_keeps_the_first_rules,
+	NULL,
+};
