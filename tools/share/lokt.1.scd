@@ -385,6 +385,12 @@ A recipe is safe against a fault if a second job cannot start while the first on
 :  yes
 :  yes
 :  late
+|  lokt lock, then unlock
+:  yes
+:  yes
+:  yes
+:  yes
+:  no
 |  9>locks/x
 :  yes
 :  yes

@@ -3,6 +3,7 @@
 import argparse
 import os
 import random
+import re
 import shutil
 import signal
 import subprocess
@@ -85,10 +86,10 @@ def libraries() -> str:
 def run(args: argparse.Namespace) -> bool:
     print(libraries())
     recipes = [recipe for recipe in RECIPES if not args.recipes or recipe.name in args.recipes]
-    lacking = [] if "--kill-after" in output(f"{args.build}/lokt", "guard", "--help") else \
-        [recipe for recipe in recipes if "--kill-after" in recipe.line]
-    for recipe in lacking:
-        print(f"NOT PROVED: {recipe.name} is left out, since this guard has no --kill-after")
+    usage = "".join(output(f"{args.build}/lokt", verb, "--help") for verb in ("guard", "lock"))
+    lacking = {recipe: flag for recipe in recipes for flag in re.findall(r"--\w[\w-]*", recipe.line) if flag not in usage}
+    for recipe, flag in lacking.items():
+        print(f"NOT PROVED: {recipe.name} is left out, since this lokt has no {flag}")
     score = Score(args.table, [recipe for recipe in recipes if recipe not in lacking],
                   {kind: column for kind, column in COLUMNS[args.hosts].items() if not args.only or kind in args.only})
     if not score.recipes:

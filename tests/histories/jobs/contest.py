@@ -22,6 +22,7 @@ from .site import Site
 
 CONTENDERS = 3
 BACK_OFF = 0.3  # seconds after a wrapper that ran no job
+RELEASED = (0, 3, 4)  # the exit codes for done, not found and not yours
 
 
 @dataclasses.dataclass
@@ -47,6 +48,7 @@ class Contender(threading.Thread):
     def __init__(self, contest: "Contest", host: str) -> None:
         super().__init__(daemon=True)
         self.contest, self.host, self.jobs = contest, host, 0
+        self.label = contest.next_label()
         self.wrapper: Optional[subprocess.Popen[bytes]] = None  # it is not reaped, so its pid and group stay its own
         self.channel: Optional[socket.socket] = None
         self.mutex = threading.Lock()
@@ -63,8 +65,23 @@ class Contender(threading.Thread):
                     wrapper, self.wrapper, self.channel = self.wrapper, None, None
             if wrapper:
                 wrapper.wait()
-            if self.jobs == before:
+            self.conclude(ran=self.jobs > before)
+
+    def conclude(self, ran: bool) -> None:
+        """Runs the last step of a pipeline. A pipeline with --reenter keeps its label and retries until its job has run.
+
+        A `lokt lock` that ends while another job works cannot have the lease. It gets no `unlock`, so it must leave nothing.
+        """
+        contest = self.contest
+        reenters = "--reenter" in contest.recipe.line
+        if contest.recipe.kind is Kind.LEASE and (ran or not (reenters or contest.working())):
+            hosts = list(contest.site.mounts) if reenters else [self.host]
+            while not contest.closed and contest.lokt(random.choice(hosts), "unlock", "--owner", str(self.label)) not in RELEASED:
                 time.sleep(BACK_OFF)
+        if not ran:
+            time.sleep(BACK_OFF)
+        if ran or not reenters:
+            self.label = contest.next_label()
 
     def launch(self, ours: socket.socket, theirs: socket.socket) -> None:
         contest, site = self.contest, self.contest.site
@@ -74,12 +91,13 @@ class Contender(threading.Thread):
                 self.channel, self.wrapper = ours, subprocess.Popen(
                     ["/bin/sh", "-c", contest.recipe.line], stdin=subprocess.DEVNULL, stdout=theirs.fileno(), stderr=log,
                     start_new_session=True,
-                    env={**site.environment(self.host), "NAME": contest.name, "REFEREE": str(contest.referee), "GRACE": str(grace)})
+                    env={**site.environment(self.host), "NAME": contest.name, "REFEREE": str(contest.referee), "GRACE": str(grace),
+                         "LABEL": str(self.label)})
 
     def listen(self, channel: socket.socket) -> None:
         with contextlib.suppress(ConnectionResetError), channel.makefile() as lines:
-            for word, pid in map(str.split, lines):
-                self.contest.begin(Job(self, int(pid), channel), word == "overlaps")
+            for word, pid, *remark in map(str.split, lines):
+                self.contest.begin(Job(self, int(pid), channel), word == "overlaps", remark)
 
     def signal(self, number: int, group: bool) -> bool:
         """Returns false if no process got the signal."""
@@ -102,7 +120,7 @@ class Contest:
     def __init__(self, site: Site, recipe: Recipe) -> None:
         self.site, self.recipe, self.name = site, recipe, f"{recipe.name}.{next(self.numbers):05}"
         self.referee, self.log = Path(site.directory, "referee", self.name), Path(site.directory, f"{recipe.name}.log")
-        self.referee.touch()
+        self.next_label = itertools.count(1).__next__
         self.closed = False
         self.lost_sessions = site.lost_sessions()  # before this lock was first used
         self.overlap = ""  # describes the first one
@@ -112,12 +130,12 @@ class Contest:
         for contender in self.contenders:
             contender.start()
 
-    def begin(self, job: Job, overlaps: bool) -> None:
+    def begin(self, job: Job, overlaps: bool, remark: list[str]) -> None:
         with self.changed:
             self.jobs = self.working()
             if overlaps and not self.overlap:
                 others = "".join(f" beside pid {other.pid} on {other.contender.host}" for other in self.jobs)
-                self.overlap = f"pid {job.pid} on {job.contender.host} began{others}"
+                self.overlap = " ".join([f"pid {job.pid} on {job.contender.host} began{others}", *remark])
             self.jobs.append(job)
             job.contender.jobs += 1
             self.changed.notify_all()
@@ -145,9 +163,18 @@ class Contest:
     def begun(self) -> int:
         return sum(contender.jobs for contender in self.contenders)
 
+    def target(self) -> str:
+        return self.name if self.recipe.kind in (Kind.OPEN, Kind.LEASE) else f"run/{self.name}"
+
+    def lokt(self, host: str, verb: str, *words: str) -> int:
+        """Runs a command of lokt(1) on this lock, and returns its exit code."""
+        with open(self.log, "ab") as log:
+            return subprocess.call([f"{self.site.build}/lokt", verb, self.target(), *words], stdin=subprocess.DEVNULL,
+                                   stdout=log, stderr=log, env=self.site.environment(host))
+
     def status(self, host: str) -> dict[str, Any]:
-        """Returns what the host says about the lock. It only tells the proof how long to wait, and never decides a verdict."""
-        name = self.name if self.recipe.kind is Kind.OPEN else f"run%2F{self.name}"
+        """Returns what the host says about the lock. It tells the proof how long to wait, and never excuses a job."""
+        name = self.target().replace("/", "%2F")
         with contextlib.suppress(OSError):
             return dict(json.loads(Path(self.site.mounts[host].path, f"status/{name}.json").read_bytes()))
         return {}
@@ -164,14 +191,13 @@ class Contest:
         if self.recipe.kind is Kind.SOFT:
             command("sh", "-c", 'rm -rf "$0".lock*', f"{self.site.run(host)}/{self.name}")
         else:
-            command(f"{self.site.build}/lokt", "unlock", "--force", "--mount", self.site.mounts[host].path,
-                    self.name if self.recipe.kind is Kind.OPEN else f"run/{self.name}")
+            command(f"{self.site.build}/lokt", "unlock", "--force", "--mount", self.site.mounts[host].path, self.target())
         return True
 
     def close(self) -> None:
         self.closed = True
         for contender in self.contenders:
             contender.close()
-        if self.recipe.kind is Kind.SOFT:
+        if self.recipe.kind in (Kind.SOFT, Kind.LEASE) or "--every" in self.recipe.line:
             with contextlib.suppress(RuntimeError):  # only to save space
                 self.force("h1")

@@ -7,7 +7,7 @@ from typing import Optional
 
 from hosts.waiting import until
 
-from .contest import Contest, Job
+from .contest import Contender, Contest, Job
 from .recipes import Kind, Recipe
 from .score import Score
 from .site import Site
@@ -23,15 +23,19 @@ class Lane:
     def __init__(self, site: Site, score: Score, recipe: Recipe, seed: int, patience: int) -> None:
         self.site, self.score, self.recipe, self.patience = site, score, recipe, patience
         self.random = random.Random(seed)
-        self.contest = Contest(site, recipe)
-        self.met: list[tuple[str, str]] = []  # the kind and the description of this lock's faults
-        self.job: Optional[Job] = None  # the target of the next fault
         self.struck = 0.0  # when the last fault began
         self.signals = [SIGNALS[0]]  # the first one shows every `no` of its column
+        self.begin()
+
+    def begin(self) -> None:
+        """Starts the contenders on a new lock."""
+        self.contest = Contest(self.site, self.recipe)
+        self.met: list[tuple[str, str]] = []  # the kind and the description of this lock's faults
+        self.job: Optional[Job] = None  # the target of the next fault
 
     def replace(self) -> None:
         self.close()
-        self.contest, self.met, self.job = Contest(self.site, self.recipe), [], None
+        self.begin()
 
     def close(self) -> None:
         self.contest.close()
@@ -65,7 +69,8 @@ class Lane:
 
         def turn() -> bool:
             served = contest.begun() >= enough and all(contender.jobs > jobs for contender, jobs in before.items())
-            for job in contest.working():
+            working = contest.working()
+            for job in working[:len(working) + 1 - self.recipe.slots]:  # a slot changes hands while the other one is in use
                 if served and host in (None, job.contender.host):
                     self.job = job
                     return True
@@ -103,6 +108,10 @@ class Lane:
         if self.job:
             self.job.token = self.job.token or self.contest.token(self.job.contender.host)
         return self.job is not None
+
+    def endure(self, seconds: float) -> None:
+        """Called while a fault of a host lasts."""
+        time.sleep(seconds)
 
     def await_overlap(self, kind: str) -> None:
         """Waits for the first overlap in a cell that says `no`. If none comes, the storm repeats the fault."""
@@ -146,12 +155,15 @@ class Lane:
             job.dismiss()
         return not self.contest.wait(lambda: self.contest.begun() > begun, 1)
 
+    def victim(self, job: Job) -> Contender:
+        return job.contender
+
     def send_signal(self) -> None:
         self.signals = self.signals or self.random.sample(SIGNALS, len(SIGNALS))
         number, group = self.signals.pop()
         self.prepare("signal")
         if self.meet("signal", f"{number.name} to the {'group' if group else 'wrapper'}") and self.job:
-            if self.job.contender.signal(number, group):
+            if self.victim(self.job).signal(number, group):
                 self.score.count("signal")
                 if (number, group) == SIGNALS[0]:
                     self.await_overlap("signal")
@@ -172,11 +184,14 @@ class Lane:
             self.score.count("signal")
         self.job = None
 
+    def force(self, host: str) -> bool:
+        return self.contest.force(host)
+
     def break_lock(self) -> None:
         self.prepare("break")
         if self.meet("break", "break"):
             host = self.random.choice(list(self.site.mounts))
-            until(f"{self.contest.name} is broken", lambda: self.contest.force(host))
+            until(f"{self.contest.name} is broken", lambda: self.force(host))
             self.score.count("break")
             self.await_overlap("break")
         self.judge("break")

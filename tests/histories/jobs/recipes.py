@@ -1,6 +1,7 @@
 """The documented ways to run a job under a lock. Each is a line for sh(1), and belongs to a row of the manual's table.
 
 A line finds `lokt` and `work` on its PATH. $LOKT_MOUNT is the mount, $RUN its folder run/, and $NAME the lock.
+$LABEL is a number that grows with each request.
 """
 
 import dataclasses
@@ -9,6 +10,7 @@ import enum
 
 class Kind(enum.Enum):
     OPEN = enum.auto()  # a lock in locks/
+    LEASE = enum.auto()  # the same, by `lokt lock`; the contender runs `lokt unlock` as a step of its own
     FLOCK = enum.auto()  # flock(2) on a file in run/
     SOFT = enum.auto()  # the existence of a file in run/
 
@@ -19,6 +21,7 @@ class Recipe:
     row: str
     kind: Kind
     line: str
+    slots: int = 1
 
 
 # Neither passes the lock's descriptor on. Python's child is a shell, so the work is a grandchild.
@@ -41,7 +44,19 @@ const retries = {retries: 30, forever: true, minTimeout: 1, factor: 1.2, maxTime
     }
 })()'"""
 
-GUARD, REDIRECT, FLOCK = "lokt guard", "9>locks/x", "flock run/x"
+# Descriptor 3 keeps the contender waiting for a `lokt lock` that outlives its shell.
+LOCK = "lokt lock $NAME 30m --timeout 10m --owner $LABEL 3>&1 >&2"
+
+# Each slot has a referee of its own.
+IN_SLOT = """sh -c 'case $LOKT_SLOT in
+[01]) REFEREE=$REFEREE.$LOKT_SLOT work ;;
+*) echo "overlaps $$ in slot ${LOKT_SLOT:-none}" ;;
+esac'"""
+
+# The proof creates this file for a request that must not run any more.
+IF_LATEST = """sh -c 'if [ -e "$REFEREE.$LABEL" ]; then echo "overlaps $$ although a newer request had come"; else work; fi'"""
+
+GUARD, LEASE, REDIRECT, FLOCK = "lokt guard", "lokt lock, then unlock", "9>locks/x", "flock run/x"
 INDIRECT, PROPER, FILELOCK = "these two, via Python or Node", "Node's proper-lockfile", "filelock's soft locks"
 
 RECIPES = [
@@ -53,6 +68,12 @@ RECIPES = [
     Recipe("guard-background", GUARD, Kind.OPEN, "exec lokt guard $NAME --ttl $TTL -- sh -c 'work &'"),
     Recipe("guard-ttl", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL -- {PYTHON}"),
     Recipe("guard-kill-after", GUARD, Kind.OPEN, "exec lokt guard $NAME --on-lost term --kill-after $GRACE -- sh -c 'work; exit'"),
+    Recipe("slots", GUARD, Kind.OPEN, f"exec lokt guard $NAME --slots 2 --owner $LABEL -- {IN_SLOT}", slots=2),
+    Recipe("every", GUARD, Kind.OPEN, "exec lokt guard $NAME --every 1d --owner $LABEL -- work"),
+    Recipe("latest", GUARD, Kind.OPEN, f"exec lokt guard $NAME --latest --owner $LABEL -- {IF_LATEST}"),
+    Recipe("freeze", GUARD, Kind.OPEN, "exec lokt guard $NAME --wait --owner $LABEL -- work"),
+    Recipe("lease-reenter", LEASE, Kind.LEASE, f"{LOCK} --reenter && {LOCK} --reenter && work; exit"),
+    Recipe("lease-waiter", LEASE, Kind.LEASE, f"{LOCK} && work; exit"),
     Recipe("subshell", REDIRECT, Kind.OPEN, '( work; exit ) 9>"$LOKT_MOUNT/locks/$NAME"'),
     Recipe("exec", REDIRECT, Kind.OPEN, """exec bash -c 'exec 9>"$LOKT_MOUNT/locks/$NAME" || exit; work; exit'"""),
     Recipe("flock", FLOCK, Kind.FLOCK, 'exec flock "$RUN/$NAME" work'),

@@ -10,6 +10,7 @@ import time
 from typing import Callable, Iterator
 
 from .lane import Lane
+from .rules import LANES
 from .score import Score
 from .site import Site
 from .table import Answer
@@ -28,7 +29,8 @@ RESENDS = [int(part) for part in re.findall(r"\d+", os.uname().release)[:2]] >= 
 class Storm:
     def __init__(self, site: Site, score: Score, seed: int, patience: int) -> None:
         self.site, self.score, self.random = site, score, random.Random(seed)
-        self.lanes = [Lane(site, score, recipe, self.random.getrandbits(60), patience) for recipe in score.recipes]
+        self.lanes = [LANES.get(recipe.name, Lane)(site, score, recipe, self.random.getrandbits(60), patience)
+                      for recipe in score.recipes]
         self.pool = concurrent.futures.ThreadPoolExecutor(len(self.lanes) + 1)
         self.host = "h1"
         self.harmless = [kind for kind, column in score.columns.items() if column == "server" and RESENDS and
@@ -65,7 +67,7 @@ class Storm:
         self.each(lambda lane: lane.meet(kind, f"{kind} {self.host}" + (f" for {length:g} TTL" if length else "")))
         with self.site.fault(kind, self.host):
             self.score.count(kind)
-            time.sleep(length * self.site.ttl)
+            self.each(lambda lane: lane.endure(length * self.site.ttl))
         if length == LONG:
             self.each(lambda lane: lane.await_overlap(kind))
         self.each(lambda lane: lane.judge(kind))
@@ -78,7 +80,7 @@ class Storm:
 
         if kind in ("signal", "break"):
             with self.failing_servers():
-                self.each(signal if kind == "signal" else Lane.break_lock)
+                self.each(signal if kind == "signal" else lambda lane: lane.break_lock())
         else:
             self.hit_host(kind)
 
@@ -100,4 +102,4 @@ class Storm:
             for kind in self.score.columns:
                 if self.score.gaps(kind) and not (attempt and self.score.violations):
                     self.step(kind)
-        self.each(Lane.finish)
+        self.each(lambda lane: lane.finish())
