@@ -140,7 +140,6 @@ static int waiter_restore(struct engine *engine, const struct record *part)
 	claim->every_ms = (uint32_t)part->every_ms;
 	claim->latest = part->latest;
 	claim->reenter = part->reenter;
-	claim->link[0].lock->reentered |= claim->reenter;
 	claim->superseded = part->superseded;
 	list_add_before(&engine->patient[0], &claim->attention);
 	return OK;

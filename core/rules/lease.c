@@ -34,11 +34,12 @@ static struct claim *lease_own(struct engine *engine, const struct event *event,
 	return claim;
 }
 
-/* Returns true if a host has proposed the request for this lease again in its next session. It missed the grant. */
+/* Returns true if a host has proposed the request for this lease again in its next session. It missed the grant.
+ * Every host counts its requests from 1, so the number means nothing without a known process. */
 static bool is_repeated(
 	const struct engine *engine, const struct claim *lease, const struct claim *claim)
 {
-	return claim->process.host && engine->settings.rules > 1 &&
+	return claim->process.host && claim->process.pid && engine->settings.rules > 1 &&
 		claim_number(lease->id) == claim_number(claim->id) &&
 		lease->process.pid == claim->process.pid &&
 		lease->process.start_ns == claim->process.start_ns;

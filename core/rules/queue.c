@@ -40,6 +40,8 @@ const struct claim *lock_first_waiting(const struct lock *lock)
 
 bool claim_admissible(const struct claim *claim)
 {
+	if (claim_cools(claim))
+		return false;
 	for (uint32_t i = 0; i < claim->links; i++) {
 		const struct lock *lock = claim->link[i].lock;
 
@@ -71,6 +73,7 @@ static void grant(struct engine *engine, struct claim *claim, struct effects *fx
 	claim->acquired_ns = claim_clock(claim, &engine->now);
 	claim->acquired_wall_ms = engine->now.wall_ms;
 	claim_arm(engine, claim);
+	claim->link[0].lock->leased |= claim->kind == HOLD_LEASE;
 	engine->counters.grants++;
 
 	struct record *record = claim_record(claim, fx, RECORD_ACQUIRE, &engine->now);
@@ -138,7 +141,7 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 		claim_deny(engine, claim, ERR_STOPPING, REASON_CANCELLED, NULL, fx);
 	else if (claim->superseded)
 		claim_deny(engine, claim, ERR_SUPERSEDED, REASON_SUPERSEDED, NULL, fx);
-	else if (lease_reenter(engine, claim, fx))
+	else if (claim->reenter && !claim_cools(claim) && lease_reenter(engine, claim, fx))
 		return true;
 	else if (frozen && !claim->frozen_wait)
 		claim_deny(engine, claim, ERR_FROZEN, REASON_FROZEN, NULL, fx);
@@ -151,16 +154,22 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 	return true;
 }
 
-/* Answers the waiters with `reenter` whose label has got the lease meanwhile. Returns false if the effects are full. */
+/* Answers the waiters with `reenter` whose label has got the lease meanwhile. Returns false if the effects are full.
+ *
+ * A waiter in a cooldown is answered only here. Full effects make a queue run again from its start, so claim_settle() would
+ * answer it earlier on one host than on another. */
 static bool reentries_run(struct engine *engine, struct lock *lock, struct effects *fx)
 {
 	list_each(item, following, &lock->waiters)
 	{
+		struct claim *claim = claim_at(item);
+
 		if (!effects_room(fx))
 			return false;
-		if (claim_at(item)->state == CLAIM_WAITING && claim_at(item)->reenter)
-			lease_reenter(engine, claim_at(item), fx);
+		if (claim->state == CLAIM_WAITING && claim->reenter && !claim->leaves)
+			lease_reenter(engine, claim, fx);
 	}
+	lock->leased = false;
 	return true;
 }
 
@@ -180,7 +189,7 @@ static bool lock_run(struct engine *engine, struct lock *lock, struct effects *f
 			!claim_cools(claim))
 			break;
 	}
-	return !lock->reentered || reentries_run(engine, lock, fx);
+	return !lock->leased || reentries_run(engine, lock, fx);
 }
 
 void queue_run(struct engine *engine, struct effects *fx)
@@ -218,7 +227,6 @@ static enum err claim_from(struct engine *engine, const struct event *event, str
 	claim->frozen_wait = spec->frozen_wait;
 	claim->latest = spec->latest;
 	claim->reenter = spec->reenter;
-	claim->link[0].lock->reentered |= spec->reenter;
 	claim->every_ms = (uint32_t)spec->every_ms;
 	claim->process = event->who.process;
 	claim->tid = event->who.tid;
@@ -321,6 +329,10 @@ static void claim_supersede(struct engine *engine, const struct claim *claim, st
 /* Decides about a claim that has just arrived, or come back. */
 static void claim_arrive(struct engine *engine, struct claim *claim, struct effects *fx)
 {
+	if (claim->superseded) {
+		claim_settle(engine, claim, fx);
+		return;
+	}
 	if (lease_reenter(engine, claim, fx))
 		return;
 	if (!user_may(engine, claim->user, LIMIT_NAMES, 0) && !file_own_hold(claim)) {
@@ -370,11 +382,13 @@ void requeue(struct engine *engine, const struct event *event, struct effects *f
 	claim->wait_until_ns = deadline_after(event->since_ns, event->spec->timeout_ms);
 	claim->request = event->request;
 	claim_index(engine, claim, event->id);
+	if (waits && lease_reenter(engine, claim, fx))
+		return;
+	if (claim->latest)
+		claim_supersede(engine, claim, fx);
 	if (waits) {
 		if (hold_is_on_file(claim->kind))
 			file_enter(engine, claim, event, fx);
-		if (claim->latest)
-			claim_supersede(engine, claim, fx);
 		claim_wait(engine, claim);
 		for (uint32_t i = 0; i < claim->links; i++)
 			lock_touch(engine, claim->link[i].lock);

@@ -12,6 +12,7 @@
 #define FREEZE(name, rest) "{\"event\":\"freeze\",\"name\":\"" name "\"," HOLD rest "}"
 #define ON_FILE(name, rest) GRANT("\"name\":\"" name "\",\"kind\":\"flock\"" rest, "9")
 #define END ",\"ttl_ms\":1000,\"until_ns\":4000000000000"
+#define EVERY ",\"every_ms\":1000,\"next_ns\":4000000000000"
 
 #define A14 "aaaaaaaaaaaaaa"
 #define A126 A14 A14 A14 A14 A14 A14 A14 A14 A14
@@ -128,6 +129,16 @@ static const char *const no_such_language[] = {
 	"{\"event\":\"convert\",\"token\":8,\"mode\":\"exclusive\"}",
 	"{\"event\":\"unfence\",\"token\":5}",
 	"{\"event\":\"unfence\",\"token\":9}",
+	/* impossible slots and cooldowns */
+	GRANT("\"name\":\"gpu\",\"slots\":2,\"slot\":0", "9"),
+	GRANT("\"name\":\"gpu\",\"slots\":2,\"slot\":2", "9"),
+	GRANT("\"name\":\"gpu\",\"slots\":2,\"slot_list\":[1,1]", "9"),
+	GRANT("\"names\":[\"c\",\"d\"],\"slots\":2,\"slot\":1", "9"),
+	GRANT("\"name\":\"build\"" EVERY, "9"),
+	GRANT("\"names\":[\"free\",\"job\"]" EVERY, "9"),
+	GRANT("\"name\":\"free\",\"every_ms\":2592000001,\"next_ns\":1", "9"),
+	"{\"event\":\"cooldown-end\",\"name\":\"job\",\"token\":1}",
+	"{\"event\":\"cooldown-break\",\"name\":\"gpu\",\"token\":1}",
 	/* names that are no group */
 	GRANT("\"names\":[\"d\",\"c\"]", "9"),
 	GRANT("\"names\":[\"c\",\"c\"]", "9"),
@@ -138,9 +149,6 @@ static const char *const no_such_language[] = {
 	GRANT("\"names\":[\"-c\",\"d\"]", "9"),
 	/* leases that nobody can have taken */
 	GRANT("\"name\":\"free\",\"kind\":\"lease\"", "9"),
-	GRANT("\"name\":\"free\",\"kind\":\"lease\",\"ttl_ms\":1000,\"mode\":\"shared\"", "9"),
-	GRANT("\"name\":\"free\",\"kind\":\"lease\",\"ttl_ms\":1000,\"slots\":2", "9"),
-	GRANT("\"names\":[\"c\",\"d\"],\"kind\":\"lease\",\"ttl_ms\":1000", "9"),
 	"{\"event\":\"renew\",\"token\":3}",
 	"{\"event\":\"checkpoint\",\"next_token\":9,\"token_limit\":10,\"holds\":[{\"name\":"
 	"\"free\","
@@ -151,6 +159,12 @@ static const char *const no_such_language[] = {
 };
 
 static const char *const such_language[] = {
+	GRANT("\"name\":\"free\",\"kind\":\"lease\",\"ttl_ms\":1000,\"mode\":\"shared\"", "9"),
+	GRANT("\"name\":\"free\",\"kind\":\"lease\",\"ttl_ms\":1000,\"slots\":2", "9"),
+	GRANT("\"names\":[\"c\",\"d\"],\"kind\":\"lease\",\"ttl_ms\":1000", "9"),
+	GRANT("\"name\":\"gpu\",\"slots\":2,\"slot\":1", "9"),
+	GRANT("\"name\":\"free\"" EVERY, "9"),
+	"{\"event\":\"cooldown-end\",\"name\":\"job\",\"token\":10}",
 	ON_FILE("run/x", ",\"file\":16,\"mode\":\"shared\""),
 	ON_FILE("run/x", ",\"file\":17"),
 	"{\"event\":\"convert\",\"token\":8,\"mode\":\"shared\"}",
@@ -184,6 +198,8 @@ static struct world *fluent(void)
 		locks(w, (struct opened){"erin", NODE_FIRST, handle}, HOLD_FLOCK, "shared");
 	breaks(w, "root", "run/x", 7);
 	locks(w, (struct opened){"erin", OTHER_FILE, 4}, HOLD_FLOCK, "exclusive");
+	closes_id(w, opens(w, "frank", "unused")); /* leaves token 9 to the tables */
+	closes_id(w, opens(w, "frank", "job@every=1m"));
 	return w;
 }
 
@@ -276,7 +292,7 @@ static void a_damaged_checkpoint_harms_nobody(void)
 
 	opens(w, "alice", "deploy+gpu@ttl=1m,slots=2");
 	opens(w, "bob", "test@shared,bind=pid");
-	takes(w, "bob", "lease", "1m");
+	takes(w, "bob", "lease@every=1m", "1m");
 	freezes(w, "root", "build", "1m");
 	freezes(w, "root", "@all", "1m");
 	world_checkpoint(w);
@@ -307,6 +323,7 @@ static void what_is_no_state(void)
 		STATE("\"waiters\":[{\"name\":\"a\",\"id\":1},{\"name\":\"b\",\"id\":1}]"),
 		STATE("\"waiters\":[{\"name\":\"a\",\"id\":1},{\"name\":\"a\",\"slots\":2,\"id\":2}"
 		      "]"),
+		STATE("\"waiters\":[{\"name\":\"a\",\"id\":1,\"every_ms\":4294967297}]"),
 		STATE("\"holds\":[{\"name\":\"a\",\"id\":1}]"),
 		STATE("\"holds\":[{\"name\":\"a\",\"id\":1,\"event\":\"start\"}]"),
 		STATE("\"deadlines\":[{\"id\":1,\"until_ns\":1}]"),

@@ -10,7 +10,7 @@
 #include "core/base/text.h"
 
 #define X64 "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
-#define OPTIONS "options are ttl, timeout, try, shared, slots, owner, frozen, bind"
+#define OPTIONS "options are ttl, timeout, try, shared, slots, owner, frozen, bind, every, latest"
 #define NAMES "is not a name; use A-Z a-z 0-9 . _ - and no leading . or -, as in "
 
 static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
@@ -33,6 +33,10 @@ static const struct {
 		{"db@try,ttl=1,timeout=1", "try and timeout exclude each other; leave one out"},
 		{"db@ttl=1,ttl=1", "ttl and ttl exclude each other; leave one out"},
 		{"db@ttl=1,token=1", "ttl and token exclude each other; leave one out"},
+		{"db@every=0", "every=0 is not understood; every takes a time such as 30s or 10m"},
+		{"db@reenter", "reenter is only for leases/; leave it out"},
+		{"db@latest,try", "latest is for waiters; let it wait, or leave latest out"},
+		{"db@cooldown=1,token=1", "cooldown and token exclude each other; leave one out"},
 		{"my db", "'my db' " NAMES "my_db"},
 		{"a+.b\n", "'.b?' " NAMES "_b_"},
 		{"a+", "a name is missing; write one such as db"},
@@ -45,9 +49,13 @@ static const struct {
 			"names and options have 264 bytes; at most 255 are allowed"},
 },
   leases[] = {
-	  {"db@ttl=1", "unknown option ttl; options are owner"},
-	  {"db@ownr=1", "unknown option ownr, the nearest is owner; options are owner"},
-	  {"a+b", "a lease has one name; take one lease for each"},
+	  {"db@bind=pid", "bind is only for locks/; leave it out"},
+	  {"db@ownr=1",
+		  "unknown option ownr, the nearest is owner; options are ttl, timeout, try, "
+		  "shared, slots, owner, frozen, every, latest, reenter"},
+	  {"db@ttl=none", "a lease needs a TTL; write a time such as ttl=10m"},
+	  {"db@latest", "latest is for waiters; add timeout=10m, or leave it out"},
+	  {"db@frozen=wait", "frozen=wait is for waiters; add timeout=10m, or leave it out"},
 };
 
 /* Explains a copy that ends where it ends, so that a sanitizer sees one byte too many. */

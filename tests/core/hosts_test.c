@@ -7,22 +7,29 @@
 static struct engine *engine;
 static struct effects fx; /* of the last step, with its ticks */
 static struct now now;
+static uint64_t number; /* of the last claim */
+static int32_t pid;     /* of the process that asks */
 
 static void begin(void)
 {
 	struct record record = record_new(RECORD_CHECKPOINT, 0);
+	struct settings settings;
 
 	engine_destroy(engine);
 	engine = engine_create();
+	settings_init(&settings);
+	fx.n_records = 0;
+	engine_step(engine, &(struct event){EVENT_SETTINGS, .settings = &settings}, &fx);
 	engine_checkpoint(engine, &record);
 	engine_checkpointed(engine, &record);
 	now = (struct now){1, 1, 1};
+	pid = 7;
 }
 
 static void step(uint32_t host, struct event event)
 {
 	event.now = now;
-	event.who = (struct actor){{7, host, 1}, 7, 0, true, "root"};
+	event.who = (struct actor){{pid, host, 1}, 7, 0, true, "root"};
 	fx.n_records = fx.n_answers = fx.n_paths = 0;
 	engine_step(engine, &event, &fx);
 	while (engine_deadline(engine) <= now.mono_ns)
@@ -32,13 +39,15 @@ static void step(uint32_t host, struct event event)
 /* Returns the id of the claim. */
 static uint64_t claim(uint32_t host, enum hold_kind hold, const char *text)
 {
-	static uint64_t number;
 	struct spec spec;
 	struct event event = {hold == HOLD_LEASE ? EVENT_LEASE_TAKE : EVENT_ACQUIRE,
 		.id = claim_id(host, ++number), .spec = &spec, .hold = hold};
 
-	CHECK(spec_parse(text, strlen(text), &(struct spec_defaults){TIME_NONE, TIME_NONE},
-		      &spec) == OK);
+	if (hold == HOLD_LEASE)
+		CHECK(lease_parse(text, strlen(text), &spec) == OK);
+	else
+		CHECK(spec_parse(text, strlen(text), &(struct spec_defaults){TIME_NONE, TIME_NONE},
+			      &spec) == OK);
 	if (hold_is_on_file(hold)) {
 		strcpy(spec.names, "files/f");
 		event.locker = (struct locker){.file = 99, .handle = 5};
@@ -105,6 +114,60 @@ static void a_withdrawal_leaves_another_threads_lock(void)
 	CHECK(host_claim_after(engine, claim_id(1, 0), &handle) == hold && handle == 5);
 }
 
+/* A lease stays if another request has been answered with it. */
+static void a_withdrawal_ends_the_cooldown_of_its_grant(void)
+{
+	begin();
+	step(1, (struct event){EVENT_WITHDRAW, .id = claim(1, HOLD_OPEN, "a+b@every=1h")});
+	CHECK(fx.records[0].kind == RECORD_COOLDOWN_END && engine_totals(engine).names == 0);
+	uint64_t lease = claim(1, HOLD_LEASE, "a@ttl=1m,every=1h");
+
+	step(1, (struct event){EVENT_WITHDRAW, .id = lease, .reason = REASON_GONE});
+	CHECK(fx.records[1].kind == RECORD_AUTO_PRUNE && engine_totals(engine).names == 0);
+	lease = claim(1, HOLD_LEASE, "a@ttl=1m,every=1h");
+	claim(2, HOLD_LEASE, "a@ttl=1m,reenter");
+	step(1, (struct event){EVENT_WITHDRAW, .id = lease});
+	CHECK(engine_holds(engine, lease));
+	step(1, (struct event){EVENT_BREAK, .name = "a", .token = 3});
+	step(1, (struct event){EVENT_WITHDRAW, .id = claim(1, HOLD_OPEN, "a")});
+	CHECK(fx.n_records == 1 && engine_totals(engine).names == 1);
+}
+
+static void a_session_ends_its_waiting_leases(void)
+{
+	uint64_t handle;
+
+	begin();
+	claim(1, HOLD_OPEN, "a");
+	const uint64_t lease = claim(2, HOLD_LEASE, "a@ttl=1m,timeout=1m");
+
+	claim(3, HOLD_OPEN, "a");
+	const uint64_t waiter = claim(1, HOLD_LEASE, "a@ttl=1h,timeout=1m,reenter");
+
+	CHECK_EQUAL(host_claim_after(engine, claim_id(2, 0), &handle), lease);
+	step(1, (struct event){EVENT_GONE, .reason = REASON_GONE});
+	CHECK(engine_holds(engine, lease) && !engine_waits(engine, waiter));
+	CHECK_EQUAL(engine_counters(engine)->renewals, 0);
+}
+
+/* Returns true if a request with the same number in another session gets the lease that the first one has. */
+static bool repeats(int32_t first_pid, int32_t second_pid)
+{
+	begin();
+	pid = first_pid;
+	claim(1, HOLD_LEASE, "a@ttl=1m,timeout=1m");
+	number--;
+	pid = second_pid;
+	return !engine_waits(engine, claim(2, HOLD_LEASE, "a@ttl=1m,timeout=1m"));
+}
+
+static void a_repeated_request_finds_its_lease(void)
+{
+	CHECK(repeats(7, 7) && fx.answers[0].err == OK);
+	CHECK(!repeats(7, 8));
+	CHECK(!repeats(0, 0)); /* processes that two hosts cannot see */
+}
+
 static void host_mark(void *bits, uint32_t host)
 {
 	*(unsigned *)bits |= 1U << host;
@@ -120,6 +183,8 @@ static void a_session_ends_all_but_leases_and_freezes(void)
 	claim(1, HOLD_OPEN, "a");
 	const uint64_t lease = claim(1, HOLD_LEASE, "l@ttl=1m"), other = claim(2, HOLD_OPEN, "a");
 
+	step(6, (struct event){EVENT_CLOSE, .id = claim(6, HOLD_OPEN, "c@every=1h")});
+	step(6, (struct event){EVENT_CATCH_UP});
 	step(4, (struct event){EVENT_FREEZE, .name = "b", .ttl_ms = 1000});
 	step(5,
 		(struct event){EVENT_CHANGE, .record = RECORD_CREATE,
@@ -127,11 +192,11 @@ static void a_session_ends_all_but_leases_and_freezes(void)
 	CHECK(engine_replay(engine, &fx.records[0]) == OK);
 	step(4, (struct event){EVENT_GONE, .reason = REASON_GONE});
 	step(1, (struct event){EVENT_GONE, .reason = REASON_GONE});
-	CHECK(engine_holds(engine, lease) && engine_token(engine, other) == 3);
+	CHECK(engine_holds(engine, lease) && engine_token(engine, other) == 4);
 	CHECK_EQUAL(host_claim_after(engine, claim_id(1, 0), &handle), 0);
 	CHECK_EQUAL(host_claim_after(engine, other, &handle), 0);
 	hosts_in_use(engine, host_mark, &used);
-	CHECK_EQUAL(used & ~1U, 1 << 1 | 1 << 2 | 1 << 4 | 1 << 5);
+	CHECK_EQUAL(used & ~1U, 1 << 1 | 1 << 2 | 1 << 4 | 1 << 5 | 1 << 6);
 	CHECK_EQUAL(hosts_settings(engine)->rules, RULES);
 }
 
@@ -143,6 +208,9 @@ int main(void)
 		{"a withdrawal ends a wait or its grant", a_withdrawal_ends_a_wait_or_its_grant},
 		{"a withdrawal leaves another thread's lock",
 			a_withdrawal_leaves_another_threads_lock},
+		{"a withdrawal ends the cooldown", a_withdrawal_ends_the_cooldown_of_its_grant},
+		{"a session ends its waiting leases", a_session_ends_its_waiting_leases},
+		{"a repeated request finds its lease", a_repeated_request_finds_its_lease},
 		{"a session ends all but leases and freezes",
 			a_session_ends_all_but_leases_and_freezes},
 	};

@@ -101,7 +101,7 @@ static void slots(void)
 	HOLDER("dave", "1004", "1004", "7028")                                                     \
 	"\"kind\":\"open\",\"mode\":\"exclusive\",\"token\":4,"                                    \
 	"\"acquired_ts\":\"2026-01-28T20:15:12.123Z\",\"age_ms\":5000,\"ttl_ms\":null,"            \
-	"\"expires_at\":null,\"remaining_ms\":null,\"renewals\":0,\"slots\":2}"
+	"\"expires_at\":null,\"remaining_ms\":null,\"renewals\":0,\"slots\":2,\"slot\":0}"
 	struct world *w = fluent();
 
 	check_name(w, "gpu",
@@ -125,14 +125,16 @@ static void a_lease(void)
 	check_name(w, "build",
 		"{\"name\":\"build\",\"state\":\"held\",\"holder\":" LEASE ",\"holders\":[" LEASE
 		"],\"waiters\":[],\"freeze\":null}");
-	CHECK(view_lease(&view, "build", &text));
+	CHECK(view_lease(&view, &(struct spec){.names = "build"}, &text));
 	check_text(&text,
 		"{\"name\":\"build\",\"token\":5,\"mode\":\"exclusive\",\"owner\":\"ci\","
 		"\"uid\":1005,\"pid\":1005,\"acquired_ts\":\"2026-01-28T20:15:12.123Z\","
 		"\"ttl_ms\":1200000,\"expires_at\":\"2026-01-28T20:35:27.123Z\","
 		"\"state\":\"held\"}\n");
-	CHECK(!view_lease(&view, "a", &text) && !view_lease(&view, "data", &text));
-	CHECK(!view_lease(&view, "c", &text) && !view_lease(&view, "unused", &text));
+	CHECK(!view_lease(&view, &(struct spec){.names = "a"}, &text) &&
+		!view_lease(&view, &(struct spec){.names = "data"}, &text));
+	CHECK(!view_lease(&view, &(struct spec){.names = "c"}, &text) &&
+		!view_lease(&view, &(struct spec){.names = "unused"}, &text));
 	CHECK_EQUAL(text.len, 0);
 	world_destroy(w);
 }

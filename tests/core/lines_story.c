@@ -158,7 +158,8 @@ static void the_whole_language(void)
 		"{\"seq\":3,\"ts\":\"2026-01-28T20:15:12.123Z\",\"event\":\"acquire\","
 		"\"name\":\"gpu\",\"token\":2,\"owner\":\"bob\",\"uid\":1002,\"host\":\"box\","
 		"\"pid\":1002,\"waited_ms\":0,\"mode\":\"exclusive\",\"kind\":\"open\","
-		"\"bind\":\"pid\",\"slots\":2,\"at_ns\":1000000000000,\"pid_start_ns\":7014}\n"
+		"\"bind\":\"pid\",\"slots\":2,\"slot\":0,\"at_ns\":1000000000000,\"pid_start_ns\":"
+		"7014}\n"
 		"{\"seq\":4,\"ts\":\"2026-01-28T20:15:12.123Z\",\"event\":\"acquire\","
 		"\"name\":\"build\",\"token\":3,\"owner\":\"ci\",\"uid\":1003,\"host\":\"box\","
 		"\"pid\":1003,\"waited_ms\":0,\"mode\":\"exclusive\",\"kind\":\"lease\","
@@ -225,11 +226,11 @@ static void settings(void)
 	world_restart(w, true, true);
 	expect_lines(w, from,
 		"{\"seq\":2,\"ts\":\"2026-01-28T20:15:12.123Z\",\"event\":\"settings\",\"uid\":0,"
-		"\"host\":\"box\",\"pid\":0,\"settings\":{\"rules\":1,\"deadlock_timeout\":"
+		"\"host\":\"box\",\"pid\":0,\"settings\":{\"rules\":2,\"deadlock_timeout\":"
 		"\"500ms\",\"max_holds\":\"16384/65536\"}}\n"
 		"{\"seq\":3,\"ts\":\"2026-01-28T20:15:12.123Z\",\"event\":\"checkpoint\","
-		"\"format\":3,\"uid\":0,\"host\":\"box\",\"pid\":0,\"next_token\":1,"
-		"\"token_limit\":1000001,\"settings\":{\"rules\":1,\"deadlock_timeout\":\"500ms\","
+		"\"format\":4,\"uid\":0,\"host\":\"box\",\"pid\":0,\"next_token\":1,"
+		"\"token_limit\":1000001,\"settings\":{\"rules\":2,\"deadlock_timeout\":\"500ms\","
 		"\"max_holds\":\"16384/65536\"},\"holds\":[],\"freezes\":[]}\n");
 	world_destroy(w);
 }
@@ -247,9 +248,9 @@ static void a_checkpoint(void)
 	world_checkpoint(w);
 	expect_lines(w, w->journal.checkpoint,
 		"{\"seq\":6,\"ts\":\"2026-01-28T20:15:12.223Z\",\"event\":\"checkpoint\","
-		"\"format\":3,\"uid\":0,"
+		"\"format\":4,\"uid\":0,"
 		"\"host\":\"box\",\"pid\":0,\"next_token\":3,\"token_limit\":1000003,"
-		"\"settings\":{\"rules\":1},\"holds\":["
+		"\"settings\":{\"rules\":2},\"holds\":["
 		"{\"ts\":\"2026-01-28T20:15:12.123Z\",\"name\":\"deploy\",\"token\":1,\"owner\":"
 		"\"alice\",\"uid\":1001,\"pid\":1001,\"mode\":\"exclusive\",\"kind\":\"open\","
 		"\"ttl_ms\":3600000,\"at_ns\":1000000000000,\"pid_start_ns\":7007,"
@@ -276,15 +277,15 @@ static void a_checkpoint_of_it_all(void)
 	world_checkpoint(w);
 	expect_lines(w, w->journal.checkpoint,
 		"{\"seq\":6,\"ts\":\"2026-01-28T20:15:13.123Z\",\"event\":\"checkpoint\","
-		"\"format\":3,"
+		"\"format\":4,"
 		"\"uid\":0,\"host\":\"box\",\"pid\":0,\"next_token\":4,\"token_limit\":1000004,"
-		"\"settings\":{\"rules\":1},\"holds\":[{\"ts\":\"2026-01-28T20:15:12.123Z\","
+		"\"settings\":{\"rules\":2},\"holds\":[{\"ts\":\"2026-01-28T20:15:12.123Z\","
 		"\"names\":[\"a\",\"b\"],"
 		"\"token\":1,\"owner\":\"alice\",\"uid\":1001,\"pid\":1001,\"mode\":\"shared\","
 		"\"kind\":\"open\",\"at_ns\":1000000000000,\"pid_start_ns\":7007},"
 		"{\"ts\":\"2026-01-28T20:15:12.123Z\",\"name\":\"gpu\",\"token\":2,"
 		"\"owner\":\"bob\",\"uid\":1002,\"pid\":1002,\"mode\":\"exclusive\","
-		"\"kind\":\"open\",\"bind\":\"pid\",\"slots\":2,\"at_ns\":1000000000000,"
+		"\"kind\":\"open\",\"bind\":\"pid\",\"slots\":2,\"slot\":0,\"at_ns\":1000000000000,"
 		"\"pid_start_ns\":7014},{\"ts\":\"2026-01-28T20:15:12.123Z\","
 		"\"name\":\"build\",\"token\":3,\"owner\":\"ci\",\"uid\":1003,\"pid\":1003,"
 		"\"mode\":\"exclusive\",\"kind\":\"lease\",\"ttl_ms\":120000,"

@@ -5,14 +5,14 @@ core_story = static_library('story', files(
   'harness/model.c', 'harness/model_act.c', 'harness/model_time.c', 'harness/picture.c', 'harness/sight.c',
   'harness/story.c', 'harness/survive.c', 'harness/teller.c',
 ), dependencies: core)
-foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock_story', 'contradiction_table', 'crowd_story',
-    'deadlock_none_story', 'deadlock_story', 'deadlock_test', 'denial_story', 'duration_table', 'explain_table',
+foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock_story', 'contradiction_table', 'cooldown_story',
+    'crowd_story', 'deadlock_none_story', 'deadlock_story', 'deadlock_test', 'denial_story', 'duration_table', 'explain_table',
     'fence_story', 'file_lock_story', 'file_lock_test', 'file_queue_story', 'freeze_story', 'group_story',
-    'hosts_test', 'interrupt_story', 'language_view_test', 'lease_owner_story', 'lease_restart_story',
-    'lease_story', 'limit_count_story', 'limit_story', 'lines_story', 'log_story', 'model_test', 'name_table',
+    'hosts_test', 'interrupt_story', 'language_view_test', 'latest_story', 'lease_owner_story', 'lease_queue_story',
+    'lease_restart_story', 'lease_story', 'limit_count_story', 'limit_story', 'lines_story', 'log_story', 'model_test', 'name_table',
     'obstacle_test', 'owed_table', 'path_story', 'path_table', 'permission_story', 'queue_story', 'record_test',
-    'replay_test', 'replica_test', 'restart_story', 'shared_story', 'slots_story', 'spec_table',
-    'stranger_story', 'survival_story', 'text_test', 'ttl_story', 'view_test', 'watch_story']
+    'replay_test', 'replica_test', 'restart_story', 'shared_story', 'slot_number_story', 'slots_story',
+    'spec_table', 'stranger_story', 'survival_story', 'text_test', 'ttl_story', 'view_test', 'watch_story']
   test(name, executable(name, name + '.c', link_with: core_story, dependencies: core), suite: 'core', timeout: 120)
 endforeach
 foreach name : ['memory_life_test', 'memory_test']

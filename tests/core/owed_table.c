@@ -22,6 +22,8 @@ static const struct {
 	[RECORD_SETTINGS] = {true, false, false, false},
 	[RECORD_CONVERT] = {true, true, false, false},
 	[RECORD_UNFENCE] = {true, false, false, false},
+	[RECORD_COOLDOWN_END] = {true, false, false, false},
+	[RECORD_COOLDOWN_BREAK] = {true, false, true, true},
 	[RECORD_CREATE] = {true, true, false, false},
 	[RECORD_LINK] = {true, true, false, false},
 	[RECORD_REMOVE] = {true, true, false, false},
@@ -43,6 +45,7 @@ static void what_a_record_does(void)
 		record.hold = HOLD_LEASE;
 		CHECK_EQUAL(record_outlives_machine(&record), kinds[kind].lease_synced);
 	}
+	CHECK(record_outlives_machine(&(struct record){.kind = RECORD_ACQUIRE, .every_ms = 1}));
 }
 
 /* One record of a batch: what it is, of which name and grant. */

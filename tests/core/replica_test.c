@@ -283,6 +283,23 @@ static void a_crowd_comes_in(void)
 	cluster_destroy(w);
 }
 
+/* Waiters in a cooldown are passed over. Their renewals come at the same place in the log wherever a step ends. */
+static void a_crowd_reenters(void)
+{
+	struct world *w = cluster_create();
+	char who[8];
+
+	opens(w, "root", "x@every=1h");
+	for (int i = 0; i < 200; i++) {
+		snprintf(who, sizeof(who), "u%d", i);
+		takes(w, who, "x@shared,timeout=1m,every=1s,reenter", "1m");
+		takes(w, who, "x@shared,timeout=1m", "1m");
+	}
+	closes(w, "root", "x");
+	CHECK_EQUAL(world_answers(w, OK), 401);
+	cluster_destroy(w);
+}
+
 /* A host that stops ends only the waits of its own processes. */
 static void a_host_stops(void)
 {
@@ -372,6 +389,7 @@ int main(int argc, char **argv)
 		{"a thread is of its host", a_thread_is_of_its_host},
 		{"an open file is of its host", an_open_file_is_of_its_host},
 		{"a crowd comes in", a_crowd_comes_in},
+		{"a crowd reenters", a_crowd_reenters},
 		{"a host stops", a_host_stops},
 		{"a host cannot write its log", a_host_cannot_write_its_log},
 		{"hosts go the same way, and those that join", lives},

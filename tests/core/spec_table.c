@@ -171,16 +171,21 @@ static void groups(void)
 
 static void leases(void)
 {
+	static const char *const whole[] = {"a+b", "a@shared", "a@slots=2", "a@timeout=1s",
+		"a@timeout=none,latest,frozen=wait", "a@every=1s", "a@reenter"};
 	struct spec spec;
 
 	CHECK(lease_parse("build", 5, &spec) == OK);
 	CHECK_STRING(spec.names, "build");
 	CHECK(lease_parse("build@owner=stage-2", 19, &spec) == OK);
 	CHECK_STRING(spec.owner, "stage-2");
-	CHECK(lease_parse("a+b", 3, &spec) == ERR_INVALID);
-	CHECK(lease_parse("a@ttl=1s", 8, &spec) == ERR_INVALID);
-	CHECK(lease_parse("a@try", 5, &spec) == ERR_INVALID);
-	CHECK(lease_parse("a@shared", 8, &spec) == ERR_INVALID);
+	CHECK(spec.ttl_ms == TIME_NONE && spec.timeout_ms == 0 && lease_is_plain(&spec));
+	CHECK(lease_parse("a@ttl=1s,try", 12, &spec) == OK);
+	CHECK(spec.ttl_ms == 1000 && lease_is_plain(&spec));
+	for (size_t i = 0; i < sizeof(whole) / sizeof(whole[0]); i++)
+		CHECK(lease_parse(whole[i], strlen(whole[i]), &spec) == OK &&
+			!lease_is_plain(&spec));
+	CHECK(lease_parse("a@cooldown=1", 12, &spec) == ERR_INVALID);
 	CHECK(lease_parse("a@token=1", 9, &spec) == ERR_INVALID);
 	CHECK(lease_parse("a@owner=a,owner=a", 17, &spec) == ERR_INVALID);
 }

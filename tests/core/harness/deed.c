@@ -70,13 +70,13 @@ const struct spec *spec_of(const char *text, struct spec *spec)
 	return spec;
 }
 
-void comes_back(struct world *world, const char *who, const char *spec)
+void comes_back(struct world *world, const char *who, const char *spec, uint64_t lease_ms)
 {
 	for (size_t i = 0; i < world->n_requests; i++) {
 		struct request *before = &world->requests[i];
 
 		if (!before->interrupted_ns || strcmp(before->who, who) != 0 ||
-			strcmp(before->spec, spec) != 0)
+			strcmp(before->spec, spec) != 0 || before->ttl_ms != lease_ms)
 			continue;
 		before->interrupted_ns = 0;
 		return;
@@ -90,7 +90,7 @@ uint64_t opens(struct world *world, const char *who, const char *text)
 	struct event event = {.kind = EVENT_ACQUIRE, .who = actor_of(who, owner)};
 
 	event.spec = spec_of(text, &spec);
-	comes_back(world, who, text);
+	comes_back(world, who, text, 0);
 	if (spec.owner[0])
 		event.who.owner = spec.owner;
 	event.id = request_add(world, &event, who, spec.names);
@@ -170,6 +170,14 @@ uint64_t breaks(struct world *world, const char *who, const char *name, uint64_t
 	struct event event = {.kind = EVENT_BREAK, .token = token};
 
 	tell(world, "%s > break %s token %" PRIu64, who, name, token);
+	return asks(world, &event, who, name);
+}
+
+uint64_t clears(struct world *world, const char *who, const char *name, uint64_t token)
+{
+	struct event event = {.kind = EVENT_COOLDOWN_BREAK, .token = token};
+
+	tell(world, "%s > clear %s token %" PRIu64, who, name, token);
 	return asks(world, &event, who, name);
 }
 

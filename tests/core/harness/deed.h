@@ -12,8 +12,9 @@ struct actor actor_of(const char *who, char owner[OWNER_MAX + 1]);
 /* Notes who asks for what; the event's request is the number of it, and the result. */
 uint64_t request_add(struct world *world, struct event *event, const char *who, const char *name);
 
-/* Notes that an interrupted thread asks for the same again, and so takes its place back. */
-void comes_back(struct world *world, const char *who, const char *spec);
+/* Notes that an interrupted thread asks for the same again, and so takes its place back. `lease_ms` is the TTL of
+ * a lease, else 0. */
+void comes_back(struct world *world, const char *who, const char *spec, uint64_t lease_ms);
 
 /* Reads a spec as the daemon would; it must be one. Returns `spec`. */
 const struct spec *spec_of(const char *text, struct spec *spec);

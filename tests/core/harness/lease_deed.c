@@ -12,14 +12,17 @@ static uint64_t asks(struct world *world, struct event *event, const char *who, 
 	struct spec spec;
 
 	CHECK(lease_parse(text, strlen(text), &spec) == OK);
-	if (event->kind == EVENT_LEASE_TAKE)
+	if (event->kind == EVENT_LEASE_TAKE && spec.ttl_ms == TIME_NONE)
 		spec.ttl_ms = event->ttl_ms;
+	if (event->kind == EVENT_LEASE_TAKE)
+		comes_back(world, who, text, spec.ttl_ms);
 	event->spec = &spec;
 	event->who = actor_of(who, owner);
 	if (spec.owner[0])
 		event->who.owner = spec.owner;
 	event->id = request_add(world, event, who, spec.names);
 	snprintf(world->requests[event->id - 1].spec, sizeof(world->requests->spec), "%s", text);
+	world->requests[event->id - 1].ttl_ms = spec.ttl_ms;
 	world_step(world, event);
 	return event->id;
 }

@@ -107,7 +107,7 @@ uint64_t locks(struct world *world, struct opened fd, enum hold_kind kind, const
 	request->locker = event.locker;
 	snprintf(request->spec, sizeof(request->spec), "file%" PRIu64 "@frozen=wait%s%s", fd.file,
 		shared ? ",shared" : "", strstr(how, "try") ? ",try" : "");
-	comes_back(world, fd.who, request->spec);
+	comes_back(world, fd.who, request->spec, 0);
 	event.spec = spec_of(request->spec, &spec);
 	event.family = &family;
 	event.relatives = shared;
@@ -115,16 +115,6 @@ uint64_t locks(struct world *world, struct opened fd, enum hold_kind kind, const
 	tell(world, "%s > %s %s", fd.who, hold_word(kind), how);
 	world_step(world, &event);
 	return event.id;
-}
-
-bool pending(const struct world *world, uint64_t id)
-{
-	return !world->requests[id - 1].answered;
-}
-
-bool got(const struct world *world, uint64_t id, enum err err)
-{
-	return !pending(world, id) && world->requests[id - 1].err == err;
 }
 
 /* Sends an EVENT_UNLOCK. The daemon skips it unless file_has_locks(), so that must predict whether a hold ends. */

@@ -31,10 +31,6 @@ void unlinks(struct world *world, const char *path);
 /* Asks for a lock and returns the request's number. `how` is "exclusive" or "shared", and may end in ",try". */
 uint64_t locks(struct world *world, struct opened fd, enum hold_kind kind, const char *how);
 
-/* Return true if a request was answered with `err`, and if it has no answer yet. */
-bool got(const struct world *world, uint64_t id, enum err err);
-bool pending(const struct world *world, uint64_t id);
-
 /* Unlock, close one descriptor, and close the last one of an open file. `signal` killed the process, or is 0. */
 void unlocks(struct world *world, struct opened fd, enum hold_kind kind);
 void closes_one(struct world *world, struct opened fd);

@@ -89,3 +89,27 @@ size_t world_answers(const struct world *world, enum err err)
 		count += world->requests[i].answered && world->requests[i].err == err;
 	return count;
 }
+
+bool got(const struct world *world, uint64_t id, enum err err)
+{
+	return world->requests[id - 1].answered && world->requests[id - 1].err == err;
+}
+
+bool pending(const struct world *world, uint64_t id)
+{
+	return !world->requests[id - 1].answered;
+}
+
+bool log_has(const struct world *world, const char *text)
+{
+	return memmem(world->journal.text.data, world->journal.text.len, text, strlen(text));
+}
+
+bool status_has(const struct world *world, const char *text)
+{
+	char *status = world_views(world, world->engine);
+	const bool has = strstr(status, text);
+
+	free(status);
+	return has;
+}

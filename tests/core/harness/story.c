@@ -31,6 +31,11 @@ struct world *world_create(void)
 	world->start = (struct now){
 		.mono_ns = 1000000000000, .boot_ns = 3000000000000, .wall_ms = 1769631312123};
 	world->now = world->start;
+	/* The first checkpoint has the newest rules, so their own line is dropped. */
+	engine_step(world->engine,
+		&(struct event){EVENT_SETTINGS, world->now, .settings = &world->settings},
+		&world->fx);
+	world->fx.n_records = 0;
 	journal_init(&world->journal);
 	journal_checkpoint(&world->journal, world->engine, world->now.wall_ms);
 	current = world;

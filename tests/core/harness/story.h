@@ -14,12 +14,15 @@
 #include "core/view/view.h"
 #include "journal.h"
 
+#define SPEC_ROOM 80 /* bytes for a spec in a story */
+
 /* What somebody asked for. Its number, from 1, is the claim's id when it was for a lock; until a
  * restart, which gives a hold the id of its grant. */
 struct request {
 	char who[16], name[NAME_MAX_LEN + 1];
-	char spec[48];       /* as it was written, if it was for a lock */
-	bool acquire, lease; /* was it for a lock; of these, for one by a lease */
+	char spec[SPEC_ROOM]; /* as it was written, if it was for a lock */
+	uint64_t ttl_ms;      /* of a lease */
+	bool acquire, lease;  /* was it for a lock; of these, for one by a lease */
 	bool answered, closed;
 	enum err err;                       /* once it is answered */
 	uint64_t token;                     /* once it is granted */
@@ -81,10 +84,11 @@ void world_tick(struct world *world);
 uint64_t opens(struct world *world, const char *who, const char *spec);
 uint64_t renews(struct world *world, const char *who, const char *name, const char *ttl);
 uint64_t breaks(struct world *world, const char *who, const char *name, uint64_t token);
+uint64_t clears(struct world *world, const char *who, const char *name, uint64_t token);
 uint64_t freezes(struct world *world, const char *who, const char *name, const char *ttl);
 uint64_t unfreezes(struct world *world, const char *who, const char *name);
 
-/* The same with leases: one is taken, renewed by name, opened to be renewed, removed. */
+/* The same with leases: one is taken, renewed by name, opened to be renewed, removed. A TTL in the spec comes first. */
 uint64_t takes(struct world *world, const char *who, const char *spec, const char *ttl);
 uint64_t touches(struct world *world, const char *who, const char *spec, const char *ttl);
 uint64_t reopens(struct world *world, const char *who, const char *spec);
@@ -164,6 +168,14 @@ void expect_from_here(struct world *world);
 
 /* When the next tick is due, in milliseconds since the beginning; NEVER: never. */
 uint64_t world_deadline_ms(const struct world *world);
+
+/* Return true if a request was answered with `err`, and if it has no answer yet. */
+bool got(const struct world *world, uint64_t id, enum err err);
+bool pending(const struct world *world, uint64_t id);
+
+/* Returns true if the log, or the status of all names, contains this text. */
+bool log_has(const struct world *world, const char *text);
+bool status_has(const struct world *world, const char *text);
 
 /* How many requests were answered with `err` so far. */
 size_t world_answers(const struct world *world, enum err err);

@@ -52,10 +52,17 @@ static void requeue(struct world *world, const struct request *request)
 	struct spec spec;
 	struct event event = {.kind = EVENT_REQUEUE,
 		.who = actor_of(request->who, owner),
-		.spec = spec_of(request->spec, &spec),
+		.spec = &spec,
+		.hold = request->lease ? HOLD_LEASE : HOLD_OPEN,
 		.id = (uint64_t)(request - world->requests) + 1,
 		.since_ns = request->queued_ns};
 
+	if (request->lease) {
+		CHECK(lease_parse(request->spec, strlen(request->spec), &spec) == OK);
+		spec.ttl_ms = request->ttl_ms;
+	} else {
+		spec_of(request->spec, &spec);
+	}
 	locker_fill(request, &event, &spec);
 	if (spec.owner[0])
 		event.who.owner = spec.owner;

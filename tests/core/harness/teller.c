@@ -25,6 +25,7 @@ static const char *const err_words[] = {
 	[ERR_PERMISSION] = "ERR_PERMISSION",
 	[ERR_NO_MEMORY] = "ERR_NO_MEMORY",
 	[ERR_CORRUPT] = "ERR_CORRUPT",
+	[ERR_SUPERSEDED] = "ERR_SUPERSEDED",
 };
 
 void tell(struct world *world, const char *format, ...)
@@ -97,6 +98,10 @@ void tell_record(struct world *world, const struct record *r)
 	case RECORD_THAW: tell(world, "%s: thawed", r->names); break;
 	case RECORD_RECOVER:
 		tell(world, "%s: token %" PRIu64 " stays, %s", r->names, r->token, r->detail);
+		break;
+	case RECORD_COOLDOWN_END: tell(world, "%s: cooled down", r->names); break;
+	case RECORD_COOLDOWN_BREAK:
+		tell(world, "%s: cooldown cleared by uid %u", r->names, r->by_uid);
 		break;
 	case RECORD_SETTINGS: break;
 	default:
