@@ -15,6 +15,7 @@
 #include "core/rules/queue.h"
 #include "core/rules/restart.h"
 #include "core/state/state.h"
+#include "core/rules/wait.h"
 #include "core/rules/write.h"
 
 struct engine *engine_create(void)

@@ -3,8 +3,8 @@
 
 #include "cooldown.h"
 #include "hold.h"
-#include "queue.h"
 #include "core/state/state.h"
+#include "wait.h"
 
 /* Ends a hold whose process never learned of the grant. No job has run, so the cooldown ends too. */
 static void grant_withdraw(

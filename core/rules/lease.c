@@ -64,6 +64,21 @@ bool lease_reenter(struct engine *engine, struct claim *claim, struct effects *f
 	return true;
 }
 
+bool reentries_run(struct engine *engine, struct lock *lock, struct effects *fx)
+{
+	list_each(item, following, &lock->waiters)
+	{
+		struct claim *claim = claim_at(item);
+
+		if (!effects_room(fx))
+			return false;
+		if (claim->state == CLAIM_WAITING && claim->reenter && !claim->leaves)
+			lease_reenter(engine, claim, fx);
+	}
+	lock->leased = false;
+	return true;
+}
+
 void lease_open(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	if (lease_own(engine, event, fx))

@@ -7,9 +7,16 @@
 
 struct claim;
 struct engine;
+struct lock;
 
 /* Answers a waiting claim by renewing the lease that its label has already, if it asks for that. Returns false otherwise. */
 bool lease_reenter(struct engine *engine, struct claim *claim, struct effects *fx);
+
+/* Answers the waiters with `reenter` whose label has got the lease meanwhile. Returns false if the effects are full.
+ *
+ * A waiter in a cooldown is answered only here. Full effects make a queue run again from its start, so claim_settle() would
+ * answer it earlier on one host than on another. */
+bool reentries_run(struct engine *engine, struct lock *lock, struct effects *fx);
 
 /* What the owner of a lease, or somebody who would be, wants of it; see EVENT_LEASE_*. */
 void lease_open(struct engine *engine, const struct event *event, struct effects *fx);

@@ -154,25 +154,6 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 	return true;
 }
 
-/* Answers the waiters with `reenter` whose label has got the lease meanwhile. Returns false if the effects are full.
- *
- * A waiter in a cooldown is answered only here. Full effects make a queue run again from its start, so claim_settle() would
- * answer it earlier on one host than on another. */
-static bool reentries_run(struct engine *engine, struct lock *lock, struct effects *fx)
-{
-	list_each(item, following, &lock->waiters)
-	{
-		struct claim *claim = claim_at(item);
-
-		if (!effects_room(fx))
-			return false;
-		if (claim->state == CLAIM_WAITING && claim->reenter && !claim->leaves)
-			lease_reenter(engine, claim, fx);
-	}
-	lock->leased = false;
-	return true;
-}
-
 /* Settles the waiters of one queue in order. Returns false if the effects are full; the queue must then run again. */
 static bool lock_run(struct engine *engine, struct lock *lock, struct effects *fx)
 {
@@ -395,48 +376,5 @@ void requeue(struct engine *engine, const struct event *event, struct effects *f
 	} else {
 		claim_set_state(engine, claim, CLAIM_PAUSED);
 		timer_set(&engine->timers, &claim->timer, event->until_ns);
-	}
-}
-
-void interrupt(struct engine *engine, const struct event *event, struct effects *fx)
-{
-	struct claim *claim = claim_find(engine, event->id);
-
-	if (!claim || claim->state != CLAIM_WAITING)
-		return;
-	if (claim->tid == 0) { /* nobody could be recognised on coming back */
-		claim_deny(engine, claim, ERR_INTERRUPTED, REASON_CANCELLED, NULL, fx);
-		return;
-	}
-	effects_answer(fx, claim->request, claim->id, ERR_INTERRUPTED);
-	claim->request = NULL;
-	claim_set_state(engine, claim, CLAIM_PAUSED);
-	timer_set(&engine->timers, &claim->timer, deadline_after(engine->now.mono_ns, GRACE_MS));
-}
-
-void waits_end(struct engine *engine, const struct event *event)
-{
-	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n)) {
-		struct claim *claim = container_of(n, struct claim, index);
-
-		if (claim->state != CLAIM_WAITING || claim->process.host != event->who.process.host)
-			continue;
-		claim->leaves = true;
-		timer_set(&engine->timers, &claim->timer, 0);
-	}
-}
-
-void claim_due(struct engine *engine, struct claim *claim, struct effects *fx)
-{
-	if (claim->leaves || claim->superseded) {
-		claim_settle(engine, claim, fx);
-	} else if (claim->state == CLAIM_WAITING) {
-		claim_deny(engine, claim, ERR_TIMEOUT, REASON_TIMEOUT, NULL, fx);
-	} else if (claim->state == CLAIM_PAUSED) {
-		claim_deny(engine, claim, ERR_INTERRUPTED, REASON_CANCELLED, NULL, fx);
-	} else { /* it holds: what is lost has no timer */
-		claim_record(claim, fx, RECORD_STALE_BREAK, &engine->now);
-		engine->counters.expired++;
-		hold_lose(engine, claim);
 	}
 }

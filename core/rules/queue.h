@@ -11,17 +11,8 @@ struct lock;
 /* Grants, denies or queues a new request, or puts an interrupted one back into its place. */
 void acquire(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Answers a waiter whose wait was interrupted and keeps its place for a while. */
-void interrupt(struct engine *engine, const struct event *event, struct effects *fx);
-
 /* Puts somebody who waited before a restart into the queue again. */
 void requeue(struct engine *engine, const struct event *event, struct effects *fx);
-
-/* Ends all waits on a host that is stopping, at the next tick. */
-void waits_end(struct engine *engine, const struct event *event);
-
-/* The claim's timer has fired: its wait, its grace or its TTL is over. */
-void claim_due(struct engine *engine, struct claim *claim, struct effects *fx);
 
 /* Whether this lock's holders leave room for the claim. */
 bool lock_compatible(const struct lock *lock, const struct claim *claim);
