@@ -7,9 +7,9 @@ core_sources = files(
   'rules/change.c', 'rules/cooldown.c', 'rules/deadlock.c', 'rules/file_lock.c', 'rules/freeze.c', 'rules/hold.c',
   'rules/hosts.c', 'rules/lease.c', 'rules/queue.c', 'rules/restart.c', 'rules/slot.c', 'rules/wait.c',
   'rules/write.c',
-  'state/claim.c', 'state/denial.c', 'state/effects.c', 'state/lock.c', 'state/node.c', 'state/record.c',
-  'state/settings.c', 'state/state.c', 'state/user.c',
-  'view/metrics.c', 'view/obstacle.c', 'view/view.c',
+  'state/claim.c', 'state/denial.c', 'state/effects.c', 'state/lock.c', 'state/member.c', 'state/node.c',
+  'state/record.c', 'state/settings.c', 'state/state.c', 'state/user.c',
+  'view/listing.c', 'view/metrics.c', 'view/obstacle.c', 'view/view.c',
 )
 root = include_directories('..')
 core_lib = static_library('core', core_sources, dependencies: crypto, include_directories: root)

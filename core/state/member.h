@@ -1,0 +1,58 @@
+/* The members of a line of the log, for record.c alone. */
+#ifndef CORE_MEMBER_H
+#define CORE_MEMBER_H
+
+#include <stddef.h>
+
+#include "record.h"
+
+/* TYPE_NAMES: an array, which replaces the member before it if there are several names. TYPE_PATH: a path, of which only
+ * the last name is read. TYPE_MODE: a mode as chmod(1) takes it. TYPE_SLOTS replaces TYPE_SLOT in a group. */
+enum type {
+	TYPE_U64,
+	TYPE_U32,
+	TYPE_TIME,
+	TYPE_STRING,
+	TYPE_NAME,
+	TYPE_NAMES,
+	TYPE_SLOT,
+	TYPE_SLOTS,
+	TYPE_WORD,
+	TYPE_HOST,
+	TYPE_PATH,
+	TYPE_MODE,
+	TYPE_SETTINGS
+};
+
+/* Bits of member::kinds. */
+#define BIT(kind) (1ULL << (kind))
+#define ALL (BIT(RECORD_KINDS) - 1)
+#define NAME BIT(60)   /* an object in a checkpoint: another name of a file */
+#define FILES BIT(61)  /* an object in a checkpoint: a file in run/ or files/ */
+#define HOLD BIT(62)   /* an object in a checkpoint: a hold */
+#define FREEZE BIT(63) /* an object in a checkpoint: a freeze */
+
+/* The offset of a member. */
+#define AT(member) offsetof(struct record, member)
+
+/* How one member of struct record is written and read. */
+struct member {
+	const char *key;
+	const char *written; /* the key as it stands in a line */
+	size_t written_len;
+	enum type type;
+	size_t offset;
+	uint64_t kinds; /* the kinds of record that have it */
+	bool optional;  /* left out when zero, empty or TIME_NONE */
+	const char *const *word;
+	size_t words;
+};
+
+/* The words for the kinds of record, and for reasons. */
+extern const char *const kind_words[RECORD_KINDS], *const reason_words[REASONS];
+
+/* All members in the order in which they are written. A line has only the first `line_member_count` of them. */
+extern const struct member record_members[];
+extern const size_t member_count, line_member_count;
+
+#endif
