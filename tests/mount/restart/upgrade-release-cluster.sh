@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A live cluster of the release 8bc865d is upgraded host by host. Work continues in each mix of versions without an
-# overlap, and all hosts write the same log.
+# overlap, and all hosts write the same log and checkpoints. Options that the release lacks work once the last host is upgraded.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
@@ -45,6 +45,37 @@ logs_begin_alike() {
 	done
 }
 
+stored() {
+	etcd_ctl get --print-value-only lokt/@checkpoints/test | grep -q " $(printf %016x "$1") "
+}
+
+# checkpoints_agree: writes on a until a checkpoint is due. It is stored only if another host computes the same bytes.
+checkpoints_agree() {
+	local first last
+	first=$(jq .cluster.checkpoint a/status.json) last=$first
+	while [ "$last" = "$first" ]; do
+		check "a write" dd if=/dev/zero of=a/files/ballast bs=64k count=4 conv=notrunc status=none
+		last=$(jq .cluster.checkpoint a/status.json)
+	done
+	wait_until 10 stored "$last" || fail "no host of the release confirms the checkpoint $last"
+	rm a/files/ballast
+}
+
+specs=('locks/cron@every=1h' 'locks/deploy@latest' 'leases/queue@timeout=1h' 'leases/'{'two@slots=2',read@shared,x+y,again@reenter})
+
+# new_options_fail OLD-HOSTS: a refuses each of them and names such a host. A plain lease may have a TTL.
+new_options_fail() {
+	local spec
+	for spec in "${specs[@]}"; do
+		expect 'open EOPNOTSUPP' "open:wr+creat+trunc:$T/a/$spec"
+		[[ $(<a/why) = *"${spec#*/}"*"host "[$1]" runs a loktfs that is too old"* ]] || fail "why says: $(<a/why)"
+	done
+	expect 'open OK' "open:wr+creat+trunc:$T/a/leases/plain@ttl=90m"
+	catch_up c
+	same "the TTL on a host of the release" 5400000 "$(jq .holder.ttl_ms c/status/plain.json)"
+	check "its release" rm c/leases/plain
+}
+
 etcd_start 1
 for host in a b c; do
 	host_start $host session_ttl=1m
@@ -57,6 +88,7 @@ for host in a b c; do
 	work $host >>counted.$host &
 	workers+=($!)
 done
+slot=
 on b && waiter_add a
 on a && waiter_add a
 all_work
@@ -68,8 +100,25 @@ for host in a b c; do
 	all_work
 	holds_kept a b c
 	waiter_add a
+	case $host in
+	a)
+		hold slot 'rig@slots=2'
+		new_options_fail bc
+		checkpoints_agree
+		;;
+	b) new_options_fail c ;;
+	esac
 	logs_begin_alike
 done
+
+catch_up a
+for spec in "${specs[@]}"; do
+	: >"a/$spec" || fail "$spec is refused after the upgrade: $(<a/why)"
+done
+let_go "$slot"
+"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
+told "version 2 of the rules"
+check "this build still serves" served_by "$NEW"
 
 touch enough
 finished "${workers[@]}"
