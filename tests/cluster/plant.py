@@ -35,6 +35,7 @@ FAULTS = {
         "for (size_t i = 0; ON && !sender && i < ARRAY_COUNT(&machine->sessions, struct session); i++) {"
         " struct session *old = ARRAY_AT(&machine->sessions, struct session, i);"
         " if (old->id.mount == batch->sender.mount) sender = old; } @"),
+    "late-join": (2, "roster.c", "session_at(machine, i)->slot > 1", "@ || ON"),
     "lossy": (2, "follow.c", "(uint64_t)reply->version != machine->count + 1", "@ && !ON"),
     "ttl-by-others": (3, "claim.c", "claim->process.host ? &engine->terms", "!ON && @"),
     "break-by-others": (3, "hold.c", "claim->kind != HOLD_LEASE && claim->process.host", "@ && !ON"),

@@ -22,6 +22,26 @@ static void only_commits_keep_a_session(void)
 	expect(hold->lost);
 }
 
+/* The join of a dead mount lands after that of the next mount, whose open files must still count. */
+static void a_join_lands_late(uint64_t file)
+{
+	struct process *writer = on(1);
+
+	net.hosts[1].mute = world.now + 2 * SECOND;
+	host_strike(&hosts[1], BLOW_MOUNT, 0);
+	pass(SECOND);
+	net.hosts[1].mute = 0;
+	host_strike(&hosts[1], BLOW_MOUNT, 0);
+	all_serve();
+	writer->open = file;
+	writer->open_session = hosts[1].membership.ordinal;
+	pass(2 * TTL);
+	net.hosts[1].deaf = world.now + SECOND;
+	succeeds(act_change(on(0), RECORD_REMOVE, "f"));
+	pass(2 * SECOND);
+	succeeds(act_append(writer, file));
+}
+
 static void a_batch_counts_once_and_only_in_its_session(void)
 {
 	const uint64_t file = file_create();
@@ -38,6 +58,8 @@ static void a_batch_counts_once_and_only_in_its_session(void)
 	host_strike(&hosts[2], BLOW_MACHINE, 3 * TTL);
 	pass(3 * TTL);
 	holder(1, "b@try");
+	all_serve();
+	a_join_lands_late(file);
 }
 
 static void the_holder_hears_of_its_loss_first(void)
