@@ -93,13 +93,15 @@ static void number_add(char *out, const cJSON *event, const char *key, const cha
 		out_add(out, "%s %" PRId64, word, number);
 }
 
-static void slots_add(char *out, const cJSON *event)
+static void grant_add(char *out, const cJSON *event)
 {
 	char slots[SLOTS_TEXT];
 
+	number_add(out, event, "token", "token");
 	slots_list(slots, event);
 	if (*slots)
 		out_add(out, "slot%s %.64s", strchr(slots, ' ') ? "s" : "", slots);
+	time_add(out, event, "every_ms", "every");
 }
 
 void event_spell(char out[EVENT_TEXT], const cJSON *event)
@@ -116,8 +118,7 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	} else {
 		out_add(out, "host %s", host_of(event));
 	}
-	number_add(out, event, "token", "token");
-	slots_add(out, event);
+	grant_add(out, event);
 	if (*json_text(event, "reason"))
 		out_add(out, "%.64s", json_text(event, "reason"));
 	if (*json_text(event, "limit"))
@@ -127,7 +128,6 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	time_add(out, event, "waited_ms", "waited");
 	time_add(out, event, "held_ms", "held");
 	time_add(out, event, "ttl_ms", "ttl");
-	time_add(out, event, "every_ms", "every");
 	if (json_int(event, "by_uid", -1) >= 0) {
 		user_spell(user, json_int(event, "by_uid", -1));
 		out_add(out, "by %s", user);

@@ -334,13 +334,15 @@ with *--slots*, *--shared* or several names are refused. The message names the d
 |  1
 :  An error.
 |  2
-:  Held, frozen, timed out, in a cooldown or superseded.
+:  Held, frozen or timed out.
 |  3
 :  Not found.
 |  4
 :  Not yours.
 |  64
 :  Wrong usage.
+
+A request that meets a cooldown or is superseded also exits with 2.
 
 *guard* exits with its command's own code, or with 128+n if signal n ended the command. After a lost
 hold, 1 replaces 0 if the job was to be killed.

@@ -32,6 +32,7 @@ lokt freeze --rea|--reason
 lokt guard |cold db deploy
 lokt guard d|db deploy
 lokt guard db+|db+cold db+db db+deploy
+lokt unlock db+|db+cold db+db db+deploy
 lokt guard --|$("$LOKT" guard --help | sed -nE 's/^  (-., )?(--[a-z-]+).*/\2/p' | one_line)
 lokt guard --ttl |10m 10s 1h 1m
 lokt guard --on-lost |kill term warn
