@@ -3,7 +3,9 @@
 
 #include "core/base/duration.h"
 #include "core/base/err.h"
+#include "core/base/explain.h"
 #include "core/base/spec.h"
+#include "core/base/text.h"
 #include "fuzz.h"
 
 #define TOKENS_MOST 9999999999999999999ULL /* nineteen digits */
@@ -33,7 +35,8 @@ static void spec_check(const struct spec *spec)
 	CHECK(spec->ttl_ms == TIME_NONE || (spec->ttl_ms > 0 && spec->ttl_ms <= DURATION_MAX_MS));
 	CHECK(spec->timeout_ms == TIME_NONE || spec->timeout_ms <= DURATION_MAX_MS);
 	CHECK(spec->slots >= 1 && (spec->slots == 1 || spec->mode == MODE_EXCLUSIVE));
-	CHECK(spec->token <= TOKENS_MOST);
+	CHECK(spec->token <= TOKENS_MOST && (spec->token || !spec->cooldown));
+	CHECK(spec->every_ms <= DURATION_MAX_MS && !(spec->latest && spec->timeout_ms == 0));
 }
 
 /* Writes `,word=VALUE`, or `@word=VALUE` as the first. */
@@ -54,7 +57,7 @@ static char *time_write(char *at, bool *first, const char *word, uint64_t ms)
 }
 
 /* The longest way to say a spec: the names backwards, and every option that has a value. */
-static size_t spec_write(const struct spec *spec, char *text)
+static size_t spec_write(const struct spec *spec, bool lease, char *text)
 {
 	char name[NAME_MAX_LEN + 1], value[32], names[SPEC_MAX + 2] = "";
 	const char *rest = spec->names;
@@ -70,9 +73,12 @@ static size_t spec_write(const struct spec *spec, char *text)
 	at += sprintf(at, "%s", names);
 	if (spec->token) {
 		sprintf(value, "%llu", (unsigned long long)spec->token);
-		return (size_t)(option_write(at, &first, "token=", value) - text);
+		return (size_t)(option_write(at, &first,
+					spec->cooldown ? "cooldown=" : "token=", value) -
+			text);
 	}
-	at = time_write(at, &first, "ttl=", spec->ttl_ms);
+	if (!lease || spec->ttl_ms != TIME_NONE)
+		at = time_write(at, &first, "ttl=", spec->ttl_ms);
 	at = time_write(at, &first, "timeout=", spec->timeout_ms);
 	sprintf(value, "%u", spec->slots);
 	at = option_write(at, &first, spec->mode == MODE_SHARED ? "shared" : "slots=",
@@ -81,7 +87,14 @@ static size_t spec_write(const struct spec *spec, char *text)
 		at = option_write(at, &first, "owner=", spec->owner);
 	if (spec->frozen_wait)
 		at = option_write(at, &first, "frozen=", "wait");
-	at = option_write(at, &first, "bind=", spec->bind == BIND_PID ? "pid" : "fd");
+	if (spec->every_ms)
+		at = time_write(at, &first, "every=", spec->every_ms);
+	if (spec->latest)
+		at = option_write(at, &first, "latest", "");
+	if (spec->reenter)
+		at = option_write(at, &first, "reenter", "");
+	if (!lease)
+		at = option_write(at, &first, "bind=", spec->bind == BIND_PID ? "pid" : "fd");
 	return (size_t)(at - text);
 }
 
@@ -90,11 +103,13 @@ static void same_check(const struct spec *a, const struct spec *b)
 	CHECK(strcmp(a->names, b->names) == 0 && strcmp(a->owner, b->owner) == 0);
 	CHECK(a->mode == b->mode && a->slots == b->slots && a->bind == b->bind);
 	CHECK(a->token == b->token && a->frozen_wait == b->frozen_wait);
+	CHECK(a->every_ms == b->every_ms && a->cooldown == b->cooldown);
+	CHECK(a->latest == b->latest && a->reenter == b->reenter);
 	CHECK(a->token || (a->ttl_ms == b->ttl_ms && a->timeout_ms == b->timeout_ms));
 }
 
 /* What every spec and every lease's name are: names of the right bytes, no NUL, not too long. */
-static void accepted_check(const char *text, size_t len, const struct spec *spec)
+static void accepted_check(const char *text, size_t len, bool lease, const struct spec *spec)
 {
 	static const struct spec_defaults others = {7, 9};
 	char again[1024];
@@ -103,11 +118,22 @@ static void accepted_check(const char *text, size_t len, const struct spec *spec
 
 	CHECK(len <= SPEC_MAX && !memchr(text, '\0', len));
 	spec_check(spec);
-	again_len = spec_write(spec, again);
+	again_len = spec_write(spec, lease, again);
 	if (again_len > SPEC_MAX)
 		return;
-	CHECK(spec_parse(again, again_len, &others, &read) == OK);
+	CHECK((lease ? lease_parse(again, again_len, &read)
+		     : spec_parse(again, again_len, &others, &read)) == OK);
 	same_check(spec, &read);
+}
+
+/* A spec has an explanation exactly if it is refused. */
+static void explanation_check(const char *text, size_t len, bool lease, int err)
+{
+	struct text why = {0};
+
+	CHECK(spec_explain(text, len, lease, &why) == (err != OK));
+	CHECK((why.len > 0) == (err != OK));
+	text_finish(&why);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -120,12 +146,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	CHECK(err == OK || err == ERR_INVALID || err == ERR_TOO_LONG);
 	if (err == OK)
-		accepted_check(text, size, &spec);
+		accepted_check(text, size, false, &spec);
+	explanation_check(text, size, false, err);
 	lease_err = lease_parse(text, size, &lease);
-	if (lease_err == OK) { /* every lease's name is a spec, and sets nothing but a label */
-		CHECK(err == OK && !strchr(lease.names, '+'));
-		CHECK(strcmp(lease.owner, spec.owner) == 0 && lease.ttl_ms == TIME_NONE);
-		CHECK(lease.slots == 1 && lease.mode == MODE_EXCLUSIVE && lease.token == 0);
+	explanation_check(text, size, true, lease_err);
+	if (lease_err == OK) { /* without `reenter`, a lease's spec is also that of a lock */
+		accepted_check(text, size, true, &lease);
+		CHECK((err == OK) == !lease.reenter && lease.token == 0 && lease.bind == BIND_FD);
+		CHECK(!lease.frozen_wait || lease.timeout_ms > 0);
 	}
 	if (name_check(text, size) == OK)
 		CHECK(lease_err == OK && size <= NAME_MAX_LEN && strlen(lease.names) == size);
