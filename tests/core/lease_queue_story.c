@@ -116,7 +116,7 @@ static void shared_leases_stand_beside_shared_opens(void)
 	const uint64_t writer = takes(w, "dave", "x@timeout=1m", "1m");
 
 	CHECK(got(w, touches(w, "alice", "x", NULL), ERR_PERMISSION));
-	CHECK(got(w, renews_name(w, "bob/0", "erin", "x", "1h"), ERR_PERMISSION));
+	CHECK(got(w, renews_name(w, "bob", "erin", "x", "1h"), ERR_PERMISSION));
 	closes(w, "alice", "x");
 	removes(w, "carol", "x");
 	CHECK(pending(w, writer));

@@ -43,6 +43,9 @@ static void live_on(struct world *w)
 	opens(w, "bob", "c+a@timeout=2s"); /* waits for alice and himself */
 	opens(w, "carol", "gpu+tpu@slots=2");
 	opens(w, "dave", "tpu@slots=3");
+	opens(w, "carol", "cron+job@every=1s");
+	takes(w, "erin", "job@every=1s,timeout=1m,latest", "1s");
+	closes(w, "carol", "cron+job");
 	reads(w, "carol");
 	if (w->requests[w->n_requests - 1].err == OK)
 		stops_reading(w, "carol");
@@ -98,7 +101,7 @@ static void no_memory_denies_all_and_breaks_nothing(void)
 
 	for (long n = 1; n < 40; n++)
 		live_with(n, true, &hit);
-	CHECK_EQUAL(live_with(1, true, &hit), 20);
+	CHECK_EQUAL(live_with(1, true, &hit), 22);
 }
 
 static const struct {
@@ -106,6 +109,7 @@ static const struct {
 	uint64_t names; /* that are in use afterwards */
 } lines[] = {
 	{"{\"event\":\"acquire\",\"name\":\"a+b\",\"token\":1}", 2},
+	{"{\"event\":\"acquire\",\"name\":\"a+b\",\"token\":1,\"every_ms\":9,\"next_ns\":9}", 2},
 	{"{\"event\":\"freeze\",\"name\":\"c\",\"ttl_ms\":1000,\"until_ns\":9}", 1},
 	{"{\"event\":\"checkpoint\",\"next_token\":2,\"token_limit\":9,\"holds\":[{\"name\":\"d\","
 	 "\"token\":1}],\"freezes\":[]}",
@@ -155,7 +159,7 @@ static void a_state_is_read_or_not(void)
 
 	world = world_suspicious();
 	opens(world, "alice", "a");
-	opens(world, "bob", "b+c");
+	opens(world, "bob", "b+c@every=1h");
 	opens(world, "bob", "d");
 	opens(world, "bob", "a@ttl=1s");
 	opens(world, "carol", "a@try");
@@ -230,6 +234,8 @@ static void who_has_gone_leaves_nothing(void)
 		snprintf(name, sizeof(name), "l%d", i);
 		takes(world, who, name, "1s");
 		takes(world, who, name, "1s");
+		opens(world, who, "cron@every=1s,ttl=1s,try");
+		closes(world, who, "cron");
 		freezes(world, "root", name, "1s");
 		opens(world, who, name);
 		advance(world, 5000);

@@ -7,8 +7,8 @@ core_story = static_library('story', files(
 ), dependencies: core)
 foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock_story', 'contradiction_table', 'cooldown_story',
     'crowd_story', 'deadlock_none_story', 'deadlock_story', 'deadlock_test', 'denial_story', 'duration_table', 'explain_table',
-    'fence_story', 'file_lock_story', 'file_lock_test', 'file_queue_story', 'freeze_story', 'group_story',
-    'hosts_test', 'interrupt_story', 'language_view_test', 'latest_story', 'lease_owner_story', 'lease_queue_story',
+    'fence_story', 'file_lock_story', 'file_lock_test', 'file_queue_story', 'first_rules_test', 'freeze_story',
+    'group_story', 'hosts_test', 'interrupt_story', 'language_view_test', 'latest_story', 'lease_owner_story', 'lease_queue_story',
     'lease_restart_story', 'lease_story', 'limit_count_story', 'limit_story', 'lines_story', 'log_story', 'model_test', 'name_table',
     'obstacle_test', 'owed_table', 'path_story', 'path_table', 'permission_story', 'queue_story', 'record_test',
     'replay_test', 'replica_test', 'restart_story', 'shared_story', 'slot_number_story', 'slots_story',

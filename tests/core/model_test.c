@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/view/obstacle.h"
 #include "harness/model.h"
 
 #define STEPS 10000
@@ -32,6 +33,9 @@ static void check_tokens(const struct world *w, struct model *model, uint64_t *h
 				CHECK(w->requests[model->answers[j].id - 1].token < token);
 		if (asker)
 			asker->token = token;
+		for (int n = 0; n < MODEL_NAMES; n++)
+			if (model->cooling[n].id == one->id)
+				model->cooling[n].token = token;
 		most = token > most ? token : most;
 	}
 	*highest = most;
@@ -52,16 +56,32 @@ static void check_answers(const struct world *w, const struct model *model, size
 	CHECK_EQUAL(answered(w) - before, model->n_answers);
 }
 
+static void check_slots(const struct world *w, const struct asker *a)
+{
+	struct record hold;
+	uint32_t n = 0;
+
+	CHECK(engine_hold(w->engine, a->id, &hold) ||
+		engine_hold(w->engine, engine_replayed(a->token), &hold));
+	for (int i = 0; i < MODEL_NAMES && a->asked.slots > 1; i++)
+		if (a->names & 1U << i)
+			CHECK_EQUAL(hold.slot.numbers[n++], a->slot[i]);
+	CHECK_EQUAL(hold.slot.count, n);
+}
+
 /* Checks that everybody is where the model has him. */
 static void check_stages(const struct world *w, const struct model *model)
 {
 	uint64_t holders = 0, waiters = 0;
 	unsigned leased = 0;
+	struct obstacle found;
 
 	for (int i = 0; i < model->count; i++) {
 		const struct asker *a = &model->askers[i];
 
-		if (a->lease)
+		if (a->stage == STAGE_HOLDS)
+			check_slots(w, a);
+		if (is_leased(a))
 			leased |= a->names;
 		else
 			CHECK_EQUAL(engine_holds(w->engine, a->id), a->stage == STAGE_HOLDS);
@@ -72,6 +92,8 @@ static void check_stages(const struct world *w, const struct model *model)
 		const char name[] = {'l', 'o', 'c', 'k', (char)('0' + i), '\0'};
 
 		CHECK_EQUAL(engine_lease(w->engine, name) != 0, leased >> i & 1);
+		CHECK_EQUAL(obstacle_cooldown(w->engine, name, &found),
+			model->cooling[i].ends != NEVER);
 	}
 	CHECK_EQUAL(engine_totals(w->engine).holders, holders);
 	CHECK_EQUAL(engine_totals(w->engine).waiters, waiters);

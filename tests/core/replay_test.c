@@ -42,7 +42,7 @@ static struct world *bounded(void)
 
 	w->settings.deadlock_ms = 20;
 	w->settings.limits.user[LIMIT_WAITERS] = 4;
-	w->settings.limits.user[LIMIT_LEASES] = 1;
+	w->settings.limits.user[LIMIT_LEASES] = 2;
 	w->settings.limits.total[LIMIT_FREEZES] = 3;
 	world_configure(w);
 	return w;
@@ -133,6 +133,7 @@ static void every_checkpoint_leads_to_the_same_end(void)
 		opens(w, "bob", "c@shared,bind=pid");
 		opens(w, "carol", "d@slots=7,ttl=1h");
 		takes(w, "dave", "e@owner=ci", "1h");
+		takes(w, "erin", "f+g@slots=2,every=1h", "1h");
 		free(settled_picture(w));
 		char *views = world_views(w, w->engine), *whole = NULL;
 
@@ -162,13 +163,15 @@ static void a_life_is_full(void)
 {
 	static const enum err errs[] = {OK, ERR_WOULD_WAIT, ERR_TIMEOUT, ERR_FROZEN,
 		ERR_INTERRUPTED, ERR_LOG, ERR_LOST, ERR_HELD, ERR_ABSENT, ERR_PERMISSION,
-		ERR_INVALID, ERR_EXISTS, ERR_LIMIT, ERR_DEADLOCK};
+		ERR_INVALID, ERR_EXISTS, ERR_LIMIT, ERR_DEADLOCK, ERR_SUPERSEDED};
 	struct run run = run_life(21, STEPS);
 	const struct counters *counters = engine_counters(run.world->engine);
 
 	for (size_t i = 0; i < sizeof(errs) / sizeof(errs[0]); i++)
 		CHECK(world_answers(run.world, errs[i]) > 10);
 	CHECK(counters->grants > 100 && counters->expired > 10 && counters->pruned > 10);
+	CHECK(log_has(run.world, "cooldown-end") && log_has(run.world, "cooldown-break"));
+	CHECK(log_has(run.world, "slot_list"));
 	world_destroy(run.world);
 }
 

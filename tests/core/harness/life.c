@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "deed.h"
+
 #define PEOPLE 6
 #define NAMES 5
 #define CROWD 16 /* who wait at a time: more, and hardly anybody ever holds */
@@ -12,22 +14,31 @@
 static const char *const options[] = {"", "", "@try", "@timeout=30ms", "@timeout=200ms,ttl=100ms",
 	"@ttl=50ms", "@ttl=1s", "@frozen=wait", "@frozen=wait,timeout=100ms", "@bind=pid",
 	"@shared", "@shared,try", "@shared,ttl=80ms", "@shared,timeout=150ms",
-	"@shared,frozen=wait"};
+	"@shared,frozen=wait", "@every=60ms", "@every=300ms,try",
+	"@shared,every=40ms,timeout=200ms", "@latest", "@latest,frozen=wait,every=20ms"};
 static const char *const slots_options[] = {"@slots=2", "@slots=2,try", "@slots=2,ttl=70ms",
-	"@slots=2,timeout=100ms", "@slots=2,frozen=wait", "@slots=3"};
+	"@slots=2,timeout=100ms", "@slots=2,frozen=wait", "@slots=3", "@slots=2,every=50ms",
+	"@slots=2,latest"};
+static const char *const lease_options[] = {"@timeout=150ms", "@timeout=none,owner=ci", "@shared",
+	"@shared,timeout=100ms,owner=ci", "@timeout=1s,frozen=wait", "@every=100ms",
+	"@timeout=300ms,latest", "@reenter,ttl=90ms", "@reenter,ttl=90ms,timeout=1s",
+	"@reenter,ttl=90ms,timeout=1s,shared,every=50ms", "@reenter,ttl=90ms,timeout=1s,latest"};
+static const char *const lease_slots_options[] = {"@slots=2", "@slots=2,timeout=200ms,owner=ci",
+	"@slots=2,timeout=1s,reenter,ttl=90ms", "@slots=2,timeout=100ms,every=30ms"};
 static const char *const ttls[] = {"20ms", "100ms", "1500ms", NULL};
 
 /* How often each kind is chosen, of a hundred. */
 static const unsigned chances[ACTS] = {
-	[ACT_OPEN] = 26,
-	[ACT_CLOSE] = 19,
+	[ACT_OPEN] = 22,
+	[ACT_CLOSE] = 18,
 	[ACT_DIE] = 3,
 	[ACT_PRUNE] = 1,
 	[ACT_RENEW] = 6,
 	[ACT_RENEW_NAME] = 2,
 	[ACT_INTERRUPT] = 6,
 	[ACT_BREAK] = 3,
-	[ACT_TAKE] = 4,
+	[ACT_CLEAR] = 1,
+	[ACT_TAKE] = 8,
 	[ACT_TOUCH] = 2,
 	[ACT_REOPEN] = 1,
 	[ACT_REMOVE] = 2,
@@ -43,6 +54,8 @@ static uint64_t below(struct life *life, uint64_t limit)
 {
 	return check_random(&life->seed) % limit;
 }
+
+#define ANY(life, table) (table)[below(life, sizeof(table) / sizeof((table)[0]))]
 
 static const char *name_choose(struct life *life)
 {
@@ -71,6 +84,8 @@ static bool can_be(const struct world *world, uint64_t id, enum act_kind kind)
 		return false;
 	if (kind == ACT_INTERRUPT)
 		return !request->answered;
+	if (kind == ACT_CLEAR)
+		return request->token && strstr(request->spec, "every");
 	if (kind == ACT_PRUNE && !strstr(request->spec, "bind=pid"))
 		return false; /* nobody looks after the opener's process */
 	return request->answered && request->err == OK && !request->closed;
@@ -80,7 +95,7 @@ static bool can_be(const struct world *world, uint64_t id, enum act_kind kind)
 static uint64_t request_choose(struct life *life, const struct world *world, enum act_kind kind)
 {
 	const size_t newest = world->n_requests < NEWEST ? world->n_requests : NEWEST;
-	const size_t first = newest ? below(life, newest) : 0;
+	const size_t first = newest && kind != ACT_CLEAR ? below(life, newest) : 0;
 
 	for (size_t i = 0; i < newest; i++) {
 		const uint64_t id = world->n_requests - (first + i) % newest;
@@ -92,7 +107,7 @@ static uint64_t request_choose(struct life *life, const struct world *world, enu
 }
 
 /* A name, sometimes several: in any order, each once. The last two are those with slots. */
-static void names_choose(struct life *life, char spec[48])
+static void names_choose(struct life *life, char spec[SPEC_ROOM])
 {
 	static const char *const groups[] = {"lock0+lock1", "lock1+lock0", "lock2+lock1+lock0",
 		"lock0+lock2", "lock2+lock3", "lock4+lock3", "lock1+lock4"};
@@ -104,30 +119,58 @@ static void names_choose(struct life *life, char spec[48])
 		strcpy(spec, name_choose(life));
 }
 
-static void options_choose(struct life *life, char spec[48])
+static void options_choose(struct life *life, char spec[SPEC_ROOM], bool lease)
 {
 	const bool many = spec[4] >= '3' && below(life, 4);
 
 	if (many)
-		strcat(spec, slots_options[below(life, 6)]);
+		strcat(spec, lease ? ANY(life, lease_slots_options) : ANY(life, slots_options));
 	else
-		strcat(spec, options[below(life, sizeof(options) / sizeof(options[0]))]);
+		strcat(spec, lease ? ANY(life, lease_options) : ANY(life, options));
+}
+
+/* Repeats a request. */
+static void again_choose(const struct request *request, struct act *act)
+{
+	act->kind = request->lease ? ACT_TAKE : ACT_OPEN;
+	strcpy(act->who, request->who);
+	strcpy(act->spec, request->spec);
+	act->ttl = ttls[0];
+	for (size_t i = 0; ttls[i]; i++)
+		if (ttl_of(ttls[i]) == request->ttl_ms)
+			act->ttl = ttls[i];
+}
+
+/* Returns a request that waits with `latest` or `reenter`, or 0. Those options matter only when the same user asks twice. */
+static uint64_t twin_find(const struct world *world)
+{
+	for (uint64_t id = world->n_requests; id > 0 && id + 50 > world->n_requests; id--) {
+		const char *spec = world->requests[id - 1].spec;
+
+		if (world->requests[id - 1].acquire && pending(world, id) &&
+			(strstr(spec, "latest") || strstr(spec, "reenter")))
+			return id;
+	}
+	return 0;
 }
 
 /* Somebody asks for something; or, rather often, who was interrupted asks again. */
 static void open_choose(struct life *life, const struct world *world, struct act *act)
 {
 	if (life->again && below(life, 2)) {
-		strcpy(act->who, world->requests[life->again - 1].who);
-		strcpy(act->spec, world->requests[life->again - 1].spec);
+		again_choose(&world->requests[life->again - 1], act);
 		life->again = 0;
+		return;
+	}
+	if (below(life, 8) == 0 && twin_find(world)) {
+		again_choose(&world->requests[twin_find(world) - 1], act);
 		return;
 	}
 	const unsigned person = (unsigned)below(life, PEOPLE), thread = (unsigned)below(life, 5);
 
 	snprintf(act->who, sizeof(act->who), "u%u/%u", person, thread);
 	names_choose(life, act->spec);
-	options_choose(life, act->spec);
+	options_choose(life, act->spec, false);
 }
 
 /* Somebody wants something of a lease: mostly of one that is his. */
@@ -140,6 +183,10 @@ static void lease_choose(struct life *life, const struct world *world, struct ac
 		strcat(act->spec, "@owner=ci");
 	if (act->kind == ACT_TAKE) {
 		act->ttl = ttls[below(life, 3)];
+		if (world->pending > CROWD || below(life, 3) == 0)
+			return;
+		names_choose(life, act->spec);
+		options_choose(life, act->spec, true);
 	} else if (id && world->requests[id - 1].lease && below(life, 4)) {
 		strcpy(act->spec, world->requests[id - 1].spec);
 		if (below(life, 4))
@@ -149,7 +196,7 @@ static void lease_choose(struct life *life, const struct world *world, struct ac
 
 static void break_choose(struct life *life, const struct world *world, struct act *act)
 {
-	uint64_t id = request_choose(life, world, ACT_CLOSE);
+	uint64_t id = request_choose(life, world, act->kind == ACT_CLEAR ? ACT_CLEAR : ACT_CLOSE);
 
 	strcpy(act->spec, id ? world->requests[id - 1].name : "lock0");
 	act->token = id && below(life, 4) ? world->requests[id - 1].token : below(life, 9);
@@ -183,6 +230,7 @@ struct act life_choose(struct life *life, const struct world *world)
 			life->again = act.id;
 		break;
 	case ACT_RENEW_NAME: strcpy(act.spec, name_choose(life)); break;
+	case ACT_CLEAR:
 	case ACT_BREAK: break_choose(life, world, &act); break;
 	case ACT_TAKE:
 	case ACT_TOUCH:
@@ -206,6 +254,7 @@ void life_do(struct world *world, const struct act *act)
 	case ACT_RENEW_NAME: renews_name(world, act->who, act->parent, act->spec, act->ttl); break;
 	case ACT_INTERRUPT: interrupted_id(world, act->id); break;
 	case ACT_BREAK: breaks(world, act->who, act->spec, act->token); break;
+	case ACT_CLEAR: clears(world, act->who, act->spec, act->token); break;
 	case ACT_TAKE: takes(world, act->who, act->spec, act->ttl); break;
 	case ACT_TOUCH: touches(world, act->who, act->spec, act->ttl); break;
 	case ACT_REOPEN: reopens(world, act->who, act->spec); break;

@@ -13,6 +13,7 @@ enum act_kind {
 	ACT_RENEW_NAME,
 	ACT_INTERRUPT,
 	ACT_BREAK,
+	ACT_CLEAR,
 	ACT_TAKE,
 	ACT_TOUCH,
 	ACT_REOPEN,
@@ -29,9 +30,9 @@ enum act_kind {
 struct act {
 	enum act_kind kind;
 	char who[16], parent[16];
-	char spec[48];   /* the names alone, but for ACT_OPEN and leases */
-	const char *ttl; /* of a freeze, a lease or a renewal, or NULL */
-	uint64_t id;     /* of a request, which can be closed, interrupted or renewed */
+	char spec[SPEC_ROOM]; /* the names alone, but for ACT_OPEN and leases */
+	const char *ttl;      /* of a freeze, a lease or a renewal, or NULL */
+	uint64_t id;          /* of a request, which can be closed, interrupted or renewed */
 	uint64_t token, ms;
 };
 

@@ -2,6 +2,7 @@
 #include "memory.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 void *__real_malloc(size_t size);
 void *__real_calloc(size_t count, size_t size);
@@ -63,18 +64,30 @@ void memory_fail(long n, bool for_good)
 
 static struct world *watched;
 
+/* Returns true if the step did nothing but refuse this request. Only a cooldown needs memory at its grant. Its claim may
+ * have waited by then, or have replaced a waiter. */
+static bool is_alone(const struct event *event, const struct answer *answer, uint64_t waiters)
+{
+	const struct request *request = &watched->requests[(uintptr_t)answer->request - 1];
+
+	return !strstr(request->spec, "every") ||
+		(answer->request == event->request && waiters == 0);
+}
+
 /* A step during which memory may fail: who is denied for it has changed nothing. */
 static void step(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	char *before = world_picture(watched, engine), *after;
 	const long failed = memory.failed;
+	const uint64_t waiters = engine_totals(engine).waiters;
 
 	memory.inside = true;
 	engine_step(engine, event, fx);
 	memory.inside = false;
 	CHECK(engine_starved(engine) || memory.failed == failed);
 	for (size_t i = 0; i < fx->n_answers; i++)
-		if (fx->answers[i].err == ERR_NO_MEMORY) {
+		if (fx->answers[i].err == ERR_NO_MEMORY &&
+			is_alone(event, &fx->answers[i], waiters)) {
 			after = world_picture(watched, engine);
 			CHECK_STRING(after, before);
 			CHECK(fx->n_answers == 1 && fx->n_records == 0 && memory.failed > 0);

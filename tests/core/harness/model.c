@@ -8,6 +8,15 @@ void model_init(struct model *model)
 	memset(model, 0, sizeof(*model));
 	for (int i = 0; i <= MODEL_NAMES; i++)
 		model->frozen[i].thaws = NEVER;
+	for (int i = 0; i < MODEL_NAMES; i++)
+		model->cooling[i].ends = NEVER;
+}
+
+bool same_user(const char *a, const char *b)
+{
+	size_t len = strcspn(a, "/");
+
+	return strncmp(a, b, len) == 0 && (b[len] == '/' || b[len] == '\0');
 }
 
 unsigned model_names(const char *spec)
@@ -59,6 +68,64 @@ bool model_frozen(const struct model *model, unsigned names)
 	return model->frozen[MODEL_NAMES].thaws != NEVER;
 }
 
+void model_cool(struct model *model, uint64_t id)
+{
+	for (int i = 0; i < MODEL_NAMES; i++)
+		if (model->cooling[i].id == id)
+			model->cooling[i] = (struct cooling){.ends = NEVER};
+}
+
+static bool cools(const struct model *model, const struct asker *asker)
+{
+	for (int i = 0; i < MODEL_NAMES; i++)
+		if (asker->asked.every_ms && (asker->names & 1U << i) &&
+			model->cooling[i].ends != NEVER)
+			return true;
+	return false;
+}
+
+/* Returns true if `held` is a lease with the user and the label of a request for one. */
+static bool same_label(const struct asker *held, const struct asker *asker)
+{
+	return is_leased(held) && asker->lease && same_user(held->who, asker->who) &&
+		strcmp(held->asked.owner, asker->asked.owner) == 0;
+}
+
+bool model_reenter(struct model *model, struct asker *asker)
+{
+	for (struct asker *a = model->askers; a < model->askers + model->count; a++) {
+		if (!asker->asked.reenter || !same_label(a, asker) || a->names != asker->names ||
+			a->asked.mode != asker->asked.mode)
+			continue;
+		a->asked.ttl_ms = asker->asked.ttl_ms;
+		model_arm(model, a, model_after(model, true, a->asked.ttl_ms));
+		model_answer(model, asker->id, OK, 0);
+		model_remove(model, asker);
+		return true;
+	}
+	return false;
+}
+
+static bool slot_taken(const struct model *model, int name, uint32_t slot)
+{
+	for (const struct asker *a = model->askers; a < model->askers + model->count; a++)
+		if (a->stage == STAGE_HOLDS && (a->names & 1U << name) && a->slot[name] == slot)
+			return true;
+	return false;
+}
+
+/* Gives one name to an asker that is being granted. */
+static void name_give(struct model *model, struct asker *asker, int name)
+{
+	while (slot_taken(model, name, asker->slot[name]))
+		asker->slot[name]++;
+	if (!asker->asked.every_ms)
+		return;
+	model->cooling[name] = (struct cooling){
+		model_after(model, true, asker->asked.every_ms), model->arms, asker->id};
+	strcpy(model->cooling[name].by, asker->who);
+}
+
 /* Whether this one name has room for the asker, and nobody waits for it who came before. */
 static bool has_room(const struct model *model, const struct asker *asker, unsigned name)
 {
@@ -67,11 +134,11 @@ static bool has_room(const struct model *model, const struct asker *asker, unsig
 	for (const struct asker *a = model->askers; a < model->askers + model->count; a++) {
 		if (!(a->names & name))
 			continue;
-		if (a->stage == STAGE_WAITS && a < asker)
+		if (a->stage == STAGE_WAITS && a < asker && !cools(model, a))
 			return false;
 		if (a->stage != STAGE_HOLDS)
 			continue;
-		if (a->asked.mode != asker->asked.mode)
+		if (a->asked.mode != asker->asked.mode || same_label(a, asker))
 			return false;
 		held++;
 	}
@@ -91,13 +158,18 @@ static bool settle_one(struct model *model, struct asker *asker)
 {
 	bool frozen = model_frozen(model, asker->names);
 
+	if (model_reenter(model, asker))
+		return true;
 	if (frozen && !asker->asked.frozen_wait) {
 		model_answer(model, asker->id, ERR_FROZEN, 0);
 		model_remove(model, asker);
 		return true;
 	}
-	if (frozen || !can_have_all(model, asker))
+	if (frozen || cools(model, asker) || !can_have_all(model, asker))
 		return false;
+	for (int i = 0; i < MODEL_NAMES; i++)
+		if (asker->names & 1U << i)
+			name_give(model, asker, i);
 	asker->stage = STAGE_HOLDS;
 	model_arm(model, asker, model_after(model, asker->lease, asker->asked.ttl_ms));
 	model_answer(model, asker->id, OK, asker->names);
@@ -119,17 +191,19 @@ void model_settle(struct model *model)
 void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 {
 	const uint64_t boot = model->now + model->slept;
-	uint64_t *until[MODEL_ASKERS + MODEL_NAMES + 1];
+	uint64_t *until[MODEL_ASKERS + 2 * MODEL_NAMES + 1];
 	int n = 0;
 
 	model->n_answers = 0;
 	for (int i = model->count; i-- > 0;)
-		if (!model->askers[i].lease)
+		if (!is_leased(&model->askers[i]))
 			model_remove(model, &model->askers[i]);
 	for (; n < model->count; n++)
 		until[n] = &model->askers[n].until;
 	for (int i = 0; i <= MODEL_NAMES; i++)
 		until[n++] = &model->frozen[i].thaws;
+	for (int i = 0; i < MODEL_NAMES; i++)
+		until[n++] = &model->cooling[i].ends;
 	for (int i = 0; i < n && !same_boot; i++)
 		if (*until[i] != NEVER)
 			*until[i] = *until[i] > boot + (uint64_t)away_ms

@@ -24,9 +24,11 @@ struct asker {
 	uint64_t until, armed; /* his stage's deadline; when it was set */
 	uint64_t gives_up;     /* the end of the wait, as it was at first */
 	enum stage stage;
-	bool lease;     /* `until` is on CLOCK_BOOTTIME, else on CLOCK_MONOTONIC */
+	bool lease;    /* once it holds, `until` is on CLOCK_BOOTTIME, else on CLOCK_MONOTONIC */
+	bool replaced; /* by a later one with `latest` */
+	uint32_t slot[MODEL_NAMES];
 	unsigned names; /* a bit for each */
-	char who[16], spec[48];
+	char who[16], spec[SPEC_ROOM];
 	struct spec asked; /* `owner` is never empty */
 };
 
@@ -37,6 +39,11 @@ struct model {
 		uint64_t thaws, armed; /* NEVER: not frozen */
 		char by[16];
 	} frozen[MODEL_NAMES + 1]; /* the last: everything */
+	struct cooling {
+		uint64_t ends, armed; /* NEVER: none. Each name of a group has a copy */
+		uint64_t id, token;
+		char by[16];
+	} cooling[MODEL_NAMES];
 	uint64_t now, slept, arms; /* milliseconds; CLOCK_BOOTTIME is the sum */
 	struct outcome {
 		uint64_t id;
@@ -66,6 +73,21 @@ void model_answer(struct model *model, uint64_t id, enum err err, unsigned grant
 void model_arm(struct model *model, struct asker *asker, uint64_t until);
 void model_remove(struct model *model, struct asker *asker);
 void model_settle(struct model *model);
+
+/* Ends the cooldown that the grant to this request began, on all its names. */
+void model_cool(struct model *model, uint64_t id);
+
+/* Answers a waiter with `reenter` by renewing the lease of its label. Returns false if it has none. */
+bool model_reenter(struct model *model, struct asker *asker);
+
+/* Returns true if `a` and `b` are the same user, with or without a thread. */
+bool same_user(const char *a, const char *b);
+
+/* Returns true if the asker's deadline is on CLOCK_BOOTTIME. */
+static inline bool is_leased(const struct asker *asker)
+{
+	return asker->lease && asker->stage == STAGE_HOLDS;
+}
 
 /* Whether one of these names is frozen, or everything. */
 bool model_frozen(const struct model *model, unsigned names);

@@ -4,13 +4,6 @@
 #include "core/base/duration.h"
 #include "model.h"
 
-static bool same_user(const char *a, const char *b)
-{
-	size_t len = strcspn(a, "/");
-
-	return strncmp(a, b, len) == 0 && (b[len] == '/' || b[len] == '\0');
-}
-
 static uint64_t ms_of(const char *ttl)
 {
 	uint64_t ms = 0;
@@ -50,7 +43,12 @@ static struct asker *asker_add(struct model *model, const struct act *act)
 	*asker = (struct asker){.lease = act->kind == ACT_TAKE, .names = model_names(act->spec)};
 	strcpy(asker->who, act->who);
 	strcpy(asker->spec, act->spec);
-	CHECK(spec_parse(act->spec, strlen(act->spec), &none, &asker->asked) == OK);
+	if (asker->lease)
+		CHECK(lease_parse(act->spec, strlen(act->spec), &asker->asked) == OK);
+	else
+		CHECK(spec_parse(act->spec, strlen(act->spec), &none, &asker->asked) == OK);
+	if (asker->lease && asker->asked.ttl_ms == TIME_NONE)
+		asker->asked.ttl_ms = ms_of(act->ttl);
 	if (!asker->asked.owner[0])
 		strncpy(asker->asked.owner, act->who, strcspn(act->who, "/"));
 	asker->gives_up = model_after(model, false, asker->asked.timeout_ms);
@@ -65,56 +63,75 @@ static bool same_spec(const char *a, const char *b)
 }
 
 /* The paused one who comes back: the same thread with the same spec, the longest paused. */
-static struct asker *paused_find(struct model *model, const struct act *act)
+static struct asker *paused_find(struct model *model, const struct asker *asker)
 {
 	struct asker *found = NULL;
 
 	for (struct asker *a = model->askers; a < model->askers + model->count; a++)
-		if (a->stage == STAGE_PAUSED && strcmp(a->who, act->who) == 0 &&
-			same_spec(a->spec, act->spec) && (!found || a->armed < found->armed))
+		if (a->stage == STAGE_PAUSED && strcmp(a->who, asker->who) == 0 &&
+			a->lease == asker->lease && a->asked.ttl_ms == asker->asked.ttl_ms &&
+			same_spec(a->spec, asker->spec) && (!found || a->armed < found->armed))
 			found = a;
 	return found;
 }
 
-static void model_open(struct model *model, const struct act *act, uint64_t id)
+/* Ends the earlier waits that this one replaces. Returns where the asker is afterwards. */
+static struct asker *earlier_replace(struct model *model, struct asker *asker)
 {
-	struct asker *asker = paused_find(model, act);
-
-	if (!asker) {
-		asker = asker_add(model, act);
-		model->count--; /* until it is known that he may */
-		if (slots_differ(model, asker->names, asker->asked.slots)) {
-			model_answer(model, id, ERR_INVALID, 0);
-			return;
-		}
-		model->count++;
+	for (struct asker *a = asker; a-- > model->askers;) {
+		if (a->stage == STAGE_HOLDS || !a->asked.latest || a->names != asker->names ||
+			!same_user(a->who, asker->who))
+			continue;
+		a->replaced = true;
+		if (a->stage == STAGE_PAUSED)
+			continue;
+		model_answer(model, a->id, ERR_SUPERSEDED, 0);
+		model_remove(model, a);
+		asker--;
 	}
+	return asker;
+}
+
+/* Returns the error for a request that may wait no longer. */
+static enum err impatient(struct model *model, const struct asker *asker)
+{
+	if (asker->asked.timeout_ms)
+		return ERR_TIMEOUT;
+	return asker->lease && holder_of(model, asker->names) ? ERR_EXISTS : ERR_WOULD_WAIT;
+}
+
+/* Returns the error for a request whose names are in use with other slots. */
+static enum err misfit(struct model *model, const struct asker *asker)
+{
+	if (!asker->lease || !lease_is_plain(&asker->asked))
+		return ERR_INVALID;
+	return model_frozen(model, asker->names) ? ERR_FROZEN : impatient(model, asker);
+}
+
+static void model_ask(struct model *model, const struct act *act, uint64_t id)
+{
+	struct asker *asker = asker_add(model, act), *paused = paused_find(model, asker);
+
+	model->count--; /* until it is known to be new, and to fit */
+	if (!paused && slots_differ(model, asker->names, asker->asked.slots)) {
+		model_answer(model, id, misfit(model, asker), 0);
+		return;
+	}
+	model->count += !paused;
+	asker = paused ? paused : asker;
 	asker->id = id;
 	asker->stage = STAGE_WAITS;
 	model_arm(model, asker, asker->gives_up);
-	model_settle(model);
-	if (!(asker = model_find(model, id)) || asker->stage != STAGE_WAITS ||
-		asker->gives_up > model->now)
+	if (!asker->replaced && model_reenter(model, asker))
 		return;
-	model_answer(model, id, asker->asked.timeout_ms ? ERR_TIMEOUT : ERR_WOULD_WAIT, 0);
-	model_remove(model, asker);
-}
-
-static void model_take(struct model *model, const struct act *act, uint64_t id)
-{
-	struct asker *asker = asker_add(model, act);
-	enum err busy = holder_of(model, asker->names) ? ERR_EXISTS : ERR_WOULD_WAIT;
-
-	if (model_frozen(model, asker->names))
-		busy = ERR_FROZEN;
-	asker->id = id;
-	asker->until = NEVER;
-	asker->asked.ttl_ms = ms_of(act->ttl);
-	if (busy == ERR_WOULD_WAIT && !slots_differ(model, asker->names, 1))
+	if (asker->asked.latest && (asker->asked.frozen_wait || !model_frozen(model, asker->names)))
+		asker = earlier_replace(model, asker);
+	if (!asker->replaced)
 		model_settle(model);
-	if (!(asker = model_find(model, id)) || asker->stage == STAGE_HOLDS)
+	if (!(asker = model_find(model, id)) || asker->stage != STAGE_WAITS ||
+		(asker->gives_up > model->now && !asker->replaced))
 		return;
-	model_answer(model, id, busy, 0);
+	model_answer(model, id, asker->replaced ? ERR_SUPERSEDED : impatient(model, asker), 0);
 	model_remove(model, asker);
 }
 
@@ -146,6 +163,11 @@ static bool cuts_short(struct model *model, const struct asker *asker, const str
 		model_after(model, asker->lease, ms) < asker->until;
 }
 
+static bool needs_label(const struct asker *asker)
+{
+	return asker->lease && (asker->asked.mode == MODE_SHARED || asker->asked.slots > 1);
+}
+
 /* What a process of one of these users holds, else what the first of them has leased. */
 static void model_renew_name(struct model *model, const struct act *act, uint64_t id)
 {
@@ -154,10 +176,12 @@ static void model_renew_name(struct model *model, const struct act *act, uint64_
 
 	for (struct asker *a = model->askers; a < model->askers + model->count; a++)
 		if (a->stage == STAGE_HOLDS && (a->names & name) && !strstr(a->who, "/0") &&
+			!needs_label(a) &&
 			(same_user(act->who, a->who) || same_user(act->parent, a->who)) &&
 			(!found || a->token < found->token))
 			found = a;
-	if (!found && holder && holder->lease && same_user(act->who, holder->who))
+	if (!found && holder && holder->lease && same_user(act->who, holder->who) &&
+		!needs_label(holder))
 		found = holder;
 	if (found && !cuts_short(model, found, act))
 		renew(model, found, act, id);
@@ -165,25 +189,37 @@ static void model_renew_name(struct model *model, const struct act *act, uint64_
 		model_answer(model, id, holder ? ERR_PERMISSION : ERR_ABSENT, 0);
 }
 
+static bool is_lease_on(const struct asker *asker, unsigned names)
+{
+	return is_leased(asker) && !(names & ~asker->names);
+}
+
 /* What somebody does with a lease that is there, or not. */
 static void model_lease(struct model *model, const struct act *act, uint64_t id)
 {
-	const char *label = strchr(act->spec, '=');
-	struct asker *asker = holder_of(model, model_names(act->spec));
-	bool mine, breaks;
+	const unsigned names = model_names(act->spec);
+	const bool labelled = strstr(act->spec, "owner=ci"); /* the only label of a life */
+	struct asker *asker = NULL, *meant = NULL;
+	unsigned leases = 0, candidates = 0;
 
-	if (!asker || !asker->lease) {
-		model_answer(model, id, ERR_ABSENT, 0);
-		return;
+	for (struct asker *a = model->askers; a < model->askers + model->count; a++) {
+		const bool ci = strcmp(a->asked.owner, "ci") == 0;
+
+		if (!is_lease_on(a, names))
+			continue;
+		leases++;
+		if (same_user(act->who, a->who) && ci == labelled)
+			asker = a;
+		if (ci || !labelled) {
+			meant = a;
+			candidates++;
+		}
 	}
-	mine = same_user(act->who, asker->who) &&
-		(label ? strcmp(label + 1, asker->asked.owner) == 0
-		       : same_user(act->who, asker->asked.owner));
-	breaks = act->kind == ACT_REMOVE && strcmp(act->who, "root") == 0 &&
-		!same_user(act->who, asker->who) &&
-		(!label || strcmp(label + 1, asker->asked.owner) == 0);
-	if (!mine && !breaks) {
-		model_answer(model, id, ERR_PERMISSION, 0);
+	if (act->kind == ACT_REMOVE && same_user(act->who, "root") && candidates == 1 &&
+		!same_user(act->who, meant->who))
+		asker = meant;
+	if (!asker) {
+		model_answer(model, id, leases ? ERR_PERMISSION : ERR_ABSENT, 0);
 	} else if (act->kind == ACT_TOUCH) {
 		renew(model, asker, act, id);
 	} else {
@@ -191,6 +227,26 @@ static void model_lease(struct model *model, const struct act *act, uint64_t id)
 		if (act->kind == ACT_REMOVE)
 			model_remove(model, asker);
 	}
+}
+
+static void model_clear(struct model *model, const struct act *act, uint64_t id)
+{
+	const struct cooling *cooling = NULL;
+	enum err err = OK;
+
+	for (int i = 0; i < MODEL_NAMES; i++) {
+		if (!(model_names(act->spec) & 1U << i))
+			continue;
+		cooling = &model->cooling[i];
+		if (cooling->ends == NEVER || cooling->token != act->token)
+			err = ERR_LOST;
+	}
+	CHECK(cooling);
+	if (err == OK && !same_user(act->who, "root") && !same_user(act->who, cooling->by))
+		err = ERR_PERMISSION;
+	if (err == OK)
+		model_cool(model, cooling->id);
+	model_answer(model, id, err, 0);
 }
 
 /* A descriptor is gone, or the process that a hold is bound to. */
@@ -271,7 +327,8 @@ void model_do(struct model *model, const struct act *act, uint64_t id)
 {
 	model->n_answers = 0;
 	switch (act->kind) {
-	case ACT_OPEN: model_open(model, act, id); break;
+	case ACT_OPEN:
+	case ACT_TAKE: model_ask(model, act, id); break;
 	case ACT_CLOSE:
 	case ACT_DIE:
 	case ACT_PRUNE: model_end(model, act); break;
@@ -279,7 +336,7 @@ void model_do(struct model *model, const struct act *act, uint64_t id)
 	case ACT_RENEW_NAME: model_renew_name(model, act, id); break;
 	case ACT_INTERRUPT: model_interrupt(model, act->id); break;
 	case ACT_BREAK: model_break(model, act, id); break;
-	case ACT_TAKE: model_take(model, act, id); break;
+	case ACT_CLEAR: model_clear(model, act, id); break;
 	case ACT_TOUCH:
 	case ACT_REOPEN:
 	case ACT_REMOVE: model_lease(model, act, id); break;

@@ -1,17 +1,18 @@
 /* See model.h: what time brings. */
 #include "model.h"
 
-/* What fires: somebody's deadline or a thaw. */
+/* What fires: somebody's deadline, a thaw or the end of a cooldown. */
 struct due {
 	struct asker *asker;
 	struct frozen *frozen;
 	uint64_t late, armed;
-	int rank; /* of equals a thaw comes first, then a lease */
+	int rank; /* of equals a thaw comes first, then a cooldown, then a lease */
+	struct cooling *cooling;
 };
 
 static struct due sooner(struct due a, struct due b)
 {
-	if (!a.asker && !a.frozen)
+	if (!a.asker && !a.frozen && !a.cooling)
 		return b;
 	if (a.late != b.late)
 		return a.late > b.late ? a : b;
@@ -31,22 +32,31 @@ static struct due due_find(struct model *model)
 		if (f->thaws <= boot)
 			due = sooner(due, (struct due){NULL, f, boot - f->thaws, f->armed, 0});
 	}
+	for (int i = 0; i < MODEL_NAMES; i++) {
+		struct cooling *c = &model->cooling[i];
+
+		if (c->ends <= boot)
+			due = sooner(due, (struct due){NULL, NULL, boot - c->ends, c->armed, 1, c});
+	}
 	for (int i = 0; i < model->count; i++) {
 		struct asker *a = &model->askers[i];
-		const uint64_t now = a->lease ? boot : model->now;
+		const uint64_t now = is_leased(a) ? boot : model->now;
 
 		if (a->until <= now)
 			due = sooner(due,
-				(struct due){a, NULL, now - a->until, a->armed, a->lease ? 1 : 2});
+				(struct due){
+					a, NULL, now - a->until, a->armed, is_leased(a) ? 2 : 3});
 	}
 	return due;
 }
 
 void model_fire(struct model *model)
 {
-	for (struct due due; due = due_find(model), due.asker || due.frozen;) {
+	for (struct due due; due = due_find(model), due.asker || due.frozen || due.cooling;) {
 		if (due.frozen) {
 			due.frozen->thaws = NEVER;
+		} else if (due.cooling) {
+			model_cool(model, due.cooling->id);
 		} else {
 			if (due.asker->stage == STAGE_WAITS)
 				model_answer(model, due.asker->id, ERR_TIMEOUT, 0);
@@ -62,11 +72,14 @@ static uint64_t next_of(const struct model *model, uint64_t end)
 	for (int i = 0; i <= MODEL_NAMES; i++)
 		if (model->frozen[i].thaws != NEVER && model->frozen[i].thaws - model->slept < end)
 			end = model->frozen[i].thaws - model->slept;
+	for (int i = 0; i < MODEL_NAMES; i++)
+		if (model->cooling[i].ends != NEVER && model->cooling[i].ends - model->slept < end)
+			end = model->cooling[i].ends - model->slept;
 	for (int i = 0; i < model->count; i++) {
 		const struct asker *a = &model->askers[i];
 		uint64_t until = a->until;
 
-		if (a->lease && until != NEVER)
+		if (is_leased(a) && until != NEVER)
 			until -= model->slept;
 		if (until < end)
 			end = until;
