@@ -133,6 +133,23 @@ static bool is_kept_open(const struct request *write)
 		write->session == process->open_session && !store.restores;
 }
 
+/* Returns true if the log has granted a lease, and its host no longer has that grant. */
+static bool has_lapsed(const struct request *request)
+{
+	const struct engine *engine = cluster_engine(request->process->host->cluster);
+
+	if (!request->label)
+		return false;
+	const uint64_t token = engine_token(engine,
+		engine_own_lease(engine, request->spec.names, request->proposal.event.who.uid,
+			request->label->text));
+
+	for (int i = 0; i < 2; i++)
+		if (request->fates[i].ok && request->fates[i].value != token)
+			return true;
+	return false;
+}
+
 static void claim_check(const struct request *request)
 {
 	const struct host *host = request->process->host;
@@ -143,11 +160,9 @@ static void claim_check(const struct request *request)
 	must(err != OK || !request->cools.withdrawn ||
 			request->answer.token != request->cools.token,
 		"#%u gets a grant whose cooldown has ended early", TICKET(request));
-	must(err != OK || !request->label || store.restores || host->faulty ||
-			engine_own_lease(cluster_engine(host->cluster), request->spec.names,
-				request->proposal.event.who.uid, request->label->text),
+	must(err != OK || store.restores || host->faulty || !has_lapsed(request),
 		"#%u gets a lease that its host knows to have ended", TICKET(request));
-	if (!QUEUES(request) || host->leaves)
+	if (!QUEUES(request) || host->leaves || (err == ERR_LOG && has_lapsed(request)))
 		return;
 	must(err != ERR_STOPPING &&
 			(err != ERR_LOG || request->spec.timeout_ms == 0 ||

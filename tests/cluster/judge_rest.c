@@ -55,8 +55,7 @@ static void effect_check(const struct request *request)
 	const bool happened = request->fates[store.restores].ok;
 	const struct node *file = node_find(observer->engine, request->change.node);
 
-	must(!happened || store.restores || err == OK || err == ERR_LOG || err == ERR_STOPPING ||
-			(err == ERR_LOST && request->label),
+	must(!happened || store.restores || err == OK || err == ERR_LOG || err == ERR_STOPPING,
 		"#%u failed with error %d, but has happened", TICKET(request), err);
 	if (file && request->proposal.edit == EDIT_APPEND)
 		must(appends_count(file, TICKET(request)) == happened,

@@ -88,7 +88,7 @@ static void a_lease_and_its_answer_agree(void)
 	lease = lease_waiter(1, "l@ttl=1s,timeout=1h");
 	net.hosts[1].mute = world.now + 3 * SECOND;
 	hand_over(hold, lease);
-	ends(lease, ERR_LOST);
+	ends(lease, ERR_LOG);
 	killed_between_two_servers();
 }
 

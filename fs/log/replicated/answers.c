@@ -81,8 +81,9 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket)
 
 	if (answer.err == ERR_INVALID && ticket->rules > own_rules(cluster))
 		answer.err = ERR_OLD_HOST;
+	/* Not ERR_LOST: after ESTALE the kernel would repeat the open as a new request. */
 	if (answer.err == OK && has_lapsed(cluster, ticket))
-		answer = answer_of(cluster, ticket, ERR_LOST);
+		answer = answer_of(cluster, ticket, ERR_LOG);
 	if (renewed && cluster_holds(cluster, renewed->claim))
 		hold_arm(cluster, renewed);
 	else if (renewed)
