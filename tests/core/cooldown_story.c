@@ -104,6 +104,22 @@ static void a_holder_hears_of_the_waiter_at_the_end(void)
 	world_destroy(w);
 }
 
+/* Alice waits only for y. The writer in front of her at x would wait for her hold, but is passed over. */
+static void a_waiter_makes_no_deadlock(void)
+{
+	struct world *w = world_suspicious();
+
+	opens(w, "alice", "x@shared,every=1h");
+	opens(w, "bob", "x@every=1h");
+	opens(w, "root", "y");
+	const uint64_t group = opens(w, "alice", "x+y@shared");
+
+	advance(w, 5000);
+	closes(w, "root", "y");
+	CHECK(got(w, group, OK));
+	world_destroy(w);
+}
+
 static void a_group_cools_all_its_names(void)
 {
 	struct world *w = world_create();
@@ -228,6 +244,7 @@ int main(void)
 		{"status and the log show it", status_and_log_show_it},
 		{"a waiter holds nobody back", a_waiter_holds_nobody_back},
 		{"a holder hears of the waiter", a_holder_hears_of_the_waiter_at_the_end},
+		{"a waiter makes no deadlock", a_waiter_makes_no_deadlock},
 		{"a group cools all its names", a_group_cools_all_its_names},
 		{"its user or an admin clears it", its_user_or_an_admin_clears_it},
 		{"it counts as a lease, with its names", it_counts_as_a_lease_with_its_names},

@@ -1,6 +1,6 @@
 /* Stories about interrupted waits: the place is kept for a second, and never waited for. */
 #include "core/base/timer.h"
-#include "harness/story.h"
+#include "harness/deed.h"
 
 static void the_place_and_the_timeout_are_kept(void)
 {
@@ -258,6 +258,32 @@ static void a_freeze_meets_the_paused_when_they_come_back(void)
 	world_destroy(w);
 }
 
+/* An interrupted thread does not lose its place to one on another host. */
+static void a_thread_is_of_its_host(void)
+{
+	struct world *w = world_create();
+	struct spec spec;
+	struct event event = {.kind = EVENT_ACQUIRE,
+		.spec = spec_of("x", &spec),
+		.who = {.process = {5, 1, 6}, .tid = 7, .uid = 8, .owner = "ada"}};
+	struct event interrupt = {.kind = EVENT_INTERRUPT, .id = 2};
+
+	for (int i = 0; i < 2; i++) {
+		event.id = request_add(w, &event, "ada", "x");
+		world_step(w, &event);
+	}
+	world_step(w, &interrupt);
+	event.who.process.host = 2;
+	event.id = request_add(w, &event, "ada", "x");
+	world_step(w, &event);
+	CHECK_EQUAL(engine_totals(w->engine).waiters, 2);
+	event.who.process.host = 1;
+	event.id = request_add(w, &event, "ada", "x");
+	world_step(w, &event);
+	CHECK_EQUAL(engine_totals(w->engine).waiters, 2);
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -275,6 +301,7 @@ int main(void)
 		{"interrupted again and again, the place stays", again_and_again},
 		{"a freeze meets the paused when they come back",
 			a_freeze_meets_the_paused_when_they_come_back},
+		{"a thread is of its host", a_thread_is_of_its_host},
 	};
 
 	return CHECK_RUN(cases);

@@ -1,5 +1,7 @@
 /* Stories about leases with a whole spec: they wait in the same queue as opens. */
-#include "harness/story.h"
+#include <string.h>
+
+#include "harness/deed.h"
 
 #define ALICE 1001
 
@@ -184,6 +186,42 @@ static void a_waiter_reenters_from_the_queue(void)
 	world_destroy(w);
 }
 
+/* The server crashed after it had logged the lease, and before it had come to this waiter. */
+static void a_requeued_waiter_reenters(void)
+{
+	const char *const text = "x@timeout=1m,ttl=1m,reenter";
+	struct world *w = world_create();
+	char owner[OWNER_MAX + 1];
+	struct spec spec;
+	struct event event = {.kind = EVENT_REQUEUE,
+		.hold = HOLD_LEASE,
+		.who = actor_of("bob/2", owner),
+		.spec = &spec,
+		.since_ns = w->now.mono_ns};
+
+	takes(w, "bob", "x", "1m");
+	opens(w, "carol", "x");
+	CHECK(lease_parse(text, strlen(text), &spec) == OK);
+	event.id = request_add(w, &event, "bob/2", "x");
+	world_step(w, &event);
+	CHECK(got(w, event.id, OK));
+	world_destroy(w);
+}
+
+/* Returns how many lines a read of a lease's file gives. */
+static size_t lines_of(const struct world *w, const struct spec *spec)
+{
+	const struct view view = world_view(w, w->engine);
+	struct text text = {0};
+	size_t lines = 0;
+
+	CHECK(view_lease(&view, spec, &text));
+	for (size_t i = 0; i < text.len; i++)
+		lines += text.data[i] == '\n';
+	text_finish(&text);
+	return lines;
+}
+
 static void an_admin_must_mean_one_lease(void)
 {
 	struct world *w = world_create();
@@ -192,6 +230,8 @@ static void an_admin_must_mean_one_lease(void)
 	takes(w, "bob", "x@shared,owner=b", "1m");
 	takes(w, "carol", "x@shared,owner=b", "1m");
 	takes(w, "root", "x@shared", "1m");
+	CHECK_EQUAL(lines_of(w, &(struct spec){.names = "x"}), 4);
+	CHECK_EQUAL(lines_of(w, &(struct spec){.names = "x", .owner = "b"}), 2);
 	CHECK(got(w, removes(w, "root", "x"), OK));
 	CHECK(!log_has(w, "force-break") && !engine_holds(w->engine, 4));
 	CHECK(got(w, removes(w, "root", "x"), ERR_PERMISSION));
@@ -275,6 +315,7 @@ int main(void)
 		{"a label has one lease on a name", a_label_has_one_lease_on_a_name},
 		{"reentering renews", reentering_renews},
 		{"a waiter reenters from the queue", a_waiter_reenters_from_the_queue},
+		{"a requeued waiter reenters", a_requeued_waiter_reenters},
 		{"an admin must mean one lease", an_admin_must_mean_one_lease},
 		{"it counts as a waiter, then as a lease", it_counts_as_a_waiter_then_as_a_lease},
 		{"an unlogged grant is undone", an_unlogged_grant_and_reentry_are_undone},

@@ -343,32 +343,6 @@ static void a_process_is_of_its_host(void)
 	cluster_destroy(w);
 }
 
-/* The same holds for threads: an interrupted thread does not lose its place to one on another host. */
-static void a_thread_is_of_its_host(void)
-{
-	struct world *w = world_create();
-	struct spec spec;
-	struct event event = {.kind = EVENT_ACQUIRE,
-		.spec = spec_of("x", &spec),
-		.who = {.process = {5, 1, 6}, .tid = 7, .uid = 8, .owner = "ada"}};
-	struct event interrupt = {.kind = EVENT_INTERRUPT, .id = 2};
-
-	for (int i = 0; i < 2; i++) {
-		event.id = request_add(w, &event, "ada", "x");
-		world_step(w, &event);
-	}
-	world_step(w, &interrupt);
-	event.who.process.host = 2;
-	event.id = request_add(w, &event, "ada", "x");
-	world_step(w, &event);
-	CHECK_EQUAL(engine_totals(w->engine).waiters, 2);
-	event.who.process.host = 1;
-	event.id = request_add(w, &event, "ada", "x");
-	world_step(w, &event);
-	CHECK_EQUAL(engine_totals(w->engine).waiters, 2);
-	world_destroy(w);
-}
-
 /* Each host numbers its own open files, so the same number on two hosts stands for two owners. */
 static void an_open_file_is_of_its_host(void)
 {
@@ -386,7 +360,6 @@ int main(int argc, char **argv)
 {
 	static const struct check_case cases[] = {
 		{"a process is of its host", a_process_is_of_its_host},
-		{"a thread is of its host", a_thread_is_of_its_host},
 		{"an open file is of its host", an_open_file_is_of_its_host},
 		{"a crowd comes in", a_crowd_comes_in},
 		{"a crowd reenters", a_crowd_reenters},

@@ -110,6 +110,23 @@ static void the_first_rules_give_no_number(void)
 	world_destroy(w);
 }
 
+static void a_line_has_no_more_numbers_than_a_group_has_names(void)
+{
+	for (uint32_t count = GROUP_MAX; count <= GROUP_MAX + 1; count++) {
+		struct record record = record_new(RECORD_ACQUIRE, 0);
+		struct text text = {0};
+
+		for (uint32_t i = 0; i < count; i++)
+			text_put(&text, i == 0 ? "{\"slot_list\":[0" : ",0");
+		text_put(&text, "]}");
+		struct scan scan = {.at = text.data, .end = text.data + text.len};
+
+		CHECK_EQUAL(record_read(&scan, &record, NULL, NULL),
+			count > GROUP_MAX ? ERR_CORRUPT : OK);
+		text_finish(&text);
+	}
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -118,6 +135,7 @@ int main(void)
 		{"numbers survive a restart", numbers_survive_a_restart},
 		{"a crowd is numbered too", a_crowd_is_numbered_too},
 		{"the first rules give no number", the_first_rules_give_no_number},
+		{"a line has room for a group", a_line_has_no_more_numbers_than_a_group_has_names},
 	};
 
 	return CHECK_RUN(cases);
