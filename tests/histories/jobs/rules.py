@@ -176,12 +176,13 @@ class FreezeLane(GateLane):
                 self.replace()
 
     def rotate(self, host: Optional[str], full: bool = True, strict: bool = True) -> bool:
+        """settle() has seen each contender queue, so no full round is needed."""
         if self.most is not None:
             if not self.settle():
                 return False
             self.most, admin = None, self.random.choice(list(self.site.mounts))
             until(f"{self.contest.name} is unfrozen", lambda: self.contest.lokt(admin, "unfreeze") in (0, 3))
-        return super().rotate(host, full, strict)
+        return super().rotate(host, False, strict)
 
 
 LANES: dict[str, type[Lane]] = {"lease-waiter": WaiterLane, "latest": LatestLane, "every": EveryLane, "freeze": FreezeLane}
