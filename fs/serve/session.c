@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "fs/files/common/daemon.h"
+#include "fs/files/common/request.h"
 #include "fs/files/plain/plain.h"
 #include "fs/system/fuse.h"
 #include "fs/system/libfuse.h"
@@ -125,6 +126,7 @@ void session_handle(struct daemon *daemon, void *data, size_t len)
 		poll_pass(daemon, data, len);
 	} else {
 		libfuse_process(daemon->session, data, len);
+		request_withdraw(daemon);
 	}
 	daemon->requests++;
 }

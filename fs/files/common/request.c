@@ -54,6 +54,18 @@ void requests_interrupt(struct daemon *daemon)
 	}
 }
 
+void request_withdraw(struct daemon *daemon)
+{
+	if (list_empty(&daemon->interrupted))
+		return;
+	struct request *request = container_of(daemon->interrupted.prev, struct request, mark);
+
+	if (!request->type->outlives)
+		return;
+	list_remove(&request->mark);
+	request->type->interrupt(daemon, request);
+}
+
 void request_proposed(void *context)
 {
 	struct daemon *daemon = context;

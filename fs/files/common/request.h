@@ -17,6 +17,8 @@ struct request_type {
 	uint64_t (*unique)(const struct daemon *daemon, const struct request *request);
 	/* The kernel wants it back: requests_interrupt() calls it, from the loop. NULL: it cannot wait. */
 	void (*interrupt)(struct daemon *daemon, struct request *request);
+	/* Its grant outlives its process, so no later request of the batch may cause one after an interrupt. */
+	bool outlives;
 };
 
 struct request {
@@ -33,6 +35,9 @@ fuse_req_t request_take(struct request *request);
 
 /* Deals with the requests that libfuse marked since the last call. */
 void requests_interrupt(struct daemon *daemon);
+
+/* Deals at once with the request that libfuse has just marked, if it is one with request_type::outlives. */
+void request_withdraw(struct daemon *daemon);
 
 /* host::proposed: notes the request in hand until its answer, for a kernel that does not resend requests. */
 void request_proposed(void *context);

@@ -102,7 +102,7 @@ static void lease_interrupt(struct daemon *daemon, struct request *request)
 
 static const struct request_type lease_request = {.done = lease_done, .unique = lease_unique};
 static const struct request_type waiting_request = {
-	.done = lease_done, .unique = lease_unique, .interrupt = lease_interrupt};
+	.done = lease_done, .unique = lease_unique, .interrupt = lease_interrupt, .outlives = true};
 
 void lease_complete(const struct daemon *daemon, struct spec *spec)
 {
