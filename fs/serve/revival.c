@@ -110,15 +110,48 @@ static bool is_in_batch(const struct carry_head *head, uint64_t unique)
 	return false;
 }
 
+/* Takes back a logged grant, with its cooldown, since its request has been refused. */
+static void grant_withdraw(struct daemon *daemon, uint64_t token)
+{
+	struct event event = {.kind = EVENT_WITHDRAW, .id = engine_replayed(token)};
+
+	host_step(&daemon->host, &event);
+}
+
+/* Returns the token of the lease that the log grants to this waiter, or 0. */
+static uint64_t lease_promised(const struct daemon *daemon, uint64_t unique)
+{
+	const struct carry_promise *promise = promise_find(daemon->promises, unique);
+	struct record hold;
+
+	if (!promise || !engine_hold(daemon->host.engine, engine_replayed(promise->token), &hold) ||
+		hold.hold != HOLD_LEASE)
+		return 0;
+	/* A request without an entry may have been promised the number of a file instead. */
+	for (uint64_t i = 1; i < daemon->carry.head->n_waits; i++)
+		if (daemon->carry.waits[i].unique == unique)
+			return promise->token;
+	return 0;
+}
+
+/* Answers a request that the kernel will not resend. A waiter loses the lease that it was granted and not told of, or
+ * its next try would wait for that lease. */
+static void abandoned_answer(struct daemon *daemon, uint64_t unique, int error)
+{
+	const uint64_t token = lease_promised(daemon, unique);
+
+	if (wire_answer(fuse_session_fd(daemon->session), unique, error) == 0 && token)
+		grant_withdraw(daemon, token);
+}
+
 /* Nothing is sent again by this kernel: closes are done, and everybody else is sent away. */
 static void requests_abandon(struct daemon *daemon)
 {
-	const int fd = fuse_session_fd(daemon->session);
 	struct carry_head *head = daemon->carry.head;
 
 	proposed_abandon(daemon);
 	for (uint32_t i = 0; i < head->n_requests; i++)
-		wire_answer(fd, head->requests[i].unique,
+		abandoned_answer(daemon, head->requests[i].unique,
 			request_abandon(daemon, &head->requests[i], i + 1));
 	for (uint64_t i = 1; i < head->n_waits; i++) {
 		const struct carry_wait *wait = &daemon->carry.waits[i];
@@ -129,7 +162,7 @@ static void requests_abandon(struct daemon *daemon)
 			wait->since_ns & CARRY_ON_FILE ? lock_abandon(daemon, wait->unique) : EINTR;
 
 		if (!is_in_batch(head, wait->unique))
-			wire_answer(fd, wait->unique, error);
+			abandoned_answer(daemon, wait->unique, error);
 		carry_wait_remove(&daemon->carry, (uint32_t)i);
 	}
 }
@@ -221,15 +254,20 @@ void revival_begin(struct daemon *daemon)
 	promises_keep(&revival->promises, daemon->carry.head);
 }
 
-/* Whether the log has it that this one was denied: then he is told so, whatever has happened since. */
+/* Refuses a request if the log has denied it, whatever has happened since. A logged request fails too if neither server could
+ * sync its batch, unless it is about run/ or files/. Returns false if the request is still to be handled. */
 static bool denied_again(
-	const struct daemon *daemon, const struct revival *revival, struct resent *resent)
+	struct daemon *daemon, const struct revival *revival, struct resent *resent)
 {
 	const struct carry_promise *promise = promise_find(&revival->promises, resent->wire.unique);
+	const bool unsafe = daemon->carry.head->seen.syncing && !inode_is_node(resent->wire.inode);
 
-	if (!promise || !promise->error)
+	if (!promise || (!promise->error && !unsafe))
 		return false;
-	wire_answer(fuse_session_fd(daemon->session), resent->wire.unique, promise->error);
+	wire_answer(fuse_session_fd(daemon->session), resent->wire.unique,
+		promise->error ? promise->error : EIO);
+	if (!promise->error && promise->token)
+		grant_withdraw(daemon, promise->token);
 	free(resent->data);
 	resent->data = NULL;
 	return true;

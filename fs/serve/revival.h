@@ -10,16 +10,18 @@
  * 2. A grant whose line is in the log and which was not answered is answered with that same grant; if it was
  *    lost meanwhile, with a hold that is lost. A lock or a lease that was denied by a line of the log is denied, even
  *    if it is free by now. Removing, thawing and renewing that are in the log are answered that they are done.
+ *    If their lines needed a sync that neither server could do, they fail with EIO, and a grant is taken back.
  * 3. What is not in the log did not happen. Half a line at the end of the log is none: it is set aside.
  * 4. A close that was read and not answered comes again. If its line is in the log, it is answered and no more.
  * 5. A grant that was neither answered nor comes again is nobody's: its process was killed before it was told.
  *    It is pruned. Where the reply may have arrived, whether anybody has the descriptor decides.
  * 6. Who may not freeze, renew or remove may be denied twice. A freeze that begins by closing, and a renewal
- *    by touching, may be done twice. The count of denials of the last second may be missing.
+ *    by touching or `reenter`, may be done twice. The count of denials of the last second may be missing.
  * 7. Who reads on in a text that was made at the open (status, metrics, a directory) after its server died gets
  *    ESTALE, unless he had read all of it or begins again. Readers of the log go on where they were.
  * 8. Before Linux 6.9 nothing is sent again: what was read is answered with EINTR, so waiters have to come again;
  *    closes are done. A request that was read in the very instant of the death, before it was noted, stays unanswered.
+ *    A waiter that gets EINTR loses the lease that the log had granted it.
  * 9. A hold whose line is lost with a damaged log is lost, though it is open: another line that is lost may have ended it
  *    and given its name to somebody else, and a lost hold never comes back. Tokens go on above its own. */
 #ifndef FS_REVIVAL_H

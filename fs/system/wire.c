@@ -242,9 +242,9 @@ void wire_size(int fd, uint64_t inode, uint64_t len)
 		message_write(fd, &header, &store, sizeof(store.out) + 1);
 }
 
-void wire_answer(int fd, uint64_t unique, int error)
+int wire_answer(int fd, uint64_t unique, int error)
 {
 	struct fuse_out_header header = {.error = -error, .unique = unique};
 
-	message_write(fd, &header, NULL, 0);
+	return message_write(fd, &header, NULL, 0);
 }

@@ -92,7 +92,8 @@ void wire_wake(int fd, uint64_t poll);
  * read: the kernel would wait for that. */
 void wire_size(int fd, uint64_t inode, uint64_t len);
 
-/* Answers a request with an error, or 0. */
-void wire_answer(int fd, uint64_t unique, int error);
+/* Answers a request with an error, or 0.
+ * Returns 0, or an errno: ENOENT if the request no longer waits for an answer. */
+int wire_answer(int fd, uint64_t unique, int error);
 
 #endif
