@@ -23,15 +23,25 @@ void lease_file_free(struct lease_file *file)
 	free(file);
 }
 
-bool lease_show(const struct daemon *daemon, struct lease_file *file)
+bool lease_show(const struct daemon *daemon, struct lease_file *file, bool own)
 {
 	const struct view view = daemon_view(daemon);
 	struct spec spec;
 
 	lease_parse(file->text, strlen(file->text), &spec);
-	if (!view_hold(&view, file->id, &file->line))
+	if (own)
+		view_hold(&view, file->id, &file->line);
+	else
 		view_lease(&view, &spec, &file->line);
 	return !file->line.failed;
+}
+
+void lease_give_back(struct daemon *daemon, const struct lease_file *file)
+{
+	struct event event = {.kind = EVENT_CLOSE, .id = file->id};
+
+	if (file->taking)
+		host_step(&daemon->host, &event);
 }
 
 struct process *lease_actor(struct event *event, const struct spec *spec, struct request *request)
@@ -68,7 +78,7 @@ bool lease_file_revive(struct daemon *daemon, struct carry_file *kept)
 	if (!(file = lease_file_create(inode->text, kept->inode)))
 		server_restart();
 	file->id = daemon->host.backend->adopt(&daemon->host, kept, NULL);
-	if (!lease_show(daemon, file))
+	if (!lease_show(daemon, file, kept->token || kept->claim))
 		server_restart();
 	file->taking = kept->taking;
 	handle_revive(&file->handle, kept);
@@ -96,14 +106,11 @@ struct lease_write {
 static void write_reply(struct daemon *daemon, struct lease_file *file, fuse_req_t req,
 	enum err err, const char *data, size_t size)
 {
-	struct event event = {.kind = EVENT_CLOSE, .id = file->id};
-
 	if (err == OK) {
 		fuse_reply_write(req, size);
 		return;
 	}
-	if (file->taking)
-		host_step(&daemon->host, &event);
+	lease_give_back(daemon, file);
 	refuse(req, errno_of(err),
 		&(struct asked){DEED_WRITE, INODE_LEASES, file->text, data, size});
 }
@@ -172,6 +179,8 @@ static void lease_release(struct daemon *daemon, struct handle *handle)
 
 	if (file->writes) /* the kernel never closes it before the reply; nothing depends on that */
 		host_flush(&daemon->host);
+	if (!handle->file) /* its open has failed, since there are too many open files */
+		lease_give_back(daemon, file);
 	lease_file_free(file);
 }
 

@@ -32,8 +32,12 @@ struct lease_file *lease_file_create(const char *text, uint64_t inode);
 /* Frees a file that the kernel has not been given. */
 void lease_file_free(struct lease_file *file);
 
-/* Makes the text that a reader sees: its own lease, else all that its spec means. Returns false if there is no memory. */
-bool lease_show(const struct daemon *daemon, struct lease_file *file);
+/* Makes the text that a reader sees. With `own` that is its own lease, or nothing once that has ended. Otherwise it is every
+ * lease that its spec means. Returns false if there is no memory. */
+bool lease_show(const struct daemon *daemon, struct lease_file *file, bool own);
+
+/* Ends the lease if this file has taken it. */
+void lease_give_back(struct daemon *daemon, const struct lease_file *file);
 
 /* Fills in the sender of an event about a lease, with the label of `spec`. The caller puts the process after the step. */
 struct process *lease_actor(struct event *event, const struct spec *spec, struct request *request);

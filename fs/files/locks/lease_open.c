@@ -30,6 +30,7 @@ static void lease_reply(struct daemon *daemon, struct lease_file *file, fuse_req
 		handle_reply_create(daemon, req, file->unique, &entry, &file->handle, &filled);
 	} else {
 		fuse_reply_err(req, ENOMEM);
+		lease_give_back(daemon, file);
 		lease_file_free(file);
 	}
 }
@@ -39,19 +40,23 @@ static void lease_identify(struct daemon *daemon, struct lease_file *file, fuse_
 {
 	const struct engine *engine = daemon->host.engine;
 	const uint32_t uid = fuse_req_ctx(req)->uid;
+	const uint64_t claim = daemon->call.claim, token = daemon->call.token;
 	struct spec spec;
+	uint64_t own;
 
 	lease_parse(file->text, strlen(file->text), &spec);
-	file->taking &= engine_holds(engine, daemon->call.claim);
-	file->id = file->taking ? daemon->call.claim
-				: engine_own_lease(engine, spec.names, uid,
-					  spec.owner[0] ? spec.owner : user_name(uid));
+	own = engine_own_lease(
+		engine, spec.names, uid, spec.owner[0] ? spec.owner : user_name(uid));
+	/* Its grant may have ended in the same batch, and its label may have the next lease by now. */
+	file->taking &=
+		engine_holds(engine, claim) || (token && token != engine_token(engine, own));
+	file->id = file->taking ? claim : own;
 }
 
 /* Replies that the opener has the lease. A reader gets the line of its own lease, or nothing if there is no memory for that. */
 static void lease_grant(struct daemon *daemon, struct lease_file *file, fuse_req_t req)
 {
-	if (file->readable && !lease_show(daemon, file))
+	if (file->readable && !lease_show(daemon, file, true))
 		text_finish(&file->line);
 	lease_reply(daemon, file, req);
 }
@@ -154,7 +159,7 @@ static void lease_look(
 {
 	if (spec->timeout_ms > 0 && !engine_lease(daemon->host.engine, spec->names))
 		lease_refuse(daemon, file, req, ENOENT);
-	else if (!lease_show(daemon, file))
+	else if (!lease_show(daemon, file, false))
 		lease_refuse(daemon, file, req, ENOMEM);
 	else
 		lease_reply(daemon, file, req);
