@@ -176,6 +176,18 @@ static struct event recover_event(const struct host *host)
 	return event;
 }
 
+/* Logs the settings of a start that found an older format after a reboot. The new file must have been begun by now, since
+ * an older program would replay the old one under rules that it does not know. */
+static void outdated_configure(struct host *host, const struct settings *settings)
+{
+	struct journal *journal = &host->journal;
+
+	if (journal->outdated && journal_writable(journal))
+		journal_fail(journal, journal->rotate_err ? journal->rotate_err : EIO);
+	host_configure(host, settings);
+	host_flush(host);
+}
+
 static void local_start(struct host *host, const struct settings *settings, int signal)
 {
 	const bool again = signal >= 0;
@@ -191,12 +203,16 @@ static void local_start(struct host *host, const struct settings *settings, int 
 	if ((err = journal_begin(journal, again, event.same_boot)) != 0)
 		journal_fail(&host->journal, err);
 	findings_record(journal, host->fx, signal);
-	if (settings)
+	const bool outdated = journal->outdated;
+
+	if (settings && !outdated)
 		host_configure(host, settings);
 	do
 		host_step(host, &event);
 	while (!event.keep && engine_recovering(host->engine));
 	host_flush(host);
+	if (settings && outdated)
+		outdated_configure(host, settings);
 	/* Who was to be answered after a sync may be told so by us; and a log that nobody knows is safe from here on. */
 	if (!again || journal->seen->syncing)
 		journal->seen->syncing = journal_sync(journal) != 0;

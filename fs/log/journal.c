@@ -115,6 +115,7 @@ int journal_rotate(struct journal *journal, bool safe)
 		return err;
 	}
 	journal->sealed++;
+	journal->outdated = false;
 	seen_set(journal->seen, &journal->chain.head, disk_end(&journal->disk));
 	engine_checkpointed(journal->engine, &record);
 	note_end_write(
@@ -165,7 +166,7 @@ int journal_rotate_if_due(struct journal *journal)
 
 int journal_renew(struct journal *journal)
 {
-	const bool gone = journal->disk.state == DISK_GONE;
+	const bool gone = journal->disk.state == DISK_GONE || journal->outdated;
 	struct record record;
 	int err = gone || !journal->n_owed
 		? 0
@@ -205,7 +206,9 @@ int journal_mend(struct journal *journal)
 {
 	const int err = disk_mend(&journal->disk);
 
-	return err == 0 ? owed_write(journal) : err;
+	if (err != 0)
+		return err;
+	return journal->outdated ? ESTALE : owed_write(journal);
 }
 
 void journal_mended(struct journal *journal)
@@ -226,6 +229,7 @@ int journal_replace(struct journal *journal, struct journal *other)
 	disk_close(&journal->disk);
 	journal->disk = other->disk;
 	journal->chain = other->chain;
+	journal->outdated = other->outdated;
 	other->disk = (struct disk){0};
 	disk_skip(&journal->disk, end);
 	journal->disk.state = DISK_DOUBTED; /* until a checkpoint there has our state, */

@@ -31,8 +31,9 @@ struct journal {
 	int write_err, rotate_err; /* why that failed last; 0: it did not */
 	uint64_t told_ns;          /* when the first of them was told */
 	bool told;                 /* and not yet that it is over */
-	uint64_t sealed;           /* lines written since the start */
-	char host[65];             /* the name of this machine */
+	bool outdated;   /* the last file has an older format, so the log needs a new one */
+	uint64_t sealed; /* lines written since the start */
+	char host[65];   /* the name of this machine */
 	char boot[DETAIL_MAX + 1];
 	char mount[DETAIL_MAX + 1]; /* ours, and those that holds may still be of: see mount_id.h */
 	struct recovery found;      /* at the start */

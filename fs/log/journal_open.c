@@ -36,14 +36,17 @@ bool journal_open(
 	}
 	if (!disk_open(&journal->disk, state, lock, known.head.seq ? &known.head : NULL, keep))
 		return false;
-	if (member_read(journal->disk.dir, &member) == 0)
+	if (member_read(journal->disk.dir, &member) == 0) {
 		message(LOG_ERR,
 			"cannot use %s alone: it belongs to a host of a cluster; mount with "
 			"cluster=%s, or give another state=",
 			state, member.name);
-	else if (recover(&journal->disk, &known, &journal->engine, &journal->chain,
-			 &journal->found))
+	} else if (recover(&journal->disk, &known, &journal->engine, &journal->chain,
+			   &journal->found)) {
+		journal->outdated =
+			journal->disk.count > 0 && journal->found.format < RECORD_FORMAT;
 		return true;
+	}
 	disk_close(&journal->disk);
 	engine_destroy(journal->engine);
 	journal->engine = NULL;
@@ -65,13 +68,12 @@ void journal_close(struct journal *journal)
 int journal_begin(struct journal *journal, bool again, bool same_boot)
 {
 	struct disk *disk = &journal->disk;
-	const bool older = journal->found.format < RECORD_FORMAT;
 	uint64_t reached = disk->reached;
 	int err = disk->state == DISK_TORN ? disk->err : ENOENT;
 
 	if (again && seen_end(journal->seen) > reached)
 		reached = seen_end(journal->seen);
-	if (disk->count > 0 && (!same_boot || (!disk_skip(disk, reached) && !older)))
+	if (disk->count > 0 && (!same_boot || (!disk_skip(disk, reached) && !journal->outdated)))
 		return 0;
 	if (disk->count == 0)
 		disk_skip(disk, reached);
