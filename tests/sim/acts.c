@@ -9,46 +9,10 @@
 #include "kernel.h"
 #include "people.h"
 #include "schedule.h"
+#include "specs.h"
 #include "story.h"
 #include "tree.h"
 #include "vdisk.h"
-
-static const char *const specs[] = {
-	"a",
-	"a",
-	"a",
-	"a@try",
-	"a@timeout=50ms",
-	"a@ttl=100ms",
-	"a@ttl=30ms,timeout=200ms",
-	"b",
-	"b",
-	"b@try",
-	"b@ttl=50ms",
-	"b@frozen=wait",
-	"b@frozen=wait,timeout=60ms",
-	"b@bind=pid",
-	"a+b",
-	"a+b",
-	"a+b@try",
-	"a+b@timeout=100ms,ttl=200ms",
-	"b+d",
-	"a@owner=x",
-	"a@bind=pid",
-	"d@shared",
-	"d@shared",
-	"d@shared,timeout=80ms",
-	"d@shared,ttl=60ms",
-	"d",
-	"d@try",
-	"c@slots=2",
-	"c@slots=2",
-	"c@slots=2,ttl=100ms",
-	"c@slots=2,try",
-	"c@slots=3",
-	"b+d@shared",
-};
-#define SPECS (sizeof(specs) / sizeof(specs[0]))
 
 static uint32_t below(uint32_t n)
 {
@@ -95,6 +59,12 @@ static const char *name(void)
 	return names[below(4)];
 }
 
+/* Returns the flags of an open that asks for a lock or a lease. */
+static int asking_flags(enum place place)
+{
+	return place == AT_LOCKS ? O_RDWR : O_RDWR | O_CREAT | O_TRUNC;
+}
+
 /* Who was interrupted mostly comes back. */
 static bool returns(struct process *process, struct thread *thread)
 {
@@ -103,20 +73,21 @@ static bool returns(struct process *process, struct thread *thread)
 	char text[TEXT];
 
 	strcpy(text, thread->wanted);
-	thread_open(process, thread, AT_LOCKS, text, O_RDWR);
+	thread_open(
+		process, thread, thread->wanted_place, text, asking_flags(thread->wanted_place));
 	return true;
 }
 
 static void act_open(struct process *process, struct thread *thread)
 {
-	struct dice dice = dice_of(world->seed, 0, 97);
-	uint32_t span = 3 + dice_below(&dice, SPECS - 3), start = dice_below(&dice, SPECS);
+	enum place place = AT_LOCKS;
 
 	if (returns(process, thread))
 		return;
-	const char *spec = specs[(start + below(span)) % SPECS];
+	const char *spec = specs_are_for_jobs() ? spec_of_job(&place) : spec_of_lock();
 
-	thread_open(process, thread, AT_LOCKS, spec, O_RDWR | (below(12) ? 0 : O_NONBLOCK));
+	thread_open(
+		process, thread, place, spec, asking_flags(place) | (below(12) ? 0 : O_NONBLOCK));
 }
 
 /* Does something with a descriptor. */
@@ -145,7 +116,7 @@ static void act_use(struct process *process, struct thread *thread)
 		thread_read(process, thread, fd, true);
 	else if (file->place == AT_LOCKS)
 		thread_write(process, thread, fd, commands[below(5)]);
-	else if ((file->flags & O_ACCMODE) == O_WRONLY)
+	else if ((file->flags & O_ACCMODE) == O_WRONLY || ((file->flags & O_RDWR) && below(2)))
 		thread_write(process, thread, fd, ttls[below(4)]);
 	else
 		thread_read(process, thread, fd, true);
@@ -178,6 +149,39 @@ static void act_lease(struct process *process, struct thread *thread)
 	}
 }
 
+/* Returns one of the last three grants, or NULL. */
+static const struct hold *recent_hold(void)
+{
+	const struct judge *judge = &world->judge;
+
+	return judge->n_holds ? &judge->holds[judge->n_holds - 1 - below(judge->n_holds) % 3]
+			      : NULL;
+}
+
+/* Ends the cooldown of a recent grant, or renews or removes its lease. */
+static void act_job(struct process *process, struct thread *thread)
+{
+	const struct hold *hold = recent_hold();
+	char text[TEXT];
+
+	if (hold && hold->wish.every_ms && below(2)) {
+		snprintf(text, sizeof(text), "%s@cooldown=%llu", hold->wish.names[0],
+			(unsigned long long)hold->token);
+		thread_unlink(process, thread, AT_LOCKS, text);
+		return;
+	}
+	if (!hold || !hold->lease) {
+		act_lease(process, thread);
+		return;
+	}
+	snprintf(text, sizeof(text), "%s@owner=%s", hold->wish.names[below(hold->wish.n_names)],
+		hold->wish.owner);
+	if (below(4))
+		thread_unlink(process, thread, AT_LEASES, text);
+	else
+		thread_touch(process, thread, text);
+}
+
 static void act_freeze(struct process *process, struct thread *thread)
 {
 	const char *what = below(5) ? name() : "@all";
@@ -208,7 +212,7 @@ static void act_break(struct process *process, struct thread *thread)
 		thread_unlink(process, thread, AT_LOCKS, name());
 		return;
 	}
-	const struct hold *hold = &judge->holds[judge->n_holds - 1 - below(judge->n_holds) % 3];
+	const struct hold *hold = recent_hold();
 
 	snprintf(text, sizeof(text), "%s@token=%llu", hold->wish.names[0],
 		(unsigned long long)hold->token);
@@ -247,6 +251,8 @@ static void act_call(void)
 		tree_act(process, thread);
 	else if (what < 45)
 		act_open(process, thread);
+	else if (specs_are_for_jobs() && what >= 68 && what < 86)
+		act_job(process, thread);
 	else if (what < 80)
 		act_use(process, thread);
 	else if (what < 86)
@@ -259,12 +265,35 @@ static void act_call(void)
 		act_break(process, thread);
 }
 
+/* Interrupts or kills a process that waits for a lock or a lease. Returns false if there is none. */
+static bool act_on_waiter(void)
+{
+	const uint32_t count = world->kernel.n_requests, from = below(REQUESTS);
+
+	for (uint32_t i = 0; i < count; i++) {
+		struct request *request = &world->kernel.requests[(from + i) % count];
+
+		if (!request->used || !request->waits || request->process->dying)
+			continue;
+		if (below(2)) {
+			process_end_by(request->process, SIGKILL);
+		} else {
+			say("%d: gets a signal", request->process->pid);
+			kernel_interrupt(request, false);
+		}
+		return true;
+	}
+	return false;
+}
+
 /* Somebody begins, ends, or gets a signal. */
 static void act_process(void)
 {
 	struct process *process = &world->people[below(PEOPLE)];
 	struct thread *thread = &process->threads[below(THREADS)];
 
+	if (specs_are_for_jobs() && below(2) && act_on_waiter())
+		return;
 	if (!process->alive || process->dying) {
 		begins();
 	} else if (below(4) == 0) {
@@ -325,7 +354,7 @@ void act(void)
 		act_process();
 	else if (what < 94)
 		act_time();
-	else if (what < 97 && dice_once(&dice, 4))
+	else if (what < 97 && dice_once(&dice, specs_are_for_jobs() ? 2 : 4))
 		act_disk();
 	else
 		kernel_forget();

@@ -39,7 +39,7 @@ static void open_ask(struct process *process, struct thread *thread, const struc
 	const struct fuse_open_in in = {.flags = (uint32_t)thread->flags};
 
 	ask(process, thread, FUSE_OPEN, node->number, &in, sizeof(in));
-	if (thread->place == AT_LOCKS)
+	if (thread->place == AT_LOCKS || (thread->place == AT_LEASES && (thread->flags & O_TRUNC)))
 		judge_asked(process, thread);
 }
 
@@ -53,6 +53,8 @@ static void create_ask(struct process *process, struct thread *thread)
 	strcpy(body.name, thread->text);
 	ask(process, thread, FUSE_CREATE, knode_find(AT_ROOT, dir_names[thread->place])->number,
 		&body, sizeof(body.in) + strlen(body.name) + 1);
+	if (thread->place == AT_LEASES)
+		judge_asked(process, thread);
 }
 
 static void touch_ask(struct process *process, struct thread *thread, const struct node *node)

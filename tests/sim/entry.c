@@ -77,9 +77,9 @@ static void names_read(struct wish *wish, const char *at, const char *end)
 }
 
 /* The tokens of a checkpoint's holds, those excepted that are lost and only open still. */
-static void tokens_read(struct entry *entry, const char *at, const char *end)
+static void tokens_read(struct tokens *tokens, const char *at, const char *end)
 {
-	while (entry->n_tokens < 64 && (at = memchr(at, '{', (size_t)(end - at)))) {
+	while (tokens->count < TOKENS && (at = memchr(at, '{', (size_t)(end - at)))) {
 		const char *close = memchr(at, '}', (size_t)(end - at));
 		const char *token =
 			close ? memmem(at, (size_t)(close - at), "\"token\":", 8) : NULL;
@@ -87,9 +87,24 @@ static void tokens_read(struct entry *entry, const char *at, const char *end)
 		if (!token)
 			return;
 		if (!memmem(at, (size_t)(close - at), "\"lost\":", 7))
-			entry->tokens[entry->n_tokens++] = strtoull(token + 8, NULL, 10);
+			tokens->list[tokens->count++] = strtoull(token + 8, NULL, 10);
 		at = close;
 	}
+}
+
+bool tokens_have(const struct tokens *tokens, uint64_t token)
+{
+	for (unsigned i = 0; i < tokens->count; i++)
+		if (tokens->list[i] == token)
+			return true;
+	return false;
+}
+
+/* Reads an array of numbers. */
+static void slots_read(struct entry *entry, const char *at)
+{
+	for (char *end; *at != ']' && entry->n_slots < NAMES; at = end)
+		entry->slots[entry->n_slots++] = (unsigned)strtoul(at + 1, &end, 10);
 }
 
 static bool is(const char *key, size_t len, const char *word)
@@ -118,13 +133,17 @@ static void number_read(struct entry *entry, const char *key, size_t len, const 
 	else if (is(key, len, "by_pid"))
 		entry->by_pid = (int32_t)number;
 	else if (is(key, len, "uid"))
-		entry->uid = (uint32_t)number;
+		entry->uid = entry->wish.uid = (uint32_t)number;
 	else if (is(key, len, "node"))
 		entry->node = number;
 	else if (is(key, len, "exchange"))
 		entry->exchange = number;
 	else if (is(key, len, "slots"))
 		entry->wish.slots = (unsigned)number;
+	else if (is(key, len, "slot"))
+		entry->slots[0] = (unsigned)number, entry->n_slots = 1;
+	else if (is(key, len, "every_ms"))
+		entry->wish.every_ms = number;
 }
 
 static void member_read(
@@ -153,13 +172,17 @@ static void member_read(
 	else if (is(key, len, "mode"))
 		entry->wish.shared = at[1] == 's';
 	else if (is(key, len, "kind"))
-		entry->lease = at[1] == 'l';
+		entry->wish.lease = at[1] == 'l';
 	else if (is(key, len, "bind"))
 		entry->wish.bind = at[1] == 'p';
 	else if (is(key, len, "ts"))
 		entry->wall_ms = moment(at + 1);
 	else if (is(key, len, "holds"))
-		tokens_read(entry, at, end);
+		tokens_read(&entry->holds, at, end);
+	else if (is(key, len, "cooldowns"))
+		tokens_read(&entry->cooldowns, at, end);
+	else if (is(key, len, "slot_list"))
+		slots_read(entry, at);
 }
 
 bool entry_read(const char *line, size_t len, struct entry *entry)

@@ -4,16 +4,22 @@
 
 #include "world.h"
 
+#define TOKENS 64 /* of a checkpoint that are read */
+
+struct tokens {
+	uint64_t list[TOKENS];
+	unsigned count;
+};
+
 struct entry {
 	uint64_t seq, token, ttl_ms, at_ns, until_ns, count;
 	int64_t wall_ms;
-	struct wish wish; /* names, mode, slots */
+	struct wish wish; /* names, mode, slots, kind, user and every */
 	char event[16], reason[16], prev[72], h[72];
 	int32_t pid, by_pid;
 	uint32_t uid;
-	bool lease;
-	uint64_t tokens[64]; /* of a checkpoint's holds */
-	unsigned n_tokens;
+	unsigned slots[NAMES], n_slots;
+	struct tokens holds, cooldowns; /* of a checkpoint */
 	/* Of run/ and files/. */
 	char path[32], to[32];
 	uint64_t node;
@@ -22,5 +28,8 @@ struct entry {
 
 /* Takes a line apart. False: it is none. */
 bool entry_read(const char *line, size_t len, struct entry *entry);
+
+/* Returns true if this token is among them. */
+bool tokens_have(const struct tokens *tokens, uint64_t token);
 
 #endif

@@ -41,27 +41,30 @@ static bool taken(const struct wish *wish, const struct request *own)
 			wishes_meet(&other->wish, wish))
 			return true;
 	}
-	return false;
+	return cooldowns_bar(wish, world->mono_ns);
 }
 
 void judge_asked(struct process *process, struct thread *thread)
 {
 	struct request *request = thread->request;
 
-	(void)process;
+	thread->wish.lease = thread->place == AT_LEASES;
+	thread->wish.uid = process->uid;
 	request->waits = true;
 	request->wish = thread->wish;
-	if (thread->flags & O_NONBLOCK)
+	if ((thread->flags & O_NONBLOCK) || (thread->wish.lease && thread->wish.timeout_ms == NONE))
 		request->wish.try = true;
 	request->returning =
 		thread->interrupted && world->mono_ns <= thread->interrupted_ns + GRACE_NS;
 	if (!request->returning || strcmp(thread->text, thread->wanted) != 0)
 		thread->began_ns = world->mono_ns;
+	thread->outdated &= request->returning;
 	thread->interrupted = request->returning;
 	thread->logged_seq = 0;
 	thread->asked_ns = world->mono_ns;
 	thread->was_taken = taken(&request->wish, request);
 	thread->was_frozen = freezes_bar(&request->wish);
+	latest_asked(request);
 }
 
 void judge_used(struct thread *thread)
@@ -94,6 +97,8 @@ void judge_opened(struct process *process, struct thread *thread, struct file *f
 {
 	struct hold *found = NULL;
 
+	if (file->place == AT_LEASES)
+		file->lease = hold_of_line(thread->logged_seq);
 	if (file->place != AT_LOCKS)
 		return;
 	for (unsigned i = 0; i < world->judge.n_holds; i++) {
@@ -110,6 +115,8 @@ void judge_opened(struct process *process, struct thread *thread, struct file *f
 		return;
 	}
 	found->claimed = true;
+	if (found->wish.every_ms)
+		line_acked(found->seq);
 	if (found->token > world->judge.token_told)
 		world->judge.token_told = found->token;
 	found->file = file;
@@ -150,7 +157,13 @@ static bool was_taken_since(const struct wish *wish, uint64_t since_ns)
 		if (world->judge.holds[i].ended && world->judge.holds[i].ended_ns >= since_ns &&
 			wishes_meet(&world->judge.holds[i].wish, wish))
 			return true;
-	return false;
+	return cooldowns_bar(wish, since_ns);
+}
+
+/* Returns true if the options of a request make no sense together, since it does not wait. */
+static bool is_senseless(const struct wish *wish)
+{
+	return wish->try && (wish->latest || (wish->lease && wish->frozen_wait));
 }
 
 static void open_refused(const struct process *process, const struct thread *thread,
@@ -160,10 +173,12 @@ static void open_refused(const struct process *process, const struct thread *thr
 	bool ok = false;
 
 	switch (err) {
+	case EEXIST:
 	case EAGAIN:
-		ok = wish->try &&
-			(thread->was_taken || thread->was_frozen || taken(wish, request) ||
-				freezes_bar(wish) || log_failed(thread->asked_ns) ||
+		ok = wish->try && (err == EAGAIN || wish->lease) &&
+			(thread->was_taken || (wish->lease && strcmp(wish->names[0], "c") == 0) ||
+				thread->was_frozen || taken(wish, request) || freezes_bar(wish) ||
+				log_failed(thread->asked_ns) ||
 				was_taken_since(wish, thread->asked_ns));
 		break;
 	case ETIMEDOUT:
@@ -179,7 +194,13 @@ static void open_refused(const struct process *process, const struct thread *thr
 	case EIO: ok = log_failed(thread->asked_ns); break;
 	case ESHUTDOWN: ok = world->judge.stopping || world->over; break;
 	case EDEADLK: ok = process->n_threads == 1; break;
-	case EINVAL: ok = wish->bind || strcmp(wish->names[0], "c") == 0; break;
+	case EINVAL:
+		ok = wish->bind || is_senseless(wish) || strcmp(wish->names[0], "c") == 0;
+		break;
+	case ECANCELED:
+		ok = wish->latest && thread->outdated &&
+			(request->refused_seq || log_failed(thread->asked_ns));
+		break;
 	case ENOLCK: ok = true; break;
 	case ECONNABORTED: ok = !world->kernel.up; break;
 	default: break;
@@ -210,6 +231,7 @@ static void hold_read(
 	}
 	if (strtoull(token + 8, NULL, 10) != hold->token)
 		fail("%d has the %s and reads another token", process->pid, hold_shown(hold));
+	slot_read(process, hold, data, len);
 	if (thread->was_lost && !lost)
 		fail("%d has lost the %s and reads that it is held", process->pid,
 			hold_shown(hold));
@@ -244,6 +266,8 @@ static void hold_used(const struct process *process, const struct thread *thread
 {
 	uint32_t revents;
 
+	if (thread->file->lease && thread->op == OP_READ && err == 0)
+		lease_read(process, thread->file->lease, data, len);
 	if (!thread->file->hold)
 		return;
 	if (thread->op == OP_WRITE) {
@@ -269,7 +293,6 @@ static bool must_be_logged(const struct thread *thread)
 	enum place place = thread->file ? thread->file->place : thread->place;
 
 	switch (thread->op) {
-	case OP_OPEN: return place == AT_LEASES && (thread->flags & O_TRUNC);
 	case OP_WRITE: /* an empty line after the command for a freeze changes nothing */
 		return place == AT_LEASES ||
 			(place == AT_FREEZES &&
@@ -298,6 +321,7 @@ static void lease_dropped(const struct process *process, const char *text)
 static void command_answered(const struct process *process, const struct thread *thread, int err)
 {
 	enum place place = thread->file ? thread->file->place : thread->place;
+	const bool fleeting = place == AT_LOCKS && !thread->wish.cooldown;
 
 	if (!must_be_logged(thread))
 		return;
@@ -305,14 +329,34 @@ static void command_answered(const struct process *process, const struct thread 
 		lease_dropped(process, thread->file->text);
 	if (thread->op == OP_UNLINK && place == AT_LEASES && err == EIO)
 		lease_dropped(process, thread->text);
-	if (err == 0 && !thread->logged_seq && !(place == AT_LOCKS && log_failed(thread->asked_ns)))
+	if (err == 0 && !thread->logged_seq && !(fleeting && log_failed(thread->asked_ns)))
 		fail("%d is told that it is done, but the log does not say so", process->pid);
-	if (err != 0 && thread->logged_seq && err != ECONNABORTED && !process->dying &&
-		!log_failed(thread->asked_ns))
+	if (err != 0 && thread->logged_seq && thread->logged_seq != thread->shared_seq &&
+		err != ECONNABORTED && !process->dying && !log_failed(thread->asked_ns))
 		fail("%d is told '%s', but line %llu of the log says that it is done", process->pid,
 			strerror(err), (unsigned long long)thread->logged_seq);
-	if (err == 0 && place != AT_LOCKS && thread->logged_seq > world->judge.acked)
-		world->judge.acked = thread->logged_seq;
+	if (err == 0 && !fleeting)
+		line_acked(thread->logged_seq);
+}
+
+/* A request for a lock or a lease has failed. */
+static void wait_failed(const struct process *process, struct thread *thread,
+	const struct request *request, int err)
+{
+	struct hold *hold = request->granted ? hold_of_line(thread->logged_seq) : NULL;
+
+	if (hold && err == EIO && log_failed(thread->asked_ns)) /* its line may not be safe */
+		hold->refused = world->lives;
+	else if (request->granted && err != ECONNABORTED && !process->dying)
+		fail("%d is told '%s', but the log grants it %s", process->pid, strerror(err),
+			thread->text);
+	open_refused(process, thread, request, err);
+	if (err == EINTR && !process->dying) {
+		thread->interrupted = true;
+		strcpy(thread->wanted, thread->text);
+		thread->wanted_place = thread->place;
+		thread->interrupted_ns = world->mono_ns;
+	}
 }
 
 void judge_answered(struct process *process, struct thread *thread, const struct request *request,
@@ -321,15 +365,9 @@ void judge_answered(struct process *process, struct thread *thread, const struct
 	if (err)
 		say("%d: is told '%s'", process->pid, strerror(err));
 	if (thread->op == OP_OPEN && request && request->waits && err) {
-		if (request->granted && err != ECONNABORTED && !process->dying)
-			fail("%d is told '%s', but the log grants it %s", process->pid,
-				strerror(err), thread->text);
-		open_refused(process, thread, request, err);
-		if (err == EINTR && !process->dying) {
-			thread->interrupted = true;
-			strcpy(thread->wanted, thread->text);
-			thread->interrupted_ns = world->mono_ns;
-		}
+		wait_failed(process, thread, request, err);
+	} else if (request && request->waits && request->wish.lease) {
+		lease_answered(request);
 	} else if (thread->op == OP_READ && strncmp(thread->file->text, "audit", 5) == 0) {
 		if (err == 0)
 			judge_stream(thread->file, data, len);
@@ -338,43 +376,4 @@ void judge_answered(struct process *process, struct thread *thread, const struct
 	}
 	if (request)
 		command_answered(process, thread, err);
-}
-
-static void stream_line(struct file *file)
-{
-	char *h = strstr(file->part, ",\"h\":\"");
-	uint64_t seq =
-		strncmp(file->part, "{\"seq\":", 7) == 0 ? strtoull(file->part + 7, NULL, 10) : 0;
-
-	if (strncmp(file->part, "{\"event\":\"missed\"", 17) == 0) {
-		file->seq = 0;
-		return;
-	}
-	if (!seq || !h)
-		fail("a reader of audit sees %s", shown(file->part, file->part_len));
-	if (file->seq && seq != file->seq + 1)
-		fail("a reader of audit sees line %llu after line %llu", (unsigned long long)seq,
-			(unsigned long long)file->seq);
-	if (seq > world->judge.seq)
-		judge_log();
-	if (h && seq < LINES && strncmp(h + 6, world->lines[seq].h, 64) != 0)
-		fail("a reader of audit sees another line %llu than the log has",
-			(unsigned long long)seq);
-	file->seq = seq;
-}
-
-void judge_stream(struct file *file, const char *data, size_t len)
-{
-	file->offset += len;
-	for (size_t i = 0; i < len; i++) {
-		if (data[i] != '\n') {
-			if (file->part_len < PART_ROOM - 1)
-				file->part[file->part_len++] = data[i];
-			continue;
-		}
-		file->part[file->part_len] = '\0';
-		if (file->part_len < PART_ROOM - 1)
-			stream_line(file);
-		file->part_len = 0;
-	}
 }

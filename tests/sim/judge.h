@@ -5,6 +5,8 @@
 
 #include "world.h"
 
+#define WALL_SLACK_MS 1500 /* over a reboot time is told by the wall */
+
 /* Reads what is new in the log, and judges each line of it. */
 void judge_log(void);
 
@@ -54,6 +56,61 @@ void judge_unmounted(void);
 
 /* A reader of `audit` has got these bytes. */
 void judge_stream(struct file *file, const char *data, size_t len);
+
+/* Notes that a line does what a call of this process asks for. */
+void call_logged(int32_t pid, enum op op, enum place place, uint64_t seq);
+
+/* A process is told that a line outlives the machine. It must be safe on the disk by now. */
+void line_acked(uint64_t seq);
+
+/* Judge the line of a grant, and of a denial, against the requests that wait. */
+void queue_granted(const struct entry *entry, struct hold *hold);
+void queue_denied(const struct entry *entry);
+
+/* The server reads the INTERRUPT of a request. */
+void judge_interrupted(struct request *request);
+
+/* Notes which waiters a new request may supersede. */
+void latest_asked(const struct request *request);
+
+/* The server rests, so this waiter must have a reason to wait. */
+void waiter_rests(const struct request *request);
+
+/* Judge the slot numbers in the line of a grant, and in the text that its holder reads. */
+void slots_granted(const struct entry *entry, struct hold *hold);
+void slot_read(
+	const struct process *process, const struct hold *hold, const char *data, size_t len);
+
+/* The lines of a lease name its owner and not the caller. These note a line with each call that may have caused it. */
+void lease_logged(const struct hold *hold, enum op op, uint64_t seq);
+void lease_reentered(const struct hold *hold, uint64_t seq);
+
+/* Returns true if a request would renew this lease instead of taking another. */
+bool may_reenter(const struct wish *wish, const struct hold *hold);
+
+/* Judge that a request for a lease has succeeded, and the text that its descriptor reads. */
+void lease_answered(const struct request *request);
+void lease_read(
+	const struct process *process, const struct hold *lease, const char *data, size_t len);
+
+/* Judge cooldowns: at a grant, at the line of their end, in a checkpoint, and when the server rests. */
+void cooldown_begun(const struct entry *entry, struct hold *hold);
+void cooldown_ended(const struct entry *entry);
+void cooldowns_checkpointed(const struct entry *entry);
+void cooldown_rests(const struct hold *hold);
+
+/* Returns true if a cooldown is in the way of a wish, or was since then (CLOCK_MONOTONIC; NONE: only now). */
+bool cooldowns_bar(const struct wish *wish, uint64_t since_ns);
+
+/* Returns true if one was in its way when this line was written. */
+bool was_cooling(const struct wish *wish, uint64_t seq);
+
+/* Returns the place of a name among those of a wish, or -1. */
+int wish_index(const struct wish *wish, const char *name);
+
+/* Return true if `whole` has all names of `part`, and if two wishes have the same names. */
+bool wish_includes(const struct wish *whole, const struct wish *part);
+bool same_names(const struct wish *a, const struct wish *b);
 
 /* Whether two cannot have the same name at once; whether a hold is in the way of a wish; a freeze is. */
 bool wishes_meet(const struct wish *a, const struct wish *b);

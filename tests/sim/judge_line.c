@@ -9,10 +9,7 @@
 #include "people.h"
 #include "story.h"
 
-#define WALL_SLACK_MS 1500 /* over a reboot time is told by the wall */
-
-/* The call of this process that a line is about: its thread keeps that it was logged. */
-static void logged(int32_t pid, enum op op, enum place place, uint64_t seq)
+void call_logged(int32_t pid, enum op op, enum place place, uint64_t seq)
 {
 	struct process *process = process_of(pid);
 
@@ -25,49 +22,6 @@ static void logged(int32_t pid, enum op op, enum place place, uint64_t seq)
 			thread->logged_seq = seq;
 			return;
 		}
-	}
-}
-
-/* The request that a grant answers; NULL: who asked is gone. */
-static struct request *granted_request(const struct entry *entry)
-{
-	struct request *best = NULL;
-
-	for (size_t i = 0; i < world->kernel.n_requests; i++) {
-		struct request *request = &world->kernel.requests[i];
-
-		if (request->used && request->waits && !request->granted &&
-			request->process->pid == entry->pid &&
-			same_wish(&request->wish, &entry->wish) &&
-			(!best || request->returning > best->returning ||
-				request->order < best->order))
-			best = request;
-	}
-	return best;
-}
-
-/* Whether the request had been refused by then, and came again because its server died before it said so. */
-static bool was_refused(const struct request *request, const struct hold *other)
-{
-	const uint64_t timeout_ms = request->wish.timeout_ms;
-
-	return (request->refused_seq && request->refused_seq < other->seq) ||
-		(timeout_ms != NONE &&
-			other->since_ns >= request->thread->began_ns + timeout_ms * MS);
-}
-
-/* First come, first served: nobody who came later may have been granted what this one waited for. */
-static void order_check(const struct request *request, const struct hold *hold)
-{
-	for (unsigned i = 0; i < world->judge.n_holds; i++) {
-		const struct hold *other = &world->judge.holds[i];
-
-		if (other != hold && !other->lease && other->mount_id == hold->mount_id &&
-			other->order > request->order && wishes_meet(&other->wish, &hold->wish) &&
-			!was_refused(request, other))
-			fail("request %llu was overtaken: the %s answers request %llu",
-				(unsigned long long)request->order, hold_shown(other),
-				(unsigned long long)other->order);
 	}
 }
 
@@ -91,7 +45,7 @@ static struct hold *hold_add(const struct entry *entry)
 
 	*hold = (struct hold){.token = entry->token,
 		.wish = entry->wish,
-		.lease = entry->lease,
+		.lease = entry->wish.lease,
 		.pid = entry->pid,
 		.since_ns = entry->at_ns,
 		.uid = entry->uid,
@@ -121,24 +75,10 @@ static void acquired(const struct entry *entry)
 			wishes_meet(&world->kernel.requests[i].wish, &entry->wish))
 			world->kernel.requests[i].thread->was_taken = true;
 	struct hold *hold = hold_add(entry);
-	struct request *request = entry->lease ? NULL : granted_request(entry);
 
-	if (entry->lease)
-		logged(entry->pid, OP_OPEN, AT_LEASES, entry->seq);
-	if (!request)
-		return;
-	request->granted = true;
-	request->thread->logged_seq = entry->seq;
-	hold->order = request->returning ? 0 : request->order;
-	order_check(request, hold);
-}
-
-static void denied(const struct entry *entry)
-{
-	struct request *request = granted_request(entry);
-
-	if (request)
-		request->refused_seq = entry->seq;
+	slots_granted(entry, hold);
+	cooldown_begun(entry, hold);
+	queue_granted(entry, hold);
 }
 
 bool asked_to_break(const struct hold *hold)
@@ -146,8 +86,8 @@ bool asked_to_break(const struct hold *hold)
 	for (size_t i = 0; i < PEOPLE; i++)
 		for (unsigned t = 0; t < world->people[i].n_threads; t++) {
 			const struct thread *thread = &world->people[i].threads[t];
-			bool by_rm =
-				thread->op == OP_UNLINK && wishes_meet(&thread->wish, &hold->wish);
+			bool by_rm = thread->op == OP_UNLINK && !thread->wish.cooldown &&
+				wishes_meet(&thread->wish, &hold->wish);
 
 			if (thread->request && by_rm &&
 				(hold->lease || thread->wish.token == hold->token))
@@ -173,7 +113,7 @@ static void closed(const struct entry *entry, const struct hold *hold)
 {
 	const struct process *process = process_of(hold->pid);
 
-	if (hold->lease && !hold->dropped && !asked_to_break(hold))
+	if (hold->lease && !hold->dropped && !hold->refused && !asked_to_break(hold))
 		fail("the %s ended as %s, but nobody removed it", hold_shown(hold), entry->event);
 	if (hold->lease || hold->released)
 		return;
@@ -209,26 +149,6 @@ static void expired(const struct hold *hold)
 		fail("the %s expired, but its renewal had come in time", hold_shown(hold));
 }
 
-/* The lines of a lease say whose it is, and not who did it: all calls like this one of its user's, by its label. */
-static void lease_logged(const struct hold *hold, enum op op, uint64_t seq)
-{
-	for (size_t i = 0; i < PEOPLE; i++)
-		for (unsigned t = 0; t < world->people[i].n_threads; t++) {
-			const struct process *process = &world->people[i];
-			struct thread *thread = &world->people[i].threads[t];
-			struct wish wish = thread->wish;
-
-			if (!thread->request || thread->op != op || process->uid != hold->uid ||
-				(thread->file ? thread->file->place : thread->place) != AT_LEASES)
-				continue;
-			if (thread->file)
-				wish_parse(thread->file->text, &wish);
-			if (wishes_meet(&wish, &hold->wish) &&
-				same_label(process->uid, &wish, hold))
-				thread->logged_seq = seq;
-		}
-}
-
 static void ended(const struct entry *entry)
 {
 	struct hold *hold = hold_of_token(entry->token);
@@ -245,7 +165,8 @@ static void ended(const struct entry *entry)
 	else if (!asked_to_break(hold) && !world->judge.failed_ns)
 		fail("the %s was broken, but nobody asked for it", hold_shown(hold));
 	if (entry->by_pid)
-		logged(entry->by_pid, OP_UNLINK, hold->lease ? AT_LEASES : AT_LOCKS, entry->seq);
+		call_logged(
+			entry->by_pid, OP_UNLINK, hold->lease ? AT_LEASES : AT_LOCKS, entry->seq);
 	else if (hold->lease)
 		lease_logged(hold, OP_UNLINK, entry->seq);
 	hold->ended = true;
@@ -274,6 +195,7 @@ static void renewed(const struct entry *entry)
 	if (hold->lease) {
 		lease_logged(hold, OP_WRITE, entry->seq);
 		lease_logged(hold, OP_TOUCH, entry->seq);
+		lease_reentered(hold, entry->seq);
 		return;
 	}
 	for (size_t i = 0; i < PEOPLE; i++)
@@ -329,7 +251,7 @@ static void frozen(const struct entry *entry)
 			request->thread->was_frozen = true;
 	}
 	if (is_written(entry))
-		logged(entry->pid, OP_WRITE, AT_FREEZES, entry->seq);
+		call_logged(entry->pid, OP_WRITE, AT_FREEZES, entry->seq);
 }
 
 static void thawed(const struct entry *entry)
@@ -348,7 +270,7 @@ static void thawed(const struct entry *entry)
 	freeze->ended = true;
 	freeze->ended_seq = entry->seq;
 	if (lifted)
-		logged(entry->pid, OP_UNLINK, AT_FREEZES, entry->seq);
+		call_logged(entry->pid, OP_UNLINK, AT_FREEZES, entry->seq);
 }
 
 void line_judge(const struct entry *entry)
@@ -358,7 +280,9 @@ void line_judge(const struct entry *entry)
 	if (strcmp(event, "acquire") == 0)
 		acquired(entry);
 	else if (strcmp(event, "deny") == 0)
-		denied(entry);
+		queue_denied(entry);
+	else if (strcmp(event, "cooldown-end") == 0 || strcmp(event, "cooldown-break") == 0)
+		cooldown_ended(entry);
 	else if (strcmp(event, "release") == 0 || strcmp(event, "auto-prune") == 0 ||
 		strcmp(event, "stale-break") == 0 || strcmp(event, "force-break") == 0)
 		ended(entry);

@@ -91,6 +91,8 @@ static void roll_back(uint64_t end)
 
 		if (hold->ended && hold->ended_seq > seq)
 			hold->ended = false;
+		if (hold->cooldown.ended_seq > seq)
+			hold->cooldown.running = true;
 	}
 	while (judge->n_freezes > 0 && judge->freezes[judge->n_freezes - 1].seq > seq)
 		judge->n_freezes--;
@@ -176,9 +178,11 @@ void judge_boot(void)
 {
 	struct judge *judge = &world->judge;
 
-	for (unsigned i = 0; i < judge->n_holds; i++)
+	for (unsigned i = 0; i < judge->n_holds; i++) {
 		if (judge->holds[i].lease)
 			by_wall(&judge->holds[i].term);
+		by_wall(&judge->holds[i].cooldown.term);
+	}
 	for (unsigned i = 0; i < judge->n_renewals; i++)
 		if (judge->renewals[i].hold->lease)
 			by_wall(&judge->renewals[i].before);
@@ -186,30 +190,23 @@ void judge_boot(void)
 		by_wall(&judge->freezes[i].term);
 }
 
-static bool has_token(const struct entry *entry, uint64_t token)
-{
-	for (unsigned i = 0; i < entry->n_tokens; i++)
-		if (entry->tokens[i] == token)
-			return true;
-	return false;
-}
-
 void judge_checkpoint(const struct entry *entry)
 {
 	if (world->judge.booting)
 		judge_boot();
 	world->judge.booting = false;
-	for (unsigned i = 0; i < entry->n_tokens; i++) {
-		const struct hold *hold = hold_of_token(entry->tokens[i]);
+	cooldowns_checkpointed(entry);
+	for (unsigned i = 0; i < entry->holds.count; i++) {
+		const struct hold *hold = hold_of_token(entry->holds.list[i]);
 
 		if (!hold || hold->ended)
 			fail("a checkpoint has token %llu, which is not held",
-				(unsigned long long)entry->tokens[i]);
+				(unsigned long long)entry->holds.list[i]);
 	}
-	for (unsigned i = 0; i < world->judge.n_holds && entry->n_tokens < 64; i++) {
+	for (unsigned i = 0; i < world->judge.n_holds && entry->holds.count < TOKENS; i++) {
 		struct hold *hold = &world->judge.holds[i];
 
-		if (hold->ended || has_token(entry, hold->token))
+		if (hold->ended || tokens_have(&entry->holds, hold->token))
 			continue;
 		if (!world->judge.failed_ns)
 			fail("a checkpoint has not the %s", hold_shown(hold));
@@ -217,6 +214,15 @@ void judge_checkpoint(const struct entry *entry)
 		hold->ended_seq = entry->seq;
 		hold->ended_ns = world->mono_ns;
 	}
+}
+
+void line_acked(uint64_t seq)
+{
+	if (seq && seq < LINES && !vdisk_is_safe(world->lines[seq].end))
+		fail("line %llu is acknowledged, but a power failure could take it",
+			(unsigned long long)seq);
+	if (seq > world->judge.acked)
+		world->judge.acked = seq;
 }
 
 /* What was synced for somebody leaves no gap before it, unless a sync has failed. */

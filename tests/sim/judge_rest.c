@@ -8,21 +8,6 @@
 #define UNSEEN_NS (5000 * MS)
 #define DOUBT_NS (12000 * MS)
 
-/* Why a waiter has to go on waiting; false if nothing is in his way. */
-static bool waits_rightly(const struct request *request)
-{
-	if (holds_bar(&request->wish) || freezes_bar(&request->wish))
-		return true;
-	for (size_t i = 0; i < world->kernel.n_requests; i++) {
-		const struct request *other = &world->kernel.requests[i];
-
-		if (other->used && other->waits && other != request &&
-			wishes_meet(&other->wish, &request->wish))
-			return true;
-	}
-	return false;
-}
-
 static void rest_of_request(struct request *request)
 {
 	const struct thread *thread = request->thread;
@@ -35,9 +20,10 @@ static void rest_of_request(struct request *request)
 	if (request->interrupted)
 		fail("request %llu was interrupted and is not answered",
 			(unsigned long long)request->order);
-	if (request->waits && !waits_rightly(request))
-		fail("%d waits for %s, and nothing is in its way", request->process->pid,
-			thread->text);
+	if (request->waits && request->wish.try)
+		fail("%d waits for %s, but did not ask to", request->process->pid, thread->text);
+	if (request->waits)
+		waiter_rests(request);
 	if (request->waits && request->wish.timeout_ms != NONE &&
 		world->mono_ns > request->settled_ns + request->wish.timeout_ms * MS + MS)
 		fail("%d waits for %s longer than it asked for", request->process->pid,
@@ -74,8 +60,11 @@ static void rest_of_hold(const struct hold *hold)
 	const uint64_t now_ns = hold->lease ? world->boot_ns : world->mono_ns;
 	const uint64_t slack_ns = hold->term.by_wall ? 1500 * MS : MS;
 
+	cooldown_rests(hold);
 	if (hold->ended)
 		return;
+	if (hold->lease && hold->refused == world->lives)
+		fail("the %s is held, but its request has failed", hold_shown(hold));
 	if (hold->term.until_ns != NONE && now_ns > hold->term.until_ns + slack_ns)
 		fail("the %s is held beyond its time", hold_shown(hold));
 	if (!hold->lease && hold->released && !may_be_unseen(hold))
@@ -101,7 +90,8 @@ static void rest_of_sleeper(const struct process *process, const struct thread *
 		const struct request *request = &world->kernel.requests[i];
 
 		if (request->used && request->waits && request->sent &&
-			wishes_meet(&request->wish, &file->hold->wish))
+			wishes_meet(&request->wish, &file->hold->wish) &&
+			!cooldowns_bar(&request->wish, NONE))
 			fail("%d sleeps in poll, and others wait for its hold", process->pid);
 	}
 }

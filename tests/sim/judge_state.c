@@ -33,25 +33,54 @@ const char *hold_shown(const struct hold *hold)
 	return text;
 }
 
+int wish_index(const struct wish *wish, const char *name)
+{
+	for (unsigned i = 0; i < wish->n_names; i++)
+		if (strcmp(wish->names[i], name) == 0)
+			return (int)i;
+	return -1;
+}
+
 bool wishes_meet(const struct wish *a, const struct wish *b)
 {
 	for (unsigned i = 0; i < a->n_names; i++)
-		for (unsigned j = 0; j < b->n_names; j++)
-			if (strcmp(a->names[i], b->names[j]) == 0)
-				return true;
+		if (wish_index(b, a->names[i]) >= 0)
+			return true;
 	return false;
+}
+
+bool wish_includes(const struct wish *whole, const struct wish *part)
+{
+	for (unsigned i = 0; i < part->n_names; i++)
+		if (wish_index(whole, part->names[i]) < 0)
+			return false;
+	return true;
+}
+
+static unsigned holders_of(const char *name)
+{
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < world->judge.n_holds; i++)
+		count += !world->judge.holds[i].ended &&
+			wish_index(&world->judge.holds[i].wish, name) >= 0;
+	return count;
 }
 
 bool hold_bars(const struct hold *hold, const struct wish *wish)
 {
-	unsigned others = 0;
-
-	if (hold->ended || !wishes_meet(&hold->wish, wish) || (hold->wish.shared && wish->shared))
+	if (hold->ended || !wishes_meet(&hold->wish, wish))
 		return false;
-	for (unsigned i = 0; i < world->judge.n_holds; i++)
-		others += !world->judge.holds[i].ended &&
-			wishes_meet(&world->judge.holds[i].wish, wish);
-	return hold->wish.shared || wish->shared || hold->lease || others >= wish->slots;
+	if (hold->lease && wish->lease && hold->uid == wish->uid &&
+		same_label(wish->uid, wish, hold))
+		return true;
+	if (hold->wish.shared || wish->shared)
+		return hold->wish.shared != wish->shared;
+	for (unsigned i = 0; i < wish->n_names; i++)
+		if (wish_index(&hold->wish, wish->names[i]) >= 0 &&
+			holders_of(wish->names[i]) >= wish->slots)
+			return true;
+	return hold->wish.slots != wish->slots;
 }
 
 bool holds_bar(const struct wish *wish)
@@ -83,14 +112,14 @@ bool same_label(uint32_t uid, const struct wish *wish, const struct hold *hold)
 	return strcmp(wish->owner[0] ? wish->owner : user_of(uid), hold->wish.owner) == 0;
 }
 
+bool same_names(const struct wish *a, const struct wish *b)
+{
+	return a->n_names == b->n_names && wish_includes(a, b);
+}
+
 bool same_wish(const struct wish *a, const struct wish *b)
 {
-	if (a->n_names != b->n_names || a->shared != b->shared || a->slots != b->slots)
-		return false;
-	for (unsigned i = 0; i < a->n_names; i++)
-		if (strcmp(a->names[i], b->names[i]) != 0)
-			return false;
-	return true;
+	return a->shared == b->shared && a->slots == b->slots && same_names(a, b);
 }
 
 bool may_be_of(const struct file *file, const struct hold *hold)

@@ -158,6 +158,7 @@ static ssize_t interrupt_read(struct request *request, char *data)
 		.unique = request->unique | 1};
 
 	request->told = true;
+	judge_interrupted(request);
 	say("kernel: INTERRUPT %llu", (unsigned long long)request->order);
 	memcpy(data, &header, sizeof(header));
 	memcpy(data + sizeof(header), &in, sizeof(in));

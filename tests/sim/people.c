@@ -178,6 +178,10 @@ static void option_add(struct wish *wish, const char *text)
 		wish->slots = (unsigned)atoi(text + 6);
 	else if (strncmp(text, "token=", 6) == 0)
 		wish->token = strtoull(text + 6, NULL, 10);
+	else if (strncmp(text, "cooldown=", 9) == 0)
+		wish->token = strtoull(text + 9, NULL, 10);
+	else if (strncmp(text, "every=", 6) == 0)
+		wish->every_ms = duration(text + 6);
 	else if (strncmp(text, "owner=", 6) == 0)
 		snprintf(wish->owner, sizeof(wish->owner), "%.*s", (int)strcspn(text + 6, ","),
 			text + 6);
@@ -185,6 +189,9 @@ static void option_add(struct wish *wish, const char *text)
 	wish->shared |= strncmp(text, "shared", 6) == 0;
 	wish->frozen_wait |= strncmp(text, "frozen=wait", 11) == 0;
 	wish->bind |= strncmp(text, "bind=pid", 8) == 0;
+	wish->latest |= strncmp(text, "latest", 6) == 0;
+	wish->reenter |= strncmp(text, "reenter", 7) == 0;
+	wish->cooldown |= strncmp(text, "cooldown=", 9) == 0;
 }
 
 void wish_parse(const char *text, struct wish *wish)

@@ -99,6 +99,8 @@ static void after_death(enum end how)
 		schedule_boot();
 		judge_power();
 	}
+	if (world->judge.booting) /* the next server reads the wall clock again, which may have been set */
+		judge_boot();
 	death_plan();
 }
 

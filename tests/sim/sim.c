@@ -13,15 +13,14 @@
  * --wrap). Behind them are a clock, a boot id, a disk, processes and a kernel that exist only in memory. One thread does
  * everything and the seed decides everything, so a seed always gives the same run.
  *
- *	schedule, acts    events: processes open, renew, poll, fork and die; time passes; disks fail
+ *	schedule, acts, specs   events: processes open, renew, poll, fork and die; time passes; disks fail
  *	people, calls     processes with threads and descriptors, and the requests that their calls become
  *	tree              their calls in run/ and files/
  *	kernel, files     FUSE as the kernel speaks it: queues, interrupts, FORGET, RELEASE, poll wake-ups, RESEND
  *	vdisk, vcalls, vlook   the state directory, and what a power failure leaves of it
  *	vsystem, vprocess, vmount   time and sleeping; /proc and pidfds; the work of the supervisor
  *	life, memory      the life of a server; its memory is restored before each, so it may die anywhere
- *	judge, judge_log, judge_line, judge_rest, judge_state, judge_tree, entry   the judge, which knows the contract but
- *	                  not the code
+ *	judge, judge_*, entry   the judge, which knows the contract but not the code
  *	stores            crashes between two stores to the memory that one server leaves to the next
  *	run, state        a schedule, and the runs that branch off it where the server may die; shrink, story, dice, world.h
  *
@@ -37,11 +36,17 @@
  *   A checkpoint has exactly the current holds.
  * - Locks: no two holds conflict, which includes slots, shared locks and groups. Nothing frozen is granted. Tokens grow.
  *   Waiters are served in order of arrival. None waits without a reason, or beyond its timeout.
+ * - Leases: they wait in the same queue. A label has one lease on a name, and `reenter` renews it. An interrupted waiter gets
+ *   none. A descriptor reads the line of its own lease.
+ * - `every`: a request with it is not granted during a cooldown, and holds back nobody meanwhile. A cooldown lasts its time,
+ *   unless its user or root clears it. Checkpoints have exactly the current ones.
+ * - Slots and `latest`: a holder has the lowest free number at each name. Only a later request of the same user supersedes
+ *   a waiter, and two such requests never wait together.
  * - Holds: no TTL is cut short or overrun. No hold ends while it is open, and none outlives its last descriptor. Write, read
  *   and poll report a lost hold. At the end nothing is held.
  * - Answers: every request is answered once. A grant, renewal, lease or freeze is logged before it is answered, and the
- *   answer agrees with the log. Leases and freezes that were answered survive a power failure. EAGAIN, EBUSY, ETIMEDOUT,
- *   EINTR and EIO have a reason.
+ *   answer agrees with the log. Leases, freezes and cooldowns are synced before they are answered, and survive a power
+ *   failure. EAGAIN, EEXIST, EBUSY, ETIMEDOUT, ECANCELED, EINTR and EIO have a reason.
  * - run/ and files/: the log gives a name to one file at a time, and a look-up finds that file. A change that was answered
  *   is in the log, once. Reads return what was written, and after a power failure what was synced. */
 #include <stdio.h>

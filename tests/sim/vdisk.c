@@ -90,6 +90,19 @@ const struct vfile *vdisk_unsafe(uint64_t offset)
 	return NULL;
 }
 
+bool vdisk_is_safe(uint64_t offset)
+{
+	for (size_t i = 0; i < world->n_vfiles; i++) {
+		const struct vfile *vfile = &world->vfiles[i];
+
+		if (vfile->log_start != NONE && vfile->clean > 0 &&
+			vfile->log_start + vfile->clean >= offset &&
+			strcmp(vfile->name, vfile->durable_name) == 0)
+			return true;
+	}
+	return false;
+}
+
 uint64_t vdisk_log_end(void)
 {
 	const struct vfile *last = NULL;

@@ -29,6 +29,9 @@ bool vfile_is_history(const struct vfile *vfile);
 /* A file of the log's history of which a loss of power could take something that stands before `offset`; NULL: none. */
 const struct vfile *vdisk_unsafe(uint64_t offset);
 
+/* Returns true if a power failure leaves the log up to `offset`, or a later checkpoint. */
+bool vdisk_is_safe(uint64_t offset);
+
 /* The offset of the log where its last file ends; 0: there is none. */
 uint64_t vdisk_log_end(void);
 

@@ -55,9 +55,13 @@ struct dice dice_of(uint64_t seed, uint64_t a, uint64_t b);
 struct wish {
 	char names[NAMES][16]; /* sorted */
 	unsigned n_names;
-	bool shared, try, frozen_wait, bind;
+	bool shared, try, frozen_wait, bind, latest, reenter;
+	bool lease;    /* it is under leases/ */
+	bool cooldown; /* `token` means the cooldown of that grant */
+	uint32_t uid;
 	unsigned slots;
 	uint64_t ttl_ms, timeout_ms, token; /* NONE, NONE, 0 where nothing is said */
+	uint64_t every_ms;                  /* 0 likewise */
 	char owner[16];
 };
 
@@ -80,8 +84,9 @@ struct file {
 	char text[TEXT]; /* its name in its directory */
 	uint64_t fh, node, kh, mount_id;
 	int flags;
-	struct hold *hold; /* what it was granted; NULL: none */
-	uint64_t lost_ns;  /* when its hold was lost before it was closed; 0: it was not */
+	struct hold *hold;  /* what it was granted; NULL: none */
+	struct hold *lease; /* the lease that its open took; NULL: none */
+	uint64_t lost_ns;   /* when its hold was lost before it was closed; 0: it was not */
 	/* Of a reader of `audit`. `offset` is where it reads next, or where it writes next in run/ and files/. `seq` is the
 	 * last line that it has read whole. */
 	uint64_t offset, seq;
@@ -115,13 +120,16 @@ struct thread {
 	bool again;              /* the name was looked up once more after ESTALE */
 	bool interrupted;        /* the last open was; it may ask for its place again */
 	char wanted[TEXT];       /* what that was for */
+	enum place wanted_place;
 	uint64_t interrupted_ns;
+	bool outdated; /* its user has asked for the same names with `latest` since its wait began */
 	uint64_t began_ns;   /* CLOCK_MONOTONIC, when the wait of this spec began */
 	uint64_t asked_ns;   /* when the open was sent */
 	bool was_frozen;     /* a freeze was there at some moment of the wait */
 	bool was_taken;      /* so was somebody in the way */
 	bool log_failed;     /* so was a log that could not be written */
 	uint64_t logged_seq; /* the line that did what the call asks for; 0: there is none yet */
+	uint64_t shared_seq; /* a line that may also be that of another call */
 	bool was_lost;       /* OP_WRITE, OP_READ, OP_POLL: the hold was, when it began */
 	bool sleeps;         /* in poll(2), until a wake-up */
 	/* For OP_TREE. */
@@ -159,14 +167,17 @@ struct request {
 	struct thread *thread;
 	struct file *file;
 	uint64_t sent_ns, settled_ns;
-	struct wish wish;     /* of an OPEN of a lock */
-	bool waits;           /* it is such an OPEN */
+	struct wish wish;     /* of a request for a lock or a lease */
+	bool waits;           /* it is such a request */
 	bool settled;         /* the server has slept since it read it: it waits */
 	bool granted;         /* and the log says that it was granted */
 	bool returning;       /* who was interrupted came back for his place */
 	uint64_t refused_seq; /* the line that says it was denied; 0: there is none */
-	uint32_t shuffle;     /* its place among those that are sent again */
-	uint32_t len;         /* of body */
+	uint64_t
+		renewed_seq; /* the last line that renewed the lease that it may reenter; 0: none */
+	bool withdrawn;   /* the server has read its INTERRUPT while nothing else was under way */
+	uint32_t shuffle; /* its place among those that are sent again */
+	uint32_t len;     /* of body */
 	char body[400];
 };
 
@@ -250,6 +261,13 @@ struct term {
 	bool by_wall; /* since a loss of power: good to the second */
 };
 
+/* The time after a grant with `every`, according to the log. */
+struct cooldown_seen {
+	bool running;
+	struct term term;
+	uint64_t ended_seq, ended_ns; /* its last line, and when that was read (CLOCK_MONOTONIC) */
+};
+
 /* What the log says was granted. */
 struct hold {
 	uint64_t token,
@@ -260,7 +278,11 @@ struct hold {
 	uint32_t uid;
 	uint64_t since_ns; /* CLOCK_MONOTONIC; of a lease CLOCK_BOOTTIME */
 	struct term term;
-	bool dropped;            /* a lease whose taker wrote what was refused */
+	struct cooldown_seen cooldown;
+	unsigned slots[NAMES]; /* its number at each name, if wish::slots is above 1 */
+	bool dropped;          /* a lease whose taker wrote what was refused */
+	unsigned
+		refused; /* world::lives when its process got EIO for it, so that it is to be taken back; else 0 */
 	uint64_t seq, ended_seq; /* of the lines */
 	uint64_t ended_ns;       /* CLOCK_MONOTONIC */
 	struct file *file;       /* of an open hold that was answered; NULL once it is released */

@@ -1,0 +1,188 @@
+/* See judge.h: the queues. Which waiter may be granted or superseded, which must wait, and the numbers of slots. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "entry.h"
+#include "judge.h"
+#include "story.h"
+
+/* Returns the request that a line answers, or NULL if it is gone. A process makes one at a time. */
+static struct request *request_of(const struct entry *entry)
+{
+	for (size_t i = 0; i < world->kernel.n_requests; i++) {
+		struct request *request = &world->kernel.requests[i];
+
+		if (request->used && request->waits && !request->granted &&
+			request->process->pid == entry->pid &&
+			same_names(&request->wish, &entry->wish))
+			return request;
+	}
+	return NULL;
+}
+
+/* Whether the request had been refused by then, and came again because its server died before it said so. */
+static bool was_refused(const struct request *request, const struct hold *other)
+{
+	const uint64_t timeout_ms = request->wish.timeout_ms;
+
+	return (request->refused_seq && request->refused_seq < other->seq) ||
+		(request->renewed_seq && request->renewed_seq < other->seq) ||
+		(timeout_ms != NONE &&
+			other->since_ns >= request->thread->began_ns + timeout_ms * MS);
+}
+
+/* First come, first served: nobody who came later may have been granted what this one waited for. */
+static void order_check(const struct request *request, const struct hold *hold)
+{
+	for (unsigned i = 0; i < world->judge.n_holds; i++) {
+		const struct hold *other = &world->judge.holds[i];
+
+		if (other != hold && other->mount_id == hold->mount_id &&
+			other->order > request->order && wishes_meet(&other->wish, &hold->wish) &&
+			!was_refused(request, other) && !was_cooling(&request->wish, other->seq))
+			fail("request %llu was overtaken: the %s answers request %llu",
+				(unsigned long long)request->order, hold_shown(other),
+				(unsigned long long)other->order);
+	}
+}
+
+/* Returns true if a hold has the terms that were asked for. */
+static bool is_as_asked(const struct hold *hold, const struct wish *wish)
+{
+	return same_wish(wish, &hold->wish) && wish->lease == hold->lease &&
+		wish->every_ms == hold->wish.every_ms && same_label(wish->uid, wish, hold) &&
+		(wish->ttl_ms == NONE || wish->ttl_ms == hold->term.ttl_ms);
+}
+
+void queue_granted(const struct entry *entry, struct hold *hold)
+{
+	struct request *request = request_of(entry);
+
+	if (!request && hold->lease && !world->judge.power_lost)
+		fail("the %s was granted, but its request has ended", hold_shown(hold));
+	if (!request)
+		return;
+	if (!is_as_asked(hold, &request->wish))
+		fail("%d asked for %s and was granted other terms", entry->pid,
+			request->thread->text);
+	if (hold->lease && request->withdrawn && !request->resent)
+		fail("the %s was granted after its request was interrupted", hold_shown(hold));
+	request->granted = true;
+	request->thread->logged_seq = entry->seq;
+	hold->order = request->returning ? 0 : request->order;
+	order_check(request, hold);
+}
+
+void queue_denied(const struct entry *entry)
+{
+	struct request *request = request_of(entry);
+
+	if (request)
+		request->refused_seq = entry->seq;
+}
+
+void judge_interrupted(struct request *request)
+{
+	for (size_t i = 0; i < world->kernel.n_requests; i++) {
+		const struct request *other = &world->kernel.requests[i];
+
+		if (other->used && other->sent && (!other->settled || other->interrupted) &&
+			other != request)
+			return;
+	}
+	request->withdrawn = request->settled && holds_bar(&request->wish);
+}
+
+/* Returns true if the later of two such wishes supersedes the earlier. */
+static bool are_rivals(const struct wish *a, const struct wish *b)
+{
+	return a->latest && b->latest && a->uid == b->uid && same_names(a, b);
+}
+
+void latest_asked(const struct request *request)
+{
+	for (size_t i = 0; request->wish.latest && i < PEOPLE; i++)
+		for (unsigned t = 0; t < world->people[i].n_threads; t++) {
+			struct thread *thread = &world->people[i].threads[t];
+			const struct request *other = thread->request;
+
+			/* An interrupted thread may be in another call before it comes back. */
+			if (thread != request->thread)
+				thread->outdated |= thread->interrupted ||
+					(other && other->waits &&
+						are_rivals(&other->wish, &request->wish));
+		}
+}
+
+/* Returns true if a waiter may hold back another. */
+static bool is_ahead(const struct request *other, const struct request *request)
+{
+	return (other->order < request->order || other->returning || other->renewed_seq ||
+		       request->renewed_seq) &&
+		wishes_meet(&other->wish, &request->wish) && !cooldowns_bar(&other->wish, NONE);
+}
+
+void waiter_rests(const struct request *request)
+{
+	const struct wish *wish = &request->wish;
+	bool barred = holds_bar(wish) || freezes_bar(wish) || cooldowns_bar(wish, NONE);
+
+	for (size_t i = 0; i < world->kernel.n_requests; i++) {
+		const struct request *other = &world->kernel.requests[i];
+
+		if (!other->used || !other->waits || other == request)
+			continue;
+		if (other->sent && are_rivals(&other->wish, wish))
+			fail("%d and %d both wait for %s with latest", request->process->pid,
+				other->process->pid, wish->names[0]);
+		barred |= is_ahead(other, request);
+	}
+	if (!barred)
+		fail("%d waits for %s, and nothing is in its way", request->process->pid,
+			request->thread->text);
+	for (unsigned i = 0; i < world->judge.n_holds; i++)
+		if (!world->judge.holds[i].ended && may_reenter(wish, &world->judge.holds[i]))
+			fail("%d waits for %s, but its label has that lease", request->process->pid,
+				request->thread->text);
+}
+
+/* Returns the lowest number that no holder of this name has, apart from `hold`. */
+static unsigned slot_lowest(const char *name, const struct hold *hold)
+{
+	unsigned taken = 0, slot = 0;
+
+	for (unsigned i = 0; i < world->judge.n_holds; i++) {
+		const struct hold *other = &world->judge.holds[i];
+		const int at = wish_index(&other->wish, name);
+
+		if (other != hold && !other->ended && at >= 0)
+			taken |= 1U << other->slots[at];
+	}
+	while (taken >> slot & 1)
+		slot++;
+	return slot;
+}
+
+void slots_granted(const struct entry *entry, struct hold *hold)
+{
+	if (entry->n_slots != (hold->wish.slots > 1 ? hold->wish.n_names : 0))
+		fail("the %s has %u slot numbers", hold_shown(hold), entry->n_slots);
+	for (unsigned i = 0; i < entry->n_slots; i++) {
+		hold->slots[i] = slot_lowest(hold->wish.names[i], hold);
+		if (entry->slots[i] != hold->slots[i])
+			fail("the %s has slot %u at %s, but the lowest free one is %u",
+				hold_shown(hold), entry->slots[i], hold->wish.names[i],
+				hold->slots[i]);
+	}
+}
+
+void slot_read(const struct process *process, const struct hold *hold, const char *data, size_t len)
+{
+	const char *key = hold->wish.n_names > 1 ? "\"slot_list\":[" : "\"slot\":";
+	const char *at = memmem(data, len, key, strlen(key));
+
+	if (hold->wish.slots > 1 && !hold->ended && !log_failed(0) &&
+		(!at || strtoul(at + strlen(key), NULL, 10) != hold->slots[0]))
+		fail("%d has slot %u of the %s and reads another", process->pid, hold->slots[0],
+			hold_shown(hold));
+}

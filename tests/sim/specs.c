@@ -1,0 +1,106 @@
+/* See specs.h. */
+#include "specs.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+static const char *const specs[] = {
+	"a",
+	"a",
+	"a",
+	"a@try",
+	"a@timeout=50ms",
+	"a@ttl=100ms",
+	"a@ttl=30ms,timeout=200ms",
+	"b",
+	"b",
+	"b@try",
+	"b@ttl=50ms",
+	"b@frozen=wait",
+	"b@frozen=wait,timeout=60ms",
+	"b@bind=pid",
+	"a+b",
+	"a+b",
+	"a+b@try",
+	"a+b@timeout=100ms,ttl=200ms",
+	"b+d",
+	"a@owner=x",
+	"a@bind=pid",
+	"d@shared",
+	"d@shared",
+	"d@shared,timeout=80ms",
+	"d@shared,ttl=60ms",
+	"d",
+	"d@try",
+	"c@slots=2",
+	"c@slots=2",
+	"c@slots=2,ttl=100ms",
+	"c@slots=2,try",
+	"c@slots=3",
+	"b+d@shared",
+};
+
+/* Neighbours contend for the same names. */
+static const struct {
+	enum place place;
+	const char *text;
+} jobs[] = {
+	{AT_LEASES, "a@timeout=10m"},
+	{AT_LEASES, "a@timeout=200ms,ttl=50ms,owner=x"},
+	{AT_LOCKS, "a"},
+	{AT_LEASES, "a@timeout=5s,ttl=100ms,owner=y"},
+	{AT_LEASES, "a@timeout=5s,ttl=300ms,owner=x,reenter"},
+	{AT_LEASES, "a@owner=x,reenter"},
+	{AT_LEASES, "a@timeout=5s,ttl=100ms,latest"},
+	{AT_LOCKS, "a@latest"},
+	{AT_LOCKS, "a@latest,every=100ms"},
+	{AT_LOCKS, "a@every=300ms,ttl=30ms"},
+	{AT_LOCKS, "a@every=2m,try"},
+	{AT_LEASES, "a@every=100ms,timeout=1s,ttl=20ms"},
+	{AT_LOCKS, "a+b@every=60ms"},
+	{AT_LEASES, "b@every=5m,ttl=50ms"},
+	{AT_LOCKS, "b@ttl=50ms"},
+	{AT_LEASES, "a+b@timeout=5s,ttl=100ms,latest,frozen=wait"},
+	{AT_LEASES, "b@timeout=60ms,frozen=wait"},
+	{AT_LEASES, "b+d@timeout=5s,ttl=200ms,shared,reenter"},
+	{AT_LEASES, "d@timeout=1s,ttl=100ms,shared"},
+	{AT_LEASES, "d@shared,owner=x"},
+	{AT_LOCKS, "d@shared,every=100ms"},
+	{AT_LOCKS, "d"},
+	{AT_LEASES, "d@timeout=300ms,ttl=60ms"},
+	{AT_LEASES, "c@slots=2,timeout=5s,ttl=100ms"},
+	{AT_LEASES, "c@slots=2,timeout=5s,owner=x,reenter"},
+	{AT_LOCKS, "c@slots=2"},
+	{AT_LEASES, "c+e@slots=2,timeout=1s,ttl=200ms,owner=y"},
+	{AT_LOCKS, "e@slots=2,ttl=100ms"},
+	{AT_LOCKS, "c+e@slots=2,latest"},
+	{AT_LEASES, "c@slots=2,every=60ms,ttl=50ms"},
+};
+
+bool specs_are_for_jobs(void)
+{
+	struct dice dice = dice_of(world->seed, 0, 94);
+
+	return dice_once(&dice, 3);
+}
+
+/* Returns an index below `count`, from the seed's own range of 3 to `most` - 1 neighbours. */
+static uint32_t index_pick(uint32_t count, uint32_t most)
+{
+	struct dice dice = dice_of(world->seed, 0, 97);
+	const uint32_t span = 3 + dice_below(&dice, most - 3), start = dice_below(&dice, count);
+
+	return (start + dice_below(&world->dice, span)) % count;
+}
+
+const char *spec_of_lock(void)
+{
+	return specs[index_pick(COUNT(specs), COUNT(specs))];
+}
+
+const char *spec_of_job(enum place *place)
+{
+	const uint32_t i = index_pick(COUNT(jobs), 10);
+
+	*place = jobs[i].place;
+	return jobs[i].text;
+}

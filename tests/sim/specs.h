@@ -1,0 +1,16 @@
+/* The specs that processes ask for. Each seed uses a part of them, so that its processes meet. */
+#ifndef TESTS_SIM_SPECS_H
+#define TESTS_SIM_SPECS_H
+
+#include "world.h"
+
+/* Returns true if this seed's processes use waiting leases, `every` and `latest`. */
+bool specs_are_for_jobs(void);
+
+/* Returns a spec for locks/. */
+const char *spec_of_lock(void);
+
+/* Returns a spec for locks/ or leases/ in such a seed, and stores which. */
+const char *spec_of_job(enum place *place);
+
+#endif
