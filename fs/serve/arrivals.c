@@ -43,6 +43,25 @@ static bool arrival_add(struct arrivals *arrivals, const struct arrival *arrival
 	return true;
 }
 
+/* Forgets the pauses of threads whose requests are in the queue. The previous server died before it answered an interrupt, or
+ * just after the thread had come back. A second claim with `latest` would supersede the first. */
+static void pauses_forget(const struct carry *carry, const struct resents *requests)
+{
+	if (carry->head->paused_until_ns <= clock_mono())
+		return;
+	for (size_t i = 0; i < requests->count; i++) {
+		const struct resent *resent = &requests->list[i];
+		const uint64_t since_ns = carry->waits[resent->wait].since_ns;
+
+		if (!resent->wait || !(since_ns & CARRY_WAITS))
+			continue;
+		struct carry_pause *pause = carry_pause_of(carry, resent->wire.tid);
+
+		if (pause->tid == resent->wire.tid && (pause->since_ns ^ since_ns) <= CARRY_MARKS)
+			pause->until_ns = 0;
+	}
+}
+
 /* Finds who may yet come back, where somebody ever was. */
 static bool arrivals_paused(const struct carry *carry, struct arrivals *arrivals)
 {
@@ -83,6 +102,7 @@ struct arrivals arrivals_make(const struct daemon *daemon, const struct resents 
 {
 	struct arrivals arrivals = {0};
 
+	pauses_forget(&daemon->carry, requests);
 	if (!arrivals_paused(&daemon->carry, &arrivals) ||
 		!arrivals_returned(&daemon->carry, requests, &arrivals))
 		server_restart();
@@ -100,9 +120,6 @@ void arrivals_queue(struct daemon *daemon, struct arrivals *arrivals, uint64_t b
 			break;
 		if (arrival->resent)
 			resent_handle(daemon, arrival->resent);
-		else if (arrivals->next > 0 &&
-			(arrival[-1].since_ns ^ arrival->since_ns) <= CARRY_MARKS)
-			continue; /* it is back */
 		else if (arrival->since_ns & CARRY_ON_FILE)
 			file_lock_repause(daemon, arrival->pause);
 		else
