@@ -16,8 +16,10 @@ static struct cooldown *cooldown_at(struct tree_node *node)
 
 static void cooldown_count(struct engine *engine, const struct cooldown *cooldown, int count)
 {
+	const int names = (int)cooldown->count;
+
 	user_add(engine, cooldown->user, LIMIT_LEASES, count);
-	user_add(engine, cooldown->user, LIMIT_NAMES, count * (int)cooldown->count);
+	user_add(engine, cooldown->user, LIMIT_NAMES, count * names);
 }
 
 /* The waiters of a cooldown that has ended now wait for the holders, which may sleep in poll(2). */
