@@ -34,25 +34,13 @@ static struct claim *lease_own(struct engine *engine, const struct event *event,
 	return claim;
 }
 
-/* Returns true if a host has proposed the request for this lease again in its next session. It missed the grant.
- * Every host counts its requests from 1, so the number means nothing without a known process. */
-static bool is_repeated(
-	const struct engine *engine, const struct claim *lease, const struct claim *claim)
-{
-	return claim->process.host && claim->process.pid && engine->settings.rules > 1 &&
-		claim_number(lease->id) == claim_number(claim->id) &&
-		lease->process.pid == claim->process.pid &&
-		lease->process.start_ns == claim->process.start_ns;
-}
-
 bool lease_reenter(struct engine *engine, struct claim *claim, struct effects *fx)
 {
-	struct claim *lease = claim->kind == HOLD_LEASE
+	struct claim *lease = claim->kind == HOLD_LEASE && claim->reenter
 		? lease_labelled(claim->link[0].lock, claim->user->uid, claim->owner)
 		: NULL;
 
-	if (!lease || lease->mode != claim->mode || !claims_same_names(lease, claim) ||
-		!(claim->reenter || is_repeated(engine, lease, claim)))
+	if (!lease || lease->mode != claim->mode || !claims_same_names(lease, claim))
 		return false;
 	claim_renew(engine, lease,
 		&(struct event){.now = engine->now,

@@ -150,24 +150,6 @@ static void a_session_ends_its_waiting_leases(void)
 	CHECK_EQUAL(engine_counters(engine)->renewals, 0);
 }
 
-/* Returns true if a request with the same number in another session gets the lease that the first one has. */
-static bool repeats(int32_t first_pid, int32_t second_pid)
-{
-	begin();
-	pid = first_pid;
-	claim(1, HOLD_LEASE, "a@ttl=1m,timeout=1m");
-	number--;
-	pid = second_pid;
-	return !engine_waits(engine, claim(2, HOLD_LEASE, "a@ttl=1m,timeout=1m"));
-}
-
-static void a_repeated_request_finds_its_lease(void)
-{
-	CHECK(repeats(7, 7) && fx.answers[0].err == OK);
-	CHECK(!repeats(7, 8));
-	CHECK(!repeats(0, 0)); /* processes that two hosts cannot see */
-}
-
 static void host_mark(void *bits, uint32_t host)
 {
 	*(unsigned *)bits |= 1U << host;
@@ -210,7 +192,6 @@ int main(void)
 			a_withdrawal_leaves_another_threads_lock},
 		{"a withdrawal ends the cooldown", a_withdrawal_ends_the_cooldown_of_its_grant},
 		{"a session ends its waiting leases", a_session_ends_its_waiting_leases},
-		{"a repeated request finds its lease", a_repeated_request_finds_its_lease},
 		{"a session ends all but leases and freezes",
 			a_session_ends_all_but_leases_and_freezes},
 	};

@@ -272,6 +272,19 @@ static void claim_apply(struct machine *machine, uint32_t host, struct proposal 
 		machine_step(machine, event);
 }
 
+/* Returns true if an earlier session of the same mount was granted this very request for a lease, and has missed that. */
+static bool is_repeated(
+	const struct machine *machine, uint32_t host, const struct proposal *proposal)
+{
+	const struct event *event = &proposal->event;
+	const uint64_t id = engine_own_lease(
+		machine->engine, event->spec->names, event->who.uid, event->who.owner);
+	const struct session *then = id ? session_numbered(machine, claim_host(id)) : NULL;
+
+	return then && claim_number(id) == proposal->ticket &&
+		then->id.mount == session_numbered(machine, host)->id.mount;
+}
+
 static void proposal_apply(struct machine *machine, uint32_t host, struct bytes bytes)
 {
 	struct proposal proposal;
@@ -283,6 +296,9 @@ static void proposal_apply(struct machine *machine, uint32_t host, struct bytes 
 	}
 	if (begins_term(&proposal.event))
 		anchor_set(machine, host);
+	if (proposal.event.kind == EVENT_LEASE_TAKE && event_queues(&proposal.event) &&
+		is_repeated(machine, host, &proposal))
+		room.spec.reenter = true;
 	if (event_is_claim(&proposal.event))
 		claim_apply(machine, host, &proposal);
 	else
