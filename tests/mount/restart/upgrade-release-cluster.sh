@@ -70,6 +70,10 @@ new_options_fail() {
 		expect 'open EOPNOTSUPP' "open:wr+creat+trunc:$T/a/$spec"
 		[[ $(<a/why) = *"${spec#*/}"*"host "[$1]" runs a loktfs that is too old"* ]] || fail "why says: $(<a/why)"
 	done
+	code 0 lock w 5m --timeout 1m --mount "$T/a"
+	code 0 unlock w --mount "$T/a"
+	code 1 lock w --reenter --mount "$T/a"
+	told "too old for these options"
 	expect 'open OK' "open:wr+creat+trunc:$T/a/leases/plain@ttl=90m"
 	catch_up c
 	same "the TTL on a host of the release" 5400000 "$(jq .holder.ttl_ms c/status/plain.json)"
