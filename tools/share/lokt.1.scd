@@ -444,7 +444,8 @@ The answers:
 
 Only *guard* ends a job that has lost its lock. Its row needs *--on-lost kill*, the default, or
 *--kill-after*. It does not cover a process that has closed the descriptor and outlives a command that
-ended by itself. The other recipes rely on the descriptor or on the process that took the lock. Python
+ended by itself. A lease is safe while its TTL lasts, if *unlock* runs after the whole job has ended.
+The other recipes rely on the descriptor or on the process that took the lock. Python
 and Node do not pass the descriptor on to their children.
 
 # COOKBOOK

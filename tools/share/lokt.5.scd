@@ -317,7 +317,7 @@ rm /mnt/lokt/leases/reboot@owner=web-1
 
 *reenter*
 	If the label has this lease already, renew it and succeed. So a step can be retried. Without
-	*reenter* the request treats that lease like any other holder.
+	*reenter* the request waits for that lease to end, and later waiters stay behind it.
 
 To renew or release a lease, give its label and any of its names. If a name has several leases,
 *cat* shows a line for each, or only that of the spec's label. An admin must then give the label too.
@@ -629,6 +629,9 @@ status, with the process as *kept_by*. It ends when no process has the descripto
 passes, or when it is broken. The daemon also finds descriptors that were passed to other processes,
 and memory mappings, except one whose descriptor was closed before the daemon first looked.
 
+Orphans with the same names, options and label cannot be told apart, so they end when the last of their
+descriptors is closed. With a label for each holder, each slot is free as soon as its own job has ended.
+
 A lock on a file cannot be unlocked through the old mount. It ends when no process has that file of the
 old mount open.
 
@@ -647,7 +650,8 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
   and has committed its own closes. The host also catches up before it lists *leases/* or *freezes/*,
   or says that a lease or a freeze does not exist. That takes one read of etcd, and fails with *EIO*
   after 5 s.
-- A waiting lease that is granted to a host which has crashed ends with that host's session.
+- A waiting lease that is granted to a host which has crashed ends with that host's session. If it
+  expires before its host has confirmed the grant, the request fails with *EIO*.
 - A waiter queues again when its host has lost its session. With *latest* it fails with *EIO* instead.
 - Until all hosts are upgraded from version 0.1.0, holders get no *slot*, and the options that it
   lacks fail with *EOPNOTSUPP*.
