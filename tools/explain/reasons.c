@@ -243,17 +243,17 @@ static void ago_print(const cJSON *event)
 /* The log gives a denial for a cooldown the reason "held". */
 static void denial_print(const cJSON *event, bool cools)
 {
-	const char *reason = json_text(event, "reason");
+	const bool held = json_is(event, "reason", "held");
 	int64_t count = json_int(event, "count", 1);
 	char cycle[REFUSAL_TEXT];
 
 	printf("  denied  ");
 	who_print(event);
 	ago_print(event);
-	printf(": %s%s", strcmp(reason, "held") == 0 ? "already " : "", reason);
-	if (strcmp(reason, "held") == 0 && cools)
+	printf(": %s%s", held ? "already " : "", json_text(event, "reason"));
+	if (held && cools)
 		printf(", or in the cooldown");
-	if (strcmp(reason, "superseded") == 0)
+	if (json_is(event, "reason", "superseded"))
 		printf(" by a later request with --latest");
 	if (cycle_spell(cycle, event))
 		printf(": %s", cycle);
