@@ -70,9 +70,7 @@ static bool may_be_hold(const struct wish *wish)
 {
 	cJSON *status = leases_status(&wish->mount, wish->names);
 	const cJSON *holder = json_object(status, "holder");
-	const bool may = status &&
-		(!json_is(holder, "kind", "lease") || json_is(holder, "mode", "shared") ||
-			json_int(holder, "slots", 1) > 1);
+	const bool may = status && (!json_is(holder, "kind", "lease") || status_is_pool(status));
 
 	cJSON_Delete(status);
 	return may;

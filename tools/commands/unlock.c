@@ -86,6 +86,10 @@ static int unlock_refuse(const struct wish *wish, int err)
 		code = refusal_say(&target->mount, DEED_READ, target->name, errno, 0);
 	} else if (err == ENOENT) {
 		code = absent_say(wish, status);
+	} else if (err == EPERM && status_is_pool(status)) {
+		obstacle_spell(text, status);
+		say("you have no lease on %s under this label: it is %s", target->name, text);
+		code = CODE_NOT_FOUND;
 	} else if (err == EPERM) {
 		foreign_spell(text, &target->mount, status, "");
 		say("%s is %s; " ASK, target->name, text);

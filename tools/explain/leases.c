@@ -34,6 +34,13 @@ static bool has_other_label(const struct caller *caller, const cJSON *status)
 	return false;
 }
 
+bool status_is_pool(const cJSON *status)
+{
+	const cJSON *holder = json_object(status, "holder");
+
+	return json_is(holder, "mode", "shared") || json_int(holder, "slots", 1) > 1;
+}
+
 void foreign_spell(
 	char out[REFUSAL_TEXT], const struct mount *mount, const cJSON *status, const char *deed)
 {

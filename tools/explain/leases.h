@@ -10,6 +10,9 @@ struct mount;
 /* Returns mount_status() of the first of `names`. */
 cJSON *leases_status(const struct mount *mount, const char *names);
 
+/* Returns true if the holders of a lock are shared or have slots. */
+bool status_is_pool(const cJSON *status);
+
 /* Writes the text after "NAME is …" for a lock that others hold: "held by ada (…): not yours". `deed` follows those words,
  * and then a hint if only the label differs. */
 void foreign_spell(

@@ -50,7 +50,7 @@ told "in use with --slots 3"
 code 0 renew pool --owner b
 told "pool is renewed for 5 min"
 code 4 renew pool --owner c
-code 4 unlock pool --owner c
+code 3 unlock pool --owner c
 code 0 guard pool --slots 3 --ttl 1m -- "$LOKT" renew pool 2m
 told "pool is renewed for 2 min"
 code 0 lock rig+pool --slots 3 --owner c
