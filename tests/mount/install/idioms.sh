@@ -24,8 +24,8 @@ idioms=() origins=()
 add() {
 	local text
 	text=$(sed -E "s,^\*/5[ *]+,,; s,^sudo ,,; s, +# .*,,; s,/mnt/lokt,$M,g
-		s,(\./|/srv/)[a-z.]+|\.\.\.,job,g" <<<"$2")
-	[[ $text =~ (^|\ )job($|\ ) ]] || text+=$'\njob'
+		s,(\./|/srv/)[a-z.]+|\.\.\.|systemctl [a-z]+,job,g" <<<"$2")
+	[[ $text =~ (^|\ )job($|[\ \']) ]] || text+=$'\njob'
 	idioms+=("$text") origins+=("$1")
 }
 
@@ -74,6 +74,7 @@ cd "$T" || exit 1
 mkdir bin ran
 printf '#!/bin/sh\n: >"$RAN"\n' >bin/job
 printf '#!/bin/sh\n[ "$1" != "${BROKEN-}" ] && exec "%s" "$@"\n' "$LOKT" >bin/lokt
+printf '#!/bin/sh\nexit 1\n' >bin/systemctl # no idiom may reach the real one
 chmod +x bin/*
 ln -s m/locks m/run .
 ln -s m a
@@ -136,8 +137,8 @@ for i in "${!idioms[@]}"; do
 	for shell in "${shells[@]}"; do
 		run "$i" "$shell"
 		rm "ran/$i.$shell" || fail "${origins[i]}, $shell: ${idioms[i]} says: $(<out)"
-		for lease in "$M"/leases/*; do
-			[ ! -e "$lease" ] || check "break" rm "$L/${lease##*/}@token=$(jq .token "$lease")"
+		for lock in "$L"/*; do # leases and cooldowns
+			[ "$lock" = "$L/*" ] || "$LOKT" unlock --force "${lock##*/}" >/dev/null 2>&1
 		done
 		rm -rf "$M"/{freezes,run}/*
 	done
