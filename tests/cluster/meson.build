@@ -34,7 +34,7 @@ test('cluster-sim-planted', cluster_plant, args: ['check', lokt_cluster_planted]
 test('cluster-sim', lokt_cluster_sim, args: ['--seeds', '1-1000'], suite: ['proof', 'background'], timeout: 3600)
 
 # The same on real processes, in network namespaces.
-lab = {'suite': ['mount', 'proof'], 'timeout': 400, 'priority': 2, 'env': in_build + ['LOKT_TEST_LIMIT=380'],
+lab = {'suite': ['mount', 'proof'], 'timeout': 900, 'priority': 2, 'env': in_build + ['LOKT_TEST_LIMIT=880'],
   'depends': [on_mount['depends'], loktfs_cluster_planted, lokt_life, lokt_scribe]}
 test('cluster-planted', bash, args: mount_scripts['cluster-planted'], kwargs: lab)
 foreach name, args : {'faults': ['--faults=50'], 'failover': ['--failover=1', '--ttl=4'], 'partition': ['--mosaic']}

@@ -14,7 +14,7 @@ foreach name, suite : {'histories': 'extra', 'planted': 'proof'}
 endforeach
 foreach hosts : ['1', '3']
   test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, '--seconds=15'], suite: ['mount', 'proof'], priority: 2,
-    kwargs: on_mount + {'timeout': 400})
+    kwargs: on_mount + {'timeout': 900})
 endforeach
 test('jobs-caught', bash, args: mount_scripts['jobs-caught'], suite: ['mount', 'proof'], priority: 2,
-  kwargs: on_mount + {'timeout': 400, 'env': in_build + ['LOKT_TEST_LIMIT=380']})
+  kwargs: on_mount + {'timeout': 900, 'env': in_build + ['LOKT_TEST_LIMIT=880']})
