@@ -31,6 +31,7 @@ def interrupted_waiter_keeps_its_place(path, lock):
     Process(path, "flock(EX)")
     a, b = Process(path).waits(f"{lock}(EX)"), Process(path).waits(f"{lock}(EX)")
     a.signal(SIGALRM).gets("EINTR").start(f"{lock}(EX)").sleeps()
+    until(lambda: len(waiters(path)) == 2)  # in a cluster it sleeps before its request is committed
     if not events(path, "deny"):  # on a slow machine the place has expired
         same([a.pid, b.pid], waiters(path))
 
