@@ -169,13 +169,12 @@ static bool own_say(const struct wish *wish)
 		found = lease != NULL;
 		if (found) {
 			holder_spell(text, lease);
-			say("%s is already %s; %s it with: lokt %s %s%s%s%s", name, text,
+			say("%s is already %s; %s it with: lokt %s %s%s%s", name, text,
 				wish->request.reenter
 					? "--reenter needs the same names and mode; release"
-					: "renew",
+					: "add --reenter, or renew",
 				wish->request.reenter ? "unlock" : "renew", name,
-				*wish->label ? " --owner " : "", wish->label,
-				wish->request.reenter ? "" : ", or add --reenter");
+				*wish->label ? " --owner " : "", wish->label);
 		}
 		cJSON_Delete(status);
 	}

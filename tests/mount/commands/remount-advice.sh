@@ -60,7 +60,7 @@ lokt_start allow_other
 code 0 lock kept 1h
 code 2 lock kept
 said=$(<"$T/said")
-check "the command that renews a lease is quoted" sh -c "${said##*with: }"
+check "the command that renews a lease works" env PATH="$T/bin:$PATH" sh -c "${said##*with: }"
 lokt_slay
 set_ups
 ln -s nowhere "$units/multi-user.target.wants/loktfs@mnt-other.service"
