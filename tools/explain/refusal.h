@@ -11,7 +11,7 @@
 struct mount;
 struct request;
 
-/* What was refused: it decides which limit can have been reached. */
+/* The kind of a refused request, which decides the limits that it can have reached. */
 enum deed { DEED_HOLD, DEED_LEASE, DEED_FREEZE, DEED_READ };
 
 /* Says why the mount did not do the deed on `names` (one name, or several joined by '+'), and
