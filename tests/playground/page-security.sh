@@ -6,5 +6,6 @@
 
 playground_start --auth
 # A slow machine may never exceed the default rate. The page's own address has another limit.
-check "a low rate" curl -sSf -X PUT -H "X-Playground-Key: $(<"$DIR/key")" --json '{"rate":30}' "${URLS[0]}/_playground/security/settings"
+# The burst of this rate must allow the 74 requests of the connection test, however fast they come.
+check "a low rate" curl -sSf -X PUT -H "X-Playground-Key: $(<"$DIR/key")" --json '{"rate":45}' "${URLS[0]}/_playground/security/settings"
 browse security.js || fail "a scene failed"
