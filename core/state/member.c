@@ -77,6 +77,7 @@ const struct member record_members[] = {
 	{KEY("boot"), TYPE_STRING, AT(boot), COMING, true},
 	{KEY("mount"), TYPE_STRING, AT(mount), COMING, true},
 	{KEY("detail"), TYPE_STRING, AT(detail), ALL | FREEZE, true},
+	/* No kind before RECORD_CHECKPOINT has the members from here on: see lock_member_count. */
 	{KEY("type"), TYPE_WORD, AT(change.type), MAKING | BIT(RECORD_REMOVE), false,
 		WORDS(type_words)},
 	{KEY("path"), TYPE_PATH, AT(change.at), TREE, true},
@@ -104,7 +105,7 @@ const struct member record_members[] = {
 	{KEY("token_limit"), TYPE_U64, AT(token_limit), BIT(RECORD_CHECKPOINT)},
 	{KEY("settings"), TYPE_SETTINGS, AT(settings),
 		BIT(RECORD_SETTINGS) | BIT(RECORD_CHECKPOINT), true},
-	/* No line has the members from here on: see LINE_MEMBERS. */
+	/* No line has the members from here on: see line_member_count. */
 	{KEY("id"), TYPE_U64, AT(id), CLAIM | BIT(PART_PLACE) | BIT(PART_DEADLINE) | BIT(PART_KEPT),
 		true},
 	{KEY("keeps"), TYPE_U64, AT(keeps), BIT(PART_KEPT), true},
@@ -121,7 +122,8 @@ const struct member record_members[] = {
 
 #define MEMBERS (sizeof(record_members) / sizeof(record_members[0]))
 
-const size_t member_count = MEMBERS, line_member_count = MEMBERS - 11;
+const size_t member_count = MEMBERS, line_member_count = MEMBERS - 11,
+	     lock_member_count = MEMBERS - 11 - 21;
 
 const char *hold_word(enum hold_kind kind)
 {

@@ -55,4 +55,7 @@ extern const char *const kind_words[RECORD_KINDS], *const reason_words[REASONS];
 extern const struct member record_members[];
 extern const size_t member_count, line_member_count;
 
+/* The lines about holds and freezes have only so many of the first. They are the most frequent. */
+extern const size_t lock_member_count;
+
 #endif

@@ -144,7 +144,9 @@ static void member_write(
 static void members_write(
 	const struct record *record, uint64_t kinds, const char *host, struct text *text)
 {
-	const size_t count = kinds & ALL ? line_member_count : member_count;
+	const size_t count = kinds < BIT(RECORD_CHECKPOINT) ? lock_member_count
+		: kinds & ALL                               ? line_member_count
+							    : member_count;
 
 	for (size_t i = 0; i < count; i++) {
 		const void *at = (const char *)record + record_members[i].offset;
