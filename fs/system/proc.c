@@ -114,8 +114,8 @@ bool proc_has_thread(int32_t pid)
 	if (!proc_is_ours())
 		return false;
 	snprintf(path, sizeof(path), "/proc/%d/task", pid);
-	if (!(dir = opendir(path)))
-		return errno != ENOENT;
+	if (!(dir = opendir(path))) /* ESRCH: it was reaped while the path was resolved */
+		return errno != ENOENT && errno != ESRCH;
 	while (!found && (entry = readdir(dir)))
 		found = atoi(entry->d_name) > 0 && !thread_exits(atoi(entry->d_name));
 	closedir(dir);
