@@ -175,6 +175,13 @@ class FreezeLane(GateLane):
             if not job.works():  # its host was starved
                 self.replace()
 
+    def force(self, host: str) -> bool:
+        """A starved host may have ended the job. A frozen lock then gets no other holder to break."""
+        if self.job and self.job.works():
+            return super().force(host)
+        self.job = None
+        return True
+
     def rotate(self, host: Optional[str], full: bool = True, strict: bool = True) -> bool:
         """settle() has seen each contender queue, so no full round is needed."""
         if self.most is not None:
