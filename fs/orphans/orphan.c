@@ -349,7 +349,7 @@ struct own_look {
 	dev_t device;
 	uint64_t inode;
 	struct grant grant;
-	bool found;
+	bool found, hidden;
 };
 
 static bool own_wanted(void *context, dev_t device)
@@ -361,7 +361,8 @@ static void own_found(void *context, const struct finding *finding)
 {
 	struct own_look *look = context;
 
-	look->found |= finding->inode == look->inode || finding->inode == 0;
+	look->found |= finding->inode == look->inode;
+	look->hidden |= finding->inode == 0;
 }
 
 static void own_hidden(void *context, int32_t pid, enum hiding hiding)
@@ -369,22 +370,23 @@ static void own_hidden(void *context, int32_t pid, enum hiding hiding)
 	struct own_look *look = context;
 	const struct hider hider = hider_of(pid, hiding);
 
-	look->found |= hider_may_have(&hider, &look->grant);
+	look->hidden |= hider_may_have(&hider, &look->grant);
 }
 
-bool orphan_has_descriptor(struct orphans *orphans, uint64_t id, uint64_t inode)
+enum sighting orphan_descriptor_search(struct orphans *orphans, uint64_t id, uint64_t inode)
 {
 	struct own_look look = {.inode = inode};
 	const struct search search = {own_wanted, own_found, own_hidden, &look};
 	struct record hold;
 
 	if (!engine_hold(orphans->host->engine, id, &hold))
-		return false;
+		return SIGHTING_NONE;
 	look.grant = grant_of(&hold);
-	if (!device_read(orphans->device, &look.device) || !search_sees() || !hold.pid)
-		return true;
-	for (int passes = 0; passes < PASSES && !look.found; passes++)
+	look.hidden = !device_read(orphans->device, &look.device) || !search_sees() || !hold.pid;
+	for (int passes = 0; passes < PASSES && !look.found && !look.hidden; passes++)
 		if (!search_all(&search))
-			return true;
-	return look.found;
+			look.hidden = true;
+	if (look.found)
+		return SIGHTING_SEEN;
+	return look.hidden ? SIGHTING_UNSURE : SIGHTING_NONE;
 }

@@ -57,9 +57,15 @@ void orphans_look(struct orphans *orphans);
 /* Some process that is watched has ended: orphans_look() is due now. */
 void orphans_hurry(struct orphans *orphans);
 
-/* Whether any process has a descriptor of file `inode` of our own mount, or may have, which is that
- * of hold `id`. Those by one spec cannot be told apart. */
-bool orphan_has_descriptor(struct orphans *orphans, uint64_t id, uint64_t inode);
+enum sighting {
+	SIGHTING_NONE,   /* no process has it */
+	SIGHTING_UNSURE, /* none was seen to have it, but some could not be seen */
+	SIGHTING_SEEN,
+};
+
+/* Searches the processes for a descriptor of file `inode` of our own mount, which is that of hold
+ * `id`. Those by one spec cannot be told apart. */
+enum sighting orphan_descriptor_search(struct orphans *orphans, uint64_t id, uint64_t inode);
 
 /* The process that was seen to have this one; 0: nobody was. `orphans` as view::context. */
 int32_t orphan_keeper(const void *orphans, uint64_t id);

@@ -352,6 +352,16 @@ static bool hold_is_alone(const struct daemon *daemon, const struct hold *hold)
 	return count == 1;
 }
 
+/* Searches for the descriptor of this very hold. */
+static enum sighting hold_sighting(struct daemon *daemon, const struct hold *hold)
+{
+	const enum sighting sighting =
+		orphan_descriptor_search(&daemon->orphans, hold->id, hold_inode(hold));
+
+	return sighting == SIGHTING_SEEN && !hold_is_alone(daemon, hold) ? SIGHTING_UNSURE
+									 : sighting;
+}
+
 void doubts_settle(struct daemon *daemon)
 {
 	struct handle *handle;
@@ -362,15 +372,14 @@ void doubts_settle(struct daemon *daemon)
 
 		if (handle->file->unique == 0)
 			continue;
-		const bool has =
-			hold && orphan_has_descriptor(&daemon->orphans, hold->id, hold_inode(hold));
+		const enum sighting sighting = hold ? hold_sighting(daemon, hold) : SIGHTING_SEEN;
 
-		if (has && !hold_is_alone(daemon, hold)) { /* which of them is it? */
+		if (sighting == SIGHTING_UNSURE) {
 			daemon->doubt_ns = clock_mono() + DOUBT_NS;
 			continue;
 		}
 		handle->file->unique = 0;
-		if (hold && !has)
+		if (sighting == SIGHTING_NONE)
 			carry_file_remove(&daemon->carry, handle_release(daemon, handle));
 	}
 	requests_settle(daemon);

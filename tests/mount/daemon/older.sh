@@ -26,9 +26,13 @@ lokt_start deadlock_timeout=100ms,no_resend
 # Ten seconds after a restart the server looks for the descriptors of which it does not know whether they arrived.
 opener kept kept a
 opener lost lost b
+# A search that cannot see every process settles nothing, and is repeated. This one can open no file.
+files=$(prlimit --pid "$D" --nofile --output SOFT --noheadings --raw)
+prlimit --pid "$D" --nofile=8: && sleep 11 && prlimit --pid "$D" "--nofile=$files:" || fail "no limit for the server"
 check "one got its descriptor" grep -q '^open OK.*' <(tail -n 1 "$T/kept")
 check "the other did not" grep -q '^open EINTR' <(tail -n 1 "$T/lost")
-wait_until 30 happened '.event == "auto-prune" and .name == "lost"' || fail "a lock that nobody has stays"
+wait_until 15 state_is lost free || fail "a lock that nobody has stays"
+check "its end is logged" happened '.event == "auto-prune" and .name == "lost"'
 same "a lock that is held stays" held "$(status kept .state)"
 # shellcheck disable=SC2154 # opener sets it
 die KILL "$kept"
