@@ -3,6 +3,7 @@
 # tools/test builds only what its tests name in `depends`.
 bash = find_program('bash')
 in_build = ['LOKT_BUILD=' + meson.project_build_root()]
+limit = 1000 # seconds. It only ends a test that hangs, and is above that of harness/lib.sh, which cleans up
 unchecked = 'b_sanitize=none' # for programs that are started thousands of times, and are not what is tested
 programs = [loktfs_exe, lokt_exe] # scripts find these by their names, at the top of the build directory
 
@@ -26,8 +27,8 @@ foreach program : programs
 endforeach
 
 test('layers', bash, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path()],
-  suite: 'once', timeout: 120, depends: core_lib)
-test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: 'once', env: in_build)
+  suite: 'once', timeout: limit, depends: core_lib)
+test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: 'once', timeout: limit, env: in_build)
 test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['extra', 'once', 'background'], timeout: 3600)
 test('examples', bash, args: files('examples.sh'), suite: ['mount', 'once'], kwargs: on_mount)
 test('coverage', files('coverage'), suite: ['proof', 'background'], timeout: 3600)

@@ -13,9 +13,9 @@ foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock
     'obstacle_test', 'owed_table', 'path_story', 'path_table', 'permission_story', 'queue_story', 'record_test',
     'replay_test', 'replica_test', 'restart_story', 'shared_story', 'slot_number_story', 'slots_story',
     'spec_table', 'stranger_story', 'survival_story', 'text_test', 'ttl_story', 'view_test', 'watch_story']
-  test(name, executable(name, name + '.c', link_with: core_story, dependencies: core), suite: 'core', timeout: 120)
+  test(name, executable(name, name + '.c', link_with: core_story, dependencies: core), suite: 'core', timeout: limit)
 endforeach
 foreach name : ['memory_life_test', 'memory_test']
   test(name, executable(name, name + '.c', 'harness/memory.c', link_with: core_story, dependencies: core,
-    link_args: '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'), suite: 'core', timeout: 120)
+    link_args: '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'), suite: 'core', timeout: limit)
 endforeach

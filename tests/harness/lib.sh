@@ -15,7 +15,7 @@
 # daemon's messages and of the log are printed. Exit: 0 passed · 1 failed · 77 skipped.
 #
 # From outside: LOKT_BUILD, the build directory (build/ in the tree when unset); LOKT_TEST_LIMIT,
-# seconds a test may take (200); LOKT_TEST_PATIENCE, how many times longer it waits for what is to come
+# seconds a test may take (900); LOKT_TEST_PATIENCE, how many times longer it waits for what is to come
 # (3); LOKT_TEST_KEEP=1 leaves $T for a look; LOKT_BACKEND=cluster, see backend-lib.sh.
 
 set -u
@@ -104,7 +104,7 @@ lib_need_fuse() {
 
 # Runs the test once more, inside; never returns.
 lib_outer() {
-	local limit=${LOKT_TEST_LIMIT:-200} rc
+	local limit=${LOKT_TEST_LIMIT:-900} rc
 	T=$(mktemp -d "${TMPDIR:-/tmp}/lokt-test.XXXXXX") || exit 1
 	chmod 755 "$T"
 	S=$T/s

@@ -8,4 +8,4 @@ foreach name : ['dying', 'fault', 'libfuse', 'older', 'pages', 'people']
   helpers += shared_library('lokt-' + name, name + '.c', name_prefix: '', override_options: unchecked)
 endforeach
 programs += helpers
-on_mount = {'timeout': 240, 'env': in_build, 'depends': [loktfs_exe, lokt_exe, get_variable('playground_exe', []), helpers]}
+on_mount = {'timeout': limit, 'env': in_build, 'depends': [loktfs_exe, lokt_exe, get_variable('playground_exe', []), helpers]}

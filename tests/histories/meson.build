@@ -9,12 +9,12 @@ loktfs_planted = executable('loktfs-planted', planted, daemon_main, commit_h, li
 programs += [lokt_life, lokt_scribe, loktfs_planted]
 histories_run = find_program('run')
 foreach name, suite : {'histories': 'extra', 'planted': 'proof'}
-  test(name, bash, args: mount_scripts[name], suite: ['mount', suite], timeout: 240, env: in_build, priority: 1,
+  test(name, bash, args: mount_scripts[name], suite: ['mount', suite], timeout: limit, env: in_build, priority: 1,
     depends: [on_mount['depends'], loktfs_planted, lokt_life])
 endforeach
 foreach hosts : ['1', '3']
   test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, '--seconds=15'], suite: ['mount', 'proof'], priority: 2,
-    kwargs: on_mount + {'timeout': 900})
+    kwargs: on_mount)
 endforeach
 test('jobs-caught', bash, args: mount_scripts['jobs-caught'], suite: ['mount', 'proof'], priority: 2,
-  kwargs: on_mount + {'timeout': 900, 'env': in_build + ['LOKT_TEST_LIMIT=880']})
+  kwargs: on_mount)

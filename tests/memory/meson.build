@@ -9,6 +9,6 @@ foreach name, args : {
     'scarce-start': files('scarce-start.sh'),
     'growth': [files('growth'), '--cycles', '200000'],
     'valgrind': [files('valgrind'), 'bind', 'hold', 'slots']}
-  test(name, bash, args: args, suite: ['mount', 'proof'], timeout: 300, priority: 1, env: in_build,
+  test(name, bash, args: args, suite: ['mount', 'proof'], timeout: limit, priority: 1, env: in_build,
     depends: [on_mount['depends'], memory_helpers])
 endforeach

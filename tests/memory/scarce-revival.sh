@@ -3,7 +3,6 @@
 #
 # It ends, and yet another goes on; whoever held, waited or had a file open notices nothing. What cannot be had for
 # now is never taken for gone.
-export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-280}
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 need python3
 

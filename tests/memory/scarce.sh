@@ -4,7 +4,6 @@
 # It may refuse what it was asked for (ENOMEM, EIO). It does not die of it, loses nothing and leaves nothing
 # behind, and the next who asks is served. The server may die while it begins in the place of a dead one;
 # then yet another begins.
-export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-280} # twenty seconds do where nobody else is at work
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 need python3
 

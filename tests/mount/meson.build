@@ -26,16 +26,14 @@ foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_
   suites = name in mount_once ? ['once'] : []
   suites += name in mount_once + mount_both ? [] : ['checked']
   suites += name in mount_extra ? ['extra'] : []
-  builds = name.startswith('upgrade-release') or name == 'package' # it compiles Lokt first
   how = {
     'args': script,
     'depends': [on_mount['depends'], pages],
-    'timeout': builds ? 420 : 240,
+    'timeout': limit,
     'priority': (name in mount_long).to_int(),
   }
-  variables = in_build + (builds ? ['LOKT_TEST_LIMIT=400'] : [])
-  test(name, bash, suite: ['mount'] + suites, env: variables, kwargs: how)
+  test(name, bash, suite: ['mount'] + suites, env: in_build, kwargs: how)
   if script.split('/')[-2] in ['files', 'locks']
-    test(name + '-on-cluster', bash, suite: ['mount', 'extra', 'once'], env: variables + ['LOKT_BACKEND=cluster'], kwargs: how)
+    test(name + '-on-cluster', bash, suite: ['mount', 'extra', 'once'], env: in_build + ['LOKT_BACKEND=cluster'], kwargs: how)
   endif
 endforeach

@@ -10,5 +10,5 @@ foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1
   # A page leaves a node that is silent for 1.5 s, and other tests would starve a browser beside three nodes.
   alone = kind == 'page'
   test('playground-' + name, bash, args: script, suite: suites, is_parallel: not alone, priority: alone ? -1 : 1,
-    kwargs: on_mount + {'timeout': 540, 'env': in_build + ['LOKT_TEST_LIMIT=500']})
+    kwargs: on_mount)
 endforeach

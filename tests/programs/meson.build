@@ -1,7 +1,7 @@
 # The lock files of programs that were written elsewhere.
 foreach name : ['flock', 'habits', 'run']
   test('programs-' + name, bash, args: files(name + '.sh'), suite: ['mount', 'once'], priority: name == 'run' ? 1 : 0,
-    kwargs: on_mount + {'timeout': 300})
+    kwargs: on_mount)
   test('programs-' + name + '-on-cluster', bash, args: files(name + '.sh'), suite: ['mount', 'extra', 'once'],
-    priority: name == 'run' ? 1 : 0, kwargs: on_mount + {'timeout': 300, 'env': in_build + ['LOKT_BACKEND=cluster']})
+    priority: name == 'run' ? 1 : 0, kwargs: on_mount + {'env': in_build + ['LOKT_BACKEND=cluster']})
 endforeach

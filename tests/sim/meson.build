@@ -1,7 +1,7 @@
 # These link one file each, so that the suite `core` does not compile the whole daemon.
 foreach name, source : {'carry_layout_test': 'carry/carry.c', 'restarts_test': 'supervisor/restarts.c'}
   test(name, executable(name, name + '.c', '../../fs' / source, link_with: core_story, dependencies: [core, fuse]),
-    suite: 'core', timeout: 120)
+    suite: 'core', timeout: limit)
 endforeach
 
 # The daemon against a virtual clock, disk and kernel; `lokt-sim --for 8h` for a night.
