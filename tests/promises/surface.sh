@@ -269,7 +269,7 @@ members force-break "$(last force-break)" $common name token owner by_uid by_pid
 members freeze "$(last freeze)" $common name owner ttl_ms
 members unfreeze "$(last unfreeze)" $common name owner
 members thaw "$(last thaw)" $common name owner
-has "audit" "$(timeout 0.5 cat "$M/audit" | head -n 1)" '"seq":1,'
+has "audit" "$(head -n 1 "$M/audit")" '"seq":1,'
 tail -c 0 -f "$M/audit.jsonl" >"$T/tail" &
 follower=$!
 children+=($follower)

@@ -4,7 +4,7 @@
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 
 etcd_start 1
-host_start a session_ttl=1s,audit_max=64K
+host_start a session_ttl=3s,audit_max=64K
 etcd_pause 0
 cp -r --sparse=always "$T/etcd.0" "$T/backup"
 etcd_resume 0
@@ -20,7 +20,7 @@ mv "$T/backup" "$T/etcd.0"
 etcd_resume 0
 
 # Another host writes more lines than were lost, and compacts them.
-host_start b session_ttl=1s
+host_start b session_ttl=3s
 mkdir "$M"/files/{1..80}
 revision=$(jq .cluster.revision "$M/status.json")
 compacted() {
@@ -29,6 +29,6 @@ compacted() {
 }
 wait_until 10 compacted || fail "etcd is never compacted"
 
-host_start a session_ttl=1s
+host_start a session_ttl=3s
 same "restores" 1 "$(jq .cluster.epoch "$M/status.json")"
 check "a higher token" test "$(jq .token "$L/x")" -gt "$token"
