@@ -88,6 +88,8 @@ cJSON *json_parse(const char *text)
 	return object;
 }
 
+#define RESTARTS_MAX 100 /* of a server, while one file is read */
+
 /* Reads `fd` to its end. NULL with errno set. */
 static char *fd_slurp(int fd)
 {
@@ -116,7 +118,7 @@ static char *fd_slurp(int fd)
 	return NULL;
 }
 
-char *json_slurp(const char *path)
+static char *path_slurp(const char *path)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC), err;
 	char *text;
@@ -127,6 +129,17 @@ char *json_slurp(const char *path)
 	err = errno;
 	close(fd);
 	errno = err;
+	return text;
+}
+
+/* When a mount's server restarts, a status that is half read fails with ESTALE. Before Linux 6.9 an open may get EINTR. */
+char *json_slurp(const char *path)
+{
+	char *text = path_slurp(path);
+
+	for (int tries = 0; !text && (errno == ESTALE || errno == EINTR) && tries < RESTARTS_MAX;
+		tries++)
+		text = path_slurp(path);
 	return text;
 }
 

@@ -123,7 +123,7 @@ int hold_look_token(const struct hold *hold, const struct mount *mount, const ch
 	bool held;
 
 	if (!status)
-		return errno == ESTALE ? EAGAIN : errno; /* the server restarted during the read */
+		return errno;
 	snprintf(token, sizeof(token), "\"token\":%" PRIu64 ",", hold->token);
 	snprintf(pid, sizeof(pid), "\"pid\":%" PRIu64 ",", hold->pid);
 	held = strstr(status, token) && strstr(status, pid);

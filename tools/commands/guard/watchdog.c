@@ -43,7 +43,7 @@ static int session_read(const struct watchdog *watchdog, int64_t *until_ms)
 	uint64_t left_ms = 0;
 
 	if (!text)
-		return errno == ESTALE ? EAGAIN : errno; /* the server restarted during the read */
+		return errno;
 	json_u64(text, "deadline_ms", &left_ms);
 	free(text);
 	*until_ms = asked_ms + (int64_t)left_ms;
