@@ -14,6 +14,7 @@ struct uplink_options {
 	struct client_options client;
 	char *base; /* the directory in which loktfs was started, if a file was given by a relative path */
 	uint64_t ttl_ms, quota;
+	bool keeps_history; /* compact=no */
 	bool imposes; /* a limit was given, so this host's limits replace those of the cluster */
 };
 

@@ -160,6 +160,7 @@ static bool config_fill(
 	if (config->checkpoint_work > options->quota / QUOTA_WORKS)
 		config->checkpoint_work = options->quota / QUOTA_WORKS;
 	config->imposes = options->imposes;
+	config->keeps_history = options->keeps_history;
 	config->logged = journal->chain.head;
 	config->token = journal_copy_token(journal);
 	return true;

@@ -116,6 +116,7 @@ static void call_reject(struct member *member, struct call *call)
 static void reply_receive(struct member *member, struct call *call)
 {
 	struct etcd_reply reply = {call->id, member->index};
+	struct etcd_item items[ETCD_PAGE];
 	struct pb message;
 
 	if (!call->rpc.succeeded || !grpc_response(&call->rpc, &message) || !pb_is_valid(message)) {
@@ -130,6 +131,8 @@ static void reply_receive(struct member *member, struct call *call)
 		view_receive(member, call, message);
 	} else {
 		schema_reply(message, call->kind, &reply);
+		reply.items = items;
+		reply.count = call->kind == ETCD_LIST ? schema_items(message, items) : 0;
 		member->client->receiver(member->client->context, &reply);
 	}
 }

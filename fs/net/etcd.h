@@ -9,13 +9,15 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define ETCD_TERMS 4 /* comparisons, and changes, in one transaction */
+#define ETCD_TERMS 4   /* comparisons, and changes, in one transaction */
+#define ETCD_PAGE 1024 /* keys in one list, at most */
 
 enum etcd_kind {
 	ETCD_TXN,   /* makes all `changes` in one revision, if all `compares` hold */
 	ETCD_GET,   /* reads `key` at `revision`; 0: linearizable, at the newest */
 	ETCD_LEAST, /* reads the least value among the keys from `key` up to, but without, `end` */
-	ETCD_WATCH, /* replies for each change of `key` from `revision` on; ends the watch before it */
+	ETCD_LIST, /* reads the first `limit` of those keys that were put at `revision` or later, in that order */
+	ETCD_WATCH, /* replies for each put of those keys from `revision` on; ends the watch before it */
 	ETCD_COMPACT, /* drops the history before `revision` */
 	ETCD_STATUS,  /* asks a member about itself */
 };
@@ -23,9 +25,10 @@ enum etcd_kind {
 /* A key's version counts its puts. A key that is not there has version 0 and no value. */
 struct etcd_compare {
 	const char *key; /* NULL: the list ends */
-	enum { ETCD_VERSION_IS, ETCD_VERSION_ABOVE, ETCD_VALUE_IS } test;
-	int64_t version;
+	enum { ETCD_VERSION_IS, ETCD_VERSION_ABOVE, ETCD_VALUE_IS, ETCD_PUT_BEFORE } test;
+	int64_t version; /* of ETCD_PUT_BEFORE: a revision */
 	const char *value;
+	const char *end; /* the test must hold for all keys up to this one */
 };
 
 struct etcd_change {
@@ -42,6 +45,7 @@ struct etcd_call {
 	unsigned member; /* to ask, from 0 */
 	const char *key, *end;
 	int64_t revision;
+	unsigned limit;
 	struct etcd_compare compares[ETCD_TERMS];
 	struct etcd_change changes[ETCD_TERMS];
 };
@@ -52,6 +56,14 @@ enum etcd_result {
 	ETCD_COMPACTED,   /* etcd does not have this revision */
 	ETCD_FULL,        /* its quota is reached */
 	ETCD_REFUSED,     /* a certificate, a password or a permission is wrong */
+	ETCD_TOO_LARGE,   /* this member takes no request of that size */
+};
+
+/* A key in a list. */
+struct etcd_item {
+	int64_t changed;
+	const char *value;
+	size_t len;
 };
 
 struct etcd_reply {
@@ -66,6 +78,13 @@ struct etcd_reply {
 	int64_t version, changed; /* `changed`: the revision of that version */
 	const char *value;
 	size_t len;
+	const char *key; /* without a NUL */
+	size_t key_len;
+	/* Of ETCD_LIST. */
+	const struct etcd_item *items;
+	size_t count;
+	/* No majority of the given members is known yet to be the same etcd as this one. */
+	bool doubtful;
 	/* Of ETCD_STATUS: bytes in use, and the quota. 0: the member does not tell. */
 	uint64_t used, quota;
 };

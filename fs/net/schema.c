@@ -5,21 +5,24 @@
 
 /* Fields of requests */
 enum { RANGE_KEY = 1, RANGE_END, RANGE_LIMIT, RANGE_REVISION, RANGE_ORDER, RANGE_SORT_BY };
-enum { COMPARE_RESULT = 1, COMPARE_TARGET, COMPARE_KEY, COMPARE_VERSION, COMPARE_VALUE = 7 };
+enum { RANGE_CHANGED_FROM = 10 };
+enum { COMPARE_RESULT = 1, COMPARE_TARGET, COMPARE_KEY, COMPARE_VERSION };
+enum { COMPARE_CHANGED = 6, COMPARE_VALUE, COMPARE_END = 64 };
 enum { PUT_KEY = 1, PUT_VALUE };
 enum { DELETE_KEY = 1, DELETE_END };
 enum { OP_PUT = 2, OP_DELETE };
 enum { TXN_COMPARE = 1, TXN_SUCCESS };
 enum { WATCH_CREATE = 1 };
-enum { CREATE_KEY = 1, CREATE_REVISION = 3, CREATE_FRAGMENT = 8 };
+enum { CREATE_KEY = 1, CREATE_END, CREATE_REVISION, CREATE_FILTER = 5, CREATE_FRAGMENT = 8 };
 enum { COMPACT_REVISION = 1 };
 enum { LOGIN_NAME = 1, LOGIN_PASSWORD };
 /* Values in them */
-enum { ORDER_ASCEND = 1, SORT_BY_VALUE = 4, RESULT_GREATER = 1, TARGET_VALUE = 3 };
+enum { ORDER_ASCEND = 1, SORT_BY_CHANGED = 3, SORT_BY_VALUE, FILTER_DELETES = 1 };
+enum { RESULT_GREATER = 1, RESULT_LESS, TARGET_CHANGED = 2, TARGET_VALUE };
 /* Fields of responses */
 enum { HEADER = 1, RANGE_KVS = 2, TXN_SUCCEEDED = 2, LOGIN_TOKEN = 2, EVENT_KV = 2 };
 enum { HEADER_CLUSTER = 1, HEADER_MEMBER, HEADER_REVISION };
-enum { KV_CHANGED = 3, KV_VERSION, KV_VALUE };
+enum { KV_KEY = 1, KV_CHANGED = 3, KV_VERSION, KV_VALUE };
 enum { WATCH_CANCELLED = 4, WATCH_COMPACTED, WATCH_REASON, WATCH_EVENTS = 11 };
 enum { STATUS_VERSION = 2, STATUS_SIZE, STATUS_LEADER, STATUS_INDEX, STATUS_TERM };
 enum { STATUS_ERRORS = 8, STATUS_USED, STATUS_QUOTA = 12 /* since 3.6 */ };
@@ -29,7 +32,12 @@ static void compare_write(struct text *out, const struct etcd_compare *compare)
 	const size_t start = out->len;
 
 	pb_put_string(out, COMPARE_KEY, compare->key);
-	if (compare->test == ETCD_VALUE_IS) {
+	pb_put_string(out, COMPARE_END, compare->end);
+	if (compare->test == ETCD_PUT_BEFORE) {
+		pb_put_number(out, COMPARE_RESULT, RESULT_LESS);
+		pb_put_number(out, COMPARE_TARGET, TARGET_CHANGED);
+		pb_put_number(out, COMPARE_CHANGED, (uint64_t)compare->version);
+	} else if (compare->test == ETCD_VALUE_IS) {
 		pb_put_number(out, COMPARE_TARGET, TARGET_VALUE);
 		pb_put_string(out, COMPARE_VALUE, compare->value);
 	} else {
@@ -56,6 +64,18 @@ static void change_write(struct text *out, const struct etcd_change *change)
 	pb_wrap(out, TXN_SUCCESS, start);
 }
 
+static const char *sorted_write(
+	struct text *out, const struct etcd_call *call, unsigned sort_by, unsigned limit)
+{
+	pb_put_string(out, RANGE_KEY, call->key);
+	pb_put_string(out, RANGE_END, call->end);
+	pb_put_number(out, RANGE_LIMIT, limit);
+	pb_put_number(out, RANGE_ORDER, ORDER_ASCEND);
+	pb_put_number(out, RANGE_SORT_BY, sort_by);
+	pb_put_number(out, RANGE_CHANGED_FROM, (uint64_t)call->revision);
+	return "/etcdserverpb.KV/Range";
+}
+
 const char *schema_call(struct text *out, const struct etcd_call *call)
 {
 	const size_t start = out->len;
@@ -71,16 +91,13 @@ const char *schema_call(struct text *out, const struct etcd_call *call)
 		pb_put_string(out, RANGE_KEY, call->key);
 		pb_put_number(out, RANGE_REVISION, (uint64_t)call->revision);
 		return "/etcdserverpb.KV/Range";
-	case ETCD_LEAST:
-		pb_put_string(out, RANGE_KEY, call->key);
-		pb_put_string(out, RANGE_END, call->end);
-		pb_put_number(out, RANGE_LIMIT, 1);
-		pb_put_number(out, RANGE_ORDER, ORDER_ASCEND);
-		pb_put_number(out, RANGE_SORT_BY, SORT_BY_VALUE);
-		return "/etcdserverpb.KV/Range";
+	case ETCD_LEAST: return sorted_write(out, call, SORT_BY_VALUE, 1);
+	case ETCD_LIST: return sorted_write(out, call, SORT_BY_CHANGED, call->limit);
 	case ETCD_WATCH:
 		pb_put_string(out, CREATE_KEY, call->key);
+		pb_put_string(out, CREATE_END, call->end);
 		pb_put_number(out, CREATE_REVISION, (uint64_t)call->revision);
+		pb_put_number(out, CREATE_FILTER, FILTER_DELETES);
 		pb_put_number(out, CREATE_FRAGMENT, true); /* or 1000 batches come in one message */
 		pb_wrap(out, WATCH_CREATE, start);
 		return "/etcdserverpb.Watch/Watch";
@@ -101,8 +118,10 @@ const char *schema_login(struct text *out, const char *user, const char *passwor
 
 static void kv_read(struct pb kv, struct etcd_reply *reply)
 {
-	const struct pb value = pb_get(kv, KV_VALUE).bytes;
+	const struct pb key = pb_get(kv, KV_KEY).bytes, value = pb_get(kv, KV_VALUE).bytes;
 
+	reply->key = key.data;
+	reply->key_len = key.len;
 	reply->version = (int64_t)pb_get(kv, KV_VERSION).number;
 	reply->changed = (int64_t)pb_get(kv, KV_CHANGED).number;
 	reply->value = value.data;
@@ -120,6 +139,21 @@ void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *rep
 		reply->used = pb_get(message, STATUS_USED).number;
 		reply->quota = pb_get(message, STATUS_QUOTA).number;
 	}
+}
+
+size_t schema_items(struct pb message, struct etcd_item items[ETCD_PAGE])
+{
+	struct etcd_reply kv;
+	struct pb_field field;
+	size_t count = 0;
+
+	while (count < ETCD_PAGE && pb_next(&message, &field)) {
+		if (field.tag == RANGE_KVS) {
+			kv_read(field.bytes, &kv);
+			items[count++] = (struct etcd_item){kv.changed, kv.value, kv.len};
+		}
+	}
+	return count;
 }
 
 bool schema_event(struct pb *message, struct etcd_reply *reply)

@@ -19,6 +19,9 @@ const char *schema_login(struct text *out, const char *user, const char *passwor
 /* Reads a response into `reply`. The events of a watch are left to schema_event(). */
 void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *reply);
 
+/* Reads the keys in the response to ETCD_LIST, and returns their number. */
+size_t schema_items(struct pb message, struct etcd_item items[ETCD_PAGE]);
+
 /* Takes the next event off a watch's response. Returns false if none is left. */
 bool schema_event(struct pb *message, struct etcd_reply *reply);
 

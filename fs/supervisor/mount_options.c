@@ -202,6 +202,7 @@ static const struct own owns[] = {
 	{"audit_max", SIZE(audit_max), .least = AUDIT_MAX_LEAST},
 	{"admins", admins_parse},
 	{"allow_other", FLAG(allow_other)},
+	{"restored", FLAG(restored)},
 	{"no_resend", FLAG(no_resend)},
 	{"max_holds", limit_parse, .limit = LIMIT_HOLDS, .standard = 16384},
 	{"max_waiters", limit_parse, .limit = LIMIT_WAITERS, .standard = 16384},

@@ -28,6 +28,7 @@ struct options {
 	bool allow_other, foreground, debug;
 	char *fuse;         /* a list of options for libfuse, or NULL; owned */
 	char *idle;         /* of options that have no effect, or NULL; owned */
+	bool restored;      /* the state directory was copied back from a backup */
 	bool no_resend;     /* as if the kernel were older than 6.9 */
 	bool upgrade;       /* asked for, of the mount that is there */
 	bool help, version; /* asked for: nothing else counts */

@@ -176,7 +176,8 @@ static struct packet *packet_of(struct host *host, const struct etcd_call *call)
 
 void net_call(struct host *host, const struct etcd_call *call)
 {
-	static const char *const kinds[] = {"txn", "get", "least", "watch", "compact", "status"};
+	static const char *const kinds[] = {
+		"txn", "get", "least", "list", "watch", "compact", "status"};
 	const bool lost = net.hosts[host - hosts].cut > world.now || one_in(net.never);
 	struct watch *watch = &watches[host - hosts];
 	const char *key = call->key ? call->key : call->changes[0].key;

@@ -24,6 +24,7 @@ struct cluster_config {
 	struct settings
 		settings; /* for a new cluster; settings::rules is the newest that this host knows */
 	bool imposes;     /* they replace those of an existing cluster too */
+	bool keeps_history; /* this host never compacts etcd */
 	struct chain_head
 		logged;     /* the last line of this host's audit log; `seq` is 0 if it has none */
 	uint64_t token;     /* of the last grant in that log; 0: not known */
