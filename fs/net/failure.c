@@ -25,9 +25,12 @@ static const struct {
 	{"permission denied", ETCD_REFUSED,
 		"permission denied; mount with a user= whose role may read and write the prefix "
 		"lokt/"},
-	{"request is too large", ETCD_REFUSED,
-		"the request is too large; restore the default of etcd's --max-request-bytes"},
 };
+
+/* The words of etcd, of gRPC in etcd or in its proxy, and of HTTP proxies. */
+static const char *const too_large[] = {"request is too large", "larger than max",
+	"message too large", "exceeds maximum size", "HTTP status 413", "payload too large",
+	"entity too large", "content too large"};
 
 bool failure_set(struct failure *failure, enum etcd_result result, const char *format, ...)
 {
@@ -60,6 +63,14 @@ void failure_from_etcd(struct failure *failure, enum etcd_kind kind, const char 
 				: "this version shows its status only to root, so its quota is not "
 				  "monitored; upgrade etcd, or grant this user the role root");
 		return;
+	}
+	for (size_t i = 0; i < sizeof(too_large) / sizeof(*too_large); i++) {
+		if (strcasestr(message, too_large[i])) {
+			failure_set(failure, ETCD_TOO_LARGE,
+				"the request is too large; allow 1.5 MiB in etcd's "
+				"--max-request-bytes, and in any proxy");
+			return;
+		}
 	}
 	for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++) {
 		if (strstr(message, known[i].words)) {

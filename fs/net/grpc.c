@@ -120,7 +120,7 @@ static int on_close(nghttp2_session *session, int32_t id, uint32_t error, void *
 	(void)session;
 	if (!rpc)
 		return 0;
-	if (!rpc->ended)
+	if (!rpc->ended && !rpc->error[0])
 		snprintf(rpc->error, sizeof(rpc->error), "stream reset, %s",
 			nghttp2_http2_strerror(error));
 	rpc->ended = true;

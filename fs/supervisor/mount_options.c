@@ -43,6 +43,20 @@ static bool flag_parse(const struct own *own, const char *value, struct options 
 	return !value;
 }
 
+/* Sets its bool for `no`, and clears it for `yes`. */
+static bool denial_parse(const struct own *own, const char *value, struct options *options)
+{
+	static const char *const words[] = {"yes", "no", "on", "off", "true", "false", "1", "0"};
+
+	for (size_t i = 0; value && i < sizeof(words) / sizeof(words[0]); i++) {
+		if (strcasecmp(value, words[i]) == 0) {
+			*(bool *)((char *)options + own->at) = i % 2;
+			return true;
+		}
+	}
+	return false;
+}
+
 static bool time_parse(const struct own *own, const char *value, struct options *options)
 {
 	uint64_t *ms = (uint64_t *)(void *)((char *)options + own->at);
@@ -194,6 +208,7 @@ static const struct own owns[] = {
 	{"host", TEXT(uplink.host)},
 	{"session_ttl", TIME(uplink.ttl_ms)},
 	{"etcd_quota", SIZE(uplink.quota), .least = 1 << 20},
+	{"compact", denial_parse, offsetof(struct options, uplink.keeps_history)},
 	{"ttl", TIME(defaults.ttl_ms), .none = true},
 	{"timeout", TIME(defaults.timeout_ms), .none = true, .zero = true},
 	{"freeze_ttl", TIME(freeze_ttl_ms)},
