@@ -240,12 +240,12 @@ def excuses(other, attempt):
 
 def tell(violation, history):
     """In plain words, with milliseconds since the history began."""
-    def ms(time):
-        return "never" if time >= NEVER else f"{(time - history.start) / 1e6:.3f}"
-
+    ms = history.ms
     for a in violation.opens:
-        print(f"  {a.spec} ({a.key}): the open began {ms(a.begun)} and gave "
+        print(f"  {a.title()}: the open began {ms(a.begun)} and gave "
               f"{a.result or 'no answer'} {ms(a.ended)}")
+        if a.life.disturbed(a.begun) < NEVER:
+            print(f"    its process was stopped or killed at {ms(a.life.disturbed(a.begun))}")
         if a.seen < NEVER:
             print(f"    surely queued since {ms(a.seen)}, until {ms(a.waits_until())}")
         if a.granted():
@@ -253,12 +253,14 @@ def tell(violation, history):
                   f"until {ms(a.surely_until())}")
         for grip in a.grips:
             print(f"    process {grip.life.pid} surely had it from {ms(grip.since)} to "
-                  f"{ms(grip.surely_until())}")
+                  f"{ms(grip.surely_until())}, and perhaps to {ms(grip.perhaps_until())}")
         for call in a.renewals:
             print(f"    renewal for {call.ttl // 10**6} ms from {ms(call.begun)} to "
                   f"{ms(call.ended)}: {call.result}")
-        for call in a.looks:
-            print(f"    read from {ms(call.begun)} to {ms(call.ended)}: {call.state}")
+        for state, calls in itertools.groupby(a.looks, key=lambda call: call.state):
+            first, *others = calls
+            for call in first, *others[-1:]:
+                print(f"    read from {ms(call.begun)} to {ms(call.ended)}: {state}")
 
 
 def main(arguments=None):

@@ -26,6 +26,7 @@ class Life:
         self.signals = []  # [before, after] each stop and kill was sent
         self.dead = NEVER  # surely
         self.stuck = False
+        self.inherits = False  # it has not yet listed all holds of its parent, or has just done so
 
     def surely_until(self):
         """Until when it surely lived."""
@@ -75,10 +76,13 @@ class Open:
         self.first = life.latest.first if "again" in words else self
         self.ended, self.result, self.token = NEVER, None, None
         self.grips, self.renewals, self.looks = [], [], []
-        self.unborn = 0  # forks whose child has said nothing
+        self.unborn = 0  # forks whose child has not listed this hold
         self.low = self.high = begun  # the grant's bounds
         self.seen, self.seen_until = NEVER, begun  # when it surely waited
         self.presence = NEVER  # from when on nobody can wait for it or hold it
+
+    def title(self):
+        return f"{self.spec} ({self.key})"
 
     def granted(self):
         return self.result == "OK"
@@ -134,7 +138,7 @@ class History:
         self.follows = set()  # (open, open) that were seen in this order in a queue
         self.outages = []  # [from, until]: there was no server that surely answered
         self.hammered = []  # (when, what a hammer was told)
-        self.unknown_dead = 0  # the last death of a process that never said a word
+        self.unknown_dead = 0  # the last death of a process that may not have listed its holds
         self.start = self.finish = None
         for line in lines:
             time, pid, kind, *words = line.split()
@@ -143,10 +147,15 @@ class History:
             getattr(self, "read_" + kind)(self.finish, int(pid), words)
         self.lives.extend(self.living.values())
 
+    def ms(self, time):
+        """Returns a time as milliseconds since the history began."""
+        return "never" if time >= NEVER else f"{(time - self.start) / 1e6:.3f}"
+
     def life(self, pid, time):
         """Who wrote this, then."""
         life = self.living[pid]
         life.last = max(life.last, time)
+        life.inherits = False
         return life
 
     def perhaps_until(self, attempt):
@@ -159,8 +168,9 @@ class History:
     def grip(self, pid, key):
         return next(grip for grip in self.holds[key].grips if grip.life is self.living[pid])
 
-    def read_born(self, time, pid, _words):
+    def read_born(self, time, pid, words):
         self.living[pid] = Life(pid, time)
+        self.living[pid].inherits = words[0] != "0"
 
     def read_fork(self, time, pid, words):
         self.life(pid, time)
@@ -173,6 +183,7 @@ class History:
         hold = self.holds[words[0]]
         hold.unborn -= 1
         hold.grips.append(Grip(self.life(pid, time), time))
+        self.living[pid].inherits = True
 
     def read_open(self, time, pid, words):
         life = self.life(pid, time)
@@ -239,7 +250,7 @@ class History:
         if life:
             life.dead = time
             self.lives.append(life)
-        else:
+        if not life or life.inherits:
             self.unknown_dead = time
 
     def read_stuck(self, _time, _pid, words):

@@ -31,20 +31,25 @@ class Fault:
         self.lab, self.network, self.etcd, self.kind = lab, lab.network, lab.etcd, kind
         self.random = random.Random(seed)
         self.claimed = contextlib.ExitStack()
+        self.title = kind
 
     def run(self) -> None:
         with self.claimed:
             getattr(self, self.kind.replace("-", "_"))()
-            self.lab.diary.write(f"fault {self.kind} ends")
+            self.lab.diary.write(f"mended {self.title}")
 
     def hit(self, *nodes: str) -> list[str]:
-        self.lab.diary.write(f"fault {self.kind} {' '.join(nodes)}")
+        self.title = " ".join([self.kind, *nodes])
+        self.lab.diary.write(f"fault {self.title}")
         return list(nodes)
 
-    def claim(self, *nodes: str) -> list[str]:
+    def reserve(self, *nodes: str) -> None:
         """Keeps other faults away from these processes. The network may fail meanwhile."""
         for node in nodes:
             self.claimed.enter_context(self.claims[node])
+
+    def claim(self, *nodes: str) -> list[str]:
+        self.reserve(*nodes)
         return self.hit(*nodes)
 
     def host(self) -> Host:
@@ -87,7 +92,7 @@ class Fault:
             self.last()
 
     def delay(self) -> None:
-        self.claim("lane")
+        self.reserve("lane")
         direction, node = self.hit(self.random.choice(("from", "to")), self.random.choice(MEMBERS + HOSTS))
         with self.network.delay(direction, node, self.random.choice((0.02, 0.15, 0.4, 1))):
             self.last()
@@ -155,8 +160,10 @@ class Fault:
         host = self.host()
         for lock in host.status()["locks"]:
             if lock["name"].startswith("files/") and lock["holder"]:
+                host.diary.write("break")
                 with contextlib.suppress(RuntimeError):  # the hold may have ended
                     command("unlink", f"{host.path}/locks/{lock['name'].replace('/', '%2F')}@token={lock['holder']['token']}")
+                host.diary.write("broken")
 
     # ---- etcd ----
 

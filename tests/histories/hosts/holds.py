@@ -4,8 +4,9 @@ import bisect
 from collections import defaultdict
 
 from check import GONE, Check, Violation
-from history import Call
+from history import NEVER, Call
 
+from .logs import Logs
 from .records import Claim
 
 COMMIT = 5 * 10**9  # a request that cannot wait fails with EIO after this
@@ -15,6 +16,7 @@ ARRIVAL, ARRIVALS = 10**9, 10  # a request has reached its daemon after this tim
 class HoldsCheck(Check):
     def run(self) -> None:
         self.judged["sessions"] = 0
+        self.passed: list[tuple[Claim, Claim]] = []  # for unanswered()
         self.tokens()
         self.bounds()
         self.overlaps()
@@ -65,8 +67,21 @@ class HoldsCheck(Check):
 
     def overtaken(self, early: Claim, late: Claim) -> None:
         """A waiter queues again when its host has lost its session."""
-        if early.steady_until(early.begun) >= early.ended:
+        if early.steady_until(early.begun) < early.ended:
+            return
+        try:
             super().overtaken(early, late)
+        except Violation:
+            if early.granted() or not (early.shared and late.shared or early.slots > 1):
+                raise
+            self.passed.append((early, late))
+
+    def unanswered(self, logs: Logs) -> None:
+        """A waiter may give up before its host learns of its grant. The next one, if it can share the lock, holds it by then.
+        Only the log shows that the first had its turn."""
+        for early, late in self.passed:
+            if logs.first_tokens.get(early.key, NEVER) > (late.token or NEVER - 1):
+                raise Violation("a waiter was overtaken", early, late)
 
     def arrivals(self) -> None:
         """Waiters of one host keep their order, even across its sessions. This finds one that is in no queue."""
@@ -75,12 +90,13 @@ class HoldsCheck(Check):
             grants[claim.host_name].append(claim)
         for early in self.history.opens:
             until = min(early.waits_until() if early.result else early.life.kill, early.life.disturbed(early.begun))
-            if until - early.begun < ARRIVAL or early.host.down.meet(early.begun, until):
+            since = max(early.begun, early.host.breaks.reach(early.begun + ARRIVAL))
+            if until - since < ARRIVAL or early.host.down.meet(early.begun, until):
                 continue
-            first, last = (bisect.bisect(grants[early.host_name], time, key=lambda c: int(c.begun)) for time in (early.begun, until))
+            first, last = (bisect.bisect(grants[early.host_name], time, key=lambda c: int(c.begun)) for time in (since, until))
             later = [claim for claim in grants[early.host_name][first:last] if claim.ended < until]
             for late in later[ARRIVALS:]:
-                if late.first.begun > early.begun + ARRIVAL and set(late.names) & set(early.names):
+                if late.first.begun > since + ARRIVAL and set(late.names) & set(early.names):
                     raise Violation("a waiter was lost: its host serves later ones", early, late)
 
     def neglected(self, waiter: Claim) -> None:

@@ -19,6 +19,7 @@ class Logs:
     def __init__(self) -> None:
         self.parents: dict[str, str] = {}
         self.grants: dict[int, Any] = {}
+        self.first_tokens: dict[str, int] = {}  # the lowest one that was granted to each `PID:LABEL`
         self.ends: dict[int, int] = {}  # the first seq that ends the hold with this token
         self.sessions = 0
         self.on_files = Counter[tuple[str, int, str]]()  # lines by their event, process and file
@@ -50,6 +51,9 @@ class Logs:
             self.on_files[event["event"], event["pid"], event["name"]] += 1
         if event["event"] in ENDS:
             self.ends[event["token"]] = min(event["seq"], self.ends.get(event["token"], event["seq"]))
+        if event["event"] == "acquire":
+            key = f"{event['pid']}:{event['owner']}"
+            self.first_tokens[key] = min(event["token"], self.first_tokens.get(key, event["token"]))
         if event["event"] == "acquire" and self.grants.setdefault(event["token"], event) is not event:
             raise Violation(f"the logs differ: two lines grant the token {event['token']}")
 

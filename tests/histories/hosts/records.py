@@ -37,6 +37,7 @@ class HostRecord:
         self.down = Spans()  # it had no mount
         self.outages = Spans()  # its server may have been replaced
         self.leaps = Spans()  # its CLOCK_BOOTTIME jumped
+        self.breaks = Spans()  # an unlink in locks/ was under way, and the kernel looked up no new name there
         self.steady = Spans()  # it certainly had one session, and no such jump
         self.session: Optional[str] = None
         self.states: set[str] = set()
@@ -65,6 +66,9 @@ class Claim(Open):
         self.size = -1  # of the file after the grant
         self.writes: list[Call] = []
 
+    def title(self) -> str:
+        return f"{super().title()} on {self.host_name}"
+
     def steady_until(self, since: int) -> int:
         return max(since, self.host.steady.reach(since))
 
@@ -92,6 +96,7 @@ class HostsHistory(History):
         self.host_of: dict[int, str] = {}
         self.backup = [0, 0]  # before and after the last one
         self.restores: list[tuple[int, int, int]] = []  # the same, and a time at which etcd was down
+        self.faults: list[tuple[str, Spans]] = []  # for people; a fault as such excuses nothing
         super().__init__(lines)
 
     def look(self, host: str, begun: int, ended: int, state: str, session: Optional[str], queues: list[list[str]]) -> None:
@@ -142,14 +147,24 @@ class HostsHistory(History):
         leaps = self.hosts[words[0]].leaps
         (leaps.end if leaps.meet(time, time) else leaps.begin)(time)
 
+    def read_break(self, time: int, _pid: int, words: list[str]) -> None:
+        self.hosts[words[0]].breaks.begin(time)
+
+    def read_broken(self, time: int, _pid: int, words: list[str]) -> None:
+        self.hosts[words[0]].breaks.end(time)
+
     def read_backup(self, time: int, _pid: int, _words: list[str]) -> None:
         self.backup = [self.backup[1], time]
 
     def read_restore(self, time: int, _pid: int, _words: list[str]) -> None:
         self.restores.append((self.backup[0], self.backup[1], time))
 
-    def read_fault(self, _time: int, _pid: int, _words: list[str]) -> None:
-        """These are for people. A fault as such excuses nothing."""
+    def read_fault(self, time: int, _pid: int, words: list[str]) -> None:
+        self.faults.append((" ".join(words), Spans()))
+        self.faults[-1][1].begin(time)
+
+    def read_mended(self, time: int, _pid: int, words: list[str]) -> None:
+        next(spans for fault, spans in self.faults if fault == " ".join(words) and spans.reach(time) == NEVER).end(time)
 
     def undone(self, begun: int, ended: int) -> bool:
         """Returns true if a restore may have undone what happened at some moment between."""

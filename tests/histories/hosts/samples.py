@@ -2,6 +2,7 @@
 
 A sample is written as in wrong.py, with `;` between records. Process 21 runs on h2. Three more lines say what the hosts had:
 `steady HOST FROM TO`, `file HOST LINE,LINE…`, and `log HOST EVENT…`, where +1 is the grant of token 1 on h1 and -1 its release.
+The grant of token N goes to the open 1N:1.
 """
 
 import hashlib
@@ -27,6 +28,9 @@ WRITES = ("10 11 open 11:1 files/f; 11 11 opened 11:1 OK; 12 11 size 11:1 0; 13 
           "30 11 written 11:1 EIO; ")
 RESTORE = "1 9 backup; 2 9 backup; 90 9 restore; "
 CLOSED = "10 11 hold 11:1 x@shared 1; 11 11 close 11:1; 12 11 closed 11:1; 20 12 hold 12:1 x@shared 2; "
+GAVE_UP = ("10 11 open 11:1 x@shared; 20 20 see x 11; 30 12 hold 12:1 x@shared 2; 40 9 signal 11 SIGSTOP; 41 9 signalled 11 SIGSTOP; "
+           "50 11 opened 11:1 EINTR; steady h1 5 60; ")
+INHERITED = CLOSED.replace("11 11 close", "10 11 fork 11:1; 10 13 born 11; 11 11 close") + "30 9 dead 13; "
 
 # What the verdict begins with ("": it is right), and the sample.
 SAMPLES = [
@@ -39,7 +43,12 @@ SAMPLES = [
     ("a lost hold came back", LOST + "70 11 read 11:1; 71 11 seen 11:1 OK 1 held"),
     ("", QUEUE + "steady h1 5 25"),
     ("a waiter was overtaken", QUEUE + "steady h1 5 50"),
+    ("", GAVE_UP + "log h1 +1 +2 -1"),
+    ("a waiter was overtaken", GAVE_UP + "log h1 +2"),
+    ("a waiter was overtaken", GAVE_UP.replace("x@shared 2", "x@ 2") + "log h1 +1 -1 +2"),
     ("", PASSED.replace("P", "21")),
+    ("", "5 9 break h1; " + PASSED.replace("P", "12") + "12500 9 broken h1"),
+    ("a waiter was lost", "5 9 break h1; 500 9 broken h1; " + PASSED.replace("P", "12")),
     ("a waiter was lost", PASSED.replace("P", "12")),
     ("a process still waits", "10 11 open 11:1 x@; 20 9 stuck 11"),
     ("", "10 11 open 11:1 x@try; 5010 11 opened 11:1 EIO; steady h1 5 6000"),
@@ -67,6 +76,7 @@ SAMPLES = [
     ("a grant is not in the log", CLOSED + "log h1 +1 -1"),
     ("a grant is not in the log", WRITES + "log h1 +1 -1"),
     ("a release was lost", CLOSED + "log h1 +1 +2 -1"),
+    ("", INHERITED + "log h1 +1 +2 -1"),
 ]
 
 
@@ -74,7 +84,7 @@ def chain(events: list[str]) -> Iterator[bytes]:
     prev = "GENESIS"
     for seq, event in enumerate(events, 1):
         body = json.dumps({"seq": seq, "event": "acquire" if int(event) > 0 else "release", "name": "x", "token": abs(int(event)),
-                           "host": "h1", "host_id": 1, "prev": prev}, separators=(",", ":"))
+                           "pid": 10 + abs(int(event)), "owner": "1", "host": "h1", "host_id": 1, "prev": prev}, separators=(",", ":"))
         prev = hashlib.sha256((prev + body).encode()).hexdigest()
         yield f'{body[:-1]},"h":"{prev}"}}\n'.encode()
 
@@ -100,6 +110,7 @@ def check(sample: str) -> None:
         check_files(history, files)
     if heads:
         logs.check(history, heads)
+        holds.unanswered(logs)
     holds.writes()
 
 

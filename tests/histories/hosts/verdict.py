@@ -17,6 +17,7 @@ from .waiting import command, until
 
 # A supervisor hides a crash from the clients, but logs it.
 CRASH = re.compile(r".*(Sanitizer|runtime error|cannot continue|crashed while|keeps crashing|\) ended: (?!Killed)).*")
+BEFORE = 5 * 10**9  # a violation shows the faults of so long before its last open
 
 
 def collect(lab: Lab) -> None:
@@ -48,6 +49,21 @@ def read_logs(directory: Path, history: HostsHistory) -> Logs:
     return logs
 
 
+def tell_faults(violation: Violation, history: HostsHistory) -> None:
+    """Prints the faults around the last open of a violation, and the sessions of the hosts."""
+    if not violation.opens:
+        return
+    last = max(violation.opens, key=lambda claim: int(claim.begun))
+    since, end = last.begun - BEFORE, max([min(last.ended, last.life.dead), *(call.ended for call in last.looks + last.writes)])
+    faults = [f"{fault} {history.ms(spans.spans[0][0])} to {history.ms(spans.spans[0][1])}"
+              for fault, spans in history.faults if spans.meet(since, end)][:20]
+    for at in range(0, len(faults), 4):
+        print(f"  faults: {'; '.join(faults[at:at + 4])}")
+    for name in sorted({claim.host_name for claim in violation.opens}):
+        spans = [f"{history.ms(a)} to {history.ms(b)}" for a, b in history.hosts[name].steady.spans if a <= end and b >= since]
+        print(f"  {name} surely kept a session: {'; '.join(spans) or 'not then'}")
+
+
 def judge(directory: Path) -> bool:
     """Prints the verdict on the history in a directory. Returns true if it is whole and has no violation."""
     history = HostsHistory((directory / "diary").read_text().splitlines())
@@ -66,16 +82,18 @@ def judge(directory: Path) -> bool:
         writes = check_files(history, {host: {f"files/{file.name}": file.read_text() for file in (directory / host).glob("files/*")}
                                        for host in HOSTS})
         logs = read_logs(directory, history)
+        holds.unanswered(logs)
         holds.writes()
         if not (holds.judged["waits"] and writes["OK"]):
             raise Violation("no process has waited, or none has written")
     except Violation as violation:
         print(f"VIOLATION: {violation}")
+        tell_faults(violation, history)
         tell(violation, history)
         return False
     print(f"holds:   {len(holds.granted)} grants to {len(history.lives)} processes, without an overlap; "
           f"{holds.judged['sessions']} lost with a session\n"
-          f"waiters: none lost; {holds.judged['waits']} pairs in order\n"
+          f"waiters: none lost; {holds.judged['waits']} pairs in order, {len(holds.passed)} of them only by the log\n"
           f"files:   {writes['OK']} writes, all under their lock; {writes['EIO']} failed with EIO, {writes['ENOSPC']} with ENOSPC\n"
           f"logs:    one chain of {len(logs.parents)} lines, with {logs.sessions} sessions and {len(history.restores)} restores; "
           f"each host has at least {100 * min(map(len, logs.copies.values())) // len(logs.parents)} % of them")
