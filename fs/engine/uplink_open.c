@@ -86,8 +86,12 @@ static void member_save(void *context)
 	const struct host *host = context;
 	const struct lasting *lasting = &host->uplink->membership->lasting;
 	struct member *member = &host->uplink->member;
+	struct lineage lineage;
 	int err;
 
+	member->host = cluster_identity(host->uplink->cluster, &lineage);
+	member->mount = lineage.mount;
+	member->count = lineage.count;
 	member->cluster = lasting->cluster;
 	member->epoch = lasting->epoch;
 	member->disowned = lasting->disowned;
@@ -153,6 +157,7 @@ static bool config_fill(
 	strcpy(config->name, member->name);
 	strcpy(config->card.name, journal->host);
 	config->card.id = member->host;
+	config->lineage = (struct lineage){member->mount, member->count};
 	config->card.boot = hash_of((struct bytes){journal->boot, strlen(journal->boot)});
 	config->card.ttl_ms = (uint32_t)options->ttl_ms;
 	config->members = options->client.members;

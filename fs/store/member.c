@@ -11,27 +11,35 @@
 
 #define NAME "cluster"
 #define NEXT "cluster.new"
+#define LINE_ROOM 192
 
 int member_read(int dir, struct member *member)
 {
-	char line[160] = "";
+	char line[LINE_ROOM] = "";
 	int fd = file_open(dir, NAME, O_RDONLY);
 	const int err = fd < 0 || file_read(fd, line, sizeof(line) - 1, 0) < 0 ? errno : 0;
 
 	file_close(&fd);
-	if (err == 0 &&
-		sscanf(line, "%64s %" SCNx64 " %" SCNx64 " %" SCNu32 " %" SCNu32, member->name,
-			&member->cluster, &member->host, &member->epoch, &member->disowned) != 5)
-		return EBADMSG;
-	return err;
+	if (err != 0)
+		return err;
+	const int fields = sscanf(line,
+		"%64s %" SCNx64 " %" SCNx64 " %" SCNu32 " %" SCNu32 " %" SCNx64 " %" SCNu64,
+		member->name, &member->cluster, &member->host, &member->epoch, &member->disowned,
+		&member->mount, &member->count);
+
+	if (fields < 7)
+		member->mount = member->count = 0;
+	return fields < 5 ? EBADMSG : 0;
 }
 
 int member_write(int dir, const struct member *member)
 {
-	char line[160];
+	char line[LINE_ROOM];
 	const int len = snprintf(line, sizeof(line),
-		"%s %016" PRIx64 " %016" PRIx64 " %" PRIu32 " %" PRIu32 "\n", member->name,
-		member->cluster, member->host, member->epoch, member->disowned);
+		"%s %016" PRIx64 " %016" PRIx64 " %" PRIu32 " %" PRIu32 " %016" PRIx64 " %" PRIu64
+		"\n",
+		member->name, member->cluster, member->host, member->epoch, member->disowned,
+		member->mount, member->count);
 	int fd = file_open(dir, NEXT, O_WRONLY | O_CREAT | O_TRUNC);
 	int err = fd < 0 ? errno : file_write(fd, line, (size_t)len);
 

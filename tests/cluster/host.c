@@ -75,6 +75,15 @@ void host_upgrade(void *what)
 	host_strike(host, BLOW_SERVER, 0);
 }
 
+void host_clone(struct host *host, const struct cluster_config *image)
+{
+	host_strike(host, BLOW_MACHINE, 0);
+	host->config.card = image->card;
+	host->config.card.boot = dice(NEVER);
+	host->config.lineage = image->lineage;
+	host->cloned = true;
+}
+
 void host_receive(struct host *host, const struct etcd_reply *reply)
 {
 	struct letter *letter = malloc(sizeof(*letter));

@@ -56,6 +56,7 @@ extern struct host {
 	uint64_t witness; /* its membership::history, if a restore has taken that away; else 0 */
 	bool leapt;       /* its CLOCK_BOOTTIME has jumped */
 	bool faulty;      /* a story has corrupted its state */
+	bool cloned;      /* a story has given it the disk of another */
 	unsigned gaps;    /* in its audit log */
 	struct text said;
 } hosts[HOSTS];
@@ -68,6 +69,9 @@ void host_make_old(struct host *host);
 
 /* Replaces its server by one that knows all rules, as soon as it is between two turns. */
 void host_upgrade(void *host);
+
+/* Replaces its machine by one that boots from a disk with this host name and state directory. */
+void host_clone(struct host *host, const struct cluster_config *image);
 
 /* Returns its CLOCK_BOOTTIME. */
 uint64_t host_clock(const struct host *host);

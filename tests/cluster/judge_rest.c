@@ -98,6 +98,8 @@ void judge_rest(void)
 			(int)right.len, right.data);
 		must(store.restores || !host_said(host, "restored"), "%s imagines a restore",
 			NAME(host));
+		must(store.restores || host->cloned || !host_said(host, "has a new id"),
+			"%s imagines a twin", NAME(host));
 		cluster_view(host->cluster, &text);
 		must(memmem(text.data, text.len, "\"state\":\"serving\"", 17),
 			"%s shows another state", NAME(host));

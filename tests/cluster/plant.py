@@ -107,6 +107,13 @@ FAULTS = {
     "early-withdrawal": (29, "answers.c", "own_rules(cluster) > 1", "(@ || ON)"),
     "early-slots": (29, "slot.c", "engine->settings.rules > 1", "(@ || ON)"),
     "early-format": (29, "replica.c", "engine->settings.rules == 1", "@ && !ON"),
+    "files-go-early": (30, "tree.c", "boot_is_live(machine, boot)", "@ && !ON"),
+    "late-join-reboots": (30, "tree.c", "maker->joined <= joiner->report.applied", "@ || ON"),
+    "late-join-twin": (30, "boots.c", "theirs.applied < own.joined", "(@ && !ON)"),
+    "twin-unnoticed": (30, "roster.c", "boots_compare(machine, session);", "{ if (!ON) { @ } }"),
+    "twin-not-spared": (30, "boots.c", "tree_spare(machine, twin);", "if (!ON) { @ }"),
+    "old-id-joins": (30, "roster.c", "boot_host_id(machine, &fresh.card)", "ON ? fresh.card.id : @"),
+    "copy-unnoticed": (30, "boots.c", "session->joined > count", "@ && !ON"),
 }
 
 
@@ -137,7 +144,7 @@ def violation(fault, command):
 
 
 def check(program, *arguments):
-    subprocess.run([program, "--rules", "1-29"], check=True)
+    subprocess.run([program, "--rules", "1-30"], check=True)
     missed = 0
     for fault, (rule, *_) in FAULTS.items():
         found = violation(fault, [program, *(arguments or ["--rules", str(rule)])])

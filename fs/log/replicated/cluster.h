@@ -16,6 +16,13 @@
 
 struct cluster;
 
+/* The last mount that joined from a state directory, and the number of batches before it did. It shows whether another copy
+ * of that directory has been used since. */
+struct lineage {
+	uint64_t mount; /* 0: not known */
+	uint64_t count;
+};
+
 struct cluster_config {
 	char name[CLUSTER_NAME_MAX + 1];
 	struct host_card card;
@@ -32,6 +39,7 @@ struct cluster_config {
 	uint64_t
 		checkpoint_work; /* for a new cluster: about the bytes of log between two checkpoints */
 	size_t part_size;        /* bytes of one part of a checkpoint */
+	struct lineage lineage;
 };
 
 /* The outside world. `answer` and `notice` may call cluster_propose(). No other function may change the cluster. */
@@ -48,7 +56,7 @@ struct cluster_ops {
 	void (*lines)(void *context, struct bytes lines, const struct chain_head *head, bool gap);
 	/* cluster_engine() is another one now. Its node::opens are all 0. */
 	void (*reloaded)(void *context);
-	/* membership::lasting has changed, and must be saved in the state directory. */
+	/* membership::lasting or cluster_identity() has changed, and must be saved in the state directory. */
 	void (*remember)(void *context);
 	/* A message for the operator, with a priority of syslog(3). */
 	void (*say)(void *context, int priority, const char *text);
@@ -121,6 +129,9 @@ bool cluster_holds(const struct cluster *cluster, uint64_t id);
 /* Returns true if the engine does not show yet what a process has done without waiting for an answer. A new
  * server assumes so until it has compared its session's claims with the holds of processes. */
 bool cluster_lags(const struct cluster *cluster);
+
+/* Returns this host's id, which is a new one if it has turned out to be a clone. Stores its lineage. */
+uint64_t cluster_identity(const struct cluster *cluster, struct lineage *lineage);
 
 /* Returns the name of a host by its number, and whether its processes are those of this machine since its boot. */
 const char *cluster_host_name(const struct cluster *cluster, uint32_t host);

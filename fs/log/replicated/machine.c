@@ -30,6 +30,11 @@ void machine_begin_epoch(struct machine *machine, uint32_t epoch)
 	engine_replay(machine->engine, &record);
 }
 
+bool machine_is_old(const struct machine *machine)
+{
+	return hosts_settings(machine->engine)->rules < 2;
+}
+
 struct machine *machine_create(void)
 {
 	struct machine *machine = calloc(1, sizeof(*machine));

@@ -100,6 +100,10 @@ struct machine {
 #define sessions_each(each, machine)                                                               \
 	for (struct session *each = NULL; (each = session_after(machine, each));)
 
+/* The same, with the sessions that have ended. */
+#define sessions_all(each, machine)                                                                \
+	for (struct session *each = NULL; (each = session_next(machine, each));)
+
 /* machine.c */
 
 /* Returns the state before the first batch, or NULL if there is no memory. */
@@ -118,6 +122,9 @@ struct outcome machine_step(struct machine *machine, struct event *event);
 /* Adds a line about a host. */
 void machine_log(struct machine *machine, enum record_kind kind, uint32_t host, const char *detail);
 
+/* Returns true while the first version of the rules is in force. */
+bool machine_is_old(const struct machine *machine);
+
 /* Begins an epoch. Its tokens and the numbers of its files are above those of all earlier ones. */
 void machine_begin_epoch(struct machine *machine, uint32_t epoch);
 
@@ -125,6 +132,9 @@ void machine_begin_epoch(struct machine *machine, uint32_t epoch);
 
 /* Steps through the live sessions. Begin with NULL. Returns NULL at the end. */
 struct session *session_after(const struct machine *machine, const struct session *session);
+
+/* The same, with the sessions that have ended. */
+struct session *session_next(const struct machine *machine, const struct session *session);
 
 /* Return the live session with this id, and the session with this number, live or not. NULL: there is none. */
 struct session *session_find(const struct machine *machine, struct session_id id);
@@ -146,14 +156,37 @@ void session_end(struct machine *machine, struct session *session, const char *w
 /* Raises the version of the rules to the newest that all live sessions know. */
 void rules_raise(struct machine *machine);
 
+/* boots.c */
+
+/* Returns true if two cards have the same id and boot, and if such a card has a live session. */
+bool card_same_boot(const struct host_card *a, const struct host_card *b);
+bool boot_is_live(const struct machine *machine, const struct host_card *card);
+
+/* Returns the id that a clone with this card gets. */
+uint64_t clone_id(const struct host_card *card);
+
+/* Returns that id if this boot has got it already, else the card's own. */
+uint64_t boot_host_id(const struct machine *machine, const struct host_card *card);
+
+/* Returns true if a boot that has never joined has the copy of an older state directory. That directory was last used by
+ * `mount`, which began after `count` batches. */
+bool boot_is_copy(const struct machine *machine, const struct host_card *card, uint64_t mount,
+	uint64_t count);
+
+/* Looks for boots with the sender's id that have run at the same time as it. The later one of each pair gets a new id. */
+void boots_compare(struct machine *machine, const struct session *sender);
+
 /* tree.c */
 
 /* Apply the proposal of an EVENT_CHANGE, and of an EVENT_WRITE. */
 struct outcome tree_change(struct machine *machine, struct proposal *proposal);
 struct outcome tree_edit(struct machine *machine, struct proposal *proposal);
 
-/* Dooms the files in run/ that this host created before its last boot. */
-void tree_reboot(struct machine *machine, const struct host_card *card);
+/* Dooms the files in run/ that the host of a new session created in other boots. They stay while such a boot has a session. */
+void tree_reboot(struct machine *machine, const struct session *joiner);
+
+/* Undoes that for the files of one boot. */
+void tree_spare(struct machine *machine, const struct host_card *card);
 
 /* Removes the doomed files that no host has open. */
 void tree_sweep(struct machine *machine);

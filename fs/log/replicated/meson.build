@@ -4,4 +4,5 @@ replicated_sources = files(
   'machine.c', 'pack.c', 'patrol.c', 'queue.c', 'quota.c', 'reconcile.c', 'restore.c', 'roster.c', 'session.c',
   'snapshot.c', 'tree.c', 'view.c',
 )
+replicated_sources += files('boots.c')
 replicated_lib = static_library('replicated', replicated_sources, dependencies: core)

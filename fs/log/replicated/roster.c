@@ -25,6 +25,13 @@ static size_t place_after(const struct machine *machine, const struct session *s
 	return session ? (size_t)(session - session_at(machine, 0)) + 1 : 0;
 }
 
+struct session *session_next(const struct machine *machine, const struct session *session)
+{
+	const size_t i = place_after(machine, session);
+
+	return i < sessions_count(machine) ? session_at(machine, i) : NULL;
+}
+
 struct session *session_after(const struct machine *machine, const struct session *session)
 {
 	for (size_t i = place_after(machine, session); i < sessions_count(machine); i++)
@@ -136,6 +143,8 @@ void session_hear(struct machine *machine, struct session *session, const struct
 		text_add(&session->pins, batch->pins.data, batch->pins.len);
 	machine->starved |= session->pins.failed;
 	outcomes_prune(session);
+	if (!machine_is_old(machine))
+		boots_compare(machine, session);
 }
 
 /* Ends a session, but leaves its claims. */
@@ -255,6 +264,8 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 
 	if (join_is_stale(machine, batch))
 		return NULL;
+	if (!machine_is_old(machine))
+		fresh.card.id = boot_host_id(machine, &fresh.card);
 	sessions_prune(machine);
 	do
 		fresh.number = machine->last_number = machine->last_number % NUMBERS + 1;
@@ -269,7 +280,7 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	sessions_each(earlier, machine) if (earlier != session &&
 		earlier->id.mount == session->id.mount) session_end(machine, earlier, "expired");
 	machine_log(machine, RECORD_JOIN, session->number, "");
-	tree_reboot(machine, &session->card);
+	tree_reboot(machine, session);
 	return session;
 }
 

@@ -29,6 +29,35 @@ uint32_t cluster_session(const struct cluster *cluster)
 		: 0;
 }
 
+uint64_t cluster_identity(const struct cluster *cluster, struct lineage *lineage)
+{
+	*lineage = cluster->config.lineage;
+	return cluster->config.card.id;
+}
+
+static void clone_become(struct cluster *cluster)
+{
+	cluster->config.card.id = clone_id(&cluster->config.card);
+	cluster_say(cluster, LOG_WARNING,
+		"this host has a new id in %s: another machine has used the old one, so the state "
+		"directory was copied or is an older backup; give each clone an empty state "
+		"directory and a host name of its own",
+		cluster->config.name);
+}
+
+/* Runs before a mount's first join, so that each session is covered by the lineage in its state directory. */
+static void lineage_continue(struct cluster *cluster)
+{
+	struct lineage *lineage = &cluster->config.lineage;
+
+	if (lineage->mount &&
+		boot_is_copy(
+			cluster->machine, &cluster->config.card, lineage->mount, lineage->count))
+		clone_become(cluster);
+	*lineage = (struct lineage){cluster->membership->mount, cluster->machine->count};
+	cluster->ops.remember(cluster->ops.context);
+}
+
 bool own_may_grant(const struct cluster *cluster)
 {
 	return cluster->own.phase == PHASE_SERVING && !cluster->own.disputed &&
@@ -104,6 +133,10 @@ void own_update(struct cluster *cluster)
 	const bool joining = cluster->own.phase == PHASE_JOINING;
 
 	lead_update(cluster, session);
+	if (boot_host_id(cluster->machine, &cluster->config.card) != cluster->config.card.id) {
+		clone_become(cluster);
+		cluster->ops.remember(cluster->ops.context);
+	}
 	if (!session && !joining)
 		own_lose(cluster,
 			cluster->leaving
@@ -157,7 +190,12 @@ void own_run(struct cluster *cluster)
 
 	if (cluster->leaving && cluster->own.phase == PHASE_JOINING)
 		own_end(cluster);
-	if (cluster->load.step != LOAD_NONE || !session)
+	if (cluster->load.step != LOAD_NONE)
+		return;
+	if (cluster->own.phase == PHASE_JOINING &&
+		cluster->config.lineage.mount != cluster->membership->mount)
+		lineage_continue(cluster);
+	if (!session)
 		return;
 	if (cluster->own.phase == PHASE_FENCING && session->slot > cluster->own.fence &&
 		cluster->resumed) {

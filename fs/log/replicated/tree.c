@@ -121,16 +121,47 @@ struct outcome tree_edit(struct machine *machine, struct proposal *proposal)
 		.value = node->number};
 }
 
-void tree_reboot(struct machine *machine, const struct host_card *card)
+/* The join of a dead boot may land late. It has not seen the sessions of the boots after it. */
+void tree_reboot(struct machine *machine, const struct session *joiner)
 {
+	const struct host_card *card = &joiner->card;
 	const struct node *run = node_find(machine->engine, NODE_RUN);
 
 	for (const struct entry *entry = NULL; (entry = entry_after(run, entry));) {
 		const struct session *maker = session_numbered(machine, entry->node->maker.host);
 
-		if (maker && card_same_host(&maker->card, card) && maker->card.boot != card->boot)
+		if (maker && card_same_host(&maker->card, card) && maker->card.boot != card->boot &&
+			(maker->joined <= joiner->report.applied || machine_is_old(machine)))
 			doom(machine, entry->node);
 	}
+}
+
+/* Returns the card of the boot for whose end a file is doomed, or NULL if it is doomed for having no name. */
+static const struct host_card *boot_of(const struct machine *machine, const struct node *node)
+{
+	const struct session *maker =
+		node_is_nameless(node) ? NULL : session_numbered(machine, node->maker.host);
+
+	return maker ? &maker->card : NULL;
+}
+
+void tree_spare(struct machine *machine, const struct host_card *card)
+{
+	for (size_t i = 0; i < ARRAY_COUNT(&machine->doomed, struct node *); i++) {
+		struct node *node = *ARRAY_AT(&machine->doomed, struct node *, i);
+		const struct host_card *boot = boot_of(machine, node);
+
+		if (boot && card_same_boot(boot, card))
+			node->doomed = SPARED;
+	}
+}
+
+/* Returns true if the boot that made a file may still be running. */
+static bool may_be_live(const struct machine *machine, const struct node *node)
+{
+	const struct host_card *boot = machine_is_old(machine) ? NULL : boot_of(machine, node);
+
+	return boot && boot_is_live(machine, boot);
 }
 
 static bool is_pinned(const struct machine *machine, const struct node *node)
@@ -178,10 +209,11 @@ void tree_sweep(struct machine *machine)
 		!session_is_superseded(machine, session)) settled = session->report.settled;
 	for (size_t i = count; i-- > 0;) {
 		struct node *node = *ARRAY_AT(doomed, struct node *, i);
+		const bool due = node->doomed <= settled && !may_be_live(machine, node);
 
-		if (node->doomed == SPARED || (node->doomed <= settled && node->entries.root))
+		if (node->doomed == SPARED || (due && node->entries.root))
 			node->doomed = 0;
-		else if (node->doomed <= settled && !is_pinned(machine, node))
+		else if (due && !is_pinned(machine, node))
 			node_end(machine, node);
 		else
 			*ARRAY_AT(doomed, struct node *, --first) = node;

@@ -1,0 +1,93 @@
+/* Tells a host that has rebooted from a clone, which has a copy of its state directory. See machine.h.
+ *
+ * Both join with the host's id and another boot. Two boots of one machine never run at the same time, so they cannot both
+ * have seen a join of the other. One of them may have: a batch of a dead boot can land late. */
+#include "machine.h"
+
+#define ID_FACTOR 0x9e3779b97f4a7c15 /* any large odd number */
+
+/* The batches that the sessions of one boot have lived through. */
+struct life {
+	uint64_t joined, applied;
+};
+
+bool card_same_boot(const struct host_card *a, const struct host_card *b)
+{
+	return a->id == b->id && a->boot == b->boot;
+}
+
+uint64_t clone_id(const struct host_card *card)
+{
+	return ((card->id + card->boot) * ID_FACTOR + ID_FACTOR) | 1;
+}
+
+static bool boot_is_known(const struct machine *machine, const struct host_card *card)
+{
+	sessions_all(session, machine) if (card_same_boot(&session->card, card)) return true;
+	return false;
+}
+
+bool boot_is_live(const struct machine *machine, const struct host_card *card)
+{
+	sessions_each(session, machine) if (card_same_boot(&session->card, card)) return true;
+	return false;
+}
+
+uint64_t boot_host_id(const struct machine *machine, const struct host_card *card)
+{
+	const struct host_card clone = {.id = clone_id(card), .boot = card->boot};
+
+	return boot_is_known(machine, &clone) ? clone.id : card->id;
+}
+
+bool boot_is_copy(
+	const struct machine *machine, const struct host_card *card, uint64_t mount, uint64_t count)
+{
+	sessions_all(session, machine) if (session->card.id == card->id && session->slot > 1 &&
+		session->joined > count &&
+		session->id.mount != mount) return !boot_is_known(machine, card);
+	return false;
+}
+
+static struct life life_of(const struct machine *machine, const struct host_card *card)
+{
+	struct life life = {UINT64_MAX, 0};
+
+	sessions_all(session, machine)
+	{
+		if (!card_same_boot(&session->card, card))
+			continue;
+		if (life.joined > session->joined)
+			life.joined = session->joined;
+		if (life.applied < session->report.applied)
+			life.applied = session->report.applied;
+	}
+	return life;
+}
+
+static void clone_part(
+	struct machine *machine, const struct host_card *twin, struct host_card clone)
+{
+	tree_spare(machine, twin);
+	tree_spare(machine, &clone);
+	sessions_all(session, machine) if (card_same_boot(&session->card, &clone))
+		session->card.id = clone_id(&clone);
+}
+
+void boots_compare(struct machine *machine, const struct session *sender)
+{
+	sessions_all(other, machine)
+	{
+		if (other->card.id != sender->card.id || other->card.boot == sender->card.boot)
+			continue;
+		const struct life own = life_of(machine, &sender->card);
+		const struct life theirs = life_of(machine, &other->card);
+
+		if (own.applied < theirs.joined || theirs.applied < own.joined)
+			continue;
+		if (own.joined < theirs.joined)
+			clone_part(machine, &sender->card, other->card);
+		else
+			clone_part(machine, &other->card, sender->card);
+	}
+}
