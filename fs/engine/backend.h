@@ -18,6 +18,7 @@ struct standing {
 	bool loading;     /* the engine is still empty, since the state is not read yet */
 	bool serving;     /* grants can be logged */
 	bool lags; /* the engine does not show yet what a process has done without waiting for an answer */
+	bool joining; /* it has no session, and is trying to get one */
 };
 
 struct backend {

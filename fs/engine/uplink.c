@@ -102,9 +102,11 @@ static struct standing uplink_standing(const struct host *host)
 {
 	const struct cluster *cluster = host->uplink->cluster;
 	const enum cluster_state state = cluster_state(cluster);
+	const uint32_t session = cluster_session(cluster);
 
-	return (struct standing){cluster_host(cluster), cluster_session(cluster),
-		state == CLUSTER_LOADING, state == CLUSTER_SERVING, cluster_lags(cluster)};
+	return (struct standing){cluster_host(cluster), session, state == CLUSTER_LOADING,
+		state == CLUSTER_SERVING, cluster_lags(cluster),
+		!session && state != CLUSTER_ENDED};
 }
 
 static bool uplink_holds(const struct host *host, uint64_t id)

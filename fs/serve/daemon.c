@@ -54,6 +54,7 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 	list_init(&daemon->reads);
 	list_init(&daemon->polled);
 	list_init(&daemon->bound);
+	list_init(&daemon->parked);
 	contents_init(&daemon->contents);
 	daemon->locks_release = file_lock_release;
 	daemon->next_id = 1;

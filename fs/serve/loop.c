@@ -20,6 +20,7 @@
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/common/request.h"
+#include "fs/files/plain/locking.h"
 #include "fs/system/clock.h"
 #include "fs/system/fuse.h"
 #include "fs/system/message.h"
@@ -386,6 +387,7 @@ int loop_run(struct daemon *daemon, void (*ready)(void *), void *context)
 	loop_stop(&loop);
 	daemon->stopping = true;
 	releases_reply(daemon);
+	lockings_resume(daemon);
 	unnamed_refuse(daemon);
 	lagging_handle(daemon);
 	views_open(daemon);

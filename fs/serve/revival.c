@@ -14,6 +14,7 @@
 #include "fs/files/plain/file_lock.h"
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
+#include "fs/files/plain/lost_lock.h"
 #include "fs/files/plain/plain.h"
 #include "fs/system/clock.h"
 #include "fs/system/fuse.h"
@@ -49,6 +50,7 @@ static void unlock_repeat(struct daemon *daemon, const struct carry_request *req
 {
 	const struct carry_head *head = daemon->carry.head;
 	const struct lock_call call = {.inode = file->inode,
+		.fh = request->fh,
 		.owner = request->owner,
 		.kind = request->kind == WIRE_UNFLOCK ? HOLD_FLOCK : HOLD_FCNTL};
 
@@ -211,7 +213,7 @@ static void files_revive(struct daemon *daemon, const struct revival *revival)
 	for (uint64_t i = 1; i < carry->head->n_files; i++) {
 		struct carry_file *file = &carry->files[i];
 
-		if (file->kind == CARRY_NONE)
+		if (file->kind == CARRY_NONE || carry_is_note(file))
 			continue;
 		/* An open that nobody got is none, and one that comes again is made again. */
 		if (file->undelivered ||
@@ -251,6 +253,7 @@ void revival_begin(struct daemon *daemon)
 	if (revival->resends)
 		waits_match(daemon, revival);
 	files_revive(daemon, revival);
+	notes_revive(daemon);
 	promises_keep(&revival->promises, daemon->carry.head);
 }
 

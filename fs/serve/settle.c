@@ -5,6 +5,8 @@
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/common/request.h"
+#include "fs/files/plain/locking.h"
+#include "fs/files/plain/lost_lock.h"
 #include "inflight.h"
 #include "lagging.h"
 #include "releases.h"
@@ -16,6 +18,8 @@ void requests_settle(struct daemon *daemon)
 	if (daemon->host.backend->send)
 		daemon->host.backend->send(&daemon->host);
 	host_flush(&daemon->host);
+	notes_check(daemon);
+	lockings_resume(daemon);
 	lagging_handle(daemon);
 	if (daemon->undelivered) {
 		undelivered_close(daemon);

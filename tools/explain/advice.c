@@ -301,7 +301,8 @@ static void remove_advise(struct advice *advice, const struct reasons *reasons, 
 static void flock_advise(struct advice *advice, const cJSON *status, const char *word)
 {
 	const cJSON *holder = json_object(status, "holder"), *file = json_object(status, "file");
-	const bool queued = json_object(status, "freeze") || json_count(status, "waiters") > 0;
+	const bool queued = json_object(status, "freeze") || json_count(status, "waiters") > 0 ||
+		json_count(status, "lost_locks") > 0;
 
 	if (file && !json_is(file, "type", "file"))
 		return;
@@ -334,13 +335,18 @@ void advice_find_file(struct advice *advice, const struct reasons *reasons, cons
 	const cJSON *status = reasons->status, *holder = json_object(status, "holder");
 	const cJSON *removed = cJSON_GetObjectItemCaseSensitive(status, "removed");
 	const cJSON *former = json_object(cJSON_GetArrayItem(removed, 0), "holder");
+	const bool lost = json_count(status, "lost_locks") > 0;
 	char word[WORD_QUOTED];
 
 	*advice = (struct advice){0};
 	word_quote(word, path);
+	if (lost)
+		snprintf(advice->warning, sizeof(advice->warning),
+			"end the job that lost its lock if it is stuck; other hosts do not wait "
+			"for it");
 	if (reasons->lockfile.use == USE_STALE)
 		remove_advise(advice, reasons, word);
-	else if (lockfile_blocks(&reasons->lockfile))
+	else if (lockfile_blocks(&reasons->lockfile) && !lost)
 		snprintf(advice->ask, sizeof(advice->ask),
 			"leave it in place while its program may be running");
 	else if (!former) /* a new lock would not wait for that holder */

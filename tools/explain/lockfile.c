@@ -141,6 +141,9 @@ static bool file_judge(
 
 	if (json_object(status, "holder"))
 		return decide(lockfile, USE_LOCKED, "a process holds its lock");
+	if (json_count(status, "lost_locks") > 0)
+		return decide(
+			lockfile, USE_LIVE, "a job on this host still runs under a lost lock");
 	if ((clues->error == ENOENT || clues->error == ENOTDIR) && !file)
 		return decide(lockfile, USE_FREE, "there is no such file");
 	if (past == PAST_LOCKED || json_count(status, "waiters") > 0)

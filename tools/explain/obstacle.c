@@ -165,6 +165,30 @@ void removed_print(const cJSON *status, const char *indent)
 	}
 }
 
+void lost_print(const cJSON *status, const char *indent)
+{
+	const cJSON *lock;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "lost_locks"))
+	{
+		const bool shared = json_is(lock, "mode", "shared");
+		const int64_t waiting = json_int(lock, "waiters", 0);
+		char text[REFUSAL_TEXT] = "";
+
+		process_add(text, lock);
+		if (json_is(lock, "pid_status", "dead"))
+			text_append(
+				text, sizeof(text), " (ended; another process has its descriptor)");
+		printf("%s%s lost its %slock on %s with the session and has not unlocked it; this "
+		       "host keeps other %s out",
+			indent, text, shared ? "shared " : "", json_text(lock, "name"),
+			shared ? "writers" : "processes");
+		if (waiting > 0)
+			printf(" (%" PRId64 " waiting)", waiting);
+		putchar('\n');
+	}
+}
+
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope)
 {
 	const char *owner = json_text(freeze, "owner"), *reason = json_text(freeze, "reason");

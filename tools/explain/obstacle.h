@@ -38,6 +38,9 @@ const char *holder_call(const cJSON *holder);
 /* Prints a line for each removed file in a target_status() that is still locked. */
 void removed_print(const cJSON *status, const char *indent);
 
+/* Prints a line for each lock in a status that was lost with the host's session, and whose holder has not unlocked it. */
+void lost_print(const cJSON *status, const char *indent);
+
 /* "frozen by ada (new disks), thaws in 7 s" of a freeze as status/<name>.json has it; with `scope`, it says so
  * when that is a freeze of the whole mount. */
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope);

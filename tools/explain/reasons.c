@@ -320,6 +320,7 @@ void reasons_print(const struct reasons *reasons)
 	cooldown_print(json_object(reasons->status, "cooldown"));
 	list_print(reasons->status, "holders", holder_print);
 	list_print(reasons->status, "waiters", waiter_print);
+	lost_print(reasons->status, "  lost    ");
 	lockfile_print(&reasons->lockfile, reasons->status);
 	removed_print(reasons->status, "  beware  ");
 	for (int i = 0; i < DENIALS; i++)

@@ -23,6 +23,7 @@ struct refusal;
 struct revival;
 
 #define RELEASES_MAX 64 /* replies to a close that may be put off: nobody waits for one */
+#define NOTE_BUCKETS 1024
 
 /* The request in hand. */
 struct call {
@@ -49,11 +50,18 @@ struct daemon {
 	struct list
 		interrupted; /* of struct request: marked by libfuse, not yet told to the engine */
 	struct list unnamed; /* requests that wait for the name of their user */
-	struct list caught_up;    /* requests that have waited for a commit, see lagging.h */
-	struct list openings;     /* of struct opening: views to render after the batch's answers */
-	struct list reads;        /* of struct audit_read: waiting for the next event */
-	struct list polled;       /* of struct audit: somebody sleeps in poll(2) on it */
-	struct list bound;        /* of struct hold_more: holds that end with their process */
+	struct list caught_up; /* requests that have waited for a commit, see lagging.h */
+	struct list openings;  /* of struct opening: views to render after the batch's answers */
+	struct list reads;     /* of struct audit_read: waiting for the next event */
+	struct list polled;    /* of struct audit: somebody sleeps in poll(2) on it */
+	struct list bound;     /* of struct hold_more: holds that end with their process */
+	struct list parked;    /* of struct locking: waiters that are in no queue, see locking.h */
+	struct {
+		struct carry_file *buckets[NOTE_BUCKETS]; /* by lock_note::file */
+		uint64_t broken;  /* counters::broken at the last notes_check() */
+		bool checked;     /* this server has made that check */
+		bool freed;       /* a parked waiter may be free to queue */
+	} notes;                  /* see lost_lock.h */
 	struct orphans orphans;   /* holds from earlier mounts */
 	struct kept *kept;        /* descriptors that outlive this server */
 	int supervisor_fd;        /* readable once the supervisor has died; -1: there is none */

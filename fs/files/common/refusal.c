@@ -159,6 +159,8 @@ static void refusal_note(
 	refusal->backend = daemon->host.backend;
 	refusal->deed = asked->deed;
 	refusal->dir = asked->dir;
+	refusal->lost = asked->lost;
+	refusal->lost_by = asked->lost_by;
 	refusal->name_len = asked->name ? strlen(asked->name) : 0;
 	text_keep(refusal->name, sizeof(refusal->name), asked->name, refusal->name_len);
 	text_keep(refusal->said, SAID_MAX, asked->said, asked->said ? asked->size : 0);

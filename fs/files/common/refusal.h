@@ -27,6 +27,8 @@ struct asked {
 	const char *said;  /* what was written, up to SAID_MAX bytes; NULL: unknown */
 	size_t size;       /* of what was written */
 	uint64_t since_ns; /* when the wait began (CLOCK_MONOTONIC); 0: it did not wait */
+	bool lost;         /* a lock that was lost with the session is in the way */
+	int32_t lost_by;   /* the process that still relies on that lock; 0: not known */
 };
 
 /* Texts may be cut. `said` has the circle of a deadlock instead, or the name of a host that is too old. */
@@ -39,6 +41,8 @@ struct refusal {
 	const struct backend *backend; /* for its words */
 	int error;                     /* an errno */
 	int log_error;                 /* EIO: why the log could not be written; 0: not known */
+	bool lost;                     /* these two are as in struct asked */
+	int32_t lost_by;
 	enum deed deed;
 	uint32_t dir;
 	size_t name_len; /* before it was cut */

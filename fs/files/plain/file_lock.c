@@ -6,27 +6,22 @@
 #include <stdlib.h>
 
 #include "core/rules/file_lock.h"
-#include "core/state/lock.h"
 #include "core/base/path.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
 #include "fs/system/process.h"
 #include "fs/system/restart.h"
+#include "locking.h"
+#include "lost_lock.h"
 #include "plain.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/request.h"
 #include "fs/files/common/wait.h"
 
-#define FAMILY_MAX 64 /* generations that are searched for a holder or an opener */
-
-/* A request that locks or unlocks. */
-struct locking {
+/* A request that unlocks. */
+struct unlocking {
 	struct request request;
-	uint64_t id; /* of the claim */
-	uint64_t inode, fh;
-	struct process_id process;
-	uint32_t wait; /* its entry, see carry_wait; 0: it unlocks */
-	enum mode mode;
+	uint64_t fh;
 };
 
 /* Returns locker::file. A text has a new inode with each look-up, and all of them share one lock. */
@@ -64,7 +59,7 @@ static void name_fill(const struct daemon *daemon, uint64_t number, char *name)
 	path_shorten(path, name);
 }
 
-static void spec_fill(const struct daemon *daemon, const struct lock_call *call, struct spec *spec)
+void lock_spec(const struct daemon *daemon, const struct lock_call *call, struct spec *spec)
 {
 	*spec = (struct spec){.mode = call->type == F_RDLCK ? MODE_SHARED : MODE_EXCLUSIVE,
 		.slots = 1,
@@ -74,14 +69,28 @@ static void spec_fill(const struct daemon *daemon, const struct lock_call *call,
 	name_fill(daemon, call->inode, spec->names);
 }
 
-void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode)
+/* Adds the name of the lock to `asked`, and refuses the request. */
+static void named_refuse(
+	struct daemon *daemon, fuse_req_t req, int error, uint64_t inode, struct asked asked)
 {
 	char name[NAME_MAX_LEN + 1];
 
 	name_fill(daemon, inode, name);
 	if (inode_is_node(inode))
 		node_lock_name(inode_node(daemon, inode), name);
-	refuse(req, error, &(struct asked){deed, DIR_FILES, name});
+	asked.name = name;
+	refuse(req, error, &asked);
+}
+
+void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode)
+{
+	named_refuse(daemon, req, error, inode, (struct asked){deed, DIR_FILES});
+}
+
+void lock_refuse_lost(struct daemon *daemon, fuse_req_t req, int error, uint64_t inode, int32_t pid)
+{
+	named_refuse(daemon, req, error, inode,
+		(struct asked){DEED_LOCK, DIR_FILES, .lost = true, .lost_by = pid});
 }
 
 /* Returns the event that ends all locks through an open file. */
@@ -107,8 +116,7 @@ static bool may_unlock(const struct daemon *daemon, const struct event *event)
 	return locks_are_unknown(daemon) || file_has_locks(daemon->host.engine, event);
 }
 
-/* Returns carry_file::session, after clearing it if the file's locks have ended within that session. */
-static uint32_t session_of(const struct daemon *daemon, struct carry_file *file)
+uint32_t lock_session(const struct daemon *daemon, struct carry_file *file)
 {
 	if (file->session && file->session == host_session(&daemon->host)) {
 		const struct event release = release_of(daemon, file);
@@ -119,133 +127,42 @@ static uint32_t session_of(const struct daemon *daemon, struct carry_file *file)
 	return file->session;
 }
 
-/* Keeps the process of a new hold, to tell at the last close how it ended. */
-static void holder_note(
-	struct daemon *daemon, const struct locking *locking, struct carry_file *file)
+static void unlocking_done(struct daemon *daemon, struct request *request, enum err err)
 {
-	file->session = daemon->carry.head->membership.ordinal;
-	if (file->holder && process_same(process_id(file->holder), locking->process))
-		return;
-	process_put(file->holder);
-	file->holder = process_revive(locking->process);
-}
-
-static void locking_done(struct daemon *daemon, struct request *request, enum err err)
-{
-	struct locking *locking = container_of(request, struct locking, request);
-	const struct handle *handle = handle_find(daemon, locking->fh);
-	fuse_req_t req = request_take(request);
+	struct unlocking *unlocking = container_of(request, struct unlocking, request);
+	const struct handle *handle = handle_find(daemon, unlocking->fh);
 
 	if (err == ERR_NO_MEMORY && daemon->revival)
 		server_restart();
-	if (err == ERR_INTERRUPTED)
-		wait_pause(daemon, locking->wait, locking->inode, locking->mode, req);
-	if (handle && err == OK && locking->wait)
-		holder_note(daemon, locking, handle->file);
-	if (handle && !locking->wait &&
-		session_of(daemon, handle->file) != host_session(&daemon->host))
+	if (handle && lock_session(daemon, handle->file) != host_session(&daemon->host))
 		handle->file->session = 0; /* an unlock lifts the fence of a lost session */
 	if (err == OK)
-		fuse_reply_err(req, 0);
+		fuse_reply_err(request_take(request), 0);
 	else
-		lock_refuse(daemon, req, errno_of(err), DEED_LOCK, locking->inode);
-	carry_wait_remove(&daemon->carry, locking->wait);
-	free(locking);
+		lock_refuse(daemon, request_take(request), errno_of(err), DEED_LOCK, 0);
+	free(unlocking);
 }
 
-static void locking_interrupt(struct daemon *daemon, struct request *request)
-{
-	struct event event = {
-		.kind = EVENT_INTERRUPT, .id = container_of(request, struct locking, request)->id};
-
-	host_step(&daemon->host, &event);
-}
-
-static uint64_t locking_unique(const struct daemon *daemon, const struct request *request)
-{
-	return daemon->carry.waits[container_of(request, const struct locking, request)->wait]
-		.unique;
-}
-
-static const struct request_type lock_type = {
-	.done = locking_done, .unique = locking_unique, .interrupt = locking_interrupt};
-static const struct request_type unlock_type = {.done = locking_done};
-
-/* Adds the caller's ancestors where they matter. A reader goes first if one of them reads. And the holder of a flock(2)
- * lock is the one that opened the file: after `exec 9>file; flock 9` that is the shell. */
-static void family_fill(const struct daemon *daemon, const struct carry_file *file,
-	struct event *event, struct process_id family[FAMILY_MAX])
-{
-	const bool inherited = event->hold == HOLD_FLOCK && file->kind == CARRY_NODE &&
-		file->tid != event->who.tid && file->tid != event->who.process.pid;
-	const bool reads = event->spec->mode == MODE_SHARED &&
-		(daemon->host.backend->commits_later
-				? lock_of_file(daemon->host.engine, event->locker.file) !=
-					NULL /* a writer may be on its way */
-				: file_contended(daemon->host.engine, event->locker.file));
-
-	if (!inherited && !reads)
-		return;
-	event->family = family;
-	event->relatives = process_family(event->who.tid, family, FAMILY_MAX);
-	for (size_t i = 0; inherited && i < event->relatives; i++)
-		if (family[i].pid == file->tid)
-			event->who.process = family[i];
-}
-
-static void lock_ask(struct daemon *daemon, fuse_req_t req, const struct lock_call *call,
-	struct carry_file *file, struct event event)
-{
-	const uint32_t wait = wait_enter(daemon);
-	struct locking *locking = wait ? malloc(sizeof(*locking)) : NULL;
-	struct process_id family[FAMILY_MAX];
-	struct process *process;
-	struct spec spec;
-
-	if (!locking && wait && daemon->revival) /* a waiter must not notice */
-		server_restart();
-	if (!locking) {
-		carry_wait_remove(&daemon->carry, wait);
-		fuse_reply_err(req, ENOLCK);
-		return;
-	}
-	spec_fill(daemon, call, &spec);
-	daemon->host.call.relies = session_of(daemon, file);
-	event.id = daemon_claim(daemon);
-	event.spec = &spec;
-	event.request = &locking->request;
-	event.who = request_actor(req, &process);
-	family_fill(daemon, file, &event, family);
-	*locking = (struct locking){.id = event.id,
-		.inode = call->inode,
-		.fh = call->fh,
-		.process = event.who.process,
-		.wait = wait,
-		.mode = spec.mode};
-	request_init(&locking->request, req, &lock_type);
-	wait_ask(daemon, wait, call->inode, &event);
-	process_put(process);
-}
+static const struct request_type unlock_type = {.done = unlocking_done};
 
 /* Sends an EVENT_UNLOCK. It cannot fail: without memory the reply does not wait for the batch, but ends it. */
 static void unlock_ask(struct daemon *daemon, fuse_req_t req, uint64_t fh, struct event *event)
 {
-	struct locking *locking = req ? malloc(sizeof(*locking)) : NULL;
+	struct unlocking *unlocking = req ? malloc(sizeof(*unlocking)) : NULL;
 
-	if (locking) {
-		*locking = (struct locking){.fh = fh};
-		request_init(&locking->request, req, &unlock_type);
-		event->request = &locking->request;
+	if (unlocking) {
+		*unlocking = (struct unlocking){.fh = fh};
+		request_init(&unlocking->request, req, &unlock_type);
+		event->request = &unlocking->request;
 	}
 	host_step(&daemon->host, event);
-	if (req && !locking) {
+	if (req && !unlocking) {
 		host_flush(&daemon->host);
 		fuse_reply_err(req, 0);
 	}
 }
 
-/* Returns the event of a call without its kind, and marks the open file as one that may have locks. */
-static struct event event_of(
+struct event lock_event(
 	const struct daemon *daemon, const struct lock_call *call, struct carry_file *file)
 {
 	struct event event = {.hold = call->kind, .who.process.host = host_number(&daemon->host)};
@@ -260,9 +177,10 @@ static struct event event_of(
 void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_call *call,
 	struct carry_file *file)
 {
-	struct event event = event_of(daemon, call, file);
+	struct event event = lock_event(daemon, call, file);
 
 	event.kind = EVENT_UNLOCK;
+	notes_unlock(daemon, call);
 	unlock_ask(daemon, req, call->fh, &event);
 }
 
@@ -282,7 +200,7 @@ void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call
 	} else if (call->type == F_UNLCK) {
 		file_lock_unset(daemon, req, call, handle->file);
 	} else {
-		lock_ask(daemon, req, call, handle->file, event_of(daemon, call, handle->file));
+		locking_begin(daemon, req, call);
 	}
 }
 
@@ -291,13 +209,17 @@ void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call
 	const struct handle *handle = handle_find(daemon, call->fh);
 	const struct engine *engine = daemon->host.engine;
 	struct flock found = {.l_type = F_UNLCK};
+	struct lock_note lost;
 	struct record hold;
 	struct spec spec;
 
-	if (handle && handle->file->kind != CARRY_HOLD) {
-		struct event event = event_of(daemon, call, handle->file);
+	if (lost_lock_find(daemon, call, &lost)) {
+		found = (struct flock){
+			.l_type = lost.shared ? F_RDLCK : F_WRLCK, .l_pid = lost.process.pid};
+	} else if (handle && handle->file->kind != CARRY_HOLD) {
+		struct event event = lock_event(daemon, call, handle->file);
 
-		spec_fill(daemon, call, &spec);
+		lock_spec(daemon, call, &spec);
 		event.spec = &spec;
 		if (engine_hold(engine, file_blocker(engine, &event), &hold))
 			found = (struct flock){
@@ -324,6 +246,8 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 		.locker = {.file = file_of(daemon, inode), .owner = owner}};
 	struct process *process;
 
+	notes_unlock(
+		daemon, &(struct lock_call){.inode = inode, .owner = owner, .kind = HOLD_FCNTL});
 	if (daemon->stopping || !may_unlock(daemon, &event)) {
 		if (req)
 			fuse_reply_err(req, 0);
@@ -345,6 +269,8 @@ void file_lock_release(struct daemon *daemon, struct carry_file *file)
 {
 	struct event event = release_of(daemon, file);
 
+	if (!daemon->stopping)
+		notes_release(daemon, file);
 	if (!daemon->stopping && may_unlock(daemon, &event)) {
 		if (file->holder)
 			end_fill(file->holder, &event);
@@ -361,7 +287,7 @@ bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle
 	if (!handle || !handle->file->locked)
 		return false;
 	const struct locker locker = locker_of(daemon, handle->file);
-	const uint32_t session = daemon->host.call.relies = session_of(daemon, handle->file);
+	const uint32_t session = daemon->host.call.relies = lock_session(daemon, handle->file);
 
 	if (daemon->host.backend->logs_writes && !plain_removed(handle))
 		return false;
@@ -389,7 +315,7 @@ void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause)
 	struct event event = wait_paused_event(daemon, pause);
 	struct spec spec;
 
-	spec_fill(daemon, &call, &spec);
+	lock_spec(daemon, &call, &spec);
 	event.spec = &spec;
 	event.hold = HOLD_FLOCK;
 	event.locker.file = file_of(daemon, pause->inode);

@@ -38,8 +38,22 @@ void file_lock_release(struct daemon *daemon, struct carry_file *file);
 /* Returns what identifies the locks through an open file, without an owner. */
 struct locker locker_of(const struct daemon *daemon, const struct carry_file *file);
 
+/* Fills in what a call asks the engine for. */
+void lock_spec(const struct daemon *daemon, const struct lock_call *call, struct spec *spec);
+
+/* Returns the event of a call without its kind, and marks the open file as one that may have locks. */
+struct event lock_event(
+	const struct daemon *daemon, const struct lock_call *call, struct carry_file *file);
+
+/* Returns carry_file::session, after clearing it if the file's locks have ended within that session. */
+uint32_t lock_session(const struct daemon *daemon, struct carry_file *file);
+
 /* Replies with an errno, and keeps the reason for the file "why". */
 void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode);
+
+/* Does the same for a request that the lost lock of process `pid` is in the way of. */
+void lock_refuse_lost(
+	struct daemon *daemon, fuse_req_t req, int error, uint64_t inode, int32_t pid);
 
 /* Returns true after refusing a write through an open file whose lock is lost. In a cluster the log decides that, so this only
  * notes in host::call which session the write relies on. A file that was opened after its removal has no log. */

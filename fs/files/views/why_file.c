@@ -318,8 +318,22 @@ static void file_write(const struct refusal *refusal, struct text *text)
 	}
 }
 
+static void lost_lock_write(const struct refusal *refusal, struct text *text)
+{
+	text_put(text, "a process");
+	if (refusal->lost_by > 0)
+		text_printf(text, " (pid %d)", refusal->lost_by);
+	text_put(text,
+		" lost this lock with the host's session and has not unlocked it; "
+		"wait for that job, or end it");
+}
+
 static void reason_write(const struct refusal *refusal, struct text *text)
 {
+	if (refusal->lost && (refusal->error == EAGAIN || refusal->error == EINTR)) {
+		lost_lock_write(refusal, text);
+		return;
+	}
 	if (refusal->dir == DIR_FILES && refusal->deed != DEED_LOCK) {
 		file_write(refusal, text);
 		return;

@@ -1,0 +1,296 @@
+/* See locking.h. */
+#include "locking.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+#include "core/rules/file_lock.h"
+#include "core/state/lock.h"
+#include "fs/files/common/daemon.h"
+#include "fs/files/common/errors.h"
+#include "fs/files/common/request.h"
+#include "fs/files/common/wait.h"
+#include "fs/system/process.h"
+#include "fs/system/restart.h"
+#include "lost_lock.h"
+#include "plain.h"
+
+#define FAMILY_MAX 64 /* generations that are searched for a holder or an opener */
+
+struct locking {
+	struct request request;
+	struct list parked; /* daemon::parked, or alone */
+	struct lock_call call;
+	struct process_id process;
+	uint64_t id;       /* of the claim */
+	uint64_t since_ns; /* when its wait began, which orders the parked waiters */
+	uint32_t wait;     /* its entry, see carry_wait */
+	uint32_t session;  /* the end of this session parks it; 0: no such end does */
+	bool interrupted;
+};
+
+/* Keeps the process of a new hold, to tell at the last close how it ended. */
+static void holder_note(
+	struct daemon *daemon, const struct locking *locking, struct carry_file *file)
+{
+	file->session = daemon->carry.head->membership.ordinal;
+	if (file->holder && process_same(process_id(file->holder), locking->process))
+		return;
+	process_put(file->holder);
+	file->holder = process_revive(locking->process);
+}
+
+/* Replies to a request and frees it. */
+static void locking_end(struct daemon *daemon, struct locking *locking, enum err err)
+{
+	const struct lock_call *call = &locking->call;
+	const struct handle *handle = handle_find(daemon, call->fh);
+	fuse_req_t req = request_take(&locking->request);
+	struct lock_note lost;
+
+	list_remove(&locking->parked);
+	if (err == ERR_INTERRUPTED)
+		wait_pause(daemon, locking->wait, call->inode,
+			call->type == F_RDLCK ? MODE_SHARED : MODE_EXCLUSIVE, req);
+	if (handle && err == OK) {
+		note_add(daemon, call, fuse_req_ctx(req)->uid, locking->process);
+		holder_note(daemon, locking, handle->file);
+	}
+	if (err == OK)
+		fuse_reply_err(req, 0);
+	else if (lost_lock_find(daemon, call, &lost))
+		lock_refuse_lost(daemon, req, errno_of(err), call->inode, lost.process.pid);
+	else
+		lock_refuse(daemon, req, errno_of(err), DEED_LOCK, call->inode);
+	carry_wait_remove(&daemon->carry, locking->wait);
+	free(locking);
+}
+
+static struct locking *parked_at(const struct list *item)
+{
+	return container_of(item, struct locking, parked);
+}
+
+/* Keeps a request out of the engine. It fails if it must not wait. */
+static void locking_park(struct daemon *daemon, struct locking *locking)
+{
+	struct list *next = &daemon->parked;
+
+	daemon->carry.waits[locking->wait].since_ns = locking->since_ns | CARRY_ON_FILE;
+	if (!locking->call.waits || locking->interrupted) {
+		locking_end(
+			daemon, locking, locking->call.waits ? ERR_INTERRUPTED : ERR_WOULD_WAIT);
+		return;
+	}
+	while (next->prev != &daemon->parked && parked_at(next->prev)->since_ns > locking->since_ns)
+		next = next->prev;
+	list_add_before(next, &locking->parked);
+}
+
+static bool is_blocked(const struct daemon *daemon, const struct locking *locking)
+{
+	struct lock_note lost;
+
+	return lost_lock_find(daemon, &locking->call, &lost);
+}
+
+/* Ends the hold of a call's owner in the engine. */
+static void grant_return(struct daemon *daemon, const struct lock_call *call)
+{
+	const struct handle *handle = handle_find(daemon, call->fh);
+
+	if (!handle)
+		return;
+	struct event event = lock_event(daemon, call, handle->file);
+
+	event.kind = EVENT_UNLOCK;
+	host_step(&daemon->host, &event);
+}
+
+static void locking_done(struct daemon *daemon, struct request *request, enum err err)
+{
+	struct locking *locking = container_of(request, struct locking, request);
+
+	if (err == ERR_NO_MEMORY && daemon->revival)
+		server_restart();
+	if (err != OK) /* flock(2) releases a lock that it cannot upgrade at once */
+		note_check(daemon, &locking->call);
+	if (err == OK && is_blocked(daemon, locking)) { /* a try from an earlier session */
+		grant_return(daemon, &locking->call);
+		locking_park(daemon, locking);
+	} else if ((err == ERR_FENCED || err == ERR_LOG) && locking->session &&
+		locking->session != host_session(&daemon->host)) {
+		daemon->notes.freed = true;
+		locking_park(daemon, locking);
+	} else {
+		locking_end(daemon, locking, err);
+	}
+}
+
+static void locking_interrupt(struct daemon *daemon, struct request *request)
+{
+	struct locking *locking = container_of(request, struct locking, request);
+
+	locking->interrupted = true;
+	if (list_empty(&locking->parked))
+		host_step(
+			&daemon->host, &(struct event){.kind = EVENT_INTERRUPT, .id = locking->id});
+	else
+		locking_end(daemon, locking, ERR_INTERRUPTED);
+}
+
+static uint64_t locking_unique(const struct daemon *daemon, const struct request *request)
+{
+	return daemon->carry.waits[container_of(request, const struct locking, request)->wait]
+		.unique;
+}
+
+static const struct request_type lock_type = {
+	.done = locking_done, .unique = locking_unique, .interrupt = locking_interrupt};
+
+/* Adds the caller's ancestors where they matter. A reader goes first if one of them reads. And the holder of a flock(2)
+ * lock is the one that opened the file: after `exec 9>file; flock 9` that is the shell. */
+static void family_fill(const struct daemon *daemon, const struct carry_file *file,
+	struct event *event, struct process_id family[FAMILY_MAX])
+{
+	const bool inherited = event->hold == HOLD_FLOCK && file->kind == CARRY_NODE &&
+		file->tid != event->who.tid && file->tid != event->who.process.pid;
+	const bool reads = event->spec->mode == MODE_SHARED &&
+		(daemon->host.backend->commits_later
+				? lock_of_file(daemon->host.engine, event->locker.file) !=
+					NULL /* a writer may be on its way */
+				: file_contended(daemon->host.engine, event->locker.file));
+
+	if (!inherited && !reads)
+		return;
+	event->family = family;
+	event->relatives = process_family(event->who.tid, family, FAMILY_MAX);
+	for (size_t i = 0; inherited && i < event->relatives; i++)
+		if (family[i].pid == file->tid)
+			event->who.process = family[i];
+}
+
+/* Sends a request to the engine. A waiter relies on `session`, so the host gets it back when that session ends. A conversion
+ * fails then, since the lock that it converts is lost. */
+static void locking_ask(struct daemon *daemon, struct locking *locking, uint32_t session)
+{
+	const struct lock_call *call = &locking->call;
+	struct carry_file *file = carry_file_find(&daemon->carry, call->fh);
+	struct event event = lock_event(daemon, call, file);
+	const uint32_t relies = lock_session(daemon, file);
+	const bool converts =
+		inode_is_node(call->inode) ? note_is_current(daemon, call) : relies == session;
+	struct process_id family[FAMILY_MAX];
+	struct process *process;
+	struct spec spec;
+
+	lock_spec(daemon, call, &spec);
+	locking->session = call->waits && !converts ? session : 0;
+	daemon->host.call.unique = locking_unique(daemon, &locking->request);
+	daemon->host.call.relies = call->waits ? session : relies;
+	event.id = locking->id;
+	event.spec = &spec;
+	event.request = &locking->request;
+	event.who = request_actor(locking->request.req, &process);
+	family_fill(daemon, file, &event, family);
+	locking->process = event.who.process;
+	wait_ask(daemon, locking->wait, call->inode, &event);
+	process_put(process);
+}
+
+void lockings_resume(struct daemon *daemon)
+{
+	if (list_empty(&daemon->parked) || (!daemon->notes.freed && !daemon->stopping))
+		return;
+	const struct standing standing = host_standing(&daemon->host);
+	const uint64_t unique = daemon->host.call.unique;
+
+	if (standing.joining && !daemon->stopping)
+		return;
+	daemon->notes.freed = false;
+	list_each(item, following, &daemon->parked)
+	{
+		struct locking *locking = parked_at(item);
+
+		if (daemon->stopping || !handle_find(daemon, locking->call.fh)) {
+			locking_end(daemon, locking, daemon->stopping ? ERR_STOPPING : ERR_LOST);
+		} else if (!is_blocked(daemon, locking)) {
+			list_remove(item);
+			locking_ask(daemon, locking, standing.session);
+		}
+	}
+	daemon->host.call.unique = unique;
+}
+
+/* Returns when the wait of a request began. A thread that comes back after a signal keeps its place. */
+static uint64_t since_of(const struct daemon *daemon, fuse_req_t req, uint64_t inode)
+{
+	const int32_t tid = fuse_req_ctx(req)->pid;
+	const uint64_t now_ns = clock_mono();
+
+	if (daemon->carry.head->paused_until_ns > now_ns) {
+		const struct carry_pause *pause = carry_pause_of(&daemon->carry, tid);
+
+		if (pause->tid == tid && pause->inode == inode && pause->until_ns > now_ns)
+			return pause->since_ns & ~CARRY_MARKS;
+	}
+	return now_ns & ~CARRY_MARKS;
+}
+
+/* Returns NULL, after a reply, if there is no memory or there are too many waiters. */
+static struct locking *locking_create(
+	struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
+{
+	const uint32_t wait = wait_enter(daemon);
+	struct locking *locking = wait ? malloc(sizeof(*locking)) : NULL;
+
+	if (!locking && wait && daemon->revival) /* a waiter must not notice */
+		server_restart();
+	if (!locking) {
+		carry_wait_remove(&daemon->carry, wait);
+		fuse_reply_err(req, ENOLCK);
+		return NULL;
+	}
+	*locking = (struct locking){.call = *call,
+		.id = daemon_claim(daemon),
+		.since_ns = since_of(daemon, req, call->inode),
+		.wait = wait};
+	list_init(&locking->parked);
+	request_init(&locking->request, req, &lock_type);
+	return locking;
+}
+
+void locking_begin(struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
+{
+	struct locking *locking = locking_create(daemon, req, call);
+	const struct standing standing = host_standing(&daemon->host);
+
+	if (!locking)
+		return;
+	/* flock(2) releases a lock that it cannot upgrade at once. Otherwise two readers would wait for each other. */
+	if (call->kind == HOLD_FLOCK && is_blocked(daemon, locking)) {
+		if (note_is_current(daemon, call))
+			grant_return(daemon, call);
+		notes_unlock(daemon, call);
+	}
+	lockings_resume(daemon); /* earlier waiters go first */
+	if (is_blocked(daemon, locking) || (call->waits && standing.joining)) {
+		daemon->notes.freed |= standing.joining;
+		locking_park(daemon, locking);
+	} else {
+		locking_ask(daemon, locking, standing.session);
+	}
+}
+
+size_t lockings_parked(const struct daemon *daemon, uint64_t file)
+{
+	size_t count = 0;
+
+	list_each(item, following, &daemon->parked)
+	{
+		const uint64_t inode = parked_at(item)->call.inode;
+
+		count += inode_is_node(inode) && plain_number(inode) == file;
+	}
+	return count;
+}

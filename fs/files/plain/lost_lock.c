@@ -1,0 +1,334 @@
+/* See lost_lock.h. A note is a carry_file of kind CARRY_NODE without an inode or a handle. It uses these members:
+ *
+ * locked    lock_note::file          from      lock_note::owner      tid       the pid of its process
+ * claim     lock_note::fh            skipped   lock_note::kind       next_seq  the start of that process
+ * pending   lock_note::shared        session, uid                    holder    the next note in its bucket
+ *
+ * In the entry of an open file, `within` says that its locks have notes. A server of version 0.1.0 kept none. */
+#include "lost_lock.h"
+
+#include "core/base/path.h"
+#include "core/rules/file_lock.h"
+#include "core/rules/hosts.h"
+#include "fs/files/common/daemon.h"
+#include "fs/system/process.h"
+#include "fs/system/users.h"
+#include "locking.h"
+#include "plain.h"
+
+#define bucket_of(daemon, file) ((daemon)->notes.buckets[(file) % NOTE_BUCKETS])
+
+/* The body may remove `entry`. */
+#define bucket_each(entry, bucket)                                                                 \
+	for (struct carry_file *next_ = (bucket), *entry; (entry = note_take(&next_));)
+
+/* Returns `*next`, and advances it within its bucket. */
+static struct carry_file *note_take(struct carry_file **next)
+{
+	struct carry_file *entry = *next;
+
+	if (entry)
+		*next = entry->holder;
+	return entry;
+}
+
+bool carry_is_note(const struct carry_file *entry)
+{
+	return entry->kind == CARRY_NODE && !entry->inode;
+}
+
+static struct lock_note note_read(const struct carry_file *entry)
+{
+	return (struct lock_note){.file = entry->locked,
+		.fh = entry->claim,
+		.owner = entry->from,
+		.kind = (enum hold_kind)entry->skipped,
+		.shared = entry->pending,
+		.session = entry->session,
+		.uid = entry->uid,
+		.process = {.pid = entry->tid, .start_ns = entry->next_seq}};
+}
+
+static void note_link(struct daemon *daemon, struct carry_file *entry)
+{
+	entry->holder = bucket_of(daemon, entry->locked);
+	bucket_of(daemon, entry->locked) = entry;
+}
+
+/* Returns the new entry, or NULL if the table of open files is full. */
+static struct carry_file *note_write(struct daemon *daemon, const struct lock_note *note)
+{
+	const struct carry_file filled = {.kind = CARRY_NODE,
+		.locked = note->file,
+		.claim = note->fh,
+		.from = note->owner,
+		.skipped = note->kind,
+		.pending = note->shared,
+		.session = note->session,
+		.uid = note->uid,
+		.tid = note->process.pid,
+		.next_seq = note->process.start_ns};
+	struct carry_file *entry = carry_file_add(&daemon->carry, &filled, 0);
+
+	if (entry)
+		note_link(daemon, entry);
+	return entry;
+}
+
+static void note_remove(struct daemon *daemon, struct carry_file *entry)
+{
+	struct carry_file *before = bucket_of(daemon, entry->locked);
+
+	while (before != entry && before->holder != entry)
+		before = before->holder;
+	if (before == entry)
+		bucket_of(daemon, entry->locked) = entry->holder;
+	else
+		before->holder = entry->holder;
+	daemon->notes.freed |= entry->session != host_session(&daemon->host);
+	carry_file_remove(&daemon->carry, entry);
+}
+
+/* Returns locker::file for a call, or 0 if its file is not in run/ or files/. */
+static uint64_t file_of(const struct lock_call *call)
+{
+	return inode_is_node(call->inode) ? plain_number(call->inode) : 0;
+}
+
+/* Returns true if a call converts or ends this lock. These are the owners of core/rules/file_lock.c. */
+static bool same_owner(const struct lock_note *note, const struct lock_call *call)
+{
+	if (note->file != file_of(call) || (note->kind != call->kind && note->kind != HOLD_OPEN))
+		return false;
+	return note->kind == HOLD_FCNTL ? note->owner == call->owner : note->fh == call->fh;
+}
+
+/* Removes the notes of a call's owner, except for `kept`. */
+static void notes_replace(
+	struct daemon *daemon, const struct lock_call *call, const struct carry_file *kept)
+{
+	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	{
+		if (entry == kept)
+			continue;
+		const struct lock_note note = note_read(entry);
+
+		if (same_owner(&note, call))
+			note_remove(daemon, entry);
+	}
+}
+
+void note_add(struct daemon *daemon, const struct lock_call *call, uint32_t uid,
+	struct process_id process)
+{
+	struct carry_file *file = carry_file_find(&daemon->carry, call->fh);
+	const struct lock_note note = {file_of(call), call->fh, call->owner, call->kind,
+		call->type == F_RDLCK, daemon->carry.head->membership.ordinal, uid, process};
+
+	if (!file || !note.file || !note.session)
+		return;
+	file->within = true;
+	notes_replace(daemon, call, note_write(daemon, &note));
+}
+
+void notes_unlock(struct daemon *daemon, const struct lock_call *call)
+{
+	notes_replace(daemon, call, NULL);
+}
+
+void notes_release(struct daemon *daemon, const struct carry_file *file)
+{
+	const uint64_t fh = carry_file_number(&daemon->carry, file);
+
+	bucket_each(entry, bucket_of(daemon, file->locked))
+	{
+		if (note_read(entry).fh == fh)
+			note_remove(daemon, entry);
+	}
+}
+
+/* Returns the note of a call's owner from the present session, or NULL. */
+static struct carry_file *note_current(const struct daemon *daemon, const struct lock_call *call)
+{
+	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	{
+		const struct lock_note note = note_read(entry);
+
+		if (same_owner(&note, call) && note.session == host_session(&daemon->host))
+			return entry;
+	}
+	return NULL;
+}
+
+bool note_is_current(const struct daemon *daemon, const struct lock_call *call)
+{
+	return note_current(daemon, call) != NULL;
+}
+
+/* Removes a note of the present session unless the engine has its hold. `host` is this host's number. */
+static void note_compare(struct daemon *daemon, struct carry_file *entry, uint32_t host)
+{
+	const struct lock_note note = note_read(entry);
+	const struct carry_file *file = carry_file_find(&daemon->carry, note.fh);
+	const struct event unlock = {.unlock = UNLOCK_FLUSH,
+		.hold = note.kind,
+		.who.process.host = host,
+		.locker = {note.file, file ? locker_of(daemon, file).handle : 0, note.owner}};
+
+	if (!file_has_locks(daemon->host.engine, &unlock))
+		note_remove(daemon, entry);
+}
+
+/* Adds an exact note for a hold whose open file has one of kind HOLD_OPEN. */
+static void note_refine(struct daemon *daemon, const struct record *hold, uint32_t session)
+{
+	bucket_each(entry, bucket_of(daemon, hold->locker.file))
+	{
+		const struct lock_note note = note_read(entry);
+		const struct carry_file *file = carry_file_find(&daemon->carry, note.fh);
+
+		if (note.kind == HOLD_OPEN && note.session == session && file &&
+			locker_of(daemon, file).handle == hold->locker.handle)
+			note_write(daemon,
+				&(struct lock_note){note.file, note.fh, hold->locker.owner,
+					hold->hold, hold->mode == MODE_SHARED, session, hold->uid,
+					{.pid = hold->pid, .start_ns = hold->start_ns}});
+	}
+}
+
+static void notes_refine(struct daemon *daemon, struct standing standing)
+{
+	const struct engine *engine = daemon->host.engine;
+	uint64_t id = claim_id(standing.number, 0), handle;
+	struct record hold;
+
+	while ((id = host_claim_after(engine, id, &handle)))
+		if (handle && engine_holds(engine, id) && engine_hold(engine, id, &hold))
+			note_refine(daemon, &hold, standing.session);
+}
+
+void note_check(struct daemon *daemon, const struct lock_call *call)
+{
+	struct carry_file *entry = note_current(daemon, call);
+	const struct standing standing = host_standing(&daemon->host);
+
+	if (entry && standing.serving && daemon->notes.checked)
+		note_compare(daemon, entry, standing.number);
+}
+
+void notes_check(struct daemon *daemon)
+{
+	const uint64_t broken = engine_counters(daemon->host.engine)->broken;
+
+	if (daemon->notes.checked && daemon->notes.broken == broken)
+		return;
+	const struct standing standing = host_standing(&daemon->host);
+
+	if (!standing.serving)
+		return;
+	if (!daemon->notes.checked && standing.session)
+		notes_refine(daemon, standing);
+	daemon->notes.checked = true;
+	daemon->notes.broken = broken;
+	for (size_t i = 0; standing.session && i < NOTE_BUCKETS; i++)
+		bucket_each(entry, daemon->notes.buckets[i])
+		{
+			if (entry->session == standing.session)
+				note_compare(daemon, entry, standing.number);
+		}
+}
+
+/* Notes the locks that a server without notes has granted through an open file. Its opener stands for the holder. */
+static void note_guess(struct daemon *daemon, struct carry_file *file)
+{
+	struct process *opener = process_get(file->tid);
+	const struct lock_note note = {.file = file->locked,
+		.fh = carry_file_number(&daemon->carry, file),
+		.kind = HOLD_OPEN,
+		.session = file->session,
+		.uid = UINT32_MAX,
+		.process = opener ? process_id(opener) : (struct process_id){0}};
+
+	process_put(opener);
+	note_write(daemon, &note);
+	in_this_order();
+	file->within = true;
+}
+
+void notes_revive(struct daemon *daemon)
+{
+	struct carry *carry = &daemon->carry;
+	struct handle *handle;
+
+	for (uint64_t i = 1; i < carry->head->n_files; i++) {
+		struct carry_file *entry = &carry->files[i];
+
+		if (carry_is_note(entry) && handle_find(daemon, note_read(entry).fh))
+			note_link(daemon, entry);
+		else if (carry_is_note(entry))
+			carry_file_remove(carry, entry);
+	}
+	for (uint64_t at = 0; (handle = handle_next(daemon, &at));)
+		if (plain_is_open(handle) && handle->file->session && !handle->file->within)
+			note_guess(daemon, handle->file);
+}
+
+/* An owner may take both kinds of lock through one open file, as in the engine. */
+static bool conflicts(const struct lock_note *note, const struct lock_call *call)
+{
+	return note->file == file_of(call) && !(note->shared && call->type == F_RDLCK) &&
+		(note->kind == call->kind ? !same_owner(note, call) : note->fh != call->fh);
+}
+
+bool lost_lock_find(
+	const struct daemon *daemon, const struct lock_call *call, struct lock_note *found)
+{
+	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	{
+		*found = note_read(entry);
+		if (conflicts(found, call) && found->session != host_session(&daemon->host))
+			return true;
+	}
+	return false;
+}
+
+static void lost_lock_write(
+	const struct daemon *daemon, const struct lock_note *note, struct text *text)
+{
+	char name[NAME_MAX_LEN + 1] = "./(deleted)";
+
+	node_lock_name(node_find(daemon->host.engine, note->file), name);
+	text_put(text, "{");
+	text_key_string(text, "name", name);
+	text_key_u64(text, "pid", (uint64_t)note->process.pid);
+	text_key_u64(text, "pid_start_ns", note->process.start_ns);
+	text_key_string(text, "pid_status", process_status(note->process));
+	text_key_string(text, "mode", note->shared ? "shared" : "exclusive");
+	if (note->kind != HOLD_OPEN) {
+		text_key_string(text, "kind", hold_word(note->kind));
+		text_key_string(text, "owner", user_name(note->uid));
+		text_key_u64(text, "uid", note->uid);
+	}
+	text_key_u64(text, "waiters", lockings_parked(daemon, note->file));
+	text_put(text, "}");
+}
+
+void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text)
+{
+	const uint32_t session = host_session(&daemon->host);
+	const struct node *node =
+		name && name_is_path(name) ? node_at(daemon->host.engine, name) : NULL;
+	size_t count = 0;
+
+	for (size_t i = 0; (node || !name) && i < NOTE_BUCKETS; i++)
+		bucket_each(entry, daemon->notes.buckets[i])
+		{
+			const struct lock_note note = note_read(entry);
+
+			if (note.session == session || (node && node->number != note.file))
+				continue;
+			text_put(text, count++ ? "," : ",\"lost_locks\":[");
+			lost_lock_write(daemon, &note, text);
+		}
+	text_put(text, count ? "]" : "");
+}
