@@ -76,6 +76,47 @@ bool cluster_options_check(struct uplink_options *options)
 		path_settle(options, &client->key) && path_settle(options, &client->password_file);
 }
 
+/* Returns true if the first word of `list` ends with a host or a port, and not with a part of a password. */
+static bool address_is_whole(const char *list)
+{
+	const char *end = list + strcspn(list, ",");
+	const char *colon = memrchr(list, ':', (size_t)(end - list));
+
+	return !colon || strncmp(colon, "://", 3) == 0 || end[-1] == ']' ||
+		colon + 1 + strspn(colon + 1, "0123456789/") == end;
+}
+
+bool cluster_address_check(const char *list)
+{
+	const char *at = strchr(list, '@');
+
+	if (!at || strncmp(list, "etcd=", 5) != 0)
+		return true;
+	for (const char *next = list; next < at; next++)
+		if (*next == ',' && next[1 + strcspn(next + 1, "=,@")] == '=' &&
+			address_is_whole(list))
+			return true; /* the @ belongs to a later option */
+	message(LOG_ERR,
+		"cannot use etcd=: an address takes no user or password; write "
+		"etcd=URL,user=NAME,password_file=FILE");
+	return false;
+}
+
+/* Knows password=SECRET, user=NAME:SECRET and NAME:SECRET@HOST. */
+const char *password_hide(const char *text, char out[PASSWORD_HIDE_ROOM])
+{
+	const char *word = strcasestr(text, "pass"), *user = strcasestr(text, "user");
+	const char *cut = word ? strchr(word, '=') : NULL, *colon = strchr(text, ':');
+
+	if (colon && (strchr(colon, '@') || (user && strchr(user, ':'))) && (!cut || colon < cut))
+		cut = colon;
+	if (!cut)
+		return text;
+	snprintf(out, PASSWORD_HIDE_ROOM, "%.*s...", cut - text < 100 ? (int)(cut + 1 - text) : 100,
+		text);
+	return out;
+}
+
 void cluster_options_finish(struct uplink_options *options)
 {
 	struct client_options *client = &options->client;

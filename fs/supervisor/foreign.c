@@ -4,6 +4,11 @@
 #include <fnmatch.h>
 #include <stddef.h>
 
+#define CA_SPELLING "unknown option for etcd's CA; write ca=FILE"
+#define CERT_SPELLING "unknown option for a client certificate; write cert=FILE,key=FILE"
+#define LOGIN_SPELLING "unknown option for etcd's login; write user=NAME,password_file=FILE"
+#define TIME_SPELLING "calls to etcd have fixed timeouts; to outlast outages, raise session_ttl="
+
 /* Patterns as of fnmatch(3). */
 static const struct rule {
 	const char *pattern;
@@ -16,6 +21,29 @@ static const struct rule {
 	{"drop_privileges", FOREIGN_REFUSED,
 		"loktfs cannot run with drop_privileges: it starts servers and finds holders with "
 		"the rights of its user; mount without that option"},
+	/* The flags of etcdctl and etcd. */
+	{"endpoint*=*", FOREIGN_REFUSED,
+		"unknown option for etcd's members; write etcd=URL,etcd=URL"},
+	{"discovery[-_]srv*=*", FOREIGN_REFUSED,
+		"SRV records are not supported; write etcd=URL,etcd=URL"},
+	{"cacert*=*", FOREIGN_REFUSED, CA_SPELLING},
+	{"ca[-_]cert*=*", FOREIGN_REFUSED, CA_SPELLING},
+	{"cafile=*", FOREIGN_REFUSED, CA_SPELLING},
+	{"ca[-_]file=*", FOREIGN_REFUSED, CA_SPELLING},
+	{"trusted[-_]ca*=*", FOREIGN_REFUSED, CA_SPELLING},
+	{"certfile=*", FOREIGN_REFUSED, CERT_SPELLING},
+	{"cert[-_]file=*", FOREIGN_REFUSED, CERT_SPELLING},
+	{"keyfile=*", FOREIGN_REFUSED, CERT_SPELLING},
+	{"key[-_]file=*", FOREIGN_REFUSED, CERT_SPELLING},
+	{"username=*", FOREIGN_REFUSED, LOGIN_SPELLING},
+	{"pass*=*", FOREIGN_REFUSED, LOGIN_SPELLING},
+	{"insecure[-_]skip*", FOREIGN_REFUSED,
+		"etcd's certificate is always verified; give its CA as ca=FILE"},
+	{"insecure[-_]transport*", FOREIGN_REFUSED,
+		"the address decides about TLS; write etcd=http://HOST or etcd=https://HOST"},
+	{"dial[-_]timeout=*", FOREIGN_REFUSED, TIME_SPELLING},
+	{"command[-_]timeout=*", FOREIGN_REFUSED, TIME_SPELLING},
+	{"keepalive[-_]time*=*", FOREIGN_REFUSED, TIME_SPELLING},
 	{"allow_root", FOREIGN_FUSE, NULL},
 	{"fsname=?*", FOREIGN_FUSE, NULL},
 	{"*context=?*", FOREIGN_FUSE, NULL}, /* SELinux: context=, fscontext=, ... */

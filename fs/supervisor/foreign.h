@@ -8,7 +8,7 @@ enum foreign {
 	FOREIGN_IGNORED, /* nothing would change */
 	FOREIGN_FUSE,    /* libfuse and the kernel honour it */
 	FOREIGN_IDLE,    /* accepted, but without the effect that its user expects */
-	FOREIGN_REFUSED, /* contradicts what Lokt is */
+	FOREIGN_REFUSED, /* contradicts what Lokt is, or has another spelling here */
 };
 
 /* Looks up `option`, with its value. For FOREIGN_REFUSED `*why` is the reason. */

@@ -11,6 +11,7 @@
 #include <strings.h>
 #include <syslog.h>
 
+#include "cluster_options.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "foreign.h"
@@ -267,14 +268,19 @@ bool mount_option_is(const char *text)
 /* Refuses `state=/x;ttl=1m`, which would be a folder of that name. Returns false after a message. */
 static bool apart_check(const char *text)
 {
+	char shown[PASSWORD_HIDE_ROOM];
+
 	for (const char *at = text; *(at += strcspn(at, APART));) {
 		const char *end = at;
 
 		at += strspn(at, APART);
 		if (!mount_option_is(at))
 			continue;
-		message(LOG_ERR, "separate options with commas: -o %.*s,%.*s", (int)(end - text),
-			text, (int)strcspn(at, APART), at);
+		if (password_hide(text, shown) == shown)
+			message(LOG_ERR, "separate options with commas in '%s'", shown);
+		else
+			message(LOG_ERR, "separate options with commas: -o %.*s,%.*s",
+				(int)(end - text), text, (int)strcspn(at, APART), at);
 		return false;
 	}
 	return true;
@@ -294,7 +300,28 @@ static int list_add(char **list, const char *option)
 	return 0;
 }
 
-static int foreign_parse(struct options *options, const char *text)
+/* Handles a word that is no option. It is a member after a bare name, as in `etcd=e1,e2`. After a URL it would lose the scheme. */
+static int unknown_parse(struct options *options, const char *text, const char *before)
+{
+	const struct client_options *client = &options->uplink.client;
+	const bool listed = strncmp(before, "etcd=", 5) == 0 && !strpbrk(text, "=_");
+	const bool bare = listed && !strchr(client->etcd[client->members - 1], ':');
+	char shown[PASSWORD_HIDE_ROOM];
+
+	if (bare && member_parse(NULL, text, options))
+		return 0;
+	if (client->user && strchr(client->user, ':') && strstr(before, client->user)) {
+		message(LOG_ERR,
+			"unknown option after user=; a password with a comma needs password_file=");
+		return OPTIONS_USAGE;
+	}
+	text = password_hide(text, shown);
+	message(LOG_ERR, "unknown option '%.*s'; %ssee loktfs --help", (int)strcspn(text, "="),
+		text, listed ? "write each member as etcd=URL, or " : "");
+	return OPTIONS_USAGE;
+}
+
+static int foreign_parse(struct options *options, const char *text, const char *before)
 {
 	const char *why = "";
 
@@ -305,15 +332,16 @@ static int foreign_parse(struct options *options, const char *text)
 	case FOREIGN_REFUSED: message(LOG_ERR, "%s", why); return OPTIONS_USAGE;
 	case FOREIGN_UNKNOWN: break;
 	}
-	message(LOG_ERR, "unknown option '%.*s'; see loktfs --help", (int)strcspn(text, "="), text);
-	return OPTIONS_USAGE;
+	return unknown_parse(options, text, before);
 }
 
-static int option_parse(struct options *options, const char *text)
+/* `before` is the last word with a value. */
+static int option_parse(struct options *options, const char *text, const char *before)
 {
 	const size_t len = strcspn(text, "=");
 	const char *value = text[len] ? text + len + 1 : NULL;
 	const struct own *own = own_find(text, len);
+	char shown[PASSWORD_HIDE_ROOM];
 
 	if (!*text)
 		return 0;
@@ -321,28 +349,35 @@ static int option_parse(struct options *options, const char *text)
 		return OPTIONS_USAGE;
 	/* etcd's own tools take a list of members with commas. */
 	if (!own && !value && options->uplink.client.members && strchr(text, ':') &&
-		member_parse(NULL, text, options))
+		!strchr(text, '@') && member_parse(NULL, text, options))
 		return 0;
 	if (!own)
-		return foreign_parse(options, text);
+		return foreign_parse(options, text, before);
 	options->uplink.imposes |= own->standard ||
 		own->at - offsetof(struct options, settings) < sizeof(struct settings);
 	if (own->parse(own, value, options))
 		return 0;
 	message(LOG_ERR, "invalid value '%s' for the option %s; see loktfs --help",
-		value ? value : "", own->word);
+		value ? password_hide(value, shown) : "", own->word);
 	return OPTIONS_USAGE;
 }
 
 int mount_options_parse(struct options *options, const char *list)
 {
 	char *copy = strdup(list), *rest = copy, *word; /* ps(1) shows the list itself */
+	const char *before = "";
 	int code = copy ? 0 : EXIT_FAILURE;
 
 	if (!copy)
 		message(LOG_ERR, "cannot read the options: not enough memory");
-	while (code == 0 && (word = strsep(&rest, ",")))
-		code = option_parse(options, word + strspn(word, " \t"));
+	while (code == 0 && (word = strsep(&rest, ","))) {
+		word += strspn(word, " \t");
+		code = cluster_address_check(list + (word - copy))
+			? option_parse(options, word, before)
+			: OPTIONS_USAGE;
+		if (strchr(word, '='))
+			before = word;
+	}
 	free(copy);
 	return code;
 }

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "cluster_options.h"
+#include "foreign.h"
 #include "fs/store/directory.h"
 #include "fs/system/message.h"
 #include "mount_options.h"
@@ -113,15 +114,38 @@ static int paths_settle(struct options *options, const char *mountpoint)
  * code after a message. */
 static int operands_check(struct options *options, char **operands, int count)
 {
+	char shown[PASSWORD_HIDE_ROOM];
+
 	if (count == 2 && mount_option_is(operands[0])) {
 		message(LOG_ERR, "separate options with commas, without spaces: -o ...,%s",
-			operands[0]);
+			password_hide(operands[0], shown));
+		return OPTIONS_USAGE;
+	}
+	if (mount_option_is(operands[count - 1]) &&
+		password_hide(operands[count - 1], shown) == shown) {
+		message(LOG_ERR, "missing MOUNTPOINT: '%s' is an option; put it after -o", shown);
 		return OPTIONS_USAGE;
 	}
 	/* mount.fuse3(8) has mounted by itself, which it does for this option alone. */
 	if (strncmp(operands[count - 1], "/dev/fd/", 8) == 0)
 		return mount_options_parse(options, "drop_privileges");
 	return 0;
+}
+
+/* etcdctl takes as flags what are mount options here. Returns an exit code after a message. */
+static int flag_refuse(const char *flag)
+{
+	char option[64], shown[PASSWORD_HIDE_ROOM];
+	const char *why;
+
+	snprintf(option, sizeof(option), "%.60s=", flag + strspn(flag, "-"));
+	if (*flag == '-' && foreign_find(option, &why) == FOREIGN_REFUSED)
+		message(LOG_ERR, "cannot use the flag '%.*s' (mount options follow -o): %s",
+			(int)strcspn(flag, "="), flag, why);
+	else
+		message(LOG_ERR, "unknown or incomplete flag '%s'; see loktfs --help",
+			password_hide(flag, shown));
+	return OPTIONS_USAGE;
 }
 
 int options_parse(struct options *options, int argc, char **argv)
@@ -162,10 +186,7 @@ int options_parse(struct options *options, int argc, char **argv)
 			if ((code = mount_options_parse(options, optarg)) != 0)
 				return code;
 			break;
-		default:
-			message(LOG_ERR, "unknown or incomplete flag '%s'; see loktfs --help",
-				argv[optind - 1]);
-			return OPTIONS_USAGE;
+		default: return flag_refuse(argv[optind - 1]);
 		}
 	}
 	if (argc - optind < 1 || argc - optind > 2) {
