@@ -7,6 +7,7 @@
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #define DEFAULT_PORT 2379
 #define LOOKUP_NS 1000000000 /* between two lookups */
@@ -29,7 +30,7 @@ static void resolve(struct address *address, int flags)
 	targets->error = getaddrinfo(address->host, address->port, &hints, &found);
 	if (targets->error)
 		return;
-	targets->count = 0;
+	*targets = (struct targets){0};
 	for (const struct addrinfo *at = found; at; at = at->ai_next)
 		if (targets->count < ADDRESS_TARGETS && at->ai_addrlen <= sizeof(union target))
 			memcpy(&targets->list[targets->count++], at->ai_addr, at->ai_addrlen);
@@ -54,8 +55,8 @@ static bool port_parse(struct address *address, const char *text)
 bool address_parse(struct address *address, const char *text, bool tls)
 {
 	*address = (struct address){.tls = tls};
-	if (strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0) {
-		address->tls = text[4] == 's';
+	if (strncasecmp(text, "http://", 7) == 0 || strncasecmp(text, "https://", 8) == 0) {
+		address->tls = text[4] != ':';
 		text = strchr(text, '/') + 2;
 	}
 	const bool v6 = *text == '[';
@@ -112,18 +113,46 @@ static struct lookup *lookup_begin(const struct address *address)
 	return lookup;
 }
 
-void address_refresh(struct address *address, uint64_t now_ns)
+static bool targets_include(const struct targets *all, const struct targets *some)
 {
-	if (address->lookup && atomic_load(&address->lookup->users) == 1) {
-		address->targets = address->lookup->address.targets;
-		address_finish(address);
+	for (unsigned i = 0; i < some->count; i++) {
+		bool found = false;
+
+		for (unsigned j = 0; j < all->count; j++)
+			found |= memcmp(&all->list[j], &some->list[i], sizeof(union target)) == 0;
+		if (!found)
+			return false;
 	}
+	return true;
+}
+
+/* DNS rotates its answers. The old order stays, so that a walk through the list meets each address. */
+static bool lookup_collect(struct address *address)
+{
+	const struct targets *found = &address->lookup->address.targets;
+	const bool changed = found->count &&
+		!(targets_include(found, &address->targets) &&
+			targets_include(&address->targets, found));
+
+	if (changed)
+		address->targets = *found;
+	address->targets.error = found->error;
+	address_finish(address);
+	return changed;
+}
+
+bool address_refresh(struct address *address, uint64_t now_ns)
+{
+	const bool changed = address->lookup && atomic_load(&address->lookup->users) == 1 &&
+		lookup_collect(address);
+
 	if (address->numeric || address->lookup || now_ns < address->lookup_ns)
-		return;
+		return changed;
 	address->lookup_ns = now_ns + LOOKUP_NS;
 	address->lookup = lookup_begin(address);
 	if (!address->lookup)
 		address->targets.error = EAI_MEMORY;
+	return changed;
 }
 
 void address_finish(struct address *address)

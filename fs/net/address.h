@@ -32,8 +32,8 @@ struct address {
 /* Parses [http[s]://]HOST[:PORT]. `tls` applies if there is no scheme. Returns false if `text` is malformed. */
 bool address_parse(struct address *address, const char *text, bool tls);
 
-/* Collects the result of a finished lookup, or begins a new one. Never blocks. */
-void address_refresh(struct address *address, uint64_t now_ns);
+/* Collects the result of a finished lookup, or begins a new one. Never blocks. Returns true if the IP addresses have changed. */
+bool address_refresh(struct address *address, uint64_t now_ns);
 
 /* Abandons a running lookup. */
 void address_finish(struct address *address);

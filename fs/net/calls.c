@@ -41,7 +41,8 @@ bool call_start(struct member *member, struct call *call)
 	const bool allowed = member->login.state == LOGIN_DONE || call->purpose == FOR_LOGIN ||
 		(call->purpose == FOR_VIEW && member->login.failure.result);
 
-	if (!member->grpc.ready || !allowed || call->rpc.request.failed)
+	if (!member->grpc.ready || !allowed || call->rpc.request.failed ||
+		(call->purpose == FOR_USER && !identity_admits(member)))
 		return false;
 	call->state = CALL_STARTED;
 	call->started_ns = member->client->now_ns;
@@ -90,12 +91,50 @@ static void call_fail(struct member *member, struct call *call, const struct fai
 	/* A cluster works without the status, and the view shows why it is missing. */
 	if (call->kind == ETCD_STATUS && strstr(call->rpc.error, "permission denied"))
 		reply = (struct etcd_reply){call->id, member->index, ETCD_OK};
+	if (call->kind == ETCD_COMPACT && strstr(call->rpc.error, "permission denied"))
+		member->client->compaction_denied = true;
 	call_end(member, call);
 	view_fail(member, call, failure);
 	if (call->purpose == FOR_LOGIN)
 		login_fail(member, call, failure);
 	else if (call->purpose == FOR_USER)
 		member->client->receiver(member->client->context, &reply);
+}
+
+/* Fails a call of the user if the member is a stranger. Returns true if it did. */
+static bool stranger_refuse(struct member *member, struct call *call)
+{
+	struct failure failure;
+
+	if (call->purpose != FOR_USER || !identity_rejects(member))
+		return false;
+	failure = identity_failure(member);
+	call->rpc.error[0] = '\0';
+	call_fail(member, call, &failure);
+	return true;
+}
+
+static struct etcd_reply reply_begin(const struct member *member, const struct call *call)
+{
+	return (struct etcd_reply){
+		call->id, member->index, .doubtful = member->client->identity.doubtful};
+}
+
+static void user_receive(struct member *member, const struct call *call, struct pb message)
+{
+	struct etcd_reply reply = reply_begin(member, call);
+	struct etcd_item items[ETCD_PAGE];
+
+	if (call->kind != ETCD_STATUS) {
+		member->moves = 0;
+		member->peer.leaderless = false;
+	}
+	if (call->kind == ETCD_COMPACT)
+		member->client->compaction_denied = false;
+	schema_reply(message, call->kind, &reply);
+	reply.items = items;
+	reply.count = call->kind == ETCD_LIST ? schema_items(message, items) : 0;
+	member->client->receiver(member->client->context, &reply);
 }
 
 /* Handles an error from etcd. */
@@ -115,32 +154,29 @@ static void call_reject(struct member *member, struct call *call)
 
 static void reply_receive(struct member *member, struct call *call)
 {
-	struct etcd_reply reply = {call->id, member->index};
-	struct etcd_item items[ETCD_PAGE];
 	struct pb message;
 
 	if (!call->rpc.succeeded || !grpc_response(&call->rpc, &message) || !pb_is_valid(message)) {
 		call_reject(member, call);
 		return;
 	}
+	identity_note(member, message);
+	if (stranger_refuse(member, call))
+		return;
 	call_end(member, call);
 	member->failures = 0;
-	if (call->purpose == FOR_LOGIN) {
+	if (call->purpose == FOR_LOGIN)
 		login_receive(member, message);
-	} else if (call->purpose == FOR_VIEW) {
+	else if (call->purpose == FOR_VIEW)
 		view_receive(member, call, message);
-	} else {
-		schema_reply(message, call->kind, &reply);
-		reply.items = items;
-		reply.count = call->kind == ETCD_LIST ? schema_items(message, items) : 0;
-		member->client->receiver(member->client->context, &reply);
-	}
+	else
+		user_receive(member, call, message);
 }
 
 /* The receiver may replace the watch at any event. */
 static void watch_receive(struct member *member, struct call *call)
 {
-	struct etcd_reply reply = {call->id, member->index};
+	struct etcd_reply reply;
 	struct rpc *rpc = &call->rpc;
 	struct pb message;
 
@@ -150,6 +186,10 @@ static void watch_receive(struct member *member, struct call *call)
 			rpc->ended = true;
 			break;
 		}
+		identity_note(member, message);
+		if (stranger_refuse(member, call))
+			return;
+		reply = reply_begin(member, call);
 		call->deadline_ns = NEVER;
 		call->final = true;
 		schema_reply(message, ETCD_WATCH, &reply);
@@ -167,6 +207,8 @@ static void call_run(struct member *member, struct call *call)
 	static const struct failure starved = {
 		ETCD_UNAVAILABLE, "out of memory; check the limits of loktfs on this host"};
 
+	if (call->state == CALL_DONE || stranger_refuse(member, call))
+		return;
 	if (call->state == CALL_WAITING)
 		call_start(member, call);
 	else if (call->state == CALL_STARTED && call->rpc.stream)
@@ -198,6 +240,19 @@ void calls_run(struct member *member)
 	{
 		if (call_of(item)->state == CALL_DONE)
 			call_free(call_of(item));
+	}
+}
+
+void calls_abandon(struct member *member, const struct failure *failure)
+{
+	list_each(item, following, &member->calls)
+	{
+		struct call *call = call_of(item);
+
+		if (call->purpose != FOR_USER)
+			call_end(member, call);
+		else if (call->state == CALL_STARTED)
+			call_fail(member, call, failure);
 	}
 }
 

@@ -9,6 +9,7 @@
 #include "member.h"
 
 #define TIMER_TAG CLIENT_MEMBERS /* a socket's tag is its member's index */
+#define VOTE_NS (1000 * MS)      /* without a majority, calls wait so long for the other members */
 
 void client_wake(struct client *client, uint64_t time_ns)
 {
@@ -37,10 +38,19 @@ static void timer_arm(struct client *client)
 	client->armed_ns = time_ns;
 }
 
+/* Returns how much of a malformed address may be printed. Text in the place of the port may be a part of a password. */
+static int public_length(const char *text)
+{
+	const char *scheme = strstr(text, "://"), *colon = strchr(scheme ? scheme + 3 : text, ':');
+
+	return (int)strnlen(text, colon && colon - text < 200 ? (size_t)(colon + 1 - text) : 200);
+}
+
 static bool member_add(struct client *client, struct failure *failure)
 {
 	const struct client_options *options = &client->options;
 	const char *text = options->etcd[client->count];
+	const int shown = public_length(text);
 	const bool certificates = options->ca || options->cert;
 	struct member *member = &client->members[client->count];
 	struct transport *transport = &member->grpc.transport;
@@ -55,9 +65,9 @@ static bool member_add(struct client *client, struct failure *failure)
 		.tag = member->index};
 	if (!address_parse(&transport->address, text, certificates))
 		return failure_set(failure, ETCD_REFUSED,
-			"cannot use etcd=%.200s: not an address; write https://HOST:PORT or "
+			"cannot use etcd=%.*s%s: not an address; write https://HOST:PORT or "
 			"http://HOST:PORT, with IPv6 in brackets",
-			text);
+			shown, text, text[shown] ? "..." : "");
 	if (transport->address.tls)
 		return tls_check(options, failure);
 	return !certificates ||
@@ -105,6 +115,7 @@ struct client *client_create(const struct client_options *options, client_receiv
 	client->receiver = receiver;
 	client->context = context;
 	client->wake_ns = clock_mono();
+	client->identity.due_ns = client->wake_ns + VOTE_NS;
 	client->armed_ns = NEVER;
 	timer_arm(client);
 	return client;
@@ -166,6 +177,7 @@ void client_run(struct client *client)
 		client->armed_ns = NEVER;
 	client->wake_ns = NEVER;
 	client->running = true;
+	identity_run(client);
 	for (unsigned i = 0; i < client->count; i++)
 		member_run(&client->members[i], reported[i]);
 	client->running = false;

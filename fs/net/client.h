@@ -35,7 +35,7 @@ int client_fd(const struct client *client);
 /* Reads, writes and passes replies on, as far as that does not block. */
 void client_run(struct client *client);
 
-/* Writes the member "members" of status.json's "cluster": what is known of each member of etcd. */
+/* Writes "members" and "compaction_denied" of status.json's "cluster": what is known of etcd and of each member. */
 void client_view(const struct client *client, struct text *text);
 
 #endif

@@ -9,8 +9,7 @@ static const struct {
 	enum etcd_result result;
 	const char *why;
 } known[] = {
-	{"has been compacted", ETCD_COMPACTED,
-		"the revision was compacted; turn off etcd's auto-compaction"},
+	{"has been compacted", ETCD_COMPACTED, "the revision was compacted; read a newer one"},
 	{"future revision", ETCD_COMPACTED,
 		"it does not have the revision; check whether it was restored from a backup"},
 	{"space exceeded", ETCD_FULL,
@@ -18,6 +17,8 @@ static const struct {
 		"`etcdctl alarm disarm`"},
 	{"no leader", ETCD_UNAVAILABLE,
 		"it has no leader; check that a majority of the members is running and connected"},
+	{"for learner", ETCD_UNAVAILABLE,
+		"it is a learner; run `etcdctl member promote`, or leave it out of etcd="},
 	{"authentication failed", ETCD_REFUSED,
 		"the user name or password is wrong; check user= and password_file="},
 	{"user name is empty", ETCD_REFUSED,
@@ -54,14 +55,12 @@ bool failure_local(struct failure *failure, int error)
 
 void failure_from_etcd(struct failure *failure, enum etcd_kind kind, const char *message)
 {
-	/* Compaction needs root since 3.4.42, 3.5.28 and 3.6.9. The status needs it in some versions. */
-	if ((kind == ETCD_COMPACT || kind == ETCD_STATUS) && strstr(message, "permission denied")) {
-		failure_set(failure, ETCD_REFUSED, "%s",
-			kind == ETCD_COMPACT
-				? "this version lets only root compact, so it will fill up; grant "
-				  "this user the role root"
-				: "this version shows its status only to root, so its quota is not "
-				  "monitored; upgrade etcd, or grant this user the role root");
+	/* Compaction needs root since 3.4.42, 3.5.28 and 3.6.9. */
+	if (kind == ETCD_COMPACT && strstr(message, "permission denied")) {
+		failure_set(failure, ETCD_REFUSED,
+			"this version lets only root compact, so it may fill up; turn on etcd's "
+			"auto-compaction and mount with compact=no, or grant this user the role "
+			"root");
 		return;
 	}
 	for (size_t i = 0; i < sizeof(too_large) / sizeof(*too_large); i++) {

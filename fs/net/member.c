@@ -14,6 +14,7 @@
 #define BACKOFF_STEPS 10
 #define REFUSED_NS (1000 * MS) /* the backoff after a wrong certificate */
 #define LOOKUP_NS (10 * MS)    /* between two checks for the first lookup's result */
+#define MOVE_NS (500 * MS)     /* at each IP address, once all have been useless */
 
 struct failure member_blame(const struct member *member, const struct failure *failure)
 {
@@ -36,36 +37,93 @@ static void connection_open(struct member *member)
 	const struct targets *targets = &transport->address.targets;
 	const uint64_t now_ns = member->client->now_ns;
 
-	address_refresh(&transport->address, now_ns);
+	if (address_refresh(&transport->address, now_ns)) {
+		member->target %= targets->count;
+		identity_restart(member, true);
+	}
 	member->expected_ns = answer_deadline();
 	member->connect_ns = now_ns + LOOKUP_NS;
 	if (targets->count)
-		grpc_open(&member->grpc, &targets->list[member->target % targets->count]);
+		grpc_open(&member->grpc, &targets->list[member->target]);
 	else if (targets->error)
 		failure_set(&transport->failure, ETCD_UNAVAILABLE,
 			"its name does not resolve (%s); check etcd= and DNS",
 			gai_strerror(targets->error));
 }
 
-/* A name may have IP addresses where nothing listens. Their errors count only if all addresses fail that way. */
+static void target_advance(struct member *member)
+{
+	if (++member->target >= member->grpc.transport.address.targets.count)
+		member->target = 0;
+}
+
+static void connection_reset(struct member *member, uint64_t delay_ns)
+{
+	member->connect_ns = member->client->now_ns + delay_ns;
+	grpc_close(&member->grpc);
+	member->peer = (struct peer){0};
+	calls_run(member);
+	login_reset(member);
+	member->view.due_ns = 0;
+}
+
+/* A name may have IP addresses where nothing listens. Their errors count only if all addresses fail that way. The same
+ * holds for a failed handshake after a move. */
 static void connection_close(struct member *member)
 {
 	const struct transport *transport = &member->grpc.transport;
+	const bool reached = member->moves ? member->grpc.ready : transport->connected;
 	uint64_t delay_ns = 0;
 
-	member->unreached = transport->connected ? 0 : member->unreached + 1;
-	if (transport->connected || member->unreached >= transport->address.targets.count) {
+	member->unreached = reached ? 0 : member->unreached + 1;
+	identity_miss(member);
+	if (member->unreached >= transport->address.targets.count)
+		identity_restart(member, false);
+	if (reached || member->unreached >= transport->address.targets.count) {
 		member->down = transport->failure;
 		member->failures += member->failures < BACKOFF_STEPS;
 		delay_ns = member->down.result == ETCD_REFUSED ? REFUSED_NS
 							       : member->failures * BACKOFF_NS;
 	}
-	member->target += !member->grpc.ready;
-	member->connect_ns = member->client->now_ns + delay_ns;
+	if (!member->grpc.ready)
+		target_advance(member);
+	connection_reset(member, delay_ns);
+}
+
+static bool peer_is_useless(const struct member *member)
+{
+	const struct peer *peer = &member->peer;
+
+	return peer->leaderless || peer->learner || identity_rejects(member) ||
+		(peer->asked && !peer->cluster && member->client->identity.chosen);
+}
+
+/* Returns true if the member should try the next IP address of its name now. */
+static bool move_is_due(struct member *member)
+{
+	const unsigned addresses = member->grpc.transport.address.targets.count;
+
+	if (addresses < 2 || !member->grpc.ready || member->grpc.transport.failure.result)
+		return false;
+	if (identity_needs_next_address(member))
+		return true;
+	return peer_is_useless(member) &&
+		(member->moves < 2 * addresses ||
+			client_is_due(member->client, member->moved_ns + MOVE_NS));
+}
+
+static void connection_move(struct member *member)
+{
+	static const struct failure left = {ETCD_UNAVAILABLE,
+		"the member at one of its addresses cannot serve; check etcd's members and quorum"};
+
+	member->moves++;
+	member->moved_ns = member->client->now_ns;
+	member->unreached = 0;
 	grpc_close(&member->grpc);
-	calls_run(member);
-	login_reset(member);
-	member->view.due_ns = 0;
+	calls_abandon(member, &left);
+	target_advance(member);
+	connection_reset(member, 0);
 }
 
 static void connection_check(struct member *member)
@@ -101,6 +159,8 @@ void member_run(struct member *member, bool event)
 		view_run(member);
 	}
 	calls_run(member);
+	if (move_is_due(member))
+		connection_move(member);
 	if (grpc->session && !grpc->transport.failure.result)
 		connection_check(member);
 	grpc_send(grpc);

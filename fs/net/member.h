@@ -21,18 +21,29 @@ struct call {
 	bool final;     /* it is not repeated with a new token */
 };
 
+/* The facts that one connection has shown about its other end. */
+struct peer {
+	uint64_t cluster; /* etcd's cluster id; 0: unknown */
+	bool asked;       /* it has sent that id, or has failed to */
+	bool leaderless, learner;
+	bool secretive; /* it denies its status to this user */
+};
+
 struct member {
 	struct client *client;
 	unsigned index;
 	struct grpc grpc;
 	struct list calls;    /* oldest first */
 	struct failure down;  /* of the last connection, until a new one is ready */
-	unsigned target;      /* counts through the IP addresses */
+	unsigned target;      /* the IP address in use */
 	unsigned failures;    /* connections that failed in a row */
 	unsigned unreached;   /* those of them that failed before TCP connected */
 	uint64_t connect_ns;  /* the next attempt */
 	uint64_t heard_ns;    /* the last sign of life */
 	uint64_t expected_ns; /* the connection fails without another one by then */
+	unsigned moves;       /* to another IP address, since the last useful reply */
+	uint64_t moved_ns;    /* the last of them */
+	struct peer peer;
 	struct {
 		enum { LOGIN_NEEDED, LOGIN_RUNNING, LOGIN_DONE } state;
 		char *token; /* owned; NULL: none */
@@ -47,6 +58,22 @@ struct member {
 	} view;
 };
 
+/* The cluster id that a member, or an IP address, has last sent. */
+struct vote {
+	uint64_t id; /* 0: none yet */
+	bool tried;  /* it has sent one, or has failed to */
+};
+
+/* The etcd cluster that this host uses. */
+struct identity {
+	struct vote votes[CLIENT_MEMBERS];
+	uint64_t chosen; /* its id; 0: none */
+	uint64_t due_ns; /* slow members are not awaited after this */
+	bool decided;    /* a majority agrees, or all voters were tried */
+	bool elected;    /* `chosen` has had a majority, so only another majority replaces it */
+	bool doubtful;   /* it has none now */
+};
+
 struct client {
 	struct client_options options;
 	client_receiver *receiver;
@@ -55,6 +82,8 @@ struct client {
 	bool running; /* inside client_run() */
 	uint64_t now_ns;
 	uint64_t wake_ns, armed_ns; /* when the timer should fire, and when it will */
+	struct identity identity;
+	bool compaction_denied; /* the last time that this host tried */
 	unsigned count;
 	struct member members[CLIENT_MEMBERS];
 };
@@ -83,8 +112,36 @@ bool calls_replace(struct member *member, const struct etcd_call *request);
 /* Starts waiting calls, and passes on replies and errors. */
 void calls_run(struct member *member);
 
+/* Prepares for another connection. The user's started calls fail, and its waiting calls stay. */
+void calls_abandon(struct member *member, const struct failure *failure);
+
 /* Frees all calls. The connection must be closed. */
 void calls_finish(struct member *member);
+
+/* identity.c: Takes the cluster id from any response. */
+void identity_note(struct member *member, struct pb message);
+
+/* Notes that this connection has failed, or has failed to send its id. */
+void identity_miss(struct member *member);
+
+/* Makes the IP addresses without a vote count as untried. `moved`: the name has other addresses now, so all do. */
+void identity_restart(struct member *member, bool moved);
+
+/* Stops waiting for the votes of slow members when that is due. */
+void identity_run(struct client *client);
+
+/* Returns true if the user's calls may start on this connection. */
+bool identity_admits(const struct member *member);
+
+/* Returns true if they must fail, because the member is a stranger. identity_failure() then has the reason. */
+bool identity_rejects(const struct member *member);
+struct failure identity_failure(const struct member *member);
+
+/* Returns true if the decision needs the vote of the name's next IP address. */
+bool identity_needs_next_address(const struct member *member);
+
+/* Writes the strangers among the IP addresses of the member's name, for status.json. */
+void identity_write(const struct member *member, struct text *text);
 
 /* login.c: Returns true if the user and the password are complete and readable, or not given. */
 bool login_check(const struct client_options *options, struct failure *failure);

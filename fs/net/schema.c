@@ -25,7 +25,7 @@ enum { HEADER_CLUSTER = 1, HEADER_MEMBER, HEADER_REVISION };
 enum { KV_KEY = 1, KV_CHANGED = 3, KV_VERSION, KV_VALUE };
 enum { WATCH_CANCELLED = 4, WATCH_COMPACTED, WATCH_REASON, WATCH_EVENTS = 11 };
 enum { STATUS_VERSION = 2, STATUS_SIZE, STATUS_LEADER, STATUS_INDEX, STATUS_TERM };
-enum { STATUS_ERRORS = 8, STATUS_USED, STATUS_QUOTA = 12 /* since 3.6 */ };
+enum { STATUS_ERRORS = 8, STATUS_USED, STATUS_LEARNER, STATUS_QUOTA = 12 /* since 3.6 */ };
 
 static void compare_write(struct text *out, const struct etcd_compare *compare)
 {
@@ -128,6 +128,11 @@ static void kv_read(struct pb kv, struct etcd_reply *reply)
 	reply->len = value.len;
 }
 
+uint64_t schema_cluster(struct pb message)
+{
+	return pb_get(pb_get(message, HEADER).bytes, HEADER_CLUSTER).number;
+}
+
 void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *reply)
 {
 	reply->revision = (int64_t)pb_get(pb_get(message, HEADER).bytes, HEADER_REVISION).number;
@@ -194,7 +199,8 @@ struct etcd_status schema_status(struct pb message)
 		.term = pb_get(message, STATUS_TERM).number,
 		.raft_index = pb_get(message, STATUS_INDEX).number,
 		.db_bytes = pb_get(message, STATUS_SIZE).number,
-		.used_bytes = pb_get(message, STATUS_USED).number};
+		.used_bytes = pb_get(message, STATUS_USED).number,
+		.learner = pb_get(message, STATUS_LEARNER).number};
 	struct pb_field field;
 
 	pb_copy(status.version, sizeof(status.version), pb_get(message, STATUS_VERSION).bytes);

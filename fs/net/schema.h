@@ -10,11 +10,15 @@ struct etcd_status {
 	uint64_t id, cluster_id, leader, term, raft_index, db_bytes, used_bytes;
 	char version[32];
 	bool no_space, corrupt; /* alarms */
+	bool learner;           /* it has no vote, and serves no client */
 };
 
 /* Append a request, and return the path of its method. */
 const char *schema_call(struct text *out, const struct etcd_call *call);
 const char *schema_login(struct text *out, const char *user, const char *password);
+
+/* Returns etcd's cluster id from the header of any response, or 0. */
+uint64_t schema_cluster(struct pb message);
 
 /* Reads a response into `reply`. The events of a watch are left to schema_event(). */
 void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *reply);

@@ -84,6 +84,17 @@ static int on_verify(int verdict, X509_STORE_CTX *chain)
 	return verdict;
 }
 
+/* A final dot is for DNS alone. No certificate has it, and etcd hangs up on a server name with it. */
+static bool host_require(SSL *ssl, const struct address *address)
+{
+	char name[sizeof(address->host)];
+	const size_t len = strlen(strcpy(name, address->host));
+
+	if (len > 1 && name[len - 1] == '.')
+		name[len - 1] = '\0';
+	return SSL_set1_host(ssl, name) && SSL_set_tlsext_host_name(ssl, name);
+}
+
 static bool name_require(SSL *ssl, const struct address *address)
 {
 	const union target *target = &address->targets.list[0];
@@ -91,8 +102,7 @@ static bool name_require(SSL *ssl, const struct address *address)
 
 	SSL_set_hostflags(ssl, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
 	if (!address->numeric)
-		return SSL_set1_host(ssl, address->host) &&
-			SSL_set_tlsext_host_name(ssl, address->host);
+		return host_require(ssl, address);
 	if (target->any.sa_family == AF_INET6)
 		return X509_VERIFY_PARAM_set1_ip(rules, target->v6.sin6_addr.s6_addr, 16);
 	return X509_VERIFY_PARAM_set1_ip(rules, (const unsigned char *)&target->v4.sin_addr, 4);

@@ -7,28 +7,38 @@
 #define REFRESH_NS (3000 * MS)
 #define TROUBLE_NS (250 * MS) /* after a failure, and while there is no leader */
 
-void view_run(struct member *member)
+/* A user that may not see the status reads a key instead. That shows the cluster id, and that there is a leader. */
+static void view_ask(struct member *member, enum etcd_kind kind)
 {
-	struct call *call;
+	struct call *call = call_add(member, &(struct etcd_call){.kind = kind, .key = "lokt/"});
 
-	if (!client_is_due(member->client, member->view.due_ns))
-		return;
-	call = call_add(member, &(struct etcd_call){.kind = ETCD_STATUS});
 	if (!call)
 		return;
 	call->purpose = FOR_VIEW;
 	member->view.due_ns = NEVER;
 }
 
+void view_run(struct member *member)
+{
+	if (client_is_due(member->client, member->view.due_ns))
+		view_ask(member, ETCD_STATUS);
+}
+
 void view_receive(struct member *member, const struct call *call, struct pb message)
 {
 	const uint64_t now_ns = member->client->now_ns;
+	const bool told = call->kind == ETCD_STATUS;
 
-	member->view.status = schema_status(message);
+	member->view.status = told ? schema_status(message) : (struct etcd_status){0};
+	member->peer.leaderless = told && !member->view.status.leader;
+	member->peer.learner = member->view.status.learner;
+	member->peer.secretive = !told;
 	member->view.failure.result = ETCD_OK;
-	member->view.seen_ns = now_ns;
+	member->view.seen_ns = told ? now_ns : 0;
 	member->view.rtt_ns = now_ns - call->started_ns;
-	member->view.due_ns = now_ns + (member->view.status.leader ? REFRESH_NS : TROUBLE_NS);
+	member->view.due_ns = now_ns + (member->peer.leaderless ? TROUBLE_NS : REFRESH_NS);
+	if (!member->peer.asked)
+		identity_miss(member);
 }
 
 /* The failure of one member may change the leader of all. */
@@ -38,15 +48,26 @@ void view_fail(struct member *member, const struct call *call, const struct fail
 	const uint64_t soon_ns = client->now_ns + TROUBLE_NS;
 
 	/* Without a leader there is no new token, and so perhaps no new status. */
-	if (strstr(call->rpc.error, "no leader"))
+	if (strstr(call->rpc.error, "no leader")) {
 		member->view.status.leader = 0;
+		member->peer.leaderless = true;
+	}
+	member->peer.learner |= strstr(call->rpc.error, "for learner") != NULL;
+	if (call->purpose == FOR_VIEW && call->kind == ETCD_STATUS && member->grpc.ready &&
+		strstr(call->rpc.error, "permission denied")) {
+		view_ask(member, ETCD_GET);
+		client_wake(client, client->now_ns);
+		return;
+	}
 	if (call->purpose == FOR_VIEW) {
+		if (member->grpc.ready && !member->peer.asked)
+			identity_miss(member);
 		member->view.failure = *failure;
 		member->view.due_ns =
 			failure->result == ETCD_REFUSED ? client->now_ns + REFRESH_NS : soon_ns;
 		return;
 	}
-	if (failure->result == ETCD_REFUSED)
+	if (failure->result == ETCD_REFUSED || failure->result == ETCD_TOO_LARGE)
 		return;
 	for (struct member *each = client->members; each < client->members + client->count; each++)
 		if (each->view.due_ns != NEVER && each->view.due_ns > soon_ns)
@@ -89,20 +110,38 @@ static void status_write(const struct member *member, struct text *text)
 	text_key_u64(text, "age_ms", (clock_mono() - member->view.seen_ns) / MS);
 }
 
+static struct failure trouble_find(const struct member *member)
+{
+	if (member->down.result)
+		return member->down;
+	if (identity_rejects(member))
+		return identity_failure(member);
+	return member->login.failure.result ? member->login.failure : member->view.failure;
+}
+
+static void peer_write(const struct member *member, struct text *text)
+{
+	flag_write(text, "reachable", member->grpc.ready);
+	flag_write(text, "stranger", identity_rejects(member));
+	flag_write(text, "learner", member->peer.learner);
+	identity_write(member, text);
+	if (member->peer.secretive) {
+		flag_write(text, "status_denied", true);
+		flag_write(text, "has_leader", !member->peer.leaderless);
+	}
+}
+
 static void member_write(const struct member *member, struct text *text)
 {
 	const struct tls *tls = &member->grpc.transport.tls;
-	const struct failure *failure = &member->down;
+	const struct failure failure = trouble_find(member);
 
-	if (!failure->result)
-		failure = member->login.failure.result ? &member->login.failure
-						       : &member->view.failure;
 	text_element(text);
 	text_put(text, "{");
 	text_key_string(text, "address", member->client->options.etcd[member->index]);
-	flag_write(text, "reachable", member->grpc.ready);
-	if (failure->result)
-		text_key_string(text, "error", member_blame(member, failure).why);
+	peer_write(member, text);
+	if (failure.result)
+		text_key_string(text, "error", member_blame(member, &failure).why);
 	if (member->view.seen_ns)
 		status_write(member, text);
 	if (tls->expires_ms)
@@ -114,6 +153,8 @@ static void member_write(const struct member *member, struct text *text)
 
 void client_view(const struct client *client, struct text *text)
 {
+	if (client->compaction_denied)
+		flag_write(text, "compaction_denied", true);
 	text_key(text, "members");
 	text_put(text, "[");
 	for (unsigned i = 0; i < client->count; i++)

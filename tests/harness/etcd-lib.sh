@@ -4,10 +4,11 @@
 #	$ETCD_OPTIONS                       etcd=URL,etcd=URL,… for loktfs
 #	${ETCD_PIDS[I]} ${ETCD_URLS[I]}     member I, from 0; its data is $T/etcd.I and its log $T/etcd.I.log
 #
-# Set before etcd_start: ETCD and ETCDCTL, the programs; ETCD_SCHEME=https; ETCD_CTL_FLAGS, an array of flags for etcd_ctl.
+# Set before etcd_start: ETCD and ETCDCTL, the programs; ETCD_SCHEME=https; ETCD_CTL_FLAGS, an array of flags for etcd_ctl;
+# ETCD_LISTEN, an array with the IP:PORT of each member for its clients.
 
 ETCD=${ETCD:-etcd} ETCDCTL=${ETCDCTL:-etcdctl}
-ETCD_PIDS=() ETCD_URLS=() ETCD_CTL_FLAGS=()
+ETCD_PIDS=() ETCD_URLS=() ETCD_CTL_FLAGS=() ETCD_LISTEN=() etcd_own=()
 need "$ETCD" "$ETCDCTL"
 
 # etcd_port: prints a free port. It lies below the kernel's ephemeral range, and a folder in $T reserves it against
@@ -25,32 +26,71 @@ etcd_port() {
 
 # etcd_launch I: starts a member's process, and does not wait.
 etcd_launch() {
+	local own
+	read -ra own <<<"${etcd_own[$1]-}"
 	"$ETCD" --name "e$1" --data-dir "$T/etcd.$1" --logger zap \
 		--listen-client-urls "${ETCD_URLS[$1]}" --advertise-client-urls "${ETCD_URLS[$1]}" \
 		--listen-peer-urls "${etcd_peers[$1]}" --initial-advertise-peer-urls "${etcd_peers[$1]}" \
 		--initial-cluster "$etcd_cluster" --initial-cluster-token "${T##*/}" \
-		--election-timeout 500 --heartbeat-interval 50 "${etcd_flags[@]}" \
+		--election-timeout 500 --heartbeat-interval 50 "${etcd_flags[@]}" "${own[@]}" \
 		</dev/null >>"$T/etcd.$1.log" 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 	ETCD_PIDS[$1]=$!
 	disown $! # a plain `wait` must not wait for it
+}
+
+# etcd_prepare I: gives a new member its addresses.
+etcd_prepare() {
+	rm -rf "$T/etcd.$1" "$T/etcd.$1.log"
+	ETCD_URLS[$1]=${ETCD_SCHEME:-http}://${ETCD_LISTEN[$1]:-127.0.0.1:$(etcd_port)}
+	etcd_peers[$1]=http://127.0.0.1:$(etcd_port)
+}
+
+# etcd_await I…: waits until new members serve.
+etcd_await() {
+	local i
+	for i; do
+		wait_until 10 grep -q 'serving client traffic' "$T/etcd.$i.log" ||
+			fail "etcd does not start: $(tail -n 3 "$T/etcd.$i.log")"
+	done
 }
 
 # etcd_start N [FLAG…]: starts a new etcd of N members, and waits until all of them serve. It replaces a previous one.
 etcd_start() {
 	local i
 	etcd_kill "${!ETCD_PIDS[@]}"
-	ETCD_PIDS=() ETCD_URLS=() ETCD_OPTIONS='' etcd_peers=() etcd_cluster='' etcd_flags=("${@:2}")
+	ETCD_PIDS=() ETCD_URLS=() ETCD_OPTIONS='' etcd_peers=() etcd_own=() etcd_cluster='' etcd_flags=("${@:2}")
 	for ((i = 0; i < $1; i++)); do
-		rm -rf "$T/etcd.$i" "$T/etcd.$i.log"
-		ETCD_URLS[i]=${ETCD_SCHEME:-http}://127.0.0.1:$(etcd_port)
-		etcd_peers[i]=http://127.0.0.1:$(etcd_port)
+		etcd_prepare $i
 		ETCD_OPTIONS+=${ETCD_OPTIONS:+,}etcd=${ETCD_URLS[i]}
 		etcd_cluster+=${etcd_cluster:+,}e$i=${etcd_peers[i]}
 	done
 	etcd_resume "${!ETCD_URLS[@]}"
-	for i in "${!ETCD_URLS[@]}"; do
-		wait_until 10 grep -q 'serving client traffic' "$T/etcd.$i.log" ||
-			fail "etcd does not start: $(tail -n 3 "$T/etcd.$i.log")"
+	etcd_await "${!ETCD_URLS[@]}"
+}
+
+# etcd_start_alone I [FLAG…]: starts member I as an empty etcd of its own. ETCD_OPTIONS does not get it.
+etcd_start_alone() {
+	etcd_prepare "$1"
+	etcd_own[$1]="--initial-cluster e$1=${etcd_peers[$1]} ${*:2}"
+	etcd_launch "$1"
+	etcd_await "$1"
+}
+
+# etcd_start_learner I: adds member I as a learner. ETCD_OPTIONS does not get it. Start etcd with --strict-reconfig-check=false.
+etcd_start_learner() {
+	etcd_prepare "$1"
+	etcd_own[$1]="--initial-cluster $etcd_cluster,e$1=${etcd_peers[$1]} --initial-cluster-state existing"
+	wait_until 5 etcd_add_learner "$1" || fail "etcd takes no learner"
+	etcd_launch "$1"
+	etcd_await "$1"
+}
+
+# Adds the learner unless an earlier attempt has. Succeeds once each running member knows it.
+etcd_add_learner() {
+	local i
+	etcd_ctl member add "e$1" --learner --peer-urls "${etcd_peers[$1]}"
+	for i in "${!ETCD_PIDS[@]}"; do
+		[[ $(etcd_ctl_at "$i" member list) = *"${etcd_peers[$1]}"* ]] || return
 	done
 }
 
@@ -90,6 +130,11 @@ etcd_ctl() {
 	done
 	[ -n "$urls" ] || fail "no member of etcd is running"
 	ETCDCTL_API=3 "$ETCDCTL" --endpoints "$urls" "${ETCD_CTL_FLAGS[@]}" "$@"
+}
+
+# etcd_ctl_at I ARGUMENT…: etcdctl, at one member.
+etcd_ctl_at() {
+	ETCDCTL_API=3 "$ETCDCTL" --endpoints "${ETCD_URLS[$1]}" "${ETCD_CTL_FLAGS[@]}" "${@:2}"
 }
 
 # Sets etcd_found to the index of the running member that leads. Fails if there is none.

@@ -66,6 +66,10 @@ static void member_row(struct table *table, const cJSON *status, const cJSON *me
 	table_cell(table, 0, json_text(member, "address"), BOLD);
 	if (!json_true(member, "reachable"))
 		table_cell(table, 1, "unreachable", RED);
+	else if (json_true(member, "stranger"))
+		table_cell(table, 1, "stranger", RED);
+	else if (json_true(member, "learner"))
+		table_cell(table, 1, "learner", NULL);
 	else if (!*version)
 		table_cell(table, 1, "reachable", NULL);
 	else if (!json_true(member, "has_leader"))

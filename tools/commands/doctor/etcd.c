@@ -17,23 +17,52 @@
 #define MAKE_ROOM                                                                                  \
 	"remove files or raise the quota, then run etcdctl defrag and etcdctl alarm disarm"
 
-static void member_check(struct doctor *doctor, const cJSON *member)
+static bool version_is_old(const char *version)
+{
+	int major, minor;
+
+	return sscanf(version, "%3d.%3d", &major, &minor) == 2 &&
+		(major < 3 || (major == 3 && minor < 4));
+}
+
+static void answer_check(struct doctor *doctor, const cJSON *member)
 {
 	const char *address = json_text(member, "address"), *version = json_text(member, "version");
-	const cJSON *alarm;
-	int minor = 0;
 
-	if (*json_text(member, "error"))
+	if (json_true(member, "learner") && !json_true(member, "stranger"))
+		doctor_add(doctor, LEVEL_NOTE, "etcd", "run etcdctl member promote",
+			"%s is a learner, and does not count for the quorum", address);
+	else if (*json_text(member, "error"))
 		doctor_add(doctor, LEVEL_WARN, "etcd", "", "%s", json_text(member, "error"));
+	else if (json_true(member, "status_denied"))
+		doctor_add(doctor, LEVEL_OK, "etcd", "",
+			"%s answers, but shows its version and size only to root", address);
 	else if (!json_true(member, "reachable") || !*version)
 		doctor_add(doctor, LEVEL_WARN, "etcd", "check that member and the network",
 			"%s does not answer", address);
-	else if (sscanf(version, "3.%3d", &minor) != 1 || minor < 4 || minor > 6)
-		doctor_add(doctor, LEVEL_WARN, "etcd", "use etcd 3.4 to 3.6",
+	else if (version_is_old(version))
+		doctor_add(doctor, LEVEL_WARN, "etcd", "use etcd 3.4 or later",
 			"%s has the unsupported version %s", address, version);
 	else
 		doctor_add(doctor, LEVEL_OK, "etcd", "", "%s answers in %" PRId64 " ms, version %s",
 			address, json_int(member, "rtt_ms", 0), version);
+}
+
+static void member_check(struct doctor *doctor, const cJSON *member)
+{
+	const char *address = json_text(member, "address");
+	const cJSON *alarm, *stranger;
+
+	answer_check(doctor, member);
+	cJSON_ArrayForEach(stranger, cJSON_GetObjectItemCaseSensitive(member, "stranger_addresses"))
+	{
+		doctor_add(doctor, LEVEL_WARN, "etcd",
+			"correct DNS, or stop that member and add it to its cluster again",
+			"the address %s of %s belongs to another etcd cluster",
+			stranger->valuestring, address);
+	}
+	if (json_true(member, "stranger"))
+		return;
 	cJSON_ArrayForEach(alarm, cJSON_GetObjectItemCaseSensitive(member, "alarms"))
 	{
 		doctor_add(doctor, LEVEL_FAIL, "etcd",
@@ -46,15 +75,17 @@ static void member_check(struct doctor *doctor, const cJSON *member)
 /* etcd= need not list every member, so a leader proves the quorum, and a count does not. */
 static void members_check(struct doctor *doctor, const cJSON *cluster)
 {
-	const int count = json_count(cluster, "members");
 	const cJSON *member;
-	int reached = 0;
+	int count = 0, reached = 0;
 	bool led = false;
 
 	cJSON_ArrayForEach(member, cJSON_GetObjectItemCaseSensitive(cluster, "members"))
 	{
 		member_check(doctor, member);
-		if (!json_true(member, "reachable"))
+		if (json_true(member, "learner") && !json_true(member, "stranger"))
+			continue;
+		count++;
+		if (!json_true(member, "reachable") || json_true(member, "stranger"))
 			continue;
 		reached++;
 		led |= *json_text(member, "version") && !*json_text(member, "error")
@@ -88,6 +119,43 @@ static void quota_check(struct doctor *doctor, const cJSON *cluster)
 		doctor_add(doctor, level, "quota", level == LEVEL_OK ? "" : MAKE_ROOM,
 			"etcd uses %" PRId64 "%% of %" PRId64 " MiB%s", percent, quota >> 20,
 			level == LEVEL_FAIL ? "; writes to files fail" : "");
+}
+
+/* A cluster that was made by an older loktfs keeps its log in etcd's history. */
+static void history_check(struct doctor *doctor, const cJSON *cluster)
+{
+	const char *name = json_text(cluster, "history_kept_for");
+	char todo[FINDING_TEXT];
+
+	if (!*name)
+		return;
+	if (json_is(cluster, "name", name)) {
+		doctor_add(doctor, LEVEL_NOTE, "history",
+			"keep etcd's auto-compaction off until all its hosts are upgraded",
+			"%s still has its log in etcd's history, as an older loktfs needs it",
+			name);
+		return;
+	}
+	snprintf(todo, sizeof(todo),
+		"upgrade its hosts, or mount it once with this loktfs; if it is unused, delete it: "
+		"etcdctl del --prefix lokt/%s/ && etcdctl del lokt/@checkpoints/%s",
+		name, name);
+	doctor_add(doctor, LEVEL_WARN, "history", todo,
+		"the cluster %s of an older loktfs needs etcd's history from revision %" PRId64
+		" on, so etcd %s",
+		name, json_int(cluster, "history_from", 0),
+		json_true(cluster, "compacts") ? "is not compacted and fills up"
+					       : "must not be compacted");
+}
+
+static void compaction_check(struct doctor *doctor, const cJSON *cluster)
+{
+	if (json_true(cluster, "compaction_denied"))
+		doctor_add(doctor, LEVEL_WARN, "history",
+			"turn on etcd's auto-compaction and mount with compact=no, or grant this "
+			"user the role root",
+			"etcd lets only root compact, so it may fill up");
+	history_check(doctor, cluster);
 }
 
 /* Checks the certificate under `key` that expires first. `whose` is NULL for that of a member. */
@@ -158,6 +226,7 @@ void cluster_check(struct doctor *doctor)
 			json_text(cluster, "name"));
 	members_check(doctor, cluster);
 	quota_check(doctor, cluster);
+	compaction_check(doctor, cluster);
 	certificate_check(doctor, cluster, "cert_expires_at", NULL);
 	certificate_check(doctor, cluster, "client_cert_expires_at", "this host");
 	before = doctor->count;

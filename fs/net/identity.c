@@ -1,0 +1,187 @@
+/* Decides which etcd cluster this host uses, by the cluster id in each reply. See member.h.
+ *
+ * A member that has lost its data may come back as a cluster of its own, and would grant every lock again. So the given members
+ * vote. If only one is given, the IP addresses of its name vote. A vote outlasts its connection. */
+#include <inttypes.h>
+#include <netdb.h>
+
+#include "member.h"
+
+_Static_assert(ADDRESS_TARGETS <= CLIENT_MEMBERS, "each address has a vote");
+
+static bool addresses_vote(const struct client *client)
+{
+	return client->count == 1;
+}
+
+static const struct targets *targets_of(const struct member *member)
+{
+	return &member->grpc.transport.address.targets;
+}
+
+static unsigned voters_count(const struct client *client)
+{
+	return addresses_vote(client) ? targets_of(&client->members[0])->count : client->count;
+}
+
+static struct vote *vote_of(const struct member *member)
+{
+	struct client *client = member->client;
+
+	return &client->identity.votes[addresses_vote(client) ? member->target : member->index];
+}
+
+static unsigned votes_count(const struct client *client, uint64_t id)
+{
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < voters_count(client); i++)
+		count += client->identity.votes[i].id == id;
+	return count;
+}
+
+/* Returns an id with the most votes, or 0. */
+static uint64_t favourite_find(const struct client *client)
+{
+	uint64_t best = 0;
+
+	for (unsigned i = 0; i < voters_count(client); i++) {
+		const uint64_t id = client->identity.votes[i].id;
+
+		if (id && (!best || votes_count(client, id) > votes_count(client, best)))
+			best = id;
+	}
+	return best;
+}
+
+static bool all_are_tried(const struct client *client)
+{
+	for (unsigned i = 0; i < voters_count(client); i++)
+		if (!client->identity.votes[i].tried)
+			return false;
+	return true;
+}
+
+/* A name may have IP addresses where nothing ever listens, so only those that have answered count. */
+static void identity_decide(struct client *client)
+{
+	struct identity *identity = &client->identity;
+	const uint64_t best = favourite_find(client);
+	const unsigned voters = voters_count(client), heard = voters - votes_count(client, 0);
+	const unsigned half = (addresses_vote(client) ? heard : voters) / 2;
+	const unsigned votes = best ? votes_count(client, best) : 0;
+
+	identity->decided = votes > voters / 2 || all_are_tried(client);
+	if (identity->decided && best && (votes > half || (votes == heard && !identity->elected))) {
+		identity->chosen = best;
+		identity->elected = votes > half;
+	}
+	identity->doubtful = voters > 1 && (votes <= half || best != identity->chosen);
+	client_wake(client, client->now_ns);
+}
+
+void identity_note(struct member *member, struct pb message)
+{
+	const uint64_t id = schema_cluster(message);
+
+	if (!id || id == member->peer.cluster)
+		return;
+	member->peer.cluster = id;
+	member->peer.asked = true;
+	*vote_of(member) = (struct vote){id, true};
+	identity_decide(member->client);
+}
+
+void identity_miss(struct member *member)
+{
+	member->peer.asked = true;
+	vote_of(member)->tried = true;
+	identity_decide(member->client);
+}
+
+void identity_restart(struct member *member, bool moved)
+{
+	struct client *client = member->client;
+
+	if (!addresses_vote(client))
+		return;
+	for (struct vote *vote = client->identity.votes;
+		vote < client->identity.votes + CLIENT_MEMBERS; vote++)
+		if (moved || !vote->id)
+			*vote = (struct vote){0};
+	identity_decide(client);
+}
+
+void identity_run(struct client *client)
+{
+	struct identity *identity = &client->identity;
+
+	if (identity->decided || addresses_vote(client) || !client_is_due(client, identity->due_ns))
+		return;
+	for (unsigned i = 0; i < client->count; i++)
+		identity->votes[i].tried = true;
+	identity_decide(client);
+}
+
+bool identity_admits(const struct member *member)
+{
+	const struct identity *identity = &member->client->identity;
+
+	if (member->peer.cluster)
+		return member->peer.cluster == identity->chosen;
+	return member->peer.asked && identity->decided;
+}
+
+bool identity_rejects(const struct member *member)
+{
+	return member->peer.cluster && member->client->identity.decided && !identity_admits(member);
+}
+
+bool identity_needs_next_address(const struct member *member)
+{
+	return addresses_vote(member->client) && !member->client->identity.decided &&
+		member->peer.asked && !identity_admits(member);
+}
+
+struct failure identity_failure(const struct member *member)
+{
+	const uint64_t chosen = member->client->identity.chosen;
+	const bool tied = votes_count(member->client, 0) == 0; /* no vote is left to wait for */
+	struct failure failure;
+
+	if (chosen)
+		failure_set(&failure, ETCD_UNAVAILABLE,
+			"it belongs to another etcd cluster (id %" PRIx64 ", not %" PRIx64
+			"); correct etcd=, or stop that member and add it to its cluster again",
+			member->peer.cluster, chosen);
+	else
+		failure_set(&failure, tied ? ETCD_REFUSED : ETCD_UNAVAILABLE,
+			"the members belong to different etcd clusters (this one to %" PRIx64
+			"), and none has a majority; give all members of one cluster as etcd=, and "
+			"no other",
+			member->peer.cluster);
+	return failure;
+}
+
+void identity_write(const struct member *member, struct text *text)
+{
+	const struct client *client = member->client;
+	const struct targets *targets = targets_of(member);
+	char host[NI_MAXHOST];
+
+	if (!addresses_vote(client) || targets->count < 2)
+		return;
+	text_key(text, "stranger_addresses");
+	text_put(text, "[");
+	for (unsigned i = 0; i < targets->count; i++) {
+		const uint64_t id = client->identity.votes[i].id;
+
+		if (id && id != client->identity.chosen && client->identity.decided &&
+			getnameinfo(&targets->list[i].any, sizeof(targets->list[i]), host,
+				sizeof(host), NULL, 0, NI_NUMERICHOST) == 0) {
+			text_element(text);
+			text_string(text, host);
+		}
+	}
+	text_put(text, "]");
+}

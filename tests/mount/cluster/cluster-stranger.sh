@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# One of the given members is an etcd of its own, as after a reinstallation. No host uses it, and doctor names it.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
+
+# members FILTER: the filter is true of etcd's members in status.json.
+members() {
+	jq -e ".cluster.members | $1" "$M/status.json"
+}
+
+# doctor_says TEXT
+doctor_says() {
+	"$LOKT" doctor >"$T/said" 2>&1
+	grep -qF -- "$1" "$T/said"
+}
+
+# tie_is_refused: a new host with the stranger and one member does not mount, and says why.
+tie_is_refused() {
+	! "$LOKTFS" -o "state=$S,cluster=new,etcd=$stranger,etcd=${ETCD_URLS[0]}" "$M" 2>"$T/said" ||
+		fail "a host mounts without a majority"
+	grep -F "different etcd clusters" "$T/said"
+}
+
+etcd_start 2
+etcd_start_alone 2
+stranger=${ETCD_URLS[2]} right=$ETCD_OPTIONS
+
+# Two members that differ have no majority. A host that has used one of them stays with it.
+wait_until 1 tie_is_refused || fail "the mount says: $(<"$T/said")"
+etcd_kill 2
+host_start a session_ttl=1m
+hold first deploy
+ETCD_OPTIONS=etcd=$stranger,etcd=${ETCD_URLS[0]} host_start pair session_ttl=1m
+etcd_resume 2
+wait_until 10 members 'map(.stranger) == [true, false]' || fail "the members: $(members .)"
+catch_up pair
+
+# The stranger comes first, so a host asks it first.
+ETCD_OPTIONS=etcd=$stranger,$right host_start b session_ttl=1m
+code 2 guard deploy --try -- true
+wait_until 5 members 'map(.stranger) == [true, false, false]' || fail "the members: $(members .)"
+wait_until 5 doctor_says "2 of 3 members are reachable" || fail "doctor says: $(<"$T/said")"
+told "$stranger: it belongs to another etcd cluster"
+code 0 status --hosts
+told "$stranger  stranger"
+lokt_stop
+ETCD_OPTIONS=etcd=$stranger,$right host_start b session_ttl=1m
+same "the stranger's keys" "" "$(etcd_ctl_at 2 get --prefix --keys-only lokt/)"
+
+# A host that reaches only one of three members joins.
+ETCD_OPTIONS=etcd=127.0.0.1:$(etcd_port),etcd=127.0.0.1:$(etcd_port),etcd=${ETCD_URLS[1]} host_start c
+code 2 guard deploy --try -- true
+let_go "${first:?}"
