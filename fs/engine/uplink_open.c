@@ -46,7 +46,7 @@ static void reply_take(void *context, const struct etcd_reply *reply)
 	if (reply->result != ETCD_UNAVAILABLE)
 		uplink->refusals = reply->result == ETCD_REFUSED ? uplink->refusals + 1 : 0;
 	if (reply->result == ETCD_OK &&
-		(reply->changed > uplink->revision || reply->len >= PART_SIZE)) {
+		(reply->changed > uplink->revision || reply->len >= PART_SIZE || reply->count)) {
 		uplink->revision = reply->changed;
 		uplink->progress_ns = clock_mono();
 	}

@@ -92,7 +92,7 @@ static void round_run(void)
 	machines[0] = machine_new();
 	machines[1] = machine_new();
 	for (const struct put *put = NULL;
-		(put = store_change(LOG_KEY, put ? put->revision + 1 : 1));) {
+		(put = store_change(BATCHES_KEY, put ? put->revision + 1 : 1));) {
 		const struct bytes bytes =
 			damaged(put->value, put->len, put->version > SPAN ? dice(3) : 0);
 		struct batch batch;

@@ -224,7 +224,7 @@ void judge_restore(void)
 	observer_create();
 	replays = true;
 	for (const struct put *put = NULL;
-		(put = store_change(LOG_KEY, put ? put->revision + 1 : 1));)
+		(put = store_change(BATCHES_KEY, put ? put->revision + 1 : 1));)
 		judge_commit(put);
 	replays = false;
 	hosts_each(host) host->witness =

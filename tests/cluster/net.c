@@ -53,20 +53,32 @@ void net_unwatch(struct host *host, bool silent)
 	watches[host - hosts].id = 0;
 }
 
-static void watch_send(struct watch *watch)
+static void event_send(const struct watch *watch, const char *key, int64_t revision)
 {
 	const size_t i = (size_t)(watch - watches);
+	const struct put *put = store_change(key, revision);
 
-	for (const struct put *put; (put = store_change(LOG_KEY, watch->revision));) {
-		watch->revision = put->revision + 1;
-		if (net.hosts[i].skip)
-			net.hosts[i].skip--;
-		else if (!one_in(net.skips))
-			host_receive(&hosts[i],
-				&(struct etcd_reply){watch->id, watch->member,
-					.revision = store.revision, .version = put->version,
-					.changed = put->revision, .value = put->value,
-					.len = put->len});
+	if (net.hosts[i].skip)
+		net.hosts[i].skip--;
+	else if (!one_in(net.skips))
+		host_receive(&hosts[i],
+			&(struct etcd_reply){watch->id, watch->member, .revision = store.revision,
+				.version = put->version, .changed = put->revision,
+				.value = put->value, .len = put->len, .key = key,
+				.key_len = strlen(key)});
+}
+
+static void watch_send(struct watch *watch)
+{
+	const uint64_t id = watch->id;
+
+	for (const struct put *put; (put = store_change(BATCHES_KEY, watch->revision));) {
+		const struct put batch = *put;
+
+		watch->revision = batch.revision + 1;
+		event_send(watch, LOG_KEY, batch.revision);
+		if (batch.entry && watch->id == id)
+			event_send(watch, batch.entry, batch.revision);
 	}
 	watch->revision = latest(watch->revision, store.revision + 1);
 }
@@ -112,6 +124,16 @@ static void reply_arrive(void *what)
 	free(packet);
 }
 
+/* A stranger is empty, and takes no transaction of a cluster. The client finds it out after a while. */
+static struct etcd_reply member_answer(const struct etcd_call *call)
+{
+	if (net.members[call->member].strange <= world.now)
+		return store_apply(call);
+	must(call->kind != ETCD_TXN || call->compares[0].test == ETCD_VALUE_IS,
+		"a host founds a second cluster");
+	return (struct etcd_reply){.revision = 1, .doubtful = true};
+}
+
 static void call_arrive(void *what)
 {
 	struct packet *packet = what;
@@ -134,7 +156,7 @@ static void call_arrive(void *what)
 	/* A restore ends all connections. Other calls arrive all the same, but nothing can guard a compaction. */
 	if (net.members[member].down <= world.now &&
 		(packet->call.kind != ETCD_COMPACT || packet->restores == store.restores))
-		packet->reply = store_apply(&packet->call);
+		packet->reply = member_answer(&packet->call);
 	for (int i = 0; i < HOSTS && packet->reply.succeeded; i++)
 		watch_wake(&watches[i], 0);
 	later(latency(), reply_arrive, packet);
@@ -167,6 +189,7 @@ static struct packet *packet_of(struct host *host, const struct etcd_call *call)
 	for (int i = 0; i < ETCD_TERMS; i++) {
 		string_keep(packet, &packet->call.compares[i].key);
 		string_keep(packet, &packet->call.compares[i].value);
+		string_keep(packet, &packet->call.compares[i].end);
 		string_keep(packet, &packet->call.changes[i].key);
 		string_keep(packet, &packet->call.changes[i].end);
 		bytes_keep(packet, &packet->call.changes[i].value, call->changes[i].len);

@@ -15,6 +15,7 @@ extern struct net {
 	struct {
 		uint64_t paused;  /* it continues with its calls afterwards */
 		uint64_t deposed; /* it tells its status, but commits and learns nothing */
+		uint64_t strange; /* it is another etcd, and the client does not know yet */
 		uint64_t down;    /* it refuses connections */
 	} members[MEMBERS];
 	struct {

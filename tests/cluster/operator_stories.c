@@ -1,43 +1,84 @@
 /* The rules 19 to 22, about what operators do to etcd. See story.h. */
+#include "core/rules/hosts.h"
+#include "fs/log/replicated/machine.h"
 #include "story.h"
 
-/* An operator has compacted a full etcd, and has not lifted its alarm yet. */
-static void full_and_compacted(void)
+/* All hosts are away while etcd is compacted. They come back to the lease on l. */
+static void all_return_after_a_compaction(void)
 {
-	store.ballast = store.quota;
-	pass(TTL / 20 * 11);
+	hosts_each(host) host_strike(host, BLOW_MACHINE, SECOND);
+	pass(SECOND / 2);
 	store_compact_all();
-}
-
-static void a_compaction_takes_no_state_from_a_host(void)
-{
-	succeeds(act_lease(on(0), "l@ttl=1m"));
-	full_and_compacted();
-	pass(2 * TTL);
-	hosts_each(host) net_unwatch(host, true);
-	store.ballast = 0;
 	all_serve();
 	ends(ask(on(1), EVENT_ACQUIRE, "l@try"), ERR_WOULD_WAIT);
 }
 
-static void all_mount_again(void)
+static void checkpoints_pass(int count)
 {
-	hosts_each(host) host_strike(host, BLOW_MOUNT, 0);
-	all_serve();
-}
-
-static void a_checkpoint_follows_a_compaction(void)
-{
-	full_and_compacted();
-	store.ballast = 0;
-	pass(SECOND);
-	all_mount_again();
-	while (store_get(POINTER_KEY).version < 3)
+	for (const int64_t end = store_get(POINTER_KEY).version + count;
+		store_get(POINTER_KEY).version < end;)
 		beats(0, 1);
 	pass(100 * MS);
+}
+
+/* h1's heartbeat lands after the next checkpoint, with a key from before it. */
+static void a_late_entry_outlives_the_cut(void)
+{
+	net.hosts[1].mute = world.now + SECOND;
+	ask(on(1), EVENT_TICK, NULL);
+	checkpoints_pass(1);
+	pass(SECOND);
+	checkpoints_pass(1);
+}
+
+static void an_entry_is_deleted(void)
+{
+	const struct put *batch = store_change(BATCHES_KEY, store.revision - 1);
+
+	store.vandalized = true;
+	store_apply(&(struct etcd_call){ETCD_TXN, .changes = {{batch->entry}}});
+}
+
+static void the_log_is_not_the_history(void)
+{
+	const struct request *hold = holder(2, "a");
+
+	succeeds(act_lease(on(0), "l@ttl=1m"));
+	net_unwatch(&hosts[2], true);
+	beats(0, 40);
 	store_compact_all();
-	pass(6 * SECOND);
-	all_mount_again();
+	pass(TTL);
+	expect(!hold->lost && hosts[2].gaps == 0);
+	all_return_after_a_compaction();
+	checkpoints_pass(4);
+	a_late_entry_outlives_the_cut();
+	expect(store_entries() < (size_t)store_get(LOG_KEY).version / 2);
+	all_return_after_a_compaction();
+	net_unwatch(&hosts[2], true);
+	holder(0, "b");
+	beats(0, 1);
+	an_entry_is_deleted();
+	store_compact_all();
+	holder(2, "c");
+	expect(host_said(&hosts[2], "incomplete"));
+}
+
+/* h1 has not seen the rules rise when it sends its last batch without an entry. */
+static void a_checkpoint_ends_the_need_for_history(void)
+{
+	succeeds(act_lease(on(0), "l@ttl=1m"));
+	checkpoints_pass(3);
+	expect(store.compacted > 1 && store_entries() <= HOSTS);
+	net.hosts[1].mute = net.hosts[1].deaf = world.now + SECOND;
+	ask(on(1), EVENT_TICK, NULL);
+	host_upgrade(&hosts[2]);
+	pass(SECOND / 2);
+	checkpoints_pass(1);
+	expect(hosts_settings(observer->engine)->rules > 1 &&
+		store_get(POINTER_KEY).value[0] == '0');
+	pass(SECOND);
+	expect(!store_needs_history());
+	all_return_after_a_compaction();
 }
 
 /* Only h0 sees a grant that a restore undoes. It is away until the others have compacted the log past that place, with so
@@ -72,8 +113,8 @@ static void a_checkpoint_shows_lost_tokens(void)
 }
 
 void (*const operator_stories[])(void) = {
-	a_compaction_takes_no_state_from_a_host,
-	a_checkpoint_follows_a_compaction,
+	the_log_is_not_the_history,
+	a_checkpoint_ends_the_need_for_history,
 	a_checkpoint_shows_lost_batches,
 	a_checkpoint_shows_lost_tokens,
 	NULL,

@@ -30,7 +30,7 @@ FAULTS = {
         2, "commit.c", "(int64_t)cluster->flight.slot};",
         "@ if (ON && cluster->flight.slot) { call.compares[2] = (struct etcd_compare){key, ETCD_VERSION_ABOVE, 0}; }"),
     "late-batch": (  # the end of a session does not stop its batches
-        2, "commit.c", "(struct etcd_change){key};", "@ if (ON) { call.changes[1].key = NULL; }",
+        2, "commit.c", "(struct etcd_change){key};", "@ if (ON) { call.changes[0].key = NULL; }",
         "machine.c", "batch_apply(machine, sender, batch);",
         "for (size_t i = 0; ON && !sender && i < ARRAY_COUNT(&machine->sessions, struct session); i++) {"
         " struct session *old = ARRAY_AT(&machine->sessions, struct session, i);"
@@ -63,12 +63,12 @@ FAULTS = {
     "pid-without-host": (
         11, "hold.c", "process_same(claim->process, event->family[i])", "(ON ? claim->process.pid == event->family[i].pid : @)"),
     "unconfirmed": (12, "checkpoint.c", "cluster->store.confirmed = false", "@ || ON"),
-    "no-compaction": (12, "checkpoint.c", "STORE_FLOOR && valid", "@ && !ON"),
+    "no-compaction": (12, "compaction.c", "!cluster->config.keeps_history", "@ && !ON"),
     "no-waiters": (12, "replica.c", "waiter_write(claim, text);", "if (!ON) { @ }"),
     "restore-unnoticed": (13, "load.c", "history_is_lost(cluster, machine, lines_lost)", "@ && !ON"),
     "restore-no-wait": (13, "roster.c", "machine->quiet_ns < until_ns", "@ && !ON"),
     "restore-old-tokens": (13, "machine.c", "epoch * EPOCH_TOKENS", "(ON ? 0 : @)"),
-    "any-cluster": (14, "load.c", "lasting->cluster != hash_bits(reply->value)", "@ && !ON"),
+    "any-cluster": (14, "load.c", "id == hash_bits(reply->value)", "@ || ON"),
     "leap-believed": (15, "cluster.c", "boot_ns <= wall_ns + JUMP_NS", "@ || ON"),
     "time-unclamped": (15, "roster.c", "time_ns > most_ns", "@ && !ON"),
     "wall-of-sender": (15, "roster.c", "leads[(count - 1) / 2]", "ON ? sender->wall_lead_ms : @"),
@@ -78,9 +78,16 @@ FAULTS = {
     "dispute-grants": (17, "session.c", "PHASE_SERVING && !cluster->own.disputed", "PHASE_SERVING && (!cluster->own.disputed || ON)"),
     "uncapped": (18, "queue.c", "size + len > BATCH_BYTES", "@ && !ON"),
     "last-first": (18, "claim.c", "list_add_before(&lock->waiters,", "list_add_before(ON ? lock->waiters.next : &lock->waiters,"),
-    "no-bridge": (19, "follow.c", "is_last_batch(followed(cluster), reply)", "@ && !ON"),
-    "no-patrol": (20, "patrol.c", "reply->result == ETCD_COMPACTED", "@ && !ON"),
-    "slow-patrol": (20, "cluster.c", "reply->result == ETCD_FULL", "@ && !ON"),
+    "no-bridge": (19, "bridge.c", "end.count > machine->count", "@ && !ON"),
+    "entries-uncounted": (19, "bridge.c", "reached->count == end->count", "(@ || ON)"),
+    "no-cut": (19, "checkpoint.c", "cluster->store.step == STORE_CUT && reply->succeeded", "(@) || ON"),
+    "cut-blind": (
+        19, "checkpoint.c", "errand_send(cluster, &cluster->store.errand, &call, CUT_BYTES);",
+        "if (ON) { call.compares[3].key = NULL; } @"),
+    "early-entries": (20, "entry.c", "own_rules(cluster) > 1", "(@ || ON)"),
+    "history-dropped": (20, "compaction.c", "least.complete ? reply->revision", "ON || @"),
+    "early-migration": (20, "migrate.c", "session->report.applied < cluster->history_needed", "@ && !ON"),
+    "no-migration": (20, "migrate.c", "!checkpoint_is_busy(cluster)", "@ && !ON"),
     "sessions-unchecked": (21, "restore.c", "sessions_went_back(cluster->machine, loaded)", "(@ && !ON)"),
     "tokens-unchecked": (22, "restore.c", "last_token(loaded) < token", "(@ && !ON)"),
     "lease-unconfirmed": (23, "answers.c", "!is_unconfirmed(cluster, ticket)", "(@ || ON)"),

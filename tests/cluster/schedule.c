@@ -17,6 +17,7 @@ enum fault {
 	FAULT_DEAF,
 	FAULT_WALL,
 	FAULT_FULL,
+	FAULT_COMPACT,
 	FAULT_LATE,
 	FAULT_TWICE,
 	FAULT_NEVER,
@@ -27,7 +28,8 @@ enum fault {
 	FAULT_LEAVE,
 	FAULT_LEAP,
 	FAULT_RESTORE,
-	FAULT_COMPACT,
+	FAULT_AWAY,
+	FAULT_SMALL,
 	FAULTS
 };
 
@@ -63,7 +65,7 @@ static void restore(uint64_t until)
 	if (store.restores || !observer)
 		return;
 	if (!plan.backup.revision) {
-		plan.backup = (struct backup){store.revision, store.compacted};
+		plan.backup = (struct backup){store.revision, store.compacted, one_in(2)};
 		return;
 	}
 	store_restore(plan.backup);
@@ -72,15 +74,19 @@ static void restore(uint64_t until)
 	hosts_each(host) net_unwatch(host, one_in(2));
 }
 
-/* The state would be gone for good if no host had it. */
-static void compact(void)
+/* The manual rules it out while a cluster of the first rules is not migrated. */
+static void compact(void *unused)
 {
-	hosts_each(host)
-	{
-		if (!host->busy && host_is(host, CLUSTER_SERVING) &&
-			host->membership.count == (uint64_t)store_get(LOG_KEY).version)
-			store_compact_all();
-	}
+	(void)unused;
+	if (!store_needs_history())
+		store_compact_all();
+}
+
+static void auto_compact(void *unused)
+{
+	compact(unused);
+	if (world.now < STORM)
+		later(some_time(SECOND), auto_compact, unused);
 }
 
 static void etcd_fault(enum fault fault, uint64_t time)
@@ -102,7 +108,15 @@ static void etcd_fault(enum fault fault, uint64_t time)
 	case FAULT_TWICE: net.twice = 2U << dice(6); break;
 	case FAULT_NEVER: net.never = 4U << dice(6); break;
 	case FAULT_SKIP: net.skips = 10U << dice(6); break;
-	case FAULT_COMPACT: compact(); break;
+	case FAULT_COMPACT: compact(NULL); break;
+	case FAULT_AWAY:
+		hosts_each(host) host_strike(host, BLOW_MOUNT, time);
+		later(dice(time), compact, NULL);
+		break;
+	case FAULT_SMALL:
+		store.request_max = 600 + dice(400);
+		store.request_more = one_in(2) ? 0 : 1 << 20;
+		break;
 	default: restore(world.now + time); break;
 	}
 }
@@ -154,8 +168,8 @@ static void rest_await(void)
 	const char *unrest;
 
 	do {
-		processes_each(process) if (process->hold && process->last->done)
-			act_release(process);
+		processes_each(process) if (process->hold && process->last->done &&
+			host_is(process->host, CLUSTER_SERVING)) act_release(process);
 		pass(23 * MS);
 		unrest = judge_unrest();
 		must(!unrest || world.now < end, "%s, long after the last fault", unrest);
@@ -167,7 +181,7 @@ void schedule_end(void)
 	tell("the faults end");
 	net = (struct net){0};
 	processes_each(process) process->open = 0;
-	store.ballast = 0;
+	store.ballast = store.request_max = 0;
 	hosts_each(host)
 	{
 		memset(host->traps, 0, sizeof(host->traps));
@@ -186,6 +200,7 @@ static void hosts_vary(bool mild)
 		host->drift = DRIFT * ((int)dice(3) - 1);
 		host->config.checkpoint_work = 20000U << dice(6);
 		host->config.part_size = 500U << dice(6);
+		host->config.keeps_history = one_in(4);
 		if (one_in(8))
 			host->config.card.ttl_ms *= 2;
 		if (!mild && one_in(8))
@@ -198,13 +213,11 @@ static void hosts_vary(bool mild)
 void schedule_run(uint64_t seed)
 {
 	const bool mild = seed % 8 == 0;
-	const bool compacts = seed % 16 == 2; /* then no fault takes a host's memory */
 	const uint32_t ttl_ms = mild || one_in(8) ? 10000 : 1000 * (1 + (uint32_t)dice(3));
 
 	for (uint64_t n = 1 + dice(one_in(4) ? 30 : 6); n > 0; n--)
-		plan.has[dice(mild ? FAULT_LATE : compacts ? FAULT_MEMORY : FAULT_COMPACT)] = true;
-	plan.has[FAULT_SERVER] = (one_in(2) || plan.has[FAULT_SERVER]) && !compacts;
-	plan.has[FAULT_COMPACT] = compacts;
+		plan.has[dice(mild ? FAULT_LATE : FAULTS)] = true;
+	plan.has[FAULT_SERVER] = one_in(2) || plan.has[FAULT_SERVER];
 	plan.has[FAULT_WALL] &=
 		!plan.has[FAULT_LEAP]; /* if both clocks jump, it looks like a pause */
 	plan.gap = mild ? 2 * SECOND : 250 * MS << dice(5);
@@ -218,6 +231,8 @@ void schedule_run(uint64_t seed)
 	}
 	hosts_vary(mild);
 	later(some_time(plan.gap), fault_next, NULL);
+	if (seed % 3 == 0)
+		auto_compact(NULL);
 	for (int i = 0; i < 2 && seed % 8 == 1; i++) {
 		pass(i ? some_time(STORM / 2) : dice(STORM / 2));
 		restore(world.now + some_time(plan.length));

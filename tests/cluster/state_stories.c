@@ -29,7 +29,7 @@ static void checkpoint_damage(void)
 	const struct etcd_reply pointer = store_get(POINTER_KEY);
 	char from[64] = "lokt/sim/parts/";
 
-	memcpy(from + strlen(from), pointer.value + pointer.len / 2 + 17, 16);
+	memcpy(from + strlen(from), strchr(pointer.value, '\n') + 18, 16);
 	store_apply(&(struct etcd_call){ETCD_TXN, .changes = {{from, .end = "lokt/sim/parts0"}}});
 }
 
@@ -52,10 +52,11 @@ static void a_checkpoint_replaces_the_history(void)
 	all_serve();
 	beats(0, 3);
 	pass(100 * MS);
-	store_apply(&(struct etcd_call){ETCD_COMPACT, .revision = store.revision}); /* etcd's own */
+	store_apply(&(struct etcd_call){
+		ETCD_TXN, .changes = {{"lokt/sim/parts/", .end = "lokt/sim/parts0"}}});
 	host_strike(&hosts[2], BLOW_SERVER, 0);
 	all_serve();
-	expect(host_said(&hosts[2], "auto-compaction"));
+	expect(host_said(&hosts[2], "waiting for a running host"));
 }
 
 static void a_restore_ends_all_sessions(void)

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "fs/log/replicated/replica.h"
 #include "judge.h"
 
 #define REQUEST_MAX (3 << 19) /* etcd's limit, in bytes */
@@ -57,7 +58,9 @@ static struct etcd_reply key_read(const struct key *key, int64_t revision)
 	return (struct etcd_reply){.version = put->version,
 		.changed = put->revision,
 		.value = put->value,
-		.len = put->len};
+		.len = put->len,
+		.key = key->name,
+		.key_len = strlen(key->name)};
 }
 
 struct etcd_reply store_get(const char *key)
@@ -85,14 +88,73 @@ static void key_change(struct key *key, const struct etcd_change *change)
 	store.used += put.len;
 	if (version || put.version)
 		ARRAY_ADD(&key->puts, put);
-	if (strcmp(key->name, LOG_KEY) == 0)
-		judge_commit(&put);
+}
+
+/* Takes the changes of a transaction from that of the log's key on. */
+static void batch_add(const struct etcd_change *changes, int count)
+{
+	const struct key *entry = count > 1 && changes[1].key ? key_get(changes[1].key) : NULL;
+	struct put put = *store_change(entry ? entry->name : LOG_KEY, store.revision);
+
+	put.version = store_get(LOG_KEY).version;
+	put.entry = entry ? entry->name : NULL;
+	ARRAY_ADD(&key_get(BATCHES_KEY)->puts, put);
+	judge_commit(&put);
+}
+
+static struct pointer pointer_get(void)
+{
+	const struct etcd_reply value = store_get(POINTER_KEY);
+	struct pointer pointer = {0};
+
+	pointer_read(&pointer, &value);
+	return pointer;
+}
+
+#define batches_from(each, first)                                                                  \
+	for (const struct put *each = store_change(BATCHES_KEY, (int64_t)(first)); each;           \
+		each = store_change(BATCHES_KEY, each->revision + 1))
+
+bool store_needs_history(void)
+{
+	batches_from(batch, pointer_get().newer.revision) if (!batch->entry) return true;
+	return false;
+}
+
+/* At any moment all hosts may vanish, and etcd must then have the state. */
+static void log_check(void)
+{
+	const struct pointer pointer = pointer_get();
+
+	batches_from(batch, pointer.older.revision)
+	{
+		const bool kept = batch->entry ? store_get(batch->entry).changed == batch->revision
+					       : batch->revision >= store.compacted ||
+				batch->revision < (int64_t)pointer.newer.revision;
+
+		must(kept || store.vandalized, "etcd has lost batch %lld",
+			(long long)batch->version);
+	}
+}
+
+size_t store_entries(void)
+{
+	size_t count = 0;
+
+	keys_each(key, LOG_KEY "/", LOG_KEY "0") count += key_read(key, store.revision).version > 0;
+	return count;
 }
 
 static bool compare_holds(const struct etcd_compare *compare)
 {
 	const struct etcd_reply now = store_get(compare->key);
 
+	if (compare->test == ETCD_PUT_BEFORE) {
+		keys_each(key, compare->key,
+			compare->end) if (key_read(key, store.revision).changed >=
+			compare->version) return false;
+		return true;
+	}
 	if (compare->test == ETCD_VALUE_IS)
 		return now.version && now.len == strlen(compare->value) &&
 			memcmp(now.value, compare->value, now.len) == 0;
@@ -107,6 +169,8 @@ static struct etcd_reply txn_apply(const struct etcd_call *call)
 	for (int i = 0; i < ETCD_TERMS && call->changes[i].key; i++)
 		size += call->changes[i].len;
 	must(size < REQUEST_MAX, "a transaction of %zu bytes is too large for etcd", size);
+	if (store.request_max && size > store.request_max + (call->member ? 0 : store.request_more))
+		return (struct etcd_reply){.result = ETCD_TOO_LARGE, .why = "too large"};
 	if (store.used + store.ballast + size > store.quota)
 		return (struct etcd_reply){.result = ETCD_FULL, .why = "etcd is full"};
 	for (int i = 0; i < ETCD_TERMS && call->compares[i].key; i++)
@@ -121,6 +185,12 @@ static struct etcd_reply txn_apply(const struct etcd_call *call)
 		else
 			keys_each(key, change->key, change->end) key_change(key, change);
 	}
+	for (int i = 0; i < ETCD_TERMS && call->changes[i].key; i++) {
+		if (strcmp(call->changes[i].key, LOG_KEY) == 0)
+			batch_add(&call->changes[i], ETCD_TERMS - i);
+	}
+	if (call->changes[0].end || call->changes[1].end)
+		log_check();
 	return (struct etcd_reply){.succeeded = true};
 }
 
@@ -141,6 +211,34 @@ static struct etcd_reply least_find(const struct etcd_call *call)
 	return least;
 }
 
+static int item_compare(const void *a, const void *b)
+{
+	return ((const struct etcd_item *)a)->changed < ((const struct etcd_item *)b)->changed ? -1
+											       : 1;
+}
+
+/* The list is never freed, like all that the store has. */
+static struct etcd_reply list_read(const struct etcd_call *call)
+{
+	struct text items = {0};
+
+	keys_each(key, call->key, call->end)
+	{
+		const struct etcd_reply next = key_read(key, store.revision);
+		const struct etcd_item item = {next.changed, next.value, next.len};
+
+		if (next.version && next.changed >= call->revision)
+			ARRAY_ADD(&items, item);
+	}
+	const size_t count = ARRAY_COUNT(&items, struct etcd_item);
+
+	if (count == 0)
+		return (struct etcd_reply){0};
+	qsort(items.data, count, sizeof(struct etcd_item), item_compare);
+	return (struct etcd_reply){.items = ARRAY_AT(&items, struct etcd_item, 0),
+		.count = count < call->limit ? count : call->limit};
+}
+
 /* The old versions stay in memory, for a restore, but no longer count. */
 static void compact(int64_t revision)
 {
@@ -154,11 +252,13 @@ static void compact(int64_t revision)
 			i++)
 			store.used += ARRAY_AT(&key->puts, struct put, i)->len;
 	}
+	log_check();
 }
 
 struct etcd_reply store_apply(const struct etcd_call *call)
 {
-	const int64_t revision = call->revision ? call->revision : store.revision;
+	const int64_t revision =
+		call->revision && call->kind != ETCD_LIST ? call->revision : store.revision;
 	struct etcd_reply reply = {0};
 
 	if (revision < store.compacted + (call->kind == ETCD_COMPACT) || revision > store.revision)
@@ -169,6 +269,8 @@ struct etcd_reply store_apply(const struct etcd_call *call)
 		reply = key_read(key_get(call->key), revision);
 	else if (call->kind == ETCD_LEAST)
 		reply = least_find(call);
+	else if (call->kind == ETCD_LIST)
+		reply = list_read(call);
 	else if (call->kind == ETCD_COMPACT)
 		compact(revision);
 	else
@@ -185,11 +287,13 @@ void store_compact_all(void)
 void store_restore(struct backup backup)
 {
 	tell("etcd is restored to revision %lld", (long long)backup.revision);
-	keys_each(key, "", "~") key->puts.len =
+	keys_each(key, "", "~~") key->puts.len =
 		puts_until(key, backup.revision) * sizeof(struct put);
 	store.revision = backup.revision;
 	store.restores++;
 	world.tally->restores++;
+	if (backup.bumps && !store_needs_history())
+		backup.compacted = store.revision += 1000000000;
 	compact(backup.compacted);
 	judge_restore();
 }

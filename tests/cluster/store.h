@@ -5,6 +5,7 @@
 #include "world.h"
 
 #define LOG_KEY "lokt/sim/log"
+#define BATCHES_KEY "~batches" /* not in etcd: its puts are the batches, wherever they are stored */
 #define POINTER_KEY "lokt/@checkpoints/sim"
 
 /* A put, or a deletion if `version` is 0. */
@@ -12,17 +13,22 @@ struct put {
 	int64_t revision, version;
 	char *value;
 	size_t len;
+	const char *entry; /* the key that has this batch; NULL: only the log's key has it */
 };
 
 struct backup {
 	int64_t revision, compacted;
+	bool bumps; /* it is restored with --bump-revision and --mark-compacted */
 };
 
 extern struct store {
 	int64_t revision, compacted;
 	uint64_t used, quota; /* bytes */
 	uint64_t ballast;     /* bytes of etcd's other users */
+	size_t request_max;   /* bytes; 0: etcd's default, which no request may exceed */
+	size_t request_more;  /* for member 0 */
 	unsigned restores;
+	bool vandalized; /* a story has deleted an entry */
 } store;
 
 /* Applies any call but a watch. */
@@ -36,6 +42,12 @@ struct etcd_reply store_get(const char *key);
 
 /* Makes a revision as another user of etcd would, and drops all history before it. */
 void store_compact_all(void);
+
+/* Returns true if a batch since the last checkpoint has no entry. */
+bool store_needs_history(void);
+
+/* Returns the number of entries. */
+size_t store_entries(void);
 
 /* Forgets all that came after a backup. */
 void store_restore(struct backup backup);

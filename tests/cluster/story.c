@@ -67,7 +67,7 @@ static void story_tell(uint64_t rule)
 void rule_run(uint64_t rule)
 {
 	hosts_create(TTL / MS);
-	if (rule == RULE_MIXED)
+	if (IS_MIXED(rule))
 		host_make_old(&hosts[2]);
 	all_serve();
 	story_tell(rule);

@@ -14,7 +14,7 @@
 extern void (*const session_stories[])(void), (*const state_stories[])(void),
 	(*const operator_stories[])(void), (*const lease_stories[])(void),
 	(*const host_stories[])(void);
-#define RULE_MIXED 29 /* in its story, h2 knows only the first rules at first */
+#define IS_MIXED(rule) ((rule) == 20 || (rule) == 29) /* h2 begins with the first rules */
 
 /* Returns a new process on a host. */
 struct process *on(int host);

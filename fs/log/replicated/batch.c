@@ -46,6 +46,8 @@ void batch_pack(struct pack *pack, struct batch *batch)
 		session_id_pack(pack, &batch->gone);
 	pack_bytes(pack, &batch->pins);
 	pack_bytes(pack, &batch->proposals);
+	if (batch->asks || pack_has_more(pack))
+		PACK_UP_TO(pack, batch->asks, 1);
 }
 
 /* The parts of an event. */

@@ -22,13 +22,17 @@ static struct catch_up *catch_up_at(struct list *item)
 enum err catch_up_add(struct cluster *cluster, void *request)
 {
 	struct catch_up *catch_up = malloc(sizeof(*catch_up));
+	/* A full etcd commits nothing, but answers a probe. */
+	const bool hopeless = commit_is_stuck(cluster) &&
+		(cluster->load.step != LOAD_NONE ||
+			(cluster->watch.probe.id && cluster->watch.probe.tries > 1));
 
 	if (!catch_up)
 		return ERR_NO_MEMORY;
 	*catch_up = (struct catch_up){.request = request,
 		.after = cluster->calls,
 		.count = NEVER,
-		.due_ns = deadline_after(cluster->now.boot_ns, CLUSTER_PATIENCE_MS)};
+		.due_ns = deadline_after(cluster->now.boot_ns, hopeless ? 0 : CLUSTER_PATIENCE_MS)};
 	list_add_before(&cluster->catch_ups, &catch_up->link);
 	return OK;
 }

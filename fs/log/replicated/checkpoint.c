@@ -1,4 +1,4 @@
-/* Stores checkpoints in etcd and compacts its history. See replica.h.
+/* Stores checkpoints in etcd, and deletes the entries before them. See replica.h.
  *
  * All hosts compute the checkpoint after the same batch and report its hash. One of them writes the parts and then
  * switches the pointer. It begins once another host has reported the same hash, or at once if there is no other host. */
@@ -9,7 +9,11 @@
 
 #define CONFIRM_NS                                                                                 \
 	(50 * MS) /* until a host reports its hash, unless it has a batch to send before */
-#define MARK_LEN (POINTER_LEN / 2)
+#define MARK_LEN (6 * 17)
+#define NO_HISTORY (1ULL << 62) /* a revision that etcd never reaches */
+#define LEAST_PART 256          /* bytes */
+#define FIRST_MARGIN 8          /* revisions */
+#define CUT_BYTES (1 << 20)     /* deleting entries takes about as long as moving so many */
 
 static void mark_write(const struct mark *mark, char *text)
 {
@@ -25,18 +29,28 @@ static struct mark mark_read(const char *text)
 		hash_bits(text + 51), hash_bits(text + 68), hash_bits(text + 85)};
 }
 
-/* It begins with the oldest revision that the cluster needs, so that ETCD_LEAST finds that of all clusters. */
-void pointer_write(const struct pointer *pointer, char text[POINTER_LEN + 1])
+/* It begins with the oldest revision that the cluster needs, so that ETCD_LEAST finds that of all clusters. If it needs none,
+ * the revision of the older checkpoint follows on a third line. */
+void pointer_write(const struct pointer *pointer, char text[POINTER_ROOM])
 {
-	mark_write(&pointer->older, text);
+	struct mark older = pointer->older;
+
+	if (pointer->complete)
+		older.revision = NO_HISTORY;
+	mark_write(&older, text);
 	mark_write(&pointer->newer, text + MARK_LEN);
+	if (pointer->complete)
+		sprintf(text + 2 * MARK_LEN, "%016" PRIx64 "\n", pointer->older.revision);
 }
 
 bool pointer_read(struct pointer *pointer, const struct etcd_reply *reply)
 {
-	if (reply->len < POINTER_LEN)
+	if (reply->len < 2 * MARK_LEN)
 		return false;
-	*pointer = (struct pointer){mark_read(reply->value), mark_read(reply->value + MARK_LEN)};
+	*pointer = (struct pointer){mark_read(reply->value), mark_read(reply->value + MARK_LEN),
+		reply->len >= POINTER_ROOM - 1};
+	if (pointer->complete)
+		pointer->older.revision = hash_bits(reply->value + 2 * MARK_LEN);
 	return true;
 }
 
@@ -45,6 +59,11 @@ void part_key(
 {
 	snprintf(key, KEY_ROOM, "lokt/%s/parts/%016" PRIx64 ".%016" PRIx64 ".%" PRIu64 ".%zu",
 		cluster->config.name, mark->count, mark->hash, mark->part_size, offset);
+}
+
+bool checkpoint_is_busy(const struct cluster *cluster)
+{
+	return cluster->store.step != STORE_NONE && cluster->store.confirmed;
 }
 
 void checkpoint_drop(struct cluster *cluster)
@@ -65,13 +84,15 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 {
 	struct machine *machine = cluster->machine;
 	const bool writes = !sender || sender->ended || sender->number == cluster->own.number;
-	const bool busy = cluster->store.step != STORE_NONE && cluster->store.step < STORE_FLOOR &&
-		cluster->store.confirmed;
+	const bool busy = writes && checkpoint_is_busy(cluster);
+	const bool complete = migration_is_ripe(cluster);
 	struct text bytes = {0};
 
 	machine_save(machine, &bytes);
 	cluster->store.computed = bytes.failed ? 0 : hash_of((struct bytes){bytes.data, bytes.len});
 	commit_urge(cluster, CONFIRM_NS);
+	if (complete && !busy)
+		cluster->history_needed = 0;
 	if (!writes || busy || bytes.failed || !cluster->own.number) {
 		text_finish(&bytes);
 		return;
@@ -80,6 +101,7 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 	cluster->store.bytes = bytes;
 	cluster->store.done = 0;
 	cluster->store.confirmed = false;
+	cluster->store.pointer.complete = complete;
 	cluster->store.pointer.newer =
 		(struct mark){(uint64_t)machine->revision, machine->count, machine->chain.head.seq,
 			bytes.len, cluster->store.computed, cluster->config.part_size};
@@ -99,6 +121,15 @@ void checkpoint_note(
 		checkpoint_compute(cluster, sender);
 	if (first && !session_after(machine, first))
 		cluster->store.confirmed = true;
+}
+
+void checkpoint_shrink(struct cluster *cluster)
+{
+	if (cluster->store.step != STORE_PARTS || cluster->config.part_size < 2 * LEAST_PART)
+		return;
+	cluster->store.pointer.newer.part_size = cluster->config.part_size /= 2;
+	cluster->store.done = 0;
+	step_begin(cluster, STORE_PARTS);
 }
 
 static size_t part_len(const struct cluster *cluster)
@@ -126,7 +157,7 @@ static void switch_send(struct cluster *cluster)
 {
 	const struct pointer *pointer = &cluster->store.pointer;
 	struct etcd_call call = txn_guarded(cluster);
-	char value[POINTER_LEN + 1], first[KEY_ROOM], from[KEY_ROOM], to[KEY_ROOM];
+	char value[POINTER_ROOM], first[KEY_ROOM], from[KEY_ROOM], to[KEY_ROOM];
 
 	pointer_write(pointer, value);
 	part_key(cluster, &pointer->newer, 0, first);
@@ -135,13 +166,31 @@ static void switch_send(struct cluster *cluster)
 	call.compares[2] = (struct etcd_compare){
 		cluster->pointer_key, ETCD_VERSION_IS, cluster->store.version};
 	call.compares[3] = (struct etcd_compare){first, ETCD_VERSION_ABOVE, 0};
-	call.changes[0] = (struct etcd_change){cluster->pointer_key, value, POINTER_LEN};
+	call.changes[0] = (struct etcd_change){cluster->pointer_key, value, strlen(value)};
 	if (pointer->older.count)
 		call.changes[1] = (struct etcd_change){.key = from, .end = to};
 	errand_send(cluster, &cluster->store.errand, &call, 0);
 }
 
-/* Compaction is for all of etcd, so it stops at the oldest revision that any cluster there needs. */
+/* Deletes the entries before the older checkpoint. A batch that was long on its way has an earlier key than its place in the
+ * log. If the range has such a one that is still needed, nothing is deleted, and the next attempt leaves a wider margin. */
+static void cut_send(struct cluster *cluster)
+{
+	const struct pointer *pointer = &cluster->store.pointer;
+	struct etcd_call call = txn_guarded(cluster);
+	char value[POINTER_ROOM], from[KEY_ROOM], to[KEY_ROOM];
+
+	pointer_write(pointer, value);
+	entry_key(cluster, 0, 0, from);
+	entry_key(cluster, pointer->older.revision - cluster->store.margin, 0, to);
+	call.compares[2] =
+		(struct etcd_compare){cluster->pointer_key, ETCD_VALUE_IS, .value = value};
+	call.compares[3] = (struct etcd_compare){
+		from, ETCD_PUT_BEFORE, (int64_t)pointer->older.revision, .end = to};
+	call.changes[0] = (struct etcd_change){.key = from, .end = to};
+	errand_send(cluster, &cluster->store.errand, &call, CUT_BYTES);
+}
+
 void checkpoint_run(struct cluster *cluster)
 {
 	struct errand *errand = &cluster->store.errand;
@@ -155,17 +204,22 @@ void checkpoint_run(struct cluster *cluster)
 			&(struct etcd_call){.kind = ETCD_GET, .key = cluster->pointer_key}, 0);
 	else if (cluster->store.step == STORE_SWITCH)
 		switch_send(cluster);
-	else if (cluster->store.step == STORE_FLOOR)
-		errand_send(cluster, errand,
-			&(struct etcd_call){
-				.kind = ETCD_LEAST, .key = POINTERS, .end = POINTERS_END},
-			0);
-	else if (errand->tries) /* a repeat could reach an etcd that was restored meanwhile */
-		checkpoint_drop(cluster);
 	else
-		errand_send(cluster, errand,
-			&(struct etcd_call){.kind = ETCD_COMPACT, .revision = cluster->store.floor},
-			0);
+		cut_send(cluster);
+}
+
+/* Begins the next attempt to delete entries, or ends the checkpoint. */
+static void cut_continue(struct cluster *cluster, bool done)
+{
+	const uint64_t margin = cluster->store.margin;
+
+	cluster->store.margin = cluster->store.step == STORE_CUT ? margin * 4 : FIRST_MARGIN;
+	if (!done && cluster->store.margin < cluster->store.pointer.older.revision) {
+		step_begin(cluster, STORE_CUT);
+		return;
+	}
+	checkpoint_drop(cluster);
+	compaction_ask(cluster);
 }
 
 void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
@@ -176,16 +230,12 @@ void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	if (cluster->store.step == STORE_PARTS) {
 		cluster->store.done += part_len(cluster);
 		step_begin(cluster, part_len(cluster) ? STORE_PARTS : STORE_READ);
-	} else if (cluster->store.step == STORE_READ &&
-		(!valid || found.newer.count < own->newer.count)) {
+	} else if (cluster->store.step != STORE_READ) {
+		cut_continue(cluster, cluster->store.step == STORE_CUT && reply->succeeded);
+	} else if (!valid || found.newer.count < own->newer.count) {
 		own->older = valid ? found.newer : own->newer;
 		cluster->store.version = reply->version;
 		step_begin(cluster, STORE_SWITCH);
-	} else if (cluster->store.step == STORE_SWITCH) {
-		step_begin(cluster, STORE_FLOOR);
-	} else if (cluster->store.step == STORE_FLOOR && valid) {
-		cluster->store.floor = (int64_t)found.older.revision;
-		step_begin(cluster, STORE_COMPACT);
 	} else {
 		checkpoint_drop(cluster);
 	}

@@ -68,6 +68,11 @@ bool errand_is_due(struct cluster *cluster, const struct errand *errand)
 void errand_send(
 	struct cluster *cluster, struct errand *errand, struct etcd_call *call, size_t size)
 {
+	const bool blocks = errand == &cluster->flight.errand ||
+		(errand == &cluster->load.errand && errand->tries);
+
+	if (blocks && cluster->own.stuck_calls++ == 0)
+		cluster->own.stuck_ns = cluster->now.boot_ns;
 	call->id = errand->id;
 	call->member = (cluster->member + errand->tries++) % cluster->config.members;
 	errand->due_ns = cluster->now.boot_ns +
@@ -126,10 +131,12 @@ struct cluster *cluster_create(const struct cluster_config *config, const struct
 	cluster->own.phase = membership->deadline_ns ? PHASE_FENCING : PHASE_JOINING;
 	cluster->own.newcomer = config->logged.seq == 0;
 	cluster->own.urged_ns = NEVER;
+	cluster->flight.most = SIZE_MAX;
 	if (!membership->mount)
 		membership->mount = config->random[0] | 1;
 	snprintf(cluster->id_key, KEY_ROOM, "lokt/%s/id", config->name);
 	snprintf(cluster->log_key, KEY_ROOM, "lokt/%s/log", config->name);
+	snprintf(cluster->log_end_key, KEY_ROOM, "lokt/%s/log0", config->name);
 	snprintf(cluster->pointer_key, KEY_ROOM, POINTERS "%s", config->name);
 	tickets_init(cluster);
 	list_init(&cluster->catch_ups);
@@ -145,9 +152,11 @@ void cluster_destroy(struct cluster *cluster)
 	catch_ups_finish(cluster);
 	machine_destroy(cluster->machine);
 	machine_destroy(cluster->load.machine);
+	bridge_drop(cluster);
 	text_finish(&cluster->load.parts);
 	text_finish(&cluster->store.bytes);
 	text_finish(&cluster->flight.bytes);
+	text_finish(&cluster->flight.proposals);
 	text_finish(&cluster->audit.lines);
 	free(cluster);
 }
@@ -159,16 +168,16 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		return;
 	clocks_read(cluster);
 	own_expire(cluster);
-	if (reply->result == ETCD_FULL)
-		patrol_hurry(cluster);
+	if (reply->result == ETCD_OK && reply->id != cluster->quota.errand.id)
+		cluster->revision = reply->revision;
 	if (reply->id == cluster->watch.id)
 		follow_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->watch.probe, reply))
 		follow_probed(cluster, reply);
-	else if (errand_ends(cluster, &cluster->watch.bridge, reply))
-		follow_bridged(cluster, reply);
-	else if (errand_ends(cluster, &cluster->patrol.errand, reply))
-		patrol_receive(cluster, reply);
+	else if (errand_ends(cluster, &cluster->bridge.errand, reply))
+		bridge_receive(cluster, reply);
+	else if (errand_ends(cluster, &cluster->compaction.errand, reply))
+		compaction_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->load.errand, reply))
 		load_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->store.errand, reply))
@@ -177,6 +186,10 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		quota_receive(cluster, reply);
 	else
 		errand_ends(cluster, &cluster->flight.errand, reply);
+	if (reply->result == ETCD_TOO_LARGE && reply->id == cluster->flight.errand.id)
+		flight_refuse(cluster);
+	if (reply->result == ETCD_TOO_LARGE && reply->id == cluster->store.errand.id)
+		checkpoint_shrink(cluster);
 }
 
 uint64_t cluster_run(struct cluster *cluster)
@@ -193,11 +206,12 @@ uint64_t cluster_run(struct cluster *cluster)
 	if (cluster->load.step == LOAD_NONE) {
 		commit_run(cluster);
 		checkpoint_run(cluster);
-		patrol_run(cluster);
+		compaction_run(cluster);
 		quota_run(cluster);
 	}
 	load_run(cluster);
 	follow_run(cluster);
+	bridge_run(cluster);
 	return cluster->wake_ns;
 }
 

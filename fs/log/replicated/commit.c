@@ -8,8 +8,9 @@
 
 #define BEATS 3 /* heartbeats in one TTL */
 #define WAITING_NS                                                                                 \
-	(500 * MS)        /* between two of them while a process waits, to notice a silent watch */
-#define RANK_NS (20 * MS) /* each host leaves a deadline to the one before it for so long */
+	(500 * MS) /* between two of them while a process waits, to notice a silent watch */
+#define STUCK_CALLS 10
+#define RANK_NS (20 * MS)   /* each host leaves a deadline to the one before it for so long */
 #define REPORT_NS (20 * MS) /* between two batches that only report on doomed files */
 
 void commit_urge(struct cluster *cluster, uint64_t delay_ns)
@@ -22,7 +23,14 @@ void commit_drop(struct cluster *cluster)
 {
 	cluster->flight.bytes.len = 0;
 	cluster->flight.errand.id = 0;
-	cluster->flight.silent = false;
+}
+
+/* A host that was paused has made few calls, and does not know yet. */
+bool commit_is_stuck(const struct cluster *cluster)
+{
+	return cluster->own.stuck_calls >= STUCK_CALLS &&
+		(cluster->flight.bytes.len || cluster->load.step != LOAD_NONE) &&
+		cluster->now.boot_ns >= deadline_after(cluster->own.stuck_ns, CLUSTER_PATIENCE_MS);
 }
 
 static void session_key(const struct cluster *cluster, struct session_id id, char key[KEY_ROOM])
@@ -42,6 +50,7 @@ static struct batch batch_of(const struct cluster *cluster, enum batch_kind kind
 		.sender = {membership->mount, membership->ordinal},
 		.card = cluster->config.card,
 		.epoch = membership->lasting.epoch,
+		.asks = kind == BATCH_EVENTS && migration_asks(cluster),
 		.report = {.rules = cluster->config.settings.rules,
 			.sent_ns = cluster->now.boot_ns,
 			.time_ns = cluster->now.boot_ns + (uint64_t)membership->lead_ns,
@@ -64,28 +73,24 @@ static void pins_write(const struct machine *machine, struct text *pins)
 	}
 }
 
-/* Makes the next batch. All memory is reserved before a proposal leaves the queue. */
+/* Makes the next batch. */
 static void flight_begin(struct cluster *cluster, enum batch_kind kind, uint64_t slot)
 {
-	struct text *bytes = &cluster->flight.bytes, *parts = &cluster->tickets.scratch;
-	const size_t room = own_may_grant(cluster) ? tickets_size(cluster) : 0;
+	struct text *bytes = &cluster->flight.bytes, *pins = &cluster->tickets.scratch;
 	struct batch batch = batch_of(cluster, kind);
 
-	parts->len = 0;
-	parts->failed = bytes->failed = false;
-	pins_write(cluster->machine, parts);
-	batch.pins.len = parts->len;
-	if (parts->failed || !text_reserve(parts, room + 1) ||
-		!text_reserve(bytes, 2 * sizeof(batch) + parts->len + room)) {
+	pins->len = 0;
+	pins->failed = bytes->failed = false;
+	pins_write(cluster->machine, pins);
+	batch.pins = (struct bytes){pins->data, pins->len};
+	cluster->flight.slot = slot;
+	if (pins->failed || !flight_load(cluster, &batch.proposals) ||
+		!text_reserve(bytes, 2 * sizeof(batch) + pins->len + batch.proposals.len)) {
 		is_due(cluster, cluster->now.boot_ns + MS);
 		return;
 	}
-	tickets_take(cluster, room, parts);
-	batch.pins.data = parts->data;
-	batch.proposals = (struct bytes){parts->data + batch.pins.len, parts->len - batch.pins.len};
 	batch_pack(&(struct pack){.out = bytes}, &batch);
 	cluster->flight.kind = kind;
-	cluster->flight.slot = slot;
 	cluster->flight.sent_ns = cluster->now.boot_ns;
 	cluster->own.urged_ns = NEVER;
 	errand_begin(cluster, &cluster->flight.errand, 0);
@@ -98,17 +103,19 @@ static void flight_send(struct cluster *cluster)
 	const struct text *bytes = &cluster->flight.bytes;
 	struct etcd_call call = txn_guarded(cluster);
 	char key[KEY_ROOM], first[KEY_ROOM];
+	struct entry_room room;
 
 	session_key(cluster, id, key);
 	call.compares[2] =
 		(struct etcd_compare){key, ETCD_VERSION_IS, (int64_t)cluster->flight.slot};
-	call.changes[0] = (struct etcd_change){cluster->log_key, bytes->data, bytes->len};
-	call.changes[1] =
+	call.changes[0] =
 		(struct etcd_change){key, cluster->flight.kind == BATCH_LEAVE ? NULL : ""};
 	if (cluster->flight.kind == BATCH_JOIN) {
 		session_key(cluster, (struct session_id){id.mount, 0}, first);
-		call.changes[2] = (struct etcd_change){.key = first, .end = key};
+		call.changes[1] = (struct etcd_change){.key = first, .end = key};
 	}
+	txn_append(cluster, &call, cluster->flight.kind, (struct bytes){bytes->data, bytes->len},
+		&room);
 	errand_send(cluster, &cluster->flight.errand, &call, bytes->len);
 }
 
@@ -149,6 +156,8 @@ static bool batch_is_due(struct cluster *cluster, const struct session *own)
 
 	if (cluster->own.phase == PHASE_FENCING && own->slot == cluster->own.fence)
 		return true;
+	if (cluster->flight.proposals.len || migration_needs_batch(cluster, own))
+		return true;
 	if (!list_empty(&cluster->tickets.queue) && own_may_grant(cluster) &&
 		is_due(cluster, cluster->tickets.due_ns))
 		return true;
@@ -167,16 +176,19 @@ static void gone_send(struct cluster *cluster, const struct session *silent)
 	struct etcd_call call = txn_guarded(cluster);
 	struct batch batch = batch_of(cluster, BATCH_GONE);
 	struct text bytes = {0};
+	struct entry_room room;
 	char key[KEY_ROOM];
 
 	batch.gone = silent->id;
 	batch_pack(&(struct pack){.out = &bytes}, &batch);
 	session_key(cluster, silent->id, key);
 	call.compares[2] = (struct etcd_compare){key, ETCD_VERSION_IS, (int64_t)silent->slot};
-	call.changes[0] = (struct etcd_change){cluster->log_key, bytes.data, bytes.len};
-	call.changes[1] = (struct etcd_change){key};
-	if (!bytes.failed)
+	call.changes[0] = (struct etcd_change){key};
+	if (!bytes.failed) {
+		txn_append(
+			cluster, &call, BATCH_GONE, (struct bytes){bytes.data, bytes.len}, &room);
 		errand_send(cluster, &cluster->own.gone, &call, 0);
+	}
 	text_finish(&bytes);
 }
 
@@ -211,6 +223,13 @@ static void join_run(struct cluster *cluster)
 	is_due(cluster, cluster->now.boot_ns + patience_ns);
 }
 
+static bool may_leave(const struct cluster *cluster, const struct session *own)
+{
+	return (list_empty(&cluster->tickets.queue) || !own_may_grant(cluster)) &&
+		!cluster->flight.proposals.len && !checkpoint_is_busy(cluster) &&
+		!migration_needs_batch(cluster, own);
+}
+
 /* Processes may still be working under their holds, so a session that has some runs out. */
 static void leave_run(struct cluster *cluster, const struct session *own)
 {
@@ -227,12 +246,15 @@ void commit_run(struct cluster *cluster)
 	const struct session *own = own_session(cluster);
 	const bool idle = cluster->flight.bytes.len == 0;
 
+	if (idle && cluster->own.phase != PHASE_JOINING) {
+		cluster->own.stuck_calls = 0;
+		flight_settle(cluster, own);
+	}
 	if (cluster->own.phase == PHASE_JOINING) {
 		join_run(cluster);
 	} else {
 		gone_run(cluster, own);
-		if (idle && cluster->leaving &&
-			(list_empty(&cluster->tickets.queue) || !own_may_grant(cluster)))
+		if (idle && cluster->leaving && may_leave(cluster, own))
 			leave_run(cluster, own);
 		else if (idle && batch_is_due(cluster, own))
 			flight_begin(cluster, BATCH_EVENTS, own->slot);

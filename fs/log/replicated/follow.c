@@ -1,9 +1,8 @@
 /* Watches the log, and feeds each batch to the machine exactly once. See replica.h.
  *
- * A watch begins with the last batch that was applied. If it does not, a bridge reads the log's key at that
- * revision, or at the oldest one after a compaction. The machine is dropped only if etcd has another batch there, since it may
- * be the last copy of the state. A watch that is silent while a batch is expected is checked by a probe, which reads the newest
- * version of the key. */
+ * A watch begins with the last batch that was applied. If it does not, or if etcd has compacted that revision, a bridge takes
+ * over. A watch that is silent while a batch is expected is checked by a probe, which reads the newest version of the log's
+ * key. */
 #include <syslog.h>
 
 #include "core/rules/hosts.h"
@@ -15,9 +14,10 @@
 #define START_NS (300 * MS)  /* or so much at its start: etcd serves old revisions every 100 ms */
 #define LINES_BYTES (1 << 20)
 
-/* Returns the machine that the watch feeds, or NULL. */
-static struct machine *followed(const struct cluster *cluster)
+struct machine *followed(const struct cluster *cluster)
 {
+	if (cluster->own.phase == PHASE_ENDED)
+		return NULL;
 	if (cluster->load.step == LOAD_NONE)
 		return cluster->machine;
 	return cluster->load.step == LOAD_REPLAY ? cluster->load.machine : NULL;
@@ -80,6 +80,11 @@ static void watch_again(struct cluster *cluster, unsigned member, uint64_t delay
 	cluster->watch.member = member % cluster->config.members;
 }
 
+void follow_again(struct cluster *cluster, unsigned member)
+{
+	watch_again(cluster, member, 0);
+}
+
 static void probe_begin(struct cluster *cluster)
 {
 	cluster->watch.probed = followed(cluster)->count;
@@ -138,13 +143,32 @@ bool follow_knows_rules(struct cluster *cluster, const struct machine *machine)
 	return false;
 }
 
-static void batch_take(
-	struct cluster *cluster, struct machine *machine, const struct etcd_reply *reply)
+/* Takes in what a batch has done to the machine that serves. */
+static void batch_note(struct cluster *cluster, struct session *sender, const struct batch *batch)
 {
-	struct batch batch;
-	struct session *sender = machine_apply(
-		machine, (struct bytes){reply->value, reply->len}, reply->changed, &batch);
+	if (sender && batch->kind != BATCH_GONE)
+		sender->heard_ns = cluster->now.boot_ns;
+	if (batch->kind == BATCH_JOIN)
+		commit_urge(cluster, 0);
+	follow_remember(cluster);
+	own_update(cluster);
+	checkpoint_note(cluster, sender, batch);
+	chains_compare(cluster, sender, batch);
+}
 
+void follow_take(struct cluster *cluster, struct bytes bytes, int64_t revision, bool has_entry)
+{
+	struct machine *machine = followed(cluster);
+	const bool migrates =
+		cluster->history_needed && hosts_settings(machine->engine)->rules == 1;
+	struct session *sender;
+	struct batch batch;
+
+	if (machine == cluster->machine && history_differs(cluster, bytes)) {
+		load_begin(cluster, 0);
+		return;
+	}
+	sender = machine_apply(machine, bytes, revision, &batch);
 	if (machine->starved) {
 		cluster_say(cluster, LOG_ERR,
 			"cannot apply the log of %s: not enough memory; reading it again",
@@ -152,40 +176,15 @@ static void batch_take(
 		load_begin(cluster, SILENT_NS);
 		return;
 	}
+	if (machine->count >= cluster->load.stored &&
+		(!(has_entry || batch_is_stored_twice(&batch)) || migrates))
+		migration_note(cluster, machine->count);
 	if (machine != cluster->machine) {
 		load_progress(cluster);
-		return;
+	} else if (follow_knows_rules(cluster, machine)) {
+		cluster->quota.since += bytes.len;
+		batch_note(cluster, sender, &batch);
 	}
-	if (!follow_knows_rules(cluster, machine))
-		return;
-	if (sender && batch.kind != BATCH_GONE)
-		sender->heard_ns = cluster->now.boot_ns;
-	if (batch.kind == BATCH_JOIN)
-		commit_urge(cluster, 0);
-	cluster->quota.since += reply->len;
-	follow_remember(cluster);
-	own_update(cluster);
-	checkpoint_note(cluster, sender, &batch);
-	chains_compare(cluster, sender, &batch);
-}
-
-/* Returns true if etcd has the last batch of a machine in the same place. */
-static bool is_last_batch(const struct machine *machine, const struct etcd_reply *reply)
-{
-	return (uint64_t)reply->version == machine->count &&
-		(machine->count == 0 ||
-			(reply->changed == machine->revision &&
-				hash_of((struct bytes){reply->value, reply->len}) ==
-					machine->last));
-}
-
-static void bridge_begin(struct cluster *cluster, int64_t revision)
-{
-	cluster->watch.id = 0;
-	if (cluster->watch.bridge.id)
-		return;
-	cluster->watch.bridged = revision;
-	errand_begin(cluster, &cluster->watch.bridge, 0);
 }
 
 static void watch_fail(struct cluster *cluster, const struct etcd_reply *reply)
@@ -198,9 +197,29 @@ static void watch_fail(struct cluster *cluster, const struct etcd_reply *reply)
 			cluster->watch.tries < cluster->config.members ? 0 : SILENT_NS);
 }
 
+/* Takes an event of the log's key. */
+static void log_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	const struct machine *machine = followed(cluster);
+
+	if (!cluster->watch.verified) {
+		cluster->watch.verified = true;
+		if (!log_ends_with(log_end_of(reply), machine))
+			bridge_begin(cluster, machine->revision);
+	} else if ((uint64_t)reply->version != machine->count + 1) { /* an event is missing */
+		cluster->watch.id = 0;
+		watch_again(cluster, reply->member, SLOW_NS);
+	} else if (log_has_hash(reply)) {
+		cluster->watch.announced = reply->changed;
+	} else {
+		follow_take(
+			cluster, (struct bytes){reply->value, reply->len}, reply->changed, false);
+	}
+}
+
 void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
-	struct machine *machine = followed(cluster);
+	const int64_t announced = cluster->watch.announced;
 
 	if (reply->result != ETCD_OK) {
 		watch_fail(cluster, reply);
@@ -209,20 +228,11 @@ void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 	cluster->watch.due_ns = NEVER;
 	cluster->watch.tries = 0;
-	cluster->watch.bridge.id = 0;
-	if (!cluster->watch.verified) {
-		cluster->watch.verified = true;
-		if (!is_last_batch(machine, reply))
-			bridge_begin(cluster, machine->revision);
-	} else if ((uint64_t)reply->version != machine->count + 1) { /* an event is missing */
-		cluster->watch.id = 0;
-		watch_again(cluster, reply->member, SLOW_NS);
-	} else if (machine == cluster->machine &&
-		history_differs(cluster, (struct bytes){reply->value, reply->len})) {
-		load_begin(cluster, 0);
-	} else {
-		batch_take(cluster, machine, reply);
-	}
+	cluster->watch.announced = 0;
+	if (reply->key_len == strlen(cluster->log_key))
+		log_receive(cluster, reply);
+	else if (reply->changed == announced)
+		follow_take(cluster, (struct bytes){reply->value, reply->len}, announced, true);
 }
 
 void follow_probed(struct cluster *cluster, const struct etcd_reply *reply)
@@ -234,7 +244,7 @@ void follow_probed(struct cluster *cluster, const struct etcd_reply *reply)
 
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 	if (count < cluster->watch.probed ||
-		(count == machine->count && !is_last_batch(machine, reply))) {
+		(count == machine->count && !log_ends_with(log_end_of(reply), machine))) {
 		load_begin(cluster, SLOW_NS);
 		return;
 	}
@@ -255,26 +265,21 @@ static void watch_send(struct cluster *cluster, int64_t revision, bool verified)
 		.id = ++cluster->calls,
 		.member = cluster->watch.member,
 		.key = cluster->log_key,
+		.end = cluster->log_end_key,
 		.revision = revision + verified};
 
 	cluster->watch.id = call.id;
 	cluster->watch.verified = verified;
+	cluster->watch.announced = 0;
 	cluster->watch.due_ns = NEVER;
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 	cluster->watch.tries++;
 	cluster->ops.call(cluster->ops.context, &call);
 }
 
-void follow_bridged(struct cluster *cluster, const struct etcd_reply *reply)
+void follow_after(struct cluster *cluster, int64_t revision)
 {
-	if (reply->result != ETCD_OK) /* another compaction */
-		watch_again(cluster, reply->member, 0);
-	else if (is_last_batch(followed(cluster), reply))
-		watch_send(cluster, cluster->watch.bridged, true);
-	else if (cluster->load.step == LOAD_REPLAY)
-		load_skip(cluster);
-	else
-		load_begin(cluster, 0);
+	watch_send(cluster, revision, true);
 }
 
 void follow_run(struct cluster *cluster)
@@ -285,14 +290,8 @@ void follow_run(struct cluster *cluster)
 
 	if (!machine)
 		return;
-	if (is_due(cluster, cluster->watch.due_ns))
+	if (!cluster->bridge.errand.id && is_due(cluster, cluster->watch.due_ns))
 		watch_send(cluster, machine->revision, machine->count == 0);
-	if (errand_is_due(cluster, &cluster->watch.bridge))
-		errand_send(cluster, &cluster->watch.bridge,
-			&(struct etcd_call){.kind = ETCD_GET,
-				.key = cluster->log_key,
-				.revision = cluster->watch.bridged},
-			0);
 	if (expects && !cluster->watch.probe.id &&
 		(catch_ups_need_probe(cluster) ||
 			(is_due(cluster, cluster->flight.sent_ns + SILENT_NS) &&

@@ -9,6 +9,7 @@
 #include "replica.h"
 
 #define AGAIN_NS (250 * MS) /* after an attempt has failed */
+#define DOUBT_NS (50 * MS)  /* for the other members to answer */
 #define ASK_NS (2000 * MS)  /* between two requests for a checkpoint */
 
 static void step_begin(struct cluster *cluster, int step, uint64_t delay_ns)
@@ -24,7 +25,8 @@ void load_begin(struct cluster *cluster, uint64_t delay_ns)
 	cluster->load.machine = NULL;
 	cluster->load.target = NEVER;
 	cluster->load.same_batch = cluster->load.other_batch = cluster->load.other_line = false;
-	cluster->watch.id = cluster->watch.probe.id = cluster->watch.bridge.id = 0;
+	cluster->watch.id = cluster->watch.probe.id = 0;
+	bridge_drop(cluster);
 	checkpoint_drop(cluster);
 	step_begin(cluster, LOAD_CHARTER, delay_ns);
 }
@@ -40,16 +42,16 @@ static void found_send(struct cluster *cluster)
 {
 	const struct cluster_config *config = &cluster->config;
 	const struct mark beginning = {.revision = (uint64_t)cluster->load.revision};
-	char charter[CHARTER_LEN + 1], pointer[POINTER_LEN + 1];
+	char charter[CHARTER_LEN + 1], pointer[POINTER_ROOM];
 	struct etcd_call call = {.kind = ETCD_TXN,
 		.compares = {{cluster->id_key, ETCD_VERSION_IS, 0}},
-		.changes = {{cluster->id_key, charter, CHARTER_LEN},
-			{cluster->pointer_key, pointer, POINTER_LEN}}};
+		.changes = {{cluster->id_key, charter, CHARTER_LEN}}};
 
 	snprintf(charter, sizeof(charter), "%016" PRIx64 "%016" PRIx64 "%016" PRIx64 "%016" PRIx64,
 		config->random[1] | 1, config->random[2], config->random[3],
 		config->checkpoint_work);
-	pointer_write(&(struct pointer){beginning, beginning}, pointer);
+	pointer_write(&(struct pointer){beginning, beginning, config->settings.rules > 1}, pointer);
+	call.changes[1] = (struct etcd_change){cluster->pointer_key, pointer, strlen(pointer)};
 	errand_send(cluster, &cluster->load.errand, &call, 0);
 }
 
@@ -67,16 +69,35 @@ static void charter_refuse(struct cluster *cluster, const char *found)
 		load_begin(cluster, AGAIN_NS);
 }
 
+/* This member may be a stranger, such as one that was installed anew. */
+static void charter_doubt(struct cluster *cluster)
+{
+	snprintf(cluster->trouble, sizeof(cluster->trouble),
+		"a member of etcd does not have this cluster, and no majority of the given members "
+		"confirms that; check that each etcd= is reachable and belongs to the same etcd");
+	cluster->member++;
+	load_begin(cluster, DOUBT_NS);
+}
+
+static bool charter_fits(const struct cluster *cluster, const struct etcd_reply *reply)
+{
+	const uint64_t id = cluster->membership->lasting.cluster;
+
+	return reply->len == CHARTER_LEN && (!id || id == hash_bits(reply->value));
+}
+
 static void charter_take(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct lasting *lasting = &cluster->membership->lasting;
 
 	cluster->load.revision = reply->revision;
-	if (reply->version == 0 && !lasting->cluster) {
+	if (reply->doubtful && !charter_fits(cluster, reply)) {
+		charter_doubt(cluster);
+	} else if (reply->version == 0 && !lasting->cluster) {
 		step_begin(cluster, LOAD_FOUND, 0);
 	} else if (reply->len != CHARTER_LEN) {
 		charter_refuse(cluster, "no such cluster");
-	} else if (lasting->cluster && lasting->cluster != hash_bits(reply->value)) {
+	} else if (!charter_fits(cluster, reply)) {
 		charter_refuse(cluster, reply->value);
 	} else {
 		memcpy(cluster->charter, reply->value, CHARTER_LEN);
@@ -88,23 +109,40 @@ static void charter_take(struct cluster *cluster, const struct etcd_reply *reply
 	}
 }
 
+/* Asks the hosts that have the state to store a checkpoint, if the pointer still has this version. */
+static void checkpoint_ask(struct cluster *cluster, int64_t version)
+{
+	struct batch batch = {.kind = BATCH_ASK,
+		.report = {
+			.rules = cluster->config.settings.rules, .sent_ns = cluster->now.boot_ns}};
+	struct etcd_call call = txn_guarded(cluster);
+	struct text bytes = {0};
+	struct entry_room room;
+	struct errand once;
+
+	batch_pack(&(struct pack){.out = &bytes}, &batch);
+	call.compares[1] = (struct etcd_compare){cluster->pointer_key, ETCD_VERSION_IS, version};
+	if (!bytes.failed) {
+		txn_append(cluster, &call, BATCH_ASK, (struct bytes){bytes.data, bytes.len}, &room);
+		errand_begin(cluster, &once, 0);
+		errand_send(cluster, &once, &call, 0);
+	}
+	text_finish(&bytes);
+}
+
 /* Neither checkpoint in this version of the pointer can be used. */
 static void checkpoint_await(struct cluster *cluster, int64_t version)
 {
-	struct errand once;
-
 	if (cluster->load.asked_ns && cluster->now.boot_ns < cluster->load.asked_ns + ASK_NS)
 		return;
 	cluster_say(cluster, LOG_WARNING,
-		"cannot read the state of %s: its checkpoint is damaged, or etcd has compacted the "
-		"log since; "
-		"waiting for a running host to store a new one. Turn etcd's auto-compaction off",
+		"cannot read the state of %s: its checkpoint or its log is incomplete; waiting for "
+		"a running host to store a new one. If none runs, restore a backup of etcd",
 		cluster->config.name);
 	cluster->load.asked_ns = cluster->now.boot_ns;
 	/* A restore may bring that history back. */
 	cluster->load.useless[0] = cluster->load.useless[1] = 0;
-	errand_begin(cluster, &once, 0);
-	checkpoint_ask(cluster, &once, version);
+	checkpoint_ask(cluster, version);
 }
 
 static void replay_begin(struct cluster *cluster)
@@ -151,7 +189,7 @@ static bool is_useless(const struct cluster *cluster, const struct mark *mark)
 		mark->revision == cluster->load.useless[1];
 }
 
-/* The parts are read at the pointer's revision, so a writer that replaces them meanwhile does no harm. */
+/* The older checkpoint gives this host more lines. It gets one try, since the next checkpoint may delete it meanwhile. */
 static void pointer_take(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct pointer pointer;
@@ -164,11 +202,12 @@ static void pointer_take(struct cluster *cluster, const struct etcd_reply *reply
 	}
 	const bool behind = cluster->audit.head.seq < pointer.newer.seq;
 
-	cluster->load.mark = (behind && !is_useless(cluster, &pointer.older)) ||
-			is_useless(cluster, &pointer.newer)
+	cluster->load.mark =
+		(behind && !cluster->load.useless[0]) || is_useless(cluster, &pointer.newer)
 		? pointer.older
 		: pointer.newer;
-	cluster->load.revision = reply->revision;
+	cluster->load.stored = pointer.newer.count;
+	cluster->history_needed = pointer.complete ? 0 : pointer.newer.count + !pointer.newer.count;
 	parts_continue(cluster);
 }
 
@@ -203,13 +242,12 @@ void load_run(struct cluster *cluster)
 	if (cluster->load.step == LOAD_PARTS) {
 		part_key(cluster, &cluster->load.mark, cluster->load.parts.len, key);
 		call.key = key;
-		call.revision = cluster->load.revision;
 	}
 	if (cluster->load.step == LOAD_FOUND)
 		found_send(cluster);
 	else
 		errand_send(cluster, &cluster->load.errand, &call,
-			call.revision ? cluster->config.part_size : 0);
+			cluster->load.step == LOAD_PARTS ? cluster->config.part_size : 0);
 }
 
 static void load_finish(struct cluster *cluster)

@@ -366,7 +366,7 @@ struct session *machine_apply(
 	else if (batch->kind != BATCH_ASK && (sender = session_find(machine, batch->sender)))
 		session_hear(machine, sender, batch);
 	batch_apply(machine, sender, batch);
-	if (batch->kind == BATCH_ASK || checkpoint_is_due(machine)) {
+	if (batch->kind == BATCH_ASK || batch->asks || checkpoint_is_due(machine)) {
 		machine->checkpoint.count = machine->count;
 		machine->checkpoint.time_ns = machine->now.mono_ns;
 		machine->checkpoint.revision = revision;

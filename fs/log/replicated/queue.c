@@ -181,11 +181,15 @@ void tickets_take(struct cluster *cluster, size_t size, struct text *proposals)
 	}
 }
 
-/* Sets how long a request waits for the log, and its answer after that. */
+/* Sets how long a request waits for the log, and its answer after that. The kernel blocks a folder during a change, so waits
+ * in vain would add up. A renewal keeps its hold while it waits, and a request of the previous server may have an outcome. */
 static void patience_set(struct cluster *cluster, struct ticket *ticket, const struct event *event)
 {
 	uint64_t ms = event->kind == EVENT_TICK ? LATE_MS : CLUSTER_PATIENCE_MS;
 
+	if (commit_is_stuck(cluster) && !ticket->resent && event->kind != EVENT_RENEW &&
+		event->kind != EVENT_RENEW_NAME)
+		ms = 0;
 	ticket->late = ERR_LOG;
 	if (event_is_claim(event) && event->spec->timeout_ms > 0) {
 		ms = event->spec->timeout_ms == TIME_NONE ? TIME_NONE

@@ -148,6 +148,7 @@ void tickets_lose(struct cluster *cluster)
 {
 	struct ticket *ticket;
 
+	flight_forget(cluster);
 	tickets_each(ticket, cluster) ticket_outlive(cluster, ticket);
 	list_each(item, following, &cluster->tickets.queue)
 	{

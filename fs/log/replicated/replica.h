@@ -24,15 +24,30 @@ struct mark {
 	uint64_t part_size; /* in its keys, so that the parts of two writers always fit together */
 };
 
-/* The value of a cluster's pointer. etcd keeps the history from the older checkpoint on, so that a host that was away for a
- * moment gets all lines. */
+/* The value of a cluster's pointer. The log is kept from the older checkpoint on, so that a host that was away for a moment
+ * gets all lines. */
 struct pointer {
 	struct mark older, newer;
+	bool complete; /* the batches since the newer one have entries, so etcd's history is not needed */
+};
+
+/* The last batch of a log. */
+struct log_end {
+	uint64_t count;
+	int64_t revision;
+	uint64_t hash;
+};
+
+#define LOG_HASH_LEN 17 /* bytes of the log's key, if they are a hash */
+
+/* The texts that txn_append() adds to a call. */
+struct entry_room {
+	char key[KEY_ROOM], hash[LOG_HASH_LEN + 1];
 };
 
 #define POINTERS "lokt/@checkpoints/" /* the pointers of all clusters in this etcd */
 #define POINTERS_END "lokt/@checkpoints0"
-#define POINTER_LEN (12 * 17)
+#define POINTER_ROOM (13 * 17 + 1)
 
 /*
  * phase     the host                                          leads to
@@ -55,10 +70,14 @@ struct cluster {
 	uint64_t wake_ns;        /* the result of cluster_run() */
 	uint64_t calls;          /* the last id of a call */
 	unsigned member;         /* that replied last */
+	int64_t revision;        /* etcd's, in that reply */
 	char charter[CHARTER_LEN + 1];
 	char id_key[KEY_ROOM], log_key[KEY_ROOM], pointer_key[KEY_ROOM];
+	char log_end_key[KEY_ROOM]; /* the first one after the log's key and its entries */
 	char trouble[320];
 	bool loaded, resumed, leaving;
+	uint64_t
+		history_needed; /* the count of the last batch that may have no entry; 0: a checkpoint covers it */
 
 	struct {
 		enum phase phase;
@@ -68,7 +87,9 @@ struct cluster {
 		uint64_t greeted_ns; /* until when to wait for the others */
 		uint64_t urged_ns;   /* when to send a batch, even an empty one; NEVER */
 		struct errand gone;
-		bool newcomer; /* it cannot tell by itself whether etcd was restored */
+		uint64_t stuck_ns;    /* since when it has tried in vain to commit or to load */
+		unsigned stuck_calls; /* since then; 0: it is not stuck */
+		bool newcomer;        /* it cannot tell by itself whether etcd was restored */
 		bool disputed;
 	} own;
 
@@ -78,7 +99,11 @@ struct cluster {
 		struct text bytes; /* empty: there is none */
 		enum batch_kind kind;
 		uint64_t slot, sent_ns;
-		bool silent; /* it has proposals without a request */
+		struct text proposals; /* that have left the queue and are not in the log yet */
+		size_t taken, most; /* bytes of those in this batch, and in any that has several */
+		uint64_t
+			refused_ns; /* `sent_ns` of a batch for this slot that etcd found too large; 0 */
+		bool silent;        /* some of those proposals have no request */
 	} flight;
 
 	struct {
@@ -105,9 +130,17 @@ struct cluster {
 		struct errand probe;
 		uint64_t probed;     /* machine::count when the probe began */
 		uint64_t applied_ns; /* when the last batch was applied */
-		struct errand bridge;
-		int64_t bridged; /* the revision that it reads */
+		int64_t announced; /* the revision of the next batch, if its entry is the next event */
 	} watch;
+
+	struct {
+		struct errand errand;
+		int64_t revision,
+			next;   /* at which the log's key is read, and where the next page begins */
+		unsigned limit; /* of that page; 0: the log's key is not read yet */
+		struct log_end end, reached; /* by that key, and by the entries so far */
+		struct text entries;         /* each with its revision */
+	} bridge;
 
 	struct {
 		enum {
@@ -122,7 +155,8 @@ struct cluster {
 		struct machine *machine; /* owned */
 		struct mark mark;
 		struct text parts;
-		int64_t revision;    /* at which the parts are read */
+		int64_t revision;    /* at which the charter was read */
+		uint64_t stored;     /* the count of the newer checkpoint */
 		uint64_t target;     /* the count to reach; NEVER: not known yet */
 		uint64_t useless[2]; /* the revisions of the last checkpoints that failed */
 		uint64_t asked_ns;
@@ -131,29 +165,25 @@ struct cluster {
 	} load;
 
 	struct {
-		enum {
-			STORE_NONE,
-			STORE_PARTS,
-			STORE_READ,
-			STORE_SWITCH,
-			STORE_FLOOR,
-			STORE_COMPACT
-		} step;
+		enum { STORE_NONE, STORE_PARTS, STORE_READ, STORE_SWITCH, STORE_CUT } step;
 		struct errand errand;
 		struct text bytes;
 		size_t done; /* of those bytes */
 		struct pointer pointer;
 		int64_t version; /* of the pointer that it replaces */
-		int64_t floor;
+		uint64_t
+			margin; /* revisions before the older checkpoint, whose entries are not deleted */
 		bool confirmed;
 		uint64_t computed; /* as report::checkpoint */
 	} store;
 
 	struct {
-		enum { PATROL_POINTER, PATROL_HISTORY, PATROL_ASK } step;
 		struct errand errand;
-		int64_t revision, version; /* of the last stored checkpoint, and of the pointer */
-	} patrol;
+		bool wanted;
+		int64_t floor; /* up to which it compacts now; 0: it reads the pointers */
+		uint64_t kept; /* the oldest revision that a cluster needs; 0: none needs any */
+		char keeper[CLUSTER_NAME_MAX + 1]; /* that cluster */
+	} compaction;
 
 	struct {
 		struct errand errand;
@@ -236,6 +266,23 @@ void commit_drop(struct cluster *cluster);
 /* Sends and repeats batches, and ends the sessions of silent hosts. */
 void commit_run(struct cluster *cluster);
 
+/* Returns true if this host has tried in vain to commit for as long as a request would wait. */
+bool commit_is_stuck(const struct cluster *cluster);
+
+/* flight.c */
+
+/* Finds the proposals for the next batch. Returns false if there is no memory. */
+bool flight_load(struct cluster *cluster, struct bytes *load);
+
+/* etcd finds the batch that is on its way too large. */
+void flight_refuse(struct cluster *cluster);
+
+/* Drops the proposals that the last batch has dealt with, once its slot is filled. It may end the session. */
+void flight_settle(struct cluster *cluster, const struct session *own);
+
+/* Drops them all, at the end of the session. */
+void flight_forget(struct cluster *cluster);
+
 /* queue.c */
 
 void tickets_init(struct cluster *cluster);
@@ -289,10 +336,19 @@ void catch_ups_finish(struct cluster *cluster);
 /* Watches the log from the last batch of a machine that was just loaded. */
 void follow_begin(struct cluster *cluster);
 
-/* Take an event of the watch, and the replies to a probe and to watch::bridge. */
+/* Returns the machine that the watch feeds, or NULL. */
+struct machine *followed(const struct cluster *cluster);
+
+/* Watches the log again at a member, or after a revision at which that machine's last batch was the newest. */
+void follow_again(struct cluster *cluster, unsigned member);
+void follow_after(struct cluster *cluster, int64_t revision);
+
+/* Applies the next batch to that machine. `has_entry`: it is known to be stored in an entry. */
+void follow_take(struct cluster *cluster, struct bytes bytes, int64_t revision, bool has_entry);
+
+/* Take an event of the watch, and the reply to a probe. */
 void follow_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void follow_probed(struct cluster *cluster, const struct etcd_reply *reply);
-void follow_bridged(struct cluster *cluster, const struct etcd_reply *reply);
 void follow_run(struct cluster *cluster);
 
 /* Notes for the next server how far the machine has come. */
@@ -303,6 +359,46 @@ bool follow_knows_rules(struct cluster *cluster, const struct machine *machine);
 
 /* Passes the new lines on. */
 void audit_flush(struct cluster *cluster);
+
+/* entry.c */
+
+/* Writes the key of an entry. */
+void entry_key(const struct cluster *cluster, uint64_t revision, uint64_t hash, char key[KEY_ROOM]);
+
+/* Adds a batch to a transaction. That takes one comparison and two changes, at most. */
+void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batch_kind kind,
+	struct bytes bytes, struct entry_room *room);
+
+/* Read the log's key: whether it has the hash of a batch and not the batch, and which batch that is. */
+bool log_has_hash(const struct etcd_reply *reply);
+struct log_end log_end_of(const struct etcd_reply *reply);
+
+/* Returns true if that is the last batch of a machine, in the same place. */
+bool log_ends_with(struct log_end end, const struct machine *machine);
+
+/* Returns true if a batch from the log's key has an entry too. */
+bool batch_is_stored_twice(const struct batch *batch);
+
+/* bridge.c */
+
+/* Ends the watch, and brings the followed machine to the log's end at this revision. */
+void bridge_begin(struct cluster *cluster, int64_t revision);
+void bridge_drop(struct cluster *cluster);
+
+void bridge_receive(struct cluster *cluster, const struct etcd_reply *reply);
+void bridge_run(struct cluster *cluster);
+
+/* migrate.c */
+
+/* Notes that the batch with this count may be in etcd's history alone. */
+void migration_note(struct cluster *cluster, uint64_t count);
+
+/* Returns true if no live session sends a batch without an entry any more. */
+bool migration_is_ripe(const struct cluster *cluster);
+
+/* Return true if this host's next batch asks for a checkpoint, and if the migration waits for that batch. */
+bool migration_asks(const struct cluster *cluster);
+bool migration_needs_batch(const struct cluster *cluster, const struct session *own);
 
 /* dispute.c */
 
@@ -317,7 +413,7 @@ void chains_compare(struct cluster *cluster, struct session *sender, const struc
 /* Reads the state from etcd anew, after `delay_ns`. The session continues if it can. */
 void load_begin(struct cluster *cluster, uint64_t delay_ns);
 
-/* Tries the other checkpoint, since this one is damaged or the history after it is compacted. */
+/* Tries the other checkpoint, since this one is damaged or batches after it are missing. */
 void load_skip(struct cluster *cluster);
 
 /* Compares the loaded machine with what this host remembers, and puts it to use once it has caught up. */
@@ -334,21 +430,18 @@ bool history_is_lost(const struct cluster *cluster, const struct machine *loaded
 /* Gives the session up. The next join reports the restore, unless another host has done so. */
 void restore_note(struct cluster *cluster);
 
-/* patrol.c */
+/* compaction.c */
 
-/* Asks the hosts that have the state to store a checkpoint, if the pointer still has this version. */
-void checkpoint_ask(struct cluster *cluster, struct errand *errand, int64_t version);
+/* Compacts etcd, if this host may. */
+void compaction_ask(struct cluster *cluster);
 
-/* Checks soon whether the last checkpoint can still be loaded. */
-void patrol_hurry(struct cluster *cluster);
-
-void patrol_receive(struct cluster *cluster, const struct etcd_reply *reply);
-void patrol_run(struct cluster *cluster);
+void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply);
+void compaction_run(struct cluster *cluster);
 
 /* checkpoint.c */
 
 /* Write and read a pointer. Reading returns false if it is none. */
-void pointer_write(const struct pointer *pointer, char text[POINTER_LEN + 1]);
+void pointer_write(const struct pointer *pointer, char text[POINTER_ROOM]);
 bool pointer_read(struct pointer *pointer, const struct etcd_reply *reply);
 
 /* Writes the key of the part of a checkpoint that begins at `offset`. */
@@ -358,6 +451,12 @@ void part_key(
 /* Computes a checkpoint if this batch made one due, and notes whether its sender confirms one. */
 void checkpoint_note(
 	struct cluster *cluster, const struct session *sender, const struct batch *batch);
+
+/* Returns true if this host is storing a checkpoint that needs no further confirmation. */
+bool checkpoint_is_busy(const struct cluster *cluster);
+
+/* Stores it again in smaller parts, since etcd finds one too large. */
+void checkpoint_shrink(struct cluster *cluster);
 
 /* Gives up the checkpoint that is being stored. */
 void checkpoint_drop(struct cluster *cluster);

@@ -146,6 +146,12 @@ void cluster_view(const struct cluster *cluster, struct text *text)
 	text_key_u64(text, "rules", hosts_settings(machine->engine)->rules);
 	text_key_u64(text, "used_bytes", cluster->quota.used);
 	text_key_u64(text, "quota_bytes", cluster->quota.size);
+	text_put(
+		text, cluster->config.keeps_history ? ",\"compacts\":false" : ",\"compacts\":true");
+	if (cluster->compaction.kept) {
+		text_key_string(text, "history_kept_for", cluster->compaction.keeper);
+		text_key_u64(text, "history_from", cluster->compaction.kept);
+	}
 	text_put(text, ",\"hosts\":[");
 	for (size_t i = 0; i < ARRAY_COUNT(&machine->sessions, struct session); i++) {
 		const struct session *session = ARRAY_AT(&machine->sessions, struct session, i);
