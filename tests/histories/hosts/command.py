@@ -9,11 +9,12 @@ import sys
 import tempfile
 import time
 import traceback
+from collections import Counter
 from pathlib import Path
 from typing import NoReturn
 
-from . import failover, faults, mosaic, verdict
-from .etcd import ETCD, ETCDCTL
+from . import failover, faults, mosaic, rollout, verdict
+from .etcd import ETCD, ETCDCTL, ETCDUTL
 from .lab import Lab, isolate
 from .workload import Workload
 
@@ -49,7 +50,13 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--build", metavar="DIR", help="the build directory (LOKT_BUILD, or build)",
                         default=os.environ.get("LOKT_BUILD", str(Path(__file__).resolve().parents[3] / "build")))
     parser.add_argument("--loktfs", metavar="FILE", help="another daemon than the build's")
+    parser.add_argument("--from", dest="old", metavar="DIR", help="begin on the loktfs of this older build, and upgrade under faults")
     args = parser.parse_args()
+    args.old = args.old and os.path.abspath(f"{args.old}/loktfs")
+    if args.old and (args.failover or args.mosaic or args.judge):
+        parser.error("cannot use --from: it goes with --faults only")
+    if args.old and not shutil.which(args.old):
+        parser.error(f"cannot find {args.old}; give --from the build directory of an older release")
     args.dir, args.build = os.path.abspath(args.dir), os.path.abspath(args.build)
     args.loktfs = args.loktfs or f"{args.build}/loktfs"
     if args.judge and not (args.judge / "seen").exists():
@@ -57,7 +64,7 @@ def arguments() -> argparse.Namespace:
     if not os.path.isdir(args.dir):
         parser.error(f"cannot use {args.dir}: it is not a directory; check --dir")
     built = [f"{args.build}/{name}" for name in ("lokt", "lokt-life", "lokt-scribe", "lokt-fault.so")]
-    for programs, advice in ([ETCD, ETCDCTL, "ip", "nft"], "tools/deps test"), \
+    for programs, advice in ([ETCD, ETCDCTL, ETCDUTL, "ip", "nft"], "tools/deps test"), \
                             ([args.loktfs, *built], "meson setup build && ninja -C build"):
         for program in programs:
             if not args.judge and not shutil.which(program):
@@ -67,10 +74,14 @@ def arguments() -> argparse.Namespace:
 
 def storm(lab: Lab, args: argparse.Namespace) -> bool:
     workload, begun = Workload(lab, args.seed, args.patience), time.monotonic()
+    dice, done = random.Random(args.seed), Counter[str]()
     try:
-        done = faults.strike(lab, args.seed, args.faults, args.only)
+        if args.old:
+            rollout.roll(lab, dice, args.only, args.faults, done)
+        faults.strike(lab, dice, faults.deal(dice, args.only, args.faults - done.total()), done)
         print(f"{args.faults} faults in {time.monotonic() - begun:.0f} s: "
-              + ", ".join(f"{done[kind]} {kind}" for kind in faults.DECK if done[kind]), flush=True)
+              + ", ".join(f"{done[kind]} {kind}" for kind in faults.DECK if done[kind])
+              + f"; {lab.etcd.auto_compactions()} auto-compactions", flush=True)
         lab.grant()
         workload.finish()
         verdict.collect(lab)
@@ -83,7 +94,7 @@ def storm(lab: Lab, args: argparse.Namespace) -> bool:
 def run(args: argparse.Namespace) -> bool:
     directory = tempfile.mkdtemp(prefix="lokt-history.", dir=args.dir)
     print(f"seed {args.seed}: in {directory}", flush=True)
-    lab = Lab(directory, args.build, args.loktfs, args.ttl)
+    lab = Lab(directory, args.build, args.loktfs, args.ttl, compacts=not args.old, old=args.old)
     if args.failover:
         failover.measure(lab, args.seed, args.failover)
     elif args.mosaic:

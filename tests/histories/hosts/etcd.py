@@ -1,13 +1,14 @@
 """The members of etcd, and what an operator does to them."""
 
-import base64
 import contextlib
 import http.client
 import json
 import os
+import random
 import shutil
 import signal
 import subprocess
+from pathlib import Path
 from typing import Any, Optional
 
 from .network import Network
@@ -15,14 +16,17 @@ from .waiting import command, until
 
 MEMBERS = ["e1", "e2", "e3"]
 QUOTA = 32 << 20
-POINTER = base64.b64encode(b"lokt/@checkpoints/lab").decode()
 BALLAST, BALLAST_END = "YmJi", "YmJj"  # the keys that begin with "bbb", in base64
 ETCD, ETCDCTL = os.environ.get("ETCD", "etcd"), os.environ.get("ETCDCTL", "etcdctl")
+ETCDUTL = os.environ.get("ETCDUTL") or shutil.which(os.path.join(os.path.dirname(ETCDCTL), "etcdutl")) or ETCDCTL
+AUTO_COMPACTION = ["--auto-compaction-mode=periodic", "--auto-compaction-retention=2s"]
+BUMP = ["--bump-revision=1000000000", "--mark-compacted"]
 
 
 class Etcd:
-    def __init__(self, network: Network, directory: str) -> None:
+    def __init__(self, network: Network, directory: str, compacts: bool) -> None:
         self.network, self.directory = network, directory
+        self.compacts = compacts  # members start with auto-compaction
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.backup_path = f"{directory}/backup.db"
 
@@ -41,7 +45,7 @@ class Etcd:
                     [*self.network.enter(member), "env", "GOGC=400", ETCD, *self.identity(member), "--logger=zap",
                      "--listen-client-urls", self.url(member), "--advertise-client-urls", self.url(member),
                      "--listen-peer-urls", self.url(member, 2380), f"--quota-backend-bytes={QUOTA}",
-                     "--election-timeout=500", "--heartbeat-interval=50", "--pre-vote"],
+                     "--election-timeout=500", "--heartbeat-interval=50", "--pre-vote", *(AUTO_COMPACTION if self.compacts else [])],
                     stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def signal(self, member: str, number: int) -> None:
@@ -93,26 +97,37 @@ class Etcd:
         while not self.alarms():
             until("etcd takes a write or is full", lambda: self.alarms() or put())
 
-    def is_loadable(self) -> bool:
-        """Fails unless etcd has the history since the cluster's last checkpoint."""
-        pointer = base64.b64decode(self.call(MEMBERS[0], "kv/range", key=POINTER)["kvs"][0]["value"])
-        return bool(self.call(MEMBERS[0], "kv/range", key=POINTER, revision=int(pointer.split()[6], 16)))
-
-    def empty(self) -> None:
-        """Recovers from a full quota as etcd's manual says: delete, compact, defragment."""
-        revision = self.insist(MEMBERS[0], "kv/deleterange", key=BALLAST, range_end=BALLAST_END)["header"]["revision"]
-
-        def compact() -> bool:
+    def compact(self) -> None:
+        """Drops all history so far. The revision is read for each try, since a restore may come between two."""
+        def attempt() -> bool:
+            member = random.choice(MEMBERS)
+            revision = self.call(member, "kv/range", key=BALLAST)["header"]["revision"]
             try:
-                return bool(self.call(MEMBERS[0], "kv/compaction", revision=revision, physical=True))
+                return bool(self.call(member, "kv/compaction", revision=revision, physical=True))
             except RuntimeError as error:
                 return "has been compacted" in str(error)
 
+        until("etcd is compacted", attempt)
+
+    def begin_compacting(self) -> None:
+        """Restarts one member after another with auto-compaction."""
+        self.compacts = True
+        for member in MEMBERS:
+            self.kill(member)
+            self.start(member)
+            self.settle()
+
+    def auto_compactions(self) -> int:
+        return sum(Path(self.directory, f"{member}.log").read_bytes().count(b"completed auto periodic compaction") for member in MEMBERS)
+
+    def empty(self) -> None:
+        """Recovers from a full quota as etcd's manual says: delete, compact, defragment."""
         def defragment(member: str) -> bool:
             self.call(member, "maintenance/defragment")
             return int(self.call(member, "maintenance/status")["dbSize"]) < QUOTA // 2
 
-        until("etcd is compacted", compact)
+        self.insist(MEMBERS[0], "kv/deleterange", key=BALLAST, range_end=BALLAST_END)
+        self.compact()
         for member in MEMBERS:
             until(f"{member} has room", lambda: defragment(member))
 
@@ -125,8 +140,12 @@ class Etcd:
         self.insist(MEMBERS[0], "kv/range", key=BALLAST)
         command(ETCDCTL, "--endpoints", self.url(MEMBERS[0]), "snapshot", "save", self.backup_path)
 
-    def restore(self) -> None:
+    @staticmethod
+    def can_bump() -> bool:
+        return BUMP[-1] in command(ETCDUTL, "snapshot", "restore", "--help")
+
+    def restore(self, bumps: bool) -> None:
         """Replaces the data of all members, which must be down."""
         for member in MEMBERS:
             shutil.rmtree(f"{self.directory}/{member}")
-            command(shutil.which("etcdutl") or ETCDCTL, "snapshot", "restore", self.backup_path, *self.identity(member))
+            command(ETCDUTL, "snapshot", "restore", self.backup_path, *self.identity(member), *(BUMP if bumps else []))

@@ -2,13 +2,14 @@
 
 import concurrent.futures
 import contextlib
+import itertools
 import random
 import shutil
 import signal
 import threading
 import time
 from collections import Counter
-from typing import Iterator
+from typing import Iterable, Iterator
 
 from .etcd import MEMBERS
 from .lab import HOSTS, Host, Lab
@@ -18,10 +19,11 @@ AT_ONCE = 3
 LENGTHS = (0.02, 0.1, 0.25, 0.5, 0.8, 0.95, 1.1, 1.6)  # of a fault, in TTLs
 
 # The faults are dealt from a shuffled deck of 50, so a short run has all kinds too.
-DECK = {"cut-host": 5, "cut-member": 2, "cut-link": 2, "split": 2, "lose": 5, "delay": 5,
+DECK = {"cut-host": 4, "cut-member": 2, "cut-link": 2, "split": 2, "lose": 4, "delay": 5,
         "kill-server": 5, "kill-supervisor": 1, "kill-host": 3, "stop-server": 3, "upgrade": 1, "remount": 1, "replace-host": 1,
         "kill-member": 3, "stop-member": 2, "kill-etcd": 1, "jump-wall": 2, "jump-boot": 2, "break-lock": 2,
-        "fill": 1, "restore": 1}
+        "compact": 1, "compact-unmounted": 1, "fill": 1, "restore": 1}
+COMPACTING = ("compact", "compact-unmounted", "fill")
 
 
 class Fault:
@@ -120,10 +122,7 @@ class Fault:
         host.look()
 
     def upgrade(self) -> None:
-        host = self.host()
-        if not host.upgrade():
-            raise RuntimeError(f"{host.name} cannot upgrade; see its daemon.log")
-        host.look()
+        self.host().replace_server()
 
     def kill_host(self) -> None:
         host = self.host()
@@ -133,9 +132,7 @@ class Fault:
 
     def remount(self) -> None:
         host = self.host()
-        host.diary.write("down")
-        if not host.end():
-            raise RuntimeError(f"{host.name} does not end after SIGTERM")
+        host.unmount()
         host.revive()
 
     def replace_host(self) -> None:
@@ -184,9 +181,22 @@ class Fault:
         self.last()
         self.etcd.signal(member, signal.SIGCONT)
 
+    def compact(self) -> None:
+        self.hit()
+        self.etcd.compact()
+
+    def compact_unmounted(self) -> None:
+        """No host has the state in memory meanwhile."""
+        hosts = [self.lab.hosts[name] for name in self.claim(*HOSTS)]
+        ends = self.random.choice(([Host.kill], [Host.unmount], [Host.kill, Host.unmount]))
+        for host in hosts:
+            self.random.choice(ends)(host)
+        self.etcd.compact()
+        for host in self.random.sample(hosts, len(hosts)):
+            host.revive()
+
     def fill(self) -> None:
-        """After the compaction only running hosts have the state, so one is spared."""
-        self.claim(*MEMBERS, self.random.choice(HOSTS))
+        self.claim(*MEMBERS)
         self.etcd.fill()
         self.last()
         self.etcd.empty()
@@ -194,7 +204,6 @@ class Fault:
             self.etcd.kill(*MEMBERS)
             self.etcd.start(*MEMBERS)
         self.etcd.disarm()
-        until("a host stores a checkpoint", self.etcd.is_loadable)
 
     def restore(self) -> None:
         """Keeps the conditions of loktfs(8): each host has seen more than the backup has, and etcd is down for one TTL."""
@@ -207,33 +216,35 @@ class Fault:
         for _ in range(self.random.choice((1, 1, 1, 2))):
             self.etcd.kill(*MEMBERS)
             back = time.monotonic() + self.lab.ttl
-            self.etcd.restore()
+            bumps = self.random.random() < 0.5 and self.etcd.compacts and self.etcd.can_bump()
+            self.etcd.restore(bumps)
             time.sleep(max(0, back - time.monotonic()))
-            self.lab.diary.write("restore")
+            self.lab.diary.write("restore bumped" if bumps else "restore")
             self.etcd.start(*MEMBERS)
             self.lab.grant()
 
 
-def deal(dice: random.Random, kinds: list[str]) -> Iterator[str]:
+def deal(dice: random.Random, kinds: list[str], count: int) -> Iterator[str]:
     deck = [kind for kind in kinds for _ in range(DECK[kind])]
-    while True:
-        dice.shuffle(deck)
-        yield from deck
+    return itertools.islice((kind for _ in range(count) for kind in dice.sample(deck, len(deck))), count)
 
 
-def strike(lab: Lab, seed: int, count: int, kinds: list[str]) -> Counter[str]:
-    """Makes so many faults, and waits until all are mended. Returns how many there were of each kind."""
-    dice, done = random.Random(seed), Counter[str]()
+def strike(lab: Lab, dice: random.Random, kinds: Iterable[str], done: Counter[str]) -> None:
+    """Makes these faults, and waits until all are mended. Counts each in `done` when it begins."""
     pool = concurrent.futures.ThreadPoolExecutor(AT_ONCE)
     running: set[concurrent.futures.Future[None]] = set()
-    for number, kind in zip(range(1, count + 1), deal(dice, kinds)):
+
+    def wait(most: int) -> None:
+        while len(running) > most:
+            for fault in concurrent.futures.wait(running, return_when=concurrent.futures.FIRST_COMPLETED).done:
+                running.remove(fault)
+                fault.result()
+
+    for kind in kinds:
         time.sleep(dice.uniform(0, lab.ttl * 0.6))
         running.add(pool.submit(Fault(lab, kind, dice.getrandbits(60)).run))
         done[kind] += 1
-        while len(running) >= (AT_ONCE if number < count else 1):
-            ended, running = concurrent.futures.wait(running, return_when=concurrent.futures.FIRST_COMPLETED)
-            for fault in ended:
-                fault.result()
-        if number % 100 == 0:
-            print(f"{number} faults", flush=True)
-    return done
+        wait(AT_ONCE - 1)
+        if done.total() % 100 == 0:
+            print(f"{done.total()} faults", flush=True)
+    wait(0)

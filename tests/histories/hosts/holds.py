@@ -7,9 +7,9 @@ from check import GONE, Check, Violation
 from history import NEVER, Call
 
 from .logs import Logs
-from .records import Claim
+from .records import Claim, HostRecord
 
-COMMIT = 5 * 10**9  # a request that cannot wait fails with EIO after this
+COMMIT = 5 * 10**9  # a request that cannot wait fails with EIO once its host has had no commit for so long
 ARRIVAL, ARRIVALS = 10**9, 10  # a request has reached its daemon after this time and so many later grants there
 
 
@@ -50,11 +50,21 @@ class HoldsCheck(Check):
                 raise Violation("a lost hold came back", hold)
 
     def excused(self, claim: Claim, call: Call | Claim, waits: bool) -> bool:
-        """Returns true for the errors of a mount that is gone, and of a request that was not committed in time."""
+        """Returns true for the errors of a mount that is gone, of a daemon that is too old, and of a host that is cut off."""
         if claim.host.down.meet(claim.begun, call.ended):
             return call.result in (*GONE, "ESHUTDOWN", "EIO")
-        late = call.ended - call.begun >= COMMIT or claim.steady_until(call.begun) < call.ended
-        return call.result == "EIO" and late and not waits
+        if call.result != "EIO":
+            return False
+        before, after = claim.host.refused
+        if call.begun < after and claim.host.steady.reach(before) < call.ended:
+            return True
+        return not waits and (claim.steady_until(call.begun) < call.ended or not self.has_committed(claim.host, call))
+
+    def has_committed(self, host: HostRecord, call: Call | Claim) -> bool:
+        """Returns true if a grant proves that the host's last commit was recent during the whole call."""
+        first, last = (bisect.bisect(self.granted, time, key=lambda c: int(c.begun)) for time in (call.ended - COMMIT, call.begun))
+        return any(claim.host is host and call.ended - COMMIT < claim.begun and claim.ended < call.begun
+                   for claim in self.granted[first:last])
 
     def gone(self, hold: Claim, call: Call, what: str) -> None:
         if not self.excused(hold, call, waits=False):

@@ -7,6 +7,7 @@ import re
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 from typing import Any, Optional
 
@@ -59,12 +60,13 @@ class HostDiary(Diary):
 
 
 class Host(Mount):
-    def __init__(self, lab: "Lab", name: str, loktfs: str, options: str) -> None:
+    def __init__(self, lab: "Lab", name: str, loktfs: str, options: str, successor: Optional[str]) -> None:
         directory = Path(lab.directory, name)
         directory.mkdir()
         super().__init__(loktfs, directory, f"{options},host={name}", HostDiary(f"{lab.directory}/diary", name), name)
         self.name, self.clocks, self.wall, self.boot = name, directory / "clocks", 0, 0
         self.clocks.touch()
+        self.successor = successor  # the daemon to which it is still to be upgraded
         preload = "".join(map(str, Path(lab.build).glob("lokt-fault.so")))  # only jump() needs it
         self.command = [*lab.network.enter(name), "env", f"LD_PRELOAD={preload}", f"LOKT_FAULT={self.clocks}",
                         "ASAN_OPTIONS=verify_asan_link_order=0", loktfs]
@@ -72,12 +74,33 @@ class Host(Mount):
     def start(self) -> None:
         """Runs the daemon in the foreground, so that daemon.log has all its messages. It ends if etcd stays out of reach."""
         def attempt() -> bool:
+            if self.is_refused():
+                self.advance(in_place=False)
             daemon = subprocess.Popen([*self.command, "-f", "-o", f"state={self.state},{self.options}", self.path],
                                       stdin=subprocess.DEVNULL, stdout=self.messages, stderr=self.messages)
             until(f"{self.name} answers", lambda: daemon.poll() is not None or self.status(), pause=0.02)
             return daemon.poll() is None
 
         until(f"{self.name} is mounted (see its daemon.log)", attempt)
+        self.look()
+
+    def is_refused(self) -> bool:
+        """Returns true if the cluster has begun newer rules while this host's old daemon had no session."""
+        return bool(self.successor) and b"of the rules, and this loktfs knows" in Path(self.messages.name).read_bytes()
+
+    def advance(self, in_place: bool) -> None:
+        """Changes to the newer daemon, behind the open mount or for the next one."""
+        assert self.successor
+        since, self.command[-1] = time.monotonic_ns(), self.successor
+        if in_place:
+            self.replace_server()
+        if self.is_refused():
+            self.diary.write(f"refused {since}")
+        self.successor = None
+
+    def replace_server(self) -> None:
+        if not self.upgrade():
+            raise RuntimeError(f"{self.name} cannot upgrade; see its daemon.log")
         self.look()
 
     def status(self) -> Any:
@@ -96,6 +119,11 @@ class Host(Mount):
             for role in "supervisor", "server":
                 self.strike(role, number)
 
+    def unmount(self) -> None:
+        self.diary.write("down")
+        if not self.end():
+            raise RuntimeError(f"{self.name} does not end after SIGTERM")
+
     def revive(self) -> None:
         self.start()
         self.diary.write("up")
@@ -111,18 +139,20 @@ class Host(Mount):
 
 
 class Lab:
-    def __init__(self, directory: str, build: str, loktfs: str, ttl: float, hosts: list[str] = HOSTS) -> None:
+    def __init__(self, directory: str, build: str, loktfs: str, ttl: float, hosts: list[str] = HOSTS, *,
+                 compacts: bool = False, old: Optional[str] = None) -> None:
+        """`compacts` turns etcd's auto-compaction on. The hosts begin on the daemon `old`, if there is one."""
         self.directory, self.build, self.ttl = directory, build, ttl
         self.diary = Diary(f"{directory}/diary")
         self.network = Network(MEMBERS + hosts)
-        self.etcd = Etcd(self.network, directory)
+        self.etcd = Etcd(self.network, directory, compacts)
         self.etcd.start(*MEMBERS)
         self.etcd.settle()
         self.hosts: dict[str, Host] = {}
         for i, name in enumerate(hosts):
             members = "".join(f",etcd={self.etcd.url(member)}" for member in MEMBERS[i % 3:] + MEMBERS[:i % 3])
-            self.hosts[name] = Host(self, name, loktfs, f"cluster=lab{members},session_ttl={ttl * 1000:.0f}ms,"
-                                    f"etcd_quota={QUOTA},deadlock_timeout=none,audit_max=4G")
+            self.hosts[name] = Host(self, name, old or loktfs, f"cluster=lab{members},session_ttl={ttl * 1000:.0f}ms,"
+                                    f"etcd_quota={QUOTA},deadlock_timeout=none,audit_max=4G", loktfs if old else None)
             self.hosts[name].start()
         self.grant()
 

@@ -39,6 +39,7 @@ class HostRecord:
         self.leaps = Spans()  # its CLOCK_BOOTTIME jumped
         self.breaks = Spans()  # an unlink in locks/ was under way, and the kernel looked up no new name there
         self.steady = Spans()  # it certainly had one session, and no such jump
+        self.refused = 0, 0  # before and after the upgrade of a daemon that the cluster had refused
         self.session: Optional[str] = None
         self.states: set[str] = set()
 
@@ -96,6 +97,7 @@ class HostsHistory(History):
         self.host_of: dict[int, str] = {}
         self.backup = [0, 0]  # before and after the last one
         self.restores: list[tuple[int, int, int]] = []  # the same, and a time at which etcd was down
+        self.bumps = 0  # restores that raised the revision
         self.faults: list[tuple[str, Spans]] = []  # for people; a fault as such excuses nothing
         super().__init__(lines)
 
@@ -156,7 +158,11 @@ class HostsHistory(History):
     def read_backup(self, time: int, _pid: int, _words: list[str]) -> None:
         self.backup = [self.backup[1], time]
 
-    def read_restore(self, time: int, _pid: int, _words: list[str]) -> None:
+    def read_refused(self, time: int, _pid: int, words: list[str]) -> None:
+        self.hosts[words[1]].refused = int(words[0]), time
+
+    def read_restore(self, time: int, _pid: int, words: list[str]) -> None:
+        self.bumps += "bumped" in words
         self.restores.append((self.backup[0], self.backup[1], time))
 
     def read_fault(self, time: int, _pid: int, words: list[str]) -> None:

@@ -30,6 +30,8 @@ RESTORE = "1 9 backup; 2 9 backup; 90 9 restore; "
 CLOSED = "10 11 hold 11:1 x@shared 1; 11 11 close 11:1; 12 11 closed 11:1; 20 12 hold 12:1 x@shared 2; "
 GAVE_UP = ("10 11 open 11:1 x@shared; 20 20 see x 11; 30 12 hold 12:1 x@shared 2; 40 9 signal 11 SIGSTOP; 41 9 signalled 11 SIGSTOP; "
            "50 11 opened 11:1 EINTR; steady h1 5 60; ")
+COMMITTED = "6 12 hold 12:1 y@ 1; "
+REFUSED = "10 11 open 11:1 x@; 20 11 opened 11:1 EIO; 40 9 refused 30000000 h1; "
 INHERITED = CLOSED.replace("11 11 close", "10 11 fork 11:1; 10 13 born 11; 11 11 close") + "30 9 dead 13; "
 
 # What the verdict begins with ("": it is right), and the sample.
@@ -51,8 +53,13 @@ SAMPLES = [
     ("a waiter was lost", "5 9 break h1; 500 9 broken h1; " + PASSED.replace("P", "12")),
     ("a waiter was lost", PASSED.replace("P", "12")),
     ("a process still waits", "10 11 open 11:1 x@; 20 9 stuck 11"),
-    ("", "10 11 open 11:1 x@try; 5010 11 opened 11:1 EIO; steady h1 5 6000"),
-    ("an open gave EIO", "10 11 open 11:1 x@try; 20 11 opened 11:1 EIO; steady h1 5 6000"),
+    ("", COMMITTED + "10 11 open 11:1 x@try; 5010 11 opened 11:1 EIO; steady h1 5 6000"),
+    ("", COMMITTED + "5010 11 open 11:1 x@try; 5011 11 opened 11:1 EIO; steady h1 5 6000"),
+    ("an open gave EIO", COMMITTED + "4010 11 open 11:1 x@try; 4011 11 opened 11:1 EIO; steady h1 5 6000"),
+    ("", COMMITTED + "4010 11 open 11:1 x@try; 4011 11 opened 11:1 EIO; steady h1 5 2000"),
+    ("", REFUSED + "steady h1 5 15"),
+    ("an open gave EIO", REFUSED + "steady h1 5 25"),
+    ("an open gave EIO", REFUSED + "50 11 open 11:2 x@; 60 11 opened 11:2 EIO"),
     ("an open gave EIO", "10 11 open 11:1 x@; 5010 11 opened 11:1 EIO"),
     ("", "10 11 open 11:1 x@; 15 9 down h1; 20 11 opened 11:1 ENOTCONN"),
     ("an open gave ENOTCONN", "10 11 open 11:1 x@; 15 9 down h2; 20 11 opened 11:1 ENOTCONN"),

@@ -95,6 +95,7 @@ def judge(directory: Path) -> bool:
           f"{holds.judged['sessions']} lost with a session\n"
           f"waiters: none lost; {holds.judged['waits']} pairs in order, {len(holds.passed)} of them only by the log\n"
           f"files:   {writes['OK']} writes, all under their lock; {writes['EIO']} failed with EIO, {writes['ENOSPC']} with ENOSPC\n"
-          f"logs:    one chain of {len(logs.parents)} lines, with {logs.sessions} sessions and {len(history.restores)} restores; "
+          f"logs:    one chain of {len(logs.parents)} lines, with {logs.sessions} sessions and {len(history.restores)} restores, "
+          f"{history.bumps} of them bumped; "
           f"each host has at least {100 * min(map(len, logs.copies.values())) // len(logs.parents)} % of them")
     return True

@@ -1,0 +1,51 @@
+"""A start with mixed versions: the hosts begin on an older daemon, and are upgraded one by one under faults."""
+
+import concurrent.futures
+import random
+import time
+from collections import Counter
+
+from .faults import COMPACTING, Fault, deal, strike
+from .lab import HOSTS, Host, Lab
+from .waiting import until
+
+GAP = 10  # faults between two upgrades, at most
+
+
+class Upgrade(Fault):
+    def advance(self, host: Host) -> None:
+        """Upgrades a host in place, or by a new mount."""
+        with self.claimed:
+            self.claim(host.name)
+            if host.successor and self.random.random() < 0.7:
+                host.advance(in_place=True)
+            elif host.successor:
+                host.unmount()
+                host.advance(in_place=False)
+                host.revive()
+            self.lab.diary.write(f"mended {self.title}")
+
+
+def needs_no_history(lab: Lab) -> bool:
+    return all("compacts" in cluster and cluster["rules"] > 1 and "history_kept_for" not in cluster
+               for cluster in (host.status()["cluster"] for host in lab.hosts.values()))
+
+
+def roll(lab: Lab, dice: random.Random, kinds: list[str], count: int, done: Counter[str]) -> None:
+    """Upgrades all hosts during the first of `count` faults, at most half of them. Then turns etcd's auto-compaction on."""
+    gap = min(GAP, count // (2 * (len(HOSTS) + 1)))
+    faults = list(deal(dice, [kind for kind in kinds if kind not in COMPACTING], gap * (len(HOSTS) + 1)))
+
+    def upgrade(host: Host, turn: int, seed: int) -> int:
+        """A host that the cluster refuses does not wait for its turn."""
+        while done.total() < min(turn * gap, len(faults)) and host.successor and not host.is_refused():
+            time.sleep(0.1)
+        Upgrade(lab, "new-version", seed).advance(host)
+        return done.total()
+
+    pool = concurrent.futures.ThreadPoolExecutor(len(HOSTS))
+    upgrades = [pool.submit(upgrade, host, turn, dice.getrandbits(60)) for turn, host in enumerate(lab.hosts.values(), 1)]
+    strike(lab, dice, faults, done)
+    print(f"hosts upgraded after {', '.join(str(each.result()) for each in upgrades)} faults", flush=True)
+    until("the cluster needs no history of etcd", lambda: needs_no_history(lab))
+    lab.etcd.begin_compacting()
