@@ -11,6 +11,7 @@
 #include "core/rules/freeze.h"
 #include "core/rules/hold.h"
 #include "core/rules/hosts.h"
+#include "core/rules/import.h"
 #include "core/rules/lease.h"
 #include "core/rules/queue.h"
 #include "core/rules/restart.h"
@@ -177,6 +178,7 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_WITHDRAW: claim_withdraw(engine, event, fx); break;
 	case EVENT_YIELD: hold_yield(engine, event, fx); break;
 	case EVENT_GONE: host_gone(engine, event); break;
+	case EVENT_IMPORT: import_apply(engine, event, fx); break;
 	case EVENT_CATCH_UP: break;
 	case EVENT_STOP:
 		waits_end(engine, event);

@@ -63,6 +63,18 @@ static int name_add(struct engine *engine, struct cooldown *cooldown, const char
 	return OK;
 }
 
+/* A group that waits out a cooldown no longer holds back the waiters at its other names. */
+static void groups_touch(struct engine *engine, const struct lock *lock)
+{
+	list_each(item, following, &lock->waiters)
+	{
+		const struct claim *waiter = claim_at(item);
+
+		for (uint32_t i = 0; waiter->every_ms && i < waiter->links; i++)
+			lock_touch(engine, waiter->link[i].lock);
+	}
+}
+
 static int cooldown_create(struct engine *engine, const struct record *record)
 {
 	const char *names = record->names;
@@ -90,19 +102,9 @@ static int cooldown_create(struct engine *engine, const struct record *record)
 	cooldown_count(engine, cooldown, 1);
 	timer_init(&cooldown->timer);
 	timer_set(&engine->cooldowns, &cooldown->timer, record->next_ns);
+	for (uint32_t i = 0; i < cooldown->count; i++)
+		groups_touch(engine, cooldown->locks[i]);
 	return OK;
-}
-
-/* A group that waits out a cooldown no longer holds back the waiters at its other names. */
-static void groups_touch(struct engine *engine, const struct lock *lock)
-{
-	list_each(item, following, &lock->waiters)
-	{
-		const struct claim *waiter = claim_at(item);
-
-		for (uint32_t i = 0; waiter->every_ms && i < waiter->links; i++)
-			lock_touch(engine, waiter->link[i].lock);
-	}
 }
 
 bool cooldown_begin(struct engine *engine, const struct claim *claim)
@@ -113,11 +115,7 @@ bool cooldown_begin(struct engine *engine, const struct claim *claim)
 	record.token = engine->next_token;
 	record.every_ms = claim->every_ms;
 	record.next_ns = deadline_after(engine->now.boot_ns, claim->every_ms);
-	if (cooldown_create(engine, &record) != OK)
-		return false;
-	for (uint32_t i = 0; i < claim->links; i++)
-		groups_touch(engine, claim->link[i].lock);
-	return true;
+	return cooldown_create(engine, &record) == OK;
 }
 
 int cooldown_restore(struct engine *engine, const struct record *record)

@@ -282,15 +282,19 @@ void freeze_thaw(struct engine *engine, struct freeze *freeze, struct effects *f
 	freeze_remove(engine, freeze);
 }
 
-/* Whether the record is of a freeze that somebody can have set, and that ends. */
-static bool freeze_ok(const struct record *record)
+bool freeze_name_ok(const char *text)
 {
 	char name[NAME_MAX_LEN + 1];
 
-	return (strcmp(record->names, FREEZE_ALL) == 0 ||
-		       (path_ok(record->names) && path_name(record->names, name)) ||
-		       name_check(record->names, strlen(record->names)) == OK) &&
-		record->ttl_ms <= DURATION_MAX_MS && record->until_ns != NEVER;
+	return strcmp(text, FREEZE_ALL) == 0 || (path_ok(text) && path_name(text, name)) ||
+		name_check(text, strlen(text)) == OK;
+}
+
+/* Whether the record is of a freeze that somebody can have set, and that ends. */
+static bool freeze_ok(const struct record *record)
+{
+	return freeze_name_ok(record->names) && record->ttl_ms <= DURATION_MAX_MS &&
+		record->until_ns != NEVER;
 }
 
 int freeze_replay(struct engine *engine, const struct record *record)

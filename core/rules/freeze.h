@@ -12,6 +12,9 @@
  * `1 month` would be a second. Returns ERR_INVALID if there is no TTL, or if the reason is longer than DETAIL_MAX. */
 int freeze_parse(const char *text, size_t len, uint64_t *ttl_ms, char reason[DETAIL_MAX + 1]);
 
+/* Returns true if a freeze can have this name. */
+bool freeze_name_ok(const char *text);
+
 /* The freeze set on exactly this name, or NULL; the one that holds for a lock, or NULL. */
 struct freeze *freeze_find(const struct engine *engine, const char *name);
 struct freeze *freeze_of(const struct engine *engine, const struct lock *lock);

@@ -90,6 +90,7 @@ enum event_kind {
 	EVENT_WRITE,  /* change: the contents of a file there have changed */
 	EVENT_SETTLE, /* logs at once what is otherwise logged once a second */
 	EVENT_UNLOCK, /* unlock, hold, locker; reason, signal: how its process ended */
+	EVENT_IMPORT, /* line: see rules/import.h */
 	/* Only in a cluster. */
 	EVENT_WITHDRAW, /* id: of a request that its host has refused itself; reason: REASON_NONE keeps its place */
 	EVENT_YIELD, /* id: of a hold whose host has told its process that it is lost; who: broke it, else its TTL passed */
@@ -113,6 +114,8 @@ struct event {
 	const struct spec *spec;
 	const char *name; /* or names, as in spec::names */
 	const char *why;  /* the reason of a freeze, at most DETAIL_MAX bytes; NULL or "": none */
+	const char *line; /* one JSON object, not terminated */
+	size_t line_len;
 	uint64_t token, ttl_ms;
 	uint64_t since_ns, until_ns; /* CLOCK_MONOTONIC */
 	const struct process_id *family;

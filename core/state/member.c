@@ -15,7 +15,9 @@ static const char *const type_words[] = {"file", "folder", "symlink"};
 #define NAMING (MAKING | NAME | BIT(RECORD_LINK) | BIT(RECORD_REMOVE) | BIT(RECORD_RENAME))
 #define TREE (NAMING | BIT(RECORD_CHANGE) | BIT(RECORD_WRITE) | BIT(RECORD_FORGET))
 #define WRITE BIT(PART_WRITE)
-#define COOLING (BIT(RECORD_ACQUIRE) | BIT(PART_COOLDOWN))
+#define COOLING (BIT(RECORD_ACQUIRE) | BIT(PART_COOLDOWN) | BIT(RECORD_COOLDOWN_IMPORT))
+#define LEASE BIT(RECORD_IMPORT)
+#define IMPORTING (LEASE | BIT(RECORD_COOLDOWN_IMPORT) | BIT(RECORD_TOKEN_JUMP))
 #define BREAKING (BIT(RECORD_FORCE_BREAK) | BIT(RECORD_COOLDOWN_BREAK))
 #define PART (FILES | HOLD | FREEZE | BIT(PART_COOLDOWN))
 #define CLAIM (HOLD | BIT(PART_WAITER))
@@ -33,7 +35,8 @@ const struct member record_members[] = {
 	{KEY("names"), TYPE_NAMES, AT(names), ALL | NAMED, true},
 	{KEY("token"), TYPE_U64, AT(token),
 		LOCKING | BIT(RECORD_RENEW) | BIT(RECORD_CONVERT) | BIT(RECORD_UNFENCE) |
-			BIT(RECORD_RECOVER) | HOLD | COOLING | BREAKING | BIT(RECORD_COOLDOWN_END),
+			BIT(RECORD_RECOVER) | HOLD | COOLING | BREAKING | BIT(RECORD_COOLDOWN_END) |
+			LEASE,
 		true},
 	{KEY("owner"), TYPE_STRING, AT(owner), ALL | OWNED, true},
 	{KEY("uid"), TYPE_U32, AT(uid), ALL | OWNED | WRITE | BIT(PART_USER)},
@@ -42,16 +45,18 @@ const struct member record_members[] = {
 	{KEY("host_id"), TYPE_U32, AT(host), ALL | OWNED | WRITE, true},
 	{KEY("waited_ms"), TYPE_U64, AT(waited_ms), BIT(RECORD_ACQUIRE)},
 	{KEY("held_ms"), TYPE_U64, AT(held_ms), ENDING},
-	{KEY("mode"), TYPE_WORD, AT(mode), BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | CLAIM, false,
+	{KEY("mode"), TYPE_WORD, AT(mode),
+		BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | CLAIM | LEASE, false,
 		WORDS(mode_words)},
-	{KEY("kind"), TYPE_WORD, AT(hold), BIT(RECORD_ACQUIRE) | CLAIM, false, WORDS(hold_words)},
+	{KEY("kind"), TYPE_WORD, AT(hold), BIT(RECORD_ACQUIRE) | CLAIM | LEASE, false,
+		WORDS(hold_words)},
 	{KEY("file"), TYPE_U64, AT(locker.file), BIT(RECORD_ACQUIRE) | CLAIM, true},
 	{KEY("handle"), TYPE_U64, AT(locker.handle), BIT(RECORD_ACQUIRE) | CLAIM, true},
 	{KEY("lock_owner"), TYPE_U64, AT(locker.owner), BIT(RECORD_ACQUIRE) | CLAIM, true},
 	{KEY("bind"), TYPE_WORD, AT(bind), BIT(RECORD_ACQUIRE) | CLAIM, true, WORDS(bind_words)},
-	{KEY("slots"), TYPE_U32, AT(slots), BIT(RECORD_ACQUIRE) | CLAIM, true},
-	{KEY("slot"), TYPE_SLOT, AT(slot), BIT(RECORD_ACQUIRE) | HOLD, true},
-	{KEY("slot_list"), TYPE_SLOTS, AT(slot), BIT(RECORD_ACQUIRE) | HOLD, true},
+	{KEY("slots"), TYPE_U32, AT(slots), BIT(RECORD_ACQUIRE) | CLAIM | LEASE, true},
+	{KEY("slot"), TYPE_SLOT, AT(slot), BIT(RECORD_ACQUIRE) | HOLD | LEASE, true},
+	{KEY("slot_list"), TYPE_SLOTS, AT(slot), BIT(RECORD_ACQUIRE) | HOLD | LEASE, true},
 	{KEY("every_ms"), TYPE_U64, AT(every_ms), COOLING | BIT(PART_WAITER), true},
 	{KEY("next_ns"), TYPE_U64, AT(next_ns), COOLING, true},
 	{KEY("reason"), TYPE_WORD, AT(reason),
@@ -59,21 +64,24 @@ const struct member record_members[] = {
 		WORDS(reason_words)},
 	{KEY("signal"), TYPE_U32, AT(signal), BIT(RECORD_AUTO_PRUNE) | BIT(RECORD_RECOVER), true},
 	{KEY("count"), TYPE_U64, AT(count), ALL | WRITE | BIT(PART_DENIAL), true},
-	{KEY("by_uid"), TYPE_U32, AT(by_uid), BREAKING},
-	{KEY("by_pid"), TYPE_U32, AT(by_pid), BREAKING},
-	{KEY("by_host_id"), TYPE_U32, AT(by_host), BREAKING, true},
+	{KEY("by_uid"), TYPE_U32, AT(by_uid), BREAKING | IMPORTING},
+	{KEY("by_pid"), TYPE_U32, AT(by_pid), BREAKING | IMPORTING},
+	{KEY("by_host_id"), TYPE_U32, AT(by_host), BREAKING | IMPORTING, true},
 	{KEY("ttl_ms"), TYPE_U64, AT(ttl_ms),
-		BIT(RECORD_ACQUIRE) | BIT(RECORD_RENEW) | BIT(RECORD_FREEZE) | FREEZE | CLAIM,
+		BIT(RECORD_ACQUIRE) | BIT(RECORD_RENEW) | BIT(RECORD_FREEZE) | FREEZE | CLAIM |
+			LEASE,
 		true},
-	{KEY("at_ns"), TYPE_U64, AT(at_ns), BIT(RECORD_ACQUIRE) | BIT(RECORD_RENEW) | CLAIM, true},
+	{KEY("at_ns"), TYPE_U64, AT(at_ns), BIT(RECORD_ACQUIRE) | BIT(RECORD_RENEW) | CLAIM | LEASE,
+		true},
 	{KEY("pid_start_ns"), TYPE_U64, AT(start_ns), BIT(RECORD_ACQUIRE) | CLAIM | MAKING, true},
 	{KEY("for_pid"), TYPE_U32, AT(change.for_pid), MAKING, true},
 	{KEY("for_start_ns"), TYPE_U64, AT(change.for_start_ns), MAKING, true},
 	{KEY("renewals"), TYPE_U32, AT(renewals), HOLD, true},
 	{KEY("lost"), TYPE_U32, AT(lost), HOLD, true},
-	{KEY("expires_at"), TYPE_TIME, AT(until_wall_ms), BIT(RECORD_FREEZE) | PART, true},
+	{KEY("since"), TYPE_TIME, AT(since_ms), IMPORTING, true},
+	{KEY("expires_at"), TYPE_TIME, AT(until_wall_ms), BIT(RECORD_FREEZE) | PART | LEASE, true},
 	{KEY("until_ns"), TYPE_U64, AT(until_ns),
-		BIT(RECORD_FREEZE) | OWNED | WRITE | BIT(PART_DEADLINE), true},
+		BIT(RECORD_FREEZE) | OWNED | WRITE | BIT(PART_DEADLINE) | LEASE, true},
 	{KEY("boot"), TYPE_STRING, AT(boot), COMING, true},
 	{KEY("mount"), TYPE_STRING, AT(mount), COMING, true},
 	{KEY("detail"), TYPE_STRING, AT(detail), ALL | FREEZE, true},
@@ -101,7 +109,8 @@ const struct member record_members[] = {
 	{KEY("folder"), TYPE_U64, AT(change.at.folder), NAMING, true},
 	{KEY("to_folder"), TYPE_U64, AT(change.to.folder), BIT(RECORD_RENAME)},
 	{KEY("next_node"), TYPE_U64, AT(change.node), BIT(RECORD_CHECKPOINT), true},
-	{KEY("next_token"), TYPE_U64, AT(next_token), BIT(RECORD_CHECKPOINT)},
+	{KEY("next_token"), TYPE_U64, AT(next_token),
+		BIT(RECORD_CHECKPOINT) | BIT(RECORD_TOKEN_JUMP)},
 	{KEY("token_limit"), TYPE_U64, AT(token_limit), BIT(RECORD_CHECKPOINT)},
 	{KEY("settings"), TYPE_SETTINGS, AT(settings),
 		BIT(RECORD_SETTINGS) | BIT(RECORD_CHECKPOINT), true},

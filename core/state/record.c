@@ -39,6 +39,9 @@ const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_GONE] = "gone",
 	[RECORD_COOLDOWN_END] = "cooldown-end",
 	[RECORD_COOLDOWN_BREAK] = "cooldown-break",
+	[RECORD_IMPORT] = "import",
+	[RECORD_COOLDOWN_IMPORT] = "cooldown-import",
+	[RECORD_TOKEN_JUMP] = "token-jump",
 };
 
 const char *const reason_words[REASONS] = {

@@ -34,6 +34,9 @@ enum record_kind {
 	RECORD_GONE,    /* a session has ended */
 	RECORD_COOLDOWN_END,
 	RECORD_COOLDOWN_BREAK,
+	RECORD_IMPORT, /* of a lease from another mount */
+	RECORD_COOLDOWN_IMPORT,
+	RECORD_TOKEN_JUMP,
 	/* For run/ and files/: see struct change. */
 	RECORD_CREATE,
 	RECORD_LINK,
@@ -177,6 +180,7 @@ struct record {
 	uint64_t until_ns; /* when a freeze (CLOCK_BOOTTIME) or a checkpoint's hold ends; NEVER */
 	int64_t until_wall_ms;      /* the same by wall time, for the next boot */
 	uint64_t every_ms, next_ns; /* the length of a cooldown, and its end on CLOCK_BOOTTIME */
+	int64_t since_ms;           /* when an imported lease or cooldown was granted, since 1970 */
 	uint64_t next_token, token_limit;
 	uint32_t format; /* of a checkpoint: RECORD_FORMAT; 0: it does not say */
 

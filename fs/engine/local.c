@@ -4,12 +4,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
 
 #include "files.h"
 #include "fs/carry/carry.h"
 #include "fs/log/findings.h"
 #include "fs/log/recovery.h"
 #include "fs/store/watermark.h"
+#include "fs/system/message.h"
 #include "fs/system/mount_id.h"
 #include "host.h"
 #include "takeover.h"
@@ -81,7 +83,8 @@ static void local_step(struct host *host, struct event *event)
 		effects_answer(host->fx, event->request, event->id, ERR_STOPPING);
 	else
 		engine_step(host->engine, event, host->fx);
-	if (event->kind == EVENT_CHANGE) /* the next event must see the change */
+	/* The next event must see a change, and needs a checkpoint for the tokens after a jump. */
+	if (event->kind == EVENT_CHANGE || event->kind == EVENT_IMPORT)
 		host_flush(host);
 }
 
@@ -176,6 +179,22 @@ static struct event recover_event(const struct host *host)
 	return event;
 }
 
+/* Logs that tokens jump, since the log is a backup. Returns the next token. */
+static uint64_t restored_record(struct host *host)
+{
+	struct journal *journal = &host->journal;
+	struct record *record = journal_record(journal, host->fx, RECORD_TOKEN_JUMP);
+
+	record->by_uid = record->uid;
+	record->by_pid = record->pid;
+	record->next_token =
+		recovery_token_restored(&journal->found, host_next_token(host), record->wall_ms);
+	strcpy(record->detail, "restored");
+	message(LOG_NOTICE, "%s is restored from a backup, so tokens continue from %" PRIu64,
+		journal->disk.path, record->next_token);
+	return record->next_token;
+}
+
 /* Logs the settings of a start that found an older format after a reboot. The new file must have been begun by now, since
  * an older program would replay the old one under rules that it does not know. */
 static void outdated_configure(struct host *host, const struct settings *settings)
@@ -204,7 +223,10 @@ static void local_start(struct host *host, const struct settings *settings, int 
 		journal_fail(&host->journal, err);
 	findings_record(journal, host->fx, signal);
 	const bool outdated = journal->outdated;
+	const uint64_t restored = journal->restored && !again ? restored_record(host) : 0;
 
+	if (event.token < restored)
+		event.token = restored;
 	if (settings && !outdated)
 		host_configure(host, settings);
 	do

@@ -118,7 +118,8 @@ static bool member_load(struct host *host, const char *name, bool again)
 	if (err == 0 && strcmp(member->name, name) != 0) {
 		message(LOG_ERR,
 			"cannot join %s: %s belongs to the cluster %s; check cluster=, or give "
-			"another state=",
+			"another state=, and move leases and files with lokt export and lokt "
+			"import",
 			name, path, member->name);
 	} else if (err == 0) {
 		return true;
@@ -129,8 +130,10 @@ static bool member_load(struct host *host, const char *name, bool again)
 			path, strerror(err));
 	} else if (journal_end(&host->journal) > 0 && !again) {
 		message(LOG_ERR,
-			"cannot join %s: %s has the leases and files of a single host; give "
-			"another state=",
+			"cannot join %s: %s has the leases and files of a single host; mount it "
+			"without cluster= and run lokt export, then join with another state= and "
+			"run "
+			"lokt import",
 			name, path);
 	} else {
 		*member = (struct member){0};

@@ -32,6 +32,7 @@ struct journal {
 	uint64_t told_ns;          /* when the first of them was told */
 	bool told;                 /* and not yet that it is over */
 	bool outdated;   /* the last file has an older format, so the log needs a new one */
+	bool restored;   /* the mount has that option; set before host_start() */
 	uint64_t sealed; /* lines written since the start */
 	char host[65];   /* the name of this machine */
 	char boot[DETAIL_MAX + 1];

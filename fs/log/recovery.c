@@ -18,7 +18,9 @@
 #include "fs/system/message.h"
 #include "fs/system/mountinfo.h"
 
-#define AHEAD_MS 2000 /* of the log before the clock: worth a word */
+#define AHEAD_MS 2000               /* of the log before the clock: worth a word */
+#define TOKENS_PER_MS 1000          /* more than a mount can grant */
+#define TOKENS_BLIND 10000000000ULL /* are skipped if the clock does not say how old a backup is */
 
 /* A log while it is read. */
 struct reading {
@@ -209,6 +211,7 @@ static void recovery_finish(const struct reading *reading, uint64_t begun_ns)
 	if (recovery->missing > 0)
 		recovery->damaged = true;
 	recovery->ahead_ms = ahead_ms > 0 ? (uint64_t)ahead_ms : 0;
+	recovery->last_ms = reading->wall_ms;
 	recovery->took_ms = (clock_mono() - begun_ns) / 1000000;
 }
 
@@ -234,6 +237,18 @@ bool recover(struct disk *disk, const struct known *known, struct engine **engin
 	damage_history(disk, strcmp(recovery->boot, known->boot) != 0);
 	recovery_finish(&reading, begun_ns);
 	return true;
+}
+
+/* The clock in microseconds is above every token, unless an import has put them ahead of it. They then keep their lead. */
+uint64_t recovery_token_restored(const struct recovery *recovery, uint64_t next, int64_t wall_ms)
+{
+	const uint64_t by_clock = wall_ms > 0 ? (uint64_t)wall_ms * TOKENS_PER_MS : 0;
+
+	if (wall_ms < recovery->last_ms)
+		next += TOKENS_BLIND;
+	else if (recovery->last_ms)
+		next += (uint64_t)(wall_ms - recovery->last_ms) * TOKENS_PER_MS;
+	return next > by_clock ? next : by_clock;
 }
 
 void recovery_text(const struct recovery *recovery, char text[DETAIL_MAX + 1])

@@ -32,6 +32,7 @@ struct recovery {
 	uint64_t holds, leases, freezes;
 	uint64_t missing;  /* lines at the end that somebody had seen */
 	uint64_t ahead_ms; /* how far the last line's time lies ahead of this machine's clock */
+	int64_t last_ms;   /* that time, since 1970; 0: there is no line */
 	uint64_t took_ms;
 	bool no_memory;
 };
@@ -47,6 +48,10 @@ struct known {
  * a message, for what may be read another time or by another version. */
 bool recover(struct disk *disk, const struct known *known, struct engine **engine,
 	struct chain *chain, struct recovery *recovery);
+
+/* Returns a token above all that were granted since this log was copied, also by earlier restores of the same copy.
+ * `next` is the log's own next token. */
+uint64_t recovery_token_restored(const struct recovery *recovery, uint64_t next, int64_t wall_ms);
 
 /* Says what was found in a word without blanks. */
 void recovery_text(const struct recovery *recovery, char text[DETAIL_MAX + 1]);

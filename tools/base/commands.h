@@ -13,6 +13,8 @@ int why_main(int argc, char **argv);
 int audit_main(int argc, char **argv);
 int freeze_main(int argc, char **argv);
 int unfreeze_main(int argc, char **argv);
+int export_main(int argc, char **argv);
+int import_main(int argc, char **argv);
 int top_main(int argc, char **argv);
 int doctor_main(int argc, char **argv);
 int prime_main(int argc, char **argv);

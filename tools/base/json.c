@@ -32,8 +32,8 @@ static void path_spell(cJSON *item)
 }
 
 /* In a path the mount writes \u00ff for the byte 0xff, which cJSON would read as a character of two bytes. Puts such
- * bytes themselves into the text. */
-static void bytes_restore(char *text)
+ * bytes themselves into the text; with `all`, in every string. */
+static void bytes_restore(char *text, bool all)
 {
 	static const char *const keys[] = {"\"name\":\"", "\"path\":\"", "\"to\":\""};
 	const char *from = text, *value = NULL; /* where the path begins that is being copied */
@@ -45,7 +45,7 @@ static void bytes_restore(char *text)
 				if (strncmp(from, keys[i], strlen(keys[i])) == 0)
 					value = from + strlen(keys[i]);
 		}
-		if (value && strncmp(from, "\\u00", 4) == 0 && from[4] >= '8' &&
+		if ((value || all) && strncmp(from, "\\u00", 4) == 0 && from[4] >= '8' &&
 			isxdigit((unsigned char)from[4]) && isxdigit((unsigned char)from[5])) {
 			*text++ = (char)strtol((char[]){from[4], from[5], '\0'}, NULL, 16);
 			from += 6;
@@ -77,7 +77,7 @@ cJSON *json_parse(const char *text)
 	cJSON *object;
 
 	if (copy)
-		bytes_restore(copy);
+		bytes_restore(copy, false);
 	object = cJSON_ParseWithOpts(copy ? copy : text, NULL, true);
 	free(copy);
 	if (object && !cJSON_IsObject(object)) {
@@ -154,6 +154,20 @@ cJSON *json_read(const char *path)
 	free(text);
 	if (!object)
 		errno = EBADMSG;
+	return object;
+}
+
+cJSON *json_read_raw(const char *path)
+{
+	char *text = json_slurp(path);
+	cJSON *object;
+
+	if (!text)
+		return NULL;
+	bytes_restore(text, true);
+	object = cJSON_Parse(text);
+	free(text);
+	errno = EBADMSG;
 	return object;
 }
 

@@ -15,6 +15,9 @@ cJSON *json_parse(const char *text);
 /* Reads a whole file that holds one object. NULL with errno set; EBADMSG if it is not one. */
 cJSON *json_read(const char *path);
 
+/* Does the same, but leaves the bytes of every string as the mount has them. They are not safe to print. */
+cJSON *json_read_raw(const char *path);
+
 /* Reads all of the file at `path`, NUL-terminated; the caller frees it. NULL with errno set. */
 char *json_slurp(const char *path);
 

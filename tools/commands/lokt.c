@@ -33,6 +33,8 @@ static const struct command {
 	{"unfreeze", unfreeze_main, "lift a freeze"},
 	{"top", top_main, "show holders, waiters and events live"},
 	{"doctor", doctor_main, "check a mount, and say how to fix it"},
+	{"export", export_main, "write leases, freezes, files and the next token as JSON", true},
+	{"import", import_main, "add such an export to this mount; tokens jump ahead", true},
 	{"prime", prime_main, "print instructions for a coding agent's rules file"},
 	{"demo", demo_main,
 		"demo mosaic: one lock, many painters; demo playground: a live cluster"},

@@ -98,6 +98,8 @@ static void grant_add(char *out, const cJSON *event)
 	char slots[SLOTS_TEXT];
 
 	number_add(out, event, "token", "token");
+	if (json_is(event, "event", "token-jump"))
+		number_add(out, event, "next_token", "to");
 	slots_list(slots, event);
 	if (*slots)
 		out_add(out, "slot%s %.64s", strchr(slots, ' ') ? "s" : "", slots);
@@ -153,6 +155,7 @@ const char *event_colour(const char *kind)
 		const char *kind, *colour;
 	} colours[] = {
 		{"acquire", "\033[32m"},
+		{"import", "\033[32m"},
 		{"release", "\033[2m"},
 		{"renew", "\033[36m"},
 		{"convert", "\033[36m"},

@@ -135,6 +135,14 @@ _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of 
 	if *lokt*, the serving *loktfs* and the installed one are not the same build. Exits with 1 if
 	a check failed.
 
+*lokt export* *>*_FILE_
+	Writes the mount's leases, cooldowns, freezes, _files/_ and next token as JSON. Use it to move
+	to another mount, or as a backup. It refuses a terminal, and closes a new _FILE_ to other
+	users. Open holds and _run/_ are not exported. See *MOVING TO ANOTHER MOUNT*.
+
+*lokt import* _FILE_|*-*
+	Adds such an export to the mount, and makes its tokens jump ahead. *-* is standard input.
+
 *lokt prime* [*--format* _FORMAT_]
 	Prints the instructions that a coding agent needs to use the mount. _FORMAT_ is *claude-md*,
 	*cursorrules*, *windsurfrules*, *copilot*, *clinerules* or *aider*.
@@ -326,6 +334,50 @@ with *--slots*, *--shared* or several names are refused. The message names the d
 	Also checks this host's session, the reach and version of each member of etcd, the quorum,
 	the quota, and the other hosts. It warns of a clock that is 2 seconds off, and of a
 	certificate that expires within 14 days.
+
+# MOVING TO ANOTHER MOUNT
+
+*lokt export* and *lokt import* work between any two mounts: from a single host to a cluster, back, or
+to one of the same kind. Two mounts grant each lock independently, so end the old one first:
+
+```
+lokt freeze @all 1h             # then wait until lokt status shows no open hold
+lokt export >lokt.json || exit
+umount /mnt/lokt
+loktfs -o state=/var/lib/lokt-prod,cluster=prod,etcd=URL /mnt/lokt
+lokt import lokt.json && lokt unfreeze @all
+```
+
+Both need root, the mount's owner or an admin. Only root can read the private files of other users, or
+give files to them. Users and groups are carried by their numbers. All hosts of a cluster must be
+newer than version 0.1.0 for an import; the error names one that is not.
+
+*Leases*
+	A lease keeps its user, label, mode, slot, TTL and token, so its job can continue, renew it and
+	release it. If a hold of the new mount has the same token, the lease gets a new one, with a
+	warning. A freeze does not stop an import.
+
+*Time*
+	Leases, cooldowns and freezes end at the same time of day as on the old mount, and within
+	their TTL in any case. Those that have run out since the export are named and left out. Of
+	two freezes on a name the longer stays, and of two cooldowns the new mount's.
+
+*Files*
+	Contents, modes, owners, times, folders, and symbolic and hard links are kept. Each file is
+	prepared as _files/.lokt-import.\*_ and appears whole. No path follows a symbolic link or
+	leaves _files/_. Each file is read at its own moment, so stop writers before the export.
+
+*Tokens*
+	New tokens begin 3000000000000 above the export's, and a million higher for each second of
+	its age. So they are above those that the old mount grants later, and those of an earlier
+	import of the same file. They stay below 2^53 through 2000 moves.
+
+*import* checks the whole file and the mount first. It names the cause and changes nothing if the file is
+damaged or too new, if a limit of the mount is too low, or if a path has another file. It exits with 2
+if the name of a lease is held or waited for, unless they can share it.
+
+An interrupted import can be repeated: equal files and leases are no conflict. That also brings back
+leases and files that were removed meanwhile. To move back, use an empty state directory.
 
 # EXIT STATUS
 
@@ -608,7 +660,7 @@ loktfs -o allow_other,admins=ops /mnt/lokt
 |  the user who set a freeze
 :  lift it
 |  root, the mount's owner, members of _ops_
-:  break, freeze and lift everything, and remove leases
+:  break, freeze and lift everything, remove leases, export and import
 
 Without *allow_other* only the user who mounted can use the mount.
 

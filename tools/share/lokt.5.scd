@@ -337,6 +337,8 @@ belong to another user; only a writer that could break the hold may shorten it (
 "_name_*@token=*_N_ [_ttl_]" renews grant _N_ and no other, also one of an earlier mount. *ESTALE*: that
 grant has ended. *EPERM*: it is a lease, a hold of another host, or one that the writer may not break.
 
+*lokt import* writes JSON objects to *renew*, which only root, the mount's owner and an admin may do.
+
 # FREEZES
 
 *echo 10s > freezes/deploy* refuses every new hold on _deploy_, by open or by lease, until the TTL
@@ -509,6 +511,7 @@ and last until they are unlocked or the last descriptor is closed.
 file has *deleted*, and may share its name with a newer one. *log* has the number
 and the hash of the newest line of the log. *supervisor_pid* is null while there is no supervisor.
 *commit* names the build of the server; version 0.1.0 lacks it.
+It also lacks *next_token* and *settings* in *log*: the token of the next grant, and the limits as in the audit log.
 *totals*, and the counters in *metrics*, start at 0 with each server.
 
 Times are RFC 3339 in UTC with milliseconds. Each open takes a snapshot. Open the file again for a
@@ -537,6 +540,11 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
    _superseded_ request has its own line.
 |  *cooldown-end*, *cooldown-break*
 :  The cooldown of the grant *token* ran out. It was cleared: *by_uid*, *by_pid*.
+|  *import*, *cooldown-import*
+:  A lease or a cooldown came from another mount, where it was granted at *since*: *by_uid*, *by_pid*, and
+   the members of *acquire*. An imported freeze is logged as *freeze*.
+|  *token-jump*
+:  Tokens continue from *next_token*, after an import or with the *detail* _restored_.
 |  *stale-break*
 :  The TTL passed.
 |  *auto-prune*
@@ -605,6 +613,42 @@ for n, line in enumerate(sys.stdin.buffer, 1):
     assert hashlib.sha256(p + body + b"}").hexdigest().encode() == h, f"line {n} was changed"
     prev = h
 print(n, "lines, intact")
+```
+
+# EXPORTS
+
+*lokt export* writes one JSON object of at most 1 GiB and 262144 items. Every later version imports it.
+
+*format*, *version*, *exported_ts*, *next_token*
+	_lokt-export_, 1, the time of the export, and the token of the next grant then.
+
+*leases*
+	Each has *names*, *token*, *mode*, *owner*, *uid*, *ttl_ms*, *acquired_ts* and *expires_at*, and
+	perhaps *slots* and *slot_list*.
+
+*cooldowns*
+	Each has *names*, *token*, *owner*, *uid*, *every_ms* and *expires_at*.
+
+*freezes*
+	Each has *name*, *owner*, *uid*, *ttl_ms* and *expires_at*, and perhaps a *reason*.
+
+*files*
+	Each has a *path* below *files/* of less than 4096 bytes, and a *type*: _file_ with its contents
+	in *base64*, _folder_, or _symlink_ or _hardlink_ with a *target*. All but a hard link have *mode*,
+	*uid*, *gid*, and *atime* and *mtime* in seconds since 1970, with *atime_nsec* and *mtime_nsec*.
+	Every folder of a path has an item of its own.
+
+*sha256*
+	The checksum of all other members. Blanks and their order do not change it. An export without
+	it is imported unchecked, so remove it when you edit one.
+
+In *name*, *owner*, *reason*, *path* and *target*, _%XX_ stands for a byte that is not printable UTF-8, and
+for % " and \\.
+
+```
+jq -jcS 'del(.sha256)' lokt.json | sha256sum     # equals .sha256
+jq -r '.files[] | select(.path == "db").base64' lokt.json | base64 -d
+jq 'del(.sha256) | .leases = []' lokt.json | lokt import -
 ```
 
 # COPYING AND SEARCHING

@@ -76,7 +76,7 @@ _lokt_operand() {
 	demo) COMPREPLY=($(compgen -W 'mosaic playground' -- "$2")) ;;
 	'demo playground') COMPREPLY=($(compgen -W 'start stop status clean bench passwords' -- "$2")) ;;
 	audit) COMPREPLY=($(compgen -W verify -- "$2")) ;;
-	'audit verify') _lokt_value FILE "$2" ;;
+	'audit verify' | import) _lokt_value FILE "$2" ;;
 	guard | run | lock | renew) _lokt_value NAME "$2" ;;
 	unlock) if [[ $2 = *+* && $2 != */* ]]; then _lokt_value NAME "$2"; else _lokt_locks "$2"; fi ;;
 	status | list | ls | exists | why) _lokt_locks "$2" ;;

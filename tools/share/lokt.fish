@@ -77,7 +77,7 @@ function __lokt_operand --argument-names command
 			string split ' ' 'start stop status clean bench passwords'
 		case audit
 			echo verify
-		case 'audit verify'
+		case 'audit verify' import
 			__lokt_value FILE
 		case guard run lock renew
 			__lokt_names

@@ -1,10 +1,11 @@
 /* renew: writing "<name> [ttl]" renews what the writer, or an ancestor of it, holds. "<name>@token=N" renews that grant
- * and no other. Reading finds it empty. */
+ * and no other. An admin may also write a JSON object, to import it. Reading finds the file empty. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "core/base/duration.h"
+#include "core/rules/import.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
 #include "fs/system/process.h"
@@ -73,6 +74,34 @@ static void renew_write(
 	request_command(daemon, req, &event, &asked);
 }
 
+/* Imports an object, see core/rules/import.h. The empty one only checks that the writer may do so. */
+static void import_write(struct daemon *daemon, fuse_req_t req, const char *data, size_t size)
+{
+	const struct asked asked = {DEED_WRITE, INODE_ROOT, "renew", data, size};
+	struct event event = {.kind = EVENT_IMPORT, .line = data};
+
+	event.line_len = blanks_trim(&event.line, size);
+	if (!request_privileged(daemon, req))
+		refuse(req, EPERM, &asked);
+	else if (size > IMPORT_LINE_MAX)
+		refuse(req, EINVAL, &asked);
+	else if (event.line_len == 2 && event.line[1] == '}')
+		fuse_reply_write(req, size);
+	else
+		request_command(daemon, req, &event, &asked);
+}
+
+static void command_write(
+	struct daemon *daemon, struct handle *handle, fuse_req_t req, const char *data, size_t size)
+{
+	if (size > 0 && data[0] == '{') {
+		handle->file->told = true;
+		import_write(daemon, req, data, size);
+	} else {
+		renew_write(daemon, handle, req, data, size);
+	}
+}
+
 static void renew_read(struct daemon *daemon, struct handle *handle, fuse_req_t req, size_t size,
 	off_t offset, int flags)
 {
@@ -87,7 +116,7 @@ static void renew_release(struct daemon *daemon, struct handle *handle)
 }
 
 static const struct handle_type renew_type = {
-	.read = renew_read, .write = renew_write, .release = renew_release};
+	.read = renew_read, .write = command_write, .release = renew_release};
 
 void renew_open(struct daemon *daemon, fuse_req_t req)
 {

@@ -7,6 +7,7 @@
 
 #include "fs/files/common/attr.h"
 #include "core/base/timer.h"
+#include "core/rules/hosts.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/process.h"
@@ -63,6 +64,9 @@ static void status_render(const struct daemon *daemon, const struct view *view, 
 	text_put(text, "},\"log\":{");
 	text_key_u64(text, "seq", head->seq);
 	text_key_string(text, "h", head->h);
+	text_key_u64(text, "next_token", host_next_token(&daemon->host));
+	text_key(text, "settings");
+	settings_write(hosts_settings(view->engine), text);
 	text_put(text, "},\"locks\":[");
 	view_locks(view, text);
 	text_put(text, "],\"freezes\":[");

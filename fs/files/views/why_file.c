@@ -328,6 +328,31 @@ static void lost_lock_write(const struct refusal *refusal, struct text *text)
 		"wait for that job, or end it");
 }
 
+/* Explains a refused import. Returns false if it is none, or its error needs no words of its own. */
+static bool import_write(const struct refusal *refusal, struct text *text)
+{
+	if (refusal->dir != INODE_ROOT || refusal->deed != DEED_WRITE ||
+		(refusal->said[0] != '{' && refusal->error != EOPNOTSUPP))
+		return false;
+	switch (refusal->error) {
+	case EPERM: text_put(text, "only the mount's owner or an admin may import"); break;
+	case EINVAL: text_put(text, "this object cannot be imported; use lokt import"); break;
+	case EEXIST: text_put(text, "one of its names is in use; see lokt status"); break;
+	case ENOLCK:
+		text_put(text,
+			"max_leases, max_names or max_freezes is reached; mount with a higher "
+			"limit");
+		break;
+	case EOPNOTSUPP:
+		text_put(text, "host ");
+		text_plain(text, refusal->said, strlen(refusal->said));
+		text_put(text, " runs a loktfs that is too old for an import; upgrade it");
+		break;
+	default: return false;
+	}
+	return true;
+}
+
 static void reason_write(const struct refusal *refusal, struct text *text)
 {
 	if (refusal->lost && (refusal->error == EAGAIN || refusal->error == EINTR)) {
@@ -391,6 +416,7 @@ void why_render(fuse_req_t req, struct text *text)
 	}
 	text_plain(text, refusal->name, strlen(refusal->name));
 	text_put(text, ": ");
-	reason_write(refusal, text);
+	if (!import_write(refusal, text))
+		reason_write(refusal, text);
 	text_put(text, "\n");
 }

@@ -64,7 +64,8 @@ enum {
 	CHANGE = 512,
 	EDIT = 1024,
 	SETTINGS = 2048,
-	TERMS = 4096
+	TERMS = 4096,
+	LINE = 8192
 };
 
 /* The events that a host may propose. A row's place is its number in the log, so new ones go last. An older host
@@ -97,6 +98,7 @@ static const struct form {
 	{EVENT_ACQUIRE, WHO | SPEC | TERMS | LOCKER | FAMILY, 2},
 	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS, 2},
 	{EVENT_COOLDOWN_BREAK, WHO | NAME, 2},
+	{EVENT_IMPORT, WHO | LINE, 2},
 };
 
 #define FORMS (sizeof(forms) / sizeof(forms[0]))
@@ -106,7 +108,8 @@ uint32_t event_rules(const struct event *event)
 	switch (event->kind) {
 	case EVENT_ACQUIRE: return event->spec->every_ms || event->spec->latest ? 2 : 1;
 	case EVENT_LEASE_TAKE: return lease_is_plain(event->spec) ? 1 : 2;
-	case EVENT_COOLDOWN_BREAK: return 2;
+	case EVENT_COOLDOWN_BREAK:
+	case EVENT_IMPORT: return 2;
 	default: return 1;
 	}
 }
@@ -216,6 +219,15 @@ static void settings_pack(struct pack *pack, struct settings *settings)
 	}
 }
 
+static void line_pack(struct pack *pack, struct event *event)
+{
+	struct bytes line = {event->line, event->line_len};
+
+	pack_bytes(pack, &line);
+	event->line = line.data;
+	event->line_len = line.len;
+}
+
 static void lists_pack(
 	struct pack *pack, unsigned parts, struct event *event, struct proposal_room *room)
 {
@@ -264,6 +276,8 @@ static void parts_pack(
 		edit_pack(pack, proposal, &room->change);
 	if (parts & SETTINGS)
 		settings_pack(pack, &room->settings);
+	if (parts & LINE)
+		line_pack(pack, event);
 	lists_pack(pack, parts, event, room);
 }
 

@@ -103,6 +103,9 @@ void tell_record(struct world *world, const struct record *r)
 	case RECORD_COOLDOWN_BREAK:
 		tell(world, "%s: cooldown cleared by uid %u", r->names, r->by_uid);
 		break;
+	case RECORD_IMPORT:
+	case RECORD_COOLDOWN_IMPORT:
+	case RECORD_TOKEN_JUMP: tell(world, "%s: %s", r->names, record_kind_word(r->kind)); break;
 	case RECORD_SETTINGS: break;
 	default:
 		if (r->kind < RECORD_CREATE)

@@ -1,0 +1,239 @@
+/* See import.h. */
+#include "import.h"
+
+#include <string.h>
+
+#include "cooldown.h"
+#include "core/base/duration.h"
+#include "core/state/state.h"
+#include "freeze.h"
+
+/* Returns the lease that a record describes, if it is here already. Its token may differ, but not the time of its grant. */
+static struct claim *lease_same(const struct engine *engine, const struct record *record)
+{
+	struct claim *claim = NULL;
+
+	while ((claim = lease_after(engine, record->names, claim)))
+		if (claim->user->uid == record->uid && strcmp(claim->owner, record->owner) == 0 &&
+			claim->acquired_wall_ms == record->since_ms)
+			break;
+	return claim;
+}
+
+static bool term_ok(uint64_t ms)
+{
+	return ms > 0 && ms <= DURATION_MAX_MS;
+}
+
+static bool lease_ok(const struct record *record)
+{
+	return names_ok(record->names) && record->hold == HOLD_LEASE && term_ok(record->ttl_ms) &&
+		(record->slots > 1 ? record->mode == MODE_EXCLUSIVE &&
+					record->slot.count == names_count(record->names)
+				   : record->slot.count == 0);
+}
+
+static int lease_replay(struct engine *engine, const struct record *record)
+{
+	struct claim *same = lease_same(engine, record);
+	struct record hold = *record;
+
+	if (!lease_ok(record) || record->until_ns == NEVER)
+		return ERR_CORRUPT;
+	hold.wall_ms = record->since_ms;
+	if (!same)
+		return hold_restore(engine, &hold, engine_replayed(record->token));
+	same->ttl_ms = record->ttl_ms;
+	same->until_wall_ms = record->until_wall_ms;
+	claim_expire_at(engine, same, record->until_ns);
+	return OK;
+}
+
+int import_replay(struct engine *engine, const struct record *record)
+{
+	struct record cooldown;
+
+	if (record->kind == RECORD_IMPORT)
+		return lease_replay(engine, record);
+	if (record->kind == RECORD_COOLDOWN_IMPORT) {
+		cooldown = *record;
+		cooldown.wall_ms = record->since_ms;
+		return cooldown_restore(engine, &cooldown);
+	}
+	if (record->next_token >= TOKEN_MAX)
+		return ERR_CORRUPT;
+	if (engine->next_token < record->next_token)
+		engine->next_token = record->next_token;
+	return OK;
+}
+
+/* Applies a record and logs it. Returns ERR_EXISTS if one of its names is in use. */
+static enum err import_log(struct engine *engine, const struct record *record, struct effects *fx)
+{
+	const int err = import_replay(engine, record);
+
+	if (err == OK)
+		*effects_record(fx, record->kind, 0) = *record;
+	return err == ERR_CORRUPT ? ERR_EXISTS : (enum err)err;
+}
+
+/* Checks the limits for one more lease or cooldown. */
+static enum err room_check(const struct engine *engine, const struct record *record)
+{
+	const struct room leases = change_room(engine, record->uid, LIMIT_LEASES),
+			  names = change_room(engine, record->uid, LIMIT_NAMES);
+	const size_t count = names_count(record->names);
+
+	return leases.free && leases.share && names.free >= count && names.share >= count
+		? OK
+		: ERR_LIMIT;
+}
+
+/* Returns when something ends on CLOCK_BOOTTIME. It never lasts longer than `most_ms`, whatever the clocks say. */
+static uint64_t end_of(const struct engine *engine, int64_t until_ms, uint64_t most_ms)
+{
+	return deadline_by_wall(engine->now.boot_ns, engine->now.wall_ms, until_ms, most_ms);
+}
+
+static bool token_is_used(const struct engine *engine, uint64_t token)
+{
+	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n))
+		if (container_of(n, struct claim, index)->token == token)
+			return true;
+	return false;
+}
+
+/* A job may be using the token, so it stays. But the log tells holds apart by their tokens. */
+static enum err lease_add(struct engine *engine, struct record *record, struct effects *fx)
+{
+	const enum err err = room_check(engine, record);
+
+	if (err != OK)
+		return err;
+	if (!token_is_used(engine, record->token))
+		return import_log(engine, record, fx);
+	record->token = engine->next_token;
+	return engine_tokens_left(engine) ? import_log(engine, record, fx) : ERR_LOG;
+}
+
+static enum err lease_import(struct engine *engine, struct record *record, struct effects *fx)
+{
+	const struct claim *same = lease_same(engine, record);
+
+	record->hold = HOLD_LEASE;
+	if (!lease_ok(record) || record->token == 0 || record->token >= engine->next_token)
+		return ERR_INVALID;
+	if (record->until_wall_ms <= engine->now.wall_ms ||
+		(same && record->until_wall_ms <= same->until_wall_ms))
+		return OK;
+	record->at_ns = engine->now.boot_ns;
+	record->until_ns = end_of(engine, record->until_wall_ms, record->ttl_ms);
+	if (!same)
+		return lease_add(engine, record, fx);
+	record->token = same->token;
+	return import_log(engine, record, fx);
+}
+
+static enum err cooldown_import(struct engine *engine, struct record *record, struct effects *fx)
+{
+	enum err err;
+
+	if (!names_ok(record->names) || record->token == 0 || !term_ok(record->every_ms))
+		return ERR_INVALID;
+	record->next_ns =
+		end_of(engine, record->since_ms + (int64_t)record->every_ms, record->every_ms);
+	if (record->next_ns == engine->now.boot_ns ||
+		cooldown_find(engine, record->names, record->token))
+		return OK;
+	err = room_check(engine, record);
+	return err == OK ? import_log(engine, record, fx) : err;
+}
+
+/* Sets the freeze as its user would, for the time that is left. Returns false if it has given no answer. */
+static bool freeze_import(struct engine *engine, const struct event *event,
+	const struct record *record, struct effects *fx)
+{
+	const struct freeze *present = freeze_find(engine, record->names);
+	struct event freeze = *event;
+
+	if (record->until_wall_ms <= engine->now.wall_ms ||
+		(present && record->until_wall_ms <= present->until_wall_ms))
+		return false;
+	freeze.who = (struct actor){.process.host = record->host,
+		.uid = record->uid,
+		.privileged = true,
+		.owner = record->owner};
+	freeze.name = record->names;
+	freeze.why = record->detail;
+	freeze.ttl_ms =
+		(end_of(engine, record->until_wall_ms, record->ttl_ms) - engine->now.boot_ns) /
+		1000000;
+	freeze_set(engine, &freeze, fx);
+	return true;
+}
+
+static enum err tokens_raise(struct engine *engine, const struct record *record, struct effects *fx)
+{
+	if (record->next_token == 0 || record->next_token > IMPORT_TOKEN_MAX)
+		return ERR_INVALID;
+	return record->next_token > engine->next_token ? import_log(engine, record, fx) : OK;
+}
+
+/* Reads the line of an event into the record that it asks for. Members that an import has no use for are left out. */
+static enum err line_read(const struct event *event, struct record *record)
+{
+	struct scan scan = {.at = event->line, .end = event->line + event->line_len};
+	struct record said = record_new(RECORD_KINDS, 0);
+
+	if (record_read(&scan, &said, NULL, NULL) != OK || scan.at != scan.end ||
+		(said.kind != RECORD_TOKEN_JUMP && (!*said.owner || said.uid == UINT32_MAX)))
+		return ERR_INVALID;
+	record_init(record, said.kind, event->now.wall_ms);
+	record->host = record->by_host = event->who.process.host;
+	record->by_uid = event->who.uid;
+	record->by_pid = event->who.process.pid;
+	record->next_token = said.next_token;
+	record->token = said.token;
+	record->uid = said.uid;
+	record->mode = said.mode;
+	record->slots = said.slots;
+	record->slot = said.slot;
+	record->ttl_ms = said.ttl_ms;
+	record->every_ms = said.every_ms;
+	record->since_ms = said.since_ms;
+	record->until_wall_ms = said.until_wall_ms;
+	strcpy(record->names, said.names);
+	strcpy(record->owner, said.owner);
+	strcpy(record->detail, said.detail);
+	return OK;
+}
+
+static enum err record_import(struct engine *engine, struct record *record, struct effects *fx)
+{
+	switch (record->kind) {
+	case RECORD_TOKEN_JUMP: return tokens_raise(engine, record, fx);
+	case RECORD_IMPORT: return lease_import(engine, record, fx);
+	case RECORD_COOLDOWN_IMPORT: return cooldown_import(engine, record, fx);
+	case RECORD_FREEZE:
+		return freeze_name_ok(record->names) && term_ok(record->ttl_ms) ? OK : ERR_INVALID;
+	default: return ERR_INVALID;
+	}
+}
+
+void import_apply(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	const size_t before = fx->n_records;
+	struct record record;
+	enum err err = !event->who.privileged ? ERR_PERMISSION
+		: event->unlogged             ? ERR_LOG
+					      : line_read(event, &record);
+
+	if (err == OK)
+		err = record_import(engine, &record, fx);
+	if (err == OK && record.kind == RECORD_FREEZE && freeze_import(engine, event, &record, fx))
+		return;
+	if (fx->n_records > before)
+		effects_answer_logged(fx, event->request, event->id, err);
+	else
+		effects_answer(fx, event->request, event->id, err);
+}

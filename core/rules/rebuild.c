@@ -1,0 +1,79 @@
+/* Creates claims from records, for a replay, a load or an import. See state/state.h. */
+#include "core/state/state.h"
+#include "queue.h"
+#include "slot.h"
+
+#define REPLAYED (1ULL << 63) /* in the ids of claims from the log, which the host never chooses */
+
+uint64_t engine_replayed(uint64_t token)
+{
+	return token | REPLAYED;
+}
+
+int claim_restore(
+	struct engine *engine, const struct record *record, uint64_t id, struct claim **restored)
+{
+	const struct claim_form form = {.names = record->names,
+		.owner = record->owner,
+		.uid = record->uid,
+		.slots = record->slots ? record->slots : 1,
+		.locker = hold_is_on_file(record->hold) ? &record->locker : NULL};
+	struct claim *claim;
+	int err;
+
+	if (!(form.locker ? form.locker->file && path_ok(record->names)
+			  : names_ok(record->names)) ||
+		claim_find(engine, id))
+		return ERR_CORRUPT;
+	if ((err = claim_create(engine, &form, &claim)) != OK)
+		return err == ERR_INVALID ? ERR_CORRUPT : err;
+	claim_index(engine, claim, id);
+	claim->kind = record->hold;
+	claim->mode = record->mode;
+	claim->bind = record->bind;
+	claim->process = (struct process_id){record->pid, record->host, record->start_ns};
+	claim->ttl_ms = record->ttl_ms;
+	*restored = claim;
+	return OK;
+}
+
+static bool hold_ok(const struct record *record)
+{
+	return record->token > 0 && record->token < TOKEN_MAX &&
+		(record->hold != HOLD_LEASE || (!record->lost && record->ttl_ms != TIME_NONE));
+}
+
+/* Fills in a grant from its record. A checkpoint has the moment when the TTL ends, a line has its length. */
+static void grant_restore(struct engine *engine, struct claim *claim, const struct record *record)
+{
+	claim->token = record->token;
+	claim->acquired_ns = record->at_ns;
+	claim->acquired_wall_ms = record->wall_ms;
+	claim->until_wall_ms = record->until_wall_ms;
+	claim->renewals = record->renewals;
+	if (!claim->until_wall_ms && claim->ttl_ms != TIME_NONE)
+		claim->until_wall_ms = record->wall_ms + (int64_t)record->ttl_ms;
+	claim_expire_at(engine, claim,
+		record->until_ns != NEVER ? record->until_ns
+					  : deadline_after(record->at_ns, record->ttl_ms));
+}
+
+int hold_restore(struct engine *engine, const struct record *record, uint64_t id)
+{
+	struct claim *claim;
+	int err = hold_ok(record) ? claim_restore(engine, record, id, &claim) : ERR_CORRUPT;
+
+	if (err != OK)
+		return err;
+	if ((!record->lost && !claim_admissible(claim)) || !slots_restore(claim, record)) {
+		claim_destroy(engine, claim);
+		return ERR_CORRUPT;
+	}
+	claim_set_state(engine, claim, CLAIM_HELD);
+	grant_restore(engine, claim, record);
+	if (record->lost)
+		claim_set_state(engine, claim, CLAIM_LOST);
+	if (engine->next_token <= record->token)
+		engine->next_token = record->token + 1;
+	return OK;
+}

@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# Imports export-1.json, the sample of version 1 of that format, and checks that all of its content is there.
+. "$(dirname "$0")/../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/move-lib.sh" || exit 1
+
+[ "$(id -u)" = 0 ] || skip "the sample has files of root"
+sample=$lib_tree/tests/promises/export-1.json
+single m
+code 0 import "$sample"
+above "the first token" "$(jq .next_token "$sample")" "$(token)"
+# The sample's leases, cooldowns and freezes ran out within hours.
+jq 'del(.sha256) | (.leases, .cooldowns, .freezes)[].expires_at = "2200-01-01T00:00:00.000Z"' "$sample" >"$T/fresh"
+single n
+code 0 import "$T/fresh"
+picture | diff -a "${sample%.json}.txt" - || fail "the mount differs from the one that wrote the sample"

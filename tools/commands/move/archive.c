@@ -1,0 +1,169 @@
+/* The parts of an export that its reader and its writer share. See archive.h. */
+#define OPENSSL_SUPPRESS_DEPRECATED
+#include "archive.h"
+
+#include <openssl/sha.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "core/base/scan.h"
+
+const char *const term_words[TERM_KINDS] = {"freeze", "lease", "cooldown"};
+const char *const file_words[FILE_KINDS] = {"file", "folder", "symlink", "hardlink"};
+
+static _Noreturn void starve(void)
+{
+	say("cannot continue: not enough memory");
+	exit(CODE_ERROR);
+}
+
+void archive_finish(struct archive *archive)
+{
+	for (size_t i = 0; i < archive->n_files; i++) {
+		free(archive->files[i].path);
+		text_finish(&archive->files[i].data);
+	}
+	free(archive->files);
+	free(archive->terms);
+	*archive = (struct archive){0};
+}
+
+/* The room is always the next power of two. */
+void *array_grow(void *array, size_t count, size_t size)
+{
+	void *grown =
+		count & (count - 1) ? array : reallocarray(array, count ? 2 * count : 1, size);
+
+	if (!grown)
+		starve();
+	return grown;
+}
+
+struct term *archive_add_term(struct archive *archive, enum term_kind kind)
+{
+	archive->terms = array_grow(archive->terms, archive->n_terms, sizeof(struct term));
+	archive->terms[archive->n_terms] = (struct term){.kind = kind};
+	return &archive->terms[archive->n_terms++];
+}
+
+struct file *archive_add_file(struct archive *archive)
+{
+	archive->files = array_grow(archive->files, archive->n_files, sizeof(struct file));
+	archive->files[archive->n_files] = (struct file){0};
+	return &archive->files[archive->n_files++];
+}
+
+void text_end(struct text *text)
+{
+	if (!text_reserve(text, 1))
+		starve();
+	text->data[text->len] = '\0';
+}
+
+static int path_compare(const void *path, const void *file)
+{
+	return strcmp(path, ((const struct file *)file)->path);
+}
+
+static int file_compare(const void *a, const void *b)
+{
+	return path_compare(((const struct file *)a)->path, b);
+}
+
+void archive_sort(struct archive *archive)
+{
+	if (archive->n_files)
+		qsort(archive->files, archive->n_files, sizeof(struct file), file_compare);
+}
+
+struct file *archive_find(const struct archive *archive, const char *path)
+{
+	return archive->n_files
+		? bsearch(path, archive->files, archive->n_files, sizeof(struct file), path_compare)
+		: NULL;
+}
+
+int64_t json_time(const cJSON *object, const char *key)
+{
+	char quoted[32];
+	struct scan scan = {.at = quoted};
+
+	snprintf(quoted, sizeof(quoted), "\"%.25s\"", json_text(object, key));
+	scan.end = quoted + strlen(quoted);
+	const int64_t ms = scan_time(&scan);
+
+	return scan.bad || scan.at != scan.end ? -1 : ms;
+}
+
+/* A value on its way into the hash, as `jq -jcS .` prints it. */
+struct summing {
+	SHA256_CTX hash;
+	struct text text;
+};
+
+static int member_compare(const void *a, const void *b)
+{
+	return strcmp((*(const cJSON *const *)a)->string, (*(const cJSON *const *)b)->string);
+}
+
+static void value_sum(struct summing *summing, const cJSON *value);
+
+static void children_sum(struct summing *summing, const cJSON *value)
+{
+	const bool object = cJSON_IsObject(value);
+	const cJSON **children = NULL;
+	size_t count = 0;
+
+	for (const cJSON *child = value->child; child; child = child->next) {
+		children = array_grow(children, count, sizeof(const cJSON *));
+		children[count++] = child;
+	}
+	if (object && count)
+		qsort(children, count, sizeof(const cJSON *), member_compare);
+	text_put(&summing->text, object ? "{" : "[");
+	for (size_t i = 0; i < count; i++) {
+		text_put(&summing->text, i ? "," : "");
+		if (object) {
+			text_string(&summing->text, children[i]->string);
+			text_put(&summing->text, ":");
+		}
+		value_sum(summing, children[i]);
+	}
+	text_put(&summing->text, object ? "}" : "]");
+	free(children);
+}
+
+static void value_sum(struct summing *summing, const cJSON *value)
+{
+	struct text *text = &summing->text;
+
+	if (cJSON_IsObject(value) || cJSON_IsArray(value))
+		children_sum(summing, value);
+	else if (cJSON_IsString(value))
+		text_string(text, value->valuestring);
+	else if (cJSON_IsNumber(value))
+		text_printf(text, "%.17g", value->valuedouble);
+	else
+		text_put(text,
+			cJSON_IsNull(value)           ? "null"
+				: cJSON_IsTrue(value) ? "true"
+						      : "false");
+	text_end(text);
+	SHA256_Update(&summing->hash, text->data, text->len);
+	text->len = 0;
+}
+
+void json_sum(const cJSON *value, char hex[65])
+{
+	struct summing summing = {.text = {0}};
+	unsigned char sum[SHA256_DIGEST_LENGTH];
+
+	SHA256_Init(&summing.hash);
+	value_sum(&summing, value);
+	SHA256_Final(sum, &summing.hash);
+	text_finish(&summing.text);
+	for (size_t i = 0; i < sizeof(sum); i++)
+		snprintf(hex + 2 * i, 3, "%02x", sum[i]);
+}

@@ -1,0 +1,99 @@
+/* An export in memory, and its JSON. lokt(5) describes that format under EXPORTS. */
+#ifndef TOOLS_ARCHIVE_H
+#define TOOLS_ARCHIVE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/stat.h>
+
+#include <cjson/cJSON.h>
+
+#include "client/freeze.h"
+#include "core/base/spec.h"
+#include "core/base/text.h"
+
+#define ARCHIVE_FORMAT "lokt-export"
+#define ARCHIVE_VERSION 1 /* raise it when an older lokt would import less than the file has */
+#define ARCHIVE_BYTES (1UL << 30) /* the largest export */
+#define ARCHIVE_ITEMS 262144      /* the most leases, cooldowns, freezes and files in one */
+#define ARCHIVE_NUMBER_MAX ((1LL << 53) - 1) /* the highest that JSON carries exactly */
+
+enum term_kind { TERM_FREEZE, TERM_LEASE, TERM_COOLDOWN, TERM_KINDS };
+
+/* A freeze, a lease or a cooldown. */
+struct term {
+	enum term_kind kind;
+	char names[SPEC_MAX + 1]; /* as spec::names; of a freeze also a path or @all */
+	char owner[OWNER_MAX + 1], reason[REASON_MAX + 1];
+	uint32_t uid;
+	bool shared;
+	uint32_t slots, slot[GROUP_MAX]; /* if there are several: its number at each name */
+	int64_t token;
+	int64_t ttl_ms;             /* of a cooldown: its length */
+	int64_t since_ms, until_ms; /* since 1970; only a lease has the first */
+	bool skipped;               /* of an import: it has ended, or the mount has a substitute */
+	bool present;               /* of an import: the mount has it already */
+};
+
+enum file_kind { FILE_PLAIN, FILE_FOLDER, FILE_SYMLINK, FILE_HARDLINK, FILE_KINDS };
+
+/* A name in files/. A hard link has only a path and data. */
+struct file {
+	enum file_kind kind;
+	char *path;       /* from files/ on; owned */
+	struct text data; /* the contents or the link's target, with a NUL behind `len`; owned */
+	struct stat stat; /* an export has the mode, the owners, atime and mtime */
+	bool present;     /* of an import: the mount has it already */
+};
+
+struct archive {
+	int64_t next_token, exported_ms;
+	struct term *terms; /* owned */
+	struct file *files; /* owned; sorted by path */
+	size_t n_terms, n_files;
+};
+
+/* The words for the kinds. */
+extern const char *const term_words[TERM_KINDS], *const file_words[FILE_KINDS];
+
+/* archive.c */
+
+/* Frees all that an archive owns, and empties it. */
+void archive_finish(struct archive *archive);
+
+/* Makes room for one more item in an array of `count`, and returns the array. Ends the program if there is no memory. */
+void *array_grow(void *array, size_t count, size_t size);
+
+/* Append an item of zeros, and return it. It moves at the next call. */
+struct term *archive_add_term(struct archive *archive, enum term_kind kind);
+struct file *archive_add_file(struct archive *archive);
+
+/* Puts a NUL behind a text. Ends the program if an allocation for the text has failed. */
+void text_end(struct text *text);
+
+/* Sorts the files by path, so that each folder comes before the names in it. */
+void archive_sort(struct archive *archive);
+
+/* Returns the file with this path in a sorted archive, or NULL. */
+struct file *archive_find(const struct archive *archive, const char *path);
+
+/* Returns a member that is a time as the mount writes it, in milliseconds since 1970, or -1. */
+int64_t json_time(const cJSON *object, const char *key);
+
+/* Writes the SHA-256 of a value as 64 hex digits. Neither blanks nor the order of members change it. */
+void json_sum(const cJSON *value, char hex[65]);
+
+/* archive_write.c */
+
+/* Appends the JSON of an archive, without its checksum and the closing brace. */
+void archive_write(const struct archive *archive, struct text *text);
+
+/* Appends the members "names", "token" and, for a lease, those of its mode and slots. */
+void term_write_grant(const struct term *term, struct text *text);
+
+/* archive_read.c */
+
+/* Reads an export from a descriptor, and checks all of it. Returns false after a message that calls it `name`. */
+bool archive_read(struct archive *archive, int fd, const char *name);
+
+#endif

@@ -1,0 +1,393 @@
+/* Reads an export, and checks everything that does not depend on the mount. See archive.h. */
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <openssl/evp.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "archive.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "core/base/duration.h"
+#include "core/base/err.h"
+#include "core/base/path.h"
+#include "core/base/word.h"
+#include "tree.h"
+
+#define CHUNK 65536
+#define VALUES_MAX (16 * ARCHIVE_ITEMS) /* each costs the parser a hundred bytes */
+#define SECONDS_MAX 9223372035 /* of a file's time: the mount keeps nanoseconds in 63 bits */
+#define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
+
+/* An object that is being read. */
+struct item {
+	const cJSON *json;
+	const char *bad; /* the first member that is missing or invalid, or NULL */
+};
+
+static void require(struct item *item, const char *key, bool ok)
+{
+	if (!ok && !item->bad)
+		item->bad = key;
+}
+
+static const cJSON *member(const struct item *item, const char *key)
+{
+	return cJSON_GetObjectItemCaseSensitive(item->json, key);
+}
+
+static bool is_whole(const cJSON *value, int64_t least, int64_t most)
+{
+	return cJSON_IsNumber(value) && value->valuedouble >= (double)least &&
+		value->valuedouble <= (double)most &&
+		value->valuedouble == (double)(int64_t)value->valuedouble;
+}
+
+static int64_t number_read(struct item *item, const char *key, int64_t least, int64_t most)
+{
+	const bool ok = is_whole(member(item, key), least, most);
+
+	require(item, key, ok);
+	return ok ? json_int(item->json, key, 0) : least;
+}
+
+static uint32_t id_read(struct item *item, const char *key)
+{
+	return (uint32_t)number_read(item, key, 0, UINT32_MAX - 1);
+}
+
+static int64_t time_read(struct item *item, const char *key)
+{
+	const int64_t ms = json_time(item->json, key);
+
+	require(item, key, ms > 0);
+	return ms;
+}
+
+/* Decodes a member with percent-encoding. It must have at least one byte, and fit into `room` with its NUL. */
+static void bytes_read(struct item *item, const char *key, char *out, size_t room)
+{
+	const char *at = json_text(item->json, key);
+	size_t len = 0;
+
+	for (; *at && len + 1 < room; len++) {
+		if (*at != '%') {
+			out[len] = *at++;
+		} else if (isxdigit((unsigned char)at[1]) && isxdigit((unsigned char)at[2])) {
+			out[len] = (char)strtol((char[]){at[1], at[2], '\0'}, NULL, 16);
+			at += 3;
+		} else {
+			break;
+		}
+	}
+	out[len] = '\0';
+	require(item, key, !*at && len > 0 && strlen(out) == len);
+}
+
+static void names_read(struct item *item, struct term *term)
+{
+	const cJSON *name;
+
+	cJSON_ArrayForEach(name, member(item, "names"))
+	{
+		require(item, "names",
+			cJSON_IsString(name) &&
+				name_check(name->valuestring, strlen(name->valuestring)) == OK &&
+				text_append_whole(term->names, sizeof(term->names), "%s%s",
+					*term->names ? "+" : "", name->valuestring));
+	}
+	require(item, "names", names_ok(term->names));
+}
+
+static void lease_read(struct item *item, struct term *term)
+{
+	const cJSON *slot;
+	size_t count = 0;
+
+	term->since_ms = time_read(item, "acquired_ts");
+	term->shared = json_is(item->json, "mode", "shared");
+	require(item, "mode", term->shared || json_is(item->json, "mode", "exclusive"));
+	if (!member(item, "slots"))
+		return;
+	term->slots = (uint32_t)number_read(item, "slots", 2, UINT32_MAX);
+	require(item, "slots", !term->shared);
+	cJSON_ArrayForEach(slot, member(item, "slot_list"))
+	{
+		require(item, "slot_list", count < GROUP_MAX && is_whole(slot, 0, term->slots - 1));
+		if (!item->bad)
+			term->slot[count++] = (uint32_t)slot->valuedouble;
+	}
+	require(item, "slot_list", count == names_count(term->names));
+}
+
+static void freeze_read(struct item *item, struct term *term)
+{
+	const char *name = term->names;
+	char shortened[NAME_MAX_LEN + 1];
+
+	bytes_read(item, "name", term->names, NAME_MAX_LEN + 1);
+	require(item, "name",
+		strcmp(name, "@all") == 0 || name_check(name, strlen(name)) == OK ||
+			(path_ok(name) && path_name(name, shortened)));
+	if (member(item, "reason"))
+		bytes_read(item, "reason", term->reason, sizeof(term->reason));
+}
+
+static void term_read(struct item *item, struct term *term, int64_t next_token)
+{
+	if (term->kind == TERM_FREEZE) {
+		freeze_read(item, term);
+	} else {
+		names_read(item, term);
+		term->token = number_read(item, "token", 1, next_token - 1);
+	}
+	if (term->kind == TERM_LEASE)
+		lease_read(item, term);
+	bytes_read(item, "owner", term->owner, sizeof(term->owner));
+	require(item, "owner", word_is_printable(term->owner));
+	term->uid = id_read(item, "uid");
+	term->ttl_ms = number_read(
+		item, term->kind == TERM_COOLDOWN ? "every_ms" : "ttl_ms", 1, DURATION_MAX_MS);
+	term->until_ms = time_read(item, "expires_at");
+}
+
+/* Returns true for a relative path without an empty part, "." or "..". */
+static bool path_is_clean(const char *path)
+{
+	for (;; path++) {
+		const size_t len = strcspn(path, "/");
+
+		if (len > NAME_MAX || (len <= 2 && strspn(path, ".") >= len))
+			return false;
+		if (!*(path += len))
+			return true;
+	}
+}
+
+static void contents_read(struct item *item, struct text *data)
+{
+	const char *text = json_text(item->json, "base64");
+	const size_t digits = strspn(text, BASE64), pad = strspn(text + digits, "=");
+
+	require(item, "base64",
+		cJSON_IsString(member(item, "base64")) && !text[digits + pad] && pad <= 2 &&
+			(digits + pad) % 4 == 0);
+	if (!item->bad && digits && text_reserve(data, (digits + pad) / 4 * 3 + 1))
+		data->len = (size_t)EVP_DecodeBlock((unsigned char *)data->data,
+				    (const unsigned char *)text, (int)(digits + pad)) -
+			pad;
+}
+
+static void stat_read(struct item *item, struct stat *stat)
+{
+	const char *mode = json_text(item->json, "mode");
+
+	require(item, "mode", strlen(mode) == 4 && strspn(mode, "01234567") == 4);
+	stat->st_mode = (mode_t)strtol(mode, NULL, 8);
+	stat->st_uid = id_read(item, "uid");
+	stat->st_gid = id_read(item, "gid");
+	stat->st_atim.tv_sec = (time_t)number_read(item, "atime", -SECONDS_MAX, SECONDS_MAX);
+	stat->st_atim.tv_nsec = (long)number_read(item, "atime_nsec", 0, 999999999);
+	stat->st_mtim.tv_sec = (time_t)number_read(item, "mtime", -SECONDS_MAX, SECONDS_MAX);
+	stat->st_mtim.tv_nsec = (long)number_read(item, "mtime_nsec", 0, 999999999);
+}
+
+static void file_read(struct item *item, struct file *file)
+{
+	char bytes[PATH_MAX];
+
+	bytes_read(item, "path", bytes, sizeof(bytes));
+	require(item, "path", path_is_clean(bytes) && !tree_is_draft(bytes));
+	file->path = tree_join("", bytes);
+	while (file->kind < FILE_KINDS && !json_is(item->json, "type", file_words[file->kind]))
+		file->kind++;
+	require(item, "type", file->kind < FILE_KINDS);
+	if (file->kind != FILE_HARDLINK)
+		stat_read(item, &file->stat);
+	if (file->kind == FILE_PLAIN) {
+		contents_read(item, &file->data);
+	} else if (file->kind != FILE_FOLDER) {
+		bytes_read(item, "target", bytes, sizeof(bytes));
+		text_put(&file->data, bytes);
+	}
+	text_end(&file->data);
+}
+
+/* Reads one of the arrays; TERM_KINDS stands for the files. Returns false after a message. */
+static bool items_read(
+	struct archive *archive, const cJSON *json, enum term_kind kind, const char *name)
+{
+	static const char *const keys[] = {"freezes", "leases", "cooldowns", "files"};
+	const cJSON *array = cJSON_GetObjectItemCaseSensitive(json, keys[kind]);
+	struct item item = {0};
+	size_t index = 0;
+
+	if (!cJSON_IsArray(array)) {
+		say("cannot import %s: .%s is missing or no array; export again", name, keys[kind]);
+		return false;
+	}
+	for (item.json = array->child; item.json; item.json = item.json->next, index++) {
+		if (archive->n_terms + archive->n_files == ARCHIVE_ITEMS) {
+			say("cannot import %s: it has more than %d items", name, ARCHIVE_ITEMS);
+			return false;
+		}
+		if (kind == TERM_KINDS)
+			file_read(&item, archive_add_file(archive));
+		else
+			term_read(&item, archive_add_term(archive, kind), archive->next_token);
+		if (item.bad) {
+			say("cannot import %s: .%s[%zu].%s is missing or invalid; see EXPORTS in "
+			    "lokt(5)",
+				name, keys[kind], index, item.bad);
+			return false;
+		}
+	}
+	return true;
+}
+
+/* Returns why a file does not fit to the others, or NULL. No path may lead through a link. */
+static const char *file_misfit(const struct archive *archive, const struct file *file)
+{
+	const struct file *other;
+	char folder[PATH_MAX];
+
+	if (file > archive->files && strcmp(file[-1].path, file->path) == 0)
+		return "is there twice";
+	tree_split(file->path, folder);
+	if (*folder && (!(other = archive_find(archive, folder)) || other->kind != FILE_FOLDER))
+		return "is in no folder of the export";
+	if (file->kind == FILE_HARDLINK &&
+		(!(other = archive_find(archive, file->data.data)) || other->kind == FILE_FOLDER ||
+			other->kind == FILE_HARDLINK))
+		return "is a hard link to no file of the export";
+	return NULL;
+}
+
+static bool files_check(struct archive *archive, const char *name)
+{
+	archive_sort(archive);
+	for (size_t i = 0; i < archive->n_files; i++) {
+		const char *why = file_misfit(archive, &archive->files[i]);
+
+		if (why) {
+			say("cannot import %s: files/%.256s %s; see EXPORTS in lokt(5)", name,
+				archive->files[i].path, why);
+			return false;
+		}
+	}
+	return true;
+}
+
+static bool foreign_refuse(const char *name)
+{
+	say("cannot import %s: it is not what lokt export writes; if it is compressed or no longer "
+	    "UTF-8, convert it first",
+		name);
+	return false;
+}
+
+/* Takes the checksum out of an export. Returns true if it is right, or if the admin has removed it. */
+static bool sum_check(cJSON *json)
+{
+	cJSON *said = cJSON_DetachItemFromObjectCaseSensitive(json, "sha256");
+	char sum[65];
+	bool ok;
+
+	json_sum(json, sum);
+	ok = !said || (cJSON_IsString(said) && strcmp(said->valuestring, sum) == 0);
+	cJSON_Delete(said);
+	return ok;
+}
+
+static bool head_read(struct archive *archive, cJSON *json, const char *name)
+{
+	struct item item = {json};
+	const int64_t version = number_read(&item, "version", 1, ARCHIVE_NUMBER_MAX);
+
+	if (!json_is(json, "format", ARCHIVE_FORMAT))
+		return foreign_refuse(name);
+	archive->next_token = number_read(&item, "next_token", 1, ARCHIVE_NUMBER_MAX);
+	archive->exported_ms = time_read(&item, "exported_ts");
+	if (version > ARCHIVE_VERSION)
+		say("cannot import %s: it has version %" PRId64 " of the format, and this lokt "
+		    "knows version %d; upgrade Lokt",
+			name, version, ARCHIVE_VERSION);
+	else if (!sum_check(json))
+		say("cannot import %s: its checksum is wrong, so it is damaged; copy or export it "
+		    "again, or remove the member sha256 if you have edited it",
+			name);
+	else if (item.bad)
+		say("cannot import %s: .%s is missing or invalid; export again", name, item.bad);
+	else
+		return true;
+	return false;
+}
+
+/* Returns false if these first bytes cannot begin an object. */
+static bool may_be_object(const struct text *text)
+{
+	const char *at = text->data;
+
+	return blanks_trim(&at, text->len) == 0 || *at == '{' || text->len < 3;
+}
+
+/* Reads all of the input, unless its start or its size rules it out. Returns false after a message. */
+static bool input_read(struct text *text, int fd, const char *name)
+{
+	struct stat st;
+	const bool large = fstat(fd, &st) == 0 && st.st_size > (off_t)ARCHIVE_BYTES;
+	ssize_t len = 1;
+
+	while (len != 0 && !large && text->len <= ARCHIVE_BYTES && text_reserve(text, CHUNK)) {
+		if ((len = read(fd, text->data + text->len, CHUNK)) < 0 && errno != EINTR) {
+			say("cannot read %s: %s", name, strerror(errno));
+			return false;
+		}
+		text->len += len > 0 ? (size_t)len : 0;
+		if (text->len <= CHUNK && !may_be_object(text))
+			return foreign_refuse(name);
+	}
+	text_end(text);
+	if (len != 0)
+		say("cannot import %s: it has more than 1 GiB, which no export has", name);
+	else if (text->len == 0)
+		say("cannot import %s: it is empty; check that lokt export has succeeded", name);
+	return len == 0 && text->len > 0;
+}
+
+/* Returns NULL after a message. */
+static cJSON *input_parse(const struct text *text, const char *name)
+{
+	const char *end = text->data;
+	size_t values = 0;
+	cJSON *json;
+
+	for (size_t i = 0; i < text->len; i++)
+		values += text->data[i] == ',' || text->data[i] == '[';
+	if (values > VALUES_MAX) {
+		say("cannot import %s: it has more than %d items", name, ARCHIVE_ITEMS);
+		return NULL;
+	}
+	json = cJSON_ParseWithOpts(text->data, &end, true);
+	if (json && end == text->data + text->len)
+		return json;
+	say("cannot import %s: it is cut short or damaged at byte %zu of %zu; copy or export it "
+	    "again",
+		name, (size_t)(end - text->data), text->len);
+	cJSON_Delete(json);
+	return NULL;
+}
+
+bool archive_read(struct archive *archive, int fd, const char *name)
+{
+	struct text text = {0};
+	cJSON *json = input_read(&text, fd, name) ? input_parse(&text, name) : NULL;
+	bool ok = json && head_read(archive, json, name);
+
+	text_finish(&text);
+	for (enum term_kind kind = 0; ok && kind <= TERM_KINDS; kind++)
+		ok = items_read(archive, json, kind, name);
+	cJSON_Delete(json);
+	return ok && files_check(archive, name);
+}

@@ -1,0 +1,128 @@
+/* Writes an export as JSON, with one item in each line. See archive.h. */
+#include <inttypes.h>
+#include <openssl/evp.h>
+
+#include "archive.h"
+#include "core/base/word.h"
+
+/* Writes a member that may have any bytes. Percent-encoding leaves valid UTF-8, which every reader of JSON keeps. */
+static void bytes_write(struct text *text, const char *key, const char *bytes)
+{
+	text_key(text, key);
+	text_put(text, "\"");
+	for (const unsigned char *at = (const void *)bytes; *at;) {
+		const size_t len =
+			*at >= ' ' && *at < 0x7f ? !strchr("\"\\%", *at) : letter_len(at);
+
+		if (len)
+			text_add(text, (const char *)at, len);
+		else
+			text_printf(text, "%%%02X", *at);
+		at += len ? len : 1;
+	}
+	text_put(text, "\"");
+}
+
+void term_write_grant(const struct term *term, struct text *text)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	text_key(text, "names");
+	text_put(text, "[");
+	for (const char *names = term->names; names_next(&names, name);) {
+		text_element(text);
+		text_string(text, name);
+	}
+	text_put(text, "]");
+	text_key_u64(text, "token", (uint64_t)term->token);
+	if (term->kind != TERM_LEASE)
+		return;
+	text_key_string(text, "mode", term->shared ? "shared" : "exclusive");
+	if (term->slots < 2)
+		return;
+	text_key_u64(text, "slots", term->slots);
+	text_key(text, "slot_list");
+	text_put(text, "[");
+	for (size_t i = 0; i < names_count(term->names); i++) {
+		text_element(text);
+		text_u64(text, term->slot[i]);
+	}
+	text_put(text, "]");
+}
+
+static void term_write(const struct term *term, struct text *text)
+{
+	if (term->kind == TERM_FREEZE)
+		bytes_write(text, "name", term->names);
+	else
+		term_write_grant(term, text);
+	bytes_write(text, "owner", term->owner);
+	text_key_u64(text, "uid", term->uid);
+	text_key_u64(
+		text, term->kind == TERM_COOLDOWN ? "every_ms" : "ttl_ms", (uint64_t)term->ttl_ms);
+	if (term->kind == TERM_LEASE)
+		text_key_time(text, "acquired_ts", term->since_ms);
+	text_key_time(text, "expires_at", term->until_ms);
+	if (*term->reason)
+		bytes_write(text, "reason", term->reason);
+}
+
+static void contents_write(const struct text *data, struct text *text)
+{
+	text_key(text, "base64");
+	text_put(text, "\"");
+	if (text_reserve(text, data->len / 3 * 4 + 5))
+		text->len += (size_t)EVP_EncodeBlock((unsigned char *)text->data + text->len,
+			(const unsigned char *)data->data, (int)data->len);
+	text_put(text, "\"");
+}
+
+static void time_write(struct text *text, const char *key, const struct timespec *time)
+{
+	text_printf(text, ",\"%s\":%" PRId64 ",\"%s_nsec\":%ld", key, (int64_t)time->tv_sec, key,
+		(long)time->tv_nsec);
+}
+
+static void file_write(const struct file *file, struct text *text)
+{
+	bytes_write(text, "path", file->path);
+	text_key_string(text, "type", file_words[file->kind]);
+	if (file->kind != FILE_HARDLINK) {
+		text_printf(text, ",\"mode\":\"%04o\"", file->stat.st_mode & 07777);
+		text_key_u64(text, "uid", file->stat.st_uid);
+		text_key_u64(text, "gid", file->stat.st_gid);
+		time_write(text, "atime", &file->stat.st_atim);
+		time_write(text, "mtime", &file->stat.st_mtim);
+	}
+	if (file->kind == FILE_PLAIN)
+		contents_write(&file->data, text);
+	else if (file->kind != FILE_FOLDER)
+		bytes_write(text, "target", file->data.data);
+}
+
+void archive_write(const struct archive *archive, struct text *text)
+{
+	text_printf(text, "{\"format\":\"%s\",\"version\":%d", ARCHIVE_FORMAT, ARCHIVE_VERSION);
+	text_key_time(text, "exported_ts", archive->exported_ms);
+	text_key_u64(text, "next_token", (uint64_t)archive->next_token);
+	for (enum term_kind kind = 0; kind < TERM_KINDS; kind++) {
+		text_printf(text, ",\n\"%ss\":[", term_words[kind]);
+		for (size_t i = 0; i < archive->n_terms; i++) {
+			if (archive->terms[i].kind != kind)
+				continue;
+			text_element(text);
+			text_put(text, "\n{");
+			term_write(&archive->terms[i], text);
+			text_put(text, "}");
+		}
+		text_put(text, "]");
+	}
+	text_put(text, ",\n\"files\":[");
+	for (size_t i = 0; i < archive->n_files; i++) {
+		text_element(text);
+		text_put(text, "\n{");
+		file_write(&archive->files[i], text);
+		text_put(text, "}");
+	}
+	text_put(text, "]");
+}

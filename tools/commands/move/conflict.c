@@ -1,0 +1,274 @@
+/* Compares an import with its mount, before anything is changed. See site.h. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "core/base/path.h"
+#include "site.h"
+#include "tree.h"
+
+#define TOLD_MAX 20 /* conflicts that are named */
+
+/* A holder at one name, in the mount or in the import. */
+struct seat {
+	char name[NAME_MAX_LEN + 1];
+	struct term *term; /* NULL: it is in the mount */
+	const char *owner;
+	bool lease, shared;
+	bool waited_for; /* an import never overtakes a waiter */
+	int64_t uid, slots, slot, since_ms;
+};
+
+struct seats {
+	struct seat *at;
+	size_t count;
+};
+
+static void seat_add(struct seats *seats, const char *name, struct seat seat)
+{
+	snprintf(seat.name, sizeof(seat.name), "%s", name);
+	seats->at = array_grow(seats->at, seats->count, sizeof(seat));
+	seats->at[seats->count++] = seat;
+}
+
+static void lock_seat(struct seats *seats, const cJSON *lock)
+{
+	const cJSON *waiter = cJSON_GetArrayItem(site_member(lock, "waiters"), 0), *holder;
+
+	cJSON_ArrayForEach(holder, site_member(lock, "holders"))
+	{
+		seat_add(seats, json_text(lock, "name"),
+			(struct seat){.owner = json_text(holder, "owner"),
+				.lease = json_is(holder, "kind", "lease"),
+				.shared = json_is(holder, "mode", "shared"),
+				.waited_for = waiter != NULL,
+				.uid = json_int(holder, "uid", 0),
+				.slots = json_int(holder, "slots", 0),
+				.slot = json_int(holder, "slot", -1),
+				.since_ms = json_time(holder, "acquired_ts")});
+	}
+	if (waiter && json_count(lock, "holders") == 0)
+		seat_add(seats, json_text(lock, "name"),
+			(struct seat){.owner = json_text(waiter, "owner"), .waited_for = true});
+}
+
+static void lease_seat(struct seats *seats, struct term *term)
+{
+	const char *names = term->names;
+	char name[NAME_MAX_LEN + 1];
+
+	for (size_t i = 0; names_next(&names, name); i++)
+		seat_add(seats, name,
+			(struct seat){.term = term,
+				.owner = term->owner,
+				.lease = true,
+				.shared = term->shared,
+				.uid = term->uid,
+				.slots = term->slots,
+				.slot = term->slot[i],
+				.since_ms = term->since_ms});
+}
+
+static int number_compare(int64_t a, int64_t b)
+{
+	return (a > b) - (a < b);
+}
+
+static int label_compare(const void *x, const void *y)
+{
+	const struct seat *a = x, *b = y;
+	int order = strcmp(a->name, b->name);
+
+	order = order ? order : a->lease - b->lease;
+	order = order ? order : number_compare(a->uid, b->uid);
+	return order ? order : strcmp(a->owner, b->owner);
+}
+
+static int slot_compare(const void *x, const void *y)
+{
+	const struct seat *a = x, *b = y;
+	const int order = strcmp(a->name, b->name);
+
+	return order ? order : number_compare(a->slot, b->slot);
+}
+
+/* Counts a conflict between two seats, of which one or both are imported. */
+static void clash_tell(const struct seat *a, const struct seat *b, size_t *found)
+{
+	const struct seat *lease = a->term ? a : b, *other = a->term ? b : a;
+
+	if (++*found <= TOLD_MAX)
+		say("cannot import the lease %s of %s: %s is %s %s", lease->term->names,
+			lease->owner, lease->name,
+			other->term            ? "in the export also leased by"
+				: other->lease ? "leased by"
+					       : "in use by",
+			other->owner);
+}
+
+/* A label has at most one lease on a name. One that was granted at the same moment is the same lease. */
+static void labels_check(struct seats *seats, size_t *found)
+{
+	qsort(seats->at, seats->count, sizeof(struct seat), label_compare);
+	for (size_t i = 1; i < seats->count; i++) {
+		const struct seat *a = &seats->at[i - 1], *b = &seats->at[i];
+
+		if (label_compare(a, b) != 0 || (!a->term && !b->term))
+			continue;
+		if (a->since_ms != b->since_ms || (a->term && b->term))
+			clash_tell(a, b, found);
+		(a->term ? a : b)->term->present = true;
+	}
+}
+
+static bool seats_agree(const struct seat *a, const struct seat *b)
+{
+	return !a->waited_for && !b->waited_for && a->slots == b->slots &&
+		(a->slots > 1 ? a->slot != b->slot : a->shared && b->shared);
+}
+
+/* Seats that each agree with their neighbours all agree. */
+static void modes_check(struct seats *seats, size_t *found)
+{
+	const struct seat *a = NULL;
+
+	qsort(seats->at, seats->count, sizeof(struct seat), slot_compare);
+	for (const struct seat *b = seats->at; b < seats->at + seats->count; b++) {
+		if (b->term && b->term->present)
+			continue;
+		if (a && (a->term || b->term) && strcmp(a->name, b->name) == 0 &&
+			!seats_agree(a, b))
+			clash_tell(a, b, found);
+		a = b;
+	}
+}
+
+static void leases_check(const struct site *site, struct archive *archive, size_t *found)
+{
+	struct seats seats = {0};
+	const cJSON *lock;
+
+	cJSON_ArrayForEach(lock, site_member(site->status, "locks"))
+	{
+		lock_seat(&seats, lock);
+	}
+	for (size_t i = 0; i < archive->n_terms; i++)
+		if (archive->terms[i].kind == TERM_LEASE && !archive->terms[i].skipped)
+			lease_seat(&seats, &archive->terms[i]);
+	if (seats.count) {
+		labels_check(&seats, found);
+		modes_check(&seats, found);
+	}
+	free(seats.at);
+}
+
+static bool site_has(const struct site *site, const char *folder, const char *name)
+{
+	char path[PATH_MAX], file[NAME_MAX_LEN + 1];
+
+	path_escape(name, file);
+	return mount_path(&site->mount, folder, file, path) == 0 && access(path, F_OK) == 0;
+}
+
+/* A name has one cooldown, so the mount's stays. */
+static void cooldown_check(const struct site *site, struct term *term)
+{
+	const char *names = term->names;
+	char name[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name)) {
+		cJSON *status = mount_status(&site->mount, name);
+		const cJSON *cooldown = json_object(status, "cooldown");
+
+		term->present |= cooldown != NULL;
+		term->skipped |= cooldown && json_int(cooldown, "token", 0) != term->token;
+		cJSON_Delete(status);
+	}
+}
+
+static void terms_mark(const struct site *site, struct archive *archive)
+{
+	const int64_t now_ms = json_time(site->status, "now");
+
+	for (size_t i = 0; i < archive->n_terms; i++) {
+		struct term *term = &archive->terms[i];
+
+		if (term->until_ms <= now_ms)
+			term->skipped = true;
+		else if (term->kind == TERM_FREEZE)
+			term->present = site_has(site, "freezes", term->names);
+		else if (term->kind == TERM_COOLDOWN)
+			cooldown_check(site, term);
+	}
+}
+
+/* Returns how the file in the mount differs from that of the import, or NULL. Times do not count. */
+static const char *file_difference(int root, const struct file *file, const struct file *there)
+{
+	const mode_t mode = there->stat.st_mode & 07777;
+	struct file target = {.path = file->data.data};
+
+	if (file->kind == FILE_HARDLINK)
+		return tree_load(root, &target, false) == 0 &&
+				target.stat.st_ino == there->stat.st_ino
+			? NULL
+			: "it exists as another file";
+	if (there->kind != file->kind)
+		return "it exists with another type";
+	if (there->data.len != file->data.len ||
+		memcmp(there->data.data, file->data.data, file->data.len) != 0)
+		return "it exists with other contents";
+	if (there->stat.st_uid != file->stat.st_uid || there->stat.st_gid != file->stat.st_gid)
+		return "it exists with another owner or group";
+	return mode == file->stat.st_mode || mode == tree_draft_mode(file) ||
+			file->kind == FILE_SYMLINK
+		? NULL
+		: "it exists with another mode";
+}
+
+static bool may_own(const struct file *file)
+{
+	return geteuid() == 0 || file->kind == FILE_HARDLINK ||
+		(file->stat.st_uid == geteuid() &&
+			(file->stat.st_gid == getegid() || group_member(file->stat.st_gid)));
+}
+
+/* Returns why a file cannot be imported, or NULL. ENOTDIR is the conflict of a folder above it. */
+static const char *file_conflict(int root, struct file *file)
+{
+	struct file there = {.path = file->path};
+	const int err = tree_load(root, &there, true);
+	const char *why = !err                    ? file_difference(root, file, &there)
+		: err == ENOENT || err == ENOTDIR ? NULL
+						  : strerror(err);
+
+	text_finish(&there.data);
+	file->present = !err;
+	if (!why && (!file->present || file->kind == FILE_FOLDER) && !may_own(file))
+		return "only root can give it its owner and group";
+	return why;
+}
+
+int conflicts_find(const struct site *site, struct archive *archive)
+{
+	size_t found = 0, names;
+
+	terms_mark(site, archive);
+	leases_check(site, archive, &found);
+	names = found;
+	for (size_t i = 0; i < archive->n_files; i++) {
+		const char *why = file_conflict(site->files, &archive->files[i]);
+
+		if (why && ++found <= TOLD_MAX)
+			say("cannot import files/%.256s: %s", archive->files[i].path, why);
+	}
+	if (!found)
+		return limits_check(site, archive) ? CODE_OK : CODE_ERROR;
+	say("nothing was imported: %zu conflict%s; release those locks and move those files away, "
+	    "or import into a new mount",
+		found, found == 1 ? "" : "s");
+	return found == names ? CODE_HELD : CODE_ERROR;
+}

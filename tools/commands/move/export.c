@@ -1,0 +1,143 @@
+/* lokt export: writes the leases, cooldowns, freezes, files and next token of a mount. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "base/commands.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "site.h"
+#include "tree.h"
+
+#define SUM_ROOM 80 /* bytes of the last member */
+
+static int inode_compare(const void *x, const void *y)
+{
+	const struct file *a = x, *b = y;
+
+	if (a->stat.st_ino != b->stat.st_ino)
+		return a->stat.st_ino < b->stat.st_ino ? -1 : 1;
+	return strcmp(a->path, b->path);
+}
+
+/* Turns all names of a file but the first into hard links, and sorts the archive. */
+static void links_find(struct archive *archive)
+{
+	const struct file *first = archive->files;
+
+	if (archive->n_files)
+		qsort(archive->files, archive->n_files, sizeof(struct file), inode_compare);
+	for (size_t i = 1; i < archive->n_files; i++) {
+		struct file *file = &archive->files[i];
+
+		if (file->stat.st_ino != first->stat.st_ino || file->kind == FILE_FOLDER) {
+			first = file;
+			continue;
+		}
+		file->kind = FILE_HARDLINK;
+		file->data.len = 0;
+		text_put(&file->data, first->path);
+		text_end(&file->data);
+	}
+	archive_sort(archive);
+}
+
+/* The status comes last, so that the next token is above every token in a file. Returns false after a message. */
+static bool archive_fill(struct site *site, struct archive *archive)
+{
+	if (!tree_list(site->files, archive, true) || !site_read(site))
+		return false;
+	links_find(archive);
+	site_terms(site, archive);
+	archive->next_token = json_int(json_object(site->status, "log"), "next_token", 0);
+	archive->exported_ms = json_time(site->status, "now");
+	return true;
+}
+
+/* Writes the JSON with its checksum. Returns false after a message. */
+static bool archive_seal(const struct archive *archive, struct text *text)
+{
+	char sum[65];
+	cJSON *json;
+
+	archive_write(archive, text);
+	text_put(text, "}");
+	text_end(text);
+	if (text->len > ARCHIVE_BYTES - SUM_ROOM ||
+		archive->n_terms + archive->n_files > ARCHIVE_ITEMS) {
+		say("cannot export: an export has at most 1 GiB and %d items; copy the largest "
+		    "folders of files/ with cp -a, and remove them",
+			ARCHIVE_ITEMS);
+		return false;
+	}
+	if (!(json = cJSON_Parse(text->data))) {
+		say("cannot export: not enough memory");
+		return false;
+	}
+	json_sum(json, sum);
+	cJSON_Delete(json);
+	text->len--;
+	text_printf(text, ",\n\"sha256\":\"%s\"}\n", sum);
+	text_end(text);
+	return true;
+}
+
+/* The export has the private files of all users, and may soon be the only copy. */
+static int text_print(const struct text *text)
+{
+	struct stat st;
+	const bool file = fstat(STDOUT_FILENO, &st) == 0 && S_ISREG(st.st_mode);
+
+	if (file && st.st_size == 0)
+		fchmod(STDOUT_FILENO, st.st_mode & S_IRWXU);
+	if (fwrite(text->data, 1, text->len, stdout) == text->len && fflush(stdout) == 0 &&
+		(!file || fsync(STDOUT_FILENO) == 0 || errno == EINVAL))
+		return CODE_OK;
+	say("cannot write the export: %s; it is incomplete", strerror(errno));
+	return CODE_ERROR;
+}
+
+static void holds_warn(const struct site *site)
+{
+	const cJSON *totals = json_object(site->status, "totals");
+	const int64_t holds = json_int(totals, "holders", 0) - json_int(totals, "leases", 0);
+
+	if (holds > 0)
+		say("%" PRId64 " open hold%s not exported; let such jobs end before another mount "
+		    "grants their locks (see lokt status)",
+			holds, holds == 1 ? " is" : "s are");
+}
+
+int export_main(int argc, char **argv)
+{
+	const char *where = NULL;
+	const struct flag flags[] = {FLAG_MOUNT(&where)};
+	struct args args = {"export", ">FILE",
+		"Writes the leases, cooldowns, freezes, files/ and next token of the mount as\n"
+		"JSON, for lokt import on another mount or as a backup. It needs an admin.\n",
+		flags, sizeof(flags) / sizeof(flags[0])};
+	struct archive archive = {0};
+	struct text text = {0};
+	struct site site;
+	int code;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	if (args.noperands > 1 || (args.noperands == 1 && strcmp(args.operands[0], "-") != 0))
+		return args_refuse(&args, "it takes no file name; use lokt export >FILE");
+	if (isatty(STDOUT_FILENO))
+		return args_refuse(&args, "standard output is a terminal; use lokt export >FILE");
+	if ((code = site_open(&site, "export", where)) == CODE_OK)
+		code = archive_fill(&site, &archive) && archive_seal(&archive, &text)
+			? text_print(&text)
+			: CODE_ERROR;
+	if (code == CODE_OK)
+		holds_warn(&site);
+	text_finish(&text);
+	archive_finish(&archive);
+	site_close(&site);
+	return code;
+}

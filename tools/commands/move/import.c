@@ -1,0 +1,198 @@
+/* lokt import: adds an export to a mount. It checks everything first, and each later step can be repeated. */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "base/commands.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "site.h"
+#include "tree.h"
+
+/* The source may grant more tokens after the export. A restore of its etcd skips up to two thirds of the margin. */
+#define TOKEN_MARGIN 3000000000000
+#define TOKENS_PER_MS 1000 /* more than a mount can grant */
+
+/* The age of the export counts too, so that a later import of the same file jumps further than an earlier one. */
+static int64_t token_after(const struct site *site, const struct archive *archive)
+{
+	const int64_t age_ms = json_time(site->status, "now") - archive->exported_ms;
+
+	return archive->next_token + TOKEN_MARGIN + (age_ms > 0 ? age_ms * TOKENS_PER_MS : 0);
+}
+
+/* Gives the mount one object, and frees it. Returns false after a message about `what`. */
+static bool line_send(const struct site *site, struct text *line, const char *what)
+{
+	char *why;
+	int err;
+
+	text_put(line, "}");
+	text_end(line);
+	err = write(site->renew, line->data, line->len) < 0 ? errno : 0;
+	text_finish(line);
+	if (!err)
+		return true;
+	why = mount_why(&site->mount);
+	say("cannot import %s: %s", what,
+		why && strncmp(why, "renew: ", 7) == 0 ? why + 7 : strerror(err));
+	free(why);
+	return false;
+}
+
+static bool tokens_send(const struct site *site, int64_t token)
+{
+	struct text line = {0};
+
+	if (token > ARCHIVE_NUMBER_MAX) {
+		say("nothing was imported: tokens would exceed 2^53; check next_token and "
+		    "exported_ts in the export, and this machine's clock");
+		return false;
+	}
+	text_printf(&line, "{\"event\":\"token-jump\",\"next_token\":%" PRId64, token);
+	return line_send(site, &line, "anything");
+}
+
+static bool term_send(const struct site *site, const struct term *term)
+{
+	static const char *const events[] = {"freeze", "import", "cooldown-import"};
+	char what[SPEC_MAX + 32];
+	struct text line = {0};
+
+	text_printf(&line, "{\"event\":\"%s\"", events[term->kind]);
+	if (term->kind == TERM_FREEZE)
+		text_key_string(&line, "name", term->names);
+	else
+		term_write_grant(term, &line);
+	text_key_string(&line, "owner", term->owner);
+	text_key_u64(&line, "uid", term->uid);
+	text_key_u64(
+		&line, term->kind == TERM_COOLDOWN ? "every_ms" : "ttl_ms", (uint64_t)term->ttl_ms);
+	text_key_time(&line, "since",
+		term->kind == TERM_LEASE ? term->since_ms : term->until_ms - term->ttl_ms);
+	text_key_time(&line, "expires_at", term->until_ms);
+	text_key_string(&line, "detail", term->reason);
+	snprintf(what, sizeof(what), "the %s %s", term_words[term->kind], term->names);
+	return line_send(site, &line, what);
+}
+
+/* Warns if the mount has given a lease another token. */
+static void token_check(const struct site *site, const struct term *term)
+{
+	const char *names = term->names;
+	char name[NAME_MAX_LEN + 1];
+	cJSON *status = names_next(&names, name) ? mount_status(&site->mount, name) : NULL;
+	const cJSON *holder;
+
+	cJSON_ArrayForEach(holder, site_member(status, "holders"))
+	{
+		if (json_is(holder, "kind", "lease") && json_is(holder, "owner", term->owner) &&
+			json_int(holder, "uid", -1) == term->uid &&
+			json_int(holder, "token", 0) != term->token)
+			say("the lease %s of %s now has the token %" PRId64
+			    ", since another hold here has the token %" PRId64,
+				term->names, term->owner, json_int(holder, "token", 0),
+				term->token);
+	}
+	cJSON_Delete(status);
+}
+
+static bool terms_send(const struct site *site, const struct archive *archive)
+{
+	const int64_t used = json_int(json_object(site->status, "log"), "next_token", 0);
+
+	for (size_t i = 0; i < archive->n_terms; i++) {
+		const struct term *term = &archive->terms[i];
+
+		if (term->skipped || (term->present && term->kind == TERM_COOLDOWN))
+			continue;
+		if (!term_send(site, term))
+			return false;
+		if (term->kind == TERM_LEASE && !term->present && term->token < used)
+			token_check(site, term);
+	}
+	return true;
+}
+
+static void import_report(const struct archive *archive)
+{
+	char counts[128];
+
+	for (size_t i = 0; i < archive->n_terms; i++) {
+		const struct term *term = &archive->terms[i];
+
+		if (term->skipped)
+			say("the %s %s of %s is left out: %s", term_words[term->kind], term->names,
+				term->owner,
+				term->present ? "the mount has one of its own"
+					      : "it has run out since the export");
+		else if (strcmp(term->names, "@all") == 0)
+			say("the whole mount is frozen; lift that with: lokt unfreeze @all");
+	}
+	counts_spell(counts, archive);
+	printf("imported %s\n", counts);
+}
+
+static int import_run(const struct site *site, struct archive *archive)
+{
+	const int code = conflicts_find(site, archive);
+
+	if (code != CODE_OK)
+		return code;
+	if (!tokens_send(site, token_after(site, archive)))
+		return CODE_ERROR;
+	if (!terms_send(site, archive) || !tree_put(site->files, archive)) {
+		say("the import is incomplete; remove the cause, and run it again");
+		return CODE_ERROR;
+	}
+	import_report(archive);
+	return output_end(CODE_OK);
+}
+
+static bool path_read(struct archive *archive, const char *path)
+{
+	const bool input = strcmp(path, "-") == 0;
+	const int fd = input ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC);
+	bool ok;
+
+	if (fd < 0) {
+		say("cannot read %s: %s", path, strerror(errno));
+		return false;
+	}
+	ok = archive_read(archive, fd, input ? "standard input" : path);
+	if (!input)
+		close(fd);
+	return ok;
+}
+
+int import_main(int argc, char **argv)
+{
+	const char *where = NULL;
+	const struct flag flags[] = {FLAG_MOUNT(&where)};
+	struct args args = {"import", "FILE|-",
+		"Adds the leases, cooldowns, freezes and files that lokt export has written to\n"
+		"the mount, and makes its tokens jump ahead. A damaged FILE or a conflict changes\n"
+		"nothing. An interrupted import can be repeated. It needs an admin.\n",
+		flags, sizeof(flags) / sizeof(flags[0])};
+	struct archive archive = {0};
+	struct site site;
+	int code;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	if (args.noperands != 1)
+		return args_refuse(&args, "give one FILE, or - for standard input");
+	if (strcmp(args.operands[0], "-") == 0 && isatty(STDIN_FILENO))
+		return args_refuse(&args, "standard input is a terminal; use lokt import FILE");
+	if ((code = site_open(&site, "import", where)) == CODE_OK)
+		code = path_read(&archive, args.operands[0]) && site_read(&site)
+			? import_run(&site, &archive)
+			: CODE_ERROR;
+	archive_finish(&archive);
+	site_close(&site);
+	return code;
+}

@@ -1,0 +1,192 @@
+/* Adds up the usage of each user after an import, and compares it with the mount's limits. See site.h. */
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "base/user.h"
+#include "site.h"
+#include "tree.h"
+
+/* An amount that counts towards a limit. */
+struct charge {
+	const char *limit; /* the mount's option */
+	int64_t uid;
+	uint64_t
+		inode; /* of a file that the mount has, so that its hard links count once; else 0 */
+	uint64_t amount;
+	bool imported;
+};
+
+struct bill {
+	struct charge *at;
+	size_t count;
+};
+
+static void charge(struct bill *bill, struct charge base, const char *limit, uint64_t amount)
+{
+	base.limit = limit;
+	base.amount = amount;
+	bill->at = array_grow(bill->at, bill->count, sizeof(base));
+	bill->at[bill->count++] = base;
+}
+
+static void terms_charge(struct bill *bill, const struct archive *archive, bool imported)
+{
+	for (size_t i = 0; i < archive->n_terms; i++) {
+		const struct term *term = &archive->terms[i];
+		const struct charge base = {.uid = term->uid, .imported = imported};
+
+		if (term->skipped || term->present)
+			continue;
+		charge(bill, base, term->kind == TERM_FREEZE ? "max_freezes" : "max_leases", 1);
+		if (term->kind != TERM_FREEZE)
+			charge(bill, base, "max_names", names_count(term->names));
+	}
+}
+
+/* A file belongs to the importer for a moment, and so does the target of a symbolic link. */
+static void files_charge(struct bill *bill, const struct archive *archive, bool imported)
+{
+	uint64_t lent_files = 0, lent_kib = 0;
+
+	for (size_t i = 0; i < archive->n_files; i++) {
+		const struct file *file = &archive->files[i];
+		const struct charge base = {
+			.uid = file->stat.st_uid, .inode = file->stat.st_ino, .imported = imported};
+		const uint64_t kib =
+			((imported ? file->data.len : (uint64_t)file->stat.st_size) + 1023) / 1024;
+
+		if (file->present || file->kind == FILE_HARDLINK)
+			continue;
+		charge(bill, base, "max_files", 1);
+		charge(bill, base, "max_space", kib);
+		if (imported && base.uid != geteuid())
+			lent_files = 1;
+		if (imported && base.uid != geteuid() && file->kind == FILE_SYMLINK &&
+			lent_kib < kib)
+			lent_kib = kib;
+	}
+	charge(bill, (struct charge){.uid = geteuid(), .imported = true}, "max_files", lent_files);
+	charge(bill, (struct charge){.uid = geteuid(), .imported = true}, "max_space", lent_kib);
+}
+
+static void claims_charge(struct bill *bill, const cJSON *claims)
+{
+	const cJSON *claim;
+
+	cJSON_ArrayForEach(claim, claims)
+	{
+		if (!json_is(claim, "kind", "lease") || site_member(claim, "position"))
+			charge(bill, (struct charge){.uid = json_int(claim, "uid", 0)}, "max_names",
+				1);
+	}
+}
+
+static void site_charge(struct bill *bill, const struct site *site, bool files)
+{
+	const int run =
+		files ? openat(site->files, "../run", O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+	struct archive has = {0};
+	const cJSON *lock;
+
+	cJSON_ArrayForEach(lock, site_member(site->status, "locks"))
+	{
+		claims_charge(bill, site_member(lock, "holders"));
+		claims_charge(bill, site_member(lock, "waiters"));
+	}
+	site_terms(site, &has);
+	if (run >= 0) {
+		tree_list(site->files, &has, false);
+		tree_list(run, &has, false);
+		close(run);
+	}
+	terms_charge(bill, &has, false);
+	files_charge(bill, &has, false);
+	archive_finish(&has);
+}
+
+static int charge_compare(const void *x, const void *y)
+{
+	const struct charge *a = x, *b = y;
+	const int order = strcmp(a->limit, b->limit);
+
+	if (order || a->uid != b->uid)
+		return order ? order : a->uid < b->uid ? -1 : 1;
+	return (a->inode > b->inode) - (a->inode < b->inode);
+}
+
+/* Returns false after a message if a sum grows beyond its limit. The uid -1 stands for all users. */
+static bool sum_check(const cJSON *settings, const struct charge *sum)
+{
+	const char *limits = json_text(settings, sum->limit), *total = strchr(limits, '/');
+	const char *unit = strcmp(sum->limit, "max_space") == 0 ? "K" : "";
+	const uint64_t most =
+		total ? strtoull(sum->uid < 0 ? total + 1 : limits, NULL, 10) : UINT64_MAX;
+	char user[USER_TEXT] = "all users together";
+
+	if (!sum->imported || sum->amount <= most)
+		return true;
+	if (sum->uid >= 0)
+		user_spell(user, sum->uid);
+	say("nothing was imported: %s would need %s=%" PRIu64 "%s, and the limit is %" PRIu64
+	    "%s; mount with a higher one",
+		user, sum->limit, sum->amount, unit, most, unit);
+	return false;
+}
+
+/* Checks the sums of a sorted bill: of each user, or of all together. */
+static bool bill_check(const struct bill *bill, const cJSON *settings, bool each)
+{
+	for (size_t i = 0; i < bill->count;) {
+		struct charge sum = {bill->at[i].limit, each ? bill->at[i].uid : -1};
+
+		for (; i < bill->count && strcmp(bill->at[i].limit, sum.limit) == 0 &&
+			(!each || bill->at[i].uid == sum.uid);
+			i++) {
+			const struct charge *one = &bill->at[i];
+
+			if (!one->inode || i == 0 || charge_compare(one - 1, one) != 0)
+				sum.amount += one->amount;
+			sum.imported |= one->imported && one->amount;
+		}
+		if (!sum_check(settings, &sum))
+			return false;
+	}
+	return true;
+}
+
+static bool sizes_check(const struct archive *archive, const cJSON *settings)
+{
+	const int64_t most = json_int(settings, "max_file_size", INT64_MAX);
+
+	for (size_t i = 0; i < archive->n_files; i++) {
+		const struct file *file = &archive->files[i];
+
+		if (file->present || file->kind != FILE_PLAIN || (int64_t)file->data.len <= most)
+			continue;
+		say("nothing was imported: files/%.256s has %zu bytes, and max_file_size is "
+		    "%" PRId64 "; mount with a higher one",
+			file->path, file->data.len, most);
+		return false;
+	}
+	return true;
+}
+
+bool limits_check(const struct site *site, const struct archive *archive)
+{
+	const cJSON *settings = json_object(json_object(site->status, "log"), "settings");
+	struct bill bill = {0};
+	bool ok;
+
+	site_charge(&bill, site, archive->n_files > 0);
+	terms_charge(&bill, archive, true);
+	files_charge(&bill, archive, true);
+	qsort(bill.at, bill.count, sizeof(struct charge), charge_compare);
+	ok = sizes_check(archive, settings) && bill_check(&bill, settings, true) &&
+		bill_check(&bill, settings, false);
+	free(bill.at);
+	return ok;
+}

@@ -1,0 +1,183 @@
+/* Opens a mount for an admin, and reads its state. See site.h. */
+#include "site.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "client/cluster.h"
+#include "core/base/word.h"
+
+static int site_file(const struct site *site, const char *name, int flags)
+{
+	char path[PATH_MAX];
+
+	return mount_path(&site->mount, "", name, path) ? -1 : open(path, flags | O_CLOEXEC);
+}
+
+/* An old daemon does not understand the empty object. */
+static int rights_check(const struct site *site, int err)
+{
+	char root[WORD_QUOTED];
+
+	if (err == EPERM)
+		say("cannot %s: permission denied; only root, the mount's owner or an admin can",
+			site->verb);
+	else if (err == EINVAL)
+		say("cannot %s: the running daemon is too old; upgrade it with loktfs --upgrade %s",
+			site->verb, word_quote(root, site->mount.root));
+	else if (err)
+		mount_failure_say(&site->mount, err);
+	return err == EPERM ? CODE_NOT_YOURS : err ? CODE_ERROR : CODE_OK;
+}
+
+int site_open(struct site *site, const char *verb, const char *flag)
+{
+	*site = (struct site){.verb = verb, .renew = -1, .files = -1};
+	if (mount_find(&site->mount, flag) != 0)
+		return CODE_ERROR;
+	if ((site->renew = site_file(site, "renew", O_WRONLY)) < 0 ||
+		write(site->renew, "{}", 2) < 0 ||
+		(site->files = site_file(site, "files", O_RDONLY | O_DIRECTORY)) < 0)
+		return rights_check(site, errno);
+	return site_read(site) ? CODE_OK : CODE_ERROR;
+}
+
+void site_close(struct site *site)
+{
+	if (site->renew >= 0)
+		close(site->renew);
+	if (site->files >= 0)
+		close(site->files);
+	cJSON_Delete(site->status);
+}
+
+bool site_read(struct site *site)
+{
+	char path[PATH_MAX];
+
+	if (cluster_confirm(&site->mount, "@all") == CURRENT_UNKNOWN)
+		return false;
+	cJSON_Delete(site->status);
+	site->status = mount_status_path(&site->mount, NULL, path) ? NULL : json_read_raw(path);
+	if (!site->status)
+		say("cannot %s: cannot read status.json: %s; run lokt doctor", site->verb,
+			strerror(errno));
+	return site->status != NULL;
+}
+
+const cJSON *site_member(const cJSON *object, const char *key)
+{
+	return cJSON_GetObjectItemCaseSensitive(object, key);
+}
+
+/* A lease or a cooldown at one of its names. The status shows a group at each. */
+struct part {
+	enum term_kind kind;
+	const cJSON *json;
+	const char *name;
+};
+
+struct parts {
+	struct part *at;
+	size_t count;
+};
+
+static void part_add(struct parts *parts, enum term_kind kind, const cJSON *json, const cJSON *lock)
+{
+	parts->at = array_grow(parts->at, parts->count, sizeof(struct part));
+	parts->at[parts->count++] = (struct part){kind, json, json_text(lock, "name")};
+}
+
+/* Returns 0 for two parts of one grant. Cooldowns from two mounts may have the same token. */
+static int grant_compare(const struct part *a, const struct part *b)
+{
+	const int64_t x = json_int(a->json, "token", 0), y = json_int(b->json, "token", 0);
+
+	if (a->kind != b->kind || x != y)
+		return a->kind != b->kind ? (int)a->kind - (int)b->kind : x < y ? -1 : 1;
+	return strcmp(json_text(a->json, "since"), json_text(b->json, "since"));
+}
+
+static int part_compare(const void *a, const void *b)
+{
+	const int order = grant_compare(a, b);
+
+	return order ? order
+		     : strcmp(((const struct part *)a)->name, ((const struct part *)b)->name);
+}
+
+static struct term *term_add(struct archive *archive, enum term_kind kind, const cJSON *json)
+{
+	struct term *term = archive_add_term(archive, kind);
+
+	snprintf(term->owner, sizeof(term->owner), "%s", json_text(json, "owner"));
+	snprintf(term->reason, sizeof(term->reason), "%s", json_text(json, "reason"));
+	term->uid = (uint32_t)json_int(json, "uid", 0);
+	term->shared = json_is(json, "mode", "shared");
+	term->slots = (uint32_t)json_int(json, "slots", 0);
+	term->token = json_int(json, "token", 0);
+	term->ttl_ms = json_int(json, kind == TERM_COOLDOWN ? "every_ms" : "ttl_ms", 0);
+	term->since_ms = json_time(json, "acquired_ts");
+	term->until_ms = json_time(json, "expires_at");
+	return term;
+}
+
+static void parts_join(const struct parts *parts, struct archive *archive)
+{
+	for (size_t i = 0; i < parts->count;) {
+		const struct part *first = &parts->at[i];
+		struct term *term = term_add(archive, first->kind, first->json);
+
+		for (size_t n = 0;
+			n < GROUP_MAX && i < parts->count && !grant_compare(first, &parts->at[i]);
+			n++, i++) {
+			text_append(term->names, sizeof(term->names), "%s%s", n ? "+" : "",
+				parts->at[i].name);
+			term->slot[n] = (uint32_t)json_int(parts->at[i].json, "slot", 0);
+		}
+	}
+}
+
+void site_terms(const struct site *site, struct archive *archive)
+{
+	struct parts parts = {0};
+	const cJSON *lock, *item;
+
+	cJSON_ArrayForEach(item, site_member(site->status, "freezes"))
+	{
+		json_names(term_add(archive, TERM_FREEZE, item)->names, SPEC_MAX + 1, item);
+	}
+	cJSON_ArrayForEach(lock, site_member(site->status, "locks"))
+	{
+		if ((item = json_object(lock, "cooldown")))
+			part_add(&parts, TERM_COOLDOWN, item, lock);
+		cJSON_ArrayForEach(item, site_member(lock, "holders"))
+		{
+			if (json_is(item, "kind", "lease"))
+				part_add(&parts, TERM_LEASE, item, lock);
+		}
+	}
+	if (parts.count)
+		qsort(parts.at, parts.count, sizeof(struct part), part_compare);
+	parts_join(&parts, archive);
+	free(parts.at);
+}
+
+void counts_spell(char out[128], const struct archive *archive)
+{
+	size_t counts[TERM_KINDS] = {0};
+
+	for (size_t i = 0; i < archive->n_terms; i++)
+		counts[archive->terms[i].kind] += !archive->terms[i].skipped;
+	*out = '\0';
+	for (enum term_kind kind = 0; kind < TERM_KINDS; kind++)
+		text_append(out, 128, "%s%zu %s%s", kind ? ", " : "", counts[kind],
+			term_words[kind], counts[kind] == 1 ? "" : "s");
+	text_append(
+		out, 128, " and %zu file%s", archive->n_files, archive->n_files == 1 ? "" : "s");
+}

@@ -1,0 +1,45 @@
+/* The mount that an export comes from, or that an import goes to. */
+#ifndef TOOLS_SITE_H
+#define TOOLS_SITE_H
+
+#include "archive.h"
+#include "client/mount.h"
+
+struct site {
+	struct mount mount;
+	const char *verb; /* "export" or "import", for messages */
+	int renew, files; /* descriptors of these two, or -1; owned */
+	cJSON *status;    /* status.json, with the bytes of its texts unchanged; owned */
+};
+
+/* site.c */
+
+/* Finds the mount (`flag` as for mount_find()), checks that this user is an admin there, and reads its current status.
+ * Returns CODE_OK, or another exit code after a message. site_close() follows in both cases. */
+int site_open(struct site *site, const char *verb, const char *flag);
+void site_close(struct site *site);
+
+/* Reads the status again. Returns false after a message. */
+bool site_read(struct site *site);
+
+/* Returns an array of the status, or a member of one of its objects. NULL: there is none. */
+const cJSON *site_member(const cJSON *object, const char *key);
+
+/* Adds the leases, cooldowns and freezes in the status to an archive. */
+void site_terms(const struct site *site, struct archive *archive);
+
+/* Writes "1 freeze, 3 leases, 0 cooldowns and 7 files", for the items that are not skipped. */
+void counts_spell(char out[128], const struct archive *archive);
+
+/* conflict.c */
+
+/* Sets `skipped` and `present` for the items of an import. Returns CODE_OK if the rest fits into the mount, or another
+ * exit code after naming the conflicts. Changes nothing in the mount. */
+int conflicts_find(const struct site *site, struct archive *archive);
+
+/* limits.c */
+
+/* Returns false after a message if the items that are neither skipped nor present would exceed a limit of the mount. */
+bool limits_check(const struct site *site, const struct archive *archive);
+
+#endif

@@ -1,0 +1,170 @@
+/* Finds and reads files. See tree.h. */
+#include "tree.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/output.h"
+
+char *tree_join(const char *folder, const char *name)
+{
+	const size_t len = strlen(folder);
+	char *path = array_grow(NULL, 0, len + strlen(name) + 2);
+
+	strcpy(stpcpy(stpcpy(path, folder), len ? "/" : ""), name);
+	return path;
+}
+
+const char *tree_split(const char *path, char folder[PATH_MAX])
+{
+	const char *slash = strrchr(path, '/');
+
+	*(char *)mempcpy(folder, path, slash ? (size_t)(slash - path) : 0) = '\0';
+	return slash ? slash + 1 : path;
+}
+
+/* Opens a name in `folder`, which it closes. Returns -1 with errno set. */
+static int name_open(int folder, const char *name, int flags)
+{
+	struct stat outer, inner;
+	const int fd = openat(folder, name, flags | O_NOFOLLOW | O_CLOEXEC);
+	const int err = fd < 0 || fstat(folder, &outer) < 0 || fstat(fd, &inner) < 0 ? errno
+		: outer.st_dev != inner.st_dev                                       ? EXDEV
+										     : 0;
+
+	close(folder);
+	if (err && fd >= 0)
+		close(fd);
+	errno = err;
+	return err ? -1 : fd;
+}
+
+int tree_parent(int root, const char *path, const char **name)
+{
+	char folder[PATH_MAX], *rest = folder;
+	int fd = fcntl(root, F_DUPFD_CLOEXEC, 0);
+
+	*name = tree_split(path, folder);
+	while (fd >= 0 && rest && *rest)
+		fd = name_open(fd, strsep(&rest, "/"), O_PATH | O_DIRECTORY);
+	return fd;
+}
+
+static int path_open(int root, const char *path, int flags)
+{
+	const char *name;
+	const int folder = tree_parent(root, path, &name);
+
+	return folder < 0 ? -1 : name_open(folder, *name ? name : ".", flags);
+}
+
+/* The attributes come from the same descriptor, or a user could claim a file that replaces its own. */
+static int contents_load(int root, struct file *file)
+{
+	const int fd = path_open(root, file->path, O_RDONLY | O_NONBLOCK);
+	struct text *data = &file->data;
+	int err = fd < 0 || fstat(fd, &file->stat) < 0 ? errno : 0;
+
+	if (!err && file->stat.st_size > (off_t)ARCHIVE_BYTES)
+		err = EFBIG;
+	if (!err)
+		text_reserve(data, (size_t)file->stat.st_size + 1);
+	for (ssize_t len = 1; !err && len != 0 && text_reserve(data, 1);) {
+		if ((len = read(fd, data->data + data->len, data->room - data->len)) > 0)
+			data->len += (size_t)len;
+		else if (len < 0 && errno != EINTR)
+			err = errno;
+	}
+	if (fd >= 0)
+		close(fd);
+	return err;
+}
+
+static int target_load(int fd, struct text *data)
+{
+	char target[PATH_MAX];
+	const ssize_t len = readlinkat(fd, "", target, sizeof(target));
+
+	if (len < 0)
+		return errno;
+	text_add(data, target, (size_t)len);
+	return 0;
+}
+
+int tree_load(int root, struct file *file, bool whole)
+{
+	const int fd = path_open(root, file->path, O_PATH);
+	int err = fd < 0 || fstat(fd, &file->stat) < 0 ? errno : 0;
+
+	file->kind = S_ISDIR(file->stat.st_mode) ? FILE_FOLDER
+		: S_ISLNK(file->stat.st_mode)    ? FILE_SYMLINK
+						 : FILE_PLAIN;
+	if (!err && whole && file->kind != FILE_FOLDER)
+		err = file->kind == FILE_PLAIN ? contents_load(root, file)
+					       : target_load(fd, &file->data);
+	if (fd >= 0)
+		close(fd);
+	if (whole)
+		text_end(&file->data);
+	return err;
+}
+
+/* Returns false after a message if an error ends the listing. A file may be removed meanwhile. */
+static bool error_bear(int err, const char *path, bool whole)
+{
+	if (!err || err == ENOENT || !whole)
+		return true;
+	say("cannot export files/%.256s: %s; %s", path, strerror(err),
+		err == EACCES ? "run lokt export as root, or make it readable"
+			      : "move or remove it, and export again");
+	return false;
+}
+
+static bool name_add(
+	int root, struct archive *archive, const char *folder, const char *name, bool whole)
+{
+	struct file file = {.path = tree_join(folder, name)};
+	const int err = tree_is_draft(file.path) ? ENOENT
+		: strlen(file.path) >= PATH_MAX  ? ENAMETOOLONG
+						 : tree_load(root, &file, whole);
+	const bool ok = error_bear(err, file.path, whole);
+
+	if (!err) {
+		*archive_add_file(archive) = file;
+		return true;
+	}
+	free(file.path);
+	text_finish(&file.data);
+	return ok;
+}
+
+static bool folder_list(int root, struct archive *archive, const char *path, bool whole)
+{
+	const int fd = path_open(root, path, O_RDONLY | O_DIRECTORY);
+	DIR *dir = fd < 0 ? NULL : fdopendir(fd);
+	const struct dirent *entry;
+	bool ok = true;
+
+	if (!dir)
+		return error_bear(errno, path, whole);
+	for (errno = 0; ok && (entry = readdir(dir)); errno = 0)
+		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+			ok = name_add(root, archive, path, entry->d_name, whole);
+	ok = ok && error_bear(errno, path, whole);
+	closedir(dir);
+	return ok;
+}
+
+bool tree_list(int root, struct archive *archive, bool whole)
+{
+	size_t next = archive->n_files;
+	bool ok = folder_list(root, archive, "", whole);
+
+	for (; ok && next < archive->n_files; next++)
+		if (archive->files[next].kind == FILE_FOLDER)
+			ok = folder_list(root, archive, archive->files[next].path, whole);
+	return ok;
+}
