@@ -364,8 +364,8 @@ newer than version 0.1.0 for an import; the error names one that is not.
 
 *Files*
 	Contents, modes, owners, times, folders, and symbolic and hard links are kept. Each file is
-	prepared as _files/.lokt-import.\*_ and appears whole. No path follows a symbolic link or
-	leaves _files/_. Each file is read at its own moment, so stop writers before the export.
+	prepared as _files/.lokt-import.\*_ and appears whole. An export leaves such names out, and the
+	next import removes them. No path follows a symbolic link or leaves _files/_. Each file is read at its own moment, so stop writers before the export.
 
 *Tokens*
 	New tokens begin 3000000000000 above the export's, and a million higher for each second of
