@@ -58,9 +58,9 @@ void failure_from_etcd(struct failure *failure, enum etcd_kind kind, const char 
 	/* Compaction needs root since 3.4.42, 3.5.28 and 3.6.9. */
 	if (kind == ETCD_COMPACT && strstr(message, "permission denied")) {
 		failure_set(failure, ETCD_REFUSED,
-			"this version lets only root compact, so it may fill up; turn on etcd's "
-			"auto-compaction and mount with compact=no, or grant this user the role "
-			"root");
+			"this version lets only root compact, so it may fill up; grant this user "
+			"the role root, or mount with compact=no and use etcd's auto-compaction "
+			"once no cluster of an older loktfs needs its history");
 		return;
 	}
 	for (size_t i = 0; i < sizeof(too_large) / sizeof(*too_large); i++) {

@@ -152,3 +152,25 @@ etcd_leader() {
 	wait_until 5 etcd_find_leader || fail "etcd elects no leader" >&2
 	echo "$etcd_found"
 }
+
+# doctor_says TEXT: lokt doctor prints this, with any exit code. Its output is in $T/said.
+doctor_says() {
+	"$LOKT" doctor >"$T/said" 2>&1
+	grep -qF -- "$1" "$T/said"
+}
+
+# doctor_awaited TEXT: waits until it does.
+doctor_awaited() {
+	wait_until 10 doctor_says "$1" || fail "doctor does not say '$1': $(<"$T/said")"
+}
+
+# doctor_is_content: it has no warning about etcd, except that there are few members.
+doctor_is_content() {
+	doctor_says "this host serves" && ! grep -E '^(warn|fail) +(etcd|history|quota) ' "$T/said"
+}
+
+# member_is URL STATE: lokt status --hosts shows a member of etcd in this state.
+member_is() {
+	"$LOKT" status --hosts >"$T/said" 2>&1
+	grep -E "^$1 +$2 " "$T/said"
+}

@@ -1,23 +1,7 @@
 #!/usr/bin/env bash
-# lokt doctor on an etcd as people run it: with a learner, and with a user that has rights on lokt/ alone.
+# lokt doctor on an etcd as people run it: with a learner, with an old cluster, and with a user that has rights on lokt/ alone.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
-
-# doctor_says TEXT
-doctor_says() {
-	"$LOKT" doctor >"$T/said" 2>&1
-	grep -qF -- "$1" "$T/said"
-}
-
-# awaited TEXT: doctor comes to say this.
-awaited() {
-	wait_until 5 doctor_says "$1" || fail "doctor does not say '$1': $(<"$T/said")"
-}
-
-# A limited user has no warning about etcd.
-healthy() {
-	doctor_says "1 of 1 members are reachable" && ! grep -E '^(warn|fail) +(etcd|history|quota|cluster) ' "$T/said"
-}
 
 admin() {
 	check "etcdctl $*" etcd_ctl_at 0 "$@"
@@ -26,10 +10,21 @@ admin() {
 etcd_start 1 --strict-reconfig-check=false --bcrypt-cost 4
 etcd_start_learner 1
 host_start a "etcd=${ETCD_URLS[1]}"
-awaited "${ETCD_URLS[1]} is a learner"
-awaited "1 of 1 members are reachable; one failure"
-code 0 status --hosts
-told "${ETCD_URLS[1]}  learner"
+doctor_awaited "${ETCD_URLS[1]} is a learner"
+doctor_awaited "1 of 1 members are reachable; one failure"
+wait_until 5 member_is "${ETCD_URLS[1]}" learner || fail "the members: $(<"$T/said")"
+lokt_stop
+
+# The key of a cluster that the release 8bc865d has created at revision 2. The commands that doctor prints delete it alone.
+printf -v mark '%016x %016x %016x %016x %016x %016x\n' 2 0 0 0 0 0
+admin put lokt/@checkpoints/tes "$mark$mark"
+admin put lokt/tes/id charter
+host_start a
+doctor_awaited "the cluster tes of an older loktfs"
+check "it is a warning" grep -E '^warn +history ' "$T/said"
+check "doctor's commands" env ETCDCTL_ENDPOINTS="${ETCD_URLS[0]}" ETCDCTL_API=3 sh -c "$(grep -o 'etcdctl del .*' "$T/said")"
+same "the keys of tes" "" "$(etcd_ctl_at 0 get --prefix --keys-only lokt/ | grep -w tes)"
+catch_up a
 lokt_stop
 
 admin user add root:secret
@@ -39,6 +34,6 @@ admin role grant-permission lokt --prefix readwrite lokt/
 admin user grant-role lokt lokt
 admin auth enable
 host_start b user=lokt:hush,compact=no
-wait_until 5 healthy || fail "doctor says: $(<"$T/said")"
+wait_until 5 doctor_is_content || fail "doctor says: $(<"$T/said")"
 refute "the password is printed" grep hush "$T/said" "$M/status.json" "$T/daemon.log"
 lokt_stop

@@ -18,6 +18,13 @@ member() {
 	jq -e ".cluster.members[0] | $1" "$M/status.json"
 }
 
+# A host that meets the stranger during a stall passes it by. The next server asks it again.
+stranger_is_named() {
+	doctor_says "the address 127.0.0.1 of etcd.test:$port belongs to another etcd cluster" && return
+	lokt_die
+	return 1
+}
+
 twin_has_no_leader() {
 	[[ $(etcd_ctl_at 1 endpoint status) = *'no leader'* ]]
 }
@@ -48,8 +55,7 @@ etcd_start_alone 1 "${first_address[@]}"
 host_start b session_ttl=1m
 code 2 guard deploy --try -- true
 same "the stranger's keys" "" "$(etcd_ctl_at 1 get --prefix --keys-only lokt/)"
-"$LOKT" doctor >"$T/said"
-told "the address 127.0.0.1 of etcd.test:$port belongs to another etcd cluster"
+wait_until 1 stranger_is_named || fail "doctor says: $(<"$T/said")"
 let_go "${first:?}"
 at a
 lokt_stop

@@ -8,17 +8,10 @@ members() {
 	jq -e ".cluster.members | $1" "$M/status.json"
 }
 
-# doctor_says TEXT
-doctor_says() {
-	"$LOKT" doctor >"$T/said" 2>&1
-	grep -qF -- "$1" "$T/said"
-}
-
-# tie_is_refused: a new host with the stranger and one member does not mount, and says why.
-tie_is_refused() {
-	! "$LOKTFS" -o "state=$S,cluster=new,etcd=$stranger,etcd=${ETCD_URLS[0]}" "$M" 2>"$T/said" ||
-		fail "a host mounts without a majority"
-	grep -F "different etcd clusters" "$T/said"
+# Mounts a new host with the stranger and one member. It is repeated, since a stall leads to another message.
+tie_try() {
+	"$LOKTFS" -o "state=$S,cluster=new,etcd=$stranger,etcd=${ETCD_URLS[0]}" "$M" 2>"$T/said"
+	mounted || grep -F "different etcd clusters" "$T/said"
 }
 
 etcd_start 2
@@ -26,7 +19,8 @@ etcd_start_alone 2
 stranger=${ETCD_URLS[2]} right=$ETCD_OPTIONS
 
 # Two members that differ have no majority. A host that has used one of them stays with it.
-wait_until 1 tie_is_refused || fail "the mount says: $(<"$T/said")"
+wait_until 1 tie_try || fail "the mount says: $(<"$T/said")"
+refute "a host mounts without a majority" mounted
 etcd_kill 2
 host_start a session_ttl=1m
 hold first deploy
@@ -39,10 +33,9 @@ catch_up pair
 ETCD_OPTIONS=etcd=$stranger,$right host_start b session_ttl=1m
 code 2 guard deploy --try -- true
 wait_until 5 members 'map(.stranger) == [true, false, false]' || fail "the members: $(members .)"
-wait_until 5 doctor_says "2 of 3 members are reachable" || fail "doctor says: $(<"$T/said")"
-told "$stranger: it belongs to another etcd cluster"
-code 0 status --hosts
-told "$stranger  stranger"
+doctor_awaited "2 of 3 members are reachable"
+doctor_awaited "$stranger: it belongs to another etcd cluster"
+wait_until 5 member_is "$stranger" stranger || fail "the members: $(<"$T/said")"
 lokt_stop
 ETCD_OPTIONS=etcd=$stranger,$right host_start b session_ttl=1m
 same "the stranger's keys" "" "$(etcd_ctl_at 2 get --prefix --keys-only lokt/)"

@@ -131,7 +131,8 @@ static void history_check(struct doctor *doctor, const cJSON *cluster)
 		return;
 	if (json_is(cluster, "name", name)) {
 		doctor_add(doctor, LEVEL_NOTE, "history",
-			"keep etcd's auto-compaction off until all its hosts are upgraded",
+			"keep etcd's auto-compaction off until all its hosts are upgraded and this "
+			"note is gone",
 			"%s still has its log in etcd's history, as an older loktfs needs it",
 			name);
 		return;
@@ -152,8 +153,10 @@ static void compaction_check(struct doctor *doctor, const cJSON *cluster)
 {
 	if (json_true(cluster, "compaction_denied"))
 		doctor_add(doctor, LEVEL_WARN, "history",
-			"turn on etcd's auto-compaction and mount with compact=no, or grant this "
-			"user the role root",
+			*json_text(cluster, "history_kept_for")
+				? "grant this user the role root"
+				: "turn on etcd's auto-compaction and mount with compact=no, or "
+				  "grant this user the role root",
 			"etcd lets only root compact, so it may fill up");
 	history_check(doctor, cluster);
 }
