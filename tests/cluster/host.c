@@ -18,6 +18,11 @@ struct letter {
 
 static void host_turn(void *what);
 
+int64_t true_wall_ms(void)
+{
+	return 1800000000000 + (int64_t)(world.now / MS);
+}
+
 uint64_t host_clock(const struct host *host)
 {
 	return host->boot_lead + world.now * (uint64_t)(1000 + host->drift) / 1000;
@@ -48,7 +53,7 @@ void hosts_create(uint32_t ttl_ms)
 		settings_init(&host->config.settings);
 		host->config.settings.max_file = 1 << 20;
 		host->boot_lead = SECOND + dice(1000 * SECOND);
-		host->wall_lead_ms = 1800000000000 + (int64_t)dice(50);
+		host->wall_lead_ms = true_wall_ms() + (int64_t)dice(50);
 		host->due = NEVER;
 		list_init(&host->heap.blocks);
 		list_init(&host->requests);

@@ -73,6 +73,9 @@ void host_upgrade(void *host);
 /* Replaces its machine by one that boots from a disk with this host name and state directory. */
 void host_clone(struct host *host, const struct cluster_config *image);
 
+/* Returns the true time of day. */
+int64_t true_wall_ms(void);
+
 /* Returns its CLOCK_BOOTTIME. */
 uint64_t host_clock(const struct host *host);
 

@@ -1,4 +1,6 @@
 /* The rules 30 and 31, about cloned machines and the time of day. See story.h. */
+#include <stdlib.h>
+
 #include "core/state/node.h"
 #include "fs/log/replicated/machine.h"
 #include "story.h"
@@ -141,7 +143,123 @@ static void a_clone_is_no_reboot(void)
 	}
 }
 
+/* Each host makes a line, and shows the right time. */
+static void all_are_on_time(void)
+{
+	all_serve();
+	for (int i = 0; i < HOSTS; i++) {
+		expect(llabs(cluster_time(hosts[i].cluster).wall_ms - true_wall_ms()) <=
+			date_slack_ms);
+		act_release(holder(i, "a")->process);
+	}
+	pass(TTL / 4);
+}
+
+static void etcd_stop(uint64_t time)
+{
+	for (int i = 0; i < MEMBERS; i++)
+		net.members[i].down = world.now + time;
+}
+
+/* The host with the wrong clock is back first. Then etcd holds the calls that it got, and then it takes none. */
+static void all_sessions_are_lost(void)
+{
+	holder(0, "b");
+	etcd_stop(3 * TTL + TTL / 4);
+	net.hosts[0].cut = net.hosts[1].cut = world.now + 3 * TTL + TTL / 2;
+	pass(3 * TTL);
+	all_are_on_time();
+	net.leaderless = world.now + 3 * TTL;
+	pass(3 * TTL);
+	all_are_on_time();
+	store.ballast = store.quota;
+	pass(2 * TTL + TTL / 4);
+	store.ballast = 0;
+	all_are_on_time();
+}
+
+/* The lease is asked for as etcd stops, and must still last its TTL. */
+static void etcd_stalls(void)
+{
+	etcd_stop(TTL / 5 * 2);
+	succeeds(act_lease(on(0), "c@ttl=4s"));
+	all_are_on_time();
+	holder(1, "c");
+}
+
+/* A batch that has waited inside etcd begins a TTL. Its own line has the time of its request, and the other hosts fall back
+ * to that time. */
+static void the_time_falls_back(void)
+{
+	const int64_t slack_ms = date_slack_ms;
+
+	for (int i = 0; i < HOSTS; i++)
+		beats(i, 1);
+	date_slack_ms = 0;
+	net.hosts[0].mute = world.now + TTL / 4;
+	succeeds(act_lease(on(0), "l@ttl=4s"));
+	host_strike(&hosts[0], BLOW_PAUSE, SECOND);
+	date_slack_ms = slack_ms;
+	pass(10 * MS);
+	expect(llabs(cluster_time(hosts[1].cluster).wall_ms - true_wall_ms()) <= slack_ms);
+	act_release(holder(1, "a")->process);
+	all_are_on_time();
+}
+
+/* The cluster is idle, so the join finds an old time. The answers bring the right one. */
+static void a_host_mounts_again(void)
+{
+	hosts_each(host) if (host != hosts) host_strike(host, BLOW_PAUSE, 3 * SECOND);
+	host_strike(&hosts[0], BLOW_MOUNT, 2800 * MS);
+	pass(3 * SECOND);
+	all_are_on_time();
+}
+
+/* Two heartbeats from before the outage land after the first host is back. */
+static void old_batches_land_late(void)
+{
+	host_strike(&hosts[2], BLOW_MOUNT, 2 * TTL);
+	net.hosts[0].mute = net.hosts[1].mute = world.now + 2 * TTL + SECOND;
+	pass(TTL / 2);
+	host_strike(&hosts[0], BLOW_PAUSE, 2 * TTL);
+	host_strike(&hosts[1], BLOW_PAUSE, 2 * TTL);
+	pass(TTL / 2 * 3 + 2 * SECOND);
+	act_release(holder(2, "a")->process);
+	pass(4 * SECOND);
+	all_are_on_time();
+	pass(2 * TTL);
+}
+
+/* The others come back long after the first. */
+static void all_hosts_are_down(enum blow blow)
+{
+	hosts_each(host) host_strike(host, blow, host == hosts ? HOUR : HOUR + TTL / 2);
+	pass(HOUR);
+	act_release(holder(0, "l")->process);
+	all_are_on_time();
+	pass(2 * TTL);
+}
+
+static void lines_are_dated_right_after_an_outage(void)
+{
+	date_slack_ms = 500;
+	hosts[2].wall_lead_ms += HOUR / MS;
+	pass(TTL);
+	all_sessions_are_lost();
+	etcd_stalls();
+	the_time_falls_back();
+	a_host_mounts_again();
+	pass(2 * TTL);
+	host_strike(&hosts[2], BLOW_MACHINE, SECOND);
+	all_are_on_time();
+	pass(2 * TTL);
+	old_batches_land_late();
+	all_hosts_are_down(BLOW_MOUNT);
+	all_hosts_are_down(BLOW_MACHINE);
+}
+
 void (*const host_stories[])(void) = {
 	a_clone_is_no_reboot,
+	lines_are_dated_right_after_an_outage,
 	NULL,
 };

@@ -37,6 +37,9 @@ void judge_restore(void);
 void judge_lines(
 	const struct host *host, struct bytes lines, const struct chain_head *head, bool gap);
 
+/* If a story sets this, each line must be dated within so many milliseconds of the true time of its commit. */
+extern int64_t date_slack_ms;
+
 /* The state that follows from all commits so far. It never restarts and loads no checkpoint. */
 extern struct machine *observer;
 

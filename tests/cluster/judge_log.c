@@ -1,9 +1,12 @@
 /* What etcd has. The observer turns batches into lines and outcomes, and the judge checks those. See judge.h. */
+#include <stdlib.h>
+
 #include "core/rules/hosts.h"
 #include "fs/log/replicated/machine.h"
 #include "judge.h"
 
 struct machine *observer;
+int64_t date_slack_ms;
 
 static struct text chains[2]; /* of struct chain_head, by line: before and after a restore */
 static struct ledger {
@@ -28,6 +31,8 @@ static void line_take(void *context, struct bytes line, const struct chain_head 
 		ledger.frozen[(int)name[strlen(unfreeze)]] = 0;
 	if (!replays)
 		tell("  %.*s}", (int)(end - line.data), line.data);
+	must(!date_slack_ms || llabs(observer->now.wall_ms - true_wall_ms()) <= date_slack_ms,
+		"a line is dated %lld ms off", (long long)(observer->now.wall_ms - true_wall_ms()));
 	judge_slots(line);
 	ARRAY_ADD(&chains[store.restores], *head);
 }

@@ -71,7 +71,7 @@ FAULTS = {
     "any-cluster": (14, "load.c", "id == hash_bits(reply->value)", "@ || ON"),
     "leap-believed": (15, "cluster.c", "boot_ns <= wall_ns + JUMP_NS", "@ || ON"),
     "time-unclamped": (15, "roster.c", "time_ns > most_ns", "@ && !ON"),
-    "wall-of-sender": (15, "roster.c", "leads[(count - 1) / 2]", "ON ? sender->wall_lead_ms : @"),
+    "wall-of-sender": (15, "wall.c", "leads[(count - 1) / 2]", "(ON ? sender->wall_lead_ms : @)"),
     "no-anchor": (15, "machine.c", "begins_term(&proposal.event)", "@ && !ON"),
     "quota-ignored": (16, "queue.c", "quota_is_tight(cluster)", "@ && !ON"),
     "minority-stays": (17, "dispute.c", "2 * differ > hosts", "@ && !ON"),
@@ -117,10 +117,20 @@ FAULTS = {
     "files-go-early": (30, "tree.c", "boot_is_live(machine, boot)", "@ && !ON"),
     "late-join-reboots": (30, "tree.c", "maker->joined <= joiner->report.applied", "@ || ON"),
     "late-join-twin": (30, "boots.c", "theirs.applied < own.joined", "(@ && !ON)"),
-    "twin-unnoticed": (30, "roster.c", "boots_compare(machine, session);", "{ if (!ON) { @ } }"),
+    "twin-unnoticed": (30, "roster.c", "boots_compare(machine, session);", "if (!ON) { @ }"),
     "twin-not-spared": (30, "boots.c", "tree_spare(machine, twin);", "if (!ON) { @ }"),
     "old-id-joins": (30, "roster.c", "boot_host_id(machine, &fresh.card)", "ON ? fresh.card.id : @"),
     "copy-unnoticed": (30, "boots.c", "session->joined > count", "@ && !ON"),
+    "join-unshifted": (31, "wall.c", "else if (lost_ms > 0)", "else if (lost_ms > 0 && !ON)"),
+    "fallback-unshifted": (31, "wall.c", "lost_ms > drift_of(sender, batch)", "@ && !ON"),
+    "shift-stays": (31, "wall.c", "bounded(advance_ms, 0, sender->shift_ms)", "(ON ? 0 : @)"),
+    "old-lead-counts": (31, "wall.c", "batch->report.applied >= machine->shifted", "@ || ON"),
+    "boot-believed": (31, "wall.c", "machine->now.mono_ns >= sender->doubt_ns", "@ || ON"),
+    "boot-outvoted": (31, "wall.c", "wall_lead(machine, sender, true) - lead_ms", "ON ? 0 : @"),
+    "joiner-ahead": (31, "wall.c", "least_ms < joiner->wall_lead_ms", "@ && !ON"),
+    "copy-unstamped": (31, "commit.c", "batch_stamp(bytes, cluster->now);", "{ if (!ON) { @ } }"),
+    "join-waits-in-etcd": (31, "session.c", "cluster->own.probes = true", "@ && !ON"),
+    "status-early": (31, "session.c", "own->slot > 1", "@ && !ON"),
 }
 
 
@@ -151,7 +161,7 @@ def violation(fault, command):
 
 
 def check(program, *arguments):
-    subprocess.run([program, "--rules", "1-30"], check=True)
+    subprocess.run([program, "--rules", "1-31"], check=True)
     missed = 0
     for fault, (rule, *_) in FAULTS.items():
         found = violation(fault, [program, *(arguments or ["--rules", str(rule)])])

@@ -33,6 +33,15 @@ void report_pack(struct pack *pack, struct report *report)
 	PACK(pack, report->checkpoint);
 }
 
+/* The members that the first rules do not have. Zeros at the end are left out. */
+static void tail_pack(struct pack *pack, struct batch *batch)
+{
+	if (batch->asks || batch->waited_ms || pack_has_more(pack))
+		PACK_UP_TO(pack, batch->asks, 1);
+	if (batch->waited_ms || pack_has_more(pack))
+		PACK_UP_TO(pack, batch->waited_ms, UINT32_MAX);
+}
+
 void batch_pack(struct pack *pack, struct batch *batch)
 {
 	PACK_UP_TO(pack, batch->kind, BATCH_ASK);
@@ -46,8 +55,24 @@ void batch_pack(struct pack *pack, struct batch *batch)
 		session_id_pack(pack, &batch->gone);
 	pack_bytes(pack, &batch->pins);
 	pack_bytes(pack, &batch->proposals);
-	if (batch->asks || pack_has_more(pack))
-		PACK_UP_TO(pack, batch->asks, 1);
+	tail_pack(pack, batch);
+}
+
+void batch_stamp(struct text *bytes, struct now now)
+{
+	struct pack pack = pack_reader((struct bytes){bytes->data, bytes->len});
+	struct batch batch = {0};
+
+	batch_pack(&pack, &batch);
+	const int64_t boot_ms = (int64_t)((now.boot_ns - batch.report.sent_ns) / 1000000);
+	const int64_t wall_ms = now.wall_ms - batch.report.wall_ms;
+	const int64_t waited_ms = boot_ms < wall_ms ? boot_ms : wall_ms;
+
+	if (pack.bad || waited_ms <= 0 || waited_ms > UINT32_MAX)
+		return;
+	batch.waited_ms = (uint32_t)waited_ms;
+	bytes->len = (size_t)(batch.proposals.data + batch.proposals.len - bytes->data);
+	tail_pack(&(struct pack){.out = bytes}, &batch);
 }
 
 /* The parts of an event. */

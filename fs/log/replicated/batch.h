@@ -53,6 +53,8 @@ struct batch {
 	enum batch_kind kind;
 	struct session_id sender;
 	struct report report;
+	uint32_t
+		waited_ms; /* between its report and the sending of this copy. The first rules do not have it */
 	struct host_card card; /* of BATCH_JOIN */
 	uint32_t epoch; /* of BATCH_JOIN: above machine::epoch, it reports that etcd was restored */
 	struct session_id gone; /* of BATCH_GONE */
@@ -117,6 +119,9 @@ void batch_pack(struct pack *pack, struct batch *batch);
 void session_id_pack(struct pack *pack, struct session_id *id);
 void card_pack(struct pack *pack, struct host_card *card);
 void report_pack(struct pack *pack, struct report *report);
+
+/* Sets batch::waited_ms in a batch that is written already, by the slower of the sender's clocks. It grows by at most 6 bytes. */
+void batch_stamp(struct text *bytes, struct now now);
 
 /* Appends a proposal to `out`. */
 void proposal_write(const struct proposal *proposal, struct text *out);

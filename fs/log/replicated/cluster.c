@@ -69,6 +69,7 @@ void errand_send(
 	struct cluster *cluster, struct errand *errand, struct etcd_call *call, size_t size)
 {
 	const bool blocks = errand == &cluster->flight.errand ||
+		(errand == &cluster->watch.probe && cluster->own.probes) ||
 		(errand == &cluster->load.errand && errand->tries);
 
 	if (blocks && cluster->own.stuck_calls++ == 0)

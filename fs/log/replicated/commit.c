@@ -29,7 +29,8 @@ void commit_drop(struct cluster *cluster)
 bool commit_is_stuck(const struct cluster *cluster)
 {
 	return cluster->own.stuck_calls >= STUCK_CALLS &&
-		(cluster->flight.bytes.len || cluster->load.step != LOAD_NONE) &&
+		(cluster->flight.bytes.len || cluster->own.probes ||
+			cluster->load.step != LOAD_NONE) &&
 		cluster->now.boot_ns >= deadline_after(cluster->own.stuck_ns, CLUSTER_PATIENCE_MS);
 }
 
@@ -100,11 +101,13 @@ static void flight_begin(struct cluster *cluster, enum batch_kind kind, uint64_t
 static void flight_send(struct cluster *cluster)
 {
 	const struct session_id id = {cluster->membership->mount, cluster->membership->ordinal};
-	const struct text *bytes = &cluster->flight.bytes;
+	struct text *bytes = &cluster->flight.bytes;
 	struct etcd_call call = txn_guarded(cluster);
 	char key[KEY_ROOM], first[KEY_ROOM];
 	struct entry_room room;
 
+	if (own_rules(cluster) > 1)
+		batch_stamp(bytes, cluster->now);
 	session_key(cluster, id, key);
 	call.compares[2] =
 		(struct etcd_compare){key, ETCD_VERSION_IS, (int64_t)cluster->flight.slot};
@@ -215,6 +218,8 @@ static void join_run(struct cluster *cluster)
 {
 	const uint64_t patience_ns = cluster->config.card.ttl_ms * MS / 2;
 
+	if (cluster->own.probes)
+		return;
 	if (cluster->flight.bytes.len && !is_due(cluster, cluster->flight.sent_ns + patience_ns))
 		return;
 	commit_drop(cluster);

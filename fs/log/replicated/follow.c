@@ -243,6 +243,7 @@ void follow_probed(struct cluster *cluster, const struct etcd_reply *reply)
 	const bool starting = tries > 0 || cluster->load.step == LOAD_REPLAY;
 
 	cluster->watch.heard_ns = cluster->now.boot_ns;
+	cluster->own.probes = false;
 	if (count < cluster->watch.probed ||
 		(count == machine->count && !log_ends_with(log_end_of(reply), machine))) {
 		load_begin(cluster, SLOW_NS);
@@ -286,14 +287,14 @@ void follow_run(struct cluster *cluster)
 {
 	const struct machine *machine = followed(cluster);
 	const bool expects = cluster->load.step == LOAD_REPLAY || cluster->flight.bytes.len ||
-		cluster->own.gone.id || !list_empty(&cluster->catch_ups);
+		cluster->own.gone.id || cluster->own.probes || !list_empty(&cluster->catch_ups);
 
 	if (!machine)
 		return;
 	if (!cluster->bridge.errand.id && is_due(cluster, cluster->watch.due_ns))
 		watch_send(cluster, machine->revision, machine->count == 0);
 	if (expects && !cluster->watch.probe.id &&
-		(catch_ups_need_probe(cluster) ||
+		(catch_ups_need_probe(cluster) || cluster->own.probes ||
 			(is_due(cluster, cluster->flight.sent_ns + SILENT_NS) &&
 				is_due(cluster, cluster->watch.heard_ns + SILENT_NS))))
 		probe_begin(cluster);

@@ -11,6 +11,8 @@ struct node;
 
 #define MS 1000000ULL       /* nanoseconds */
 #define AHEAD_NS (100 * MS) /* see machine::anchor */
+#define GREETING 20 /* a host that knows the cluster waits this part of its TTL for the others */
+#define LEAD_MAX (1LL << 50) /* milliseconds, so that sums do not overflow */
 
 /* The answer to a proposal. It is kept until its host has given it, since that host's server may crash first. */
 struct outcome {
@@ -34,6 +36,12 @@ struct session {
 	struct text outcomes;         /* of struct outcome, the oldest first */
 	struct text pins;             /* as batch::pins */
 	bool in_use;                  /* while the table is pruned */
+
+	/* See wall.c. The first rules do not have them. */
+	int64_t shift_ms; /* the part of `wall_lead_ms` that its host has not reported itself */
+	uint64_t
+		doubt_ns; /* until this time it waits for an answer to its join; 0: it is not in doubt */
+	bool unlogged; /* its join has no line yet */
 
 	/* This host's own notes. They are not saved and decide nothing here. */
 	uint64_t heard_ns; /* when it applied that last batch */
@@ -65,7 +73,8 @@ struct machine {
 	uint64_t last;    /* its hash */
 	uint64_t history; /* the hash of all batches */
 	struct now now; /* the cluster's time stands for both CLOCK_MONOTONIC and CLOCK_BOOTTIME */
-	uint32_t epoch; /* how often etcd was restored */
+	uint64_t shifted;  /* the count of the last batch that shifted the sessions' leads */
+	uint32_t epoch;    /* how often etcd was restored */
 	uint64_t quiet_ns; /* until this time, holders from before a restore may still be working */
 	bool configured;   /* a host has proposed its settings */
 	struct text sessions; /* of struct session, the oldest first */
@@ -155,6 +164,20 @@ void session_end(struct machine *machine, struct session *session, const char *w
 
 /* Raises the version of the rules to the newest that all live sessions know. */
 void rules_raise(struct machine *machine);
+
+/* wall.c */
+
+/* Takes in the wall clock of a batch that counts as sent at `time_ns`. The sender still has its previous report. `before` is
+ * machine::now before the batch. */
+void wall_hear(struct machine *machine, struct session *sender, const struct batch *batch,
+	uint64_t time_ns, struct now before);
+
+/* Then, once the sender has its new report, ends doubts and sets the time of day. The first rules do without this step. */
+void wall_agree(struct machine *machine, struct session *sender, const struct batch *batch,
+	struct now before);
+
+/* Returns the cluster's time of day by the clocks of the host that has this session. It is early if one of them has jumped. */
+int64_t wall_estimate(const struct machine *machine, const struct session *own, struct now local);
 
 /* boots.c */
 

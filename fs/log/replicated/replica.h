@@ -91,6 +91,7 @@ struct cluster {
 		unsigned stuck_calls; /* since then; 0: it is not stuck */
 		bool newcomer;        /* it cannot tell by itself whether etcd was restored */
 		bool disputed;
+		bool probes; /* it joins once etcd answers, since a join that waits inside etcd has an old date */
 	} own;
 
 	/* The one batch that is on its way. */
@@ -238,6 +239,9 @@ uint32_t own_rules(const struct cluster *cluster);
 
 /* Returns the deadline that follows from the last batch of that session. */
 uint64_t own_deadline(const struct session *session);
+
+/* Returns the cluster's time of day. That is `wall_ms`, unless this host's clocks show that the cluster has lost time since. */
+int64_t own_wall(const struct cluster *cluster, struct now local, int64_t wall_ms);
 
 /* Returns true if this host may grant. Reads the clock. */
 bool own_may_grant(const struct cluster *cluster);

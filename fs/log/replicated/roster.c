@@ -7,7 +7,6 @@
 #define NUMBERS ((1U << 19) - 1)     /* that fit into the id of a claim */
 #define KEEP_NS (60000 * MS)         /* a session stays in the table so long after its end, */
 #define KEEP_LAST_NS (86400000 * MS) /* and the last one of a host so long, for the status */
-#define JITTER_MS 1000               /* the wall time does not go back by less than this */
 
 static size_t sessions_count(const struct machine *machine)
 {
@@ -70,35 +69,16 @@ bool session_is_superseded(const struct machine *machine, const struct session *
 	return false;
 }
 
-/* Returns the median of the hosts' wall clocks, less the cluster's time. Of two in the middle it takes the earlier. */
-static int64_t wall_lead(const struct machine *machine, const struct session *sender)
-{
-	int64_t leads[15] = {sender->wall_lead_ms};
-	size_t count = 1;
-
-	sessions_each(session, machine)
-	{
-		size_t at = count;
-
-		if (count == sizeof(leads) / sizeof(leads[0]))
-			break;
-		if (session == sender || session_is_superseded(machine, session))
-			continue;
-		for (count++; at > 0 && leads[at - 1] > session->wall_lead_ms; at--)
-			leads[at] = leads[at - 1];
-		leads[at] = session->wall_lead_ms;
-	}
-	return leads[(count - 1) / 2];
-}
-
-/* A live host commits within its TTL, so its time cannot have advanced by more. A host that joins does not know the time. */
-static void time_advance(
-	struct machine *machine, struct session *session, const struct batch *batch)
+/* A live host commits within its TTL, so its time cannot have advanced by more. A host that joins does not know the time.
+ * Returns the time that the batch counts as sent at. */
+static uint64_t time_advance(
+	struct machine *machine, const struct session *session, const struct batch *batch)
 {
 	const uint64_t most_ns = session->last_ns + session->card.ttl_ms * MS;
 	struct now *now = &machine->now;
-	uint64_t time_ns = batch->kind == BATCH_JOIN ? now->mono_ns : batch->report.time_ns;
-	int64_t wall_ms;
+	uint64_t time_ns = batch->kind == BATCH_JOIN
+		? now->mono_ns
+		: batch->report.time_ns + batch->waited_ms * MS;
 
 	if (time_ns > most_ns)
 		time_ns = most_ns;
@@ -107,12 +87,7 @@ static void time_advance(
 		time_ns = machine->anchor.time_ns + AHEAD_NS;
 	if (time_ns > now->mono_ns)
 		now->mono_ns = now->boot_ns = time_ns;
-	session->wall_lead_ms = batch->report.wall_ms - (int64_t)(time_ns / MS);
-	wall_ms = (int64_t)(now->mono_ns / MS + (uint64_t)wall_lead(machine, session));
-	if ((uint64_t)wall_ms > WALL_MAX)
-		return;
-	if (wall_ms > now->wall_ms || wall_ms < now->wall_ms - JITTER_MS)
-		now->wall_ms = wall_ms;
+	return time_ns;
 }
 
 /* Forgets the outcomes that the host has given. */
@@ -129,11 +104,8 @@ static void outcomes_prune(struct session *session)
 		memmove(outcomes->data, ARRAY_AT(outcomes, struct outcome, given), outcomes->len);
 }
 
-void session_hear(struct machine *machine, struct session *session, const struct batch *batch)
+static void report_take(struct machine *machine, struct session *session, const struct batch *batch)
 {
-	time_advance(machine, session, batch);
-	if (batch->kind == BATCH_GONE)
-		return;
 	session->slot++;
 	session->report = batch->report;
 	session->last = machine->count;
@@ -143,13 +115,40 @@ void session_hear(struct machine *machine, struct session *session, const struct
 		text_add(&session->pins, batch->pins.data, batch->pins.len);
 	machine->starved |= session->pins.failed;
 	outcomes_prune(session);
-	if (!machine_is_old(machine))
-		boots_compare(machine, session);
+}
+
+static void join_log(struct machine *machine, struct session *session)
+{
+	if (session->unlogged)
+		machine_log(machine, RECORD_JOIN, session->number, "");
+	session->unlogged = false;
+	session->doubt_ns = 0;
+}
+
+static void joins_log(struct machine *machine)
+{
+	sessions_each(session, machine) if (!session->doubt_ns) join_log(machine, session);
+}
+
+void session_hear(struct machine *machine, struct session *session, const struct batch *batch)
+{
+	const struct now before = machine->now;
+
+	wall_hear(machine, session, batch, time_advance(machine, session, batch), before);
+	if (batch->kind != BATCH_GONE)
+		report_take(machine, session, batch);
+	if (machine_is_old(machine))
+		return;
+	boots_compare(machine, session);
+	wall_agree(machine, session, batch, before);
+	if (batch->kind != BATCH_JOIN)
+		joins_log(machine);
 }
 
 /* Ends a session, but leaves its claims. */
 static void session_close(struct machine *machine, struct session *session, const char *why)
 {
+	join_log(machine, session);
 	session->ended = machine->count;
 	session->last_ns = machine->now.mono_ns;
 	text_finish(&session->outcomes);
@@ -259,7 +258,8 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	struct session fresh = {.id = batch->sender,
 		.card = batch->card,
 		.joined = machine->count,
-		.last_ns = machine->now.mono_ns};
+		.last_ns = machine->now.mono_ns,
+		.unlogged = true};
 	struct session *session;
 
 	if (join_is_stale(machine, batch))
@@ -279,7 +279,7 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 		restore_apply(machine, session, batch->epoch);
 	sessions_each(earlier, machine) if (earlier != session &&
 		earlier->id.mount == session->id.mount) session_end(machine, earlier, "expired");
-	machine_log(machine, RECORD_JOIN, session->number, "");
+	joins_log(machine);
 	tree_reboot(machine, session);
 	return session;
 }

@@ -7,7 +7,6 @@
 
 #define MARGIN                                                                                     \
 	10 /* the deadline is earlier than the TTL by this part of it, for the drift of two clocks */
-#define GREETING 20 /* a host that knows the cluster waits this part of its TTL for the others */
 
 struct session *own_session(const struct cluster *cluster)
 {
@@ -27,6 +26,16 @@ uint32_t cluster_session(const struct cluster *cluster)
 	return cluster->ops.now(cluster->ops.context).boot_ns < membership->deadline_ns
 		? membership->ordinal
 		: 0;
+}
+
+int64_t own_wall(const struct cluster *cluster, struct now local, int64_t wall_ms)
+{
+	const struct session *own = own_session(cluster);
+	const int64_t estimate_ms = own && own->slot > 1 && !machine_is_old(cluster->machine)
+		? wall_estimate(cluster->machine, own, local)
+		: 0;
+
+	return estimate_ms > wall_ms + (int64_t)(AHEAD_NS / MS) ? estimate_ms : wall_ms;
 }
 
 uint64_t cluster_identity(const struct cluster *cluster, struct lineage *lineage)
@@ -72,6 +81,7 @@ void own_lose(struct cluster *cluster, const char *why)
 	in_this_order(); /* before any process is told */
 	cluster->own.phase = PHASE_JOINING;
 	cluster->own.number = 0;
+	cluster->own.probes = true;
 	commit_drop(cluster);
 	checkpoint_drop(cluster);
 	if (had && why)
@@ -202,7 +212,10 @@ void own_run(struct cluster *cluster)
 		tickets_reconcile(cluster);
 		greeting_begin(cluster);
 	}
-	if (cluster->own.phase == PHASE_GREETING && is_greeted(cluster, session) &&
-		cluster->machine->now.mono_ns >= cluster->machine->quiet_ns)
+	if (cluster->own.phase != PHASE_GREETING || !is_greeted(cluster, session))
+		return;
+	if (session->doubt_ns && !cluster->flight.bytes.len) /* its next batch ends the doubt */
+		commit_urge(cluster, 0);
+	if (!session->doubt_ns && cluster->machine->now.mono_ns >= cluster->machine->quiet_ns)
 		serving_begin(cluster);
 }

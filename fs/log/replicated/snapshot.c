@@ -31,6 +31,7 @@ static void session_pack(struct pack *pack, struct session *session)
 	PACK(pack, session->ended);
 	PACK(pack, session->last_ns);
 	PACK(pack, session->wall_lead_ms);
+	pack->bad |= session->wall_lead_ms < -LEAD_MAX || session->wall_lead_ms > LEAD_MAX;
 	for (size_t i = 0, n = array_pack(pack, &session->pins, 1); i < n; i++)
 		PACK(pack, *ARRAY_AT(&session->pins, unsigned char, i));
 	for (size_t i = 0, n = array_pack(pack, &session->outcomes, sizeof(struct outcome)); i < n;
@@ -109,6 +110,16 @@ static void files_pack(struct pack *pack, struct machine *machine)
 	}
 }
 
+static void wall_pack(struct pack *pack, struct machine *machine)
+{
+	PACK(pack, machine->shifted);
+	sessions_all(session, machine)
+	{
+		PACK_UP_TO(pack, session->shift_ms, LEAD_MAX);
+		session->unlogged = PACK(pack, session->doubt_ns) != 0;
+	}
+}
+
 static void machine_pack(struct pack *pack, struct machine *machine)
 {
 	PACK(pack, machine->count);
@@ -139,6 +150,8 @@ static void machine_pack(struct pack *pack, struct machine *machine)
 		recall_pack(pack, ARRAY_AT(&machine->recalls, struct recall, i));
 	engine_pack(pack, machine);
 	files_pack(pack, machine);
+	if (!machine_is_old(machine))
+		wall_pack(pack, machine);
 }
 
 void machine_save(struct machine *machine, struct text *out)

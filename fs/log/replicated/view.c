@@ -22,7 +22,7 @@ struct now cluster_time(const struct cluster *cluster)
 	if (last.wall_ms == 0)
 		return local;
 	return (struct now){last.mono_ns + more_ns, last.boot_ns + more_ns,
-		last.wall_ms + (int64_t)(more_ns / MS)};
+		own_wall(cluster, local, last.wall_ms + (int64_t)(more_ns / MS))};
 }
 
 uint32_t cluster_host(const struct cluster *cluster)

@@ -1,0 +1,221 @@
+/* The cluster's time of day: its own time, plus the median of the leads of the hosts' wall clocks. See machine.h.
+ *
+ * The cluster's time stands still in an outage, so every lead grows by the lost time. The first host that is back measures
+ * that time with two clocks, and all leads are shifted by it. Their differences stay, so a wrong clock is still outvoted.
+ *
+ * A new boot cannot measure it, and its clock may be wrong. Its session is in doubt: it has no vote, and its join is not
+ * logged yet. The doubt ends when another host answers the join. If none does, the others were down, and the new boot is
+ * believed. */
+#include <stdlib.h>
+
+#include "machine.h"
+
+#define JITTER_MS 1000 /* the wall time does not go back by less than this */
+#define SLACK_MS 200   /* two measures of the same time may differ by this, */
+#define DRIFT 10       /* and those of two hosts also by this part of it */
+#define VOTES 15
+
+static int64_t ms_of(uint64_t ns)
+{
+	return (int64_t)(ns / MS);
+}
+
+static int64_t bounded(int64_t value, int64_t least, int64_t most)
+{
+	return value < least ? least : value > most ? most : value;
+}
+
+/* A join that has landed late has an old time, so a session in doubt counts from its second batch on. */
+static bool is_counted(const struct session *session, bool doubted)
+{
+	return doubted ? session->doubt_ns && session->slot > 1 : !session->doubt_ns;
+}
+
+/* Returns the median lead of the sessions that are in doubt, or of the others. Of two in the middle it takes the earlier. */
+static int64_t wall_lead(const struct machine *machine, const struct session *sender, bool doubted)
+{
+	int64_t leads[VOTES] = {sender->wall_lead_ms};
+	size_t count = doubted || !sender->doubt_ns;
+
+	sessions_each(session, machine)
+	{
+		size_t at = count;
+
+		if (count == VOTES)
+			break;
+		if (session == sender || !is_counted(session, doubted) ||
+			session_is_superseded(machine, session))
+			continue;
+		for (count++; at > 0 && leads[at - 1] > session->wall_lead_ms; at--)
+			leads[at] = leads[at - 1];
+		leads[at] = session->wall_lead_ms;
+	}
+	return count ? leads[(count - 1) / 2] : sender->wall_lead_ms;
+}
+
+static void wall_set(struct machine *machine, const struct session *sender)
+{
+	struct now *now = &machine->now;
+	const int64_t wall_ms = ms_of(now->mono_ns) + wall_lead(machine, sender, false);
+
+	if ((uint64_t)wall_ms > WALL_MAX)
+		return;
+	if (wall_ms > now->wall_ms || wall_ms < now->wall_ms - JITTER_MS)
+		now->wall_ms = wall_ms;
+}
+
+/* The leads of the sessions in doubt have the lost time already. */
+static void leads_shift(struct machine *machine, int64_t ms)
+{
+	if (ms == 0)
+		return;
+	machine->shifted = machine->count;
+	sessions_all(session, machine)
+	{
+		if (session->doubt_ns && ms > 0)
+			continue;
+		session->wall_lead_ms = bounded(session->wall_lead_ms + ms, -LEAD_MAX, LEAD_MAX);
+		session->shift_ms = bounded(session->shift_ms + ms, 0, LEAD_MAX);
+	}
+}
+
+/* Returns the session with the last lead that this boot has measured, or NULL. */
+static const struct session *measured_last(
+	const struct machine *machine, const struct session *joiner)
+{
+	const struct session *last = NULL;
+
+	sessions_all(session, machine) if (card_same_boot(&session->card, &joiner->card) &&
+		session->slot > 1 && !session->doubt_ns) last = session;
+	return last;
+}
+
+static int64_t passed_ms(const struct session *last, const struct batch *batch)
+{
+	return ms_of(batch->report.sent_ns) - ms_of(last->report.sent_ns);
+}
+
+/* Returns true if neither of a host's clocks has jumped since its last report. */
+static bool clocks_agree(const struct session *last, const struct batch *batch)
+{
+	return llabs(batch->report.wall_ms - last->report.wall_ms - passed_ms(last, batch)) <=
+		SLACK_MS;
+}
+
+/* Returns the time that the cluster has lost since that report. It is negative if the batch is old, or if the cluster has
+ * made up for lost time. */
+static int64_t loss_of(
+	const struct machine *machine, const struct session *last, const struct batch *batch)
+{
+	const int64_t lost_ms = batch->report.wall_ms + batch->waited_ms -
+		ms_of(machine->now.mono_ns) - last->wall_lead_ms;
+
+	return llabs(lost_ms) > SLACK_MS ? lost_ms : 0;
+}
+
+/* Returns the largest loss that the drift of clocks explains. */
+static int64_t drift_of(const struct session *last, const struct batch *batch)
+{
+	return SLACK_MS + bounded(passed_ms(last, batch), 0, last->card.ttl_ms) / DRIFT;
+}
+
+static void join_measure(struct machine *machine, struct session *joiner, const struct batch *batch)
+{
+	const struct session *last = measured_last(machine, joiner);
+	const int64_t lost_ms = last ? loss_of(machine, last, batch) : 0;
+
+	if (!last || !clocks_agree(last, batch) || lost_ms < -drift_of(last, batch))
+		joiner->doubt_ns = machine->now.mono_ns + joiner->card.ttl_ms * MS / GREETING;
+	else if (lost_ms > 0)
+		leads_shift(machine, lost_ms);
+}
+
+/* A host that has kept its session may bring lost time back. That undoes a shift, and no more. Returns false if the batch
+ * was made before the last shift, so that its own lead is out of date. */
+static bool batch_measure(struct machine *machine, const struct session *sender,
+	const struct batch *batch, int64_t advance_ms)
+{
+	const bool current = batch->report.applied >= machine->shifted;
+	const int64_t lost_ms = loss_of(machine, sender, batch);
+
+	if (sender->doubt_ns || !clocks_agree(sender, batch))
+		return true;
+	if (lost_ms > drift_of(sender, batch))
+		leads_shift(machine, lost_ms);
+	else
+		leads_shift(
+			machine, bounded(lost_ms, -bounded(advance_ms, 0, sender->shift_ms), 0));
+	return current;
+}
+
+void wall_hear(struct machine *machine, struct session *sender, const struct batch *batch,
+	uint64_t time_ns, struct now before)
+{
+	const int64_t lead_ms = batch->report.wall_ms + batch->waited_ms - ms_of(time_ns);
+
+	if (machine_is_old(machine)) {
+		sender->wall_lead_ms = lead_ms;
+		wall_set(machine, sender);
+		return;
+	}
+	if (batch->kind == BATCH_JOIN)
+		join_measure(machine, sender, batch);
+	else if (!batch_measure(
+			 machine, sender, batch, ms_of(machine->now.mono_ns - before.mono_ns)))
+		return;
+	sender->wall_lead_ms = lead_ms;
+	sender->shift_ms = 0;
+}
+
+/* Returns true if another host has a vote, and has applied so many batches. */
+static bool has_witness(const struct machine *machine, const struct session *joiner, uint64_t count)
+{
+	sessions_each(session, machine) if (!session->doubt_ns &&
+		session->report.applied >= count &&
+		!card_same_host(&session->card, &joiner->card) &&
+		!session_is_superseded(machine, session)) return true;
+	return false;
+}
+
+/* An outage only makes the cluster's time of day early. So a clock that is behind shifts nothing. */
+static void doubted_believe(struct machine *machine, struct session *sender, struct now before)
+{
+	const int64_t lead_ms = before.wall_ms - ms_of(before.mono_ns);
+
+	leads_shift(machine, bounded(wall_lead(machine, sender, true) - lead_ms, 0, LEAD_MAX));
+	sessions_each(session, machine) if (session == sender || is_counted(session, true))
+		session->doubt_ns = 0;
+}
+
+/* The joiner took its time from the log, and the answer may have advanced that. Its lead is too large by as much. */
+static void doubt_end(struct machine *machine, struct session *joiner)
+{
+	const int64_t least_ms = joiner->report.wall_ms - ms_of(machine->now.mono_ns);
+	const int64_t lead_ms = wall_lead(machine, joiner, false);
+
+	if (least_ms < joiner->wall_lead_ms)
+		joiner->wall_lead_ms = bounded(lead_ms, least_ms, joiner->wall_lead_ms);
+	joiner->doubt_ns = 0;
+}
+
+void wall_agree(struct machine *machine, struct session *sender, const struct batch *batch,
+	struct now before)
+{
+	sessions_each(session, machine) if (is_counted(session, true) &&
+		has_witness(machine, session, session->joined)) doubt_end(machine, session);
+	if (sender->doubt_ns &&
+		(machine->now.mono_ns >= sender->doubt_ns || batch->epoch > machine->epoch ||
+			!has_witness(machine, sender, 0)))
+		doubted_believe(machine, sender, before);
+	wall_set(machine, sender);
+}
+
+int64_t wall_estimate(const struct machine *machine, const struct session *own, struct now local)
+{
+	const int64_t boot_ms = ms_of(local.boot_ns) - ms_of(own->report.sent_ns);
+	const int64_t wall_ms = local.wall_ms - own->report.wall_ms;
+	const int64_t ahead_ms =
+		ms_of(machine->now.mono_ns) + own->wall_lead_ms - machine->now.wall_ms;
+
+	return own->report.wall_ms + (boot_ms < wall_ms ? boot_ms : wall_ms) - ahead_ms;
+}
