@@ -120,6 +120,10 @@ for spec in "${specs[@]}"; do
 	: >"a/$spec" || fail "$spec is refused after the upgrade: $(<a/why)"
 done
 let_go "$slot"
+migrated() {
+	[[ $(etcd_ctl get --print-value-only lokt/@checkpoints/test) = 4* ]]
+}
+wait_until 10 migrated || fail "the cluster still needs etcd's history"
 "$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
 told "version 2 of the rules"
 check "this build still serves" served_by "$NEW"

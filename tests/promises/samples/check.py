@@ -18,9 +18,9 @@ VIEWS = ["/_raft/health", "cluster/status", "cluster/wal-stats", "locks", "mosai
          "security/stats", "/api/items?name=again"]
 
 
-def unpack(name: str) -> Any:
+def unpack(name: str, version: str = "8bc865d") -> Any:
     """Unpacks a sample into the working directory, and returns what is expected of it."""
-    sh(f'tar -xpJf "$SAMPLES/{name}-8bc865d.txz"')
+    sh(f'tar -xpJf "$SAMPLES/{name}-{version}.txz"')
     return load("expected.json")
 
 
@@ -55,10 +55,25 @@ def single() -> Outputs:
     return {}
 
 
-def cluster() -> Outputs:
-    want = unpack("cluster")
+def compact() -> None:
+    """Drops all of etcd's history, as another of its users may."""
+    sh("etcdctl --endpoints $CLIENT_URL compact $(etcdctl --endpoints $CLIENT_URL put other x -w json | jq .header.revision)")
+
+
+def cluster(version: str = "8bc865d") -> Outputs:
+    want = unpack("cluster", version)
     sh(f"$(command -v etcdutl || echo etcdctl) snapshot restore etcd.db {etcd_member()}")
-    with etcd() as options, mounted(options + ",host=a,state=$PWD/state,session_ttl=10s"):
+    with etcd() as options:
+        outputs, left = cluster_use(options, want)
+        compact()
+        with mounted(options + ",host=d,state=$PWD/later"):
+            same("after a compaction", left, contents("m"))
+    return outputs
+
+
+def cluster_use(options: str, want: Any) -> tuple[Outputs, Any]:
+    """Returns what the commands print, and what the cluster has at the end."""
+    with mounted(options + ",host=a,state=$PWD/state,session_ttl=10s"):
         all_is_there("cluster", want)
         with mounted(options + ",host=c,state=$PWD/new,etcd_quota=1G", "c"):
             same("a new host", want["contents"], contents("c"))
@@ -66,12 +81,13 @@ def cluster() -> Outputs:
             sh("truncate -s 600K c/files/d/file", 1)  # the cluster has max_file_size=512K
             sh("lokt guard x -- lokt guard x -n --mount c -- true", 2)
             all_can_be_used()
+            until("the cluster is migrated", lambda: "history_from" not in load("m/status.json")["cluster"])
             return {
                 "status --hosts": sh_json("lokt status --hosts --json"),
                 "cluster status": load("m/status/stage.json"),
                 "cluster verify": sh_json("lokt audit verify --json"),
                 "cluster audit": events("join gone", want["log_bytes"]),
-            }
+            }, contents("m")
 
 
 def playground_items(want: Any) -> Outputs:
@@ -132,7 +148,8 @@ def playground() -> Outputs:
 
 def main(part: str) -> int:
     work_anew()
-    outputs = {"single": single, "cluster": cluster, "playground": playground, "surface": surface}[part]()
+    outputs = {"single": single, "cluster": cluster, "entries": lambda: cluster("rules-2"), "playground": playground,
+               "surface": surface}[part]()
     for name, value in outputs.items():
         promised = set(load(SAMPLES / "surface-8bc865d.json")[name])
         same(f"{name} lacks", [], sorted(promised - members(value)))

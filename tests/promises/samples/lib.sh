@@ -18,7 +18,7 @@ prepare() {
 	[ -x "$LOKTFS" ] && [ -x "$LOKT" ] || fail "loktfs and lokt are not built in $LOKT_BUILD"
 	for part; do
 		case $part in
-		cluster)
+		cluster | entries)
 			. "$lib_tree/tests/harness/etcd-lib.sh"
 			CLIENT_URL=http://127.0.0.1:$(etcd_port) PEER_URL=http://127.0.0.1:$(etcd_port)
 			export CLIENT_URL PEER_URL

@@ -60,13 +60,13 @@ def crash(*points: str) -> None:
     sh("flock state/lock true")
 
 
-def pack(name: str, want: dict[str, Any], paths: str) -> None:
+def pack(name: str, want: dict[str, Any], paths: str, version: str = "8bc865d") -> None:
     if tally["failed"]:
         return
     with open("expected.json", "w") as file:
         json.dump(want, file)
     sh("tar --sparse --sort=name --numeric-owner --exclude='*.log' --exclude='*.tmp' "
-       f'-cJf "$SAMPLES/{name}-8bc865d.txz" expected.json {paths}')
+       f'-cJf "$SAMPLES/{name}-{version}.txz" expected.json {paths}')
 
 
 def make_single() -> None:
@@ -96,9 +96,12 @@ def make_cluster() -> None:
             until("etcd has a checkpoint", lambda: load("m/status.json")["cluster"]["checkpoint"])
             sh(LATE)
             want = expected() | {"cluster": pick(load("m/status.json")["cluster"], "name id epoch")}
+            has_entries = load("m/status.json")["cluster"]["rules"] > 1
             crash("m", "b")
+            if has_entries:
+                check.compact()
             sh("etcdctl --endpoints $CLIENT_URL snapshot save etcd.db")
-    pack("cluster", want, "state etcd.db")
+    pack("cluster", want, "state etcd.db", "rules-2" if has_entries else "8bc865d")
 
 
 def items_fill() -> str:
