@@ -114,9 +114,9 @@ Durations are as in *lokt*(5).
 
 *user=*_name_, *password_file=*_file_
 	A user of etcd, who may read and write the prefix _lokt/_. In /etc/fstab write *etcd_user=*,
-	since *mount*(8) keeps *user=* for itself. The user also needs the role _root_ on etcd
-	3.4.42, 3.5.28, 3.6 and later. Without it, those may refuse to compact or to tell their size,
-	and fill up without a warning. *user=*_name_*:*_password_ works too, but *ps*(1) shows it.
+	since *mount*(8) keeps *user=* for itself. etcd 3.4.42, 3.5.28, 3.6 and later let only the
+	role _root_ compact, so give that role or *compact=no*. Some of them also tell their size only to
+	_root_, and then fill up without a warning. *user=*_name_*:*_password_ works too, but *ps*(1) shows it.
 
 *host=*_name_
 	The name of this host in the status and the log. Default: that of the machine.
@@ -127,6 +127,10 @@ Durations are as in *lokt*(5).
 
 *etcd_quota=*_size_
 	etcd's *--quota-backend-bytes*, which it does not tell before version 3.6. Default: 2G.
+
+*compact=no*
+	Never compact etcd. Give it on each host if other programs use the history of this etcd, and
+	let those or etcd's *--auto-compaction-retention* compact it. Default: _yes_.
 
 *no_resend*
 	For tests: act as on a kernel before Linux 6.9, which does not resend requests.
@@ -318,12 +322,17 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 
 *Upgrading*
 	Run *loktfs --upgrade* on one host after another. New rules begin once all hosts know them.
-	An older *loktfs* is refused from then on.
+	An older *loktfs* is refused from then on. A host without a session does not count, so
+	an outage during the upgrade can shut out the hosts that are left. Upgrade them then.
+
+	A cluster of version 0.1.0 has its log in etcd's history. Keep auto-compaction off until its
+	last host is upgraded; *lokt doctor* warns until then. Such a cluster also keeps all others
+	in that etcd from compacting it. If it is unused, remove it or mount it once with this version.
 
 *etcd*
-	Turn auto-compaction off. Lokt stores checkpoints and compacts etcd itself, up to the oldest
-	revision that any Lokt cluster there needs. That drops the history of other keys too, so
-	prefer an etcd of its own. To remove a cluster, delete the prefix _lokt/NAME/_ and the key
+	Any compaction and any snapshot of etcd is safe. Lokt stores checkpoints, deletes the log
+	before them, and then compacts etcd. That drops the history of other keys too, so mount with
+	*compact=no* on a shared etcd. To remove a cluster, delete the prefix _lokt/NAME/_ and the key
 	_lokt/@checkpoints/NAME_. etcd has the contents of all files unencrypted.
 
 *lokt status --hosts* and *lokt doctor* help to tell these failures apart:
@@ -351,14 +360,13 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :  Replace it. If its address changes, mount again, host by host.
 |  etcd loses its quorum
 :  Opens wait within their timeout. Changes and tries fail with *EIO* after 5 s, and may still happen.
-   Reads show the last state, but wait for such changes in their folder. A server that restarts
+   From then on new ones fail at once. Reads show the last state, but wait for such changes in their folder. A server that restarts
    meanwhile has no state to show. All holds are lost after 0.57 to 0.9 of *session_ttl*.
 :  Bring the members back. Leases, cooldowns and freezes last longer by the time without a session.
 |  etcd fills up
 :  A warning at 60% of the quota. Writes to files fail with *ENOSPC* from 75% on, or once the files take a
    tenth of the quota. When it is full, all is as without a quorum.
-:  Remove files or raise the quota. Then *etcdctl defrag* and *etcdctl alarm disarm*. If you also
-   compact it, keep the hosts mounted.
+:  Remove files or raise the quota. Then *etcdctl compact*, *etcdctl defrag* and *etcdctl alarm disarm*.
 |  A host's disk is full
 :  Its copy of the audit log gets a gap. Locks work.
 :  Free some space.
@@ -368,15 +376,15 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 |  etcd is restored from a backup
 :  All holds are lost, and none is granted for *session_ttl*. Leases, freezes and files are those of the
    backup. Tokens jump above all earlier ones.
-:  Keep etcd down for *session_ttl* before the restored one starts. Mount a host with its old state
+:  Keep etcd down for *session_ttl* before the restored one starts, with or without
+   *--bump-revision*. Mount a host with its old state
    directory first: a new host cannot notice the restore.
 |  etcd is empty, or another one
 :  The mount fails, or acts as without a quorum.
 :  Check *etcd=*, or restore a backup. Empty state directories start a new cluster, with tokens from 1.
-|  Another program compacts etcd
-:  Only the running hosts have the state, until one stores a checkpoint within seconds. A host that
-   joins waits for that.
-:  Turn that off. If no host runs, restore a backup from before the compaction.
+|  etcd finds a request too large
+:  That write fails with *EFBIG*.
+:  Allow 1.5 MiB in *--max-request-bytes*, which is its default, and in any proxy.
 |  A certificate expires
 :  Connections that are open continue. After a reconnect all is as without a quorum.
 :  Replace the files. They are read at each reconnect.
