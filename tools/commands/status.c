@@ -231,7 +231,9 @@ static void waiter_rows(struct table *table, const cJSON *status)
 
 static void one_print(const cJSON *status)
 {
-	const char *name = json_text(status, "name"), *state = json_text(status, "state");
+	const bool lost = json_is(status, "state", "free") && json_count(status, "lost_locks") > 0;
+	const char *name = json_text(status, "name");
+	const char *state = lost ? "in use on this host" : json_text(status, "state");
 	const cJSON *freeze = json_object(status, "freeze");
 	bool colour = output_colour(stdout);
 	struct table table = {0};
@@ -246,7 +248,9 @@ static void one_print(const cJSON *status)
 	waiter_rows(&table, status);
 	table_print(&table, colour);
 	table_finish(&table);
-	if (json_object(status, "file") && !json_object(status, "holder"))
+	lost_print(status, "");
+	if (json_object(status, "file") && !json_object(status, "holder") &&
+		json_count(status, "lost_locks") == 0)
 		printf("the %s exists and is not locked; lokt why says whether it is in use\n",
 			json_text(json_object(status, "file"), "type"));
 	removed_print(status, "");
@@ -269,6 +273,7 @@ static int status_print(const struct target *target)
 	} else {
 		cluster_warn(json_object(status, "cluster"));
 		all_print(status);
+		lost_print(status, "");
 	}
 	cJSON_Delete(status);
 	return 0;

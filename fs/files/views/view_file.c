@@ -14,6 +14,7 @@
 #include "fs/system/restart.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/text_file.h"
+#include "fs/files/plain/lost_lock.h"
 #include "why_file.h"
 
 /* An open, or a question for the size, that waits for the answers of its batch: rendering must not hold those up. */
@@ -75,6 +76,19 @@ static void status_render(const struct daemon *daemon, const struct view *view, 
 	view_totals(view, text);
 	if (daemon->host.backend->status)
 		daemon->host.backend->status(&daemon->host, text);
+	lost_locks_view(daemon, NULL, text);
+	text_put(text, "}\n");
+}
+
+/* Writes status/NAME.json: the engine's object, with one more member that only this host knows. */
+static void name_render(
+	const struct daemon *daemon, const struct view *view, const char *name, struct text *text)
+{
+	view_name(view, name, true, text);
+	if (text->failed)
+		return;
+	text->len--; /* its closing brace */
+	lost_locks_view(daemon, name, text);
 	text_put(text, "}\n");
 }
 
@@ -122,8 +136,7 @@ static void node_render(struct daemon *daemon, fuse_req_t req, uint64_t number, 
 		lease_parse(inode->text, strlen(inode->text), &spec);
 		view_lease(&view, &spec, text);
 	} else if (inode) {
-		view_name(&view, inode->text, true, text);
-		text_put(text, "\n");
+		name_render(daemon, &view, inode->text, text);
 	}
 }
 

@@ -91,7 +91,7 @@ def ended(path: str) -> Check:
 
 
 def outage(path: str) -> None:
-    Process(path, "flock(EX)")
+    holder = Process(path, "flock(EX)")
     checks = [case(f"{folder}/{case.__name__}-{lock}", lock)
               for case, folder in ((exclusive, "run"), (shared, "files"), (again, "run")) for lock in KINDS]
     checks += [upgrade("run/upgrade"), ended("run/ended")]
@@ -103,6 +103,9 @@ def outage(path: str) -> None:
     rival.does("flock(EX | NB)", "EAGAIN")
     shell('lokt_die && "$LOKTFS" --upgrade "$M" && wait_until 15 serving m')
     rival.does("flock(EX | NB)", "EAGAIN")
+    lost = f"pid {holder.pid} lost its lock on {path}"
+    shell(f"code 2 why {path} && told '{lost}' && code 0 status && told '{lost}'")
+    shell(f"code 0 status {path} && told '{lost}' && told 'in use on this host'")
     for check in checks:
         check()
 
