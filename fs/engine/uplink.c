@@ -1,11 +1,13 @@
 /* The backend of a host in a cluster. See uplink.h and backend.h. */
 #include "uplink.h"
 
+#include <syslog.h>
 #include <unistd.h>
 
 #include "core/base/timer.h"
 #include "core/rules/hosts.h"
 #include "fs/carry/carry.h"
+#include "fs/system/message.h"
 #include "fs/system/restart.h"
 #include "fs/system/wire.h"
 #include "removed.h"
@@ -82,7 +84,12 @@ static void uplink_step(struct host *host, struct event *event)
 
 static void uplink_start(struct host *host, const struct settings *settings, int signal)
 {
-	(void)signal;
+	if (host->journal.restored && signal < 0)
+		message(LOG_NOTICE,
+			"restored has no effect in a cluster: etcd has the tokens, and a host with "
+			"a "
+			"newer state directory notices when etcd is restored; if all were restored "
+			"together, run lokt export | lokt import -");
 	removed_clean(host);
 	host_configure(host, settings);
 }

@@ -71,6 +71,7 @@ static bool begin(struct daemon *daemon)
 	if (again)
 		revival_begin(daemon);
 	strcpy(daemon->host.journal.mount, head->mount);
+	daemon->host.journal.restored = daemon->options.restored;
 	sscanf(head->mount, "%31[^/]", daemon->orphans.device);
 	host_start(&daemon->host, &daemon->options.settings, again ? head->signal : -1);
 	if (head->first_token == 0) {

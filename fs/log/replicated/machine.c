@@ -23,6 +23,7 @@ void machine_begin_epoch(struct machine *machine, uint32_t epoch)
 	struct record record = record_new(RECORD_CHECKPOINT, 0);
 
 	machine->epoch = epoch;
+	epoch = epoch / EPOCH_RESTORES + epoch % EPOCH_RESTORES;
 	record.next_token = epoch * EPOCH_TOKENS + 1;
 	record.token_limit = INT64_MAX;
 	record.change.node =
@@ -213,6 +214,27 @@ static struct outcome yield_apply(struct machine *machine, struct event *event)
 	return machine_step(machine, event);
 }
 
+static uint64_t next_token(const struct machine *machine)
+{
+	struct record record;
+
+	engine_checkpoint(machine->engine, &record);
+	return record.next_token;
+}
+
+/* A jump may end just below the next epoch, so that one is skipped too. */
+static struct outcome import_step(struct machine *machine, struct event *event)
+{
+	const uint64_t before = next_token(machine);
+	const struct outcome outcome = machine_step(machine, event);
+	const uint64_t after = next_token(machine), skipped = after / EPOCH_TOKENS + 1;
+
+	if (after > before && skipped > machine->epoch / EPOCH_RESTORES)
+		machine->epoch =
+			(uint32_t)skipped * EPOCH_RESTORES + machine->epoch % EPOCH_RESTORES;
+	return outcome;
+}
+
 /* Forgets the recalls of holds that have ended. */
 static void recalls_prune(struct machine *machine)
 {
@@ -249,6 +271,7 @@ static struct outcome command_apply(
 	switch (event->kind) {
 	case EVENT_BREAK: return break_apply(machine, event);
 	case EVENT_YIELD: return yield_apply(machine, event);
+	case EVENT_IMPORT: return import_step(machine, event);
 	case EVENT_CHANGE: return tree_change(machine, proposal);
 	case EVENT_WRITE: return tree_edit(machine, proposal);
 	default: return machine_step(machine, event);

@@ -14,6 +14,10 @@ struct node;
 #define GREETING 20 /* a host that knows the cluster waits this part of its TTL for the others */
 #define LEAD_MAX (1LL << 50) /* milliseconds, so that sums do not overflow */
 
+/* machine::epoch counts the restores of etcd below this number. Each multiple of it stands for an epoch that an import has
+ * skipped. Hosts remember the sum, so a restore begins above imported tokens. */
+#define EPOCH_RESTORES 65536
+
 /* The answer to a proposal. It is kept until its host has given it, since that host's server may crash first. */
 struct outcome {
 	uint64_t ticket;
@@ -74,7 +78,7 @@ struct machine {
 	uint64_t history; /* the hash of all batches */
 	struct now now; /* the cluster's time stands for both CLOCK_MONOTONIC and CLOCK_BOOTTIME */
 	uint64_t shifted;  /* the count of the last batch that shifted the sessions' leads */
-	uint32_t epoch;    /* how often etcd was restored */
+	uint32_t epoch; /* see EPOCH_RESTORES */
 	uint64_t quiet_ns; /* until this time, holders from before a restore may still be working */
 	bool configured;   /* a host has proposed its settings */
 	struct text sessions; /* of struct session, the oldest first */

@@ -232,7 +232,7 @@ static void restore_apply(struct machine *machine, const struct session *reporte
 {
 	char detail[DETAIL_MAX + 1];
 
-	snprintf(detail, sizeof(detail), "restored,epoch=%u", epoch);
+	snprintf(detail, sizeof(detail), "restored,epoch=%u", epoch % EPOCH_RESTORES);
 	machine_log(machine, RECORD_RECOVER, reporter->number, detail);
 	machine_begin_epoch(machine, epoch);
 	for (size_t i = 0; i < sessions_count(machine); i++) {

@@ -142,7 +142,7 @@ void cluster_view(const struct cluster *cluster, struct text *text)
 	text_key_u64(text, "batches", machine->count);
 	text_key_u64(text, "revision", (uint64_t)machine->revision);
 	text_key_u64(text, "checkpoint", machine->checkpoint.count);
-	text_key_u64(text, "epoch", machine->epoch);
+	text_key_u64(text, "epoch", machine->epoch % EPOCH_RESTORES);
 	text_key_u64(text, "rules", hosts_settings(machine->engine)->rules);
 	text_key_u64(text, "used_bytes", cluster->quota.used);
 	text_key_u64(text, "quota_bytes", cluster->quota.size);
