@@ -40,7 +40,7 @@ enum carry_kind {
 	CARRY_AUDIT,
 	CARRY_VIEW,
 	CARRY_DIR,
-	CARRY_NODE, /* a file of run/ or files/ */
+	CARRY_NODE, /* a file of run/ or files/; without an inode, the note of a lock: see files/plain/lost_lock.c */
 };
 
 /* An open file: what a new server needs to go on with it. Its place in the table, with the generation above

@@ -41,8 +41,8 @@ static void only_the_large_request_fails(void)
 	succeeds(before);
 	ends(large, ERR_TOO_BIG);
 	succeeds(after);
-	store.request_max = 1000;
-	for (const int64_t version = store_get(POINTER_KEY).version, end = store.revision + 500;
+	store.request_max = hosts[0].config.part_size - 1;
+	for (const int64_t version = store_get(POINTER_KEY).version, end = store.revision + 1000;
 		store_get(POINTER_KEY).version < version + 2; beats(0, 1))
 		expect(store.revision < end);
 	expect(!hold->lost);
@@ -64,9 +64,9 @@ static void a_host_that_is_cut_off_fails_at_once(void)
 
 	a_pause_is_no_outage();
 	net.hosts[0].cut = world.now + 2 * TTL;
-	ends(act_change(on(0), RECORD_MKDIR, "d"), ERR_LOG);
+	ends(act_change(on(0), RECORD_CREATE, "d"), ERR_LOG);
 	pass(10 * MS);
-	change = act_change(on(0), RECORD_MKDIR, "d");
+	change = act_change(on(0), RECORD_CREATE, "d");
 	wait = waiter(0, "a");
 	expect(change->done && change->answer.err == ERR_LOG);
 	succeeds(wait);

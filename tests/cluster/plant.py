@@ -67,7 +67,7 @@ FAULTS = {
     "no-waiters": (12, "replica.c", "waiter_write(claim, text);", "if (!ON) { @ }"),
     "restore-unnoticed": (13, "load.c", "history_is_lost(cluster, machine, lines_lost)", "@ && !ON"),
     "restore-no-wait": (13, "roster.c", "machine->quiet_ns < until_ns", "@ && !ON"),
-    "restore-old-tokens": (13, "machine.c", "epoch * EPOCH_TOKENS", "(ON ? 0 : @)"),
+    "restore-old-tokens": (13, "machine.c", "restores) * EPOCH_TOKENS", "@ * !ON"),
     "any-cluster": (14, "load.c", "id == hash_bits(reply->value)", "@ || ON"),
     "leap-believed": (15, "cluster.c", "boot_ns <= wall_ns + JUMP_NS", "@ || ON"),
     "time-unclamped": (15, "roster.c", "time_ns > most_ns", "@ && !ON"),
@@ -131,6 +131,13 @@ FAULTS = {
     "copy-unstamped": (31, "commit.c", "batch_stamp(bytes, cluster->now);", "{ if (!ON) { @ } }"),
     "join-waits-in-etcd": (31, "session.c", "cluster->own.probes = true", "@ && !ON"),
     "status-early": (31, "session.c", "own->slot > 1", "@ && !ON"),
+    "large-repeated": (32, "flight.c", "!cluster->flight.taken || cluster->flight.refused_ns", "@ || ON"),
+    "large-fails-all": (32, "flight.c", "proposals_fit(proposals, 0) == cluster->flight.taken", "@ || ON"),
+    "refused-never-lands": (32, "flight.c", "own->report.sent_ns != refused_ns", "(@ || ON)"),
+    "large-parts": (32, "checkpoint.c", "cluster->config.part_size < 2 * LEAST_PART", "@ || ON"),
+    "stuck-waits": (33, "queue.c", "commit_is_stuck(cluster)", "@ && !ON"),
+    "pause-is-outage": (33, "commit.c", ">= STUCK_CALLS", ">= (ON ? 1 : STUCK_CALLS)"),
+    "stranger-believed": (34, "load.c", "reply->doubtful", "@ && !ON"),
 }
 
 
@@ -161,7 +168,7 @@ def violation(fault, command):
 
 
 def check(program, *arguments):
-    subprocess.run([program, "--rules", "1-31"], check=True)
+    subprocess.run([program, "--rules", "1-34"], check=True)
     missed = 0
     for fault, (rule, *_) in FAULTS.items():
         found = violation(fault, [program, *(arguments or ["--rules", str(rule)])])

@@ -60,7 +60,8 @@ static void charter_refuse(struct cluster *cluster, const char *found)
 {
 	cluster_say(cluster, LOG_ERR,
 		"cannot join %s: this host belongs to the cluster with the id %016" PRIx64
-		", but etcd has %.16s; check etcd=, or use an empty state directory",
+		", but etcd has %.16s; check etcd=, or use an empty state directory; lokt export "
+		"and lokt import move data between clusters",
 		cluster->config.name, cluster->membership->lasting.cluster, found);
 	cluster->member++;
 	if (cluster->membership->ordinal == 0)

@@ -20,14 +20,14 @@
 
 void machine_begin_epoch(struct machine *machine, uint32_t epoch)
 {
+	const uint32_t restores = epoch % EPOCH_RESTORES;
 	struct record record = record_new(RECORD_CHECKPOINT, 0);
 
 	machine->epoch = epoch;
-	epoch = epoch / EPOCH_RESTORES + epoch % EPOCH_RESTORES;
-	record.next_token = epoch * EPOCH_TOKENS + 1;
+	record.next_token = (epoch / EPOCH_RESTORES + restores) * EPOCH_TOKENS + 1;
 	record.token_limit = INT64_MAX;
 	record.change.node =
-		epoch * EPOCH_NODES < NODE_LAST - EPOCH_NODES ? epoch * EPOCH_NODES : 0;
+		restores * EPOCH_NODES < NODE_LAST - EPOCH_NODES ? restores * EPOCH_NODES : 0;
 	engine_replay(machine->engine, &record);
 }
 

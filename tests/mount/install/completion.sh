@@ -62,7 +62,7 @@ loktfs --|--debug --foreground --help --upgrade --version
 loktfs --fore|--foreground
 loktfs dir/s|dir/sub
 lokt status --ho|--hosts
-loktfs -o c|ca= cert= cluster=
+loktfs -o c|ca= cert= cluster= compact=
 loktfs -o ke|key=
 loktfs -o pass|password_file=
 loktfs -o et|etcd= etcd_quota=
