@@ -704,17 +704,24 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
   files fence their descriptors.
 - On a host that is cut off, only *lokt guard* ends a job. A job under *flock*(1) or a shell's
   redirection keeps running while another host gets its lock.
+- A lock on a file in *run/* or *files/* that was lost with the session still excludes the other
+  processes of its own host, until its holder unlocks or closes the file. A try fails with *EAGAIN*,
+  and *why* names the holder. A waiter waits on its host, in no queue, and holds up no other host.
+  The holder itself may lock the file again. A hold in *locks/* does not exclude others in this way.
 - The holder's host ends a hold that expires or is broken, after it has told the holder. If that host
   is silent, the hold stays until its session ends, although *rm* has succeeded.
 - A request that cannot wait fails with *EIO* if it is not committed within 5 s. A change may still
   happen after that. A write is safe from a power failure when it returns.
+- A host that has tried to commit for 5 s fails such requests at once, except renewals.
+- A write that etcd finds too large fails with *EFBIG*.
 - Locks and files are stored in etcd, not in the state directory.
 - The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
   keeps the present values.
 - Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
-- A file in *run/* is removed when the host that created it has rebooted and no process has it open.
-- Files get the median time of the hosts' clocks. That time is behind for up to *session_ttl* after most
-  hosts were down, and a host that is cut off shows old times. Do not judge a lock by the time of its file.
+- A file in *run/* is removed when the host that created it has rebooted, its earlier session has ended,
+  and no process has it open. After a crash that takes up to *session_ttl*.
+- Files and lines get the median time of the hosts' clocks. A change that has waited inside etcd has the
+  time at which it was sent. Do not judge a lock by the time of its file.
 - A removed file counts towards its owner's limits for a few more seconds.
 - A PID in a file means nothing on another host. Use *flock* instead.
 
@@ -733,6 +740,10 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 	The number of commits, etcd's revision of the last, the commit of the last checkpoint, the
 	number of restores, the version of the rules, and etcd's size.
 
+*compacts*, *compaction_denied*, *history_kept_for*, *history_from*
+	Whether this host compacts etcd, and whether etcd has denied that. The last two name a cluster of
+	version 0.1.0 that needs etcd's history, and its oldest revision.
+
 *hosts*
 	Each has *name*, *id*, *self*, *state* (_live_, _silent_, _differs_ or _gone_), *ttl_ms*, *rules*,
 	and what it last reported: its *seq*, how many commits it is *behind*, how long ago that was
@@ -740,7 +751,14 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 
 *members*
 	Each member of etcd with its *address*, whether it is *reachable* and the *leader*, its
-	*version*, and an *error* or *alarms*.
+	*version*, and an *error* or *alarms*. A *stranger* belongs to another etcd, as do the
+	*stranger_addresses* of a name. A *learner* has no vote. With *status_denied*, etcd does not tell
+	the version and the sizes.
+
+*status.json* and *status/*_NAME_*.json* also have *lost_locks*, if there are any: the locks on files that
+processes of this host have lost with the session and have not unlocked. Each has *name*, *mode*, *pid*,
+*pid_start_ns*, *pid_status* and the number of local *waiters*. It also has *kind*, *owner* and *uid*,
+unless version 0.1.0 granted and lost it.
 
 The audit log is the same on all hosts, byte for byte. It has no *start*, *stop* or *checkpoint*, no
 crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.

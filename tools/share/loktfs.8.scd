@@ -106,7 +106,9 @@ Durations are as in *lokt*(5).
 
 *cluster=*_name_, *etcd=*_url_
 	Share the mount with all hosts that give this name, see *MANY HOSTS*. Give *etcd=* once for
-	each member of etcd, up to nine.
+	each member of etcd, up to nine, or a list as in _etcd=e1,e2,e3_. An address takes no user or
+	password. If a name has several IP addresses, the host leaves one whose member has no leader,
+	is a learner, or belongs to another etcd.
 
 *ca=*_file_, *cert=*_file_, *key=*_file_
 	The certificate that signed etcd's (default: those of the system), and this host's
@@ -131,6 +133,13 @@ Durations are as in *lokt*(5).
 *compact=no*
 	Never compact etcd. Give it on each host if other programs use the history of this etcd, and
 	let those or etcd's *--auto-compaction-retention* compact it. Default: _yes_.
+
+*restored*
+	The state directory was copied back from a backup, so its tokens may have been granted already.
+	Tokens jump to the time of day in microseconds. If an import has put them ahead of that, they jump
+	by the age of the backup in microseconds. So the clock must be right. Only a new mount jumps, not a
+	restart or an upgrade of its server, and the option does no harm in fstab. In a cluster it only
+	prints a notice.
 
 *no_resend*
 	For tests: act as on a kernel before Linux 6.9, which does not resend requests.
@@ -190,7 +199,8 @@ because its server kept crashing.
 # THE LOG AND THE DISK
 
 On a single host the state directory has the log (_log.\*.jsonl_) and the contents of the files in
-_run/_ and _files/_ (_contents/_). Back up the whole directory.
+_run/_ and _files/_ (_contents/_). Back up the whole directory, and mount a copy that was put
+back with *-o restored*, or tokens repeat. *lokt export* makes a backup that any mount can import.
 
 Users read the log in *audit.jsonl*, and the daemon recovers from it. A lock is granted only after
 its line is written. A lease, a grant with *every* and a freeze also wait until the line is safe on disk.
@@ -298,7 +308,7 @@ etcd=https://e3:2379,ca=/etc/lokt/ca.pem /mnt/lokt
 
 These options also work in /etc/fstab and in the unit, see *AT BOOT*.
 
-Each host commits what its processes do to one log in etcd (3.4 to 3.6), and applies that log. So all
+Each host commits what its processes do to one log in etcd (3.4 or later), and applies that log. So all
 hosts have the same locks, leases, freezes, files and audit log. *lokt*(5) lists what differs from a
 single host. Hosts trust each other, and a user must have the same number on all of them.
 
@@ -313,9 +323,16 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 *Joining*
 	Mount with an empty state directory, or with the one from any earlier time. It holds only
 	the ids and this host's copy of the audit log, which has a gap after a long absence. The
-	directory of a single host is refused and stays as it is. Without a quorum the mount fails
+	directory of a single host is refused and stays as it is; *lokt export* and *lokt import* move its data. Without a quorum the mount fails
 	after 8 seconds. A new host grants nothing until every other one has answered it or has lost its
 	session.
+
+*Cloning*
+	Empty the state directory before you make an image of a machine. A clone that has a copy of it
+	gets a new id and warns, and is a host of its own from then on. So does a host that boots with
+	an older backup of its state directory, and the files in *run/* from its earlier boots stay. If
+	the original has not mounted again since the copy, and is unmounted or cut off when the clone
+	joins, the clone counts as its reboot.
 
 *Leaving*
 	Unmount. If the daemon is stopped while locks are held, they end after *session_ttl*.
@@ -342,7 +359,7 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :< *what to do*
 |  A host crashes
 :  Its locks are free after *session_ttl*. Its leases stay.
-:  Nothing. When it is back, its unused files in *run/* are removed.
+:  Nothing. When it is back and its old session has ended, its unused files in *run/* are removed.
 |  Its server crashes
 :  A pause. Holds and waits continue. Before Linux 6.9 waits end, and a change that is on its way gets
    *EIO* and may still happen.
@@ -378,13 +395,19 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
    backup. Tokens jump above all earlier ones.
 :  Keep etcd down for *session_ttl* before the restored one starts, with or without
    *--bump-revision*. Mount a host with its old state
-   directory first: a new host cannot notice the restore.
+   directory first: a new host cannot notice the restore. If all state directories were restored too,
+   run *lokt export* and *lokt import* to make tokens jump.
 |  etcd is empty, or another one
 :  The mount fails, or acts as without a quorum.
 :  Check *etcd=*, or restore a backup. Empty state directories start a new cluster, with tokens from 1.
 |  etcd finds a request too large
 :  That write fails with *EFBIG*.
 :  Allow 1.5 MiB in *--max-request-bytes*, which is its default, and in any proxy.
+|  A member comes back as an etcd of its own
+:  Nothing. Hosts use only the members with the cluster id of the majority, and create a cluster only
+   on its word. If none has a majority, a running host stays with its etcd, and a new mount fails.
+:  *lokt doctor* names the member. Add it to etcd again. Give each member as its own *etcd=*: a host
+   that reaches only one address of a name has to trust it.
 |  A certificate expires
 :  Connections that are open continue. After a reconnect all is as without a quorum.
 :  Replace the files. They are read at each reconnect.
@@ -436,7 +459,7 @@ _state_/left
 Only in a cluster:
 
 _state_/cluster
-	The cluster's name and id, this host's id, the number of restores, and whether the other hosts
+	The cluster's name and id, this host's id, its epoch of tokens, and whether the other hosts
 	have rejected this host's log. It is replaced by way of _cluster.new_.
 
 Elsewhere:
