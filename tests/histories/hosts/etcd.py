@@ -128,10 +128,12 @@ class Etcd:
 
         self.insist(MEMBERS[0], "kv/deleterange", key=BALLAST, range_end=BALLAST_END)
         self.compact()
+        self.settle()  # a member that lags would seem to have room, fill up later, and raise the alarm again
         for member in MEMBERS:
             until(f"{member} has room", lambda: defragment(member))
 
     def disarm(self) -> None:
+        self.settle()
         while alarms := self.alarms():
             self.insist(MEMBERS[0], "maintenance/alarm", action="DEACTIVATE", **alarms[0])
 
