@@ -89,7 +89,8 @@ void judge_grant(const struct request *hold)
 	unsigned holders = 1;
 
 	world.tally->grants++;
-	must(!is_blind(hold) || !hold->process->host->witness,
+	/* With `reenter` it may have renewed the lease that another host has granted. */
+	must(!is_blind(hold) || !hold->process->host->witness || hold->spec.reenter,
 		"#%u gets an old token from a host that can tell the restore", TICKET(hold));
 	if (!is_relied_on(hold))
 		return;
