@@ -8,6 +8,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/rules/hosts.h"
 #include "core/base/timer.h"
 #include "fs/system/message.h"
 #include "removed.h"
@@ -33,6 +34,28 @@ static void call_send(void *context, const struct etcd_call *call)
 	client_call(((struct host *)context)->uplink->client, call);
 }
 
+static void member_save(void *context)
+{
+	const struct host *host = context;
+	const struct lasting *lasting = &host->uplink->membership->lasting;
+	struct member *member = &host->uplink->member;
+	struct lineage lineage;
+	int err;
+
+	member->host = cluster_identity(host->uplink->cluster, &lineage);
+	member->mount = lineage.mount;
+	member->count = lineage.count;
+	member->etcd = client_elected(host->uplink->client);
+	member->cluster = lasting->cluster;
+	member->epoch = lasting->epoch;
+	member->disowned = lasting->disowned;
+	if ((err = member_write(journal_directory(&host->journal), member)) != 0)
+		message(LOG_ERR,
+			"cannot write %s/cluster: %s; the next mount may need an empty state "
+			"directory",
+			host->journal.disk.path, strerror(err));
+}
+
 static void reply_take(void *context, const struct etcd_reply *reply)
 {
 	struct host *host = context;
@@ -50,6 +73,8 @@ static void reply_take(void *context, const struct etcd_reply *reply)
 		uplink->revision = reply->changed;
 		uplink->progress_ns = clock_mono();
 	}
+	if (cluster_host(uplink->cluster) && uplink->member.etcd != client_elected(uplink->client))
+		member_save(host);
 	cluster_receive(host->uplink->cluster, reply);
 	removed_trim(host, false);
 }
@@ -79,27 +104,6 @@ static void engine_replace(void *context)
 
 	host->engine = cluster_engine(host->uplink->cluster);
 	host->reloaded(host->context);
-}
-
-static void member_save(void *context)
-{
-	const struct host *host = context;
-	const struct lasting *lasting = &host->uplink->membership->lasting;
-	struct member *member = &host->uplink->member;
-	struct lineage lineage;
-	int err;
-
-	member->host = cluster_identity(host->uplink->cluster, &lineage);
-	member->mount = lineage.mount;
-	member->count = lineage.count;
-	member->cluster = lasting->cluster;
-	member->epoch = lasting->epoch;
-	member->disowned = lasting->disowned;
-	if ((err = member_write(journal_directory(&host->journal), member)) != 0)
-		message(LOG_ERR,
-			"cannot write %s/cluster: %s; the next mount may need an empty state "
-			"directory",
-			host->journal.disk.path, strerror(err));
 }
 
 static void operator_tell(void *host, int priority, const char *text)
@@ -211,6 +215,11 @@ static bool join_await(struct host *host)
 	}
 	cluster_resume(host->uplink->cluster);
 	uplink_await(host, CLUSTER_SERVING, GREET_MS, false);
+	if (hosts_settings(host->engine)->rules == 1)
+		message(LOG_NOTICE,
+			"%s needs etcd's history while %s has a session with an older loktfs; stay "
+			"mounted and do not compact etcd until lokt doctor no longer warns of that",
+			host->uplink->member.name, cluster_oldest_host(host->uplink->cluster));
 	return true;
 }
 
@@ -240,6 +249,8 @@ static bool uplink_join(struct host *host, const struct uplink_options *options,
 		if (!member_load(host, options->cluster, again) ||
 			!(uplink->client = client_open(options, host)))
 			return false;
+		if (uplink->member.cluster)
+			client_recall(uplink->client, uplink->member.etcd);
 		journal_check_copy(&host->journal);
 		uplink->membership = membership;
 		if (!membership->lasting.cluster)

@@ -26,6 +26,12 @@ struct client *client_create(const struct client_options *options, client_receiv
 	void *context, char why[CLIENT_WHY]);
 void client_destroy(struct client *client);
 
+/* Tells a new client that this host has used an etcd before. `id` is the last result of client_elected(). */
+void client_recall(struct client *client, uint64_t id);
+
+/* Returns the id of the etcd cluster that has last had a majority of the members, or 0. */
+uint64_t client_elected(const struct client *client);
+
 /* Sends a call at once if its member is connected. Replies and errors come from a later client_run(). */
 void client_call(struct client *client, const struct etcd_call *call);
 

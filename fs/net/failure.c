@@ -13,7 +13,8 @@ static const struct {
 	{"future revision", ETCD_COMPACTED,
 		"it does not have the revision; check whether it was restored from a backup"},
 	{"space exceeded", ETCD_FULL,
-		"its quota is reached; raise --quota-backend-bytes or run `etcdctl defrag`, then "
+		"its quota is reached; raise --quota-backend-bytes or run `etcdctl compact` and "
+		"`etcdctl defrag`, then "
 		"`etcdctl alarm disarm`"},
 	{"no leader", ETCD_UNAVAILABLE,
 		"it has no leader; check that a majority of the members is running and connected"},

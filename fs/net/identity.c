@@ -31,12 +31,32 @@ static struct vote *vote_of(const struct member *member)
 	return &client->identity.votes[addresses_vote(client) ? member->target : member->index];
 }
 
+/* Returns true if an earlier etcd= is the same member. */
+static bool is_repeated(const struct client *client, unsigned at)
+{
+	const struct vote *votes = client->identity.votes;
+
+	for (unsigned i = 0; i < at && votes[at].id && !addresses_vote(client); i++)
+		if (votes[i].id == votes[at].id && votes[i].member == votes[at].member)
+			return true;
+	return false;
+}
+
+static unsigned distinct_count(const struct client *client)
+{
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < voters_count(client); i++)
+		count += !is_repeated(client, i);
+	return count;
+}
+
 static unsigned votes_count(const struct client *client, uint64_t id)
 {
 	unsigned count = 0;
 
 	for (unsigned i = 0; i < voters_count(client); i++)
-		count += client->identity.votes[i].id == id;
+		count += client->identity.votes[i].id == id && !is_repeated(client, i);
 	return count;
 }
 
@@ -62,22 +82,38 @@ static bool all_are_tried(const struct client *client)
 	return true;
 }
 
-/* A name may have IP addresses where nothing ever listens, so only those that have answered count. */
+/* A name may have IP addresses where nothing ever listens, so only those that have answered count.
+ * Without a majority, a host that has none to remember takes the only etcd that it hears. A new host needs half of the votes
+ * for that, since a stranger may have a copy of the cluster. */
 static void identity_decide(struct client *client)
 {
 	struct identity *identity = &client->identity;
 	const uint64_t best = favourite_find(client);
-	const unsigned voters = voters_count(client), heard = voters - votes_count(client, 0);
+	const unsigned voters = distinct_count(client), heard = voters - votes_count(client, 0);
 	const unsigned half = (addresses_vote(client) ? heard : voters) / 2;
 	const unsigned votes = best ? votes_count(client, best) : 0;
+	const bool unopposed =
+		votes == heard && !identity->elected && (identity->joined || 2 * votes >= voters);
 
 	identity->decided = votes > voters / 2 || all_are_tried(client);
-	if (identity->decided && best && (votes > half || (votes == heard && !identity->elected))) {
+	if (identity->decided && best && (votes > half || unopposed)) {
 		identity->chosen = best;
 		identity->elected = votes > half;
 	}
 	identity->doubtful = voters > 1 && (votes <= half || best != identity->chosen);
 	client_wake(client, client->now_ns);
+}
+
+void client_recall(struct client *client, uint64_t id)
+{
+	client->identity.joined = true;
+	client->identity.chosen = id;
+	client->identity.elected = client->identity.doubtful = id != 0;
+}
+
+uint64_t client_elected(const struct client *client)
+{
+	return client->identity.elected ? client->identity.chosen : 0;
 }
 
 void identity_note(struct member *member, struct pb message)
@@ -88,7 +124,7 @@ void identity_note(struct member *member, struct pb message)
 		return;
 	member->peer.cluster = id;
 	member->peer.asked = true;
-	*vote_of(member) = (struct vote){id, true};
+	*vote_of(member) = (struct vote){id, schema_member(message), true};
 	identity_decide(member->client);
 }
 
@@ -145,8 +181,9 @@ bool identity_needs_next_address(const struct member *member)
 
 struct failure identity_failure(const struct member *member)
 {
-	const uint64_t chosen = member->client->identity.chosen;
-	const bool tied = votes_count(member->client, 0) == 0; /* no vote is left to wait for */
+	const struct client *client = member->client;
+	const uint64_t chosen = client->identity.chosen;
+	const bool tied = votes_count(client, 0) == 0; /* no vote is left to wait for */
 	struct failure failure;
 
 	if (chosen)
@@ -154,6 +191,11 @@ struct failure identity_failure(const struct member *member)
 			"it belongs to another etcd cluster (id %" PRIx64 ", not %" PRIx64
 			"); correct etcd=, or stop that member and add it to its cluster again",
 			member->peer.cluster, chosen);
+	else if (votes_count(client, member->peer.cluster) + votes_count(client, 0) ==
+		distinct_count(client))
+		failure_set(&failure, ETCD_UNAVAILABLE,
+			"too few of the given members answer to tell that it belongs to the same "
+			"etcd; check each etcd= and the network");
 	else
 		failure_set(&failure, tied ? ETCD_REFUSED : ETCD_UNAVAILABLE,
 			"the members belong to different etcd clusters (this one to %" PRIx64

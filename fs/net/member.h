@@ -60,8 +60,9 @@ struct member {
 
 /* The cluster id that a member, or an IP address, has last sent. */
 struct vote {
-	uint64_t id; /* 0: none yet */
-	bool tried;  /* it has sent one, or has failed to */
+	uint64_t id;     /* 0: none yet */
+	uint64_t member; /* the id of its sender, which may be given under two names */
+	bool tried;      /* it has sent one, or has failed to */
 };
 
 /* The etcd cluster that this host uses. */
@@ -72,6 +73,7 @@ struct identity {
 	bool decided;    /* a majority agrees, or all voters were tried */
 	bool elected;    /* `chosen` has had a majority, so only another majority replaces it */
 	bool doubtful;   /* it has none now */
+	bool joined;     /* this host has used some etcd before */
 };
 
 struct client {

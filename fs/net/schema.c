@@ -133,6 +133,11 @@ uint64_t schema_cluster(struct pb message)
 	return pb_get(pb_get(message, HEADER).bytes, HEADER_CLUSTER).number;
 }
 
+uint64_t schema_member(struct pb message)
+{
+	return pb_get(pb_get(message, HEADER).bytes, HEADER_MEMBER).number;
+}
+
 void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *reply)
 {
 	reply->revision = (int64_t)pb_get(pb_get(message, HEADER).bytes, HEADER_REVISION).number;

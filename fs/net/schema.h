@@ -17,8 +17,9 @@ struct etcd_status {
 const char *schema_call(struct text *out, const struct etcd_call *call);
 const char *schema_login(struct text *out, const char *user, const char *password);
 
-/* Returns etcd's cluster id from the header of any response, or 0. */
+/* Return the ids of the cluster and of the member that have sent a response, or 0. */
 uint64_t schema_cluster(struct pb message);
+uint64_t schema_member(struct pb message);
 
 /* Reads a response into `reply`. The events of a watch are left to schema_event(). */
 void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *reply);

@@ -23,12 +23,13 @@ int member_read(int dir, struct member *member)
 	if (err != 0)
 		return err;
 	const int fields = sscanf(line,
-		"%64s %" SCNx64 " %" SCNx64 " %" SCNu32 " %" SCNu32 " %" SCNx64 " %" SCNu64,
+		"%64s %" SCNx64 " %" SCNx64 " %" SCNu32 " %" SCNu32 " %" SCNx64 " %" SCNu64
+		" %" SCNx64,
 		member->name, &member->cluster, &member->host, &member->epoch, &member->disowned,
-		&member->mount, &member->count);
+		&member->mount, &member->count, &member->etcd);
 
-	if (fields < 7)
-		member->mount = member->count = 0;
+	if (fields < 8)
+		member->mount = member->count = member->etcd = 0;
 	return fields < 5 ? EBADMSG : 0;
 }
 
@@ -37,9 +38,9 @@ int member_write(int dir, const struct member *member)
 	char line[LINE_ROOM];
 	const int len = snprintf(line, sizeof(line),
 		"%s %016" PRIx64 " %016" PRIx64 " %" PRIu32 " %" PRIu32 " %016" PRIx64 " %" PRIu64
-		"\n",
+		" %016" PRIx64 "\n",
 		member->name, member->cluster, member->host, member->epoch, member->disowned,
-		member->mount, member->count);
+		member->mount, member->count, member->etcd);
 	int fd = file_open(dir, NEXT, O_WRONLY | O_CREAT | O_TRUNC);
 	int err = fd < 0 ? errno : file_write(fd, line, (size_t)len);
 

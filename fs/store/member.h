@@ -1,6 +1,6 @@
 /* The file "cluster" of the state directory, which says that the directory belongs to a host of a cluster. It has one line:
  * the cluster's name and id, the host's id, the epoch, and 1 if the other hosts have rejected this host's log. Then follow the
- * id of the last mount that joined and the number of batches before it did. Earlier releases skip those two, and leave them out. */
+ * id of the last mount that joined, the number of batches before it did, and etcd's own cluster id. Earlier releases skip those, and leave them out. */
 #ifndef FS_MEMBER_H
 #define FS_MEMBER_H
 
@@ -11,7 +11,7 @@ struct member {
 	char name[65];
 	uint64_t cluster, host;
 	uint32_t epoch, disowned;
-	uint64_t mount, count; /* 0: not known */
+	uint64_t mount, count, etcd; /* 0: not known */
 };
 
 /* Reads the file. Returns 0, ENOENT if there is none, EBADMSG if it is damaged, or another errno. */

@@ -14,6 +14,28 @@ tie_try() {
 	mounted || grep -F "different etcd clusters" "$T/said"
 }
 
+# refused STATE MEMBERS: such a host does not mount, and says so.
+refused() {
+	mkdir "$1.m"
+	if "$LOKTFS" -o "state=$1,cluster=test,$2" "$1.m" 2>"$1.said"; then
+		fusermount3 -u "$1.m"
+		fail "a host mounts with $2"
+	fi
+	grep -qF "cannot join" "$1.said" || fail "the mount says: $(<"$1.said")"
+}
+
+# The stranger is restored from a snapshot of the others.
+copy_to_stranger() {
+	local peer=${etcd_peers[2]}
+	check "a snapshot" etcd_ctl_at 0 snapshot save "$T/snapshot"
+	etcd_kill 2
+	rm -r "$T/etcd.2" "$T/etcd.2.log"
+	ETCDCTL_API=3 check "a restore" "$(command -v etcdutl || echo "$ETCDCTL")" snapshot restore "$T/snapshot" --name e2 \
+		--data-dir "$T/etcd.2" --initial-cluster "e2=$peer" --initial-advertise-peer-urls "$peer"
+	etcd_resume 2
+	etcd_await 2
+}
+
 etcd_start 2
 etcd_start_alone 2
 stranger=${ETCD_URLS[2]} right=$ETCD_OPTIONS
@@ -40,7 +62,17 @@ lokt_stop
 ETCD_OPTIONS=etcd=$stranger,$right host_start b session_ttl=1m
 same "the stranger's keys" "" "$(etcd_ctl_at 2 get --prefix --keys-only lokt/)"
 
-# A host that reaches only one of three members joins.
-ETCD_OPTIONS=etcd=127.0.0.1:$(etcd_port),etcd=127.0.0.1:$(etcd_port),etcd=${ETCD_URLS[1]} host_start c
+# With only one of three members in reach, a host uses the etcd that it remembers, and no other. A new host uses none.
+nobody=etcd=127.0.0.1:$(etcd_port),etcd=127.0.0.1:$(etcd_port)
+lokt_stop
+ETCD_OPTIONS=$nobody,etcd=${ETCD_URLS[1]} host_start b session_ttl=1m
 code 2 guard deploy --try -- true
+lokt_stop
+copy_to_stranger
+refused "$S" "$nobody,etcd=$stranger" &
+known=$!
+refused "$T/c.state" "$nobody,etcd=${ETCD_URLS[1]}" &
+new=$!
+refused "$T/d.state" "etcd=$stranger,etcd=${stranger/127.0.0.1/localhost},etcd=${ETCD_URLS[0]}"
+finished $known $new
 let_go "${first:?}"
