@@ -280,5 +280,6 @@ const struct backend backend_local = {
 	.kernel_caches = true,
 	.words = {.timed_out = "it was in use until a moment ago",
 		.lost = "its TTL passed or somebody broke it",
+		.too_big = "it would be longer than max_file_size; mount with a higher one",
 		.full = "the disk is"},
 };

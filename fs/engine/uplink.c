@@ -210,5 +210,7 @@ const struct backend backend_cluster = {
 		.unlogged =
 			"the cluster did not commit this in time, and a change may still happen; "
 			"see lokt status --hosts",
+		.too_big = "it would be longer than max_file_size, or etcd takes no request of "
+			   "that size; raise that option, or etcd's --max-request-bytes",
 		.full = "etcd is almost"},
 };

@@ -55,7 +55,7 @@ const char options_usage[] =
 	"  host=NAME             name of this host in status and audit (that of the machine)\n"
 	"  session_ttl=DUR       the locks of a silent host are free after this (10s)\n"
 	"  etcd_quota=SIZE       etcd's --quota-backend-bytes, before version 3.6 (2G)\n"
-	"  compact=yes|no        drop etcd's old revisions; no is for a shared etcd (yes)\n"
+	"  compact=BOOL          drop etcd's old revisions; no is for a shared etcd (yes)\n"
 	"\n"
 	"Limits for each user; N/TOTAL also limits all users together (4 times N):\n"
 	"  max_holds=N           holds (16384)\n"

@@ -341,7 +341,7 @@ with *--slots*, *--shared* or several names are refused. The message names the d
 to one of the same kind. Two mounts grant each lock independently, so end the old one first:
 
 ```
-lokt freeze @all 1h             # then wait until lokt status shows no open hold
+lokt freeze @all 1h || exit     # then wait until lokt status shows no open hold
 lokt export >lokt.json || exit
 umount /mnt/lokt
 loktfs -o state=/var/lib/lokt-prod,cluster=prod,etcd=URL /mnt/lokt

@@ -137,7 +137,8 @@ Durations are as in *lokt*(5).
 *restored*
 	The state directory was copied back from a backup, so its tokens may have been granted already.
 	Tokens jump to the time of day in microseconds. If an import has put them ahead of that, they jump
-	by the age of the backup in microseconds. So the clock must be right. Only a new mount jumps, not a
+	by the age of the backup in microseconds. So the clock must be right. Repeat an import that
+	came after the backup. Only a new mount jumps, not a
 	restart or an upgrade of its server, and the option does no harm in fstab. In a cluster it only
 	prints a notice.
 
@@ -344,10 +345,12 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 
 	A cluster of version 0.1.0 has its log in etcd's history. Keep auto-compaction off until its
 	last host is upgraded; *lokt doctor* warns until then. Such a cluster also keeps all others
-	in that etcd from compacting it. If it is unused, remove it or mount it once with this version.
+	in that etcd from compacting it. If it is unused, remove it, or mount it with this version until
+	that warning is gone. Take a new snapshot of etcd then: an earlier one must be restored without
+	*--mark-compacted*. Version 0.1.0 may report its refusal as "etcd does not answer".
 
 *etcd*
-	Any compaction and any snapshot of etcd is safe. Lokt stores checkpoints, deletes the log
+	Any compaction and any snapshot of etcd is safe, once no host runs version 0.1.0. Lokt stores checkpoints, deletes the log
 	before them, and then compacts etcd. That drops the history of other keys too, so mount with
 	*compact=no* on a shared etcd. To remove a cluster, delete the prefix _lokt/NAME/_ and the key
 	_lokt/@checkpoints/NAME_. etcd has the contents of all files unencrypted.
@@ -383,7 +386,7 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 |  etcd fills up
 :  A warning at 60% of the quota. Writes to files fail with *ENOSPC* from 75% on, or once the files take a
    tenth of the quota. When it is full, all is as without a quorum.
-:  Remove files or raise the quota. Then *etcdctl compact*, *etcdctl defrag* and *etcdctl alarm disarm*.
+:  *etcdctl compact*, *etcdctl defrag* and *etcdctl alarm disarm*. Then remove files or raise the quota.
 |  A host's disk is full
 :  Its copy of the audit log gets a gap. Locks work.
 :  Free some space.
@@ -394,8 +397,8 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :  All holds are lost, and none is granted for *session_ttl*. Leases, freezes and files are those of the
    backup. Tokens jump above all earlier ones.
 :  Keep etcd down for *session_ttl* before the restored one starts, with or without
-   *--bump-revision*. Mount a host with its old state
-   directory first: a new host cannot notice the restore. If all state directories were restored too,
+   *--bump-revision*. Mount first the host that ran last, with its
+   state directory: a new host cannot notice the restore, and one that was away may repeat tokens. If all state directories were restored too,
    run *lokt export* and *lokt import* to make tokens jump.
 |  etcd is empty, or another one
 :  The mount fails, or acts as without a quorum.
@@ -405,7 +408,8 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :  Allow 1.5 MiB in *--max-request-bytes*, which is its default, and in any proxy.
 |  A member comes back as an etcd of its own
 :  Nothing. Hosts use only the members with the cluster id of the majority, and create a cluster only
-   on its word. If none has a majority, a running host stays with its etcd, and a new mount fails.
+   on its word. If none has a majority, a host stays with the etcd that it has used. A new host needs
+   half of the given members, and no other answer.
 :  *lokt doctor* names the member. Add it to etcd again. Give each member as its own *etcd=*: a host
    that reaches only one address of a name has to trust it.
 |  A certificate expires
@@ -459,7 +463,7 @@ _state_/left
 Only in a cluster:
 
 _state_/cluster
-	The cluster's name and id, this host's id, its epoch of tokens, and whether the other hosts
+	The cluster's name and id, this host's id, its epoch of tokens, etcd's own id, and whether the other hosts
 	have rejected this host's log. It is replaced by way of _cluster.new_.
 
 Elsewhere:

@@ -290,9 +290,7 @@ static void file_write(const struct refusal *refusal, struct text *text)
 			"its mode, or that of its folder, does not allow this; flock(2) also works "
 			"on a file that is open for reading");
 		break;
-	case EFBIG:
-		text_put(text, "it would be longer than max_file_size; mount with a higher one");
-		break;
+	case EFBIG: text_put(text, refusal->backend->words.too_big); break;
 	case EDQUOT:
 		text_put(text,
 			"you have reached max_files or max_space; remove some files, or mount with "

@@ -138,7 +138,8 @@ static void checkpoint_await(struct cluster *cluster, int64_t version)
 		return;
 	cluster_say(cluster, LOG_WARNING,
 		"cannot read the state of %s: its checkpoint or its log is incomplete; waiting for "
-		"a running host to store a new one. If none runs, restore a backup of etcd",
+		"a running host to store a new one. If none runs, restore a backup of etcd, "
+		"without --mark-compacted if version 0.1.0 wrote it",
 		cluster->config.name);
 	cluster->load.asked_ns = cluster->now.boot_ns;
 	/* A restore may bring that history back. */

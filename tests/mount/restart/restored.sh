@@ -28,7 +28,7 @@ back_up
 jump 5000000000000
 restore "a token after a restore"
 restore "a token after a second restore"
-code 0 exists kept
+code 0 exists kept --mount "$M"
 
 last=$(token)
 lokt_die

@@ -15,7 +15,7 @@
 #define QUOTA_WARN 60 /* percent */
 #define QUOTA_FAIL 75 /* from here on, writes to files fail */
 #define MAKE_ROOM                                                                                  \
-	"remove files or raise the quota, then run etcdctl defrag and etcdctl alarm disarm"
+	"run etcdctl compact, defrag and alarm disarm; then remove files or raise the quota"
 
 static bool version_is_old(const char *version)
 {
@@ -97,7 +97,8 @@ static void members_check(struct doctor *doctor, const cJSON *cluster)
 			"no leader is known; %d of %d members are reachable", reached, count);
 	else if (reached - 1 <= count / 2)
 		doctor_add(doctor, LEVEL_WARN, "quorum",
-			"run three or five members, and give each as etcd=",
+			count < 3 ? "run three or five members, and give each as etcd="
+				  : "bring the other members back",
 			"%d of %d members are reachable; one failure can end all holds", reached,
 			count);
 	else
@@ -130,15 +131,16 @@ static void history_check(struct doctor *doctor, const cJSON *cluster)
 	if (!*name)
 		return;
 	if (json_is(cluster, "name", name)) {
-		doctor_add(doctor, LEVEL_NOTE, "history",
+		doctor_add(doctor, LEVEL_WARN, "history",
 			"keep etcd's auto-compaction off until all its hosts are upgraded and this "
-			"note is gone",
+			"warning is gone",
 			"%s still has its log in etcd's history, as an older loktfs needs it",
 			name);
 		return;
 	}
 	snprintf(todo, sizeof(todo),
-		"upgrade its hosts, or mount it once with this loktfs; if it is unused, delete it: "
+		"upgrade its hosts, or mount it with this loktfs until this warning is gone; if it "
+		"is unused, delete it: "
 		"etcdctl del --prefix lokt/%s/ && etcdctl del lokt/@checkpoints/%s",
 		name, name);
 	doctor_add(doctor, LEVEL_WARN, "history", todo,
