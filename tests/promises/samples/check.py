@@ -60,7 +60,15 @@ def compact() -> None:
     sh("etcdctl --endpoints $CLIENT_URL compact $(etcdctl --endpoints $CLIENT_URL put other x -w json | jq .header.revision)")
 
 
-def cluster(version: str = "8bc865d") -> Outputs:
+def cluster() -> Outputs:
+    return cluster_open("8bc865d")
+
+
+def entries() -> Outputs:
+    return cluster_open("rules-2")
+
+
+def cluster_open(version: str) -> Outputs:
     want = unpack("cluster", version)
     sh(f"$(command -v etcdutl || echo etcdctl) snapshot restore etcd.db {etcd_member()}")
     with etcd() as options:
@@ -148,8 +156,7 @@ def playground() -> Outputs:
 
 def main(part: str) -> int:
     work_anew()
-    outputs = {"single": single, "cluster": cluster, "entries": lambda: cluster("rules-2"), "playground": playground,
-               "surface": surface}[part]()
+    outputs = {"single": single, "cluster": cluster, "entries": entries, "playground": playground, "surface": surface}[part]()
     for name, value in outputs.items():
         promised = set(load(SAMPLES / "surface-8bc865d.json")[name])
         same(f"{name} lacks", [], sorted(promised - members(value)))
