@@ -6,7 +6,7 @@
 
 etcd_start 1
 host_start other session_ttl=1m
-host_start m session_ttl=3s
+host_start m session_ttl=6s
 PYTHONPATH=$lib_tree/tests/mount/files/file-locks stories lost
 lokt_started
 lokt_stop

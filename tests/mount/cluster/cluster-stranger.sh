@@ -73,6 +73,7 @@ refused "$S" "$nobody,etcd=$stranger" &
 known=$!
 refused "$T/c.state" "$nobody,etcd=${ETCD_URLS[1]}" &
 new=$!
-refused "$T/d.state" "etcd=$stranger,etcd=${stranger/127.0.0.1/localhost},etcd=${ETCD_URLS[0]}"
+# One member under two names has one vote, which creates no cluster.
+refused "$T/d.state" "cluster=twice,etcd=$stranger,etcd=${stranger/127.0.0.1/localhost},etcd=${ETCD_URLS[0]}"
 finished $known $new
 let_go "${first:?}"
