@@ -18,6 +18,17 @@ void client_destroy(struct client *client)
 	(void)client;
 }
 
+void client_recall(struct client *client, uint64_t id)
+{
+	(void)client, (void)id;
+}
+
+uint64_t client_elected(const struct client *client)
+{
+	(void)client;
+	return 0;
+}
+
 void client_call(struct client *client, const struct etcd_call *call)
 {
 	(void)client, (void)call;
