@@ -642,7 +642,7 @@ print(n, "lines, intact")
 	The checksum of all other members. Blanks and their order do not change it. An export without
 	it is imported unchecked, so remove it when you edit one.
 
-The members *exported_ts*, *acquired_ts* and *expires_at* have the form _2026-01-28T20:15:12.123Z_ and no
+The members *exported_ts*, *acquired_ts* and *expires_at* have the form _YYYY-MM-DDThh:mm:ss.sssZ_ and no
 other. In *name*, *owner*, *reason*, *path* and *target*, _%XX_ stands for a byte that is not printable UTF-8, and
 for % " and \\.
 
