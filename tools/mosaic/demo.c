@@ -26,7 +26,7 @@
 
 /* The flags that become something else than what they are written as. */
 struct wish {
-	const char *grid, *mode, *order, *scenario, *dir, *verify, *view;
+	const char *grid, *mode, *order, *scenario, *dir, *verify, *view, *picture;
 	struct stage stage;
 	bool wait;
 };
@@ -67,7 +67,11 @@ static struct plan plan = {.freeze_at = PLAN_NEVER,
 	.kill_at = PLAN_NEVER,
 	.corrupt_at = PLAN_NEVER,
 	.freeze_ms = FREEZE_MS};
-static struct wish wish = {.grid = "64x36", .mode = "lokt", .order = "scanline", .view = "ledger"};
+static struct wish wish = {.grid = "64x36",
+	.mode = "lokt",
+	.order = "scanline",
+	.view = "ledger",
+	.picture = "padlock"};
 
 static const struct flag flags[] = {
 	{"scenario", FLAG_TEXT, &wish.scenario, "SCENARIO",
@@ -94,6 +98,8 @@ static const struct flag flags[] = {
 	{"kill-at", FLAG_PERCENT, &plan.kill_at, "P%", "kill the holder when so much is painted"},
 	{"corrupt-at", FLAG_PERCENT, &plan.corrupt_at, "P%",
 		"kill the lock service, damage its log, start it again"},
+	{"picture", FLAG_TEXT, &wish.picture, "PICTURE",
+		"padlock, or noise (a random hue for each tile)"},
 	{"seed", FLAG_NUMBER, &mosaic.seed, "N", "the same seed, the same picture (1337)"},
 	{"fps", FLAG_NUMBER, &mosaic.fps, "N", "frames a second (20)", 1, 60},
 	{"view", FLAG_TEXT, &wish.view, "VIEW", "show the ledger, or the picture itself as it is"},
@@ -152,6 +158,9 @@ static int wish_picture(const struct args *args)
 	mosaic.sample = strcmp(wish.view, "picture") == 0;
 	if (!mosaic.sample && strcmp(wish.view, "ledger") != 0)
 		return args_refuse(args, "--view is ledger or picture, not '%s'", wish.view);
+	mosaic.noise = strcmp(wish.picture, "noise") == 0;
+	if (!mosaic.noise && strcmp(wish.picture, "padlock") != 0)
+		return args_refuse(args, "--picture is padlock or noise, not '%s'", wish.picture);
 	dir_choose(&mosaic, wish.dir);
 	return CODE_OK;
 }

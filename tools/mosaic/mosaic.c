@@ -141,6 +141,7 @@ static int file_make(const char *dir, const char *file, const char *text)
 	return n == len ? 0 : -1;
 }
 
+/* A state without the member "picture" means noise, also to the verifier of the previous release. */
 static int state_write(const struct mosaic *mosaic, int fd)
 {
 	char stamp[MOMENT_STAMP], hosts[HOSTS_MAX * (HOST_WORD + 3)] = "";
@@ -155,11 +156,11 @@ static int state_write(const struct mosaic *mosaic, int fd)
 		"{\"version\":1,\"name\":\"%s\",\"mode\":\"%s\",\"gx\":%" PRIu64 ",\"gy\":%" PRIu64
 		",\"total\":%" PRIu64 ",\"order\":\"%s\",\"seed\":%" PRIu64 ",\"tile\":%" PRIu64
 		",\"two_phase\":%s,\"check_token\":%s,\"workers\":%" PRIu64
-		",\"started_ts\":\"%s\",\"picture\":\"padlock\",\"hosts\":[%s]}\n",
+		",\"started_ts\":\"%s\",%s\"hosts\":[%s]}\n",
 		mosaic->name, modes[mosaic->mode], mosaic->gx, mosaic->gy, mosaic_total(mosaic),
 		order_word(mosaic->order), mosaic->seed, mosaic->tile,
 		mosaic->two_phase ? "true" : "false", mosaic->check_token ? "true" : "false",
-		mosaic->workers, stamp, hosts);
+		mosaic->workers, stamp, mosaic->noise ? "" : "\"picture\":\"padlock\",", hosts);
 }
 
 /* Makes what the workers write to, and takes away what another mosaic here had besides. Returns 0 or

@@ -33,7 +33,7 @@ struct mosaic {
 	enum mode mode;
 	enum order order;
 	bool two_phase; /* claim a tile, paint it meanwhile, commit it; false: all under one hold */
-	bool noise;     /* a random hue for each tile, as earlier versions painted */
+	bool noise;     /* a random hue for each tile instead of the padlock */
 	bool sample;    /* show the picture itself, not what the ledger says of it */
 	bool check_token; /* the files refuse whoever comes with an older token than they have seen */
 	uint64_t gx, gy; /* tiles across and down */

@@ -156,7 +156,8 @@ _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of 
 	  *--impatient*.
 	- Without a lock, or with one that ends too soon: *--mode* nolock or broken. *--check-token*
 	  shows what the fencing token is for.
-	- What is painted: *--grid*, *--order*, *--tile*, *--seed*, *--dir*, *--view*.
+	- What is painted: *--picture* padlock or noise, *--grid*, *--order*, *--tile*, *--seed*,
+	  *--dir*, *--view*.
 	- How: *--workers*, *--two-phase*, *--name*, *--ttl*, *--wait*, *--timeout*, *--fps*,
 	  *--tile-delay*, *--chunk-size*, *--chunk-delay*.
 	- *--private* starts a separate lock service. That is the default if there is no mount.
