@@ -102,15 +102,25 @@ int mount_find_any(struct mount *mount, const char *flag)
 	return err ? -1 : 0;
 }
 
-int mount_find(struct mount *mount, const char *flag)
+static void absence_say(void)
 {
 	char advice[REMOUNT_TEXT];
+	struct mounts mounts;
+
+	remount_advise(advice, NULL, false);
+	say("there is no lokt mount; %s", advice);
+	mounts_search(&mounts, NULL);
+	if (*mounts.demos)
+		say("to use a demo's mount, name it with --mount DIR or LOKT_MOUNT: %s",
+			mounts.demos);
+}
+
+int mount_find(struct mount *mount, const char *flag)
+{
 	int err = mount_find_any(mount, flag);
 
-	if (err == ENOENT) {
-		remount_advise(advice, NULL, false);
-		say("there is no lokt mount; %s", advice);
-	}
+	if (err == ENOENT)
+		absence_say();
 	return err ? -1 : 0;
 }
 

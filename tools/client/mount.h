@@ -11,8 +11,8 @@ struct mount {
 	char root[PATH_MAX]; /* the mount point, without a slash at the end */
 };
 
-/* Finds the mount: `flag` (--mount) if it is not NULL, else LOKT_MOUNT, else the only mount of type fuse.loktfs (see
- * mounts.h). The first two may also name a directory inside the mount. Returns 0, or -1 after a message. */
+/* Finds the mount: `flag` (--mount) if it is not NULL, else LOKT_MOUNT, else the only mount of type fuse.loktfs that
+ * is not a demo's (see mounts.h). The first two may also name a directory inside the mount. Returns 0, or -1 after a message. */
 int mount_find(struct mount *mount, const char *flag);
 
 /* The same for who can do without: ENOENT, and nothing is said, when there is none at all and neither

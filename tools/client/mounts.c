@@ -72,24 +72,35 @@ void mounts_unbind(char path[PATH_MAX])
 		strcpy(path, whole);
 }
 
+static void point_append(char *list, size_t room, const char *point)
+{
+	const size_t len = strlen(list);
+
+	snprintf(list + len, room - len, "%s%s", len ? ", " : "", point);
+}
+
 void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
 {
 	FILE *table = fopen("/proc/self/mountinfo", "re");
 	struct mount_line next;
+	char *line = NULL;
+	size_t room = 0;
 
 	*mounts = (struct mounts){0};
-	while (table_next(table, &next)) {
-		const size_t len = strlen(mounts->points);
-
-		if (strcmp(next.type, MOUNT_TYPE) != 0 || is_part(&next) ||
-			strcmp(next.device, mounts->first.device) == 0 ||
-			(accept && !accept(next.point)))
+	while (table && getline(&line, &room, table) > 0) {
+		if (!mount_line_parse(line, &next) || strcmp(next.type, MOUNT_TYPE) != 0 ||
+			is_part(&next) || strcmp(next.device, mounts->first.device) == 0)
 			continue;
-		if (mounts->count++ == 0)
-			mounts->first = next;
-		snprintf(mounts->points + len, sizeof(mounts->points) - len, "%s%s",
-			len ? ", " : "", next.point);
+		/* The kernel escapes blanks in paths, so only the type and the source can match. */
+		if (strstr(line, " - " MOUNT_TYPE " " MOUNT_DEMO " ")) {
+			point_append(mounts->demos, sizeof(mounts->demos), next.point);
+		} else if (!accept || accept(next.point)) {
+			if (mounts->count++ == 0)
+				mounts->first = next;
+			point_append(mounts->points, sizeof(mounts->points), next.point);
+		}
 	}
+	free(line);
 	if (table)
 		fclose(table);
 }

@@ -6,6 +6,9 @@
 
 #include "core/base/linux.h"
 
+/* The source (fsname=) of a demo's private mount. Such a mount ends with the demo, so it is used only when it is named. */
+#define MOUNT_DEMO "lokt-private-demo"
+
 /* Finds the mount that has the absolute path `path`. Bind mounts of only a part of a lokt mount are skipped. Returns true
  * if it is a lokt mount. Otherwise `mounted` describes the mount that is there; its point is "" if that is unknown. */
 bool mounts_find(const char *path, struct mount_line *mounted);
@@ -21,6 +24,7 @@ struct mounts {
 	size_t count; /* without bind mounts of the first one */
 	struct mount_line first;
 	char points[512]; /* all mount points, separated by commas */
+	char demos[512];  /* the same for the mounts of demos, which the other members omit */
 };
 
 /* Searches for lokt mounts whose mount point `accept` returns true for (NULL: all). */

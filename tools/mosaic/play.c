@@ -19,7 +19,6 @@
  * said what is wrong. */
 static int stage_find(const struct stage *stage, struct mosaic *mosaic)
 {
-	const char *named = stage->mounts[0] ? stage->mounts[0] : getenv("LOKT_MOUNT");
 	struct host *all = mosaic->hosts.all;
 	size_t count = 1;
 	int found;
@@ -31,8 +30,6 @@ static int stage_find(const struct stage *stage, struct mosaic *mosaic)
 	found = stage->private ? ENOENT : mount_find_any(&all->mount, stage->mounts[0]);
 	if (found != 0)
 		return found;
-	if (!(named && *named) && private_is(&all->mount))
-		return ENOENT;
 	for (; count < HOSTS_MAX && stage->mounts[count]; count++)
 		if (mount_find(&all[count].mount, stage->mounts[count]) < 0)
 			return -1;

@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "base/json.h"
-#include "mosaic/mosaic.h"
 #include "client/mount.h"
+#include "client/mounts.h"
 #include "base/output.h"
 #include "base/system.h"
 
@@ -69,7 +69,8 @@ static _Noreturn void daemon_run(const char *dir)
 	dup2(messages, STDOUT_FILENO);
 	dup2(messages, STDERR_FILENO);
 	if (mkdir(POINT, 0755) == 0 && program_find(program, "loktfs"))
-		execl(program, "loktfs", "-f", "-o", "state=" STATE, POINT, (char *)NULL);
+		execl(program, "loktfs", "-f", "-o", "fsname=" MOUNT_DEMO ",state=" STATE, POINT,
+			(char *)NULL);
 	fprintf(stderr,
 		"no loktfs beside this program, in PATH or in /usr/sbin: install it, or "
 		"choose a mount with --mount DIR\n");
@@ -136,15 +137,6 @@ void private_stop(struct private *private)
 		group_await(private->pid, monotonic_ms() + PATIENCE_MS);
 	}
 	private_clear(private);
-}
-
-bool private_is(const struct mount *mount)
-{
-	const char *point = strrchr(mount->root, '/');
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), "%.4000s/../" MOSAIC_STATE, mount->root);
-	return point && strcmp(point + 1, POINT) == 0 && access(path, F_OK) == 0;
 }
 
 /* ---- damage ---- */

@@ -29,9 +29,6 @@ void private_ended(struct private *private, pid_t pid);
  * mount wait. Returns 0 with a description in `words`, or an errno. */
 int private_damage(const struct private *private, char *words, size_t room);
 
-/* Returns true if a mount is the private one of a demo, and so ends with it. */
-bool private_is(const struct mount *mount);
-
 /* Ends loktfs, and removes the mount point and the state. Keeps the messages if there are any. Call it when no process
  * uses the mount any more. */
 void private_stop(struct private *private);

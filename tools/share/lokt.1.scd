@@ -14,7 +14,8 @@ lokt - take, watch, freeze and break locks of a Lokt mount
 
 *lokt* works through the files of a mount (*lokt*(5)), with the permissions of the user who runs it.
 *--mount* or LOKT_MOUNT names the mount or a directory inside it. Without them *lokt* uses the only
-mount there is. If the mount is dead or missing, *lokt* names the systemd unit or the *mount*(8)
+mount there is. It ignores the private mounts of demos, whose source is _lokt-private-demo_, unless
+they are named. If the mount is dead or missing, *lokt* names the systemd unit or the *mount*(8)
 command that starts it.
 
 Flags may stand before or after the operands. *lokt* _COMMAND_ *--help* lists them all. All commands

@@ -99,7 +99,8 @@ Durations are as in *lokt*(5).
 	The most that one of these files may have. Default: _1M_.
 
 *fsname=*_NAME_
-	The source shown in the list of mounts. Default: _lokt_.
+	The source shown in the list of mounts. Default: _lokt_. *lokt*(1) uses a mount with the
+	source _lokt-private-demo_ only when it is named.
 
 *context=*_CONTEXT_, *fscontext=*, *defcontext=*, *rootcontext=*
 	Passed on to SELinux.

@@ -73,7 +73,8 @@ static void any_find(struct doctor *doctor)
 	mounts_search(&all, NULL);
 	if (all.count == 0)
 		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, NULL, false),
-			"there is no mount of type " MOUNT_TYPE);
+			"there is no mount of type " MOUNT_TYPE "%s%.300s",
+			*all.demos ? " except a demo's, which needs --mount DIR: " : "", all.demos);
 	else
 		mount_take(doctor, &all.first);
 	if (all.count > 1)
