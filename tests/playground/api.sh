@@ -83,6 +83,19 @@ table "bad bodies" <<EOF
 0 POST $locks/thaw   | | {"name":"run/../a"}               | 400 | json["field"] == "name"
 0 POST $locks/take   | | {"name":"a","seconds":"1"}        | 400 | json["field"] == "seconds"
 0 POST $locks/take   | | {"name":"a","seconds":0}          | 400 | json["field"] == "seconds"
+0 POST $locks/take   | | {"name":"a+","seconds":1}         | 400 | json["field"] == "name"
+0 POST $locks/take   | | {"name":"--help","seconds":1}     | 400 | json["field"] == "name"
+0 POST $locks/take   | | {"name":"a","seconds":1,"then":"b c"}  | 400 | json["field"] == "then"
+0 POST $locks/take   | | {"name":"a","seconds":1,"ttl":0}       | 400 | json["field"] == "ttl"
+0 POST $locks/take   | | {"name":"a","seconds":1,"shared":1}    | 400 | json["field"] == "shared"
+0 POST $locks/take   | | {"name":"a","seconds":1,"slots":1.5}   | 400 | json["field"] == "slots"
+0 POST $locks/take   | | {"name":"a","seconds":1,"slots":2,"shared":true} | 400 | json["field"] == "slots"
+0 POST $locks/take   | | {"name":"a+b","seconds":1,"lease":true} | 400 | json["field"] == "lease"
+0 GET $locks/why     | |                                   | 400 | json["field"] == "name"
+0 GET $locks/why?name=--json | |                           | 400 | json["field"] == "name"
+0 GET $locks/jobs/0  | |                                   | 404 |
+0 GET $locks/jobs/x  | |                                   | 404 |
+0 GET /_playground/benchmark/status?from=-1 | |            | 400 | json["field"] == "from"
 0 POST $locks/freeze | | {"name":"a","seconds":1e999}      | 400 | json["field"] == "seconds"
 0 POST $locks/freeze | | {"name":"a","seconds":9,"reason":"a\nb"} | 400 | json["field"] == "reason"
 0 POST $locks/freeze | | ='{"name":"a","seconds":9,"reason":"%s"}' % ("a" * 128) | 400 | json["field"] == "reason"
@@ -99,6 +112,7 @@ table "a holder, a waiter and a freeze" <<EOF
 1 GET $locks         | |                             | 200... | [(f["ttl_ms"], f["reason"]) for f in json["freezes"]] == [(600000, "5 minutes <ä>")]
 1 POST $locks/take   | | {"name":"a","seconds":0.05} | 202    |
 0 GET $locks         | |                             | 200... | ${a}["waiters"][0]["owner"] == "node-1"
+0 GET $locks/why?name=a | |                          | 200    | json["exit"] == 2 and "held by node-0" in json["output"]
 0 POST $locks/thaw   | | {"name":"a"}                | 200    |
 0 POST $locks/thaw   | | {"name":"a"}                | 404    |
 0 POST $locks/break  | | {"name":"a","token":999999} | 409    |
@@ -118,7 +132,16 @@ check "the waiter had its turn" happened '.event == "release" and .name == "a" a
 table "the limit of takers" <<EOF
 $(yes "2 POST $locks/take | | {\"name\":\"b\",\"seconds\":600} | 202 |" | head -n 64)
 2 POST $locks/take | | {"name":"b","seconds":600} | 429 |
+2 GET $locks/why?name=b | |                        | 200 | "lokt why b" in json["command"]
+0 GET $locks | | | 200... | len(json["locks"][0]["waiters"]) == 63
 EOF
+jobs=$(status b '.holder.pid, .waiters[].pid')
+
+reason="it's \$HOME; \`date\`"
+line=$(jq -n --arg reason "$reason" '{name: "c", seconds: 600.5, $reason}' | curl -sf --json @- "${URLS[0]}$locks/freeze" | jq -r .command)
+rm "$M/freezes/c"
+check "a shell line runs" sh -c "$line"
+check "and makes the same freeze" test "$(status c '.freeze | "\(.ttl_ms) \(.reason)"')" = "600500 $reason"
 
 table "the mosaic" <<EOF
 0 GET $mosaic         | | | 200    | json["state"] == "idle"
@@ -149,8 +172,11 @@ table "the cluster" <<EOF
 0 POST $cluster/partition/2    | | | 200    |
 1 GET $cluster/status          | | | 200... | json["nodes"][2]["state"] == "partitioned"
 0 POST $cluster/kill/2         | | {"signal":"KILL"} | 200 |
-1 GET $cluster/status          | | | 200... | json["nodes"][2]["state"] == "killed"
+1 GET $cluster/status          | | | 200... | json["nodes"][2]["state"] == "killed" and json["nodes"][2]["sync_percent"] == 0
 EOF
+for job in $jobs; do
+	wait_until 5 gone "$job" || fail "job $job outlives its node"
+done
 
 PORTS=("$lone_port")
 wait_until 10 curl -sf "http://localhost:$lone_port/" || fail "a node without a mount serves no page"
@@ -160,6 +186,7 @@ table "a node without a mount" <<EOF
 0 POST $locks/take    | | {"name":"a","seconds":1} | 503 |
 0 POST $locks/freeze  | | {"name":"a","seconds":1} | 503 |
 0 POST $locks/thaw    | | {"name":"a"}             | 503 |
+0 GET $locks/why?name=a | |                        | 503 |
 0 POST $locks/break   | | {"name":"a","token":1}   | 503 |
 0 GET $cluster/status | |                          | 200 | not json["quorum"]
 EOF

@@ -1,0 +1,212 @@
+/* See job.h. */
+#include "job.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <pthread.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/output.h"
+#include "base/system.h"
+
+#define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789%+,-./:=@_"
+
+/* Jobs that a request waits for have places of their own, so holders cannot crowd them out. */
+enum { BACKGROUND_MAX = 64, JOBS_MAX = BACKGROUND_MAX + 8, OUTPUT_SIZE = 8192 };
+
+static struct job {
+	pid_t pid; /* also its id; 0 if the place is unused */
+	int output, code;
+	bool running, awaited;
+	cJSON *description;
+} jobs[JOBS_MAX];
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+char job_lokt[PATH_MAX];
+
+bool job_init(const struct web_options *options)
+{
+	char path[PATH_MAX], real[PATH_MAX];
+	const char *folders = getenv("PATH");
+
+	(void)options;
+	if (!program_find(path, "lokt") || !realpath(path, job_lokt)) {
+		say("cannot find lokt: it is not beside this program or in PATH; install it");
+		return false;
+	}
+	for (size_t size; folders && *folders == '/'; folders += size + (folders[size] == ':')) {
+		size = strcspn(folders, ":");
+		snprintf(path, sizeof(path), "%.*s/lokt", (int)size, folders);
+		if (!realpath(path, real))
+			continue;
+		if (strcmp(real, job_lokt) == 0)
+			strcpy(job_lokt, "lokt");
+		break;
+	}
+	return true;
+}
+
+static void quote(FILE *line, const char *before, const char *word)
+{
+	const char *mark = *word && !word[strspn(word, PLAIN)] ? "" : "'";
+
+	fprintf(line, "%s%s", before, mark);
+	for (; *word; word++)
+		fprintf(line, *word == '\'' ? "'\\'%c" : "%c", *word);
+	fputs(mark, line);
+}
+
+cJSON *job_describe(const struct web_options *options, const char *const argv[])
+{
+	cJSON *json = cJSON_CreateObject();
+	char *text = NULL;
+	size_t size;
+	FILE *line = open_memstream(&text, &size);
+
+	if (!line)
+		return json;
+	if (argv[0] == job_lokt) {
+		quote(line, "LOKT_MOUNT=", options->mount);
+		fprintf(line, " LOKT_OWNER=node-%d ", options->node_id);
+	}
+	for (int i = 0; argv[i]; i++)
+		quote(line, i ? " " : "", argv[i]);
+	if (fclose(line) == 0)
+		cJSON_AddStringToObject(json, "command", text);
+	free(text);
+	return json;
+}
+
+/* Returns 0 or an errno. */
+static int spawn(struct job *job, const struct web_options *options, const char *const argv[])
+{
+	char mount[PATH_MAX + 16], owner[32], *environment[] = {mount, owner, NULL, NULL};
+	posix_spawn_file_actions_t files;
+	posix_spawnattr_t attributes;
+	sigset_t none;
+	int error;
+
+	snprintf(mount, sizeof(mount), "LOKT_MOUNT=%s", options->mount);
+	snprintf(owner, sizeof(owner), "LOKT_OWNER=node-%d", options->node_id);
+	for (char **each = environ; *each; each++)
+		if (strncmp(*each, "PATH=", 5) == 0)
+			environment[2] = *each;
+	sigemptyset(&none);
+	posix_spawnattr_init(&attributes);
+	posix_spawnattr_setsigmask(&attributes, &none);
+	posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
+	posix_spawn_file_actions_init(&files);
+	posix_spawn_file_actions_adddup2(&files, job->output, STDOUT_FILENO);
+	posix_spawn_file_actions_adddup2(&files, job->output, STDERR_FILENO);
+	posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
+	error = posix_spawnp(
+		&job->pid, argv[0], &files, &attributes, (char *const *)argv, environment);
+	posix_spawn_file_actions_destroy(&files);
+	posix_spawnattr_destroy(&attributes);
+	return error;
+}
+
+static bool runs(struct job *job)
+{
+	int status;
+
+	if (job->running && waitpid(job->pid, &status, WNOHANG) == job->pid) {
+		job->code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+		job->running = false;
+	}
+	return job->running;
+}
+
+/* Empties a place and returns it, or returns NULL. Places take turns, so a result stays long. */
+static struct job *place_take(bool wait)
+{
+	static unsigned turns[2];
+	const unsigned places = wait ? JOBS_MAX - BACKGROUND_MAX : BACKGROUND_MAX;
+
+	for (unsigned tries = 0; tries < places; tries++) {
+		struct job *job = &jobs[wait * BACKGROUND_MAX + turns[wait]++ % places];
+
+		if (job->awaited || runs(job))
+			continue;
+		if (job->pid)
+			close(job->output);
+		cJSON_Delete(job->description);
+		*job = (struct job){0};
+		return job;
+	}
+	return NULL;
+}
+
+static cJSON *report(struct job *job)
+{
+	cJSON *json = cJSON_Duplicate(job->description, true);
+	char output[OUTPUT_SIZE] = "";
+
+	cJSON_AddNumberToObject(json, "job", job->pid);
+	if (runs(job))
+		cJSON_AddNullToObject(json, "exit");
+	else
+		cJSON_AddNumberToObject(json, "exit", job->code);
+	if (pread(job->output, output, sizeof(output) - 1, 0) >= 0)
+		cJSON_AddStringToObject(json, "output", output);
+	return json;
+}
+
+/* Returns 0 or an errno. */
+static int start(struct job *job, const struct web_options *options, const char *const argv[])
+{
+	int error;
+
+	if ((job->output = memfd_create("job", MFD_CLOEXEC)) < 0)
+		return errno;
+	fcntl(job->output, F_SETFL, O_APPEND); /* several processes write to it */
+	if ((error = spawn(job, options, argv)) != 0) {
+		close(job->output);
+		job->pid = 0;
+		return error;
+	}
+	job->running = true;
+	job->description = job_describe(options, argv);
+	return 0;
+}
+
+cJSON *job_run(const struct web_options *options, const char *const argv[], bool wait)
+{
+	struct job *job;
+	cJSON *json;
+	int error;
+
+	pthread_mutex_lock(&mutex);
+	error = (job = place_take(wait)) ? start(job, options, argv) : EBUSY;
+	if (!error && wait) {
+		job->awaited = true;
+		pthread_mutex_unlock(&mutex);
+		while (waitid(P_PID, job->pid, &(siginfo_t){0}, WEXITED | WNOWAIT) &&
+			errno == EINTR)
+			;
+		pthread_mutex_lock(&mutex);
+		job->awaited = false;
+	}
+	json = error ? NULL : report(job);
+	pthread_mutex_unlock(&mutex);
+	errno = error ? error : ENOMEM;
+	return json;
+}
+
+cJSON *job_report(int id)
+{
+	cJSON *json = NULL;
+
+	pthread_mutex_lock(&mutex);
+	for (int i = 0; i < BACKGROUND_MAX; i++)
+		if (id > 0 && jobs[i].pid == id && !json)
+			json = report(&jobs[i]);
+	pthread_mutex_unlock(&mutex);
+	return json;
+}
