@@ -1,4 +1,5 @@
 /* The routes of the benchmark. The generator is a process of its own, so it outlives any node. */
+#include <limits.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdlib.h>
@@ -116,13 +117,21 @@ static void handle_start(struct http_request *request)
 
 static void handle_status(struct http_request *request)
 {
-	http_json(request, 200, shared_read());
+	long long from = -1;
+	cJSON *status;
+
+	if (!http_query_number(request, "from", 0, INT_MAX, &from))
+		return;
+	status = shared_read();
+	if (from >= 0)
+		shared_add_samples(status, (unsigned)from);
+	http_json(request, 200, status);
 }
 
 static void handle_stop(struct http_request *request)
 {
 	shared_stop();
-	handle_status(request);
+	http_json(request, 200, shared_read());
 }
 
 /* Publishes each new status. */

@@ -10,15 +10,18 @@
 #include <unistd.h>
 
 #include "base/output.h"
+#include "plan.h"
 #include "playground/nodes/parts.h"
 
-enum { STATUS_SIZE = 4096, CLAIM_TRIES = 30 };
+enum { STATUS_SIZE = 4096, CLAIM_TRIES = 30, SAMPLES_MAX = 2 * SECONDS_MAX + 8 };
 
 static int file;
 static struct {
 	atomic_uint runs, writes;
 	atomic_bool stop;
 	char status[2][STATUS_SIZE];
+	atomic_uint sampled;
+	double samples[SAMPLES_MAX][3];
 } * shared;
 
 bool shared_open(void)
@@ -46,6 +49,7 @@ unsigned shared_claim(void)
 		if (++tries == CLAIM_TRIES)
 			return 0;
 	shared->stop = false;
+	shared->sampled = 0;
 	return ++shared->runs;
 }
 
@@ -56,8 +60,31 @@ static bool claimed(void)
 	return fcntl(file, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
+static void sample_add(const cJSON *status)
+{
+	const cJSON *recent = cJSON_GetObjectItem(status, "recent");
+	const cJSON *figures[] = {cJSON_GetObjectItem(status, "elapsed_secs"),
+		cJSON_GetObjectItem(recent, "ops_per_sec"),
+		cJSON_GetObjectItem(cJSON_GetObjectItem(recent, "latency_ms"), "p99")};
+
+	if (!recent || shared->sampled >= SAMPLES_MAX)
+		return;
+	for (int i = 0; i < 3; i++) /* an absent figure is NaN, which cJSON prints as null */
+		shared->samples[shared->sampled][i] = cJSON_GetNumberValue(figures[i]);
+	shared->sampled++;
+}
+
+void shared_add_samples(cJSON *status, unsigned from)
+{
+	cJSON *samples = cJSON_AddArrayToObject(status, "samples");
+
+	for (unsigned i = from; samples && i < shared->sampled && i < SAMPLES_MAX; i++)
+		cJSON_AddItemToArray(samples, cJSON_CreateDoubleArray(shared->samples[i], 3));
+}
+
 void shared_write(cJSON *status)
 {
+	sample_add(status);
 	if (cJSON_PrintPreallocated(
 		    status, shared->status[(shared->writes + 1) % 2], STATUS_SIZE, false))
 		shared->writes++;

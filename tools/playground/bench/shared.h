@@ -19,6 +19,9 @@ void shared_write(cJSON *status);
 /* Returns the status, which the caller deletes. A run whose generator has crashed is "failed". */
 cJSON *shared_read(void);
 
+/* Adds the run's `samples` from the index `from` on: [elapsed_secs, ops_per_sec, p99 in ms]. */
+void shared_add_samples(cJSON *status, unsigned from);
+
 /* Asks the generator to stop. A signal handler may call it. */
 void shared_stop(void);
 

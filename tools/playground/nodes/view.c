@@ -88,6 +88,14 @@ static uint64_t lag(const struct view *view, int id)
 	return view->commit_index - MIN(view->commit_index, view->nodes[id].member.applied_index);
 }
 
+/* A node that receives nothing is not almost in sync, however long its log is. */
+static uint64_t sync_percent(const struct view *view, int id)
+{
+	if (!view->nodes[id].up || view->nodes[id].state == NODE_PARTITIONED)
+		return 0;
+	return 100 * (view->commit_index - lag(view, id)) / MAX(view->commit_index, 1);
+}
+
 /* etcd does not report its role. A member that knows no leader is campaigning. */
 static const char *role(const struct view *view, int id)
 {
@@ -114,7 +122,6 @@ static const char *health(const struct view *view, int id)
 static cJSON *node_json(const struct view *view, int id)
 {
 	const struct node_view *node = &view->nodes[id];
-	uint64_t percent = 100 * (view->commit_index - lag(view, id)) / MAX(view->commit_index, 1);
 	cJSON *json = storage_of_node(id);
 	char text[32];
 
@@ -129,7 +136,7 @@ static cJSON *node_json(const struct view *view, int id)
 	cJSON_AddNumberToObject(json, "commit_index", node->member.commit_index);
 	cJSON_AddNumberToObject(json, "applied_index", node->member.applied_index);
 	cJSON_AddNumberToObject(json, "lag", lag(view, id));
-	cJSON_AddNumberToObject(json, "sync_percent", percent);
+	cJSON_AddNumberToObject(json, "sync_percent", sync_percent(view, id));
 	cJSON_AddNumberToObject(json, "seq", node->mount.seq);
 	cJSON_AddStringToObject(json, "hash", node->mount.hash);
 	cJSON_AddStringToObject(json, "mount_state", node->mount.state);
