@@ -1,8 +1,8 @@
 // Prints the longest task of the page's main thread during a benchmark, from Chromium's trace. For ../figures.
 import assert from 'node:assert/strict';
-import { browser, click, open, sees, shoot } from './browser.js';
+import { browser, click, laptop, open, sees, shoot } from './browser.js';
 
-const page = await open(0);
+const page = await open(0, laptop);
 try {
 	await page.fill('#benchmark [name="concurrency"]', '512');
 	await page.fill('#benchmark [name="duration_secs"]', '8');

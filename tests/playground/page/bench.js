@@ -1,7 +1,17 @@
 // Starts a benchmark by clicks, kills the page's own node, and compares the panel with the API.
 import assert from 'node:assert/strict';
 import { browser, card, click, errors, exceeds, figure, open, sees, shoot, urls } from './browser.js';
+import { drawn } from './panels.js';
 
+/** A tab that opens now draws the run from its beginning, at the left of the graphs. */
+async function visitor(id) {
+	const late = await browser.contexts()[0].newPage();
+	await late.goto(urls[id]);
+	for (const [graph, colour] of [['rates', 'good'], ['tails', 'warn']]) await drawn(late, `#benchmark .${graph} canvas`, colour, 0.2);
+	await late.close();
+}
+
+const samples = async () => (await (await fetch(`${urls[1]}/_playground/benchmark/status?from=0`)).json()).samples;
 const page = await open(0);
 const plan = { concurrency: 9, duration_secs: 300, payload_size: 1024, rate: 200 };
 try {
@@ -10,12 +20,19 @@ try {
 	await Promise.all([page.waitForResponse((reply) => reply.url().includes('events/benchmark') && reply.ok()), click(page, 'Start benchmark')]);
 	await exceeds(page, '#benchmark .rates b', 0);
 	assert.ok(await page.isDisabled('#benchmark .start'));
+	await sees(page, '#items .changes', /an item of the benchmark|summed up/);
+	await click(page, 'Refresh');
+	await sees(page, '#toast', 'up to date');
+	await sees(page, '#items .total', /^0 items/);
+	while ((await samples()).length < 14) await page.waitForTimeout(500);
+	await visitor(1);
 
 	await page.click(`${card(0)} .power`);
 	await exceeds(page, '#benchmark .errors', 0);
 	await exceeds(page, '#benchmark .done', await figure(page, '#benchmark .done') + 100);
 	await click(page, 'Stop', '#benchmark');
 	await sees(page, '#benchmark .state', 'Stopped');
+	await visitor(2);
 
 	const run = await (await fetch(`${urls[1]}/_playground/benchmark/status`)).json();
 	assert.deepEqual(run, { ...run, ...plan, type: 'mixed' });
@@ -32,6 +49,12 @@ try {
 	await page.setViewportSize({ width: 375, height: 700 });
 	await page.waitForFunction(() => document.documentElement.scrollWidth <= 375);
 	await shoot(page, 'bench-phone');
+	await page.setViewportSize({ width: 1280, height: 3200 });
+	await page.fill('#benchmark [name="rate"]', '');
+	await page.fill('#benchmark [name="concurrency"]', '200');
+	await click(page, 'Start benchmark');
+	await sees(page, '#items .changes', /\d changes, summed up/);
+	await shoot(page, 'bench-summed');
 	assert.deepEqual(errors, []);
 } catch (error) {
 	console.log(errors, (await page.innerText('#benchmark')).replaceAll(/\s+/g, ' '));

@@ -5,7 +5,8 @@ export const urls = process.env.NODE_URLS.split(' ');
 /** Uncaught exceptions and violations of the content security policy, from all tabs. */
 export const errors = [];
 export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ['--disable-gpu', '--disable-quic'] });
-const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, hasTouch: true, reducedMotion: 'reduce' });
+// The page draws only the panels that are in view, so the window has room for all.
+const context = await browser.newContext({ viewport: { width: 1280, height: 3200 }, hasTouch: true });
 context.setDefaultTimeout(40000 * (process.env.LOKT_TEST_PATIENCE ?? 3)); // A busy machine can starve a tab for long.
 
 /** Waits until an element that matches shows the text. */
@@ -27,6 +28,9 @@ export function exceeds(page, selector, least) {
 		[selector, least], { polling: 50 });
 }
 
+/** Gives a tab the size of a laptop's window. */
+export const laptop = (page) => page.setViewportSize({ width: 1280, height: 720 });
+
 /** Opens a node's page in a new tab, which `prepare` may set up first. */
 export async function open(id, prepare) {
 	const page = await context.newPage();
@@ -39,8 +43,8 @@ export async function open(id, prepare) {
 }
 
 /** Saves a screenshot if LOKT_SCREENSHOTS is set. */
-export async function shoot(page, name) {
+export async function shoot(page, name, fullPage = true) {
 	if (!process.env.LOKT_SCREENSHOTS) return;
-	await page.evaluate(() => scrollTo(0, 0));
-	await page.screenshot({ path: `${process.env.LOKT_SCREENSHOTS}/${name}.png`, fullPage: true, caret: 'initial' });
+	if (fullPage) await page.evaluate(() => scrollTo(0, 0));
+	await page.screenshot({ path: `${process.env.LOKT_SCREENSHOTS}/${name}.png`, fullPage, caret: 'initial' });
 }

@@ -29,6 +29,7 @@ async function kill(first) {
 	await sees(page, '.painters', /0: [1-9].*1: [1-9].*2: [1-9]/);
 	await click(page, `Kill node ${id}`);
 	await sees(page, card(id), 'Killed, unhealthy');
+	await page.waitForSelector(`${card(id)} progress[value="0"]`);
 	await sees(page, '#story', new RegExp(`Node [^${id}] was elected leader`));
 	await survives(page, id, 'Restart');
 	await sees(page, '#story', `Node ${id} is back`);
@@ -64,6 +65,8 @@ async function mosaic(page) {
 }
 
 async function minority(page) {
+	await page.request.post(`${urls[2]}/_playground/locks/take`, { data: { name: 'lost', seconds: 600 }, failOnStatusCode: true });
+	await sees(page, '.held li[data-key="lost"]', 'Held by node 2');
 	for (const id of [0, 1]) {
 		await click(page, `Kill node ${id}`);
 		await sees(page, card(id), 'Killed');
@@ -72,6 +75,8 @@ async function minority(page) {
 	await sees(page, '#serving', 'Moved to node 2'); // or the request may go to node 1 while it ends
 	await click(page, 'Kill node 2');
 	await sees(page, '#toast[data-tone="bad"]', 'last');
+	await sees(page, '.held', 'have lost their locks');
+	assert.equal(await page.locator('.held li').count(), 0);
 	await shoot(page, 'minority');
 	for (const id of [0, 1]) await click(page, `Restart node ${id}`);
 	await agreed(page);

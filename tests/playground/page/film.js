@@ -1,9 +1,9 @@
 // The scene that tools/playground/record films. Writes playground.png, the frames and their list for ffmpeg to a folder.
 import { writeFileSync } from 'node:fs';
-import { agreed, browser, click, exceeds, leader, open, sees, urls } from './browser.js';
+import { agreed, browser, click, exceeds, laptop, leader, open, sees, urls } from './browser.js';
 
 const folder = process.argv[2];
-const page = await open(0);
+const page = await open(0, laptop);
 const frames = [];
 let filming = true;
 
@@ -44,9 +44,19 @@ filming = false;
 await camera;
 writeFileSync(`${folder}/frames`, frames.join(''));
 
+await page.setViewportSize({ width: 1280, height: await page.evaluate(() => document.querySelector('#security').offsetTop) });
+await page.fill('#benchmark [name="duration_secs"]', '5');
+await click(page, 'Start benchmark');
+await sees(page, '#benchmark .state', 'Finished');
+await page.request.post(`${urls[0]}/api/items`, { data: { name: 'On-call rota' }, failOnStatusCode: true });
+await page.selectOption('[name=kind]', 'slots');
+await page.fill('[name=lock]', 'gpu');
+await page.fill('[name=seconds]', '60');
 for (const node of [0, 1, 2]) await click(page, `Take on node ${node}`);
-await sees(page, '#locks li', '2. node');
+await sees(page, '#locks li', '1. node');
+await click(page, 'Make a deadlock');
+await sees(page, '#shell', 'would deadlock');
+await sees(page, '#shell', 'exit 0');
 await page.waitForSelector('#toast:empty');
-await page.evaluate(() => scrollTo(0, 0));
-await page.screenshot({ path: `${folder}/playground.png`, fullPage: true, caret: 'initial' });
+await page.screenshot({ path: `${folder}/playground.png`, caret: 'initial' });
 await browser.close();

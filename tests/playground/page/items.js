@@ -31,6 +31,7 @@ async function validation(page) {
 async function versions(page) {
 	await create(page, MARKUP);
 	await sees(page, '#items tr', /Draft\s*v1\s*replicated/);
+	await sees(page, '.changes li', new RegExp(`Created ${MARKUP}, v1\\s*replicated`));
 	await sees(page, '#audit li', 'files/items/');
 	const other = await open(1);
 	await click(page, MARKUP);
@@ -50,6 +51,7 @@ async function versions(page) {
 	await click(page, 'Delete');
 	await click(page, 'Delete for good');
 	await sees(other, '.total', /^0 items/);
+	await sees(other, '.changes li', `Deleted ${MARKUP}`);
 	await other.close();
 }
 

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { browser, errors, open, shoot } from './browser.js';
 import faults from './faults.js';
 import items from './items.js';
+import locks from './locks.js';
 import panels from './panels.js';
 
-const scenes = { ...items, ...panels, ...faults };
+const scenes = { ...items, ...locks, ...panels, ...faults };
 const page = await open(0);
 try {
 	await shoot(page, 'first');

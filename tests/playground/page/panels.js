@@ -1,19 +1,18 @@
 // Scenes on a healthy cluster.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { Chain } from '../../../tools/playground/page/lib/chain.js';
 import { agreed, card, click, exceeds, figure, leader, open, sees, shoot } from './browser.js';
 
-/** Waits until a canvas has a pixel in one of the style sheet's colours. */
-export function drawn(page, selector, colour) {
-	return page.waitForFunction(([where, name]) => {
+/** Waits until a canvas has a pixel in one of the style sheet's colours, within a share of its width from the left. */
+export function drawn(page, selector, colour, share = 1) {
+	return page.waitForFunction(([where, name, part]) => {
 		const canvas = document.querySelector(where);
 		const rgb = parseInt(getComputedStyle(canvas).getPropertyValue(name).slice(1), 16);
-		const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+		const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width * part, canvas.height);
 		return data.some((red, at) => at % 4 === 0 && (red << 16 | data[at + 1] << 8 | data[at + 2]) === rgb);
-	}, [selector, `--${colour}`], { polling: 100 });
+	}, [selector, `--${colour}`, share], { polling: 100 });
 }
 
 async function monitor(page) {
@@ -27,32 +26,6 @@ async function monitor(page) {
 	const busy = await page.$eval('.snapshot', (button) => (button.click(), button.ariaBusy));
 	assert.equal(busy, 'true', 'a click shows before its answer comes');
 	await sees(page, '.snapshots', /1 snapshot\..*\d\d:\d\d.*revision [1-9]/);
-}
-
-async function locks(page) {
-	const row = '#locks li[data-key="deploy"]';
-	await page.fill('[name=seconds]', '600');
-	await click(page, 'Take on node 1');
-	await sees(page, row, 'Held by node 1');
-	await click(page, 'Take on node 2');
-	await sees(page, row, 'Queue: 1. node 2');
-	await click(page, 'Break', row);
-	await sees(page, row, 'Held by node 2');
-	await sees(page, '#audit li', /force-break\s*deploy/);
-	await click(page, 'Hold still');
-	await click(page, 'Freeze', '#locks form');
-	await sees(page, row, 'Frozen for');
-	await writeFile(`${process.env.MOUNT}/freezes/deploy`, '10m <i>repairs</i>\n');
-	await sees(page, row, '<i>repairs</i>');
-	assert.doesNotMatch(await page.textContent('#audit ol'), /freeze/);
-	await click(page, 'Follow');
-	await sees(page, '#audit li', '<i>repairs</i>');
-	await click(page, 'Thaw', row);
-	await sees(page, '#audit li', /unfreeze\s*deploy/);
-	await page.fill('[name=lock]', 'no good');
-	await click(page, 'Take on node 0');
-	await sees(page, '#toast[data-tone="bad"]', 'name');
-	await page.fill('[name=lock]', 'deploy');
 }
 
 /** The page counts every line of a burst, and draws only the newest. The figures are printed, not asserted. */
@@ -98,12 +71,38 @@ async function tabs(page) {
 	await agreed(page);
 }
 
+/** A panel out of view is neither loaded nor drawn, and catches up when it comes into view. */
+async function hidden(first) {
+	const page = await open(2, (tab) => tab.setViewportSize({ width: 1280, height: 400 }));
+	await sees(page, '#guard-rate strong', 'a second');
+	const asked = [];
+	page.on('request', (request) => asked.push(request.url()));
+	const lines = await figure(page, '.proof');
+	await promisify(execFile)('bash', ['-c', ': >"$MOUNT/locks/unseen"']);
+	await sees(first, '#audit li', /acquire\s*unseen/);
+	await exceeds(page, '.proof', lines + 1);
+	for (let turn = 0; turn < 2; turn++) await page.waitForRequest(/mosaic/);
+	assert.doesNotMatch(await page.textContent('#audit'), /unseen/);
+	assert.deepEqual(asked.filter((url) => /stats|items|benchmark/.test(url)), []);
+	await page.click('nav a[href="#audit"]');
+	await sees(page, '#audit li', /acquire\s*unseen/);
+	await page.close();
+}
+
 /** Some phones have no shared workers. */
 async function phone() {
 	const page = await open(1, async (tab) => {
 		await tab.setViewportSize({ width: 360, height: 740 });
 		await tab.addInitScript(() => delete window.SharedWorker);
 	});
+	await page.tap('nav a[href="#security"]');
+	await sees(page, '#guard-rate strong', 'a second');
+	const link = await page.locator('nav').boundingBox();
+	assert.ok(link.y >= 0 && link.y < 200 && await page.evaluate(() => scrollY) > 1000, 'the navigation stays in view');
+	await page.tap('nav a[href="#locks"]');
+	await click(page, 'Why?', '#locks form');
+	await sees(page, '#shell', 'What you can do');
+	await shoot(page, 'phone-locks', false);
 	await page.tap('.paint');
 	await exceeds(page, '#mosaic .count', 0);
 	await page.tap('.paint:not([aria-busy])');
@@ -115,4 +114,4 @@ async function phone() {
 	await page.close();
 }
 
-export default { monitor, locks, flood, chain, tabs, phone };
+export default { monitor, flood, chain, tabs, hidden, phone };

@@ -10,9 +10,11 @@ import './panels/audit.js';
 import './panels/security.js';
 import { find, make } from './lib/dom.js';
 import { connect } from './lib/live.js';
+import { watchPanels } from './lib/screen.js';
 
 for (const section of document.querySelectorAll('section')) {
 	section.ariaLabel = find(section, 'h2').textContent;
 	find(document, 'nav').append(make('a', { href: `#${section.id}` }, section.ariaLabel));
 }
+watchPanels();
 connect();

@@ -1,6 +1,7 @@
 // Feedback for clicks: the button is busy at once, and a message gives the outcome.
 import { show } from './dom.js';
 import { capital } from './format.js';
+import { hurry } from './screen.js';
 
 let timer = 0;
 
@@ -22,6 +23,7 @@ export async function act(button, work) {
 		toast(/** @type {Error} */ (error).message, 'bad');
 	}
 	button.ariaBusy = null;
+	hurry();
 }
 
 /** Makes `work` the button's only action. @param {HTMLElement} button @param {() => Promise<string|void>} work */

@@ -1,6 +1,7 @@
 // Requests to the node that the feed follows.
 import { cluster, on } from './live.js';
 import { originOf } from './nodes.js';
+import { inView, later } from './screen.js';
 
 const READ_MS = 4000;
 const CHANGE_MS = 20000;
@@ -56,9 +57,9 @@ export const get = (path) => request('GET', path);
 export const post = (action, body = {}, node) => request('POST', `/_playground/${action}`, { body, node });
 
 /**
- * Keeps a panel fresh while the tab is visible, by one `load` at a time. Marks the panel as stale while loads fail.
+ * Keeps a panel fresh while it is in view, by one `load` at a time. Marks the panel as stale while loads fail.
  * Returns a function that loads at once.
- * @param {HTMLElement} panel @param {number} ms @param {() => Promise<void>} load
+ * @param {HTMLElement} panel @param {number|(() => number)} ms The pause between loads. @param {() => Promise<void>} load
  */
 export function poll(panel, ms, load) {
 	let failures = 0;
@@ -81,8 +82,8 @@ export function poll(panel, ms, load) {
 		return last;
 	}
 	async function repeat() {
-		if (!document.hidden) await refresh();
-		setTimeout(repeat, ms);
+		await refresh();
+		setTimeout(() => (inView(panel) ? repeat() : later(panel, repeat)), typeof ms === 'number' ? ms : ms());
 	}
 	repeat();
 	return refresh;

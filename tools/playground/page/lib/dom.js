@@ -29,12 +29,13 @@ export const stamp = (panel) => /** @type {HTMLElement} */ (document.importNode(
 export const tinted = (id, text) => make('span', { 'data-node': id }, text);
 
 /**
- * Sets an element's text and tone. Equal text stays, so a selection survives and a screen reader is silent.
- * @param {ParentNode} parent @param {string} selector @param {string} text @param {string} [tone] good, warn, bad or ''
+ * Sets an element's content and tone. Equal text stays, so nothing is redrawn, a selection survives and a screen reader is silent.
+ * @param {ParentNode} parent @param {string} selector @param {string|(Node|string)[]} content @param {string} [tone] good, warn, bad or ''
  */
-export function show(parent, selector, text, tone) {
+export function show(parent, selector, content, tone) {
 	const element = find(parent, selector);
-	if (element.textContent !== text) element.textContent = text;
+	const parts = [content].flat().filter(Boolean);
+	if (element.textContent !== parts.map((part) => (typeof part === 'string' ? part : part.textContent)).join('')) element.replaceChildren(...parts);
 	if (tone !== undefined && element.dataset.tone !== tone) element.dataset.tone = tone;
 }
 
@@ -53,7 +54,7 @@ export function list(parent, values, keyOf, create, update) {
 	}
 	[...wanted].forEach(([key, value], index) => {
 		const child = kept.get(key) ?? create(value);
-		child.dataset.key = key;
+		if (!kept.has(key)) child.dataset.key = key;
 		update?.(child, value);
 		if (parent.children[index] !== child) parent.insertBefore(child, parent.children[index] ?? null);
 	});

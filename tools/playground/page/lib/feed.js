@@ -1,13 +1,14 @@
 // The worker that follows the cluster for all tabs of one origin, and moves to another node when its node fails.
 // A browser opens only six connections to a server, so tabs cannot have streams of their own.
 // The tabs get a few summaries a second, however many events arrive.
-/** @import { Status, Topics } from './types.js' */
+/** @import { Change, Status, Topics } from './types.js' */
 import { Chain } from './chain.js';
 import { answers, healthy, originOf } from './nodes.js';
 
 const PROBE_MS = 400;
 const PATIENCE_MS = 1500;
-const BATCH_MS = 250;
+const BATCH_MS = 400;
+const CHANGES_KEPT = 40;
 
 const tabs = new BroadcastChannel(self.name);
 /** @type {Map<string, EventSource>} */
@@ -19,6 +20,12 @@ let origin = location.origin;
 let failures = 0;
 let chain = new Chain();
 let reported = -1;
+/** @type {Change[]} */
+let changes = [];
+let serial = Date.now();
+let reportedSerial = 0;
+/** When the stream of the status last showed that its node is alive. */
+let heardAt = 0;
 
 /** @template {keyof Topics} T @param {T} topic @param {Topics[T]} data */
 function publish(topic, data) {
@@ -30,6 +37,7 @@ function follow(name, receive, after) {
 	if (streams.has(name)) return;
 	const stream = new EventSource(`${origin}/_playground/events/${name}${after ? `?last_event_id=${after}` : ''}`, { withCredentials: true });
 	stream.onmessage = (event) => receive(JSON.parse(event.data));
+	if (name === 'replication') stream.onopen = () => onChange({ event: 'reconnect' }); // Changes of items are not resumed.
 	stream.onerror = () => {
 		stream.close();
 		streams.delete(name);
@@ -42,6 +50,7 @@ function moveTo(next) {
 	for (const stream of streams.values()) stream.close();
 	streams.clear();
 	origin = next;
+	heardAt = 0;
 }
 
 /** Publishes a status, and moves if a better node exists. The page's own node is the best. @param {Status} status */
@@ -59,20 +68,35 @@ function onStatus(status) {
 }
 
 /** @param {any} event */
+function onChange(event) {
+	changes = [...changes.slice(1 - CHANGES_KEPT), { ...event, serial: ++serial, time: Date.now() }];
+}
+
+/** @param {any} event */
 function onReplication(event) {
 	if (event.event === 'stats') publish('stats', event);
 	else if (event.seq) chain.add(event);
+	else if (event.event === 'item' || event.event === 'items') onChange(event);
 }
 
 function openStreams() {
 	follow('replication', onReplication, chain.lines.at(-1)?.seq);
 	// The feeds of all three origins may meet on one node. Guests rely on the probe, which leaves connections for clicks.
-	if (origin === location.origin) follow('cluster', onStatus);
+	if (origin === location.origin) {
+		follow('cluster', (status) => {
+			heardAt = Date.now();
+			onStatus(status);
+		});
+	}
 }
 
-/** Asks for the status. The streams of a paused node stay open, so only a request shows that it hangs. */
+/** Asks for the status, unless it has just come. The streams of a paused node stay open, so only a request shows that it hangs. */
 async function probe() {
 	const asked = origin;
+	if (streams.size === 2 && Date.now() - heardAt < PROBE_MS) {
+		setTimeout(probe, PROBE_MS);
+		return;
+	}
 	try {
 		const response = await fetch(`${asked}/_playground/cluster/status`, { credentials: 'include', signal: AbortSignal.timeout(PATIENCE_MS) });
 		const status = await response.json();
@@ -96,10 +120,12 @@ async function probe() {
 	setTimeout(probe, failures === 1 ? 0 : PROBE_MS);
 }
 
-// A new tab says hello, and gets the audit lines with the next batch.
-tabs.onmessage = () => (reported = -1);
+// A new tab says hello, and gets the audit lines and the changes with the next batch.
+tabs.onmessage = () => (reported = reportedSerial = -1);
 setInterval(() => {
 	if (reported !== chain.received) publish('audit', chain);
+	if (reportedSerial !== serial) publish('changes', changes);
 	reported = chain.received;
+	reportedSerial = serial;
 }, BATCH_MS);
 probe();

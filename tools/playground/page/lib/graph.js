@@ -1,5 +1,6 @@
-// A line graph of the last 30 seconds on a canvas.
+// A line graph on a canvas: of the last 30 seconds, or of a whole run.
 import { number } from './format.js';
+import { later } from './screen.js';
 
 const SPAN_MS = 30000;
 const LABEL_PX = 16;
@@ -12,6 +13,8 @@ export class Graph {
 	samples = [];
 	/** The value at the upper edge. */
 	top = 1;
+	/** The times at the left and right edges, in ms, and their label. */
+	span = { from: 0, to: 1, label: '' };
 
 	/** @param {HTMLCanvasElement} canvas @param {string[]} colours A variable's name for each line. */
 	constructor(canvas, colours) {
@@ -30,15 +33,20 @@ export class Graph {
 	/** Adds a value to each line. Null leaves a gap. @param {(?number)[]} values */
 	add(values) {
 		const time = performance.now();
-		this.samples = [...this.samples.filter((sample) => time - sample.time < SPAN_MS), { time, values }];
-		const peak = Math.max(5, ...this.samples.flatMap((sample) => sample.values.map(Number)));
-		const step = 10 ** Math.floor(Math.log10(peak));
-		this.top = Math.ceil(peak / step) * step;
-		if (!document.hidden) this.draw();
+		const samples = [...this.samples.filter((sample) => time - sample.time < SPAN_MS), { time, values }];
+		this.set(samples, { from: time - SPAN_MS, to: time, label: 'last 30 s' });
 	}
 
-	draw() {
-		const { pen } = this;
+	/** Replaces all samples. @param {Graph['samples']} samples @param {Graph['span']} span */
+	set(samples, span) {
+		const peak = Math.max(5, ...samples.flatMap((sample) => sample.values.map(Number)));
+		const step = 10 ** Math.floor(Math.log10(peak));
+		Object.assign(this, { samples, span, top: Math.ceil(peak / step) * step });
+		later(this.canvas, this.draw);
+	}
+
+	draw = () => {
+		const { pen, span } = this;
 		const width = this.canvas.width / devicePixelRatio;
 		const height = this.canvas.height / devicePixelRatio - LABEL_PX - 2;
 		pen.reset();
@@ -49,19 +57,18 @@ export class Graph {
 		pen.fillStyle = this.label;
 		pen.fillText(number(this.top), 0, -4);
 		pen.textAlign = 'right';
-		pen.fillText('last 30 s', width, -4);
+		pen.fillText(span.label, width, -4);
 		pen.lineWidth = 2;
 		pen.lineJoin = 'round';
-		const now = performance.now();
 		this.colours.forEach((stroke, line) => {
 			let joined = false;
 			pen.beginPath();
 			for (const { time, values: { [line]: value } } of this.samples) {
-				if (value !== null) pen[joined ? 'lineTo' : 'moveTo'](width * (1 - (now - time) / SPAN_MS), height * (1 - value / this.top));
+				if (value !== null) pen[joined ? 'lineTo' : 'moveTo'](width * (time - span.from) / (span.to - span.from), height * (1 - value / this.top));
 				joined = value !== null;
 			}
 			pen.strokeStyle = stroke;
 			pen.stroke();
 		});
-	}
+	};
 }

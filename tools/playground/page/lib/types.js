@@ -32,6 +32,8 @@
  *   path?: string, to?: string, reason?: string, detail?: string}} Line One line of the audit log.
  * @typedef {{id: string, name: string, description: string, status: string, metadata: unknown, version: number,
  *   updated_at: string, replicated?: boolean}} Item
+ * @typedef {{event: 'item'|'items'|'reconnect', serial: number, time: number, op?: string, id?: string, version?: number, count?: number,
+ *   replicated?: boolean}} Change A change of an item, a sum of many, or a gap in the stream. `serial` counts them.
  */
 
 /**
@@ -40,6 +42,7 @@
  * @property {null} offline No node answers.
  * @property {string} refused Why the node refuses this browser.
  * @property {{ops_per_sec: number, latency_ms: ?number}} stats
+ * @property {Change[]} changes The newest, oldest first.
  * @property {{lines: Line[], received: number, skipped: number, broken: number}} audit The newest lines, and totals.
  */
 

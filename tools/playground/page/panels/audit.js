@@ -2,6 +2,7 @@
 /** @import { Line } from '../lib/types.js' */
 import { find, list, make, show, tinted } from '../lib/dom.js';
 import { nodeOf, on } from '../lib/live.js';
+import { later } from '../lib/screen.js';
 
 /** @type {Record<string, string>} */
 const TONES = {
@@ -26,14 +27,13 @@ function row(line) {
 }
 
 function render() {
-	if (!held && !document.hidden) list(find(panel, 'ol'), newest, (line) => line.h, row);
+	if (!held) list(find(panel, 'ol'), newest, (line) => line.h, row);
 }
 
 on('audit', ({ lines }) => {
 	newest = lines.toReversed();
-	render();
+	later(panel, render);
 });
-document.addEventListener('visibilitychange', render);
 
 find(panel, '.hold').onclick = () => {
 	held = !held;

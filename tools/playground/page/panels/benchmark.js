@@ -6,12 +6,13 @@ import { capital, count, duration, number } from '../lib/format.js';
 import { Graph } from '../lib/graph.js';
 import { cluster } from '../lib/live.js';
 import { originOf } from '../lib/nodes.js';
+import { drawer, inView } from '../lib/screen.js';
 
 /**
  * @typedef {{ops_per_sec: number, write_mb_per_sec: number, read_mb_per_sec: number, latency_ms: ?Record<string, number>}} Tally
  * @typedef {{up_to_ms: ?number, count: number}} Bar
  * @typedef {Tally & {state: string, active: boolean, run: number, elapsed_secs: number, duration_secs: number, reads: number, writes: number,
- *   errors: number, unsent: number, recent?: Tally, histogram: Bar[], trouble: string, method: string}} Run
+ *   errors: number, unsent: number, recent?: Tally, histogram: Bar[], trouble: string, method: string, samples?: [number, number, ?number][]}} Run
  */
 
 const panel = find(document, '#benchmark');
@@ -24,6 +25,9 @@ const tails = new Graph(find(find(panel, '.tails'), 'canvas'), ['warn']);
 let shown;
 /** @type {EventSource | undefined} */
 let stream;
+/** The rate and the P99 latency at each elapsed second, and how many of the server's samples are among them. @type {Map<number, (?number)[]>} */
+const samples = new Map();
+let fetched = 0;
 
 /** @param {Tally} tally @param {string} name */
 const latency = (tally, name) => (tally.latency_ms ? duration(tally.latency_ms[name]) : '–');
@@ -52,9 +56,9 @@ function showFigures(run) {
 	showHistogram(run.histogram);
 }
 
-/** A browser has few connections to a server, so the stream is open only while a visible tab shows a run. */
+/** A browser has few connections to a server, so the stream is open only while a run is in view. */
 function follow() {
-	const url = shown?.active && cluster && !document.hidden ? `${originOf(cluster.nodes[cluster.node_id])}/_playground/events/benchmark` : undefined;
+	const url = shown?.active && cluster && inView(panel) ? `${originOf(cluster.nodes[cluster.node_id])}/_playground/events/benchmark` : undefined;
 	if (url === stream?.url) return;
 	stream?.close();
 	stream = url ? new EventSource(url, { withCredentials: true }) : undefined;
@@ -64,24 +68,45 @@ function follow() {
 	});
 }
 
-/** Shows a status, unless a newer one has overtaken it. @param {Run} run */
-function receive(run) {
-	if (run.run !== shown?.run) for (const graph of [rates, tails]) graph.samples = [];
-	else if (shown && (!shown.active || run.elapsed_secs < shown.elapsed_secs)) return;
-	if (run.recent && run.elapsed_secs !== shown?.elapsed_secs) {
-		rates.add([run.recent.ops_per_sec]);
-		tails.add([run.recent.latency_ms?.p99 ?? null]);
-	}
-	shown = run;
+const showRun = drawer(panel, (/** @type {Run} */ run) => {
 	start.disabled = Boolean(run.active);
 	stop.disabled = !run.active;
 	show(panel, '.state', capital(run.state), run.active ? 'warn' : { finished: 'good', failed: 'bad' }[run.state] ?? '');
 	find(panel, 'progress').value = run.elapsed_secs / run.duration_secs || 0;
-	if (run.state !== 'idle') showFigures(run);
+	if (run.state === 'idle') return;
+	showFigures(run);
+	const sorted = [...samples].sort(([a], [b]) => a - b);
+	const secs = run.active ? Math.min(run.duration_secs, Math.max(30, run.elapsed_secs)) : run.elapsed_secs;
+	[rates, tails].forEach((graph, line) => graph.set(sorted.map(([time, values]) => ({ time: time * 1000, values: [values[line]] })),
+		{ from: 0, to: secs * 1000, label: `0 to ${number(secs)} s` }));
+});
+
+/** Shows a status, unless a newer one has overtaken it. @param {Run} run */
+function receive(run) {
+	const known = samples.size;
+	for (const [time, ...values] of run.samples ?? []) samples.set(time, values);
+	if (run.recent) samples.set(run.elapsed_secs, [run.recent.ops_per_sec, run.recent.latency_ms?.p99 ?? null]);
+	const news = !shown || run.run !== shown.run || (shown.active && run.elapsed_secs >= shown.elapsed_secs);
+	if (news) shown = run;
+	if (shown && (news || samples.size > known)) showRun(shown);
 	follow();
 }
 
-const refresh = poll(panel, 1500, async () => receive(await get('/_playground/benchmark/status')));
+/** Asks for the samples that this tab may lack, so a late visitor sees the whole run. @returns {Promise<void>} */
+async function load() {
+	const run = await get(`/_playground/benchmark/status?from=${fetched}`);
+	if (run.run !== shown?.run) {
+		samples.clear();
+		if (fetched) {
+			fetched = 0;
+			return load();
+		}
+	}
+	fetched += run.samples.length;
+	receive(run);
+}
+
+const refresh = poll(panel, 1500, load);
 document.addEventListener('visibilitychange', follow);
 
 form.onsubmit = (event) => {

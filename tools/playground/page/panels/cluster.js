@@ -6,6 +6,7 @@ import { find, list, show, stamp } from '../lib/dom.js';
 import { capital, count, number } from '../lib/format.js';
 import { on } from '../lib/live.js';
 import { answers, healthy, originOf } from '../lib/nodes.js';
+import { drawer } from '../lib/screen.js';
 
 const STATES = { starting: 'Starting', killed: 'Killed', paused: 'Paused', partitioned: 'Cut off' };
 const TONES = { healthy: 'good', desynced: 'warn', unhealthy: 'bad' };
@@ -73,31 +74,34 @@ function showCard(card, node, status) {
 	show(card, '.seq', number(node.seq || null));
 	show(card, '.hash', node.hash?.slice(0, 8) || '–', status.agree && healthy(node) ? 'good' : '');
 	find(card, 'progress').value = node.sync_percent ?? 0;
-	show(card, '.sync span', healthy(node) ? 'In sync' : node.lag ? `${number(node.lag)} behind` : 'Waiting');
+	show(card, '.sync span', healthy(node) ? 'In sync' : [node.role === 'down' && 'Down', node.lag && `${number(node.lag)} behind`].filter(Boolean).join(', ') || 'Waiting');
 	showButtons(card, node, status);
 }
+
+const showCluster = drawer(panel, (/** @type {?Status} */ status) => {
+	panel.classList.toggle('offline', !status);
+	showVerdict(status ? verdict(status) : ['bad', 'No node answers', 'Run "lokt demo playground start". This page reconnects by itself.']);
+	if (status) list(find(panel, '.nodes'), status.nodes, (node) => `${node.id}`, () => stamp(panel), (card, node) => showCard(card, node, status));
+});
 
 on('status', (status) => {
 	const serving = status.nodes[status.node_id];
 	const moved = originOf(serving) !== location.origin;
-	panel.classList.remove('offline');
 	show(document, '#serving', `${moved ? 'Moved to node' : 'Node'} ${serving.id} · ${capital(serving.role)}`, moved ? 'warn' : 'good');
-	showVerdict(verdict(status));
-	list(find(panel, '.nodes'), status.nodes, (node) => `${node.id}`, () => stamp(panel), (card, node) => showCard(card, node, status));
+	showCluster(status);
 });
 
 on('offline', () => {
-	panel.classList.add('offline');
 	show(document, '#serving', 'Offline', 'bad');
-	showVerdict(['bad', 'No node answers', 'Run "lokt demo playground start". This page reconnects by itself.']);
+	showCluster(null);
 });
 
-on('audit', ({ received, skipped, broken }) => {
+on('audit', drawer(panel, ({ received, skipped, broken }) => {
 	const seen = `This browser has followed ${count(received, 'log line')}`;
 	if (broken) show(panel, '.proof', `${seen}. The hash chain breaks in ${count(broken, 'place')}; run "lokt audit verify".`, 'bad');
 	else if (skipped) show(panel, '.proof', `${seen}, and skipped ${number(skipped)} to keep up.`, '');
 	else if (received) show(panel, '.proof', `✓ ${seen}: none missing, none twice.`, 'good');
 	else show(panel, '.proof', 'This browser checks each new log line against the one before.', '');
-});
+}));
 
 onClick(find(panel, '.election'), async () => (await post('cluster/force-election')).message);

@@ -1,17 +1,46 @@
-// The data explorer: a searchable table of items, a page at a time.
-/** @import { Item } from '../lib/types.js' */
+// The data explorer: a searchable table of items, a page at a time, and the newest changes.
+/** @import { Change, Item } from '../lib/types.js' */
 import { onClick } from '../lib/action.js';
 import { get, poll } from '../lib/api.js';
-import { find, list, show, stamp } from '../lib/dom.js';
-import { count, number } from '../lib/format.js';
+import { find, list, make, show, stamp } from '../lib/dom.js';
+import { capital, clock, count, number } from '../lib/format.js';
+import { on } from '../lib/live.js';
+import { inView, later } from '../lib/screen.js';
 import { edit } from './editor.js';
 
 const PAGE = 8;
+const SHOWN_CHANGES = 4;
+/** A part of the id of each item of the benchmark. */
+const BENCHMARK = 'be0c400-0000-4000-8000';
 
 const panel = find(document, '#items');
 const search = find(panel, 'input');
 const filter = find(panel, 'select');
 let offset = 0;
+/** @type {Item[]} */
+let shown = [];
+/** The names of the items that the table has shown, by id. @type {Map<string|undefined, string>} */
+const names = new Map();
+/** @type {Change[]} */
+let changes = [];
+/** The table may lack a change. */
+let outdated = true;
+
+/** @param {Item} item */
+const isReplicated = (item) => item.replicated || changes.some((change) => change.id === item.id && change.version === item.version && change.replicated);
+
+/** @param {HTMLElement} row @param {boolean} [replicated] */
+function showBadge(row, replicated) {
+	show(row, '.badge', replicated ? 'replicated' : 'committed', replicated ? 'good' : 'warn');
+	find(row, '.badge').title = replicated ? 'All three nodes have this version' : 'Safe on a majority; one node has not confirmed this version';
+}
+
+/** @param {HTMLElement} row @param {Change} change */
+function showChange(row, { op, id, version, count: total, replicated }) {
+	const name = names.get(id) ?? (id?.includes(BENCHMARK) ? 'an item of the benchmark' : `item ${id?.slice(0, 8)}`);
+	show(row, '.grow', op ? `${capital(op)}d ${name}${version ? `, v${version}` : ''}` : `${count(total ?? 0, 'change')}, summed up under load`);
+	showBadge(row, replicated);
+}
 
 /** @param {HTMLElement} row @param {Item} item */
 function showItem(row, item) {
@@ -19,14 +48,23 @@ function showItem(row, item) {
 	show(row, '.link', item.name);
 	show(row, '.status', item.status);
 	show(row, '.version', `v${item.version}`);
-	show(row, '.badge', item.replicated ? 'replicated' : 'committed', item.replicated ? 'good' : 'warn');
-	find(row, '.badge').title = item.replicated ? 'All three nodes have this version' : 'Safe on a majority; one node has not confirmed this version';
+	showBadge(row, isReplicated(item));
 	find(row, '.link').onclick = () => edit(item, refresh);
+}
+
+/** A later event about the same change replaces its row. @param {Change} change */
+const keyOf = (change) => (change.id ? `${change.id} ${change.version}` : `${change.serial}`);
+
+function render() {
+	const latest = new Map(changes.filter((change) => change.event !== 'reconnect').map((change) => [keyOf(change), change]));
+	list(find(panel, 'tbody'), shown, (item) => item.id, () => stamp(panel), showItem);
+	list(find(panel, '.changes'), [...latest.values()].slice(-SHOWN_CHANGES).reverse(), keyOf,
+		(change) => make('li', { class: 'row' }, make('time', {}, clock(change.time)), make('span', { class: 'grow' }), make('span', { class: 'badge' })), showChange);
 }
 
 /** @returns {Promise<void>} */
 async function load() {
-	const query = new URLSearchParams({ limit: `${PAGE}`, offset: `${offset}` });
+	const query = new URLSearchParams({ limit: `${PAGE}`, offset: `${offset}`, without: BENCHMARK });
 	if (search.value) query.set('q', search.value);
 	if (filter.value) query.set('status', filter.value);
 	/** @type {{items: Item[], total: number}} */
@@ -35,7 +73,9 @@ async function load() {
 		offset = Math.max(0, Math.ceil(total / PAGE) - 1) * PAGE;
 		return load();
 	}
-	list(find(panel, 'tbody'), items, (item) => item.id, () => stamp(panel), showItem);
+	shown = items;
+	for (const item of items) names.set(item.id, item.name);
+	render();
 	const none = search.value || filter.value ? 'No item matches.' : 'No items yet. Create one: it is stored on all three nodes.';
 	show(panel, '.empty', total ? '' : none);
 	show(panel, '.total', (total > PAGE ? `${number(offset + 1)} to ${number(offset + items.length)} of ` : '') + count(total, 'item'));
@@ -43,7 +83,30 @@ async function load() {
 	find(panel, 'button.next').disabled = offset + PAGE >= total;
 }
 
-const refresh = poll(panel, 1000, load);
+// No event comes when an absent node catches up, so a table with an unconfirmed item is loaded again.
+const check = poll(panel, 1000, async () => {
+	if (!outdated && shown.every(isReplicated)) return;
+	outdated = false;
+	await load().catch((error) => {
+		outdated = true;
+		throw error;
+	});
+});
+
+function refresh() {
+	outdated = true;
+	return check();
+}
+
+on('offline', () => (outdated = true));
+on('changes', (newest) => {
+	const last = changes.at(-1)?.serial ?? 0;
+	const fresh = newest.filter((change) => change.serial > last);
+	changes = newest;
+	outdated ||= fresh[0]?.serial > last + 1 || fresh.some((change) => !change.id?.includes(BENCHMARK));
+	if (inView(panel) && fresh.some((change) => change.event === 'item')) check();
+	later(panel, render);
+});
 
 /** @param {number} first */
 function turnTo(first) {

@@ -1,34 +1,56 @@
-// Live locks with their holders and queues: take, freeze, thaw and break.
+// Live locks with their holders and queues, and the buttons that take, explain, freeze and break them.
 import { act, onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, list, show, stamp, tinted } from '../lib/dom.js';
 import { number } from '../lib/format.js';
-import { nodeOf, on } from '../lib/live.js';
+import { cluster, nodeOf, on } from '../lib/live.js';
+import { healthy } from '../lib/nodes.js';
+import { drawer } from '../lib/screen.js';
+import { log } from './shell.js';
 
 /**
  * @typedef {{name: string, remaining_ms: number, reason?: string}} Freeze
- * @typedef {{name: string, holders: {host: string, token: number, age_ms: number}[], waiters: {host: string}[], freeze: ?Freeze}} Lock
+ * @typedef {{host: string, token: number, age_ms: number, kind: string, mode: string, remaining_ms: ?number, slots?: number, names?: string[]}} Holder
+ * @typedef {{name: string, holders: Holder[], waiters: {host: string}[], freeze: ?Freeze}} Lock
  */
 
 const SHOWN_LOCKS = 30;
 const SHOWN_PROCESSES = 3;
+/** The explanation of each kind of hold, and its members of the request. @type {Record<string, [string, (name: string) => object]>} */
+const KINDS = {
+	exclusive: ['One holder at a time. Take it on two nodes: the second waits for its turn.', () => ({})],
+	ttl: ['The hold expires unless its holder renews it in time, so a hung job cannot block the others.', () => ({ ttl: 3 })],
+	shared: ['Readers hold it together. An exclusive holder waits for all of them.', () => ({ shared: true })],
+	slots: ['Up to two hold it at once, as for two GPUs. The third waits.', () => ({ slots: 2 })],
+	group: ['Takes this lock and "database" together or not at all, so groups never deadlock.', (name) => ({ name: `${name}+database` })],
+	lease: ['A lease needs no process. It outlives its command and even its node, until it expires.', () => ({ lease: true })],
+};
 
 const panel = find(document, '#locks');
 const form = find(panel, 'form');
 const nameField = find(form, 'input[name=lock]');
 const secondsField = find(form, 'input[name=seconds]');
+const kindField = find(form, 'select');
 
-/** @param {string} action @param {object} body @param {string} message @param {number} [node] */
-async function change(action, body, message, node) {
-	await post(`locks/${action}`, body, node);
+/** @param {string} action @param {object} body @param {number} [node] */
+async function change(action, body, node = cluster?.node_id) {
+	const answer = await post(`locks/${action}`, body, node);
+	log(answer, node);
 	await refresh();
-	return message;
+	return answer.message;
 }
 
 /** @param {string} name */
-function freeze(name) {
-	const seconds = secondsField.valueAsNumber;
-	return change('freeze', { name, seconds, reason: 'from the playground' }, `Froze ${name}: no new holders for ${seconds} s`);
+const freeze = (name) => change('freeze', { name, seconds: secondsField.valueAsNumber, reason: 'from the playground' });
+
+/** @param {string} name */
+const why = async (name) => log(await get(`/_playground/locks/why?${new URLSearchParams({ name })}`), cluster?.node_id);
+
+/** Two nodes take one lock each, and then ask for the other's. */
+async function deadlock() {
+	const nodes = cluster?.nodes.filter(healthy) ?? [];
+	await Promise.all([['left', 'right'], ['right', 'left']].map(([name, then], index) => change('take', { name, then, seconds: 3 }, nodes[index]?.id)));
+	return 'Each job will wait for the lock of the other. Lokt refuses one, so the other finishes';
 }
 
 /** A host, as its node. @param {string} host @param {string} [prefix] */
@@ -40,38 +62,50 @@ function place(host, prefix = '') {
 /** @param {unknown[]} processes */
 const more = (processes) => (processes.length > SHOWN_PROCESSES ? `and ${number(processes.length - SHOWN_PROCESSES)} more` : '');
 
+/** @param {Holder} holder */
+const describe = (holder) => [holder.kind === 'lease' ? 'Leased to ' : holder.mode === 'shared' && !holder.slots ? 'Shared by ' : 'Held by ', place(holder.host),
+	holder.names ? ` as ${holder.names.join('+')}` : '', ` for ${number(holder.age_ms / 1000)} s, token ${holder.token}`,
+	holder.remaining_ms === null ? '' : `, expires in ${number(holder.remaining_ms / 1000)} s`, '\n'];
+
 /** @param {HTMLElement} row @param {Lock} lock */
 function showLock(row, { name, holders, waiters, freeze: frozen }) {
-	show(row, '.name', name);
-	find(row, '.holders').replaceChildren(...holders.slice(0, SHOWN_PROCESSES).flatMap((holder) =>
-		['Held by ', place(holder.host), `, taken ${number(holder.age_ms / 1000)} s ago, token ${holder.token}. `]), more(holders));
-	find(row, '.queue').replaceChildren(waiters.length ? 'Queue: ' : 'No waiters',
-		...waiters.slice(0, SHOWN_PROCESSES).map((waiter, index) => place(waiter.host, `${index + 1}. `)), more(waiters));
+	show(row, '.name', holders[0]?.slots ? `${name} (${holders.length} of ${holders[0].slots} slots)` : name);
+	show(row, '.holders', [...holders.slice(0, SHOWN_PROCESSES).flatMap(describe), more(holders)]);
+	show(row, '.queue', [waiters.length ? 'Queue: ' : '',
+		...waiters.slice(0, SHOWN_PROCESSES).map((waiter, index) => place(waiter.host, `${index + 1}. `)), more(waiters)]);
 	show(row, '.frozen', frozen ? `Frozen for ${number(frozen.remaining_ms / 1000)} s${frozen.reason ? ` (${frozen.reason})` : ''}` : '');
 	show(row, '.toggle', frozen ? 'Thaw' : 'Freeze');
-	onClick(find(row, '.toggle'), () => (frozen ? change('thaw', { name: frozen.name }, `Thawed ${frozen.name}`) : freeze(name)));
+	onClick(find(row, '.toggle'), () => (frozen ? change('thaw', { name: frozen.name }) : freeze(name)));
+	find(row, 'button.why').disabled = name === '@all';
+	onClick(find(row, '.why'), () => why(name));
 	find(row, 'button.break').disabled = !holders.length;
-	onClick(find(row, '.break'), () => change('break', { name, token: holders[0].token }, `Broke the hold on ${name}`));
+	onClick(find(row, '.break'), () => change('break', { name, token: holders[0].token }));
 }
 
-const refresh = poll(panel, 500, async () => {
-	/** @type {{locks: Lock[], freezes: Freeze[]}} */
-	const { locks, freezes } = await get('/_playground/locks');
+const showLocks = drawer(panel, (/** @type {{locks: Lock[], freezes: Freeze[], stale?: boolean}} */ { locks, freezes, stale }) => {
 	const all = freezes.find((each) => each.name === '@all');
 	if (all) locks.push({ name: all.name, holders: [], waiters: [], freeze: all });
 	locks.sort((a, b) => a.name.localeCompare(b.name));
 	list(find(panel, 'ul'), locks.slice(0, SHOWN_LOCKS), (lock) => lock.name, () => stamp(panel), showLock);
+	show(panel, '.empty', stale ? 'This node is out of its cluster. Its processes have lost their locks, and it cannot know who holds any.'
+		: locks.length ? '' : 'No lock is held.', stale ? 'bad' : '');
 	show(panel, 'h2', locks.length > SHOWN_LOCKS ? `Locks (${SHOWN_LOCKS} of ${number(locks.length)})` : 'Locks');
 });
+const refresh = poll(panel, () => (find(panel, 'ul').firstChild ? 500 : 1000), async () => showLocks(await get('/_playground/locks')));
 
 form.onsubmit = (event) => {
 	event.preventDefault();
 	const button = /** @type {HTMLButtonElement} */ (event.submitter);
-	const body = { name: nameField.value, seconds: secondsField.valueAsNumber };
-	act(button, () => change('take', body, `Node ${button.value} asked for ${body.name}`, Number(button.value)));
+	const body = { name: nameField.value, seconds: secondsField.valueAsNumber, ...KINDS[kindField.value][1](nameField.value) };
+	act(button, () => change('take', body, Number(button.value)));
 };
+const showKind = () => show(form, '.hint', KINDS[kindField.value][0]);
+kindField.onchange = showKind;
+showKind();
 onClick(find(form, '.freeze'), async () => (form.reportValidity() ? freeze(nameField.value) : undefined));
+onClick(find(form, '.why'), async () => (form.reportValidity() ? why(nameField.value) : undefined));
+onClick(find(panel, '.deadlock'), deadlock);
 
-on('status', ({ nodes }) => {
+on('status', drawer(panel, ({ nodes }) => {
 	for (const node of nodes) find(form, `button[value="${node.id}"]`).disabled = node.state !== 'running';
-});
+}));

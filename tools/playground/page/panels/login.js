@@ -41,7 +41,7 @@ export function askLogin(role = 'admin') {
 	dialog.showModal();
 }
 
-const refresh = poll(dialog, 1000, async () => {
+const refresh = poll(dialog, () => (session && session.role !== 'none' ? 3000 : 1000), async () => {
 	const next = await get('/_playground/security/session');
 	const outside = next.role === 'none';
 	if (outside && !next.ready) return;

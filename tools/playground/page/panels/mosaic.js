@@ -60,13 +60,13 @@ function showProgress(mosaic) {
 	find(panel, '.paint').classList.toggle('primary', !painting);
 	find(panel, 'progress').value = mosaic.painted / mosaic.total || 0;
 	show(panel, '.count', mosaic.state !== 'idle' ? `${number(mosaic.painted)} of ${number(mosaic.total)} tiles` : '');
-	find(panel, '.painters').replaceChildren(...mosaic.by_node.map((painted, id) => tinted(id, `Node ${id}: ${number(painted)}`)));
+	show(panel, '.painters', mosaic.by_node.map((painted, id) => tinted(id, `Node ${id}: ${number(painted)}`)));
 	show(panel, '.result', Date.now() - advancedAt > STALL_MS
 		? 'The workers wait: the lock is frozen, or a lost node keeps it until its session ends.'
 		: capital(mosaic.verdict ?? ''));
 }
 
-const refresh = poll(panel, 250, async () => {
+const refresh = poll(panel, () => (shown?.state === 'painting' ? 250 : 1500), async () => {
 	/** @type {Mosaic} */
 	let mosaic = await get(`/_playground/mosaic?from=${shown?.next ?? 0}`);
 	if (!shown || mosaic.run !== shown.run || mosaic.columns !== shown.columns) {

@@ -5,16 +5,20 @@ import { find, show, tinted } from '../lib/dom.js';
 import { bytes, clock, count, duration, number } from '../lib/format.js';
 import { Graph } from '../lib/graph.js';
 import { cluster, on } from '../lib/live.js';
+import { drawer } from '../lib/screen.js';
 
 const panel = find(document, '#replication');
 
 /** Returns a function that shows a value as text, bar and graph. @param {HTMLElement} figure @param {(value: number) => string} format */
 function gauge(figure, format) {
 	const graph = new Graph(find(figure, 'canvas'), ['good']);
-	return (/** @type {?number} */ value = null) => {
-		graph.add([value]);
+	const showValue = drawer(panel, (/** @type {?number} */ value) => {
 		show(figure, 'b', value === null ? '–' : format(value));
 		find(figure, 'progress').value = (value ?? 0) / graph.top;
+	});
+	return (/** @type {?number} */ value = null) => {
+		graph.add([value]);
+		showValue(value);
 	};
 }
 
@@ -27,12 +31,12 @@ on('stats', (stats) => {
 	showLatency(stats.latency_ms);
 });
 
-on('status', (status) => {
-	lag.add(status.nodes.map((node) => node.lag ?? null));
+on('status', (status) => lag.add(status.nodes.map((node) => node.lag ?? null)));
+on('status', drawer(panel, (status) => {
 	find(panel, '.lag b').replaceChildren(...status.nodes.map((node) => Object.assign(tinted(node.id, number(node.lag)), { title: `Node ${node.id}` })));
 	show(panel, '.term', number(status.term));
 	show(panel, '.commit', number(status.commit_index));
-});
+}));
 
 const refresh = poll(panel, 3000, async () => {
 	const { nodes, snapshots } = await get('/_playground/cluster/wal-stats');

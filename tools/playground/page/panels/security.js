@@ -64,7 +64,7 @@ function showNodes(nodes) {
 /** The node whose circuit is being tested. @type {number | undefined} */
 let hung;
 
-const refresh = poll(panel, 500, async () => {
+const refresh = poll(panel, () => (hung === undefined ? 1000 : 500), async () => {
 	const { allowed, blocked, blocked_by: by, blocked_ips: addresses, nodes, settings } = await get('/_playground/security/stats');
 	show(panel, '.allowed', number(allowed));
 	show(panel, '.blocked', number(blocked));

@@ -1,0 +1,108 @@
+// Scenes in the Locks panel.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { rm, writeFile } from 'node:fs/promises';
+import { click, sees, shoot } from './browser.js';
+
+const row = (name) => `#locks li[data-key="${name}"]`;
+const free = (page, name) => page.waitForSelector(row(name), { state: 'detached' });
+
+/** Clicks a button, and returns the shell line that appears, as a click on it selects it. */
+async function lineOf(page, name, within) {
+	await page.$$eval('#shell li', (entries) => entries.forEach((entry) => entry.classList.add('old')));
+	await click(page, name, within);
+	await page.click('#shell li:not(.old) code');
+	return page.evaluate(() => getSelection().toString());
+}
+
+/** Runs a line as a person would who pastes it. Returns its exit code and output. */
+async function paste(line) {
+	const shell = spawn('sh', ['-c', line], { cwd: '/', stdio: ['ignore', 'pipe', 'pipe'] });
+	let output = '';
+	for (const stream of [shell.stdout, shell.stderr]) stream.on('data', (text) => (output += text));
+	return [(await once(shell, 'close'))[0], output];
+}
+
+async function choose(page, name, kind) {
+	await page.fill('[name=lock]', name);
+	await page.selectOption('[name=kind]', kind);
+	await page.fill('[name=seconds]', '600');
+}
+
+async function locks(page) {
+	await choose(page, 'deploy', 'exclusive');
+	await click(page, 'Take on node 1');
+	await sees(page, row('deploy'), 'Held by node 1');
+	await click(page, 'Take on node 2');
+	await sees(page, row('deploy'), 'Queue: 1. node 2');
+	const why = await lineOf(page, 'Why?', row('deploy'));
+	await sees(page, '#shell li', /deploy is held by node-1[^]*queue +1\. node-2[^]*What you can do/);
+	assert.match((await paste(why))[1], /deploy is held by node-1/);
+	await shoot(page, 'why');
+	await click(page, 'Break', row('deploy'));
+	await sees(page, row('deploy'), 'Held by node 2');
+	await sees(page, '#shell li[data-node="1"]', 'the hold is lost');
+	await sees(page, '#audit li', /force-break\s*deploy/);
+	await click(page, 'Hold still');
+	const freeze = await lineOf(page, 'Freeze', '#locks form');
+	await sees(page, row('deploy'), 'Frozen for');
+	await writeFile(`${process.env.MOUNT}/freezes/deploy`, '10m <i>repairs</i>\n');
+	await sees(page, row('deploy'), '<i>repairs</i>');
+	assert.doesNotMatch(await page.textContent('#audit ol'), /freeze/);
+	await click(page, 'Follow');
+	await sees(page, '#audit li', '<i>repairs</i>');
+	const thaw = await lineOf(page, 'Thaw', row('deploy'));
+	await sees(page, '#audit li', /unfreeze\s*deploy/);
+	assert.equal((await paste(freeze))[0], 0);
+	await sees(page, row('deploy'), '(from the playground)');
+	assert.equal((await paste(thaw))[0], 0);
+	await page.waitForSelector(`${row('deploy')} .frozen:empty`, { state: 'attached' });
+	await page.fill('[name=lock]', 'no good');
+	await click(page, 'Take on node 0');
+	await sees(page, '#toast[data-tone="bad"]', 'name');
+}
+
+/** Each kind is taken by a click and broken. Its shell line then makes the same hold, which the line of the break ends. */
+async function kinds(page) {
+	const looks = { exclusive: /Held by node 1/, ttl: /expires in [0-3] s/, shared: /Shared by node 1/, slots: /1 of 2 slots/,
+		group: /as database\+group/, lease: /Leased to node 1.*expires in \d{3} s/ };
+	for (const [kind, look] of Object.entries(looks)) {
+		await choose(page, kind, kind);
+		const take = await lineOf(page, 'Take on node 1');
+		await sees(page, row(kind), look);
+		const remove = await lineOf(page, 'Break', row(kind));
+		await free(page, kind);
+		const pasted = paste(take);
+		await sees(page, row(kind), look);
+		const [, token] = (await page.textContent(row(kind))).match(/token (\d+)/);
+		assert.deepEqual(await paste(remove.replace(/token=\d+/, `token=${token}`)), [0, '']);
+		assert.match((await pasted)[1], kind === 'lease' ? /is leased/ : /the hold is lost/);
+	}
+	await choose(page, 'gpu', 'slots');
+	for (const node of [0, 1, 2]) await click(page, `Take on node ${node}`);
+	await sees(page, row('gpu'), /2 of 2 slots[^]*Queue: 1\./);
+	await shoot(page, 'slots');
+}
+
+/** A freeze lets both jobs begin at once, however slowly they start. */
+async function deadlock(page) {
+	async function together(start) {
+		await writeFile(`${process.env.MOUNT}/freezes/@all`, '10m\n');
+		const jobs = await start();
+		for (const name of ['left', 'right']) await sees(page, row(name), 'Queue: 1.');
+		await rm(`${process.env.MOUNT}/freezes/@all`);
+		return Promise.all(jobs ?? []);
+	}
+	await together(() => click(page, 'Make a deadlock'));
+	await sees(page, '#shell li', /exit 2[^]*waiting would deadlock/);
+	await sees(page, '#shell li', /exit 0.*guard (left|right)/);
+	await shoot(page, 'deadlock');
+	for (const name of ['left', 'right']) await free(page, name);
+	const lines = (await page.locator('#shell code').allTextContents()).slice(0, 2);
+	const [winner, loser] = (await together(() => lines.map(paste))).sort();
+	assert.deepEqual([winner[0], loser[0]], [0, 2]);
+	assert.match(loser[1], /waiting would deadlock/);
+}
+
+export default { locks, kinds, deadlock };
