@@ -95,6 +95,11 @@ void engine_save(const struct engine *engine, struct text *text);
  * this host. Returns NULL if there is no memory or the object is invalid. */
 struct engine *engine_load(const char *text, size_t len);
 
+/* The same for a host that saves the files itself. It loads into a new engine, in which it has replayed their creation.
+ * After a failure it can only destroy that engine. */
+void engine_save_rest(const struct engine *engine, struct text *text);
+bool engine_load_rest(struct engine *engine, const char *text, size_t len);
+
 /* The log has that checkpoint, safe from a crash of the machine: tokens below it may be granted. */
 void engine_checkpointed(struct engine *engine, const struct record *record);
 

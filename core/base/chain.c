@@ -51,20 +51,34 @@ static void hash(const struct chain *chain, const char *body, size_t len, char h
 }
 
 /* Hashes twice, as HMAC does, so that nobody can extend a hash to longer data. */
-void chain_sum(const char key[CHAIN_KEY], const char *data, size_t len, char h[CHAIN_HEX + 1])
+void chain_sum_more(struct chain_prefix *prefix, const char key[CHAIN_KEY], const char *data,
+	size_t len, char h[CHAIN_HEX + 1])
 {
 	unsigned char digest[SHA256_DIGEST_LENGTH];
 	SHA256_CTX sha256;
 
-	SHA256_Init(&sha256);
-	SHA256_Update(&sha256, key, CHAIN_KEY);
-	SHA256_Update(&sha256, data, len);
+	_Static_assert(sizeof(sha256) <= sizeof(prefix->state), "the state must fit");
+	if (prefix->len) {
+		memcpy(&sha256, prefix->state, sizeof(sha256));
+		data += prefix->len;
+	} else {
+		SHA256_Init(&sha256);
+		SHA256_Update(&sha256, key, CHAIN_KEY);
+	}
+	SHA256_Update(&sha256, data, len - prefix->len);
+	memcpy(prefix->state, &sha256, sizeof(sha256));
+	prefix->len = len;
 	SHA256_Final(digest, &sha256);
 	SHA256_Init(&sha256);
 	SHA256_Update(&sha256, key, CHAIN_KEY);
 	SHA256_Update(&sha256, digest, sizeof(digest));
 	SHA256_Final(digest, &sha256);
 	digits_write(digest, h);
+}
+
+void chain_sum(const char key[CHAIN_KEY], const char *data, size_t len, char h[CHAIN_HEX + 1])
+{
+	chain_sum_more(&(struct chain_prefix){0}, key, data, len, h);
 }
 
 void chain_begin(const struct chain *chain, struct text *text)

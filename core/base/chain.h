@@ -41,4 +41,14 @@ int chain_adopt(struct chain *chain, const char *line, size_t len);
 /* Writes a keyed hash of data that is not a line. Without the key, it reveals nothing about the data. */
 void chain_sum(const char key[CHAIN_KEY], const char *data, size_t len, char h[CHAIN_HEX + 1]);
 
+/* The state of such a hash after the first `len` bytes of the data. Set `len` to 0 to begin, and when one of them changes. */
+struct chain_prefix {
+	size_t len;
+	unsigned char state[112];
+};
+
+/* Writes the same hash as chain_sum(), but reads only the data after the prefix. The prefix then covers all of it. */
+void chain_sum_more(struct chain_prefix *prefix, const char key[CHAIN_KEY], const char *data,
+	size_t len, char h[CHAIN_HEX + 1]);
+
 #endif

@@ -96,7 +96,7 @@ static void claims_deadlines_write(const struct engine *engine, struct text *tex
 	deadlines_write(&engine->lapses, text);
 }
 
-void engine_save(const struct engine *engine, struct text *text)
+static void state_write(const struct engine *engine, bool with_files, struct text *text)
 {
 	static const struct {
 		const char *key;
@@ -113,7 +113,8 @@ void engine_save(const struct engine *engine, struct text *text)
 		record.format = 3;
 	text_put(text, "{\"seq\":0");
 	record_write(&record, "", text);
-	files_write(engine, text);
+	if (with_files)
+		files_write(engine, text);
 	cooldowns_write(engine, text);
 	for (size_t i = 0; i < sizeof(arrays) / sizeof(arrays[0]); i++) {
 		text_key(text, arrays[i].key);
@@ -122,6 +123,16 @@ void engine_save(const struct engine *engine, struct text *text)
 		text_put(text, "]");
 	}
 	text_put(text, "}");
+}
+
+void engine_save(const struct engine *engine, struct text *text)
+{
+	state_write(engine, true, text);
+}
+
+void engine_save_rest(const struct engine *engine, struct text *text)
+{
+	state_write(engine, false, text);
 }
 
 static int waiter_restore(struct engine *engine, const struct record *part)
@@ -204,19 +215,26 @@ static int part_restore(void *engine, const struct record *part)
 	}
 }
 
-struct engine *engine_load(const char *text, size_t len)
+bool engine_load_rest(struct engine *engine, const char *text, size_t len)
 {
 	struct scan scan = {.at = text, .end = text + len};
 	struct record record = record_new(RECORD_KINDS, 0);
-	struct engine *engine = engine_create();
 
-	if (!engine || record_read(&scan, &record, part_restore, engine) != OK ||
+	if (record_read(&scan, &record, part_restore, engine) != OK ||
 		record.kind != RECORD_CHECKPOINT || scan.at != scan.end ||
-		engine_replay(engine, &record) != OK) {
-		engine_destroy(engine);
-		return NULL;
-	}
+		engine_replay(engine, &record) != OK)
+		return false;
 	while (!list_empty(&engine->dirty)) /* all queues were settled when the state was saved */
 		list_remove(engine->dirty.next);
-	return engine;
+	return true;
+}
+
+struct engine *engine_load(const char *text, size_t len)
+{
+	struct engine *engine = engine_create();
+
+	if (engine && engine_load_rest(engine, text, len))
+		return engine;
+	engine_destroy(engine);
+	return NULL;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "fs/log/replicated/machine.h"
+#include "judge.h"
 #include "store.h"
 
 #define ROUNDS 4
@@ -25,6 +26,7 @@ static struct machine *machine_new(void)
 	struct machine *machine = machine_create();
 
 	machine->listener = (struct machine_listener){line_drop, outcome_drop};
+	machine->checkpoint_work = 20000;
 	return machine;
 }
 
@@ -48,28 +50,49 @@ static struct bytes damaged(const char *data, size_t len, uint64_t wounds)
 	return (struct bytes){copy, kept};
 }
 
+/* The first machine has seen all batches. The second is from its last checkpoint, and the others from damaged copies. */
+static struct machine *machines[8];
+
+/* Of struct text: the stored segments of the first machine, the oldest first. */
+static struct text segments;
+
 /* Returns a machine from the checkpoint of another, or NULL if that is refused. */
-static struct machine *machine_copy(const struct text *saved, uint64_t wounds)
+static struct machine *machine_copy(
+	const struct text *saved, const struct text *bases, uint64_t wounds)
 {
-	const struct bytes bytes = damaged(saved->data, saved->len, wounds);
+	const bool in_bases = bases->len && one_in(2);
+	const struct bytes bytes = damaged(saved->data, saved->len, in_bases ? 0 : wounds);
+	const struct bytes rest =
+		damaged(bases->len ? bases->data : "", bases->len, in_bases ? wounds : 0);
 	struct machine *machine = machine_new();
 
-	if (!machine_load(machine, bytes)) {
+	if (!machine_load(machine, bytes, rest)) {
 		machine_destroy(machine);
 		machine = NULL;
 	}
 	free((void *)bytes.data);
+	free((void *)rest.data);
 	return machine;
 }
 
-/* The first machine has seen all batches. The second is from its last checkpoint, and the others from damaged copies. */
-static struct machine *machines[8];
+static void bases_write(const struct text *saved, struct text *bases)
+{
+	uint64_t floor = 0;
 
-static void machines_renew(void)
+	for (size_t i = ARRAY_COUNT(&segments, struct text);
+		segment_base((struct bytes){saved->data, saved->len}, &floor).count;) {
+		saved = ARRAY_AT(&segments, struct text, --i);
+		text_add(bases, saved->data, saved->len);
+	}
+}
+
+static void twin_check(void)
 {
 	struct text saved = {0}, twin = {0};
 
+	state_write(machines[0]->engine, &saved);
 	machine_save(machines[0], &saved);
+	state_write(machines[1]->engine, &twin);
 	machine_save(machines[1], &twin);
 	for (size_t at = 0; at < saved.len; at++) {
 		const int shown = at < 200 ? (int)at : 200;
@@ -78,13 +101,56 @@ static void machines_renew(void)
 			"a machine from a checkpoint differs at byte %zu, after %.*s", at, shown,
 			saved.data + at - shown);
 	}
-	for (size_t i = 1; i < COUNT(machines); i++) {
-		machine_destroy(machines[i]);
-		machines[i] = machine_copy(&saved, i / 2);
-	}
-	must(machines[1], "a checkpoint cannot be loaded");
 	text_finish(&saved);
 	text_finish(&twin);
+}
+
+/* Most checkpoints count as stored. */
+static void machines_store(struct text *saved)
+{
+	const struct mark mark = {.count = machines[0]->count, .size = saved->len};
+
+	if (machine_is_old(machines[0]) || one_in(4)) {
+		text_finish(saved);
+		return;
+	}
+	ARRAY_ADD(&segments, *saved);
+	for (size_t i = 0; i < COUNT(machines); i++)
+		if (machines[i])
+			series_store(machines[i], &mark);
+}
+
+static void machines_renew(void)
+{
+	struct text saved = {0}, bases = {0};
+
+	for (size_t i = 0; i < COUNT(machines); i++)
+		if (machines[i])
+			checkpoint_set(machines[i], false);
+	twin_check();
+	machine_save(machines[0], &saved);
+	bases_write(&saved, &bases);
+	for (size_t i = 1; i < COUNT(machines); i++) {
+		if (i > 1 && machines[i] && !machines[i]->starved) {
+			struct text unused = {0};
+
+			machine_save(machines[i], &unused);
+			text_finish(&unused);
+		}
+		machine_destroy(machines[i]);
+		machines[i] = machine_copy(&saved, &bases, i / 2);
+	}
+	must(machines[1], "a checkpoint cannot be loaded");
+	text_finish(&bases);
+	machines_store(&saved);
+}
+
+/* The schedule's own segments are not those of these machines. */
+static bool is_report(struct bytes bytes)
+{
+	struct pack pack = pack_reader(bytes);
+
+	return pack_number(&pack, 0, UINT64_MAX) == BATCH_STORED;
 }
 
 static void round_run(void)
@@ -98,7 +164,7 @@ static void round_run(void)
 		struct batch batch;
 
 		for (size_t i = 0; i < COUNT(machines); i++)
-			if (machines[i] && !machines[i]->starved)
+			if (machines[i] && !machines[i]->starved && !is_report(bytes))
 				machine_apply(machines[i], bytes, put->revision, &batch);
 		free((void *)bytes.data);
 		if (machines[0]->starved) /* the limits were lost, and a file is huge */
@@ -110,6 +176,9 @@ static void round_run(void)
 		machine_destroy(machines[i]);
 		machines[i] = NULL;
 	}
+	for (size_t i = 0; i < ARRAY_COUNT(&segments, struct text); i++)
+		text_finish(ARRAY_AT(&segments, struct text, i));
+	text_finish(&segments);
 }
 
 void damage_run(uint64_t seed)

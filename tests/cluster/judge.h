@@ -70,4 +70,13 @@ const char *judge_unrest(void);
 /* Checks the state and the files of hosts that are at rest. */
 void judge_rest(void);
 
+/* Writes the state of an engine, with the contents of its files. */
+void state_write(const struct engine *engine, struct text *text);
+
+/* Remembers the observer's state if a checkpoint is due. */
+void judge_checkpoint(void);
+
+/* Checks that etcd has all of a checkpoint, and that it loads as that state. Returns the bytes that a host has to read. */
+size_t judge_stored(const struct mark *mark);
+
 #endif

@@ -183,13 +183,16 @@ static void observer_create(void)
 	machine_destroy(observer);
 	observer = machine_create();
 	observer->listener = (struct machine_listener){line_take, outcome_take};
-	if (charter.value)
-		memcpy(observer->key, charter.value + 16, CHAIN_KEY);
+	if (!charter.value)
+		return;
+	observer->checkpoint.revision = store_beginning();
+	memcpy(observer->key, charter.value + 16, CHAIN_KEY);
+	observer->checkpoint_work = hash_bits(charter.value + 16 + CHAIN_KEY);
 }
 
 void judge_commit(const struct put *put)
 {
-	static const char *const kinds[] = {"events", "join", "leave", "gone", "ask"};
+	static const char *const kinds[] = {"events", "join", "leave", "gone", "ask", "stored"};
 	const struct bytes bytes = {put->value, put->len};
 	struct pack pack = pack_reader(bytes);
 	struct batch batch = {0};
@@ -214,6 +217,7 @@ void judge_commit(const struct put *put)
 	machine_apply(observer, bytes, put->revision, &batch);
 	must(engine_deadline(observer->engine) != 0, "a batch leaves work undone");
 	judge_leases(&batch);
+	judge_checkpoint();
 	hosts_each(host)
 	{
 		if (host->witness == observer->history) /* late copies have undone the restore */

@@ -30,7 +30,7 @@ const char *judge_unrest(void)
 	return sessions == HOSTS ? NULL : "the session of a dead mount is left";
 }
 
-static void state_write(const struct engine *engine, struct text *text)
+void state_write(const struct engine *engine, struct text *text)
 {
 	engine_save(engine, text);
 	for (const struct node *node = NULL; (node = node_after(engine, node ? node->number : 0));)

@@ -165,6 +165,7 @@ static void catching_up_reads_and_commits_nothing(void)
 
 	beats(1, 1);
 	beats(2, 1);
+	checkpoints_pass(1); /* so that none adds a batch below */
 	net.hosts[1].deaf = world.now + SECOND;
 	beats(0, 1);
 	count = observer->count;

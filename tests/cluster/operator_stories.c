@@ -13,14 +13,6 @@ static void all_return_after_a_compaction(void)
 	ends(ask(on(1), EVENT_ACQUIRE, "l@try"), ERR_WOULD_WAIT);
 }
 
-static void checkpoints_pass(int count)
-{
-	for (const int64_t end = store_get(POINTER_KEY).version + count;
-		store_get(POINTER_KEY).version < end;)
-		beats(0, 1);
-	pass(100 * MS);
-}
-
 /* h1's heartbeat lands after the next checkpoint, with a key from before it. */
 static void a_late_entry_outlives_the_cut(void)
 {
@@ -28,7 +20,7 @@ static void a_late_entry_outlives_the_cut(void)
 	ask(on(1), EVENT_TICK, NULL);
 	checkpoints_pass(1);
 	pass(SECOND);
-	checkpoints_pass(1);
+	checkpoints_pass(10);
 }
 
 static void an_entry_is_deleted(void)
@@ -50,7 +42,7 @@ static void the_log_is_not_the_history(void)
 	pass(TTL);
 	expect(!hold->lost && hosts[2].gaps == 0);
 	all_return_after_a_compaction();
-	checkpoints_pass(4);
+	checkpoints_pass(16);
 	a_late_entry_outlives_the_cut();
 	expect(store_entries() < (size_t)store_get(LOG_KEY).version / 2);
 	all_return_after_a_compaction();

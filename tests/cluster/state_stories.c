@@ -1,4 +1,5 @@
 /* The rules 10 to 18. See story.h. */
+#include "fs/log/replicated/machine.h"
 #include "story.h"
 
 static void a_host_without_memory_loads_again(void)
@@ -30,6 +31,7 @@ static void checkpoint_damage(void)
 	char from[64] = "lokt/sim/parts/";
 
 	memcpy(from + strlen(from), strchr(pointer.value, '\n') + 18, 16);
+	store.damaged = observer->count;
 	store_apply(&(struct etcd_call){ETCD_TXN, .changes = {{from, .end = "lokt/sim/parts0"}}});
 }
 
@@ -38,10 +40,13 @@ static void a_checkpoint_replaces_the_history(void)
 	succeeds(act_append(on(0), file_create()));
 	holder(0, "a");
 	waiter(1, "a");
+	pass(100 * MS);
+	const int64_t version = store_get(POINTER_KEY).version;
+
 	host_strike(&hosts[1], BLOW_PAUSE, 2 * SECOND);
 	host_strike(&hosts[2], BLOW_MACHINE, 2 * TTL);
 	beats(0, 200);
-	expect(store_get(POINTER_KEY).version == 1); /* no other host has confirmed one */
+	expect(store_get(POINTER_KEY).version == version); /* no other host has confirmed one */
 	pass(2 * SECOND);
 	beats(0, 300);
 	expect(store.compacted > 200);
@@ -52,6 +57,7 @@ static void a_checkpoint_replaces_the_history(void)
 	all_serve();
 	beats(0, 3);
 	pass(100 * MS);
+	store.damaged = observer->count;
 	store_apply(&(struct etcd_call){
 		ETCD_TXN, .changes = {{"lokt/sim/parts/", .end = "lokt/sim/parts0"}}});
 	host_strike(&hosts[2], BLOW_SERVER, 0);

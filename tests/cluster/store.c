@@ -111,6 +111,11 @@ static struct pointer pointer_get(void)
 	return pointer;
 }
 
+int64_t store_beginning(void)
+{
+	return (int64_t)hash_bits(strchr(store_change(POINTER_KEY, 1)->value, '\n') + 1);
+}
+
 #define batches_from(each, first)                                                                  \
 	for (const struct put *each = store_change(BATCHES_KEY, (int64_t)(first)); each;           \
 		each = store_change(BATCHES_KEY, each->revision + 1))
@@ -191,6 +196,12 @@ static struct etcd_reply txn_apply(const struct etcd_call *call)
 	}
 	if (call->changes[0].end || call->changes[1].end)
 		log_check();
+	if (call->changes[0].key && strcmp(call->changes[0].key, POINTER_KEY) == 0) {
+		const struct pointer pointer = pointer_get();
+
+		judge_stored(&pointer.older);
+		judge_stored(&pointer.newer);
+	}
 	return (struct etcd_reply){.succeeded = true};
 }
 

@@ -28,7 +28,8 @@ extern struct store {
 	size_t request_max;   /* bytes; 0: etcd's default, which no request may exceed */
 	size_t request_more;  /* for member 0 */
 	unsigned restores;
-	bool vandalized; /* a story has deleted an entry */
+	bool vandalized;  /* a story has deleted an entry */
+	uint64_t damaged; /* the count of the last checkpoint whose parts a story has deleted */
 } store;
 
 /* Applies any call but a watch. */
@@ -45,6 +46,9 @@ void store_compact_all(void);
 
 /* Returns true if a batch since the last checkpoint has no entry. */
 bool store_needs_history(void);
+
+/* Returns the revision from which the cluster's first checkpoint counts. */
+int64_t store_beginning(void);
 
 /* Returns the number of entries. */
 size_t store_entries(void);

@@ -40,6 +40,14 @@ void beats(int host, int count)
 		succeeds(ask(on(host), EVENT_TICK, NULL));
 }
 
+void checkpoints_pass(int count)
+{
+	for (const int64_t end = store_get(POINTER_KEY).version + count;
+		store_get(POINTER_KEY).version < end;)
+		beats(0, 1);
+	pass(100 * MS);
+}
+
 uint64_t file_create(void)
 {
 	return succeeds(act_change(on(0), RECORD_CREATE, "f"))->answer.token;

@@ -30,6 +30,9 @@ struct request *waiter(int host, const char *spec);
 /* Has a host commit so many batches. */
 void beats(int host, int count);
 
+/* Has h0 commit until so many more checkpoints are stored. */
+void checkpoints_pass(int count);
+
 /* Creates files/f. Returns its number. */
 uint64_t file_create(void);
 

@@ -19,6 +19,16 @@ void card_pack(struct pack *pack, struct host_card *card)
 	PACK(pack, card->ttl_ms);
 }
 
+void mark_pack(struct pack *pack, struct mark *mark)
+{
+	PACK(pack, mark->revision);
+	PACK(pack, mark->count);
+	PACK(pack, mark->seq);
+	PACK(pack, mark->size);
+	PACK(pack, mark->hash);
+	PACK(pack, mark->part_size);
+}
+
 void report_pack(struct pack *pack, struct report *report)
 {
 	PACK(pack, report->rules);
@@ -44,7 +54,7 @@ static void tail_pack(struct pack *pack, struct batch *batch)
 
 void batch_pack(struct pack *pack, struct batch *batch)
 {
-	PACK_UP_TO(pack, batch->kind, BATCH_ASK);
+	PACK_UP_TO(pack, batch->kind, BATCH_STORED);
 	session_id_pack(pack, &batch->sender);
 	report_pack(pack, &batch->report);
 	if (batch->kind == BATCH_JOIN) {
@@ -53,6 +63,8 @@ void batch_pack(struct pack *pack, struct batch *batch)
 	}
 	if (batch->kind == BATCH_GONE)
 		session_id_pack(pack, &batch->gone);
+	if (batch->kind == BATCH_STORED)
+		mark_pack(pack, &batch->stored);
 	pack_bytes(pack, &batch->pins);
 	pack_bytes(pack, &batch->proposals);
 	tail_pack(pack, batch);

@@ -41,12 +41,19 @@ struct report {
 	uint64_t checkpoint; /* 64 bits of the hash of the last checkpoint that it computed */
 };
 
+/* A checkpoint in etcd. With `count` 0 it is the cluster's beginning, which has no parts. */
+struct mark {
+	uint64_t revision, count, seq, size, hash;
+	uint64_t part_size; /* in its keys, so that the parts of two writers always fit together */
+};
+
 enum batch_kind {
 	BATCH_EVENTS, /* without proposals it is a heartbeat */
 	BATCH_JOIN,   /* begins the sender's session, and ends the earlier ones of its mount */
 	BATCH_LEAVE,  /* ends it */
 	BATCH_GONE,   /* ends the session of a silent host; takes no slot of the sender */
 	BATCH_ASK,    /* a host without a session needs a new checkpoint */
+	BATCH_STORED, /* lands with the pointer to a segment, and has no sender. The first rules do not have it */
 };
 
 struct batch {
@@ -58,6 +65,7 @@ struct batch {
 	struct host_card card; /* of BATCH_JOIN */
 	uint32_t epoch; /* of BATCH_JOIN: above machine::epoch, it reports that etcd was restored */
 	struct session_id gone; /* of BATCH_GONE */
+	struct mark stored;     /* of BATCH_STORED */
 	struct bytes pins;      /* the numbers of the doomed files that are open on the sender */
 	struct bytes proposals; /* each as by pack_bytes() */
 	bool asks; /* for a checkpoint, as BATCH_ASK does. The first rules do not have it */
@@ -118,6 +126,7 @@ uint32_t event_rules(const struct event *event);
 void batch_pack(struct pack *pack, struct batch *batch);
 void session_id_pack(struct pack *pack, struct session_id *id);
 void card_pack(struct pack *pack, struct host_card *card);
+void mark_pack(struct pack *pack, struct mark *mark);
 void report_pack(struct pack *pack, struct report *report);
 
 /* Sets batch::waited_ms in a batch that is written already, by the slower of the sender's clocks. It grows by at most 6 bytes. */

@@ -1,7 +1,8 @@
-/* Stores checkpoints in etcd, and deletes the entries before them. See replica.h.
+/* Stores checkpoints in etcd. See replica.h.
  *
  * All hosts compute the checkpoint after the same batch and report its hash. One of them writes the parts and then
- * switches the pointer. It begins once another host has reported the same hash, or at once if there is no other host. */
+ * switches the pointer. It begins once another host has reported the same hash, or at once if there is no other host.
+ * The same transaction appends a BATCH_STORED, so all hosts know on which segment the next one can build. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -12,8 +13,10 @@
 #define MARK_LEN (6 * 17)
 #define NO_HISTORY (1ULL << 62) /* a revision that etcd never reaches */
 #define LEAST_PART 256          /* bytes */
-#define FIRST_MARGIN 8          /* revisions */
-#define CUT_BYTES (1 << 20)     /* deleting entries takes about as long as moving so many */
+#define SMALL_PARTS                                                                                \
+	8 /* a segment has parts of down to an eighth of the size, since commits queue behind them */
+#define FEW_PARTS 64 /* only a segment with more has larger ones */
+#define COMPACT_NS (60000 * MS)
 
 static void mark_write(const struct mark *mark, char *text)
 {
@@ -66,17 +69,42 @@ bool checkpoint_is_busy(const struct cluster *cluster)
 	return cluster->store.step != STORE_NONE && cluster->store.confirmed;
 }
 
-void checkpoint_drop(struct cluster *cluster)
+static void store_end(struct cluster *cluster)
 {
 	text_finish(&cluster->store.bytes);
 	cluster->store.step = STORE_NONE;
 	cluster->store.errand.id = 0;
 }
 
+void checkpoint_drop(struct cluster *cluster)
+{
+	store_end(cluster);
+	cluster->cut.errand.id = 0;
+}
+
 static void step_begin(struct cluster *cluster, int step)
 {
 	cluster->store.step = step;
 	errand_begin(cluster, &cluster->store.errand, 0);
+}
+
+static size_t part_size_of(const struct cluster *cluster, size_t size)
+{
+	const size_t most = cluster->config.part_size, least = most / SMALL_PARTS;
+
+	if (machine_is_old(cluster->machine) || size / FEW_PARTS > most || least < LEAST_PART)
+		return most;
+	return size / FEW_PARTS > least ? size / FEW_PARTS : least;
+}
+
+/* A compaction reads all keys of etcd, so not every segment is followed by one. */
+static bool compaction_is_due(const struct machine *machine)
+{
+	const struct stored *base = series_base(&machine->series);
+	const uint64_t work = machine->checkpoint_work + 1;
+
+	return !base || base->work / work != machine->series.work / work ||
+		base->time_ns / COMPACT_NS != machine->checkpoint.time_ns / COMPACT_NS;
 }
 
 /* The sender of the batch is the writer, since it was alive a moment ago. Without one, every host writes the same parts. */
@@ -97,15 +125,31 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 		text_finish(&bytes);
 		return;
 	}
-	checkpoint_drop(cluster);
+	store_end(cluster);
 	cluster->store.bytes = bytes;
+	cluster->store.segment = !machine_is_old(machine);
+	cluster->store.compacts = compaction_is_due(machine);
 	cluster->store.done = 0;
 	cluster->store.confirmed = false;
 	cluster->store.pointer.complete = complete;
 	cluster->store.pointer.newer =
 		(struct mark){(uint64_t)machine->revision, machine->count, machine->chain.head.seq,
-			bytes.len, cluster->store.computed, cluster->config.part_size};
+			bytes.len, cluster->store.computed, part_size_of(cluster, bytes.len)};
 	step_begin(cluster, STORE_PARTS);
+}
+
+static void switch_end(struct cluster *cluster)
+{
+	store_end(cluster);
+	cut_begin(cluster, &cluster->store.pointer, cluster->store.kept, cluster->store.compacts);
+}
+
+/* The watch may be faster than the reply to the switch. */
+static void stored_note(struct cluster *cluster, const struct mark *mark)
+{
+	if (cluster->store.step == STORE_SWITCH &&
+		mark->count == cluster->store.pointer.newer.count)
+		switch_end(cluster);
 }
 
 void checkpoint_note(
@@ -117,6 +161,10 @@ void checkpoint_note(
 	if (sender && sender->id.mount != cluster->membership->mount &&
 		batch->report.checkpoint == cluster->store.pointer.newer.hash)
 		cluster->store.confirmed = true;
+	if (batch->kind == BATCH_STORED)
+		stored_note(cluster, &batch->stored);
+	if (batch->kind == BATCH_ASK || batch->asks)
+		cluster->load.damaged = false;
 	if (machine->checkpoint.count == machine->count)
 		checkpoint_compute(cluster, sender);
 	if (first && !session_after(machine, first))
@@ -125,9 +173,11 @@ void checkpoint_note(
 
 void checkpoint_shrink(struct cluster *cluster)
 {
-	if (cluster->store.step != STORE_PARTS || cluster->config.part_size < 2 * LEAST_PART)
+	struct mark *mark = &cluster->store.pointer.newer;
+
+	if (cluster->store.step != STORE_PARTS || mark->part_size < 2 * LEAST_PART)
 		return;
-	cluster->store.pointer.newer.part_size = cluster->config.part_size /= 2;
+	cluster->config.part_size = mark->part_size /= 2;
 	cluster->store.done = 0;
 	step_begin(cluster, STORE_PARTS);
 }
@@ -135,60 +185,60 @@ void checkpoint_shrink(struct cluster *cluster)
 static size_t part_len(const struct cluster *cluster)
 {
 	const size_t left = cluster->store.bytes.len - cluster->store.done;
+	const size_t most = cluster->store.pointer.newer.part_size;
 
-	return left < cluster->config.part_size ? left : cluster->config.part_size;
+	return left < most ? left : most;
 }
 
+/* A part needs the one before it, and the pointer needs the last one. So a restore of etcd cannot leave a hole. */
 static void part_send(struct cluster *cluster)
 {
+	const struct mark *mark = &cluster->store.pointer.newer;
+	const size_t done = cluster->store.done;
 	struct etcd_call call = txn_guarded(cluster);
-	char key[KEY_ROOM];
+	char key[KEY_ROOM], before[KEY_ROOM];
 
-	part_key(cluster, &cluster->store.pointer.newer, cluster->store.done, key);
+	part_key(cluster, mark, done, key);
 	call.compares[2] =
 		(struct etcd_compare){key, ETCD_VERSION_IS, 0}; /* a repeat takes no room */
-	call.changes[0] = (struct etcd_change){
-		key, cluster->store.bytes.data + cluster->store.done, part_len(cluster)};
+	if (done) {
+		part_key(cluster, mark, done - mark->part_size, before);
+		call.compares[3] = (struct etcd_compare){before, ETCD_VERSION_ABOVE, 0};
+	}
+	call.changes[0] =
+		(struct etcd_change){key, cluster->store.bytes.data + done, part_len(cluster)};
 	errand_send(cluster, &cluster->store.errand, &call, part_len(cluster));
 }
 
-/* Switches the pointer, and deletes the parts of all checkpoints before the two that it names. */
+/* Switches the pointer, and deletes the parts of the checkpoints that are not needed any more. */
 static void switch_send(struct cluster *cluster)
 {
-	const struct pointer *pointer = &cluster->store.pointer;
+	const struct mark *mark = &cluster->store.pointer.newer;
+	struct batch batch = {.kind = BATCH_STORED, .stored = *mark};
 	struct etcd_call call = txn_guarded(cluster);
-	char value[POINTER_ROOM], first[KEY_ROOM], from[KEY_ROOM], to[KEY_ROOM];
+	char value[POINTER_ROOM], last[KEY_ROOM], from[KEY_ROOM], to[KEY_ROOM];
+	struct text bytes = {0};
+	struct entry_room room;
 
-	pointer_write(pointer, value);
-	part_key(cluster, &pointer->newer, 0, first);
+	pointer_write(&cluster->store.pointer, value);
+	part_key(cluster, mark, (mark->size - 1) / mark->part_size * mark->part_size, last);
 	part_key(cluster, &(struct mark){0}, 0, from);
-	part_key(cluster, &(struct mark){.count = pointer->older.count}, 0, to);
+	part_key(cluster, &(struct mark){.count = cluster->store.floor}, 0, to);
+	call.changes[0] = (struct etcd_change){cluster->pointer_key, value, strlen(value)};
+	if (cluster->store.floor)
+		call.changes[1] = (struct etcd_change){.key = from, .end = to};
+	batch_pack(&(struct pack){.out = &bytes}, &batch);
+	if (cluster->store.segment && !bytes.failed)
+		txn_append(
+			cluster, &call, BATCH_STORED, (struct bytes){bytes.data, bytes.len}, &room);
 	call.compares[2] = (struct etcd_compare){
 		cluster->pointer_key, ETCD_VERSION_IS, cluster->store.version};
-	call.compares[3] = (struct etcd_compare){first, ETCD_VERSION_ABOVE, 0};
-	call.changes[0] = (struct etcd_change){cluster->pointer_key, value, strlen(value)};
-	if (pointer->older.count)
-		call.changes[1] = (struct etcd_change){.key = from, .end = to};
-	errand_send(cluster, &cluster->store.errand, &call, 0);
-}
-
-/* Deletes the entries before the older checkpoint. A batch that was long on its way has an earlier key than its place in the
- * log. If the range has such a one that is still needed, nothing is deleted, and the next attempt leaves a wider margin. */
-static void cut_send(struct cluster *cluster)
-{
-	const struct pointer *pointer = &cluster->store.pointer;
-	struct etcd_call call = txn_guarded(cluster);
-	char value[POINTER_ROOM], from[KEY_ROOM], to[KEY_ROOM];
-
-	pointer_write(pointer, value);
-	entry_key(cluster, 0, 0, from);
-	entry_key(cluster, pointer->older.revision - cluster->store.margin, 0, to);
-	call.compares[2] =
-		(struct etcd_compare){cluster->pointer_key, ETCD_VALUE_IS, .value = value};
-	call.compares[3] = (struct etcd_compare){
-		from, ETCD_PUT_BEFORE, (int64_t)pointer->older.revision, .end = to};
-	call.changes[0] = (struct etcd_change){.key = from, .end = to};
-	errand_send(cluster, &cluster->store.errand, &call, CUT_BYTES);
+	call.compares[3] = (struct etcd_compare){last, ETCD_VERSION_ABOVE, 0};
+	if (bytes.failed)
+		is_due(cluster, cluster->now.boot_ns + MS);
+	else
+		errand_send(cluster, &cluster->store.errand, &call, 0);
+	text_finish(&bytes);
 }
 
 void checkpoint_run(struct cluster *cluster)
@@ -202,41 +252,47 @@ void checkpoint_run(struct cluster *cluster)
 	else if (cluster->store.step == STORE_READ)
 		errand_send(cluster, errand,
 			&(struct etcd_call){.kind = ETCD_GET, .key = cluster->pointer_key}, 0);
-	else if (cluster->store.step == STORE_SWITCH)
-		switch_send(cluster);
 	else
-		cut_send(cluster);
+		switch_send(cluster);
 }
 
-/* Begins the next attempt to delete entries, or ends the checkpoint. */
-static void cut_continue(struct cluster *cluster, bool done)
+/* Chooses the pointer's older checkpoint, and what stays in etcd. `found` is the pointer so far. */
+static void older_choose(struct cluster *cluster, const struct pointer *found)
 {
-	const uint64_t margin = cluster->store.margin;
+	const struct stored *older = series_behind(cluster->machine, REACH_OLDER);
+	const struct stored *kept = series_behind(cluster->machine, REACH_KEPT);
+	struct pointer *own = &cluster->store.pointer;
 
-	cluster->store.margin = cluster->store.step == STORE_CUT ? margin * 4 : FIRST_MARGIN;
-	if (!done && cluster->store.margin < cluster->store.pointer.older.revision) {
-		step_begin(cluster, STORE_CUT);
+	if (!cluster->store.segment) {
+		own->older = found->newer;
+		cluster->store.floor = own->older.count;
+		cluster->store.kept = own->older.revision;
 		return;
 	}
-	checkpoint_drop(cluster);
-	compaction_ask(cluster);
+	own->older = found->older;
+	if (older && older->mark.count > own->older.count && older->mark.count < own->newer.count)
+		own->older = older->mark;
+	if (kept && kept->mark.count > own->older.count)
+		kept = NULL;
+	cluster->store.floor = kept ? kept->floor : 0;
+	cluster->store.kept = kept ? kept->mark.revision : 0;
 }
 
 void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
-	struct pointer *own = &cluster->store.pointer, found;
-	const bool valid = pointer_read(&found, reply);
+	const struct mark *own = &cluster->store.pointer.newer;
+	struct pointer found = {*own, *own};
 
 	if (cluster->store.step == STORE_PARTS) {
 		cluster->store.done += part_len(cluster);
 		step_begin(cluster, part_len(cluster) ? STORE_PARTS : STORE_READ);
-	} else if (cluster->store.step != STORE_READ) {
-		cut_continue(cluster, cluster->store.step == STORE_CUT && reply->succeeded);
-	} else if (!valid || found.newer.count < own->newer.count) {
-		own->older = valid ? found.newer : own->newer;
+	} else if (cluster->store.step == STORE_SWITCH) {
+		switch_end(cluster);
+	} else if (!pointer_read(&found, reply) || found.newer.count < own->count) {
+		older_choose(cluster, &found);
 		cluster->store.version = reply->version;
 		step_begin(cluster, STORE_SWITCH);
 	} else {
-		checkpoint_drop(cluster);
+		store_end(cluster);
 	}
 }

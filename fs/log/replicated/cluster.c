@@ -183,6 +183,8 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		load_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->store.errand, reply))
 		checkpoint_receive(cluster, reply);
+	else if (errand_ends(cluster, &cluster->cut.errand, reply))
+		cut_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->quota.errand, reply))
 		quota_receive(cluster, reply);
 	else
@@ -207,6 +209,7 @@ uint64_t cluster_run(struct cluster *cluster)
 	if (cluster->load.step == LOAD_NONE) {
 		commit_run(cluster);
 		checkpoint_run(cluster);
+		cut_run(cluster);
 		compaction_run(cluster);
 		quota_run(cluster);
 	}

@@ -51,7 +51,9 @@ static struct batch batch_of(const struct cluster *cluster, enum batch_kind kind
 		.sender = {membership->mount, membership->ordinal},
 		.card = cluster->config.card,
 		.epoch = membership->lasting.epoch,
-		.asks = kind == BATCH_EVENTS && migration_asks(cluster),
+		.asks = kind == BATCH_EVENTS &&
+			(migration_asks(cluster) ||
+				(cluster->load.damaged && own_rules(cluster) > 1)),
 		.report = {.rules = cluster->config.settings.rules,
 			.sent_ns = cluster->now.boot_ns,
 			.time_ns = cluster->now.boot_ns + (uint64_t)membership->lead_ns,
@@ -232,7 +234,7 @@ static bool may_leave(const struct cluster *cluster, const struct session *own)
 {
 	return (list_empty(&cluster->tickets.queue) || !own_may_grant(cluster)) &&
 		!cluster->flight.proposals.len && !checkpoint_is_busy(cluster) &&
-		!migration_needs_batch(cluster, own);
+		!cluster->cut.errand.id && !migration_needs_batch(cluster, own);
 }
 
 /* Processes may still be working under their holds, so a session that has some runs out. */

@@ -1,4 +1,4 @@
-/* Reads the state from etcd: the cluster's charter, the pointer, the parts of a checkpoint, and the batches since.
+/* Reads the state from etcd: the cluster's charter, the pointer, the parts of a checkpoint and of its bases, and the batches since.
  *
  * The charter is the value of the key "id", in hex digits: the cluster's id (16), machine::key (32) and
  * machine::checkpoint_work (16). The first host makes it, and it never changes. */
@@ -149,16 +149,15 @@ static void checkpoint_await(struct cluster *cluster, int64_t version)
 
 static void replay_begin(struct cluster *cluster)
 {
-	const struct bytes parts = {cluster->load.parts.data, cluster->load.parts.len};
+	const struct text *parts = &cluster->load.parts;
 	const struct mark *mark = &cluster->load.mark;
-	struct machine *machine;
+	struct machine *machine = cluster->load.machine = machine_create();
 
-	if (mark->count && hash_of(parts) != mark->hash) {
-		load_skip(cluster);
-		return;
-	}
-	machine = cluster->load.machine = machine_create();
-	if (!machine || (mark->count && !machine_load(machine, parts))) {
+	if (!machine ||
+		(mark->count &&
+			!machine_load(machine, (struct bytes){parts->data, mark->size},
+				(struct bytes){
+					parts->data + mark->size, parts->len - mark->size}))) {
 		cluster_say(cluster, LOG_ERR,
 			"cannot load the checkpoint of %s: not enough memory, or it is from a "
 			"newer loktfs; retrying",
@@ -175,14 +174,41 @@ static void replay_begin(struct cluster *cluster)
 	load_progress(cluster);
 }
 
-static void parts_continue(struct cluster *cluster)
+/* Later segments would build on a damaged one. The older checkpoint may merely have been deleted meanwhile. */
+static void parts_fail(struct cluster *cluster)
 {
-	if (cluster->load.parts.failed)
-		load_begin(cluster, AGAIN_NS);
-	else if (cluster->load.parts.len < cluster->load.mark.size)
+	cluster->load.damaged |= cluster->load.mark.count == cluster->load.stored;
+	load_skip(cluster);
+}
+
+static void piece_begin(struct cluster *cluster, struct mark piece)
+{
+	cluster->load.piece = piece;
+	cluster->load.start = cluster->load.parts.len;
+	if (piece.count)
 		step_begin(cluster, LOAD_PARTS, 0);
 	else
 		replay_begin(cluster);
+}
+
+static void part_take(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct text *parts = &cluster->load.parts;
+
+	text_add(parts, reply->value, reply->len);
+	if (parts->failed) {
+		load_begin(cluster, AGAIN_NS);
+		return;
+	}
+	const struct bytes bytes = {
+		parts->data + cluster->load.start, parts->len - cluster->load.start};
+
+	if (bytes.len < cluster->load.piece.size)
+		step_begin(cluster, LOAD_PARTS, 0);
+	else if (bytes.len > cluster->load.piece.size || hash_of(bytes) != cluster->load.piece.hash)
+		parts_fail(cluster);
+	else
+		piece_begin(cluster, segment_base(bytes, &cluster->load.floor));
 }
 
 static bool is_useless(const struct cluster *cluster, const struct mark *mark)
@@ -210,7 +236,8 @@ static void pointer_take(struct cluster *cluster, const struct etcd_reply *reply
 		: pointer.newer;
 	cluster->load.stored = pointer.newer.count;
 	cluster->history_needed = pointer.complete ? 0 : pointer.newer.count + !pointer.newer.count;
-	parts_continue(cluster);
+	cluster->load.floor = 0;
+	piece_begin(cluster, cluster->load.mark);
 }
 
 void load_receive(struct cluster *cluster, const struct etcd_reply *reply)
@@ -225,10 +252,9 @@ void load_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	} else if (cluster->load.step == LOAD_POINTER) {
 		pointer_take(cluster, reply);
 	} else if (reply->len == 0) {
-		load_skip(cluster);
+		parts_fail(cluster);
 	} else {
-		text_add(&cluster->load.parts, reply->value, reply->len);
-		parts_continue(cluster);
+		part_take(cluster, reply);
 	}
 }
 
@@ -242,7 +268,8 @@ void load_run(struct cluster *cluster)
 	if (cluster->load.step == LOAD_POINTER)
 		call.key = cluster->pointer_key;
 	if (cluster->load.step == LOAD_PARTS) {
-		part_key(cluster, &cluster->load.mark, cluster->load.parts.len, key);
+		part_key(cluster, &cluster->load.piece,
+			cluster->load.parts.len - cluster->load.start, key);
 		call.key = key;
 	}
 	if (cluster->load.step == LOAD_FOUND)

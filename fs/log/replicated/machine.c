@@ -11,12 +11,7 @@
 #define EPOCH_NODES 10000000000ULL
 #define HISTORY_FACTOR 0x9e3779b97f4a7c15 /* any large odd number */
 
-/* A checkpoint is due when replaying the log costs more than loading one. Costs are in bytes. Other users of etcd make
- * revisions too, and none can be compacted past the last checkpoint. */
-#define WORK_BATCH 2048
-#define WORK_FILE 1024
-#define CHECKPOINT_NS (600000 * MS)
-#define CHECKPOINT_REVISIONS 100000
+#define WORK_BATCH 2048 /* bytes that a batch counts for, beyond its own */
 
 void machine_begin_epoch(struct machine *machine, uint32_t epoch)
 {
@@ -48,6 +43,7 @@ struct machine *machine_create(void)
 	machine->fx->n_records = machine->fx->n_answers = machine->fx->n_paths = 0;
 	machine->now.mono_ns = machine->now.boot_ns = MS;
 	chain_init(&machine->chain);
+	traces_init(&machine->series);
 	machine_begin_epoch(machine, 0);
 	return machine;
 }
@@ -64,6 +60,9 @@ void machine_destroy(struct machine *machine)
 	text_finish(&machine->recalls);
 	text_finish(&machine->doomed);
 	text_finish(&machine->line);
+	text_finish(&machine->series.ranges);
+	text_finish(&machine->series.stored);
+	traces_finish(&machine->series);
 	engine_destroy(machine->engine);
 	free(machine->fx);
 	free(machine);
@@ -117,12 +116,14 @@ static void record_do(struct machine *machine, struct record *record)
 		const struct node *node = node_find(machine->engine, record->change.node);
 		char sum[CHAIN_HEX + 1];
 
-		chain_sum(machine->key, node->contents, node->size, sum);
+		trace_sum(machine, node, sum);
 		memcpy(record->change.sum, sum, sizeof(record->change.sum) - 1);
 	}
 	line_add(machine, record);
-	if (record_is_change(record->kind))
-		engine_replay(machine->engine, record);
+	if (!record_is_change(record->kind))
+		return;
+	series_note(machine, record);
+	engine_replay(machine->engine, record);
 }
 
 /* See machine::anchor. */
@@ -357,18 +358,6 @@ static void batch_apply(struct machine *machine, struct session *sender, const s
 	rules_raise(machine);
 }
 
-static bool checkpoint_is_due(const struct machine *machine)
-{
-	const struct room files = change_room(machine->engine, 0, LIMIT_FILES);
-	const struct room space = change_room(machine->engine, 0, LIMIT_SPACE);
-	const uint64_t size = (uint64_t)(files.total - files.free) * WORK_FILE +
-		(uint64_t)(space.total - space.free) * 1024;
-
-	return machine->checkpoint.work >= machine->checkpoint_work + size ||
-		machine->now.mono_ns - machine->checkpoint.time_ns >= CHECKPOINT_NS ||
-		machine->revision - machine->checkpoint.revision >= CHECKPOINT_REVISIONS;
-}
-
 struct session *machine_apply(
 	struct machine *machine, struct bytes bytes, int64_t revision, struct batch *batch)
 {
@@ -386,14 +375,9 @@ struct session *machine_apply(
 		return NULL;
 	if (batch->kind == BATCH_JOIN)
 		sender = session_begin(machine, batch);
-	else if (batch->kind != BATCH_ASK && (sender = session_find(machine, batch->sender)))
+	else if (batch->kind < BATCH_ASK && (sender = session_find(machine, batch->sender)))
 		session_hear(machine, sender, batch);
 	batch_apply(machine, sender, batch);
-	if (batch->kind == BATCH_ASK || batch->asks || checkpoint_is_due(machine)) {
-		machine->checkpoint.count = machine->count;
-		machine->checkpoint.time_ns = machine->now.mono_ns;
-		machine->checkpoint.revision = revision;
-		machine->checkpoint.work = 0;
-	}
+	checkpoint_decide(machine, batch);
 	return sender;
 }

@@ -6,8 +6,7 @@
 #include "batch.h"
 #include "core/base/chain.h"
 #include "core/engine.h"
-
-struct node;
+#include "series.h"
 
 #define MS 1000000ULL       /* nanoseconds */
 #define AHEAD_NS (100 * MS) /* see machine::anchor */
@@ -92,6 +91,7 @@ struct machine {
 		uint64_t count, time_ns, work;
 		int64_t revision;
 	} checkpoint; /* the last one; `work` measures the batches since */
+	struct series series;
 	/* The last batch that began a TTL, a cooldown or a timeout. Its sender may have been behind with the time, so other hosts give up all
 	 * but AHEAD_NS of their lead. Otherwise their next batch would cut that term short. */
 	struct {
@@ -102,7 +102,7 @@ struct machine {
 
 	/* The same on all hosts from the cluster's beginning. */
 	char key[CHAIN_KEY];      /* for the checksums of contents */
-	uint64_t checkpoint_work; /* the least between two checkpoints */
+	uint64_t checkpoint_work; /* the scale of the distance between checkpoints */
 
 	struct machine_listener listener;
 	struct effects *fx; /* owned; empty between two steps */
@@ -220,10 +220,17 @@ void tree_sweep(struct machine *machine);
 
 /* snapshot.c */
 
-/* Writes the whole state. It is the same on every host, byte for byte. */
+/* Makes a checkpoint due after the last batch. A whole one needs no earlier one. */
+void checkpoint_set(struct machine *machine, bool whole);
+
+/* Does so if that batch asks for one or is far enough from the last one. Applies a BATCH_STORED. */
+void checkpoint_decide(struct machine *machine, const struct batch *batch);
+
+/* Writes the checkpoint that the last batch has made due. It is the same on every host, byte for byte. */
 void machine_save(struct machine *machine, struct text *out);
 
-/* Reads such a state into a new machine. Returns false if it is invalid or there is no memory. */
-bool machine_load(struct machine *machine, struct bytes bytes);
+/* Reads a checkpoint into a new machine. `bases` has the segments that it needs, see segment_base(). Returns false if they are
+ * invalid or there is no memory. */
+bool machine_load(struct machine *machine, struct bytes bytes, struct bytes bases);
 
 #endif

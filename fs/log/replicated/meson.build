@@ -5,5 +5,5 @@ replicated_sources = files(
   'queue.c', 'quota.c', 'reconcile.c', 'restore.c', 'roster.c', 'session.c',
   'snapshot.c', 'tree.c', 'view.c',
 )
-replicated_sources += files('boots.c', 'wall.c')
+replicated_sources += files('boots.c', 'cut.c', 'segment.c', 'series.c', 'trace.c', 'wall.c')
 replicated_lib = static_library('replicated', replicated_sources, dependencies: core)

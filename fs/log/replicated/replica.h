@@ -18,12 +18,6 @@ struct errand {
 	unsigned tries;
 };
 
-/* A checkpoint in etcd. With `count` 0 it is the cluster's beginning, which has no parts. */
-struct mark {
-	uint64_t revision, count, seq, size, hash;
-	uint64_t part_size; /* in its keys, so that the parts of two writers always fit together */
-};
-
 /* The value of a cluster's pointer. The log is kept from the older checkpoint on, so that a host that was away for a moment
  * gets all lines. */
 struct pointer {
@@ -154,11 +148,16 @@ struct cluster {
 		} step;
 		struct errand errand;
 		struct machine *machine; /* owned */
-		struct mark mark;
-		struct text parts;
-		int64_t revision;    /* at which the charter was read */
-		uint64_t stored;     /* the count of the newer checkpoint */
-		uint64_t target;     /* the count to reach; NEVER: not known yet */
+		struct mark mark;        /* of the checkpoint */
+		struct mark
+			piece; /* of the segment that is being read: that one, or one of its bases */
+		struct text parts; /* of all segments so far */
+		size_t start;      /* of that segment in them */
+		uint64_t floor;    /* see segment_base() */
+		bool damaged;      /* the newer checkpoint is, so this host asks for a whole one */
+		int64_t revision;  /* at which the charter was read */
+		uint64_t stored;   /* the count of the newer checkpoint */
+		uint64_t target;   /* the count to reach; NEVER: not known yet */
 		uint64_t useless[2]; /* the revisions of the last checkpoints that failed */
 		uint64_t asked_ns;
 		bool same_batch, other_batch,
@@ -166,17 +165,27 @@ struct cluster {
 	} load;
 
 	struct {
-		enum { STORE_NONE, STORE_PARTS, STORE_READ, STORE_SWITCH, STORE_CUT } step;
+		enum { STORE_NONE, STORE_PARTS, STORE_READ, STORE_SWITCH } step;
 		struct errand errand;
 		struct text bytes;
 		size_t done; /* of those bytes */
 		struct pointer pointer;
 		int64_t version; /* of the pointer that it replaces */
-		uint64_t
-			margin; /* revisions before the older checkpoint, whose entries are not deleted */
+		uint64_t floor,
+			kept; /* the count of the first checkpoint, and the revision of the first entry, that stay */
+		bool segment, compacts;
 		bool confirmed;
 		uint64_t computed; /* as report::checkpoint */
 	} store;
+
+	struct {
+		struct errand errand;
+		char pointer
+			[POINTER_ROOM]; /* nothing is deleted once the pointer has another value */
+		uint64_t revision;      /* of the first entry that stays */
+		uint64_t margin;        /* revisions before it, whose entries stay too */
+		bool compacts;
+	} cut;
 
 	struct {
 		struct errand errand;
@@ -442,6 +451,15 @@ void compaction_ask(struct cluster *cluster);
 void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void compaction_run(struct cluster *cluster);
 
+/* cut.c */
+
+/* Deletes the entries before a revision, now that this host has stored the pointer. `compacts`: it then compacts etcd. */
+void cut_begin(
+	struct cluster *cluster, const struct pointer *pointer, uint64_t revision, bool compacts);
+
+void cut_receive(struct cluster *cluster, const struct etcd_reply *reply);
+void cut_run(struct cluster *cluster);
+
 /* checkpoint.c */
 
 /* Write and read a pointer. Reading returns false if it is none. */
@@ -462,7 +480,7 @@ bool checkpoint_is_busy(const struct cluster *cluster);
 /* Stores it again in smaller parts, since etcd finds one too large. */
 void checkpoint_shrink(struct cluster *cluster);
 
-/* Gives up the checkpoint that is being stored. */
+/* Gives up the checkpoint that is being stored, and the deletion of entries. */
 void checkpoint_drop(struct cluster *cluster);
 
 void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply);

@@ -1,8 +1,51 @@
-/* The machine as bytes, for a checkpoint. See machine.h. */
+/* When a checkpoint is due, and the machine as its bytes. See machine.h. */
 #include <stdlib.h>
 
 #include "core/state/node.h"
 #include "machine.h"
+
+#define WORK_FILE 1024 /* bytes that a file counts for under the first rules */
+#define CHECKPOINT_NS (600000 * MS)
+#define CHECKPOINT_REVISIONS 100000 /* other users of etcd make revisions too */
+
+/* Under the first rules a checkpoint is due when replaying the log costs more than loading one. */
+static uint64_t old_distance(const struct machine *machine)
+{
+	const struct room files = change_room(machine->engine, 0, LIMIT_FILES);
+	const struct room space = change_room(machine->engine, 0, LIMIT_SPACE);
+
+	return machine->checkpoint_work + (uint64_t)(files.total - files.free) * WORK_FILE +
+		(uint64_t)(space.total - space.free) * 1024;
+}
+
+static bool checkpoint_is_due(const struct machine *machine)
+{
+	return machine->checkpoint.work >=
+		(machine_is_old(machine) ? old_distance(machine) : series_distance(machine)) ||
+		machine->now.mono_ns - machine->checkpoint.time_ns >= CHECKPOINT_NS ||
+		machine->revision - machine->checkpoint.revision >= CHECKPOINT_REVISIONS;
+}
+
+void checkpoint_set(struct machine *machine, bool whole)
+{
+	if (!machine_is_old(machine) && !machine->starved)
+		series_seal(machine, whole);
+	machine->checkpoint.count = machine->count;
+	machine->checkpoint.time_ns = machine->now.mono_ns;
+	machine->checkpoint.revision = machine->revision;
+	machine->checkpoint.work = 0;
+}
+
+/* A BATCH_STORED makes none due, since it has no sender to be the writer. */
+void checkpoint_decide(struct machine *machine, const struct batch *batch)
+{
+	const bool asked = batch->kind == BATCH_ASK || batch->asks;
+
+	if (batch->kind == BATCH_STORED)
+		series_store(machine, &batch->stored);
+	else if (asked || checkpoint_is_due(machine))
+		checkpoint_set(machine, asked);
+}
 
 /* Writes or reads the length of an array. A reader gets so many items of zeros. */
 static size_t array_pack(struct pack *pack, struct text *array, size_t size)
@@ -53,26 +96,20 @@ static void recall_pack(struct pack *pack, struct recall *recall)
 	PACK(pack, recall->pid);
 }
 
-static void engine_pack(struct pack *pack, struct machine *machine)
+/* A segment has its files apart. */
+static void engine_pack(struct pack *pack, struct machine *machine, bool segment)
 {
 	struct text saved = {0};
-	struct engine *engine;
 	struct bytes bytes;
 
 	if (pack->out && text_reserve(&saved, 1))
-		engine_save(machine->engine, &saved);
+		(segment ? engine_save_rest : engine_save)(machine->engine, &saved);
 	bytes = (struct bytes){saved.data, saved.len};
 	pack_bytes(pack, &bytes);
 	pack->bad |= saved.failed;
 	text_finish(&saved);
-	if (pack->out)
-		return;
-	if (!(engine = engine_load(bytes.data, bytes.len))) {
-		pack->bad = true;
-		return;
-	}
-	engine_destroy(machine->engine);
-	machine->engine = engine;
+	if (!pack->out && !pack->bad)
+		pack->bad = !engine_load_rest(machine->engine, bytes.data, bytes.len);
 }
 
 static void contents_pack(struct pack *pack, struct node *node)
@@ -88,10 +125,13 @@ static void contents_pack(struct pack *pack, struct node *node)
 		pack->bad = true;
 }
 
-static void files_pack(struct pack *pack, struct machine *machine)
+static void files_pack(struct pack *pack, struct machine *machine, bool segment)
 {
+	const uint64_t last = segment ? NODE_FILES : NODE_LAST;
+
 	for (struct node *node = NULL;
-		(node = node_after(machine->engine, node ? node->number : 0));) {
+		(node = node_after(machine->engine, node ? node->number : 0)) &&
+		node->number <= last;) {
 		contents_pack(pack, node);
 		if (node->number <
 			NODE_FIRST) /* the engine does not save run/ and files/ themselves */
@@ -120,7 +160,38 @@ static void wall_pack(struct pack *pack, struct machine *machine)
 	}
 }
 
-static void machine_pack(struct pack *pack, struct machine *machine)
+static void series_pack(struct pack *pack, struct series *series)
+{
+	PACK(pack, series->pending);
+	PACK(pack, series->floor);
+	PACK(pack, series->work);
+	PACK(pack, series->cost);
+	if (PACK(pack, series->moving.number)) {
+		PACK(pack, series->moving.left);
+		stamp_pack(pack, &series->moving.began);
+	}
+	for (size_t i = 0, n = array_pack(pack, &series->stored, sizeof(struct stored)); i < n;
+		i++) {
+		struct stored *stored = ARRAY_AT(&series->stored, struct stored, i);
+
+		mark_pack(pack, &stored->mark);
+		PACK(pack, stored->floor);
+		PACK(pack, stored->work);
+		PACK(pack, stored->time_ns);
+	}
+}
+
+/* Returns true if the loaded files are those of the series. The engine's saved state must not bring further ones. */
+static bool files_are_traced(const struct machine *machine)
+{
+	for (const struct node *node = NULL;
+		(node = node_after(machine->engine, node ? node->number : NODE_FILES));)
+		if (!trace_find(&machine->series, node->number))
+			return false;
+	return true;
+}
+
+static void machine_pack(struct pack *pack, struct machine *machine, bool segment)
 {
 	PACK(pack, machine->count);
 	PACK(pack, machine->revision);
@@ -148,24 +219,34 @@ static void machine_pack(struct pack *pack, struct machine *machine)
 	for (size_t i = 0, n = array_pack(pack, &machine->recalls, sizeof(struct recall)); i < n;
 		i++)
 		recall_pack(pack, ARRAY_AT(&machine->recalls, struct recall, i));
-	engine_pack(pack, machine);
-	files_pack(pack, machine);
-	if (!machine_is_old(machine))
+	engine_pack(pack, machine, segment);
+	files_pack(pack, machine, segment);
+	if (segment) {
 		wall_pack(pack, machine);
+		series_pack(pack, &machine->series);
+	}
 }
 
 void machine_save(struct machine *machine, struct text *out)
 {
+	const bool segment = !machine_is_old(machine);
 	struct pack pack = {.out = out};
 
-	machine_pack(&pack, machine);
+	if (segment)
+		segment_write(machine, out);
+	machine_pack(&pack, machine, segment);
 	out->failed |= pack.bad;
 }
 
-bool machine_load(struct machine *machine, struct bytes bytes)
+bool machine_load(struct machine *machine, struct bytes bytes, struct bytes bases)
 {
+	const bool segment = is_segment(bytes);
 	struct pack pack = pack_reader(bytes);
 
-	machine_pack(&pack, machine);
-	return !pack.bad;
+	if (segment)
+		segments_read(machine, &pack, bases);
+	if (!pack.bad)
+		machine_pack(&pack, machine, segment);
+	return !pack.bad && segment != machine_is_old(machine) &&
+		(!segment || files_are_traced(machine));
 }

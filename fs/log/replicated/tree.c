@@ -77,6 +77,16 @@ struct outcome tree_change(struct machine *machine, struct proposal *proposal)
 	return outcome;
 }
 
+/* Notes a write, or a truncation to `from`. The zeros of a hole are work for a checkpoint, although no batch has them. */
+static void edit_note(struct machine *machine, const struct node *node, uint64_t from, size_t len)
+{
+	const uint64_t hole = from > node->size ? from - node->size : 0;
+
+	series_touch(machine, node->number, from - hole, from + len);
+	if (!machine_is_old(machine))
+		machine->checkpoint.work += hole;
+}
+
 static enum err contents_edit(
 	struct machine *machine, struct node *node, const struct proposal *proposal)
 {
@@ -95,6 +105,7 @@ static enum err contents_edit(
 		change_step(machine, who, RECORD_CHANGE, &tame);
 	if (machine->starved || !contents_resize(machine, node, node->size, change.size))
 		return ERR_NO_MEMORY;
+	edit_note(machine, node, span.from, proposal->data.len);
 	memcpy(node->contents + span.from, proposal->data.data, proposal->data.len);
 	if (node->doomed &&
 		!node_is_nameless(node)) { /* a live process takes a stale PID file over */

@@ -1,0 +1,355 @@
+/* The files in a segment, as bytes and back. See series.h.
+ *
+ * A segment begins with a zero, its floor, its base and its files up to the number 0. Each file has its number, its attributes with its names,
+ * and its ranges up to an empty one. A file that is gone has no attributes. The rest of the state follows, see snapshot.c. */
+#include <stdlib.h>
+
+#include "core/state/node.h"
+#include "machine.h"
+
+struct segment {
+	uint64_t floor;
+	struct mark base;
+};
+
+/* The newest attributes of a file, while a series is read. */
+struct image {
+	uint64_t number;
+	struct bytes attributes;
+	size_t segment;      /* 0 is the newest */
+	struct image *child; /* that waits for this folder */
+	bool begun;
+};
+
+static void segment_pack(struct pack *pack, struct segment *segment)
+{
+	pack_number(pack, 0, 0);
+	PACK(pack, segment->floor);
+	mark_pack(pack, &segment->base);
+}
+
+static void attributes_pack(struct pack *pack, struct record *record, struct stamp *stamp)
+{
+	struct change *change = &record->change;
+
+	stamp_pack(pack, stamp);
+	PACK_UP_TO(pack, record->wall_ms, INT64_MAX);
+	PACK(pack, record->uid);
+	PACK_UP_TO(pack, record->pid, INT32_MAX);
+	PACK(pack, record->host);
+	PACK(pack, record->start_ns);
+	PACK_UP_TO(pack, change->type, NODE_LINK);
+	PACK_UP_TO(pack, change->mode, 07777);
+	PACK(pack, change->gid);
+	PACK_UP_TO(pack, change->size, NODE_SIZE_MAX);
+	PACK(pack, change->version);
+	PACK_UP_TO(pack, change->for_pid, INT32_MAX);
+	PACK(pack, change->for_start_ns);
+	PACK(pack, change->atime_ns);
+	PACK(pack, change->mtime_ns);
+	PACK(pack, change->ctime_ns);
+}
+
+static void attributes_write(const struct series *series, const struct node *node, struct text *out)
+{
+	struct pack pack = {.out = out};
+	struct record record;
+
+	node_record(node, &record);
+	attributes_pack(&pack, &record, &trace_find(series, node->number)->stamp);
+	list_each(item, following, &node->names)
+	{
+		struct entry *entry = container_of(item, struct entry, same);
+
+		pack_number(&pack, entry->folder->number, NODE_LAST);
+		pack_string(&pack, entry->name, 0);
+	}
+}
+
+/* Writes the file of this range. Returns the first range of the next file. */
+static size_t file_write(
+	const struct machine *machine, size_t at, struct text *scratch, struct pack *pack)
+{
+	const struct series *series = &machine->series;
+	const struct range *ranges = ARRAY_AT(&series->ranges, struct range, 0);
+	const uint64_t number = pack_number(pack, ranges[at].number, NODE_LAST);
+	const struct node *node = node_find(machine->engine, number);
+
+	scratch->len = 0;
+	if (node)
+		attributes_write(series, node, scratch);
+	pack_bytes(pack, &(struct bytes){scratch->data, scratch->len});
+	for (; at < series->sealed && ranges[at].number == number; at++) {
+		if (!node || ranges[at].from == ranges[at].to)
+			continue;
+		pack_bytes(pack,
+			&(struct bytes){
+				node->contents + ranges[at].from, ranges[at].to - ranges[at].from});
+		pack_number(pack, ranges[at].from, NODE_SIZE_MAX);
+	}
+	pack_bytes(pack, &(struct bytes){0});
+	return at;
+}
+
+void segment_write(const struct machine *machine, struct text *out)
+{
+	const struct series *series = &machine->series;
+	const struct stored *base = series_base(series);
+	struct segment segment = {series->floor, base ? base->mark : (struct mark){0}};
+	struct pack pack = {.out = out};
+	struct text scratch = {0};
+
+	segment_pack(&pack, &segment);
+	for (size_t at = 0; at < series->sealed;)
+		at = file_write(machine, at, &scratch, &pack);
+	pack_number(&pack, 0, 0);
+	out->failed |= scratch.failed;
+	text_finish(&scratch);
+}
+
+bool is_segment(struct bytes checkpoint)
+{
+	return checkpoint.len && checkpoint.data[0] == 0;
+}
+
+struct mark segment_base(struct bytes bytes, uint64_t *floor)
+{
+	struct pack pack = pack_reader(bytes);
+	struct segment segment = {0};
+
+	segment_pack(&pack, &segment);
+	if (!*floor)
+		*floor = segment.floor;
+	return !pack.bad && segment.base.count >= *floor ? segment.base : (struct mark){0};
+}
+
+/* Reads the next file, up to its ranges. Returns false after the last one. */
+static bool image_read(struct pack *pack, struct image *image)
+{
+	if (!PACK_UP_TO(pack, image->number, NODE_LAST))
+		return false;
+	pack_bytes(pack, &image->attributes);
+	pack->bad |= image->number < NODE_FIRST;
+	return !pack->bad;
+}
+
+/* Reads the next range of that file. Returns false after the last one. */
+static bool range_read(struct pack *pack, struct range *range, struct bytes *data)
+{
+	pack_bytes(pack, data);
+	if (data->len)
+		range->to = PACK_UP_TO(pack, range->from, NODE_SIZE_MAX) + data->len;
+	return data->len && !pack->bad;
+}
+
+/* All that is known while a series is read. */
+struct reading {
+	struct machine *machine;
+	struct text segments; /* of struct pack, each at its files, the newest first */
+	struct text images;   /* of struct image */
+	uint64_t room;        /* for contents: the series has each of their bytes */
+};
+
+/* Adds a segment and its images, and reads past them. The ranges of the newest one still count as changed. */
+static void segment_scan(struct reading *reading, struct pack *pack)
+{
+	struct image image = {.segment = ARRAY_COUNT(&reading->segments, struct pack)};
+	struct text *ranges = &reading->machine->series.ranges;
+	struct bytes data = {0};
+
+	reading->room += (size_t)(pack->end - pack->at);
+	segment_pack(pack, &(struct segment){0});
+	ARRAY_ADD(&reading->segments, *pack);
+	while (image_read(pack, &image)) {
+		struct range range = {image.number};
+
+		ARRAY_ADD(&reading->images, image);
+		do {
+			if (image.segment == 0)
+				ARRAY_ADD(ranges, range);
+		} while (range_read(pack, &range, &data));
+	}
+	pack->bad |= reading->segments.failed || reading->images.failed || ranges->failed;
+}
+
+/* Returns false unless `bases` has exactly the segments that `last` needs. */
+static bool bases_scan(struct reading *reading, struct bytes last, struct bytes bases)
+{
+	uint64_t floor = 0;
+
+	for (struct mark base; (base = segment_base(last, &floor)).count;) {
+		if (base.size > bases.len)
+			return false;
+		last = (struct bytes){bases.data, base.size};
+		bases = (struct bytes){bases.data + last.len, bases.len - last.len};
+		struct pack pack = pack_reader(last);
+
+		segment_scan(reading, &pack);
+		if (pack.bad)
+			return false;
+	}
+	return bases.len == 0;
+}
+
+static int number_compare(const void *left, const void *right)
+{
+	const struct image *a = left, *b = right;
+
+	return a->number < b->number ? -1 : a->number > b->number;
+}
+
+static int image_compare(const void *left, const void *right)
+{
+	const struct image *a = left, *b = right;
+
+	if (a->number != b->number)
+		return number_compare(a, b);
+	return a->segment < b->segment ? -1 : a->segment > b->segment;
+}
+
+/* Leaves the newest image of each file that is not gone, by number. */
+static void images_sift(struct text *array)
+{
+	const size_t count = ARRAY_COUNT(array, struct image);
+	struct image *images = (struct image *)(void *)array->data;
+	uint64_t last = 0;
+	size_t left = 0;
+
+	if (count)
+		qsort(images, count, sizeof(*images), image_compare);
+	for (size_t i = 0; i < count; i++) {
+		if (images[i].number != last && images[i].attributes.len)
+			images[left++] = images[i];
+		last = images[i].number;
+	}
+	array->len = left * sizeof(*images);
+}
+
+/* Reads the next name of a file. Returns false if there is none. */
+static bool name_read(struct pack *pack, struct location *place)
+{
+	if (!pack_has_more(pack))
+		return false;
+	PACK_UP_TO(pack, place->folder, NODE_LAST);
+	pack_string(pack, place->name, sizeof(place->name));
+	return !pack->bad;
+}
+
+/* Fills in the record that creates a file with its first name. Returns a reader of its further names. */
+static struct pack image_open(const struct image *image, struct record *record, struct stamp *stamp)
+{
+	struct pack pack = pack_reader(image->attributes);
+
+	*record = record_new(RECORD_CREATE, 0);
+	*stamp = (struct stamp){0};
+	record->change.node = image->number;
+	attributes_pack(&pack, record, stamp);
+	record->change.open = !name_read(&pack, &record->change.at);
+	return pack;
+}
+
+/* Returns the image of the folder that has a file's first name, or NULL. */
+static struct image *parent_of(const struct reading *reading, const struct image *image)
+{
+	struct record record;
+	struct stamp stamp;
+
+	image_open(image, &record, &stamp);
+	return bsearch(&(struct image){record.change.at.folder}, reading->images.data,
+		ARRAY_COUNT(&reading->images, struct image), sizeof(*image), number_compare);
+}
+
+static bool file_create(struct reading *reading, const struct image *image)
+{
+	struct machine *machine = reading->machine;
+	struct record record;
+	struct stamp stamp;
+
+	if (image_open(image, &record, &stamp).bad || record.change.size > reading->room ||
+		engine_replay(machine->engine, &record) != OK ||
+		!trace_stamp(&machine->series, image->number, stamp))
+		return false;
+	struct node *node = node_find(machine->engine, image->number);
+
+	reading->room -= node->size;
+	return node->size == 0 || (node->contents = calloc(1, node->size));
+}
+
+/* Creates a file, after the folders above it. In a cycle the engine misses a folder. */
+static bool path_create(struct reading *reading, struct image *image)
+{
+	struct image *top = NULL;
+
+	for (; image && !image->begun; image = parent_of(reading, image)) {
+		image->begun = true;
+		image->child = top;
+		top = image;
+	}
+	for (; top; top = top->child)
+		if (!file_create(reading, top))
+			return false;
+	return true;
+}
+
+/* Adds the further names of a file. Sets its times again, since the engine takes a ctime of 0 for a new file. */
+static bool file_finish(struct engine *engine, const struct image *image)
+{
+	struct node *node = node_find(engine, image->number);
+	struct record record, link = record_new(RECORD_LINK, 0);
+	struct stamp stamp;
+	struct pack names = image_open(image, &record, &stamp);
+
+	node->atime_ns = record.change.atime_ns;
+	node->mtime_ns = record.change.mtime_ns;
+	node->ctime_ns = record.change.ctime_ns;
+	link.change.node = image->number;
+	while (name_read(&names, &link.change.at))
+		if (engine_replay(engine, &link) != OK)
+			return false;
+	return !names.bad;
+}
+
+/* Copies the ranges of a segment into the files, as far as those still reach. */
+static void contents_fill(struct engine *engine, struct pack pack)
+{
+	struct image image = {0};
+	struct range range = {0};
+	struct bytes data = {0};
+
+	while (image_read(&pack, &image)) {
+		const struct node *node = node_find(engine, image.number);
+
+		while (range_read(&pack, &range, &data))
+			if (node && range.from < node->size)
+				memcpy(node->contents + range.from, data.data,
+					range.to < node->size ? data.len : node->size - range.from);
+	}
+}
+
+static bool files_create(struct reading *reading)
+{
+	struct engine *engine = reading->machine->engine;
+
+	images_sift(&reading->images);
+	for (size_t i = 0; i < ARRAY_COUNT(&reading->images, struct image); i++)
+		if (!path_create(reading, ARRAY_AT(&reading->images, struct image, i)))
+			return false;
+	for (size_t i = 0; i < ARRAY_COUNT(&reading->images, struct image); i++)
+		if (!file_finish(engine, ARRAY_AT(&reading->images, struct image, i)))
+			return false;
+	for (size_t i = ARRAY_COUNT(&reading->segments, struct pack); i-- > 0;)
+		contents_fill(engine, *ARRAY_AT(&reading->segments, struct pack, i));
+	return true;
+}
+
+void segments_read(struct machine *machine, struct pack *pack, struct bytes bases)
+{
+	const struct bytes newest = {pack->at, (size_t)(pack->end - pack->at)};
+	struct reading reading = {machine};
+
+	segment_scan(&reading, pack);
+	machine->series.sealed = ARRAY_COUNT(&machine->series.ranges, struct range);
+	pack->bad = pack->bad || !bases_scan(&reading, newest, bases) || !files_create(&reading);
+	text_finish(&reading.segments);
+	text_finish(&reading.images);
+}

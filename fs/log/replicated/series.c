@@ -1,0 +1,248 @@
+/* Decides when a segment is due, what it has, and which ones stay. See series.h. */
+#include <stdlib.h>
+
+#include "core/rules/hosts.h"
+#include "core/state/node.h"
+#include "machine.h"
+
+#define SEGMENTS 4      /* in machine::checkpoint_work */
+#define FILE_COST 256   /* bytes that a file counts for, without its contents */
+#define CLAIM_WORK 512  /* each segment has all claims, so they put the next one off */
+#define SEGMENT_PART 64 /* of machine::checkpoint_work; reading one more segment costs as much */
+#define REACH_NS (300000 * MS)
+
+static uint64_t used_of(const struct machine *machine, enum limit limit)
+{
+	const struct room room = change_room(machine->engine, 0, limit);
+
+	return room.total - room.free;
+}
+
+static uint64_t files_cost(const struct machine *machine)
+{
+	return used_of(machine, LIMIT_FILES) * FILE_COST + used_of(machine, LIMIT_SPACE) * 1024;
+}
+
+static struct stamp stamp_now(const struct machine *machine)
+{
+	return (struct stamp){machine->count, machine->series.cost};
+}
+
+static void range_add(struct machine *machine, struct range range)
+{
+	ARRAY_ADD(&machine->series.ranges, range);
+	machine->starved |= machine->series.ranges.failed;
+}
+
+void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint64_t to)
+{
+	const struct trace *trace = trace_find(&machine->series, number);
+
+	if (trace && trace->summed && from < trace->summed->len)
+		trace->summed->len = 0;
+	if (!machine_is_old(machine))
+		range_add(machine, (struct range){number, from, to});
+}
+
+/* Each segment has the times of run/ and files/ themselves. */
+static void attributes_touch(struct machine *machine, uint64_t number)
+{
+	if (number >= NODE_FIRST)
+		range_add(machine, (struct range){number});
+}
+
+static void location_touch(struct machine *machine, const struct location *place)
+{
+	const struct node *folder = node_find(machine->engine, place->folder);
+	const struct entry *entry = folder ? entry_find(folder, place->name) : NULL;
+
+	if (folder)
+		attributes_touch(machine, folder->number);
+	if (entry)
+		attributes_touch(machine, entry->node->number);
+}
+
+void series_note(struct machine *machine, const struct record *record)
+{
+	const struct change *change = &record->change;
+
+	if (machine_is_old(machine))
+		return;
+	attributes_touch(machine, change->node);
+	location_touch(machine, &change->at);
+	location_touch(machine, &change->to);
+	if (record->kind != RECORD_CREATE)
+		return;
+	range_add(machine, (struct range){change->node, 0, change->size});
+	machine->starved |= !trace_stamp(&machine->series, change->node, stamp_now(machine));
+}
+
+/* A segment that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it. */
+uint64_t series_distance(const struct machine *machine)
+{
+	const uint64_t pending = machine->series.pending;
+	const uint64_t claims = used_of(machine, LIMIT_HOLDS) + used_of(machine, LIMIT_WAITERS) +
+		used_of(machine, LIMIT_LEASES) + used_of(machine, LIMIT_FREEZES);
+
+	return claims * CLAIM_WORK +
+		(pending ? machine->checkpoint_work + 2 * pending
+			 : machine->checkpoint_work / SEGMENTS);
+}
+
+static int range_compare(const void *left, const void *right)
+{
+	const struct range *a = left, *b = right;
+
+	if (a->number != b->number)
+		return a->number < b->number ? -1 : 1;
+	return a->from < b->from ? -1 : a->from > b->from;
+}
+
+/* Cuts a range off at the end of its file. Drops the trace of a file that is gone. */
+static void range_clip(struct machine *machine, struct range *range)
+{
+	const struct node *node = node_find(machine->engine, range->number);
+
+	if (!node)
+		trace_drop(&machine->series, range->number);
+	if (node && range->to > node->size)
+		range->to = node->size;
+	if (!node || range->from >= range->to)
+		range->from = range->to = 0;
+}
+
+/* Sorts the ranges, and joins those that touch. */
+static void ranges_merge(struct machine *machine)
+{
+	struct series *series = &machine->series;
+	const size_t count = ARRAY_COUNT(&series->ranges, struct range);
+	struct range *ranges = (struct range *)(void *)series->ranges.data, *last = NULL;
+
+	series->sealed = 0;
+	series->pending = 1;
+	if (count == 0)
+		return;
+	qsort(ranges, count, sizeof(*ranges), range_compare);
+	for (size_t i = 0; i < count; i++) {
+		const struct range range = ranges[i];
+
+		if (!last || last->number != range.number || last->to < range.from)
+			*(last = &ranges[series->sealed++]) = range;
+		else if (last->to < range.to)
+			last->to = range.to;
+	}
+	series->ranges.len = series->sealed * sizeof(*ranges);
+	for (size_t i = 0; i < series->sealed; i++)
+		series->pending += ranges[i].to - ranges[i].from +
+			(i && ranges[i - 1].number == ranges[i].number ? 0 : FILE_COST);
+}
+
+static void all_take(struct machine *machine)
+{
+	machine->series.moving.number = 0;
+	for (const struct node *node = NULL;
+		(node = node_after(machine->engine, node ? node->number : NODE_FILES));) {
+		range_add(machine, (struct range){node->number, 0, node->size});
+		machine->starved |=
+			!trace_stamp(&machine->series, node->number, stamp_now(machine));
+	}
+}
+
+/* Takes up to `most` bytes of a file along, from its end, since all that is appended later counts as changed anyway. Returns
+ * their cost. */
+static uint64_t file_take(struct machine *machine, const struct node *node, uint64_t most)
+{
+	struct series *series = &machine->series;
+
+	if (series->moving.number != node->number) {
+		series->moving.number = node->number;
+		series->moving.left = node->size;
+		series->moving.began = stamp_now(machine);
+	}
+	const uint64_t to = series->moving.left < node->size ? series->moving.left : node->size;
+	const uint64_t from = series->moving.left = to > most ? to - most : 0;
+
+	range_add(machine, (struct range){node->number, from, to});
+	if (from == 0) {
+		trace_stamp(series, node->number, series->moving.began);
+		series->moving.number = 0;
+	}
+	return to - from + FILE_COST;
+}
+
+/* Takes the oldest files along while the series costs much more than the files do. */
+static void oldest_take(struct machine *machine)
+{
+	const uint64_t allowed = 2 * files_cost(machine) + machine->checkpoint_work;
+	const uint64_t most = machine->checkpoint.work;
+	const struct series *series = &machine->series;
+	const struct trace *trace;
+
+	for (uint64_t taken = 0; taken < most && (trace = trace_oldest(series)) &&
+		series->cost - trace->stamp.cost > allowed;)
+		taken +=
+			file_take(machine, node_find(machine->engine, trace->number), most - taken);
+}
+
+void series_seal(struct machine *machine, bool whole)
+{
+	struct series *series = &machine->series;
+
+	for (size_t i = 0; i < ARRAY_COUNT(&series->ranges, struct range); i++)
+		range_clip(machine, ARRAY_AT(&series->ranges, struct range, i));
+	if (whole || !series->floor)
+		all_take(machine);
+	else
+		oldest_take(machine);
+	ranges_merge(machine);
+	series->floor = trace_oldest(series) ? trace_oldest(series)->stamp.count : machine->count;
+	series->work += machine->checkpoint.work;
+}
+
+/* Removes the first bytes of an array. */
+static void array_shift(struct text *array, size_t len)
+{
+	if (len)
+		memmove(array->data, array->data + len, array->len -= len);
+}
+
+void series_store(struct machine *machine, const struct mark *mark)
+{
+	struct series *series = &machine->series;
+	const struct stored stored = {
+		*mark, series->floor, series->work, machine->checkpoint.time_ns};
+	const struct stored *kept;
+
+	if (!series->pending || mark->count != machine->checkpoint.count)
+		return;
+	array_shift(&series->ranges, series->sealed * sizeof(struct range));
+	series->sealed = series->pending = 0;
+	series->cost += mark->size + machine->checkpoint_work / SEGMENT_PART;
+	ARRAY_ADD(&series->stored, stored);
+	machine->starved |= series->stored.failed;
+	if ((kept = series_behind(machine, REACH_KEPT)))
+		array_shift(&series->stored, (size_t)((const char *)kept - series->stored.data));
+}
+
+const struct stored *series_base(const struct series *series)
+{
+	const size_t count = ARRAY_COUNT(&series->stored, struct stored);
+
+	return count ? ARRAY_AT(&series->stored, struct stored, count - 1) : NULL;
+}
+
+/* Large files take long to load, and the log has to be there afterwards. */
+const struct stored *series_behind(const struct machine *machine, enum reach reach)
+{
+	const struct series *series = &machine->series;
+	const uint64_t work = reach * (machine->checkpoint_work + files_cost(machine) / 2);
+
+	for (size_t i = ARRAY_COUNT(&series->stored, struct stored); i-- > 0;) {
+		const struct stored *stored = ARRAY_AT(&series->stored, struct stored, i);
+
+		if (series->work - stored->work >= work ||
+			machine->checkpoint.time_ns - stored->time_ns >= reach * REACH_NS)
+			return stored;
+	}
+	return NULL;
+}

@@ -1,0 +1,124 @@
+/* The series of checkpoints under the second rules. It is a part of the machine, and the same on all hosts.
+ *
+ * A checkpoint is a segment. It has the whole state but for the files. Of those it has the ones that have changed since the
+ * last stored segment, its base, and of their contents only the changed ranges. Loading reads a segment and its bases, back to
+ * its floor. To raise the floor, a segment takes some of the oldest files along, as if they had changed. */
+#ifndef FS_SERIES_H
+#define FS_SERIES_H
+
+#include "batch.h"
+#include "core/base/chain.h"
+#include "core/base/tree.h"
+
+struct machine;
+struct node;
+
+/* A range of a file that has changed. An empty one stands for the file's attributes, its names or its end. */
+struct range {
+	uint64_t number, from, to;
+};
+
+/* A place in the series. */
+struct stamp {
+	uint64_t count; /* of a batch */
+	uint64_t cost;  /* series::cost at that time */
+};
+
+/* The series' note on a file. */
+struct trace {
+	struct tree_node by_number, by_stamp;
+	uint64_t number;
+	struct stamp stamp;          /* the segments from here on have all of the file */
+	struct chain_prefix *summed; /* owned, or NULL. It is this host's own and decides nothing */
+};
+
+/* A segment that the log reports as stored. */
+struct stored {
+	struct mark mark;
+	uint64_t floor, work, time_ns; /* as when it was computed */
+};
+
+struct series {
+	struct text ranges; /* of struct range: all changes since the base */
+	size_t sealed; /* so many of them are in the last segment; they are sorted and disjoint */
+	uint64_t pending;   /* about the bytes of that segment; 0: it is stored */
+	struct text stored; /* of struct stored, the oldest first; the last one is the base */
+	uint64_t floor; /* the last segment needs none with a lower count; 0: there is none yet */
+	uint64_t work;  /* of all batches up to the last segment */
+	uint64_t cost;  /* of loading all segments that were ever stored, in bytes */
+	struct tree by_number, by_stamp; /* of struct trace; owned */
+	struct {
+		uint64_t number, left; /* its first `left` bytes are still to come */
+		struct stamp began;
+	} moving; /* the file that is being taken along */
+};
+
+/* Writes or reads a stamp. */
+static inline void stamp_pack(struct pack *pack, struct stamp *stamp)
+{
+	PACK(pack, stamp->count);
+	PACK(pack, stamp->cost);
+}
+
+/* trace.c */
+
+/* Make the indexes of traces, and free all traces. */
+void traces_init(struct series *series);
+void traces_finish(struct series *series);
+
+/* Return the trace of a file, and the one with the lowest stamp. NULL: there is none. */
+struct trace *trace_find(const struct series *series, uint64_t number);
+struct trace *trace_oldest(const struct series *series);
+
+/* Gives a file a stamp, and a trace if it has none. Returns false if there is no memory. */
+bool trace_stamp(struct series *series, uint64_t number, struct stamp stamp);
+
+/* Drops the trace of a file, if it has one. */
+void trace_drop(struct series *series, uint64_t number);
+
+/* Writes the checksum of a file's contents. If the file has only grown since the last one, it reads only the new bytes. */
+void trace_sum(struct machine *machine, const struct node *node, char sum[CHAIN_HEX + 1]);
+
+/* series.c */
+
+/* Notes that a range of a file changes. A truncation is an empty range at the new end. */
+void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint64_t to);
+
+/* Notes all files that a change affects. Call it before the change is applied. */
+void series_note(struct machine *machine, const struct record *record);
+
+/* Returns the work after which the next segment is due. */
+uint64_t series_distance(const struct machine *machine);
+
+/* Decides what the segment after this batch has. A whole one needs no other. */
+void series_seal(struct machine *machine, bool whole);
+
+/* Applies a BATCH_STORED. It counts only for the last segment. */
+void series_store(struct machine *machine, const struct mark *mark);
+
+/* Returns the base of the next segment, or NULL. */
+const struct stored *series_base(const struct series *series);
+
+/* How far the log reaches back: for a host that wants its lines, and twice as far, for one that is still loading. */
+enum reach { REACH_OLDER = 1, REACH_KEPT };
+
+/* Returns the newest stored segment that lies so far back, or NULL. */
+const struct stored *series_behind(const struct machine *machine, enum reach reach);
+
+/* segment.c */
+
+/* Writes the beginning of a segment: its floor, its base and its files. */
+void segment_write(const struct machine *machine, struct text *out);
+
+/* Returns true if a checkpoint is a segment. The first rules have another format. */
+bool is_segment(struct bytes checkpoint);
+
+/* Returns the base that has to be read after a segment, or a mark with the count 0. `*floor` is 0 for the newest segment,
+ * which sets it. */
+struct mark segment_base(struct bytes segment, uint64_t *floor);
+
+/* Makes the files in a new machine from a series. `pack` reads the newest segment, and is left at the rest of its state.
+ * `bases` has the others, the newest first. */
+void segments_read(struct machine *machine, struct pack *pack, struct bytes bases);
+
+#endif

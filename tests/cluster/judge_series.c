@@ -1,0 +1,97 @@
+/* Each checkpoint that the pointer names must load as the state that the observer had then. See judge.h. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "core/state/node.h"
+#include "fs/log/replicated/machine.h"
+#include "judge.h"
+
+struct witness {
+	uint64_t count;
+	uint64_t hash; /* of the whole state */
+};
+
+static struct text witnesses;
+
+/* The checkpoint's own bytes stand for all that the engine does not have. */
+static uint64_t state_hash(struct machine *machine)
+{
+	struct text text = {0};
+	uint64_t hash;
+
+	state_write(machine->engine, &text);
+	machine_save(machine, &text);
+	for (const struct node *node = NULL;
+		(node = node_after(machine->engine, node ? node->number : 0));) {
+		const struct trace *trace = trace_find(&machine->series, node->number);
+
+		if (trace)
+			ARRAY_ADD(&text, trace->stamp);
+	}
+	hash = hash_of((struct bytes){text.data, text.len});
+	text_finish(&text);
+	return hash;
+}
+
+void judge_checkpoint(void)
+{
+	if (observer->checkpoint.count != observer->count)
+		return;
+	const struct witness witness = {observer->count, state_hash(observer)};
+
+	ARRAY_ADD(&witnesses, witness);
+}
+
+/* After a restore, the later witness counts. */
+static uint64_t witness_find(uint64_t count)
+{
+	for (size_t i = ARRAY_COUNT(&witnesses, struct witness); i-- > 0;)
+		if (ARRAY_AT(&witnesses, struct witness, i)->count == count)
+			return ARRAY_AT(&witnesses, struct witness, i)->hash;
+	return 0;
+}
+
+/* Appends the parts of a segment. Returns false if a story has deleted one. */
+static bool segment_fetch(const struct mark *mark, struct text *parts)
+{
+	for (uint64_t at = 0; at < mark->size; at += mark->part_size) {
+		char key[128];
+
+		sprintf(key, "lokt/sim/parts/%016" PRIx64 ".%016" PRIx64 ".%" PRIu64 ".%" PRIu64,
+			mark->count, mark->hash, mark->part_size, at);
+		const struct etcd_reply part = store_get(key);
+
+		must(part.len || mark->count <= store.damaged, "etcd has lost %s", key);
+		if (!part.len)
+			return false;
+		text_add(parts, part.value, part.len);
+	}
+	return true;
+}
+
+static void series_check(const struct mark *mark, const struct text *parts)
+{
+	struct machine *machine = machine_create();
+
+	must(machine_load(machine, (struct bytes){parts->data, mark->size},
+		     (struct bytes){parts->data + mark->size, parts->len - mark->size}),
+		"checkpoint %" PRIu64 " cannot be loaded", mark->count);
+	must(state_hash(machine) == witness_find(mark->count),
+		"checkpoint %" PRIu64 " loads as another state", mark->count);
+	machine_destroy(machine);
+}
+
+size_t judge_stored(const struct mark *mark)
+{
+	struct text parts = {0};
+	struct mark piece = *mark;
+	uint64_t floor = 0;
+	size_t len = 0;
+
+	for (; piece.count && segment_fetch(&piece, &parts); len = parts.len)
+		piece = segment_base((struct bytes){parts.data + len, piece.size}, &floor);
+	if (mark->count && !piece.count)
+		series_check(mark, &parts);
+	text_finish(&parts);
+	return piece.count ? 0 : len;
+}
