@@ -65,7 +65,8 @@ done
 echo "Mounting the hosts a, b and c, each with: loktfs -o $options"
 for host in a b c; do
 	mkdir $host
-	setsid loktfs -f -o "$options,host=$host,state=$dir/$host.state" "$dir/$host" >$host.log 2>&1 &
+	# With this fsname, lokt uses the mount only when it is named. Leave it out in a real cluster.
+	setsid loktfs -f -o "$options,host=$host,state=$dir/$host.state,fsname=lokt-private-demo" "$dir/$host" >$host.log 2>&1 &
 	await grep '"state":"serving"' $host/status.json
 done
 

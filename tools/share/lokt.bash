@@ -15,7 +15,7 @@ _lokt_list() {
 		mount=${COMP_WORDS[i + 1]}
 		[[ $mount != = ]] || mount=${COMP_WORDS[i + 2]}
 	done
-	[[ $mount ]] || mount=$(awk '$3 == "fuse.loktfs" { print $2; exit }' /proc/self/mounts)
+	[[ $mount ]] || mount=$(awk '$3 == "fuse.loktfs" && $1 != "lokt-private-demo" { print $2; exit }' /proc/self/mounts)
 	mount=$(printf %b "${mount/#\~/$HOME}")
 	timeout 1 ls -p -- "$mount/$1/" 2>/dev/null ||
 		timeout 1 ls -p -- "$mount/../$1/" 2>/dev/null # it is a directory inside the mount
@@ -62,6 +62,7 @@ _lokt_value() {
 	MODE) words='lokt nolock broken' ;;
 	ORDER) words='scanline hilbert spiral' ;;
 	SCENARIO) words='happy freeze crash timeout nolock corrupt all' ;;
+	PICTURE) words='padlock noise' ;;
 	VIEW) words='ledger picture' ;;
 	FORMAT) words='claude-md cursorrules windsurfrules copilot clinerules aider' ;;
 	esac

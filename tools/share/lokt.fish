@@ -9,7 +9,7 @@ function __lokt_list --argument-names dir
 	if set -q at[1]
 		set mount $words[(math $at + 1)]
 	else if test -z "$mount"
-		set mount (string unescape -- (awk '$3 == "fuse.loktfs" { print $2; exit }' /proc/self/mounts))
+		set mount (string unescape -- (awk '$3 == "fuse.loktfs" && $1 != "lokt-private-demo" { print $2; exit }' /proc/self/mounts))
 	end
 	timeout 1 ls -p -- $mount/$dir/ 2>/dev/null
 	or timeout 1 ls -p -- $mount/../$dir/ 2>/dev/null # it is a directory inside the mount
@@ -56,6 +56,8 @@ function __lokt_value --argument-names kind
 			string split ' ' 'scanline hilbert spiral'
 		case SCENARIO
 			string split ' ' 'happy freeze crash timeout nolock corrupt all'
+		case PICTURE
+			string split ' ' 'padlock noise'
 		case VIEW
 			string split ' ' 'ledger picture'
 		case FORMAT

@@ -16,7 +16,8 @@ nothing_is_left() {
 	wait_until 5 no_process || fail "a process is left"
 }
 
-"$lib_tree/examples/cluster.sh" >"$T/said" 2>&1 || fail "it fails: $(<"$T/said")"
+"$lib_tree/examples/cluster.sh" grep -F "$T/tmp" /proc/self/mountinfo >"$T/said" 2>&1 || fail "it fails: $(<"$T/said")"
+same "mounts that are marked as a demo's" 3 "$(grep -c ' - fuse.loktfs lokt-private-demo ' "$T/said")"
 same "the holders" "a b c" "$(sed -nE 's/.* acquire .* on (.) .*/\1/p' "$T/said" | paste -sd ' ')"
 told "host c has it"
 nothing_is_left

@@ -32,6 +32,9 @@ for command in status doctor prime; do
 	refute "lokt $command finds the demo's mount" grep -F -e several\ lokt -e "$demo" "$T/said"
 done
 told "$M"
+echo 1h >"$M/freezes/mine"
+same "the completion lists the user's mount" mine \
+	"$(bash -c '. "$0" && _lokt_list freezes' "$lib_tree/tools/share/lokt.bash")"
 
 # ---- named ----
 locks_in "$demo" job --mount "$demo"

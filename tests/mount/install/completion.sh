@@ -56,6 +56,7 @@ lokt demo playground bench --ra|--rate
 lokt demo mosaic --mode |broken lokt nolock
 lokt demo mosaic --scenario |all corrupt crash freeze happy nolock timeout
 lokt demo mosaic --order |hilbert scanline spiral
+lokt demo mosaic --picture |noise padlock
 lokt demo mosaic --view |ledger picture
 lokt demo mosaic --tile-|--tile-delay
 loktfs --|--debug --foreground --help --upgrade --version
