@@ -11,6 +11,8 @@
 
 enum { PROBE_MS = 200, HANG_MS = 2000, TRIAL_MS = 1500 };
 
+static const struct http_request *_Atomic trial; /* the one that a half-open circuit has passed */
+
 /* The kernel never caches statfs. An error counts as an answer, since it blocks no thread. */
 static void *probe(void *data)
 {
@@ -44,20 +46,23 @@ enum circuit breaker_state(int id)
 	return now < report->trial_ms ? CIRCUIT_HALF_OPEN : CIRCUIT_CLOSED;
 }
 
-void breaker_run(struct http_request *request, void (*handle)(struct http_request *request))
+bool breaker_admit(struct http_request *request)
 {
-	static atomic_flag trying = ATOMIC_FLAG_INIT;
+	const struct http_request *none = NULL;
 	int id = http_options(request)->node_id;
 	enum circuit state = breaker_state(id);
 
-	if (state == CIRCUIT_CLOSED) {
-		handle(request);
-	} else if (state == CIRCUIT_HALF_OPEN && !atomic_flag_test_and_set(&trying)) {
-		handle(request);
-		atomic_flag_clear(&trying);
-	} else {
-		gate_refuse(request, GUARD_CIRCUIT, 503,
-			"the mount of node %d %s; try again, or use another node", id,
-			state == CIRCUIT_OPEN ? "hangs" : "is recovering from a hang");
-	}
+	if (state == CIRCUIT_CLOSED ||
+		(state == CIRCUIT_HALF_OPEN &&
+			atomic_compare_exchange_strong(&trial, &none, request)))
+		return true;
+	return gate_refuse(request, GUARD_CIRCUIT, 503,
+		"the mount of node %d %s; try again, or use another node", id,
+		state == CIRCUIT_OPEN ? "hangs" : "is recovering from a hang");
+}
+
+void breaker_finish(const struct http_request *request)
+{
+	if (trial == request)
+		trial = NULL;
 }

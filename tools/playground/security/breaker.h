@@ -1,4 +1,4 @@
-/* The circuit breaker: refuses requests at once while the mount hangs, so threads do not pile up. */
+/* The circuit breaker: refuses requests at once while the mount hangs, so they do not pile up. */
 #ifndef PLAYGROUND_SECURITY_BREAKER_H
 #define PLAYGROUND_SECURITY_BREAKER_H
 
@@ -13,7 +13,10 @@ bool breaker_start(const struct web_options *options);
 /* Returns the state of a node's circuit. */
 enum circuit breaker_state(int id);
 
-/* Runs a handler that uses the mount, or replies 503. */
-void breaker_run(struct http_request *request, void (*handle)(struct http_request *request));
+/* Returns false, after replying 503, if a request must not use the mount now. */
+bool breaker_admit(struct http_request *request);
+
+/* Notes that a request has its reply. */
+void breaker_finish(const struct http_request *request);
 
 #endif

@@ -153,6 +153,11 @@ static void identify(struct http_request *request)
 		caller->role = ROLE_OPERATOR;
 }
 
+bool gate_is_prompt(const struct http_request *request)
+{
+	return !http_header(request, "Authorization") && !http_cookie(request, cookie);
+}
+
 bool gate_admit(struct http_request *request, struct connection *own)
 {
 	const char *key = http_header(request, KEY_HEADER);
@@ -192,7 +197,8 @@ bool gate_authorize(struct http_request *request, enum http_role needed)
 
 void gate_finish(const struct http_request *request)
 {
-	if (!request->caller.refused && !request->caller.has_key)
+	breaker_finish(request);
+	if (request->caller.admitted && !request->caller.refused && !request->caller.has_key)
 		report->allowed++;
 }
 

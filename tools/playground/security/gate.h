@@ -9,7 +9,7 @@
 struct caller {
 	uint32_t address;
 	enum http_role role;
-	bool has_key, refused;
+	bool has_key, admitted, refused;
 	char session[TOKEN_HASH_SIZE]; /* its hash, or "" */
 };
 
@@ -22,13 +22,16 @@ struct connection *gate_connect(uint32_t address);
 /* Frees a connection, which may be NULL. */
 void gate_disconnect(struct connection *own);
 
+/* Returns true if gate_admit() will not wait, as it may for a new session. */
+bool gate_is_prompt(const struct http_request *request);
+
 /* Applies the IP rules and limits, and identifies the caller. Returns false after replying. */
 bool gate_admit(struct http_request *request, struct connection *own);
 
 /* Returns false, after replying, if the caller's role is below `needed`. */
 bool gate_authorize(struct http_request *request, enum http_role needed);
 
-/* Counts an answered request as allowed, unless a guard refused it or it had the key. */
+/* Ends a request that has its reply. It counts as allowed, unless a guard refused it or it had the key. */
 void gate_finish(const struct http_request *request);
 
 /* Returns false if the caller's address has been denied since, or its session has ended. */

@@ -9,13 +9,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "loop.h"
 #include "replication.h"
 #include "request.h"
+#include "thread.h"
 
 enum {
 	LINES_KEPT = 4096,
 	LINES_AT_FIRST = 50, /* the history that a client without an id gets */
 	LINES_PER_BATCH = 64,
+	NOTICES_KEPT = 256,
 	CLIENTS_MAX = 256, /* of each stream, which leaves connections for other requests */
 	QUIET_SECONDS = 2, /* then a comment is sent, which detects clients that have left */
 	SEND_BUFFER = 64 * 1024,
@@ -23,11 +26,14 @@ enum {
 };
 
 struct client {
+	struct MHD_Connection *connection;
 	struct caller caller;
 	enum stream stream;
 	uint64_t version; /* of the last state that it got */
 	uint64_t next;    /* the seq that it needs next; 0 if it has no position */
 	uint64_t commits; /* the count when it connected */
+	uint64_t notice;  /* the number of the next notice for it */
+	bool ended;
 	char *batch;
 	size_t size, sent;
 };
@@ -42,7 +48,8 @@ static struct {
 	{PTHREAD_COND_INITIALIZER}, {PTHREAD_COND_INITIALIZER}, {PTHREAD_COND_INITIALIZER}};
 static char *ring[LINES_KEPT]; /* by seq */
 static uint64_t first, end;    /* the ring has each seq from `first` to before `end` */
-static _Atomic uint64_t commits;
+static char notices[NOTICES_KEPT][EVENTS_NOTICE_SIZE];
+static _Atomic uint64_t notice_count, commits;
 
 void events_publish(enum stream stream, const char *json)
 {
@@ -75,6 +82,13 @@ void events_append(uint64_t seq, const char *json)
 	pthread_mutex_unlock(&mutex);
 }
 
+void events_notice(const char *json)
+{
+	pthread_mutex_lock(&mutex);
+	snprintf(notices[notice_count++ % NOTICES_KEPT], EVENTS_NOTICE_SIZE, "%s", json);
+	pthread_mutex_unlock(&mutex);
+}
+
 void events_flush(void)
 {
 	pthread_cond_broadcast(&streams[STREAM_REPLICATION].changed);
@@ -90,6 +104,11 @@ int events_clients(enum stream stream)
 	return streams[stream].clients;
 }
 
+static void write_missed(FILE *out, uint64_t count)
+{
+	fprintf(out, "data: {\"event\":\"missed\",\"count\":%" PRIu64 "}\n\n", count);
+}
+
 static void write_lines(struct client *client, FILE *out)
 {
 	/* An id that is still ahead of an up-to-date node comes from an earlier playground. */
@@ -97,8 +116,7 @@ static void write_lines(struct client *client, FILE *out)
 		(end && client->next > end && commits - client->commits >= COMMITS_TO_CATCH_UP))
 		client->next = end - first > LINES_AT_FIRST ? end - LINES_AT_FIRST : first;
 	if (client->next < first) {
-		fprintf(out, "data: {\"event\":\"missed\",\"count\":%" PRIu64 "}\n\n",
-			first - client->next);
+		write_missed(out, first - client->next);
 		client->next = first;
 	}
 	for (int i = 0; i < LINES_PER_BATCH && client->next < end; i++, client->next++)
@@ -106,11 +124,23 @@ static void write_lines(struct client *client, FILE *out)
 			ring[client->next % LINES_KEPT]);
 }
 
+static void write_notices(struct client *client, FILE *out)
+{
+	if (notice_count - client->notice > NOTICES_KEPT) {
+		write_missed(out, notice_count - NOTICES_KEPT - client->notice);
+		client->notice = notice_count - NOTICES_KEPT;
+	}
+	for (; client->notice < notice_count; client->notice++)
+		fprintf(out, "data: %s\n\n", notices[client->notice % NOTICES_KEPT]);
+}
+
 /* Writes what the client has not seen. Returns false if there is nothing. Needs the mutex. */
 static bool write_news(struct client *client, FILE *out)
 {
-	if (client->stream == STREAM_REPLICATION)
+	if (client->stream == STREAM_REPLICATION) {
 		write_lines(client, out);
+		write_notices(client, out);
+	}
 	if (client->version != streams[client->stream].version) {
 		client->version = streams[client->stream].version;
 		fprintf(out, "data: %s\n\n", streams[client->stream].state);
@@ -144,15 +174,30 @@ static bool next_batch(struct client *client)
 	return fclose(out) == 0 && !failed && client->batch;
 }
 
+/* Runs on a worker, while the connection is suspended. */
+static void client_wait(void *data)
+{
+	struct client *client = data;
+
+	client->ended = !next_batch(client) || !gate_still_admits(&client->caller);
+	loop_resume(client->connection);
+}
+
 static ssize_t client_read(void *data, uint64_t offset, char *buffer, size_t room)
 {
 	struct client *client = data;
 
 	(void)offset;
-	if (client->sent == client->size && !next_batch(client))
-		return MHD_CONTENT_READER_END_WITH_ERROR;
-	if (client->sent == 0 && !gate_still_admits(&client->caller))
+	if (client->ended)
 		return MHD_CONTENT_READER_END_OF_STREAM;
+	if (client->sent == client->size) {
+		MHD_suspend_connection(client->connection);
+		if (!web_work(client_wait, client)) {
+			client->ended = true;
+			loop_resume(client->connection);
+		}
+		return 0;
+	}
 	if (room > client->size - client->sent)
 		room = client->size - client->sent;
 	memcpy(buffer, client->batch + client->sent, room);
@@ -171,15 +216,19 @@ static void client_free(void *data)
 
 /* Returns the endless response of a new client, or NULL if there is no room for one. */
 static struct MHD_Response *client_new(
-	const struct caller *caller, enum stream stream, uint64_t next)
+	const struct http_request *request, enum stream stream, uint64_t next)
 {
 	struct client *client = malloc(sizeof(*client));
 	struct MHD_Response *response = NULL;
 
 	if (!client)
 		return NULL;
-	*client = (struct client){
-		.caller = *caller, .stream = stream, .next = next, .commits = commits};
+	*client = (struct client){.connection = request->connection,
+		.caller = request->caller,
+		.stream = stream,
+		.next = next,
+		.commits = commits,
+		.notice = notice_count};
 	if (++streams[stream].clients <= CLIENTS_MAX)
 		response = MHD_create_response_from_callback(
 			MHD_SIZE_UNKNOWN, BUFSIZ, client_read, client, client_free);
@@ -209,7 +258,7 @@ static void subscribe(struct http_request *request, enum stream stream)
 	if (id && *id && (!request_number(id, &last) || last < 0)) {
 		http_error(request, 400, "last_event_id",
 			"cannot resume the stream: the id is invalid; send the id of an event");
-	} else if (!(response = client_new(&request->caller, stream, (uint64_t)last + 1))) {
+	} else if (!(response = client_new(request, stream, (uint64_t)last + 1))) {
 		http_error(request, 503, NULL,
 			"cannot open the stream: it has too many clients; use another node");
 	} else {

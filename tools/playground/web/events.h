@@ -15,7 +15,13 @@ void events_publish(enum stream stream, const char *json);
 /* Appends a copy of an audit line to the replication stream. `seq` must grow with each call. */
 void events_append(uint64_t seq, const char *json);
 
-/* Wakes the clients of the replication stream, after a batch of events_append(). */
+/* The room for a notice, with its NUL. */
+enum { EVENTS_NOTICE_SIZE = 160 };
+
+/* Sends a notice to the present clients of the replication stream. It has no id, and is not resumed. */
+void events_notice(const char *json);
+
+/* Wakes the clients of the replication stream, after a batch of lines or notices. */
 void events_flush(void);
 
 /* Notes that this node has committed, so its audit log is up to date. */

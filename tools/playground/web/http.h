@@ -1,7 +1,7 @@
 /* Routes, requests and replies, as a module of the API sees them.
  *
- * Each connection has a thread, so handlers run concurrently and may block. A handler replies
- * exactly once. All strings of a request are valid UTF-8, and live until its handler returns. */
+ * Handlers run concurrently on worker threads, and may block. A handler replies exactly once.
+ * All strings of a request are valid UTF-8, and live until its handler returns. */
 #ifndef TOOLS_PLAYGROUND_WEB_HTTP_H
 #define TOOLS_PLAYGROUND_WEB_HTTP_H
 
@@ -25,6 +25,7 @@ struct http_route {
 	const char *path; /* one segment may be `:id` */
 	enum http_role role;
 	void (*handle)(struct http_request *request);
+	bool prompt; /* the handler never blocks, so it needs no worker */
 };
 
 /* A part of the API. */
@@ -38,6 +39,10 @@ struct http_module {
 /* The parts of the API. */
 extern const struct http_module cluster_module, mosaic_module, items_module, locks_module,
 	events_module, login_module, security_module;
+
+/* Keeps a request after its handler has returned. Any thread may then reply, and calls http_finish(). */
+void http_defer(struct http_request *request);
+void http_finish(struct http_request *request);
 
 /* Returns the server's settings. */
 const struct web_options *http_options(const struct http_request *request);

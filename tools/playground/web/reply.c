@@ -33,9 +33,12 @@ void reply_send(struct http_request *request, unsigned status, const char *type,
 	for (int i = 0; complete && i < request->header_count; i++)
 		complete =
 			add_header(response, request->headers[i].name, request->headers[i].value);
-	if (complete && MHD_queue_response(request->connection, status, response) == MHD_YES)
-		request->replied = true;
-	MHD_destroy_response(response);
+	if (!complete || request->response) {
+		MHD_destroy_response(response);
+		return;
+	}
+	request->response = response;
+	request->status = status;
 }
 
 void http_json_text(struct http_request *request, unsigned status, const char *text)

@@ -117,6 +117,8 @@ void request_free(struct http_request *request)
 		return;
 	for (int i = 0; i < request->header_count; i++)
 		free(request->headers[i].value);
+	if (request->response)
+		MHD_destroy_response(request->response);
 	cJSON_Delete(request->body);
 	free(request->text);
 	free(request);

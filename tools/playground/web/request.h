@@ -25,7 +25,10 @@ struct http_request {
 		char *value;
 	} headers[REPLY_HEADERS_MAX]; /* of the reply */
 	int header_count;
-	bool replied;
+	unsigned status;
+	struct MHD_Response *response; /* owned; the loop sends it */
+	bool begun;
+	_Atomic int holds; /* the handler, and each http_defer() */
 };
 
 /* Adds a piece of the body. Returns false if memory ran out. */
@@ -40,7 +43,7 @@ bool request_number(const char *text, long long *value);
 /* Frees a request, which may be NULL. */
 void request_free(struct http_request *request);
 
-/* Sends and releases `response`, with the content type `type` unless that is NULL.
+/* Takes over `response` as the reply, with the content type `type` unless that is NULL.
  * A NULL response closes the connection. */
 void reply_send(struct http_request *request, unsigned status, const char *type,
 	struct MHD_Response *response);

@@ -31,11 +31,10 @@ void router_each(void (*visit)(void *data, const struct http_route *route), void
 static void run(struct http_request *request, const struct http_module *module,
 	const struct http_route *route)
 {
-	if (!gate_authorize(request, route->role))
-		return;
-	if (module == &items_module || module == &locks_module || module == &login_module)
-		breaker_run(request, route->handle);
-	else
+	const bool uses_mount =
+		module == &items_module || module == &locks_module || module == &login_module;
+
+	if (gate_authorize(request, route->role) && (!uses_mount || breaker_admit(request)))
 		route->handle(request);
 }
 
@@ -75,6 +74,16 @@ static bool dispatch(struct http_request *request, const char *method, char *oth
 				route->method);
 		}
 	}
+	return false;
+}
+
+bool router_is_prompt(struct http_request *request)
+{
+	for (int i = 0; modules[i]; i++)
+		for (const struct http_route *route = modules[i]->routes; route->path; route++)
+			if (route->prompt && !strcmp(route->method, request->method) &&
+				match(route->path, request))
+				return true;
 	return false;
 }
 

@@ -13,4 +13,7 @@ void router_answer(struct http_request *request);
 /* Calls `visit` for each route. */
 void router_each(void (*visit)(void *data, const struct http_route *route), void *data);
 
+/* Returns true if router_answer() will not block. */
+bool router_is_prompt(struct http_request *request);
+
 #endif

@@ -10,10 +10,12 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "loop.h"
 #include "page.h"
 #include "request.h"
 #include "router.h"
 #include "site.h"
+#include "thread.h"
 
 enum {
 	CONNECTIONS_MAX = 1024, /* for each address that it listens on */
@@ -23,17 +25,48 @@ enum {
 	DISCARD_MAX = 64 * HTTP_BODY_MAX,
 };
 
-static enum MHD_Result answer(struct http_request *request)
+void http_defer(struct http_request *request)
 {
+	request->holds++;
+}
+
+void http_finish(struct http_request *request)
+{
+	if (--request->holds > 0)
+		return;
+	gate_finish(request);
+	loop_resume(request->connection);
+}
+
+static void handle(void *data)
+{
+	struct http_request *request = data;
 	const union MHD_ConnectionInfo *info =
 		MHD_get_connection_info(request->connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
 	struct connection *own = info->socket_context;
 
 	if (own && site_admit(request) && gate_admit(request, own) && request_parse(request)) {
+		request->caller.admitted = true;
 		router_answer(request);
-		gate_finish(request);
 	}
-	return request->replied ? MHD_YES : MHD_NO;
+	http_finish(request);
+}
+
+/* The connection is suspended until the request has its reply. Then the library calls again. */
+static enum MHD_Result answer(struct http_request *request)
+{
+	if (request->begun)
+		return request->response ? MHD_queue_response(request->connection, request->status,
+						   request->response)
+					 : MHD_NO;
+	request->begun = true;
+	request->holds = 1;
+	MHD_suspend_connection(request->connection);
+	if (router_is_prompt(request) && gate_is_prompt(request))
+		handle(request);
+	else if (!web_work(handle, request))
+		http_finish(request);
+	return MHD_YES;
 }
 
 static enum MHD_Result begin(struct http_request *request)
@@ -63,7 +96,7 @@ static enum MHD_Result on_request(void *options, struct MHD_Connection *connecti
 			.path = path};
 		return begin(request);
 	}
-	if (*size == 0)
+	if (*size == 0 || request->begun)
 		return answer(request);
 	if (!request_receive(request, data, *size) || request->received > DISCARD_MAX)
 		return MHD_NO;
@@ -129,27 +162,33 @@ static int listen_on(uint32_t host, int port)
 	return -1;
 }
 
-static bool serve(const struct web_options *options, int fd)
+/* Returns a server on that address, or NULL after printing why. */
+static struct MHD_Daemon *serve(const struct web_options *options, uint32_t host)
 {
-	if (MHD_start_daemon(
-		    MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL_INTERNAL_THREAD | MHD_USE_ITC, 0,
-		    NULL, NULL, on_request, (void *)options, MHD_OPTION_LISTEN_SOCKET, fd,
-		    MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
-		    MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_SECONDS,
-		    MHD_OPTION_NOTIFY_COMPLETED, on_end, NULL, MHD_OPTION_UNESCAPE_CALLBACK,
-		    unescape, NULL, MHD_OPTION_NOTIFY_CONNECTION, on_connection, NULL,
-		    MHD_OPTION_END))
-		return true;
-	fprintf(stderr, "lokt-playground: cannot start the web server: %s; check `ulimit -a`\n",
-		strerror(errno));
-	return false;
+	const int fd = listen_on(host, options->port);
+	struct MHD_Daemon *server;
+
+	if (fd < 0)
+		return NULL;
+	server = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
+		on_request, (void *)options, MHD_OPTION_LISTEN_SOCKET, fd,
+		MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
+		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_SECONDS, MHD_OPTION_NOTIFY_COMPLETED,
+		on_end, NULL, MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL,
+		MHD_OPTION_NOTIFY_CONNECTION, on_connection, NULL, MHD_OPTION_END);
+	if (!server)
+		fprintf(stderr,
+			"lokt-playground: cannot start the web server: %s; check `ulimit -a`\n",
+			strerror(errno));
+	return server;
 }
 
 int web_main(const struct web_options *options)
 {
 	struct rlimit files;
 	sigset_t ending;
-	int fd, outer = -1, received;
+	struct MHD_Daemon *servers[LOOP_SERVERS] = {0};
+	int received;
 
 	sigemptyset(&ending);
 	sigaddset(&ending, SIGTERM);
@@ -161,11 +200,10 @@ int web_main(const struct web_options *options)
 		setrlimit(RLIMIT_NOFILE, &files);
 	}
 	site_start(options);
-	if (options->address && (outer = listen_on(options->address, options->port)) < 0)
+	if (options->address && !(servers[1] = serve(options, options->address)))
 		return EXIT_FAILURE;
-	if (!page_start(options) || (fd = listen_on(INADDR_LOOPBACK, options->port)) < 0 ||
-		!router_start(options) || !serve(options, fd) ||
-		(outer >= 0 && !serve(options, outer)))
+	if (!page_start(options) || !(servers[0] = serve(options, INADDR_LOOPBACK)) ||
+		!router_start(options) || !loop_start(servers))
 		return EXIT_FAILURE;
 	sigwait(&ending, &received);
 	_exit(EXIT_SUCCESS); /* threads that wait on the mount cannot be joined */
