@@ -1,6 +1,7 @@
 /* See parts.h. */
 #include "parts.h"
 
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,7 +18,7 @@
 /* Holds survive 0.57 of session_ttl without a leader. An election takes up to a second. */
 #define MOUNT_OPTIONS                                                                              \
 	"fsname=lokt-private-demo,cluster=playground,session_ttl=3s,"                              \
-	"max_files=262144,max_space=192M"
+	"max_files=262144,max_space=192M,max_file_size=16M"
 
 /* etcd takes settings from ETCD_* variables. Those of the user are meant for another etcd. */
 static void etcd_environment(void)
@@ -32,6 +33,8 @@ static void etcd_environment(void)
 			i++;
 	}
 	setenv("GOGC", "400", 1);
+	setenv("GOMEMLIMIT", "400MiB", 1);
+	setenv("GOMAXPROCS", "1", 1); /* three members share the CPUs, and idle threads spin */
 }
 
 /* The JSON gateway is off, because any web page in the user's browser could call it. */
@@ -51,6 +54,7 @@ static int etcd_main(int id)
 		"--listen-peer-urls", peer, "--initial-advertise-peer-urls", relay,
 		"--initial-cluster=node0=unix://relay:0,node1=unix://relay:1,node2=unix://relay:2",
 		"--election-timeout=500", "--heartbeat-interval=50", "--pre-vote",
+		"--snapshot-count=1000", "--max-wals=2", "--max-snapshots=2",
 		"--enable-grpc-gateway=false", "--logger=zap", "--log-level=error", NULL});
 }
 
@@ -114,5 +118,7 @@ pid_t part_start(int id, enum part part)
 		return child > 0 ? child : 0;
 	snprintf(title, sizeof(title), "lokt-%s-%d", parts[part].name, id);
 	prctl(PR_SET_NAME, title);
+	/* A part that wakes another then finishes its own work first, so each does more at a time. */
+	sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0});
 	_exit(chdir(board_dir) < 0 ? 1 : parts[part].run(id));
 }
