@@ -14,7 +14,7 @@ NODES = range(3)
 ITEMS = "/api/items"
 ID = "abcdef01-2345-4678-89ab-cdef01234567"
 ITEM = f"{ITEMS}/{ID}"
-SHARD = f"{MOUNT}/files/items/0a"
+FOLDER = f"{MOUNT}/files/items"
 Reply = namedtuple("Reply", "status json etag")
 pool = ThreadPoolExecutor(9)
 
@@ -108,6 +108,7 @@ def search():
     finds("q=京", "東京 cream")
     finds("name=cream")
     finds("offset=3")
+    finds(f"q=cream&without={one[4:13].upper()}", "東京 cream")
     call(2, "PUT", f"{ITEMS}/{one}", {"name": "Tart", "description": None})
     call(2, "DELETE", f"{ITEMS}/{two}")
     finds("q=cream")
@@ -117,42 +118,76 @@ def search():
 
 def races():
     """The lines are long, so the nodes also race to compact the log."""
+    first_log = os.stat(f"{FOLDER}/log.jsonl").st_ino
     version = call(0, "PUT", ITEM, {"name": "race"}).json["version"]
     for version in range(version, version + 15):
         replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"description": str(i) * 4000}, f'"{version}"'), range(9))
         assert sorted(reply.status for reply in replies) == [200] + [412] * 8
-    replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"description": f"{i:4000}"}).json, range(80))
+    replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"metadata": f"{i:16000}"}).json, range(300))
     made = sorted(replies, key=lambda item: item["version"])
-    assert [item["version"] for item in made] == list(range(version + 2, version + 82))
+    assert [item["version"] for item in made] == list(range(version + 2, version + 302))
     for node in NODES:
         becomes({"versions": made[-10:]}, lambda: get(node, ITEM + "/history"))
-    becomes(["log.jsonl"], lambda: os.listdir(SHARD))
+    becomes(["log.jsonl"], lambda: os.listdir(FOLDER))
+    assert os.stat(f"{FOLDER}/log.jsonl").st_ino != first_log
+
+
+def events():
+    """A stream of another node names each change, also across a compaction. Many at once are summed up."""
+    def told(count):
+        found = []
+        while sum(event.get("count", 1) for event in found) < count:
+            if (line := stream.readline()).startswith(b'data: {"event":"item'):
+                found.append(json.loads(line[6:]))
+        return found
+
+    with closing(http.client.HTTPConnection("127.0.0.1", PORTS[1], timeout=30)) as link:
+        link.request("GET", "/_playground/events/replication")
+        stream = link.getresponse()
+        named = None
+        while not named:  # it may be summed up with earlier changes
+            new = call(0, "POST", ITEMS, {"name": "told"}).json["id"]
+            while (named := told(1)[0].get("id")) not in (new, None):
+                pass
+        for i in range(2, 152):
+            assert call(i % 3, "PUT", f"{ITEMS}/{new}", {"metadata": "x" * 16000}).status == 200
+            assert call(0, "PUT", f"{ITEMS}/{new}", {"name": "refused"}, "1").status == 412
+            if i % 50 == 1:
+                assert [(it["op"], it["id"], it["version"]) for it in told(50)] == [
+                    ("update", new, version) for version in range(i - 49, i + 1)]
+        with open(f"{FOLDER}/log.jsonl", "a", buffering=1 << 20) as log:
+            log.write(f'{{"op":"update","id":"{new}","set":{{}}}}\n' * 500)
+        assert [(it["event"], it["count"]) for it in told(500)] == [("items", 500)]
+        call(2, "DELETE", f"{ITEMS}/{new}")
+        assert [(it["op"], it["id"], it.get("version")) for it in told(1)] == [("delete", new, None)]
 
 
 def interrupted_compaction():
     """Leaves what a node leaves that dies after its seal, and then a foreign, unfinished line."""
-    with open(f"{SHARD}/{ID}.jsonl", "w") as successor:
+    with open(f"{FOLDER}/{ID}.jsonl", "w") as successor:
         successor.write('{"op":"sta')
     for text in [f'{{"op":"seal","next":"{ID}"}}\n{{"op":"delete","id":"{ID}"}}\n', '[1]\n{"op":']:
-        with open(f"{SHARD}/log.jsonl", "a") as log:
+        with open(f"{FOLDER}/log.jsonl", "a") as log:
             log.write(text)
         version = get(0, ITEM)["version"]
         assert call(1, "PUT", ITEM, {"name": "on"}, str(version)).status == 200
         becomes(version + 1, lambda: get(0, ITEM)["version"])
-    assert os.listdir(SHARD) == ["log.jsonl"]
+    assert os.listdir(FOLDER) == ["log.jsonl"]
 
 
-def full_shard():
+def full():
     def create(i, size):
         return call(i % 3, "POST", ITEMS, {"id": f"b{i:031}", "name": f"n{i}.", "metadata": "x" * size}).status
 
-    assert set(pool.map(lambda i: create(i, 6000), range(70))) == {201}
-    assert set(pool.map(lambda i: create(i, 6000), range(70, 100))) == {201, 507}
-    for i in range(6):
-        assert call(i % 3, "PUT", f"{ITEMS}/b{i:031}", {"metadata": "y" * 6000}).status == 200
-    finds("q=n69.", "n69.")
+    assert set(pool.map(lambda i: create(i, 16000), range(490))) == {201}
+    assert set(pool.map(lambda i: create(i, 16000), range(490, 530))) == {201, 507}
+    for i in range(300):  # the log passes its largest size
+        assert call(i % 3, "PUT", f"{ITEMS}/b{i:031}", {"metadata": "y" * 16000}).status == 200
+    assert os.stat(f"{FOLDER}/log.jsonl").st_size < 12 << 20
+    finds("q=n489.", "n489.")
     assert call(0, "DELETE", f"{ITEMS}/b{0:031}").status == 204
-    assert create(100, 5000) == 201
+    assert create(600, 15000) == 201
+    list(pool.map(lambda i: call(i % 3, "DELETE", f"{ITEMS}/b{i:031}"), range(520)))
 
 
 def kill():
@@ -194,6 +229,6 @@ def kill():
     becomes(True, lambda: get(victim, ITEMS + "?limit=1000") == get(other, ITEMS + "?limit=1000"))
 
 
-for part in bad_input, life_of_an_item, search, races, interrupted_compaction, full_shard, kill:
+for part in bad_input, life_of_an_item, search, races, events, interrupted_compaction, full, kill:
     print(part.__name__, flush=True)
     part()

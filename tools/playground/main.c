@@ -109,8 +109,12 @@ static int start(void)
 			"--listen takes one IPv4 address of this machine, not '%s'", address);
 	if (!installed("etcd", "it (Debian: etcd-server)") || !installed("loktfs", "Lokt"))
 		return CODE_ERROR;
-	code = directory_open(dir, true);
-	return code == CODE_OK ? supervisor_start(&options) : code;
+	if ((code = directory_open(dir, true)) != CODE_OK)
+		return code;
+	if (board->one_log)
+		return supervisor_start(&options);
+	say("cannot start: nodes of an older version run in %s; stop them all first", board_dir);
+	return CODE_ERROR;
 }
 
 /* Ends the supervisors of these nodes, and waits until they have cleaned up. */

@@ -10,7 +10,6 @@ enum { PATIENCE_US = 3 * REPLY_WAIT_US };
 
 static char payload[PAYLOAD_MAX + 1];
 
-/* The first digit of an id chooses the shard, so all shards get the same share. */
 void fixture_send(struct connection *connection, int node, enum operation operation, unsigned item)
 {
 	static const char *const methods[] = {"POST", "PUT", "GET", "DELETE"};

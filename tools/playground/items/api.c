@@ -4,9 +4,10 @@
 
 #include "listing.h"
 #include "memory.h"
+#include "news.h"
 #include "peers.h"
 #include "playground/web/http.h"
-#include "shard.h"
+#include "writer.h"
 
 #define CHECK_WAIT_MS 1000
 #define TEXT_MAX 1000 /* bytes in If-Match */
@@ -28,7 +29,7 @@ static void refuse(struct http_request *request, const char *what, enum verdict 
 		[ITEM_MISSING] = {404, NULL, "no item has this id; GET /api/items lists them"},
 		[ITEM_EXISTS] = {409, "id", "an item has this id already; use PUT to change it"},
 		[ITEM_CHANGED] = {412, NULL, "it has changed since you read it; read it again"},
-		[ITEM_FULL] = {507, NULL, "its shard is full; delete some items"},
+		[ITEM_FULL] = {507, NULL, "the database is full; delete some items"},
 		[ITEM_INVALID] = {500, NULL, "its line in the log is invalid; report this bug"},
 	};
 
@@ -107,31 +108,49 @@ static cJSON *line_new(const char *op)
 	return line;
 }
 
-/* Commits a line about item `id`, and replies with `status` if it succeeds. */
+/* A request that waits for its commit. */
+struct waiting {
+	struct pending pending; /* first */
+	struct http_request *request;
+	const char *what;
+	unsigned status; /* of a success */
+};
+
+static void committed(struct pending *pending)
+{
+	const struct waiting *waiting = (struct waiting *)pending;
+	struct http_request *request = waiting->request;
+	char location[64];
+
+	if (pending->version)
+		etag_set(request, pending->version);
+	if (pending->version && waiting->status == 201) {
+		snprintf(location, sizeof(location), "/api/items/%s", pending->version->id);
+		http_set_header(request, "Location", location);
+	}
+	if (pending->err != 0)
+		http_mount_error(request, waiting->what, pending->err);
+	else if (pending->verdict != ITEM_DONE)
+		refuse(request, waiting->what, pending->verdict);
+	else if (pending->version)
+		http_json_text(request, waiting->status, pending->version->json);
+	else
+		http_json(request, waiting->status, NULL);
+	version_drop(pending->version);
+	free(pending);
+	http_finish(request);
+}
+
+/* Queues a line about item `id`. The reply has `status` if it succeeds. */
 static void commit(struct http_request *request, const char *what, cJSON *line, const char *id,
 	unsigned status)
 {
-	struct outcome outcome;
-	char location[64];
-	int err;
+	struct waiting *waiting = allocated(malloc(sizeof(*waiting)));
 
+	*waiting = (struct waiting){{.done = committed}, request, what, status};
 	allocated(cJSON_AddStringToObject(line, "id", id));
-	err = shard_commit(line, &outcome);
-	if (outcome.version)
-		etag_set(request, outcome.version);
-	if (outcome.version && status == 201) {
-		snprintf(location, sizeof(location), "/api/items/%s", id);
-		http_set_header(request, "Location", location);
-	}
-	if (err != 0)
-		http_mount_error(request, what, err);
-	else if (outcome.verdict != ITEM_DONE)
-		refuse(request, what, outcome.verdict);
-	else if (outcome.version)
-		http_json_text(request, status, outcome.version->json);
-	else
-		http_json(request, status, NULL);
-	version_drop(outcome.version);
+	http_defer(request);
+	writer_submit(line, &waiting->pending);
 }
 
 static void handle_create(struct http_request *request)
@@ -179,7 +198,7 @@ static bool history_take(struct http_request *request, struct versions *history)
 
 	if (!id_take(request, what, id))
 		return false;
-	if ((err = shard_history(id, history)))
+	if ((err = store_history(id, history)))
 		http_mount_error(request, what, err);
 	else if (history->count == 0)
 		refuse(request, what, ITEM_MISSING);
@@ -246,7 +265,7 @@ static void handle_replication(struct http_request *request)
 		return;
 	snprintf(path, sizeof(path), "/api/items/%s", id);
 	peers_get(options, path, CHECK_WAIT_MS, items);
-	if ((err = shard_history(id, &history)) == 0 && history.count > 0)
+	if ((err = store_history(id, &history)) == 0 && history.count > 0)
 		items[options->node_id] = cJSON_Parse(history.at[history.count - 1]->json);
 	versions_clear(&history);
 	for (int node = 0; node < WEB_NODES; node++) {
@@ -264,19 +283,19 @@ static void handle_replication(struct http_request *request)
 
 static bool items_start(const struct web_options *options)
 {
-	shards_init(options->mount);
+	store_init(options->mount);
 	if (curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK)
-		return true;
+		return writer_start() && news_start(options);
 	fputs("cannot serve items: libcurl does not start; check its installation\n", stderr);
 	return false;
 }
 
 static const struct http_route routes[] = {
 	{"GET", "/api/items", ROLE_VIEWER, listing_page},
-	{"POST", "/api/items", ROLE_OPERATOR, handle_create},
+	{"POST", "/api/items", ROLE_OPERATOR, handle_create, .prompt = true},
 	{"GET", "/api/items/:id", ROLE_VIEWER, handle_read},
-	{"PUT", "/api/items/:id", ROLE_OPERATOR, handle_update},
-	{"DELETE", "/api/items/:id", ROLE_OPERATOR, handle_delete},
+	{"PUT", "/api/items/:id", ROLE_OPERATOR, handle_update, .prompt = true},
+	{"DELETE", "/api/items/:id", ROLE_OPERATOR, handle_delete, .prompt = true},
 	{"GET", "/api/items/:id/history", ROLE_VIEWER, handle_history},
 	{"GET", "/api/items/:id/replication", ROLE_VIEWER, handle_replication},
 	{"GET", POSITIONS_PATH, ROLE_VIEWER, listing_positions},

@@ -124,6 +124,8 @@ static bool entry_matches(const struct index_entry *entry, const struct query *q
 			return false;
 		word += len;
 	}
+	if (query->without && *query->without && strcasestr(entry->version->id, query->without))
+		return false;
 	return (!query->status || query->status == entry->status) &&
 		(!*query->name || wcscmp(query->name, entry->texts[NAME]) == 0);
 }

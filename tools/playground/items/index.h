@@ -1,4 +1,4 @@
-/* The search index of one shard: a bitmap of items for each hashed trigram, name and status.
+/* The search index: a bitmap of items for each hashed trigram, name and status.
  * A search intersects bitmaps and then checks only the items that remain. */
 #ifndef ITEMS_INDEX_H
 #define ITEMS_INDEX_H
@@ -13,11 +13,12 @@ struct index {
 	size_t count;
 };
 
-/* The conditions of a search. Texts are from unicode_fold(). */
+/* The conditions of a search. Wide texts are from unicode_fold(). */
 struct query {
-	wchar_t *words;     /* each must occur in the name, the description or the id */
-	wchar_t *name;      /* the whole name, or empty for any */
-	const char *status; /* from model_status(), or NULL for any */
+	wchar_t *words;      /* each must occur in the name, the description or the id */
+	wchar_t *name;       /* the whole name, or empty for any */
+	const char *without; /* no id may contain it; NULL or empty for any */
+	const char *status;  /* from model_status(), or NULL for any */
 };
 
 /* Returns a free slot. */

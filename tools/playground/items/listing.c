@@ -3,30 +3,24 @@
 
 #include <limits.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "memory.h"
 #include "peers.h"
-#include "shard.h"
+#include "store.h"
 #include "unicode.h"
 
-#define LIST_WAIT_MS 250 /* a paused node delays each list by this much */
-#define TEXT_MAX 1000    /* bytes in a search */
+#define TEXT_MAX 1000 /* bytes in a search */
 
 void listing_positions(struct http_request *request)
 {
-	double positions[ITEM_SHARDS];
+	long long seq;
+	const int err = store_position(&seq, NULL);
 
-	for (int shard = 0; shard < ITEM_SHARDS; shard++) {
-		long long seq;
-		const int err = shard_position(shard, &seq);
-
-		if (err != 0) {
-			http_mount_error(request, "cannot read the items", err);
-			return;
-		}
-		positions[shard] = (double)seq;
-	}
-	http_json(request, 200, cJSON_CreateDoubleArray(positions, ITEM_SHARDS));
+	if (err != 0)
+		http_mount_error(request, "cannot read the items", err);
+	else
+		http_json(request, 200, cJSON_CreateDoubleArray(&(double){(double)seq}, 1));
 }
 
 static bool text_take(struct http_request *request, const char *name, wchar_t **folded)
@@ -45,7 +39,7 @@ static bool text_take(struct http_request *request, const char *name, wchar_t **
 static bool matches_take(struct http_request *request, struct versions *found)
 {
 	const char *status = http_query(request, "status");
-	struct query query = {0};
+	struct query query = {.without = http_query(request, "without")};
 	bool valid;
 	int err = 0;
 
@@ -55,9 +49,7 @@ static bool matches_take(struct http_request *request, struct versions *found)
 		return false;
 	}
 	valid = text_take(request, "q", &query.words) && text_take(request, "name", &query.name);
-	for (int shard = 0; valid && err == 0 && shard < ITEM_SHARDS; shard++)
-		err = shard_search(shard, &query, found);
-	if (err != 0)
+	if (valid && (err = store_search(&query, found)) != 0)
 		http_mount_error(request, "cannot list the items", err);
 	free(query.words);
 	free(query.name);
@@ -77,28 +69,20 @@ static int newest_first(const void *left, const void *right)
 static void page_add(const struct web_options *options, cJSON *list, struct versions *found,
 	size_t offset, size_t limit)
 {
-	cJSON *positions[WEB_NODES];
+	long long everywhere = 0;
 
 	if (offset >= found->count)
 		return;
 	qsort(found->at, found->count, sizeof(*found->at), newest_first);
-	peers_get(options, POSITIONS_PATH, LIST_WAIT_MS, positions);
+	for (size_t i = offset; i < found->count && i < offset + limit; i++)
+		everywhere = MAX(everywhere, found->at[i]->seq);
+	everywhere = peers_position(options, everywhere);
 	for (size_t i = offset; i < found->count && i < offset + limit; i++) {
-		const struct version *version = found->at[i];
-		cJSON *item = allocated(cJSON_Parse(version->json));
-		int copies = 1;
+		cJSON *item = allocated(cJSON_Parse(found->at[i]->json));
 
-		for (int node = 0; node < WEB_NODES; node++) {
-			const cJSON *seq =
-				cJSON_GetArrayItem(positions[node], shard_of(version->id));
-
-			copies += cJSON_GetNumberValue(seq) >= (double)version->seq;
-		}
-		cJSON_AddBoolToObject(item, "replicated", copies == WEB_NODES);
+		cJSON_AddBoolToObject(item, "replicated", found->at[i]->seq <= everywhere);
 		cJSON_AddItemToArray(list, item);
 	}
-	for (int node = 0; node < WEB_NODES; node++)
-		cJSON_Delete(positions[node]);
 }
 
 void listing_page(struct http_request *request)

@@ -10,7 +10,7 @@
 /* Replies with a page of the items that match the query. */
 void listing_page(struct http_request *request);
 
-/* Replies with an array of how many changes of each shard this node has read. */
+/* Replies with an array of one number: how many changes this node has read. */
 void listing_positions(struct http_request *request);
 
 #endif

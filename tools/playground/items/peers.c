@@ -2,9 +2,14 @@
 #include "peers.h"
 
 #include <curl/curl.h>
+#include <sys/param.h>
 
+#include "base/system.h"
+#include "listing.h"
 #include "memory.h"
 #include "playground/security/secrets.h"
+
+#define POSITION_WAIT_MS 250 /* a paused node delays each list by this much */
 
 struct call {
 	CURL *curl;
@@ -59,4 +64,32 @@ void peers_get(const struct web_options *options, const char *path, long timeout
 	for (int id = 0; id < WEB_NODES; id++)
 		answers[id] = calls[id].curl ? call_finish(&calls[id], all) : NULL;
 	curl_multi_cleanup(all);
+}
+
+static long long position_ask(const struct web_options *options)
+{
+	cJSON *answers[WEB_NODES];
+	double least = 1e15;
+
+	peers_get(options, POSITIONS_PATH, POSITION_WAIT_MS, answers);
+	for (int id = 0; id < WEB_NODES; id++) {
+		const double seq = cJSON_GetNumberValue(cJSON_GetArrayItem(answers[id], 0));
+
+		if (id != options->node_id)
+			least = seq >= 0 ? MIN(least, seq) : -1;
+		cJSON_Delete(answers[id]);
+	}
+	return (long long)least;
+}
+
+/* A node that is only a little behind is asked again. */
+long long peers_position(const struct web_options *options, long long wanted)
+{
+	long long seq = position_ask(options);
+
+	for (int ms = 2; seq >= 0 && seq < wanted && ms < POSITION_WAIT_MS / 2; ms *= 4) {
+		sleep_ms(ms);
+		seq = position_ask(options);
+	}
+	return seq;
 }

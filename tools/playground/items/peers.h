@@ -11,4 +11,7 @@
 void peers_get(const struct web_options *options, const char *path, long timeout_ms,
 	cJSON *answers[WEB_NODES]);
 
+/* Returns how many changes all other nodes have applied, or -1 if one does not answer. Waits a moment for `wanted`. */
+long long peers_position(const struct web_options *options, long long wanted);
+
 #endif

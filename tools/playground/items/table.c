@@ -3,12 +3,12 @@
 
 #include <search.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "memory.h"
 
-/* These limits are part of the format, since they decide the result of a line. */
+/* Like the room, these are part of the format. */
 #define HISTORY_MAX 10
-#define TABLE_BYTES_MAX (512 * 1024)
 #define LINE_OVERHEAD 40
 
 struct item {
@@ -60,9 +60,9 @@ static enum verdict item_store(struct table *table, struct version *version)
 	struct item *item = item_find(table, version->id);
 	size_t least = table->bytes + cost_of(version);
 
-	for (size_t i = 0; item && i < item->history.count && least > TABLE_BYTES_MAX; i++)
+	for (size_t i = 0; item && i < item->history.count && least > table->room; i++)
 		least -= cost_of(item->history.at[i]);
-	if (least > TABLE_BYTES_MAX) {
+	if (least > table->room) {
 		version_drop(version);
 		return ITEM_FULL;
 	}
@@ -75,12 +75,20 @@ static enum verdict item_store(struct table *table, struct version *version)
 	versions_add(&item->history, version);
 	index_set(&table->index, item->slot, version);
 	table->bytes += cost_of(version);
-	while (item->history.count > HISTORY_MAX || table->bytes > TABLE_BYTES_MAX)
+	while (item->history.count > HISTORY_MAX || table->bytes > table->room)
 		item_drop_oldest(table, item);
 	if (version->seq > table->seq)
 		table->seq = version->seq;
 	version_drop(version);
 	return ITEM_DONE;
+}
+
+static void change_note(struct table *table, const char *op, const char *id, long long number)
+{
+	struct change *change = &table->recent[table->seq % TABLE_RECENT];
+
+	*change = (struct change){table->seq, number, op};
+	strcpy(change->id, id);
 }
 
 /* Stores `old` with the changes of `line` as version `number`. `old` is NULL for a new item. */
@@ -89,11 +97,15 @@ static enum verdict item_edit(struct table *table, const char *id, const struct 
 {
 	struct version head = {.number = number, .seq = table->seq + 1};
 	const char *at = model_text(line, "at");
+	enum verdict verdict;
 
 	strcpy(head.id, id);
 	version_time(head.created, old ? old->created : at);
 	version_time(head.updated, old && strcmp(old->updated, at) > 0 ? old->updated : at);
-	return item_store(table, version_new(&head, cJSON_GetObjectItem(line, "set"), old));
+	verdict = item_store(table, version_new(&head, cJSON_GetObjectItem(line, "set"), old));
+	if (verdict == ITEM_DONE)
+		change_note(table, old ? "update" : "create", id, number);
+	return verdict;
 }
 
 /* Stores a version from a snapshot. */
@@ -116,8 +128,9 @@ static enum verdict item_delete(struct table *table, struct item *item)
 	while (item->history.count > 0)
 		item_drop_oldest(table, item);
 	tdelete(item, &table->items, id_compare);
-	item_free(item);
 	table->seq++;
+	change_note(table, "delete", item->id, 0);
+	item_free(item);
 	return ITEM_DONE;
 }
 
@@ -158,8 +171,8 @@ enum verdict table_apply(struct table *table, const cJSON *line)
 	char id[ITEM_ID_SIZE];
 
 	if (strcmp(op, "start") == 0) {
-		table->seq = model_count(line, "seq");
-		table->floor = model_count(line, "floor");
+		table->seq = MAX(table->seq, model_count(line, "seq"));
+		table->floor = MAX(table->floor, model_count(line, "floor"));
 		return ITEM_DONE;
 	}
 	if (!model_id(model_text(kept ? kept : line, "id"), id))
@@ -179,14 +192,22 @@ static void item_print(const void *node, VISIT visit, void *out)
 {
 	const struct item *item = *(void *const *)node;
 
-	for (size_t i = 0; (visit == postorder || visit == leaf) && i < item->history.count; i++)
-		fprintf(out, "{\"op\":\"keep\",\"seq\":%lld,\"item\":%s}\n",
-			item->history.at[i]->seq, item->history.at[i]->json);
+	for (size_t i = 0; (visit == postorder || visit == leaf) && i < item->history.count; i++) {
+		text_put(out, "{\"op\":\"keep\",\"seq\":");
+		text_u64(out, (uint64_t)item->history.at[i]->seq);
+		text_put(out, ",\"item\":");
+		text_put(out, item->history.at[i]->json);
+		text_put(out, "}\n");
+	}
 }
 
-void table_snapshot(const struct table *table, FILE *out)
+void table_snapshot(const struct table *table, struct text *out)
 {
-	fprintf(out, "{\"op\":\"start\",\"seq\":%lld,\"floor\":%lld}\n", table->seq, table->floor);
+	text_put(out, "{\"op\":\"start\",\"seq\":");
+	text_u64(out, (uint64_t)table->seq);
+	text_put(out, ",\"floor\":");
+	text_u64(out, (uint64_t)table->floor);
+	text_put(out, "}\n");
 	twalk_r(table->items, item_print, out);
 }
 
@@ -194,5 +215,7 @@ void table_clear(struct table *table)
 {
 	index_clear(&table->index);
 	tdestroy(table->items, item_free);
-	*table = (struct table){0};
+	table->items = NULL;
+	table->seq = table->floor = 0;
+	table->bytes = 0;
 }

@@ -12,7 +12,7 @@ enum { VERSION_FIELDS = 4 };
 struct version {
 	atomic_int references;
 	long long number;
-	long long seq; /* the number of the change in its shard that made this version */
+	long long seq; /* the number of the change that made this version */
 	char id[ITEM_ID_SIZE];
 	char created[ITEM_TIME_SIZE];
 	char updated[ITEM_TIME_SIZE];

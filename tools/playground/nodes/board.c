@@ -75,7 +75,7 @@ static const char *board_map(int fd)
 {
 	struct flock all = {.l_type = F_WRLCK, .l_len = NODES};
 	bool used = fcntl(fd, F_OFD_GETLK, &all) < 0 || all.l_type != F_UNLCK;
-	static const struct board empty;
+	static const struct board empty = {.one_log = true};
 	struct stat st;
 
 	if (!used && (ftruncate(fd, sizeof(empty)) < 0 || write(fd, &empty, sizeof(empty)) < 0))

@@ -68,6 +68,7 @@ struct board {
 	struct board_run run;
 	uint32_t address; /* of --listen, or 0 */
 	bool auth;
+	bool one_log; /* false while nodes of version 0.1.0 run, which keep the items in 16 logs */
 };
 
 /* The board and the playground's absolute directory, after board_open(). */

@@ -49,7 +49,7 @@ static bool drain(struct lines *lines, bool live)
 		if ((seq = strtoull(line + strlen(LINE_START), NULL, 10)) <= newest)
 			continue;
 		newest = seq;
-		count += live && !strstr(line, "\"files/items/"); /* see count_changes() */
+		count += live && !strstr(line, "\"files/items/"); /* see news_take_count() */
 		events_append(seq, line);
 		if (seq % BATCH_LINES == 0)
 			events_flush();

@@ -11,12 +11,12 @@
 #include "audit.h"
 #include "base/duration.h"
 #include "events.h"
-#include "playground/items/shard.h"
+#include "playground/items/news.h"
 #include "thread.h"
 
 enum { PERIOD_US = 500000, STALE_US = 2 * PERIOD_US };
 
-static _Atomic int64_t latency_us, valid_until_us, changes_per_sec;
+static _Atomic int64_t latency_us, valid_until_us;
 
 /* Renews a lock that has no holder. The cluster commits the request before it refuses it, so this
  * times one commit without changing anything or adding to the audit log. */
@@ -36,26 +36,14 @@ static void time_commit(const char *path)
 	close(fd);
 }
 
-/* The audit log has one line for many changes of items, so the items count them. */
-static void count_changes(void)
-{
-	static int64_t before;
-	const int64_t count = shards_new_changes(), now = monotonic_us();
-
-	changes_per_sec = now - before < 2 * STALE_US ? count * 1000000 / (now - before) : 0;
-	before = now;
-}
-
 static void *measure(void *mount)
 {
 	char path[PATH_MAX];
 
 	snprintf(path, sizeof(path), "%s/renew", (const char *)mount);
 	for (;; usleep(PERIOD_US))
-		if (events_clients(STREAM_REPLICATION) > 0) {
-			count_changes();
+		if (events_clients(STREAM_REPLICATION) > 0)
 			time_commit(path);
-		}
 	return NULL;
 }
 
@@ -71,8 +59,8 @@ static void *report(void *unused)
 			snprintf(latency, sizeof(latency), "%.2f", (double)latency_us / 1000);
 		snprintf(json, sizeof(json),
 			"{\"event\":\"stats\",\"ops_per_sec\":%.0f,\"latency_ms\":%s}",
-			(double)audit_take_count() * 1e6 / (double)(now - before) +
-				(now < valid_until_us ? (double)changes_per_sec : 0),
+			(double)(audit_take_count() + news_take_count()) * 1e6 /
+				(double)(now - before),
 			latency);
 		events_publish(STREAM_REPLICATION, json);
 	}

@@ -1,0 +1,10 @@
+/* The first log of a playground. It gets the items of version 0.1.0, which had 16 logs. */
+#ifndef ITEMS_MIGRATE_H
+#define ITEMS_MIGRATE_H
+
+#include "logfile.h"
+
+/* Creates the log, unless another node does so first, and removes the old ones. Returns 0 or an errno. */
+int migrate(const struct logfile *log);
+
+#endif

@@ -1,0 +1,13 @@
+/* Tells the clients of the replication stream about each change of an item, on whichever node. */
+#ifndef ITEMS_NEWS_H
+#define ITEMS_NEWS_H
+
+#include "playground/web/web.h"
+
+/* Starts the thread. Returns false after printing why. */
+bool news_start(const struct web_options *options);
+
+/* Returns the number of changes since the last call. The audit log has one line for many of them. */
+uint64_t news_take_count(void);
+
+#endif

@@ -1,0 +1,90 @@
+/* See writer.h. */
+#include "writer.h"
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <string.h>
+
+#include "base/duration.h"
+#include "memory.h"
+#include "playground/web/thread.h"
+
+#define TAG_AT 24 /* the last group of a random UUID tells this server's lines from others */
+#define BEAT_US 3000
+#define GATHER_US 100
+
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER; /* never held during I/O */
+static pthread_cond_t filled = PTHREAD_COND_INITIALIZER;
+static struct pendings inbox = STAILQ_HEAD_INITIALIZER(inbox);
+static int arrived, wanted; /* lines in the inbox, and how many wake the thread */
+static char own_id[ITEM_ID_SIZE];
+
+void writer_submit(cJSON *line, struct pending *pending)
+{
+	static atomic_ullong count;
+	char tag[ITEM_ID_SIZE];
+	bool wakes;
+
+	snprintf(tag, sizeof(tag), "%s%llx", own_id + TAG_AT, count++);
+	allocated(cJSON_AddStringToObject(line, "tag", tag));
+	pending->line = allocated(cJSON_PrintUnformatted(line));
+	pthread_mutex_lock(&mutex);
+	STAILQ_INSERT_TAIL(&inbox, pending, link);
+	wakes = ++arrived == wanted;
+	pthread_mutex_unlock(&mutex);
+	if (wakes)
+		pthread_cond_signal(&filled);
+}
+
+/* Waits for one line, and then for as many as were under way at the last commit. So a lone client never waits. */
+static void gather(int expected)
+{
+	for (wanted = 1; arrived == 0;)
+		pthread_cond_wait(&filled, &mutex);
+	const int64_t end_us =
+		((monotonic_us() + (expected > 8) * expected * GATHER_US) / BEAT_US + 1) * BEAT_US;
+	const struct timespec end = {end_us / 1000000, end_us % 1000000 * 1000};
+
+	for (wanted = expected; arrived < wanted;)
+		if (pthread_cond_clockwait(&filled, &mutex, CLOCK_MONOTONIC, &end) != 0)
+			break;
+}
+
+/* Returns how many lines there were. */
+static int report(struct pendings *finished)
+{
+	int count = 0;
+
+	for (struct pending *pending; (pending = STAILQ_FIRST(finished)); count++) {
+		STAILQ_REMOVE_HEAD(finished, link);
+		free(pending->line);
+		pending->done(pending);
+	}
+	return count;
+}
+
+static void *writer_main(void *unused)
+{
+	struct pendings queue = STAILQ_HEAD_INITIALIZER(queue);
+	struct pendings finished = STAILQ_HEAD_INITIALIZER(finished);
+
+	for (int expected = 0;; expected += report(&finished)) {
+		pthread_mutex_lock(&mutex);
+		if (STAILQ_EMPTY(&queue))
+			gather(expected);
+		STAILQ_CONCAT(&queue, &inbox);
+		arrived = wanted = 0;
+		pthread_mutex_unlock(&mutex);
+		store_write(&queue, &finished);
+		pthread_mutex_lock(&mutex);
+		expected = arrived;
+		pthread_mutex_unlock(&mutex);
+	}
+	return unused;
+}
+
+bool writer_start(void)
+{
+	model_new_id(own_id);
+	return web_thread(writer_main, NULL);
+}

@@ -1,0 +1,14 @@
+/* The thread that gathers this node's changes, and commits many at a time. */
+#ifndef ITEMS_WRITER_H
+#define ITEMS_WRITER_H
+
+#include "store.h"
+
+/* Starts the thread. Returns false after printing why. */
+bool writer_start(void);
+
+/* Adds a tag to a line and queues it. It never blocks. The thread calls `pending->done` with the
+ * result, which then owns `pending->version`. */
+void writer_submit(cJSON *line, struct pending *pending);
+
+#endif
