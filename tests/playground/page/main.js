@@ -1,4 +1,4 @@
-// Plays the scenes that are named as arguments, or all. Each gets the page of node 0 and leaves the cluster whole.
+// Plays the scenes that are named as arguments, or all but those of page-locks.sh. Each gets the page of node 0 and leaves the cluster whole.
 import assert from 'node:assert/strict';
 import { browser, errors, open, shoot } from './browser.js';
 import faults from './faults.js';
@@ -6,11 +6,12 @@ import items from './items.js';
 import locks from './locks.js';
 import panels from './panels.js';
 
-const scenes = { ...items, ...locks, ...panels, ...faults };
+const usual = { ...items, ...panels, ...faults };
+const scenes = { ...usual, ...locks };
 const page = await open(0);
 try {
 	await shoot(page, 'first');
-	for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenes)) {
+	for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(usual)) {
 		const start = Date.now();
 		await scenes[name](page);
 		assert.deepEqual(errors, []);
