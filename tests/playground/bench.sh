@@ -85,6 +85,33 @@ killed_node() {
 	items_become "$other" '.total == 0'
 }
 
+# The killed node has missed more entries than etcd keeps, so it gets a snapshot.
+long_absence() {
+	until [ "$(ask "$other" /_playground/cluster/status | jq "[.nodes[].commit_index] | max - min")" -gt 6500 ]; do
+		bench --concurrency 2 --duration 2s
+	done
+	order "$other" "cluster/restart/$victim" >/dev/null
+	wait_until 20 cluster_is "$other" '.agree and all(.nodes[]; .health == "healthy")' || fail "the node does not catch up"
+}
+
+# New items start above the deleted one. The supervisor goes first, so it restarts nothing. Only the generator is left to count the replies.
+all_killed() {
+	local pids node floor
+	floor=$(ask 0 /api/items --json '{"id":"00000000-0000-4000-8000-000000000000","name":"floor"}' | jq '.version')
+	ask 0 /api/items/00000000-0000-4000-8000-000000000000 -X DELETE
+	"$PLAYGROUND" bench --dir "$DIR" --json --concurrency 200 --duration 5m --keep >"$T/last" 2>/dev/null &
+	wait_until 30 status_is 0 '.state == "running" and .writes > 15000' || fail "the run is too slow"
+	mapfile -t pids < <(pgrep -P "$SUPERVISOR" '^(etcd|loktfs|lokt-(web|relay)-.)$')
+	kill -KILL "$SUPERVISOR" "${pids[@]}"
+	wait $!
+	playground_stop
+	playground_start
+	least=$(jq '64 + .writes' "$T/last") most=$(jq '64 + .writes + .errors' "$T/last")
+	for node in 0 1 2; do
+		items_become $node "([.items[].version] | add - 64 * $floor | . >= $least and . <= $most)"
+	done
+}
+
 ends_with_the_playground() {
 	bench --rate 10 --duration 5m &
 	status_becomes "$other" '.state == "running"'
@@ -100,4 +127,6 @@ other=$(ask 0 /_raft/health | jq '.leader // 0')
 victim=$(((other + 1) % 3))
 paused_node
 killed_node
+long_absence
+all_killed
 ends_with_the_playground
