@@ -1,8 +1,10 @@
 # The programs that tests/bench runs.
 speed_crew = files('crew.c', 'locker.c', 'locker_file.c', 'locker_redis.c')
-cycles = executable('cycles', 'cycles.c', speed_crew, nghttp2.found() ? 'locker_etcd.c' : [],
-  c_args: nghttp2.found() ? '-DWITH_ETCD' : [], dependencies: nghttp2)
-speed_programs = [cycles, executable('floor', 'floor.c', 'floor_log.c', dependencies: [fuse, crypto]),
+with_etcd = declare_dependency(sources: nghttp2.found() ? 'locker_etcd.c' : [],
+  compile_args: nghttp2.found() ? '-DWITH_ETCD' : [], dependencies: nghttp2)
+cycles = executable('cycles', 'cycles.c', speed_crew, dependencies: with_etcd)
+speed_programs = [cycles, executable('paced', 'paced.c', speed_crew, dependencies: with_etcd),
+  executable('floor', 'floor.c', 'floor_log.c', dependencies: [fuse, crypto]),
   executable('handover', 'handover.c', speed_crew), executable('turns', 'turns.c')]
 programs += speed_programs
 alias_target('bench-programs', speed_programs, loktfs_exe, lokt_exe, helpers)
