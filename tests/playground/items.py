@@ -50,6 +50,27 @@ def finds(query, *names):
         becomes(list(names), lambda: [it["name"] for it in get(node, f"{ITEMS}?{query}")["items"]])
 
 
+def last_file():
+    """Follows the seals."""
+    name = "log"
+    while seal := next((line for line in open(f"{FOLDER}/{name}.jsonl") if '"op":"seal"' in line), None):
+        name = json.loads(seal)["next"]
+    return f"{FOLDER}/{name}.jsonl"
+
+
+def compacted():
+    """Writes until a compaction has left only a snapshot and its successor, which is far from the next one."""
+    def done():
+        try:
+            if len(os.listdir(FOLDER)) == 2 and os.stat(last_file()).st_size < 1 << 20:
+                return True
+        except OSError:  # a compaction is under way
+            pass
+        assert set(pool.map(lambda i: call(i % 3, "PUT", ITEM, {"metadata": "x" * 16000}).status, range(9))) == {200}
+
+    becomes(True, done)
+
+
 def bad_input():
     for field, values in {
         "name": ["", " \t\u00a0\u3000", 7, None, "é" * 201],
@@ -117,8 +138,7 @@ def search():
 
 
 def races():
-    """The lines are long, so the nodes also race to compact the log."""
-    first_log = os.stat(f"{FOLDER}/log.jsonl").st_ino
+    """The lines are long, so the log is compacted meanwhile."""
     version = call(0, "PUT", ITEM, {"name": "race"}).json["version"]
     for version in range(version, version + 15):
         replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"description": str(i) * 4000}, f'"{version}"'), range(9))
@@ -128,12 +148,11 @@ def races():
     assert [item["version"] for item in made] == list(range(version + 2, version + 302))
     for node in NODES:
         becomes({"versions": made[-10:]}, lambda: get(node, ITEM + "/history"))
-    becomes(["log.jsonl"], lambda: os.listdir(FOLDER))
-    assert os.stat(f"{FOLDER}/log.jsonl").st_ino != first_log
+    compacted()
 
 
 def events():
-    """A stream of another node names each change, also across a compaction. Many at once are summed up."""
+    """A stream of another node names each change. Many at once are summed up."""
     def told(count):
         found = []
         while sum(event.get("count", 1) for event in found) < count:
@@ -149,13 +168,11 @@ def events():
             new = call(0, "POST", ITEMS, {"name": "told"}).json["id"]
             while (named := told(1)[0].get("id")) not in (new, None):
                 pass
-        for i in range(2, 152):
-            assert call(i % 3, "PUT", f"{ITEMS}/{new}", {"metadata": "x" * 16000}).status == 200
+        for i in range(2, 52):
+            assert call(i % 3, "PUT", f"{ITEMS}/{new}", {"name": str(i)}).status == 200
             assert call(0, "PUT", f"{ITEMS}/{new}", {"name": "refused"}, "1").status == 412
-            if i % 50 == 1:
-                assert [(it["op"], it["id"], it["version"]) for it in told(50)] == [
-                    ("update", new, version) for version in range(i - 49, i + 1)]
-        with open(f"{FOLDER}/log.jsonl", "a", buffering=1 << 20) as log:
+        assert [(it["op"], it["id"], it["version"]) for it in told(50)] == [("update", new, i) for i in range(2, 52)]
+        with open(last_file(), "a", buffering=1 << 20) as log:
             log.write(f'{{"op":"update","id":"{new}","set":{{}}}}\n' * 500)
         assert [(it["event"], it["count"]) for it in told(500)] == [("items", 500)]
         call(2, "DELETE", f"{ITEMS}/{new}")
@@ -164,15 +181,30 @@ def events():
 
 def interrupted_compaction():
     """Leaves what a node leaves that dies after its seal, and then a foreign, unfinished line."""
-    with open(f"{FOLDER}/{ID}.jsonl", "w") as successor:
-        successor.write('{"op":"sta')
-    for text in [f'{{"op":"seal","next":"{ID}"}}\n{{"op":"delete","id":"{ID}"}}\n', '[1]\n{"op":']:
-        with open(f"{FOLDER}/log.jsonl", "a") as log:
+    successor = f"{int(os.path.basename(last_file())[:8], 16) + 1:08x}{ID[8:]}"
+    for ending, text in ("jsonl", ""), ("draft", '{"op":"sta'):
+        with open(f"{FOLDER}/{successor}.{ending}", "w") as file:
+            file.write(text)
+    for text in [f'{{"op":"seal","next":"{successor}"}}\n{{"op":"delete","id":"{ID}"}}\n', '[1]\n{"op":']:
+        with open(last_file(), "a") as log:
             log.write(text)
         version = get(0, ITEM)["version"]
         assert call(1, "PUT", ITEM, {"name": "on"}, str(version)).status == 200
         becomes(version + 1, lambda: get(0, ITEM)["version"])
-    assert os.listdir(FOLDER) == ["log.jsonl"]
+    compacted()
+
+
+def pause():
+    """A node sleeps through compactions. It then has all changes, and the others have its own."""
+    call(0, "POST", "/_playground/cluster/pause/2")
+    becomes(None, lambda: get(0, ITEM + "/replication")["nodes"][2]["version"])
+    before = set(os.listdir(FOLDER))
+    while len(before & set(os.listdir(FOLDER))) > 1:
+        list(pool.map(lambda i: call(i % 2, "PUT", ITEM, {"metadata": "z" * 16000}), range(50)))
+    call(0, "POST", "/_playground/cluster/restart/2")
+    becomes(200, lambda: call(2, "PUT", ITEM, {"name": "awake"}).status)
+    finds("name=awake", "awake")
+    becomes(True, lambda: get(2, ITEM + "/history") == get(0, ITEM + "/history"))
 
 
 def full():
@@ -181,9 +213,8 @@ def full():
 
     assert set(pool.map(lambda i: create(i, 16000), range(490))) == {201}
     assert set(pool.map(lambda i: create(i, 16000), range(490, 530))) == {201, 507}
-    for i in range(300):  # the log passes its largest size
+    for i in range(6):
         assert call(i % 3, "PUT", f"{ITEMS}/b{i:031}", {"metadata": "y" * 16000}).status == 200
-    assert os.stat(f"{FOLDER}/log.jsonl").st_size < 12 << 20
     finds("q=n489.", "n489.")
     assert call(0, "DELETE", f"{ITEMS}/b{0:031}").status == 204
     assert create(600, 15000) == 201
@@ -229,6 +260,6 @@ def kill():
     becomes(True, lambda: get(victim, ITEMS + "?limit=1000") == get(other, ITEMS + "?limit=1000"))
 
 
-for part in bad_input, life_of_an_item, search, races, events, interrupted_compaction, full, kill:
+for part in bad_input, life_of_an_item, search, races, events, interrupted_compaction, pause, full, kill:
     print(part.__name__, flush=True)
     part()

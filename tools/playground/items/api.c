@@ -285,7 +285,7 @@ static bool items_start(const struct web_options *options)
 {
 	store_init(options->mount);
 	if (curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK)
-		return writer_start() && news_start(options);
+		return writer_start(&options->node_id) && news_start(options);
 	fputs("cannot serve items: libcurl does not start; check its installation\n", stderr);
 	return false;
 }

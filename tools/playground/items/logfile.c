@@ -1,6 +1,7 @@
 /* See logfile.h. */
 #include "logfile.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -10,6 +11,9 @@
 
 #include "memory.h"
 
+#define LINES ".jsonl"
+#define DRAFT ".draft"
+#define SEAL "\n{\"op\":\"seal\",\"next\":\"%s\"}\n"
 #define FIRST_READ (16 * 1024) /* the kernel pins every page of the buffer, so it is small */
 
 void logfile_init(struct logfile *log, const char *mount, const char *below)
@@ -18,9 +22,10 @@ void logfile_init(struct logfile *log, const char *mount, const char *below)
 	snprintf(log->folder, sizeof(log->folder), "%s/files/items%s", mount, below);
 }
 
-static char *path_of(const struct logfile *log, const char *name, char path[PATH_MAX])
+static char *path_of(
+	const struct logfile *log, const char *name, const char *ending, char path[PATH_MAX])
 {
-	snprintf(path, PATH_MAX, "%s/%.36s.jsonl", log->folder, name);
+	snprintf(path, PATH_MAX, "%s/%.36s%.8s", log->folder, name, ending);
 	return path;
 }
 
@@ -44,35 +49,43 @@ static int file_write(const char *path, int flags, const char *data, size_t len)
 	return err;
 }
 
-int logfile_create(const struct logfile *log, const char *lines, size_t len)
+/* Returns 0 for the first file. */
+static unsigned long number_of(const char *name)
+{
+	return strtoul(name, NULL, 16);
+}
+
+static void name_make(unsigned long number, char name[ITEM_ID_SIZE])
+{
+	model_new_id(name);
+	snprintf(name, 9, "%08x", (unsigned)number);
+	name[8] = '-';
+}
+
+int logfile_create(const struct logfile *log, const struct text *lines)
 {
 	char name[ITEM_ID_SIZE], from[PATH_MAX], to[PATH_MAX];
 	int err;
 
 	if (mkdir(log->folder, 0755) != 0 && errno != EEXIST)
 		return errno;
-	model_new_id(name);
-	err = file_write(path_of(log, name, from), O_CREAT, lines, len);
-	if (err == 0 &&
-		renameat2(AT_FDCWD, from, AT_FDCWD, path_of(log, "log", to), RENAME_NOREPLACE) != 0)
+	name_make(0, name);
+	path_of(log, LOGFILE_FIRST, LINES, to);
+	err = file_write(path_of(log, name, DRAFT, from), O_CREAT, lines->data, lines->len);
+	if (err == 0 && renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) != 0)
 		err = errno;
 	if (err != 0)
 		unlink(from);
-	return err;
+	return err && access(to, F_OK) != 0 ? err : 0;
 }
 
-bool logfile_exists(const struct logfile *log)
+int logfile_open(struct logfile *log, const char *name)
 {
 	char path[PATH_MAX];
 
-	return access(path_of(log, "log", path), F_OK) == 0;
-}
-
-int logfile_open(struct logfile *log)
-{
-	char path[PATH_MAX];
-
-	log->fd = open(path_of(log, "log", path), O_RDWR | O_APPEND | O_CLOEXEC);
+	strcpy(log->name, name);
+	logfile_close(log);
+	log->fd = open(path_of(log, log->name, LINES, path), O_RDWR | O_APPEND | O_CLOEXEC);
 	if (log->fd >= 0)
 		return 0;
 	if (errno != ENOENT)
@@ -84,7 +97,8 @@ int logfile_open(struct logfile *log)
 
 void logfile_close(struct logfile *log)
 {
-	close(log->fd);
+	if (log->fd >= 0)
+		close(log->fd);
 	log->fd = -1;
 	log->offset = 0;
 	log->successor[0] = '\0';
@@ -134,37 +148,58 @@ int logfile_append(const struct logfile *log, const char *lines, size_t len)
 	return write_once(log->fd, lines, len);
 }
 
+void logfile_name_next(const struct logfile *log, char name[ITEM_ID_SIZE])
+{
+	name_make(number_of(log->name) + 1, name);
+}
+
 int logfile_seal(const struct logfile *log, const char *name)
 {
 	char path[PATH_MAX], line[128];
-	const int err = file_write(path_of(log, name, path), O_CREAT, NULL, 0);
+	int err;
 
-	snprintf(line, sizeof(line), "\n{\"op\":\"seal\",\"next\":\"%s\"}\n", name);
-	return err ? err : logfile_append(log, line, strlen(line));
+	snprintf(line, sizeof(line), SEAL, name);
+	if ((err = file_write(path_of(log, name, LINES, path), O_CREAT, NULL, 0)) ||
+		(err = file_write(path_of(log, name, DRAFT, path), O_CREAT, NULL, 0)))
+		return err;
+	return file_write(path_of(log, log->name, LINES, path), O_APPEND, line, strlen(line));
 }
 
-void logfile_discard(const struct logfile *log, const char *name)
+/* Removes the files with this ending that are before `name`, and its rivals. */
+static int earlier_remove(const struct logfile *log, const char *name, const char *ending)
 {
-	char path[PATH_MAX];
+	DIR *folder = opendir(log->folder);
+	int err = 0;
 
-	unlink(path_of(log, name, path));
+	if (!folder)
+		return errno;
+	for (const struct dirent *entry; err == 0 && (errno = 0, entry = readdir(folder));) {
+		const char *other = entry->d_name, *dot = strchrnul(other, '.');
+
+		if (dot - other == ITEM_ID_SIZE - 1 && strcmp(dot, ending) == 0 &&
+			number_of(other) <= number_of(name) &&
+			strncmp(other, name, strlen(name)) != 0 &&
+			unlinkat(dirfd(folder), other, 0) != 0 && errno != ENOENT)
+			err = errno;
+	}
+	err = err ? err : errno;
+	closedir(folder);
+	return err;
 }
 
-/* A late node writes the bytes that are there already, and its rename finds no file. */
-int logfile_replace(const struct logfile *log, const char *snapshot, size_t len)
+/* Earlier drafts go first, so that a slow node cannot put an older snapshot in its place. */
+int logfile_replace(const struct logfile *log, const char *name, struct text *snapshot)
 {
 	char from[PATH_MAX], to[PATH_MAX];
-	int err = file_write(path_of(log, log->successor, from), 0, snapshot, len);
+	int err;
 
-	if (err == 0 && rename(from, path_of(log, "log", to)) != 0)
-		err = errno;
-	return err && logfile_is_replaced(log) ? 0 : err;
-}
-
-bool logfile_is_replaced(const struct logfile *log)
-{
-	char path[PATH_MAX];
-
-	return log->successor[0] && access(path_of(log, log->successor, path), F_OK) != 0 &&
-		errno == ENOENT;
+	text_printf(snapshot, SEAL, name);
+	if (snapshot->failed)
+		return ENOMEM;
+	if ((err = file_write(path_of(log, name, DRAFT, from), 0, snapshot->data, snapshot->len)) ||
+		(err = earlier_remove(log, name, DRAFT)))
+		return err;
+	if (rename(from, path_of(log, LOGFILE_FIRST, LINES, to)) != 0)
+		return errno;
+	return earlier_remove(log, name, LINES);
 }

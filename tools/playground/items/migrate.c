@@ -26,7 +26,7 @@ static void line_apply(void *table, const char *line, const cJSON *json)
 static int shard_copy(struct logfile *shard, struct text *snapshots)
 {
 	struct table table = {.room = TABLE_ROOM / SHARDS};
-	int err = logfile_open(shard);
+	int err = logfile_open(shard, LOGFILE_FIRST);
 
 	if (err != 0)
 		return err == ENOENT ? 0 : err;
@@ -55,11 +55,11 @@ int migrate(const struct logfile *log)
 		err = shard_copy(&shard, &snapshots);
 	}
 	if (err == 0)
-		err = logfile_create(log, snapshots.data, snapshots.len);
+		err = logfile_create(log, &snapshots);
 	text_finish(&snapshots);
 	for (unsigned i = 0; err == 0 && i < SHARDS; i++) {
 		shard_init(&shard, log, i);
 		nftw(shard.folder, entry_remove, 2, FTW_DEPTH | FTW_PHYS);
 	}
-	return err && !logfile_exists(log) ? err : 0;
+	return err;
 }

@@ -5,23 +5,20 @@
 #include <pthread.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
-#include "base/system.h"
 #include "logfile.h"
-#include "memory.h"
 #include "migrate.h"
 
-#define SLACK_BYTES (2 << 20)
-#define SEAL_BYTES (12 << 20) /* leaves room for racing appends below the mount's 16 MiB */
 #define TRIES_MAX 20
-#define SEALER_MS 500 /* the node that has sealed the log gets so long to replace it alone */
+#define AFRESH_MAX 2
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct logfile items;
 static struct table table = {.room = TABLE_ROOM};
 static struct pendings *queue, *finished; /* during store_write() */
 static bool writing; /* the writer uses the descriptor without the mutex, so it must stay open */
+static char sealed[ITEM_ID_SIZE]; /* the successor that store_compact() has named */
+static struct text snapshot;      /* of the table at that seal */
 
 void store_init(const char *mount)
 {
@@ -52,40 +49,38 @@ static void line_apply(void *context, const char *line, const cJSON *json)
 	first_finish(0);
 }
 
-/* Brings the table up to date. It starts afresh if the file was replaced or the mount restarted. */
+static int file_read(void)
+{
+	const int err = logfile_read(&items, line_apply, &table);
+
+	if (*sealed && strcmp(sealed, items.successor) == 0 && snapshot.len == 0)
+		table_snapshot(&table, &snapshot);
+	return err;
+}
+
+static int start_afresh(void)
+{
+	int err = logfile_open(&items, LOGFILE_FIRST);
+
+	table_clear(&table);
+	if (err == ENOENT && (err = migrate(&items)) == 0)
+		err = logfile_open(&items, LOGFILE_FIRST);
+	return err;
+}
+
+/* Brings the table up to date. It starts afresh if the mount has restarted, or a successor is gone already. */
 static int follow(void)
 {
-	int err;
+	int err = items.fd < 0 ? EBADF : file_read();
 
-	if (items.fd >= 0) {
-		err = logfile_read(&items, line_apply, &table);
-		if (writing || (err == 0 && !logfile_is_replaced(&items)))
-			return err;
-		logfile_close(&items);
-		table_clear(&table);
+	for (int afresh = 0; !writing && (err != 0 || *items.successor);) {
+		if (err != 0 && afresh++ == AFRESH_MAX) {
+			logfile_close(&items);
+			break;
+		}
+		if ((err = err ? start_afresh() : logfile_open(&items, items.successor)) == 0)
+			err = file_read();
 	}
-	if ((err = logfile_open(&items)) == ENOENT && (err = migrate(&items)) == 0)
-		err = logfile_open(&items);
-	return err ? err : logfile_read(&items, line_apply, &table);
-}
-
-/* Returns a copy of the log for use without the mutex. */
-static struct logfile commit_begin(void)
-{
-	const struct logfile copy = items;
-
-	writing = true;
-	pthread_mutex_unlock(&mutex);
-	return copy;
-}
-
-/* Reads the results from the file that was written, before any thread may replace it. */
-static int commit_end(int err)
-{
-	pthread_mutex_lock(&mutex);
-	if (err == 0)
-		err = follow();
-	writing = false;
 	return err;
 }
 
@@ -94,72 +89,34 @@ static int append(void)
 {
 	static char lines[LOGFILE_APPEND_MAX];
 	char *end = stpcpy(lines, "\n");
+	int err;
 
 	for (const struct pending *at = STAILQ_FIRST(queue);
 		at && (size_t)(end - lines) + strlen(at->line) + 2 <= sizeof(lines);
 		at = STAILQ_NEXT(at, link))
 		end = stpcpy(stpcpy(end, at->line), "\n");
-	const struct logfile file = commit_begin();
-
-	return commit_end(logfile_append(&file, lines, (size_t)(end - lines)));
-}
-
-/* Replaces the sealed log with a snapshot, unless another node does so within `patience_ms`. */
-static int compact(int patience_ms)
-{
-	const int64_t end_ms = monotonic_ms() + patience_ms;
-	const struct logfile file = commit_begin();
-	int err = 0;
-
-	while (monotonic_ms() < end_ms && !logfile_is_replaced(&file))
-		sleep_ms(1);
-	if (!logfile_is_replaced(
-		    &file)) { /* a sealed table does not change, so it needs no mutex */
-		struct text snapshot = {0};
-
-		table_snapshot(&table, &snapshot);
-		err = snapshot.failed ? ENOMEM
-				      : logfile_replace(&file, snapshot.data, snapshot.len);
-		text_finish(&snapshot);
-	}
-	err = commit_end(err);
-	return err ? err : follow();
-}
-
-static int seal(void)
-{
-	struct logfile file = commit_begin();
-	char name[ITEM_ID_SIZE];
-	int err;
-
-	model_new_id(name);
-	if ((err = commit_end(logfile_seal(&file, name))) != 0)
-		return err;
-	if (strcmp(name, items.successor) == 0)
-		return compact(0);
-	file = commit_begin();
-	logfile_discard(&file, name);
-	return commit_end(0);
+	writing = true;
+	pthread_mutex_unlock(&mutex);
+	err = logfile_append(&items, lines, (size_t)(end - lines));
+	pthread_mutex_lock(&mutex);
+	if (err == 0)
+		err = file_read();
+	writing = false;
+	return err;
 }
 
 /* Takes the next step towards an empty queue. */
 static int step(void)
 {
 	static time_t checked;
-	const size_t size = (size_t)items.offset;
+	int err;
 
 	/* After a rest the descriptor may be dead. A failed read can be retried; an append cannot. */
-	if (items.fd < 0 || checked != time(NULL)) {
-		const int err = follow();
-
-		checked = time(NULL);
-		return err;
-	}
-	if (items.successor[0])
-		return compact(SEALER_MS);
-	if (size > SEAL_BYTES || size > 2 * table.bytes + SLACK_BYTES)
-		return seal();
-	return append();
+	if (items.fd >= 0 && !*items.successor && checked == time(NULL))
+		return append();
+	err = follow();
+	checked = time(NULL);
+	return err;
 }
 
 /* An error fails all lines at once, so that they do not each wait for a timeout of the mount. */
@@ -178,6 +135,33 @@ void store_write(struct pendings *lines, struct pendings *done)
 	if (err != 0)
 		follow();
 	pthread_mutex_unlock(&mutex);
+}
+
+void store_compact(size_t slack)
+{
+	struct logfile file;
+	struct text lines;
+	char name[ITEM_ID_SIZE];
+
+	pthread_mutex_lock(&mutex);
+	file = items;
+	if (file.fd < 0 || *file.successor || (size_t)file.offset < table.bytes + slack) {
+		pthread_mutex_unlock(&mutex);
+		return;
+	}
+	logfile_name_next(&file, name);
+	strcpy(sealed, name);
+	pthread_mutex_unlock(&mutex);
+	logfile_seal(&file, name);
+	pthread_mutex_lock(&mutex);
+	follow();
+	lines = snapshot;
+	snapshot = (struct text){0};
+	*sealed = '\0';
+	pthread_mutex_unlock(&mutex);
+	if (lines.len > 0) /* this seal was the first */
+		logfile_replace(&file, name, &lines);
+	text_finish(&lines);
 }
 
 int store_history(const char *id, struct versions *found)

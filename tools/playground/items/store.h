@@ -1,5 +1,5 @@
-/* The log on the mount, and the table that follows it. Each function reads the new lines of the log
- * first, and returns 0 or the errno of the mount. Any thread may call the readers. */
+/* The log on the mount, and the table that follows it. Any thread may call a function that
+ * returns an int. It reads the new lines of the log first, and returns 0 or the errno of the mount. */
 #ifndef ITEMS_STORE_H
 #define ITEMS_STORE_H
 
@@ -24,6 +24,10 @@ void store_init(const char *mount);
 
 /* Commits the first lines of `queue`, or fails all, and moves those to `finished`. Only one thread may call it. */
 void store_write(struct pendings *queue, struct pendings *finished);
+
+/* Replaces the log with a snapshot, if its last file is `slack` bytes larger than one. Writes go on meanwhile.
+ * After an error the next compaction does the work. Only one thread may call it. */
+void store_compact(size_t slack);
 
 /* Adds the versions of an item to `found`, oldest first. */
 int store_history(const char *id, struct versions *found);

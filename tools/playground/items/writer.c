@@ -6,10 +6,13 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/system.h"
 #include "memory.h"
 #include "playground/web/thread.h"
 
 #define TAG_AT 24 /* the last group of a random UUID tells this server's lines from others */
+#define SLACK_BYTES (4 << 20)
+#define COMPACTOR_MS 100
 #define BEAT_US 3000
 #define GATHER_US 100
 
@@ -83,8 +86,16 @@ static void *writer_main(void *unused)
 	return unused;
 }
 
-bool writer_start(void)
+/* The nodes have different limits, so only one compacts, unless it is away or busy. */
+static void *compactor_main(void *node)
+{
+	for (;; sleep_ms(COMPACTOR_MS))
+		store_compact(SLACK_BYTES + (size_t) * (int *)node * SLACK_BYTES / 2);
+	return NULL;
+}
+
+bool writer_start(const int *node)
 {
 	model_new_id(own_id);
-	return web_thread(writer_main, NULL);
+	return web_thread(writer_main, NULL) && web_thread(compactor_main, node);
 }

@@ -4,8 +4,8 @@
 
 #include "store.h"
 
-/* Starts the thread. Returns false after printing why. */
-bool writer_start(void);
+/* Starts the thread, and one that compacts the log. `node` is this one's id. Returns false after printing why. */
+bool writer_start(const int *node);
 
 /* Adds a tag to a line and queues it. It never blocks. The thread calls `pending->done` with the
  * result, which then owns `pending->version`. */

@@ -18,7 +18,7 @@
 /* Holds survive 0.57 of session_ttl without a leader. An election takes up to a second. */
 #define MOUNT_OPTIONS                                                                              \
 	"fsname=lokt-private-demo,cluster=playground,session_ttl=3s,"                              \
-	"max_files=262144,max_space=192M,max_file_size=16M"
+	"max_files=262144,max_space=192M,max_file_size=64M"
 
 /* etcd takes settings from ETCD_* variables. Those of the user are meant for another etcd. */
 static void etcd_environment(void)
