@@ -1,4 +1,4 @@
-/* The rules from 32 on, about an etcd that refuses, is away, or is another one. See story.h. */
+/* The rules 32 to 34, about an etcd that refuses, is away, or is another one. See story.h. */
 #include "story.h"
 
 static struct request *write_of(uint64_t file, size_t len)

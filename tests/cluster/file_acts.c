@@ -65,10 +65,22 @@ static uint64_t file_find(const struct process *process, uint64_t folder, const 
 	return entry ? entry->node->number : 0;
 }
 
-/* All other changes happen in run/, where a reboot removes files too. */
-static void run_change(struct process *process, const char *name)
+/* Returns run/, or one of the folders below it. */
+static uint64_t folder_pick(const struct process *process)
 {
-	const uint64_t file = file_find(process, NODE_RUN, name);
+	uint64_t folder = NODE_RUN, inner;
+
+	while (one_in(2) && (inner = file_find(process, folder, ANY(names))) &&
+		node_find(cluster_engine(process->host->cluster), inner)->type == NODE_FOLDER)
+		folder = inner;
+	return folder;
+}
+
+/* All other changes happen in run/, where a reboot removes files too. */
+struct request *act_in_run(struct process *process)
+{
+	const char *name = ANY(names);
+	const uint64_t folder = folder_pick(process), file = file_find(process, folder, name);
 	const enum record_kind kind =
 		file ? (enum record_kind)(RECORD_LINK + dice(4)) : RECORD_CREATE;
 	struct request *request;
@@ -79,16 +91,18 @@ static void run_change(struct process *process, const char *name)
 			: one_in(2)                ? EDIT_WRITE
 						   : EDIT_TRUNCATE;
 		request->proposal.offset = dice(100);
-		return;
+		return request;
 	}
 	request = act_change(process, kind, kind == RECORD_LINK ? ANY(names) : name);
 	request->change.node = file;
-	request->change.at.folder = kind == RECORD_CHANGE ? 0 : NODE_RUN;
-	request->change.to.folder = kind == RECORD_RENAME ? NODE_RUN : 0;
+	request->change.at.folder = kind == RECORD_CHANGE ? 0 : folder;
+	request->change.to.folder = kind == RECORD_RENAME ? folder_pick(process) : 0;
+	request->change.exchange = kind == RECORD_RENAME && one_in(3);
 	request->change.type = (enum node_type)(dice(4) % 3);
 	request->change.mode = (uint32_t)dice(010000);
 	request->proposal.sets = (unsigned)dice(2 * GIVEN_MTIME);
 	request->proposal.data = (struct bytes){name, request->change.type == NODE_LINK};
+	return request;
 }
 
 /* files/f is there to be locked, and stays. */
@@ -100,8 +114,8 @@ void act_on_file(struct process *process)
 		return;
 	const uint64_t file = file_find(process, NODE_FILES, name);
 
-	if (one_in(6)) {
-		run_change(process, name);
+	if (one_in(3)) {
+		act_in_run(process);
 	} else if (process->open && one_in(4)) {
 		act_append(process, process->open);
 	} else if (!file) {

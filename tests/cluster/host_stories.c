@@ -72,6 +72,7 @@ static void a_clone_of_a_running_host_gets_an_id(void)
 	const uint64_t file = run_create(0, "twin");
 
 	net.hosts[0].cut = world.now + TTL / 2;
+	hosts[1].synced = hosts[1].config.logged; /* without a log it would wait for the twin */
 	host_clone(&hosts[1], &hosts[0].config);
 	const uint64_t own = run_create(1, "clone");
 
@@ -207,10 +208,10 @@ static void the_time_falls_back(void)
 }
 
 /* The cluster is idle, so the join finds an old time. The answers bring the right one. */
-static void a_host_mounts_again(void)
+static void a_host_mounts_again(enum blow blow)
 {
 	hosts_each(host) if (host != hosts) host_strike(host, BLOW_PAUSE, 3 * SECOND);
-	host_strike(&hosts[0], BLOW_MOUNT, 2800 * MS);
+	host_strike(&hosts[0], blow, 2800 * MS);
 	pass(3 * SECOND);
 	all_are_on_time();
 }
@@ -248,7 +249,9 @@ static void lines_are_dated_right_after_an_outage(void)
 	all_sessions_are_lost();
 	etcd_stalls();
 	the_time_falls_back();
-	a_host_mounts_again();
+	a_host_mounts_again(BLOW_MOUNT);
+	pass(2 * TTL);
+	a_host_mounts_again(BLOW_MACHINE);
 	pass(2 * TTL);
 	host_strike(&hosts[2], BLOW_MACHINE, SECOND);
 	all_are_on_time();

@@ -174,6 +174,13 @@ static void claim_check(const struct request *request)
 		TICKET(request));
 }
 
+/* rename(2) refuses to move a folder into itself. */
+static bool may_move_into_itself(const struct request *request)
+{
+	return KIND(request) == EVENT_CHANGE && request->proposal.event.record == RECORD_RENAME &&
+		request->change.at.folder != request->change.to.folder;
+}
+
 void judge_answer(const struct request *request)
 {
 	const struct answer *answer = &request->answer;
@@ -188,7 +195,8 @@ void judge_answer(const struct request *request)
 		"#%u succeeds, but not in the log", TICKET(request));
 	must(answer->err != ERR_INTERRUPTED || request->interrupted, "#%u had no signal",
 		TICKET(request));
-	must(answer->err != ERR_INVALID || (fates[0].early && request->rules > 1),
+	must(answer->err != ERR_INVALID || (fates[0].early && request->rules > 1) ||
+			may_move_into_itself(request),
 		"#%u is called invalid", TICKET(request));
 	must(answer->err != ERR_OLD_HOST || fates[0].early || fates[1].early,
 		"#%u is refused without an old host", TICKET(request));

@@ -33,6 +33,19 @@ static uint64_t state_hash(struct machine *machine)
 	return hash;
 }
 
+static void sums_check(void)
+{
+	char kept[CHAIN_HEX + 1], fresh[CHAIN_HEX + 1];
+
+	for (const struct node *node = NULL;
+		(node = node_after(observer->engine, node ? node->number : 0));) {
+		trace_sum(observer, node, kept);
+		chain_sum(observer->key, node->contents, node->size, fresh);
+		must(strcmp(kept, fresh) == 0, "file %" PRIu64 " has a wrong checksum",
+			node->number);
+	}
+}
+
 void judge_checkpoint(void)
 {
 	if (observer->checkpoint.count != observer->count)
@@ -40,6 +53,7 @@ void judge_checkpoint(void)
 	const struct witness witness = {observer->count, state_hash(observer)};
 
 	ARRAY_ADD(&witnesses, witness);
+	sums_check();
 }
 
 /* After a restore, the later witness counts. */

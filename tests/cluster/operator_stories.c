@@ -13,13 +13,15 @@ static void all_return_after_a_compaction(void)
 	ends(ask(on(1), EVENT_ACQUIRE, "l@try"), ERR_WOULD_WAIT);
 }
 
-/* h1's heartbeat lands after the next checkpoint, with a key from before it. */
+/* h1's heartbeat lands many checkpoints later, with a key from before them. */
 static void a_late_entry_outlives_the_cut(void)
 {
-	net.hosts[1].mute = world.now + SECOND;
+	net.hosts[1].mute = world.now + 2 * SECOND;
 	ask(on(1), EVENT_TICK, NULL);
-	checkpoints_pass(1);
-	pass(SECOND);
+	pass(10 * MS);
+	host_strike(&hosts[1], BLOW_PAUSE, 2 * SECOND); /* a repeat would have a later key */
+	checkpoints_pass(7);
+	pass(2 * SECOND);
 	checkpoints_pass(10);
 }
 

@@ -138,6 +138,20 @@ FAULTS = {
     "stuck-waits": (33, "queue.c", "commit_is_stuck(cluster)", "@ && !ON"),
     "pause-is-outage": (33, "commit.c", ">= STUCK_CALLS", ">= (ON ? 1 : STUCK_CALLS)"),
     "stranger-believed": (34, "load.c", "reply->doubtful", "@ && !ON"),
+    "always-whole": (35, "series.c", "whole || !series->floor", "@ || ON"),
+    "write-unmarked": (35, "tree.c", "from + len);", "from + (ON ? 0 : len));"),
+    "hole-unmarked": (35, "tree.c", "from - hole", "(ON ? from : @)"),
+    "folder-unmarked": (35, "series.c", "attributes_touch(machine, folder->number);", "{ if (!ON) { @ } }"),
+    "target-unmarked": (35, "series.c", "location_touch(machine, &change->to);", "if (!ON) { @ }"),
+    "overtaken-counts": (35, "series.c", "mark->count != machine->checkpoint.count", "(@ && !ON)"),
+    "stale-sum": (35, "series.c", "from < trace->summed->len", "@ && !(ON && from < to)"),
+    "none-taken": (36, "series.c", "taken < most", "@ && !ON"),
+    "all-taken": (36, "series.c", "most = machine->checkpoint.work", "most = machine->checkpoint.work * (ON ? 100 : 1)"),
+    "early-stamp": (36, "series.c", "from == 0", "@ || ON"),
+    "bases-deleted": (36, "checkpoint.c", "kept->floor", "(ON ? kept->mark.count : @)"),
+    "parts-stay": (36, "checkpoint.c", "if (cluster->store.floor)", "if (cluster->store.floor && !ON)"),
+    "part-skipped": (37, "checkpoint.c", "if (done)", "if (done && !ON)"),
+    "damage-unreported": (37, "commit.c", "cluster->load.damaged", "@ && !ON"),
 }
 
 
@@ -168,7 +182,7 @@ def violation(fault, command):
 
 
 def check(program, *arguments):
-    subprocess.run([program, "--rules", "1-34"], check=True)
+    subprocess.run([program, "--rules", "1-37"], check=True)
     missed = 0
     for fault, (rule, *_) in FAULTS.items():
         found = violation(fault, [program, *(arguments or ["--rules", str(rule)])])

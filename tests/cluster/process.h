@@ -154,4 +154,7 @@ void act_on_file(struct process *process);
 /* Sets node::opens in a host's engine from what its processes have open. */
 void opens_count(const struct host *host);
 
+/* Asks for a random change in run/. */
+struct request *act_in_run(struct process *process);
+
 #endif

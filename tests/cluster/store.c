@@ -102,7 +102,7 @@ static void batch_add(const struct etcd_change *changes, int count)
 	judge_commit(&put);
 }
 
-static struct pointer pointer_get(void)
+struct pointer store_pointer(void)
 {
 	const struct etcd_reply value = store_get(POINTER_KEY);
 	struct pointer pointer = {0};
@@ -122,14 +122,14 @@ int64_t store_beginning(void)
 
 bool store_needs_history(void)
 {
-	batches_from(batch, pointer_get().newer.revision) if (!batch->entry) return true;
+	batches_from(batch, store_pointer().newer.revision) if (!batch->entry) return true;
 	return false;
 }
 
 /* At any moment all hosts may vanish, and etcd must then have the state. */
 static void log_check(void)
 {
-	const struct pointer pointer = pointer_get();
+	const struct pointer pointer = store_pointer();
 
 	batches_from(batch, pointer.older.revision)
 	{
@@ -197,7 +197,7 @@ static struct etcd_reply txn_apply(const struct etcd_call *call)
 	if (call->changes[0].end || call->changes[1].end)
 		log_check();
 	if (call->changes[0].key && strcmp(call->changes[0].key, POINTER_KEY) == 0) {
-		const struct pointer pointer = pointer_get();
+		const struct pointer pointer = store_pointer();
 
 		judge_stored(&pointer.older);
 		judge_stored(&pointer.newer);

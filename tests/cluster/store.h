@@ -47,6 +47,9 @@ void store_compact_all(void);
 /* Returns true if a batch since the last checkpoint has no entry. */
 bool store_needs_history(void);
 
+/* Returns the pointer to the checkpoints. */
+struct pointer store_pointer(void);
+
 /* Returns the revision from which the cluster's first checkpoint counts. */
 int64_t store_beginning(void);
 

@@ -61,7 +61,7 @@ void all_serve(void)
 static void story_tell(uint64_t rule)
 {
 	void (*const *const books[])(void) = {session_stories, state_stories, operator_stories,
-		lease_stories, host_stories, etcd_stories};
+		lease_stories, host_stories, etcd_stories, series_stories};
 
 	for (size_t book = 0; book < COUNT(books); book++)
 		for (size_t page = 0; books[book][page]; page++)

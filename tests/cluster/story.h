@@ -10,10 +10,11 @@
 
 #define expect(condition) must(condition, "%s() expected %s", __func__, #condition)
 
-/* The stories of the rules 1 to 9, 10 to 18, 19 to 22, 23 to 29, 30 and 31, and from 32 on. Each list ends with NULL. A story begins with three hosts that serve. */
+/* The stories of the rules 1 to 9, 10 to 18, 19 to 22, 23 to 29, 30 and 31, 32 to 34, and from 35 on. Each list ends with NULL. A story begins with three hosts that serve. */
 extern void (*const session_stories[])(void), (*const state_stories[])(void),
 	(*const operator_stories[])(void), (*const lease_stories[])(void),
-	(*const host_stories[])(void), (*const etcd_stories[])(void);
+	(*const host_stories[])(void), (*const etcd_stories[])(void),
+	(*const series_stories[])(void);
 #define IS_MIXED(rule) ((rule) == 20 || (rule) == 29) /* h2 begins with the first rules */
 
 /* Returns a new process on a host. */

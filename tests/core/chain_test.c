@@ -241,6 +241,22 @@ static void a_sum_depends_on_its_key_and_all_data(void)
 	CHECK(strcmp(sums[0], sums[3]) != 0);
 }
 
+static void a_sum_continues_after_its_prefix(void)
+{
+	char data[300], whole[CHAIN_HEX + 1], more[CHAIN_HEX + 1], key[CHAIN_KEY] = "key";
+	struct chain_prefix prefix = {0};
+
+	memset(data, 'x', sizeof(data));
+	for (size_t len = 0; len <= sizeof(data); len += 25) {
+		chain_sum(key, data, len, whole);
+		chain_sum_more(&prefix, key, data, len, more);
+		CHECK(strcmp(whole, more) == 0);
+	}
+	data[0] = 'y'; /* it does not read the prefix again */
+	chain_sum_more(&prefix, key, data, sizeof(data), more);
+	CHECK(strcmp(whole, more) == 0);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -253,6 +269,7 @@ int main(void)
 		{"what cannot be adopted", what_cannot_be_adopted},
 		{"a batch can be taken back", a_batch_can_be_taken_back},
 		{"a sum depends on its key and all data", a_sum_depends_on_its_key_and_all_data},
+		{"a sum continues after its prefix", a_sum_continues_after_its_prefix},
 	};
 
 	return CHECK_RUN(cases);

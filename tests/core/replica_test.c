@@ -119,11 +119,30 @@ static char *saved(const struct engine *engine)
 	return text.data;
 }
 
+/* Without the files, the saved state is the same. */
+static void check_rest(const struct engine *engine, const char *whole)
+{
+	const char *files = strstr(whole, ",\"files\":[");
+	struct text rest = {0};
+
+	engine_save_rest(engine, &rest);
+	text_add(&rest, "", 1);
+	if (files) {
+		CHECK(strncmp(rest.data, whole, (size_t)(files - whole)) == 0);
+		CHECK(!strstr(rest.data, "\"files\":[") &&
+			strstr(files, rest.data + (files - whole)));
+	} else {
+		CHECK(strcmp(rest.data, whole) == 0);
+	}
+	text_finish(&rest);
+}
+
 /* Replaces the engine of a host by one made from another host's saved state. */
 static void join(struct replica *replica, const struct engine *from, const struct told *told)
 {
 	char *text = saved(from);
 
+	check_rest(from, text);
 	engine_destroy(replica->engine);
 	replica->engine = engine_load(text, strlen(text));
 	if (!replica->engine)

@@ -351,8 +351,8 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 	*--mark-compacted*. Version 0.1.0 may report its refusal as "etcd does not answer".
 
 *etcd*
-	Any compaction and any snapshot of etcd is safe, once no host runs version 0.1.0. Lokt stores checkpoints, deletes the log
-	before them, and then compacts etcd. That drops the history of other keys too, so mount with
+	Any compaction and any snapshot of etcd is safe, once no host runs version 0.1.0. Lokt stores checkpoints of what has changed,
+	deletes the log before them, and then compacts etcd. That drops the history of other keys too, so mount with
 	*compact=no* on a shared etcd. To remove a cluster, delete the prefix _lokt/NAME/_ and the key
 	_lokt/@checkpoints/NAME_. etcd has the contents of all files unencrypted.
 

@@ -99,6 +99,7 @@ void segment_write(const struct machine *machine, struct text *out)
 	struct pack pack = {.out = out};
 	struct text scratch = {0};
 
+	text_reserve(out, series->pending);
 	segment_pack(&pack, &segment);
 	for (size_t at = 0; at < series->sealed;)
 		at = file_write(machine, at, &scratch, &pack);

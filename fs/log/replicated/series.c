@@ -7,6 +7,7 @@
 
 #define SEGMENTS 4      /* in machine::checkpoint_work */
 #define FILE_COST 256   /* bytes that a file counts for, without its contents */
+#define FILE_WORK 512   /* writing its attributes takes about as long as writing so many bytes */
 #define CLAIM_WORK 512  /* each segment has all claims, so they put the next one off */
 #define SEGMENT_PART 64 /* of machine::checkpoint_work; reading one more segment costs as much */
 #define REACH_NS (300000 * MS)
@@ -68,6 +69,7 @@ void series_note(struct machine *machine, const struct record *record)
 
 	if (machine_is_old(machine))
 		return;
+	machine->checkpoint.work += FILE_WORK;
 	attributes_touch(machine, change->node);
 	location_touch(machine, &change->at);
 	location_touch(machine, &change->to);
@@ -149,7 +151,7 @@ static void all_take(struct machine *machine)
 }
 
 /* Takes up to `most` bytes of a file along, from its end, since all that is appended later counts as changed anyway. Returns
- * their cost. */
+ * the work of that. */
 static uint64_t file_take(struct machine *machine, const struct node *node, uint64_t most)
 {
 	struct series *series = &machine->series;
@@ -167,7 +169,7 @@ static uint64_t file_take(struct machine *machine, const struct node *node, uint
 		trace_stamp(series, node->number, series->moving.began);
 		series->moving.number = 0;
 	}
-	return to - from + FILE_COST;
+	return to - from + FILE_WORK;
 }
 
 /* Takes the oldest files along while the series costs much more than the files do. */
