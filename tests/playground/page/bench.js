@@ -55,6 +55,8 @@ try {
 	await click(page, 'Start benchmark');
 	await sees(page, '#items .changes', /\d changes, summed up/);
 	await shoot(page, 'bench-summed');
+	await click(page, 'Stop', '#benchmark');
+	await sees(page, '#benchmark .state', 'Stopped');
 	assert.deepEqual(errors, []);
 } catch (error) {
 	console.log(errors, (await page.innerText('#benchmark')).replaceAll(/\s+/g, ' '));

@@ -39,7 +39,7 @@ function showBadge(row, replicated) {
 function showChange(row, { op, id, version, count: total, replicated }) {
 	const name = names.get(id) ?? (id?.includes(BENCHMARK) ? 'an item of the benchmark' : `item ${id?.slice(0, 8)}`);
 	show(row, '.grow', op ? `${capital(op)}d ${name}${version ? `, v${version}` : ''}` : `${count(total ?? 0, 'change')}, summed up under load`);
-	showBadge(row, replicated);
+	showBadge(row, replicated || shown.some((item) => item.id === id && item.version === version && item.replicated));
 }
 
 /** @param {HTMLElement} row @param {Item} item */
@@ -52,13 +52,9 @@ function showItem(row, item) {
 	find(row, '.link').onclick = () => edit(item, refresh);
 }
 
-/** A later event about the same change replaces its row. @param {Change} change */
-const keyOf = (change) => (change.id ? `${change.id} ${change.version}` : `${change.serial}`);
-
 function render() {
-	const latest = new Map(changes.filter((change) => change.event !== 'reconnect').map((change) => [keyOf(change), change]));
 	list(find(panel, 'tbody'), shown, (item) => item.id, () => stamp(panel), showItem);
-	list(find(panel, '.changes'), [...latest.values()].slice(-SHOWN_CHANGES).reverse(), keyOf,
+	list(find(panel, '.changes'), changes.filter((change) => change.event !== 'reconnect').slice(-SHOWN_CHANGES).reverse(), (change) => `${change.serial}`,
 		(change) => make('li', { class: 'row' }, make('time', {}, clock(change.time)), make('span', { class: 'grow' }), make('span', { class: 'badge' })), showChange);
 }
 
@@ -83,7 +79,7 @@ async function load() {
 	find(panel, 'button.next').disabled = offset + PAGE >= total;
 }
 
-// No event comes when an absent node catches up, so a table with an unconfirmed item is loaded again.
+// No event comes when a node confirms a change later, so a table with an unconfirmed item is loaded again.
 const check = poll(panel, 1000, async () => {
 	if (!outdated && shown.every(isReplicated)) return;
 	outdated = false;
