@@ -24,6 +24,9 @@ async function press(name) {
 	await page.keyboard.press('Enter');
 }
 
+/** Makes the window as high as all panels but the last. */
+const unfold = async () => page.setViewportSize({ width: 1280, height: await page.$eval('#security', (panel) => panel.offsetTop) });
+
 for (const [name, status] of [['Release notes', 'Archived'], ['Backup schedule', 'Active'], ['Feature flags', 'Active'], ['Rollout plan', 'Draft']]) {
 	await page.request.post(`${urls[0]}/api/items`, { data: { name, status }, failOnStatusCode: true });
 }
@@ -44,7 +47,8 @@ filming = false;
 await camera;
 writeFileSync(`${folder}/frames`, frames.join(''));
 
-await page.setViewportSize({ width: 1280, height: await page.evaluate(() => document.querySelector('#security').offsetTop) });
+await unfold();
+await page.fill('#benchmark [name="concurrency"]', '512');
 await page.fill('#benchmark [name="duration_secs"]', '5');
 await click(page, 'Start benchmark');
 await sees(page, '#benchmark .state', 'Finished');
@@ -58,5 +62,6 @@ await click(page, 'Make a deadlock');
 await sees(page, '#shell', 'would deadlock');
 await sees(page, '#shell', 'exit 0');
 await page.waitForSelector('#toast:empty');
+await unfold();
 await page.screenshot({ path: `${folder}/playground.png`, caret: 'initial' });
 await browser.close();
