@@ -142,8 +142,8 @@ static void ranges_merge(struct machine *machine)
 static void all_take(struct machine *machine)
 {
 	machine->series.moving.number = 0;
-	for (const struct node *node = NULL;
-		(node = node_after(machine->engine, node ? node->number : NODE_FILES));) {
+	for (const struct node *node = node_after(machine->engine, NODE_FILES); node;
+		node = node_after(machine->engine, node->number)) {
 		range_add(machine, (struct range){node->number, 0, node->size});
 		machine->starved |=
 			!trace_stamp(&machine->series, node->number, stamp_now(machine));

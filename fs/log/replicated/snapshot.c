@@ -184,8 +184,8 @@ static void series_pack(struct pack *pack, struct series *series)
 /* Returns true if the loaded files are those of the series. The engine's saved state must not bring further ones. */
 static bool files_are_traced(const struct machine *machine)
 {
-	for (const struct node *node = NULL;
-		(node = node_after(machine->engine, node ? node->number : NODE_FILES));)
+	for (const struct node *node = node_after(machine->engine, NODE_FILES); node;
+		node = node_after(machine->engine, node->number))
 		if (!trace_find(&machine->series, node->number))
 			return false;
 	return true;
