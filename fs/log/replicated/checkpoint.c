@@ -16,7 +16,6 @@
 #define SMALL_PARTS                                                                                \
 	8 /* a segment has parts of down to an eighth of the size, since commits queue behind them */
 #define FEW_PARTS 64 /* only a segment with more has larger ones */
-#define COMPACT_NS (60000 * MS)
 
 static void mark_write(const struct mark *mark, char *text)
 {
@@ -97,16 +96,6 @@ static size_t part_size_of(const struct cluster *cluster, size_t size)
 	return size / FEW_PARTS > least ? size / FEW_PARTS : least;
 }
 
-/* A compaction reads all keys of etcd, so not every segment is followed by one. */
-static bool compaction_is_due(const struct machine *machine)
-{
-	const struct stored *base = series_base(&machine->series);
-	const uint64_t work = machine->checkpoint_work + 1;
-
-	return !base || base->work / work != machine->series.work / work ||
-		base->time_ns / COMPACT_NS != machine->checkpoint.time_ns / COMPACT_NS;
-}
-
 /* The sender of the batch is the writer, since it was alive a moment ago. Without one, every host writes the same parts. */
 static void checkpoint_compute(struct cluster *cluster, const struct session *sender)
 {
@@ -128,7 +117,7 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 	store_end(cluster);
 	cluster->store.bytes = bytes;
 	cluster->store.segment = !machine_is_old(machine);
-	cluster->store.compacts = compaction_is_due(machine);
+	cluster->store.compacts = series_compacts(machine);
 	cluster->store.done = 0;
 	cluster->store.confirmed = false;
 	cluster->store.pointer.complete = complete;

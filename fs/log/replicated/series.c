@@ -10,6 +10,7 @@
 #define FILE_WORK 512   /* writing its attributes takes about as long as writing so many bytes */
 #define CLAIM_WORK 512  /* each segment has all claims, so they put the next one off */
 #define SEGMENT_PART 64 /* of machine::checkpoint_work; reading one more segment costs as much */
+#define COMPACT_NS (60000 * MS)
 #define REACH_NS (300000 * MS)
 
 static uint64_t used_of(const struct machine *machine, enum limit limit)
@@ -247,4 +248,14 @@ const struct stored *series_behind(const struct machine *machine, enum reach rea
 			return stored;
 	}
 	return NULL;
+}
+
+/* A compaction reads all keys of etcd, and large files make those many. */
+bool series_compacts(const struct machine *machine)
+{
+	const struct stored *base = series_base(&machine->series);
+	const uint64_t work = 1 + machine->checkpoint_work + files_cost(machine) / 4;
+
+	return !base || base->work / work != machine->series.work / work ||
+		base->time_ns / COMPACT_NS != machine->checkpoint.time_ns / COMPACT_NS;
 }

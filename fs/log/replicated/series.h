@@ -105,6 +105,9 @@ enum reach { REACH_OLDER = 1, REACH_KEPT };
 /* Returns the newest stored segment that lies so far back, or NULL. */
 const struct stored *series_behind(const struct machine *machine, enum reach reach);
 
+/* Returns true if the writer of the last checkpoint compacts etcd. */
+bool series_compacts(const struct machine *machine);
+
 /* segment.c */
 
 /* Writes the beginning of a segment: its floor, its base and its files. */
