@@ -83,7 +83,9 @@ function openStreams() {
 	follow('replication', onReplication, chain.lines.at(-1)?.seq);
 	// The feeds of all three origins may meet on one node. Guests rely on the probe, which leaves connections for clicks.
 	if (origin === location.origin) {
+		let received = 0;
 		follow('cluster', (status) => {
+			if (received++ === 0) return; // The first may be older than the probe's, and would move the feed back.
 			heardAt = Date.now();
 			onStatus(status);
 		});
