@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "loop.h"
 #include "replication.h"
 #include "request.h"
 #include "thread.h"
@@ -180,7 +179,7 @@ static void client_wait(void *data)
 	struct client *client = data;
 
 	client->ended = !next_batch(client) || !gate_still_admits(&client->caller);
-	loop_resume(client->connection);
+	MHD_resume_connection(client->connection);
 }
 
 static ssize_t client_read(void *data, uint64_t offset, char *buffer, size_t room)
@@ -194,7 +193,7 @@ static ssize_t client_read(void *data, uint64_t offset, char *buffer, size_t roo
 		MHD_suspend_connection(client->connection);
 		if (!web_work(client_wait, client)) {
 			client->ended = true;
-			loop_resume(client->connection);
+			MHD_resume_connection(client->connection);
 		}
 		return 0;
 	}

@@ -1,2 +1,2 @@
-playground_sources += files('audit.c', 'events.c', 'locks_api.c', 'loop.c', 'page.c', 'replication.c', 'reply.c', 'request.c',
+playground_sources += files('audit.c', 'events.c', 'locks_api.c', 'page.c', 'replication.c', 'reply.c', 'request.c',
   'router.c', 'site.c', 'job.c', 'thread.c', 'web.c')

@@ -26,7 +26,7 @@ struct http_request {
 	} headers[REPLY_HEADERS_MAX]; /* of the reply */
 	int header_count;
 	unsigned status;
-	struct MHD_Response *response; /* owned; the loop sends it */
+	struct MHD_Response *response; /* owned; the server's thread sends it */
 	bool begun;
 	_Atomic int holds; /* the handler, and each http_defer() */
 };

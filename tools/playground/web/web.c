@@ -10,7 +10,6 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "loop.h"
 #include "page.h"
 #include "request.h"
 #include "router.h"
@@ -35,7 +34,7 @@ void http_finish(struct http_request *request)
 	if (--request->holds > 0)
 		return;
 	gate_finish(request);
-	loop_resume(request->connection);
+	MHD_resume_connection(request->connection);
 }
 
 static void handle(void *data)
@@ -162,33 +161,27 @@ static int listen_on(uint32_t host, int port)
 	return -1;
 }
 
-/* Returns a server on that address, or NULL after printing why. */
-static struct MHD_Daemon *serve(const struct web_options *options, uint32_t host)
+/* One thread reads and writes all connections. It uses poll, where suspending one costs no system call. */
+static bool serve(const struct web_options *options, int fd)
 {
-	const int fd = listen_on(host, options->port);
-	struct MHD_Daemon *server;
-
-	if (fd < 0)
-		return NULL;
-	server = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
-		on_request, (void *)options, MHD_OPTION_LISTEN_SOCKET, fd,
-		MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
-		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_SECONDS, MHD_OPTION_NOTIFY_COMPLETED,
-		on_end, NULL, MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL,
-		MHD_OPTION_NOTIFY_CONNECTION, on_connection, NULL, MHD_OPTION_END);
-	if (!server)
-		fprintf(stderr,
-			"lokt-playground: cannot start the web server: %s; check `ulimit -a`\n",
-			strerror(errno));
-	return server;
+	if (MHD_start_daemon(MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0,
+		    NULL, NULL, on_request, (void *)options, MHD_OPTION_LISTEN_SOCKET, fd,
+		    MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
+		    MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_SECONDS,
+		    MHD_OPTION_NOTIFY_COMPLETED, on_end, NULL, MHD_OPTION_UNESCAPE_CALLBACK,
+		    unescape, NULL, MHD_OPTION_NOTIFY_CONNECTION, on_connection, NULL,
+		    MHD_OPTION_END))
+		return true;
+	fprintf(stderr, "lokt-playground: cannot start the web server: %s; check `ulimit -a`\n",
+		strerror(errno));
+	return false;
 }
 
 int web_main(const struct web_options *options)
 {
 	struct rlimit files;
 	sigset_t ending;
-	struct MHD_Daemon *servers[LOOP_SERVERS] = {0};
-	int received;
+	int fd, outer = -1, received;
 
 	sigemptyset(&ending);
 	sigaddset(&ending, SIGTERM);
@@ -200,10 +193,11 @@ int web_main(const struct web_options *options)
 		setrlimit(RLIMIT_NOFILE, &files);
 	}
 	site_start(options);
-	if (options->address && !(servers[1] = serve(options, options->address)))
+	if (options->address && (outer = listen_on(options->address, options->port)) < 0)
 		return EXIT_FAILURE;
-	if (!page_start(options) || !(servers[0] = serve(options, INADDR_LOOPBACK)) ||
-		!router_start(options) || !loop_start(servers))
+	if (!page_start(options) || (fd = listen_on(INADDR_LOOPBACK, options->port)) < 0 ||
+		!router_start(options) || !serve(options, fd) ||
+		(outer >= 0 && !serve(options, outer)))
 		return EXIT_FAILURE;
 	sigwait(&ending, &received);
 	_exit(EXIT_SUCCESS); /* threads that wait on the mount cannot be joined */
