@@ -1,5 +1,6 @@
 /* Decides when a segment is due, what it has, and which ones stay. See series.h. */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "core/rules/hosts.h"
 #include "core/state/node.h"
@@ -20,7 +21,7 @@ static uint64_t used_of(const struct machine *machine, enum limit limit)
 	return room.total - room.free;
 }
 
-static uint64_t files_cost(const struct machine *machine)
+uint64_t files_cost(const struct machine *machine)
 {
 	return used_of(machine, LIMIT_FILES) * FILE_COST + used_of(machine, LIMIT_SPACE) * 1024;
 }
@@ -80,14 +81,17 @@ void series_note(struct machine *machine, const struct record *record)
 	machine->starved |= !trace_stamp(&machine->series, change->node, stamp_now(machine));
 }
 
-/* A segment that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it. */
+/* A segment that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it.
+ * Growing files put it off too: it would only copy what the log has, and much of that is gone again soon. */
 uint64_t series_distance(const struct machine *machine)
 {
 	const uint64_t pending = machine->series.pending;
 	const uint64_t claims = used_of(machine, LIMIT_HOLDS) + used_of(machine, LIMIT_WAITERS) +
 		used_of(machine, LIMIT_LEASES) + used_of(machine, LIMIT_FREEZES);
+	const uint64_t files = files_cost(machine), before = machine->series.files;
+	const uint64_t grown = files > before ? files - before : 0;
 
-	return claims * CLAIM_WORK +
+	return claims * CLAIM_WORK + 2 * MIN(grown, machine->checkpoint_work) +
 		(pending ? machine->checkpoint_work + 2 * pending
 			 : machine->checkpoint_work / SEGMENTS);
 }
@@ -200,6 +204,7 @@ void series_seal(struct machine *machine, bool whole)
 	ranges_merge(machine);
 	series->floor = trace_oldest(series) ? trace_oldest(series)->stamp.count : machine->count;
 	series->work += machine->checkpoint.work;
+	series->files = files_cost(machine);
 }
 
 /* Removes the first bytes of an array. */

@@ -45,6 +45,7 @@ struct series {
 	struct text stored; /* of struct stored, the oldest first; the last one is the base */
 	uint64_t floor; /* the last segment needs none with a lower count; 0: there is none yet */
 	uint64_t work;  /* of all batches up to the last segment */
+	uint64_t files; /* files_cost() at that segment */
 	uint64_t cost;  /* of loading all segments that were ever stored, in bytes */
 	struct tree by_number, by_stamp; /* of struct trace; owned */
 	struct {
@@ -80,6 +81,9 @@ void trace_drop(struct series *series, uint64_t number);
 void trace_sum(struct machine *machine, const struct node *node, char sum[CHAIN_HEX + 1]);
 
 /* series.c */
+
+/* Returns about the bytes of all files in a segment. */
+uint64_t files_cost(const struct machine *machine);
 
 /* Notes that a range of a file changes. A truncation is an empty range at the new end. */
 void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint64_t to);

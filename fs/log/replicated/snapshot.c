@@ -247,6 +247,8 @@ bool machine_load(struct machine *machine, struct bytes bytes, struct bytes base
 		segments_read(machine, &pack, bases);
 	if (!pack.bad)
 		machine_pack(&pack, machine, segment);
+	if (segment)
+		machine->series.files = files_cost(machine);
 	return !pack.bad && segment != machine_is_old(machine) &&
 		(!segment || files_are_traced(machine));
 }
