@@ -1,7 +1,9 @@
-"""The client of items.sh: items.py MOUNT-OF-NODE-0 PORT PORT PORT"""
+"""The client of items.sh: items.py SUPERVISOR MOUNT-OF-NODE-0 PORT PORT PORT"""
 import http.client
 import json
 import os
+import signal
+import subprocess
 import sys
 import time
 from collections import namedtuple
@@ -9,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from urllib.parse import quote
 
-MOUNT, *PORTS = sys.argv[1:]
+SUPERVISOR, MOUNT, *PORTS = sys.argv[1:]
 NODES = range(3)
 ITEMS = "/api/items"
 ID = "abcdef01-2345-4678-89ab-cdef01234567"
@@ -207,6 +209,23 @@ def pause():
     becomes(True, lambda: get(2, ITEM + "/history") == get(0, ITEM + "/history"))
 
 
+def slow_scribe():
+    """The leader's web server stops while it has the lines of other nodes. They go on, and each line counts once."""
+    leader = get(0, "/_playground/cluster/status")["leader"] or 0
+    others = [node for node in NODES if node != leader]
+    server = int(subprocess.check_output(["pgrep", "-P", SUPERVISOR, "-x", f"lokt-web-{leader}"]))
+    version = call(leader, "PUT", ITEM, {"name": "slow"}).json["version"]
+    os.kill(server, signal.SIGSTOP)
+    try:
+        for version, node in enumerate(others, version + 1):
+            assert call(node, "PUT", ITEM, {"name": "slow"}).json["version"] == version
+    finally:
+        os.kill(server, signal.SIGCONT)
+    for version, node in enumerate([leader, leader, *others], version + 1):
+        assert call(node, "PUT", ITEM, {"name": "slow"}).json["version"] == version
+    becomes(2, lambda: len(os.listdir(FOLDER)))
+
+
 def full():
     def create(i, size):
         return call(i % 3, "POST", ITEMS, {"id": f"b{i:031}", "name": f"n{i}.", "metadata": "x" * size}).status
@@ -260,6 +279,6 @@ def kill():
     becomes(True, lambda: get(victim, ITEMS + "?limit=1000") == get(other, ITEMS + "?limit=1000"))
 
 
-for part in bad_input, life_of_an_item, search, races, events, interrupted_compaction, pause, full, kill:
+for part in bad_input, life_of_an_item, search, races, events, interrupted_compaction, slow_scribe, pause, full, kill:
     print(part.__name__, flush=True)
     part()

@@ -356,6 +356,9 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 	*compact=no* on a shared etcd. To remove a cluster, delete the prefix _lokt/NAME/_ and the key
 	_lokt/@checkpoints/NAME_. etcd has the contents of all files unencrypted.
 
+	Each member of etcd keeps its last *--snapshot-count* commits in memory, and 5000 more, whatever is compacted. The default is
+	100000 before etcd 3.6, which takes gigabytes if files are written often. Start etcd with *--snapshot-count=1000* then.
+
 *lokt status --hosts* and *lokt doctor* help to tell these failures apart:
 
 [[ *failure*

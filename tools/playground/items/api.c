@@ -7,6 +7,7 @@
 #include "news.h"
 #include "peers.h"
 #include "playground/web/http.h"
+#include "scribe.h"
 #include "writer.h"
 
 #define CHECK_WAIT_MS 1000
@@ -285,7 +286,8 @@ static bool items_start(const struct web_options *options)
 {
 	store_init(options->mount);
 	if (curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK)
-		return writer_start(&options->node_id) && news_start(options);
+		return scribe_start(options) && writer_start(&options->node_id) &&
+			news_start(options);
 	fputs("cannot serve items: libcurl does not start; check its installation\n", stderr);
 	return false;
 }

@@ -5,18 +5,23 @@
 #include <pthread.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
+#include "base/duration.h"
 #include "logfile.h"
 #include "migrate.h"
+#include "scribe.h"
 
 #define TRIES_MAX 20
 #define AFRESH_MAX 2
+#define LOOK_US 100
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct logfile items;
 static struct table table = {.room = TABLE_ROOM};
 static struct pendings *queue, *finished; /* during store_write() */
 static bool writing; /* the writer uses the descriptor without the mutex, so it must stay open */
+static bool untidy;  /* the log has a seal that no snapshot follows */
 static char sealed[ITEM_ID_SIZE]; /* the successor that store_compact() has named */
 static struct text snapshot;      /* of the table at that seal */
 
@@ -84,6 +89,44 @@ static int follow(void)
 	return err;
 }
 
+/* Reads until the first waiting line has its result, or is void. Returns false if that takes too long. */
+static bool result_await(void)
+{
+	for (const int64_t end_us = monotonic_us() + SCRIBE_WAIT_US;
+		file_read() == 0 && monotonic_us() < end_us;) {
+		if (*items.successor || !STAILQ_EMPTY(finished))
+			return true;
+		pthread_mutex_unlock(&mutex);
+		usleep(LOOK_US);
+		pthread_mutex_lock(&mutex);
+	}
+	return false;
+}
+
+/* A seal settles whether the scribe has appended the lines: they come before it, or are void. */
+static int lines_commit(const char *lines, size_t len)
+{
+	enum scribing scribing;
+	char name[ITEM_ID_SIZE];
+	int err;
+
+	pthread_mutex_unlock(&mutex);
+	scribing = scribe_ask(&items, lines, len);
+	pthread_mutex_lock(&mutex);
+	if (scribing == SCRIBE_DONE && result_await())
+		return 0;
+	untidy |= scribing != SCRIBE_UNASKED;
+	pthread_mutex_unlock(&mutex);
+	if (scribing == SCRIBE_UNASKED) {
+		err = logfile_append(&items, lines, len);
+	} else {
+		logfile_name_next(&items, name);
+		err = logfile_seal(&items, name);
+	}
+	pthread_mutex_lock(&mutex);
+	return err ? err : file_read();
+}
+
 /* The leading newline ends any unfinished line that another program has left. */
 static int append(void)
 {
@@ -96,11 +139,7 @@ static int append(void)
 		at = STAILQ_NEXT(at, link))
 		end = stpcpy(stpcpy(end, at->line), "\n");
 	writing = true;
-	pthread_mutex_unlock(&mutex);
-	err = logfile_append(&items, lines, (size_t)(end - lines));
-	pthread_mutex_lock(&mutex);
-	if (err == 0)
-		err = file_read();
+	err = lines_commit(lines, (size_t)(end - lines));
 	writing = false;
 	return err;
 }
@@ -145,12 +184,14 @@ void store_compact(size_t slack)
 
 	pthread_mutex_lock(&mutex);
 	file = items;
-	if (file.fd < 0 || *file.successor || (size_t)file.offset < table.bytes + slack) {
+	if (file.fd < 0 || *file.successor ||
+		(!untidy && (size_t)file.offset < table.bytes + slack)) {
 		pthread_mutex_unlock(&mutex);
 		return;
 	}
 	logfile_name_next(&file, name);
 	strcpy(sealed, name);
+	untidy = false;
 	pthread_mutex_unlock(&mutex);
 	logfile_seal(&file, name);
 	pthread_mutex_lock(&mutex);

@@ -11,10 +11,9 @@
 #include "playground/web/thread.h"
 
 #define TAG_AT 24 /* the last group of a random UUID tells this server's lines from others */
-#define SLACK_BYTES (4 << 20)
+#define SLACK_BYTES ((size_t)4 << 20)
 #define COMPACTOR_MS 100
-#define BEAT_US 3000
-#define GATHER_US 100
+#define GATHER_US 100 /* the longest wait for each line that is expected */
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER; /* never held during I/O */
 static pthread_cond_t filled = PTHREAD_COND_INITIALIZER;
@@ -44,8 +43,7 @@ static void gather(int expected)
 {
 	for (wanted = 1; arrived == 0;)
 		pthread_cond_wait(&filled, &mutex);
-	const int64_t end_us =
-		((monotonic_us() + (expected > 8) * expected * GATHER_US) / BEAT_US + 1) * BEAT_US;
+	const int64_t end_us = monotonic_us() + expected * GATHER_US;
 	const struct timespec end = {end_us / 1000000, end_us % 1000000 * 1000};
 
 	for (wanted = expected; arrived < wanted;)
@@ -89,8 +87,10 @@ static void *writer_main(void *unused)
 /* The nodes have different limits, so only one compacts, unless it is away or busy. */
 static void *compactor_main(void *node)
 {
+	const int id = *(const int *)node;
+
 	for (;; sleep_ms(COMPACTOR_MS))
-		store_compact(SLACK_BYTES + (size_t) * (int *)node * SLACK_BYTES / 2);
+		store_compact(SLACK_BYTES + SLACK_BYTES / 2 * id);
 	return NULL;
 }
 

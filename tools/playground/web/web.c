@@ -164,8 +164,8 @@ static int listen_on(uint32_t host, int port)
 /* One thread reads and writes all connections. It uses poll, where suspending one costs no system call. */
 static bool serve(const struct web_options *options, int fd)
 {
-	if (MHD_start_daemon(MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0,
-		    NULL, NULL, on_request, (void *)options, MHD_OPTION_LISTEN_SOCKET, fd,
+	if (MHD_start_daemon(MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
+		    on_request, (void *)options, MHD_OPTION_LISTEN_SOCKET, fd,
 		    MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
 		    MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_SECONDS,
 		    MHD_OPTION_NOTIFY_COMPLETED, on_end, NULL, MHD_OPTION_UNESCAPE_CALLBACK,
