@@ -101,11 +101,8 @@ static bool fields_take(struct http_request *request, const char *what, cJSON *l
 static cJSON *line_new(const char *op)
 {
 	cJSON *line = cJSON_CreateObject();
-	char now[ITEM_TIME_SIZE];
 
-	model_now(now);
 	allocated(cJSON_AddStringToObject(line, "op", op));
-	allocated(cJSON_AddStringToObject(line, "at", now));
 	return line;
 }
 

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
@@ -15,13 +16,18 @@
 #define TRIES_MAX 20
 #define AFRESH_MAX 2
 #define LOOK_US 100
+#define TAG_AT 24 /* the last group of a UUID is random enough */
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct logfile items;
 static struct table table = {.room = TABLE_ROOM};
 static struct pendings *queue, *finished; /* during store_write() */
 static bool writing; /* the writer uses the descriptor without the mutex, so it must stay open */
-static bool untidy;  /* the log has a seal that no snapshot follows */
+static struct {
+	char head[128];           /* its first line, which no other batch has */
+	int count, coming;        /* its other lines, and how many of them are read next */
+} batch;                          /* that the writer is committing */
+static bool untidy;               /* the log has a seal that no snapshot follows */
 static char sealed[ITEM_ID_SIZE]; /* the successor that store_compact() has named */
 static struct text snapshot;      /* of the table at that seal */
 
@@ -42,15 +48,17 @@ static void first_finish(int err)
 /* Lines after a seal do not come here. They stay in the queue and go to the next file. */
 static void line_apply(void *context, const char *line, const cJSON *json)
 {
-	struct pending *pending = queue ? STAILQ_FIRST(queue) : NULL;
 	const enum verdict verdict = table_apply(context, json);
 	const struct versions *history;
 
-	if (!pending || strcmp(pending->line, line) != 0)
+	if (batch.coming == 0) {
+		batch.coming = strcmp(line, batch.head) == 0 ? batch.count : 0;
 		return;
-	pending->verdict = verdict;
+	}
+	batch.coming--;
+	STAILQ_FIRST(queue)->verdict = verdict;
 	if ((history = table_find(context, model_text(json, "id"))))
-		pending->version = version_keep(history->at[history->count - 1]);
+		STAILQ_FIRST(queue)->version = version_keep(history->at[history->count - 1]);
 	first_finish(0);
 }
 
@@ -131,16 +139,21 @@ static int lines_commit(const char *lines, size_t len)
 static int append(void)
 {
 	static char lines[LOGFILE_APPEND_MAX];
-	char *end = stpcpy(lines, "\n");
+	char tag[ITEM_ID_SIZE], now[ITEM_TIME_SIZE], *end;
 	int err;
 
+	model_new_id(tag);
+	model_now(now);
+	sprintf(batch.head, "{\"op\":\"batch\",\"at\":\"%s\",\"tag\":\"%s\"}", now, tag + TAG_AT);
+	end = lines + sprintf(lines, "\n%s\n", batch.head);
 	for (const struct pending *at = STAILQ_FIRST(queue);
 		at && (size_t)(end - lines) + strlen(at->line) + 2 <= sizeof(lines);
-		at = STAILQ_NEXT(at, link))
+		at = STAILQ_NEXT(at, link), batch.count++)
 		end = stpcpy(stpcpy(end, at->line), "\n");
 	writing = true;
 	err = lines_commit(lines, (size_t)(end - lines));
 	writing = false;
+	batch.count = batch.coming = 0;
 	return err;
 }
 

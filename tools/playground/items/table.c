@@ -96,7 +96,7 @@ static enum verdict item_edit(struct table *table, const char *id, const struct 
 	const cJSON *line, long long number)
 {
 	struct version head = {.number = number, .seq = table->seq + 1};
-	const char *at = model_text(line, "at");
+	const char *own = model_text(line, "at"), *at = *own ? own : table->at;
 	enum verdict verdict;
 
 	strcpy(head.id, id);
@@ -170,7 +170,8 @@ enum verdict table_apply(struct table *table, const cJSON *line)
 	const cJSON *kept = strcmp(op, "keep") == 0 ? cJSON_GetObjectItem(line, "item") : NULL;
 	char id[ITEM_ID_SIZE];
 
-	if (strcmp(op, "start") == 0) {
+	if (strcmp(op, "batch") == 0 || strcmp(op, "start") == 0) {
+		version_time(table->at, model_text(line, "at"));
 		table->seq = MAX(table->seq, model_count(line, "seq"));
 		table->floor = MAX(table->floor, model_count(line, "floor"));
 		return ITEM_DONE;
@@ -207,7 +208,7 @@ void table_snapshot(const struct table *table, struct text *out)
 	text_u64(out, (uint64_t)table->seq);
 	text_put(out, ",\"floor\":");
 	text_u64(out, (uint64_t)table->floor);
-	text_put(out, "}\n");
+	text_printf(out, ",\"at\":\"%s\"}\n", table->at);
 	twalk_r(table->items, item_print, out);
 }
 
@@ -218,4 +219,5 @@ void table_clear(struct table *table)
 	table->items = NULL;
 	table->seq = table->floor = 0;
 	table->bytes = 0;
+	*table->at = '\0';
 }

@@ -26,6 +26,7 @@ struct table {
 	struct index index;
 	long long seq;                      /* the number of changes so far */
 	long long floor;                    /* the highest version of any deleted item */
+	char at[ITEM_TIME_SIZE];            /* the time of the last batch */
 	size_t bytes;                       /* about the size of a snapshot */
 	struct change recent[TABLE_RECENT]; /* by `seq` */
 };

@@ -2,7 +2,6 @@
 #include "writer.h"
 
 #include <pthread.h>
-#include <stdatomic.h>
 #include <string.h>
 
 #include "base/duration.h"
@@ -10,7 +9,6 @@
 #include "memory.h"
 #include "playground/web/thread.h"
 
-#define TAG_AT 24 /* the last group of a random UUID tells this server's lines from others */
 #define SLACK_BYTES ((size_t)4 << 20)
 #define COMPACTOR_MS 100
 #define GATHER_US 100 /* the longest wait for each line that is expected */
@@ -19,16 +17,11 @@ static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER; /* never held during I
 static pthread_cond_t filled = PTHREAD_COND_INITIALIZER;
 static struct pendings inbox = STAILQ_HEAD_INITIALIZER(inbox);
 static int arrived, wanted; /* lines in the inbox, and how many wake the thread */
-static char own_id[ITEM_ID_SIZE];
 
-void writer_submit(cJSON *line, struct pending *pending)
+void writer_submit(const cJSON *line, struct pending *pending)
 {
-	static atomic_ullong count;
-	char tag[ITEM_ID_SIZE];
 	bool wakes;
 
-	snprintf(tag, sizeof(tag), "%s%llx", own_id + TAG_AT, count++);
-	allocated(cJSON_AddStringToObject(line, "tag", tag));
 	pending->line = allocated(cJSON_PrintUnformatted(line));
 	pthread_mutex_lock(&mutex);
 	STAILQ_INSERT_TAIL(&inbox, pending, link);
@@ -96,6 +89,5 @@ static void *compactor_main(void *node)
 
 bool writer_start(const int *node)
 {
-	model_new_id(own_id);
 	return web_thread(writer_main, NULL) && web_thread(compactor_main, node);
 }

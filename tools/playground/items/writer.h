@@ -7,8 +7,8 @@
 /* Starts the thread, and one that compacts the log. `node` is this one's id. Returns false after printing why. */
 bool writer_start(const int *node);
 
-/* Adds a tag to a line and queues it. It never blocks. The thread calls `pending->done` with the
+/* Queues a line. It never blocks. The thread calls `pending->done` with the
  * result, which then owns `pending->version`. */
-void writer_submit(cJSON *line, struct pending *pending);
+void writer_submit(const cJSON *line, struct pending *pending);
 
 #endif

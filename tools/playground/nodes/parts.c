@@ -34,6 +34,7 @@ static void etcd_environment(void)
 	}
 	setenv("GOGC", "400", 1);
 	setenv("GOMEMLIMIT", "400MiB", 1);
+	setenv("GOMAXPROCS", "1", 1); /* three members share the CPUs, and idle threads spin */
 }
 
 /* The JSON gateway is off, because any web page in the user's browser could call it. */
