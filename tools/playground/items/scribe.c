@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
@@ -17,7 +18,7 @@
 #include "playground/web/thread.h"
 
 #define SHARE_BYTES (LOGFILE_APPEND_MAX / NODES) /* more lines are worth a commit of their own */
-#define ROUND_US 2000   /* the scribe waits so long for the nodes of its last round */
+#define ROUND_US 5000                            /* the longest wait for more nodes */
 #define SHUN_US 2000000 /* a scribe that has failed is not asked for so long */
 
 struct round {
@@ -80,19 +81,22 @@ static void round_add(struct round *round)
 	round->len += (size_t)len - ITEM_ID_SIZE;
 }
 
+/* A round waits for as many nodes as the last one had, for a microsecond for each of its bytes. */
 static void *scribe_main(void *unused)
 {
 	static struct round round;
 
-	for (int expected = 0;;) {
+	for (int64_t expected = 0, wait_us = 0;; expected += is_readable(inlet, 0)) {
 		while (round.count == 0)
 			round_add(&round);
-		for (const int64_t end_us = monotonic_us() + ROUND_US; round.count < NODES &&
-			is_readable(inlet, round.count < expected ? end_us - monotonic_us() : 0);)
+		const int64_t end_us = monotonic_us() + wait_us;
+
+		while (round.count < NODES &&
+			is_readable(inlet, round.count < expected ? end_us - monotonic_us() : 0))
 			round_add(&round);
 		expected = round.count;
+		wait_us = MIN((int64_t)round.len, ROUND_US);
 		round_end(&round);
-		expected += is_readable(inlet, 0);
 	}
 	return unused;
 }

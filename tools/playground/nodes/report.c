@@ -102,7 +102,8 @@ static _Noreturn void *mount_watch(void *argument)
 	struct board_node *node = argument;
 	struct mount_report report = report_mount(own_id);
 
-	for (;; sleep_ms(REPORT_MS - monotonic_ms() % REPORT_MS)) {
+	/* Between the samples of the members, so that each burst of work is short. */
+	for (;; sleep_ms(REPORT_MS - (monotonic_ms() + REPORT_MS / 2) % REPORT_MS)) {
 		mount_sample(&report);
 		copies_write(&node->mount_count, node->mounts, &report, sizeof(report));
 	}

@@ -4,7 +4,7 @@
 
 #include "board.h"
 
-/* The interval of the samples. All nodes sample at its multiples, so their numbers compare. */
+/* The interval of the samples. All nodes sample at the same moments, so their numbers compare. */
 #define REPORT_MS 200
 
 /* Starts the threads that report on node `id`. Returns false if it cannot. */
