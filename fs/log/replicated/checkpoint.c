@@ -5,6 +5,7 @@
  * The same transaction appends a BATCH_STORED, so all hosts know on which segment the next one can build. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "replica.h"
 
@@ -14,7 +15,7 @@
 #define NO_HISTORY (1ULL << 62) /* a revision that etcd never reaches */
 #define LEAST_PART 256          /* bytes */
 #define SMALL_PARTS                                                                                \
-	8 /* a segment has parts of down to an eighth of the size, since commits queue behind them */
+	32 /* a segment has parts of down to this fraction of the size, since commits queue behind them */
 #define FEW_PARTS 64 /* only a segment with more has larger ones */
 
 static void mark_write(const struct mark *mark, char *text)
@@ -89,9 +90,9 @@ static void step_begin(struct cluster *cluster, int step)
 
 static size_t part_size_of(const struct cluster *cluster, size_t size)
 {
-	const size_t most = cluster->config.part_size, least = most / SMALL_PARTS;
+	const size_t most = cluster->config.part_size, least = MAX(most / SMALL_PARTS, LEAST_PART);
 
-	if (machine_is_old(cluster->machine) || size / FEW_PARTS > most || least < LEAST_PART)
+	if (machine_is_old(cluster->machine) || size / FEW_PARTS > most || least > most / 8)
 		return most;
 	return size / FEW_PARTS > least ? size / FEW_PARTS : least;
 }
@@ -130,7 +131,7 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 static void switch_end(struct cluster *cluster)
 {
 	store_end(cluster);
-	cut_begin(cluster, &cluster->store.pointer, cluster->store.kept, cluster->store.compacts);
+	cut_begin(cluster);
 }
 
 /* The watch may be faster than the reply to the switch. */
@@ -252,6 +253,8 @@ static void older_choose(struct cluster *cluster, const struct pointer *found)
 	const struct stored *kept = series_behind(cluster->machine, REACH_KEPT);
 	struct pointer *own = &cluster->store.pointer;
 
+	cluster->store.span =
+		cluster->store.segment ? own->newer.revision - found->newer.revision : 0;
 	if (!cluster->store.segment) {
 		own->older = found->newer;
 		cluster->store.floor = own->older.count;
@@ -267,6 +270,14 @@ static void older_choose(struct cluster *cluster, const struct pointer *found)
 	cluster->store.kept = kept ? kept->mark.revision : 0;
 }
 
+/* A small segment lets commits pass between its parts, as long as it keeps up with them. */
+static bool has_time(const struct cluster *cluster)
+{
+	return cluster->store.segment && !cluster->leaving &&
+		cluster->store.pointer.newer.part_size < cluster->config.part_size &&
+		cluster->machine->checkpoint.work < cluster->store.done;
+}
+
 void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	const struct mark *own = &cluster->store.pointer.newer;
@@ -274,7 +285,8 @@ void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
 
 	if (cluster->store.step == STORE_PARTS) {
 		cluster->store.done += part_len(cluster);
-		step_begin(cluster, part_len(cluster) ? STORE_PARTS : STORE_READ);
+		cluster->store.step = part_len(cluster) ? STORE_PARTS : STORE_READ;
+		errand_begin(cluster, &cluster->store.errand, has_time(cluster) ? YIELD_NS : 0);
 	} else if (cluster->store.step == STORE_SWITCH) {
 		switch_end(cluster);
 	} else if (!pointer_read(&found, reply) || found.newer.count < own->count) {

@@ -2,9 +2,13 @@
  *
  * A batch that was long on its way has an earlier key than its place in the log. If the range has such a one that is still
  * needed, nothing is deleted, and the next attempt leaves a wider margin. */
+#include <sys/param.h>
+
 #include "replica.h"
 
-#define FIRST_MARGIN 8      /* revisions */
+#define FIRST_MARGIN 8 /* revisions */
+#define SLICE 64       /* revisions; etcd does nothing else while it deletes their entries */
+#define SLICES_MAX 32
 #define CUT_BYTES (1 << 20) /* deleting entries takes at most as long as moving so many */
 
 static void cut_continue(struct cluster *cluster, bool done)
@@ -18,18 +22,25 @@ static void cut_continue(struct cluster *cluster, bool done)
 	}
 }
 
-void cut_begin(
-	struct cluster *cluster, const struct pointer *pointer, uint64_t revision, bool compacts)
+void cut_begin(struct cluster *cluster)
 {
-	pointer_write(pointer, cluster->cut.pointer);
-	cluster->cut.revision = revision;
+	pointer_write(&cluster->store.pointer, cluster->cut.pointer);
+	cluster->cut.revision = cluster->store.kept;
 	cluster->cut.margin = FIRST_MARGIN;
-	cluster->cut.compacts |= compacts;
+	cluster->cut.slices = MIN(cluster->store.span / SLICE, SLICES_MAX);
+	cluster->cut.compacts |= cluster->store.compacts;
+	if (FIRST_MARGIN + cluster->cut.slices * SLICE >= cluster->cut.revision)
+		cluster->cut.slices = 0;
 	cut_continue(cluster, false);
 }
 
 void cut_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
+	if (cluster->cut.slices > 0) {
+		cluster->cut.slices--;
+		errand_begin(cluster, &cluster->cut.errand, YIELD_NS);
+		return;
+	}
 	cluster->cut.margin *= 4;
 	cut_continue(cluster, reply->succeeded);
 }
@@ -44,7 +55,7 @@ void cut_run(struct cluster *cluster)
 	struct etcd_call call = txn_guarded(cluster);
 
 	entry_key(cluster, 0, 0, from);
-	entry_key(cluster, revision - cluster->cut.margin, 0, to);
+	entry_key(cluster, revision - cluster->cut.margin - cluster->cut.slices * SLICE, 0, to);
 	call.compares[2] = (struct etcd_compare){
 		cluster->pointer_key, ETCD_VALUE_IS, .value = cluster->cut.pointer};
 	call.compares[3] =

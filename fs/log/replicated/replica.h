@@ -8,8 +8,9 @@
 #include "machine.h"
 
 #define KEY_ROOM 160
-#define CHARTER_LEN 64 /* bytes of the value of the key "id" */
-#define CHAINS 1024    /* batches after which this host's chain is kept, to compare */
+#define CHARTER_LEN 64     /* bytes of the value of the key "id" */
+#define YIELD_NS (10 * MS) /* between two calls of a checkpoint that would hold up commits */
+#define CHAINS 1024        /* batches after which this host's chain is kept, to compare */
 
 /* A call that is repeated at one member after another until it has a reply. */
 struct errand {
@@ -175,6 +176,7 @@ struct cluster {
 			kept; /* the count of the first checkpoint, and the revision of the first entry, that stay */
 		bool segment, compacts;
 		bool confirmed;
+		uint64_t span; /* revisions since the checkpoint before; 0 under the first rules */
 		uint64_t computed; /* as report::checkpoint */
 	} store;
 
@@ -184,6 +186,7 @@ struct cluster {
 			[POINTER_ROOM]; /* nothing is deleted once the pointer has another value */
 		uint64_t revision;      /* of the first entry that stays */
 		uint64_t margin;        /* revisions before it, whose entries stay too */
+		uint64_t slices;        /* that are deleted one by one before the last attempt */
 		bool compacts;
 	} cut;
 
@@ -453,9 +456,8 @@ void compaction_run(struct cluster *cluster);
 
 /* cut.c */
 
-/* Deletes the entries before a revision, now that this host has stored the pointer. `compacts`: it then compacts etcd. */
-void cut_begin(
-	struct cluster *cluster, const struct pointer *pointer, uint64_t revision, bool compacts);
+/* Deletes the entries that the checkpoint in cluster::store has made unnecessary. */
+void cut_begin(struct cluster *cluster);
 
 void cut_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void cut_run(struct cluster *cluster);
