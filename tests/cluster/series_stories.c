@@ -125,9 +125,13 @@ static void parts_delete(uint64_t count)
 /* The first parts vanish while the others are on their way, as in a restore. */
 static void a_segment_has_no_hole(uint64_t file)
 {
-	const int64_t revision = store.revision;
+	const uint64_t count = observer->checkpoint.count;
+	int64_t revision = store.revision;
 
 	written(0, file, 0, LARGE);
+	expect(observer->checkpoint.count == count); /* growth puts it off */
+	for (; observer->checkpoint.count == count; written(0, file, 0, LARGE))
+		revision = store.revision;
 	await(SECOND, store.revision > revision + 20);
 	expect(newest().count < observer->checkpoint.count);
 	parts_delete(observer->checkpoint.count);
