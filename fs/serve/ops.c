@@ -6,7 +6,9 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 
+#include "core/base/renewal.h"
 #include "fs/engine/removed.h"
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
@@ -208,6 +210,21 @@ static void op_write(fuse_req_t req, fuse_ino_t ino, const char *buf, size_t siz
 		refuse_inode(req, handle ? EBADF : ESTALE, DEED_OPEN, ino);
 }
 
+static void op_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned command, void *address,
+	struct fuse_file_info *fi, unsigned flags, const void *text, size_t size, size_t room)
+{
+	struct daemon *daemon = daemon_of(req);
+	struct handle *handle = command == RENEWAL_IOCTL ? handle_find(daemon, fi->fh) : NULL;
+
+	(void)ino, (void)address, (void)flags, (void)room;
+	daemon->call.ioctl = true;
+	if (handle && handle->type->renew && size == RENEWAL_SIZE)
+		handle->type->renew(daemon, handle, req, text, strnlen(text, size));
+	else
+		fuse_reply_err(req, ENOTTY);
+	daemon->call.ioctl = false;
+}
+
 static void op_poll(
 	fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct fuse_pollhandle *poll)
 {
@@ -323,6 +340,7 @@ const struct fuse_lowlevel_ops ops_table = {
 	.statfs = op_statfs,
 	.access = op_access,
 	.create = op_create,
+	.ioctl = op_ioctl,
 	.poll = op_poll,
 	.readlink = op_readlink,
 	.fsync = op_fsync,

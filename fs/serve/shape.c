@@ -78,6 +78,7 @@ static bool lengths_ok(uint32_t opcode, const void *body, size_t left)
 {
 	switch (opcode) {
 	case FUSE_WRITE: return ((const struct fuse_write_in *)body)->size <= left;
+	case FUSE_IOCTL: return ((const struct fuse_ioctl_in *)body)->in_size <= left;
 	case FUSE_BATCH_FORGET:
 		return ((const struct fuse_batch_forget_in *)body)->count <=
 			left / sizeof(struct fuse_forget_one);

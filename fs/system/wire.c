@@ -88,6 +88,7 @@ static bool is_named(uint32_t opcode)
 	case FUSE_OPENDIR:
 	case FUSE_CREATE:
 	case FUSE_WRITE:
+	case FUSE_IOCTL:
 	case FUSE_SETATTR:
 	case FUSE_MKNOD:
 	case FUSE_MKDIR:

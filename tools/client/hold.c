@@ -9,12 +9,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "core/base/renewal.h"
 #include "mount.h"
 
 /* Reads the line of the hold, with its token and TTL, into `line` too. As hold_look(). */
@@ -49,6 +51,23 @@ static int64_t grant_age_ms(const char *line, int64_t start_ms)
 	return age >= 0 && age < most ? age : most;
 }
 
+/* Opens a file for reading and writing, or only for reading in a read-only view of the mount. */
+static int view_open(const char *path)
+{
+	const int fd = open(path, O_RDWR | O_CLOEXEC);
+
+	return fd < 0 && errno == EROFS ? open(path, O_RDONLY | O_CLOEXEC) : fd;
+}
+
+/* Sends a renewal to such a file. Returns 0 or an errno: EROFS if the daemon is too old for the view. */
+static int renewal_send(int fd, const char text[RENEWAL_SIZE])
+{
+	if (write(fd, text, strlen(text)) >= 0 ||
+		(errno == EBADF && ioctl(fd, RENEWAL_IOCTL, text) == 0))
+		return 0;
+	return errno == ENOTTY ? EROFS : errno;
+}
+
 int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
 	const volatile sig_atomic_t *stop)
 {
@@ -60,11 +79,14 @@ int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
 	if (err)
 		return err;
 	do {
-		hold->fd = open(path, O_RDWR | O_CLOEXEC);
+		hold->fd = view_open(path);
 	} while (hold->fd < 0 && errno == EINTR && !(stop && *stop));
 	if (hold->fd < 0)
 		return errno;
 	err = hold_read(hold, line);
+	/* A job must not begin if it cannot be renewed. */
+	if (!err && hold->ttl_ms && (fcntl(hold->fd, F_GETFL) & O_ACCMODE) == O_RDONLY)
+		err = hold_renew(hold);
 	if (err)
 		hold_drop(hold);
 	else
@@ -74,30 +96,28 @@ int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
 
 int hold_renew(struct hold *hold)
 {
-	static const char command[] = "renew";
-	int64_t now = monotonic_ms();
+	static const char command[RENEWAL_SIZE] = "renew";
+	const int64_t now = monotonic_ms();
+	const int err = renewal_send(hold->fd, command);
 
-	if (write(hold->fd, command, sizeof(command) - 1) < 0)
-		return errno;
-	hold->since_ms = now;
-	return 0;
+	if (err == 0)
+		hold->since_ms = now;
+	return err;
 }
 
 int hold_renew_name(const struct mount *mount, const char *name, int64_t ttl_ms)
 {
-	char path[PATH_MAX], text[NAME_MAX + 32];
-	int err = mount_path(mount, "", "renew", path), fd, len;
+	char path[PATH_MAX], text[RENEWAL_SIZE] = "";
+	int err = mount_path(mount, "", "renew", path), fd;
 
 	if (err)
 		return err;
-	fd = open(path, O_WRONLY | O_CLOEXEC);
-	if (fd < 0)
+	if ((fd = view_open(path)) < 0)
 		return errno;
-	len = snprintf(text, sizeof(text), "%s", name);
+	text_append(text, sizeof(text), "%s", name);
 	if (ttl_ms != DURATION_UNSET)
-		len += snprintf(text + len, sizeof(text) - (size_t)len, " %" PRId64 "ms", ttl_ms);
-	if (write(fd, text, (size_t)len) != len)
-		err = errno;
+		text_append(text, sizeof(text), " %" PRId64 "ms", ttl_ms);
+	err = renewal_send(fd, text);
 	close(fd);
 	return err;
 }

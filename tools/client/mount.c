@@ -197,7 +197,7 @@ char *mount_why(const struct mount *mount)
 void mount_settle(const struct mount *mount)
 {
 	char path[PATH_MAX];
-	int fd = mount_path(mount, "", "renew", path) == 0 ? open(path, O_WRONLY | O_CLOEXEC) : -1;
+	int fd = mount_path(mount, "", "renew", path) == 0 ? open(path, O_RDONLY | O_CLOEXEC) : -1;
 
 	if (fd >= 0)
 		close(fd);

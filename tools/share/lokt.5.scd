@@ -339,6 +339,11 @@ grant has ended. *EPERM*: it is a lease, a hold of another host, or one that the
 
 *lokt import* writes JSON objects to *renew*, which only root, the mount's owner and an admin may do.
 
+A read-only view of the mount, as under systemd's *DynamicUser=* or *ProtectSystem=strict*, allows no
+write. A lock can still be opened for reading. *ioctl*(2) with _\_IOW('L', 0xe1, char[320])_ then does
+what a write of that text does, on the hold or on *renew*. *lokt guard* and *lokt renew* use it. Leases,
+freezes and breaks need *ReadWritePaths=*.
+
 # FREEZES
 
 *echo 10s > freezes/deploy* refuses every new hold on _deploy_, by open or by lease, until the TTL

@@ -33,6 +33,7 @@ struct call {
 	uint64_t claim;    /* the id of that grant's claim */
 	struct carry_request noted; /* what a new server needs to know of it */
 	int32_t opener;             /* of a close: a thread that has sent an open since, or 0 */
+	bool ioctl;                 /* it is an ioctl(2), whose reply has a form of its own */
 	bool cached;    /* of a read: it fills the page cache, for sendfile(2) or a mapping */
 	bool caught_up; /* it has waited for the closes before it */
 	bool behind;    /* the host could not catch up for it, see lagging.h */

@@ -19,6 +19,9 @@ struct handle_type {
 		off_t offset, int flags);
 	void (*write)(struct daemon *daemon, struct handle *handle, fuse_req_t req,
 		const char *data, size_t size);
+	/* The same for the text of RENEWAL_IOCTL. It replies by refuse() or request_command(). */
+	void (*renew)(struct daemon *daemon, struct handle *handle, fuse_req_t req,
+		const char *data, size_t size);
 	/* What is ready, as poll(2) says it; takes over `poll`, which may be NULL. */
 	unsigned (*poll)(
 		struct daemon *daemon, struct handle *handle, struct fuse_pollhandle *poll);

@@ -175,6 +175,7 @@ void requests_promise(void *context, const struct effects *fx, uint64_t seq)
 struct command {
 	struct request request;
 	uint64_t unique;
+	bool ioctl;
 	struct asked asked; /* its texts are below */
 	char texts[];
 };
@@ -191,7 +192,9 @@ static void command_done(struct daemon *daemon, struct request *request, enum er
 	fuse_req_t req = request_take(request);
 
 	(void)daemon;
-	if (err == OK && command->asked.size > 0)
+	if (err == OK && command->ioctl)
+		fuse_reply_ioctl(req, 0, NULL, 0);
+	else if (err == OK && command->asked.size > 0)
 		fuse_reply_write(req, command->asked.size);
 	else
 		refuse(req, errno_of(err), &command->asked);
@@ -227,6 +230,7 @@ void request_command(
 		free(command);
 		return;
 	}
+	command->ioctl = daemon->call.ioctl;
 	if (request_promised(daemon)) { /* it was done, and the server died before it said so */
 		request_init(&command->request, req, &command_type);
 		command_done(daemon, &command->request, OK);

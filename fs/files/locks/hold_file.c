@@ -352,6 +352,7 @@ void holds_unbind(struct daemon *daemon)
 static const struct handle_type hold_type = {
 	.read = hold_read,
 	.write = hold_write,
+	.renew = hold_write,
 	.poll = hold_poll,
 	.release = hold_release,
 };

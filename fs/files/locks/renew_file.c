@@ -116,7 +116,7 @@ static void renew_release(struct daemon *daemon, struct handle *handle)
 }
 
 static const struct handle_type renew_type = {
-	.read = renew_read, .write = command_write, .release = renew_release};
+	.read = renew_read, .write = command_write, .renew = renew_write, .release = renew_release};
 
 void renew_open(struct daemon *daemon, fuse_req_t req)
 {

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# guard on a read-only view of the mount, as in a service with ProtectSystem=strict.
+. "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
+need unshare
+unshare -m true 2>/dev/null || skip "no mount namespace can be made"
+
+# shellcheck disable=SC2119 # no options
+lokt_start
+export LOKT_MOUNT=$M
+# shellcheck disable=SC2016 # the inner shell expands it
+inside() { unshare -m sh -c 'mount -i -o remount,bind,ro "$LOKT_MOUNT" && exec "$@"' - "$@"; }
+
+check "a job runs" inside "$LOKT" guard plain -n -- "$LOKT" exists plain
+# shellcheck disable=SC2016
+check "its TTL is renewed" inside "$LOKT" guard long --ttl 3s -- sh -c \
+	'until [ "$(grep -c "\"event\":\"renew\"" "$LOKT_MOUNT/audit.jsonl")" -ge 3 ]; do sleep 0.2; done'
+check "a job renews by name" inside "$LOKT" guard named --ttl 1m -- "$LOKT" renew named --ttl 1h
+inside "$LOKT" lock lease 1m 2>"$T/said" && fail "a lease is taken"
+check "the refusal names the remedy" grep -q "ReadWritePaths=$M" "$T/said"
+check "a write renews as before" "$LOKT" guard outside --ttl 1m -- "$LOKT" renew outside
