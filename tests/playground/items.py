@@ -61,10 +61,13 @@ def last_file():
 
 
 def compacted():
-    """Writes until a compaction has left only a snapshot and its successor, which is far from the next one."""
+    """Writes until a compaction has removed the present files, and the next one is far."""
+    before = set(os.listdir(FOLDER))
+
     def done():
         try:
-            if len(os.listdir(FOLDER)) == 2 and os.stat(last_file()).st_size < 1 << 20:
+            sizes = {name: os.stat(f"{FOLDER}/{name}").st_size for name in os.listdir(FOLDER)}
+            if sum(sizes.values()) < 2 << 20 and before & sizes.keys() == {"log.jsonl"}:
                 return True
         except OSError:  # a compaction is under way
             pass
@@ -201,7 +204,7 @@ def pause():
     call(0, "POST", "/_playground/cluster/pause/2")
     becomes(None, lambda: get(0, ITEM + "/replication")["nodes"][2]["version"])
     before = set(os.listdir(FOLDER))
-    while len(before & set(os.listdir(FOLDER))) > 1:
+    while before & set(os.listdir(FOLDER)) != {"log.jsonl"}:
         list(pool.map(lambda i: call(i % 2, "PUT", ITEM, {"metadata": "z" * 16000}), range(50)))
     call(0, "POST", "/_playground/cluster/restart/2")
     becomes(200, lambda: call(2, "PUT", ITEM, {"name": "awake"}).status)
@@ -223,7 +226,7 @@ def slow_scribe():
         os.kill(server, signal.SIGCONT)
     for version, node in enumerate([leader, leader, *others], version + 1):
         assert call(node, "PUT", ITEM, {"name": "slow"}).json["version"] == version
-    becomes(2, lambda: len(os.listdir(FOLDER)))
+    compacted()
 
 
 def full():

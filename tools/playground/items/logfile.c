@@ -13,8 +13,9 @@
 
 #define LINES ".jsonl"
 #define DRAFT ".draft"
-#define SEAL "\n{\"op\":\"seal\",\"next\":\"%s\"}\n"
-#define FIRST_READ (16 * 1024) /* the kernel pins every page of the buffer, so it is small */
+#define SEAL "\n{\"op\":\"seal\",\"next\":\"%s\",\"compacts\":%s}\n"
+#define SEAL_WEIGHT (64 * 1024) /* so that many short files are compacted too */
+#define FIRST_READ (16 * 1024)  /* the kernel pins every page of the buffer, so it is small */
 
 void logfile_init(struct logfile *log, const char *mount, const char *below)
 {
@@ -114,10 +115,15 @@ static void line_read(struct logfile *log, const char *line,
 	errno = 0;
 	if (!(json = cJSON_ParseWithOpts(line, NULL, true)) && errno == ENOMEM)
 		allocated(json);
+	log->weight += strlen(line);
 	if (strcmp(model_text(json, "op"), "seal") != 0)
 		each(context, line, json);
 	else if (!model_id(model_text(json, "next"), log->successor))
 		log->successor[0] = '\0';
+	else if (cJSON_IsTrue(cJSON_GetObjectItem(json, "compacts")))
+		log->weight = 0;
+	else
+		log->weight += SEAL_WEIGHT;
 	cJSON_Delete(json);
 }
 
@@ -153,14 +159,14 @@ void logfile_name_next(const struct logfile *log, char name[ITEM_ID_SIZE])
 	name_make(number_of(log->name) + 1, name);
 }
 
-int logfile_seal(const struct logfile *log, const char *name)
+int logfile_seal(const struct logfile *log, const char *name, bool compacts)
 {
 	char path[PATH_MAX], line[128];
 	int err;
 
-	snprintf(line, sizeof(line), SEAL, name);
+	snprintf(line, sizeof(line), SEAL, name, compacts ? "true" : "false");
 	if ((err = file_write(path_of(log, name, LINES, path), O_CREAT, NULL, 0)) ||
-		(err = file_write(path_of(log, name, DRAFT, path), O_CREAT, NULL, 0)))
+		(compacts && (err = file_write(path_of(log, name, DRAFT, path), O_CREAT, NULL, 0))))
 		return err;
 	return file_write(path_of(log, log->name, LINES, path), O_APPEND, line, strlen(line));
 }
@@ -193,7 +199,7 @@ int logfile_replace(const struct logfile *log, const char *name, struct text *sn
 	char from[PATH_MAX], to[PATH_MAX];
 	int err;
 
-	text_printf(snapshot, SEAL, name);
+	text_printf(snapshot, SEAL, name, "true");
 	if (snapshot->failed)
 		return ENOMEM;
 	if ((err = file_write(path_of(log, name, DRAFT, from), 0, snapshot->data, snapshot->len)) ||

@@ -23,6 +23,7 @@ struct logfile {
 	int fd;                       /* -1 while it is closed */
 	off_t offset;                 /* the end of the last line that was read */
 	char successor[ITEM_ID_SIZE]; /* from the first seal, or empty */
+	size_t weight; /* about the bytes that were read since the seal of a compaction */
 };
 
 /* Names a log in files/items. `below` is "", or a slash and a folder in there. */
@@ -48,8 +49,8 @@ int logfile_append(const struct logfile *log, const char *lines, size_t len);
 /* Makes up the name of a successor. */
 void logfile_name_next(const struct logfile *log, char name[ITEM_ID_SIZE]);
 
-/* Creates that successor and an empty draft of the next first file. Then appends the seal. It does not use `log->fd`. */
-int logfile_seal(const struct logfile *log, const char *name);
+/* Creates that successor, and for a compaction an empty draft of the next first file. Then appends the seal. It does not use `log->fd`. */
+int logfile_seal(const struct logfile *log, const char *name, bool compacts);
 
 /* Makes a snapshot of all lines before that seal the first file, and removes the files that it replaces.
  * Fails with ENOENT if a later snapshot has come first. */

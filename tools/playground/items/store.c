@@ -27,7 +27,6 @@ static struct {
 	char head[128];           /* its first line, which no other batch has */
 	int count, coming;        /* its other lines, and how many of them are read next */
 } batch;                          /* that the writer is committing */
-static bool untidy;               /* the log has a seal that no snapshot follows */
 static char sealed[ITEM_ID_SIZE]; /* the successor that store_compact() has named */
 static struct text snapshot;      /* of the table at that seal */
 
@@ -123,13 +122,12 @@ static int lines_commit(const char *lines, size_t len)
 	pthread_mutex_lock(&mutex);
 	if (scribing == SCRIBE_DONE && result_await())
 		return 0;
-	untidy |= scribing != SCRIBE_UNASKED;
 	pthread_mutex_unlock(&mutex);
 	if (scribing == SCRIBE_UNASKED) {
 		err = logfile_append(&items, lines, len);
 	} else {
 		logfile_name_next(&items, name);
-		err = logfile_seal(&items, name);
+		err = logfile_seal(&items, name, false);
 	}
 	pthread_mutex_lock(&mutex);
 	return err ? err : file_read();
@@ -197,16 +195,14 @@ void store_compact(size_t slack)
 
 	pthread_mutex_lock(&mutex);
 	file = items;
-	if (file.fd < 0 || *file.successor ||
-		(!untidy && (size_t)file.offset < table.bytes + slack)) {
+	if (file.fd < 0 || *file.successor || file.weight < table.bytes + slack) {
 		pthread_mutex_unlock(&mutex);
 		return;
 	}
 	logfile_name_next(&file, name);
 	strcpy(sealed, name);
-	untidy = false;
 	pthread_mutex_unlock(&mutex);
-	logfile_seal(&file, name);
+	logfile_seal(&file, name, true);
 	pthread_mutex_lock(&mutex);
 	follow();
 	lines = snapshot;

@@ -25,7 +25,7 @@ void store_init(const char *mount);
 /* Commits the first lines of `queue`, or fails all, and moves those to `finished`. Only one thread may call it. */
 void store_write(struct pendings *queue, struct pendings *finished);
 
-/* Replaces the log with a snapshot, if its last file is `slack` bytes larger than one. Writes go on meanwhile.
+/* Replaces the log with a snapshot, if it has grown by the size of one and `slack` bytes. Writes go on meanwhile.
  * After an error the next compaction does the work. Only one thread may call it. */
 void store_compact(size_t slack);
 
