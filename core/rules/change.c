@@ -141,8 +141,10 @@ struct room change_room(const struct engine *engine, uint32_t uid, enum limit li
 {
 	const struct limits *limits = &engine->settings.limits;
 	const struct tree_node *node = tree_find(&engine->users, &uid);
-	const uint32_t has = node ? container_of(node, struct user, by_uid)->has[limit] : 0;
-	const uint32_t all = engine->has[limit];
+	const struct user *user = node ? container_of(node, struct user, by_uid) : NULL;
+	const bool links = limit == LIMIT_FILES && engine->settings.rules > 1;
+	const uint32_t has = user ? user->has[limit] + (links ? user->links : 0) : 0;
+	const uint32_t all = engine->has[limit] + (links ? engine->links : 0);
 
 	return (struct room){.total = limits->total[limit],
 		.free = all < limits->total[limit] ? limits->total[limit] - all : 0,
@@ -176,6 +178,8 @@ static enum err change_allow(
 		if (err == OK)
 			err = room_check(
 				engine, event->who.uid, LIMIT_SPACE, node_kib(change->size));
+	} else if (event->record == RECORD_LINK && engine->settings.rules > 1) {
+		err = room_check(engine, sight->node->uid, LIMIT_FILES, 1);
 	} else if (event->record == RECORD_CHANGE && change->owner != sight->node->uid) {
 		err = room_check(engine, change->owner, LIMIT_SPACE, sight->node->charged);
 	}
@@ -316,7 +320,7 @@ static void name_remove(struct engine *engine, struct entry *entry, const struct
 	struct node *node = entry->node;
 
 	folder_touch(entry->folder, record->wall_ms);
-	entry_destroy(entry);
+	entry_destroy(engine, entry);
 	node->ctime_ns = ns_of(record->wall_ms);
 	locks_follow(engine, node);
 	if (list_empty(&node->names) && !record->change.open)
@@ -355,7 +359,7 @@ static void rename_replay(
 		if (sight->over)
 			name_remove(engine, sight->over, record);
 		entry_create(engine, sight->to, node);
-		entry_destroy(sight->at);
+		entry_destroy(engine, sight->at);
 	}
 	locks_follow(engine, node);
 	folder_touch(sight->folder, record->wall_ms);

@@ -241,6 +241,15 @@ struct node *node_create(struct engine *engine, uint64_t number, enum node_type 
 	return node;
 }
 
+/* Counts a name that a file gains or loses, if the file has another one. */
+static void link_count(struct engine *engine, const struct node *node, int count)
+{
+	if (list_empty(&node->names))
+		return;
+	node->owner->links += (uint32_t)count;
+	engine->links += (uint32_t)count;
+}
+
 void entry_create(struct engine *engine, struct node *folder, struct node *node)
 {
 	struct entry *entry = engine->spare_entry;
@@ -248,16 +257,18 @@ void entry_create(struct engine *engine, struct node *folder, struct node *node)
 	engine->spare_entry = NULL;
 	entry->folder = folder;
 	entry->node = node;
+	link_count(engine, node, 1);
 	list_add_before(&node->names, &entry->same);
 	tree_insert(&folder->entries, entry->name, &entry->by_name);
 	++*(node->type == NODE_FOLDER ? &folder->links : &node->links);
 }
 
-void entry_destroy(struct entry *entry)
+void entry_destroy(struct engine *engine, struct entry *entry)
 {
 	--*(entry->node->type == NODE_FOLDER ? &entry->folder->links : &entry->node->links);
 	tree_remove(&entry->folder->entries, &entry->by_name);
 	list_remove(&entry->same);
+	link_count(engine, entry->node, -1);
 	free(entry);
 }
 
@@ -310,7 +321,7 @@ uint64_t node_clear(struct engine *engine, struct node *folder)
 		}
 		struct node *node = entry->node;
 
-		entry_destroy(entry);
+		entry_destroy(engine, entry);
 		count++;
 		if (list_empty(&node->names))
 			node_destroy(engine, node);
@@ -320,7 +331,10 @@ uint64_t node_clear(struct engine *engine, struct node *folder)
 void node_give(struct engine *engine, struct node *node, uint32_t uid)
 {
 	struct user *before = node->owner, *owner = user_get(engine, uid);
+	const uint32_t links = node->type != NODE_FOLDER && node->links ? node->links - 1 : 0;
 
+	before->links -= links;
+	owner->links += links;
 	node->uid = uid;
 	node->owner = owner;
 	user_add(engine, before, LIMIT_FILES, -1);

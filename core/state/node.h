@@ -154,7 +154,7 @@ struct node *node_create(struct engine *engine, uint64_t number, enum node_type 
 void entry_create(struct engine *engine, struct node *folder, struct node *node);
 
 /* Removes a name. The file stays. */
-void entry_destroy(struct entry *entry);
+void entry_destroy(struct engine *engine, struct entry *entry);
 
 /* Ends a file that has no name. Moves it to its node_keep if it has one and is not open, and frees it otherwise. */
 void node_destroy(struct engine *engine, struct node *node);

@@ -11,8 +11,8 @@ struct event;
 struct scan;
 struct text;
 
-/* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots, and
- * adds `every`, `latest`, and leases with a whole spec. */
+/* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots,
+ * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. */
 #define RULES 2
 
 enum limit {
@@ -23,7 +23,7 @@ enum limit {
 	LIMIT_READERS, /* of the audit stream */
 	LIMIT_VIEWS,   /* KiB of status and directory listings kept open */
 	LIMIT_NAMES,   /* in all holds and waits of the user */
-	LIMIT_FILES,   /* in run/ and files/ */
+	LIMIT_FILES,   /* in run/ and files/, and their hard links */
 	LIMIT_SPACE,   /* KiB in those files */
 	LIMITS
 };

@@ -25,6 +25,7 @@ struct engine {
 	struct list patient[LOOKS]; /* of struct claim: who waits, by times looked at … */
 	struct list suspects; /* … and, when it is time for that again, until engine_suspect() */
 	struct list keepers;  /* of struct kept: who waits and has what others may wait for */
+	struct tree kept;     /* the same, by the id of the waiter */
 	struct list noticed;  /* of struct claim: hosts to tell, see engine_notice() */
 	struct timers timers; /* of claims, CLOCK_MONOTONIC */
 	struct timers
@@ -52,7 +53,10 @@ struct engine {
 	struct settings settings;
 	struct text cycle;    /* the last that was found: its record is written before the next */
 	uint32_t has[LIMITS]; /* all users together */
+	uint32_t links;       /* user::links of all users together */
 	struct counters counters;
+	uint64_t losses;         /* see engine_losses() */
+	uint64_t deadlock_steps; /* see deadlock_steps() */
 };
 
 /* Allocates a part of the state, to be freed with free(3). Returns NULL if there is no memory; engine_starved() then

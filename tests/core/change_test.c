@@ -222,6 +222,44 @@ static void shares_are_limited(void)
 	host_destroy(host);
 }
 
+static enum err links(struct host *host, uint64_t file, const char *name)
+{
+	return does(host, RECORD_LINK, &(struct change){.node = file, .at = place(NODE_RUN, name)});
+}
+
+static void hard_links_count_as_files(void)
+{
+	struct host *host = host_create();
+	struct settings settings;
+	struct event event = {.kind = EVENT_SETTINGS, .settings = &settings};
+	const uint64_t file = makes(host, NODE_RUN, "a", NODE_FILE);
+	const uint32_t uid = host->uid;
+
+	settings_init(&settings);
+	settings.rules = 1;
+	settings.limits.user[LIMIT_FILES] = 2;
+	settings.limits.total[LIMIT_FILES] = 9;
+	engine_step(host->engine, &event, &host->fx);
+	CHECK_EQUAL(links(host, file, "b"), OK);
+	CHECK_EQUAL(links(host, file, "c"), OK);
+	CHECK_EQUAL(change_room(host->engine, uid, LIMIT_FILES).share, 1);
+	settings.rules = 2;
+	engine_step(host->engine, &event, &host->fx);
+	check_replay(host);
+	CHECK_EQUAL(links(host, file, "d"), ERR_QUOTA);
+	CHECK(!makes(host, NODE_RUN, "d", NODE_FILE));
+	CHECK_EQUAL(renames(host, place(NODE_RUN, "c"), place(NODE_RUN, "e")), OK);
+	CHECK_EQUAL(change_room(host->engine, uid, LIMIT_FILES).free, 6);
+	CHECK_EQUAL(deletes(host, NODE_RUN, "a", NODE_FILE), OK);
+	CHECK_EQUAL(change_room(host->engine, uid, LIMIT_FILES).free, 7);
+	CHECK(makes(host, NODE_RUN, "other", NODE_FILE) == 0);
+	CHECK_EQUAL(does(host, RECORD_CHANGE, &(struct change){.node = file, .owner = 7}), OK);
+	CHECK_EQUAL(change_room(host->engine, 7, LIMIT_FILES).share, 0);
+	CHECK(makes(host, NODE_RUN, "other", NODE_FILE));
+	CHECK_EQUAL(change_room(host->engine, uid, LIMIT_FILES).share, 1);
+	host_destroy(host);
+}
+
 static void a_reboot_empties_run(void)
 {
 	struct host *host = host_create();
@@ -369,6 +407,8 @@ int main(void)
 			a_write_or_a_new_owner_clears_set_id_bits},
 		{"a long path is cut at its front", a_long_path_is_cut_at_its_front},
 		{"shares are limited", shares_are_limited},
+		{"hard links count as files, but not under the first rules",
+			hard_links_count_as_files},
 		{"a reboot empties run/", a_reboot_empties_run},
 		{"a hostile log is refused", a_hostile_log_is_refused},
 		{"any life comes back from the log", any_life_comes_back_from_the_log},

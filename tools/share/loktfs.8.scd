@@ -94,6 +94,7 @@ Durations are as in *lokt*(5).
 *max_files=*_N_[/_TOTAL_], *max_space=*_SIZE_[/_TOTAL_]
 	Limits for the files in *run/* and *files/*, for each user and for all together: how many there are
 	(16384/65536) and how much is in them (16M/64M). Beyond them a write fails with *EDQUOT* or *ENOSPC*.
+	Each further hard link counts as a file of the file's owner; in a cluster, once all hosts are upgraded.
 
 *max_file_size=*_SIZE_
 	The most that one of these files may have. Default: _1M_.
