@@ -37,6 +37,7 @@ struct engine *engine_create(void)
 		list_init(&engine->patient[i]);
 	list_init(&engine->suspects);
 	list_init(&engine->keepers);
+	tree_init(&engine->kept, kept_compare);
 	list_init(&engine->noticed);
 	timers_init(&engine->timers);
 	timers_init(&engine->terms);
@@ -51,6 +52,11 @@ struct engine *engine_create(void)
 	engine->settings.rules =
 		1; /* only the log raises them, or two versions would replay it differently */
 	return engine;
+}
+
+uint64_t engine_losses(const struct engine *engine)
+{
+	return engine->losses;
 }
 
 void engine_destroy(struct engine *engine)

@@ -144,6 +144,9 @@ uint64_t engine_own_lease(
 enum err engine_renewable(const struct engine *engine, const char *name, uint64_t token,
 	const struct actor *who, uint64_t *id);
 
+/* Returns how many holds this engine has seen become lost, for example by a TTL or a break. */
+uint64_t engine_losses(const struct engine *engine);
+
 /* The next who has waited long enough to be suspected of being in a deadlock; 0: nobody. The host looks at
  * its process and says by EVENT_SUSPECT what it saw. */
 uint64_t engine_suspect(struct engine *engine);

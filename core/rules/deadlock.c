@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "dependents.h"
 #include "queue.h"
 #include "core/state/state.h"
 
-#define DEPTH_MAX 32     /* waiters in a cycle */
 #define STEPS_MAX 100000 /* how far to look: there may be many ways */
 
 /* Who waits, and for which name. */
@@ -197,8 +197,7 @@ static struct kept *kept_create(
 		return NULL;
 	*kept = (struct kept){.claim = claim, .count = event->n_holds};
 	memcpy(kept->holds, event->holds, size);
-	list_add_before(&engine->keepers, &kept->link);
-	claim->keeps = true;
+	kept_add(engine, claim, kept);
 	return kept;
 }
 
@@ -217,9 +216,18 @@ void deadlock_suspect(struct engine *engine, const struct event *event, struct e
 		return;
 	}
 	search.origin = kept_create(engine, claim, event);
-	if (search.origin && claim->kind != HOLD_FLOCK && claim_lead(&search, claim) == LEAD_BACK)
+	if (!search.origin || claim->kind == HOLD_FLOCK ||
+		!dependents_include_self(engine, search.origin))
+		return;
+	if (claim_lead(&search, claim) == LEAD_BACK)
 		claim_deny(engine, claim, ERR_DEADLOCK, REASON_DEADLOCK,
 			cycle_write(engine, &search.cycle), fx);
+	engine->deadlock_steps += STEPS_MAX - search.steps;
+}
+
+uint64_t deadlock_steps(const struct engine *engine)
+{
+	return engine->deadlock_steps;
 }
 
 void kept_write(const struct engine *engine, struct text *text)
@@ -253,11 +261,9 @@ int kept_restore(struct engine *engine, const struct record *part)
 	kept->holds[count] = part->keeps;
 	if (count > 0) { /* the new list replaces the shorter one */
 		memcpy(kept->holds, last->holds, count * sizeof(kept->holds[0]));
-		list_remove(&last->link);
-		free(last);
+		kept_forget(engine, claim);
 	}
-	list_add_before(&engine->keepers, &kept->link);
-	claim->keeps = true;
+	kept_add(engine, claim, kept);
 	return OK;
 }
 

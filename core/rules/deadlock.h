@@ -12,6 +12,9 @@ struct engine;
 /* What a waiter's process has was looked at: sends the waiter away if it waits for itself. */
 void deadlock_suspect(struct engine *engine, const struct event *event, struct effects *fx);
 
+/* Returns how many claims all checks for deadlocks have visited, as a measure of their cost. */
+uint64_t deadlock_steps(const struct engine *engine);
+
 /* When somebody who waits is next to be suspected, CLOCK_MONOTONIC; NEVER. */
 uint64_t suspicion_next(const struct engine *engine);
 

@@ -88,21 +88,41 @@ static struct claim *claim_alloc(struct engine *engine, const struct claim_form 
 	return claim;
 }
 
+int kept_compare(const void *id, const struct tree_node *node)
+{
+	return claim_compare(id, &container_of(node, const struct kept, by_claim)->claim->index);
+}
+
+/* Marks the queues in which a waiter ties one lock to another. */
+static void claim_entangle(const struct claim *claim)
+{
+	for (uint32_t i = 0; i < claim->links; i++)
+		claim->link[i].lock->entangled = true;
+}
+
+void kept_add(struct engine *engine, struct claim *claim, struct kept *kept)
+{
+	list_add_before(&engine->keepers, &kept->link);
+	tree_insert(&engine->kept, &claim->id, &kept->by_claim);
+	claim->keeps = true;
+	claim_entangle(claim);
+}
+
+struct kept *kept_find(const struct engine *engine, const struct claim *claim)
+{
+	return container_of(tree_find(&engine->kept, &claim->id), struct kept, by_claim);
+}
+
 void kept_forget(struct engine *engine, struct claim *claim)
 {
 	if (!claim->keeps)
 		return;
-	claim->keeps = false;
-	list_each(item, following, &engine->keepers)
-	{
-		struct kept *kept = container_of(item, struct kept, link);
+	struct kept *kept = kept_find(engine, claim);
 
-		if (kept->claim != claim)
-			continue;
-		list_remove(&kept->link);
-		free(kept);
-		return;
-	}
+	claim->keeps = false;
+	tree_remove(&engine->kept, &kept->by_claim);
+	list_remove(&kept->link);
+	free(kept);
 }
 
 enum err claim_create(struct engine *engine, const struct claim_form *form, struct claim **created)
@@ -126,6 +146,8 @@ enum err claim_create(struct engine *engine, const struct claim_form *form, stru
 	}
 	user_add(engine, claim->user, claim_limit(claim), 1);
 	user_add(engine, claim->user, LIMIT_NAMES, (int)claim->links);
+	if (claim->links > 1)
+		claim_entangle(claim);
 	*created = claim;
 	return OK;
 }
@@ -226,8 +248,10 @@ void claim_set_state(struct engine *engine, struct claim *claim, enum claim_stat
 	} else if (claim->state == CLAIM_PAUSED) {
 		tree_remove(&engine->paused, &claim->index);
 	}
-	if (state == CLAIM_LOST)
+	if (state == CLAIM_LOST) {
+		engine->losses++;
 		claim_notice(engine, claim);
+	}
 	user_add(engine, claim->user, claim_limit(claim), -1);
 	claim->state = state;
 	user_add(engine, claim->user, claim_limit(claim), 1);

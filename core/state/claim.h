@@ -81,7 +81,8 @@ static inline struct locker *claim_locker(const struct claim *claim)
 
 /* The holds whose descriptors a waiter's process has: they do not end while it waits. */
 struct kept {
-	struct list link; /* engine::keepers */
+	struct list link;          /* engine::keepers */
+	struct tree_node by_claim; /* engine::kept */
 	const struct claim *claim;
 	size_t count;
 	uint64_t holds[]; /* ids of claims */
@@ -100,6 +101,15 @@ enum err claim_create(struct engine *engine, const struct claim_form *form, stru
 
 /* Ends a claim in whatever state, and forgets the names that nobody else uses. */
 void claim_destroy(struct engine *engine, struct claim *claim);
+
+/* Gives a waiter that has none its list of holds. The engine frees the list. */
+void kept_add(struct engine *engine, struct claim *claim, struct kept *kept);
+
+/* Returns that list. claim::keeps must be set. */
+struct kept *kept_find(const struct engine *engine, const struct claim *claim);
+
+/* The order of engine::kept. */
+int kept_compare(const void *id, const struct tree_node *node);
 
 /* Forgets what the waiter's process has, if that was looked at. */
 void kept_forget(struct engine *engine, struct claim *claim);

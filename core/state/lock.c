@@ -49,6 +49,7 @@ static struct lock *lock_alloc(struct engine *engine, const char *name, size_t r
 	list_init(&lock->holders);
 	list_init(&lock->lost);
 	list_init(&lock->dirty);
+	list_init(&lock->reached);
 	return lock;
 }
 

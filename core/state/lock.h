@@ -26,10 +26,12 @@ struct lock {
 	struct tree_node by_name;     /* engine::locks */
 	struct list waiters, holders; /* of struct link, first come first */
 	struct list dirty;            /* engine::dirty: its queue has to be looked at */
+	struct list reached;          /* alone, except during a walk of rules/dependents.c */
 	struct freeze *freeze;        /* of this name, or NULL; owned */
 	struct cooldown *cooldown;    /* or NULL; shared by the names of a group */
 	unsigned waiting, holding, links;
 	bool leased;    /* a lease was granted since its queue last ran to the end */
+	bool entangled; /* false only if no waiter here is a group or has a struct kept */
 	uint32_t slots; /* what everybody says who waits or holds, while there is anybody */
 	/* The lock on a file. The freeze of its path belongs to another lock, which has the same name and no file. */
 	uint64_t file;            /* as locker::file; 0: none */
