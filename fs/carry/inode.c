@@ -49,6 +49,7 @@ static bool inode_add(struct inodes *inodes, struct carry_name *kept)
 	inode->number = kept->number;
 	inode->dir = kept->dir;
 	inode->text = kept->text;
+	list_init(&inode->holds);
 	tree_insert(&inodes->by_number, &inode->number, &inode->by_number);
 	if (inode->dir == INODE_LOCKS)
 		tree_insert(&inodes->by_text, inode->text, &inode->by_text);
@@ -86,6 +87,7 @@ static void inode_destroy(struct inodes *inodes, struct inode *inode)
 	tree_remove(&inodes->by_number, &inode->by_number);
 	if (inode->dir == INODE_LOCKS)
 		tree_remove(&inodes->by_text, &inode->by_text);
+	list_remove(&inode->holds);
 	free(inode);
 }
 
@@ -153,6 +155,11 @@ uint64_t inode_shown(const struct inode *inode)
 	for (const char *c = inode->text; *c; c++)
 		hash = (hash ^ (unsigned char)*c) * 0x100000001b3;
 	return 1ULL << 52 | hash >> 12;
+}
+
+bool inode_is_log(const struct inode *inode)
+{
+	return inode && inode->dir == INODE_ROOT && inode_fixed(inode->text) == INODE_AUDIT_JSONL;
 }
 
 uint64_t inode_fixed(const char *name)

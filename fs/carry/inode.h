@@ -1,6 +1,6 @@
 /* The numbers that the kernel knows files by. The fixed ones are constants. A lock's file gets a number for as
- * long as the kernel refers to it. A text that is made when it is opened gets a new number with each look-up:
- * see sizes.h. A number is never used again. */
+ * long as the kernel refers to it. A text that is made when it is opened gets a new number with each look-up,
+ * and so does audit.jsonl: see sizes.h and audit_reader.h. A number is never used again. */
 #ifndef FS_INODE_H
 #define FS_INODE_H
 
@@ -8,10 +8,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "core/base/list.h"
 #include "core/base/tree.h"
 
 struct carry;
 struct carry_name;
+struct engine;
 struct handle;
 
 enum {
@@ -50,9 +52,15 @@ struct inode {
 	unsigned opens;   /* open files with a text of their own; those of a lock are not counted */
 	const struct handle *sized; /* the open file whose text has the size `size`, or NULL */
 	uint64_t size;
+	uint64_t base; /* of audit.jsonl, while it is open: the offset in the log of its byte 0 */
 	/* When it was looked up last, in ms since 1970. A status has this time: rsync skips a file whose size and time it
 	 * knows, and tar complains of a time that changes while it reads. */
 	int64_t found_ms;
+	struct list holds; /* of struct hold: those that were granted by this file of a lock */
+	struct {
+		const struct engine *engine;
+		uint64_t losses, ns;
+	} checked; /* when none of them was lost, see files/locks/deadlock.c */
 };
 
 struct inodes {
@@ -81,6 +89,9 @@ uint64_t inode_shown(const struct inode *inode);
 /* The file that always has this name in the root, or 0; what it is called. */
 uint64_t inode_fixed(const char *name);
 const char *inode_fixed_name(uint64_t number);
+
+/* Returns true for an inode of audit.jsonl. `inode` may be NULL. */
+bool inode_is_log(const struct inode *inode);
 
 /* Whether the file of this fixed number is a text that is made when it is opened. */
 static inline bool inode_is_text(uint64_t number)

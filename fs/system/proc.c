@@ -174,6 +174,16 @@ static bool descriptor_inode(int32_t pid, const char *fd, dev_t device, uint64_t
 	return true;
 }
 
+/* Returns true if a process has several threads. Reading its stat file instead would take time for each of them. */
+static bool has_threads(int32_t pid)
+{
+	char path[64];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "/proc/%d/task", pid);
+	return stat(path, &st) == 0 && st.st_nlink > 3;
+}
+
 int proc_descriptors(struct process_id process, const char *device, uint64_t *inodes, int room)
 {
 	char path[64];
@@ -184,8 +194,9 @@ int proc_descriptors(struct process_id process, const char *device, uint64_t *in
 	dev_t wanted;
 	DIR *dir;
 
-	if (!stat_read(process.pid, &stat) || stat.start_ns != process.start_ns ||
-		stat.threads != 1 || !device_read(device, &wanted))
+	if (has_threads(process.pid) || !stat_read(process.pid, &stat) ||
+		stat.start_ns != process.start_ns || stat.threads != 1 ||
+		!device_read(device, &wanted))
 		return -1;
 	snprintf(path, sizeof(path), "/proc/%d/fd", process.pid);
 	if (!(dir = opendir(path)))

@@ -55,14 +55,19 @@ struct daemon {
 	struct list openings;  /* of struct opening: views to render after the batch's answers */
 	struct list reads;     /* of struct audit_read: waiting for the next event */
 	struct list polled;    /* of struct audit: somebody sleeps in poll(2) on it */
-	struct list bound;     /* of struct hold_more: holds that end with their process */
-	struct list parked;    /* of struct locking: waiters that are in no queue, see locking.h */
+	int32_t stale_tid;  /* the last thread that was sent to look audit.jsonl up again, plus 1 */
+	struct list bound;  /* of struct hold_more: holds that end with their process */
+	struct list parked; /* of struct locking: waiters that are in no queue, see locking.h */
 	struct {
 		struct carry_file *buckets[NOTE_BUCKETS]; /* by lock_note::file */
-		uint64_t broken;  /* counters::broken at the last notes_check() */
-		bool checked;     /* this server has made that check */
-		bool freed;       /* a parked waiter may be free to queue */
-	} notes;                  /* see lost_lock.h */
+		uint64_t broken; /* counters::broken at the last notes_check() */
+		bool checked;    /* this server has made that check */
+		bool freed;      /* a parked waiter may be free to queue */
+	} notes;                 /* see lost_lock.h */
+	struct {
+		uint64_t ns;      /* no hold was granted earlier */
+		int64_t uses;     /* left until it is computed again */
+	} oldest;                 /* see files/locks/deadlock.c */
 	struct orphans orphans;   /* holds from earlier mounts */
 	struct kept *kept;        /* descriptors that outlive this server */
 	int supervisor_fd;        /* readable once the supervisor has died; -1: there is none */

@@ -5,79 +5,96 @@
 
 #include "core/rules/file_lock.h"
 #include "fs/files/common/daemon.h"
+#include "fs/system/clock.h"
 #include "fs/system/proc.h"
 #include "fs/system/process.h"
 #include "hold_file.h"
 
-#define LOOKS 16      /* at suspects, before the next requests get their turn */
-#define FILES_MAX 64  /* descriptors of ours that one process may have … */
-#define HOLDS_MAX 256 /* … and holds that they may be of */
+#define LOOKS 16              /* at suspects, before the next requests get their turn */
+#define FILES_MAX 64          /* descriptors of ours that one process may have … */
+#define HOLDS_MAX 256         /* … and holds that they may be of */
+#define FILES_PER_USE 16      /* open files that one call of oldest_ns() searches, on average */
+#define CHECKED_NS 1000000000 /* how long inode::checked is valid at most */
 
-/* The next open hold after place `*at`; NULL: no more. */
-static const struct hold *hold_next(const struct daemon *daemon, uint64_t *at)
+/* Returns a time before which no present or future hold was granted, on the clock of process starts. An old result stays
+ * valid, so the open files are only searched again after a number of calls in proportion to theirs. */
+static uint64_t oldest_ns(struct daemon *daemon)
 {
-	const struct hold *hold = NULL;
 	struct handle *handle;
 
-	while (!hold && (handle = handle_next(daemon, at)))
-		hold = hold_of(handle);
-	return hold;
-}
+	if (daemon->oldest.uses-- > 0)
+		return daemon->oldest.ns;
+	daemon->oldest.uses = (int64_t)(daemon->carry.head->n_files / FILES_PER_USE);
+	daemon->oldest.ns = clock_now().boot_ns;
+	for (uint64_t at = 0; (handle = handle_next(daemon, &at));) {
+		const struct hold *hold = hold_of(handle);
 
-/* When the oldest hold was granted, as the start of a process is told; UINT64_MAX: there is none. */
-static uint64_t oldest_ns(const struct daemon *daemon)
-{
-	uint64_t oldest = UINT64_MAX;
-	const struct hold *hold;
-
-	for (uint64_t at = 0; (hold = hold_next(daemon, &at));) {
-		uint64_t granted = host_granted_ns(&daemon->host, hold->id);
-
-		if (engine_holds(daemon->host.engine, hold->id) && granted < oldest)
-			oldest = granted;
+		if (hold && engine_holds(daemon->host.engine, hold->id) &&
+			host_granted_ns(&daemon->host, hold->id) < daemon->oldest.ns)
+			daemon->oldest.ns = host_granted_ns(&daemon->host, hold->id);
 	}
-	return oldest;
+	return daemon->oldest.ns;
 }
 
 /* Whether the process may have a descriptor of a hold at all: one that it opened, or one that it may have
  * inherited, being younger than the oldest. This saves most looks at /proc. */
-static bool may_have(const struct daemon *daemon, struct process_id process)
+static bool may_have(struct daemon *daemon, struct process_id process)
 {
 	return process.pid > 0 &&
 		(process_has_opened(process) ||
 			process.start_ns + PROC_TICK_NS >= oldest_ns(daemon));
 }
 
-/* What the descriptors of one file may be of. */
-struct candidates {
-	unsigned own; /* how many holds the process itself has opened by it */
-	bool lost;    /* one of them holds no more */
-	bool older;   /* another was opened before the process began: it may have inherited that */
-};
-
-static struct candidates candidates_of(
-	const struct daemon *daemon, uint64_t inode, struct process_id process)
+static const struct hold *hold_at(const struct list *place)
 {
-	const struct engine *engine = daemon->host.engine;
-	struct candidates found = {0};
-	const struct hold *hold;
+	return container_of(place, const struct hold, same);
+}
 
-	for (uint64_t at = 0; (hold = hold_next(daemon, &at));) {
-		if (hold_inode(hold) != inode)
-			continue;
-		bool own = process_same(engine_process(engine, hold->id), process);
+/* Returns true if a hold that was opened by this file is lost. Many waiters may share the file, so the result is reused
+ * until the engine loses a hold or is replaced. */
+static bool has_lost(const struct engine *engine, struct inode *inode)
+{
+	const uint64_t now_ns = clock_mono_coarse();
 
-		found.own += own;
-		found.lost |= !engine_holds(engine, hold->id);
-		found.older |= !own && host_granted_ns(&daemon->host, hold->id) <= process.start_ns;
+	if (inode->checked.engine == engine && inode->checked.losses == engine_losses(engine) &&
+		now_ns - inode->checked.ns < CHECKED_NS)
+		return false;
+	list_each(item, following, &inode->holds)
+	{
+		if (!engine_holds(engine, hold_at(item)->id))
+			return true;
+	}
+	inode->checked.engine = engine;
+	inode->checked.losses = engine_losses(engine);
+	inode->checked.ns = now_ns;
+	return false;
+}
+
+/* Returns the one slot that a process has opened by this file. Returns NULL if it has opened none or several, or may have
+ * inherited another. */
+static const struct hold *slot_own(
+	const struct daemon *daemon, const struct inode *inode, struct process_id process)
+{
+	const struct hold *found = NULL;
+
+	list_each(item, following, &inode->holds)
+	{
+		const struct hold *hold = hold_at(item);
+		const bool own =
+			process_same(engine_process(daemon->host.engine, hold->id), process);
+
+		if (own ? found != NULL
+			: host_granted_ns(&daemon->host, hold->id) <= process.start_ns)
+			return NULL;
+		if (own)
+			found = hold;
 	}
 	return found;
 }
 
 /* The slots that a file's name asks for; 0 if it is not one of locks/. */
-static uint32_t slots_of(const struct daemon *daemon, uint64_t number)
+static uint32_t slots_of(const struct daemon *daemon, const struct inode *inode)
 {
-	const struct inode *inode = inode_find(&daemon->inodes, number);
 	struct spec spec;
 
 	if (!inode || inode->dir != INODE_LOCKS ||
@@ -95,30 +112,36 @@ struct look {
 	bool complete; /* nothing else */
 };
 
+/* Adds a hold. Returns false if there is no room, or if the hold is not known (NULL). */
+static bool look_note(struct look *look, const struct hold *hold)
+{
+	if (!hold || look->count == HOLDS_MAX) {
+		look->complete = false;
+		return false;
+	}
+	look->holds[look->count++] = hold->id;
+	return true;
+}
+
 /* Adds the holds that a descriptor of this file says the process has. All the holds by one spec keep others
  * away alike, so it need not be told which of them; of slots it must, since one that somebody else
  * gives back would be enough. */
-static void look_add(const struct daemon *daemon, struct look *look, uint64_t inode)
+static void look_add(const struct daemon *daemon, struct look *look, uint64_t number)
 {
-	const struct engine *engine = daemon->host.engine;
-	const struct candidates found = candidates_of(daemon, inode, look->process);
+	struct inode *inode = inode_find(&daemon->inodes, number);
 	const uint32_t slots = slots_of(daemon, inode);
-	const struct hold *hold;
 
 	if (slots == 0)
 		return;
-	if (found.lost || (slots > 1 && (found.own != 1 || found.older))) {
+	if (has_lost(daemon->host.engine, inode)) {
 		look->complete = false;
-		return;
-	}
-	for (uint64_t at = 0; (hold = hold_next(daemon, &at));) {
-		if (hold_inode(hold) != inode)
-			continue;
-		if (look->count == HOLDS_MAX)
-			look->complete = false;
-		else if (slots == 1 ||
-			process_same(engine_process(engine, hold->id), look->process))
-			look->holds[look->count++] = hold->id;
+	} else if (slots > 1) {
+		look_note(look, slot_own(daemon, inode, look->process));
+	} else {
+		const struct list *at = inode->holds.next;
+
+		while (at != &inode->holds && look_note(look, hold_at(at)))
+			at = at->next;
 	}
 }
 

@@ -59,6 +59,7 @@ void hold_free(struct hold *hold)
 		text_finish(&more->line);
 	}
 	free(more);
+	list_remove(&hold->same);
 	process_put(hold->process);
 	free(hold);
 }
@@ -128,6 +129,15 @@ void hold_init(struct hold *hold)
 {
 	*hold = (struct hold){0};
 	handle_init(&hold->handle, &hold_type);
+	list_init(&hold->same);
+}
+
+void hold_enlist(struct daemon *daemon, struct hold *hold, uint64_t number)
+{
+	struct inode *inode = inode_find(&daemon->inodes, number);
+
+	if (inode)
+		list_add_before(&inode->holds, &hold->same);
 }
 
 bool hold_revive(struct daemon *daemon, struct carry_file *file)
@@ -143,6 +153,7 @@ bool hold_revive(struct daemon *daemon, struct carry_file *file)
 		return false;
 	}
 	handle_revive(&hold->handle, file);
+	hold_enlist(daemon, hold, file->inode);
 	return true;
 }
 

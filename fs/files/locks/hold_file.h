@@ -17,12 +17,16 @@ struct hold {
 	struct request request;
 	uint64_t id; /* of the claim */
 	struct process *process;
+	struct list same;       /* inode::holds, once it is granted */
 	struct hold_more *more; /* owned; NULL until it is needed */
 };
 
 /* Makes a hold that may be asked for, and ends one in whatever state. */
 void hold_init(struct hold *hold);
 void hold_free(struct hold *hold);
+
+/* Adds a granted hold to those of the file that it was opened by. */
+void hold_enlist(struct daemon *daemon, struct hold *hold, uint64_t number);
 
 /* Binds the hold that is asked for to its process. False if that cannot be seen. */
 bool hold_bind(struct daemon *daemon, struct hold *hold);

@@ -35,6 +35,7 @@ static void hold_reply(struct daemon *daemon, struct hold *hold, fuse_req_t req,
 
 	if (waited)
 		hold->process = process_again(engine_process(engine, hold->id));
+	hold_enlist(daemon, hold, filled.inode);
 	handle_reply_open(daemon, req, daemon->carry.waits[wait].unique, &hold->handle, &filled);
 	carry_wait_remove(&daemon->carry, wait);
 	if (waited) /* in a long queue the next waiter needs a new pidfd, which would delay its grant */
