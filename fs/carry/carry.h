@@ -143,7 +143,7 @@ struct carry_head {
 	char mount[MOUNT_TEXT]; /* mountpoint_identity() of it, when it was made */
 	struct seen seen;
 	struct membership membership;
-	uint64_t first;       /* where audit.jsonl begins */
+	uint64_t first;       /* where INODE_AUDIT_JSONL begins */
 	uint64_t first_token; /* that this mount may grant: lower ones are of mounts before it */
 	uint64_t
 		paused_until_ns; /* when the last of those who were interrupted is not waited for */

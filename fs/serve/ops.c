@@ -46,7 +46,8 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 		plain_reply_entry(daemon, req, root);
 		return;
 	}
-	if (err == OK && parent == INODE_ROOT && !inode_is_text(inode_fixed(name))) {
+	if (err == OK && parent == INODE_ROOT && !inode_is_text(inode_fixed(name)) &&
+		inode_fixed(name) != INODE_AUDIT_JSONL) {
 		entry.ino = inode_fixed(name);
 		attr_fill(daemon, entry.ino, &entry.attr);
 		fuse_reply_entry(req, &entry);
@@ -130,8 +131,8 @@ static void op_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 	else if (ino >= INODE_FIRST ? !(inode = inode_find(&daemon->inodes, ino))
 				    : inode_is_text(ino))
 		fuse_reply_err(req, ESTALE); /* the kernel looks the name up again */
-	else if (ino == INODE_AUDIT || ino == INODE_AUDIT_JSONL)
-		audit_open(daemon, req, ino == INODE_AUDIT, fi);
+	else if (ino == INODE_AUDIT || ino == INODE_AUDIT_JSONL || inode_is_log(inode))
+		audit_open(daemon, req, ino, fi);
 	else if (ino == INODE_RENEW)
 		renew_open(daemon, req);
 	else if (inode && inode->dir == INODE_LOCKS)

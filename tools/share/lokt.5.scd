@@ -599,8 +599,11 @@ when it opened the file. New lines follow until the log has grown by 1 MiB since
 three reads return 0, at the end of a line, and the next continues. Locks never wait for a reader. Old
 files of the log stay readable for it within the limits of *audit_max* (*loktfs*(8)); beyond those it
 skips what is gone. All this is about *read*(2). *sendfile*(2) ends at the size that the kernel last saw.
-Once old lines are deleted it may end inside a line, and from the start it fails with *EINVAL* if the
-log has grown since the open.
+
+Offset 0 of *audit.jsonl* is the oldest line that was kept at the open. The size that *fstat*(2) shows
+counts from there and only grows, so *tail -f* and *tail -F* follow the log. The size that *stat*(2)
+shows for the path shrinks when old lines are deleted. A program that reopens the file must therefore
+find its place by *seq*, or read *audit*.
 
 ## The hash chain
 

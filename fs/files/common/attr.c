@@ -84,13 +84,21 @@ bool attr_fill(const struct daemon *daemon, uint64_t number, struct stat *st)
 	times_fill(st, daemon->carry.head->started_wall_ms);
 	if (S_ISDIR(st->st_mode))
 		st->st_nlink = number == INODE_ROOT ? 8 : 2;
-	if (number == INODE_AUDIT || number == INODE_AUDIT_JSONL) {
-		uint64_t base = number == INODE_AUDIT ? 0 : daemon->carry.head->first;
-
-		st->st_size = (off_t)(journal_end(&daemon->host.journal) - base);
-		times_fill(st, daemon->logged_ms);
-	}
 	if (inode)
 		inode_fill(daemon, inode, st);
+	if (number == INODE_AUDIT || number == INODE_AUDIT_JSONL || inode_is_log(inode)) {
+		st->st_size =
+			(off_t)(journal_end(&daemon->host.journal) - attr_log_base(daemon, number));
+		times_fill(st, daemon->logged_ms);
+	}
 	return true;
+}
+
+uint64_t attr_log_base(const struct daemon *daemon, uint64_t number)
+{
+	const struct inode *inode = inode_find(&daemon->inodes, number);
+
+	if (!inode)
+		return number == INODE_AUDIT ? 0 : daemon->carry.head->first;
+	return inode->opens > 0 ? inode->base : journal_first(&daemon->host.journal);
 }

@@ -21,4 +21,7 @@ bool entry_fill(struct daemon *daemon, uint64_t dir, const char *text, size_t le
  * False: there is no such file. */
 bool attr_fill(const struct daemon *daemon, uint64_t number, struct stat *st);
 
+/* Returns the offset in the log of byte 0 of an inode of audit or audit.jsonl. It does not move while the inode is open. */
+uint64_t attr_log_base(const struct daemon *daemon, uint64_t number);
+
 #endif

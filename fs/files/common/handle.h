@@ -65,7 +65,7 @@ void freeze_open(struct daemon *daemon, fuse_req_t req, const struct inode *inod
 void freeze_create(struct daemon *daemon, fuse_req_t req, const struct inode *inode,
 	const struct fuse_entry_param *entry, struct fuse_file_info *fi);
 void renew_open(struct daemon *daemon, fuse_req_t req);
-void audit_open(struct daemon *daemon, fuse_req_t req, bool follow, struct fuse_file_info *fi);
+void audit_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi);
 void view_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi);
 
 void dir_open(struct daemon *daemon, fuse_req_t req, uint64_t number);

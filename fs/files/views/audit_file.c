@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "audit_reader.h"
+#include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
 #include "fs/system/clock.h"
@@ -28,6 +29,31 @@ struct audit_read {
 
 static const struct handle_type audit_type;
 
+/* Counts a reader of an inode, and keeps the log for it. */
+static void reader_begin(struct daemon *daemon, struct audit *audit)
+{
+	struct inode *inode = inode_find(&daemon->inodes, audit->filled.inode);
+
+	if (inode) {
+		inode->base = audit->filled.base;
+		inode->opens++;
+	}
+	audit_pin(daemon, audit, audit->filled.follow);
+}
+
+/* Returns true if an open should fail with ESTALE, so that the kernel looks the name up and tries again. After an upgrade
+ * it may still know audit.jsonl by the fixed number. A bind mount keeps that number, so a second try is accepted. */
+static bool is_stale(struct daemon *daemon, fuse_req_t req, uint64_t number)
+{
+	const int32_t tid = fuse_req_ctx(req)->pid + 1;
+
+	if (number != INODE_AUDIT_JSONL || daemon->stale_tid == tid ||
+		attr_log_base(daemon, number) == journal_first(&daemon->host.journal))
+		return false;
+	daemon->stale_tid = tid;
+	return true;
+}
+
 /* The engine has answered whether one more may read. */
 static void open_done(struct daemon *daemon, struct request *request, enum err err)
 {
@@ -35,7 +61,8 @@ static void open_done(struct daemon *daemon, struct request *request, enum err e
 	fuse_req_t req = request_take(request);
 
 	if (err == OK) {
-		audit_pin(daemon, audit, audit->filled.follow);
+		audit->filled.base = attr_log_base(daemon, audit->filled.inode);
+		reader_begin(daemon, audit);
 		handle_reply_open(daemon, req, audit->unique, &audit->handle, &audit->filled);
 	} else {
 		refuse_inode(req, errno_of(err), DEED_OPEN, INODE_AUDIT);
@@ -45,7 +72,7 @@ static void open_done(struct daemon *daemon, struct request *request, enum err e
 
 static const struct request_type open_type = {.done = open_done};
 
-void audit_open(struct daemon *daemon, fuse_req_t req, bool follow, struct fuse_file_info *fi)
+void audit_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi)
 {
 	struct event event = {.kind = EVENT_ADMIT, .limit = LIMIT_READERS, .amount = 1, .name = ""};
 	struct process *process;
@@ -53,6 +80,10 @@ void audit_open(struct daemon *daemon, fuse_req_t req, bool follow, struct fuse_
 
 	if ((fi->flags & O_ACCMODE) != O_RDONLY) {
 		refuse_inode(req, EACCES, DEED_OPEN, INODE_AUDIT);
+		return;
+	}
+	if (is_stale(daemon, req, number)) {
+		fuse_reply_err(req, ESTALE);
 		return;
 	}
 	if (!(audit = calloc(1, sizeof(*audit)))) {
@@ -67,8 +98,8 @@ void audit_open(struct daemon *daemon, fuse_req_t req, bool follow, struct fuse_
 	event.request = &audit->request;
 	audit->filled = (struct carry_file){.kind = CARRY_AUDIT,
 		.uid = event.who.uid,
-		.follow = follow,
-		.base = follow ? 0 : daemon->carry.head->first};
+		.inode = number,
+		.follow = number == INODE_AUDIT};
 	host_step(&daemon->host, &event);
 	process_put(process);
 }
@@ -84,7 +115,8 @@ bool audit_revive(struct daemon *daemon, struct carry_file *file)
 	handle_init(&audit->handle, &audit_type);
 	list_init(&audit->polled);
 	handle_revive(&audit->handle, file);
-	audit_pin(daemon, audit, file->follow);
+	audit->filled = *file;
+	reader_begin(daemon, audit);
 	host_step(&daemon->host, &event);
 	return true;
 }
@@ -133,10 +165,6 @@ static void audit_read(struct daemon *daemon, struct handle *handle, fuse_req_t 
 {
 	struct audit *audit = container_of(handle, struct audit, handle);
 
-	if (!audit_allows(daemon, audit, (uint64_t)offset)) {
-		fuse_reply_err(req, EINVAL);
-		return;
-	}
 	if (audit_reply(daemon, audit, req, size, (uint64_t)offset))
 		return;
 	if (!handle->file->follow || daemon->stopping)
@@ -174,8 +202,11 @@ static void audit_release(struct daemon *daemon, struct handle *handle)
 	struct event event = {.kind = EVENT_DISMISS,
 		.limit = LIMIT_READERS,
 		.amount = 1,
-		.who.uid = handle->file ? handle->file->uid : audit->filled.uid};
+		.who.uid = audit->filled.uid};
+	struct inode *inode = inode_find(&daemon->inodes, audit->filled.inode);
 
+	if (inode)
+		inode->opens--;
 	if (!daemon->stopping)
 		host_step(&daemon->host, &event);
 	list_each(item, following, &daemon->reads) /* the kernel never leaves any */

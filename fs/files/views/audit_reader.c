@@ -192,15 +192,6 @@ static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t 
 	return next;
 }
 
-bool audit_allows(const struct daemon *daemon, const struct audit *audit, uint64_t offset)
-{
-	const struct carry_file *file = audit->handle.file;
-
-	return !daemon->call.cached || file->follow || file->expected > 0 ||
-		file->base + offset >= audit->pin.from ||
-		audit->pin.to == journal_end(&daemon->host.journal);
-}
-
 bool audit_reply(
 	struct daemon *daemon, struct audit *audit, fuse_req_t req, size_t size, uint64_t offset)
 {

@@ -1,8 +1,8 @@
 /* Where a reader of the log stands, and which bytes it gets.
  *
- * An offset in `audit` is one in the whole log, one in `audit.jsonl` counts from the oldest line that
- * there was when the daemon started, so that its size only grows. Where the oldest of it is gone,
- * reading skips ahead, and a reader of `audit` who was already reading is told how much was missed.
+ * An offset in `audit` is one in the whole log. One in `audit.jsonl` counts from the oldest line that there was at the open.
+ * Each look-up of that file returns a new inode, so each open has its own size, which only grows, and its own page cache.
+ * A reader that falls behind the deletion of old lines skips ahead, and one of `audit` is told how much it missed.
  *
  * A busy log grows between any two reads, so a reader of `audit.jsonl` would never find its end. It therefore reads in passes. A
  * pass begins with a read, and ends with empty replies about where the log ended then. */
@@ -29,7 +29,7 @@
 struct audit {
 	struct handle handle;
 	struct request request;   /* of the open, until it is answered */
-	struct carry_file filled; /* until then, of the above */
+	struct carry_file filled; /* the above, as of the open or the restart */
 	uint64_t unique;          /* of that request */
 	struct text missed;       /* the line that says what was missed, while it is being read */
 	size_t missed_at;
@@ -43,10 +43,6 @@ struct audit {
 
 /* Keeps the log as it is now for a new reader of `audit.jsonl`. Every reader ends with journal_unpin(). */
 void audit_pin(struct daemon *daemon, struct audit *audit, bool follow);
-
-/* Returns false for a first read through the page cache that would skip deleted lines of a growing log. All readers share that
- * cache, and each skips another amount. After EINVAL programs fall back to read(2). */
-bool audit_allows(const struct daemon *daemon, const struct audit *audit, uint64_t offset);
 
 /* Replies with what stands at `offset`; false, with no reply, at the end of the log. */
 bool audit_reply(

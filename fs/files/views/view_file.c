@@ -173,7 +173,8 @@ bool view_measure(struct daemon *daemon, fuse_req_t req, uint64_t number)
 {
 	const struct inode *inode = inode_find(&daemon->inodes, number);
 
-	if (inode ? inode->dir == INODE_LOCKS || inode->opens > 0 : !inode_is_text(number))
+	if (inode ? inode->dir == INODE_LOCKS || inode->opens > 0 || inode_is_log(inode)
+		  : !inode_is_text(number))
 		return false;
 	opening_add(daemon, req, number, true);
 	return true;

@@ -43,10 +43,12 @@ same "two more ends" "" "$(cat - - <&8)"
 check "reading continues after the end" grep -q after <&8
 exec 8<&-
 
-# The page cache cannot show a log that loses its beginning while it grows.
+# Each open has its own page cache, so sendfile(2) works while the log loses its beginning.
+cp "$M/audit.jsonl" "$T/then"
 exec 8<"$M/audit.jsonl"
-: <"$L/meanwhile"
-check "sendfile(2) is refused" grep -q 'Invalid argument' <(python3 -c 'import os; os.sendfile(1, 8, 0, 100)' 2>&1)
+grow 600
+check "sendfile(2)" cmp -n "$(wc -c <"$T/then")" "$T/then" <(python3 -c 'import os
+while os.sendfile(1, 8, None, 65536): pass')
 exec 8<&-
 
 # Under full load.
