@@ -18,18 +18,77 @@
 #include "mount.h"
 #include "process.h"
 
-/* What is looked for: the holders without their opener, and the mount that they are of. */
+/* A process or a holder at a lock. Lists of these are sorted by the name, then by `start_ns`, then by `pid`. */
+struct party {
+	const char *name; /* of the lock; part of the status */
+	int64_t start_ns, pid;
+	cJSON *holder; /* of a hold that its opener has left */
+};
+
+struct parties {
+	struct party *all; /* owned */
+	size_t count, room;
+};
+
+/* The holders without their opener, and the mount that they belong to. */
 struct hunt {
-	struct left {
-		cJSON *lock, *holder;
-	} * left; /* owned */
-	size_t count;
+	struct parties left; /* those holders */
+	struct parties
+		present;     /* the local holders that still have their hold, without `start_ns` */
+	struct parties seen; /* the processes that have a lock of `left` open */
 	struct statx root;
-	int64_t opener;   /* the last one that was looked at: many locks may be of one process */
-	bool opener_has;  /* something of the mount open */
-	const char *file; /* openers_find(): the path, and the pids found */
+	int64_t opener;    /* the last one that was looked at: many locks may be of one process */
+	bool opener_has;   /* something of the mount open */
+	struct party last; /* the process whose descriptors are being read */
+	const char *file;  /* openers_find(): the path, and the pids found */
 	cJSON *pids;
 };
+
+/* Returns false if there is no memory. */
+static bool party_add(struct parties *parties, struct party party)
+{
+	if (parties->count == parties->room) {
+		const size_t room = parties->room * 2 + 16;
+		struct party *all = reallocarray(parties->all, room, sizeof(*all));
+
+		if (!all)
+			return false;
+		parties->all = all;
+		parties->room = room;
+	}
+	parties->all[parties->count++] = party;
+	return true;
+}
+
+static int name_compare(const void *a, const void *b)
+{
+	return strcmp(((const struct party *)a)->name, ((const struct party *)b)->name);
+}
+
+static int party_compare(const void *one, const void *other)
+{
+	const struct party *a = one, *b = other;
+	const int order = name_compare(a, b);
+
+	if (order != 0)
+		return order;
+	if (a->start_ns != b->start_ns)
+		return a->start_ns < b->start_ns ? -1 : 1;
+	return a->pid < b->pid ? -1 : a->pid > b->pid;
+}
+
+static void parties_sort(struct parties *parties)
+{
+	if (parties->count > 0)
+		qsort(parties->all, parties->count, sizeof(*parties->all), party_compare);
+}
+
+static const struct party *party_find(
+	const struct parties *parties, struct party key, int (*compare)(const void *, const void *))
+{
+	return parties->count ? bsearch(&key, parties->all, parties->count, sizeof(key), compare)
+			      : NULL;
+}
 
 /* Reads the path of a descriptor that may be a hold on this mount: one that was opened with O_PATH is none, and its
  * link has no rights, see proc_pid_fd(5). */
@@ -47,58 +106,43 @@ static bool descriptor_read(const struct hunt *hunt, int dir, const char *fd, ch
 		fstatat(dir, fd, &link, AT_SYMLINK_NOFOLLOW) == 0 && (link.st_mode & 0600);
 }
 
-/* Whether the path of an open file is that of a lock on `name`, as in …/locks/a+b@ttl=1m. */
-static bool path_locks(const char *path, const char *name)
-{
-	const char *at = strrchr(path, '/') + 1;
-	const size_t len = strlen(name);
-
-	for (;; at++) {
-		size_t next = strcspn(at, "+@ "); /* " (deleted)" may follow */
-
-		if (next == len && memcmp(at, name, len) == 0)
-			return true;
-		at += next;
-		if (*at != '+')
-			return false;
-	}
-}
-
 /* Whether another holder of the lock, which still has its own, is the process or an ancestor of it. */
-static bool is_anothers(const struct left *left, int64_t pid)
+static bool is_anothers(const struct hunt *hunt, const struct party *seen)
 {
-	const cJSON *holder;
+	struct party key = {.name = seen->name};
 
-	for (; pid > 1; pid = process_parent(pid))
-		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(left->lock, "holders"))
-		{
-			if (json_int(holder, "pid", 0) == pid && !host_is_remote(holder) &&
-				!cJSON_GetObjectItemCaseSensitive(holder, "keepers"))
-				return true;
-		}
+	if (!party_find(&hunt->present, key, name_compare))
+		return false;
+	for (key.pid = seen->pid; key.pid > 1; key.pid = process_parent(key.pid))
+		if (party_find(&hunt->present, key, party_compare))
+			return true;
 	return false;
 }
 
-/* A process has this file open: it keeps each hold on that name which it can have inherited. */
-static void keeper_add(const struct hunt *hunt, int64_t pid, const char *path)
+/* Notes that a process has a file such as …/locks/a+b@ttl=1m open. */
+static void seen_add(struct hunt *hunt, int64_t pid, const char *path)
 {
-	for (size_t i = 0; i < hunt->count; i++) {
-		const struct left *left = &hunt->left[i];
-		cJSON *keepers = cJSON_GetObjectItemCaseSensitive(left->holder, "keepers");
-		const cJSON *last = cJSON_GetArrayItem(keepers, cJSON_GetArraySize(keepers) - 1);
+	char names[PATH_MAX], *rest = names;
 
-		if (path_locks(path, json_text(left->lock, "name")) &&
-			!(last && last->valuedouble == (double)pid) &&
-			process_start_ns(pid) >= json_int(left->holder, "pid_start_ns", 0) &&
-			!is_anothers(left, pid))
-			cJSON_AddItemToArray(keepers, cJSON_CreateNumber((double)pid));
+	strcpy(names, strrchr(path, '/') + 1);
+	names[strcspn(names, "@ ")] = '\0'; /* " (deleted)" may follow */
+	for (const char *name; (name = strsep(&rest, "+"));) {
+		const struct party *left =
+			party_find(&hunt->left, (struct party){.name = name}, name_compare);
+
+		if (!left)
+			continue;
+		if (hunt->last.pid != pid)
+			hunt->last = (struct party){.start_ns = process_start_ns(pid), .pid = pid};
+		hunt->last.name = left->name;
+		party_add(&hunt->seen, hunt->last);
 	}
 }
 
 /* Hands on the descriptors of a process that may be holds; NULL: the first is enough. Returns false if it has none;
  * one that cannot be seen may have some. */
-static bool process_look(const struct hunt *hunt, int64_t pid,
-	void (*found)(const struct hunt *hunt, int64_t pid, const char *path))
+static bool process_look(struct hunt *hunt, int64_t pid,
+	void (*found)(struct hunt *hunt, int64_t pid, const char *path))
 {
 	const struct dirent *entry;
 	char path[PATH_MAX];
@@ -137,27 +181,82 @@ static bool is_left(struct hunt *hunt, const cJSON *holder)
 	return !hunt->opener_has;
 }
 
-/* Notes the holders of one lock that are without their opener. */
-static void lock_note(struct hunt *hunt, cJSON *lock)
+/* Notes each holder of one lock as left or as present. */
+static void lock_note(struct hunt *hunt, const cJSON *lock)
 {
+	const char *name = json_text(lock, "name");
 	cJSON *holder;
 
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders"))
 	{
-		struct left *more = is_left(hunt, holder)
-			? realloc(hunt->left, (hunt->count + 1) * sizeof(*more))
-			: NULL;
+		const int64_t pid = json_int(holder, "pid", 0);
 
-		if (!more)
-			continue;
-		hunt->left = more;
-		hunt->left[hunt->count++] = (struct left){lock, holder};
-		cJSON_AddArrayToObject(holder, "keepers");
+		if (is_left(hunt, holder))
+			party_add(&hunt->left,
+				(struct party){
+					name, json_int(holder, "pid_start_ns", 0), pid, holder});
+		else if (!host_is_remote(holder))
+			party_add(&hunt->present, (struct party){.name = name, .pid = pid});
 	}
 }
 
-static void processes_look(const struct hunt *hunt,
-	void (*found)(const struct hunt *hunt, int64_t pid, const char *path))
+/* Gives its keepers to the eldest holder that is left at a lock: all who have the lock open and are not older than it.
+ * `*at` advances through hunt::seen. Returns the first of them that was seen, or NULL. The others follow it. */
+static const struct party *keepers_list(
+	struct hunt *hunt, const struct party *left, size_t *at, cJSON *keepers)
+{
+	struct party *first = NULL, *end = NULL;
+
+	for (; *at < hunt->seen.count && name_compare(&hunt->seen.all[*at], left) <= 0; ++*at) {
+		struct party *seen = &hunt->seen.all[*at];
+
+		if (seen->start_ns < left->start_ns || (end && end[-1].pid == seen->pid) ||
+			is_anothers(hunt, seen) ||
+			!cJSON_AddItemToArray(keepers, cJSON_CreateNumber((double)seen->pid)))
+			continue;
+		if (!first)
+			first = end = seen;
+		*end++ = *seen;
+	}
+	return first;
+}
+
+/* Adds "keepers" to each holder that is left. The keepers of a younger holder are the end of the eldest one's list, so its
+ * array only refers to that. */
+static void keepers_assign(struct hunt *hunt)
+{
+	const struct party *seen = NULL;
+	const cJSON *keeper = NULL;
+	size_t at = 0;
+
+	for (size_t i = 0; i < hunt->left.count; i++) {
+		const struct party *left = &hunt->left.all[i];
+
+		if (i == 0 || name_compare(left - 1, left) != 0) {
+			cJSON *keepers = cJSON_AddArrayToObject(left->holder, "keepers");
+
+			seen = keepers ? keepers_list(hunt, left, &at, keepers) : NULL;
+			keeper = seen ? keepers->child : NULL;
+			continue;
+		}
+		for (; keeper && seen->start_ns < left->start_ns; seen++)
+			keeper = keeper->next;
+		cJSON_AddItemToObject(left->holder, "keepers", cJSON_CreateArrayReference(keeper));
+	}
+}
+
+/* Makes "holder" a copy of the first of "holders" again. */
+static void first_renew(cJSON *lock)
+{
+	const cJSON *holders = cJSON_GetObjectItemCaseSensitive(lock, "holders");
+
+	if (holders && cJSON_GetObjectItemCaseSensitive(holders->child, "keepers"))
+		cJSON_ReplaceItemInObjectCaseSensitive(
+			lock, "holder", cJSON_Duplicate(holders->child, true));
+}
+
+static void processes_look(
+	struct hunt *hunt, void (*found)(struct hunt *hunt, int64_t pid, const char *path))
 {
 	DIR *dir = opendir("/proc");
 	const struct dirent *entry;
@@ -182,15 +281,20 @@ void keepers_find(const struct mount *mount, cJSON *status)
 	{
 		lock_note(&hunt, lock);
 	}
-	if (hunt.count > 0)
-		processes_look(&hunt, keeper_add);
-	for (size_t i = 0; i < hunt.count; i++) { /* "holder" is the first of "holders" */
-		cJSON *holders = cJSON_GetObjectItemCaseSensitive(hunt.left[i].lock, "holders");
-
-		cJSON_ReplaceItemInObjectCaseSensitive(
-			hunt.left[i].lock, "holder", cJSON_Duplicate(holders->child, true));
+	parties_sort(&hunt.left);
+	parties_sort(&hunt.present);
+	if (hunt.left.count > 0)
+		processes_look(&hunt, seen_add);
+	parties_sort(&hunt.seen);
+	keepers_assign(&hunt);
+	first_renew(status);
+	cJSON_ArrayForEach(lock, locks)
+	{
+		first_renew(lock);
 	}
-	free(hunt.left);
+	free(hunt.left.all);
+	free(hunt.present.all);
+	free(hunt.seen.all);
 }
 
 int64_t keeper_first(const cJSON *holder)
@@ -200,7 +304,7 @@ int64_t keeper_first(const cJSON *holder)
 	return keepers && keepers->child ? (int64_t)keepers->child->valuedouble : 0;
 }
 
-static void opener_add(const struct hunt *hunt, int64_t pid, const char *path)
+static void opener_add(struct hunt *hunt, int64_t pid, const char *path)
 {
 	const cJSON *last = cJSON_GetArrayItem(hunt->pids, cJSON_GetArraySize(hunt->pids) - 1);
 

@@ -10,8 +10,8 @@
 struct mount;
 
 /* Looks for them in /proc, as far as that shows them to the caller. Each holder in `status` (of one lock, or of all)
- * whose opener has ended or closed it gets a member "keepers": the ids of the processes that were found. The mount is
- * asked nothing. */
+ * whose opener has ended or closed it gets a member "keepers": the ids of the processes that were found, the eldest
+ * first. The holders of one lock share these arrays, so do not change or detach them. The mount is asked nothing. */
 void keepers_find(const struct mount *mount, cJSON *status);
 
 /* The first of them; 0: nobody is seen, or the opener still has the hold. */
