@@ -8,7 +8,7 @@ base = declare_dependency(link_with: static_library('base', base_sources, depend
 lokt_sources = files(
   'client/caller.c', 'client/cluster.c', 'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/keeper.c',
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/process.c',
-  'client/remount.c', 'client/request.c', 'client/seal.c', 'client/target.c', 'client/timed_call.c',
+  'client/remount.c', 'client/request.c', 'client/saved.c', 'client/seal.c', 'client/target.c', 'client/timed_call.c',
   'commands/acquire.c', 'commands/audit.c', 'commands/digest.c', 'commands/exists.c', 'commands/freeze.c',
   'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/prime.c', 'commands/renew.c',
   'commands/status.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',

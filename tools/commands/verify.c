@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -15,6 +16,7 @@
 #include "client/mount.h"
 #include "base/output.h"
 #include "explain/refusal.h"
+#include "client/saved.h"
 #include "client/seal.h"
 
 /* A log while it is read. */
@@ -28,10 +30,11 @@ struct verify {
 	uint64_t tail;          /* the last `seq` that the mount reported before the log was read */
 	char tail_h[SEAL_ROOM]; /* the hash of that line */
 	bool tail_seen;
+	uint64_t read;    /* lines of the file before the present one, blank ones too */
 	bool cluster;     /* the log is a host's copy, which may begin anywhere and have gaps */
 	int64_t restores; /* of etcd, less those that were seen in the log */
 	uint64_t gaps, missing; /* how many gaps, and the lines in them */
-	char wrong[256];        /* what is wrong with the line after `lines`; "" if nothing is */
+	char wrong[256];        /* what is wrong with the line after `read`; "" if nothing is */
 	bool whole;             /* not with that line, but with all of it */
 };
 
@@ -104,12 +107,13 @@ static bool line_check(struct verify *verify, const char *line, size_t len)
 	bool sound = seal_check(line, len, prev, h);
 
 	if (!*h)
-		return verify_wrong(verify, "it does not end with its hash");
+		return verify_wrong(verify, "%s", saved_fault(line, len));
 	if (strcmp(prev, SEAL_FIRST) != 0 &&
 		(strlen(prev) != SEAL_ROOM - 1 || strspn(prev, hex) != SEAL_ROOM - 1))
 		return verify_wrong(verify, "it does not name the hash of the line before");
 	if (!sound)
-		return verify_wrong(verify, "it was changed: its hash does not match");
+		return verify_wrong(
+			verify, "it was changed: its hash does not match%s", saved_hint(line));
 	json_u64(line, "seq", &seq);
 	const bool broken = verify->lines && strcmp(prev, verify->h) != 0;
 
@@ -142,16 +146,43 @@ static bool head_check(struct verify *verify, const char *line)
 	bool genesis = strcmp(verify->prev, SEAL_FIRST) == 0;
 
 	if (verify->lines == 1 && verify->first && genesis != (verify->first == 1)) {
-		verify->lines = 0;
 		return verify_wrong(verify, "its seq is %" PRIu64 ", and what it follows is %s",
 			verify->first, genesis ? "nothing" : "a line before it");
 	}
 	if (verify->lines == 1 && !verify->file && !verify->cluster &&
 		!strstr(line, "\"event\":\"checkpoint\"")) {
-		verify->lines = 0;
 		return verify_wrong(verify, "what came before it is missing");
 	}
 	return true;
+}
+
+/* Checks the next line. In a saved file it ignores what editors add around the lines. */
+static bool line_take(struct verify *verify, char *line, size_t len)
+{
+	if (verify->file)
+		line = saved_trim(line, &len);
+	if ((len > 0 || !verify->file) &&
+		(!line_check(verify, line, len) || !head_check(verify, line)))
+		return false;
+	verify->read++;
+	return true;
+}
+
+/* Checks a last line that has no newline. Returns 0 or an errno. */
+static int rest_check(struct verify *verify, const char *rest, size_t len)
+{
+	char *copy = calloc(1, len + 1);
+
+	if (!copy)
+		return ENOMEM;
+	char *line = saved_trim(memcpy(copy, rest, len), &len);
+
+	if (!verify->file || saved_is_cut(line, len))
+		verify_wrong(verify, "it is incomplete");
+	else
+		line_take(verify, line, len);
+	free(copy);
+	return 0;
 }
 
 /* Reads on to the end or the first wrong line. Returns 0 or an errno. */
@@ -164,11 +195,11 @@ static int lines_check(struct verify *verify, int fd)
 
 	lines_init(&lines, fd);
 	while ((more = lines_next(&lines, &line, &len)) > 0)
-		if (!line_check(verify, line, len) || !head_check(verify, line))
+		if (!line_take(verify, line, len))
 			break;
 	more = more < 0 ? errno : 0;
 	if (!more && !*verify->wrong && lines_left(&lines) > 0)
-		verify_wrong(verify, "it is incomplete");
+		more = rest_check(verify, lines.data + lines.start, lines_left(&lines));
 	lines_finish(&lines);
 	return more;
 }
@@ -225,7 +256,7 @@ static void verify_print(const struct verify *verify)
 			verify->gaps, verify->missing);
 	if (verify->json && *verify->wrong)
 		printf("{\"intact\":false,\"line\":%" PRIu64 ",\"reason\":\"%s\"}\n",
-			verify->lines + 1, verify->wrong);
+			verify->read + 1, verify->wrong);
 	else if (verify->json)
 		printf("{\"intact\":true,\"lines\":%" PRIu64 ",\"first_seq\":%" PRIu64
 		       ",\"last_seq\":%" PRIu64 ",\"prev\":\"%s\",\"h\":\"%s\"%s}\n",
@@ -233,7 +264,7 @@ static void verify_print(const struct verify *verify)
 	if (verify->whole)
 		say("%s: %s", verify->what, verify->wrong);
 	else if (*verify->wrong)
-		say("%s: line %" PRIu64 ": %s", verify->what, verify->lines + 1, verify->wrong);
+		say("%s: line %" PRIu64 ": %s", verify->what, verify->read + 1, verify->wrong);
 	else if (!verify->json && verify->first)
 		printf("intact%s: %" PRIu64 " lines, seq %" PRIu64 " to %" PRIu64 "%s\n",
 			verify->gaps ? " between the gaps" : "", verify->lines, verify->first,

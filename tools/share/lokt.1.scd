@@ -123,7 +123,8 @@ _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of 
 
 *lokt audit verify* [_FILE_]
 	Checks the hash chain of the mount's log and compares its end with *status.json*, or checks
-	a file; - is standard input. It reports the first line that is wrong.
+	a file; - is standard input. It reports the first line that is wrong. In a file it ignores CRLF,
+	a byte-order mark, blank lines, white space around a line and a missing last newline.
 
 *lokt top* [_PATH_]
 	Shows holders, waiters and events live. It can sort and filter, and it can break holds and

@@ -94,6 +94,23 @@ broken "a line twice" 5 "does not follow" 4p
 broken "two lines swapped" 4 "does not follow" '4{h;d;};5G'
 broken "no line of a log" 2 "does not end with its hash" '2s/.*/{}/'
 broken "no JSON" 1 "does not end with its hash" '1i hello'
+broken "blank lines count" 7 "was changed" '4s/"one"/"two"/;G'
+broken "an added member" 2 "was changed" '2s/^{/{"a":1,/'
+
+# saved WORDS COMMAND…: the answer to a log that was saved through this filter.
+saved() {
+	"${@:2}" <"$T/log" | "$LOKT" audit verify - >"$T/out" 2>&1
+	grep -q "$1" "$T/out" || fail "${*:2}: $(<"$T/out")"
+}
+intact="^intact: $(wc -l <"$T/log") lines"
+saved "$intact" sed 's/$/\r/'
+saved "$intact" sed '1s/^/\xef\xbb\xbf/'
+saved "$intact" sed G
+saved "$intact" head -c -1
+saved "UTF-16" iconv -t UTF-16
+saved "compressed" gzip
+saved "CR alone" tr '\n' '\r'
+saved "reformatted" jq .
 printf '{"seq"' | cat "$T/log" - >"$T/broken"
 "$LOKT" audit verify "$T/broken" >"$T/out" 2>&1
 same "half a line at the end" 1 $?
