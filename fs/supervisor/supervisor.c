@@ -121,7 +121,7 @@ static void server_serves(struct supervisor *supervisor)
 		supervisor->told = true;
 		background_done(supervisor->launcher);
 		supervisor->launcher = -1;
-		if (restarts_served(&supervisor->restarts, clock_mono()))
+		if (restarts_served(&supervisor->restarts))
 			message(LOG_NOTICE, "%s: the server is running again",
 				supervisor->options->mountpoint);
 	}
@@ -182,10 +182,6 @@ static bool server_died(struct supervisor *supervisor, int signal)
 			return false;
 		break;
 	case RESTARTS_REFUSING: break;
-	case RESTARTS_END:
-		message(LOG_CRIT,
-			"%s: the server is no longer restarted; start it with loktfs --upgrade %s",
-			mountpoint, mountpoint);
 	}
 	refuse_begin(&supervisor->kept, !supervisor->options->no_resend);
 	return true;

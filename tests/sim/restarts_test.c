@@ -26,7 +26,7 @@ static void one_that_is_killed_is_replaced_at_once(void)
 	struct restarts restarts = {0};
 
 	for (int i = 0; i < 10000; i++) {
-		restarts_served(&restarts, now_ns);
+		restarts_served(&restarts);
 		CHECK_EQUAL(dies(&restarts, true, SIGKILL), RESTARTS_GO_ON);
 		CHECK_EQUAL(delay(&restarts), 0);
 		now_ns += MS;
@@ -47,27 +47,23 @@ static void those_that_come_to_nothing_are_put_off(void)
 	CHECK_EQUAL(delay(&restarts), 1000);
 }
 
-static void it_is_tried_for_ten_minutes(void)
+static void it_is_tried_for_ever(void)
 {
 	struct restarts restarts = {0};
-	uint64_t begun_ns, tries = 0;
 
 	while (dies(&restarts, false, 0) != RESTARTS_REFUSE)
 		now_ns = restarts.next_ns;
-	begun_ns = now_ns;
-	now_ns = restarts.next_ns;
-	for (; dies(&restarts, false, 0) == RESTARTS_REFUSING; tries++) {
-		CHECK(delay(&restarts) <= RESTARTS_RARELY_S * 1000);
+	for (int i = 0; i < 10000; i++) {
 		now_ns = restarts.next_ns;
+		CHECK_EQUAL(dies(&restarts, false, 0), RESTARTS_REFUSING);
+		CHECK(delay(&restarts) <= RESTARTS_RARELY_S * 1000);
 	}
-	CHECK_EQUAL(restarts.next_ns, NEVER);
-	CHECK(now_ns - begun_ns <= 600 * SECOND && now_ns - begun_ns > 580 * SECOND);
-	CHECK(tries > 50 && tries < 70);
+	CHECK_EQUAL(delay(&restarts), RESTARTS_RARELY_S * 1000);
 
 	restarts_anew(&restarts); /* by an upgrade */
 	CHECK_EQUAL(delay(&restarts), 0);
-	CHECK(restarts_served(&restarts, now_ns));
-	CHECK(!restarts_served(&restarts, now_ns));
+	CHECK(restarts_served(&restarts));
+	CHECK(!restarts_served(&restarts));
 }
 
 static void those_that_serve_and_die_of_themselves(void)
@@ -75,19 +71,19 @@ static void those_that_serve_and_die_of_themselves(void)
 	struct restarts restarts = {0};
 
 	for (int i = 0; i < 30; i++) {
-		restarts_served(&restarts, now_ns);
+		restarts_served(&restarts);
 		now_ns += SECOND;
 		CHECK_EQUAL(dies(&restarts, true, SIGSEGV), RESTARTS_GO_ON);
 		CHECK_EQUAL(delay(&restarts), 0);
 	}
-	restarts_served(&restarts, now_ns);
+	restarts_served(&restarts);
 	CHECK_EQUAL(dies(&restarts, true, SIGSEGV), RESTARTS_REFUSE);
 	CHECK_EQUAL(delay(&restarts), 1000);
 
 	now_ns += 3600 * SECOND; /* once a minute is no cause */
 	restarts = (struct restarts){0};
 	for (int i = 0; i < 1000; i++) {
-		restarts_served(&restarts, now_ns);
+		restarts_served(&restarts);
 		now_ns += 2 * SECOND + MS;
 		CHECK_EQUAL(dies(&restarts, true, SIGSEGV), RESTARTS_GO_ON);
 	}
@@ -100,7 +96,7 @@ int main(void)
 			one_that_is_killed_is_replaced_at_once},
 		{"those that come to nothing are put off, and then every request is refused",
 			those_that_come_to_nothing_are_put_off},
-		{"it is tried ever more rarely, for ten minutes", it_is_tried_for_ten_minutes},
+		{"it is tried ever more rarely, and never given up", it_is_tried_for_ever},
 		{"those that serve and die of themselves are too many in a minute",
 			those_that_serve_and_die_of_themselves},
 	};
