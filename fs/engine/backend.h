@@ -82,6 +82,7 @@ struct backend {
 	struct {
 		const char *timed_out; /* a wait has timed out, though nothing is in its way */
 		const char *lost;      /* the ways to lose a hold */
+		const char *loading;   /* for standing::loading */
 		const char *unlogged;  /* for ERR_LOG; NULL: journal::write_err has the reason */
 		const char *too_big;   /* for ERR_TOO_BIG */
 		const char *full;      /* stands before "full" */

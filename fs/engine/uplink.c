@@ -111,7 +111,7 @@ static struct standing uplink_standing(const struct host *host)
 	const enum cluster_state state = cluster_state(cluster);
 	const uint32_t session = cluster_session(cluster);
 
-	return (struct standing){cluster_host(cluster), session, state == CLUSTER_LOADING,
+	return (struct standing){cluster_host(cluster), session, !cluster_is_loaded(cluster),
 		state == CLUSTER_SERVING, cluster_lags(cluster),
 		!session && state != CLUSTER_ENDED};
 }
@@ -207,6 +207,8 @@ const struct backend backend_cluster = {
 	.log_has_gaps = true,
 	.words = {.timed_out = "the cluster did not commit the request",
 		.lost = "its TTL passed, somebody broke it, or this host was cut off",
+		.loading = "this host has not read the cluster's state from etcd yet; see lokt "
+			   "doctor",
 		.unlogged =
 			"the cluster did not commit this in time, and a change may still happen; "
 			"see lokt status --hosts",

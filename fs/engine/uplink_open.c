@@ -18,8 +18,9 @@
 #define PART_SIZE (512 << 10)
 #define TELL_MS 60000 /* between two messages that etcd has refused a call */
 
-/* How long to wait without serving, in milliseconds. Replies with a part of the state extend the first two. */
+/* How long to wait without serving, in milliseconds. Replies with a part of the state extend all but the last. */
 #define JOIN_MS 8000   /* for the session of a new mount */
+#define BG_MS 1000     /* the same with the option bg, which must not hold up a boot */
 #define RELOAD_MS 1500 /* for the state, after a restart of the server */
 #define GREET_MS 1000  /* for the other hosts to answer */
 
@@ -200,20 +201,30 @@ void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, bool
 	}
 }
 
-/* Returns false after a message. */
-static bool join_await(struct host *host)
+/* Reports that a new mount has no session. Returns true if it mounts anyway. A refusal by etcd does not pass by waiting. */
+static bool join_defer(const struct uplink *uplink, bool background)
 {
-	const char *trouble = cluster_trouble(host->uplink->cluster);
+	const char *trouble = cluster_trouble(uplink->cluster);
+	const char *why = *trouble ? trouble : "etcd does not answer; check its quorum";
 
-	uplink_await(host, CLUSTER_WAITING, JOIN_MS, true);
-	if (cluster_state(host->uplink->cluster) == CLUSTER_ENDED) /* it has said why */
-		return false;
-	if (!cluster_session(host->uplink->cluster)) {
-		message(LOG_ERR, "cannot join %s: %s", host->uplink->member.name,
-			*trouble ? trouble : "etcd does not answer; check its quorum");
+	if (!background || uplink->refusals > CLIENT_MEMBERS) {
+		message(LOG_ERR, "cannot join %s: %s", uplink->member.name, why);
 		return false;
 	}
+	message(LOG_WARNING, "no locks are granted until this host has joined %s: %s",
+		uplink->member.name, why);
+	return true;
+}
+
+/* Returns false after a message. */
+static bool join_await(struct host *host, bool background)
+{
+	uplink_await(host, CLUSTER_WAITING, background ? BG_MS : JOIN_MS, true);
+	if (cluster_state(host->uplink->cluster) == CLUSTER_ENDED) /* it has said why */
+		return false;
 	cluster_resume(host->uplink->cluster);
+	if (!cluster_session(host->uplink->cluster))
+		return join_defer(host->uplink, background);
 	uplink_await(host, CLUSTER_SERVING, GREET_MS, false);
 	if (hosts_settings(host->engine)->rules == 1)
 		message(LOG_NOTICE,
@@ -265,7 +276,7 @@ static bool uplink_join(struct host *host, const struct uplink_options *options,
 	host->engine = cluster_engine(host->uplink->cluster);
 	if (again)
 		uplink_await(host, CLUSTER_JOINING, RELOAD_MS, true);
-	return again || join_await(host);
+	return again || join_await(host, options->background && uplink->member.cluster);
 }
 
 bool uplink_open(struct host *host, const struct host_setup *setup)

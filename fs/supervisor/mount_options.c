@@ -206,6 +206,7 @@ static const struct own owns[] = {
 	{"user", user_parse, offsetof(struct options, uplink.client.user)},
 	{"etcd_user", TEXT(uplink.client.user)},
 	{"password_file", TEXT(uplink.client.password_file)},
+	{"bg", FLAG(uplink.background)},
 	{"host", TEXT(uplink.host)},
 	{"session_ttl", TIME(uplink.ttl_ms)},
 	{"etcd_quota", SIZE(uplink.quota), .least = 1 << 20},

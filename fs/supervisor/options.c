@@ -53,6 +53,7 @@ const char options_usage[] =
 	"  cert=FILE,key=FILE    this host's certificate and key\n"
 	"  user=NAME             user in etcd, with password_file=FILE\n"
 	"  host=NAME             name of this host in status and audit (that of the machine)\n"
+	"  bg                    mount even if etcd is away, on a host that has joined before\n"
 	"  session_ttl=DUR       the locks of a silent host are free after this (10s)\n"
 	"  etcd_quota=SIZE       etcd's --quota-backend-bytes, before version 3.6 (2G)\n"
 	"  compact=BOOL          drop etcd's old revisions; no is for a shared etcd (yes)\n"

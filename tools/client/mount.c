@@ -72,8 +72,8 @@ void mount_failure_say(const struct mount *mount, int err)
 	} else if (err == EIO) {
 		word_quote(text, mount->root);
 		say("the mount at %s fails: its server keeps crashing (see the system log); "
-		    "restart it with loktfs --upgrade %s, or unmount with fusermount3 -uz %s",
-			mount->root, text, text);
+		    "restart it with %s --upgrade %s, or unmount with fusermount3 -uz %s",
+			mount->root, remount_program(mount->root), text, text);
 	} else if (err == EACCES) {
 		say("permission denied: %s was mounted without -o allow_other, or a parent "
 		    "directory is closed",
@@ -158,6 +158,11 @@ cJSON *mount_status(const struct mount *mount, const char *name)
 
 	cJSON *status = err == 0 ? json_read(path) : NULL;
 
+	if (cJSON_IsNull(cJSON_GetObjectItemCaseSensitive(status, "locks"))) {
+		cJSON_Delete(status);
+		status = NULL;
+		err = EIO;
+	}
 	if (status)
 		keepers_find(mount, status);
 	else if (err)

@@ -34,7 +34,7 @@ int mount_entry(const struct mount *mount, const char *folder, const char *name,
 int mount_status_path(const struct mount *mount, const char *name, char path[PATH_MAX]);
 
 /* The status of one name, or of all (NULL), with what keepers_find() adds; the caller deletes it.
- * NULL with errno set. */
+ * NULL with errno set; EIO if a host has not read its cluster's state yet. */
 cJSON *mount_status(const struct mount *mount, const char *name);
 
 /* Prints the status as the mount has it. Returns 0 or an errno. */

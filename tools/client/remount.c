@@ -1,6 +1,7 @@
 /* See remount.h. */
 #include "remount.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
 #include <mntent.h>
@@ -113,10 +114,66 @@ static bool unit_find(struct setup *setup, const char *pattern)
 	return found;
 }
 
+static bool program_is_on_path(void)
+{
+	char path[PATH_MAX];
+
+	for (const char *dir = getenv("PATH"); dir && *dir; dir += strspn(dir, ":")) {
+		const int len = (int)strcspn(dir, ":");
+
+		snprintf(path, sizeof(path), "%.*s/loktfs", len, dir);
+		if (access(path, X_OK) == 0)
+			return true;
+		dir += len;
+	}
+	return false;
+}
+
+const char *remount_program(const char *point)
+{
+	struct mount_line mounted;
+
+	if (geteuid() != 0 && point && mounts_find(point, &mounted) && mounted.owner != geteuid())
+		return "sudo loktfs";
+	if (program_is_on_path())
+		return "loktfs";
+	if (access("/usr/local/sbin/loktfs", X_OK) == 0)
+		return "/usr/local/sbin/loktfs";
+	return access("/usr/sbin/loktfs", X_OK) == 0 ? "/usr/sbin/loktfs" : "loktfs";
+}
+
+/* Returns true if this user may write the absolute `path`, or create it. fusermount3 mounts nowhere else. */
+static bool is_writable(const char *path)
+{
+	char dir[PATH_MAX], *slash;
+
+	snprintf(dir, sizeof(dir), "%s", path);
+	while (access(dir, F_OK) != 0 && errno == ENOENT && (slash = strrchr(dir, '/')))
+		slash[slash == dir] = '\0';
+	return access(dir, W_OK) == 0 || errno != EACCES;
+}
+
+/* Advises on a mount that neither a unit nor /etc/fstab has. `point` may be NULL. */
+static void bare_advise(char out[REMOUNT_TEXT], const char *point, bool dead)
+{
+	char word[WORD_QUOTED] = "DIR";
+
+	if (point)
+		word_quote(word, point);
+	snprintf(out, REMOUNT_TEXT, "%s: ",
+		dead ? "restart it with the state= and other options that it had"
+		     : "if one ran before, use its state= and other options; start one with");
+	if (point && !dead && !is_writable(point))
+		text_append(out, REMOUNT_TEXT,
+			"sudo mkdir -p %s && sudo loktfs -o allow_other,OPTIONS %s", word, word);
+	else
+		text_append(out, REMOUNT_TEXT, "%s -o OPTIONS %s", remount_program(point), word);
+}
+
 void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead)
 {
 	struct setup setup = {0};
-	char word[WORD_QUOTED] = "DIR";
+	char word[WORD_QUOTED];
 
 	if (path)
 		path_resolve(setup.path, path);
@@ -128,10 +185,5 @@ void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead)
 			setup.needs_root && geteuid() != 0 ? "sudo " : "", setup.command, word);
 		return;
 	}
-	if (path)
-		word_quote(word, setup.path);
-	snprintf(out, REMOUNT_TEXT, "%s: loktfs -o OPTIONS %s",
-		dead ? "restart it with the state= and other options that it had"
-		     : "if one ran before, use its state= and other options; start one with",
-		word);
+	bare_advise(out, path ? setup.path : NULL, dead);
 }

@@ -14,4 +14,8 @@
  * asked. If neither a unit nor /etc/fstab has the mount, the command has a placeholder for its options. */
 void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead);
 
+/* Returns the words with which this user runs loktfs for the mount at `point`, such as "sudo loktfs" for another user's
+ * mount, or "/usr/sbin/loktfs" if it is not on the PATH. */
+const char *remount_program(const char *point);
+
 #endif

@@ -19,6 +19,7 @@
 #include "explain/reasons.h"
 #include "explain/refusal.h"
 #include "client/target.h"
+#include "client/remount.h"
 
 #define ALIGNED_MAX 100 /* a longer command does not widen the other lines */
 
@@ -75,9 +76,9 @@ static int refusal_print(const char *where)
 	word_quote(root, mount.root);
 	text = mount_why(&mount);
 	if (!text && errno == ENOENT)
-		say("%s/why is missing: the mount runs an older loktfs; upgrade it with: loktfs "
+		say("%s/why is missing: the mount runs an older loktfs; upgrade it with: %s "
 		    "--upgrade %s",
-			mount.root, root);
+			mount.root, remount_program(mount.root), root);
 	else if (!text)
 		say("cannot read %s/why: %s", mount.root, strerror(errno));
 	if (!text)

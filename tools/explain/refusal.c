@@ -16,6 +16,7 @@
 #include "client/mount.h"
 #include "base/output.h"
 #include "client/request.h"
+#include "client/remount.h"
 #include "base/spelling.h"
 
 #define DENIALS_MERGED_MS 1000 /* the log has one line for equal denials within this time */
@@ -132,9 +133,9 @@ int refusal_say_old(const struct mount *mount, const char *names)
 	char root[WORD_QUOTED];
 
 	word_quote(root, mount->root);
-	say("%s: the daemon of this mount is too old for these options; upgrade it with: loktfs "
+	say("%s: the daemon of this mount is too old for these options; upgrade it with: %s "
 	    "--upgrade %s",
-		names, root);
+		names, remount_program(mount->root), root);
 	return CODE_ERROR;
 }
 
@@ -170,7 +171,10 @@ static void unlogged_say(const struct mount *mount, const char *names)
 {
 	cJSON *cluster = cluster_read(mount);
 
-	if (cluster)
+	if (json_is(cluster, "state", "loading"))
+		say("%s: this host has not read the cluster's state from etcd yet; run lokt doctor",
+			names);
+	else if (cluster)
 		say("%s: etcd did not confirm the request, which may still take effect; run lokt "
 		    "doctor",
 			names);

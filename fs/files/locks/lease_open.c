@@ -157,7 +157,9 @@ static void lease_take(
 static void lease_look(
 	struct daemon *daemon, struct lease_file *file, fuse_req_t req, const struct spec *spec)
 {
-	if (spec->timeout_ms > 0 && !engine_lease(daemon->host.engine, spec->names))
+	if (host_standing(&daemon->host).loading)
+		lease_refuse(daemon, file, req, EIO);
+	else if (spec->timeout_ms > 0 && !engine_lease(daemon->host.engine, spec->names))
 		lease_refuse(daemon, file, req, ENOENT);
 	else if (!lease_show(daemon, file, false))
 		lease_refuse(daemon, file, req, ENOMEM);

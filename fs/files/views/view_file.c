@@ -43,6 +43,21 @@ struct view daemon_view(const struct daemon *daemon)
 	};
 }
 
+/* Writes the members of status.json that show the engine. An engine that is not loaded must not look idle. */
+static void state_render(const struct daemon *daemon, const struct view *view, struct text *text)
+{
+	if (host_standing(&daemon->host).loading) {
+		text_put(text, ",\"locks\":null,\"freezes\":null,\"totals\":null");
+		return;
+	}
+	text_put(text, ",\"locks\":[");
+	view_locks(view, text);
+	text_put(text, "],\"freezes\":[");
+	view_freezes(view, text);
+	text_put(text, "],\"totals\":");
+	view_totals(view, text);
+}
+
 static void status_render(const struct daemon *daemon, const struct view *view, struct text *text)
 {
 	const struct chain_head *head = &daemon->host.journal.chain.head;
@@ -68,12 +83,8 @@ static void status_render(const struct daemon *daemon, const struct view *view, 
 	text_key_u64(text, "next_token", host_next_token(&daemon->host));
 	text_key(text, "settings");
 	settings_write(hosts_settings(view->engine), text);
-	text_put(text, "},\"locks\":[");
-	view_locks(view, text);
-	text_put(text, "],\"freezes\":[");
-	view_freezes(view, text);
-	text_put(text, "],\"totals\":");
-	view_totals(view, text);
+	text_put(text, "}");
+	state_render(daemon, view, text);
 	if (daemon->host.backend->status)
 		daemon->host.backend->status(&daemon->host, text);
 	lost_locks_view(daemon, NULL, text);
@@ -94,7 +105,8 @@ static void name_render(
 
 static void metrics_render(const struct daemon *daemon, const struct view *view, struct text *text)
 {
-	view_metrics(view, text);
+	if (!host_standing(&daemon->host).loading)
+		view_metrics(view, text);
 	text_put(text,
 		"# HELP lokt_log_seq Lines of the log.\n# TYPE lokt_log_seq gauge\n"
 		"lokt_log_seq ");

@@ -11,6 +11,7 @@
 #include "fs/carry/inode.h"
 #include "fs/engine/backend.h"
 #include "fs/files/common/refusal.h"
+#include "fs/files/common/daemon.h"
 
 /* "db is held by ada (pid 4123)"; nothing if nobody was in the way. Returns whether somebody was. */
 static bool user_write(const struct obstacle *found, struct text *text)
@@ -405,7 +406,13 @@ void why_render(fuse_req_t req, struct text *text)
 {
 	const struct refusal *refusal = refusal_find(req);
 	const char *folder = refusal ? inode_fixed_name(refusal->dir) : NULL;
+	const struct host *host = &((const struct daemon *)fuse_req_userdata(req))->host;
 
+	if (host_standing(host).loading &&
+		(!refusal || refusal->error == EIO || refusal->error == ETIMEDOUT)) {
+		text_printf(text, "%s\n", host->backend->words.loading);
+		return;
+	}
 	if (!refusal)
 		return;
 	if (refusal->dir != INODE_ROOT && folder) { /* else the name is a whole path */

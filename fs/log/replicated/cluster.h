@@ -114,6 +114,9 @@ void cluster_quit(struct cluster *cluster);
 /* Returns this host's copy of the state. It is empty while CLUSTER_LOADING. */
 struct engine *cluster_engine(const struct cluster *cluster);
 
+/* Returns false until the state has been read from etcd, also if the host has ended before that. */
+bool cluster_is_loaded(const struct cluster *cluster);
+
 /* Returns the cluster's time as this host estimates it. The times in the engine are on this clock. */
 struct now cluster_time(const struct cluster *cluster);
 

@@ -11,6 +11,11 @@ struct engine *cluster_engine(const struct cluster *cluster)
 	return cluster->machine->engine;
 }
 
+bool cluster_is_loaded(const struct cluster *cluster)
+{
+	return cluster->loaded;
+}
+
 struct now cluster_time(const struct cluster *cluster)
 {
 	const struct now last = cluster->machine->now,

@@ -16,6 +16,7 @@
 #include "client/process.h"
 #include "base/spelling.h"
 #include "client/timed_call.h"
+#include "client/remount.h"
 
 #define BUILD LOKT_VERSION " (" LOKT_COMMIT ")" /* of this lokt */
 #define BUILD_TEXT 96                           /* bytes for such a text */
@@ -213,17 +214,20 @@ static bool installed_find(char path[PATH_MAX], char build[BUILD_TEXT])
 	return found;
 }
 
-/* Writes the advice to upgrade the mount with `program`. A command that would be cut gets placeholders. */
+/* Writes the advice to upgrade the mount with `program` (NULL: any loktfs). A command that would be cut gets placeholders. */
 static void upgrade_advise(
 	char todo[FINDING_TEXT], const char *first, const char *program, const char *root)
 {
 	char program_word[WORD_QUOTED], root_word[WORD_QUOTED];
+	const char *usual = remount_program(root);
+	const bool foreign = strncmp(usual, "sudo ", 5) == 0;
 
-	word_quote(program_word, program);
+	word_quote(program_word, program ? program : "");
 	word_quote(root_word, root);
-	if (snprintf(todo, FINDING_TEXT, "%srun %s --upgrade %s", first, program_word, root_word) >=
-		FINDING_TEXT)
-		snprintf(todo, FINDING_TEXT, "%srun loktfs --upgrade MOUNTPOINT", first);
+	if (snprintf(todo, FINDING_TEXT, "%srun %s%s --upgrade %s", first,
+		    program && foreign ? "sudo " : "", program ? program_word : usual,
+		    root_word) >= FINDING_TEXT)
+		snprintf(todo, FINDING_TEXT, "%srun %s --upgrade MOUNTPOINT", first, usual);
 }
 
 /* Compares three builds: this lokt, the loktfs that serves, and the installed one. */
@@ -238,7 +242,7 @@ static void version_check(struct doctor *doctor)
 	snprintf(serving, sizeof(serving), "%.32s (%.48s)", json_text(daemon, "version"),
 		*commit ? commit : "commit not reported");
 	upgrade_advise(todo, matches ? "" : "install both from one build, then ",
-		matches ? path : "loktfs", doctor->mount.root);
+		matches ? path : NULL, doctor->mount.root);
 	if (strcmp(serving, BUILD) != 0)
 		doctor_add(doctor, LEVEL_WARN, "version", todo,
 			"lokt %s %s, but loktfs %s serves the mount",

@@ -114,7 +114,7 @@ static void kernel_check(struct doctor *doctor)
 			"Linux %.64s reports how a holder ended, and resends requests",
 			name.release);
 	else
-		doctor_add(doctor, LEVEL_WARN, "kernel", "upgrade to Linux 6.15 or later",
+		doctor_add(doctor, LEVEL_NOTE, "kernel", "",
 			"Linux %.64s may not report how a holder ended%s", name.release,
 			version >= 6009 ? ""
 					: ", and cannot resend requests: if the server crashes, "

@@ -105,8 +105,8 @@ static void answer_refused(struct doctor *doctor, int err)
 	} else if (err == EIO) {
 		word_quote(word, root);
 		strcpy(todo, "see the system log");
-		text_append_whole(
-			todo, sizeof(todo), "; restart it with loktfs --upgrade %s", word);
+		text_append_whole(todo, sizeof(todo), "; restart it with %s --upgrade %s",
+			remount_program(root), word);
 		text_append_whole(todo, sizeof(todo), ", or unmount with fusermount3 -uz %s", word);
 		doctor_add(doctor, LEVEL_FAIL, "answer", todo,
 			"%.200s fails: its server keeps crashing", root);

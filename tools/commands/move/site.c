@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "client/cluster.h"
+#include "client/remount.h"
 #include "core/base/word.h"
 
 static int site_file(const struct site *site, const char *name, int flags)
@@ -22,16 +23,21 @@ static int site_file(const struct site *site, const char *name, int flags)
 /* An old daemon does not understand the empty object. */
 static int rights_check(const struct site *site, int err)
 {
-	char root[WORD_QUOTED];
+	cJSON *cluster = err == EIO ? cluster_read(&site->mount) : NULL;
+	char root[WORD_QUOTED], trouble[CLUSTER_TEXT];
 
 	if (err == EPERM)
 		say("cannot %s: permission denied; only root, the mount's owner or an admin can",
 			site->verb);
 	else if (err == EINVAL)
-		say("cannot %s: the running daemon is too old; upgrade it with loktfs --upgrade %s",
-			site->verb, word_quote(root, site->mount.root));
+		say("cannot %s: the running daemon is too old; upgrade it with %s --upgrade %s",
+			site->verb, remount_program(site->mount.root),
+			word_quote(root, site->mount.root));
+	else if (err == EIO && cluster_trouble(trouble, cluster))
+		say("cannot %s: %s; run lokt doctor", site->verb, trouble);
 	else if (err)
 		mount_failure_say(&site->mount, err);
+	cJSON_Delete(cluster);
 	return err == EPERM ? CODE_NOT_YOURS : err ? CODE_ERROR : CODE_OK;
 }
 
