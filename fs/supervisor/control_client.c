@@ -15,11 +15,17 @@
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "fs/system/mountinfo.h"
+#include "fs/system/proc.h"
 #include "spawn.h"
 
 #define CALL_S 5       /* in which a supervisor is found: it may just be replaced by another */
 #define RETRY_US 20000 /* until it is looked for again */
 #define PATIENCE_S 30  /* for the answer: a log is read meanwhile, and a server started */
+
+struct outcome {
+	char answer[CONTROL_WORD]; /* why the upgrade was refused; "": it is done */
+	bool stale;                /* the mount runs with other options than its unit has now */
+};
 
 /* Sends our own program; the answer goes to `answer`. 0, or an errno. */
 static int program_send(int fd, char answer[CONTROL_WORD])
@@ -50,8 +56,49 @@ static int program_send(int fd, char answer[CONTROL_WORD])
 	return len > 0 ? 0 : len < 0 ? errno : ECONNRESET;
 }
 
+/* Returns the process that listens at the other end, or 0. */
+static pid_t peer_find(int fd)
+{
+	struct ucred peer = {0};
+
+	getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof(peer)});
+	return peer.pid;
+}
+
+/* Returns the value of a variable in the environment of a process, or NULL. The caller frees it. */
+static char *variable_read(pid_t pid, const char *name)
+{
+	const int fd = proc_open(pid, "environ");
+	FILE *file = fd >= 0 ? fdopen(fd, "r") : NULL;
+	const size_t len = strlen(name);
+	char *entry = NULL, *value = NULL;
+	size_t room = 0;
+
+	while (file && !value && getdelim(&entry, &room, '\0', file) > 0)
+		if (strncmp(entry, name, len) == 0 && entry[len] == '=')
+			value = strdup(entry + len + 1);
+	if (file)
+		fclose(file);
+	free(entry);
+	return value;
+}
+
+/* Returns true if this is `systemctl reload` of the supervisor's unit, and OPTIONS has changed since that unit started. */
+static bool options_changed(pid_t supervisor)
+{
+	char *run = variable_read(supervisor, "INVOCATION_ID");
+	char *before = variable_read(supervisor, "OPTIONS");
+	const char *own_run = getenv("INVOCATION_ID"), *now = getenv("OPTIONS");
+	const bool changed = run && own_run && strcmp(run, own_run) == 0 &&
+		strcmp(before ? before : "", now ? now : "") != 0;
+
+	free(run);
+	free(before);
+	return changed;
+}
+
 /* Calls whoever listens there, if it is a process of that user. 0, or an errno. */
-static int call(const struct sockaddr_un *address, uid_t owner, char answer[CONTROL_WORD])
+static int call(const struct sockaddr_un *address, uid_t owner, struct outcome *outcome)
 {
 	const struct timeval a_moment = {.tv_sec = 1}, patience = {.tv_sec = PATIENCE_S};
 	struct stat st;
@@ -66,8 +113,10 @@ static int call(const struct sockaddr_un *address, uid_t owner, char answer[CONT
 		err = errno;
 	else if (control_peer(fd) != owner)
 		err = ESRCH;
-	else
-		err = program_send(fd, answer);
+	if (err == 0) {
+		outcome->stale = options_changed(peer_find(fd));
+		err = program_send(fd, outcome->answer);
+	}
 	if (fd >= 0)
 		close(fd);
 	return err;
@@ -75,7 +124,7 @@ static int call(const struct sockaddr_un *address, uid_t owner, char answer[CONT
 
 /* Calls the supervisor, wherever it is: the kernel has a list of all sockets, and anybody may have one of that
  * name. 0, or an errno. */
-static int supervisor_call(const char *name, uid_t owner, char answer[CONTROL_WORD])
+static int supervisor_call(const char *name, uid_t owner, struct outcome *outcome)
 {
 	FILE *file = fopen("/proc/net/unix", "re");
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -90,7 +139,7 @@ static int supervisor_call(const char *name, uid_t owner, char answer[CONTROL_WO
 			strlen(path) >= sizeof(address.sun_path))
 			continue;
 		strcpy(address.sun_path, path);
-		err = call(&address, owner, answer);
+		err = call(&address, owner, outcome);
 	}
 	if (file)
 		fclose(file);
@@ -100,7 +149,8 @@ static int supervisor_call(const char *name, uid_t owner, char answer[CONTROL_WO
 int control_upgrade(const struct options *options)
 {
 	const uint64_t until = clock_mono() + CALL_S * 1000000000ULL;
-	char answer[CONTROL_WORD] = "", name[CONTROL_NAME];
+	struct outcome outcome = {0};
+	char name[CONTROL_NAME];
 	struct mount_line mounted;
 	int err;
 
@@ -114,13 +164,18 @@ int control_upgrade(const struct options *options)
 		return EXIT_FAILURE;
 	}
 	control_name(mounted.device, name);
-	while ((err = supervisor_call(name, mounted.owner, answer)) != 0 && clock_mono() < until)
+	while ((err = supervisor_call(name, mounted.owner, &outcome)) != 0 && clock_mono() < until)
 		usleep(RETRY_US);
 	if (err != 0)
 		message(LOG_ERR, "cannot upgrade %s: its supervisor does not answer: %s; try again",
 			options->mountpoint, strerror(err));
-	else if (*answer)
+	else if (*outcome.answer)
 		message(LOG_ERR, "%s was not upgraded and keeps running: %s", options->mountpoint,
-			answer);
-	return err == 0 && !*answer ? EXIT_SUCCESS : EXIT_FAILURE;
+			outcome.answer);
+	else if (outcome.stale)
+		message(LOG_ERR,
+			"%s runs the new program with its old options: a reload cannot change "
+			"OPTIONS; use systemctl restart",
+			options->mountpoint);
+	return err == 0 && !*outcome.answer && !outcome.stale ? EXIT_SUCCESS : EXIT_FAILURE;
 }
