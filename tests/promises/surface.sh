@@ -394,7 +394,7 @@ if [ -d "$prefix/share" ]; then
 	has "completion in bash" "$(PATH=$prefix/bin:$PATH bash -c '. "$1"; COMP_WORDS=(lokt g) COMP_CWORD=1
 		_lokt lokt g lokt 2>/dev/null; echo "${COMPREPLY[@]}"' bash "$prefix/share/bash-completion/completions/lokt")" guard
 	unit=$(cat "$prefix/lib/systemd/system/loktfs@.service" 2>&1)
-	has "the unit" "$unit" 'loktfs -o allow_other,state=%S/lokt/%i $OPTIONS %f' 'loktfs --upgrade %f' 'StateDirectory=lokt/%i' \
+	has "the unit" "$unit" 'loktfs -o allow_other,' ',state=%S/lokt/%i $OPTIONS %f' 'loktfs --upgrade %f' 'StateDirectory=lokt/%i' \
 		WantedBy=multi-user.target Type=forking
 fi
 

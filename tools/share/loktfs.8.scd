@@ -125,6 +125,13 @@ Durations are as in *lokt*(5).
 *host=*_name_
 	The name of this host in the status and the log. Default: that of the machine.
 
+*bg*
+	Mount even if etcd does not answer within a second, and join when it does. Until then nothing is
+	granted: opens that wait for a lock or a lease keep waiting, and other requests for locks, leases,
+	freezes and files fail with *EIO*. *locks*, *freezes* and *totals* in *status.json* are null.
+	The mount still fails if this state directory has never joined the cluster, or if etcd refuses
+	the host. On a single host the option has no effect.
+
 *session_ttl=*_dur_
 	The other hosts free this host's locks when it has been silent so long. Default: 10s; from
 	1s to 1h.
@@ -175,15 +182,14 @@ and the log has a *recover* line for each restart.
 
 If both are killed at once, the mount is dead. Run *loktfs* again with the same options: it replaces
 the dead mount and keeps every hold whose descriptor a process still has. The systemd unit does that
-by itself. If it has given up, run *systemctl restart loktfs@*_name_.
+by itself, and retries every second until it succeeds.
 
-If the server keeps crashing, the supervisor slows down and then stops restarting it:
+If the server keeps crashing, the supervisor slows down:
 
 - Every request gets *EIO* after six crashes in a row at the start of a server, or after more than
   thirty crashes in a minute (SIGKILL does not count). The system log says so.
-- The supervisor then tries a new server after 1, 2, 4 and 8 seconds, and every 10 seconds for ten
-  minutes. So the mount recovers by itself once the cause is gone. After these ten minutes only
-  *--upgrade* starts a server.
+- The supervisor then tries a new server after 1, 2, 4 and 8 seconds, and every 10 seconds from then
+  on. So the mount recovers by itself once the cause is gone.
 - If the very first server does not start, the mount ends and *loktfs* fails.
 
 # UPGRADING
@@ -192,7 +198,7 @@ If the server keeps crashing, the supervisor slows down and then stops restartin
 that you run, while the mount is in use. Root and the mount's owner may do that. The new program
 first tests whether it can read the log, for up to 10 seconds, while the old server continues. Then
 the new server has 15 seconds to start. If it does not, the old program takes over again.
-The Debian package upgrades every mount of root in this way when it is installed over an older one.
+The Debian package upgrades in this way every mount whose program it has replaced or removed before.
 
 A later version takes over every mount of the release 8bc865d or later. The upgrade is refused if the
 new program cannot read the log or does not know the memory layout, as can happen in a downgrade. In
@@ -492,7 +498,7 @@ Add a line to /etc/fstab. *mount*(8) finds *loktfs* in /usr/local/sbin or /usr/s
 is. *x-systemd.requires-mounts-for=* waits for the file system with the state directory:
 
 ```
-lokt  /mnt/lokt  fuse.loktfs  allow_other,nofail,x-systemd.requires-mounts-for=/var/lib/lokt  0  0
+lokt  /mnt/lokt  fuse.loktfs  allow_other,bg,nofail,x-systemd.requires-mounts-for=/var/lib/lokt  0  0
 ```
 
 Or use the systemd unit, with one instance for each mount. The state is in /var/lib/lokt/_name_:
@@ -504,8 +510,18 @@ systemctl reload loktfs@mnt-lokt            # after another loktfs was installed
 systemctl stop loktfs@mnt-lokt              # after umount alone, it is mounted again
 ```
 
-A host of a cluster must wait for the network. In /etc/fstab add *\_netdev*. In the unit add
-*After=network-online.target* and *Wants=network-online.target* under [Unit].
+The unit mounts before ordinary services and cron start, and retries a failed start every second.
+Changed options take *systemctl restart*. *reload* fails and says so.
+
+A host of a cluster may boot before the network or etcd. The unit gives *bg* for that, and needs no
+other setting. The line for /etc/fstab has it too. Mount once by hand, so that the host is known.
+A drop-in with *After=network-online.target* delays the mount. Then only cron waits for it, and other
+services need *After=loktfs@*_name_*.service*.
+
+*apt remove* stops and disables all instances of the unit, and keeps their state. Other mounts keep
+running. *apt purge* also deletes /var/lib/lokt with the logs, leases, freezes and files of all
+mounts there, unless Lokt is still mounted. Drop-ins and other state directories stay.
+*needrestart*(1) does not restart the unit, so reload it after a library update.
 
 Do not add settings that give the unit its own mount namespace, such as *PrivateTmp=* or
 *ProtectSystem=*. No other process would see the mount.

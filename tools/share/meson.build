@@ -18,6 +18,7 @@ install_symlink('loktfs.fish', pointing_to: 'lokt.fish',
 configure_file(input: 'loktfs@.service.in', output: 'loktfs@.service',
   configuration: {'sbindir': get_option('prefix') / get_option('sbindir')},
   install_dir: get_option('prefix') / 'lib/systemd/system')
+install_data('loktfs-early@.service', install_dir: get_option('prefix') / 'lib/systemd/system')
 scdoc = find_program('scdoc', required: false)
 pages = []
 foreach page : scdoc.found() ? ['lokt.1', 'lokt.5', 'loktfs.8'] : []

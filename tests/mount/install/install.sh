@@ -5,6 +5,7 @@
 
 same "what is installed" "bin/lokt
 bin/lokt-playground
+lib/systemd/system/loktfs-early@.service
 lib/systemd/system/loktfs@.service
 sbin/loktfs
 share/bash-completion/completions/lokt
