@@ -2,11 +2,12 @@
 # The Debian package of the last commit: what it contains and needs, that its programs run, that an upgrade loses no
 # lock, and what purging removes.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/package-lib.sh" || exit 1
 
-need dh jq findmnt
+need jq findmnt
 own_mounts
 
-package=$(DEB_BUILD_OPTIONS=noopt "$lib_tree/tools/package" "$T" 2>"$T/said") || fail "$(tail -n 20 "$T/said")"
+package_build
 check "it can be unpacked" dpkg-deb -R "$package" "$T/root"
 usr=$T/root/usr
 same "its programs" "lokt lokt-playground loktfs" "$(cd "$usr" && echo bin/* sbin/* | sed 's,s*bin/,,g')"
@@ -21,7 +22,8 @@ done
 version=$(dpkg-deb -f "$package" Version)
 same "its version" "lokt ${version%+*} (${version##*.})" "$("$usr/bin/lokt" --version)"
 
-# Purging removes /var/lib/lokt, so a mount covers the one of this machine.
+# Purging removes /var/lib/lokt, so a mount covers the one of this machine. Another hides its systemd from the scripts.
+mount -t tmpfs lokt /run || fail "cannot cover /run"
 mount -t tmpfs lokt /var/lib && mkdir /var/lib/lokt || fail "cannot cover /var/lib"
 lokt_start
 exec 9<>"$L/x"

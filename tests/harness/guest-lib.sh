@@ -1,0 +1,90 @@
+# shellcheck shell=bash
+# A guest: this machine's programs, booted by systemd-nspawn. Source it after lib.sh.
+#
+# Its root is an overlay whose changes stay in memory. It has only a loopback device, and none of this machine's enabled units.
+# systemd-nspawn gets an empty /run and cgroups of its own, so it cannot reach this machine's systemd.
+
+G=$T/guest
+guest_nspawn='' guest_init='' guest_cgroups=()
+
+# guest_make: prepares the root in $G, or skips the test. It restarts the test in a mount namespace, so call it first.
+guest_make() {
+	local hierarchy own
+	need systemd-nspawn nsenter dpkg pgrep
+	own_mounts
+	[ ! -e /usr/sbin/loktfs ] && [ ! -e /usr/local/sbin/loktfs ] || skip "the guest would inherit the Lokt that is installed here"
+	mkdir "$G" "$T/layer"
+	mount -t tmpfs none "$T/layer" && mkdir "$T/layer/"{upper,work} &&
+		mount -t overlay -o "lowerdir=/,upperdir=$T/layer/upper,workdir=$T/layer/work" overlay "$G" 2>/dev/null ||
+		skip "cannot mount an overlay of /"
+	cp -a /dev/fuse "$T/layer" && chmod 666 "$T/layer/fuse" || skip "cannot make the guest's /dev/fuse" # as udev would
+	mount -t tmpfs none /run || fail "cannot cover /run"
+	# With chroot, no symbolic link leads out of the overlay.
+	chroot "$G" rm -rf /etc/{systemd/system,rc{S,{0..6}}.d,crypttab,fstab,machine-id} /usr/sbin/policy-rc.d \
+		/var/{lib/lokt,lib/man-db/auto-update,log/journal} || fail "cannot clear the guest"
+	mkdir "$G/etc/systemd/system"
+	: >"$G/etc/fstab"
+	tr -d - </proc/sys/kernel/random/uuid >"$G/etc/machine-id"
+	guest_mask console-getty.service systemd-tmpfiles-setup.service ldconfig.service systemd-journal-catalog-update.service
+	trap guest_remove EXIT
+	for hierarchy in /sys/fs/cgroup{,/unified,/systemd}; do
+		[ -e "$hierarchy/cgroup.procs" ] || continue
+		own=$(sed -n 's/^0:://p' /proc/self/cgroup)
+		[ -e "$hierarchy/cgroup.controllers" ] || own=$(sed -n 's/^[0-9]*:name=systemd://p' /proc/self/cgroup)
+		mkdir "$hierarchy$own/${T##*/}" 2>/dev/null || skip "cannot make a cgroup in $hierarchy"
+		guest_cgroups+=("$hierarchy$own/${T##*/}")
+	done
+}
+
+# guest_mask UNIT…
+guest_mask() {
+	local unit
+	for unit; do
+		ln -s /dev/null "$G/etc/systemd/system/$unit"
+	done
+}
+
+# guest_unit PATH LINE…: writes a unit or a drop-in.
+guest_unit() {
+	printf '%s\n' "${@:2}" | install -Dm 644 /dev/stdin "$G/etc/systemd/system/$1"
+}
+
+# inside COMMAND…: runs it as the guest's root.
+inside() {
+	nsenter -t "$guest_init" -m -p -n -u -i env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$@"
+}
+
+guest_is_up() {
+	guest_init=$(pgrep -P "$guest_nspawn" -x systemd) && inside systemctl is-system-running 2>/dev/null | grep -qE 'running|degraded'
+}
+
+# guest_boot: boots, and waits until all units have started. Returns false if systemd-nspawn ends instead.
+guest_boot() {
+	(
+		for cgroup in "${guest_cgroups[@]}"; do
+			mkdir -p "$cgroup/$BASHPID" && echo $BASHPID >"$cgroup/$BASHPID/cgroup.procs" || exit
+		done
+		exec systemd-nspawn -q -b -D "$G" --register=no --keep-unit --private-network --link-journal=no --resolv-conf=off \
+			--timezone=off --settings=no --console=pipe --bind="$T/layer/fuse:/dev/fuse" systemd.unit=multi-user.target
+	) </dev/null >>"$T/daemon.log" 2>&1 &
+	guest_nspawn=$!
+	wait_until 60 eval 'gone $guest_nspawn || guest_is_up || ! sleep 0.2' || fail "the boot hangs: $(inside systemctl list-jobs)"
+	! gone "$guest_nspawn"
+}
+
+# guest_reboot: shuts down in order, and boots again.
+guest_reboot() {
+	inside systemctl --no-block reboot
+	wait_until 20 gone "$guest_nspawn" || fail "the shutdown hangs: $(inside systemctl list-jobs)"
+	guest_boot || fail "it does not boot again"
+}
+
+guest_remove() {
+	if [ -n "$guest_nspawn" ] && ! gone "$guest_nspawn"; then
+		[ ! -e "$T/failed" ] || inside journalctl -q -n 20 -p notice >>"$T/daemon.log"
+		# shellcheck disable=SC2046 # process ids
+		kill -KILL $(pgrep -P "$guest_nspawn")
+		wait "$guest_nspawn"
+	fi
+	[ ${#guest_cgroups[@]} = 0 ] || find "${guest_cgroups[@]}" -depth -type d -delete
+}

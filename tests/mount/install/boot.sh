@@ -1,0 +1,129 @@
+#!/usr/bin/env bash
+# The Debian package on a booted system: an upgrade from the release, a reboot with a waiter and without etcd, reload, removal,
+# another install, and a purge.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/guest-lib.sh" || exit 1
+. "$lib_tree/tests/harness/package-lib.sh" || exit 1
+
+need etcd jq perl setpriv
+guest_make
+package_build
+package_release "$G/old.deb"
+cp "$package" "$G/new.deb"
+
+# is MOUNT FILTER: the filter is true of the status of a mount in the guest.
+is() {
+	inside cat "$1/status.json" 2>/dev/null | jq -e "$2" >/dev/null
+}
+
+# current MOUNT…: the installed program serves each, and not a deleted one.
+current() {
+	local mount
+	for mount; do
+		same "the program at $mount" /usr/sbin/loktfs \
+			"$(inside readlink "/proc/$(inside jq .daemon.pid "$mount/status.json")/exe")"
+	done
+}
+
+as_nobody() {
+	inside setpriv --reuid 65534 --regid 65534 --clear-groups env PATH=/usr/bin:/bin "$@"
+}
+
+etcd=etcd=http://127.0.0.1:2379,cluster=test
+guest_unit etcd.service '[Service]' Type=notify "ExecStart=$(command -v etcd) --data-dir /var/lib/test-etcd"
+guest_unit holder.service '[Service]' 'ExecStart=lokt guard --mount /mnt/lokt x -- sleep 1d'
+guest_unit waiter.service '[Service]' "ExecStart=sh -c 'exec 9<>/mnt/lokt/locks/x'"
+guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
+
+# ---- an upgrade from the release keeps the holder and the waiter ----
+check "the release installs" inside dpkg -i /old.deb
+check "its unit starts" inside systemctl enable --now loktfs@mnt-lokt
+check "a mount beyond ASCII" inside sh -c 'mkdir "$0" && loktfs -o state=/var/lib/odd "$0"' '/mnt/schlö ß'
+check "a lease" inside lokt lock --mount /mnt/lokt kept 1h
+inside systemctl start holder
+wait_until 10 is /mnt/lokt '(.locks | length) == 2' || fail "no holder"
+inside systemctl start waiter
+wait_until 10 is /mnt/lokt '.totals.waiters == 1' || fail "no waiter"
+check "the upgrade" inside dpkg -i /new.deb
+current /mnt/lokt '/mnt/schlö ß'
+wait_until 10 is /mnt/lokt '(.locks | length) == 2 and .totals.waiters == 1' || fail "the holder or the waiter is gone"
+same "the units that needrestart leaves alone" loktfs@mnt-lokt.service "$(inside perl -e \
+	'do "/etc/needrestart/conf.d/loktfs.conf"; for $r (keys %{$nrconf{override_rc}}) { print grep /$r/, @ARGV }' \
+	loktfs@mnt-lokt.service cron.service)"
+
+# ---- three hosts of a cluster: by the unit, by the unit with the release's drop-in, and by the manual's line for fstab ----
+guest_unit loktfs@mnt-a.service.d/override.conf '[Service]' "Environment=\"OPTIONS=-o $etcd,host=a\""
+guest_unit loktfs@mnt-b.service.d/override.conf '[Unit]' {After,Wants}=network-online.target \
+	'[Service]' "Environment=\"OPTIONS=-o $etcd,host=b\""
+sed -n "/^lokt  .*fuse.loktfs/{s,/mnt/lokt,/mnt/c,; s,allow_other,&\,${etcd//,/\\,}\,host=c\,state=/var/lib/lokt/c,p}" \
+	"$lib_tree/tools/share/loktfs.8.scd" >"$G/etc/fstab"
+check "etcd starts" inside systemctl start etcd
+check "the units join" inside systemctl enable --now loktfs@mnt-{a,b}
+check "the line joins" inside sh -c 'mkdir /mnt/c && mount /mnt/c && echo data >/mnt/c/files/f'
+
+# ---- a reboot: slow mounts are there for an ordinary service and for cron, although etcd is not ----
+guest_unit loktfs@.service.d/slow.conf '[Service]' 'ExecStartPre=sleep 0.5'
+guest_unit network.service '[Unit]' Before=network-online.target '[Service]' Type=oneshot RemainAfterExit=yes ExecStart=true \
+	'[Install]' WantedBy=network-online.target
+guest_unit probe.service '[Service]' Type=oneshot RemainAfterExit=yes 'ExecStart=test -e /mnt/a/status.json' \
+	'ExecStart=lokt guard --mount /mnt/lokt x -n -- true' '[Install]' WantedBy=multi-user.target
+guest_unit cron.service '[Service]' Type=oneshot RemainAfterExit=yes 'ExecStart=test -e /mnt/b/status.json' \
+	'[Install]' WantedBy=multi-user.target
+check "the probes" inside systemctl enable network probe cron
+guest_reboot
+rm "$G/etc/systemd/system/loktfs@.service.d/slow.conf"
+same "the units" "active active active" "$(inside systemctl is-active network probe cron | xargs)"
+same "ordering cycles" "" "$(inside journalctl -q -b | grep -i 'ordering cycle')"
+check "the lease is kept" inside lokt exists --mount /mnt/lokt kept
+for host in a b c; do
+	wait_until 10 is /mnt/$host '.cluster.state == "loading"' || fail "$host is not mounted"
+done
+check "etcd starts" inside systemctl start etcd
+for host in a b c; do
+	wait_until 30 is /mnt/$host '.cluster.state == "serving"' || fail "$host does not serve"
+	same "the file on $host" data "$(inside cat /mnt/$host/files/f)"
+done
+check "the cluster ends" inside systemctl stop loktfs@mnt-{a,b} mnt-c.mount
+inside systemctl kill -s KILL etcd
+: >"$G/etc/fstab"
+
+# ---- doctor on an older kernel, and advice to an ordinary user ----
+for who in inside as_nobody; do
+	said=$($who setarch --uname-2.6 lokt doctor) || fail "doctor: $said"
+	# The guest shares the clock, the load and the limit on descriptors with this machine.
+	same "the warnings of doctor" "" "$(grep '^warn' <<<"$said" | grep -vE '^warn +(ntp|answer|descriptors) ')"
+done
+said=$(as_nobody lokt status --mount /tmp 2>&1)
+same "advice for a user's folder" "/usr/sbin/loktfs -o OPTIONS /tmp" "${said##*: }"
+said=$(as_nobody lokt status --mount /mnt/new 2>&1)
+same "advice for root's folder" "sudo mkdir -p /mnt/new && sudo loktfs -o allow_other,OPTIONS /mnt/new" "${said##*: }"
+
+# ---- reload ----
+check "a reload" inside systemctl reload loktfs@mnt-lokt
+guest_unit loktfs@mnt-lokt.service.d/override.conf '[Service]' 'Environment="OPTIONS=-o ttl=10m"'
+inside systemctl daemon-reload
+refute "a reload with other options" inside systemctl reload loktfs@mnt-lokt
+wait_until 10 eval 'inside journalctl -q -b | grep -q "a reload cannot change OPTIONS"' || fail "it does not say why"
+check "it still serves" inside lokt exists --mount /mnt/lokt kept
+
+# ---- the unit outlasts more failures than systemd allows by default ----
+guest_unit loktfs@mnt-late.service.d/override.conf '[Service]' 'ExecStartPre=test -e /run/ready' RestartSec=10ms
+refute "a start that fails" inside systemctl start loktfs@mnt-late
+wait_until 20 eval '[ "$(inside systemctl show -P NRestarts loktfs@mnt-late)" -gt 6 ]' || fail "the unit gives up"
+inside touch /run/ready
+wait_until 20 is /mnt/late .daemon || fail "it does not mount when it can"
+
+# ---- removal, another install, purge ----
+check "a mount by hand" inside loktfs -o state=/var/lib/odd '/mnt/schlö ß'
+check "the removal" inside dpkg -r loktfs
+same "the mounts that are left" 1 "$(inside grep -c ' fuse.loktfs ' /proc/mounts)"
+same "enabled instances" "" "$(find "$G/etc/systemd/system" -type l -name 'loktfs*')"
+check "a purge while it is mounted" inside dpkg -P loktfs
+check "the state stays" test -d "$G/var/lib/lokt/mnt-lokt"
+check "another install" inside dpkg -i /new.deb
+current '/mnt/schlö ß'
+check "the unit starts" inside systemctl start loktfs@mnt-lokt
+check "the lease is kept" inside lokt exists --mount /mnt/lokt kept
+inside umount '/mnt/schlö ß'
+check "a purge" inside dpkg -P loktfs
+refute "the state is gone" test -e "$G/var/lib/lokt"
