@@ -17,7 +17,7 @@ daemon_sources = files(
   'files/views/why_file.c',
   'log/copy.c', 'log/findings.c', 'log/journal.c', 'log/journal_open.c', 'log/recovery.c',
   'log/local/damage.c', 'log/local/disk.c', 'log/local/history.c', 'log/local/rotation.c', 'log/local/spares.c',
-  'log/local/syncer.c',
+  'log/local/reserve.c', 'log/local/syncer.c',
   'orphans/fd_scan.c', 'orphans/orphan.c', 'orphans/orphan_scan.c', 'orphans/orphan_watch.c',
   'serve/arrivals.c', 'serve/daemon.c', 'serve/file_ops.c', 'serve/inflight.c', 'serve/lagging.c', 'serve/loop.c',
   'serve/names.c', 'serve/ops.c', 'serve/parent.c', 'serve/releases.c', 'serve/resent.c', 'serve/revival.c',

@@ -186,10 +186,12 @@ static void room_make(struct host *host)
 		files_sweep(host);
 }
 
-/* Returns true if the disk has room for a new name, if need be without the removed files. */
+/* Returns true if the disk has room for a new name, if need be without the removed files. A name needs room only in
+ * the log. */
 static bool disk_has_room(struct host *host)
 {
-	if (contents_room(journal_directory(&host->journal), 0))
+	if (reserve_fits_more(&host->journal.disk) ||
+		contents_room(journal_directory(&host->journal), 0))
 		return true;
 	room_make(host);
 	return contents_room(journal_directory(&host->journal), 0);
@@ -296,7 +298,7 @@ static void local_edit(struct host *host, struct proposal *proposal, struct file
 							    : local_change(host, proposal, request);
 
 	request->done(request,
-		request->err == ERR_LOG && host->journal.write_err == ENOSPC ? ENOSPC : err);
+		request->err == ERR_LOG && no_space(host->journal.write_err) ? ENOSPC : err);
 }
 
 /* Syncs the contents of a file, then the log, which has its name. */

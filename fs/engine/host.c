@@ -84,10 +84,14 @@ static void batch_flush(struct host *host)
 	}
 	const bool failed = fx->n_records && (down || err != 0);
 
-	if (failed)
+	if (err != 0) /* withdraws the promises, since other lines get their numbers */
+		host->promise(host->context, host->fx, 0);
+	if (failed) {
 		batch_undo(host, fx);
-	else
+		journal_pay(&host->journal, !down);
+	} else {
 		changes_do(host, fx);
+	}
 	answers_give(host, fx, failed);
 	fx->n_records = fx->n_answers = 0;
 	free(host->spare);

@@ -27,15 +27,6 @@ static bool local_open(struct host *host, const struct host_setup *setup)
 	return false;
 }
 
-static void local_flush(struct host *host)
-{
-	int err;
-
-	host_drain(host);
-	if ((err = journal_rotate_if_due(&host->journal)) != 0)
-		journal_fail(&host->journal, err);
-}
-
 /* Continues in a new file of the log, perhaps in another directory. Returns 0 or an errno. */
 static int log_renew(struct host *host)
 {
@@ -66,6 +57,20 @@ static void log_retry(struct host *host)
 		files_compare(host, false);
 	}
 	findings_aside(&host->journal, host->fx);
+}
+
+/* A batch that overran the margin of a full disk fails alone: the log is tried again at once. */
+static void local_flush(struct host *host)
+{
+	struct journal *journal = &host->journal;
+	const bool was_up = journal_writable(journal);
+	int err;
+
+	host_drain(host);
+	if (was_up && !journal_writable(journal) && no_space(journal->write_err))
+		log_retry(host);
+	if ((err = journal_rotate_if_due(journal)) != 0)
+		journal_fail(journal, err);
 }
 
 static void local_look(struct host *host)

@@ -99,13 +99,14 @@ static int copy_write(struct journal *journal, const char *lines, size_t len, bo
 	int err = disk_settle(disk, false);
 
 	if (err != 0 || disk->state != DISK_WHOLE) {
-		if ((err = disk_mend(disk)) != 0 && err != ESTALE)
+		if ((err = disk_mend(disk)) != 0 && err != ESTALE && !no_space(err))
 			return err;
 		gap = true;
 	}
-	return gap || disk_full(disk)
-		? disk_rotate(disk, lines, len, disk->fd < 0 || disk->state != DISK_WHOLE)
-		: disk_append(disk, lines, len);
+	if (!gap && !disk_full(disk) && reserve_renew(disk) == 0 &&
+		!no_space(err = disk_append(disk, lines, len)))
+		return err;
+	return disk_rotate(disk, lines, len, disk->fd < 0 || disk->state != DISK_WHOLE);
 }
 
 void journal_copy(struct journal *journal, const char *lines, size_t len,

@@ -141,6 +141,22 @@ void journal_fail(struct journal *journal, int err)
 	journal->told = true;
 }
 
+/* Logs what a full disk has cost since the last such line. Returns 0 or an errno. */
+static int shortage_log(struct journal *journal)
+{
+	const struct reserve *reserve = &journal->disk.reserve;
+	struct record record;
+
+	if (reserve->reused == journal->reused && reserve->dropped == journal->dropped)
+		return 0;
+	journal_own(journal, &record, RECORD_RECOVER);
+	snprintf(record.detail, sizeof(record.detail), "disk-full,dropped_bytes=%" PRIu64,
+		reserve->dropped - journal->dropped);
+	journal->reused = reserve->reused;
+	journal->dropped = reserve->dropped;
+	return journal_append(journal, &record, 1);
+}
+
 int journal_rotate_if_due(struct journal *journal)
 {
 	const bool safe = engine_tokens_left(journal->engine) <= TOKENS_LEAST;
@@ -150,7 +166,10 @@ int journal_rotate_if_due(struct journal *journal)
 		return 0;
 	if ((err = disk_settle(&journal->disk, false)) != 0)
 		return err;
-	if ((!safe && !disk_full(&journal->disk)) || journal->rotate_ns > clock_mono())
+	const bool cramped = reserve_renew(&journal->disk) != 0;
+
+	if (!cramped &&
+		((!safe && !disk_full(&journal->disk)) || journal->rotate_ns > clock_mono()))
 		return 0;
 	if (!journal_there(journal)) /* else nobody would be told that lines are missing */
 		return ENOENT;
@@ -161,21 +180,37 @@ int journal_rotate_if_due(struct journal *journal)
 		message(LOG_ERR, "cannot start a new log file in %s: %s; retrying",
 			journal->disk.path, strerror(err));
 	journal->rotate_err = err;
-	return journal->disk.state != DISK_WHOLE ? err : 0;
+	if (err == 0)
+		return shortage_log(journal);
+	return cramped || journal->disk.state != DISK_WHOLE ? err : 0;
+}
+
+/* Appends the lines that are owed. Returns 0 or an errno. */
+static int owed_append(struct journal *journal)
+{
+	const int err =
+		journal->n_owed ? journal_append(journal, journal->owed, journal->n_owed) : 0;
+
+	if (err == 0)
+		journal->n_owed = 0;
+	return err;
+}
+
+void journal_pay(struct journal *journal, bool renew)
+{
+	if (journal->disk.state == DISK_WHOLE && !journal->outdated &&
+		no_space(owed_append(journal)) && renew)
+		journal_renew(journal);
 }
 
 int journal_renew(struct journal *journal)
 {
 	const bool gone = journal->disk.state == DISK_GONE || journal->outdated;
 	struct record record;
-	int err = gone || !journal->n_owed
-		? 0
-		: journal_append(journal, journal->owed, journal->n_owed);
+	int err = gone ? 0 : owed_append(journal);
 
-	if (err != 0)
+	if (err != 0 && !no_space(err))
 		return err;
-	if (!gone)
-		journal->n_owed = 0;
 	if ((err = journal_rotate(journal, true)) != 0)
 		return err;
 	journal_own(journal, &record, RECORD_RECOVER);
@@ -191,11 +226,10 @@ static int owed_write(struct journal *journal)
 {
 	const char *why = strerrorname_np(journal->write_err);
 	struct record record;
-	int err = journal->n_owed ? journal_append(journal, journal->owed, journal->n_owed) : 0;
+	int err = owed_append(journal);
 
-	if (err != 0)
+	if (err != 0 || (err = shortage_log(journal)) != 0)
 		return err;
-	journal->n_owed = 0;
 	journal_own(journal, &record, RECORD_RECOVER);
 	snprintf(record.detail, sizeof(record.detail), "writable-again,error=%s,ms=%" PRIu64,
 		why ? why : "unknown", (clock_mono() - journal->down_ns) / 1000000);
@@ -204,11 +238,14 @@ static int owed_write(struct journal *journal)
 
 int journal_mend(struct journal *journal)
 {
-	const int err = disk_mend(&journal->disk);
+	int err = disk_mend(&journal->disk);
 
-	if (err != 0)
-		return err;
-	return journal->outdated ? ESTALE : owed_write(journal);
+	if (err == 0)
+		err = journal->outdated ? ESTALE : owed_write(journal);
+	if (no_space(err) && journal->disk.state == DISK_WHOLE &&
+		(err = journal_renew(journal)) == 0)
+		err = owed_write(journal);
+	return err;
 }
 
 void journal_mended(struct journal *journal)
@@ -227,6 +264,8 @@ int journal_replace(struct journal *journal, struct journal *other)
 	other->disk.spares.pins = journal->disk.spares.pins;
 	disk_leave(&journal->disk);
 	disk_close(&journal->disk);
+	other->disk.reserve.reused = journal->reused;
+	other->disk.reserve.dropped = journal->dropped;
 	journal->disk = other->disk;
 	journal->chain = other->chain;
 	journal->outdated = other->outdated;
@@ -282,6 +321,15 @@ void journal_note_end(struct journal *journal)
 int journal_directory(const struct journal *journal)
 {
 	return journal->disk.dir;
+}
+
+struct journal_space journal_space(const struct journal *journal)
+{
+	const struct disk *disk = &journal->disk;
+
+	return (struct journal_space){.keep = disk->keep,
+		.dropped = disk->reserve.dropped,
+		.reusing = disk->count > 0 && disk_last(disk)->size < disk_last(disk)->length};
 }
 
 uint64_t journal_first(const struct journal *journal)

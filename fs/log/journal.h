@@ -2,7 +2,7 @@
  * business of the files behind this header.
  *
  * While the log cannot be written, the journal is down. What the engine can take back is taken back then; the rest is
- * owed to the log, and written once it can be. */
+ * owed to the log, and written once it can be. A full disk does not take it down while the state fits: see local/reserve.h. */
 #ifndef FS_JOURNAL_H
 #define FS_JOURNAL_H
 
@@ -34,7 +34,8 @@ struct journal {
 	bool outdated;   /* the last file has an older format, so the log needs a new one */
 	bool restored;   /* the mount has that option; set before host_start() */
 	uint64_t sealed; /* lines written since the start */
-	char host[65];   /* the name of this machine */
+	uint64_t reused, dropped; /* as in struct reserve, when a line last reported them */
+	char host[65];            /* the name of this machine */
 	char boot[DETAIL_MAX + 1];
 	char mount[DETAIL_MAX + 1]; /* ours, and those that holds may still be of: see mount_id.h */
 	struct recovery found;      /* at the start */
@@ -94,6 +95,10 @@ bool journal_writable(const struct journal *journal);
 /* Keeps a record for the time when the log can be written again. */
 void journal_owe(struct journal *journal, const struct record *record);
 
+/* Tries to write what is owed although the journal is down, so that a crash cannot undo it. With `renew`, a checkpoint stands
+ * for lines that find no room. The engine must have no other unlogged changes. */
+void journal_pay(struct journal *journal, bool renew);
+
 /* Looks whether the log is still where a restart would find it. */
 bool journal_there(struct journal *journal);
 
@@ -121,6 +126,14 @@ struct record *journal_record(
 
 /* Returns the state directory. It can change when the log could not be written for a while. */
 int journal_directory(const struct journal *journal);
+
+/* How the log stands with the space on its disk. */
+struct journal_space {
+	uint64_t keep;    /* bytes of history to keep */
+	uint64_t dropped; /* bytes of it that this server has given up for lack of space */
+	bool reusing;     /* the last file is one that was reused on a full disk */
+};
+struct journal_space journal_space(const struct journal *journal);
 
 /* Where the history begins, and where the next line will stand. */
 uint64_t journal_first(const struct journal *journal);

@@ -92,23 +92,6 @@ ssize_t contents_read(struct contents *contents, int state, uint64_t node, uint6
 	return fd < 0 ? -1 : file_read(fd, data, len < left ? len : left, (off_t)offset);
 }
 
-/* Writes all of `data`. Returns 0 or an errno. */
-static int data_write(int fd, const char *data, size_t len, uint64_t offset)
-{
-	while (len > 0) {
-		const ssize_t written = pwrite(fd, data, len, (off_t)offset);
-
-		if (written < 0 && errno == EINTR)
-			continue;
-		if (written <= 0)
-			return written < 0 ? errno : ENOSPC;
-		data += written;
-		offset += (uint64_t)written;
-		len -= (size_t)written;
-	}
-	return 0;
-}
-
 /* Cuts a file to its size. The bytes behind it may come from a write that was interrupted, and must not reappear as
  * contents. */
 static int end_cut(int fd, uint64_t size)
@@ -133,7 +116,7 @@ int contents_write(struct contents *contents, int state, uint64_t node, uint64_t
 		err = ENOSPC;
 	if (err == 0 && offset > size)
 		err = end_cut(fd, size);
-	if (err == 0 && (err = data_write(fd, data, len, offset)) != 0)
+	if (err == 0 && (err = file_write_at(fd, data, len, offset)) != 0)
 		end_cut(fd, size);
 	return err;
 }

@@ -34,20 +34,54 @@ static int aside_create(int dir, const char *old, char name[ASIDE_NAME])
 	return fd;
 }
 
-bool aside_copy(int dir, int fd, uint64_t from, const char *old, char name[ASIDE_NAME])
+/* Makes a range of `fd` the contents of `to`, and syncs that. Returns false with errno set. */
+static bool range_copy(int fd, uint64_t from, uint64_t end, int to)
 {
 	char data[65536];
-	ssize_t len = 0;
+	uint64_t at = from;
+	ssize_t len = 1;
+
+	for (; at < end && len > 0; at += (uint64_t)len) {
+		len = file_read(
+			fd, data, end - at < sizeof(data) ? end - at : sizeof(data), (off_t)at);
+		if (len < 0 || (errno = file_write(to, data, (size_t)len)) != 0)
+			return false;
+	}
+	return ftruncate(to, (off_t)(at - from)) == 0 && fsync(to) == 0;
+}
+
+/* Renames the file `from` to a quarantine name for `old`. */
+static bool aside_rename(int dir, const char *from, const char *old, char name[ASIDE_NAME])
+{
+	int err = EEXIST;
+
+	for (unsigned i = 0; err == EEXIST && i < TRIES; i++) {
+		name_next(old, i, name);
+		err = file_rename(dir, from, name);
+	}
+	errno = err;
+	return err == 0 && fsync(dir) == 0;
+}
+
+bool aside_copy_over(int dir, const char *reserve, int fd, uint64_t from, uint64_t end,
+	const char *old, char name[ASIDE_NAME])
+{
+	int to = file_open(dir, reserve, O_WRONLY | O_CREAT);
+	const bool ok = to >= 0 && range_copy(fd, from, end, to);
+
+	file_close(&to);
+	return ok && aside_rename(dir, reserve, old, name);
+}
+
+bool aside_copy(
+	int dir, int fd, uint64_t from, uint64_t end, const char *old, char name[ASIDE_NAME])
+{
 	int to = aside_create(dir, old, name);
-	bool ok = true;
 
 	if (to < 0)
 		return false;
-	while (ok && (len = file_read(fd, data, sizeof(data), (off_t)from)) > 0) {
-		ok = (errno = file_write(to, data, (size_t)len)) == 0;
-		from += (uint64_t)len;
-	}
-	ok = ok && len == 0 && fsync(to) == 0;
+	const bool ok = range_copy(fd, from, end, to);
+
 	file_close(&to);
 	if (!ok) { /* half a copy is of no use: the whole is where it was */
 		int err = errno;
@@ -60,12 +94,5 @@ bool aside_copy(int dir, int fd, uint64_t from, const char *old, char name[ASIDE
 
 bool aside_move(int dir, const char *old, char name[ASIDE_NAME])
 {
-	int err = EEXIST;
-
-	for (unsigned i = 0; err == EEXIST && i < TRIES; i++) {
-		name_next(old, i, name);
-		err = file_rename(dir, old, name);
-	}
-	errno = err;
-	return err == 0 && fsync(dir) == 0;
+	return aside_rename(dir, old, old, name);
 }

@@ -9,9 +9,14 @@
 
 #define ASIDE_NAME 128 /* room for the name that it has from then on */
 
-/* Copies the rest of the file `fd`, from byte `from` on, into a new file for `old`, synced. False with
+/* Copies the bytes of the file `fd` between `from` and `end` into a new file for `old`, synced. False with
  * errno set. */
-bool aside_copy(int dir, int fd, uint64_t from, const char *old, char name[ASIDE_NAME]);
+bool aside_copy(
+	int dir, int fd, uint64_t from, uint64_t end, const char *old, char name[ASIDE_NAME]);
+
+/* The same on a full disk: overwrites the file `reserve`, and renames it. */
+bool aside_copy_over(int dir, const char *reserve, int fd, uint64_t from, uint64_t end,
+	const char *old, char name[ASIDE_NAME]);
 
 /* Gives whatever is called `old` such a name. False with errno set. */
 bool aside_move(int dir, const char *old, char name[ASIDE_NAME]);

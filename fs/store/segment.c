@@ -13,6 +13,8 @@
 
 #include "state_file.h"
 
+#define PADDING ' '
+
 void segment_name(uint64_t start, char name[SEGMENT_NAME])
 {
 	snprintf(name, SEGMENT_NAME, "log.%020" PRIu64 ".jsonl", start);
@@ -53,6 +55,62 @@ static bool segment_parse(int dir, const char *name, struct segment *segment)
 	return true;
 }
 
+bool segment_size_read(int fd, struct segment *segment)
+{
+	char data[16384];
+	struct stat st;
+	size_t left = 0;
+
+	if (fstat(fd, &st) != 0)
+		return false;
+	uint64_t size = (uint64_t)st.st_size;
+
+	while (size > 0 && left == 0) {
+		left = size < sizeof(data) ? size : sizeof(data);
+		if (file_read(fd, data, left, (off_t)(size - left)) != (ssize_t)left)
+			return false;
+		for (; left > 0 && data[left - 1] == PADDING; left--)
+			size--;
+	}
+	segment->size = size;
+	segment->length = size < (uint64_t)st.st_size ? (uint64_t)st.st_size : 0;
+	return true;
+}
+
+int segment_pad(int fd, uint64_t from, uint64_t to)
+{
+	char data[16384];
+	int err = 0;
+
+	memset(data, PADDING, sizeof(data));
+	for (; err == 0 && from < to; from += sizeof(data))
+		err = file_write_at(
+			fd, data, to - from < sizeof(data) ? to - from : sizeof(data), from);
+	return err;
+}
+
+int segment_cut(int fd, const struct segment *segment, uint64_t size)
+{
+	if (segment->length > size && ftruncate(fd, (off_t)segment->length) == 0 &&
+		segment_pad(fd, size, segment->length) == 0)
+		return 0;
+	return ftruncate(fd, (off_t)size) == 0 ? 0 : errno;
+}
+
+/* Takes the padding out of the sizes. A file that ends where the next begins has none, and is not opened. */
+static void paddings_find(int dir, struct segment *segments, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		if (i + 1 < count && segment_end(&segments[i]) == segments[i + 1].start)
+			continue;
+		int fd = segments[i].odd ? -1 : segment_open(dir, &segments[i], O_RDONLY);
+
+		if (fd >= 0)
+			segment_size_read(fd, &segments[i]);
+		file_close(&fd);
+	}
+}
+
 bool segments_find(int dir, struct segment **segments, size_t *count)
 {
 	int fd = openat(dir, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -74,8 +132,10 @@ bool segments_find(int dir, struct segment **segments, size_t *count)
 	else
 		file_close(&fd);
 	errno = err;
-	if (ok && *count)
+	if (ok && *count) {
 		qsort(*segments, *count, sizeof(**segments), segment_compare);
+		paddings_find(dir, *segments, *count);
+	}
 	return ok;
 }
 

@@ -1,5 +1,7 @@
 /* One file of the log: log.<offset>.jsonl has the log from that byte of it on, and its first line is a
- * checkpoint. Offsets count the bytes of the whole log and are never used again. */
+ * checkpoint. Offsets count the bytes of the whole log and are never used again.
+ *
+ * A file that was reused on a full disk is longer than its lines. The rest is padding: blanks, which are no part of the log. */
 #ifndef FS_SEGMENT_H
 #define FS_SEGMENT_H
 
@@ -8,8 +10,9 @@
 #include <stdint.h>
 
 struct segment {
-	uint64_t start; /* offset of its first byte */
-	uint64_t size;
+	uint64_t start;      /* offset of its first byte */
+	uint64_t size;       /* without padding */
+	uint64_t length;     /* with padding; 0: it was never padded */
 	uint64_t checkpoint; /* bytes of its first line, which is not history; 0: not measured */
 	bool odd;            /* what has its name is not a file */
 };
@@ -37,6 +40,21 @@ char *segment_load(int dir, const struct segment *segment, size_t *len);
 
 /* Finds out where its first line ends. */
 void segment_measure(int dir, struct segment *segment);
+
+/* Sets its `size` and `length` from its file. Returns false with errno set. */
+bool segment_size_read(int fd, struct segment *segment);
+
+/* Fills a range of a file with padding. Returns 0 or an errno. */
+int segment_pad(int fd, uint64_t from, uint64_t to);
+
+/* Removes all after the first `size` bytes of its file. A padded file keeps its blocks. Returns 0 or an errno. */
+int segment_cut(int fd, const struct segment *segment, uint64_t size);
+
+/* Returns the length of its file. */
+static inline uint64_t segment_length(const struct segment *segment)
+{
+	return segment->length > segment->size ? segment->length : segment->size;
+}
 
 /* The offset of its end. */
 static inline uint64_t segment_end(const struct segment *segment)

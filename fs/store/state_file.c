@@ -56,6 +56,30 @@ int file_write(int fd, const char *data, size_t len)
 	return 0;
 }
 
+int file_write_at(int fd, const char *data, size_t len, uint64_t offset)
+{
+	while (len > 0) {
+		const ssize_t written = pwrite(fd, data, len, (off_t)offset);
+
+		if (written < 0 && errno == EINTR)
+			continue;
+		if (written <= 0)
+			return written < 0 ? errno : ENOSPC;
+		data += written;
+		offset += (uint64_t)written;
+		len -= (size_t)written;
+	}
+	return 0;
+}
+
+bool file_shorten(int fd, uint64_t size)
+{
+	struct stat st;
+
+	return fstat(fd, &st) == 0 && (uint64_t)st.st_size >= size &&
+		ftruncate(fd, (off_t)size) == 0;
+}
+
 ssize_t file_read(int fd, char *data, size_t len, off_t offset)
 {
 	size_t done = 0;

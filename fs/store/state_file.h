@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 /* Opens a file; `flags` as of open(2), made files are for their owner alone. -1 with errno set:
@@ -19,6 +20,12 @@ bool file_odd(int dir, const char *name);
 
 /* Writes all of `data`. 0, or an errno. */
 int file_write(int fd, const char *data, size_t len);
+
+/* The same at an offset. */
+int file_write_at(int fd, const char *data, size_t len, uint64_t offset);
+
+/* Frees all that a file has past `size`, also blocks allocated past its end. Returns false if it is shorter, or on an error. */
+bool file_shorten(int fd, uint64_t size);
 
 /* Reads `len` bytes from `offset` on, fewer only at the end. -1 with errno set. */
 ssize_t file_read(int fd, char *data, size_t len, off_t offset);

@@ -131,7 +131,7 @@ static const struct vfile *file_with(uint64_t offset)
 		if (start <= offset && (!best || start > best->log_start))
 			best = vfile;
 	}
-	if (best && offset < best->log_start + best->len)
+	if (best && offset < best->log_start + vfile_lines_len(best))
 		return best;
 	return after;
 }

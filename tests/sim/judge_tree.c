@@ -296,7 +296,7 @@ static bool is_explained(const struct process *process, const struct thread *thr
 	case ENOTDIR: return to && name && file_of(to->node)->folder != file_of(name->node)->folder;
 	case EPERM: return is_of_another(process, name) || is_of_another(process, to);
 	case EIO:
-	case ENOSPC: return log_failed(thread->asked_ns);
+	case ENOSPC: return world->faults.filled || log_failed(thread->asked_ns);
 	case ESHUTDOWN: return world->judge.stopping || world->over;
 	case EINTR: return process->dying;
 	case ECONNABORTED: return !world->kernel.up;

@@ -60,6 +60,8 @@ static void cut(struct vfile *vfile, uint32_t len)
 {
 	if (len > vfile->len)
 		memset(vfile->data + vfile->len, 0, len - vfile->len);
+	if (len <= vfile->len)
+		vfile->room = len;
 	vfile->len = len;
 	vfile->written_ns = world->wall_ns;
 	if (vfile->clean > len)
@@ -101,7 +103,7 @@ int __wrap_openat64(int dir, const char *name, int flags, ...)
 	if (vfile && (flags & O_EXCL))
 		return oops(EEXIST);
 	if (!vfile) {
-		if (world->faults.full)
+		if (world->faults.full || world->faults.filled)
 			return oops(ENOSPC);
 		point("before it makes a file");
 		vfile = vfile_create(name);
@@ -124,7 +126,7 @@ int __wrap_mkdir(const char *path, mode_t mode)
 int __wrap_mkdirat(int dir, const char *name, mode_t mode)
 {
 	(void)dir, (void)mode;
-	if (world->faults.full)
+	if (world->faults.full || world->faults.filled)
 		return oops(ENOSPC);
 	point("before it makes a folder");
 	vfile_create(name);
@@ -161,22 +163,34 @@ static ssize_t put(struct vfile *vfile, uint32_t at, const char *data, size_t le
 	return (ssize_t)len;
 }
 
+/* Returns how many of `len` bytes at an offset the disk has blocks for. */
+static size_t fitting(const struct vfile *vfile, uint32_t at, size_t len)
+{
+	const uint32_t room = vfile->room > vfile->len ? vfile->room : vfile->len;
+
+	if (!world->faults.filled || at + len <= room)
+		return len;
+	return at < room ? room - at : 0;
+}
+
 /* A write may be cut short: by a signal that kills, or because the disk is full. */
 static ssize_t write_at(struct vfile *vfile, uint32_t at, const char *data, size_t len)
 {
 	struct dice dice = dice_of(world->seed, world->points, 7);
 	const bool is_log = strncmp(vfile->name, "log.", 4) == 0;
-	size_t part = len;
+	size_t part = fitting(vfile, at, len);
+	const bool full = world->faults.full || part < len;
 
 	point("before a write");
 	if (point_is_next()) {
 		struct dice half = dice; /* what a branch does to ours would stay */
 
-		put(vfile, at, data, dice_below(&half, (uint32_t)len));
+		put(vfile, at, data, fitting(vfile, at, dice_below(&half, (uint32_t)len)));
 	}
 	point("in the middle of a write");
-	if (world->faults.full) {
-		part = dice_once(&dice, 2) ? dice_below(&dice, (uint32_t)len) : 0;
+	if (full) {
+		if (world->faults.full)
+			part = dice_once(&dice, 2) ? dice_below(&dice, (uint32_t)len) : 0;
 		say("the disk is full: %zu of %zu bytes are written to %s", part, len, vfile->name);
 		if (is_log)
 			log_fails();
@@ -188,7 +202,7 @@ static ssize_t write_at(struct vfile *vfile, uint32_t at, const char *data, size
 	}
 	ssize_t written = put(vfile, at, data, part);
 
-	if (is_log && !world->faults.full)
+	if (is_log && !full)
 		world->judge.log_failed = false;
 	point("after a write");
 	return written;
@@ -326,11 +340,19 @@ int __wrap_renameat2(int from_dir, const char *from, int to_dir, const char *to,
 	return __wrap_renameat(from_dir, from, to_dir, to);
 }
 
-/* Room for what is to be written: there is some, or there is none. */
+/* As on XFS, a full disk refuses even a range that is allocated. */
 int __wrap_fallocate64(int fd, int mode, off_t offset, off_t len)
 {
-	(void)fd, (void)mode, (void)offset, (void)len;
-	return world->faults.full ? oops(ENOSPC) : 0;
+	struct vfile *vfile = vfd_of(fd)->vfile;
+	const uint32_t end = offset + len < VFILE_ROOM ? (uint32_t)(offset + len) : VFILE_ROOM;
+
+	if (world->faults.full || world->faults.filled)
+		return oops(ENOSPC);
+	if (!(mode & FALLOC_FL_KEEP_SIZE) && end > vfile->len)
+		cut(vfile, end);
+	if (end > vfile->room)
+		vfile->room = end;
+	return 0;
 }
 
 int __wrap_unlinkat(int dir, const char *name, int flags)

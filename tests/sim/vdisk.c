@@ -103,6 +103,15 @@ bool vdisk_is_safe(uint64_t offset)
 	return false;
 }
 
+uint32_t vfile_lines_len(const struct vfile *vfile)
+{
+	uint32_t len = vfile->len;
+
+	while (len > 0 && vfile->data[len - 1] == ' ')
+		len--;
+	return len;
+}
+
 uint64_t vdisk_log_end(void)
 {
 	const struct vfile *last = NULL;
@@ -113,7 +122,7 @@ uint64_t vdisk_log_end(void)
 		if (vfile->log_start != NONE && (!last || vfile->log_start > last->log_start))
 			last = vfile;
 	}
-	return last ? last->log_start + last->len : 0;
+	return last ? last->log_start + vfile_lines_len(last) : 0;
 }
 
 /* Some of what was appended since the last sync. */

@@ -32,6 +32,9 @@ const struct vfile *vdisk_unsafe(uint64_t offset);
 /* Returns true if a power failure leaves the log up to `offset`, or a later checkpoint. */
 bool vdisk_is_safe(uint64_t offset);
 
+/* Returns the length of a file of the log without its padding. */
+uint32_t vfile_lines_len(const struct vfile *vfile);
+
 /* The offset of the log where its last file ends; 0: there is none. */
 uint64_t vdisk_log_end(void);
 

@@ -40,7 +40,9 @@ int __wrap_fstat64(int fd, struct stat *st)
 int __wrap_fstatvfs64(int fd, struct statvfs *st)
 {
 	(void)fd;
-	*st = (struct statvfs){.f_frsize = 4096, .f_bavail = world->faults.full ? 0 : 1 << 20};
+	*st = (struct statvfs){.f_frsize = 4096,
+		.f_blocks = 64, /* keeps the reserve smaller than VFILE_ROOM */
+		.f_bavail = world->faults.full || world->faults.filled ? 0 : 1 << 20};
 	return 0;
 }
 

@@ -209,6 +209,7 @@ struct vfile {
 	char name[80], durable_name[80]; /* empty: it has none */
 	uint64_t log_start; /* the offset of the log where it begins; NONE: it is no file of it */
 	uint32_t len, durable_len;
+	uint32_t room;  /* bytes allocated, if more than `len` */
 	uint32_t clean; /* so many bytes at its beginning are as they were synced */
 	bool locked;
 	int64_t written_ns; /* CLOCK_REALTIME */
@@ -217,6 +218,7 @@ struct vfile {
 
 struct disk_faults {
 	bool full;     /* nothing more can be written */
+	bool filled;   /* another program takes each free block and inode; allocated ones work */
 	bool sync_bad; /* the next syncs fail */
 	uint32_t short_writes;
 };

@@ -188,7 +188,7 @@ arrival. A shared waiter never overtakes an exclusive one that came before it.
 	*COPYING AND SEARCHING*.
 
 *EIO*
-	The log cannot be written, for example because the disk is full, so no locks are granted.
+	The log cannot be written, for example because the disk is read-only, so no locks are granted.
 	Reading and releasing still work.
 
 *ENOMEM*
@@ -571,7 +571,7 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
 |  *recover*
 :  The daemon recovered from a crash: *detail*, and the *signal* that ended the process. A line with
    a *token* says why a hold of an earlier mount is kept. _new-file_: the log continues in another
-   file.
+   file. _disk-full_: the disk has no room, and _dropped_bytes_ of the oldest history were given up.
 |  *create*, *link*, *remove*, *rename*, *change*
 :  Something was done to a file in *run/* or *files/*: its *path*, after a *rename* also *to*. *node* is the
    number of the file, which is never used again.

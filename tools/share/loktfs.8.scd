@@ -68,8 +68,8 @@ Durations are as in *lokt*(5).
 
 *audit_max=*_SIZE_
 	How much history to keep, in bytes or with K, M, G. Default: _256M_.
-	Old files are deleted only after a new one is written, so leave room on the disk beyond _SIZE_:
-	three times as much, or 32M if that is less.
+	The log stops growing earlier if less than 16M or a sixteenth of the disk is free, whichever
+	is smaller. Its reserve comes on top: 6M to 18M, more for a large state, less for a small _SIZE_.
 	Deleted files that readers of *audit.jsonl* have not finished may take twice as much again, or
 	8M. They are dropped when the disk has less than _SIZE_ free, and when the server restarts.
 
@@ -251,7 +251,11 @@ or freeze. Reading and releasing work. A removal that is the first to find the l
 |  An older file cannot be read
 :  its readers get *EIO*
 :  nothing
-|  The disk is full or read-only
+|  The disk is full, or out of inodes or quota
+:  keeps granting locks. It writes the log over its reserve, and then over its oldest history. Writes to
+   files fail. See _lokt_log_disk_full_ and _lokt_log_dropped_bytes_total_ in *metrics*
+:  *recover* with _disk-full_ and the bytes given up; there is a message
+|  The disk is read-only, or it is full and the state has outgrown the reserve, or there is no log yet
 :  grants no locks (*EIO*) until there is space, then continues by itself. Damaged files stay where
    they are until it can move them. If the whole newest file is damaged, *loktfs* does not start
 :  *recover* with _writable-again_ and the error; there is a message
@@ -399,7 +403,7 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
    tenth of the quota. When it is full, all is as without a quorum.
 :  *etcdctl compact*, *etcdctl defrag* and *etcdctl alarm disarm*. Then remove files or raise the quota.
 |  A host's disk is full
-:  Its copy of the audit log gets a gap. Locks work.
+:  Its copy of the audit log gives up its oldest history. Locks work.
 :  Free some space.
 |  A clock is wrong or jumps
 :  Nothing ends early by a wall clock. The log has the median time of the hosts.
@@ -440,6 +444,11 @@ _state_/log._offset_.jsonl
 
 _state_/new.jsonl
 	The next file of the log, while it is being created.
+
+_state_/reserve._number_
+	Space for the log on a full disk. A backup can leave these files out. A log file that was written
+	in such space ends with blanks until the disk has room again. A copy-on-write file system such as
+	Btrfs or ZFS cannot guarantee this space.
 
 _state_/lock
 	The lock of the daemon that uses the directory. It names the last mount point.

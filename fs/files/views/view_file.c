@@ -103,6 +103,25 @@ static void name_render(
 	text_put(text, "}\n");
 }
 
+static void space_render(const struct journal *journal, struct text *text)
+{
+	const struct journal_space space = journal_space(journal);
+
+	text_put(text,
+		"\n# HELP lokt_log_max_bytes History to keep: audit_max.\n"
+		"# TYPE lokt_log_max_bytes gauge\nlokt_log_max_bytes ");
+	text_u64(text, space.keep);
+	text_put(text,
+		"\n# HELP lokt_log_disk_full Whether the log writes in space that it reused on a "
+		"full disk.\n"
+		"# TYPE lokt_log_disk_full gauge\nlokt_log_disk_full ");
+	text_u64(text, space.reusing);
+	text_put(text,
+		"\n# HELP lokt_log_dropped_bytes_total History given up for lack of space.\n"
+		"# TYPE lokt_log_dropped_bytes_total counter\nlokt_log_dropped_bytes_total ");
+	text_u64(text, space.dropped);
+}
+
 static void metrics_render(const struct daemon *daemon, const struct view *view, struct text *text)
 {
 	if (!host_standing(&daemon->host).loading)
@@ -119,6 +138,7 @@ static void metrics_render(const struct daemon *daemon, const struct view *view,
 		"\n# HELP lokt_log_writable Whether grants can be logged.\n"
 		"# TYPE lokt_log_writable gauge\nlokt_log_writable ");
 	text_u64(text, host_standing(&daemon->host).serving);
+	space_render(&daemon->host.journal, text);
 	text_put(text,
 		"\n# HELP lokt_requests_total Requests of the kernel.\n"
 		"# TYPE lokt_requests_total counter\nlokt_requests_total ");

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -74,8 +73,12 @@ static bool end_aside(struct disk *disk, struct segment *segment, uint64_t size)
 	bool done;
 
 	segment_name(segment->start + size, name);
-	done = fd >= 0 && aside_copy(disk->dir, fd, size, name, disk->damage.name) &&
-		ftruncate(fd, (off_t)size) == 0;
+	done = fd >= 0 && aside_copy(disk->dir, fd, size, segment->size, name, disk->damage.name);
+	if (!done && fd >= 0 && no_space(errno))
+		done = aside_copy_over(
+			disk->dir, RESERVE_ASIDE, fd, size, segment->size, name, disk->damage.name);
+	disk->reserve.each = 0;
+	done = done && (errno = segment_cut(fd, segment, size)) == 0;
 	file_close(&fd);
 	if (!damage_note(disk, done, name, segment->size - size))
 		return false;
@@ -106,15 +109,15 @@ void damage_leave(struct disk *disk, uint64_t offset)
 bool damage_settle(struct disk *disk)
 {
 	struct segment *last = disk_last(disk);
-	struct stat st;
 
 	if (!disk->damage.left)
 		return true;
-	if (fstat(disk->fd, &st) != 0)
-		return false;
+	struct segment found = *last;
 	const uint64_t size = last->size;
 
-	last->size = (uint64_t)st.st_size;
+	if (!segment_size_read(disk->fd, &found))
+		return false;
+	last->size = found.size;
 	disk->damage.left = last->size > size && !end_aside(disk, last, size);
 	last->size = size;
 	return !disk->damage.left;

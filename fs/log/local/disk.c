@@ -16,8 +16,6 @@
 #include "fs/store/state_file.h"
 #include "fs/system/message.h"
 
-#define ROOM 65536 /* bytes there must be before the log is written again */
-
 uint64_t disk_first(const struct disk *disk)
 {
 	return disk->count ? disk->segments[0].start : disk->end;
@@ -48,11 +46,18 @@ bool disk_skip(struct disk *disk, uint64_t offset)
 	return true;
 }
 
+/* Opens the last segment for writing. Lines replace the padding of a file that has some. */
+static int last_open(const struct disk *disk)
+{
+	const struct segment *last = disk_last(disk);
+
+	return segment_open(disk->dir, last, last->length ? O_RDWR : O_RDWR | O_APPEND);
+}
+
 bool disk_last_open(struct disk *disk)
 {
 	file_close(&disk->fd);
-	if (disk->count > 0 && !disk_last(disk)->odd &&
-		(disk->fd = segment_open(disk->dir, disk_last(disk), O_RDWR | O_APPEND)) < 0) {
+	if (disk->count > 0 && !disk_last(disk)->odd && (disk->fd = last_open(disk)) < 0) {
 		disk->state = DISK_TORN;
 		disk->err = errno;
 		disk->fd = segment_open(disk->dir, disk_last(disk), O_RDONLY);
@@ -60,6 +65,7 @@ bool disk_last_open(struct disk *disk)
 			return false;
 	}
 	disk->end = disk->count ? segment_end(disk_last(disk)) : 0;
+	disk->reserve.room = disk->count ? disk_last(disk)->length : 0;
 	return true;
 }
 
@@ -68,14 +74,15 @@ static void history_sync(struct disk *disk)
 {
 	const struct segment *before = disk->count > 1 ? disk_last(disk) - 1 : NULL;
 
-	syncer_start(
-		&disk->syncer, before ? segment_open(disk->dir, before, O_RDONLY) : -1, disk->dir);
+	syncer_start(&disk->syncer, before ? segment_open(disk->dir, before, O_RDONLY) : -1, -1,
+		disk->dir);
 }
 
 /* Finds what is there already. */
 static bool log_open(struct disk *disk)
 {
 	unlinkat(disk->dir, DISK_NEW, 0);
+	reserve_init(disk);
 	if (!segments_find(disk->dir, &disk->segments, &disk->count) || !disk_last_open(disk)) {
 		message(LOG_ERR, "cannot read the log in %s: %s; check the disk", disk->path,
 			strerror(errno));
@@ -194,8 +201,12 @@ void disk_close(struct disk *disk)
 /* Cuts the last file off where the log ends. */
 static int end_cut(struct disk *disk)
 {
-	disk->ragged = ftruncate(disk->fd, (off_t)disk_last(disk)->size) != 0;
-	return disk->ragged ? errno : 0;
+	const struct segment *last = disk_last(disk);
+	const int err = segment_cut(disk->fd, last, last->size);
+
+	disk->ragged = err != 0;
+	disk->reserve.room = last->length;
+	return err;
 }
 
 int disk_append(struct disk *disk, const char *data, size_t len)
@@ -208,7 +219,9 @@ int disk_append(struct disk *disk, const char *data, size_t len)
 		return disk->err;
 	if (disk->ragged && (err = end_cut(disk)) != 0)
 		return err;
-	if ((err = file_write(disk->fd, data, len)) == 0) {
+	err = disk_last(disk)->length ? file_write_at(disk->fd, data, len, disk_last(disk)->size)
+				      : file_write(disk->fd, data, len);
+	if (err == 0) {
 		disk_last(disk)->size += len;
 		disk->end += len;
 	} else if (end_cut(disk) != 0 && disk->state == DISK_WHOLE) {
@@ -274,7 +287,8 @@ static bool last_there(const struct disk *disk)
 	segment_name(disk_last(disk)->start, name);
 	return directory_there(disk->dir, disk->path) &&
 		file_same_name(disk->fd, disk->dir, name) && fstat(disk->fd, &st) == 0 &&
-		(uint64_t)st.st_size == disk_last(disk)->size;
+		((uint64_t)st.st_size == disk_last(disk)->size ||
+			(uint64_t)st.st_size == segment_length(disk_last(disk)));
 }
 
 void disk_look(struct disk *disk)
@@ -328,16 +342,21 @@ static int directory_change(struct disk *disk)
 	disk->count = count;
 	disk->state = DISK_GONE;
 	disk->damage.left = false;
+	reserve_init(disk);
 	return 0;
 }
 
-/* Whether there is room for some lines. 0, or an errno. */
-static int room_probe(const struct disk *disk)
+/* Quarantines a damaged end, if need be in the place of the oldest file. Returns 0 or an errno. */
+static int damage_mend(struct disk *disk)
 {
-	if (fallocate(disk->fd, FALLOC_FL_KEEP_SIZE, (off_t)disk_last(disk)->size, ROOM) == 0 ||
-		errno == EOPNOTSUPP || errno == ENOSYS)
+	if (damage_settle(disk))
 		return 0;
-	return errno;
+	int err = errno;
+
+	if (no_space(err) && disk->count > 2 &&
+		(err = reserve_take_oldest(disk, RESERVE_ASIDE)) == 0 && !damage_settle(disk))
+		err = errno;
+	return err;
 }
 
 /* Opens the last file once more if it could only be read. 0, or an errno. */
@@ -347,7 +366,7 @@ static int last_reopen(struct disk *disk)
 
 	if ((fcntl(disk->fd, F_GETFL) & O_ACCMODE) != O_RDONLY)
 		return 0;
-	if ((fd = segment_open(disk->dir, disk_last(disk), O_RDWR | O_APPEND)) < 0)
+	if ((fd = last_open(disk)) < 0)
 		return errno;
 	err = file_same(fd, disk->fd) ? 0 : ESTALE;
 	file_close(&disk->fd);
@@ -364,8 +383,8 @@ int disk_mend(struct disk *disk)
 	if ((disk->state == DISK_GONE || disk->state == DISK_DOUBTED) &&
 		!directory_there(disk->dir, disk->path) && (err = directory_change(disk)) != 0)
 		return err;
-	if (!damage_settle(disk))
-		return errno;
+	if ((err = damage_mend(disk)) != 0)
+		return err;
 	if (disk->state != DISK_GONE && (err = last_reopen(disk)) != 0)
 		return err;
 	if (disk->state == DISK_DOUBTED || (disk->state == DISK_GONE && !last_there(disk)))
@@ -374,5 +393,5 @@ int disk_mend(struct disk *disk)
 		return err;
 	disk->state = DISK_WHOLE;
 	disk_look(disk);
-	return disk->state == DISK_WHOLE ? room_probe(disk) : ENOENT;
+	return disk->state == DISK_WHOLE ? reserve_renew(disk) : ENOENT;
 }

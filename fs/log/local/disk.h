@@ -3,6 +3,7 @@
  *   lock                         held while a daemon runs; says which
  *   log.<offset>.jsonl           the log from that byte of it on; the first line is a checkpoint
  *   new.jsonl                    the next one, while it is being written
+ *   reserve.<number>             space for the time when the disk is full: see reserve.h
  *   tokens                       a number above every token, for the day when the log is damaged
  *   end                          how far the log had come, to notice that its end is missing
  *   left                         the daemon that runs went on in another directory: this log is older than its state
@@ -33,6 +34,7 @@
 #include "core/base/chain.h"
 #include "damage.h"
 #include "fs/store/segment.h"
+#include "reserve.h"
 #include "spares.h"
 #include "syncer.h"
 
@@ -66,6 +68,7 @@ struct disk {
 	struct syncer syncer; /* of the file before the last, and of the names */
 	struct damage damage;
 	struct spares spares;
+	struct reserve reserve;
 };
 
 #define DISK_LEFT "left"
@@ -121,8 +124,8 @@ bool disk_full(const struct disk *disk);
 bool disk_last_open(struct disk *disk);
 
 /* Begins a new segment with `data`, and deletes the oldest while there is more history than to be kept.
- * If it has to be `safe`, it is synced, and what is before it too. 0, or an errno and everything as it was, but for the
- * state. */
+ * If it has to be `safe`, it is synced, and what is before it too. On a full disk it reuses a file. Returns 0, or an errno
+ * with everything as it was, but for the state and the oldest history. */
 int disk_rotate(struct disk *disk, const char *data, size_t len, bool safe);
 
 /* Reads what stands at `offset`: `len` bytes, fewer only at the end. 0 at the end; -1 when it is no
@@ -134,7 +137,8 @@ ssize_t disk_read(struct disk *disk, uint64_t offset, char *data, size_t len);
 void disk_look(struct disk *disk);
 
 /* Tries to make the log one that can be appended to, after that has failed. 0 if it can; ESTALE if it
- * takes a new segment, a safe one; EEXIST if another log is where ours was; or the errno that is in the way. */
+ * takes a new segment, a safe one; EEXIST if another log is where ours was; or the errno that is in the way. If
+ * no_space() is true of that and the log is DISK_WHOLE, a new segment may help. */
 int disk_mend(struct disk *disk);
 
 #endif

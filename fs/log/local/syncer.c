@@ -10,15 +10,17 @@ static void *sync_both(void *context)
 {
 	struct syncer *syncer = context;
 
+	if (syncer->size >= 0)
+		file_shorten(syncer->file, (uint64_t)syncer->size);
 	if ((syncer->file >= 0 && fdatasync(syncer->file) != 0) || fsync(syncer->dir) != 0)
 		syncer->err = errno;
 	file_close(&syncer->file);
 	return NULL;
 }
 
-void syncer_start(struct syncer *syncer, int file, int dir)
+void syncer_start(struct syncer *syncer, int file, off_t size, int dir)
 {
-	*syncer = (struct syncer){.running = true, .file = file, .dir = dir};
+	*syncer = (struct syncer){.running = true, .file = file, .size = size, .dir = dir};
 	syncer->alone = pthread_create(&syncer->thread, NULL, sync_both, syncer) != 0;
 	if (syncer->alone)
 		sync_both(syncer);

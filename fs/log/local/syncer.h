@@ -6,18 +6,20 @@
 
 #include <pthread.h>
 #include <stdbool.h>
+#include <sys/types.h>
 
 struct syncer {
 	pthread_t thread;
 	bool running; /* the result of the last sync was not read yet */
 	bool alone;   /* there was no thread to be had: the caller did the work */
 	int file, dir;
-	int err; /* why the sync failed; 0: it did not */
+	int err;    /* why the sync failed; 0: it did not */
+	off_t size; /* to shorten the file to first, or -1 */
 };
 
 /* Starts to sync `file` (-1: none), which it closes then, and the names in `dir`, which must stay open until the end.
- * The sync before must have ended. If no thread can be started, the caller waits for the disk here. */
-void syncer_start(struct syncer *syncer, int file, int dir);
+ * First frees what the file has past `size`, unless that is -1. The sync before must have ended. If no thread can be started, the caller waits for the disk here. */
+void syncer_start(struct syncer *syncer, int file, off_t size, int dir);
 
 /* Reads the result if the sync has ended; with `wait`, waits for that. Returns the errno of a failure, and 0 if there is
  * none, or none yet: then `running` is still true. */

@@ -1,9 +1,14 @@
 #!/usr/bin/env bash
-# The disk of the log is full.
+# The disk is full, and the log has neither a reserve nor history to give up. reserve.sh has the usual case.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 [ "$(id -u)" = 0 ] || skip "mounting a tmpfs needs root"
 mount -t tmpfs -o size=1m,mode=700 lokt-test "$S" 2>/dev/null || skip "no tmpfs can be mounted here"
+
+fill() {
+	rm -f "$S"/reserve.*
+	dd if=/dev/zero of="$S/ballast" bs=4k status=none 2>/dev/null
+}
 
 lokt_start
 hold holder x
@@ -11,10 +16,9 @@ queue waiter x
 exec 9<>"$L/ttl@ttl=400ms"
 echo 1h >"$M/leases/lease"
 echo 1h >"$M/freezes/before"
-dd if=/dev/zero of="$S/ballast" bs=4k status=none 2>/dev/null
-dd if=/dev/zero of="$S/ballast2" bs=1 count=4096 status=none 2>/dev/null
+fill
 
-# What room is left in the log's last page is used up soon.
+# The log soon has no more than its margin.
 for ((i = 0; i < 200; i++)); do
 	got=$("$TRY" "open:rw:$L/fill$i" close | head -n 1)
 	case $got in
@@ -55,7 +59,7 @@ refused "$waiter" EIO
 expect 'open EIO' "open:rw:$L/x"
 
 # Room again: the service resumes by itself, and the log tells everything that was.
-rm "$S/ballast" "$S/ballast2"
+rm "$S/ballast"
 wait_until 10 "$TRY" "open:rw:$L/again" close || fail "the service does not resume"
 expect 'close OK' "open:rw:$L/x@try" close
 same "the log says why" 1 "$(count '.event == "recover" and (.detail // "" |
@@ -75,11 +79,11 @@ lokt_start
 check "and after a restart" state_is y frozen
 
 # It also ends on a full disk, and begins on one: who begins it is told, and nothing is granted until there is room.
-dd if=/dev/zero of="$S/ballast" bs=4k status=none 2>/dev/null
-dd if=/dev/zero of="$S/ballast2" bs=1 count=4096 status=none 2>/dev/null
-for ((i = 0; i < 100; i++)); do
+fill
+for ((i = 0; i < 300; i++)); do
 	: >"$L/fill"
 done 2>/dev/null
+starts=$(count '.event == "start"')
 lokt_stop
 "$LOKTFS" -o "state=$S" "$M" </dev/null 2>"$T/out" || fail "no start on a full disk: $(cat "$T/out")"
 lokt_started
@@ -87,12 +91,11 @@ check "which is told" grep -q 'No space.*no locks are granted' "$T/out"
 check "still frozen" state_is y frozen
 check "the audit file" eval 'cat "$M/audit.jsonl" >"$T/log"'
 expect 'open EIO' "open:rw:$L/x"
-starts=$(count '.event == "start"')
-rm "$S/ballast" "$S/ballast2"
+rm "$S/ballast"
 wait_until 10 "$TRY" "open:rw:$L/again" close || fail "the service does not resume"
 cat "$M/audit.jsonl" >"$T/log"
 verify_chain "$T/log"
-same "the start is told now" $((starts + 1)) "$(count '.event == "start"')"
+same "the start is logged once" $((starts + 1)) "$(count '.event == "start"')"
 lokt_stop
 lokt_start
 check "still frozen" state_is y frozen
@@ -103,7 +106,7 @@ lokt_stop
 file=$(lib_stored | tail -n 1)
 printf '{"seq":' >>"$file"
 cp "$file" "$T/half"
-dd if=/dev/zero of="$S/ballast" bs=4k status=none 2>/dev/null
+fill
 for ((i = 0; i < 3; i++)); do
 	lokt_start
 	check "still frozen" state_is y frozen
@@ -159,7 +162,7 @@ same "what was in tokens" garbage "$(cat "$S"/set-aside.*.tokens)"
 
 # There is no log yet, and no room to begin one.
 rm -f "$S"/*
-dd if=/dev/zero of="$S/ballast" bs=4k status=none 2>/dev/null
+fill
 "$LOKTFS" -o "state=$S" "$M" </dev/null 2>"$T/out" || fail "no first start on a full disk: $(cat "$T/out")"
 lokt_started
 check "which is told" grep -q 'No space.*no locks are granted' "$T/out"

@@ -41,7 +41,7 @@ for file in $(lib_stored); do
 	cat "$file"
 done >"$T/stored"
 [ $files -ge 2 ] || fail "$files log files: this test tests nothing"
-within "bytes on the disk" $((max / 4)) $((max * 4)) "$(du -sb "$S" | cut -f1)"
+within "bytes on the disk" $((max / 4)) $((max * 4)) "$(du -sb --exclude="reserve.*" "$S" | cut -f1)"
 verify_chain "$T/stored" '*'
 
 # The slow reader.
@@ -107,7 +107,7 @@ for ((i = 0; i < 6; i++)); do
 done
 [ "$(lib_stored | wc -l)" -gt 4 ] || fail "$(lib_stored | wc -l) log files: this tests nothing"
 # A file may get four times as long as it should while the disk is slow.
-within "bytes on the disk" $((keep / 2)) $((keep + (9 << 20))) "$(du -sb "$S" | cut -f1)"
+within "bytes on the disk" $((keep / 2)) $((keep + (9 << 20))) "$(du -sb --exclude="reserve.*" "$S" | cut -f1)"
 
 # However long the log is, a start reads the last file alone.
 lokt_stop

@@ -25,7 +25,8 @@ small_disk() {
 	lokt_stop
 	mount -t tmpfs -o size=1m,mode=700 lokt-test "$S" && lokt_start
 }
-fill() {
+fill() { # and leaves the log no reserve
+	rm -f "$S"/reserve.*
 	! dd if=/dev/zero of="$S/ballast" bs=4k status=none 2>/dev/null
 }
 

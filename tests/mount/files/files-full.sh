@@ -15,7 +15,8 @@ no_space() {
 grow() {
 	head -c "$2"K /dev/zero >"$1"
 }
-fill() {
+fill() { # and leaves the log no reserve
+	rm -f "$S"/reserve.*
 	dd if=/dev/zero of="$S/ballast" bs=4k status=none 2>/dev/null
 }
 
@@ -34,7 +35,7 @@ check "its room can be used at once" grow "$F/again" 200
 # Another program fills the disk, so that the log cannot be written either.
 tree "$F" >"$T/files"
 fill
-for ((i = 0; i < 300; i++)); do # fills the last page of the log
+for ((i = 0; i < 1000; i++)); do # uses up the margin of the log
 	chmod 644 "$F/d/kept" 2>/dev/null || break
 done
 check "a write" no_space bash -c 'echo more >>"$1"' bash "$F/d/kept"

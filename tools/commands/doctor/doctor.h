@@ -56,4 +56,7 @@ void settings_check(struct doctor *doctor);
 /* The first line of a file without its newline, as of /proc. False if it cannot be read. */
 bool doctor_line(const char *path, char *line, size_t room);
 
+/* Returns the text of the mount's metrics, which the caller frees, or NULL. */
+char *doctor_metrics(const struct doctor *doctor);
+
 #endif

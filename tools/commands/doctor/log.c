@@ -116,9 +116,14 @@ static char *metrics_slurp(const void *data)
 	return mount_path(data, "", "metrics", path) == 0 ? json_slurp(path) : NULL;
 }
 
+char *doctor_metrics(const struct doctor *doctor)
+{
+	return timed_call(metrics_slurp, &doctor->mount);
+}
+
 static void writable_check(struct doctor *doctor)
 {
-	char *metrics = timed_call(metrics_slurp, &doctor->mount);
+	char *metrics = doctor_metrics(doctor);
 
 	if (metrics && strstr(metrics, "\nlokt_log_writable 0"))
 		doctor_add(doctor, LEVEL_FAIL, "log", "check the disk of its state directory",

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <linux/magic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -14,6 +15,7 @@
 
 #define MIB (1024ULL * 1024)
 #define SPACE_LEAST (64 * MIB)
+#define SPACE_LOW (16 * MIB) /* below this the log may stop growing */
 #define INODES_LEAST 64
 
 static void rights_of(struct doctor *doctor, const struct stat *st)
@@ -33,26 +35,72 @@ static void rights_of(struct doctor *doctor, const struct stat *st)
 			doctor, LEVEL_OK, "state", "", "only the daemon can write to %.200s", dir);
 }
 
+/* Returns audit_max, or 0 if the daemon does not report it. Such a daemon keeps no reserve either. */
+static unsigned long long history_wanted(const struct doctor *doctor)
+{
+	static const char name[] = "\nlokt_log_max_bytes ";
+	char *metrics = doctor_metrics(doctor);
+	const char *line = metrics ? strstr(metrics, name) : NULL;
+	const unsigned long long bytes = line ? strtoull(line + strlen(name), NULL, 10) : 0;
+
+	free(metrics);
+	return bytes;
+}
+
+/* Returns the bytes of all files in the state directory whose names begin with `prefix`. */
+static unsigned long long files_size(const struct doctor *doctor, const char *prefix)
+{
+	DIR *dir = opendir(doctor->state);
+	const struct dirent *entry;
+	unsigned long long bytes = 0;
+	struct stat st;
+
+	while (dir && (entry = readdir(dir)))
+		if (strncmp(entry->d_name, prefix, strlen(prefix)) == 0 &&
+			fstatat(dirfd(dir), entry->d_name, &st, 0) == 0)
+			bytes += (unsigned long long)st.st_size;
+	if (dir)
+		closedir(dir);
+	return bytes;
+}
+
+static void bytes_check(struct doctor *doctor, unsigned long long free_bytes)
+{
+	const unsigned long long wanted = history_wanted(doctor);
+	const unsigned long long room = free_bytes + files_size(doctor, "log.");
+
+	if (!wanted && free_bytes < SPACE_LEAST)
+		doctor_add(doctor, free_bytes < MIB ? LEVEL_FAIL : LEVEL_WARN, "space",
+			json_object(doctor->status, "cluster")
+				? "free some space, or this host's audit log gets a gap"
+				: "free some space: this daemon grants no locks on a full disk",
+			"%llu MiB are free for the log", free_bytes / MIB);
+	else if (free_bytes < SPACE_LOW)
+		doctor_add(doctor, LEVEL_WARN, "space",
+			"free some space: on a full disk the log gives up its oldest history, and "
+			"writes to files fail",
+			"%llu MiB are free for the log", free_bytes / MIB);
+	else if (room < wanted + SPACE_LOW)
+		doctor_add(doctor, LEVEL_WARN, "space",
+			"free some space or lower audit_max, or the log gives up its oldest "
+			"history early",
+			"%llu MiB are free for the log: room for %llu of the %llu MiB of audit_max",
+			free_bytes / MIB, (room - SPACE_LOW) / MIB, wanted / MIB);
+	else
+		doctor_add(doctor, LEVEL_OK, "space", "", "%llu MiB are free for the log",
+			free_bytes / MIB);
+}
+
 static void space_check(struct doctor *doctor)
 {
 	struct statvfs fs;
-	unsigned long long bytes;
 
 	if (statvfs(doctor->state, &fs) != 0)
 		return;
-	bytes = (unsigned long long)fs.f_bavail * fs.f_frsize;
-	if (bytes < SPACE_LEAST)
-		doctor_add(doctor, bytes < MIB ? LEVEL_FAIL : LEVEL_WARN, "space",
-			json_object(doctor->status, "cluster")
-				? "free some space, or this host's audit log gets a gap"
-				: "free some space: no locks are granted on a full disk",
-			"%llu MiB are free for the log", bytes / MIB);
-	else
-		doctor_add(doctor, LEVEL_OK, "space", "", "%llu MiB are free for the log",
-			bytes / MIB);
+	bytes_check(doctor, (unsigned long long)fs.f_bavail * fs.f_frsize);
 	if (fs.f_files > 0 && fs.f_favail < INODES_LEAST)
 		doctor_add(doctor, LEVEL_WARN, "inodes",
-			"delete some files: the log needs new ones",
+			"delete some files, or the log gives up its oldest history",
 			"only %llu inodes are free in %.200s", (unsigned long long)fs.f_favail,
 			doctor->state);
 }

@@ -1,0 +1,222 @@
+/* See reserve.h. */
+#include "reserve.h"
+
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "disk.h"
+#include "fs/store/state_file.h"
+#include "fs/system/clock.h"
+#include "fs/system/message.h"
+
+#define MARGIN_MOST (128 << 10) /* some hundred lines */
+#define MARGIN_LEAST (8 << 10)
+#define FREE_MOST (16 << 20)   /* that the log leaves to files and to other programs */
+#define TELL_NS 60000000000ULL /* between two warnings */
+
+/* Two, so that the log can alternate between them if it has no history. */
+static const char *const names[] = {"reserve.1", "reserve.2"};
+
+static uint64_t least(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+void reserve_init(struct disk *disk)
+{
+	uint64_t margin = least(MARGIN_MOST, disk->keep / 4);
+	struct statvfs fs;
+
+	if (fstatvfs(disk->dir, &fs) == 0 && fs.f_blocks > 0)
+		margin = least(margin, (uint64_t)fs.f_blocks * fs.f_frsize / 32);
+	disk->reserve.margin = margin > MARGIN_LEAST ? margin : MARGIN_LEAST;
+	disk->reserve.room = disk->reserve.each = 0;
+}
+
+bool reserve_disk_is_low(const struct disk *disk)
+{
+	struct statvfs fs;
+
+	return fstatvfs(disk->dir, &fs) == 0 &&
+		(uint64_t)fs.f_bavail * fs.f_frsize <
+		least(FREE_MOST, (uint64_t)fs.f_blocks * fs.f_frsize / 16);
+}
+
+/* Allocates a range. Only a lack of space is an error, since a write reports the others. On a full disk XFS refuses even a
+ * range that is allocated, so callers leave that part out. */
+static int range_allocate(int fd, int mode, uint64_t from, uint64_t to)
+{
+	if (from >= to || fallocate(fd, mode, (off_t)from, (off_t)(to - from)) == 0)
+		return 0;
+	return no_space(errno) ? errno : 0;
+}
+
+/* Creates a reserve file, or extends it to `size`. Returns as range_allocate() does. */
+static int file_extend(int dir, const char *name, uint64_t size)
+{
+	int fd = file_open(dir, name, O_RDWR | O_CREAT), err = 0;
+	struct stat st;
+
+	if (fd < 0)
+		return no_space(errno) ? errno : 0;
+	if (fstat(fd, &st) == 0)
+		err = range_allocate(fd, 0, (uint64_t)st.st_size, size);
+	file_close(&fd);
+	return err;
+}
+
+/* Makes both reserve files at least this long. */
+static int files_extend(struct disk *disk, uint64_t each)
+{
+	int err;
+
+	if (each <= disk->reserve.each)
+		return 0;
+	if ((err = file_extend(disk->dir, names[0], each)) != 0 ||
+		(err = file_extend(disk->dir, names[1], each)) != 0 ||
+		(err = file_extend(disk->dir, RESERVE_ASIDE, disk->reserve.margin)) != 0)
+		return err;
+	disk->reserve.each = each;
+	return 0;
+}
+
+/* The state grows by less than the lines that change it. So a file as long as this one holds the next checkpoint. */
+int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint, uint64_t *room)
+{
+	const uint64_t margin = disk->reserve.margin;
+	const uint64_t wanted = size + 2 * margin + least(size - checkpoint, 2 * margin);
+	int err = files_extend(disk, wanted + checkpoint + 2 * margin);
+
+	if (err == 0)
+		err = range_allocate(fd, FALLOC_FL_KEEP_SIZE, *room > size ? *room : size, wanted);
+	if (err == 0)
+		*room = wanted;
+	return err;
+}
+
+int reserve_renew(struct disk *disk)
+{
+	struct reserve *reserve = &disk->reserve;
+	const struct segment *last = disk->count ? disk_last(disk) : NULL;
+
+	if (!last || disk->state != DISK_WHOLE || last->size + reserve->margin <= reserve->room)
+		return 0;
+	return reserve_extend(
+		disk, disk->fd, last->size, least(last->checkpoint, last->size), &reserve->room);
+}
+
+bool reserve_fits_more(const struct disk *disk)
+{
+	const struct segment *last = disk->count ? disk_last(disk) : NULL;
+
+	return last &&
+		(!last->length || 2 * (last->checkpoint + disk->reserve.margin) <= last->length);
+}
+
+void reserve_report(struct disk *disk, uint64_t dropped)
+{
+	struct reserve *reserve = &disk->reserve;
+	const uint64_t now_ns = clock_mono();
+
+	reserve->dropped += dropped;
+	if (reserve->told_ns && now_ns - reserve->told_ns < TELL_NS)
+		return;
+	reserve->told_ns = now_ns;
+	message(LOG_WARNING,
+		"the disk of %s is full or nearly full: the log uses its reserve and gives up its "
+		"oldest history; free some space, or lower audit_max",
+		disk->path);
+}
+
+/* The last file must be safe before it stands for the oldest, and the old name must be gone before its bytes change. */
+int reserve_take_oldest(struct disk *disk, const char *name)
+{
+	char old[SEGMENT_NAME];
+	int err = disk->state == DISK_WHOLE || disk->state == DISK_TORN ? disk_sync(disk) : 0;
+
+	if (err != 0)
+		return err;
+	if (disk->segments[1].start >= disk->synced) /* rule 4 of disk.h */
+		return ENOSPC;
+	segment_name(disk->segments[0].start, old);
+	file_close(&disk->reader);
+	if (name)
+		unlinkat(disk->dir, name, 0);
+	if ((!name || file_rename(disk->dir, old, name) != 0) && unlinkat(disk->dir, old, 0) != 0 &&
+		errno != ENOENT)
+		return errno;
+	reserve_report(disk, disk->segments[0].size);
+	memmove(disk->segments, disk->segments + 1, --disk->count * sizeof(*disk->segments));
+	return fsync(disk->dir) == 0 ? 0 : errno;
+}
+
+/* Opens a file that has `need` bytes allocated, and sets its `length`. A file with a second name may be part of a backup, and
+ * is left alone. Returns -1 if the file is of no use. */
+static int candidate_open(int dir, const char *name, int flags, uint64_t need, uint64_t *length)
+{
+	int fd = file_open(dir, name, O_RDWR | flags);
+	struct stat st;
+
+	if (fd >= 0 && fstat(fd, &st) == 0 && st.st_nlink == 1 &&
+		range_allocate(fd, FALLOC_FL_KEEP_SIZE, (uint64_t)st.st_size, need) == 0)
+		*length = (uint64_t)st.st_size > need ? (uint64_t)st.st_size : need;
+	else
+		file_close(&fd);
+	return fd;
+}
+
+/* Makes a reserve file of the oldest file, or deletes it if it is too short. The file before the last is never deleted,
+ * since it may hold the state once that has shrunk. Returns 0 or an errno. */
+static int history_take(struct disk *disk, uint64_t need)
+{
+	char name[SEGMENT_NAME];
+	uint64_t length;
+	int fd;
+
+	if (disk->count < 2)
+		return ENOSPC;
+	segment_name(disk->segments[0].start, name);
+	if ((fd = candidate_open(disk->dir, name, 0, need, &length)) < 0)
+		return disk->count > 2 ? reserve_take_oldest(disk, NULL) : ENOSPC;
+	file_close(&fd);
+	return reserve_take_oldest(disk, names[0]);
+}
+
+/* Opens a reserve file of `need` bytes, at the cost of history if there is none. Returns -1 with errno set. */
+static int reserve_open(struct disk *disk, uint64_t need, const char **name, uint64_t *length)
+{
+	int fd;
+
+	do
+		for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+			*name = names[i];
+			if ((fd = candidate_open(disk->dir, *name, O_CREAT, need, length)) >= 0)
+				return fd;
+		}
+	while ((errno = history_take(disk, need)) == 0);
+	return -1;
+}
+
+int reserve_reuse(
+	struct disk *disk, const char *data, size_t len, const char **name, uint64_t *length)
+{
+	int fd = reserve_open(disk, len + disk->reserve.margin * 3 / 2, name, length), err;
+
+	disk->reserve.each = 0;
+	if (fd < 0)
+		return -1;
+	if ((err = file_write_at(fd, data, len, 0)) == 0 &&
+		(err = segment_pad(fd, len, *length)) == 0 && fsync(fd) != 0)
+		err = errno;
+	if (err == 0)
+		return fd;
+	if (no_space(err)) /* copy-on-write: only free blocks help */
+		unlinkat(disk->dir, *name, 0);
+	file_close(&fd);
+	errno = err;
+	return -1;
+}
