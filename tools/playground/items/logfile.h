@@ -9,8 +9,8 @@
 #include "core/base/text.h"
 #include "model.h"
 
-/* The most bytes in one write. Each member of etcd keeps the last 6,000 in memory. */
-#define LOGFILE_APPEND_MAX (48 * 1024)
+/* The most bytes in one write, unless it has a single request. Each member of etcd keeps the last 6,000 in memory. */
+#define LOGFILE_APPEND_MAX (32 * 1024)
 
 /* The name of the first file. The others have a UUID that begins with their number. */
 #define LOGFILE_FIRST "log"

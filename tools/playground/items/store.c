@@ -15,6 +15,7 @@
 
 #define TRIES_MAX 20
 #define AFRESH_MAX 2
+#define REQUEST_MAX (64 * 1024) /* bytes of a batch with the largest request that model.c allows */
 #define LOOK_US 100
 #define TAG_AT 24 /* the last group of a UUID is random enough */
 
@@ -136,7 +137,7 @@ static int lines_commit(const char *lines, size_t len)
 /* The leading newline ends any unfinished line that another program has left. */
 static int append(void)
 {
-	static char lines[LOGFILE_APPEND_MAX];
+	static char lines[REQUEST_MAX];
 	char tag[ITEM_ID_SIZE], now[ITEM_TIME_SIZE], *end;
 	int err;
 
@@ -144,8 +145,8 @@ static int append(void)
 	model_now(now);
 	sprintf(batch.head, "{\"op\":\"batch\",\"at\":\"%s\",\"tag\":\"%s\"}", now, tag + TAG_AT);
 	end = lines + sprintf(lines, "\n%s\n", batch.head);
-	for (const struct pending *at = STAILQ_FIRST(queue);
-		at && (size_t)(end - lines) + strlen(at->line) + 2 <= sizeof(lines);
+	for (const struct pending *at = STAILQ_FIRST(queue); at &&
+		(!batch.count || (size_t)(end - lines) + strlen(at->line) < LOGFILE_APPEND_MAX);
 		at = STAILQ_NEXT(at, link), batch.count++)
 		end = stpcpy(stpcpy(end, at->line), "\n");
 	writing = true;

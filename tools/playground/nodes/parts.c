@@ -33,7 +33,7 @@ static void etcd_environment(void)
 			i++;
 	}
 	setenv("GOGC", "400", 1);
-	setenv("GOMEMLIMIT", "400MiB", 1);
+	setenv("GOMEMLIMIT", "300MiB", 1);
 	/* Commits wait for each step of a compaction. An etcd without this setting ignores it. */
 	setenv("ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT", "200", 1);
 	setenv("GOMAXPROCS", "1", 1); /* three members share the CPUs, and idle threads spin */
