@@ -17,6 +17,11 @@ mount_long = ['audit-busy', 'boot', 'cluster-commands', 'cluster-guard', 'cluste
 mount_scripts = {}
 elsewhere = ['cluster-planted', 'histories', 'jobs-caught', 'planted']
 
+# The daemon with a count of its visits to open files and holds.
+loktfs_counted = executable('loktfs-counted', 'load/counted.c', daemon_main, commit_h, link_with: daemon_lib,
+  dependencies: [core, fuse], link_args: '-Wl,--wrap=deadlocks_look,--wrap=handle_next,--wrap=engine_holds,--wrap=engine_suspect')
+programs += loktfs_counted
+
 foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_dir(), check: true).stdout().strip().split('\n')
   name = import('fs').stem(script)
   mount_scripts += {name: script}
@@ -28,7 +33,7 @@ foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_
   suites += name in mount_extra ? ['extra'] : []
   how = {
     'args': script,
-    'depends': [on_mount['depends'], pages],
+    'depends': [on_mount['depends'], pages, loktfs_counted],
     'timeout': limit,
     'priority': (name in mount_long).to_int(),
   }
