@@ -55,7 +55,7 @@ edited 1 "files/dir/link/out is in no folder" '.files += [.files[0] | .path = "d
 edited 1 "hard link to no file" '(.files[] | select(.type == "hardlink")).target = "../status.json"'
 edited 2 "in the export also leased by" '.leases += [.leases[0] | .owner = "twin"]'
 edited 1 "max_leases=7, and the limit is 6" '.leases += [.leases[0] | .names = ["more"]]'
-edited 1 "max_files=9, and the limit is 8" '.files += [.files[0] | .path = ("1", "2", "3", "4")]'
+edited 1 "max_files=10, and the limit is 8" '.files += [.files[0] | .path = ("1", "2", "3", "4")]'
 edited 1 "max_file_size is 1024" '.files[0].base64 = "AAAA" * 400'
 
 hold job b

@@ -14,8 +14,7 @@
 struct charge {
 	const char *limit; /* the mount's option */
 	int64_t uid;
-	uint64_t
-		inode; /* of a file that the mount has, so that its hard links count once; else 0 */
+	uint64_t inode; /* of a file that the mount has, so that its contents count once; else 0 */
 	uint64_t amount;
 	bool imported;
 };
@@ -47,6 +46,15 @@ static void terms_charge(struct bill *bill, const struct archive *archive, bool 
 	}
 }
 
+/* Returns the user that a name counts for. For a hard link that is the owner of its target. */
+static int64_t owner_of(const struct archive *archive, const struct file *file)
+{
+	const struct file *target =
+		file->kind == FILE_HARDLINK ? archive_find(archive, file->data.data) : NULL;
+
+	return (target ? target : file)->stat.st_uid;
+}
+
 /* A file belongs to the importer for a moment, and so does the target of a symbolic link. */
 static void files_charge(struct bill *bill, const struct archive *archive, bool imported)
 {
@@ -59,9 +67,12 @@ static void files_charge(struct bill *bill, const struct archive *archive, bool 
 		const uint64_t kib =
 			((imported ? file->data.len : (uint64_t)file->stat.st_size) + 1023) / 1024;
 
-		if (file->present || file->kind == FILE_HARDLINK)
+		if (file->present)
 			continue;
-		charge(bill, base, "max_files", 1);
+		charge(bill, (struct charge){.uid = owner_of(archive, file), .imported = imported},
+			"max_files", 1);
+		if (file->kind == FILE_HARDLINK)
+			continue;
 		charge(bill, base, "max_space", kib);
 		if (imported && base.uid != geteuid())
 			lent_files = 1;
