@@ -19,12 +19,16 @@ plain=$!
 new=$!
 
 lokt_start "bg,cluster=test,host=a,$ETCD_OPTIONS"
+lokt_stop
+lokt_start "bg,cluster=test,host=a,$ETCD_OPTIONS"
 check "it says so" grep -q 'no locks are granted until this host has joined test' "$T/daemon.log"
 take waiter x
 "$LOKT" guard y -- touch guarded 2>guard.said &
 guard=$!
 (echo 1h >a/leases/z@timeout=10m) &
 leaser=$!
+"$LOKT" lock w 1h --wait >lock.said 2>&1 &
+locker=$!
 
 for path in files/f run/none leases/kept leases/kept@timeout=1s freezes/kept status/kept.json; do
 	expect 'open EIO' "open:rd:a/$path"
@@ -48,13 +52,16 @@ lokt_die
 wait $plain && fail "it mounts without bg"
 wait $new && fail "a new host mounts"
 same "their reasons" 2 "$(cat plain.said new.said | grep -c 'cannot join test')"
-check "all three still wait" kill -0 "$waiter" $guard $leaser
+check "an upgrade" "$LOKTFS" --upgrade "$M"
+for pid in "$waiter" $guard $leaser $locker; do
+	check "each still waits: $(cat guard.said lock.said)" kill -0 "$pid"
+done
 refute "no job has run" test -e guarded
 
 etcd_resume 0
 wait_until 30 serving a || fail "it does not serve: $(jq .cluster a/status.json)"
 granted "$waiter"
-finished $guard $leaser
+finished $guard $leaser $locker
 check "the job has run" test -e guarded
 same "the file" data "$(<a/files/f)"
 expect 'open EAGAIN' open:rw:a/locks/kept@try

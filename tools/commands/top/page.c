@@ -103,7 +103,9 @@ static void names_draw(struct top *top, int y, int lines)
 	if (rows->count == 0 && lines > 1)
 		text_draw(y + 1, 0, COLS, A_DIM,
 			rows->names ? "nothing matches the filter"
-				    : "nothing is held, waited for or frozen");
+				: !json_object(rows->status, "totals")
+				? "the state of the cluster is not known yet"
+				: "nothing is held, waited for or frozen");
 }
 
 static enum tint kind_tint(const char *kind)
