@@ -3,7 +3,7 @@ subdir('log/replicated')
 subdir('net')
 daemon_main = files('main.c')
 daemon_sources = files(
-  'carry/carry.c', 'carry/inode.c', 'carry/promise.c',
+  'carry/carry.c', 'carry/inode.c', 'carry/promise.c', 'carry/spool.c',
   'engine/files.c', 'engine/host.c', 'engine/local.c', 'engine/removed.c', 'engine/takeover.c',
   'engine/uplink.c', 'engine/uplink_open.c',
   'files/common/attr.c', 'files/common/errors.c', 'files/common/handle.c', 'files/common/refusal.c',
@@ -19,7 +19,7 @@ daemon_sources = files(
   'log/local/damage.c', 'log/local/disk.c', 'log/local/history.c', 'log/local/rotation.c', 'log/local/spares.c',
   'log/local/reserve.c', 'log/local/syncer.c',
   'orphans/fd_scan.c', 'orphans/orphan.c', 'orphans/orphan_scan.c', 'orphans/orphan_watch.c',
-  'serve/arrivals.c', 'serve/daemon.c', 'serve/file_ops.c', 'serve/inflight.c', 'serve/lagging.c', 'serve/loop.c',
+  'serve/abandon.c', 'serve/arrivals.c', 'serve/daemon.c', 'serve/file_ops.c', 'serve/inflight.c', 'serve/lagging.c', 'serve/loop.c',
   'serve/names.c', 'serve/ops.c', 'serve/parent.c', 'serve/releases.c', 'serve/resent.c', 'serve/revival.c',
   'serve/server.c', 'serve/session.c', 'serve/settle.c', 'serve/shape.c', 'serve/unnamed.c',
   'store/contents.c', 'store/contents_sum.c', 'store/directory.c', 'store/format.c', 'store/member.c',

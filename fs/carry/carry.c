@@ -29,7 +29,8 @@
 #define SHORT_AT (WRITES_AT + CARRY_WRITES * sizeof(struct carry_write))
 #define LONG_AT (SHORT_AT + NAMES_MAX * NAME_SHORT)
 #define PROPOSED_AT (LONG_AT + NAMES_MAX * NAME_LONG)
-#define SIZE (PROPOSED_AT + PROPOSED_MAX * sizeof(struct carry_request))
+#define SPOOL_AT (PROPOSED_AT + PROPOSED_MAX * sizeof(struct carry_request))
+#define SIZE (SPOOL_AT + sizeof(struct spool_shared))
 
 _Static_assert(sizeof(struct carry_head) <= HEAD_SIZE, "the first pages are too few");
 _Static_assert(CARRY_TEXT_LONG > SPEC_MAX + 5, "the longest file name must fit");
@@ -118,9 +119,12 @@ static bool tables_check(struct carry *carry)
 
 bool carry_map(struct carry *carry, int fd)
 {
-	char *base = mmap(NULL, SIZE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE, fd, 0);
+	char *base;
 
 	*carry = (struct carry){0};
+	if (ftruncate(fd, (off_t)SIZE) != 0) /* a server without a spool made it shorter */
+		return false;
+	base = mmap(NULL, SIZE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE, fd, 0);
 	if (base == MAP_FAILED)
 		return false;
 	carry->head = (struct carry_head *)(void *)base;
@@ -131,11 +135,24 @@ bool carry_map(struct carry *carry, int fd)
 	carry->writes = (struct carry_write *)(void *)(base + WRITES_AT);
 	carry->names[0] = base + SHORT_AT;
 	carry->names[1] = base + LONG_AT;
-	if (tables_check(carry))
+	if (tables_check(carry) &&
+		spool_open(&carry->spool, (struct spool_shared *)(void *)(base + SPOOL_AT)))
 		return true;
 	carry_unmap(carry);
 	errno = EINVAL;
 	return false;
+}
+
+bool carry_is_whole(const struct carry *carry)
+{
+	return carry->spool.shared->keeper == carry->head->server_start_ns;
+}
+
+void carry_vouch(struct carry *carry)
+{
+	in_this_order();
+	if (!carry->spool.overflowed)
+		carry->spool.shared->keeper = carry->head->server_start_ns;
 }
 
 struct carry_head *carry_head_map(int fd)

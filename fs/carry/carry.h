@@ -17,6 +17,7 @@
 #include "fs/system/mountinfo.h"
 #include "log_mark.h"
 #include "membership.h"
+#include "spool.h"
 
 #define CARRY_INIT_MAX 256 /* bytes of the kernel's first request */
 #define CARRY_PROMISES_MAX (4 * EFFECTS_MAX)
@@ -104,7 +105,7 @@ struct carry_pause {
 	uint32_t shared; /* 1: it waits for a shared lock on a file */
 };
 
-/* A request that was read. */
+/* A request that was read. Only a server without a spool fills carry_head::requests. */
 struct carry_request {
 	uint64_t unique;
 	uint64_t fh;    /* of a close, a lock or an unlock */
@@ -186,6 +187,7 @@ struct carry {
 	uint64_t free_wait; /* the first free entry of each table; 0: none */
 	uint64_t free_file;
 	uint64_t free_name[2];
+	struct spool spool;
 };
 
 /* A new one, empty. A descriptor, or -1. */
@@ -198,6 +200,12 @@ bool carry_fits(int fd);
  * there is no memory. */
 bool carry_map(struct carry *carry, int fd);
 void carry_unmap(struct carry *carry);
+
+/* Returns true if the spool has every request that the last server left unanswered. */
+bool carry_is_whole(const struct carry *carry);
+
+/* Notes that the spool has every unanswered request, unless it has overflowed. */
+void carry_vouch(struct carry *carry);
 
 /* The first pages alone, for the supervisor. NULL: it cannot be mapped. */
 struct carry_head *carry_head_map(int fd);

@@ -22,7 +22,8 @@ void uplink_propose(struct host *host, struct proposal *proposal)
 
 	if (event->request) {
 		proposal->ticket = claim_number(host->call.unique);
-		proposal->resent = host->call.unique != wire_order(host->call.unique);
+		proposal->resent = host->call.unique != wire_order(host->call.unique) ||
+			(host->inherited && host->call.unique <= host->inherited);
 		proposal->relies = host->call.relies;
 	}
 	if (event->request && !event_queues(event) && event->kind != EVENT_TICK &&

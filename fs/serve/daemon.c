@@ -47,7 +47,6 @@ static bool log_open(struct daemon *daemon, const char *state, int lock)
 
 bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 {
-	list_init(&daemon->interrupted);
 	list_init(&daemon->unnamed);
 	list_init(&daemon->caught_up);
 	list_init(&daemon->openings);

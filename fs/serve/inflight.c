@@ -32,15 +32,11 @@ void intake_note(struct daemon *daemon, const struct wire *wire, const void *dat
 		file->poll = wire->poll;
 	daemon->call.noted = (struct carry_request){
 		.unique = wire->unique, .fh = wire->fh, .owner = wire->owner, .kind = wire->kind};
-	if (head->n_requests == CARRY_REQUESTS_MAX)
-		return;
-	head->requests[head->n_requests] = daemon->call.noted;
-	in_this_order();
-	head->n_requests++;
 }
 
 void intake_done(struct daemon *daemon)
 {
-	in_this_order(); /* after the entries of the requests that wait */
-	daemon->carry.head->n_requests = 0;
+	spool_rewind(&daemon->carry.spool);
+	if (!daemon->revival) /* else some copies are still to be handled */
+		spool_sweep(&daemon->carry.spool);
 }

@@ -10,7 +10,7 @@ struct wire;
 /* Notes a request before it is handled; `wire` is what stands in it. */
 void intake_note(struct daemon *daemon, const struct wire *wire, const void *data, size_t len);
 
-/* All that were noted are answered, or parked with an entry of their own. */
+/* Ends a batch. Each of its requests is answered, or has a copy in the spool. */
 void intake_done(struct daemon *daemon);
 
 #endif

@@ -15,7 +15,7 @@
 struct lagging {
 	struct request request;
 	struct list link; /* daemon::caught_up */
-	uint32_t wait;    /* its entry, for a kernel that does not resend requests */
+	uint32_t copy;    /* in the spool */
 	bool strict;      /* it needs the whole log */
 	bool behind;      /* as call::behind */
 	size_t len;
@@ -100,7 +100,7 @@ bool lagging_keep(struct daemon *daemon, const struct wire *wire, const void *da
 		return strict;
 	}
 	lagging->strict = strict;
-	lagging->wait = carry_wait_add(&daemon->carry, wire->unique);
+	lagging->copy = request_keep(daemon);
 	lagging->len = len;
 	memcpy(lagging->data, data, len);
 	request_init(&lagging->request, NULL, &lagging_type);
@@ -119,9 +119,10 @@ void lagging_handle(struct daemon *daemon)
 
 		daemon->call.caught_up = true;
 		daemon->call.behind = lagging->behind;
+		daemon->call.copy = lagging->copy;
 		session_handle(daemon, lagging->data, lagging->len);
 		daemon->call.caught_up = daemon->call.behind = false;
-		carry_wait_remove(&daemon->carry, lagging->wait);
+		spool_drop(&daemon->carry.spool, lagging->copy);
 		list_remove(&lagging->link);
 		free(lagging);
 	}

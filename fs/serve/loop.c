@@ -92,8 +92,11 @@ static void loop_finish(struct loop *loop)
 static bool request_read(struct loop *loop)
 {
 	struct daemon *daemon = loop->daemon;
-	size_t len = session_read(daemon);
+	size_t len;
 
+	if (spool_is_full(&daemon->carry.spool))
+		requests_settle(daemon);
+	len = session_read(daemon);
 	if (len > 0)
 		session_handle(daemon, session_buffer(daemon), len);
 	return len > 0;
@@ -188,7 +191,7 @@ static int signals_fd(const struct loop *loop)
 	return loop->signals;
 }
 
-/* Waits a short time for the commits of what was read. The kernel resends no answered close, and an old kernel resends nothing. */
+/* Waits a short time for the commits of what was read. The next server does not repeat a close that is answered. */
 static void commits_await(struct daemon *daemon)
 {
 	const uint64_t until_ns = clock_mono() + DRAIN_NS;

@@ -1,4 +1,4 @@
-/* The requests that the kernel has sent again to a server which goes on, and those that nobody had read. */
+/* The requests that a new server finds: those that the last one left unanswered, and those that no server had read. */
 #ifndef FS_RESENT_H
 #define FS_RESENT_H
 
@@ -14,6 +14,7 @@ struct resent {
 	void *data; /* owned; NULL once it was handled */
 	size_t len;
 	struct wire wire;
+	uint32_t copy; /* in the spool */
 	uint32_t wait; /* its entry, of an open of a lock that had come; 0: of none */
 };
 
@@ -28,8 +29,7 @@ struct resents {
 	size_t count;
 };
 
-/* Reads all that the kernel has: after a call to send again that is all that was not answered. False: there is
- * no memory. */
+/* Collects the unanswered requests of the spool, and all that the kernel has. Returns false if there is no memory. */
 bool resents_read(struct daemon *daemon, struct resents *resents);
 
 /* The request of this number, or NULL. */

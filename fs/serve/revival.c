@@ -7,6 +7,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "abandon.h"
 #include "arrivals.h"
 #include "core/base/timer.h"
 #include "fs/carry/promise.h"
@@ -31,143 +32,8 @@
 struct revival {
 	struct resents requests;
 	struct promises promises;
-	bool resends; /* the kernel can */
+	bool incomplete; /* some unanswered requests may be missing */
 };
-
-/* Returns the errno for a lock on a file that the kernel will not resend, or 0 if its grant is logged. The kernel would
- * turn EINTR into an errno that programs do not know, unless a signal is pending (fact 27). */
-static int lock_abandon(const struct daemon *daemon, uint64_t unique)
-{
-	const struct carry_promise *promise = promise_find(daemon->promises, unique);
-
-	return promise && !promise->error ? 0 : ENOLCK;
-}
-
-/* Repeats an unlock or a FLUSH, unless the owner has locked the file later in the same batch. The previous server may
- * have answered both, and then the new lock must stay. `next` is the index of the request after it. */
-static void unlock_repeat(struct daemon *daemon, const struct carry_request *request, size_t next,
-	struct carry_file *file)
-{
-	const struct carry_head *head = daemon->carry.head;
-	const struct lock_call call = {.inode = file->inode,
-		.fh = request->fh,
-		.owner = request->owner,
-		.kind = request->kind == WIRE_UNFLOCK ? HOLD_FLOCK : HOLD_FCNTL};
-
-	for (size_t i = next; i < head->n_requests; i++) {
-		const struct carry_request *later = &head->requests[i];
-		const struct carry_file *other = carry_file_find(&daemon->carry, later->fh);
-
-		if (later->kind == WIRE_LOCK && later->owner == request->owner && other &&
-			other->inode == file->inode)
-			return;
-	}
-	if (request->kind == WIRE_FLUSH)
-		file_lock_flush(daemon, NULL, call.inode, call.owner);
-	else
-		file_lock_unset(daemon, NULL, &call, file);
-}
-
-/* Does a close or an unlock that the kernel will not resend. Returns the errno to reply with, for any request. */
-static int request_abandon(struct daemon *daemon, const struct carry_request *request, size_t next)
-{
-	struct handle *handle = handle_find(daemon, request->fh);
-
-	switch (request->kind) {
-	case WIRE_RELEASE:
-		if (handle)
-			carry_file_remove(&daemon->carry, handle_release(daemon, handle));
-		return 0;
-	case WIRE_UNFLOCK:
-	case WIRE_UNLOCK:
-	case WIRE_FLUSH:
-		if (handle)
-			unlock_repeat(daemon, request, next, handle->file);
-		return 0;
-	case WIRE_LOCK: return lock_abandon(daemon, request->unique);
-	default: return EINTR;
-	}
-}
-
-/* A change that was proposed to a cluster may have happened. It gets EIO, since a process would repeat it after EINTR. */
-static void proposed_abandon(struct daemon *daemon)
-{
-	struct carry *carry = &daemon->carry;
-
-	for (uint32_t i = 0; i < carry->head->n_proposed; i++) {
-		const struct carry_request *request = &carry->proposed[i];
-
-		if (request->unique)
-			wire_answer(fuse_session_fd(daemon->session), request->unique,
-				request_abandon(daemon, request, CARRY_REQUESTS_MAX) ? EIO : 0);
-	}
-}
-
-/* Returns true if a request is in the last batch that the server before had read. */
-static bool is_in_batch(const struct carry_head *head, uint64_t unique)
-{
-	for (uint32_t i = 0; i < head->n_requests; i++)
-		if (head->requests[i].unique == unique)
-			return true;
-	return false;
-}
-
-/* Takes back a logged grant, with its cooldown, since its request has been refused. */
-static void grant_withdraw(struct daemon *daemon, uint64_t token)
-{
-	struct event event = {.kind = EVENT_WITHDRAW, .id = engine_replayed(token)};
-
-	host_step(&daemon->host, &event);
-}
-
-/* Returns the token of the lease that the log grants to this waiter, or 0. */
-static uint64_t lease_promised(const struct daemon *daemon, uint64_t unique)
-{
-	const struct carry_promise *promise = promise_find(daemon->promises, unique);
-	struct record hold;
-
-	if (!promise || !engine_hold(daemon->host.engine, engine_replayed(promise->token), &hold) ||
-		hold.hold != HOLD_LEASE)
-		return 0;
-	/* A request without an entry may have been promised the number of a file instead. */
-	for (uint64_t i = 1; i < daemon->carry.head->n_waits; i++)
-		if (daemon->carry.waits[i].unique == unique)
-			return promise->token;
-	return 0;
-}
-
-/* Answers a request that the kernel will not resend. A waiter loses the lease that it was granted and not told of, or
- * its next try would wait for that lease. */
-static void abandoned_answer(struct daemon *daemon, uint64_t unique, int error)
-{
-	const uint64_t token = lease_promised(daemon, unique);
-
-	if (wire_answer(fuse_session_fd(daemon->session), unique, error) == 0 && token)
-		grant_withdraw(daemon, token);
-}
-
-/* Nothing is sent again by this kernel: closes are done, and everybody else is sent away. */
-static void requests_abandon(struct daemon *daemon)
-{
-	struct carry_head *head = daemon->carry.head;
-
-	proposed_abandon(daemon);
-	for (uint32_t i = 0; i < head->n_requests; i++)
-		abandoned_answer(daemon, head->requests[i].unique,
-			request_abandon(daemon, &head->requests[i], i + 1));
-	for (uint64_t i = 1; i < head->n_waits; i++) {
-		const struct carry_wait *wait = &daemon->carry.waits[i];
-
-		if (!wait->unique)
-			continue;
-		const int error =
-			wait->since_ns & CARRY_ON_FILE ? lock_abandon(daemon, wait->unique) : EINTR;
-
-		if (!is_in_batch(head, wait->unique))
-			abandoned_answer(daemon, wait->unique, error);
-		carry_wait_remove(&daemon->carry, (uint32_t)i);
-	}
-}
 
 /* Tells the parked requests that came again from those that are over. */
 static void waits_match(struct daemon *daemon, const struct revival *revival)
@@ -246,12 +112,10 @@ void revival_begin(struct daemon *daemon)
 	promises_take(&revival->promises, daemon->carry.head, daemon->host.journal.chain.head.seq);
 	daemon->promises = &revival->promises;
 	hello_again(daemon);
-	revival->resends =
-		!daemon->options.no_resend && wire_resend(fuse_session_fd(daemon->session)) == 0;
+	revival->incomplete = !carry_is_whole(&daemon->carry) &&
+		(daemon->options.no_resend || wire_resend(fuse_session_fd(daemon->session)) != 0);
 	if (!resents_read(daemon, &revival->requests))
 		server_restart();
-	if (revival->resends)
-		waits_match(daemon, revival);
 	files_revive(daemon, revival);
 	notes_revive(daemon);
 	promises_keep(&revival->promises, daemon->carry.head);
@@ -328,9 +192,11 @@ void revival_finish(struct daemon *daemon)
 	struct revival *revival = daemon->revival;
 
 	holds_rewatch(daemon);
-	if (!revival->resends)
-		requests_abandon(daemon);
-	daemon->carry.head->n_proposed = 0;
+	if (revival->incomplete)
+		requests_abandon(daemon, &revival->requests);
+	daemon->carry.head->n_requests = daemon->carry.head->n_proposed = 0;
+	carry_vouch(&daemon->carry);
+	waits_match(daemon, revival);
 	requests_again(daemon, revival);
 	daemon->host.backend->resume(&daemon->host, daemon->carry.head->first_token);
 	requests_settle(daemon);

@@ -1,7 +1,7 @@
 /* A server goes on where the one before it died: the mount stays, and nobody who holds or waits notices.
  *
- * The log says who holds; carry.h, what the kernel alone knows besides; and the kernel sends every request
- * again that was read and not answered (fact 8). A server may die between any two of its instructions. What
+ * The log says who holds; carry.h, what the kernel alone knows besides; and spool.h has every request
+ * that was read and not answered. A server may die between any two of its instructions. What
  * that leaves is settled by these rules:
  *
  * 1. A request that was not answered comes again, and is done as if it had come now, in order of arrival. Who
@@ -19,9 +19,7 @@
  *    by touching or `reenter`, may be done twice. The count of denials of the last second may be missing.
  * 7. Who reads on in a text that was made at the open (status, metrics, a directory) after its server died gets
  *    ESTALE, unless he had read all of it or begins again. Readers of the log go on where they were.
- * 8. Before Linux 6.9 nothing is sent again: what was read is answered with EINTR, so waiters have to come again;
- *    closes are done. A request that was read in the very instant of the death, before it was noted, stays unanswered.
- *    A waiter that gets EINTR loses the lease that the log had granted it.
+ * 8. If the spool lacks requests, the kernel resends them (fact 8). Before Linux 6.9 it cannot: see abandon.h.
  * 9. A hold whose line is lost with a damaged log is lost, though it is open: another line that is lost may have ended it
  *    and given its name to somebody else, and a lost hold never comes back. Tokens go on above its own. */
 #ifndef FS_REVIVAL_H

@@ -28,11 +28,14 @@
 /* Says who serves. */
 static void life_set(struct daemon *daemon, enum life life)
 {
+	const bool whole = carry_is_whole(&daemon->carry);
 	struct stat_line stat = {0};
 
 	stat_read(getpid(), &stat);
 	daemon->carry.head->server = getpid();
 	daemon->carry.head->server_start_ns = stat.start_ns;
+	if (whole)
+		carry_vouch(&daemon->carry);
 	daemon->carry.head->life = life;
 }
 

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <linux/fuse.h>
-#include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -39,11 +38,7 @@ bool session_open(struct daemon *daemon, int fuse)
 		.options = daemon->options.fuse};
 
 	daemon->room = wire_room();
-	daemon->buffer = malloc(daemon->room);
-	if (daemon->buffer)
-		daemon->session = libfuse_adopt(&setup, fuse);
-	else
-		message(LOG_ERR, "cannot open the FUSE session: %s", strerror(errno));
+	daemon->session = libfuse_adopt(&setup, fuse);
 	return daemon->session != NULL;
 }
 
@@ -51,16 +46,19 @@ void session_close(struct daemon *daemon)
 {
 	if (daemon->session)
 		fuse_session_destroy(daemon->session);
-	free(daemon->buffer);
 	daemon->session = NULL;
 	daemon->buffer = NULL;
 }
 
 size_t session_read(struct daemon *daemon)
 {
+	daemon->buffer = spool_intake(&daemon->carry.spool);
+
 	const ssize_t len =
 		wire_receive(fuse_session_fd(daemon->session), daemon->buffer, daemon->room);
 
+	if (len > 0)
+		spool_advance(&daemon->carry.spool, (size_t)len);
 	if (len >= 0)
 		return (size_t)len;
 	if (errno == ENODEV) /* unmounted, or aborted */
@@ -114,7 +112,7 @@ static void poll_pass(struct daemon *daemon, void *data, size_t len)
 			usleep(1000);
 }
 
-void session_handle(struct daemon *daemon, void *data, size_t len)
+static void request_handle(struct daemon *daemon, void *data, size_t len)
 {
 	struct wire wire;
 
@@ -138,4 +136,14 @@ void session_handle(struct daemon *daemon, void *data, size_t len)
 		request_withdraw(daemon);
 	}
 	daemon->requests++;
+}
+
+void session_handle(struct daemon *daemon, void *data, size_t len)
+{
+	daemon->taken.req = NULL; /* libfuse may give that address to this request */
+	daemon->call.data = data;
+	daemon->call.len = len;
+	request_handle(daemon, data, len);
+	daemon->call.data = NULL;
+	daemon->call.copy = 0;
 }

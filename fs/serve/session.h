@@ -22,7 +22,7 @@ size_t session_read(struct daemon *daemon);
 void *session_buffer(struct daemon *daemon);
 
 /* Handles a request: it is noted for the next server, and handed to libfuse, unless it has to wait for the name of its
- * user. */
+ * user. The caller sets call::copy if the request has a copy in the spool already. */
 void session_handle(struct daemon *daemon, void *data, size_t len);
 
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "fs/files/common/daemon.h"
+#include "fs/files/common/request.h"
 #include "fs/files/plain/plain.h"
 #include "fs/system/fuse.h"
 #include "fs/system/users.h"
@@ -20,7 +21,7 @@
 struct unnamed {
 	struct list link; /* daemon::unnamed */
 	uint32_t uid;
-	uint32_t wait; /* its entry, for a kernel that does not resend requests */
+	uint32_t copy; /* in the spool */
 	uint64_t unique;
 	size_t len;
 	_Alignas(uint64_t) char data[];
@@ -37,19 +38,14 @@ static int unnamed_add(struct daemon *daemon, const struct wire *wire, const voi
 		return ENOMEM;
 	*unnamed = (struct unnamed){.uid = wire->uid, .unique = wire->unique, .len = len};
 	memcpy(unnamed->data, data, len);
-	if (!(unnamed->wait = carry_wait_add(&daemon->carry, wire->unique))) {
-		free(unnamed);
-		return ENOLCK;
-	}
-	if (wire->kind == WIRE_LOCK)
-		daemon->carry.waits[unnamed->wait].since_ns = CARRY_ON_FILE;
+	unnamed->copy = request_keep(daemon);
 	list_add_before(&daemon->unnamed, &unnamed->link);
 	return 0;
 }
 
 static void unnamed_remove(struct daemon *daemon, struct unnamed *unnamed)
 {
-	carry_wait_remove(&daemon->carry, unnamed->wait);
+	spool_drop(&daemon->carry.spool, unnamed->copy);
 	list_remove(&unnamed->link);
 	free(unnamed);
 }
@@ -110,6 +106,7 @@ void unnamed_handle(struct daemon *daemon)
 
 		if (user_ask(unnamed->uid) != 0)
 			continue;
+		daemon->call.copy = unnamed->copy;
 		session_handle(daemon, unnamed->data, unnamed->len);
 		unnamed_remove(daemon, unnamed);
 		if (++count % BATCH == 0)

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/utsname.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -29,21 +28,6 @@ static void request_timeout_check(const char *setting)
 		fclose(file);
 }
 
-/* Before Linux 6.9 the kernel does not send unanswered requests to the next server. */
-static void resend_check(void)
-{
-	struct utsname name;
-	unsigned major = 0, minor = 0;
-
-	if (uname(&name) != 0 || sscanf(name.release, "%u.%u", &major, &minor) != 2 || major > 6 ||
-		(major == 6 && minor >= 9))
-		return;
-	message(LOG_WARNING,
-		"Linux %u.%u cannot resend FUSE requests: if the server crashes, waiting opens "
-		"fail with EINTR (fixed in 6.9)",
-		major, minor);
-}
-
 /* The supervisor watches its server by a pidfd, and starts none that it cannot watch. */
 static void pidfd_check(void)
 {
@@ -63,5 +47,4 @@ void kernel_check(void)
 	pidfd_check();
 	request_timeout_check("max_request_timeout");
 	request_timeout_check("default_request_timeout");
-	resend_check();
 }

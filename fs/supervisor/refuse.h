@@ -6,10 +6,10 @@
 
 struct kept;
 
-/* Refuses those who waited for the last server: they are sent again, if `resend`, and the kernel can. */
+/* Refuses the requests that the last server left. If some are not in the spool and `resend` is set, the kernel resends them. */
 void refuse_begin(const struct kept *kept, bool resend);
 
 /* Refuses all that the kernel has. False: it is unmounted. */
-bool refuse_all(int fuse);
+bool refuse_all(const struct kept *kept);
 
 #endif

@@ -302,7 +302,7 @@ static bool watch(struct supervisor *supervisor)
 	if (fds[2].revents)
 		going = stop(supervisor);
 	if (fds[3].revents)
-		going = going && refuse_all(supervisor->kept.fuse);
+		going = going && refuse_all(&supervisor->kept);
 	if (fds[0].revents)
 		return going && server_ended(supervisor);
 	/* A caller finds us by the mount's device number, which a newer mount may have by now. */

@@ -11,6 +11,7 @@
 
 #define SENT_AGAIN (1ULL << 63) /* FUSE_UNIQUE_RESEND of Linux 6.9 */
 #define NOTIFY_RESEND 7         /* FUSE_NOTIFY_RESEND */
+#define INTERRUPT_BIT 1ULL      /* FUSE_INT_REQ_BIT: in the number of a request's INTERRUPT */
 #define INIT_EXT (1U << 30)     /* FUSE_INIT_EXT: there is a second word of flags */
 #define MAPS_DIRECT (1U << 4)   /* FUSE_DIRECT_IO_ALLOW_MMAP of Linux 6.6, in that word */
 
@@ -220,6 +221,13 @@ int wire_resend(int fd)
 	struct fuse_out_header header = {.error = NOTIFY_RESEND};
 
 	return message_write(fd, &header, NULL, 0);
+}
+
+bool wire_waits(int fd, uint64_t unique)
+{
+	const int err = wire_answer(fd, unique | INTERRUPT_BIT, EAGAIN);
+
+	return err == 0 || err == EINVAL;
 }
 
 void wire_wake(int fd, uint64_t poll)

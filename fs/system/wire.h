@@ -85,6 +85,10 @@ bool wire_maps_direct(const void *hello, size_t len);
  * Linux 6.9. */
 int wire_resend(int fd);
 
+/* Returns true if a request was read and still waits for its reply. If it was interrupted, the kernel sends the INTERRUPT
+ * again (fact 33). */
+bool wire_waits(int fd, uint64_t unique);
+
 /* Wakes who sleeps in poll(2); a number that the kernel does not know is ignored. */
 void wire_wake(int fd, uint64_t poll);
 

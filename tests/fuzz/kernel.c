@@ -15,8 +15,6 @@
 #define RESENT (1ULL << 63)
 #define NOISE (1ULL << 62) /* what may be no request may have an answer */
 
-#define NOTIFY_RESEND 7 /* FUSE_NOTIFY_RESEND of Linux 6.9 */
-
 static struct kernel
 	*current; /* who is spoken to by what is linked in the place of the daemon's own */
 
@@ -137,12 +135,6 @@ static struct asked *asked_find(struct kernel *kernel, uint64_t unique)
 	return number > 0 && number <= kernel->n_asked ? &kernel->asked[number - 1] : NULL;
 }
 
-/* Which server this is, from 0 on. */
-static uint32_t life(const struct kernel *kernel)
-{
-	return kernel->daemon.carry.head->restarts;
-}
-
 /* Checks an answer as the kernel would, and that nobody had answered before. */
 static void answer_take(struct kernel *kernel, uint64_t unique, int error, size_t len)
 {
@@ -155,7 +147,6 @@ static void answer_take(struct kernel *kernel, uint64_t unique, int error, size_
 	}
 	CHECK(!asked->answered);
 	asked->answered = true;
-	asked->life = life(kernel);
 	asked->error = error;
 	fuzz_tell("%8.3f  %zu is answered: %s", (double)fuzz_ns / 1e9, asked - kernel->asked + 1,
 		error ? strerror(error) : "done");
@@ -186,13 +177,6 @@ static void news_take(struct kernel *kernel, int code)
 
 	if (code == FUSE_NOTIFY_STORE) /* the size of a text */
 		return;
-	if (code == NOTIFY_RESEND) { /* in no useful order */
-		CHECK(kernel->reply_len == 0);
-		kernel->resent_to = life(kernel);
-		for (size_t i = kernel->n_asked; i-- > 0;)
-			kernel_ask_again(kernel, &kernel->asked[i]);
-		return;
-	}
 	CHECK(code == FUSE_NOTIFY_POLL && kernel->reply_len == sizeof(out));
 	memcpy(&out, kernel->reply, sizeof(out));
 	CHECK(out.kh <= kernel->polls);
@@ -228,15 +212,25 @@ static bool is_refused(struct kernel *kernel, const struct iovec *iov)
 	asked = asked_find(kernel, header.unique);
 	if (asked && asked->answered && (asked->resent || asked->opcode == FUSE_INIT))
 		return true; /* each server says hello */
-	if (asked && asked->answered && asked->life < life(kernel) &&
-		kernel->resent_to < life(kernel))
-		return true; /* and cannot tell what the one before it had answered */
 	if (kernel->refused == 0)
 		return false;
 	kernel->refused--;
 	if (asked)
 		asked->answered = true;
 	return true;
+}
+
+/* Returns the errno for a question whether a request still waits, or 0 for another message. See wire_waits(). */
+static int probe_take(struct kernel *kernel, const struct iovec *iov)
+{
+	struct fuse_out_header header;
+	const struct asked *asked;
+
+	memcpy(&header, iov->iov_base, sizeof(header));
+	if (!(header.unique & 1) || header.error != -EAGAIN)
+		return 0;
+	asked = asked_find(kernel, header.unique);
+	return asked && !asked->answered && (asked->unique | 1) == header.unique ? EINVAL : ENOENT;
 }
 
 /* The daemon dies, here and now. */
@@ -257,6 +251,8 @@ ssize_t writev(int fd, const struct iovec *parts, int count)
 		return syscall(SYS_writev, fd, parts, count);
 	if (kernel->dies_in == 1)
 		die(kernel);
+	if ((errno = probe_take(kernel, parts)))
+		return -1;
 	if (is_refused(kernel, parts)) {
 		errno = ENOENT;
 		return -1;
@@ -300,8 +296,11 @@ void kernel_noise(struct kernel *kernel, char *noise, size_t len)
 	const size_t at = offsetof(struct fuse_in_header, unique);
 	const uint64_t unique = NOISE;
 
-	if (len >= at + sizeof(unique))
+	if (len >= at + sizeof(unique)) {
+		memcpy(noise, &(uint32_t){(uint32_t)len},
+			sizeof(uint32_t)); /* the spool goes by it */
 		memcpy(noise + at, &unique, sizeof(unique));
+	}
 	message_send(kernel, noise, len);
 }
 

@@ -13,6 +13,7 @@
 #include "people.h"
 #include "schedule.h"
 #include "story.h"
+#include "vcalls.h"
 
 #define RESENT (1ULL << 63)
 #define NOTIFY_RESEND 7
@@ -150,6 +151,7 @@ static struct request *next(bool *interrupt)
 	return best;
 }
 
+/* This and request_read() write to the carry. A system call is whole, so the server cannot die at those stores. */
 static ssize_t interrupt_read(struct request *request, char *data)
 {
 	const struct fuse_interrupt_in in = {.unique = request->unique};
@@ -160,8 +162,8 @@ static ssize_t interrupt_read(struct request *request, char *data)
 	request->told = true;
 	judge_interrupted(request);
 	say("kernel: INTERRUPT %llu", (unsigned long long)request->order);
-	memcpy(data, &header, sizeof(header));
-	memcpy(data + sizeof(header), &in, sizeof(in));
+	__real_memcpy(data, &header, sizeof(header));
+	__real_memcpy(data + sizeof(header), &in, sizeof(in));
 	return (ssize_t)header.len;
 }
 
@@ -176,8 +178,8 @@ static ssize_t request_read(struct request *request, char *data)
 		.pid = request->thread ? (uint32_t)request->thread->tid : 0};
 
 	request->sent = true;
-	memcpy(data, &header, sizeof(header));
-	memcpy(data + sizeof(header), request->body, request->len);
+	__real_memcpy(data, &header, sizeof(header));
+	__real_memcpy(data + sizeof(header), request->body, request->len);
 	say("kernel: %s %llu is read", opcode_word(request->opcode),
 		(unsigned long long)request->order);
 	if (request->opcode == FUSE_FORGET)
@@ -262,14 +264,18 @@ static struct request *request_find(uint64_t unique)
 	return NULL;
 }
 
-/* The answer to INTERRUPT itself: EAGAIN asks for it once more. */
+/* The answer to INTERRUPT itself: EAGAIN asks for it once more, and is invalid if there was none. */
 static ssize_t interrupt_answered(const struct fuse_out_header *header)
 {
 	struct request *request = request_find(header->unique & ~1ULL);
 
-	if (request && header->error == -EAGAIN)
+	if (!request)
+		return -ENOENT;
+	if (header->error == -EAGAIN && !request->interrupted)
+		return -EINVAL;
+	if (header->error == -EAGAIN)
 		request->told = false;
-	return request ? (ssize_t)header->len : (errno = ENOENT, -1);
+	return (ssize_t)header->len;
 }
 
 /* Whether it was answered before; it is now. */
@@ -292,8 +298,7 @@ static ssize_t nobody_waits(uint64_t unique)
 		fail("request %llu is answered twice", (unsigned long long)unique / 2);
 	say("kernel: nobody waits for the answer to %llu",
 		(unsigned long long)(unique & ~RESENT) / 2);
-	errno = ENOENT;
-	return -1;
+	return -ENOENT;
 }
 
 static ssize_t answered(const struct fuse_out_header *header, const char *data, size_t len)
@@ -328,7 +333,7 @@ ssize_t kernel_write(const struct iovec *parts, int count)
 
 	/* A reply to nobody changes nothing, so a death beside it is the same as one at the next point. */
 	if (((const struct fuse_out_header *)parts[0].iov_base)->unique == WIRE_NOBODY)
-		return -1;
+		return -ENOENT;
 	point("before an answer");
 	for (int i = 0; i < count; i++) {
 		memcpy(data + len, parts[i].iov_base, parts[i].iov_len);

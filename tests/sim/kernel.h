@@ -15,7 +15,7 @@ bool kernel_has_request(void);
 /* What the server reads, and what it writes: read(2) and writev(2) of /dev/fuse. */
 struct iovec;
 ssize_t kernel_read(void *data, size_t room);
-ssize_t kernel_write(const struct iovec *parts, int count);
+ssize_t kernel_write(const struct iovec *parts, int count); /* a failure is a negative errno */
 
 /* Sends a request for a thread, or for nobody (NULL). */
 struct request *kernel_send(uint32_t opcode, uint64_t node, struct process *process,

@@ -1,6 +1,8 @@
-# These link one file each, so that the suite `core` does not compile the whole daemon.
-foreach name, source : {'carry_layout_test': 'carry/carry.c', 'restarts_test': 'supervisor/restarts.c'}
-  test(name, executable(name, name + '.c', '../../fs' / source, link_with: core_story, dependencies: [core, fuse]),
+# These link few files, so that the suite `core` does not compile the whole daemon.
+foreach name, source : {
+  'carry_layout_test': files('../../fs/carry/carry.c', '../../fs/carry/spool.c'),
+  'restarts_test': files('../../fs/supervisor/restarts.c')}
+  test(name, executable(name, name + '.c', source, link_with: core_story, dependencies: [core, fuse]),
     suite: 'core', timeout: limit)
 endforeach
 

@@ -20,6 +20,8 @@
 #include "vcalls.h"
 #include "vdisk.h"
 
+#define REQUEST_ROOM (sizeof(struct request) + 128) /* more than a request with its header */
+
 int __pthread_key_create(pthread_key_t *key, void (*destroy)(void *));
 
 static struct carry tables; /* where they stand, which is always the same */
@@ -42,6 +44,7 @@ void carry_prepare(void)
 void carry_each(void (*use)(struct span span))
 {
 	const struct carry_head *head = tables.head;
+	struct spool_shared *spool = tables.spool.shared;
 
 	use((struct span){(char *)tables.waits, head->n_waits * sizeof(*tables.waits)});
 	use((struct span){(char *)tables.files, head->n_files * sizeof(*tables.files)});
@@ -55,6 +58,10 @@ void carry_each(void (*use)(struct span span))
 		use((struct span){tables.names[i],
 			(size_t)((char *)carry_name_at(&tables, i, head->n_names[i]) -
 				tables.names[i])});
+	/* A request may have been read behind the used part of the intake. */
+	use((struct span){spool->intake, spool->used + REQUEST_ROOM});
+	use((struct span){(char *)spool->blocks, (spool->last + 1) * sizeof(*spool->blocks)});
+	use((struct span){(char *)spool, offsetof(struct spool_shared, intake)});
 	use((struct span){(char *)tables.head, sizeof(*tables.head)});
 }
 
@@ -103,9 +110,10 @@ ssize_t writev(int fd, const struct iovec *parts, int count)
 	}
 	const ssize_t len = kernel_write(parts, count);
 
-	if (len < 0) /* a run that branched off after the refusal has changed errno */
-		errno = ENOENT;
-	return len;
+	if (len >= 0)
+		return len;
+	errno = (int)-len; /* only now: a run that branched off has changed errno */
+	return -1;
 }
 
 bool supervisor_goes_on(void)

@@ -132,7 +132,7 @@ static char *path_slurp(const char *path)
 	return text;
 }
 
-/* When a mount's server restarts, a status that is half read fails with ESTALE. Before Linux 6.9 an open may get EINTR. */
+/* When a mount's server restarts, a status that is half read fails with ESTALE. An open may get EINTR if that server kept no spool. */
 char *json_slurp(const char *path)
 {
 	char *text = path_slurp(path);

@@ -483,7 +483,7 @@ The faults:
 
 - *signal*: the process that took the lock, or its process group, gets SIGTERM, SIGINT, SIGHUP or
   SIGKILL, and a child keeps working.
-- *server*: the server crashes or is upgraded. Before Linux 6.9 a crash can leave a lock file stale.
+- *server*: the server crashes or is upgraded.
 - *daemon*: on a single host, the whole daemon is killed or restarted.
 - *host*: in a cluster, the job's host is cut off, or its daemon is killed or restarted.
 - *break*: the lock is broken with *unlock --force*, or its lock file is removed.

@@ -152,7 +152,8 @@ Durations are as in *lokt*(5).
 	prints a notice.
 
 *no_resend*
-	For tests: act as on a kernel before Linux 6.9, which does not resend requests.
+	For tests: act as on a kernel before Linux 6.9, which does not resend requests. That matters
+	only in an upgrade from the release 8bc865d.
 
 *loktfs* refuses *ro*, *remount* and *drop_privileges*. It accepts the other options of *mount*(8)
 and of FUSE file systems, such as *rw*, *nofail*, *\_netdev* and *x-\**. It warns about options such
@@ -379,8 +380,7 @@ nine tenths of *session_ttl* after it sent its last successful commit. The other
 :  Its locks are free after *session_ttl*. Its leases stay.
 :  Nothing. When it is back and its old session has ended, its unused files in *run/* are removed.
 |  Its server crashes
-:  A pause. Holds and waits continue. Before Linux 6.9 waits end, and a change that is on its way gets
-   *EIO* and may still happen.
+:  A pause. Holds and waits continue.
 :  Nothing.
 |  A host is cut off
 :  Its holders get *POLLERR* and *ESTALE*, and *lokt guard* ends its command, before another host gets
@@ -541,8 +541,8 @@ Do not add settings that give the unit its own mount namespace, such as *Private
 cluster also needs etcd 3.4 to 3.6, and has been tried with 3.4 and 3.5. Older kernels lack some of
 what *loktfs* uses:
 
-- Before Linux 6.9 the kernel does not resend requests, so a wait ends with *EINTR* (*flock* and *fcntl*: *ENOLCK*) when the server
-  crashes. Holds survive.
+- Before Linux 6.9 an upgrade from the release 8bc865d ends each wait with *EINTR* (*flock* and *fcntl*: *ENOLCK*), because that
+  release keeps too little of a request. Holds survive. Later upgrades and crashes end no wait.
 - Before Linux 5.6 a restart of the server can release a lock whose only descriptor is being passed
   through a socket.
 

@@ -20,6 +20,7 @@ struct fuse_session;
 struct kept;
 struct promises;
 struct refusal;
+struct request;
 struct revival;
 
 #define RELEASES_MAX 64 /* replies to a close that may be put off: nobody waits for one */
@@ -27,7 +28,10 @@ struct revival;
 
 /* The request in hand. */
 struct call {
-	uint64_t unique;   /* the kernel's number for it */
+	uint64_t unique;  /* the kernel's number for it */
+	const void *data; /* its bytes; NULL between requests */
+	size_t len;
+	uint32_t copy;     /* of those bytes in the spool; 0: there is none yet */
 	uint32_t requeued; /* its entry, if it waited before a restart */
 	uint64_t token;    /* of the grant whose answer is being given; 0: it is another answer */
 	uint64_t claim;    /* the id of that grant's claim */
@@ -43,14 +47,18 @@ struct call {
 struct daemon {
 	struct options options;
 	struct call call;
+	struct {
+		struct fuse_req *req;
+		uint32_t copy;
+	} taken; /* by the last request_take(): it may go on as another struct request */
 	struct host host;
 	struct inodes inodes;
 	struct fuse_session *session;
-	void *buffer; /* of the request that is read; owned */
-	size_t room;  /* its bytes */
-	struct list
-		interrupted; /* of struct request: marked by libfuse, not yet told to the engine */
-	struct list unnamed; /* requests that wait for the name of their user */
+	void *buffer; /* the request that was read last, in the spool */
+	size_t room;  /* wire_room() */
+	struct request
+		*interrupted;  /* marked by libfuse, not yet told to the engine; the oldest first */
+	struct list unnamed;   /* requests that wait for the name of their user */
 	struct list caught_up; /* requests that have waited for a commit, see lagging.h */
 	struct list openings;  /* of struct opening: views to render after the batch's answers */
 	struct list reads;     /* of struct audit_read: waiting for the next event */

@@ -15,21 +15,60 @@
 #include "fs/system/users.h"
 #include "refusal.h"
 
+/* Returns the link in daemon::interrupted that leads to a request, or the last link for NULL. The list is short. */
+static struct request **link_to(struct daemon *daemon, const struct request *request)
+{
+	struct request **link = &daemon->interrupted;
+
+	while (*link != request)
+		link = &(*link)->next;
+	return link;
+}
+
+static void unmark(struct daemon *daemon, struct request *request)
+{
+	*link_to(daemon, request) = request->next;
+	request->next = NULL;
+	request->marked = false;
+}
+
 /* libfuse calls this with a lock of the request's held, perhaps at once: only mark (fact 5). */
 static void mark(fuse_req_t req, void *data)
 {
 	struct daemon *daemon = fuse_req_userdata(req);
 	struct request *request = data;
 
-	if (list_empty(&request->mark))
-		list_add_before(&daemon->interrupted, &request->mark);
+	if (!request->marked)
+		*link_to(daemon, NULL) = request;
+	request->marked = true;
+}
+
+uint32_t request_keep(struct daemon *daemon)
+{
+	struct call *call = &daemon->call;
+
+	if (!call->copy && call->data)
+		call->copy = spool_add(&daemon->carry.spool, call->data, call->len);
+	spool_hold(&daemon->carry.spool, call->copy);
+	return call->copy;
+}
+
+/* Returns the copy of a request that may outlast its batch, or 0. */
+static uint32_t copy_of(fuse_req_t req, const struct request_type *type)
+{
+	struct daemon *daemon = fuse_req_userdata(req);
+
+	if (!type->interrupt && !daemon->host.backend->commits_later)
+		return 0;
+	if (req != daemon->taken.req)
+		return request_keep(daemon);
+	spool_hold(&daemon->carry.spool, daemon->taken.copy);
+	return daemon->taken.copy;
 }
 
 void request_init(struct request *request, fuse_req_t req, const struct request_type *type)
 {
-	request->req = req;
-	request->type = type;
-	list_init(&request->mark);
+	*request = (struct request){.type = type, .req = req, .copy = req ? copy_of(req, type) : 0};
 	if (req && type->interrupt)
 		fuse_req_interrupt_func(req, mark, request);
 }
@@ -38,31 +77,39 @@ fuse_req_t request_take(struct request *request)
 {
 	fuse_req_t req = request->req;
 
+	if (request->copy) {
+		struct daemon *daemon = fuse_req_userdata(req);
+
+		daemon->taken.req = req;
+		daemon->taken.copy = request->copy;
+		spool_drop(&daemon->carry.spool, request->copy);
+	}
+	request->copy = 0;
 	request->req = NULL;
-	list_remove(&request->mark);
+	if (request->marked)
+		unmark(fuse_req_userdata(req), request);
 	return req;
 }
 
 void requests_interrupt(struct daemon *daemon)
 {
-	while (!list_empty(&daemon->interrupted)) {
-		struct request *request =
-			container_of(daemon->interrupted.next, struct request, mark);
+	while (daemon->interrupted) {
+		struct request *request = daemon->interrupted;
 
-		list_remove(&request->mark);
+		unmark(daemon, request);
 		request->type->interrupt(daemon, request);
 	}
 }
 
 void request_withdraw(struct daemon *daemon)
 {
-	if (list_empty(&daemon->interrupted))
-		return;
-	struct request *request = container_of(daemon->interrupted.prev, struct request, mark);
+	struct request *request = daemon->interrupted;
 
-	if (!request->type->outlives)
+	while (request && request->next)
+		request = request->next;
+	if (!request || !request->type->outlives)
 		return;
-	list_remove(&request->mark);
+	unmark(daemon, request);
 	request->type->interrupt(daemon, request);
 }
 

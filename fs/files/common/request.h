@@ -23,12 +23,17 @@ struct request_type {
 
 struct request {
 	const struct request_type *type;
-	fuse_req_t req;   /* NULL once answered */
-	struct list mark; /* daemon::interrupted */
+	fuse_req_t req;       /* NULL once answered */
+	struct request *next; /* in daemon::interrupted */
+	uint32_t copy;        /* in the spool; 0: it has none */
+	bool marked;          /* it is in daemon::interrupted */
 };
 
 /* Makes a request of the kernel's, or of nobody (NULL). */
 void request_init(struct request *request, fuse_req_t req, const struct request_type *type);
+
+/* Keeps the request in hand in the spool beyond its batch. Returns the number for spool_drop(). */
+uint32_t request_keep(struct daemon *daemon);
 
 /* Takes the kernel's request out to reply to it, once. */
 fuse_req_t request_take(struct request *request);
@@ -39,7 +44,7 @@ void requests_interrupt(struct daemon *daemon);
 /* Deals at once with the request that libfuse has just marked, if it is one with request_type::outlives. */
 void request_withdraw(struct daemon *daemon);
 
-/* host::proposed: notes the request in hand until its answer, for a kernel that does not resend requests. */
+/* host::proposed: notes the request in hand until its answer. An upgrade waits for such requests. */
 void request_proposed(void *context);
 
 /* host::answer: hands an answer to its request. */

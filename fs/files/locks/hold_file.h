@@ -14,10 +14,13 @@ struct process;
 /* A waiter is one of these, one claim and libfuse's request, so it is kept small. */
 struct hold {
 	struct handle handle;
-	struct request request;
+	union {
+		struct request
+			request; /* until the open is answered; the engine knows the hold by its address */
+		struct list same; /* otherwise: inode::holds, or alone */
+	};
 	uint64_t id; /* of the claim */
 	struct process *process;
-	struct list same;       /* inode::holds, once it is granted */
 	struct hold_more *more; /* owned; NULL until it is needed */
 };
 

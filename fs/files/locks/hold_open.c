@@ -21,6 +21,15 @@ static void hold_unwait(struct daemon *daemon, struct hold *hold)
 	hold->handle.asked.wait = 0;
 }
 
+/* Takes the open out of a hold, to reply to it. */
+static fuse_req_t hold_take(struct hold *hold)
+{
+	fuse_req_t req = request_take(&hold->request);
+
+	list_init(&hold->same);
+	return req;
+}
+
 /* Replies that the hold is granted. */
 static void hold_reply(struct daemon *daemon, struct hold *hold, fuse_req_t req, uint64_t token)
 {
@@ -60,7 +69,7 @@ static void hold_refuse(struct daemon *daemon, struct hold *hold, fuse_req_t req
 static void hold_done(struct daemon *daemon, struct request *request, enum err err)
 {
 	struct hold *hold = container_of(request, struct hold, request);
-	fuse_req_t req = request_take(request);
+	fuse_req_t req = hold_take(hold);
 
 	hold->id = daemon->call.claim;
 	if (err == ERR_INTERRUPTED)
@@ -155,8 +164,7 @@ static void hold_ask(struct daemon *daemon, struct hold *hold, const struct spec
 	if (spec->owner[0])
 		event.who.owner = spec->owner;
 	if (spec->bind == BIND_PID && !hold_bind(daemon, hold)) {
-		hold_refuse(daemon, hold, request_take(&hold->request),
-			hold->process ? ENOLCK : EINVAL);
+		hold_refuse(daemon, hold, hold_take(hold), hold->process ? ENOLCK : EINVAL);
 		return;
 	}
 	if (wait_ask(daemon, hold->handle.asked.wait, hold->handle.asked.inode, &event) &&
@@ -172,7 +180,7 @@ static void hold_grant_again(struct daemon *daemon, struct hold *hold, uint64_t 
 	hold->id = engine_replayed(token);
 	engine_adopt(daemon->host.engine, hold->id, &hold->request);
 	hold_rewatch(daemon, hold);
-	hold_reply(daemon, hold, request_take(&hold->request), token);
+	hold_reply(daemon, hold, hold_take(hold), token);
 }
 
 void hold_open(

@@ -2,9 +2,7 @@
 
 import concurrent.futures
 import contextlib
-import os
 import random
-import re
 import threading
 import time
 from typing import Callable, Iterator
@@ -23,7 +21,6 @@ COLUMNS = {1: {**COMMON, "kill-daemon": "daemon", "restart": "daemon", "break": 
 LONG = 1.15  # TTLs; after such a fault the locks of the host have expired
 LENGTHS = (0, 0.05, 0.2, 0.5, 0.8, 1, LONG)
 ATTEMPTS = 4  # for a kind of fault that has not proved its cells
-RESENDS = [int(part) for part in re.findall(r"\d+", os.uname().release)[:2]] >= [6, 9]
 
 
 class Storm:
@@ -33,7 +30,7 @@ class Storm:
                       for recipe in score.recipes]
         self.pool = concurrent.futures.ThreadPoolExecutor(len(self.lanes) + 1)
         self.host = "h1"
-        self.harmless = [kind for kind, column in score.columns.items() if column == "server" and RESENDS and
+        self.harmless = [kind for kind, column in score.columns.items() if column == "server" and
                          all(score.answer(recipe, kind) is Answer.YES for recipe in score.recipes)]
 
     def each(self, act: Callable[[Lane], object]) -> None:

@@ -98,9 +98,9 @@ asks $writer && asks $unlocker
 lokt_die
 wait_until 5 lib_dead $writer || fail "the write gets no answer"
 told 'Input/output error'
-finished $unlocker
 check "the hold stays lost" lost
 etcd_resume 0
+finished $unlocker
 catch_up a c
 check "the unlock" flock -w 20 a/run/locked true
 check "the freeze" test -e a/freezes/closed

@@ -7,16 +7,18 @@ flights shared
 echo 5.4 >"$T/older"
 with_library older dying
 
-# opener VAR NAME SIDE: a process opens the lock, and the server dies before or after it replies to that. It opens
+# opener VAR NAME SIDE [AGAIN]: a process opens the lock, and the server dies before or after it replies to that. It opens
 # the file by a descriptor that does not hold, so that this is one request.
 opener() {
 	local -n lib_opener=$1
 	"$TRY" "open:path:$L/$2" pause open:rw:/proc/self/fd/3 pause >"$T/$2" 3>&- &
 	lib_opener=$!
 	wait_until 5 grep -q '^open OK' "$T/$2" || fail "$2: $(cat "$T/$2")"
-	dying r "$3" 1
+	dying r "$3" 1 "${4:-0}"
 	kill -USR1 "$lib_opener"
-	wait_until 5 eval "[ \$(grep -c ^open '$T/$2') = 2 ]" || fail "$2 gets no answer"
+	wait_until 20 eval "[ \$(grep -c ^open '$T/$2') = 2 ]" || fail "$2 gets no answer"
+	dying x b 0
+	wait_until 20 jq -e . "$M/status.json" || fail "no service"
 	lokt_started
 }
 
@@ -25,12 +27,12 @@ lokt_start deadlock_timeout=100ms,no_resend
 
 # Ten seconds after a restart the server looks for the descriptors of which it does not know whether they arrived.
 opener kept kept a
-opener lost lost b
+opener lost lost b 1 # every server crashes, until the supervisor refuses the open
 # A search that cannot see every process settles nothing, and is repeated. This one can open no file.
 files=$(prlimit --pid "$D" --nofile --output SOFT --noheadings --raw)
 prlimit --pid "$D" --nofile=8: && sleep 11 && prlimit --pid "$D" "--nofile=$files:" || fail "no limit for the server"
 check "one got its descriptor" grep -q '^open OK.*' <(tail -n 1 "$T/kept")
-check "the other did not" grep -q '^open EINTR' <(tail -n 1 "$T/lost")
+check "the other did not" grep -q '^open EIO' <(tail -n 1 "$T/lost")
 wait_until 15 state_is lost free || fail "a lock that nobody has stays"
 check "its end is logged" happened '.event == "auto-prune" and .name == "lost"'
 same "a lock that is held stays" held "$(status kept .state)"
@@ -63,7 +65,6 @@ grep -q libasan <(ldd "$LOKT_BUILD/loktfs") || check "no /proc is needed to say 
 	unshare -m sh -c 'umount -l /proc && exec "$1" --version' sh "$LOKTFS"
 
 # What a kernel cannot do is said at the start.
-check "waits that end with a crash" grep -q 'Linux 5.4 cannot resend FUSE requests' "$T/daemon.log"
 echo 5.2 >"$T/older"
 refute "a kernel that is too old" "$LOKTFS" -o "state=$T/s2" "$T/m2"
 check "it is said what it takes" grep -q 'use Linux 5.3 or later' <("$LOKTFS" -o "state=$T/s2" "$T/m2" 2>&1)

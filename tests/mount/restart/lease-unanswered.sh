@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The server dies after it has logged a waiter's lease, on a kernel that resends nothing. The waiter gets EINTR and tries
-# again, so it must not keep that lease. See dying.c, and the rules in fs/serve/revival.h.
+# The server dies after it has logged a waiter's lease, on a kernel that resends nothing. The next server tells the waiter of
+# that lease. See dying.c, and the rules in fs/serve/revival.h.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 with_library dying
@@ -17,9 +17,8 @@ let_go "$holder"
 wait_until 10 lib_dead "$D" || fail "the server does not die"
 lokt_started
 
-# The shell opens again after EINTR, or gives up.
 wait_until 10 gone "$waiter" || fail "the waiter waits for its own lease"
-first=$(events '.event == "acquire" and .kind == "lease"' | head -n 1 | jq .token)
-check "the lease is taken back" happened ".event == \"release\" and .token == $first"
-check "so is its cooldown" happened ".event == \"cooldown-end\" and .token == $first"
+wait "$waiter" || fail "the waiter fails: $(cat "$T/said")"
+same "one lease is granted" 1 "$(events '.event == "acquire" and .kind == "lease"' | wc -l)"
+same "it stays" held "$(status deploy .state)"
 lokt_stop

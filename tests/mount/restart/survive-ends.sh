@@ -120,7 +120,7 @@ lokt_started
 S1=$(supervisor)
 exec 9<>"$L/x"
 token=$(jq -s '.[].token' <&9)
-dying q b 1 1
+dying r b 1 1
 refute "a look" stat "$L/other"
 refute "an open" eval ": >'$L/another'"
 wait_until 10 grep -q 'keeps crashing' "$T/said" || fail "it is not said: $(cat "$T/said")"
@@ -147,7 +147,7 @@ S1=$(supervisor)
 kill -TERM "$D"
 wait_until 10 all_ended || fail "it does not end"
 
-# A kernel before 6.9: waits end with EINTR, closes that were on their way are done, holds go on.
+# A kernel before 6.9: waits and holds continue, and requests that were on their way are done.
 begin no_resend
 exec 9<>"$L/x@ttl=1h" 8<>"$L/closing"
 token=$(jq -s '.[].token' <&9)
@@ -156,8 +156,8 @@ wait_until 5 lib_waits "$waiter" x || fail "nobody waits"
 dying a b 1
 take granted free
 wait_until 5 eval '! lib_dead "$D" || true; [ "$(cut -c5-9 "$T/dying")" = 00000 ]' || fail "it lives"
-refused "$waiter" EINTR
-refused "$granted" EINTR
+granted "$granted"
+let_go "$granted"
 lokt_started
 dying a b 1
 exec 8>&-
@@ -167,6 +167,8 @@ wait_until 5 state_is free free || fail "nobody has it, but it is held"
 same "the hold goes on" "$token held" "$(jq -rs '"\(.[].token) \(.[].state)"' <&9)"
 check "renewed" eval 'echo renew >&9'
 exec 9>&-
+granted "$waiter"
+let_go "$waiter"
 wait_until 5 state_is x free || fail "it is not released"
 lokt_started
 kill -TERM "$D"

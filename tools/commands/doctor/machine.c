@@ -110,15 +110,11 @@ static void kernel_check(struct doctor *doctor)
 	sscanf(name.release, "%d.%d", &major, &minor);
 	version = major * 1000 + minor;
 	if (version >= 6015)
-		doctor_add(doctor, LEVEL_OK, "kernel", "",
-			"Linux %.64s reports how a holder ended, and resends requests",
+		doctor_add(doctor, LEVEL_OK, "kernel", "", "Linux %.64s reports how a holder ended",
 			name.release);
 	else
 		doctor_add(doctor, LEVEL_NOTE, "kernel", "",
-			"Linux %.64s may not report how a holder ended%s", name.release,
-			version >= 6009 ? ""
-					: ", and cannot resend requests: if the server crashes, "
-					  "waiting opens fail (fixed in 6.9)");
+			"Linux %.64s may not report how a holder ended", name.release);
 }
 
 /* Reads a number that the kernel has in the file at `path`. -1: there is none. */

@@ -88,17 +88,16 @@ def as_linux(path, kinds):
 
 @story(*KINDS)
 def no_resend(path, lock):
-    """A call may fail, but then it has changed nothing. Programs do not check whether an unlock or a close failed."""
+    """No call fails, although the kernel resends nothing."""
     shell("remount no_resend")
     a = Process(None)
     for point, release in itertools.product(("a b", "a a"), (f"{lock}(UN)", "close(9)")):
         a.ask("close(9)")
         a.opens(9, path)
         shell(f"dying {point} 1")
-        result = a.ask(f"{lock}(EX)")
-        assert disarm()
-        same({"OK": [a.pid], "ENOLCK": []}[result], holders(path), f"{result} at {point}")
         a.does(f"{lock}(EX)")
+        assert disarm()
+        same([a.pid], holders(path), f"at {point}")
         shell(f"dying {point} 1")
         a.does(release).ask("os.statvfs(os.environ['T'] + '/m')")
         until(lambda: read(T + "/dying").split()[2] == "00000")
@@ -119,9 +118,9 @@ def no_resend_repeats_no_release(path):
         a.does("posix(UN)")
         os.statvfs(at(path))
         shell("dying r a 2")
-        result = a.ask("close(os.dup(9)) or posix(EX)")
+        a.does("close(os.dup(9)) or posix(EX)")
         until(lambda: read(T + "/dying").split()[2] == "00000")
-        same({"OK": [a.pid], "ENOLCK": []}[result], holders(path))
+        same([a.pid], holders(path))
 
 
 main()

@@ -130,19 +130,6 @@ def states_survive_in_a_checkpoint(path):
         shell("lokt_die")
 
 
-@story()
-def no_resend(path):
-    shell("remount no_resend")
-    holder = Process(path, "flock(EX)")
-    queue = [Process(path).waits(f"{lock}(EX)") for lock in KINDS]
-    shell("lokt_die")
-    for waiter in queue:
-        waiter.gets("ENOLCK")
-    same([holder.pid], holders(path))
-    holder.kill()
-    queue[2].does("ofd(EX)")
-
-
 @story("lokt_kill", "lokt_stop")
 def orphans(path, end):
     if not unless_cluster("There are no orphans"):

@@ -1,0 +1,17 @@
+/* Requests whose bytes are lost: a server without a spool read them, and the kernel is older than Linux 6.9. Only their numbers
+ * are known, so they cannot be handled again. */
+#ifndef FS_ABANDON_H
+#define FS_ABANDON_H
+
+#include <stdint.h>
+
+struct daemon;
+struct resents;
+
+/* Replies to every unanswered request that is not among `known`. Closes and unlocks are done, and the others fail. */
+void requests_abandon(struct daemon *daemon, const struct resents *known);
+
+/* Takes back a logged grant, with its cooldown, since its request has been refused. */
+void grant_withdraw(struct daemon *daemon, uint64_t token);
+
+#endif
