@@ -93,6 +93,14 @@ static void abandoned_answer(struct daemon *daemon, uint64_t unique, int error)
 		grant_withdraw(daemon, token);
 }
 
+/* Returns the errno for a request that was parked. After ESTALE the kernel repeats an open by itself (fact 32). */
+static int wait_abandon(const struct daemon *daemon, const struct carry_wait *wait)
+{
+	if (wait->since_ns & CARRY_ON_FILE)
+		return lock_abandon(daemon, wait->unique);
+	return wait->since_ns & CARRY_WAITS ? ESTALE : EINTR;
+}
+
 void requests_abandon(struct daemon *daemon, const struct resents *known)
 {
 	const struct carry *carry = &daemon->carry;
@@ -111,8 +119,6 @@ void requests_abandon(struct daemon *daemon, const struct resents *known)
 		const struct carry_wait *wait = &carry->waits[i];
 
 		if (is_lost(daemon, known, wait->unique))
-			abandoned_answer(daemon, wait->unique,
-				wait->since_ns & CARRY_ON_FILE ? lock_abandon(daemon, wait->unique)
-							       : EINTR);
+			abandoned_answer(daemon, wait->unique, wait_abandon(daemon, wait));
 	}
 }

@@ -8,7 +8,8 @@
 struct daemon;
 struct resents;
 
-/* Replies to every unanswered request that is not among `known`. Closes and unlocks are done, and the others fail. */
+/* Replies to every unanswered request that is not among `known`. Closes and unlocks are done. An open that waited
+ * begins again, with a new place and its whole timeout. The others fail. */
 void requests_abandon(struct daemon *daemon, const struct resents *known);
 
 /* Takes back a logged grant, with its cooldown, since its request has been refused. */

@@ -5,14 +5,16 @@ mount_both = ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'f
 # These run in the released build only.
 mount_once = ['boot', 'busy', 'cluster-example', 'cluster-leases', 'cluster-mosaic', 'completion', 'fstab', 'idioms', 'install', 'manual', 'mosaic',
   'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'spellings',
-  'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster']
+  'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster',
+  'upgrade-release-older']
 # Only tools/test --all runs these.
 mount_extra = ['boot', 'package']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-commands', 'cluster-guard', 'cluster-leases', 'cluster-mosaic', 'cluster-tls', 'command-line',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'flags', 'guard', 'guard-job', 'idioms', 'mosaic',
   'mosaic-modes', 'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'spellings', 'survive-ends',
-  'survive-supervisor', 'twin', 'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster']
+  'survive-supervisor', 'twin', 'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster',
+  'upgrade-release-older']
 # These need programs of tests/histories or tests/cluster, which register them.
 mount_scripts = {}
 elsewhere = ['cluster-planted', 'histories', 'jobs-caught', 'planted']

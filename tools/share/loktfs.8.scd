@@ -541,8 +541,9 @@ Do not add settings that give the unit its own mount namespace, such as *Private
 cluster also needs etcd 3.4 to 3.6, and has been tried with 3.4 and 3.5. Older kernels lack some of
 what *loktfs* uses:
 
-- Before Linux 6.9 an upgrade from the release 8bc865d ends each wait with *EINTR* (*flock* and *fcntl*: *ENOLCK*), because that
-  release keeps too little of a request. Holds survive. Later upgrades and crashes end no wait.
+- Before Linux 6.9 an upgrade from the release 8bc865d fails a waiting *flock* or *fcntl* with *ENOLCK*, so upgrade that release
+  while none waits. A waiting open begins again, with a new place and its whole timeout, and a blocked read gets *EINTR*. Holds
+  survive. Later upgrades and crashes disturb no wait.
 - Before Linux 5.6 a restart of the server can release a lock whose only descriptor is being passed
   through a socket.
 

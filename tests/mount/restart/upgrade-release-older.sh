@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# The release 8bc865d is upgraded on a kernel that resends nothing. It has kept only the numbers of its requests.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
+
+lokt_start no_resend
+hold holder x
+queue waiter x
+exec 9>"$M/run/x"
+flock 9
+flock "$M/run/x" touch early 2>said 9>&- &
+early=$!
+wait_until 5 lib_waits $early run%2Fx || fail "flock does not wait"
+
+upgrade
+# shellcheck disable=SC2154 # queue sets it
+wait_until 5 lib_waits "$waiter" x || fail "the open does not wait again"
+wait_until 5 lib_dead $early || fail "flock gets no answer"
+told 'No locks available'
+
+# From here on the requests are kept.
+flock "$M/run/x" true 9>&- &
+late=$!
+wait_until 5 lib_waits $late run%2Fx || fail "flock does not wait"
+lokt_die
+exec 9>&-
+wait $late || fail "flock fails"
+# shellcheck disable=SC2154 # hold sets it
+let_go "$holder"
+granted "$waiter"
+let_go "$waiter"
+lokt_stop
