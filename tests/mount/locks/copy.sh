@@ -63,14 +63,17 @@ for file in "${files[@]}"; do
 done
 
 # The text goes with the server. What was open then is refused to sendfile(2), and read(2) starts a fresh one.
+# Linux 6.1 does not use the page cache for sendfile(2), so that starts a fresh text too.
 exec 8<"$M/status.json" 7<"$M/leases/leased"
 lokt_die
 cat >"$T/after.py" <<'EOF'
-import os, sys
+import json, os
 for fd in 8, 7:
     try:
-        os.sendfile(1, fd, 0, 1 << 20)
-        sys.exit(f"{fd}: sendfile was not refused")
+        to = os.memfd_create("to")
+        os.sendfile(to, fd, 0, 1 << 20)
+        sent = os.pread(to, 1 << 20, 0)
+        assert sent[-2:] == b"}\n" and json.loads(sent), sent
     except OSError as error:
         assert error.errno == 22, error
     text = os.read(fd, 1 << 20)
