@@ -1,16 +1,20 @@
 project('lokt', 'c',
   version: '0.2.0',
   license: 'MIT',
-  meson_version: '>=1.0',
+  meson_version: '>=0.61',
   default_options: ['c_std=gnu11', 'warning_level=3', 'buildtype=debugoptimized'])
 
 add_project_arguments('-D_GNU_SOURCE', '-DLOKT_VERSION="@0@"'.format(meson.project_version()),
   '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wpointer-arith', '-Wundef',
   '-Wvla', '-Wwrite-strings', '-Wno-missing-field-initializers', language: 'c')
+# gcc 11 takes a flexible array member for an empty one, after container_of().
+if meson.get_compiler('c').get_id() == 'gcc' and meson.get_compiler('c').version().version_compare('<12')
+  add_project_arguments('-Wno-array-bounds', language: 'c')
+endif
 
-fuse = dependency('fuse3', version: '>=3.14', include_type: 'system')
-cjson = dependency('libcjson')
-crypto = dependency('libcrypto')
+fuse = dependency('fuse3', version: '>=3.10', include_type: 'system')
+cjson = dependency('libcjson', version: '>=1.7.13')
+crypto = dependency('libcrypto', version: '>=3.0')
 
 # The commit, for --version. `git archive` writes it here; in a clone git tells it.
 commit = '$Format:%h$'

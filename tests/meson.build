@@ -28,6 +28,8 @@ endforeach
 
 test('layers', bash, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path()],
   suite: 'once', timeout: limit, depends: core_lib)
+test('oldest', bash, args: [files('oldest.sh'), meson.project_build_root(), loktfs_exe, lokt_exe, get_variable('playground_exe', [])],
+  suite: 'once', timeout: limit)
 test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: 'once', timeout: limit, env: in_build)
 test('lint', bash, args: [files('lint.sh'), meson.project_source_root()], suite: ['extra', 'once', 'background'], timeout: 3600)
 test('examples', bash, args: files('examples.sh'), suite: ['mount', 'once'], kwargs: on_mount)

@@ -6,6 +6,8 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "fs/system/wire.h"
+
 #define UNKNOWN UINT32_MAX /* an opcode that there is not */
 
 /* What follows the header, of the requests that libfuse or we look into. */
@@ -29,7 +31,7 @@ static const struct form {
 	[FUSE_WRITE] = {sizeof(struct fuse_write_in), 0},
 	[FUSE_RELEASE] = {sizeof(struct fuse_release_in), 0},
 	[FUSE_FSYNC] = {sizeof(struct fuse_fsync_in), 0},
-	[FUSE_SETXATTR] = {FUSE_COMPAT_SETXATTR_IN_SIZE, 1},
+	[FUSE_SETXATTR] = {2 * sizeof(uint32_t), 1}, /* without FUSE_SETXATTR_EXT */
 	[FUSE_GETXATTR] = {sizeof(struct fuse_getxattr_in), 1},
 	[FUSE_LISTXATTR] = {sizeof(struct fuse_getxattr_in), 0},
 	[FUSE_REMOVEXATTR] = {0, 1},
@@ -83,8 +85,8 @@ static bool lengths_ok(uint32_t opcode, const void *body, size_t left)
 		return ((const struct fuse_batch_forget_in *)body)->count <=
 			left / sizeof(struct fuse_forget_one);
 	case FUSE_INIT:
-		return !(((const struct fuse_init_in *)body)->flags & FUSE_INIT_EXT) ||
-			left + forms[FUSE_INIT].body >= sizeof(struct fuse_init_in);
+		return !(((const struct fuse_init_in *)body)->flags & WIRE_INIT_EXT) ||
+			left + forms[FUSE_INIT].body >= WIRE_INIT_EXT_SIZE;
 	default: return true;
 	}
 }

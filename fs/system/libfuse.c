@@ -14,6 +14,7 @@
 #include "message.h"
 #include "wire.h"
 
+#define OPEN_NOFLUSH (1U << 5) /* FOPEN_NOFLUSH of Linux 5.16 */
 #define TRIAL_UNIQUE 2         /* the number of the OPEN in libfuse_try() */
 #define TRIAL_FH 0x4c6f6b74ULL /* the file handle in its reply */
 
@@ -137,12 +138,48 @@ void libfuse_greet(struct fuse_session *session)
 	libfuse_process(session, &init, sizeof(init));
 }
 
+static struct fuse_open_out open_encode(const struct libfuse_open *file)
+{
+	return (struct fuse_open_out){.fh = file->fh,
+		.open_flags = (file->direct_io ? FOPEN_DIRECT_IO : 0) |
+			(file->keep_cache ? FOPEN_KEEP_CACHE : 0) |
+			(file->noflush ? OPEN_NOFLUSH : 0)};
+}
+
+int libfuse_reply_open(fuse_req_t req, const struct libfuse_open *file)
+{
+	const struct fuse_open_out out = open_encode(file);
+
+	return fuse_reply_buf(req, (const char *)&out, sizeof(out));
+}
+
+/* libfuse encodes an entry without sending it only for READDIRPLUS, whose records begin with one. */
+static struct fuse_entry_out entry_encode(fuse_req_t req, const struct fuse_entry_param *entry)
+{
+	union {
+		struct fuse_entry_out entry;
+		char bytes[FUSE_NAME_OFFSET_DIRENTPLUS];
+	} record;
+
+	fuse_add_direntry_plus(req, record.bytes, sizeof(record), "", entry, 0);
+	return record.entry;
+}
+
+int libfuse_reply_create(
+	fuse_req_t req, const struct fuse_entry_param *entry, const struct libfuse_open *file)
+{
+	const struct {
+		struct fuse_entry_out entry;
+		struct fuse_open_out open;
+	} out = {entry_encode(req, entry), open_encode(file)};
+
+	return fuse_reply_buf(req, (const char *)&out, sizeof(out));
+}
+
 static void trial_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-	(void)ino;
-	fi->fh = TRIAL_FH;
-	fi->direct_io = true;
-	fuse_reply_open(req, fi);
+	(void)ino, (void)fi;
+	libfuse_reply_open(req, &(struct libfuse_open){.fh = TRIAL_FH, .direct_io = true});
 }
 
 /* Sends an OPEN through the session. Returns true if the right reply arrives at the socket `kernel`. */

@@ -1,4 +1,4 @@
-/* Sessions of libfuse, used in the same way from 3.14 to 3.18. libfuse mounts, decodes requests and encodes replies.
+/* Sessions of libfuse, used in the same way from 3.10 to 3.18. libfuse mounts, decodes requests and encodes replies.
  * The server reads the requests and replies to INIT itself (wire.h), so what the kernel agrees on does not depend on the
  * version of the library. */
 #ifndef FS_LIBFUSE_H
@@ -6,8 +6,11 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
+struct fuse_entry_param;
 struct fuse_lowlevel_ops;
+struct fuse_req;
 struct fuse_session;
 
 /* The arguments of a new session. */
@@ -16,6 +19,14 @@ struct libfuse_setup {
 	void *userdata;      /* for fuse_req_userdata() */
 	const char *flag;    /* one more argument, such as "-d"; or NULL */
 	const char *options; /* a list for -o, or NULL */
+};
+
+/* How the kernel is to use an open file. It replaces struct fuse_file_info, which has no `noflush` in libfuse 3.10. */
+struct libfuse_open {
+	uint64_t fh;
+	bool direct_io;  /* reads and writes bypass the page cache */
+	bool keep_cache; /* the open does not drop cached pages */
+	bool noflush;    /* close(2) sends no FLUSH, since Linux 5.16 */
 };
 
 /* Creates a session and mounts it. Returns NULL if that fails; libfuse_error() has the reason. */
@@ -35,6 +46,13 @@ void libfuse_greet(struct fuse_session *session);
 /* Passes a request to libfuse, which calls its operation. If libfuse has no memory for the request, this waits and
  * retries, since the kernel sends a close or an interrupt only once. `data` is modified meanwhile, and restored. */
 void libfuse_process(struct fuse_session *session, void *data, size_t len);
+
+/* Replies to an OPEN. Returns 0 or a negative errno, as fuse_reply_open() does. */
+int libfuse_reply_open(struct fuse_req *req, const struct libfuse_open *file);
+
+/* Replies to a CREATE. Returns 0 or a negative errno, as fuse_reply_create() does. */
+int libfuse_reply_create(struct fuse_req *req, const struct fuse_entry_param *entry,
+	const struct libfuse_open *file);
 
 /* Tests the installed libfuse: a session on a pair of sockets must reply to an OPEN correctly. No mount is involved.
  * `options` is as in struct libfuse_setup. Returns false after a message. */

@@ -291,7 +291,7 @@ static bool has_memory(struct process *process)
 
 	if (process->pidfd < 0)
 		return false; /* let the slow way tell */
-	if (process_madvise(process->pidfd, NULL, 0, MADV_COLD, 0) == 0)
+	if (syscall(SYS_process_madvise, process->pidfd, NULL, (size_t)0, MADV_COLD, 0) == 0)
 		return true;
 	if (errno == ESRCH)
 		return false;

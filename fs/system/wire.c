@@ -12,15 +12,16 @@
 #define SENT_AGAIN (1ULL << 63) /* FUSE_UNIQUE_RESEND of Linux 6.9 */
 #define NOTIFY_RESEND 7         /* FUSE_NOTIFY_RESEND */
 #define INTERRUPT_BIT 1ULL      /* FUSE_INT_REQ_BIT: in the number of a request's INTERRUPT */
-#define INIT_EXT (1U << 30)     /* FUSE_INIT_EXT: there is a second word of flags */
-#define MAPS_DIRECT (1U << 4)   /* FUSE_DIRECT_IO_ALLOW_MMAP of Linux 6.6, in that word */
+#define KILLPRIV_V2 (1U << 28)  /* FUSE_HANDLE_KILLPRIV_V2 of Linux 5.11 */
+#define MAPS_DIRECT (1U << 4)   /* FUSE_DIRECT_IO_ALLOW_MMAP of Linux 6.6, in flags2 */
+#define FLAGS2_AT 32            /* the offset of flags2 in struct fuse_init_out, since Linux 5.17 */
 
 /* The features that the server accepts if the kernel offers them. With HANDLE_KILLPRIV_V2 the server clears the
  * set-user-ID bits of a file that is written to; otherwise the kernel asks for an attribute before every write. */
 #define FEATURES                                                                                   \
 	(FUSE_ASYNC_READ | FUSE_POSIX_LOCKS | FUSE_ATOMIC_O_TRUNC | FUSE_BIG_WRITES |              \
 		FUSE_FLOCK_LOCKS | FUSE_AUTO_INVAL_DATA | FUSE_ASYNC_DIO | FUSE_MAX_PAGES |        \
-		FUSE_HANDLE_KILLPRIV_V2 | INIT_EXT)
+		KILLPRIV_V2 | WIRE_INIT_EXT)
 
 size_t wire_room(void)
 {
@@ -162,7 +163,7 @@ bool wire_maps_direct(const void *hello, size_t len)
 {
 	uint32_t asked[5]; /* its version, the read-ahead, two words of flags */
 
-	return body(hello, len, asked, sizeof(asked)) && (asked[3] & INIT_EXT) &&
+	return body(hello, len, asked, sizeof(asked)) && (asked[3] & WIRE_INIT_EXT) &&
 		(asked[4] & MAPS_DIRECT);
 }
 
@@ -194,25 +195,26 @@ void wire_hello(int fd, const void *hello, size_t len, bool debug)
 {
 	struct fuse_out_header header = {.unique = ((const struct fuse_in_header *)hello)->unique};
 	struct fuse_init_in in = {0};
+	const uint32_t flags2 = wire_maps_direct(hello, len) ? MAPS_DIRECT : 0;
 
-	body(hello, len, &in, offsetof(struct fuse_init_in, flags2));
+	body(hello, len, &in, offsetof(struct fuse_init_in, flags) + sizeof(in.flags));
 
-	const struct fuse_init_out out = {.major = FUSE_KERNEL_VERSION,
+	struct fuse_init_out out = {.major = FUSE_KERNEL_VERSION,
 		.minor = WIRE_MINOR,
 		.max_readahead = in.max_readahead,
 		.flags = in.flags & FEATURES,
-		.flags2 = wire_maps_direct(hello, len) ? MAPS_DIRECT : 0,
 		.max_background = UINT16_MAX, /* or opens overtake releases: fact 3 */
 		.congestion_threshold = UINT16_MAX,
 		.max_write = WIRE_WRITE_MAX,
 		.max_pages = (uint16_t)((WIRE_WRITE_MAX - 1) / (unsigned)getpagesize() + 1),
 		.time_gran = 1};
 
+	memcpy((char *)&out + FLAGS2_AT, &flags2, sizeof(flags2));
 	if (debug)
 		fprintf(stderr,
 			"reply to the kernel's INIT: flags=0x%08x flags2=0x%08x max_write=%u "
 			"max_pages=%u\n",
-			out.flags, out.flags2, out.max_write, out.max_pages);
+			out.flags, flags2, out.max_write, out.max_pages);
 	message_write(fd, &header, &out, sizeof(out));
 }
 

@@ -19,7 +19,7 @@ int fuse_session_custom_io(void);
 int fuse_session_custom_io_30(void) __attribute__((alias("fuse_session_custom_io")));
 int fuse_session_custom_io_317(void) __attribute__((alias("fuse_session_custom_io")));
 int fuse_session_mount(void *session, const char *mountpoint);
-int fuse_reply_open(void *req, const void *info);
+int fuse_reply_buf(void *req, const char *data, size_t len);
 int fuse_reply_err(void *req, int error);
 void fuse_reply_none(void *req);
 void fuse_log(int level, const char *format, ...);
@@ -49,12 +49,12 @@ int fuse_session_mount(void *session, const char *mountpoint)
 	return -1;
 }
 
-int fuse_reply_open(void *req, const void *info)
+int fuse_reply_buf(void *req, const char *data, size_t len)
 {
 	if (strcmp(fault, "wrong") == 0)
 		return REAL(fuse_reply_err)(req, EIO);
 	if (strcmp(fault, "silent") != 0)
-		return REAL(fuse_reply_open)(req, info);
+		return REAL(fuse_reply_buf)(req, data, len);
 	REAL(fuse_reply_none)(req);
 	return 0;
 }

@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -107,17 +106,8 @@ long syscall(long number, ...)
 	for (int i = 1; i < 7; i++)
 		words[i] = va_arg(args, long);
 	va_end(args);
-	if (ON_VALGRIND && number == SYS_pidfd_open)
+	if (ON_VALGRIND && (number == SYS_pidfd_open || number == SYS_process_madvise))
 		return behind(words);
 	return answered(kernel(0, words));
-}
-
-ssize_t process_madvise(
-	int pidfd, const struct iovec *parts, size_t count, int advice, unsigned flags)
-{
-	const long words[7] = {
-		SYS_process_madvise, pidfd, (long)parts, (long)count, advice, (long)flags};
-
-	return ON_VALGRIND ? behind(words) : answered(kernel(0, words));
 }
 #endif

@@ -90,6 +90,5 @@ int __real_munmap(void *where, size_t len);
 
 long __wrap_syscall(long number, ...);
 int __wrap_ioctl(int fd, unsigned long request, ...);
-ssize_t __wrap_process_madvise(int fd, const void *parts, size_t count, int advice, unsigned flags);
 
 #endif

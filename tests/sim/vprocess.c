@@ -53,20 +53,13 @@ static unsigned device_of(uint64_t mount_id)
 	return 50 + (unsigned)mount_id;
 }
 
-long __wrap_syscall(long number, ...)
+static long open_pidfd(int32_t pid, unsigned flags)
 {
-	va_list args;
+	struct process *process = flags & O_EXCL ? process_of_thread(pid) : process_of(pid);
 	struct vfd *vfd;
 
-	va_start(args, number);
-	int32_t pid = va_arg(args, int);
-	unsigned flags = va_arg(args, unsigned);
-
-	va_end(args);
-	struct process *process = flags & O_EXCL ? process_of_thread(pid) : process_of(pid);
-
-	if (number != SYS_pidfd_open || !process || process->reaped) {
-		errno = number == SYS_pidfd_open ? ESRCH : ENOSYS;
+	if (!process || process->reaped) {
+		errno = ESRCH;
 		return -1;
 	}
 	int fd = vfd_open(VFD_PIDFD, &vfd);
@@ -79,6 +72,33 @@ long __wrap_syscall(long number, ...)
 static bool same(const struct vfd *vfd)
 {
 	return vfd->process->used && vfd->process->pid == vfd->pid;
+}
+
+/* process_madvise(2) does nothing here. It fails for a process without memory, such as one that is exiting. */
+static long advise(const struct vfd *vfd)
+{
+	if (same(vfd) && vfd->process->alive && !vfd->process->dying)
+		return 0;
+	errno = ESRCH;
+	return -1;
+}
+
+long __wrap_syscall(long number, ...)
+{
+	va_list args;
+	long result = -1;
+
+	va_start(args, number);
+	const int first = va_arg(args, int);
+
+	if (number == SYS_pidfd_open)
+		result = open_pidfd(first, va_arg(args, unsigned));
+	else if (number == SYS_process_madvise)
+		result = advise(vfd_of(first));
+	else
+		errno = ENOSYS;
+	va_end(args);
+	return result;
 }
 
 int __wrap_ioctl(int fd, unsigned long request, ...)
@@ -99,18 +119,6 @@ int __wrap_ioctl(int fd, unsigned long request, ...)
 		info->mask = 0;
 	info->exit_code = vfd->process->exit_code;
 	return 0;
-}
-
-/* Nothing is done; it fails for a process without memory, which one that exits soon is. */
-ssize_t __wrap_process_madvise(int fd, const void *parts, size_t count, int advice, unsigned flags)
-{
-	const struct vfd *vfd = vfd_of(fd);
-
-	(void)parts, (void)count, (void)advice, (void)flags;
-	if (same(vfd) && vfd->process->alive && !vfd->process->dying)
-		return 0;
-	errno = ESRCH;
-	return -1;
 }
 
 bool __wrap_proc_is_ours(void)

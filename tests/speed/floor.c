@@ -11,7 +11,7 @@
  * With --log FILE it also hashes a line for each grant and release, and appends the lines before it
  * replies. It first reads all requests that have arrived, so that they share one write.
  */
-#define FUSE_USE_VERSION 314
+#define FUSE_USE_VERSION 35
 
 #include <errno.h>
 #include <fcntl.h>

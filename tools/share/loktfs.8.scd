@@ -537,7 +537,7 @@ Do not add settings that give the unit its own mount namespace, such as *Private
 
 # REQUIREMENTS
 
-*loktfs* runs on Linux 5.3 or later with /proc, libfuse 3.14 or later, and glibc 2.36 or later. A
+*loktfs* runs on Linux 5.3 or later with /proc, libfuse 3.10 or later, and glibc 2.34 or later. A
 cluster also needs etcd 3.4 to 3.6, and has been tried with 3.4 and 3.5. Older kernels lack some of
 what *loktfs* uses:
 

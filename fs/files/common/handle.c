@@ -4,6 +4,7 @@
 #include <errno.h>
 
 #include "daemon.h"
+#include "fs/system/libfuse.h"
 #include "fs/system/wire.h"
 #include "sizes.h"
 
@@ -60,14 +61,14 @@ static void handle_refuse(struct daemon *daemon, fuse_req_t req, struct handle *
 
 /* Tells the kernel how to use an open file. Only for files in run/ and files/ does it report each close (fact 18).
  * Their reads and writes use the page cache only if shared mappings need that, because it keeps refused writes (fact 29). */
-static struct fuse_file_info open_info(struct daemon *daemon, uint64_t unique,
-	struct handle *handle, const struct carry_file *filled)
+static struct libfuse_open open_info(struct daemon *daemon, uint64_t unique, struct handle *handle,
+	const struct carry_file *filled)
 {
 	const struct carry_head *head = daemon->carry.head;
 	const bool plain = filled->kind == CARRY_NODE;
 	const bool cached = plain && daemon->host.backend->kernel_caches;
 
-	return (struct fuse_file_info){.fh = handle_enter(daemon, unique, handle, filled),
+	return (struct libfuse_open){.fh = handle_enter(daemon, unique, handle, filled),
 		.direct_io = !cached || wire_maps_direct(head->init, head->init_len),
 		.noflush = !plain,
 		.keep_cache = cached};
@@ -76,10 +77,10 @@ static struct fuse_file_info open_info(struct daemon *daemon, uint64_t unique,
 void handle_reply_open(struct daemon *daemon, fuse_req_t req, uint64_t unique,
 	struct handle *handle, const struct carry_file *filled)
 {
-	struct fuse_file_info fi = open_info(daemon, unique, handle, filled);
+	const struct libfuse_open file = open_info(daemon, unique, handle, filled);
 
-	if (fi.fh)
-		handle_opened(daemon, handle, fuse_reply_open(req, &fi));
+	if (file.fh)
+		handle_opened(daemon, handle, libfuse_reply_open(req, &file));
 	else
 		handle_refuse(daemon, req, handle);
 }
@@ -88,10 +89,10 @@ void handle_reply_create(struct daemon *daemon, fuse_req_t req, uint64_t unique,
 	const struct fuse_entry_param *entry, struct handle *handle,
 	const struct carry_file *filled)
 {
-	struct fuse_file_info fi = open_info(daemon, unique, handle, filled);
+	const struct libfuse_open file = open_info(daemon, unique, handle, filled);
 
-	if (fi.fh)
-		handle_opened(daemon, handle, fuse_reply_create(req, entry, &fi));
+	if (file.fh)
+		handle_opened(daemon, handle, libfuse_reply_create(req, entry, &file));
 	else
 		handle_refuse(daemon, req, handle);
 }

@@ -4,10 +4,11 @@
 #include <ctype.h>
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/mount.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/output.h"
@@ -78,7 +79,8 @@ static int processes_find(const struct below *below, char *names, size_t room)
  * open_tree(2); only root may make one. Returns -1 if that cannot be. */
 static int below_open(const struct below *below)
 {
-	int tree = open_tree(AT_FDCWD, below->parent, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
+	int tree = (int)syscall(
+		SYS_open_tree, AT_FDCWD, below->parent, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
 	int dir = -1;
 
 	if (tree >= 0) {
