@@ -34,7 +34,16 @@ gather() {
 	wait_until 30 grep -q started "$T/crowd" || fail "the crowd does not start"
 }
 
-lokt_start
+# Debian's kernel gives a heap huge pages, so it grows by 2 MiB at once. PR_SET_THP_DISABLE (41) keeps the pages small.
+need python3
+cat >"$T/small-pages" <<EOF
+#!/usr/bin/env python3
+import ctypes, os, sys
+assert ctypes.CDLL(None).prctl(41, *map(ctypes.c_ulong, (1, 0, 0, 0))) == 0
+os.execv("$LOKTFS", ["$LOKTFS", *sys.argv[1:]])
+EOF
+chmod +x "$T/small-pages"
+LOKTFS=$T/small-pages lokt_start
 
 # A first crowd brings what the daemon keeps anyway: buffers, and the heap's first growth.
 hold holder x
