@@ -29,6 +29,19 @@ struct audit_read {
 
 static const struct handle_type audit_type;
 
+/* Returns a new reader, or NULL if there is no memory. */
+static struct audit *audit_create(const struct carry_file *filled)
+{
+	struct audit *audit = calloc(1, sizeof(*audit));
+
+	if (!audit)
+		return NULL;
+	handle_init(&audit->handle, &audit_type);
+	list_init(&audit->polled);
+	audit->filled = *filled;
+	return audit;
+}
+
 /* Counts a reader of an inode, and keeps the log for it. */
 static void reader_begin(struct daemon *daemon, struct audit *audit)
 {
@@ -75,6 +88,8 @@ static const struct request_type open_type = {.done = open_done};
 void audit_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi)
 {
 	struct event event = {.kind = EVENT_ADMIT, .limit = LIMIT_READERS, .amount = 1, .name = ""};
+	const struct carry_file filled = {
+		.kind = CARRY_AUDIT, .inode = number, .follow = number == INODE_AUDIT};
 	struct process *process;
 	struct audit *audit;
 
@@ -86,20 +101,15 @@ void audit_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct f
 		fuse_reply_err(req, ESTALE);
 		return;
 	}
-	if (!(audit = calloc(1, sizeof(*audit)))) {
+	if (!(audit = audit_create(&filled))) {
 		fuse_reply_err(req, ENOMEM);
 		return;
 	}
-	handle_init(&audit->handle, &audit_type);
 	audit->unique = daemon->call.unique;
-	list_init(&audit->polled);
 	request_init(&audit->request, req, &open_type);
 	event.who = request_actor(req, &process);
 	event.request = &audit->request;
-	audit->filled = (struct carry_file){.kind = CARRY_AUDIT,
-		.uid = event.who.uid,
-		.inode = number,
-		.follow = number == INODE_AUDIT};
+	audit->filled.uid = event.who.uid;
 	host_step(&daemon->host, &event);
 	process_put(process);
 }
@@ -108,15 +118,14 @@ bool audit_revive(struct daemon *daemon, struct carry_file *file)
 {
 	struct event event = {
 		.kind = EVENT_READMIT, .limit = LIMIT_READERS, .amount = 1, .who.uid = file->uid};
-	struct audit *audit = calloc(1, sizeof(*audit));
+	struct audit *audit = audit_create(file);
 
-	if (!audit)
+	if (audit) {
+		handle_revive(&audit->handle, file);
+		reader_begin(daemon, audit);
+	} else {
 		server_restart();
-	handle_init(&audit->handle, &audit_type);
-	list_init(&audit->polled);
-	handle_revive(&audit->handle, file);
-	audit->filled = *file;
-	reader_begin(daemon, audit);
+	}
 	host_step(&daemon->host, &event);
 	return true;
 }
