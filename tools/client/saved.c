@@ -51,6 +51,8 @@ const char *saved_fault(const char *line, size_t len)
 	if (len > 0 && *line != '{')
 		return "it does not end with its hash, and is no JSON event; verify an unchanged "
 		       "copy of audit.jsonl";
+	if (strstr(line, "\"h\":\""))
+		return "it does not end with its hash: members were reordered, or text was added";
 	return "it does not end with its hash";
 }
 

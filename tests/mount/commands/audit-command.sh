@@ -111,6 +111,7 @@ saved "UTF-16" iconv -t UTF-16
 saved "compressed" gzip
 saved "CR alone" tr '\n' '\r'
 saved "reformatted" jq .
+saved "reordered" jq -cS .
 printf '{"seq"' | cat "$T/log" - >"$T/broken"
 "$LOKT" audit verify "$T/broken" >"$T/out" 2>&1
 same "half a line at the end" 1 $?
