@@ -128,6 +128,56 @@ static void longest_cycle(void)
 	CHECK_EQUAL(ring_denials(33), 0);
 }
 
+/* A chain of 400 waiting readers is too deep and too wide to follow, but the writer's own hold is still found. */
+static void search_is_bounded(void)
+{
+	struct engine *engine = engine_ready();
+	const uint64_t first = ask(engine, 1, "link0", 0) + 1;
+
+	for (int i = 1; i <= 400; i++)
+		ask(engine, 1 + i, "link%d", i);
+	for (int i = 1; i <= 400; i++)
+		ask(engine, 1 + i, "shelf@shared", 0);
+	for (int i = 1; i <= 400; i++)
+		look(engine, ask(engine, 1 + i, "link%d", i - 1), first + (uint64_t)i - 1);
+	const uint64_t own = ask(engine, 1000, "shelf@shared", 0), before = deadlock_steps(engine);
+
+	look(engine, ask(engine, 1000, "link400+shelf", 0), own);
+	CHECK_EQUAL(engine_counters(engine)->denials[REASON_DEADLOCK], 1);
+	CHECK(deadlock_steps(engine) - before < 101000);
+	engine_destroy(engine);
+}
+
+/* All hosts of a cluster give up at the same place in a queue, whatever their version. */
+static void queue_too_long(void)
+{
+	struct engine *engine = engine_ready();
+	const uint64_t own = ask(engine, 1, "x", 0);
+
+	for (int i = 0; i < 100000; i++)
+		ask(engine, 2, "x", 0);
+	look(engine, ask(engine, 1, "x", 0), own);
+	CHECK_EQUAL(engine_counters(engine)->denials[REASON_DEADLOCK], 1);
+	ask(engine, 2, "x", 0);
+	look(engine, ask(engine, 1, "x", 0), own);
+	CHECK_EQUAL(engine_counters(engine)->denials[REASON_DEADLOCK], 1);
+	engine_destroy(engine);
+}
+
+/* The host's cache of intact holds depends on this count. */
+static void losses_are_counted(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "a");
+	closes(w, "alice", "a");
+	opens(w, "alice", "a@ttl=1s");
+	CHECK_EQUAL(engine_losses(w->engine), 0);
+	advance(w, 1000);
+	CHECK_EQUAL(engine_losses(w->engine), 1);
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -136,6 +186,9 @@ int main(void)
 		{"readers that writers wait for", readers},
 		{"each waits for the next", chain},
 		{"the quick test reaches as far as the search", longest_cycle},
+		{"the search is bounded", search_is_bounded},
+		{"the search gives up in a very long queue", queue_too_long},
+		{"lost holds are counted", losses_are_counted},
 	};
 
 	return CHECK_RUN(cases);
