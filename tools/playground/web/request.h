@@ -27,7 +27,7 @@ struct http_request {
 	int header_count;
 	unsigned status;
 	struct MHD_Response *response; /* owned; the server's thread sends it */
-	bool begun;
+	bool complete, begun;
 	_Atomic int holds; /* the handler, and each http_defer() */
 };
 

@@ -78,7 +78,8 @@ static enum MHD_Result begin(struct http_request *request)
 	return answer(request);
 }
 
-/* Runs once after the headers, once for each piece of the body, and once at the end. */
+/* Runs once after the headers, once for each piece of the body, and then until there is a reply. The first call after the
+ * body does nothing, so that the library stops reading. Otherwise it drops a client that has shut down its sending side. */
 static enum MHD_Result on_request(void *options, struct MHD_Connection *connection,
 	const char *path, const char *method, const char *version, const char *data, size_t *size,
 	void **state)
@@ -95,8 +96,10 @@ static enum MHD_Result on_request(void *options, struct MHD_Connection *connecti
 			.path = path};
 		return begin(request);
 	}
-	if (*size == 0 || request->begun)
+	if (request->complete || request->begun)
 		return answer(request);
+	if ((request->complete = *size == 0))
+		return MHD_YES;
 	if (!request_receive(request, data, *size) || request->received > DISCARD_MAX)
 		return MHD_NO;
 	*size = 0;
