@@ -40,7 +40,7 @@ static int shard_copy(struct logfile *shard, struct text *snapshots)
 static int entry_remove(const char *path, const struct stat *st, int type, struct FTW *place)
 {
 	(void)st, (void)type, (void)place;
-	return remove(path);
+	return remove(path) == 0 || errno == ENOENT ? 0 : -1;
 }
 
 /* A node that reads the old logs while they are removed finds the new one taken. */
@@ -57,9 +57,18 @@ int migrate(const struct logfile *log)
 	if (err == 0)
 		err = logfile_create(log, &snapshots);
 	text_finish(&snapshots);
-	for (unsigned i = 0; err == 0 && i < SHARDS; i++) {
-		shard_init(&shard, log, i);
-		nftw(shard.folder, entry_remove, 2, FTW_DEPTH | FTW_PHYS);
-	}
 	return err;
+}
+
+int migrate_tidy(const struct logfile *log)
+{
+	struct logfile shard;
+
+	for (unsigned i = 0; i < SHARDS; i++) {
+		shard_init(&shard, log, i);
+		if (nftw(shard.folder, entry_remove, 2, FTW_DEPTH | FTW_PHYS) != 0 &&
+			errno != ENOENT)
+			return errno;
+	}
+	return 0;
 }

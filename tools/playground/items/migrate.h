@@ -4,7 +4,10 @@
 
 #include "logfile.h"
 
-/* Creates the log, unless another node does so first, and removes the old ones. Returns 0 or an errno. */
+/* Creates the log, unless another node does so first. Returns 0 or an errno. */
 int migrate(const struct logfile *log);
+
+/* Removes the old logs, once the new one exists. Returns 0 or an errno. */
+int migrate_tidy(const struct logfile *log);
 
 #endif

@@ -111,12 +111,13 @@ static bool result_await(void)
 	return false;
 }
 
-/* A seal settles whether the scribe has appended the lines: they come before it, or are void. */
+/* A seal settles whether the lines were appended: they come before it, or are void. So an error does not matter if the
+ * file has any seal, as it does once a compaction has removed it. */
 static int lines_commit(const char *lines, size_t len)
 {
 	enum scribing scribing;
 	char name[ITEM_ID_SIZE];
-	int err;
+	int err, read_err;
 
 	pthread_mutex_unlock(&mutex);
 	scribing = scribe_ask(&items, lines, len);
@@ -131,7 +132,8 @@ static int lines_commit(const char *lines, size_t len)
 		err = logfile_seal(&items, name, false);
 	}
 	pthread_mutex_lock(&mutex);
-	return err ? err : file_read();
+	read_err = file_read();
+	return *items.successor ? 0 : err ? err : read_err;
 }
 
 /* The leading newline ends any unfinished line that another program has left. */
@@ -213,6 +215,16 @@ void store_compact(size_t slack)
 	if (lines.len > 0) /* this seal was the first */
 		logfile_replace(&file, name, &lines);
 	text_finish(&lines);
+}
+
+int store_tidy(void)
+{
+	struct logfile file;
+
+	pthread_mutex_lock(&mutex);
+	file = items;
+	pthread_mutex_unlock(&mutex);
+	return file.fd < 0 ? EBADF : migrate_tidy(&file);
 }
 
 int store_history(const char *id, struct versions *found)

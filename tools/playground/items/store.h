@@ -29,6 +29,9 @@ void store_write(struct pendings *queue, struct pendings *finished);
  * After an error the next compaction does the work. Only one thread may call it. */
 void store_compact(size_t slack);
 
+/* Removes the logs of version 0.1.0. It reads no lines, and fails with EBADF until the new log is open. */
+int store_tidy(void);
+
 /* Adds the versions of an item to `found`, oldest first. */
 int store_history(const char *id, struct versions *found);
 

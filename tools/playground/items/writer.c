@@ -82,8 +82,10 @@ static void *compactor_main(void *node)
 {
 	const int id = *(const int *)node;
 
-	for (;; sleep_ms(COMPACTOR_MS))
+	for (bool tidy = false;; sleep_ms(COMPACTOR_MS)) {
+		tidy = tidy || store_tidy() == 0;
 		store_compact(SLACK_BYTES + SLACK_BYTES / 2 * id);
+	}
 	return NULL;
 }
 
