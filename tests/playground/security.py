@@ -7,7 +7,7 @@ import re
 import sys
 import time
 from collections import namedtuple
-from contextlib import closing
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 TOP, PORT = Path(sys.argv[1]), int(sys.argv[2])
@@ -194,11 +194,22 @@ def circuit():
             becomes("open", hang)
         return str(state())
 
+    def one_at_a_time() -> bool:
+        """Sends writes at once. Only a write that still waits for its commit can make the circuit refuse another."""
+        becomes("half-open", recovery)
+        with ExitStack() as stack:
+            links = [stack.enter_context(closing(connect(node=2))) for _ in range(8)]
+            for link in links:
+                link.request("POST", "/api/items", b'{"name":"trial"}')
+            replies = [link.getresponse() for link in links]
+            passed = any(not reply.getheader("X-Refused-By") for reply in replies)
+            return passed and any(b"is recovering" in reply.read() for reply in replies)
+
     for path in "/api/items", "/_playground/locks":
         becomes((503, "circuit"), lambda: hang() == "open" and call(f"GET {path}", node=2)[:2])
     same(200, call("GET /_playground/cluster/status", who=bearer("viewer"), node=2).status)
     same(200, call("GET /_playground/locks").status)
-    becomes("half-open", recovery)
+    becomes(True, one_at_a_time)
     becomes("closed", state)
     becomes(201, lambda: call("POST /api/items", {"name": "recovered"}, node=2).status)
 
