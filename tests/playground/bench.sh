@@ -94,11 +94,17 @@ long_absence() {
 	wait_until 20 cluster_is "$other" '.agree and all(.nodes[]; .health == "healthy")' || fail "the node does not catch up"
 }
 
+# Sets `floor` to the version of an item that it has deleted. It fails if a node stalls, and can then be repeated.
+floor_raise() {
+	local id=00000000-0000-4000-8000-000000000000
+	ask 0 /api/items/$id -X DELETE
+	floor=$(ask 0 /api/items --json '{"id":"'$id'","name":"floor"}' | jq -e '.version') && ask 0 /api/items/$id -f -X DELETE
+}
+
 # New items start above the deleted one. The supervisor goes first, so it restarts nothing. Only the generator is left to count the replies.
 all_killed() {
 	local pids node floor
-	floor=$(ask 0 /api/items --json '{"id":"00000000-0000-4000-8000-000000000000","name":"floor"}' | jq '.version')
-	ask 0 /api/items/00000000-0000-4000-8000-000000000000 -X DELETE
+	wait_until 10 floor_raise || fail "no item can be created and deleted"
 	"$PLAYGROUND" bench --dir "$DIR" --json --concurrency 200 --duration 5m --keep >"$T/last" 2>/dev/null &
 	wait_until 30 status_is 0 '.state == "running" and .writes > 15000' || fail "the run is too slow"
 	mapfile -t pids < <(pgrep -P "$SUPERVISOR" '^(etcd|loktfs|lokt-(web|relay)-.)$')

@@ -1,14 +1,17 @@
-"""The client of items.sh: items.py SUPERVISOR MOUNT-OF-NODE-0 PORT PORT PORT"""
+"""The client of items.sh: items.py SUPERVISOR MOUNT-OF-NODE-0 PORT PORT PORT
+It exits with 75 if a part fails after a mount has stalled, because a write has no known result then."""
 import http.client
 import json
 import os
+import re
 import signal
+import socket
 import subprocess
 import sys
 import time
 from collections import namedtuple
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import closing, suppress
 from urllib.parse import quote
 
 SUPERVISOR, MOUNT, *PORTS = sys.argv[1:]
@@ -19,18 +22,25 @@ ITEM = f"{ITEMS}/{ID}"
 FOLDER = f"{MOUNT}/files/items"
 Reply = namedtuple("Reply", "status json etag")
 pool = ThreadPoolExecutor(9)
+stalls: list[bytes] = []
 
 
 def call(node, method, path, body=None, match=None):
-    """The status is 0 if the node does not answer."""
+    """The status is 0 if the node does not answer. A request that the circuit refuses has no effect, and is sent again."""
     headers = {"Content-Type": "application/json"} | ({"If-Match": match} if match else {})
     if isinstance(body, dict):
         body = json.dumps(body, ensure_ascii=False).encode()
     try:
         with closing(http.client.HTTPConnection("127.0.0.1", PORTS[node], timeout=30)) as link:
-            link.request(method, quote(path, "/?=&"), body, headers)
-            reply = link.getresponse()
-            return Reply(reply.status, json.loads(reply.read() or "{}"), reply.getheader("ETag"))
+            for _ in range(600):
+                link.request(method, quote(path, "/?=&"), body, headers)
+                text = (reply := link.getresponse()).read()
+                if reply.getheader("X-Refused-By") != "circuit":
+                    break
+                time.sleep(0.05)
+            if reply.status == 503 and re.search(b"a majority|was interrupted|is busy", text):
+                stalls.append(text)
+            return Reply(reply.status, json.loads(text or "{}"), reply.getheader("ETag"))
     except (OSError, http.client.HTTPException):
         return Reply(0, {}, None)
 
@@ -52,26 +62,57 @@ def finds(query, *names):
         becomes(list(names), lambda: [it["name"] for it in get(node, f"{ITEMS}?{query}")["items"]])
 
 
-def last_file():
-    """Follows the seals."""
-    name = "log"
-    while seal := next((line for line in open(f"{FOLDER}/{name}.jsonl") if '"op":"seal"' in line), None):
-        name = json.loads(seal)["next"]
-    return f"{FOLDER}/{name}.jsonl"
+def seal_for(name):
+    return f'{{"op":"seal","next":"{name}","compacts":true}}\n'
 
 
-def compacted():
-    """Writes until a compaction has removed the present files, and the next one is far."""
-    before = set(os.listdir(FOLDER))
+def read_file(name):
+    """Returns the text before the file's first seal, and the name in that seal or None."""
+    with open(f"{FOLDER}/{name}.jsonl") as file:
+        text, *rest = re.split(r'{"op":"seal","next":"(.{36})"', file.read(), maxsplit=1)
+    return text, rest[0] if rest else None
 
+
+def read_log():
+    """Follows the seals. Returns all lines that count, and the name of the last file."""
+    for _ in range(100):
+        with suppress(FileNotFoundError):  # a compaction is under way
+            lines, successor = "", "log"
+            while name := successor:
+                text, successor = read_file(name)
+                lines += text
+                if not successor:
+                    return lines, name
+    raise AssertionError(f"the log is broken: {os.listdir(FOLDER)}")
+
+
+def append(name, text):
+    """Returns False if the text is void. A node seals the file whenever its scribe is slow."""
+    with suppress(FileNotFoundError), open(os.open(f"{FOLDER}/{name}.jsonl", os.O_RDWR | os.O_APPEND), "rb+", 0) as file:
+        file.write(text.encode())
+        return b'"op":"seal"' not in os.pread(file.fileno(), file.tell() - len(text), 0)
+    return False
+
+
+def seal(draft, void=""):
+    """Begins a compaction as a node does, with `draft(lines)` in the draft. Returns the sealed file and its successor."""
+    while True:
+        lines, name = read_log()
+        successor = f"{(0 if name == 'log' else int(name[:8], 16)) + 1:08x}{ID[8:24]}{os.urandom(6).hex()}"
+        with suppress(FileNotFoundError):
+            for ending, text in ("jsonl", ""), ("draft", draft(lines + seal_for(successor))):
+                with open(f"{FOLDER}/{successor}.{ending}", "w") as file:
+                    file.write(text)
+            if append(name, seal_for(successor) + void):
+                return name, successor
+
+
+def compacted(before):
+    """Writes on nodes 0 and 1 until a compaction has removed these files."""
     def done():
-        try:
-            sizes = {name: os.stat(f"{FOLDER}/{name}").st_size for name in os.listdir(FOLDER)}
-            if sum(sizes.values()) < 2 << 20 and before & sizes.keys() == {"log.jsonl"}:
-                return True
-        except OSError:  # a compaction is under way
-            pass
-        assert set(pool.map(lambda i: call(i % 3, "PUT", ITEM, {"metadata": "x" * 16000}).status, range(9))) == {200}
+        if before & set(os.listdir(FOLDER)) == {"log.jsonl"}:
+            return True
+        assert set(pool.map(lambda i: call(i % 2, "PUT", ITEM, {"metadata": "x" * 16000}).status, range(18))) == {200}
 
     becomes(True, done)
 
@@ -142,8 +183,34 @@ def search():
     becomes([True, True], lambda: [it["replicated"] for it in get(0, ITEMS)["items"]])
 
 
+def half_closed():
+    """A client may shut down its side of the connection after its requests, as `nc -N` does."""
+    head = f"{ITEM} HTTP/1.1\r\nHost: localhost:{PORTS[0]}\r\nContent-Type: application/json\r\n"
+    with socket.create_connection(("127.0.0.1", PORTS[0]), 30) as link, link.makefile("rb") as replies:
+        link.sendall(f'PUT {head}Content-Length: 12\r\n\r\n{{"name":"a"}}GET {head}\r\n'.encode())
+        link.shutdown(socket.SHUT_WR)
+        assert len(re.findall(rb"HTTP/1.1 (200|503)", replies.read())) == 2
+
+
+def unseen_compaction():
+    """A compaction removes the file that a node still takes for the last one. The node's write goes to the next file."""
+    leader = get(0, "/_playground/cluster/status")["leader"] or 0
+    version = call(0, "PUT", ITEM, {"name": "unseen"}).json["version"]
+    for _ in range(12):
+        becomes(version, lambda: get(0, ITEM)["version"])
+        name, successor = seal(lambda lines: lines)
+        with suppress(FileNotFoundError):  # a node's compaction has come first
+            os.rename(f"{FOLDER}/{successor}.draft", f"{FOLDER}/log.jsonl")
+            if name != "log":
+                os.unlink(f"{FOLDER}/{name}.jsonl")
+        for version, node in enumerate(range(leader, leader + 3), version + 1):
+            reply = call(node % 3, "PUT", ITEM, {"name": "unseen"})
+            assert reply.json.get("version") == version, reply
+
+
 def races():
     """The lines are long, so the log is compacted meanwhile."""
+    before = set(os.listdir(FOLDER))
     version = call(0, "PUT", ITEM, {"name": "race"}).json["version"]
     for version in range(version, version + 15):
         replies = pool.map(lambda i: call(i % 3, "PUT", ITEM, {"description": str(i) * 4000}, f'"{version}"'), range(9))
@@ -153,7 +220,7 @@ def races():
     assert [item["version"] for item in made] == list(range(version + 2, version + 302))
     for node in NODES:
         becomes({"versions": made[-10:]}, lambda: get(node, ITEM + "/history"))
-    compacted()
+    compacted(before)
 
 
 def events():
@@ -177,8 +244,7 @@ def events():
             assert call(i % 3, "PUT", f"{ITEMS}/{new}", {"name": str(i)}).status == 200
             assert call(0, "PUT", f"{ITEMS}/{new}", {"name": "refused"}, "1").status == 412
         assert [(it["op"], it["id"], it["version"]) for it in told(50)] == [("update", new, i) for i in range(2, 52)]
-        with open(last_file(), "a", buffering=1 << 20) as log:
-            log.write(f'{{"op":"update","id":"{new}","set":{{}}}}\n' * 500)
+        becomes(True, lambda: append(read_log()[1], f'{{"op":"update","id":"{new}","set":{{}}}}\n' * 500))
         assert [(it["event"], it["count"]) for it in told(500)] == [("items", 500)]
         call(2, "DELETE", f"{ITEMS}/{new}")
         assert [(it["op"], it["id"], it.get("version")) for it in told(1)] == [("delete", new, None)]
@@ -186,26 +252,20 @@ def events():
 
 def interrupted_compaction():
     """Leaves what a node leaves that dies after its seal, and then a foreign, unfinished line."""
-    successor = f"{int(os.path.basename(last_file())[:8], 16) + 1:08x}{ID[8:]}"
-    for ending, text in ("jsonl", ""), ("draft", '{"op":"sta'):
-        with open(f"{FOLDER}/{successor}.{ending}", "w") as file:
-            file.write(text)
-    for text in [f'{{"op":"seal","next":"{successor}"}}\n{{"op":"delete","id":"{ID}"}}\n', '[1]\n{"op":']:
-        with open(last_file(), "a") as log:
-            log.write(text)
+    for damage in (lambda: seal(lambda lines: lines[:10], f'{{"op":"delete","id":"{ID}"}}\n'),
+                   lambda: append(read_log()[1], '[1]\n{"op":')):
+        damage()
         version = get(0, ITEM)["version"]
         assert call(1, "PUT", ITEM, {"name": "on"}, str(version)).status == 200
         becomes(version + 1, lambda: get(0, ITEM)["version"])
-    compacted()
 
 
 def pause():
-    """A node sleeps through compactions. It then has all changes, and the others have its own."""
+    """A node sleeps through compactions. It then has all changes, and the others have its own.
+    The compaction also removes the files that the parts before have left."""
     call(0, "POST", "/_playground/cluster/pause/2")
     becomes(None, lambda: get(0, ITEM + "/replication")["nodes"][2]["version"])
-    before = set(os.listdir(FOLDER))
-    while before & set(os.listdir(FOLDER)) != {"log.jsonl"}:
-        list(pool.map(lambda i: call(i % 2, "PUT", ITEM, {"metadata": "z" * 16000}), range(50)))
+    compacted(set(os.listdir(FOLDER)))
     call(0, "POST", "/_playground/cluster/restart/2")
     becomes(200, lambda: call(2, "PUT", ITEM, {"name": "awake"}).status)
     finds("name=awake", "awake")
@@ -226,7 +286,6 @@ def slow_scribe():
         os.kill(server, signal.SIGCONT)
     for version, node in enumerate([leader, leader, *others], version + 1):
         assert call(node, "PUT", ITEM, {"name": "slow"}).json["version"] == version
-    compacted()
 
 
 def full():
@@ -276,12 +335,24 @@ def kill():
     check = get(other, ITEM + "/replication")
     assert not check["replicated"] and check["nodes"][victim]["version"] is None, check
     assert not any(item["replicated"] for item in get(other, ITEMS)["items"])
+    # The node that starts also finishes a migration that was killed before it had removed the old logs.
+    os.mkdir(old := f"{os.path.dirname(os.path.dirname(MOUNT))}/node{other}/mount/files/items/0f")
+    os.close(os.open(f"{old}/log.jsonl", os.O_CREAT))
     call(other, "POST", f"/_playground/cluster/restart/{victim}")
+    becomes(False, lambda: os.path.exists(old))
     becomes(True, lambda: get(victim, ITEM + "/replication").get("replicated"))
     assert set(acknowledged) <= set(call(victim, "PUT", ITEM, {"name": "back"}).json["metadata"])
     becomes(True, lambda: get(victim, ITEMS + "?limit=1000") == get(other, ITEMS + "?limit=1000"))
 
 
-for part in bad_input, life_of_an_item, search, races, events, interrupted_compaction, slow_scribe, pause, full, kill:
+for part in (bad_input, life_of_an_item, search, half_closed, unseen_compaction, races, events, interrupted_compaction,
+             slow_scribe, pause, full, kill):
     print(part.__name__, flush=True)
-    part()
+    stalls.clear()
+    try:
+        part()
+    except Exception as error:
+        if not stalls or part is kill:
+            raise
+        print(f"{error!r} after {stalls[0]!r}")
+        sys.exit(75)
