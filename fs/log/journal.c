@@ -203,6 +203,18 @@ void journal_pay(struct journal *journal, bool renew)
 		journal_renew(journal);
 }
 
+/* Forgets the owed lines that a checkpoint stands for, or `all`. Returns their number. */
+static size_t owed_forget(struct journal *journal, bool all)
+{
+	const size_t before = journal->n_owed;
+
+	journal->n_owed = 0;
+	for (size_t i = 0; i < before && !all; i++)
+		if (!record_is_state(journal->owed[i].kind))
+			journal->owed[journal->n_owed++] = journal->owed[i];
+	return before - journal->n_owed;
+}
+
 int journal_renew(struct journal *journal)
 {
 	const bool gone = journal->disk.state == DISK_GONE || journal->outdated;
@@ -215,10 +227,9 @@ int journal_renew(struct journal *journal)
 		return err;
 	journal_own(journal, &record, RECORD_RECOVER);
 	strcpy(record.detail, "new-file");
-	record.count =
-		journal->n_owed; /* lines that are not told: the checkpoint has what they did */
-	journal->n_owed = 0;
-	return journal_append(journal, &record, 1);
+	record.count = owed_forget(journal, gone);
+	err = journal_append(journal, &record, 1);
+	return err == 0 ? owed_append(journal) : err;
 }
 
 /* Writes what is owed, and why. Returns 0 or an errno. */

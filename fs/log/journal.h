@@ -106,8 +106,8 @@ bool journal_there(struct journal *journal);
  * help, EEXIST if another log is in its place, or the errno of the failure. */
 int journal_mend(struct journal *journal);
 
-/* Starts a new file, perhaps in another directory. Lines that are owed go to the old file, if it still exists. Returns 0
- * or an errno. */
+/* Starts a new file, perhaps in another directory. Lines that are owed go to the old file, if it still exists and has
+ * room. Returns 0 or an errno. */
 int journal_renew(struct journal *journal);
 
 /* Notes that the log can be written again. */

@@ -166,15 +166,15 @@ void judge_log(void)
 /* Over a reboot time is told by the wall, but no TTL gets longer by that. */
 static void by_wall(struct term *term)
 {
-	int64_t left = term->until_wall_ms - world->wall_ns / (int64_t)MS;
+	int64_t left = term->until_wall_ms - world->judge.start_wall_ns / (int64_t)MS;
 
 	if (left > (int64_t)term->ttl_ms)
 		left = (int64_t)term->ttl_ms;
-	term->until_ns = world->boot_ns + (left > 0 ? (uint64_t)left * MS : 0);
+	term->until_ns = world->judge.start_boot_ns + (left > 0 ? (uint64_t)left * MS : 0);
 	term->by_wall = true;
 }
 
-void judge_boot(void)
+static void terms_rebase(void)
 {
 	struct judge *judge = &world->judge;
 
@@ -190,10 +190,17 @@ void judge_boot(void)
 		by_wall(&judge->freezes[i].term);
 }
 
+void judge_boot(void)
+{
+	world->judge.start_wall_ns = world->wall_ns;
+	world->judge.start_boot_ns = world->boot_ns;
+	terms_rebase();
+}
+
 void judge_checkpoint(const struct entry *entry)
 {
-	if (world->judge.booting)
-		judge_boot();
+	if (world->judge.booting) /* on a full disk this may be long after the start */
+		terms_rebase();
 	world->judge.booting = false;
 	cooldowns_checkpointed(entry);
 	for (unsigned i = 0; i < entry->holds.count; i++) {

@@ -111,6 +111,8 @@ void latest_asked(const struct request *request)
 				thread->outdated |= thread->interrupted ||
 					(other && other->waits &&
 						are_rivals(&other->wish, &request->wish));
+			else /* that call may supersede its own earlier one */
+				thread->outdated |= thread->interrupted;
 		}
 }
 

@@ -13,6 +13,13 @@ static void stream_line(struct file *file)
 
 	if (strncmp(file->part, "{\"event\":\"missed\"", 17) == 0) {
 		file->seq = 0;
+		file->cut = false;
+		return;
+	}
+	if (file->cut)
+		fail("a reader of audit sees half a line, and is not told that it missed the rest");
+	if (world->faults.filled && (!h || strlen(h) < strlen(",\"h\":\"\"}") + 64)) {
+		file->cut = true; /* its file was reused */
 		return;
 	}
 	if (!seq || !h)

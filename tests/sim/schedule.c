@@ -12,6 +12,7 @@
 #include "people.h"
 #include "story.h"
 
+#define FILL_STEP 3
 #define BOOT_WALL 1790000000000000000LL /* in 2026 */
 
 void time_pass(uint64_t ns)
@@ -31,11 +32,20 @@ void schedule_boot(void)
 	snprintf(world->boot_id, sizeof(world->boot_id), "boot-%u", world->boots);
 }
 
+/* Returns true if another program fills the disk early in this schedule. Such a schedule is longer, so that the log uses up its
+ * reserve. */
+static bool disk_fills(void)
+{
+	struct dice dice = dice_of(world->seed, 0, 71);
+
+	return dice_once(&dice, 12);
+}
+
 void schedule_begin(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 99);
 
-	world->steps = 24 + dice_below(&dice, 40);
+	world->steps = disk_fills() ? STEPS_MAX : 24 + dice_below(&dice, 40);
 	world->wall_ns = BOOT_WALL;
 	schedule_boot();
 }
@@ -81,6 +91,10 @@ void schedule_step(void)
 
 	world->dice = dice_of(world->seed, i, 1);
 	world->in_world = true;
+	if (i == FILL_STEP && disk_fills()) {
+		world->faults.filled = true;
+		say("another program fills the disk");
+	}
 	if (i >= world->steps)
 		close_down();
 	else if (!world->skip[i])

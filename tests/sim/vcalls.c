@@ -11,17 +11,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "judge.h"
 #include "life.h"
 #include "stores.h"
 #include "story.h"
 #include "vdisk.h"
-
-/* The judge must not hold against the server what it could not write. */
-static void log_fails(void)
-{
-	world->judge.log_failed = true;
-	world->judge.failed_ns = world->mono_ns;
-}
 
 static bool in_use(const struct vfile *vfile)
 {
@@ -314,6 +308,13 @@ int __wrap_fdatasync(int fd)
 	return __wrap_fsync(fd);
 }
 
+/* On a filled disk a file may go before the judge has had another reason to read it. */
+static void history_leaves(const struct vfile *vfile)
+{
+	if (world->faults.filled && vfile_is_history(vfile))
+		judge_log();
+}
+
 int __wrap_renameat(int from_dir, const char *from, int to_dir, const char *to)
 {
 	char room[TEXT], other[TEXT];
@@ -323,10 +324,15 @@ int __wrap_renameat(int from_dir, const char *from, int to_dir, const char *to)
 	if (!vfile)
 		return oops(ENOENT);
 	point("before a rename");
+	history_leaves(vfile);
 	if (old)
 		vfile_name(old, "");
 	vfile_name(vfile, to);
 	log_was_cut();
+	/* A late first checkpoint of a boot has this server's view of the wall clock, also if the server dies now. */
+	if (world->judge.booting && world->judge.failed_ns && vfile->log_start != NONE &&
+		!world->faults.sync_bad)
+		judge_log();
 	point("after a rename");
 	return 0;
 }
@@ -348,8 +354,10 @@ int __wrap_fallocate64(int fd, int mode, off_t offset, off_t len)
 
 	if (world->faults.full || world->faults.filled)
 		return oops(ENOSPC);
-	if (!(mode & FALLOC_FL_KEEP_SIZE) && end > vfile->len)
+	if (!(mode & FALLOC_FL_KEEP_SIZE) && end > vfile->len) {
 		cut(vfile, end);
+		vfile_sync(vfile); /* ext4 and XFS commit it with the next sync of any file */
+	}
 	if (end > vfile->room)
 		vfile->room = end;
 	return 0;
@@ -364,6 +372,7 @@ int __wrap_unlinkat(int dir, const char *name, int flags)
 	if (!vfile)
 		return oops(ENOENT);
 	point("before it removes a file");
+	history_leaves(vfile);
 	vfile_name(vfile, "");
 	if (!vfile->durable_name[0])
 		vfile->used = false;

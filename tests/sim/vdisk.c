@@ -12,6 +12,13 @@
 #include "story.h"
 
 #define VFD_FIRST 10000
+#define STATE_SMALL 2048 /* bytes of a checkpoint that the least reserve must cope with */
+
+void log_fails(void)
+{
+	world->judge.log_failed = true;
+	world->judge.failed_ns = world->mono_ns;
+}
 
 struct vfile *vfile_find(const char *name)
 {
@@ -112,7 +119,7 @@ uint32_t vfile_lines_len(const struct vfile *vfile)
 	return len;
 }
 
-uint64_t vdisk_log_end(void)
+static const struct vfile *log_last(void)
 {
 	const struct vfile *last = NULL;
 
@@ -122,7 +129,23 @@ uint64_t vdisk_log_end(void)
 		if (vfile->log_start != NONE && (!last || vfile->log_start > last->log_start))
 			last = vfile;
 	}
+	return last;
+}
+
+uint64_t vdisk_log_end(void)
+{
+	const struct vfile *last = log_last();
+
 	return last ? last->log_start + vfile_lines_len(last) : 0;
+}
+
+bool vdisk_is_outgrown(void)
+{
+	const struct vfile *last = log_last(), *aside = vfile_find("reserve.0");
+	const char *end = last ? memchr(last->data, '\n', last->len) : NULL;
+
+	return world->faults.filled &&
+		(!end || end - last->data > STATE_SMALL || !aside || aside->len == 0);
 }
 
 /* Some of what was appended since the last sync. */

@@ -13,6 +13,9 @@ struct vfd *vfd_of(int fd);
 /* A new descriptor; its number. */
 int vfd_open(enum vfd_kind kind, struct vfd **opened);
 
+/* Tells the judge not to hold against the server what it could not write. */
+void log_fails(void);
+
 /* The machine lost its power: what was not synced is there, or not, or torn. */
 void vdisk_lose_power(struct dice *dice);
 
@@ -34,6 +37,10 @@ bool vdisk_is_safe(uint64_t offset);
 
 /* Returns the length of a file of the log without its padding. */
 uint32_t vfile_lines_len(const struct vfile *vfile);
+
+/* Returns true if the disk is filled and the log may rightly have no room: its state is large for its reserve, or a quarantined
+ * end has used up a part of that. */
+bool vdisk_is_outgrown(void);
 
 /* The offset of the log where its last file ends; 0: there is none. */
 uint64_t vdisk_log_end(void);

@@ -41,7 +41,7 @@ int __wrap_fstatvfs64(int fd, struct statvfs *st)
 {
 	(void)fd;
 	*st = (struct statvfs){.f_frsize = 4096,
-		.f_blocks = 64, /* keeps the reserve smaller than VFILE_ROOM */
+		.f_blocks = 16, /* makes the reserve small enough to be used up */
 		.f_bavail = world->faults.full || world->faults.filled ? 0 : 1 << 20};
 	return 0;
 }

@@ -14,6 +14,7 @@
 #include "fs/orphans/fd_scan.h"
 #include "people.h"
 #include "story.h"
+#include "vdisk.h"
 #include "vcalls.h"
 #include "vdisk.h"
 
@@ -203,6 +204,8 @@ void __wrap_message(int priority, const char *format, ...)
 	vsnprintf(world->told_by_server, sizeof(world->told_by_server), format, args);
 	va_end(args);
 	say("the server says: %s", world->told_by_server);
+	if (strstr(world->told_by_server, strerror(ENOSPC)) && vdisk_is_outgrown())
+		log_fails();
 }
 
 void __wrap_mountpoint_unmount(const char *path)

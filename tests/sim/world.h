@@ -92,6 +92,7 @@ struct file {
 	uint64_t offset, seq;
 	char *part; /* the line that is being read: its world::parts */
 	size_t part_len;
+	bool cut;               /* the last line was incomplete, so `missed` must follow */
 	struct thread *read_by; /* who reads it just now: others have to wait for him */
 	bool polled;            /* the server was asked for a wake-up, and gave none since */
 };
@@ -334,15 +335,17 @@ struct line {
 };
 
 struct judge {
-	char h[65];          /* of the last line */
-	uint64_t known;      /* offset up to which the log was read */
-	uint64_t seq, token; /* of the last line; the highest that was granted */
-	uint64_t token_told; /* the highest that somebody was told of */
-	uint64_t acked;      /* the last line that must outlive the machine */
-	uint64_t granted_ns; /* when something last was */
-	bool log_failed;     /* the last write of the log did */
-	uint64_t failed_ns;  /* when that was last; 0: never */
-	bool power_lost;     /* and the server has not served since */
+	char h[65];            /* of the last line */
+	uint64_t known;        /* offset up to which the log was read */
+	uint64_t seq, token;   /* of the last line; the highest that was granted */
+	uint64_t token_told;   /* the highest that somebody was told of */
+	uint64_t acked;        /* the last line that must outlive the machine */
+	uint64_t granted_ns;   /* when something last was */
+	int64_t start_wall_ns; /* when the server started, while `booting` */
+	uint64_t start_boot_ns;
+	bool log_failed;    /* the last write of the log did */
+	uint64_t failed_ns; /* when that was last; 0: never */
+	bool power_lost;    /* and the server has not served since */
 	bool booting; /* nor has it said in a checkpoint how long things last by the new clocks */
 	bool stopping, stopped;
 	uint64_t boot_seq; /* the last line before the machine's last boot */

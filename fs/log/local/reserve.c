@@ -14,7 +14,7 @@
 #include "fs/system/message.h"
 
 #define MARGIN_MOST (128 << 10) /* some hundred lines */
-#define MARGIN_LEAST (8 << 10)
+#define MARGIN_LEAST (2 << 10)
 #define FREE_MOST (16 << 20)   /* that the log leaves to files and to other programs */
 #define TELL_NS 60000000000ULL /* between two warnings */
 
