@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# On a full disk, a cluster's host keeps the newest lines in its copy of the log, without a gap.
+LOKT_BACKEND=cluster
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+need jq etcd
+[ "$(id -u)" = 0 ] || skip "mounting a tmpfs needs root"
+mount -t tmpfs -o size=256k,mode=700 lokt-test "$S" 2>/dev/null || skip "no tmpfs can be mounted here"
+lokt_start
+for ((i = 0; i < 250; i++)); do
+	((i % 10)) || cat /dev/zero >>"$S/ballast" 2>/dev/null
+	: <"$L/job" || fail "grant $i"
+done
+: <"$L/last"
+wait_until 10 happened '.event == "release" and .name == "last"' || fail "the copy misses the last line"
+check "history was given up" grep -q '^lokt_log_dropped_bytes_total [1-9]' "$M/metrics"
+cat "$M/audit.jsonl" >"$T/log"
+verify_chain "$T/log" '*'
+lokt_stop
