@@ -196,6 +196,9 @@ int carry_create(void);
 /* Whether it has the layout that this program knows. */
 bool carry_fits(int fd);
 
+/* Returns true if a flock(2) or fcntl(2) waits, and the running server has not kept its request. It only reads. */
+bool carry_lacks_locker(int fd, const struct carry_head *head);
+
 /* Maps it; whatever is not what a server can have written is taken out. False, with errno set: it is none (EINVAL), or
  * there is no memory. */
 bool carry_map(struct carry *carry, int fd);

@@ -18,10 +18,12 @@
 #include "fs/system/clock.h"
 #include "fs/system/libfuse.h"
 #include "fs/system/message.h"
+#include "fs/system/wire.h"
 #include "spawn.h"
 
 #define TRY_S 10   /* for the log to be read … */
 #define SERVE_S 15 /* … and for a server to serve */
+#define LULL_S 4   /* of TRY_S, for a moment in which nobody waits */
 
 static uint64_t in_seconds(unsigned seconds)
 {
@@ -207,6 +209,28 @@ static bool rules_known(const struct options *options, int carry)
 	return false;
 }
 
+/* Returns false after a message if the upgrade would fail a wait for a lock on a file. A script may then go on without it. */
+static bool lockers_survive(const struct options *options, int carry)
+{
+	const struct carry_head *head = carry_head_map(carry);
+	const uint64_t until_ns = in_seconds(LULL_S);
+
+	if (!head || (!options->no_resend && wire_resends(head->init, head->init_len)))
+		return true;
+	while (carry_lacks_locker(carry, head)) {
+		if (clock_mono() >= until_ns) {
+			message(LOG_ERR,
+				"a process waits in flock or fcntl, which version 0.1.0 cannot "
+				"hand "
+				"over before Linux 6.9; upgrade again when lokt status shows no "
+				"waiter");
+			return false;
+		}
+		usleep(10000);
+	}
+	return true;
+}
+
 int upgrade_tried(const struct options *options, int carry)
 {
 	if (!carry_fits(carry)) {
@@ -217,8 +241,8 @@ int upgrade_tried(const struct options *options, int carry)
 	}
 	if (!libfuse_try(options->fuse))
 		return EXIT_FAILURE;
-	if (options->uplink.cluster)
-		return rules_known(options, carry) && uplink_try(&options->uplink) ? EXIT_SUCCESS
-										   : EXIT_FAILURE;
-	return recovery_try(options->state) ? EXIT_SUCCESS : EXIT_FAILURE;
+	if (options->uplink.cluster ? !rules_known(options, carry) || !uplink_try(&options->uplink)
+				    : !recovery_try(options->state))
+		return EXIT_FAILURE;
+	return lockers_survive(options, carry) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -153,7 +153,7 @@ Durations are as in *lokt*(5).
 
 *no_resend*
 	For tests: act as on a kernel before Linux 6.9, which does not resend requests. That matters
-	only in an upgrade from the release 8bc865d.
+	only in an upgrade from version 0.1.0.
 
 *loktfs* refuses *ro*, *remount* and *drop_privileges*. It accepts the other options of *mount*(8)
 and of FUSE file systems, such as *rw*, *nofail*, *\_netdev* and *x-\**. It warns about options such
@@ -541,9 +541,9 @@ Do not add settings that give the unit its own mount namespace, such as *Private
 cluster also needs etcd 3.4 to 3.6, and has been tried with 3.4 and 3.5. Older kernels lack some of
 what *loktfs* uses:
 
-- Before Linux 6.9 an upgrade from the release 8bc865d fails a waiting *flock* or *fcntl* with *ENOLCK*, so upgrade that release
-  while none waits. A waiting open begins again, with a new place and its whole timeout, and a blocked read gets *EINTR*. Holds
-  survive. Later upgrades and crashes disturb no wait.
+- Before Linux 6.9, version 0.1.0 cannot hand over a waiting *flock* or *fcntl*. So an upgrade from it waits up to 4 s until
+  none waits, and is refused otherwise. One that begins to wait during the switch fails with *ENOLCK*. A waiting open begins
+  again, with a new place and its whole timeout, and a blocked read gets *EINTR*. Later upgrades and crashes disturb no wait.
 - Before Linux 5.6 a restart of the server can release a lock whose only descriptor is being passed
   through a socket.
 

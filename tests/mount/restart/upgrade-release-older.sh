@@ -8,15 +8,19 @@ hold holder x
 queue waiter x
 exec 9>"$M/run/x"
 flock 9
-flock "$M/run/x" touch early 2>said 9>&- &
+flock "$M/run/x" true 9>&- &
 early=$!
 wait_until 5 lib_waits $early run%2Fx || fail "flock does not wait"
+
+"$NEW/loktfs" --upgrade "$M" 2>said && fail "the upgrade goes on while flock waits"
+told 'a process waits in flock'
+flock -u 9
+wait $early || fail "flock fails"
+flock 9
 
 upgrade
 # shellcheck disable=SC2154 # queue sets it
 wait_until 5 lib_waits "$waiter" x || fail "the open does not wait again"
-wait_until 5 lib_dead $early || fail "flock gets no answer"
-told 'No locks available'
 
 # From here on the requests are kept.
 flock "$M/run/x" true 9>&- &
