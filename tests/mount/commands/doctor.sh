@@ -32,7 +32,7 @@ supervisor=$(jq .daemon.supervisor_pid "$M/status.json")
 says "^ok +supervisor +it is pid $supervisor, of uid $(id -u)$"
 says '^ok +version +lokt and loktfs are [0-9.]+ \([^)]+\)$'
 says '^ok +timeout '
-says '^(ok|warn) +kernel +Linux '
+says '^(ok|note) +kernel +Linux '
 says '^ok +clock '
 says '^(ok|warn) +ntp '
 says "^ok +state +only the daemon can write to $S"

@@ -113,7 +113,8 @@ static void kernel_check(struct doctor *doctor)
 		doctor_add(doctor, LEVEL_OK, "kernel", "", "Linux %.64s reports how a holder ended",
 			name.release);
 	else
-		doctor_add(doctor, LEVEL_NOTE, "kernel", "",
+		doctor_add(doctor, LEVEL_NOTE, "kernel",
+			"locks are released all the same; use Linux 6.15 or later for the reason",
 			"Linux %.64s may not report how a holder ended", name.release);
 }
 
