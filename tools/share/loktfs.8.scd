@@ -254,7 +254,7 @@ or freeze. Reading and releasing work. A removal that is the first to find the l
 :  nothing
 |  The disk is full, or out of inodes or quota
 :  keeps granting locks. It writes the log over its reserve, and then over its oldest history. Writes to
-   files fail. See _lokt_log_disk_full_ and _lokt_log_dropped_bytes_total_ in *metrics*
+   files fail
 :  *recover* with _disk-full_ and the bytes given up; there is a message
 |  The disk is read-only, or it is full and the state has outgrown the reserve, or there is no log yet
 :  grants no locks (*EIO*) until there is space, then continues by itself. Damaged files stay where
@@ -448,7 +448,8 @@ _state_/new.jsonl
 _state_/reserve._number_
 	Space for the log on a full disk. A backup can leave these files out. A log file that was written
 	in such space ends with blanks until the disk has room again. A copy-on-write file system such as
-	Btrfs or ZFS cannot guarantee this space.
+	Btrfs or ZFS cannot guarantee this space. In *metrics*, _lokt_log_disk_full_ is 1 while it is in
+	use, and _lokt_log_dropped_bytes_total_ counts the history that was given up.
 
 _state_/lock
 	The lock of the daemon that uses the directory. It names the last mount point.
