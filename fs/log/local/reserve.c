@@ -109,12 +109,18 @@ int reserve_renew(struct disk *disk)
 		disk, disk->fd, last->size, least(last->checkpoint, last->size), &reserve->room);
 }
 
+/* The last file may be a short one. The log can do without it if it has two long ones to alternate between. */
 bool reserve_fits_more(const struct disk *disk)
 {
 	const struct segment *last = disk->count ? disk_last(disk) : NULL;
+	const uint64_t need = last ? 2 * (last->checkpoint + disk->reserve.margin) : 0;
+	unsigned fitting = 0;
 
-	return last &&
-		(!last->length || 2 * (last->checkpoint + disk->reserve.margin) <= last->length);
+	if (last && (!last->length || last->length >= need))
+		return true;
+	for (size_t i = 0; i < disk->count && fitting < 2; i++)
+		fitting += segment_length(&disk->segments[i]) >= need;
+	return fitting == 2;
 }
 
 void reserve_report(struct disk *disk, uint64_t dropped)

@@ -47,7 +47,10 @@ grants 800 "$S/ballast"
 same "the metric" 1 "$(metric disk_full)"
 [ "$(metric dropped_bytes_total)" -gt 0 ] || fail "no history was given up"
 check "the log says so" happened '.event == "recover" and (.detail // "" | test("^disk-full,dropped_bytes=[1-9]"))'
-check "a new lock file" flock -n "$M/run/new" true
+for i in {1..20}; do # the log passes through its short first file too
+	grants 30 "$S/ballast"
+	check "a new lock file" flock -n "$M/run/new$i" true
+done
 flock -u 7
 lokt_die
 check "an unlock survives a crash" flock -n "$M/run/unlocked" true
