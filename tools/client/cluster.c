@@ -89,6 +89,12 @@ int64_t host_left_ms(const cJSON *host)
 	return left > 0 ? left : 0;
 }
 
+bool cluster_is_unread(const cJSON *cluster)
+{
+	return json_is(cluster, "state", "loading") ||
+		(json_is(cluster, "state", "ended") && json_int(cluster, "revision", 0) == 0);
+}
+
 bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster)
 {
 	const char *trouble = json_text(cluster, "trouble");
@@ -99,7 +105,7 @@ bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster)
 	duration_spell(age, json_int(cluster, "age_ms", 0));
 	snprintf(
 		out, CLUSTER_TEXT, "this host is not serving (%.16s)", json_text(cluster, "state"));
-	if (!json_is(cluster, "state", "loading"))
+	if (!cluster_is_unread(cluster))
 		text_append(out, CLUSTER_TEXT, ", and its state is %s old", age);
 	if (*trouble)
 		text_append(out, CLUSTER_TEXT, ": %s", trouble);

@@ -33,6 +33,9 @@ const cJSON *cluster_host(const cJSON *cluster, int64_t id);
 /* Returns the time until the session of a host ends, if the host stays silent. */
 int64_t host_left_ms(const cJSON *host);
 
+/* Returns true if this host has not read the state from etcd, also if it has ended before that. */
+bool cluster_is_unread(const cJSON *cluster);
+
 /* Writes why this host does not serve, and how old its state is. Returns false if it serves, or `cluster` is NULL. */
 bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster);
 

@@ -171,7 +171,7 @@ static void unlogged_say(const struct mount *mount, const char *names)
 {
 	cJSON *cluster = cluster_read(mount);
 
-	if (json_is(cluster, "state", "loading"))
+	if (cluster_is_unread(cluster))
 		say("%s: this host has not read the cluster's state from etcd yet; run lokt doctor",
 			names);
 	else if (cluster)

@@ -65,3 +65,17 @@ finished $guard $leaser $locker
 check "the job has run" test -e guarded
 same "the file" data "$(<a/files/f)"
 expect 'open EAGAIN' open:rw:a/locks/kept@try
+let_go "$waiter"
+
+# etcd comes back without the cluster. The waits end, and no message claims a state or a change.
+lokt_started
+lokt_stop
+etcd_kill 0
+lokt_start "bg,cluster=test,host=a,$ETCD_OPTIONS"
+take waiter x
+rm -r "$T/etcd.0/member"
+etcd_resume 0
+wait_until 30 lib_opened "$waiter" EIO || fail "the wait does not end: $(said "$waiter")"
+code 1 status
+told 'etcd has no such cluster'
+refute "a false claim" grep 'may still take effect\|its state is' "$T/said"
