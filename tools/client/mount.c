@@ -78,6 +78,9 @@ void mount_failure_say(const struct mount *mount, int err)
 		say("permission denied: %s was mounted without -o allow_other, or a parent "
 		    "directory is closed",
 			mount->root);
+	} else if (err == EROFS) {
+		say("the mount is read-only here; in a systemd unit, add ReadWritePaths=%s",
+			mount->root);
 	} else {
 		remount_advise(text, mount->root, false);
 		say("%s is not a lokt mount; %s", mount->root, text);

@@ -198,11 +198,8 @@ static int trouble_say(const struct mount *mount, const char *names, int err)
 		say("%s: the hold expired before it could be used; use a longer TTL", names);
 		break;
 	case EOPNOTSUPP: why_say(mount, names, err); break;
-	case EROFS:
-		say("%s: the mount is read-only here; in a systemd unit, add ReadWritePaths=%s",
-			names, mount->root);
-		break;
 	case ESHUTDOWN: say("%s: the daemon is stopping", names); break;
+	case EROFS:
 	case ENOTCONN:
 	case ECONNABORTED: mount_failure_say(mount, err); break;
 	default: say("%s: the mount refused the request: %s", names, strerror(err));

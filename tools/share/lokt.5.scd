@@ -342,7 +342,7 @@ grant has ended. *EPERM*: it is a lease, a hold of another host, or one that the
 A read-only view of the mount, as under systemd's *DynamicUser=* or *ProtectSystem=strict*, allows no
 write. A lock can still be opened for reading. *ioctl*(2) with _\_IOW('L', 0xe1, char[320])_ then does
 what a write of that text does, on the hold or on *renew*. *lokt guard* and *lokt renew* use it. Leases,
-freezes and breaks need *ReadWritePaths=*.
+freezes, breaks and *lokt export* need *ReadWritePaths=*.
 
 # FREEZES
 
@@ -603,7 +603,8 @@ skips what is gone. All this is about *read*(2). *sendfile*(2) ends at the size 
 Offset 0 of *audit.jsonl* is the oldest line that was kept at the open. The size that *fstat*(2) shows
 counts from there and only grows, so *tail -f* and *tail -F* follow the log. The size that *stat*(2)
 shows for the path shrinks when old lines are deleted. A program that reopens the file must therefore
-find its place by *seq*, or read *audit*.
+find its place by *seq*, or read *audit*. Give a container the whole mount: through a bind mount of this
+file alone, opens that overlap share the offsets and the size of the first.
 
 ## The hash chain
 

@@ -17,4 +17,6 @@ check "its TTL is renewed" inside "$LOKT" guard long --ttl 3s -- sh -c \
 check "a job renews by name" inside "$LOKT" guard named --ttl 1m -- "$LOKT" renew named --ttl 1h
 inside "$LOKT" lock lease 1m 2>"$T/said" && fail "a lease is taken"
 check "the refusal names the remedy" grep -q "ReadWritePaths=$M" "$T/said"
+inside "$LOKT" export 2>"$T/said" && fail "an export is made"
+told "ReadWritePaths=$M"
 check "a write renews as before" "$LOKT" guard outside --ttl 1m -- "$LOKT" renew outside
