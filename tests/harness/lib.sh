@@ -227,6 +227,18 @@ same() {
     got:    $3"
 }
 
+# keeps_exits: the kernel still reports how a process ended after its parent has reaped it, as Linux does from 6.15 on.
+keeps_exits() {
+	printf '6.15\n%s\n' "$(</proc/sys/kernel/osrelease)" | sort -CV
+}
+
+# same_end DESCRIPTION WANTED GOT: same, for texts with the reason of a prune. Without keeps_exits, "unknown" may stand
+# for "exited" and for "killed" with its signal.
+same_end() {
+	local blur='s/killed( [0-9]+)?|exited/unknown/g; s/ null//g; s/ +/ /g; s/ $//'
+	[[ $3 = *unknown* ]] && ! keeps_exits && [ "$(sed -E "$blur" <<<"$2")" = "$(sed -E "$blur" <<<"$3")" ] || same "$@"
+}
+
 # within DESCRIPTION LOW HIGH NUMBER
 within() {
 	(($2 <= $4 && $4 <= $3)) || fail "$1: $4 is not within $2..$3"

@@ -13,7 +13,7 @@ done
 hold holder x
 same "the holder is known" "$holder" "$(status x .holder.pid)"
 die KILL "$holder"
-same "and how it ended" "auto-prune killed 9" \
+same_end "and how it ended" "auto-prune killed 9" \
 	"$(events '.name == "x"' | tail -n 1 | jq -r '"\(.event) \(.reason) \(.signal)"')"
 "$CROWD" churn 1 1000 "$L" >"$T/churn" || fail "$(cat "$T/churn")"
 cat "$M/audit.jsonl" >"$T/log"

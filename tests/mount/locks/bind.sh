@@ -32,7 +32,7 @@ granted "$next"
 check "the child runs" runs "$child"
 same "and has the descriptor" "/locks/x@bind=pid" \
 	"$(readlink "/proc/$child/fd/9" | sed 's|.*\(/locks/\)|\1|')"
-same "how it ended" "auto-prune killed 9 $opener" "$(ends x)"
+same_end "how it ended" "auto-prune killed 9 $opener" "$(ends x)"
 # What the child has is a lost hold; its end is nobody's.
 echo go >"$T/go"
 wait_until 5 grep -q refused "$T/child" || fail "the child writes: $(cat "$T/child")"
@@ -47,7 +47,7 @@ same "and only then it is free" 2 "$(ends x | wc -l)"
 child=$(bash -c 'exec 9>"$1"; sleep 60 >/dev/null 2>&1 & echo $!' bash "$L/y@bind=pid")
 wait_until 5 state_is y free || fail "held though its opener has exited"
 check "the child runs" runs "$child"
-[[ $(ends y) = 'auto-prune exited '* ]] || fail "how it ended: $(ends y)"
+same_end "how it ended" "auto-prune exited" "$(ends y | cut -d' ' -f1,2)"
 kill -KILL "$child"
 
 # As long as the opener lives, it is the last descriptor that counts.

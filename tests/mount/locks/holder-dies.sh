@@ -17,7 +17,7 @@ for signal in KILL TERM ABRT; do
 	ulimit -c 0
 	die $signal "$holder" 2>/dev/null
 	granted "$next"
-	same "how it ended" "auto-prune killed $(kill -l $signal) $holder" "$(ends "$name")"
+	same_end "how it ended" "auto-prune killed $(kill -l $signal) $holder" "$(ends "$name")"
 	same "the order in the log" "acquire auto-prune acquire" \
 		"$(events '.name == $n' --arg n "$name" | jq -s -r '[.[].event] | join(" ")')"
 	check "the tokens belong together" jq -s -e --arg n "$name" '[.[] | select(.name == $n)]
@@ -30,7 +30,7 @@ bash -c 'exec 9>"$1"; exit 3' bash "$L/exited" &
 holder=$!
 wait $holder
 wait_until 5 state_is exited free || fail "still held"
-same "how it ended" "auto-prune exited  $holder" "$(ends exited)"
+same_end "how it ended" "auto-prune exited  $holder" "$(ends exited)"
 
 # Closes in order: no prune.
 bash -c 'exec 9>"$1"; exec 9>&-; "$TRY" "settle:$1"; exit 3' bash "$L/closed" &
@@ -38,7 +38,7 @@ holder=$!
 wait $holder
 same "how it ended" "release   $holder" "$(ends closed)"
 
-# Many at once, each reaped as soon as it dies: nothing unknown.
+# Many at once, each reaped as soon as it dies: nothing unknown, where the kernel keeps exit codes.
 pids=()
 for ((i = 0; i < 24; i++)); do
 	hold pid "many$i"
@@ -50,7 +50,7 @@ prunes() {
 	count '.event == "auto-prune" and (.name | startswith("many"))'
 }
 wait_until 5 eval '[ "$(prunes)" = 24 ]' || fail "24 died, $(prunes) pruned"
-same "all by signal 9" 24 "$(count '.reason == "killed" and .signal == 9
+! keeps_exits || same "all by signal 9" 24 "$(count '.reason == "killed" and .signal == 9
 	and (.name | startswith("many"))')"
 
 # The server reads a close and the next request together. Only an open by the holder itself shows that it lives.
@@ -67,9 +67,9 @@ stalled() {
 stalled again 'exec 8>&-; exec 6>"$1"; kill -KILL $$'
 kill -CONT "$D"
 wait $holder 2>/dev/null
-same "closed, opened again and killed" "release   $holder"$'\n'"auto-prune killed 9 $holder" "$(ends again)"
+same_end "closed, opened again and killed" "release   $holder"$'\n'"auto-prune killed 9 $holder" "$(ends again)"
 stalled other 'kill -KILL $$'
 : <"$L/again" &
 kill -CONT "$D"
 wait $holder $! 2>/dev/null
-same "killed with another file open" "auto-prune killed 9 $holder" "$(ends other)"
+same_end "killed with another file open" "auto-prune killed 9 $holder" "$(ends other)"

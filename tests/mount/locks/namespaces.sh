@@ -19,7 +19,7 @@ same "who it is, seen from here" "$inner alive" \
 queue next below
 kill -KILL "$inner"
 granted "$next"
-same "how it ended" "auto-prune killed 9" \
+same_end "how it ended" "auto-prune killed 9" \
 	"$(events '.name == "below" and .event == "auto-prune"' | jq -r '"\(.event) \(.reason) \(.signal)"')"
 let_go "$next"
 wait $outer 2>/dev/null

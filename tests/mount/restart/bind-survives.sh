@@ -26,6 +26,6 @@ lokt_die
 same "it holds" "$bound" "$(status b .holder.pid)"
 die KILL "$bound"
 wait_until 5 state_is b free || fail "held though its process died"
-same "which is why" killed "$(events '.name == "b" and .event == "auto-prune"' | jq -r .reason)"
+same_end "which is why" killed "$(events '.name == "b" and .event == "auto-prune"' | jq -r .reason)"
 die KILL $last
 let_go "${holders[@]:1}"

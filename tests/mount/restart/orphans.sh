@@ -33,7 +33,7 @@ for end in kill stop unmount; do
 	exec 5>&-
 	granted "$first" "$second" "$third"
 	# Between its close and its exit `alive` may be seen to run.
-	same "$end: how they end" "auto-prune exited|auto-prune unknown|release" \
+	same_end "$end: how they end" "auto-prune exited|auto-prune unknown|release" \
 		"$(ends "alive.$end" | sed 's/^release$/auto-prune exited/')|$(ends "work.$end")|$(ends "copied.$end")"
 	let_go "$first" "$second" "$third"
 done
