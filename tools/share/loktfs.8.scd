@@ -70,6 +70,7 @@ Durations are as in *lokt*(5).
 	How much history to keep, in bytes or with K, M, G. Default: _256M_.
 	The log stops growing earlier if less than 16M or a sixteenth of the disk is free, whichever
 	is smaller. Its reserve comes on top: 6M to 18M, more for a large state, less for a small _SIZE_.
+	With a _SIZE_ below 512K, many grants at one moment can exceed it on a full disk and get *EIO*.
 	Deleted files that readers of *audit.jsonl* have not finished may take twice as much again, or
 	8M. They are dropped when the disk has less than _SIZE_ free, and when the server restarts.
 
