@@ -544,6 +544,7 @@ Do not add settings that give the unit its own mount namespace, such as *Private
 cluster also needs etcd 3.4 to 3.6, and has been tried with 3.4 and 3.5. Older kernels lack some of
 what *loktfs* uses:
 
+- Before Linux 6.15 the *reason* of an *auto-prune* is _unknown_ if the holder's parent reaps it before the server looks.
 - Before Linux 6.9, version 0.1.0 cannot hand over a waiting *flock* or *fcntl*. So an upgrade from it waits up to 4 s until
   none waits, and is refused otherwise. One that begins to wait during the switch fails with *ENOLCK*. A waiting open begins
   again, with a new place and its whole timeout, and a blocked read gets *EINTR*. Later upgrades and crashes disturb no wait.
