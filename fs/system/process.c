@@ -193,7 +193,12 @@ static int32_t group_of(int32_t tid)
 
 	if (fd >= 0)
 		close(fd);
-	return told ? (int32_t)info.tgid : proc_group(tid);
+	if (told)
+		return (int32_t)info.tgid;
+	if ((fd = pidfd_open(tid, 0)) < 0) /* only a process's first thread has such a pidfd */
+		return proc_group(tid);
+	close(fd);
+	return tid;
 }
 
 struct process *process_get(int32_t tid)

@@ -75,7 +75,8 @@ wait $one $two
 as_user "$T/bin/lokt-try" "open:rw:$L/x" sleep:60000 >"$T/holds" &
 wait_until 10 state_is x held || fail "another user gets no lock"
 die KILL $!
-wait_until 10 happened '.name == "x" and .reason == "killed" and .owner == "nobody"' ||
+keeps_exits && reasons='"killed"' || reasons='"killed", "unknown"'
+wait_until 10 happened '.name == "x" and (.reason | IN('"$reasons"')) and .owner == "nobody"' ||
 	fail "who died? $(events '.name == "x"')"
 as_user "$T/bin/lokt-try" "open:rw:$L/x" sleep:60000 >"$T/holds" &
 wait_until 10 state_is x held || fail "not again"

@@ -76,7 +76,7 @@ misses PAUSED
 check "and goes on" wait_until 10 more_than "$before"
 press k
 sees 'killed +1'
-sees 'auto-prune killed'
+if keeps_exits; then sees 'auto-prune killed'; else sees auto-prune; fi
 press f
 sees 'FROZEN [0-9]+\.[0-9] s'
 sees "frozen +yes by $(id -un)"
