@@ -155,7 +155,7 @@ class Fault:
     def break_lock(self) -> None:
         """Breaks the locks on files, wherever they are held."""
         host = self.host()
-        for lock in host.status()["locks"]:
+        for lock in host.status()["locks"] or []:
             if lock["name"].startswith("files/") and lock["holder"]:
                 host.diary.write("break")
                 with contextlib.suppress(RuntimeError):  # the hold may have ended

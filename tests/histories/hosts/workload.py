@@ -57,7 +57,7 @@ def observe(host: Host, path: str) -> None:
             cluster = status["cluster"]
             own = [each["id"] for each in cluster["hosts"] if each["self"] and each["state"] != "gone"]
             session = f"{cluster['epoch']}.{own[-1]}" if own and cluster["state"] in ("serving", "stalled") else None
-            queues = [[f"{waiter['pid']}:{waiter['owner']}" for waiter in lock["waiters"]] for lock in status["locks"]]
+            queues = [[f"{waiter['pid']}:{waiter['owner']}" for waiter in lock["waiters"]] for lock in status["locks"] or []]
             out.write(json.dumps([host.name, begun, time.monotonic_ns(), cluster["state"], session, queues]).encode() + b"\n")
 
 
