@@ -18,6 +18,9 @@ for round in {1..16}; do
 	((round != 12)) || upgrade
 	cat <&8 >>"$T/read"
 done
+# The last close may be logged after the program has ended.
+wait_until 5 state_is own-0 free || fail "the lock stays held"
+cat <&8 >>"$T/read"
 check "a new open" wait_until 5 size_agrees
 [ "$(head -n 1 "$M/audit.jsonl" | jq .seq)" -gt 1 ] || fail "nothing was deleted"
 check "the old reader got one chain" "$NEW/lokt" audit verify "$T/read"
