@@ -16,7 +16,7 @@ rejected() {
 
 # asks PID: the process waits for the server, which has read its request.
 asks() {
-	wait_until 5 eval "stat -f '$M' && grep -q 'request_wait\|fuse' /proc/$1/wchan" || fail "$1 does not wait"
+	wait_until 5 eval "stat -f '$M' && grep -q 'request_wait\|fuse' /proc/$1/wchan" || fail "$1 does not wait: $(cat "/proc/$1/wchan" said)"
 	"$TRY" "settle:$M"
 }
 
