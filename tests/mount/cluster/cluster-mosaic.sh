@@ -30,14 +30,16 @@ caught() {
 
 # survives NAME HOST FAULT [FLAG…]: the command FAULT strikes while a worker of the host has the lock.
 survives() {
+	local delay=15
 	name=$1 holder=
 	on "$2"
 	until [ "$holder" ]; do
-		"$LOKT" demo mosaic "${mounts[@]}" "${small[@]}" --dir "$T/$name" --name "$name" --ttl 1m --chunk-delay 15ms \
+		"$LOKT" demo mosaic "${mounts[@]}" "${small[@]}" --dir "$T/$name" --name "$name" --ttl 1m --chunk-delay ${delay}ms \
 			"${@:4}" </dev/null >"$T/out" 2>&1 &
 		run=$!
 		wait_until 10 caught "$2" || fail "$name does not begin: $(<"$T/out")"
 		[ "$holder" ] || wait "$run" || fail "$name: $(<"$T/out")"
+		delay=$((delay * 3)) # a slow machine needs longer to catch a holder
 	done
 	$3
 	kill -CONT "$holder"

@@ -26,7 +26,8 @@ def counting(path, point):
     shell(f"dying {point} 1 {7 if point[0] == 'a' else 15}")
     for process, lock in zip(processes, KINDS):
         process.start(f"count({lock}, {at(path)!r}, {T + '/inside'!r}, 6)")
-    signals = itertools.cycle([SIGUSR1, SIGUSR2])
+    # The signals end, since on a slow machine they alone could fill each server's short life.
+    signals = itertools.chain([SIGUSR1, SIGUSR2] * 1500, itertools.repeat(0))
     until(lambda: all([process.signal(next(signals)).has_result() for process in processes]))
     for process in processes:
         process.gets()
