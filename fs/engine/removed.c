@@ -78,11 +78,19 @@ static void removed_drop(struct host *host, struct node *node)
 		files->drop(host, number, run);
 }
 
+static bool has_too_many_closed(const struct host *host)
+{
+	const struct node_load *load = &host->removed.closed_load;
+
+	return (load->count > 1 && load->kib > REMOVED_CLOSED_KIB) ||
+		(load->count > 0 && !load_fits(host, load, 0, 0));
+}
+
 void removed_trim(struct host *host, bool all)
 {
 	struct node_keep *keep = &host->removed;
 
-	while (keep->closed_load.count > 0 && (all || !load_fits(host, &keep->closed_load, 0, 0)))
+	while (all ? keep->closed_load.count > 0 : has_too_many_closed(host))
 		removed_drop(host, container_of(keep->closed.next, struct node, kept.link));
 }
 

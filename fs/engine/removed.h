@@ -16,6 +16,9 @@
 /* The most files that are kept closed, and the most that are kept open. Each group may also have as many KiB as max_space. */
 #define REMOVED_MAX 4096
 
+/* The most KiB in closed files, unless it is one file. The kernel may never forget those that another host has removed. */
+#define REMOVED_CLOSED_KIB (32 * 1024)
+
 /* Added to the number of a removed file, this is the number of its copy in fs/store/contents.h. */
 #define REMOVED_COPY (1ULL << 46)
 

@@ -392,7 +392,7 @@ A file has at most 1 MiB (*EFBIG*). All files together have at most 64 MiB, and 
 *loktfs*(8) change that.
 
 A removed or replaced file stays for a process that has already resolved its path, and counts towards no
-user's limit. The daemon keeps the last 4096 such files, up to *max_space*. If one is dropped, or is not open
+user's limit. The daemon keeps the last 4096 such files, up to 32 MiB and *max_space*. If one is dropped, or is not open
 when the server restarts, a descriptor made with *O_PATH* gets *ESTALE*; so does a removed folder. A read of
 any folder from its start lists the present names.
 

@@ -31,3 +31,21 @@ used = sum(entry.stat().st_size for entry in os.scandir(contents))
 assert used < 4 * os.statvfs(os.path.dirname(path)).f_blocks * 1024, used
 END
 wait_until 10 no_strays || fail "contents are left: $(ls "$S/contents")"
+
+lokt_stop
+lokt_start max_space=1G,max_file_size=64M
+check "large closed files go early, but for the last" python3 - "$R/big" <<'END'
+import errno, os, sys
+paths = []
+for size in 20 << 20, 40 << 20:
+    with open(sys.argv[1], "wb") as file:
+        file.truncate(size)
+    paths.append(os.open(sys.argv[1], os.O_PATH))
+    os.unlink(sys.argv[1])
+assert os.fstat(paths[1]).st_size == 40 << 20
+try:
+    os.open(f"/proc/self/fd/{paths[0]}", os.O_RDONLY)
+    sys.exit("both are kept")
+except OSError as error:
+    assert error.errno == errno.ESTALE, error
+END
