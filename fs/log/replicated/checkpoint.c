@@ -15,8 +15,8 @@
 #define NO_HISTORY (1ULL << 62) /* a revision that etcd never reaches */
 #define LEAST_PART 256          /* bytes */
 #define SMALL_PARTS                                                                                \
-	32 /* a segment has parts of down to this fraction of the size, since commits queue behind them */
-#define FEW_PARTS 64 /* only a segment with more has larger ones */
+	16 /* a segment has parts of down to this fraction of the size, since commits queue behind them */
+#define FEW_PARTS 256 /* only a segment with more has larger ones */
 
 static void mark_write(const struct mark *mark, char *text)
 {
