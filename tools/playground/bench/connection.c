@@ -15,14 +15,16 @@
 
 #define LENGTH_HEADER "\r\nContent-Length:"
 
+#define PROTOCOL "HTTP/1.1 "
+
 enum { BUFFER_SIZE = 2 * PAYLOAD_MAX };
 
 static int poller;
-static char key_header[320];
+static char heads[NODES][384]; /* all of a request from its path to the headers of a body */
 
 bool connections_init(void)
 {
-	char path[PATH_MAX], key[256];
+	char path[PATH_MAX], key[256], key_header[320] = "";
 	FILE *file = fopen(board_path(path, "key"), "re");
 
 	if (file) {
@@ -30,6 +32,9 @@ bool connections_init(void)
 			snprintf(key_header, sizeof(key_header), "X-Playground-Key: %s\r\n", key);
 		fclose(file);
 	}
+	for (int node = 0; node < NODES; node++)
+		snprintf(heads[node], sizeof(heads[node]), " HTTP/1.1\r\nHost: localhost:%d\r\n%s",
+			board->nodes[node].port, key_header);
 	return (poller = epoll_create1(EPOLL_CLOEXEC)) >= 0;
 }
 
@@ -95,16 +100,15 @@ void connection_send(struct connection *connection, int node, const char *method
 		fail(connection, REPLY_LOST);
 		return;
 	}
-	connection->request_size = (size_t)snprintf(connection->request, BUFFER_SIZE,
-		"%s /api/items%s HTTP/1.1\r\nHost: localhost:%d\r\n%s", method, path,
-		board->nodes[node].port, key_header);
-	if (*body)
-		connection->request_size +=
-			(size_t)sprintf(connection->request + connection->request_size,
-				"Content-Type: application/json" LENGTH_HEADER " %zu\r\n",
-				connection->body_sent);
-	connection->request_size +=
-		(size_t)sprintf(connection->request + connection->request_size, "\r\n%s", body);
+	char *end = stpcpy(stpcpy(stpcpy(connection->request, method), " /api/items"), path);
+
+	end = stpcpy(end, heads[node]);
+	if (*body) {
+		end = stpcpy(end, "Content-Type: application/json" LENGTH_HEADER);
+		end += sprintf(end, " %zu\r\n", connection->body_sent);
+	}
+	end = stpcpy(stpcpy(end, "\r\n"), body);
+	connection->request_size = (size_t)(end - connection->request);
 	transmit(connection);
 }
 
@@ -141,7 +145,8 @@ static void receive(struct connection *connection)
 		if (!connection->reply_size)
 			head_parse(connection);
 	} while (!connection->reply_size || connection->received < connection->reply_size);
-	if (sscanf(connection->head, "HTTP/1.1 %3d", &connection->status) != 1)
+	if (strncmp(connection->head, PROTOCOL, strlen(PROTOCOL)) != 0 ||
+		(connection->status = atoi(connection->head + strlen(PROTOCOL))) <= 0)
 		fail(connection, REPLY_LOST);
 }
 

@@ -2,6 +2,7 @@
 #include "fixture.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/duration.h"
 #include "playground/nodes/board.h"
@@ -22,7 +23,7 @@ void fixture_send(struct connection *connection, int node, enum operation operat
 			"{\"id\":\"%s\",\"name\":\"Benchmark %u\",\"description\":\"%s\"}",
 			path + 1, item, payload);
 	if (operation == OP_WRITE)
-		snprintf(body, sizeof(body), "{\"description\":\"%s\"}", payload);
+		strcpy(stpcpy(stpcpy(body, "{\"description\":\""), payload), "\"}");
 	connection_send(
 		connection, node, methods[operation], operation == OP_CREATE ? "" : path, body);
 }

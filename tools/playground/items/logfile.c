@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "memory.h"
+#include "scratch.h"
 
 #define LINES ".jsonl"
 #define DRAFT ".draft"
@@ -140,7 +141,9 @@ int logfile_read(struct logfile *log,
 			return errno;
 		for (; (end = memchr(line, '\n', (size_t)(data + len - line))); line = end + 1) {
 			*end = '\0';
+			scratch_begin();
 			line_read(log, line, each, context);
+			scratch_end();
 		}
 		/* No node writes a line that fills the buffer, so such bytes are skipped. */
 		log->offset += line == data && len == sizeof(data) ? len : line - data;

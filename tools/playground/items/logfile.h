@@ -39,7 +39,7 @@ int logfile_open(struct logfile *log, const char *name);
 void logfile_close(struct logfile *log);
 
 /* Calls `each` for every whole line that is new, up to the first seal. `json` is NULL if the line is none.
- * Only one thread at a time may read logs. */
+ * `each` must keep nothing that cJSON allocates. Only one thread at a time may read logs. */
 int logfile_read(struct logfile *log,
 	void (*each)(void *context, const char *line, const cJSON *json), void *context);
 

@@ -17,8 +17,7 @@
 #include "playground/nodes/view.h"
 #include "playground/web/thread.h"
 
-#define SHARE_BYTES (LOGFILE_APPEND_MAX / NODES) /* more lines are worth a commit of their own */
-#define ROUND_US 5000                            /* the longest wait for more nodes */
+#define ROUND_US 5000   /* the longest wait for more nodes */
 #define SHUN_US 2000000 /* a scribe that has failed is not asked for so long */
 
 struct round {
@@ -62,7 +61,7 @@ static void round_end(struct round *round)
 
 static void round_add(struct round *round)
 {
-	char bytes[ITEM_ID_SIZE + SHARE_BYTES];
+	char bytes[ITEM_ID_SIZE + SCRIBE_SHARE];
 	struct sockaddr_un sender;
 	socklen_t size = sizeof(sender);
 	const ssize_t len =
@@ -147,7 +146,7 @@ enum scribing scribe_ask(const struct logfile *log, const char *lines, size_t le
 	bool sent;
 	int err;
 
-	if (leader < 0 || len > SHARE_BYTES || monotonic_us() < shunned_us)
+	if (leader < 0 || len > SCRIBE_SHARE || monotonic_us() < shunned_us)
 		return SCRIBE_UNASKED;
 	if (leader != scribe) {
 		if (outlet >= 0)

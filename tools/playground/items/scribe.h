@@ -16,6 +16,9 @@ enum scribing {
 /* The longest wait for the scribe, and then for its lines. */
 #define SCRIBE_WAIT_US 100000
 
+/* The most bytes that the scribe takes from one node at a time. */
+#define SCRIBE_SHARE (LOGFILE_APPEND_MAX / WEB_NODES)
+
 /* Starts this node's scribe. Returns false after printing why. */
 bool scribe_start(const struct web_options *options);
 

@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -16,6 +17,7 @@
 #define TRIES_MAX 20
 #define AFRESH_MAX 2
 #define REQUEST_MAX (64 * 1024) /* bytes of a batch with the largest request that model.c allows */
+#define SMALL_LINE 256          /* bytes */
 #define LOOK_US 100
 #define TAG_AT 24 /* the last group of a UUID is random enough */
 
@@ -136,6 +138,14 @@ static int lines_commit(const char *lines, size_t len)
 	return *items.successor ? 0 : err ? err : read_err;
 }
 
+/* Returns true if the batch may grow to `len` bytes by one more line. Only small requests are worth a commit for each node.
+ * Large ones would outrun the snapshots, and the files would pile up. */
+static bool batch_takes(size_t len)
+{
+	return batch.count == 0 || len <= SCRIBE_SHARE ||
+		len <= MIN((size_t)batch.count * SMALL_LINE, LOGFILE_APPEND_MAX);
+}
+
 /* The leading newline ends any unfinished line that another program has left. */
 static int append(void)
 {
@@ -147,8 +157,8 @@ static int append(void)
 	model_now(now);
 	sprintf(batch.head, "{\"op\":\"batch\",\"at\":\"%s\",\"tag\":\"%s\"}", now, tag + TAG_AT);
 	end = lines + sprintf(lines, "\n%s\n", batch.head);
-	for (const struct pending *at = STAILQ_FIRST(queue); at &&
-		(!batch.count || (size_t)(end - lines) + strlen(at->line) < LOGFILE_APPEND_MAX);
+	for (const struct pending *at = STAILQ_FIRST(queue);
+		at && batch_takes((size_t)(end - lines) + strlen(at->line) + 1);
 		at = STAILQ_NEXT(at, link), batch.count++)
 		end = stpcpy(stpcpy(end, at->line), "\n");
 	writing = true;

@@ -42,7 +42,7 @@ static void item_free(void *item)
 
 static size_t cost_of(const struct version *version)
 {
-	return strlen(version->json) + LINE_OVERHEAD;
+	return version->len + LINE_OVERHEAD;
 }
 
 static void item_drop_oldest(struct table *table, struct item *item)

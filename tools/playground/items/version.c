@@ -39,11 +39,14 @@ struct version *version_new(const struct version *head, const cJSON *set, const 
 		}
 		end = stpcpy(stpcpy(stpcpy(end, ",\""), fields[i].name), "\":");
 		end = stpcpy(end, values[i] ? values[i] : fields[i].fallback);
-		free(values[i]);
+		cJSON_free(values[i]);
 	}
 	version->starts[VERSION_FIELDS] = (size_t)(end - version->json);
-	sprintf(end, ",\"created_at\":\"%s\",\"updated_at\":\"%s\",\"version\":%lld}",
-		head->created, head->updated, head->number);
+	end = stpcpy(stpcpy(end, ",\"created_at\":\""), head->created);
+	end = stpcpy(stpcpy(end, "\",\"updated_at\":\""), head->updated);
+	end = stpcpy(end, "\",\"version\":");
+	end += sprintf(end, "%lld}", head->number);
+	version->len = (size_t)(end - version->json);
 	return version;
 }
 

@@ -17,6 +17,7 @@ struct version {
 	char created[ITEM_TIME_SIZE];
 	char updated[ITEM_TIME_SIZE];
 	size_t starts[VERSION_FIELDS + 1]; /* in `json`: of each field, and of the rest */
+	size_t len;                        /* of `json` */
 	char json[];
 };
 

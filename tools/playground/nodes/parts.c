@@ -33,7 +33,8 @@ static void etcd_environment(void)
 			i++;
 	}
 	setenv("GOGC", "400", 1);
-	setenv("GOMEMLIMIT", "300MiB", 1);
+	/* etcd keeps its last 6,000 commits, about 200 MiB. Close to this limit it only collects garbage. */
+	setenv("GOMEMLIMIT", "350MiB", 1);
 	/* Commits wait for each step of a compaction. An etcd without this setting ignores it. */
 	setenv("ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT", "200", 1);
 	setenv("GOMAXPROCS", "1", 1); /* three members share the CPUs, and idle threads spin */

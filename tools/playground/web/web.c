@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "page.h"
+#include "playground/items/scratch.h"
 #include "request.h"
 #include "router.h"
 #include "site.h"
@@ -195,6 +196,7 @@ int web_main(const struct web_options *options)
 		files.rlim_cur = files.rlim_max;
 		setrlimit(RLIMIT_NOFILE, &files);
 	}
+	scratch_init();
 	site_start(options);
 	if (options->address && (outer = listen_on(options->address, options->port)) < 0)
 		return EXIT_FAILURE;
