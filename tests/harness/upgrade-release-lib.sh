@@ -33,6 +33,11 @@ served_by() {
 	done
 }
 
+# release_hands_over: the kernel resends the requests that the release has left. upgrade-release-older.sh is about the others.
+release_hands_over() {
+	printf '6.9\n%s\n' "$(uname -r)" | sort -VC
+}
+
 upgrade() {
 	check "the release serves $M" served_by "$OLD"
 	check "the upgrade of $M" "$NEW/loktfs" --upgrade "$M"
@@ -109,9 +114,10 @@ holds_end() {
 	code 0 unlock "$1-lease" --mount "$M"
 }
 
-# waiter_add PREFIX: one more waiter for the open hold, and one more for the file.
+# waiter_add PREFIX: one more waiter for the open hold, and one more for the file. None if they could not keep their places.
 waiter_add() {
 	local pid count
+	release_hands_over || served_by "$NEW" || return 0
 	queue pid "$1-open" && waiters[$1]+=" $pid"
 	count=$(wc -w <<<"${waiters[$1]}")
 	flock "$M/run/$1-file" bash -c "echo $count >>$1.order" &

@@ -82,7 +82,8 @@ check "FAILED" grep -q FAILED "$T/out"
 check "the first offence" grep -q 'the hash chain holds  *line [0-9]*: prev is not' "$T/out"
 
 # ---- 512 workers on 64x36 ----
-mosaic big --workers 512 --timeout 500ms --tile-delay 20ms >"$T/out" || fail "$(<"$T/out")"
+# (A slow machine would do nothing but handle their timeouts.)
+mosaic big --workers 512 --timeout $((50 * ${LOKT_TEST_PATIENCE:-3} ** 2))ms --tile-delay 20ms >"$T/out" || fail "$(<"$T/out")"
 check "all tiles" grep -q '^VERIFIED  2304 tiles' "$T/out"
 left big
 

@@ -100,7 +100,7 @@ all_work
 # After each upgrade one more waiter joins the queue, so waiters of both versions stand in it.
 for host in a b c; do
 	on $host
-	upgrade
+	if release_hands_over; then upgrade; else upgrade 9<"$L/n"; fi # the workers rest
 	all_work
 	holds_kept a b c
 	waiter_add a
