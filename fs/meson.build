@@ -15,7 +15,7 @@ daemon_sources = files(
   'files/plain/plain_recover.c', 'files/plain/plain_request.c', 'files/plain/plain_rights.c',
   'files/views/audit_file.c', 'files/views/audit_reader.c', 'files/views/dir_file.c', 'files/views/view_file.c',
   'files/views/why_file.c',
-  'log/copy.c', 'log/findings.c', 'log/journal.c', 'log/journal_open.c', 'log/recovery.c',
+  'log/copy.c', 'log/debt.c', 'log/findings.c', 'log/journal.c', 'log/journal_open.c', 'log/recovery.c',
   'log/local/damage.c', 'log/local/disk.c', 'log/local/history.c', 'log/local/rotation.c', 'log/local/spares.c',
   'log/local/reserve.c', 'log/local/syncer.c',
   'orphans/fd_scan.c', 'orphans/orphan.c', 'orphans/orphan_scan.c', 'orphans/orphan_watch.c',

@@ -188,6 +188,7 @@ struct carry {
 	uint64_t free_file;
 	uint64_t free_name[2];
 	struct spool spool;
+	struct debt *debt;
 };
 
 /* A new one, empty. A descriptor, or -1. */

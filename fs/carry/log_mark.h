@@ -17,6 +17,14 @@ struct seen {
 	bool syncing; /* a sync was begun, and it is not known that it ended */
 };
 
+/* The lines about holds that are owed to a log that cannot be written. They are void once it has another last line. */
+struct debt {
+	struct chain_head after;
+	uint64_t len;
+	char lines[64
+		<< 20]; /* JSON objects; enough for the ends of as many holds as the default limits allow */
+};
+
 static inline void seen_set(struct seen *seen, const struct chain_head *head, uint64_t end)
 {
 	const unsigned next = !seen->current;

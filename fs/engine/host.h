@@ -47,10 +47,12 @@ struct host_setup {
 	int lock;          /* on that directory */
 	uint64_t keep;     /* bytes of the log */
 	struct seen *seen; /* the last line that a server before saw in it, and will say ours */
-	const struct uplink_options *uplink; /* NULL: it needs none of the members from here on */
+	const struct uplink_options
+		*uplink; /* NULL on a single host, which needs only `debt` of the rest */
 	const struct settings *settings;
 	struct membership *membership;
-	bool again; /* this server continues a live mount */
+	bool again;        /* this server continues a live mount */
+	struct debt *debt; /* of a single host, or NULL */
 };
 
 /* Chooses the backend. It opens the log, checks it and recovers from it, or joins the cluster. `host` is zeroed, but for its

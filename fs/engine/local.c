@@ -20,6 +20,7 @@ static bool local_open(struct host *host, const struct host_setup *setup)
 {
 	if (journal_open(&host->journal, setup->state, setup->lock, setup->keep, setup->seen)) {
 		host->engine = host->journal.engine;
+		journal_debt_take(&host->journal, setup->debt);
 		return true;
 	}
 	free(host->fx);

@@ -297,6 +297,7 @@ void journal_owe(struct journal *journal, const struct record *record)
 	struct record *more =
 		realloc(journal->owed, (journal->n_owed + 1) * sizeof(*journal->owed));
 
+	journal_debt_add(journal, record);
 	if (!more) {
 		message(LOG_CRIT,
 			"cannot log the %s of %s: not enough memory; check that lock after the "

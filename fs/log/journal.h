@@ -40,6 +40,7 @@ struct journal {
 	char mount[DETAIL_MAX + 1]; /* ours, and those that holds may still be of: see mount_id.h */
 	struct recovery found;      /* at the start */
 	struct seen *seen;          /* its last line, for the next server */
+	struct debt *debt;          /* likewise, or NULL */
 };
 
 /* Opens the log in the directory `state`, whose lock `lock` is, checks it, and makes the engine that it tells of, which is
@@ -48,6 +49,11 @@ struct journal {
 bool journal_open(
 	struct journal *journal, const char *state, int lock, uint64_t keep, struct seen *seen);
 void journal_close(struct journal *journal);
+
+/* Replays the lines that the server before still owed to the log, and owes them too. Call it right after journal_open(). From
+ * then on journal_owe() adds to `debt`, by journal_debt_add(). `debt` may be NULL. */
+void journal_debt_take(struct journal *journal, struct debt *debt);
+void journal_debt_add(struct journal *journal, const struct record *record);
 
 /* In a cluster, etcd has the state. The journal is then only a copy of the lines for readers, without checkpoints, and it is
  * never down. Opening it returns false after a message. Checking it finds its last valid line, and quarantines the rest. */

@@ -72,6 +72,9 @@ int journal_begin(struct journal *journal, bool again, bool same_boot)
 	uint64_t reached = disk->reached;
 	int err = disk->state == DISK_TORN ? disk->err : ENOENT;
 
+	journal_pay(journal, false);
+	if (journal->n_owed > 0)
+		return EIO;
 	if (again && seen_end(journal->seen) > reached)
 		reached = seen_end(journal->seen);
 	if (disk->count > 0 && (!same_boot || (!disk_skip(disk, reached) && !journal->outdated)))

@@ -33,7 +33,8 @@ static bool log_open(struct daemon *daemon, const char *state, int lock)
 	struct carry_head *head = daemon->carry.head;
 	struct host *host = &daemon->host;
 	const struct host_setup setup = {state, lock, options->audit_max, &head->seen,
-		&options->uplink, &options->settings, &head->membership, head->init_len > 0};
+		&options->uplink, &options->settings, &head->membership, head->init_len > 0,
+		.debt = daemon->carry.debt};
 
 	host->answer = request_answer;
 	host->promise = requests_promise;

@@ -259,8 +259,7 @@ or freeze. Reading and releasing work. A removal that is the first to find the l
 :  *recover* with _disk-full_ and the bytes given up; there is a message
 |  The disk is read-only, or it is full and the state has outgrown the reserve, or there is no log yet
 :  grants no locks (*EIO*) until there is space, then continues by itself. Damaged files stay where
-   they are until it can move them. If the whole newest file is damaged, *loktfs* does not start.
-   If the server crashes while the log takes no line at all, a file that was unlocked but is still open is locked again
+   they are until it can move them. If the whole newest file is damaged, *loktfs* does not start
 :  *recover* with _writable-again_ and the error; there is a message
 |  A sync fails, in the background too
 :  stops using that file, and continues in a new one that is synced

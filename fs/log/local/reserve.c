@@ -28,7 +28,7 @@ static uint64_t least(uint64_t a, uint64_t b)
 
 void reserve_init(struct disk *disk)
 {
-	uint64_t margin = least(MARGIN_MOST, disk->keep / 4);
+	uint64_t margin = MARGIN_MOST;
 	struct statvfs fs;
 
 	if (fstatvfs(disk->dir, &fs) == 0 && fs.f_blocks > 0)

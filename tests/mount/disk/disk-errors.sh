@@ -85,9 +85,14 @@ check "frozen" state_is y frozen
 # The server dies meanwhile: the next one has the state, reads and releases go on, and grants come back
 # with the disk.
 hold holder x
+exec 7>"$M/run/unlocked"
+flock 7
 faults $EROFS 0 0
 refuses || fail "granted on a read-only disk"
+flock -u 7
 lokt_die
+lokt_die
+same "two crashes do not undo an unlock" "" "$(jq '.locks[] | select(.name == "run/unlocked")' "$M/status.json")"
 same "held" "$token" "$(status held .holder.token)"
 refuses || fail "granted on a read-only disk by the next server"
 check "audit.jsonl" grep -q '"name":"x"' "$M/audit.jsonl"
@@ -96,6 +101,8 @@ wait_until 5 state_is x free || fail "not released"
 faults 0 0 0
 wait_until 10 grants || fail "the service does not resume"
 whole "a server on a read-only disk"
+check "the unlock is logged" happened '.name == "run/unlocked" and .event == "release"'
+exec 7>&-
 
 # The log cannot be read: that is told to who reads it, and to nobody else.
 faults 0 0 $EIO
