@@ -61,6 +61,7 @@ void carry_each(void (*use)(struct span span))
 	/* A request may have been read behind the used part of the intake. */
 	use((struct span){spool->intake, spool->used + REQUEST_ROOM});
 	use((struct span){(char *)spool->blocks, (spool->last + 1) * sizeof(*spool->blocks)});
+	use((struct span){(char *)tables.debt, offsetof(struct debt, lines) + tables.debt->len});
 	use((struct span){(char *)spool, offsetof(struct spool_shared, intake)});
 	use((struct span){(char *)tables.head, sizeof(*tables.head)});
 }
