@@ -81,21 +81,22 @@ at a && hold holder x && queue killed x && queue waiter x
 exec 6>c/files/written 7>c/run/locked 8>a/freezes/closed
 flock 7
 exec 9<>a/locks/short@ttl=300ms
+server_a=$D
+at c # its kernel resends nothing
 etcd_pause 0
+(echo x >&6) 2>said 8>&- 9>&- &
+writer=$!
+flock -u 7 8>&- 9>&- &
+unlocker=$!
+asks $writer && asks $unlocker
+lokt_die
 die KILL "$killed"
 exec 8>&-
 lost() {
 	head -n 1 <&9 | grep -q '"lost"'
 }
 wait_until 5 lost || fail "the hold does not expire"
-kill -KILL "$D"
-at c # its kernel resends nothing
-(echo x >&6) 2>said &
-writer=$!
-flock -u 7 &
-unlocker=$!
-asks $writer && asks $unlocker
-lokt_die
+kill -KILL "$server_a"
 wait_until 5 lib_dead $writer || fail "the write gets no answer"
 told 'Input/output error'
 check "the hold stays lost" lost
