@@ -193,6 +193,11 @@ uint64_t file_blocker(const struct engine *engine, const struct event *event)
 	return hold ? hold->id : 0;
 }
 
+struct range file_blocker_range(const struct engine *engine, const struct event *event)
+{
+	return (struct range){.mode = claim_find(engine, file_blocker(engine, event))->mode};
+}
+
 bool file_fenced(const struct engine *engine, uint32_t host, const struct locker *locker)
 {
 	const struct lock *lock = lock_of_file(engine, locker->file);

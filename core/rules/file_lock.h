@@ -28,7 +28,8 @@ void file_enter(
 void file_convert(
 	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx);
 
-/* Applies an EVENT_UNLOCK, and answers it. */
+/* Applies an EVENT_UNLOCK, and answers it. An unlock that splits a range can fail with ERR_LIMIT or ERR_NO_MEMORY, and
+ * then changes nothing. */
 void file_unlock(struct engine *engine, const struct event *event, struct effects *fx);
 
 /* Returns true if EVENT_UNLOCK would end anything. */
@@ -36,6 +37,9 @@ bool file_has_locks(const struct engine *engine, const struct event *event);
 
 /* Finds a hold that EVENT_ACQUIRE would have to wait for, for F_GETLK. Returns its id, or 0. */
 uint64_t file_blocker(const struct engine *engine, const struct event *event);
+
+/* Returns the first range of that hold which is in the way. There must be such a hold. */
+struct range file_blocker_range(const struct engine *engine, const struct event *event);
 
 /* Returns true if writes through this open file of a host must fail, because a lock taken through it is lost. */
 bool file_fenced(const struct engine *engine, uint32_t host, const struct locker *locker);

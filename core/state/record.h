@@ -134,6 +134,15 @@ struct locker {
 		file; /* node::number; a number that no node can have for other files of the mount */
 	uint64_t handle; /* the open file that it was taken through */
 	uint64_t owner;  /* for HOLD_FCNTL, the kernel's number for the process or the open file */
+	/* The bytes that a request for HOLD_FCNTL is about, by how many it leaves out at each end. The first is `start`, the
+	 * last is INT64_MAX - `tail`. Zeros mean the whole file. */
+	uint64_t start, tail;
+};
+
+/* Bytes of a file, counted as in struct locker, and how they are locked. */
+struct range {
+	uint64_t start, tail;
+	enum mode mode;
 };
 
 /* The version of the log's format: the one that this program writes, and the newest that it reads. Raise it when an
