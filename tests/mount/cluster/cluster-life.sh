@@ -16,7 +16,7 @@ rejected() {
 
 # asks PID: the process waits for the server, which has read its request.
 asks() {
-	wait_until 5 eval "stat -f '$M' && grep -q 'request_wait\|fuse' /proc/$1/wchan" || fail "$1 does not wait: $(cat "/proc/$1/wchan" said)"
+	wait_until 5 eval "stat -f '$M' && grep -q 'request_wait\|fuse' /proc/$1/wchan" || fail "$1 does not wait: $(cat "/proc/$1/wchan" refused)"
 	"$TRY" "settle:$M"
 }
 
@@ -78,14 +78,17 @@ lokt_stop
 
 # Without a quorum a killed waiter ends. New servers keep holds, waiters, losses and closes.
 at a && hold holder x && queue killed x && queue waiter x
-exec 6>c/files/written 7>c/run/locked 8>a/freezes/closed
+mkfifo go
+# Only the writer has its file open. On Linux 6.1 each close of it would wait for the write.
+(read -r <go && echo x) >c/files/written 2>refused &
+writer=$!
+exec 6>go 7>c/run/locked 8>a/freezes/closed
 flock 7
 exec 9<>a/locks/short@ttl=300ms
 server_a=$D
 at c # its kernel resends nothing
 etcd_pause 0
-(echo x >&6) 2>said 8>&- 9>&- &
-writer=$!
+echo >&6
 flock -u 7 8>&- 9>&- &
 unlocker=$!
 asks $writer && asks $unlocker
@@ -98,7 +101,7 @@ lost() {
 wait_until 5 lost || fail "the hold does not expire"
 kill -KILL "$server_a"
 wait_until 5 lib_dead $writer || fail "the write gets no answer"
-told 'Input/output error'
+check "the write fails" grep -q 'Input/output error' refused
 check "the hold stays lost" lost
 etcd_resume 0
 finished $unlocker
