@@ -31,7 +31,8 @@
 #define PROPOSED_AT (LONG_AT + NAMES_MAX * NAME_LONG)
 #define SPOOL_AT (PROPOSED_AT + PROPOSED_MAX * sizeof(struct carry_request))
 #define DEBT_AT (SPOOL_AT + sizeof(struct spool_shared))
-#define SIZE (DEBT_AT + sizeof(struct debt))
+#define PARTS_AT (DEBT_AT + sizeof(struct debt))
+#define SIZE (PARTS_AT + CARRY_PAUSES * sizeof(struct carry_part))
 
 _Static_assert(sizeof(struct carry_head) <= HEAD_SIZE, "the first pages are too few");
 _Static_assert(CARRY_TEXT_LONG > SPEC_MAX + 5, "the longest file name must fit");
@@ -149,6 +150,7 @@ bool carry_map(struct carry *carry, int fd)
 	carry->pauses = (struct carry_pause *)(void *)(base + PAUSES_AT);
 	carry->writes = (struct carry_write *)(void *)(base + WRITES_AT);
 	carry->debt = (struct debt *)(void *)(base + DEBT_AT);
+	carry->parts = (struct carry_part *)(void *)(base + PARTS_AT);
 	carry->names[0] = base + SHORT_AT;
 	carry->names[1] = base + LONG_AT;
 	if (tables_check(carry) &&

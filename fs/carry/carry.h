@@ -105,6 +105,13 @@ struct carry_pause {
 	uint32_t shared; /* 1: it waits for a shared lock on a file */
 };
 
+/* The bytes that the carry_pause with the same index waits for, as in struct locker. */
+struct carry_part {
+	uint64_t
+		since_ns; /* as in that pause; else the entry is stale, and the pause is for the whole file */
+	uint64_t start, tail;
+};
+
 /* A request that was read. Only a server without a spool fills carry_head::requests. */
 struct carry_request {
 	uint64_t unique;
@@ -189,6 +196,7 @@ struct carry {
 	uint64_t free_name[2];
 	struct spool spool;
 	struct debt *debt;
+	struct carry_part *parts;
 };
 
 /* A new one, empty. A descriptor, or -1. */

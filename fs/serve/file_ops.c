@@ -124,6 +124,7 @@ void op_listxattr(fuse_req_t req, fuse_ino_t ino, size_t size)
 		fuse_reply_buf(req, NULL, 0);
 }
 
+/* Only the files in run/ and files/ have parts. */
 static struct lock_call call_of(
 	fuse_ino_t ino, const struct fuse_file_info *fi, const struct flock *lock, bool waits)
 {
@@ -133,7 +134,7 @@ static struct lock_call call_of(
 		.kind = HOLD_FCNTL,
 		.type = lock->l_type,
 		.waits = waits,
-		.part = lock->l_start != 0 || (lock->l_len != 0 && lock->l_len != INT64_MAX)};
+		.part = inode_is_node(ino) ? part_of(lock) : (struct part){0}};
 }
 
 void op_getlk(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct flock *lock)

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "fs/files/common/daemon.h"
+#include "fs/files/plain/part.h"
 #include "fs/files/common/request.h"
 #include "fs/files/plain/plain.h"
 #include "fs/system/fuse.h"
@@ -128,7 +129,8 @@ static void request_handle(struct daemon *daemon, void *data, size_t len)
 		return;
 	if (wire.kind == WIRE_INIT) {
 		libfuse_greet(daemon->session);
-		wire_hello(fuse_session_fd(daemon->session), data, len, daemon->options.debug);
+		wire_hello(fuse_session_fd(daemon->session), data, len, mount_has_maps(daemon),
+			daemon->options.debug);
 	} else if (wire.kind == WIRE_POLL) {
 		poll_pass(daemon, data, len);
 	} else {

@@ -112,10 +112,11 @@ static void lock_read(const struct fuse_lk_in *in, struct wire *wire)
 {
 	wire->fh = in->fh;
 	wire->owner = in->owner;
-	if (in->lk.type == F_UNLCK && in->lk.start == 0 && in->lk.end >= INT64_MAX - 1) {
+	if (in->lk.type != F_UNLCK)
+		return;
+	wire->named = false;
+	if (in->lk.start == 0 && in->lk.end >= INT64_MAX - 1)
 		wire->kind = in->lk_flags & FUSE_LK_FLOCK ? WIRE_UNFLOCK : WIRE_UNLOCK;
-		wire->named = false;
-	}
 }
 
 bool wire_read(const void *data, size_t len, struct wire *wire)
@@ -202,11 +203,11 @@ static int message_write(int fd, struct fuse_out_header *header, const void *mor
 	return writev(fd, parts, len ? 2 : 1) < 0 ? errno : 0;
 }
 
-void wire_hello(int fd, const void *hello, size_t len, bool debug)
+void wire_hello(int fd, const void *hello, size_t len, bool maps, bool debug)
 {
 	struct fuse_out_header header = {.unique = ((const struct fuse_in_header *)hello)->unique};
 	struct fuse_init_in in = {0};
-	const uint32_t flags2 = wire_maps_direct(hello, len) ? MAPS_DIRECT : 0;
+	const uint32_t flags2 = maps && wire_maps_direct(hello, len) ? MAPS_DIRECT : 0;
 
 	body(hello, len, &in, offsetof(struct fuse_init_in, flags) + sizeof(in.flags));
 

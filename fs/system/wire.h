@@ -78,11 +78,11 @@ struct wire_poll {
 bool wire_poll_split(void *data, struct wire_poll *wakeup);
 
 /* Replies to INIT, the kernel's first request, with the features that the server uses. The kernel discards the reply if an
- * earlier server has sent one. `debug` also prints the reply to standard error. */
-void wire_hello(int fd, const void *hello, size_t len, bool debug);
+ * earlier server has sent one. Without `maps` the kernel refuses shared mappings of files that bypass the page cache, for
+ * the life of the mount. `debug` also prints the reply to standard error. */
+void wire_hello(int fd, const void *hello, size_t len, bool maps, bool debug);
 
-/* Returns true if the kernel's first request offers shared mappings of files that bypass the page cache. wire_hello()
- * accepts that offer. */
+/* Returns true if the kernel's first request offers shared mappings of files that bypass the page cache. */
 bool wire_maps_direct(const void *hello, size_t len);
 
 /* Returns true if that request says that wire_resend() works. */

@@ -129,6 +129,15 @@ static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
 	}
 }
 
+/* The first holder of a file may have other bytes than the request wants. */
+static void blocker_note(const struct record *hold, struct obstacle *found)
+{
+	found->pid = hold->pid;
+	found->host = hold->host;
+	found->token = hold->token;
+	text_keep(found->owner, sizeof(found->owner), hold->owner, strlen(hold->owner));
+}
+
 /* Adds the name of its host to the owner of an obstacle. */
 static void host_note(const struct daemon *daemon, struct obstacle *found)
 {
@@ -164,7 +173,10 @@ static void refusal_note(
 	refusal->name_len = asked->name ? strlen(asked->name) : 0;
 	text_keep(refusal->name, sizeof(refusal->name), asked->name, refusal->name_len);
 	text_keep(refusal->said, SAID_MAX, asked->said, asked->said ? asked->size : 0);
+	refusal->range = asked->range;
 	obstacle_note(daemon, refusal);
+	if (asked->blocker && refusal->obstacle.kind == OBSTACLE_HOLD)
+		blocker_note(asked->blocker, &refusal->obstacle);
 	if (daemon->host.backend->host_name &&
 		(refusal->obstacle.kind == OBSTACLE_HOLD ||
 			refusal->obstacle.kind == OBSTACLE_WAITER ||

@@ -14,7 +14,8 @@ enum deed {
 	DEED_REMOVE,
 	DEED_CHANGE,    /* mkdir(2), rename(2), chmod(2) and the like */
 	DEED_LOCK,      /* flock(2) or fcntl(2) */
-	DEED_LOCK_PART, /* fcntl(2) on a part of a file */
+	DEED_LOCK_PART, /* fcntl(2) on a part of a file, where that is not possible */
+	DEED_LOCK_MORE, /* the same by an owner whose lock on the file is lost */
 };
 
 #define DIR_FILES 0 /* run/ or files/ */
@@ -29,6 +30,8 @@ struct asked {
 	uint64_t since_ns; /* when the wait began (CLOCK_MONOTONIC); 0: it did not wait */
 	bool lost;         /* a lock that was lost with the session is in the way */
 	int32_t lost_by;   /* the process that still relies on that lock; 0: not known */
+	const struct record *blocker; /* the hold on a file that is in the way; NULL: not known */
+	struct range range;           /* the bytes of that hold which are */
 };
 
 /* Texts may be cut. `said` has the circle of a deadlock instead, or the name of a host that is too old. */
@@ -47,6 +50,7 @@ struct refusal {
 	uint32_t dir;
 	size_t name_len; /* before it was cut */
 	struct obstacle obstacle;
+	struct range range; /* as in struct asked */
 	char name[SPEC_MAX + 1], said[SAID_MAX];
 };
 

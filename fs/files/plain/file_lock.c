@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "core/rules/file_lock.h"
 #include "core/base/path.h"
@@ -21,7 +22,7 @@
 /* A request that unlocks. */
 struct unlocking {
 	struct request request;
-	uint64_t fh;
+	struct lock_call call;
 };
 
 /* Returns locker::file. A text has a new inode with each look-up, and all of them share one lock. */
@@ -87,10 +88,45 @@ void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed dee
 	named_refuse(daemon, req, error, inode, (struct asked){deed, DIR_FILES});
 }
 
-void lock_refuse_lost(struct daemon *daemon, fuse_req_t req, int error, uint64_t inode, int32_t pid)
+/* Finds the hold that a call would wait for, and the range of it that is in the way. Returns false if there is none. */
+static bool blocker_find(const struct daemon *daemon, const struct lock_call *call,
+	struct record *hold, struct range *range)
 {
-	named_refuse(daemon, req, error, inode,
-		(struct asked){DEED_LOCK, DIR_FILES, .lost = true, .lost_by = pid});
+	const struct handle *handle = handle_find(daemon, call->fh);
+	const struct engine *engine = daemon->host.engine;
+	struct spec spec;
+
+	if (!handle || handle->file->kind == CARRY_HOLD)
+		return false;
+	struct event event = lock_event(daemon, call, handle->file);
+
+	lock_spec(daemon, call, &spec);
+	event.spec = &spec;
+	if (!engine_hold(engine, file_blocker(engine, &event), hold))
+		return false;
+	*range = file_blocker_range(engine, &event);
+	return true;
+}
+
+void call_refuse(struct daemon *daemon, fuse_req_t req, enum err err, const struct lock_call *call)
+{
+	struct asked asked = {DEED_LOCK, DIR_FILES};
+	struct lock_note lost;
+	struct record hold;
+
+	if (err == ERR_OLD_HOST) {
+		asked.deed = DEED_LOCK_PART;
+		asked.said = daemon->host.backend->oldest_host(&daemon->host);
+		asked.size = strlen(asked.said);
+	} else if (err == ERR_LOST && part_is_proper(call->part)) {
+		asked.deed = DEED_LOCK_MORE;
+	} else if (lost_lock_find(daemon, call, &lost)) {
+		asked.lost = true;
+		asked.lost_by = lost.process.pid;
+	} else if (err == ERR_WOULD_WAIT && blocker_find(daemon, call, &hold, &asked.range)) {
+		asked.blocker = &hold;
+	}
+	named_refuse(daemon, req, err == ERR_OLD_HOST ? ENOLCK : errno_of(err), call->inode, asked);
 }
 
 /* Returns the event that ends all locks through an open file. */
@@ -130,28 +166,42 @@ uint32_t lock_session(const struct daemon *daemon, struct carry_file *file)
 static void unlocking_done(struct daemon *daemon, struct request *request, enum err err)
 {
 	struct unlocking *unlocking = container_of(request, struct unlocking, request);
-	const struct handle *handle = handle_find(daemon, unlocking->fh);
+	const struct lock_call *call = &unlocking->call;
+	const struct handle *handle = handle_find(daemon, call->fh);
+	const bool part = part_is_proper(call->part);
 
 	if (err == ERR_NO_MEMORY && daemon->revival)
 		server_restart();
-	if (handle && lock_session(daemon, handle->file) != host_session(&daemon->host))
-		handle->file->session = 0; /* an unlock lifts the fence of a lost session */
-	if (err == OK)
+	if (part && err == OK) /* not earlier, because a split can fail */
+		notes_unlock(daemon, call);
+	if (handle && lock_session(daemon, handle->file) != host_session(&daemon->host) &&
+		!note_is_lost(daemon, call))
+		handle->file->session = 0; /* the last unlock lifts the fence of a lost session */
+	if (err == OK || err == ERR_OLD_HOST) /* then the rest of the lock still keeps others out */
 		fuse_reply_err(request_take(request), 0);
 	else
-		lock_refuse(daemon, request_take(request), errno_of(err), DEED_LOCK, 0);
+		lock_refuse(daemon, request_take(request),
+			part && err == ERR_NO_MEMORY ? ENOLCK : errno_of(err), DEED_LOCK,
+			call->inode);
 	free(unlocking);
 }
 
 static const struct request_type unlock_type = {.done = unlocking_done};
 
-/* Sends an EVENT_UNLOCK. It cannot fail: without memory the reply does not wait for the batch, but ends it. */
-static void unlock_ask(struct daemon *daemon, fuse_req_t req, uint64_t fh, struct event *event)
+/* Sends an EVENT_UNLOCK. For a whole file it cannot fail: without memory the reply does not wait for the batch, but ends it. */
+static void unlock_ask(
+	struct daemon *daemon, fuse_req_t req, const struct lock_call *call, struct event *event)
 {
 	struct unlocking *unlocking = req ? malloc(sizeof(*unlocking)) : NULL;
 
+	if (req && !unlocking && part_is_proper(call->part)) {
+		if (daemon->revival)
+			server_restart();
+		fuse_reply_err(req, ENOLCK);
+		return;
+	}
 	if (unlocking) {
-		*unlocking = (struct unlocking){.fh = fh};
+		*unlocking = (struct unlocking){.call = *call};
 		request_init(&unlocking->request, req, &unlock_type);
 		event->request = &unlocking->request;
 	}
@@ -171,6 +221,8 @@ struct event lock_event(
 		file->locked = file_of(daemon, call->inode);
 	event.locker = locker_of(daemon, file);
 	event.locker.owner = call->owner;
+	event.locker.start = call->part.start;
+	event.locker.tail = call->part.tail;
 	return event;
 }
 
@@ -180,22 +232,23 @@ void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_ca
 	struct event event = lock_event(daemon, call, file);
 
 	event.kind = EVENT_UNLOCK;
-	notes_unlock(daemon, call);
-	unlock_ask(daemon, req, call->fh, &event);
+	if (!part_is_proper(call->part))
+		notes_unlock(daemon, call);
+	unlock_ask(daemon, req, call, &event);
 }
 
 void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
 {
 	const struct handle *handle = call->inode ? handle_find(daemon, call->fh) : NULL;
-	const bool part = call->part && inode_is_node(call->inode);
+	const bool refused = part_is_proper(call->part) && !mount_has_parts(daemon);
 
 	if (!handle || daemon->stopping) {
 		fuse_reply_err(req, handle ? ESHUTDOWN : ESTALE);
 		carry_wait_remove(&daemon->carry, daemon->call.requeued);
-	} else if (handle->file->kind == CARRY_HOLD || (part && call->type == F_UNLCK)) {
-		/* An open of locks/NAME holds already. After a part is unlocked, the rest still keeps others out. */
+	} else if (handle->file->kind == CARRY_HOLD || (refused && call->type == F_UNLCK)) {
+		/* An open of locks/NAME holds already. Without parts the whole lock stays, and keeps others out. */
 		fuse_reply_err(req, 0);
-	} else if (part) {
+	} else if (refused) {
 		lock_refuse(daemon, req, ENOLCK, DEED_LOCK_PART, call->inode);
 	} else if (call->type == F_UNLCK) {
 		file_lock_unset(daemon, req, call, handle->file);
@@ -206,26 +259,17 @@ void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call
 
 void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
 {
-	const struct handle *handle = handle_find(daemon, call->fh);
-	const struct engine *engine = daemon->host.engine;
 	struct flock found = {.l_type = F_UNLCK};
 	struct lock_note lost;
 	struct record hold;
-	struct spec spec;
+	struct range range;
 
-	if (lost_lock_find(daemon, call, &lost)) {
-		found = (struct flock){
-			.l_type = lost.shared ? F_RDLCK : F_WRLCK, .l_pid = lost.process.pid};
-	} else if (handle && handle->file->kind != CARRY_HOLD) {
-		struct event event = lock_event(daemon, call, handle->file);
-
-		lock_spec(daemon, call, &spec);
-		event.spec = &spec;
-		if (engine_hold(engine, file_blocker(engine, &event), &hold))
-			found = (struct flock){
-				.l_type = hold.mode == MODE_SHARED ? F_RDLCK : F_WRLCK,
-				.l_pid = hold.host == event.who.process.host ? hold.pid : 0};
-	}
+	if (lost_lock_find(daemon, call, &lost))
+		found = part_flock(lost.part, lost.shared, lost.process.pid);
+	else if (blocker_find(daemon, call, &hold, &range))
+		found = part_flock((struct part){range.start, range.tail},
+			range.mode == MODE_SHARED,
+			hold.host == host_number(&daemon->host) ? hold.pid : 0);
 	fuse_reply_lock(req, &found);
 }
 
@@ -244,10 +288,10 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 		.hold = HOLD_FCNTL,
 		.who.process.host = host_number(&daemon->host),
 		.locker = {.file = file_of(daemon, inode), .owner = owner}};
+	const struct lock_call call = {.inode = inode, .owner = owner, .kind = HOLD_FCNTL};
 	struct process *process;
 
-	notes_unlock(
-		daemon, &(struct lock_call){.inode = inode, .owner = owner, .kind = HOLD_FCNTL});
+	notes_unlock(daemon, &call);
 	if (daemon->stopping || !may_unlock(daemon, &event)) {
 		if (req)
 			fuse_reply_err(req, 0);
@@ -262,7 +306,7 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 		fuse_reply_err(req, 0);
 		req = NULL;
 	}
-	unlock_ask(daemon, req, 0, &event);
+	unlock_ask(daemon, req, &call, &event);
 }
 
 void file_lock_release(struct daemon *daemon, struct carry_file *file)
@@ -312,12 +356,14 @@ void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause)
 {
 	const struct lock_call call = {
 		.inode = pause->inode, .type = pause->shared ? F_RDLCK : F_WRLCK, .waits = true};
+	const struct part part = part_of_pause(&daemon->carry, pause);
 	struct event event = wait_paused_event(daemon, pause);
 	struct spec spec;
 
 	lock_spec(daemon, &call, &spec);
 	event.spec = &spec;
-	event.hold = HOLD_FLOCK;
-	event.locker.file = file_of(daemon, pause->inode);
+	event.hold = part_is_proper(part) ? HOLD_FCNTL : HOLD_FLOCK;
+	event.locker = (struct locker){
+		.file = file_of(daemon, pause->inode), .start = part.start, .tail = part.tail};
 	host_step(&daemon->host, &event);
 }

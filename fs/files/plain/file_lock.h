@@ -9,6 +9,7 @@
 
 #include "fs/files/common/handle.h"
 #include "fs/files/common/refusal.h"
+#include "part.h"
 
 /* A call that locks or unlocks. */
 struct lock_call {
@@ -18,14 +19,14 @@ struct lock_call {
 	enum hold_kind kind;
 	int type;   /* F_RDLCK, F_WRLCK or F_UNLCK */
 	bool waits; /* it may wait */
-	bool part;  /* it is about a part of the file */
+	struct part part;
 };
 
 /* Handle a call, and F_GETLK. Each replies once, now or later. */
 void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
 void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
 
-/* Ends the lock of an owner through an open file. Replies once that is logged, unless `req` is NULL. */
+/* Ends the lock of an owner on the bytes of a call. Replies once that is logged, unless `req` is NULL. */
 void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_call *call,
 	struct carry_file *file);
 
@@ -51,9 +52,8 @@ uint32_t lock_session(const struct daemon *daemon, struct carry_file *file);
 /* Replies with an errno, and keeps the reason for the file "why". */
 void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode);
 
-/* Does the same for a request that the lost lock of process `pid` is in the way of. */
-void lock_refuse_lost(
-	struct daemon *daemon, fuse_req_t req, int error, uint64_t inode, int32_t pid);
+/* Does the same for a call that has failed with `err`, and notes the lock that is in its way. */
+void call_refuse(struct daemon *daemon, fuse_req_t req, enum err err, const struct lock_call *call);
 
 /* Returns true after refusing a write through an open file whose lock is lost. In a cluster the log decides that, so this only
  * notes in host::call which session the write relies on. A file that was opened after its removal has no log. */

@@ -46,22 +46,21 @@ static void locking_end(struct daemon *daemon, struct locking *locking, enum err
 	const struct lock_call *call = &locking->call;
 	const struct handle *handle = handle_find(daemon, call->fh);
 	fuse_req_t req = request_take(&locking->request);
-	struct lock_note lost;
 
 	list_remove(&locking->parked);
-	if (err == ERR_INTERRUPTED)
+	if (err == ERR_INTERRUPTED) {
+		part_pause(&daemon->carry, fuse_req_ctx(req)->pid, locking->wait, call->part);
 		wait_pause(daemon, locking->wait, call->inode,
 			call->type == F_RDLCK ? MODE_SHARED : MODE_EXCLUSIVE, req);
+	}
 	if (handle && err == OK) {
 		note_add(daemon, call, fuse_req_ctx(req)->uid, locking->process);
 		holder_note(daemon, locking, handle->file);
 	}
 	if (err == OK)
 		fuse_reply_err(req, 0);
-	else if (lost_lock_find(daemon, call, &lost))
-		lock_refuse_lost(daemon, req, errno_of(err), call->inode, lost.process.pid);
 	else
-		lock_refuse(daemon, req, errno_of(err), DEED_LOCK, call->inode);
+		call_refuse(daemon, req, err, call);
 	carry_wait_remove(&daemon->carry, locking->wait);
 	free(locking);
 }
@@ -94,7 +93,14 @@ static bool is_blocked(const struct daemon *daemon, const struct locking *lockin
 	return lost_lock_find(daemon, &locking->call, &lost);
 }
 
-/* Ends the hold of a call's owner in the engine. */
+/* Returns true if a call would add a part to a lock that was lost with its session. The owner would take that for proof
+ * that it still has the rest. */
+static bool builds_on_lost(const struct daemon *daemon, const struct locking *locking)
+{
+	return part_is_proper(locking->call.part) && note_is_lost(daemon, &locking->call);
+}
+
+/* Unlocks the bytes of a call in the engine. */
 static void grant_return(struct daemon *daemon, const struct lock_call *call)
 {
 	const struct handle *handle = handle_find(daemon, call->fh);
@@ -115,7 +121,10 @@ static void locking_done(struct daemon *daemon, struct request *request, enum er
 		server_restart();
 	if (err != OK) /* flock(2) releases a lock that it cannot upgrade at once */
 		note_check(daemon, &locking->call);
-	if (err == OK && is_blocked(daemon, locking)) { /* a try from an earlier session */
+	if (err == OK && builds_on_lost(daemon, locking)) {
+		grant_return(daemon, &locking->call);
+		locking_end(daemon, locking, ERR_LOST);
+	} else if (err == OK && is_blocked(daemon, locking)) { /* a try from an earlier session */
 		grant_return(daemon, &locking->call);
 		locking_park(daemon, locking);
 	} else if ((err == ERR_FENCED || err == ERR_LOG) && locking->session &&
@@ -274,7 +283,9 @@ void locking_begin(struct daemon *daemon, fuse_req_t req, const struct lock_call
 		notes_unlock(daemon, call);
 	}
 	lockings_resume(daemon); /* earlier waiters go first */
-	if (is_blocked(daemon, locking) || (call->waits && standing.joining)) {
+	if (builds_on_lost(daemon, locking)) {
+		locking_end(daemon, locking, ERR_LOST);
+	} else if (is_blocked(daemon, locking) || (call->waits && standing.joining)) {
 		daemon->notes.freed |= standing.joining;
 		locking_park(daemon, locking);
 	} else {

@@ -3,6 +3,7 @@
  * locked    lock_note::file          from      lock_note::owner      tid       the pid of its process
  * claim     lock_note::fh            skipped   lock_note::kind       next_seq  the start of that process
  * pending   lock_note::shared        session, uid                    holder    the next note in its bucket
+ * token     part::start              expected  part::tail
  *
  * In the entry of an open file, `within` says that its locks have notes. A server of version 0.1.0 kept none. */
 #include "lost_lock.h"
@@ -46,7 +47,8 @@ static struct lock_note note_read(const struct carry_file *entry)
 		.shared = entry->pending,
 		.session = entry->session,
 		.uid = entry->uid,
-		.process = {.pid = entry->tid, .start_ns = entry->next_seq}};
+		.process = {.pid = entry->tid, .start_ns = entry->next_seq},
+		.part = {entry->token, entry->expected}};
 }
 
 static void note_link(struct daemon *daemon, struct carry_file *entry)
@@ -67,7 +69,9 @@ static struct carry_file *note_write(struct daemon *daemon, const struct lock_no
 		.session = note->session,
 		.uid = note->uid,
 		.tid = note->process.pid,
-		.next_seq = note->process.start_ns};
+		.next_seq = note->process.start_ns,
+		.token = note->part.start,
+		.expected = note->part.tail};
 	struct carry_file *entry = carry_file_add(&daemon->carry, &filled, 0);
 
 	if (entry)
@@ -103,7 +107,26 @@ static bool same_owner(const struct lock_note *note, const struct lock_call *cal
 	return note->kind == HOLD_FCNTL ? note->owner == call->owner : note->fh == call->fh;
 }
 
-/* Removes the notes of a call's owner, except for `kept`. */
+/* Takes some bytes out of a note that has any of them. If the table has no room for a split, the note stays whole. */
+static void note_cut(struct daemon *daemon, struct carry_file *entry, struct part cut)
+{
+	struct lock_note right = note_read(entry);
+	const bool has_left = right.part.start < cut.start, has_right = right.part.tail < cut.tail;
+
+	right.part.start = part_last(cut) + 1;
+	if (has_left && has_right && !note_write(daemon, &right))
+		return;
+	in_this_order();
+	daemon->notes.freed |= entry->session != host_session(&daemon->host);
+	if (has_left)
+		entry->expected = INT64_MAX - (cut.start - 1);
+	else if (has_right)
+		entry->token = right.part.start;
+	else
+		note_remove(daemon, entry);
+}
+
+/* Takes the bytes of a call out of its owner's notes, except for `kept`. */
 static void notes_replace(
 	struct daemon *daemon, const struct lock_call *call, const struct carry_file *kept)
 {
@@ -113,22 +136,40 @@ static void notes_replace(
 			continue;
 		const struct lock_note note = note_read(entry);
 
-		if (same_owner(&note, call))
-			note_remove(daemon, entry);
+		if (same_owner(&note, call) && parts_overlap(note.part, call->part))
+			note_cut(daemon, entry, call->part);
 	}
+}
+
+/* Returns a call that also covers the owner's adjoining notes of the same mode, so that they become one. */
+static struct lock_call call_widen(const struct daemon *daemon, const struct lock_call *call)
+{
+	struct lock_call wide = *call;
+
+	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	{
+		const struct lock_note note = note_read(entry);
+
+		if (same_owner(&note, call) && note.shared == (call->type == F_RDLCK))
+			wide.part = parts_join(wide.part, note.part);
+	}
+	return wide;
 }
 
 void note_add(struct daemon *daemon, const struct lock_call *call, uint32_t uid,
 	struct process_id process)
 {
 	struct carry_file *file = carry_file_find(&daemon->carry, call->fh);
-	const struct lock_note note = {file_of(call), call->fh, call->owner, call->kind,
-		call->type == F_RDLCK, daemon->carry.head->membership.ordinal, uid, process};
+	const uint32_t session = daemon->carry.head->membership.ordinal;
 
-	if (!file || !note.file || !note.session)
+	if (!file || !file_of(call) || !session)
 		return;
+	const struct lock_call wide = call_widen(daemon, call);
+	const struct lock_note note = {file_of(call), call->fh, call->owner, call->kind,
+		call->type == F_RDLCK, session, uid, process, wide.part};
+
 	file->within = true;
-	notes_replace(daemon, call, note_write(daemon, &note));
+	notes_replace(daemon, &wide, note_write(daemon, &note));
 }
 
 void notes_unlock(struct daemon *daemon, const struct lock_call *call)
@@ -147,22 +188,28 @@ void notes_release(struct daemon *daemon, const struct carry_file *file)
 	}
 }
 
-/* Returns the note of a call's owner from the present session, or NULL. */
-static struct carry_file *note_current(const struct daemon *daemon, const struct lock_call *call)
+/* Returns true if a call's owner has a note from the present session, or with `lost` from an earlier one. */
+static bool note_exists(const struct daemon *daemon, const struct lock_call *call, bool lost)
 {
 	bucket_each(entry, bucket_of(daemon, file_of(call)))
 	{
 		const struct lock_note note = note_read(entry);
 
-		if (same_owner(&note, call) && note.session == host_session(&daemon->host))
-			return entry;
+		if (same_owner(&note, call) &&
+			(note.session != host_session(&daemon->host)) == lost)
+			return true;
 	}
-	return NULL;
+	return false;
 }
 
 bool note_is_current(const struct daemon *daemon, const struct lock_call *call)
 {
-	return note_current(daemon, call) != NULL;
+	return note_exists(daemon, call, false);
+}
+
+bool note_is_lost(const struct daemon *daemon, const struct lock_call *call)
+{
+	return note_exists(daemon, call, true);
 }
 
 /* Removes a note of the present session unless the engine has its hold. `host` is this host's number. */
@@ -209,11 +256,17 @@ static void notes_refine(struct daemon *daemon, struct standing standing)
 
 void note_check(struct daemon *daemon, const struct lock_call *call)
 {
-	struct carry_file *entry = note_current(daemon, call);
 	const struct standing standing = host_standing(&daemon->host);
 
-	if (entry && standing.serving && daemon->notes.checked)
-		note_compare(daemon, entry, standing.number);
+	if (!standing.serving || !daemon->notes.checked)
+		return;
+	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	{
+		const struct lock_note note = note_read(entry);
+
+		if (same_owner(&note, call) && note.session == host_session(&daemon->host))
+			note_compare(daemon, entry, standing.number);
+	}
 }
 
 void notes_check(struct daemon *daemon)
@@ -277,6 +330,7 @@ void notes_revive(struct daemon *daemon)
 static bool conflicts(const struct lock_note *note, const struct lock_call *call)
 {
 	return note->file == file_of(call) && !(note->shared && call->type == F_RDLCK) &&
+		parts_overlap(note->part, call->part) &&
 		(note->kind == call->kind ? !same_owner(note, call) : note->fh != call->fh);
 }
 

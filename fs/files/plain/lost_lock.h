@@ -17,23 +17,27 @@ struct lock_note {
 	bool shared;
 	uint32_t session, uid;
 	struct process_id process;
+	struct part part; /* an owner has one note for each of its ranges */
 };
 
-/* Notes the lock that a call has been granted. It replaces the earlier lock of the same owner. */
+/* Notes the lock that a call has been granted. It replaces the earlier lock of the same owner on those bytes. */
 void note_add(struct daemon *daemon, const struct lock_call *call, uint32_t uid,
 	struct process_id process);
 
-/* Remove the notes that an unlock or a FLUSH ends, and those of an open file at its last close. */
+/* Remove the bytes that an unlock or a FLUSH frees, and the notes of an open file at its last close. */
 void notes_unlock(struct daemon *daemon, const struct lock_call *call);
 void notes_release(struct daemon *daemon, const struct carry_file *file);
 
 /* Returns true if the owner of a call has a lock on its file from the present session. */
 bool note_is_current(const struct daemon *daemon, const struct lock_call *call);
 
+/* Returns true if it has one from an earlier session. */
+bool note_is_lost(const struct daemon *daemon, const struct lock_call *call);
+
 /* Removes the notes of locks that were broken, and completes those of kind HOLD_OPEN. Call it after the engine has stepped. */
 void notes_check(struct daemon *daemon);
 
-/* Removes the note of a call's owner if the engine shows that its lock has ended within the session. */
+/* Removes the notes of a call's owner if the engine shows that its lock has ended within the session. */
 void note_check(struct daemon *daemon, const struct lock_call *call);
 
 /* Returns true if an entry of the carry is a note and not an open file. */

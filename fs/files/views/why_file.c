@@ -146,6 +146,19 @@ static void busy_write(const struct refusal *refusal, struct text *text)
 		text_put(text, "it was in use until a moment ago; try again");
 }
 
+/* ", bytes 10 to 19"; nothing for a whole file. */
+static void range_write(const struct range *range, struct text *text)
+{
+	const unsigned long long first = range->start, last = INT64_MAX - range->tail;
+
+	if (first == last)
+		text_printf(text, ", byte %llu", first);
+	else if (range->tail)
+		text_printf(text, ", bytes %llu to %llu", first, last);
+	else if (first)
+		text_printf(text, ", bytes %llu to the end", first);
+}
+
 /* EAGAIN, EEXIST and ETIMEDOUT: it was held, or somebody came first. */
 static void held_write(const struct refusal *refusal, struct text *text)
 {
@@ -164,6 +177,8 @@ static void held_write(const struct refusal *refusal, struct text *text)
 		text_put(text,
 			refusal->error == ETIMEDOUT ? refusal->backend->words.timed_out
 						    : "it was in use until a moment ago");
+	if (refusal->obstacle.kind == OBSTACLE_HOLD)
+		range_write(&refusal->range, text);
 	if (refusal->dir == INODE_LEASES && refusal->error != ETIMEDOUT)
 		text_put(text, "; add timeout=30s to wait, or renew a lease of your own with >>");
 	else if (refusal->deed == DEED_LOCK)
@@ -268,15 +283,24 @@ static void log_write(const struct refusal *refusal, struct text *text)
 	text_put(text, "; no locks are granted until it can");
 }
 
+/* Explains why a host of a cluster cannot lock a part of a file. */
+static void part_write(const struct refusal *refusal, struct text *text)
+{
+	text_put(text, "a part of a file cannot be locked here; ");
+	if (refusal->said[0]) {
+		text_put(text, "upgrade loktfs on host ");
+		text_plain(text, refusal->said, strlen(refusal->said));
+	} else {
+		text_put(text, "mount with -o ranges, which turns shared mappings off");
+	}
+	text_put(text, ", or lock all of it, with start 0 and length 0");
+}
+
 /* Explains a refusal in run/ or files/. */
 static void file_write(const struct refusal *refusal, struct text *text)
 {
 	switch (refusal->error) {
-	case ENOLCK:
-		text_put(text,
-			"a part of a file cannot be locked here; lock all of it, with start 0 and "
-			"length 0");
-		break;
+	case ENOLCK: part_write(refusal, text); break;
 	case EIO:
 		if (refusal->deed != DEED_WRITE)
 			log_write(refusal, text);
@@ -356,6 +380,12 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 {
 	if (refusal->lost && (refusal->error == EAGAIN || refusal->error == EINTR)) {
 		lost_lock_write(refusal, text);
+		return;
+	}
+	if (refusal->deed == DEED_LOCK_MORE) {
+		text_put(text,
+			"your lock on this file is lost, so it cannot be extended; unlock the "
+			"whole file, or close it");
 		return;
 	}
 	if (refusal->dir == DIR_FILES && refusal->deed != DEED_LOCK) {

@@ -102,7 +102,8 @@ enum {
 	EDIT = 1024,
 	SETTINGS = 2048,
 	TERMS = 4096,
-	LINE = 8192
+	LINE = 8192,
+	RANGE = 16384
 };
 
 /* The events that a host may propose. A row's place is its number in the log, so new ones go last. An older host
@@ -136,12 +137,22 @@ static const struct form {
 	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS, 2},
 	{EVENT_COOLDOWN_BREAK, WHO | NAME, 2},
 	{EVENT_IMPORT, WHO | LINE, 2},
+	{EVENT_ACQUIRE, WHO | SPEC | LOCKER | RANGE | FAMILY, 2},
+	{EVENT_UNLOCK, LOCKER | RANGE | END, 2},
 };
 
 #define FORMS (sizeof(forms) / sizeof(forms[0]))
 
+static bool has_range(const struct event *event)
+{
+	return (event->kind == EVENT_ACQUIRE || event->kind == EVENT_UNLOCK) &&
+		(event->locker.start || event->locker.tail);
+}
+
 uint32_t event_rules(const struct event *event)
 {
+	if (has_range(event))
+		return 2;
 	switch (event->kind) {
 	case EVENT_ACQUIRE: return event->spec->every_ms || event->spec->latest ? 2 : 1;
 	case EVENT_LEASE_TAKE: return lease_is_plain(event->spec) ? 1 : 2;
@@ -159,7 +170,8 @@ static size_t form_of(const struct event *event)
 	size_t form = 0;
 
 	while (form < FORMS &&
-		(forms[form].kind != kind || (rules > 1 && forms[form].rules < rules)))
+		(forms[form].kind != kind || (rules > 1 && forms[form].rules < rules) ||
+			(has_range(event) && !(forms[form].parts & RANGE))))
 		form++;
 	return form;
 }
@@ -211,6 +223,12 @@ static void locker_pack(struct pack *pack, struct event *event)
 	PACK(pack, event->locker.file);
 	PACK(pack, event->locker.handle);
 	PACK(pack, event->locker.owner);
+}
+
+static void range_pack(struct pack *pack, struct locker *locker)
+{
+	PACK_UP_TO(pack, locker->start, INT64_MAX);
+	PACK_UP_TO(pack, locker->tail, INT64_MAX - locker->start);
 }
 
 static void location_pack(struct pack *pack, struct location *place)
@@ -307,6 +325,8 @@ static void parts_pack(
 	}
 	if (parts & LOCKER)
 		locker_pack(pack, event);
+	if (parts & RANGE)
+		range_pack(pack, &event->locker);
 	if (parts & CHANGE)
 		change_pack(pack, event, &room->change);
 	if (parts & EDIT)
@@ -369,11 +389,13 @@ static bool event_ok(const struct event *event)
 {
 	const struct spec *spec = event->spec;
 
+	if (has_range(event) && (event->hold != HOLD_FCNTL || event->unlock != UNLOCK_CALL))
+		return false;
 	switch (event->kind) {
 	case EVENT_ACQUIRE:
 		if (hold_is_on_file(event->hold))
 			return event->locker.file && spec->slots == 1 && path_ok(spec->names) &&
-				event_rules(event) == 1;
+				!spec->every_ms && !spec->latest;
 		return event->hold == HOLD_OPEN && !event->locker.file && spec->slots > 0 &&
 			names_ok(spec->names);
 	case EVENT_LEASE_TAKE:
