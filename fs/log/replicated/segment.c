@@ -71,7 +71,7 @@ static size_t file_write(
 	const struct machine *machine, size_t at, struct text *scratch, struct pack *pack)
 {
 	const struct series *series = &machine->series;
-	const struct range *ranges = ARRAY_AT(&series->ranges, struct range, 0);
+	const struct dirty *ranges = ARRAY_AT(&series->ranges, struct dirty, 0);
 	const uint64_t number = pack_number(pack, ranges[at].number, NODE_LAST);
 	const struct node *node = node_find(machine->engine, number);
 
@@ -135,7 +135,7 @@ static bool image_read(struct pack *pack, struct image *image)
 }
 
 /* Reads the next range of that file. Returns false after the last one. */
-static bool range_read(struct pack *pack, struct range *range, struct bytes *data)
+static bool range_read(struct pack *pack, struct dirty *range, struct bytes *data)
 {
 	pack_bytes(pack, data);
 	if (data->len)
@@ -162,7 +162,7 @@ static void segment_scan(struct reading *reading, struct pack *pack)
 	segment_pack(pack, &(struct segment){0});
 	ARRAY_ADD(&reading->segments, *pack);
 	while (image_read(pack, &image)) {
-		struct range range = {image.number};
+		struct dirty range = {image.number};
 
 		ARRAY_ADD(&reading->images, image);
 		do {
@@ -314,7 +314,7 @@ static bool file_finish(struct engine *engine, const struct image *image)
 static void contents_fill(struct engine *engine, struct pack pack)
 {
 	struct image image = {0};
-	struct range range = {0};
+	struct dirty range = {0};
 	struct bytes data = {0};
 
 	while (image_read(&pack, &image)) {
@@ -349,7 +349,7 @@ void segments_read(struct machine *machine, struct pack *pack, struct bytes base
 	struct reading reading = {machine};
 
 	segment_scan(&reading, pack);
-	machine->series.sealed = ARRAY_COUNT(&machine->series.ranges, struct range);
+	machine->series.sealed = ARRAY_COUNT(&machine->series.ranges, struct dirty);
 	pack->bad = pack->bad || !bases_scan(&reading, newest, bases) || !files_create(&reading);
 	text_finish(&reading.segments);
 	text_finish(&reading.images);

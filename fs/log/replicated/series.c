@@ -31,7 +31,7 @@ static struct stamp stamp_now(const struct machine *machine)
 	return (struct stamp){machine->count, machine->series.cost};
 }
 
-static void range_add(struct machine *machine, struct range range)
+static void range_add(struct machine *machine, struct dirty range)
 {
 	ARRAY_ADD(&machine->series.ranges, range);
 	machine->starved |= machine->series.ranges.failed;
@@ -44,14 +44,14 @@ void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint6
 	if (trace && trace->summed && from < trace->summed->len)
 		trace->summed->len = 0;
 	if (!machine_is_old(machine))
-		range_add(machine, (struct range){number, from, to});
+		range_add(machine, (struct dirty){number, from, to});
 }
 
 /* Each segment has the times of run/ and files/ themselves. */
 static void attributes_touch(struct machine *machine, uint64_t number)
 {
 	if (number >= NODE_FIRST)
-		range_add(machine, (struct range){number});
+		range_add(machine, (struct dirty){number});
 }
 
 static void location_touch(struct machine *machine, const struct location *place)
@@ -77,7 +77,7 @@ void series_note(struct machine *machine, const struct record *record)
 	location_touch(machine, &change->to);
 	if (record->kind != RECORD_CREATE)
 		return;
-	range_add(machine, (struct range){change->node, 0, change->size});
+	range_add(machine, (struct dirty){change->node, 0, change->size});
 	machine->starved |= !trace_stamp(&machine->series, change->node, stamp_now(machine));
 }
 
@@ -98,7 +98,7 @@ uint64_t series_distance(const struct machine *machine)
 
 static int range_compare(const void *left, const void *right)
 {
-	const struct range *a = left, *b = right;
+	const struct dirty *a = left, *b = right;
 
 	if (a->number != b->number)
 		return a->number < b->number ? -1 : 1;
@@ -106,7 +106,7 @@ static int range_compare(const void *left, const void *right)
 }
 
 /* Cuts a range off at the end of its file. Drops the trace of a file that is gone. */
-static void range_clip(struct machine *machine, struct range *range)
+static void range_clip(struct machine *machine, struct dirty *range)
 {
 	const struct node *node = node_find(machine->engine, range->number);
 
@@ -122,8 +122,8 @@ static void range_clip(struct machine *machine, struct range *range)
 static void ranges_merge(struct machine *machine)
 {
 	struct series *series = &machine->series;
-	const size_t count = ARRAY_COUNT(&series->ranges, struct range);
-	struct range *ranges = (struct range *)(void *)series->ranges.data, *last = NULL;
+	const size_t count = ARRAY_COUNT(&series->ranges, struct dirty);
+	struct dirty *ranges = (struct dirty *)(void *)series->ranges.data, *last = NULL;
 
 	series->sealed = 0;
 	series->pending = 1;
@@ -131,7 +131,7 @@ static void ranges_merge(struct machine *machine)
 		return;
 	qsort(ranges, count, sizeof(*ranges), range_compare);
 	for (size_t i = 0; i < count; i++) {
-		const struct range range = ranges[i];
+		const struct dirty range = ranges[i];
 
 		if (!last || last->number != range.number || last->to < range.from)
 			*(last = &ranges[series->sealed++]) = range;
@@ -149,7 +149,7 @@ static void all_take(struct machine *machine)
 	machine->series.moving.number = 0;
 	for (const struct node *node = node_after(machine->engine, NODE_FILES); node;
 		node = node_after(machine->engine, node->number)) {
-		range_add(machine, (struct range){node->number, 0, node->size});
+		range_add(machine, (struct dirty){node->number, 0, node->size});
 		machine->starved |=
 			!trace_stamp(&machine->series, node->number, stamp_now(machine));
 	}
@@ -169,7 +169,7 @@ static uint64_t file_take(struct machine *machine, const struct node *node, uint
 	const uint64_t to = series->moving.left < node->size ? series->moving.left : node->size;
 	const uint64_t from = series->moving.left = to > most ? to - most : 0;
 
-	range_add(machine, (struct range){node->number, from, to});
+	range_add(machine, (struct dirty){node->number, from, to});
 	if (from == 0) {
 		trace_stamp(series, node->number, series->moving.began);
 		series->moving.number = 0;
@@ -195,8 +195,8 @@ void series_seal(struct machine *machine, bool whole)
 {
 	struct series *series = &machine->series;
 
-	for (size_t i = 0; i < ARRAY_COUNT(&series->ranges, struct range); i++)
-		range_clip(machine, ARRAY_AT(&series->ranges, struct range, i));
+	for (size_t i = 0; i < ARRAY_COUNT(&series->ranges, struct dirty); i++)
+		range_clip(machine, ARRAY_AT(&series->ranges, struct dirty, i));
 	if (whole || !series->floor)
 		all_take(machine);
 	else
@@ -223,7 +223,7 @@ void series_store(struct machine *machine, const struct mark *mark)
 
 	if (!series->pending || mark->count != machine->checkpoint.count)
 		return;
-	array_shift(&series->ranges, series->sealed * sizeof(struct range));
+	array_shift(&series->ranges, series->sealed * sizeof(struct dirty));
 	series->sealed = series->pending = 0;
 	series->cost += mark->size + machine->checkpoint_work / SEGMENT_PART;
 	ARRAY_ADD(&series->stored, stored);

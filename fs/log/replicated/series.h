@@ -14,7 +14,7 @@ struct machine;
 struct node;
 
 /* A range of a file that has changed. An empty one stands for the file's attributes, its names or its end. */
-struct range {
+struct dirty {
 	uint64_t number, from, to;
 };
 
@@ -39,7 +39,7 @@ struct stored {
 };
 
 struct series {
-	struct text ranges; /* of struct range: all changes since the base */
+	struct text ranges; /* of struct dirty: all changes since the base */
 	size_t sealed; /* so many of them are in the last segment; they are sorted and disjoint */
 	uint64_t pending;   /* about the bytes of that segment; 0: it is stored */
 	struct text stored; /* of struct stored, the oldest first; the last one is the base */
