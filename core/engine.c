@@ -39,6 +39,7 @@ struct engine *engine_create(void)
 	list_init(&engine->keepers);
 	tree_init(&engine->kept, kept_compare);
 	list_init(&engine->noticed);
+	list_init(&engine->converted);
 	timers_init(&engine->timers);
 	timers_init(&engine->terms);
 	timers_init(&engine->lapses);
@@ -153,6 +154,8 @@ static void tick(struct engine *engine, struct effects *fx)
 void engine_step(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	engine->now = event->now;
+	if (fx->n_records == 0)
+		extents_commit(engine);
 	switch (event->kind) {
 	case EVENT_ACQUIRE:
 	case EVENT_LEASE_TAKE: acquire(engine, event, fx); break;

@@ -34,7 +34,8 @@ bool engine_starved(const struct engine *engine);
 uint64_t engine_deadline(const struct engine *engine);
 
 /* Takes back one grant, renewal or freeze whose record could not be logged: the last first. What
- * cannot be taken back (a release, an expiry) is left, and its record is owed to the log. */
+ * cannot be taken back (a release, an expiry) is left, and its record is owed to the log. The whole
+ * batch must be taken back, before the next step. */
 void engine_undo(struct engine *engine, const struct record *record);
 
 /* Whether a record of this kind changes the state: the log must have it sooner or later. */

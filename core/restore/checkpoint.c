@@ -17,6 +17,8 @@ void hold_record(const struct claim *claim, struct record *record)
 	record->until_wall_ms = claim->until_wall_ms;
 	record->renewals = claim->renewals;
 	record->lost = claim->state == CLAIM_LOST;
+	record->partial = claim->partial;
+	record->locker.start = record->locker.tail = 0;
 }
 
 bool engine_hold(const struct engine *engine, uint64_t id, struct record *record)
@@ -151,6 +153,7 @@ void engine_write_parts(const struct engine *engine, struct text *text)
 	holds_write(engine, CLAIM_LOST, text); /* first: they agree with whatever is held since */
 	holds_write(engine, CLAIM_HELD, text);
 	text_put(text, "]");
+	extents_write(engine, false, text);
 	text_key(text, "freezes");
 	text_put(text, "[");
 	freezes_write(engine, text);

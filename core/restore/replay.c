@@ -6,7 +6,6 @@
 #include "core/rules/cooldown.h"
 #include "core/rules/freeze.h"
 #include "core/rules/import.h"
-#include "core/rules/queue.h"
 #include "core/state/state.h"
 #include "core/rules/write.h"
 
@@ -81,24 +80,6 @@ static int end_replay(struct engine *engine, const struct record *record)
 	return OK;
 }
 
-static void mode_flip(struct claim *claim)
-{
-	claim->mode = claim->mode == MODE_SHARED ? MODE_EXCLUSIVE : MODE_SHARED;
-}
-
-static int convert_replay(struct engine *engine, const struct record *record)
-{
-	struct claim *claim = replayed_hold(engine, record->token);
-
-	if (!claim || !hold_is_on_file(claim->kind) || claim->mode == record->mode)
-		return ERR_CORRUPT;
-	mode_flip(claim);
-	if (lock_compatible(claim->link[0].lock, claim))
-		return OK;
-	mode_flip(claim);
-	return ERR_CORRUPT;
-}
-
 static int unfence_replay(struct engine *engine, const struct record *record)
 {
 	struct claim *claim = claim_find(engine, engine_replayed(record->token));
@@ -134,6 +115,7 @@ bool record_is_state(enum record_kind kind)
 	case RECORD_THAW:
 	case RECORD_CHECKPOINT:
 	case RECORD_CONVERT:
+	case RECORD_UNLOCK:
 	case RECORD_UNFENCE:
 	case RECORD_COOLDOWN_END:
 	case RECORD_COOLDOWN_BREAK:
@@ -225,7 +207,9 @@ int engine_replay(struct engine *engine, const struct record *record)
 	case RECORD_STALE_BREAK:
 	case RECORD_AUTO_PRUNE:
 	case RECORD_FORCE_BREAK: return end_replay(engine, record);
-	case RECORD_CONVERT: return convert_replay(engine, record);
+	case RECORD_CONVERT:
+	case RECORD_UNLOCK:
+	case PART_RANGE: return extent_replay(engine, record);
 	case RECORD_UNFENCE: return unfence_replay(engine, record);
 	case RECORD_FREEZE: return freeze_replay(engine, record);
 	case RECORD_UNFREEZE:
@@ -270,10 +254,8 @@ static void conversion_undo(struct engine *engine, const struct record *record)
 {
 	struct claim *claim = claim_find(engine, record->id);
 
-	if (!claim)
-		return; /* it was released in the same batch */
-	mode_flip(claim);
-	lock_touch(engine, claim->link[0].lock);
+	if (claim) /* else it was released in the same batch */
+		extent_undo(engine, claim);
 }
 
 void engine_undo(struct engine *engine, const struct record *record)

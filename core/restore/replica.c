@@ -122,6 +122,7 @@ static void state_write(const struct engine *engine, bool with_files, struct tex
 		arrays[i].write(engine, text);
 		text_put(text, "]");
 	}
+	extents_write(engine, true, text);
 	text_put(text, "}");
 }
 
@@ -211,7 +212,9 @@ static int part_restore(void *engine, const struct record *part)
 	case PART_KEPT: return kept_restore(engine, part);
 	case PART_DENIAL: return denial_restore(engine, part);
 	case PART_USER: return user_restore(engine, part);
-	default: return engine_replay(engine, part); /* a freeze, a cooldown, a file or a link */
+	default:
+		return engine_replay(
+			engine, part); /* a freeze, a cooldown, a range, a file or a link */
 	}
 }
 

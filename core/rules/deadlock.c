@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "dependents.h"
+#include "file_lock.h"
 #include "queue.h"
 #include "core/state/state.h"
 
@@ -94,6 +95,8 @@ static enum lead holders_lead(struct search *search, const struct link *link)
 	{
 		/* A process does not wait for itself on a file. It upgrades that hold, or may have passed it to a child. */
 		if (lock->file && process_same(claim_at(item)->process, link->claim->process))
+			continue;
+		if (lock->partial && !file_delays(claim_at(item), link->claim))
 			continue;
 		enum lead lead = hold_lead(search, claim_at(item));
 

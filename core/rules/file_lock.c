@@ -3,6 +3,7 @@
 
 #include "hold.h"
 #include "queue.h"
+#include "core/state/denial.h"
 #include "core/state/state.h"
 
 /* A holder or a caller. */
@@ -57,7 +58,7 @@ static struct claim *hold_find(const struct lock *lock,
 /* A converted hold keeps its open file. So that one counts against the other kind of lock, and not the caller's. */
 static bool conflicts(const struct claim *hold, struct party party)
 {
-	if (hold->mode == MODE_SHARED && party.mode == MODE_SHARED)
+	if (!ranges_clash(&claim_extent(hold)->ranges, range_of(&party.locker, party.mode)))
 		return false;
 	const struct claim *own =
 		hold->kind == party.kind ? NULL : hold_find(hold->link[0].lock, same_owner, party);
@@ -68,6 +69,52 @@ static bool conflicts(const struct claim *hold, struct party party)
 bool file_conflicts(const struct claim *hold, const struct claim *claim)
 {
 	return conflicts(hold, party_of(claim));
+}
+
+bool file_has_room(const struct claim *hold, struct range range)
+{
+	struct party party = party_of(hold);
+
+	party.mode = range.mode;
+	party.locker.start = range.start;
+	party.locker.tail = range.tail;
+	return !hold_find(hold->link[0].lock, conflicts, party);
+}
+
+bool file_passes(const struct claim *claim)
+{
+	const struct lock *lock = claim->link[0].lock;
+
+	return lock->partial && (claim->partial || hold_find(lock, is_own, party_of(claim)));
+}
+
+bool file_delays(const struct claim *hold, const struct claim *claim)
+{
+	const struct list *first = &claim->link[0].lock->waiters, *at = &claim->link[0].place;
+
+	if (file_passes(claim))
+		return file_conflicts(hold, claim);
+	for (; at != first; at = at->prev)
+		if (claim_at(at)->state == CLAIM_WAITING && file_conflicts(hold, claim_at(at)))
+			return true;
+	return false;
+}
+
+/* Returns the hold that an owner has lost last, or NULL. */
+static struct claim *lost_find(const struct lock *lock, struct party party)
+{
+	for (const struct list *at = lock->lost.prev; at != &lock->lost; at = at->prev)
+		if (same_owner(claim_at(at), party))
+			return claim_at(at);
+	return NULL;
+}
+
+bool file_bars(const struct claim *claim)
+{
+	const struct lock *lock = claim->link[0].lock;
+	const struct claim *lost = lock->partial ? lost_find(lock, party_of(claim)) : NULL;
+
+	return lost && (lost->partial || claim->partial);
 }
 
 struct claim *file_own_hold(const struct claim *claim)
@@ -107,6 +154,8 @@ void file_enter(
 	const bool fits = lock_compatible(link->lock, claim);
 	struct list *place;
 
+	if (claim->partial)
+		return;
 	if (own && !fits && claim->kind == HOLD_FLOCK) {
 		fences_end(engine, own, event);
 		hold_end(engine, own, REASON_NONE, 0, fx);
@@ -122,19 +171,49 @@ void file_enter(
 	}
 }
 
+/* Changes the bytes of a hold and logs that, unless they stay the same. Returns as extent_repaint() does. */
+static enum err hold_repaint(struct engine *engine, struct claim *hold,
+	const struct repaint *repaint, struct effects *fx)
+{
+	if (!extent_differs(hold, repaint))
+		return OK;
+	const enum err err = extent_repaint(engine, hold, repaint);
+
+	if (err != OK)
+		return err;
+	struct record *record = claim_record(
+		hold, fx, repaint->locks ? RECORD_CONVERT : RECORD_UNLOCK, &engine->now);
+
+	record_set_range(record, repaint->range);
+	record->locker.handle = repaint->handle;
+	return OK;
+}
+
+/* Returns the open file of a claim if a break of its owner's hold must fence that too from now on, else 0. */
+static uint64_t handle_to_add(const struct claim *hold, const struct claim *claim)
+{
+	const uint64_t handle = claim_locker(claim)->handle;
+
+	return (hold->partial || claim->partial) && !extent_has_handle(hold, handle) ? handle : 0;
+}
+
 void file_convert(
 	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx)
 {
+	const struct repaint repaint = {claim_range(claim), true, handle_to_add(hold, claim)};
+	const enum err err = hold_repaint(engine, hold, &repaint, fx);
+
+	if (err != OK) {
+		claim_deny(engine, claim, err, err == ERR_LIMIT ? REASON_LIMIT : REASON_NONE,
+			limit_member(LIMIT_HOLDS), fx);
+		return;
+	}
 	if (hold->process.host) /* see claim_withdraw() */
 		hold->renewals++;
-	if (hold->mode != claim->mode) {
-		hold->mode = claim->mode;
-		claim_record(hold, fx, RECORD_CONVERT, &engine->now);
-	}
 	effects_answer(fx, claim->request, claim->id, OK);
 	/* The answer depends on the last line about the hold, which may be that of another thread. */
 	for (size_t i = 0; i < fx->n_records; i++)
-		if (fx->records[i].token == hold->token)
+		if (fx->records[i].token == hold->token && fx->records[i].kind != RECORD_UNLOCK)
 			fx->answers[fx->n_answers - 1].record = (int)i;
 	claim_destroy(engine, claim);
 }
@@ -160,10 +239,48 @@ static struct claim *hold_after(const struct lock *lock, const struct claim *hol
 	return next == &lock->lost ? NULL : claim_at(next);
 }
 
+/* Returns the hold, held or lost, that keeps some bytes after an EVENT_UNLOCK. Returns NULL if it ends whole holds. */
+static struct claim *hold_to_trim(const struct lock *lock, const struct event *event)
+{
+	const struct party caller = caller_of(event);
+	const struct range range = range_of(&event->locker, MODE_EXCLUSIVE);
+
+	if (!lock || event->unlock != UNLOCK_CALL || !range_is_part(range))
+		return NULL;
+	struct claim *hold = hold_find(lock, same_owner, caller);
+
+	if (!hold && !(hold = lost_find(lock, caller)))
+		return NULL;
+	const struct stroke stroke = stroke_plan(&claim_extent(hold)->ranges, range, false);
+
+	return stroke_count(&claim_extent(hold)->ranges, &stroke) ? hold : NULL;
+}
+
+/* Unlocks some bytes of a hold. Under the first rules that does nothing. */
+static void hold_trim(
+	struct engine *engine, struct claim *hold, const struct event *event, struct effects *fx)
+{
+	const struct repaint repaint = {.range = range_of(&event->locker, MODE_EXCLUSIVE)};
+	const enum err err =
+		engine->settings.rules > 1 ? hold_repaint(engine, hold, &repaint, fx) : OK;
+
+	if (err == ERR_LIMIT)
+		deny(engine, hold->link[0].lock->name,
+			&(struct actor){
+				hold->process, .uid = hold->user->uid, .owner = hold->owner},
+			REASON_LIMIT, limit_member(LIMIT_HOLDS), fx);
+	effects_answer(fx, event->request, event->id, err);
+}
+
 void file_unlock(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	const struct lock *lock = lock_of_file(engine, event->locker.file);
+	struct claim *trimmed = hold_to_trim(lock, event);
 
+	if (trimmed) {
+		hold_trim(engine, trimmed, event, fx);
+		return;
+	}
 	for (struct claim *hold = NULL; (hold = hold_after(lock, hold));)
 		if (is_unlocked(hold, event)) {
 			hold_end_soon(engine, hold, event);
@@ -178,7 +295,11 @@ void file_unlock(struct engine *engine, const struct event *event, struct effect
 bool file_has_locks(const struct engine *engine, const struct event *event)
 {
 	const struct lock *lock = lock_of_file(engine, event->locker.file);
+	const struct claim *trimmed = hold_to_trim(lock, event);
 
+	if (trimmed)
+		return ranges_clash(
+			&claim_extent(trimmed)->ranges, range_of(&event->locker, MODE_EXCLUSIVE));
 	for (const struct claim *hold = NULL; (hold = hold_after(lock, hold));)
 		if (is_unlocked(hold, event))
 			return true;
@@ -195,17 +316,20 @@ uint64_t file_blocker(const struct engine *engine, const struct event *event)
 
 struct range file_blocker_range(const struct engine *engine, const struct event *event)
 {
-	return (struct range){.mode = claim_find(engine, file_blocker(engine, event))->mode};
+	const struct claim *hold = claim_find(engine, file_blocker(engine, event));
+
+	return *ranges_clash(
+		&claim_extent(hold)->ranges, range_of(&event->locker, caller_of(event).mode));
 }
 
 bool file_fenced(const struct engine *engine, uint32_t host, const struct locker *locker)
 {
 	const struct lock *lock = lock_of_file(engine, locker->file);
-	const struct party writer = {.host = host, .locker = *locker};
 
 	if (!lock)
 		return false;
-	list_each(item, following, &lock->lost) if (same_handle(claim_at(item), writer) &&
+	list_each(item, following, &lock->lost) if (claim_at(item)->process.host == host &&
+		extent_has_handle(claim_at(item), locker->handle) &&
 		!file_own_hold(claim_at(item))) return true;
 	return false;
 }

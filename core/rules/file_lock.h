@@ -1,9 +1,10 @@
-/* flock(2) and fcntl(2) on whole files. They are claims in the same queues as all others, with these differences:
+/* flock(2) and fcntl(2) on files and on ranges of their bytes. They are claims in the same queues as all others, with these differences:
  *
  * - The lock belongs to the file, not to its name. Its name follows the file's path.
  * - An owner has at most one hold on a file. Asking again converts that hold, which keeps its token.
  * - A request that would wait behind the waiters for its own hold goes first.
- * - A lost hold fences the open file that it was taken through. */
+ * - A request for a part waits only for holders, never for waiters.
+ * - A lost hold fences the open files that it was taken through. */
 #ifndef CORE_FILE_LOCK_H
 #define CORE_FILE_LOCK_H
 
@@ -16,6 +17,20 @@ struct lock;
 /* Returns true if a hold keeps a claim on the same file waiting. */
 bool file_conflicts(const struct claim *hold, const struct claim *claim);
 
+/* Returns true if no other hold conflicts with these bytes for the owner of a hold. */
+bool file_has_room(const struct claim *hold, struct range range);
+
+/* Returns true if a claim need not wait for the waiters before it. It asks for a part, or its owner holds some of a file
+ * that has ranges. Returns false for claims on names. */
+bool file_passes(const struct claim *claim);
+
+/* Returns true if a hold conflicts with a waiter, or with one that it cannot pass. */
+bool file_delays(const struct claim *hold, const struct claim *claim);
+
+/* Returns true if a claim must fail because its owner has lost a hold and not yet unlocked it. Only a lock on the whole
+ * file can replace a lost one, and only one that was whole: it would lift the fence from bytes that it does not hold. */
+bool file_bars(const struct claim *claim);
+
 /* Returns the hold that the owner of a claim has on its file, or NULL. Returns NULL for all other kinds of claims. */
 struct claim *file_own_hold(const struct claim *claim);
 
@@ -24,7 +39,7 @@ struct claim *file_own_hold(const struct claim *claim);
 void file_enter(
 	struct engine *engine, struct claim *claim, const struct event *event, struct effects *fx);
 
-/* Gives a hold the mode that a claim of its owner asks for. Answers and ends the claim. */
+/* Gives a hold the bytes and the mode that a claim of its owner asks for. Answers and ends the claim. */
 void file_convert(
 	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx);
 
@@ -32,7 +47,7 @@ void file_convert(
  * then changes nothing. */
 void file_unlock(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Returns true if EVENT_UNLOCK would end anything. */
+/* Returns true if EVENT_UNLOCK would end or change anything. */
 bool file_has_locks(const struct engine *engine, const struct event *event);
 
 /* Finds a hold that EVENT_ACQUIRE would have to wait for, for F_GETLK. Returns its id, or 0. */

@@ -45,7 +45,8 @@ bool claim_admissible(const struct claim *claim)
 	for (uint32_t i = 0; i < claim->links; i++) {
 		const struct lock *lock = claim->link[i].lock;
 
-		if (!lock_compatible(lock, claim) || lock_first_waiting(lock) != claim ||
+		if (!lock_compatible(lock, claim) ||
+			(lock_first_waiting(lock) != claim && !file_passes(claim)) ||
 			(claim->kind == HOLD_LEASE &&
 				lease_labelled(lock, claim->user->uid, claim->owner)))
 			return false;
@@ -135,7 +136,8 @@ static void grant_or_deny(struct engine *engine, struct claim *claim, struct eff
 bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx)
 {
 	struct claim *own = file_own_hold(claim);
-	const bool frozen = !own && claim_frozen(engine, claim);
+	const bool frozen = claim_frozen(engine, claim) &&
+		!(own && ranges_cover(&claim_extent(own)->ranges, claim_range(claim)));
 
 	if (claim->leaves)
 		claim_deny(engine, claim, ERR_STOPPING, REASON_CANCELLED, NULL, fx);
@@ -143,6 +145,8 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 		claim_deny(engine, claim, ERR_SUPERSEDED, REASON_SUPERSEDED, NULL, fx);
 	else if (claim->reenter && !claim_cools(claim) && lease_reenter(engine, claim, fx))
 		return true;
+	else if (!own && file_bars(claim))
+		claim_deny(engine, claim, ERR_FENCED, REASON_NONE, NULL, fx);
 	else if (frozen && !claim->frozen_wait)
 		claim_deny(engine, claim, ERR_FROZEN, REASON_FROZEN, NULL, fx);
 	else if (frozen || !claim_admissible(claim))
@@ -154,9 +158,27 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 	return true;
 }
 
+/* Settles the waiters for a file with ranges. Each may pass those before it, and a downgrade may free one of those, so the
+ * search begins again after each. Returns false if the effects are full. */
+static bool ranges_run(struct engine *engine, struct lock *lock, struct effects *fx)
+{
+	for (struct list *at = lock->waiters.next; lock->partial && at != &lock->waiters;) {
+		struct claim *claim = claim_at(at);
+
+		if (!effects_room(fx))
+			return false;
+		if (claim->state == CLAIM_WAITING && claim_settle(engine, claim, fx))
+			at = &lock->waiters;
+		at = at->next;
+	}
+	return true;
+}
+
 /* Settles the waiters of one queue in order. Returns false if the effects are full; the queue must then run again. */
 static bool lock_run(struct engine *engine, struct lock *lock, struct effects *fx)
 {
+	if (!ranges_run(engine, lock, fx))
+		return false;
 	list_each(item, following, &lock->waiters)
 	{
 		struct claim *claim = container_of(item, struct link, place)->claim;
@@ -331,6 +353,8 @@ void acquire(struct engine *engine, const struct event *event, struct effects *f
 	struct claim *claim = claim_paused_as(engine, event);
 	enum err err = event->unlogged ? ERR_LOG : OK;
 
+	if (range_is_part(range_of(&event->locker, MODE_SHARED)) && engine->settings.rules == 1)
+		err = ERR_OLD_HOST;
 	if (err == OK && claim)
 		claim_resume(engine, claim, event);
 	else if (err == OK)

@@ -23,7 +23,7 @@ int claim_restore(
 
 	if (!(form.locker ? form.locker->file && path_ok(record->names)
 			  : names_ok(record->names)) ||
-		claim_find(engine, id))
+		!range_ok(&record->locker, record->hold) || claim_find(engine, id))
 		return ERR_CORRUPT;
 	if ((err = claim_create(engine, &form, &claim)) != OK)
 		return err == ERR_INVALID ? ERR_CORRUPT : err;
@@ -40,6 +40,7 @@ int claim_restore(
 static bool hold_ok(const struct record *record)
 {
 	return record->token > 0 && record->token < TOKEN_MAX &&
+		(!record->partial || record->hold == HOLD_FCNTL) &&
 		(record->hold != HOLD_LEASE || (!record->lost && record->ttl_ms != TIME_NONE));
 }
 
@@ -65,12 +66,15 @@ int hold_restore(struct engine *engine, const struct record *record, uint64_t id
 
 	if (err != OK)
 		return err;
-	if ((!record->lost && !claim_admissible(claim)) || !slots_restore(claim, record)) {
+	if ((!record->lost && !record->partial && !claim_admissible(claim)) ||
+		!slots_restore(claim, record)) {
 		claim_destroy(engine, claim);
 		return ERR_CORRUPT;
 	}
 	claim_set_state(engine, claim, CLAIM_HELD);
 	grant_restore(engine, claim, record);
+	if (record->partial)
+		extent_clear(engine, claim);
 	if (record->lost)
 		claim_set_state(engine, claim, CLAIM_LOST);
 	if (engine->next_token <= record->token)

@@ -72,7 +72,7 @@ static void claim_free(struct engine *engine, struct claim *claim)
 static struct claim *claim_alloc(struct engine *engine, const struct claim_form *form)
 {
 	size_t size = sizeof(struct claim) +
-		(form->locker ? sizeof(struct link) + sizeof(struct locker)
+		(form->locker ? sizeof(struct link) + sizeof(struct locker) + sizeof(struct extent)
 			      : names_count(form->names) * sizeof(struct link));
 	size_t owner_len = strlen(form->owner) + 1;
 	struct claim *claim = engine_alloc(engine, size + owner_len);
@@ -144,6 +144,8 @@ enum err claim_create(struct engine *engine, const struct claim_form *form, stru
 		claim_free(engine, claim);
 		return err;
 	}
+	if (form->locker)
+		extent_init(claim);
 	user_add(engine, claim->user, claim_limit(claim), 1);
 	user_add(engine, claim->user, LIMIT_NAMES, (int)claim->links);
 	if (claim->links > 1)
@@ -170,6 +172,8 @@ void claim_destroy(struct engine *engine, struct claim *claim)
 		claim->state == CLAIM_PAUSED ? &engine->paused : &engine->claims, &claim->index);
 	user_add(engine, claim->user, claim_limit(claim), -1);
 	user_add(engine, claim->user, LIMIT_NAMES, -(int)claim->links);
+	if (claim->link[0].lock->file)
+		extent_finish(engine, claim);
 	claim_free(engine, claim);
 }
 
@@ -248,6 +252,8 @@ void claim_set_state(struct engine *engine, struct claim *claim, enum claim_stat
 	} else if (claim->state == CLAIM_PAUSED) {
 		tree_remove(&engine->paused, &claim->index);
 	}
+	if (state == CLAIM_HELD && hold_is_on_file(claim->kind))
+		extent_grant(engine, claim);
 	if (state == CLAIM_LOST) {
 		engine->losses++;
 		claim_notice(engine, claim);
@@ -270,6 +276,8 @@ static bool asks_for(const struct event *event, const struct claim *claim)
 
 	if (claim->link[0].lock->file || event->locker.file)
 		return claim->link[0].lock->file == event->locker.file &&
+			claim_locker(claim)->start == event->locker.start &&
+			claim_locker(claim)->tail == event->locker.tail &&
 			claim->mode == spec->mode && spec->timeout_ms == TIME_NONE &&
 			claim->user->uid == event->who.uid;
 	claim_names(claim, names);

@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "event.h"
+#include "extent.h"
 #include "lock.h"
 #include "core/base/timer.h"
 #include "user.h"
@@ -44,10 +45,11 @@ struct claim {
 	bool numbered : 1;            /* its links have slots */
 	bool watched : 1;             /* its host wants to be told when it is lost or waited for */
 	enum orphan orphan : 2;
-	bool keeps : 1;  /* a struct kept belongs to it */
-	bool leaves : 1; /* its host is stopping, so its wait ends */
-	bool ends : 1;   /* it is in engine::ending */
-	uint8_t looks;   /* deadlock checks since its wait began or resumed */
+	bool keeps : 1;   /* a struct kept belongs to it */
+	bool leaves : 1;  /* its host is stopping, so its wait ends */
+	bool ends : 1;    /* it is in engine::ending */
+	bool partial : 1; /* it is on a file, and not on all of it in one mode */
+	uint8_t looks;    /* deadlock checks since its wait began or resumed */
 	uint16_t links;
 	uint32_t slots, renewals;
 	uint32_t every_ms; /* as in struct spec, while it waits */
@@ -77,6 +79,18 @@ struct claim {
 static inline struct locker *claim_locker(const struct claim *claim)
 {
 	return (struct locker *)(uintptr_t)&claim->link[1];
+}
+
+/* Returns the bytes that a claim on a file holds. They lie behind its locker. */
+static inline struct extent *claim_extent(const struct claim *claim)
+{
+	return (struct extent *)(claim_locker(claim) + 1);
+}
+
+/* Returns the bytes that a waiter on a file asks for. */
+static inline struct range claim_range(const struct claim *claim)
+{
+	return range_of(claim_locker(claim), claim->mode);
 }
 
 /* The holds whose descriptors a waiter's process has: they do not end while it waits. */

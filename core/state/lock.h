@@ -30,9 +30,10 @@ struct lock {
 	struct freeze *freeze;        /* of this name, or NULL; owned */
 	struct cooldown *cooldown;    /* or NULL; shared by the names of a group */
 	unsigned waiting, holding, links;
-	bool leased;    /* a lease was granted since its queue last ran to the end */
-	bool entangled; /* false only if no waiter here is a group or has a struct kept */
-	uint32_t slots; /* what everybody says who waits or holds, while there is anybody */
+	unsigned partial; /* how many of its claims are claim::partial */
+	bool leased;      /* a lease was granted since its queue last ran to the end */
+	bool entangled;   /* false only if no waiter here is a group or has a struct kept */
+	uint32_t slots;   /* what everybody says who waits or holds, while there is anybody */
 	/* The lock on a file. The freeze of its path belongs to another lock, which has the same name and no file. */
 	uint64_t file;            /* as locker::file; 0: none */
 	struct tree_node by_file; /* engine::file_locks */

@@ -23,6 +23,10 @@ static const char *const type_words[] = {"file", "folder", "symlink"};
 #define CLAIM (HOLD | BIT(PART_WAITER))
 #define NAMED (PART | BIT(PART_WAITER) | BIT(PART_PLACE) | BIT(PART_DENIAL))
 #define OWNED (PART | BIT(PART_WAITER) | BIT(PART_DENIAL))
+#define EXTENT (BIT(PART_RANGE) | BIT(PART_HANDLE))
+#define BYTES                                                                                      \
+	(BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | BIT(RECORD_UNLOCK) | BIT(PART_WAITER) |       \
+		BIT(PART_RANGE))
 #define WORDS(table) .word = table, .words = sizeof(table) / sizeof((table)[0])
 #define KEY(word) word, ",\"" word "\":", sizeof(",\"" word "\":") - 1
 
@@ -36,7 +40,7 @@ const struct member record_members[] = {
 	{KEY("token"), TYPE_U64, AT(token),
 		LOCKING | BIT(RECORD_RENEW) | BIT(RECORD_CONVERT) | BIT(RECORD_UNFENCE) |
 			BIT(RECORD_RECOVER) | HOLD | COOLING | BREAKING | BIT(RECORD_COOLDOWN_END) |
-			LEASE,
+			LEASE | BIT(RECORD_UNLOCK) | EXTENT,
 		true},
 	{KEY("owner"), TYPE_STRING, AT(owner), ALL | OWNED, true},
 	{KEY("uid"), TYPE_U32, AT(uid), ALL | OWNED | WRITE | BIT(PART_USER)},
@@ -46,13 +50,17 @@ const struct member record_members[] = {
 	{KEY("waited_ms"), TYPE_U64, AT(waited_ms), BIT(RECORD_ACQUIRE)},
 	{KEY("held_ms"), TYPE_U64, AT(held_ms), ENDING},
 	{KEY("mode"), TYPE_WORD, AT(mode),
-		BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | CLAIM | LEASE, false,
+		BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | CLAIM | LEASE | BIT(PART_RANGE), false,
 		WORDS(mode_words)},
 	{KEY("kind"), TYPE_WORD, AT(hold), BIT(RECORD_ACQUIRE) | CLAIM | LEASE, false,
 		WORDS(hold_words)},
 	{KEY("file"), TYPE_U64, AT(locker.file), BIT(RECORD_ACQUIRE) | CLAIM, true},
-	{KEY("handle"), TYPE_U64, AT(locker.handle), BIT(RECORD_ACQUIRE) | CLAIM, true},
+	{KEY("handle"), TYPE_U64, AT(locker.handle),
+		BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | CLAIM | BIT(PART_HANDLE), true},
 	{KEY("lock_owner"), TYPE_U64, AT(locker.owner), BIT(RECORD_ACQUIRE) | CLAIM, true},
+	{KEY("start"), TYPE_U64, AT(locker.start), BYTES, true},
+	{KEY("end"), TYPE_END, AT(locker.tail), BYTES, true},
+	{KEY("partial"), TYPE_U32, AT(partial), HOLD, true},
 	{KEY("bind"), TYPE_WORD, AT(bind), BIT(RECORD_ACQUIRE) | CLAIM, true, WORDS(bind_words)},
 	{KEY("slots"), TYPE_U32, AT(slots), BIT(RECORD_ACQUIRE) | CLAIM | LEASE, true},
 	{KEY("slot"), TYPE_SLOT, AT(slot), BIT(RECORD_ACQUIRE) | HOLD | LEASE, true},
@@ -115,8 +123,8 @@ const struct member record_members[] = {
 	{KEY("settings"), TYPE_SETTINGS, AT(settings),
 		BIT(RECORD_SETTINGS) | BIT(RECORD_CHECKPOINT), true},
 	/* No line has the members from here on: see line_member_count. */
-	{KEY("id"), TYPE_U64, AT(id), CLAIM | BIT(PART_PLACE) | BIT(PART_DEADLINE) | BIT(PART_KEPT),
-		true},
+	{KEY("id"), TYPE_U64, AT(id),
+		CLAIM | BIT(PART_PLACE) | BIT(PART_DEADLINE) | BIT(PART_KEPT) | EXTENT, true},
 	{KEY("keeps"), TYPE_U64, AT(keeps), BIT(PART_KEPT), true},
 	{KEY("tid"), TYPE_U32, AT(tid), BIT(PART_WAITER), true},
 	{KEY("frozen_wait"), TYPE_U32, AT(frozen_wait), BIT(PART_WAITER), true},

@@ -7,10 +7,12 @@
 #include "record.h"
 
 /* TYPE_NAMES: an array, which replaces the member before it if there are several names. TYPE_PATH: a path, of which only
- * the last name is read. TYPE_MODE: a mode as chmod(1) takes it. TYPE_SLOTS replaces TYPE_SLOT in a group. */
+ * the last name is read. TYPE_MODE: a mode as chmod(1) takes it. TYPE_SLOTS replaces TYPE_SLOT in a group.
+ * TYPE_END: locker::tail, written as the number of the last byte. */
 enum type {
 	TYPE_U64,
 	TYPE_U32,
+	TYPE_END,
 	TYPE_TIME,
 	TYPE_STRING,
 	TYPE_NAME,

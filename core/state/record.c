@@ -42,6 +42,7 @@ const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_IMPORT] = "import",
 	[RECORD_COOLDOWN_IMPORT] = "cooldown-import",
 	[RECORD_TOKEN_JUMP] = "token-jump",
+	[RECORD_UNLOCK] = "unlock",
 };
 
 const char *const reason_words[REASONS] = {
@@ -80,6 +81,7 @@ static bool member_is_none(const struct member *member, const void *at)
 {
 	switch (member->type) {
 	case TYPE_U64: return *(const uint64_t *)at == 0 || *(const uint64_t *)at == TIME_NONE;
+	case TYPE_END: return *(const uint64_t *)at == 0;
 	case TYPE_TIME: return *(const int64_t *)at == 0;
 	case TYPE_STRING: return *(const char *)at == '\0';
 	case TYPE_NAME: return *(const char *)at == '\0' || names_are_group(at);
@@ -129,6 +131,7 @@ static void member_write(
 	text_add(text, member->written, member->written_len);
 	switch (member->type) {
 	case TYPE_U64: text_u64(text, *(const uint64_t *)at); break;
+	case TYPE_END: text_u64(text, INT64_MAX - *(const uint64_t *)at); break;
 	case TYPE_U32: text_u64(text, *(const uint32_t *)at); break;
 	case TYPE_TIME: text_time(text, *(const int64_t *)at); break;
 	case TYPE_STRING:
@@ -260,6 +263,7 @@ static void member_read(struct scan *scan, const struct member *member, void *at
 {
 	switch (member->type) {
 	case TYPE_U64: *(uint64_t *)at = scan_u64(scan); break;
+	case TYPE_END: *(uint64_t *)at = INT64_MAX - scan_u64(scan); break;
 	case TYPE_TIME: *(int64_t *)at = scan_time(scan); break;
 	case TYPE_STRING:
 	case TYPE_NAME: scan_string(scan, at, string_room(member)); break;
@@ -293,7 +297,7 @@ static const struct {
 } arrays[] = {{"holds", RECORD_ACQUIRE}, {"freezes", RECORD_FREEZE}, {"files", RECORD_CREATE},
 	{"links", RECORD_LINK}, {"writes", PART_WRITE}, {"waiters", PART_WAITER},
 	{"deadlines", PART_DEADLINE}, {"kept", PART_KEPT}, {"denials", PART_DENIAL},
-	{"users", PART_USER}, {"cooldowns", PART_COOLDOWN}};
+	{"users", PART_USER}, {"cooldowns", PART_COOLDOWN}, {"ranges", PART_RANGE}};
 
 /* Returns the kind of the objects in the array of this name, or RECORD_KINDS if there is no such array. */
 static enum record_kind array_kind(const char *key)

@@ -28,7 +28,7 @@ enum record_kind {
 	RECORD_RECOVER,
 	RECORD_CHECKPOINT,
 	RECORD_SETTINGS,
-	RECORD_CONVERT, /* a lock on a file has another mode */
+	RECORD_CONVERT, /* a lock on a file has another mode, or more bytes */
 	RECORD_UNFENCE, /* a lost lock on a file was unlocked or closed */
 	RECORD_JOIN,    /* a host has begun a session in its cluster */
 	RECORD_GONE,    /* a session has ended */
@@ -37,6 +37,7 @@ enum record_kind {
 	RECORD_IMPORT, /* of a lease from another mount */
 	RECORD_COOLDOWN_IMPORT,
 	RECORD_TOKEN_JUMP,
+	RECORD_UNLOCK, /* a lock on a file has fewer bytes */
 	/* For run/ and files/: see struct change. */
 	RECORD_CREATE,
 	RECORD_LINK,
@@ -57,6 +58,8 @@ enum record_kind {
 	PART_USER,     /* a user's resources that the host counts */
 	PART_WRITE,    /* writes to a file that are not logged yet */
 	PART_COOLDOWN, /* also in a checkpoint */
+	PART_RANGE,    /* likewise: bytes of a hold */
+	PART_HANDLE,   /* likewise: a further open file of a hold. It is read as a PART_RANGE */
 };
 
 enum node_type { NODE_FILE, NODE_FOLDER, NODE_LINK };
@@ -180,7 +183,8 @@ struct record {
 	uint64_t at_ns;    /* where a TTL runs from: CLOCK_MONOTONIC, for a lease CLOCK_BOOTTIME */
 	uint64_t start_ns; /* of the holder's process, CLOCK_BOOTTIME */
 	uint32_t renewals;
-	uint32_t lost; /* 1: of a checkpoint's hold that is lost, and its descriptor open */
+	uint32_t lost;    /* 1: of a checkpoint's hold that is lost, and its descriptor open */
+	uint32_t partial; /* 1: of a checkpoint's hold whose bytes follow as PART_RANGE */
 	enum reason reason;
 	int32_t signal;
 	uint64_t count;
@@ -229,6 +233,14 @@ struct record {
 static inline bool record_is_change(enum record_kind kind)
 {
 	return kind >= RECORD_CREATE && kind <= RECORD_FORGET;
+}
+
+/* Sets the bytes and the mode that a record is about. */
+static inline void record_set_range(struct record *record, struct range range)
+{
+	record->locker.start = range.start;
+	record->locker.tail = range.tail;
+	record->mode = range.mode;
 }
 
 /* Makes a record that says nothing but its kind and its time. */

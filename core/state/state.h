@@ -23,11 +23,12 @@ struct engine {
 	struct tree users;          /* of struct user */
 	struct list dirty;          /* of struct lock: queues to look at before the step ends */
 	struct list patient[LOOKS]; /* of struct claim: who waits, by times looked at … */
-	struct list suspects; /* … and, when it is time for that again, until engine_suspect() */
-	struct list keepers;  /* of struct kept: who waits and has what others may wait for */
-	struct tree kept;     /* the same, by the id of the waiter */
-	struct list noticed;  /* of struct claim: hosts to tell, see engine_notice() */
-	struct timers timers; /* of claims, CLOCK_MONOTONIC */
+	struct list suspects;  /* … and, when it is time for that again, until engine_suspect() */
+	struct list keepers;   /* of struct kept: who waits and has what others may wait for */
+	struct tree kept;      /* the same, by the id of the waiter */
+	struct list noticed;   /* of struct claim: hosts to tell, see engine_notice() */
+	struct list converted; /* of struct extent: converted in this batch */
+	struct timers timers;  /* of claims, CLOCK_MONOTONIC */
 	struct timers
 		terms; /* of holds in a cluster. They never fire: the holder's host ends the hold */
 	struct timers lapses;    /* of leases, CLOCK_BOOTTIME */
@@ -73,6 +74,12 @@ int hold_restore(struct engine *engine, const struct record *record, uint64_t id
 
 /* Fills in a record from which hold_restore() can create this hold, held or lost. */
 void hold_record(const struct claim *claim, struct record *record);
+
+/* Writes the array "ranges" of a checkpoint, or nothing if all holds are on whole files. */
+void extents_write(const struct engine *engine, bool with_ids, struct text *text);
+
+/* Replays a RECORD_CONVERT, a RECORD_UNLOCK or a PART_RANGE. Returns as engine_replay() does. */
+int extent_replay(struct engine *engine, const struct record *record);
 
 /* Writes every freeze into an array of a checkpoint, in the order in which they end. */
 void freezes_write(const struct engine *engine, struct text *text);

@@ -87,6 +87,29 @@ static void slot_write(const struct claim *claim, const struct lock *lock, struc
 	text_put(text, list ? "]" : "");
 }
 
+/* Writes "ranges" for a holder or waiter that does not have the whole file in one mode. */
+static void ranges_write(const struct claim *claim, struct text *text)
+{
+	if (!claim->partial)
+		return;
+	const struct range_set asked = {.count = 1, .one = claim_range(claim)};
+	const struct range_set *set = claim->token ? &claim_extent(claim)->ranges : &asked;
+
+	text_put(text, ",\"ranges\":[");
+	for (const struct range *at = ranges_of(set); at < ranges_of(set) + set->count; at++) {
+		text_element(text);
+		text_put(text, "{");
+		text_key_u64(text, "start", at->start);
+		if (at->tail)
+			text_key_u64(text, "end", range_last(*at));
+		else
+			text_put(text, ",\"end\":null");
+		text_key_string(text, "mode", mode_word(at->mode));
+		text_put(text, "}");
+	}
+	text_put(text, "]");
+}
+
 /* Who has the hold of a mount that is gone; nothing of any other. */
 static void orphan_write(const struct view *view, const struct claim *claim, struct text *text)
 {
@@ -132,6 +155,7 @@ static void holder_write(const struct view *view, const struct list *place, stru
 		text_key_u64(text, "slots", claim->slots);
 	slot_write(claim, container_of(place, struct link, place)->lock, text);
 	group_write(claim, text);
+	ranges_write(claim, text);
 	orphan_write(view, claim, text);
 	text_put(text, "}");
 }
@@ -188,6 +212,7 @@ static void waiters_write(const struct view *view, const struct lock *lock, stru
 		host_write(view, claim->process.host, text);
 		group_write(claim, text);
 		terms_write(claim, text);
+		ranges_write(claim, text);
 		text_put(text, "}");
 	}
 	text_put(text, "]");

@@ -21,6 +21,7 @@ static const struct {
 	[RECORD_CHECKPOINT] = {true, false, false, false},
 	[RECORD_SETTINGS] = {true, false, false, false},
 	[RECORD_CONVERT] = {true, true, false, false},
+	[RECORD_UNLOCK] = {true, false, false, false},
 	[RECORD_UNFENCE] = {true, false, false, false},
 	[RECORD_COOLDOWN_END] = {true, false, false, false},
 	[RECORD_COOLDOWN_BREAK] = {true, false, true, true},
