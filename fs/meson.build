@@ -13,7 +13,7 @@ daemon_sources = files(
   'files/plain/file_lock.c', 'files/plain/locking.c', 'files/plain/lost_lock.c',
   'files/plain/part.c',
   'files/plain/plain_attr.c', 'files/plain/plain_change.c', 'files/plain/plain_file.c',
-  'files/plain/plain_recover.c', 'files/plain/plain_request.c', 'files/plain/plain_rights.c',
+  'files/plain/plain_path.c', 'files/plain/plain_recover.c', 'files/plain/plain_request.c', 'files/plain/plain_rights.c',
   'files/views/audit_file.c', 'files/views/audit_reader.c', 'files/views/dir_file.c', 'files/views/view_file.c',
   'files/views/why_file.c',
   'log/copy.c', 'log/debt.c', 'log/findings.c', 'log/journal.c', 'log/journal_open.c', 'log/recovery.c',
@@ -30,7 +30,7 @@ daemon_sources = files(
   'supervisor/mount_options.c', 'supervisor/notify.c', 'supervisor/options.c', 'supervisor/predecessor.c',
   'supervisor/refuse.c', 'supervisor/restarts.c', 'supervisor/rlimits.c', 'supervisor/served.c', 'supervisor/spawn.c',
   'supervisor/supervisor.c', 'supervisor/upgrade.c',
-  'system/clock.c', 'system/fuser.c', 'system/libfuse.c', 'system/message.c', 'system/mount_id.c',
+  'system/caller.c', 'system/clock.c', 'system/fuser.c', 'system/libfuse.c', 'system/message.c', 'system/mount_id.c',
   'system/mountinfo.c', 'system/patron.c', 'system/proc.c', 'system/process.c', 'system/restart.c', 'system/sample.c',
   'system/thread.c', 'system/users.c', 'system/wire.c',
 )

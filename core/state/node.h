@@ -75,6 +75,8 @@ struct node {
 		bool removed;           /* it has left the engine */
 		bool stored;            /* it has a copy in the state directory */
 		bool in_run;            /* a reboot cannot restore it */
+		bool entered;           /* it may be the working directory of a process */
+		bool planted;           /* another user has found this link in a public folder */
 	} kept;
 	/* The latest write, until it is logged. */
 	struct timer timer; /* engine::writes */

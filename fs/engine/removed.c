@@ -110,6 +110,7 @@ void removed_forget(struct host *host, uint64_t number, uint64_t lookups)
 	node->kept.lookups -= lookups < node->kept.lookups ? lookups : node->kept.lookups;
 	if (node->kept.lookups > 0)
 		return;
+	node->kept.entered = node->kept.planted = false;
 	if (!node->kept.removed)
 		node->kept.keep = NULL;
 	else if (node->opens == 0)
@@ -128,6 +129,7 @@ void removed_reload(struct host *host, bool known)
 			removed_drop(host, removed);
 		if (known && !removed_find(host, node->number))
 			removed_note_lookup(host, node);
+		node->kept.entered = known && node->type == NODE_FOLDER;
 	}
 }
 

@@ -305,10 +305,11 @@ static void op_readdir(
 /* What the modes say, for test(1) and its like; rights are decided by the requests themselves. */
 static void op_access(fuse_req_t req, fuse_ino_t ino, int mask)
 {
+	struct node *node = inode_is_node(ino) ? inode_known(daemon_of(req), ino) : NULL;
 	struct stat st;
 
-	if (inode_is_node(ino) && inode_known(daemon_of(req), ino))
-		fuse_reply_err(req, plain_may(daemon_of(req), req, ino, (unsigned)mask));
+	if (node)
+		plain_access(daemon_of(req), req, node, (unsigned)mask);
 	else if (!attr_fill(daemon_of(req), ino, &st))
 		fuse_reply_err(req, ESTALE);
 	else if (((mask & W_OK) && !(st.st_mode & 0222)) ||

@@ -157,24 +157,28 @@ struct actor request_actor(fuse_req_t req, struct process **process)
 	return actor_of(ctx->uid, ctx->pid, process);
 }
 
-bool request_privileged(const struct daemon *daemon, fuse_req_t req)
+bool request_in_group(fuse_req_t req, gid_t gid)
 {
-	const struct options *options = &daemon->options;
 	const struct fuse_ctx *ctx = fuse_req_ctx(req);
 	gid_t groups[NGROUPS_MAX];
 	int count;
 
-	if (ctx->uid == 0 || ctx->uid == geteuid())
-		return true;
-	if (!options->has_admins)
-		return false;
-	if (ctx->gid == options->admins)
+	if (ctx->gid == gid)
 		return true;
 	count = ctx->pid > 0 && proc_is_ours() ? fuse_req_getgroups(req, NGROUPS_MAX, groups) : 0;
 	for (int i = 0; i < count && i < NGROUPS_MAX; i++)
-		if (groups[i] == options->admins)
+		if (groups[i] == gid)
 			return true;
 	return false;
+}
+
+bool request_privileged(const struct daemon *daemon, fuse_req_t req)
+{
+	const struct options *options = &daemon->options;
+	const uid_t uid = fuse_req_ctx(req)->uid;
+
+	return uid == 0 || uid == geteuid() ||
+		(options->has_admins && request_in_group(req, options->admins));
 }
 
 const struct carry_promise *request_promised(const struct daemon *daemon)

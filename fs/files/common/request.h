@@ -63,6 +63,9 @@ struct process;
 struct actor request_actor(fuse_req_t req, struct process **process);
 struct actor actor_of(uint32_t uid, int32_t tid, struct process **process);
 
+/* Returns true if the calling process is in a group. The kernel sends one group; the others are read from /proc. */
+bool request_in_group(fuse_req_t req, gid_t gid);
+
 /* Whether who sends it may do what is reserved to the mount's owner: he himself, root, or an admin. */
 bool request_privileged(const struct daemon *daemon, fuse_req_t req);
 

@@ -74,6 +74,7 @@ int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 
 /* Handlers of the kernel's requests. Each replies once. `opened`: the request is ftruncate(2). */
 void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name);
+void plain_access(struct daemon *daemon, fuse_req_t req, struct node *node, unsigned rights);
 void plain_getattr(struct daemon *daemon, fuse_req_t req, uint64_t inode);
 void plain_setattr(struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
 	int to_set, const struct handle *opened);

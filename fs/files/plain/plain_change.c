@@ -84,21 +84,6 @@ void plain_names(const struct daemon *daemon, uint64_t folder, struct text *name
 		text_add(names, entry->name, strlen(entry->name) + 1);
 }
 
-void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name)
-{
-	const struct fuse_entry_param none = {0};
-	struct node *node = plain_named(daemon, folder, name);
-
-	if (strlen(name) > NODE_NAME_MAX)
-		fuse_reply_err(req, ENAMETOOLONG);
-	else if (plain_may(daemon, req, folder, MAY_SEARCH) != 0)
-		fuse_reply_err(req, EACCES);
-	else if (node)
-		plain_reply_entry(daemon, req, node);
-	else
-		fuse_reply_entry(req, &none);
-}
-
 int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	struct change *change)
 {
@@ -153,9 +138,10 @@ void plain_link(
 	struct change change = {.node = of ? of->number : 0};
 	int err = inode_is_node(inode) ? place_fill(daemon, req, folder, name, &change.at) : EXDEV;
 
-	/* As with fs.protected_hardlinks, users cannot link files that they may not read and write. */
+	/* As with fs.protected_hardlinks, users cannot link others' symbolic links, nor files that they may not read and write. */
 	if (err == 0 && of && of->uid != fuse_req_ctx(req)->uid &&
-		plain_may(daemon, req, inode, MAY_READ | MAY_WRITE) != 0)
+		((of->type == NODE_LINK && fuse_req_ctx(req)->uid != 0) ||
+			plain_may(daemon, req, inode, MAY_READ | MAY_WRITE) != 0))
 		err = EPERM;
 	name_give(daemon, req, err, folder, name, &change,
 		&(struct proposal){.event.record = RECORD_LINK});

@@ -1,7 +1,6 @@
 /* Open files in run/ and files/. On a single host all changes come through the kernel, so the pages that it caches stay valid. */
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -181,20 +180,6 @@ void plain_write(struct daemon *daemon, fuse_req_t req, struct handle *handle, c
 			&(struct proposal){.edit = appends ? EDIT_APPEND : EDIT_WRITE,
 				.offset = (uint64_t)offset,
 				.data = {data, size}});
-}
-
-void plain_readlink(struct daemon *daemon, fuse_req_t req, uint64_t inode)
-{
-	struct host *host = &daemon->host;
-	const struct node *node = inode_known(daemon, inode);
-	char target[PATH_MAX];
-	const ssize_t len =
-		node ? host_files(host)->read(host, node, target, sizeof(target), 0) : -1;
-
-	if (len >= 0)
-		fuse_reply_buf(req, target, (size_t)len);
-	else
-		fuse_reply_err(req, node ? EIO : ESTALE);
 }
 
 void plain_fsync(struct daemon *daemon, fuse_req_t req, uint64_t inode)

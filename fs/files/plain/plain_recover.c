@@ -42,6 +42,8 @@ void plain_recover(struct daemon *daemon, bool again)
 
 	for (; node; node = next) {
 		next = node_after(daemon->host.engine, node->number);
+		/* Only the previous server knew which folders of a live mount were entered. */
+		node->kept.entered = node->type == NODE_FOLDER && again;
 		files->drop(&daemon->host, node->number, true);
 	}
 	files_clean(&daemon->host);

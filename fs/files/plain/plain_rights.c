@@ -5,39 +5,29 @@
 #include <sys/stat.h>
 
 #include "fs/files/common/daemon.h"
+#include "fs/files/common/request.h"
 #include "plain.h"
 
-#define GROUPS 64      /* that are checked for each process */
 #define FOR_EXEC 0x20u /* a flag of open(2) that the kernel sets for execve(2) */
-
-/* Returns true if the calling process is in a group. The kernel sends one group; the others have to be read from /proc. */
-static bool is_member(fuse_req_t req, gid_t gid)
-{
-	gid_t groups[GROUPS];
-	int count;
-
-	if (fuse_req_ctx(req)->gid == gid)
-		return true;
-	count = fuse_req_getgroups(req, GROUPS, groups);
-	for (int i = 0; i < count && i < GROUPS; i++)
-		if (groups[i] == gid)
-			return true;
-	return false;
-}
 
 int plain_may(const struct daemon *daemon, fuse_req_t req, uint64_t inode, unsigned rights)
 {
 	const struct node *node = inode_known(daemon, inode);
 	const uid_t uid = fuse_req_ctx(req)->uid;
 
-	if (uid == 0 || !node)
+	if (!node)
 		return 0;
+	/* Root may do everything, except execute a file that nobody may execute. */
+	if (uid == 0)
+		return (rights & MAY_SEARCH) && node->type == NODE_FILE && !(node->mode & 0111)
+			? EACCES
+			: 0;
 	const unsigned group = node->mode >> 3 & rights, others = node->mode & rights;
 	unsigned has = others;
 
 	if (uid == node->uid)
 		has = node->mode >> 6 & rights;
-	else if (group != others && is_member(req, node->gid))
+	else if (group != others && request_in_group(req, node->gid))
 		has = group;
 	return has == rights ? 0 : EACCES;
 }
@@ -62,7 +52,7 @@ static bool owner_may(fuse_req_t req, const struct node *node, const struct stat
 	if ((to_set & FUSE_SET_ATTR_UID) && attr->st_uid != node->uid)
 		return false;
 	return !(to_set & FUSE_SET_ATTR_GID) || attr->st_gid == node->gid ||
-		is_member(req, attr->st_gid);
+		request_in_group(req, attr->st_gid);
 }
 
 int plain_may_set(const struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
@@ -80,7 +70,8 @@ int plain_may_set(const struct daemon *daemon, fuse_req_t req, uint64_t inode, s
 		if (!owner_may(req, node, attr, to_set))
 			return EPERM;
 		if ((to_set & FUSE_SET_ATTR_MODE) &&
-			!is_member(req, to_set & FUSE_SET_ATTR_GID ? attr->st_gid : node->gid))
+			!request_in_group(
+				req, to_set & FUSE_SET_ATTR_GID ? attr->st_gid : node->gid))
 			attr->st_mode &= ~(mode_t)S_ISGID;
 	}
 	if ((to_set & FUSE_SET_ATTR_SIZE) ? !opened

@@ -313,7 +313,8 @@ static void file_write(const struct refusal *refusal, struct text *text)
 	case EACCES:
 		text_put(text,
 			"its mode, or that of its folder, does not allow this; flock(2) also works "
-			"on a file that is open for reading");
+			"on a file that is open for reading; another user's symbolic link in a "
+			"public folder is not followed");
 		break;
 	case EFBIG: text_put(text, refusal->backend->words.too_big); break;
 	case EDQUOT:

@@ -1,0 +1,12 @@
+/* Facts about a thread that waits for a reply, which its request does not have. */
+#ifndef FS_CALLER_H
+#define FS_CALLER_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Returns true if the thread waits in readlink(2). Returns false if it waits in another call, or if that cannot be seen:
+ * it takes the right to trace the thread. */
+bool caller_reads_link(int32_t tid);
+
+#endif
