@@ -446,19 +446,47 @@ here takes no lock, so a shell needs _exec 9>run/x && flock 9 || exit_.
 	other files are not protected: use the token for those. Before Linux 6.6 readers may see a
 	refused write in the page cache.
 
-These are the differences from a disk:
-
-- A part of a file cannot be locked (*ENOLCK*), so SQLite does not work here. *lockf*(3) needs the
-  offset 0. Unlocking a part changes nothing.
-- *flock* and *fcntl* locks exclude each other, unless they were taken through the same open file.
-- *fcntl* fails with *EDEADLK* by the rules in *DEADLOCKS*, for open file description locks too. *flock*
-  never does.
-- Set-group-ID programs such as *dotlockfile*(1) need the mount option *allow_other*.
-- The kernel handles *flock* on a folder itself. Such a lock works, but Lokt does not see it.
-
 On *locks/*_spec_ these calls succeed at once, since the open holds the lock already. On other files of
 the mount they are locks on the whole file, with names such as _./status.json_. Those are never frozen,
 and last until they are unlocked or the last descriptor is closed.
+
+# DIFFERENCES FROM A DISK
+
+This table is about *run/* and *files/*. *FILES* has their limits.
+
+|[ Byte ranges
+:< A single host has ranges and shared mappings. A cluster's mount has ranges only with *-o ranges*
+   (else *ENOLCK*), and then no shared mappings (*ENODEV*). Ranges can starve a waiter, as on Linux.
+|  *flock* with *fcntl*
+:  Their locks exclude each other, unless they were taken through the same open file.
+|  *EDEADLK*
+:  *fcntl* follows the rules in *DEADLOCKS*. *flock* never fails with it.
+|  *flock* on a folder
+:  The kernel handles it. The lock works within one host, but Lokt does not see it.
+|  *lslocks*(8)
+:  It does not show Lokt's locks. Use *lokt status*.
+|  Kernel leases
+:  *F_SETLEASE* works within one host. An open on another host does not break the lease.
+|  *O_TMPFILE*
+:  It fails with *EOPNOTSUPP*. Create a file, and remove its name.
+|  *fallocate*(2)
+:  It fails with *EOPNOTSUPP*. The *posix_fallocate*(3) of glibc works, by writing.
+|  Holes
+:  They count as data, also for *SEEK_HOLE* and *du*(1).
+|  Extended attributes
+:  Setting one fails with *EOPNOTSUPP*, and so do ACLs and *chattr*(1). Only _user.lokt.version_ can be read.
+|  Sockets, pipes, devices
+:  They cannot be created (*EPERM*). *RENAME_WHITEOUT* fails with *EINVAL*.
+|  Times
+:  Reading does not change the time of access. There is no time of birth.
+|  Capabilities
+:  The user and the groups decide. Root needs no capability, and *CAP_DAC_READ_SEARCH* does not help another user.
+|  Set-group-ID programs
+:  Those such as *dotlockfile*(1) need the mount option *allow_other*.
+|  A closed folder
+:  Before Linux 7.3, a user who may not search a folder gets *ENOMEM* instead of *EACCES* for a name in it that
+   may be in use: an open file, or a folder that was entered or is older than the last restart of the server.
+   After *EACCES* the kernel would take the name from the processes that use it.
 
 # STATUS
 
