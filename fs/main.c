@@ -19,6 +19,7 @@
 #include "fs/supervisor/spawn.h"
 #include "fs/supervisor/supervisor.h"
 #include "fs/supervisor/upgrade.h"
+#include "fs/system/prober.h"
 #include "fs/system/fuse.h"
 #include "fs/system/message.h"
 
@@ -115,6 +116,8 @@ int main(int argc, char **argv)
 	standard_open();
 	prctl(PR_SET_NAME, "loktfs"); /* also of one that was started by its descriptor */
 	signal(SIGXFSZ, SIG_IGN);     /* a file that may not grow is an error as any */
+	if (argc == 3 && strcmp(argv[1], ROLE_PROBE) == 0)
+		return prober_run(argv[2]);
 	if (argc > 1 && is_role(argv[1]))
 		return role_play(argv[1], argc - 1, argv + 1);
 	return begin(argc, argv);

@@ -14,6 +14,7 @@ daemon_sources = files(
   'files/plain/part.c',
   'files/plain/plain_attr.c', 'files/plain/plain_change.c', 'files/plain/plain_file.c',
   'files/plain/plain_path.c', 'files/plain/plain_recover.c', 'files/plain/plain_request.c', 'files/plain/plain_rights.c',
+  'files/plain/refresh.c',
   'files/views/audit_file.c', 'files/views/audit_reader.c', 'files/views/dir_file.c', 'files/views/view_file.c',
   'files/views/why_file.c',
   'log/copy.c', 'log/debt.c', 'log/findings.c', 'log/journal.c', 'log/journal_open.c', 'log/recovery.c',
@@ -32,6 +33,6 @@ daemon_sources = files(
   'supervisor/supervisor.c', 'supervisor/upgrade.c',
   'system/caller.c', 'system/clock.c', 'system/fuser.c', 'system/libfuse.c', 'system/message.c', 'system/mount_id.c',
   'system/mountinfo.c', 'system/patron.c', 'system/proc.c', 'system/process.c', 'system/restart.c', 'system/sample.c',
-  'system/thread.c', 'system/users.c', 'system/wire.c',
+  'system/prober.c', 'system/thread.c', 'system/users.c', 'system/wire.c',
 )
 daemon_lib = static_library('daemon', daemon_sources, link_with: replicated_lib, dependencies: [core, fuse, net])

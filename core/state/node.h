@@ -72,6 +72,7 @@ struct node {
 		uint64_t lookups;       /* that the kernel has not forgotten */
 		struct list link;       /* node_keep::closed */
 		uint64_t request;       /* the kernel's number for the last write after the end */
+		uint64_t shown;         /* the `version` that the kernel has, in a cluster */
 		bool removed;           /* it has left the engine */
 		bool stored;            /* it has a copy in the state directory */
 		bool in_run;            /* a reboot cannot restore it */

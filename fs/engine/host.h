@@ -39,6 +39,7 @@ struct host {
 	void (*proposed)(void *context); /* that request waits for a commit, and is no acquire */
 	void (*notice)(void *context, void *request); /* as in struct cluster_ops */
 	void (*reloaded)(void *context);
+	bool (*refreshed)(void *context, uint64_t edits, uint64_t *turn);
 };
 
 /* What host_open() needs. */

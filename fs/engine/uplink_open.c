@@ -87,6 +87,13 @@ static void answer_give(void *context, const struct answer *answer)
 	host->answer(host->context, answer);
 }
 
+static bool refreshed_ask(void *context, uint64_t edits, uint64_t *turn)
+{
+	const struct host *host = context;
+
+	return !host->refreshed || host->refreshed(host->context, edits, turn);
+}
+
 static void notice_give(void *context, void *request)
 {
 	const struct host *host = context;
@@ -251,7 +258,7 @@ static bool uplink_join(struct host *host, const struct uplink_options *options,
 	const struct settings *settings, struct membership *membership, bool again)
 {
 	const struct cluster_ops ops = {now_read, call_send, answer_give, notice_give, lines_copy,
-		engine_replace, member_save, operator_tell, host};
+		engine_replace, member_save, operator_tell, host, refreshed_ask};
 	struct cluster_config config = {
 		.settings = *settings, .checkpoint_work = CHECKPOINT_WORK, .part_size = PART_SIZE};
 	struct uplink *uplink = host->uplink = calloc(1, sizeof(*uplink));

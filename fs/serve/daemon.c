@@ -10,6 +10,7 @@
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/plain/file_lock.h"
 #include "fs/files/plain/plain.h"
+#include "fs/files/plain/refresh.h"
 #include "fs/files/common/request.h"
 
 #include <errno.h>
@@ -24,6 +25,7 @@ static void engine_reloaded(void *context)
 	plain_recount(daemon);
 	removed_reload(&daemon->host, daemon->carry.head->init_len > 0);
 	daemon->reloaded = true;
+	daemon->refresh.searched = false;
 }
 
 /* Opens the log, or joins the cluster. Returns false after a message. */
@@ -41,6 +43,7 @@ static bool log_open(struct daemon *daemon, const char *state, int lock)
 	host->proposed = request_proposed;
 	host->notice = hold_notify;
 	host->reloaded = engine_reloaded;
+	host->refreshed = refresh_is_done;
 	host->context = daemon;
 	host->contents = &daemon->contents;
 	return host_open(host, &setup);
@@ -86,6 +89,7 @@ void daemon_finish(struct daemon *daemon)
 	users_finish();
 	carry_unmap(&daemon->carry);
 	contents_close(&daemon->contents);
+	text_finish(&daemon->refresh.queue);
 	free(daemon->refusals);
 	daemon->refusals = NULL;
 }

@@ -21,6 +21,7 @@
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/common/request.h"
 #include "fs/files/plain/locking.h"
+#include "fs/files/plain/refresh.h"
 #include "fs/system/clock.h"
 #include "fs/system/fuse.h"
 #include "fs/system/message.h"
@@ -270,6 +271,17 @@ static void backend_replies(struct loop *loop)
 	loop->suspects = deadlocks_look(daemon);
 }
 
+static int prober_fd(const struct loop *loop)
+{
+	return refresh_fd(loop->daemon);
+}
+
+static void prober_replies(struct loop *loop)
+{
+	refresh_continue(loop->daemon);
+	requests_settle(loop->daemon);
+}
+
 /* What the loop listens to, in the order in which it is served. A new source is a line here. */
 static const struct source {
 	int (*fd)(const struct loop *loop); /* -1: there is none for now */
@@ -284,6 +296,7 @@ static const struct source {
 	{names_fd, POLLIN, names_found},
 	{mounts_fd, POLLPRI, mounts_change},
 	{backend_fd, POLLIN, backend_replies},
+	{prober_fd, POLLIN, prober_replies},
 };
 
 #define SOURCES (sizeof(sources) / sizeof(sources[0]))

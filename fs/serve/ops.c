@@ -16,6 +16,7 @@
 #include "fs/files/plain/file_lock.h"
 #include "fs/files/common/handle.h"
 #include "fs/files/plain/plain.h"
+#include "fs/files/plain/refresh.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/request.h"
 #include "fs/files/common/sizes.h"
@@ -42,6 +43,8 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 		plain_lookup(daemon, req, parent, name);
 		return;
 	}
+	if (parent == INODE_ROOT && refresh_lookup(daemon, req, name))
+		return;
 	if (root) {
 		plain_reply_entry(daemon, req, root);
 		return;

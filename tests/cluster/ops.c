@@ -135,5 +135,5 @@ static void on_say(void *context, int priority, const char *text)
 struct cluster_ops host_ops(struct host *host)
 {
 	return (struct cluster_ops){on_now, on_call, on_answer, on_notice, on_lines, on_reloaded,
-		on_remember, on_say, host};
+		on_remember, on_say, host, NULL};
 }

@@ -14,6 +14,7 @@
 #include "fs/orphans/orphan.h"
 #include "fs/store/contents.h"
 #include "fs/supervisor/options.h"
+#include "fs/system/prober.h"
 
 struct fuse_req;
 struct fuse_session;
@@ -44,9 +45,26 @@ struct call {
 	bool heard;     /* libfuse has called one of our operations for it */
 };
 
+/* The open files that the kernel has to look at again, see files/plain/refresh.h. */
+struct refresh {
+	struct prober prober;
+	struct text queue; /* their numbers, as uint64_t */
+	size_t at;         /* the index of the one whose turn it is */
+	uint64_t done;     /* how many have left the queue */
+	uint64_t edits;    /* the cluster's count at the last search for stale files */
+	unsigned tries;    /* for the present file */
+	unsigned replies;  /* to the prober */
+	int32_t mark;      /* the nanoseconds in the last of them */
+	int error;         /* of the last try */
+	bool searched;     /* `edits` is valid */
+	bool busy;         /* the prober owes a result */
+	bool warned;       /* a failure was logged, and nothing has succeeded since */
+};
+
 struct daemon {
 	struct options options;
 	struct call call;
+	struct refresh refresh;
 	struct {
 		struct fuse_req *req;
 		uint32_t copy;

@@ -99,6 +99,8 @@ void plain_reply_entry(struct daemon *daemon, fuse_req_t req, struct node *node)
 		.attr_timeout = plain_timeout(daemon)};
 
 	plain_stat(daemon, node, &entry.attr);
+	if (node->opens == 0) /* the kernel gets the size now, and drops its pages at the open */
+		node->kept.shown = node->version;
 	if (fuse_reply_entry(req, &entry) == 0)
 		removed_note_lookup(&daemon->host, node);
 }

@@ -80,6 +80,8 @@ static struct handle *handle_of(struct daemon *daemon, uint64_t inode, struct no
 		removed_open(&daemon->host, node);
 	else if (node)
 		node->opens++;
+	if (node && node->kept.shown != node->version)
+		daemon->refresh.searched = false;
 	return &file->handle;
 }
 

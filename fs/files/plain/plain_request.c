@@ -83,6 +83,8 @@ static void request_done(struct file_request *file, int error)
 	if (node && (reply == REPLY_WRITE || reply == REPLY_OPEN) && node->mode != request->mode)
 		fuse_lowlevel_notify_inval_inode(
 			daemon->session, request->inode, -1, 0); /* only the mode */
+	if (node && err == OK && request->edits && node->kept.shown + 1 == node->version)
+		node->kept.shown++; /* the kernel knows of its own write */
 	if (err == OK && error == 0)
 		success_reply(daemon, req, request, node);
 	else if (err == ERR_EXISTS && reply == REPLY_CREATE && !(request->flags & O_EXCL))
@@ -195,6 +197,7 @@ void plain_edit(struct daemon *daemon, fuse_req_t req, struct plain_request *req
 	if (handle && handle->file->locked)
 		edit->event.locker = locker_of(daemon, handle->file);
 	request->size = edit->data.len;
+	request->edits = edit->edit != EDIT_OPEN;
 	if ((request = request_begin(daemon, req, request, node, &edit->event)))
 		request_send(daemon, request, edit,
 			request->files->waits || write_tames(node, fuse_req_ctx(req)->uid, &tame));

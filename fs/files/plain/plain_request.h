@@ -19,6 +19,7 @@ struct plain_request {
 	size_t size;    /* of a write */
 	char name[NODE_NAME_MAX + 1];
 
+	bool edits; /* it writes or truncates */
 	enum reply reply;
 	uint64_t unique;  /* of an open */
 	int flags;        /* of an open */

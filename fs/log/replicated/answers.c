@@ -106,15 +106,23 @@ static bool is_unconfirmed(const struct cluster *cluster, const struct ticket *t
 	return ticket->kind == EVENT_LEASE_TAKE && (!own || own->last < ticket->outcome.count);
 }
 
+static bool is_refreshed(const struct cluster *cluster, struct ticket *ticket)
+{
+	return !cluster->ops.refreshed ||
+		cluster->ops.refreshed(
+			cluster->ops.context, cluster->machine->edits, &ticket->turn);
+}
+
 /* Returns true if the outcome of a ticket may be given now. */
-static bool is_ripe(const struct cluster *cluster, const struct ticket *ticket)
+static bool is_ripe(const struct cluster *cluster, struct ticket *ticket)
 {
 	if (ticket->outcome.err != OK)
 		return true;
 	if (ticket->kind == EVENT_BREAK)
 		return !engine_holds(cluster->machine->engine, ticket->outcome.value);
 	return (ticket->kind != EVENT_ACQUIRE && ticket->kind != EVENT_LEASE_TAKE) ||
-		(own_may_grant(cluster) && !is_unconfirmed(cluster, ticket));
+		(own_may_grant(cluster) && !is_unconfirmed(cluster, ticket) &&
+			is_refreshed(cluster, ticket));
 }
 
 void tickets_decide(struct cluster *cluster, const struct outcome *outcome)
@@ -124,6 +132,7 @@ void tickets_decide(struct cluster *cluster, const struct outcome *outcome)
 	if (!ticket || ticket->state > TICKET_SENT)
 		return;
 	ticket->outcome = *outcome;
+	ticket->turn = 0;
 	ticket_set_state(cluster, ticket, TICKET_DECIDED);
 	if (is_ripe(cluster, ticket)) {
 		ticket_give(cluster, ticket);

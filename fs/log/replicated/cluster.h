@@ -61,6 +61,10 @@ struct cluster_ops {
 	/* A message for the operator, with a priority of syslog(3). */
 	void (*say)(void *context, int priority, const char *text);
 	void *context;
+	/* Returns true if a grant may be answered, because the host's caches have all writes before it. Until then each
+	 * cluster_run() asks again. `edits` changes with each write to a file. `turn` belongs to the grant, and is 0 at first.
+	 * NULL: the host has no caches. */
+	bool (*refreshed)(void *context, uint64_t edits, uint64_t *turn);
 };
 
 enum cluster_state {

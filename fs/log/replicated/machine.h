@@ -87,6 +87,7 @@ struct machine {
 	/* Of struct node *: files without a name, and those in run/ whose host has rebooted. Opens are not logged, so such a file
 	 * stays until each host has applied batch number node::doomed and does not have it open. */
 	struct text doomed;
+	uint64_t edits; /* writes and truncations since this host made the machine */
 	struct {
 		uint64_t count, time_ns, work;
 		int64_t revision;

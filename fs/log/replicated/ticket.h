@@ -31,6 +31,7 @@ struct ticket {
 	uint64_t claim;  /* the id of its hold, or of the one that it renews */
 	unsigned renewals; /* of its hold, that are on their way */
 	void *request;
+	uint64_t turn; /* see cluster_ops::refreshed */
 	struct outcome outcome;
 	size_t len;
 	char bytes[]; /* of its proposal */

@@ -82,6 +82,7 @@ static void edit_note(struct machine *machine, const struct node *node, uint64_t
 {
 	const uint64_t hole = from > node->size ? from - node->size : 0;
 
+	machine->edits++;
 	series_touch(machine, node->number, from - hole, from + len);
 	if (!machine_is_old(machine))
 		machine->checkpoint.work += hole;

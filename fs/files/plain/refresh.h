@@ -1,0 +1,22 @@
+/* Before a grant in a cluster, the kernel gets the size of each open file that another host has changed, and drops its pages.
+ * It uses both without asking: for sendfile(2), splice(2), mappings, RWF_APPEND and the offset after an append.
+ *
+ * No notification can make a file shorter, and one that drops pages waits for reads that only the server can answer. So the
+ * prober (fs/system/prober.h) looks up a name that exists for it alone, and the reply is the stale file. That reply has a
+ * modification time that is a few nanoseconds off. The kernel drops the pages for it, and the prober sees that it was taken. */
+#ifndef FS_REFRESH_H
+#define FS_REFRESH_H
+
+#include "plain.h"
+
+/* host::refreshed, see cluster_ops::refreshed. */
+bool refresh_is_done(void *context, uint64_t edits, uint64_t *turn);
+
+/* Replies to a LOOKUP in the root if it is the prober's. Returns false for any other. */
+bool refresh_lookup(struct daemon *daemon, fuse_req_t req, const char *name);
+
+/* Returns the descriptor that is readable when refresh_continue() has a result to take, or -1. */
+int refresh_fd(const struct daemon *daemon);
+void refresh_continue(struct daemon *daemon);
+
+#endif
