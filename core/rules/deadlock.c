@@ -228,6 +228,15 @@ void deadlock_suspect(struct engine *engine, const struct event *event, struct e
 	engine->deadlock_steps += STEPS_MAX - search.steps;
 }
 
+enum owners deadlock_owners(const struct engine *engine, uint64_t first, uint64_t second)
+{
+	const struct claim *a = claim_find(engine, first), *b = claim_find(engine, second);
+
+	if (a->kind != HOLD_FCNTL || b->kind != HOLD_FCNTL)
+		return OWNERS_UNKNOWN;
+	return claim_locker(a)->owner == claim_locker(b)->owner ? OWNERS_SAME : OWNERS_DIFFER;
+}
+
 uint64_t deadlock_steps(const struct engine *engine)
 {
 	return engine->deadlock_steps;

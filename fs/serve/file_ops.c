@@ -149,6 +149,7 @@ void op_setlk(
 {
 	const struct lock_call call = call_of(ino, fi, lock, waits);
 
+	daemon_of(req)->oldest.fcntl = true;
 	file_lock_set(daemon_of(req), req, &call);
 }
 

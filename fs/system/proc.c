@@ -209,3 +209,58 @@ int proc_descriptors(struct process_id process, const char *device, uint64_t *in
 	closedir(dir);
 	return seen && count < room ? count : -1;
 }
+
+#define SHARED_MAX 64 /* descriptors on the mount that a relative is searched for */
+
+/* Returns 1 if a process has a descriptor of this file, 0 if not, and -1 if that cannot be seen. */
+static int has_file(int32_t pid, const char *device, uint64_t inode)
+{
+	uint64_t inodes[SHARED_MAX];
+	struct stat_line stat;
+
+	if (!stat_read(pid, &stat))
+		return -1;
+	if (stat.state == 'Z' && stat.threads <= 1)
+		return 0;
+	const int count =
+		proc_descriptors((struct process_id){.pid = pid, .start_ns = stat.start_ns}, device,
+			inodes, SHARED_MAX);
+
+	for (int i = 0; i < count; i++)
+		if (inodes[i] == inode)
+			return 1;
+	return count < 0 ? -1 : 0;
+}
+
+bool proc_shares(int32_t pid, const char *device, uint64_t inode)
+{
+	char name[48], children[256] = "", *end;
+	struct stat_line stat;
+
+	snprintf(name, sizeof(name), "task/%d/children", pid);
+	proc_read(pid, name, children, sizeof(children));
+	if (strlen(children) == sizeof(children) - 1) /* too many to look at */
+		return true;
+	for (const char *at = children;; at = end) {
+		const int32_t child = (int32_t)strtol(at, &end, 10);
+
+		if (end == at)
+			break;
+		if (has_file(child, device, inode) != 0)
+			return true;
+	}
+	return !stat_read(pid, &stat) || has_file(stat.parent, device, inode) > 0;
+}
+
+bool proc_waits_ofd(int32_t pid)
+{
+	char text[256];
+	const char *command;
+
+	if (!proc_read(pid, "syscall", text, sizeof(text)))
+		return false;
+	/* The number of the call and the descriptor come first. */
+	command = strchr(text, ' ');
+	command = command ? strchr(command + 1, ' ') : NULL;
+	return !command || strtoul(command, NULL, 16) == F_OFD_SETLKW;
+}

@@ -51,4 +51,11 @@ struct process_id proc_patron(int32_t pid);
  * or has more than there is room for. */
 int proc_descriptors(struct process_id process, const char *device, uint64_t *inodes, int room);
 
+/* Returns true if the parent of a process is seen to have a descriptor of this file, or if one of its children may have one. */
+bool proc_shares(int32_t pid, const char *device, uint64_t inode);
+
+/* Returns true if a process that waits in fcntl(2) is seen to ask for an open file description lock, or is awake just now.
+ * Seeing that takes the right to trace the process. */
+bool proc_waits_ofd(int32_t pid);
+
 #endif

@@ -1,4 +1,5 @@
 /* Locks on files: their owners, their conversions and their ends. */
+#include "core/rules/deadlock.h"
 #include "harness/deed.h"
 #include "harness/lock_deed.h"
 
@@ -253,6 +254,12 @@ static void the_host_can_ask_for_the_holders(void)
 	CHECK(!file_contended(w->engine, alice.file));
 	locks(w, carol, HOLD_FLOCK, "exclusive");
 	CHECK(file_contended(w->engine, alice.file));
+	CHECK_EQUAL(deadlock_owners(w->engine, id, ids[1]), OWNERS_UNKNOWN);
+	CHECK_EQUAL(deadlock_owners(w->engine, ids[1], id), OWNERS_UNKNOWN);
+	CHECK_EQUAL(deadlock_owners(w->engine, id, locks(w, alice_again, HOLD_FCNTL, "exclusive")),
+		OWNERS_SAME);
+	CHECK_EQUAL(deadlock_owners(w->engine, id, locks(w, bob, HOLD_FCNTL, "exclusive")),
+		OWNERS_DIFFER);
 	world_destroy(w);
 }
 

@@ -93,6 +93,7 @@ struct daemon {
 	struct {
 		uint64_t ns;      /* no hold was granted earlier */
 		int64_t uses;     /* left until it is computed again */
+		bool fcntl;       /* an open file may have a lock of fcntl(2) */
 	} oldest;                 /* see files/locks/deadlock.c */
 	struct orphans orphans;   /* holds from earlier mounts */
 	struct kept *kept;        /* descriptors that outlive this server */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/rules/deadlock.h"
 #include "core/rules/file_lock.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/clock.h"
@@ -21,6 +22,7 @@
 static uint64_t oldest_ns(struct daemon *daemon)
 {
 	struct handle *handle;
+	bool locked = false;
 
 	if (daemon->oldest.uses-- > 0)
 		return daemon->oldest.ns;
@@ -29,20 +31,24 @@ static uint64_t oldest_ns(struct daemon *daemon)
 	for (uint64_t at = 0; (handle = handle_next(daemon, &at));) {
 		const struct hold *hold = hold_of(handle);
 
+		locked |= handle->file->locked != 0;
 		if (hold && engine_holds(daemon->host.engine, hold->id) &&
 			host_granted_ns(&daemon->host, hold->id) < daemon->oldest.ns)
 			daemon->oldest.ns = host_granted_ns(&daemon->host, hold->id);
 	}
+	daemon->oldest.fcntl &= locked;
 	return daemon->oldest.ns;
 }
 
 /* Whether the process may have a descriptor of a hold at all: one that it opened, or one that it may have
- * inherited, being younger than the oldest. This saves most looks at /proc. */
+ * inherited, being younger than the oldest. Any process may have a POSIX lock through an inherited descriptor.
+ * This saves most looks at /proc. */
 static bool may_have(struct daemon *daemon, struct process_id process)
 {
 	return process.pid > 0 &&
 		(process_has_opened(process) ||
-			process.start_ns + PROC_TICK_NS >= oldest_ns(daemon));
+			process.start_ns + PROC_TICK_NS >= oldest_ns(daemon) ||
+			daemon->oldest.fcntl);
 }
 
 static const struct hold *hold_at(const struct list *place)
@@ -106,6 +112,7 @@ static uint32_t slots_of(const struct daemon *daemon, const struct inode *inode)
 
 /* What a process was seen to have. */
 struct look {
+	uint64_t waiter; /* the id of its claim */
 	struct process_id process;
 	uint64_t holds[HOLDS_MAX];
 	size_t count;
@@ -145,6 +152,34 @@ static void look_add(const struct daemon *daemon, struct look *look, uint64_t nu
 	}
 }
 
+/* Returns true if only the waiter's process can end its lock on a file. Any process that shares the open file can unlock a
+ * lock of flock(2) or of an open file description. The kernel does not say whether a lock of fcntl(2) is of that kind, but
+ * the POSIX locks of a process have one owner. */
+static bool is_stuck(
+	const struct daemon *daemon, const struct look *look, uint64_t hold, uint64_t inode)
+{
+	const enum owners owners = deadlock_owners(daemon->host.engine, hold, look->waiter);
+
+	if (owners != OWNERS_UNKNOWN)
+		return owners == OWNERS_SAME && !proc_waits_ofd(look->process.pid);
+	return !proc_shares(look->process.pid, daemon->orphans.device, inode);
+}
+
+/* Adds the locks that the process has on a file in run/ or files/. */
+static void look_add_file(const struct daemon *daemon, struct look *look, uint64_t inode)
+{
+	const struct engine *engine = daemon->host.engine;
+	const uint64_t *ids = look->holds + look->count;
+	const size_t count = file_holds_of(engine, inode_shown_node(inode), look->process,
+		look->holds + look->count, HOLDS_MAX - look->count);
+
+	for (size_t i = 0; i < count; i++)
+		if (is_stuck(daemon, look, ids[i], inode))
+			look->holds[look->count++] = ids[i];
+		else
+			look->complete = false;
+}
+
 /* Looks at a process by its descriptors. */
 static void look_at(struct daemon *daemon, struct look *look)
 {
@@ -155,9 +190,7 @@ static void look_at(struct daemon *daemon, struct look *look)
 	look->complete = count >= 0;
 	for (int i = 0; i < count; i++)
 		if (inode_shown_node(inodes[i]))
-			look->count += file_holds_of(daemon->host.engine,
-				inode_shown_node(inodes[i]), look->process,
-				look->holds + look->count, HOLDS_MAX - look->count);
+			look_add_file(daemon, look, inodes[i]);
 		else
 			look_add(daemon, look, inodes[i]);
 }
@@ -165,8 +198,10 @@ static void look_at(struct daemon *daemon, struct look *look)
 /* Looks at what the waiter's process has, and tells the engine. */
 static void suspect_look(struct daemon *daemon, uint64_t id)
 {
-	struct look look = {
-		.process = engine_process(daemon->host.engine, id), .count = 0, .complete = true};
+	struct look look = {.waiter = id,
+		.process = engine_process(daemon->host.engine, id),
+		.count = 0,
+		.complete = true};
 
 	if (may_have(daemon, look.process))
 		look_at(daemon, &look);

@@ -154,6 +154,7 @@ bool plain_revive(struct daemon *daemon, struct carry_file *file)
 	if (!(handle = handle_of(daemon, file->inode, removed ? removed : node)))
 		server_restart();
 	handle_revive(handle, file);
+	daemon->oldest.fcntl |= file->locked != 0;
 	return true;
 }
 

@@ -225,6 +225,43 @@ def deadlocks(path):
 
 
 @story()
+def deadlock_through_one_descriptor(path):
+    parent = Process(path)
+    one_is_refused(*[each.start("posix(EX)") for each in [parent.forks().does("posix(SH)") for _ in "ab"]])
+
+
+def outlasts_the_check(path):
+    """Returns after the daemon has found a later deadlock, so it has checked all who wait now."""
+    one_is_refused(*[each.start("posix(EX)") for each in [Process(path + "later", "posix(SH)") for _ in "ab"]])
+
+
+@story("ofd", "flock")
+def no_deadlock_while_a_worker_can_unlock(path, lock):
+    a, b = Process(path + "a", f"{lock}(EX)"), Process(path + "b", f"{lock}(EX)")
+    worker = a.forks()
+    a.opens(8, path + "b").waits("ofd(EX, 8)")
+    b.opens(8, path + "a").waits("ofd(EX, 8)")
+    outlasts_the_check(path)
+    worker.does(f"{lock}(UN)")
+    b.gets().kill()
+    a.gets()
+
+
+@story()
+def no_deadlock_of_upgrading_descriptions(path):
+    if os.geteuid() != 0:  # the daemon may lack the right to trace its clients
+        return
+    a, b = Process(path, "ofd(SH)"), Process(path, "ofd(SH)")
+    worker = a.forks()
+    a.waits("ofd(EX)")
+    b.waits("ofd(EX)")
+    outlasts_the_check(path)
+    worker.does("ofd(UN)")
+    b.gets().kill()
+    a.gets()
+
+
+@story()
 def deadlock_with_a_name(path):
     a, b = Process(path, "posix(EX)"), Process(path).opens(8, "locks/crossed@ttl=1h")
     one_is_refused(b.waits("posix(EX)"), a.start(f"open_as(8, {at('locks/crossed@timeout=none')!r})"))
