@@ -116,6 +116,8 @@ static enum lead link_lead(struct search *search, const struct link *link)
 	bool blocked = !lock_compatible(lock, link->claim);
 	enum lead worst = LEAD_OUT;
 
+	if (file_passes(link->claim)) /* it waits for no waiter */
+		return holders_lead(search, link);
 	for (struct list *at = link->place.prev; at != &lock->waiters; at = at->prev) {
 		const struct claim *earlier = container_of(at, struct link, place)->claim;
 

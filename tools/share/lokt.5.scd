@@ -278,6 +278,15 @@ daemon must see in /proc that it still has the descriptor. So there is no *EDEAD
 be read, if a hold of the same spec is already lost, or if another process may free a slot. The
 *cycle* in the log's *deny* lists the processes.
 
+A waiting *fcntl*(2) is checked in the same way, so its *EDEADLK* comes later than on a disk. A
+waiter for a range waits only for the holders that conflict with it.
+
+Any process that shares an open file can end its *flock* lock or its open file description lock. So
+*F_OFD_SETLKW* is in no cycle with other locks of *fcntl*, as on a disk. In a cycle with other kinds
+of waits, a lock on a file does not count if the holder's parent or child has that file open. The
+daemon needs the right to trace a process (*ptrace*(2)) to tell the two kinds of *fcntl* apart. Without
+it, a lock and a wait through one open file count as POSIX locks.
+
 # LEASES
 
 A lease on _build_ is a hold on the same lock as *locks/build*, but no process has to
@@ -759,6 +768,8 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
 - Locks and files are stored in etcd, not in the state directory.
 - The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
   keeps the present values.
+- After a grant, descriptors and private mappings that were open already show the other hosts' writes.
+  Without a grant, *sendfile*(2), *splice*(2), mappings and *RWF_APPEND* may use old pages or an old size.
 - Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
 - A file in *run/* is removed when the host that created it has rebooted, its earlier session has ended,
   and no process has it open. After a crash that takes up to *session_ttl*.

@@ -186,6 +186,10 @@ If both are killed at once, the mount is dead. Run *loktfs* again with the same 
 the dead mount and keeps every hold whose descriptor a process still has. The systemd unit does that
 by itself, and retries every second until it succeeds.
 
+In a cluster the server may start a third process, *loktfs-probe*, which ends with it. Before a grant
+that process makes the kernel refresh the open files that other hosts have changed. It has to reach
+the mount by its path. If it cannot, the server logs a warning and grants the lock anyway.
+
 If the server keeps crashing, the supervisor slows down:
 
 - Every request gets *EIO* after six crashes in a row at the start of a server, or after more than

@@ -261,6 +261,29 @@ def no_deadlock_of_upgrading_descriptions(path):
     a.gets()
 
 
+@story((2, 1), (3, 1), (2, 2), (3, 2))
+def deadlock_of_ranges(path, shape):
+    """Each process holds one byte and waits for that of the next. The chain is no deadlock until the last closes it."""
+    count, files = shape
+
+    def byte(i):
+        return f"posix(EX, {9 - i % count % files}, {i % count}, 1)"
+
+    ring = [Process(path).opens(8, path + "b").does(byte(i)) for i in range(count)]
+    bystander = Process(path, "posix(EX, 9, 100, 1)").waits(byte(0))
+    for i in range(count - 1):
+        ring[i].waits(byte(i + 1))
+    outlasts_the_check(path)
+    assert not any(each.has_result() for each in ring + [bystander])
+    ring[-1].start(byte(0))
+    until(lambda: any(each.has_result() for each in ring))
+    [loser] = [each for each in ring if each.has_result()]
+    loser.gets("EDEADLK")
+    bystander.waits().kill()
+    loser.kill()
+    ring[ring.index(loser) - 1].gets()
+
+
 @story()
 def deadlock_with_a_name(path):
     a, b = Process(path, "posix(EX)"), Process(path).opens(8, "locks/crossed@ttl=1h")
