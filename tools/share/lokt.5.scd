@@ -768,6 +768,7 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
 - Locks and files are stored in etcd, not in the state directory.
 - The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
   keeps the present values.
+- A part of a file can be locked only with *-o ranges*.
 - After a grant, descriptors and private mappings that were open already show the other hosts' writes.
   Without a grant, *sendfile*(2), *splice*(2), mappings and *RWF_APPEND* may use old pages or an old size.
 - Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.

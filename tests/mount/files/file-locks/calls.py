@@ -2,7 +2,7 @@
 import os
 
 import twin
-from harness import KINDS, Process, at, events, holders, main, same, status, story, until, waiters
+from harness import KINDS, Process, at, events, holders, main, same, status, story, unless_cluster, until, waiters
 
 
 @story(*KINDS, on_disk=True)
@@ -265,6 +265,8 @@ def no_deadlock_of_upgrading_descriptions(path):
 def deadlock_of_ranges(path, shape):
     """Each process holds one byte and waits for that of the next. The chain is no deadlock until the last closes it."""
     count, files = shape
+    if not unless_cluster("A part of a file can be locked only with -o ranges."):
+        return
 
     def byte(i):
         return f"posix(EX, {9 - i % count % files}, {i % count}, 1)"
