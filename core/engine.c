@@ -127,7 +127,8 @@ static bool fire(struct engine *engine, struct effects *fx)
 /* Returns true if an event has left work for which the effects had no room. */
 static bool has_leftovers(const struct engine *engine)
 {
-	return !list_empty(&engine->dirty) || !list_empty(&engine->ending.holds);
+	return !list_empty(&engine->dirty) || !list_empty(&engine->ending.holds) ||
+		engine->withdrawn;
 }
 
 /* Fires deadlines in the order in which they were due, and runs the queues in between. So after a stall, a waiter whose
@@ -156,6 +157,8 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	engine->now = event->now;
 	if (fx->n_records == 0)
 		extents_commit(engine);
+	if (!event->unlogged)
+		engine->trims_owed = 0;
 	switch (event->kind) {
 	case EVENT_ACQUIRE:
 	case EVENT_LEASE_TAKE: acquire(engine, event, fx); break;

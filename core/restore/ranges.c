@@ -2,6 +2,15 @@
 #include "core/rules/file_lock.h"
 #include "core/state/state.h"
 
+static void set_write(const struct range_set *set, struct record *part, struct text *text)
+{
+	for (uint32_t i = 0; i < set->count; i++) {
+		record_set_range(part, ranges_of(set)[i]);
+		record_write_part(part, text);
+	}
+}
+
+/* `id` is 0 in a checkpoint. Only a saved state has the gain. */
 static void extent_write(const struct claim *hold, uint64_t id, struct text *text)
 {
 	const struct extent *extent = claim_extent(hold);
@@ -9,10 +18,11 @@ static void extent_write(const struct claim *hold, uint64_t id, struct text *tex
 
 	part.token = hold->token;
 	part.id = id;
-	for (uint32_t i = 0; hold->partial && i < extent->ranges.count; i++) {
-		record_set_range(&part, ranges_of(&extent->ranges)[i]);
-		record_write_part(&part, text);
-	}
+	if (hold->partial)
+		set_write(&extent->ranges, &part, text);
+	part.keeps = extent->gained_by;
+	if (id)
+		set_write(&extent->gain, &part, text);
 	part.kind = PART_HANDLE;
 	for (uint32_t i = 0; i < extent->n_handles; i++) {
 		part.locker.handle = extent->handles[i];
@@ -28,7 +38,8 @@ void extents_write(const struct engine *engine, bool with_ids, struct text *text
 		const struct claim *hold = container_of(n, struct claim, index);
 
 		if (!hold->token || hold->kind != HOLD_FCNTL ||
-			!(hold->partial || claim_extent(hold)->n_handles))
+			!(hold->partial || claim_extent(hold)->n_handles ||
+				(with_ids && claim_extent(hold)->gain.count)))
 			continue;
 		if (!begun)
 			text_put(text, ",\"ranges\":[");
@@ -51,6 +62,14 @@ static struct claim *hold_of(const struct engine *engine, const struct record *r
 		: NULL;
 }
 
+static int gain_restore(struct engine *engine, struct extent *extent, const struct record *part)
+{
+	extent->gained_by = part->keeps;
+	return ranges_paint(engine, &extent->gain, range_of(&part->locker, part->mode), true)
+		? OK
+		: ERR_NO_MEMORY;
+}
+
 /* An owed unlock may free nothing, or the last byte: the conversions before it were undone. The hold stays. */
 int extent_replay(struct engine *engine, const struct record *record)
 {
@@ -58,13 +77,15 @@ int extent_replay(struct engine *engine, const struct record *record)
 	const struct repaint repaint = {.range = range_of(&record->locker, record->mode),
 		.locks = record->kind != RECORD_UNLOCK,
 		.handle = record->kind == RECORD_CONVERT ? record->locker.handle : 0,
-		.replayed = true};
+		.final = true};
 
 	if (!hold || (record->kind == RECORD_CONVERT && hold->state != CLAIM_HELD) ||
 		(hold->kind != HOLD_FCNTL && (record->kind != RECORD_CONVERT || repaint.handle)))
 		return ERR_CORRUPT;
 	if (record->kind == PART_RANGE && record->locker.handle)
 		return extent_add_handle(engine, hold, record->locker.handle) ? OK : ERR_NO_MEMORY;
+	if (record->kind == PART_RANGE && record->keeps)
+		return gain_restore(engine, claim_extent(hold), record);
 	if (repaint.locks &&
 		(!extent_differs(hold, &repaint) ||
 			(hold->state == CLAIM_HELD && !file_has_room(hold, repaint.range))))

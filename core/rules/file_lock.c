@@ -3,7 +3,7 @@
 
 #include "hold.h"
 #include "queue.h"
-#include "core/state/denial.h"
+#include "repaint.h"
 #include "core/state/state.h"
 
 /* A holder or a caller. */
@@ -171,37 +171,10 @@ void file_enter(
 	}
 }
 
-/* Changes the bytes of a hold and logs that, unless they stay the same. Returns as extent_repaint() does. */
-static enum err hold_repaint(struct engine *engine, struct claim *hold,
-	const struct repaint *repaint, struct effects *fx)
-{
-	if (!extent_differs(hold, repaint))
-		return OK;
-	const enum err err = extent_repaint(engine, hold, repaint);
-
-	if (err != OK)
-		return err;
-	struct record *record = claim_record(
-		hold, fx, repaint->locks ? RECORD_CONVERT : RECORD_UNLOCK, &engine->now);
-
-	record_set_range(record, repaint->range);
-	record->locker.handle = repaint->handle;
-	return OK;
-}
-
-/* Returns the open file of a claim if a break of its owner's hold must fence that too from now on, else 0. */
-static uint64_t handle_to_add(const struct claim *hold, const struct claim *claim)
-{
-	const uint64_t handle = claim_locker(claim)->handle;
-
-	return (hold->partial || claim->partial) && !extent_has_handle(hold, handle) ? handle : 0;
-}
-
 void file_convert(
 	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx)
 {
-	const struct repaint repaint = {claim_range(claim), true, handle_to_add(hold, claim)};
-	const enum err err = hold_repaint(engine, hold, &repaint, fx);
+	const enum err err = hold_extend(engine, hold, claim, fx);
 
 	if (err != OK) {
 		claim_deny(engine, claim, err, err == ERR_LIMIT ? REASON_LIMIT : REASON_NONE,
@@ -254,22 +227,6 @@ static struct claim *hold_to_trim(const struct lock *lock, const struct event *e
 	const struct stroke stroke = stroke_plan(&claim_extent(hold)->ranges, range, false);
 
 	return stroke_count(&claim_extent(hold)->ranges, &stroke) ? hold : NULL;
-}
-
-/* Unlocks some bytes of a hold. Under the first rules that does nothing. */
-static void hold_trim(
-	struct engine *engine, struct claim *hold, const struct event *event, struct effects *fx)
-{
-	const struct repaint repaint = {.range = range_of(&event->locker, MODE_EXCLUSIVE)};
-	const enum err err =
-		engine->settings.rules > 1 ? hold_repaint(engine, hold, &repaint, fx) : OK;
-
-	if (err == ERR_LIMIT)
-		deny(engine, hold->link[0].lock->name,
-			&(struct actor){
-				hold->process, .uid = hold->user->uid, .owner = hold->owner},
-			REASON_LIMIT, limit_member(LIMIT_HOLDS), fx);
-	effects_answer(fx, event->request, event->id, err);
 }
 
 void file_unlock(struct engine *engine, const struct event *event, struct effects *fx)

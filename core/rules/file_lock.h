@@ -44,7 +44,7 @@ void file_convert(
 	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx);
 
 /* Applies an EVENT_UNLOCK, and answers it. An unlock that splits a range can fail with ERR_LIMIT or ERR_NO_MEMORY, and
- * then changes nothing. */
+ * then changes nothing. So can one that shortens a range with ERR_LOG, after very many that the log is owed. */
 void file_unlock(struct engine *engine, const struct event *event, struct effects *fx);
 
 /* Returns true if EVENT_UNLOCK would end or change anything. */

@@ -3,6 +3,7 @@
 
 #include "cooldown.h"
 #include "hold.h"
+#include "repaint.h"
 #include "core/state/state.h"
 #include "wait.h"
 
@@ -18,11 +19,13 @@ static void grant_withdraw(
 }
 
 /* The claim may have been granted meanwhile. The hold then ends, unless another request has been answered with the same
- * lease or lock on a file. */
+ * lease or lock on a file. A conversion has left no claim: see repaint.h. */
 void claim_withdraw(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	struct claim *claim = claim_find(engine, event->id);
 
+	if (!claim && event->reason != REASON_GONE)
+		gain_withdraw(engine, event->id);
 	if (!claim)
 		return;
 	if (claim->state == CLAIM_WAITING && event->reason == REASON_NONE)

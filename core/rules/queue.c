@@ -7,6 +7,7 @@
 #include "freeze.h"
 #include "hold.h"
 #include "lease.h"
+#include "repaint.h"
 #include "slot.h"
 #include "core/state/state.h"
 
@@ -198,6 +199,7 @@ static bool lock_run(struct engine *engine, struct lock *lock, struct effects *f
 void queue_run(struct engine *engine, struct effects *fx)
 {
 	holds_end(engine, fx);
+	gain_return(engine, fx);
 	while (!list_empty(&engine->dirty) && effects_room(fx)) {
 		struct lock *lock = container_of(engine->dirty.next, struct lock, dirty);
 

@@ -62,6 +62,7 @@ void extent_finish(struct engine *engine, struct claim *claim)
 	extra_set(engine, claim, 0);
 	fallback_forget(extent);
 	ranges_finish(&extent->ranges);
+	ranges_finish(&extent->gain);
 	free(extent->handles);
 }
 
@@ -112,7 +113,7 @@ static bool fallback_follow(
 	if (!list_empty(&extent->converted))
 		return repaint->locks ||
 			ranges_paint(engine, &extent->fallback, repaint->range, false);
-	if (!repaint->locks || repaint->replayed)
+	if (!repaint->locks || repaint->final)
 		return true;
 	if (!ranges_copy(engine, &extent->fallback, &extent->ranges))
 		return false;
@@ -128,7 +129,7 @@ enum err extent_repaint(struct engine *engine, struct claim *hold, const struct 
 	const uint32_t count = stroke_count(&extent->ranges, &stroke);
 	const uint32_t extra = extra_of(count, extent->n_handles + (repaint->handle != 0));
 
-	if (!repaint->replayed && extra > extent->extra &&
+	if (!repaint->final && extra > extent->extra &&
 		!user_may(engine, hold->user, LIMIT_HOLDS, extra - extent->extra))
 		return ERR_LIMIT;
 	if (!ranges_reserve(engine, &extent->ranges, count) ||

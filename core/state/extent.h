@@ -17,7 +17,10 @@ struct extent {
 	struct range_set ranges;   /* empty while it waits, or if an undo has left nothing */
 	struct range_set fallback; /* the ranges if the batch is undone */
 	struct list converted;     /* engine::converted while there is a fallback, else alone */
-	uint64_t *handles;         /* owned: the open files besides locker::handle */
+	struct range_set
+		gain; /* see rules/repaint.h: shared where they were shared, exclusive where they were free */
+	uint64_t gained_by; /* the id of that request */
+	uint64_t *handles;  /* owned: the open files besides locker::handle */
 	uint32_t n_handles, fallback_handles;
 	uint32_t extra; /* how often it counts against the limit, beyond once */
 };
@@ -27,7 +30,7 @@ struct repaint {
 	struct range range;
 	bool locks;      /* false: it unlocks them */
 	uint64_t handle; /* an open file that the hold did not have yet, or 0 */
-	bool replayed;   /* it is logged already: no limit applies, and nothing is undone */
+	bool final;      /* of a replay or a withdrawal: no limit applies, and it is never undone */
 };
 
 /* Begins the extent of a new claim on a file, gives a granted one the bytes of its request, and ends it. */

@@ -125,7 +125,7 @@ const struct member record_members[] = {
 	/* No line has the members from here on: see line_member_count. */
 	{KEY("id"), TYPE_U64, AT(id),
 		CLAIM | BIT(PART_PLACE) | BIT(PART_DEADLINE) | BIT(PART_KEPT) | EXTENT, true},
-	{KEY("keeps"), TYPE_U64, AT(keeps), BIT(PART_KEPT), true},
+	{KEY("keeps"), TYPE_U64, AT(keeps), BIT(PART_KEPT) | BIT(PART_RANGE), true},
 	{KEY("tid"), TYPE_U32, AT(tid), BIT(PART_WAITER), true},
 	{KEY("frozen_wait"), TYPE_U32, AT(frozen_wait), BIT(PART_WAITER), true},
 	{KEY("latest"), TYPE_U32, AT(latest), BIT(PART_WAITER), true},

@@ -199,7 +199,7 @@ struct record {
 
 	/* Written only by engine_save(). */
 	uint64_t id;    /* of the claim; in a line, of the one granted or renewed */
-	uint64_t keeps; /* the id of a hold, see PART_KEPT */
+	uint64_t keeps; /* the id of a hold, see PART_KEPT; of a PART_RANGE, extent::gained_by */
 	int32_t tid;
 	uint32_t frozen_wait, paused, orphan; /* as in struct claim */
 	uint32_t latest, reenter, superseded; /* likewise */

@@ -49,8 +49,10 @@ struct engine {
 	struct freeze *freeze_all; /* owned */
 	struct now now;            /* of the last event */
 	uint64_t next_token, token_limit;
-	bool starved; /* see engine_starved() */
-	bool ticking; /* the last EVENT_TICK had no room for everything due */
+	uint64_t withdrawn;  /* the id of the hold that gain_return() works on, or 0 */
+	uint64_t trims_owed; /* unlocks that have shortened a range since the log failed */
+	bool starved;        /* see engine_starved() */
+	bool ticking;        /* the last EVENT_TICK had no room for everything due */
 	struct settings settings;
 	struct text cycle;    /* the last that was found: its record is written before the next */
 	uint32_t has[LIMITS]; /* all users together */

@@ -129,6 +129,15 @@ static const char *const no_such_language[] = {
 	"{\"event\":\"convert\",\"token\":8,\"mode\":\"exclusive\"}",
 	"{\"event\":\"unfence\",\"token\":5}",
 	"{\"event\":\"unfence\",\"token\":9}",
+	/* impossible ranges */
+	ON_FILE("run/y", ",\"file\":17,\"start\":1"),
+	ON_FILE("run/y", ",\"file\":17,\"partial\":1"),
+	GRANT("\"name\":\"run/y\",\"kind\":\"fcntl\",\"file\":17,\"start\":2,\"end\":1", "9"),
+	GRANT("\"name\":\"run/y\",\"kind\":\"fcntl\",\"file\":17,\"end\":9223372036854775808", "9"),
+	GRANT("\"name\":\"run/x\",\"kind\":\"fcntl\",\"file\":16,\"handle\":77,\"end\":1", "9"),
+	"{\"event\":\"convert\",\"token\":5,\"mode\":\"exclusive\",\"end\":1}",
+	"{\"event\":\"unlock\",\"token\":2,\"end\":1}",
+	"{\"event\":\"unlock\",\"token\":9,\"end\":1}",
 	/* impossible slots and cooldowns */
 	GRANT("\"name\":\"gpu\",\"slots\":2,\"slot\":0", "9"),
 	GRANT("\"name\":\"gpu\",\"slots\":2,\"slot\":2", "9"),

@@ -5,20 +5,35 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/state/state.h"
 #include "harness/any_lock.h"
 #include "harness/lock_deed.h"
 
 #define STEPS 600
 #define LIVES 30
 
-/* Returns true if two holds may exist at the same time. */
-static bool may_coexist(const struct record *a, const struct record *b)
+/* Returns how a hold has a byte: 0 not at all, 1 shared, 2 exclusively. */
+static int byte_of(const struct engine *engine, uint64_t id, uint64_t byte)
 {
-	const bool shared = a->mode == MODE_SHARED && b->mode == MODE_SHARED;
+	const struct claim *hold = claim_find(engine, id);
+	const struct range_set *set = hold ? &claim_extent(hold)->ranges : &(struct range_set){0};
+
+	for (const struct range *at = ranges_of(set); at < ranges_of(set) + set->count; at++)
+		if (at->start <= byte && byte <= range_last(*at))
+			return at->mode == MODE_SHARED ? 1 : 2;
+	return 0;
+}
+
+/* Returns true if two holds may exist at the same time. */
+static bool may_coexist(const struct engine *engine, const struct record *a, const struct record *b)
+{
+	bool shared = true;
 	const bool one_handle = a->locker.handle == b->locker.handle;
 
 	if (a->locker.file != b->locker.file)
 		return true;
+	for (uint64_t i = 0; i < ANY_BYTES; i++)
+		shared &= byte_of(engine, a->id, i) * byte_of(engine, b->id, i) <= 1;
 	if (a->hold != b->hold)
 		return shared || one_handle;
 	return shared && (a->hold == HOLD_FLOCK ? !one_handle : a->locker.owner != b->locker.owner);
@@ -33,11 +48,11 @@ static void check_exclusion(const struct world *w)
 		if (w->requests[i].token &&
 			engine_hold(w->engine, w->requests[i].id, &holds[count])) {
 			CHECK_EQUAL(w->requests[i].err, OK);
-			count++;
+			holds[count++].id = w->requests[i].id;
 		}
 	for (size_t i = 0; i < count; i++)
 		for (size_t j = 0; j < i; j++)
-			CHECK(may_coexist(&holds[i], &holds[j]));
+			CHECK(may_coexist(w->engine, &holds[i], &holds[j]));
 }
 
 /* Checks that a replayed engine knows the same about a grant. */
@@ -51,6 +66,8 @@ static void check_grant(
 	CHECK_EQUAL(engine_hold(again, id, &a), engine_hold(w->engine, grant->id, &b));
 	CHECK_STRING(a.names, b.names);
 	CHECK(a.mode == b.mode && a.hold == b.hold);
+	for (uint64_t i = 0; i < ANY_BYTES; i++)
+		CHECK_EQUAL(byte_of(again, id, i), byte_of(w->engine, grant->id, i));
 	CHECK(memcmp(&a.locker, &b.locker, sizeof(a.locker)) == 0);
 	CHECK_EQUAL(
 		file_fenced(again, 0, &grant->locker), file_fenced(w->engine, 0, &grant->locker));
@@ -106,7 +123,7 @@ static void lives(void)
 {
 	static const char *const words[] = {"converted to shared", "converted to exclusive",
 		"unfenced", "ERR_LOG", "ERR_INTERRUPTED", "ERR_WOULD_WAIT", "ERR_DEADLOCK",
-		"frozen by", "run/b+"};
+		"frozen by", "run/b+", "unlocked ", "ERR_FENCED"};
 	const size_t count = sizeof(words) / sizeof(words[0]);
 	unsigned seen = 0;
 

@@ -319,6 +319,30 @@ static void a_crowd_reenters(void)
 	cluster_destroy(w);
 }
 
+/* Each downgrade frees an earlier waiter. The order of the grants does not depend on where a step ends. */
+static void a_crowd_downgrades(void)
+{
+	struct world *w = cluster_create();
+	const uint64_t file = creates(w, "run/x", NODE_FILE), count = 300;
+	char who[8];
+	const struct opened fd = {who, file, 1};
+
+	for (uint64_t i = count + 1; i-- > 0;) {
+		snprintf(who, sizeof(who), "u%d", (int)(count - i));
+		locks(w, part(fd, i, i), HOLD_FCNTL, "exclusive");
+	}
+	for (uint64_t i = 0; i < count; i++) {
+		snprintf(who, sizeof(who), "u%d", (int)(count - i));
+		locks(w, part(fd, i, i + 1), HOLD_FCNTL, "shared");
+	}
+	CHECK_EQUAL(w->pending, count);
+	check_state(w);
+	strcpy(who, "u0");
+	unlocks(w, fd, HOLD_FCNTL);
+	CHECK_EQUAL(w->pending, 0);
+	cluster_destroy(w);
+}
+
 /* A host that stops ends only the waits of its own processes. */
 static void a_host_stops(void)
 {
@@ -382,6 +406,7 @@ int main(int argc, char **argv)
 		{"an open file is of its host", an_open_file_is_of_its_host},
 		{"a crowd comes in", a_crowd_comes_in},
 		{"a crowd reenters", a_crowd_reenters},
+		{"a crowd downgrades", a_crowd_downgrades},
 		{"a host stops", a_host_stops},
 		{"a host cannot write its log", a_host_cannot_write_its_log},
 		{"hosts go the same way, and those that join", lives},

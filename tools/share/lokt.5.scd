@@ -527,6 +527,11 @@ This table is about *run/* and *files/*. *FILES* has their limits.
 	is gone, and *kept_by* is the process that still has a descriptor of it: see *WHEN THE
 	DAEMON ENDS*.
 
+*ranges*
+	In a holder or waiter that does not have a whole file in one mode: its bytes in order, each range
+	with *start*, *end* and *mode*. *end* is the last byte, or null for all that follow. The
+	holder's own *mode* is _exclusive_ if that of any range is.
+
 *waiters*
 	The waiters in order, with *names* as above. *kind* appears for a lease, and *every_ms* and
 	*latest* if the spec gave them.
@@ -573,10 +578,14 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
 |[ *acquire*
 :< The lock was granted: *waited_ms*, *mode*, *kind*, and *slots*, *bind* and *ttl_ms* if the spec
    gave them. *slot* or *slot_list* come with *slots*, and *every_ms* with a cooldown. *file*, *handle* and *lock_owner* identify a lock on a file.
+   *start* and *end* are the first and the last byte of a range. *start* is left out if it is 0, and *end* if the range has no end.
 |  *release*
 :  The descriptor was closed or unlocked, or the lease removed: *held_ms*.
 |  *convert*, *unfence*
-:  A lock on a file changed its *mode*. A broken one was unlocked or closed.
+:  A lock on a file changed its *mode*, or got the bytes from *start* to *end* in that mode; *handle* is a further
+   open file that it was taken through. A broken one was unlocked or closed.
+|  *unlock*
+:  A lock on a file gave up the bytes from *start* to *end*. Giving up its last bytes is a *release*.
 |  *renew*
 :  The hold was renewed: *ttl_ms*.
 |  *deny*

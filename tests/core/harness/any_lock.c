@@ -55,6 +55,13 @@ static void path_changes_any(struct world *w, uint64_t file, uint64_t seed)
 	}
 }
 
+static struct opened part_any(struct opened fd, uint64_t dice)
+{
+	const uint64_t first = dice % ANY_BYTES, last = first + dice / 100 % 3;
+
+	return part(fd, first, last < ANY_BYTES - 1 ? last : INT64_MAX);
+}
+
 void locks_any(struct world *w, uint64_t seed)
 {
 	const struct node *node = node_at(w->engine, ANY(paths, &seed));
@@ -64,6 +71,8 @@ void locks_any(struct world *w, uint64_t seed)
 
 	fd.handle = 1 + check_random(&seed) % HANDLES;
 	fd.parent = ANY(threads, &seed);
+	if (kind == HOLD_FCNTL && check_random(&seed) % 2)
+		fd = part_any(fd, check_random(&seed));
 	if (dice < 9)
 		locks(w, fd, kind, ANY(hows, &seed));
 	else if (dice < 11)

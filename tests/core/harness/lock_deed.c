@@ -80,7 +80,11 @@ static struct event event_of(struct opened fd, enum hold_kind kind, char owner[O
 {
 	const struct actor who = actor_of(fd.who, owner);
 
-	return (struct event){.who = who, .hold = kind, .locker = {fd.file, fd.handle, who.uid}};
+	if (kind != HOLD_FCNTL)
+		fd.start = fd.tail = 0;
+	return (struct event){.who = who,
+		.hold = kind,
+		.locker = {fd.file, fd.handle, who.uid, fd.start, fd.tail}};
 }
 
 void locker_fill(const struct request *request, struct event *event, struct spec *spec)
@@ -112,7 +116,7 @@ uint64_t locks(struct world *world, struct opened fd, enum hold_kind kind, const
 	event.family = &family;
 	event.relatives = shared;
 	locker_fill(request, &event, &spec);
-	tell(world, "%s > %s %s", fd.who, hold_word(kind), how);
+	tell(world, "%s > %s %s%s", fd.who, hold_word(kind), how, bytes_told(&event.locker));
 	world_step(world, &event);
 	return event.id;
 }
@@ -138,20 +142,25 @@ static void unlock_send(
 	ends = file_has_locks(world->engine, &event);
 	world_begin(world);
 	world_step(world, &event);
-	CHECK(!predictable || ends == (world->fx.n_records > records));
+	if (predictable && ends != (world->fx.n_records > records)) /* it was refused or ignored */
+		CHECK(ends && (fd.start || fd.tail) &&
+			(world->fx.answers[world->fx.n_answers - 1].err != OK ||
+				world->settings.rules == 1));
 	if (!batching)
 		world_commit(world);
 }
 
 void unlocks(struct world *world, struct opened fd, enum hold_kind kind)
 {
-	tell(world, "%s > %s unlock", fd.who, hold_word(kind));
+	tell(world, "%s > %s unlock%s", fd.who, hold_word(kind),
+		bytes_told(&(struct locker){.start = fd.start, .tail = fd.tail}));
 	unlock_send(world, fd, kind, UNLOCK_CALL, 0);
 }
 
 void closes_one(struct world *world, struct opened fd)
 {
 	tell(world, "%s > close a descriptor", fd.who);
+	fd.start = fd.tail = 0;
 	fd.handle = 0; /* the daemon names only the owner */
 	unlock_send(world, fd, HOLD_FCNTL, UNLOCK_FLUSH, 0);
 }

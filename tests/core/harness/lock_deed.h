@@ -13,8 +13,17 @@
 struct opened {
 	const char *who;
 	uint64_t file, handle;
-	const char *parent; /* of the process, or NULL */
+	const char *parent;   /* of the process, or NULL */
+	uint64_t start, tail; /* the bytes of its fcntl(2) calls, as in struct locker */
 };
+
+/* Returns the descriptor for a call on these bytes. */
+static inline struct opened part(struct opened fd, uint64_t first, uint64_t last)
+{
+	fd.start = first;
+	fd.tail = INT64_MAX - last;
+	return fd;
+}
 
 /* Returns a new world with the file run/x, whose number is NODE_FIRST. */
 struct world *world_with_file(void);

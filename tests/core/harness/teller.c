@@ -23,6 +23,8 @@ static const char *const err_words[] = {
 	[ERR_DEADLOCK] = "ERR_DEADLOCK",
 	[ERR_LIMIT] = "ERR_LIMIT",
 	[ERR_PERMISSION] = "ERR_PERMISSION",
+	[ERR_FENCED] = "ERR_FENCED",
+	[ERR_OLD_HOST] = "ERR_OLD_HOST",
 	[ERR_NO_MEMORY] = "ERR_NO_MEMORY",
 	[ERR_CORRUPT] = "ERR_CORRUPT",
 	[ERR_SUPERSEDED] = "ERR_SUPERSEDED",
@@ -40,6 +42,15 @@ void tell(struct world *world, const char *format, ...)
 	va_end(args);
 	text_put(&world->story, line);
 	text_put(&world->story, "\n");
+}
+
+const char *bytes_told(const struct locker *locker)
+{
+	static char text[48];
+
+	snprintf(text, sizeof(text), " %" PRIu64 "-%" PRIu64, locker->start,
+		INT64_MAX - locker->tail);
+	return locker->start || locker->tail ? text : "";
 }
 
 void tell_answer(struct world *world, const char *who, enum err err)
@@ -66,8 +77,12 @@ static void tell_hold(struct world *world, const struct record *r)
 			tell(world, "%s: renewed by %s for %" PRIu64, name, owner, r->ttl_ms);
 		break;
 	case RECORD_CONVERT:
-		tell(world, "%s: token %" PRIu64 " converted to %s", name, r->token,
-			r->mode == MODE_SHARED ? "shared" : "exclusive");
+		tell(world, "%s: token %" PRIu64 " converted to %s%s", name, r->token,
+			r->mode == MODE_SHARED ? "shared" : "exclusive", bytes_told(&r->locker));
+		break;
+	case RECORD_UNLOCK:
+		tell(world, "%s: token %" PRIu64 " unlocked%s", name, r->token,
+			bytes_told(&r->locker));
 		break;
 	case RECORD_UNFENCE: tell(world, "%s: token %" PRIu64 " unfenced", name, r->token); break;
 	case RECORD_STALE_BREAK: tell(world, "%s: expired under %s", name, owner); break;

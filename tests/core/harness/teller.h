@@ -13,4 +13,7 @@ void tell(struct world *world, const char *format, ...) __attribute__((format(pr
 void tell_record(struct world *world, const struct record *record);
 void tell_answer(struct world *world, const char *who, enum err err);
 
+/* Returns " FIRST-LAST", or "" for the whole file. The next call overwrites it. */
+const char *bytes_told(const struct locker *locker);
+
 #endif

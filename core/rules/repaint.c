@@ -1,0 +1,129 @@
+/* See repaint.h. */
+#include "repaint.h"
+
+#include "core/state/denial.h"
+#include "core/state/state.h"
+
+#define TRIMS_OWED_MAX 4096 /* see may_owe() */
+
+/* Changes the bytes of a hold and logs that, unless they stay the same. Returns as extent_repaint() does. */
+static enum err hold_repaint(struct engine *engine, struct claim *hold,
+	const struct repaint *repaint, struct effects *fx)
+{
+	if (!extent_differs(hold, repaint))
+		return OK;
+	const enum err err = extent_repaint(engine, hold, repaint);
+
+	if (err != OK)
+		return err;
+	struct record *record = claim_record(
+		hold, fx, repaint->locks ? RECORD_CONVERT : RECORD_UNLOCK, &engine->now);
+
+	record_set_range(record, repaint->range);
+	record->locker.handle = repaint->handle;
+	return OK;
+}
+
+/* Fills `gain` with what a request adds to `held`, as extent::gain has it. Returns false if there is no memory. */
+static bool gain_find(struct engine *engine, struct range_set *gain, const struct range_set *held,
+	struct range asked)
+{
+	struct range rest = {asked.start, asked.tail, MODE_EXCLUSIVE};
+	bool fits = ranges_paint(engine, gain, rest, true);
+	const struct range *met;
+
+	while (fits && rest.start <= range_last(rest) && (met = ranges_clash(held, rest))) {
+		const struct range both = {met->start > rest.start ? met->start : rest.start,
+			met->tail > rest.tail ? met->tail : rest.tail, met->mode};
+
+		fits = ranges_paint(
+			engine, gain, both, met->mode == MODE_SHARED && asked.mode != MODE_SHARED);
+		rest.start = range_last(both) + 1;
+	}
+	return fits;
+}
+
+enum err hold_extend(
+	struct engine *engine, struct claim *hold, const struct claim *claim, struct effects *fx)
+{
+	struct extent *extent = claim_extent(hold);
+	const bool parts = hold->partial || claim->partial;
+	const uint64_t handle = claim_locker(claim)->handle;
+	const struct repaint repaint = {
+		claim_range(claim), true, parts && !extent_has_handle(hold, handle) ? handle : 0};
+	struct range_set gain = {0};
+	enum err err = ERR_NO_MEMORY;
+
+	if (!parts || !hold->process.host ||
+		gain_find(engine, &gain, &extent->ranges, repaint.range))
+		err = hold_repaint(engine, hold, &repaint, fx);
+	ranges_finish(err == OK ? &extent->gain : &gain);
+	if (err == OK) {
+		extent->gain = gain;
+		extent->gained_by = claim->id;
+	}
+	return err;
+}
+
+/* Returns false if a single host cannot owe its log this unlock too. The limits bound the unlocks that end a range, but
+ * a range can be shortened without end. */
+static bool may_owe(struct engine *engine, const struct claim *hold, const struct repaint *repaint)
+{
+	const struct range_set *ranges = &claim_extent(hold)->ranges;
+	const struct stroke stroke = stroke_plan(ranges, repaint->range, false);
+
+	return hold->process.host || !stroke_changes(ranges, &stroke) ||
+		stroke_count(ranges, &stroke) < ranges->count ||
+		engine->trims_owed++ < TRIMS_OWED_MAX;
+}
+
+void hold_trim(
+	struct engine *engine, struct claim *hold, const struct event *event, struct effects *fx)
+{
+	const struct repaint repaint = {.range = range_of(&event->locker, MODE_EXCLUSIVE)};
+	const struct actor who = {hold->process, .uid = hold->user->uid, .owner = hold->owner};
+	enum err err = OK;
+
+	if (event->unlogged && !may_owe(engine, hold, &repaint))
+		err = ERR_LOG;
+	else if (engine->settings.rules > 1)
+		err = hold_repaint(engine, hold, &repaint, fx);
+	if (err == OK)
+		ranges_finish(&claim_extent(hold)->gain);
+	if (err == ERR_LIMIT)
+		deny(engine, hold->link[0].lock->name, &who, REASON_LIMIT,
+			limit_member(LIMIT_HOLDS), fx);
+	effects_answer(fx, event->request, event->id, err);
+}
+
+void gain_withdraw(struct engine *engine, uint64_t id)
+{
+	for (struct tree_node *n = tree_first(&engine->file_locks); n; n = tree_next(n))
+		list_each(item, following, &container_of(n, struct lock, by_file)->holders)
+		{
+			const struct extent *extent = claim_extent(claim_at(item));
+
+			if (extent->gain.count && extent->gained_by == id)
+				engine->withdrawn = claim_at(item)->id;
+		}
+}
+
+/* Takes back the last range of a gain. Without memory the engine is starved, and its host replaces it. */
+static void piece_return(struct engine *engine, struct claim *hold, struct effects *fx)
+{
+	struct range_set *gain = &claim_extent(hold)->gain;
+	const struct range piece = ranges_of(gain)[--gain->count];
+
+	hold_repaint(engine, hold,
+		&(struct repaint){piece, piece.mode == MODE_SHARED, .final = true}, fx);
+}
+
+void gain_return(struct engine *engine, struct effects *fx)
+{
+	struct claim *hold = engine->withdrawn ? claim_find(engine, engine->withdrawn) : NULL;
+
+	while (hold && claim_extent(hold)->gain.count && effects_room(fx))
+		piece_return(engine, hold, fx);
+	if (!hold || !claim_extent(hold)->gain.count)
+		engine->withdrawn = 0;
+}
