@@ -9,7 +9,7 @@ core_sources = files(
   'rules/restart.c', 'rules/slot.c', 'rules/wait.c', 'rules/write.c',
   'state/claim.c', 'state/denial.c', 'state/effects.c', 'state/extent.c', 'state/lock.c', 'state/member.c', 'state/node.c',
   'state/range.c', 'state/record.c', 'state/settings.c', 'state/state.c', 'state/user.c',
-  'view/listing.c', 'view/metrics.c', 'view/obstacle.c', 'view/view.c',
+  'view/listing.c', 'view/metrics.c', 'view/obstacle.c', 'view/ranges.c', 'view/view.c',
 )
 root = include_directories('..')
 core_lib = static_library('core', core_sources, dependencies: crypto, include_directories: root)

@@ -171,6 +171,20 @@ void file_enter(
 	}
 }
 
+bool file_run(struct engine *engine, struct lock *lock, struct effects *fx)
+{
+	for (struct list *at = lock->waiters.next; lock->partial && at != &lock->waiters;) {
+		struct claim *claim = claim_at(at);
+
+		if (!effects_room(fx))
+			return false;
+		if (claim->state == CLAIM_WAITING && claim_settle(engine, claim, fx))
+			at = &lock->waiters;
+		at = at->next;
+	}
+	return true;
+}
+
 void file_convert(
 	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx)
 {

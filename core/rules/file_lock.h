@@ -39,6 +39,10 @@ struct claim *file_own_hold(const struct claim *claim);
 void file_enter(
 	struct engine *engine, struct claim *claim, const struct event *event, struct effects *fx);
 
+/* Settles the waiters for a file with ranges. Each may pass those before it, and a downgrade may free one of those, so the
+ * search begins again after each. Returns false if the effects are full. */
+bool file_run(struct engine *engine, struct lock *lock, struct effects *fx);
+
 /* Gives a hold the bytes and the mode that a claim of its owner asks for. Answers and ends the claim. */
 void file_convert(
 	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx);

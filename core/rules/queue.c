@@ -159,26 +159,10 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 	return true;
 }
 
-/* Settles the waiters for a file with ranges. Each may pass those before it, and a downgrade may free one of those, so the
- * search begins again after each. Returns false if the effects are full. */
-static bool ranges_run(struct engine *engine, struct lock *lock, struct effects *fx)
-{
-	for (struct list *at = lock->waiters.next; lock->partial && at != &lock->waiters;) {
-		struct claim *claim = claim_at(at);
-
-		if (!effects_room(fx))
-			return false;
-		if (claim->state == CLAIM_WAITING && claim_settle(engine, claim, fx))
-			at = &lock->waiters;
-		at = at->next;
-	}
-	return true;
-}
-
 /* Settles the waiters of one queue in order. Returns false if the effects are full; the queue must then run again. */
 static bool lock_run(struct engine *engine, struct lock *lock, struct effects *fx)
 {
-	if (!ranges_run(engine, lock, fx))
+	if (!file_run(engine, lock, fx))
 		return false;
 	list_each(item, following, &lock->waiters)
 	{

@@ -7,6 +7,7 @@
 #include "core/rules/lease.h"
 #include "core/base/path.h"
 #include "core/state/state.h"
+#include "ranges.h"
 
 static const char *mode_word(enum mode mode)
 {
@@ -85,29 +86,6 @@ static void slot_write(const struct claim *claim, const struct lock *lock, struc
 			text_u64(text, claim->link[i].slot);
 	}
 	text_put(text, list ? "]" : "");
-}
-
-/* Writes "ranges" for a holder or waiter that does not have the whole file in one mode. */
-static void ranges_write(const struct claim *claim, struct text *text)
-{
-	if (!claim->partial)
-		return;
-	const struct range_set asked = {.count = 1, .one = claim_range(claim)};
-	const struct range_set *set = claim->token ? &claim_extent(claim)->ranges : &asked;
-
-	text_put(text, ",\"ranges\":[");
-	for (const struct range *at = ranges_of(set); at < ranges_of(set) + set->count; at++) {
-		text_element(text);
-		text_put(text, "{");
-		text_key_u64(text, "start", at->start);
-		if (at->tail)
-			text_key_u64(text, "end", range_last(*at));
-		else
-			text_put(text, ",\"end\":null");
-		text_key_string(text, "mode", mode_word(at->mode));
-		text_put(text, "}");
-	}
-	text_put(text, "]");
 }
 
 /* Who has the hold of a mount that is gone; nothing of any other. */
