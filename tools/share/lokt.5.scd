@@ -444,16 +444,26 @@ here takes no lock, so a shell needs _exec 9>run/x && flock 9 || exit_.
 	the shared lock and goes first in the queue. An upgrade by *flock* that has to wait, or fails,
 	releases the shared lock, as on a disk.
 
+*Ranges*
+	*fcntl* locks on parts of a file split and merge as on a disk. A request for a part waits only
+	for holders, and requests for the whole file keep their queue. All ranges of one owner in a file
+	are one hold with one token, and a break takes them all. That token names the hold. It does not
+	tell who had a byte last, so use tokens as fences only on files that are always locked whole.
+	Each range counts against *max_holds*: beyond it a lock, or an unlock that splits a range, fails
+	with *ENOLCK*.
+
 *Freezes*
 	A freeze is set on a path, whether a file is there or not. Calls that may wait do so until it
 	ends, and the others fail with *EWOULDBLOCK*. A freeze does not stop creating the file, or
-	converting a lock.
+	converting bytes that are locked already.
 
 *Fencing*
 	After a lock is broken, *write*(2) and *ftruncate*(2) through its descriptor fail with *EIO*,
 	until the process unlocks it or gets the lock again. Other descriptors, shared mappings and
 	other files are not protected: use the token for those. Before Linux 6.6 readers may see a
-	refused write in the page cache.
+	refused write in the page cache. A break of ranges fences each descriptor that they were locked
+	through, and their owner's new locks fail with *EIO*, until it has unlocked all of them or closed
+	the file. After the break of a whole file, the same holds for new locks on parts.
 
 On *locks/*_spec_ these calls succeed at once, since the open holds the lock already. On other files of
 the mount they are locks on the whole file, with names such as _./status.json_. Those are never frozen,

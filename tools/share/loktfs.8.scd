@@ -88,8 +88,8 @@ Durations are as in *lokt*(5).
 *max_holds=*_N_[/_TOTAL_], *max_waiters=*, *max_leases=*, *max_freezes=*, *max_readers=*,
 *max_names=*, *max_views=*
 	Limits for each user (_N_) and for all users together (_TOTAL_, by default four times _N_).
-	A request beyond a limit fails with *ENOLCK*. The limits count holds (default 16384),
-	waiting opens (16384), leases and cooldowns (1024), freezes (1024), open readers of *audit* (64), names in
+	A request beyond a limit fails with *ENOLCK*. The limits count holds and their further ranges
+	(default 16384), waiting opens (16384), leases and cooldowns (1024), freezes (1024), open readers of *audit* (64), names in
 	holds and waits (32768), and KiB of open status files and directories (65536).
 
 *max_files=*_N_[/_TOTAL_], *max_space=*_SIZE_[/_TOTAL_]
