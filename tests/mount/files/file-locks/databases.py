@@ -75,20 +75,20 @@ class Writer:
         return False
 
     def kill(self) -> None:
+        """Kills it, and reads what it has acknowledged until then."""
         os.kill(self.pid, signal.SIGKILL)
         with self.pipe:
-            for line in self.pipe:
-                self.note(line)
+            lines = list(self.pipe)
+        for line in lines:
+            self.note(line)
         os.waitpid(self.pid, 0)
 
 
-def storm(paths: list[str]) -> list[tuple[int, int]]:
-    """Runs a writer for each path until enough has happened. Returns the acknowledged rows."""
+def storm(writers: list[Writer], rows: list[tuple[int, int]]) -> None:
+    """Kills writers within their transactions, and servers, until enough has happened and each writer has added a row."""
     dice = random.Random(int(os.environ.get("LOKT_SEED", 1)))
     end = time.monotonic() + int(os.environ.get("LOKT_SECONDS", 0))
-    rows: list[tuple[int, int]] = []
-    writers = [Writer(path, rows) for path in paths]
-    idle, kills, before, duration = set(range(len(paths))), 0, crashes(), 0.0
+    idle, kills, before, duration = set(range(len(writers))), 0, crashes(), 0.0
     while idle or len(rows) < ROWS or kills < KILLS or time.monotonic() < end or crashes() < before + CRASHES:
         ready = select.select(writers, [], [], 4 * PATIENCE)[0]
         assert ready, "no writer gets the lock"
@@ -104,10 +104,7 @@ def storm(paths: list[str]) -> list[tuple[int, int]]:
             writers[writers.index(writer)] = Writer(writer.path, rows)
             kills += 1
     shell("dying x b 0")
-    for writer in writers:
-        writer.kill()
     print(f"{len(rows)} rows, {kills} writers killed, {crashes() - before} crashes", flush=True)
-    return rows
 
 
 def verify(path: str, acknowledged: list[tuple[int, int]]) -> None:
@@ -129,7 +126,15 @@ def create(path: str, mode: str) -> None:
 def keeps_rows(path: str, mode: str) -> None:
     paths = [f"{HOSTS[i % len(HOSTS)]}/{path}" for i in range(4)]
     create(paths[0], mode)
-    rows = storm(paths)
+    rows: list[tuple[int, int]] = []
+    writers = [Writer(each, rows) for each in paths]
+    try:
+        storm(writers, rows)
+    finally:
+        for writer in writers:
+            os.kill(writer.pid, signal.SIGKILL)
+    for writer in writers:
+        writer.kill()
     for each in set(paths):
         verify(each, rows)
 
