@@ -296,14 +296,16 @@ struct claim *claim_paused_as(const struct engine *engine, const struct event *e
 {
 	const uint64_t thread = thread_id(event->who.process.host, event->who.tid);
 	struct tree_node *node = tree_from(&engine->paused, &thread);
+	struct claim *found = NULL;
 
 	for (; node && claim_compare_thread(&thread, node) == 0; node = tree_next(node)) {
 		struct claim *claim = container_of(node, struct claim, index);
 
-		if (asks_for(event, claim))
-			return claim;
+		if (asks_for(event, claim) &&
+			(!found || claim->timer.deadline_ns < found->timer.deadline_ns))
+			found = claim;
 	}
-	return NULL;
+	return found;
 }
 
 bool claims_same_names(const struct claim *a, const struct claim *b)

@@ -139,7 +139,8 @@ void claim_set_state(struct engine *engine, struct claim *claim, enum claim_stat
 /* Has the host told of a watched claim that is lost, or that others wait for. */
 void claim_notice(struct engine *engine, struct claim *claim);
 
-/* The paused claim that `event` asks for again, or NULL. */
+/* The paused claim that `event` asks for again, or NULL. Of several it is the one whose grace ends first: a saved state
+ * keeps only that order. */
 struct claim *claim_paused_as(const struct engine *engine, const struct event *event);
 
 /* Returns true if two claims are on the same names. */

@@ -161,6 +161,19 @@ static void a_crowd_downgrades(void)
 	cluster_destroy(w);
 }
 
+/* A thread has two kept places that are alike. A host that has joined since gives it the same one. */
+static void a_thread_comes_back_to_one_of_two_places(void)
+{
+	struct world *w = cluster_create();
+
+	opens(w, "root", "lock0");
+	interrupted_id(w, opens(w, "u0", "lock0+lock1"));
+	requeues(w, "u0", false);
+	cluster_rejoin(w, 1);
+	opens(w, "u0", "lock0+lock1");
+	cluster_destroy(w);
+}
+
 /* A host that stops ends only the waits of its own processes. */
 static void a_host_stops(void)
 {
@@ -225,6 +238,8 @@ int main(int argc, char **argv)
 		{"a crowd comes in", a_crowd_comes_in},
 		{"a crowd reenters", a_crowd_reenters},
 		{"a crowd downgrades", a_crowd_downgrades},
+		{"a thread comes back to one of two places",
+			a_thread_comes_back_to_one_of_two_places},
 		{"a host stops", a_host_stops},
 		{"a host cannot write its log", a_host_cannot_write_its_log},
 		{"hosts go the same way, and those that join", lives},
