@@ -71,6 +71,7 @@ static void a_downgrade_frees_an_earlier_waiter(void)
 
 	asks(w, alice, 0, 0, "exclusive");
 	asks(w, bob, 1, 1, "exclusive");
+	locks(w, (struct opened){"dave", NODE_FIRST, 5}, HOLD_FLOCK, "exclusive");
 	asks(w, carol, 0, 0, "shared");
 	asks(w, alice, 0, 1, "shared");
 	expect_from_here(w);
