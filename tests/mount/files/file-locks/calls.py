@@ -84,16 +84,6 @@ def flock_and_fcntl(path, lock):
     b.gets()
 
 
-@story("posix", "ofd")
-def parts(path, lock):
-    a = Process(path)
-    for part in "0, 1", "1, 0", "5, 5":
-        a.does(f"{lock}(EX, 9, {part})", "ENOLCK").does(f"{lock}(SH | NB, 9, {part})", "ENOLCK")
-    a.why(path, "a part of a file")
-    a.does(f"{lock}(EX)").does(f"{lock}(UN, 9, 0, 1)")
-    same([a.pid], holders(path))
-
-
 @story()
 def one_fair_queue(path):
     holder = Process(path, "flock(EX)")

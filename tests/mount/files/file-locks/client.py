@@ -46,9 +46,9 @@ def ofd(how, fd=9, start=0, length=0):
     control(fd, fcntl.F_OFD_SETLK if how & NB else fcntl.F_OFD_SETLKW, how, start, length)
 
 
-def getlk(how, fd=9, command=fcntl.F_GETLK):
+def getlk(how, fd=9, command=fcntl.F_GETLK, start=0, length=0):
     """Returns "free", or the mode, start, length and pid of the conflicting lock."""
-    kind, _, start, length, pid = control(fd, command, how)
+    kind, _, start, length, pid = control(fd, command, how, start, length)
     return "free" if kind == fcntl.F_UNLCK else f"{'SH' if kind == fcntl.F_RDLCK else 'EX'} {start} {length} {pid}"
 
 
