@@ -63,7 +63,12 @@ struct carry_file {
 		uint64_t len; /* of a text that was made at the open, and is gone with its server */
 		uint64_t base; /* of a reader of the log: see audit_reader.h */
 	};
-	uint64_t skipped, from, expected, next_seq; /* of the same */
+	uint64_t skipped, from, expected; /* of the same */
+	union {
+		uint64_t next_seq; /* likewise */
+		uint64_t
+			part_owner; /* locker::owner of the last lock on a part through it; else 0 */
+	};
 	uint64_t locked; /* locker::file, once a lock was asked for through it; else 0 */
 	void *holder;    /* the process of its latest lock; NULL in a new server */
 	union {

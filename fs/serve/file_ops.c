@@ -134,7 +134,7 @@ static struct lock_call call_of(
 		.kind = HOLD_FCNTL,
 		.type = lock->l_type,
 		.waits = waits,
-		.part = inode_is_node(ino) ? part_of(lock) : (struct part){0}};
+		.part = inode_is_node(ino) ? part_of(lock) : (struct range){0}};
 }
 
 void op_getlk(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct flock *lock)

@@ -8,6 +8,7 @@ foreach name, sample : {'state': 'format-1.tgz', 'files': 'format-2.tgz', 'file-
 endforeach
 test('promises-export', bash, args: files('export.sh'), suite: 'mount', kwargs: on_mount)
 test('promises-import-mixed', bash, args: files('import-mixed.sh'), suite: ['mount', 'once'], kwargs: on_mount)
+test('promises-ranges-mixed', bash, args: files('ranges-mixed.sh'), suite: ['mount', 'once'], kwargs: on_mount)
 foreach name : ['single', 'cluster', 'entries', 'playground', 'surface']
   test('promises-8bc865d-' + name, bash, args: [files('check-8bc865d'), name], suite: ['mount', 'once'],
     kwargs: on_mount)

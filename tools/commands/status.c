@@ -18,6 +18,7 @@
 #include "explain/refusal.h"
 #include "base/table.h"
 #include "client/target.h"
+#include "explain/ranges.h"
 
 #define COLUMN_SLOT 9
 
@@ -168,6 +169,7 @@ static void cell_grant(struct table *table, size_t column, const cJSON *holder)
 	snprintf(text, sizeof(text), "%.32s", json_text(holder, "mode"));
 	if (holder_call(holder))
 		text_append(text, sizeof(text), " %s", holder_call(holder));
+	ranges_append(text, sizeof(text), holder);
 	if (slots > 1)
 		snprintf(text, sizeof(text), "one of %" PRId64 " slots", slots);
 	if (json_int(holder, "slot", -1) >= 0)

@@ -13,6 +13,7 @@
 #include "refusal.h"
 #include "base/spelling.h"
 #include "base/user.h"
+#include "ranges.h"
 
 bool event_has_path(const cJSON *event, const char *key, const char *name)
 {
@@ -108,7 +109,7 @@ static void grant_add(char *out, const cJSON *event)
 
 void event_spell(char out[EVENT_TEXT], const cJSON *event)
 {
-	char cycle[REFUSAL_TEXT], user[USER_TEXT];
+	char cycle[REFUSAL_TEXT], user[USER_TEXT], bytes[RANGES_TEXT] = "";
 
 	*out = '\0';
 	names_add(out, event);
@@ -137,6 +138,9 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	number_add(out, event, "by_pid", "by pid");
 	if (json_int(event, "count", 1) != 1)
 		number_add(out, event, "count", "times");
+	range_append(bytes, sizeof(bytes), event);
+	if (*bytes)
+		out_add(out, "%s", bytes);
 	if (json_is(event, "event", "convert"))
 		out_add(out, "to %s", json_is(event, "mode", "shared") ? "shared" : "exclusive");
 	else if (json_is(event, "mode", "shared"))
@@ -159,6 +163,7 @@ const char *event_colour(const char *kind)
 		{"release", "\033[2m"},
 		{"renew", "\033[36m"},
 		{"convert", "\033[36m"},
+		{"unlock", "\033[2m"},
 		{"unfence", "\033[2m"},
 		{"deny", "\033[33m"},
 		{"stale-break", "\033[31m"},

@@ -11,6 +11,7 @@
 #include "client/cluster.h"
 #include "client/keeper.h"
 #include "client/request.h"
+#include "ranges.h"
 
 bool holder_is_lease(const cJSON *item)
 {
@@ -28,6 +29,7 @@ void terms_append(char *out, size_t room, const cJSON *waiter)
 		text_append(out, room, "%severy %s", *out ? ", " : "", every);
 	if (json_true(waiter, "latest"))
 		text_append(out, room, "%slatest", *out ? ", " : "");
+	ranges_append(out, room, waiter);
 }
 
 /* "pid 4123", or what is known in its place. */
@@ -97,6 +99,7 @@ void holder_spell(char out[REFUSAL_TEXT], const cJSON *holder)
 	process_add(out, holder);
 	if (json_int(holder, "slot", -1) >= 0)
 		text_append(out, REFUSAL_TEXT, ", slot %" PRId64, json_int(holder, "slot", 0));
+	ranges_append(out, REFUSAL_TEXT, holder);
 	text_append(out, REFUSAL_TEXT, ", %s", age);
 	if (remaining >= 0) {
 		duration_spell(left, remaining);
@@ -173,16 +176,18 @@ void lost_print(const cJSON *status, const char *indent)
 	{
 		const bool shared = json_is(lock, "mode", "shared");
 		const int64_t waiting = json_int(lock, "waiters", 0);
-		char text[REFUSAL_TEXT] = "";
+		char text[REFUSAL_TEXT] = "", bytes[RANGES_TEXT] = "";
 
 		process_add(text, lock);
 		if (json_is(lock, "pid_status", "dead"))
 			text_append(
 				text, sizeof(text), " (ended; another process has its descriptor)");
-		printf("%s%s lost its %slock on %s with the session and has not unlocked it; this "
+		ranges_append(bytes, sizeof(bytes), lock);
+		printf("%s%s lost its %slock on %s%s%s with the session and has not unlocked it; "
+		       "this "
 		       "host keeps other %s out",
-			indent, text, shared ? "shared " : "", json_text(lock, "name"),
-			shared ? "writers" : "processes");
+			indent, text, shared ? "shared " : "", bytes, *bytes ? " of " : "",
+			json_text(lock, "name"), shared ? "writers" : "processes");
 		if (waiting > 0)
 			printf(" (%" PRId64 " waiting)", waiting);
 		putchar('\n');

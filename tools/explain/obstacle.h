@@ -29,7 +29,7 @@ int waiters_ahead(const cJSON *status, const cJSON **first);
 /* Returns true for a lease that is granted. It has no process, unlike one that waits. */
 bool holder_is_lease(const cJSON *item);
 
-/* Appends the terms of a waiter, each after a comma unless it comes first: "for a lease", "every 4 min", "latest". */
+/* Appends the terms of a waiter, each after a comma unless it comes first: "for a lease", "every 4 min", "latest", "byte 7". */
 void terms_append(char *out, size_t room, const cJSON *waiter);
 
 /* Returns "flock" or "fcntl" for the holder of a file, or for its event. Returns NULL for any other. */

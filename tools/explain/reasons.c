@@ -21,6 +21,7 @@
 #include "refusal.h"
 #include "client/target.h"
 #include "base/user.h"
+#include "ranges.h"
 
 #define SHOWN 5 /* holders, and waiters, before "and N more" */
 
@@ -166,8 +167,9 @@ static void holder_print(const cJSON *holder)
 	bool lease = json_is(holder, "kind", "lease");
 	int64_t renewals = json_int(holder, "renewals", 0);
 	const char *until = json_text(holder, "expires_at");
-	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT];
+	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT], bytes[RANGES_TEXT] = "";
 
+	ranges_append(bytes, sizeof(bytes), holder);
 	json_names(names, sizeof(names), holder);
 	keeper_spell(keeper, holder);
 	printf("  held    by ");
@@ -182,7 +184,7 @@ static void holder_print(const cJSON *holder)
 	if (*names)
 		printf(", in the group %s", names);
 	if (holder_call(holder))
-		printf(", with %s", holder_call(holder));
+		printf(", with %s%s%s", holder_call(holder), *bytes ? " on " : "", bytes);
 	if (lease)
 		printf(", as a lease");
 	else if (is_above(holder))

@@ -452,6 +452,15 @@ here takes no lock, so a shell needs _exec 9>run/x && flock 9 || exit_.
 	Each range counts against *max_holds*: beyond it a lock, or an unlock that splits a range, fails
 	with *ENOLCK*.
 
+	In a cluster ranges need the mount option *ranges*. Without it a lock on a part fails with *ENOLCK*, and
+	unlocking a part changes nothing. Start 0 with the length 2^63 - 1, which Java uses, means the whole file.
+
+*F_GETLK*
+	It reports the first range that is in the way. The kernel passes on only the PID of a local process.
+	For a holder that is on another host, cannot be seen or has ended, *l_pid* is 2: that is the kernel's
+	_kthreadd_, which ignores signals. It is 0 if the daemon or the caller is in a container's PID namespace.
+	Never pass 0 to *kill*(2), which would signal the caller's own process group.
+
 *Freezes*
 	A freeze is set on a path, whether a file is there or not. Calls that may wait do so until it
 	ends, and the others fail with *EWOULDBLOCK*. A freeze does not stop creating the file, or
@@ -831,7 +840,7 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 *status.json* and *status/*_NAME_*.json* also have *lost_locks*, if there are any: the locks on files that
 processes of this host have lost with the session and have not unlocked. Each has *name*, *mode*, *pid*,
 *pid_start_ns*, *pid_status* and the number of local *waiters*. It also has *kind*, *owner* and *uid*,
-unless version 0.1.0 granted and lost it.
+unless version 0.1.0 granted and lost it. Each lost byte range is an entry of its own, with *ranges*.
 
 The audit log is the same on all hosts, byte for byte. It has no *start*, *stop* or *checkpoint*, no
 crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.

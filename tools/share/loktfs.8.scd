@@ -133,6 +133,14 @@ Durations are as in *lokt*(5).
 	The mount still fails if this state directory has never joined the cluster, or if etcd refuses
 	the host. On a single host the option has no effect.
 
+*ranges*
+	Allow *fcntl*(2) locks on byte ranges in a cluster, and refuse shared mappings with *ENODEV*. Hosts
+	do not share memory, so with both SQLite's WAL mode would lose rows without an error. Without the
+	option a lock on a range fails with *ENOLCK*, also on kernels that have no shared mappings here. So
+	it does while any host of the cluster runs version 0.1.0. Hosts may differ in the option, and each
+	respects the ranges of the others. Changing it takes a new mount: an upgrade keeps it. A single
+	host has both, and the option has no effect there.
+
 *session_ttl=*_dur_
 	The other hosts free this host's locks when it has been silent so long. Default: 10s; from
 	1s to 1h.

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "core/base/path.h"
+#include "core/state/range.h"
 #include "daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/process.h"
@@ -57,13 +58,16 @@ static void limit_note(const struct engine *engine, struct refusal *refusal, con
 				of_lease[] = {LIMIT_NAMES, LIMIT_LEASES, LIMITS},
 				of_waiting_lease[] = {LIMIT_NAMES, LIMIT_WAITERS, LIMIT_LEASES,
 					LIMITS},
+				of_part[] = {LIMIT_NAMES, LIMIT_WAITERS, LIMIT_HOLDS, LIMITS},
 				of_freeze[] = {LIMIT_FREEZES, LIMITS},
 				of_log[] = {LIMIT_READERS, LIMITS},
 				of_view[] = {LIMIT_VIEWS, LIMITS};
 	const enum limit *limits = of_view;
 	uint32_t count = 1;
 
-	if (refusal->dir == INODE_LOCKS || refusal->deed == DEED_LOCK)
+	if (range_is_part(refusal->range)) /* a split can need room for two */
+		limits = of_part;
+	else if (refusal->dir == INODE_LOCKS || refusal->deed == DEED_LOCK)
 		limits = spec->every_ms ? of_every : of_lock;
 	else if (refusal->dir == INODE_LEASES)
 		limits = spec->timeout_ms ? of_waiting_lease : of_lease;

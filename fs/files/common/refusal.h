@@ -31,7 +31,7 @@ struct asked {
 	bool lost;         /* a lock that was lost with the session is in the way */
 	int32_t lost_by;   /* the process that still relies on that lock; 0: not known */
 	const struct record *blocker; /* the hold on a file that is in the way; NULL: not known */
-	struct range range;           /* the bytes of that hold which are */
+	struct range range; /* the bytes of that hold which are; at a limit, those of the request */
 };
 
 /* Texts may be cut. `said` has the circle of a deadlock instead, or the name of a host that is too old. */

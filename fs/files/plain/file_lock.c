@@ -110,6 +110,8 @@ static bool blocker_find(const struct daemon *daemon, const struct lock_call *ca
 
 void call_refuse(struct daemon *daemon, fuse_req_t req, enum err err, const struct lock_call *call)
 {
+	const bool lacks = err == ERR_OLD_HOST ||
+		(err == ERR_NO_MEMORY && call->type == F_UNLCK && range_is_part(call->part));
 	struct asked asked = {DEED_LOCK, DIR_FILES};
 	struct lock_note lost;
 	struct record hold;
@@ -118,15 +120,17 @@ void call_refuse(struct daemon *daemon, fuse_req_t req, enum err err, const stru
 		asked.deed = DEED_LOCK_PART;
 		asked.said = daemon->host.backend->oldest_host(&daemon->host);
 		asked.size = strlen(asked.said);
-	} else if (err == ERR_LOST && part_is_proper(call->part)) {
+	} else if (err == ERR_FENCED && call->kind == HOLD_FCNTL) {
 		asked.deed = DEED_LOCK_MORE;
+	} else if (err == ERR_LIMIT) {
+		asked.range = call->part;
 	} else if (lost_lock_find(daemon, call, &lost)) {
 		asked.lost = true;
 		asked.lost_by = lost.process.pid;
 	} else if (err == ERR_WOULD_WAIT && blocker_find(daemon, call, &hold, &asked.range)) {
 		asked.blocker = &hold;
 	}
-	named_refuse(daemon, req, err == ERR_OLD_HOST ? ENOLCK : errno_of(err), call->inode, asked);
+	named_refuse(daemon, req, lacks ? ENOLCK : errno_of(err), call->inode, asked);
 }
 
 /* Returns the event that ends all locks through an open file. */
@@ -156,8 +160,14 @@ uint32_t lock_session(const struct daemon *daemon, struct carry_file *file)
 {
 	if (file->session && file->session == host_session(&daemon->host)) {
 		const struct event release = release_of(daemon, file);
+		struct event flush = release;
 
-		if (!may_unlock(daemon, &release))
+		/* A hold ends with its first open file, but its owner may have added parts through this one. */
+		flush.unlock = UNLOCK_FLUSH;
+		flush.hold = HOLD_FCNTL;
+		flush.locker.owner = file->part_owner;
+		if (!may_unlock(daemon, &release) &&
+			!(file->part_owner && may_unlock(daemon, &flush)))
 			file->session = 0;
 	}
 	return file->session;
@@ -168,7 +178,7 @@ static void unlocking_done(struct daemon *daemon, struct request *request, enum 
 	struct unlocking *unlocking = container_of(request, struct unlocking, request);
 	const struct lock_call *call = &unlocking->call;
 	const struct handle *handle = handle_find(daemon, call->fh);
-	const bool part = part_is_proper(call->part);
+	const bool part = range_is_part(call->part);
 
 	if (err == ERR_NO_MEMORY && daemon->revival)
 		server_restart();
@@ -180,9 +190,7 @@ static void unlocking_done(struct daemon *daemon, struct request *request, enum 
 	if (err == OK || err == ERR_OLD_HOST) /* then the rest of the lock still keeps others out */
 		fuse_reply_err(request_take(request), 0);
 	else
-		lock_refuse(daemon, request_take(request),
-			part && err == ERR_NO_MEMORY ? ENOLCK : errno_of(err), DEED_LOCK,
-			call->inode);
+		call_refuse(daemon, request_take(request), err, call);
 	free(unlocking);
 }
 
@@ -194,7 +202,7 @@ static void unlock_ask(
 {
 	struct unlocking *unlocking = req ? malloc(sizeof(*unlocking)) : NULL;
 
-	if (req && !unlocking && part_is_proper(call->part)) {
+	if (req && !unlocking && range_is_part(call->part)) {
 		if (daemon->revival)
 			server_restart();
 		fuse_reply_err(req, ENOLCK);
@@ -232,7 +240,7 @@ void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_ca
 	struct event event = lock_event(daemon, call, file);
 
 	event.kind = EVENT_UNLOCK;
-	if (!part_is_proper(call->part))
+	if (!range_is_part(call->part))
 		notes_unlock(daemon, call);
 	unlock_ask(daemon, req, call, &event);
 }
@@ -240,7 +248,7 @@ void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_ca
 void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
 {
 	const struct handle *handle = call->inode ? handle_find(daemon, call->fh) : NULL;
-	const bool refused = part_is_proper(call->part) && !mount_has_parts(daemon);
+	const bool refused = range_is_part(call->part) && !mount_has_parts(daemon);
 
 	if (!handle || daemon->stopping) {
 		fuse_reply_err(req, handle ? ESHUTDOWN : ESTALE);
@@ -265,11 +273,9 @@ void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call
 	struct range range;
 
 	if (lost_lock_find(daemon, call, &lost))
-		found = part_flock(lost.part, lost.shared, lost.process.pid);
+		found = part_flock(lost.part, lost.process.pid);
 	else if (blocker_find(daemon, call, &hold, &range))
-		found = part_flock((struct part){range.start, range.tail},
-			range.mode == MODE_SHARED,
-			hold.host == host_number(&daemon->host) ? hold.pid : 0);
+		found = part_flock(range, hold.host == host_number(&daemon->host) ? hold.pid : 0);
 	fuse_reply_lock(req, &found);
 }
 
@@ -356,13 +362,13 @@ void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause)
 {
 	const struct lock_call call = {
 		.inode = pause->inode, .type = pause->shared ? F_RDLCK : F_WRLCK, .waits = true};
-	const struct part part = part_of_pause(&daemon->carry, pause);
+	const struct range part = part_of_pause(&daemon->carry, pause);
 	struct event event = wait_paused_event(daemon, pause);
 	struct spec spec;
 
 	lock_spec(daemon, &call, &spec);
 	event.spec = &spec;
-	event.hold = part_is_proper(part) ? HOLD_FCNTL : HOLD_FLOCK;
+	event.hold = range_is_part(part) ? HOLD_FCNTL : HOLD_FLOCK;
 	event.locker = (struct locker){
 		.file = file_of(daemon, pause->inode), .start = part.start, .tail = part.tail};
 	host_step(&daemon->host, &event);

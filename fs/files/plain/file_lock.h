@@ -17,9 +17,9 @@ struct lock_call {
 	uint64_t fh;    /* the kernel's number for the open file */
 	uint64_t owner; /* as locker::owner */
 	enum hold_kind kind;
-	int type;   /* F_RDLCK, F_WRLCK or F_UNLCK */
-	bool waits; /* it may wait */
-	struct part part;
+	int type;          /* F_RDLCK, F_WRLCK or F_UNLCK */
+	bool waits;        /* it may wait */
+	struct range part; /* its bytes; `type` has the mode */
 };
 
 /* Handle a call, and F_GETLK. Each replies once, now or later. */

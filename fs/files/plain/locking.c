@@ -33,6 +33,8 @@ struct locking {
 static void holder_note(
 	struct daemon *daemon, const struct locking *locking, struct carry_file *file)
 {
+	if (range_is_part(locking->call.part))
+		file->part_owner = locking->call.owner;
 	file->session = daemon->carry.head->membership.ordinal;
 	if (file->holder && process_same(process_id(file->holder), locking->process))
 		return;
@@ -93,13 +95,6 @@ static bool is_blocked(const struct daemon *daemon, const struct locking *lockin
 	return lost_lock_find(daemon, &locking->call, &lost);
 }
 
-/* Returns true if a call would add a part to a lock that was lost with its session. The owner would take that for proof
- * that it still has the rest. */
-static bool builds_on_lost(const struct daemon *daemon, const struct locking *locking)
-{
-	return part_is_proper(locking->call.part) && note_is_lost(daemon, &locking->call);
-}
-
 /* Unlocks the bytes of a call in the engine. */
 static void grant_return(struct daemon *daemon, const struct lock_call *call)
 {
@@ -121,9 +116,9 @@ static void locking_done(struct daemon *daemon, struct request *request, enum er
 		server_restart();
 	if (err != OK) /* flock(2) releases a lock that it cannot upgrade at once */
 		note_check(daemon, &locking->call);
-	if (err == OK && builds_on_lost(daemon, locking)) {
+	if (err == OK && lost_lock_bars(daemon, &locking->call)) {
 		grant_return(daemon, &locking->call);
-		locking_end(daemon, locking, ERR_LOST);
+		locking_end(daemon, locking, ERR_FENCED);
 	} else if (err == OK && is_blocked(daemon, locking)) { /* a try from an earlier session */
 		grant_return(daemon, &locking->call);
 		locking_park(daemon, locking);
@@ -283,8 +278,8 @@ void locking_begin(struct daemon *daemon, fuse_req_t req, const struct lock_call
 		notes_unlock(daemon, call);
 	}
 	lockings_resume(daemon); /* earlier waiters go first */
-	if (builds_on_lost(daemon, locking)) {
-		locking_end(daemon, locking, ERR_LOST);
+	if (lost_lock_bars(daemon, &locking->call)) {
+		locking_end(daemon, locking, ERR_FENCED);
 	} else if (is_blocked(daemon, locking) || (call->waits && standing.joining)) {
 		daemon->notes.freed |= standing.joining;
 		locking_park(daemon, locking);

@@ -3,7 +3,7 @@
  * locked    lock_note::file          from      lock_note::owner      tid       the pid of its process
  * claim     lock_note::fh            skipped   lock_note::kind       next_seq  the start of that process
  * pending   lock_note::shared        session, uid                    holder    the next note in its bucket
- * token     part::start              expected  part::tail
+ * token     range::start              expected  range::tail
  *
  * In the entry of an open file, `within` says that its locks have notes. A server of version 0.1.0 kept none. */
 #include "lost_lock.h"
@@ -48,7 +48,8 @@ static struct lock_note note_read(const struct carry_file *entry)
 		.session = entry->session,
 		.uid = entry->uid,
 		.process = {.pid = entry->tid, .start_ns = entry->next_seq},
-		.part = {entry->token, entry->expected}};
+		.part = {entry->token, entry->expected,
+			entry->pending ? MODE_SHARED : MODE_EXCLUSIVE}};
 }
 
 static void note_link(struct daemon *daemon, struct carry_file *entry)
@@ -108,12 +109,12 @@ static bool same_owner(const struct lock_note *note, const struct lock_call *cal
 }
 
 /* Takes some bytes out of a note that has any of them. If the table has no room for a split, the note stays whole. */
-static void note_cut(struct daemon *daemon, struct carry_file *entry, struct part cut)
+static void note_cut(struct daemon *daemon, struct carry_file *entry, struct range cut)
 {
 	struct lock_note right = note_read(entry);
 	const bool has_left = right.part.start < cut.start, has_right = right.part.tail < cut.tail;
 
-	right.part.start = part_last(cut) + 1;
+	right.part.start = range_last(cut) + 1;
 	if (has_left && has_right && !note_write(daemon, &right))
 		return;
 	in_this_order();
@@ -346,6 +347,35 @@ bool lost_lock_find(
 	return false;
 }
 
+bool lost_lock_bars(const struct daemon *daemon, const struct lock_call *call)
+{
+	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	{
+		const struct lock_note note = note_read(entry);
+
+		if (same_owner(&note, call) &&
+			(range_is_part(note.part) || range_is_part(call->part)) &&
+			note.session != host_session(&daemon->host))
+			return true;
+	}
+	return false;
+}
+
+/* Writes the member "ranges" as a holder has it. */
+static void part_write(struct range part, struct text *text)
+{
+	if (!range_is_part(part))
+		return;
+	text_put(text, ",\"ranges\":[{");
+	text_key_u64(text, "start", part.start);
+	if (part.tail)
+		text_key_u64(text, "end", range_last(part));
+	else
+		text_put(text, ",\"end\":null");
+	text_key_string(text, "mode", part.mode == MODE_SHARED ? "shared" : "exclusive");
+	text_put(text, "}]");
+}
+
 static void lost_lock_write(
 	const struct daemon *daemon, const struct lock_note *note, struct text *text)
 {
@@ -363,6 +393,7 @@ static void lost_lock_write(
 		text_key_string(text, "owner", user_name(note->uid));
 		text_key_u64(text, "uid", note->uid);
 	}
+	part_write(note->part, text);
 	text_key_u64(text, "waiters", lockings_parked(daemon, note->file));
 	text_put(text, "}");
 }

@@ -17,7 +17,7 @@ struct lock_note {
 	bool shared;
 	uint32_t session, uid;
 	struct process_id process;
-	struct part part; /* an owner has one note for each of its ranges */
+	struct range part; /* an owner has one note for each of its ranges */
 };
 
 /* Notes the lock that a call has been granted. It replaces the earlier lock of the same owner on those bytes. */
@@ -49,6 +49,9 @@ void notes_revive(struct daemon *daemon);
 /* Finds a lost lock of another owner that conflicts with a call. Returns false if there is none. */
 bool lost_lock_find(
 	const struct daemon *daemon, const struct lock_call *call, struct lock_note *found);
+
+/* Returns true if a call must fail because its owner has lost a lock and not unlocked it. The rule is that of file_bars(). */
+bool lost_lock_bars(const struct daemon *daemon, const struct lock_call *call);
 
 /* Writes the member "lost_locks" of a status, or nothing if there are none. `name` is that of one lock, or NULL for all. */
 void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text);

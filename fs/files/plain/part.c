@@ -20,22 +20,22 @@ bool mount_has_maps(const struct daemon *daemon)
 	return !daemon->options.uplink.cluster || !daemon->options.uplink.ranges;
 }
 
-struct part parts_join(struct part a, struct part b)
+struct range parts_join(struct range a, struct range b)
 {
-	if (a.start > part_last(b) + 1 || b.start > part_last(a) + 1)
+	if (a.start > range_last(b) + 1 || b.start > range_last(a) + 1)
 		return a;
-	return (struct part){
+	return (struct range){
 		a.start < b.start ? a.start : b.start, a.tail < b.tail ? a.tail : b.tail};
 }
 
 /* Java locks a whole file with the length INT64_MAX, which leaves out one byte that no file can have. */
-struct part part_of(const struct flock *lock)
+struct range part_of(const struct flock *lock)
 {
 	const uint64_t start = (uint64_t)lock->l_start, len = (uint64_t)lock->l_len;
 
 	if (start == 0 && len == INT64_MAX)
-		return (struct part){0};
-	return (struct part){start, len ? INT64_MAX - (start + len - 1) : 0};
+		return (struct range){0};
+	return (struct range){start, len ? INT64_MAX - (start + len - 1) : 0};
 }
 
 /* The kernel turns every number into 0 that is no process in the mount's pid namespace, negative ones too. A caller that
@@ -51,26 +51,26 @@ static int32_t pid_reported(int32_t pid)
 		: 0;
 }
 
-struct flock part_flock(struct part part, bool shared, int32_t pid)
+struct flock part_flock(struct range part, int32_t pid)
 {
-	return (struct flock){.l_type = shared ? F_RDLCK : F_WRLCK,
+	return (struct flock){.l_type = part.mode == MODE_SHARED ? F_RDLCK : F_WRLCK,
 		.l_start = (off_t)part.start,
-		.l_len = part.tail ? (off_t)(part_last(part) - part.start + 1) : 0,
+		.l_len = part.tail ? (off_t)(range_last(part) - part.start + 1) : 0,
 		.l_pid = pid_reported(pid)};
 }
 
-void part_pause(struct carry *carry, int32_t tid, uint32_t wait, struct part part)
+void part_pause(struct carry *carry, int32_t tid, uint32_t wait, struct range part)
 {
 	carry->parts[carry_pause_of(carry, tid) - carry->pauses] =
 		(struct carry_part){carry->waits[wait].since_ns, part.start, part.tail};
 }
 
-struct part part_of_pause(const struct carry *carry, const struct carry_pause *pause)
+struct range part_of_pause(const struct carry *carry, const struct carry_pause *pause)
 {
 	const struct carry_part *kept = &carry->parts[pause - carry->pauses];
 
 	if (kept->since_ns != pause->since_ns || kept->start > INT64_MAX ||
 		kept->tail > INT64_MAX - kept->start)
-		return (struct part){0};
-	return (struct part){kept->start, kept->tail};
+		return (struct range){0};
+	return (struct range){kept->start, kept->tail};
 }

@@ -385,7 +385,7 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 	}
 	if (refusal->deed == DEED_LOCK_MORE) {
 		text_put(text,
-			"your lock on this file is lost, so it cannot be extended; unlock the "
+			"your lock on this file is lost, so it cannot be changed; unlock the "
 			"whole file, or close it");
 		return;
 	}
