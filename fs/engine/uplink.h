@@ -16,7 +16,6 @@ struct uplink_options {
 	uint64_t ttl_ms, quota;
 	bool keeps_history; /* compact=no */
 	bool background;    /* bg: a host that has joined before mounts without a session */
-	bool ranges;        /* parts of files can be locked, and shared mappings are refused */
 	bool imposes; /* a limit was given, so this host's limits replace those of the cluster */
 };
 

@@ -207,7 +207,7 @@ static const struct own owns[] = {
 	{"etcd_user", TEXT(uplink.client.user)},
 	{"password_file", TEXT(uplink.client.password_file)},
 	{"bg", FLAG(uplink.background)},
-	{"ranges", FLAG(uplink.ranges)},
+	{"ranges", FLAG(ranges)},
 	{"host", TEXT(uplink.host)},
 	{"session_ttl", TIME(uplink.ttl_ms)},
 	{"etcd_quota", SIZE(uplink.quota), .least = 1 << 20},

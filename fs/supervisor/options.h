@@ -30,6 +30,7 @@ struct options {
 	char *idle;         /* of options that have no effect, or NULL; owned */
 	bool restored;      /* the state directory was copied back from a backup */
 	bool no_resend;     /* as if the kernel were older than 6.9 */
+	bool ranges;        /* in a cluster: locks on parts of files, and no shared mappings */
 	bool upgrade;       /* asked for, of the mount that is there */
 	bool help, version; /* asked for: nothing else counts */
 	const char *commit; /* of this build, for status.json; main() sets it, else it is NULL */

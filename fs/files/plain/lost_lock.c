@@ -8,13 +8,10 @@
  * In the entry of an open file, `within` says that its locks have notes. A server of version 0.1.0 kept none. */
 #include "lost_lock.h"
 
-#include "core/base/path.h"
 #include "core/rules/file_lock.h"
 #include "core/rules/hosts.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/process.h"
-#include "fs/system/users.h"
-#include "locking.h"
 #include "plain.h"
 
 #define bucket_of(daemon, file) ((daemon)->notes.buckets[(file) % NOTE_BUCKETS])
@@ -361,59 +358,17 @@ bool lost_lock_bars(const struct daemon *daemon, const struct lock_call *call)
 	return false;
 }
 
-/* Writes the member "ranges" as a holder has it. */
-static void part_write(struct range part, struct text *text)
-{
-	if (!range_is_part(part))
-		return;
-	text_put(text, ",\"ranges\":[{");
-	text_key_u64(text, "start", part.start);
-	if (part.tail)
-		text_key_u64(text, "end", range_last(part));
-	else
-		text_put(text, ",\"end\":null");
-	text_key_string(text, "mode", part.mode == MODE_SHARED ? "shared" : "exclusive");
-	text_put(text, "}]");
-}
-
-static void lost_lock_write(
-	const struct daemon *daemon, const struct lock_note *note, struct text *text)
-{
-	char name[NAME_MAX_LEN + 1] = "./(deleted)";
-
-	node_lock_name(node_find(daemon->host.engine, note->file), name);
-	text_put(text, "{");
-	text_key_string(text, "name", name);
-	text_key_u64(text, "pid", (uint64_t)note->process.pid);
-	text_key_u64(text, "pid_start_ns", note->process.start_ns);
-	text_key_string(text, "pid_status", process_status(note->process));
-	text_key_string(text, "mode", note->shared ? "shared" : "exclusive");
-	if (note->kind != HOLD_OPEN) {
-		text_key_string(text, "kind", hold_word(note->kind));
-		text_key_string(text, "owner", user_name(note->uid));
-		text_key_u64(text, "uid", note->uid);
-	}
-	part_write(note->part, text);
-	text_key_u64(text, "waiters", lockings_parked(daemon, note->file));
-	text_put(text, "}");
-}
-
-void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text)
+void lost_locks_visit(const struct daemon *daemon,
+	void (*visit)(const struct lock_note *note, void *context), void *context)
 {
 	const uint32_t session = host_session(&daemon->host);
-	const struct node *node =
-		name && name_is_path(name) ? node_at(daemon->host.engine, name) : NULL;
-	size_t count = 0;
 
-	for (size_t i = 0; (node || !name) && i < NOTE_BUCKETS; i++)
+	for (size_t i = 0; i < NOTE_BUCKETS; i++)
 		bucket_each(entry, daemon->notes.buckets[i])
 		{
 			const struct lock_note note = note_read(entry);
 
-			if (note.session == session || (node && node->number != note.file))
-				continue;
-			text_put(text, count++ ? "," : ",\"lost_locks\":[");
-			lost_lock_write(daemon, &note, text);
+			if (note.session != session)
+				visit(&note, context);
 		}
-	text_put(text, count ? "]" : "");
 }

@@ -53,6 +53,10 @@ bool lost_lock_find(
 /* Returns true if a call must fail because its owner has lost a lock and not unlocked it. The rule is that of file_bars(). */
 bool lost_lock_bars(const struct daemon *daemon, const struct lock_call *call);
 
+/* Calls a function for each lost lock. */
+void lost_locks_visit(const struct daemon *daemon,
+	void (*visit)(const struct lock_note *note, void *context), void *context);
+
 /* Writes the member "lost_locks" of a status, or nothing if there are none. `name` is that of one lock, or NULL for all. */
 void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text);
 

@@ -12,12 +12,12 @@
 
 bool mount_has_parts(const struct daemon *daemon)
 {
-	return !daemon->options.uplink.cluster || daemon->options.uplink.ranges;
+	return daemon->host.backend->kernel_caches || daemon->options.ranges;
 }
 
 bool mount_has_maps(const struct daemon *daemon)
 {
-	return !daemon->options.uplink.cluster || !daemon->options.uplink.ranges;
+	return daemon->host.backend->kernel_caches || !daemon->options.ranges;
 }
 
 struct range parts_join(struct range a, struct range b)

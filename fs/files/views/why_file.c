@@ -12,6 +12,7 @@
 #include "fs/engine/backend.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/daemon.h"
+#include "why_plain.h"
 
 /* "db is held by ada (pid 4123)"; nothing if nobody was in the way. Returns whether somebody was. */
 static bool user_write(const struct obstacle *found, struct text *text)
@@ -283,75 +284,6 @@ static void log_write(const struct refusal *refusal, struct text *text)
 	text_put(text, "; no locks are granted until it can");
 }
 
-/* Explains why a host of a cluster cannot lock a part of a file. */
-static void part_write(const struct refusal *refusal, struct text *text)
-{
-	text_put(text, "a part of a file cannot be locked here; ");
-	if (refusal->said[0]) {
-		text_put(text, "upgrade loktfs on host ");
-		text_plain(text, refusal->said, strlen(refusal->said));
-	} else {
-		text_put(text, "mount with -o ranges, which turns shared mappings off");
-	}
-	text_put(text, ", or lock all of it, with start 0 and length 0");
-}
-
-/* Explains a refusal in run/ or files/. */
-static void file_write(const struct refusal *refusal, struct text *text)
-{
-	switch (refusal->error) {
-	case ENOLCK: part_write(refusal, text); break;
-	case EIO:
-		if (refusal->deed != DEED_WRITE)
-			log_write(refusal, text);
-		else
-			text_put(text,
-				"the lock on this descriptor is lost, so it cannot write; lock the "
-				"file "
-				"again");
-		break;
-	case EACCES:
-		text_put(text,
-			"its mode, or that of its folder, does not allow this; flock(2) also works "
-			"on a file that is open for reading; another user's symbolic link in a "
-			"public folder is not followed");
-		break;
-	case EFBIG: text_put(text, refusal->backend->words.too_big); break;
-	case EDQUOT:
-		text_put(text,
-			"you have reached max_files or max_space; remove some files, or mount with "
-			"a higher limit");
-		break;
-	case ENOSPC:
-		text_put(text, refusal->backend->words.full);
-		text_put(text,
-			" full, or all users have reached max_files or max_space; "
-			"remove some files");
-		break;
-	case EXDEV:
-		text_put(text,
-			"run/ and files/ are like two disks; copy it, then remove the old one");
-		break;
-	default:
-		text_put(text,
-			refusal->deed == DEED_OPEN
-				? "only files, folders and links can be made here; put sockets and "
-				  "pipes "
-				  "elsewhere"
-				: "it belongs to another user; use a folder of your own");
-	}
-}
-
-static void lost_lock_write(const struct refusal *refusal, struct text *text)
-{
-	text_put(text, "a process");
-	if (refusal->lost_by > 0)
-		text_printf(text, " (pid %d)", refusal->lost_by);
-	text_put(text,
-		" lost this lock with the host's session and has not unlocked it; "
-		"wait for that job, or end it");
-}
-
 /* Explains a refused import. Returns false if it is none, or its error needs no words of its own. */
 static bool import_write(const struct refusal *refusal, struct text *text)
 {
@@ -379,20 +311,6 @@ static bool import_write(const struct refusal *refusal, struct text *text)
 
 static void reason_write(const struct refusal *refusal, struct text *text)
 {
-	if (refusal->lost && (refusal->error == EAGAIN || refusal->error == EINTR)) {
-		lost_lock_write(refusal, text);
-		return;
-	}
-	if (refusal->deed == DEED_LOCK_MORE) {
-		text_put(text,
-			"your lock on this file is lost, so it cannot be changed; unlock the "
-			"whole file, or close it");
-		return;
-	}
-	if (refusal->dir == DIR_FILES && refusal->deed != DEED_LOCK) {
-		file_write(refusal, text);
-		return;
-	}
 	switch (refusal->error) {
 	case EINVAL:
 	case ENAMETOOLONG: invalid_write(refusal, text); break;
@@ -452,7 +370,7 @@ void why_render(fuse_req_t req, struct text *text)
 	}
 	text_plain(text, refusal->name, strlen(refusal->name));
 	text_put(text, ": ");
-	if (!import_write(refusal, text))
+	if (!import_write(refusal, text) && !why_plain_write(refusal, text))
 		reason_write(refusal, text);
 	text_put(text, "\n");
 }

@@ -1,0 +1,72 @@
+/* The lost locks in a status. See lost_lock.h. */
+#include "core/base/path.h"
+#include "fs/files/common/daemon.h"
+#include "fs/system/process.h"
+#include "fs/system/users.h"
+#include "locking.h"
+#include "lost_lock.h"
+#include "plain.h"
+
+struct lost_list {
+	const struct daemon *daemon;
+	const struct node *node; /* NULL: all files */
+	struct text *text;
+	size_t count;
+};
+
+/* Writes the member "ranges" as a holder has it. */
+static void part_write(struct range part, struct text *text)
+{
+	if (!range_is_part(part))
+		return;
+	text_put(text, ",\"ranges\":[{");
+	text_key_u64(text, "start", part.start);
+	if (part.tail)
+		text_key_u64(text, "end", range_last(part));
+	else
+		text_put(text, ",\"end\":null");
+	text_key_string(text, "mode", part.mode == MODE_SHARED ? "shared" : "exclusive");
+	text_put(text, "}]");
+}
+
+static void lost_lock_write(
+	const struct daemon *daemon, const struct lock_note *note, struct text *text)
+{
+	char name[NAME_MAX_LEN + 1] = "./(deleted)";
+
+	node_lock_name(node_find(daemon->host.engine, note->file), name);
+	text_put(text, "{");
+	text_key_string(text, "name", name);
+	text_key_u64(text, "pid", (uint64_t)note->process.pid);
+	text_key_u64(text, "pid_start_ns", note->process.start_ns);
+	text_key_string(text, "pid_status", process_status(note->process));
+	text_key_string(text, "mode", note->shared ? "shared" : "exclusive");
+	if (note->kind != HOLD_OPEN) {
+		text_key_string(text, "kind", hold_word(note->kind));
+		text_key_string(text, "owner", user_name(note->uid));
+		text_key_u64(text, "uid", note->uid);
+	}
+	part_write(note->part, text);
+	text_key_u64(text, "waiters", lockings_parked(daemon, note->file));
+	text_put(text, "}");
+}
+
+static void lost_list_add(const struct lock_note *note, void *context)
+{
+	struct lost_list *list = context;
+
+	if (list->node && list->node->number != note->file)
+		return;
+	text_put(list->text, list->count++ ? "," : ",\"lost_locks\":[");
+	lost_lock_write(list->daemon, note, list->text);
+}
+
+void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text)
+{
+	struct lost_list list = {daemon,
+		name && name_is_path(name) ? node_at(daemon->host.engine, name) : NULL, text};
+
+	if (list.node || !name)
+		lost_locks_visit(daemon, lost_list_add, &list);
+	text_put(text, list.count ? "]" : "");
+}

@@ -1,0 +1,10 @@
+/* The words of the file "why" for refusals that only run/ and files/ have. */
+#ifndef FS_WHY_PLAIN_H
+#define FS_WHY_PLAIN_H
+
+#include "fs/files/common/refusal.h"
+
+/* Explains such a refusal. Returns false, and writes nothing, for any other. */
+bool why_plain_write(const struct refusal *refusal, struct text *text);
+
+#endif
