@@ -45,7 +45,6 @@ static bool shows_state(const struct daemon *daemon, const struct wire *wire, co
 		inode = inode_find(&daemon->inodes, wire->inode);
 		return inode ? inode->dir == INODE_ROOT || inode->dir == INODE_STATUS
 			     : wire->inode == INODE_AUDIT || wire->inode == INODE_AUDIT_JSONL;
-	case WIRE_AT_LOCKS: return true;
 	default: return false;
 	}
 }
@@ -59,6 +58,8 @@ static bool needs_log(const struct daemon *daemon, const struct wire *wire, cons
 
 	if (header->opcode == FUSE_FSYNC || header->opcode == FUSE_FSYNCDIR)
 		return true;
+	if (wire->looks == WIRE_AT_LOCKS)
+		return host_standing(&daemon->host).serving;
 	if (wire->inode != INODE_LEASES && wire->inode != INODE_FREEZES)
 		return false;
 	if (wire->looks != WIRE_AT_NAME)

@@ -4,7 +4,8 @@
  * a process sees its own changes. It does not wait long while etcd is away.
  *
  * fsync(2), and a reply that would deny a lease or a freeze, also wait for all that other hosts have committed. If the host
- * cannot catch up, they are handled with call::behind and fail. */
+ * cannot catch up, they are handled with call::behind and fail. F_GETLK waits in the same way while the host serves. It does not
+ * fail, but reports what the host knows. */
 #ifndef FS_LAGGING_H
 #define FS_LAGGING_H
 

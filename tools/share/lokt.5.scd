@@ -774,6 +774,7 @@ With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differen
   and has committed its own closes. The host also catches up before it lists *leases/* or *freezes/*,
   or says that a lease or a freeze does not exist. That takes one read of etcd, and fails with *EIO*
   after 5 s.
+- *F_GETLK* catches up too. A host that is cut off answers from what it last knew.
 - A waiting lease that is granted to a host which has crashed ends with that host's session. If it
   expires before its host has confirmed the grant, the request fails with *EIO*.
 - A waiter queues again when its host has lost its session. With *latest* it fails with *EIO* instead.

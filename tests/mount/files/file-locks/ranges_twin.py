@@ -7,10 +7,11 @@ has to wait, and which answers F_GETLK may give. These cases are left out, becau
 - A new lock on the whole file while a process waits. Lokt's queue for those is fair.
 - A wait for a lock that the waiter itself can release.
 - The pid of a holder on another host, of an open file description lock, and in each answer of F_OFD_GETLK."""
+import json
 import os
 import random
 import time
-from signal import SIGALRM
+from signal import SIGALRM, SIGCONT, SIGSTOP
 from typing import NamedTuple, Optional
 
 from harness import Process, main, read, same, shell, story, until
@@ -119,7 +120,6 @@ class Life:
 
     def look(self, actor: Actor, fd: int) -> None:
         lock, span = self.request(actor, fd, "SH", "EX")
-        sync(actor.host)
         wanted, got = self.both(actor, f"control({fd}, {GET[lock.kind]}, {lock.mode}, {span})")
         if lock.first < 0 or not (locks := self.conflicts(lock)):
             return same(wanted, got, "F_GETLK")
@@ -214,4 +214,18 @@ def ranges(path: str) -> None:
     assert crashes() and seen >= {"OK", "EAGAIN", "found", "granted"}, f"too little has happened: {seen}"
 
 
+def getlk_catches_up(path: str) -> None:
+    """F_GETLK shows what another host has just done, although the server was stopped meanwhile."""
+    holder, asker = Process(path), Process(f"{HOSTS[0]}/{path}")
+    server = json.loads(read(HOSTS[0] + "/status.json"))["daemon"]["pid"]
+    for mode, wanted in [("EX", "EX 3 2"), ("UN", "free")] * 10:
+        os.kill(server, SIGSTOP)
+        holder.does(f"posix({mode}, 9, 3, 2)")
+        asker.start("getlk(SH)[:6]").sleeps()
+        os.kill(server, SIGCONT)
+        asker.gets(wanted)
+
+
+if len(HOSTS) > 1:
+    story()(getlk_catches_up)
 main()
