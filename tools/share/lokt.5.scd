@@ -456,10 +456,9 @@ here takes no lock, so a shell needs _exec 9>run/x && flock 9 || exit_.
 	unlocking a part changes nothing. Start 0 with the length 2^63 - 1, which Java uses, means the whole file.
 
 *F_GETLK*
-	It reports the first range that is in the way. The kernel passes on only the PID of a local process.
-	For a holder that is on another host, cannot be seen or has ended, *l_pid* is 2: that is the kernel's
-	_kthreadd_, which ignores signals. It is 0 if the daemon or the caller is in a container's PID namespace.
-	Never pass 0 to *kill*(2), which would signal the caller's own process group.
+	The kernel passes on only the PID of a local process. For a holder that is on another host, cannot
+	be seen or has ended, *l_pid* is 2: _kthreadd_, which ignores signals. If the daemon or the caller is in a
+	container it is 0, and *kill*(2) would signal the caller's own group.
 
 *Freezes*
 	A freeze is set on a path, whether a file is there or not. Calls that may wait do so until it
