@@ -455,6 +455,11 @@ here takes no lock, so a shell needs _exec 9>run/x && flock 9 || exit_.
 	In a cluster ranges need the mount option *ranges*. Without it a lock on a part fails with *ENOLCK*, and
 	unlocking a part changes nothing. Start 0 with the length 2^63 - 1, which Java uses, means the whole file.
 
+*SQLite*
+	A single host supports the rollback journal and WAL. A cluster with *ranges* supports the rollback
+	journal, and WAL fails there at once. A database and its WAL must each fit into *max_file_size*. By
+	default SQLite lets a WAL grow beyond 4 MB, so raise that limit or lower _PRAGMA wal_autocheckpoint_.
+
 *F_GETLK*
 	The kernel passes on only the PID of a local process. For a holder that is on another host, cannot
 	be seen or has ended, *l_pid* is 2: _kthreadd_, which ignores signals. If the daemon or the caller is in a
