@@ -74,6 +74,7 @@ void errand_send(
 
 	if (blocks && cluster->own.stuck_calls++ == 0)
 		cluster->own.stuck_ns = cluster->now.boot_ns;
+	cluster->repeats += errand->tries > 0;
 	call->id = errand->id;
 	call->member = (cluster->member + errand->tries++) % cluster->config.members;
 	errand->due_ns = cluster->now.boot_ns +

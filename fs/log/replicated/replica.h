@@ -64,6 +64,7 @@ struct cluster {
 	struct now now;          /* when the clocks were last read */
 	uint64_t wake_ns;        /* the result of cluster_run() */
 	uint64_t calls;          /* the last id of a call */
+	uint64_t repeats;        /* calls that were sent again */
 	unsigned member;         /* that replied last */
 	int64_t revision;        /* etcd's, in that reply */
 	char charter[CHARTER_LEN + 1];
