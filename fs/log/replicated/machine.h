@@ -11,6 +11,7 @@
 #define MS 1000000ULL       /* nanoseconds */
 #define AHEAD_NS (100 * MS) /* see machine::anchor */
 #define GREETING 20 /* a host that knows the cluster waits this part of its TTL for the others */
+#define ELDERS 3    /* see session_is_elder() */
 #define LEAD_MAX (1LL << 50) /* milliseconds, so that sums do not overflow */
 
 /* machine::epoch counts the restores of etcd below this number. Each multiple of it stands for an epoch that an import has
@@ -157,6 +158,10 @@ struct session *session_numbered(const struct machine *machine, uint32_t number)
 /* Returns true if two cards are of the same host, and if the host of a session has begun a later one. */
 bool card_same_host(const struct host_card *a, const struct host_card *b);
 bool session_is_superseded(const struct machine *machine, const struct session *session);
+
+/* Returns true if a session is one of the ELDERS oldest that live and are not superseded. The others commit only when they
+ * have something to commit. Under the first rules each live session is an elder. */
+bool session_is_elder(const struct machine *machine, const struct session *session);
 
 /* Applies a BATCH_JOIN. Returns the new session, or NULL if the batch is out of date. */
 struct session *session_begin(struct machine *machine, const struct batch *batch);

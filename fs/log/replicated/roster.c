@@ -69,6 +69,22 @@ bool session_is_superseded(const struct machine *machine, const struct session *
 	return false;
 }
 
+bool session_is_elder(const struct machine *machine, const struct session *session)
+{
+	unsigned elders = 0;
+
+	if (machine_is_old(machine))
+		return !session->ended;
+	sessions_each(older, machine)
+	{
+		if (session_is_superseded(machine, older))
+			continue;
+		if (older == session || ++elders == ELDERS)
+			return older == session;
+	}
+	return false;
+}
+
 /* A live host commits within its TTL, so its time cannot have advanced by more. A host that joins does not know the time.
  * Returns the time that the batch counts as sent at. */
 static uint64_t time_advance(
