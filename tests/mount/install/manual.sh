@@ -12,7 +12,8 @@ for page in lokt.1 lokt.5 loktfs.8; do
 done
 if man --version >/dev/null 2>&1; then
 	for page in lokt.1 lokt.5 loktfs.8; do
-		same "man on $page" "" "$(man --warnings -l "$T/$page" 2>&1 >/dev/null)"
+		# One long page, since groff warns if a table's row lands on a page break, which man does not show.
+		same "man on $page" "" "$(sed '/^\.TH/a .pl 100000v' "$T/$page" | MANWIDTH=80 man --warnings -l - 2>&1 >/dev/null)"
 	done
 fi
 
