@@ -135,6 +135,19 @@ static void holder_act(struct process *process)
 		act_renew(process);
 }
 
+void act_rarely(void *what)
+{
+	struct process *process = what;
+
+	if (world.now >= acts_end)
+		return;
+	if (process->hold && process->hold->lost)
+		act_release(process);
+	else if (!process->hold && (!process->last || process->last->done))
+		ask(process, EVENT_ACQUIRE, one_in(2) ? "i" : "j");
+	later(dice(SECOND), act_rarely, process);
+}
+
 void act_on(void *what)
 {
 	struct process *process = what;

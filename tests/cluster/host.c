@@ -9,7 +9,7 @@
 
 #define TURN_NS 20000 /* until a server that is woken runs */
 
-struct host hosts[HOSTS];
+struct host hosts[HOSTS_MAX];
 
 struct letter {
 	struct list line;
@@ -43,10 +43,12 @@ void host_wake(struct host *host)
 	turn_at(host, world.now + TURN_NS);
 }
 
-void hosts_create(uint32_t ttl_ms)
+void hosts_create(int count, uint32_t ttl_ms)
 {
-	hosts_each(host)
-	{
+	must(count <= HOSTS_MAX, "there is no room for %d hosts", count);
+	while (world.hosts < count) {
+		struct host *host = &hosts[world.hosts++];
+
 		host->config = (struct cluster_config){"sim", {.id = dice(NEVER), .ttl_ms = ttl_ms},
 			MEMBERS, store.quota, .checkpoint_work = 100000, .part_size = 1000};
 		sprintf(NAME(host), "h%d", (int)(host - hosts));

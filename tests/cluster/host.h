@@ -59,10 +59,10 @@ extern struct host {
 	bool cloned;      /* a story has given it the disk of another */
 	unsigned gaps;    /* in its audit log */
 	struct text said;
-} hosts[HOSTS];
+} hosts[HOSTS_MAX];
 
-/* Makes the hosts. Their servers start as soon as time passes. */
-void hosts_create(uint32_t ttl_ms);
+/* Makes hosts until there are so many. Their servers start as soon as time passes. */
+void hosts_create(int count, uint32_t ttl_ms);
 
 /* Has a host that has not started yet know only the first rules, and join before the others. */
 void host_make_old(struct host *host);

@@ -118,7 +118,7 @@ static void three_clones_start_at_once(void)
 {
 	const struct cluster_config image = hosts[0].config;
 	const char *const names[] = {"first", "second", "third"};
-	uint64_t files[HOSTS];
+	uint64_t files[HOSTS_MAX];
 
 	hosts_each(host) host_clone(host, &image);
 	for (int i = 0; i < HOSTS; i++)

@@ -1,8 +1,8 @@
 /* What processes see. See judge.h. */
 #include "judge.h"
 
-#define TERM_SLACK_MS (100 * HOSTS) /* a lease or a freeze may end so much early */
-#define BREAK_NS SECOND             /* a committed break may wait so long for the holder's host */
+#define TERM_SLACK_MS (100U * (unsigned)HOSTS) /* a lease or a freeze may end so much early */
+#define BREAK_NS SECOND /* a committed break may wait so long for the holder's host */
 #define EPOCH_TOKENS                                                                               \
 	1000000000000ULL /* tokens jump to a multiple of this when a restore is reported */
 

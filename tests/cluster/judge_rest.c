@@ -5,7 +5,7 @@
 
 const char *judge_unrest(void)
 {
-	unsigned sessions = 0;
+	int sessions = 0;
 
 	hosts_each(host)
 	{

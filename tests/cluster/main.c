@@ -1,4 +1,4 @@
-/* lokt-cluster-sim: three hosts and their etcd in memory. See README.md. Exit: 0 no violation, 1 some, 64 usage. */
+/* lokt-cluster-sim: some hosts and their etcd in memory. See README.md. Exit: 0 no violation, 1 some, 64 usage. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-# Three hosts and their etcd in memory.
+# Some hosts and their etcd in memory.
 cluster_sim = files(
   'acts.c', 'damage.c', 'file_acts.c', 'heap.c', 'host.c', 'judge.c', 'judge_lease.c', 'judge_log.c', 'judge_rest.c',
   'lease_acts.c', 'lease_stories.c', 'main.c', 'net.c', 'operator_stories.c', 'ops.c', 'process.c', 'schedule.c',

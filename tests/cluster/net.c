@@ -23,7 +23,7 @@ static struct watch {
 	unsigned member;
 	int64_t revision; /* the next one to send */
 	uint64_t due;
-} watches[HOSTS];
+} watches[HOSTS_MAX];
 
 static uint64_t latest(uint64_t a, uint64_t b)
 {

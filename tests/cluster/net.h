@@ -23,7 +23,7 @@ extern struct net {
 		uint64_t mute; /* its transactions wait */
 		uint64_t deaf; /* the events of its watch wait */
 		unsigned skip; /* so many of them are lost */
-	} hosts[HOSTS];
+	} hosts[HOSTS_MAX];
 } net;
 
 /* Sends a host's call. */

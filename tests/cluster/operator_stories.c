@@ -62,7 +62,7 @@ static void a_checkpoint_ends_the_need_for_history(void)
 {
 	succeeds(act_lease(on(0), "l@ttl=1m"));
 	checkpoints_pass(3);
-	expect(store.compacted > 1 && store_entries() <= HOSTS);
+	expect(store.compacted > 1 && store_entries() <= (size_t)HOSTS);
 	net.hosts[1].mute = net.hosts[1].deaf = world.now + SECOND;
 	ask(on(1), EVENT_TICK, NULL);
 	host_upgrade(&hosts[2]);

@@ -14,7 +14,7 @@ static struct text requests; /* of struct request *, by ticket */
 
 struct process *process_create(struct host *host)
 {
-	static int32_t pids[HOSTS];
+	static int32_t pids[HOSTS_MAX];
 	struct process *process = malloc(sizeof(*process));
 	const int32_t pid = ++pids[host - hosts];
 

@@ -119,6 +119,9 @@ void act_at_once(const struct request *hold);
 
 /* Has a process act at random until `acts_end`, with pauses of up to `acts_pause`. */
 void act_on(void *process);
+
+/* The same for a process that only waits for one lock, and keeps it until it is lost. */
+void act_rarely(void *process);
 extern uint64_t acts_end, acts_pause;
 
 /* lease_acts.c */

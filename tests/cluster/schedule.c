@@ -1,4 +1,5 @@
 /* A seed's schedule. Each has only some kinds of fault, since a lost session would clean up after many mistakes. */
+#include "fs/log/replicated/machine.h"
 #include "judge.h"
 #include "net.h"
 
@@ -30,6 +31,7 @@ enum fault {
 	FAULT_RESTORE,
 	FAULT_AWAY,
 	FAULT_SMALL,
+	FAULT_OLDEST,
 	FAULTS
 };
 
@@ -89,6 +91,23 @@ static void auto_compact(void *unused)
 		later(some_time(SECOND), auto_compact, unused);
 }
 
+/* The hosts of the oldest sessions go together, but never all hosts. */
+static void oldest_strike(uint64_t time)
+{
+	const enum blow blow = (enum blow)dice(BLOW_MACHINE + 1);
+	uint64_t left = 1 + dice((uint64_t)HOSTS - 1);
+
+	if (!observer)
+		return;
+	sessions_each(session, observer) hosts_each(host)
+	{
+		if (!left || host->membership.mount != session->id.mount)
+			continue;
+		host_strike(host, blow, time);
+		left--;
+	}
+}
+
 static void etcd_fault(enum fault fault, uint64_t time)
 {
 	const size_t member = dice(MEMBERS);
@@ -113,6 +132,7 @@ static void etcd_fault(enum fault fault, uint64_t time)
 		hosts_each(host) host_strike(host, BLOW_MOUNT, time);
 		later(dice(time), compact, NULL);
 		break;
+	case FAULT_OLDEST: oldest_strike(time + dice(plan.length)); break;
 	case FAULT_SMALL:
 		store.request_max = 600 + dice(400);
 		store.request_more = one_in(2) ? 0 : 1 << 20;
@@ -150,7 +170,7 @@ static void host_fault(enum fault fault, struct host *host, uint64_t time)
 
 static void fault_next(void *unused)
 {
-	struct host *host = &hosts[dice(HOSTS)];
+	struct host *host = &hosts[dice((uint64_t)HOSTS)];
 	enum fault fault;
 
 	if (world.now >= STORM)
@@ -193,6 +213,17 @@ void schedule_end(void)
 	world.tally->seconds += world.now / SECOND;
 }
 
+/* About three hosts are busy, however many there are. */
+static void processes_start(struct host *host)
+{
+	if (dice((uint64_t)HOSTS) >= 3) {
+		later(dice(SECOND), act_rarely, process_create(host));
+		return;
+	}
+	for (uint64_t n = 1 + dice(4); n > 0; n--)
+		later(dice(SECOND), act_on, process_create(host));
+}
+
 static void hosts_vary(bool mild)
 {
 	hosts_each(host)
@@ -205,8 +236,7 @@ static void hosts_vary(bool mild)
 			host->config.card.ttl_ms *= 2;
 		if (!mild && one_in(8))
 			host_strike(host, BLOW_PAUSE, dice(STORM));
-		for (uint64_t n = 1 + dice(4); n > 0; n--)
-			later(dice(SECOND), act_on, process_create(host));
+		processes_start(host);
 	}
 }
 
@@ -224,7 +254,7 @@ void schedule_run(uint64_t seed)
 	plan.length = net.lateness = mild ? SECOND / 2 : ttl_ms * MS * (1 + dice(6)) / 2;
 	acts_end = STORM;
 	acts_pause = 200 * MS << dice(5);
-	hosts_create(ttl_ms);
+	hosts_create(3 + (int)dice(5), ttl_ms);
 	if (seed % 8 == 3) {
 		host_make_old(&hosts[2]);
 		later(dice(STORM / 2), host_upgrade, &hosts[2]);

@@ -48,7 +48,7 @@ static void contents_change(void)
 		if (one_in(4))
 			truncated(file, dice(20000));
 		else
-			written((int)dice(HOSTS), file, dice(20000), 1 + dice(300));
+			written((int)dice((uint64_t)HOSTS), file, dice(20000), 1 + dice(300));
 	}
 }
 

@@ -58,6 +58,14 @@ void all_serve(void)
 	hosts_each(host) await(3 * TTL, host_is(host, CLUSTER_SERVING));
 }
 
+void hosts_grow(int count)
+{
+	while (HOSTS < count) {
+		hosts_create(HOSTS + 1, TTL / MS);
+		all_serve();
+	}
+}
+
 static void story_tell(uint64_t rule)
 {
 	void (*const *const books[])(void) = {session_stories, state_stories, operator_stories,
@@ -74,7 +82,7 @@ static void story_tell(uint64_t rule)
 
 void rule_run(uint64_t rule)
 {
-	hosts_create(TTL / MS);
+	hosts_create(3, TTL / MS);
 	if (IS_MIXED(rule))
 		host_make_old(&hosts[2]);
 	all_serve();

@@ -37,6 +37,9 @@ void checkpoints_pass(int count);
 /* Creates files/f. Returns its number. */
 uint64_t file_create(void);
 
+/* Has more hosts join, one after the other, until so many serve. */
+void hosts_grow(int count);
+
 /* Waits until all hosts serve. */
 void all_serve(void);
 

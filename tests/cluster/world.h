@@ -8,7 +8,8 @@
 
 #define MS 1000000ULL /* nanoseconds */
 #define SECOND (1000 * MS)
-#define HOSTS 3
+#define HOSTS_MAX 8
+#define HOSTS (world.hosts)
 #define MEMBERS 3
 #define DRIFT 45 /* thousandths by which a clock may be fast or slow */
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -20,6 +21,7 @@ struct tally {
 
 extern struct world {
 	uint64_t now, dice;
+	int hosts; /* that exist so far */
 	bool tells;
 	struct tally *tally;
 	struct heap *heap; /* of the server whose code is running, or NULL */
