@@ -8,12 +8,13 @@ on_cluster() {
 }
 
 # unless_cluster QUOTE: guards a case that cannot hold on a cluster, and returns false there. QUOTE is the difference, in
-# the words of MANY HOSTS in lokt(5). The test fails if that section does not have them.
+# the words of lokt-cluster(7), or of a part "In a cluster" of lokt(5). The test fails if they do not have them.
 unless_cluster() {
 	local section
 	on_cluster || return 0
-	section=$(sed -n '/^# MANY HOSTS$/,/^# /p' "$lib_tree/tools/share/lokt.5.scd" | tr -d '*' | tr -s ' \t\n' ' ')
-	[[ -n $1 && $section = *"$1"* ]] || fail "MANY HOSTS in lokt(5) does not say '$1'"
+	section=$(sed -n '/^## In a cluster$/,/^#/p; /^lokt-cluster(7)$/,$p' "$lib_tree"/tools/share/lokt{.5,-cluster.7}.scd |
+		tr -d '*' | tr -s ' \t\n' ' ')
+	[[ -n $1 && $section = *"$1"* ]] || fail "the manuals do not say of a cluster: '$1'"
 	echo "left out on a cluster: $1"
 	return 1
 }

@@ -128,8 +128,7 @@ int hosts_show(const struct mount *mount, bool json)
 	if (!status)
 		return refusal_say(mount, DEED_READ, "status", errno, 0);
 	if (!cluster) {
-		say("cannot list hosts: %s is mounted without cluster=; see MANY HOSTS in "
-		    "loktfs(8)",
+		say("cannot list hosts: %s is mounted without cluster=; see lokt-cluster(7)",
 			mount->root);
 	} else if (json) {
 		char *text = cJSON_PrintUnformatted(cluster);

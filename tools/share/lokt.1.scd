@@ -22,6 +22,16 @@ Flags may stand before or after the operands. *lokt* _COMMAND_ *--help* lists th
 but *version* and *demo playground* take *--mount* _DIR_. They take *--json* where a script can use it.
 _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of seconds.
 
+On a cluster (*lokt-cluster*(7)) the commands name the host of each holder, waiter and event. A command
+sees all that earlier commands did on other hosts. Before *exists*, *why*, *unlock*, *renew* or
+*unfreeze* reports that a lock is free, missing or not yours, this host catches up with the others.
+That takes one read of etcd. *status*, *audit* and *top* do not wait for that.
+
+A host that is cut off gives no verdict. *exists* and *why* wait up to three seconds for etcd to confirm
+this host's state, and otherwise exit with 1 and the cause. So do *unfreeze* and *unlock --force*, and
+*guard* and *lock* after a timeout, even with *-q* or *-E*. *unlock* and *renew* wait up to five seconds.
+*status*, *audit* and *top* show the last state, and say how old it is.
+
 # COMMANDS
 
 *lokt guard* _NAME_[+_NAME_...] [flags] *--* _COMMAND_ [_ARG_...]
@@ -52,6 +62,9 @@ _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of 
 	- *--kill-after* _DUR_: with *--on-lost term*, which it implies, send SIGKILL after _DUR_, or
 	  sooner if the hold's TTL or the host's session ends first. *guard* then never exits with 0.
 
+	On a cluster *guard* exits after its release is committed. If that takes more than three
+	seconds, it warns and exits with its command's code.
+
 *lokt lock* _NAME_[+_NAME_...] [_DUR_]
 	Takes a lease: a hold that outlives this command. It ends with *unlock* or when its TTL has
 	passed. *lock* does not wait unless *--wait* or *--timeout* is given. It waits in the same
@@ -75,6 +88,9 @@ _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of 
 	is nothing to release. One name of a group is enough to release all of it. *--force* takes one
 	name, and also clears its cooldown; *--json* then adds *cooldown_cleared*.
 
+	On a cluster *--force* returns when the hold has ended. If the holder's host is silent, that
+	takes up to its *session_ttl*. The break stays in effect if you interrupt the wait.
+
 *lokt unlock* _PATH_ *--force*
 	Breaks every lock on the file, and on removed files that had this path. It removes no file.
 
@@ -82,6 +98,9 @@ _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of 
 	Renews your lease, or the hold that this command runs under. *--ttl* _DUR_ is the same as
 	the operand _DUR_. Without it the last TTL is used again. Exits with 3 if nobody holds the
 	lock, and with 4 if it is not yours.
+
+	On a cluster a lease belongs to its user and label on every host, for *renew* and *unlock*.
+	Without a label these commands warn if the lease was taken on another host, and name that host.
 
 *lokt status* [_NAME_ | _PATH_]
 	Shows every name that is held, waited for or frozen, or the details of one. It exits with 0
@@ -126,16 +145,27 @@ _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of 
 	a file; - is standard input. It reports the first line that is wrong. In a file it ignores CRLF,
 	a byte-order mark, blank lines, white space around a line and a missing last newline.
 
+	On a cluster a host's copy may begin late. It has a gap where the host missed lines, or etcd
+	was restored. *verify* prints each gap, checks the rest and exits with 0; *--json* adds *gaps*
+	and *missing*. Lines that were cut out of a file fail the check, and so does any gap in a
+	_FILE_. A whole file that was removed from the state directory looks like a gap: compare with
+	another host.
+
 *lokt top* [_PATH_]
 	Shows holders, waiters and events live. It can sort and filter, and it can break holds and
 	freeze names after you confirm. *?* shows the keys. Without a terminal it prints the table
-	once. A _PATH_ sets the filter.
+	once. A _PATH_ sets the filter. On a cluster it writes _label_@_host_, and the filter matches
+	hosts too.
 
 *lokt doctor*
 	Checks the mount, its state directory, the clock, the kernel and your rights, and says how
 	to solve each problem. It also finds files and processes that the mount hides. It warns
 	if *lokt*, the serving *loktfs* and the installed one are not the same build. Exits with 1 if
 	a check failed.
+
+	On a cluster it also checks this host's session, the reach and version of each member of etcd, the quorum,
+	the quota, and the other hosts. It warns of a clock that is 2 seconds off, and of a
+	certificate that expires within 14 days.
 
 *lokt export* *>*_FILE_
 	Writes the mount's leases, cooldowns, freezes, _files/_ and next token as JSON. Use it to move
@@ -199,6 +229,10 @@ version* prints the version.
 
 A time without a zone is local.
 
+A daemon of version 0.1.0 lacks *--every*, *--latest*, *--reenter*, and leases with *--slots*, *--shared*
+or several names. The message names the daemon or host to upgrade. *lock* still waits there, but other
+waiters may go first. Slots have no numbers, and LOKT_SLOT is not set.
+
 # THE JOB
 
 The job of *guard* is its command and all descendants, also those whose parent has ended. *guard*
@@ -225,6 +259,11 @@ returns when the command has ended. The lock may last longer:
 *The daemon is restarted*
 	On a single host the job continues, and *guard* follows its token in the new mount. With *--ttl*
 	the daemon must be back in time for a renewal.
+
+*The host is cut off*
+	On a cluster the hold is also lost when the daemon ends, when this host is cut off, and when the
+	daemon does not answer before the host's deadline. *guard* then acts on *--on-lost*, a tenth of
+	*session_ttl* before another host can get the lock. *--kill-after* waits for half of that at most.
 
 The command gets each signal once, whether it is sent to *guard*, to its process group, or by the
 terminal. SIGTSTP goes to the whole job, and *guard* stops when the command has. While *guard* is stopped, the hold is not
@@ -282,61 +321,13 @@ counts as data unless its name has the word _lock_, _lck_ or _pid_, it has its c
 in *run/* and is empty or has a PID. Earlier locks are looked up in the last megabyte of the log. An
 older file without a PID may be a flock file, so it is *free* instead of *stale*.
 
+On a cluster a file is *stale* only on the host that made it, and only if it has no PID or that of its
+creator. The log must show no change by another host, which *--json* gives as *written_on*.
+
 *--json* adds *verdict*, *because* and *removed* (the locks on removed files), and in *file* also
 *named_pid*, *named_status* and *open_by*. A verdict is true for a moment: do not let competing
 scripts remove a file by it. A process that left its creator, closed the file and wrote no PID cannot
 be seen.
-
-# MANY HOSTS
-
-On a cluster (*loktfs*(8)) the commands name the host of each holder, waiter and event. *top* writes
-_label_@_host_, and its filter matches hosts too. *examples/cluster.sh* runs three hosts on one
-machine.
-
-A command sees all that earlier commands did on other hosts. Before *exists*, *why*, *unlock*, *renew*
-or *unfreeze* reports that a lock is free, missing or not yours, this host catches up with the others.
-That takes one read of etcd. *status*, *audit* and *top* do not wait for that.
-
-A host that is cut off gives no verdict. *exists* and *why* wait up to three seconds for etcd to confirm
-this host's state, and otherwise exit with 1 and the cause. So do *unfreeze* and *unlock --force*, and
-*guard* and *lock* after a timeout, even with *-q* or *-E*. *unlock* and *renew* wait up to five seconds.
-*status*, *audit* and *top* show the last state, and say how old it is.
-
-While the daemon or a host of the cluster runs Lokt 0.1.0, *--every*, *--latest*, *--reenter*, and leases
-with *--slots*, *--shared* or several names are refused. The message names the daemon or host to upgrade.
-*lock* still waits, but other waiters may go first. Slots have no numbers then, and LOKT_SLOT is not set.
-
-*guard*
-	The hold is also lost when the daemon ends, when this host is cut off, and when the daemon
-	does not answer before the host's deadline. *guard* then acts on *--on-lost*, a tenth of
-	*session_ttl* before another host can get the lock. *--kill-after* waits for half of that at most.
-
-	*guard* exits after its release is committed. If that takes more than three seconds, it warns and
-	exits with its command's code.
-
-*unlock*, *renew*
-	A lease belongs to its user and label on every host. Without a label these commands warn if the
-	lease was taken on another host, and name that host.
-
-*unlock --force*
-	Returns when the hold has ended. If the holder's host is silent, that takes up to its
-	*session_ttl*. The break stays in effect if you interrupt the wait.
-
-*why* _PATH_
-	A file is *stale* only on the host that made it, and only if it has no PID or that of its
-	creator. The log must show no change by another host, which *--json* gives as *written_on*.
-
-*audit verify*
-	A host's copy of the log may begin late. It has a gap where the host missed lines, or etcd
-	was restored. *verify* prints each gap, checks the rest and exits with 0; *--json* adds *gaps*
-	and *missing*. Lines that were cut out of a file fail the check, and so does any gap in a
-	_FILE_. A whole file that was removed from the state directory looks like a gap: compare with
-	another host.
-
-*doctor*
-	Also checks this host's session, the reach and version of each member of etcd, the quorum,
-	the quota, and the other hosts. It warns of a clock that is 2 seconds off, and of a
-	certificate that expires within 14 days.
 
 # MOVING TO ANOTHER MOUNT
 
@@ -669,4 +660,4 @@ Without *allow_other* only the user who mounted can use the mount.
 
 # SEE ALSO
 
-*lokt*(5), *loktfs*(8)
+*lokt*(5), *lokt-cluster*(7), *loktfs*(8)

@@ -23,7 +23,7 @@ cat /mnt/lokt/why                           # why a request was refused
 # DESCRIPTION
 
 A Lokt mount is a lock service that programs use through files. *loktfs*(8) mounts it. The *lokt*(1)
-command works through the same files.
+command works through the same files. *lokt-cluster*(7) lists what differs when many hosts share a mount.
 
 |[ *locks/*_spec_
 :< Open it to acquire the lock. The last close releases the lock, even if the process crashes. Write
@@ -593,6 +593,43 @@ Times are RFC 3339 in UTC with milliseconds. Each open takes a snapshot. Open th
 newer one. *st_size* is the size of the snapshot. If the server restarts while a file or directory
 is half read, the next read fails with *ESTALE*: open it again.
 
+## In a cluster
+
+Holders, waiters, freezes, cooldowns, *file* and the line of a lease then have *host*, *host_id* and *local*. *pid_status* is
+_unknown_ on other hosts. *why* names the host of a holder. *status.json* has the object *cluster*:
+
+*name*, *id*, *state*, *trouble*
+	*state* is _serving_, _loading_, _joining_ (no session), _waiting_ (for the other hosts, or after a
+	restore), _stalled_ (a commit has waited for a second), _disputed_ (logs differ) or _ended_.
+	*trouble* is the last problem since a commit.
+
+*age_ms*, *deadline_ms*
+	How old this host's state may be, and how long its holds last without another commit.
+
+*batches*, *revision*, *checkpoint*, *epoch*, *rules*, *used_bytes*, *quota_bytes*
+	The number of commits, etcd's revision of the last, the commit of the last checkpoint, the
+	number of restores, the version of the rules, and etcd's size.
+
+*compacts*, *compaction_denied*, *history_kept_for*, *history_from*
+	Whether this host compacts etcd, and whether etcd has denied that. The last two name a cluster of
+	version 0.1.0 that needs etcd's history, and its oldest revision.
+
+*hosts*
+	Each has *name*, *id*, *self*, *state* (_live_, _silent_, _differs_ or _gone_), *ttl_ms*, *rules*,
+	and what it last reported: its *seq*, how many commits it is *behind*, how long ago that was
+	(*silent_ms*), and how far its clock is ahead (*clock_ms*).
+
+*members*
+	Each member of etcd with its *address*, whether it is *reachable* and the *leader*, its
+	*version*, and an *error* or *alarms*. A *stranger* belongs to another etcd, as do the
+	*stranger_addresses* of a name. A *learner* has no vote. With *status_denied*, etcd does not tell
+	the version and the sizes.
+
+*status.json* and *status/*_NAME_*.json* also have *lost_locks*, if there are any: the locks on files that
+processes of this host have lost with the session and have not unlocked. Each has *name*, *mode*, *pid*,
+*pid_start_ns*, *pid_status* and the number of local *waiters*. It also has *kind*, *owner* and *uid*,
+unless version 0.1.0 granted and lost it. Each lost byte range is an entry of its own, with *ranges*.
+
 # AUDIT
 
 Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *names*, *token*,
@@ -679,6 +716,13 @@ counts from there and only grows, so *tail -f* and *tail -F* follow the log. The
 shows for the path shrinks when old lines are deleted. A program that reopens the file must therefore
 find its place by *seq*, or read *audit*. Give a container the whole mount: through a bind mount of this
 file alone, opens that overlap share the offsets and the size of the first.
+
+## In a cluster
+
+The audit log is the same on all hosts, byte for byte. It has no *start*, *stop* or *checkpoint*, no
+crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.
+*join* and *gone* say that a session began and ended, and _gone_ is the *reason* of the *auto-prune*
+of its holds. *host_id* is the number of the session. Each *pid* in a *cycle* has one too.
 
 ## The hash chain
 
@@ -767,91 +811,6 @@ old mount open.
 if the daemon is not root's. That hold stays until its TTL passes, until it is broken, or until nothing
 of the old mount is open any more. *lokt doctor* lists it.
 
-# MANY HOSTS
-
-With *cluster=* (*loktfs*(8)) all hosts have the same mount, with these differences:
-
-- First come, first served means the order of commits in etcd.
-- Reads are local, and may be some milliseconds behind another host. After a grant they show all that
-  was done before it. A close reaches the other hosts a moment after it returns.
-- *fsync*(2) on any file, as by *sync* _FILE_, returns when the host has all that was committed before
-  and has committed its own closes. The host also catches up before it lists *leases/* or *freezes/*,
-  or says that a lease or a freeze does not exist. That takes one read of etcd, and fails with *EIO*
-  after 5 s.
-- *F_GETLK* catches up too. A host that is cut off answers from what it last knew.
-- A waiting lease that is granted to a host which has crashed ends with that host's session. If it
-  expires before its host has confirmed the grant, the request fails with *EIO*.
-- A waiter queues again when its host has lost its session. With *latest* it fails with *EIO* instead.
-- Until all hosts are upgraded from version 0.1.0, holders get no *slot*, and the options that it
-  lacks fail with *EOPNOTSUPP*.
-- A hold is also lost when its host is cut off, or its daemon ends. There are no orphans. Lost locks on
-  files fence their descriptors.
-- On a host that is cut off, only *lokt guard* ends a job. A job under *flock*(1) or a shell's
-  redirection keeps running while another host gets its lock.
-- A lock on a file in *run/* or *files/* that was lost with the session still excludes the other
-  processes of its own host, until its holder unlocks or closes the file. A try fails with *EAGAIN*,
-  and *why* names the holder. A waiter waits on its host, in no queue, and holds up no other host.
-  The holder itself may lock the file again. A hold in *locks/* does not exclude others in this way.
-- The holder's host ends a hold that expires or is broken, after it has told the holder. If that host
-  is silent, the hold stays until its session ends, although *rm* has succeeded.
-- A request that cannot wait fails with *EIO* if it is not committed within 5 s. A change may still
-  happen after that. A write is safe from a power failure when it returns.
-- A host that has tried to commit for 5 s fails such requests at once, except renewals.
-- A write that etcd finds too large fails with *EFBIG*.
-- Locks and files are stored in etcd, not in the state directory.
-- The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
-  keeps the present values.
-- A part of a file can be locked only with *-o ranges*.
-- After a grant, descriptors and private mappings that were open already show the other hosts' writes.
-  Without a grant, *sendfile*(2), *splice*(2), mappings and *RWF_APPEND* may use old pages or an old size.
-- Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
-- A file in *run/* is removed when the host that created it has rebooted, its earlier session has ended,
-  and no process has it open. After a crash that takes up to *session_ttl*.
-- Files and lines get the median time of the hosts' clocks. A change that has waited inside etcd has the
-  time at which it was sent. Do not judge a lock by the time of its file.
-- A removed file counts towards its owner's limits for a few more seconds.
-- A PID in a file means nothing on another host. Use *flock* instead.
-
-Holders, waiters, freezes, cooldowns, *file* and the line of a lease then have *host*, *host_id* and *local*. *pid_status* is
-_unknown_ on other hosts. *why* names the host of a holder. *status.json* has the object *cluster*:
-
-*name*, *id*, *state*, *trouble*
-	*state* is _serving_, _loading_, _joining_ (no session), _waiting_ (for the other hosts, or after a
-	restore), _stalled_ (a commit has waited for a second), _disputed_ (logs differ) or _ended_.
-	*trouble* is the last problem since a commit.
-
-*age_ms*, *deadline_ms*
-	How old this host's state may be, and how long its holds last without another commit.
-
-*batches*, *revision*, *checkpoint*, *epoch*, *rules*, *used_bytes*, *quota_bytes*
-	The number of commits, etcd's revision of the last, the commit of the last checkpoint, the
-	number of restores, the version of the rules, and etcd's size.
-
-*compacts*, *compaction_denied*, *history_kept_for*, *history_from*
-	Whether this host compacts etcd, and whether etcd has denied that. The last two name a cluster of
-	version 0.1.0 that needs etcd's history, and its oldest revision.
-
-*hosts*
-	Each has *name*, *id*, *self*, *state* (_live_, _silent_, _differs_ or _gone_), *ttl_ms*, *rules*,
-	and what it last reported: its *seq*, how many commits it is *behind*, how long ago that was
-	(*silent_ms*), and how far its clock is ahead (*clock_ms*).
-
-*members*
-	Each member of etcd with its *address*, whether it is *reachable* and the *leader*, its
-	*version*, and an *error* or *alarms*. A *stranger* belongs to another etcd, as do the
-	*stranger_addresses* of a name. A *learner* has no vote. With *status_denied*, etcd does not tell
-	the version and the sizes.
-
-*status.json* and *status/*_NAME_*.json* also have *lost_locks*, if there are any: the locks on files that
-processes of this host have lost with the session and have not unlocked. Each has *name*, *mode*, *pid*,
-*pid_start_ns*, *pid_status* and the number of local *waiters*. It also has *kind*, *owner* and *uid*,
-unless version 0.1.0 granted and lost it. Each lost byte range is an entry of its own, with *ranges*.
-
-The audit log is the same on all hosts, byte for byte. It has no *start*, *stop* or *checkpoint*, no
-crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.
-*join* and *gone* say that a session began and ended, and _gone_ is the *reason* of the *auto-prune*
-of its holds. *host_id* is the number of the session. Each *pid* in a *cycle* has one too.
-
 # CONTAINERS
 
 A daemon on the host sees the processes in its containers, and shows their pids as the host has them.
@@ -911,4 +870,4 @@ jq -c 'select(.name == "deploy")' /mnt/lokt/audit.jsonl
 
 # SEE ALSO
 
-*lokt*(1), *loktfs*(8), *flock*(1), *open*(2), *poll*(2)
+*lokt*(1), *lokt-cluster*(7), *loktfs*(8), *flock*(1), *open*(2), *poll*(2)

@@ -108,7 +108,7 @@ Durations are as in *lokt*(5).
 	Passed on to SELinux.
 
 *cluster=*_name_, *etcd=*_url_
-	Share the mount with all hosts that give this name, see *MANY HOSTS*. Give *etcd=* once for
+	Share the mount with all hosts that give this name, see *lokt-cluster*(7). Give *etcd=* once for
 	each member of etcd, up to nine, or a list as in _etcd=e1,e2,e3_. An address takes no user or
 	password. If a name has several IP addresses, the host leaves one whose member has no leader,
 	is a learner, or belongs to another etcd.
@@ -326,127 +326,6 @@ finds the default directories and the unit's without it. If the attribute cannot
 point is on a tmpfs, a link in the default directory is the note. Other users may be unable to read that
 link. If neither can be written, *loktfs* warns and mounts.
 
-# MANY HOSTS
-
-```
-loktfs -o cluster=prod,etcd=https://e1:2379,etcd=https://e2:2379,\\
-etcd=https://e3:2379,ca=/etc/lokt/ca.pem /mnt/lokt
-```
-
-These options also work in /etc/fstab and in the unit, see *AT BOOT*.
-
-Each host commits what its processes do to one log in etcd (3.4 or later), and applies that log. So all
-hosts have the same locks, leases, freezes, files and audit log. *lokt*(5) lists what differs from a
-single host. Hosts trust each other, and a user must have the same number on all of them.
-
-The first host creates the cluster, with its limits and *deadlock_timeout*. A later host that is
-mounted with any of these options replaces all of them with its own. Other options apply to each
-host's own processes.
-
-A host has a _session_, which it keeps by a commit every third of *session_ttl*. Its locks are lost
-nine tenths of *session_ttl* after it sent its last successful commit. The other hosts wait for all of
-*session_ttl*. The difference covers clocks that run at different rates.
-
-*Joining*
-	Mount with an empty state directory, or with the one from any earlier time. It holds only
-	the ids and this host's copy of the audit log, which has a gap after a long absence. The
-	directory of a single host is refused and stays as it is; *lokt export* and *lokt import* move its data. Without a quorum the mount fails
-	after 8 seconds. A new host grants nothing until every other one has answered it or has lost its
-	session.
-
-*Cloning*
-	Empty the state directory before you make an image of a machine. A clone that has a copy of it
-	gets a new id and warns, and is a host of its own from then on. So does a host that boots with
-	an older backup of its state directory, and the files in *run/* from its earlier boots stay. If
-	the original has not mounted again since the copy, and is unmounted or cut off when the clone
-	joins, the clone counts as its reboot.
-
-*Leaving*
-	Unmount. If the daemon is stopped while locks are held, they end after *session_ttl*.
-
-*Upgrading*
-	Run *loktfs --upgrade* on one host after another. New rules begin once all hosts know them.
-	An older *loktfs* is refused from then on. A host without a session does not count, so
-	an outage during the upgrade can shut out the hosts that are left. Upgrade them then.
-
-	A cluster of version 0.1.0 has its log in etcd's history. Keep auto-compaction off until its
-	last host is upgraded; *lokt doctor* warns until then. Such a cluster also keeps all others
-	in that etcd from compacting it. If it is unused, remove it, or mount it with this version until
-	that warning is gone. Take a new snapshot of etcd then: an earlier one must be restored without
-	*--mark-compacted*. Version 0.1.0 may report its refusal as "etcd does not answer".
-
-*etcd*
-	Any compaction and any snapshot of etcd is safe, once no host runs version 0.1.0. Lokt stores checkpoints of what has changed,
-	deletes the log before them, and then compacts etcd. That drops the history of other keys too, so mount with
-	*compact=no* on a shared etcd. To remove a cluster, delete the prefix _lokt/NAME/_ and the key
-	_lokt/@checkpoints/NAME_. etcd has the contents of all files unencrypted.
-
-	Each member of etcd keeps its last *--snapshot-count* commits in memory, and 5000 more, whatever is compacted. The default is
-	100000 before etcd 3.6, which takes gigabytes if files are written often. Start etcd with *--snapshot-count=1000* then.
-
-*lokt status --hosts* and *lokt doctor* help to tell these failures apart:
-
-[[ *failure*
-:[ *what users see*
-:< *what to do*
-|  A host crashes
-:  Its locks are free after *session_ttl*. Its leases stay.
-:  Nothing. When it is back and its old session has ended, its unused files in *run/* are removed.
-|  Its server crashes
-:  A pause. Holds and waits continue.
-:  Nothing.
-|  A host is cut off
-:  Its holders get *POLLERR* and *ESTALE*, and *lokt guard* ends its command, before another host gets
-   their locks. Its waiters queue again when it is back. Only *lokt guard* ends a job: one under
-   *flock*(1) or a shell's redirection keeps running without its lock.
-:  Mend the network. It joins by itself.
-|  A host is paused
-:  Its holders learn of the loss only when it continues. Their writes to locked files fail.
-:  Check the token in all other storage.
-|  A member of etcd fails
-:  A pause of 100 ms, or of one election if it was the leader.
-:  Replace it. If its address changes, mount again, host by host.
-|  etcd loses its quorum
-:  Opens wait within their timeout. Changes and tries fail with *EIO* after 5 s, and may still happen.
-   From then on new ones fail at once. Reads show the last state, but wait for such changes in their folder. A server that restarts
-   meanwhile has no state to show. All holds are lost after 0.57 to 0.9 of *session_ttl*.
-:  Bring the members back. Leases, cooldowns and freezes last longer by the time without a session.
-|  etcd fills up
-:  A warning at 60% of the quota. Writes to files fail with *ENOSPC* from 75% on, or once the files take a
-   tenth of the quota. When it is full, all is as without a quorum.
-:  *etcdctl compact*, *etcdctl defrag* and *etcdctl alarm disarm*. Then remove files or raise the quota.
-|  A host's disk is full
-:  Its copy of the audit log gives up its oldest history. Locks work.
-:  Free some space.
-|  A clock is wrong or jumps
-:  Nothing ends early by a wall clock. The log has the median time of the hosts.
-:  Run a time service.
-|  etcd is restored from a backup
-:  All holds are lost, and none is granted for *session_ttl*. Leases, freezes and files are those of the
-   backup. Tokens jump above all earlier ones.
-:  Keep etcd down for *session_ttl* before the restored one starts, with or without
-   *--bump-revision*. Mount first the host that ran last, with its
-   state directory: a new host cannot notice the restore, and one that was away may repeat tokens. If all state directories were restored too,
-   run *lokt export* and *lokt import* to make tokens jump.
-|  etcd is empty, or another one
-:  The mount fails, or acts as without a quorum.
-:  Check *etcd=*, or restore a backup. Empty state directories start a new cluster, with tokens from 1.
-|  etcd finds a request too large
-:  That write fails with *EFBIG*.
-:  Allow 1.5 MiB in *--max-request-bytes*, which is its default, and in any proxy.
-|  A member comes back as an etcd of its own
-:  Nothing. Hosts use only the members with the cluster id of the majority, and create a cluster only
-   on its word. If none has a majority, a host stays with the etcd that it has used. A new host needs
-   half of the given members, and no other answer.
-:  *lokt doctor* names the member. Add it to etcd again. Give each member as its own *etcd=*: a host
-   that reaches only one address of a name has to trust it.
-|  A certificate expires
-:  Connections that are open continue. After a reconnect all is as without a quorum.
-:  Replace the files. They are read at each reconnect.
-|  The logs of hosts differ
-:  The minority leaves and fails with *EIO*. Of two hosts, neither grants.
-:  Check the memory and the version of that host, then mount it again.
-
 # FILES
 
 In every state directory:
@@ -597,4 +476,4 @@ writing.
 
 # SEE ALSO
 
-*lokt*(1), *lokt*(5), *fusermount3*(1), *mount.fuse3*(8), *systemd.unit*(5)
+*lokt*(1), *lokt*(5), *lokt-cluster*(7), *fusermount3*(1), *mount.fuse3*(8), *systemd.unit*(5)

@@ -206,7 +206,7 @@ class Fault:
         self.etcd.disarm()
 
     def restore(self) -> None:
-        """Keeps the conditions of loktfs(8): each host has seen more than the backup has, and etcd is down for one TTL."""
+        """Keeps the conditions of lokt-cluster(7): each host has seen more than the backup has, and etcd is down for one TTL."""
         self.claim(*MEMBERS)
         self.lab.diary.write("backup")
         self.etcd.backup()

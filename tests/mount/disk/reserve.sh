@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A full disk costs the oldest history. Locks are still granted, and the state survives crashes and restarts.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
-skip_on_cluster 'Locks are stored in etcd, not in the state directory'
+skip_on_cluster 'Locks and files are stored in etcd, not in the state directory'
 
 need jq perl flock
 [ "$(id -u)" = 0 ] || skip "mounting a tmpfs needs root"

@@ -7,7 +7,8 @@
 need flock
 # Each document, with the least number of idioms that it must yield.
 declare -A documents=([README.md]=7 [tools/share/lokt.5.scd]=14 [tools/share/loktfs.8.scd]=0
-	[tools/share/lokt.1.scd]=10 [tools/mosaic/README.md]=0 [tools/playground/README.md]=0)
+	[tools/share/lokt.1.scd]=10 [tools/share/lokt-cluster.7.scd]=2
+	[tools/mosaic/README.md]=0 [tools/playground/README.md]=0)
 shells=()
 for shell in bash dash zsh 'busybox sh'; do
 	! command -v "${shell% *}" >/dev/null || shells+=("$shell")

@@ -224,8 +224,8 @@ void cluster_check(struct doctor *doctor)
 	if (!cluster)
 		return;
 	if (cluster_trouble(text, cluster))
-		doctor_add(
-			doctor, LEVEL_FAIL, "cluster", "see MANY HOSTS in loktfs(8)", "%s", text);
+		doctor_add(doctor, LEVEL_FAIL, "cluster", "see FAILURES in lokt-cluster(7)", "%s",
+			text);
 	else
 		doctor_add(doctor, LEVEL_OK, "cluster", "", "this host serves %s",
 			json_text(cluster, "name"));

@@ -1,0 +1,389 @@
+lokt-cluster(7)
+
+# NAME
+
+lokt-cluster - run one Lokt mount on many hosts
+
+# DESCRIPTION
+
+Hosts that mount with the same *cluster=* have the same locks, leases, freezes, files and audit log.
+Each host commits what its processes do to one log in etcd, and applies that log. Hosts talk only to
+etcd. They trust each other, and a user must have the same number on all of them.
+
+A host has a _session_, which lasts while it reaches etcd. Open holds and locks on files end with the
+session. Leases, freezes and files do not.
+
+*loktfs*(8) has the mount options, and *lokt*(5) the status and the metrics. *examples/cluster.sh*
+runs three hosts on one machine, for a first try.
+
+# SETTING UP ETCD
+
+Use three or five members of etcd 3.4 to 3.6, with disks that sync fast. The examples run as root on
+Debian, with the members e1, e2 and e3 and the packages _etcd-server_ and _etcd-client_.
+
+Make a CA, a certificate for the members, and two passwords. Keep them in a private directory:
+
+```
+umask 077
+openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=lokt-ca \\
+    -days 3650 -keyout ca.key -out ca.pem
+openssl req -newkey rsa:2048 -nodes -subj /O=etcd -keyout etcd.key \\
+    -addext subjectAltName=DNS:e1,DNS:e2,DNS:e3 |
+    openssl x509 -req -CA ca.pem -CAkey ca.key -days 730 \\
+    -copy_extensions copy -out etcd.pem
+openssl rand -hex 16 >root.password
+openssl rand -hex 16 >lokt.password
+```
+
+On each member, copy _ca.pem_, _etcd.pem_ and _etcd.key_ to /etc/etcd, readable by the user _etcd_.
+Write /etc/default/etcd, with the member's own name in the first three lines. Each variable stands
+for the flag of the same name:
+
+```
+ETCD_NAME=e1
+ETCD_ADVERTISE_CLIENT_URLS=https://e1:2379
+ETCD_INITIAL_ADVERTISE_PEER_URLS=https://e1:2380
+ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:2379
+ETCD_LISTEN_PEER_URLS=https://0.0.0.0:2380
+ETCD_INITIAL_CLUSTER=e1=https://e1:2380,e2=https://e2:2380,e3=https://e3:2380
+ETCD_DATA_DIR=/var/lib/etcd/lokt
+ETCD_CERT_FILE=/etc/etcd/etcd.pem
+ETCD_KEY_FILE=/etc/etcd/etcd.key
+ETCD_PEER_CERT_FILE=/etc/etcd/etcd.pem
+ETCD_PEER_KEY_FILE=/etc/etcd/etcd.key
+ETCD_PEER_TRUSTED_CA_FILE=/etc/etcd/ca.pem
+ETCD_PEER_CLIENT_CERT_AUTH=true
+ETCD_SNAPSHOT_COUNT=1000
+```
+
+A member keeps its last *--snapshot-count* commits in memory, and 5000 more, whatever is compacted.
+The default is 100000 before etcd 3.6, which takes gigabytes if files are written often.
+
+Run *systemctl restart etcd* on all members at once, since the first waits for the second. Then
+create the users:
+
+```
+export ETCDCTL_ENDPOINTS=https://e1:2379 ETCDCTL_CACERT=$PWD/ca.pem
+etcdctl user add root --interactive=false <root.password
+etcdctl user add lokt --interactive=false <lokt.password
+etcdctl user grant-role lokt root
+etcdctl auth enable
+export ETCDCTL_USER=root:$(cat root.password)
+```
+
+Lokt stores checkpoints of what has changed, deletes the log before them, and then compacts etcd.
+Newer versions of etcd allow that only to the role _root_. Any compaction and any snapshot of etcd is
+safe, once no host runs version 0.1.0. etcd has the contents of all files unencrypted. If it asks for
+client certificates, give the hosts *cert=* and *key=*.
+
+## Sharing an etcd
+
+Compacting drops the history of other keys too. So if other programs use this etcd, mount each host
+with *compact=no*, and start etcd with *--auto-compaction-retention=5m* unless one of them compacts it.
+Instead of _root_, the user then needs only the prefix _lokt/_:
+
+```
+etcdctl role add lokt
+etcdctl role grant-permission lokt --prefix readwrite lokt/
+etcdctl user grant-role lokt lokt
+```
+
+Clusters with different names can share an etcd. To remove one, unmount its hosts, and delete the
+prefix _lokt/NAME/_ and the key _lokt/@checkpoints/NAME_.
+
+# HOSTS
+
+On each host, copy _ca.pem_ and _lokt.password_ to /etc/lokt, readable by root only. Mount once by
+hand, with the state directory that the unit will use:
+
+```
+mkdir -p /mnt/lokt
+loktfs -o cluster=prod,etcd=e1,e2,e3,ca=/etc/lokt/ca.pem \\
+    -o user=lokt,password_file=/etc/lokt/lokt.password \\
+    -o allow_other,state=/var/lib/lokt/mnt-lokt /mnt/lokt
+lokt doctor
+lokt status --hosts
+```
+
+The first host creates the cluster, with its limits and *deadlock_timeout*. A later host that is
+mounted with any of these options replaces all of them with its own. Other options apply to each
+host's own processes.
+
+## At boot
+
+Unmount, and put the options into a drop-in with *systemctl edit loktfs@mnt-lokt*:
+
+```
+[Service]
+Environment="OPTIONS=-o cluster=prod,etcd=e1,e2,e3,ca=/etc/lokt/ca.pem \\
+    -o user=lokt,password_file=/etc/lokt/lokt.password"
+```
+
+Then run *systemctl enable --now loktfs@mnt-lokt*. The unit gives *bg*, so a host that has joined before
+mounts without the network or etcd, and grants locks when they are there. The options also work in
+/etc/fstab, with *etcd_user=* for *user=*. See *AT BOOT* in *loktfs*(8).
+
+## Joining and leaving
+
+Mount with an empty state directory, or with the one from any earlier time. It holds only the ids and
+this host's copy of the audit log, which has a gap after a long absence. A new host grants nothing
+until every other one has answered it or has lost its session.
+
+To leave, unmount. If the daemon is stopped while locks are held, they end after *session_ttl*.
+
+## Images and clones
+
+Empty the state directory before you make an image of a machine. A clone that has a copy of it gets a
+new id and warns, and is a host of its own from then on. So does a host that boots with an older backup
+of its state directory, and the files in *run/* from its earlier boots stay. If the original has not
+mounted again since the copy, and is unmounted or cut off when the clone joins, the clone counts as its
+reboot.
+
+# SIZING
+
+[[ *hosts*
+:< *cost*
+|  FIGURES-TO-COME
+:  -
+
+Every host applies every commit, and keeps all locks and files in memory. So more hosts do not raise
+the rate of grants. A hand-over of one lock takes one commit in etcd.
+
+etcd's default quota of 2 GiB is enough for the default *max_space*. Files may take a tenth of the
+quota. If you change *--quota-backend-bytes*, give the hosts the same *etcd_quota=*.
+
+# CHOOSING SESSION_TTL
+
+A host confirms its session every third of *session_ttl*. Its locks are lost nine tenths of
+*session_ttl* after it sent the last confirmation that succeeded. The other hosts wait for all of
+*session_ttl*. The difference covers clocks that run at different rates.
+
+So holds survive an outage of etcd or the network that is shorter than half of *session_ttl*, and never
+one of nine tenths. The price is that a crashed host keeps its locks for all of it:
+
+[[ *session_ttl*
+:[ *holds survive*
+:< *use it for*
+|  10s
+:  5 s
+:  short jobs that can be repeated. This default outlasts an election in etcd.
+|  1m
+:  30 s
+:  a restart of all members, a busy or virtual host, or a distant etcd
+|  20m
+:  10 min
+:  long jobs, and repairs by hand
+
+Each host has its own value. Changing it takes a new mount.
+
+# A LONG JOB AND AN OUTAGE
+
+*lokt guard* kills its job when the session is lost, since another host may then get the lock. With the
+default, nine seconds without etcd end a job of six hours. There are three ways to keep it:
+
+*Take a lease.*
+	It needs neither a session nor etcd while the job runs, so it survives any outage. Make it
+	longer than the job, and end the job before it expires. If the host crashes, the name stays
+	held until the TTL has passed or you run *lokt unlock --force*.
+
+```
+export LOKT_OWNER="$$-$(hostname)"
+lokt lock nightly 7h --wait || exit
+code=0; timeout -k 1m 6h /srv/nightly.sh || code=$?
+until lokt unlock nightly || [ $? != 1 ]; do sleep 10; done
+exit $code
+```
+
+*Raise session_ttl*
+	on the hosts that run such jobs, and keep *guard*. That covers outages of up to half an
+	hour. The lock is still free at once when the job ends.
+
+*Let the job continue*
+	with *guard --on-lost warn*. A second job may then start, so the storage must refuse a
+	LOKT_TOKEN that is lower than the highest it has seen.
+
+# UPGRADES
+
+Run *loktfs --upgrade* on one host after another, as the Debian package does. Holds and waits continue.
+New rules begin once all hosts know them, and an older *loktfs* is refused from then on. A host without
+a session does not count, so an outage during the upgrade can shut out the hosts that are left. Upgrade
+them then.
+
+Upgrade or restart etcd one member at a time. That is a pause of 100 ms, or of one election for the
+leader. Hosts read their certificates at each reconnect. If a member's address changes, mount again,
+host by host.
+
+## From version 0.1.0
+
+While any host runs version 0.1.0:
+
+- *every*, *latest*, *reenter*, byte ranges, *lokt import*, and leases with *slots*, *shared* or several
+  names are refused. A spec fails with *EOPNOTSUPP*, and *lokt* names the host to upgrade.
+- *lokt lock* still waits, but other waiters may go first. Slots have no numbers, and LOKT_SLOT is not set.
+- The log is in etcd's history. Keep auto-compaction off until *lokt doctor* no longer warns of that.
+  Take a new snapshot then: an earlier one must be restored without *--mark-compacted*.
+- No other cluster in that etcd compacts it. So remove an unused cluster of that version, or mount it
+  with this version until the warning is gone.
+
+After the upgrade, version 0.1.0 may report its refusal as "etcd does not answer".
+
+# BACKUP
+
+etcd has all state. Back it up in either way:
+
+```
+etcdctl snapshot save etcd.db
+lokt export >lokt.json
+```
+
+A snapshot has everything in that etcd. An export has the leases, cooldowns, freezes and _files/_, and
+any mount can import it. Only the hosts keep the audit log, see *AUDIT* in *lokt*(5).
+
+To restore a snapshot, stop all members and *keep etcd down for session_ttl*, with or without
+*--bump-revision*. On each member remove the data directory, and run this with its own name. From
+etcd 3.5 on the program is *etcdutl*:
+
+```
+etcdctl snapshot restore etcd.db --data-dir /var/lib/etcd/lokt \\
+    --name e1 --initial-advertise-peer-urls https://e1:2380 \\
+    --initial-cluster e1=https://e1:2380,e2=https://e2:2380,e3=https://e3:2380
+chown -R etcd: /var/lib/etcd/lokt
+```
+
+Then start the members. Mounted hosts notice the restore and join again. All holds are lost, and none
+is granted for *session_ttl*. Leases, freezes and files are those of the backup, so stop the jobs that
+took a lease since. Tokens jump above all earlier ones.
+
+If no host is mounted, mount first the one that ran last, with its state directory. A new host cannot
+notice the restore, and one that was away may repeat tokens. If all state directories were restored
+too, run *lokt export* and *lokt import* to make tokens jump.
+
+# MOVING FROM ONE HOST
+
+A cluster refuses the state directory of a single host, and leaves it as it is. Move the leases,
+freezes, files and tokens with an export. Two mounts grant each lock independently, so end the old one
+first:
+
+```
+lokt freeze @all 1h || exit     # then wait until lokt status shows no open hold
+lokt export >lokt.json || exit
+umount /mnt/lokt                # or systemctl stop loktfs@mnt-lokt
+```
+
+Rename the old state directory, and mount as in *HOSTS*. Then run this before other hosts begin to work:
+
+```
+lokt import lokt.json && lokt unfreeze @all
+```
+
+The way back is the same. See *MOVING TO ANOTHER MOUNT* in *lokt*(1).
+
+# FAILURES
+
+Begin with *lokt doctor* and *lokt status --hosts* on the host that has the problem. The daemon writes
+its reasons to the system log.
+
+*The mount fails.*
+	The message names the cause. Without a quorum that takes 8 seconds. If etcd is empty or
+	another one, check *etcd=* or restore a backup. Empty state directories start a new
+	cluster, with tokens from 1.
+
+*All hosts: opens wait, and changes and tries fail with EIO.*
+	etcd has lost its quorum, is full, or its certificate has expired. An expired certificate
+	shows only after a reconnect. Bring the members back, make room, or replace the files. The
+	hosts join by themselves.
+
+	Meanwhile opens wait within their timeout, and holds are lost as in *CHOOSING SESSION_TTL*.
+	Reads show the last state, but wait for a pending change in their folder. A server that
+	restarts has no state to show. Leases, cooldowns and freezes last longer by the time without
+	any session.
+
+*One host: the same, or guard kills its job, or holders get POLLERR and ESTALE.*
+	The host is cut off, or was paused. Repair the network, or raise *session_ttl*. Its waiters
+	queue again when it is back. A host that is cut off notifies its holders before another host
+	gets their locks. A paused one does so only when it continues: their writes to locked files
+	fail, but all other storage must check the token.
+
+*One host fails every request with EIO, and says that its audit log differs.*
+	The minority leaves the cluster. Of two hosts, neither grants. Check the memory and the
+	version of that host, then mount it again.
+
+*A host has crashed, and still holds a lock.*
+	Its locks are free after its *session_ttl*. Its leases stay until they expire or you run
+	*lokt unlock --force*. If only its server crashes, holds and waits continue after a pause.
+
+*Two jobs ran at once.*
+	On a host that is cut off, only *lokt guard* ends a job. A job under *flock*(1) or a shell's
+	redirection keeps running while another host gets its lock. See *WHICH RECIPE IS SAFE* in *lokt*(1).
+
+*Writes to files fail with ENOSPC.*
+	etcd has reached 75% of its quota, or the files a tenth of it. Hosts warn from 60% on. Run
+	*etcdctl compact*, *etcdctl defrag* and *etcdctl alarm disarm*. Then remove files or raise the quota.
+
+*A write fails with EFBIG, although the file is below max_file_size.*
+	A write that etcd finds too large fails with *EFBIG*. Allow 1.5 MiB in *--max-request-bytes*,
+	which is its default, and in any proxy.
+
+*doctor says that a member belongs to another etcd.*
+	It came back with an empty data directory. Add it to etcd again. Hosts use only the members
+	with the cluster id of the majority, and create a cluster only on its word. If none has a
+	majority, a host stays with the etcd that it has used. A new host needs half of the given
+	members, and no other answer. Give each member as its own *etcd=*: a host that reaches only one
+	address of a name has to trust it.
+
+*doctor warns of a clock.*
+	Run a time service. Nothing ends early by a wall clock.
+
+*A host's audit log lacks lines.*
+	The host was away, or its disk is full and it has given up the oldest history. Locks work.
+	Read the log on another host.
+
+# DIFFERENCES FROM ONE HOST
+
+## Order and time
+
+- First come, first served means the order of commits in etcd.
+- Reads are local, and may be some milliseconds behind another host. After a grant they show all that
+  was done before it. A close reaches the other hosts a moment after it returns.
+- *fsync*(2) on any file, as by *sync* _FILE_, returns when the host has all that was committed before
+  and has committed its own closes. The host also catches up before it lists *leases/* or *freezes/*,
+  or says that a lease or a freeze does not exist. That takes one read of etcd, and fails with *EIO*
+  after 5 s.
+- *F_GETLK* catches up too. A host that is cut off answers from what it last knew.
+- A request that cannot wait fails with *EIO* if it is not committed within 5 s. A change may still
+  happen after that. A host that has tried to commit for 5 s fails such requests at once, except renewals.
+- Files and lines get the median time of the hosts' clocks. A change that has waited inside etcd has the
+  time at which it was sent. Do not judge a lock by the time of its file.
+- The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
+  keeps the present values.
+
+## Holds
+
+- A hold is also lost when its host is cut off, or its daemon ends. There are no orphans. Lost locks on
+  files fence their descriptors.
+- A waiter queues again when its host has lost its session. With *latest* it fails with *EIO* instead.
+- The holder's host ends a hold that expires or is broken, after it has told the holder. If that host
+  is silent, the hold stays until its session ends, although *rm* has succeeded.
+- A waiting lease that is granted to a host which has crashed ends with that host's session. If it
+  expires before its host has confirmed the grant, the request fails with *EIO*.
+- A lock on a file in *run/* or *files/* that was lost with the session still excludes the other
+  processes of its own host, until its holder unlocks or closes the file. A try fails with *EAGAIN*,
+  and *why* names the holder. A waiter waits on its host, in no queue, and holds up no other host.
+  The holder itself may lock the file again. A hold in *locks/* does not exclude others in this way.
+
+## Files
+
+- Locks and files are stored in etcd, not in the state directory. A write is safe from a power failure
+  when it returns.
+- A part of a file can be locked only with *-o ranges*.
+- After a grant, descriptors and private mappings that were open already show the other hosts' writes.
+  Without a grant, *sendfile*(2), *splice*(2), mappings and *RWF_APPEND* may use old pages or an old size.
+- Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
+- A file in *run/* is removed when the host that created it has rebooted, its earlier session has ended,
+  and no process has it open. After a crash that takes up to *session_ttl*.
+- A removed file counts towards its owner's limits for a few more seconds.
+- A PID in a file means nothing on another host. Use *flock* instead.
+
+# SEE ALSO
+
+*lokt*(1), *lokt*(5), *loktfs*(8), *etcd*(1), *etcdctl*(1)
