@@ -329,3 +329,8 @@ const struct counters *engine_counters(const struct engine *engine)
 {
 	return &engine->counters;
 }
+
+void engine_inherit_counters(struct engine *engine, const struct engine *old)
+{
+	engine->counters = old->counters;
+}

@@ -173,4 +173,7 @@ struct totals engine_totals(const struct engine *engine);
 
 const struct counters *engine_counters(const struct engine *engine);
 
+/* Continues the counters of the engine that this one replaces. Its own are dropped. */
+void engine_inherit_counters(struct engine *engine, const struct engine *old);
+
 #endif

@@ -1,20 +1,45 @@
-/* The engine's counters in Prometheus's text format. See view.h. */
+/* The engine's counters in Prometheus's text format. See metrics.h and view.h. */
+#include "metrics.h"
+
+#include <string.h>
+
 #include "view.h"
 
-static void metric(
-	struct text *text, const char *name, const char *type, const char *help, uint64_t value)
+static bool ends_with(const char *name, const char *end)
 {
-	text_printf(text, "# HELP lokt_%s %s\n# TYPE lokt_%s %s\n", name, help, name, type);
-	text_printf(text, "lokt_%s ", name);
-	text_u64(text, value);
+	const char *last = strrchr(name, '_');
+
+	return last && strcmp(last, end) == 0;
+}
+
+void metric_begin(struct text *text, const char *name, const char *help)
+{
+	text_printf(text, "# HELP lokt_%s ", name);
+	text_put(text, help);
+	text_printf(text, "\n# TYPE lokt_%s %s\n", name,
+		ends_with(name, "_total") ? "counter" : "gauge");
+}
+
+void metric_sample(struct text *text, const char *name, const char *labels, uint64_t value)
+{
+	const bool seconds = ends_with(name, "_seconds");
+
+	text_printf(text, "lokt_%s%s ", name, labels);
+	text_u64(text, seconds ? value / 1000 : value);
+	if (seconds)
+		text_printf(text, ".%03u", (unsigned)(value % 1000));
 	text_put(text, "\n");
+}
+
+void metric_write(struct text *text, const char *name, const char *help, uint64_t value)
+{
+	metric_begin(text, name, help);
+	metric_sample(text, name, "", value);
 }
 
 static void denials_write(const struct counters *counters, struct text *text)
 {
-	text_put(text,
-		"# HELP lokt_denials_total Requests denied, by reason, since the server began.\n"
-		"# TYPE lokt_denials_total counter\n");
+	metric_begin(text, "denials_total", "Requests denied, by reason." OF_CLUSTER);
 	for (enum reason reason = REASON_HELD; reason < REASONS; reason++) {
 		if (reason > REASON_CANCELLED && reason != REASON_SUPERSEDED) /* it ends a hold */
 			continue;
@@ -24,30 +49,29 @@ static void denials_write(const struct counters *counters, struct text *text)
 	}
 }
 
+static void counters_write(const struct counters *counters, struct text *text)
+{
+	metric_write(text, "grants_total", "Holds granted." OF_CLUSTER, counters->grants);
+	metric_write(text, "releases_total", "Holds released by their holder." OF_CLUSTER,
+		counters->releases);
+	metric_write(text, "renewals_total", "TTLs renewed." OF_CLUSTER, counters->renewals);
+	metric_write(
+		text, "expired_total", "Holds whose TTL passed." OF_CLUSTER, counters->expired);
+	metric_write(text, "pruned_total", "Holds whose holder died." OF_CLUSTER, counters->pruned);
+	metric_write(text, "broken_total", "Holds broken by force." OF_CLUSTER, counters->broken);
+	metric_write(text, "freezes_total", "Freezes set or moved." OF_CLUSTER, counters->freezes);
+	denials_write(counters, text);
+}
+
 void view_metrics(const struct view *view, struct text *text)
 {
 	const struct totals totals = engine_totals(view->engine);
-	const struct counters *counters = engine_counters(view->engine);
 
-	metric(text, "names", "gauge", "Names that are held, waited for or frozen.", totals.names);
-	metric(text, "holders", "gauge", "Holds now.", totals.holders);
-	metric(text, "leases", "gauge", "Those of them that are leases.", totals.leases);
-	metric(text, "waiters", "gauge", "Waiters now.", totals.waiters);
-	metric(text, "freezes", "gauge", "Freezes now.", totals.freezes);
-	metric(text, "readers", "gauge", "Open readers of the audit stream.", totals.readers);
-	metric(text, "grants_total", "counter", "Holds granted, since the server began.",
-		counters->grants);
-	metric(text, "releases_total", "counter",
-		"Holds closed by their holder, since the server began.", counters->releases);
-	metric(text, "renewals_total", "counter", "TTLs renewed, since the server began.",
-		counters->renewals);
-	metric(text, "expired_total", "counter",
-		"Holds lost because their TTL passed, since the server began.", counters->expired);
-	metric(text, "pruned_total", "counter", "Holds whose holder died, since the server began.",
-		counters->pruned);
-	metric(text, "broken_total", "counter", "Holds broken by somebody, since the server began.",
-		counters->broken);
-	metric(text, "freezes_total", "counter", "Freezes set or moved, since the server began.",
-		counters->freezes);
-	denials_write(counters, text);
+	metric_write(text, "names", "Names that are held, waited for or frozen." OF_CLUSTER,
+		totals.names);
+	metric_write(text, "holders", "Holds, with leases." OF_CLUSTER, totals.holders);
+	metric_write(text, "leases", "Leases." OF_CLUSTER, totals.leases);
+	metric_write(text, "waiters", "Waiters." OF_CLUSTER, totals.waiters);
+	metric_write(text, "freezes", "Freezes." OF_CLUSTER, totals.freezes);
+	counters_write(engine_counters(view->engine), text);
 }

@@ -68,6 +68,8 @@ struct backend {
 	const char *(*oldest_host)(const struct host *host);
 	/* Writes further members of status.json. */
 	void (*status)(const struct host *host, struct text *text);
+	/* Writes further metrics. */
+	void (*metrics)(const struct host *host, struct text *text);
 
 	/* The kernel may cache names, attributes and contents in run/ and files/, since all changes pass through it. */
 	bool kernel_caches;

@@ -10,6 +10,7 @@
 #include "fs/system/message.h"
 #include "fs/system/restart.h"
 #include "fs/system/wire.h"
+#include "uplink_metrics.h"
 #include "removed.h"
 #include "uplink_open.h"
 
@@ -180,6 +181,11 @@ static void uplink_view(const struct host *host, struct text *text)
 	text_put(text, "}");
 }
 
+static void uplink_measure(const struct host *host, struct text *text)
+{
+	uplink_metrics(host->uplink->cluster, host->uplink->client, text);
+}
+
 const struct backend backend_cluster = {
 	.files = &files_shared,
 	.open = uplink_open,
@@ -203,6 +209,7 @@ const struct backend backend_cluster = {
 	.host_name = uplink_host_name,
 	.oldest_host = uplink_oldest_host,
 	.status = uplink_view,
+	.metrics = uplink_measure,
 	.commits_later = true,
 	.logs_writes = true,
 	.log_has_gaps = true,

@@ -45,6 +45,12 @@ void client_run(struct client *client)
 	(void)client;
 }
 
+struct client_health client_health(const struct client *client)
+{
+	(void)client;
+	return (struct client_health){0};
+}
+
 void client_view(const struct client *client, struct text *text)
 {
 	(void)client, (void)text;

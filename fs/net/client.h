@@ -41,6 +41,17 @@ int client_fd(const struct client *client);
 /* Reads, writes and passes replies on, as far as that does not block. */
 void client_run(struct client *client);
 
+/* The members of etcd in numbers. */
+struct client_health {
+	unsigned members;
+	unsigned healthy;   /* they answer without an error, and have a leader */
+	unsigned alarmed;   /* they report NOSPACE or CORRUPT */
+	int64_t expires_ms; /* since 1970: the first end of a certificate, also of the own; 0: none */
+};
+
+/* Counts what client_view() shows. */
+struct client_health client_health(const struct client *client);
+
 /* Writes "members" and "compaction_denied" of status.json's "cluster": what is known of etcd and of each member. */
 void client_view(const struct client *client, struct text *text);
 

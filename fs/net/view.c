@@ -151,6 +151,36 @@ static void member_write(const struct member *member, struct text *text)
 	text_put(text, "}");
 }
 
+static bool is_healthy(const struct member *member)
+{
+	const bool answered = member->view.seen_ns || member->peer.secretive;
+
+	return member->grpc.ready && answered && !member->peer.leaderless &&
+		!trouble_find(member).result;
+}
+
+/* Returns the earlier of two times, of which 0 is none. */
+static int64_t earlier(int64_t a_ms, int64_t b_ms)
+{
+	return a_ms && (!b_ms || a_ms < b_ms) ? a_ms : b_ms;
+}
+
+struct client_health client_health(const struct client *client)
+{
+	struct client_health health = {.members = client->count};
+
+	for (unsigned i = 0; i < client->count; i++) {
+		const struct member *member = &client->members[i];
+		const struct tls *tls = &member->grpc.transport.tls;
+
+		health.healthy += is_healthy(member);
+		health.alarmed += member->view.status.no_space || member->view.status.corrupt;
+		health.expires_ms =
+			earlier(health.expires_ms, earlier(tls->expires_ms, tls->own_expires_ms));
+	}
+	return health;
+}
+
 void client_view(const struct client *client, struct text *text)
 {
 	if (client->compaction_denied)

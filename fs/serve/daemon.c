@@ -25,6 +25,8 @@ static void engine_reloaded(void *context)
 	plain_recount(daemon);
 	removed_reload(&daemon->host, daemon->carry.head->init_len > 0);
 	daemon->reloaded = true;
+	daemon->notes.broken =
+		UINT64_MAX; /* the counter lacks the breaks that this host has missed */
 	daemon->refresh.searched = false;
 }
 
@@ -69,6 +71,7 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 	}
 	if (!log_open(daemon, state, lock))
 		return false;
+	daemon->log_began = journal_end(&daemon->host.journal);
 	daemon->orphans.host = &daemon->host;
 	daemon->orphans.defaults = &daemon->options.defaults;
 	if (inodes_init(&daemon->inodes, &daemon->carry))

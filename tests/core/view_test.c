@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/view/metrics.h"
 #include "harness/lock_deed.h"
 
 #define HOLDER                                                                                     \
@@ -129,7 +130,7 @@ static void owners(void)
 }
 
 static const char *const metrics_lines[] = {"\nlokt_names 2\n", "\nlokt_holders 1\n",
-	"\nlokt_leases 0\n", "\nlokt_readers 0\n", "\nlokt_denials_total{reason=\"deadlock\"} 0\n",
+	"\nlokt_leases 0\n", "\nlokt_denials_total{reason=\"deadlock\"} 0\n",
 	"\nlokt_denials_total{reason=\"limit\"} 0\n", "\nlokt_waiters 3\n", "\nlokt_freezes 1\n",
 	"\nlokt_grants_total 1\n", "\nlokt_releases_total 0\n", "\nlokt_renewals_total 1\n",
 	"\nlokt_expired_total 0\n", "\nlokt_pruned_total 0\n", "\nlokt_broken_total 0\n",
@@ -145,6 +146,7 @@ static void numbers(void)
 	struct world *w = busy();
 	struct view view = world_view(w, w->engine);
 	struct text totals = {0}, metrics = {0};
+	struct engine *heir;
 
 	opens(w, "erin", "build");
 	renews(w, "alice", "deploy", "1s");
@@ -161,7 +163,17 @@ static void numbers(void)
 			check_fail(__FILE__, __LINE__, "no %s", metrics_lines[i]);
 	CHECK(!strstr(metrics.data, "reason=\"killed\""));
 	text_finish(&totals);
+	metrics.len = 0;
+	metric_write(&metrics, "lag_seconds", "Lag.", 2005);
+	string_of(&metrics);
+	CHECK(strcmp(metrics.data,
+		      "# HELP lokt_lag_seconds Lag.\n# TYPE lokt_lag_seconds gauge\n"
+		      "lokt_lag_seconds 2.005\n") == 0);
 	text_finish(&metrics);
+	heir = engine_create();
+	engine_inherit_counters(heir, w->engine);
+	CHECK_EQUAL(engine_counters(heir)->grants, 1);
+	engine_destroy(heir);
 	world_destroy(w);
 }
 

@@ -115,6 +115,7 @@ struct daemon {
 	int64_t logged_ms;        /* when the log last grew, since 1970 */
 	uint64_t next_id;         /* of the next claim */
 	uint64_t doubt_ns;        /* when doubts_settle() is due; NEVER */
+	uint64_t log_began;       /* journal_end() when this server opened the log */
 	uint64_t requests;        /* read from the kernel */
 	unsigned closing;         /* closed freezes that wait for their commit */
 	/* file_lock_release(), for handle_release(), which lies below it */

@@ -8,6 +8,7 @@
 #include "fs/files/common/attr.h"
 #include "core/base/timer.h"
 #include "core/rules/hosts.h"
+#include "core/view/metrics.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/process.h"
@@ -103,47 +104,37 @@ static void name_render(
 	text_put(text, "}\n");
 }
 
-static void space_render(const struct journal *journal, struct text *text)
+static void log_render(const struct daemon *daemon, struct text *text)
 {
+	const struct host *host = &daemon->host;
+	const struct journal *journal = &host->journal;
 	const struct journal_space space = journal_space(journal);
 
-	text_put(text,
-		"\n# HELP lokt_log_max_bytes History to keep: audit_max.\n"
-		"# TYPE lokt_log_max_bytes gauge\nlokt_log_max_bytes ");
-	text_u64(text, space.keep);
-	text_put(text,
-		"\n# HELP lokt_log_disk_full Whether the log writes in space that it reused on a "
-		"full disk.\n"
-		"# TYPE lokt_log_disk_full gauge\nlokt_log_disk_full ");
-	text_u64(text, space.reusing);
-	text_put(text,
-		"\n# HELP lokt_log_dropped_bytes_total History given up for lack of space.\n"
-		"# TYPE lokt_log_dropped_bytes_total counter\nlokt_log_dropped_bytes_total ");
-	text_u64(text, space.dropped);
+	metric_write(text, "log_seq", "Lines of the log." OF_CLUSTER, journal->chain.head.seq);
+	metric_write(text, "log_bytes_total", "Bytes added to the log." OF_HOST,
+		journal_end(journal) - daemon->log_began);
+	metric_write(text, "log_writable", "Whether grants can be logged." OF_HOST,
+		host_standing(host).serving);
+	metric_write(text, "log_max_bytes", "History to keep: audit_max." OF_HOST, space.keep);
+	metric_write(text, "log_disk_full",
+		"Whether the log writes in space that it reused on a full disk." OF_HOST,
+		space.reusing);
+	metric_write(text, "log_dropped_bytes_total", "History given up for lack of space." OF_HOST,
+		space.dropped);
 }
 
 static void metrics_render(const struct daemon *daemon, const struct view *view, struct text *text)
 {
-	if (!host_standing(&daemon->host).loading)
+	const struct host *host = &daemon->host;
+
+	if (!host_standing(host).loading)
 		view_metrics(view, text);
-	text_put(text,
-		"# HELP lokt_log_seq Lines of the log.\n# TYPE lokt_log_seq gauge\n"
-		"lokt_log_seq ");
-	text_u64(text, daemon->host.journal.chain.head.seq);
-	text_put(text,
-		"\n# HELP lokt_log_bytes_total Bytes of the log, rotated ones too.\n"
-		"# TYPE lokt_log_bytes_total counter\nlokt_log_bytes_total ");
-	text_u64(text, journal_end(&daemon->host.journal));
-	text_put(text,
-		"\n# HELP lokt_log_writable Whether grants can be logged.\n"
-		"# TYPE lokt_log_writable gauge\nlokt_log_writable ");
-	text_u64(text, host_standing(&daemon->host).serving);
-	space_render(&daemon->host.journal, text);
-	text_put(text,
-		"\n# HELP lokt_requests_total Requests of the kernel.\n"
-		"# TYPE lokt_requests_total counter\nlokt_requests_total ");
-	text_u64(text, daemon->requests);
-	text_put(text, "\n");
+	log_render(daemon, text);
+	metric_write(text, "readers", "Open readers of the audit stream." OF_HOST,
+		engine_totals(host->journal.engine).readers);
+	metric_write(text, "requests_total", "Requests of the kernel." OF_HOST, daemon->requests);
+	if (host->backend->metrics)
+		host->backend->metrics(host, text);
 }
 
 /* Writes what an open of a file other than a lock would show. */

@@ -77,6 +77,20 @@ enum cluster_state {
 	CLUSTER_ENDED,    /* it has left for good, see cluster_trouble() */
 };
 
+/* The state of another host, as this one sees it. */
+enum host_state { HOST_LIVE, HOST_SILENT, HOST_DIFFERS, HOST_GONE };
+
+/* The numbers for the metrics. */
+struct cluster_figures {
+	const char *name;
+	enum cluster_state state;
+	uint64_t age_ms, deadline_ms, ttl_ms;
+	uint64_t batches, restores, rules;
+	uint64_t used, quota;            /* bytes in etcd; `used` is 0 if it is not known */
+	uint64_t sessions_lost, repeats; /* since cluster_create() */
+	uint64_t hosts[HOST_GONE];       /* by state */
+};
+
 /* Makes a host. `membership` outlives the server; for a new mount all but membership::lasting is 0. Returns NULL if there is no
  * memory. Destroying it answers nothing and leaves the session as it is. */
 struct cluster *cluster_create(const struct cluster_config *config, const struct cluster_ops *ops,
@@ -150,6 +164,13 @@ const char *cluster_oldest_host(const struct cluster *cluster);
 /* Return the state, and the last problem as `what failed: why; what to do`. It is "" after each commit. */
 enum cluster_state cluster_state(const struct cluster *cluster);
 const char *cluster_trouble(const struct cluster *cluster);
+
+/* Return the words that users see for these states. */
+const char *cluster_state_word(enum cluster_state state);
+const char *host_state_word(enum host_state state);
+
+/* Returns the present numbers. Reads the clock. */
+struct cluster_figures cluster_figures(const struct cluster *cluster);
 
 /* Writes the members of the object "cluster" in status.json. */
 void cluster_view(const struct cluster *cluster, struct text *text);

@@ -295,6 +295,8 @@ static void load_finish(struct cluster *cluster)
 			? known->heard_ns
 			: cluster->now.boot_ns;
 	}
+	/* The batches since the checkpoint are no new events. */
+	engine_inherit_counters(machine->engine, cluster->machine->engine);
 	machine_destroy(cluster->machine);
 	cluster->machine = machine;
 	cluster->load.machine = NULL;

@@ -87,6 +87,7 @@ struct cluster {
 		unsigned stuck_calls; /* since then; 0: it is not stuck */
 		bool newcomer;        /* it cannot tell by itself whether etcd was restored */
 		bool disputed;
+		uint64_t losses; /* of sessions */
 		bool probes; /* it joins once etcd answers, since a join that waits inside etcd has an old date */
 	} own;
 

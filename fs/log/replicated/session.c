@@ -82,6 +82,7 @@ void own_lose(struct cluster *cluster, const char *why)
 	cluster->own.phase = PHASE_JOINING;
 	cluster->own.number = 0;
 	cluster->own.probes = true;
+	cluster->own.losses += had && !cluster->leaving;
 	commit_drop(cluster);
 	checkpoint_drop(cluster);
 	if (had && why)

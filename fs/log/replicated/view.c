@@ -1,7 +1,6 @@
 /* What a host can tell about its cluster without changing anything. See cluster.h. */
 #include <inttypes.h>
 
-#include "core/rules/hosts.h"
 #include "replica.h"
 
 #define STALL_NS (1000 * MS)
@@ -94,6 +93,56 @@ static uint64_t ms_between(uint64_t from_ns, uint64_t to_ns)
 	return to_ns > from_ns ? (to_ns - from_ns) / MS : 0;
 }
 
+const char *cluster_state_word(enum cluster_state state)
+{
+	static const char *const words[] = {
+		"loading", "joining", "waiting", "serving", "stalled", "disputed", "ended"};
+
+	return words[state];
+}
+
+const char *host_state_word(enum host_state state)
+{
+	static const char *const words[] = {"live", "silent", "differs", "gone"};
+
+	return words[state];
+}
+
+static bool is_silent(const struct session *session, struct now now)
+{
+	return ms_between(session->last_ns, now.mono_ns) > session->card.ttl_ms / 2;
+}
+
+static enum host_state host_state(const struct session *session, struct now now)
+{
+	if (session->ended)
+		return HOST_GONE;
+	if (session->differs)
+		return HOST_DIFFERS;
+	return is_silent(session, now) ? HOST_SILENT : HOST_LIVE;
+}
+
+struct cluster_figures cluster_figures(const struct cluster *cluster)
+{
+	const uint64_t now_ns = cluster->ops.now(cluster->ops.context).boot_ns;
+	const struct now now = cluster_time(cluster);
+	struct cluster_figures figures = {.name = cluster->config.name,
+		.state = cluster_state(cluster),
+		.age_ms = cluster->loaded ? ms_between(cluster->watch.applied_ns, now_ns) : 0,
+		.deadline_ms = ms_between(now_ns, cluster->membership->deadline_ns),
+		.ttl_ms = cluster->config.card.ttl_ms,
+		.batches = cluster->machine->count,
+		.restores = cluster->machine->epoch % EPOCH_RESTORES,
+		.rules = own_rules(cluster),
+		.used = cluster->quota.used,
+		.quota = cluster->quota.size,
+		.sessions_lost = cluster->own.losses,
+		.repeats = cluster->repeats};
+
+	sessions_each(session, cluster->machine) figures.hosts[host_state(session, now)]++;
+	return figures;
+}
+
 /* A host reports only with its own batches. So an idle one is as far behind as it was then, and one whose heartbeat is
  * overdue has missed all batches since. */
 static void host_write(
@@ -101,7 +150,7 @@ static void host_write(
 {
 	const struct now now = cluster_time(cluster);
 	const uint64_t silent_ms = ms_between(session->last_ns, now.mono_ns);
-	const bool silent = silent_ms > session->card.ttl_ms / 2;
+	const bool silent = is_silent(session, now);
 	const uint64_t seen =
 		session->ended || silent ? cluster->machine->count : session->last - 1;
 
@@ -109,11 +158,7 @@ static void host_write(
 	text_put(text, "{");
 	text_key_string(text, "name", session->card.name);
 	text_key_u64(text, "id", session->number);
-	text_key_string(text, "state",
-		session->ended             ? "gone"
-			: session->differs ? "differs"
-			: silent           ? "silent"
-					   : "live");
+	text_key_string(text, "state", host_state_word(host_state(session, now)));
 	text_put(text,
 		session->id.mount == cluster->membership->mount ? ",\"self\":true"
 								: ",\"self\":false");
@@ -131,24 +176,21 @@ static void host_write(
 
 void cluster_view(const struct cluster *cluster, struct text *text)
 {
-	static const char *const states[] = {
-		"loading", "joining", "waiting", "serving", "stalled", "disputed", "ended"};
-	const uint64_t now_ns = cluster->ops.now(cluster->ops.context).boot_ns;
+	const struct cluster_figures figures = cluster_figures(cluster);
 	const struct machine *machine = cluster->machine;
 
 	text_key_string(text, "name", cluster->config.name);
 	text_printf(text, ",\"id\":\"%016" PRIx64 "\"", cluster->membership->lasting.cluster);
-	text_key_string(text, "state", states[cluster_state(cluster)]);
+	text_key_string(text, "state", cluster_state_word(figures.state));
 	if (cluster->trouble[0])
 		text_key_string(text, "trouble", cluster->trouble);
-	text_key_u64(text, "age_ms",
-		cluster->loaded ? ms_between(cluster->watch.applied_ns, now_ns) : 0);
-	text_key_u64(text, "deadline_ms", ms_between(now_ns, cluster->membership->deadline_ns));
+	text_key_u64(text, "age_ms", figures.age_ms);
+	text_key_u64(text, "deadline_ms", figures.deadline_ms);
 	text_key_u64(text, "batches", machine->count);
 	text_key_u64(text, "revision", (uint64_t)machine->revision);
 	text_key_u64(text, "checkpoint", machine->checkpoint.count);
-	text_key_u64(text, "epoch", machine->epoch % EPOCH_RESTORES);
-	text_key_u64(text, "rules", hosts_settings(machine->engine)->rules);
+	text_key_u64(text, "epoch", figures.restores);
+	text_key_u64(text, "rules", figures.rules);
 	text_key_u64(text, "used_bytes", cluster->quota.used);
 	text_key_u64(text, "quota_bytes", cluster->quota.size);
 	text_put(
