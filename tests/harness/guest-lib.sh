@@ -51,7 +51,7 @@ guest_unit() {
 
 # inside COMMAND…: runs it as the guest's root.
 inside() {
-	nsenter -t "$guest_init" -m -p -n -u -i env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$@"
+	nsenter -t "$guest_init" -m -p -n -u -i env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$@"
 }
 
 guest_is_up() {

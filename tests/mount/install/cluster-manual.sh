@@ -1,0 +1,105 @@
+#!/usr/bin/env bash
+# Follows lokt-cluster(7) on a booted system, with the page's own blocks of code: etcd with TLS and users, the move from a single
+# host, the unit, a shared etcd, a long job through an outage, and a restore. The members differ only in their loopback address.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/guest-lib.sh" || exit 1
+
+need etcd etcdctl openssl meson jq
+guest_make
+check "meson install" env DESTDIR="$G" meson install -C "$LOKT_BUILD" --no-rebuild
+
+# block TEXT: prints the block of code that has this text, as the reader sees it.
+block() {
+	awk -v text="$1" '/^```/ { if (inside && index(code, text)) { printf "%s", code; found++ } inside = !inside; code = ""; next }
+		{ sub(/\\\\$/, "\\"); code = code $0 "\n" } END { exit found != 1 }' "$lib_tree/tools/share/lokt-cluster.7.scd" ||
+		fail "the page has not exactly one block with '$1'" >&2
+}
+
+# admin CODE: runs it in the administrator's directory, with the variables that earlier code has exported.
+admin() {
+	inside bash -ec 'cd /root/setup; . ./exported; eval "$0"; export -p >exported' "$1"
+}
+
+# follow TEXT [SED-SCRIPT]: the block with this text succeeds.
+follow() {
+	check "the block with '$1'" admin "$(block "$1" | sed "${2-}")"
+}
+
+# state_is MOUNT STATE
+state_is() {
+	[ "$(inside jq -r .cluster.state "$1/status.json")" = "$2" ]
+}
+
+# own N: prints a sed script that turns the text for e1 into that for member N.
+own() {
+	echo "/INITIAL_CLUSTER\|initial-cluster/!s/e1/e$1/g; s/0\.0\.0\.0/127.0.0.$1/; s,/var/lib/etcd/lokt,&$1,"
+}
+
+brief='s/cluster=prod/&,session_ttl=3s/'
+printf '127.0.0.%s\n' '1 localhost e1' '2 e2' '3 e3' | install -m 644 /dev/stdin "$G/etc/hosts"
+install -D /dev/null "$G/root/setup/exported"
+for n in 1 2 3; do # as Debian's unit
+	guest_unit e$n.service '[Service]' Type=notify User=etcd EnvironmentFile=/etc/default/%p "ExecStart=$(command -v etcd)"
+	block ETCD_NAME | sed "$(own $n)" >"$G/etc/default/e$n"
+done
+guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
+
+# ---- etcd ----
+follow 'openssl req'
+check "the files are copied" admin 'id etcd || useradd -r etcd
+	rm -rf /var/lib/etcd; install -d -o etcd /etc/etcd /var/lib/etcd
+	install -o etcd -m 600 ca.pem etcd.pem etcd.key /etc/etcd
+	install -D -m 600 -t /etc/lokt ca.pem lokt.password'
+check "the members start" inside systemctl restart e1 e2 e3
+follow 'auth enable'
+refute "etcd without a user" admin 'env -u ETCDCTL_USER etcdctl get lokt/'
+
+# ---- a single host becomes the first host ----
+check "a single host" admin 'systemctl start loktfs@mnt-lokt; lokt lock moved 1h; echo data >/mnt/lokt/files/f'
+follow 'lokt freeze @all'
+check "its directory is renamed" inside mv /var/lib/lokt/mnt-lokt /var/lib/lokt/old
+follow 'lokt status --hosts' "$brief"
+follow 'lokt import'
+check "it is unmounted" inside umount /mnt/lokt
+block '[Service]' | sed "$brief" | install -Dm 644 /dev/stdin "$G/etc/systemd/system/loktfs@mnt-lokt.service.d/override.conf"
+check "the unit starts" admin 'systemctl daemon-reload; systemctl enable --now loktfs@mnt-lokt'
+wait_until 10 state_is /mnt/lokt serving || fail "the unit does not serve"
+admin 'export LOKT_MOUNT=/mnt/lokt'
+
+# ---- a second host, from fstab, as a user of a shared etcd ----
+check "a user without the role root" admin 'etcdctl user add shared --interactive=false <lokt.password'
+follow 'role add' 's/grant-role lokt/grant-role shared/'
+echo 'lokt /mnt/b fuse.loktfs cluster=prod,etcd=e1,e2,e3,ca=/etc/lokt/ca.pem,etcd_user=shared,compact=no,host=b,'\
+'password_file=/etc/lokt/lokt.password,session_ttl=3s,state=/var/lib/lokt/b 0 0' >"$G/etc/fstab"
+check "it mounts" admin 'mkdir /mnt/b; mount /mnt/b'
+same "the moved file" data "$(inside cat /mnt/b/files/f)"
+check "the moved lease" inside lokt exists --mount /mnt/b moved
+
+# ---- a job under a lease outlasts an outage that kills one under guard ----
+printf '#!/bin/sh\n: >/srv/began\nuntil [ -e /srv/end ]; do sleep 0.1; done\n: >/srv/ended\n' | install -D /dev/stdin "$G/srv/nightly.sh"
+admin "$(block 'lokt lock nightly' | sed 's/sleep 10/sleep 0.2/')" >"$T/job" 2>&1 &
+job=$!
+wait_until 10 test -e "$G/srv/began" || fail "the job does not begin: $(<"$T/job")"
+inside lokt guard --mount /mnt/lokt guarded -- sleep 1d >/dev/null 2>&1 &
+guard=$!
+wait_until 10 inside lokt exists --mount /mnt/b guarded || fail "guard gets no lock"
+follow 'snapshot save'
+token=$(inside lokt guard --mount /mnt/b x -- printenv LOKT_TOKEN)
+check "a change after the backup" admin 'echo later >/mnt/lokt/files/f; sync /mnt/b/files/f'
+check "the members stop" inside systemctl kill -s KILL e1 e2 e3
+wait_until 10 gone $guard || fail "the job under guard continues"
+wait_until 10 state_is /mnt/b joining || fail "the other host keeps its session"
+[ ! -e "$G/srv/ended" ] && ! gone $job || fail "the job under a lease has ended: $(<"$T/job")"
+: >"$G/srv/end"
+
+# ---- the restore ----
+for n in 1 2 3; do
+	inside rm -r /var/lib/etcd/lokt$n
+	follow 'snapshot restore' "$(own $n)"
+done
+check "the members start again" inside systemctl restart e1 e2 e3
+wait_until 30 gone $job || fail "the lease is not released: $(<"$T/job")"
+wait $job && [ -e "$G/srv/ended" ] || fail "the job has failed: $(<"$T/job")"
+later=$(inside lokt guard --mount /mnt/b nightly --timeout 2m -- printenv LOKT_TOKEN) || fail "no grant after the restore"
+((later > token)) || fail "the token $later repeats; $token was granted before"
+same "the file of the backup" data "$(inside cat /mnt/b/files/f)"
