@@ -45,3 +45,17 @@ const char *diary_result(long result)
 
 	return name ? name : "unknown";
 }
+
+bool is_lull(const char *mount)
+{
+	char path[4096];
+
+	snprintf(path, sizeof(path), "%s.lull", mount);
+	return access(path, F_OK) == 0;
+}
+
+void lull_await_end(const char *mount)
+{
+	while (is_lull(mount))
+		usleep(50000);
+}

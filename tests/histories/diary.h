@@ -17,4 +17,10 @@ __attribute__((format(printf, 1, 2))) void diary(const char *format, ...);
 /* How a call of the kernel went, by its result: "OK", or errno's name. Keeps errno. */
 const char *diary_result(long result);
 
+/* Returns true while there is a file MOUNT.lull. Processes then begin nothing new, so that their host commits nothing. */
+bool is_lull(const char *mount);
+
+/* Waits until that file is gone. */
+void lull_await_end(const char *mount);
+
 #endif

@@ -238,7 +238,7 @@ static void keep(void)
 
 	if (!grip)
 		return;
-	for (int i = 100 + chance(500); i > 0 && !finishing(); i--) {
+	for (int i = 100 + chance(500); (i > 0 || is_lull(life.mount)) && !finishing(); i--) {
 		rest(20000);
 		if (life.cluster)
 			grip_read(grip);
@@ -250,8 +250,9 @@ static void keep(void)
 /* One hold from its opening to some end of it. */
 static void turn(void)
 {
-	if (chance(life.cluster ? 10 : 40) == 0) {
+	if (chance(life.cluster ? 10 : 40) == 0 || is_lull(life.mount)) {
 		keep();
+		lull_await_end(life.mount);
 		return;
 	}
 
@@ -280,6 +281,7 @@ static void probe(void)
 		if (grip_open(ONE_OF(specs), false))
 			grip_close();
 		rest(chance(30000));
+		lull_await_end(life.mount);
 	}
 }
 

@@ -12,7 +12,7 @@ foreach name, suite : {'histories': 'extra', 'planted': 'proof'}
   test(name, bash, args: mount_scripts[name], suite: ['mount', suite], timeout: limit, env: in_build, priority: 1,
     depends: [on_mount['depends'], loktfs_planted, lokt_life])
 endforeach
-foreach hosts : ['1', '3']
+foreach hosts : ['1', '5']
   test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, '--seconds=15'], suite: ['mount', 'proof'], priority: 2,
     kwargs: on_mount)
 endforeach

@@ -88,6 +88,7 @@ int main(int argc, char **argv)
 		if ((fd = open(path, O_RDWR | O_APPEND | O_CREAT, 0644)) >= 0)
 			turn(fd, name);
 		usleep(random() % 20000);
+		lull_await_end(argv[1]);
 	}
 	diary("end");
 	return 0;

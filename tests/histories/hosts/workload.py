@@ -5,13 +5,16 @@ import multiprocessing
 import os
 import time
 from collections import Counter
+from pathlib import Path
 
 from crew import Crew
 from storm import Storm
 
-from .lab import Host, Lab
+from .lab import HOSTS, Host, Lab
 
 ROLES = {"lokt-life cluster": 3, "lokt-life probe": 1, "lokt-scribe": 1}  # on each host
+CALM = HOSTS[3:]  # they have lulls, in which only beats keep their sessions unless they are elders
+LULL = 3  # TTLs, on average; so is the time between two
 
 
 class HostsCrew(Crew):
@@ -32,6 +35,17 @@ class HostsCrew(Crew):
         return pid
 
 
+def lulls_vary(lab: Lab, storm: Storm, seconds: float) -> None:
+    for name in CALM:
+        lull = Path(f"{lab.hosts[name].path}.lull")
+        if storm.random.random() >= seconds / (LULL * lab.ttl):
+            continue
+        if lull.exists():
+            lull.unlink()
+        else:
+            lull.touch()
+
+
 def work(lab: Lab, seed: int, patience: float) -> None:
     """Runs the crew, and kills and stops its processes, until the file `finish` appears."""
     crew = HostsCrew(lab)
@@ -39,7 +53,10 @@ def work(lab: Lab, seed: int, patience: float) -> None:
     storm.populate(crew.posts.total())
     while not os.path.exists(crew.finish):
         storm.deed({"kill life": 1, "stop life": 1})
-        storm.wait(storm.random.uniform(0, 0.6))
+        storm.wait(seconds := storm.random.uniform(0, 0.6))
+        lulls_vary(lab, storm, seconds)
+    for name in CALM:
+        Path(f"{lab.hosts[name].path}.lull").unlink(missing_ok=True)
     storm.end()
     crew.drain(patience)
 

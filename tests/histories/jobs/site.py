@@ -1,4 +1,4 @@
-"""One host or a cluster of three, the referee's tmpfs, and the faults that hit a whole host."""
+"""One host or a cluster, the referee's tmpfs, and the faults that hit a whole host."""
 
 import contextlib
 import os
@@ -13,6 +13,7 @@ from mount import Mount
 from process import Diary, stat_of
 
 JOBS = Path(__file__).resolve().parent
+WORKING = 3  # hosts with jobs. Any others join first and stay elders, so that hosts with jobs beat.
 
 # Debian's Python and Node have the libraries. They come first, as in tests/programs.
 PROGRAMS = {"PATH": f"/usr/bin:/bin:{os.environ.get('PATH', '')}", "NODE_PATH": "/usr/share/nodejs"}
@@ -36,7 +37,7 @@ class Site:
         else:
             self.memory += [tmpfs(f"{directory}/{member}") for member in MEMBERS]  # a busy disk must not end a session
             self.lab = Lab(directory, build, f"{build}/loktfs", ttl, [f"h{i + 1}" for i in range(hosts)])
-            self.mounts.update(self.lab.hosts)
+            self.mounts.update(list(self.lab.hosts.items())[-WORKING:])
         self.diary = Diary(f"{directory}/diary")
         self.programs = f"{directory}/bin"
         os.mkdir(self.programs)

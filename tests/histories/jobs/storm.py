@@ -15,8 +15,8 @@ from .table import Answer
 
 # For each size of a site, the column of the manual's table that each kind of fault belongs to.
 COMMON = {"signal": "signal", "kill-server": "server", "upgrade": "server"}
-COLUMNS = {1: {**COMMON, "kill-daemon": "daemon", "restart": "daemon", "break": "break"},
-           3: {**COMMON, "kill-daemon": "host", "restart": "host", "cut-host": "host", "break": "break"}}
+CLUSTER = {**COMMON, "kill-daemon": "host", "restart": "host", "cut-host": "host", "break": "break"}
+COLUMNS = {1: {**COMMON, "kill-daemon": "daemon", "restart": "daemon", "break": "break"}, 3: CLUSTER, 5: CLUSTER}
 
 LONG = 1.15  # TTLs; after such a fault the locks of the host have expired
 LENGTHS = (0, 0.05, 0.2, 0.5, 0.8, 1, LONG)
