@@ -25,6 +25,7 @@ static bool version_is_old(const char *version)
 		(major < 3 || (major == 3 && minor < 4));
 }
 
+/* A member that fails or is silent gets an "error". Without one, the first call to it is still on its way. */
 static void answer_check(struct doctor *doctor, const cJSON *member)
 {
 	const char *address = json_text(member, "address"), *version = json_text(member, "version");
@@ -38,8 +39,7 @@ static void answer_check(struct doctor *doctor, const cJSON *member)
 		doctor_add(doctor, LEVEL_OK, "etcd", "",
 			"%s answers, but shows its version and size only to root", address);
 	else if (!json_true(member, "reachable") || !*version)
-		doctor_add(doctor, LEVEL_WARN, "etcd", "check that member and the network",
-			"%s does not answer", address);
+		doctor_add(doctor, LEVEL_NOTE, "etcd", "", "%s has not answered yet", address);
 	else if (version_is_old(version))
 		doctor_add(doctor, LEVEL_WARN, "etcd", "use etcd 3.4 or later",
 			"%s has the unsupported version %s", address, version);
