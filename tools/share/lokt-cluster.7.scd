@@ -158,8 +158,8 @@ A host confirms its session every third of *session_ttl*. Its locks are lost nin
 *session_ttl* after it sent the last confirmation that succeeded. The other hosts wait for all of
 *session_ttl*. The difference covers clocks that run at different rates.
 
-So holds survive an outage of etcd or the network that is shorter than half of *session_ttl*, and never
-one of nine tenths. The price is that a crashed host keeps its locks for all of it:
+So holds survive an outage of etcd or the network that is shorter than half of *session_ttl*. A longer
+one ends them after 0.57 to 0.9 of it. The price is that a crashed host keeps its locks for all of it:
 
 [[ *session_ttl*
 :[ *holds survive*
@@ -174,7 +174,8 @@ one of nine tenths. The price is that a crashed host keeps its locks for all of 
 :  10 min
 :  long jobs, and repairs by hand
 
-Each host has its own value. Changing it takes a new mount.
+Each host has its own value. Changing it takes a new mount. After a restore of etcd, all hosts wait for
+the longest one.
 
 # A LONG JOB AND AN OUTAGE
 
@@ -195,8 +196,8 @@ exit $code
 ```
 
 *Raise session_ttl*
-	on the hosts that run such jobs, and keep *guard*. That covers outages of up to half an
-	hour. The lock is still free at once when the job ends.
+	on the hosts that run such jobs, and keep *guard*, without *--ttl*. That covers outages
+	of up to half an hour. The lock is still free at once when the job ends.
 
 *Let the job continue*
 	with *guard --on-lost warn*. A second job may then start, so the storage must refuse a
@@ -239,7 +240,7 @@ lokt export >lokt.json
 A snapshot has everything in that etcd. An export has the leases, cooldowns, freezes and _files/_, and
 any mount can import it. Only the hosts keep the audit log, see *AUDIT* in *lokt*(5).
 
-To restore a snapshot, stop all members and *keep etcd down for session_ttl*, with or without
+To restore a snapshot, stop all members and *keep etcd down for the longest session_ttl*, with or without
 *--bump-revision*. On each member remove the data directory, and run this with its own name. From
 etcd 3.5 on the program is *etcdutl*:
 
@@ -251,7 +252,7 @@ chown -R etcd: /var/lib/etcd/lokt
 ```
 
 Then start the members. Mounted hosts notice the restore and join again. All holds are lost, and none
-is granted for *session_ttl*. Leases, freezes and files are those of the backup, so stop the jobs that
+is granted for that long again. Leases, freezes and files are those of the backup, so stop the jobs that
 took a lease since. Tokens jump above all earlier ones.
 
 If no host is mounted, mount first the one that ran last, with its state directory. A new host cannot
@@ -267,7 +268,7 @@ first:
 ```
 lokt freeze @all 1h || exit     # then wait until lokt status shows no open hold
 lokt export >lokt.json || exit
-umount /mnt/lokt                # or systemctl stop loktfs@mnt-lokt
+systemctl stop loktfs@mnt-lokt  # or umount, if no unit serves it
 ```
 
 Rename the old state directory, and mount as in *HOSTS*. Then run this before other hosts begin to work:
@@ -317,15 +318,22 @@ its reasons to the system log.
 	redirection keeps running while another host gets its lock. See *WHICH RECIPE IS SAFE* in *lokt*(1).
 
 *Writes to files fail with ENOSPC.*
-	etcd has reached 75% of its quota, or the files a tenth of it. Hosts warn from 60% on. Run
-	*etcdctl compact*, *etcdctl defrag* and *etcdctl alarm disarm*. Then remove files or raise the quota.
+	etcd has reached 75% of its quota, or the files a tenth of it. Hosts warn from 60% on. Make room
+	as follows, also when etcd is full. Then remove files or raise the quota.
+
+```
+etcdctl compact "$(etcdctl get lokt/ -w json | jq .header.revision)"
+etcdctl defrag --cluster
+etcdctl alarm disarm
+```
 
 *A write fails with EFBIG, although the file is below max_file_size.*
 	A write that etcd finds too large fails with *EFBIG*. Allow 1.5 MiB in *--max-request-bytes*,
 	which is its default, and in any proxy.
 
 *doctor says that a member belongs to another etcd.*
-	It came back with an empty data directory. Add it to etcd again. Hosts use only the members
+	It came back as an etcd of its own. Stop it, empty its data directory, and add it again with
+	*etcdctl member remove* and *member add*. Hosts use only the members
 	with the cluster id of the majority, and create a cluster only on its word. If none has a
 	majority, a host stays with the etcd that it has used. A new host needs half of the given
 	members, and no other answer. Give each member as its own *etcd=*: a host that reaches only one

@@ -337,7 +337,7 @@ to one of the same kind. Two mounts grant each lock independently, so end the ol
 ```
 lokt freeze @all 1h || exit     # then wait until lokt status shows no open hold
 lokt export >lokt.json || exit
-umount /mnt/lokt
+umount /mnt/lokt                # or systemctl stop, if a unit serves it
 loktfs -o state=/var/lib/lokt-prod,cluster=prod,etcd=URL /mnt/lokt
 lokt import lokt.json && lokt unfreeze @all
 ```

@@ -74,6 +74,7 @@ echo 'lokt /mnt/b fuse.loktfs cluster=prod,etcd=e1,e2,e3,ca=/etc/lokt/ca.pem,etc
 check "it mounts" admin 'mkdir /mnt/b; mount /mnt/b'
 same "the moved file" data "$(inside cat /mnt/b/files/f)"
 check "the moved lease" inside lokt exists --mount /mnt/b moved
+follow 'etcdctl defrag'
 
 # ---- a job under a lease outlasts an outage that kills one under guard ----
 printf '#!/bin/sh\n: >/srv/began\nuntil [ -e /srv/end ]; do sleep 0.1; done\n: >/srv/ended\n' | install -D /dev/stdin "$G/srv/nightly.sh"
