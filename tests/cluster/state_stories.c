@@ -131,17 +131,6 @@ static void writes_stop_before_etcd_is_full(void)
 	succeeds(act_append(on(0), file));
 }
 
-/* Makes a host number its grants in its own way. */
-static void corrupt(struct host *host)
-{
-	struct record record = record_new(RECORD_CHECKPOINT, 0);
-
-	record.next_token = 1000;
-	record.token_limit = INT64_MAX;
-	engine_replay(cluster_engine(host->cluster), &record);
-	host->faulty = true;
-}
-
 static void the_minority_leaves_and_two_stop(void)
 {
 	corrupt(&hosts[2]);

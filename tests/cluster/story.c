@@ -58,6 +58,16 @@ void all_serve(void)
 	hosts_each(host) await(3 * TTL, host_is(host, CLUSTER_SERVING));
 }
 
+void corrupt(struct host *host)
+{
+	struct record record = record_new(RECORD_CHECKPOINT, 0);
+
+	record.next_token = 1000;
+	record.token_limit = INT64_MAX;
+	engine_replay(cluster_engine(host->cluster), &record);
+	host->faulty = true;
+}
+
 void hosts_grow(int count)
 {
 	while (HOSTS < count) {
@@ -68,13 +78,24 @@ void hosts_grow(int count)
 
 static void story_tell(uint64_t rule)
 {
-	void (*const *const books[])(void) = {session_stories, state_stories, operator_stories,
-		lease_stories, host_stories, etcd_stories, series_stories};
+	static const struct {
+		uint64_t first;
+		void (*const *stories)(void);
+	} books[] = {
+		{1, session_stories},
+		{10, state_stories},
+		{19, operator_stories},
+		{23, lease_stories},
+		{30, host_stories},
+		{32, etcd_stories},
+		{35, series_stories},
+		{42, quiet_stories},
+	};
 
 	for (size_t book = 0; book < COUNT(books); book++)
-		for (size_t page = 0; books[book][page]; page++)
-			if (--rule == 0) {
-				books[book][page]();
+		for (size_t page = 0; books[book].stories[page]; page++)
+			if (books[book].first + page == rule) {
+				books[book].stories[page]();
 				return;
 			}
 	must(false, "there is no such rule");

@@ -15,6 +15,7 @@ extern void (*const session_stories[])(void), (*const state_stories[])(void),
 	(*const operator_stories[])(void), (*const lease_stories[])(void),
 	(*const host_stories[])(void), (*const etcd_stories[])(void),
 	(*const series_stories[])(void);
+extern void (*const quiet_stories[])(void);           /* 42 and 43 */
 #define IS_MIXED(rule) ((rule) == 20 || (rule) == 29) /* h2 begins with the first rules */
 
 /* Returns a new process on a host. */
@@ -36,6 +37,9 @@ void checkpoints_pass(int count);
 
 /* Creates files/f. Returns its number. */
 uint64_t file_create(void);
+
+/* Makes a host number its grants in its own way. */
+void corrupt(struct host *host);
 
 /* Has more hosts join, one after the other, until so many serve. */
 void hosts_grow(int count);

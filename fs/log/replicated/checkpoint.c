@@ -1,6 +1,6 @@
 /* Stores checkpoints in etcd. See replica.h.
  *
- * All hosts compute the checkpoint after the same batch and report its hash. One of them writes the parts and then
+ * Its writer and the elders compute it after the same batch, and report its hash. The writer stores the parts and then
  * switches the pointer. It begins once another host has reported the same hash, or at once if there is no other host.
  * The same transaction appends a BATCH_STORED, so all hosts know on which segment the next one can build. */
 #include <inttypes.h>
@@ -97,20 +97,25 @@ static size_t part_size_of(const struct cluster *cluster, size_t size)
 	return size / FEW_PARTS > least ? size / FEW_PARTS : least;
 }
 
-/* The sender of the batch is the writer, since it was alive a moment ago. Without one, every host writes the same parts. */
+/* The sender of the batch is the writer, since it was alive a moment ago. Without one, every elder writes the same parts. */
 static void checkpoint_compute(struct cluster *cluster, const struct session *sender)
 {
 	struct machine *machine = cluster->machine;
-	const bool writes = !sender || sender->ended || sender->number == cluster->own.number;
+	const bool elder = own_is_elder(cluster);
+	const bool writes =
+		sender && !sender->ended ? sender->number == cluster->own.number : elder;
 	const bool busy = writes && checkpoint_is_busy(cluster);
 	const bool complete = migration_is_ripe(cluster);
 	struct text bytes = {0};
 
-	machine_save(machine, &bytes);
-	cluster->store.computed = bytes.failed ? 0 : hash_of((struct bytes){bytes.data, bytes.len});
-	commit_urge(cluster, CONFIRM_NS);
 	if (complete && !busy)
 		cluster->history_needed = 0;
+	if (!writes && !elder)
+		return;
+	machine_save(machine, &bytes);
+	cluster->store.computed = bytes.failed ? 0 : hash_of((struct bytes){bytes.data, bytes.len});
+	if (elder)
+		commit_urge(cluster, CONFIRM_NS);
 	if (!writes || busy || bytes.failed || !cluster->own.number) {
 		text_finish(&bytes);
 		return;

@@ -208,6 +208,7 @@ uint64_t cluster_run(struct cluster *cluster)
 	if (cluster->own.phase == PHASE_ENDED)
 		return NEVER;
 	if (cluster->load.step == LOAD_NONE) {
+		dispute_run(cluster);
 		commit_run(cluster);
 		checkpoint_run(cluster);
 		cut_run(cluster);

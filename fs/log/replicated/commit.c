@@ -7,8 +7,6 @@
 #include "replica.h"
 
 #define BEATS 3 /* heartbeats in one TTL */
-#define WAITING_NS                                                                                 \
-	(500 * MS) /* between two of them while a process waits, to notice a silent watch */
 #define STUCK_CALLS 10
 #define RANK_NS (20 * MS)   /* each host leaves a deadline to the one before it for so long */
 #define REPORT_NS (20 * MS) /* between two batches that only report on doomed files */
@@ -168,7 +166,8 @@ static bool batch_is_due(struct cluster *cluster, const struct session *own)
 		return true;
 	return is_due(cluster, cluster->own.urged_ns) ||
 		is_due(cluster, sent_ns + own->card.ttl_ms * MS / BEATS) ||
-		(cluster->tickets.waiting && is_due(cluster, sent_ns + WAITING_NS)) ||
+		(cluster->tickets.waiting && machine_is_old(machine) &&
+			is_due(cluster, sent_ns + WAITING_NS)) ||
 		(owes_report(machine, own) && is_due(cluster, sent_ns + REPORT_NS)) ||
 		(machine->quiet_ns > machine->now.mono_ns &&
 			deadline_is_due(cluster, own, machine->quiet_ns)) ||

@@ -1,7 +1,7 @@
 /* Watches the log, and feeds each batch to the machine exactly once. See replica.h.
  *
  * A watch begins with the last batch that was applied. If it does not, or if etcd has compacted that revision, a bridge takes
- * over. A watch that is silent while a batch is expected is checked by a probe, which reads the newest version of the log's
+ * over. A watch that is silent while a batch is expected or a process waits is checked by a probe, which reads the newest version of the log's
  * key. */
 #include <syslog.h>
 
@@ -149,7 +149,7 @@ static void batch_note(struct cluster *cluster, struct session *sender, const st
 	if (sender && batch->kind != BATCH_GONE)
 		sender->heard_ns = cluster->now.boot_ns;
 	if (batch->kind == BATCH_JOIN)
-		commit_urge(cluster, 0);
+		greeting_answer(cluster, batch);
 	follow_remember(cluster);
 	own_update(cluster);
 	checkpoint_note(cluster, sender, batch);
@@ -297,6 +297,9 @@ void follow_run(struct cluster *cluster)
 		(catch_ups_need_probe(cluster) || cluster->own.probes ||
 			(is_due(cluster, cluster->flight.sent_ns + SILENT_NS) &&
 				is_due(cluster, cluster->watch.heard_ns + SILENT_NS))))
+		probe_begin(cluster);
+	if (cluster->tickets.waiting && !cluster->watch.probe.id && !machine_is_old(machine) &&
+		is_due(cluster, cluster->watch.heard_ns + WAITING_NS))
 		probe_begin(cluster);
 	if (errand_is_due(cluster, &cluster->watch.probe))
 		errand_send(cluster, &cluster->watch.probe,

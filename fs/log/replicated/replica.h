@@ -8,9 +8,10 @@
 #include "machine.h"
 
 #define KEY_ROOM 160
-#define CHARTER_LEN 64     /* bytes of the value of the key "id" */
-#define YIELD_NS (10 * MS) /* between two calls of a checkpoint that would hold up commits */
-#define CHAINS 1024        /* batches after which this host's chain is kept, to compare */
+#define CHARTER_LEN 64        /* bytes of the value of the key "id" */
+#define YIELD_NS (10 * MS)    /* between two calls of a checkpoint that would hold up commits */
+#define WAITING_NS (500 * MS) /* a waiter's host checks a watch that is silent for so long */
+#define CHAINS 1024           /* batches after which this host's chain is kept, to compare */
 
 /* A call that is repeated at one member after another until it has a reply. */
 struct errand {
@@ -77,11 +78,11 @@ struct cluster {
 
 	struct {
 		enum phase phase;
-		uint32_t number;     /* as session::number; 0: not known */
-		uint64_t fence;      /* the slot that has to be filled; 0: not known yet */
-		uint64_t inherited;  /* session::last when that became known */
-		uint64_t greeted_ns; /* until when to wait for the others */
-		uint64_t urged_ns;   /* when to send a batch, even an empty one; NEVER */
+		uint32_t number;      /* as session::number; 0: not known */
+		uint64_t fence;       /* the slot that has to be filled; 0: not known yet */
+		uint64_t inherited;   /* session::last when that became known */
+		uint64_t greeting_ns; /* since when it waits for the others */
+		uint64_t urged_ns;    /* when to send a batch, even an empty one; NEVER */
 		struct errand gone;
 		uint64_t stuck_ns;    /* since when it has tried in vain to commit or to load */
 		unsigned stuck_calls; /* since then; 0: it is not stuck */
@@ -214,6 +215,11 @@ struct cluster {
 	} audit;
 
 	struct {
+		bool open;         /* the chain of a live session differs from this host's */
+		uint64_t since_ns; /* when `own.disputed` became true */
+	} dispute;
+
+	struct {
 		uint64_t count, history, seq, h;
 	} chains[CHAINS];
 };
@@ -248,6 +254,9 @@ struct etcd_call txn_guarded(const struct cluster *cluster);
 /* Returns this host's session in the machine, or NULL. */
 struct session *own_session(const struct cluster *cluster);
 
+/* Returns true if that session is an elder, or if the first rules are in force. */
+bool own_is_elder(const struct cluster *cluster);
+
 /* Returns the version of the rules in this host's machine. */
 uint32_t own_rules(const struct cluster *cluster);
 
@@ -272,6 +281,15 @@ void own_update(struct cluster *cluster);
 
 /* Advances the phase. */
 void own_run(struct cluster *cluster);
+
+/* greeting.c */
+
+/* Begins to wait for the answers to this host's join, and returns true once that wait is over. */
+void greeting_begin(struct cluster *cluster);
+bool greeting_is_over(struct cluster *cluster, const struct session *own);
+
+/* Answers the join of another host, if that is this host's job. */
+void greeting_answer(struct cluster *cluster, const struct batch *join);
 
 /* commit.c */
 
@@ -425,6 +443,9 @@ bool history_differs(const struct cluster *cluster, struct bytes bytes);
 
 /* Keeps this host's chain after a batch, and compares it with that of the batch's sender, which may be NULL. */
 void chains_compare(struct cluster *cluster, struct session *sender, const struct batch *batch);
+
+/* Commits this host's vote if a dispute lasts until its turn. */
+void dispute_run(struct cluster *cluster);
 
 /* load.c */
 

@@ -14,6 +14,13 @@ struct session *own_session(const struct cluster *cluster)
 		(struct session_id){cluster->membership->mount, cluster->membership->ordinal});
 }
 
+bool own_is_elder(const struct cluster *cluster)
+{
+	const struct session *own = own_session(cluster);
+
+	return machine_is_old(cluster->machine) || (own && session_is_elder(cluster->machine, own));
+}
+
 uint32_t own_rules(const struct cluster *cluster)
 {
 	return hosts_settings(cluster->machine->engine)->rules;
@@ -118,14 +125,6 @@ uint64_t own_deadline(const struct session *session)
 	return session->report.sent_ns + ttl_ns - ttl_ns / MARGIN;
 }
 
-static void greeting_begin(struct cluster *cluster)
-{
-	cluster->own.phase = PHASE_GREETING;
-	cluster->own.greeted_ns = cluster->own.newcomer
-		? NEVER
-		: cluster->now.boot_ns + cluster->config.card.ttl_ms * MS / GREETING;
-}
-
 /* A host is never behind the log's time. It also goes back to it if the log has clamped the time of its batch. */
 static void lead_update(struct cluster *cluster, const struct session *own)
 {
@@ -173,15 +172,6 @@ void own_update(struct cluster *cluster)
 	membership->deadline_ns = own_deadline(session);
 }
 
-/* The others' answers tell the cluster's time and their chains. After a restore they cannot answer in their old sessions. */
-static bool is_greeted(struct cluster *cluster, const struct session *own)
-{
-	sessions_each(session, cluster->machine) if (session->report.applied < own->joined &&
-		!session_is_superseded(cluster->machine, session)) return is_due(cluster,
-		cluster->own.greeted_ns);
-	return true;
-}
-
 static void serving_begin(struct cluster *cluster)
 {
 	const struct event settings = {
@@ -213,7 +203,7 @@ void own_run(struct cluster *cluster)
 		tickets_reconcile(cluster);
 		greeting_begin(cluster);
 	}
-	if (cluster->own.phase != PHASE_GREETING || !is_greeted(cluster, session))
+	if (cluster->own.phase != PHASE_GREETING || !greeting_is_over(cluster, session))
 		return;
 	if (session->doubt_ns && !cluster->flight.bytes.len) /* its next batch ends the doubt */
 		commit_urge(cluster, 0);
