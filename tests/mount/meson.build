@@ -3,7 +3,7 @@
 mount_both = ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'file-locks-points', 'files-points', 'hold',
   'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade']
 # These run in the released build only.
-mount_once = ['boot', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'completion', 'fstab', 'idioms', 'install', 'manual', 'mosaic',
+mount_once = ['alerts', 'boot', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'completion', 'fstab', 'idioms', 'install', 'manual', 'mosaic',
   'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'spellings',
   'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster',
   'upgrade-release-older']

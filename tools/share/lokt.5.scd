@@ -52,7 +52,7 @@ command works through the same files. *lokt-cluster*(7) lists what differs when 
 :  Write "_name_ [_ttl_]" to renew a hold of the writing process or of an ancestor, or its user's
    lease.
 |  *metrics*
-:  Counters in the text format of Prometheus.
+:  Counters and gauges in the text format of Prometheus. See *METRICS*.
 
 # NAMES AND SPECS
 
@@ -587,7 +587,7 @@ file has *deleted*, and may share its name with a newer one. *log* has the numbe
 and the hash of the newest line of the log. *supervisor_pid* is null while there is no supervisor.
 *commit* names the build of the server; version 0.1.0 lacks it.
 It also lacks *next_token* and *settings* in *log*: the token of the next grant, and the limits as in the audit log.
-*totals*, and the counters in *metrics*, start at 0 with each server.
+The counters in *totals* are those of *METRICS*.
 
 Times are RFC 3339 in UTC with milliseconds. Each open takes a snapshot. Open the file again for a
 newer one. *st_size* is the size of the snapshot. If the server restarts while a file or directory
@@ -629,6 +629,89 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 processes of this host have lost with the session and have not unlocked. Each has *name*, *mode*, *pid*,
 *pid_start_ns*, *pid_status* and the number of local *waiters*. It also has *kind*, *owner* and *uid*,
 unless version 0.1.0 granted and lost it. Each lost byte range is an entry of its own, with *ranges*.
+
+# METRICS
+
+*metrics* has the text format of Prometheus. This line in _/etc/cron.d/lokt_ feeds it to the textfile collector of
+node_exporter. The folder is Debian's; see *--collector.textfile.directory*.
+
+```
+* * * * * root cd /var/lib/prometheus/node-exporter && timeout 30 cat /mnt/lokt/metrics >lokt.new && mv lokt.new lokt.prom
+```
+
+_share/doc/lokt/examples/alerts.yml_ has alert rules. One of them fires when that copy gets old.
+
+A name that ends with *\_total* is a counter. It starts at 0 with each server, and only grows. A host of a cluster
+counts the events that it sees happen, and not those that it reads when it loads the state.
+
+Only a cluster has the metrics *lokt_cluster_*... and *lokt_etcd_*..., with its name in the label *lokt_cluster*. Their
+number does not grow with the hosts. Until a host has loaded the state, it leaves out the metrics about locks and hosts.
+
+## Cluster-wide metrics
+
+Each host reports these for the whole cluster, so do not sum them over hosts. Take *max*, as in
+*max(rate(lokt_grants_total[5m]))*.
+
+*lokt_names*, *lokt_holders*, *lokt_leases*, *lokt_waiters*, *lokt_freezes*
+	The names in use, the holds, those of them that are leases, the waiters and the freezes.
+
+*lokt_grants_total*, *lokt_releases_total*, *lokt_renewals_total*, *lokt_freezes_total*
+	The events *acquire*, *release*, *renew* and *freeze* of *AUDIT*.
+
+*lokt_expired_total*, *lokt_pruned_total*, *lokt_broken_total*
+	Holds whose TTL passed, whose holder died, and that were broken.
+
+*lokt_denials_total*
+	Refused requests, by *reason* as in *deny*.
+
+*lokt_log_seq*
+	The number of the log's newest line.
+
+*lokt_cluster_hosts*
+	The hosts with a session, by *state*: _live_, _silent_ or _differs_.
+
+*lokt_cluster_commits*, *lokt_cluster_restores*, *lokt_cluster_rules*
+	The number of commits and of restores of etcd, and the version of the rules.
+
+*lokt_etcd_used_bytes*, *lokt_etcd_quota_bytes*
+	The size of etcd's data, if etcd reports it, and its quota.
+
+*lokt_etcd_members*, *lokt_etcd_members_healthy*, *lokt_etcd_members_alarmed*
+	The members in *-o etcd=*, those that answer this host and have a leader, and those that report an alarm.
+
+## Metrics per host
+
+These describe one host. Their counters can be summed over hosts.
+
+*lokt_requests_total*, *lokt_readers*
+	Requests of the kernel, and open readers of the audit log.
+
+*lokt_log_writable*
+	1 if grants can be logged, else 0.
+
+*lokt_log_bytes_total*, *lokt_log_max_bytes*
+	The bytes added to this host's log, and *audit_max*.
+
+*lokt_log_disk_full*, *lokt_log_dropped_bytes_total*
+	1 while the log lives on its reserve on a full disk, and the history given up for that.
+
+*lokt_cluster_state*
+	1 for the host's *state* as in *status.json*, and 0 for the other states.
+
+*lokt_cluster_lag_seconds*
+	How old this host's state may be. In an idle cluster that reaches a third of *session_ttl*.
+
+*lokt_cluster_deadline_seconds*, *lokt_cluster_session_ttl_seconds*
+	How long this host's holds last if it is cut off now, and its *session_ttl*.
+
+*lokt_cluster_sessions_lost_total*
+	How often this host has lost its session, and with it all holds but leases.
+
+*lokt_cluster_repeats_total*
+	Calls to etcd that were sent again. It grows while etcd is slow or out of reach.
+
+*lokt_etcd_certificate_expiry_timestamp_seconds*
+	With TLS, when the first certificate expires: this host's, or a member's.
 
 # AUDIT
 
@@ -723,6 +806,20 @@ The audit log is the same on all hosts, byte for byte. It has no *start*, *stop*
 crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.
 *join* and *gone* say that a session began and ended, and _gone_ is the *reason* of the *auto-prune*
 of its holds. *host_id* is the number of the session. Each *pid* in a *cycle* has one too.
+
+## Keeping the whole log
+
+The mount deletes its oldest lines beyond *audit_max*. This script appends the new lines to an archive. Run it from
+cron, well before the log has grown by *audit_max*. In a cluster one lasting host is enough.
+
+```
+cd /var/log/lokt && touch all.jsonl && cat /mnt/lokt/audit.jsonl >now || exit
+n=$(tail -n 1 all.jsonl | grep -nxFf - now | cut -d: -f1)
+tail -n +$((n + 1)) now >>all.jsonl
+```
+
+*lokt audit verify all.jsonl* fails if lines are missing. If the mount does not have the archive's last line, the script
+appends the whole log. So after you rotate the archive, the new one repeats some lines.
 
 ## The hash chain
 

@@ -1,0 +1,56 @@
+# Alerts for Prometheus. Copy this file, and list it under rule_files.
+# The section METRICS of lokt(5) says how to feed node_exporter.
+groups:
+  - name: lokt
+    rules:
+      - alert: LoktMetricsStale
+        expr: time() - node_textfile_mtime_seconds{file=~".*lokt[.]prom"} > 300
+        labels: {severity: critical}
+        annotations:
+          summary: The mount is gone or hangs, or its metrics are not copied; run lokt doctor.
+
+      - alert: LoktNotServing
+        expr: min by (instance) (lokt_log_writable or lokt_cluster_state{state="serving"}) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: This host grants no locks; run lokt doctor.
+
+      - alert: LoktDiskFull
+        expr: lokt_log_disk_full == 1
+        labels: {severity: warning}
+        annotations:
+          summary: The state directory's disk is full, and history is given up; free some space.
+
+      - alert: LoktSessionLost
+        expr: increase(lokt_cluster_sessions_lost_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: This host has lost its holds; check its jobs, and read the daemon's messages.
+
+      # These fire once for a cluster. The median leaves out hosts that are cut off.
+      - alert: LoktEtcdMemberDown
+        expr: quantile by (lokt_cluster) (0.5, lokt_etcd_members - lokt_etcd_members_healthy) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A member of etcd is down or has no leader; run lokt status --hosts.
+
+      - alert: LoktEtcdFilling
+        expr: max by (lokt_cluster) (lokt_etcd_used_bytes / lokt_etcd_quota_bytes) > 0.6
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Writes to files fail at 75 % of etcd's quota; compact etcd, or raise the quota.
+
+      - alert: LoktEtcdAlarm
+        expr: max by (lokt_cluster) (lokt_etcd_members_alarmed) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: etcd is full or corrupt, and commits nothing; run lokt doctor.
+
+      - alert: LoktCertificateExpires
+        expr: min by (lokt_cluster) (lokt_etcd_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of a host or a member of etcd expires within 14 days; renew it.
