@@ -11,7 +11,8 @@ Each host commits what its processes do to one log in etcd, and applies that log
 etcd. They trust each other, and a user must have the same number on all of them.
 
 A host has a _session_, which lasts while it reaches etcd. Open holds and locks on files end with the
-session. Leases, freezes and files do not.
+session. Leases, freezes and files do not. The three hosts with the oldest sessions are the _elders_.
+They answer new hosts and check the checkpoints, and the next oldest replaces one that is gone.
 
 *loktfs*(8) has the mount options, and *lokt*(5) the status and the metrics. *examples/cluster.sh*
 runs three hosts on one machine, for a first try.
@@ -126,8 +127,11 @@ mounts without the network or etcd, and grants locks when they are there. The op
 ## Joining and leaving
 
 Mount with an empty state directory, or with the one from any earlier time. It holds only the ids and
-this host's copy of the audit log, which has a gap after a long absence. A new host grants nothing
-until every other one has answered it or has lost its session.
+this host's copy of the audit log, which has a gap after a long absence.
+
+A new host cannot notice that etcd was restored, so it grants nothing until the elders have answered
+it. One dead elder delays it by 250 ms. If two have just died, or the only other host, it waits until
+their sessions end.
 
 To leave, unmount. If the daemon is stopped while locks are held, they end after *session_ttl*.
 
@@ -141,13 +145,25 @@ reboot.
 
 # SIZING
 
+*tests/bench --fleet* in Lokt's source measures real mounts and one member of etcd on one machine. The
+last column is computed from the two before it:
+
 [[ *hosts*
-:< *cost*
+:] *3*
+:] *30*
+:] *100*
+:] *300*
+:] *1,000*
 |  FIGURES-TO-COME
 :  -
+:  -
+:  -
+:  -
+:  -
 
-Every host applies every commit, and keeps all locks and files in memory. So more hosts do not raise
-the rate of grants. A hand-over of one lock takes one commit in etcd.
+An idle host writes to etcd three times in each *session_ttl*. A host with a waiting process also reads
+one key, at most twice a second. Every host applies every change, and keeps all locks and files in
+memory. So more hosts do not raise the rate of grants: a hand-over of one lock takes one commit.
 
 etcd's default quota of 2 GiB is enough for the default *max_space*. Files may take a tenth of the
 quota. If you change *--quota-backend-bytes*, give the hosts the same *etcd_quota=*.
@@ -255,8 +271,8 @@ Then start the members. Mounted hosts notice the restore and join again. All hol
 is granted for that long again. Leases, freezes and files are those of the backup, so stop the jobs that
 took a lease since. Tokens jump above all earlier ones.
 
-If no host is mounted, mount first the one that ran last, with its state directory. A new host cannot
-notice the restore, and one that was away may repeat tokens. If all state directories were restored
+If no host is mounted, mount first the one that ran last, with its state directory. A new host notices the
+restore only through the elders, and one that was away may repeat tokens. If all state directories were restored
 too, run *lokt export* and *lokt import* to make tokens jump.
 
 # MOVING FROM ONE HOST
@@ -306,8 +322,12 @@ its reasons to the system log.
 	fail, but all other storage must check the token.
 
 *One host fails every request with EIO, and says that its audit log differs.*
-	The minority leaves the cluster. Of two hosts, neither grants. Check the memory and the
-	version of that host, then mount it again.
+	The minority grants nothing, and leaves after some seconds. If several hosts differ, all grants
+	pause until a majority has voted. Of two hosts, neither grants. Check the memory and the version
+	of that host, then mount it again.
+
+*A new host grants nothing, and its state is waiting or joining.*
+	It waits for silent elders, see *Joining and leaving*. That ends within their *session_ttl*.
 
 *A host has crashed, and still holds a lock.*
 	Its locks are free after its *session_ttl*. Its leases stay until they expire or you run
