@@ -9,11 +9,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define ETCD_TERMS 4   /* comparisons, and changes, in one transaction */
+#define ETCD_TERMS 5   /* comparisons, and changes, in one transaction */
 #define ETCD_PAGE 1024 /* keys in one list, at most */
 
 enum etcd_kind {
-	ETCD_TXN,   /* makes all `changes` in one revision, if all `compares` hold */
+	ETCD_TXN, /* makes all `changes` in one revision and reads `key`, if any, if all `compares` hold */
 	ETCD_GET,   /* reads `key` at `revision`; 0: linearizable, at the newest */
 	ETCD_LEAST, /* reads the least value among the keys from `key` up to, but without, `end` */
 	ETCD_LIST, /* reads the first `limit` of those keys that were put at `revision` or later, in that order */
@@ -64,6 +64,9 @@ struct etcd_item {
 	int64_t changed;
 	const char *value;
 	size_t len;
+	int64_t version;
+	const char *key; /* without a NUL */
+	size_t key_len;
 };
 
 struct etcd_reply {

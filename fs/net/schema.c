@@ -10,7 +10,7 @@ enum { COMPARE_RESULT = 1, COMPARE_TARGET, COMPARE_KEY, COMPARE_VERSION };
 enum { COMPARE_CHANGED = 6, COMPARE_VALUE, COMPARE_END = 64 };
 enum { PUT_KEY = 1, PUT_VALUE };
 enum { DELETE_KEY = 1, DELETE_END };
-enum { OP_PUT = 2, OP_DELETE };
+enum { OP_RANGE = 1, OP_PUT, OP_DELETE };
 enum { TXN_COMPARE = 1, TXN_SUCCESS };
 enum { WATCH_CREATE = 1 };
 enum { CREATE_KEY = 1, CREATE_END, CREATE_REVISION, CREATE_FILTER = 5, CREATE_FRAGMENT = 8 };
@@ -21,6 +21,7 @@ enum { ORDER_ASCEND = 1, SORT_BY_CHANGED = 3, SORT_BY_VALUE, FILTER_DELETES = 1 
 enum { RESULT_GREATER = 1, RESULT_LESS, TARGET_CHANGED = 2, TARGET_VALUE };
 /* Fields of responses */
 enum { HEADER = 1, RANGE_KVS = 2, TXN_SUCCEEDED = 2, LOGIN_TOKEN = 2, EVENT_KV = 2 };
+enum { TXN_RESPONSES = 3 };
 enum { HEADER_CLUSTER = 1, HEADER_MEMBER, HEADER_REVISION };
 enum { KV_KEY = 1, KV_CHANGED = 3, KV_VERSION, KV_VALUE };
 enum { WATCH_CANCELLED = 4, WATCH_COMPACTED, WATCH_REASON, WATCH_EVENTS = 11 };
@@ -64,6 +65,15 @@ static void change_write(struct text *out, const struct etcd_change *change)
 	pb_wrap(out, TXN_SUCCESS, start);
 }
 
+static void read_write(struct text *out, const char *key)
+{
+	const size_t start = out->len;
+
+	pb_put_string(out, RANGE_KEY, key);
+	pb_wrap(out, OP_RANGE, start);
+	pb_wrap(out, TXN_SUCCESS, start);
+}
+
 static const char *sorted_write(
 	struct text *out, const struct etcd_call *call, unsigned sort_by, unsigned limit)
 {
@@ -84,6 +94,8 @@ const char *schema_call(struct text *out, const struct etcd_call *call)
 	case ETCD_TXN:
 		for (size_t i = 0; i < ETCD_TERMS && call->compares[i].key; i++)
 			compare_write(out, &call->compares[i]);
+		if (call->key)
+			read_write(out, call->key);
 		for (size_t i = 0; i < ETCD_TERMS && call->changes[i].key; i++)
 			change_write(out, &call->changes[i]);
 		return "/etcdserverpb.KV/Txn";
@@ -142,7 +154,10 @@ void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *rep
 {
 	reply->revision = (int64_t)pb_get(pb_get(message, HEADER).bytes, HEADER_REVISION).number;
 	if (kind == ETCD_TXN) {
+		const struct pb read = pb_get(pb_get(message, TXN_RESPONSES).bytes, OP_RANGE).bytes;
+
 		reply->succeeded = pb_get(message, TXN_SUCCEEDED).number;
+		kv_read(pb_get(read, RANGE_KVS).bytes, reply);
 	} else if (kind == ETCD_GET || kind == ETCD_LEAST) {
 		kv_read(pb_get(message, RANGE_KVS).bytes, reply);
 	} else if (kind == ETCD_STATUS) {
@@ -160,7 +175,8 @@ size_t schema_items(struct pb message, struct etcd_item items[ETCD_PAGE])
 	while (count < ETCD_PAGE && pb_next(&message, &field)) {
 		if (field.tag == RANGE_KVS) {
 			kv_read(field.bytes, &kv);
-			items[count++] = (struct etcd_item){kv.changed, kv.value, kv.len};
+			items[count++] = (struct etcd_item){
+				kv.changed, kv.value, kv.len, kv.version, kv.key, kv.key_len};
 		}
 	}
 	return count;

@@ -203,7 +203,7 @@ void net_call(struct host *host, const struct etcd_call *call)
 		"txn", "get", "least", "list", "watch", "compact", "status"};
 	const bool lost = net.hosts[host - hosts].cut > world.now || one_in(net.never);
 	struct watch *watch = &watches[host - hosts];
-	const char *key = call->key ? call->key : call->changes[0].key;
+	const char *key = call->changes[0].key ? call->changes[0].key : call->key;
 
 	must(call->member < MEMBERS, "etcd has no member %u", call->member);
 	tell("%s calls member %u: %s %s %lld%s", NAME(host), call->member, kinds[call->kind],

@@ -20,7 +20,7 @@ HEAD = """#include <stdlib.h>
 # fault: (rule, file, what is there, what takes its place, and so on for more places).
 # In the new text @ is the old one, and ON is true if the fault is awake.
 FAULTS = {
-    "no-heartbeat": (1, "commit.c", "own->card.ttl_ms * MS / BEATS", "@ * (ON ? 9 : 1)"),
+    "no-heartbeat": (1, "beat.c", "own->card.ttl_ms * MS / SIGNS", "@ * (ON ? 9 : 1)"),
     "deadline-from-reply": (1, "session.c", "session->report.sent_ns", "(ON ? session->heard_ns : @)"),
     "old-leader": (  # a reply without a commit extends the deadline
         1, "quota.c", "cluster->quota.since = 0;",

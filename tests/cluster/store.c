@@ -202,7 +202,10 @@ static struct etcd_reply txn_apply(const struct etcd_call *call)
 		judge_stored(&pointer.older);
 		judge_stored(&pointer.newer);
 	}
-	return (struct etcd_reply){.succeeded = true};
+	struct etcd_reply reply = call->key ? store_get(call->key) : (struct etcd_reply){0};
+
+	reply.succeeded = true;
+	return reply;
 }
 
 static struct etcd_reply least_find(const struct etcd_call *call)
@@ -236,7 +239,8 @@ static struct etcd_reply list_read(const struct etcd_call *call)
 	keys_each(key, call->key, call->end)
 	{
 		const struct etcd_reply next = key_read(key, store.revision);
-		const struct etcd_item item = {next.changed, next.value, next.len};
+		const struct etcd_item item = {
+			next.changed, next.value, next.len, next.version, next.key, next.key_len};
 
 		if (next.version && next.changed >= call->revision)
 			ARRAY_ADD(&items, item);

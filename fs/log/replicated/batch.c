@@ -46,10 +46,12 @@ void report_pack(struct pack *pack, struct report *report)
 /* The members that the first rules do not have. Zeros at the end are left out. */
 static void tail_pack(struct pack *pack, struct batch *batch)
 {
-	if (batch->asks || batch->waited_ms || pack_has_more(pack))
+	if (batch->asks || batch->waited_ms || batch->survey.len || pack_has_more(pack))
 		PACK_UP_TO(pack, batch->asks, 1);
-	if (batch->waited_ms || pack_has_more(pack))
+	if (batch->waited_ms || batch->survey.len || pack_has_more(pack))
 		PACK_UP_TO(pack, batch->waited_ms, UINT32_MAX);
+	if (batch->survey.len || pack_has_more(pack))
+		pack_bytes(pack, &batch->survey);
 }
 
 void batch_pack(struct pack *pack, struct batch *batch)
@@ -74,6 +76,7 @@ void batch_stamp(struct text *bytes, struct now now)
 {
 	struct pack pack = pack_reader((struct bytes){bytes->data, bytes->len});
 	struct batch batch = {0};
+	struct text tail = {0};
 
 	batch_pack(&pack, &batch);
 	const int64_t boot_ms = (int64_t)((now.boot_ns - batch.report.sent_ns) / 1000000);
@@ -83,8 +86,12 @@ void batch_stamp(struct text *bytes, struct now now)
 	if (pack.bad || waited_ms <= 0 || waited_ms > UINT32_MAX)
 		return;
 	batch.waited_ms = (uint32_t)waited_ms;
-	bytes->len = (size_t)(batch.proposals.data + batch.proposals.len - bytes->data);
-	tail_pack(&(struct pack){.out = bytes}, &batch);
+	tail_pack(&(struct pack){.out = &tail}, &batch);
+	if (!tail.failed) {
+		bytes->len = (size_t)(batch.proposals.data + batch.proposals.len - bytes->data);
+		text_add(bytes, tail.data, tail.len);
+	}
+	text_finish(&tail);
 }
 
 /* The parts of an event. */

@@ -27,7 +27,11 @@ void clocks_read(struct cluster *cluster)
 	if (boot_ns <= wall_ns + JUMP_NS)
 		return;
 	membership->lead_ns -= (int64_t)(boot_ns - wall_ns);
-	sessions_each(session, cluster->machine) session->heard_ns += boot_ns - wall_ns;
+	sessions_each(session, cluster->machine)
+	{
+		session->heard_ns += boot_ns - wall_ns;
+		session->beat.seen_ns += boot_ns - wall_ns;
+	}
 }
 
 bool is_due(struct cluster *cluster, uint64_t when_ns)
@@ -68,7 +72,7 @@ bool errand_is_due(struct cluster *cluster, const struct errand *errand)
 void errand_send(
 	struct cluster *cluster, struct errand *errand, struct etcd_call *call, size_t size)
 {
-	const bool blocks = errand == &cluster->flight.errand ||
+	const bool blocks = errand == &cluster->flight.errand || errand == &cluster->beat.errand ||
 		(errand == &cluster->watch.probe && cluster->own.probes) ||
 		(errand == &cluster->load.errand && errand->tries);
 
@@ -188,6 +192,10 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		cut_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->quota.errand, reply))
 		quota_receive(cluster, reply);
+	else if (errand_ends(cluster, &cluster->beat.errand, reply))
+		beat_receive(cluster, reply);
+	else if (errand_ends(cluster, &cluster->survey.errand, reply))
+		survey_receive(cluster, reply);
 	else
 		errand_ends(cluster, &cluster->flight.errand, reply);
 	if (reply->result == ETCD_TOO_LARGE && reply->id == cluster->flight.errand.id)

@@ -6,7 +6,6 @@
 #include "core/state/node.h"
 #include "replica.h"
 
-#define BEATS 3 /* heartbeats in one TTL */
 #define STUCK_CALLS 10
 #define RANK_NS (20 * MS)   /* each host leaves a deadline to the one before it for so long */
 #define REPORT_NS (20 * MS) /* between two batches that only report on doomed files */
@@ -21,21 +20,23 @@ void commit_drop(struct cluster *cluster)
 {
 	cluster->flight.bytes.len = 0;
 	cluster->flight.errand.id = 0;
+	beat_drop(cluster);
 }
 
 /* A host that was paused has made few calls, and does not know yet. */
 bool commit_is_stuck(const struct cluster *cluster)
 {
 	return cluster->own.stuck_calls >= STUCK_CALLS &&
-		(cluster->flight.bytes.len || cluster->own.probes ||
-			cluster->load.step != LOAD_NONE) &&
+		(cluster->flight.bytes.len || cluster->beat.step != BEAT_NONE ||
+			cluster->own.probes || cluster->load.step != LOAD_NONE) &&
 		cluster->now.boot_ns >= deadline_after(cluster->own.stuck_ns, CLUSTER_PATIENCE_MS);
 }
 
-static void session_key(const struct cluster *cluster, struct session_id id, char key[KEY_ROOM])
+void session_key(
+	const struct cluster *cluster, const char *folder, struct session_id id, char key[KEY_ROOM])
 {
-	snprintf(key, KEY_ROOM, "lokt/%s/sessions/%016" PRIx64 ".%010" PRIu32, cluster->config.name,
-		id.mount, id.ordinal);
+	snprintf(key, KEY_ROOM, "lokt/%s/%s/%016" PRIx64 ".%010" PRIu32, cluster->config.name,
+		folder, id.mount, id.ordinal);
 }
 
 static struct batch batch_of(const struct cluster *cluster, enum batch_kind kind)
@@ -74,27 +75,58 @@ static void pins_write(const struct machine *machine, struct text *pins)
 	}
 }
 
+bool pins_have_changed(struct cluster *cluster, const struct session *own)
+{
+	struct text *pins = &cluster->tickets.scratch;
+
+	pins->len = 0;
+	pins->failed = false;
+	pins_write(cluster->machine, pins);
+	return pins->failed || pins->len != own->pins.len ||
+		(pins->len && memcmp(pins->data, own->pins.data, pins->len) != 0);
+}
+
 /* Makes the next batch. */
 static void flight_begin(struct cluster *cluster, enum batch_kind kind, uint64_t slot)
 {
 	struct text *bytes = &cluster->flight.bytes, *pins = &cluster->tickets.scratch;
 	struct batch batch = batch_of(cluster, kind);
+	struct text survey = {0};
 
 	pins->len = 0;
 	pins->failed = bytes->failed = false;
 	pins_write(cluster->machine, pins);
 	batch.pins = (struct bytes){pins->data, pins->len};
+	if (kind == BATCH_EVENTS)
+		survey_write(cluster, &survey);
+	batch.survey = (struct bytes){survey.data, survey.failed ? 0 : survey.len};
 	cluster->flight.slot = slot;
 	if (pins->failed || !flight_load(cluster, &batch.proposals) ||
-		!text_reserve(bytes, 2 * sizeof(batch) + pins->len + batch.proposals.len)) {
+		!text_reserve(bytes,
+			2 * sizeof(batch) + pins->len + batch.survey.len + batch.proposals.len)) {
+		text_finish(&survey);
 		is_due(cluster, cluster->now.boot_ns + MS);
 		return;
 	}
 	batch_pack(&(struct pack){.out = bytes}, &batch);
+	text_finish(&survey);
+	beat_drop(cluster);
+	cluster->beat.allowed = own_rules(cluster) > 1;
 	cluster->flight.kind = kind;
 	cluster->flight.sent_ns = cluster->now.boot_ns;
 	cluster->own.urged_ns = NEVER;
 	errand_begin(cluster, &cluster->flight.errand, 0);
+}
+
+/* Deletes the beat of a session. With a join it is those of its mount's earlier sessions. */
+static struct etcd_change beat_delete(
+	const struct cluster *cluster, struct session_id id, char keys[2][KEY_ROOM])
+{
+	const bool joins = cluster->flight.kind == BATCH_JOIN;
+
+	session_key(cluster, BEATS, (struct session_id){id.mount, joins ? 0 : id.ordinal}, keys[0]);
+	session_key(cluster, BEATS, id, keys[1]);
+	return (struct etcd_change){.key = keys[0], .end = joins ? keys[1] : NULL};
 }
 
 /* The version of the session's key makes a batch land once, in order, and only while its session lives. */
@@ -103,27 +135,28 @@ static void flight_send(struct cluster *cluster)
 	const struct session_id id = {cluster->membership->mount, cluster->membership->ordinal};
 	struct text *bytes = &cluster->flight.bytes;
 	struct etcd_call call = txn_guarded(cluster);
-	char key[KEY_ROOM], first[KEY_ROOM];
+	char key[KEY_ROOM], first[KEY_ROOM], beats[2][KEY_ROOM];
 	struct entry_room room;
 
 	if (own_rules(cluster) > 1)
 		batch_stamp(bytes, cluster->now);
-	session_key(cluster, id, key);
+	session_key(cluster, SESSIONS, id, key);
 	call.compares[2] =
 		(struct etcd_compare){key, ETCD_VERSION_IS, (int64_t)cluster->flight.slot};
 	call.changes[0] =
 		(struct etcd_change){key, cluster->flight.kind == BATCH_LEAVE ? NULL : ""};
 	if (cluster->flight.kind == BATCH_JOIN) {
-		session_key(cluster, (struct session_id){id.mount, 0}, first);
+		session_key(cluster, SESSIONS, (struct session_id){id.mount, 0}, first);
 		call.changes[1] = (struct etcd_change){.key = first, .end = key};
 	}
+	if (own_rules(cluster) > 1)
+		call.changes[call.changes[1].key ? 2 : 1] = beat_delete(cluster, id, beats);
 	txn_append(cluster, &call, cluster->flight.kind, (struct bytes){bytes->data, bytes->len},
 		&room);
 	errand_send(cluster, &cluster->flight.errand, &call, bytes->len);
 }
 
-/* Returns how long this host leaves a deadline to the hosts that joined before it. */
-static uint64_t rank_ns(
+uint64_t rank_ns(
 	const struct cluster *cluster, const struct session *own, const struct session *without)
 {
 	uint64_t delay_ns = 0;
@@ -133,6 +166,17 @@ static uint64_t rank_ns(
 	return delay_ns;
 }
 
+/* As rank_ns(), but a host that stands in does not wait for all the silent ones. */
+static uint64_t turn_ns(
+	const struct cluster *cluster, const struct session *own, const struct session *without)
+{
+	const uint64_t delay_ns = rank_ns(cluster, own, without);
+
+	return delay_ns > ELDERS * RANK_NS && own_rules(cluster) > 1 && own_presides(cluster, own)
+		? ELDERS * RANK_NS
+		: delay_ns;
+}
+
 /* Returns true if a deadline in the cluster's time has come, and no earlier host has logged it. */
 static bool deadline_is_due(struct cluster *cluster, const struct session *own, uint64_t time_ns)
 {
@@ -140,15 +184,15 @@ static bool deadline_is_due(struct cluster *cluster, const struct session *own, 
 
 	return time_ns != NEVER &&
 		is_due(cluster,
-			(local_ns > 0 ? (uint64_t)local_ns : 0) + rank_ns(cluster, own, NULL));
+			(local_ns > 0 ? (uint64_t)local_ns : 0) + turn_ns(cluster, own, NULL));
 }
 
-/* Returns true if a file was doomed after this host's last report. */
+/* Returns true if a file was doomed after this host's last report. Where some hosts report by their beats, haste is no use. */
 static bool owes_report(const struct machine *machine, const struct session *own)
 {
 	for (size_t i = ARRAY_COUNT(&machine->doomed, struct node *); i-- > 0;)
 		if ((*ARRAY_AT(&machine->doomed, struct node *, i))->doomed > own->report.settled)
-			return true;
+			return sessions_are_elders(machine);
 	return false;
 }
 
@@ -165,7 +209,6 @@ static bool batch_is_due(struct cluster *cluster, const struct session *own)
 		is_due(cluster, cluster->tickets.due_ns))
 		return true;
 	return is_due(cluster, cluster->own.urged_ns) ||
-		is_due(cluster, sent_ns + own->card.ttl_ms * MS / BEATS) ||
 		(cluster->tickets.waiting && machine_is_old(machine) &&
 			is_due(cluster, sent_ns + WAITING_NS)) ||
 		(owes_report(machine, own) && is_due(cluster, sent_ns + REPORT_NS)) ||
@@ -174,20 +217,26 @@ static bool batch_is_due(struct cluster *cluster, const struct session *own)
 		deadline_is_due(cluster, own, engine_deadline(machine->engine));
 }
 
-/* The comparison fails if the silent host has committed a batch that this host has not seen yet. */
+/* The comparison fails if the silent host has committed a batch or a beat that this host has not seen yet. */
 static void gone_send(struct cluster *cluster, const struct session *silent)
 {
 	struct etcd_call call = txn_guarded(cluster);
 	struct batch batch = batch_of(cluster, BATCH_GONE);
 	struct text bytes = {0};
 	struct entry_room room;
-	char key[KEY_ROOM];
+	char key[KEY_ROOM], beat[KEY_ROOM];
 
 	batch.gone = silent->id;
 	batch_pack(&(struct pack){.out = &bytes}, &batch);
-	session_key(cluster, silent->id, key);
+	session_key(cluster, SESSIONS, silent->id, key);
+	session_key(cluster, BEATS, silent->id, beat);
 	call.compares[2] = (struct etcd_compare){key, ETCD_VERSION_IS, (int64_t)silent->slot};
 	call.changes[0] = (struct etcd_change){key};
+	if (own_rules(cluster) > 1) {
+		call.compares[3] =
+			(struct etcd_compare){beat, ETCD_VERSION_IS, session_beat(silent).version};
+		call.changes[1] = (struct etcd_change){beat};
+	}
 	if (!bytes.failed) {
 		txn_append(
 			cluster, &call, BATCH_GONE, (struct bytes){bytes.data, bytes.len}, &room);
@@ -200,18 +249,32 @@ static void gone_run(struct cluster *cluster, const struct session *own)
 {
 	sessions_each(session, cluster->machine)
 	{
-		const uint64_t end_ns = session->heard_ns + session->card.ttl_ms * MS;
+		const uint64_t end_ns = session_beat(session).seen_ns + session->card.ttl_ms * MS;
 
 		if (session == own || !is_due(cluster, end_ns) ||
-			!is_due(cluster, end_ns + rank_ns(cluster, own, session)))
+			!is_due(cluster, end_ns + turn_ns(cluster, own, session)))
 			continue;
-		if (!cluster->own.gone.id)
+		if (!cluster->own.gone.id || cluster->own.silent != session->number)
 			errand_begin(cluster, &cluster->own.gone, 0);
+		cluster->own.silent = session->number;
 		if (errand_is_due(cluster, &cluster->own.gone))
 			gone_send(cluster, session);
 		return;
 	}
 	cluster->own.gone.id = 0;
+}
+
+/* No session is ended during a read, which may show its beat. */
+static void others_run(struct cluster *cluster, const struct session *own)
+{
+	if (!own_presides(cluster, own)) {
+		cluster->own.gone.id = cluster->survey.errand.id = 0;
+		cluster->survey.untold = false;
+		return;
+	}
+	survey_run(cluster, own);
+	if (!cluster->survey.errand.id)
+		gone_run(cluster, own);
 }
 
 /* A join that lands late would begin a session with little time left, so another one replaces it. */
@@ -253,13 +316,18 @@ void commit_run(struct cluster *cluster)
 	const bool idle = cluster->flight.bytes.len == 0;
 
 	if (idle && cluster->own.phase != PHASE_JOINING) {
-		cluster->own.stuck_calls = 0;
+		if (cluster->beat.step == BEAT_NONE)
+			cluster->own.stuck_calls = 0;
 		flight_settle(cluster, own);
 	}
+	if (idle && cluster->own.phase != PHASE_JOINING)
+		beat_run(cluster, own);
+	if (cluster->load.step != LOAD_NONE)
+		return;
 	if (cluster->own.phase == PHASE_JOINING) {
 		join_run(cluster);
 	} else {
-		gone_run(cluster, own);
+		others_run(cluster, own);
 		if (idle && cluster->leaving && may_leave(cluster, own))
 			leave_run(cluster, own);
 		else if (idle && batch_is_due(cluster, own))

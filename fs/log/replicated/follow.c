@@ -12,6 +12,7 @@
 #define SILENT_NS (100 * MS) /* until a probe */
 #define SLOW_NS (50 * MS)    /* a watch may be so much slower than a probe */
 #define START_NS (300 * MS)  /* or so much at its start: etcd serves old revisions every 100 ms */
+#define DRIFT 10             /* two clocks differ by at most this part of the time */
 #define LINES_BYTES (1 << 20)
 
 struct machine *followed(const struct cluster *cluster)
@@ -111,6 +112,20 @@ static void lead_limit(struct cluster *cluster)
 		membership->lead_ns = most_ns;
 }
 
+/* A host that lives on beats does not set the cluster's time, so a fast clock would run away from it. A batch that was
+ * long on its way takes no more of the lead than drift explains. */
+static void lead_trim(struct cluster *cluster)
+{
+	const struct session *own = own_session(cluster);
+	const int64_t drift_ns =
+		(int64_t)(cluster->now.boot_ns - cluster->watch.applied_ns) / DRIFT;
+	const int64_t over_ns = cluster->membership->lead_ns -
+		(int64_t)(cluster->machine->now.mono_ns + AHEAD_NS / 2 - cluster->now.boot_ns);
+
+	if (over_ns > 0 && own && !session_is_elder(cluster->machine, own))
+		cluster->membership->lead_ns -= over_ns < drift_ns ? over_ns : drift_ns;
+}
+
 void follow_remember(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;
@@ -148,6 +163,9 @@ static void batch_note(struct cluster *cluster, struct session *sender, const st
 {
 	if (sender && batch->kind != BATCH_GONE)
 		sender->heard_ns = cluster->now.boot_ns;
+	if (sender && batch->kind == BATCH_EVENTS)
+		lead_trim(cluster);
+	survey_note(cluster, batch);
 	if (batch->kind == BATCH_JOIN)
 		greeting_answer(cluster, batch);
 	follow_remember(cluster);
@@ -287,7 +305,8 @@ void follow_run(struct cluster *cluster)
 {
 	const struct machine *machine = followed(cluster);
 	const bool expects = cluster->load.step == LOAD_REPLAY || cluster->flight.bytes.len ||
-		cluster->own.gone.id || cluster->own.probes || !list_empty(&cluster->catch_ups);
+		cluster->own.gone.id || cluster->beat.step == BEAT_LANDED || cluster->own.probes ||
+		!list_empty(&cluster->catch_ups);
 
 	if (!machine)
 		return;

@@ -26,6 +26,8 @@ void load_begin(struct cluster *cluster, uint64_t delay_ns)
 	cluster->load.target = NEVER;
 	cluster->load.same_batch = cluster->load.other_batch = cluster->load.other_line = false;
 	cluster->watch.id = cluster->watch.probe.id = 0;
+	cluster->survey.errand.id = 0;
+	beat_drop(cluster);
 	bridge_drop(cluster);
 	checkpoint_drop(cluster);
 	step_begin(cluster, LOAD_CHARTER, delay_ns);
@@ -290,10 +292,12 @@ static void load_finish(struct cluster *cluster)
 	{
 		const struct session *known = session_find(cluster->machine, session->id);
 
-		session->heard_ns = known && known->slot == session->slot &&
-				cluster->load.same_batch && !cluster->machine->starved
-			? known->heard_ns
-			: cluster->now.boot_ns;
+		session->heard_ns = cluster->now.boot_ns;
+		if (known && known->slot == session->slot && cluster->load.same_batch &&
+			!cluster->machine->starved) {
+			session->heard_ns = known->heard_ns;
+			session->beat = known->beat;
+		}
 	}
 	/* The batches since the checkpoint are no new events. */
 	engine_inherit_counters(machine->engine, cluster->machine->engine);

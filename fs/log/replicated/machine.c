@@ -348,6 +348,8 @@ static void batch_apply(struct machine *machine, struct session *sender, const s
 		pack_bytes(&proposals, &bytes);
 		proposal_apply(machine, sender->number, bytes);
 	}
+	if (sender)
+		tree_survey(machine, batch);
 	if (gone)
 		session_end(machine, gone, "silent");
 	if (sender && batch->kind == BATCH_LEAVE)

@@ -27,6 +27,22 @@ struct outcome {
 		value; /* the token of a grant, the number of a file, or the id of a renewed or broken hold */
 };
 
+/* A session's beat, as a host has read it. See survey.c. */
+struct beat {
+	uint64_t slot;             /* session::slot then; the next batch outdates all this */
+	int64_t version;           /* of its key; 0: there is none */
+	uint64_t seen_ns;          /* since when this host knows that version */
+	uint64_t read;             /* the number of the last read that found it */
+	uint64_t settled, applied; /* as in a report */
+};
+
+/* The last survey in the log, as far as it is about one session. Only the status uses it. */
+struct told {
+	uint64_t at_ns;      /* when this host applied it; 0: the session has committed since */
+	uint64_t overdue_ms; /* since its last sign of life; 0: that was recent */
+	uint64_t applied;    /* as in a report, if it is overdue */
+};
+
 /* A session stays in the table after its end, as long as a lease, a freeze or a file has its number. */
 struct session {
 	struct session_id id;
@@ -49,6 +65,8 @@ struct session {
 
 	/* This host's own notes. They are not saved and decide nothing here. */
 	uint64_t heard_ns; /* when it applied that last batch */
+	struct beat beat;
+	struct told told;
 	uint64_t agrees,
 		differs; /* the last count at which the chains were the same, and the first at which they were not */
 };
@@ -163,6 +181,9 @@ bool session_is_superseded(const struct machine *machine, const struct session *
  * have something to commit. Under the first rules each live session is an elder. */
 bool session_is_elder(const struct machine *machine, const struct session *session);
 
+/* Returns true if there are too few sessions for any to need a beat, or the first rules are in force. */
+bool sessions_are_elders(const struct machine *machine);
+
 /* Applies a BATCH_JOIN. Returns the new session, or NULL if the batch is out of date. */
 struct session *session_begin(struct machine *machine, const struct batch *batch);
 
@@ -220,6 +241,9 @@ void tree_reboot(struct machine *machine, const struct session *joiner);
 
 /* Undoes that for the files of one boot. */
 void tree_spare(struct machine *machine, const struct host_card *card);
+
+/* Takes in from a batch's survey how far the hosts have come that have not committed since. */
+void tree_survey(struct machine *machine, const struct batch *batch);
 
 /* Removes the doomed files that no host has open. */
 void tree_sweep(struct machine *machine);

@@ -6,4 +6,5 @@ replicated_sources = files(
   'snapshot.c', 'tree.c', 'view.c',
 )
 replicated_sources += files('boots.c', 'cut.c', 'segment.c', 'series.c', 'trace.c', 'wall.c')
+replicated_sources += files('beat.c', 'survey.c')
 replicated_lib = static_library('replicated', replicated_sources, dependencies: core)

@@ -13,6 +13,15 @@
 #define WAITING_NS (500 * MS) /* a waiter's host checks a watch that is silent for so long */
 #define CHAINS 1024           /* batches after which this host's chain is kept, to compare */
 
+#define SIGNS 3     /* heartbeats or beats in one TTL */
+#define BEAT_LEN 33 /* bytes of a beat: report::settled and report::applied, in hex digits */
+/* A beat moves the deadline by a multiple of this. So the deadline still shows a new server which batch was the last. */
+#define BEAT_STEP_NS 999983
+
+/* The folders of the two keys of a session. */
+#define SESSIONS "sessions"
+#define BEATS "beats"
+
 /* A call that is repeated at one member after another until it has a reply. */
 struct errand {
 	uint64_t id; /* 0: there is none */
@@ -84,6 +93,7 @@ struct cluster {
 		uint64_t greeting_ns; /* since when it waits for the others */
 		uint64_t urged_ns;    /* when to send a batch, even an empty one; NEVER */
 		struct errand gone;
+		uint32_t silent;      /* the number of the session which that errand ends */
 		uint64_t stuck_ns;    /* since when it has tried in vain to commit or to load */
 		unsigned stuck_calls; /* since then; 0: it is not stuck */
 		bool newcomer;        /* it cannot tell by itself whether etcd was restored */
@@ -104,6 +114,26 @@ struct cluster {
 			refused_ns; /* `sent_ns` of a batch for this slot that etcd found too large; 0 */
 		bool silent;        /* some of those proposals have no request */
 	} flight;
+
+	/* The one beat that is on its way. There is none while a batch is. */
+	struct {
+		enum { BEAT_NONE, BEAT_SENT, BEAT_LANDED } step;
+		struct errand errand;
+		uint64_t sent_ns;
+		char value[BEAT_LEN + 1];
+		struct log_end end; /* when it landed */
+		bool allowed; /* the last batch came after the rules rose, so whoever ends the session looks for a beat */
+	} beat;
+
+	/* The last read of the others' beats. */
+	struct {
+		struct errand errand;
+		uint64_t reads; /* so far */
+		uint64_t count; /* machine::count when it began */
+		uint64_t began_ns, ended_ns;
+		int64_t next; /* the revision at which its next page begins */
+		bool untold;  /* the next batch has a survey */
+	} survey;
 
 	struct {
 		struct tree by_number; /* of struct ticket: all with a request */
@@ -293,10 +323,21 @@ void greeting_answer(struct cluster *cluster, const struct batch *join);
 
 /* commit.c */
 
+/* Writes the key of a session in the folder SESSIONS or BEATS. */
+void session_key(const struct cluster *cluster, const char *folder, struct session_id id,
+	char key[KEY_ROOM]);
+
+/* Returns how long this host leaves a task to the hosts that joined before it, other than `without`. */
+uint64_t rank_ns(
+	const struct cluster *cluster, const struct session *own, const struct session *without);
+
+/* Returns true if this host has other doomed files open than its last batch says, or has no memory to tell. */
+bool pins_have_changed(struct cluster *cluster, const struct session *own);
+
 /* Makes sure that a batch is sent within `delay_ns`. */
 void commit_urge(struct cluster *cluster, uint64_t delay_ns);
 
-/* Forgets the batch that is on its way. */
+/* Forgets the batch or the beat that is on its way. */
 void commit_drop(struct cluster *cluster);
 
 /* Sends and repeats batches, and ends the sessions of silent hosts. */
@@ -304,6 +345,37 @@ void commit_run(struct cluster *cluster);
 
 /* Returns true if this host has tried in vain to commit for as long as a request would wait. */
 bool commit_is_stuck(const struct cluster *cluster);
+
+/* beat.c */
+
+/* Returns the time from which no older session has committed for half of its TTL. It is 0 for the oldest. */
+uint64_t elders_silent_ns(const struct cluster *cluster, const struct session *own);
+
+/* Returns true if this host is an elder, or stands in for them because all older hosts are silent. Such a host has its
+ * heartbeats in the log, reads the beats, and ends the sessions of silent hosts. */
+bool own_presides(const struct cluster *cluster, const struct session *own);
+
+/* Keeps the session alive while no batch is on its way: sends a beat, or urges a batch. It may begin a load. */
+void beat_run(struct cluster *cluster, const struct session *own);
+
+/* Take the reply to the beat, and forget the beat. */
+void beat_receive(struct cluster *cluster, const struct etcd_reply *reply);
+void beat_drop(struct cluster *cluster);
+
+/* survey.c */
+
+/* Returns a session's last sign of life that this host knows. With `version` 0 that is its last batch. */
+struct beat session_beat(const struct session *session);
+
+/* Writes batch::survey, if this host has one to tell. */
+void survey_write(struct cluster *cluster, struct text *out);
+
+/* Keeps the survey of a batch for the status. */
+void survey_note(struct cluster *cluster, const struct batch *batch);
+
+/* Take a page of beats, and read them when that is due. */
+void survey_receive(struct cluster *cluster, const struct etcd_reply *reply);
+void survey_run(struct cluster *cluster, const struct session *own);
 
 /* flight.c */
 

@@ -29,6 +29,12 @@ static bool sessions_went_back(const struct machine *known, const struct machine
 	return false;
 }
 
+/* Returns true if the deadline comes from a later batch than the session's last one, and not from a beat after that one. */
+static bool is_before_deadline(const struct session *own, uint64_t deadline_ns)
+{
+	return own_deadline(own) < deadline_ns && (deadline_ns - own_deadline(own)) % BEAT_STEP_NS;
+}
+
 bool history_is_lost(const struct cluster *cluster, const struct machine *loaded, bool lines_lost)
 {
 	const struct membership *membership = cluster->membership;
@@ -40,7 +46,7 @@ bool history_is_lost(const struct cluster *cluster, const struct machine *loaded
 	if (cluster->load.same_batch)
 		return false;
 	return cluster->load.other_batch || loaded->count < membership->count ||
-		(own && own_deadline(own) < membership->deadline_ns) ||
+		(own && is_before_deadline(own, membership->deadline_ns)) ||
 		(lines_lost && !membership->lasting.disowned) ||
 		sessions_went_back(cluster->machine, loaded) || last_token(loaded) < token;
 }

@@ -85,12 +85,31 @@ bool session_is_elder(const struct machine *machine, const struct session *sessi
 	return false;
 }
 
-/* A live host commits within its TTL, so its time cannot have advanced by more. A host that joins does not know the time.
- * Returns the time that the batch counts as sent at. */
+bool sessions_are_elders(const struct machine *machine)
+{
+	unsigned count = 0;
+
+	sessions_each(session, machine) if (++count > ELDERS) return machine_is_old(machine);
+	return true;
+}
+
+/* Returns the latest time that a session can have. An elder commits within its TTL, so its time cannot have advanced by more.
+ * A session that has lived on beats is bounded by the log's time, which the elders keep moving. */
+static uint64_t time_most(const struct machine *machine, const struct session *session)
+{
+	const uint64_t ttl_ns = session->card.ttl_ms * MS;
+	const uint64_t eldest_ns = session_after(machine, NULL)->card.ttl_ms * MS;
+
+	if (machine_is_old(machine))
+		return session->last_ns + ttl_ns;
+	return machine->now.mono_ns + (ttl_ns > eldest_ns ? ttl_ns : eldest_ns);
+}
+
+/* A host that joins does not know the time. Returns the time that the batch counts as sent at. */
 static uint64_t time_advance(
 	struct machine *machine, const struct session *session, const struct batch *batch)
 {
-	const uint64_t most_ns = session->last_ns + session->card.ttl_ms * MS;
+	const uint64_t most_ns = time_most(machine, session);
 	struct now *now = &machine->now;
 	uint64_t time_ns = batch->kind == BATCH_JOIN
 		? now->mono_ns
@@ -125,6 +144,7 @@ static void report_take(struct machine *machine, struct session *session, const 
 	session->slot++;
 	session->report = batch->report;
 	session->last = machine->count;
+	session->told = (struct told){0};
 	session->last_ns = machine->now.mono_ns;
 	session->pins.len = 0;
 	if (batch->pins.len)

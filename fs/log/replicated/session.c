@@ -169,7 +169,8 @@ void own_update(struct cluster *cluster)
 		cluster->own.inherited = session->last;
 	}
 	cluster->own.number = session->number;
-	membership->deadline_ns = own_deadline(session);
+	if (membership->deadline_ns < own_deadline(session)) /* else a beat has moved it */
+		membership->deadline_ns = own_deadline(session);
 }
 
 static void serving_begin(struct cluster *cluster)

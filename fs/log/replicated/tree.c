@@ -207,6 +207,18 @@ static void node_end(struct machine *machine, const struct node *node)
 	change_step(machine, &nobody, RECORD_FORGET, &(struct change){.node = node->number});
 }
 
+/* A host sends a beat only while its pins are those of its last batch. */
+void tree_survey(struct machine *machine, const struct batch *batch)
+{
+	struct pack survey = pack_reader(batch->survey);
+	const uint64_t settled = pack_number(&survey, 0, batch->report.applied);
+
+	if (!settled || machine_is_old(machine))
+		return;
+	sessions_each(session, machine) if (session->last <= batch->report.applied &&
+		session->report.settled < settled) session->report.settled = settled;
+}
+
 /* Goes from the last to the first, so that a folder comes after its contents. */
 void tree_sweep(struct machine *machine)
 {

@@ -78,7 +78,8 @@ enum cluster_state cluster_state(const struct cluster *cluster)
 	if (cluster->own.disputed)
 		return CLUSTER_DISPUTED;
 	if (cluster->load.step != LOAD_NONE ||
-		(cluster->flight.bytes.len && now_ns > cluster->flight.sent_ns + STALL_NS))
+		(cluster->flight.bytes.len && now_ns > cluster->flight.sent_ns + STALL_NS) ||
+		(cluster->beat.step != BEAT_NONE && now_ns > cluster->beat.sent_ns + STALL_NS))
 		return CLUSTER_STALLED;
 	return phase == PHASE_SERVING ? CLUSTER_SERVING : CLUSTER_WAITING;
 }
@@ -108,18 +109,34 @@ const char *host_state_word(enum host_state state)
 	return words[state];
 }
 
-static bool is_silent(const struct session *session, struct now now)
+/* Returns the time since a host's last batch, or since its last beat as the last survey tells it. */
+static uint64_t silence_ms(
+	const struct cluster *cluster, const struct session *session, struct now now)
 {
-	return ms_between(session->last_ns, now.mono_ns) > session->card.ttl_ms / 2;
+	const uint64_t now_ns = cluster->ops.now(cluster->ops.context).boot_ns;
+	const struct told *told = &session->told;
+
+	if (session->ended || sessions_are_elders(cluster->machine))
+		return ms_between(session->last_ns, now.mono_ns);
+	return told->at_ns ? told->overdue_ms + ms_between(told->at_ns, now_ns)
+			   : ms_between(session->heard_ns, now_ns);
 }
 
-static enum host_state host_state(const struct session *session, struct now now)
+static bool is_silent(const struct cluster *cluster, const struct session *session, struct now now)
+{
+	return session->told.overdue_ms ||
+		(silence_ms(cluster, session, now) > session->card.ttl_ms / 2 &&
+			session_is_elder(cluster->machine, session));
+}
+
+static enum host_state host_state(
+	const struct cluster *cluster, const struct session *session, struct now now)
 {
 	if (session->ended)
 		return HOST_GONE;
 	if (session->differs)
 		return HOST_DIFFERS;
-	return is_silent(session, now) ? HOST_SILENT : HOST_LIVE;
+	return is_silent(cluster, session, now) ? HOST_SILENT : HOST_LIVE;
 }
 
 struct cluster_figures cluster_figures(const struct cluster *cluster)
@@ -139,7 +156,7 @@ struct cluster_figures cluster_figures(const struct cluster *cluster)
 		.sessions_lost = cluster->own.losses,
 		.repeats = cluster->repeats};
 
-	sessions_each(session, cluster->machine) figures.hosts[host_state(session, now)]++;
+	sessions_each(session, cluster->machine) figures.hosts[host_state(cluster, session, now)]++;
 	return figures;
 }
 
@@ -149,8 +166,10 @@ static void host_write(
 	const struct cluster *cluster, const struct session *session, struct text *text)
 {
 	const struct now now = cluster_time(cluster);
-	const uint64_t silent_ms = ms_between(session->last_ns, now.mono_ns);
-	const bool silent = is_silent(session, now);
+	const uint64_t silent_ms = silence_ms(cluster, session, now);
+	const uint64_t applied =
+		session->told.applied ? session->told.applied : session->report.applied;
+	const bool silent = is_silent(cluster, session, now);
 	const uint64_t seen =
 		session->ended || silent ? cluster->machine->count : session->last - 1;
 
@@ -158,12 +177,11 @@ static void host_write(
 	text_put(text, "{");
 	text_key_string(text, "name", session->card.name);
 	text_key_u64(text, "id", session->number);
-	text_key_string(text, "state", host_state_word(host_state(session, now)));
+	text_key_string(text, "state", host_state_word(host_state(cluster, session, now)));
 	text_put(text,
 		session->id.mount == cluster->membership->mount ? ",\"self\":true"
 								: ",\"self\":false");
-	text_key_u64(text, "behind",
-		seen > session->report.applied ? seen - session->report.applied : 0);
+	text_key_u64(text, "behind", seen > applied ? seen - applied : 0);
 	text_key_u64(text, "seq", session->report.seq);
 	text_key_u64(text, "silent_ms", silent_ms);
 	text_key_u64(text, "ttl_ms", session->card.ttl_ms);
