@@ -699,7 +699,7 @@ These describe one host. Their counters can be summed over hosts.
 	1 for the host's *state* as in *status.json*, and 0 for the other states.
 
 *lokt_cluster_lag_seconds*
-	How old this host's state may be. In an idle cluster that reaches a third of *session_ttl*.
+	How old this host's state may be. In an idle cluster it may reach a third of *session_ttl*.
 
 *lokt_cluster_deadline_seconds*, *lokt_cluster_session_ttl_seconds*
 	How long this host's holds last if it is cut off now, and its *session_ttl*.

@@ -16,7 +16,7 @@ series() {
 	sed -n 's/^\(lokt_.*\) .*/\1/p' "$1" | sort
 }
 
-etcd_start 1
+etcd_start 1 --quota-backend-bytes=8000000
 host_start a session_ttl=1m
 awaited a etcd_used_bytes '[1-9][0-9]*'
 awaited a etcd_members_healthy 1
@@ -75,9 +75,13 @@ lokt_stop
 refute "the line without a mount" sh -c "$line"
 check "it leaves the last copy" cmp kept "$folder/lokt.prom"
 
-# An outage.
+# An outage, after which etcd comes back from a backup.
 host_start c session_ttl=2s
-lost=$(metric c cluster_sessions_lost_total)
+etcd_pause 0
+cp -r --sparse=always etcd.0 backup
+etcd_resume 0
+wait_until 30 cat c/locks/y >/dev/null || fail "c grants nothing"
+grants=$(metric c grants_total) lost=$(metric c cluster_sessions_lost_total)
 etcd_kill 0
 awaited c 'cluster_state\{.*"joining"\}' 1
 awaited c cluster_deadline_seconds 0.000
@@ -85,7 +89,16 @@ awaited c cluster_lag_seconds '[1-9].*'
 awaited c etcd_members_healthy 0
 awaited c cluster_repeats_total '[1-9].*'
 wait_until 30 eval '[ "$(metric c cluster_sessions_lost_total)" -gt "$lost" ]' || fail "no session is lost"
+rm -r etcd.0
+mv backup etcd.0
 etcd_resume 0
 awaited c etcd_members_healthy 1
-awaited c 'cluster_state\{.*"serving"\}' 1
+awaited c cluster_restores 1
+same "the counter after loading the state anew" "$grants" "$(metric c grants_total)"
+
+same "alarms" 0 "$(metric c etcd_members_alarmed)"
+for ((i = 0; i < 20; i++)); do
+	head -c 1000000 /dev/zero | etcd_ctl put "ballast$i" >/dev/null 2>&1 || break
+done
+awaited c etcd_members_alarmed 1
 host_crash c

@@ -62,6 +62,9 @@ slow=("${attempts[@]}") attempts=()
 host_start a "$tls,user=lokt,password_file=password"
 wait_until 5 member '.reachable and .leader and .cert_expires_at and .alarms == [] and .used_bytes > 0' ||
 	fail "the member's status: $(member .)"
+same "the metric for the first certificate to expire" \
+	"$(date -d "$(member '[.cert_expires_at, .client_cert_expires_at] | min' | tr -d '"')" +%s.000)" \
+	"$(sed -n 's/^lokt_etcd_certificate_expiry.* //p' "$M/metrics")"
 for user in root lokt nobody; do
 	admin user add $user:secret
 done
