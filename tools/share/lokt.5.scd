@@ -617,7 +617,8 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 *hosts*
 	Each has *name*, *id*, *self*, *state* (_live_, _silent_, _differs_ or _gone_), *ttl_ms*, *rules*,
 	and what it last reported: its *seq*, how many commits it is *behind*, how long ago that was
-	(*silent_ms*), and how far its clock is ahead (*clock_ms*).
+	(*silent_ms*), and how far its clock is ahead (*clock_ms*). An idle host that is no elder reports through
+	the eldest, so its *silent_ms* counts from that report, unless it is _silent_.
 
 *members*
 	Each member of etcd with its *address*, whether it is *reachable* and the *leader*, its
