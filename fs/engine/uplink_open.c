@@ -67,7 +67,7 @@ static void reply_take(void *context, const struct etcd_reply *reply)
 		message(LOG_WARNING, "%s", reply->why);
 		uplink->quiet_ns = deadline_after(clock_mono(), TELL_MS);
 	}
-	if (reply->result != ETCD_UNAVAILABLE)
+	if (reply->result != ETCD_UNAVAILABLE && reply->result != ETCD_MOVING)
 		uplink->refusals = reply->result == ETCD_REFUSED ? uplink->refusals + 1 : 0;
 	if (reply->result == ETCD_OK &&
 		(reply->changed > uplink->revision || reply->len >= PART_SIZE || reply->count)) {

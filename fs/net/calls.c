@@ -3,8 +3,11 @@
 
 #include "member.h"
 
-#define COPIES 3 /* of a repeated call */
-#define CALLS 64 /* of the user */
+#define COPIES 3               /* of a repeated call */
+#define CALLS 64               /* of the user */
+#define LARGE_BYTES (16 << 10) /* the progress of a larger request is reported */
+#define SEGMENT_BYTES 1024     /* in steps of at least this */
+#define LOOK_NS (50 * MS)      /* between two checks of that progress */
 
 #define call_of(item) container_of(item, struct call, link)
 
@@ -47,7 +50,11 @@ bool call_start(struct member *member, struct call *call)
 	call->state = CALL_STARTED;
 	call->started_ns = member->client->now_ns;
 	call->login = member->login.count;
+	call->received = call->end = 0;
+	call->delivered = member->grpc.transport.written;
 	grpc_start(&member->grpc, &call->rpc, member->login.token);
+	if (call->rpc.request.len > LARGE_BYTES)
+		client_wake(member->client, call->started_ns + LOOK_NS);
 	return true;
 }
 
@@ -132,6 +139,8 @@ static void user_receive(struct member *member, const struct call *call, struct 
 	if (call->kind == ETCD_COMPACT)
 		member->client->compaction_denied = false;
 	schema_reply(message, call->kind, &reply);
+	if (call->kind == ETCD_TXN)
+		reply.took_ns = member->client->now_ns - call->started_ns + 1;
 	reply.items = items;
 	reply.count = call->kind == ETCD_LIST ? schema_items(message, items) : 0;
 	member->client->receiver(member->client->context, &reply);
@@ -190,6 +199,7 @@ static void watch_receive(struct member *member, struct call *call)
 		if (stranger_refuse(member, call))
 			return;
 		reply = reply_begin(member, call);
+		call->received = 0;
 		call->deadline_ns = NEVER;
 		call->final = true;
 		schema_reply(message, ETCD_WATCH, &reply);
@@ -198,6 +208,39 @@ static void watch_receive(struct member *member, struct call *call)
 	}
 	if (call->state == CALL_STARTED && rpc->ended)
 		call_reject(member, call);
+}
+
+/* Returns true if more of a large request has reached the member. The kernel sends no event for that. */
+static bool request_has_moved(struct member *member, struct call *call)
+{
+	const struct transport *transport = &member->grpc.transport;
+	const uint64_t before = call->delivered;
+
+	if (call->rpc.request.len <= LARGE_BYTES || (call->end && before >= call->end))
+		return false;
+	if (!call->end && call->rpc.sent > call->rpc.request.len && !transport->blocked)
+		call->end = transport->written;
+	client_wake(member->client, member->client->now_ns + LOOK_NS);
+	call->delivered = transport_delivered(transport);
+	/* Less may be the probes of a connection whose request is held up by flow control. */
+	if (call->delivered < before + SEGMENT_BYTES && call->delivered != call->end) {
+		call->delivered = before;
+		return false;
+	}
+	member_hear(member);
+	return true;
+}
+
+/* Reports a call that is slow only because it is large, so that the user does not repeat it. */
+static void progress_report(struct member *member, struct call *call)
+{
+	const struct etcd_reply reply = {call->id, member->index, ETCD_MOVING};
+	const size_t received = call->rpc.responses.len - call->rpc.taken;
+	const bool moved = request_has_moved(member, call) || received > call->received;
+
+	call->received = received;
+	if (moved)
+		member->client->receiver(member->client->context, &reply);
 }
 
 static void call_run(struct member *member, struct call *call)
@@ -215,6 +258,8 @@ static void call_run(struct member *member, struct call *call)
 		watch_receive(member, call);
 	else if (call->state == CALL_STARTED && call->rpc.ended)
 		reply_receive(member, call);
+	if (call->state == CALL_STARTED && call->purpose == FOR_USER && call->rpc.id)
+		progress_report(member, call);
 	if (call->state == CALL_DONE)
 		return;
 	if (call->rpc.request.failed)

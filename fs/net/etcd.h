@@ -46,12 +46,14 @@ struct etcd_call {
 	const char *key, *end;
 	int64_t revision;
 	unsigned limit;
+	bool bare; /* of ETCD_GET: the reply has no value */
 	struct etcd_compare compares[ETCD_TERMS];
 	struct etcd_change changes[ETCD_TERMS];
 };
 
 enum etcd_result {
 	ETCD_OK,
+	ETCD_MOVING, /* no result yet: more of a large call, reply or event has crossed the network */
 	ETCD_UNAVAILABLE, /* no connection, no leader, or no reply in time */
 	ETCD_COMPACTED,   /* etcd does not have this revision */
 	ETCD_FULL,        /* its quota is reached */
@@ -77,6 +79,7 @@ struct etcd_reply {
 		why; /* unless ETCD_OK: `what failed: why; what to do`, with the member's address */
 	int64_t revision; /* etcd's newest; its oldest, if a watch gets ETCD_COMPACTED */
 	bool succeeded;   /* of a transaction */
+	uint64_t took_ns; /* of a transaction with ETCD_OK: since this copy of it was sent */
 	/* The key that was read or changed. */
 	int64_t version, changed; /* `changed`: the revision of that version */
 	const char *value;

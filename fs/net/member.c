@@ -12,6 +12,7 @@
 #define SILENT_NS (800 * MS) /* for its answer, and for each step of a handshake */
 #define BACKOFF_NS (25 * MS) /* grows by so much with each failure */
 #define BACKOFF_STEPS 10
+#define PATIENCE_STEPS 2 /* a member that keeps falling silent gets so many times SILENT_NS more */
 #define REFUSED_NS (1000 * MS) /* the backoff after a wrong certificate */
 #define LOOKUP_NS (10 * MS)    /* between two checks for the first lookup's result */
 #define MOVE_NS (500 * MS)     /* at each IP address, once all have been useless */
@@ -25,10 +26,27 @@ struct failure member_blame(const struct member *member, const struct failure *f
 	return whole;
 }
 
-/* Reads the clock again, since the time that the receiver took is not the member's fault. */
-static uint64_t answer_deadline(void)
+/* A busy member gets more time, since a new connection costs it a handshake and a login. Its kernel accepts at once. */
+static uint64_t patience(const struct member *member)
 {
-	return clock_mono() + SILENT_NS;
+	const struct transport *transport = &member->grpc.transport;
+
+	return SILENT_NS *
+		(1 +
+			(transport->connected ? member->silences / transport->address.targets.count
+					      : 0));
+}
+
+/* Reads the clock again, since the time that the receiver took is not the member's fault. */
+static uint64_t answer_deadline(const struct member *member)
+{
+	return clock_mono() + patience(member);
+}
+
+void member_hear(struct member *member)
+{
+	member->heard_ns = member->client->now_ns;
+	member->expected_ns = member->grpc.ready ? NEVER : answer_deadline(member);
 }
 
 static void connection_open(struct member *member)
@@ -41,7 +59,7 @@ static void connection_open(struct member *member)
 		member->target %= targets->count;
 		identity_restart(member, true);
 	}
-	member->expected_ns = answer_deadline();
+	member->expected_ns = answer_deadline(member);
 	member->connect_ns = now_ns + LOOKUP_NS;
 	if (targets->count)
 		grpc_open(&member->grpc, &targets->list[member->target]);
@@ -84,6 +102,7 @@ static void connection_close(struct member *member)
 		member->failures += member->failures < BACKOFF_STEPS;
 		delay_ns = member->down.result == ETCD_REFUSED ? REFUSED_NS
 							       : member->failures * BACKOFF_NS;
+		delay_ns -= delay_ns / 2048 * (clock_mono() % 1021); /* jitter */
 	}
 	if (!member->grpc.ready)
 		target_advance(member);
@@ -129,27 +148,32 @@ static void connection_move(struct member *member)
 static void connection_check(struct member *member)
 {
 	struct client *client = member->client;
+	const struct transport *transport = &member->grpc.transport;
 	/* Rounded, so that one wakeup probes all members. */
 	const uint64_t probe_ns = (member->heard_ns + QUIET_NS * 3 / 2) / QUIET_NS * QUIET_NS;
 
 	if (member->expected_ns == NEVER && client_is_due(client, probe_ns)) {
 		grpc_probe(&member->grpc);
-		member->expected_ns = answer_deadline();
+		member->expected_ns = answer_deadline(member);
 	}
-	if (client_is_due(client, member->expected_ns))
-		failure_set(&member->grpc.transport.failure, ETCD_UNAVAILABLE,
-			"it does not respond; check that etcd is running and reachable, and has a "
-			"quorum");
+	if (!client_is_due(client, member->expected_ns))
+		return;
+	member->silences += transport->connected && patience(member) <= PATIENCE_STEPS * SILENT_NS;
+	failure_set(&member->grpc.transport.failure, ETCD_UNAVAILABLE,
+		"it does not respond; check that etcd is running and reachable, and has a "
+		"quorum");
 }
 
 void member_run(struct member *member, bool event)
 {
 	struct client *client = member->client;
 	struct grpc *grpc = &member->grpc;
+	const bool probed = grpc->ready && member->expected_ns != NEVER;
 
 	if (event && grpc_receive(grpc)) {
-		member->heard_ns = client->now_ns;
-		member->expected_ns = grpc->ready ? NEVER : answer_deadline();
+		member->silences -= member->silences && probed &&
+			client->now_ns + patience(member) < member->expected_ns + SILENT_NS / 2;
+		member_hear(member);
 	}
 	if (!grpc->session && client->now_ns >= member->connect_ns)
 		connection_open(member);

@@ -16,9 +16,12 @@ struct call {
 	enum etcd_kind kind;
 	uint64_t id;
 	uint64_t started_ns, deadline_ns;
-	int64_t oldest; /* etcd's oldest revision, if a compaction has ended this watch */
-	unsigned login; /* the member's count of logins when the call started */
-	bool final;     /* it is not repeated with a new token */
+	int64_t oldest;     /* etcd's oldest revision, if a compaction has ended this watch */
+	unsigned login;     /* the member's count of logins when the call started */
+	size_t received;    /* bytes of an incomplete response, when it was last reported */
+	uint64_t delivered; /* transport_delivered(), when this large request was last reported */
+	uint64_t end; /* transport::written once the socket had all of that request; 0: not yet */
+	bool final;   /* it is not repeated with a new token */
 };
 
 /* The facts that one connection has shown about its other end. */
@@ -37,6 +40,7 @@ struct member {
 	struct failure down;  /* of the last connection, until a new one is ready */
 	unsigned target;      /* the IP address in use */
 	unsigned failures;    /* connections that failed in a row */
+	unsigned silences;    /* connections that fell silent, less the quick answers since */
 	unsigned unreached;   /* those of them that failed before TCP connected */
 	uint64_t connect_ns;  /* the next attempt */
 	uint64_t heard_ns;    /* the last sign of life */
@@ -98,6 +102,9 @@ bool client_is_due(struct client *client, uint64_t time_ns);
 
 /* member.c: Reads, passes replies on, reconnects and writes. `event`: epoll has reported its socket. */
 void member_run(struct member *member, bool event);
+
+/* Notes a sign of life. */
+void member_hear(struct member *member);
 
 /* Returns `failure` as a whole message, with the member's address. */
 struct failure member_blame(const struct member *member, const struct failure *failure);

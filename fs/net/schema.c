@@ -5,7 +5,7 @@
 
 /* Fields of requests */
 enum { RANGE_KEY = 1, RANGE_END, RANGE_LIMIT, RANGE_REVISION, RANGE_ORDER, RANGE_SORT_BY };
-enum { RANGE_CHANGED_FROM = 10 };
+enum { RANGE_KEYS_ONLY = 8, RANGE_CHANGED_FROM = 10 };
 enum { COMPARE_RESULT = 1, COMPARE_TARGET, COMPARE_KEY, COMPARE_VERSION };
 enum { COMPARE_CHANGED = 6, COMPARE_VALUE, COMPARE_END = 64 };
 enum { PUT_KEY = 1, PUT_VALUE };
@@ -102,6 +102,7 @@ const char *schema_call(struct text *out, const struct etcd_call *call)
 	case ETCD_GET:
 		pb_put_string(out, RANGE_KEY, call->key);
 		pb_put_number(out, RANGE_REVISION, (uint64_t)call->revision);
+		pb_put_number(out, RANGE_KEYS_ONLY, call->bare);
 		return "/etcdserverpb.KV/Range";
 	case ETCD_LEAST: return sorted_write(out, call, SORT_BY_VALUE, 1);
 	case ETCD_LIST: return sorted_write(out, call, SORT_BY_CHANGED, call->limit);

@@ -2,8 +2,10 @@
 #include "transport.h"
 
 #include <errno.h>
+#include <linux/sockios.h>
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #define READ_BYTES (1 << 16)
@@ -53,6 +55,7 @@ void transport_close(struct transport *transport)
 	text_finish(&transport->out);
 	text_finish(&transport->records);
 	transport->fd = -1;
+	transport->written = 0;
 	transport->connected = transport->answered = false;
 	transport->failure.result = ETCD_OK;
 }
@@ -109,6 +112,14 @@ bool transport_receive(struct transport *transport)
 	return true;
 }
 
+uint64_t transport_delivered(const struct transport *transport)
+{
+	int queued = 0;
+
+	ioctl(transport->fd, SIOCOUTQ, &queued);
+	return transport->written - (uint64_t)queued;
+}
+
 /* An error of send(2) is left to the next read, which may first find a TLS alert with the reason. */
 bool transport_send(struct transport *transport)
 {
@@ -123,6 +134,7 @@ bool transport_send(struct transport *transport)
 	const ssize_t sent = due->len ? send(transport->fd, due->data, due->len, MSG_NOSIGNAL) : 0;
 
 	if (sent > 0) {
+		transport->written += (uint64_t)sent;
 		due->len -= (size_t)sent;
 		memmove(due->data, due->data + sent, due->len);
 	}

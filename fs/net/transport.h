@@ -14,6 +14,7 @@ struct transport {
 	bool answered;          /* plaintext has arrived */
 	struct text in, out;    /* plaintext: the user empties `in` and fills `out` */
 	struct text records;    /* encrypted, and not sent yet */
+	uint64_t written;       /* bytes that the socket has taken */
 	struct failure failure; /* once set, the user must close the transport */
 };
 
@@ -28,5 +29,8 @@ bool transport_receive(struct transport *transport);
 
 /* Sends as much as the socket takes. Returns true if nothing is left. */
 bool transport_send(struct transport *transport);
+
+/* Returns how many of the written bytes the other end has acknowledged. The socket must be connected. */
+uint64_t transport_delivered(const struct transport *transport);
 
 #endif

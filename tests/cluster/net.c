@@ -6,6 +6,9 @@
 #include "host.h"
 #include "store.h"
 
+#define LARGE 16384    /* bytes, from which a slow link takes its time */
+#define STEP (40 * MS) /* between two reports of its progress */
+
 struct net net;
 
 /* A call on its way, and then its reply. */
@@ -14,6 +17,7 @@ struct packet {
 	unsigned server;
 	unsigned restores; /* of etcd, when it was sent */
 	struct etcd_call call;
+	uint64_t sent, arrives; /* `arrives`: when it has crossed a slow link */
 	struct etcd_reply reply;
 	char *end, texts[];
 };
@@ -23,7 +27,10 @@ static struct watch {
 	unsigned member;
 	int64_t revision; /* the next one to send */
 	uint64_t due;
+	uint64_t arrives; /* when the next event has crossed a slow link; 0 */
 } watches[HOSTS_MAX];
+
+static void watch_wake(struct watch *watch, uint64_t delay);
 
 static uint64_t latest(uint64_t a, uint64_t b)
 {
@@ -68,6 +75,22 @@ static void event_send(const struct watch *watch, const char *key, int64_t revis
 				.key_len = strlen(key)});
 }
 
+/* Returns true if a large event is still crossing the host's slow link. */
+static bool event_is_moving(struct watch *watch, size_t len)
+{
+	const size_t i = (size_t)(watch - watches);
+
+	if (len > LARGE && !watch->arrives)
+		watch->arrives = world.now + len * net.hosts[i].byte_ns;
+	if (watch->arrives <= world.now) {
+		watch->arrives = 0;
+		return false;
+	}
+	host_receive(&hosts[i], &(struct etcd_reply){watch->id, watch->member, ETCD_MOVING});
+	watch_wake(watch, STEP);
+	return true;
+}
+
 static void watch_send(struct watch *watch)
 {
 	const uint64_t id = watch->id;
@@ -75,6 +98,8 @@ static void watch_send(struct watch *watch)
 	for (const struct put *put; (put = store_change(BATCHES_KEY, watch->revision));) {
 		const struct put batch = *put;
 
+		if (event_is_moving(watch, batch.len))
+			return;
 		watch->revision = batch.revision + 1;
 		event_send(watch, LOG_KEY, batch.revision);
 		if (batch.entry && watch->id == id)
@@ -99,7 +124,7 @@ static void watch_run(void *what)
 	watch->due = 0;
 	if (net.members[member].down > world.now)
 		watch_fail(&hosts[i], ETCD_UNAVAILABLE);
-	else if (watch->revision < store.compacted)
+	else if (watch->revision < store.compacted && !watch->arrives) /* it has left etcd */
 		watch_fail(&hosts[i], ETCD_COMPACTED);
 	else
 		watch_send(watch);
@@ -116,9 +141,15 @@ static void watch_wake(struct watch *watch, uint64_t delay)
 static void reply_arrive(void *what)
 {
 	struct packet *packet = what;
+	size_t *probed = &net.hosts[packet->host - hosts].probed;
 
 	packet->reply.id = packet->call.id;
 	packet->reply.member = packet->call.member;
+	if (packet->call.kind == ETCD_TXN && packet->reply.result == ETCD_OK)
+		packet->reply.took_ns = world.now - packet->sent;
+	if (packet->call.kind == ETCD_GET && !packet->call.revision &&
+		strcmp(packet->call.key, LOG_KEY) == 0)
+		*probed = latest(*probed, packet->reply.len);
 	if (packet->server == packet->host->servers && !one_in(net.never))
 		host_receive(packet->host, &packet->reply);
 	free(packet);
@@ -143,6 +174,13 @@ static void call_arrive(void *what)
 		latest(latest(net.members[member].paused, needs_leader ? net.leaderless : 0),
 			packet->call.kind == ETCD_TXN ? net.hosts[packet->host - hosts].mute : 0);
 
+	if (packet->arrives > world.now) {
+		if (packet->server == packet->host->servers)
+			host_receive(packet->host,
+				&(struct etcd_reply){packet->call.id, member, ETCD_MOVING});
+		later(STEP, call_arrive, packet);
+		return;
+	}
 	if (until > world.now) {
 		later(until - world.now + dice(MS), call_arrive, packet);
 		return;
@@ -184,6 +222,9 @@ static struct packet *packet_of(struct host *host, const struct etcd_call *call)
 		size += call->changes[i].len;
 	packet = malloc(sizeof(*packet) + size);
 	*packet = (struct packet){host, host->servers, store.restores, *call, .end = packet->texts};
+	packet->sent = world.now;
+	net.hosts[host - hosts].large += size > LARGE && net.hosts[host - hosts].byte_ns;
+	packet->arrives = size > LARGE ? world.now + size * net.hosts[host - hosts].byte_ns : 0;
 	string_keep(packet, &packet->call.key);
 	string_keep(packet, &packet->call.end);
 	for (int i = 0; i < ETCD_TERMS; i++) {
@@ -208,12 +249,13 @@ void net_call(struct host *host, const struct etcd_call *call)
 	must(call->member < MEMBERS, "etcd has no member %u", call->member);
 	tell("%s calls member %u: %s %s %lld%s", NAME(host), call->member, kinds[call->kind],
 		key ? key : "", (long long)call->revision, lost ? ", lost" : "");
+	net.hosts[host - hosts].calls[call->kind]++;
 	if (call->kind == ETCD_WATCH) { /* etcd serves old revisions every 100 ms */
 		must(strcmp(call->key, LOG_KEY) == 0, "only the log can be watched");
 		*watch = (struct watch){lost ? 0 : call->id, call->member, call->revision};
 		watch_wake(watch, call->revision <= store.revision ? dice(100 * MS) : 0);
 	} else if (!lost) {
-		later(latency(), call_arrive, packet_of(host, call));
+		later(net.slow + latency(), call_arrive, packet_of(host, call));
 		if (one_in(net.twice))
 			later(some_time(net.lateness), call_arrive, packet_of(host, call));
 	}

@@ -12,6 +12,7 @@ extern struct net {
 	unsigned skips;              /* one in so many events of a watch is lost */
 	uint64_t lateness;           /* at most */
 	uint64_t leaderless;         /* calls wait for the election */
+	uint64_t slow;               /* each call takes so much longer */
 	struct {
 		uint64_t paused;  /* it continues with its calls afterwards */
 		uint64_t deposed; /* it tells its status, but commits and learns nothing */
@@ -19,10 +20,15 @@ extern struct net {
 		uint64_t down;    /* it refuses connections */
 	} members[MEMBERS];
 	struct {
-		uint64_t cut;  /* its calls are lost */
-		uint64_t mute; /* its transactions wait */
-		uint64_t deaf; /* the events of its watch wait */
-		unsigned skip; /* so many of them are lost */
+		uint64_t cut;     /* its calls are lost */
+		uint64_t mute;    /* its transactions wait */
+		uint64_t deaf;    /* the events of its watch wait */
+		unsigned skip;    /* so many of them are lost */
+		uint64_t byte_ns; /* for each byte of a large batch on its link */
+		/* For the stories. */
+		unsigned calls[16]; /* that it has sent, by kind */
+		unsigned large;     /* those that took time on a slow link */
+		size_t probed;      /* bytes of the largest value that a probe has fetched */
 	} hosts[HOSTS_MAX];
 } net;
 

@@ -290,6 +290,8 @@ struct etcd_reply store_apply(const struct etcd_call *call)
 		compact(revision);
 	else
 		reply.used = store.used + store.ballast;
+	if (call->bare)
+		reply.len = 0;
 	reply.revision = store.revision;
 	return reply;
 }

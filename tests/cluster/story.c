@@ -90,6 +90,7 @@ static void story_tell(uint64_t rule)
 		{32, etcd_stories},
 		{35, series_stories},
 		{42, quiet_stories},
+		{44, slow_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)

@@ -5,10 +5,9 @@
 
 #include "replica.h"
 
-#define REPEAT_NS (100 * MS) /* an unanswered call goes to the next member after this */
-#define EAGER 20             /* tries, after which it is repeated less often */
-#define BYTE_NS 400          /* more for each byte */
-#define JUMP_NS (5 * MS)     /* the two clocks may differ by this between two readings */
+#define BYTE_NS 400      /* a call waits so much longer for each byte */
+#define WEIGHT 5         /* a repeat after a long wait counts for up to so many calls */
+#define JUMP_NS (5 * MS) /* the two clocks may differ by this between two readings */
 
 /* If CLOCK_BOOTTIME has advanced more than the wall clock, one of them has jumped. Only this host's own deadline believes
  * the longer time. Leases and the sessions of others must not end early. */
@@ -69,6 +68,16 @@ bool errand_is_due(struct cluster *cluster, const struct errand *errand)
 	return errand->id && is_due(cluster, errand->due_ns);
 }
 
+/* A pause does not lengthen the planned wait, so it adds no weight. */
+static void stuck_count(struct cluster *cluster, const struct errand *errand)
+{
+	const uint64_t weight = errand->hurried ? 0 : errand->wait_ns / REPEAT_NS;
+
+	if (cluster->own.stuck_calls == 0)
+		cluster->own.stuck_ns = cluster->now.boot_ns;
+	cluster->own.stuck_calls += weight < 1 ? 1 : weight < WEIGHT ? (unsigned)weight : WEIGHT;
+}
+
 void errand_send(
 	struct cluster *cluster, struct errand *errand, struct etcd_call *call, size_t size)
 {
@@ -76,18 +85,46 @@ void errand_send(
 		(errand == &cluster->watch.probe && cluster->own.probes) ||
 		(errand == &cluster->load.errand && errand->tries);
 
-	if (blocks && cluster->own.stuck_calls++ == 0)
-		cluster->own.stuck_ns = cluster->now.boot_ns;
+	errand->hurried = errand->due_ns < errand->moved_ns + errand->wait_ns;
+	if (blocks)
+		stuck_count(cluster, errand);
 	cluster->repeats += errand->tries > 0;
 	call->id = errand->id;
-	call->member = (cluster->member + errand->tries++) % cluster->config.members;
-	errand->due_ns = cluster->now.boot_ns +
-		(REPEAT_NS + (uint64_t)size * BYTE_NS) * (errand->tries < EAGER ? 1 : 3);
+	call->member = errand->member =
+		(cluster->member + errand->tries++) % cluster->config.members;
+
+	errand->waited_ns += errand->hurried ? 0 : errand->wait_ns;
+	errand->wait_ns = pace_wait(cluster, errand->waited_ns) + (uint64_t)size * BYTE_NS;
+	errand->moved_ns = cluster->now.boot_ns;
+	errand->due_ns = errand->moved_ns + errand->wait_ns;
 	is_due(cluster, errand->due_ns);
 	cluster->ops.call(cluster->ops.context, call);
 }
 
-/* Returns true if a reply ends this errand. After an error the other members are tried at once. */
+void errand_defer(struct cluster *cluster, struct errand *errand)
+{
+	const uint64_t due_ns = cluster->now.boot_ns + errand->wait_ns;
+
+	if (errand->due_ns < due_ns &&
+		due_ns < errand->moved_ns + cluster->config.card.ttl_ms * MS / 3)
+		errand->due_ns = due_ns;
+}
+
+/* After an error the other members are tried at once. Later, a member that is down does not use up a long wait. */
+static void errand_fail(
+	struct cluster *cluster, struct errand *errand, const struct etcd_reply *reply)
+{
+	if (errand->tries < cluster->config.members)
+		errand->due_ns = cluster->now.boot_ns;
+	else if (reply->result == ETCD_UNAVAILABLE && reply->member == errand->member &&
+		!errand->hurried && cluster->config.members > 1)
+		errand->due_ns = errand->moved_ns + REPEAT_NS;
+	if (reply->result != ETCD_UNAVAILABLE || !cluster->trouble[0])
+		snprintf(cluster->trouble, sizeof(cluster->trouble), "%s",
+			reply->why ? reply->why : "");
+}
+
+/* Returns true if a reply ends this errand. */
 static bool errand_ends(
 	struct cluster *cluster, struct errand *errand, const struct etcd_reply *reply)
 {
@@ -101,11 +138,12 @@ static bool errand_ends(
 		errand->id = 0;
 		return true;
 	}
-	if (errand->tries < cluster->config.members)
-		errand->due_ns = cluster->now.boot_ns;
-	if (reply->result != ETCD_UNAVAILABLE || !cluster->trouble[0])
-		snprintf(cluster->trouble, sizeof(cluster->trouble), "%s",
-			reply->why ? reply->why : "");
+	if (reply->result == ETCD_MOVING) {
+		errand->moved_ns = cluster->now.boot_ns;
+		errand->due_ns = errand->moved_ns + errand->wait_ns;
+	} else {
+		errand_fail(cluster, errand, reply);
+	}
 	return false;
 }
 
@@ -176,6 +214,7 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	own_expire(cluster);
 	if (reply->result == ETCD_OK && reply->id != cluster->quota.errand.id)
 		cluster->revision = reply->revision;
+	pace_note(cluster, reply);
 	if (reply->id == cluster->watch.id)
 		follow_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->watch.probe, reply))

@@ -9,10 +9,12 @@
 #include "fs/carry/barrier.h"
 #include "replica.h"
 
-#define SILENT_NS (100 * MS) /* until a probe */
-#define SLOW_NS (50 * MS)    /* a watch may be so much slower than a probe */
-#define START_NS (300 * MS)  /* or so much at its start: etcd serves old revisions every 100 ms */
-#define DRIFT 10             /* two clocks differ by at most this part of the time */
+#define DRIFT 10               /* two clocks differ by at most this part of the time */
+#define STARVED_NS (100 * MS)  /* until a host without memory loads again */
+#define BUSY_NS (1000 * MS)    /* a large event may stall for so long */
+#define SLOW_NS (50 * MS)      /* a watch may be so much slower than a probe */
+#define START_NS (300 * MS)    /* or so much at its start: etcd serves old revisions every 100 ms */
+#define LARGE_BYTES (64 << 10) /* a batch that is costly to repeat */
 #define LINES_BYTES (1 << 20)
 
 struct machine *followed(const struct cluster *cluster)
@@ -191,7 +193,7 @@ void follow_take(struct cluster *cluster, struct bytes bytes, int64_t revision, 
 		cluster_say(cluster, LOG_ERR,
 			"cannot apply the log of %s: not enough memory; reading it again",
 			cluster->config.name);
-		load_begin(cluster, SILENT_NS);
+		load_begin(cluster, STARVED_NS);
 		return;
 	}
 	if (machine->count >= cluster->load.stored &&
@@ -207,12 +209,26 @@ void follow_take(struct cluster *cluster, struct bytes bytes, int64_t revision, 
 
 static void watch_fail(struct cluster *cluster, const struct etcd_reply *reply)
 {
+	const uint64_t wait_ns = cluster->watch.tries < cluster->config.members
+		? 0
+		: pace_wait(cluster, cluster->watch.waited_ns);
+
 	cluster->watch.id = 0;
+	cluster->watch.waited_ns += wait_ns;
 	if (reply->result == ETCD_COMPACTED)
 		bridge_begin(cluster, reply->revision);
 	else
-		watch_again(cluster, reply->member + 1,
-			cluster->watch.tries < cluster->config.members ? 0 : SILENT_NS);
+		watch_again(cluster, reply->member + 1, wait_ns);
+}
+
+/* A new watch would have to fetch the event again. It may be this host's own batch, with the reply behind it. */
+static void watch_spare(struct cluster *cluster)
+{
+	cluster->watch.busy_ns = cluster->now.boot_ns + BUSY_NS;
+	cluster->watch.heard_ns = cluster->now.boot_ns;
+	cluster->watch.due_ns = NEVER;
+	if (cluster->flight.bytes.len > LARGE_BYTES)
+		errand_defer(cluster, &cluster->flight.errand);
 }
 
 /* Takes an event of the log's key. */
@@ -239,6 +255,11 @@ void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	const int64_t announced = cluster->watch.announced;
 
+	if (reply->result == ETCD_MOVING) {
+		watch_spare(cluster);
+		return;
+	}
+	cluster->watch.busy_ns = 0;
 	if (reply->result != ETCD_OK) {
 		watch_fail(cluster, reply);
 		return;
@@ -246,6 +267,7 @@ void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 	cluster->watch.due_ns = NEVER;
 	cluster->watch.tries = 0;
+	cluster->watch.waited_ns = 0;
 	cluster->watch.announced = 0;
 	if (reply->key_len == strlen(cluster->log_key))
 		log_receive(cluster, reply);
@@ -253,24 +275,41 @@ void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		follow_take(cluster, (struct bytes){reply->value, reply->len}, announced, true);
 }
 
+/* A probe at this member has found a batch that the watch has not brought. The watch begins anew unless it does so soon. */
+static void watch_doubt(struct cluster *cluster, unsigned member)
+{
+	const unsigned tries = cluster->watch.tries < 10 ? cluster->watch.tries : 10;
+	const bool starting = tries > 0 || cluster->load.step == LOAD_REPLAY;
+	uint64_t wait_ns = starting ? START_NS * (tries ? tries : 1) : SLOW_NS;
+
+	if (!cluster->watch.id && cluster->watch.waited_ns) { /* its backoff can end */
+		watch_again(cluster, member, REPEAT_NS);
+		return;
+	}
+	wait_ns += pace_jitter(cluster, 2 * cluster->pace.round_ns);
+	if (cluster->watch.busy_ns > cluster->now.boot_ns + wait_ns)
+		wait_ns = cluster->watch.busy_ns - cluster->now.boot_ns;
+	watch_again(cluster, member + (tries > 1 ? cluster->watch.tries : 0), wait_ns);
+}
+
 void follow_probed(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	const struct machine *machine = followed(cluster);
 	const uint64_t count = (uint64_t)reply->version;
-	const unsigned tries = cluster->watch.tries < 10 ? cluster->watch.tries : 10;
-	const bool starting = tries > 0 || cluster->load.step == LOAD_REPLAY;
+	struct log_end end = log_end_of(reply);
 
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 	cluster->own.probes = false;
+	if (reply->len == 0) /* see probe_send() */
+		end.hash = machine->last;
 	if (count < cluster->watch.probed ||
-		(count == machine->count && !log_ends_with(log_end_of(reply), machine))) {
+		(count == machine->count && !log_ends_with(end, machine))) {
 		load_begin(cluster, SLOW_NS);
 		return;
 	}
 	catch_ups_probed(cluster, reply);
 	if (count > machine->count && machine->count == cluster->watch.probed)
-		watch_again(cluster, reply->member + (tries > 1 ? cluster->watch.tries : 0),
-			starting ? START_NS * (tries ? tries : 1) : SLOW_NS);
+		watch_doubt(cluster, reply->member);
 	if (cluster->load.step == LOAD_REPLAY && count < cluster->load.target) {
 		cluster->load.target = count;
 		load_progress(cluster);
@@ -289,6 +328,7 @@ static void watch_send(struct cluster *cluster, int64_t revision, bool verified)
 
 	cluster->watch.id = call.id;
 	cluster->watch.verified = verified;
+	cluster->watch.busy_ns = 0;
 	cluster->watch.announced = 0;
 	cluster->watch.due_ns = NEVER;
 	cluster->watch.heard_ns = cluster->now.boot_ns;
@@ -299,6 +339,26 @@ static void watch_send(struct cluster *cluster, int64_t revision, bool verified)
 void follow_after(struct cluster *cluster, int64_t revision)
 {
 	watch_send(cluster, revision, true);
+}
+
+/* Returns true if the watch has been silent for longer than a batch should take. */
+static bool watch_is_silent(struct cluster *cluster)
+{
+	const struct errand *flight = &cluster->flight.errand;
+	const uint64_t wait_ns = pace_wait(cluster, flight->id ? flight->waited_ns : 0);
+
+	return is_due(cluster, cluster->flight.sent_ns + wait_ns) &&
+		is_due(cluster, cluster->watch.heard_ns + wait_ns);
+}
+
+/* Under the first rules the value is a batch of any size, so the probe leaves it out. Otherwise it is a hash or a join. */
+static void probe_send(struct cluster *cluster)
+{
+	struct etcd_call call = {.kind = ETCD_GET,
+		.key = cluster->log_key,
+		.bare = machine_is_old(followed(cluster))};
+
+	errand_send(cluster, &cluster->watch.probe, &call, 0);
 }
 
 void follow_run(struct cluster *cluster)
@@ -313,14 +373,11 @@ void follow_run(struct cluster *cluster)
 	if (!cluster->bridge.errand.id && is_due(cluster, cluster->watch.due_ns))
 		watch_send(cluster, machine->revision, machine->count == 0);
 	if (expects && !cluster->watch.probe.id &&
-		(catch_ups_need_probe(cluster) || cluster->own.probes ||
-			(is_due(cluster, cluster->flight.sent_ns + SILENT_NS) &&
-				is_due(cluster, cluster->watch.heard_ns + SILENT_NS))))
+		(catch_ups_need_probe(cluster) || cluster->own.probes || watch_is_silent(cluster)))
 		probe_begin(cluster);
 	if (cluster->tickets.waiting && !cluster->watch.probe.id && !machine_is_old(machine) &&
 		is_due(cluster, cluster->watch.heard_ns + WAITING_NS))
 		probe_begin(cluster);
 	if (errand_is_due(cluster, &cluster->watch.probe))
-		errand_send(cluster, &cluster->watch.probe,
-			&(struct etcd_call){.kind = ETCD_GET, .key = cluster->log_key}, 0);
+		probe_send(cluster);
 }

@@ -1,7 +1,7 @@
 # The log of a cluster. The simulator links it without the rest of the daemon.
 replicated_sources = files(
   'answers.c', 'batch.c', 'bridge.c', 'catch_up.c', 'checkpoint.c', 'cluster.c', 'commit.c', 'compaction.c', 'dispute.c',
-  'entry.c', 'flight.c', 'follow.c', 'greeting.c', 'load.c', 'machine.c', 'migrate.c', 'pack.c',
+  'entry.c', 'flight.c', 'follow.c', 'greeting.c', 'load.c', 'machine.c', 'migrate.c', 'pace.c', 'pack.c',
   'queue.c', 'quota.c', 'reconcile.c', 'restore.c', 'roster.c', 'session.c',
   'snapshot.c', 'tree.c', 'view.c',
 )

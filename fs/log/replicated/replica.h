@@ -11,6 +11,7 @@
 #define CHARTER_LEN 64        /* bytes of the value of the key "id" */
 #define YIELD_NS (10 * MS)    /* between two calls of a checkpoint that would hold up commits */
 #define WAITING_NS (500 * MS) /* a waiter's host checks a watch that is silent for so long */
+#define REPEAT_NS (100 * MS)  /* the least wait before a call is repeated */
 #define CHAINS 1024           /* batches after which this host's chain is kept, to compare */
 
 #define SIGNS 3     /* heartbeats or beats in one TTL */
@@ -26,7 +27,10 @@
 struct errand {
 	uint64_t id; /* 0: there is none */
 	uint64_t due_ns;
-	unsigned tries;
+	uint64_t wait_ns, waited_ns; /* as planned after the last call, and after those before it */
+	uint64_t moved_ns;           /* when the last call was sent, or was last seen on its way */
+	unsigned tries, member;      /* `member`: of the last call */
+	bool hurried;                /* that call came early, since the one before had failed */
 };
 
 /* The value of a cluster's pointer. The log is kept from the older checkpoint on, so that a host that was away for a moment
@@ -95,12 +99,18 @@ struct cluster {
 		struct errand gone;
 		uint32_t silent;      /* the number of the session which that errand ends */
 		uint64_t stuck_ns;    /* since when it has tried in vain to commit or to load */
-		unsigned stuck_calls; /* since then; 0: it is not stuck */
+		unsigned stuck_calls; /* since then, weighted by their waits; 0: it is not stuck */
 		bool newcomer;        /* it cannot tell by itself whether etcd was restored */
 		bool disputed;
 		uint64_t losses; /* of sessions */
 		bool probes; /* it joins once etcd answers, since a join that waits inside etcd has an old date */
 	} own;
+
+	struct {
+		uint64_t round_ns; /* how long transactions have taken of late */
+		uint64_t measured,
+			took_ns; /* the id and the time of the last one; 0: there was none */
+	} pace;
 
 	/* The one batch that is on its way. */
 	struct {
@@ -152,8 +162,10 @@ struct cluster {
 
 	struct {
 		uint64_t id;
-		uint64_t due_ns;   /* when to watch anew; NEVER */
-		uint64_t heard_ns; /* its start, its last event, or the last probe */
+		uint64_t due_ns;    /* when to watch anew; NEVER */
+		uint64_t heard_ns;  /* its start, its last event, or the last probe */
+		uint64_t waited_ns; /* between its failures since the last event */
+		uint64_t busy_ns; /* it is receiving a large event, and is left alone until then */
 		unsigned member, tries;
 		bool verified; /* it began with the last batch that was applied */
 		struct errand probe;
@@ -276,8 +288,22 @@ bool errand_is_due(struct cluster *cluster, const struct errand *errand);
 void errand_send(
 	struct cluster *cluster, struct errand *errand, struct etcd_call *call, size_t size);
 
+/* Puts off its repeat while the reply may be queued behind other data, but not for long. */
+void errand_defer(struct cluster *cluster, struct errand *errand);
+
 /* Returns a transaction that fails in another cluster, and in an etcd that has lost batches. It has two comparisons. */
 struct etcd_call txn_guarded(const struct cluster *cluster);
+
+/* pace.c */
+
+/* Learns from a reply how long etcd takes. */
+void pace_note(struct cluster *cluster, const struct etcd_reply *reply);
+
+/* Returns between 75 and 125 % of a time, so that hosts do not act in step. */
+uint64_t pace_jitter(const struct cluster *cluster, uint64_t time_ns);
+
+/* Returns how long to wait before the next repeat, if the earlier waits add up to `waited_ns`. */
+uint64_t pace_wait(const struct cluster *cluster, uint64_t waited_ns);
 
 /* session.c */
 
