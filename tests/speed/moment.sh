@@ -39,6 +39,11 @@ cluster)
 	bench --cluster
 	rows 3 '^\| [0-9]+ \| (own|one) \|( [0-9.]+ \|){3}'
 	;;
+fleet)
+	need etcd python3
+	bench --fleet 5
+	rows 16 '^\| [^|]+ \| [0-9.]+ \|$'
+	;;
 profile)
 	bench --profile --only lokt,logged
 	rows 2 '^### '
@@ -52,5 +57,5 @@ revival)
 	prints speed/revival --kills 1 --scale 0.02
 	rows 4 ' [0-9.]+ ms, +[0-9.]+ at most$'
 	;;
-*) fail "usage: moment.sh tables|before|cluster|profile|recovery|revival" ;;
+*) fail "usage: moment.sh tables|before|cluster|fleet|profile|recovery|revival" ;;
 esac
