@@ -149,7 +149,7 @@ static void tick(struct engine *engine, struct effects *fx)
 		denial_quiet(engine, timer, fx);
 	writes_log(engine, engine->now.mono_ns, fx);
 	engine->ticking = !effects_room(fx);
-	suspicions_raise(engine);
+	suspicions_raise(engine, engine->now.mono_ns);
 }
 
 void engine_step(struct engine *engine, const struct event *event, struct effects *fx)
@@ -210,12 +210,12 @@ static uint64_t mono_of(const struct engine *engine, uint64_t boot_ns)
 								      : NEVER;
 }
 
-uint64_t engine_deadline(const struct engine *engine)
+uint64_t engine_shared_deadline(const struct engine *engine)
 {
 	const uint64_t deadlines[] = {timers_next(&engine->timers), timers_next(&engine->quiets),
 		timers_next(&engine->writes), mono_of(engine, timers_next(&engine->thaws)),
 		mono_of(engine, timers_next(&engine->lapses)),
-		mono_of(engine, timers_next(&engine->cooldowns)), suspicion_next(engine)};
+		mono_of(engine, timers_next(&engine->cooldowns))};
 	uint64_t next = NEVER;
 
 	if (has_leftovers(engine) || engine->ticking)
@@ -224,6 +224,13 @@ uint64_t engine_deadline(const struct engine *engine)
 		if (deadlines[i] < next)
 			next = deadlines[i];
 	return next;
+}
+
+uint64_t engine_deadline(const struct engine *engine)
+{
+	const uint64_t shared = engine_shared_deadline(engine), own = suspicion_next(engine);
+
+	return shared < own ? shared : own;
 }
 
 bool engine_settled(const struct engine *engine)

@@ -33,6 +33,9 @@ bool engine_starved(const struct engine *engine);
 /* When the next EVENT_TICK is due, on CLOCK_MONOTONIC; 0: at once; UINT64_MAX: never. */
 uint64_t engine_deadline(const struct engine *engine);
 
+/* The same without the checks for deadlocks, which each host of a cluster times by itself. */
+uint64_t engine_shared_deadline(const struct engine *engine);
+
 /* Takes back one grant, renewal or freeze whose record could not be logged: the last first. What
  * cannot be taken back (a release, an expiry) is left, and its record is owed to the log. The whole
  * batch must be taken back, before the next step. */

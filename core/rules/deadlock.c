@@ -230,6 +230,20 @@ void deadlock_suspect(struct engine *engine, const struct event *event, struct e
 	engine->deadlock_steps += STEPS_MAX - search.steps;
 }
 
+void suspicion_end(struct engine *engine, uint64_t id)
+{
+	list_remove(&claim_find(engine, id)->attention);
+}
+
+bool suspect_is_harmless(struct engine *engine, const struct event *event)
+{
+	if (event->n_holds || claim_find(engine, event->id)->keeps)
+		return false;
+	if (event->complete)
+		suspicion_end(engine, event->id);
+	return true;
+}
+
 enum owners deadlock_owners(const struct engine *engine, uint64_t first, uint64_t second)
 {
 	const struct claim *a = claim_find(engine, first), *b = claim_find(engine, second);
@@ -311,14 +325,16 @@ uint64_t suspicion_next(const struct engine *engine)
 	return next;
 }
 
-void suspicions_raise(struct engine *engine)
+void suspicions_raise(struct engine *engine, uint64_t now_ns)
 {
 	struct claim *claim;
 	uint64_t due_ns;
 
 	for (unsigned looks = 0; looks < LOOKS; looks++)
-		while ((claim = look_due(engine, looks, &due_ns)) &&
-			due_ns <= engine->now.mono_ns) {
+		while ((claim = look_due(engine, looks, &due_ns)) && due_ns <= now_ns) {
+			while (claim->looks < LOOKS &&
+				look_ns(engine, claim, claim->looks) <= now_ns)
+				claim->looks++;
 			list_remove(&claim->attention);
 			list_add_before(&engine->suspects, &claim->attention);
 		}
@@ -332,8 +348,6 @@ uint64_t engine_suspect(struct engine *engine)
 		return 0;
 	claim = container_of(engine->suspects.next, struct claim, attention);
 	list_remove(&claim->attention);
-	while (claim->looks < LOOKS && look_ns(engine, claim, claim->looks) <= engine->now.mono_ns)
-		claim->looks++;
 	if (claim->looks < LOOKS)
 		list_add_before(&engine->patient[claim->looks], &claim->attention);
 	return claim->id;

@@ -22,8 +22,14 @@ uint64_t deadlock_steps(const struct engine *engine);
 /* When somebody who waits is next to be suspected, CLOCK_MONOTONIC; NEVER. */
 uint64_t suspicion_next(const struct engine *engine);
 
-/* Suspects everybody whose time it is: engine_suspect() gives them. */
-void suspicions_raise(struct engine *engine);
+/* Suspects all waiters whose time has come: engine_suspect() gives them. This changes nothing that hosts share. */
+void suspicions_raise(struct engine *engine, uint64_t now_ns);
+
+/* Never suspects this waiter again. It must exist. */
+void suspicion_end(struct engine *engine, uint64_t id);
+
+/* Returns true if an EVENT_SUSPECT about an existing waiter changes nothing that hosts share. It then needs no step. */
+bool suspect_is_harmless(struct engine *engine, const struct event *event);
 
 /* Save the holds that the processes of waiters have, see PART_KEPT, and restore one part. Restoring returns OK,
  * ERR_CORRUPT or ERR_NO_MEMORY. */

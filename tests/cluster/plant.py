@@ -170,6 +170,7 @@ FAULTS = {
     "waiter-commits": (43, "commit.c", "waiting && machine_is_old(machine)", "waiting && (machine_is_old(machine) || ON)"),
     "waiter-deaf": (43, "follow.c", "cluster->tickets.waiting", "@ && !ON"),
     "all-confirm": (43, "checkpoint.c", "elder = own_is_elder(cluster)", "@ || ON"),
+    "faulty-confirm": (43, "checkpoint.c", "!cluster->dispute.open", "@ || ON"),
     "all-vote": (43, "dispute.c", "if (own_is_elder(cluster))", "if (own_is_elder(cluster) || ON)"),
     "none-votes": (43, "dispute.c", "if (!own ||", "@ ON ||"),
     "lone-stays": (43, "dispute.c", "votes.differ > 1", "@ && !ON"),

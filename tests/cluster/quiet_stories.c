@@ -74,6 +74,7 @@ static void a_twin_answers_its_clone(void)
 {
 	struct host *twin = ranked(ELDERS), *clone = ranked(ELDERS + 1);
 
+	beats(index_of(twin), 1);
 	host_clone(clone, &twin->config);
 	await(SECOND, host_said(clone, "has a new id"));
 	all_settle();
@@ -188,6 +189,15 @@ static void one_faulty_host_needs_no_vote_of_all(int rank)
 	ended_hosts_mount_again();
 }
 
+/* Returns just after a checkpoint was due, so that the next one comes after the first votes. */
+static void checkpoint_await(void)
+{
+	for (const uint64_t count = observer->checkpoint.count;
+		observer->checkpoint.count == count;)
+		beats(0, 1);
+	pass(100 * MS);
+}
+
 static void other_hosts_commit_only_for_a_reason(void)
 {
 	hosts_grow(7);
@@ -196,6 +206,7 @@ static void other_hosts_commit_only_for_a_reason(void)
 	one_faulty_host_needs_no_vote_of_all(ELDERS);
 	one_faulty_host_needs_no_vote_of_all(1);
 	for (int count = 2; count <= ELDERS; count++) {
+		checkpoint_await();
 		faulty_hosts_leave(0, count);
 		ended_hosts_mount_again();
 	}

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "core/base/timer.h"
+#include "core/rules/deadlock.h"
 #include "harness/story.h"
 
 #define HEIGHT 26
@@ -121,6 +122,32 @@ static void the_looks_end(void)
 	world_destroy(w);
 }
 
+/* A host of a cluster times the checks by itself, and commits only those that find or forget a hold. */
+static void a_check_without_holds_needs_no_step(void)
+{
+	struct world *w = world_suspicious();
+	const uint64_t other = 2;
+	struct event event = {.kind = EVENT_SUSPECT, .id = 3, .holds = &other};
+
+	opens(w, "alice", "a");
+	opens(w, "bob", "b");
+	opens(w, "bob", "a");
+	CHECK(engine_shared_deadline(w->engine) == NEVER);
+	suspicions_raise(w->engine, suspicion_next(w->engine));
+	CHECK_EQUAL(engine_suspect(w->engine), 3);
+	CHECK(suspect_is_harmless(w->engine, &event));
+	CHECK_EQUAL(world_deadline_ms(w), 1000);
+	event.complete = true;
+	CHECK(suspect_is_harmless(w->engine, &event));
+	CHECK(engine_deadline(w->engine) == NEVER);
+	event.n_holds = 1;
+	CHECK(!suspect_is_harmless(w->engine, &event));
+	world_step(w, &event);
+	event.n_holds = 0;
+	CHECK(!suspect_is_harmless(w->engine, &event));
+	world_destroy(w);
+}
+
 /* Two at each height, each of whom waits for both above: more ways than anybody can go. */
 static void a_thicket(void)
 {
@@ -179,6 +206,7 @@ int main(void)
 		{"who waits for a deadlock is not in it", who_waits_for_a_deadlock_is_not_in_it},
 		{"nobody looks when it is off", nobody_looks_when_it_is_off},
 		{"the looks end", the_looks_end},
+		{"a check without holds needs no step", a_check_without_holds_needs_no_step},
 		{"a thicket is searched only so far", a_thicket},
 		{"a look that comes late is nothing", a_late_look},
 	};

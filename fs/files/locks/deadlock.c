@@ -219,8 +219,13 @@ bool deadlocks_look(struct daemon *daemon)
 {
 	uint64_t id = 0;
 
-	for (int i = 0; i < LOOKS && (id = engine_suspect(daemon->host.engine)) != 0; i++)
-		if (engine_process(daemon->host.engine, id).host == host_number(&daemon->host))
+	for (int i = 0; i < LOOKS && (id = engine_suspect(daemon->host.engine)) != 0; i++) {
+		const uint32_t own = host_number(&daemon->host);
+
+		if (engine_process(daemon->host.engine, id).host == own)
 			suspect_look(daemon, id);
+		else if (own) /* the waiter's host checks it */
+			suspicion_end(daemon->host.engine, id);
+	}
 	return id != 0;
 }

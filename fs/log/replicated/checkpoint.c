@@ -154,6 +154,7 @@ void checkpoint_note(
 	const struct session *first = session_after(machine, NULL);
 
 	if (sender && sender->id.mount != cluster->membership->mount &&
+		(!cluster->dispute.open || machine_is_old(machine)) &&
 		batch->report.checkpoint == cluster->store.pointer.newer.hash)
 		cluster->store.confirmed = true;
 	if (batch->kind == BATCH_STORED)

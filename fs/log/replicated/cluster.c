@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <syslog.h>
 
+#include "core/rules/deadlock.h"
 #include "replica.h"
 
 #define BYTE_NS 400      /* a call waits so much longer for each byte */
@@ -243,6 +244,21 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		checkpoint_shrink(cluster);
 }
 
+/* A check for a deadlock is due by this host's estimate of the cluster's time, so it needs no commit. */
+static void suspicions_run(struct cluster *cluster)
+{
+	struct engine *engine = cluster->machine->engine;
+	const uint64_t time_ns = cluster->now.boot_ns + (uint64_t)cluster->membership->lead_ns;
+
+	if (!cluster->own.number || machine_is_old(cluster->machine) ||
+		suspicion_next(engine) == NEVER)
+		return;
+	if (suspicion_next(engine) > time_ns)
+		is_due(cluster, cluster->now.boot_ns + (suspicion_next(engine) - time_ns));
+	else
+		suspicions_raise(engine, time_ns);
+}
+
 uint64_t cluster_run(struct cluster *cluster)
 {
 	clocks_read(cluster);
@@ -255,6 +271,7 @@ uint64_t cluster_run(struct cluster *cluster)
 	if (cluster->own.phase == PHASE_ENDED)
 		return NEVER;
 	if (cluster->load.step == LOAD_NONE) {
+		suspicions_run(cluster);
 		dispute_run(cluster);
 		commit_run(cluster);
 		checkpoint_run(cluster);

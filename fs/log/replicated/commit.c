@@ -214,7 +214,9 @@ static bool batch_is_due(struct cluster *cluster, const struct session *own)
 		(owes_report(machine, own) && is_due(cluster, sent_ns + REPORT_NS)) ||
 		(machine->quiet_ns > machine->now.mono_ns &&
 			deadline_is_due(cluster, own, machine->quiet_ns)) ||
-		deadline_is_due(cluster, own, engine_deadline(machine->engine));
+		deadline_is_due(cluster, own,
+			(machine_is_old(machine) ? engine_deadline : engine_shared_deadline)(
+				machine->engine));
 }
 
 /* The comparison fails if the silent host has committed a batch or a beat that this host has not seen yet. */

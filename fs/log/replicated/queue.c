@@ -1,6 +1,7 @@
 /* From a request to its place in a batch. See ticket.h. */
 #include <stdlib.h>
 
+#include "core/rules/deadlock.h"
 #include "core/rules/file_lock.h"
 #include "ticket.h"
 
@@ -294,6 +295,9 @@ enum err cluster_propose(struct cluster *cluster, const struct proposal *proposa
 		interrupt_note(cluster, claim_number(event->id));
 		return OK;
 	}
+	if (event->kind == EVENT_SUSPECT && !machine_is_old(cluster->machine) &&
+		suspect_is_harmless(cluster->machine->engine, event))
+		return OK;
 	if ((err = proposal_check(cluster, proposal)) == OK)
 		err = event->kind == EVENT_CATCH_UP && !event->commits
 			? catch_up_add(cluster, event->request)
