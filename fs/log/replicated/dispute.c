@@ -14,6 +14,7 @@
 /* The live sessions. This host is not in `agree`. */
 struct votes {
 	unsigned hosts, agree, differ;
+	bool cast; /* this host's vote is in the log, or on its way */
 };
 
 bool history_differs(const struct cluster *cluster, struct bytes bytes)
@@ -71,7 +72,9 @@ static const struct session *first_to_differ(const struct machine *machine)
 /* An agreement counts only if it is as recent as the first difference. */
 static struct votes votes_count(const struct cluster *cluster, uint64_t since)
 {
-	struct votes votes = {.hosts = 1};
+	const struct session *own = own_session(cluster);
+	struct votes votes = {
+		.hosts = 1, .cast = !own || own_is_elder(cluster) || own->report.applied >= since};
 
 	sessions_each(session, cluster->machine)
 	{
@@ -92,7 +95,7 @@ static uint64_t turn_ns(const struct cluster *cluster, unsigned rank)
 
 static bool is_won(const struct cluster *cluster, struct votes votes)
 {
-	return 2 * (votes.agree + 1) > votes.hosts ||
+	return 2 * (votes.agree + votes.cast) > votes.hosts ||
 		(votes.differ == 1 && votes.agree > 0 && !machine_is_old(cluster->machine));
 }
 
