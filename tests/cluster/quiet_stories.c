@@ -76,7 +76,7 @@ static void a_twin_answers_its_clone(void)
 
 	beats(index_of(twin), 1);
 	host_clone(clone, &twin->config);
-	await(SECOND, host_said(clone, "has a new id"));
+	await(SECOND / 4, host_said(clone, "has a new id"));
 	all_settle();
 }
 

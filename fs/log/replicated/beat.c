@@ -10,6 +10,7 @@
 
 #include "replica.h"
 
+#define GRACE 10      /* this part of the TTL, see delay_note() */
 #define STRAY_MS 1000 /* a host whose wall clock has moved by more says so in a batch */
 
 /* Returns when this host sent the last batch or beat that counts. */
@@ -20,7 +21,7 @@ static uint64_t counted_ns(const struct cluster *cluster, const struct session *
 
 uint64_t elders_silent_ns(const struct cluster *cluster, const struct session *own)
 {
-	uint64_t silent_ns = 0;
+	uint64_t silent_ns = cluster->beat.wary_ns;
 
 	for (const struct session *older = NULL;
 		(older = session_after(cluster->machine, older)) != own;)
@@ -92,6 +93,16 @@ void beat_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 }
 
+/* What has held up a beat may hold up the elders too. They get some more time, once in each silence. */
+static void delay_note(struct cluster *cluster, const struct session *own)
+{
+	const uint64_t grace_ns = own->card.ttl_ms * MS / GRACE;
+
+	if (cluster->now.boot_ns > cluster->beat.sent_ns + grace_ns / 2 &&
+		cluster->beat.wary_ns < elders_silent_ns(cluster, own))
+		cluster->beat.wary_ns = cluster->now.boot_ns + grace_ns;
+}
+
 static void beat_count(struct cluster *cluster, const struct session *own)
 {
 	const struct log_end end = cluster->beat.end;
@@ -102,6 +113,7 @@ static void beat_count(struct cluster *cluster, const struct session *own)
 		load_begin(cluster, 0);
 		return;
 	}
+	delay_note(cluster, own);
 	cluster->membership->deadline_ns = own_deadline(own) +
 		(cluster->beat.sent_ns - own->report.sent_ns) / BEAT_STEP_NS * BEAT_STEP_NS;
 	if (!cluster->own.disputed)

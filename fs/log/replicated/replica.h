@@ -130,6 +130,7 @@ struct cluster {
 		enum { BEAT_NONE, BEAT_SENT, BEAT_LANDED } step;
 		struct errand errand;
 		uint64_t sent_ns;
+		uint64_t wary_ns; /* the elders do not count as silent before this */
 		char value[BEAT_LEN + 1];
 		struct log_end end; /* when it landed */
 		bool allowed; /* the last batch came after the rules rose, so whoever ends the session looks for a beat */
@@ -374,7 +375,7 @@ bool commit_is_stuck(const struct cluster *cluster);
 
 /* beat.c */
 
-/* Returns the time from which no older session has committed for half of its TTL. It is 0 for the oldest. */
+/* Returns the time from which no older session has committed for half of its TTL. For the oldest it has passed. */
 uint64_t elders_silent_ns(const struct cluster *cluster, const struct session *own);
 
 /* Returns true if this host is an elder, or stands in for them because all older hosts are silent. Such a host has its
