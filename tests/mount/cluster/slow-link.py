@@ -1,0 +1,40 @@
+"""slow-link.py PORT URL BYTES-A-SECOND: a slow link to etcd. Prints "ready", and then the size of each piece that it passes on."""
+
+import contextlib
+import os
+import socket
+import sys
+import threading
+import time
+from urllib.parse import urlsplit
+
+PIECE = 8192
+
+
+def carry(source: socket.socket, sink: socket.socket) -> None:
+    with contextlib.suppress(OSError):
+        while data := source.recv(PIECE):
+            os.write(1, b"%d\n" % len(data))
+            time.sleep(len(data) / int(sys.argv[3]))
+            sink.sendall(data)
+    with contextlib.suppress(OSError):
+        sink.shutdown(socket.SHUT_RDWR)
+
+
+def main() -> None:
+    etcd = urlsplit(sys.argv[2])
+    server = socket.socket()
+    # Otherwise the kernel would acknowledge a whole request at once, which a real link does not.
+    server.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2 * PIECE)
+    server.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 1460)
+    server.bind(("127.0.0.1", int(sys.argv[1])))
+    server.listen()
+    os.write(1, b"ready\n")
+    while True:
+        ends = server.accept()[0], socket.create_connection((etcd.hostname, etcd.port or 2379))
+        for source, sink in ends, ends[::-1]:
+            sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            threading.Thread(target=carry, args=(source, sink), daemon=True).start()
+
+
+main()
