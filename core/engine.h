@@ -157,9 +157,10 @@ uint64_t engine_suspect(struct engine *engine);
 
 /* The room left under a limit: files for LIMIT_FILES, KiB for LIMIT_SPACE. */
 struct room {
-	uint32_t total; /* the limit for all users together */
-	uint32_t free;  /* what is left of `total` */
-	uint32_t share; /* what is left of this user's own limit; may exceed `free` */
+	uint32_t total;   /* the limit for all users together */
+	uint32_t free;    /* what is left of `total` */
+	uint32_t share;   /* what is left of this user's own limit; may exceed `free` */
+	uint32_t excused; /* what removed files take without counting, see node_excuse() */
 };
 
 struct room change_room(const struct engine *engine, uint32_t uid, enum limit limit);

@@ -143,11 +143,14 @@ struct room change_room(const struct engine *engine, uint32_t uid, enum limit li
 	const struct tree_node *node = tree_find(&engine->users, &uid);
 	const struct user *user = node ? container_of(node, struct user, by_uid) : NULL;
 	const bool links = limit == LIMIT_FILES && engine->settings.rules > 1;
-	const uint32_t has = user ? user->has[limit] + (links ? user->links : 0) : 0;
-	const uint32_t all = engine->has[limit] + (links ? engine->links : 0);
+	const uint32_t has =
+		user ? user->has[limit] - user->excused[limit] + (links ? user->links : 0) : 0;
+	const uint32_t all =
+		engine->has[limit] - engine->excused[limit] + (links ? engine->links : 0);
 
 	return (struct room){.total = limits->total[limit],
 		.free = all < limits->total[limit] ? limits->total[limit] - all : 0,
+		.excused = engine->excused[limit],
 		.share = has < limits->user[limit] ? limits->user[limit] - has : 0};
 }
 

@@ -156,6 +156,13 @@ int denial_restore(struct engine *engine, const struct record *part)
 	return OK;
 }
 
+void denials_hosts(
+	const struct engine *engine, void (*use)(void *context, uint32_t host), void *context)
+{
+	for (struct tree_node *n = tree_first(&engine->denials); n; n = tree_next(n))
+		use(context, container_of(n, struct denial, by_key)->host);
+}
+
 void denials_finish(struct engine *engine)
 {
 	struct tree_node *node;

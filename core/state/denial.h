@@ -24,6 +24,10 @@ void denials_end(struct engine *engine);
 void denials_write(const struct engine *engine, struct text *text);
 int denial_restore(struct engine *engine, const struct record *part);
 
+/* Calls `use` with the host that the next line of each denial will name. */
+void denials_hosts(
+	const struct engine *engine, void (*use)(void *context, uint32_t host), void *context);
+
 /* Forgets all of them. */
 void denials_finish(struct engine *engine);
 

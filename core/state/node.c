@@ -285,8 +285,22 @@ void node_keep_add(struct node *node)
 	keep->closed_load.kib += node->charged;
 }
 
+void node_excuse(struct engine *engine, struct node *node, bool excused)
+{
+	const uint32_t sign = (uint32_t)(excused - node->excused);
+
+	if (sign == 0)
+		return;
+	node->excused = excused;
+	node->owner->excused[LIMIT_FILES] += sign;
+	node->owner->excused[LIMIT_SPACE] += sign * node->charged;
+	engine->excused[LIMIT_FILES] += sign;
+	engine->excused[LIMIT_SPACE] += sign * node->charged;
+}
+
 void node_destroy(struct engine *engine, struct node *node)
 {
+	node_excuse(engine, node, false);
 	timer_set(&engine->writes, &node->timer, NEVER);
 	user_add(engine, node->owner, LIMIT_FILES, -1);
 	user_add(engine, node->owner, LIMIT_SPACE, -(int)node->charged);
@@ -333,6 +347,7 @@ void node_give(struct engine *engine, struct node *node, uint32_t uid)
 	struct user *before = node->owner, *owner = user_get(engine, uid);
 	const uint32_t links = node->type != NODE_FOLDER && node->links ? node->links - 1 : 0;
 
+	node_excuse(engine, node, false);
 	before->links -= links;
 	owner->links += links;
 	node->uid = uid;
@@ -348,6 +363,7 @@ void node_resize(struct engine *engine, struct node *node, uint64_t size)
 {
 	const uint32_t kib = node_kib(size);
 
+	node_excuse(engine, node, false);
 	user_add(engine, node->owner, LIMIT_SPACE, (int)kib - (int)node->charged);
 	node->charged = kib;
 	node->size = size;

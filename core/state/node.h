@@ -66,6 +66,7 @@ struct node {
 	/* The host's own in a cluster, see fs/log/replicated/machine.h. */
 	char *contents; /* `size` bytes; freed with the file */
 	uint64_t doomed;
+	bool excused; /* see node_excuse() */
 	/* The host's own, see fs/engine/removed.h. */
 	struct {
 		struct node_keep *keep; /* gets the file at its end; NULL: the file is freed then */
@@ -171,6 +172,9 @@ uint64_t node_clear(struct engine *engine, struct node *folder);
 /* Change the owner of a file, or its size. The engine must already know the new owner, see user_get(). */
 void node_give(struct engine *engine, struct node *node, uint32_t uid);
 void node_resize(struct engine *engine, struct node *node, uint64_t size);
+
+/* Stops counting a file towards the limits, or counts it again. So does a change of its owner or size. It is not saved. */
+void node_excuse(struct engine *engine, struct node *node, bool excused);
 
 /* Returns the KiB that a file of `size` bytes counts for. */
 static inline uint32_t node_kib(uint64_t size)

@@ -56,7 +56,8 @@ struct engine {
 	struct settings settings;
 	struct text cycle;    /* the last that was found: its record is written before the next */
 	uint32_t has[LIMITS]; /* all users together */
-	uint32_t links;       /* user::links of all users together */
+	uint32_t excused[LIMITS]; /* the same for user::excused */
+	uint32_t links;           /* user::links of all users together */
 	struct counters counters;
 	uint64_t losses;         /* see engine_losses() */
 	uint64_t deadlock_steps; /* see deadlock_steps() */

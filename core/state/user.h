@@ -15,7 +15,8 @@ struct user {
 	struct tree_node by_uid; /* engine::users */
 	uint32_t uid;
 	uint32_t has[LIMITS];
-	uint32_t links; /* names of the user's files, beyond the first of each */
+	uint32_t excused[LIMITS]; /* the part of `has` that does not count, see node_excuse() */
+	uint32_t links;           /* names of the user's files, beyond the first of each */
 };
 
 /* The user of this number, made if he has nothing yet; NULL when there is no memory. */

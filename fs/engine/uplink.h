@@ -15,6 +15,7 @@ struct uplink_options {
 	char *base; /* the directory in which loktfs was started, if a file was given by a relative path */
 	uint64_t ttl_ms, quota;
 	bool keeps_history; /* compact=no */
+	bool ephemeral;     /* its files in run/ end with it */
 	bool background;    /* bg: a host that has joined before mounts without a session */
 	bool imposes; /* a limit was given, so this host's limits replace those of the cluster */
 };

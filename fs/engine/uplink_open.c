@@ -179,6 +179,7 @@ static bool config_fill(
 	config->quota = options->quota;
 	if (config->checkpoint_work > options->quota / QUOTA_WORKS)
 		config->checkpoint_work = options->quota / QUOTA_WORKS;
+	config->ephemeral = options->ephemeral;
 	config->imposes = options->imposes;
 	config->keeps_history = options->keeps_history;
 	config->logged = journal->chain.head;

@@ -207,6 +207,7 @@ static const struct own owns[] = {
 	{"etcd_user", TEXT(uplink.client.user)},
 	{"password_file", TEXT(uplink.client.password_file)},
 	{"bg", FLAG(uplink.background)},
+	{"ephemeral", FLAG(uplink.ephemeral)},
 	{"ranges", FLAG(ranges)},
 	{"host", TEXT(uplink.host)},
 	{"session_ttl", TIME(uplink.ttl_ms)},

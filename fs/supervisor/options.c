@@ -54,6 +54,7 @@ const char options_usage[] =
 	"  user=NAME             user in etcd, with password_file=FILE\n"
 	"  host=NAME             name of this host in status and audit (that of the machine)\n"
 	"  bg                    mount even if etcd is away, on a host that has joined before\n"
+	"  ephemeral             remove this host's files in run/ when it leaves or dies\n"
 	"  ranges                allow locks on parts of files, and refuse shared mappings\n"
 	"  session_ttl=DUR       the locks of a silent host are free after this (10s)\n"
 	"  etcd_quota=SIZE       etcd's --quota-backend-bytes, before version 3.6 (2G)\n"

@@ -15,8 +15,9 @@ extern void (*const session_stories[])(void), (*const state_stories[])(void),
 	(*const operator_stories[])(void), (*const lease_stories[])(void),
 	(*const host_stories[])(void), (*const etcd_stories[])(void),
 	(*const series_stories[])(void);
-extern void (*const quiet_stories[])(void); /* 42 and 43 */
-extern void (*const slow_stories[])(void);  /* 44 */
+extern void (*const quiet_stories[])(void);  /* 42 and 43 */
+extern void (*const runner_stories[])(void); /* 45 and 46 */
+extern void (*const slow_stories[])(void);   /* 44 */
 /* In these stories h2 begins with the first rules. */
 #define IS_MIXED(rule) ((rule) == 20 || (rule) == 29 || (rule) == 44)
 

@@ -67,6 +67,21 @@ static void a_replaced_file_stays_for_those_who_have_it_open(void)
 	host_destroy(host);
 }
 
+static void an_excused_file_does_not_count(void)
+{
+	struct host *host = host_create();
+	const uint32_t all = change_room(host->engine, 0, LIMIT_SPACE).free;
+	struct node *node = node_find(host->engine, makes(host, NODE_RUN, "file", NODE_FILE));
+
+	node_resize(host->engine, node, 3000);
+	node_excuse(host->engine, node, true);
+	CHECK_EQUAL(change_room(host->engine, node->uid, LIMIT_SPACE).share, all);
+	CHECK_EQUAL(change_room(host->engine, node->uid, LIMIT_SPACE).excused, 3);
+	node_resize(host->engine, node, 4000);
+	CHECK_EQUAL(change_room(host->engine, node->uid, LIMIT_SPACE).free, all - 4);
+	host_destroy(host);
+}
+
 static void a_folder_is_read_name_by_name(void)
 {
 	struct host *host = host_create();
@@ -394,6 +409,7 @@ int main(void)
 		{"a replaced file stays for those who have it open",
 			a_replaced_file_stays_for_those_who_have_it_open},
 		{"a host may keep a removed file", a_host_may_keep_a_removed_file},
+		{"an excused file does not count", an_excused_file_does_not_count},
 		{"a folder is read name by name", a_folder_is_read_name_by_name},
 		{"no number is used twice", no_number_is_used_twice},
 		{"files belong to somebody", files_belong_to_somebody},

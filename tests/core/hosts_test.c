@@ -2,6 +2,7 @@
 #include "harness/check.h"
 #include "core/engine.h"
 #include "core/rules/hosts.h"
+#include "core/state/denial.h"
 #include "core/state/node.h"
 
 static struct engine *engine;
@@ -179,6 +180,12 @@ static void a_session_ends_all_but_leases_and_freezes(void)
 	CHECK_EQUAL(host_claim_after(engine, other, &handle), 0);
 	hosts_in_use(engine, host_mark, &used);
 	CHECK_EQUAL(used & ~1U, 1 << 1 | 1 << 2 | 1 << 4 | 1 << 5 | 1 << 6);
+	used = 0;
+	for (uint32_t host = 7; host <= 8; host++)
+		deny(engine, "b", &(struct actor){.process.host = host, .owner = ""},
+			REASON_PERMISSION, NULL, &fx);
+	denials_hosts(engine, host_mark, &used);
+	CHECK_EQUAL(used & ~1U, 1 << 8);
 	CHECK_EQUAL(hosts_settings(engine)->rules, RULES);
 }
 

@@ -133,6 +133,13 @@ Durations are as in *lokt*(5).
 	The mount still fails if this state directory has never joined the cluster, or if etcd refuses
 	the host. On a single host the option has no effect.
 
+*ephemeral*
+	For a host that never comes back, such as a CI runner. The files that it creates in _run/_ are removed
+	when it unmounts, or when the other hosts end its session after *session_ttl*. So a host that is cut
+	off for that long loses them with its locks. A file stays while another host has it open or locked,
+	and a folder stays if a file is left in it. Leases and _files/_ are not affected. The option needs
+	*cluster=*, and has no effect while any host runs version 0.1.0.
+
 *ranges*
 	Allow *fcntl*(2) locks on byte ranges in a cluster, and refuse shared mappings with *ENODEV*. Hosts
 	do not share memory, so with both SQLite's WAL mode would lose rows without an error. Without the

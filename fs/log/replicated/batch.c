@@ -46,8 +46,12 @@ void report_pack(struct pack *pack, struct report *report)
 /* The members that the first rules do not have. Zeros at the end are left out. */
 static void tail_pack(struct pack *pack, struct batch *batch)
 {
-	if (batch->asks || batch->waited_ms || batch->survey.len || pack_has_more(pack))
-		PACK_UP_TO(pack, batch->asks, 1);
+	unsigned flags = batch->asks + 2U * batch->ephemeral;
+
+	if (flags || batch->waited_ms || batch->survey.len || pack_has_more(pack))
+		PACK_UP_TO(pack, flags, 3);
+	batch->asks = flags & 1;
+	batch->ephemeral = flags & 2;
 	if (batch->waited_ms || batch->survey.len || pack_has_more(pack))
 		PACK_UP_TO(pack, batch->waited_ms, UINT32_MAX);
 	if (batch->survey.len || pack_has_more(pack))
@@ -407,6 +411,9 @@ static bool event_ok(const struct event *event)
 			names_ok(spec->names);
 	case EVENT_LEASE_TAKE:
 		return names_ok(spec->names) && spec->ttl_ms != TIME_NONE && spec->slots > 0;
+	case EVENT_LEASE_OPEN:
+	case EVENT_LEASE_RENEW:
+	case EVENT_LEASE_REMOVE: return names_ok(spec->names);
 	case EVENT_FREEZE:
 		return event->ttl_ms != TIME_NONE &&
 			(strcmp(event->name, FREEZE_ALL) == 0 || name_ok(event->name) ||

@@ -70,6 +70,7 @@ struct batch {
 	struct bytes proposals; /* each as by pack_bytes() */
 	bool asks; /* for a checkpoint, as BATCH_ASK does. The first rules do not have it */
 	struct bytes survey; /* of the beats, see survey.c. The first rules do not have it */
+	bool ephemeral; /* the sender's files in run/ end with it. The first rules do not have it */
 };
 
 /* What an EVENT_WRITE does to the file change::node. */

@@ -23,13 +23,15 @@ uint64_t clone_id(const struct host_card *card)
 
 static bool boot_is_known(const struct machine *machine, const struct host_card *card)
 {
-	sessions_all(session, machine) if (card_same_boot(&session->card, card)) return true;
+	sessions_with(session, machine, BY_HOST,
+		card->id) if (card_same_boot(&session->card, card)) return true;
 	return false;
 }
 
 bool boot_is_live(const struct machine *machine, const struct host_card *card)
 {
-	sessions_each(session, machine) if (card_same_boot(&session->card, card)) return true;
+	sessions_with(session, machine, BY_HOST,
+		card->id) if (!session->ended && card_same_boot(&session->card, card)) return true;
 	return false;
 }
 
@@ -43,7 +45,7 @@ uint64_t boot_host_id(const struct machine *machine, const struct host_card *car
 bool boot_is_copy(
 	const struct machine *machine, const struct host_card *card, uint64_t mount, uint64_t count)
 {
-	sessions_all(session, machine) if (session->card.id == card->id && session->slot > 1 &&
+	sessions_with(session, machine, BY_HOST, card->id) if (session->slot > 1 &&
 		session->joined > count &&
 		session->id.mount != mount) return !boot_is_known(machine, card);
 	return false;
@@ -53,7 +55,7 @@ static struct life life_of(const struct machine *machine, const struct host_card
 {
 	struct life life = {UINT64_MAX, 0};
 
-	sessions_all(session, machine)
+	sessions_with(session, machine, BY_HOST, card->id)
 	{
 		if (!card_same_boot(&session->card, card))
 			continue;
@@ -72,22 +74,37 @@ static void clone_part(
 	tree_spare(machine, &clone);
 	sessions_all(session, machine) if (card_same_boot(&session->card, &clone))
 		session->card.id = clone_id(&clone);
+	table_index(machine);
+}
+
+/* Returns the oldest session of another boot that has run at the same time as the sender's, or NULL. */
+static const struct session *twin_of(const struct machine *machine, const struct session *sender)
+{
+	const struct life own = life_of(machine, &sender->card);
+	const struct session *twin = NULL;
+
+	sessions_with(other, machine, BY_HOST, sender->card.id)
+	{
+		if (other->card.boot == sender->card.boot)
+			continue;
+		const struct life theirs = life_of(machine, &other->card);
+
+		if (!(own.applied < theirs.joined || theirs.applied < own.joined))
+			twin = other;
+	}
+	return twin;
 }
 
 void boots_compare(struct machine *machine, const struct session *sender)
 {
-	sessions_all(other, machine)
-	{
-		if (other->card.id != sender->card.id || other->card.boot == sender->card.boot)
-			continue;
-		const struct life own = life_of(machine, &sender->card);
-		const struct life theirs = life_of(machine, &other->card);
-
-		if (own.applied < theirs.joined || theirs.applied < own.joined)
-			continue;
-		if (own.joined < theirs.joined)
-			clone_part(machine, &sender->card, other->card);
-		else
-			clone_part(machine, &other->card, sender->card);
+	for (const struct session *twin; (twin = twin_of(machine, sender));) {
+		if (life_of(machine, &sender->card).joined < life_of(machine, &twin->card).joined) {
+			clone_part(machine, &sender->card, twin->card);
+		} else {
+			clone_part(machine, &twin->card, sender->card);
+			return;
+		}
+		if (twin->card.id == sender->card.id) /* an id may be its own clone_id() */
+			return;
 	}
 }

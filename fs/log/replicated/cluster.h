@@ -32,6 +32,7 @@ struct cluster_config {
 		settings; /* for a new cluster; settings::rules is the newest that this host knows */
 	bool imposes;     /* they replace those of an existing cluster too */
 	bool keeps_history; /* this host never compacts etcd */
+	bool ephemeral;     /* its files in run/ end with it */
 	struct chain_head
 		logged;     /* the last line of this host's audit log; `seq` is 0 if it has none */
 	uint64_t token;     /* of the last grant in that log; 0: not known */

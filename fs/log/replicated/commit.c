@@ -50,6 +50,7 @@ static struct batch batch_of(const struct cluster *cluster, enum batch_kind kind
 		.sender = {membership->mount, membership->ordinal},
 		.card = cluster->config.card,
 		.epoch = membership->lasting.epoch,
+		.ephemeral = cluster->config.ephemeral && own_rules(cluster) > 1,
 		.asks = kind == BATCH_EVENTS &&
 			(migration_asks(cluster) ||
 				(cluster->load.damaged && own_rules(cluster) > 1)),

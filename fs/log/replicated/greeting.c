@@ -37,19 +37,23 @@ static const struct session *silent_find(
 	const struct machine *machine, const struct session *own, unsigned *count)
 {
 	const struct session *silent = NULL;
+	uint64_t before = own->joined;
 
 	sessions_all(session, machine)
 	{
 		if ((session->ended && session->ended < own->joined) ||
 			(!session->ended && session_is_superseded(machine, session)))
 			continue;
-		if (!session->ended && !session_is_elder(machine, session))
+		if (!session->ended && !session_is_elder(machine, session)) {
+			before = MIN(before, session->joined);
 			break;
+		}
 		if (session->report.applied >= own->joined || session->id.mount == own->id.mount)
 			continue;
 		++*count;
 		silent = session->ended ? silent : session;
 	}
+	*count += tombstones_count(machine, before, own->joined);
 	return silent;
 }
 

@@ -57,6 +57,7 @@ void machine_destroy(struct machine *machine)
 		text_finish(&ARRAY_AT(&machine->sessions, struct session, i)->pins);
 	}
 	text_finish(&machine->sessions);
+	text_finish(&machine->tombstones);
 	text_finish(&machine->recalls);
 	text_finish(&machine->doomed);
 	text_finish(&machine->line);
@@ -342,6 +343,8 @@ static void batch_apply(struct machine *machine, struct session *sender, const s
 	struct session *gone =
 		batch->kind == BATCH_GONE ? session_find(machine, batch->gone) : NULL;
 
+	if (batch->proposals.len)
+		charges_update(machine);
 	while (sender && pack_has_more(&proposals) && !machine->starved) {
 		struct bytes bytes = {0};
 
@@ -357,7 +360,9 @@ static void batch_apply(struct machine *machine, struct session *sender, const s
 	machine_step(machine, &(struct event){.kind = EVENT_TICK});
 	recalls_prune(machine);
 	tree_sweep(machine);
+	tombstones_prune(machine);
 	rules_raise(machine);
+	charges_update(machine);
 }
 
 struct session *machine_apply(

@@ -18,6 +18,25 @@
  * skipped. Hosts remember the sum, so a restore begins above imported tokens. */
 #define EPOCH_RESTORES 65536
 
+#define GONE_KEPT 10 /* the table and the status keep so many of the hosts that have gone */
+#define TOMBSTONES 1024
+#define BUCKETS 1024
+
+/* The members that sessions are looked up by: `number`, session_id::mount and host_card::id. */
+enum session_key { BY_NUMBER, BY_MOUNT, BY_HOST, SESSION_KEYS };
+
+/* See table.c. */
+struct table_index {
+	uint32_t newest[SESSION_KEYS][BUCKETS];
+	uint32_t first_live, last_live;
+};
+
+/* The rest of a session that has left the table soon after its end. The first rules have none. */
+struct tombstone {
+	struct session_id id;
+	uint64_t slot, joined, ended, ended_ns;
+};
+
 /* The answer to a proposal. It is kept until its host has given it, since that host's server may crash first. */
 struct outcome {
 	uint64_t ticket;
@@ -55,7 +74,9 @@ struct session {
 	int64_t wall_lead_ms;         /* its wall clock less the cluster's time */
 	struct text outcomes;         /* of struct outcome, the oldest first */
 	struct text pins;             /* as batch::pins */
-	bool in_use;                  /* while the table is pruned */
+	bool in_use, stays;           /* while the table is pruned */
+	bool ephemeral;               /* as batch::ephemeral */
+	uint32_t older[SESSION_KEYS], next_live; /* see table.c */
 
 	/* See wall.c. The first rules do not have them. */
 	int64_t shift_ms; /* the part of `wall_lead_ms` that its host has not reported itself */
@@ -100,10 +121,12 @@ struct machine {
 	uint64_t quiet_ns; /* until this time, holders from before a restore may still be working */
 	bool configured;   /* a host has proposed its settings */
 	struct text sessions; /* of struct session, the oldest first */
+	struct table_index index;
+	struct text tombstones; /* of struct tombstone */
 	uint32_t last_number;
-	uint64_t forgotten; /* sessions that ended up to this count may be missing from the table */
+	uint64_t forgotten;  /* sessions that ended up to this count may have left no trace */
 	struct text recalls; /* of struct recall */
-	/* Of struct node *: files without a name, and those in run/ whose host has rebooted. Opens are not logged, so such a file
+	/* Of struct node *: files without a name, and those in run/ whose host has rebooted or was ephemeral. Opens are not logged, so such a file
 	 * stays until each host has applied batch number node::doomed and does not have it open. */
 	struct text doomed;
 	uint64_t edits; /* writes and truncations since this host made the machine */
@@ -137,6 +160,10 @@ struct machine {
 #define sessions_all(each, machine)                                                                \
 	for (struct session *each = NULL; (each = session_next(machine, each));)
 
+/* The sessions that have this key, live or not, the newest first. */
+#define sessions_with(each, machine, by, key)                                                      \
+	for (struct session *each = NULL; (each = session_with(machine, by, key, each));)
+
 /* machine.c */
 
 /* Returns the state before the first batch, or NULL if there is no memory. */
@@ -161,7 +188,18 @@ bool machine_is_old(const struct machine *machine);
 /* Begins an epoch. Its tokens and the numbers of its files are above those of all earlier ones. */
 void machine_begin_epoch(struct machine *machine, uint32_t epoch);
 
-/* roster.c */
+/* table.c */
+
+/* Add the table's last session to the index, and take one that is about to end out of the live ones. */
+void table_link(struct machine *machine, struct session *session);
+void table_unlink(struct machine *machine, const struct session *session);
+
+/* Builds the index again, after sessions have moved or their keys have changed. */
+void table_index(struct machine *machine);
+
+/* Returns the next session with this key that is older than `newer`, or NULL. Begin with NULL. */
+struct session *session_with(const struct machine *machine, enum session_key by, uint64_t key,
+	const struct session *newer);
 
 /* Steps through the live sessions. Begin with NULL. Returns NULL at the end. */
 struct session *session_after(const struct machine *machine, const struct session *session);
@@ -176,6 +214,24 @@ struct session *session_numbered(const struct machine *machine, uint32_t number)
 /* Returns true if two cards are of the same host, and if the host of a session has begun a later one. */
 bool card_same_host(const struct host_card *a, const struct host_card *b);
 bool session_is_superseded(const struct machine *machine, const struct session *session);
+
+/* prune.c */
+
+/* Returns the least session::ended of the GONE_KEPT sessions that ended last, or 0 if there are fewer. It counts either those
+ * that are superseded, or the others. */
+uint64_t gone_horizon(const struct machine *machine, bool superseded);
+
+/* Drop the ended sessions that nothing needs, before a join, and the tombstones that are too old or too many. */
+void sessions_prune(struct machine *machine);
+void tombstones_prune(struct machine *machine);
+
+/* Returns the tombstone of this session, else that of the next one of its mount, or NULL. */
+const struct tombstone *tombstone_find(const struct machine *machine, struct session_id id);
+
+/* Counts the tombstones of the sessions that joined before batch number `joined`, and lived until batch number `ended`. */
+unsigned tombstones_count(const struct machine *machine, uint64_t joined, uint64_t ended);
+
+/* roster.c */
 
 /* Returns true if a session is one of the ELDERS oldest that live and are not superseded. The others commit only when they
  * have something to commit. Under the first rules each live session is an elder. */
@@ -239,7 +295,10 @@ struct outcome tree_edit(struct machine *machine, struct proposal *proposal);
 /* Dooms the files in run/ that the host of a new session created in other boots. They stay while such a boot has a session. */
 void tree_reboot(struct machine *machine, const struct session *joiner);
 
-/* Undoes that for the files of one boot. */
+/* Dooms the files in run/ that ephemeral sessions of a boot created, if the session that has ended was its last live one. */
+void tree_depart(struct machine *machine, const struct session *ended);
+
+/* Undoes both for the files of one boot, unless it is ephemeral and has no live session. */
 void tree_spare(struct machine *machine, const struct host_card *card);
 
 /* Takes in from a batch's survey how far the hosts have come that have not committed since. */
@@ -247,6 +306,14 @@ void tree_survey(struct machine *machine, const struct batch *batch);
 
 /* Removes the doomed files that no host has open. */
 void tree_sweep(struct machine *machine);
+
+/* charges.c */
+
+/* Stops counting a doomed file towards the limits, if it has no name and not too many are excused already. */
+void charge_lift(struct machine *machine, struct node *node);
+
+/* Does so for all doomed files, but for those that a host has reported as open. */
+void charges_update(struct machine *machine);
 
 /* snapshot.c */
 

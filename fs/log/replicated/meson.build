@@ -7,4 +7,5 @@ replicated_sources = files(
 )
 replicated_sources += files('boots.c', 'cut.c', 'segment.c', 'series.c', 'trace.c', 'wall.c')
 replicated_sources += files('beat.c', 'survey.c')
+replicated_sources += files('charges.c', 'notices.c', 'prune.c', 'table.c')
 replicated_lib = static_library('replicated', replicated_sources, dependencies: core)

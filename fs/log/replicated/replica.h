@@ -560,6 +560,11 @@ void load_progress(struct cluster *cluster);
 void load_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void load_run(struct cluster *cluster);
 
+/* notices.c */
+
+/* Warns once in each mount if its options change the settings of all hosts, or have no effect yet. */
+void options_announce(struct cluster *cluster);
+
 /* restore.c */
 
 /* Returns true if a machine that was just loaded lacks something that this host has seen. `lines_lost`: its audit log says so. */

@@ -14,18 +14,24 @@ static uint64_t last_token(const struct machine *machine)
 	return record.next_token - 1;
 }
 
+static bool session_went_back(
+	const struct session *before, uint64_t count, const struct machine *loaded)
+{
+	const struct session *after = session_numbered(loaded, before->number);
+	const struct tombstone *rest = after ? NULL : tombstone_find(loaded, before->id);
+
+	if (after)
+		return after->id.mount != before->id.mount || after->joined != before->joined ||
+			after->slot < before->slot;
+	if (rest && rest->id.ordinal == before->id.ordinal)
+		return rest->joined != before->joined || rest->slot < before->slot;
+	return loaded->forgotten < count;
+}
+
 static bool sessions_went_back(const struct machine *known, const struct machine *loaded)
 {
-	sessions_each(before, known)
-	{
-		const struct session *after = session_numbered(loaded, before->number);
-
-		if (after ? after->id.mount != before->id.mount ||
-					after->joined != before->joined ||
-					after->slot < before->slot
-			  : loaded->forgotten < known->count)
-			return true;
-	}
+	sessions_each(
+		before, known) if (session_went_back(before, known->count, loaded)) return true;
 	return false;
 }
 

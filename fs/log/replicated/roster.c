@@ -4,9 +4,7 @@
 #include "core/rules/hosts.h"
 #include "machine.h"
 
-#define NUMBERS ((1U << 19) - 1)     /* that fit into the id of a claim */
-#define KEEP_NS (60000 * MS)         /* a session stays in the table so long after its end, */
-#define KEEP_LAST_NS (86400000 * MS) /* and the last one of a host so long, for the status */
+#define NUMBERS ((1U << 19) - 1) /* that fit into the id of a claim */
 
 static size_t sessions_count(const struct machine *machine)
 {
@@ -16,57 +14,6 @@ static size_t sessions_count(const struct machine *machine)
 static struct session *session_at(const struct machine *machine, size_t i)
 {
 	return ARRAY_AT(&machine->sessions, struct session, i);
-}
-
-/* Returns the place in the table after that of a session. */
-static size_t place_after(const struct machine *machine, const struct session *session)
-{
-	return session ? (size_t)(session - session_at(machine, 0)) + 1 : 0;
-}
-
-struct session *session_next(const struct machine *machine, const struct session *session)
-{
-	const size_t i = place_after(machine, session);
-
-	return i < sessions_count(machine) ? session_at(machine, i) : NULL;
-}
-
-struct session *session_after(const struct machine *machine, const struct session *session)
-{
-	for (size_t i = place_after(machine, session); i < sessions_count(machine); i++)
-		if (!session_at(machine, i)->ended)
-			return session_at(machine, i);
-	return NULL;
-}
-
-struct session *session_find(const struct machine *machine, struct session_id id)
-{
-	sessions_each(session, machine) if (session->id.mount == id.mount &&
-		session->id.ordinal == id.ordinal) return session;
-	return NULL;
-}
-
-struct session *session_numbered(const struct machine *machine, uint32_t number)
-{
-	for (size_t i = sessions_count(machine); i-- > 0;)
-		if (session_at(machine, i)->number == number)
-			return session_at(machine, i);
-	return NULL;
-}
-
-bool card_same_host(const struct host_card *a, const struct host_card *b)
-{
-	return a->id == b->id && strcmp(a->name, b->name) == 0;
-}
-
-/* The join of a dead mount may land late. That session never has a second batch, and must not hide the live one. */
-bool session_is_superseded(const struct machine *machine, const struct session *session)
-{
-	for (size_t i = place_after(machine, session); i < sessions_count(machine); i++)
-		if (card_same_host(&session_at(machine, i)->card, &session->card) &&
-			(session->ended || session_at(machine, i)->slot > 1))
-			return true;
-	return false;
 }
 
 bool session_is_elder(const struct machine *machine, const struct session *session)
@@ -142,6 +89,7 @@ static void outcomes_prune(struct session *session)
 static void report_take(struct machine *machine, struct session *session, const struct batch *batch)
 {
 	session->slot++;
+	session->ephemeral |= batch->ephemeral && !machine_is_old(machine);
 	session->report = batch->report;
 	session->last = machine->count;
 	session->told = (struct told){0};
@@ -185,11 +133,13 @@ void session_hear(struct machine *machine, struct session *session, const struct
 static void session_close(struct machine *machine, struct session *session, const char *why)
 {
 	join_log(machine, session);
+	table_unlink(machine, session);
 	session->ended = machine->count;
 	session->last_ns = machine->now.mono_ns;
 	text_finish(&session->outcomes);
 	text_finish(&session->pins);
 	machine_log(machine, RECORD_GONE, session->number, why);
+	tree_depart(machine, session);
 }
 
 /* A host answers with a lease only once it has committed a batch since the grant. So no process has the later ones. */
@@ -220,46 +170,13 @@ void session_end(struct machine *machine, struct session *session, const char *w
 	text_finish(&outcomes);
 }
 
-static void session_use(void *machine, uint32_t number)
-{
-	struct session *session = session_numbered(machine, number);
-
-	if (session)
-		session->in_use = true;
-}
-
-/* Takes the sessions out of the table that nothing refers to. */
-static void sessions_prune(struct machine *machine)
-{
-	size_t left = 0;
-
-	hosts_in_use(machine->engine, session_use, machine);
-	for (size_t i = 0; i < sessions_count(machine); i++) {
-		struct session *session = session_at(machine, i);
-		const uint64_t keep_ns =
-			session_is_superseded(machine, session) ? KEEP_NS : KEEP_LAST_NS;
-		const bool stays = !session->ended || session->in_use ||
-			machine->now.mono_ns < session->last_ns + keep_ns;
-
-		session->in_use = false;
-		if (stays)
-			*session_at(machine, left++) = *session;
-		else if (machine->forgotten < session->ended)
-			machine->forgotten = session->ended;
-	}
-	machine->sessions.len = left * sizeof(struct session);
-}
-
 /* A join compares a key that is not there, so a late copy can land again once its session has ended. */
 static bool join_is_stale(const struct machine *machine, const struct batch *batch)
 {
-	for (size_t i = 0; i < sessions_count(machine); i++) {
-		const struct session_id id = session_at(machine, i)->id;
-
-		if (id.mount == batch->sender.mount && id.ordinal >= batch->sender.ordinal)
-			return true;
-	}
-	return batch->report.applied < machine->forgotten ||
+	sessions_with(session, machine, BY_MOUNT,
+		batch->sender.mount) if (session->id.ordinal >= batch->sender.ordinal) return true;
+	return tombstone_find(machine, batch->sender) ||
+		batch->report.applied < machine->forgotten ||
 		batch->report.rules < hosts_settings(machine->engine)->rules;
 }
 
@@ -310,12 +227,15 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	if ((machine->starved |= machine->sessions.failed))
 		return NULL;
 	session = session_at(machine, sessions_count(machine) - 1);
+	table_link(machine, session);
 	session_hear(machine, session, batch);
 	if (batch->epoch > machine->epoch)
 		restore_apply(machine, session, batch->epoch);
 	sessions_each(earlier, machine) if (earlier != session &&
 		earlier->id.mount == session->id.mount) session_end(machine, earlier, "expired");
 	joins_log(machine);
+	if (session->ephemeral)
+		tree_spare(machine, &session->card);
 	tree_reboot(machine, session);
 	return session;
 }

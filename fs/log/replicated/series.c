@@ -11,6 +11,7 @@
 #define FILE_WORK 512   /* writing its attributes takes about as long as writing so many bytes */
 #define CLAIM_WORK 512  /* each segment has all claims, so they put the next one off */
 #define SEGMENT_PART 64 /* of machine::checkpoint_work; reading one more segment costs as much */
+#define CROWD 64        /* each further session counts as a claim */
 #define COMPACT_NS (60000 * MS)
 #define REACH_NS (300000 * MS)
 
@@ -18,7 +19,7 @@ static uint64_t used_of(const struct machine *machine, enum limit limit)
 {
 	const struct room room = change_room(machine->engine, 0, limit);
 
-	return room.total - room.free;
+	return room.total - room.free + room.excused;
 }
 
 uint64_t files_cost(const struct machine *machine)
@@ -83,6 +84,14 @@ void series_note(struct machine *machine, const struct record *record)
 
 /* A segment that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it.
  * Growing files put it off too: it would only copy what the log has, and much of that is gone again soon. */
+/* Each segment has all sessions too, and files may keep thousands of ended ones in the table. */
+static uint64_t sessions_work(const struct machine *machine)
+{
+	const size_t count = ARRAY_COUNT(&machine->sessions, struct session);
+
+	return count > CROWD ? (count - CROWD) * CLAIM_WORK : 0;
+}
+
 uint64_t series_distance(const struct machine *machine)
 {
 	const uint64_t pending = machine->series.pending;
@@ -91,7 +100,8 @@ uint64_t series_distance(const struct machine *machine)
 	const uint64_t files = files_cost(machine), before = machine->series.files;
 	const uint64_t grown = files > before ? files - before : 0;
 
-	return claims * CLAIM_WORK + 2 * MIN(grown, machine->checkpoint_work) +
+	return claims * CLAIM_WORK + sessions_work(machine) +
+		2 * MIN(grown, machine->checkpoint_work) +
 		(pending ? machine->checkpoint_work + 2 * pending
 			 : machine->checkpoint_work / SEGMENTS);
 }

@@ -178,6 +178,7 @@ static void serving_begin(struct cluster *cluster)
 	const struct event settings = {
 		.kind = EVENT_SETTINGS, .settings = &cluster->config.settings};
 
+	options_announce(cluster);
 	if (!cluster->machine->configured ||
 		(cluster->config.imposes && !cluster->membership->configured))
 		tickets_push(cluster, &settings);

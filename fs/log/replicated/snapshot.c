@@ -160,6 +160,23 @@ static void wall_pack(struct pack *pack, struct machine *machine)
 	}
 }
 
+/* The parts of the table that the first rules do not have. */
+static void departures_pack(struct pack *pack, struct machine *machine)
+{
+	struct text *all = &machine->tombstones;
+
+	sessions_all(session, machine) PACK_UP_TO(pack, session->ephemeral, 1);
+	for (size_t i = 0, n = array_pack(pack, all, sizeof(struct tombstone)); i < n; i++) {
+		struct tombstone *tombstone = ARRAY_AT(all, struct tombstone, i);
+
+		session_id_pack(pack, &tombstone->id);
+		PACK(pack, tombstone->slot);
+		PACK(pack, tombstone->joined);
+		PACK(pack, tombstone->ended);
+		PACK_UP_TO(pack, tombstone->ended_ns, CLOCK_MAX);
+	}
+}
+
 static void series_pack(struct pack *pack, struct series *series)
 {
 	PACK(pack, series->pending);
@@ -224,6 +241,7 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool segmen
 	if (segment) {
 		wall_pack(pack, machine);
 		series_pack(pack, &machine->series);
+		departures_pack(pack, machine);
 	}
 }
 
@@ -247,6 +265,9 @@ bool machine_load(struct machine *machine, struct bytes bytes, struct bytes base
 		segments_read(machine, &pack, bases);
 	if (!pack.bad)
 		machine_pack(&pack, machine, segment);
+	table_index(machine);
+	if (!pack.bad)
+		charges_update(machine);
 	if (segment)
 		machine->series.files = files_cost(machine);
 	return !pack.bad && segment != machine_is_old(machine) &&

@@ -69,8 +69,10 @@ struct outcome tree_change(struct machine *machine, struct proposal *proposal)
 	outcome = change_step(machine, &proposal->event.who, kind, &change);
 	if (outcome.err != OK)
 		return outcome;
-	if (loser && node_is_nameless(loser))
+	if (loser && node_is_nameless(loser)) {
 		doom(machine, loser);
+		charge_lift(machine, loser);
+	}
 	if (change.size && (node = node_find(machine->engine, outcome.value)) &&
 		contents_resize(machine, node, 0, change.size))
 		memcpy(node->contents, proposal->data.data, change.size);
@@ -133,17 +135,48 @@ struct outcome tree_edit(struct machine *machine, struct proposal *proposal)
 		.value = node->number};
 }
 
+static bool has_other_boot(const struct machine *machine, const struct host_card *card)
+{
+	sessions_with(session, machine, BY_HOST,
+		card->id) if (session->card.boot != card->boot) return true;
+	return false;
+}
+
 /* The join of a dead boot may land late. It has not seen the sessions of the boots after it. */
 void tree_reboot(struct machine *machine, const struct session *joiner)
 {
 	const struct host_card *card = &joiner->card;
 	const struct node *run = node_find(machine->engine, NODE_RUN);
 
+	if (!has_other_boot(machine, card))
+		return;
 	for (const struct entry *entry = NULL; (entry = entry_after(run, entry));) {
 		const struct session *maker = session_numbered(machine, entry->node->maker.host);
 
 		if (maker && card_same_host(&maker->card, card) && maker->card.boot != card->boot &&
 			(maker->joined <= joiner->report.applied || machine_is_old(machine)))
+			doom(machine, entry->node);
+	}
+}
+
+/* Returns true if a boot has an ephemeral session in the table, and no live session. */
+static bool has_departed(const struct machine *machine, const struct host_card *card)
+{
+	sessions_with(session, machine, BY_HOST, card->id) if (session->ephemeral &&
+		session->card.boot == card->boot) return !boot_is_live(machine, card);
+	return false;
+}
+
+void tree_depart(struct machine *machine, const struct session *ended)
+{
+	const struct node *run = node_find(machine->engine, NODE_RUN);
+
+	if (!has_departed(machine, &ended->card))
+		return;
+	for (const struct entry *entry = NULL; (entry = entry_after(run, entry));) {
+		const struct session *maker = session_numbered(machine, entry->node->maker.host);
+
+		if (maker && maker->ephemeral && card_same_boot(&maker->card, &ended->card))
 			doom(machine, entry->node);
 	}
 }
@@ -159,6 +192,8 @@ static const struct host_card *boot_of(const struct machine *machine, const stru
 
 void tree_spare(struct machine *machine, const struct host_card *card)
 {
+	if (has_departed(machine, card))
+		return;
 	for (size_t i = 0; i < ARRAY_COUNT(&machine->doomed, struct node *); i++) {
 		struct node *node = *ARRAY_AT(&machine->doomed, struct node *, i);
 		const struct host_card *boot = boot_of(machine, node);
@@ -168,12 +203,12 @@ void tree_spare(struct machine *machine, const struct host_card *card)
 	}
 }
 
-/* Returns true if the boot that made a file may still be running. */
+/* Returns true if the boot that made a file may still be running. After a restore it gets a TTL to join again. */
 static bool may_be_live(const struct machine *machine, const struct node *node)
 {
 	const struct host_card *boot = machine_is_old(machine) ? NULL : boot_of(machine, node);
 
-	return boot && boot_is_live(machine, boot);
+	return boot && (boot_is_live(machine, boot) || machine->now.mono_ns < machine->quiet_ns);
 }
 
 static bool is_pinned(const struct machine *machine, const struct node *node)

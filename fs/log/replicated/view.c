@@ -192,6 +192,21 @@ static void host_write(
 	text_put(text, "}");
 }
 
+/* Lists the live sessions, and the hosts that have gone last. A restore ends many at once, so ties are counted. */
+static void hosts_write(const struct cluster *cluster, struct text *text)
+{
+	const struct machine *machine = cluster->machine;
+	const uint64_t horizon = gone_horizon(machine, false);
+	int ties = GONE_KEPT;
+
+	sessions_all(session, machine) ties -=
+		session->ended > horizon && !session_is_superseded(machine, session);
+	sessions_all(session, machine) if (!session->ended ||
+		(session->ended >= horizon && !session_is_superseded(machine, session) &&
+			(session->ended > horizon || ties-- > 0)))
+		host_write(cluster, session, text);
+}
+
 void cluster_view(const struct cluster *cluster, struct text *text)
 {
 	const struct cluster_figures figures = cluster_figures(cluster);
@@ -218,11 +233,6 @@ void cluster_view(const struct cluster *cluster, struct text *text)
 		text_key_u64(text, "history_from", cluster->compaction.kept);
 	}
 	text_put(text, ",\"hosts\":[");
-	for (size_t i = 0; i < ARRAY_COUNT(&machine->sessions, struct session); i++) {
-		const struct session *session = ARRAY_AT(&machine->sessions, struct session, i);
-
-		if (!session->ended || !session_is_superseded(machine, session))
-			host_write(cluster, session, text);
-	}
+	hosts_write(cluster, text);
 	text_put(text, "]");
 }

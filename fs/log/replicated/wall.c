@@ -83,11 +83,10 @@ static void leads_shift(struct machine *machine, int64_t ms)
 static const struct session *measured_last(
 	const struct machine *machine, const struct session *joiner)
 {
-	const struct session *last = NULL;
-
-	sessions_all(session, machine) if (card_same_boot(&session->card, &joiner->card) &&
-		session->slot > 1 && !session->doubt_ns) last = session;
-	return last;
+	sessions_with(session, machine, BY_HOST,
+		joiner->card.id) if (card_same_boot(&session->card, &joiner->card) &&
+		session->slot > 1 && !session->doubt_ns) return session;
+	return NULL;
 }
 
 static int64_t passed_ms(const struct session *last, const struct batch *batch)

@@ -8,8 +8,6 @@ check "removed files" python3 "$lib_tree/tests/harness/removed.py" "$M" "$M"
 lokt_started
 wait_until 10 no_strays || fail "contents are left: $(ls "$S/contents")"
 
-unless_known_fault 'a removed file counts towards the limits until a later commit, so a write just after rm can get EDQUOT' ||
-	exit 0
 lokt_stop
 lokt_start max_space=64K,max_files=4
 check "the limits" python3 - "$R/big" "$S/contents" <<'END'

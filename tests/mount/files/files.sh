@@ -88,8 +88,7 @@ at_most() {
 # leave NUMBER PATH…: removes these paths, after which this number of files is left.
 leave() {
 	rm -r "${@:2}"
-	unless_known_fault 'a removed file counts towards the limits until a later commit, so a write just after rm can get EDQUOT' ||
-		wait_until 10 at_most "$1" || fail "removed files still count"
+	check "removed files count no longer" at_most "$1"
 }
 
 # The mount options limit their size: 300 files and 1 MiB for each user, 320 files and 1100 KiB for all together.

@@ -66,6 +66,7 @@ lokt status --ho|--hosts
 loktfs -o c|ca= cert= cluster= compact=
 loktfs -o ke|key=
 loktfs -o pass|password_file=
+loktfs -o ep|ephemeral
 loktfs -o et|etcd= etcd_quota=
 loktfs -o freeze_t|freeze_ttl=
 loktfs -o max_|max_file_size= max_files= max_freezes= max_holds= max_leases= max_names= max_readers= max_space= max_views= max_waiters=

@@ -199,20 +199,41 @@ static void host_check(struct doctor *doctor, const cJSON *cluster, const cJSON 
 		doctor_add(doctor, LEVEL_FAIL, "hosts",
 			"check its memory and version, then mount it again",
 			"the log of %s differs", name);
-	else if (json_is(host, "state", "gone"))
-		doctor_add(doctor, LEVEL_NOTE, "hosts", "", "%s is gone, and was last heard %s ago",
-			name, text);
 	else if (json_is(host, "state", "silent") && json_is(cluster, "state", "serving"))
 		doctor_add(doctor, LEVEL_WARN, "hosts", "run lokt doctor there",
 			"%s has been silent for %s", name, text);
-	else if (json_int(host, "rules", 0) > json_int(cluster, "rules", 0))
-		doctor_add(doctor, LEVEL_NOTE, "hosts", "run loktfs --upgrade on the other hosts",
-			"%s knows newer rules than the cluster uses", name);
 	duration_spell(text, imaxabs(clock));
 	if (imaxabs(clock) > CLOCK_OFF_MS)
 		doctor_add(doctor, LEVEL_WARN, "clock", "run chrony or systemd-timesyncd there",
 			"the clock of %s is %s %s the cluster's", name, text,
 			clock < 0 ? "behind" : "ahead of");
+}
+
+/* Adds one note for all hosts that are gone, and one for all that know newer rules. */
+static void hosts_note(struct doctor *doctor, const cJSON *cluster)
+{
+	const cJSON *host, *gone = NULL, *newer = NULL;
+	char text[DURATION_TEXT];
+	int count = 0;
+
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
+	{
+		if (!json_is(host, "state", "gone")) {
+			if (!newer && json_int(host, "rules", 0) > json_int(cluster, "rules", 0))
+				newer = host;
+		} else if (count++ == 0 ||
+			json_int(host, "silent_ms", 0) <= json_int(gone, "silent_ms", 0)) {
+			gone = host;
+		}
+	}
+	duration_spell(text, json_int(gone, "silent_ms", 0));
+	if (gone)
+		doctor_add(doctor, LEVEL_NOTE, "hosts", "",
+			"%s is gone, and was last heard %s ago%s", json_text(gone, "name"), text,
+			count > 1 ? "; lokt status --hosts lists earlier ones" : "");
+	if (newer)
+		doctor_add(doctor, LEVEL_NOTE, "hosts", "run loktfs --upgrade on the other hosts",
+			"%s knows newer rules than the cluster uses", json_text(newer, "name"));
 }
 
 void cluster_check(struct doctor *doctor)
@@ -237,6 +258,7 @@ void cluster_check(struct doctor *doctor)
 	before = doctor->count;
 	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
 		host_check(doctor, cluster, host);
+	hosts_note(doctor, cluster);
 	if (doctor->count == before && json_is(cluster, "state", "serving"))
 		doctor_add(doctor, LEVEL_OK, "hosts", "", "%d live, and their clocks agree",
 			json_count(cluster, "hosts"));

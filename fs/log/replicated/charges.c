@@ -1,0 +1,52 @@
+/* Decides which removed files count towards the limits. See machine.h.
+ *
+ * A removed file stays until each host has reported on it, which a paused host does not do. Meanwhile it is excused, unless
+ * a host has said that it is open. Between two batches that follows from the state, so it is not saved. */
+#include "core/rules/change.h"
+#include "core/state/node.h"
+#include "machine.h"
+
+/* The excused files may take as much as all users together, and at least this. Further ones count. */
+#define EXCUSED_FILES 16384
+#define EXCUSED_KIB 65536
+
+static bool excuse_fits(
+	const struct machine *machine, enum limit limit, uint64_t more, uint32_t least)
+{
+	const struct room room = change_room(machine->engine, 0, limit);
+
+	return room.excused + more <= (room.total > least ? room.total : least);
+}
+
+void charge_lift(struct machine *machine, struct node *node)
+{
+	if (!machine_is_old(machine) && node_is_nameless(node) &&
+		excuse_fits(machine, LIMIT_FILES, 1, EXCUSED_FILES) &&
+		excuse_fits(machine, LIMIT_SPACE, node->charged, EXCUSED_KIB))
+		node_excuse(machine->engine, node, true);
+}
+
+static void pins_charge(struct machine *machine, const struct session *session)
+{
+	struct pack pins = pack_reader((struct bytes){session->pins.data, session->pins.len});
+
+	while (pack_has_more(&pins)) {
+		struct node *node = node_find(machine->engine, pack_number(&pins, 0, UINT64_MAX));
+
+		if (node)
+			node_excuse(machine->engine, node, false);
+	}
+}
+
+void charges_update(struct machine *machine)
+{
+	const size_t count = ARRAY_COUNT(&machine->doomed, struct node *);
+
+	if (count == 0)
+		return;
+	for (size_t i = 0; i < count; i++)
+		node_excuse(machine->engine, *ARRAY_AT(&machine->doomed, struct node *, i), false);
+	for (size_t i = 0; i < count; i++)
+		charge_lift(machine, *ARRAY_AT(&machine->doomed, struct node *, i));
+	sessions_each(session, machine) pins_charge(machine, session);
+}

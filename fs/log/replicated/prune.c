@@ -1,0 +1,169 @@
+/* Takes ended sessions out of the table, so that it does not grow with the hosts that come and go. See machine.h.
+ *
+ * A session that goes early leaves a tombstone. So machine::forgotten stays well behind the joins that are on their way,
+ * and behind the hosts that are loading. */
+#include "core/rules/hosts.h"
+#include "core/state/denial.h"
+#include "core/state/node.h"
+#include "machine.h"
+
+#define KEEP_NS (60000 * MS)         /* a session is remembered so long after its end, */
+#define KEEP_LAST_NS (86400000 * MS) /* and the last one of a host so long, for the status */
+#define PRUNE_SHARE 32               /* a join pays for checking about so many ended sessions */
+
+#define tombstones_each(each, machine)                                                             \
+	for (const struct tombstone *each = (const void *)(machine)->tombstones.data; each &&      \
+		(const char *)each < (machine)->tombstones.data + (machine)->tombstones.len;       \
+		each++)
+
+uint64_t gone_horizon(const struct machine *machine, bool superseded)
+{
+	uint64_t latest[GONE_KEPT] = {0}; /* the least first */
+
+	sessions_all(session, machine)
+	{
+		size_t at = 0;
+
+		if (session->ended <= latest[0] ||
+			session_is_superseded(machine, session) != superseded)
+			continue;
+		for (; at + 1 < GONE_KEPT && latest[at + 1] < session->ended; at++)
+			latest[at] = latest[at + 1];
+		latest[at] = session->ended;
+	}
+	return latest[0];
+}
+
+static void session_use(void *machine, uint32_t number)
+{
+	struct session *session = session_numbered(machine, number);
+
+	if (session)
+		session->in_use = true;
+}
+
+/* Marks the sessions whose name a line that is still to come will have. */
+static void authors_use(struct machine *machine)
+{
+	for (size_t i = 0; i < ARRAY_COUNT(&machine->recalls, struct recall); i++)
+		session_use(machine, ARRAY_AT(&machine->recalls, struct recall, i)->host);
+	for (const struct node *node = node_after(machine->engine, NODE_FILES); node;
+		node = node_after(machine->engine, node->number))
+		if (node->changes)
+			session_use(machine, node->writer.host);
+	denials_hosts(machine->engine, session_use, machine);
+}
+
+/* Returns true if the host of a session lives, or has left something behind. Its last session then tells a clone from a
+ * reboot. */
+static bool host_matters(const struct machine *machine, const struct session *last)
+{
+	sessions_with(session, machine, BY_HOST,
+		last->card.id) if ((!session->ended || session->in_use) &&
+		card_same_host(&session->card, &last->card)) return true;
+	return false;
+}
+
+/* `horizons` has gone_horizon() of the last sessions of hosts, and of the others. */
+static bool session_stays(
+	const struct machine *machine, const struct session *session, const uint64_t horizons[2])
+{
+	if (!session->ended || session->in_use)
+		return true;
+	const bool superseded = session_is_superseded(machine, session);
+
+	return machine->now.mono_ns < session->last_ns + (superseded ? KEEP_NS : KEEP_LAST_NS) &&
+		(session->ended >= horizons[superseded] ||
+			(!superseded && host_matters(machine, session)));
+}
+
+static void ended_forget(struct machine *machine, uint64_t ended)
+{
+	if (machine->forgotten < ended)
+		machine->forgotten = ended;
+}
+
+static void session_bury(struct machine *machine, const struct session *session)
+{
+	const struct tombstone tombstone = {
+		session->id, session->slot, session->joined, session->ended, session->last_ns};
+
+	if (machine->now.mono_ns >= session->last_ns + KEEP_NS)
+		ended_forget(machine, session->ended);
+	else
+		ARRAY_ADD(&machine->tombstones, tombstone);
+	machine->starved |= machine->tombstones.failed;
+}
+
+void tombstones_prune(struct machine *machine)
+{
+	struct text *all = &machine->tombstones;
+	const size_t count = ARRAY_COUNT(all, struct tombstone);
+	size_t gone = 0;
+
+	for (; gone < count; gone++) {
+		const struct tombstone *oldest = ARRAY_AT(all, struct tombstone, gone);
+
+		if (count - gone <= TOMBSTONES && machine->now.mono_ns < oldest->ended_ns + KEEP_NS)
+			break;
+		ended_forget(machine, oldest->ended);
+	}
+	all->len -= gone * sizeof(struct tombstone);
+	if (gone)
+		memmove(all->data, ARRAY_AT(all, struct tombstone, gone), all->len);
+}
+
+const struct tombstone *tombstone_find(const struct machine *machine, struct session_id id)
+{
+	const struct tombstone *found = NULL;
+
+	tombstones_each(each, machine) if (each->id.mount == id.mount &&
+		each->id.ordinal >= id.ordinal && (!found || each->id.ordinal < found->id.ordinal))
+		found = each;
+	return found;
+}
+
+unsigned tombstones_count(const struct machine *machine, uint64_t joined, uint64_t ended)
+{
+	unsigned count = 0;
+
+	tombstones_each(each, machine) count += each->joined < joined && each->ended >= ended;
+	return count;
+}
+
+/* Files and leases can keep many ended sessions in the table. Only some joins prune it then. */
+static bool prune_is_due(const struct machine *machine)
+{
+	size_t ended = ARRAY_COUNT(&machine->sessions, struct session), period = 1;
+
+	sessions_each(session, machine) ended--;
+	while (2 * period * PRUNE_SHARE <= ended)
+		period *= 2;
+	return machine->last_number % period == 0;
+}
+
+void sessions_prune(struct machine *machine)
+{
+	uint64_t horizons[2] = {0};
+	size_t left = 0;
+
+	if (!machine_is_old(machine)) {
+		if (!prune_is_due(machine))
+			return;
+		horizons[0] = gone_horizon(machine, false);
+		horizons[1] = gone_horizon(machine, true);
+		authors_use(machine);
+	}
+	hosts_in_use(machine->engine, session_use, machine);
+	sessions_all(session, machine) session->stays = session_stays(machine, session, horizons);
+	sessions_all(session, machine)
+	{
+		session->in_use = false;
+		if (session->stays)
+			*ARRAY_AT(&machine->sessions, struct session, left++) = *session;
+		else
+			session_bury(machine, session);
+	}
+	machine->sessions.len = left * sizeof(struct session);
+	table_index(machine);
+}
