@@ -57,7 +57,7 @@ static void gone_hosts_leave_the_table(void)
 	}
 	expect(ARRAY_COUNT(&observer->sessions, struct session) <= GONE_KEPT + 5);
 	expect(tombstone_find(observer, first) && observer->forgotten == 0);
-	checkpoints_pass(6);
+	beats(0, 500);
 	pass(3 * TTL);
 	all_serve();
 	expect(observer->epoch == 0);
