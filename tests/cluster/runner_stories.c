@@ -48,7 +48,7 @@ static void gone_hosts_leave_the_table(void)
 {
 	const struct session_id first = {hosts[1].membership.mount, hosts[1].membership.ordinal};
 
-	net.hosts[2].cut = world.now + 3 * TTL;
+	net.hosts[2].cut = world.now + HOUR;
 	net_unwatch(&hosts[2], true);
 	pass(TTL + SECOND);
 	for (int i = 0; i < 4 * GONE_KEPT; i++) {
@@ -58,7 +58,7 @@ static void gone_hosts_leave_the_table(void)
 	expect(ARRAY_COUNT(&observer->sessions, struct session) <= GONE_KEPT + 5);
 	expect(tombstone_find(observer, first) && observer->forgotten == 0);
 	beats(0, 500);
-	pass(3 * TTL);
+	net.hosts[2].cut = 0;
 	all_serve();
 	expect(observer->epoch == 0);
 	pass(6 * TTL);

@@ -20,6 +20,7 @@ for ((i = 1; i <= ${RUNNERS:-13}; i++)); do
 done
 same "the last ten are listed" "10 r$((i - 1))" \
 	"$(jq -r '[.cluster.hosts[] | select(.state == "gone").name] | "\(length) \(last)"' a/status.json)"
+same "only a has a key" 1 "$(etcd_ctl get --prefix --keys-only lokt/test/ | grep -c '/sessions/\|/beats/')"
 at a
 same "one note" 1 "$("$LOKT" --mount "$M" doctor | grep -c 'is gone')"
 

@@ -10,15 +10,19 @@ wait_until 10 no_strays || fail "contents are left: $(ls "$S/contents")"
 
 lokt_stop
 lokt_start max_space=64K,max_files=4
-check "the limits" python3 - "$R/big" "$S/contents" <<'END'
-import errno, os, sys
-path, contents = sys.argv[1:]
+check "the limits" python3 - "$R/big" "$S/contents" "$(on_cluster && echo "$M/audit.jsonl")" <<'END'
+import errno, os, sys, time
+path, contents, audit = sys.argv[1:]
 paths, opened = [], []
+forgotten = lambda: open(audit, "rb").read().count(b'"event":"forget"')
+before = audit and forgotten()
 for i in range(60):  # each file takes all of the user's space
     with open(path, "wb") as file:
         file.write(bytes([i]) * os.statvfs(path).f_bavail * 1024)
     paths.append(os.open(path, os.O_PATH))
     os.unlink(path)
+    while audit and forgotten() <= before + i:  # until then the hosts share it, and an open file counts
+        time.sleep(0.002)
     try:
         opened.append(os.open(f"/proc/self/fd/{paths[-1]}", os.O_RDONLY))
     except OSError as error:
