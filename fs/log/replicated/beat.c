@@ -93,7 +93,7 @@ void beat_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	cluster->watch.heard_ns = cluster->now.boot_ns;
 }
 
-/* What has held up a beat may hold up the elders too. They get some more time, once in each silence. */
+/* If a beat was held up, the elders may be too. They get some more time, once in each silence. */
 static void delay_note(struct cluster *cluster, const struct session *own)
 {
 	const uint64_t grace_ns = own->card.ttl_ms * MS / GRACE;

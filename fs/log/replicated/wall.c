@@ -31,6 +31,13 @@ static bool is_counted(const struct session *session, bool doubted)
 	return doubted ? session->doubt_ns && session->slot > 1 : !session->doubt_ns;
 }
 
+/* The lead of a session that lives on beats may be a second off, so it has no vote. */
+static bool is_idle(const struct machine *machine, const struct session *session)
+{
+	return machine->now.mono_ns > session->last_ns + 2 * MS * session->card.ttl_ms &&
+		!machine_is_old(machine);
+}
+
 /* Returns the median lead of the sessions that are in doubt, or of the others. Of two in the middle it takes the earlier. */
 static int64_t wall_lead(const struct machine *machine, const struct session *sender, bool doubted)
 {
@@ -44,7 +51,7 @@ static int64_t wall_lead(const struct machine *machine, const struct session *se
 		if (count == VOTES)
 			break;
 		if (session == sender || !is_counted(session, doubted) ||
-			session_is_superseded(machine, session))
+			is_idle(machine, session) || session_is_superseded(machine, session))
 			continue;
 		for (count++; at > 0 && leads[at - 1] > session->wall_lead_ms; at--)
 			leads[at] = leads[at - 1];
@@ -112,10 +119,12 @@ static int64_t loss_of(
 	return llabs(lost_ms) > SLACK_MS ? lost_ms : 0;
 }
 
-/* Returns the largest loss that the drift of clocks explains. */
+/* Returns the largest loss that the drift of clocks explains. A session that lives on beats may have drifted for long. */
 static int64_t drift_of(const struct session *last, const struct batch *batch)
 {
-	return SLACK_MS + bounded(passed_ms(last, batch), 0, last->card.ttl_ms) / DRIFT;
+	const int64_t most_ms = batch->kind == BATCH_JOIN ? last->card.ttl_ms : LEAD_MAX;
+
+	return SLACK_MS + bounded(passed_ms(last, batch), 0, most_ms) / DRIFT;
 }
 
 static void join_measure(struct machine *machine, struct session *joiner, const struct batch *batch)
