@@ -36,7 +36,7 @@ static bool is_overdue(const struct cluster *cluster, const struct session *sess
 static uint64_t settled_news(const struct cluster *cluster)
 {
 	const struct machine *machine = cluster->machine;
-	uint64_t logged = machine->count, least = machine->count;
+	uint64_t logged = machine->count, least = logged;
 
 	sessions_each(session, machine)
 	{
