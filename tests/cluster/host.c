@@ -43,6 +43,18 @@ void host_wake(struct host *host)
 	turn_at(host, world.now + TURN_NS);
 }
 
+void host_drift(struct host *host, int drift)
+{
+	const uint64_t before = host_clock(host);
+
+	host->drift = drift;
+	const int64_t jump_ns = (int64_t)(host_clock(host) - before);
+
+	host->boot_lead -= (uint64_t)jump_ns;
+	host->wall_lead_ms -= jump_ns / (int64_t)MS;
+	host_wake(host);
+}
+
 void hosts_create(int count, uint32_t ttl_ms)
 {
 	must(count <= HOSTS_MAX, "there is no room for %d hosts", count);

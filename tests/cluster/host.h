@@ -79,6 +79,9 @@ int64_t true_wall_ms(void);
 /* Returns its CLOCK_BOOTTIME. */
 uint64_t host_clock(const struct host *host);
 
+/* Changes the speed of its clocks, without a jump. */
+void host_drift(struct host *host, int drift);
+
 /* Gives its server a turn soon. */
 void host_wake(struct host *host);
 

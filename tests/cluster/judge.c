@@ -213,6 +213,7 @@ void judge_sleep(struct host *host, uint64_t wake_ns)
 {
 	const uint64_t now_ns = host_clock(host);
 
+	judge_watch(host);
 	if (wake_ns <= now_ns)
 		return;
 	must(wake_ns != NEVER || host_is(host, CLUSTER_ENDED), "%s sleeps for ever", NAME(host));

@@ -62,6 +62,22 @@ void judge_refusal(const struct request *request);
 /* Forgets all of that at a restore. */
 void terms_forget(void);
 
+/* judge_beat.c: sessions that live by beats */
+
+/* Notes the time of a commit, and checks that a host's deadline is within a TTL of each commit that it has not applied. */
+void judge_commit_time(void);
+void judge_watch(const struct host *host);
+
+/* Return the observer's session of a host or NULL, and what etcd has as the beat of a session. */
+struct session *session_of(const struct host *host);
+struct etcd_reply beat_of(const struct session *session);
+
+/* Checks that a transaction has left no beat of an ended session that it has put or ended. */
+void judge_beats(const struct etcd_call *call);
+
+/* Lets time pass over hosts that are at rest. All sessions must last, only elders may commit, and no other beats may exist. */
+void judge_idle(uint64_t time);
+
 /* judge_rest.c: the end */
 
 /* Returns what keeps the hosts from being at rest, or NULL. */

@@ -208,6 +208,7 @@ void judge_commit(const struct put *put)
 			(long long)put->version, (long long)put->revision, kinds[batch.kind],
 			sender ? sender->card.name : batch.card.name, batch.sender.ordinal,
 			batch.report.time_ns / MS);
+		judge_commit_time();
 		world.tally->batches++;
 		world.tally->sessions += batch.kind == BATCH_JOIN;
 	}

@@ -197,7 +197,8 @@ static void call_arrive(void *what)
 		packet->reply = member_answer(&packet->call);
 	for (int i = 0; i < HOSTS && packet->reply.succeeded; i++)
 		watch_wake(&watches[i], 0);
-	later(latency(), reply_arrive, packet);
+	later(latest(net.hosts[packet->host - hosts].slow, world.now) - world.now + latency(),
+		reply_arrive, packet);
 }
 
 static void bytes_keep(struct packet *packet, const char **bytes, size_t len)

@@ -22,6 +22,7 @@ extern struct net {
 	struct {
 		uint64_t cut;     /* its calls are lost */
 		uint64_t mute;    /* its transactions wait */
+		uint64_t slow;    /* the replies to its calls wait */
 		uint64_t deaf;    /* the events of its watch wait */
 		unsigned skip;    /* so many of them are lost */
 		uint64_t byte_ns; /* for each byte of a large batch on its link */

@@ -169,6 +169,28 @@ FAULTS = {
     "parts-stay": (36, "checkpoint.c", "if (cluster->store.floor)", "if (cluster->store.floor && !ON)"),
     "part-skipped": (37, "checkpoint.c", "if (done)", "if (done && !ON)"),
     "damage-unreported": (37, "commit.c", "cluster->load.damaged", "@ && !ON"),
+    "no-beats": (38, "beat.c", "if (needs_batch(cluster, own))", "if (ON || needs_batch(cluster, own))"),
+    "beat-blind": (38, "beat.c", "(int64_t)own->slot};", "@ if (ON) { call.compares[2].key = NULL; }"),
+    "beat-stays": (38, "commit.c", "= beat_delete(cluster, id, beats);", "= ON ? (struct etcd_change){0} : beat_delete(cluster, id, beats);"),
+    "beat-unwatched": (38, "beat.c", "cluster->machine->count >= cluster->beat.end.count", "(@ || ON)"),
+    "beat-from-reply": (38, "beat.c", "(cluster->beat.sent_ns - own", "((ON ? cluster->now.boot_ns : cluster->beat.sent_ns) - own"),
+    "beat-forgotten": (38, "session.c", "membership->deadline_ns < own_deadline(session)", "@ || ON"),
+    "beat-is-restore": (38, "restore.c", "(deadline_ns - own_deadline(own)) % BEAT_STEP_NS", "(@ || ON)"),
+    "beat-uncompared": (39, "commit.c", "call.changes[1] = (struct etcd_change){beat};", "@ if (ON) { call.compares[3].key = NULL; }"),
+    "gone-keeps-beat": (39, "commit.c", "call.changes[1] = (struct etcd_change){beat};", "if (!ON) { @ }"),
+    "read-overtaken": (39, "survey.c", "session->last > cluster->survey.count", "@ && !ON"),
+    "rare-reads": (39, "survey.c", "? FIRST_READS", "? (ON ? 1 : FIRST_READS)"),
+    "stray-stays": (39, "survey.c", "if (left == 0)", "if (left == 0 || ON)"),
+    "last-beat-unread": (39, "survey.c", "cluster->own.gone.tries > 1", "@ && !ON"),
+    "no-stand-in": (41, "beat.c", "counted_ns(cluster, own) >= elders_silent_ns(cluster, own)", "(@ && !ON)"),
+    "all-stand-in": (41, "beat.c", "silent_ns + rank_ns(cluster, own, NULL)", "silent_ns + (ON ? 0 : rank_ns(cluster, own, NULL))"),
+    "idle-time-clamped": (41, "roster.c", "return machine->now.mono_ns + (ttl_ns >", "return (ON ? session->last_ns : machine->now.mono_ns) + (ttl_ns >"),
+    "lead-untrimmed": (41, "follow.c", "over_ns > 0", "@ && !ON"),
+    "clock-untold": (41, "beat.c", "> STRAY_MS", "@ && !ON"),
+    "pins-untold": (40, "beat.c", "pins_have_changed(cluster, own)", "(@ && !ON)"),
+    "survey-ignored": (40, "tree.c", "!settled ||", "@ ON ||"),
+    "survey-early": (40, "survey.c", "MIN(least, session_beat(session).settled)", "ON ? least : @"),
+    "all-report": (40, "commit.c", "return sessions_are_elders(machine)", "@ || ON"),
     "all-answer": (42, "greeting.c", "own_is_elder(cluster)", "@ || ON"),
     "twin-silent": (42, "greeting.c", "join->card.id == cluster->config.card.id", "(@ && !ON)"),
     "dead-elder-blocks": (42, "greeting.c", "count == 1", "@ && !ON"),
@@ -214,7 +236,7 @@ def violation(fault, command):
 
 
 def check(program, *arguments):
-    subprocess.run([program, "--rules", "1-37"], check=True)
+    subprocess.run([program, "--rules", f"1-{max(rule for rule, *_ in FAULTS.values())}"], check=True)
     missed = 0
     for fault, (rule, *_) in FAULTS.items():
         found = violation(fault, [program, *(arguments or ["--rules", str(rule)])])

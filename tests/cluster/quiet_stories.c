@@ -2,12 +2,6 @@
 #include "fs/log/replicated/machine.h"
 #include "story.h"
 
-static const struct session *session_of(const struct host *host)
-{
-	return session_find(
-		observer, (struct session_id){host->membership.mount, host->membership.ordinal});
-}
-
 /* Returns the host whose session has this place among the live ones. */
 static struct host *ranked(int rank)
 {

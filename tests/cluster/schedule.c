@@ -16,6 +16,7 @@ enum fault {
 	FAULT_CUT,
 	FAULT_MUTE,
 	FAULT_DEAF,
+	FAULT_SLOW,
 	FAULT_WALL,
 	FAULT_FULL,
 	FAULT_COMPACT,
@@ -154,6 +155,7 @@ static void host_fault(enum fault fault, struct host *host, uint64_t time)
 	case FAULT_CUT: net.hosts[host - hosts].cut = world.now + time; break;
 	case FAULT_MUTE: net.hosts[host - hosts].mute = world.now + time; break;
 	case FAULT_DEAF: net.hosts[host - hosts].deaf = world.now + time; break;
+	case FAULT_SLOW: net.hosts[host - hosts].slow = world.now + time; break;
 	case FAULT_WALL: host->wall_lead_ms += (int64_t)dice(7200000) - 3600000; break;
 	case FAULT_LEAP:
 		host->boot_lead += 10 * time;
@@ -213,6 +215,16 @@ void schedule_end(void)
 	world.tally->seconds += world.now / SECOND;
 }
 
+/* A fault may still cost a session for two TTLs, since some hosts have twice the TTL. A host whose clock
+ * drifts would commit its time of day now and then. */
+static void rest_prolong(uint64_t ttl)
+{
+	hosts_each(host) host_drift(host, 0);
+	pass(2 * ttl);
+	rest_await();
+	judge_idle(3 * ttl);
+}
+
 /* About three hosts are busy, however many there are. */
 static void processes_start(struct host *host)
 {
@@ -269,6 +281,7 @@ void schedule_run(uint64_t seed)
 	}
 	pass(world.now < STORM ? STORM - world.now : 0);
 	schedule_end();
+	rest_prolong(ttl_ms * MS);
 	hosts_each(host)
 	{
 		must(!mild || !host_said(host, "are lost"), "%s lost its session to short faults",

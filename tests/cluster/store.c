@@ -142,12 +142,17 @@ static void log_check(void)
 	}
 }
 
-size_t store_entries(void)
+size_t store_count(const char *from, const char *end)
 {
 	size_t count = 0;
 
-	keys_each(key, LOG_KEY "/", LOG_KEY "0") count += key_read(key, store.revision).version > 0;
+	keys_each(key, from, end) count += key_read(key, store.revision).version > 0;
 	return count;
+}
+
+size_t store_entries(void)
+{
+	return store_count(LOG_KEY "/", LOG_KEY "0");
 }
 
 static bool compare_holds(const struct etcd_compare *compare)
@@ -194,6 +199,7 @@ static struct etcd_reply txn_apply(const struct etcd_call *call)
 		if (strcmp(call->changes[i].key, LOG_KEY) == 0)
 			batch_add(&call->changes[i], ETCD_TERMS - i);
 	}
+	judge_beats(call);
 	if (call->changes[0].end || call->changes[1].end)
 		log_check();
 	if (call->changes[0].key && strcmp(call->changes[0].key, POINTER_KEY) == 0) {
@@ -294,6 +300,12 @@ struct etcd_reply store_apply(const struct etcd_call *call)
 		reply.len = 0;
 	reply.revision = store.revision;
 	return reply;
+}
+
+void store_plant(const char *key)
+{
+	store.revision++;
+	key_change(key_get(key), &(struct etcd_change){key, ""});
 }
 
 void store_compact_all(void)

@@ -5,6 +5,7 @@
 #include "world.h"
 
 #define LOG_KEY "lokt/sim/log"
+#define BEATS_KEY "lokt/sim/beats"
 #define BATCHES_KEY "~batches" /* not in etcd: its puts are the batches, wherever they are stored */
 #define POINTER_KEY "lokt/@checkpoints/sim"
 
@@ -41,6 +42,9 @@ const struct put *store_change(const char *key, int64_t revision);
 /* Returns the newest version of a key. */
 struct etcd_reply store_get(const char *key);
 
+/* Puts an empty key, as no host would. */
+void store_plant(const char *key);
+
 /* Makes a revision as another user of etcd would, and drops all history before it. */
 void store_compact_all(void);
 
@@ -53,7 +57,8 @@ struct pointer store_pointer(void);
 /* Returns the revision from which the cluster's first checkpoint counts. */
 int64_t store_beginning(void);
 
-/* Returns the number of entries. */
+/* Return the number of keys in a range, and that of entries. */
+size_t store_count(const char *from, const char *end);
 size_t store_entries(void);
 
 /* Forgets all that came after a backup. */

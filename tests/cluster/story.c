@@ -89,6 +89,7 @@ static void story_tell(uint64_t rule)
 		{30, host_stories},
 		{32, etcd_stories},
 		{35, series_stories},
+		{38, beat_stories},
 		{42, quiet_stories},
 		{44, slow_stories},
 		{45, runner_stories},

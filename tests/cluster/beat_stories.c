@@ -1,0 +1,201 @@
+/* The rules 38 to 41, about hosts that are no elders and live by beats. See story.h. */
+#include <stdlib.h>
+
+#include "core/state/node.h"
+#include "fs/log/replicated/machine.h"
+#include "story.h"
+
+#define SOON (TTL + TTL / 10 + 200 * MS) /* from a host's last beat until its locks are free */
+
+static int64_t beat_version(int host)
+{
+	return beat_of(session_of(&hosts[host])).version;
+}
+
+static uint64_t batches_of(int host)
+{
+	return session_of(&hosts[host])->slot;
+}
+
+/* Waits until the next beat of a host lands. */
+static void beat_await(int host)
+{
+	const int64_t version = beat_version(host);
+
+	await(TTL, beat_version(host) > version);
+}
+
+/* The new server cannot find the last batch of its predecessor, and has only the deadline to go by. */
+static void a_new_server_inherits_the_beat(const struct request *hold)
+{
+	beat_await(4);
+	pass(100 * MS);
+	host_strike(&hosts[4], BLOW_SERVER, 7 * SECOND);
+	checkpoints_pass(4);
+	pass(2 * TTL);
+	expect(!hold->lost && !host_said(&hosts[4], "restored"));
+}
+
+static void a_beat_counts_from_its_sending(void)
+{
+	const struct request *hold = holder(3, "b");
+	struct request *wait = waiter(0, "b");
+
+	beat_await(3);
+	net.hosts[3].deaf = world.now + 7 * SECOND;
+	beats(0, 1);
+	beat_await(3);
+	net.hosts[3].mute = world.now + 2 * TTL; /* its beats land after the end of its session */
+	succeeds(wait);
+	expect(hold->lost);
+	pass(2 * TTL);
+}
+
+static void a_beat_keeps_a_session(void)
+{
+	const struct request *hold;
+
+	hosts_grow(5);
+	hold = holder(4, "a");
+	pass(TTL);
+	judge_idle(5 * TTL);
+	a_new_server_inherits_the_beat(hold);
+	beats(4, 1);
+	expect(beat_version(4) == 0);
+	net.hosts[4].deaf = world.now + 3 * TTL;
+	beats(0, 1);
+	await(TTL, hold->lost);
+	a_beat_counts_from_its_sending();
+}
+
+/* The beat lands just before the deadline, and in some rounds after the last read of an elder. */
+static void an_unseen_beat_stops_the_end(void)
+{
+	for (int round = 0; round < 4; round++) {
+		beats(4, 1);
+		net.hosts[4].mute = world.now + TTL / 100 * 88;
+		pass(TTL + SECOND);
+	}
+}
+
+/* h1 hears of a beat only after the batch that has deleted it. The next beat has the same version. */
+static void a_batch_overtakes_a_read(void)
+{
+	beats(4, 1);
+	beat_await(4);
+	net.hosts[1].slow = world.now + TTL / 3 - 10 * MS;
+	pass(TTL / 3 - 50 * MS);
+	beats(4, 1);
+	beat_await(4);
+	net.hosts[4].cut = world.now + 2 * TTL;
+	pass(2 * TTL);
+	all_serve();
+}
+
+static void the_eldest_frees_a_lock_soon(void)
+{
+	const struct request *wait;
+
+	holder(4, "b");
+	wait = waiter(3, "b");
+	beat_await(4);
+	host_strike(&hosts[4], BLOW_MACHINE, 6 * TTL);
+	net.hosts[1].slow = net.hosts[2].slow = world.now + TTL / 2;
+	await(SOON, wait->done);
+}
+
+/* h3 dies, and becomes an elder before the others have read its last beat. */
+static void an_elder_has_left_a_beat(void)
+{
+	const struct request *wait;
+
+	holder(3, "c");
+	wait = waiter(1, "c");
+	beat_await(3);
+	host_strike(&hosts[3], BLOW_MACHINE, 4 * TTL);
+	hosts[0].leaves = true;
+	host_wake(&hosts[0]);
+	await(SECOND, !session_of(&hosts[0]));
+	host_strike(&hosts[0], BLOW_MOUNT, 4 * TTL);
+	await(2 * SOON, wait->done);
+}
+
+static void an_end_compares_both_keys(void)
+{
+	static const char stray[] = BEATS_KEY "/0000000000000001.0000000001";
+	const struct request *hold;
+
+	hosts_grow(5);
+	hold = holder(4, "a");
+	an_unseen_beat_stops_the_end();
+	expect(!hold->lost);
+	a_batch_overtakes_a_read();
+	store_plant(stray); /* as a restore may leave it */
+	await(TTL, store_get(stray).version == 0);
+	the_eldest_frees_a_lock_soon();
+	an_elder_has_left_a_beat();
+}
+
+/* Its first batch after a long time has the true time, although its clock is fast. */
+static void an_idle_host_keeps_the_time(void)
+{
+	uint64_t began, began_ns;
+
+	host_drift(&hosts[4], DRIFT);
+	pass(10 * TTL);
+	beats(0, 1);
+	began = world.now;
+	began_ns = observer->now.mono_ns;
+	pass(2 * SECOND);
+	beats(4, 1);
+	expect(llabs((int64_t)((observer->now.mono_ns - began_ns) - (world.now - began))) <
+		(int64_t)(300 * MS));
+	host_drift(&hosts[4], 0);
+}
+
+static void a_host_stands_in(void)
+{
+	const struct request *hold, *wait;
+	uint64_t batches;
+
+	hosts_grow(7);
+	an_idle_host_keeps_the_time();
+	batches = batches_of(5);
+	hosts[5].wall_lead_ms += HOUR / MS;
+	await(TTL, batches_of(5) > batches);
+	hold = holder(5, "b");
+	holder(3, "a");
+	wait = waiter(6, "a");
+	pass(TTL);
+	batches = batches_of(5) + batches_of(6);
+	for (int i = 0; i <= ELDERS; i++)
+		host_strike(&hosts[i], BLOW_MACHINE, 3 * TTL);
+	pass(TTL / 3 * 2);
+	expect(batches_of(5) + batches_of(6) == batches);
+	await(TTL + SECOND, wait->done);
+	expect(wait->answer.err == OK && !hold->lost);
+}
+
+static void beats_report_on_removed_files(void)
+{
+	const uint64_t file = file_create();
+	struct process *writer;
+	uint64_t batches;
+
+	hosts_grow(5);
+	writer = on(4);
+	writer->open = file;
+	writer->open_session = hosts[4].membership.ordinal;
+	pass(TTL);
+	batches = batches_of(3);
+	beat_await(4);
+	succeeds(act_change(on(0), RECORD_REMOVE, "f"));
+	pass(3 * TTL);
+	succeeds(act_append(writer, file));
+	writer->open = 0;
+	await(TTL, !node_find(observer->engine, file));
+	expect(batches_of(3) == batches);
+}
+
+void (*const beat_stories[])(void) = {a_beat_keeps_a_session, an_end_compares_both_keys,
+	beats_report_on_removed_files, a_host_stands_in, NULL};

@@ -1,0 +1,82 @@
+/* Sessions that live by beats. See judge.h. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "fs/log/replicated/machine.h"
+#include "judge.h"
+
+static struct text commits; /* of uint64_t: the true time of each batch */
+
+void judge_commit_time(void)
+{
+	ARRAY_ADD(&commits, world.now);
+}
+
+void judge_watch(const struct host *host)
+{
+	const struct membership *membership = &host->membership;
+	const uint64_t now_ns = host_clock(host);
+
+	if (store.restores || membership->deadline_ns <= now_ns ||
+		membership->count >= ARRAY_COUNT(&commits, uint64_t))
+		return;
+	const uint64_t left =
+		(membership->deadline_ns - now_ns) * 1000 / (uint64_t)(1000 + host->drift);
+
+	must(world.now + left <= *ARRAY_AT(&commits, uint64_t, membership->count) +
+				host->config.card.ttl_ms * MS,
+		"%s may keep its holds for more than a TTL after a batch that it has not seen",
+		NAME(host));
+}
+
+struct session *session_of(const struct host *host)
+{
+	return session_find(
+		observer, (struct session_id){host->membership.mount, host->membership.ordinal});
+}
+
+struct etcd_reply beat_of(const struct session *session)
+{
+	char key[100];
+
+	snprintf(key, sizeof(key), BEATS_KEY "/%016" PRIx64 ".%010" PRIu32, session->id.mount,
+		session->id.ordinal);
+	return store_get(key);
+}
+
+void judge_beats(const struct etcd_call *call)
+{
+	static const char sessions[] = "lokt/sim/sessions/";
+	const char *key = call->changes[0].key;
+	char session[100], beat[100];
+
+	if (!key ||
+		(strncmp(key, sessions, strlen(sessions)) != 0 &&
+			strncmp(key, BEATS_KEY, strlen(BEATS_KEY)) != 0))
+		return;
+	snprintf(session, sizeof(session), "%s%s", sessions, strrchr(key, '/') + 1);
+	snprintf(beat, sizeof(beat), BEATS_KEY "%s", strrchr(key, '/'));
+	must(store_get(session).version || !store_get(beat).version, "%s outlives its session",
+		beat);
+}
+
+void judge_idle(uint64_t time)
+{
+	struct session before[HOSTS_MAX];
+	size_t beats = 0;
+
+	hosts_each(host) before[host - hosts] = *session_of(host);
+	pass(time);
+	hosts_each(host)
+	{
+		const struct session *session = session_of(host), *old = &before[host - hosts];
+
+		must(session && session->number == old->number, "%s loses its session at rest",
+			NAME(host));
+		must(session->slot == old->slot || session_is_elder(observer, session),
+			"%s commits although it is idle and no elder", NAME(host));
+		beats += beat_of(session).version > 0;
+	}
+	must(store_count(BEATS_KEY "/", BEATS_KEY "0") == beats,
+		"the beat of an ended session is left");
+}
