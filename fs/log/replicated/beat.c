@@ -22,9 +22,10 @@ static uint64_t counted_ns(const struct cluster *cluster, const struct session *
 uint64_t elders_silent_ns(const struct cluster *cluster, const struct session *own)
 {
 	uint64_t silent_ns = cluster->beat.wary_ns;
+	const uint64_t enough_ns = MAX(silent_ns, cluster->now.boot_ns);
 
 	for (const struct session *older = NULL;
-		(older = session_after(cluster->machine, older)) != own;)
+		silent_ns <= enough_ns && (older = session_after(cluster->machine, older)) != own;)
 		silent_ns = MAX(silent_ns, older->heard_ns + older->card.ttl_ms * MS / 2);
 	return silent_ns;
 }

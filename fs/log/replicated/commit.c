@@ -182,10 +182,11 @@ static uint64_t turn_ns(
 static bool deadline_is_due(struct cluster *cluster, const struct session *own, uint64_t time_ns)
 {
 	const int64_t local_ns = (int64_t)(time_ns - (uint64_t)cluster->membership->lead_ns);
+	const uint64_t due_ns = local_ns > 0 ? (uint64_t)local_ns : 0;
 
-	return time_ns != NEVER &&
-		is_due(cluster,
-			(local_ns > 0 ? (uint64_t)local_ns : 0) + turn_ns(cluster, own, NULL));
+	/* Most turns end before the rank is counted. */
+	return time_ns != NEVER && (own_is_elder(cluster) || is_due(cluster, due_ns + RANK_NS)) &&
+		is_due(cluster, due_ns + turn_ns(cluster, own, NULL));
 }
 
 /* Returns true if a file was doomed after this host's last report. Where some hosts report by their beats, haste is no use. */

@@ -123,6 +123,7 @@ struct machine {
 	struct text sessions; /* of struct session, the oldest first */
 	struct table_index index;
 	struct text tombstones; /* of struct tombstone */
+	bool joins_logged; /* no live session is in doubt or unlogged. It only spares a search, and is not saved */
 	uint32_t last_number;
 	uint64_t forgotten;  /* sessions that ended up to this count may have left no trace */
 	struct text recalls; /* of struct recall */

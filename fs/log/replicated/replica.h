@@ -375,7 +375,8 @@ bool commit_is_stuck(const struct cluster *cluster);
 
 /* beat.c */
 
-/* Returns the time from which no older session has committed for half of its TTL. For the oldest it has passed. */
+/* Returns the time from which no older session has committed for half of its TTL. For the oldest it has passed.
+ * A result in the future may be too early, since the first host that is not silent ends the search. */
 uint64_t elders_silent_ns(const struct cluster *cluster, const struct session *own);
 
 /* Returns true if this host is an elder, or stands in for them because all older hosts are silent. Such a host has its

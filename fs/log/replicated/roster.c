@@ -111,7 +111,16 @@ static void join_log(struct machine *machine, struct session *session)
 
 static void joins_log(struct machine *machine)
 {
-	sessions_each(session, machine) if (!session->doubt_ns) join_log(machine, session);
+	if (machine->joins_logged)
+		return;
+	machine->joins_logged = true;
+	sessions_each(session, machine)
+	{
+		if (session->doubt_ns)
+			machine->joins_logged = false;
+		else
+			join_log(machine, session);
+	}
 }
 
 void session_hear(struct machine *machine, struct session *session, const struct batch *batch)
@@ -228,6 +237,7 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 		return NULL;
 	session = session_at(machine, sessions_count(machine) - 1);
 	table_link(machine, session);
+	machine->joins_logged = false;
 	session_hear(machine, session, batch);
 	if (batch->epoch > machine->epoch)
 		restore_apply(machine, session, batch->epoch);
@@ -245,9 +255,14 @@ void rules_raise(struct machine *machine)
 	struct settings settings = *hosts_settings(machine->engine);
 	uint32_t known = UINT32_MAX;
 
-	sessions_each(session, machine) if (session->report.rules < known) known =
-		session->report.rules;
-	if (known == UINT32_MAX || known <= settings.rules)
+	sessions_each(session, machine)
+	{
+		if (session->report.rules < known)
+			known = session->report.rules;
+		if (known <= settings.rules)
+			return;
+	}
+	if (known == UINT32_MAX)
 		return;
 	settings.rules = known;
 	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});

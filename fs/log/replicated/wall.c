@@ -14,6 +14,7 @@
 #define SLACK_MS 200   /* two measures of the same time may differ by this, */
 #define DRIFT 10       /* and those of two hosts also by this part of it */
 #define VOTES 15
+#define VOTERS 45 /* the oldest sessions, among which the votes are sought */
 
 static int64_t ms_of(uint64_t ns)
 {
@@ -43,12 +44,13 @@ static int64_t wall_lead(const struct machine *machine, const struct session *se
 {
 	int64_t leads[VOTES] = {sender->wall_lead_ms};
 	size_t count = doubted || !sender->doubt_ns;
+	size_t left = doubted || machine_is_old(machine) ? SIZE_MAX : VOTERS;
 
 	sessions_each(session, machine)
 	{
 		size_t at = count;
 
-		if (count == VOTES)
+		if (count == VOTES || left-- == 0)
 			break;
 		if (session == sender || !is_counted(session, doubted) ||
 			is_idle(machine, session) || session_is_superseded(machine, session))
@@ -206,11 +208,17 @@ static void doubt_end(struct machine *machine, struct session *joiner)
 	joiner->doubt_ns = 0;
 }
 
-void wall_agree(struct machine *machine, struct session *sender, const struct batch *batch,
-	struct now before)
+static void doubts_end(struct machine *machine)
 {
 	sessions_each(session, machine) if (is_counted(session, true) &&
 		has_witness(machine, session, session->joined)) doubt_end(machine, session);
+}
+
+void wall_agree(struct machine *machine, struct session *sender, const struct batch *batch,
+	struct now before)
+{
+	if (!machine->joins_logged)
+		doubts_end(machine);
 	if (sender->doubt_ns &&
 		(machine->now.mono_ns >= sender->doubt_ns || batch->epoch > machine->epoch ||
 			!has_witness(machine, sender, 0)))
