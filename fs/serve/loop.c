@@ -155,6 +155,7 @@ static uint64_t deadline(const struct daemon *daemon)
 		next = daemon->supervisor_ns;
 	next = next < orphans ? next : orphans;
 	next = next < names ? next : names;
+	next = next < refresh_deadline(daemon) ? next : refresh_deadline(daemon);
 	return next < daemon->doubt_ns ? next : daemon->doubt_ns;
 }
 
@@ -347,6 +348,10 @@ static void loop_turn(struct loop *loop)
 		supervisor_replace(loop->daemon);
 	if (orphans_deadline(&loop->daemon->orphans) <= now.mono_ns) {
 		orphans_look(&loop->daemon->orphans);
+		requests_settle(loop->daemon);
+	}
+	if (refresh_deadline(loop->daemon) <= now.mono_ns) {
+		refresh_expire(loop->daemon);
 		requests_settle(loop->daemon);
 	}
 	if (loop->suspects) {

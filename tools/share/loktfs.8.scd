@@ -203,7 +203,7 @@ by itself, and retries every second until it succeeds.
 
 In a cluster the server may start a third process, *loktfs-probe*, which ends with it. Before a grant
 that process makes the kernel refresh the open files that other hosts have changed. It has to reach
-the mount by its path. If it cannot, the server logs a warning and grants the lock anyway.
+the mount by its path. If it cannot within 5 seconds, the server logs a warning and grants the lock anyway.
 
 If the server keeps crashing, the supervisor slows down:
 

@@ -52,12 +52,14 @@ struct refresh {
 	size_t at;         /* the index of the one whose turn it is */
 	uint64_t done;     /* how many have left the queue */
 	uint64_t edits;    /* the cluster's count at the last search for stale files */
+	uint64_t due_ns;   /* when a busy prober is late (CLOCK_MONOTONIC) */
 	unsigned tries;    /* for the present file */
 	unsigned replies;  /* to the prober */
 	int32_t mark;      /* the nanoseconds in the last of them */
 	int error;         /* of the last try */
 	bool searched;     /* `edits` is valid */
 	bool busy;         /* the prober owes a result */
+	bool late;         /* it has owed that result for too long, so no grant waits for it */
 	bool warned;       /* a failure was logged, and nothing has succeeded since */
 };
 

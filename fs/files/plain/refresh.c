@@ -8,11 +8,13 @@
 
 #include "fs/engine/removed.h"
 #include "fs/files/common/daemon.h"
+#include "fs/system/clock.h"
 #include "fs/system/message.h"
 
 #define NAME ".refresh"
 #define TRIES 8 /* the kernel ignores a reply if another request has changed the inode meanwhile */
-#define MARKS 999 /* nanoseconds by which a time is off at most */
+#define PATIENCE_NS 5000000000ULL /* for one look-up */
+#define MARKS 999                 /* nanoseconds by which a time is off at most */
 
 static size_t queue_count(const struct refresh *refresh)
 {
@@ -79,12 +81,14 @@ static void head_abandon(struct daemon *daemon)
 	queue_pop(refresh);
 }
 
-/* Sends the prober to the next file, unless it is busy. */
+/* Sends the prober to the next file, unless it is busy. If it is late, gives all files up. */
 static void prober_send(struct daemon *daemon)
 {
 	struct refresh *refresh = &daemon->refresh;
 	char path[PATH_MAX + sizeof(NAME)];
 
+	while (refresh->late && refresh->at < queue_count(refresh))
+		head_abandon(daemon);
 	while (!refresh->busy && refresh->at < queue_count(refresh)) {
 		const struct node *node = queue_head(daemon);
 
@@ -96,6 +100,7 @@ static void prober_send(struct daemon *daemon)
 			snprintf(path, sizeof(path), "%s/" NAME, daemon->options.mountpoint);
 			refresh->error = prober_ask(&refresh->prober, path);
 			refresh->busy = refresh->error == 0;
+			refresh->due_ns = clock_mono() + PATIENCE_NS;
 		}
 	}
 }
@@ -147,11 +152,30 @@ void refresh_continue(struct daemon *daemon)
 	struct refresh *refresh = &daemon->refresh;
 	const int32_t seen = prober_take(&refresh->prober);
 
-	refresh->busy = false;
 	refresh->error = seen < 0 ? -seen : 0;
-	if (seen == refresh->mark) {
+	if (seen == refresh->mark && !refresh->late) {
 		refresh->warned = false;
 		queue_pop(refresh);
 	}
+	refresh->busy = refresh->late = false;
+	prober_send(daemon);
+}
+
+uint64_t refresh_deadline(const struct daemon *daemon)
+{
+	return daemon->refresh.busy && !daemon->refresh.late ? daemon->refresh.due_ns : NEVER;
+}
+
+void refresh_expire(struct daemon *daemon)
+{
+	struct refresh *refresh = &daemon->refresh;
+
+	/* If the server itself was held up, the prober may be waiting for its reply. */
+	if (clock_mono() > refresh->due_ns + PATIENCE_NS / 5) {
+		refresh->due_ns = clock_mono() + PATIENCE_NS;
+		return;
+	}
+	refresh->late = true;
+	refresh->error = ETIMEDOUT;
 	prober_send(daemon);
 }

@@ -19,4 +19,9 @@ bool refresh_lookup(struct daemon *daemon, fuse_req_t req, const char *name);
 int refresh_fd(const struct daemon *daemon);
 void refresh_continue(struct daemon *daemon);
 
+/* Returns when refresh_expire() is due (CLOCK_MONOTONIC), or NEVER. A prober that is stopped, or hangs on its way to the
+ * mount, must not keep all grants of the host back. */
+uint64_t refresh_deadline(const struct daemon *daemon);
+void refresh_expire(struct daemon *daemon);
+
 #endif
