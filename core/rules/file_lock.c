@@ -205,13 +205,14 @@ void file_convert(
 	claim_destroy(engine, claim);
 }
 
-/* Returns true if an EVENT_UNLOCK ends this hold. Closing some other descriptor lifts no fence. */
+/* Returns true if an EVENT_UNLOCK ends this hold. Closing some other descriptor lifts no fence of a whole file. That of
+ * ranges ends with it, as they would have: it bars their owner's new locks, and a child may keep the open file for long. */
 static bool is_unlocked(const struct claim *hold, const struct event *event)
 {
 	if (event->unlock == UNLOCK_RELEASE)
 		return same_handle(hold, caller_of(event));
 	return same_owner(hold, caller_of(event)) &&
-		(event->unlock == UNLOCK_CALL || hold->state == CLAIM_HELD);
+		(event->unlock == UNLOCK_CALL || hold->state == CLAIM_HELD || hold->partial);
 }
 
 /* Steps through the holds on a file, then through the lost ones. Begin with NULL. Returns NULL at the end. */

@@ -41,6 +41,14 @@ def break_fences_until_all_is_unlocked(path: str) -> None:
     holder.does("posix(UN, 9, 5, 1)").does("write()").does("posix(EX | NB, 9, 2, 1)")
 
 
+@story()
+def close_ends_the_fence_although_a_child_has_the_file(path: str) -> None:
+    holder = Process(path, "posix(EX, 9, 0, 1)")
+    holder.forks()
+    force(path)
+    holder.does("close(9)").opens(9, path).does("posix(EX | NB, 9, 0, 1)")
+
+
 @story(*RESTARTS)
 def ranges_and_waiters_survive(path: str, restart: str) -> None:
     holder = Process(path, "posix(EX, 9, 0, 30)", "posix(UN, 9, 10, 5)", "posix(SH, 9, 20, 10)")
