@@ -91,7 +91,7 @@ static bool may_follow(const struct node *link, const char *target, uid_t uid)
 			return false;
 		is_lock = true;
 	}
-	return is_lock || !link->kept.planted || link->uid == uid;
+	return is_lock || !link->kept.planted || link->uid == uid || link->uid == 0;
 }
 
 /* The kernel sends the same request to follow a link and for readlink(2). */

@@ -70,6 +70,8 @@ as $bob ln -s "$T/victim" "$F/own/link"
 check "a link in an ordinary folder" cat "$F/own/link"
 check "the link moves" as $bob mv "$F/x.pid" "$F/own/moved"
 refute "root follows the moved link" cat "$F/own/moved"
+chown -h 0 "$F/own/moved"
+check "a user follows it once root has taken it" as $ada cat "$F/own/moved"
 
 # A daemon that cannot see the caller's system call lets it read only the links that are locks.
 lokt_stop
