@@ -410,7 +410,8 @@ any folder from its start lists the present names.
 The log tells everybody the names of these files, and never what is in them.
 
 A symbolic link in *run/*, in *files/* or in a sticky folder that everybody may write is followed only if it
-belongs to the caller, the folder's owner or root (*EACCES*), as with *fs.protected_symlinks*. The exception is a
+belongs to the caller, the folder's owner or root (*EACCES*), as with *fs.protected_symlinks*. Here that
+also holds in the middle of a path, so put links that other users need into an ordinary folder. The exception is a
 link that is a lock, such as one to _4321_ or _ada@box.4321_: its target has a digit and no slash, and
 names no file. Everybody can read such a link. *readlink*(2) reads the others too if the daemon may
 trace the caller, as a daemon of root may. Another user can still take any free name first, so root's programs
@@ -476,7 +477,8 @@ here takes no lock, so a shell needs _exec 9>run/x && flock 9 || exit_.
 	other files are not protected: use the token for those. Before Linux 6.6 readers may see a
 	refused write in the page cache. A break of ranges fences each descriptor that they were locked
 	through, and their owner's new locks fail with *EIO*, until it has unlocked all of them or closed
-	the file. After the break of a whole file, the same holds for new locks on parts.
+	the file. After the break of a whole file, the same holds for new locks on parts. Do not break the locks of
+	a running SQLite program: its journal and its WAL are other files, so it can still commit or damage the database.
 
 On *locks/*_spec_ these calls succeed at once, since the open holds the lock already. On other files of
 the mount they are locks on the whole file, with names such as _./status.json_. Those are never frozen,
