@@ -411,8 +411,8 @@ The log tells everybody the names of these files, and never what is in them.
 
 A symbolic link in *run/*, in *files/* or in a sticky folder that everybody may write is followed only if it
 belongs to the caller, the folder's owner or root (*EACCES*), as with *fs.protected_symlinks*. Here that
-also holds in the middle of a path, so put links that other users need into an ordinary folder. The exception is a
-link that is a lock, such as one to _4321_ or _ada@box.4321_: its target has a digit and no slash, and
+also holds in the middle of a path, so put links that other users need into an ordinary folder. The exceptions are a
+link to a folder beside it, and a link that is a lock, such as one to _4321_ or _ada@box.4321_: its target has a digit and no slash, and
 names no file. Everybody can read such a link. *readlink*(2) reads the others too if the daemon may
 trace the caller, as a daemon of root may. Another user can still take any free name first, so root's programs
 should use a folder of their own, such as _run/backup/_.

@@ -71,27 +71,32 @@ void plain_access(struct daemon *daemon, fuse_req_t req, struct node *node, unsi
 	fuse_reply_err(req, err);
 }
 
-/* Returns true if a target may be the holder of a lock, such as "4321" or "ada@box.4321", and leads to no file. */
-static bool is_holder(const struct node *folder, const char *target)
+/* Returns true if a target leads to no file: it is a folder beside the link, or may be the holder of a lock, such as "4321"
+ * or "ada@box.4321". A link that takes such a name later is checked by itself. */
+static bool is_harmless(const struct node *folder, const char *target)
 {
-	return !strchr(target, '/') && strpbrk(target, "0123456789") && !entry_find(folder, target);
+	const struct entry *entry = entry_find(folder, target);
+
+	if (entry)
+		return entry->node->type == NODE_FOLDER;
+	return !strchr(target, '/') && strpbrk(target, "0123456789");
 }
 
 /* Returns true if a user may follow a link, by the rule of fs.protected_symlinks. */
 static bool may_follow(const struct node *link, const char *target, uid_t uid)
 {
-	bool is_lock = false;
+	bool harmless = false;
 
 	for (const struct list *at = link->names.next; at != &link->names; at = at->next) {
 		const struct node *folder = container_of(at, const struct entry, same)->folder;
 
 		if (!is_planted(folder, link, uid))
 			continue;
-		if (!is_holder(folder, target))
+		if (!is_harmless(folder, target))
 			return false;
-		is_lock = true;
+		harmless = true;
 	}
-	return is_lock || !link->kept.planted || link->uid == uid || link->uid == 0;
+	return harmless || !link->kept.planted || link->uid == uid || link->uid == 0;
 }
 
 /* The kernel sends the same request to follow a link and for readlink(2). */

@@ -58,6 +58,8 @@ for dir in "$M/run" "$F" "$F/sticky"; do
 	ln -s "$T/victim" "$dir/roots"
 	check "a user follows root's link" as $bob cat "$dir/roots"
 	as $bob ln -s 4321 "$dir/pid.lock"
+	as $bob mkdir "$dir/release" && as $bob ln -s release "$dir/current"
+	check "a link to a folder beside it" ls "$dir/current/"
 	same "a link that is a lock" 4321 "$(as $ada readlink "$dir/pid.lock")"
 	check "a user's lock file" as $bob touch "$dir/job.lock"
 	check "root locks it" flock -n "$dir/job.lock" true
