@@ -36,8 +36,8 @@ FAULTS = {
         "lock->holding < claim->slots + (claim->slots > 1 && planted(\"slots\", 1));"),
     "shared": (  # a shared waiter overtakes
         "queue.c",
-        "|| lock_first_waiting(lock) != claim ||\n",
-        "|| (lock_first_waiting(lock) != claim &&\n"
+        " && !file_passes(claim)) ||\n",
+        " && !file_passes(claim) &&\n"
         "\t\t\t!(claim->mode == MODE_SHARED && planted(\"shared\", 1))) ||\n"),
     "token": (  # the number of the grant before
         "queue.c",
