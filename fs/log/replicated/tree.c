@@ -254,6 +254,17 @@ void tree_survey(struct machine *machine, const struct batch *batch)
 		session->report.settled < settled) session->report.settled = settled;
 }
 
+/* Returns true if a folder has to wait for a doomed file in it. Under the first rules such a folder stays for good. */
+static bool awaits_contents(const struct machine *machine, const struct node *folder)
+{
+	if (machine_is_old(machine))
+		return false;
+	for (const struct entry *entry = NULL; (entry = entry_after(folder, entry));)
+		if (entry->node->doomed)
+			return true;
+	return false;
+}
+
 /* Goes from the last to the first, so that a folder comes after its contents. */
 void tree_sweep(struct machine *machine)
 {
@@ -268,7 +279,8 @@ void tree_sweep(struct machine *machine)
 		!session_is_superseded(machine, session)) settled = session->report.settled;
 	for (size_t i = count; i-- > 0;) {
 		struct node *node = *ARRAY_AT(doomed, struct node *, i);
-		const bool due = node->doomed <= settled && !may_be_live(machine, node);
+		const bool due = node->doomed <= settled && !may_be_live(machine, node) &&
+			!awaits_contents(machine, node);
 
 		if (node->doomed == SPARED || (due && node->entries.root))
 			node->doomed = 0;

@@ -25,16 +25,17 @@ at a
 same "one note" 1 "$("$LOKT" --mount "$M" doctor | grep -c 'is gone')"
 
 host_start crashes ephemeral,session_ttl=2s
-touch crashes/run/{closed,locked} crashes/files/result
+mkdir crashes/run/job
+touch crashes/run/{closed,job/locked} crashes/files/result
 catch_up a
-exec 8<a/run/locked
+exec 8<a/run/job/locked
 flock 8
 at crashes
 kill -STOP "$D"
 wait_until 20 absent a/run/closed || fail "the file of a silent host stays"
-check "a locked file stays" test -e a/run/locked
+check "a locked file stays" test -e a/run/job/locked
 exec 8<&-
-wait_until 20 absent a/run/locked || fail "the file stays after its lock"
+wait_until 20 absent a/run/job || fail "the file or its folder stays after the lock"
 check "other files stay" test -e a/run/lasting -a -e a/files/result
 kill -CONT "$D"
 wait_until 20 serving crashes || fail "the silent host does not come back"

@@ -36,14 +36,18 @@ wait_until 10 no_strays || fail "contents are left: $(ls "$S/contents")"
 
 lokt_stop
 lokt_start max_space=1G,max_file_size=64M
-check "large closed files go early, but for the last" python3 - "$R/big" <<'END'
-import errno, os, sys
-paths = []
+check "large closed files go early, but for the last" python3 - "$R/big" "$(on_cluster && echo "$M/audit.jsonl")" <<'END'
+import errno, os, sys, time
+paths, audit = [], sys.argv[2]
+forgotten = lambda: open(audit, "rb").read().count(b'"event":"forget"')
+before = audit and forgotten()
 for size in 20 << 20, 40 << 20:
     with open(sys.argv[1], "wb") as file:
         file.truncate(size)
     paths.append(os.open(sys.argv[1], os.O_PATH))
     os.unlink(sys.argv[1])
+while audit and forgotten() < before + 2:
+    time.sleep(0.002)
 assert os.fstat(paths[1]).st_size == 40 << 20
 try:
     os.open(f"/proc/self/fd/{paths[0]}", os.O_RDONLY)
