@@ -208,6 +208,32 @@ static void runners_do_not_hide_a_clone(void)
 	CHECK(boot_is_copy(machine, &clone, RUNNERS, 1));
 }
 
+/* They boot from one disk, and each sees the joins of the others before its second batch. */
+static void clones_that_start_at_once_are_told_apart(void)
+{
+	const uint64_t count = 300;
+	clock_t began = clock();
+
+	cluster_found();
+	for (uint64_t mount = 1; mount <= count; mount++) {
+		struct batch join = batch_of(BATCH_JOIN, mount);
+
+		join.card = (struct host_card){"image", LASTING + 1, mount, 10000};
+		join.report.applied = 1;
+		CHECK(commit(join));
+	}
+	for (uint64_t mount = 1; mount <= count; mount++)
+		CHECK(commit(batch_of(BATCH_EVENTS, mount)));
+	printf("# 300 clones part in %.0f ms\n", 1e3 * (double)(clock() - began) / CLOCKS_PER_SEC);
+	sessions_each(session, machine) sessions_with(other, machine, BY_HOST, session->card.id)
+		CHECK(other == session);
+	began = clock();
+	for (uint64_t i = 0; i < 1000; i++)
+		commit(batch_of(BATCH_EVENTS, 1 + i % count));
+	printf("# a batch among them takes %.0f us\n",
+		1e3 * (double)(clock() - began) / CLOCKS_PER_SEC);
+}
+
 /* The second host never reports. */
 static void only_so_many_removed_files_are_excused(void)
 {
@@ -243,6 +269,8 @@ int main(void)
 		{"a slow join counts, and its copy never does",
 			a_slow_join_counts_and_its_copy_never_does},
 		{"runners do not hide a clone", runners_do_not_hide_a_clone},
+		{"clones that start at once are told apart",
+			clones_that_start_at_once_are_told_apart},
 		{"only so many removed files are excused", only_so_many_removed_files_are_excused},
 	};
 	const int code = CHECK_RUN(cases);

@@ -409,7 +409,8 @@ etcdctl alarm disarm
 - Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
 - A file in *run/* is removed when the host that created it has rebooted, its earlier session has ended,
   and no process has it open. After a crash that takes up to *session_ttl*.
-- A removed file counts towards its owner's limits for a few more seconds.
+- A removed file counts towards the limits only while it is open. While a host is paused, the others keep
+  removed files in memory. Beyond the total of *max_space* (at least 64M) or *max_files* (at least 16384), further ones count.
 - A PID in a file means nothing on another host. Use *flock* instead.
 
 # SEE ALSO
