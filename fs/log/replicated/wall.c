@@ -208,10 +208,22 @@ static void doubt_end(struct machine *machine, struct session *joiner)
 	joiner->doubt_ns = 0;
 }
 
+/* Hundreds of joins may wait for an answer. Only those that a host with a vote has seen can have a witness. */
 static void doubts_end(struct machine *machine)
 {
-	sessions_each(session, machine) if (is_counted(session, true) &&
-		has_witness(machine, session, session->joined)) doubt_end(machine, session);
+	uint64_t seen = 0;
+
+	sessions_each(session, machine) if (!session->doubt_ns && seen < session->report.applied)
+		seen = session->report.applied;
+	sessions_each(session, machine)
+	{
+		if (!is_counted(session, true) || seen < session->joined ||
+			!has_witness(machine, session, session->joined))
+			continue;
+		doubt_end(machine, session);
+		if (seen < session->report.applied)
+			seen = session->report.applied;
+	}
 }
 
 void wall_agree(struct machine *machine, struct session *sender, const struct batch *batch,
