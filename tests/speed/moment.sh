@@ -40,9 +40,9 @@ cluster)
 	rows 3 '^\| [0-9]+ \| (own|one) \|( [0-9.]+ \|){3}'
 	;;
 fleet)
-	need etcd python3
+	need etcd etcdctl python3
 	bench --fleet 5
-	rows 16 '^\| [^|]+ \| [0-9.]+ \|$'
+	rows 16 '^\| [^|]+ \| -?[0-9.]+ \|$'
 	;;
 profile)
 	bench --profile --only lokt,logged
