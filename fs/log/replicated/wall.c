@@ -13,6 +13,7 @@
 #define JITTER_MS 1000 /* the wall time does not go back by less than this */
 #define SLACK_MS 200   /* two measures of the same time may differ by this, */
 #define DRIFT 10       /* and those of two hosts also by this part of it */
+#define ALL UINT64_MAX /* see leads_shift() */
 #define VOTES 15
 #define VOTERS 45 /* the oldest sessions, among which the votes are sought */
 
@@ -73,15 +74,15 @@ static void wall_set(struct machine *machine, const struct session *sender)
 		now->wall_ms = wall_ms;
 }
 
-/* The leads of the sessions in doubt have the lost time already. */
-static void leads_shift(struct machine *machine, int64_t ms)
+/* Shifts the leads that were reported before a count. Those of the sessions in doubt have the lost time already. */
+static void leads_shift(struct machine *machine, int64_t ms, uint64_t before)
 {
 	if (ms == 0)
 		return;
 	machine->shifted = machine->count;
 	sessions_all(session, machine)
 	{
-		if (session->doubt_ns && ms > 0)
+		if ((session->doubt_ns && ms > 0) || session->last >= before)
 			continue;
 		session->wall_lead_ms = bounded(session->wall_lead_ms + ms, -LEAD_MAX, LEAD_MAX);
 		session->shift_ms = bounded(session->shift_ms + ms, 0, LEAD_MAX);
@@ -121,6 +122,15 @@ static int64_t loss_of(
 	return llabs(lost_ms) > SLACK_MS ? lost_ms : 0;
 }
 
+/* Returns by how much a host's lead has grown since that report, whatever was shifted meanwhile. Without growth, a loss is only
+ * the error of another host's shift. That host's own lead must then stay, or it would shift again, and so on for ever. */
+static int64_t growth_of(
+	const struct machine *machine, const struct session *last, const struct batch *batch)
+{
+	return batch->report.wall_ms + batch->waited_ms - last->report.wall_ms -
+		(ms_of(machine->now.mono_ns) - ms_of(last->last_ns));
+}
+
 /* Returns the largest loss that the drift of clocks explains. A session that lives on beats may have drifted for long. */
 static int64_t drift_of(const struct session *last, const struct batch *batch)
 {
@@ -137,7 +147,7 @@ static void join_measure(struct machine *machine, struct session *joiner, const 
 	if (!last || !clocks_agree(last, batch) || lost_ms < -drift_of(last, batch))
 		joiner->doubt_ns = machine->now.mono_ns + joiner->card.ttl_ms * MS / GREETING;
 	else if (lost_ms > 0)
-		leads_shift(machine, lost_ms);
+		leads_shift(machine, lost_ms, ALL);
 }
 
 /* A host that has kept its session may bring lost time back. That undoes a shift, and no more. Returns false if the batch
@@ -151,10 +161,11 @@ static bool batch_measure(struct machine *machine, const struct session *sender,
 	if (sender->doubt_ns || !clocks_agree(sender, batch))
 		return true;
 	if (lost_ms > drift_of(sender, batch))
-		leads_shift(machine, lost_ms);
+		leads_shift(machine, lost_ms,
+			growth_of(machine, sender, batch) > SLACK_MS ? ALL : machine->shifted);
 	else
-		leads_shift(
-			machine, bounded(lost_ms, -bounded(advance_ms, 0, sender->shift_ms), 0));
+		leads_shift(machine, bounded(lost_ms, -bounded(advance_ms, 0, sender->shift_ms), 0),
+			ALL);
 	return current;
 }
 
@@ -192,7 +203,7 @@ static void doubted_believe(struct machine *machine, struct session *sender, str
 {
 	const int64_t lead_ms = before.wall_ms - ms_of(before.mono_ns);
 
-	leads_shift(machine, bounded(wall_lead(machine, sender, true) - lead_ms, 0, LEAD_MAX));
+	leads_shift(machine, bounded(wall_lead(machine, sender, true) - lead_ms, 0, LEAD_MAX), ALL);
 	sessions_each(session, machine) if (session == sender || is_counted(session, true))
 		session->doubt_ns = 0;
 }
