@@ -33,11 +33,13 @@ void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	cluster->compaction.kept = least.complete ? 0 : least.older.revision;
 	snprintf(cluster->compaction.keeper, sizeof(cluster->compaction.keeper), "%.*s", name_len,
 		reply->key + strlen(POINTERS));
-	/* The host that was to store the last checkpoint of the migration may have failed. */
-	if (!least.complete && !cluster->history_needed &&
-		strcmp(cluster->compaction.keeper, cluster->config.name) == 0)
-		migration_note(cluster, cluster->machine->count);
-	if (!cluster->compaction.wanted) {
+	const bool own = strcmp(cluster->compaction.keeper, cluster->config.name) == 0;
+
+	if (own)
+		migration_compare(cluster, &least);
+	/* The late join of an old host has no entry, and may have come after the checkpoint. */
+	if (!cluster->compaction.wanted ||
+		(own && least.complete && cluster->last_bare > least.newer.count)) {
 		look_later(cluster);
 		return;
 	}

@@ -199,6 +199,8 @@ void follow_take(struct cluster *cluster, struct bytes bytes, int64_t revision, 
 	if (machine->count >= cluster->load.stored &&
 		(!(has_entry || batch_is_stored_twice(&batch)) || migrates))
 		migration_note(cluster, machine->count);
+	if (!has_entry && !batch_is_stored_twice(&batch))
+		cluster->last_bare = machine->count;
 	if (machine != cluster->machine) {
 		load_progress(cluster);
 	} else if (follow_knows_rules(cluster, machine)) {

@@ -237,6 +237,7 @@ static void pointer_take(struct cluster *cluster, const struct etcd_reply *reply
 		? pointer.older
 		: pointer.newer;
 	cluster->load.stored = pointer.newer.count;
+	cluster->last_bare = 0;
 	cluster->history_needed = pointer.complete ? 0 : pointer.newer.count + !pointer.newer.count;
 	cluster->load.floor = 0;
 	piece_begin(cluster, cluster->load.mark);

@@ -10,6 +10,16 @@ void migration_note(struct cluster *cluster, uint64_t count)
 		cluster->history_needed = count;
 }
 
+/* The host that was to store the last checkpoint of the migration may have failed. That needs another checkpoint, but no new
+ * reports, which idle hosts would not send. */
+void migration_compare(struct cluster *cluster, const struct pointer *pointer)
+{
+	if (!pointer->complete)
+		migration_note(cluster, 1);
+	else if (pointer->newer.count >= cluster->history_needed)
+		cluster->history_needed = 0;
+}
+
 bool migration_is_ripe(const struct cluster *cluster)
 {
 	sessions_each(session, cluster->machine) if (session->report.applied <

@@ -88,6 +88,7 @@ struct cluster {
 	bool loaded, resumed, leaving;
 	uint64_t
 		history_needed; /* the count of the last batch that may have no entry; 0: a checkpoint covers it */
+	uint64_t last_bare; /* the count of the last batch that has no entry */
 
 	struct {
 		enum phase phase;
@@ -528,6 +529,9 @@ void bridge_run(struct cluster *cluster);
 
 /* Notes that the batch with this count may be in etcd's history alone. */
 void migration_note(struct cluster *cluster, uint64_t count);
+
+/* Takes in whether the cluster's pointer in etcd still asks for the history. */
+void migration_compare(struct cluster *cluster, const struct pointer *pointer);
 
 /* Returns true if no live session sends a batch without an entry any more. */
 bool migration_is_ripe(const struct cluster *cluster);
