@@ -12,7 +12,8 @@ etcd. They trust each other, and a user must have the same number on all of them
 
 A host has a _session_, which lasts while it reaches etcd. Open holds and locks on files end with the
 session. Leases, freezes and files do not. The three hosts with the oldest sessions are the _elders_.
-They answer new hosts and check the checkpoints, and the next oldest replaces one that is gone.
+They answer new hosts, check the checkpoints and watch the other sessions. The next oldest host replaces
+an elder that is gone.
 
 *loktfs*(8) has the mount options, and *lokt*(5) the status and the metrics. *examples/cluster.sh*
 runs three hosts on one machine, for a first try.
@@ -81,7 +82,7 @@ client certificates, give the hosts *cert=* and *key=*.
 
 Compacting drops the history of other keys too. So if other programs use this etcd, mount each host
 with *compact=no*, and start etcd with *--auto-compaction-retention=5m* unless one of them compacts it.
-Instead of _root_, the user then needs only the prefix _lokt/_:
+Even an idle cluster needs that. Instead of _root_, the user then needs only the prefix _lokt/_:
 
 ```
 etcdctl role add lokt
@@ -107,8 +108,10 @@ lokt status --hosts
 ```
 
 The first host creates the cluster, with its limits and *deadlock_timeout*. A later host that is
-mounted with any of these options replaces all of them with its own. Other options apply to each
-host's own processes.
+mounted with any of these options replaces all of them with its own or the defaults, and warns of each
+change. Other options apply to each host's own processes.
+
+*METRICS* in *lokt*(5) shows how to feed Prometheus, and _examples/alerts.yml_ has alert rules.
 
 ## At boot
 
@@ -134,6 +137,12 @@ it. One dead elder delays it by 250 ms. If two have just died, or the only other
 their sessions end.
 
 To leave, unmount. If the daemon is stopped while locks are held, they end after *session_ttl*.
+
+## CI runners
+
+Start three lasting hosts first, so that they are the elders. Give each runner an empty state directory,
+no limits, and *-o ephemeral*. Its files in *run/* are then removed when it has gone. Otherwise they
+stay, and count towards *max_files*. Its leases and its files in *files/* stay in any case.
 
 ## Images and clones
 
@@ -161,9 +170,14 @@ last column is computed from the two before it:
 :  -
 :  -
 
-An idle host writes to etcd three times in each *session_ttl*. A host with a waiting process also reads
-one key, at most twice a second. Every host applies every change, and keeps all locks and files in
-memory. So more hosts do not raise the rate of grants: a hand-over of one lock takes one commit.
+An idle host writes to etcd three times in each *session_ttl*, and only the elders' writes go to all
+hosts. The elders read all the others' 16 times in the shortest *session_ttl* of any host. A host with a
+waiting process also reads one key, at most twice a second. So a longer *session_ttl* on all hosts makes
+an idle fleet cheaper.
+
+Every host receives every change, also each write to a file, and keeps all locks and files in memory. So
+more hosts do not raise the rate of grants: a hand-over of one lock takes one commit. A host loses its
+locks if its link falls behind the cluster's writes by two thirds of *session_ttl*.
 
 etcd's default quota of 2 GiB is enough for the default *max_space*. Files may take a tenth of the
 quota. If you change *--quota-backend-bytes*, give the hosts the same *etcd_quota=*.
@@ -174,14 +188,15 @@ A host confirms its session every third of *session_ttl*. Its locks are lost nin
 *session_ttl* after it sent the last confirmation that succeeded. The other hosts wait for all of
 *session_ttl*. The difference covers clocks that run at different rates.
 
-So holds survive an outage of etcd or the network that is shorter than half of *session_ttl*. A longer
-one ends them after 0.57 to 0.9 of it. The price is that a crashed host keeps its locks for all of it:
+So holds survive an outage of etcd or the network that is shorter than half of *session_ttl*, less a second
+to reconnect. A longer one ends them after 0.57 to 0.9 of it. The price is that a crashed host keeps its
+locks for all of it, and up to a tenth more:
 
 [[ *session_ttl*
 :[ *holds survive*
 :< *use it for*
 |  10s
-:  5 s
+:  4 s
 :  short jobs that can be repeated. This default outlasts an election in etcd.
 |  1m
 :  30 s
@@ -190,8 +205,9 @@ one ends them after 0.57 to 0.9 of it. The price is that a crashed host keeps it
 :  10 min
 :  long jobs, and repairs by hand
 
-Each host has its own value. Changing it takes a new mount. After a restore of etcd, all hosts wait for
-the longest one.
+Each host has its own value, and changing it takes a new mount. Two waits depend on other hosts' values.
+If all elders crash at once, the next host takes over after half of theirs, and only then begins to time
+the other crashed hosts. After a restore of etcd, all hosts wait for the longest value.
 
 # A LONG JOB AND AN OUTAGE
 
@@ -237,6 +253,8 @@ While any host runs version 0.1.0:
 - *every*, *latest*, *reenter*, byte ranges, *lokt import*, and leases with *slots*, *shared* or several
   names are refused. A spec fails with *EOPNOTSUPP*, and *lokt* names the host to upgrade.
 - *lokt lock* still waits, but other waiters may go first. Slots have no numbers, and LOKT_SLOT is not set.
+- Each host commits its heartbeats and answers each join, which suits some tens of hosts. *ephemeral* has
+  no effect, and a removed file counts towards the limits until each host has reported.
 - The log is in etcd's history. Keep auto-compaction off until *lokt doctor* no longer warns of that.
   Take a new snapshot then: an earlier one must be restored without *--mark-compacted*.
 - No other cluster in that etcd compacts it. So remove an unused cluster of that version, or mount it
@@ -254,7 +272,7 @@ lokt export >lokt.json
 ```
 
 A snapshot has everything in that etcd. An export has the leases, cooldowns, freezes and _files/_, and
-any mount can import it. Only the hosts keep the audit log, see *AUDIT* in *lokt*(5).
+any mount can import it. Only the hosts keep the audit log, see *Keeping the whole log* in *lokt*(5).
 
 To restore a snapshot, stop all members and *keep etcd down for the longest session_ttl*, with or without
 *--bump-revision*. On each member remove the data directory, and run this with its own name. From
@@ -316,10 +334,14 @@ its reasons to the system log.
 	any session.
 
 *One host: the same, or guard kills its job, or holders get POLLERR and ESTALE.*
-	The host is cut off, or was paused. Repair the network, or raise *session_ttl*. Its waiters
-	queue again when it is back. A host that is cut off notifies its holders before another host
+	The host is cut off, was paused, or has a link that is too slow for the cluster's writes.
+	Repair the network, or raise *session_ttl*. Its waiters queue again when it is back. A host that is cut off notifies its holders before another host
 	gets their locks. A paused one does so only when it continues: their writes to locked files
 	fail, but all other storage must check the token.
+
+*Grants are slow.*
+	If _lokt_cluster_repeats_total_ grows, check etcd's CPU and disk, and the network. The minimum of
+	_lokt_cluster_deadline_seconds_ shows how close a host came to losing its holds.
 
 *One host fails every request with EIO, and says that its audit log differs.*
 	The minority grants nothing, and leaves after some seconds. If several hosts differ, all grants
@@ -408,9 +430,11 @@ etcdctl alarm disarm
   Without a grant, *sendfile*(2), *splice*(2), mappings and *RWF_APPEND* may use old pages or an old size.
 - Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
 - A file in *run/* is removed when the host that created it has rebooted, its earlier session has ended,
-  and no process has it open. After a crash that takes up to *session_ttl*.
-- A removed file counts towards the limits only while it is open. While a host is paused, the others keep
-  removed files in memory. Beyond the total of *max_space* (at least 64M) or *max_files* (at least 16384), further ones count.
+  and no process has it open. After a crash that takes up to *session_ttl*, and half as long again with
+  more than three hosts.
+- A removed file counts towards the limits only while it is open. Hosts keep it in memory for about half
+  of *session_ttl*, or until the session of a silent host ends. Beyond the total of *max_space* (at least
+  64M) or *max_files* (at least 16384), further ones count.
 - A PID in a file means nothing on another host. Use *flock* instead.
 
 # SEE ALSO

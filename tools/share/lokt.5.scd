@@ -609,7 +609,7 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 	How old this host's state may be, and how long its holds last without another commit.
 
 *batches*, *revision*, *checkpoint*, *epoch*, *rules*, *used_bytes*, *quota_bytes*
-	The number of commits, etcd's revision of the last, the commit of the last checkpoint, the
+	The number of commits to the log, etcd's revision of the last, the commit of the last checkpoint, the
 	number of restores, the version of the rules, and etcd's size.
 
 *compacts*, *compaction_denied*, *history_kept_for*, *history_from*
@@ -617,6 +617,7 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 	version 0.1.0 that needs etcd's history, and its oldest revision.
 
 *hosts*
+	The hosts with a session, and for about a day the ten that have gone last.
 	Each has *name*, *id*, *self*, *state* (_live_, _silent_, _differs_ or _gone_), *ttl_ms*, *rules*,
 	and what it last reported: its *seq*, how many commits it is *behind*, how long ago that was
 	(*silent_ms*), and how far its clock is ahead (*clock_ms*). An idle host that is no elder reports through
