@@ -11,13 +11,14 @@ static bool debt_is_current(const struct journal *journal)
 	return after->seq == head->seq && strncmp(after->h, head->h, CHAIN_HEX) == 0;
 }
 
-/* Without room or memory the hold comes back after a crash, and lasts until its file is closed. */
+/* The end of a lease is left out, since its request fails. Without room or memory a hold comes back after a crash, and
+ * lasts until its file is closed. */
 void journal_debt_add(struct journal *journal, const struct record *record)
 {
 	struct debt *debt = journal->debt;
 	struct text *line = &journal->batch;
 
-	if (!debt || !record->token || !record_is_state(record->kind))
+	if (!debt || !record->token || record->hold == HOLD_LEASE || !record_is_state(record->kind))
 		return;
 	if (!debt_is_current(journal)) {
 		debt->len = 0;

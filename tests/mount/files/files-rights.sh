@@ -8,15 +8,15 @@ F=$M/files
 
 # A denied user changes nothing for a process that is in the folder, or has the file open.
 denied() {
-	refute "$1: the folder is closed" as $ada stat "$F/private/work"
-	refute "$1: the file is closed" as $ada cat "$F/private/job.lock"
+	refute "$1: the folder is closed" as "$ada" stat "$F/private/work"
+	refute "$1: the file is closed" as "$ada" cat "$F/private/job.lock"
 	same "$1: the working directory" "$F/private/work" "$(realpath . 2>&1)"
 	same "$1: the open file" "$F/private/job.lock" "$(readlink /proc/$$/fd/7)"
 }
 mkdir -p "$F/private/work" "$F/private/idle" && chmod 700 "$F/private"
 : >"$F/private/closed"
 for name in idle closed absent; do
-	check "EACCES for $name" grep -q 'Permission denied' <(as $ada stat "$F/private/$name" 2>&1)
+	check "EACCES for $name" grep -q 'Permission denied' <(as "$ada" stat "$F/private/$name" 2>&1)
 done
 cd "$F/private/work" || fail "cannot enter the folder"
 exec 7>../job.lock
@@ -45,43 +45,43 @@ mkdir -m 1777 "$F/sticky"
 for dir in "$M/run" "$F" "$F/sticky"; do
 	echo precious >"$dir/state.1"
 	for target in "$T/victim" "$T/new" state.1 flag; do
-		check "a link to $target" as $bob ln -sfn "$target" "$dir/x.pid"
+		check "a link to $target" as "$bob" ln -sfn "$target" "$dir/x.pid"
 		refute "root writes through $dir/x.pid to $target" tee "$dir/x.pid" </dev/null
 		refute "root locks through it" flock -n "$dir/x.pid" true
 		check "root reads the link" wait_until 10 link_is "$target" "$dir/x.pid"
 	done
 	same "the targets" "precious precious" "$(cat "$T/victim" "$dir/state.1" | xargs)"
 	refute "a new file" test -e "$T/new" -o -e "$dir/flag"
-	as $bob ln -sfn "$T/victim" "$dir/x.pid"
-	refute "a third user follows it" as $ada cat "$dir/x.pid"
-	check "its owner follows it" as $bob cat "$dir/x.pid"
+	as "$bob" ln -sfn "$T/victim" "$dir/x.pid"
+	refute "a third user follows it" as "$ada" cat "$dir/x.pid"
+	check "its owner follows it" as "$bob" cat "$dir/x.pid"
 	ln -s "$T/victim" "$dir/roots"
-	check "a user follows root's link" as $bob cat "$dir/roots"
-	as $bob ln -s 4321 "$dir/pid.lock"
-	as $bob mkdir "$dir/release" && as $bob ln -s release "$dir/current"
+	check "a user follows root's link" as "$bob" cat "$dir/roots"
+	as "$bob" ln -s 4321 "$dir/pid.lock"
+	as "$bob" mkdir "$dir/release" && as "$bob" ln -s release "$dir/current"
 	check "a link to a folder beside it" ls "$dir/current/"
-	same "a link that is a lock" 4321 "$(as $ada readlink "$dir/pid.lock")"
-	check "a user's lock file" as $bob touch "$dir/job.lock"
+	same "a link that is a lock" 4321 "$(as "$ada" readlink "$dir/pid.lock")"
+	check "a user's lock file" as "$bob" touch "$dir/job.lock"
 	check "root locks it" flock -n "$dir/job.lock" true
 done
 check "root reads why" grep -q 'symbolic link' <(cat "$F/x.pid" 2>&-; cat "$M/why")
 
 # Moving the link away between the kernel's lookup and its read must not get around the check.
-as $bob mkdir "$F/own"
-as $bob ln -s "$T/victim" "$F/own/link"
+as "$bob" mkdir "$F/own"
+as "$bob" ln -s "$T/victim" "$F/own/link"
 check "a link in an ordinary folder" cat "$F/own/link"
-check "the link moves" as $bob mv "$F/x.pid" "$F/own/moved"
+check "the link moves" as "$bob" mv "$F/x.pid" "$F/own/moved"
 refute "root follows the moved link" cat "$F/own/moved"
 chown -h 0 "$F/own/moved"
-check "a user follows it once root has taken it" as $ada cat "$F/own/moved"
+check "a user follows it once root has taken it" as "$ada" cat "$F/own/moved"
 
 # A daemon that cannot see the caller's system call lets it read only the links that are locks.
 lokt_stop
 printf '#!/bin/sh\nexec setpriv --bounding-set=-sys_ptrace "%s" "$@"\n' "$LOKTFS" >"$T/blind" && chmod +x "$T/blind"
 LOKTFS=$T/blind lokt_start allow_other
 for target in 4321 ada@box.4321:99 box:4321; do
-	as $bob ln -sfn "$target" "$F/pid.lock"
-	same "unseen: the lock $target" "$target" "$(as $ada readlink "$F/pid.lock")"
+	as "$bob" ln -sfn "$target" "$F/pid.lock"
+	same "unseen: the lock $target" "$target" "$(as "$ada" readlink "$F/pid.lock")"
 done
-as $bob ln -sfn "$T/victim" "$F/pid.lock"
-refute "unseen: another link" as $ada readlink "$F/pid.lock"
+as "$bob" ln -sfn "$T/victim" "$F/pid.lock"
+refute "unseen: another link" as "$ada" readlink "$F/pid.lock"
