@@ -108,6 +108,13 @@ if [ -d "$M/files" ]; then
 	python3 -c 'import fcntl, signal, sys
 with open(sys.argv[1], "r+") as f: fcntl.lockf(f, fcntl.LOCK_SH); fcntl.lockf(f, fcntl.LOCK_EX); signal.pause()' "$F/d/file" & jobs_+=($!)
 	until grep -q exclusive "$M/status/files%2Fd%2Ffile.json"; do kill -0 $!; sleep 0.05; done
+	# Since format 4: byte ranges that are converted, split, and held when the machine dies.
+	if [ -e "$M/leases/fleet@owner=web-2" ]; then
+		python3 -c 'import fcntl, signal, sys
+with open(sys.argv[1], "r+") as f:
+    fcntl.lockf(f, fcntl.LOCK_SH, 100, 10); fcntl.lockf(f, fcntl.LOCK_EX, 0, 50); fcntl.lockf(f, fcntl.LOCK_UN, 5, 20); signal.pause()' "$F/large" & jobs_+=($!)
+		until grep -q '"start":25' "$M/status/files%2Flarge.json"; do kill -0 $!; sleep 0.05; done
+	fi
 	echo 720h >"$M/freezes/files%2Flarge"; echo 720h >"$M/freezes/run%2Fabsent.lock"
 	sleep 1.2 # until the writes are logged
 	(cd "$F" && find . -mindepth 1 -printf '%P\n' | sort | while IFS= read -r name; do
