@@ -200,4 +200,4 @@ class Contest:
             contender.close()
         if self.recipe.kind in (Kind.SOFT, Kind.LEASE) or "--every" in self.recipe.line:
             with contextlib.suppress(RuntimeError):  # only to save space
-                self.force("h1")
+                self.force(next(iter(self.site.mounts)))

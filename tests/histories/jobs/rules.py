@@ -83,7 +83,7 @@ class GateLane(Lane):
 
     def begin(self) -> None:
         super().begin()
-        self.host = "h1"  # of the last command, so its status shows the result
+        self.host = next(iter(self.site.mounts))  # of the last command, so its status shows the result
         self.least = 0  # jobs that must have begun
         self.most: Optional[int] = None  # jobs that may have begun; None while the gate is open
         self.lost_sessions = self.site.lost_sessions()  # by the end of the last fault

@@ -29,7 +29,7 @@ class Storm:
         self.lanes = [LANES.get(recipe.name, Lane)(site, score, recipe, self.random.getrandbits(60), patience)
                       for recipe in score.recipes]
         self.pool = concurrent.futures.ThreadPoolExecutor(len(self.lanes) + 1)
-        self.host = "h1"
+        self.host = next(iter(site.mounts))
         self.harmless = [kind for kind, column in score.columns.items() if column == "server" and
                          all(score.answer(recipe, kind) is Answer.YES for recipe in score.recipes)]
 
