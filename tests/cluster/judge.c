@@ -165,6 +165,9 @@ static void claim_check(const struct request *request)
 		"#%u gets a lease that its host knows to have ended", TICKET(request));
 	if (!QUEUES(request) || host->leaves || (err == ERR_LOG && has_lapsed(request)))
 		return;
+	if (err == ERR_LOG && request->starved &&
+		request->proposal.resent) /* it may have happened */
+		return;
 	must(err != ERR_STOPPING &&
 			(err != ERR_LOG || request->spec.timeout_ms == 0 ||
 				(request->spec.latest && !host->membership.deadline_ns) ||

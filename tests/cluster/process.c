@@ -95,6 +95,7 @@ void request_propose(struct request *request)
 {
 	struct host *host = request->process->host;
 	struct proposal proposal = request->proposal;
+	const unsigned failures = host->heap.failures;
 	enum err err;
 
 	if (!proposal.event.request)
@@ -108,6 +109,7 @@ void request_propose(struct request *request)
 		SERVER(host, err = cluster_propose(host->cluster, &proposal));
 	while (err == ERR_NO_MEMORY && (!proposal.event.request || KIND(request) == EVENT_UNLOCK));
 	request->due = deadline_after(host_clock(host), patience_ms(request));
+	request->starved = host->heap.failures < failures;
 	if (!proposal.event.request)
 		request_end(request);
 	else if (err != OK)

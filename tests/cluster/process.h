@@ -23,6 +23,7 @@ struct request {
 	struct request *under; /* the hold that its process had */
 	struct label *label;   /* of a request about a lease */
 	bool read, interrupted, done;
+	bool starved;   /* an allocation failed as a server read it */
 	uint64_t asked; /* true time */
 	uint64_t due;   /* on its host's clock: for its answer, or for the end of its hold's TTL */
 	uint64_t count; /* of the batches in etcd when it was made */
