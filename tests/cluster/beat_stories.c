@@ -51,6 +51,17 @@ static void a_beat_counts_from_its_sending(void)
 	pass(2 * TTL);
 }
 
+/* The elders may have a longer TTL, so their heartbeats do not bound the age of an idle host's state. */
+static void a_beat_shows_that_the_state_is_new(void)
+{
+	for (int round = 0; round < 3; round++) {
+		const uint64_t deadline_ns = hosts[4].membership.deadline_ns;
+
+		await(TTL, hosts[4].membership.deadline_ns > deadline_ns);
+		expect(cluster_figures(hosts[4].cluster).age_ms < 100);
+	}
+}
+
 static void a_beat_keeps_a_session(void)
 {
 	const struct request *hold;
@@ -59,6 +70,7 @@ static void a_beat_keeps_a_session(void)
 	hold = holder(4, "a");
 	pass(TTL);
 	judge_idle(5 * TTL);
+	a_beat_shows_that_the_state_is_new();
 	a_new_server_inherits_the_beat(hold);
 	beats(4, 1);
 	expect(beat_version(4) == 0);

@@ -115,6 +115,7 @@ static void beat_count(struct cluster *cluster, const struct session *own)
 		return;
 	}
 	delay_note(cluster, own);
+	cluster->beat.sure_ns = cluster->beat.sent_ns;
 	cluster->membership->deadline_ns = own_deadline(own) +
 		(cluster->beat.sent_ns - own->report.sent_ns) / BEAT_STEP_NS * BEAT_STEP_NS;
 	if (!cluster->own.disputed)

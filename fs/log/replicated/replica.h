@@ -132,6 +132,7 @@ struct cluster {
 		struct errand errand;
 		uint64_t sent_ns;
 		uint64_t wary_ns; /* the elders do not count as silent before this */
+		uint64_t sure_ns; /* `sent_ns` of the last one that has counted */
 		char value[BEAT_LEN + 1];
 		struct log_end end; /* when it landed */
 		bool allowed; /* the last batch came after the rules rose, so whoever ends the session looks for a beat */

@@ -1,5 +1,6 @@
 /* What a host can tell about its cluster without changing anything. See cluster.h. */
 #include <inttypes.h>
+#include <sys/param.h>
 
 #include "replica.h"
 
@@ -143,9 +144,10 @@ struct cluster_figures cluster_figures(const struct cluster *cluster)
 {
 	const uint64_t now_ns = cluster->ops.now(cluster->ops.context).boot_ns;
 	const struct now now = cluster_time(cluster);
+	const uint64_t current_ns = MAX(cluster->watch.applied_ns, cluster->beat.sure_ns);
 	struct cluster_figures figures = {.name = cluster->config.name,
 		.state = cluster_state(cluster),
-		.age_ms = cluster->loaded ? ms_between(cluster->watch.applied_ns, now_ns) : 0,
+		.age_ms = cluster->loaded ? ms_between(current_ns, now_ns) : 0,
 		.deadline_ms = ms_between(now_ns, cluster->membership->deadline_ns),
 		.ttl_ms = cluster->config.card.ttl_ms,
 		.batches = cluster->machine->count,
