@@ -486,7 +486,7 @@ and last until they are unlocked or the last descriptor is closed.
 
 # DIFFERENCES FROM A DISK
 
-This table is about *run/* and *files/*. *FILES* has their limits.
+This table is about *run/* and *files/*. *FILES* has their limits, and the rule for other users' symbolic links.
 
 |[ Byte ranges
 :< A single host has ranges and shared mappings. A cluster's mount has ranges only with *-o ranges*
@@ -606,7 +606,7 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 	*trouble* is the last problem since a commit.
 
 *age_ms*, *deadline_ms*
-	How old this host's state may be, and how long its holds last without another commit.
+	How old this host's state may be, and how long its holds last if it is cut off now.
 
 *batches*, *revision*, *checkpoint*, *epoch*, *rules*, *used_bytes*, *quota_bytes*
 	The number of commits to the log, etcd's revision of the last, the commit of the last checkpoint, the
@@ -620,8 +620,8 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 	The hosts with a session, and for about a day the ten that have gone last.
 	Each has *name*, *id*, *self*, *state* (_live_, _silent_, _differs_ or _gone_), *ttl_ms*, *rules*,
 	and what it last reported: its *seq*, how many commits it is *behind*, how long ago that was
-	(*silent_ms*), and how far its clock is ahead (*clock_ms*). An idle host that is no elder reports through
-	the eldest, so its *silent_ms* counts from that report, unless it is _silent_.
+	(*silent_ms*), and how far its clock is ahead (*clock_ms*). An idle host that is no elder (*lokt-cluster*(7)) reports through
+	the oldest host, so its *silent_ms* counts from that report, unless it is _silent_.
 
 *members*
 	Each member of etcd with its *address*, whether it is *reachable* and the *leader*, its
@@ -896,7 +896,10 @@ If its server crashes, is killed or is upgraded, another one takes over within m
 waiters and readers continue.
 
 When the daemon is stopped or its mount is removed, waiters get *ESHUTDOWN*, and readers of *audit*
-get the end of the file. If a process still has the descriptor of a hold, the next mount keeps that
+get the end of the file. In a cluster the host's open holds are then lost. The rest of this section is about a
+single host.
+
+If a process still has the descriptor of a hold, the next mount keeps that
 hold, although the descriptor itself only returns *ENOTCONN*. Such a hold has *orphan* in its
 status, with the process as *kept_by*. It ends when no process has the descriptor, when its TTL
 passes, or when it is broken. The daemon also finds descriptors that were passed to other processes,

@@ -19,8 +19,8 @@ The command returns when the mount is ready. If mounting fails, it prints a mess
 code other than 0. Root can mount, and so can every user who has *fusermount3*(1) and may open
 /dev/fuse. _SOURCE_ is ignored.
 
-To stop it, use *umount*(8) or *fusermount3 -u*. If the mount is in use, send SIGTERM to one of its
-two processes. Waiters then get *ESHUTDOWN*, and readers of *audit* get the end of the file.
+To stop it, use *umount*(8) or *fusermount3 -u*. If the mount is in use, send SIGTERM to its server
+or its supervisor. Waiters then get *ESHUTDOWN*, and readers of *audit* get the end of the file.
 
 Messages go to standard error until the mount is ready, then to *syslog*(3).
 
@@ -99,6 +99,8 @@ Durations are as in *lokt*(5).
 
 *max_file_size=*_SIZE_
 	The most that one of these files may have. Default: _1M_.
+
+	In a cluster all these limits and *deadlock_timeout* apply to every host. See *HOSTS* in *lokt-cluster*(7).
 
 *fsname=*_NAME_
 	The source shown in the list of mounts. Default: _lokt_. *lokt*(1) uses a mount with the
@@ -199,7 +201,7 @@ and the log has a *recover* line for each restart.
 
 If both are killed at once, the mount is dead. Run *loktfs* again with the same options: it replaces
 the dead mount and keeps every hold whose descriptor a process still has. The systemd unit does that
-by itself, and retries every second until it succeeds.
+by itself, and retries every second until it succeeds. A host of a cluster keeps only its leases.
 
 In a cluster the server may start a third process, *loktfs-probe*, which ends with it. Before a grant
 that process makes the kernel refresh the open files that other hosts have changed. It has to reach
@@ -447,6 +449,7 @@ what *loktfs* uses:
   again, with a new place and its whole timeout, and a blocked read gets *EINTR*. Later upgrades and crashes disturb no wait.
 - Before Linux 5.6 a restart of the server can release a lock whose only descriptor is being passed
   through a socket.
+- *lokt*(5) has two more cases: *Fencing* before Linux 6.6, and _A closed folder_ before Linux 7.3.
 
 libfuse needs no optional features, such as custom io or io\_uring. *loktfs* tests the installed
 library before it mounts and before an upgrade. If the library cannot serve, *loktfs* reports that and
