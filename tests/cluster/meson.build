@@ -13,7 +13,6 @@ programs += lokt_cluster_sim
 foreach name, args : {'rules': '1-46', 'seeds': '1-16', 'damage': '1-8'}
   test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: 'cluster-sim', timeout: limit)
 endforeach
-test('cluster-sim-runners', lokt_cluster_sim, args: ['--rules', '45-46'], suite: 'cluster-sim', timeout: limit)
 test('runners_test', executable('runners_test', 'runners_test.c', link_with: [replicated_lib, core_story], dependencies: core),
   suite: 'cluster-sim', timeout: limit)
 if get_option('b_sanitize') != 'none'

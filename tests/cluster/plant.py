@@ -55,6 +55,7 @@ FAULTS = {
     "lost-waiter": (4, "reconcile.c", "ticket, TICKET_QUEUED)", "ticket, ON ? ticket->state : TICKET_QUEUED)"),
     "unfenced-write": (4, "queue.c", "proposal->relies != cluster_session(cluster)", "@ && !ON"),
     "no-margin": (5, "session.c", "ttl_ns / MARGIN", "(ON ? 0 : @)"),
+    "early-rejoin": (5, "commit.c", "own_is_ending(cluster)", "(@ && !ON)"),
     "restart-new-deadline": (
         6, "cluster.c", "tickets_init(cluster);",
         "@ if (ON && membership->deadline_ns) { membership->deadline_ns = cluster->now.boot_ns + config->card.ttl_ms * MS / 10 * 9; }"),

@@ -106,6 +106,23 @@ static void the_margin_covers_two_drifts(void)
 	net.hosts[0].cut = world.now + 2 * TTL;
 	holder(1, "a");
 	expect(hold->lost);
+	all_serve();
+
+	/* The host is back just after its deadline, with its server or a new one. Its job may still be ending. */
+	for (int crashes = 0; crashes < 2; crashes++) {
+		hold = holder(2, crashes ? "c" : "b");
+		const struct request *next = waiter(1, crashes ? "c" : "b");
+
+		net.hosts[2].cut = world.now + 2 * TTL;
+		await(2 * TTL, hold->lost);
+		net.hosts[2].cut = 0;
+		if (crashes)
+			host_strike(&hosts[2], BLOW_SERVER, 0);
+		pass(TTL / 12);
+		expect(!next->done);
+		await(2 * TTL, next->done);
+		all_serve();
+	}
 }
 
 static void a_new_server_continues_the_session(void)

@@ -176,6 +176,7 @@ struct cluster *cluster_create(const struct cluster_config *config, const struct
 	cluster->own.phase = membership->deadline_ns ? PHASE_FENCING : PHASE_JOINING;
 	cluster->own.newcomer = config->logged.seq == 0;
 	cluster->own.urged_ns = NEVER;
+	cluster->own.lost_ns = cluster->now.boot_ns;
 	cluster->flight.most = SIZE_MAX;
 	if (!membership->mount)
 		membership->mount = config->random[0] | 1;

@@ -103,7 +103,8 @@ struct cluster {
 		unsigned stuck_calls; /* since then, weighted by their waits; 0: it is not stuck */
 		bool newcomer;        /* it cannot tell by itself whether etcd was restored */
 		bool disputed;
-		uint64_t losses; /* of sessions */
+		uint64_t losses;  /* of sessions */
+		uint64_t lost_ns; /* when it lost the last one, or when this server began */
 		bool probes; /* it joins once etcd answers, since a join that waits inside etcd has an old date */
 	} own;
 
@@ -331,6 +332,9 @@ bool own_may_grant(const struct cluster *cluster);
 /* Gives the session up, with all holds. own_end() asks for no other one. */
 void own_lose(struct cluster *cluster, const char *why);
 void own_end(struct cluster *cluster);
+
+/* Returns true while a join would end a lost session whose holders may still be ending their jobs. */
+bool own_is_ending(struct cluster *cluster);
 
 /* Gives the session up if its deadline has passed. */
 void own_expire(struct cluster *cluster);

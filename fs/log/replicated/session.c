@@ -1,4 +1,5 @@
 /* This host's own session: its deadline, and the way from a join to serving. See replica.h. */
+#include <sys/param.h>
 #include <syslog.h>
 
 #include "core/rules/hosts.h"
@@ -84,6 +85,8 @@ void own_lose(struct cluster *cluster, const char *why)
 {
 	const bool had = cluster->membership->deadline_ns != 0;
 
+	if (had)
+		cluster->own.lost_ns = MIN(cluster->now.boot_ns, cluster->membership->deadline_ns);
 	cluster->membership->deadline_ns = 0;
 	in_this_order(); /* before any process is told */
 	cluster->own.phase = PHASE_JOINING;
@@ -106,6 +109,21 @@ void own_end(struct cluster *cluster)
 	cluster->own.phase = PHASE_ENDED;
 	tickets_refuse(cluster, cluster->leaving ? ERR_STOPPING : ERR_LOG, true);
 	catch_ups_run(cluster);
+}
+
+/* The other hosts leave them that margin too. The join that reports a restore frees no lock. */
+bool own_is_ending(struct cluster *cluster)
+{
+	const struct machine *machine = cluster->machine;
+	uint64_t handle;
+
+	if (cluster->membership->lasting.epoch > machine->epoch)
+		return false;
+	sessions_each(session, machine) if (session->id.mount == cluster->membership->mount &&
+		host_claim_after(machine->engine, claim_id(session->number, 0),
+			&handle)) return !is_due(cluster,
+		cluster->own.lost_ns + session->card.ttl_ms * MS / MARGIN);
+	return false;
 }
 
 void own_expire(struct cluster *cluster)
