@@ -151,7 +151,7 @@ static void uplink_halt(struct host *host)
 static void uplink_stop(struct host *host)
 {
 	uplink_halt(host);
-	uplink_await(host, CLUSTER_ENDED, LEAVE_MS, false);
+	uplink_await(host, CLUSTER_ENDED, LEAVE_MS, LEAVE_MS);
 	cluster_quit(host->uplink->cluster);
 }
 

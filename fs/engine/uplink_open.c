@@ -21,7 +21,7 @@
 /* How long to wait without serving, in milliseconds. Replies with a part of the state extend all but the last. */
 #define JOIN_MS 8000   /* for the session of a new mount */
 #define BG_MS 1000     /* the same with the option bg, which must not hold up a boot */
-#define RELOAD_MS 1500 /* for the state, after a restart of the server */
+#define RELOAD_MS 4000 /* for the state, after a restart of the server; without it requests fail */
 #define GREET_MS 1000  /* for the other hosts to answer */
 
 static struct now now_read(void *host)
@@ -187,7 +187,7 @@ static bool config_fill(
 	return true;
 }
 
-void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, bool patient)
+void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, uint64_t most_ms)
 {
 	struct uplink *uplink = host->uplink;
 	const uint64_t begun_ns = uplink->progress_ns = clock_mono();
@@ -195,8 +195,8 @@ void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, bool
 
 	for (host->backend->send(host); cluster_state(host->uplink->cluster) < state;
 		host->backend->send(host)) {
-		const uint64_t now_ns = clock_mono(), most_ns = deadline_after(begun_ns, 8 * ms);
-		uint64_t until_ns = deadline_after(patient ? uplink->progress_ns : begun_ns, ms);
+		const uint64_t now_ns = clock_mono(), most_ns = deadline_after(begun_ns, most_ms);
+		uint64_t until_ns = deadline_after(uplink->progress_ns, ms);
 
 		if (now_ns >= until_ns || now_ns >= most_ns || uplink->refusals > CLIENT_MEMBERS ||
 			(session && !cluster_session(host->uplink->cluster)))
@@ -227,13 +227,15 @@ static bool join_defer(const struct uplink *uplink, bool background)
 /* Returns false after a message. */
 static bool join_await(struct host *host, bool background)
 {
-	uplink_await(host, CLUSTER_WAITING, background ? BG_MS : JOIN_MS, true);
+	const uint64_t ms = background ? BG_MS : JOIN_MS;
+
+	uplink_await(host, CLUSTER_WAITING, ms, 8 * ms);
 	if (cluster_state(host->uplink->cluster) == CLUSTER_ENDED) /* it has said why */
 		return false;
 	cluster_resume(host->uplink->cluster);
 	if (!cluster_session(host->uplink->cluster))
 		return join_defer(host->uplink, background);
-	uplink_await(host, CLUSTER_SERVING, GREET_MS, false);
+	uplink_await(host, CLUSTER_SERVING, GREET_MS, GREET_MS);
 	if (hosts_settings(host->engine)->rules == 1)
 		message(LOG_NOTICE,
 			"%s needs etcd's history while %s has a session with an older loktfs; stay "
@@ -283,7 +285,7 @@ static bool uplink_join(struct host *host, const struct uplink_options *options,
 	}
 	host->engine = cluster_engine(host->uplink->cluster);
 	if (again)
-		uplink_await(host, CLUSTER_JOINING, RELOAD_MS, true);
+		uplink_await(host, CLUSTER_JOINING, RELOAD_MS, 3 * RELOAD_MS);
 	return again || join_await(host, options->background && uplink->member.cluster);
 }
 

@@ -21,8 +21,8 @@ struct uplink {
 bool uplink_open(struct host *host, const struct host_setup *setup);
 void uplink_close(struct host *host);
 
-/* Serves etcd alone, while the cluster's state is below `state`. Gives up after `ms`; with `patient`, after so long without
- * progress. It also returns when a session ends, since its holders have to be told. */
-void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, bool patient);
+/* Serves etcd alone, while the cluster's state is below `state`. Gives up after `ms` without progress, and after `most_ms` in
+ * any case. It also returns when a session ends, since its holders have to be told. */
+void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, uint64_t most_ms);
 
 #endif
