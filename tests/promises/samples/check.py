@@ -9,7 +9,7 @@ import sys
 from typing import Any
 
 from .harness import SAMPLES, etcd, etcd_member, load, mounted, read, same, sh, sh_json, summary, until, work_anew
-from .mount import contents, events
+from .mount import contents, events, freezes
 from .playground import NODES, call, started, stored
 from .surface import Outputs, members, surface
 
@@ -141,7 +141,7 @@ def playground() -> Outputs:
     with started():
         for node in NODES:
             same(f"playground node {node}", want["items"], stored(node))
-        same("playground", want["freezes"], contents("pg/node1/mount")["freezes"])
+        same("playground", want["freezes"], freezes(load("pg/node1/mount/status.json")))
         sh("lokt audit verify --mount pg/node2/mount")
         sh("lokt demo mosaic --verify pg/mosaic; lokt demo playground status --dir pg")
         outputs = playground_login(want["throwaway_password"]) | playground_items(want) | playground_views()

@@ -24,6 +24,10 @@ def describe(path: str) -> list[int | str]:
     return about
 
 
+def freezes(status: dict[str, Any]) -> dict[str, Any]:
+    return {freeze["name"]: pick(freeze, "owner uid ttl_ms reason") for freeze in status["freezes"]}
+
+
 def contents(point: str) -> dict[str, Any]:
     """Returns all that a mount promises to keep."""
     status = load(f"{point}/status.json")
@@ -31,8 +35,8 @@ def contents(point: str) -> dict[str, Any]:
              for folder, folders, others in os.walk(f"{point}/files") for name in folders + others}
     leases = {lock["name"]: pick(holder, "owner uid token ttl_ms renewals")
               for lock in status["locks"] for holder in lock["holders"] if holder["kind"] == "lease"}
-    freezes = {freeze["name"]: pick(freeze, "owner uid ttl_ms reason") for freeze in status["freezes"]}
-    return {"files": files, "leases": leases, "freezes": freezes, "counts": [len(files), len(leases), len(freezes)]}
+    frozen = freezes(status)
+    return {"files": files, "leases": leases, "freezes": frozen, "counts": [len(files), len(leases), len(frozen)]}
 
 
 def events(kinds: str, start: int = 0) -> dict[str, list[Any]]:
