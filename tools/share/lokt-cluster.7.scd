@@ -260,7 +260,8 @@ While any host runs version 0.1.0:
 - No other cluster in that etcd compacts it. So remove an unused cluster of that version, or mount it
   with this version until the warning is gone.
 
-After the upgrade, version 0.1.0 may report its refusal as "etcd does not answer".
+After the upgrade, version 0.1.0 may report its refusal as "etcd does not answer", or as a checkpoint that it
+cannot load.
 
 # BACKUP
 
@@ -402,8 +403,9 @@ etcdctl alarm disarm
 - *F_GETLK* catches up too. A host that is cut off answers from what it last knew.
 - A request that cannot wait fails with *EIO* if it is not committed within 5 s. A change may still
   happen after that. A host that has tried to commit for 5 s fails such requests at once, except renewals.
-- Files and lines get the median time of the hosts' clocks. A change that has waited inside etcd has the
-  time at which it was sent. Do not judge a lock by the time of its file.
+- Files and lines get the median time of up to 15 hosts that are not idle. A change that has waited inside
+  etcd has the time at which it was sent. Do not judge a lock by the time of its file.
+- A lease, a freeze or a timeout may end early by up to 100 ms for each host that commits just as it begins.
 - The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
   keeps the present values.
 

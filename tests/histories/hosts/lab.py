@@ -86,7 +86,8 @@ class Host(Mount):
 
     def is_refused(self) -> bool:
         """Returns true if the cluster has begun newer rules while this host's old daemon had no session."""
-        return bool(self.successor) and b"of the rules, and this loktfs knows" in Path(self.messages.name).read_bytes()
+        said = Path(self.messages.name).read_bytes()
+        return bool(self.successor) and (b"of the rules, and this loktfs knows" in said or b"from a newer loktfs" in said)
 
     def advance(self, in_place: bool) -> None:
         """Changes to the newer daemon, behind the open mount or for the next one."""
