@@ -29,7 +29,8 @@ That takes one read of etcd. *status*, *audit* and *top* do not wait for that.
 
 A host that is cut off gives no verdict. *exists* and *why* wait up to three seconds for etcd to confirm
 this host's state, and otherwise exit with 1 and the cause. So do *unfreeze* and *unlock --force*, and
-*guard* and *lock* after a timeout, even with *-q* or *-E*. *unlock* and *renew* wait up to five seconds.
+*guard* and *lock* after a timeout, even with *-q* or *-E*. *unlock*, *renew*, *freeze* and a request that
+does not wait for the lock exit with 1 after up to five seconds. The change may still take effect.
 *status*, *audit* and *top* show the last state, and say how old it is.
 
 # COMMANDS
@@ -37,12 +38,13 @@ this host's state, and otherwise exit with 1 and the cause. So do *unfreeze* and
 *lokt guard* _NAME_[+_NAME_...] [flags] *--* _COMMAND_ [_ARG_...]
 	Acquires the lock, runs the command, releases the lock, and exits with the command's code.
 	With several names it acquires all of them or none. It waits for as long as it takes, unless
-	*--try* or *--timeout* is given. After a second it says on standard error who holds the
-	lock, and whether that is its own ancestor. *THE JOB* says how long the lock is held.
+	*--try*, *--timeout* or the mount's *timeout=* sets a limit, or the lock is frozen. After a
+	second it says on standard error who holds the lock, and whether that is its own ancestor.
+	*THE JOB* says how long the lock is held.
 
 	- *--ttl* _DUR_: let the hold expire after _DUR_. *guard* renews it each third of that time.
 	  *none* overrides the mount's default.
-	- *-w*, *--timeout* _DUR_: give up waiting after _DUR_.
+	- *-w*, *--timeout* _DUR_: give up waiting after _DUR_. *none* overrides the mount's default.
 	- *--wait*: also wait while the lock is frozen.
 	- *-n*, *--try*: do not wait.
 	- *-E*, *--conflict-exit-code* _CODE_: exit with _CODE_ instead of 2 if the lock was not
@@ -73,7 +75,7 @@ this host's state, and otherwise exit with 1 and the cause. So do *unfreeze* and
 
 	- *--ttl* _DUR_: the same as the operand _DUR_. Default: the mount's.
 	- *--wait*: wait for the lock, also while it is frozen.
-	- *--timeout* _DUR_: wait, and give up after _DUR_.
+	- *--timeout* _DUR_: wait, and give up after _DUR_. Without *--wait* a freeze ends the wait.
 	- *--try*: do not wait, which is the default.
 	- *--owner* _LABEL_: the label. Only the same user with the same label can renew or release
 	  the lease. A label has at most one lease on a name, so a second *lock* waits or fails.
@@ -388,10 +390,12 @@ leases and files that were removed meanwhile. To move back, use an empty state d
 |  64
 :  Wrong usage.
 
-A request that meets a cooldown or is superseded also exits with 2.
+A request that meets a cooldown or is superseded also exits with 2. A request beyond a limit of the
+mount exits with 1.
 
-*guard* exits with its command's own code, or with 128+n if signal n ended the command. After a lost
-hold, 1 replaces 0 if the job was to be killed.
+*guard* exits with its command's own code, or with 128+n if signal n ended the command. It exits with 127
+if the command is not found, and with 126 if it cannot be run. After a lost hold, 1 replaces 0 if the job was
+to be killed.
 
 # ENVIRONMENT
 

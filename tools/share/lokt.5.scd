@@ -61,8 +61,8 @@ is
 
 	_name_[*+*_name_...][*@*_option_[*,*_option_...]]
 
-and has at most 255 bytes. An open fails with *ENAMETOOLONG* if the spec is too long, and with
-*EINVAL* if it is wrong in another way, such as an option that is unknown or given twice.
+and has at most 255 bytes. An open fails with *ENAMETOOLONG* if the spec, a name or the label is too
+long, and with *EINVAL* if it is wrong in another way, such as an option that is unknown or given twice.
 
 *ttl=*_DUR_
 	The hold is lost unless it is renewed within _DUR_ of the grant. *none* overrides the mount's
@@ -73,7 +73,7 @@ and has at most 255 bytes. An open fails with *ENAMETOOLONG* if the spec is too 
 	wait for ever.
 
 *try*
-	Do not wait, as with *timeout=0*. *O_NONBLOCK* means the same.
+	Do not wait, as with *timeout=0*. *O_NONBLOCK* means the same. *try* and *timeout* cannot be combined.
 
 *shared*
 	Hold the lock together with others that say *shared*. Every other open is exclusive, even a
@@ -125,7 +125,7 @@ Every valid spec exists as a file: *stat*(2) and *open*(2) work without creating
 *ls locks/* lists the names that are held, waited for or frozen, and those with a cooldown. *ls -l* shows the holder's user as
 the owner, and the time of the grant as the time of the last change. Setting size or times succeeds,
 so *>* and *touch* work. Changing mode or owner, and renaming, fail with *EPERM*; *mkdir* and *link*
-of a valid name fail with *EEXIST*. Only leases and freezes can be created.
+of a valid name fail with *EEXIST*.
 
 ## Groups
 
@@ -226,7 +226,7 @@ Reading a descriptor that is open for reading returns one JSON line:
 	What is held, and by whom. *mode* is _exclusive_ or _shared_.
 
 *slot* (in a group *slot_list*, in the order of *names*)
-	Only with *slots*: the holder's own number.
+	Only if *slots* is above 1: the holder's own number.
 
 *acquired_ts*, *ttl_ms*, *expires_at*
 	When the hold began, its TTL, and when it expires. The last two are null without a TTL.
@@ -310,8 +310,8 @@ its label, which by default is the user's name. A label has at most one lease on
 *cat leases/build*
 	shows the hold. A name without a lease does not exist there (*ENOENT*).
 
-A lease takes a whole spec: groups, and all options but *bind*, *token* and *cooldown*. With *ttl=*
-the open grants the lease for that time, so nothing has to be written:
+A lease takes a whole spec: groups, and all options but *bind*, *token*, *cooldown* and *ttl=none*.
+With *ttl=* the open grants the lease for that time, so nothing has to be written:
 
 ```
 true >/mnt/lokt/leases/reboot@ttl=30m,timeout=1h,slots=2,owner=web-1 || exit
@@ -548,7 +548,7 @@ This table is about *run/* and *files/*. *FILES* has their limits, and the rule 
 	not the thread. *pid_start_ns* is when it started after boot. *pid_status* is _alive_,
 	_dead_ or _unknown_. *kind* is _open_, _lease_, _flock_ or _fcntl_. If *flock*(1) locks a shell's descriptor, the
 	holder is the shell. *mode* is _exclusive_ or _shared_. *slots*
-	and *slot* appear if the spec gave *slots*, and *names* in a group. *orphan* is true for a hold whose mount
+	and *slot* appear if *slots* is above 1, and *names* in a group. *orphan* is true for a hold whose mount
 	is gone, and *kept_by* is the process that still has a descriptor of it: see *WHEN THE
 	DAEMON ENDS*.
 
@@ -581,15 +581,15 @@ This table is about *run/* and *files/*. *FILES* has their limits, and the rule 
 {"version":1,"host":"box","now":"...",
  "daemon":{"version","commit","pid","supervisor_pid","started_ts",
    "restarts"},
- "log":{"seq","h"},"locks":[...],"freezes":[...],"totals":{...}}
+ "log":{"seq","h","next_token","settings"},
+ "locks":[...],"freezes":[...],"totals":{...}}
 ```
 
 *locks* has an object as above for each name that is held, waited for or frozen, or has a cooldown. The lock on a removed
 file has *deleted*, and may share its name with a newer one. *log* has the number
-and the hash of the newest line of the log. *supervisor_pid* is null while there is no supervisor.
-*commit* names the build of the server; version 0.1.0 lacks it.
-It also lacks *next_token* and *settings* in *log*: the token of the next grant, and the limits as in the audit log.
-The counters in *totals* are those of *METRICS*.
+and the hash of the newest line of the log, the token of the next grant, and the limits as in the event *settings*.
+*supervisor_pid* is null while there is no supervisor. *commit* names the build of the server. The numbers in
+*totals* are those of *METRICS*. Version 0.1.0 lacks *commit*, *next_token* and *settings*.
 
 Times are RFC 3339 in UTC with milliseconds. Each open takes a snapshot. Open the file again for a
 newer one. *st_size* is the size of the snapshot. If the server restarts while a file or directory
@@ -598,7 +598,8 @@ is half read, the next read fails with *ESTALE*: open it again.
 ## In a cluster
 
 Holders, waiters, freezes, cooldowns, *file* and the line of a lease then have *host*, *host_id* and *local*. *pid_status* is
-_unknown_ on other hosts. *why* names the host of a holder. *status.json* has the object *cluster*:
+_unknown_ on other hosts. *why* names the host of a holder. Until a host has loaded the state, *locks*, *freezes* and
+*totals* are null, and an open of *status/*_name_*.json* fails with *EIO*. *status.json* has the object *cluster*:
 
 *name*, *id*, *state*, *trouble*
 	*state* is _serving_, _loading_, _joining_ (no session), _waiting_ (for the other hosts, or after a
@@ -624,12 +625,12 @@ _unknown_ on other hosts. *why* names the host of a holder. *status.json* has th
 	the oldest host, so its *silent_ms* counts from that report, unless it is _silent_.
 
 *members*
-	Each member of etcd with its *address*, whether it is *reachable* and the *leader*, its
-	*version*, and an *error* or *alarms*. A *stranger* belongs to another etcd, as do the
+	Each member of etcd with its *address*, whether it is *reachable*, is the *leader* and *has_leader*, its
+	*version*, and an *error* or *alarms*. TLS adds *cert_expires_at* and *client_cert_expires_at*. A *stranger* belongs to another etcd, as do the
 	*stranger_addresses* of a name. A *learner* has no vote. With *status_denied*, etcd does not tell
 	the version and the sizes.
 
-*status.json* and *status/*_NAME_*.json* also have *lost_locks*, if there are any: the locks on files that
+*status.json* and *status/*_name_*.json* also have *lost_locks*, if there are any: the locks on files that
 processes of this host have lost with the session and have not unlocked. Each has *name*, *mode*, *pid*,
 *pid_start_ns*, *pid_status* and the number of local *waiters*. It also has *kind*, *owner* and *uid*,
 unless version 0.1.0 granted and lost it. Each lost byte range is an entry of its own, with *ranges*.
@@ -654,7 +655,7 @@ number does not grow with the hosts. Until a host has loaded the state, it leave
 ## Cluster-wide metrics
 
 Each host reports these for the whole cluster, so do not sum them over hosts. Take *max*, as in
-*max(rate(lokt_grants_total[5m]))*.
+*max(rate(lokt_grants_total[5m]))*. A host that is cut off keeps its last values, and counts the elders as _silent_.
 
 *lokt_names*, *lokt_holders*, *lokt_leases*, *lokt_waiters*, *lokt_freezes*
 	The names in use, the holds, those of them that are leases, the waiters and the freezes.
@@ -723,8 +724,8 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
 *owner*, *uid*, *host*, *pid*, then members that depend on the event, and finally *prev* and *h*.
 
 |[ *acquire*
-:< The lock was granted: *waited_ms*, *mode*, *kind*, and *slots*, *bind* and *ttl_ms* if the spec
-   gave them. *slot* or *slot_list* come with *slots*, and *every_ms* with a cooldown. *file*, *handle* and *lock_owner* identify a lock on a file.
+:< The lock was granted: *waited_ms*, *mode*, *kind*, and *slots*, *bind* and *ttl_ms* if the hold
+   has them. *slot* or *slot_list* come with *slots*, and *every_ms* with a cooldown. *file*, *handle* and *lock_owner* identify a lock on a file.
    *start* and *end* are the first and the last byte of a range. *start* is left out if it is 0, and *end* if the range has no end.
 |  *release*
 :  The descriptor was closed or unlocked, or the lease removed: *held_ms*.
@@ -778,10 +779,10 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
    at least a second older. *sum* is the same when the file has the
    same contents again, but does not reveal them.
 |  *forget*, *clear*
-:  The last process closed a file that was removed. A reboot emptied *run/*: *count*.
+:  No process has a removed file open any more. A reboot emptied *run/*: *count*.
 |  *settings*
 :  The mount has other limits, or another *deadlock_timeout*, than before. *settings* has each by the name
-   of its option, and the version of the *rules* by which locks are granted.
+   of its option (*max_space* in KiB), and the version of the *rules* by which locks are granted.
 |  *checkpoint*
 :  The first line of each stored file: the full state, from which recovery starts.
 
@@ -806,10 +807,11 @@ file alone, opens that overlap share the offsets and the size of the first.
 
 ## In a cluster
 
-The audit log is the same on all hosts, byte for byte. It has no *start*, *stop* or *checkpoint*, no
-crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.
-*join* and *gone* say that a session began and ended, and _gone_ is the *reason* of the *auto-prune*
-of its holds. *host_id* is the number of the session. Each *pid* in a *cycle* has one too.
+The audit log is the same on all hosts, byte for byte. A host's copy may begin late, and has a gap after a long
+absence. It has no *start*, *stop* or *checkpoint*, no crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.
+*join* and *gone* say that a session began and ended. The *detail* of *gone* is _left_, _silent_, _expired_ (its host
+has joined again) or _restored_. _gone_ is the *reason* of the *auto-prune* of its holds. A restore of etcd also
+logs a *recover*. *host_id* is the number of the session. Each *pid* in a *cycle* has one too.
 
 ## Keeping the whole log
 
@@ -896,7 +898,8 @@ If its server crashes, is killed or is upgraded, another one takes over within m
 waiters and readers continue.
 
 When the daemon is stopped or its mount is removed, waiters get *ESHUTDOWN*, and readers of *audit*
-get the end of the file. In a cluster the host's open holds are then lost. The rest of this section is about a
+get the end of the file. In a cluster the host's open holds are then lost, and their locks are free after
+*session_ttl*. The rest of this section is about a
 single host.
 
 If a process still has the descriptor of a hold, the next mount keeps that

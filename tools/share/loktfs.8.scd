@@ -67,9 +67,10 @@ Durations are as in *lokt*(5).
 	Default: _500ms_.
 
 *audit_max=*_SIZE_
-	How much history to keep, in bytes or with K, M, G. Default: _256M_.
+	How much history to keep, in bytes or with K, M, G. Default: _256M_; at least 32K.
 	The log stops growing earlier if less than 16M or a sixteenth of the disk is free, whichever
-	is smaller. Its reserve comes on top: 6M to 18M, more for a large state, less for a small _SIZE_.
+	is smaller. Its reserve comes on top. That grows with the log from 1M to between 6M and 18M: more for a
+	large state, less for a small _SIZE_.
 	With a _SIZE_ below 512K, many grants at one moment can exceed it on a full disk and get *EIO*.
 	Deleted files that readers of *audit.jsonl* have not finished may take twice as much again, or
 	8M. They are dropped when the disk has less than _SIZE_ free, and when the server restarts.
@@ -88,9 +89,15 @@ Durations are as in *lokt*(5).
 *max_holds=*_N_[/_TOTAL_], *max_waiters=*, *max_leases=*, *max_freezes=*, *max_readers=*,
 *max_names=*, *max_views=*
 	Limits for each user (_N_) and for all users together (_TOTAL_, by default four times _N_).
-	A request beyond a limit fails with *ENOLCK*. The limits count holds and their further ranges
-	(default 16384), waiting opens (16384), leases and cooldowns (1024), freezes (1024), open readers of *audit* (64), names in
-	holds and waits (32768), and KiB of open status files and directories (65536).
+	A request beyond a limit fails with *ENOLCK*. Each limit, with its default, counts:
+
+	- *max_holds* (16384): holds other than leases. Each range of a lock on a file counts as one.
+	- *max_waiters* (16384): waiters for a lock, a lease or a lock on a file.
+	- *max_leases* (1024): leases and cooldowns.
+	- *max_freezes* (1024): freezes.
+	- *max_readers* (64): open readers of *audit*.
+	- *max_names* (32768): the names in all holds, waits and cooldowns.
+	- *max_views* (65536): KiB of open status files and directories.
 
 *max_files=*_N_[/_TOTAL_], *max_space=*_SIZE_[/_TOTAL_]
 	Limits for the files in *run/* and *files/*, for each user and for all together: how many there are
@@ -111,8 +118,8 @@ Durations are as in *lokt*(5).
 
 *cluster=*_name_, *etcd=*_url_
 	Share the mount with all hosts that give this name, see *lokt-cluster*(7). Give *etcd=* once for
-	each member of etcd, up to nine, or a list as in _etcd=e1,e2,e3_. An address takes no user or
-	password. If a name has several IP addresses, the host leaves one whose member has no leader,
+	each member of etcd, up to nine, or a list as in _etcd=e1,e2,e3_. The default port is 2379. An address
+	takes no user or password. If a name has several IP addresses, the host leaves one whose member has no leader,
 	is a learner, or belongs to another etcd.
 
 *ca=*_file_, *cert=*_file_, *key=*_file_
@@ -131,14 +138,14 @@ Durations are as in *lokt*(5).
 *bg*
 	Mount even if etcd does not answer within a second, and join when it does. Until then nothing is
 	granted: opens that wait for a lock or a lease keep waiting, and other requests for locks, leases,
-	freezes and files fail with *EIO*. *locks*, *freezes* and *totals* in *status.json* are null.
+	freezes and files fail with *EIO*.
 	The mount still fails if this state directory has never joined the cluster, or if etcd refuses
 	the host. On a single host the option has no effect.
 
 *ephemeral*
 	For a host that never comes back, such as a CI runner. The files that it creates in _run/_ are removed
 	when it unmounts, or when the other hosts end its session after *session_ttl*. So a host that is cut
-	off for that long loses them with its locks. A file stays while another host has it open or locked,
+	off for that long loses them with its locks. The removal may take half of *session_ttl* more. A file stays while another host has it open or locked,
 	and a folder stays if a file is left in it. Leases and _files/_ are not affected. The option needs
 	*cluster=*, and has no effect while any host runs version 0.1.0.
 
@@ -223,7 +230,7 @@ first tests whether it can read the log, for up to 10 seconds, while the old ser
 the new server has 15 seconds to start. If it does not, the old program takes over again.
 The Debian package upgrades in this way every mount whose program it has replaced or removed before.
 
-A later version takes over every mount of the release 8bc865d or later. The upgrade is refused if the
+A later version takes over every mount of version 0.1.0 or later. The upgrade is refused if the
 new program cannot read the log or does not know the memory layout, as can happen in a downgrade. In
 the second case, unmount and mount again. *--upgrade* also revives a mount that returns *EIO*
 because its server kept crashing.
@@ -363,11 +370,11 @@ _state_/set-aside...
 	Quarantined data that failed its check, after a crash or on a bad disk. It is never used and
 	never deleted.
 
-Only on a single host:
-
 _state_/contents/_number_
 	The contents of a file or symbolic link in *run/* or *files/*. Damaged ones are quarantined
-	in the same folder.
+	in the same folder. A host of a cluster keeps only files here that were opened after their removal.
+
+Only on a single host:
 
 _state_/key
 	The secret key for the checksums of those contents in the log.

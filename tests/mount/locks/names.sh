@@ -104,7 +104,7 @@ for spec in "n$n128" "n$n128@try" "$(repeat n 255)" "$(repeat n 256)" "$(repeat 
 	expect 'open ENAMETOOLONG' "open:rw:$L/$spec"
 done
 out=$("$TRY" "open:rw:$L/a@owner=o$o64")
-[[ $out = 'open EINVAL '* || $out = 'open ENAMETOOLONG '* ]] || fail "an owner of 65: $out"
+[[ $out = 'open ENAMETOOLONG '* ]] || fail "an owner of 65: $out"
 
 # The same names elsewhere.
 for name in .x -x 'a b' a@try a+b $'a\nb' @none; do
