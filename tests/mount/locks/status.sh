@@ -57,7 +57,7 @@ check "status.json" jq -e --arg h "$(hostname)" --argjson d "$D" '
 	.version == 1 and .host == $h and (.now | '"$time"')
 	and (.daemon | (.version | type == "string") and .pid == $d and has("supervisor_pid")
 		and (.started_ts | '"$time"') and .restarts == 0)
-	and (.log | .seq > 0 and (.h | test("^[0-9a-f]{64}$")))
+	and (.log | .seq > 0 and .next_token > 0 and .settings.rules > 0 and (.h | test("^[0-9a-f]{64}$")))
 	and ([.locks[].name] | sort | . == ["w", "y", "z"] or . == ["y", "z"])
 	and (.locks[] | select(.name == "z") | .state == "held" and (.waiters | length == 1))
 	and (.freezes | length == 1 and (.[0] | tostring | contains("\"w\"")))
