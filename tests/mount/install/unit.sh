@@ -86,11 +86,8 @@ check "lease" bash -c 'echo 1h >"$1"' bash "$M/leases/l"
 check "freeze" bash -c 'echo 1h >"$1"' bash "$M/freezes/f"
 check "metrics" grep -q lokt_grants_total "$M/metrics"
 
-# ExecStop=, while somebody holds a lock: it cannot unmount, and SIGTERM comes after it.
+# A stop is SIGTERM, also while a process holds a lock.
 hold holder busy
-stop=$(of ExecStop | sed "s|^-||; s|%f|$M|")
-# shellcheck disable=SC2086 # words
-refute "umount of a mount in use" $stop
 lokt_stop
 die KILL "$holder"
 [ -s "$T/calls" ] || fail "strace saw nothing"
