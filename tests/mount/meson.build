@@ -3,12 +3,12 @@
 mount_both = ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'file-locks-points', 'files-points', 'hold',
   'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade']
 # These run in the released build only.
-mount_once = ['alerts', 'boot', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'completion', 'fstab', 'idioms', 'install', 'manual', 'mosaic',
+mount_once = ['alerts', 'boot', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'cluster-sight', 'completion', 'fstab', 'idioms', 'install', 'manual', 'mosaic',
   'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'spellings',
-  'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster',
+  'unit', 'unit-stop', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster',
   'upgrade-release-older']
 # Only tools/test --all runs these.
-mount_extra = ['boot', 'cluster-manual', 'package']
+mount_extra = ['boot', 'cluster-manual', 'package', 'unit-stop']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-commands', 'cluster-guard', 'cluster-leases', 'cluster-mosaic', 'cluster-tls', 'command-line',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'flags', 'guard', 'guard-job', 'idioms', 'mosaic',

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/duration.h"
@@ -82,11 +83,48 @@ const cJSON *cluster_host(const cJSON *cluster, int64_t id)
 	return NULL;
 }
 
+/* A host is live until it has been silent for half of its TTL. A greater silent_ms is only the age of the elders' report. */
 int64_t host_left_ms(const cJSON *host)
 {
-	const int64_t left = json_int(host, "ttl_ms", 0) - json_int(host, "silent_ms", 0);
+	const int64_t ttl = json_int(host, "ttl_ms", 0);
+	const int64_t least = json_is(host, "state", "live") ? ttl / 2 : 0;
 
-	return left > 0 ? left : 0;
+	return MAX(ttl - json_int(host, "silent_ms", 0), least);
+}
+
+const cJSON *cluster_silent(const cJSON *cluster, int *count)
+{
+	const cJSON *host, *last = NULL;
+
+	*count = 0;
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
+	{
+		if (json_is(host, "state", "silent") &&
+			((*count)++ == 0 || host_left_ms(host) > host_left_ms(last)))
+			last = host;
+	}
+	return last;
+}
+
+bool cluster_has_name(const cJSON *cluster, const char *name)
+{
+	const cJSON *host;
+
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
+	{
+		if (json_is(host, "name", name) && !json_is(host, "state", "gone"))
+			return true;
+	}
+	return false;
+}
+
+bool host_has_left(const struct mount *mount, const cJSON *item)
+{
+	cJSON *cluster = cluster_read(mount);
+	const bool left = cluster && !cluster_has_name(cluster, json_text(item, "host"));
+
+	cJSON_Delete(cluster);
+	return left;
 }
 
 bool cluster_is_unread(const cJSON *cluster)
@@ -115,19 +153,21 @@ bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster)
 void cluster_warn(const cJSON *cluster)
 {
 	char text[CLUSTER_TEXT];
-	const cJSON *host;
+	int count;
+	const cJSON *host = cluster_silent(cluster, &count);
 
 	if (cluster_trouble(text, cluster)) { /* then every host seems silent */
 		say("%s", text);
 		return;
 	}
-	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
-	{
-		duration_spell(text, host_left_ms(host));
-		if (json_is(host, "state", "silent"))
-			say("host %s is silent; unless it returns, its locks are free in about %s",
-				json_text(host, "name"), text);
-	}
+	duration_spell(text, host_left_ms(host));
+	if (count == 1)
+		say("host %s is silent; unless it returns, its locks are free in about %s",
+			json_text(host, "name"), text);
+	else if (count > 1)
+		say("%d hosts are silent; unless they return, their locks are free in about %s; "
+		    "lokt status --hosts lists them",
+			count, text);
 }
 
 void cluster_warn_mount(const struct mount *mount)

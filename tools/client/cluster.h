@@ -33,13 +33,22 @@ const cJSON *cluster_host(const cJSON *cluster, int64_t id);
 /* Returns the time until the session of a host ends, if the host stays silent. */
 int64_t host_left_ms(const cJSON *host);
 
+/* Returns the silent host whose session ends last, or NULL. Sets `*count` to the number of silent hosts. */
+const cJSON *cluster_silent(const cJSON *cluster, int *count);
+
+/* Returns true if a host with this name has a session. */
+bool cluster_has_name(const cJSON *cluster, const char *name);
+
+/* Returns true if the host of a holder or a file has no session, nor has another host with its name. */
+bool host_has_left(const struct mount *mount, const cJSON *item);
+
 /* Returns true if this host has not read the state from etcd, also if it has ended before that. */
 bool cluster_is_unread(const cJSON *cluster);
 
 /* Writes why this host does not serve, and how old its state is. Returns false if it serves, or `cluster` is NULL. */
 bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster);
 
-/* Prints that on standard error, and names the hosts that are silent. */
+/* Prints that on standard error, or else one line about the hosts that are silent. */
 void cluster_warn(const cJSON *cluster);
 
 /* Does the same for the cluster of a mount. */

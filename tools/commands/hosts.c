@@ -12,6 +12,8 @@
 #include "explain/refusal.h"
 #include "base/table.h"
 
+#define ELDERS 3
+
 /* Counts the "holders" or "waiters" of a host. Leases go by its name, because they outlast sessions. */
 static int claims_count(const cJSON *status, const char *key, const cJSON *host)
 {
@@ -26,6 +28,18 @@ static int claims_count(const cJSON *status, const char *key, const cJSON *host)
 			: json_int(claim, "host_id", 0) == json_int(host, "id", -1);
 	}
 	return count;
+}
+
+/* Returns true if only the elders read the beats of this live host. Its silent_ms is then the age of their last report. */
+static bool host_beats(const cJSON *cluster, const cJSON *host)
+{
+	const cJSON *other = cJSON_GetObjectItemCaseSensitive(cluster, "hosts")->child;
+	int older = 0;
+
+	for (; other != host; other = other->next)
+		older += !json_is(other, "state", "gone");
+	return older >= ELDERS && json_int(cluster, "rules", 0) > 1 &&
+		json_is(host, "state", "live") && !json_true(host, "self");
 }
 
 static void host_row(struct table *table, const cJSON *status, const cJSON *host)
@@ -45,8 +59,9 @@ static void host_row(struct table *table, const cJSON *status, const cJSON *host
 	table_number(table, 3, claims_count(status, "waiters", host));
 	table_number(table, 4, json_int(host, "behind", 0));
 	duration_spell(time, json_int(host, "silent_ms", 0));
-	snprintf(text, sizeof(text), "%s ago", time);
-	table_cell(table, 5, text, NULL);
+	snprintf(text, sizeof(text), "%s%s ago", gone ? "ended " : "", time);
+	table_cell(table, 5,
+		host_beats(json_object(status, "cluster"), host) ? "by the elders" : text, NULL);
 	if (gone)
 		return;
 	duration_spell(time, json_int(host, "ttl_ms", 0));

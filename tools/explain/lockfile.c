@@ -84,7 +84,7 @@ static bool live_judge(struct lockfile *lockfile, const cJSON *file)
 }
 
 /* Decides if something that may be alive cannot be checked. */
-static bool doubt_judge(struct lockfile *lockfile, const cJSON *file)
+static bool doubt_judge(struct lockfile *lockfile, const struct mount *mount, const cJSON *file)
 {
 	const struct clues *clues = &lockfile->clues;
 
@@ -97,9 +97,11 @@ static bool doubt_judge(struct lockfile *lockfile, const cJSON *file)
 			host_of(file), json_text(file, "written_on"));
 	if (host_is_remote(file))
 		return decide(lockfile, USE_UNKNOWN,
-			"it was made on %s, whose processes cannot be checked from here; run lokt "
-			"why there",
-			host_of(file));
+			"it was made on %s, whose processes cannot be checked from here; %s",
+			host_of(file),
+			host_has_left(mount, file)
+				? "that host is gone, so remove the file if its program has ended"
+				: "run lokt why there");
 	if (clues->guessed)
 		return decide(lockfile, USE_UNKNOWN,
 			"the number %" PRId64 " in it is the pid of a running process", clues->pid);
@@ -152,7 +154,7 @@ static bool file_judge(
 	if (!is_lock_file(clues, target, file))
 		return decide(
 			lockfile, USE_FREE, "it is not locked, and does not look like a lock file");
-	if (live_judge(lockfile, file) || doubt_judge(lockfile, file) ||
+	if (live_judge(lockfile, file) || doubt_judge(lockfile, &target->mount, file) ||
 		recent_judge(lockfile, file))
 		return true;
 	if (clues->pid)

@@ -110,7 +110,13 @@ const char *host_state_word(enum host_state state)
 	return words[state];
 }
 
-/* Returns the time since a host's last batch, or since its last beat as the last survey tells it. */
+static bool is_own(const struct cluster *cluster, const struct session *session)
+{
+	return session->id.mount == cluster->membership->mount;
+}
+
+/* Returns the time since a host's last batch, or since its last beat as the last survey tells it. This host knows its own
+ * beats. */
 static uint64_t silence_ms(
 	const struct cluster *cluster, const struct session *session, struct now now)
 {
@@ -119,6 +125,8 @@ static uint64_t silence_ms(
 
 	if (session->ended || sessions_are_elders(cluster->machine))
 		return ms_between(session->last_ns, now.mono_ns);
+	if (is_own(cluster, session))
+		return ms_between(MAX(session->heard_ns, cluster->beat.sure_ns), now_ns);
 	return told->at_ns ? told->overdue_ms + ms_between(told->at_ns, now_ns)
 			   : ms_between(session->heard_ns, now_ns);
 }
@@ -127,7 +135,7 @@ static bool is_silent(const struct cluster *cluster, const struct session *sessi
 {
 	return session->told.overdue_ms ||
 		(silence_ms(cluster, session, now) > session->card.ttl_ms / 2 &&
-			session_is_elder(cluster->machine, session));
+			(is_own(cluster, session) || session_is_elder(cluster->machine, session)));
 }
 
 static enum host_state host_state(
@@ -180,9 +188,7 @@ static void host_write(
 	text_key_string(text, "name", session->card.name);
 	text_key_u64(text, "id", session->number);
 	text_key_string(text, "state", host_state_word(host_state(cluster, session, now)));
-	text_put(text,
-		session->id.mount == cluster->membership->mount ? ",\"self\":true"
-								: ",\"self\":false");
+	text_put(text, is_own(cluster, session) ? ",\"self\":true" : ",\"self\":false");
 	text_key_u64(text, "behind", seen > applied ? seen - applied : 0);
 	text_key_u64(text, "seq", session->report.seq);
 	text_key_u64(text, "silent_ms", silent_ms);

@@ -188,25 +188,36 @@ static void certificate_check(
 		left <= 0 ? "expired" : "expires", json_text(first, key));
 }
 
-static void host_check(struct doctor *doctor, const cJSON *cluster, const cJSON *host)
+static void host_check(struct doctor *doctor, const cJSON *host)
 {
 	const char *name = json_text(host, "name");
 	const int64_t clock = json_int(host, "clock_ms", 0);
 	char text[DURATION_TEXT];
 
-	duration_spell(text, json_int(host, "silent_ms", 0));
 	if (json_is(host, "state", "differs"))
 		doctor_add(doctor, LEVEL_FAIL, "hosts",
 			"check its memory and version, then mount it again",
 			"the log of %s differs", name);
-	else if (json_is(host, "state", "silent") && json_is(cluster, "state", "serving"))
-		doctor_add(doctor, LEVEL_WARN, "hosts", "run lokt doctor there",
-			"%s has been silent for %s", name, text);
 	duration_spell(text, imaxabs(clock));
 	if (imaxabs(clock) > CLOCK_OFF_MS)
 		doctor_add(doctor, LEVEL_WARN, "clock", "run chrony or systemd-timesyncd there",
 			"the clock of %s is %s %s the cluster's", name, text,
 			clock < 0 ? "behind" : "ahead of");
+}
+
+/* Adds one warning for all silent hosts. To a host that does not serve, all seem silent. */
+static void silence_check(struct doctor *doctor, const cJSON *cluster)
+{
+	char text[DURATION_TEXT];
+	int count;
+	const cJSON *host = cluster_silent(cluster, &count);
+
+	if (!host || !json_is(cluster, "state", "serving"))
+		return;
+	duration_spell(text, json_int(host, "silent_ms", 0));
+	doctor_add(doctor, LEVEL_WARN, "hosts", "run lokt doctor there",
+		"%s has been silent for %s%s", json_text(host, "name"), text,
+		count > 1 ? "; lokt status --hosts lists more silent hosts" : "");
 }
 
 /* Adds one note for all hosts that are gone, and one for all that know newer rules. */
@@ -221,15 +232,16 @@ static void hosts_note(struct doctor *doctor, const cJSON *cluster)
 		if (!json_is(host, "state", "gone")) {
 			if (!newer && json_int(host, "rules", 0) > json_int(cluster, "rules", 0))
 				newer = host;
-		} else if (count++ == 0 ||
-			json_int(host, "silent_ms", 0) <= json_int(gone, "silent_ms", 0)) {
+		} else if (!cluster_has_name(cluster, json_text(host, "name")) &&
+			(count++ == 0 ||
+				json_int(host, "silent_ms", 0) <= json_int(gone, "silent_ms", 0))) {
 			gone = host;
 		}
 	}
 	duration_spell(text, json_int(gone, "silent_ms", 0));
 	if (gone)
 		doctor_add(doctor, LEVEL_NOTE, "hosts", "",
-			"%s is gone, and was last heard %s ago%s", json_text(gone, "name"), text,
+			"%s is gone, and its session ended %s ago%s", json_text(gone, "name"), text,
 			count > 1 ? "; lokt status --hosts lists earlier ones" : "");
 	if (newer)
 		doctor_add(doctor, LEVEL_NOTE, "hosts", "run loktfs --upgrade on the other hosts",
@@ -257,7 +269,8 @@ void cluster_check(struct doctor *doctor)
 	certificate_check(doctor, cluster, "client_cert_expires_at", "this host");
 	before = doctor->count;
 	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
-		host_check(doctor, cluster, host);
+		host_check(doctor, host);
+	silence_check(doctor, cluster);
 	hosts_note(doctor, cluster);
 	if (doctor->count == before && json_is(cluster, "state", "serving"))
 		doctor_add(doctor, LEVEL_OK, "hosts", "", "%d live, and their clocks agree",
