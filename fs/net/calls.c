@@ -26,7 +26,8 @@ struct call *call_add(struct member *member, const struct etcd_call *request)
 	if (!call)
 		return NULL;
 	list_add_before(&member->calls, &call->link);
-	call->deadline_ns = member->client->now_ns + GRPC_DEADLINE_S * 1000 * MS;
+	call->started_ns = member->client->now_ns;
+	call->deadline_ns = call->started_ns + GRPC_DEADLINE_S * 1000 * MS;
 	if (request) {
 		call->id = request->id;
 		call->kind = request->kind;
@@ -45,7 +46,8 @@ bool call_start(struct member *member, struct call *call)
 		(call->purpose == FOR_VIEW && member->login.failure.result);
 
 	if (!member->grpc.ready || !allowed || call->rpc.request.failed ||
-		(call->purpose == FOR_USER && !identity_admits(member)))
+		(call->purpose == FOR_USER && !identity_admits(member)) ||
+		view_delays(member, call))
 		return false;
 	call->state = CALL_STARTED;
 	call->started_ns = member->client->now_ns;
@@ -252,7 +254,9 @@ static void call_run(struct member *member, struct call *call)
 
 	if (call->state == CALL_DONE || stranger_refuse(member, call))
 		return;
-	if (call->state == CALL_WAITING)
+	if (view_refuses(member, call))
+		call_fail(member, call, &failure_full);
+	else if (call->state == CALL_WAITING)
 		call_start(member, call);
 	else if (call->state == CALL_STARTED && call->rpc.stream)
 		watch_receive(member, call);

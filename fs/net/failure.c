@@ -3,6 +3,10 @@
 
 #include <stdio.h>
 
+const struct failure failure_full = {ETCD_FULL,
+	"its quota is reached; raise --quota-backend-bytes or run `etcdctl compact` and "
+	"`etcdctl defrag`, then `etcdctl alarm disarm`"};
+
 /* A cancelled watch has a message but no status code, so errors are recognized by their words. */
 static const struct {
 	const char *words;
@@ -12,10 +16,7 @@ static const struct {
 	{"has been compacted", ETCD_COMPACTED, "the revision was compacted; read a newer one"},
 	{"future revision", ETCD_COMPACTED,
 		"it does not have the revision; check whether it was restored from a backup"},
-	{"space exceeded", ETCD_FULL,
-		"its quota is reached; raise --quota-backend-bytes or run `etcdctl compact` and "
-		"`etcdctl defrag`, then "
-		"`etcdctl alarm disarm`"},
+	{"space exceeded", ETCD_FULL, failure_full.why},
 	{"no leader", ETCD_UNAVAILABLE,
 		"it has no leader; check that a majority of the members is running and connected"},
 	{"for learner", ETCD_UNAVAILABLE,

@@ -9,6 +9,8 @@ struct failure {
 	char why[CLIENT_WHY];    /* `why; what to do`, in one line */
 };
 
+extern const struct failure failure_full; /* etcd has reached its quota */
+
 /* Fills in `failure`. Always returns false. */
 bool failure_set(struct failure *failure, enum etcd_result result, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));

@@ -15,7 +15,7 @@ struct call {
 	enum { CALL_WAITING, CALL_STARTED, CALL_DONE } state; /* only calls_run() frees a call */
 	enum etcd_kind kind;
 	uint64_t id;
-	uint64_t started_ns, deadline_ns;
+	uint64_t started_ns, deadline_ns; /* `started_ns`: until then, when it was added */
 	int64_t oldest;     /* etcd's oldest revision, if a compaction has ended this watch */
 	unsigned login;     /* the member's count of logins when the call started */
 	size_t received;    /* bytes of an incomplete response, when it was last reported */
@@ -30,6 +30,7 @@ struct peer {
 	bool asked;       /* it has sent that id, or has failed to */
 	bool leaderless, learner;
 	bool secretive; /* it denies its status to this user */
+	bool full;      /* its last status or reply says that etcd has no space */
 };
 
 struct member {
@@ -171,7 +172,13 @@ bool login_renew(struct member *member, const struct call *call);
 /* view.c: Adds a call for the member's status, if one is due. */
 void view_run(struct member *member);
 
-/* Takes the response to that call. */
+/* Returns true if a call has to wait for a new status, and asks for that. */
+bool view_delays(struct member *member, const struct call *call);
+
+/* Returns true if that status has come, and the call must fail because etcd is still full. */
+bool view_refuses(const struct member *member, const struct call *call);
+
+/* Takes the response to the call for the status. */
 void view_receive(struct member *member, const struct call *call, struct pb message);
 
 /* Takes the failure of any call. */

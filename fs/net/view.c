@@ -24,6 +24,33 @@ void view_run(struct member *member)
 		view_ask(member, ETCD_STATUS);
 }
 
+/* etcd 3.4 logs a transaction that it rejects under its alarm for space. A member that restarts just after the alarm is disarmed
+ * applies it after all, and differs from the others from then on. So a full etcd gets none. */
+bool view_delays(struct member *member, const struct call *call)
+{
+	if (call->kind != ETCD_TXN || !member->peer.full)
+		return false;
+	if (member->view.due_ns != NEVER) {
+		member->view.due_ns = member->client->now_ns;
+		client_wake(member->client, member->view.due_ns);
+	}
+	return true;
+}
+
+bool view_refuses(const struct member *member, const struct call *call)
+{
+	return call->state == CALL_WAITING && call->kind == ETCD_TXN && member->peer.full &&
+		member->view.seen_ns > call->started_ns;
+}
+
+/* The calls that wait for the answer run next. */
+static void fullness_note(struct member *member, bool full)
+{
+	if (member->peer.full)
+		client_wake(member->client, member->client->now_ns);
+	member->peer.full = full;
+}
+
 void view_receive(struct member *member, const struct call *call, struct pb message)
 {
 	const uint64_t now_ns = member->client->now_ns;
@@ -33,6 +60,7 @@ void view_receive(struct member *member, const struct call *call, struct pb mess
 	member->peer.leaderless = told && !member->view.status.leader;
 	member->peer.learner = member->view.status.learner;
 	member->peer.secretive = !told;
+	fullness_note(member, member->view.status.no_space);
 	member->view.failure.result = ETCD_OK;
 	member->view.seen_ns = told ? now_ns : 0;
 	member->view.rtt_ns = now_ns - call->started_ns;
@@ -62,12 +90,15 @@ void view_fail(struct member *member, const struct call *call, const struct fail
 	if (call->purpose == FOR_VIEW) {
 		if (member->grpc.ready && !member->peer.asked)
 			identity_miss(member);
+		fullness_note(member, false);
 		member->view.failure = *failure;
 		member->view.due_ns =
 			failure->result == ETCD_REFUSED ? client->now_ns + REFRESH_NS : soon_ns;
 		return;
 	}
-	if (failure->result == ETCD_REFUSED || failure->result == ETCD_TOO_LARGE)
+	for (unsigned i = 0; i < client->count && failure->result == ETCD_FULL; i++)
+		client->members[i].peer.full = true;
+	if (failure->result != ETCD_UNAVAILABLE && failure->result != ETCD_COMPACTED)
 		return;
 	for (struct member *each = client->members; each < client->members + client->count; each++)
 		if (each->view.due_ns != NEVER && each->view.due_ns > soon_ns)
