@@ -2,7 +2,7 @@
 #ifndef CORE_ERR_H
 #define CORE_ERR_H
 
-/* fs/errno.c maps these to errno; the contract's table of errors is the source. */
+/* fs/files/common/errors.c maps these to errno; the contract's table of errors is the source. */
 enum err {
 	OK = 0,
 	ERR_INVALID,     /* bad spec, bad command, a duration out of range */

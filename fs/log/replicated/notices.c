@@ -16,7 +16,7 @@ enum { SETTING_FILE_SIZE = LIMITS, SETTING_DEADLOCK, SETTINGS };
 /* Writes a setting as the value of its mount option. Returns the name of that option. */
 static const char *setting_spell(const struct settings *settings, int which, char value[VALUE_ROOM])
 {
-	const char *unit = which == LIMIT_SPACE || which == LIMIT_VIEWS ? "K" : "";
+	const char *unit = which == LIMIT_SPACE ? "K" : "";
 
 	if (which < LIMITS) {
 		snprintf(value, VALUE_ROOM, "%" PRIu32 "%s/%" PRIu32 "%s",
