@@ -313,6 +313,17 @@ void store_compact_all(void)
 	compact(++store.revision);
 }
 
+void store_shift(int64_t by)
+{
+	keys_each(key, "", "~~")
+	{
+		for (size_t i = 0; i < ARRAY_COUNT(&key->puts, struct put); i++)
+			ARRAY_AT(&key->puts, struct put, i)->revision += by;
+	}
+	store.revision += by;
+	store_compact_all();
+}
+
 void store_restore(struct backup backup)
 {
 	tell("etcd is restored to revision %lld", (long long)backup.revision);

@@ -29,6 +29,7 @@ extern struct store {
 	size_t request_max;   /* bytes; 0: etcd's default, which no request may exceed */
 	size_t request_more;  /* for member 0 */
 	unsigned restores;
+	bool forked;      /* a story lets batches from another log land */
 	bool vandalized;  /* a story has deleted an entry */
 	uint64_t damaged; /* the count of the last checkpoint whose parts a story has deleted */
 } store;
@@ -47,6 +48,9 @@ void store_plant(const char *key);
 
 /* Makes a revision as another user of etcd would, and drops all history before it. */
 void store_compact_all(void);
+
+/* Adds to all revisions, as if this member had applied so many more writes at its start than the others. It drops all history. */
+void store_shift(int64_t by);
 
 /* Returns true if a batch since the last checkpoint has no entry. */
 bool store_needs_history(void);

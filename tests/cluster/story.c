@@ -93,6 +93,7 @@ static void story_tell(uint64_t rule)
 		{42, quiet_stories},
 		{44, slow_stories},
 		{45, runner_stories},
+		{47, member_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)

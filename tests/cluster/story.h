@@ -17,6 +17,7 @@ extern void (*const session_stories[])(void), (*const state_stories[])(void),
 	(*const series_stories[])(void);
 extern void (*const quiet_stories[])(void);  /* 42 and 43 */
 extern void (*const runner_stories[])(void); /* 45 and 46 */
+extern void (*const member_stories[])(void); /* 47 and 48 */
 extern void (*const slow_stories[])(void);   /* 44 */
 extern void (*const beat_stories[])(void);   /* 38 to 41 */
 /* In these stories h2 begins with the first rules. */

@@ -94,6 +94,18 @@ etcd_add_learner() {
 	done
 }
 
+# etcd_replace I: a killed member comes back empty, and gets its data from the others. Start etcd with --strict-reconfig-check=false.
+etcd_replace() {
+	local id
+	id=$(etcd_ctl member list | sed -n "s/, started, e$1,.*//p")
+	wait_until 10 etcd_ctl member remove "$id" || fail "etcd does not remove member $1"
+	wait_until 10 etcd_ctl member add "e$1" --peer-urls "${etcd_peers[$1]}" || fail "etcd does not add member $1"
+	rm -r "$T/etcd.$1" "$T/etcd.$1.log"
+	etcd_own[$1]="--initial-cluster-state existing"
+	etcd_launch "$1"
+	etcd_await "$1"
+}
+
 # etcd_kill I…: kills members, and waits for their end. Their data stays.
 etcd_kill() {
 	local i

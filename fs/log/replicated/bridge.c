@@ -2,7 +2,10 @@
  *
  * The bridge reads the log's key at the oldest revision that etcd has, and then the entries up to there, in pages. It applies
  * none before it has them all: the first must be the machine's last batch, and their number must be the one in the log's key.
- * Entries never change, so a compaction between two pages does no harm. */
+ * Entries never change, so a compaction between two pages does no harm.
+ *
+ * A checkpoint names the revision that its writer saw. If a fault of etcd has shifted this member's revisions, or those of a
+ * backup, a second attempt finds the checkpoint's last batch by its hash alone. */
 #include "replica.h"
 
 #define FIRST_PAGE 16        /* entries */
@@ -12,6 +15,7 @@ void bridge_drop(struct cluster *cluster)
 {
 	cluster->bridge.errand.id = 0;
 	cluster->bridge.limit = 0;
+	cluster->bridge.searches = false;
 	text_finish(&cluster->bridge.entries);
 }
 
@@ -27,10 +31,16 @@ void bridge_begin(struct cluster *cluster, int64_t revision)
 /* The entries are deleted, or etcd has other batches than this host. */
 static void bridge_fail(struct cluster *cluster)
 {
-	if (cluster->load.step == LOAD_REPLAY)
-		load_skip(cluster);
-	else
+	if (cluster->load.step != LOAD_REPLAY) {
 		load_begin(cluster, 0);
+	} else if (cluster->bridge.searches ||
+		followed(cluster)->count != cluster->load.mark.count) {
+		load_skip(cluster);
+	} else {
+		bridge_drop(cluster);
+		bridge_begin(cluster, 0);
+		cluster->bridge.searches = true;
+	}
 }
 
 /* Applies the entries, unless one of them makes the host load again or leave. */
@@ -68,25 +78,35 @@ static void end_take(struct cluster *cluster, const struct etcd_reply *reply)
 	const struct log_end end = cluster->bridge.end = log_end_of(reply);
 
 	cluster->bridge.reached = (struct log_end){0};
+	if (cluster->bridge.searches)
+		cluster->bridge.revision = reply->revision;
 	if (log_ends_with(end, machine))
 		bridge_cross(cluster);
+	else if (cluster->bridge.searches && end.count >= machine->count)
+		page_begin(cluster, 0, FIRST_PAGE);
 	else if (end.count > machine->count)
 		page_begin(cluster, machine->revision, FIRST_PAGE);
 	else
 		bridge_fail(cluster);
 }
 
-/* Returns false if the first entry is not the last batch of the machine. */
+/* Returns false if the first entry is not the last batch of the machine. A search skips those before that one. */
 static bool entry_take(struct cluster *cluster, const struct etcd_item *item)
 {
-	const struct machine *machine = followed(cluster);
+	struct machine *machine = followed(cluster);
 	struct log_end *reached = &cluster->bridge.reached;
 	struct pack pack = {.out = &cluster->bridge.entries};
 	struct bytes bytes = {item->value, item->len};
 
 	if (reached->count < machine->count) {
 		*reached = (struct log_end){machine->count, item->changed, hash_of(bytes)};
-		return log_ends_with(*reached, machine);
+		if (!cluster->bridge.searches)
+			return log_ends_with(*reached, machine);
+		if (reached->hash == machine->last)
+			machine->revision = item->changed;
+		else
+			reached->count = 0;
+		return true;
 	}
 	*reached = (struct log_end){reached->count + 1, item->changed};
 	if (item->changed == cluster->bridge.end.revision)

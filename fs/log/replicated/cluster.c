@@ -204,6 +204,7 @@ void cluster_destroy(struct cluster *cluster)
 	text_finish(&cluster->flight.bytes);
 	text_finish(&cluster->flight.proposals);
 	text_finish(&cluster->audit.lines);
+	text_finish(&cluster->fork.suspects);
 	free(cluster);
 }
 

@@ -286,7 +286,7 @@ static void join_run(struct cluster *cluster)
 {
 	const uint64_t patience_ns = cluster->config.card.ttl_ms * MS / 2;
 
-	if (cluster->own.probes || own_is_ending(cluster))
+	if (cluster->own.probes || own_is_ending(cluster) || fork_lasts(cluster))
 		return;
 	if (cluster->flight.bytes.len && !is_due(cluster, cluster->flight.sent_ns + patience_ns))
 		return;

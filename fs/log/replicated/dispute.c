@@ -17,18 +17,6 @@ struct votes {
 	bool cast; /* this host's vote is in the log, or on its way */
 };
 
-bool history_differs(const struct cluster *cluster, struct bytes bytes)
-{
-	struct pack pack = pack_reader(bytes);
-	struct batch batch = {0};
-
-	batch_pack(&pack, &batch);
-	const size_t at = batch.report.applied % CHAINS;
-
-	return !pack.bad && cluster->chains[at].count == batch.report.applied &&
-		cluster->chains[at].history != batch.report.history;
-}
-
 static void vote_note(struct cluster *cluster, struct session *sender, const struct report *report)
 {
 	const size_t at = report->applied % CHAINS;

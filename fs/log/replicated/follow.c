@@ -184,10 +184,8 @@ void follow_take(struct cluster *cluster, struct bytes bytes, int64_t revision, 
 	struct session *sender;
 	struct batch batch;
 
-	if (machine == cluster->machine && history_differs(cluster, bytes)) {
-		load_begin(cluster, 0);
+	if (machine == cluster->machine && !fork_admits(cluster, bytes))
 		return;
-	}
 	sender = machine_apply(machine, bytes, revision, &batch);
 	if (machine->starved) {
 		cluster_say(cluster, LOG_ERR,

@@ -311,6 +311,7 @@ static void load_finish(struct cluster *cluster)
 	cluster->loaded = true;
 	memset(cluster->chains, 0, sizeof(cluster->chains));
 	cluster->ops.reloaded(cluster->ops.context);
+	fork_loaded(cluster, restored);
 	if (restored)
 		restore_note(cluster);
 	if (lines_lost) {

@@ -216,6 +216,9 @@ struct session *session_numbered(const struct machine *machine, uint32_t number)
 bool card_same_host(const struct host_card *a, const struct host_card *b);
 bool session_is_superseded(const struct machine *machine, const struct session *session);
 
+/* Returns the longest TTL of the sessions in the table, live or not. */
+uint64_t longest_ttl_ns(const struct machine *machine);
+
 /* prune.c */
 
 /* Returns the least session::ended of the GONE_KEPT sessions that ended last, or 0 if there are fewer. It counts either those

@@ -185,6 +185,7 @@ struct cluster {
 		unsigned limit; /* of that page; 0: the log's key is not read yet */
 		struct log_end end, reached; /* by that key, and by the entries so far */
 		struct text entries;         /* each with its revision */
+		bool searches; /* it looks for the machine's last batch at any revision */
 	} bridge;
 
 	struct {
@@ -264,6 +265,13 @@ struct cluster {
 		bool open;         /* the chain of a live session differs from this host's */
 		uint64_t since_ns; /* when `own.disputed` became true */
 	} dispute;
+
+	struct {
+		struct text
+			suspects; /* of struct session_id: each has sent a batch from another log */
+		bool open;        /* one of them has sent a second */
+		uint64_t quiet_ns; /* a TTL after the last load */
+	} fork;
 
 	struct {
 		uint64_t count, history, seq, h;
@@ -545,10 +553,18 @@ bool migration_is_ripe(const struct cluster *cluster);
 bool migration_asks(const struct cluster *cluster);
 bool migration_needs_batch(const struct cluster *cluster, const struct session *own);
 
-/* dispute.c */
+/* fork.c */
 
-/* Returns true if the sender of a batch has applied other batches than this host. One of the two has missed a restore. */
-bool history_differs(const struct cluster *cluster, struct bytes bytes);
+/* Returns false if the next batch comes from another log than this host's, which then loads again. It may give the session up. */
+bool fork_admits(struct cluster *cluster, struct bytes bytes);
+
+/* Notes the end of a load, and whether it has shown a restore. */
+void fork_loaded(struct cluster *cluster, bool restored);
+
+/* Returns true while this host must not join: until it has followed the log for a TTL without such a batch. */
+bool fork_lasts(struct cluster *cluster);
+
+/* dispute.c */
 
 /* Keeps this host's chain after a batch, and compares it with that of the batch's sender, which may be NULL. */
 void chains_compare(struct cluster *cluster, struct session *sender, const struct batch *batch);

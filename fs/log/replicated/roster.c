@@ -190,20 +190,26 @@ static bool join_is_stale(const struct machine *machine, const struct batch *bat
 }
 
 /* etcd has lost batches, and with them holds that may last for another TTL. All waits end first, so that none is granted. */
+uint64_t longest_ttl_ns(const struct machine *machine)
+{
+	uint64_t ttl_ms = 0;
+
+	for (size_t i = 0; i < sessions_count(machine); i++)
+		if (ttl_ms < session_at(machine, i)->card.ttl_ms)
+			ttl_ms = session_at(machine, i)->card.ttl_ms;
+	return ttl_ms * MS;
+}
+
 static void restore_apply(struct machine *machine, const struct session *reporter, uint32_t epoch)
 {
+	const uint64_t until_ns = machine->now.mono_ns + longest_ttl_ns(machine);
 	char detail[DETAIL_MAX + 1];
 
 	snprintf(detail, sizeof(detail), "restored,epoch=%u", epoch % EPOCH_RESTORES);
 	machine_log(machine, RECORD_RECOVER, reporter->number, detail);
 	machine_begin_epoch(machine, epoch);
-	for (size_t i = 0; i < sessions_count(machine); i++) {
-		const uint64_t until_ns =
-			machine->now.mono_ns + session_at(machine, i)->card.ttl_ms * MS;
-
-		if (machine->quiet_ns < until_ns)
-			machine->quiet_ns = until_ns;
-	}
+	if (machine->quiet_ns < until_ns)
+		machine->quiet_ns = until_ns;
 	sessions_each(session, machine) if (session != reporter)
 		session_close(machine, session, "restored");
 	for (int pass = 0; pass < 2; pass++)

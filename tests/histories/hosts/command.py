@@ -82,6 +82,7 @@ def storm(lab: Lab, args: argparse.Namespace) -> bool:
         print(f"{args.faults} faults in {time.monotonic() - begun:.0f} s: "
               + ", ".join(f"{done[kind]} {kind}" for kind in faults.DECK if done[kind])
               + f"; {lab.etcd.auto_compactions()} auto-compactions", flush=True)
+        lab.etcd.compare()
         lab.grant()
         workload.finish()
         verdict.collect(lab)

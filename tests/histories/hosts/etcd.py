@@ -17,6 +17,7 @@ from .waiting import command, until
 MEMBERS = ["e1", "e2", "e3"]
 QUOTA = 32 << 20
 BALLAST, BALLAST_END = "YmJi", "YmJj"  # the keys that begin with "bbb", in base64
+LOKT, LOKT_END = "bG9rdC8=", "bG9rdDA="  # and those with "lokt/"
 ETCD, ETCDCTL = os.environ.get("ETCD", "etcd"), os.environ.get("ETCDCTL", "etcdctl")
 ETCDUTL = os.environ.get("ETCDUTL") or shutil.which(os.path.join(os.path.dirname(ETCDCTL), "etcdutl")) or ETCDCTL
 AUTO_COMPACTION = ["--auto-compaction-mode=periodic", "--auto-compaction-retention=2s"]
@@ -136,6 +137,17 @@ class Etcd:
         self.settle()
         while alarms := self.alarms():
             self.insist(MEMBERS[0], "maintenance/alarm", action="DEACTIVATE", **alarms[0])
+
+    def compare(self) -> None:
+        """Fails unless all members have the same keys, with the same versions, at one revision."""
+        def read() -> list[Any]:
+            revision = self.call(MEMBERS[0], "kv/range", key=BALLAST)["header"]["revision"]
+            return [self.call(member, "kv/range", key=LOKT, range_end=LOKT_END, revision=revision, keys_only=True).get("kvs")
+                    for member in MEMBERS]
+
+        first, *others = until("etcd's members show one revision", read)
+        if any(keys != first for keys in others):
+            raise RuntimeError("etcd's members differ")
 
     def backup(self) -> None:
         """Saves a snapshot that has all commits so far."""

@@ -208,6 +208,7 @@ class Fault:
     def restore(self) -> None:
         """Keeps the conditions of lokt-cluster(7): each host has seen more than the backup has, and etcd is down for one TTL."""
         self.claim(*MEMBERS)
+        self.etcd.compare()
         self.lab.diary.write("backup")
         self.etcd.backup()
         self.lab.diary.write("backup")
