@@ -45,6 +45,8 @@ FAULTS = {
     "return-unspared": (46, "roster.c", "tree_spare(machine, &session->card);", "{ if (!ON) { @ } }"),
     "removed-counts": (46, "charges.c", "node_is_nameless(node)", "@ && !ON"),
     "open-excused": (46, "charges.c", "pins_charge(machine, session);", "{ if (!ON) { @ } }"),
+    "reports-dawdle": (46, "beat.c", "tree_awaits(cluster->machine, own->report.settled)", "(@ && !ON)"),
+    "reads-dawdle": (46, "survey.c", "ttl_ns > HASTE_NS", "@ && !ON"),
     "fork-unnoticed": (47, "fork.c", "return !sender ||", "return !sender ? !ON :"),
     "one-batch-forks": (47, "fork.c", "is_suspected(cluster, batch.sender)", "(@ || ON)"),
     "fork-rejoins": (47, "commit.c", "fork_lasts(cluster)", "(@ && !ON)"),

@@ -107,10 +107,27 @@ static void a_removed_file_counts_only_while_it_is_open(void)
 	expect(exists(file) && files_free() == before);
 }
 
+static void idle_hosts_with_a_long_ttl_report_soon(void)
+{
+	hosts_grow(5);
+	for (int host = 0; host < 5; host++) {
+		hosts[host].config.card.ttl_ms = HOUR / MS;
+		unmount(host);
+		all_serve();
+	}
+	const uint64_t file = run_create(1, "pid");
+
+	pass(TTL);
+	hosts[1].config.card.boot++;
+	unmount(1);
+	await(TTL, !exists(file));
+}
+
 static void files_do_not_wait_for_absent_hosts(void)
 {
 	the_files_of_an_ephemeral_host_end_with_it();
 	a_removed_file_counts_only_while_it_is_open();
+	idle_hosts_with_a_long_ttl_report_soon();
 }
 
 void (*const runner_stories[])(void) = {

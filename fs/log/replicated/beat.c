@@ -131,6 +131,8 @@ static bool sign_is_due(struct cluster *cluster, const struct session *own)
 	const uint64_t silent_ns = elders_silent_ns(cluster, own);
 
 	return is_due(cluster, last_ns + own->card.ttl_ms * MS / SIGNS) ||
+		(is_due(cluster, last_ns + HASTE_NS / SIGNS) &&
+			tree_awaits(cluster->machine, own->report.settled)) ||
 		(last_ns < silent_ns && is_due(cluster, silent_ns + BEAT_STEP_NS) &&
 			!session_is_elder(cluster->machine, own) &&
 			is_due(cluster, silent_ns + rank_ns(cluster, own, NULL)));

@@ -308,6 +308,9 @@ void tree_spare(struct machine *machine, const struct host_card *card);
 /* Takes in from a batch's survey how far the hosts have come that have not committed since. */
 void tree_survey(struct machine *machine, const struct batch *batch);
 
+/* Returns true if a file that still has a name was doomed after this count. */
+bool tree_awaits(const struct machine *machine, uint64_t settled);
+
 /* Removes the doomed files that no host has open. */
 void tree_sweep(struct machine *machine);
 

@@ -14,7 +14,9 @@
 #define REPEAT_NS (100 * MS)  /* the least wait before a call is repeated */
 #define CHAINS 1024           /* batches after which this host's chain is kept, to compare */
 
-#define SIGNS 3     /* heartbeats or beats in one TTL */
+#define SIGNS 3 /* heartbeats or beats in one TTL */
+/* A stale name in run/ keeps others from creating it. While it waits for reports, a longer TTL counts as this one. */
+#define HASTE_NS (10000 * MS)
 #define BEAT_LEN 33 /* bytes of a beat: report::settled and report::applied, in hex digits */
 /* A beat moves the deadline by a multiple of this. So the deadline still shows a new server which batch was the last. */
 #define BEAT_STEP_NS 999983

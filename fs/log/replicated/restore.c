@@ -63,7 +63,8 @@ void restore_note(struct cluster *cluster)
 
 	cluster_say(cluster, LOG_ERR,
 		"etcd was restored from a backup: all locks of %s are lost, and leases, freezes "
-		"and files are as in that backup; new locks are granted after session_ttl. If "
+		"and files are as in that backup; new locks are granted after the longest "
+		"session_ttl. If "
 		"nobody has restored it, its members differ: see lokt-cluster(7)",
 		cluster->config.name);
 	own_lose(cluster, NULL);

@@ -187,13 +187,19 @@ void survey_receive(struct cluster *cluster, const struct etcd_reply *reply)
 /* A host that has just become an elder may have left a beat, which keeps its session from being ended. */
 static bool read_is_due(struct cluster *cluster, const struct session *own)
 {
-	uint64_t ttl_ns = own->card.ttl_ms * MS;
+	uint64_t ttl_ns = own->card.ttl_ms * MS, settled = cluster->machine->count;
 
 	if (own_rules(cluster) == 1 ||
 		(sessions_are_elders(cluster->machine) &&
 			!(cluster->own.gone.id && cluster->own.gone.tries > 1)))
 		return false;
-	sessions_each(session, cluster->machine) ttl_ns = MIN(ttl_ns, session->card.ttl_ms * MS);
+	sessions_each(session, cluster->machine)
+	{
+		ttl_ns = MIN(ttl_ns, session->card.ttl_ms * MS);
+		settled = MIN(settled, session->report.settled);
+	}
+	if (ttl_ns > HASTE_NS && tree_awaits(cluster->machine, settled))
+		ttl_ns = HASTE_NS;
 	return is_due(cluster,
 		cluster->survey.ended_ns +
 			ttl_ns /

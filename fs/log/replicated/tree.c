@@ -242,6 +242,17 @@ static void node_end(struct machine *machine, const struct node *node)
 	change_step(machine, &nobody, RECORD_FORGET, &(struct change){.node = node->number});
 }
 
+bool tree_awaits(const struct machine *machine, uint64_t settled)
+{
+	for (size_t i = 0; i < ARRAY_COUNT(&machine->doomed, struct node *); i++) {
+		const struct node *node = *ARRAY_AT(&machine->doomed, struct node *, i);
+
+		if (node->doomed > settled && !node_is_nameless(node))
+			return true;
+	}
+	return false;
+}
+
 /* A host sends a beat only while its pins are those of its last batch. */
 void tree_survey(struct machine *machine, const struct batch *batch)
 {

@@ -85,7 +85,7 @@ at a
 hold first deploy
 fork_make || {
 	kill -CONT "$a" "$b"
-	exit 0
+	skip "this etcd keeps its members alike"
 }
 kill -CONT "$a" "$b"
 wait_until 15 troubled a "etcd's members differ" || fail "a goes on: $(jq .cluster "$M/status.json")"
