@@ -74,7 +74,8 @@ static void wall_set(struct machine *machine, const struct session *sender)
 		now->wall_ms = wall_ms;
 }
 
-/* Shifts the leads that were reported before a count. Those of the sessions in doubt have the lost time already. */
+/* Shifts the leads that were reported before a count, also if a late batch has followed. Those of the sessions in doubt have
+ * the lost time already. */
 static void leads_shift(struct machine *machine, int64_t ms, uint64_t before)
 {
 	if (ms == 0)
@@ -82,7 +83,8 @@ static void leads_shift(struct machine *machine, int64_t ms, uint64_t before)
 	machine->shifted = machine->count;
 	sessions_all(session, machine)
 	{
-		if ((session->doubt_ns && ms > 0) || session->last >= before)
+		if ((session->doubt_ns && ms > 0) ||
+			(session->last >= before && !session->shift_ms))
 			continue;
 		session->wall_lead_ms = bounded(session->wall_lead_ms + ms, -LEAD_MAX, LEAD_MAX);
 		session->shift_ms = bounded(session->shift_ms + ms, 0, LEAD_MAX);
