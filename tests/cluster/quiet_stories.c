@@ -1,5 +1,5 @@
 /* The rules 42 and 43, about hosts that are no elders and stay quiet. See story.h. */
-#include "fs/log/replicated/machine.h"
+#include "fs/log/replicated/replica.h"
 #include "story.h"
 
 /* Returns the host whose session has this place among the live ones. */
@@ -149,6 +149,17 @@ static void elders_confirm_a_checkpoint(void)
 	expect(batches_of(ELDERS + 1, HOSTS) == before);
 }
 
+/* A faulty host commits until it has to write a checkpoint, which only the other faulty ones would confirm. */
+static void checkpoint_in_dispute(struct host *host)
+{
+	await(TTL, host->cluster->dispute.open);
+	while (host_is(host, CLUSTER_DISPUTED) && host->cluster->store.step == STORE_NONE) {
+		SERVER(host, commit_urge(host->cluster, 0));
+		host_wake(host);
+		pass(2 * MS);
+	}
+}
+
 /* The hosts from rank `first` to before `end` get the same fault. They leave, and no other host does. */
 static void faulty_hosts_leave(int first, int end)
 {
@@ -161,6 +172,8 @@ static void faulty_hosts_leave(int first, int end)
 	}
 	const struct request *hold = holder(healthy, "a");
 
+	if (end - first > 1)
+		checkpoint_in_dispute(ranked(first));
 	hosts_each(host) await(TTL, !faulty[index_of(host)] || host_is(host, CLUSTER_ENDED));
 	act_release(holder(healthy, "b")->process);
 	hosts_each(host) expect(faulty[index_of(host)] || host_is(host, CLUSTER_SERVING));

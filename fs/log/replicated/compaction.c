@@ -7,6 +7,7 @@
 #include "replica.h"
 
 #define LOOK_NS (5000 * MS)
+#define GLANCE_NS (60000 * MS) /* for a host that is no elder, while no cluster needs the history */
 
 void compaction_ask(struct cluster *cluster)
 {
@@ -17,8 +18,11 @@ void compaction_ask(struct cluster *cluster)
 
 static void look_later(struct cluster *cluster)
 {
+	const bool glances =
+		own_session(cluster) && !own_is_elder(cluster) && !cluster->compaction.kept;
+
 	cluster->compaction.floor = 0;
-	errand_begin(cluster, &cluster->compaction.errand, LOOK_NS);
+	errand_begin(cluster, &cluster->compaction.errand, glances ? GLANCE_NS : LOOK_NS);
 }
 
 void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply)
