@@ -30,7 +30,6 @@ struct peer {
 	bool asked;       /* it has sent that id, or has failed to */
 	bool leaderless, learner;
 	bool secretive; /* it denies its status to this user */
-	bool full;      /* its last status or reply says that etcd has no space */
 };
 
 struct member {
@@ -60,6 +59,7 @@ struct member {
 		struct etcd_status status;
 		uint64_t due_ns, seen_ns, rtt_ns; /* `seen_ns` 0: no status yet */
 		struct failure failure;           /* of the last request for it */
+		bool full; /* that status, or a reply since, says that etcd has no space */
 	} view;
 };
 

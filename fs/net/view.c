@@ -28,7 +28,7 @@ void view_run(struct member *member)
  * applies it after all, and differs from the others from then on. So a full etcd gets none. */
 bool view_delays(struct member *member, const struct call *call)
 {
-	if (call->kind != ETCD_TXN || !member->peer.full)
+	if (call->kind != ETCD_TXN || !member->view.full)
 		return false;
 	if (member->view.due_ns != NEVER) {
 		member->view.due_ns = member->client->now_ns;
@@ -39,16 +39,16 @@ bool view_delays(struct member *member, const struct call *call)
 
 bool view_refuses(const struct member *member, const struct call *call)
 {
-	return call->state == CALL_WAITING && call->kind == ETCD_TXN && member->peer.full &&
+	return call->state == CALL_WAITING && call->kind == ETCD_TXN && member->view.full &&
 		member->view.seen_ns > call->started_ns;
 }
 
 /* The calls that wait for the answer run next. */
 static void fullness_note(struct member *member, bool full)
 {
-	if (member->peer.full)
+	if (member->view.full)
 		client_wake(member->client, member->client->now_ns);
-	member->peer.full = full;
+	member->view.full = full;
 }
 
 void view_receive(struct member *member, const struct call *call, struct pb message)
@@ -97,7 +97,7 @@ void view_fail(struct member *member, const struct call *call, const struct fail
 		return;
 	}
 	for (unsigned i = 0; i < client->count && failure->result == ETCD_FULL; i++)
-		client->members[i].peer.full = true;
+		client->members[i].view.full = true;
 	if (failure->result != ETCD_UNAVAILABLE && failure->result != ETCD_COMPACTED)
 		return;
 	for (struct member *each = client->members; each < client->members + client->count; each++)

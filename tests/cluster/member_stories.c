@@ -5,12 +5,25 @@
 #include "fs/log/replicated/replica.h"
 #include "story.h"
 
-/* Appends a heartbeat of a session that lives only in another member's log. */
-static void foreign_batch_lands(uint64_t mount)
+/* Has h2 mount again. Returns its session so far. */
+static struct session_id session_ends(void)
+{
+	const struct session_id id = {hosts[2].membership.mount, hosts[2].membership.ordinal};
+
+	hosts[2].leaves = true;
+	host_wake(&hosts[2]);
+	await(TTL, !session_find(observer, id));
+	pass(SECOND);
+	all_serve();
+	return id;
+}
+
+/* Appends a heartbeat of a session that has ended in this log. */
+static void batch_lands(struct session_id sender, uint64_t sent_ns)
 {
 	struct batch batch = {.kind = BATCH_EVENTS,
-		.sender = {mount, 1},
-		.report = {.rules = hosts[0].config.settings.rules, .sent_ns = world.now}};
+		.sender = sender,
+		.report = {.rules = hosts[0].config.settings.rules, .sent_ns = sent_ns}};
 	char key[KEY_ROOM], value[LOG_HASH_LEN + 1];
 	struct text bytes = {0};
 
@@ -27,31 +40,39 @@ static void foreign_batch_lands(uint64_t mount)
 
 static void hosts_stop_while_another_log_goes_on(void)
 {
+	const struct session_id first = session_ends(), second = session_ends();
 	const struct request *hold = holder(0, "a");
 	struct request *wait = waiter(1, "a");
 
-	foreign_batch_lands(2);
-	foreign_batch_lands(4);
+	batch_lands(first, 1); /* late copies */
+	batch_lands(first, 2);
+	batch_lands(first, host_clock(&hosts[2]));
+	batch_lands(second, host_clock(&hosts[2]));
 	expect(!hold->lost);
 	store.forked = true;
 	for (int i = 0; i < 3 * SIGNS; i++) {
-		foreign_batch_lands(2);
+		batch_lands(first, host_clock(&hosts[2]));
 		expect(hold->lost && !wait->done && host_said(&hosts[2], "members differ"));
 	}
 	succeeds(wait);
 }
 
+static void all_load_after_a_shift(int64_t by)
+{
+	checkpoints_pass(12);
+	hosts_each(host) host_strike(host, BLOW_MACHINE, SECOND);
+	pass(SECOND / 2);
+	store_shift(by);
+	all_serve();
+	ends(ask(on(1), EVENT_ACQUIRE, "l@try"), ERR_WOULD_WAIT);
+}
+
 static void a_checkpoint_loads_at_other_revisions(void)
 {
 	succeeds(act_lease(on(0), "l@ttl=1m"));
-	for (int shift = -3; shift <= 3; shift += 6) {
-		checkpoints_pass(12);
-		hosts_each(host) host_strike(host, BLOW_MACHINE, SECOND);
-		pass(SECOND / 2);
-		store_shift(shift);
-		all_serve();
-		ends(ask(on(1), EVENT_ACQUIRE, "l@try"), ERR_WOULD_WAIT);
-	}
+	all_load_after_a_shift(3);
+	all_load_after_a_shift(-3);
+	all_load_after_a_shift(-200); /* to before the checkpoint */
 }
 
 void (*const member_stories[])(void) = {

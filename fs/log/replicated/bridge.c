@@ -28,8 +28,7 @@ void bridge_begin(struct cluster *cluster, int64_t revision)
 	errand_begin(cluster, &cluster->bridge.errand, 0);
 }
 
-/* The entries are deleted, or etcd has other batches than this host. */
-static void bridge_fail(struct cluster *cluster)
+void bridge_fail(struct cluster *cluster)
 {
 	if (cluster->load.step != LOAD_REPLAY) {
 		load_begin(cluster, 0);
@@ -103,7 +102,7 @@ static bool entry_take(struct cluster *cluster, const struct etcd_item *item)
 		if (!cluster->bridge.searches)
 			return log_ends_with(*reached, machine);
 		if (reached->hash == machine->last)
-			machine->revision = item->changed;
+			machine->revision = machine->checkpoint.revision = item->changed;
 		else
 			reached->count = 0;
 		return true;

@@ -307,6 +307,12 @@ void follow_probed(struct cluster *cluster, const struct etcd_reply *reply)
 		load_begin(cluster, SLOW_NS);
 		return;
 	}
+	/* The watch would wait for a revision that etcd has not reached. */
+	if (count > machine->count && end.revision <= machine->revision &&
+		!cluster->bridge.errand.id) {
+		bridge_fail(cluster);
+		return;
+	}
 	catch_ups_probed(cluster, reply);
 	if (count > machine->count && machine->count == cluster->watch.probed)
 		watch_doubt(cluster, reply->member);

@@ -17,12 +17,17 @@ static bool history_differs(const struct cluster *cluster, const struct report *
 		cluster->chains[at].history != report->history;
 }
 
-/* Returns true if this log has ended the batch's session, or has its previous batch in a later place than the sender's log. */
+/* Returns true if this log has the session's previous batch in a later place than the sender's log, or has ended the session.
+ * Late copies of the batches that it has had do not count. */
 static bool is_out_of_step(const struct machine *machine, const struct batch *batch)
 {
-	const struct session *sender = session_find(machine, batch->sender);
-
-	return !sender || batch->report.applied < sender->last;
+	sessions_with(sender, machine, BY_MOUNT, batch->sender.mount)
+	{
+		if (sender->id.ordinal == batch->sender.ordinal)
+			return sender->ended ? batch->report.sent_ns > sender->report.sent_ns
+					     : batch->report.applied < sender->last;
+	}
+	return false;
 }
 
 /* Returns true if a session is suspected already. It is from now on. */

@@ -537,6 +537,9 @@ bool batch_is_stored_twice(const struct batch *batch);
 void bridge_begin(struct cluster *cluster, int64_t revision);
 void bridge_drop(struct cluster *cluster);
 
+/* The entries are deleted, or etcd has other batches or revisions than that machine. Searches, or loads again. */
+void bridge_fail(struct cluster *cluster);
+
 void bridge_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void bridge_run(struct cluster *cluster);
 

@@ -189,7 +189,6 @@ static bool join_is_stale(const struct machine *machine, const struct batch *bat
 		batch->report.rules < hosts_settings(machine->engine)->rules;
 }
 
-/* etcd has lost batches, and with them holds that may last for another TTL. All waits end first, so that none is granted. */
 uint64_t longest_ttl_ns(const struct machine *machine)
 {
 	uint64_t ttl_ms = 0;
@@ -200,6 +199,7 @@ uint64_t longest_ttl_ns(const struct machine *machine)
 	return ttl_ms * MS;
 }
 
+/* etcd has lost batches, and with them holds that may last for another TTL. All waits end first, so that none is granted. */
 static void restore_apply(struct machine *machine, const struct session *reporter, uint32_t epoch)
 {
 	const uint64_t until_ns = machine->now.mono_ns + longest_ttl_ns(machine);
