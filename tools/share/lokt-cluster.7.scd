@@ -20,8 +20,8 @@ runs three hosts on one machine, for a first try.
 
 # SETTING UP ETCD
 
-Use three or five members of etcd 3.4 to 3.6, with disks that sync fast. The examples run as root on
-Debian, with the members e1, e2 and e3 and the packages _etcd-server_ and _etcd-client_.
+Use three or five members of etcd 3.4 to 3.6, with disks that sync fast. Lokt has been tried with 3.4 and 3.5.
+Prefer 3.5 or later, see *etcd's members differ* in *FAILURES*. The examples run as root on Debian, with the members e1, e2 and e3 and the packages _etcd-server_ and _etcd-client_.
 
 Make a CA, a certificate for the members, and two passwords. Keep them in a private directory:
 
@@ -129,8 +129,8 @@ mounts without the network or etcd, and grants locks when they are there. The op
 
 ## Joining and leaving
 
-Mount with an empty state directory, or with the one from any earlier time. It holds only the ids and
-this host's copy of the audit log, which has a gap after a long absence.
+Mount with an empty state directory, or with the one from any earlier time. It holds the ids, this
+host's copy of the audit log, which has a gap after a long absence, and removed files that are still open.
 
 A new host cannot notice that etcd was restored, so it grants nothing until the elders have answered
 it. One dead elder delays it by 250 ms. If two have just died, or the only other host, it waits until
@@ -141,8 +141,8 @@ To leave, unmount. If the daemon is stopped while locks are held, they end after
 ## CI runners
 
 Start three lasting hosts first, so that they are the elders. Give each runner an empty state directory,
-no limits, and *-o ephemeral*. Its files in *run/* are then removed when it has gone. Otherwise they
-stay, and count towards *max_files*. Its leases and its files in *files/* stay in any case.
+no options for limits, and *-o ephemeral*. Its files in *run/* are then removed a few seconds after it has
+gone. Otherwise they stay, and count towards *max_files*. Its leases and its files in *files/* stay in any case.
 
 ## Images and clones
 
@@ -210,9 +210,10 @@ locks for all of it, and up to a tenth more:
 :  10 min
 :  long jobs, and repairs by hand
 
-Each host has its own value, and changing it takes a new mount. Two waits depend on other hosts' values.
+Each host has its own value, and changing it takes a new mount. Three waits depend on other hosts' values.
 If all elders crash at once, the next host takes over after half of theirs, and only then begins to time
-the other crashed hosts. After a restore of etcd, all hosts wait for the longest value.
+the other crashed hosts. After a restore of etcd, all hosts wait for the longest value. While a host is
+silent, the files in *run/* of hosts that have rebooted or gone stay until its session ends.
 
 # A LONG JOB AND AN OUTAGE
 
@@ -373,15 +374,33 @@ its reasons to the system log.
 etcdctl compact "$(etcdctl get lokt/ -w json | jq .header.revision)"
 etcdctl defrag --cluster
 etcdctl alarm disarm
+etcdctl put lokt/@disarmed yes && etcdctl del lokt/@disarmed
 ```
 
 *A write fails with EFBIG, although the file is below max_file_size.*
 	A write that etcd finds too large fails with *EFBIG*. Allow 1.5 MiB in *--max-request-bytes*,
 	which is its default, and in any proxy.
 
+*Hosts say that etcd's members differ, or report a restore that nobody has made.*
+	A fault of etcd has given one member other data. Hosts that see commits from another log give up
+	their locks, and grant none while such commits come. Until they notice, which can take about
+	*session_ttl*, a lock can have two holders. A backup of that member may be unreadable.
+
+	A member of etcd 3.4 gets there if it restarts just after *etcdctl alarm disarm*: it then applies
+	the writes that the others have rejected. Hosts send none to a full etcd, if they may read its status,
+	but other programs and version 0.1.0 do. That is why the recipe above ends with a write.
+
+	The following shows the member with another hash. Repeat it, since a compaction can disturb it.
+	Stop that member, empty its data directory, and add it again with *etcdctl member remove*
+	and *member add*. The hosts then join by themselves, and what only that member had is lost.
+
+```
+etcdctl endpoint hashkv --cluster \\
+    --rev "$(etcdctl get lokt/ -w json | jq .header.revision)"
+```
+
 *doctor says that a member belongs to another etcd.*
-	It came back as an etcd of its own. Stop it, empty its data directory, and add it again with
-	*etcdctl member remove* and *member add*. Hosts use only the members
+	It came back as an etcd of its own. Replace it in the same way. Hosts use only the members
 	with the cluster id of the majority, and create a cluster only on its word. If none has a
 	majority, a host stays with the etcd that it has used. A new host needs half of the given
 	members, and no other answer. Give each member as its own *etcd=*: a host that reaches only one
@@ -411,8 +430,7 @@ etcdctl alarm disarm
 - Files and lines get the median time of up to 15 hosts that are not idle. A change that has waited inside
   etcd has the time at which it was sent. Do not judge a lock by the time of its file.
 - A lease, a freeze or a timeout may end early by up to 100 ms for each host that commits just as it begins.
-- The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
-  keeps the present values.
+- The limits and *deadlock_timeout* belong to the cluster, see *HOSTS*.
 
 ## Holds
 
@@ -437,10 +455,10 @@ etcdctl alarm disarm
   Without a grant, *sendfile*(2), *splice*(2), mappings and *RWF_APPEND* may use old pages or an old size.
 - Shared mappings, *inotify*(7) and *flock* on a folder work within one host only.
 - A file in *run/* is removed when the host that created it has rebooted, its earlier session has ended,
-  and no process has it open. After a crash that takes up to *session_ttl*, and half as long again with
-  more than three hosts.
+  and no process has it open. After a crash that takes up to its *session_ttl*. With more than three hosts
+  it takes up to 5 s more.
 - A removed file counts towards the limits only while it is open. Hosts keep it in memory for about half
-  of *session_ttl*, or until the session of a silent host ends. Beyond the total of *max_space* (at least
+  of the longest *session_ttl*, or until the session of a silent host ends. Beyond the total of *max_space* (at least
   64M) or *max_files* (at least 16384), further ones count.
 - A PID in a file means nothing on another host. Use *flock* instead.
 

@@ -111,7 +111,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 
 *lokt status --hosts*
 	Lists the hosts of a cluster: their holds and waits, how many commits each is behind, when
-	it was last heard, and how far its clock is ahead. Then it lists the members of etcd.
+	it was last heard, and how far its clock is ahead. Only the elders hear the other hosts, which
+	show _by the elders_ while they are live. Then it lists the members of etcd.
 	*--json* prints the object *cluster* of *status.json*. Exits with 3 on a single host.
 
 *lokt exists* _NAME_ | _PATH_

@@ -622,7 +622,8 @@ _unknown_ on other hosts. *why* names the host of a holder. Until a host has loa
 	Each has *name*, *id*, *self*, *state* (_live_, _silent_, _differs_ or _gone_), *ttl_ms*, *rules*,
 	and what it last reported: its *seq*, how many commits it is *behind*, how long ago that was
 	(*silent_ms*), and how far its clock is ahead (*clock_ms*). An idle host that is no elder (*lokt-cluster*(7)) reports through
-	the oldest host, so its *silent_ms* counts from that report, unless it is _silent_.
+	the oldest host, so its *silent_ms* counts from that report, unless it is _silent_. For a host that is
+	_gone_ it counts from the end of its session.
 
 *members*
 	Each member of etcd with its *address*, whether it is *reachable*, is the *leader* and *has_leader*, its

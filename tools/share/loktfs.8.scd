@@ -145,8 +145,8 @@ Durations are as in *lokt*(5).
 *ephemeral*
 	For a host that never comes back, such as a CI runner. The files that it creates in _run/_ are removed
 	when it unmounts, or when the other hosts end its session after *session_ttl*. So a host that is cut
-	off for that long loses them with its locks. The removal may take half of *session_ttl* more. A file stays while another host has it open or locked,
-	and a folder stays if a file is left in it. Leases and _files/_ are not affected. The option needs
+	off for that long loses them with its locks. The removal may take 5 s more, and waits for hosts that are
+	silent. A file stays while another host has it open or locked, and a folder stays if a file is left in it. Leases and _files/_ are not affected. The option needs
 	*cluster=*, and has no effect while any host runs version 0.1.0.
 
 *ranges*
