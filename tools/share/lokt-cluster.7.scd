@@ -154,31 +154,52 @@ reboot.
 
 # SIZING
 
-*tests/bench --fleet* in Lokt's source measures real mounts and one member of etcd on one machine. These
-figures are from one run on 2 busy CPUs, with a *session_ttl* of 10s. The last column is computed from
-the two before it:
+*tests/bench --fleet* in Lokt's source measures real mounts and one member of etcd 3.4.23 on one machine.
+These figures are from 2 CPUs (Intel Xeon, 2.6 GHz), with a *session_ttl* of 10s. The last column is not
+measured. It continues the line through the two before it:
 
 [[ *hosts*
+:] *3*
+:] *30*
 :] *100*
 :] *300*
 :] *1,000*
-|  commits a second, when idle
+|  idle: commits a second
+:  0.9
+:  9
 :  30
 :  90
 :  300
-|  watch events a second for each host
-:  1.8
-:  1.8
-:  1.8
-|  CPUs of etcd, when idle
-:  0.045
-:  0.15
-:  0.5
+|  idle: calls a second
+:  3
+:  28
+:  90
+:  254
+:  826
+|  idle: kB a second from etcd
+:  0.8
+:  11
+:  39
+:  113
+:  374
+|  idle: CPUs of etcd
+:  0.01
+:  0.03
+:  0.08
+:  0.21
+:  0.64
+|  all wait: CPUs of etcd
+:  0.01
+:  0.05
+:  0.13
+:  0.34
+:  1.1
 
 An idle host writes to etcd three times in each *session_ttl*, and only the elders' writes go to all
 hosts. The elders read all the others' 16 times in the shortest *session_ttl* of any host. A host with a
 waiting process also reads one key, at most twice a second. So a longer *session_ttl* on all hosts makes
-an idle fleet cheaper.
+an idle fleet cheaper. The other calls remain: a host asks each member for its status every 3 s, and one
+for its size every 5 s.
 
 Every host receives every change, also each write to a file, and keeps all locks and files in memory. So
 more hosts do not raise the rate of grants: a hand-over of one lock takes one commit. A host loses its
