@@ -158,7 +158,7 @@ reboot.
 These figures are from 2 CPUs (Intel Xeon, 2.6 GHz), with a *session_ttl* of 10s. The last column is not
 measured. It continues the line through the two before it:
 
-[[ *hosts*
+[< *hosts*
 :] *3*
 :] *30*
 :] *100*
