@@ -451,7 +451,8 @@ etcdctl endpoint hashkv --cluster \\
 - Files and lines get the median time of up to 15 hosts that are not idle. A change that has waited inside
   etcd has the time at which it was sent. Do not judge a lock by the time of its file.
 - A lease, a freeze or a timeout may end early by up to 100 ms for each host that commits just as it begins.
-- The limits and *deadlock_timeout* belong to the cluster, see *HOSTS*.
+- The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
+  keeps the present values.
 
 ## Holds
 
