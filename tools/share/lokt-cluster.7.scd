@@ -21,7 +21,7 @@ runs three hosts on one machine, for a first try.
 # SETTING UP ETCD
 
 Use three or five members of etcd 3.4 to 3.6, with disks that sync fast. Lokt has been tried with 3.4 and 3.5.
-Prefer 3.5 or later, see *etcd's members differ* in *FAILURES*. The examples run as root on Debian, with the members e1, e2 and e3 and the packages _etcd-server_ and _etcd-client_.
+Prefer 3.5.16 or later, see *etcd's members differ* in *FAILURES*. The examples run as root on Debian, with the members e1, e2 and e3 and the packages _etcd-server_ and _etcd-client_.
 
 Make a CA, a certificate for the members, and two passwords. Keep them in a private directory:
 
