@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The linters: the layout of C, likely faults in C, likely faults in shell scripts, and names and types in Python.
+# The linters: the layout of C, likely faults in C, a dropped const, likely faults in shell scripts, and names and types in Python.
 #
-#	lint.sh TREE
+#	lint.sh TREE BUILD
 #
 # Compiler warnings are errors already (tools/test). Exit: 0 nothing was found · 1 something was, with a line for each ·
 # 77 a linter is missing.
@@ -19,7 +19,7 @@ for linter in clang-format cppcheck shellcheck pyflakes3 mypy; do
 		exit 77
 	}
 done
-cd "$1" || exit 1
+build=$(realpath "$2") && cd "$1" || exit 1
 
 # sources FOLDER…: the C files below them
 sources() {
@@ -36,6 +36,15 @@ scripts() {
 		.ci tests tools examples | grep -v "${skip[@]}"
 }
 
+# keeps_const: no file drops the const of a search's result, which glibc 2.43 makes an error.
+keeps_const() {
+	local flags
+	read -ra flags < <(pkg-config --cflags fuse3 libcjson ncursesw)
+	sources core fs tools tests | grep '\.c$' | xargs grep -lE '\b(bsearch|w?memchr|(str|wcs)(r?chr|pbrk|str))\(' |
+		xargs gcc -fsyntax-only -std=gnu11 -Wwrite-strings -Werror=discarded-qualifiers -include tests/harness/const_search.h \
+			-D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DLOKT_VERSION='""' -DPAGE_FOLDER='""' -I. -Itools -I"$build" "${flags[@]}"
+}
+
 # What cppcheck takes for a fault and is none: server_restart() never returns, accept4(2) may be given NULL, and TINTS is
 # no tint.
 wrong=(nullPointerRedundantCheck:fs/files/locks/hold_file.c memleak:fs/orphans/orphan.c nullPointer:fs/supervisor/control.c
@@ -43,6 +52,7 @@ wrong=(nullPointerRedundantCheck:fs/files/locks/hold_file.c memleak:fs/orphans/o
 
 rc=0
 sources core fs tools tests | xargs clang-format --dry-run --Werror || rc=1
+keeps_const || rc=1
 cppcheck --quiet --enable=warning,portability --std=c11 -j 2 -D_GNU_SOURCE -I. -Icore -Itools --library=gnu \
 	--include="$(pkg-config --variable=includedir libcjson)/cjson/cJSON.h" "${wrong[@]/#/--suppress=}" \
 	--error-exitcode=1 core fs tools || rc=1

@@ -159,7 +159,7 @@ const struct node *node_at(const struct engine *engine, const char *name)
 	if (!path_name(name, path))
 		return NULL;
 	for (char *slash = strchr(path, '/'); slash;) {
-		const char *part = slash + 1;
+		char *part = slash + 1;
 		const struct entry *entry;
 
 		if ((slash = strchr(part, '/')))
