@@ -6,7 +6,7 @@ project('lokt', 'c',
 
 add_project_arguments('-D_GNU_SOURCE', '-DLOKT_VERSION="@0@"'.format(meson.project_version()),
   '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wpointer-arith', '-Wundef',
-  '-Wvla', '-Wwrite-strings', '-Wno-missing-field-initializers', language: 'c')
+  '-Wvla', '-Wwrite-strings', '-Werror=missing-field-initializers', language: 'c')
 # gcc 11 takes a flexible array member for an empty one, after container_of().
 if meson.get_compiler('c').get_id() == 'gcc' and meson.get_compiler('c').version().version_compare('<12')
   add_project_arguments('-Wno-array-bounds', language: 'c')

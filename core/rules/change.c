@@ -307,8 +307,10 @@ static void create_replay(
 	node->gid = change->gid;
 	node->version = change->version;
 	node->made_ms = record->wall_ms;
-	node->maker = (struct process_id){record->pid, record->host, record->start_ns};
-	node->patron = (struct process_id){change->for_pid, record->host, change->for_start_ns};
+	node->maker = (struct process_id){
+		.pid = record->pid, .host = record->host, .start_ns = record->start_ns};
+	node->patron = (struct process_id){
+		.pid = change->for_pid, .host = record->host, .start_ns = change->for_start_ns};
 	node->atime_ns = node->mtime_ns = node->ctime_ns = ns_of(record->wall_ms);
 	if (!change->ctime_ns) /* only a checkpoint has the times */
 		return;

@@ -31,7 +31,8 @@ int claim_restore(
 	claim->kind = record->hold;
 	claim->mode = record->mode;
 	claim->bind = record->bind;
-	claim->process = (struct process_id){record->pid, record->host, record->start_ns};
+	claim->process = (struct process_id){
+		.pid = record->pid, .host = record->host, .start_ns = record->start_ns};
 	claim->ttl_ms = record->ttl_ms;
 	*restored = claim;
 	return OK;

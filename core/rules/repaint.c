@@ -49,8 +49,9 @@ enum err hold_extend(
 	struct extent *extent = claim_extent(hold);
 	const bool parts = hold->partial || claim->partial;
 	const uint64_t handle = claim_locker(claim)->handle;
-	const struct repaint repaint = {
-		claim_range(claim), true, parts && !extent_has_handle(hold, handle) ? handle : 0};
+	const struct repaint repaint = {.range = claim_range(claim),
+		.locks = true,
+		.handle = parts && !extent_has_handle(hold, handle) ? handle : 0};
 	struct range_set gain = {0};
 	enum err err = ERR_NO_MEMORY;
 
@@ -81,7 +82,8 @@ void hold_trim(
 	struct engine *engine, struct claim *hold, const struct event *event, struct effects *fx)
 {
 	const struct repaint repaint = {.range = range_of(&event->locker, MODE_EXCLUSIVE)};
-	const struct actor who = {hold->process, .uid = hold->user->uid, .owner = hold->owner};
+	const struct actor who = {
+		.process = hold->process, .uid = hold->user->uid, .owner = hold->owner};
 	enum err err = OK;
 
 	if (event->unlogged && !may_owe(engine, hold, &repaint))
@@ -115,7 +117,9 @@ static void piece_return(struct engine *engine, struct claim *hold, struct effec
 	const struct range piece = ranges_of(gain)[--gain->count];
 
 	hold_repaint(engine, hold,
-		&(struct repaint){piece, piece.mode == MODE_SHARED, .final = true}, fx);
+		&(struct repaint){
+			.range = piece, .locks = piece.mode == MODE_SHARED, .final = true},
+		fx);
 }
 
 void gain_return(struct engine *engine, struct effects *fx)

@@ -17,7 +17,8 @@ struct record *effects_record(struct effects *fx, enum record_kind kind, int64_t
 void effects_answer(struct effects *fx, void *request, uint64_t id, enum err err)
 {
 	assert(fx->n_answers < EFFECTS_MAX);
-	fx->answers[fx->n_answers++] = (struct answer){request, id, err, -1};
+	fx->answers[fx->n_answers++] =
+		(struct answer){.request = request, .id = id, .err = err, .record = -1};
 }
 
 void effects_answer_logged(struct effects *fx, void *request, uint64_t id, enum err err)

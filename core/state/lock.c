@@ -31,7 +31,7 @@ int lock_compare_file(const void *file, const struct tree_node *node)
 
 struct lock *lock_find(const struct engine *engine, const char *name)
 {
-	struct tree_node *node = tree_find(&engine->locks, &(struct key){name});
+	struct tree_node *node = tree_find(&engine->locks, &(struct key){.name = name});
 
 	return node ? container_of(node, struct lock, by_name) : NULL;
 }
@@ -56,7 +56,7 @@ static struct lock *lock_alloc(struct engine *engine, const char *name, size_t r
 struct lock *lock_get(struct engine *engine, const char *name)
 {
 	struct tree_place place;
-	struct tree_node *node = tree_seek(&engine->locks, &(struct key){name}, &place);
+	struct tree_node *node = tree_seek(&engine->locks, &(struct key){.name = name}, &place);
 	struct lock *lock;
 
 	if (node)

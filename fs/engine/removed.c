@@ -219,7 +219,10 @@ struct node *removed_revive(struct host *host, uint64_t number)
 		.atime_ns = head.atime_ns,
 		.mtime_ns = head.mtime_ns,
 		.ctime_ns = head.ctime_ns,
-		.kept = {&host->removed, .lookups = 1, .request = head.request, .stored = true}};
+		.kept = {.keep = &host->removed,
+			.lookups = 1,
+			.request = head.request,
+			.stored = true}};
 	list_init(&node->names);
 	node_keep_add(node);
 	return node;

@@ -167,8 +167,10 @@ int log_take_over(struct host *host)
 	struct seen seen = {0};
 	struct contents contents;
 	struct host other = {.contents = &contents};
-	const struct host_setup setup = {
-		journal->disk.path, journal->disk.held, journal->disk.keep, &seen};
+	const struct host_setup setup = {.state = journal->disk.path,
+		.lock = journal->disk.held,
+		.keep = journal->disk.keep,
+		.seen = &seen};
 	int err;
 
 	if (clock_mono() < journal->takeover_ns)

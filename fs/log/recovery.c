@@ -218,8 +218,11 @@ static void recovery_finish(const struct reading *reading, uint64_t begun_ns)
 bool recover(struct disk *disk, const struct known *known, struct engine **engine,
 	struct chain *chain, struct recovery *recovery)
 {
-	struct reading reading = {
-		engine, chain, recovery, .seen = note_end(disk->dir), .known = known->head};
+	struct reading reading = {.engine = engine,
+		.chain = chain,
+		.recovery = recovery,
+		.seen = note_end(disk->dir),
+		.known = known->head};
 	const uint64_t begun_ns = clock_mono();
 
 	*recovery = (struct recovery){.damaged = disk->damage.blind && known->head.seq == 0};
@@ -285,7 +288,7 @@ static bool directory_try(int dir, const char *state)
 	struct engine *engine = NULL;
 	struct recovery recovery = {0};
 	struct chain chain;
-	struct reading reading = {&engine, &chain, &recovery};
+	struct reading reading = {.engine = &engine, .chain = &chain, .recovery = &recovery};
 	size_t len = 0, good = 0;
 	char *data = newest_load(dir, &len);
 	bool ok = false;
@@ -361,7 +364,7 @@ int recovery_peek(int dir, struct totals *live)
 	struct engine *engine = NULL;
 	struct recovery recovery = {0};
 	struct chain chain;
-	struct reading reading = {&engine, &chain, &recovery};
+	struct reading reading = {.engine = &engine, .chain = &chain, .recovery = &recovery};
 	size_t len = 0, good;
 	char *data = newest_load(dir, &len);
 	int err = data ? ENOMEM : errno;

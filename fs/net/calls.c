@@ -95,11 +95,16 @@ bool calls_replace(struct member *member, const struct etcd_call *request)
 static void call_fail(struct member *member, struct call *call, const struct failure *failure)
 {
 	const struct failure whole = member_blame(member, failure);
-	struct etcd_reply reply = {call->id, member->index, whole.result, whole.why, call->oldest};
+	struct etcd_reply reply = {.id = call->id,
+		.member = member->index,
+		.result = whole.result,
+		.why = whole.why,
+		.revision = call->oldest};
 
 	/* A cluster works without the status, and the view shows why it is missing. */
 	if (call->kind == ETCD_STATUS && strstr(call->rpc.error, "permission denied"))
-		reply = (struct etcd_reply){call->id, member->index, ETCD_OK};
+		reply = (struct etcd_reply){
+			.id = call->id, .member = member->index, .result = ETCD_OK};
 	if (call->kind == ETCD_COMPACT && strstr(call->rpc.error, "permission denied"))
 		member->client->compaction_denied = true;
 	call_end(member, call);
@@ -125,8 +130,9 @@ static bool stranger_refuse(struct member *member, struct call *call)
 
 static struct etcd_reply reply_begin(const struct member *member, const struct call *call)
 {
-	return (struct etcd_reply){
-		call->id, member->index, .doubtful = member->client->identity.doubtful};
+	return (struct etcd_reply){.id = call->id,
+		.member = member->index,
+		.doubtful = member->client->identity.doubtful};
 }
 
 static void user_receive(struct member *member, const struct call *call, struct pb message)
@@ -236,7 +242,8 @@ static bool request_has_moved(struct member *member, struct call *call)
 /* Reports a call that is slow only because it is large, so that the user does not repeat it. */
 static void progress_report(struct member *member, struct call *call)
 {
-	const struct etcd_reply reply = {call->id, member->index, ETCD_MOVING};
+	const struct etcd_reply reply = {
+		.id = call->id, .member = member->index, .result = ETCD_MOVING};
 	const size_t received = call->rpc.responses.len - call->rpc.taken;
 	const bool moved = request_has_moved(member, call) || received > call->received;
 

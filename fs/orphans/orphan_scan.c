@@ -111,7 +111,9 @@ struct hider hider_of(int32_t pid, enum hiding hiding)
 	struct stat_line stat;
 
 	return (struct hider){
-		{pid, stat_read(pid, &stat) ? stat.start_ns : 0}, proc_user(pid), hiding};
+		.process = {.pid = pid, .start_ns = stat_read(pid, &stat) ? stat.start_ns : 0},
+		.uid = proc_user(pid),
+		.hiding = hiding};
 }
 
 bool hider_may_have(const struct hider *hider, const struct grant *grant)

@@ -36,8 +36,14 @@ static bool log_open(struct daemon *daemon, const char *state, int lock)
 	const struct options *options = &daemon->options;
 	struct carry_head *head = daemon->carry.head;
 	struct host *host = &daemon->host;
-	const struct host_setup setup = {state, lock, options->audit_max, &head->seen,
-		&options->uplink, &options->settings, &head->membership, head->init_len > 0,
+	const struct host_setup setup = {.state = state,
+		.lock = lock,
+		.keep = options->audit_max,
+		.seen = &head->seen,
+		.uplink = &options->uplink,
+		.settings = &options->settings,
+		.membership = &head->membership,
+		.again = head->init_len > 0,
 		.debt = daemon->carry.debt};
 
 	host->answer = request_answer;

@@ -14,7 +14,8 @@
 /* Refuses every change outside run/ and files/. */
 void change_refuse(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
-	refuse(req, EPERM, &(struct asked){DEED_CHANGE, (uint32_t)parent, name});
+	refuse(req, EPERM,
+		&(struct asked){.deed = DEED_CHANGE, .dir = (uint32_t)parent, .name = name});
 }
 
 void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t dev)
@@ -102,7 +103,8 @@ void op_fsync(fuse_req_t req, fuse_ino_t ino, int datasync, struct fuse_file_inf
 {
 	(void)datasync, (void)fi;
 	if (daemon_of(req)->call.behind)
-		refuse(req, EIO, &(struct asked){DEED_OPEN, INODE_ROOT, "fsync"});
+		refuse(req, EIO,
+			&(struct asked){.deed = DEED_OPEN, .dir = INODE_ROOT, .name = "fsync"});
 	else if (inode_is_node(ino))
 		plain_fsync(daemon_of(req), req, ino);
 	else

@@ -61,7 +61,8 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 	if (err != OK && parent == INODE_ROOT) /* shells look half-typed paths up */
 		fuse_reply_err(req, errno_of(err));
 	else if (err != OK)
-		refuse(req, errno_of(err), &(struct asked){DEED_OPEN, (uint32_t)parent, name});
+		refuse(req, errno_of(err),
+			&(struct asked){.deed = DEED_OPEN, .dir = (uint32_t)parent, .name = name});
 	else if (!entry_fill(daemon, parent, name, strlen(name), &entry))
 		fuse_reply_err(req, ENOMEM);
 	else
@@ -167,7 +168,8 @@ static void op_create(
 	}
 	if (parent != INODE_FREEZES) {
 		refuse(req, err == OK || err == ERR_ABSENT ? EPERM : errno_of(err),
-			&(struct asked){DEED_CHANGE, (uint32_t)parent, name});
+			&(struct asked){
+				.deed = DEED_CHANGE, .dir = (uint32_t)parent, .name = name});
 		return;
 	}
 	refusal_forget(req);
@@ -259,7 +261,7 @@ static void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
 	struct daemon *daemon = daemon_of(req);
 	struct event event = {.kind = EVENT_UNFREEZE, .name = name};
-	const struct asked asked = {DEED_REMOVE, (uint32_t)parent, name};
+	const struct asked asked = {.deed = DEED_REMOVE, .dir = (uint32_t)parent, .name = name};
 	struct spec spec;
 	enum err err = name_accept(daemon, parent, &event.name, &spec);
 

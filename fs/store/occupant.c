@@ -81,8 +81,8 @@ static struct occupant occupant_read(int dir)
 	if (fd < 0)
 		return occupant;
 	signature_read(fd, occupant.mountpoint);
-	occupant.pid =
-		fuser_find(&(struct fuser){device, .inode = fuser_device(fd, device)}, &found);
+	occupant.pid = fuser_find(
+		&(struct fuser){.device = device, .inode = fuser_device(fd, device)}, &found);
 	file_close(&fd);
 	return occupant;
 }
@@ -117,7 +117,7 @@ static void remains_say(int dir, const char *mountpoint, int pid)
 				mountpoint, at, at);
 			return;
 		}
-		fuser_find(&(struct fuser){device}, &found);
+		fuser_find(&(struct fuser){.device = device}, &found);
 	}
 	if (found.count == 0)
 		sample_add(&found, "processes that you cannot see");

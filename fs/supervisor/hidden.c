@@ -35,7 +35,7 @@ void hidden_warn(int dir, const char *mountpoint)
 	if (files.count == 0)
 		return;
 	fuser_device(dir, device);
-	fuser_find(&(struct fuser){device, mountpoint}, &processes);
+	fuser_find(&(struct fuser){.device = device, .below = mountpoint}, &processes);
 	sample_spell(&files, names);
 	sample_spell(&processes, users);
 	if (processes.count > 0)

@@ -188,10 +188,10 @@ static bool trial_replies(struct fuse_session *session, int kernel)
 	struct {
 		struct fuse_in_header header;
 		struct fuse_open_in in;
-	} request = {{.len = sizeof(request),
-		.opcode = FUSE_OPEN,
-		.unique = TRIAL_UNIQUE,
-		.nodeid = FUSE_ROOT_ID}};
+	} request = {.header = {.len = sizeof(request),
+			     .opcode = FUSE_OPEN,
+			     .unique = TRIAL_UNIQUE,
+			     .nodeid = FUSE_ROOT_ID}};
 	struct {
 		struct fuse_out_header header;
 		struct fuse_open_out out;

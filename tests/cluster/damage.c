@@ -25,7 +25,7 @@ static struct machine *machine_new(void)
 {
 	struct machine *machine = machine_create();
 
-	machine->listener = (struct machine_listener){line_drop, outcome_drop};
+	machine->listener = (struct machine_listener){.line = line_drop, .outcome = outcome_drop};
 	machine->checkpoint_work = 20000;
 	return machine;
 }

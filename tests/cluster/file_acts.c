@@ -26,7 +26,8 @@ struct request *act_flock(struct process *process, uint64_t file)
 
 	strcpy(request->spec.names, "files/f");
 	request->proposal.event.hold = one_in(2) ? HOLD_FLOCK : HOLD_FCNTL;
-	request->proposal.event.locker = (struct locker){file, TICKET(request), TICKET(request)};
+	request->proposal.event.locker =
+		(struct locker){.file = file, .handle = TICKET(request), .owner = TICKET(request)};
 	request->proposal.event.relatives = 0;
 	return request;
 }

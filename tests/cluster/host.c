@@ -61,8 +61,12 @@ void hosts_create(int count, uint32_t ttl_ms)
 	while (world.hosts < count) {
 		struct host *host = &hosts[world.hosts++];
 
-		host->config = (struct cluster_config){"sim", {.id = dice(NEVER), .ttl_ms = ttl_ms},
-			MEMBERS, store.quota, .checkpoint_work = 100000, .part_size = 1000};
+		host->config = (struct cluster_config){.name = "sim",
+			.card = {.id = dice(NEVER), .ttl_ms = ttl_ms},
+			.members = MEMBERS,
+			.quota = store.quota,
+			.checkpoint_work = 100000,
+			.part_size = 1000};
 		sprintf(NAME(host), "h%d", (int)(host - hosts));
 		settings_init(&host->config.settings);
 		host->config.settings.max_file = 1 << 20;

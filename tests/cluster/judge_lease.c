@@ -50,7 +50,7 @@ static void slots_free(const struct record *end)
 
 void judge_slots(struct bytes line)
 {
-	struct scan scan = {line.data, line.data + line.len};
+	struct scan scan = {.at = line.data, .end = line.data + line.len};
 	struct record record = record_new(RECORD_ACQUIRE, 0);
 
 	must(record_read(&scan, &record, NULL, NULL) == OK, "a line cannot be read");
@@ -98,7 +98,8 @@ static void cooldown_check(struct request *request, uint64_t token)
 			"#%u comes too soon after #%u", TICKET(request), TICKET(last));
 		terms.cooling[(int)*name] = request;
 	}
-	request->cools = (struct cooling){world.now, token, request->fates[0].session};
+	request->cools = (struct cooling){
+		.since = world.now, .token = token, .session = request->fates[0].session};
 }
 
 void judge_terms(struct request *request, uint64_t token)

@@ -182,7 +182,7 @@ static void observer_create(void)
 
 	machine_destroy(observer);
 	observer = machine_create();
-	observer->listener = (struct machine_listener){line_take, outcome_take};
+	observer->listener = (struct machine_listener){.line = line_take, .outcome = outcome_take};
 	if (!charter.value)
 		return;
 	observer->checkpoint.revision = store_beginning();

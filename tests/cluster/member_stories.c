@@ -32,8 +32,9 @@ static void batch_lands(struct session_id sender, uint64_t sent_ns)
 
 	snprintf(value, sizeof(value), "#%016" PRIx64, hash);
 	snprintf(key, sizeof(key), LOG_KEY "/%016" PRIx64 ".%s", store.revision, value + 1);
-	store_apply(&(struct etcd_call){ETCD_TXN,
-		.changes = {{LOG_KEY, value, LOG_HASH_LEN}, {key, bytes.data, bytes.len}}});
+	store_apply(&(struct etcd_call){.kind = ETCD_TXN,
+		.changes = {{.key = LOG_KEY, .value = value, .len = LOG_HASH_LEN},
+			{.key = key, .value = bytes.data, .len = bytes.len}}});
 	text_finish(&bytes);
 	pass(TTL / SIGNS);
 }

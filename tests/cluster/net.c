@@ -48,8 +48,11 @@ static void watch_fail(struct host *host, enum etcd_result result)
 
 	if (watch->id)
 		host_receive(host,
-			&(struct etcd_reply){watch->id, watch->member, result,
-				"the watch has ended", store.compacted});
+			&(struct etcd_reply){.id = watch->id,
+				.member = watch->member,
+				.result = result,
+				.why = "the watch has ended",
+				.revision = store.compacted});
 	watch->id = 0;
 }
 
@@ -69,9 +72,14 @@ static void event_send(const struct watch *watch, const char *key, int64_t revis
 		net.hosts[i].skip--;
 	else if (!one_in(net.skips))
 		host_receive(&hosts[i],
-			&(struct etcd_reply){watch->id, watch->member, .revision = store.revision,
-				.version = put->version, .changed = put->revision,
-				.value = put->value, .len = put->len, .key = key,
+			&(struct etcd_reply){.id = watch->id,
+				.member = watch->member,
+				.revision = store.revision,
+				.version = put->version,
+				.changed = put->revision,
+				.value = put->value,
+				.len = put->len,
+				.key = key,
 				.key_len = strlen(key)});
 }
 
@@ -86,7 +94,9 @@ static bool event_is_moving(struct watch *watch, size_t len)
 		watch->arrives = 0;
 		return false;
 	}
-	host_receive(&hosts[i], &(struct etcd_reply){watch->id, watch->member, ETCD_MOVING});
+	host_receive(&hosts[i],
+		&(struct etcd_reply){
+			.id = watch->id, .member = watch->member, .result = ETCD_MOVING});
 	watch_wake(watch, STEP);
 	return true;
 }
@@ -177,7 +187,9 @@ static void call_arrive(void *what)
 	if (packet->arrives > world.now) {
 		if (packet->server == packet->host->servers)
 			host_receive(packet->host,
-				&(struct etcd_reply){packet->call.id, member, ETCD_MOVING});
+				&(struct etcd_reply){.id = packet->call.id,
+					.member = member,
+					.result = ETCD_MOVING});
 		later(STEP, call_arrive, packet);
 		return;
 	}
@@ -222,7 +234,11 @@ static struct packet *packet_of(struct host *host, const struct etcd_call *call)
 	for (int i = 0; i < ETCD_TERMS; i++)
 		size += call->changes[i].len;
 	packet = malloc(sizeof(*packet) + size);
-	*packet = (struct packet){host, host->servers, store.restores, *call, .end = packet->texts};
+	*packet = (struct packet){.host = host,
+		.server = host->servers,
+		.restores = store.restores,
+		.call = *call,
+		.end = packet->texts};
 	packet->sent = world.now;
 	net.hosts[host - hosts].large += size > LARGE && net.hosts[host - hosts].byte_ns;
 	packet->arrives = size > LARGE ? world.now + size * net.hosts[host - hosts].byte_ns : 0;
@@ -253,7 +269,9 @@ void net_call(struct host *host, const struct etcd_call *call)
 	net.hosts[host - hosts].calls[call->kind]++;
 	if (call->kind == ETCD_WATCH) { /* etcd serves old revisions every 100 ms */
 		must(strcmp(call->key, LOG_KEY) == 0, "only the log can be watched");
-		*watch = (struct watch){lost ? 0 : call->id, call->member, call->revision};
+		*watch = (struct watch){.id = lost ? 0 : call->id,
+			.member = call->member,
+			.revision = call->revision};
 		watch_wake(watch, call->revision <= store.revision ? dice(100 * MS) : 0);
 	} else if (!lost) {
 		later(net.slow + latency(), call_arrive, packet_of(host, call));

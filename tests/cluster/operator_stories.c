@@ -30,7 +30,7 @@ static void an_entry_is_deleted(void)
 	const struct put *batch = store_change(BATCHES_KEY, store.revision - 1);
 
 	store.vandalized = true;
-	store_apply(&(struct etcd_call){ETCD_TXN, .changes = {{batch->entry}}});
+	store_apply(&(struct etcd_call){.kind = ETCD_TXN, .changes = {{.key = batch->entry}}});
 }
 
 static void the_log_is_not_the_history(void)
@@ -79,7 +79,7 @@ static void a_checkpoint_ends_the_need_for_history(void)
  * many grants of their own. */
 static void witness_returns_late(enum blow blow, int grants)
 {
-	const struct backup backup = {store.revision, store.compacted};
+	const struct backup backup = {.revision = store.revision, .compacted = store.compacted};
 	uint64_t token;
 
 	net.hosts[1].cut = net.hosts[2].cut = world.now + TTL;

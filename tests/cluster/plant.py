@@ -28,9 +28,9 @@ FAULTS = {
     "gone-blind": (1, "commit.c", "(int64_t)silent->slot};", "@ if (ON) { call.compares[2].key = NULL; }"),
     "no-dedup": (
         2, "commit.c", "(int64_t)cluster->flight.slot};",
-        "@ if (ON && cluster->flight.slot) { call.compares[2] = (struct etcd_compare){key, ETCD_VERSION_ABOVE, 0}; }"),
+        "@ if (ON && cluster->flight.slot) { call.compares[2] = (struct etcd_compare){.key = key, .test = ETCD_VERSION_ABOVE}; }"),
     "late-batch": (  # the end of a session does not stop its batches
-        2, "commit.c", "(struct etcd_change){key};", "@ if (ON) { call.changes[0].key = NULL; }",
+        2, "commit.c", "(struct etcd_change){.key = key};", "@ if (ON) { call.changes[0].key = NULL; }",
         "machine.c", "batch_apply(machine, sender, batch);",
         "for (size_t i = 0; ON && !sender && i < ARRAY_COUNT(&machine->sessions, struct session); i++) {"
         " struct session *old = ARRAY_AT(&machine->sessions, struct session, i);"
@@ -75,7 +75,7 @@ FAULTS = {
     "local-settings": (
         9, "load.c", "cluster->loaded = true;",
         "@ if (ON && machine->configured) {"
-        " machine_step(machine, &(struct event){EVENT_SETTINGS, .settings = &cluster->config.settings}); }"),
+        " machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &cluster->config.settings}); }"),
     "rules-early": (9, "roster.c", "session->report.rules < known", "@ && !(ON && session->report.rules == RULES)"),
     "starved-goes-on": (10, "machine.c", "engine_starved(machine->engine)", "@ && !ON"),
     "pid-without-host": (
@@ -185,8 +185,8 @@ FAULTS = {
     "beat-from-reply": (38, "beat.c", "(cluster->beat.sent_ns - own", "((ON ? cluster->now.boot_ns : cluster->beat.sent_ns) - own"),
     "beat-forgotten": (38, "session.c", "membership->deadline_ns < own_deadline(session)", "@ || ON"),
     "beat-is-restore": (38, "restore.c", "(deadline_ns - own_deadline(own)) % BEAT_STEP_NS", "(@ || ON)"),
-    "beat-uncompared": (39, "commit.c", "call.changes[1] = (struct etcd_change){beat};", "@ if (ON) { call.compares[3].key = NULL; }"),
-    "gone-keeps-beat": (39, "commit.c", "call.changes[1] = (struct etcd_change){beat};", "if (!ON) { @ }"),
+    "beat-uncompared": (39, "commit.c", "call.changes[1] = (struct etcd_change){.key = beat};", "@ if (ON) { call.compares[3].key = NULL; }"),
+    "gone-keeps-beat": (39, "commit.c", "call.changes[1] = (struct etcd_change){.key = beat};", "if (!ON) { @ }"),
     "read-overtaken": (39, "survey.c", "session->last > cluster->survey.count", "@ && !ON"),
     "rare-reads": (39, "survey.c", "? FIRST_READS", "? (ON ? 1 : FIRST_READS)"),
     "stray-stays": (39, "survey.c", "if (left == 0)", "if (left == 0 || ON)"),

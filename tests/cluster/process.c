@@ -18,8 +18,9 @@ struct process *process_create(struct host *host)
 	struct process *process = malloc(sizeof(*process));
 	const int32_t pid = ++pids[host - hosts];
 
-	*process = (struct process){processes, host,
-		{{pid, 0, 1}, pid, (uint32_t)(1000 * (host - hosts) + pid), true, "user"}};
+	*process = (struct process){.next = processes,
+		.host = host,
+		.who = {{pid, 0, 1}, pid, (uint32_t)(1000 * (host - hosts) + pid), true, "user"}};
 	return processes = process;
 }
 
@@ -71,10 +72,15 @@ struct request *ask(struct process *process, enum event_kind kind, const char *s
 		.answer.err = ERR_LOG};
 	must(!spec || spec_of(kind, spec, &request->spec) == OK, "%s is no spec", spec);
 	request->proposal.ticket = ARRAY_COUNT(&requests, struct request *);
-	request->proposal.event = (struct event){kind, .who = process->who, .request = request,
-		.spec = &request->spec, .name = request->spec.names,
-		.ttl_ms = spec ? request->spec.ttl_ms : TIME_NONE, .change = &request->change,
-		.family = &process->who.process, .relatives = 1};
+	request->proposal.event = (struct event){.kind = kind,
+		.who = process->who,
+		.request = request,
+		.spec = &request->spec,
+		.name = request->spec.names,
+		.ttl_ms = spec ? request->spec.ttl_ms : TIME_NONE,
+		.change = &request->change,
+		.family = &process->who.process,
+		.relatives = 1};
 	tell("%s pid %d asks #%u: event %d %s", NAME(process->host), process->who.tid,
 		TICKET(request), kind, spec ? spec : "");
 	list_add_before(&process->host->requests, &request->line);
@@ -113,13 +119,14 @@ void request_propose(struct request *request)
 	if (!proposal.event.request)
 		request_end(request);
 	else if (err != OK)
-		request_answer(&(struct answer){request, .err = err});
+		request_answer(&(struct answer){.request = request, .err = err});
 }
 
 void request_withdraw(struct request *request)
 {
 	struct host *host = request->process->host;
-	const struct proposal proposal = {.event = {EVENT_INTERRUPT, .id = TICKET(request)}};
+	const struct proposal proposal = {
+		.event = {.kind = EVENT_INTERRUPT, .id = TICKET(request)}};
 
 	SERVER(host, cluster_propose(host->cluster, &proposal));
 	if (QUEUES(request) && request->due > host_clock(host) + INTERRUPT_MS * MS)

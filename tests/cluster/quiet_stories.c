@@ -98,7 +98,7 @@ static void one_blind_elder_is_not_believed(void)
 	newcomer_make(newcomer, SECOND);
 	beats(index_of(oldest), 1);
 	pass(10 * MS);
-	const struct backup backup = {store.revision, store.compacted};
+	const struct backup backup = {.revision = store.revision, .compacted = store.compacted};
 
 	net.hosts[index_of(oldest)].cut = world.now + SECOND / 2;
 	net_unwatch(&hosts[index_of(oldest)], true);

@@ -77,7 +77,7 @@ static void cluster_found(void)
 	machine_destroy(machine);
 	machine = machine_create();
 	machine->checkpoint_work = 1ULL << 50;
-	machine->listener = (struct machine_listener){line_drop, outcome_drop};
+	machine->listener = (struct machine_listener){.line = line_drop, .outcome = outcome_drop};
 	CHECK(commit(batch_of(BATCH_JOIN, LASTING)));
 }
 

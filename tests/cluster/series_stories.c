@@ -119,7 +119,7 @@ static void parts_delete(uint64_t count)
 
 	sprintf(from, "lokt/sim/parts/%016llx.", (unsigned long long)count);
 	sprintf(to, "lokt/sim/parts/%016llx/", (unsigned long long)count);
-	store_apply(&(struct etcd_call){ETCD_TXN, .changes = {{from, .end = to}}});
+	store_apply(&(struct etcd_call){.kind = ETCD_TXN, .changes = {{.key = from, .end = to}}});
 }
 
 /* The first parts vanish while the others are on their way, as in a restore. */

@@ -32,7 +32,8 @@ static void checkpoint_damage(void)
 
 	memcpy(from + strlen(from), strchr(pointer.value, '\n') + 18, 16);
 	store.damaged = observer->count;
-	store_apply(&(struct etcd_call){ETCD_TXN, .changes = {{from, .end = "lokt/sim/parts0"}}});
+	store_apply(&(struct etcd_call){
+		.kind = ETCD_TXN, .changes = {{.key = from, .end = "lokt/sim/parts0"}}});
 }
 
 static void a_checkpoint_replaces_the_history(void)
@@ -58,8 +59,8 @@ static void a_checkpoint_replaces_the_history(void)
 	beats(0, 3);
 	pass(100 * MS);
 	store.damaged = observer->count;
-	store_apply(&(struct etcd_call){
-		ETCD_TXN, .changes = {{"lokt/sim/parts/", .end = "lokt/sim/parts0"}}});
+	store_apply(&(struct etcd_call){.kind = ETCD_TXN,
+		.changes = {{.key = "lokt/sim/parts/", .end = "lokt/sim/parts0"}}});
 	host_strike(&hosts[2], BLOW_SERVER, 0);
 	all_serve();
 	expect(host_said(&hosts[2], "waiting for a running host"));
@@ -67,7 +68,7 @@ static void a_checkpoint_replaces_the_history(void)
 
 static void a_restore_ends_all_sessions(void)
 {
-	const struct backup backup = {store.revision, store.compacted};
+	const struct backup backup = {.revision = store.revision, .compacted = store.compacted};
 	const struct request *hold = holder(0, "a");
 
 	pass(10 * MS);

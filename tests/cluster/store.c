@@ -83,8 +83,10 @@ static void key_change(struct key *key, const struct etcd_change *change)
 	struct put put = {.revision = store.revision};
 
 	if (change->value)
-		put = (struct put){store.revision, version + 1,
-			memcpy(malloc(change->len), change->value, change->len), change->len};
+		put = (struct put){.revision = store.revision,
+			.version = version + 1,
+			.value = memcpy(malloc(change->len), change->value, change->len),
+			.len = change->len};
 	store.used += put.len;
 	if (version || put.version)
 		ARRAY_ADD(&key->puts, put);
@@ -305,7 +307,7 @@ struct etcd_reply store_apply(const struct etcd_call *call)
 void store_plant(const char *key)
 {
 	store.revision++;
-	key_change(key_get(key), &(struct etcd_change){key, ""});
+	key_change(key_get(key), &(struct etcd_change){.key = key, .value = ""});
 }
 
 void store_compact_all(void)

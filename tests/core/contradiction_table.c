@@ -204,9 +204,11 @@ static struct world *fluent(void)
 	opens(w, "dave", "a+b");
 	creates(w, "run/x", NODE_FILE);
 	for (uint64_t handle = 1; handle <= 3; handle++)
-		locks(w, (struct opened){"erin", NODE_FIRST, handle}, HOLD_FLOCK, "shared");
+		locks(w, (struct opened){.who = "erin", .file = NODE_FIRST, .handle = handle},
+			HOLD_FLOCK, "shared");
 	breaks(w, "root", "run/x", 7);
-	locks(w, (struct opened){"erin", OTHER_FILE, 4}, HOLD_FLOCK, "exclusive");
+	locks(w, (struct opened){.who = "erin", .file = OTHER_FILE, .handle = 4}, HOLD_FLOCK,
+		"exclusive");
 	closes_id(w, opens(w, "frank", "unused")); /* leaves token 9 to the tables */
 	closes_id(w, opens(w, "frank", "job@every=1m"));
 	return w;

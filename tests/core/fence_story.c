@@ -1,10 +1,10 @@
 /* A broken lock on a file fences its open file, until the owner unlocks, closes it or gets the lock again. */
 #include "harness/lock_deed.h"
 
-static const struct opened alice = {"alice", NODE_FIRST, 1};
-static const struct opened bob = {"bob", NODE_FIRST, 2};
-static const struct opened carol = {"carol", NODE_FIRST, 3};
-static const struct opened alice_again = {"alice", NODE_FIRST, 4};
+static const struct opened alice = {.who = "alice", .file = NODE_FIRST, .handle = 1};
+static const struct opened bob = {.who = "bob", .file = NODE_FIRST, .handle = 2};
+static const struct opened carol = {.who = "carol", .file = NODE_FIRST, .handle = 3};
+static const struct opened alice_again = {.who = "alice", .file = NODE_FIRST, .handle = 4};
 
 static void a_break_fences_one_open_file_until_it_unlocks(void)
 {

@@ -3,11 +3,11 @@
 #include "harness/deed.h"
 #include "harness/lock_deed.h"
 
-static const struct opened alice = {"alice", NODE_FIRST, 1};
-static const struct opened bob = {"bob", NODE_FIRST, 2};
-static const struct opened carol = {"carol", NODE_FIRST, 3};
-static const struct opened alice_again = {"alice", NODE_FIRST, 4};
-static const struct opened alice_thread = {"alice/2", NODE_FIRST, 1};
+static const struct opened alice = {.who = "alice", .file = NODE_FIRST, .handle = 1};
+static const struct opened bob = {.who = "bob", .file = NODE_FIRST, .handle = 2};
+static const struct opened carol = {.who = "carol", .file = NODE_FIRST, .handle = 3};
+static const struct opened alice_again = {.who = "alice", .file = NODE_FIRST, .handle = 4};
+static const struct opened alice_thread = {.who = "alice/2", .file = NODE_FIRST, .handle = 1};
 
 static void both_kinds_share_one_queue(void)
 {
@@ -36,7 +36,7 @@ static void both_kinds_share_one_queue(void)
 static void flock_belongs_to_the_open_file(void)
 {
 	struct world *w = world_with_file();
-	const struct opened child = {"dave", alice.file, alice.handle};
+	const struct opened child = {.who = "dave", .file = alice.file, .handle = alice.handle};
 
 	locks(w, alice, HOLD_FLOCK, "exclusive");
 	CHECK(got(w, locks(w, child, HOLD_FLOCK, "exclusive,try"), OK));
@@ -52,7 +52,7 @@ static void flock_belongs_to_the_open_file(void)
 static void fcntl_belongs_to_the_process(void)
 {
 	struct world *w = world_with_file();
-	const struct opened child = {"dave", alice.file, alice.handle};
+	const struct opened child = {.who = "dave", .file = alice.file, .handle = alice.handle};
 
 	locks(w, alice, HOLD_FCNTL, "exclusive");
 	CHECK(got(w, locks(w, alice_again, HOLD_FCNTL, "exclusive,try"), OK));

@@ -1,11 +1,11 @@
 /* Waiting for a lock on a file: the order, interrupts and deadlocks. */
 #include "harness/lock_deed.h"
 
-static const struct opened alice = {"alice", NODE_FIRST, 1};
-static const struct opened bob = {"bob", NODE_FIRST, 2};
-static const struct opened carol = {"carol", NODE_FIRST, 3};
-static const struct opened alice_again = {"alice", NODE_FIRST, 4};
-static const struct opened alice_thread = {"alice/2", NODE_FIRST, 1};
+static const struct opened alice = {.who = "alice", .file = NODE_FIRST, .handle = 1};
+static const struct opened bob = {.who = "bob", .file = NODE_FIRST, .handle = 2};
+static const struct opened carol = {.who = "carol", .file = NODE_FIRST, .handle = 3};
+static const struct opened alice_again = {.who = "alice", .file = NODE_FIRST, .handle = 4};
+static const struct opened alice_thread = {.who = "alice/2", .file = NODE_FIRST, .handle = 1};
 
 /* Makes each caller the main thread of its process. Otherwise the two numbers differ, as for flock(1) and its shell. */
 static void step_main_thread(struct engine *engine, const struct event *event, struct effects *fx)
@@ -23,8 +23,9 @@ static uint64_t cycle(struct world *w, enum hold_kind kind)
 	uint64_t id;
 
 	locks(w, alice, HOLD_FLOCK, "exclusive");
-	locks(w, (struct opened){"bob", file, 5}, kind, "exclusive");
-	locks(w, (struct opened){"alice", file, 6}, HOLD_FLOCK, "exclusive");
+	locks(w, (struct opened){.who = "bob", .file = file, .handle = 5}, kind, "exclusive");
+	locks(w, (struct opened){.who = "alice", .file = file, .handle = 6}, HOLD_FLOCK,
+		"exclusive");
 	id = locks(w, bob, kind, "exclusive");
 	advance(w, 5000);
 	return id;
@@ -33,7 +34,8 @@ static uint64_t cycle(struct world *w, enum hold_kind kind)
 static void the_child_of_a_reader_passes_a_waiting_writer(void)
 {
 	struct world *w = world_with_file();
-	const struct opened child = {"dave", NODE_FIRST, 5, "alice"};
+	const struct opened child = {
+		.who = "dave", .file = NODE_FIRST, .handle = 5, .parent = "alice"};
 
 	locks(w, alice, HOLD_FLOCK, "shared");
 	locks(w, bob, HOLD_FLOCK, "exclusive");

@@ -20,7 +20,7 @@ static void begin(void)
 	engine = engine_create();
 	settings_init(&settings);
 	fx.n_records = 0;
-	engine_step(engine, &(struct event){EVENT_SETTINGS, .settings = &settings}, &fx);
+	engine_step(engine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings}, &fx);
 	engine_checkpoint(engine, &record);
 	engine_checkpointed(engine, &record);
 	now = (struct now){1, 1, 1};
@@ -34,15 +34,17 @@ static void step(uint32_t host, struct event event)
 	fx.n_records = fx.n_answers = fx.n_paths = 0;
 	engine_step(engine, &event, &fx);
 	while (engine_deadline(engine) <= now.mono_ns)
-		engine_step(engine, &(struct event){EVENT_TICK, now}, &fx);
+		engine_step(engine, &(struct event){.kind = EVENT_TICK, .now = now}, &fx);
 }
 
 /* Returns the id of the claim. */
 static uint64_t claim(uint32_t host, enum hold_kind hold, const char *text)
 {
 	struct spec spec;
-	struct event event = {hold == HOLD_LEASE ? EVENT_LEASE_TAKE : EVENT_ACQUIRE,
-		.id = claim_id(host, ++number), .spec = &spec, .hold = hold};
+	struct event event = {.kind = hold == HOLD_LEASE ? EVENT_LEASE_TAKE : EVENT_ACQUIRE,
+		.id = claim_id(host, ++number),
+		.spec = &spec,
+		.hold = hold};
 
 	if (hold == HOLD_LEASE)
 		CHECK(lease_parse(text, strlen(text), &spec) == OK);
@@ -63,9 +65,9 @@ static void a_ttl_waits_for_the_yield(void)
 	const uint64_t hold = claim(1, HOLD_OPEN, "a@ttl=1ms"), wait = claim(2, HOLD_OPEN, "a");
 
 	now.mono_ns += 1000000000;
-	step(0, (struct event){EVENT_YIELD, .id = wait});
+	step(0, (struct event){.kind = EVENT_YIELD, .id = wait});
 	CHECK(engine_holds(engine, hold) && engine_waits(engine, wait));
-	step(0, (struct event){EVENT_YIELD, .id = hold});
+	step(0, (struct event){.kind = EVENT_YIELD, .id = hold});
 	CHECK(fx.records[0].kind == RECORD_STALE_BREAK && engine_holds(engine, wait));
 }
 
@@ -75,10 +77,10 @@ static void a_break_waits_for_the_yield(void)
 	const uint64_t hold = claim(1, HOLD_OPEN, "a");
 
 	engine_watch(engine, hold);
-	step(2, (struct event){EVENT_BREAK, .name = "a", .token = 1});
+	step(2, (struct event){.kind = EVENT_BREAK, .name = "a", .token = 1});
 	CHECK(fx.answers[0].err == OK && fx.answers[0].id == hold && engine_holds(engine, hold));
 	CHECK_EQUAL(host_notice(engine), 0);
-	step(2, (struct event){EVENT_YIELD, .id = hold});
+	step(2, (struct event){.kind = EVENT_YIELD, .id = hold});
 	CHECK(fx.records[0].kind == RECORD_FORCE_BREAK && fx.records[0].by_host == 2);
 	CHECK_EQUAL(host_notice(engine), hold);
 	CHECK_EQUAL(host_notice(engine), 0);
@@ -90,15 +92,15 @@ static void a_withdrawal_ends_a_wait_or_its_grant(void)
 	const uint64_t hold = claim(1, HOLD_OPEN, "a"), early = claim(2, HOLD_OPEN, "a"),
 		       late = claim(3, HOLD_OPEN, "a");
 
-	step(2, (struct event){EVENT_WITHDRAW, .id = early});
+	step(2, (struct event){.kind = EVENT_WITHDRAW, .id = early});
 	CHECK_EQUAL(fx.answers[0].err, ERR_INTERRUPTED);
 	const uint64_t again = claim(2, HOLD_OPEN, "a");
 
-	step(1, (struct event){EVENT_WITHDRAW, .id = hold});
+	step(1, (struct event){.kind = EVENT_WITHDRAW, .id = hold});
 	CHECK(engine_holds(engine, again));
-	step(3, (struct event){EVENT_WITHDRAW, .id = late, .reason = REASON_TIMEOUT});
+	step(3, (struct event){.kind = EVENT_WITHDRAW, .id = late, .reason = REASON_TIMEOUT});
 	CHECK(fx.records[0].reason == REASON_TIMEOUT && engine_totals(engine).waiters == 0);
-	step(3, (struct event){EVENT_WITHDRAW, .id = late});
+	step(3, (struct event){.kind = EVENT_WITHDRAW, .id = late});
 	CHECK_EQUAL(fx.n_records + fx.n_answers, 0);
 }
 
@@ -107,11 +109,11 @@ static void a_withdrawal_leaves_another_threads_lock(void)
 	uint64_t hold, handle;
 
 	begin();
-	step(1, (struct event){EVENT_WITHDRAW, .id = claim(1, HOLD_FLOCK, "f")});
+	step(1, (struct event){.kind = EVENT_WITHDRAW, .id = claim(1, HOLD_FLOCK, "f")});
 	CHECK_EQUAL(engine_totals(engine).holders, 0);
 	hold = claim(1, HOLD_FLOCK, "f");
 	claim(1, HOLD_FLOCK, "f");
-	step(1, (struct event){EVENT_WITHDRAW, .id = hold});
+	step(1, (struct event){.kind = EVENT_WITHDRAW, .id = hold});
 	CHECK(host_claim_after(engine, claim_id(1, 0), &handle) == hold && handle == 5);
 }
 
@@ -119,18 +121,18 @@ static void a_withdrawal_leaves_another_threads_lock(void)
 static void a_withdrawal_ends_the_cooldown_of_its_grant(void)
 {
 	begin();
-	step(1, (struct event){EVENT_WITHDRAW, .id = claim(1, HOLD_OPEN, "a+b@every=1h")});
+	step(1, (struct event){.kind = EVENT_WITHDRAW, .id = claim(1, HOLD_OPEN, "a+b@every=1h")});
 	CHECK(fx.records[0].kind == RECORD_COOLDOWN_END && engine_totals(engine).names == 0);
 	uint64_t lease = claim(1, HOLD_LEASE, "a@ttl=1m,every=1h");
 
-	step(1, (struct event){EVENT_WITHDRAW, .id = lease, .reason = REASON_GONE});
+	step(1, (struct event){.kind = EVENT_WITHDRAW, .id = lease, .reason = REASON_GONE});
 	CHECK(fx.records[1].kind == RECORD_AUTO_PRUNE && engine_totals(engine).names == 0);
 	lease = claim(1, HOLD_LEASE, "a@ttl=1m,every=1h");
 	claim(2, HOLD_LEASE, "a@ttl=1m,reenter");
-	step(1, (struct event){EVENT_WITHDRAW, .id = lease});
+	step(1, (struct event){.kind = EVENT_WITHDRAW, .id = lease});
 	CHECK(engine_holds(engine, lease));
-	step(1, (struct event){EVENT_BREAK, .name = "a", .token = 3});
-	step(1, (struct event){EVENT_WITHDRAW, .id = claim(1, HOLD_OPEN, "a")});
+	step(1, (struct event){.kind = EVENT_BREAK, .name = "a", .token = 3});
+	step(1, (struct event){.kind = EVENT_WITHDRAW, .id = claim(1, HOLD_OPEN, "a")});
 	CHECK(fx.n_records == 1 && engine_totals(engine).names == 1);
 }
 
@@ -146,7 +148,7 @@ static void a_session_ends_its_waiting_leases(void)
 	const uint64_t waiter = claim(1, HOLD_LEASE, "a@ttl=1h,timeout=1m,reenter");
 
 	CHECK_EQUAL(host_claim_after(engine, claim_id(2, 0), &handle), lease);
-	step(1, (struct event){EVENT_GONE, .reason = REASON_GONE});
+	step(1, (struct event){.kind = EVENT_GONE, .reason = REASON_GONE});
 	CHECK(engine_holds(engine, lease) && !engine_waits(engine, waiter));
 	CHECK_EQUAL(engine_counters(engine)->renewals, 0);
 }
@@ -166,15 +168,16 @@ static void a_session_ends_all_but_leases_and_freezes(void)
 	claim(1, HOLD_OPEN, "a");
 	const uint64_t lease = claim(1, HOLD_LEASE, "l@ttl=1m"), other = claim(2, HOLD_OPEN, "a");
 
-	step(6, (struct event){EVENT_CLOSE, .id = claim(6, HOLD_OPEN, "c@every=1h")});
-	step(6, (struct event){EVENT_CATCH_UP});
-	step(4, (struct event){EVENT_FREEZE, .name = "b", .ttl_ms = 1000});
+	step(6, (struct event){.kind = EVENT_CLOSE, .id = claim(6, HOLD_OPEN, "c@every=1h")});
+	step(6, (struct event){.kind = EVENT_CATCH_UP});
+	step(4, (struct event){.kind = EVENT_FREEZE, .name = "b", .ttl_ms = 1000});
 	step(5,
-		(struct event){EVENT_CHANGE, .record = RECORD_CREATE,
-			.change = &(struct change){.at = {NODE_RUN, .name = "f"}}});
+		(struct event){.kind = EVENT_CHANGE,
+			.record = RECORD_CREATE,
+			.change = &(struct change){.at = {.folder = NODE_RUN, .name = "f"}}});
 	CHECK(engine_replay(engine, &fx.records[0]) == OK);
-	step(4, (struct event){EVENT_GONE, .reason = REASON_GONE});
-	step(1, (struct event){EVENT_GONE, .reason = REASON_GONE});
+	step(4, (struct event){.kind = EVENT_GONE, .reason = REASON_GONE});
+	step(1, (struct event){.kind = EVENT_GONE, .reason = REASON_GONE});
 	CHECK(engine_holds(engine, lease) && engine_token(engine, other) == 4);
 	CHECK_EQUAL(host_claim_after(engine, claim_id(1, 0), &handle), 0);
 	CHECK_EQUAL(host_claim_after(engine, other, &handle), 0);

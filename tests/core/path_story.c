@@ -6,9 +6,9 @@
 #include "harness/deed.h"
 #include "harness/lock_deed.h"
 
-static const struct opened alice = {"alice", NODE_FIRST, 1};
-static const struct opened bob = {"bob", NODE_FIRST, 2};
-static const struct opened carol = {"carol", NODE_FIRST, 3};
+static const struct opened alice = {.who = "alice", .file = NODE_FIRST, .handle = 1};
+static const struct opened bob = {.who = "bob", .file = NODE_FIRST, .handle = 2};
+static const struct opened carol = {.who = "carol", .file = NODE_FIRST, .handle = 3};
 
 /* Returns true if the status of a name contains `part`. NULL stands for all locks. */
 static bool shows(const struct world *w, const char *name, const char *part)
@@ -123,7 +123,7 @@ static void a_freeze_stays_with_its_path(void)
 static void other_files_are_never_frozen_or_listed(void)
 {
 	struct world *w = world_with_file();
-	const struct opened other = {"bob", OTHER_FILE, 5};
+	const struct opened other = {.who = "bob", .file = OTHER_FILE, .handle = 5};
 
 	freezes(w, "root", "@all", "1m");
 	CHECK(got(w, locks(w, alice, HOLD_FLOCK, "exclusive,try"), ERR_WOULD_WAIT));

@@ -3,10 +3,10 @@
 
 #define EOF_ INT64_MAX
 
-static const struct opened alice = {"alice", NODE_FIRST, 1};
-static const struct opened bob = {"bob", NODE_FIRST, 2};
-static const struct opened carol = {"carol", NODE_FIRST, 3};
-static const struct opened alice_again = {"alice", NODE_FIRST, 4};
+static const struct opened alice = {.who = "alice", .file = NODE_FIRST, .handle = 1};
+static const struct opened bob = {.who = "bob", .file = NODE_FIRST, .handle = 2};
+static const struct opened carol = {.who = "carol", .file = NODE_FIRST, .handle = 3};
+static const struct opened alice_again = {.who = "alice", .file = NODE_FIRST, .handle = 4};
 
 static uint64_t asks(
 	struct world *w, struct opened fd, uint64_t first, uint64_t last, const char *how)
@@ -71,7 +71,8 @@ static void a_downgrade_frees_an_earlier_waiter(void)
 
 	asks(w, alice, 0, 0, "exclusive");
 	asks(w, bob, 1, 1, "exclusive");
-	locks(w, (struct opened){"dave", NODE_FIRST, 5}, HOLD_FLOCK, "exclusive");
+	locks(w, (struct opened){.who = "dave", .file = NODE_FIRST, .handle = 5}, HOLD_FLOCK,
+		"exclusive");
 	asks(w, carol, 0, 0, "shared");
 	asks(w, alice, 0, 1, "shared");
 	expect_from_here(w);
@@ -108,7 +109,8 @@ static void only_holds_in_the_way_make_a_deadlock(void)
 	asks(w, alice, 0, 0, "exclusive");
 	asks(w, bob, 1, 1, "exclusive");
 	asks(w, carol, 2, 2, "exclusive");
-	locks(w, (struct opened){"dave", NODE_FIRST, 5}, HOLD_FCNTL, "exclusive");
+	locks(w, (struct opened){.who = "dave", .file = NODE_FIRST, .handle = 5}, HOLD_FCNTL,
+		"exclusive");
 	asks(w, alice, 1, 1, "exclusive");
 	asks(w, bob, 2, 2, "exclusive");
 	advance(w, 5000);
@@ -126,14 +128,16 @@ static void a_deadlock_leads_through_the_queue_of_whole_files(void)
 	const uint64_t other = creates(w, "run/y", NODE_FILE);
 
 	asks(w, alice, 0, 0, "shared");
-	asks(w, (struct opened){"dave", NODE_FIRST, 5}, 1, 1, "shared");
-	locks(w, (struct opened){"carol", other, 6}, HOLD_FCNTL, "exclusive");
+	asks(w, (struct opened){.who = "dave", .file = NODE_FIRST, .handle = 5}, 1, 1, "shared");
+	locks(w, (struct opened){.who = "carol", .file = other, .handle = 6}, HOLD_FCNTL,
+		"exclusive");
 	asks(w, bob, 1, 1, "exclusive");
 	locks(w, carol, HOLD_FCNTL, "shared");
-	locks(w, (struct opened){"alice", other, 7}, HOLD_FCNTL, "exclusive");
+	locks(w, (struct opened){.who = "alice", .file = other, .handle = 7}, HOLD_FCNTL,
+		"exclusive");
 	advance(w, 5000);
 	CHECK_EQUAL(world_answers(w, ERR_DEADLOCK), 0);
-	unlocks(w, (struct opened){"dave", NODE_FIRST, 5}, HOLD_FCNTL);
+	unlocks(w, (struct opened){.who = "dave", .file = NODE_FIRST, .handle = 5}, HOLD_FCNTL);
 	CHECK_EQUAL(w->pending, 2); /* now Bob's byte is in Carol's way */
 	asks(w, bob, 0, 0, "exclusive");
 	advance(w, 60000);

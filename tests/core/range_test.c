@@ -66,9 +66,11 @@ static struct event event_of(struct call call, struct spec *spec)
 		.slots = 1,
 		.ttl_ms = TIME_NONE,
 		.mode = call.type == SHARED ? MODE_SHARED : MODE_EXCLUSIVE};
-	return (struct event){call.type == FREE ? EVENT_UNLOCK : EVENT_ACQUIRE,
-		.who = {{(int32_t)call.owner + 1, host}, .owner = "u"},
-		.id = claim_id(host, ++number), .spec = spec, .hold = HOLD_FCNTL,
+	return (struct event){.kind = call.type == FREE ? EVENT_UNLOCK : EVENT_ACQUIRE,
+		.who = {.process = {.pid = (int32_t)call.owner + 1, .host = host}, .owner = "u"},
+		.id = claim_id(host, ++number),
+		.spec = spec,
+		.hold = HOLD_FCNTL,
 		.locker = {FILE_NUMBER, call.owner + 1, call.owner + 1, call.first,
 			call.last == BYTES - 1 ? 0 : INT64_MAX - call.last}};
 }
@@ -161,7 +163,7 @@ static void reloads(void)
 static void withdraws(struct call call)
 {
 	const struct model before = model;
-	struct event event = {EVENT_WITHDRAW, .id = claim_id(host, number + 1)};
+	struct event event = {.kind = EVENT_WITHDRAW, .id = claim_id(host, number + 1)};
 
 	if (call.type == FREE || call.last - call.first == BYTES - 1 || !calls(call))
 		return;
@@ -212,7 +214,7 @@ static void live(uint32_t on)
 	model = logged = (struct model){0};
 	engine = engine_create();
 	settings_init(&settings);
-	engine_step(engine, &(struct event){EVENT_SETTINGS, .settings = &settings}, &fx);
+	engine_step(engine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings}, &fx);
 	fx.n_records = 0;
 	journal_init(&journal);
 	journal_checkpoint(&journal, engine, 0);

@@ -143,7 +143,7 @@ static void a_crowd_downgrades(void)
 	struct world *w = cluster_create();
 	const uint64_t file = creates(w, "run/x", NODE_FILE), count = 300;
 	char who[8];
-	const struct opened fd = {who, file, 1};
+	const struct opened fd = {.who = who, .file = file, .handle = 1};
 
 	for (uint64_t i = count + 1; i-- > 0;) {
 		snprintf(who, sizeof(who), "u%d", (int)(count - i));
@@ -220,7 +220,8 @@ static void a_process_is_of_its_host(void)
 /* Each host numbers its own open files, so the same number on two hosts stands for two owners. */
 static void an_open_file_is_of_its_host(void)
 {
-	const struct opened here = {"u0", OTHER_FILE, 1}, there = {"u1", OTHER_FILE, 1};
+	const struct opened here = {.who = "u0", .file = OTHER_FILE, .handle = 1},
+			    there = {.who = "u1", .file = OTHER_FILE, .handle = 1};
 	struct world *w = cluster_create();
 
 	locks(w, here, HOLD_FLOCK, "exclusive");

@@ -41,9 +41,11 @@ static const struct {
 	{"a@timeout=none", {.ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE}},
 	{"a@timeout=0", {.ttl_ms = TIME_NONE, .timeout_ms = 0}},
 	{"a@try", {.ttl_ms = TIME_NONE, .timeout_ms = 0}},
-	{"a@owner=ci:42", {"", "ci:42", .ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE}},
-	{"a@owner=-.-:_", {"", "-.-:_", .ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE}},
-	{"a@owner=" X64, {"", X64, .ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE}},
+	{"a@owner=ci:42",
+		{.names = "", .owner = "ci:42", .ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE}},
+	{"a@owner=-.-:_",
+		{.names = "", .owner = "-.-:_", .ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE}},
+	{"a@owner=" X64, {.names = "", .owner = X64, .ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE}},
 	{"a@frozen=wait", {.ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE, .frozen_wait = true}},
 	{"a@token=1", {.ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE, .token = 1}},
 	{"a@token=9223372036854775807",
@@ -54,7 +56,7 @@ static const struct {
 	{"a@bind=fd", {.ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE}},
 	{"a@bind=pid", {.ttl_ms = TIME_NONE, .timeout_ms = TIME_NONE, .bind = BIND_PID}},
 	{"a@frozen=wait,owner=o,try,ttl=1",
-		{"", "o", .ttl_ms = 1000, .timeout_ms = 0, .frozen_wait = true}},
+		{.names = "", .owner = "o", .ttl_ms = 1000, .timeout_ms = 0, .frozen_wait = true}},
 };
 
 static void each_option_is_read(void)

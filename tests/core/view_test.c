@@ -224,8 +224,10 @@ static void hosts(void)
 
 	w->step = step_on_host_2;
 	creates(w, "run/x", NODE_FILE);
-	locks(w, (struct opened){"alice", NODE_FIRST, 1}, HOLD_FLOCK, "exclusive");
-	locks(w, (struct opened){"bob", NODE_FIRST, 2}, HOLD_FLOCK, "exclusive");
+	locks(w, (struct opened){.who = "alice", .file = NODE_FIRST, .handle = 1}, HOLD_FLOCK,
+		"exclusive");
+	locks(w, (struct opened){.who = "bob", .file = NODE_FIRST, .handle = 2}, HOLD_FLOCK,
+		"exclusive");
 	freezes(w, "root", "run/x", "1s");
 	for (uint32_t self = 1; self <= 2; self++) {
 		struct view view = world_view(w, w->engine);

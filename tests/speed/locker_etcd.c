@@ -144,8 +144,9 @@ static void etcd_destroy(struct locker *locker)
 static struct locker *etcd_create(const char *port, const char *name, const struct locker_ops *ops)
 {
 	static struct etcd etcd;
-	const struct sockaddr_in address = {
-		AF_INET, htons((uint16_t)atoi(port)), {htonl(INADDR_LOOPBACK)}};
+	const struct sockaddr_in address = {.sin_family = AF_INET,
+		.sin_port = htons((uint16_t)atoi(port)),
+		.sin_addr = {htonl(INADDR_LOOPBACK)}};
 	nghttp2_session_callbacks *callbacks;
 
 	etcd = (struct etcd){

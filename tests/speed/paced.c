@@ -59,8 +59,12 @@ int main(int argc, char **argv)
 			stderr);
 		return EXIT_FAILURE;
 	}
-	plan = (struct plan){argv[1], argv + 5, argc - 5, atoi(argv[2]),
-		(size_t)atoi(argv[3]) * (size_t)atoi(argv[4]), 1e9 / atoi(argv[3])};
+	plan = (struct plan){.kind = argv[1],
+		.places = argv + 5,
+		.n_places = argc - 5,
+		.processes = atoi(argv[2]),
+		.count = (size_t)atoi(argv[3]) * (size_t)atoi(argv[4]),
+		.interval_ns = 1e9 / atoi(argv[3])};
 	if (!(plan.start_ns = shared_create((1 + plan.count) * sizeof(uint64_t))))
 		return EXIT_FAILURE;
 	plan.took_ns = plan.start_ns + 1;

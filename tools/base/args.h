@@ -25,6 +25,10 @@ struct flag {
 	char letter;                     /* -n beside --try; 0: none */
 };
 
+/* The members that every flag has. A row of a table names the others after it. */
+#define FLAG(word, type, where, called, text)                                                      \
+	.name = (word), .kind = (type), .value = (where), .hint = (called), .help = (text)
+
 struct args {
 	const char *command;  /* "guard" */
 	const char *synopsis; /* "NAME [flags] -- COMMAND [ARG…]" */
@@ -40,8 +44,8 @@ struct args {
 /* The flag that every command has which talks to a mount. `value` is a const char *. */
 #define FLAG_MOUNT(value)                                                                          \
 	{                                                                                          \
-		"mount", FLAG_TEXT, value, "DIR",                                                  \
-			"the mount (or LOKT_MOUNT; else the only one there is)"                    \
+		FLAG("mount", FLAG_TEXT, value, "DIR",                                             \
+			"the mount (or LOKT_MOUNT; else the only one there is)")                   \
 	}
 
 /* Parses `argv` and reorders it. argv[-1] must be the command's own name. Returns true to continue, or false after --help

@@ -214,7 +214,7 @@ static char *status_sync(const void *data)
 /* The kernel locks a file during fsync(2). With the status of one name, commands about other names do not wait for that. */
 int cluster_catch_up(const struct mount *mount, const char *names)
 {
-	struct syncing syncing = {mount};
+	struct syncing syncing = {.mount = mount};
 	char name[SPELLING_ROOM], *done;
 	int err;
 

@@ -18,8 +18,8 @@ bool label_choose(const struct args *args, const char *flag, char out[LABEL_ROOM
 
 #define FLAG_OWNER(value)                                                                          \
 	{                                                                                          \
-		"owner", FLAG_TEXT, value, "LABEL",                                                \
-			"the label (or LOKT_OWNER, LOKT_AGENT_ID; else your name)"                 \
+		FLAG("owner", FLAG_TEXT, value, "LABEL",                                           \
+			"the label (or LOKT_OWNER, LOKT_AGENT_ID; else your name)")                \
 	}
 
 #endif

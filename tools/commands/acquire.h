@@ -13,23 +13,25 @@ struct request;
 /* The flags that `lokt guard` and `lokt lock` share. `request` points to a struct request. */
 #define FLAG_SHARED(request, short)                                                                \
 	{                                                                                          \
-		"shared", FLAG_ON, &(request)->shared, NULL,                                       \
-			"share the lock with other --shared holders", .letter = (short)            \
+		FLAG("shared", FLAG_ON, &(request)->shared, NULL,                                  \
+			"share the lock with other --shared holders"),                             \
+			.letter = (short)                                                          \
 	}
 #define FLAG_SLOTS(request)                                                                        \
 	{                                                                                          \
-		"slots", FLAG_NUMBER, &(request)->slots, "N", "be one of up to N holders", 1,      \
-			1000000                                                                    \
+		FLAG("slots", FLAG_NUMBER, &(request)->slots, "N", "be one of up to N holders"),   \
+			.least = 1, .limit = 1000000                                               \
 	}
 #define FLAG_EVERY(request)                                                                        \
 	{                                                                                          \
-		"every", FLAG_TIME, &(request)->every_ms, "DUR",                                   \
-			"no other grant with --every until DUR after this one", 1                  \
+		FLAG("every", FLAG_TIME, &(request)->every_ms, "DUR",                              \
+			"no other grant with --every until DUR after this one"),                   \
+			.least = 1                                                                 \
 	}
 #define FLAG_LATEST(request)                                                                       \
 	{                                                                                          \
-		"latest", FLAG_ON, &(request)->latest, NULL,                                       \
-			"replace your earlier waiter that also has --latest"                       \
+		FLAG("latest", FLAG_ON, &(request)->latest, NULL,                                  \
+			"replace your earlier waiter that also has --latest")                      \
 	}
 
 /* Returns CODE_OK, or CODE_USAGE after a message if the flags of a request make no sense together. */

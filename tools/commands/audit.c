@@ -63,23 +63,27 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 {
 	const char *where = NULL, *since = NULL;
 	const struct flag flags[] = {
-		{"tail", FLAG_ON, &audit->tail, NULL, "print new events as they happen"},
-		{"since", FLAG_TEXT, &since, "WHEN",
-			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15:12Z"},
-		{"name", FLAG_TEXT, &audit->name, "LOCK",
-			"only of this name or path, such as run/x.pid"},
-		{"json", FLAG_ON, &audit->json, NULL, "print the log's own lines"},
+		{FLAG("tail", FLAG_ON, &audit->tail, NULL, "print new events as they happen")},
+		{FLAG("since", FLAG_TEXT, &since, "WHEN",
+			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15:12Z")},
+		{FLAG("name", FLAG_TEXT, &audit->name, "LOCK",
+			"only of this name or path, such as run/x.pid")},
+		{FLAG("json", FLAG_ON, &audit->json, NULL, "print the log's own lines")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"audit",
-		"[--tail] [--since WHEN] [--name LOCK] [--json]\n"
-		"       lokt audit verify [FILE] [--json]",
-		"Prints the events in the log. --tail prints new ones as they happen; with\n"
-		"--since it begins with those since that time.\n\n"
-		"verify checks the hash chain of the log, or of FILE (- is standard input):\n"
-		"that no line was changed, removed or moved. It names the first wrong line\n"
-		"and exits with 1.\n",
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "audit",
+		.synopsis = "[--tail] [--since WHEN] [--name LOCK] [--json]\n"
+			    "       lokt audit verify [FILE] [--json]",
+		.about = "Prints the events in the log. --tail prints new ones as they happen; "
+			 "with\n"
+			 "--since it begins with those since that time.\n\n"
+			 "verify checks the hash chain of the log, or of FILE (- is standard "
+			 "input):\n"
+			 "that no line was changed, removed or moved. It names the first wrong "
+			 "line\n"
+			 "and exits with 1.\n",
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 
 	if (!args_parse(&args, argc, argv, code))
 		return false;

@@ -19,13 +19,16 @@ int exists_main(int argc, char **argv)
 	const char *where = NULL;
 	bool json = false, held;
 	const struct flag flags[] = {
-		{"json", FLAG_ON, &json, NULL, "print the answer as JSON"},
+		{FLAG("json", FLAG_ON, &json, NULL, "print the answer as JSON")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"exists", "NAME|PATH [--json]",
-		"Exits with 0 if the lock is held, with 3 if it is not, with 1 if that is\n"
-		"unknown. Prints nothing but errors.\n" TARGET_HELP,
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "exists",
+		.synopsis = "NAME|PATH [--json]",
+		.about =
+			"Exits with 0 if the lock is held, with 3 if it is not, with 1 if that is\n"
+			"unknown. Prints nothing but errors.\n" TARGET_HELP,
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 	struct target target;
 	cJSON *status;
 	int code;

@@ -82,17 +82,22 @@ int freeze_main(int argc, char **argv)
 	int64_t ttl_ms = DURATION_UNSET;
 	bool json = false;
 	const struct flag flags[] = {
-		{"ttl", FLAG_TIME, &ttl_ms, "DUR", "how long it lasts (default: the mount's)", 1},
-		{"until", FLAG_TEXT, &until, "TIME", "until a time: 18:00, 2026-01-28T20:15"},
-		{"reason", FLAG_TEXT, &reason, "TEXT", "the reason, which denied users see"},
-		{"json", FLAG_ON, &json, NULL, "print the freeze as JSON"},
+		{FLAG("ttl", FLAG_TIME, &ttl_ms, "DUR", "how long it lasts (default: the mount's)"),
+			.least = 1},
+		{FLAG("until", FLAG_TEXT, &until, "TIME", "until a time: 18:00, 2026-01-28T20:15")},
+		{FLAG("reason", FLAG_TEXT, &reason, "TEXT", "the reason, which denied users see")},
+		{FLAG("json", FLAG_ON, &json, NULL, "print the freeze as JSON")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"freeze", "NAME|PATH [DUR | --until TIME] [--reason TEXT] [--json]",
-		"Denies every new hold on NAME until DUR has passed or lokt unfreeze lifts\n"
-		"the freeze. Present holders keep theirs. Freezing again changes the time.\n"
-		"The NAME @all freezes the whole mount.\n" TARGET_HELP,
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "freeze",
+		.synopsis = "NAME|PATH [DUR | --until TIME] [--reason TEXT] [--json]",
+		.about = "Denies every new hold on NAME until DUR has passed or lokt unfreeze "
+			 "lifts\n"
+			 "the freeze. Present holders keep theirs. Freezing again changes the "
+			 "time.\n"
+			 "The NAME @all freezes the whole mount.\n" TARGET_HELP,
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 	struct target target;
 	int code, err;
 
@@ -154,13 +159,16 @@ int unfreeze_main(int argc, char **argv)
 	const char *where = NULL;
 	bool json = false;
 	const struct flag flags[] = {
-		{"json", FLAG_ON, &json, NULL, "print the result as JSON"},
+		{FLAG("json", FLAG_ON, &json, NULL, "print the result as JSON")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"unfreeze", "NAME|PATH [--json]",
-		"Lifts the freeze of NAME, or with @all that of the whole mount. Exits with 3\n"
-		"if it is not frozen.\n" TARGET_HELP,
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "unfreeze",
+		.synopsis = "NAME|PATH [--json]",
+		.about = "Lifts the freeze of NAME, or with @all that of the whole mount. Exits "
+			 "with 3\n"
+			 "if it is not frozen.\n" TARGET_HELP,
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 	struct target target;
 	int code, err;
 

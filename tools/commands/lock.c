@@ -57,27 +57,32 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 	const char *where = NULL, *owner = NULL;
 	struct request *request = &wish->request;
 	const struct flag flags[] = {
-		{"ttl", FLAG_TIME, &request->ttl_ms, "DUR",
-			"how long it lasts (default: the mount's)", 1},
+		{FLAG("ttl", FLAG_TIME, &request->ttl_ms, "DUR",
+			 "how long it lasts (default: the mount's)"),
+			.least = 1},
 		FLAG_OWNER(&owner),
-		{"wait", FLAG_ON, &request->thaw, NULL,
-			"wait for its turn, also while NAME is frozen"},
-		{"timeout", FLAG_LIMIT, &request->timeout_ms, "DUR", "wait for at most DUR"},
-		{"try", FLAG_ON, &request->try, NULL, "do not wait (the default)"},
-		{"reenter", FLAG_ON, &request->reenter, NULL,
-			"renew the lease if your label has it already"},
+		{FLAG("wait", FLAG_ON, &request->thaw, NULL,
+			"wait for its turn, also while NAME is frozen")},
+		{FLAG("timeout", FLAG_LIMIT, &request->timeout_ms, "DUR", "wait for at most DUR")},
+		{FLAG("try", FLAG_ON, &request->try, NULL, "do not wait (the default)")},
+		{FLAG("reenter", FLAG_ON, &request->reenter, NULL,
+			"renew the lease if your label has it already")},
 		FLAG_SHARED(request, 0),
 		FLAG_SLOTS(request),
 		FLAG_EVERY(request),
 		FLAG_LATEST(request),
-		{"json", FLAG_ON, &wish->json, NULL, "print the lease as JSON"},
+		{FLAG("json", FLAG_ON, &wish->json, NULL, "print the lease as JSON")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"lock", "NAME[+NAME…] [DUR] [--wait] [--timeout DUR] [flags]",
-		"Takes the lock NAME as a lease, which outlives this command. Only your user\n"
-		"under the same label can renew it (lokt renew) or release it (lokt unlock).\n"
-		"It ends by itself after DUR. Exits with 2 if it is not granted.\n",
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "lock",
+		.synopsis = "NAME[+NAME…] [DUR] [--wait] [--timeout DUR] [flags]",
+		.about = "Takes the lock NAME as a lease, which outlives this command. Only your "
+			 "user\n"
+			 "under the same label can renew it (lokt renew) or release it (lokt "
+			 "unlock).\n"
+			 "It ends by itself after DUR. Exits with 2 if it is not granted.\n",
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 
 	if (!args_parse(&args, argc, argv, code))
 		return false;

@@ -147,20 +147,27 @@ int prime_main(int argc, char **argv)
 {
 	const char *where = NULL, *name = "claude-md";
 	const struct flag flags[] = {
-		{"format", FLAG_TEXT, &name, "FORMAT", "one of those above (default: claude-md)"},
+		{FLAG("format", FLAG_TEXT, &name, "FORMAT",
+			"one of those above (default: claude-md)")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"prime", "[--format FORMAT]",
-		"Prints the instructions that a coding agent needs to use the mount, for the\n"
-		"file that its tool reads:\n\n"
-		"  claude-md      add it to CLAUDE.md (or AGENTS.md)\n"
-		"  cursorrules    .cursor/rules/lokt.mdc; for .cursorrules take claude-md\n"
-		"  windsurfrules  .windsurf/rules/lokt.md; for .windsurfrules take claude-md\n"
-		"  copilot        add it to .github/copilot-instructions.md\n"
-		"  clinerules     .clinerules/lokt.md\n"
-		"  aider          add it to CONVENTIONS.md, which .aider.conf.yml reads by\n"
-		"                 `read: CONVENTIONS.md`\n",
-		flags, 2};
+	struct args args = {.command = "prime",
+		.synopsis = "[--format FORMAT]",
+		.about =
+			"Prints the instructions that a coding agent needs to use the mount, for "
+			"the\n"
+			"file that its tool reads:\n\n"
+			"  claude-md      add it to CLAUDE.md (or AGENTS.md)\n"
+			"  cursorrules    .cursor/rules/lokt.mdc; for .cursorrules take claude-md\n"
+			"  windsurfrules  .windsurf/rules/lokt.md; for .windsurfrules take "
+			"claude-md\n"
+			"  copilot        add it to .github/copilot-instructions.md\n"
+			"  clinerules     .clinerules/lokt.md\n"
+			"  aider          add it to CONVENTIONS.md, which .aider.conf.yml reads "
+			"by\n"
+			"                 `read: CONVENTIONS.md`\n",
+		.flags = flags,
+		.nflags = 2};
 	const struct format *format;
 	char root[PATH_MAX];
 	int code;

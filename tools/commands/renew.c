@@ -143,17 +143,22 @@ int renew_main(int argc, char **argv)
 	const char *where = NULL, *owner = NULL;
 	struct wish wish = {.ttl_ms = DURATION_UNSET};
 	const struct flag flags[] = {
-		{"ttl", FLAG_TIME, &wish.ttl_ms, "DUR",
-			"how long it lasts from now (default: as before)", 1},
+		{FLAG("ttl", FLAG_TIME, &wish.ttl_ms, "DUR",
+			 "how long it lasts from now (default: as before)"),
+			.least = 1},
 		FLAG_OWNER(&owner),
-		{"json", FLAG_ON, &wish.json, NULL, "print the lock as JSON"},
+		{FLAG("json", FLAG_ON, &wish.json, NULL, "print the lock as JSON")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"renew", "NAME[+NAME…] [DUR] [flags]",
-		"Renews the lease that lokt lock took under the same label, or the hold that\n"
-		"this command runs under. Exits with 3 if nobody holds NAME, with 4 if it is\n"
-		"not yours.\n",
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "renew",
+		.synopsis = "NAME[+NAME…] [DUR] [flags]",
+		.about = "Renews the lease that lokt lock took under the same label, or the hold "
+			 "that\n"
+			 "this command runs under. Exits with 3 if nobody holds NAME, with 4 if it "
+			 "is\n"
+			 "not yours.\n",
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 	int code;
 
 	if (!args_parse(&args, argc, argv, &code))

@@ -286,15 +286,18 @@ int status_main(int argc, char **argv)
 	const char *where = NULL, *name;
 	bool json = false, hosts = false;
 	const struct flag flags[] = {
-		{"hosts", FLAG_ON, &hosts, NULL,
-			"list the hosts of a cluster and the members of its etcd"},
-		{"json", FLAG_ON, &json, NULL, "print the mount's JSON"},
+		{FLAG("hosts", FLAG_ON, &hosts, NULL,
+			"list the hosts of a cluster and the members of its etcd")},
+		{FLAG("json", FLAG_ON, &json, NULL, "print the mount's JSON")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"status", "[NAME|PATH|--hosts] [--json]",
-		"Shows every lock that is held, waited for, frozen or in a cooldown, or the\n"
-		"details of one.\n" TARGET_HELP,
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "status",
+		.synopsis = "[NAME|PATH|--hosts] [--json]",
+		.about = "Shows every lock that is held, waited for, frozen or in a cooldown, or "
+			 "the\n"
+			 "details of one.\n" TARGET_HELP,
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 	struct target target = {0};
 	int code, err;
 

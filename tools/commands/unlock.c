@@ -30,19 +30,22 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 {
 	const char *where = NULL, *owner = NULL;
 	const struct flag flags[] = {
-		{"force", FLAG_ON, &wish->force, NULL,
-			"break every hold on NAME, and clear its cooldown"},
+		{FLAG("force", FLAG_ON, &wish->force, NULL,
+			"break every hold on NAME, and clear its cooldown")},
 		FLAG_OWNER(&owner),
-		{"json", FLAG_ON, &wish->json, NULL, "print the released tokens as JSON"},
+		{FLAG("json", FLAG_ON, &wish->json, NULL, "print the released tokens as JSON")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"unlock",
-		"NAME[+NAME…] [flags]\n       lokt unlock NAME|PATH --force [flags]",
-		"Releases the lease that lokt lock took under the same label. --force breaks\n"
-		"every hold on NAME: its holder gets an error, and the log records who broke\n"
-		"it. Exits with 3 if there is nothing to release, with 4 if it is not "
-		"yours.\n" TARGET_HELP,
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "unlock",
+		.synopsis = "NAME[+NAME…] [flags]\n       lokt unlock NAME|PATH --force [flags]",
+		.about = "Releases the lease that lokt lock took under the same label. --force "
+			 "breaks\n"
+			 "every hold on NAME: its holder gets an error, and the log records who "
+			 "broke\n"
+			 "it. Exits with 3 if there is nothing to release, with 4 if it is not "
+			 "yours.\n" TARGET_HELP,
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 
 	if (!args_parse(&args, argc, argv, code))
 		return false;

@@ -136,16 +136,20 @@ int why_main(int argc, char **argv)
 	const char *where = NULL;
 	bool json = false;
 	const struct flag flags[] = {
-		{"json", FLAG_ON, &json, NULL, "print all of it as JSON"},
+		{FLAG("json", FLAG_ON, &json, NULL, "print all of it as JSON")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"why", "[NAME|PATH] [--json]",
-		"Explains why NAME is not available: holders, waiters, freezes, the last\n"
-		"denials, and what you can do. Exits with 0 if it is free, with 2 if it is\n"
-		"not. Without NAME it explains why your shell's last request was "
-		"denied.\n" TARGET_HELP
-		"For a file it also says which process made it, and whether it is stale.\n",
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "why",
+		.synopsis = "[NAME|PATH] [--json]",
+		.about =
+			"Explains why NAME is not available: holders, waiters, freezes, the last\n"
+			"denials, and what you can do. Exits with 0 if it is free, with 2 if it "
+			"is\n"
+			"not. Without NAME it explains why your shell's last request was "
+			"denied.\n" TARGET_HELP
+			"For a file it also says which process made it, and whether it is stale.\n",
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 	struct target target;
 	int code;
 

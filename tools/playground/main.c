@@ -22,17 +22,19 @@ static uint64_t port, node_id = NODES;
 static bool foreground, auth;
 
 static const struct flag flags[] = {
-	{"dir", FLAG_TEXT, &dir, "DIR",
-		"the data ($LOKT_ROOT/demo/playground, or .lokt/demo/playground)"},
-	{"port", FLAG_NUMBER, &port, "PORT",
-		"the first of three ports (8080); etcd's are 100 higher", 1, PORT_MAX - 2},
-	{"foreground", FLAG_ON, &foreground, NULL, "stay in the foreground until Ctrl-C"},
-	{"auth", FLAG_ON, &auth, NULL, "ask for a login on this machine too"},
-	{"listen", FLAG_TEXT, &address, "ADDR",
-		"also serve on this IPv4 address, without TLS; implies --auth"},
-	{"node-id", FLAG_NUMBER, &node_id, "N", "start or stop only node 0, 1 or 2", 0, NODES - 1},
-	{"peers", FLAG_TEXT, &peers, "PORTS",
-		"with --node-id: the other two ports by id, as 8081,8082"},
+	{FLAG("dir", FLAG_TEXT, &dir, "DIR",
+		"the data ($LOKT_ROOT/demo/playground, or .lokt/demo/playground)")},
+	{FLAG("port", FLAG_NUMBER, &port, "PORT",
+		 "the first of three ports (8080); etcd's are 100 higher"),
+		.least = 1, .limit = PORT_MAX - 2},
+	{FLAG("foreground", FLAG_ON, &foreground, NULL, "stay in the foreground until Ctrl-C")},
+	{FLAG("auth", FLAG_ON, &auth, NULL, "ask for a login on this machine too")},
+	{FLAG("listen", FLAG_TEXT, &address, "ADDR",
+		"also serve on this IPv4 address, without TLS; implies --auth")},
+	{FLAG("node-id", FLAG_NUMBER, &node_id, "N", "start or stop only node 0, 1 or 2"),
+		.least = 0, .limit = NODES - 1},
+	{FLAG("peers", FLAG_TEXT, &peers, "PORTS",
+		"with --node-id: the other two ports by id, as 8081,8082")},
 };
 
 static struct args args = {.command = "demo playground",

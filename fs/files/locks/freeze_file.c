@@ -118,7 +118,11 @@ static void freeze_write(
 	struct daemon *daemon, struct handle *handle, fuse_req_t req, const char *data, size_t size)
 {
 	struct freeze_file *file = container_of(handle, struct freeze_file, handle);
-	const struct asked asked = {DEED_WRITE, INODE_FREEZES, file->name, data, size};
+	const struct asked asked = {.deed = DEED_WRITE,
+		.dir = INODE_FREEZES,
+		.name = file->name,
+		.said = data,
+		.size = size};
 	char reason[DETAIL_MAX + 1];
 	struct event event = {.kind = EVENT_FREEZE,
 		.name = file->name,

@@ -281,7 +281,11 @@ static void hold_write(
 	struct hold *hold = container_of(handle, struct hold, handle);
 	struct event event = {.kind = EVENT_RENEW, .id = hold->id};
 	const struct inode *inode = inode_find(&daemon->inodes, hold_inode(hold));
-	const struct asked asked = {DEED_WRITE, INODE_LOCKS, inode ? inode->text : "", data, size};
+	const struct asked asked = {.deed = DEED_WRITE,
+		.dir = INODE_LOCKS,
+		.name = inode ? inode->text : "",
+		.said = data,
+		.size = size};
 
 	if (!renew_parse(data, size, &event.ttl_ms)) {
 		refuse(req, EINVAL, &asked);

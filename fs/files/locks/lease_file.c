@@ -112,7 +112,11 @@ static void write_reply(struct daemon *daemon, struct lease_file *file, fuse_req
 	}
 	lease_give_back(daemon, file);
 	refuse(req, errno_of(err),
-		&(struct asked){DEED_WRITE, INODE_LEASES, file->text, data, size});
+		&(struct asked){.deed = DEED_WRITE,
+			.dir = INODE_LEASES,
+			.name = file->text,
+			.said = data,
+			.size = size});
 }
 
 static void write_done(struct daemon *daemon, struct request *request, enum err err)

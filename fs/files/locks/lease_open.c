@@ -66,8 +66,10 @@ static void lease_refuse(struct daemon *daemon, struct lease_file *file, fuse_re
 	const uint64_t since_ns = file->wait ? daemon->carry.waits[file->wait].since_ns : 0;
 
 	refuse(req, error,
-		&(struct asked){
-			DEED_OPEN, INODE_LEASES, file->text, .since_ns = since_ns & ~CARRY_MARKS});
+		&(struct asked){.deed = DEED_OPEN,
+			.dir = INODE_LEASES,
+			.name = file->text,
+			.since_ns = since_ns & ~CARRY_MARKS});
 	lease_file_free(file);
 }
 
@@ -179,7 +181,8 @@ void lease_file_open(struct daemon *daemon, fuse_req_t req, const char *text, ui
 	if (!file && !error && daemon->call.requeued) /* a waiter must not notice */
 		server_restart();
 	if (!file) {
-		refuse(req, error ? error : ENOMEM, &(struct asked){DEED_OPEN, INODE_LEASES, text});
+		refuse(req, error ? error : ENOMEM,
+			&(struct asked){.deed = DEED_OPEN, .dir = INODE_LEASES, .name = text});
 		carry_wait_remove(&daemon->carry, daemon->call.requeued);
 		return;
 	}

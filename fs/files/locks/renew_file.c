@@ -59,7 +59,8 @@ static void renew_write(
 		.name = spec.names,
 		.family = family,
 		.ttl_ms = TIME_NONE};
-	const struct asked asked = {DEED_WRITE, INODE_ROOT, "renew", data, size};
+	const struct asked asked = {
+		.deed = DEED_WRITE, .dir = INODE_ROOT, .name = "renew", .said = data, .size = size};
 	enum err err = command_parse(data, size, &spec, &event);
 
 	if (err == OK && spec.token)
@@ -77,7 +78,8 @@ static void renew_write(
 /* Imports an object, see core/rules/import.h. The empty one only checks that the writer may do so. */
 static void import_write(struct daemon *daemon, fuse_req_t req, const char *data, size_t size)
 {
-	const struct asked asked = {DEED_WRITE, INODE_ROOT, "renew", data, size};
+	const struct asked asked = {
+		.deed = DEED_WRITE, .dir = INODE_ROOT, .name = "renew", .said = data, .size = size};
 	struct event event = {.kind = EVENT_IMPORT, .line = data};
 
 	event.line_len = blanks_trim(&event.line, size);

@@ -38,8 +38,8 @@ static uint64_t file_of(const struct daemon *daemon, uint64_t number)
 /* Holds outlive their mount, so the number of an open file includes what tells this mount from those before. */
 struct locker locker_of(const struct daemon *daemon, const struct carry_file *file)
 {
-	return (struct locker){
-		file->locked, daemon->carry.head->first_token << 32 | file->generation};
+	return (struct locker){.file = file->locked,
+		.handle = daemon->carry.head->first_token << 32 | file->generation};
 }
 
 /* Writes the name of a lock whose file has no path in run/ or files/. */
@@ -85,7 +85,7 @@ static void named_refuse(
 
 void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode)
 {
-	named_refuse(daemon, req, error, inode, (struct asked){deed, DIR_FILES});
+	named_refuse(daemon, req, error, inode, (struct asked){.deed = deed, .dir = DIR_FILES});
 }
 
 /* Finds the hold that a call would wait for, and the range of it that is in the way. Returns false if there is none. */
@@ -112,7 +112,7 @@ void call_refuse(struct daemon *daemon, fuse_req_t req, enum err err, const stru
 {
 	const bool lacks = err == ERR_OLD_HOST ||
 		(err == ERR_NO_MEMORY && call->type == F_UNLCK && range_is_part(call->part));
-	struct asked asked = {DEED_LOCK, DIR_FILES};
+	struct asked asked = {.deed = DEED_LOCK, .dir = DIR_FILES};
 	struct lock_note lost;
 	struct record hold;
 

@@ -218,7 +218,9 @@ static void note_compare(struct daemon *daemon, struct carry_file *entry, uint32
 	const struct event unlock = {.unlock = UNLOCK_FLUSH,
 		.hold = note.kind,
 		.who.process.host = host,
-		.locker = {note.file, file ? locker_of(daemon, file).handle : 0, note.owner}};
+		.locker = {.file = note.file,
+			.handle = file ? locker_of(daemon, file).handle : 0,
+			.owner = note.owner}};
 
 	if (!file_has_locks(daemon->host.engine, &unlock))
 		note_remove(daemon, entry);
@@ -235,9 +237,14 @@ static void note_refine(struct daemon *daemon, const struct record *hold, uint32
 		if (note.kind == HOLD_OPEN && note.session == session && file &&
 			locker_of(daemon, file).handle == hold->locker.handle)
 			note_write(daemon,
-				&(struct lock_note){note.file, note.fh, hold->locker.owner,
-					hold->hold, hold->mode == MODE_SHARED, session, hold->uid,
-					{.pid = hold->pid, .start_ns = hold->start_ns}});
+				&(struct lock_note){.file = note.file,
+					.fh = note.fh,
+					.owner = hold->locker.owner,
+					.kind = hold->hold,
+					.shared = hold->mode == MODE_SHARED,
+					.session = session,
+					.uid = hold->uid,
+					.process = {.pid = hold->pid, .start_ns = hold->start_ns}});
 	}
 }
 

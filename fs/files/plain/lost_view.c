@@ -63,8 +63,9 @@ static void lost_list_add(const struct lock_note *note, void *context)
 
 void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text)
 {
-	struct lost_list list = {daemon,
-		name && name_is_path(name) ? node_at(daemon->host.engine, name) : NULL, text};
+	struct lost_list list = {.daemon = daemon,
+		.node = name && name_is_path(name) ? node_at(daemon->host.engine, name) : NULL,
+		.text = text};
 
 	if (list.node || !name)
 		lost_locks_visit(daemon, lost_list_add, &list);

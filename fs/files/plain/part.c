@@ -24,8 +24,8 @@ struct range parts_join(struct range a, struct range b)
 {
 	if (a.start > range_last(b) + 1 || b.start > range_last(a) + 1)
 		return a;
-	return (struct range){
-		a.start < b.start ? a.start : b.start, a.tail < b.tail ? a.tail : b.tail};
+	return (struct range){.start = a.start < b.start ? a.start : b.start,
+		.tail = a.tail < b.tail ? a.tail : b.tail};
 }
 
 /* Java locks a whole file with the length INT64_MAX, which leaves out one byte that no file can have. */
@@ -35,7 +35,7 @@ struct range part_of(const struct flock *lock)
 
 	if (start == 0 && len == INT64_MAX)
 		return (struct range){0};
-	return (struct range){start, len ? INT64_MAX - (start + len - 1) : 0};
+	return (struct range){.start = start, .tail = len ? INT64_MAX - (start + len - 1) : 0};
 }
 
 /* The kernel turns every number into 0 that is no process in the mount's pid namespace, negative ones too. A caller that
@@ -72,5 +72,5 @@ struct range part_of_pause(const struct carry *carry, const struct carry_pause *
 	if (kept->since_ns != pause->since_ns || kept->start > INT64_MAX ||
 		kept->tail > INT64_MAX - kept->start)
 		return (struct range){0};
-	return (struct range){kept->start, kept->tail};
+	return (struct range){.start = kept->start, .tail = kept->tail};
 }

@@ -17,7 +17,8 @@ void audit_pin(struct daemon *daemon, struct audit *audit, bool follow)
 {
 	struct journal *journal = &daemon->host.journal;
 
-	audit->pin = (struct pin){journal_first(journal), follow ? 0 : journal_end(journal)};
+	audit->pin = (struct pin){
+		.from = journal_first(journal), .to = follow ? 0 : journal_end(journal)};
 	journal_pin(journal, &audit->pin);
 }
 

@@ -70,8 +70,10 @@ static void beat_send(struct cluster *cluster, const struct session *own)
 	session_key(cluster, SESSIONS, own->id, session);
 	session_key(cluster, BEATS, own->id, beat);
 	call.key = cluster->log_key;
-	call.compares[2] = (struct etcd_compare){session, ETCD_VERSION_IS, (int64_t)own->slot};
-	call.changes[0] = (struct etcd_change){beat, cluster->beat.value, BEAT_LEN};
+	call.compares[2] = (struct etcd_compare){
+		.key = session, .test = ETCD_VERSION_IS, .version = (int64_t)own->slot};
+	call.changes[0] =
+		(struct etcd_change){.key = beat, .value = cluster->beat.value, .len = BEAT_LEN};
 	errand_send(cluster, &cluster->beat.errand, &call, 0);
 }
 

@@ -107,7 +107,7 @@ static bool entry_take(struct cluster *cluster, const struct etcd_item *item)
 			reached->count = 0;
 		return true;
 	}
-	*reached = (struct log_end){reached->count + 1, item->changed};
+	*reached = (struct log_end){.count = reached->count + 1, .revision = item->changed};
 	if (item->changed == cluster->bridge.end.revision)
 		reached->hash = hash_of(bytes);
 	pack_number(&pack, (uint64_t)item->changed, INT64_MAX);

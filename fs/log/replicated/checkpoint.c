@@ -195,14 +195,15 @@ static void part_send(struct cluster *cluster)
 	char key[KEY_ROOM], before[KEY_ROOM];
 
 	part_key(cluster, mark, done, key);
-	call.compares[2] =
-		(struct etcd_compare){key, ETCD_VERSION_IS, 0}; /* a repeat takes no room */
+	call.compares[2] = (struct etcd_compare){
+		.key = key, .test = ETCD_VERSION_IS, .version = 0}; /* a repeat takes no room */
 	if (done) {
 		part_key(cluster, mark, done - mark->part_size, before);
-		call.compares[3] = (struct etcd_compare){before, ETCD_VERSION_ABOVE, 0};
+		call.compares[3] = (struct etcd_compare){
+			.key = before, .test = ETCD_VERSION_ABOVE, .version = 0};
 	}
-	call.changes[0] =
-		(struct etcd_change){key, cluster->store.bytes.data + done, part_len(cluster)};
+	call.changes[0] = (struct etcd_change){
+		.key = key, .value = cluster->store.bytes.data + done, .len = part_len(cluster)};
 	errand_send(cluster, &cluster->store.errand, &call, part_len(cluster));
 }
 
@@ -220,16 +221,19 @@ static void switch_send(struct cluster *cluster)
 	part_key(cluster, mark, (mark->size - 1) / mark->part_size * mark->part_size, last);
 	part_key(cluster, &(struct mark){0}, 0, from);
 	part_key(cluster, &(struct mark){.count = cluster->store.floor}, 0, to);
-	call.changes[0] = (struct etcd_change){cluster->pointer_key, value, strlen(value)};
+	call.changes[0] = (struct etcd_change){
+		.key = cluster->pointer_key, .value = value, .len = strlen(value)};
 	if (cluster->store.floor)
 		call.changes[1] = (struct etcd_change){.key = from, .end = to};
 	batch_pack(&(struct pack){.out = &bytes}, &batch);
 	if (cluster->store.segment && !bytes.failed)
 		txn_append(
 			cluster, &call, BATCH_STORED, (struct bytes){bytes.data, bytes.len}, &room);
-	call.compares[2] = (struct etcd_compare){
-		cluster->pointer_key, ETCD_VERSION_IS, cluster->store.version};
-	call.compares[3] = (struct etcd_compare){last, ETCD_VERSION_ABOVE, 0};
+	call.compares[2] = (struct etcd_compare){.key = cluster->pointer_key,
+		.test = ETCD_VERSION_IS,
+		.version = cluster->store.version};
+	call.compares[3] =
+		(struct etcd_compare){.key = last, .test = ETCD_VERSION_ABOVE, .version = 0};
 	if (bytes.failed)
 		is_due(cluster, cluster->now.boot_ns + MS);
 	else
@@ -287,7 +291,7 @@ static bool has_time(const struct cluster *cluster)
 void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	const struct mark *own = &cluster->store.pointer.newer;
-	struct pointer found = {*own, *own};
+	struct pointer found = {.older = *own, .newer = *own};
 
 	if (cluster->store.step == STORE_PARTS) {
 		cluster->store.done += part_len(cluster);

@@ -151,9 +151,11 @@ static bool errand_ends(
 struct etcd_call txn_guarded(const struct cluster *cluster)
 {
 	return (struct etcd_call){.kind = ETCD_TXN,
-		.compares = {{cluster->id_key, ETCD_VALUE_IS, .value = cluster->charter},
-			{cluster->log_key, ETCD_VERSION_ABOVE,
-				(int64_t)cluster->machine->count - 1}}};
+		.compares = {
+			{.key = cluster->id_key, .test = ETCD_VALUE_IS, .value = cluster->charter},
+			{.key = cluster->log_key,
+				.test = ETCD_VERSION_ABOVE,
+				.version = (int64_t)cluster->machine->count - 1}}};
 }
 
 struct cluster *cluster_create(const struct cluster_config *config, const struct cluster_ops *ops,

@@ -142,10 +142,10 @@ static void flight_send(struct cluster *cluster)
 	if (own_rules(cluster) > 1)
 		batch_stamp(bytes, cluster->now);
 	session_key(cluster, SESSIONS, id, key);
-	call.compares[2] =
-		(struct etcd_compare){key, ETCD_VERSION_IS, (int64_t)cluster->flight.slot};
-	call.changes[0] =
-		(struct etcd_change){key, cluster->flight.kind == BATCH_LEAVE ? NULL : ""};
+	call.compares[2] = (struct etcd_compare){
+		.key = key, .test = ETCD_VERSION_IS, .version = (int64_t)cluster->flight.slot};
+	call.changes[0] = (struct etcd_change){
+		.key = key, .value = cluster->flight.kind == BATCH_LEAVE ? NULL : ""};
 	if (cluster->flight.kind == BATCH_JOIN) {
 		session_key(cluster, SESSIONS, (struct session_id){id.mount, 0}, first);
 		call.changes[1] = (struct etcd_change){.key = first, .end = key};
@@ -234,12 +234,14 @@ static void gone_send(struct cluster *cluster, const struct session *silent)
 	batch_pack(&(struct pack){.out = &bytes}, &batch);
 	session_key(cluster, SESSIONS, silent->id, key);
 	session_key(cluster, BEATS, silent->id, beat);
-	call.compares[2] = (struct etcd_compare){key, ETCD_VERSION_IS, (int64_t)silent->slot};
-	call.changes[0] = (struct etcd_change){key};
+	call.compares[2] = (struct etcd_compare){
+		.key = key, .test = ETCD_VERSION_IS, .version = (int64_t)silent->slot};
+	call.changes[0] = (struct etcd_change){.key = key};
 	if (own_rules(cluster) > 1) {
-		call.compares[3] =
-			(struct etcd_compare){beat, ETCD_VERSION_IS, session_beat(silent).version};
-		call.changes[1] = (struct etcd_change){beat};
+		call.compares[3] = (struct etcd_compare){.key = beat,
+			.test = ETCD_VERSION_IS,
+			.version = session_beat(silent).version};
+		call.changes[1] = (struct etcd_change){.key = beat};
 	}
 	if (!bytes.failed) {
 		txn_append(

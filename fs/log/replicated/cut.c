@@ -57,9 +57,9 @@ void cut_run(struct cluster *cluster)
 	entry_key(cluster, 0, 0, from);
 	entry_key(cluster, revision - cluster->cut.margin - cluster->cut.slices * SLICE, 0, to);
 	call.compares[2] = (struct etcd_compare){
-		cluster->pointer_key, ETCD_VALUE_IS, .value = cluster->cut.pointer};
-	call.compares[3] =
-		(struct etcd_compare){from, ETCD_PUT_BEFORE, (int64_t)revision, .end = to};
+		.key = cluster->pointer_key, .test = ETCD_VALUE_IS, .value = cluster->cut.pointer};
+	call.compares[3] = (struct etcd_compare){
+		.key = from, .test = ETCD_PUT_BEFORE, .version = (int64_t)revision, .end = to};
 	call.changes[0] = (struct etcd_change){.key = from, .end = to};
 	errand_send(cluster, &cluster->cut.errand, &call, CUT_BYTES);
 }

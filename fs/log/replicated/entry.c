@@ -35,18 +35,21 @@ void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batc
 		compare++;
 	while (change->key)
 		change++;
-	change[0] = (struct etcd_change){cluster->log_key, bytes.data, bytes.len};
+	change[0] = (struct etcd_change){
+		.key = cluster->log_key, .value = bytes.data, .len = bytes.len};
 	if (!apart && !(needs_no_session(kind) && cluster->config.settings.rules > 1))
 		return;
 	const uint64_t hash = hash_of(bytes);
 
 	entry_key(cluster, (uint64_t)cluster->revision, hash, room->key);
 	snprintf(room->hash, sizeof(room->hash), "%c%016" PRIx64, HASH_SIGN, hash);
-	change[1] = (struct etcd_change){room->key, bytes.data, bytes.len};
+	change[1] = (struct etcd_change){.key = room->key, .value = bytes.data, .len = bytes.len};
 	if (apart)
-		change[0] = (struct etcd_change){cluster->log_key, room->hash, LOG_HASH_LEN};
+		change[0] = (struct etcd_change){
+			.key = cluster->log_key, .value = room->hash, .len = LOG_HASH_LEN};
 	else /* a late copy can land again, and must not replace the entry of the first */
-		*compare = (struct etcd_compare){room->key, ETCD_VERSION_IS, 0};
+		*compare = (struct etcd_compare){
+			.key = room->key, .test = ETCD_VERSION_IS, .version = 0};
 }
 
 bool log_has_hash(const struct etcd_reply *reply)

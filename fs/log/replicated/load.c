@@ -46,14 +46,15 @@ static void found_send(struct cluster *cluster)
 	const struct mark beginning = {.revision = (uint64_t)cluster->load.revision};
 	char charter[CHARTER_LEN + 1], pointer[POINTER_ROOM];
 	struct etcd_call call = {.kind = ETCD_TXN,
-		.compares = {{cluster->id_key, ETCD_VERSION_IS, 0}},
-		.changes = {{cluster->id_key, charter, CHARTER_LEN}}};
+		.compares = {{.key = cluster->id_key, .test = ETCD_VERSION_IS, .version = 0}},
+		.changes = {{.key = cluster->id_key, .value = charter, .len = CHARTER_LEN}}};
 
 	snprintf(charter, sizeof(charter), "%016" PRIx64 "%016" PRIx64 "%016" PRIx64 "%016" PRIx64,
 		config->random[1] | 1, config->random[2], config->random[3],
 		config->checkpoint_work);
 	pointer_write(&(struct pointer){beginning, beginning, config->settings.rules > 1}, pointer);
-	call.changes[1] = (struct etcd_change){cluster->pointer_key, pointer, strlen(pointer)};
+	call.changes[1] = (struct etcd_change){
+		.key = cluster->pointer_key, .value = pointer, .len = strlen(pointer)};
 	errand_send(cluster, &cluster->load.errand, &call, 0);
 }
 
@@ -124,7 +125,8 @@ static void checkpoint_ask(struct cluster *cluster, int64_t version)
 	struct errand once;
 
 	batch_pack(&(struct pack){.out = &bytes}, &batch);
-	call.compares[1] = (struct etcd_compare){cluster->pointer_key, ETCD_VERSION_IS, version};
+	call.compares[1] = (struct etcd_compare){
+		.key = cluster->pointer_key, .test = ETCD_VERSION_IS, .version = version};
 	if (!bytes.failed) {
 		txn_append(cluster, &call, BATCH_ASK, (struct bytes){bytes.data, bytes.len}, &room);
 		errand_begin(cluster, &once, 0);

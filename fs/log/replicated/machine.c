@@ -197,8 +197,10 @@ static const struct recall *recall_find(const struct machine *machine, uint64_t 
 static struct outcome break_apply(struct machine *machine, struct event *event)
 {
 	const struct outcome outcome = machine_step(machine, event);
-	const struct recall recall = {
-		outcome.value, event->who.uid, event->who.process.host, event->who.process.pid};
+	const struct recall recall = {.claim = outcome.value,
+		.uid = event->who.uid,
+		.host = event->who.process.host,
+		.pid = event->who.process.pid};
 
 	if (outcome.err == OK && !recall_find(machine, recall.claim))
 		ARRAY_ADD(&machine->recalls, recall);
@@ -210,9 +212,9 @@ static struct outcome yield_apply(struct machine *machine, struct event *event)
 {
 	const struct recall *recall = recall_find(machine, event->id);
 
-	event->who = recall
-		? (struct actor){.process = {recall->pid, recall->host}, .uid = recall->uid}
-		: (struct actor){0};
+	event->who = recall ? (struct actor){.process = {.pid = recall->pid, .host = recall->host},
+				      .uid = recall->uid}
+			    : (struct actor){0};
 	return machine_step(machine, event);
 }
 

@@ -162,7 +162,7 @@ static void segment_scan(struct reading *reading, struct pack *pack)
 	segment_pack(pack, &(struct segment){0});
 	ARRAY_ADD(&reading->segments, *pack);
 	while (image_read(pack, &image)) {
-		struct dirty range = {image.number};
+		struct dirty range = {.number = image.number};
 
 		ARRAY_ADD(&reading->images, image);
 		do {
@@ -256,7 +256,7 @@ static struct image *parent_of(const struct reading *reading, const struct image
 	struct stamp stamp;
 
 	image_open(image, &record, &stamp);
-	return bsearch(&(struct image){record.change.at.folder}, reading->images.data,
+	return bsearch(&(struct image){.number = record.change.at.folder}, reading->images.data,
 		ARRAY_COUNT(&reading->images, struct image), sizeof(*image), number_compare);
 }
 
@@ -346,7 +346,7 @@ static bool files_create(struct reading *reading)
 void segments_read(struct machine *machine, struct pack *pack, struct bytes bases)
 {
 	const struct bytes newest = {pack->at, (size_t)(pack->end - pack->at)};
-	struct reading reading = {machine};
+	struct reading reading = {.machine = machine};
 
 	segment_scan(&reading, pack);
 	machine->series.sealed = ARRAY_COUNT(&machine->series.ranges, struct dirty);

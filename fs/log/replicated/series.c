@@ -52,7 +52,7 @@ void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint6
 static void attributes_touch(struct machine *machine, uint64_t number)
 {
 	if (number >= NODE_FIRST)
-		range_add(machine, (struct dirty){number});
+		range_add(machine, (struct dirty){.number = number});
 }
 
 static void location_touch(struct machine *machine, const struct location *place)

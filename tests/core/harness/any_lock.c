@@ -34,8 +34,11 @@ static void ends_any(struct world *w, uint64_t dice)
 	else if (dice % 2)
 		breaks(w, "root", hold.names, hold.token);
 	else
-		closes_last(
-			w, (struct opened){request.who, hold.locker.file, hold.locker.handle}, 9);
+		closes_last(w,
+			(struct opened){.who = request.who,
+				.file = hold.locker.file,
+				.handle = hold.locker.handle},
+			9);
 }
 
 static void path_changes_any(struct world *w, uint64_t file, uint64_t seed)
@@ -67,7 +70,7 @@ void locks_any(struct world *w, uint64_t seed)
 	const struct node *node = node_at(w->engine, ANY(paths, &seed));
 	const enum hold_kind kind = ANY(kinds, &seed);
 	const uint64_t dice = check_random(&seed) % 20;
-	struct opened fd = {ANY(threads, &seed), node ? node->number : OTHER_FILE};
+	struct opened fd = {.who = ANY(threads, &seed), .file = node ? node->number : OTHER_FILE};
 
 	fd.handle = 1 + check_random(&seed) % HANDLES;
 	fd.parent = ANY(threads, &seed);

@@ -48,7 +48,7 @@ enum err does(struct host *host, enum record_kind kind, const struct change *cha
 		.change = change,
 		.now = host->now,
 		.request = host,
-		.who = {.uid = host->uid, .owner = "ada", .process = {77, 5}}};
+		.who = {.uid = host->uid, .owner = "ada", .process = {.pid = 77, .start_ns = 5}}};
 
 	engine_step(host->engine, &event, &host->fx);
 	host_flush(host);

@@ -173,7 +173,8 @@ void closes_last(struct world *world, struct opened fd, int signal)
 
 bool fenced(const struct world *world, struct opened fd)
 {
-	return file_fenced(world->engine, 0, &(struct locker){fd.file, fd.handle});
+	return file_fenced(
+		world->engine, 0, &(struct locker){.file = fd.file, .handle = fd.handle});
 }
 
 uint64_t blocker(const struct world *world, struct opened fd, enum mode mode)

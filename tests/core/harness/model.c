@@ -121,8 +121,10 @@ static void name_give(struct model *model, struct asker *asker, int name)
 		asker->slot[name]++;
 	if (!asker->asked.every_ms)
 		return;
-	model->cooling[name] = (struct cooling){
-		model_after(model, true, asker->asked.every_ms), model->arms, asker->id};
+	model->cooling[name] =
+		(struct cooling){.ends = model_after(model, true, asker->asked.every_ms),
+			.armed = model->arms,
+			.id = asker->id};
 	strcpy(model->cooling[name].by, asker->who);
 }
 

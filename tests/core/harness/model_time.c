@@ -30,7 +30,12 @@ static struct due due_find(struct model *model)
 		struct frozen *f = &model->frozen[i];
 
 		if (f->thaws <= boot)
-			due = sooner(due, (struct due){NULL, f, boot - f->thaws, f->armed, 0});
+			due = sooner(due,
+				(struct due){.asker = NULL,
+					.frozen = f,
+					.late = boot - f->thaws,
+					.armed = f->armed,
+					.rank = 0});
 	}
 	for (int i = 0; i < MODEL_NAMES; i++) {
 		struct cooling *c = &model->cooling[i];
@@ -44,8 +49,11 @@ static struct due due_find(struct model *model)
 
 		if (a->until <= now)
 			due = sooner(due,
-				(struct due){
-					a, NULL, now - a->until, a->armed, is_leased(a) ? 2 : 3});
+				(struct due){.asker = a,
+					.frozen = NULL,
+					.late = now - a->until,
+					.armed = a->armed,
+					.rank = is_leased(a) ? 2 : 3});
 	}
 	return due;
 }

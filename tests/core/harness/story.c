@@ -33,7 +33,8 @@ struct world *world_create(void)
 	world->now = world->start;
 	/* The first checkpoint has the newest rules, so their own line is dropped. */
 	engine_step(world->engine,
-		&(struct event){EVENT_SETTINGS, world->now, .settings = &world->settings},
+		&(struct event){
+			.kind = EVENT_SETTINGS, .now = world->now, .settings = &world->settings},
 		&world->fx);
 	world->fx.n_records = 0;
 	journal_init(&world->journal);

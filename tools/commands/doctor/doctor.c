@@ -97,13 +97,17 @@ int doctor_main(int argc, char **argv)
 	const char *where = NULL;
 	bool json = false;
 	const struct flag flags[] = {
-		{"json", FLAG_ON, &json, NULL, "print the result as JSON"},
+		{FLAG("json", FLAG_ON, &json, NULL, "print the result as JSON")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"doctor", "[--json]",
-		"Checks the mount, its daemon and log, this machine and your rights, and says\n"
-		"how to fix each problem. Changes nothing. Exits with 1 if a check failed.\n",
-		flags, 2};
+	struct args args = {.command = "doctor",
+		.synopsis = "[--json]",
+		.about = "Checks the mount, its daemon and log, this machine and your rights, and "
+			 "says\n"
+			 "how to fix each problem. Changes nothing. Exits with 1 if a check "
+			 "failed.\n",
+		.flags = flags,
+		.nflags = 2};
 	static struct doctor doctor;
 	int code;
 

@@ -149,7 +149,7 @@ static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 /* Ends the job after the warden's death, which has made its processes guard's children. Returns the exit code. */
 static int job_take_over(struct supervisor *supervisor)
 {
-	struct report report = {REPORT_KILLED};
+	struct report report = {.kind = REPORT_KILLED};
 
 	waitpid(supervisor->warden, NULL, 0);
 	report.survivors = job_kill(&supervisor->job);
@@ -239,7 +239,7 @@ int supervise_run(struct duty *duty)
 	if (command_await(&supervisor, &end))
 		parted = warden_part(&supervisor, end.stays, watchdog.cluster);
 	else
-		end = (struct report){REPORT_ENDED, job_take_over(&supervisor)};
+		end = (struct report){.kind = REPORT_ENDED, .code = job_take_over(&supervisor)};
 	release_await(duty, parted);
 	if (!parted || (watchdog.cluster && end.stuck))
 		_exit(end.code); /* any further call to the mount would hang too */

@@ -156,7 +156,7 @@ static void guard_killed(struct warden *warden)
 
 	guard_part(warden);
 	if (survivors.count)
-		tell(warden, (struct report){REPORT_KILLED, .survivors = survivors});
+		tell(warden, (struct report){.kind = REPORT_KILLED, .survivors = survivors});
 }
 
 static void order_follow(struct warden *warden, const struct order *order)
@@ -232,7 +232,8 @@ static void children_reap(struct warden *warden)
 static void hold_lost(struct warden *warden, enum fate fate)
 {
 	const struct duty *duty = warden->duty;
-	struct report report = {REPORT_LOST, .fate = fate, .ttl_ms = warden->watchdog->ttl_ms};
+	struct report report = {
+		.kind = REPORT_LOST, .fate = fate, .ttl_ms = warden->watchdog->ttl_ms};
 
 	bystanders_spare(warden);
 	if (duty->on_lost == LOST_KILL) {
@@ -258,7 +259,7 @@ static void hold_judge(struct warden *warden)
 		hold_lost(warden, fate);
 	} else if (trouble && !warden->troubled && !warden->lost) {
 		warden->troubled = true;
-		tell(warden, (struct report){REPORT_TROUBLE, .code = trouble});
+		tell(warden, (struct report){.kind = REPORT_TROUBLE, .code = trouble});
 	}
 }
 
@@ -280,14 +281,15 @@ static void timers_run(struct warden *warden)
 		if (!stopped)
 			job_signal(&warden->job, SIGSTOP, JOB_NO_GROUP);
 		warden->stop_ms = NEVER;
-		tell(warden, (struct report){REPORT_STOPPED});
+		tell(warden, (struct report){.kind = REPORT_STOPPED});
 	}
 	if (boot_ms() < kill_due_ms(warden))
 		return;
 	if (warden->killed)
 		job_finish(warden);
 	else
-		tell(warden, (struct report){REPORT_KILLED, .survivors = job_finish(warden)});
+		tell(warden,
+			(struct report){.kind = REPORT_KILLED, .survivors = job_finish(warden)});
 }
 
 /* Returns true if nothing is left to do, once the command has ended. */
@@ -308,7 +310,9 @@ static void guard_dismiss(struct warden *warden)
 
 	if (warden->parting == GUARD_WAITS && (done || !doomed)) {
 		tell(warden,
-			(struct report){REPORT_ENDED, code, .stays = !done,
+			(struct report){.kind = REPORT_ENDED,
+				.code = code,
+				.stays = !done,
 				.stuck = watchdog_stuck(warden->watchdog)});
 		warden->parting = GUARD_KNOWS;
 	}
@@ -366,13 +370,17 @@ static int warden_begin(struct warden *warden, const struct launch *launch)
 _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 	const struct launch *launch, int channel)
 {
-	struct warden warden = {duty, watchdog, .channel = channel, .group = getpgrp(),
-		.kill_ms = NEVER, .stop_ms = NEVER};
+	struct warden warden = {.duty = duty,
+		.watchdog = watchdog,
+		.channel = channel,
+		.group = getpgrp(),
+		.kill_ms = NEVER,
+		.stop_ms = NEVER};
 	const int err = warden_begin(&warden, launch);
 
 	if (err) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
-		tell(&warden, (struct report){REPORT_ENDED, CODE_ERROR});
+		tell(&warden, (struct report){.kind = REPORT_ENDED, .code = CODE_ERROR});
 		_exit(0);
 	}
 	close(launch->gate[1]);

@@ -302,7 +302,7 @@ static bool sum_check(cJSON *json)
 
 static bool head_read(struct archive *archive, cJSON *json, const char *name)
 {
-	struct item item = {json};
+	struct item item = {.json = json};
 	const int64_t version = number_read(&item, "version", 1, ARCHIVE_NUMBER_MAX);
 
 	if (!json_is(json, "format", ARCHIVE_FORMAT))

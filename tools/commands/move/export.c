@@ -115,10 +115,14 @@ int export_main(int argc, char **argv)
 {
 	const char *where = NULL;
 	const struct flag flags[] = {FLAG_MOUNT(&where)};
-	struct args args = {"export", ">FILE",
-		"Writes the leases, cooldowns, freezes, files/ and next token of the mount as\n"
-		"JSON, for lokt import on another mount or as a backup. It needs an admin.\n",
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "export",
+		.synopsis = ">FILE",
+		.about = "Writes the leases, cooldowns, freezes, files/ and next token of the "
+			 "mount as\n"
+			 "JSON, for lokt import on another mount or as a backup. It needs an "
+			 "admin.\n",
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 	struct archive archive = {0};
 	struct text text = {0};
 	struct site site;

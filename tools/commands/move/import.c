@@ -173,11 +173,15 @@ int import_main(int argc, char **argv)
 {
 	const char *where = NULL;
 	const struct flag flags[] = {FLAG_MOUNT(&where)};
-	struct args args = {"import", "FILE|-",
-		"Adds the leases, cooldowns, freezes and files that lokt export has written to\n"
-		"the mount, and makes its tokens jump ahead. A damaged FILE or a conflict changes\n"
-		"nothing. An interrupted import can be repeated. It needs an admin.\n",
-		flags, sizeof(flags) / sizeof(flags[0])};
+	struct args args = {.command = "import",
+		.synopsis = "FILE|-",
+		.about = "Adds the leases, cooldowns, freezes and files that lokt export has "
+			 "written to\n"
+			 "the mount, and makes its tokens jump ahead. A damaged FILE or a conflict "
+			 "changes\n"
+			 "nothing. An interrupted import can be repeated. It needs an admin.\n",
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
 	struct archive archive = {0};
 	struct site site;
 	int code;

@@ -152,7 +152,8 @@ static bool sum_check(const cJSON *settings, const struct charge *sum)
 static bool bill_check(const struct bill *bill, const cJSON *settings, bool each)
 {
 	for (size_t i = 0; i < bill->count;) {
-		struct charge sum = {bill->at[i].limit, each ? bill->at[i].uid : -1};
+		struct charge sum = {
+			.limit = bill->at[i].limit, .uid = each ? bill->at[i].uid : -1};
 
 		for (; i < bill->count && strcmp(bill->at[i].limit, sum.limit) == 0 &&
 			(!each || bill->at[i].uid == sum.uid);

@@ -12,27 +12,27 @@
 #include "explain/refusal.h"
 
 const struct column names_columns[NAMES_COLUMNS] = {
-	[NAMES_NAME] = {"NAME", 10, .grows = true},
-	[NAMES_STATE] = {"STATE", 9, .rank = 1},
-	[NAMES_HOLDER] = {"HOLDER", 7, .grows = true, .rank = 2},
-	[NAMES_PID] = {"PID", 7, .right = true, .rank = 6},
-	[NAMES_AGE] = {"AGE", 6, .right = true, .rank = 3},
-	[NAMES_TTL] = {"TTL", 6, .right = true, .rank = 5},
-	[NAMES_WAIT] = {"WAIT", 4, .right = true, .rank = 4},
-	[NAMES_LONGEST] = {"LONGEST", 7, .right = true, .rank = 8},
-	[NAMES_THAW] = {"THAW", 6, .right = true, .rank = 7},
+	[NAMES_NAME] = {.head = "NAME", .least = 10, .grows = true},
+	[NAMES_STATE] = {.head = "STATE", .least = 9, .rank = 1},
+	[NAMES_HOLDER] = {.head = "HOLDER", .least = 7, .grows = true, .rank = 2},
+	[NAMES_PID] = {.head = "PID", .least = 7, .right = true, .rank = 6},
+	[NAMES_AGE] = {.head = "AGE", .least = 6, .right = true, .rank = 3},
+	[NAMES_TTL] = {.head = "TTL", .least = 6, .right = true, .rank = 5},
+	[NAMES_WAIT] = {.head = "WAIT", .least = 4, .right = true, .rank = 4},
+	[NAMES_LONGEST] = {.head = "LONGEST", .least = 7, .right = true, .rank = 8},
+	[NAMES_THAW] = {.head = "THAW", .least = 6, .right = true, .rank = 7},
 };
 
 const struct column people_columns[PEOPLE_COLUMNS] = {
-	[PEOPLE_ROLE] = {"", 6},
-	[PEOPLE_OWNER] = {"OWNER", 8, .grows = true},
-	[PEOPLE_PID] = {"PID", 7, .right = true, .rank = 1},
-	[PEOPLE_FOR] = {"FOR", 6, .right = true, .rank = 2},
-	[PEOPLE_LEFT] = {"TTL", 6, .right = true, .rank = 3},
-	[PEOPLE_TOKEN] = {"TOKEN", 9, .right = true, .rank = 4},
-	[PEOPLE_MODE] = {"MODE", 9, .grows = true, .rank = 5},
-	[PEOPLE_STATUS] = {"PROCESS", 9, .rank = 6},
-	[PEOPLE_UID] = {"UID", 6, .right = true, .rank = 7},
+	[PEOPLE_ROLE] = {.head = "", .least = 6},
+	[PEOPLE_OWNER] = {.head = "OWNER", .least = 8, .grows = true},
+	[PEOPLE_PID] = {.head = "PID", .least = 7, .right = true, .rank = 1},
+	[PEOPLE_FOR] = {.head = "FOR", .least = 6, .right = true, .rank = 2},
+	[PEOPLE_LEFT] = {.head = "TTL", .least = 6, .right = true, .rank = 3},
+	[PEOPLE_TOKEN] = {.head = "TOKEN", .least = 9, .right = true, .rank = 4},
+	[PEOPLE_MODE] = {.head = "MODE", .least = 9, .grows = true, .rank = 5},
+	[PEOPLE_STATUS] = {.head = "PROCESS", .least = 9, .rank = 6},
+	[PEOPLE_UID] = {.head = "UID", .least = 6, .right = true, .rank = 7},
 };
 
 static void number_put(char *cell, int64_t number)

@@ -144,13 +144,16 @@ int top_main(int argc, char **argv)
 	const char *where = NULL;
 	bool json = false;
 	const struct flag flags[] = {
-		{"json", FLAG_ON, &json, NULL, "print status.json and exit"},
+		{FLAG("json", FLAG_ON, &json, NULL, "print status.json and exit")},
 		FLAG_MOUNT(&where),
 	};
-	struct args args = {"top", "[PATH] [--json]",
-		"Shows holders, waiters, freezes and events live; ? lists the keys. Without a\n"
-		"terminal it prints the table once. A PATH sets the filter.\n" TARGET_HELP,
-		flags, 2};
+	struct args args = {.command = "top",
+		.synopsis = "[PATH] [--json]",
+		.about = "Shows holders, waiters, freezes and events live; ? lists the keys. "
+			 "Without a\n"
+			 "terminal it prints the table once. A PATH sets the filter.\n" TARGET_HELP,
+		.flags = flags,
+		.nflags = 2};
 	struct target target = {0};
 	int code, err;
 

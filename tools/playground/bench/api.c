@@ -157,9 +157,18 @@ static bool bench_start(const struct web_options *options)
 }
 
 static const struct http_route routes[] = {
-	{"POST", "/_playground/benchmark/start", ROLE_OPERATOR, handle_start},
-	{"GET", "/_playground/benchmark/status", ROLE_VIEWER, handle_status},
-	{"POST", "/_playground/benchmark/stop", ROLE_OPERATOR, handle_stop},
+	{.method = "POST",
+		.path = "/_playground/benchmark/start",
+		.role = ROLE_OPERATOR,
+		.handle = handle_start},
+	{.method = "GET",
+		.path = "/_playground/benchmark/status",
+		.role = ROLE_VIEWER,
+		.handle = handle_status},
+	{.method = "POST",
+		.path = "/_playground/benchmark/stop",
+		.role = ROLE_OPERATOR,
+		.handle = handle_stop},
 	{0},
 };
 

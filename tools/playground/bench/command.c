@@ -19,18 +19,21 @@ static const char *dir;
 static bool json, keep, detach;
 
 static const struct flag flags[] = {
-	{"dir", FLAG_TEXT, &dir, "DIR", "the playground's data, as for start"},
-	{"type", FLAG_TEXT, &current.plan.type, "TYPE", "write (the default), read or mixed"},
-	{"concurrency", FLAG_NUMBER, &current.plan.concurrency, "N", "connections (100)", 1,
-		CONCURRENCY_MAX},
-	{"duration", FLAG_TIME, &current.plan.duration_ms, "TIME", "from 1s to 5m (10s)", 1000},
-	{"payload-size", FLAG_NUMBER, &current.plan.payload_size, "BYTES",
-		"of an item's description (64)", 0, PAYLOAD_MAX},
-	{"rate", FLAG_NUMBER, &current.plan.rate, "N", "requests a second (0: as many as possible)",
-		0, RATE_MAX},
-	{"json", FLAG_ON, &json, NULL, "print only the result, as JSON"},
-	{"keep", FLAG_ON, &keep, NULL, "keep the items afterwards"},
-	{"detach", FLAG_ON, &detach, NULL, "return at once; the page shows the run"},
+	{FLAG("dir", FLAG_TEXT, &dir, "DIR", "the playground's data, as for start")},
+	{FLAG("type", FLAG_TEXT, &current.plan.type, "TYPE", "write (the default), read or mixed")},
+	{FLAG("concurrency", FLAG_NUMBER, &current.plan.concurrency, "N", "connections (100)"),
+		.least = 1, .limit = CONCURRENCY_MAX},
+	{FLAG("duration", FLAG_TIME, &current.plan.duration_ms, "TIME", "from 1s to 5m (10s)"),
+		.least = 1000},
+	{FLAG("payload-size", FLAG_NUMBER, &current.plan.payload_size, "BYTES",
+		 "of an item's description (64)"),
+		.least = 0, .limit = PAYLOAD_MAX},
+	{FLAG("rate", FLAG_NUMBER, &current.plan.rate, "N",
+		 "requests a second (0: as many as possible)"),
+		.least = 0, .limit = RATE_MAX},
+	{FLAG("json", FLAG_ON, &json, NULL, "print only the result, as JSON")},
+	{FLAG("keep", FLAG_ON, &keep, NULL, "keep the items afterwards")},
+	{FLAG("detach", FLAG_ON, &detach, NULL, "return at once; the page shows the run")},
 };
 
 static struct args args = {.command = "demo playground bench",

@@ -43,7 +43,7 @@ static bool is_readable(int fd, int64_t within_us)
 {
 	const struct timespec wait = {0, within_us > 0 ? within_us * 1000 : 0};
 
-	return ppoll(&(struct pollfd){fd, POLLIN}, 1, &wait, NULL) > 0;
+	return ppoll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, &wait, NULL) > 0;
 }
 
 static void round_end(struct round *round)

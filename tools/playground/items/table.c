@@ -87,7 +87,7 @@ static void change_note(struct table *table, const char *op, const char *id, lon
 {
 	struct change *change = &table->recent[table->seq % TABLE_RECENT];
 
-	*change = (struct change){table->seq, number, op};
+	*change = (struct change){.seq = table->seq, .number = number, .op = op};
 	strcpy(change->id, id);
 }
 

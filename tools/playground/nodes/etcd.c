@@ -117,12 +117,18 @@ static bool status_take(struct pb reply, void *context)
 bool etcd_status(int id, struct member_report *out)
 {
 	*out = (struct member_report){0};
-	return call_make(id, &(struct call){"Status", 0, 1000, status_take, out});
+	return call_make(id,
+		&(struct call){.method = "Status",
+			.argument = 0,
+			.timeout_ms = 1000,
+			.take = status_take,
+			.context = out});
 }
 
 bool etcd_move_leader(int id, uint64_t successor)
 {
-	return call_make(id, &(struct call){"MoveLeader", successor, 5000});
+	return call_make(id,
+		&(struct call){.method = "MoveLeader", .argument = successor, .timeout_ms = 5000});
 }
 
 static bool snapshot_take(struct pb reply, void *file)
@@ -134,5 +140,10 @@ static bool snapshot_take(struct pb reply, void *file)
 
 bool etcd_snapshot(int id, FILE *out)
 {
-	return call_make(id, &(struct call){"Snapshot", 0, 30000, snapshot_take, out});
+	return call_make(id,
+		&(struct call){.method = "Snapshot",
+			.argument = 0,
+			.timeout_ms = 30000,
+			.take = snapshot_take,
+			.context = out});
 }

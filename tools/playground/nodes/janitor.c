@@ -75,7 +75,7 @@ bool janitor_start(void)
 		prctl(PR_SET_NAME, "lokt-janitor");
 		close(ends[1]);
 		output_redirect("/dev/null");
-		while (poll(&(struct pollfd){ends[0], POLLIN}, 1, -1) < 1)
+		while (poll(&(struct pollfd){.fd = ends[0], .events = POLLIN}, 1, -1) < 1)
 			continue;
 		sweep(supervisor);
 		_exit(0);

@@ -205,9 +205,15 @@ static void mosaic_get(struct http_request *request)
 }
 
 static const struct http_route routes[] = {
-	{"GET", "/_playground/mosaic", ROLE_VIEWER, mosaic_get},
-	{"POST", "/_playground/mosaic/start", ROLE_OPERATOR, start_post},
-	{"POST", "/_playground/mosaic/stop", ROLE_OPERATOR, stop_post},
+	{.method = "GET", .path = "/_playground/mosaic", .role = ROLE_VIEWER, .handle = mosaic_get},
+	{.method = "POST",
+		.path = "/_playground/mosaic/start",
+		.role = ROLE_OPERATOR,
+		.handle = start_post},
+	{.method = "POST",
+		.path = "/_playground/mosaic/stop",
+		.role = ROLE_OPERATOR,
+		.handle = stop_post},
 	{0},
 };
 

@@ -44,7 +44,7 @@ static bool send_all(int fd, const char *bytes, ssize_t count)
 /* Copies in both directions, until one side closes or is cut off. */
 static void forward(int caller, int member)
 {
-	struct pollfd ends[] = {{caller, POLLIN}, {member, POLLIN}};
+	struct pollfd ends[] = {{.fd = caller, .events = POLLIN}, {.fd = member, .events = POLLIN}};
 	char bytes[65536];
 	int sender = -1;
 

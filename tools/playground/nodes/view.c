@@ -15,7 +15,8 @@
 
 static struct node_view node_take(int id)
 {
-	struct node_view node = {node_state(id), report_member(id), report_mount(id)};
+	struct node_view node = {
+		.state = node_state(id), .member = report_member(id), .mount = report_mount(id)};
 	bool alive = node.state != NODE_KILLED && node.state != NODE_PAUSED;
 	int64_t since_ms = MAX(monotonic_ms() - FRESH_MS, board->nodes[id].ended_ms);
 

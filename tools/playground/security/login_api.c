@@ -70,8 +70,14 @@ static void logout(struct http_request *request)
 }
 
 static const struct http_route routes[] = {
-	{"POST", "/_playground/security/login", ROLE_NONE, login},
-	{"POST", "/_playground/security/logout", ROLE_NONE, logout},
+	{.method = "POST",
+		.path = "/_playground/security/login",
+		.role = ROLE_NONE,
+		.handle = login},
+	{.method = "POST",
+		.path = "/_playground/security/logout",
+		.role = ROLE_NONE,
+		.handle = logout},
 	{0},
 };
 

@@ -43,8 +43,8 @@ static struct {
 	char *state;
 	uint64_t version;
 	atomic_int clients;
-} streams[STREAMS] = {
-	{PTHREAD_COND_INITIALIZER}, {PTHREAD_COND_INITIALIZER}, {PTHREAD_COND_INITIALIZER}};
+} streams[STREAMS] = {{.changed = PTHREAD_COND_INITIALIZER}, {.changed = PTHREAD_COND_INITIALIZER},
+	{.changed = PTHREAD_COND_INITIALIZER}};
 static char *ring[LINES_KEPT]; /* by seq */
 static uint64_t first, end;    /* the ring has each seq from `first` to before `end` */
 static char notices[NOTICES_KEPT][EVENTS_NOTICE_SIZE];
@@ -287,7 +287,10 @@ static bool start(const struct web_options *options)
 }
 
 static const struct http_route routes[] = {
-	{"GET", "/_playground/events/:id", ROLE_VIEWER, get_stream},
+	{.method = "GET",
+		.path = "/_playground/events/:id",
+		.role = ROLE_VIEWER,
+		.handle = get_stream},
 	{0},
 };
 
