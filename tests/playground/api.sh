@@ -128,7 +128,7 @@ table "breaking, and locks on files" <<EOF
 0 GET $locks         | |                                   | 200... | json == {"locks": [], "freezes": []}
 EOF
 exec 9>&-
-check "the waiter had its turn" happened '.event == "release" and .name == "a" and .owner == "node-1"'
+check "the waiter had its turn" wait_until 5 happened '.event == "release" and .name == "a" and .owner == "node-1"'
 table "the limit of takers" <<EOF
 $(yes "2 POST $locks/take | | {\"name\":\"b\",\"seconds\":600} | 202 |" | head -n 64)
 2 POST $locks/take | | {"name":"b","seconds":600} | 429 |

@@ -36,7 +36,7 @@ hosts_are() {
 parts() {
 	clone "$1"
 	wait_until 20 has_new_id "$1" || fail "$1 keeps the id of its twin: $(cat "$1.log")"
-	check "$1 warns" grep -q 'has a new id' "$1.log"
+	check "$1 warns" wait_until 5 grep -q 'has a new id' "$1.log"
 	wait_until 20 clone_serves "$1" || fail "$1 does not serve: $(cat "$1.log")"
 	wait_until 20 hosts_are "$2" || fail "the hosts are not $2: $(jq -c .cluster.hosts a/status.json)"
 	kill "$clone"

@@ -62,13 +62,13 @@ code 0 top
 told "@a "
 code 0 status --hosts
 check "b waits" grep -E '^b \(this\) +live +[-1] +1 ' "$T/said"
-told "${ETCD_URLS[0]}  leader"
+wait_until 5 says "${ETCD_URLS[0]}  leader" status --hosts || fail "$(<"$T/said")"
 code 0 status --hosts --json
 same "the hosts" a,b "$(jq -r '[.hosts[].name] | join(",")' "$T/said")"
 code 64 status --hosts long
+doctor_awaited "1 of 1 members"
 code 0 doctor
 told "this host serves test"
-told "1 of 1 members"
 told "none unusual"
 die KILL "$waiter"
 

@@ -48,6 +48,8 @@ if [ "$(id -u)" = 0 ] && [ -x /sbin/mount.fuse3 ]; then
 else
 	host_start b
 fi
+wait_until 15 serving b || fail "b does not serve: $(jq .cluster b/status.json)"
+catch_up b
 check "the file" cmp large b/files/large
 expect 'open EAGAIN' open:rw:b/locks/kept@try
 

@@ -46,6 +46,7 @@ let_go "$group" "$second" "$third"
 # Leases and freezes end on any host.
 echo 1h >a/leases/l
 echo 1h >b/freezes/f
+catch_up b
 on c && queue first l
 expect 'open EBUSY' open:rw:c/locks/f
 catch_up a b
@@ -53,6 +54,7 @@ check "removing" rm b/leases/l a/freezes/f
 granted "$first"
 hold second f
 let_go "$first" "$second"
+catch_up c # a close does not wait for its commit
 echo 50ms >a/leases/l
 expect 'open OK' open:rw:b/locks/l
 
@@ -61,6 +63,7 @@ exec 8<>a/locks/t@ttl=50ms 9<>a/locks/broken
 expect 'open OK' open:rw:b/locks/t
 refute "renewing an expired hold" eval 'echo renew >&8'
 on b && queue first broken
+catch_up c
 check "a break" rm "c/locks/broken@token=$(status broken .holder.token)"
 granted "$first"
 refute "renewing a broken hold" eval 'echo renew >&9'

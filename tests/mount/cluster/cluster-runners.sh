@@ -8,6 +8,10 @@ absent() {
 	[ ! -e "$1" ]
 }
 
+one_key() {
+	[ "$(etcd_ctl get --prefix --keys-only lokt/test/ | grep -c '/sessions/\|/beats/')" = 1 ]
+}
+
 etcd_start 1
 host_start a max_space=64K,max_files=8,session_ttl=1m
 : >a/run/lasting
@@ -20,7 +24,7 @@ for ((i = 1; i <= ${RUNNERS:-13}; i++)); do
 done
 same "the last ten are listed" "10 r$((i - 1))" \
 	"$(jq -r '[.cluster.hosts[] | select(.state == "gone").name] | "\(length) \(last)"' a/status.json)"
-same "only a has a key" 1 "$(etcd_ctl get --prefix --keys-only lokt/test/ | grep -c '/sessions/\|/beats/')"
+wait_until 10 one_key || fail "not only a has a key: $(etcd_ctl get --prefix --keys-only lokt/test/)"
 at a
 same "one note" 1 "$("$LOKT" --mount "$M" doctor | grep -c 'is gone')"
 

@@ -21,6 +21,7 @@ leave() {
 	# shellcheck disable=SC2016 # for that shell
 	read -r opener heir < <("$BASH" -c 'exec 9>"$1"; sleep 1000 >/dev/null & echo $$ $!' - "$L/$1")
 	wait_until 5 gone "$opener" || fail "the opener does not end"
+	wait_until 5 grep -qx sleep "/proc/$heir/comm" || fail "the daemon does not start"
 }
 
 leave 'x@ttl=1h'

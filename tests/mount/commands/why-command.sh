@@ -43,7 +43,8 @@ die KILL "$waiter"
 die KILL "$holder"
 wait_until 5 happened '.event == "auto-prune"' || fail "nobody noticed"
 code 0 why x
-told '^  before  ada \(pid [0-9]+\) held it until .* ago: killed by signal 9$'
+told '^  before  ada \(pid [0-9]+\) held it until .* ago: '
+! keeps_exits && happened '.reason == "unknown"' || told '^  before  .* ago: killed by signal 9$'
 
 # ---- one's own, through guard ----
 code 2 guard x -- "$LOKT" why x

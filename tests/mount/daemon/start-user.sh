@@ -3,6 +3,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
+own_mounts # or the namespaces of other tests would have a copy of our mount
 others_mount
 
 # begin EXIT-CODE WORDS: the user's loktfs says so

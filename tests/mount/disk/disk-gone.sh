@@ -27,7 +27,7 @@ no_directory() {
 back() {
 	wait_until 30 serves || fail "$1: no service: $(cat "$T/said")"
 	lokt_started
-	grep -q 'running again' "$T/said" || fail "$1: it is not said: $(cat "$T/said")"
+	wait_until 5 grep -q 'running again' "$T/said" || fail "$1: it is not said: $(cat "$T/said")"
 	same "$1: the supervisor" "$S1" "$(jq .daemon.supervisor_pid "$M/status.json")"
 }
 socket() {

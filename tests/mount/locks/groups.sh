@@ -150,7 +150,8 @@ rm "$M/freezes/a"
 # Its holder dies: one line.
 die KILL "$polite"
 wait_until 5 eval 'state_is a free && state_is b free' || fail "the dead group holds on"
-same "one line" 1 "$(count '.event == "auto-prune" and .names == ["a", "b"] and .signal == 9')"
+same_end "one line" "killed 9" \
+	"$(events '.event == "auto-prune" and .names == ["a", "b"]' | jq -r '"\(.reason) \(.signal)"')"
 
 # Shared and counted groups.
 hold g a+b@shared

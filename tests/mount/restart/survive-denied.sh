@@ -21,7 +21,7 @@ supervisor=$(jq .daemon.supervisor_pid "$M/status.json")
 
 # A wait is over, and its holder closes while there is no server: the time-out was said first.
 exec 9<>"$L/timed"
-queue late timed@timeout=1s
+queue late timed@timeout=3s
 queue next timed
 kill -STOP "$supervisor"
 dying a a 1

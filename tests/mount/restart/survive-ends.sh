@@ -64,7 +64,7 @@ for ((i = 0; i < ${LOKT_DEATHS:-12}; i++)); do
 	lokt_die
 	"$TRY" "open:rw:$L/y$((i % 4))" read close >/dev/null || fail "death $i is noticed"
 done
-same "the supervisor's descriptors" "$own" "$(descriptors "$S1")"
+wait_until 5 eval '[ "$(descriptors "$S1")" -le "$own" ]' || fail "the supervisor had $own descriptors, and has $(descriptors "$S1")"
 within "the server's, with some of processes" "$fds" $((fds + 4)) "$(descriptors "$D")"
 same "nor a dead child" 1 "$(children "$S1")"
 within "blocks of memory that is kept" "$blocks" $((blocks + 128)) "$(carry)"

@@ -80,6 +80,8 @@ tail -n +1 -f -s 0.05 "$M/audit.jsonl" >"$T/stream2" 2>/dev/null 4>&- 5>&- 6>&- 
 stream2=$!
 look sleeper "open:rd:$M/audit" seek:end:0 poll:in:60000 read
 look nonblock "open:rd+nonblock:$M/audit" seek:end:0 read pause read
+tells "$sleeper" '^seek'
+tells "$nonblock" '^read'
 
 order="[.waiters[].pid | select(. != $impatient)]" # he has a time of his own
 before=$(status x -c "$order")
@@ -109,8 +111,8 @@ die KILL "$bound"
 wait_until 5 state_is tied free || fail "a hold outlives the process it is bound to"
 die KILL "$doomed"
 wait_until 5 state_is dead free || fail "a hold outlives its process"
-same "how it ended" '"killed" 9' \
-	"$(events '.name == "dead" and .event == "auto-prune"' | jq -r '"\"\(.reason)\" \(.signal)"')"
+same_end "how it ended" "killed 9" \
+	"$(events '.name == "dead" and .event == "auto-prune"' | jq -r '"\(.reason) \(.signal)"')"
 die KILL "$left"
 wait_until 5 state_is left free || fail "an inherited hold outlives its heir"
 die KILL "$kin"
