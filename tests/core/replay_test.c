@@ -78,9 +78,12 @@ static void check_same(const struct text *a, const struct text *b)
 	CHECK(memcmp(a->data, b->data, a->len) == 0);
 }
 
+/* How many lives each case tries: the first argument. */
+static uint64_t lives = 3;
+
 static void the_same_seed_gives_the_same_bytes(void)
 {
-	for (uint64_t seed = 1; seed <= 3; seed++) {
+	for (uint64_t seed = 1; seed <= lives; seed++) {
 		struct run a = run_life(seed, 4000), b = run_life(seed, 4000);
 		char *first = world_picture(a.world, a.world->engine);
 		char *second = world_picture(b.world, b.world->engine);
@@ -124,7 +127,7 @@ static struct engine *recovered(struct world *w, size_t from)
 
 static void every_checkpoint_leads_to_the_same_end(void)
 {
-	for (uint64_t seed = 10; seed < 13; seed++) {
+	for (uint64_t seed = 10; seed < 10 + lives; seed++) {
 		struct run run = run_life(seed, STEPS);
 		struct world *w = run.world;
 
@@ -175,7 +178,7 @@ static void a_life_is_full(void)
 	world_destroy(run.world);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
 	static const struct check_case cases[] = {
 		{"the same seed gives the same bytes", the_same_seed_gives_the_same_bytes},
@@ -184,5 +187,8 @@ int main(void)
 		{"everything that can happen happens", a_life_is_full},
 	};
 
+	if (argc > 1)
+		lives = strtoull(argv[1], NULL, 10);
+	CHECK(lives > 0);
 	return CHECK_RUN(cases);
 }

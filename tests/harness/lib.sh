@@ -44,10 +44,10 @@ lib_mounts() {
 
 # Every process that lokt_start noted and that still serves below $T.
 lib_daemons() {
-	local pid
+	local pid words
 	[ -f "$T/daemons" ] || return 0
 	while read -r pid; do
-		grep -qzF "$T/" "/proc/$pid/cmdline" 2>/dev/null && echo "$pid"
+		{ mapfile -d '' words <"/proc/$pid/cmdline"; } 2>/dev/null && [[ ${words[*]} = *"$T/"* ]] && echo "$pid"
 	done < <(sort -u "$T/daemons")
 }
 

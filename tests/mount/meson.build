@@ -8,7 +8,7 @@ mount_once = ['alerts', 'boot', 'busy', 'cluster-example', 'cluster-leases', 'cl
   'unit', 'unit-stop', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster',
   'upgrade-release-older']
 # Only tools/test --all runs these.
-mount_extra = ['boot', 'cluster-manual', 'package', 'unit-stop']
+mount_extra = ['boot', 'busy', 'cluster-manual', 'mosaic-scale', 'mosaic-scenes', 'package', 'unit-stop']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-guard', 'cluster-leases', 'cluster-mosaic', 'cluster-tls', 'command-line',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'flags', 'guard', 'guard-job', 'idioms', 'mosaic',

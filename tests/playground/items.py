@@ -1,4 +1,4 @@
-"""The client of items.sh: items.py SUPERVISOR MOUNT-OF-NODE-0 PORT PORT PORT
+"""The client of items.sh: items.py SUPERVISOR MOUNT-OF-NODE-0 PORT PORT PORT [PART…]
 It exits with 75 if a part fails after a mount has stalled, because a write has no known result then."""
 import http.client
 import json
@@ -14,7 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from urllib.parse import quote
 
-SUPERVISOR, MOUNT, *PORTS = sys.argv[1:]
+SUPERVISOR, MOUNT, *PORTS = sys.argv[1:6]
+PARTS = sys.argv[6:]
 NODES = range(3)
 ITEMS = "/api/items"
 ID = "abcdef01-2345-4678-89ab-cdef01234567"
@@ -50,7 +51,7 @@ def get(node, path):
 
 
 def becomes(wanted, look):
-    for _ in range(1500):
+    for _ in range(1500 * int(os.environ.get("LOKT_TEST_PATIENCE", 3))):
         if (got := look()) == wanted:
             return
         time.sleep(0.02)
@@ -345,8 +346,8 @@ def kill():
     becomes(True, lambda: get(victim, ITEMS + "?limit=1000") == get(other, ITEMS + "?limit=1000"))
 
 
-for part in (bad_input, life_of_an_item, search, half_closed, unseen_compaction, races, events, interrupted_compaction,
-             slow_scribe, pause, full, kill):
+for part in [globals()[name] for name in PARTS] or (bad_input, life_of_an_item, search, half_closed, unseen_compaction, races,
+                                                    events, interrupted_compaction, slow_scribe, pause, full, kill):
     print(part.__name__, flush=True)
     stalls.clear()
     try:

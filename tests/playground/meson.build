@@ -1,4 +1,5 @@
-# Every script here is a test. Those of the API run under the sanitizers.
+# Every script here is a test. Those of the API run under the sanitizers. The plain tools/test runs only api*.sh, and the
+# first parts of items.sh.
 if not is_variable('playground_exe')
   subdir_done()
 endif
@@ -6,9 +7,13 @@ foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1
     check: true).stdout().strip().split('\n')
   name = import('fs').stem(script)
   kind = name.split('-')[0]
-  suites = ['playground', kind == 'lint' ? 'extra' : 'mount', kind in ['api', 'items', 'streams'] ? 'checked' : 'once']
+  suites = ['playground', kind in ['api', 'items', 'streams'] ? 'checked' : 'once']
+  suites += kind == 'lint' ? [] : ['mount']
+  suites += kind == 'api' ? [] : ['extra']
   # A page leaves a node that is silent for 1.5 s, and other tests would starve a browser beside three nodes.
   alone = kind == 'page'
   test('playground-' + name, bash, args: script, suite: suites, is_parallel: not alone, priority: alone ? -1 : 1,
     kwargs: on_mount)
 endforeach
+test('playground-items-short', bash, args: [files('items.sh'), 'bad_input', 'life_of_an_item', 'search', 'half_closed'],
+  suite: ['playground', 'mount', 'once'], priority: 1, kwargs: on_mount)

@@ -99,11 +99,11 @@ in_zsh() {
 }
 
 in_fish() {
-	local line
-	while IFS='|' read -r line _; do
-		echo "${line% *} $(fish -N -c "source $share/lokt.fish; complete -C '$line'" |
-			cut -f1 | one_line)"
-	done <"$T/cases" >"$OUT"
+	# shellcheck disable=SC2016 # for fish
+	fish -N -c 'source $ZF/lokt.fish
+		for line in (string split -f 1 "|" <cases)
+			echo (string split -r -m 1 -f 1 " " -- $line) (complete -C $line | string split -f 1 \t)
+		end' >"$OUT"
 }
 
 for shell in bash zsh fish; do
