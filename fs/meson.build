@@ -31,7 +31,8 @@ daemon_sources = files(
   'supervisor/mount_options.c', 'supervisor/notify.c', 'supervisor/options.c', 'supervisor/predecessor.c',
   'supervisor/refuse.c', 'supervisor/restarts.c', 'supervisor/rlimits.c', 'supervisor/served.c', 'supervisor/spawn.c',
   'supervisor/supervisor.c', 'supervisor/upgrade.c',
-  'system/caller.c', 'system/clock.c', 'system/fuser.c', 'system/libfuse.c', 'system/message.c', 'system/mount_id.c',
+  'system/caller.c', 'system/clock.c', 'system/descriptors.c', 'system/fuser.c', 'system/inspect.c',
+  'system/libfuse.c', 'system/message.c', 'system/mount_id.c',
   'system/mountinfo.c', 'system/patron.c', 'system/proc.c', 'system/process.c', 'system/restart.c', 'system/sample.c',
   'system/prober.c', 'system/thread.c', 'system/users.c', 'system/wire.c',
 )

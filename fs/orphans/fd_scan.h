@@ -5,15 +5,15 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include <sys/types.h>
+
+#include "fs/system/mount_id.h"
 
 /* A descriptor of a file that may be one of locks/. */
 struct finding {
 	int32_t pid;
 	uint64_t inode;   /* 0: that cannot be told */
 	const char *spec; /* its name in locks/; NULL: that cannot be told */
-	int dir;          /* of the descriptors of a thread that has it … */
-	const char *fd;   /* … under this number */
+	const char *link; /* its link in /proc */
 };
 
 /* Why a process may have descriptors that are not seen. */
@@ -24,7 +24,7 @@ enum hiding {
 
 /* What is looked for, and whom to tell. */
 struct search {
-	bool (*wanted)(void *context, dev_t device); /* whether files there are */
+	const struct mounts *mounts; /* whose files are wanted */
 	void (*found)(void *context, const struct finding *finding);
 	void (*hidden)(void *context, int32_t pid, enum hiding hiding);
 	void *context;
@@ -32,10 +32,6 @@ struct search {
 
 /* Looks at one process, as all threads of it see its descriptors. */
 void search_process(const struct search *search, int32_t pid);
-
-/* Returns false if what was found is not there any more, or if that cannot be told. Only while the search tells
- * of it. */
-bool search_still(const struct finding *finding);
 
 /* Whether /proc shows all processes, and numbers them as we do. */
 bool search_sees(void);

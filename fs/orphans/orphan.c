@@ -20,7 +20,7 @@
 /* This very process, with a reference to be put back; NULL: it is gone, or not to be seen. */
 static struct process *process_find(struct process_id id)
 {
-	struct process *process = process_get(id.pid);
+	struct process *process = id.start_ns ? process_revive(id) : process_get(id.pid);
 
 	if (process && process_same(process_id(process), id))
 		return process;
@@ -346,16 +346,10 @@ void orphans_finish(struct orphans *orphans)
 
 /* A look for the file of a hold of our own mount. */
 struct own_look {
-	dev_t device;
 	uint64_t inode;
 	struct grant grant;
 	bool found, hidden;
 };
-
-static bool own_wanted(void *context, dev_t device)
-{
-	return device == ((struct own_look *)context)->device;
-}
 
 static void own_found(void *context, const struct finding *finding)
 {
@@ -376,13 +370,15 @@ static void own_hidden(void *context, int32_t pid, enum hiding hiding)
 enum sighting orphan_descriptor_search(struct orphans *orphans, uint64_t id, uint64_t inode)
 {
 	struct own_look look = {.inode = inode};
-	const struct search search = {own_wanted, own_found, own_hidden, &look};
+	struct mounts own = {.count = 1};
+	const struct search search = {
+		.mounts = &own, .found = own_found, .hidden = own_hidden, .context = &look};
 	struct record hold;
 
 	if (!engine_hold(orphans->host->engine, id, &hold))
 		return SIGHTING_NONE;
 	look.grant = grant_of(&hold);
-	look.hidden = !device_read(orphans->device, &look.device) || !search_sees() || !hold.pid;
+	look.hidden = !device_read(orphans->device, own.devices) || !search_sees() || !hold.pid;
 	for (int passes = 0; passes < PASSES && !look.found && !look.hidden; passes++)
 		if (!search_all(&search))
 			look.hidden = true;

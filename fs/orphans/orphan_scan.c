@@ -1,6 +1,7 @@
 /* See orphan_scan.h. */
 #include "orphan_scan.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "fd_scan.h"
@@ -11,11 +12,6 @@
 int orphan_compare(const void *a, const void *b)
 {
 	return strcmp(((const struct orphan *)a)->names, ((const struct orphan *)b)->names);
-}
-
-static bool device_wanted(void *context, dev_t device)
-{
-	return mounts_have(&((const struct look *)context)->mounts, device);
 }
 
 /* Which process this number is. */
@@ -108,19 +104,20 @@ static void descriptor_found(void *context, const struct finding *finding)
 
 struct hider hider_of(int32_t pid, enum hiding hiding)
 {
-	struct stat_line stat;
+	struct stat_line stat = {0};
+	const bool undated = !stat_read(pid, &stat) && errno != ESRCH;
 
-	return (struct hider){
-		.process = {.pid = pid, .start_ns = stat_read(pid, &stat) ? stat.start_ns : 0},
+	return (struct hider){.process = {.pid = pid, .start_ns = stat.start_ns},
 		.uid = proc_user(pid),
-		.hiding = hiding};
+		.hiding = hiding,
+		.undated = undated};
 }
 
 bool hider_may_have(const struct hider *hider, const struct grant *grant)
 {
 	if (hider->hiding == HIDING_PASSED)
 		return hider->uid == grant->uid;
-	return process_same(hider->process, grant->holder) ||
+	return hider->undated || process_same(hider->process, grant->holder) ||
 		hider->process.start_ns + PROC_TICK_NS >= grant->at_ns;
 }
 
@@ -137,7 +134,10 @@ static void process_hidden(void *context, int32_t pid, enum hiding hiding)
 
 static struct search search_for(struct look *look)
 {
-	return (struct search){device_wanted, descriptor_found, process_hidden, look};
+	return (struct search){.mounts = &look->mounts,
+		.found = descriptor_found,
+		.hidden = process_hidden,
+		.context = look};
 }
 
 void look_at(struct look *look, int32_t pid)

@@ -70,6 +70,7 @@ struct hider {
 	struct process_id process;
 	uint32_t uid;
 	enum hiding hiding;
+	bool undated; /* its start cannot be read now */
 };
 struct hider hider_of(int32_t pid, enum hiding hiding);
 

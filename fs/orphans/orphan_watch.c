@@ -5,19 +5,38 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
+#include "fs/system/descriptors.h"
+#include "fs/system/inspect.h"
+
+/* The data of an inspection that adds a watch. */
+struct watching {
+	int inotify, watch;
+	uint64_t inode;
+	char link[DESCRIPTOR_LINK];
+};
+
+static void watch_add(void *data, struct text *more)
+{
+	struct watching *watching = data;
+	const int watch = inotify_add_watch(watching->inotify, watching->link, IN_CLOSE);
+
+	(void)more;
+	/* The descriptor's number may have become another file's meanwhile. */
+	if (watch > 0 && descriptor_inode(watching->link) == watching->inode)
+		watching->watch = watch;
+}
+
 int closes_watch(struct closes *closes, const struct finding *finding)
 {
-	char path[64];
-	int watch;
-
 	if (closes->fd == 0)
 		closes->fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC) + 1;
-	if (closes->fd == 0)
+	if (closes->fd == 0 || finding->inode == 0)
 		return 0;
-	snprintf(path, sizeof(path), "/proc/self/fd/%d/%s", finding->dir, finding->fd);
-	watch = inotify_add_watch(closes->fd - 1, path, IN_CLOSE);
-	/* The number may have become another file's meanwhile. */
-	return watch > 0 && search_still(finding) ? watch : 0;
+	struct watching watching = {.inotify = closes->fd - 1, .inode = finding->inode};
+
+	snprintf(watching.link, sizeof(watching.link), "%s", finding->link);
+	inspect(finding->pid, watch_add, &watching, sizeof(watching), NULL);
+	return watching.watch;
 }
 
 int closes_next(const struct closes *closes)

@@ -11,12 +11,12 @@
 #define PAUSE_US 100
 
 /* Returns the number of the thread's system call, or -1. The file says "running" until the thread has gone to sleep. */
-static long call_read(int fd)
+static long call_read(int32_t tid)
 {
 	for (int i = 0; i < TRIES; i++) {
-		char text[16] = "";
+		char text[16];
 
-		if (pread(fd, text, sizeof(text) - 1, 0) <= 0)
+		if (!proc_read(tid, "syscall", text, sizeof(text)))
 			return -1;
 		if (text[0] != 'r')
 			return strtol(text, NULL, 10);
@@ -27,13 +27,8 @@ static long call_read(int fd)
 
 bool caller_reads_link(int32_t tid)
 {
-	const int fd = proc_open(tid, "syscall");
+	const long call = call_read(tid);
 
-	if (fd < 0)
-		return false;
-	const long call = call_read(fd);
-
-	close(fd);
 #ifdef SYS_readlink
 	if (call == SYS_readlink)
 		return true;

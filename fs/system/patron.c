@@ -1,7 +1,6 @@
 /* Finds the process for which a helper creates a lock file. See proc.h. */
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "proc.h"
 
@@ -17,10 +16,9 @@ static bool is_listed(const char *list, const char name[16])
 /* A script gives its name to the process, so only the program tells a shell. */
 static bool is_shell(int32_t pid)
 {
-	char link[32], path[256] = "";
+	char path[256];
 
-	snprintf(link, sizeof(link), "/proc/%d/exe", pid);
-	if (readlink(link, path, sizeof(path) - 16) <= 0 || !strchr(path, '/'))
+	if (!proc_read_link(pid, "exe", path, sizeof(path)) || !strchr(path, '/'))
 		return false;
 	return is_listed(" sh bash dash zsh ksh ksh93 mksh busybox ", strrchr(path, '/') + 1);
 }

@@ -1,7 +1,6 @@
 /* See proc.h. */
 #include "proc.h"
 
-#include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -11,6 +10,9 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
+
+#include "descriptors.h"
+#include "inspect.h"
 
 #define STAT_EXITING 0x4 /* PF_EXITING in the flags of /proc/PID/stat */
 
@@ -50,18 +52,61 @@ int proc_open(int32_t pid, const char *name)
 	return fd;
 }
 
-/* Reads a small file of /proc into `text`, terminated. False when it is gone. */
-static bool proc_read(int32_t pid, const char *name, char *text, size_t room)
-{
-	int fd = proc_open(pid, name);
+/* The data of an inspection that reads a file or a link. */
+struct reading {
+	int32_t pid;
+	bool is_link;
+	char name[48];
 	ssize_t len;
+	int error;
+	char text[PROC_TEXT_MAX];
+};
 
-	if (fd < 0)
+static void reading_do(void *data, struct text *more)
+{
+	struct reading *reading = data;
+	char path[96];
+
+	(void)more;
+	snprintf(path, sizeof(path), "/proc/%d/%s", reading->pid, reading->name);
+	const int fd = reading->is_link ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+
+	if (reading->is_link)
+		reading->len = readlink(path, reading->text, PROC_TEXT_MAX);
+	else
+		reading->len = fd < 0 ? -1 : read(fd, reading->text, PROC_TEXT_MAX);
+	reading->error = reading->len < 0 ? errno : ENODATA;
+	if (fd >= 0)
+		close(fd);
+}
+
+static bool reading_run(int32_t pid, const char *name, bool is_link, char *text, size_t room)
+{
+	struct reading reading = {.pid = pid, .is_link = is_link};
+
+	*text = '\0';
+	if (!proc_is_ours()) {
+		errno = EXDEV;
 		return false;
-	len = read(fd, text, room - 1);
-	close(fd);
-	text[len > 0 ? len : 0] = '\0';
-	return len > 0;
+	}
+	snprintf(reading.name, sizeof(reading.name), "%s", name);
+	if (!inspect(pid, reading_do, &reading, sizeof(reading), NULL))
+		return false;
+	if (reading.len > 0)
+		snprintf(text, room, "%.*s", (int)reading.len, reading.text);
+	else
+		errno = reading.error == ENOENT ? ESRCH : reading.error;
+	return reading.len > 0;
+}
+
+bool proc_read(int32_t pid, const char *name, char *text, size_t room)
+{
+	return reading_run(pid, name, false, text, room);
+}
+
+bool proc_read_link(int32_t pid, const char *name, char *text, size_t room)
+{
+	return reading_run(pid, name, true, text, room);
 }
 
 bool stat_read(int32_t pid, struct stat_line *stat)
@@ -134,46 +179,6 @@ size_t proc_family(int32_t pid, struct process_id *family, size_t room)
 	return count;
 }
 
-/* Whether the link leads to a path: pipes, sockets and the like are no files of a mount's. */
-static bool is_path(int32_t pid, const char *link)
-{
-	char path[96], first;
-
-	snprintf(path, sizeof(path), "/proc/%d/%s", pid, link);
-	return readlink(path, &first, 1) == 1 && first == '/';
-}
-
-long long proc_field(const char *text, const char *key, int base)
-{
-	const char *at = strstr(text, key);
-
-	return at ? strtoll(at + strlen(key), NULL, base) : -1;
-}
-
-/* Sets the inode of descriptor `fd` of the process, or 0 if it is not open on the device. Returns false if that
- * cannot be told. */
-static bool descriptor_inode(int32_t pid, const char *fd, dev_t device, uint64_t *inode)
-{
-	char name[64], path[96], text[1024];
-	struct statx st;
-
-	*inode = 0;
-	snprintf(name, sizeof(name), "fd/%.32s", fd);
-	snprintf(path, sizeof(path), "/proc/%d/%s", pid, name);
-	if (!is_path(pid, name) ||
-		statx(AT_FDCWD, path, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, 0, &st) != 0 ||
-		makedev(st.stx_dev_major, st.stx_dev_minor) != device)
-		return true;
-	snprintf(name, sizeof(name), "fdinfo/%.32s", fd);
-	if (!proc_read(pid, name, text, sizeof(text)))
-		return errno == ESRCH || errno == ENOENT;
-	if (!(st.stx_mask & STATX_INO))
-		return false;
-	if (!(proc_field(text, "flags:", 8) & O_PATH))
-		*inode = st.stx_ino;
-	return true;
-}
-
 /* Returns true if a process has several threads. Reading its stat file instead would take time for each of them. */
 static bool has_threads(int32_t pid)
 {
@@ -186,28 +191,24 @@ static bool has_threads(int32_t pid)
 
 int proc_descriptors(struct process_id process, const char *device, uint64_t *inodes, int room)
 {
-	char path[64];
+	struct mounts mounts = {.count = 1};
+	struct descriptor descriptor;
 	struct stat_line stat;
-	struct dirent *entry;
 	int count = 0;
-	bool seen = true;
-	dev_t wanted;
-	DIR *dir;
 
 	if (has_threads(process.pid) || !stat_read(process.pid, &stat) ||
 		stat.start_ns != process.start_ns || stat.threads != 1 ||
-		!device_read(device, &wanted))
+		!device_read(device, mounts.devices))
 		return -1;
-	snprintf(path, sizeof(path), "/proc/%d/fd", process.pid);
-	if (!(dir = opendir(path)))
-		return -1;
-	while (seen && count < room && (entry = readdir(dir)))
-		if (isdigit((unsigned char)*entry->d_name)) {
-			seen = descriptor_inode(process.pid, entry->d_name, wanted, &inodes[count]);
-			count += inodes[count] != 0;
+	struct descriptors list = descriptors_of(process.pid, &mounts, (size_t)room - 1);
+
+	while (descriptors_next(&list, &descriptor))
+		if (descriptor.is_open) {
+			inodes[count++] = descriptor.inode;
+			list.complete &= descriptor.inode != 0;
 		}
-	closedir(dir);
-	return seen && count < room ? count : -1;
+	descriptors_finish(&list);
+	return list.complete ? count : -1;
 }
 
 #define SHARED_MAX 64 /* descriptors on the mount that a relative is searched for */
@@ -238,7 +239,8 @@ bool proc_shares(int32_t pid, const char *device, uint64_t inode)
 	struct stat_line stat;
 
 	snprintf(name, sizeof(name), "task/%d/children", pid);
-	proc_read(pid, name, children, sizeof(children));
+	if (!proc_read(pid, name, children, sizeof(children)) && errno == EBUSY)
+		return true;
 	if (strlen(children) == sizeof(children) - 1) /* too many to look at */
 		return true;
 	for (const char *at = children;; at = end) {

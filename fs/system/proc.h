@@ -1,4 +1,4 @@
-/* What /proc says of a process. Nothing here is remembered. */
+/* What /proc says of a process. Nothing here is remembered, and nothing waits for that process. */
 #ifndef FS_PROC_H
 #define FS_PROC_H
 
@@ -11,6 +11,7 @@
 #include "core/state/event.h"
 
 #define PROC_TICK_NS 10000000ULL /* what a process's start is rounded down to */
+#define PROC_TEXT_MAX 2048       /* bytes of a file or link that are read */
 
 /* Whether /proc numbers processes as this one does. It may be that of another pid namespace: then nothing
  * of it is to be believed, and every function here acts as if the process were gone. */
@@ -19,14 +20,17 @@ bool proc_is_ours(void);
 /* Reads a device as /proc writes it, "0:53". False: it is none. */
 bool device_read(const char *text, dev_t *device);
 
-/* Reads /proc/PID/stat. False, with errno set; ESRCH: the process is gone. */
+/* Reads the beginning of the file or link `name` in a process's directory into `text`, terminated. Returns false, with
+ * errno set, if that fails or gives nothing. ESRCH means that the process is gone, and EBUSY that it blocks the read. */
+bool proc_read(int32_t pid, const char *name, char *text, size_t room);
+bool proc_read_link(int32_t pid, const char *name, char *text, size_t room);
+
+/* Reads /proc/PID/stat. Fails as proc_read() does. */
 bool stat_read(int32_t pid, struct stat_line *stat);
 
-/* The file `name` of a process's directory, opened for reading, or -1. */
+/* Opens the file `name` of a process's directory for reading, or returns -1. The server may open only the files that
+ * no process can block: mountinfo and oom_score (fact 37). */
 int proc_open(int32_t pid, const char *name);
-
-/* The number that follows `key` in the text of a fdinfo file, or -1. */
-long long proc_field(const char *text, const char *key, int base);
 
 /* The process that a thread belongs to; 0 if it cannot be seen. */
 int32_t proc_group(int32_t tid);

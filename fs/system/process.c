@@ -17,6 +17,7 @@
 #include "clock.h"
 #include "core/base/list.h"
 #include "core/base/tree.h"
+#include "inspect.h"
 #include "proc.h"
 
 #define FRESH_NS 10000000 /* how long a look at a pidfd is good for: no number comes round sooner */
@@ -37,7 +38,7 @@ struct process {
 	struct list idle;        /* kept: the longest idle first; alone while referred to */
 	struct process_id id;
 	int pidfd; /* -1: there were no descriptors left for it */
-	int statm; /* /proc/PID/statm, opened when first needed; -1 before */
+	int score; /* /proc/PID/oom_score; -1 without a pidfd or without /proc */
 	unsigned references, watchers;
 	uint64_t checked_ns; /* when it was last seen to run, CLOCK_MONOTONIC */
 	bool ended;          /* no longer in `processes` */
@@ -82,20 +83,26 @@ static void process_destroy(struct process *process)
 		close(process->pidfd);
 		open_count--;
 	}
-	if (process->statm >= 0)
-		close(process->statm);
+	if (process->score >= 0)
+		close(process->score);
 	free(process);
 }
 
-/* Whether this very process still runs. */
-static bool process_runs(const struct process *process)
+/* Whether the process has ended; what cannot be read has not. */
+static bool has_ended(struct process_id id)
 {
 	struct stat_line stat;
 
-	if (process->pidfd >= 0)
-		return quiet(process->pidfd);
-	return stat_read(process->id.pid, &stat) && stat.start_ns == process->id.start_ns &&
-		stat.state != 'Z';
+	if (!stat_read(id.pid, &stat))
+		return errno == ESRCH;
+	return stat.start_ns != id.start_ns || (stat.state == 'Z' && !proc_has_thread(id.pid));
+}
+
+/* Whether this very process still runs. Without /proc, only a pidfd can tell. */
+static bool process_runs(const struct process *process)
+{
+	return process->pidfd >= 0 ? quiet(process->pidfd)
+				   : proc_is_ours() && !has_ended(process->id);
 }
 
 /* Returns a pidfd to keep, or -1. If there are too many, it first closes one that is not in use. The processes kept
@@ -132,7 +139,7 @@ static struct process *process_create(struct process_id id)
 	list_init(&process->idle);
 	process->id = (struct process_id){.pid = id.pid, .start_ns = id.start_ns};
 	process->pidfd = pidfd_keep(id.pid);
-	process->statm = -1;
+	process->score = process->pidfd >= 0 ? proc_open(id.pid, "oom_score") : -1;
 	tree_insert(&processes, &id.pid, &process->by_pid);
 	return process;
 }
@@ -141,20 +148,17 @@ static struct process *process_create(struct process_id id)
  * pidfd is enough to tell it from another. */
 static struct process *process_read(int32_t pid)
 {
-	struct stat_line before, after;
+	struct process *process = process_create((struct process_id){.pid = pid});
+	struct stat_line stat;
 
-	if (!proc_is_ours())
-		return process_create((struct process_id){.pid = pid});
-	if (!stat_read(pid, &before))
-		return NULL;
-	struct process *process =
-		process_create((struct process_id){.pid = pid, .start_ns = before.start_ns});
-
-	/* The pidfd may be of a process that has the number since. */
-	if (process && !(stat_read(pid, &after) && after.start_ns == before.start_ns)) {
+	if (!process || !proc_is_ours())
+		return process;
+	/* If the process of the pidfd still runs afterwards, the number was not reused meanwhile. */
+	if (!stat_read(pid, &stat) || (process->pidfd >= 0 && !quiet(process->pidfd))) {
 		process_destroy(process);
 		return NULL;
 	}
+	process->id.start_ns = stat.start_ns;
 	return process;
 }
 
@@ -228,16 +232,6 @@ struct process *process_again(struct process_id id)
 	return process ? process_ref(process) : NULL;
 }
 
-/* Whether the process has ended; what cannot be read has not. */
-static bool has_ended(struct process_id id)
-{
-	struct stat_line stat;
-
-	if (!stat_read(id.pid, &stat))
-		return errno == ESRCH;
-	return stat.start_ns != id.start_ns || (stat.state == 'Z' && !proc_has_thread(id.pid));
-}
-
 struct process *process_revive(struct process_id id)
 {
 	struct process *process = id.pid > 0 ? process_known(id.pid) : NULL;
@@ -287,26 +281,34 @@ bool process_has_opened(struct process_id id)
 	return process && process->id.start_ns == id.start_ns && process->references > 0;
 }
 
-/* Whether the process still has memory of its own: one that exits gives it up before its files. This
- * is the way that every release goes, so it asks for nothing: no advice about no memory. Without the
- * right to give advice, statm says it too, in zeros. */
-static bool has_memory(struct process *process)
+struct probe {
+	int pidfd, error;
+};
+
+/* Gives advice about an empty range. That fails with ESRCH if the process has no memory. */
+static void memory_probe(void *data, struct text *more)
 {
-	char text[16];
+	struct probe *probe = data;
 
-	if (process->pidfd < 0)
-		return false; /* let the slow way tell */
-	if (syscall(SYS_process_madvise, process->pidfd, NULL, (size_t)0, MADV_COLD, 0) == 0)
-		return true;
-	if (errno == ESRCH)
+	(void)more;
+	if (syscall(SYS_process_madvise, probe->pidfd, NULL, (size_t)0, MADV_COLD, 0) != 0)
+		probe->error = errno;
+}
+
+/* Returns true if the process is known to have memory still: an exiting process loses that before its files. Every
+ * release asks this, so it reads the one file that needs no inspection (fact 37). The score is 0 without memory, but
+ * also for some processes that run. */
+static bool has_memory(const struct process *process)
+{
+	struct probe probe = {.pidfd = process->pidfd};
+	char digit;
+
+	if (process->score >= 0)
+		return pread(process->score, &digit, 1, 0) == 1 && digit != '0';
+	if (process->pidfd < 0 || proc_is_ours())
 		return false;
-	if (!proc_is_ours())
-		return quiet(process->pidfd);
-	if (process->statm < 0)
-		process->statm = proc_open(process->id.pid, "statm");
-	ssize_t len = process->statm < 0 ? -1 : pread(process->statm, text, sizeof(text), 0);
-
-	return len > 1 && !(text[0] == '0' && text[1] == ' ');
+	inspect(process->id.pid, memory_probe, &probe, sizeof(probe), NULL);
+	return probe.error != ESRCH && quiet(process->pidfd);
 }
 
 /* The exit status of a process that has ended, after its parent reaped it too (kernel 6.15). */
@@ -329,7 +331,11 @@ enum reason process_end(struct process *process, int32_t *signal)
 		process->checked_ns = clock_mono_coarse(); /* its next open need not ask */
 		return REASON_NONE;
 	}
-	if (stat_read(process->id.pid, &stat) && stat.start_ns == process->id.start_ns) {
+	const bool read = stat_read(process->id.pid, &stat);
+
+	if (!read && errno == EBUSY) /* it is in execve(2) */
+		return REASON_NONE;
+	if (read && stat.start_ns == process->id.start_ns) {
 		if (proc_has_thread(process->id.pid))
 			return REASON_NONE;
 		code = stat.exit_code;
@@ -392,9 +398,9 @@ const char *process_status(struct process_id id)
 		return "unknown";
 	if (process && process->id.start_ns == id.start_ns)
 		return process_runs(process) ? "alive" : "dead";
-	if (!stat_read(id.pid, &stat) || stat.start_ns != id.start_ns || stat.state == 'Z')
-		return "dead";
-	return "alive";
+	if (!stat_read(id.pid, &stat))
+		return errno == EBUSY ? "unknown" : "dead";
+	return stat.start_ns != id.start_ns || stat.state == 'Z' ? "dead" : "alive";
 }
 
 size_t process_family(int32_t tid, struct process_id *family, size_t room)

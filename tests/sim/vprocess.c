@@ -75,15 +75,6 @@ static bool same(const struct vfd *vfd)
 	return vfd->process->used && vfd->process->pid == vfd->pid;
 }
 
-/* process_madvise(2) does nothing here. It fails for a process without memory, such as one that is exiting. */
-static long advise(const struct vfd *vfd)
-{
-	if (same(vfd) && vfd->process->alive && !vfd->process->dying)
-		return 0;
-	errno = ESRCH;
-	return -1;
-}
-
 long __wrap_syscall(long number, ...)
 {
 	va_list args;
@@ -94,8 +85,6 @@ long __wrap_syscall(long number, ...)
 
 	if (number == SYS_pidfd_open)
 		result = open_pidfd(first, va_arg(args, unsigned));
-	else if (number == SYS_process_madvise)
-		result = advise(vfd_of(first));
 	else
 		errno = ENOSYS;
 	va_end(args);
@@ -131,8 +120,10 @@ bool __wrap_stat_read(int32_t pid, struct stat_line *stat)
 {
 	const struct process *process = process_of_thread(pid);
 
-	if (!process || process->reaped)
+	if (!process || process->reaped) {
+		errno = ESRCH;
 		return false;
+	}
 	*stat = (struct stat_line){.state = process->alive ? 'S' : 'Z',
 		.parent = process->parent,
 		.threads = (int32_t)process->n_threads,
@@ -249,7 +240,7 @@ void __wrap_search_process(const struct search *search, int32_t pid)
 		const struct file *file = process->fds[i];
 
 		if (file && file->place == AT_LOCKS &&
-			search->wanted(search->context, makedev(0, device_of(file->mount_id))))
+			mounts_have(search->mounts, makedev(0, device_of(file->mount_id))))
 			search->found(search->context,
 				&(struct finding){
 					.pid = pid, .inode = file->node, .spec = file->text});

@@ -61,7 +61,7 @@ each=$((($(memory) - before) * 1024 / crowd))
 wait_until 20 waiters $crowd || fail "$(status x '.waiters | length') of $crowd wait"
 echo "a waiter costs $each bytes"
 grep -q __asan_init "$LOKTFS" || [ $each -lt 512 ] || fail "a waiter costs $each bytes"
-same "no thread is parked" 1 "$(threads)"
+same "no thread is parked but the one that inspects processes" 2 "$(threads)"
 
 for ((seconds = 0; ; seconds++)); do
 	idle 1 && break
