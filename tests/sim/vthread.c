@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <unistd.h>
 
+#include "fs/system/inspect.h"
 #include "story.h"
 #include "world.h"
 
@@ -12,6 +13,7 @@ int __wrap_pthread_create(
 int __wrap_pthread_join(pthread_t thread, void **result);
 int __wrap_pthread_tryjoin_np(pthread_t thread, void **result);
 void __wrap_thread_close(int fd);
+bool __wrap_inspect(int32_t pid, inspection *work, void *data, size_t size, struct text *more);
 
 int __wrap_pthread_create(
 	pthread_t *thread, const pthread_attr_t *attr, void *(*work)(void *), void *context)
@@ -49,4 +51,12 @@ int __wrap_pthread_tryjoin_np(pthread_t thread, void **result)
 void __wrap_thread_close(int fd)
 {
 	close(fd);
+}
+
+/* vprocess.c answers for the processes of the simulation. No real process may be inspected. */
+bool __wrap_inspect(int32_t pid, inspection *work, void *data, size_t size, struct text *more)
+{
+	(void)pid, (void)work, (void)data, (void)size, (void)more;
+	errno = EXDEV;
+	return false;
 }
