@@ -23,7 +23,7 @@ long long model_count(const cJSON *object, const char *name)
 {
 	const double number = cJSON_GetNumberValue(cJSON_GetObjectItemCaseSensitive(object, name));
 
-	return number > 0 && number < 1e15 ? (long long)number : 0;
+	return number > 0 && number < ITEM_COUNT_MAX + 1 ? (long long)number : 0;
 }
 
 static bool is_hyphen_at(int at)

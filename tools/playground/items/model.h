@@ -8,6 +8,9 @@
 #define ITEM_ID_SIZE 37   /* a UUID and its NUL */
 #define ITEM_TIME_SIZE 28 /* 2026-01-02T03:04:05.678901Z and its NUL */
 
+/* The highest version, and the most changes. JSON carries so many digits exactly. */
+#define ITEM_COUNT_MAX 999999999999999LL
+
 /* Why input was refused. */
 struct flaw {
 	const char *field;

@@ -99,6 +99,8 @@ static enum verdict item_edit(struct table *table, const char *id, const struct 
 	const char *own = model_text(line, "at"), *at = *own ? own : table->at;
 	enum verdict verdict;
 
+	if (number > ITEM_COUNT_MAX)
+		return ITEM_FULL;
 	strcpy(head.id, id);
 	version_time(head.created, old ? old->created : at);
 	version_time(head.updated, old && strcmp(old->updated, at) > 0 ? old->updated : at);
@@ -147,6 +149,8 @@ static enum verdict change_apply(
 {
 	struct item *item = item_find(table, id);
 
+	if (table->seq == ITEM_COUNT_MAX) /* a snapshot could not carry the next change */
+		return ITEM_FULL;
 	if (strcmp(op, "create") == 0) {
 		/* A client's id may be that of a deleted item, whose ETags must not match again. */
 		const bool chosen = cJSON_HasObjectItem(cJSON_GetObjectItem(line, "set"), "id");
