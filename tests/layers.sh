@@ -9,7 +9,7 @@
 # tools/  core/base/; otherwise it uses the mount.
 #         Only tools/playground/ uses libcurl, and only its web/ uses libmicrohttpd
 # examples/   none of these: they use the mount
-# tests/  core/, and the mount; fuzz/ and sim/ the daemon too
+# tests/  core/, and the mount; fuzz/ and sim/ the daemon too, and fuzz/ the tools
 #
 # Within core/, fs/ and tools/, a folder includes only itself and those after it in `rooms`.
 # fs/files/ and fs/serve/ reach a cluster only through fs/engine/backend.h.
@@ -78,6 +78,7 @@ check_includes() {
 				;;
 			tests:*)
 				[[ $file = tests/@(cluster|fuzz|sim)/* && $name = fs/* ]] && continue # the daemon, without a kernel
+				[[ $file = tests/fuzz/* && $name = tools/* ]] && continue
 				[[ $name = core/* ]] || own "$tree" "$file" "$name" tests && continue
 				;;
 			esac

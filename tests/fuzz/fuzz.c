@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "core/base/text.h"
 #include "fs/system/fuse.h"
 #include "fs/system/message.h"
 
@@ -23,6 +24,30 @@ _Noreturn void fuzz_fail(const char *file, int line, const char *what)
 {
 	fprintf(stderr, "%s:%d: not true: %s\n", file, line, what);
 	abort();
+}
+
+static void excerpt_print(const struct text *text, size_t at)
+{
+	for (size_t i = at > 100 ? at - 100 : 0; i < at + 100 && i < text->len; i++) {
+		const unsigned char byte = (unsigned char)text->data[i];
+
+		fprintf(stderr, byte >= ' ' && byte < 0x7f ? "%c" : "\\x%02x", byte);
+	}
+	fputc('\n', stderr);
+}
+
+void fuzz_compare(const char *file, int line, const struct text *a, const struct text *b)
+{
+	size_t at = 0;
+
+	CHECK(!a->failed && !b->failed);
+	if (a->len == b->len && (a->len == 0 || memcmp(a->data, b->data, a->len) == 0))
+		return;
+	while (at < a->len && at < b->len && a->data[at] == b->data[at])
+		at++;
+	excerpt_print(a, at);
+	excerpt_print(b, at);
+	fuzz_fail(file, line, "these two are the same");
 }
 
 uint8_t input_byte(struct input *input)

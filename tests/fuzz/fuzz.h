@@ -16,6 +16,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 #define CHECK(truth) ((truth) ? (void)0 : fuzz_fail(__FILE__, __LINE__, #truth))
 _Noreturn void fuzz_fail(const char *file, int line, const char *what);
 
+/* The same, unless two texts are equal. It prints where they differ. */
+struct text;
+#define fuzz_same(a, b) fuzz_compare(__FILE__, __LINE__, a, b)
+void fuzz_compare(const char *file, int line, const struct text *a, const struct text *b);
+
 /* What is left of an input. Past its end there are zeros. */
 struct input {
 	const uint8_t *at, *end;

@@ -1,0 +1,76 @@
+/* A cluster's state as a host finds it in etcd: the distance between checkpoints, a chain of segments with the newest first, and
+ * then batches. The chain, each segment and each batch follow their length (nest.h). A checkpoint of the first rules is a chain of one.
+ * What loads can be stepped, saved and loaded again (twins.h). */
+#include "fuzz.h"
+#include "twins.h"
+
+/* Appends a segment, with the true size of its base. A base without a size of parts stays as it is. */
+static void segment_add(struct text *out, struct pb segment, size_t base_size)
+{
+	struct pack in = pack_reader((struct bytes){segment.data, segment.len});
+	struct pack pack = {.out = out};
+	struct mark base = {0};
+
+	pack_number(&in, 0, 0);
+	const uint64_t floor = pack_number(&in, 0, UINT64_MAX);
+
+	mark_pack(&in, &base);
+	if (in.bad || !base_size || !base.part_size) {
+		text_add(out, segment.data, segment.len);
+		return;
+	}
+	base.size = base_size;
+	pack_number(&pack, 0, 0);
+	pack_number(&pack, floor, UINT64_MAX);
+	mark_pack(&pack, &base);
+	text_add(out, in.at, (size_t)(in.end - in.at));
+}
+
+/* Writes the first segment of a chain to `newest`, and the others to `bases`. */
+static void chain_write(struct pb chain, struct text *newest, struct text *bases)
+{
+	const struct pb segment = nest_take(&chain);
+	struct text older = {0};
+
+	if (chain.len)
+		chain_write(chain, bases, &older);
+	segment_add(newest, segment, bases->len);
+	text_add(bases, older.data, older.len);
+	text_finish(&older);
+	free((void *)segment.data);
+}
+
+/* Frees the room to spare, so that the sanitizer sees a read past the end. */
+static struct bytes bytes_exact(struct text *text)
+{
+	if (!text->len)
+		return (struct bytes){"", 0};
+	CHECK((text->data = realloc(text->data, text->room = text->len)));
+	return (struct bytes){text->data, text->len};
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	struct text text = {0}, newest = {0}, bases = {0};
+	struct twins twins;
+
+	nest_expand(data, size, &text);
+	struct pb input = {text.data, text.len};
+
+	twins_init(&twins, &input);
+	const struct pb chain = nest_take(&input);
+
+	chain_write(chain, &newest, &bases);
+	const bool loads = twins_load(&twins, bytes_exact(&newest), bytes_exact(&bases));
+
+	fuzz_tell("%zu bytes with %zu of bases: %s", newest.len, bases.len,
+		loads ? "loaded" : "refused");
+	text_finish(&newest);
+	text_finish(&bases);
+	if (loads)
+		twins_run(&twins, input);
+	twins_finish(&twins);
+	free((void *)chain.data);
+	text_finish(&text);
+	return 0;
+}

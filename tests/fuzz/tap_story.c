@@ -1,0 +1,132 @@
+/* A cluster's log with what the simulator lacks: imports, and locks on ranges of bytes. tap.c makes seeds of it. */
+#include <stdlib.h>
+
+#include "core/state/node.h"
+#include "fs/log/replicated/machine.h"
+
+#define WALL_MS 1769631312123
+#define TERM                                                                                       \
+	"\"owner\":\"ci\",\"uid\":0,\"ttl_ms\":60000,\"since\":\"2026-01-28T20:15:00.000Z\","      \
+	"\"expires_at\":\"2026-01-28T20:16:00.000Z\"}"
+
+static void line_drop(void *context, struct bytes line, const struct chain_head *head)
+{
+	(void)context, (void)line, (void)head;
+}
+
+static void outcome_check(
+	void *context, const struct session *session, const struct outcome *outcome)
+{
+	(void)context, (void)session;
+	if (outcome->err != OK)
+		abort();
+}
+
+static struct machine *machine_new(void)
+{
+	struct machine *machine = machine_create();
+
+	machine->checkpoint_work = 100000;
+	machine->listener = (struct machine_listener){line_drop, outcome_check};
+	return machine;
+}
+
+/* Applies a batch with this event. Without one it is the join. */
+static void commit(struct machine *machine, const struct event *event)
+{
+	struct text proposal = {0}, proposals = {0}, bytes = {0};
+	struct batch batch = {event ? BATCH_EVENTS : BATCH_JOIN, {1, 1},
+		{2, .wall_ms = WALL_MS, .applied = machine->count}, .card = {"a", 1, 1, 10000}};
+
+	if (event) {
+		proposal_write(&(struct proposal){*event, machine->count}, &proposal);
+		pack_bytes(&(struct pack){.out = &proposals},
+			&(struct bytes){proposal.data, proposal.len});
+		batch.proposals = (struct bytes){proposals.data, proposals.len};
+	}
+	batch_pack(&(struct pack){.out = &bytes}, &batch);
+	machine_apply(
+		machine, (struct bytes){bytes.data, bytes.len}, machine->revision + 1, &batch);
+	text_finish(&proposal);
+	text_finish(&proposals);
+	text_finish(&bytes);
+}
+
+static void imports_commit(struct machine *machine)
+{
+	static const char *const lines[] = {"{\"event\":\"token-jump\",\"next_token\":100}",
+		"{\"event\":\"import\",\"name\":\"a\",\"token\":7,\"slots\":2,\"slot\":1," TERM,
+		"{\"event\":\"cooldown-import\",\"name\":\"b\",\"token\":8,\"every_ms\":"
+		"60000," TERM,
+		"{\"event\":\"freeze\",\"name\":\"c\"," TERM};
+
+	for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++)
+		commit(machine,
+			&(struct event){.kind = EVENT_IMPORT,
+				.who = {.privileged = true, .owner = "root"},
+				.line = lines[i],
+				.line_len = strlen(lines[i])});
+}
+
+/* Locks or unlocks the bytes from `start` to `end` of the first file. */
+static void range_commit(struct machine *machine, enum event_kind kind, enum mode mode,
+	uint64_t owner, uint64_t start, uint64_t end)
+{
+	const struct spec spec = {.names = "run/f",
+		.mode = mode,
+		.slots = 1,
+		.ttl_ms = TIME_NONE,
+		.timeout_ms = TIME_NONE};
+
+	commit(machine,
+		&(struct event){.kind = kind,
+			.who = {.process.pid = (int32_t)owner, .owner = "root"},
+			.spec = &spec,
+			.hold = HOLD_FCNTL,
+			.locker = {.file = NODE_FIRST,
+				.handle = owner + start,
+				.owner = owner,
+				.start = start,
+				.tail = INT64_MAX - end}});
+}
+
+static void ranges_commit(struct machine *machine)
+{
+	const struct change file = {
+		.type = NODE_FILE, .mode = 0644, .at = {.folder = NODE_RUN, .name = "f"}};
+
+	commit(machine,
+		&(struct event){.kind = EVENT_CHANGE,
+			.who = {.privileged = true, .owner = "root"},
+			.record = RECORD_CREATE,
+			.change = &file});
+	range_commit(machine, EVENT_ACQUIRE, MODE_SHARED, 1, 0, 50);
+	range_commit(machine, EVENT_ACQUIRE, MODE_EXCLUSIVE, 1, 10, 20);
+	range_commit(machine, EVENT_ACQUIRE, MODE_SHARED, 2, 30, 60);
+	range_commit(machine, EVENT_UNLOCK, MODE_SHARED, 1, 5, 8);
+	range_commit(machine, EVENT_ACQUIRE, MODE_EXCLUSIVE, 2, 15, 25);
+}
+
+static void story_run(void (*begin)(struct machine *machine))
+{
+	struct machine *machine = machine_new(), *later = machine_new();
+	struct text saved = {0};
+
+	commit(machine, NULL);
+	begin(machine);
+	checkpoint_set(machine, true);
+	machine_save(machine, &saved);
+	if (!machine_load(later, (struct bytes){saved.data, saved.len}, (struct bytes){"", 0}))
+		abort();
+	range_commit(later, EVENT_UNLOCK, MODE_SHARED, 1, 1, 40);
+	text_finish(&saved);
+	machine_destroy(machine);
+	machine_destroy(later);
+}
+
+int main(void)
+{
+	story_run(imports_commit);
+	story_run(ranges_commit);
+	return 0;
+}
