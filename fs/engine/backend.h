@@ -16,6 +16,7 @@ struct standing {
 	uint32_t number;  /* process_id::host of local processes; 0 if it has none or needs none */
 	uint32_t session; /* the ordinal of its session; 0 likewise */
 	bool loading;     /* the engine is still empty, since the state is not read yet */
+	bool reloading;   /* that is so after a restart of the server, and there is no outage */
 	bool serving;     /* grants can be logged */
 	bool lags; /* the engine does not show yet what a process has done without waiting for an answer */
 	bool joining; /* it has no session, and is trying to get one */

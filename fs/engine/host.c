@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "fs/system/message.h"
+#include "fs/system/wire.h"
 #include "removed.h"
 
 /* The batch could not be appended: takes back what can be, and owes the log the rest. */
@@ -145,6 +146,11 @@ bool host_open(struct host *host, const struct host_setup *setup)
 		return host->backend->open(host, setup);
 	message(LOG_ERR, "cannot open the log: not enough memory");
 	return false;
+}
+
+bool host_inherits(const struct host *host, uint64_t unique)
+{
+	return unique != wire_order(unique) || (host->inherited && unique <= host->inherited);
 }
 
 uint64_t host_granted_ns(const struct host *host, uint64_t id)

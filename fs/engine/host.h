@@ -81,6 +81,9 @@ static inline bool host_holds(const struct host *host, uint64_t id)
 	return host->backend->holds(host, id);
 }
 
+/* Returns true if an earlier server had read the request with this number. */
+bool host_inherits(const struct host *host, uint64_t unique);
+
 /* Returns engine_granted_ns() on this machine's CLOCK_BOOTTIME. */
 uint64_t host_granted_ns(const struct host *host, uint64_t id);
 

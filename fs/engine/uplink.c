@@ -9,7 +9,6 @@
 #include "fs/carry/carry.h"
 #include "fs/system/message.h"
 #include "fs/system/restart.h"
-#include "fs/system/wire.h"
 #include "uplink_metrics.h"
 #include "removed.h"
 #include "uplink_open.h"
@@ -23,8 +22,7 @@ void uplink_propose(struct host *host, struct proposal *proposal)
 
 	if (event->request) {
 		proposal->ticket = claim_number(host->call.unique);
-		proposal->resent = host->call.unique != wire_order(host->call.unique) ||
-			(host->inherited && host->call.unique <= host->inherited);
+		proposal->resent = host_inherits(host, host->call.unique);
 		proposal->relies = host->call.relies;
 	}
 	if (event->request && !event_queues(event) && event->kind != EVENT_TICK &&
@@ -113,9 +111,13 @@ static struct standing uplink_standing(const struct host *host)
 	const enum cluster_state state = cluster_state(cluster);
 	const uint32_t session = cluster_session(cluster);
 
-	return (struct standing){cluster_host(cluster), session, !cluster_is_loaded(cluster),
-		state == CLUSTER_SERVING, cluster_lags(cluster),
-		!session && state != CLUSTER_ENDED};
+	return (struct standing){.number = cluster_host(cluster),
+		.session = session,
+		.loading = !cluster_is_loaded(cluster),
+		.reloading = cluster_is_reloading(cluster),
+		.serving = state == CLUSTER_SERVING,
+		.lags = cluster_lags(cluster),
+		.joining = !session && state != CLUSTER_ENDED};
 }
 
 static bool uplink_holds(const struct host *host, uint64_t id)

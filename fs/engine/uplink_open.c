@@ -21,7 +21,7 @@
 /* How long to wait without serving, in milliseconds. Replies with a part of the state extend all but the last. */
 #define JOIN_MS 8000   /* for the session of a new mount */
 #define BG_MS 1000     /* the same with the option bg, which must not hold up a boot */
-#define RELOAD_MS 4000 /* for the state, after a restart of the server; without it requests fail */
+#define RELOAD_MS 4000 /* for the state after a restart; then see serve/loading.h */
 #define GREET_MS 1000  /* for the other hosts to answer */
 
 static struct now now_read(void *host)

@@ -60,6 +60,7 @@ static bool log_open(struct daemon *daemon, const char *state, int lock)
 bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 {
 	list_init(&daemon->unnamed);
+	list_init(&daemon->loading);
 	list_init(&daemon->caught_up);
 	list_init(&daemon->openings);
 	list_init(&daemon->reads);
@@ -69,7 +70,7 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 	contents_init(&daemon->contents);
 	daemon->locks_release = file_lock_release;
 	daemon->next_id = 1;
-	daemon->doubt_ns = NEVER;
+	daemon->doubt_ns = daemon->loading_ns = NEVER;
 	if (!carry_map(&daemon->carry, carry)) {
 		message(LOG_ERR, "cannot read the state of the previous server: %s",
 			strerror(errno));

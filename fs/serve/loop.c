@@ -16,10 +16,12 @@
 #include <unistd.h>
 
 #include "core/base/timer.h"
+#include "deferred.h"
 #include "fs/files/locks/deadlock.h"
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/common/request.h"
+#include "fs/files/plain/file_lock.h"
 #include "fs/files/plain/locking.h"
 #include "fs/files/plain/refresh.h"
 #include "fs/system/clock.h"
@@ -29,6 +31,7 @@
 #include "fs/system/users.h"
 #include "inflight.h"
 #include "lagging.h"
+#include "loading.h"
 #include "parent.h"
 #include "releases.h"
 #include "revival.h"
@@ -155,6 +158,7 @@ static uint64_t deadline(const struct daemon *daemon)
 		next = daemon->supervisor_ns;
 	next = next < orphans ? next : orphans;
 	next = next < names ? next : names;
+	next = next < daemon->loading_ns ? next : daemon->loading_ns;
 	next = next < refresh_deadline(daemon) ? next : refresh_deadline(daemon);
 	return next < daemon->doubt_ns ? next : daemon->doubt_ns;
 }
@@ -265,8 +269,10 @@ static void backend_replies(struct loop *loop)
 	struct daemon *daemon = loop->daemon;
 
 	daemon->host.backend->receive(&daemon->host);
-	if (daemon->reloaded)
+	if (daemon->reloaded) {
 		holds_rewatch(daemon);
+		file_locks_rewatch(daemon);
+	}
 	daemon->reloaded = false;
 	requests_settle(daemon); /* an answered process may read the log at once */
 	loop->suspects = deadlocks_look(daemon);
@@ -409,7 +415,8 @@ int loop_run(struct daemon *daemon, void (*ready)(void *), void *context)
 	daemon->stopping = true;
 	releases_reply(daemon);
 	lockings_resume(daemon);
-	unnamed_refuse(daemon);
+	deferred_refuse(daemon, &daemon->unnamed, ESHUTDOWN);
+	loading_handle(daemon);
 	lagging_handle(daemon);
 	views_open(daemon);
 	audit_wake(daemon);

@@ -2,7 +2,6 @@
 #include "session.h"
 
 #include <errno.h>
-#include <linux/fuse.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -17,7 +16,7 @@
 #include "fs/system/wire.h"
 #include "inflight.h"
 #include "lagging.h"
-#include "names.h"
+#include "loading.h"
 #include "ops.h"
 #include "releases.h"
 #include "shape.h"
@@ -74,25 +73,6 @@ void *session_buffer(struct daemon *daemon)
 	return daemon->buffer;
 }
 
-/* Returns true if a request would be answered from a cluster's state that this server has not read yet. It would find no file
- * and no lease. */
-static bool is_blind(const struct daemon *daemon, const struct wire *wire, const void *data)
-{
-	const char *name = (const char *)data + sizeof(struct fuse_in_header);
-	const uint64_t inode = wire->inode;
-
-	if (wire->kind != WIRE_OTHER && wire->kind != WIRE_OPEN && wire->kind != WIRE_WRITE)
-		return false;
-	if (!inode_is_node(inode) && inode != INODE_LEASES && inode != INODE_FREEZES &&
-		inode != INODE_STATUS && (inode != INODE_LOCKS || wire->looks != WIRE_AT_FOLDER))
-		return false;
-	if (!host_standing(&daemon->host).loading)
-		return false;
-	/* A lease that may wait has a file in any state. */
-	return inode != INODE_LEASES || wire->looks != WIRE_AT_NAME ||
-		!name_exists(daemon, inode, name);
-}
-
 /* Passes a request to libfuse. Returns true if libfuse called one of our operations. */
 static bool request_pass(struct daemon *daemon, void *data, size_t len)
 {
@@ -121,11 +101,8 @@ static void request_handle(struct daemon *daemon, void *data, size_t len)
 	wire_read(data, len, &wire);
 	intake_note(daemon, &wire, data, len);
 	release_apply(daemon, wire.kind == WIRE_OPEN ? wire.tid : 0);
-	if (is_blind(daemon, &wire, data)) {
-		wire_answer(fuse_session_fd(daemon->session), wire.unique, EIO);
-		return;
-	}
-	if (unnamed_keep(daemon, &wire, data, len) || lagging_keep(daemon, &wire, data, len))
+	if (loading_keep(daemon, &wire, data, len) || unnamed_keep(daemon, &wire, data, len) ||
+		lagging_keep(daemon, &wire, data, len))
 		return;
 	if (wire.kind == WIRE_INIT) {
 		libfuse_greet(daemon->session);

@@ -9,12 +9,14 @@
 #include "fs/files/plain/lost_lock.h"
 #include "inflight.h"
 #include "lagging.h"
+#include "loading.h"
 #include "releases.h"
 
 void requests_settle(struct daemon *daemon)
 {
 	release_apply(daemon, 0);
 	requests_interrupt(daemon);
+	loading_handle(daemon);
 	if (daemon->host.backend->send)
 		daemon->host.backend->send(&daemon->host);
 	host_flush(&daemon->host);

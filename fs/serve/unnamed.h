@@ -16,7 +16,4 @@ bool unnamed_keep(struct daemon *daemon, const struct wire *wire, const void *da
 /* Handles the requests whose user's name has become known, in order of arrival. */
 void unnamed_handle(struct daemon *daemon);
 
-/* Answers all of them that the server stops. */
-void unnamed_refuse(struct daemon *daemon);
-
 #endif

@@ -24,18 +24,6 @@ skip_on_cluster() {
 	unless_cluster "$1" >"$T/left-out" || skip "$(<"$T/left-out")"
 }
 
-# unless_known_fault REASON: guards a case that should hold on a cluster and does not. Returns false there.
-unless_known_fault() {
-	on_cluster || return 0
-	echo "known fault of a cluster: $1"
-	return 1
-}
-
-# skip_known_fault REASON: the same for a whole script.
-skip_known_fault() {
-	unless_known_fault "$1" >"$T/left-out" || skip "$(<"$T/left-out")"
-}
-
 # backend_prepare: starts etcd if the backend needs it. A script that mounts in subshells must call it first.
 backend_prepare() {
 	on_cluster && [ -z "${ETCD_OPTIONS-}" ] || return 0

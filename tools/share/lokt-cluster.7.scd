@@ -358,8 +358,8 @@ its reasons to the system log.
 
 	Meanwhile opens wait within their timeout, and holds are lost as in *CHOOSING SESSION_TTL*.
 	Reads show the last state, but wait for a pending change in their folder. A server that
-	restarts has no state to show. Leases, cooldowns and freezes last longer by the time without
-	any session.
+	restarts has no state to show: see *A restart of the server*. Leases, cooldowns and freezes
+	last longer by the time without any session.
 
 *One host: the same, or guard kills its job, or holders get POLLERR and ESTALE.*
 	The host is cut off, was paused, or has a link that is too slow for the cluster's writes.
@@ -454,11 +454,27 @@ etcdctl endpoint hashkv --cluster \\
 - The limits and *deadlock_timeout* belong to the cluster. A host that is mounted without any of them
   keeps the present values.
 
+## A restart of the server
+
+After a crash or an upgrade, the new server reads the state from etcd. It answers nothing until it has
+the state, for up to 4 s, or 12 s while the log keeps arriving. After that it serves in the state _loading_:
+
+- Opens, *flock*(2) and *fcntl*(2) wait for their lock as ever. Holders are told when the session ends.
+- Requests about _run/_ and _files/_ wait for the state, in their order. They fail with *EIO* only
+  when the session has ended and the load has made no progress for 5 s.
+- A signal ends such a wait with *EINTR*. A change that the previous server may have made fails with
+  *EIO* instead, 5 s after the signal. The kernel lets one lookup in a folder wait at a time, and
+  a signal reaches the others only in their turn.
+- *status.json* and *why* say that the host is loading. A try, and other requests about locks, leases and
+  freezes that cannot wait, fail with *EIO* within 5 s.
+
 ## Holds
 
 - A hold is also lost when its host is cut off, or its daemon ends. There are no orphans. Lost locks on
   files fence their descriptors.
 - A waiter queues again when its host has lost its session. With *latest* it fails with *EIO* instead.
+- A grant that crosses a signal to its waiter is taken back. The log then has an *acquire* and a *release*
+  that no process saw, and a waiter that retries goes to the end of the queue.
 - The holder's host ends a hold that expires or is broken, after it has told the holder. If that host
   is silent, the hold stays until its session ends, although *rm* has succeeded.
 - A waiting lease that is granted to a host which has crashed ends with that host's session. If it

@@ -599,7 +599,8 @@ is half read, the next read fails with *ESTALE*: open it again.
 
 Holders, waiters, freezes, cooldowns, *file* and the line of a lease then have *host*, *host_id* and *local*. *pid_status* is
 _unknown_ on other hosts. *why* names the host of a holder. Until a host has loaded the state, *locks*, *freezes* and
-*totals* are null, and an open of *status/*_name_*.json* fails with *EIO*. *status.json* has the object *cluster*:
+*totals* are null, and an open of *status/*_name_*.json* fails with *EIO*. Requests about *run/* and *files/* wait
+for the state after a restart of the server (*lokt-cluster*(7)). *status.json* has the object *cluster*:
 
 *name*, *id*, *state*, *trouble*
 	*state* is _serving_, _loading_, _joining_ (no session), _waiting_ (for the other hosts, or after a

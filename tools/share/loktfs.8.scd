@@ -210,6 +210,9 @@ If both are killed at once, the mount is dead. Run *loktfs* again with the same 
 the dead mount and keeps every hold whose descriptor a process still has. The systemd unit does that
 by itself, and retries every second until it succeeds. A host of a cluster keeps only its leases.
 
+Requests wait for the new server, however long it takes to read the log. In a cluster it reads the
+state from etcd, and *lokt-cluster*(7) says which requests fail if that takes long.
+
 In a cluster the server may start a third process, *loktfs-probe*, which ends with it. Before a grant
 that process makes the kernel refresh the open files that other hosts have changed. It has to reach
 the mount by its path. If it cannot within 5 seconds, the server logs a warning and grants the lock anyway.

@@ -79,6 +79,7 @@ struct daemon {
 	struct request
 		*interrupted;  /* marked by libfuse, not yet told to the engine; the oldest first */
 	struct list unnamed;   /* requests that wait for the name of their user */
+	struct list loading;   /* requests that wait for the cluster's state, see loading.h */
 	struct list caught_up; /* requests that have waited for a commit, see lagging.h */
 	struct list openings;  /* of struct opening: views to render after the batch's answers */
 	struct list reads;     /* of struct audit_read: waiting for the next event */
@@ -117,6 +118,7 @@ struct daemon {
 	int64_t logged_ms;        /* when the log last grew, since 1970 */
 	uint64_t next_id;         /* of the next claim */
 	uint64_t doubt_ns;        /* when doubts_settle() is due; NEVER */
+	uint64_t loading_ns;      /* when a request in `loading` is due; NEVER */
 	uint64_t log_began;       /* journal_end() when this server opened the log */
 	uint64_t requests;        /* read from the kernel */
 	unsigned closing;         /* closed freezes that wait for their commit */

@@ -348,14 +348,30 @@ bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle
 	return true;
 }
 
-void file_lock_revive(struct daemon *daemon, struct carry_file *file)
+/* Finds the process that has locked an open file, if the engine has the lock. */
+static void holder_revive(struct daemon *daemon, struct carry_file *file)
 {
 	const struct locker locker = locker_of(daemon, file);
 
 	file->holder = process_revive(
 		file_adopt(daemon->host.engine, host_number(&daemon->host), &locker));
+}
+
+void file_lock_revive(struct daemon *daemon, struct carry_file *file)
+{
+	holder_revive(daemon, file);
 	if (daemon->host.backend->adopt_locks)
-		daemon->host.backend->adopt_locks(&daemon->host, locker.handle, file->session);
+		daemon->host.backend->adopt_locks(
+			&daemon->host, locker_of(daemon, file).handle, file->session);
+}
+
+void file_locks_rewatch(struct daemon *daemon)
+{
+	struct handle *handle;
+
+	for (uint64_t at = 0; (handle = handle_next(daemon, &at));)
+		if (handle->file->locked && !handle->file->holder)
+			holder_revive(daemon, handle->file);
 }
 
 void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause)

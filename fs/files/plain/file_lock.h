@@ -63,4 +63,7 @@ bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle
 void file_lock_revive(struct daemon *daemon, struct carry_file *file);
 void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause);
 
+/* Finds the holders that file_lock_revive() has missed, because the cluster's state was not loaded yet. */
+void file_locks_rewatch(struct daemon *daemon);
+
 #endif

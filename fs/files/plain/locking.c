@@ -152,6 +152,14 @@ static uint64_t locking_unique(const struct daemon *daemon, const struct request
 static const struct request_type lock_type = {
 	.done = locking_done, .unique = locking_unique, .interrupt = locking_interrupt};
 
+/* Returns true if a reader of a file may have to wait behind a writer. In a cluster a writer may be on its way. */
+static bool may_be_contended(const struct daemon *daemon, uint64_t file)
+{
+	if (!daemon->host.backend->commits_later)
+		return file_contended(daemon->host.engine, file);
+	return lock_of_file(daemon->host.engine, file) || host_standing(&daemon->host).loading;
+}
+
 /* Adds the caller's ancestors where they matter. A reader goes first if one of them reads. And the holder of a flock(2)
  * lock is the one that opened the file: after `exec 9>file; flock 9` that is the shell. */
 static void family_fill(const struct daemon *daemon, const struct carry_file *file,
@@ -159,11 +167,8 @@ static void family_fill(const struct daemon *daemon, const struct carry_file *fi
 {
 	const bool inherited = event->hold == HOLD_FLOCK && file->kind == CARRY_NODE &&
 		file->tid != event->who.tid && file->tid != event->who.process.pid;
-	const bool reads = event->spec->mode == MODE_SHARED &&
-		(daemon->host.backend->commits_later
-				? lock_of_file(daemon->host.engine, event->locker.file) !=
-					NULL /* a writer may be on its way */
-				: file_contended(daemon->host.engine, event->locker.file));
+	const bool reads =
+		event->spec->mode == MODE_SHARED && may_be_contended(daemon, event->locker.file);
 
 	if (!inherited && !reads)
 		return;

@@ -142,7 +142,7 @@ static struct plain_request *request_begin(struct daemon *daemon, fuse_req_t req
 	request->file = (struct file_request){.done = request_done,
 		.number = event->change->node,
 		.unique = daemon->call.unique,
-		.resent = daemon->revival != NULL,
+		.resent = host_inherits(&daemon->host, daemon->call.unique),
 		.carry = &daemon->carry};
 	request_init(&request->request, req, &plain_type);
 	return request;

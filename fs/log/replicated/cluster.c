@@ -82,7 +82,8 @@ static void stuck_count(struct cluster *cluster, const struct errand *errand)
 void errand_send(
 	struct cluster *cluster, struct errand *errand, struct etcd_call *call, size_t size)
 {
-	const bool blocks = errand == &cluster->flight.errand || errand == &cluster->beat.errand ||
+	const bool blocks = !cluster->loaded || errand == &cluster->flight.errand ||
+		errand == &cluster->beat.errand ||
 		(errand == &cluster->watch.probe && cluster->own.probes) ||
 		(errand == &cluster->load.errand && errand->tries);
 
@@ -220,6 +221,7 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	if (reply->result == ETCD_OK && reply->id != cluster->quota.errand.id)
 		cluster->revision = reply->revision;
 	pace_note(cluster, reply);
+	load_note(cluster, reply);
 	if (reply->id == cluster->watch.id)
 		follow_receive(cluster, reply);
 	else if (errand_ends(cluster, &cluster->watch.probe, reply))

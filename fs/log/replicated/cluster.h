@@ -136,6 +136,10 @@ struct engine *cluster_engine(const struct cluster *cluster);
 /* Returns false until the state has been read from etcd, also if the host has ended before that. */
 bool cluster_is_loaded(const struct cluster *cluster);
 
+/* Returns true while the new server of a mount that has joined before can expect the state. That ends in an outage: the session
+ * is over, and the load has made no progress for CLUSTER_PATIENCE_MS. */
+bool cluster_is_reloading(const struct cluster *cluster);
+
 /* Returns the cluster's time as this host estimates it. The times in the engine are on this clock. */
 struct now cluster_time(const struct cluster *cluster);
 

@@ -18,12 +18,25 @@ static void step_begin(struct cluster *cluster, int step, uint64_t delay_ns)
 	errand_begin(cluster, &cluster->load.errand, delay_ns);
 }
 
+void load_note(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	const bool has_state = (reply->result == ETCD_OK || reply->result == ETCD_MOVING) &&
+		(reply->id == cluster->load.errand.id || reply->id == cluster->watch.id ||
+			reply->id == cluster->bridge.errand.id);
+
+	if (cluster->loaded || !has_state || ++cluster->load.steps <= cluster->load.most_steps)
+		return;
+	cluster->load.most_steps = cluster->load.steps;
+	cluster->own.stuck_calls = 0;
+}
+
 void load_begin(struct cluster *cluster, uint64_t delay_ns)
 {
 	machine_destroy(cluster->load.machine);
 	text_finish(&cluster->load.parts);
 	cluster->load.machine = NULL;
 	cluster->load.target = NEVER;
+	cluster->load.steps = 0;
 	cluster->load.same_batch = cluster->load.other_batch = cluster->load.other_line = false;
 	cluster->watch.id = cluster->watch.probe.id = 0;
 	cluster->survey.errand.id = 0;
@@ -310,6 +323,8 @@ static void load_finish(struct cluster *cluster)
 	cluster->load.step = LOAD_NONE;
 	cluster->load.useless[0] = cluster->load.useless[1] = 0;
 	cluster->load.other_line = false;
+	if (!cluster->loaded)
+		cluster->own.stuck_calls = 0;
 	cluster->loaded = true;
 	memset(cluster->chains, 0, sizeof(cluster->chains));
 	cluster->ops.reloaded(cluster->ops.context);

@@ -312,6 +312,9 @@ void load_skip(struct cluster *cluster);
 /* Compares the loaded machine with what this host remembers, and puts it to use once it has caught up. */
 void load_progress(struct cluster *cluster);
 
+/* Counts the replies that advance the first load. The host is not stuck while it gets further than in all earlier attempts. */
+void load_note(struct cluster *cluster, const struct etcd_reply *reply);
+
 void load_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void load_run(struct cluster *cluster);
 

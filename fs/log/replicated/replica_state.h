@@ -213,6 +213,7 @@ struct cluster {
 		uint64_t target;   /* the count to reach; NEVER: not known yet */
 		uint64_t useless[2]; /* the revisions of the last checkpoints that failed */
 		uint64_t asked_ns;
+		uint64_t steps, most_steps; /* of this attempt, and of the one that got furthest */
 		bool same_batch, other_batch,
 			other_line; /* found at the places that this host remembers */
 	} load;

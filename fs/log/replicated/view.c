@@ -16,6 +16,13 @@ bool cluster_is_loaded(const struct cluster *cluster)
 	return cluster->loaded;
 }
 
+bool cluster_is_reloading(const struct cluster *cluster)
+{
+	return !cluster->loaded && cluster->membership->ordinal &&
+		cluster->own.phase != PHASE_ENDED &&
+		(cluster_session(cluster) || !commit_is_stuck(cluster));
+}
+
 struct now cluster_time(const struct cluster *cluster)
 {
 	const struct now last = cluster->machine->now,

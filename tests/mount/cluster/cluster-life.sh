@@ -102,12 +102,11 @@ lost() {
 }
 wait_until 5 lost || fail "the hold does not expire"
 kill -KILL "$server_a"
-wait_until 5 lib_dead $writer || fail "the write gets no answer"
-check "the write fails" grep -q 'Input/output error' refused
 check "the hold stays lost" lost
 etcd_resume 0
-finished $unlocker
+finished $unlocker $writer
 catch_up a c
+same "the write" x "$(<a/files/written)"
 check "the unlock" flock -w 20 a/run/locked true
 check "the freeze" test -e a/freezes/closed
 exec 6>&- 7>&- 9>&-

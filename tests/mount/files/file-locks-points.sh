@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # The server crashes at every step of locking a file, and no client notices. The stories are in file-locks/points.py.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
-skip_known_fault 'on a busy machine, crashes of the server give EIO, and signals to a waiter add grants to the log'
 . "${lib_self%/*}/file-locks/lib.sh" || exit 1
 
 with_library dying

@@ -35,8 +35,6 @@ story() {
 }
 
 deaths=("x a" "a a" "a b" "a h" "r b" "r a" "q b") # see dying.c
-crashes=true
-unless_known_fault 'a request can get EIO when the server crashes again and again on a busy machine' || crashes=false
 with_library dying
 dying x b 0
 lokt_start "$options"
@@ -44,11 +42,11 @@ seed=${LOKT_SEED:-1} until=$((SECONDS + ${LOKT_SECONDS:-0}))
 while
 	story "$seed" run
 	# shellcheck disable=SC2086 # words
-	$crashes && dying ${deaths[seed / 2 % ${#deaths[@]}]} 200 300
+	dying ${deaths[seed / 2 % ${#deaths[@]}]} 200 300
 	LOKT_TWIN_CRASHES=1 story "$((seed + 1))" files
 	dying x b 0
 	((seed += 2, SECONDS < until))
 do :; done
 echo "$((seed - ${LOKT_SEED:-1})) stories"
-! $crashes || [ "$(jq .daemon.restarts "$M/status.json")" -gt 0 ] || fail "no server has died"
+[ "$(jq .daemon.restarts "$M/status.json")" -gt 0 ] || fail "no server has died"
 same "nothing is left" "" "$(find "$M/run" "$M/files" -mindepth 1)"

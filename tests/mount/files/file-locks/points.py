@@ -4,7 +4,7 @@ import os
 from signal import SIGUSR1, SIGUSR2
 
 import twin
-from harness import KINDS, Process, T, at, events, force, holders, main, overview, read, same, shell, story, until
+from harness import KINDS, Process, T, at, events, force, holders, main, overview, read, same, shell, story, unless_cluster, until
 
 POINTS = ("a b", "a h", "a a", "r b", "r a", "q b")
 
@@ -20,6 +20,25 @@ def disarm():
     return happened
 
 
+def await_crash():
+    """Waits for the planned crash. A host of a cluster appends to its log only after it has replied."""
+    until(lambda: read(T + "/dying").split()[2] == "00000")
+
+
+def catch_up():
+    """Waits until the status and the log show all earlier closes. A cluster has to commit them first."""
+    folder = os.open(at("run"), os.O_RDONLY)
+    os.fsync(folder)
+    os.close(folder)
+
+
+def without_withdrawn(lines):
+    """Leaves out each grant that is released in the next line."""
+    withdrawn = {first["token"] for first, second in zip(lines, lines[1:])
+                 if (first["event"], second["event"]) == ("acquire", "release") and first["token"] == second["token"]}
+    return [line for line in lines if line["token"] not in withdrawn]
+
+
 @story(*POINTS)
 def counting(path, point):
     processes, before = [Process(path) for _ in KINDS], crashes()
@@ -32,9 +51,12 @@ def counting(path, point):
     for process in processes:
         process.gets()
     disarm()
+    catch_up()
     assert crashes() > before
     same("18", read(path))
     lines = events(path, "acquire", "convert", "release", "auto-prune")
+    if not unless_cluster("A grant that crosses a signal to its waiter is taken back"):
+        lines = without_withdrawn(lines)
     same(["acquire", "convert", "release"] * 18, [line["event"].replace("auto-prune", "release") for line in lines])
     same(18, len({line["token"] for line in lines}))
 
@@ -59,6 +81,7 @@ def each_point(path, point):
             steps(a, b, lock)
             os.statvfs(at(path))  # close(2) does not wait for the server
             happened = disarm()
+            catch_up()
             rounds += 1
             same(([], 2 * rounds), (holders(path), len(events(path, "acquire"))), f"{lock} at {number}")
         if not happened:
@@ -97,11 +120,13 @@ def no_resend(path, lock):
         a.opens(9, path)
         shell(f"dying {point} 1")
         a.does(f"{lock}(EX)")
-        assert disarm()
+        await_crash()
+        catch_up()
         same([a.pid], holders(path), f"at {point}")
         shell(f"dying {point} 1")
         a.does(release).ask("os.statvfs(os.environ['T'] + '/m')")
-        until(lambda: read(T + "/dying").split()[2] == "00000")
+        await_crash()
+        catch_up()
         same([], holders(path), f"{release} at {point}")
 
 
@@ -120,7 +145,8 @@ def no_resend_repeats_no_release(path):
         os.statvfs(at(path))
         shell("dying r a 2")
         a.does("close(os.dup(9)) or posix(EX)")
-        until(lambda: read(T + "/dying").split()[2] == "00000")
+        await_crash()
+        catch_up()
         same([a.pid], holders(path))
 
 

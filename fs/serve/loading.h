@@ -1,0 +1,25 @@
+/* Requests that come before a host of a cluster has read the state from etcd. Its engine is empty, so they would find no file
+ * and no lease.
+ *
+ * After a restart of the server, requests about run/ and files/ wait for the state, as they would wait for a disk. They fail with
+ * EIO only in an outage: see standing::reloading. Other requests that need the state fail with EIO at once, since the server has
+ * already waited for it before it began to read (engine/uplink_open.c). A request for a lock needs no state, and waits for its
+ * commit as ever. */
+#ifndef FS_LOADING_H
+#define FS_LOADING_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct daemon;
+struct wire;
+
+/* Keeps or refuses a request that needs the missing state, and takes the interrupt of a kept one. Returns false if the request
+ * is to be handled now. */
+bool loading_keep(struct daemon *daemon, const struct wire *wire, const void *data, size_t len);
+
+/* Handles the kept requests in order of arrival once their wait is over, and fails those that are due by daemon::loading_ns.
+ * Call it before backend::send. A change of the previous server has to be proposed again before the host looks for its outcome. */
+void loading_handle(struct daemon *daemon);
+
+#endif
