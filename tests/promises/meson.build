@@ -9,7 +9,12 @@ endforeach
 test('promises-export', bash, args: files('export.sh'), suite: 'mount', kwargs: on_mount)
 test('promises-import-mixed', bash, args: files('import-mixed.sh'), suite: ['mount', 'once'], kwargs: on_mount)
 test('promises-ranges-mixed', bash, args: files('ranges-mixed.sh'), suite: ['mount', 'once'], kwargs: on_mount)
-foreach name : ['single', 'cluster', 'entries', 'playground', 'surface']
-  test('promises-8bc865d-' + name, bash, args: [files('check-8bc865d'), name], suite: ['mount', 'once'],
-    kwargs: on_mount)
+foreach release, parts : {
+  '8bc865d': ['single', 'cluster', 'playground', 'surface'],
+  '9477774': ['single', 'cluster', 'export', 'export-cluster', 'playground', 'surface', 'surface-cluster'],
+}
+  foreach part : parts
+    test('promises-@0@-@1@'.format(release, part), bash, args: [files('check-' + release), part], suite: ['mount', 'once'],
+      kwargs: on_mount)
+  endforeach
 endforeach

@@ -1,1 +1,1 @@
-"""Checks and makes the samples of the release 8bc865d. See ../README.md."""
+"""Checks and makes the samples of the releases. Each release has a folder, and the files here are shared. See ../README.md."""

@@ -3,6 +3,7 @@ import collections
 import contextlib
 import json
 import os
+import signal
 import subprocess
 import tempfile
 import time
@@ -12,10 +13,12 @@ from typing import Any
 
 Process = subprocess.Popen[bytes]
 
+RELEASE = os.environ["RELEASE"]
 SAMPLES = Path(os.environ["SAMPLES"])
 WORK = Path(os.environ["WORK"])
 DAEMON_LOG = os.environ["DAEMON_LOG"]
-COMMAND_SECONDS = 90
+PATIENCE = int(os.environ.get("LOKT_TEST_PATIENCE", 3))
+COMMAND_SECONDS = 40 * PATIENCE
 
 tally: collections.Counter[str] = collections.Counter()
 
@@ -66,9 +69,18 @@ def load(path: str | Path) -> Any:
     return json.loads(read(path))
 
 
+def errno_of(action: Callable[[], object]) -> int | None:
+    """Returns the error with which `action` fails, or None."""
+    try:
+        action()
+    except OSError as error:
+        return error.errno
+    return None
+
+
 def until(what: str, test: Callable[[], object]) -> None:
     """Waits until `test` returns something true. A file that is missing or half written counts as false."""
-    for _ in range(800):
+    for _ in range(400 * PATIENCE):
         with contextlib.suppress(OSError, ValueError):
             if test():
                 return
@@ -101,12 +113,12 @@ def serves(point: str) -> bool:
 
 
 @contextlib.contextmanager
-def mounted(options: str, point: str = "m", prefix: str = "") -> Iterator[None]:
-    """Mounts at `point`, and waits until it serves. `prefix` is a command that starts loktfs."""
+def mounted(options: str, point: str = "m", prefix: str = "", ready: Callable[[str], bool] = serves) -> Iterator[None]:
+    """Mounts at `point`, and waits until that is `ready`. `prefix` is a command that starts loktfs."""
     os.makedirs(point, exist_ok=True)
     with running(f"{prefix} loktfs -f -o {options} $PWD/{point} 2>>'{DAEMON_LOG}'") as daemon:
         try:
-            until(f"{point} serves", lambda: daemon.poll() is not None or serves(point))
+            until(f"{point} serves", lambda: daemon.poll() is not None or ready(point))
             if daemon.poll() is not None:
                 raise RuntimeError(f"loktfs does not start with -o {options}")
             yield
@@ -117,10 +129,29 @@ def mounted(options: str, point: str = "m", prefix: str = "") -> Iterator[None]:
             sh(f"umount -l {point}", None)
 
 
+def crash(state: str, *points: str) -> None:
+    """Kills the daemons of these mounts, and waits until the directory `state` is unused."""
+    daemons = [load(f"{point}/status.json")["daemon"] for point in points]
+    for sig in signal.SIGSTOP, signal.SIGKILL:  # each process would restart the other
+        for daemon in daemons:
+            os.kill(daemon["supervisor_pid"], sig)
+            os.kill(daemon["pid"], sig)
+    sh(f"flock {state}/lock true")
+
+
 def etcd_member() -> str:
     """Returns the flags that describe the only member, for etcd and for restoring its snapshot."""
     peer = os.environ["PEER_URL"]
     return f"--name e --data-dir etcd --initial-cluster e={peer} --initial-advertise-peer-urls {peer}"
+
+
+def etcd_restore() -> None:
+    sh(f"$(command -v etcdutl || echo etcdctl) snapshot restore etcd.db {etcd_member()}")
+
+
+def etcd_compact() -> None:
+    """Drops all of etcd's history, as another of its users may."""
+    sh("etcdctl --endpoints $CLIENT_URL compact $(etcdctl --endpoints $CLIENT_URL put other x -w json | jq .header.revision)")
 
 
 @contextlib.contextmanager

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# What check-8bc865d and make-8bc865d share. The harness of the mount tests limits their time and cleans up after them.
-# harness.py reads the variables that are exported here.
+# What the scripts check-RELEASE and make-RELEASE share. The harness of the mount tests limits their time and cleans
+# up after them. harness.py reads the variables that are exported here.
 PYTHONPATH=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
 SAMPLES=$(realpath -e "${2:-$PYTHONPATH}") || exit 1
 . "$PYTHONPATH/../harness/lib.sh" || exit 1
-export PYTHONPATH SAMPLES WORK=$T/work DAEMON_LOG=$T/daemon.log
+export RELEASE=${0##*-} PYTHONPATH SAMPLES WORK=$T/work DAEMON_LOG=$T/daemon.log
 export LOKT_MOUNT=$WORK/m PATH=$LOKT_BUILD:$PATH ETCDCTL_API=3
 unset LOKT_OWNER LOKT_AGENT_ID NOTIFY_SOCKET
 umask 022
@@ -18,7 +18,7 @@ prepare() {
 	[ -x "$LOKTFS" ] && [ -x "$LOKT" ] || fail "loktfs and lokt are not built in $LOKT_BUILD"
 	for part; do
 		case $part in
-		cluster | entries)
+		*cluster)
 			. "$lib_tree/tests/harness/etcd-lib.sh"
 			CLIENT_URL=http://127.0.0.1:$(etcd_port) PEER_URL=http://127.0.0.1:$(etcd_port)
 			export CLIENT_URL PEER_URL
@@ -32,4 +32,28 @@ prepare() {
 			;;
 		esac
 	done
+}
+
+# sample_make PART: writes that sample. Its daemons have the host name "box", and a boot id that no machine has.
+sample_make() {
+	local module=samples.r$RELEASE.make
+	if [ "$1" = surface ]; then
+		prepare cluster playground
+		python3 -B -m "$module" surface
+		return
+	fi
+	prepare "$1"
+	if [ "$1" = single ]; then
+		FAKETIME_LIB=${FAKETIME_LIB:-$(echo /usr/lib/*/faketime/libfaketimeMT.so.1)}
+		[ -f "$FAKETIME_LIB" ] || skip "no libfaketime here"
+		export FAKETIME_LIB
+	fi
+	echo 00000000-0000-4000-8000-000000000000 >boot_id
+	# The new namespace has copies of all mounts, which would keep those of other tests alive.
+	# shellcheck disable=SC2016 # the inner shell expands it
+	unshare --mount --uts --propagation private bash -ec '
+		umount -l -a -t fuse.loktfs
+		hostname box
+		mount --bind boot_id /proc/sys/kernel/random/boot_id
+		python3 -B -m "$1" "$2"' - "$module" "$1"
 }

@@ -3,6 +3,8 @@ import contextlib
 import http.client
 import json
 import os
+import re
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -45,7 +47,7 @@ def started() -> Iterator[str]:
 
 
 def stored(node: int) -> dict[str, Any]:
-    """Returns all that a node promises to keep. Sessions expire after a day, so they are left out."""
+    """Returns the items and the settings of a node. Sessions expire after a day, so they are left out."""
     def ids(query: str) -> list[str]:
         return [item["id"] for item in call("GET /api/items?" + query, node=node)["items"]]
 
@@ -55,5 +57,41 @@ def stored(node: int) -> dict[str, Any]:
         "search": ids("q=padlock&status=Active"),
         "history": {item: call(f"GET /api/items/{item}/history", node=node)["versions"] for item in order},
         "settings": call("GET security/stats", node=node)["settings"],
-        "snapshots": len(call("GET cluster/wal-stats", node=node)["snapshots"]),
     }
+
+
+def deleted_comes_back(item: str) -> None:
+    again = call("POST /api/items", {"id": item, "name": "again"}, 201)
+    same("a deleted id starts above its old version", True, again["version"] > 2)
+
+
+def items_create() -> list[str]:
+    """Creates 20 items on all nodes, and returns their ids. Item 16 is changed and deleted."""
+    ids = [f"{i % 16:x}0000000-0000-4000-8000-{i:012}" for i in range(20)]
+    for i, item in enumerate(ids):
+        body = {"id": item, "name": f"Größe 鍵 {i}", "description": 'a "padlock"\n' * (i % 2),
+                "status": ["Draft", "Active", "Archived"][i % 3], "metadata": {"n": [i, 1.5, None]}}
+        call("POST /api/items", body, 201, node=i % 3)
+    time.sleep(1)  # a later change then has another time
+    call("PUT /api/items/" + ids[16], {"name": "x"})
+    call("DELETE /api/items/" + ids[16], code=204)
+    return ids
+
+
+def settings_change(said: str, **settings: int) -> str:
+    """Logs in with the password that `start` has printed, and stores settings with a rule. Returns the password."""
+    password: str = re.findall(r"admin\W+([0-9a-f]{16})", said)[0]
+    token = call("POST security/login", {"role": "admin", "password": password})["token"]
+    call("PUT security/settings", {**settings, "rules": [{"action": "deny", "network": "192.0.2.0/24"}]},
+         Authorization="Bearer " + token)
+    return password
+
+
+def mosaic_paint() -> None:
+    call("POST mosaic/start", {"columns": 6, "rows": 4, "workers": 3, "seed": 7}, None)
+    until("the mosaic is verified", lambda: call("GET mosaic")["state"] == "verified")
+
+
+def wal_shrink() -> None:
+    """Makes holes of the space that the stopped members of etcd have allocated ahead."""
+    sh("for wal in pg/node?/etcd/member/wal/*.wal; do fallocate -d $wal; done")

@@ -1,35 +1,24 @@
-"""Opens the samples, and compares what is found with the expected.json of each.
-
-The samples do not age. The single host wrote with its clock in 2099, and after a reboot a TTL keeps what was left of
-it. A cluster's time stands still while no host runs.
-"""
-import hashlib
+"""Opens the samples, and compares what is found with the expected.json of each."""
 import os
 import sys
 from typing import Any
 
-from .harness import SAMPLES, etcd, etcd_member, load, mounted, read, same, sh, sh_json, summary, until, work_anew
-from .mount import contents, events, freezes
-from .playground import NODES, call, started, stored
-from .surface import Outputs, members, surface
+from ..archive import history_is_there, unpack
+from ..harness import etcd, etcd_compact, etcd_restore, load, mounted, same, sh, sh_json, until
+from ..mount import events, freezes
+from ..outputs import Outputs, check
+from ..playground import NODES, call, deleted_comes_back, started
+from .kept import contents, items
+from .surface import surface
 
 HOUR_MS = 3_600_000
 VIEWS = ["/_raft/health", "cluster/status", "cluster/wal-stats", "locks", "mosaic", "security/session",
          "security/stats", "/api/items?name=again"]
 
 
-def unpack(name: str, version: str = "8bc865d") -> Any:
-    """Unpacks a sample into the working directory, and returns what is expected of it."""
-    sh(f'tar -xpJf "$SAMPLES/{name}-{version}.txz"')
-    return load("expected.json")
-
-
 def all_is_there(what: str, want: Any) -> None:
     same(what, want["contents"], contents("m"))
-    log = read("m/audit.jsonl")
-    same(f"{what}: the history, to the byte", want["log_sha256"], hashlib.sha256(log[:want["log_bytes"]]).hexdigest())
-    same(f"{what}: damage", False, b"corrupt-break" in log)
-    same(f"{what}: gaps", 0, sh_json("lokt audit verify --json").get("gaps", 0))
+    history_is_there(what, want)
     same(f"{what}: the lease has its time", True, load("m/status/build.json")["holder"]["remaining_ms"] > 719 * HOUR_MS)
     # The holds of open files, and the files in run/, ended with the machine.
     same(f"{what}: tokens grow", True, int(sh("lokt guard open+one -w 30 -- printenv LOKT_TOKEN")) > want["token"])
@@ -55,25 +44,12 @@ def single() -> Outputs:
     return {}
 
 
-def compact() -> None:
-    """Drops all of etcd's history, as another of its users may."""
-    sh("etcdctl --endpoints $CLIENT_URL compact $(etcdctl --endpoints $CLIENT_URL put other x -w json | jq .header.revision)")
-
-
 def cluster() -> Outputs:
-    return cluster_open("8bc865d")
-
-
-def entries() -> Outputs:
-    return cluster_open("rules-2")
-
-
-def cluster_open(version: str) -> Outputs:
-    want = unpack("cluster", version)
-    sh(f"$(command -v etcdutl || echo etcdctl) snapshot restore etcd.db {etcd_member()}")
+    want = unpack("cluster")
+    etcd_restore()
     with etcd() as options:
         outputs, left = cluster_use(options, want)
-        compact()
+        etcd_compact()
         with mounted(options + ",host=d,state=$PWD/later"):
             same("after a compaction", left, contents("m"))
     return outputs
@@ -99,8 +75,7 @@ def cluster_use(options: str, want: Any) -> tuple[Outputs, Any]:
 
 
 def playground_items(want: Any) -> Outputs:
-    again = call("POST /api/items", {"id": want["deleted"], "name": "again"}, 201)
-    same("a deleted id starts above its old version", True, again["version"] > 2)
+    deleted_comes_back(want["deleted"])
     item = "/api/items/" + want["items"]["order"][0]
     call("PUT " + item, {"name": "x"}, 412, If_Match='"999"')
     outputs = {
@@ -140,7 +115,7 @@ def playground() -> Outputs:
     want = unpack("playground")
     with started():
         for node in NODES:
-            same(f"playground node {node}", want["items"], stored(node))
+            same(f"playground node {node}", want["items"], items(node))
         same("playground", want["freezes"], freezes(load("pg/node1/mount/status.json")))
         sh("lokt audit verify --mount pg/node2/mount")
         sh("lokt demo mosaic --verify pg/mosaic; lokt demo playground status --dir pg")
@@ -154,14 +129,5 @@ def playground() -> Outputs:
     return outputs
 
 
-def main(part: str) -> int:
-    work_anew()
-    outputs = {"single": single, "cluster": cluster, "entries": entries, "playground": playground, "surface": surface}[part]()
-    for name, value in outputs.items():
-        promised = set(load(SAMPLES / "surface-8bc865d.json")[name])
-        same(f"{name} lacks", [], sorted(promised - members(value)))
-    return summary()
-
-
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1]))
+    sys.exit(check({"single": single, "cluster": cluster, "playground": playground, "surface": surface}[sys.argv[1]]))

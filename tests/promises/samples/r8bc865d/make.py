@@ -1,21 +1,17 @@
 """Writes the samples. No byte of them is edited afterwards."""
 import glob
-import hashlib
 import json
-import os
-import re
-import signal
 import sys
-import time
 from typing import Any
 
+from ..archive import history, in_future, pack
+from ..harness import crash, etcd, load, mounted, read, running, sh, summary, until, work_anew
+from ..mount import pick
+from ..outputs import record
+from ..playground import call, items_create, mosaic_paint, settings_change, started, wal_shrink
 from . import check
-from .harness import SAMPLES, etcd, load, mounted, read, running, sh, summary, tally, until, work_anew
-from .mount import contents, pick
-from .playground import call, started, stored
-from .surface import members, surface
-
-YEAR_2099 = 4070995200  # seconds since 1970
+from .kept import contents, items
+from .surface import surface
 
 # This part ends up in a checkpoint.
 EARLY = r'''
@@ -46,33 +42,12 @@ flock 6; flock m/files/linked true 2>/dev/null & exec sleep 300' '''
 
 def expected() -> dict[str, Any]:
     log = read("m/audit.jsonl")
-    return {"contents": contents("m"), "log_bytes": len(log), "log_sha256": hashlib.sha256(log).hexdigest(),
+    return {"contents": contents("m"), **history(log),
             "token": max(json.loads(line).get("token", 0) for line in log.splitlines())}
 
 
-def crash(*points: str) -> None:
-    """Kills the daemons of these mounts. Each process is stopped first, or it would restart the other."""
-    daemons = [load(f"{point}/status.json")["daemon"] for point in points]
-    for sig in signal.SIGSTOP, signal.SIGKILL:
-        for daemon in daemons:
-            os.kill(daemon["supervisor_pid"], sig)
-            os.kill(daemon["pid"], sig)
-    sh("flock state/lock true")
-
-
-def pack(name: str, want: dict[str, Any], paths: str, version: str = "8bc865d") -> None:
-    if tally["failed"]:
-        return
-    with open("expected.json", "w") as file:
-        json.dump(want, file)
-    sh("tar --sparse --sort=name --numeric-owner --exclude='*.log' --exclude='*.tmp' "
-       f'-cJf "$SAMPLES/{name}-{version}.txz" expected.json {paths}')
-
-
 def make_single() -> None:
-    days = int((YEAR_2099 - time.time()) / 86400)
-    future = f'env LD_PRELOAD="$FAKETIME_LIB" FAKETIME=+{days}d DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1'
-    with mounted("state=$PWD/state,allow_other,audit_max=512K", prefix=future):
+    with mounted("state=$PWD/state,allow_other,audit_max=512K", prefix=in_future()):
         sh(EARLY)
         with running(HOLDER):
             until("flock waits", lambda: load("m/status.json")["totals"]["waiters"])
@@ -80,7 +55,7 @@ def make_single() -> None:
                 read("m/locks/history")
             sh(LATE)
             want = expected()
-            crash("m")
+            crash("state", "m")
     pack("single", want, "state")
 
 
@@ -96,24 +71,14 @@ def make_cluster() -> None:
             until("etcd has a checkpoint", lambda: load("m/status.json")["cluster"]["checkpoint"])
             sh(LATE)
             want = expected() | {"cluster": pick(load("m/status.json")["cluster"], "name id epoch")}
-            has_entries = load("m/status.json")["cluster"]["rules"] > 1
-            crash("m", "b")
-            if has_entries:
-                check.compact()
+            crash("state", "m", "b")
             sh("etcdctl --endpoints $CLIENT_URL snapshot save etcd.db")
-    pack("cluster", want, "state etcd.db", "rules-2" if has_entries else "8bc865d")
+    pack("cluster", want, "state etcd.db")
 
 
 def items_fill() -> str:
     """Creates, changes and deletes items. Returns the id of a deleted item whose shard was compacted since."""
-    ids = [f"{i % 16:x}0000000-0000-4000-8000-{i:012}" for i in range(20)]
-    for i, item in enumerate(ids):
-        body = {"id": item, "name": f"Größe 鍵 {i}", "description": 'a "padlock"\n' * (i % 2),
-                "status": ["Draft", "Active", "Archived"][i % 3], "metadata": {"n": [i, 1.5, None]}}
-        call("POST /api/items", body, 201, node=i % 3)
-    time.sleep(1)
-    call("PUT /api/items/" + ids[16], {"name": "x"})
-    call("DELETE /api/items/" + ids[16], code=204)
+    ids = items_create()
     for i in range(70):
         call("PUT /api/items/" + ids[0], {"description": f"{i} " + "x" * 4000})
     sh("""grep -q '"keep"' pg/node0/mount/files/items/00/log.jsonl""")
@@ -125,36 +90,19 @@ def items_fill() -> str:
 
 def make_playground() -> None:
     with started() as said:
-        password = re.findall(r"admin\W+([0-9a-f]{16})", said)[0]
         call("POST cluster/snapshot", {})
         deleted = items_fill()
-        token = call("POST security/login", {"role": "admin", "password": password})["token"]
-        settings = {"rate": 77, "connections": 33, "rules": [{"action": "deny", "network": "192.0.2.0/24"}]}
-        call("PUT security/settings", settings, Authorization="Bearer " + token)
+        password = settings_change(said, rate=77, connections=33)
         sh("lokt freeze deploy 30d --reason sample --mount pg/node0/mount")
-        call("POST mosaic/start", {"columns": 6, "rows": 4, "workers": 3, "seed": 7}, None)
-        until("the mosaic is verified", lambda: call("GET mosaic")["state"] == "verified")
-        want = {"items": stored(0), "deleted": deleted, "throwaway_password": password,
+        mosaic_paint()
+        want = {"items": items(0), "deleted": deleted, "throwaway_password": password,
                 "freezes": contents("pg/node0/mount")["freezes"]}
-    sh("for wal in pg/node?/etcd/member/wal/*.wal; do fallocate -d $wal; done")
+    wal_shrink()
     pack("playground", want, "pg")
 
 
-def leaves(paths: set[str]) -> list[str]:
-    """Returns the paths that no longer one implies."""
-    return sorted(path for path in paths if not any(other.startswith((path + ":", path + ".", path + "[")) for other in paths))
-
-
 def make_surface() -> None:
-    """Writes the members that three runs have in common."""
-    common: dict[str, set[str]] = {}
-    for part in [check.cluster, check.playground, surface] * 3:
-        work_anew()
-        for name, value in part().items():
-            common[name] = common.get(name, members(value)) & members(value)
-    lines = [f"{json.dumps(name)}:{json.dumps(leaves(paths))}" for name, paths in common.items()]
-    if not tally["failed"]:
-        (SAMPLES / "surface-8bc865d.json").write_text("{" + ",\n".join(lines) + "}\n")
+    record([check.cluster, check.playground, surface])
 
 
 if __name__ == "__main__":

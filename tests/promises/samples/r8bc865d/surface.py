@@ -2,41 +2,15 @@
 import errno
 import fcntl
 import os
-import re
-from typing import Any
 
-from .harness import load, mounted, read, same, sh, sh_json, until
-from .mount import events
+from ..harness import errno_of, load, mounted, read, same, sh, sh_json, until
+from ..mount import events
+from ..outputs import Outputs, flags, words
 
-# Outputs by their names in surface-8bc865d.json.
-Outputs = dict[str, Any]
-
-COMMANDS = ["guard", "lock", "unlock", "renew", "status", "exists", "why", "freeze", "unfreeze", "audit", "top",
-            "doctor", "prime", "demo_mosaic", "demo_playground", "demo_playground_bench"]
+COMMANDS = ("guard lock unlock renew status exists why freeze unfreeze audit top doctor prime demo_mosaic demo_playground "
+            "demo_playground_bench")
 DURATIONS_MS = {"1.5h": 5_400_000, "2d": 172_800_000, "1w": 604_800_000, "10 minutes": 600_000, "PT10M": 600_000,
                 "90S": 90_000}
-
-
-def members(value: Any, path: str = "") -> set[str]:
-    """Returns the path of each member, and of each value with its type: ".a", ".a[].b", ".a[].b:n"."""
-    if isinstance(value, dict):
-        return {found for key in value for found in members(value[key], f"{path}.{key}") | {f"{path}.{key}"}}
-    if isinstance(value, list):
-        return {found for item in value for found in members(item, path + "[]")}
-    if value is None:
-        return set()
-    return {path + (":s" if isinstance(value, str) else ":b" if isinstance(value, bool) else ":n")}
-
-
-def words(pattern: str, text: str) -> dict[str, None]:
-    """Returns the matches as the members of an object."""
-    return dict.fromkeys(re.findall(pattern, text))
-
-
-def helps() -> Outputs:
-    outputs = {f"{command} --help": words(r"(?<![\w-])--?[a-zA-Z][\w-]*", sh(f"lokt {command.replace('_', ' ')} --help"))
-               for command in COMMANDS}
-    return outputs | {"mount options": words(r"\w+=", sh("loktfs --help"))}
 
 
 def commands() -> None:
@@ -63,14 +37,6 @@ def files() -> Outputs:
     return {"why stale": sh_json("lokt why run/p.pid --json", 2)}
 
 
-def write_errno(fd: int) -> int | None:
-    try:
-        os.write(fd, b"x")
-    except OSError as error:
-        return error.errno
-    return None
-
-
 def file_locks() -> Outputs:
     with open("m/run/x.lock", "w+") as file:
         fcntl.lockf(file, fcntl.LOCK_SH)
@@ -82,12 +48,12 @@ def file_locks() -> Outputs:
         why = sh_json("lokt why run/x.lock --json", 2)
         same("verdict", ["locked", "fcntl"], [why["verdict"], status["holder"]["kind"]])
         sh("lokt unlock run/x.lock --force; lokt unfreeze run/x.lock")
-        same("a fenced write", errno.EIO, write_errno(file.fileno()))
+        same("a fenced write", errno.EIO, errno_of(lambda: os.write(file.fileno(), b"x")))
     return {"file status": status, "why locked": why}
 
 
 def surface() -> Outputs:
-    outputs = helps()
+    outputs = flags(COMMANDS) | {"mount options": words(r"\w+=", sh("loktfs --help"))}
     with mounted("state=$PWD/state,allow_root,fsname=n,max_files=20/40,max_space=1M/2M,max_file_size=4K"):
         commands()
         outputs |= files() | file_locks()

@@ -1,0 +1,47 @@
+"""A sample is an archive of what a release wrote. Its expected.json says what a later version must find there.
+
+The samples do not age. A single host wrote with its clock in 2099, and after a reboot a TTL keeps what was left of
+it. A cluster's time stands still while no host runs.
+"""
+import hashlib
+import json
+import time
+from typing import Any
+
+from .harness import RELEASE, load, read, same, sh, sh_json, tally
+
+YEAR_2099 = 4070995200  # seconds since 1970
+
+
+def unpack(name: str) -> Any:
+    """Unpacks a sample into the working directory, and returns what is expected of it."""
+    sh(f'tar -xpJf "$SAMPLES/{name}-{RELEASE}.txz"')
+    return load("expected.json")
+
+
+def pack(name: str, want: dict[str, Any], paths: str) -> None:
+    """Writes a sample, unless a comparison has failed."""
+    if tally["failed"]:
+        return
+    with open("expected.json", "w") as file:
+        json.dump(want, file)
+    sh("tar --sparse --sort=name --numeric-owner --exclude='*.log' --exclude='*.tmp' "
+       f'-cJf "$SAMPLES/{name}-{RELEASE}.txz" expected.json {paths}')
+
+
+def in_future() -> str:
+    """Returns a command that runs its arguments with the clock in 2099."""
+    days = int((YEAR_2099 - time.time()) / 86400)
+    return f'env LD_PRELOAD="$FAKETIME_LIB" FAKETIME=+{days}d DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1'
+
+
+def history(log: bytes) -> dict[str, Any]:
+    """Returns the members of expected.json that history_is_there() needs."""
+    return {"log_bytes": len(log), "log_sha256": hashlib.sha256(log).hexdigest()}
+
+
+def history_is_there(what: str, want: Any) -> None:
+    log = read("m/audit.jsonl")
+    same(f"{what}: the history, to the byte", want["log_sha256"], hashlib.sha256(log[:want["log_bytes"]]).hexdigest())
+    same(f"{what}: damage", False, b"corrupt-break" in log)
+    same(f"{what}: gaps", 0, sh_json("lokt audit verify --json").get("gaps", 0))
