@@ -20,7 +20,7 @@ package_build() {
 # package_release FILE: packs the programs, the unit and the maintainer scripts of the release 8bc865d.
 package_release() {
 	local programs root=$T/release script
-	programs=$("$lib_tree/tests/promises/build-release.sh") || case $? in
+	programs=$("$lib_tree/tests/promises/build-release.sh" 8bc865d) || case $? in
 	77) skip "${programs#SKIP: }" ;;
 	*) fail "cannot build the release" ;;
 	esac

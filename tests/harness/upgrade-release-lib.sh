@@ -1,12 +1,14 @@
 # shellcheck shell=bash
-# The release 8bc865d behind a mount, and work that its upgrade must not disturb. Source it after lib.sh.
+# A release behind a mount, and work that its upgrade must not disturb. Source it after lib.sh.
 #
-#	$OLD   the directory with that release's loktfs and lokt; lokt_start uses this loktfs
-#	$NEW   the directory with this build's
+#	$RELEASE   its commit: LOKT_RELEASE, or the newest release
+#	$OLD       the directory with that release's loktfs and lokt; lokt_start uses this loktfs
+#	$NEW       the directory with this build's
 #
 # The functions are about the mount $M. PREFIX begins the names of their locks and files.
-need flock
-OLD=$("$lib_tree/tests/promises/build-release.sh") || {
+need flock python3
+RELEASE=${LOKT_RELEASE:-9477774}
+OLD=$("$lib_tree/tests/promises/build-release.sh" "$RELEASE") || {
 	code=$?
 	echo "$OLD"
 	exit $code
@@ -15,27 +17,36 @@ NEW=$(realpath "$LOKT_BUILD")
 OLD=$(realpath "$OLD")
 LOKTFS=$OLD/loktfs
 
-# The release needs fuse_session_custom_io(), which libfuse 3.18.3 and later leave out by default.
-mkdir probe
-if "$LOKTFS" -o "state=$T/probe.state" "$T/probe" </dev/null >probe.said 2>&1; then
-	fusermount3 -u probe
-elif grep -q 'cannot open the FUSE session' probe.said; then
-	skip "the release 8bc865d cannot serve with this libfuse"
+# release_is_early: the release is 8bc865d. It has neither byte ranges nor cooldowns, and the first rules of a cluster.
+release_is_early() {
+	[ "$RELEASE" = 8bc865d ]
+}
+
+# That release needs fuse_session_custom_io(), which libfuse 3.18.3 and later leave out by default.
+if release_is_early; then
+	mkdir probe
+	if "$LOKTFS" -o "state=$T/probe.state" "$T/probe" </dev/null >probe.said 2>&1; then
+		fusermount3 -u probe
+	elif grep -q 'cannot open the FUSE session' probe.said; then
+		skip "the release 8bc865d cannot serve with this libfuse"
+	fi
 fi
 
-declare -A holders=() waiters=() guards=() before=()
+declare -A holders=() waiters=() guards=() before=() terms=() parts=()
 
 # served_by DIRECTORY: the server and the supervisor run the loktfs in it.
 served_by() {
-	local pid
-	for pid in $(jq '.daemon | .pid, .supervisor_pid' "$M/status.json"); do
+	local pid pids
+	pids=$(jq -e '.daemon | .pid, .supervisor_pid' "$M/status.json") || return 1
+	for pid in $pids; do
 		[ "$(readlink "/proc/$pid/exe")" = "$1/loktfs" ] || return 1
 	done
 }
 
-# release_hands_over: the kernel resends the requests that the release has left. upgrade-release-older.sh is about the others.
+# release_hands_over: waiters keep their places. 8bc865d needs the kernel to resend their requests, which Linux does from
+# 6.9 on. upgrade-release-older.sh is about the other kernels.
 release_hands_over() {
-	printf '6.9\n%s\n' "$(uname -r)" | sort -VC
+	! release_is_early || printf '6.9\n%s\n' "$(uname -r)" | sort -VC
 }
 
 upgrade() {
@@ -43,6 +54,28 @@ upgrade() {
 	check "the upgrade of $M" "$NEW/loktfs" --upgrade "$M"
 	wait_until 5 served_by "$NEW" || fail "the release still serves $M"
 	lokt_started
+	wait_until 15 shows '(.cluster.state // "serving") == "serving"' || fail "$M does not serve after its upgrade"
+}
+
+# shows FILTER: the filter is true of status.json.
+shows() {
+	jq -e "$1" "$M/status.json"
+}
+
+# rules_awaited: waits until this host of a cluster follows version 2 of the rules.
+rules_awaited() {
+	wait_until 10 shows '.cluster.rules >= 2' || fail "the rules stay old on $M"
+}
+
+# says TEXT COMMAND…: the command prints the text, with any exit code. Its output is in $T/said.
+says() {
+	"${@:2}" >"$T/said" 2>&1
+	[[ $(<"$T/said") = *"$1"* ]]
+}
+
+# says_awaited TEXT COMMAND…: repeats the command until it does. A host learns of another one's upgrade a moment later.
+says_awaited() {
+	wait_until 10 says "$@" || fail "it never says '$1' but: $(<"$T/said")"
 }
 
 # holds_listed PREFIX: each holder's lock, kind, process, token and TTL.
@@ -63,7 +96,8 @@ holds_begin() {
 	flock "$M/run/$1-file" bash -c "$job" - "$1-file" &
 	guards[$1]=$!
 	for version in OLD NEW; do
-		"${!version}/lokt" guard "$1-$version" --ttl 6s --mount "$M" -- bash -c "$job" - "$1-$version" 2>>guards.said &
+		"${!version}/lokt" guard "$1-$version" --ttl $((4 * ${LOKT_TEST_PATIENCE:-3}))s --mount "$M" -- \
+			bash -c "$job" - "$1-$version" 2>>guards.said &
 		guards[$1]+=" $!"
 	done
 	for version in file OLD NEW; do
@@ -133,6 +167,76 @@ waiters_served() {
 	done
 	check "the file is released" flock -w 60 "$M/run/$1-file" true
 	same "the order at the file" "$(seq "$(wc -w <<<"${waiters[$1]}")")" "$(<"$1.order")"
+}
+
+# terms_listed PREFIX: the holders, the waiters and the cooldowns of terms_begin.
+terms_listed() {
+	jq -c --arg prefix "$1." '[.locks[] | select(.name | startswith($prefix)) | [.name, .cooldown.token,
+		(.holders[] | [.owner, .token, .mode, .slot, .names]), (.waiters[] | [.pid, .kind])]] | sort' "$M/status.json"
+}
+
+# terms_begin PREFIX: what 9477774 added to leases. A cooldown, a group in a pool, shared leases, and a lease that waits.
+terms_begin() {
+	local spec
+	! release_is_early || return 0
+	for spec in "locks/$1.cron@every=1h" "leases/$1.pool"{@owner=one,"+$1.rig@owner=two"},slots=3 \
+		"leases/$1.read@shared,owner="{one,two}; do
+		expect 'close OK' "open:wr+creat+trunc:$M/$spec" close "settle:$M"
+	done
+	"$TRY" "open:wr+creat+trunc+retry:$M/leases/$1.read@timeout=1h,latest,owner=late" >"$1.late" 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
+	terms[$1.waiter]=$!
+	wait_until 5 lib_waits $! "$1.read" || fail "the lease does not wait: $(<"$1.late")"
+	wait_until 5 state_is "$1.cron" free || fail "the hold with a cooldown does not end"
+	terms[$1]=$(terms_listed "$1")
+	same "names in ${terms[$1]}" 4 "$(jq length <<<"${terms[$1]}")"
+}
+
+# terms_kept PREFIX: all of that is unchanged and has its effect. The mount must have caught up with terms_begin.
+terms_kept() {
+	! release_is_early || return 0
+	same "the terms of $1" "${terms[$1]}" "$(terms_listed "$1")"
+	expect 'open EAGAIN' "open:rw:$L/$1.cron@every=1h,try"
+	same "the free slot" 2 "$("$NEW/lokt" guard "$1.pool" --slots 3 --mount "$M" -- printenv LOKT_SLOT)"
+}
+
+# terms_end PREFIX: the lease that waits is granted after the shared ones.
+terms_end() {
+	! release_is_early || return 0
+	check "the shared leases end" rm "$M/leases/$1.read@owner="{one,two}
+	wait "${terms[$1.waiter]}" || fail "the lease is not granted: $(<"$1.late")"
+	wait_until 5 says late status "$1.read" .holder.owner || fail "the lease is of $(<"$T/said")"
+}
+
+# part_take NAME START LENGTH: waits in the background for these bytes of run/parts, and keeps them until part_end.
+part_take() {
+	mkfifo "$1.end"
+	python3 -c '
+import fcntl, os, sys
+path, name, start, length = sys.argv[1:]
+fd = os.open(path, os.O_RDWR | os.O_CREAT)
+fcntl.lockf(fd, fcntl.LOCK_EX, int(length), int(start))
+open(name + ".held", "w").close()
+open(name + ".end").read()
+os.pwrite(fd, b"x", int(start))' "$M/run/parts" "$@" 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
+	parts[$1]=$!
+}
+
+# part_held NAME: waits until it has its bytes.
+part_held() {
+	wait_until 10 test -e "$1.held" || fail "$1 does not get its bytes"
+}
+
+# part_waits NAME: it stands in the queue, and has no bytes.
+part_waits() {
+	wait_until 10 lib_waits "${parts[$1]}" run%2Fparts || fail "$1 does not wait for its bytes"
+	refute "$1 has bytes that another process has locked" test -e "$1.held"
+}
+
+# part_end NAME: it writes under its lock, which fails if that was lost, and ends.
+part_end() {
+	part_held "$1"
+	: >"$1.end"
+	wait "${parts[$1]}" || fail "$1 has lost its bytes"
 }
 
 # nothing_lost: no hold has ended but by its release. An older kernel may not tell how flock(1) has exited.

@@ -16,5 +16,5 @@ foreach hosts : ['1', '5']
   test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, '--seconds=15'], suite: ['mount', 'proof'], priority: 2,
     kwargs: on_mount)
 endforeach
-test('jobs-caught', bash, args: mount_scripts['jobs-caught'], suite: ['mount', 'proof'], priority: 2,
+test('jobs-caught', bash, args: mount_scripts['jobs-caught'], suite: ['mount', 'proof', 'extra'], priority: 2,
   kwargs: on_mount)

@@ -5,19 +5,19 @@ mount_both = ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'f
 # These run in the released build only.
 mount_once = ['alerts', 'boot', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'cluster-sight', 'completion', 'fstab', 'idioms', 'install', 'manual', 'mosaic',
   'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'spellings',
-  'unit', 'unit-stop', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster',
-  'upgrade-release-older']
+  'unit', 'unit-stop', 'upgrade-odd']
 # Only tools/test --all runs these.
 mount_extra = ['boot', 'busy', 'cluster-manual', 'mosaic-scale', 'mosaic-scenes', 'package', 'unit-stop']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-tls', 'command-line',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'flags', 'guard', 'guard-job', 'idioms', 'mosaic',
   'mosaic-modes', 'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'spellings', 'survive-ends',
-  'survive-supervisor', 'twin', 'unit', 'upgrade-odd', 'upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster',
-  'upgrade-release-older']
+  'survive-supervisor', 'twin', 'unit', 'upgrade-odd']
 # These need programs of tests/histories or tests/cluster, which register them.
 mount_scripts = {}
 elsewhere = ['cluster-planted', 'histories', 'jobs-caught', 'planted']
+# tests/promises registers these, once for each release.
+mount_upgrades = ['upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster', 'upgrade-release-older']
 
 # The daemon with a count of its visits to open files and holds.
 loktfs_counted = executable('loktfs-counted', 'load/counted.c', daemon_main, commit_h, link_with: daemon_lib,
@@ -27,7 +27,7 @@ programs += loktfs_counted
 foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_dir(), check: true).stdout().strip().split('\n')
   name = import('fs').stem(script)
   mount_scripts += {name: script}
-  if name in elsewhere
+  if name in elsewhere + mount_upgrades
     continue
   endif
   suites = name in mount_once ? ['once'] : []

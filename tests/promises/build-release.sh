@@ -1,13 +1,17 @@
 #!/usr/bin/env bash
-# Builds loktfs and lokt of the release 8bc865d from git history, and prints the directory that has them.
+# Builds loktfs and lokt of a release from git history, and prints the directory that has them.
 #
-#	old=$(tests/promises/build-release.sh) || { code=$?; echo "$old"; exit $code; }
+#	old=$(tests/promises/build-release.sh 9477774) || { code=$?; echo "$old"; exit $code; }
 #
-# The directory is release-8bc865d in LOKT_BUILD (build/ in the tree when unset). The first call builds it, without
+# The directory is release-COMMIT in LOKT_BUILD (build/ in the tree when unset). The first call builds it, without
 # optimisation. Calls that come meanwhile wait for that build.
-# Exit: 0 built · 1 the build failed · 77 the history is missing, and the output is one line that says so.
+# Exit: 0 built · 1 the build failed · 64 usage · 77 the history is missing, and the output is one line that says so.
 set -u -o pipefail
-commit=8bc865d35c0da2373257ab79e78a32477c04caeb
+case $#:${1-} in
+1:8bc865d) commit=8bc865d35c0da2373257ab79e78a32477c04caeb ;;
+1:9477774) commit=947777482b77b17d042cc93933e6d0a869dea60e ;;
+*) echo "usage: build-release.sh 8bc865d|9477774" >&2 && exit 64 ;;
+esac
 tree=$(cd "$(dirname "$0")/../.." && pwd)
 build=$(cd "${LOKT_BUILD:-$tree/build}" && pwd) || exit 1
 release=$build/release-${commit:0:7}

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# An import needs all hosts of a cluster to be newer than the release 8bc865d. The error names one that is not.
+# Export and import in a cluster that still has a host of a release. An import needs all hosts to be newer than 8bc865d,
+# and the error names one that is not.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
@@ -7,20 +8,39 @@
 etcd_start 1 --unsafe-no-fsync
 host_start early session_ttl=1m
 echo 1h >"$M/leases/kept" && echo data >"$M/files/f" || exit 1
-code 1 export
-told "the running daemon is too old; upgrade it with loktfs --upgrade"
+if release_is_early; then
+	code 1 export
+	told "the running daemon is too old; upgrade it with loktfs --upgrade"
+else
+	"$OLD/lokt" export >"$T/of-early" || fail "the release cannot export"
+fi
+
+# imports FILE HOST: an import on $M brings the lease and the file back, and the host shows them.
+imports() {
+	code 0 import "$1"
+	catch_up "$2"
+	same "the file" data "$(<"$T/$2/files/f")"
+	code 0 exists kept --mount "$T/$2"
+	check "their removal" rm "$M/leases/kept" "$M/files/f"
+}
 
 LOKTFS=$NEW/loktfs host_start late session_ttl=1m
 "$LOKT" export >"$T/saved" || fail "cannot export while a host is old"
 rm "$M/leases/kept" "$M/files/f"
-code 1 import "$T/saved"
-told "host early runs a loktfs that is too old for an import; upgrade it"
-same "leases and files" "" "$(find "$M/leases" "$M/files" -mindepth 1)"
+if release_is_early; then
+	code 1 import "$T/saved"
+	says_awaited "host early runs a loktfs that is too old for an import; upgrade it" "$LOKT" import "$T/saved"
+	same "leases and files" "" "$(find "$M/leases" "$M/files" -mindepth 1)"
+else
+	imports "$T/of-early" early
+	on early
+	catch_up early
+	imports "$T/saved" late
+fi
 
 on early
 upgrade
 on late
-wait_until 10 jq -e '.cluster.rules == 2' "$M/status.json" || fail "the rules stay old"
-code 0 import "$T/saved"
-same "the file" data "$(<"$M/files/f")"
-code 0 exists kept
+rules_awaited
+imports "$T/saved" early
+wait_until 5 logs_agree early late || fail "the logs differ: $(diff early/audit.jsonl late/audit.jsonl)"

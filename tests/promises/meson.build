@@ -7,8 +7,6 @@ foreach name, sample : {'state': 'format-1.tgz', 'files': 'format-2.tgz', 'file-
     suite: 'mount', kwargs: on_mount)
 endforeach
 test('promises-export', bash, args: files('export.sh'), suite: 'mount', kwargs: on_mount)
-test('promises-import-mixed', bash, args: files('import-mixed.sh'), suite: ['mount', 'once'], kwargs: on_mount)
-test('promises-ranges-mixed', bash, args: files('ranges-mixed.sh'), suite: ['mount', 'once'], kwargs: on_mount)
 foreach release, parts : {
   '8bc865d': ['single', 'cluster', 'playground', 'surface'],
   '9477774': ['single', 'cluster', 'export', 'export-cluster', 'playground', 'surface', 'surface-cluster'],
@@ -16,5 +14,20 @@ foreach release, parts : {
   foreach part : parts
     test('promises-@0@-@1@'.format(release, part), bash, args: [files('check-' + release), part], suite: ['mount', 'once'],
       kwargs: on_mount)
+  endforeach
+endforeach
+
+# A live upgrade from each release. These tests build it, so only tools/test --all runs them.
+upgrades = {}
+foreach name : mount_upgrades
+  upgrades += {name: mount_scripts[name]}
+endforeach
+foreach name : ['faults-mixed', 'import-mixed', 'ranges-mixed']
+  upgrades += {'promises-' + name: files(name + '.sh')}
+endforeach
+foreach release : ['8bc865d', '9477774']
+  foreach name, script : upgrades
+    test(name + '-from-' + release, bash, args: script, suite: ['mount', 'once', 'extra'], timeout: limit, priority: 1,
+      env: in_build + ['LOKT_RELEASE=' + release], depends: [on_mount['depends'], lokt_life, lokt_scribe])
   endforeach
 endforeach

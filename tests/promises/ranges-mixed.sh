@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Byte ranges need all hosts of a cluster to be newer than the release 8bc865d. The file `why` names one that is not.
+# Byte ranges in a cluster that still has a host of a release. They need all hosts to be newer than 8bc865d, and the file
+# `why` names one that is not. Beside a later release they exclude each other, and survive its upgrade.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
-need python3
 
 # try: prints what happens to a lock on one byte, and how many holders a lock on the whole file has after a part is unlocked.
 try() {
@@ -22,19 +22,39 @@ print([holder.get("ranges") for holder in json.load(open("status/run%2Ff.json"))
 END
 }
 
-etcd_start 1 --unsafe-no-fsync
-host_start early session_ttl=1m
-LOKTFS=$NEW/loktfs host_start late ranges,session_ttl=1m
-try >"$T/said" 2>&1
-told "ENOLCK run/f: a part of a file cannot be locked here; upgrade loktfs on host early"
-told "[None]"
+refused_until_upgrade() {
+	host_start early session_ttl=1m
+	LOKTFS=$NEW/loktfs host_start late ranges,session_ttl=1m
+	says_awaited "ENOLCK run/f: a part of a file cannot be locked here; upgrade loktfs on host early" try
+	told "[None]"
+	on early
+	upgrade
+	says_awaited "mount with -o ranges" try
+}
 
-on early
-upgrade
-try >"$T/said" 2>&1
-told "mount with -o ranges"
+# Each host has bytes, and waits for those of the other.
+kept_through_upgrade() {
+	local name
+	host_start early ranges,session_ttl=1m
+	part_take old 0 10 && part_held old
+	LOKTFS=$NEW/loktfs host_start late ranges,session_ttl=1m
+	part_take new 20 10 && part_held new
+	part_take new-rival 5 10 && part_waits new-rival
+	on early
+	part_take old-rival 25 10 && part_waits old-rival
+	upgrade
+	for name in old new; do
+		part_waits $name-rival
+	done
+	for name in old new {old,new}-rival; do
+		part_end "$name"
+	done
+}
+
+etcd_start 1 --unsafe-no-fsync
+if release_is_early; then refused_until_upgrade; else kept_through_upgrade; fi
 on late
-wait_until 10 jq -e '.cluster.rules == 2' "$M/status.json" || fail "the rules stay old"
+rules_awaited
 try >"$T/said" 2>&1
 told "locked"
 told "'start': 5"

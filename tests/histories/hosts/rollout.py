@@ -31,10 +31,19 @@ def needs_no_history(lab: Lab) -> bool:
                for cluster in (host.status()["cluster"] for host in lab.hosts.values()))
 
 
+def compacting_begin(lab: Lab) -> None:
+    until("the cluster needs no history of etcd", lambda: needs_no_history(lab))
+    lab.etcd.begin_compacting()
+    lab.grant()
+
+
 def roll(lab: Lab, dice: random.Random, kinds: list[str], count: int, done: Counter[str]) -> None:
-    """Upgrades all hosts during the first of `count` faults, at most half of them. Then turns etcd's auto-compaction on."""
+    """Upgrades all hosts during the first of `count` faults, at most half of them."""
     gap = min(GAP, count // (2 * (len(HOSTS) + 1)))
-    faults = list(deal(dice, [kind for kind in kinds if kind not in COMPACTING], gap * (len(HOSTS) + 1)))
+    # Version 0.1.0 lacks this member, and needs etcd's history.
+    if all("compacts" in host.status()["cluster"] for host in lab.hosts.values()):
+        compacting_begin(lab)
+    faults = list(deal(dice, [kind for kind in kinds if lab.etcd.compacts or kind not in COMPACTING], gap * (len(HOSTS) + 1)))
 
     def upgrade(host: Host, turn: int, seed: int) -> int:
         """A host that the cluster refuses does not wait for its turn."""
@@ -47,5 +56,5 @@ def roll(lab: Lab, dice: random.Random, kinds: list[str], count: int, done: Coun
     upgrades = [pool.submit(upgrade, host, turn, dice.getrandbits(60)) for turn, host in enumerate(lab.hosts.values(), 1)]
     strike(lab, dice, faults, done)
     print(f"hosts upgraded after {', '.join(str(each.result()) for each in upgrades)} faults", flush=True)
-    until("the cluster needs no history of etcd", lambda: needs_no_history(lab))
-    lab.etcd.begin_compacting()
+    if not lab.etcd.compacts:
+        compacting_begin(lab)

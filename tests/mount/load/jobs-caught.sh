@@ -25,7 +25,7 @@ caught 1 "NOT PROVED: the table says no for 'flock run/x'" --manual "$T/manual" 
 answer 'flock run/x' perhaps
 caught 64 'run: cannot read the table' --manual "$T/manual"
 
-old=$("$lib_tree/tests/promises/build-release.sh")
+old=$("$lib_tree/tests/promises/build-release.sh" 8bc865d)
 case $? in
 0) ;;
 77) skip "${old#SKIP: }" ;;

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A live cluster of the release 8bc865d is upgraded host by host. Work continues in each mix of versions without an
-# overlap, and all hosts write the same log and checkpoints. Options that the release lacks work once the last host is upgraded.
+# A live cluster of a release is upgraded host by host. Work continues in each mix of versions without an overlap, and
+# all hosts write the same log and checkpoints. Options that the release lacks work once the last host is upgraded.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
@@ -41,7 +41,7 @@ logs_begin_alike() {
 	cat a/audit.jsonl >begun
 	catch_up b c
 	for host in b c; do
-		check "the logs of a and $host" cmp -n "$(stat -c %s begun)" begun $host/audit.jsonl
+		wait_until 5 cmp -n "$(stat -c %s begun)" begun $host/audit.jsonl || fail "the logs of a and $host differ"
 	done
 }
 
@@ -63,17 +63,24 @@ checkpoints_agree() {
 
 specs=('locks/cron@every=1h' 'locks/deploy@latest' 'leases/queue@timeout=1h' 'leases/'{'two@slots=2',read@shared,x+y,again@reenter})
 
-# new_options_fail OLD-HOSTS: a refuses each of them and names such a host. A plain lease may have a TTL.
+# blames SPEC OLD-HOSTS: a refuses the spec, and names such a host. It learns of each upgrade a moment later.
+blames() {
+	expect 'open EOPNOTSUPP' "open:wr+creat+trunc:$T/a/$1"
+	why=$(<a/why)
+	[[ $why = *"${1#*/}"*"host "[$2]" runs a loktfs that is too old"* ]]
+}
+
+# new_options_fail OLD-HOSTS: a refuses each spec that the release lacks. A plain lease may have a TTL.
 new_options_fail() {
-	local spec
+	local spec why
+	release_is_early || return 0
 	for spec in "${specs[@]}"; do
-		expect 'open EOPNOTSUPP' "open:wr+creat+trunc:$T/a/$spec"
-		[[ $(<a/why) = *"${spec#*/}"*"host "[$1]" runs a loktfs that is too old"* ]] || fail "why says: $(<a/why)"
+		wait_until 10 blames "$spec" "$1" || fail "why says: $why"
 	done
 	code 0 lock w 5m --timeout 1m --mount "$T/a"
 	code 0 unlock w --mount "$T/a"
 	code 1 lock w --reenter --mount "$T/a"
-	told "too old for these options"
+	says_awaited "too old for these options" "$LOKT" lock w --reenter --mount "$T/a"
 	expect 'open OK' "open:wr+creat+trunc:$T/a/leases/plain@ttl=90m"
 	catch_up c
 	same "the TTL on a host of the release" 5400000 "$(jq .holder.ttl_ms c/status/plain.json)"
@@ -93,7 +100,7 @@ for host in a b c; do
 	workers+=($!)
 done
 slot=
-on b && waiter_add a
+on b && waiter_add a && terms_begin b
 on a && waiter_add a
 all_work
 
@@ -103,6 +110,7 @@ for host in a b c; do
 	if release_hands_over; then upgrade; else upgrade 9<"$L/n"; fi # the workers rest
 	all_work
 	holds_kept a b c
+	terms_kept b
 	waiter_add a
 	case $host in
 	a)
@@ -115,7 +123,8 @@ for host in a b c; do
 	logs_begin_alike
 done
 
-catch_up a
+on a && rules_awaited
+on c && rules_awaited
 for spec in "${specs[@]}"; do
 	: >"a/$spec" || fail "$spec is refused after the upgrade: $(<a/why)"
 done
@@ -124,9 +133,12 @@ migrated() {
 	[[ $(etcd_ctl get --print-value-only lokt/@checkpoints/test) = 4* ]]
 }
 wait_until 10 migrated || fail "the cluster still needs etcd's history"
-"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
-told "version 2 of the rules"
-check "this build still serves" served_by "$NEW"
+if release_is_early; then
+	catch_up c
+	"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
+	told "version 2 of the rules"
+	check "this build still serves" served_by "$NEW"
+fi
 
 touch enough
 finished "${workers[@]}"
@@ -137,5 +149,6 @@ for host in a b c; do
 	holds_end $host
 done
 waiters_served a
+terms_end b
 wait_until 5 logs_agree a b c || fail "the logs differ: $(diff a/audit.jsonl b/audit.jsonl; diff a/audit.jsonl c/audit.jsonl)"
 nothing_lost

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The release 8bc865d is upgraded on a kernel that resends nothing. It has kept only the numbers of its requests.
+# A release is upgraded on a kernel that resends nothing. 8bc865d has kept only the numbers of its requests, and later
+# releases hand over the requests themselves.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 
@@ -12,13 +13,18 @@ flock "$M/run/x" true 9>&- &
 early=$!
 wait_until 5 lib_waits $early run%2Fx || fail "flock does not wait"
 
-"$NEW/loktfs" --upgrade "$M" 2>said && fail "the upgrade goes on while flock waits"
-told 'a process waits in flock'
+if release_is_early; then
+	"$NEW/loktfs" --upgrade "$M" 2>said && fail "the upgrade goes on while flock waits"
+	told 'a process waits in flock'
+else
+	upgrade
+	wait_until 5 lib_waits $early run%2Fx || fail "flock no longer waits"
+fi
 flock -u 9
 wait $early || fail "flock fails"
 flock 9
 
-upgrade
+! release_is_early || upgrade
 # shellcheck disable=SC2154 # queue sets it
 wait_until 5 lib_waits "$waiter" x || fail "the open does not wait again"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A live mount of the release 8bc865d is upgraded in place. Holders, waiters and the guards of both versions notice nothing.
+# A live mount of a release is upgraded in place. Holders, waiters and the guards of both versions notice nothing.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 
@@ -8,6 +8,11 @@ export LOKT_MOUNT=$M
 holds_begin x
 waiter_add x
 waiter_add x
+terms_begin x
+if ! release_is_early; then
+	part_take first 0 10 && part_held first
+	part_take rival 5 10 && part_waits rival
+fi
 holds_kept x
 exec 9<>"$L/own@ttl=1h" 8>"$M/files/open"
 token=$(jq .token <&9)
@@ -16,10 +21,12 @@ cat "$M/audit" >stream 8>&- 9>&- &
 reader=$!
 wait_until 5 reads_at_end $reader || fail "the log is not read"
 PATH=$NEW:$PATH code 0 doctor
-told "but loktfs 0.1.0 (commit not reported) serves the mount — run $NEW/loktfs --upgrade $M"
+if release_is_early; then build='0.1.0 (commit not reported)'; else build="0.2.0 ($RELEASE)"; fi
+told "but loktfs $build serves the mount — run $NEW/loktfs --upgrade $M"
 
 upgrade
 holds_kept x
+terms_kept x
 same "the hold of a descriptor" "$token" "$(jq .token <&9)"
 check "it can be renewed" eval 'echo renew >&9'
 echo after >&8
@@ -31,6 +38,13 @@ told "lokt and loktfs are "
 
 # The next server finds the shared memory as this version left it.
 lokt_die
+if ! release_is_early; then
+	part_take beside 20 10 && part_end beside
+	part_waits rival
+	part_end first
+	part_end rival
+fi
+terms_end x
 holds_end x
 waiters_served x
 nothing_lost

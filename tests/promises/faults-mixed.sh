@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# Five hosts of a release are upgraded one by one under faults, and their history has no violation.
+. "$(dirname "$0")/../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
+
+"$lib_tree/tests/histories/run" --cluster --faults 12 --from "$OLD" --dir "$T" >"$T/out" 2>&1
+code=$?
+[ $code -ne 77 ] || skip "$(<"$T/out")"
+[ $code -eq 0 ] || fail "$(<"$T/out")"
+cat "$T/out"
