@@ -233,10 +233,60 @@ first tests whether it can read the log, for up to 10 seconds, while the old ser
 the new server has 15 seconds to start. If it does not, the old program takes over again.
 The Debian package upgrades in this way every mount whose program it has replaced or removed before.
 
-A later version takes over every mount of version 0.1.0 or later. The upgrade is refused if the
-new program cannot read the log or does not know the memory layout, as can happen in a downgrade. In
-the second case, unmount and mount again. *--upgrade* also revives a mount that returns *EIO*
+A later version takes over every mount of version 0.2.0 or later, and of version 0.1.0 if that mount has _run/_.
+Two releases call themselves 0.1.0: commit b046e2c, and 8bc865d, which added _run/_. Unmount b046e2c and mount
+again with the same state directory. Leases and freezes stay.
+
+The upgrade is refused if the new program cannot read the log or does not know the memory layout, as can happen
+in a downgrade. In the second case, unmount and mount again. *--upgrade* also revives a mount that returns *EIO*
 because its server kept crashing.
+
+Commands, flags, files and members are only ever added, and the wording of messages may change. The lists below have
+the other changes that a script can notice.
+
+## From 0.2.0 to 0.3.0
+
+- Another user's symbolic link to a folder below the link's own folder, such as _current_ to _releases/v2_, is
+  followed again. Version 0.2.0 gave *EACCES*.
+- Before Linux 7.3, an open lock file in a closed folder gives *EACCES* instead of *ENOMEM*.
+- A daemon that finds its state directory empty, at a mount point that it served before, warns. Its tokens jump
+  ahead instead of beginning at 1.
+- Requests wait while a restarted server loads its state. They failed with *EIO* after 4 seconds.
+
+## From 0.1.0 (8bc865d) to 0.2.0
+
+- If the command of *lokt guard* is ended by a signal, the lock is held until all its descendants have ended. Killing
+  *guard* kills them too. The command's parent is _lokt-warden_, not *guard*.
+- If a job is to be killed after a lost hold, *guard* exits with 1 even if the command exited with 0.
+- *guard* sets LOKT_SLOT for a lock with slots, and removes it from the environment otherwise.
+- *lokt lock --wait* keeps its place in the queue. A lease takes a whole spec, where options gave *EINVAL*.
+- Another user's symbolic link in _run/_, _files/_ or a sticky folder gives *EACCES*, even to root. *lokt*(5) has
+  the exceptions.
+- Before Linux 7.3, a name that is in use in a closed folder gives *ENOMEM* instead of *EACCES*.
+- On a single host *fcntl* locks and unlocks parts of a file. Such a lock gave *ENOLCK*, and such an unlock did nothing.
+- Each hard link counts towards *max_files*.
+- Offsets and the size of *audit.jsonl* count from the oldest line that is kept, so its size can shrink.
+- Locks are still granted on a full disk, at the cost of the oldest history. They failed with *EIO*.
+- On a host that is cut off, *lokt exists*, *why*, *unlock*, *renew*, *unfreeze* and a wait that times out exit with 1.
+  They answered from the host's old state.
+- *lokt* uses the mount of a demo only if *--mount* or LOKT_MOUNT names it.
+- Without *state=*, *loktfs* may refuse a mount point that another state directory has served. See
+  *ANOTHER STATE DIRECTORY*.
+- The unit starts before ordinary services, and *systemctl reload* fails if its OPTIONS have changed.
+- A state directory gets a newer format, and a cluster newer rules. Version 0.1.0 refuses both.
+
+## From 0.1.0 (b046e2c) to 0.1.0 (8bc865d)
+
+- The mount's root no longer lists *audit*, which still opens by its name. *renew* reads as an empty file instead of
+  giving *EACCES*.
+- A read-only open of a lock with *O_NOFOLLOW* gives *EACCES*, so *tar* and *cp -r* no longer take locks.
+- Each program that reads a hold's descriptor gets a whole line. A second *head -n 1* got nothing.
+- Words after the TTL of a freeze are its reason, where they gave *EINVAL*. An empty line after the TTL no longer
+  sets the default TTL.
+- A time without a zone in *lokt audit --since* is local time instead of UTC.
+- A waiting *lokt guard* names the holder on standard error, also without a terminal. *-q* turns that off.
+- JSON has user names in UTF-8, instead of an escape for each byte.
+- The log has the event *settings*.
 
 # THE LOG AND THE DISK
 
