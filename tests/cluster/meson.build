@@ -11,7 +11,7 @@ lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: replic
   dependencies: core, override_options: 'b_lto=false')
 programs += lokt_cluster_sim
 foreach name, args : {'rules': '1-48', 'seeds': '1-16', 'damage': '1-8'}
-  test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: 'cluster-sim', timeout: limit)
+  test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: 'cluster-sim', timeout: limit, priority: 1)
 endforeach
 test('runners_test', executable('runners_test', 'runners_test.c', link_with: [replicated_lib, core_story], dependencies: core),
   suite: 'cluster-sim', timeout: limit)

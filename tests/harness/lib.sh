@@ -336,12 +336,14 @@ lokt_start() {
 	wait_until 15 backend_serves || fail "the mount does not serve: $(jq .cluster "$M/status.json")"
 }
 
+declare -A lib_supervisor=() # of each server that was noted
+
 # Notes the daemon that serves $M by now, for the cleaning; sets D.
 lokt_started() {
 	D=$(jq .daemon.pid "$M/status.json" 2>&1) || fail "no daemon.pid in status.json: $D"
 	[ "$D" != null ] || fail "no daemon.pid in status.json"
-	jq .daemon.supervisor_pid "$M/status.json" >>"$T/daemons"
-	echo "$D" >>"$T/daemons"
+	lib_supervisor[$D]=$(jq .daemon.supervisor_pid "$M/status.json")
+	printf '%s\n' "${lib_supervisor[$D]}" "$D" >>"$T/daemons"
 }
 
 # lokt_die [SIGNAL]: the server dies, and another goes on; sets D.
@@ -358,9 +360,9 @@ lib_dead() {
 	[[ ${stat##*) } == Z* ]]
 }
 
-# Has everything of the daemon ended?
+# Has everything of the daemon ended? The supervisor uses the state directory a moment longer than the server.
 lokt_ended() {
-	! mounted && lib_dead "$D"
+	! mounted && lib_dead "$D" && lib_dead "${lib_supervisor[$D]:-$D}"
 }
 
 # lokt_stop: ends the daemon as an administrator would, and waits until it is gone.

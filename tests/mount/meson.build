@@ -9,8 +9,8 @@ mount_once = ['alerts', 'boot', 'busy', 'cluster-example', 'cluster-leases', 'cl
 # Only tools/test --all runs these.
 mount_extra = ['boot', 'busy', 'cluster-manual', 'mosaic-scale', 'mosaic-scenes', 'package', 'unit-stop']
 # The long tests start first.
-mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-tls', 'command-line',
-  'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'flags', 'guard', 'guard-job', 'idioms', 'mosaic',
+mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
+  'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-job', 'idioms', 'mosaic',
   'mosaic-modes', 'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'spellings', 'survive-ends',
   'survive-supervisor', 'twin', 'unit', 'upgrade-odd']
 # These need programs of tests/histories or tests/cluster, which register them.

@@ -222,7 +222,7 @@ for file in tokens end; do
 	echo garbage >"$S/$file"
 done
 rm "$(lib_stored | tail -n 1)" # the next one is safe, and a number above its tokens is written
-wait_until 10 eval ': >"$L/x"; happened ".detail == \"new-file\""' || fail "no new file"
+wait_until 10 eval ': >"$L/x"; grep -q new-file "$M/audit.jsonl"' || fail "no new file"
 lokt_stop
 for file in tokens end; do
 	same "garbage in $file" garbage "$(cat "$S"/set-aside.*."$file")"

@@ -15,9 +15,13 @@ begin() {
 	lokt_started
 	S1=$(jq .daemon.supervisor_pid "$M/status.json")
 }
+# remove: deletes the directory. rm fails if the server creates a file there meanwhile.
+remove() {
+	wait_until 5 rm -rf "$S" || fail "the state directory stays"
+}
 # no_directory: it is deleted, the server dies, and everybody is told so.
 no_directory() {
-	rm -rf "$S"
+	remove
 	kill -KILL "$D"
 	wait_until 10 grep -q 'keeps crashing' "$T/said" || fail "it is not said: $(cat "$T/said")"
 	expect 'open EIO' "open:rw:$L/y"
@@ -69,7 +73,7 @@ check "an upgrade" "$LOKTFS" --upgrade "$M"
 serves >/dev/null || fail "no service after the upgrade"
 lokt_started
 S1=$(jq .daemon.supervisor_pid "$M/status.json")
-rm -rf "$S"
+remove
 mkdir -m 700 "$S"
 wait_until 10 eval '"$TRY" "open:rw:$L/y@try" close; [ "$(lib_stored)" ]' || fail "no new file"
 wait_until 10 socket || fail "nothing listens there"

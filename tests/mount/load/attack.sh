@@ -54,7 +54,7 @@ exec 9>&-
 
 # "nothing is granted that could not be remembered": the log's directory is gone.
 mv "$S" "$S-gone"
-rm -rf "$S-gone"
+wait_until 5 rm -rf "$S-gone" || fail "the state directory stays"
 refused() {
 	"$TRY" "open:rw:$L/nowhere@try" | grep -q '^open EIO'
 }
