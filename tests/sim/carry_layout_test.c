@@ -1,8 +1,9 @@
-/* This program takes over the shared memory of the release 8bc865d, as an upgrade in place must.
+/* This program takes over the shared memory of the releases 8bc865d and 9477774, as an upgrade in place must.
  *
- * The test writes a memfd by that release's layout, maps it with today's code, and reads each member back.
+ * The test writes a memfd by their layout, maps it with today's code, and reads each member back.
  * Never change a number here. If the test fails, add a conversion to fs/carry/, or keep the layout. */
 #include <stdio.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -23,6 +24,13 @@
 #define OLD_PROPOSED (2086207488 + 32)
 #define OLD_SIZE 2090401792
 
+/* What 9477774 added behind that. */
+#define OLD_SPOOL 2090401792
+#define OLD_BLOCK (2108227600 + 48)
+#define OLD_DEBT 2309554192
+#define OLD_PART (2376663144 + 24)
+#define OLD_SIZE_SPOOLED 2378236008
+
 static int old;        /* the memfd */
 static struct carry c; /* what today's code makes of it; not mapped while it is written */
 static uint8_t counter;
@@ -35,7 +43,7 @@ static void member(
 		CHECK_EQUAL(pwrite(old, &value, size, offset), size);
 	else if (got != value || got_size < size)
 		check_fail(__FILE__, __LINE__,
-			"%s has moved or shrunk: a live mount of 8bc865d cannot be upgraded; "
+			"%s has moved or shrunk: a live mount of a release cannot be upgraded; "
 			"convert the old layout in fs/carry/",
 			name);
 }
@@ -206,6 +214,63 @@ static void every_member_is_found(void)
 	close(fresh);
 }
 
+static void added_members(void)
+{
+	counter = 0;
+	ANY(c.files[1].part_owner, OLD_FILE + 80, 8);
+	ANY(c.spool.shared->keeper, OLD_SPOOL, 8);
+	ANY(c.debt->after.seq, OLD_DEBT, 8);
+	WITH(c.debt->after.h[63], OLD_DEBT + 8 + 63, 1, 'h');
+	ANY(c.debt->len, OLD_DEBT + 80, 8);
+	WITH(c.debt->lines[(64 << 20) - 1], OLD_DEBT + 88 + (64 << 20) - 1, 1, 'l');
+	ANY(c.parts[1].since_ns, OLD_PART, 8);
+	ANY(c.parts[1].start, OLD_PART + 8, 8);
+	ANY(c.parts[1].tail, OLD_PART + 16, 8);
+}
+
+static void put(off_t offset, const void *data, size_t size)
+{
+	CHECK_EQUAL(pwrite(old, data, size, offset), size);
+}
+
+/* Returns true if the spool has this request. Its first word is its length. */
+static bool is_spooled(const uint32_t *request)
+{
+	char got[64];
+
+	for (uint32_t copy = 0; (copy = spool_next(&c.spool, copy));)
+		if (spool_read(&c.spool, copy, got, sizeof(got)) == request[0] &&
+			memcmp(got, request, request[0]) == 0)
+			return true;
+	return false;
+}
+
+/* One request waits in blocks 1 and 2. Two more were read into the intake. */
+static void the_spool_is_found(void)
+{
+	const uint32_t parked[16] = {64, 1, [15] = 2}, intake[20] = {40, 3, [10] = 40, 4};
+	const uint32_t used_and_last[] = {40, 2}, begins_and_next = 1 | 2 << 1;
+	const uint64_t magic = OLD_MAGIC;
+
+	old = memfd_create("old", 0);
+	CHECK(ftruncate(old, OLD_SIZE_SPOOLED) == 0);
+	put(0, &magic, 8);
+	members();
+	added_members();
+	put(OLD_SPOOL + 8, used_and_last, 8);
+	put(OLD_SPOOL + 16, intake, sizeof(intake));
+	put(OLD_BLOCK, &begins_and_next, 4);
+	put(OLD_BLOCK + 4, parked, 44);
+	put(OLD_BLOCK + 48 + 4, parked + 11, 20);
+	CHECK(carry_fits(old));
+	CHECK(carry_map(&c, old));
+	added_members();
+	CHECK(is_spooled(parked));
+	CHECK(is_spooled(intake) && is_spooled(intake + 10));
+	carry_unmap(&c);
+	close(old);
+}
+
 /* Checks that the values count up from `first`. */
 #define COUNT_UP(first, ...)                                                                       \
 	do {                                                                                       \
@@ -231,6 +296,7 @@ int main(void)
 {
 	static const struct check_case cases[] = {
 		{"every member of layout 7 is found", every_member_is_found},
+		{"the spool, the debt and the parts of 9477774 are found", the_spool_is_found},
 		{"stored numbers keep their meaning", stored_numbers_keep_their_meaning},
 	};
 
