@@ -179,6 +179,8 @@ static int hold_or_place_restore(struct engine *engine, const struct record *par
 	struct claim *claim = claim_find(engine, part->id);
 	int err;
 
+	if (part->id == 0 || part->id == UINT64_MAX) /* neither could be saved again */
+		return ERR_CORRUPT;
 	if (claim)
 		return place_restore(claim, part->names);
 	if (part->kind == PART_WAITER)

@@ -77,10 +77,18 @@ void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)
 		record->change = (struct change){0};
 }
 
+/* The numbers of a locker come from a host and its kernel, and may have any value. */
+static bool member_is_of_locker(const struct member *member)
+{
+	return member->offset - AT(locker) < sizeof(struct locker);
+}
+
 static bool member_is_none(const struct member *member, const void *at)
 {
 	switch (member->type) {
-	case TYPE_U64: return *(const uint64_t *)at == 0 || *(const uint64_t *)at == TIME_NONE;
+	case TYPE_U64:
+		return *(const uint64_t *)at == 0 ||
+			(*(const uint64_t *)at == TIME_NONE && !member_is_of_locker(member));
 	case TYPE_END: return *(const uint64_t *)at == 0;
 	case TYPE_TIME: return *(const int64_t *)at == 0;
 	case TYPE_STRING: return *(const char *)at == '\0';

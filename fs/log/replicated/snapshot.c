@@ -226,7 +226,9 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool segmen
 	PACK(pack, machine->configured);
 	PACK(pack, machine->last_number);
 	PACK(pack, machine->forgotten);
-	PACK(pack, machine->checkpoint.count);
+	/* With another count, a later batch would find a segment due that nothing has sealed. */
+	if (PACK(pack, machine->checkpoint.count) != machine->count && !pack->out)
+		pack->bad = true;
 	PACK(pack, machine->checkpoint.time_ns);
 	PACK(pack, machine->checkpoint.revision);
 	PACK(pack, machine->checkpoint.work);
