@@ -141,7 +141,8 @@ static void call_make(struct story *story, enum etcd_kind kind)
 		story->calls[i].ended |= story->calls[i].kind == ETCD_WATCH;
 	story->calls[story->count].kind = kind;
 	client_call(story->client,
-		&(struct etcd_call){kind, story->count++, .key = "a", .end = "b", .limit = 1});
+		&(struct etcd_call){
+			.kind = kind, .id = story->count++, .key = "a", .end = "b", .limit = 1});
 }
 
 /* Returns one of the running calls, counted from the newest, or NULL. */
@@ -214,8 +215,9 @@ static void view_check(struct story *story)
 
 static struct text story_run(struct pb steps, bool login, size_t cut)
 {
-	const struct client_options options = {
-		{"http://127.0.0.1:2379"}, 1, .user = login ? "lokt:secret" : NULL};
+	const struct client_options options = {.etcd = {"http://127.0.0.1:2379"},
+		.members = 1,
+		.user = login ? "lokt:secret" : NULL};
 	struct story story = {0};
 	char why[CLIENT_WHY];
 

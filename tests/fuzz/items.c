@@ -74,7 +74,8 @@ static void search_check(struct table *table, const struct version *version)
 {
 	cJSON *item = cJSON_Parse(version->json);
 	wchar_t *name = unicode_fold(model_text(item, "name"));
-	const struct query query = {name, name, .status = model_status(model_text(item, "status"))};
+	const struct query query = {
+		.words = name, .name = name, .status = model_status(model_text(item, "status"))};
 	const struct versions *history = table_find(table, version->id);
 	struct versions found = {0};
 	size_t hits = 0;
@@ -98,7 +99,7 @@ static void table_check(struct table *table)
 	log_read(&later, snapshot.data, snapshot.len, snapshot.len);
 	snapshot_check(&later.table, &snapshot);
 	CHECK(later.table.bytes == table->bytes);
-	index_search(&table->index, &(struct query){L"", L""}, &all);
+	index_search(&table->index, &(struct query){.words = L"", .name = L""}, &all);
 	for (size_t i = 0; i < all.count; i++)
 		search_check(table, all.at[i]);
 	versions_clear(&all);

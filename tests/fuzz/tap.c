@@ -80,7 +80,7 @@ static struct seed *seed_begin(const struct machine *machine, const char *target
 	static unsigned begun;
 	struct seed *seed = &seeds[begun++ % SEEDS];
 
-	*seed = (struct seed){machine, machine->count};
+	*seed = (struct seed){.machine = machine, .count = machine->count};
 	snprintf(seed->path, sizeof(seed->path), "%s/%d-%u", target, getpid(), begun);
 	return seed;
 }
@@ -105,8 +105,8 @@ bool __wrap_machine_load(struct machine *machine, struct bytes bytes, struct byt
 {
 	uint64_t floor = 0;
 
-	inputs[0] = (struct nesting){bytes};
-	inputs[1] = (struct nesting){bases};
+	inputs[0] = (struct nesting){.bytes = bytes};
+	inputs[1] = (struct nesting){.bytes = bases};
 	if (!__real_machine_load(machine, bytes, bases))
 		return false;
 	struct seed *seed = seed_begin(machine, "checkpoint");
@@ -132,7 +132,7 @@ struct session *__wrap_machine_apply(
 			seed = &seeds[i];
 	if (!seed || seed->len > SEED_BYTES)
 		return __real_machine_apply(machine, bytes, revision, batch);
-	inputs[0] = (struct nesting){bytes};
+	inputs[0] = (struct nesting){.bytes = bytes};
 	struct session *sender = __real_machine_apply(machine, bytes, revision, batch);
 
 	seed->count++;

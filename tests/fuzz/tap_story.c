@@ -27,7 +27,7 @@ static struct machine *machine_new(void)
 	struct machine *machine = machine_create();
 
 	machine->checkpoint_work = 100000;
-	machine->listener = (struct machine_listener){line_drop, outcome_check};
+	machine->listener = (struct machine_listener){.line = line_drop, .outcome = outcome_check};
 	return machine;
 }
 
@@ -35,11 +35,14 @@ static struct machine *machine_new(void)
 static void commit(struct machine *machine, const struct event *event)
 {
 	struct text proposal = {0}, proposals = {0}, bytes = {0};
-	struct batch batch = {event ? BATCH_EVENTS : BATCH_JOIN, {1, 1},
-		{2, .wall_ms = WALL_MS, .applied = machine->count}, .card = {"a", 1, 1, 10000}};
+	struct batch batch = {.kind = event ? BATCH_EVENTS : BATCH_JOIN,
+		.sender = {1, 1},
+		.report = {.rules = 2, .wall_ms = WALL_MS, .applied = machine->count},
+		.card = {"a", 1, 1, 10000}};
 
 	if (event) {
-		proposal_write(&(struct proposal){*event, machine->count}, &proposal);
+		proposal_write(
+			&(struct proposal){.event = *event, .ticket = machine->count}, &proposal);
 		pack_bytes(&(struct pack){.out = &proposals},
 			&(struct bytes){proposal.data, proposal.len});
 		batch.proposals = (struct bytes){proposals.data, proposals.len};

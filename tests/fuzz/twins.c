@@ -127,7 +127,7 @@ static void contents_check(const struct engine *engine, const struct engine *twi
 
 static void checkpoint_check(struct twins *twins, bool whole)
 {
-	struct checkpoint checkpoint = {twins->machines[0]->count};
+	struct checkpoint checkpoint = {.count = twins->machines[0]->count};
 	struct text bases = {0};
 
 	machine_save(twins->machines[0], &checkpoint.bytes);
