@@ -2,6 +2,7 @@
 #include "session.h"
 
 #include <errno.h>
+#include <linux/fuse.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -93,6 +94,19 @@ static void poll_pass(struct daemon *daemon, void *data, size_t len)
 			usleep(1000);
 }
 
+/* libfuse clears FATTR_FH in the bytes of a SETATTR, so it gets a copy. The next server may read the original in the spool, and
+ * would take an ftruncate(2) for a truncate(2): it would check the file's mode, and not the descriptor's fence. */
+static void setattr_pass(struct daemon *daemon, const void *data, size_t len)
+{
+	struct {
+		struct fuse_in_header header;
+		struct fuse_setattr_in body;
+	} copy = {0};
+
+	memcpy(&copy, data, len < sizeof(copy) ? len : sizeof(copy));
+	libfuse_process(daemon->session, &copy, sizeof(copy));
+}
+
 static void request_handle(struct daemon *daemon, void *data, size_t len)
 {
 	struct wire wire;
@@ -110,6 +124,8 @@ static void request_handle(struct daemon *daemon, void *data, size_t len)
 			daemon->options.debug);
 	} else if (wire.kind == WIRE_POLL) {
 		poll_pass(daemon, data, len);
+	} else if (((const struct fuse_in_header *)data)->opcode == FUSE_SETATTR) {
+		setattr_pass(daemon, data, len);
 	} else {
 		libfuse_process(daemon->session, data, len);
 		request_withdraw(daemon);

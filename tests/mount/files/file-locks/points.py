@@ -103,6 +103,18 @@ def fence(path, point):
     same(["force-break", "unfence"], [line["event"] for line in events(path, "force-break", "unfence")])
 
 
+@story()
+def fenced_truncation(path):
+    """The next server still knows the descriptor of an ftruncate(2)."""
+    a = Process(path, "flock(EX)", "write()")
+    force(path)
+    for number in 1, 2:  # the kernel may first ask for an attribute
+        shell(f"dying r b {number}")
+        a.does("os.ftruncate(9, 0)", "EIO")
+        disarm()
+    same("x", read(path))
+
+
 @story(("flock",), ("posix",), ("ofd",))
 def as_linux(path, kinds):
     shell("dying x a 5 19")
