@@ -251,7 +251,8 @@ the other changes that a script can notice.
 - Before Linux 7.3, an open lock file in a closed folder gives *EACCES* instead of *ENOMEM*.
 - A daemon that finds its state directory empty, at a mount point that it served before, warns. Its tokens jump
   ahead instead of beginning at 1.
-- Requests wait while a restarted server loads its state. They failed with *EIO* after 4 seconds.
+- In a cluster, requests about _run/_ and _files/_ wait while a restarted server loads its state. They failed with
+  *EIO* if that took more than 4 seconds.
 
 ## From 0.1.0 (8bc865d) to 0.2.0
 
