@@ -337,6 +337,27 @@ void carry_name_remove(struct carry *carry, struct carry_name *name)
 	carry->free_name[table] = (uint64_t)((char *)name - carry->names[table]) / name_size(table);
 }
 
+void carry_names_shrink(struct carry *carry)
+{
+	const uintptr_t page = (uintptr_t)getpagesize();
+
+	for (int table = 0; table < 2; table++) {
+		uint64_t *count = &carry->head->n_names[table];
+		const char *end = (char *)carry_name_at(carry, table, *count);
+
+		while (*count > 1 && !carry_name_at(carry, table, *count - 1)->number)
+			--*count;
+		char *from = (char *)carry_name_at(carry, table, *count);
+
+		from += -(uintptr_t)from % page;
+		end -= (uintptr_t)end % page;
+		if (from < end)
+			madvise(from, (size_t)(end - from), MADV_REMOVE);
+		carry->free_name[table] = 0;
+		names_check(carry, table);
+	}
+}
+
 struct carry_pause *carry_pause_of(const struct carry *carry, int32_t tid)
 {
 	return &carry->pauses[(uint32_t)tid % CARRY_PAUSES];

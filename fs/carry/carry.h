@@ -254,6 +254,9 @@ struct carry_name *carry_name_add(
 	struct carry *carry, uint64_t number, uint32_t dir, const char *text, size_t len);
 void carry_name_remove(struct carry *carry, struct carry_name *name);
 
+/* Returns the pages behind the last name of each table to the system. New names get the lowest free places. */
+void carry_names_shrink(struct carry *carry);
+
 /* Name number `i` of a table, which may be free. */
 struct carry_name *carry_name_at(const struct carry *carry, int table, uint64_t i);
 

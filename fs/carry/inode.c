@@ -50,6 +50,7 @@ static bool inode_add(struct inodes *inodes, struct carry_name *kept)
 	inode->dir = kept->dir;
 	inode->text = kept->text;
 	list_init(&inode->holds);
+	inodes->count++;
 	tree_insert(&inodes->by_number, &inode->number, &inode->by_number);
 	if (inode->dir == INODE_LOCKS)
 		tree_insert(&inodes->by_text, inode->text, &inode->by_text);
@@ -88,6 +89,7 @@ static void inode_destroy(struct inodes *inodes, struct inode *inode)
 	if (inode->dir == INODE_LOCKS)
 		tree_remove(&inodes->by_text, &inode->by_text);
 	list_remove(&inode->holds);
+	inodes->count--;
 	free(inode);
 }
 
@@ -111,6 +113,7 @@ struct inode *inode_look_up(struct inodes *inodes, uint32_t dir, const char *tex
 		struct inode *inode = container_of(node, struct inode, by_text);
 
 		inode->kept->lookups++;
+		inode->used = true;
 		return inode;
 	}
 	kept = carry_name_add(inodes->carry, inodes->carry->head->next_inode++, dir, text, len);
@@ -124,6 +127,16 @@ struct inode *inode_look_up(struct inodes *inodes, uint32_t dir, const char *tex
 struct inode *inode_find(const struct inodes *inodes, uint64_t number)
 {
 	struct tree_node *node = tree_find(&inodes->by_number, &number);
+	struct inode *inode = node ? container_of(node, struct inode, by_number) : NULL;
+
+	if (inode)
+		inode->used = true;
+	return inode;
+}
+
+struct inode *inode_from(const struct inodes *inodes, uint64_t number)
+{
+	struct tree_node *node = tree_from(&inodes->by_number, &number);
 
 	return node ? container_of(node, struct inode, by_number) : NULL;
 }

@@ -1,5 +1,5 @@
 /* The numbers that the kernel knows files by. The fixed ones are constants. A lock's file gets a number for as
- * long as the kernel refers to it. A text that is made when it is opened gets a new number with each look-up,
+ * long as it is in use, see idle_names.h. A text that is made when it is opened gets a new number with each look-up,
  * and so does audit.jsonl: see sizes.h and audit_reader.h. A number is never used again. */
 #ifndef FS_INODE_H
 #define FS_INODE_H
@@ -50,6 +50,7 @@ struct inode {
 	uint32_t dir;     /* INODE_LOCKS, INODE_LEASES, INODE_FREEZES, INODE_STATUS or INODE_ROOT */
 	const char *text; /* its file name: a spec; a name or "@all"; a name without ".json" */
 	unsigned opens;   /* open files with a text of their own; those of a lock are not counted */
+	bool used;        /* it was found since the last round of idle_names.h */
 	const struct handle *sized; /* the open file whose text has the size `size`, or NULL */
 	uint64_t size;
 	uint64_t base; /* of audit.jsonl, while it is open: the offset in the log of its byte 0 */
@@ -66,6 +67,7 @@ struct inode {
 struct inodes {
 	struct tree by_number;
 	struct tree by_text; /* the files of locks alone */
+	uint64_t count;
 	struct carry *carry;
 };
 
@@ -77,8 +79,11 @@ void inodes_finish(struct inodes *inodes);
  * no memory or there are too many. */
 struct inode *inode_look_up(struct inodes *inodes, uint32_t dir, const char *text, size_t len);
 
-/* The inode of this number, or NULL. */
+/* The inode of this number, or NULL. It sets inode::used. */
 struct inode *inode_find(const struct inodes *inodes, uint64_t number);
+
+/* Returns the first inode whose number is not below this one, or NULL. */
+struct inode *inode_from(const struct inodes *inodes, uint64_t number);
 
 /* The kernel forgot so many lookups. */
 void inode_forget(struct inodes *inodes, uint64_t number, uint64_t lookups);

@@ -364,7 +364,9 @@ static void loop_turn(struct loop *loop)
 		loop->suspects = deadlocks_look(loop->daemon);
 		requests_settle(loop->daemon);
 	}
-	if ((count == 0 || loop->backend->fd) && !loop->suspects && !spin(loop) &&
+	const bool frees = idle_names_free(loop->daemon, count);
+
+	if ((count == 0 || loop->backend->fd) && !loop->suspects && !frees && !spin(loop) &&
 		!fuse_session_exited(loop->daemon->session))
 		loop_look(loop, -1);
 	else if (loop->looked_ns + LOOK_NS <= now.mono_ns)

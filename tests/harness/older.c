@@ -1,6 +1,7 @@
 /* lokt-older.so, for LD_PRELOAD: a kernel that is only as new as the file $LOKT_OLDER says, "5.4". What it lacks is
  * taken away, and uname(2) gives that number.
  *
+ *	before 6.18   FUSE_NOTIFY_PRUNE is refused
  *	before 5.14   fdinfo does not name the inode
  *	before 5.9    there is no close_range(2), for the processes that it starts neither
  *	before 5.3    the same of pidfd_open(2)
@@ -9,6 +10,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <linux/filter.h>
+#include <linux/fuse.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -16,10 +18,12 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
 #define VERSION(major, minor) ((major)*1000 + (minor))
+#define NOTIFY_PRUNE 9
 
 static int version; /* as VERSION() makes it */
 
@@ -62,6 +66,22 @@ int uname(struct utsname *name)
 
 	snprintf(name->release, sizeof(name->release), "%d.%d.0", version / 1000, version % 1000);
 	return rc;
+}
+
+ssize_t writev(int fd, const struct iovec *parts, int count)
+{
+	union {
+		void *symbol;
+		ssize_t (*call)(int, const struct iovec *, int);
+	} real = {dlsym(RTLD_NEXT, "writev")};
+	struct fuse_out_header header = {0};
+
+	if (count > 0 && parts[0].iov_len >= sizeof(header))
+		memcpy(&header, parts[0].iov_base, sizeof(header));
+	if (version >= VERSION(6, 18) || header.unique != 0 || header.error != NOTIFY_PRUNE)
+		return real.call(fd, parts, count);
+	errno = EINVAL;
+	return -1;
 }
 
 /* Takes the line that begins with `key` out of a text. Its new length. */

@@ -61,6 +61,9 @@ bool entry_fill(struct daemon *daemon, uint64_t dir, const char *text, size_t le
 {
 	struct inode *inode = inode_look_up(&daemon->inodes, (uint32_t)dir, text, len);
 
+	/* The previous server may have left a full table. */
+	while (!inode && idle_names_free(daemon, 0))
+		inode = inode_look_up(&daemon->inodes, (uint32_t)dir, text, len);
 	if (!inode)
 		return false;
 	inode->found_ms = clock_now().wall_ms;

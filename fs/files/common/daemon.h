@@ -10,6 +10,7 @@
 #include "core/view/view.h"
 #include "fs/carry/carry.h"
 #include "fs/carry/inode.h"
+#include "idle_names.h"
 #include "fs/engine/host.h"
 #include "fs/orphans/orphan.h"
 #include "fs/store/contents.h"
@@ -73,6 +74,7 @@ struct daemon {
 	} taken; /* by the last request_take(): it may go on as another struct request */
 	struct host host;
 	struct inodes inodes;
+	struct idle_names idle;
 	struct fuse_session *session;
 	void *buffer; /* the request that was read last, in the spool */
 	size_t room;  /* wire_room() */
