@@ -277,8 +277,11 @@ void engine_watch(struct engine *engine, uint64_t id)
 {
 	struct claim *claim = claim_find(engine, id);
 
-	if (claim)
-		claim->watched = true;
+	if (!claim)
+		return;
+	claim->watched = true;
+	for (uint32_t i = 0; i < claim->links; i++)
+		claim->link[i].lock->watched = true;
 }
 
 struct process_id engine_process(const struct engine *engine, uint64_t id)

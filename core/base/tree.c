@@ -40,6 +40,15 @@ static void rotate_up(struct tree *tree, struct tree_node *node)
 	node->up = parent->up;
 	parent->up = node;
 	*place = node;
+	if (tree->sum)
+		tree->sum(parent);
+}
+
+/* Updates the sums from `node` up to the root. */
+static void sums_update(const struct tree *tree, struct tree_node *node)
+{
+	for (; tree->sum && node; node = node->up)
+		tree->sum(node);
 }
 
 struct tree_node *tree_find(const struct tree *tree, const void *key)
@@ -91,6 +100,7 @@ void tree_insert_at(struct tree *tree, const struct tree_place *place, struct tr
 	*place->at = node;
 	while (node->up && node->up->weight < node->weight)
 		rotate_up(tree, node);
+	sums_update(tree, node);
 }
 
 void tree_insert(struct tree *tree, const void *key, struct tree_node *node)
@@ -114,6 +124,7 @@ void tree_remove(struct tree *tree, struct tree_node *node)
 	*place_of(tree, node) = kid;
 	if (kid)
 		kid->up = node->up;
+	sums_update(tree, node->up);
 }
 
 struct tree_node *tree_first(const struct tree *tree)

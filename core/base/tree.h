@@ -14,6 +14,8 @@ struct tree {
 	struct tree_node *root;
 	/* Orders `key` against a member: below zero, zero, or above zero. */
 	int (*compare)(const void *key, const struct tree_node *);
+	/* Optional: computes what a member knows of its subtree, after a change there. Its children are up to date. */
+	void (*sum)(struct tree_node *);
 	uint64_t inserted; /* the source of the weights: the same calls give the same shape */
 };
 

@@ -165,10 +165,8 @@ static int place_restore(struct claim *claim, const char *name)
 
 		if (strcmp(link->lock->name, name) != 0)
 			continue;
-		list_remove(&link->place);
-		list_add_before(
-			claim->state == CLAIM_HELD ? &link->lock->holders : &link->lock->waiters,
-			&link->place);
+		link_append(link,
+			claim->state == CLAIM_HELD ? &link->lock->holders : &link->lock->waiters);
 		return OK;
 	}
 	return ERR_CORRUPT;

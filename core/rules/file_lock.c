@@ -1,6 +1,7 @@
 /* See file_lock.h. */
 #include "file_lock.h"
 
+#include "core/state/index.h"
 #include "hold.h"
 #include "queue.h"
 #include "repaint.h"
@@ -46,13 +47,45 @@ static bool is_own(const struct claim *hold, struct party party)
 	return hold->kind == party.kind ? same_owner(hold, party) : same_handle(hold, party);
 }
 
-/* Returns the first hold of a lock that passes a test, or NULL. */
-static struct claim *hold_find(const struct lock *lock,
-	bool (*test)(const struct claim *, struct party), struct party party)
+static uint64_t party_owner(struct party party)
 {
-	list_each(item, following, &lock->holders) if (test(claim_at(item), party)) return claim_at(
-		item);
+	return owner_key(party.host, party.kind, &party.locker);
+}
+
+/* Returns the hold of an owner, or NULL. */
+static struct claim *hold_find(const struct lock *lock, struct party party)
+{
+	const uint64_t key = party_owner(party);
+
+	for (const struct link *link = NULL; (link = index_after(lock, BY_OWNER, key, link));)
+		if (same_owner(link->claim, party))
+			return link->claim;
 	return NULL;
+}
+
+/* Returns true if a claim with this key is the party's own, and is not `asker`. */
+static bool own_find(const struct claim *asker, enum facet facet, uint64_t key)
+{
+	const struct lock *lock = asker->link[0].lock;
+
+	for (const struct link *link = NULL; (link = index_after(lock, facet, key, link));)
+		if (link->claim != asker && is_own(link->claim, party_of(asker)))
+			return true;
+	return false;
+}
+
+/* Returns true if a waiter's owner has another claim among the holders, or with `waits` among the waiters. Many owners of
+ * fcntl(2) may share an open file, so their search asks for that of flock(2) alone. */
+static bool has_own(const struct claim *claim, bool waits)
+{
+	const struct party party = party_of(claim);
+	const enum facet by_owner = waits ? WAITERS_BY_OWNER : BY_OWNER;
+
+	if (party.kind == HOLD_FLOCK)
+		return own_find(claim, waits ? WAITERS_BY_HANDLE : BY_HANDLE,
+			handle_key(party.host, &party.locker));
+	return own_find(claim, by_owner, party_owner(party)) ||
+		own_find(claim, by_owner, owner_key(party.host, HOLD_FLOCK, &party.locker));
 }
 
 /* A converted hold keeps its open file. So that one counts against the other kind of lock, and not the caller's. */
@@ -61,12 +94,29 @@ static bool conflicts(const struct claim *hold, struct party party)
 	if (!ranges_clash(&claim_extent(hold)->ranges, range_of(&party.locker, party.mode)))
 		return false;
 	const struct claim *own =
-		hold->kind == party.kind ? NULL : hold_find(hold->link[0].lock, same_owner, party);
+		hold->kind == party.kind ? NULL : hold_find(hold->link[0].lock, party);
 
 	return !is_own(hold, own ? party_of(own) : party);
 }
 
-bool file_conflicts(const struct claim *hold, const struct claim *claim)
+static bool conflicts_with(const struct claim *hold, const void *party)
+{
+	return conflicts(hold, *(const struct party *)party);
+}
+
+/* Returns the first hold that conflicts with a party, or NULL. */
+static struct claim *conflict_find(const struct lock *lock, struct party party)
+{
+	return index_clash(
+		lock, &(struct clash){range_of(&party.locker, party.mode), conflicts_with, &party});
+}
+
+bool file_fits(const struct claim *claim)
+{
+	return !conflict_find(claim->link[0].lock, party_of(claim));
+}
+
+static bool file_conflicts(const struct claim *hold, const struct claim *claim)
 {
 	return conflicts(hold, party_of(claim));
 }
@@ -78,14 +128,14 @@ bool file_has_room(const struct claim *hold, struct range range)
 	party.mode = range.mode;
 	party.locker.start = range.start;
 	party.locker.tail = range.tail;
-	return !hold_find(hold->link[0].lock, conflicts, party);
+	return !conflict_find(hold->link[0].lock, party);
 }
 
 bool file_passes(const struct claim *claim)
 {
 	const struct lock *lock = claim->link[0].lock;
 
-	return lock->partial && (claim->partial || hold_find(lock, is_own, party_of(claim)));
+	return lock->partial && (claim->partial || has_own(claim, false));
 }
 
 bool file_delays(const struct claim *hold, const struct claim *claim)
@@ -119,9 +169,8 @@ bool file_bars(const struct claim *claim)
 
 struct claim *file_own_hold(const struct claim *claim)
 {
-	return hold_is_on_file(claim->kind)
-		? hold_find(claim->link[0].lock, same_owner, party_of(claim))
-		: NULL;
+	return hold_is_on_file(claim->kind) ? hold_find(claim->link[0].lock, party_of(claim))
+					    : NULL;
 }
 
 /* Returns the place right behind another waiter of a claim's owner, or NULL. The two get the lock together. */
@@ -129,6 +178,8 @@ static struct list *place_of(struct lock *lock, const struct claim *claim)
 {
 	const struct party party = party_of(claim);
 
+	if (!has_own(claim, true))
+		return NULL;
 	list_each(item, following, &lock->waiters) if (claim_at(item) != claim &&
 		claim_at(item)->state == CLAIM_WAITING &&
 		is_own(claim_at(item), party)) return following;
@@ -160,8 +211,7 @@ void file_enter(
 		fences_end(engine, own, event);
 		hold_end(engine, own, REASON_NONE, 0, fx);
 	}
-	if (hold_find(link->lock, is_own, party_of(claim)) ||
-		(fits && family_hold(link->lock, event)))
+	if (has_own(claim, false) || (fits && family_hold(link->lock, event)))
 		place = link->lock->waiters.next;
 	else
 		place = place_of(link->lock, claim);
@@ -171,6 +221,27 @@ void file_enter(
 	}
 }
 
+/* Within one kind of lock, a conflict depends on no third claim. */
+static bool always_conflicts(const struct claim *hold, const void *waiter)
+{
+	return hold->kind == ((const struct claim *)waiter)->kind && file_conflicts(hold, waiter);
+}
+
+/* Settles a waiter, or notes a range that blocks it. A lost hold, a freeze or a later request can end a wait without a change
+ * to that range. */
+static bool waiter_settle(struct engine *engine, struct claim *claim, struct effects *fx)
+{
+	const bool blocked = claim_is_blocked(claim);
+
+	if (blocked && list_empty(&claim->link[0].lock->lost))
+		return false;
+	if (claim_settle(engine, claim, fx))
+		return true;
+	if (!blocked && claim->frozen_wait && !claim->latest)
+		index_block(claim, &(struct clash){claim_range(claim), always_conflicts, claim});
+	return false;
+}
+
 bool file_run(struct engine *engine, struct lock *lock, struct effects *fx)
 {
 	for (struct list *at = lock->waiters.next; lock->partial && at != &lock->waiters;) {
@@ -178,7 +249,9 @@ bool file_run(struct engine *engine, struct lock *lock, struct effects *fx)
 
 		if (!effects_room(fx))
 			return false;
-		if (claim->state == CLAIM_WAITING && claim_settle(engine, claim, fx))
+		if (lock_is_blocked(lock) && list_empty(&lock->lost))
+			break;
+		if (claim->state == CLAIM_WAITING && waiter_settle(engine, claim, fx))
 			at = &lock->waiters;
 		at = at->next;
 	}
@@ -215,16 +288,31 @@ static bool is_unlocked(const struct claim *hold, const struct event *event)
 		(event->unlock == UNLOCK_CALL || hold->state == CLAIM_HELD || hold->partial);
 }
 
-/* Steps through the holds on a file, then through the lost ones. Begin with NULL. Returns NULL at the end. */
-static struct claim *hold_after(const struct lock *lock, const struct claim *hold)
+/* Steps through the holds on a file that may have this key, then through all lost ones. Begin with NULL. Returns NULL at the end. */
+static struct claim *hold_after(
+	const struct lock *lock, enum facet facet, uint64_t key, const struct claim *hold)
 {
 	if (!lock)
 		return NULL;
-	const struct list *next = hold ? hold->link[0].place.next : lock->holders.next;
+	const bool lost = hold && hold->state == CLAIM_LOST;
+	const struct link *link =
+		lost ? NULL : index_after(lock, facet, key, hold ? hold->link : NULL);
+	const struct list *next = lost ? hold->link[0].place.next : lock->lost.next;
 
-	if (next == &lock->holders)
-		next = lock->lost.next;
+	if (link)
+		return link->claim;
 	return next == &lock->lost ? NULL : claim_at(next);
+}
+
+/* The same for the holds that an EVENT_UNLOCK may end. */
+static struct claim *unlocked_after(
+	const struct lock *lock, const struct event *event, const struct claim *hold)
+{
+	const struct party caller = caller_of(event);
+
+	return event->unlock == UNLOCK_RELEASE
+		? hold_after(lock, BY_HANDLE, handle_key(caller.host, &caller.locker), hold)
+		: hold_after(lock, BY_OWNER, party_owner(caller), hold);
 }
 
 /* Returns the hold, held or lost, that keeps some bytes after an EVENT_UNLOCK. Returns NULL if it ends whole holds. */
@@ -235,7 +323,7 @@ static struct claim *hold_to_trim(const struct lock *lock, const struct event *e
 
 	if (!lock || event->unlock != UNLOCK_CALL || !range_is_part(range))
 		return NULL;
-	struct claim *hold = hold_find(lock, same_owner, caller);
+	struct claim *hold = hold_find(lock, caller);
 
 	if (!hold && !(hold = lost_find(lock, caller)))
 		return NULL;
@@ -253,7 +341,7 @@ void file_unlock(struct engine *engine, const struct event *event, struct effect
 		hold_trim(engine, trimmed, event, fx);
 		return;
 	}
-	for (struct claim *hold = NULL; (hold = hold_after(lock, hold));)
+	for (struct claim *hold = NULL; (hold = unlocked_after(lock, event, hold));)
 		if (is_unlocked(hold, event)) {
 			hold_end_soon(engine, hold, event);
 			if (hold->state == CLAIM_HELD)
@@ -272,7 +360,7 @@ bool file_has_locks(const struct engine *engine, const struct event *event)
 	if (trimmed)
 		return ranges_clash(
 			&claim_extent(trimmed)->ranges, range_of(&event->locker, MODE_EXCLUSIVE));
-	for (const struct claim *hold = NULL; (hold = hold_after(lock, hold));)
+	for (const struct claim *hold = NULL; (hold = unlocked_after(lock, event, hold));)
 		if (is_unlocked(hold, event))
 			return true;
 	return false;
@@ -281,7 +369,7 @@ bool file_has_locks(const struct engine *engine, const struct event *event)
 uint64_t file_blocker(const struct engine *engine, const struct event *event)
 {
 	const struct lock *lock = lock_of_file(engine, event->locker.file);
-	const struct claim *hold = lock ? hold_find(lock, conflicts, caller_of(event)) : NULL;
+	const struct claim *hold = lock ? conflict_find(lock, caller_of(event)) : NULL;
 
 	return hold ? hold->id : 0;
 }
@@ -319,7 +407,8 @@ size_t file_holds_of(const struct engine *engine, uint64_t file, struct process_
 	const struct lock *lock = lock_of_file(engine, file);
 	size_t count = 0;
 
-	for (const struct claim *hold = NULL; count < room && (hold = hold_after(lock, hold));)
+	for (const struct claim *hold = NULL;
+		count < room && (hold = hold_after(lock, BY_PROCESS, process_key(process), hold));)
 		if (process_same(hold->process, process))
 			ids[count++] = hold->id;
 	return count;
@@ -330,7 +419,8 @@ struct process_id file_adopt(struct engine *engine, uint32_t host, const struct 
 	const struct lock *lock = lock_of_file(engine, locker->file);
 	struct process_id process = {0};
 
-	for (struct claim *hold = NULL; (hold = hold_after(lock, hold));)
+	for (struct claim *hold = NULL;
+		(hold = hold_after(lock, BY_HANDLE, handle_key(host, locker), hold));)
 		if (same_handle(hold, (struct party){.host = host, .locker = *locker})) {
 			hold->orphan = ORPHAN_NOT;
 			process = hold->process;

@@ -14,8 +14,8 @@ struct claim;
 struct engine;
 struct lock;
 
-/* Returns true if a hold keeps a claim on the same file waiting. */
-bool file_conflicts(const struct claim *hold, const struct claim *claim);
+/* Returns true if no hold conflicts with a claim on a file. */
+bool file_fits(const struct claim *claim);
 
 /* Returns true if no other hold conflicts with these bytes for the owner of a hold. */
 bool file_has_room(const struct claim *hold, struct range range);

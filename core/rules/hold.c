@@ -2,6 +2,7 @@
 #include "hold.h"
 
 #include "core/state/denial.h"
+#include "core/state/index.h"
 #include "lease.h"
 #include "core/state/state.h"
 
@@ -106,25 +107,30 @@ void hold_renew(struct engine *engine, const struct event *event, struct effects
 		effects_answer(fx, event->request, event->id, ERR_LOST);
 }
 
-/* Returns true for a lease that may be one of several on its name. Only its label tells it from the others. */
-static bool needs_label(const struct claim *claim)
+/* Returns the first hold of a process that needs no label, or NULL. */
+static const struct link *process_hold(const struct lock *lock, struct process_id process)
 {
-	return claim->kind == HOLD_LEASE && (claim->mode == MODE_SHARED || claim->slots > 1);
+	const struct link *link = NULL;
+
+	while ((link = index_after(lock, BY_PROCESS, process_key(process), link)))
+		if (!claim_needs_label(link->claim) && process_same(link->claim->process, process))
+			break;
+	return link;
 }
 
 /* Process 0 is nobody's ancestor: it is an opener who is not known. */
 struct claim *family_hold(const struct lock *lock, const struct event *event)
 {
-	list_each(item, following, &lock->holders)
-	{
-		struct claim *claim = container_of(item, struct link, place)->claim;
+	const struct link *first = NULL;
 
-		for (size_t i = 0; i < event->relatives; i++)
-			if (claim->process.pid != 0 && !needs_label(claim) &&
-				process_same(claim->process, event->family[i]))
-				return claim;
+	for (size_t i = 0; i < event->relatives; i++) {
+		const struct link *link =
+			event->family[i].pid ? process_hold(lock, event->family[i]) : NULL;
+
+		if (link && (!first || link->order < first->order))
+			first = link;
 	}
-	return NULL;
+	return first ? first->claim : NULL;
 }
 
 /* Whether a hold would end sooner by this, which is asked for by a relative who may not break it. */
@@ -142,7 +148,7 @@ void hold_renew_name(struct engine *engine, const struct event *event, struct ef
 	struct claim *claim = lock ? family_hold(lock, event) : NULL;
 
 	if (!claim && (claim = lease_after(engine, event->name, NULL)) &&
-		(claim->user->uid != event->who.uid || needs_label(claim)))
+		(claim->user->uid != event->who.uid || claim_needs_label(claim)))
 		claim = NULL;
 	if (claim && !cuts_short(claim, event))
 		claim_renew(engine, claim, event, fx);
@@ -154,15 +160,10 @@ void hold_renew_name(struct engine *engine, const struct event *event, struct ef
 /* Returns the hold with this token on a lock, or NULL. */
 static struct claim *token_find(const struct lock *lock, uint64_t token)
 {
-	if (!lock)
-		return NULL;
-	list_each(item, following, &lock->holders)
-	{
-		struct claim *claim = container_of(item, struct link, place)->claim;
-
-		if (claim->token == token)
-			return claim;
-	}
+	for (const struct link *link = NULL;
+		lock && (link = index_after(lock, BY_TOKEN, token, link));)
+		if (link->claim->token == token)
+			return link->claim;
 	return NULL;
 }
 

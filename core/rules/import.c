@@ -13,9 +13,8 @@ static struct claim *lease_same(const struct engine *engine, const struct record
 {
 	struct claim *claim = NULL;
 
-	while ((claim = lease_after(engine, record->names, claim)))
-		if (claim->user->uid == record->uid && strcmp(claim->owner, record->owner) == 0 &&
-			claim->acquired_wall_ms == record->since_ms)
+	while ((claim = lease_after_labelled(engine, record->names, record->owner, claim)))
+		if (claim->user->uid == record->uid && claim->acquired_wall_ms == record->since_ms)
 			break;
 	return claim;
 }

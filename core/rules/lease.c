@@ -1,9 +1,8 @@
 /* See lease.h. Taking one is acquire() in queue.c. */
 #include "lease.h"
 
-#include <string.h>
-
 #include "core/state/denial.h"
+#include "core/state/index.h"
 #include "hold.h"
 #include "core/state/state.h"
 
@@ -13,8 +12,8 @@ static struct claim *lease_of(
 {
 	struct claim *claim = NULL;
 
-	while ((claim = lease_after(engine, names, claim)))
-		if (claim->user->uid == uid && strcmp(claim->owner, owner) == 0)
+	while ((claim = lease_after_labelled(engine, names, owner, claim)))
+		if (claim->user->uid == uid)
 			break;
 	return claim;
 }
@@ -52,6 +51,15 @@ bool lease_reenter(struct engine *engine, struct claim *claim, struct effects *f
 	return true;
 }
 
+void lease_granted(const struct claim *lease)
+{
+	struct lock *lock = lease->link[0].lock;
+
+	lock->leased = true;
+	lock->reentrant |=
+		index_after(lock, WAITERS_BY_LABEL, label_key(lease->owner), NULL) != NULL;
+}
+
 bool reentries_run(struct engine *engine, struct lock *lock, struct effects *fx)
 {
 	list_each(item, following, &lock->waiters)
@@ -60,10 +68,12 @@ bool reentries_run(struct engine *engine, struct lock *lock, struct effects *fx)
 
 		if (!effects_room(fx))
 			return false;
+		if (!lock->reentrant)
+			break;
 		if (claim->state == CLAIM_WAITING && claim->reenter && !claim->leaves)
 			lease_reenter(engine, claim, fx);
 	}
-	lock->leased = false;
+	lock->leased = lock->reentrant = false;
 	return true;
 }
 
@@ -84,12 +94,11 @@ void lease_renew(struct engine *engine, const struct event *event, struct effect
 /* Returns the lease of another user that an admin means: the only one with the given label, or the only one of all. */
 static struct claim *lease_to_break(const struct engine *engine, const struct event *event)
 {
-	const char *label = event->spec->owner;
+	const char *label = *event->spec->owner ? event->spec->owner : NULL;
 	struct claim *claim = NULL, *found = NULL;
 
-	while (event->who.privileged && (claim = lease_after(engine, event->spec->names, claim))) {
-		if (*label && strcmp(label, claim->owner) != 0)
-			continue;
+	while (event->who.privileged &&
+		(claim = lease_after_labelled(engine, event->spec->names, label, claim))) {
 		if (found || claim->user->uid == event->who.uid)
 			return NULL;
 		found = claim;

@@ -26,4 +26,7 @@ void lease_remove(struct engine *engine, const struct event *event, struct effec
 /* Moves every lease to the time it should end by the wall clock: another boot has begun. */
 void leases_by_wall(struct engine *engine);
 
+/* Has reentries_run() look at the queue of a new lease. */
+void lease_granted(const struct claim *lease);
+
 #endif

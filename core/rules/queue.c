@@ -15,11 +15,8 @@ bool lock_compatible(const struct lock *lock, const struct claim *claim)
 {
 	if (lock->holding == 0)
 		return true;
-	if (lock->file) {
-		list_each(item, following,
-			&lock->holders) if (file_conflicts(claim_at(item), claim)) return false;
-		return true;
-	}
+	if (lock->file)
+		return file_fits(claim);
 	const struct claim *holder = container_of(lock->holders.next, struct link, place)->claim;
 
 	if (claim->mode == MODE_SHARED)
@@ -75,7 +72,8 @@ static void grant(struct engine *engine, struct claim *claim, struct effects *fx
 	claim->acquired_ns = claim_clock(claim, &engine->now);
 	claim->acquired_wall_ms = engine->now.wall_ms;
 	claim_arm(engine, claim);
-	claim->link[0].lock->leased |= claim->kind == HOLD_LEASE;
+	if (claim->kind == HOLD_LEASE)
+		lease_granted(claim);
 	engine->counters.grants++;
 
 	struct record *record = claim_record(claim, fx, RECORD_ACQUIRE, &engine->now);
@@ -228,10 +226,11 @@ static enum err claim_from(struct engine *engine, const struct event *event, str
 void holders_notice(struct engine *engine, const struct claim *claim)
 {
 	for (uint32_t i = 0; i < claim->links; i++) {
-		const struct lock *lock = claim->link[i].lock;
+		struct lock *lock = claim->link[i].lock;
 
-		if (lock_first_waiting(lock) != claim)
+		if (!lock->watched || lock_first_waiting(lock) != claim)
 			continue;
+		lock->watched = false;
 		list_each(item, following, &lock->holders)
 			claim_notice(engine, container_of(item, struct link, place)->claim);
 	}

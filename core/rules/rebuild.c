@@ -34,6 +34,7 @@ int claim_restore(
 	claim->process = (struct process_id){
 		.pid = record->pid, .host = record->host, .start_ns = record->start_ns};
 	claim->ttl_ms = record->ttl_ms;
+	claim->link[0].lock->reentrant = true;
 	*restored = claim;
 	return OK;
 }

@@ -3,6 +3,7 @@
 
 #include "hold.h"
 #include "queue.h"
+#include "core/state/index.h"
 #include "core/state/state.h"
 
 void interrupt(struct engine *engine, const struct event *event, struct effects *fx)
@@ -29,6 +30,7 @@ void waits_end(struct engine *engine, const struct event *event)
 		if (claim->state != CLAIM_WAITING || claim->process.host != event->who.process.host)
 			continue;
 		claim->leaves = true;
+		index_unblock(claim);
 		timer_set(&engine->timers, &claim->timer, 0);
 	}
 }

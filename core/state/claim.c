@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "index.h"
 #include "state.h"
 
 int claim_compare(const void *id, const struct tree_node *node)
@@ -37,7 +38,7 @@ static enum err link_init(struct claim *claim, struct lock *lock)
 		return ERR_INVALID;
 	struct link *link = &claim->link[claim->links++];
 
-	*link = (struct link){.lock = lock, .claim = claim};
+	*link = (struct link){.lock = lock, .claim = claim, .order = lock->orders++};
 	list_add_before(&lock->waiters, &link->place);
 	lock->slots = claim->slots;
 	lock->links++;
@@ -47,6 +48,7 @@ static enum err link_init(struct claim *claim, struct lock *lock)
 
 static void link_finish(struct engine *engine, struct link *link)
 {
+	index_leave(link);
 	if (link->claim->state == CLAIM_HELD)
 		link->lock->holding--;
 	else if (link->claim->state != CLAIM_LOST)
@@ -221,13 +223,14 @@ static void link_lose(struct link *link)
 /* Moves the claim's place at one name to where the new state has it. */
 static void link_move(struct engine *engine, struct link *link, enum claim_state state)
 {
-	if (state == CLAIM_HELD || state == CLAIM_LOST)
-		list_remove(&link->place);
+	index_leave(link);
 	if (state == CLAIM_HELD) {
-		list_add_before(&link->lock->holders, &link->place);
+		link_append(link, &link->lock->holders);
+		link->lock->watched |= link->claim->watched;
 		link->lock->waiting--;
 		link->lock->holding++;
 	} else if (state == CLAIM_LOST) {
+		list_remove(&link->place);
 		link->lock->holding--;
 		if (link->lock->file)
 			link_lose(link);

@@ -87,6 +87,12 @@ static inline struct extent *claim_extent(const struct claim *claim)
 	return (struct extent *)(claim_locker(claim) + 1);
 }
 
+/* Returns true for a lease that may be one of several on its name. Only its label tells it from the others. */
+static inline bool claim_needs_label(const struct claim *claim)
+{
+	return claim->kind == HOLD_LEASE && (claim->mode == MODE_SHARED || claim->slots > 1);
+}
+
 /* Returns the bytes that a waiter on a file asks for. */
 static inline struct range claim_range(const struct claim *claim)
 {

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "index.h"
 #include "state.h"
 
 static void partial_set(struct claim *claim, bool partial)
@@ -39,6 +40,7 @@ void extent_init(struct claim *claim)
 {
 	*claim_extent(claim) = (struct extent){0};
 	list_init(&claim_extent(claim)->converted);
+	list_init(&claim_extent(claim)->blocked);
 	partial_set(claim, range_is_part(claim_range(claim)));
 }
 
@@ -58,6 +60,7 @@ void extent_finish(struct engine *engine, struct claim *claim)
 {
 	struct extent *extent = claim_extent(claim);
 
+	index_leave(&claim->link[0]);
 	partial_set(claim, false);
 	extra_set(engine, claim, 0);
 	fallback_forget(extent);
@@ -68,6 +71,7 @@ void extent_finish(struct engine *engine, struct claim *claim)
 
 void extent_clear(struct engine *engine, struct claim *hold)
 {
+	index_leave(&hold->link[0]);
 	ranges_finish(&claim_extent(hold)->ranges);
 	extent_changed(engine, hold);
 }
@@ -136,7 +140,9 @@ enum err extent_repaint(struct engine *engine, struct claim *hold, const struct 
 		!fallback_follow(engine, extent, repaint) ||
 		(repaint->handle && !extent_add_handle(engine, hold, repaint->handle)))
 		return ERR_NO_MEMORY;
+	index_ranges_leave(&hold->link[0], stroke.from, stroke.to - stroke.from);
 	stroke_apply(&extent->ranges, &stroke);
+	index_ranges_enter(&hold->link[0], stroke.from, stroke.count);
 	extent_changed(engine, hold);
 	return OK;
 }
@@ -148,6 +154,7 @@ void extent_undo(struct engine *engine, struct claim *hold)
 
 	if (list_empty(&extent->converted))
 		return;
+	index_leave(&hold->link[0]);
 	extent->ranges = extent->fallback;
 	extent->n_handles = extent->fallback_handles;
 	extent->fallback = undone;

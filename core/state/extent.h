@@ -17,6 +17,7 @@ struct extent {
 	struct range_set ranges;   /* empty while it waits, or if an undo has left nothing */
 	struct range_set fallback; /* the ranges if the batch is undone */
 	struct list converted;     /* engine::converted while there is a fallback, else alone */
+	struct list blocked;       /* of a waiter, see index_block(); else alone */
 	struct range_set
 		gain; /* see rules/repaint.h: shared where they were shared, exclusive where they were free */
 	uint64_t gained_by; /* the id of that request */

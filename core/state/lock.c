@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/base/path.h"
+#include "index.h"
 #include "state.h"
 
 struct key {
@@ -165,6 +166,7 @@ void lock_put(struct engine *engine, struct lock *lock)
 	tree_remove(&engine->locks, &lock->by_name);
 	if (lock->file)
 		tree_remove(&engine->file_locks, &lock->by_file);
+	free(lock->index);
 	free(lock);
 }
 
@@ -172,6 +174,14 @@ void lock_touch(struct engine *engine, struct lock *lock)
 {
 	if (list_empty(&lock->dirty))
 		list_add_before(&engine->dirty, &lock->dirty);
+}
+
+void link_append(struct link *link, struct list *list)
+{
+	index_leave(link);
+	list_remove(&link->place);
+	list_add_before(list, &link->place);
+	link->order = link->lock->orders++;
 }
 
 /* Returns a claim's place at the lock of this name, or NULL. */
@@ -193,26 +203,32 @@ static bool is_lease_on(const struct claim *claim, const char *names)
 	return claim->kind == HOLD_LEASE;
 }
 
-struct claim *lease_after(const struct engine *engine, const char *names, const struct claim *lease)
+struct claim *lease_after_labelled(const struct engine *engine, const char *names,
+	const char *label, const struct claim *lease)
 {
 	char first[NAME_MAX_LEN + 1];
 	const struct lock *lock = names_next(&names, first) ? lock_find(engine, first) : NULL;
+	const struct link *link = lease ? link_named(lease, first) : NULL;
+	const uint64_t key = label ? label_key(label) : 0;
 
-	if (!lock)
-		return NULL;
-	for (const struct list *at = lease ? link_named(lease, first)->place.next
-					   : lock->holders.next;
-		at != &lock->holders; at = at->next)
-		if (is_lease_on(claim_at(at), names))
-			return claim_at(at);
+	while (lock && (link = index_after(lock, label ? BY_LABEL : BY_LEASE, key, link)))
+		if (is_lease_on(link->claim, names) &&
+			(!label || strcmp(link->claim->owner, label) == 0))
+			return link->claim;
 	return NULL;
+}
+
+struct claim *lease_after(const struct engine *engine, const char *names, const struct claim *lease)
+{
+	return lease_after_labelled(engine, names, NULL, lease);
 }
 
 struct claim *lease_labelled(const struct lock *lock, uint32_t uid, const char *owner)
 {
-	list_each(item, following, &lock->holders)
-	{
-		struct claim *claim = claim_at(item);
+	const uint64_t key = label_key(owner);
+
+	for (const struct link *link = NULL; (link = index_after(lock, BY_LABEL, key, link));) {
+		struct claim *claim = link->claim;
 
 		if (claim->kind == HOLD_LEASE && claim->user->uid == uid &&
 			strcmp(claim->owner, owner) == 0)

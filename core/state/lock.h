@@ -12,6 +12,7 @@
 
 struct claim;
 struct engine;
+struct index;
 struct node;
 
 /* A claim's place at one of its names. */
@@ -19,7 +20,9 @@ struct link {
 	struct list place; /* lock::waiters, then lock::holders, then lock::lost or alone */
 	struct lock *lock;
 	struct claim *claim;
-	uint32_t slot; /* its number there, if claim::numbered */
+	uint32_t slot;    /* its number there, if claim::numbered */
+	uint16_t entered; /* a bit for each facet of lock::index that knows it */
+	uint64_t order;   /* unique in its lock; it grows along lock::holders */
 };
 
 struct lock {
@@ -29,9 +32,13 @@ struct lock {
 	struct list reached;          /* alone, except during a walk of rules/dependents.c */
 	struct freeze *freeze;        /* of this name, or NULL; owned */
 	struct cooldown *cooldown;    /* or NULL; shared by the names of a group */
+	struct index *index;          /* owned, or NULL */
+	uint64_t orders;              /* the next link::order */
 	unsigned waiting, holding, links;
 	unsigned partial; /* how many of its claims are claim::partial */
 	bool leased;      /* a lease was granted since its queue last ran to the end */
+	bool reentrant;   /* false only if no waiter can renew a lease here */
+	bool watched;     /* false only if no holder is claim::watched and not yet noticed */
 	bool entangled;   /* false only if no waiter here is a group or has a struct kept */
 	uint32_t slots;   /* what everybody says who waits or holds, while there is anybody */
 	/* The lock on a file. The freeze of its path belongs to another lock, which has the same name and no file. */
@@ -114,9 +121,16 @@ void lock_put(struct engine *engine, struct lock *lock);
 /* Has the queue looked at before the step ends. */
 void lock_touch(struct engine *engine, struct lock *lock);
 
+/* Moves a link to the end of a list of its lock. */
+void link_append(struct link *link, struct list *list);
+
 /* Steps through the leases that include all these names, as in spec::names. Begin with NULL. Returns NULL at the end. */
 struct claim *lease_after(
 	const struct engine *engine, const char *names, const struct claim *lease);
+
+/* The same for those with this label, or for all if it is NULL. */
+struct claim *lease_after_labelled(const struct engine *engine, const char *names,
+	const char *label, const struct claim *lease);
 
 /* Returns the lease that this user has on a lock under this label, or NULL. */
 struct claim *lease_labelled(const struct lock *lock, uint32_t uid, const char *owner);

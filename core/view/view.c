@@ -374,14 +374,14 @@ bool view_hold(const struct view *view, uint64_t id, struct text *text)
 
 bool view_lease(const struct view *view, const struct spec *spec, struct text *text)
 {
+	const struct engine *engine = view->engine;
+	const char *label =
+		lease_after_labelled(engine, spec->names, spec->owner, NULL) ? spec->owner : NULL;
 	const struct claim *claim = NULL;
-	bool labelled = false, found = false;
+	bool found = false;
 
-	while ((claim = lease_after(view->engine, spec->names, claim)))
-		labelled |= strcmp(claim->owner, spec->owner) == 0;
-	for (; (claim = lease_after(view->engine, spec->names, claim)); found = true)
-		if (!labelled || strcmp(claim->owner, spec->owner) == 0)
-			hold_write(view, claim, text);
+	for (; (claim = lease_after_labelled(engine, spec->names, label, claim)); found = true)
+		hold_write(view, claim, text);
 	return found;
 }
 

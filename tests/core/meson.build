@@ -23,3 +23,9 @@ foreach name : ['memory_life_test', 'memory_test', 'range_test']
   test(name, executable(name, name + '.c', 'harness/memory.c', link_with: core_story, dependencies: core,
     link_args: '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'), suite: 'core', timeout: limit)
 endforeach
+core_traced = static_library('core-traced', core_sources, c_args: '-fsanitize-coverage=trace-pc', dependencies: crypto,
+  include_directories: root, override_options: ['b_lto=false', 'b_sanitize=none', 'b_coverage=false', 'optimization=0'])
+test('holders_cost_test', executable('holders_cost_test', 'holders_cost_test.c', 'harness/check.c', link_with: core_traced,
+  dependencies: crypto, include_directories: root, override_options: 'b_lto=false'), suite: 'core', timeout: limit)
+test('index_test', executable('index_test', 'index_test.c', 'harness/check.c', dependencies: core,
+  link_args: '-Wl,--wrap=calloc'), suite: 'core', timeout: limit)

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/state/state.h"
+
 void *__real_malloc(size_t size);
 void *__real_calloc(size_t count, size_t size);
 void *__real_realloc(void *block, size_t size);
@@ -32,9 +34,13 @@ void *__wrap_malloc(size_t size)
 	return __real_malloc(size);
 }
 
+/* Apart from the engine itself, only the index of a lock comes from calloc(3). The engine must give the same results without
+ * it, so every fifth of those fails, and does not count. */
 void *__wrap_calloc(size_t count, size_t size)
 {
-	if (fails())
+	static unsigned calls;
+
+	if (size == sizeof(struct engine) ? fails() : memory.inside && ++calls % 5 == 0)
 		return NULL;
 	memory.bytes += memory.inside ? count * size : 0;
 	memory.blocks++;

@@ -1,0 +1,376 @@
+/* See index.h. Each facet is a tree of marks. A mark also sums up the marks below it, as in an interval tree. */
+#include "index.h"
+
+#include <stdlib.h>
+
+#include "claim.h"
+
+#define FNV_PRIME 0x100000001b3
+
+/* A key of a claim, or one of its ranges. */
+struct mark {
+	struct tree_node node;
+	uint64_t key, order; /* link::order */
+	uint64_t last;       /* the last byte of a range */
+	struct link *link;
+	struct list blocked;   /* of struct extent: see index_block() */
+	uint64_t reach, first; /* the highest `last` and the lowest `order` of its subtree */
+	uint32_t size;         /* of that subtree */
+};
+
+struct index {
+	struct tree marks[FACETS];
+	unsigned entered[FACETS]; /* the links that have this bit in link::entered */
+	unsigned blocked;         /* waiters */
+};
+
+uint64_t process_key(struct process_id process)
+{
+	return (uint64_t)process.host << 32 | (uint32_t)process.pid;
+}
+
+uint64_t label_key(const char *label)
+{
+	uint64_t hash = 0;
+
+	for (; *label; label++)
+		hash = (hash ^ (unsigned char)*label) * FNV_PRIME;
+	return hash;
+}
+
+uint64_t handle_key(uint32_t host, const struct locker *locker)
+{
+	return locker->handle * FNV_PRIME + host;
+}
+
+uint64_t owner_key(uint32_t host, enum hold_kind kind, const struct locker *locker)
+{
+	return kind == HOLD_FLOCK ? ~handle_key(host, locker) : locker->owner * FNV_PRIME + host;
+}
+
+/* Finds the key of a claim in a facet that is not of ranges. Returns false if it has none. */
+static bool key_of(const struct link *link, enum facet facet, uint64_t *key)
+{
+	const struct claim *claim = link->claim;
+
+	if (facet == BY_TOKEN)
+		*key = claim->token;
+	else if (facet == BY_PROCESS && !claim_needs_label(claim))
+		*key = process_key(claim->process);
+	else if (facet == BY_SLOT && claim->numbered)
+		*key = link->slot;
+	else if (facet == BY_LEASE && claim->kind == HOLD_LEASE)
+		*key = 0;
+	else if ((facet == BY_LABEL || facet == WAITERS_BY_LABEL) && claim->kind == HOLD_LEASE)
+		*key = label_key(claim->owner);
+	else if (facet == BY_OWNER || facet == WAITERS_BY_OWNER)
+		*key = owner_key(claim->process.host, claim->kind, claim_locker(claim));
+	else if (facet == BY_HANDLE || facet == WAITERS_BY_HANDLE)
+		*key = handle_key(claim->process.host, claim_locker(claim));
+	else
+		return false;
+	return true;
+}
+
+static struct mark *mark_at(const struct tree_node *node)
+{
+	return node ? container_of(node, struct mark, node) : NULL;
+}
+
+struct place {
+	uint64_t key, order;
+};
+
+static int mark_compare(const void *place, const struct tree_node *node)
+{
+	const struct place *a = place;
+	const struct mark *b = mark_at(node);
+
+	if (a->key != b->key)
+		return a->key < b->key ? -1 : 1;
+	return (a->order > b->order) - (a->order < b->order);
+}
+
+static void mark_sum(struct tree_node *node)
+{
+	struct mark *mark = mark_at(node);
+
+	mark->reach = mark->last;
+	mark->first = mark->order;
+	mark->size = 1;
+	for (int side = 0; side < 2; side++) {
+		const struct mark *kid = mark_at(node->kid[side]);
+
+		if (!kid)
+			continue;
+		mark->reach = kid->reach > mark->reach ? kid->reach : mark->reach;
+		mark->first = kid->first < mark->first ? kid->first : mark->first;
+		mark->size += kid->size;
+	}
+}
+
+/* Returns false if there is no memory. That does not starve the engine, which can do without the mark. */
+static bool mark_add(struct link *link, enum facet facet, uint64_t key, uint64_t last)
+{
+	struct mark *mark = calloc(1, sizeof(*mark));
+
+	if (!mark)
+		return false;
+	*mark = (struct mark){.key = key, .order = link->order, .last = last, .link = link};
+	list_init(&mark->blocked);
+	tree_insert(
+		&link->lock->index->marks[facet], &(struct place){key, link->order}, &mark->node);
+	return true;
+}
+
+static void mark_remove(const struct link *link, enum facet facet, uint64_t key)
+{
+	struct index *index = link->lock->index;
+	struct mark *mark =
+		mark_at(tree_find(&index->marks[facet], &(struct place){key, link->order}));
+
+	if (!mark)
+		return;
+	for (; !list_empty(&mark->blocked); index->blocked--)
+		list_remove(mark->blocked.next);
+	tree_remove(&index->marks[facet], &mark->node);
+	free(mark);
+}
+
+static bool is_of_ranges(enum facet facet)
+{
+	return facet == BY_SHARED || facet == BY_EXCLUSIVE;
+}
+
+static enum facet facet_of(struct range range)
+{
+	return range.mode == MODE_SHARED ? BY_SHARED : BY_EXCLUSIVE;
+}
+
+static bool is_entered(const struct link *link, enum facet facet)
+{
+	return link->entered >> facet & 1;
+}
+
+static void facet_leave(struct link *link, enum facet facet)
+{
+	uint64_t key;
+
+	if (is_of_ranges(facet)) {
+		const struct range_set *set = &claim_extent(link->claim)->ranges;
+
+		for (uint32_t i = 0; i < set->count; i++)
+			mark_remove(link, facet, ranges_of(set)[i].start);
+	} else if (key_of(link, facet, &key)) {
+		mark_remove(link, facet, key);
+	}
+	link->entered &= (uint16_t) ~(1U << facet);
+	link->lock->index->entered[facet]--;
+}
+
+void index_leave(struct link *link)
+{
+	for (enum facet facet = 0; link->entered; facet++)
+		if (is_entered(link, facet))
+			facet_leave(link, facet);
+	if (link->lock->index && link->lock->file)
+		index_unblock(link->claim);
+}
+
+void index_ranges_leave(struct link *link, uint32_t from, uint32_t count)
+{
+	const struct range *all = ranges_of(&claim_extent(link->claim)->ranges);
+
+	for (uint32_t i = from; i < from + count; i++)
+		if (is_entered(link, facet_of(all[i])))
+			mark_remove(link, facet_of(all[i]), all[i].start);
+}
+
+/* Enters those of `count` ranges that belong to a facet. Without memory the hold leaves that facet. */
+static void ranges_enter(struct link *link, enum facet facet, uint32_t from, uint32_t count)
+{
+	const struct range *all = ranges_of(&claim_extent(link->claim)->ranges);
+
+	for (uint32_t i = from; i < from + count && is_entered(link, facet); i++)
+		if (facet_of(all[i]) == facet &&
+			!mark_add(link, facet, all[i].start, range_last(all[i])))
+			facet_leave(link, facet);
+}
+
+void index_ranges_enter(struct link *link, uint32_t from, uint32_t count)
+{
+	ranges_enter(link, BY_SHARED, from, count);
+	ranges_enter(link, BY_EXCLUSIVE, from, count);
+}
+
+/* Returns false if there is no memory. */
+static bool facet_enter(struct link *link, enum facet facet)
+{
+	uint64_t key;
+
+	link->entered |= (uint16_t)(1U << facet);
+	link->lock->index->entered[facet]++;
+	if (is_of_ranges(facet))
+		ranges_enter(link, facet, 0, claim_extent(link->claim)->ranges.count);
+	else if (key_of(link, facet, &key) && !mark_add(link, facet, key, 0))
+		facet_leave(link, facet);
+	return is_entered(link, facet);
+}
+
+static struct index *index_create(void)
+{
+	struct index *index = calloc(1, sizeof(*index));
+
+	for (enum facet facet = 0; index && facet < FACETS; facet++) {
+		tree_init(&index->marks[facet], mark_compare);
+		if (facet == BY_SLOT || is_of_ranges(facet))
+			index->marks[facet].sum = mark_sum;
+	}
+	return index;
+}
+
+static struct link *link_at(const struct list *place)
+{
+	return container_of(place, struct link, place);
+}
+
+static const struct list *list_of(const struct lock *lock, enum facet facet)
+{
+	return facet < WAITERS_BY_LABEL ? &lock->holders : &lock->waiters;
+}
+
+static unsigned count_of(const struct lock *lock, enum facet facet)
+{
+	return facet < WAITERS_BY_LABEL ? lock->holding : lock->waiting;
+}
+
+/* Brings a facet up to date. New claims are at the end of their list. Returns NULL if the list is to be visited instead. */
+static const struct tree *facet_complete(const struct lock *lock, enum facet facet)
+{
+	const unsigned count = count_of(lock, facet);
+	const struct list *at = list_of(lock, facet)->prev;
+
+	if (count < 2 || (!lock->index && !(link_at(at)->lock->index = index_create())))
+		return NULL;
+	for (; lock->index->entered[facet] < count; at = at->prev)
+		if (!is_entered(link_at(at), facet) && !facet_enter(link_at(at), facet))
+			return NULL;
+	return &lock->index->marks[facet];
+}
+
+/* A search that has begun in the list stays there, since the tree has waiters in another order. */
+struct link *index_after(
+	const struct lock *lock, enum facet facet, uint64_t key, const struct link *link)
+{
+	const bool in_list =
+		link && (!lock->index || lock->index->entered[facet] < count_of(lock, facet));
+	const struct tree *marks = in_list ? NULL : facet_complete(lock, facet);
+	const struct list *list = list_of(lock, facet),
+			  *next = link ? link->place.next : list->next;
+
+	if (!marks)
+		return next == list ? NULL : link_at(next);
+	const struct mark *mark =
+		mark_at(tree_from(marks, &(struct place){key, link ? link->order + 1 : 0}));
+
+	return mark && mark->key == key ? mark->link : NULL;
+}
+
+uint32_t index_slots_taken(const struct lock *lock)
+{
+	uint32_t taken = 0;
+
+	facet_complete(lock, BY_SLOT); /* a part of it gives a lower number */
+	for (const struct tree_node *n = lock->index ? lock->index->marks[BY_SLOT].root : NULL;
+		n;) {
+		const uint64_t key = mark_at(n)->key;
+		const bool full = key == taken + (n->kid[0] ? mark_at(n->kid[0])->size : 0);
+
+		taken = full ? (uint32_t)key + 1 : taken;
+		n = n->kid[full];
+	}
+	return taken;
+}
+
+/* Returns the mark with the lowest order that passes the test, of `best` and a subtree. With `any` it returns the first that
+ * it meets. */
+static struct mark *clash_search(
+	const struct tree_node *node, const struct clash *clash, bool any, struct mark *best)
+{
+	struct mark *mark = mark_at(node);
+
+	if (!mark || mark->reach < clash->range.start ||
+		(best && (any || best->order <= mark->first)))
+		return best;
+	if (mark->key > range_last(clash->range))
+		return clash_search(node->kid[0], clash, any, best);
+	if (mark->last >= clash->range.start && (!best || mark->order < best->order) &&
+		clash->test(mark->link->claim, clash->context))
+		best = mark;
+	const bool side = node->kid[1] && mark_at(node->kid[1])->first == mark->first;
+
+	best = clash_search(node->kid[side], clash, any, best);
+	return clash_search(node->kid[!side], clash, any, best);
+}
+
+/* Searches both facets of ranges. Returns false if the list is to be visited instead. */
+static bool clash_find(
+	const struct lock *lock, const struct clash *clash, bool any, struct mark **found)
+{
+	*found = NULL;
+	for (enum facet facet = BY_SHARED; facet <= BY_EXCLUSIVE; facet++) {
+		if (facet == BY_SHARED && clash->range.mode == MODE_SHARED)
+			continue;
+		const struct tree *marks = facet_complete(lock, facet);
+
+		if (!marks)
+			return false;
+		*found = clash_search(marks->root, clash, any, *found);
+	}
+	return true;
+}
+
+struct claim *index_clash(const struct lock *lock, const struct clash *clash)
+{
+	struct mark *mark;
+
+	if (clash_find(lock, clash, false, &mark))
+		return mark ? mark->link->claim : NULL;
+	list_each(item, following, &lock->holders)
+	{
+		if (clash->test(claim_at(item), clash->context))
+			return claim_at(item);
+	}
+	return NULL;
+}
+
+/* The first mark that the search meets is a random one, by the weights of the tree. So in whichever order n holders leave, a
+ * waiter behind them is looked at about log n times. */
+void index_block(struct claim *waiter, const struct clash *clash)
+{
+	const struct lock *lock = waiter->link[0].lock;
+	struct mark *mark;
+
+	if (!clash_find(lock, clash, true, &mark) || !mark)
+		return;
+	list_add_before(&mark->blocked, &claim_extent(waiter)->blocked);
+	lock->index->blocked++;
+}
+
+void index_unblock(struct claim *waiter)
+{
+	if (!claim_is_blocked(waiter))
+		return;
+	list_remove(&claim_extent(waiter)->blocked);
+	waiter->link[0].lock->index->blocked--;
+}
+
+bool claim_is_blocked(const struct claim *waiter)
+{
+	return waiter->link[0].lock->file && !list_empty(&claim_extent(waiter)->blocked);
+}
+
+bool lock_is_blocked(const struct lock *lock)
+{
+	return lock->index && lock->index->blocked == lock->waiting;
+}
