@@ -9,6 +9,7 @@
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/plain/file_lock.h"
+#include "fs/files/plain/note_index.h"
 #include "fs/files/plain/plain.h"
 #include "fs/files/plain/refresh.h"
 #include "fs/files/common/request.h"
@@ -65,7 +66,8 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 	list_init(&daemon->openings);
 	list_init(&daemon->reads);
 	list_init(&daemon->polled);
-	list_init(&daemon->bound);
+	holds_init(daemon);
+	notes_init(daemon);
 	list_init(&daemon->parked);
 	contents_init(&daemon->contents);
 	daemon->locks_release = file_lock_release;
@@ -94,6 +96,7 @@ void daemon_finish(struct daemon *daemon)
 		handles_close(daemon);
 	orphans_finish(&daemon->orphans);
 	host_finish(&daemon->host);
+	notes_finish(daemon);
 	inodes_finish(&daemon->inodes);
 	processes_finish();
 	users_finish();

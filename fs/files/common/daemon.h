@@ -26,7 +26,9 @@ struct request;
 struct revival;
 
 #define RELEASES_MAX 64 /* replies to a close that may be put off: nobody waits for one */
-#define NOTE_BUCKETS 1024
+
+/* The trees of daemon::notes. An owner is the lock owner of fcntl(2), else the open file. */
+enum note_order { NOTES_BY_OWNER, NOTES_BY_FH, NOTES_BY_SESSION, NOTE_ORDERS };
 
 /* The request in hand. */
 struct call {
@@ -87,14 +89,14 @@ struct daemon {
 	struct list reads;     /* of struct audit_read: waiting for the next event */
 	struct list polled;    /* of struct audit: somebody sleeps in poll(2) on it */
 	int32_t stale_tid;  /* the last thread that was sent to look audit.jsonl up again, plus 1 */
-	struct list bound;  /* of struct hold_more: holds that end with their process */
+	struct tree bound;  /* of struct hold_more, by process: holds that end with it */
 	struct list parked; /* of struct locking: waiters that are in no queue, see locking.h */
 	struct {
-		struct carry_file *buckets[NOTE_BUCKETS]; /* by lock_note::file */
-		uint64_t broken; /* counters::broken at the last notes_check() */
-		bool checked;    /* this server has made that check */
-		bool freed;      /* a parked waiter may be free to queue */
-	} notes;                 /* see lost_lock.h */
+		struct tree trees[NOTE_ORDERS]; /* see note_index.h */
+		uint64_t broken;                /* counters::broken at the last notes_check() */
+		bool checked;                   /* this server has made that check */
+		bool freed;                     /* a parked waiter may be free to queue */
+	} notes;                                /* see lost_lock.h */
 	struct {
 		uint64_t ns;      /* no hold was granted earlier */
 		int64_t uses;     /* left until it is computed again */

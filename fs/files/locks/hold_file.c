@@ -18,7 +18,8 @@
 struct hold_more {
 	struct text line;             /* being read, piece by piece */
 	struct fuse_pollhandle *poll; /* of who sleeps in poll(2); NULL: nobody */
-	struct list bound;            /* daemon::bound, or alone */
+	struct tree *bound;           /* daemon::bound while it is in there, else NULL */
+	struct tree_node by_process;
 	struct hold *hold;
 };
 
@@ -26,11 +27,26 @@ static const struct handle_type hold_type;
 
 static struct hold_more *hold_more(struct hold *hold)
 {
-	if (!hold->more && (hold->more = calloc(1, sizeof(*hold->more)))) {
-		list_init(&hold->more->bound);
+	if (!hold->more && (hold->more = calloc(1, sizeof(*hold->more))))
 		hold->more->hold = hold;
-	}
 	return hold->more;
+}
+
+static struct hold *bound_at(const struct tree_node *node)
+{
+	return container_of(node, struct hold_more, by_process)->hold;
+}
+
+static int bound_compare(const void *process, const struct tree_node *node)
+{
+	const uintptr_t a = (uintptr_t)process, b = (uintptr_t)bound_at(node)->process;
+
+	return (a > b) - (a < b);
+}
+
+void holds_init(struct daemon *daemon)
+{
+	tree_init(&daemon->bound, bound_compare);
 }
 
 static void poll_forget(struct hold_more *more)
@@ -43,9 +59,10 @@ static void poll_forget(struct hold_more *more)
 /* The hold no longer ends with its process, if it did. */
 static void hold_unbind(struct hold *hold)
 {
-	if (list_empty(&hold->more->bound))
+	if (!hold->more->bound)
 		return;
-	list_remove(&hold->more->bound);
+	tree_remove(hold->more->bound, &hold->more->by_process);
+	hold->more->bound = NULL;
 	process_unwatch(hold->process);
 }
 
@@ -68,7 +85,8 @@ bool hold_bind(struct daemon *daemon, struct hold *hold)
 {
 	if (!hold->process || !hold_more(hold) || !process_watch(hold->process))
 		return false;
-	list_add_before(&daemon->bound, &hold->more->bound);
+	hold->more->bound = &daemon->bound;
+	tree_insert(&daemon->bound, hold->process, &hold->more->by_process);
 	return true;
 }
 
@@ -337,14 +355,9 @@ void holds_notify(struct daemon *daemon)
 /* The next hold that is bound to this process, or NULL. */
 static struct hold *bound_find(struct daemon *daemon, const struct process *process)
 {
-	list_each(item, following, &daemon->bound)
-	{
-		struct hold *hold = container_of(item, struct hold_more, bound)->hold;
+	const struct tree_node *node = tree_from(&daemon->bound, process);
 
-		if (hold->process == process)
-			return hold;
-	}
-	return NULL;
+	return node && bound_at(node)->process == process ? bound_at(node) : NULL;
 }
 
 void holds_unbind(struct daemon *daemon)

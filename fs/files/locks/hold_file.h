@@ -56,4 +56,7 @@ void hold_notify(void *context, void *request);
 /* Takes the holds that are bound to a process which has ended. */
 void holds_unbind(struct daemon *daemon);
 
+/* Makes daemon::bound. */
+void holds_init(struct daemon *daemon);
+
 #endif

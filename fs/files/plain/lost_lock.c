@@ -2,7 +2,7 @@
  *
  * locked    lock_note::file          from      lock_note::owner      tid       the pid of its process
  * claim     lock_note::fh            skipped   lock_note::kind       next_seq  the start of that process
- * pending   lock_note::shared        session, uid                    holder    the next note in its bucket
+ * pending   lock_note::shared        session, uid                    holder    its struct note_place
  * token     range::start              expected  range::tail
  *
  * In the entry of an open file, `within` says that its locks have notes. A server of version 0.1.0 kept none. */
@@ -12,30 +12,25 @@
 #include "core/rules/hosts.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/process.h"
+#include "note_index.h"
 #include "plain.h"
 
-#define bucket_of(daemon, file) ((daemon)->notes.buckets[(file) % NOTE_BUCKETS])
+/* Visits the notes of a file that have a value in one of the trees. The body may add and remove notes. */
+#define notes_each(entry, order, file, value)                                                      \
+	for (struct carry_file *entry = NULL;                                                      \
+		(entry = note_after(daemon, order, (struct note_key){file, value, entry}));)
 
-/* The body may remove `entry`. */
-#define bucket_each(entry, bucket)                                                                 \
-	for (struct carry_file *next_ = (bucket), *entry; (entry = note_take(&next_));)
-
-/* Returns `*next`, and advances it within its bucket. */
-static struct carry_file *note_take(struct carry_file **next)
-{
-	struct carry_file *entry = *next;
-
-	if (entry)
-		*next = entry->holder;
-	return entry;
-}
+/* Visits the notes that may be those of a call's owner. */
+#define owned_each(entry, call)                                                                    \
+	for (struct note_key at_ = {0}, *once_ = &at_; once_; once_ = NULL)                        \
+		for (struct carry_file * entry; (entry = owned_next(daemon, call, &at_));)
 
 bool carry_is_note(const struct carry_file *entry)
 {
 	return entry->kind == CARRY_NODE && !entry->inode;
 }
 
-static struct lock_note note_read(const struct carry_file *entry)
+struct lock_note note_read(const struct carry_file *entry)
 {
 	return (struct lock_note){.file = entry->locked,
 		.fh = entry->claim,
@@ -47,12 +42,6 @@ static struct lock_note note_read(const struct carry_file *entry)
 		.process = {.pid = entry->tid, .start_ns = entry->next_seq},
 		.part = {entry->token, entry->expected,
 			entry->pending ? MODE_SHARED : MODE_EXCLUSIVE}};
-}
-
-static void note_link(struct daemon *daemon, struct carry_file *entry)
-{
-	entry->holder = bucket_of(daemon, entry->locked);
-	bucket_of(daemon, entry->locked) = entry;
 }
 
 /* Returns the new entry, or NULL if the table of open files is full. */
@@ -79,14 +68,7 @@ static struct carry_file *note_write(struct daemon *daemon, const struct lock_no
 
 static void note_remove(struct daemon *daemon, struct carry_file *entry)
 {
-	struct carry_file *before = bucket_of(daemon, entry->locked);
-
-	while (before != entry && before->holder != entry)
-		before = before->holder;
-	if (before == entry)
-		bucket_of(daemon, entry->locked) = entry->holder;
-	else
-		before->holder = entry->holder;
+	note_unlink(daemon, entry);
 	daemon->notes.freed |= entry->session != host_session(&daemon->host);
 	carry_file_remove(&daemon->carry, entry);
 }
@@ -103,6 +85,23 @@ static bool same_owner(const struct lock_note *note, const struct lock_call *cal
 	if (note->file != file_of(call) || (note->kind != call->kind && note->kind != HOLD_OPEN))
 		return false;
 	return note->kind == HOLD_FCNTL ? note->owner == call->owner : note->fh == call->fh;
+}
+
+/* Steps through the notes that may be those of a call's owner: those of its open file, then those of its lock owner. Begin with
+ * zeroes. Returns NULL at the end. */
+static struct carry_file *owned_next(
+	const struct daemon *daemon, const struct lock_call *call, struct note_key *at)
+{
+	if (!at->file)
+		*at = (struct note_key){file_of(call), call->fh, NULL};
+	struct carry_file *entry = note_after(daemon, NOTES_BY_OWNER, *at);
+
+	if (!entry && call->kind == HOLD_FCNTL && at->value != call->owner) {
+		*at = (struct note_key){at->file, call->owner, NULL};
+		entry = note_after(daemon, NOTES_BY_OWNER, *at);
+	}
+	at->entry = entry;
+	return entry;
 }
 
 /* Takes some bytes out of a note that has any of them. If the table has no room for a split, the note stays whole. */
@@ -128,7 +127,7 @@ static void note_cut(struct daemon *daemon, struct carry_file *entry, struct ran
 static void notes_replace(
 	struct daemon *daemon, const struct lock_call *call, const struct carry_file *kept)
 {
-	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	owned_each(entry, call)
 	{
 		if (entry == kept)
 			continue;
@@ -144,7 +143,7 @@ static struct lock_call call_widen(const struct daemon *daemon, const struct loc
 {
 	struct lock_call wide = *call;
 
-	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	owned_each(entry, call)
 	{
 		const struct lock_note note = note_read(entry);
 
@@ -179,17 +178,16 @@ void notes_release(struct daemon *daemon, const struct carry_file *file)
 {
 	const uint64_t fh = carry_file_number(&daemon->carry, file);
 
-	bucket_each(entry, bucket_of(daemon, file->locked))
+	notes_each(entry, NOTES_BY_FH, file->locked, fh)
 	{
-		if (note_read(entry).fh == fh)
-			note_remove(daemon, entry);
+		note_remove(daemon, entry);
 	}
 }
 
 /* Returns true if a call's owner has a note from the present session, or with `lost` from an earlier one. */
 static bool note_exists(const struct daemon *daemon, const struct lock_call *call, bool lost)
 {
-	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	owned_each(entry, call)
 	{
 		const struct lock_note note = note_read(entry);
 
@@ -229,12 +227,12 @@ static void note_compare(struct daemon *daemon, struct carry_file *entry, uint32
 /* Adds an exact note for a hold whose open file has one of kind HOLD_OPEN. */
 static void note_refine(struct daemon *daemon, const struct record *hold, uint32_t session)
 {
-	bucket_each(entry, bucket_of(daemon, hold->locker.file))
+	notes_each(entry, NOTES_BY_SESSION, hold->locker.file, session)
 	{
 		const struct lock_note note = note_read(entry);
 		const struct carry_file *file = carry_file_find(&daemon->carry, note.fh);
 
-		if (note.kind == HOLD_OPEN && note.session == session && file &&
+		if (note.kind == HOLD_OPEN && file &&
 			locker_of(daemon, file).handle == hold->locker.handle)
 			note_write(daemon,
 				&(struct lock_note){.file = note.file,
@@ -265,7 +263,7 @@ void note_check(struct daemon *daemon, const struct lock_call *call)
 
 	if (!standing.serving || !daemon->notes.checked)
 		return;
-	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	owned_each(entry, call)
 	{
 		const struct lock_note note = note_read(entry);
 
@@ -288,12 +286,14 @@ void notes_check(struct daemon *daemon)
 		notes_refine(daemon, standing);
 	daemon->notes.checked = true;
 	daemon->notes.broken = broken;
-	for (size_t i = 0; standing.session && i < NOTE_BUCKETS; i++)
-		bucket_each(entry, daemon->notes.buckets[i])
-		{
-			if (entry->session == standing.session)
-				note_compare(daemon, entry, standing.number);
-		}
+	struct note_key at = {0};
+
+	for (struct carry_file *entry;
+		standing.session && (entry = note_behind(daemon, NOTES_BY_FH, at));) {
+		at = note_key(entry, NOTES_BY_FH);
+		if (entry->session == standing.session)
+			note_compare(daemon, entry, standing.number);
+	}
 }
 
 /* Notes the locks that a server without notes has granted through an open file. Its opener stands for the holder. */
@@ -339,13 +339,31 @@ static bool conflicts(const struct lock_note *note, const struct lock_call *call
 		(note->kind == call->kind ? !same_owner(note, call) : note->fh != call->fh);
 }
 
+/* Steps through the lost notes behind a key, up to the file `last`. It passes over the present session's notes of a file at once. */
+static const struct carry_file *lost_next(
+	const struct daemon *daemon, struct note_key *at, uint64_t last)
+{
+	const uint32_t session = host_session(&daemon->host);
+	const struct carry_file *entry;
+
+	while ((entry = note_behind(daemon, NOTES_BY_SESSION, *at)) && entry->locked <= last) {
+		if (entry->session != session) {
+			*at = note_key(entry, NOTES_BY_SESSION);
+			return entry;
+		}
+		*at = (struct note_key){entry->locked, session + 1ULL, NULL};
+	}
+	return NULL;
+}
+
 bool lost_lock_find(
 	const struct daemon *daemon, const struct lock_call *call, struct lock_note *found)
 {
-	bucket_each(entry, bucket_of(daemon, file_of(call)))
-	{
+	struct note_key at = {.file = file_of(call)};
+
+	for (const struct carry_file *entry; (entry = lost_next(daemon, &at, at.file));) {
 		*found = note_read(entry);
-		if (conflicts(found, call) && found->session != host_session(&daemon->host))
+		if (conflicts(found, call))
 			return true;
 	}
 	return false;
@@ -353,7 +371,7 @@ bool lost_lock_find(
 
 bool lost_lock_bars(const struct daemon *daemon, const struct lock_call *call)
 {
-	bucket_each(entry, bucket_of(daemon, file_of(call)))
+	owned_each(entry, call)
 	{
 		const struct lock_note note = note_read(entry);
 
@@ -368,14 +386,11 @@ bool lost_lock_bars(const struct daemon *daemon, const struct lock_call *call)
 void lost_locks_visit(const struct daemon *daemon,
 	void (*visit)(const struct lock_note *note, void *context), void *context)
 {
-	const uint32_t session = host_session(&daemon->host);
+	struct note_key at = {0};
 
-	for (size_t i = 0; i < NOTE_BUCKETS; i++)
-		bucket_each(entry, daemon->notes.buckets[i])
-		{
-			const struct lock_note note = note_read(entry);
+	for (const struct carry_file *entry; (entry = lost_next(daemon, &at, UINT64_MAX));) {
+		const struct lock_note note = note_read(entry);
 
-			if (note.session != session)
-				visit(&note, context);
-		}
+		visit(&note, context);
+	}
 }

@@ -43,6 +43,9 @@ void note_check(struct daemon *daemon, const struct lock_call *call);
 /* Returns true if an entry of the carry is a note and not an open file. */
 bool carry_is_note(const struct carry_file *entry);
 
+/* Returns what such an entry notes. */
+struct lock_note note_read(const struct carry_file *entry);
+
 /* Takes over the notes of the previous server, once its open files are revived. */
 void notes_revive(struct daemon *daemon);
 

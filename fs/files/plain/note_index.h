@@ -1,0 +1,32 @@
+/* Finds the notes of lost_lock.h by owner, open file or session, however many their file has. */
+#ifndef FS_NOTE_INDEX_H
+#define FS_NOTE_INDEX_H
+
+#include "fs/files/common/daemon.h"
+
+/* Notes with the same key are ordered by their entries. */
+struct note_key {
+	uint64_t file, value; /* the value depends on the order */
+	const struct carry_file *entry;
+};
+
+/* Make the empty index, and free it. The notes stay in the carry. */
+void notes_init(struct daemon *daemon);
+void notes_finish(struct daemon *daemon);
+
+/* Enters a note. Without memory the server restarts, and the next one enters it. */
+void note_link(struct daemon *daemon, struct carry_file *entry);
+void note_unlink(struct daemon *daemon, struct carry_file *entry);
+
+/* Returns the key of a note in one order. */
+struct note_key note_key(const struct carry_file *entry, enum note_order order);
+
+/* Returns the first note behind a key, of whichever file, or NULL. The key's entry may be NULL, or a removed note. */
+struct carry_file *note_behind(
+	const struct daemon *daemon, enum note_order order, struct note_key key);
+
+/* The same, but only if it has the file and the value of the key. */
+struct carry_file *note_after(
+	const struct daemon *daemon, enum note_order order, struct note_key key);
+
+#endif
