@@ -17,7 +17,7 @@ mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluste
 mount_scripts = {}
 elsewhere = ['cluster-planted', 'histories', 'jobs-caught', 'planted']
 # tests/promises registers these, once for each release.
-mount_upgrades = ['upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster', 'upgrade-release-older']
+mount_upgrades = ['upgrade-release', 'upgrade-release-audit', 'upgrade-release-cluster', 'upgrade-release-names', 'upgrade-release-older']
 
 # The daemon with a count of its visits to open files and holds.
 loktfs_counted = executable('loktfs-counted', 'load/counted.c', daemon_main, commit_h, link_with: daemon_lib,
