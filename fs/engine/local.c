@@ -185,19 +185,30 @@ static struct event recover_event(const struct host *host)
 	return event;
 }
 
-/* Logs that tokens jump, since the log is a backup. Returns the next token. */
-static uint64_t restored_record(struct host *host)
+/* Logs that tokens jump, since the log was lost or is a backup. Returns the next token, or 0 if they need not. */
+static uint64_t jump_record(struct host *host, bool again)
 {
 	struct journal *journal = &host->journal;
-	struct record *record = journal_record(journal, host->fx, RECORD_TOKEN_JUMP);
+	const bool restored = journal->restored && !again;
+	const uint64_t next = host_next_token(host);
+	uint64_t least = 0, token = 0;
+	const enum loss loss = note_loss(journal->disk.dir, &least);
+	const bool lost = loss != LOSS_NONE && least > next;
+	struct record *record;
 
+	if (!restored && !lost)
+		return 0;
+	record = journal_record(journal, host->fx, RECORD_TOKEN_JUMP);
 	record->by_uid = record->uid;
 	record->by_pid = record->pid;
-	record->next_token =
-		recovery_token_restored(&journal->found, host_next_token(host), record->wall_ms);
-	strcpy(record->detail, "restored");
-	message(LOG_NOTICE, "%s is restored from a backup, so tokens continue from %" PRIu64,
-		journal->disk.path, record->next_token);
+	if (restored)
+		token = recovery_token_restored(&journal->found, next, record->wall_ms);
+	record->next_token = lost && least > token ? least : token;
+	strcpy(record->detail, lost ? loss_word(loss) : "restored");
+	if (!lost)
+		message(LOG_NOTICE,
+			"%s is restored from a backup, so tokens continue from %" PRIu64,
+			journal->disk.path, record->next_token);
 	return record->next_token;
 }
 
@@ -229,10 +240,10 @@ static void local_start(struct host *host, const struct settings *settings, int 
 		journal_fail(&host->journal, err);
 	findings_record(journal, host->fx, signal);
 	const bool outdated = journal->outdated;
-	const uint64_t restored = journal->restored && !again ? restored_record(host) : 0;
+	const uint64_t jump = jump_record(host, again);
 
-	if (event.token < restored)
-		event.token = restored;
+	if (event.token < jump)
+		event.token = jump;
 	if (settings && !outdated)
 		host_configure(host, settings);
 	do

@@ -14,8 +14,6 @@
 #include "quarantine.h"
 #include "state_file.h"
 
-#define MOST (1ULL << 62) /* no machine grants as many tokens: what says so was changed */
-
 /* A line, or what is in the place of one. */
 struct line {
 	char text[128]; /* NUL-terminated */
@@ -61,7 +59,7 @@ static uint64_t tokens_said(const struct line *line)
 	const uint64_t mark = strtoull(line->text, NULL, 10);
 	const struct line again = line_of_tokens(mark);
 
-	return mark < MOST && same(line, &again) ? mark : 0;
+	return mark < NOTE_TOKENS_MOST && same(line, &again) ? mark : 0;
 }
 
 static struct chain_head end_said(const struct line *line)
@@ -139,4 +137,26 @@ void note_end_write(int dir, const struct chain_head *head)
 	int fd = head->seq > 0 ? line_write(dir, NOTE_END, &line) : -1;
 
 	file_close(&fd);
+}
+
+enum loss note_loss(int dir, uint64_t *token)
+{
+	char text[LOSS_TEXT] = "";
+	const enum loss loss = readlinkat(dir, LOSS_NOTE, text, sizeof(text) - 1) > 0
+		? loss_parse(text, token)
+		: LOSS_NONE;
+
+	return loss != LOSS_NONE && *token < NOTE_TOKENS_MOST ? loss : LOSS_NONE;
+}
+
+int note_loss_write(int dir, enum loss loss, uint64_t token)
+{
+	char text[LOSS_TEXT];
+
+	snprintf(text, sizeof(text), "%s:%" PRIu64, loss_word(loss), token);
+	unlinkat(dir, LOSS_NOTE, 0);
+	if (symlinkat(text, dir, LOSS_NOTE) != 0)
+		return errno;
+	fsync(dir); /* if this fails, the server still syncs the jump before it grants a lock */
+	return 0;
 }

@@ -4,8 +4,10 @@
  *   tokens   a number above every token that was granted; synced
  *   end      how far the log had come when somebody last looked, so that it is noticed when its end is missing;
  *            not synced, and it may lag behind
+ *   lost     that a start found the log gone or replaced, and the least token from then on; synced. It is a link: see
+ *            core/base/loss.h
  *
- * Neither is a second truth: the log itself is what counts. What is no such line is set aside before one is written
+ * None is a second truth: the log itself is what counts. What is no such line is set aside before one is written
  * in its place. */
 #ifndef FS_WATERMARK_H
 #define FS_WATERMARK_H
@@ -14,9 +16,12 @@
 #include <stdint.h>
 
 #include "core/base/chain.h"
+#include "core/base/loss.h"
 
 #define NOTE_TOKENS "tokens"
 #define NOTE_END "end"
+#define NOTE_TOKENS_MOST                                                                           \
+	(1ULL << 62) /* no machine grants as many tokens: what says so was changed */
 
 /* Whether what has that name fails its check. What is not there or empty says nothing, and what cannot be read may
  * be read another time. */
@@ -33,5 +38,11 @@ struct chain_head note_end(int dir);
 
 /* Says which it is. That it cannot be said is no error. */
 void note_end_write(int dir, const struct chain_head *head);
+
+/* Returns the loss that was noted, with the least token from then on, or LOSS_NONE. */
+enum loss note_loss(int dir, uint64_t *token);
+
+/* Notes a loss in place of any earlier one. Returns 0 or an errno. */
+int note_loss_write(int dir, enum loss loss, uint64_t token);
 
 #endif

@@ -34,8 +34,7 @@ struct search {
 	bool (*visit)(const struct options *options, const struct served *served);
 };
 
-/* Returns true if two paths lead to one directory. Does not wait for a file system that is mounted at either. */
-static bool same_place(const char *one, const char *other)
+bool served_same_place(const char *one, const char *other)
 {
 	const int flags = AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT;
 	struct statx a, b;
@@ -75,8 +74,7 @@ static bool attribute_read(const char *mountpoint, struct served *served)
 	return snprintf(served->state, sizeof(served->state), "%s", state) < PATH_MAX;
 }
 
-/* Returns true if a reboot takes the mount point away and may leave the state directory. */
-static bool is_volatile(int below, const char *state)
+bool served_is_volatile(int below, const char *state)
 {
 	struct stat point, directory;
 	struct statfs fs;
@@ -96,11 +94,19 @@ static void links_sweep(DIR *base)
 			unlinkat(dirfd(base), entry->d_name, 0);
 }
 
+void served_name(char name[SERVED_NAME], const char *prefix, const char *path)
+{
+	uint64_t hash = 0xcbf29ce484222325; /* FNV-1a */
+
+	for (const char *c = path; *c; c++)
+		hash = (hash ^ (unsigned char)*c) * 0x100000001b3;
+	snprintf(name, SERVED_NAME, "%s%016" PRIx64, prefix, hash);
+}
+
 static bool link_write(const char *base, const char *state)
 {
 	const size_t len = strlen(base);
-	uint64_t hash = 0xcbf29ce484222325; /* FNV-1a */
-	char name[32];
+	char name[SERVED_NAME];
 	DIR *dir;
 	bool ok;
 
@@ -108,9 +114,7 @@ static bool link_write(const char *base, const char *state)
 		return true; /* a search looks there anyway */
 	if (!directory_make(base) || !(dir = opendir(base)))
 		return false;
-	for (const char *c = state; *c; c++)
-		hash = (hash ^ (unsigned char)*c) * 0x100000001b3;
-	snprintf(name, sizeof(name), LINK "%016" PRIx64, hash);
+	served_name(name, LINK, state);
 	links_sweep(dir);
 	ok = symlinkat(state, dirfd(dir), name) == 0 ? fsync(dirfd(dir)) == 0 : errno == EEXIST;
 	closedir(dir);
@@ -123,7 +127,7 @@ static bool note_write(const struct options *options, int below)
 	char *base;
 	bool ok;
 
-	if (attribute_write(options, below) && !is_volatile(below, options->state))
+	if (attribute_write(options, below) && !served_is_volatile(below, options->state))
 		return true;
 	base = directory_default();
 	ok = base && link_write(base, options->state);
@@ -137,11 +141,9 @@ void served_note(const struct options *options, int below)
 		message(LOG_WARNING,
 			"cannot note the state directory of %s: %s; always mount it with state=%s",
 			options->mountpoint, strerror(errno), options->state);
-	file_close(&below);
 }
 
-/* Opens the directory that the mount covers. Returns -1 if it cannot be reached, as for every user but root. */
-static int below_open(const char *mountpoint)
+int served_below(const char *mountpoint)
 {
 	const char *name = strrchr(mountpoint, '/') + 1;
 	char parent[PATH_MAX];
@@ -155,12 +157,17 @@ static int below_open(const char *mountpoint)
 	return below;
 }
 
-void served_note_covered(const struct options *options)
+void served_note_covered(const struct options *options, int below)
 {
-	int below = below_open(options->mountpoint);
-
 	note_write(options, below);
-	file_close(&below);
+}
+
+bool served_by_own(const struct options *options)
+{
+	struct served noted;
+
+	return attribute_read(options->mountpoint, &noted) && !*noted.cluster &&
+		served_same_place(noted.state, options->state);
 }
 
 /* Returns the instance of loktfs@ that mounts at `mountpoint` with this directory, or NULL. systemd.unit(5) has the rules
@@ -173,7 +180,7 @@ static const char *unit_of(const char *state, const char *mountpoint)
 	if (strncmp(state, DIRECTORY_OF_ROOT "/", len) != 0 || strchr(state + len, '/'))
 		return NULL;
 	instance_unescape(path, state + len);
-	return same_place(path, mountpoint) ? state + len : NULL;
+	return served_same_place(path, mountpoint) ? state + len : NULL;
 }
 
 /* Returns when the last daemon of `state` started, if that was at this mount point. Else returns 0, with errno set. */
@@ -182,7 +189,7 @@ static int64_t served_since(const char *state, const char *mountpoint)
 	char signed_for[PATH_MAX];
 	const int64_t since_ns = occupant_last(state, signed_for);
 
-	if (since_ns == 0 || same_place(signed_for, mountpoint))
+	if (since_ns == 0 || served_same_place(signed_for, mountpoint))
 		return since_ns;
 	errno = ENOENT;
 	return 0;
@@ -247,7 +254,7 @@ bool served_each(const struct options *options,
 	char base[PATH_MAX];
 
 	if (attribute_read(mountpoint, &noted)) {
-		const bool ours = same_place(noted.state, options->state);
+		const bool ours = served_same_place(noted.state, options->state);
 
 		noted.unit = unit_of(noted.state, mountpoint);
 		if ((!ours || *noted.cluster) && !visit(options, &noted))

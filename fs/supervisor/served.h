@@ -12,6 +12,8 @@
 
 #include "options.h"
 
+#define SERVED_NAME 32 /* room for the name of a note in the default directory */
+
 /* A state directory that has served the mount point. */
 struct served {
 	char state[PATH_MAX];
@@ -20,16 +22,31 @@ struct served {
 };
 
 /* Notes that the state directory of `options` serves its mount point, and warns if there is no place for the note. `below`
- * is the directory below the mount, or -1, and is closed. */
+ * is the directory below the mount, or -1. */
 void served_note(const struct options *options, int below);
 
 /* The same for a supervisor that takes over a mount. It does not warn, since an earlier one may have written the note. */
-void served_note_covered(const struct options *options);
+void served_note_covered(const struct options *options, int below);
+
+/* Returns true if the attribute names the directory of `options`, for a single host. Nothing may be mounted there. */
+bool served_by_own(const struct options *options);
 
 /* Calls `visit` for each directory that may have served the mount point since that of `options` did, perhaps twice. That
  * directory itself is among them only if it served a cluster. Nothing may be mounted there. Returns false as soon as
  * `visit` does. */
 bool served_each(const struct options *options,
 	bool (*visit)(const struct options *options, const struct served *served));
+
+/* Opens the directory that the mount covers. Returns -1 if it cannot be reached, as for every user but root. */
+int served_below(const char *mountpoint);
+
+/* Returns true if two paths lead to one directory. Does not wait for a file system that is mounted at either. */
+bool served_same_place(const char *one, const char *other);
+
+/* Returns true if a reboot takes the mount point away and may leave the state directory. */
+bool served_is_volatile(int below, const char *state);
+
+/* Writes the name of a note in the default directory: `prefix` and a hash of `path`. */
+void served_name(char name[SERVED_NAME], const char *prefix, const char *path);
 
 #endif

@@ -28,9 +28,11 @@
 #include "mount.h"
 #include "notify.h"
 #include "predecessor.h"
+#include "progress.h"
 #include "refuse.h"
 #include "restarts.h"
 #include "served.h"
+#include "state_loss.h"
 #include "upgrade.h"
 
 #define LEAVE_MS 1000  /* for a server to leave */
@@ -42,7 +44,7 @@ struct supervisor {
 	struct carry_head *head;
 	int program;   /* what the next server runs */
 	int launcher;  /* who waits for the mount to serve; -1 */
-	int below;     /* the directory below the mount, until the mount first serves */
+	int below;     /* the directory below the mount; -1 */
 	bool told;     /* the service manager was, that it serves */
 	bool stopping; /* every server is told to end */
 	bool starved;  /* no server could be started: tried again before long */
@@ -107,6 +109,11 @@ static void upgrade_undo(struct supervisor *supervisor)
 	upgrade_end(&supervisor->upgrade, "the new server did not start");
 }
 
+static void progress_note(const struct supervisor *supervisor)
+{
+	progress_write(supervisor->options, supervisor->below, &supervisor->head->seen);
+}
+
 /* The server serves: whoever waits for that is told, once. */
 static void server_serves(struct supervisor *supervisor)
 {
@@ -114,8 +121,10 @@ static void server_serves(struct supervisor *supervisor)
 
 	if (read(supervisor->ready, &word, 1) == 1) {
 		supervisor->served = true;
-		if (!supervisor->told) /* only now: a mount that fails leaves the earlier note */
+		if (!supervisor->told) { /* only now: a mount that fails leaves the earlier notes */
 			served_note(supervisor->options, supervisor->below);
+			progress_note(supervisor);
+		}
 		if (!supervisor->told && supervisor->launcher < 0)
 			notify(NOTIFY_SERVES);
 		supervisor->told = true;
@@ -344,6 +353,7 @@ static bool kept_make(struct supervisor *supervisor)
 {
 	const struct options *options = supervisor->options;
 	struct kept *kept = &supervisor->kept;
+	const bool missing = access(options->state, F_OK) != 0;
 
 	kernel_check();
 	if (!mountpoint_prepare(options->mountpoint))
@@ -351,6 +361,8 @@ static bool kept_make(struct supervisor *supervisor)
 	if (!options->state_given && !predecessor_check(options))
 		return false;
 	if ((kept->lock = directory_claim(options->state, options->mountpoint)) < 0)
+		return false;
+	if (!state_loss_check(options, missing))
 		return false;
 	if ((kept->carry = carry_create()) < 0 || !prepare(supervisor)) {
 		message(LOG_ERR, "cannot start: %s", strerror(errno));
@@ -372,6 +384,8 @@ static void go_on(struct supervisor *supervisor, bool going)
 	while (going && server_provide(supervisor))
 		going = watch(supervisor);
 	upgrade_end(&supervisor->upgrade, "the mount has ended");
+	if (supervisor->told)
+		progress_note(supervisor);
 	control_clear(options);
 	notify("STOPPING=1");
 	mount_close(supervisor->kept.fuse, options->mountpoint, supervisor->head->mount);
@@ -413,7 +427,10 @@ int supervise_on(struct options *options, const struct kept *kept)
 
 	if (!prepare(&supervisor))
 		return EXIT_FAILURE;
-	served_note_covered(options); /* the program that mounted may have left no note */
+	/* The program that mounted may have left no notes. */
+	supervisor.below = served_below(options->mountpoint);
+	served_note_covered(options, supervisor.below);
+	progress_note(&supervisor);
 	go_on(&supervisor, server_adopt(&supervisor) || server_ended(&supervisor));
 	return EXIT_SUCCESS;
 }

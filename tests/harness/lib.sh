@@ -371,6 +371,14 @@ lokt_stop() {
 	wait_until 10 lokt_ended || fail "the daemon did not end within 10 s of SIGTERM"
 }
 
+# lokt_forget: nothing remembers that $M was served, so a start with an emptied or older state directory counts as a first.
+lokt_forget() {
+	python3 -c 'import os, sys
+for name in {"user.lokt.state", "user.lokt.progress"} & set(os.listxattr(sys.argv[1])):
+    os.removexattr(sys.argv[1], name)' "$M" 2>/dev/null
+	grep -slZaF "$M" /var/lib/lokt/progress.* "${XDG_STATE_HOME:-${HOME-}/.local/state}"/lokt/progress.* | xargs -0 rm -f
+}
+
 # lokt_slay: the daemon dies of SIGKILL, with everything that would bring it back; its mount stays, dead.
 lokt_slay() {
 	local pid pids

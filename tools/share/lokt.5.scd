@@ -750,7 +750,8 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
 :  A lease or a cooldown came from another mount, where it was granted at *since*: *by_uid*, *by_pid*, and
    the members of *acquire*. An imported freeze is logged as *freeze*.
 |  *token-jump*
-:  Tokens continue from *next_token*, after an import or with the *detail* _restored_.
+:  Tokens continue from *next_token*, after an import or with the *detail* _restored_. A *detail* that begins with
+   _state-_ means that the state directory was lost: see *loktfs*(8).
 |  *stale-break*
 :  The TTL passed.
 |  *auto-prune*

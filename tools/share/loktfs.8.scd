@@ -396,6 +396,34 @@ finds the default directories and the unit's without it. If the attribute cannot
 point is on a tmpfs, a link in the default directory is the note. Other users may be unable to read that
 link. If neither can be written, *loktfs* warns and mounts.
 
+# A LOST STATE DIRECTORY
+
+At each start and stop, a single host notes the last line of its log outside the state directory. The
+next start with the same path compares the two. If they differ, *loktfs* warns and mounts, and tokens
+jump as with *restored*. The log gets a *token-jump*:
+
+[[ *The directory*
+:< *detail*
+:< *Likely cause*
+|  was missing, or empty
+:  _state-missing_, _state-empty_
+:  it lay in a container that was replaced, or its file system is not mounted
+|  had an older log
+:  _state-outdated_
+:  a copy was put back without *restored*, or the power failed just after a stop
+|  had another log
+:  _state-replaced_
+:  it is the directory of another mount
+
+Locks that only the lost log knew are free. *lokt doctor* repeats the warning until you remove
+_state_/lost. If *loktfs* cannot create that link, it does not mount. A host of a cluster has its locks
+and tokens in etcd, so it does not check.
+
+The note is the attribute _user.lokt.progress_ of the mount point. If that cannot be written, or the
+mount point is on a tmpfs, a file _progress._\* in the default directory has it too. A loss goes unnoticed
+if the note is lost as well. After a daemon was killed, so does a copy that was made while that daemon ran.
+To begin again with token 1, use another path for the state directory.
+
 # FILES
 
 In every state directory:
@@ -439,6 +467,9 @@ _state_/tokens
 _state_/end
 	The last line that was written, saved once a second. It shows whether the end of the log is
 	missing.
+
+_state_/lost
+	A symbolic link that says that a start found the log gone or replaced. See *A LOST STATE DIRECTORY*.
 
 _state_/left
 	Marks this log as out of date, after the daemon has switched to one in another directory.

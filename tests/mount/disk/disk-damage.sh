@@ -31,6 +31,7 @@ mv "$S" "$T/sound"
 # again: the sound log once more, with nothing served.
 again() {
 	! mounted || lokt_kill
+	lokt_forget
 	rm -rf "$S"
 	cp -a "$T/sound" "$S"
 	: >"$T/daemon.log"
@@ -106,6 +107,7 @@ echo 1h >"$M/freezes/one"
 lokt_stop
 cp "$S/end" "$T/end"
 cp -a "$T/sound/." "$S"
+lokt_forget
 lokt_start audit_max=$max
 echo 1h >"$M/freezes/two"
 lokt_stop

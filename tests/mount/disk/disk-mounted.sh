@@ -23,7 +23,8 @@ highest=$(status taken .holder.token)
 lokt_stop
 wait_until 20 umount "$S" || fail "the supervisor still uses the state directory"
 
-# The next one begins too early, on the hidden directory.
+# The next one begins too early, on the hidden directory. Without its notes it does not notice.
+lokt_forget
 lokt_start
 exec 9<>"$L/held"
 exec 8<>"$L/taken"

@@ -162,6 +162,7 @@ same "what was in tokens" garbage "$(cat "$S"/set-aside.*.tokens)"
 
 # There is no log yet, and no room to begin one.
 rm -f "$S"/*
+lokt_forget
 fill
 "$LOKTFS" -o "state=$S" "$M" </dev/null 2>"$T/out" || fail "no first start on a full disk: $(cat "$T/out")"
 lokt_started

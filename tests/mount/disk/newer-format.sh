@@ -83,6 +83,7 @@ while read -r line; do
 done < <(echo "$first"; tail -n +2 "$file" | jq -c 'del(.prev, .h)')
 cat "$T/old" >"$file"
 rm -f "$S/end"
+lokt_forget
 lokt_start
 same "the lease is kept" held "$(status kept .state)"
 same "nothing is damaged" 0 "$(count '.event == "corrupt-break"')"

@@ -8,6 +8,7 @@ sample=$lib_tree/tests/promises/format-3.tgz
 
 # sample_use: puts the sample into the state directory, and sets `old` to its last file and `lines` to that file's length.
 sample_use() {
+	lokt_forget
 	rm -rf "$T/state" "$S"
 	tar -xzf "$sample" --no-same-owner -C "$T" state 2>/dev/null && mv "$T/state" "$S" || fail "no sample"
 	old=$(printf '%s\n' "$S"/log.*.jsonl | tail -n 1)

@@ -10,8 +10,12 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/vfs.h>
+#include <time.h>
+#include <unistd.h>
 
+#include "base/duration.h"
 #include "base/json.h"
+#include "core/base/loss.h"
 
 #define MIB (1024ULL * 1024)
 #define SPACE_LEAST (64 * MIB)
@@ -137,6 +141,27 @@ static void set_aside_check(struct doctor *doctor, const char *path, const char 
 			"%s were saved: %d, such as %s", what, count, first);
 }
 
+/* A start that found the log gone or replaced has left a note, which stays until the operator removes it. */
+static void loss_check(struct doctor *doctor)
+{
+	char path[sizeof(doctor->state) + sizeof(LOSS_NOTE)], text[LOSS_TEXT] = "";
+	char todo[FINDING_TEXT], age[DURATION_TEXT];
+	enum loss loss;
+	uint64_t token;
+	struct stat st;
+
+	snprintf(path, sizeof(path), "%s/" LOSS_NOTE, doctor->state);
+	if (lstat(path, &st) != 0 || readlink(path, text, sizeof(text) - 1) < 0 ||
+		(loss = loss_parse(text, &token)) == LOSS_NONE)
+		return;
+	duration_spell(age, (int64_t)(time(NULL) - st.st_mtime) * 1000);
+	snprintf(todo, sizeof(todo), LOSS_ADVICE "; to end this warning, remove %.220s", path);
+	doctor_add(doctor, LEVEL_WARN, "state", todo,
+		"%.200s %s at a start %s ago: earlier locks and files may be lost, and tokens "
+		"jumped to %" PRIu64,
+		doctor->state, loss_cause(loss), age, token);
+}
+
 void state_check(struct doctor *doctor)
 {
 	char contents[sizeof(doctor->state) + sizeof("/contents")];
@@ -155,6 +180,7 @@ void state_check(struct doctor *doctor)
 			"%.200s: %s", doctor->state, strerror(errno));
 	} else {
 		rights_of(doctor, &st);
+		loss_check(doctor);
 		lasting_check(doctor);
 		space_check(doctor);
 		set_aside_check(doctor, doctor->state, "damaged parts of the log");

@@ -1,0 +1,48 @@
+/* The ways in which a state directory can lose its log, as loktfs and lokt doctor name them. */
+#ifndef CORE_LOSS_H
+#define CORE_LOSS_H
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+/* A symbolic link in the state directory, to "WORD:TOKEN". A link needs no space on a full disk. */
+#define LOSS_NOTE "lost"
+#define LOSS_TEXT 40 /* room for its target */
+
+#define LOSS_ADVICE "keep the directory on a disk or volume that outlasts reboots and containers"
+
+enum loss { LOSS_NONE, LOSS_MISSING, LOSS_EMPTY, LOSS_OUTDATED, LOSS_REPLACED, LOSSES };
+
+/* The word in the note, and the detail of the log's token-jump. */
+static inline const char *loss_word(enum loss loss)
+{
+	static const char *const words[LOSSES] = {
+		"", "state-missing", "state-empty", "state-outdated", "state-replaced"};
+
+	return words[loss];
+}
+
+/* Completes "the state directory ...". */
+static inline const char *loss_cause(enum loss loss)
+{
+	static const char *const causes[LOSSES] = {
+		"", "was missing", "was empty", "had an older log", "had another log"};
+
+	return causes[loss];
+}
+
+/* Reads the target of the note. `token` is the least that may be granted. Returns LOSS_NONE for any other text. */
+static inline enum loss loss_parse(const char *text, uint64_t *token)
+{
+	char word[LOSS_TEXT];
+
+	if (sscanf(text, "%39[a-z-]:%19" SCNu64, word, token) != 2)
+		return LOSS_NONE;
+	for (enum loss loss = LOSS_MISSING; loss < LOSSES; loss++)
+		if (strcmp(word, loss_word(loss)) == 0)
+			return loss;
+	return LOSS_NONE;
+}
+
+#endif

@@ -1,0 +1,187 @@
+/* See progress.h. The text is "SEQ HASH END TOKENS TIME STATE". A file also has a NUL and the mount point. */
+#include "progress.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#include "fs/store/directory.h"
+#include "fs/store/state_file.h"
+#include "fs/store/watermark.h"
+#include "fs/system/clock.h"
+#include "served.h"
+
+#define ATTRIBUTE "user.lokt.progress"
+#define PREFIX "progress." /* begins the name of a file; a hash of the mount point follows */
+#define TRIES 1000
+#define TEXT (2 * PATH_MAX + 256)
+
+/* Returns the state directory that the text names, or NULL if it is not a note. */
+static const char *text_parse(const char *text, struct progress *progress)
+{
+	int used = 0;
+
+	sscanf(text, "%20" SCNu64 " %64s %20" SCNu64 " %19" SCNu64 " %14" SCNd64 " %n",
+		&progress->line.seq, progress->line.h, &progress->end, &progress->tokens,
+		&progress->wall_ms, &used);
+	return used > 0 && text[used] == '/' && progress->wall_ms >= 0 &&
+			progress->tokens < NOTE_TOKENS_MOST
+		? text + used
+		: NULL;
+}
+
+/* Reads a file into `text`, which then ends with two NULs. */
+static void text_load(int base, const char *name, char text[TEXT])
+{
+	int fd = file_open(base, name, O_RDONLY);
+	const ssize_t len = fd >= 0 ? file_read(fd, text, TEXT - 2, 0) : 0;
+
+	memset(text + (len > 0 ? len : 0), 0, 2);
+	file_close(&fd);
+}
+
+static bool is_gone(const char *path)
+{
+	struct statx st;
+
+	return statx(AT_FDCWD, path, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, 0, &st) != 0 &&
+		errno == ENOENT;
+}
+
+/* Removes the files whose state directory and mount point are both gone. */
+static void files_sweep(DIR *base)
+{
+	const struct dirent *entry;
+	struct progress progress;
+	const char *state;
+	char text[TEXT];
+
+	while ((entry = readdir(base))) {
+		if (strncmp(entry->d_name, PREFIX, strlen(PREFIX)) != 0)
+			continue;
+		text_load(dirfd(base), entry->d_name, text);
+		state = text_parse(text, &progress);
+		if (state && is_gone(state) && is_gone(state + strlen(state) + 1))
+			unlinkat(dirfd(base), entry->d_name, 0);
+	}
+}
+
+/* Opens the default directory, and writes the name of the mount point's file. Returns NULL if there is none, or if it is
+ * the state directory: a note there would be lost with the log. */
+static DIR *base_open(const struct options *options, bool make, char name[SERVED_NAME])
+{
+	char *path = directory_default();
+	DIR *base = NULL;
+
+	served_name(name, PREFIX, options->mountpoint);
+	if (path && !served_same_place(path, options->state) && (!make || directory_make(path)))
+		base = opendir(path);
+	free(path);
+	return base;
+}
+
+/* Writes the mount point's file, or removes it if `text` is NULL. */
+static void file_put(const struct options *options, const char *text)
+{
+	char name[SERVED_NAME];
+	DIR *base = base_open(options, text != NULL, name);
+	int fd = -1;
+
+	if (!base)
+		return;
+	unlinkat(dirfd(base), name, 0);
+	if (text) {
+		files_sweep(base);
+		fd = file_open(dirfd(base), name, O_WRONLY | O_CREAT | O_EXCL);
+	}
+	if (fd >= 0 && file_write(fd, text, strlen(text) + 1) == 0)
+		file_write(fd, options->mountpoint, strlen(options->mountpoint));
+	file_close(&fd);
+	closedir(base);
+}
+
+/* Returns the state directory's mark of tokens. If that is gone, the last note has the best estimate. */
+static uint64_t tokens_read(const struct options *options, const struct progress *last)
+{
+	int dir = open(options->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const uint64_t mark = dir >= 0 ? note_tokens(dir) : 0;
+
+	file_close(&dir);
+	return mark > last->tokens ? mark : last->tokens;
+}
+
+/* Parses the text of the attribute or, if that is empty, of the file. Changes `progress` only if it returns true. */
+static bool notes_read(
+	const struct options *options, const char *attribute, struct progress *progress)
+{
+	char name[SERVED_NAME], text[TEXT] = "";
+	DIR *base = base_open(options, false, name);
+	struct progress parsed;
+	const char *state;
+
+	if (base) {
+		text_load(dirfd(base), name, text);
+		closedir(base);
+	}
+	state = text_parse(*attribute ? attribute : text, &parsed);
+	if (!state || !served_same_place(state, options->state))
+		return false;
+	*progress = parsed;
+	return true;
+}
+
+/* Copies the last line from memory that the server may be writing. Returns false if it does not hold still. */
+static bool seen_copy(const struct seen *seen, struct seen *copy)
+{
+	for (int tries = 0; tries < TRIES; tries++) {
+		memcpy(copy, seen, sizeof(*copy));
+		atomic_thread_fence(memory_order_seq_cst);
+		if (memcmp(copy, seen, sizeof(*copy)) == 0)
+			return true;
+	}
+	return false;
+}
+
+void progress_write(const struct options *options, int below, const struct seen *seen)
+{
+	struct chain_head line;
+	struct seen copy;
+	struct progress last = {0};
+	char text[TEXT] = "";
+
+	if (options->uplink.cluster) {
+		fremovexattr(below, ATTRIBUTE);
+		file_put(options, NULL);
+		return;
+	}
+	if (!seen_copy(seen, &copy))
+		return;
+	line = seen_head(&copy);
+	fgetxattr(below, ATTRIBUTE, text, sizeof(text) - 1);
+	notes_read(options, text, &last);
+	snprintf(text, sizeof(text), "%" PRIu64 " %.64s %" PRIu64 " %" PRIu64 " %" PRId64 " %s",
+		line.seq, line.seq ? line.h : "-", seen_end(&copy), tokens_read(options, &last),
+		clock_now().wall_ms, options->state);
+	if (fsetxattr(below, ATTRIBUTE, text, strlen(text), 0) != 0) {
+		fremovexattr(below, ATTRIBUTE); /* an earlier one would hide the file */
+		file_put(options, text);
+	} else {
+		file_put(options, served_is_volatile(below, options->state) ? text : NULL);
+	}
+}
+
+bool progress_read(const struct options *options, struct progress *progress)
+{
+	char text[TEXT] = "";
+
+	getxattr(options->mountpoint, ATTRIBUTE, text, sizeof(text) - 1);
+	return notes_read(options, text, progress);
+}

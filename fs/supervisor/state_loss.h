@@ -1,0 +1,15 @@
+/* The check of a single host's state directory against what the mount point remembers of it. If its log is gone or is
+ * another one, locks that were held are free, and tokens would repeat. */
+#ifndef FS_STATE_LOSS_H
+#define FS_STATE_LOSS_H
+
+#include <stdbool.h>
+
+#include "options.h"
+
+/* Warns of such a loss, and leaves a note (watermark.h) for the server and for lokt doctor. The directory must be
+ * locked, and nothing may be mounted yet. `made`: it did not exist before this start. Returns false, after a message, if
+ * tokens cannot be made to jump. */
+bool state_loss_check(const struct options *options, bool made);
+
+#endif
