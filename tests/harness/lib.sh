@@ -191,6 +191,19 @@ own_mounts() {
 	umount -l -a -t fuse.loktfs
 }
 
+# own_pids [COMMAND…]: starts the test once more, through the command, in a pid namespace of its own, or skips it.
+own_pids() {
+	local code
+	if [ -z "${LOKT_UNSHARED-}" ]; then
+		unshare --pid --fork --mount-proc true 2>/dev/null || skip "no pid namespaces here"
+		LOKT_UNSHARED=1 LOKT_TEST_DIR=$T unshare --pid --kill-child --mount-proc "$@" bash "$lib_self"
+		code=$?
+		rm -f "$T/daemons" # these pids mean nothing here
+		exit $code
+	fi
+	umount -l -a -t fuse.loktfs
+}
+
 # flights shared|exclusive: starts the test once more when nobody else needs otherwise. A descriptor that is on
 # its way through a socket, whosever, might be of any hold to a daemon that looks for who outlived its mount
 # (fs/orphans/fd_scan.c): tests of that are shared, and those with descriptors on their way have the time for themselves.

@@ -1,6 +1,11 @@
 # shellcheck shell=bash
 # For the tests in which all of Lokt dies while locks are held; sourced after lib.sh.
 
+# With LOKT_NO_PTRACE=1 the test starts once more as in a container: in a pid namespace, and without CAP_SYS_PTRACE.
+if [ -n "${LOKT_NO_PTRACE-}" ]; then
+	own_pids setpriv --bounding-set=-sys_ptrace
+fi
+
 # again kill|stop|unmount [COMMAND…]: ends the daemon in this way, runs the command, and starts it again.
 again() {
 	case $1 in

@@ -43,4 +43,7 @@ foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_
   if script.split('/')[-2] in ['files', 'locks']
     test(name + '-on-cluster', bash, suite: ['mount', 'extra', 'once'], env: in_build + ['LOKT_BACKEND=cluster'], kwargs: how)
   endif
+  if name in ['orphans', 'orphans-life', 'orphans-moved']
+    test(name + '-without-ptrace', bash, suite: ['mount', 'extra', 'once'], env: in_build + ['LOKT_NO_PTRACE=1'], kwargs: how)
+  endif
 endforeach

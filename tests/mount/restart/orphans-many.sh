@@ -2,14 +2,7 @@
 # A daemon in a pid namespace frees the locks of ended holders, also when they come from more mounts than the log can name.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
-if [ -z "${LOKT_UNSHARED-}" ]; then
-	unshare --pid --fork --mount-proc true 2>/dev/null || skip "no pid namespaces here"
-	LOKT_UNSHARED=1 LOKT_TEST_DIR=$T unshare --pid --kill-child --mount-proc bash "$lib_self"
-	code=$?
-	rm -f "$T/daemons" # these pids mean nothing here
-	exit $code
-fi
-umount -l -a -t fuse.loktfs
+own_pids
 
 holders=() holder=
 lokt_start
