@@ -74,11 +74,12 @@ struct node {
 		struct list link;       /* node_keep::closed */
 		uint64_t request;       /* the kernel's number for the last write after the end */
 		uint64_t shown;         /* the `version` that the kernel has, in a cluster */
-		bool removed;           /* it has left the engine */
-		bool stored;            /* it has a copy in the state directory */
-		bool in_run;            /* a reboot cannot restore it */
-		bool entered;           /* it may be the working directory of a process */
-		bool planted;           /* another user has found this link in a public folder */
+		uint64_t
+			planted; /* the public folder where another user found this link; 0: none */
+		bool removed;    /* it has left the engine */
+		bool stored;     /* it has a copy in the state directory */
+		bool in_run;     /* a reboot cannot restore it */
+		bool entered;    /* it may be the working directory of a process */
 	} kept;
 	/* The latest write, until it is logged. */
 	struct timer timer; /* engine::writes */

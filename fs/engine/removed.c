@@ -110,7 +110,8 @@ void removed_forget(struct host *host, uint64_t number, uint64_t lookups)
 	node->kept.lookups -= lookups < node->kept.lookups ? lookups : node->kept.lookups;
 	if (node->kept.lookups > 0)
 		return;
-	node->kept.entered = node->kept.planted = false;
+	node->kept.entered = false;
+	node->kept.planted = 0;
 	if (!node->kept.removed)
 		node->kept.keep = NULL;
 	else if (node->opens == 0)

@@ -411,10 +411,16 @@ The log tells everybody the names of these files, and never what is in them.
 
 A symbolic link in *run/*, in *files/* or in a sticky folder that everybody may write is followed only if it
 belongs to the caller, the folder's owner or root (*EACCES*), as with *fs.protected_symlinks*. Here that
-also holds in the middle of a path, so put links that other users need into an ordinary folder. The exceptions are a
-link to a folder beside it, and a link that is a lock, such as one to _4321_ or _ada@box.4321_: its target has a digit and no slash, and
-names no file. Everybody can read such a link. *readlink*(2) reads the others too if the daemon may
-trace the caller, as a daemon of root may. Another user can still take any free name first, so root's programs
+also holds in the middle of a path, so put links that other users need into an ordinary folder. Everybody may follow and read two kinds of link:
+
+- A link to a folder below the link's own folder, such as _v2_, _./v2_ or _releases/v2_. Each name on the way must be a
+  folder, and none may be _.._ . If its owner replaces one of them meanwhile, the link may lead to any other folder, but to no
+  file outside its own.
+- A link that is a lock, such as one to _4321_ or _ada@box.4321_. Its target has a digit and no slash, and names no file.
+
+*readlink*(2) reads every link as it was written if the daemon may trace the caller, as a daemon of root may. Otherwise it fails for the
+links that may not be followed, and adds a slash to a target such as _releases/v2_.
+Another user can still take any free name first, so root's programs
 should use a folder of their own, such as _run/backup/_.
 
 # LOCKS ON FILES
@@ -518,9 +524,10 @@ This table is about *run/* and *files/*. *FILES* has their limits, and the rule 
 |  Set-group-ID programs
 :  Those such as *dotlockfile*(1) need the mount option *allow_other*.
 |  A closed folder
-:  Before Linux 7.3, a user who may not search a folder gets *ENOMEM* instead of *EACCES* for a name in it that
-   may be in use: an open file, or a folder that was entered or is older than the last restart of the server.
-   After *EACCES* the kernel would take the name from the processes that use it.
+:  Before Linux 7.3, a user who may not search a folder gets *ENOMEM* instead of *EACCES* for a folder in it that
+   may be a working directory: one that was entered, or is older than the last restart of the server.
+   After *EACCES*, *getcwd*(3) would fail there. A file gives *EACCES*. If it is open, _/proc_ may then show it as deleted, but
+   its locks stay.
 
 # STATUS
 

@@ -12,6 +12,14 @@
 #include "fs/system/caller.h"
 #include "plain.h"
 
+#define MANY_FOLDERS UINT64_MAX /* for node::kept::planted */
+
+enum follow {
+	FOLLOW_FREELY,
+	FOLLOW_TO_FOLDER, /* only with a slash behind the target, so that it cannot lead to a file */
+	FOLLOW_NOT,
+};
+
 /* Returns true if the kernel may take a denied lookup for the removal of the name (fact 34). */
 static bool denial_unlinks(void)
 {
@@ -22,12 +30,11 @@ static bool denial_unlinks(void)
 		major < 7 || (major == 7 && minor < 3);
 }
 
-/* Returns the error for a user who may not search the folder of `node`, which is NULL if there is no such file. A file
- * that is in use must keep its name, and every kernel leaves that alone after ENOMEM. */
+/* Returns the error for a user who may not search the folder of `node`, which is NULL if there is no such file. A working
+ * directory must keep its name, or getcwd(3) fails there. Every kernel leaves the name alone after ENOMEM. */
 static int denial_of(const struct node *node)
 {
-	return node && (node->opens > 0 || node->kept.entered) && denial_unlinks() ? ENOMEM
-										   : EACCES;
+	return node && node->kept.entered && denial_unlinks() ? ENOMEM : EACCES;
 }
 
 /* Returns true if everybody may put a link into this folder, and the link belongs to none of the users whom `uid` has to
@@ -41,6 +48,13 @@ static bool is_planted(const struct node *folder, const struct node *link, uid_t
 		link->uid != (top ? geteuid() : folder->uid);
 }
 
+/* Notes where a user has found a planted link. Its owner could move or remove it before the kernel reads it. */
+static void planted_note(struct node *link, const struct node *folder, uid_t uid)
+{
+	if (is_planted(folder, link, uid) && link->kept.planted != folder->number)
+		link->kept.planted = link->kept.planted ? MANY_FOLDERS : folder->number;
+}
+
 void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name)
 {
 	const struct fuse_entry_param none = {0};
@@ -51,10 +65,8 @@ void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 	} else if (plain_may(daemon, req, folder, MAY_SEARCH) != 0) {
 		fuse_reply_err(req, denial_of(node));
 	} else if (node) {
-		/* The owner of a link could move or remove it before the kernel reads it. */
-		if (node->type == NODE_LINK &&
-			is_planted(inode_node(daemon, folder), node, fuse_req_ctx(req)->uid))
-			node->kept.planted = true;
+		if (node->type == NODE_LINK)
+			planted_note(node, inode_node(daemon, folder), fuse_req_ctx(req)->uid);
 		plain_reply_entry(daemon, req, node);
 	} else {
 		fuse_reply_entry(req, &none);
@@ -66,37 +78,68 @@ void plain_access(struct daemon *daemon, fuse_req_t req, struct node *node, unsi
 	const int err = plain_may(daemon, req, plain_inode(node), rights);
 
 	/* This request is all that the server sees of chdir(2). */
-	if (err == 0 && node->type == NODE_FOLDER && (rights & MAY_SEARCH))
+	if (err == 0 && node->type == NODE_FOLDER && rights == MAY_SEARCH)
 		node->kept.entered = true;
 	fuse_reply_err(req, err);
 }
 
-/* Returns true if a target leads to no file: it is a folder beside the link, or may be the holder of a lock, such as "4321"
- * or "ada@box.4321". A link that takes such a name later is checked by itself. */
-static bool is_harmless(const struct node *folder, const char *target)
+/* Returns how many levels below `folder` the target lies, if each of its names is a folder. Else returns 0. No folder has
+ * the name "..". */
+static unsigned depth_of(const struct node *folder, const char *target)
 {
-	const struct entry *entry = entry_find(folder, target);
+	char path[PATH_MAX + 1], *rest = strcpy(path, target);
+	unsigned depth = 0;
 
-	if (entry)
-		return entry->node->type == NODE_FOLDER;
-	return !strchr(target, '/') && strpbrk(target, "0123456789");
+	if (*target == '/')
+		return 0;
+	for (const char *name; (name = strsep(&rest, "/"));) {
+		const struct entry *entry;
+
+		if (!*name || strcmp(name, ".") == 0)
+			continue;
+		if (!(entry = entry_find(folder, name)) || entry->node->type != NODE_FOLDER)
+			return 0;
+		folder = entry->node;
+		depth++;
+	}
+	return depth;
 }
 
-/* Returns true if a user may follow a link, by the rule of fs.protected_symlinks. */
-static bool may_follow(const struct node *link, const char *target, uid_t uid)
+/* Judges a planted link by its name in `folder`. Its owner can change the target between this check and the kernel's next
+ * lookup. A link that then takes a name in `folder` is checked by itself. One further down is not, and the kernel may have
+ * found a moved link in another folder. */
+static enum follow follow_in(const struct node *folder, const struct node *link, const char *target)
 {
-	bool harmless = false;
+	const bool moved = link->kept.planted && link->kept.planted != folder->number;
+	const unsigned depth = depth_of(folder, target);
+
+	if (depth > 0)
+		return depth > 1 || moved ? FOLLOW_TO_FOLDER : FOLLOW_FREELY;
+	/* It may name the holder of a lock, such as "4321" or "ada@box.4321". */
+	if (!moved && !strchr(target, '/') && strpbrk(target, "0123456789") &&
+		!entry_find(folder, target))
+		return FOLLOW_FREELY;
+	return FOLLOW_NOT;
+}
+
+/* Returns how a user may follow a link, by the rule of fs.protected_symlinks. The strictest of its names counts. */
+static enum follow follow_of(const struct node *link, const char *target, uid_t uid)
+{
+	enum follow follow = FOLLOW_FREELY;
+	bool judged = false;
 
 	for (const struct list *at = link->names.next; at != &link->names; at = at->next) {
 		const struct node *folder = container_of(at, const struct entry, same)->folder;
 
-		if (!is_planted(folder, link, uid))
-			continue;
-		if (!is_harmless(folder, target))
-			return false;
-		harmless = true;
+		if (is_planted(folder, link, uid)) {
+			const enum follow here = follow_in(folder, link, target);
+
+			follow = here > follow ? here : follow;
+			judged = true;
+		}
 	}
-	return harmless || !link->kept.planted || link->uid == uid || link->uid == 0;
+	return judged || !link->kept.planted || link->uid == uid || link->uid == 0 ? follow
+										   : FOLLOW_NOT;
 }
 
 /* The kernel sends the same request to follow a link and for readlink(2). */
@@ -107,16 +150,23 @@ void plain_readlink(struct daemon *daemon, fuse_req_t req, uint64_t inode)
 	const struct node *node = inode_known(daemon, inode);
 	char target[PATH_MAX + 1];
 	const ssize_t len = node ? host_files(host)->read(host, node, target, PATH_MAX, 0) : -1;
+	enum follow follow;
 
 	if (len < 0) {
 		fuse_reply_err(req, node ? EIO : ESTALE);
 		return;
 	}
 	target[len] = '\0';
-	if (may_follow(node, target, ctx->uid) || caller_reads_link(ctx->pid))
+	follow = follow_of(node, target, ctx->uid);
+	if (follow == FOLLOW_FREELY || (follow == FOLLOW_TO_FOLDER && target[len - 1] == '/') ||
+		caller_reads_link(ctx->pid)) {
 		fuse_reply_buf(req, target, (size_t)len);
-	else if (list_empty(&node->names)) /* the kernel resolves the path once more */
+	} else if (follow == FOLLOW_TO_FOLDER && len + 1 < PATH_MAX) {
+		target[len] = '/';
+		fuse_reply_buf(req, target, (size_t)len + 1);
+	} else if (list_empty(&node->names)) { /* the kernel resolves the path once more */
 		fuse_reply_err(req, ESTALE);
-	else
+	} else {
 		plain_refuse(daemon, req, EACCES, inode, NULL);
+	}
 }

@@ -6,12 +6,12 @@ others_ready
 lokt_start allow_other
 F=$M/files
 
-# A denied user changes nothing for a process that is in the folder, or has the file open.
+# A denied user changes nothing for a process that is in the folder, or has locked the file.
 denied() {
 	refute "$1: the folder is closed" as "$ada" stat "$F/private/work"
-	refute "$1: the file is closed" as "$ada" cat "$F/private/job.lock"
+	expect_as "$ada" 'open EACCES' "open:rd:$F/private/job.lock"
 	same "$1: the working directory" "$F/private/work" "$(realpath . 2>&1)"
-	same "$1: the open file" "$F/private/job.lock" "$(readlink /proc/$$/fd/7)"
+	refute "$1: the lock stays" flock -n "$F/private/job.lock" true
 }
 mkdir -p "$F/private/work" "$F/private/idle" && chmod 700 "$F/private"
 : >"$F/private/closed"
@@ -20,6 +20,7 @@ for name in idle closed absent; do
 done
 cd "$F/private/work" || fail "cannot enter the folder"
 exec 7>../job.lock
+flock 7
 denied "at first"
 lokt_die
 denied "after a restart"
