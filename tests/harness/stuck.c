@@ -1,36 +1,30 @@
-/* lokt-stuck.so, for LD_PRELOAD: the process whose number is in the file $LOKT_STUCK is stuck in execve(2), on a kernel
- * where that blocks as much as any kernel does. Each call that inspects it sleeps until the file changes. */
+/* lokt-stuck.so, for LD_PRELOAD: a process is stuck in execve(2), on a kernel where that blocks as much as on any. Its exec
+ * lock is a flock(2) on the file $LOKT_STUCK.PID, and each call that inspects the process waits for that. */
 #include <dirent.h>
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #define REAL(name) (__extension__(__typeof__(&name)) dlsym(RTLD_NEXT, #name))
 
-/* Returns the stuck process, or 0. */
-static long stuck(void)
-{
-	const char *path = getenv("LOKT_STUCK");
-	const int fd = path ? openat(AT_FDCWD, path, O_RDONLY | O_CLOEXEC) : -1;
-	char text[16] = "";
-
-	if (fd < 0)
-		return 0;
-	const ssize_t len = read(fd, text, sizeof(text) - 1);
-
-	close(fd);
-	return len > 0 ? atol(text) : 0;
-}
-
 static void process_await(long pid)
 {
-	while (pid > 0 && pid == stuck())
-		usleep(200000);
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s.%ld", getenv("LOKT_STUCK"), pid);
+	const int fd = openat(AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
+
+	if (fd < 0)
+		return;
+	flock(fd, LOCK_SH);
+	close(fd);
 }
 
 static void path_await(const char *path)

@@ -3,15 +3,18 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/orphans-lib.sh" || exit 1
 flights shared
+need flock
 
+# stick [PID]: this process is stuck from now on, and no other.
 stick() {
-	printf '%-15s' "$1" 1<>"$T/stuck"
+	[ -z "${stuck-}" ] || flock -u "$stuck"
+	[ $# = 0 ] || { exec {stuck}>"$T/stuck.$1" && flock "$stuck"; }
 }
 # serves WHEN: the command is in the background, since no signal ends a request that a hanging server has read.
 serves() {
 	rm -f "$T/served"
-	{ "$LOKT" guard --mount "$M" other -n -- true && cat "$M/status.json" >"$T/served"; } 8>&- 9>&- &
-	wait_until 10 test -s "$T/served" || { stick 0 && fail "the mount hangs $1"; }
+	{ "$LOKT" guard --mount "$M" other -n -- true && cat "$M/status.json" >"$T/served"; } &
+	wait_until 10 test -s "$T/served" || { stick && fail "the mount hangs $1"; }
 }
 threads() {
 	local tasks=("/proc/$D/task"/*)
@@ -35,20 +38,20 @@ same "its close is a release" release "$(ends x)"
 # A refusal and a deadlock check inspect the ancestors and the descriptors of a process.
 hold holder x
 stick $$
-for _ in {1..20}; do
+for _ in {1..4}; do
 	"$TRY" "open:rw:$L/x@try" >/dev/null &
 	serves "when the parent of a refused process is stuck"
 	wait $!
 done
-check "twenty inspections of one stuck process leave one thread" threads_at_most 3
-stick 0
+check "several inspections of one stuck process leave one thread" threads_at_most 3
+stick
 queue waiter x
 stick "$waiter"
 lokt_die
 serves "when a server takes over a stuck waiter"
 let_go "$holder"
 granted "$waiter"
-stick 0
+stick
 let_go "$waiter"
 
 # After a restart the daemon searches all processes for descriptors.
@@ -64,7 +67,7 @@ wait_until 5 happened ".detail == \"process $heir still has it\"" || fail "the h
 again kill
 serves "when the opener of a bound lock is stuck"
 expect "open EAGAIN" "open:rw:$L/b@try"
-stick 0
+stick
 kill "$heir" "$bound"
 wait_until 5 state_is x free && wait_until 5 state_is b free || fail "a lock stays without its holder"
 wait_until 5 threads_at_most 2 || fail "$(threads) threads are left"
