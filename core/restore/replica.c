@@ -204,6 +204,8 @@ static int deadline_restore(struct engine *engine, const struct record *part)
 
 static int part_restore(void *engine, const struct record *part)
 {
+	if (part->ttl_ms == 0) /* it would be saved as no TTL */
+		return ERR_CORRUPT;
 	switch (part->kind) {
 	case RECORD_ACQUIRE:
 	case PART_WAITER: return hold_or_place_restore(engine, part);

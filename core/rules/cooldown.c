@@ -120,8 +120,9 @@ bool cooldown_begin(struct engine *engine, const struct claim *claim)
 
 int cooldown_restore(struct engine *engine, const struct record *record)
 {
-	if (!names_ok(record->names) || record->token == 0 || record->every_ms == 0 ||
-		record->every_ms > DURATION_MAX_MS || record->next_ns == NEVER)
+	if (!names_ok(record->names) || record->token == 0 || record->token == UINT64_MAX ||
+		record->every_ms == 0 || record->every_ms > DURATION_MAX_MS ||
+		record->next_ns == NEVER)
 		return ERR_CORRUPT;
 	return cooldown_create(engine, record);
 }

@@ -137,7 +137,9 @@ static enum err cooldown_import(struct engine *engine, struct record *record, st
 {
 	enum err err;
 
-	if (!names_ok(record->names) || record->token == 0 || !term_ok(record->every_ms))
+	/* The log leaves out a token of 0 or UINT64_MAX. */
+	if (!names_ok(record->names) || record->token == 0 || record->token == UINT64_MAX ||
+		!term_ok(record->every_ms))
 		return ERR_INVALID;
 	record->next_ns =
 		end_of(engine, record->since_ms + (int64_t)record->every_ms, record->every_ms);
