@@ -1,6 +1,7 @@
 /* See state_loss.h. */
 #include "state_loss.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -48,21 +49,20 @@ static enum loss log_compare(
 	return end.seq < noted->line.seq ? LOSS_OUTDATED : LOSS_NONE;
 }
 
-/* `noted` is NULL if only the directory's path was noted, as by version 0.2.0. */
-static enum loss loss_find(int dir, const struct progress *noted)
+/* `noted` is NULL if only the directory's path was noted, as by version 0.2.0. Returns false, with errno set, if the
+ * directory cannot be listed. */
+static bool loss_find(int dir, const struct progress *noted, enum loss *loss)
 {
 	struct segment *segments = NULL;
 	size_t count = 0;
-	enum loss loss = LOSS_NONE;
+	const bool listed = segments_find(dir, &segments, &count);
 
-	if ((noted && noted->line.seq == 0) || !segments_find(dir, &segments, &count))
-		loss = LOSS_NONE;
-	else if (count == 0 && note_end(dir).seq == 0)
-		loss = LOSS_EMPTY;
-	else if (noted)
-		loss = log_compare(dir, segments, count, noted);
+	if (listed && count == 0 && note_end(dir).seq == 0)
+		*loss = LOSS_EMPTY;
+	else if (listed && noted)
+		*loss = log_compare(dir, segments, count, noted);
 	free(segments);
-	return loss;
+	return listed;
 }
 
 static bool loss_report(
@@ -91,20 +91,22 @@ bool state_loss_check(const struct options *options, bool made)
 {
 	struct progress noted = {0};
 	const bool known = progress_read(options, &noted);
-	enum loss loss;
+	enum loss loss = LOSS_NONE;
 	bool ok;
 	int dir;
 
-	if (options->uplink.cluster || (!known && !served_by_own(options)))
+	if (options->uplink.cluster || (known ? noted.line.seq == 0 : !served_by_own(options)))
 		return true;
 	if ((dir = directory_open(options->state, false)) < 0)
 		return false;
-	loss = loss_find(dir, known ? &noted : NULL);
+	if (!(ok = loss_find(dir, known ? &noted : NULL, &loss)))
+		message(LOG_ERR, "cannot list the log in %s: %s", options->state, strerror(errno));
 	if (loss == LOSS_EMPTY && made)
 		loss = LOSS_MISSING;
 	if (options->restored && (loss == LOSS_OUTDATED || loss == LOSS_REPLACED))
 		loss = LOSS_NONE; /* the operator knows, and the option makes tokens jump */
-	ok = loss == LOSS_NONE || loss_report(options, dir, loss, &noted);
+	if (loss != LOSS_NONE)
+		ok = loss_report(options, dir, loss, &noted);
 	file_close(&dir);
 	return ok;
 }

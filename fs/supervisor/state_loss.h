@@ -9,7 +9,7 @@
 
 /* Warns of such a loss, and leaves a note (watermark.h) for the server and for lokt doctor. The directory must be
  * locked, and nothing may be mounted yet. `made`: it did not exist before this start. Returns false, after a message, if
- * tokens cannot be made to jump. */
+ * the directory cannot be listed, or tokens cannot be made to jump. */
 bool state_loss_check(const struct options *options, bool made);
 
 #endif

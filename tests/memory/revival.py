@@ -58,6 +58,7 @@ def patiently(deed, *args):
 
 def check(holds, audit, lease, freeze, out):
     """All is as it was before the server died."""
+    first = json.loads(os.pread(holds["a"].fileno(), 4096, 0))["token"]
     for spec, file in holds.items():
         assert json.loads(os.pread(file.fileno(), 4096, 0))["state"] == "held", spec
         patiently(refused, errno.EAGAIN, spec.partition("@")[0] + "@try")
@@ -70,7 +71,7 @@ def check(holds, audit, lease, freeze, out):
     holds["a"].close()
     assert os.read(out, 1), "who waited was not granted"
     with held("z") as file:
-        assert json.loads(os.read(file.fileno(), 4096))["token"] == len(holds) + 3, "not the same boot"
+        assert json.loads(os.read(file.fileno(), 4096))["token"] == first + len(holds) + 2, "not the same boot"
 
 
 def revived(scarce, n, descriptors):

@@ -49,6 +49,7 @@ host_start runner ephemeral
 lokt_stop
 rm -r "$S"
 host_start runner ephemeral
+refute "a warning of a lost state directory" grep "served before" "$T/daemon.log"
 wait_until 15 host_is runner '.state == "gone"' || fail "the first runner stays"
 refute "doctor calls a live host gone" doctor_says "runner is gone"
 
