@@ -3,122 +3,19 @@
 
 #include "core/state/index.h"
 #include "hold.h"
+#include "party.h"
 #include "queue.h"
 #include "repaint.h"
 #include "core/state/state.h"
 
-/* A holder or a caller. */
-struct party {
-	uint32_t host;
-	enum hold_kind kind;
-	enum mode mode;
-	struct locker locker;
-};
-
-static struct party party_of(const struct claim *claim)
-{
-	return (struct party){claim->process.host, claim->kind, claim->mode, *claim_locker(claim)};
-}
-
-static struct party caller_of(const struct event *event)
-{
-	return (struct party){event->who.process.host, event->hold,
-		event->spec ? event->spec->mode : MODE_EXCLUSIVE, event->locker};
-}
-
-static bool same_handle(const struct claim *hold, struct party party)
-{
-	return hold->process.host == party.host &&
-		claim_locker(hold)->handle == party.locker.handle;
-}
-
-static bool same_owner(const struct claim *hold, struct party party)
-{
-	if (hold->kind != party.kind || hold->process.host != party.host || hold->ends)
-		return false;
-	return hold->kind == HOLD_FLOCK ? same_handle(hold, party)
-					: claim_locker(hold)->owner == party.locker.owner;
-}
-
-/* Returns true if a hold is the party's own. Some programs take both kinds of lock through one open file, to be safe on
- * every system. They must not wait for themselves. */
-static bool is_own(const struct claim *hold, struct party party)
-{
-	return hold->kind == party.kind ? same_owner(hold, party) : same_handle(hold, party);
-}
-
-static uint64_t party_owner(struct party party)
-{
-	return owner_key(party.host, party.kind, &party.locker);
-}
-
-/* Returns the hold of an owner, or NULL. */
-static struct claim *hold_find(const struct lock *lock, struct party party)
-{
-	const uint64_t key = party_owner(party);
-
-	for (const struct link *link = NULL; (link = index_after(lock, BY_OWNER, key, link));)
-		if (same_owner(link->claim, party))
-			return link->claim;
-	return NULL;
-}
-
-/* Returns true if a claim with this key is the party's own, and is not `asker`. */
-static bool own_find(const struct claim *asker, enum facet facet, uint64_t key)
-{
-	const struct lock *lock = asker->link[0].lock;
-
-	for (const struct link *link = NULL; (link = index_after(lock, facet, key, link));)
-		if (link->claim != asker && is_own(link->claim, party_of(asker)))
-			return true;
-	return false;
-}
-
-/* Returns true if a waiter's owner has another claim among the holders, or with `waits` among the waiters. Many owners of
- * fcntl(2) may share an open file, so their search asks for that of flock(2) alone. */
-static bool has_own(const struct claim *claim, bool waits)
-{
-	const struct party party = party_of(claim);
-	const enum facet by_owner = waits ? WAITERS_BY_OWNER : BY_OWNER;
-
-	if (party.kind == HOLD_FLOCK)
-		return own_find(claim, waits ? WAITERS_BY_HANDLE : BY_HANDLE,
-			handle_key(party.host, &party.locker));
-	return own_find(claim, by_owner, party_owner(party)) ||
-		own_find(claim, by_owner, owner_key(party.host, HOLD_FLOCK, &party.locker));
-}
-
-/* A converted hold keeps its open file. So that one counts against the other kind of lock, and not the caller's. */
-static bool conflicts(const struct claim *hold, struct party party)
-{
-	if (!ranges_clash(&claim_extent(hold)->ranges, range_of(&party.locker, party.mode)))
-		return false;
-	const struct claim *own =
-		hold->kind == party.kind ? NULL : hold_find(hold->link[0].lock, party);
-
-	return !is_own(hold, own ? party_of(own) : party);
-}
-
-static bool conflicts_with(const struct claim *hold, const void *party)
-{
-	return conflicts(hold, *(const struct party *)party);
-}
-
-/* Returns the first hold that conflicts with a party, or NULL. */
-static struct claim *conflict_find(const struct lock *lock, struct party party)
-{
-	return index_clash(
-		lock, &(struct clash){range_of(&party.locker, party.mode), conflicts_with, &party});
-}
-
 bool file_fits(const struct claim *claim)
 {
-	return !conflict_find(claim->link[0].lock, party_of(claim));
+	return !party_blocker(claim->link[0].lock, party_of(claim));
 }
 
 static bool file_conflicts(const struct claim *hold, const struct claim *claim)
 {
-	return conflicts(hold, party_of(claim));
+	return party_conflicts(hold, party_of(claim));
 }
 
 bool file_has_room(const struct claim *hold, struct range range)
@@ -128,14 +25,14 @@ bool file_has_room(const struct claim *hold, struct range range)
 	party.mode = range.mode;
 	party.locker.start = range.start;
 	party.locker.tail = range.tail;
-	return !conflict_find(hold->link[0].lock, party);
+	return !party_blocker(hold->link[0].lock, party);
 }
 
 bool file_passes(const struct claim *claim)
 {
 	const struct lock *lock = claim->link[0].lock;
 
-	return lock->partial && (claim->partial || has_own(claim, false));
+	return lock->partial && (claim->partial || party_has_more(claim, false));
 }
 
 bool file_delays(const struct claim *hold, const struct claim *claim)
@@ -154,7 +51,7 @@ bool file_delays(const struct claim *hold, const struct claim *claim)
 static struct claim *lost_find(const struct lock *lock, struct party party)
 {
 	for (const struct list *at = lock->lost.prev; at != &lock->lost; at = at->prev)
-		if (same_owner(claim_at(at), party))
+		if (party_owns(claim_at(at), party))
 			return claim_at(at);
 	return NULL;
 }
@@ -169,7 +66,7 @@ bool file_bars(const struct claim *claim)
 
 struct claim *file_own_hold(const struct claim *claim)
 {
-	return hold_is_on_file(claim->kind) ? hold_find(claim->link[0].lock, party_of(claim))
+	return hold_is_on_file(claim->kind) ? party_hold(claim->link[0].lock, party_of(claim))
 					    : NULL;
 }
 
@@ -178,11 +75,11 @@ static struct list *place_of(struct lock *lock, const struct claim *claim)
 {
 	const struct party party = party_of(claim);
 
-	if (!has_own(claim, true))
+	if (!party_has_more(claim, true))
 		return NULL;
 	list_each(item, following, &lock->waiters) if (claim_at(item) != claim &&
 		claim_at(item)->state == CLAIM_WAITING &&
-		is_own(claim_at(item), party)) return following;
+		party_shares(claim_at(item), party)) return following;
 	return NULL;
 }
 
@@ -192,7 +89,7 @@ static void fences_end(struct engine *engine, const struct claim *hold, const st
 {
 	list_each(item, following, &hold->link[0].lock->lost)
 	{
-		if (same_owner(claim_at(item), party_of(hold)))
+		if (party_owns(claim_at(item), party_of(hold)))
 			hold_end_soon(engine, claim_at(item), event);
 	}
 }
@@ -211,7 +108,7 @@ void file_enter(
 		fences_end(engine, own, event);
 		hold_end(engine, own, REASON_NONE, 0, fx);
 	}
-	if (has_own(claim, false) || (fits && family_hold(link->lock, event)))
+	if (party_has_more(claim, false) || (fits && family_hold(link->lock, event)))
 		place = link->lock->waiters.next;
 	else
 		place = place_of(link->lock, claim);
@@ -283,8 +180,8 @@ void file_convert(
 static bool is_unlocked(const struct claim *hold, const struct event *event)
 {
 	if (event->unlock == UNLOCK_RELEASE)
-		return same_handle(hold, caller_of(event));
-	return same_owner(hold, caller_of(event)) &&
+		return party_has_handle(hold, party_of_event(event));
+	return party_owns(hold, party_of_event(event)) &&
 		(event->unlock == UNLOCK_CALL || hold->state == CLAIM_HELD || hold->partial);
 }
 
@@ -308,22 +205,22 @@ static struct claim *hold_after(
 static struct claim *unlocked_after(
 	const struct lock *lock, const struct event *event, const struct claim *hold)
 {
-	const struct party caller = caller_of(event);
+	const struct party caller = party_of_event(event);
 
 	return event->unlock == UNLOCK_RELEASE
 		? hold_after(lock, BY_HANDLE, handle_key(caller.host, &caller.locker), hold)
-		: hold_after(lock, BY_OWNER, party_owner(caller), hold);
+		: hold_after(lock, BY_OWNER, party_key(caller), hold);
 }
 
 /* Returns the hold, held or lost, that keeps some bytes after an EVENT_UNLOCK. Returns NULL if it ends whole holds. */
 static struct claim *hold_to_trim(const struct lock *lock, const struct event *event)
 {
-	const struct party caller = caller_of(event);
+	const struct party caller = party_of_event(event);
 	const struct range range = range_of(&event->locker, MODE_EXCLUSIVE);
 
 	if (!lock || event->unlock != UNLOCK_CALL || !range_is_part(range))
 		return NULL;
-	struct claim *hold = hold_find(lock, caller);
+	struct claim *hold = party_hold(lock, caller);
 
 	if (!hold && !(hold = lost_find(lock, caller)))
 		return NULL;
@@ -369,7 +266,7 @@ bool file_has_locks(const struct engine *engine, const struct event *event)
 uint64_t file_blocker(const struct engine *engine, const struct event *event)
 {
 	const struct lock *lock = lock_of_file(engine, event->locker.file);
-	const struct claim *hold = lock ? conflict_find(lock, caller_of(event)) : NULL;
+	const struct claim *hold = lock ? party_blocker(lock, party_of_event(event)) : NULL;
 
 	return hold ? hold->id : 0;
 }
@@ -379,7 +276,7 @@ struct range file_blocker_range(const struct engine *engine, const struct event 
 	const struct claim *hold = claim_find(engine, file_blocker(engine, event));
 
 	return *ranges_clash(
-		&claim_extent(hold)->ranges, range_of(&event->locker, caller_of(event).mode));
+		&claim_extent(hold)->ranges, range_of(&event->locker, party_of_event(event).mode));
 }
 
 bool file_fenced(const struct engine *engine, uint32_t host, const struct locker *locker)
@@ -421,7 +318,7 @@ struct process_id file_adopt(struct engine *engine, uint32_t host, const struct 
 
 	for (struct claim *hold = NULL;
 		(hold = hold_after(lock, BY_HANDLE, handle_key(host, locker), hold));)
-		if (same_handle(hold, (struct party){.host = host, .locker = *locker})) {
+		if (party_has_handle(hold, (struct party){.host = host, .locker = *locker})) {
 			hold->orphan = ORPHAN_NOT;
 			process = hold->process;
 		}

@@ -328,6 +328,23 @@ static void loop_look(struct loop *loop, int timeout)
 			sources[i].ready(loop);
 }
 
+/* Does what is due outside the engine. */
+static void chores_do(struct daemon *daemon, uint64_t now_ns)
+{
+	if (daemon->doubt_ns <= now_ns)
+		doubts_settle(daemon);
+	if (daemon->supervisor_ns && daemon->supervisor_ns <= now_ns)
+		supervisor_replace(daemon);
+	if (orphans_deadline(&daemon->orphans) <= now_ns) {
+		orphans_look(&daemon->orphans);
+		requests_settle(daemon);
+	}
+	if (refresh_deadline(daemon) <= now_ns) {
+		refresh_expire(daemon);
+		requests_settle(daemon);
+	}
+}
+
 static void loop_turn(struct loop *loop)
 {
 	const struct now now = clock_now();
@@ -348,18 +365,7 @@ static void loop_turn(struct loop *loop)
 		requests_settle(loop->daemon);
 		loop->suspects = true;
 	}
-	if (loop->daemon->doubt_ns <= now.mono_ns)
-		doubts_settle(loop->daemon);
-	if (loop->daemon->supervisor_ns && loop->daemon->supervisor_ns <= now.mono_ns)
-		supervisor_replace(loop->daemon);
-	if (orphans_deadline(&loop->daemon->orphans) <= now.mono_ns) {
-		orphans_look(&loop->daemon->orphans);
-		requests_settle(loop->daemon);
-	}
-	if (refresh_deadline(loop->daemon) <= now.mono_ns) {
-		refresh_expire(loop->daemon);
-		requests_settle(loop->daemon);
-	}
+	chores_do(loop->daemon, now.mono_ns);
 	if (loop->suspects) {
 		loop->suspects = deadlocks_look(loop->daemon);
 		requests_settle(loop->daemon);

@@ -84,9 +84,10 @@ void note_link(struct daemon *daemon, struct carry_file *entry)
 {
 	struct note_place *place = entry->holder = malloc(sizeof(*place));
 
-	if (!place)
+	if (place)
+		place->entry = entry;
+	else
 		server_restart();
-	place->entry = entry;
 	for (enum note_order order = 0; order < NOTE_ORDERS; order++) {
 		const struct note_key key = note_key(entry, order);
 
