@@ -41,7 +41,7 @@ static void hold_write(const struct claim *claim, struct text *text)
 /* Writes a claim at its place in the list of one of its names. */
 static void link_write(const struct link *link, struct text *text)
 {
-	const struct claim *claim = link->claim;
+	const struct claim *claim = link_claim(link);
 
 	if (link > claim->link) {
 		struct record part = record_new(PART_PLACE, 0);

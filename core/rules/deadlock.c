@@ -94,9 +94,9 @@ static enum lead holders_lead(struct search *search, const struct link *link)
 	list_each(item, following, &lock->holders)
 	{
 		/* A process does not wait for itself on a file. It upgrades that hold, or may have passed it to a child. */
-		if (lock->file && process_same(claim_at(item)->process, link->claim->process))
+		if (lock->file && process_same(claim_at(item)->process, link_claim(link)->process))
 			continue;
-		if (lock->partial && !file_delays(claim_at(item), link->claim))
+		if (lock->partial && !file_delays(claim_at(item), link_claim(link)))
 			continue;
 		enum lead lead = hold_lead(search, claim_at(item));
 
@@ -113,13 +113,13 @@ static enum lead holders_lead(struct search *search, const struct link *link)
 static enum lead link_lead(struct search *search, const struct link *link)
 {
 	const struct lock *lock = link->lock;
-	bool blocked = !lock_compatible(lock, link->claim);
+	bool blocked = !lock_compatible(lock, link_claim(link));
 	enum lead worst = LEAD_OUT;
 
-	if (file_passes(link->claim)) /* it waits for no waiter */
+	if (file_passes(link_claim(link))) /* it waits for no waiter */
 		return holders_lead(search, link);
 	for (struct list *at = link->place.prev; at != &lock->waiters; at = at->prev) {
-		const struct claim *earlier = container_of(at, struct link, place)->claim;
+		const struct claim *earlier = claim_at(at);
 
 		if (search->steps == 0)
 			return LEAD_OUT;

@@ -197,7 +197,7 @@ static struct claim *hold_after(
 	const struct list *next = lost ? hold->link[0].place.next : lock->lost.next;
 
 	if (link)
-		return link->claim;
+		return link_claim(link);
 	return next == &lock->lost ? NULL : claim_at(next);
 }
 

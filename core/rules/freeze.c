@@ -184,7 +184,7 @@ static bool holds(const struct engine *engine, const char *name, const struct ac
 		return false;
 	list_each(item, following, &lock->holders)
 	{
-		if (container_of(item, struct link, place)->claim->user->uid == who->uid)
+		if (claim_at(item)->user->uid == who->uid)
 			return true;
 	}
 	return false;

@@ -113,7 +113,8 @@ static const struct link *process_hold(const struct lock *lock, struct process_i
 	const struct link *link = NULL;
 
 	while ((link = index_after(lock, BY_PROCESS, process_key(process), link)))
-		if (!claim_needs_label(link->claim) && process_same(link->claim->process, process))
+		if (!claim_needs_label(link_claim(link)) &&
+			process_same(link_claim(link)->process, process))
 			break;
 	return link;
 }
@@ -130,7 +131,7 @@ struct claim *family_hold(const struct lock *lock, const struct event *event)
 		if (link && (!first || link->order < first->order))
 			first = link;
 	}
-	return first ? first->claim : NULL;
+	return first ? link_claim(first) : NULL;
 }
 
 /* Whether a hold would end sooner by this, which is asked for by a relative who may not break it. */
@@ -162,8 +163,8 @@ static struct claim *token_find(const struct lock *lock, uint64_t token)
 {
 	for (const struct link *link = NULL;
 		lock && (link = index_after(lock, BY_TOKEN, token, link));)
-		if (link->claim->token == token)
-			return link->claim;
+		if (link_claim(link)->token == token)
+			return link_claim(link);
 	return NULL;
 }
 

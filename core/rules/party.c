@@ -43,8 +43,8 @@ struct claim *party_hold(const struct lock *lock, struct party party)
 	const uint64_t key = party_key(party);
 
 	for (const struct link *link = NULL; (link = index_after(lock, BY_OWNER, key, link));)
-		if (party_owns(link->claim, party))
-			return link->claim;
+		if (party_owns(link_claim(link), party))
+			return link_claim(link);
 	return NULL;
 }
 
@@ -54,7 +54,7 @@ static bool own_find(const struct claim *asker, enum facet facet, uint64_t key)
 	const struct lock *lock = asker->link[0].lock;
 
 	for (const struct link *link = NULL; (link = index_after(lock, facet, key, link));)
-		if (link->claim != asker && party_shares(link->claim, party_of(asker)))
+		if (link_claim(link) != asker && party_shares(link_claim(link), party_of(asker)))
 			return true;
 	return false;
 }

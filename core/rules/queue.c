@@ -17,7 +17,7 @@ bool lock_compatible(const struct lock *lock, const struct claim *claim)
 		return true;
 	if (lock->file)
 		return file_fits(claim);
-	const struct claim *holder = container_of(lock->holders.next, struct link, place)->claim;
+	const struct claim *holder = claim_at(lock->holders.next);
 
 	if (claim->mode == MODE_SHARED)
 		return holder->mode == MODE_SHARED;
@@ -28,7 +28,7 @@ const struct claim *lock_first_waiting(const struct lock *lock)
 {
 	list_each(item, following, &lock->waiters)
 	{
-		const struct claim *claim = container_of(item, struct link, place)->claim;
+		const struct claim *claim = claim_at(item);
 
 		if (claim->state == CLAIM_WAITING && !claim_cools(claim))
 			return claim;
@@ -164,7 +164,7 @@ static bool lock_run(struct engine *engine, struct lock *lock, struct effects *f
 		return false;
 	list_each(item, following, &lock->waiters)
 	{
-		struct claim *claim = container_of(item, struct link, place)->claim;
+		struct claim *claim = claim_at(item);
 
 		if (claim->state == CLAIM_PAUSED)
 			continue;
@@ -231,8 +231,7 @@ void holders_notice(struct engine *engine, const struct claim *claim)
 		if (!lock->watched || lock_first_waiting(lock) != claim)
 			continue;
 		lock->watched = false;
-		list_each(item, following, &lock->holders)
-			claim_notice(engine, container_of(item, struct link, place)->claim);
+		list_each(item, following, &lock->holders) claim_notice(engine, claim_at(item));
 	}
 }
 

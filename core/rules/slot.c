@@ -7,7 +7,7 @@
 static bool slot_is_taken(const struct lock *lock, uint32_t slot)
 {
 	for (const struct link *link = NULL; (link = index_after(lock, BY_SLOT, slot, link));)
-		if (link->claim->numbered && link->slot == slot)
+		if (link_claim(link)->numbered && link->slot == slot)
 			return true;
 	return false;
 }

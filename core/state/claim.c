@@ -36,9 +36,9 @@ static enum err link_init(struct claim *claim, struct lock *lock)
 		return ERR_NO_MEMORY;
 	if (lock->waiting + lock->holding > 0 && lock->slots != claim->slots)
 		return ERR_INVALID;
-	struct link *link = &claim->link[claim->links++];
+	struct link *link = &claim->link[claim->links];
 
-	*link = (struct link){.lock = lock, .claim = claim, .order = lock->orders++};
+	*link = (struct link){.lock = lock, .position = claim->links++, .order = lock->orders++};
 	list_add_before(&lock->waiters, &link->place);
 	lock->slots = claim->slots;
 	lock->links++;
@@ -49,9 +49,9 @@ static enum err link_init(struct claim *claim, struct lock *lock)
 static void link_finish(struct engine *engine, struct link *link)
 {
 	index_leave(link);
-	if (link->claim->state == CLAIM_HELD)
+	if (link_claim(link)->state == CLAIM_HELD)
 		link->lock->holding--;
-	else if (link->claim->state != CLAIM_LOST)
+	else if (link_claim(link)->state != CLAIM_LOST)
 		link->lock->waiting--;
 	list_remove(&link->place);
 	link->lock->links--;
@@ -215,7 +215,7 @@ static void link_lose(struct link *link)
 {
 	struct list *at = &link->lock->lost;
 
-	while (at->prev != &link->lock->lost && claim_at(at->prev)->token > link->claim->token)
+	while (at->prev != &link->lock->lost && claim_at(at->prev)->token > link_claim(link)->token)
 		at = at->prev;
 	list_add_before(at, &link->place);
 }
@@ -226,7 +226,7 @@ static void link_move(struct engine *engine, struct link *link, enum claim_state
 	index_leave(link);
 	if (state == CLAIM_HELD) {
 		link_append(link, &link->lock->holders);
-		link->lock->watched |= link->claim->watched;
+		link->lock->watched |= link_claim(link)->watched;
 		link->lock->waiting--;
 		link->lock->holding++;
 	} else if (state == CLAIM_LOST) {

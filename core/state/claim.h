@@ -75,6 +75,18 @@ struct claim {
 	struct link link[];
 };
 
+/* Returns the claim of a link. */
+static inline struct claim *link_claim(const struct link *link)
+{
+	return container_of(link - link->position, struct claim, link);
+}
+
+/* Returns the claim at a place in a list of a lock. */
+static inline struct claim *claim_at(const struct list *place)
+{
+	return link_claim(container_of(place, struct link, place));
+}
+
 /* Returns what identifies a claim on a file. It lies between the one link and the owner. */
 static inline struct locker *claim_locker(const struct claim *claim)
 {

@@ -51,7 +51,7 @@ uint64_t owner_key(uint32_t host, enum hold_kind kind, const struct locker *lock
 /* Finds the key of a claim in a facet that is not of ranges. Returns false if it has none. */
 static bool key_of(const struct link *link, enum facet facet, uint64_t *key)
 {
-	const struct claim *claim = link->claim;
+	const struct claim *claim = link_claim(link);
 
 	if (facet == BY_TOKEN)
 		*key = claim->token;
@@ -157,7 +157,7 @@ static void facet_leave(struct link *link, enum facet facet)
 	uint64_t key;
 
 	if (is_of_ranges(facet)) {
-		const struct range_set *set = &claim_extent(link->claim)->ranges;
+		const struct range_set *set = &claim_extent(link_claim(link))->ranges;
 
 		for (uint32_t i = 0; i < set->count; i++)
 			mark_remove(link, facet, ranges_of(set)[i].start);
@@ -174,12 +174,12 @@ void index_leave(struct link *link)
 		if (is_entered(link, facet))
 			facet_leave(link, facet);
 	if (link->lock->index && link->lock->file)
-		index_unblock(link->claim);
+		index_unblock(link_claim(link));
 }
 
 void index_ranges_leave(struct link *link, uint32_t from, uint32_t count)
 {
-	const struct range *all = ranges_of(&claim_extent(link->claim)->ranges);
+	const struct range *all = ranges_of(&claim_extent(link_claim(link))->ranges);
 
 	for (uint32_t i = from; i < from + count; i++)
 		if (is_entered(link, facet_of(all[i])))
@@ -189,7 +189,7 @@ void index_ranges_leave(struct link *link, uint32_t from, uint32_t count)
 /* Enters those of `count` ranges that belong to a facet. Without memory the hold leaves that facet. */
 static void ranges_enter(struct link *link, enum facet facet, uint32_t from, uint32_t count)
 {
-	const struct range *all = ranges_of(&claim_extent(link->claim)->ranges);
+	const struct range *all = ranges_of(&claim_extent(link_claim(link))->ranges);
 
 	for (uint32_t i = from; i < from + count && is_entered(link, facet); i++)
 		if (facet_of(all[i]) == facet &&
@@ -211,7 +211,7 @@ static bool facet_enter(struct link *link, enum facet facet)
 	link->entered |= (uint16_t)(1U << facet);
 	link->lock->index->entered[facet]++;
 	if (is_of_ranges(facet))
-		ranges_enter(link, facet, 0, claim_extent(link->claim)->ranges.count);
+		ranges_enter(link, facet, 0, claim_extent(link_claim(link))->ranges.count);
 	else if (key_of(link, facet, &key) && !mark_add(link, facet, key, 0))
 		facet_leave(link, facet);
 	return is_entered(link, facet);
@@ -305,7 +305,7 @@ static struct mark *clash_search(
 	if (mark->key > range_last(clash->range))
 		return clash_search(node->kid[0], clash, any, best);
 	if (mark->last >= clash->range.start && (!best || mark->order < best->order) &&
-		clash->test(mark->link->claim, clash->context))
+		clash->test(link_claim(mark->link), clash->context))
 		best = mark;
 	const bool side = node->kid[1] && mark_at(node->kid[1])->first == mark->first;
 
@@ -335,7 +335,7 @@ struct claim *index_clash(const struct lock *lock, const struct clash *clash)
 	struct mark *mark;
 
 	if (clash_find(lock, clash, false, &mark))
-		return mark ? mark->link->claim : NULL;
+		return mark ? link_claim(mark->link) : NULL;
 	list_each(item, following, &lock->holders)
 	{
 		if (clash->test(claim_at(item), clash->context))

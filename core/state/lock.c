@@ -212,9 +212,9 @@ struct claim *lease_after_labelled(const struct engine *engine, const char *name
 	const uint64_t key = label ? label_key(label) : 0;
 
 	while (lock && (link = index_after(lock, label ? BY_LABEL : BY_LEASE, key, link)))
-		if (is_lease_on(link->claim, names) &&
-			(!label || strcmp(link->claim->owner, label) == 0))
-			return link->claim;
+		if (is_lease_on(link_claim(link), names) &&
+			(!label || strcmp(link_claim(link)->owner, label) == 0))
+			return link_claim(link);
 	return NULL;
 }
 
@@ -228,7 +228,7 @@ struct claim *lease_labelled(const struct lock *lock, uint32_t uid, const char *
 	const uint64_t key = label_key(owner);
 
 	for (const struct link *link = NULL; (link = index_after(lock, BY_LABEL, key, link));) {
-		struct claim *claim = link->claim;
+		struct claim *claim = link_claim(link);
 
 		if (claim->kind == HOLD_LEASE && claim->user->uid == uid &&
 			strcmp(claim->owner, owner) == 0)

@@ -19,9 +19,10 @@ struct node;
 struct link {
 	struct list place; /* lock::waiters, then lock::holders, then lock::lost or alone */
 	struct lock *lock;
-	struct claim *claim;
-	uint32_t slot;    /* its number there, if claim::numbered */
+	uint16_t
+		position; /* in claim::link, see link_claim(). A pointer would make each waiter larger */
 	uint16_t entered; /* a bit for each facet of lock::index that knows it */
+	uint32_t slot;    /* its number there, if claim::numbered */
 	uint64_t order;   /* unique in its lock; it grows along lock::holders */
 };
 
@@ -77,12 +78,6 @@ struct cooldown {
 static inline int64_t cooldown_until_ms(const struct cooldown *cooldown)
 {
 	return cooldown->since_wall_ms + (int64_t)cooldown->every_ms;
-}
-
-/* Returns the claim at a place in a list of a lock. */
-static inline struct claim *claim_at(const struct list *place)
-{
-	return container_of(place, struct link, place)->claim;
 }
 
 /* The lock of this name, or NULL while nobody uses it. */

@@ -44,8 +44,7 @@ bool view_owner(const struct engine *engine, const char *names, uint32_t *uid, i
 
 		if (!lock || !lock->holding)
 			continue;
-		const struct claim *claim =
-			container_of(lock->holders.next, struct link, place)->claim;
+		const struct claim *claim = claim_at(lock->holders.next);
 
 		*uid = claim->user->uid;
 		*wall_ms = claim->acquired_wall_ms;

@@ -75,7 +75,7 @@ bool obstacle_user(const struct engine *engine, const char *names, struct obstac
 		const bool held = lock && lock->holding > 0;
 
 		if (held)
-			claim = container_of(lock->holders.next, struct link, place)->claim;
+			claim = claim_at(lock->holders.next);
 		if (!claim)
 			continue;
 		*found = (struct obstacle){.kind = held ? OBSTACLE_HOLD : OBSTACLE_WAITER,

@@ -175,7 +175,7 @@ static void waiters_write(const struct view *view, const struct lock *lock, stru
 	text_put(text, "[");
 	list_each(item, following, &lock->waiters)
 	{
-		const struct claim *claim = container_of(item, struct link, place)->claim;
+		const struct claim *claim = claim_at(item);
 
 		if (claim->state == CLAIM_PAUSED)
 			continue;
