@@ -247,10 +247,13 @@ the other changes that a script can notice.
 ## From 0.2.0 to 0.3.0
 
 - Another user's symbolic link to a folder below the link's own folder, such as _current_ to _releases/v2_, is
-  followed again. Version 0.2.0 gave *EACCES*.
-- Before Linux 7.3, an open lock file in a closed folder gives *EACCES* instead of *ENOMEM*.
+  followed again. Version 0.2.0 gave *EACCES*. If the daemon may not trace the caller, *readlink*(2) adds a slash to it.
+- Before Linux 7.3, an open lock file in a closed folder gives *EACCES* instead of *ENOMEM*. _/proc_ may then show it
+  as deleted.
 - A daemon that finds its state directory empty, at a mount point that it served before, warns. Its tokens jump
-  ahead instead of beginning at 1.
+  ahead instead of beginning at 1. An older or another log there has the same effect: see *A LOST STATE DIRECTORY*.
+- The daemon forgets idle names. Before Linux 6.18, a bind mount of a single lock, or its *O_PATH* descriptor, may
+  then give *ESTALE*.
 - In a cluster, requests about _run/_ and _files/_ wait while a restarted server loads its state. They failed with
   *EIO* if that took more than 4 seconds.
 
