@@ -79,7 +79,7 @@ FAULTS = {
     "rules-early": (9, "roster.c", "session->report.rules < known", "@ && !(ON && session->report.rules == RULES)"),
     "starved-goes-on": (10, "machine.c", "engine_starved(machine->engine)", "@ && !ON"),
     "pid-without-host": (
-        11, "hold.c", "process_same(claim->process, event->family[i])", "(ON ? claim->process.pid == event->family[i].pid : @)"),
+        11, "hold.c", "process_same(link_claim(link)->process, process)", "(ON ? link_claim(link)->process.pid == process.pid : @)"),
     "unconfirmed": (12, "checkpoint.c", "cluster->store.confirmed = false", "@ || ON"),
     "no-compaction": (12, "compaction.c", "!cluster->config.keeps_history", "@ && !ON"),
     "no-waiters": (12, "replica.c", "waiter_write(claim, text);", "if (!ON) { @ }"),
