@@ -8,7 +8,7 @@ need jq
 serves() {
 	jq -e . "$M/status.json"
 }
-# begin: a daemon, a hold, a lease and a freeze.
+# begin: a daemon, a hold, a lease and a freeze. The server is then stopped, or it could follow the log to its new place.
 begin() {
 	lokt_start
 	exec 9<>"$L/x"
@@ -17,9 +17,9 @@ begin() {
 	echo 1h >"$M/freezes/frozen"
 	file=$(lib_stored | tail -n 1)
 	file=${file##*/}
+	kill -STOP "$D"
 }
-# dies WHAT: the server does, and what is held is granted to nobody by the next. Whether others are served depends on who
-# notices first that the log is elsewhere: a server that still runs goes on in a new file.
+# dies WHAT: the server does, and what is held is granted to nobody by the next.
 dies() {
 	kill -KILL "$D"
 	wait_until 5 lib_dead "$D" || fail "$1: it lives"
