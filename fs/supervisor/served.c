@@ -157,6 +157,17 @@ int served_below(const char *mountpoint)
 	return below;
 }
 
+int served_detach(int below)
+{
+	int tree = (int)syscall(
+		SYS_open_tree, below, "", AT_EMPTY_PATH | OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
+	const int copy = tree < 0 ? -1 : openat(tree, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	file_close(&tree);
+	file_close(&below);
+	return copy;
+}
+
 void served_note_covered(const struct options *options, int below)
 {
 	note_write(options, below);

@@ -40,6 +40,9 @@ bool served_each(const struct options *options,
 /* Opens the directory that the mount covers. Returns -1 if it cannot be reached, as for every user but root. */
 int served_below(const char *mountpoint);
 
+/* Closes `below`, and returns a descriptor of that directory which keeps no mount busy. Returns -1 for every user but root. */
+int served_detach(int below);
+
 /* Returns true if two paths lead to one directory. Does not wait for a file system that is mounted at either. */
 bool served_same_place(const char *one, const char *other);
 

@@ -109,9 +109,24 @@ static void upgrade_undo(struct supervisor *supervisor)
 	upgrade_end(&supervisor->upgrade, "the new server did not start");
 }
 
-static void progress_note(const struct supervisor *supervisor)
+/* Notes the start. From here on no descriptor may keep the mount point's file system from being unmounted. */
+static void start_note(struct supervisor *supervisor)
 {
+	served_note(supervisor->options, supervisor->below);
 	progress_write(supervisor->options, supervisor->below, &supervisor->head->seen);
+	supervisor->below = served_detach(supervisor->below);
+}
+
+/* Notes the stop, once the mount is gone. A user who is not root can reach the mount point only now. */
+static void stop_note(struct supervisor *supervisor)
+{
+	const char *mountpoint = supervisor->options->mountpoint;
+	char there[MOUNT_TEXT];
+
+	if (supervisor->below < 0 && !mountpoint_identity(mountpoint, there))
+		supervisor->below = open(mountpoint, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	progress_write(supervisor->options, supervisor->below, &supervisor->head->seen);
+	file_close(&supervisor->below);
 }
 
 /* The server serves: whoever waits for that is told, once. */
@@ -121,10 +136,8 @@ static void server_serves(struct supervisor *supervisor)
 
 	if (read(supervisor->ready, &word, 1) == 1) {
 		supervisor->served = true;
-		if (!supervisor->told) { /* only now: a mount that fails leaves the earlier notes */
-			served_note(supervisor->options, supervisor->below);
-			progress_note(supervisor);
-		}
+		if (!supervisor->told) /* only now: a mount that fails leaves the earlier notes */
+			start_note(supervisor);
 		if (!supervisor->told && supervisor->launcher < 0)
 			notify(NOTIFY_SERVES);
 		supervisor->told = true;
@@ -384,11 +397,11 @@ static void go_on(struct supervisor *supervisor, bool going)
 	while (going && server_provide(supervisor))
 		going = watch(supervisor);
 	upgrade_end(&supervisor->upgrade, "the mount has ended");
-	if (supervisor->told)
-		progress_note(supervisor);
 	control_clear(options);
 	notify("STOPPING=1");
 	mount_close(supervisor->kept.fuse, options->mountpoint, supervisor->head->mount);
+	if (supervisor->told)
+		stop_note(supervisor);
 }
 
 int supervise(struct options *options, int launcher)
@@ -427,10 +440,9 @@ int supervise_on(struct options *options, const struct kept *kept)
 
 	if (!prepare(&supervisor))
 		return EXIT_FAILURE;
-	/* The program that mounted may have left no notes. */
+	/* The program that mounted may have left no note. The log's end is not synced now, so it is not noted. */
 	supervisor.below = served_below(options->mountpoint);
 	served_note_covered(options, supervisor.below);
-	progress_note(&supervisor);
 	go_on(&supervisor, server_adopt(&supervisor) || server_ended(&supervisor));
 	return EXIT_SUCCESS;
 }

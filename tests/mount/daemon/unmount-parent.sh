@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# The file system that has the mount point can be unmounted right after the mount, before the daemon has ended.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+own_mounts
+mount -t tmpfs lokt /var/lib || fail "cannot cover /var/lib"
+mkdir parent && mount -t tmpfs lokt parent && mkdir parent/m || fail "no tmpfs"
+M=$T/parent/m
+lokt_start
+supervisor=${lib_supervisor[$D]}
+kill -STOP "$supervisor"
+wait_until 5 lib_stopped "$supervisor" || fail "the supervisor does not stop"
+check "both mounts end" umount -R "$T/parent"
+kill -CONT "$supervisor"
+wait_until 10 lokt_ended || fail "the daemon outlives its mount"
