@@ -10,8 +10,6 @@
 #define LOSS_NOTE "lost"
 #define LOSS_TEXT 40 /* room for its target */
 
-#define LOSS_ADVICE "keep the directory on a disk or volume that outlasts reboots and containers"
-
 enum loss { LOSS_NONE, LOSS_MISSING, LOSS_EMPTY, LOSS_OUTDATED, LOSS_REPLACED, LOSSES };
 
 /* The word in the note, and the detail of the log's token-jump. */
@@ -30,6 +28,16 @@ static inline const char *loss_cause(enum loss loss)
 		"", "was missing", "was empty", "had an older log", "had another log"};
 
 	return causes[loss];
+}
+
+/* What the operator should do about it. */
+static inline const char *loss_advice(enum loss loss)
+{
+	if (loss == LOSS_OUTDATED)
+		return "check that it is the newest copy, and mount a backup with -o restored";
+	if (loss == LOSS_REPLACED)
+		return "check that state= names the directory of this mount";
+	return "check that its disk is mounted, and that it outlasts reboots and containers";
 }
 
 /* Reads the target of the note. `token` is the least that may be granted. Returns LOSS_NONE for any other text. */

@@ -118,20 +118,25 @@ static uint64_t tokens_read(const struct options *options, const struct progress
 	return mark > last->tokens ? mark : last->tokens;
 }
 
-/* Parses the text of the attribute or, if that is empty, of the file. Changes `progress` only if it returns true. */
+/* Parses the newer of the attribute's text and the file. An attribute that can no longer be written is out of date. Changes
+ * `progress` only if it returns true. */
 static bool notes_read(
 	const struct options *options, const char *attribute, struct progress *progress)
 {
 	char name[SERVED_NAME], text[TEXT] = "";
 	DIR *base = base_open(options, false, name);
-	struct progress parsed;
-	const char *state;
+	struct progress parsed, filed;
+	const char *state = text_parse(attribute, &parsed), *filed_state;
 
 	if (base) {
 		text_load(dirfd(base), name, text);
 		closedir(base);
 	}
-	state = text_parse(*attribute ? attribute : text, &parsed);
+	filed_state = text_parse(text, &filed);
+	if (filed_state && (!state || filed.wall_ms > parsed.wall_ms)) {
+		state = filed_state;
+		parsed = filed;
+	}
 	if (!state || !served_same_place(state, options->state))
 		return false;
 	*progress = parsed;
@@ -171,7 +176,7 @@ void progress_write(const struct options *options, int below, const struct seen 
 		line.seq, line.seq ? line.h : "-", seen_end(&copy), tokens_read(options, &last),
 		clock_now().wall_ms, options->state);
 	if (fsetxattr(below, ATTRIBUTE, text, strlen(text), 0) != 0) {
-		fremovexattr(below, ATTRIBUTE); /* an earlier one would hide the file */
+		fremovexattr(below, ATTRIBUTE); /* it is out of date */
 		file_put(options, text);
 	} else {
 		file_put(options, served_is_volatile(below, options->state) ? text : NULL);

@@ -46,6 +46,8 @@ static enum loss log_compare(
 		return strcmp(end.h, noted->line.h) == 0 ? LOSS_NONE : LOSS_REPLACED;
 	if (segment && segment_end(segment) >= noted->end)
 		return line_differs(dir, segment, noted) ? LOSS_REPLACED : LOSS_NONE;
+	if (!segment && end.seq == 0) /* the log begins behind the line, which was trimmed */
+		return LOSS_NONE;
 	return end.seq < noted->line.seq ? LOSS_OUTDATED : LOSS_NONE;
 }
 
@@ -81,9 +83,9 @@ static bool loss_report(
 		message(LOG_WARNING,
 			"%s was served before, but its state directory %s %s: earlier holds, "
 			"leases, "
-			"freezes and files may be lost, and tokens jump to %" PRIu64
-			"; " LOSS_ADVICE,
-			options->mountpoint, options->state, loss_cause(loss), token);
+			"freezes and files may be lost, and tokens jump to %" PRIu64 "; %s",
+			options->mountpoint, options->state, loss_cause(loss), token,
+			loss_advice(loss));
 	return err == 0;
 }
 

@@ -49,6 +49,7 @@ within "a token after a crash" $((last + 1)) $((last + 1000)) "$(token)"
 ends stop
 put_back early
 warns "had an older log" state-outdated
+told "-o restored"
 ends kill
 rm -r "${S:?}"/*
 warns "was empty" state-empty
@@ -101,6 +102,41 @@ if python3 -c 'import os, sys; os.setxattr("old", "user.lokt.state", sys.argv[1]
 	quiet "after a cluster"
 	ends stop
 fi
+
+# A power failure takes the lines that were not synced. A supervisor that takes over must not have noted them.
+S=$T/power
+quiet "before a power failure"
+cp -r "$S" "$T/synced"
+token >/dev/null
+check "an upgrade" "$LOKTFS" --upgrade "$M"
+wait_until 5 grep -qa supervise "/proc/${lib_supervisor[$D]}/cmdline" || fail "no new supervisor"
+check "the new supervisor answers" "$LOKTFS" --upgrade "$M"
+lokt_kill
+put_back synced
+quiet "after a power failure"
+ends stop
+
+# The noted line was trimmed away, and nothing says where the log ended.
+S=$T/trimmed
+quiet "a short history" audit_max=1M
+python3 -Sc 'import os, sys
+for _ in range(3000): os.close(os.open(sys.argv[1], os.O_RDWR))' "$L/job"
+wait_until 5 test ! -e "$S/log.00000000000000000000.jsonl" || fail "the log is not trimmed"
+lokt_kill
+rm "$S/end"
+quiet "a trimmed log"
+ends stop
+
+# A mount point that has become read-only keeps its attribute. The file has the newer note.
+mkdir -p fixed/m
+M=$T/fixed/m L=$T/fixed/m/locks S=$T/fixed-state
+quiet "a writable mount point"
+ends stop
+mount --bind -o ro fixed fixed && rm -r "$S" || exit 1
+warns "was missing" state-missing
+ends stop
+quiet "a read-only mount point after a loss"
+ends stop
 
 # A ramfs has no extended attributes, and a reboot empties a tmpfs.
 for type in ramfs tmpfs; do

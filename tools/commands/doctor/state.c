@@ -155,7 +155,8 @@ static void loss_check(struct doctor *doctor)
 		(loss = loss_parse(text, &token)) == LOSS_NONE)
 		return;
 	duration_spell(age, (int64_t)(time(NULL) - st.st_mtime) * 1000);
-	snprintf(todo, sizeof(todo), LOSS_ADVICE "; to end this warning, remove %.220s", path);
+	snprintf(todo, sizeof(todo), "%s; to end this warning, remove %.220s", loss_advice(loss),
+		path);
 	doctor_add(doctor, LEVEL_WARN, "state", todo,
 		"%.200s %s at a start %s ago: earlier locks and files may be lost, and tokens "
 		"jumped to %" PRIu64,
