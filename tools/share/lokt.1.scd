@@ -163,8 +163,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 *lokt doctor*
 	Checks the mount, its state directory, the clock, the kernel and your rights, and says how
 	to solve each problem. It also finds files and processes that the mount hides. It warns
-	if *lokt*, the serving *loktfs* and the installed one are not the same build. Exits with 1 if
-	a check failed.
+	if *lokt*, the serving *loktfs* and the installed one are not the same build, and if a start
+	found the log gone or replaced. Exits with 1 if a check failed.
 
 	On a cluster it also checks this host's session, the reach and version of each member of etcd, the quorum,
 	the quota, and the other hosts. It warns of a clock that is 2 seconds off, and of a

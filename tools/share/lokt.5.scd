@@ -934,7 +934,7 @@ A daemon on the host sees the processes in its containers, and shows their pids 
 
 Mount a folder into a container, not a single lock. The daemon forgets a name that is not open or waited for, once at
 least 8192 others were looked up. Before Linux 6.18 a bind mount of that one file, or a descriptor made with *O_PATH*,
-then gets *ESTALE*. The path always works.
+then gets *ESTALE*. The path always works, but it then has another inode number.
 
 A process in a pid namespace that the daemon cannot see has pid 0 and the status _unknown_. It can
 acquire and release locks as usual, but *bind=pid* fails and deadlocks are not detected. The daemon

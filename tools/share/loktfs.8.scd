@@ -252,8 +252,11 @@ the other changes that a script can notice.
   as deleted.
 - A daemon that finds its state directory empty, at a mount point that it served before, warns. Its tokens jump
   ahead instead of beginning at 1. An older or another log there has the same effect: see *A LOST STATE DIRECTORY*.
-- The daemon forgets idle names. Before Linux 6.18, a bind mount of a single lock, or its *O_PATH* descriptor, may
-  then give *ESTALE*.
+- The daemon forgets idle names, so the inode number of a lock that is not open can change. Before Linux 6.18, a bind
+  mount of a single lock, or its *O_PATH* descriptor, may then give *ESTALE*.
+- An *ftruncate*(2) that a crash of the server interrupts is judged by its descriptor. It fails if that is fenced, and
+  succeeds if only the file's mode has changed. Version 0.2.0 did the opposite.
+- An import of a cooldown with the token 2^64-1 is refused.
 - In a cluster, requests about _run/_ and _files/_ wait while a restarted server loads its state. They failed with
   *EIO* if that took more than 4 seconds.
 
@@ -413,7 +416,7 @@ jump as with *restored*. The log gets a *token-jump*:
 :  it lay in a container that was replaced, or its file system is not mounted
 |  had an older log
 :  _state-outdated_
-:  a copy was put back without *restored*, or the power failed just after a stop
+:  a copy was put back without *restored*
 |  had another log
 :  _state-replaced_
 :  it is the directory of another mount
@@ -487,6 +490,9 @@ Elsewhere:
 
 _default state_/served._hash_
 	A link to another state directory: see *ANOTHER STATE DIRECTORY*.
+
+_default state_/progress._hash_
+	How far the log of a mount point had come: see *A LOST STATE DIRECTORY*.
 
 # INSTALLING
 
