@@ -156,7 +156,7 @@ static bool busy(void)
 bool inspect(int32_t pid, inspection *work, void *data, size_t size, struct text *more)
 {
 	assert(size <= INSPECT_DATA_MAX);
-	if (is_inspector) {
+	if (is_inspector || pid == getpid()) { /* no process blocks its own inspection */
 		work(data, more);
 		return true;
 	}
