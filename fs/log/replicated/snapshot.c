@@ -208,6 +208,16 @@ static bool files_are_traced(const struct machine *machine)
 	return true;
 }
 
+/* The hash goes into the next line of the log as it is. */
+static void head_pack(struct pack *pack, struct chain_head *head)
+{
+	PACK(pack, head->seq);
+	pack_string(pack, head->h, sizeof(head->h));
+	if (!pack->out && strspn(head->h, "0123456789abcdef") != CHAIN_HEX &&
+		strcmp(head->h, "GENESIS") != 0)
+		pack->bad = true;
+}
+
 static void machine_pack(struct pack *pack, struct machine *machine, bool segment)
 {
 	PACK(pack, machine->count);
@@ -217,8 +227,7 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool segmen
 	PACK(pack, machine->anchor.count);
 	PACK(pack, machine->anchor.time_ns);
 	PACK(pack, machine->anchor.host);
-	PACK(pack, machine->chain.head.seq);
-	pack_string(pack, machine->chain.head.h, sizeof(machine->chain.head.h));
+	head_pack(pack, &machine->chain.head);
 	machine->now.boot_ns = PACK_UP_TO(pack, machine->now.mono_ns, CLOCK_MAX);
 	PACK_UP_TO(pack, machine->now.wall_ms, WALL_MAX);
 	PACK(pack, machine->epoch);
