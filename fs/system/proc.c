@@ -239,8 +239,8 @@ bool proc_shares(int32_t pid, const char *device, uint64_t inode)
 	struct stat_line stat;
 
 	snprintf(name, sizeof(name), "task/%d/children", pid);
-	if (!proc_read(pid, name, children, sizeof(children)) && errno == EBUSY)
-		return true;
+	if (!proc_read(pid, name, children, sizeof(children)) && errno != ENODATA)
+		return true; /* as on a kernel without CONFIG_PROC_CHILDREN */
 	if (strlen(children) == sizeof(children) - 1) /* too many to look at */
 		return true;
 	for (const char *at = children;; at = end) {

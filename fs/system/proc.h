@@ -21,7 +21,7 @@ bool proc_is_ours(void);
 bool device_read(const char *text, dev_t *device);
 
 /* Reads the beginning of the file or link `name` in a process's directory into `text`, terminated. Returns false, with
- * errno set, if that fails or gives nothing. ESRCH means that the process is gone, and EBUSY that it blocks the read. */
+ * errno set, if that fails. ENODATA means that it is empty, ESRCH that the process is gone, and EBUSY that it blocks the read. */
 bool proc_read(int32_t pid, const char *name, char *text, size_t room);
 bool proc_read_link(int32_t pid, const char *name, char *text, size_t room);
 
