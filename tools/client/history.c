@@ -1,6 +1,7 @@
 /* See history.h. */
 #include "history.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,39 +15,124 @@
 
 #define HISTORY_REACH (1L << 20)
 
-/* Opens the log where its last megabyte begins; `*cut` says whether that is within a line. */
-static int history_open(const struct mount *mount, bool *cut)
+#define WINDOW 16384 /* bytes that are read to find a line */
+
+static int history_open(const struct mount *mount, off_t *size)
 {
 	char path[PATH_MAX];
 	struct stat st;
-	int fd = mount_path(mount, "", "audit.jsonl", path) == 0
+	const int fd = mount_path(mount, "", "audit.jsonl", path) == 0
 		? open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
 		: -1;
 
-	*cut = fd >= 0 && fstat(fd, &st) == 0 && st.st_size > HISTORY_REACH &&
-		lseek(fd, st.st_size - HISTORY_REACH, SEEK_SET) >= 0;
+	*size = fd >= 0 && fstat(fd, &st) == 0 ? st.st_size : 0;
 	return fd;
 }
 
-void history_each(const struct mount *mount, const char *needle,
+/* Reads the log from `offset` to its end, and closes it. Hands `see` the events after the line `after`. */
+static void events_read(int fd, off_t offset, uint64_t after, const char *needle,
 	bool (*see)(cJSON *event, void *data), void *data)
 {
+	bool cut = fd >= 0 && offset > 0 && lseek(fd, offset, SEEK_SET) >= 0;
 	struct lines lines;
 	char *line;
 	size_t len;
-	bool cut;
-	int fd = history_open(mount, &cut);
 
 	lines_init(&lines, fd);
 	for (; fd >= 0 && lines_next(&lines, &line, &len) > 0; cut = false) {
 		cJSON *event = !cut && strstr(line, needle) ? json_parse(line) : NULL;
 
-		if (event && !see(event, data))
+		if (event && ((uint64_t)json_int(event, "seq", 1) <= after || !see(event, data)))
 			cJSON_Delete(event);
 	}
 	lines_finish(&lines);
 	if (fd >= 0)
 		close(fd);
+}
+
+void history_each(const struct mount *mount, const char *needle,
+	bool (*see)(cJSON *event, void *data), void *data)
+{
+	off_t size;
+	const int fd = history_open(mount, &size);
+
+	events_read(fd, size - HISTORY_REACH, 0, needle, see, data);
+}
+
+static void window_read(int fd, off_t offset, char text[WINDOW + 1])
+{
+	ssize_t len;
+
+	while ((len = pread(fd, text, WINDOW, offset > 0 ? offset : 0)) < 0 && errno == EINTR)
+		continue;
+	text[len > 0 ? len : 0] = '\0';
+}
+
+struct bookmark history_bookmark(const struct mount *mount)
+{
+	struct bookmark bookmark = {0};
+	char text[WINDOW + 1];
+	off_t size;
+	const int fd = history_open(mount, &size);
+
+	if (fd < 0)
+		return bookmark;
+	window_read(fd, size - WINDOW, text);
+	close(fd);
+	char *end = strrchr(text, '\n');
+
+	if (!end || end - text < BOOKMARK_HASH + 2)
+		return bookmark;
+	*end = '\0';
+	const char *line = strrchr(text, '\n');
+
+	json_u64(line ? line : text, "seq", &bookmark.seq);
+	memcpy(bookmark.hash, end - BOOKMARK_HASH - 2,
+		BOOKMARK_HASH); /* a line ends with "h":"…"} */
+	bookmark.replicated = strstr(text, "\"host_id\":") != NULL;
+	return bookmark;
+}
+
+/* Returns an offset shortly before the line `seq`. The numbers grow through the log. */
+static off_t offset_find(int fd, off_t size, uint64_t seq)
+{
+	char text[WINDOW + 1];
+	off_t low = 0, high = size;
+
+	while (high - low > WINDOW) {
+		const off_t middle = low + (high - low) / 2;
+		uint64_t found = UINT64_MAX;
+
+		window_read(fd, middle, text);
+		json_u64(strchrnul(text, '\n'), "seq", &found);
+		*(found < seq ? &low : &high) = middle;
+	}
+	return low;
+}
+
+void history_since(const struct mount *mount, const struct bookmark *bookmark, const char *needle,
+	bool (*see)(cJSON *event, void *data), void *data)
+{
+	off_t size;
+	const int fd = history_open(mount, &size);
+
+	events_read(fd, offset_find(fd, size, bookmark->seq), bookmark->seq, needle, see, data);
+}
+
+static bool any_see(cJSON *event, void *found)
+{
+	(void)event;
+	*(bool *)found = true;
+	return false;
+}
+
+/* The next line has the hash as its `prev`. */
+bool history_has(const struct mount *mount, const struct bookmark *bookmark)
+{
+	bool found = false;
+
+	history_since(mount, bookmark, bookmark->hash, any_see, &found);
+	return found;
 }
 
 /* What history_last() looks for, and has found. */

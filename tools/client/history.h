@@ -9,6 +9,8 @@
 
 struct mount;
 
+#define BOOKMARK_HASH 64
+
 /* Hands `see` the events whose lines contain `needle`, oldest first, as far as the last megabyte of
  * the log goes back. Where `see` returns true it has kept the event, and deletes it. A log that
  * cannot be read has no events. */
@@ -19,5 +21,22 @@ void history_each(const struct mount *mount, const char *needle,
  * NULL if there is none. */
 cJSON *history_last(const struct mount *mount, const char *kind, const char *reason,
 	const char *key, int64_t value);
+
+/* A line of the log. Its hash tells this log from any other. */
+struct bookmark {
+	uint64_t seq; /* 0: the log could not be read */
+	char hash[BOOKMARK_HASH + 1];
+	bool replicated; /* the log is a cluster's */
+};
+
+/* Returns the last line of the log. */
+struct bookmark history_bookmark(const struct mount *mount);
+
+/* Returns true if the log continues after that line. */
+bool history_has(const struct mount *mount, const struct bookmark *bookmark);
+
+/* Does what history_each() does, for all events after that line. */
+void history_since(const struct mount *mount, const struct bookmark *bookmark, const char *needle,
+	bool (*see)(cJSON *event, void *data), void *data);
 
 #endif

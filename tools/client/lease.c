@@ -43,7 +43,7 @@ static int file_open(
 		return err;
 	do {
 		lease->fd = open(path, flags | O_CLOEXEC, 0644);
-	} while (lease->fd < 0 && errno == EINTR);
+	} while (lease->fd < 0 && errno == EINTR && !request->latest);
 	if (lease->fd < 0)
 		return errno;
 	while (pread(lease->fd, lease->line, sizeof(lease->line) - 1, 0) < 0 && errno == EINTR)

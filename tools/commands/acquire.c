@@ -14,6 +14,7 @@
 #include "explain/refusal.h"
 #include "client/request.h"
 #include "base/sibling.h"
+#include "requeue.h"
 
 #define PATIENCE_MS 1000
 
@@ -44,7 +45,21 @@ static int teller_run(void *data)
 		waiting_say(notice->mount, notice->deed, notice->request, notice->waiter);
 	else if (copy > 0)
 		waitpid(copy, NULL, 0);
-	return 0;
+	for (;;) /* the kernel may reap it at its exit, and its pid must stay its own */
+		pause();
+}
+
+/* Starts the teller if it is `wanted`. As a container's first process, the waiter also reaps orphans from here on. That
+ * setting does not outlast an exec. */
+static pid_t teller_start(struct notice *notice, bool wanted)
+{
+	struct sigaction chld;
+
+	if (getpid() == 1 && sigaction(SIGCHLD, NULL, &chld) == 0) {
+		chld.sa_flags |= SA_NOCLDWAIT;
+		sigaction(SIGCHLD, &chld, NULL);
+	}
+	return wanted ? sibling_start(teller_run, notice) : -1;
 }
 
 static void teller_stop(pid_t teller)
@@ -65,26 +80,36 @@ int acquire_check(const struct args *args, const struct request *request)
 	return CODE_OK;
 }
 
-int acquire_hold(
-	struct hold *hold, const struct mount *mount, const struct request *request, bool quiet)
+int acquire_hold(struct hold *hold, const struct mount *mount, struct request *request, bool quiet)
 {
+	struct requeue requeue = {.mount = mount, .request = request, .quiet = quiet};
 	struct notice notice = {mount, DEED_HOLD, request, getpid()};
-	const pid_t teller = quiet || request->try ? -1 : sibling_start(teller_run, &notice);
+	const pid_t teller = teller_start(&notice, !quiet && !request->try);
+	const sig_atomic_t stop = request->latest;
 	char text[REQUEST_ROOM];
 	int err;
 
-	request_write(request, text);
-	err = hold_take(hold, mount, text, NULL);
+	requeue_begin(&requeue);
+	do {
+		request_write(request, text);
+		err = hold_take(hold, mount, text, &stop);
+	} while (requeue_wanted(&requeue, &err));
 	teller_stop(teller);
 	return err;
 }
 
-int acquire_lease(struct lease *lease, const struct mount *mount, const struct request *request)
+int acquire_lease(struct lease *lease, const struct mount *mount, struct request *request)
 {
+	struct requeue requeue = {.mount = mount, .request = request};
 	struct notice notice = {mount, DEED_LEASE, request, getpid()};
-	const pid_t teller = request->timeout_ms > 0 ? sibling_start(teller_run, &notice) : -1;
-	const int err = lease_take(lease, mount, request);
+	const pid_t teller = teller_start(&notice, request->timeout_ms > 0);
+	int err;
 
+	if (request->timeout_ms > 0)
+		requeue_begin(&requeue);
+	do {
+		err = lease_take(lease, mount, request);
+	} while (requeue_wanted(&requeue, &err));
 	teller_stop(teller);
 	return err;
 }

@@ -38,11 +38,11 @@ struct request;
 int acquire_check(const struct args *args, const struct request *request);
 
 /* Takes the hold that `request` asks for. If that takes longer than a second, reports once what is in the way, unless
- * `quiet`. Returns 0 or the errno of the contract. */
-int acquire_hold(
-	struct hold *hold, const struct mount *mount, const struct request *request, bool quiet);
+ * `quiet`. After a restart of the daemon it asks again, with the rest of the timeout in `request`. Returns 0 or an errno
+ * of lokt(5), or EXDEV if another log has taken the mount's place. */
+int acquire_hold(struct hold *hold, const struct mount *mount, struct request *request, bool quiet);
 
 /* Does the same for a lease. */
-int acquire_lease(struct lease *lease, const struct mount *mount, const struct request *request);
+int acquire_lease(struct lease *lease, const struct mount *mount, struct request *request);
 
 #endif

@@ -199,6 +199,12 @@ static int trouble_say(const struct mount *mount, const char *names, int err)
 		break;
 	case EOPNOTSUPP: why_say(mount, names, err); break;
 	case ESHUTDOWN: say("%s: the daemon is stopping", names); break;
+	case EXDEV:
+		say("%s: the mount has come back with another log or cluster, which does not know "
+		    "the "
+		    "earlier holders; check its state= and cluster= before you try again",
+			names);
+		break;
 	case EROFS:
 	case ENOTCONN:
 	case ECONNABORTED: mount_failure_say(mount, err); break;

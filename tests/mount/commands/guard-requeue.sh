@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# A waiting guard or lock outlasts a restart of the daemon, and a paused one with --latest never beats a newer one.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/guard-lib.sh" || exit 1
+
+lokt_start
+export LOKT_MOUNT=$M
+
+# waiter NAME COMMAND LOCK ARGUMENT…: starts a lokt that waits for the lock.
+waiter() {
+	"$LOKT" "${@:2}" >/dev/null 2>"$1.err" &
+	guards[$1]=$!
+	wait_until 5 lib_waits $! "$3" || fail "$1 does not wait: $(<"$1.err")"
+}
+
+for end in lokt_stop lokt_kill; do
+	code 0 lock x 1h --owner other
+	waiter job guard x -- touch ran
+	waiter lease lock x 1h --timeout 1h --shared
+	waiter latest guard x --latest -- false
+	$end
+	returns latest 1
+	says job "waiting up to a minute for its restart"
+	lokt_start
+	wait_until 5 lib_waits "${guards[job]}" x && wait_until 5 lib_waits "${guards[lease]}" x || fail "they do not queue again"
+	code 0 unlock x --owner other
+	returns lease 0
+	code 0 unlock x
+	returns job 0
+	check "the job ran" rm ran
+done
+
+code 0 lock x 1h --owner other
+waiter elsewhere guard x -- touch ran
+waiter impatient guard x -w 5 -- touch ran
+lokt_stop
+wait "${guards[impatient]}"
+within "the exit code when the timeout ends first" 1 2 $?
+S=$T/other
+lokt_start
+returns elsewhere 1
+says elsewhere "another log or cluster"
+refute "a job ran on another log" test -e ran
+
+# ---- --latest ----
+
+# pause NAME: stops that waiter until the mount has forgotten it.
+pause() {
+	kill -STOP "${guards[$1]}"
+	wait_until 5 happened '.reason == "cancelled" and .pid == $p' --argjson p "${guards[$1]}" || fail "$1 keeps its place"
+}
+
+hold holder deploy
+waiter alone guard deploy --latest -- true
+pause alone
+kill -CONT "${guards[alone]}"
+wait_until 5 lib_waits "${guards[alone]}" deploy || fail "the only waiter does not come back: $(<alone.err)"
+
+waiter old guard deploy --latest -- touch old
+returns alone 2
+pause old
+waiter older lock deploy 1h --wait --latest
+pause older
+waiter new guard deploy --latest -- touch new
+kill -CONT "${guards[old]}"
+returns old 2
+says old "has superseded this one"
+let_go "${holder:?}"
+returns new 0
+kill -CONT "${guards[older]}" # the newer one has come and gone
+returns older 2
+refute "the old version was deployed" test -e old

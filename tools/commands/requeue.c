@@ -1,0 +1,170 @@
+/* See requeue.h. */
+#include "requeue.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/moment.h"
+#include "base/output.h"
+#include "client/caller.h"
+#include "client/cluster.h"
+#include "client/mount.h"
+#include "client/name.h"
+#include "client/request.h"
+#include "core/base/spec.h"
+#include "explain/event.h"
+
+#define OUTAGE_MS 60000 /* how long a waiter waits for the daemon */
+#define LOOK_MS 100     /* between two looks for it */
+#define SERVED_MS 1000  /* a request that lasted so long has found a daemon that serves */
+#define SKEW_MS 2000    /* how far a cluster's time may be from this host's */
+
+void requeue_begin(struct requeue *requeue)
+{
+	requeue->began_ms = requeue->asked_ms = monotonic_ms();
+	requeue->timeout_ms = requeue->request->timeout_ms;
+	if (requeue->request->try || requeue->timeout_ms == 0)
+		return;
+	requeue->bookmark = history_bookmark(requeue->mount);
+	cJSON *cluster = requeue->bookmark.replicated ? cluster_read(requeue->mount) : NULL;
+
+	snprintf(requeue->cluster, sizeof(requeue->cluster), "%s", json_text(cluster, "id"));
+	cJSON_Delete(cluster);
+}
+
+/* A search for a request that has superseded ours. */
+struct rivalry {
+	const struct requeue *requeue;
+	struct caller caller;
+	char name[NAME_MAX + 1]; /* the first of the names */
+	bool found;
+};
+
+/* Returns true if a waiter or an event is of the same user and the same names. */
+static bool is_rival(const struct rivalry *rivalry, const cJSON *item)
+{
+	const char *names = rivalry->requeue->request->names;
+	char list[REQUEST_ROOM], *rest = list, *name;
+	bool same = caller_is_user(&rivalry->caller, item);
+
+	if (!strchr(names, '+'))
+		return same && json_count(item, "names") == 0;
+	snprintf(list, sizeof(list), "%s", names);
+	while (same && (name = strsep(&rest, "+")))
+		same = event_concerns(item, name);
+	return same && (size_t)json_count(item, "names") == names_count(names);
+}
+
+/* The log does not say whether a grant had `latest`. Any later request that has passed ours counts. */
+static bool grant_see(cJSON *event, void *data)
+{
+	struct rivalry *rivalry = data;
+	const int64_t asked_ago_ms =
+		moment_age_ms(json_text(event, "ts")) + json_int(event, "waited_ms", 0);
+	const int64_t skew_ms = *rivalry->requeue->cluster ? SKEW_MS : 0;
+
+	rivalry->found |= event_concerns(event, rivalry->name) && is_rival(rivalry, event) &&
+		asked_ago_ms < monotonic_ms() - rivalry->requeue->began_ms + skew_ms;
+	return false;
+}
+
+/* The mount forgets an interrupted waiter after a second. It would then take the next request for the newest. */
+static bool is_superseded(const struct requeue *requeue)
+{
+	struct rivalry rivalry = {.requeue = requeue};
+	const cJSON *waiter;
+
+	name_first(rivalry.name, sizeof(rivalry.name), requeue->request->names);
+	caller_find(&rivalry.caller, requeue->mount, NULL);
+	if (*requeue->cluster)
+		cluster_catch_up(requeue->mount, rivalry.name);
+	cJSON *status = mount_status(requeue->mount, rivalry.name);
+
+	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters"))
+	{
+		rivalry.found |= json_true(waiter, "latest") && is_rival(&rivalry, waiter) &&
+			(host_is_remote(waiter) || json_int(waiter, "pid", 0) != getpid());
+	}
+	cJSON_Delete(status);
+	if (!rivalry.found)
+		history_since(requeue->mount, &requeue->bookmark, "\"event\":\"acquire\"",
+			grant_see, &rivalry);
+	return rivalry.found;
+}
+
+/* Returns true once a daemon serves the mount again, with its state. */
+static bool is_back(const struct requeue *requeue)
+{
+	char name[NAME_MAX + 1];
+
+	name_first(name, sizeof(name), requeue->request->names);
+	cJSON *status = mount_status(requeue->mount, *requeue->cluster ? NULL : name);
+	const bool back = status != NULL;
+
+	cJSON_Delete(status);
+	return back;
+}
+
+/* Another log knows nothing of the holders that this waiter waited for. */
+static bool is_same_service(const struct requeue *requeue)
+{
+	if (!*requeue->cluster)
+		return history_has(requeue->mount, &requeue->bookmark);
+	cJSON *cluster = cluster_read(requeue->mount);
+	const bool same = json_is(cluster, "id", requeue->cluster);
+
+	cJSON_Delete(cluster);
+	return same;
+}
+
+/* Returns how much of the request's own timeout is left, or DURATION_NONE. */
+static int64_t timeout_left_ms(const struct requeue *requeue)
+{
+	if (requeue->timeout_ms == DURATION_UNSET || requeue->timeout_ms == DURATION_NONE)
+		return DURATION_NONE;
+	return requeue->began_ms + requeue->timeout_ms - monotonic_ms();
+}
+
+/* Waits for the next daemon. Returns 0 if the request is to be made again, or else its errno. */
+static int outage_await(struct requeue *requeue)
+{
+	if (!requeue->outage_ms || monotonic_ms() - requeue->asked_ms >= SERVED_MS) {
+		requeue->outage_ms = monotonic_ms();
+		if (!requeue->quiet)
+			say("%s: the daemon has stopped; waiting up to a minute for its restart",
+				requeue->request->names);
+	}
+	for (int others = 0; others < 2;) { /* a daemon that is stopping can seem to be another */
+		usleep(LOOK_MS * 1000);
+		const int64_t left_ms = timeout_left_ms(requeue);
+
+		if (left_ms <= 0 || monotonic_ms() - requeue->outage_ms > OUTAGE_MS)
+			return ENOTCONN;
+		others = is_back(requeue) ? others + 1 : 0;
+		if (others == 0 || !is_same_service(requeue))
+			continue;
+		if (left_ms != DURATION_NONE)
+			requeue->request->timeout_ms = left_ms;
+		return 0;
+	}
+	return EXDEV;
+}
+
+bool requeue_wanted(struct requeue *requeue, int *err)
+{
+	const bool gone = *err == ESHUTDOWN || *err == ENOTCONN || *err == ECONNABORTED ||
+		(*err == ENOENT && requeue->outage_ms);
+
+	if (*err == EINTR)
+		*err = is_superseded(requeue) ? ECANCELED : 0;
+	else if (gone && !requeue->request->latest && requeue->bookmark.seq)
+		*err = outage_await(requeue);
+	else
+		return false;
+	requeue->asked_ms = monotonic_ms();
+	return *err == 0;
+}

@@ -1,0 +1,35 @@
+/* Decides whether a waiter of `lokt guard` or `lokt lock` asks again, after a pause or a restart of the daemon has ended its
+ * request. */
+#ifndef TOOLS_REQUEUE_H
+#define TOOLS_REQUEUE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "client/history.h"
+
+struct mount;
+struct request;
+
+struct requeue {
+	const struct mount *mount;
+	struct request *request;
+	bool quiet;
+
+	/* The rest is private. Times are milliseconds of CLOCK_MONOTONIC. */
+	int64_t began_ms, asked_ms; /* the first request, and the last */
+	int64_t timeout_ms;         /* of the first request */
+	int64_t outage_ms;          /* since when the daemon is away; 0: it is not */
+	struct bookmark bookmark;   /* the end of the log before the first request */
+	char cluster[64];           /* its id, or "" */
+};
+
+/* Notes which log the mount serves. Call it before the first request. */
+void requeue_begin(struct requeue *requeue);
+
+/* Takes the errno of a request, or 0. Returns true if the request is to be made again; it may first wait up to a minute for
+ * the daemon, and shorten the request's timeout. Otherwise `*err` is the result. EINTR must reach this function for a
+ * request with `latest`. */
+bool requeue_wanted(struct requeue *requeue, int *err);
+
+#endif
