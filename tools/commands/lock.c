@@ -9,6 +9,7 @@
 #include "base/args.h"
 #include "base/duration.h"
 #include "client/caller.h"
+#include "client/cluster.h"
 #include "client/hold.h"
 #include "base/json.h"
 #include "client/label.h"
@@ -16,6 +17,7 @@
 #include "client/mount.h"
 #include "client/name.h"
 #include "base/output.h"
+#include "explain/leases.h"
 #include "explain/refusal.h"
 #include "client/request.h"
 #include "client/target.h"
@@ -171,13 +173,15 @@ static bool own_say(const struct wish *wish)
 		cJSON *status = mount_status(&wish->mount, name);
 		const cJSON *lease = caller_lease(&caller, status);
 
-		found = lease != NULL;
+		/* Without a label, the same user's jobs on all hosts have the same one. */
+		found = lease && (*wish->label || !host_is_other(&wish->mount, lease));
 		if (found) {
 			holder_spell(text, lease);
 			say("%s is already %s; %s it with: lokt %s %s%s%s", name, text,
 				wish->request.reenter
 					? "--reenter needs the same names and mode; release"
-					: "add --reenter, or renew",
+					: *wish->label ? "add --reenter, or renew"
+						       : "renew",
 				wish->request.reenter ? "unlock" : "renew", name,
 				*wish->label ? " --owner " : "", wish->label);
 		}
@@ -208,6 +212,8 @@ int lock_main(int argc, char **argv)
 	if (err)
 		return refusal_judge(
 			&wish.mount, DEED_LEASE, &wish.request, err, monotonic_ms() - start, false);
+	if (wish.request.reenter)
+		lease_host_warn(&wish.mount, &lease, wish.label, "renewed");
 	lock_report(&wish, &lease);
 	return CODE_OK;
 }

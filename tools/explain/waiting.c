@@ -42,9 +42,11 @@ static bool wait_say(const struct mount *mount, enum deed deed, const struct req
 	queue_cut(status, waiter);
 	caller_find(&caller, mount, request->owner);
 	found = status && reason_spell(text, status, request, EAGAIN);
-	if (found && !caller_lease(&caller, status))
+	const cJSON *own = caller_lease(&caller, status);
+
+	if (found && (!own || (!*request->owner && host_is_other(mount, own))))
 		say("%s is %s; waiting", name, text);
-	else if (found && deed == DEED_LEASE && !request->reenter)
+	else if (found && deed == DEED_LEASE && !request->reenter && *request->owner)
 		say("%s is %s; waiting for the lease of your own label %s; to renew that one "
 		    "instead, add --reenter",
 			name, text, caller.owner);
