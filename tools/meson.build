@@ -6,7 +6,7 @@ base_sources = files(
 base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core, cjson]),
   dependencies: [core, cjson], include_directories: include_directories('.'))
 lokt_sources = files(
-  'client/caller.c', 'client/cluster.c',
+  'client/caller.c', 'client/children.c', 'client/cluster.c',
   'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/keeper.c',
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/process.c',
   'client/remount.c', 'client/request.c', 'client/saved.c', 'client/seal.c', 'client/target.c', 'client/timed_call.c',
@@ -29,7 +29,7 @@ lokt_sources = files(
   'commands/top/snapshot.c', 'commands/top/source.c', 'commands/top/top.c',
   'explain/advice.c', 'explain/clues.c', 'explain/event.c', 'explain/leases.c', 'explain/lockfile.c',
   'explain/obstacle.c', 'explain/ranges.c',
-  'explain/reasons.c', 'explain/refusal.c', 'explain/waiting.c',
+  'explain/reasons.c', 'explain/refusal.c', 'explain/victims.c', 'explain/waiting.c',
   'mosaic/board.c', 'mosaic/colour.c', 'mosaic/crew.c', 'mosaic/demo.c', 'mosaic/escape.c', 'mosaic/findings.c',
   'mosaic/hooks.c', 'mosaic/hosts.c', 'mosaic/mosaic.c', 'mosaic/order.c', 'mosaic/padlock.c', 'mosaic/plan.c',
   'mosaic/play.c', 'mosaic/private.c', 'mosaic/reports.c', 'mosaic/run.c', 'mosaic/summary.c', 'mosaic/tail.c',

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "children.h"
 #include "cluster.h"
 #include "core/base/linux.h"
 #include "base/json.h"
@@ -72,12 +73,88 @@ void process_command(int64_t pid, char out[PROCESS_COMMAND])
 	text_clean(out);
 }
 
-int64_t process_child(int64_t pid)
+int64_t process_self(void)
 {
-	char file[64], line[32];
+	char self[16] = "";
 
-	snprintf(file, sizeof(file), "task/%" PRId64 "/children", pid);
-	return proc_read(pid, file, line, sizeof(line)) ? strtoll(line, NULL, 10) : 0;
+	return readlink("/proc/self", self, sizeof(self) - 1) > 0 ? atoi(self) : getpid();
+}
+
+int process_has_link(
+	int64_t pid, bool (*wanted)(const char *link, const void *context), const void *context)
+{
+	char path[PATH_MAX];
+	const struct dirent *entry;
+	bool found = false;
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/fd", pid);
+	DIR *folder = opendir(path);
+
+	if (!folder)
+		return process_runs(pid) ? -1 : 0;
+	while (!found && (entry = readdir(folder))) {
+		const ssize_t len =
+			readlinkat(dirfd(folder), entry->d_name, path, sizeof(path) - 1);
+
+		path[len > 0 ? len : 0] = '\0';
+		found = wanted(path, context);
+	}
+	closedir(folder);
+	return found;
+}
+
+/* The name of a lock's file begins with names that are joined by '+'. */
+static bool is_lock_link(const char *link, const void *name)
+{
+	const char *at = strrchr(link, '/');
+
+	if (!at || !strstr(link, "/locks/"))
+		return false;
+	for (size_t len; *at == '/' || *at == '+'; at += len) {
+		len = strcspn(++at, "+@ ");
+		if (len == strlen(name) && memcmp(at, name, len) == 0)
+			return true;
+	}
+	return false;
+}
+
+int process_has_lock(int64_t pid, const char *name)
+{
+	return process_has_link(pid, is_lock_link, name);
+}
+
+bool guard_has_argument(int64_t pid, const char *word)
+{
+	char line[1024];
+	const size_t len = proc_read(pid, "cmdline", line, sizeof(line));
+
+	for (size_t at = 0; at < len && strcmp(line + at, "--") != 0;) {
+		const size_t part = strcspn(line + at, "+=");
+
+		if (part == strlen(word) && memcmp(line + at, word, part) == 0)
+			return true;
+		at += part + 1;
+	}
+	return false;
+}
+
+bool process_is_witness(int64_t pid)
+{
+	return process_is_named(pid, PROCESS_WITNESS) &&
+		process_is_named(process_parent(pid), PROCESS_WARDEN);
+}
+
+int64_t warden_command(int64_t pid)
+{
+	const struct family children = children_of((pid_t)pid);
+	size_t at = 0;
+
+	while (at < children.count && process_is_witness(children.all[at]))
+		at++;
+	const int64_t found = at < children.count ? children.all[at] : 0;
+
+	free(children.all);
+	return found;
 }
 
 bool process_is_named(int64_t pid, const char *name)
@@ -91,17 +168,17 @@ bool process_is_named(int64_t pid, const char *name)
 bool process_is_guard(int64_t pid)
 {
 	return process_is_named(pid, PROCESS_WARDEN) ||
-		process_is_named(process_child(pid), PROCESS_WARDEN);
+		process_is_named(child_eldest((pid_t)pid), PROCESS_WARDEN);
 }
 
 /* The command that `lokt guard` runs says more than its own name. */
 static void name_of_child(int64_t pid, char out[PROCESS_NAME])
 {
 	char name[PROCESS_NAME];
-	int64_t child = strcmp(out, "lokt") == 0 ? process_child(pid) : 0;
+	int64_t child = strcmp(out, "lokt") == 0 ? child_eldest((pid_t)pid) : 0;
 
 	if (process_is_named(child, PROCESS_WARDEN))
-		child = process_child(child);
+		child = warden_command(child);
 	if (!proc_read(child, "comm", name, sizeof(name)))
 		return;
 	name[strcspn(name, "\n")] = '\0';

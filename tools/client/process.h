@@ -8,6 +8,7 @@
 #include <cjson/cJSON.h>
 
 #define PROCESS_NAME 64
+#define PROCESS_WITNESS "witness"    /* the name of the warden's other child */
 #define PROCESS_WARDEN "lokt-warden" /* the name of the process between guard and its command */
 
 /* The name of the command that a holder's process runs (proc_pid_comm(5)), with what guard runs,
@@ -21,8 +22,26 @@ char process_state(int64_t pid);
 int64_t process_parent(int64_t pid);
 int64_t process_start_ns(int64_t pid);
 
-/* Returns the first child of a process, or 0. */
-int64_t process_child(int64_t pid);
+/* Returns the caller's number in /proc. That is not its pid after `unshare --pid` without a new /proc. */
+int64_t process_self(void);
+
+/* Returns 1 if `wanted` accepts the link of one of a process's descriptors, 0 if of none, and -1 if it hides them. No
+ * file system is asked. */
+int process_has_link(
+	int64_t pid, bool (*wanted)(const char *link, const void *context), const void *context);
+
+/* Does the same for a descriptor of the lock `name`. */
+int process_has_lock(int64_t pid, const char *name);
+
+/* Returns true if the command line of a guard or its warden has this word before the command: as an argument, one name of
+ * a group, or the value of a flag. */
+bool guard_has_argument(int64_t pid, const char *word);
+
+/* Returns true if the process is guard's witness, which is no part of the job. */
+bool process_is_witness(int64_t pid);
+
+/* Returns the eldest process of a warden's job, or 0. */
+int64_t warden_command(int64_t pid);
 
 /* Returns true if that is its name in proc_pid_comm(5). */
 bool process_is_named(int64_t pid, const char *name);

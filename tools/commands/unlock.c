@@ -17,12 +17,14 @@
 #include "base/output.h"
 #include "explain/leases.h"
 #include "explain/refusal.h"
+#include "explain/victims.h"
 #include "client/target.h"
 
 /* What a user wants to be released. */
 struct wish {
 	struct target target;
 	char label[LABEL_ROOM];
+	const char *only; /* with `force`, the label whose holds are broken; NULL: all */
 	bool force, json;
 };
 
@@ -31,7 +33,7 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 	const char *where = NULL, *owner = NULL;
 	const struct flag flags[] = {
 		{FLAG("force", FLAG_ON, &wish->force, NULL,
-			"break every hold on NAME, and clear its cooldown")},
+			"break the holds on NAME (all, or --owner's) and its cooldown")},
 		FLAG_OWNER(&owner),
 		{FLAG("json", FLAG_ON, &wish->json, NULL, "print the released tokens as JSON")},
 		FLAG_MOUNT(&where),
@@ -50,6 +52,7 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 	if (!args_parse(&args, argc, argv, code))
 		return false;
 	*code = CODE_USAGE;
+	wish->only = owner;
 	if (args.noperands == 1 && !wish->force &&
 		target_redirect("unlock", args.operands[0], where))
 		return false;
@@ -172,7 +175,29 @@ static int break_await(const struct target *target, const cJSON *holder)
 	}
 }
 
-/* Breaks every hold that `status` has. */
+/* Only the flag selects. An agent has its label in the environment, and still means all holds by --force. */
+static bool is_selected(const struct wish *wish, const cJSON *item)
+{
+	return !wish->only || json_is(item, "owner", wish->only);
+}
+
+/* Breaks a hold, and names the processes that its guard kills for that. Returns 0 or an errno. */
+static int holder_break(const struct target *target, const cJSON *holder)
+{
+	struct family victims = {0};
+	char list[VICTIMS_TEXT];
+
+	victims_add(&victims, holder, target->name);
+	const bool kills = victims_spell(list, &victims);
+	const int err =
+		hold_break(&target->mount, target->name, (uint64_t)json_int(holder, "token", 0));
+
+	if (err == 0 && kills)
+		say("%s: guard kills the job that held it: %s", target->name, list);
+	return err == 0 && host_of(holder) ? break_await(target, holder) : err;
+}
+
+/* Breaks every selected hold that `status` has. */
 static int holders_break(const struct wish *wish, const cJSON *status, cJSON *tokens)
 {
 	const cJSON *holder;
@@ -180,11 +205,11 @@ static int holders_break(const struct wish *wish, const cJSON *status, cJSON *to
 
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
 	{
-		int64_t token = json_int(holder, "token", 0);
-		int err = hold_break(&wish->target.mount, wish->target.name, (uint64_t)token);
+		if (!is_selected(wish, holder))
+			continue;
+		const int64_t token = json_int(holder, "token", 0);
+		const int err = holder_break(&wish->target, holder);
 
-		if (err == 0 && host_of(holder))
-			err = break_await(&wish->target, holder);
 		holder_spell(text, holder);
 		if (err == EPERM || err == EACCES) {
 			say("%s is %s; only its user or an admin can break that", wish->target.name,
@@ -211,7 +236,7 @@ static int cooldown_break(const struct wish *wish, const cJSON *status, bool *cl
 	char text[REFUSAL_TEXT];
 	int err;
 
-	if (!cooldown)
+	if (!cooldown || !is_selected(wish, cooldown))
 		return CODE_OK;
 	err = cooldown_clear(
 		&target->mount, target->name, (uint64_t)json_int(cooldown, "token", 0));
@@ -232,6 +257,7 @@ static int cooldown_break(const struct wish *wish, const cJSON *status, bool *cl
 static int status_break(const struct wish *wish, const cJSON *status, cJSON *tokens, bool *cleared)
 {
 	int code = holders_break(wish, status, tokens);
+	char text[REFUSAL_TEXT];
 	const cJSON *lock;
 
 	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "removed"))
@@ -243,6 +269,11 @@ static int status_break(const struct wish *wish, const cJSON *status, cJSON *tok
 		code = cooldown_break(wish, status, cleared);
 	if (code != CODE_OK || *cleared || cJSON_GetArraySize(tokens) > 0)
 		return code;
+	if (wish->only && obstacle_spell(text, status)) {
+		say("no hold on %s has the label %s: it is %s; without --owner, --force breaks all",
+			wish->target.name, wish->only, text);
+		return CODE_NOT_FOUND;
+	}
 	say("nobody holds %s%s", wish->target.name,
 		json_object(status, "file")
 			? "; the file stays, and lokt why says whether it is stale"

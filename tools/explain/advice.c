@@ -15,10 +15,12 @@
 #include "base/json.h"
 #include "client/caller.h"
 #include "base/output.h"
+#include "client/label.h"
 #include "client/process.h"
 #include "obstacle.h"
 #include "reasons.h"
 #include "base/spelling.h"
+#include "victims.h"
 
 /* Adds a line: `does` as it is, the command from the format. Without memory the line is left out. */
 static void advice_add(struct advice *advice, const char *does, const char *format, ...)
@@ -172,10 +174,10 @@ static void kill_advise(struct advice *advice, const cJSON *holder, const char *
 	const int64_t first = command ? strtoll(command + strlen("kill"), &rest, 10) : parent;
 
 	if (process_is_named(first, PROCESS_WARDEN)) {
-		process_command(process_child(first), name);
+		process_command(warden_command(first), name);
 		snprintf(does, sizeof(does),
 			"%sends the rest of guard's job, such as pid %" PRId64 ": %s", who,
-			process_child(first), name);
+			warden_command(first), name);
 	} else {
 		process_command(first, name);
 		snprintf(does, sizeof(does), "%sends the %s it: %s%s", who,
@@ -192,6 +194,33 @@ static void kill_advise(struct advice *advice, const cJSON *holder, const char *
 	free(command);
 }
 
+/* Offers a break, and names the processes that it kills. In a pool it offers that of the first holder's label. */
+static void force_advise(struct advice *advice, const cJSON *status, const char *does)
+{
+	const char *name = json_text(status, "name");
+	const char *label = json_text(json_object(status, "holder"), "owner");
+	const bool selects = json_count(status, "holders") > 1 && label_is_valid(label);
+	char list[VICTIMS_TEXT], text[VICTIMS_TEXT + 200];
+	struct family victims = {0};
+	const cJSON *holder;
+	int count = 0;
+
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
+	{
+		if (selects && !json_is(holder, "owner", label))
+			continue;
+		victims_add(&victims, holder, name);
+		count++;
+	}
+	snprintf(text, sizeof(text), "%s", does);
+	if (count > 1)
+		text_append(text, sizeof(text), "; that breaks %d holds", count);
+	if (victims_spell(list, &victims))
+		text_append(text, sizeof(text), "; guard then kills %s", list);
+	advice_add(advice, text, "lokt unlock %s --force%s%s", name, selects ? " --owner " : "",
+		selects ? label : "");
+}
+
 static void release_advise(
 	struct advice *advice, const cJSON *status, const char *name, const struct caller *caller)
 {
@@ -205,16 +234,15 @@ static void release_advise(
 	}
 	if (caller_owns(caller, holder) && json_count(status, "holders") == 1) {
 		kill_advise(advice, holder, "");
-		advice_add(advice, "force-releases your own hold, if its process is stuck",
-			"lokt unlock %s --force", name);
+		force_advise(
+			advice, status, "force-releases your own hold, if its process is stuck");
 		return;
 	}
 	ask_advise(advice, holder, "to release it");
 	if (!caller->admin)
 		return;
 	kill_advise(advice, holder, "for an admin: ");
-	advice_add(advice, "for an admin: force-releases it, if the holder is stuck",
-		"lokt unlock %s --force", name);
+	force_advise(advice, status, "for an admin: force-releases it, if the holder is stuck");
 }
 
 static void thaw_advise(

@@ -1,0 +1,127 @@
+/* See children.h. A kernel with CONFIG_PROC_CHILDREN lists the children of each thread. On any other, all processes are
+ * asked for their parent. */
+#include "children.h"
+
+#include <dirent.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "process.h"
+
+/* All processes, and at the same index their parents. It is empty where the kernel lists children. */
+struct census {
+	bool needed;
+	struct family processes, parents;
+};
+
+void family_add(struct family *family, pid_t pid)
+{
+	const size_t room = family->room ? family->room * 2 : 64;
+
+	if (family->count == family->room) {
+		pid_t *all = realloc(family->all, room * sizeof(*all));
+
+		if (!all)
+			return;
+		family->all = all;
+		family->room = room;
+	}
+	family->all[family->count++] = pid;
+}
+
+bool family_has(const struct family *family, pid_t pid)
+{
+	for (size_t i = 0; i < family->count; i++)
+		if (family->all[i] == pid)
+			return true;
+	return false;
+}
+
+static struct census census_take(void)
+{
+	struct census census = {.needed = access("/proc/thread-self/children", F_OK) != 0};
+	DIR *folder = census.needed ? opendir("/proc") : NULL;
+	const struct dirent *entry;
+
+	while (folder && (entry = readdir(folder))) {
+		const pid_t pid = atoi(entry->d_name);
+
+		if (pid <= 0)
+			continue;
+		family_add(&census.processes, pid);
+		if (census.parents.count < census.processes.count)
+			family_add(&census.parents, (pid_t)process_parent(pid));
+		census.processes.count = census.parents.count;
+	}
+	if (folder)
+		closedir(folder);
+	return census;
+}
+
+static void census_finish(struct census *census)
+{
+	free(census->processes.all);
+	free(census->parents.all);
+}
+
+/* Adds the children of one thread, as proc_tid_children(5) lists them. */
+static void thread_children_add(struct family *family, pid_t pid, pid_t thread)
+{
+	char path[64];
+	int child;
+
+	snprintf(path, sizeof(path), "/proc/%d/task/%d/children", (int)pid, (int)thread);
+	FILE *file = fopen(path, "re");
+
+	while (file && fscanf(file, "%d", &child) == 1)
+		family_add(family, child);
+	if (file)
+		fclose(file);
+}
+
+static void children_add(struct family *family, pid_t pid, const struct census *census)
+{
+	char path[64];
+	const struct dirent *entry;
+
+	for (size_t i = 0; i < census->processes.count; i++)
+		if (census->parents.all[i] == pid && !family_has(family, census->processes.all[i]))
+			family_add(family, census->processes.all[i]);
+	snprintf(path, sizeof(path), "/proc/%d/task", (int)pid);
+	DIR *threads = census->needed ? NULL : opendir(path);
+
+	while (threads && (entry = readdir(threads)))
+		if (entry->d_name[0] != '.')
+			thread_children_add(family, pid, atoi(entry->d_name));
+	if (threads)
+		closedir(threads);
+}
+
+struct family children_of(pid_t pid)
+{
+	struct census census = census_take();
+	struct family children = {0};
+
+	children_add(&children, pid ? pid : (pid_t)process_self(), &census);
+	census_finish(&census);
+	return children;
+}
+
+void family_complete(struct family *family)
+{
+	struct census census = census_take();
+
+	for (size_t i = 0; i < family->count; i++)
+		children_add(family, family->all[i], &census);
+	census_finish(&census);
+}
+
+pid_t child_eldest(pid_t pid)
+{
+	const struct family children = pid > 0 ? children_of(pid) : (struct family){0};
+	const pid_t eldest = children.count ? children.all[0] : 0;
+
+	free(children.all);
+	return eldest;
+}

@@ -1,0 +1,20 @@
+/* The processes that a break will kill: the job of the `lokt guard` that has the hold. */
+#ifndef TOOLS_VICTIMS_H
+#define TOOLS_VICTIMS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include <cjson/cJSON.h>
+
+#include "client/children.h"
+
+#define VICTIMS_TEXT 400
+
+/* Adds the processes that end if this holder of the lock `name` is broken, as far as this machine's /proc shows them. */
+void victims_add(struct family *victims, const cJSON *holder, const char *name);
+
+/* Writes "pid 12 (make all), pid 13 (cc x.c) and 4 more", and frees the list. Returns false if it is empty. */
+bool victims_spell(char out[VICTIMS_TEXT], struct family *victims);
+
+#endif
