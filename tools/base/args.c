@@ -164,6 +164,8 @@ static void options_make(const struct args *args, struct option *options, char *
 		const bool takes = flag->kind != FLAG_ON;
 
 		*options++ = (struct option){flag->name, takes, NULL, NAMED + (int)i};
+		if (flag->brief)
+			*options++ = (struct option){flag->brief, takes, NULL, NAMED + (int)i};
 		if (flag->letter)
 			letters += sprintf(letters, "%c%s", flag->letter, takes ? ":" : "");
 	}
@@ -199,7 +201,7 @@ static bool option_take(struct args *args, int option, const char *text)
 /* getopt_long() sees only the arguments before a `--`, so no flag takes that for its value. */
 bool args_parse(struct args *args, int argc, char **argv, int *code)
 {
-	struct option options[OPTIONS_MAX];
+	struct option options[2 * OPTIONS_MAX];
 	char letters[2 * OPTIONS_MAX];
 	int end = 0, option;
 

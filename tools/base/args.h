@@ -22,7 +22,8 @@ struct flag {
 	const char *hint; /* what the value is called in the help; NULL for FLAG_ON */
 	const char *help;
 	unsigned long long least, limit; /* FLAG_NUMBER, and the least of a duration in ms */
-	char letter;                     /* -n beside --try; 0: none */
+	const char *brief; /* an abbreviation that means this flag, though a later one shares it */
+	char letter;       /* -n beside --try; 0: none */
 };
 
 /* The members that every flag has. A row of a table names the others after it. */
@@ -45,7 +46,8 @@ struct args {
 #define FLAG_MOUNT(value)                                                                          \
 	{                                                                                          \
 		FLAG("mount", FLAG_TEXT, value, "DIR",                                             \
-			"the mount (or LOKT_MOUNT; else the only one there is)")                   \
+			"the mount (or LOKT_MOUNT; else the only one there is)"),                  \
+			.brief = "m"                                                               \
 	}
 
 /* Parses `argv` and reorders it. argv[-1] must be the command's own name. Returns true to continue, or false after --help

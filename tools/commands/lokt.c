@@ -2,6 +2,7 @@
 #include <commit.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -11,6 +12,7 @@
 #include "base/commands.h"
 #include "base/output.h"
 #include "base/spelling.h"
+#include "commands/guard/witness.h"
 #include "core/base/word.h"
 
 static int version_main(int argc, char **argv);
@@ -78,6 +80,22 @@ static void descriptors_fill(void)
 	} while (fd >= 0 && fd <= STDERR_FILENO);
 	if (fd > STDERR_FILENO)
 		close(fd);
+}
+
+static void init_end(int sig)
+{
+	_exit(128 + sig);
+}
+
+/* The kernel drops each signal to a container's first process that has no handler. */
+static void init_become(void)
+{
+	static const int fatal[] = {SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM};
+	struct sigaction action;
+
+	for (size_t i = 0; i < sizeof(fatal) / sizeof(fatal[0]); i++)
+		if (sigaction(fatal[i], NULL, &action) == 0 && action.sa_handler == SIG_DFL)
+			signal(fatal[i], init_end);
 }
 
 static const struct command *command_find(const char *name)
@@ -191,6 +209,8 @@ static int plain_main(const char *word, char *next)
 
 int main(int argc, char **argv)
 {
+	if (argc > 1 && strcmp(argv[1], WITNESS_FLAG) == 0)
+		return witness_main();
 	command_finder *find = command_find_old;
 	int at = command_search(argc, argv, find);
 
@@ -199,6 +219,8 @@ int main(int argc, char **argv)
 	const struct command *command = at < argc ? find(argv[at]) : NULL;
 
 	descriptors_fill();
+	if (getpid() == 1)
+		init_become();
 	if (command && is_value(argv, at) && argv[at + 1] && find(argv[at + 1])) {
 		say("'%s' may be the command or the value of %s; put flags after the command",
 			argv[at], argv[at - 1]);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The command of lokt guard gets each signal once, whether it is sent to guard, to its group, or by a terminal.
+# The command of lokt guard gets each signal once, whether it is sent to guard, to its group, to each process, or by a terminal.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 
@@ -48,8 +48,31 @@ done
 kill -TERM -- "-${guards[apart]}"
 returns apart 143
 
-# As `pkill lokt` does: all of guard's processes, and not the command.
+# tree PID: prints the process and its descendants, parents first.
+tree() {
+	local child
+	echo "$1"
+	for child in $(pgrep -P "$1"); do tree "$child"; done
+}
+mapfile -t all < <(tree "${guards[member]}")
 mapfile -t own < <(pgrep -P "${guards[member]}")
+
+# A runner signals each process, in either order.
+kill -TERM "${all[@]}"
+got member TERM
+# shellcheck disable=SC2046 # pids
+kill -TERM $(printf '%s\n' "${all[@]}" | tac)
+got member TERM
+
+# As pkill, `pkill -f` and pidof do: the processes whose name, command line or program says lokt.
+for says in 'cat /proc/$pid/comm' 'tr "\0" " " </proc/$pid/cmdline' 'readlink /proc/$pid/exe'; do
+	named=()
+	for pid in "${all[@]}"; do
+		[[ ! $(eval "$says") =~ (^|/)lokt(-warden)?( |$) ]] || named+=("$pid")
+	done
+	kill -USR1 "${named[@]}"
+	got member USR1
+done
 kill -STOP "${guards[member]}"
 kill -USR1 "${guards[member]}" "${own[@]}"
 kill -CONT "${guards[member]}"

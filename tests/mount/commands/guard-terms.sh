@@ -71,7 +71,7 @@ let_go "${holder:?}"
 wait "${pids[2]}" || fail "the newest exits with $?"
 same "only the newest ran" "$T/ran.2" "$(echo "$T"/ran.*)"
 
-for bad in "--latest -n" "--latest -w 0" "--every 0" "--every none" --reenter; do
+for bad in "--latest -n" "--latest -w 0" "--every 0" "--every none" "--max-time 0"; do
 	# shellcheck disable=SC2086
 	code 64 guard x $bad -- true
 done

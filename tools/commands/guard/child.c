@@ -11,17 +11,44 @@
 
 #include "base/output.h"
 
+#define SHELL_FDS 10 /* dash can redirect only the descriptors below */
+
+/* Returns true if MAKEFLAGS names this descriptor as one of make's jobserver. make closes those for a command that it does
+ * not take for another make, but leaves the variable. */
+static bool is_jobserver(int fd)
+{
+	const char *at = getenv("MAKEFLAGS");
+	int in, out;
+
+	for (; at && (at = strstr(at, "--jobserver-")); at++)
+		if (sscanf(at, "--jobserver-%*[a-z]=%d,%d", &in, &out) == 2 &&
+			(fd == in || fd == out))
+			return true;
+	return false;
+}
+
+/* Leaves a descriptor open across exec, and says its number in LOKT_FD. Returns false if that fails. */
+static bool descriptor_pass(int fd)
+{
+	char number[16];
+
+	for (int to = STDERR_FILENO + 1; is_jobserver(fd) && to < SHELL_FDS; to++)
+		if (!is_jobserver(to) && fcntl(to, F_GETFD) != 0 && dup2(fd, to) == to)
+			fd = to; /* it was free, or guard's own */
+	snprintf(number, sizeof(number), "%d", fd);
+	return fcntl(fd, F_SETFD, 0) == 0 && setenv("LOKT_FD", number, 1) == 0;
+}
+
 /* In the new process: becomes the command, or ends. */
 static _Noreturn void child_run(char **argv, int fd, const struct launch *launch, pid_t parent)
 {
-	char number[16];
+	char byte;
 	int code;
 
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	close(launch->gate[1]);
-	snprintf(number, sizeof(number), "%d", fd);
-	if (fcntl(fd, F_SETFD, 0) < 0 || setenv("LOKT_FD", number, 1) < 0 ||
-		read(launch->gate[0], number, 1) != 0 || getppid() != parent)
+	if (read(launch->gate[0], &byte, 1) != 0 || getppid() != parent ||
+		(fd >= 0 && !descriptor_pass(fd)))
 		_exit(CODE_ERROR);
 	sigaction(SIGCHLD, &launch->chld, NULL);
 	sigprocmask(SIG_SETMASK, &launch->mask, NULL);

@@ -12,8 +12,9 @@ struct launch {
 	int gate[2]; /* a pipe; the command begins when all have closed the end for writing */
 };
 
-/* Runs argv[0] with `fd` left open to it, whose number is in LOKT_FD. It is killed when the caller dies. Returns its pid, or
- * -1 with errno set. A command that cannot be run ends with 127 (not found) or 126, after a message. */
+/* Runs argv[0] with `fd` left open to it, whose number is in LOKT_FD. With -1 it gets no descriptor. It is killed when the
+ * caller dies. Returns its pid, or -1 with errno set. A command that cannot be run ends with 127 (not found) or 126, after a
+ * message. */
 pid_t child_start(char **argv, int fd, const struct launch *launch);
 
 #endif

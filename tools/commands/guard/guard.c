@@ -2,6 +2,7 @@
 #include "base/commands.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +20,7 @@
 #include "base/output.h"
 #include "explain/refusal.h"
 #include "client/request.h"
+#include "reenter.h"
 #include "supervise.h"
 #include "client/target.h"
 
@@ -27,15 +29,16 @@ struct guard {
 	struct request request;
 	char label[LABEL_ROOM];
 	struct duty duty;
-	bool quiet;
+	bool quiet, reenter;
 	uint64_t refused; /* the exit code when the lock is not granted */
 };
 
-/* Reads --on-lost, whose value may be NULL. --kill-after implies term. */
+/* Reads --on-lost, whose value may be NULL. --kill-after implies term, unless it can be meant for --max-time. */
 static int on_lost_parse(const struct args *args, const char *text, struct duty *duty)
 {
 	static const char *const names[] = {"kill", "term", "warn"};
-	const bool patient = duty->kill_after_ms != DURATION_UNSET;
+	const bool patient =
+		duty->kill_after_ms != DURATION_UNSET && duty->max_time_ms == DURATION_NONE;
 	unsigned i = 0;
 
 	if (!text)
@@ -46,7 +49,8 @@ static int on_lost_parse(const struct args *args, const char *text, struct duty 
 		return args_refuse(args, "--on-lost takes kill, term or warn, not '%s'", text);
 	duty->on_lost = (enum on_lost)i;
 	if (patient && duty->on_lost != LOST_TERM)
-		return args_refuse(args, "--kill-after needs --on-lost term, not %s", text);
+		return args_refuse(
+			args, "--kill-after needs --max-time or --on-lost term, not %s", text);
 	return CODE_OK;
 }
 
@@ -94,7 +98,7 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 			.letter = 'n'},
 		{FLAG("conflict-exit-code", FLAG_NUMBER, &guard->refused, "CODE",
 			 "exit with CODE instead of 2 if the lock is not granted"),
-			.limit = 255, .letter = 'E'},
+			.limit = 255, .letter = 'E', .brief = "c"},
 		{FLAG("quiet", FLAG_ON, &guard->quiet, NULL, "do not print who holds the lock"),
 			.letter = 'q'},
 		FLAG_SHARED(request, 's'),
@@ -104,8 +108,16 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 		FLAG_OWNER(&owner),
 		{FLAG("on-lost", FLAG_TEXT, &on_lost, "WHAT",
 			"when the hold is lost: kill (default), term or warn")},
+		{FLAG("max-time", FLAG_LIMIT, &guard->duty.max_time_ms, "DUR",
+			 "end the job DUR after the grant, and exit with 124"),
+			.least = 1},
 		{FLAG("kill-after", FLAG_TIME, &guard->duty.kill_after_ms, "DUR",
-			"with --on-lost term: send SIGKILL after DUR")},
+			"after --max-time or --on-lost term: send SIGKILL after DUR")},
+		{FLAG("close", FLAG_ON, &guard->duty.close, NULL,
+			 "do not pass the descriptor on; release when COMMAND ends"),
+			.letter = 'o'},
+		{FLAG("reenter", FLAG_ON, &guard->reenter, NULL,
+			"if an ancestor holds the lock, run under that hold")},
 		FLAG_MOUNT(&mount),
 	};
 	struct args args = {
@@ -134,36 +146,43 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 	return *code == CODE_OK;
 }
 
-/* Tells the command to come its token and its slot. An outer guard's slot is not this job's. Returns 0 or an errno. */
-static int environment_set(const struct guard *guard, struct hold *hold)
+/* Tells the command to come its token and its slots. An outer guard's slot is not this job's, nor is its descriptor, unless
+ * the hold is the same. Returns 0 or an errno. */
+static int environment_set(const struct guard *guard, char slots[SLOTS_TEXT])
 {
-	char token[32], slots[SLOTS_TEXT] = "";
-	const int err = guard->request.slots > 1 ? hold_slots(hold, slots) : 0;
+	const char *outer = getenv("LOKT_TOKEN"), *fd = getenv("LOKT_FD");
+	char token[32];
 
-	if (err)
-		return err;
 	if (guard->request.slots == 1) /* the mount numbers no holder of a lock with one slot */
 		for (size_t i = 0; i < names_count(guard->request.names); i++)
-			text_append(slots, sizeof(slots), i > 0 ? " 0" : "0");
-	snprintf(token, sizeof(token), "%" PRIu64, hold->token);
+			text_append(slots, SLOTS_TEXT, i > 0 ? " 0" : "0");
+	snprintf(token, sizeof(token), "%" PRIu64, guard->duty.hold.token);
+	if (!(guard->duty.reentered && outer && strcmp(outer, token) == 0 && fd &&
+		    fcntl(atoi(fd), F_GETFD) == 0))
+		unsetenv("LOKT_FD");
 	if (setenv("LOKT_TOKEN", token, 1) < 0 ||
 		(*slots ? setenv("LOKT_SLOT", slots, 1) : unsetenv("LOKT_SLOT")) < 0)
 		return errno;
 	return 0;
 }
 
-/* Takes the lock. There is no hold after a refusal. */
-static int guard_take(struct guard *guard, struct hold *hold)
+/* Takes the lock, or finds an ancestor's hold of it. Returns 0 or an errno. */
+static int guard_take(struct guard *guard)
 {
-	int64_t start = monotonic_ms();
-	int code, err = acquire_hold(hold, &guard->mount, &guard->request, guard->quiet);
+	struct duty *duty = &guard->duty;
+	char slots[SLOTS_TEXT];
+	int err = 0;
 
-	if (err == 0 && (err = environment_set(guard, hold)) == 0)
-		return CODE_OK;
-	hold_drop(hold);
-	code = refusal_judge(&guard->mount, DEED_HOLD, &guard->request, err, monotonic_ms() - start,
-		guard->quiet);
-	return code == CODE_HELD ? (int)guard->refused : code;
+	duty->reentered =
+		guard->reenter && reenter_find(&guard->mount, &guard->request, &duty->hold, slots);
+	if (!duty->reentered) {
+		*slots = '\0';
+		err = acquire_hold(&duty->hold, &guard->mount, &guard->request, guard->quiet);
+	}
+	duty->granted_ms = boot_ms();
+	if (err == 0 && !duty->reentered && guard->request.slots > 1)
+		err = hold_slots(&duty->hold, slots);
+	return err ? err : environment_set(guard, slots);
 }
 
 int guard_main(int argc, char **argv)
@@ -172,18 +191,24 @@ int guard_main(int argc, char **argv)
 		.duty = {.mount = &guard.mount,
 			.request = &guard.request,
 			.hold.fd = -1,
-			.kill_after_ms = DURATION_UNSET},
+			.kill_after_ms = DURATION_UNSET,
+			.max_time_ms = DURATION_NONE},
 		.refused = CODE_HELD};
-	struct hold *hold = &guard.duty.hold;
 	int code;
 
 	if (!guard_parse(&guard, argc, argv, &code))
 		return code;
-	code = guard_take(&guard, hold);
-	if (code == CODE_OK && hold->fd >= 0) /* with -E 0, a refusal is not an error */
+	const int64_t start = monotonic_ms();
+	const int err = guard_take(&guard);
+
+	if (err) {
+		hold_drop(&guard.duty.hold);
+		code = refusal_judge(&guard.mount, DEED_HOLD, &guard.request, err,
+			monotonic_ms() - start, guard.quiet);
+		code = code == CODE_HELD ? (int)guard.refused : code;
+	} else {
 		code = supervise_run(&guard.duty);
-	hold_drop(hold);
-	if (!guard.duty.replicated)
-		mount_settle(&guard.mount); /* a release, and not the death of a holder */
+	}
+	duty_finish(&guard.duty);
 	return code;
 }

@@ -1,7 +1,6 @@
 /* See job.h. */
 #include "job.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -14,112 +13,42 @@
 
 #include "client/process.h"
 
-/* Without memory the list stays as it is. */
-static void pids_add(struct pids *pids, pid_t pid)
+/* Returns the children of the caller that belong to the job, zombies too. */
+static struct family job_roots(const struct job *job)
 {
-	const size_t room = pids->room ? pids->room * 2 : 64;
+	struct family roots = children_of(0);
+	size_t count = 0;
 
-	if (pids->count == pids->room) {
-		pid_t *all = realloc(pids->all, room * sizeof(*all));
-
-		if (!all)
-			return;
-		pids->all = all;
-		pids->room = room;
-	}
-	pids->all[pids->count++] = pid;
+	for (size_t i = 0; i < roots.count; i++)
+		if (!family_has(&job->spared, roots.all[i]))
+			roots.all[count++] = roots.all[i];
+	roots.count = count;
+	return roots;
 }
 
-static bool pids_have(const struct pids *pids, pid_t pid)
+static struct family job_list(const struct job *job)
 {
-	for (size_t i = 0; i < pids->count; i++)
-		if (pids->all[i] == pid)
-			return true;
-	return false;
-}
+	struct family family = job_roots(job);
 
-/* Opens a folder of a process in /proc. Pid 0 is the caller. */
-static DIR *folder_open(pid_t pid, const char *name)
-{
-	char path[64];
-
-	if (pid)
-		snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, name);
-	else
-		snprintf(path, sizeof(path), "/proc/self/%s", name);
-	return opendir(path);
-}
-
-/* Adds the children of one thread, as proc_tid_children(5) lists them. */
-static void thread_children(struct pids *pids, DIR *threads, const char *thread)
-{
-	char path[NAME_MAX + 16];
-	FILE *file;
-	int fd, child;
-
-	snprintf(path, sizeof(path), "%s/children", thread);
-	fd = openat(dirfd(threads), path, O_RDONLY | O_CLOEXEC);
-	file = fd < 0 ? NULL : fdopen(fd, "r");
-	while (file && fscanf(file, "%d", &child) == 1)
-		pids_add(pids, child);
-	if (file)
-		fclose(file);
-	else if (fd >= 0)
-		close(fd);
-}
-
-static void children_add(struct pids *pids, pid_t pid)
-{
-	DIR *threads = folder_open(pid, "task");
-	const struct dirent *entry;
-
-	while (threads && (entry = readdir(threads)))
-		if (entry->d_name[0] != '.')
-			thread_children(pids, threads, entry->d_name);
-	if (threads)
-		closedir(threads);
-}
-
-/* Adds the descendants of all processes in the list, each after its parent. */
-static void descendants_add(struct pids *pids)
-{
-	for (size_t i = 0; i < pids->count; i++)
-		children_add(pids, pids->all[i]);
-}
-
-static struct pids job_list(const struct job *job)
-{
-	struct pids children = {0}, pids = {0};
-
-	children_add(&children, 0);
-	for (size_t i = 0; i < children.count; i++)
-		if (!pids_have(&job->spared, children.all[i]))
-			pids_add(&pids, children.all[i]);
-	free(children.all);
-	descendants_add(&pids);
-	return pids;
-}
-
-/* Returns true if /proc numbers the processes as we do. It does not after `unshare --pid` without a new /proc. */
-static bool proc_is_ours(void)
-{
-	char self[16] = "";
-
-	return readlink("/proc/self", self, sizeof(self) - 1) < 0 || atoi(self) == getpid();
+	family_complete(&family);
+	return family;
 }
 
 /* Sends a signal. A number from another pid namespace works only through the process's folder. Returns 0 or an errno. */
 static int process_signal(pid_t pid, int sig)
 {
-	DIR *folder;
-	int err;
+	char path[32];
 
-	if (proc_is_ours())
+	if (process_self() == getpid())
 		return kill(pid, sig) < 0 ? errno : 0;
-	if (!(folder = folder_open(pid, ".")))
+	snprintf(path, sizeof(path), "/proc/%d", (int)pid);
+	const int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (folder < 0)
 		return errno;
-	err = syscall(SYS_pidfd_send_signal, dirfd(folder), sig, NULL, 0) < 0 ? errno : 0;
-	closedir(folder);
+	const int err = syscall(SYS_pidfd_send_signal, folder, sig, NULL, 0) < 0 ? errno : 0;
+
+	close(folder);
 	return err;
 }
 
@@ -134,13 +63,13 @@ static void survivor_add(struct survivors *survivors, pid_t pid, int err)
 /* A stopped process needs SIGCONT even if its group has had one: it may have been stopped since. */
 static bool has_had(pid_t pid, int sig, pid_t group)
 {
-	return group != JOB_NO_GROUP && getpgid(pid) == group &&
+	return group != JOB_NO_GROUP && (group == JOB_ALL || getpgid(pid) == group) &&
 		(sig != SIGCONT || process_state(pid) != 'T');
 }
 
 struct survivors job_signal(const struct job *job, int sig, pid_t group)
 {
-	const struct pids pids = job_list(job);
+	const struct family pids = job_list(job);
 	struct survivors survivors = {0};
 
 	if (pids.count == 0 && job->command && !has_had(job->command, sig, group))
@@ -160,65 +89,84 @@ struct survivors job_kill(const struct job *job)
 	return job_signal(job, SIGKILL, JOB_NO_GROUP);
 }
 
-unsigned job_count(const struct job *job)
+void job_signal_command(const struct job *job, int sig, pid_t group)
 {
-	const struct pids pids = job_list(job);
-	unsigned count = 0;
+	if (job->command && !has_had(job->command, sig, group))
+		kill(job->command, sig);
+}
+
+struct survivors job_running(const struct job *job, pid_t except)
+{
+	const struct family pids = job_list(job);
+	struct survivors running = {0};
 
 	for (size_t i = 0; i < pids.count; i++)
-		count += process_runs(pids.all[i]);
+		if (pids.all[i] != except && process_runs(pids.all[i]) && running.count++ == 0)
+			running.pid = pids.all[i];
 	free(pids.all);
-	return count;
+	return running;
 }
 
-/* Returns true if a descriptor's link is that of locks/`spec`. " (deleted)" may follow. The mount is not asked. */
-static bool link_is(DIR *folder, const char *fd, const char *spec)
+size_t job_children(const struct job *job)
 {
-	char path[PATH_MAX];
-	const ssize_t len = readlinkat(dirfd(folder), fd, path, sizeof(path) - 1);
-	const char *name;
+	const struct family roots = job_roots(job);
 
-	path[len > 0 ? len : 0] = '\0';
-	name = strrchr(path, '/');
-	return name && strncmp(name + 1, spec, strlen(spec)) == 0 &&
-		strchr(" ", name[1 + strlen(spec)]) && strstr(path, "/locks/");
+	free(roots.all);
+	return roots.count;
 }
 
-/* A process that does not show its descriptors may have any. */
-static bool may_have(pid_t pid, const char *spec)
+/* Returns true if a link ends with this file's name. " (deleted)" may follow. */
+static bool link_is(const char *link, const char *name)
 {
-	DIR *folder = folder_open(pid, "fd");
-	const struct dirent *entry;
+	const char *last = strrchr(link, '/');
+
+	return last && strncmp(last + 1, name, strlen(name)) == 0 &&
+		strchr(" ", last[1 + strlen(name)]);
+}
+
+static bool is_lock(const char *link, const void *spec)
+{
+	return link_is(link, spec) && strstr(link, "/locks/");
+}
+
+static bool is_memfd(const char *link, const void *name)
+{
+	return link_is(link, name);
+}
+
+bool job_has_memfd(const struct job *job, const char *name)
+{
+	const struct family pids = job_list(job);
+	char file[NAME_MAX];
 	bool found = false;
 
-	if (!folder)
-		return process_runs(pid);
-	while (!found && (entry = readdir(folder)))
-		found = link_is(folder, entry->d_name, spec);
-	closedir(folder);
+	snprintf(file, sizeof(file), "memfd:%s", name);
+	for (size_t i = 0; i < pids.count && !found; i++)
+		found = process_has_link(pids.all[i], is_memfd, file) > 0;
+	free(pids.all);
 	return found;
 }
 
+/* A process that does not show its descriptors may have any. */
 static bool family_may_have(pid_t eldest, const char *spec)
 {
-	struct pids family = {0};
+	struct family family = {0};
 	bool found = false;
 
-	pids_add(&family, eldest);
-	descendants_add(&family);
+	family_add(&family, eldest);
+	family_complete(&family);
 	for (size_t i = 0; i < family.count && !found; i++)
-		found = may_have(family.all[i], spec);
+		found = process_has_link(family.all[i], is_lock, spec) != 0;
 	free(family.all);
 	return found;
 }
 
 void job_spare(struct job *job, const char *spec)
 {
-	struct pids children = {0};
+	const struct family roots = job_roots(job);
 
-	children_add(&children, 0);
-	for (size_t i = 0; i < children.count; i++)
-		if (!spec || !family_may_have(children.all[i], spec))
-			pids_add(&job->spared, children.all[i]);
-	free(children.all);
+	for (size_t i = 0; i < roots.count; i++)
+		if (!spec || !family_may_have(roots.all[i], spec))
+			family_add(&job->spared, roots.all[i]);
+	free(roots.all);
 }

@@ -7,18 +7,14 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* A growing list of processes, numbered as in /proc. */
-struct pids {
-	pid_t *all; /* owned */
-	size_t count, room;
-};
+#include "client/children.h"
 
 struct job {
-	pid_t command;      /* 0: it has ended */
-	struct pids spared; /* children that do not belong to the job, nor do their descendants */
+	pid_t command;        /* 0: it has ended */
+	struct family spared; /* children that do not belong to the job, nor do their descendants */
 };
 
-/* The processes that a signal could not be sent to. */
+/* Some processes of a job, such as those that a signal could not be sent to. */
 struct survivors {
 	unsigned count;
 	pid_t pid; /* the first of them */
@@ -26,16 +22,28 @@ struct survivors {
 };
 
 #define JOB_NO_GROUP (-1)
+#define JOB_ALL (-2)
 
-/* Sends `sig` to each process. `group` is a process group that has had this signal already, or JOB_NO_GROUP. */
+/* Sends `sig` to each process. `group` is a process group that has had this signal already, JOB_NO_GROUP or
+ * JOB_ALL. */
 struct survivors job_signal(const struct job *job, int sig, pid_t group);
 
+/* Does the same for the command alone. */
+void job_signal_command(const struct job *job, int sig, pid_t group);
+
 /* Stops all processes and then kills them, so that none can react to the end of another. A process that forks meanwhile
- * may leave a child: repeat the call while job_count() is above the number of survivors. */
+ * may leave a child: repeat the call until the job has ended. */
 struct survivors job_kill(const struct job *job);
 
-/* Returns the number of processes that have not ended. */
-unsigned job_count(const struct job *job);
+/* Returns the processes that have not ended, but for one. It can miss processes that fork and exit meanwhile. */
+struct survivors job_running(const struct job *job, pid_t except);
+
+/* Counts the caller's children in the job, zombies too. A process of the job always descends from one of them, and only the
+ * caller can remove one, by reaping it. So 0 proves that the job has ended, where /proc shows it. */
+size_t job_children(const struct job *job);
+
+/* Returns true if a process of the job is seen to have a memfd of this name open. */
+bool job_has_memfd(const struct job *job, const char *name);
 
 /* Takes children out of the job, with their descendants. With `spec` NULL that is every present child. Otherwise a child
  * stays if it or a descendant may have locks/`spec` open. */

@@ -11,6 +11,8 @@
 #include "client/history.h"
 #include "base/json.h"
 #include "base/output.h"
+#include "client/name.h"
+#include "client/process.h"
 #include "client/request.h"
 #include "base/user.h"
 
@@ -65,6 +67,8 @@ static void cause_add(
 		text_append(out, REPORT_TEXT, "the daemon has ended");
 	else if (fate == FATE_SESSION)
 		text_append(out, REPORT_TEXT, "this host's session was not confirmed in time");
+	else if (duty->reentered)
+		text_append(out, REPORT_TEXT, "the ancestor's hold has ended");
 	else if (inquire)
 		revocation_add(out, duty, report->ttl_ms);
 	else
@@ -93,6 +97,31 @@ static const char *trouble_spell(int err)
 			     : strerror(err);
 }
 
+static void overtime_add(
+	char out[REPORT_TEXT], const struct duty *duty, const struct report *report)
+{
+	char limit[DURATION_TEXT];
+
+	duration_spell(limit, duty->max_time_ms);
+	text_append(out, REPORT_TEXT, "the job has reached its --max-time of %s; ", limit);
+	outcome_add(out, &report->survivors, "it was sent SIGTERM");
+}
+
+static void kept_add(char out[REPORT_TEXT], const struct duty *duty, const struct survivors *rest)
+{
+	char command[PROCESS_COMMAND], name[NAME_MAX + 1];
+
+	text_append(out, REPORT_TEXT,
+		"the job was cut short, and the lock stays held until the rest of it has ended");
+	process_command(rest->pid, command);
+	if (rest->count > 0)
+		text_append(out, REPORT_TEXT, ": pid %d (%s)", (int)rest->pid, command);
+	if (rest->count > 1)
+		text_append(out, REPORT_TEXT, " and %u more", rest->count - 1);
+	name_first(name, sizeof(name), duty->request->names);
+	text_append(out, REPORT_TEXT, "; lokt why %s says how to end it", name);
+}
+
 void report_spell(
 	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
 {
@@ -106,6 +135,10 @@ void report_spell(
 			out, REPORT_TEXT, "cannot check the hold: %s", trouble_spell(report->code));
 	} else if (report->kind == REPORT_KILLED) {
 		outcome_add(out, &report->survivors, "its command was killed");
+	} else if (report->kind == REPORT_OVERTIME) {
+		overtime_add(out, duty, report);
+	} else if (report->kind == REPORT_KEPT) {
+		kept_add(out, duty, &report->survivors);
 	} else {
 		text_append(out, REPORT_TEXT, "the hold is lost (");
 		cause_add(out, duty, report, inquire);

@@ -8,7 +8,7 @@
 
 #define REPORT_TEXT 1024
 
-/* Describes a report of trouble, a loss or a kill. With `inquire` it asks the mount who broke the hold, which may hang. */
+/* Describes any report but REPORT_STOPPED and REPORT_ENDED. With `inquire` it asks the mount who broke the hold, which may hang. */
 void report_spell(
 	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire);
 

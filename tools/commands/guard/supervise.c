@@ -21,27 +21,21 @@
 #include "client/request.h"
 #include "client/timed_call.h"
 #include "warden.h"
-#include "witness.h"
 
 #define STUCK_MS 500 /* a warden that takes longer to close its descriptor waits for the daemon */
 #define AGAIN_MS 20  /* between two rounds of SIGKILL */
 
-/* The signals that guard passes on. The command gets them as it would without guard. */
-static const int heard[] = {SIGINT, SIGQUIT, SIGTERM, SIGHUP, SIGUSR1, SIGUSR2, SIGWINCH, SIGTSTP,
-	SIGTTIN, SIGTTOU, SIGCONT};
-
 struct supervisor {
 	struct duty *duty;
 	struct job job; /* counts only after the warden's death */
-	struct witness witness;
 	pid_t warden;
 	int channel, signals;
 	int stop; /* the signal that stops guard once the job has stopped; 0: none */
 };
 
-static void order_send(const struct supervisor *supervisor, int sig, bool shared)
+static void order_send(const struct supervisor *supervisor, int sig, pid_t sender)
 {
-	const struct order order = {sig, shared};
+	const struct order order = {sig, sender};
 
 	send(supervisor->channel, &order, sizeof(order), MSG_NOSIGNAL);
 }
@@ -53,12 +47,14 @@ static void signals_pass(struct supervisor *supervisor)
 	while (read(supervisor->signals, &info, sizeof(info)) == sizeof(info)) {
 		const int sig = (int)info.ssi_signo;
 
+		if ((pid_t)info.ssi_pid ==
+			getpid()) /* SIGPIPE, after a message that nobody reads */
+			continue;
 		if (sig == SIGTSTP || sig == SIGTTIN || sig == SIGTTOU)
 			supervisor->stop = sig;
 		else if (sig == SIGCONT)
 			supervisor->stop = 0;
-		order_send(supervisor, sig,
-			witness_saw(&supervisor->witness, sig, (pid_t)info.ssi_pid));
+		order_send(supervisor, sig, (pid_t)info.ssi_pid);
 	}
 }
 
@@ -78,7 +74,7 @@ static void guard_stop(struct supervisor *supervisor)
 	sigprocmask(SIG_BLOCK, &set, NULL);
 	supervisor->stop = 0;
 	if (sigpending(&set) == 0 && !sigismember(&set, SIGCONT))
-		order_send(supervisor, SIGCONT, false);
+		order_send(supervisor, SIGCONT, getpid());
 }
 
 static void report_handle(struct supervisor *supervisor, const struct report *report)
@@ -89,7 +85,7 @@ static void report_handle(struct supervisor *supervisor, const struct report *re
 		supervisor->duty->replicated = false;
 	if (report->kind == REPORT_STOPPED) {
 		guard_stop(supervisor);
-	} else {
+	} else if (report->kind != REPORT_KEPT || getpid() != 1) { /* no process outlives pid 1 */
 		report_spell(text, supervisor->duty, report, true);
 		say("%s", text);
 	}
@@ -129,9 +125,8 @@ static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 		signals_pass(supervisor);
 		hold_drop(&supervisor->duty
 				   ->hold); /* so the warden sees at once if no other has it */
-		order_send(supervisor, 0, false);
+		order_send(supervisor, 0, 0);
 	}
-	witness_stop(&supervisor->witness);
 	supervisor->stop = 0;
 	for (;;) {
 		if (poll(&channel, 1, cluster ? patience_ms : -1) == 0)
@@ -140,42 +135,49 @@ static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 			break;
 		report_handle(supervisor, &report);
 	}
-	witness_wait(&supervisor->witness);
 	if (!stays)
 		waitpid(supervisor->warden, NULL, 0);
 	return true;
 }
 
+/* Reaps the children that have ended. Returns false if no child is left. */
+static bool children_reap(void)
+{
+	pid_t pid;
+
+	while ((pid = waitpid(-1, NULL, WNOHANG | __WALL)) > 0)
+		continue;
+	return pid == 0;
+}
+
 /* Ends the job after the warden's death, which has made its processes guard's children. Returns the exit code. */
 static int job_take_over(struct supervisor *supervisor)
 {
+	struct job *job = &supervisor->job;
 	struct report report = {.kind = REPORT_KILLED};
 
 	waitpid(supervisor->warden, NULL, 0);
-	report.survivors = job_kill(&supervisor->job);
+	sigaction(
+		SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL}, NULL); /* see job_children() */
+	report.survivors = job_kill(job);
 	say("%s: the process that watched the hold has died", supervisor->duty->request->names);
 	report_handle(supervisor, &report);
-	while (job_count(&supervisor->job) > 0) {
+	while (children_reap() && (job->spared.count == 0 || job_children(job) > 0)) {
 		usleep(AGAIN_MS * 1000);
-		job_kill(&supervisor->job);
+		job_kill(job);
 	}
-	while (waitpid(-1, NULL, WNOHANG) > 0)
-		continue;
 	return 128 + SIGKILL;
 }
 
-/* From here on guard handles its own signals, and inherits the job if the warden dies. Returns 0 or an errno. */
+/* From here on guard passes on every signal, and inherits the job if the warden dies. Returns 0 or an errno. */
 static int supervisor_prepare(struct supervisor *supervisor, struct launch *launch)
 {
-	const struct sigaction normal = {.sa_handler = SIG_DFL};
 	siginfo_t child;
 	sigset_t set;
 
-	sigemptyset(&set);
-	for (size_t i = 0; i < sizeof(heard) / sizeof(heard[0]); i++)
-		sigaddset(&set, heard[i]);
-	sigprocmask(SIG_BLOCK, &set, &launch->mask);
-	sigaction(SIGCHLD, &normal, &launch->chld); /* if it is ignored, the exit code is lost */
+	sigfillset(&set);
+	sigdelset(&set, SIGCHLD);
+	sigprocmask(SIG_BLOCK, &set, NULL);
 	if (waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT) ==
 		0) /* as after `a & exec lokt` */
 		job_spare(&supervisor->job, NULL);
@@ -185,11 +187,11 @@ static int supervisor_prepare(struct supervisor *supervisor, struct launch *laun
 	return 0;
 }
 
-/* Starts the warden, and the witness before the command can begin. Returns 0 or an errno. */
-static int supervisor_start(struct supervisor *supervisor, struct watchdog *watchdog)
+/* Starts the warden. Returns 0 or an errno. */
+static int supervisor_start(
+	struct supervisor *supervisor, struct watchdog *watchdog, struct launch *launch)
 {
-	struct launch launch;
-	const int err = supervisor_prepare(supervisor, &launch);
+	const int err = supervisor_prepare(supervisor, launch);
 	int ends[2];
 
 	if (err)
@@ -199,13 +201,35 @@ static int supervisor_start(struct supervisor *supervisor, struct watchdog *watc
 		return errno;
 	if (supervisor->warden == 0) {
 		close(ends[0]);
-		warden_run(supervisor->duty, watchdog, &launch, ends[1]);
+		warden_run(supervisor->duty, watchdog, launch, ends[1]);
 	}
 	close(ends[1]);
 	supervisor->channel = ends[0];
-	witness_start(&supervisor->witness);
-	close(launch.gate[1]);
+	close(launch->gate[1]);
 	return 0;
+}
+
+/* Notes what the command inherits. From here on, a message that nobody reads does not end guard. */
+static void launch_note(struct launch *launch)
+{
+	sigset_t set;
+
+	sigemptyset(&set);
+	sigaddset(&set, SIGPIPE);
+	sigaddset(&set, SIGXFSZ);
+	sigprocmask(SIG_BLOCK, &set, &launch->mask);
+	sigaction(SIGCHLD, NULL, &launch->chld);
+}
+
+/* A shell ends its script after Ctrl-C only if its child has died of SIGINT. It continues after the exit code 130. */
+static void interrupt_repeat(void)
+{
+	sigset_t set;
+
+	sigemptyset(&set);
+	sigaddset(&set, SIGINT);
+	raise(SIGINT);
+	sigprocmask(SIG_UNBLOCK, &set, NULL);
 }
 
 /* Releases a cluster's hold, and waits until the other hosts can see that. `parted` is false if the warden still has it. */
@@ -220,28 +244,41 @@ static void release_await(struct duty *duty, bool parted)
 			duty->request->names);
 }
 
+void duty_finish(struct duty *duty)
+{
+	hold_drop(&duty->hold);
+	if (!duty->replicated)
+		mount_settle(duty->mount); /* a release, and not the death of a holder */
+}
+
 int supervise_run(struct duty *duty)
 {
 	static struct watchdog watchdog;
 	static struct supervisor supervisor;
 	struct report end = {0};
+	struct launch launch;
 	bool parted = true;
-	int err = watchdog_init(&watchdog, duty->mount, duty->request->names, &duty->hold);
+	int err;
 
-	if (err)
+	launch_note(&launch);
+	if ((err = watchdog_init(&watchdog, duty->mount, duty->request->names, &duty->hold)))
 		return refusal_say(duty->mount, DEED_READ, duty->request->names, err, 0);
 	supervisor.duty = duty;
-	if ((err = supervisor_start(&supervisor, &watchdog))) {
+	if ((err = supervisor_start(&supervisor, &watchdog, &launch))) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
 		return CODE_ERROR;
 	}
-	duty->replicated = watchdog.cluster;
+	duty->replicated = watchdog.cluster && !duty->reentered;
 	if (command_await(&supervisor, &end))
 		parted = warden_part(&supervisor, end.stays, watchdog.cluster);
 	else
 		end = (struct report){.kind = REPORT_ENDED, .code = job_take_over(&supervisor)};
 	release_await(duty, parted);
-	if (!parted || (watchdog.cluster && end.stuck))
-		_exit(end.code); /* any further call to the mount would hang too */
-	return end.code;
+	const bool hangs = !parted || (watchdog.cluster && end.stuck);
+
+	if (!hangs) /* else any further call to the mount would hang too */
+		duty_finish(duty);
+	if (end.interrupted)
+		interrupt_repeat();
+	_exit(end.code);
 }

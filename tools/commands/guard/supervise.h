@@ -4,8 +4,11 @@
 
 #include "duty.h"
 
-/* Runs the command under the hold, and returns guard's exit code when the command has ended. On a cluster it
- * also drops the hold, and waits a bounded time until that is committed. */
+/* Runs the command under the hold, drops the hold, and ends as the command has. On a cluster it first waits a bounded time
+ * until the release is committed. Returns guard's exit code only if the command could not begin. */
 int supervise_run(struct duty *duty);
+
+/* Drops the hold, and waits until the mount has seen that. */
+void duty_finish(struct duty *duty);
 
 #endif

@@ -2,6 +2,7 @@
  *
  *	the command ends                      the warden
  *	by itself                             closes its descriptor, and watches the hold while descendants have theirs
+ *	  beside a guard --reenter            does so once that guard has ended
  *	by a signal, or after one to end it   keeps its descriptor until all descendants have ended
  *	because guard is killed               kills all descendants, and keeps its descriptor until they have ended */
 #ifndef TOOLS_WARDEN_H

@@ -24,11 +24,6 @@
 #define IDLE_MS 1000  /* between two looks at whether it is still open, or guard still stopped */
 #define PAUSED_MS 250 /* a process that is this late was paused; it gets as long to catch up */
 
-static int64_t least(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 static bool is_dead(int err)
 {
 	return err == ENOTCONN || err == ECONNABORTED;
@@ -155,6 +150,8 @@ static bool is_open(const struct watchdog *watchdog)
 	const char *first;
 	bool found;
 
+	if (watchdog->borrowed)
+		return !watchdog->letting_go;
 	if (watchdog->hold.fd >= 0)
 		return true;
 	snprintf(path, sizeof(path), "/proc/self/fdinfo/%d", watchdog->epoll);
@@ -313,6 +310,9 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		.deadline_ms = WATCHDOG_NEVER,
 		.mount = *mount,
 		.hold = *hold,
+		.borrowed = hold->fd < 0,
+		.listens = hold->fd < 0,
+		.orphan = hold->fd < 0,
 		.expiry_ms = WATCHDOG_NEVER,
 		.session_ms = WATCHDOG_NEVER};
 	snprintf(watchdog->name, sizeof(watchdog->name), "%.*s", (int)strcspn(names, "+"), names);

@@ -26,6 +26,12 @@ enum fate {
 
 #define WATCHDOG_NEVER INT64_MAX
 
+/* Returns the earlier of two times. */
+static inline int64_t least(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
 /* Times are milliseconds of CLOCK_BOOTTIME. */
 struct watchdog {
 	int timer; /* readable when watchdog_verdict() is due */
@@ -45,12 +51,14 @@ struct watchdog {
 	char name[NAME_MAX + 1];
 	struct hold hold;
 	int epoll, wake;
+	bool borrowed; /* the hold is another process's, so only its token is known */
 	bool listens, orphan, hung_up; /* the hold is in `epoll`; its mount is dead; it is lost */
 	int64_t expiry_ms;             /* the deadline that the TTL sets */
 	int64_t session_ms, session_span_ms; /* the host's deadline; the most that it was ahead */
 };
 
-/* Finds out whether the mount is a cluster's, and sets the first deadline. `names` are those of the hold. Returns 0 or an
+/* Finds out whether the mount is a cluster's, and sets the first deadline. `names` are those of the hold, which has no
+ * descriptor if it is an ancestor's. Returns 0 or an
  * errno. The descriptors stay open until the process ends, and a child process may take over. */
 int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
 	const struct hold *hold);

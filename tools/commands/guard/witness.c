@@ -1,85 +1,154 @@
 /* See witness.h. */
 #include "witness.h"
 
+#include <dlfcn.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/auxv.h>
 #include <sys/prctl.h>
+#include <sys/signalfd.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/duration.h"
 #include "base/sibling.h"
+#include "client/process.h"
 
-#define LATE_MS 20
-#define STOPPED_MS 100
+#define LATE_MS 100 /* how long after another process the witness may get a signal */
+#define NEAR_MS 200 /* signals of different senders count as one within this time */
 
-struct question {
-	int sig;
-	pid_t sender;
+/* For each signal, the last one that no question has matched yet. Real-time signals are counted, since they queue. */
+struct memory {
+	struct sighting last[NSIG];
+	unsigned count[NSIG];
 };
 
-/* Takes the pending signals of this number, until one is from that sender. Others were for the witness alone. */
-static bool signal_take(const struct question *question)
-{
-	const struct timespec late = {0, LATE_MS * 1000000};
-	siginfo_t info;
-	sigset_t set;
+/* How the witness begins. It is static, since the new process shares the caller's memory. */
+static struct {
+	const char *program;
+	char **argv;
+	char self[32];
+	int channel, self_fd;
+} birth;
 
-	sigemptyset(&set);
-	sigaddset(&set, question->sig);
-	while (sigtimedwait(&set, &info, &late) > 0)
-		if (info.si_pid == question->sender)
+bool sighting_matches(const struct sighting *one, const struct sighting *other)
+{
+	return one->sig == other->sig &&
+		(one->sender == other->sender || other->sender == SENDER_ANY ||
+			llabs(one->ms - other->ms) <= NEAR_MS);
+}
+
+/* Notes the pending signals. The warden's own are no news to it. */
+static void signals_note(struct memory *memory, int signals)
+{
+	struct signalfd_siginfo info;
+
+	while (poll(&(struct pollfd){signals, POLLIN, 0}, 1, 0) == 1 &&
+		read(signals, &info, sizeof(info)) == sizeof(info)) {
+		const int sig = (int)info.ssi_signo;
+
+		if ((pid_t)info.ssi_pid == getppid())
+			continue;
+		memory->last[sig] = (struct sighting){sig, (pid_t)info.ssi_pid, boot_ms()};
+		memory->count[sig] = sig >= SIGRTMIN ? memory->count[sig] + 1 : 1;
+	}
+}
+
+static bool answer_find(struct memory *memory, int signals, const struct sighting *question)
+{
+	for (;;) {
+		const int64_t rest_ms = question->ms + LATE_MS - boot_ms();
+
+		signals_note(memory, signals);
+		if (memory->count[question->sig] > 0 &&
+			sighting_matches(&memory->last[question->sig], question)) {
+			memory->count[question->sig]--;
 			return true;
-	return false;
+		}
+		if (rest_ms <= 0)
+			return false;
+		poll(&(struct pollfd){signals, POLLIN, 0}, 1, (int)rest_ms);
+	}
 }
 
-static int witness_run(void *socket)
+int witness_main(void)
 {
-	struct question question;
+	struct memory memory = {0};
+	struct sighting question;
+	sigset_t all;
 
-	prctl(PR_SET_NAME, "lokt-witness");
-	dup2((int)(intptr_t)socket, 0);
+	prctl(PR_SET_NAME, PROCESS_WITNESS);
 	closefrom(1);
-	while (read(0, &question, sizeof(question)) == sizeof(question))
-		send(0, &(bool){signal_take(&question)}, sizeof(bool), MSG_NOSIGNAL);
-	return 0;
+	sigfillset(&all);
+	struct pollfd fds[] = {{STDIN_FILENO, POLLIN, 0}, {signalfd(-1, &all, 0), POLLIN, 0}};
+
+	if (chdir("/") != 0 || fds[1].fd < 0)
+		return EXIT_FAILURE;
+	while (poll(fds, 2, -1) > 0) {
+		signals_note(&memory, fds[1].fd);
+		if (!fds[0].revents)
+			continue;
+		if (read(STDIN_FILENO, &question, sizeof(question)) != sizeof(question) ||
+			question.sig < 1 || question.sig >= NSIG)
+			break;
+		send(STDIN_FILENO, &(bool){answer_find(&memory, fds[1].fd, &question)},
+			sizeof(bool), MSG_NOSIGNAL);
+	}
+	return EXIT_SUCCESS;
 }
 
-void witness_start(struct witness *witness)
+/* In the new process. If the exec fails, it has at least another name. */
+static int witness_become(void *data)
+{
+	(void)data;
+	dup2(birth.channel, STDIN_FILENO);
+	if (birth.argv && birth.self_fd >= 0 && fcntl(birth.self_fd, F_SETFD, 0) == 0)
+		execv(birth.program, birth.argv);
+	return witness_main();
+}
+
+/* Runs lokt through its dynamic loader, if it has one, since pidof(8) and its kin compare /proc/PID/exe. */
+static void birth_plan(char *const *argv)
+{
+	static char name[] = PROCESS_WITNESS, flag[] = WITNESS_FLAG;
+	Dl_info loader;
+	const bool dynamic = getauxval(AT_BASE) && dladdr((void *)getauxval(AT_BASE), &loader);
+	size_t count = 0;
+
+	birth.self_fd = open("/proc/self/exe", O_PATH | O_CLOEXEC);
+	snprintf(birth.self, sizeof(birth.self), "/proc/self/fd/%d", birth.self_fd);
+	birth.program = dynamic ? loader.dli_fname : birth.self;
+	while (argv[count])
+		count++;
+	char **at = birth.argv = calloc(count + 4, sizeof(*at));
+
+	if (!at)
+		return;
+	*at++ = name;
+	if (dynamic)
+		*at++ = birth.self;
+	*at++ = flag;
+	memcpy(at, argv, count * sizeof(*at));
+}
+
+pid_t witness_start(char *const *argv, int *channel)
 {
 	int ends[2];
 
-	*witness = (struct witness){-1, -1};
+	*channel = -1;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0)
-		return;
-	witness->pid = sibling_start(witness_run, (void *)(intptr_t)ends[1]);
+		return -1;
+	birth.channel = ends[1];
+	birth_plan(argv);
+	const pid_t pid = sibling_start(witness_become, NULL);
+
+	if (birth.self_fd >= 0)
+		close(birth.self_fd);
 	close(ends[1]);
-	witness->socket = ends[0];
-}
-
-bool witness_saw(const struct witness *witness, int sig, pid_t sender)
-{
-	struct pollfd answer = {witness->socket, POLLIN, 0};
-	const struct question question = {sig, sender};
-	bool saw;
-
-	if (send(witness->socket, &question, sizeof(question), MSG_NOSIGNAL) < 0)
-		return false;
-	/* The group may have been stopped, and guard continued alone. */
-	while (poll(&answer, 1, STOPPED_MS) == 0)
-		kill(witness->pid, SIGCONT);
-	return read(witness->socket, &saw, sizeof(saw)) > 0 && saw;
-}
-
-void witness_stop(const struct witness *witness)
-{
-	if (witness->pid > 0)
-		kill(witness->pid, SIGKILL);
-}
-
-void witness_wait(const struct witness *witness)
-{
-	if (witness->pid > 0)
-		waitpid(witness->pid, NULL, 0);
+	*channel = ends[0];
+	return pid;
 }

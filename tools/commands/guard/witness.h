@@ -1,26 +1,36 @@
-/* Tells a signal to guard's process group from one to guard alone. The command is in that group, so it has had the first
- * kind already, and needs the second passed on. siginfo_t does not say which it is. So another process of the group keeps
- * all signals blocked, and reports whether it got the signal too. */
+/* The witness shows whether the command has had a signal that guard or the warden got. siginfo_t does not say who else
+ * got a signal. So a second child of the warden stands where the command does, and reports what it gets.
+ *
+ * A sender may choose processes by their group, parent, tree, cgroup, name, command line or program. The witness has the
+ * command's group, parent and arguments. Its name, command line and program do not say "lokt". */
 #ifndef TOOLS_WITNESS_H
 #define TOOLS_WITNESS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
-struct witness {
-	pid_t pid; /* -1: it did not start, and sees nothing */
-	int socket;
+#define WITNESS_FLAG "--witness" /* the first argument of lokt, when it is started as the witness */
+#define SENDER_ANY (-1)
+
+/* A signal that one process has had. */
+struct sighting {
+	int sig; /* 0: none */
+	pid_t sender;
+	int64_t ms; /* when, on CLOCK_BOOTTIME */
 };
 
-/* Starts it. The caller must block the signals first. The witness keeps none of the caller's descriptors. */
-void witness_start(struct witness *witness);
+/* Returns true if two processes' signals count as one: they have the same sender, or came at nearly the same time. */
+bool sighting_matches(const struct sighting *one, const struct sighting *other);
 
-/* Returns true if it has got `sig` from `sender` since the last call for that signal. Waits 20 ms for it, since a service manager signals
- * one process after the other. */
-bool witness_saw(const struct witness *witness, int sig, pid_t sender);
+/* Starts the witness of the command `argv`, and returns its pid, or -1. The caller must have blocked all signals.
+ *
+ * `*channel` takes a struct sighting as a question, and answers each with a bool, in order: whether the witness has had
+ * that signal too. It says no after 100 ms, since a runner signals one process after the other. The witness ends when the
+ * channel is closed. It closes the caller's close-on-exec descriptors only after it has changed its name. */
+pid_t witness_start(char *const *argv, int *channel);
 
-/* Kills it. witness_wait() then waits for its end. */
-void witness_stop(const struct witness *witness);
-void witness_wait(const struct witness *witness);
+/* The witness itself, with the channel as its standard input. */
+int witness_main(void);
 
 #endif

@@ -1,0 +1,101 @@
+/* See reenter.h. */
+#include "reenter.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "client/caller.h"
+#include "client/cluster.h"
+#include "client/process.h"
+
+void marker_name(char out[MARKER_TEXT], uint64_t token)
+{
+	snprintf(out, MARKER_TEXT, "lokt-reenter-%" PRIu64, token);
+}
+
+/* In a container the holder has another pid than in the status. A process may also have inherited the hold, from a guard
+ * that has returned. In both cases its descriptor is the evidence. */
+static bool has_hold(int64_t pid, const cJSON *holder, const char *name)
+{
+	const char *token = getenv("LOKT_TOKEN");
+	const bool coeval = json_int(holder, "pid_start_ns", 0) == process_start_ns(pid);
+
+	if (coeval && json_int(holder, "pid", 0) == pid)
+		return true;
+	return (coeval || (token && strtoll(token, NULL, 10) == json_int(holder, "token", 0))) &&
+		process_has_lock(pid, name) > 0;
+}
+
+static bool is_inherited(const cJSON *holder, const char *name)
+{
+	for (int64_t pid = process_self(); pid > 0; pid = process_parent(pid))
+		if (has_hold(pid, holder, name))
+			return true;
+	return false;
+}
+
+static bool is_suitable(const cJSON *holder, const struct request *request)
+{
+	return !host_is_remote(holder) && !json_is(holder, "kind", "lease") &&
+		json_is(holder, "mode", "shared") == request->shared &&
+		json_int(holder, "slots", 1) == (int64_t)(request->slots ? request->slots : 1);
+}
+
+/* Finds the ancestor's hold of one name. All names must have the same. Appends its slot to `slots`. */
+static bool name_find(const struct mount *mount, const struct request *request, const char *name,
+	struct hold *hold, char slots[SLOTS_TEXT])
+{
+	cJSON *status = mount_status(mount, name);
+	const cJSON *holder;
+	struct caller caller;
+
+	caller_find(&caller, mount, NULL);
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
+	{
+		const uint64_t token = (uint64_t)json_int(holder, "token", 0);
+
+		if ((hold->token && token != hold->token) || !caller_is_user(&caller, holder) ||
+			!is_suitable(holder, request) || !is_inherited(holder, name))
+			continue;
+		hold->token = token;
+		hold->pid = (uint64_t)json_int(holder, "pid", 0);
+		if (json_int(holder, "slot", -1) >= 0)
+			text_append(slots, SLOTS_TEXT, "%s%" PRId64, *slots ? " " : "",
+				json_int(holder, "slot", 0));
+		break;
+	}
+	const bool found = holder != NULL;
+
+	cJSON_Delete(status);
+	return found;
+}
+
+static int name_compare(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+bool reenter_find(const struct mount *mount, const struct request *request, struct hold *hold,
+	char slots[SLOTS_TEXT])
+{
+	char list[REQUEST_ROOM], *rest = list, *names[REQUEST_ROOM], marker[MARKER_TEXT];
+	size_t count = 0;
+
+	*hold = (struct hold){.fd = -1};
+	*slots = '\0';
+	snprintf(list, sizeof(list), "%s", request->names);
+	while (rest)
+		names[count++] = strsep(&rest, "+");
+	qsort(names, count, sizeof(*names), name_compare); /* the order of LOKT_SLOT */
+	for (size_t i = 0; i < count; i++)
+		if (!name_find(mount, request, names[i], hold, slots))
+			return false;
+	marker_name(marker, hold->token);
+	memfd_create(marker, MFD_CLOEXEC); /* it stays open; without it the job is only watched */
+	return true;
+}

@@ -1,0 +1,82 @@
+/* See relay.h. */
+#include "relay.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+void relay_start(struct relay *relay, char *const *argv)
+{
+	const pid_t witness = witness_start(argv, &relay->channel);
+
+	relay->witness = witness > 0 ? witness : 0;
+}
+
+/* Returns true if `signal` is the second hearer's copy of an earlier one, and notes it there. */
+static bool is_copy(struct delivery *earlier, const struct delivery *signal)
+{
+	if ((earlier->heard ^ signal->heard) != (HEARER_GUARD | HEARER_WARDEN) ||
+		!sighting_matches(&earlier->sighting, &signal->sighting))
+		return false;
+	earlier->heard |= signal->heard;
+	return true;
+}
+
+void relay_hear(struct relay *relay, const struct delivery *signal)
+{
+	bool waits = false;
+
+	for (size_t i = 0; i < relay->count; i++) {
+		if (is_copy(&relay->queue[i], signal))
+			return;
+		waits |= relay->queue[i].sighting.sig == signal->sighting.sig;
+	}
+	/* In a flood, signals of one number merge, as they do in the kernel. */
+	if (is_copy(&relay->last[signal->sighting.sig], signal) ||
+		(waits && relay->count >= RELAY_QUEUE - NSIG))
+		return;
+	relay->queue[relay->count++] = *signal;
+	if (send(relay->channel, &signal->sighting, sizeof(signal->sighting),
+		    MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
+		relay_stop(relay);
+}
+
+bool relay_next(struct relay *relay, struct delivery *signal)
+{
+	bool seen = false;
+	const ssize_t len = recv(relay->channel, &seen, sizeof(seen), MSG_DONTWAIT);
+
+	if (len < 0 && errno == EAGAIN)
+		return false;
+	if (len <= 0)
+		relay_stop(relay);
+	if (relay->count == 0)
+		return false;
+	*signal = relay->queue[0];
+	memmove(relay->queue, relay->queue + 1, --relay->count * sizeof(*signal));
+	if (seen)
+		signal->reach = signal->heard & HEARER_WARDEN ? REACH_ALL : REACH_GROUP;
+	if (signal->heard != HEARER_COMMAND)
+		relay->last[signal->sighting.sig] = *signal;
+	return true;
+}
+
+void relay_reaped(struct relay *relay, int status)
+{
+	if (WIFSTOPPED(status)) /* the group was stopped, and guard may be continued alone */
+		kill(relay->witness, SIGCONT);
+	else if (!WIFCONTINUED(status))
+		relay->witness = 0;
+}
+
+void relay_stop(struct relay *relay)
+{
+	if (relay->witness && kill(relay->witness, SIGKILL) == 0)
+		waitpid(relay->witness, NULL, 0);
+	if (relay->channel >= 0)
+		close(relay->channel);
+	relay->witness = 0;
+	relay->channel = -1;
+}

@@ -1,0 +1,130 @@
+/* How the warden ends a job: after a lost hold, after --max-time, or when guard is killed. See warden_parts.h. */
+#include <sys/socket.h>
+#include <syslog.h>
+
+#include "base/duration.h"
+#include "base/output.h"
+#include "client/request.h"
+#include "report.h"
+#include "warden_parts.h"
+
+#define AGAIN_MS 100 /* between two rounds of SIGKILL */
+
+void warden_tell(const struct warden *warden, struct report report)
+{
+	char text[REPORT_TEXT];
+
+	if (warden->parting != GUARD_GONE) {
+		send(warden->channel, &report, sizeof(report), MSG_NOSIGNAL | MSG_DONTWAIT);
+	} else if (report.kind != REPORT_STOPPED) {
+		report_spell(text, warden->duty, &report, false);
+		say("%s", text);
+		syslog(LOG_WARNING, "%s", text);
+	}
+}
+
+void bystanders_spare(struct warden *warden)
+{
+	char spec[REQUEST_ROOM];
+
+	request_write(warden->duty->request, spec);
+	if (!warden->job.command && !warden->cut_short && !warden->killed && !warden->lost)
+		job_spare(&warden->job, warden->duty->close ? NULL : spec);
+}
+
+struct survivors job_finish(struct warden *warden)
+{
+	const struct survivors survivors = job_kill(&warden->job);
+
+	warden->killed = true;
+	warden->immune = survivors.count;
+	warden->kill_ms = boot_ms() + AGAIN_MS;
+	return survivors;
+}
+
+/* Sends SIGTERM to the job, and has it killed after `patience_ms`, unless that is DURATION_UNSET. */
+static struct survivors job_terminate(struct warden *warden, int64_t patience_ms)
+{
+	const struct survivors survivors = job_signal(&warden->job, SIGTERM, JOB_NO_GROUP);
+
+	job_signal(&warden->job, SIGCONT, JOB_NO_GROUP);
+	if (patience_ms != DURATION_UNSET)
+		warden->kill_ms = least(warden->kill_ms, boot_ms() + patience_ms);
+	return survivors;
+}
+
+void hold_lost(struct warden *warden, enum fate fate)
+{
+	const struct duty *duty = warden->duty;
+	struct report report = {
+		.kind = REPORT_LOST, .fate = fate, .ttl_ms = warden->watchdog->ttl_ms};
+
+	bystanders_spare(warden);
+	if (duty->on_lost == LOST_KILL)
+		report.survivors = job_finish(warden);
+	else if (duty->on_lost == LOST_TERM)
+		report.survivors = job_terminate(warden, duty->kill_after_ms);
+	warden->lost = true;
+	warden_tell(warden, report);
+}
+
+/* Returns when the job is out of time, or NEVER. */
+static int64_t overtime_ms(const struct warden *warden)
+{
+	const struct duty *duty = warden->duty;
+
+	return duty->max_time_ms == DURATION_NONE || warden->overtime || warden->killed
+		? NEVER
+		: duty->granted_ms + duty->max_time_ms;
+}
+
+static void overtime_begin(struct warden *warden)
+{
+	const int64_t after_ms = warden->duty->kill_after_ms;
+
+	bystanders_spare(warden);
+	warden->overtime = true;
+	warden->cut_short |= warden->parting == GUARD_WAITS;
+	warden_tell(warden,
+		(struct report){.kind = REPORT_OVERTIME,
+			.survivors = job_terminate(
+				warden, after_ms == DURATION_UNSET ? KILL_AFTER_MS : after_ms)});
+}
+
+/* Returns when SIGKILL is due. --kill-after does not wait until another holder can get the lock. */
+static int64_t kill_due_ms(const struct warden *warden)
+{
+	const int64_t last_ms = warden->watchdog->last_ms;
+
+	return warden->kill_ms != NEVER && !warden->killed && last_ms < warden->kill_ms
+		? last_ms
+		: warden->kill_ms;
+}
+
+int64_t ending_due_ms(const struct warden *warden)
+{
+	return least(kill_due_ms(warden), overtime_ms(warden));
+}
+
+void ending_run(struct warden *warden)
+{
+	if (boot_ms() >= overtime_ms(warden))
+		overtime_begin(warden);
+	if (boot_ms() < kill_due_ms(warden))
+		return;
+	if (warden->killed)
+		job_finish(warden);
+	else
+		warden_tell(warden,
+			(struct report){.kind = REPORT_KILLED, .survivors = job_finish(warden)});
+}
+
+bool ending_is_done(const struct warden *warden)
+{
+	if (warden->childless || !warden->lost)
+		return warden->childless;
+	if (warden->immune)
+		return job_running(&warden->job, 0).count <= warden->immune;
+	return warden->kill_ms == NEVER ||
+		(warden->job.spared.count && job_children(&warden->job) == 0);
+}
