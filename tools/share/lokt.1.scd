@@ -42,6 +42,10 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	second it says on standard error who holds the lock, and whether that is its own ancestor.
 	*THE JOB* says how long the lock is held.
 
+	If the daemon is stopped or killed meanwhile, *guard* waits up to a minute for the next one,
+	within its *--timeout*, and joins the queue again. That daemon must serve the same path, with
+	the same log or cluster. Otherwise *guard* exits with 1, and with *--latest* it does so at once.
+
 	- *--ttl* _DUR_: let the hold expire after _DUR_. *guard* renews it each third of that time.
 	  *none* overrides the mount's default.
 	- *-w*, *--timeout* _DUR_: give up waiting after _DUR_. *none* overrides the mount's default.
@@ -57,12 +61,23 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	  also runs if the command fails.
 	- *--latest*: supersede your user's earlier waiter for the same names that also has *--latest*.
 	  That one exits with 2 and does not run its command; *-E* and *-q* apply. The holder is left
-	  alone. It cannot be combined with *--try*.
+	  alone. A waiter that was stopped or paused is also superseded if a later request of its user
+	  got the lock meanwhile. It cannot be combined with *--try*.
 	- *--owner* _LABEL_: the label in status and log.
 	- *--on-lost* _WHAT_: when the hold is lost, *kill* the command and its descendants (the
 	  default), send them *term*, or only *warn*.
-	- *--kill-after* _DUR_: with *--on-lost term*, which it implies, send SIGKILL after _DUR_, or
+	- *--max-time* _DUR_: end the whole job _DUR_ after the grant, with SIGTERM and then SIGKILL.
+	  *guard* says so, also with *-q*, and exits with 124. A TTL does not end a job that hangs.
+	- *--kill-after* _DUR_: after the SIGTERM of *--on-lost term* or *--max-time*, send SIGKILL after _DUR_, or
 	  sooner if the hold's TTL or the host's session ends first. *guard* then never exits with 0.
+	  For *--max-time* the default is 10s. Without *--max-time* it implies *--on-lost term*.
+	- *-o*, *--close*: do not pass the descriptor on, as in *flock*(1). When the command ends by
+	  itself the lock is free, and what it has left is neither waited for nor killed. Use it for a
+	  command that starts a helper such as *gpg-agent*(1).
+	- *--reenter*: if an ancestor of the same user holds these names in this mode, run the command
+	  under that hold, at once. Use it in hooks and scripts that may be called under the lock.
+	  Commands that run under one hold do not exclude each other. An outer *guard* keeps the hold
+	  until this one has ended. If the hold ends all the same, it counts as lost within 100 ms.
 
 	On a cluster *guard* exits after its release is committed. If that takes more than three
 	seconds, it warns and exits with its command's code.
@@ -71,7 +86,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	Takes a lease: a hold that outlives this command. It ends with *unlock* or when its TTL has
 	passed. *lock* does not wait unless *--wait* or *--timeout* is given. It waits in the same
 	queue as *guard*, and says after a second who is in the way. The TTL begins with the grant. It
-	prints the lease and its slot, or with *--json* the lease's line.
+	prints the lease and its slot, or with *--json* the lease's line. A waiting *lock* outlasts a
+	restart of the daemon as *guard* does.
 
 	- *--ttl* _DUR_: the same as the operand _DUR_. Default: the mount's.
 	- *--wait*: wait for the lock, also while it is frozen.
@@ -80,7 +96,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	- *--owner* _LABEL_: the label. Only the same user with the same label can renew or release
 	  the lease. A label has at most one lease on a name, so a second *lock* waits or fails.
 	- *--reenter*: if your label has this lease already, renew it and succeed. The names and the
-	  mode must be the same.
+	  mode must be the same. On a cluster give each job a label, since the default one is the
+	  same on all hosts. Without a label *lock* warns if the lease was taken on another host.
 	- *--shared*, *--slots* _N_, *--every* _DUR_, *--latest*: as for *guard*. *--latest* needs
 	  *--wait* or *--timeout*.
 
@@ -89,6 +106,10 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	leases. The holder's user, the mount's owner and an admin may do that. Exits with 3 if there
 	is nothing to release. One name of a group is enough to release all of it. *--force* takes one
 	name, and also clears its cooldown; *--json* then adds *cooldown_cleared*.
+
+	With the flag *--owner*, *--force* breaks only the holds and the cooldown of that label. A label
+	in the environment selects nothing. A *guard* kills its job when its hold is broken, so
+	*--force* names those processes on standard error, if they run on this machine.
 
 	On a cluster *--force* returns when the hold has ended. If the holder's host is silent, that
 	takes up to its *session_ttl*. The break stays in effect if you interrupt the wait.
@@ -124,7 +145,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	commands help. Exits with 0 if the lock is free, else with 2. Without _NAME_ it says why
 	your shell's last request was refused. *--json* adds *keepers*, the processes that inherited
 	a hold. It suggests *kill* for those, unless a child of theirs would continue without the
-	lock. A lock in a cooldown counts as free. For a _PATH_ see *STALE LOCK FILES*.
+	lock. It names the processes that a break would kill, and in a pool suggests the break of one
+	label. A lock in a cooldown counts as free. For a _PATH_ see *STALE LOCK FILES*.
 
 *lokt freeze* _NAME_ | _PATH_ [_DUR_ | *--until* _TIME_] [*--reason* _TEXT_]
 	Refuses every new hold on _NAME_. Current holders keep theirs. _@all_ freezes the whole
@@ -247,9 +269,11 @@ returns when the command has ended. The lock may last longer:
 	alone. One that hides its descriptors, as *ssh-agent*(1) does, is still ended if the hold is lost.
 
 *The command is ended*
-	If the command ends by signal n or with the code 128+n, or *guard* has had SIGTERM, SIGINT, SIGHUP
-	or SIGQUIT, the lock is held until the whole job has ended, whether it has the descriptor or not.
-	*lokt why* shows how to end the rest.
+	If the command ends by signal n or with the code 128+n, or *guard* has had SIGTERM, SIGINT, SIGHUP,
+	SIGQUIT or SIGPIPE, the lock is held until the whole job has ended, whether it has the descriptor or not.
+	If that takes more than a quarter of a second, *guard* says so and returns, also with *-q*.
+	*lokt why* shows how to end the rest. The codes 141 and 129 alone do not count: a pipeline
+	under _pipefail_ and *git*(1) exit with them.
 
 *guard is killed*
 	The whole job is killed, and then the lock is free.
@@ -268,13 +292,25 @@ returns when the command has ended. The lock may last longer:
 	daemon does not answer before the host's deadline. *guard* then acts on *--on-lost*, a tenth of
 	*session_ttl* before another host can get the lock. *--kill-after* waits for half of that at most.
 
+Work that the command hands to another program is no part of the job: a container of *docker run*, a
+command of *ssh*(1), or a service. *guard* can end only the client, and the work continues without the
+lock. Put *guard* inside, next to the work:
+
+```
+docker run -v /mnt:/mnt:rslave IMAGE lokt guard deploy -- ./deploy.sh
+ssh HOST lokt guard deploy -- ./deploy.sh
+```
+
 The command gets each signal once, whether it is sent to *guard*, to its process group, or by the
-terminal. SIGTSTP goes to the whole job, and *guard* stops when the command has. While *guard* is stopped, the hold is not
-renewed.
+terminal. The same holds for a signal to each process of the job, and to each process named _lokt_. A
+signal that the command has not had by itself comes 100 ms late. SIGTSTP goes to the whole job, and
+*guard* stops when the command has. While *guard* is stopped, the hold is not renewed.
+
+As the first process of a container, *guard* reaps orphans, and ends on SIGTERM also while it waits.
 
 *ps*(1) shows two more processes. _lokt-warden_ is the command's parent and watches the hold. It stays
 after *guard* has returned for as long as the job needs it, keeps no pipe or terminal open, and then
-reports to *syslog*(3). _lokt-witness_ notices signals to the process group. Do not send SIGKILL to the
+reports to *syslog*(3). _witness_ notices which signals the command gets by itself. Do not send SIGKILL to the
 warden: if *guard* is gone too, the job is not watched, and only its descriptors keep the lock.
 
 # PATHS
@@ -396,7 +432,8 @@ mount exits with 1.
 
 *guard* exits with its command's own code, or with 128+n if signal n ended the command. It exits with 127
 if the command is not found, and with 126 if it cannot be run. After a lost hold, 1 replaces 0 if the job was
-to be killed.
+to be killed. After *--max-time* it exits with 124. If SIGINT reaches the whole process group, as after Ctrl-C,
+and ends the command, *guard* dies of it too. A shell then ends its script.
 
 # ENVIRONMENT
 
@@ -408,7 +445,9 @@ to be killed.
 	cannot have become \_, and the label is cut at 64.
 
 *LOKT_FD*, *LOKT_TOKEN*
-	Set by *guard* for its command: the descriptor of the lock, and the fencing token.
+	Set by *guard* for its command: the descriptor of the lock, and the fencing token. LOKT_FD is
+	not set if the command has no descriptor. It avoids the numbers that MAKEFLAGS gives to the
+	jobserver of *make*(1).
 
 *LOKT_SLOT*
 	Set by *guard --slots* for its command: the number of its slot, from 0. A group has a number for
@@ -503,11 +542,13 @@ and Node do not pass the descriptor on to their children.
 
 ## A cron job that must not overlap
 
-If the previous run is still working, the new one ends quietly with 0. If _lokt_ is
+If the previous run is still working, the new one ends quietly with 0. So no run may keep the lock
+for ever: *--max-time* ends one that hangs, and says so in cron's mail, and *-o* lets no helper keep
+it. Leave *-o* out if the script leaves work in the background. If _lokt_ is
 in /usr/local/bin, give the full path, because cron's PATH often lacks that folder.
 
 ```
-*/5 * * * *  lokt guard backup -n -q -E 0 -- /srv/backup.sh
+*/5 * * * *  lokt guard backup -n -q -E 0 -o --max-time 2h -- /srv/backup.sh
 ```
 
 ## One crontab on many hosts
@@ -517,7 +558,7 @@ each host. With *--every* only the first host runs it. Choose a time a little sh
 and longer than the hosts' clocks and delays differ:
 
 ```
-*/5 * * * *  lokt guard report -n -q -E 0 --every 4m -- /srv/report.sh
+*/5 * * * *  lokt guard report -n -q -E 0 -o --max-time 1h --every 4m -- /srv/report.sh
 ```
 
 *lokt status report* shows who ran last. After a failed run, *lokt unlock report --force* lets the next
@@ -526,10 +567,11 @@ one begin at once.
 ## Deploy only the newest
 
 The running deploy finishes. Each new one supersedes the one that waits, so only the last to arrive runs
-next. All of them must run as the same user. With *-E 0* a superseded job does not fail its pipeline:
+next. All of them must run as the same user. With *-E 0* a superseded job does not fail its pipeline.
+A freeze or a timeout would give 0 too, so this line waits for the thaw, and without a limit:
 
 ```
-lokt guard deploy --latest -E 0 -- ./deploy.sh
+lokt guard deploy --latest --wait -w none -E 0 -- ./deploy.sh
 ```
 
 ## A rolling reboot
@@ -618,7 +660,7 @@ ended when its lock is lost.
 
 ## A lock that a hanging script loses
 
-*guard* renews for as long as its command runs. To renew only while there is progress, open the lock in
+*guard* renews for as long as its command runs, and *--max-time* limits the whole run. To renew only while there is progress, open the lock in
 a shell and renew it after each step:
 
 ```

@@ -246,6 +246,14 @@ the other changes that a script can notice.
 
 ## From 0.2.0 to 0.3.0
 
+- After Ctrl-C, *lokt guard* dies of SIGINT if its command has. It exited with 130, and a script continued.
+- *guard* passes on every signal that can be caught. SIGALRM, SIGPIPE and the like killed it and its job. A signal
+  to *guard* alone takes 100 ms instead of 20. The process _lokt-witness_ is now _witness_, a child of the warden.
+- The exit codes 141 and 129 no longer keep the lock for processes without its descriptor. *guard* says on standard
+  error when a job that was cut short keeps it.
+- A waiting *guard* or *lock* waits up to a minute for a restart of the daemon. It exited with 1 at once.
+- A waiter with *--latest* that was paused fails as superseded if a later request has come meanwhile.
+- *lokt unlock --force --owner* _LABEL_ breaks only that label's holds. It broke all.
 - Another user's symbolic link to a folder below the link's own folder, such as _current_ to _releases/v2_, is
   followed again. Version 0.2.0 gave *EACCES*. If the daemon may not trace the caller, *readlink*(2) adds a slash to it.
 - Before Linux 7.3, an open lock file in a closed folder gives *EACCES* instead of *ENOMEM*. _/proc_ may then show it
