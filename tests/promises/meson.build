@@ -17,6 +17,10 @@ foreach release, parts : {
   endforeach
 endforeach
 
+# This test builds 9477774, so only tools/test --all runs it.
+test('promises-guard-mixed', bash, args: files('guard-mixed.sh'), suite: ['mount', 'once', 'extra'], priority: 1,
+  kwargs: on_mount)
+
 # A live upgrade from each release. These tests build it, so only tools/test --all runs them.
 upgrades = {}
 foreach name : mount_upgrades
