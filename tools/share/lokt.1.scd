@@ -477,6 +477,18 @@ A recipe is safe against a fault if a second job cannot start while the first on
 :  yes
 :  yes
 :  late
+|  lokt guard --close
+:  yes
+:  yes
+:  yes
+:  yes
+:  late
+|  lokt guard, via docker or ssh
+:  no
+:  yes
+:  yes
+:  no
+:  no
 |  lokt lock, then unlock
 :  yes
 :  yes
@@ -532,9 +544,23 @@ The answers:
 - *stale*: the lock file can stay behind and block all jobs. Newer versions of the library remove it
   instead, even while the job works.
 
-Only *guard* ends a job that has lost its lock. Its row needs *--on-lost kill*, the default, or
-*--kill-after*. It does not cover a process that has closed the descriptor and outlives a command that
-ended by itself. A lease is safe while its TTL lasts, if *unlock* runs after the whole job has ended.
+Only *guard* ends a job that has lost its lock. Its rows need *--on-lost kill*, the default, or
+*--on-lost term* with *--kill-after*. They do not cover a process that has no descriptor and outlives a
+command that ended by itself. They also hold with *--max-time* and *--reenter*, but commands that run
+under one hold by *--reenter* count as one job: they do not exclude each other.
+
+With *--close* no process of the job has the descriptor. So SIGKILL of both *guard* and its warden frees
+the lock while the command's descendants still work. Without the flag their descriptors keep it.
+
+*guard* cannot end work that it hands to *docker run*, *ssh*(1) or a service. It ends only the client,
+also when a TTL or *--max-time* runs out, so the _yes_ in that row holds only without these. The safe
+form has *guard* inside, next to the work, and belongs to the first row:
+
+```
+ssh HOST lokt guard deploy -- ./deploy.sh
+```
+
+A lease is safe while its TTL lasts, if *unlock* runs after the whole job has ended.
 The other recipes rely on the descriptor or on the process that took the lock. Python
 and Node do not pass the descriptor on to their children.
 

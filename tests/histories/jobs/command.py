@@ -19,7 +19,7 @@ from hosts.etcd import ETCD
 from hosts.lab import isolate
 
 from . import table
-from .recipes import RECIPES
+from .recipes import RECIPES, Kind
 from .score import Score
 from .site import JOBS, PROGRAMS, Site
 from .storm import COLUMNS, Storm
@@ -86,8 +86,9 @@ def libraries() -> str:
 def run(args: argparse.Namespace) -> bool:
     print(libraries())
     recipes = [recipe for recipe in RECIPES if not args.recipes or recipe.name in args.recipes]
-    usage = "".join(output(f"{args.build}/lokt", verb, "--help") for verb in ("guard", "lock"))
-    lacking = {recipe: flag for recipe in recipes for flag in re.findall(r"--\w[\w-]*", recipe.line) if flag not in usage}
+    guard, lock = (output(f"{args.build}/lokt", verb, "--help") for verb in ("guard", "lock"))
+    lacking = {recipe: flag for recipe in recipes for flag in re.findall(r"--\w[\w-]*", recipe.line)
+               if flag not in (lock if recipe.kind is Kind.LEASE else guard)}
     for recipe, flag in lacking.items():
         print(f"NOT PROVED: {recipe.name} is left out, since this lokt has no {flag}")
     score = Score(args.table, [recipe for recipe in recipes if recipe not in lacking],

@@ -18,6 +18,7 @@ from hosts.waiting import command
 from process import stat_of
 
 from .recipes import Kind, Recipe
+from .service import Service
 from .site import Site
 
 CONTENDERS = 3
@@ -86,13 +87,19 @@ class Contender(threading.Thread):
     def launch(self, ours: socket.socket, theirs: socket.socket) -> None:
         contest, site = self.contest, self.contest.site
         grace = random.choice((1, 1, site.ttl + 1))  # the last is longer than a cluster can wait
-        with self.mutex, open(contest.log, "ab") as log:
-            if not contest.closed:
-                self.channel, self.wrapper = ours, subprocess.Popen(
-                    ["/bin/sh", "-c", contest.recipe.line], stdin=subprocess.DEVNULL, stdout=theirs.fileno(), stderr=log,
-                    start_new_session=True,
-                    env={**site.environment(self.host), "NAME": contest.name, "REFEREE": str(contest.referee), "GRACE": str(grace),
-                         "LABEL": str(self.label)})
+        environment = {**site.environment(self.host), "NAME": contest.name, "REFEREE": str(contest.referee), "GRACE": str(grace),
+                       "LABEL": str(self.label)}
+        with self.mutex, open(contest.log, "ab") as log, contextlib.ExitStack() as stack:
+            if contest.closed:
+                return
+            stdin = subprocess.DEVNULL
+            if "submit" in contest.recipe.line:
+                service = Service(theirs, contest.log, environment)
+                stdin = stack.enter_context(service.client).fileno()
+                service.start()
+            self.channel, self.wrapper = ours, subprocess.Popen(
+                ["/bin/sh", "-c", contest.recipe.line], stdin=stdin, stdout=theirs.fileno(), stderr=log, start_new_session=True,
+                env=environment)
 
     def listen(self, channel: socket.socket) -> None:
         with contextlib.suppress(ConnectionResetError), channel.makefile() as lines:

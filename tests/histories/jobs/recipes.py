@@ -1,6 +1,6 @@
 """The documented ways to run a job under a lock. Each is a line for sh(1), and belongs to a row of the manual's table.
 
-A line finds `lokt` and `work` on its PATH. $LOKT_MOUNT is the mount, $RUN its folder run/, and $NAME the lock.
+A line finds `lokt`, `work` and `submit` on its PATH. $LOKT_MOUNT is the mount, $RUN its folder run/, and $NAME the lock.
 $LABEL is a number that grows with each request.
 """
 
@@ -31,6 +31,14 @@ NODE = """node -e 'require("child_process").spawnSync("work", {stdio: "inherit"}
 # The script waits on a pipe for a child that is no longer its own.
 REPARENTED = "bash -c 'exec 98>&1; (work 99>&1 >&98 &) | cat'"
 
+# The child has no descriptor, as under Python, but starts faster.
+BARE = "bash -c '{} {{LOKT_FD}}>&-; exit'"
+
+REENTER = "lokt guard $NAME --reenter --"
+
+# The script ends by itself once the inner guard runs its command. Only that guard keeps the hold from then on.
+LEFT_BEHIND = f"""bash -c 'exec 8>&1; read -r _ < <(exec {REENTER} sh -c "echo; exec work >&8")'"""
+
 # One process runs job after job. It retries quickly at first, so that it often looks at a lock that is just being removed.
 PROPER_LOCKFILE = """node -e '
 const {RUN, NAME, TTL} = process.env, lockfile = require("proper-lockfile"), {spawn} = require("child_process");
@@ -57,6 +65,7 @@ esac'"""
 IF_LATEST = """sh -c 'if [ -e "$REFEREE.$LABEL" ]; then echo "overlaps $$ although a newer request had come"; else work; fi'"""
 
 GUARD, LEASE, REDIRECT, FLOCK = "lokt guard", "lokt lock, then unlock", "9>locks/x", "flock run/x"
+CLOSE, HANDED = "lokt guard --close", "lokt guard, via docker or ssh"
 INDIRECT, PROPER, FILELOCK = "these two, via Python or Node", "Node's proper-lockfile", "filelock's soft locks"
 
 RECIPES = [
@@ -68,10 +77,18 @@ RECIPES = [
     Recipe("guard-background", GUARD, Kind.OPEN, "exec lokt guard $NAME --ttl $TTL -- sh -c 'work &'"),
     Recipe("guard-ttl", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL -- {PYTHON}"),
     Recipe("guard-kill-after", GUARD, Kind.OPEN, "exec lokt guard $NAME --on-lost term --kill-after $GRACE -- sh -c 'work; exit'"),
+    Recipe("guard-max-time", GUARD, Kind.OPEN, "exec lokt guard $NAME --max-time 1h --kill-after 1h -- sh -c 'work; exit'"),
+    Recipe("guard-reenter", GUARD, Kind.OPEN, f"exec lokt guard $NAME -- {REENTER} sh -c 'work; exit'"),
+    Recipe("guard-reenter-bare", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL -- {BARE.format(f'{REENTER} work')}"),
+    Recipe("guard-inside", GUARD, Kind.OPEN, "exec submit lokt guard $NAME -- work"),
+    Recipe("overtime", GUARD, Kind.OPEN, f"exec lokt guard $NAME --max-time 1s --kill-after 500ms -- {BARE.format('work')}"),
     Recipe("slots", GUARD, Kind.OPEN, f"exec lokt guard $NAME --slots 2 --owner $LABEL -- {IN_SLOT}", slots=2),
     Recipe("every", GUARD, Kind.OPEN, "exec lokt guard $NAME --every 1d --owner $LABEL -- work"),
     Recipe("latest", GUARD, Kind.OPEN, f"exec lokt guard $NAME --latest --owner $LABEL -- {IF_LATEST}"),
     Recipe("freeze", GUARD, Kind.OPEN, "exec lokt guard $NAME --wait --owner $LABEL -- work"),
+    Recipe("close", CLOSE, Kind.OPEN, "exec lokt guard $NAME --close -- sh -c 'work; exit'"),
+    Recipe("close-reenter", CLOSE, Kind.OPEN, f"exec lokt guard $NAME --close --ttl $TTL -- {LEFT_BEHIND}"),
+    Recipe("guard-outside", HANDED, Kind.OPEN, "exec lokt guard $NAME -- submit work"),
     Recipe("lease-reenter", LEASE, Kind.LEASE, f"{LOCK} --reenter && {LOCK} --reenter && work; exit"),
     Recipe("lease-waiter", LEASE, Kind.LEASE, f"{LOCK} && work; exit"),
     Recipe("subshell", REDIRECT, Kind.OPEN, '( work; exit ) 9>"$LOKT_MOUNT/locks/$NAME"'),

@@ -1,4 +1,4 @@
-"""The lanes of recipes that promise more than one job at a time: waiting leases, `latest`, `every` and freezes."""
+"""The lanes of recipes that promise more than one job at a time: waiting leases, `--max-time`, `latest`, `every` and freezes."""
 
 import time
 from pathlib import Path
@@ -39,6 +39,26 @@ class WaiterLane(Lane):
             for job in self.contest.working():
                 job.dismiss()
         time.sleep(max(0, end - time.monotonic()))
+
+
+class OvertimeLane(Lane):
+    """Each job has a short --max-time and ignores its SIGTERM. After a fault only guard's SIGKILL ends the job."""
+
+    def prepare(self, kind: str, host: Optional[str] = None) -> None:
+        self.host = host
+        super().prepare(kind, host)
+
+    def meet(self, kind: str, text: str) -> bool:
+        """Aims at another job if this one ran out of time while the other lanes prepared."""
+        if self.job and not self.job.works() and not (self.rotate(self.host, full=False) and self.await_waiter()):
+            self.replace()
+        return super().meet(kind, text)
+
+    def linger(self, job: Job) -> None:
+        if not self.contest.wait(lambda: self.contest.overlap or not job.works(), self.patience):
+            self.violate(f"not ended: pid {job.pid} still works {self.patience} s after a fault, despite --max-time")
+        else:
+            self.contest.wait(lambda: self.contest.overlap or self.contest.working(), LINGER)
 
 
 class LatestLane(Lane):
@@ -192,4 +212,5 @@ class FreezeLane(GateLane):
         return super().rotate(host, False, strict)
 
 
-LANES: dict[str, type[Lane]] = {"lease-waiter": WaiterLane, "latest": LatestLane, "every": EveryLane, "freeze": FreezeLane}
+LANES: dict[str, type[Lane]] = {"lease-waiter": WaiterLane, "overtime": OvertimeLane, "latest": LatestLane, "every": EveryLane,
+                                "freeze": FreezeLane}

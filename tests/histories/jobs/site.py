@@ -42,7 +42,8 @@ class Site:
         self.programs = f"{directory}/bin"
         os.mkdir(self.programs)
         os.symlink(f"{build}/lokt", f"{self.programs}/lokt")
-        os.symlink(JOBS / "work", f"{self.programs}/work")
+        for program in "work", "submit":
+            os.symlink(JOBS / program, f"{self.programs}/{program}")
         for host, mount in self.mounts.items():
             os.symlink(f"{mount.path}/run", self.run(host))
 

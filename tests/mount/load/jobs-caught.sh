@@ -15,11 +15,13 @@ caught() {
 
 # answer ROW WORD: writes the manual to $T/manual, with this answer to a signal in that row.
 answer() {
-	sed "\\,^|  $1\$,{n;s/.*/:  $2/}" "$lib_tree/tools/share/lokt.1.scd" >"$T/manual"
+	sed "\\%^|  $1\$%{n;s/.*/:  $2/}" "$lib_tree/tools/share/lokt.1.scd" >"$T/manual"
 }
 
 answer 'these two. via Python or Node' yes
 caught 1 'VIOLATION: overlap: .* lock flock-python' --manual "$T/manual" --only signal --recipes flock-python
+answer 'lokt guard, via docker or ssh' yes
+caught 1 'VIOLATION: overlap: .* lock guard-outside' --manual "$T/manual" --only signal --recipes guard-outside
 answer 'flock run/x' no
 caught 1 "NOT PROVED: the table says no for 'flock run/x'" --manual "$T/manual" --only signal --recipes flock --patience 1
 answer 'flock run/x' perhaps
@@ -31,4 +33,5 @@ case $? in
 77) skip "${old#SKIP: }" ;;
 *) fail "no release to test" ;;
 esac
-caught 1 'VIOLATION: overlap: .* lock guard-python.*SIGTERM' --build "$old" --only signal --recipes guard-python
+caught 1 'VIOLATION: overlap: .* lock guard-python.*SIGTERM' --build "$old" --only signal --recipes guard-python close
+grep '^NOT PROVED: close is left out' "$T/out" || fail "a flag that the release lacks is not named: $(<"$T/out")"
