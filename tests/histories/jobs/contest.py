@@ -170,6 +170,13 @@ class Contest:
     def begun(self) -> int:
         return sum(contender.jobs for contender in self.contenders)
 
+    def starved_session(self) -> Optional[str]:
+        """Names a session that has run out since this lock was first used. `guard` gives up a little before its host does."""
+        if (lost := self.site.lost_sessions()) > self.lost_sessions:
+            return str(lost)
+        gave_up = f"{self.name}: the hold is lost (this host's session was not confirmed in time)"
+        return self.name if gave_up.encode() in self.log.read_bytes() else None
+
     def target(self) -> str:
         return self.name if self.recipe.kind in (Kind.OPEN, Kind.LEASE) else f"run/{self.name}"
 

@@ -48,9 +48,9 @@ class Lane:
 
     def is_clean(self) -> bool:
         """Any overlap is a violation here, since the lock has met only safe faults. A starved host is not a safe fault."""
-        if self.contest.overlap and (lost := self.site.lost_sessions()) > self.contest.lost_sessions and \
-                self.score.table[self.recipe.row, "host"] is not Answer.YES:
-            self.score.note_starved(lost)
+        if self.contest.overlap and self.score.table[self.recipe.row, "host"] is not Answer.YES and \
+                (session := self.contest.starved_session()):
+            self.score.note_starved(session)
         elif self.contest.overlap:
             self.violate(f"overlap: {self.contest.overlap}")
             if self.met:

@@ -20,7 +20,7 @@ class Score:
         self.jobs = 0
         self.delays: dict[str, list[float]] = {}  # for each recipe, the seconds from the start of `unlock --force` to the end of the job
         self.violations: list[str] = []
-        self.starved: set[int] = set()  # the numbers of the lost sessions that no fault was aimed at, and that let jobs overlap
+        self.starved: set[str] = set()  # the lost sessions that no fault was aimed at, and that let jobs overlap
 
     def cell(self, recipe: Recipe, kind: str) -> Cell:
         return recipe.row, self.columns[kind]
@@ -37,7 +37,7 @@ class Score:
             self.violations.append(text)
             print(f"VIOLATION: {text}", flush=True)
 
-    def note_starved(self, session: int) -> None:
+    def note_starved(self, session: str) -> None:
         """A busy machine may starve a host now and then. If it happens often, some safe fault ends sessions."""
         print("a host has lost its session unplanned, so a lock is replaced", flush=True)
         self.starved.add(session)
