@@ -87,5 +87,14 @@ guard lost --max-time 1h --kill-after 1h -- ./deaf lost
 code 0 unlock lost --force
 returns lost 137
 
+# Neither a stopped guard nor a lost hold lifts the limit. The jobs bring these about at once.
+"$LOKT" guard stopped --max-time 2s -- sh -c 'kill -STOP $(ps -o ppid= $PPID); sleep 100' 2>stopped.err &
+guards[stopped]=$!
+wait_until 5 grep -q max-time stopped.err || fail "a stopped guard keeps the lock"
+returns stopped 124
+"$LOKT" guard survivor --max-time 2s --on-lost term -- \
+	sh -c 'trap "" TERM; ./work survivor & trap - TERM; "$LOKT" unlock survivor --force; wait' >survivor.err 2>&1
+wait_until 5 grep -q max-time survivor.err || fail "a process that ignores SIGTERM outlives the limit"
+
 code 0 guard short --m "$M" --c 7 -- "$LOKT" guard other --ma 1h --cl --re -- true
 code 7 guard short -- "$LOKT" guard short -n --c 7 -- true

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "commands/acquire.h"
 #include "base/args.h"
@@ -146,19 +147,34 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 	return *code == CODE_OK;
 }
 
-/* Tells the command to come its token and its slots. An outer guard's slot is not this job's, nor is its descriptor, unless
- * the hold is the same. Returns 0 or an errno. */
+/* Returns true if the command is to inherit an outer guard's LOKT_FD, since the hold is the same. With --close it does not
+ * get that descriptor. */
+static bool descriptor_inherit(const struct guard *guard, const char *token)
+{
+	const char *outer = getenv("LOKT_TOKEN"), *number = getenv("LOKT_FD");
+	const int fd = number ? atoi(number) : -1;
+	char path[32], link[PATH_MAX] = "";
+
+	snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+	if (!guard->duty.reentered || !outer || strcmp(outer, token) != 0 ||
+		fcntl(fd, F_GETFD) != 0 || readlink(path, link, sizeof(link) - 1) < 0 ||
+		!strstr(link, "/locks/"))
+		return false;
+	if (guard->duty.close)
+		fcntl(fd, F_SETFD, FD_CLOEXEC);
+	return !guard->duty.close;
+}
+
+/* Tells the command to come its token and its slots. An outer guard's slot is not this job's. Returns 0 or an errno. */
 static int environment_set(const struct guard *guard, char slots[SLOTS_TEXT])
 {
-	const char *outer = getenv("LOKT_TOKEN"), *fd = getenv("LOKT_FD");
 	char token[32];
 
 	if (guard->request.slots == 1) /* the mount numbers no holder of a lock with one slot */
 		for (size_t i = 0; i < names_count(guard->request.names); i++)
 			text_append(slots, SLOTS_TEXT, i > 0 ? " 0" : "0");
 	snprintf(token, sizeof(token), "%" PRIu64, guard->duty.hold.token);
-	if (!(guard->duty.reentered && outer && strcmp(outer, token) == 0 && fd &&
-		    fcntl(atoi(fd), F_GETFD) == 0))
+	if (!descriptor_inherit(guard, token))
 		unsetenv("LOKT_FD");
 	if (setenv("LOKT_TOKEN", token, 1) < 0 ||
 		(*slots ? setenv("LOKT_SLOT", slots, 1) : unsetenv("LOKT_SLOT")) < 0)

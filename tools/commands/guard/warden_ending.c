@@ -1,6 +1,7 @@
 /* How the warden ends a job: after a lost hold, after --max-time, or when guard is killed. See warden_parts.h. */
 #include <sys/socket.h>
 #include <syslog.h>
+#include <unistd.h>
 
 #include "base/duration.h"
 #include "base/output.h"
@@ -89,6 +90,8 @@ static void overtime_begin(struct warden *warden)
 		(struct report){.kind = REPORT_OVERTIME,
 			.survivors = job_terminate(
 				warden, after_ms == DURATION_UNSET ? KILL_AFTER_MS : after_ms)});
+	if (warden->watchdog->guard == getppid()) /* a stopped guard would keep the lock */
+		kill(getppid(), SIGCONT);
 }
 
 /* Returns when SIGKILL is due. --kill-after does not wait until another holder can get the lock. */
@@ -125,6 +128,9 @@ bool ending_is_done(const struct warden *warden)
 		return warden->childless;
 	if (warden->immune)
 		return job_running(&warden->job, 0).count <= warden->immune;
-	return warden->kill_ms == NEVER ||
+	/* --max-time also ends what has survived the SIGTERM of a lost hold. */
+	const bool due = warden->duty->on_lost == LOST_TERM && overtime_ms(warden) != NEVER;
+
+	return (warden->kill_ms == NEVER && !due) ||
 		(warden->job.spared.count && job_children(&warden->job) == 0);
 }
