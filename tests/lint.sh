@@ -59,6 +59,7 @@ cppcheck --quiet --enable=warning,portability --std=c11 -j 2 -D_GNU_SOURCE -I. -
 scripts | xargs shellcheck || rc=1
 pyflakes3 tests/histories/hosts tests/histories/jobs || rc=1
 env -C tests/histories mypy --strict --follow-imports=silent --allow-untyped-calls --cache-dir=/dev/null -p hosts -p jobs || rc=1
+pyflakes3 tests/compare && env -C tests mypy --strict --cache-dir=/dev/null -p compare || rc=1
 pyflakes3 tests/fuzz/samples && mypy --strict --cache-dir=/dev/null tests/fuzz/samples || rc=1
 pyflakes3 tests/promises/samples || rc=1
 env -C tests/promises mypy --strict --cache-dir=/dev/null -p samples || rc=1

@@ -1,7 +1,7 @@
 # The programs and preloaded libraries that scripts on a mount use.
 helpers = [executable('lokt-try', 'attempt.c', 'member.c', 'ready.c', 'try.c', dependencies: [cjson, dependency('threads')],
   override_options: unchecked)]
-foreach name : ['crowd', 'headless', 'odd', 'twin']
+foreach name : ['crowd', 'headless', 'odd', 'probe', 'twin']
   helpers += executable('lokt-' + name, name + '.c', dependencies: dependency('threads'), override_options: unchecked)
 endforeach
 foreach name : ['childless', 'dying', 'fault', 'libfuse', 'older', 'pages', 'people', 'stuck']

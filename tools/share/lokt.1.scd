@@ -304,7 +304,8 @@ ssh HOST lokt guard deploy -- ./deploy.sh
 The command gets each signal once, whether it is sent to *guard*, to its process group, or by the
 terminal. The same holds for a signal to each process of the job, and to each process named _lokt_. A
 signal that the command has not had by itself comes 100 ms late. SIGTSTP goes to the whole job, and
-*guard* stops when the command has. While *guard* is stopped, the hold is not renewed.
+*guard* stops when the command has. While *guard* is stopped, the hold is not renewed. If the command has
+not stopped after half a second, the job gets SIGSTOP.
 
 As the first process of a container, *guard* reaps orphans, and ends on SIGTERM also while it waits.
 
@@ -312,6 +313,47 @@ As the first process of a container, *guard* reaps orphans, and ends on SIGTERM 
 after *guard* has returned for as long as the job needs it, keeps no pipe or terminal open, and then
 reports to *syslog*(3). _witness_ notices which signals the command gets by itself. Do not send SIGKILL to the
 warden: if *guard* is gone too, the job is not watched, and only its descriptors keep the lock.
+
+# DIFFERENCES FROM THE BARE COMMAND
+
+The command gets the signals, descriptors, environment, limits, process group and terminal that it
+would get without *guard*, and the caller gets its status. These are the exceptions. The second column
+says whether *flock*(1) has them too.
+
+[[ *what*
+:[ *flock*
+:< *under guard*
+|  status
+:  yes
+:  If signal n ends the command, the caller sees the exit code 128+n. SIGKILL to *guard*, and SIGINT to
+   the group or to each process, show as signals.
+|  process
+:  yes
+:  The command is not the caller's child. It has another pid and parent, and leads no group or session.
+|  PID 1
+:  yes
+:  In a container the command is not the first process, so signals that it does not catch end it.
+|  descriptor
+:  yes
+:  The command has one more descriptor, unless *--close* is given.
+|  closed
+:  no
+:  A closed standard input, output or error is open to _/dev/null_.
+|  environment
+:  no
+:  LOKT_FD, LOKT_TOKEN and LOKT_SLOT are set or removed.
+|  orphan
+:  no
+:  The kernel kills the command if its parent, the warden, is killed.
+|  SIGCHLD
+:  yes
+:  *guard* does not pass it on.
+|  stop
+:  yes
+:  SIGSTOP to *guard* does not stop the command. A command that stops alone does not stop *guard*, so the
+   shell does not take the terminal back.
+
+*THE JOB* says how late a signal can be, and what SIGTSTP does.
 
 # PATHS
 

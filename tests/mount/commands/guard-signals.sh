@@ -92,6 +92,13 @@ kill -USR1 "${guards[member]}"
 got member USR1
 finish member
 
+# A command that does not stop for SIGTSTP is stopped all the same.
+guard stubborn -- sh -c 'trap "" TSTP; exec ./work stubborn'
+kill -TSTP "${guards[stubborn]}"
+wait_until 5 in_state "$(<stubborn.pid)" T || fail "the command does not stop"
+kill -CONT "${guards[stubborn]}"
+finish stubborn
+
 # ---- guard leads the session of a terminal, as under `ssh -t` ----
 
 mkfifo keys
