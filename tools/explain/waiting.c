@@ -90,7 +90,7 @@ static int64_t ancestor_find(const cJSON *status, pid_t waiter)
 
 /* Returns false if no ancestor holds this name. The mount refuses only a deadlock that is certain, which needs the
  * ancestor's descriptor in the waiter. */
-static bool ancestor_say(const struct mount *mount, const char *name, pid_t waiter)
+static bool ancestor_say(const struct mount *mount, enum deed deed, const char *name, pid_t waiter)
 {
 	cJSON *status = mount_status(mount, name);
 	const int64_t ancestor = ancestor_find(status, waiter);
@@ -100,8 +100,9 @@ static bool ancestor_say(const struct mount *mount, const char *name, pid_t wait
 	if (ancestor && obstacle_spell(text, status))
 		say("%s is %s; waiting, but this command's own ancestor (pid %" PRId64
 		    ") holds the "
-		    "lock, and may be waiting for this command",
-			name, text, ancestor);
+		    "lock, and may be waiting for this command%s",
+			name, text, ancestor,
+			deed == DEED_HOLD ? "; guard --reenter runs under that hold" : "");
 	cJSON_Delete(status);
 	return ancestor != 0;
 }
@@ -114,7 +115,7 @@ void waiting_say(
 
 	snprintf(list, sizeof(list), "%s", request->names);
 	while (!said && (name = strsep(&rest, "+")))
-		said = ancestor_say(mount, name, waiter);
+		said = ancestor_say(mount, deed, name, waiter);
 	snprintf(list, sizeof(list), "%s", request->names);
 	for (rest = list; !said && (name = strsep(&rest, "+"));)
 		said = wait_say(mount, deed, request, name, waiter);
