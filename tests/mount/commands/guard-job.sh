@@ -151,7 +151,7 @@ returns behind 0
 lokt_stop
 lokt_start
 outlasts timed
-for name in plain timed behind; do
+for name in timed plain behind; do # the TTL first, since a lease can wait seconds for a busy disk
 	check "$name goes on" runs $name
 	code 0 unlock $name --force
 	code 0 lock $name 1h
