@@ -93,7 +93,7 @@ static bool entry_walk(
 	if (len < 0 && errno != ENAMETOOLONG)
 		return is_gone();
 	path[len > 0 ? len : 0] = '\0';
-	if (strncmp(path, "socket:", 7) == 0 && info_read(dir, name, info))
+	if (len > 7 && memcmp(path, "socket:", 7) == 0 && info_read(dir, name, info))
 		walk->passed |= info_field(info, "scm_fds:", 10) > 0;
 	if (len > 0 && *path != '/')
 		return true;
