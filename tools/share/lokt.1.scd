@@ -294,12 +294,8 @@ returns when the command has ended. The lock may last longer:
 
 Work that the command hands to another program is no part of the job: a container of *docker run*, a
 command of *ssh*(1), or a service. *guard* can end only the client, and the work continues without the
-lock. Put *guard* inside, next to the work:
-
-```
-docker run -v /mnt:/mnt:rslave IMAGE lokt guard deploy -- ./deploy.sh
-ssh HOST lokt guard deploy -- ./deploy.sh
-```
+lock. Put *guard* inside, next to the work: _docker run IMAGE lokt guard deploy -- JOB_, or
+_ssh HOST lokt guard deploy -- JOB_. *Locks between containers* below shows how a container gets the mount.
 
 The command gets each signal once, whether it is sent to *guard*, to its process group, or by the
 terminal. The same holds for a signal to each process of the job, and to each process named _lokt_. A
@@ -596,11 +592,7 @@ the lock while the command's descendants still work. Without the flag their desc
 
 *guard* cannot end work that it hands to *docker run*, *ssh*(1) or a service. It ends only the client,
 also when a TTL or *--max-time* runs out, so the _yes_ in that row holds only without these. The safe
-form has *guard* inside, next to the work, and belongs to the first row:
-
-```
-ssh HOST lokt guard deploy -- ./deploy.sh
-```
+form has *guard* inside, next to the work, and belongs to the first row: _ssh HOST lokt guard deploy -- JOB_.
 
 A lease is safe while its TTL lasts, if *unlock* runs after the whole job has ended.
 The other recipes rely on the descriptor or on the process that took the lock. Python
