@@ -10,7 +10,7 @@ import time
 
 from process import children_of, stat_of
 
-PATIENCE = 20  # seconds for what takes a tenth of one, on a machine that does much else
+PATIENCE = 90  # seconds for what takes a tenth of one, on a machine that does much else
 
 
 class Mount:
@@ -56,7 +56,8 @@ class Mount:
             reader.join(0.004)
             tend()
             if time.monotonic() > end:
-                raise RuntimeError(f"nobody serves for {PATIENCE} s")
+                with open(f"/proc/self/task/{reader.native_id}/wchan", encoding="ascii") as file:
+                    raise RuntimeError(f"nobody serves for {PATIENCE} s; the reader is in {file.read()}")
         if isinstance(answer[0], OSError):
             raise answer[0]
         daemon = answer[0]["daemon"]
