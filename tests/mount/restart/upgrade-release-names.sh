@@ -10,7 +10,7 @@ is_small() {
 
 lokt_start
 exec 9<>"$L/own@ttl=1h"
-look_up 0 40000
+look_up 0 40000 3
 refute "the release has a large table" is_small
 upgrade
 wait_until 20 is_small || fail "the shared memory still has $(shared_kib) KiB"
