@@ -335,6 +335,8 @@ static void what_is_no_state(void)
 		STATE("\"waiters\":[{\"name\":\"a\",\"id\":1},{\"name\":\"a\",\"slots\":2,\"id\":2}"
 		      "]"),
 		STATE("\"waiters\":[{\"name\":\"a\",\"id\":1,\"every_ms\":4294967297}]"),
+		STATE("\"waiters\":[{\"name\":\"a\",\"id\":0}]"),
+		STATE("\"waiters\":[{\"name\":\"a\",\"id\":1,\"ttl_ms\":0}]"),
 		STATE("\"holds\":[{\"name\":\"a\",\"id\":1}]"),
 		STATE("\"holds\":[{\"name\":\"a\",\"id\":1,\"event\":\"start\"}]"),
 		STATE("\"deadlines\":[{\"id\":1,\"until_ns\":1}]"),
