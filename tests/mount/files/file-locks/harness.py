@@ -26,9 +26,9 @@ def same(wanted, got, what=""):
     assert wanted == got, f"{what}: wanted {wanted!r}, got {got!r}"
 
 
-def until(condition):
-    """Waits until the condition is true."""
-    for _ in range(PATIENCE * 500):
+def until(condition, times=1):
+    """Waits until the condition is true, with so many times the usual patience."""
+    for _ in range(PATIENCE * 500 * times):
         if condition():
             return
         time.sleep(0.002)

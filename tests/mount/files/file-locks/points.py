@@ -47,7 +47,7 @@ def counting(path, point):
         process.start(f"count({lock}, {at(path)!r}, {T + '/inside'!r}, 6)")
     # The signals end, since on a slow machine they alone could fill each server's short life.
     signals = itertools.chain([SIGUSR1, SIGUSR2] * 1500, itertools.repeat(0))
-    until(lambda: all([process.signal(next(signals)).has_result() for process in processes]))
+    until(lambda: all([process.signal(next(signals)).has_result() for process in processes]), 10)  # a hundred restarts
     for process in processes:
         process.gets()
     disarm()
