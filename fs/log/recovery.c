@@ -287,7 +287,7 @@ static bool directory_try(int dir, const char *state)
 {
 	struct engine *engine = NULL;
 	struct recovery recovery = {0};
-	struct chain chain;
+	struct chain chain = {0};
 	struct reading reading = {.engine = &engine, .chain = &chain, .recovery = &recovery};
 	size_t len = 0, good = 0;
 	char *data = newest_load(dir, &len);

@@ -89,8 +89,9 @@ bool reenter_find(const struct mount *mount, const struct request *request, stru
 	*hold = (struct hold){.fd = -1};
 	*slots = '\0';
 	snprintf(list, sizeof(list), "%s", request->names);
-	while (rest)
+	do {
 		names[count++] = strsep(&rest, "+");
+	} while (rest);
 	qsort(names, count, sizeof(*names), name_compare); /* the order of LOKT_SLOT */
 	for (size_t i = 0; i < count; i++)
 		if (!name_find(mount, request, names[i], hold, slots))
