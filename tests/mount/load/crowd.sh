@@ -7,7 +7,7 @@ crowd=2000
 
 # The daemon's memory in KiB; its threads; its CPU time in clock ticks.
 memory() {
-	awk '/^VmRSS/ { print $2 }' "/proc/$D/status"
+	awk '/^Rss:/ { print $2 }' "/proc/$D/smaps_rollup" # before Linux 6.2, VmRSS lags by up to 64 pages for each thread
 }
 threads() {
 	awk '/^Threads/ { print $2 }' "/proc/$D/status"
