@@ -12,9 +12,10 @@ foreach name, suite : {'histories': 'extra', 'planted': 'proof'}
   test(name, bash, args: mount_scripts[name], suite: ['mount', suite], timeout: limit, env: in_build, priority: 1,
     depends: [on_mount['depends'], loktfs_planted, lokt_life])
 endforeach
+# Five hosts with their contenders need most of two CPUs, or they lose their sessions. So that test runs alone, near the end.
 foreach hosts : ['1', '5']
-  test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, '--seconds=15'], suite: ['mount', 'proof'], priority: 2,
-    kwargs: on_mount)
+  test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, '--seconds=15'], suite: ['mount', 'proof'],
+    priority: hosts == '1' ? 2 : -1, is_parallel: hosts == '1', kwargs: on_mount)
 endforeach
 test('jobs-caught', bash, args: mount_scripts['jobs-caught'], suite: ['mount', 'proof', 'extra'], priority: 2,
   kwargs: on_mount)
