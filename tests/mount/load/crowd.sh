@@ -7,7 +7,8 @@ crowd=2000
 
 # The daemon's memory in KiB; its threads; its CPU time in clock ticks.
 memory() {
-	awk '/^Rss:/ { print $2 }' "/proc/$D/smaps_rollup" # before Linux 6.2, VmRSS lags by up to 64 pages for each thread
+	# Pages of the program do not count. /proc/PID/status would lag by up to 64 pages before Linux 6.2.
+	awk '/^(Anonymous|Pss_Shmem):/ { kib += $2 } END { print kib }' "/proc/$D/smaps_rollup"
 }
 threads() {
 	awk '/^Threads/ { print $2 }' "/proc/$D/status"
@@ -44,6 +45,11 @@ os.execv("$LOKTFS", ["$LOKTFS", *sys.argv[1:]])
 EOF
 chmod +x "$T/small-pages"
 LOKTFS=$T/small-pages lokt_start
+
+# The daemon remembers the last 512 processes, however many wait.
+for _ in {1..512}; do
+	(: <"$L/x") || fail "a process gets no lock"
+done
 
 # A first crowd brings what the daemon keeps anyway: buffers, and the heap's first growth.
 hold holder x
