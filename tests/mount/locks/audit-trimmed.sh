@@ -15,8 +15,14 @@ agrees() {
 	cmp -s <(bash -c "$1" <"$T/copy") <(bash -c "$1" <"$log")
 }
 
-size_of() {
-	stat -Lc %s "/dev/fd/$1"
+# The daemon starts a new file with a checkpoint in the background too, so the log can grow between a read and a stat.
+path_has_size() {
+	[ "$(dd if="$log" status=none | wc -c)" = "$(stat -c %s "$log")" ]
+}
+
+open_file_has_size() {
+	cat <&8 >>"$T/read"
+	[ "$(wc -c <"$T/read")" = "$(stat -Lc %s /dev/fd/8)" ]
 }
 
 followed() {
@@ -35,7 +41,7 @@ for reader in tac 'tail -n 1000' 'tail -c +5000' 'wc -c' \
 	'python3 -Sc "import mmap; print(mmap.mmap(0, 0, mmap.MAP_PRIVATE, mmap.PROT_READ)[:])"'; do
 	check "$reader" wait_until 5 agrees "$reader"
 done
-same "the size of the path" "$(wc -c <"$T/copy")" "$(stat -c %s "$log")"
+check "the size of the path" wait_until 5 path_has_size
 
 # An open file keeps its offsets while more is deleted, and across a crash of the server.
 exec 8<"$log"
@@ -47,7 +53,7 @@ for round in 1 2 3 4; do
 	wait_until 5 followed || fail "tail -F does not follow"
 done
 [ "$(head -n 1 "$log")" != "$(head -n 1 "$T/read")" ] || fail "nothing more was deleted"
-same "the size of the open file" "$(wc -c <"$T/read")" "$(size_of 8)"
+check "the size of the open file" wait_until 5 open_file_has_size
 check "its lines are one chain" "$LOKT" audit verify "$T/read"
 exec 8<&-
 die TERM $follower
