@@ -103,8 +103,7 @@ static void tree_write(const struct node *root, struct text *text)
 /* Writes the further names of a file in order: the log refers to a file by the first name that is left. */
 static void names_write(const struct node *node, struct text *text)
 {
-	list_each(item, following, &node->names)
-	{
+	list_each(item, following, &node->names) {
 		const struct entry *entry = container_of(item, struct entry, same);
 		struct record record = record_new(RECORD_LINK, 0);
 

@@ -25,8 +25,7 @@ static void cooldown_count(struct engine *engine, const struct cooldown *cooldow
 /* The waiters of a cooldown that has ended now wait for the holders, which may sleep in poll(2). */
 static void waiters_announce(struct engine *engine, const struct lock *lock)
 {
-	list_each(item, following, &lock->waiters)
-	{
+	list_each(item, following, &lock->waiters) {
 		if (claim_at(item)->every_ms && !claim_cools(claim_at(item)))
 			holders_notice(engine, claim_at(item));
 	}
@@ -66,8 +65,7 @@ static int name_add(struct engine *engine, struct cooldown *cooldown, const char
 /* A group that waits out a cooldown no longer holds back the waiters at its other names. */
 static void groups_touch(struct engine *engine, const struct lock *lock)
 {
-	list_each(item, following, &lock->waiters)
-	{
+	list_each(item, following, &lock->waiters) {
 		const struct claim *waiter = claim_at(item);
 
 		for (uint32_t i = 0; waiter->every_ms && i < waiter->links; i++)

@@ -70,8 +70,7 @@ static enum lead hold_lead(struct search *search, const struct claim *hold)
 		search->cycle = search->way;
 		return LEAD_BACK;
 	}
-	list_each(item, following, &search->engine->keepers)
-	{
+	list_each(item, following, &search->engine->keepers) {
 		const struct kept *kept = container_of(item, struct kept, link);
 
 		if (search->steps == 0)
@@ -91,8 +90,7 @@ static enum lead holders_lead(struct search *search, const struct link *link)
 	const struct lock *lock = link->lock;
 	enum lead worst = LEAD_OUT;
 
-	list_each(item, following, &lock->holders)
-	{
+	list_each(item, following, &lock->holders) {
 		/* A process does not wait for itself on a file. It upgrades that hold, or may have passed it to a child. */
 		if (lock->file && process_same(claim_at(item)->process, link_claim(link)->process))
 			continue;
@@ -260,8 +258,7 @@ uint64_t deadlock_steps(const struct engine *engine)
 
 void kept_write(const struct engine *engine, struct text *text)
 {
-	list_each(item, following, &engine->keepers)
-	{
+	list_each(item, following, &engine->keepers) {
 		const struct kept *kept = container_of(item, struct kept, link);
 
 		for (size_t i = 0; i < kept->count; i++) {

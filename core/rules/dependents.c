@@ -27,8 +27,7 @@ static void waiters_reach(struct engine *engine, struct lock *lock, struct list 
 	if (!lock->entangled)
 		return;
 	lock->entangled = false;
-	list_each(item, following, &lock->waiters)
-	{
+	list_each(item, following, &lock->waiters) {
 		const struct claim *waiter = claim_at(item);
 
 		lock->entangled |= waiter->keeps || waiter->links > 1;

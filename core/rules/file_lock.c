@@ -77,9 +77,10 @@ static struct list *place_of(struct lock *lock, const struct claim *claim)
 
 	if (!party_has_more(claim, true))
 		return NULL;
-	list_each(item, following, &lock->waiters) if (claim_at(item) != claim &&
-		claim_at(item)->state == CLAIM_WAITING &&
-		party_shares(claim_at(item), party)) return following;
+	list_each(item, following, &lock->waiters)
+		if (claim_at(item) != claim && claim_at(item)->state == CLAIM_WAITING &&
+			party_shares(claim_at(item), party))
+			return following;
 	return NULL;
 }
 
@@ -87,8 +88,7 @@ static struct list *place_of(struct lock *lock, const struct claim *claim)
  * of that hold, because a grant may be undone. */
 static void fences_end(struct engine *engine, const struct claim *hold, const struct event *event)
 {
-	list_each(item, following, &hold->link[0].lock->lost)
-	{
+	list_each(item, following, &hold->link[0].lock->lost) {
 		if (party_owns(claim_at(item), party_of(hold)))
 			hold_end_soon(engine, claim_at(item), event);
 	}
@@ -285,9 +285,11 @@ bool file_fenced(const struct engine *engine, uint32_t host, const struct locker
 
 	if (!lock)
 		return false;
-	list_each(item, following, &lock->lost) if (claim_at(item)->process.host == host &&
-		extent_has_handle(claim_at(item), locker->handle) &&
-		!file_own_hold(claim_at(item))) return true;
+	list_each(item, following, &lock->lost)
+		if (claim_at(item)->process.host == host &&
+			extent_has_handle(claim_at(item), locker->handle) &&
+			!file_own_hold(claim_at(item)))
+			return true;
 	return false;
 }
 

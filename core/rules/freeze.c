@@ -182,8 +182,7 @@ static bool holds(const struct engine *engine, const char *name, const struct ac
 
 	if (!lock)
 		return false;
-	list_each(item, following, &lock->holders)
-	{
+	list_each(item, following, &lock->holders) {
 		if (claim_at(item)->user->uid == who->uid)
 			return true;
 	}

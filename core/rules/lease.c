@@ -62,8 +62,7 @@ void lease_granted(const struct claim *lease)
 
 bool reentries_run(struct engine *engine, struct lock *lock, struct effects *fx)
 {
-	list_each(item, following, &lock->waiters)
-	{
+	list_each(item, following, &lock->waiters) {
 		struct claim *claim = claim_at(item);
 
 		if (!effects_room(fx))

@@ -26,8 +26,7 @@ bool lock_compatible(const struct lock *lock, const struct claim *claim)
 
 const struct claim *lock_first_waiting(const struct lock *lock)
 {
-	list_each(item, following, &lock->waiters)
-	{
+	list_each(item, following, &lock->waiters) {
 		const struct claim *claim = claim_at(item);
 
 		if (claim->state == CLAIM_WAITING && !claim_cools(claim))
@@ -162,8 +161,7 @@ static bool lock_run(struct engine *engine, struct lock *lock, struct effects *f
 {
 	if (!file_run(engine, lock, fx))
 		return false;
-	list_each(item, following, &lock->waiters)
-	{
+	list_each(item, following, &lock->waiters) {
 		struct claim *claim = claim_at(item);
 
 		if (claim->state == CLAIM_PAUSED)
@@ -231,7 +229,8 @@ void holders_notice(struct engine *engine, const struct claim *claim)
 		if (!lock->watched || lock_first_waiting(lock) != claim)
 			continue;
 		lock->watched = false;
-		list_each(item, following, &lock->holders) claim_notice(engine, claim_at(item));
+		list_each(item, following, &lock->holders)
+			claim_notice(engine, claim_at(item));
 	}
 }
 

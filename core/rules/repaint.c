@@ -101,8 +101,7 @@ void hold_trim(
 void gain_withdraw(struct engine *engine, uint64_t id)
 {
 	for (struct tree_node *n = tree_first(&engine->file_locks); n; n = tree_next(n))
-		list_each(item, following, &container_of(n, struct lock, by_file)->holders)
-		{
+		list_each(item, following, &container_of(n, struct lock, by_file)->holders) {
 			const struct extent *extent = claim_extent(claim_at(item));
 
 			if (extent->gain.count && extent->gained_by == id)

@@ -18,8 +18,8 @@ struct extent {
 	struct range_set fallback; /* the ranges if the batch is undone */
 	struct list converted;     /* engine::converted while there is a fallback, else alone */
 	struct list blocked;       /* of a waiter, see index_block(); else alone */
-	struct range_set
-		gain; /* see rules/repaint.h: shared where they were shared, exclusive where they were free */
+	/* See rules/repaint.h: shared where they were shared, exclusive where they were free. */
+	struct range_set gain;
 	uint64_t gained_by; /* the id of that request */
 	uint64_t *handles;  /* owned: the open files besides locker::handle */
 	uint32_t n_handles, fallback_handles;

@@ -336,8 +336,7 @@ struct claim *index_clash(const struct lock *lock, const struct clash *clash)
 
 	if (clash_find(lock, clash, false, &mark))
 		return mark ? link_claim(mark->link) : NULL;
-	list_each(item, following, &lock->holders)
-	{
+	list_each(item, following, &lock->holders) {
 		if (clash->test(claim_at(item), clash->context))
 			return claim_at(item);
 	}

@@ -19,8 +19,8 @@ struct node;
 struct link {
 	struct list place; /* lock::waiters, then lock::holders, then lock::lost or alone */
 	struct lock *lock;
-	uint16_t
-		position; /* in claim::link, see link_claim(). A pointer would make each waiter larger */
+	/* In claim::link, see link_claim(). A pointer would make each waiter larger. */
+	uint16_t position;
 	uint16_t entered; /* a bit for each facet of lock::index that knows it */
 	uint32_t slot;    /* its number there, if claim::numbered */
 	uint64_t order;   /* unique in its lock; it grows along lock::holders */

@@ -20,8 +20,8 @@ struct user;
 #define NODE_RUN 1
 #define NODE_FILES 2
 #define NODE_FIRST 16
-#define NODE_LAST                                                                                  \
-	(1ULL << 43) /* the highest number accepted in a log; inodes have room for twice as many */
+/* The highest number accepted in a log; inodes have room for twice as many. */
+#define NODE_LAST (1ULL << 43)
 #define NODE_SIZE_MAX (1ULL << 40) /* the largest size accepted in a log, in bytes */
 
 /* A name in a folder. */
@@ -61,8 +61,8 @@ struct node {
 	int64_t atime_ns, mtime_ns, ctime_ns; /* since 1970 */
 	int64_t made_ms;
 	struct process_id maker;
-	struct process_id
-		patron; /* the maker's parent, if the maker was a helper such as mkdir(1) */
+	/* The maker's parent, if the maker was a helper such as mkdir(1). */
+	struct process_id patron;
 	/* The host's own in a cluster, see fs/log/replicated/machine.h. */
 	char *contents; /* `size` bytes; freed with the file */
 	uint64_t doomed;
@@ -74,12 +74,12 @@ struct node {
 		struct list link;       /* node_keep::closed */
 		uint64_t request;       /* the kernel's number for the last write after the end */
 		uint64_t shown;         /* the `version` that the kernel has, in a cluster */
-		uint64_t
-			planted; /* the public folder where another user found this link; 0: none */
-		bool removed;    /* it has left the engine */
-		bool stored;     /* it has a copy in the state directory */
-		bool in_run;     /* a reboot cannot restore it */
-		bool entered;    /* it may be the working directory of a process */
+		/* The public folder where another user found this link; 0: none. */
+		uint64_t planted;
+		bool removed; /* it has left the engine */
+		bool stored;  /* it has a copy in the state directory */
+		bool in_run;  /* a reboot cannot restore it */
+		bool entered; /* it may be the working directory of a process */
 	} kept;
 	/* The latest write, until it is logged. */
 	struct timer timer; /* engine::writes */

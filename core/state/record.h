@@ -133,8 +133,8 @@ static inline bool hold_is_on_file(enum hold_kind kind)
 
 /* Identifies a lock on a file among those of its host. See file_lock.h. */
 struct locker {
-	uint64_t
-		file; /* node::number; a number that no node can have for other files of the mount */
+	/* node::number; a number that no node can have for other files of the mount. */
+	uint64_t file;
 	uint64_t handle; /* the open file that it was taken through */
 	uint64_t owner;  /* for HOLD_FCNTL, the kernel's number for the process or the open file */
 	/* The bytes that a request for HOLD_FCNTL is about, by how many it leaves out at each end. The first is `start`, the

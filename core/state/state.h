@@ -29,8 +29,8 @@ struct engine {
 	struct list noticed;   /* of struct claim: hosts to tell, see engine_notice() */
 	struct list converted; /* of struct extent: converted in this batch */
 	struct timers timers;  /* of claims, CLOCK_MONOTONIC */
-	struct timers
-		terms; /* of holds in a cluster. They never fire: the holder's host ends the hold */
+	/* Of holds in a cluster. They never fire: the holder's host ends the hold. */
+	struct timers terms;
 	struct timers lapses;    /* of leases, CLOCK_BOOTTIME */
 	struct timers thaws;     /* of freezes, CLOCK_BOOTTIME */
 	struct timers cooldowns; /* CLOCK_BOOTTIME */

@@ -21,9 +21,9 @@ struct obstacle {
 	enum limit limit; /* OBSTACLE_LIMIT: which … */
 	bool of_all;      /* … and whether it is that of all users together */
 	bool lease;       /* OBSTACLE_HOLD: it is a lease */
-	uint32_t
-		count; /* OBSTACLE_SLOTS: how many; OBSTACLE_LIMIT: what it is set to, 0: not known */
-	int32_t pid;   /* who holds, waits or froze it; 0: not known */
+	/* OBSTACLE_SLOTS: how many; OBSTACLE_LIMIT: what it is set to, 0: not known. */
+	uint32_t count;
+	int32_t pid;                 /* who holds, waits or froze it; 0: not known */
 	uint32_t host;               /* of `pid`, as process_id::host */
 	uint64_t token;              /* OBSTACLE_HOLD, OBSTACLE_COOLDOWN */
 	int64_t until_wall_ms;       /* when a freeze or a cooldown ends, since 1970 */

@@ -148,8 +148,7 @@ static void holders_write(const struct view *view, const struct lock *lock, stru
 	text_key(text, "holders");
 	text_put(text, "[");
 	if (lock)
-		list_each(item, following, &lock->holders)
-		{
+		list_each(item, following, &lock->holders) {
 			text_element(text);
 			holder_write(view, item, text);
 		}
@@ -173,8 +172,7 @@ static void waiters_write(const struct view *view, const struct lock *lock, stru
 
 	text_key(text, "waiters");
 	text_put(text, "[");
-	list_each(item, following, &lock->waiters)
-	{
+	list_each(item, following, &lock->waiters) {
 		const struct claim *claim = claim_at(item);
 
 		if (claim->state == CLAIM_PAUSED)

@@ -66,8 +66,8 @@ struct carry_file {
 	uint64_t skipped, from, expected; /* of the same */
 	union {
 		uint64_t next_seq; /* likewise */
-		uint64_t
-			part_owner; /* locker::owner of the last lock on a part through it; else 0 */
+		/* locker::owner of the last lock on a part through it; else 0. */
+		uint64_t part_owner;
 	};
 	uint64_t locked; /* locker::file, once a lock was asked for through it; else 0 */
 	void *holder;    /* the process of its latest lock; NULL in a new server */
@@ -76,8 +76,8 @@ struct carry_file {
 		uint64_t claim;
 		uint64_t bridged; /* of a reader of the log */
 	};
-	uint32_t
-		session; /* in a cluster: the ordinal of the session that granted its lock; 0: it has none */
+	/* In a cluster: the ordinal of the session that granted its lock; 0: it has none. */
+	uint32_t session;
 	bool undelivered;         /* nobody got it, and it is to be closed */
 	bool taking;              /* a lease that a refused command gives back */
 	bool pending, privileged; /* a freeze that begins when it is closed */
@@ -112,8 +112,8 @@ struct carry_pause {
 
 /* The bytes that the carry_pause with the same index waits for, as in struct locker. */
 struct carry_part {
-	uint64_t
-		since_ns; /* as in that pause; else the entry is stale, and the pause is for the whole file */
+	/* As in that pause; else the entry is stale, and the pause is for the whole file. */
+	uint64_t since_ns;
 	uint64_t start, tail;
 };
 
@@ -158,8 +158,8 @@ struct carry_head {
 	struct membership membership;
 	uint64_t first;       /* where INODE_AUDIT_JSONL begins */
 	uint64_t first_token; /* that this mount may grant: lower ones are of mounts before it */
-	uint64_t
-		paused_until_ns; /* when the last of those who were interrupted is not waited for */
+	/* When the last of those who were interrupted is not waited for. */
+	uint64_t paused_until_ns;
 	uint8_t paused[CARRY_PAUSES / CARRY_PAUSES_NEAR]; /* where any of them ever was */
 	uint64_t next_inode, next_generation;
 	uint64_t n_files, n_waits, n_names[2]; /* entries that were ever in use */
@@ -193,8 +193,8 @@ struct carry {
 	struct carry_file *files;
 	struct carry_pause *pauses;
 	struct carry_write *writes;
-	struct carry_request
-		*proposed;  /* requests that wait for a commit; `unique` is 0 in a free entry */
+	/* Requests that wait for a commit; `unique` is 0 in a free entry. */
+	struct carry_request *proposed;
 	char *names[2];     /* short ones, long ones */
 	uint64_t free_wait; /* the first free entry of each table; 0: none */
 	uint64_t free_file;

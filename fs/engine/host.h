@@ -48,8 +48,8 @@ struct host_setup {
 	int lock;          /* on that directory */
 	uint64_t keep;     /* bytes of the log */
 	struct seen *seen; /* the last line that a server before saw in it, and will say ours */
-	const struct uplink_options
-		*uplink; /* NULL on a single host, which needs only `debt` of the rest */
+	/* NULL on a single host, which needs only `debt` of the rest. */
+	const struct uplink_options *uplink;
 	const struct settings *settings;
 	struct membership *membership;
 	bool again;        /* this server continues a live mount */

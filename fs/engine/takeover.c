@@ -11,8 +11,8 @@
 #include "files.h"
 #include "fs/system/message.h"
 
-#define AGAIN_NS                                                                                   \
-	10000000000ULL /* until a log that could not be used is tried again: each try is told */
+/* Until a log that could not be used is tried again: each try is told. */
+#define AGAIN_NS 10000000000ULL
 
 /* The state that is taken over while it is read. */
 struct taking {

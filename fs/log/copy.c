@@ -12,8 +12,8 @@
 #define GRANT ",\"event\":\"acquire\""
 #define TOKEN ",\"token\":"
 #define TOKEN_FILES 8 /* are searched for a grant, so that a start stays quick */
-#define LOOK_NS                                                                                    \
-	1000000000 /* between two looks at the directory, and between two tries after a failure */
+/* Between two looks at the directory, and between two tries after a failure. */
+#define LOOK_NS 1000000000
 
 /* Checks the lines of a file. Returns the bytes up to the first invalid one. */
 static size_t lines_check(struct chain *chain, const char *data, size_t len)

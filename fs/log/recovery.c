@@ -28,8 +28,8 @@ struct reading {
 	struct chain *chain;
 	struct recovery *recovery;
 	struct chain_head seen; /* of the log, by somebody: it must have got this far */
-	struct chain_head
-		known;   /* the same, by the server before; its `seq` is 0 if there was none */
+	/* The same, by the server before; its `seq` is 0 if there was none. */
+	struct chain_head known;
 	int64_t wall_ms; /* of the last line */
 };
 

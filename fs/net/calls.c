@@ -72,8 +72,7 @@ bool calls_replace(struct member *member, const struct etcd_call *request)
 	unsigned copies = 0, count = 0;
 	bool any = false;
 
-	list_each(item, following, &member->calls)
-	{
+	list_each(item, following, &member->calls) {
 		struct call *call = call_of(item);
 		bool replaced;
 
@@ -292,8 +291,7 @@ void calls_run(struct member *member)
 		item = item->next;
 		call_run(member, call_of(item));
 	}
-	list_each(item, following, &member->calls)
-	{
+	list_each(item, following, &member->calls) {
 		if (call_of(item)->state == CALL_DONE)
 			call_free(call_of(item));
 	}
@@ -301,8 +299,7 @@ void calls_run(struct member *member)
 
 void calls_abandon(struct member *member, const struct failure *failure)
 {
-	list_each(item, following, &member->calls)
-	{
+	list_each(item, following, &member->calls) {
 		struct call *call = call_of(item);
 
 		if (call->purpose != FOR_USER)
@@ -314,8 +311,7 @@ void calls_abandon(struct member *member, const struct failure *failure)
 
 void calls_finish(struct member *member)
 {
-	list_each(item, following, &member->calls)
-	{
+	list_each(item, following, &member->calls) {
 		call_free(call_of(item));
 	}
 }

@@ -28,8 +28,7 @@ void deferred_add(struct daemon *daemon, struct list *list, const struct wire *w
 
 struct deferred *deferred_find(const struct list *list, uint64_t unique)
 {
-	list_each(item, following, list)
-	{
+	list_each(item, following, list) {
 		struct deferred *deferred = container_of(item, struct deferred, link);
 
 		if (wire_order(deferred->wire.unique) == wire_order(unique))

@@ -114,8 +114,7 @@ bool lagging_keep(struct daemon *daemon, const struct wire *wire, const void *da
 
 void lagging_handle(struct daemon *daemon)
 {
-	list_each(item, following, &daemon->caught_up)
-	{
+	list_each(item, following, &daemon->caught_up) {
 		struct lagging *lagging = container_of(item, struct lagging, link);
 
 		daemon->call.caught_up = true;

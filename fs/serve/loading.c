@@ -64,8 +64,7 @@ bool loading_keep(struct daemon *daemon, const struct wire *wire, const void *da
 static void loading_expire(struct daemon *daemon, uint64_t now_ns)
 {
 	daemon->loading_ns = NEVER;
-	list_each(item, following, &daemon->loading)
-	{
+	list_each(item, following, &daemon->loading) {
 		struct deferred *deferred = container_of(item, struct deferred, link);
 
 		if (deferred->due_ns <= now_ns)

@@ -14,8 +14,8 @@
 #include "fs/system/message.h"
 
 #define DELAY_NS 10000000ULL /* until another supervisor is started, and twice that, and so on … */
-#define SETTLED_NS                                                                                 \
-	10000000000ULL /* … if the one before has not lived for so long, which is the longest */
+/* … if the one before has not lived for so long, which is the longest. */
+#define SETTLED_NS 10000000000ULL
 
 void supervisor_lost(struct daemon *daemon)
 {

@@ -26,8 +26,8 @@
 #include "session.h"
 #include "settle.h"
 
-#define DOUBT_NS                                                                                   \
-	10000000000ULL /* in which a reply has reached its process, however busy the machine is */
+/* In which a reply has reached its process, however busy the machine is. */
+#define DOUBT_NS 10000000000ULL
 
 struct revival {
 	struct resents requests;

@@ -10,8 +10,8 @@
 #include "fs/system/users.h"
 #include "settle.h"
 
-#define ROOM                                                                                       \
-	8192 /* the longest request kept, but for writes to files: symlink(2) with a target of 4095 */
+/* The longest request kept, but for writes to files: symlink(2) with a target of 4095. */
+#define ROOM 8192
 #define BATCH 32 /* requests between two appends */
 
 /* Answers the request of this number with EINTR: a process that is killed waits for the answer. Returns false if no such
@@ -57,8 +57,7 @@ void unnamed_handle(struct daemon *daemon)
 {
 	unsigned count = 0;
 
-	list_each(item, following, &daemon->unnamed)
-	{
+	list_each(item, following, &daemon->unnamed) {
 		struct deferred *deferred = container_of(item, struct deferred, link);
 
 		if (user_ask(deferred->wire.uid) != 0)

@@ -5,8 +5,8 @@
 #include <limits.h>
 #include <stdint.h>
 
-#define OCCUPANT_SOCKET                                                                            \
-	"upgrade." /* begins the name of its socket; the device of its mount follows */
+/* Begins the name of its socket; the device of its mount follows. */
+#define OCCUPANT_SOCKET "upgrade."
 
 /* Writes into the locked file `lock` that this process serves the mount at `mountpoint`. */
 void occupant_sign(int lock, const char *mountpoint);

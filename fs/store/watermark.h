@@ -20,8 +20,8 @@
 
 #define NOTE_TOKENS "tokens"
 #define NOTE_END "end"
-#define NOTE_TOKENS_MOST                                                                           \
-	(1ULL << 62) /* no machine grants as many tokens: what says so was changed */
+/* No machine grants as many tokens: what says so was changed. */
+#define NOTE_TOKENS_MOST (1ULL << 62)
 
 /* Whether what has that name fails its check. What is not there or empty says nothing, and what cannot be read may
  * be read another time. */

@@ -96,11 +96,11 @@ static void lock_any(struct process *process)
 
 static void break_any(struct process *process)
 {
-	processes_each(other) if (other->hold && one_in(3))
-	{
-		act_break(process, other->hold);
-		return;
-	}
+	processes_each(other)
+		if (other->hold && one_in(3)) {
+			act_break(process, other->hold);
+			return;
+		}
 }
 
 static void idle_act(struct process *process)

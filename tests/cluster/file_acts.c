@@ -52,8 +52,8 @@ void opens_count(const struct host *host)
 	for (struct node *node = NULL;
 		(node = node_after(cluster_engine(host->cluster), node ? node->number : 0));) {
 		node->opens = 0;
-		processes_each(process) node->opens +=
-			process->host == host && process->open == node->number;
+		processes_each(process)
+			node->opens += process->host == host && process->open == node->number;
 	}
 }
 

@@ -83,7 +83,9 @@ void hosts_create(int count, uint32_t ttl_ms)
 void host_make_old(struct host *host)
 {
 	host->config.settings.rules = 1;
-	hosts_each(other) if (other != host) host_strike(other, BLOW_PAUSE, 300 * MS);
+	hosts_each(other)
+		if (other != host)
+			host_strike(other, BLOW_PAUSE, 300 * MS);
 }
 
 void host_upgrade(void *what)
@@ -135,8 +137,7 @@ static void server_end(struct host *host)
 	net_unwatch(host, true);
 	while (!list_empty(&host->replies))
 		letter_take(host);
-	requests_each(request, host)
-	{
+	requests_each(request, host) {
 		request->proposal.resent |= request->read;
 		request->read = false;
 	}
@@ -172,8 +173,7 @@ void host_strike(struct host *host, enum blow blow, uint64_t time)
 /* Passes on what the kernel has queued. A pause inside may add requests, but only this server removes any. */
 static void requests_read(struct host *host)
 {
-	requests_each(request, host)
-	{
+	requests_each(request, host) {
 		if (!request->read)
 			request_propose(request);
 		if (request->interrupted && !request->done)
@@ -195,8 +195,9 @@ static bool server_start(struct host *host)
 		return false;
 	}
 	host->cluster = cluster;
-	processes_each(process) if (process->host == host && process->hold)
-		hold_poll(process->hold);
+	processes_each(process)
+		if (process->host == host && process->hold)
+			hold_poll(process->hold);
 	requests_read(host);
 	SERVER(host, cluster_resume(cluster));
 	return true;

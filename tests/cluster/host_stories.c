@@ -120,7 +120,8 @@ static void three_clones_start_at_once(void)
 	const char *const names[] = {"first", "second", "third"};
 	uint64_t files[HOSTS_MAX];
 
-	hosts_each(host) host_clone(host, &image);
+	hosts_each(host)
+		host_clone(host, &image);
 	for (int i = 0; i < HOSTS; i++)
 		files[i] = run_create(i, names[i]);
 	await(TTL, !same_id(0, 1) && !same_id(0, 2) && !same_id(1, 2));
@@ -210,7 +211,9 @@ static void the_time_falls_back(void)
 /* The cluster is idle, so the join finds an old time. The answers bring the right one. */
 static void a_host_mounts_again(enum blow blow)
 {
-	hosts_each(host) if (host != hosts) host_strike(host, BLOW_PAUSE, 3 * SECOND);
+	hosts_each(host)
+		if (host != hosts)
+			host_strike(host, BLOW_PAUSE, 3 * SECOND);
 	host_strike(&hosts[0], blow, 2800 * MS);
 	pass(3 * SECOND);
 	all_are_on_time();
@@ -234,7 +237,8 @@ static void old_batches_land_late(void)
 /* The others come back long after the first. */
 static void all_hosts_are_down(enum blow blow)
 {
-	hosts_each(host) host_strike(host, blow, host == hosts ? HOUR : HOUR + TTL / 2);
+	hosts_each(host)
+		host_strike(host, blow, host == hosts ? HOUR : HOUR + TTL / 2);
 	pass(HOUR);
 	act_release(holder(0, "l")->process);
 	all_are_on_time();

@@ -3,8 +3,8 @@
 
 #define TERM_SLACK_MS (100U * (unsigned)HOSTS) /* a lease or a freeze may end so much early */
 #define BREAK_NS SECOND /* a committed break may wait so long for the holder's host */
-#define EPOCH_TOKENS                                                                               \
-	1000000000000ULL /* tokens jump to a multiple of this when a restore is reported */
+/* Tokens jump to a multiple of this when a restore is reported. */
+#define EPOCH_TOKENS 1000000000000ULL
 
 /* Returns the true time in which the fastest clock advances by `ms`. */
 static uint64_t fastest(uint64_t ms)
@@ -96,8 +96,7 @@ void judge_grant(const struct request *hold)
 		return;
 	judge_lease(hold);
 	is_counted(hold, hold);
-	processes_each(process)
-	{
+	processes_each(process) {
 		const struct request *other = process->hold;
 
 		if (!other || other == hold ||
@@ -222,11 +221,11 @@ void judge_sleep(struct host *host, uint64_t wake_ns)
 	must(wake_ns != NEVER || host_is(host, CLUSTER_ENDED), "%s sleeps for ever", NAME(host));
 	must(!host->membership.deadline_ns || wake_ns <= host->membership.deadline_ns,
 		"%s sleeps past its deadline", NAME(host));
-	requests_each(request, host) must(!request->read || wake_ns <= request->due ||
-			(KIND(request) == EVENT_BREAK && wake_ns <= now_ns + BREAK_NS),
-		"the answer to #%u is late", TICKET(request));
-	processes_each(process)
-	{
+	requests_each(request, host)
+		must(!request->read || wake_ns <= request->due ||
+				(KIND(request) == EVENT_BREAK && wake_ns <= now_ns + BREAK_NS),
+			"the answer to #%u is late", TICKET(request));
+	processes_each(process) {
 		const struct request *hold = process->hold;
 
 		if (process->host == host && process->last)

@@ -65,10 +65,10 @@ void judge_idle(uint64_t time)
 	struct session before[HOSTS_MAX];
 	size_t beats = 0;
 
-	hosts_each(host) before[host - hosts] = *session_of(host);
-	pass(time);
 	hosts_each(host)
-	{
+		before[host - hosts] = *session_of(host);
+	pass(time);
+	hosts_each(host) {
 		const struct session *session = session_of(host), *old = &before[host - hosts];
 
 		must(session && session->number == old->number, "%s loses its session at rest",

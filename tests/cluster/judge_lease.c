@@ -148,7 +148,9 @@ void judge_lease(const struct request *hold)
 void judge_leases(const struct batch *batch)
 {
 	terms.latest = terms.next_latest;
-	processes_each(process) if (process->hold) judge_lease(process->hold);
+	processes_each(process)
+		if (process->hold)
+			judge_lease(process->hold);
 	if (batch->kind != BATCH_EVENTS)
 		dead_waiters_check();
 }

@@ -40,8 +40,7 @@ static void line_take(void *context, struct bytes line, const struct chain_head 
 /* First committed, first served. A thread that was interrupted may come back to its earlier place. A waiter with `every` may be passed over. */
 static void turn_check(struct request *granted)
 {
-	processes_each(process)
-	{
+	processes_each(process) {
 		struct request *other = process->last;
 
 		if (!other || other->done || !QUEUES(other) || other->spec.every_ms ||
@@ -170,10 +169,11 @@ static void proposals_note(const struct batch *batch)
 /* No host may still count on a session that another ends. */
 static void gone_check(struct session_id gone)
 {
-	hosts_each(host) must(host->membership.mount != gone.mount ||
-			host->membership.ordinal != gone.ordinal ||
-			host_clock(host) >= host->membership.deadline_ns,
-		"the session of %s is ended before its deadline", NAME(host));
+	hosts_each(host)
+		must(host->membership.mount != gone.mount ||
+				host->membership.ordinal != gone.ordinal ||
+				host_clock(host) >= host->membership.deadline_ns,
+			"the session of %s is ended before its deadline", NAME(host));
 }
 
 static void observer_create(void)
@@ -219,8 +219,7 @@ void judge_commit(const struct put *put)
 	must(engine_deadline(observer->engine) != 0, "a batch leaves work undone");
 	judge_leases(&batch);
 	judge_checkpoint();
-	hosts_each(host)
-	{
+	hosts_each(host) {
 		if (host->witness == observer->history) /* late copies have undone the restore */
 			host->witness = 0;
 	}
@@ -230,15 +229,17 @@ void judge_restore(void)
 {
 	ledger = (struct ledger){0};
 	terms_forget();
-	processes_each(process) process->place = 0;
+	processes_each(process)
+		process->place = 0;
 	observer_create();
 	replays = true;
 	for (const struct put *put = NULL;
 		(put = store_change(BATCHES_KEY, put ? put->revision + 1 : 1));)
 		judge_commit(put);
 	replays = false;
-	hosts_each(host) host->witness =
-		host->membership.count > observer->count ? host->membership.history : 0;
+	hosts_each(host)
+		host->witness =
+			host->membership.count > observer->count ? host->membership.history : 0;
 }
 
 static bool chain_has(const struct text *chain, const struct chain_head *head)

@@ -7,8 +7,7 @@ const char *judge_unrest(void)
 {
 	int sessions = 0;
 
-	hosts_each(host)
-	{
+	hosts_each(host) {
 		if (host->leaves || !host_is(host, CLUSTER_SERVING))
 			return "a host does not serve";
 		if (!list_empty(&host->requests))
@@ -26,7 +25,8 @@ const char *judge_unrest(void)
 		(node = node_after(observer->engine, node ? node->number : 0));)
 		if (node_is_nameless(node))
 			return "a file without a name is left";
-	sessions_each(session, observer) sessions++;
+	sessions_each(session, observer)
+		sessions++;
 	return sessions == HOSTS ? NULL : "the session of a dead mount is left";
 }
 
@@ -90,8 +90,7 @@ void judge_rest(void)
 
 	state_write(observer->engine, &right);
 	must(memmem(right.data, right.len, "\"holds\":[]", 10), "a lost hold is left");
-	hosts_each(host)
-	{
+	hosts_each(host) {
 		state_write(cluster_engine(host->cluster), &text);
 		must(text.len == right.len && memcmp(text.data, right.data, text.len) == 0,
 			"%s has\n%.*s\ninstead of\n%.*s", NAME(host), (int)text.len, text.data,

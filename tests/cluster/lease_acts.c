@@ -95,8 +95,7 @@ static void words_any(struct process *process)
 /* Joins the label of another process, or clears the cooldown of its grant. */
 static void follow_any(struct process *process)
 {
-	processes_each(other)
-	{
+	processes_each(other) {
 		struct request *last = other->last;
 
 		if (!last || one_in(2))

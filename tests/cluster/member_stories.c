@@ -61,7 +61,8 @@ static void hosts_stop_while_another_log_goes_on(void)
 static void all_load_after_a_shift(int64_t by)
 {
 	checkpoints_pass(12);
-	hosts_each(host) host_strike(host, BLOW_MACHINE, SECOND);
+	hosts_each(host)
+		host_strike(host, BLOW_MACHINE, SECOND);
 	pass(SECOND / 2);
 	store_shift(by);
 	all_serve();

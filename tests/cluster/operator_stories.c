@@ -6,7 +6,8 @@
 /* All hosts are away while etcd is compacted. They come back to the lease on l. */
 static void all_return_after_a_compaction(void)
 {
-	hosts_each(host) host_strike(host, BLOW_MACHINE, SECOND);
+	hosts_each(host)
+		host_strike(host, BLOW_MACHINE, SECOND);
 	pass(SECOND / 2);
 	store_compact_all();
 	all_serve();
@@ -86,7 +87,8 @@ static void witness_returns_late(enum blow blow, int grants)
 	token = holder(0, "a")->answer.token;
 	host_strike(&hosts[0], blow, 4 * TTL);
 	store_restore(backup);
-	hosts_each(host) net_unwatch(host, false);
+	hosts_each(host)
+		net_unwatch(host, false);
 	pass(3 * TTL);
 	while (grants-- > 0)
 		act_release(holder(1, "b")->process);

@@ -33,9 +33,9 @@ static void request_end(struct request *request)
 
 void processes_kill(struct host *host)
 {
-	requests_each(request, host) request_end(request);
-	processes_each(process)
-	{
+	requests_each(request, host)
+		request_end(request);
+	processes_each(process) {
 		if (process->host != host)
 			continue;
 		process->hold = NULL;
@@ -166,8 +166,7 @@ bool holds_adopt(struct host *host, struct cluster *cluster)
 {
 	bool ok = true;
 
-	processes_each(process)
-	{
+	processes_each(process) {
 		struct request *hold = process->hold;
 
 		if (process->host != host || !hold || KIND(hold) != EVENT_ACQUIRE)

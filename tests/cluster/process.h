@@ -9,8 +9,8 @@ struct label {
 	char text[16];
 	bool given_up;      /* a process has asked to remove or break its lease */
 	uint64_t tokens[2]; /* of its last grant, before and after a restore */
-	uint64_t
-		counted; /* the ticket of the last grant for which the judge counted it as a holder */
+	/* The ticket of the last grant for which the judge counted it as a holder. */
+	uint64_t counted;
 };
 
 /* Requests are never freed. One that was granted stands for its hold too. */
@@ -64,8 +64,8 @@ struct process {
 	struct request *last, *hold;
 	uint64_t open;         /* the number of a file that it keeps open, or 0 */
 	uint32_t open_session; /* in which it opened that */
-	uint64_t
-		place; /* fate::order of its first interrupted request that may have kept its place; 0: none */
+	/* fate::order of its first interrupted request that may have kept its place; 0: none. */
+	uint64_t place;
 	uint64_t place_until; /* in the log's time */
 };
 
@@ -73,9 +73,9 @@ extern struct process *processes;
 
 #define processes_each(each) for (struct process *each = processes; each; each = each->next)
 #define requests_each(each, host)                                                                  \
-	list_each(item_, following_, &(host)->requests) for (struct request *each = container_of(  \
-								     item_, struct request, line); \
-							     each; each = NULL)
+	list_each(item_, following_, &(host)->requests)                                            \
+		for (struct request *each = container_of(item_, struct request, line); each;       \
+			each = NULL)
 #define KIND(request) ((request)->proposal.event.kind)
 #define TICKET(request) ((unsigned)(request)->proposal.ticket)
 #define IS_CLAIM(request) event_is_claim(&(request)->proposal.event)

@@ -6,7 +6,9 @@
 static struct host *ranked(int rank)
 {
 	sessions_each(session, observer)
-		hosts_each(host) if (session_of(host) == session && rank-- == 0) return host;
+		hosts_each(host)
+			if (session_of(host) == session && rank-- == 0)
+				return host;
 	must(false, "there are too few sessions");
 	return NULL;
 }
@@ -77,7 +79,9 @@ static void a_twin_answers_its_clone(void)
 /* After a restore, these hosts would see the same: the silent one may have holds that the log has lost. */
 static void a_later_session_is_no_witness(void)
 {
-	hosts_each(host) if (host != hosts) host_strike(host, BLOW_MOUNT, 3 * TTL);
+	hosts_each(host)
+		if (host != hosts)
+			host_strike(host, BLOW_MOUNT, 3 * TTL);
 	pass(2 * TTL);
 	net.hosts[0].cut = world.now + 2 * TTL;
 	host_strike(&hosts[1], BLOW_MOUNT, 0);
@@ -104,11 +108,13 @@ static void one_blind_elder_is_not_believed(void)
 	net_unwatch(&hosts[index_of(oldest)], true);
 	const struct request *hold = holder(owner, "a");
 
-	hosts_each(host) if (host != oldest && host != newcomer) net.hosts[index_of(host)].cut =
-		world.now + 2 * TTL;
+	hosts_each(host)
+		if (host != oldest && host != newcomer)
+			net.hosts[index_of(host)].cut = world.now + 2 * TTL;
 	pass(10 * MS);
 	store_restore(backup);
-	hosts_each(host) net_unwatch(host, host != oldest);
+	hosts_each(host)
+		net_unwatch(host, host != oldest);
 	holder(index_of(newcomer), "a");
 	expect(hold->lost);
 }
@@ -174,16 +180,20 @@ static void faulty_hosts_leave(int first, int end)
 
 	if (end - first > 1)
 		checkpoint_in_dispute(ranked(first));
-	hosts_each(host) await(TTL, !faulty[index_of(host)] || host_is(host, CLUSTER_ENDED));
+	hosts_each(host)
+		await(TTL, !faulty[index_of(host)] || host_is(host, CLUSTER_ENDED));
 	act_release(holder(healthy, "b")->process);
-	hosts_each(host) expect(faulty[index_of(host)] || host_is(host, CLUSTER_SERVING));
+	hosts_each(host)
+		expect(faulty[index_of(host)] || host_is(host, CLUSTER_SERVING));
 	expect(!hold->lost);
 	act_release(hold->process);
 }
 
 static void ended_hosts_mount_again(void)
 {
-	hosts_each(host) if (host_is(host, CLUSTER_ENDED)) host_strike(host, BLOW_MOUNT, 0);
+	hosts_each(host)
+		if (host_is(host, CLUSTER_ENDED))
+			host_strike(host, BLOW_MOUNT, 0);
 	all_settle();
 }
 

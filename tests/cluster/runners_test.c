@@ -225,8 +225,9 @@ static void clones_that_start_at_once_are_told_apart(void)
 	for (uint64_t mount = 1; mount <= count; mount++)
 		CHECK(commit(batch_of(BATCH_EVENTS, mount)));
 	printf("# 300 clones part in %.0f ms\n", 1e3 * (double)(clock() - began) / CLOCKS_PER_SEC);
-	sessions_each(session, machine) sessions_with(other, machine, BY_HOST, session->card.id)
-		CHECK(other == session);
+	sessions_each(session, machine)
+		sessions_with(other, machine, BY_HOST, session->card.id)
+			CHECK(other == session);
 	began = clock();
 	for (uint64_t i = 0; i < 1000; i++)
 		commit(batch_of(BATCH_EVENTS, 1 + i % count));

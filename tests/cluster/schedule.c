@@ -74,7 +74,8 @@ static void restore(uint64_t until)
 	store_restore(plan.backup);
 	for (int i = 0; i < MEMBERS; i++)
 		net.members[i].down = until;
-	hosts_each(host) net_unwatch(host, one_in(2));
+	hosts_each(host)
+		net_unwatch(host, one_in(2));
 }
 
 /* The manual rules it out while a cluster of the first rules is not migrated. */
@@ -100,13 +101,13 @@ static void oldest_strike(uint64_t time)
 
 	if (!observer)
 		return;
-	sessions_each(session, observer) hosts_each(host)
-	{
-		if (!left || host->membership.mount != session->id.mount)
-			continue;
-		host_strike(host, blow, time);
-		left--;
-	}
+	sessions_each(session, observer)
+		hosts_each(host) {
+			if (!left || host->membership.mount != session->id.mount)
+				continue;
+			host_strike(host, blow, time);
+			left--;
+		}
 }
 
 static void etcd_fault(enum fault fault, uint64_t time)
@@ -130,7 +131,8 @@ static void etcd_fault(enum fault fault, uint64_t time)
 	case FAULT_SKIP: net.skips = 10U << dice(6); break;
 	case FAULT_COMPACT: compact(NULL); break;
 	case FAULT_AWAY:
-		hosts_each(host) host_strike(host, BLOW_MOUNT, time);
+		hosts_each(host)
+			host_strike(host, BLOW_MOUNT, time);
 		later(dice(time), compact, NULL);
 		break;
 	case FAULT_OLDEST: oldest_strike(time + dice(plan.length)); break;
@@ -190,8 +192,10 @@ static void rest_await(void)
 	const char *unrest;
 
 	do {
-		processes_each(process) if (process->hold && process->last->done &&
-			host_is(process->host, CLUSTER_SERVING)) act_release(process);
+		processes_each(process)
+			if (process->hold && process->last->done &&
+				host_is(process->host, CLUSTER_SERVING))
+				act_release(process);
 		pass(23 * MS);
 		unrest = judge_unrest();
 		must(!unrest || world.now < end, "%s, long after the last fault", unrest);
@@ -202,10 +206,10 @@ void schedule_end(void)
 {
 	tell("the faults end");
 	net = (struct net){0};
-	processes_each(process) process->open = 0;
+	processes_each(process)
+		process->open = 0;
 	store.ballast = store.request_max = 0;
-	hosts_each(host)
-	{
+	hosts_each(host) {
 		memset(host->traps, 0, sizeof(host->traps));
 		host->heap.failures = 0;
 		ask(process_create(host), EVENT_ACQUIRE, "a+b+c+l@frozen=wait");
@@ -219,7 +223,8 @@ void schedule_end(void)
  * drifts would commit its time of day now and then. */
 static void rest_prolong(uint64_t ttl)
 {
-	hosts_each(host) host_drift(host, 0);
+	hosts_each(host)
+		host_drift(host, 0);
 	pass(2 * ttl);
 	rest_await();
 	judge_idle(3 * ttl);
@@ -238,8 +243,7 @@ static void processes_start(struct host *host)
 
 static void hosts_vary(bool mild)
 {
-	hosts_each(host)
-	{
+	hosts_each(host) {
 		host->drift = DRIFT * ((int)dice(3) - 1);
 		host->config.checkpoint_work = 20000U << dice(6);
 		host->config.part_size = 500U << dice(6);
@@ -282,8 +286,7 @@ void schedule_run(uint64_t seed)
 	pass(world.now < STORM ? STORM - world.now : 0);
 	schedule_end();
 	rest_prolong(ttl_ms * MS);
-	hosts_each(host)
-	{
+	hosts_each(host) {
 		must(!mild || !host_said(host, "are lost"), "%s lost its session to short faults",
 			NAME(host));
 		must(!host_said(host, "differs"), "%s imagines that chains differ", NAME(host));

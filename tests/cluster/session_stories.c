@@ -96,8 +96,7 @@ static void nothing_counts_past_the_deadline(void)
 
 static void the_margin_covers_two_drifts(void)
 {
-	hosts_each(host)
-	{
+	hosts_each(host) {
 		host_strike(host, BLOW_MACHINE, 0);
 		host->drift = host == hosts ? -DRIFT : DRIFT;
 	}
@@ -184,8 +183,7 @@ static void settings_and_rules_come_from_the_log(void)
 	host_strike(&hosts[1], BLOW_MOUNT, 0);
 	pass(2 * TTL);
 	ends(act_lease(on(0), "l@ttl=1s"), ERR_LIMIT);
-	hosts_each(host)
-	{
+	hosts_each(host) {
 		expect(hosts_settings(cluster_engine(host->cluster))->rules == RULES);
 		host->config.settings.rules++;
 		host_strike(host, BLOW_SERVER, 0);

@@ -54,7 +54,8 @@ static void a_checkpoint_replaces_the_history(void)
 	all_serve();
 	expect(hosts[2].gaps == 1);
 	checkpoint_damage();
-	hosts_each(host) host_strike(host, BLOW_SERVER, 0);
+	hosts_each(host)
+		host_strike(host, BLOW_SERVER, 0);
 	all_serve();
 	beats(0, 3);
 	pass(100 * MS);
@@ -74,7 +75,8 @@ static void a_restore_ends_all_sessions(void)
 	pass(10 * MS);
 	net.hosts[0].cut = world.now + 2 * TTL;
 	store_restore(backup);
-	hosts_each(host) net_unwatch(host, true);
+	hosts_each(host)
+		net_unwatch(host, true);
 	expect(holder(1, "a")->answer.token > hold->answer.token);
 	expect(hold->lost && host_said(&hosts[1], "restored"));
 }

@@ -148,7 +148,8 @@ size_t store_count(const char *from, const char *end)
 {
 	size_t count = 0;
 
-	keys_each(key, from, end) count += key_read(key, store.revision).version > 0;
+	keys_each(key, from, end)
+		count += key_read(key, store.revision).version > 0;
 	return count;
 }
 
@@ -162,9 +163,9 @@ static bool compare_holds(const struct etcd_compare *compare)
 	const struct etcd_reply now = store_get(compare->key);
 
 	if (compare->test == ETCD_PUT_BEFORE) {
-		keys_each(key, compare->key,
-			compare->end) if (key_read(key, store.revision).changed >=
-			compare->version) return false;
+		keys_each(key, compare->key, compare->end)
+			if (key_read(key, store.revision).changed >= compare->version)
+				return false;
 		return true;
 	}
 	if (compare->test == ETCD_VALUE_IS)
@@ -195,7 +196,8 @@ static struct etcd_reply txn_apply(const struct etcd_call *call)
 		if (!change->end)
 			key_change(key_get(change->key), change);
 		else
-			keys_each(key, change->key, change->end) key_change(key, change);
+			keys_each(key, change->key, change->end)
+				key_change(key, change);
 	}
 	for (int i = 0; i < ETCD_TERMS && call->changes[i].key; i++) {
 		if (strcmp(call->changes[i].key, LOG_KEY) == 0)
@@ -220,8 +222,7 @@ static struct etcd_reply least_find(const struct etcd_call *call)
 {
 	struct etcd_reply least = {0};
 
-	keys_each(key, call->key, call->end)
-	{
+	keys_each(key, call->key, call->end) {
 		const struct etcd_reply next = key_read(key, store.revision);
 
 		if (next.version &&
@@ -244,8 +245,7 @@ static struct etcd_reply list_read(const struct etcd_call *call)
 {
 	struct text items = {0};
 
-	keys_each(key, call->key, call->end)
-	{
+	keys_each(key, call->key, call->end) {
 		const struct etcd_reply next = key_read(key, store.revision);
 		const struct etcd_item item = {
 			next.changed, next.value, next.len, next.version, next.key, next.key_len};
@@ -268,8 +268,7 @@ static void compact(int64_t revision)
 	tell("etcd has its history from revision %lld on", (long long)revision);
 	store.compacted = revision;
 	store.used = 0;
-	keys_each(key, "", "~")
-	{
+	keys_each(key, "", "~") {
 		store.used += key_read(key, revision).len;
 		for (size_t i = puts_until(key, revision); i < ARRAY_COUNT(&key->puts, struct put);
 			i++)
@@ -317,8 +316,7 @@ void store_compact_all(void)
 
 void store_shift(int64_t by)
 {
-	keys_each(key, "", "~~")
-	{
+	keys_each(key, "", "~~") {
 		for (size_t i = 0; i < ARRAY_COUNT(&key->puts, struct put); i++)
 			ARRAY_AT(&key->puts, struct put, i)->revision += by;
 	}
@@ -329,8 +327,8 @@ void store_shift(int64_t by)
 void store_restore(struct backup backup)
 {
 	tell("etcd is restored to revision %lld", (long long)backup.revision);
-	keys_each(key, "", "~~") key->puts.len =
-		puts_until(key, backup.revision) * sizeof(struct put);
+	keys_each(key, "", "~~")
+		key->puts.len = puts_until(key, backup.revision) * sizeof(struct put);
 	store.revision = backup.revision;
 	store.restores++;
 	world.tally->restores++;

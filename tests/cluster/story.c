@@ -55,7 +55,8 @@ uint64_t file_create(void)
 
 void all_serve(void)
 {
-	hosts_each(host) await(3 * TTL, host_is(host, CLUSTER_SERVING));
+	hosts_each(host)
+		await(3 * TTL, host_is(host, CLUSTER_SERVING));
 }
 
 void corrupt(struct host *host)

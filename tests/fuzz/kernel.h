@@ -51,8 +51,8 @@ struct kernel {
 	int lock, carry; /* what outlives a server */
 	size_t queued;   /* messages that it has not read */
 	jmp_buf death;   /* where to go on when it dies */
-	unsigned
-		dies_in; /* twice so many replies later; odd: before the last of them is sent; 0: it does not */
+	/* Twice so many replies later; odd: before the last of them is sent; 0: it does not. */
+	unsigned dies_in;
 	bool over;        /* the mount is gone */
 	uint64_t polls;   /* the highest handle of a poll(2) that the daemon was told */
 	unsigned refused; /* so many replies find nobody who waits for them */

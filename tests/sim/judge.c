@@ -13,8 +13,8 @@
 #include "story.h"
 #include "vdisk.h"
 
-#define GRACE_NS                                                                                   \
-	(4000 * MS) /* and more, if the server did not come to it, in which who was interrupted gets his place back */
+/* And more, if the server did not come to it, in which who was interrupted gets his place back. */
+#define GRACE_NS (4000 * MS)
 #define RETRY_NS (300 * MS) /* after which a log that failed must have been tried again */
 
 bool log_failed(uint64_t since_ns)

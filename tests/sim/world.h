@@ -174,8 +174,8 @@ struct request {
 	bool granted;         /* and the log says that it was granted */
 	bool returning;       /* who was interrupted came back for his place */
 	uint64_t refused_seq; /* the line that says it was denied; 0: there is none */
-	uint64_t
-		renewed_seq; /* the last line that renewed the lease that it may reenter; 0: none */
+	/* The last line that renewed the lease that it may reenter; 0: none. */
+	uint64_t renewed_seq;
 	bool withdrawn;   /* the server has read its INTERRUPT while nothing else was under way */
 	uint32_t shuffle; /* its place among those that are sent again */
 	uint32_t len;     /* of body */
@@ -257,8 +257,8 @@ struct watch {
 
 /* How long something lasts. */
 struct term {
-	uint64_t
-		until_ns; /* CLOCK_MONOTONIC; of a lease or a freeze CLOCK_BOOTTIME; NONE: no end */
+	/* CLOCK_MONOTONIC; of a lease or a freeze CLOCK_BOOTTIME; NONE: no end. */
+	uint64_t until_ns;
 	uint64_t ttl_ms;
 	int64_t until_wall_ms;
 	bool by_wall; /* since a loss of power: good to the second */
@@ -284,8 +284,8 @@ struct hold {
 	struct cooldown_seen cooldown;
 	unsigned slots[NAMES]; /* its number at each name, if wish::slots is above 1 */
 	bool dropped;          /* a lease whose taker wrote what was refused */
-	unsigned
-		refused; /* world::lives when its process got EIO for it, so that it is to be taken back; else 0 */
+	/* world::lives when its process got EIO for it, so that it is to be taken back; else 0. */
+	unsigned refused;
 	uint64_t seq, ended_seq; /* of the lines */
 	uint64_t ended_ns;       /* CLOCK_MONOTONIC */
 	struct file *file;       /* of an open hold that was answered; NULL once it is released */

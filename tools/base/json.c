@@ -214,8 +214,7 @@ void json_names(char *out, size_t room, const cJSON *object)
 	const cJSON *item;
 
 	snprintf(out, room, "%s", json_text(object, "name"));
-	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(object, "names"))
-	{
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(object, "names")) {
 		if (cJSON_IsString(item))
 			text_append(out, room, "%s%s", *out ? "+" : "", item->valuestring);
 	}

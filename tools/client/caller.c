@@ -60,8 +60,7 @@ const cJSON *caller_lease(const struct caller *caller, const cJSON *status)
 {
 	const cJSON *holder;
 
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-	{
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
 		if (json_is(holder, "kind", "lease") && caller_owns(caller, holder))
 			return holder;
 	}

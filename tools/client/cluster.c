@@ -41,8 +41,7 @@ static bool is_own_name(const cJSON *cluster, const char *name)
 {
 	const cJSON *host;
 
-	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
-	{
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts")) {
 		if (json_true(host, "self") && json_is(host, "name", name))
 			return true;
 	}
@@ -75,8 +74,7 @@ const cJSON *cluster_host(const cJSON *cluster, int64_t id)
 {
 	const cJSON *host;
 
-	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
-	{
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts")) {
 		if (json_int(host, "id", -1) == id)
 			return host;
 	}
@@ -97,8 +95,7 @@ const cJSON *cluster_silent(const cJSON *cluster, int *count)
 	const cJSON *host, *last = NULL;
 
 	*count = 0;
-	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
-	{
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts")) {
 		if (json_is(host, "state", "silent") &&
 			((*count)++ == 0 || host_left_ms(host) > host_left_ms(last)))
 			last = host;
@@ -110,8 +107,7 @@ bool cluster_has_name(const cJSON *cluster, const char *name)
 {
 	const cJSON *host;
 
-	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
-	{
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts")) {
 		if (json_is(host, "name", name) && !json_is(host, "state", "gone"))
 			return true;
 	}

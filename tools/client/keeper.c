@@ -33,8 +33,8 @@ struct parties {
 /* The holders without their opener, and the mount that they belong to. */
 struct hunt {
 	struct parties left; /* those holders */
-	struct parties
-		present;     /* the local holders that still have their hold, without `start_ns` */
+	/* The local holders that still have their hold, without `start_ns`. */
+	struct parties present;
 	struct parties seen; /* the processes that have a lock of `left` open */
 	struct statx root;
 	int64_t opener;    /* the last one that was looked at: many locks may be of one process */
@@ -187,8 +187,7 @@ static void lock_note(struct hunt *hunt, const cJSON *lock)
 	const char *name = json_text(lock, "name");
 	cJSON *holder;
 
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders"))
-	{
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
 		const int64_t pid = json_int(holder, "pid", 0);
 
 		if (is_left(hunt, holder))
@@ -277,8 +276,7 @@ void keepers_find(const struct mount *mount, cJSON *status)
 		return;
 	if (!locks)
 		lock_note(&hunt, status);
-	cJSON_ArrayForEach(lock, locks)
-	{
+	cJSON_ArrayForEach(lock, locks) {
 		lock_note(&hunt, lock);
 	}
 	parties_sort(&hunt.left);
@@ -288,8 +286,7 @@ void keepers_find(const struct mount *mount, cJSON *status)
 	parties_sort(&hunt.seen);
 	keepers_assign(&hunt);
 	first_renew(status);
-	cJSON_ArrayForEach(lock, locks)
-	{
+	cJSON_ArrayForEach(lock, locks) {
 		first_renew(lock);
 	}
 	free(hunt.left.all);
@@ -328,8 +325,7 @@ static int64_t opener_eldest(const cJSON *openers, int64_t pid)
 	const int64_t parent = process_parent(pid);
 	const cJSON *opener;
 
-	cJSON_ArrayForEach(opener, openers)
-	{
+	cJSON_ArrayForEach(opener, openers) {
 		if (opener->valuedouble == (double)parent)
 			return opener_eldest(openers, parent);
 	}
@@ -341,8 +337,7 @@ static bool is_with_waiter(const cJSON *status, const cJSON *openers, int64_t pi
 	const int64_t eldest = opener_eldest(openers, pid);
 	const cJSON *waiter;
 
-	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters"))
-	{
+	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters")) {
 		if (!host_is_remote(waiter) &&
 			opener_eldest(openers, json_int(waiter, "pid", 0)) == eldest)
 			return true;
@@ -361,8 +356,7 @@ void keepers_find_flock(cJSON *status)
 		json_int(file, "opens", 0) != 1 + json_count(status, "waiters"))
 		return;
 	keepers = cJSON_CreateArray();
-	cJSON_ArrayForEach(opener, openers)
-	{
+	cJSON_ArrayForEach(opener, openers) {
 		const int64_t pid = (int64_t)opener->valuedouble;
 
 		if (process_start_ns(opener_eldest(openers, pid)) >=

@@ -227,8 +227,7 @@ cJSON *target_status(const struct target *target)
 		return status;
 	all = mount_status(&target->mount, NULL);
 	removed = cJSON_AddArrayToObject(status, "removed");
-	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(all, "locks"))
-	{
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(all, "locks")) {
 		if (json_true(lock, "deleted") && json_is(lock, "name", target->name))
 			cJSON_AddItemToArray(removed, cJSON_Duplicate(lock, true));
 	}

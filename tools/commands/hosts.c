@@ -20,12 +20,11 @@ static int claims_count(const cJSON *status, const char *key, const cJSON *host)
 	const cJSON *lock, *claim;
 	int count = 0;
 
-	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "locks"))
-	{
-		cJSON_ArrayForEach(claim, cJSON_GetObjectItemCaseSensitive(lock, key)) count +=
-			json_is(claim, "kind", "lease")
-			? json_is(claim, "host", json_text(host, "name"))
-			: json_int(claim, "host_id", 0) == json_int(host, "id", -1);
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "locks")) {
+		cJSON_ArrayForEach(claim, cJSON_GetObjectItemCaseSensitive(lock, key))
+			count += json_is(claim, "kind", "lease")
+				? json_is(claim, "host", json_text(host, "name"))
+				: json_int(claim, "host_id", 0) == json_int(host, "id", -1);
 	}
 	return count;
 }
@@ -107,8 +106,7 @@ static void list_print(const cJSON *status, const char *key, const char *const h
 	table_row(&table);
 	for (size_t i = 0; heads[i]; i++)
 		table_cell(&table, i, heads[i], DIM);
-	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(cluster, key))
-	{
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(cluster, key)) {
 		table_row(&table);
 		row(&table, status, item);
 	}

@@ -85,8 +85,7 @@ static int64_t hold_ttl_ms(const struct wish *wish)
 	int64_t ttl_ms = alone ? -1 : wish->ttl_ms;
 	const cJSON *holder;
 
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-	{
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
 		if (alone || (token && strtoll(token, NULL, 10) == json_int(holder, "token", -1)))
 			ttl_ms = json_int(holder, "ttl_ms", -1);
 	}

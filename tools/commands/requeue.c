@@ -84,8 +84,7 @@ static bool is_superseded(const struct requeue *requeue)
 		cluster_catch_up(requeue->mount, rivalry.name);
 	cJSON *status = mount_status(requeue->mount, rivalry.name);
 
-	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters"))
-	{
+	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters")) {
 		rivalry.found |= json_true(waiter, "latest") && is_rival(&rivalry, waiter) &&
 			(host_is_remote(waiter) || json_int(waiter, "pid", 0) != getpid());
 	}

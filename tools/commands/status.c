@@ -66,8 +66,7 @@ static bool slots_are_held(const cJSON *status)
 {
 	const cJSON *lock;
 
-	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "locks"))
-	{
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "locks")) {
 		if (json_int(json_object(lock, "holder"), "slots", 1) > 1)
 			return true;
 	}
@@ -136,8 +135,7 @@ static void all_print(const cJSON *status)
 	for (size_t i = 0; i < columns; i++)
 		if (cluster || strcmp(heads[i], "HOST") != 0)
 			table_cell(&table, i, heads[i], DIM);
-	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "freezes"))
-	{
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "freezes")) {
 		const bool whole = json_is(item, "name", "@all");
 
 		if (!whole && !*json_text(item, "reason")) /* the table says it all */
@@ -146,8 +144,7 @@ static void all_print(const cJSON *status)
 		printf("%s is %s\n", whole ? "the whole mount" : json_text(item, "name"), text);
 		all |= whole;
 	}
-	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "locks"))
-	{
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "locks")) {
 		cooldown_print(item);
 		lock_row(&table, item, cluster);
 	}
@@ -188,8 +185,7 @@ static void holder_rows(struct table *table, const cJSON *status)
 	const cJSON *holder;
 	char text[64];
 
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-	{
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
 		int64_t left = json_int(holder, "remaining_ms", -1);
 		char age[DURATION_TEXT], expires[DURATION_TEXT];
 
@@ -212,8 +208,7 @@ static void waiter_rows(struct table *table, const cJSON *status)
 	char text[64], waited[DURATION_TEXT], names[REFUSAL_TEXT];
 	const cJSON *waiter;
 
-	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters"))
-	{
+	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters")) {
 		table_row(table);
 		snprintf(text, sizeof(text), "waiter %" PRId64, json_int(waiter, "position", 0));
 		table_cell(table, 0, text, DIM);

@@ -134,10 +134,8 @@ static bool token_is_held(const cJSON *all, int64_t token)
 {
 	const cJSON *lock, *holder;
 
-	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(all, "locks"))
-	{
-		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders"))
-		{
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(all, "locks")) {
+		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
 			if (json_int(holder, "token", 0) == token)
 				return true;
 		}
@@ -203,8 +201,7 @@ static int holders_break(const struct wish *wish, const cJSON *status, cJSON *to
 	const cJSON *holder;
 	char text[REFUSAL_TEXT];
 
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-	{
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
 		if (!is_selected(wish, holder))
 			continue;
 		const int64_t token = json_int(holder, "token", 0);
@@ -260,8 +257,7 @@ static int status_break(const struct wish *wish, const cJSON *status, cJSON *tok
 	char text[REFUSAL_TEXT];
 	const cJSON *lock;
 
-	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "removed"))
-	{
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "removed")) {
 		if (code == CODE_OK)
 			code = holders_break(wish, lock, tokens);
 	}

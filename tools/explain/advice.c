@@ -82,8 +82,7 @@ static bool pids_have(const cJSON *pids, int64_t pid)
 {
 	const cJSON *item;
 
-	cJSON_ArrayForEach(item, pids)
-	{
+	cJSON_ArrayForEach(item, pids) {
 		if (item->valuedouble == (double)pid)
 			return true;
 	}
@@ -129,8 +128,7 @@ static char *kill_spell(const cJSON *keepers)
 
 	if (!command)
 		return NULL;
-	cJSON_ArrayForEach(keeper, keepers)
-	{
+	cJSON_ArrayForEach(keeper, keepers) {
 		const pid_t pid = keeper->valueint;
 
 		if (pid == getpid() || !process_runs(pid) ||
@@ -205,8 +203,7 @@ static void force_advise(struct advice *advice, const cJSON *status, const char 
 	const cJSON *holder;
 	int count = 0;
 
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-	{
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
 		if (selects && !json_is(holder, "owner", label))
 			continue;
 		victims_add(&victims, holder, name);

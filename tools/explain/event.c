@@ -31,8 +31,7 @@ bool event_concerns(const cJSON *event, const char *name)
 	if (json_is(event, "name", name) || event_has_path(event, "path", name) ||
 		event_has_path(event, "to", name))
 		return true;
-	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(event, "names"))
-	{
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(event, "names")) {
 		if (cJSON_IsString(item) && strcmp(item->valuestring, name) == 0)
 			return true;
 	}

@@ -26,8 +26,7 @@ static bool has_other_label(const struct caller *caller, const cJSON *status)
 {
 	const cJSON *holder;
 
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-	{
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
 		if (json_is(holder, "kind", "lease") && caller_is_user(caller, holder))
 			return true;
 	}

@@ -246,8 +246,7 @@ void lockfile_print(const struct lockfile *lockfile, const cJSON *status)
 		process_print(lockfile->clues.pid, 0, json_text(file, "named_status"));
 		putchar('\n');
 	}
-	cJSON_ArrayForEach(opener, cJSON_GetObjectItemCaseSensitive(file, "open_by"))
-	{
+	cJSON_ArrayForEach(opener, cJSON_GetObjectItemCaseSensitive(file, "open_by")) {
 		if (shown++ == OPENERS_SHOWN) {
 			printf("          and %d more\n",
 				json_count(file, "open_by") - OPENERS_SHOWN);

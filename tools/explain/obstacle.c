@@ -116,8 +116,7 @@ int waiters_ahead(const cJSON *status, const cJSON **first)
 	const cJSON *waiter;
 	int count = 0;
 
-	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters"))
-	{
+	cJSON_ArrayForEach(waiter, cJSON_GetObjectItemCaseSensitive(status, "waiters")) {
 		if (json_object(status, "cooldown") && json_int(waiter, "every_ms", 0) > 0)
 			continue;
 		if (count++ == 0 && first)
@@ -159,8 +158,7 @@ void removed_print(const cJSON *status, const char *indent)
 	char text[REFUSAL_TEXT];
 	const cJSON *lock;
 
-	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "removed"))
-	{
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "removed")) {
 		if (json_object(lock, "holder") && obstacle_spell(text, lock))
 			printf("%sa removed file of this name is still %s; that does not lock a "
 			       "new file\n",
@@ -172,8 +170,7 @@ void lost_print(const cJSON *status, const char *indent)
 {
 	const cJSON *lock;
 
-	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "lost_locks"))
-	{
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "lost_locks")) {
 		const bool shared = json_is(lock, "mode", "shared");
 		const int64_t waiting = json_int(lock, "waiters", 0);
 		char text[REFUSAL_TEXT] = "", bytes[RANGES_TEXT] = "";
@@ -226,8 +223,7 @@ bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event)
 	const cJSON *step, *cycle = cJSON_GetObjectItemCaseSensitive(event, "cycle");
 
 	*out = '\0';
-	cJSON_ArrayForEach(step, cycle)
-	{
+	cJSON_ArrayForEach(step, cycle) {
 		text_append(out, REFUSAL_TEXT, "%spid %" PRId64, *out ? ", " : "",
 			json_int(step, "pid", 0));
 		if (json_int(step, "host_id", 0) != json_int(event, "host_id", 0))

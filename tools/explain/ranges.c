@@ -41,8 +41,7 @@ void ranges_append(char *out, size_t room, const cJSON *claim)
 	const cJSON *range;
 	int shown = 0;
 
-	cJSON_ArrayForEach(range, cJSON_GetObjectItemCaseSensitive(claim, "ranges"))
-	{
+	cJSON_ArrayForEach(range, cJSON_GetObjectItemCaseSensitive(claim, "ranges")) {
 		if (shown == SHOWN) {
 			text_append(out, room, " and %d more", count - shown);
 			break;

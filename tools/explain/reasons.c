@@ -223,8 +223,7 @@ static void list_print(const cJSON *status, const char *key, void (*print)(const
 	const cJSON *item, *list = cJSON_GetObjectItemCaseSensitive(status, key);
 	int shown = 0;
 
-	cJSON_ArrayForEach(item, list)
-	{
+	cJSON_ArrayForEach(item, list) {
 		if (shown++ == SHOWN)
 			break;
 		print(item);

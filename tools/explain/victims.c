@@ -62,8 +62,7 @@ void victims_add(struct family *victims, const cJSON *holder, const char *name)
 
 	if (!warden)
 		warden = warden_above(json_int(holder, "kept_by", 0), name);
-	cJSON_ArrayForEach(keeper, keepers)
-	{
+	cJSON_ArrayForEach(keeper, keepers) {
 		warden = warden ? warden : warden_above(keeper->valueint, name);
 	}
 	if (!warden || guard_has_argument(warden, "warn"))

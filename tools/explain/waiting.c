@@ -20,8 +20,7 @@ static void queue_cut(cJSON *status, pid_t waiter)
 	const cJSON *item;
 	int before = 0;
 
-	cJSON_ArrayForEach(item, waiters)
-	{
+	cJSON_ArrayForEach(item, waiters) {
 		if (json_int(item, "pid", 0) == (int64_t)waiter && !host_is_remote(item))
 			break;
 		before++;
@@ -64,8 +63,7 @@ static bool is_held_by(const cJSON *holder, int64_t pid)
 
 	if (host_is_remote(holder) || json_is(holder, "kind", "lease"))
 		return false;
-	cJSON_ArrayForEach(keeper, keepers)
-	{
+	cJSON_ArrayForEach(keeper, keepers) {
 		if (keeper->valuedouble == (double)pid)
 			return true;
 	}
@@ -80,8 +78,7 @@ static int64_t ancestor_find(const cJSON *status, pid_t waiter)
 	const cJSON *holder;
 
 	for (int64_t pid = process_parent(waiter); pid > 0; pid = process_parent(pid))
-		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-		{
+		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
 			if (is_held_by(holder, pid))
 				return pid;
 		}

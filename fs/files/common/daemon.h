@@ -80,8 +80,8 @@ struct daemon {
 	struct fuse_session *session;
 	void *buffer; /* the request that was read last, in the spool */
 	size_t room;  /* wire_room() */
-	struct request
-		*interrupted;  /* marked by libfuse, not yet told to the engine; the oldest first */
+	/* Marked by libfuse, not yet told to the engine; the oldest first. */
+	struct request *interrupted;
 	struct list unnamed;   /* requests that wait for the name of their user */
 	struct list loading;   /* requests that wait for the cluster's state, see loading.h */
 	struct list caught_up; /* requests that have waited for a commit, see lagging.h */

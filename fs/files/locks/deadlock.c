@@ -65,8 +65,7 @@ static bool has_lost(const struct engine *engine, struct inode *inode)
 	if (inode->checked.engine == engine && inode->checked.losses == engine_losses(engine) &&
 		now_ns - inode->checked.ns < CHECKED_NS)
 		return false;
-	list_each(item, following, &inode->holds)
-	{
+	list_each(item, following, &inode->holds) {
 		if (!engine_holds(engine, hold_at(item)->id))
 			return true;
 	}
@@ -83,8 +82,7 @@ static const struct hold *slot_own(
 {
 	const struct hold *found = NULL;
 
-	list_each(item, following, &inode->holds)
-	{
+	list_each(item, following, &inode->holds) {
 		const struct hold *hold = hold_at(item);
 		const bool own =
 			process_same(engine_process(daemon->host.engine, hold->id), process);

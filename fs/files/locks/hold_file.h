@@ -15,8 +15,8 @@ struct process;
 struct hold {
 	struct handle handle;
 	union {
-		struct request
-			request; /* until the open is answered; the engine knows the hold by its address */
+		/* Until the open is answered; the engine knows the hold by its address. */
+		struct request request;
 		struct list same; /* otherwise: inode::holds, or alone */
 	};
 	uint64_t id; /* of the claim */

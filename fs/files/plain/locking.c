@@ -217,8 +217,7 @@ void lockings_resume(struct daemon *daemon)
 	if (standing.joining && !daemon->stopping)
 		return;
 	daemon->notes.freed = false;
-	list_each(item, following, &daemon->parked)
-	{
+	list_each(item, following, &daemon->parked) {
 		struct locking *locking = parked_at(item);
 
 		if (daemon->stopping || !handle_find(daemon, locking->call.fh)) {
@@ -297,8 +296,7 @@ size_t lockings_parked(const struct daemon *daemon, uint64_t file)
 {
 	size_t count = 0;
 
-	list_each(item, following, &daemon->parked)
-	{
+	list_each(item, following, &daemon->parked) {
 		const uint64_t inode = parked_at(item)->call.inode;
 
 		count += inode_is_node(inode) && plain_number(inode) == file;

@@ -127,8 +127,7 @@ static void note_cut(struct daemon *daemon, struct carry_file *entry, struct ran
 static void notes_replace(
 	struct daemon *daemon, const struct lock_call *call, const struct carry_file *kept)
 {
-	owned_each(entry, call)
-	{
+	owned_each(entry, call) {
 		if (entry == kept)
 			continue;
 		const struct lock_note note = note_read(entry);
@@ -143,8 +142,7 @@ static struct lock_call call_widen(const struct daemon *daemon, const struct loc
 {
 	struct lock_call wide = *call;
 
-	owned_each(entry, call)
-	{
+	owned_each(entry, call) {
 		const struct lock_note note = note_read(entry);
 
 		if (same_owner(&note, call) && note.shared == (call->type == F_RDLCK))
@@ -178,8 +176,7 @@ void notes_release(struct daemon *daemon, const struct carry_file *file)
 {
 	const uint64_t fh = carry_file_number(&daemon->carry, file);
 
-	notes_each(entry, NOTES_BY_FH, file->locked, fh)
-	{
+	notes_each(entry, NOTES_BY_FH, file->locked, fh) {
 		note_remove(daemon, entry);
 	}
 }
@@ -187,8 +184,7 @@ void notes_release(struct daemon *daemon, const struct carry_file *file)
 /* Returns true if a call's owner has a note from the present session, or with `lost` from an earlier one. */
 static bool note_exists(const struct daemon *daemon, const struct lock_call *call, bool lost)
 {
-	owned_each(entry, call)
-	{
+	owned_each(entry, call) {
 		const struct lock_note note = note_read(entry);
 
 		if (same_owner(&note, call) &&
@@ -227,8 +223,7 @@ static void note_compare(struct daemon *daemon, struct carry_file *entry, uint32
 /* Adds an exact note for a hold whose open file has one of kind HOLD_OPEN. */
 static void note_refine(struct daemon *daemon, const struct record *hold, uint32_t session)
 {
-	notes_each(entry, NOTES_BY_SESSION, hold->locker.file, session)
-	{
+	notes_each(entry, NOTES_BY_SESSION, hold->locker.file, session) {
 		const struct lock_note note = note_read(entry);
 		const struct carry_file *file = carry_file_find(&daemon->carry, note.fh);
 
@@ -263,8 +258,7 @@ void note_check(struct daemon *daemon, const struct lock_call *call)
 
 	if (!standing.serving || !daemon->notes.checked)
 		return;
-	owned_each(entry, call)
-	{
+	owned_each(entry, call) {
 		const struct lock_note note = note_read(entry);
 
 		if (same_owner(&note, call) && note.session == host_session(&daemon->host))
@@ -371,8 +365,7 @@ bool lost_lock_find(
 
 bool lost_lock_bars(const struct daemon *daemon, const struct lock_call *call)
 {
-	owned_each(entry, call)
-	{
+	owned_each(entry, call) {
 		const struct lock_note note = note_read(entry);
 
 		if (same_owner(&note, call) &&

@@ -12,8 +12,8 @@
 struct lock_note {
 	uint64_t file;      /* as locker::file */
 	uint64_t fh, owner; /* as in struct lock_call */
-	enum hold_kind
-		kind; /* HOLD_OPEN if a server without notes granted it; it then counts as exclusive */
+	/* HOLD_OPEN if a server without notes granted it; it then counts as exclusive. */
+	enum hold_kind kind;
 	bool shared;
 	uint32_t session, uid;
 	struct process_id process;

@@ -237,15 +237,13 @@ void audit_wake(struct daemon *daemon)
 		return;
 	daemon->woken = daemon->host.journal.sealed;
 	daemon->logged_ms = clock_now().wall_ms;
-	list_each(item, following, &daemon->reads)
-	{
+	list_each(item, following, &daemon->reads) {
 		struct audit_read *read = container_of(item, struct audit_read, link);
 
 		if (daemon->stopping || audit_has(daemon, read->audit, read->offset))
 			read_done(daemon, &read->request, OK);
 	}
-	list_each(item, following, &daemon->polled)
-	{
+	list_each(item, following, &daemon->polled) {
 		struct audit *audit = container_of(item, struct audit, polled);
 
 		fuse_lowlevel_notify_poll(audit->poll);

@@ -8,10 +8,10 @@
 #include "fs/files/common/daemon.h"
 
 #define READ_MOST (1 << 20) /* bytes of one read: 256 pages of 4 KiB */
-#define ENDS                                                                                       \
-	3 /* empty replies that end a pass: a buffered reader takes the first for the end of its last block */
-#define GROWTH                                                                                     \
-	(1 << 20) /* bytes of new lines that a pass still takes, so that a quiet log is an ordinary file */
+/* Empty replies that end a pass: a buffered reader takes the first for the end of its last block. */
+#define ENDS 3
+/* Bytes of new lines that a pass still takes, so that a quiet log is an ordinary file. */
+#define GROWTH (1 << 20)
 
 void audit_pin(struct daemon *daemon, struct audit *audit, bool follow)
 {

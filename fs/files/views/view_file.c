@@ -245,8 +245,7 @@ static void opening_done(struct daemon *daemon, struct opening *opening)
 
 void views_open(struct daemon *daemon)
 {
-	list_each(item, following, &daemon->openings)
-	{
+	list_each(item, following, &daemon->openings) {
 		struct opening *opening = container_of(item, struct opening, link);
 
 		list_remove(&opening->link);

@@ -12,8 +12,8 @@
 
 #define SEGMENTS 8                     /* at least, that the kept history is divided into */
 #define SEGMENT_MOST (2 * 1024 * 1024) /* of history: a new daemon has to read all of the last */
-#define PATIENCE                                                                                   \
-	4 /* a segment may get this many times as long before the server waits for a slow disk */
+/* A segment may get this many times as long before the server waits for a slow disk. */
+#define PATIENCE 4
 
 bool disk_full(const struct disk *disk)
 {

@@ -2,10 +2,10 @@
 #include "core/rules/hosts.h"
 #include "ticket.h"
 
-#define BREAK_NS                                                                                   \
-	(1000 * MS) /* a break waits so long for the holder's host; the kernel blocks locks/ meanwhile */
-#define RENEWAL_NS                                                                                 \
-	(20 * MS) /* between two looks at a hold whose TTL has passed while it is being renewed */
+/* A break waits so long for the holder's host; the kernel blocks locks/ meanwhile. */
+#define BREAK_NS (1000 * MS)
+/* Between two looks at a hold whose TTL has passed while it is being renewed. */
+#define RENEWAL_NS (20 * MS)
 
 static struct answer answer_of(
 	const struct cluster *cluster, const struct ticket *ticket, enum err err)
@@ -204,10 +204,9 @@ void tickets_run(struct cluster *cluster)
 	const struct ticket *hold;
 	uint64_t id;
 
-	list_each(item, following,
-		&cluster->tickets.decided) if (is_ripe(cluster,
-						       container_of(item, struct ticket, line)))
-		ticket_give(cluster, container_of(item, struct ticket, line));
+	list_each(item, following, &cluster->tickets.decided)
+		if (is_ripe(cluster, container_of(item, struct ticket, line)))
+			ticket_give(cluster, container_of(item, struct ticket, line));
 	recalls_yield(cluster);
 	while ((id = host_notice(cluster->machine->engine)))
 		if ((hold = ticket_of_hold(cluster, id)))
@@ -225,8 +224,9 @@ void tickets_refuse(struct cluster *cluster, enum err err, bool all)
 {
 	struct ticket *ticket;
 
-	tickets_each(ticket, cluster) if (ticket->state < TICKET_HOLDING && (all || ticket->queues))
-		ticket_abort(cluster, ticket, err);
+	tickets_each(ticket, cluster)
+		if (ticket->state < TICKET_HOLDING && (all || ticket->queues))
+			ticket_abort(cluster, ticket, err);
 }
 
 bool cluster_holds(const struct cluster *cluster, uint64_t id)

@@ -60,8 +60,8 @@ struct batch {
 	enum batch_kind kind;
 	struct session_id sender;
 	struct report report;
-	uint32_t
-		waited_ms; /* between its report and the sending of this copy. The first rules do not have it */
+	/* Between its report and the sending of this copy. The first rules do not have it. */
+	uint32_t waited_ms;
 	struct host_card card; /* of BATCH_JOIN */
 	uint32_t epoch; /* of BATCH_JOIN: above machine::epoch, it reports that etcd was restored */
 	struct session_id gone; /* of BATCH_GONE */
@@ -84,17 +84,17 @@ enum edit {
 /* An event on its way to the log. The log gives it its time, and the sender's number as the host of its processes. */
 struct proposal {
 	struct event event;
-	uint64_t
-		ticket; /* identifies its request within the mount, below 2^44; 0: there is none. A claim gets it as its number */
+	/* Identifies its request within the mount, below 2^44; 0: there is none. A claim gets it as its number. */
+	uint64_t ticket;
 	enum edit edit;
 	uint64_t offset;
 	struct bytes data; /* also the target of a new symbolic link */
-	unsigned
-		sets; /* as for write_keep(); another host may change the other attributes meanwhile */
+	/* As for write_keep(); another host may change the other attributes meanwhile. */
+	unsigned sets;
 
 	/* Not sent. */
-	uint32_t
-		relies; /* the ordinal of the session in which its descriptor got a lock; 0: it has none */
+	/* The ordinal of the session in which its descriptor got a lock; 0: it has none. */
+	uint32_t relies;
 	bool resent; /* the previous server may have proposed it */
 };
 

@@ -23,15 +23,17 @@ uint64_t clone_id(const struct host_card *card)
 
 static bool boot_is_known(const struct machine *machine, const struct host_card *card)
 {
-	sessions_with(session, machine, BY_HOST,
-		card->id) if (card_same_boot(&session->card, card)) return true;
+	sessions_with(session, machine, BY_HOST, card->id)
+		if (card_same_boot(&session->card, card))
+			return true;
 	return false;
 }
 
 bool boot_is_live(const struct machine *machine, const struct host_card *card)
 {
-	sessions_with(session, machine, BY_HOST,
-		card->id) if (!session->ended && card_same_boot(&session->card, card)) return true;
+	sessions_with(session, machine, BY_HOST, card->id)
+		if (!session->ended && card_same_boot(&session->card, card))
+			return true;
 	return false;
 }
 
@@ -45,9 +47,9 @@ uint64_t boot_host_id(const struct machine *machine, const struct host_card *car
 bool boot_is_copy(
 	const struct machine *machine, const struct host_card *card, uint64_t mount, uint64_t count)
 {
-	sessions_with(session, machine, BY_HOST, card->id) if (session->slot > 1 &&
-		session->joined > count &&
-		session->id.mount != mount) return !boot_is_known(machine, card);
+	sessions_with(session, machine, BY_HOST, card->id)
+		if (session->slot > 1 && session->joined > count && session->id.mount != mount)
+			return !boot_is_known(machine, card);
 	return false;
 }
 
@@ -55,8 +57,7 @@ static struct life life_of(const struct machine *machine, const struct host_card
 {
 	struct life life = {UINT64_MAX, 0};
 
-	sessions_with(session, machine, BY_HOST, card->id)
-	{
+	sessions_with(session, machine, BY_HOST, card->id) {
 		if (!card_same_boot(&session->card, card))
 			continue;
 		if (life.joined > session->joined)
@@ -72,8 +73,9 @@ static void clone_part(
 {
 	tree_spare(machine, twin);
 	tree_spare(machine, &clone);
-	sessions_all(session, machine) if (card_same_boot(&session->card, &clone))
-		session->card.id = clone_id(&clone);
+	sessions_all(session, machine)
+		if (card_same_boot(&session->card, &clone))
+			session->card.id = clone_id(&clone);
 	table_index(machine);
 }
 
@@ -83,8 +85,7 @@ static const struct session *twin_of(const struct machine *machine, const struct
 	const struct life own = life_of(machine, &sender->card);
 	const struct session *twin = NULL;
 
-	sessions_with(other, machine, BY_HOST, sender->card.id)
-	{
+	sessions_with(other, machine, BY_HOST, sender->card.id) {
 		if (other->card.boot == sender->card.boot)
 			continue;
 		const struct life theirs = life_of(machine, &other->card);

@@ -45,8 +45,7 @@ bool catch_ups_need_probe(const struct cluster *cluster)
 
 void catch_ups_probed(struct cluster *cluster, const struct etcd_reply *reply)
 {
-	list_each(item, following, &cluster->catch_ups)
-	{
+	list_each(item, following, &cluster->catch_ups) {
 		struct catch_up *catch_up = catch_up_at(item);
 
 		if (catch_up->count == NEVER && catch_up->after < reply->id)
@@ -81,5 +80,6 @@ void catch_ups_run(struct cluster *cluster)
 
 void catch_ups_finish(struct cluster *cluster)
 {
-	list_each(item, following, &cluster->catch_ups) free(catch_up_at(item));
+	list_each(item, following, &cluster->catch_ups)
+		free(catch_up_at(item));
 }

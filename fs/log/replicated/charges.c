@@ -48,5 +48,6 @@ void charges_update(struct machine *machine)
 		node_excuse(machine->engine, *ARRAY_AT(&machine->doomed, struct node *, i), false);
 	for (size_t i = 0; i < count; i++)
 		charge_lift(machine, *ARRAY_AT(&machine->doomed, struct node *, i));
-	sessions_each(session, machine) pins_charge(machine, session);
+	sessions_each(session, machine)
+		pins_charge(machine, session);
 }

@@ -9,13 +9,13 @@
 
 #include "replica.h"
 
-#define CONFIRM_NS                                                                                 \
-	(50 * MS) /* until a host reports its hash, unless it has a batch to send before */
+/* Until a host reports its hash, unless it has a batch to send before. */
+#define CONFIRM_NS (50 * MS)
 #define MARK_LEN (6 * 17)
 #define NO_HISTORY (1ULL << 62) /* a revision that etcd never reaches */
 #define LEAST_PART 256          /* bytes */
-#define SMALL_PARTS                                                                                \
-	16 /* a segment has parts of down to this fraction of the size, since commits queue behind them */
+/* A segment has parts of down to this fraction of the size, since commits queue behind them. */
+#define SMALL_PARTS 16
 #define FEW_PARTS 256 /* only a segment with more has larger ones */
 
 static void mark_write(const struct mark *mark, char *text)

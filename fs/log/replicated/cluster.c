@@ -27,8 +27,7 @@ void clocks_read(struct cluster *cluster)
 	if (boot_ns <= wall_ns + JUMP_NS)
 		return;
 	membership->lead_ns -= (int64_t)(boot_ns - wall_ns);
-	sessions_each(session, cluster->machine)
-	{
+	sessions_each(session, cluster->machine) {
 		session->heard_ns += boot_ns - wall_ns;
 		session->beat.seen_ns += boot_ns - wall_ns;
 	}

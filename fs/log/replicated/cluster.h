@@ -11,8 +11,8 @@
 #include "fs/net/etcd.h"
 
 #define CLUSTER_NAME_MAX 64
-#define CLUSTER_PATIENCE_MS                                                                        \
-	5000 /* a request that cannot wait fails with ERR_LOG after this. It may still happen */
+/* A request that cannot wait fails with ERR_LOG after this. It may still happen. */
+#define CLUSTER_PATIENCE_MS 5000
 
 struct cluster;
 
@@ -28,18 +28,18 @@ struct cluster_config {
 	struct host_card card;
 	unsigned members; /* of etcd */
 	uint64_t quota;   /* etcd's, in bytes, where it does not tell */
-	struct settings
-		settings; /* for a new cluster; settings::rules is the newest that this host knows */
-	bool imposes;     /* they replace those of an existing cluster too */
+	/* For a new cluster; settings::rules is the newest that this host knows. */
+	struct settings settings;
+	bool imposes;       /* they replace those of an existing cluster too */
 	bool keeps_history; /* this host never compacts etcd */
 	bool ephemeral;     /* its files in run/ end with it */
-	struct chain_head
-		logged;     /* the last line of this host's audit log; `seq` is 0 if it has none */
+	/* The last line of this host's audit log; `seq` is 0 if it has none. */
+	struct chain_head logged;
 	uint64_t token;     /* of the last grant in that log; 0: not known */
 	uint64_t random[4]; /* for the ids of a new mount and a new cluster */
-	uint64_t
-		checkpoint_work; /* for a new cluster: about the bytes of log between two checkpoints */
-	size_t part_size;        /* bytes of one part of a checkpoint */
+	/* For a new cluster: about the bytes of log between two checkpoints. */
+	uint64_t checkpoint_work;
+	size_t part_size; /* bytes of one part of a checkpoint */
 	struct lineage lineage;
 };
 

@@ -162,8 +162,9 @@ uint64_t rank_ns(
 {
 	uint64_t delay_ns = 0;
 
-	sessions_each(session, cluster->machine) if (session < own && session != without)
-		delay_ns += RANK_NS;
+	sessions_each(session, cluster->machine)
+		if (session < own && session != without)
+			delay_ns += RANK_NS;
 	return delay_ns;
 }
 
@@ -253,8 +254,7 @@ static void gone_send(struct cluster *cluster, const struct session *silent)
 
 static void gone_run(struct cluster *cluster, const struct session *own)
 {
-	sessions_each(session, cluster->machine)
-	{
+	sessions_each(session, cluster->machine) {
 		const uint64_t end_ns = session_beat(session).seen_ns + session->card.ttl_ms * MS;
 
 		if (session == own || !is_due(cluster, end_ns) ||

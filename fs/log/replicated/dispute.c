@@ -52,8 +52,9 @@ static const struct session *first_to_differ(const struct machine *machine)
 {
 	const struct session *first = NULL;
 
-	sessions_each(session, machine) if (session->differs &&
-		(!first || session->differs < first->differs)) first = session;
+	sessions_each(session, machine)
+		if (session->differs && (!first || session->differs < first->differs))
+			first = session;
 	return first;
 }
 
@@ -64,8 +65,7 @@ static struct votes votes_count(const struct cluster *cluster, uint64_t since)
 	struct votes votes = {
 		.hosts = 1, .cast = !own || own_is_elder(cluster) || own->report.applied >= since};
 
-	sessions_each(session, cluster->machine)
-	{
+	sessions_each(session, cluster->machine) {
 		if (session->id.mount == cluster->membership->mount)
 			continue;
 		votes.hosts++;
@@ -126,7 +126,8 @@ void dispute_run(struct cluster *cluster)
 
 	if (!own || cluster->flight.bytes.len || own_is_elder(cluster))
 		return;
-	sessions_each(session, cluster->machine) rank += session < own;
+	sessions_each(session, cluster->machine)
+		rank += session < own;
 	if (is_due(cluster,
 		    own->report.sent_ns < cluster->dispute.since_ns
 			    ? turn_ns(cluster, rank)

@@ -21,8 +21,7 @@ static bool history_differs(const struct cluster *cluster, const struct report *
  * Late copies of the batches that it has had do not count. */
 static bool is_out_of_step(const struct machine *machine, const struct batch *batch)
 {
-	sessions_with(sender, machine, BY_MOUNT, batch->sender.mount)
-	{
+	sessions_with(sender, machine, BY_MOUNT, batch->sender.mount) {
 		if (sender->id.ordinal == batch->sender.ordinal)
 			return sender->ended ? batch->report.sent_ns > sender->report.sent_ns
 					     : batch->report.applied < sender->last;

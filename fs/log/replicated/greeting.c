@@ -26,8 +26,9 @@ void greeting_answer(struct cluster *cluster, const struct batch *join)
 /* Returns the oldest other session that has answered, or NULL. */
 static const struct session *witness_find(const struct machine *machine, const struct session *own)
 {
-	sessions_each(session, machine) if (session != own &&
-		session->report.applied >= own->joined) return session;
+	sessions_each(session, machine)
+		if (session != own && session->report.applied >= own->joined)
+			return session;
 	return NULL;
 }
 
@@ -39,8 +40,7 @@ static const struct session *silent_find(
 	const struct session *silent = NULL;
 	uint64_t before = own->joined;
 
-	sessions_all(session, machine)
-	{
+	sessions_all(session, machine) {
 		if ((session->ended && session->ended < own->joined) ||
 			(!session->ended && session_is_superseded(machine, session)))
 			continue;

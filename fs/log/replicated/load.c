@@ -304,8 +304,7 @@ static void load_finish(struct cluster *cluster)
 		cluster->load.other_line || machine->chain.head.seq < cluster->audit.head.seq;
 	const bool restored = history_is_lost(cluster, machine, lines_lost);
 
-	sessions_each(session, machine)
-	{
+	sessions_each(session, machine) {
 		const struct session *known = session_find(cluster->machine, session->id);
 
 		session->heard_ns = cluster->now.boot_ns;

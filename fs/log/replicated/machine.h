@@ -42,8 +42,8 @@ struct outcome {
 	uint64_t ticket;
 	uint64_t count; /* of the batch that decided it */
 	enum err err;
-	uint64_t
-		value; /* the token of a grant, the number of a file, or the id of a renewed or broken hold */
+	/* The token of a grant, the number of a file, or the id of a renewed or broken hold. */
+	uint64_t value;
 };
 
 /* A session's beat, as a host has read it. See survey.c. */
@@ -80,8 +80,8 @@ struct session {
 
 	/* See wall.c. The first rules do not have them. */
 	int64_t shift_ms; /* the part of `wall_lead_ms` that its host has not reported itself */
-	uint64_t
-		doubt_ns; /* until this time it waits for an answer to its join; 0: it is not in doubt */
+	/* Until this time it waits for an answer to its join; 0: it is not in doubt. */
+	uint64_t doubt_ns;
 	bool unlogged; /* its join has no line yet */
 
 	/* This host's own notes. They are not saved and decide nothing here. */
@@ -140,8 +140,8 @@ struct machine {
 	 * but AHEAD_NS of their lead. Otherwise their next batch would cut that term short. */
 	struct {
 		uint64_t count, time_ns;
-		uint32_t
-			host; /* the sender, which keeps its lead; 0: the term runs from the commit, so no host does */
+		/* The sender, which keeps its lead; 0: the term runs from the commit, so no host does. */
+		uint32_t host;
 	} anchor;
 
 	/* The same on all hosts from the cluster's beginning. */

@@ -22,8 +22,9 @@ void migration_compare(struct cluster *cluster, const struct pointer *pointer)
 
 bool migration_is_ripe(const struct cluster *cluster)
 {
-	sessions_each(session, cluster->machine) if (session->report.applied <
-		cluster->history_needed) return false;
+	sessions_each(session, cluster->machine)
+		if (session->report.applied < cluster->history_needed)
+			return false;
 	return own_rules(cluster) > 1;
 }
 

@@ -20,8 +20,7 @@ uint64_t gone_horizon(const struct machine *machine, bool superseded)
 {
 	uint64_t latest[GONE_KEPT] = {0}; /* the least first */
 
-	sessions_all(session, machine)
-	{
+	sessions_all(session, machine) {
 		size_t at = 0;
 
 		if (session->ended <= latest[0] ||
@@ -58,9 +57,10 @@ static void authors_use(struct machine *machine)
  * reboot. */
 static bool host_matters(const struct machine *machine, const struct session *last)
 {
-	sessions_with(session, machine, BY_HOST,
-		last->card.id) if ((!session->ended || session->in_use) &&
-		card_same_host(&session->card, &last->card)) return true;
+	sessions_with(session, machine, BY_HOST, last->card.id)
+		if ((!session->ended || session->in_use) &&
+			card_same_host(&session->card, &last->card))
+			return true;
 	return false;
 }
 
@@ -117,9 +117,10 @@ const struct tombstone *tombstone_find(const struct machine *machine, struct ses
 {
 	const struct tombstone *found = NULL;
 
-	tombstones_each(each, machine) if (each->id.mount == id.mount &&
-		each->id.ordinal >= id.ordinal && (!found || each->id.ordinal < found->id.ordinal))
-		found = each;
+	tombstones_each(each, machine)
+		if (each->id.mount == id.mount && each->id.ordinal >= id.ordinal &&
+			(!found || each->id.ordinal < found->id.ordinal))
+			found = each;
 	return found;
 }
 
@@ -127,7 +128,8 @@ unsigned tombstones_count(const struct machine *machine, uint64_t joined, uint64
 {
 	unsigned count = 0;
 
-	tombstones_each(each, machine) count += each->joined < joined && each->ended >= ended;
+	tombstones_each(each, machine)
+		count += each->joined < joined && each->ended >= ended;
 	return count;
 }
 
@@ -136,7 +138,8 @@ static bool prune_is_due(const struct machine *machine)
 {
 	size_t ended = ARRAY_COUNT(&machine->sessions, struct session), period = 1;
 
-	sessions_each(session, machine) ended--;
+	sessions_each(session, machine)
+		ended--;
 	while (2 * period * PRUNE_SHARE <= ended)
 		period *= 2;
 	return machine->last_number % period == 0;
@@ -155,9 +158,9 @@ void sessions_prune(struct machine *machine)
 		authors_use(machine);
 	}
 	hosts_in_use(machine->engine, session_use, machine);
-	sessions_all(session, machine) session->stays = session_stays(machine, session, horizons);
 	sessions_all(session, machine)
-	{
+		session->stays = session_stays(machine, session, horizons);
+	sessions_all(session, machine) {
 		session->in_use = false;
 		if (session->stays)
 			*ARRAY_AT(&machine->sessions, struct session, left++) = *session;

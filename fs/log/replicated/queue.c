@@ -10,12 +10,12 @@
 #define BATCH_BYTES (256 << 10)
 #define LENGTH_BYTES 4 /* at most, before each proposal */
 
-#define LAZY_NS                                                                                    \
-	300000 /* a release that nobody waits for may share the commit of the next request */
-#define LATE_MS                                                                                    \
-	250 /* the log gets so long to report a timeout, and a reader to see its own changes */
-#define INTERRUPT_NS                                                                               \
-	(50 * MS) /* the same for an interrupted request that may not have to wait at all */
+/* A release that nobody waits for may share the commit of the next request. */
+#define LAZY_NS 300000
+/* The log gets so long to report a timeout, and a reader to see its own changes. */
+#define LATE_MS 250
+/* The same for an interrupted request that may not have to wait at all. */
+#define INTERRUPT_NS (50 * MS)
 
 static int ticket_compare(const void *number, const struct tree_node *node)
 {
@@ -37,7 +37,8 @@ void tickets_finish(struct cluster *cluster)
 {
 	struct ticket *ticket;
 
-	tickets_each(ticket, cluster) ticket_destroy(cluster, ticket);
+	tickets_each(ticket, cluster)
+		ticket_destroy(cluster, ticket);
 	list_each(item, following, &cluster->tickets.queue)
 		ticket_destroy(cluster, container_of(item, struct ticket, line));
 	text_finish(&cluster->tickets.handles);
@@ -153,8 +154,7 @@ size_t tickets_size(const struct cluster *cluster)
 {
 	size_t size = 0, count = 0;
 
-	list_each(item, following, &cluster->tickets.queue)
-	{
+	list_each(item, following, &cluster->tickets.queue) {
 		const size_t len = LENGTH_BYTES + container_of(item, struct ticket, line)->len;
 
 		if (count == BATCH_PROPOSALS || (count > 0 && size + len > BATCH_BYTES))

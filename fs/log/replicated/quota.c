@@ -8,8 +8,8 @@
 #define LOOK_PART 64 /* it also looks whenever the log has grown by this part of the quota */
 #define WARN_PERCENT 60
 #define TIGHT_PERCENT 75
-#define COPIES                                                                                     \
-	10 /* etcd needs room for the files in several checkpoints, and in the log between them */
+/* Etcd needs room for the files in several checkpoints, and in the log between them. */
+#define COPIES 10
 
 bool quota_is_tight(const struct cluster *cluster)
 {

@@ -40,8 +40,9 @@ void tickets_catch_up(struct cluster *cluster)
 
 	if (cluster->own.phase == PHASE_GREETING || cluster->own.phase == PHASE_SERVING)
 		outcomes_give(cluster);
-	tickets_each(ticket, cluster) if (ticket->state == TICKET_HOLDING)
-		cluster->ops.notice(cluster->ops.context, ticket->request);
+	tickets_each(ticket, cluster)
+		if (ticket->state == TICKET_HOLDING)
+			cluster->ops.notice(cluster->ops.context, ticket->request);
 }
 
 static int handle_compare(const void *a, const void *b)
@@ -116,8 +117,7 @@ void tickets_reconcile(struct cluster *cluster)
 	text_finish(handles);
 	if (own_rules(cluster) > 1)
 		leases_reconcile(cluster);
-	tickets_each(ticket, cluster)
-	{
+	tickets_each(ticket, cluster) {
 		ticket->resent = false;
 		if (ticket->state == TICKET_HOLDING)
 			hold_reconcile(cluster, ticket);
@@ -149,9 +149,9 @@ void tickets_lose(struct cluster *cluster)
 	struct ticket *ticket;
 
 	flight_forget(cluster);
-	tickets_each(ticket, cluster) ticket_outlive(cluster, ticket);
-	list_each(item, following, &cluster->tickets.queue)
-	{
+	tickets_each(ticket, cluster)
+		ticket_outlive(cluster, ticket);
+	list_each(item, following, &cluster->tickets.queue) {
 		ticket = container_of(item, struct ticket, line);
 		if (!ticket->request && (ticket->claim || ticket->kind == EVENT_UNLOCK))
 			ticket_destroy(cluster, ticket);

@@ -88,8 +88,8 @@ struct cluster {
 	char log_end_key[KEY_ROOM]; /* the first one after the log's key and its entries */
 	char trouble[320];
 	bool loaded, resumed, leaving;
-	uint64_t
-		history_needed; /* the count of the last batch that may have no entry; 0: a checkpoint covers it */
+	/* The count of the last batch that may have no entry; 0: a checkpoint covers it. */
+	uint64_t history_needed;
 	uint64_t last_bare; /* the count of the last batch that has no entry */
 
 	struct {
@@ -124,9 +124,9 @@ struct cluster {
 		uint64_t slot, sent_ns;
 		struct text proposals; /* that have left the queue and are not in the log yet */
 		size_t taken, most; /* bytes of those in this batch, and in any that has several */
-		uint64_t
-			refused_ns; /* `sent_ns` of a batch for this slot that etcd found too large; 0 */
-		bool silent;        /* some of those proposals have no request */
+		/* `sent_ns` of a batch for this slot that etcd found too large; 0. */
+		uint64_t refused_ns;
+		bool silent; /* some of those proposals have no request */
 	} flight;
 
 	/* The one beat that is on its way. There is none while a batch is. */
@@ -202,8 +202,8 @@ struct cluster {
 		struct errand errand;
 		struct machine *machine; /* owned */
 		struct mark mark;        /* of the checkpoint */
-		struct mark
-			piece; /* of the segment that is being read: that one, or one of its bases */
+		/* Of the segment that is being read: that one, or one of its bases. */
+		struct mark piece;
 		struct text parts; /* of all segments so far */
 		size_t start;      /* of that segment in them */
 		uint64_t floor;    /* see segment_base() */
@@ -235,11 +235,11 @@ struct cluster {
 
 	struct {
 		struct errand errand;
-		char pointer
-			[POINTER_ROOM]; /* nothing is deleted once the pointer has another value */
-		uint64_t revision;      /* of the first entry that stays */
-		uint64_t margin;        /* revisions before it, whose entries stay too */
-		uint64_t slices;        /* that are deleted one by one before the last attempt */
+		/* Nothing is deleted once the pointer has another value. */
+		char pointer[POINTER_ROOM];
+		uint64_t revision; /* of the first entry that stays */
+		uint64_t margin;   /* revisions before it, whose entries stay too */
+		uint64_t slices;   /* that are deleted one by one before the last attempt */
 		bool compacts;
 	} cut;
 
@@ -270,9 +270,9 @@ struct cluster {
 	} dispute;
 
 	struct {
-		struct text
-			suspects; /* of struct session_id: each has sent a batch from another log */
-		bool open;        /* one of them has sent a second */
+		/* Of struct session_id: each has sent a batch from another log. */
+		struct text suspects;
+		bool open;         /* one of them has sent a second */
 		uint64_t quiet_ns; /* a TTL after the last load */
 	} fork;
 

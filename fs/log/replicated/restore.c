@@ -30,8 +30,9 @@ static bool session_went_back(
 
 static bool sessions_went_back(const struct machine *known, const struct machine *loaded)
 {
-	sessions_each(
-		before, known) if (session_went_back(before, known->count, loaded)) return true;
+	sessions_each(before, known)
+		if (session_went_back(before, known->count, loaded))
+			return true;
 	return false;
 }
 

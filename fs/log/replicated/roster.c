@@ -22,8 +22,7 @@ bool session_is_elder(const struct machine *machine, const struct session *sessi
 
 	if (machine_is_old(machine))
 		return !session->ended;
-	sessions_each(older, machine)
-	{
+	sessions_each(older, machine) {
 		if (session_is_superseded(machine, older))
 			continue;
 		if (older == session || ++elders == ELDERS)
@@ -36,7 +35,9 @@ bool sessions_are_elders(const struct machine *machine)
 {
 	unsigned count = 0;
 
-	sessions_each(session, machine) if (++count > ELDERS) return machine_is_old(machine);
+	sessions_each(session, machine)
+		if (++count > ELDERS)
+			return machine_is_old(machine);
 	return true;
 }
 
@@ -114,8 +115,7 @@ static void joins_log(struct machine *machine)
 	if (machine->joins_logged)
 		return;
 	machine->joins_logged = true;
-	sessions_each(session, machine)
-	{
+	sessions_each(session, machine) {
 		if (session->doubt_ns)
 			machine->joins_logged = false;
 		else
@@ -182,8 +182,9 @@ void session_end(struct machine *machine, struct session *session, const char *w
 /* A join compares a key that is not there, so a late copy can land again once its session has ended. */
 static bool join_is_stale(const struct machine *machine, const struct batch *batch)
 {
-	sessions_with(session, machine, BY_MOUNT,
-		batch->sender.mount) if (session->id.ordinal >= batch->sender.ordinal) return true;
+	sessions_with(session, machine, BY_MOUNT, batch->sender.mount)
+		if (session->id.ordinal >= batch->sender.ordinal)
+			return true;
 	return tombstone_find(machine, batch->sender) ||
 		batch->report.applied < machine->forgotten ||
 		batch->report.rules < hosts_settings(machine->engine)->rules;
@@ -210,8 +211,9 @@ static void restore_apply(struct machine *machine, const struct session *reporte
 	machine_begin_epoch(machine, epoch);
 	if (machine->quiet_ns < until_ns)
 		machine->quiet_ns = until_ns;
-	sessions_each(session, machine) if (session != reporter)
-		session_close(machine, session, "restored");
+	sessions_each(session, machine)
+		if (session != reporter)
+			session_close(machine, session, "restored");
 	for (int pass = 0; pass < 2; pass++)
 		for (size_t i = 0; i < sessions_count(machine); i++)
 			if (session_at(machine, i)->ended == machine->count)
@@ -247,8 +249,9 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	session_hear(machine, session, batch);
 	if (batch->epoch > machine->epoch)
 		restore_apply(machine, session, batch->epoch);
-	sessions_each(earlier, machine) if (earlier != session &&
-		earlier->id.mount == session->id.mount) session_end(machine, earlier, "expired");
+	sessions_each(earlier, machine)
+		if (earlier != session && earlier->id.mount == session->id.mount)
+			session_end(machine, earlier, "expired");
 	joins_log(machine);
 	if (session->ephemeral)
 		tree_spare(machine, &session->card);
@@ -261,8 +264,7 @@ void rules_raise(struct machine *machine)
 	struct settings settings = *hosts_settings(machine->engine);
 	uint32_t known = UINT32_MAX;
 
-	sessions_each(session, machine)
-	{
+	sessions_each(session, machine) {
 		if (session->report.rules < known)
 			known = session->report.rules;
 		if (known <= settings.rules)

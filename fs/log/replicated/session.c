@@ -6,8 +6,8 @@
 #include "fs/carry/barrier.h"
 #include "replica.h"
 
-#define MARGIN                                                                                     \
-	10 /* the deadline is earlier than the TTL by this part of it, for the drift of two clocks */
+/* The deadline is earlier than the TTL by this part of it, for the drift of two clocks. */
+#define MARGIN 10
 
 struct session *own_session(const struct cluster *cluster)
 {
@@ -119,10 +119,11 @@ bool own_is_ending(struct cluster *cluster)
 
 	if (cluster->membership->lasting.epoch > machine->epoch)
 		return false;
-	sessions_each(session, machine) if (session->id.mount == cluster->membership->mount &&
-		host_claim_after(machine->engine, claim_id(session->number, 0),
-			&handle)) return !is_due(cluster,
-		cluster->own.lost_ns + session->card.ttl_ms * MS / MARGIN);
+	sessions_each(session, machine)
+		if (session->id.mount == cluster->membership->mount &&
+			host_claim_after(machine->engine, claim_id(session->number, 0), &handle))
+			return !is_due(
+				cluster, cluster->own.lost_ns + session->card.ttl_ms * MS / MARGIN);
 	return false;
 }
 

@@ -153,8 +153,7 @@ static void files_pack(struct pack *pack, struct machine *machine, bool segment)
 static void wall_pack(struct pack *pack, struct machine *machine)
 {
 	PACK(pack, machine->shifted);
-	sessions_all(session, machine)
-	{
+	sessions_all(session, machine) {
 		PACK_UP_TO(pack, session->shift_ms, LEAD_MAX);
 		session->unlogged = PACK(pack, session->doubt_ns) != 0;
 	}
@@ -165,7 +164,8 @@ static void departures_pack(struct pack *pack, struct machine *machine)
 {
 	struct text *all = &machine->tombstones;
 
-	sessions_all(session, machine) PACK_UP_TO(pack, session->ephemeral, 1);
+	sessions_all(session, machine)
+		PACK_UP_TO(pack, session->ephemeral, 1);
 	for (size_t i = 0, n = array_pack(pack, all, sizeof(struct tombstone)); i < n; i++) {
 		struct tombstone *tombstone = ARRAY_AT(all, struct tombstone, i);
 

@@ -38,8 +38,7 @@ static uint64_t settled_news(const struct cluster *cluster)
 	const struct machine *machine = cluster->machine;
 	uint64_t logged = machine->count, least = logged;
 
-	sessions_each(session, machine)
-	{
+	sessions_each(session, machine) {
 		if (session->number == cluster->own.number)
 			continue;
 		logged = MIN(logged, session->report.settled);
@@ -62,8 +61,7 @@ void survey_write(struct cluster *cluster, struct text *out)
 		return;
 	cluster->survey.untold = false;
 	pack_number(&pack, settled_news(cluster), UINT64_MAX);
-	sessions_each(session, cluster->machine)
-	{
+	sessions_each(session, cluster->machine) {
 		const struct beat beat = session_beat(session);
 
 		if (!is_overdue(cluster, session))
@@ -81,8 +79,8 @@ void survey_note(struct cluster *cluster, const struct batch *batch)
 	if (!pack_has_more(&pack))
 		return;
 	pack_number(&pack, 0, UINT64_MAX);
-	sessions_each(session, cluster->machine) session->told =
-		(struct told){.at_ns = cluster->now.boot_ns};
+	sessions_each(session, cluster->machine)
+		session->told = (struct told){.at_ns = cluster->now.boot_ns};
 	while (pack_has_more(&pack)) {
 		struct told told = {.at_ns = cluster->now.boot_ns};
 		struct session *session = session_numbered(
@@ -156,8 +154,7 @@ static void read_finish(struct cluster *cluster, const struct session *own)
 {
 	bool news = settled_news(cluster) != 0;
 
-	sessions_each(session, cluster->machine)
-	{
+	sessions_each(session, cluster->machine) {
 		if (session->beat.read != cluster->survey.reads)
 			beat_note(cluster, session, (struct beat){0});
 		news |= is_overdue(cluster, session) != (session->told.overdue_ms != 0);
@@ -193,8 +190,7 @@ static bool read_is_due(struct cluster *cluster, const struct session *own)
 		(sessions_are_elders(cluster->machine) &&
 			!(cluster->own.gone.id && cluster->own.gone.tries > 1)))
 		return false;
-	sessions_each(session, cluster->machine)
-	{
+	sessions_each(session, cluster->machine) {
 		ttl_ns = MIN(ttl_ns, session->card.ttl_ms * MS);
 		settled = MIN(settled, session->report.settled);
 	}

@@ -50,7 +50,9 @@ void table_unlink(struct machine *machine, const struct session *session)
 	struct table_index *index = &machine->index;
 	struct session *before = NULL;
 
-	sessions_each(live, machine) if (live < session) before = live;
+	sessions_each(live, machine)
+		if (live < session)
+			before = live;
 	*(before ? &before->next_live : &index->first_live) = session->next_live;
 	if (!session->next_live)
 		index->last_live = link_to(machine, before);
@@ -59,7 +61,8 @@ void table_unlink(struct machine *machine, const struct session *session)
 void table_index(struct machine *machine)
 {
 	memset(&machine->index, 0, sizeof(machine->index));
-	sessions_all(session, machine) table_link(machine, session);
+	sessions_all(session, machine)
+		table_link(machine, session);
 }
 
 struct session *session_next(const struct machine *machine, const struct session *session)
@@ -93,8 +96,9 @@ struct session *session_with(const struct machine *machine, enum session_key by,
 
 struct session *session_find(const struct machine *machine, struct session_id id)
 {
-	sessions_with(session, machine, BY_MOUNT,
-		id.mount) if (!session->ended && session->id.ordinal == id.ordinal) return session;
+	sessions_with(session, machine, BY_MOUNT, id.mount)
+		if (!session->ended && session->id.ordinal == id.ordinal)
+			return session;
 	return NULL;
 }
 
@@ -111,8 +115,7 @@ bool card_same_host(const struct host_card *a, const struct host_card *b)
 /* The join of a dead mount may land late. That session never has a second batch, and must not hide the live one. */
 bool session_is_superseded(const struct machine *machine, const struct session *session)
 {
-	sessions_with(later, machine, BY_HOST, session->card.id)
-	{
+	sessions_with(later, machine, BY_HOST, session->card.id) {
 		if (later <= session)
 			break;
 		if (card_same_host(&later->card, &session->card) &&

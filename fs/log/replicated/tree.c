@@ -137,8 +137,9 @@ struct outcome tree_edit(struct machine *machine, struct proposal *proposal)
 
 static bool has_other_boot(const struct machine *machine, const struct host_card *card)
 {
-	sessions_with(session, machine, BY_HOST,
-		card->id) if (session->card.boot != card->boot) return true;
+	sessions_with(session, machine, BY_HOST, card->id)
+		if (session->card.boot != card->boot)
+			return true;
 	return false;
 }
 
@@ -162,8 +163,9 @@ void tree_reboot(struct machine *machine, const struct session *joiner)
 /* Returns true if a boot has an ephemeral session in the table, and no live session. */
 static bool has_departed(const struct machine *machine, const struct host_card *card)
 {
-	sessions_with(session, machine, BY_HOST, card->id) if (session->ephemeral &&
-		session->card.boot == card->boot) return !boot_is_live(machine, card);
+	sessions_with(session, machine, BY_HOST, card->id)
+		if (session->ephemeral && session->card.boot == card->boot)
+			return !boot_is_live(machine, card);
 	return false;
 }
 
@@ -213,8 +215,7 @@ static bool may_be_live(const struct machine *machine, const struct node *node)
 
 static bool is_pinned(const struct machine *machine, const struct node *node)
 {
-	sessions_each(session, machine)
-	{
+	sessions_each(session, machine) {
 		struct pack pins =
 			pack_reader((struct bytes){session->pins.data, session->pins.len});
 
@@ -261,8 +262,9 @@ void tree_survey(struct machine *machine, const struct batch *batch)
 
 	if (!settled || machine_is_old(machine))
 		return;
-	sessions_each(session, machine) if (session->last <= batch->report.applied &&
-		session->report.settled < settled) session->report.settled = settled;
+	sessions_each(session, machine)
+		if (session->last <= batch->report.applied && session->report.settled < settled)
+			session->report.settled = settled;
 }
 
 /* Returns true if a folder has to wait for a doomed file in it. Under the first rules such a folder stays for good. */
@@ -286,8 +288,9 @@ void tree_sweep(struct machine *machine)
 
 	if (count == 0)
 		return;
-	sessions_each(session, machine) if (session->report.settled < settled &&
-		!session_is_superseded(machine, session)) settled = session->report.settled;
+	sessions_each(session, machine)
+		if (session->report.settled < settled && !session_is_superseded(machine, session))
+			settled = session->report.settled;
 	for (size_t i = count; i-- > 0;) {
 		struct node *node = *ARRAY_AT(doomed, struct node *, i);
 		const bool due = node->doomed <= settled && !may_be_live(machine, node) &&

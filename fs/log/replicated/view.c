@@ -52,8 +52,9 @@ const char *cluster_oldest_host(const struct cluster *cluster)
 {
 	const struct session *oldest = NULL;
 
-	sessions_each(session, cluster->machine) if (!oldest ||
-		session->report.rules < oldest->report.rules) oldest = session;
+	sessions_each(session, cluster->machine)
+		if (!oldest || session->report.rules < oldest->report.rules)
+			oldest = session;
 	return oldest ? oldest->card.name : "";
 }
 
@@ -173,7 +174,8 @@ struct cluster_figures cluster_figures(const struct cluster *cluster)
 		.sessions_lost = cluster->own.losses,
 		.repeats = cluster->repeats};
 
-	sessions_each(session, cluster->machine) figures.hosts[host_state(cluster, session, now)]++;
+	sessions_each(session, cluster->machine)
+		figures.hosts[host_state(cluster, session, now)]++;
 	return figures;
 }
 
@@ -214,12 +216,13 @@ static void hosts_write(const struct cluster *cluster, struct text *text)
 	const uint64_t horizon = gone_horizon(machine, false);
 	int ties = GONE_KEPT;
 
-	sessions_all(session, machine) ties -=
-		session->ended > horizon && !session_is_superseded(machine, session);
-	sessions_all(session, machine) if (!session->ended ||
-		(session->ended >= horizon && !session_is_superseded(machine, session) &&
-			(session->ended > horizon || ties-- > 0)))
-		host_write(cluster, session, text);
+	sessions_all(session, machine)
+		ties -= session->ended > horizon && !session_is_superseded(machine, session);
+	sessions_all(session, machine)
+		if (!session->ended ||
+			(session->ended >= horizon && !session_is_superseded(machine, session) &&
+				(session->ended > horizon || ties-- > 0)))
+			host_write(cluster, session, text);
 }
 
 void cluster_view(const struct cluster *cluster, struct text *text)

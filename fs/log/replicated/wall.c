@@ -47,8 +47,7 @@ static int64_t wall_lead(const struct machine *machine, const struct session *se
 	size_t count = doubted || !sender->doubt_ns;
 	size_t left = doubted || machine_is_old(machine) ? SIZE_MAX : VOTERS;
 
-	sessions_each(session, machine)
-	{
+	sessions_each(session, machine) {
 		size_t at = count;
 
 		if (count == VOTES || left-- == 0)
@@ -81,8 +80,7 @@ static void leads_shift(struct machine *machine, int64_t ms, uint64_t before)
 	if (ms == 0)
 		return;
 	machine->shifted = machine->count;
-	sessions_all(session, machine)
-	{
+	sessions_all(session, machine) {
 		if ((session->doubt_ns && ms > 0) ||
 			(session->last >= before && !session->shift_ms))
 			continue;
@@ -95,9 +93,10 @@ static void leads_shift(struct machine *machine, int64_t ms, uint64_t before)
 static const struct session *measured_last(
 	const struct machine *machine, const struct session *joiner)
 {
-	sessions_with(session, machine, BY_HOST,
-		joiner->card.id) if (card_same_boot(&session->card, &joiner->card) &&
-		session->slot > 1 && !session->doubt_ns) return session;
+	sessions_with(session, machine, BY_HOST, joiner->card.id)
+		if (card_same_boot(&session->card, &joiner->card) && session->slot > 1 &&
+			!session->doubt_ns)
+			return session;
 	return NULL;
 }
 
@@ -193,10 +192,11 @@ void wall_hear(struct machine *machine, struct session *sender, const struct bat
 /* Returns true if another host has a vote, and has applied so many batches. */
 static bool has_witness(const struct machine *machine, const struct session *joiner, uint64_t count)
 {
-	sessions_each(session, machine) if (!session->doubt_ns &&
-		session->report.applied >= count &&
-		!card_same_host(&session->card, &joiner->card) &&
-		!session_is_superseded(machine, session)) return true;
+	sessions_each(session, machine)
+		if (!session->doubt_ns && session->report.applied >= count &&
+			!card_same_host(&session->card, &joiner->card) &&
+			!session_is_superseded(machine, session))
+			return true;
 	return false;
 }
 
@@ -206,8 +206,9 @@ static void doubted_believe(struct machine *machine, struct session *sender, str
 	const int64_t lead_ms = before.wall_ms - ms_of(before.mono_ns);
 
 	leads_shift(machine, bounded(wall_lead(machine, sender, true) - lead_ms, 0, LEAD_MAX), ALL);
-	sessions_each(session, machine) if (session == sender || is_counted(session, true))
-		session->doubt_ns = 0;
+	sessions_each(session, machine)
+		if (session == sender || is_counted(session, true))
+			session->doubt_ns = 0;
 }
 
 /* The joiner took its time from the log, and the answer may have advanced that. Its lead is too large by as much. */
@@ -226,10 +227,10 @@ static void doubts_end(struct machine *machine)
 {
 	uint64_t seen = 0;
 
-	sessions_each(session, machine) if (!session->doubt_ns && seen < session->report.applied)
-		seen = session->report.applied;
 	sessions_each(session, machine)
-	{
+		if (!session->doubt_ns && seen < session->report.applied)
+			seen = session->report.applied;
+	sessions_each(session, machine) {
 		if (!is_counted(session, true) || seen < session->joined ||
 			!has_witness(machine, session, session->joined))
 			continue;

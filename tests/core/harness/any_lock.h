@@ -4,8 +4,8 @@
 
 #include "story.h"
 
-#define ANY_BYTES                                                                                  \
-	6 /* no range begins after these bytes, and the last of them goes with all the rest */
+/* No range begins after these bytes, and the last of them goes with all the rest. */
+#define ANY_BYTES 6
 
 /* Locks, unlocks, closes, interrupts, breaks, freezes or renames, as `seed` decides. Makes at most one step. */
 void locks_any(struct world *w, uint64_t seed);

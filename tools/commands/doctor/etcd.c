@@ -54,8 +54,8 @@ static void member_check(struct doctor *doctor, const cJSON *member)
 	const cJSON *alarm, *stranger;
 
 	answer_check(doctor, member);
-	cJSON_ArrayForEach(stranger, cJSON_GetObjectItemCaseSensitive(member, "stranger_addresses"))
-	{
+	cJSON_ArrayForEach(
+		stranger, cJSON_GetObjectItemCaseSensitive(member, "stranger_addresses")) {
 		doctor_add(doctor, LEVEL_WARN, "etcd",
 			"correct DNS, or stop that member and add it to its cluster again",
 			"the address %s of %s belongs to another etcd cluster",
@@ -63,8 +63,7 @@ static void member_check(struct doctor *doctor, const cJSON *member)
 	}
 	if (json_true(member, "stranger"))
 		return;
-	cJSON_ArrayForEach(alarm, cJSON_GetObjectItemCaseSensitive(member, "alarms"))
-	{
+	cJSON_ArrayForEach(alarm, cJSON_GetObjectItemCaseSensitive(member, "alarms")) {
 		doctor_add(doctor, LEVEL_FAIL, "etcd",
 			strcmp(alarm->valuestring, "NOSPACE") == 0 ? MAKE_ROOM
 								   : "replace the damaged member",
@@ -79,8 +78,7 @@ static void members_check(struct doctor *doctor, const cJSON *cluster)
 	int count = 0, reached = 0;
 	bool led = false;
 
-	cJSON_ArrayForEach(member, cJSON_GetObjectItemCaseSensitive(cluster, "members"))
-	{
+	cJSON_ArrayForEach(member, cJSON_GetObjectItemCaseSensitive(cluster, "members")) {
 		member_check(doctor, member);
 		if (json_true(member, "learner") && !json_true(member, "stranger"))
 			continue;
@@ -169,8 +167,7 @@ static void certificate_check(
 {
 	const cJSON *member, *first = NULL;
 
-	cJSON_ArrayForEach(member, cJSON_GetObjectItemCaseSensitive(cluster, "members"))
-	{
+	cJSON_ArrayForEach(member, cJSON_GetObjectItemCaseSensitive(cluster, "members")) {
 		if (*json_text(member, key) &&
 			(!first || strcmp(json_text(member, key), json_text(first, key)) < 0))
 			first = member;
@@ -227,8 +224,7 @@ static void hosts_note(struct doctor *doctor, const cJSON *cluster)
 	char text[DURATION_TEXT];
 	int count = 0;
 
-	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts"))
-	{
+	cJSON_ArrayForEach(host, cJSON_GetObjectItemCaseSensitive(cluster, "hosts")) {
 		if (!json_is(host, "state", "gone")) {
 			if (!newer && json_int(host, "rules", 0) > json_int(cluster, "rules", 0))
 				newer = host;

@@ -84,10 +84,8 @@ static void holders_check(struct doctor *doctor)
 	const cJSON *lock, *holder;
 	int odd = 0, all = 0;
 
-	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(doctor->status, "locks"))
-	{
-		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders"))
-		{
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(doctor->status, "locks")) {
+		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
 			char text[REFUSAL_TEXT];
 			const char *what = json_true(lock, "deleted")
 				? "its file was removed, so it does not lock a new one"
@@ -111,8 +109,7 @@ static void freezes_check(struct doctor *doctor)
 	char text[REFUSAL_TEXT];
 	int count = 0;
 
-	cJSON_ArrayForEach(freeze, freezes)
-	{
+	cJSON_ArrayForEach(freeze, freezes) {
 		const char *name = json_text(freeze, "name");
 		bool all = strcmp(name, "@all") == 0;
 
@@ -134,8 +131,7 @@ static void cooldowns_check(struct doctor *doctor)
 	const cJSON *lock;
 	int count = 0;
 
-	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(doctor->status, "locks"))
-	{
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(doctor->status, "locks")) {
 		const int waiting = json_count(lock, "waiters") - waiters_ahead(lock, NULL);
 		const char *name = json_text(lock, "name");
 

@@ -55,8 +55,7 @@ static bool name_find(const struct mount *mount, const struct request *request, 
 	struct caller caller;
 
 	caller_find(&caller, mount, NULL);
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-	{
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
 		const uint64_t token = (uint64_t)json_int(holder, "token", 0);
 
 		if ((hold->token && token != hold->token) || !caller_is_user(&caller, holder) ||

@@ -89,8 +89,7 @@ static void names_read(struct item *item, struct term *term)
 {
 	const cJSON *name;
 
-	cJSON_ArrayForEach(name, member(item, "names"))
-	{
+	cJSON_ArrayForEach(name, member(item, "names")) {
 		require(item, "names",
 			cJSON_IsString(name) &&
 				name_check(name->valuestring, strlen(name->valuestring)) == OK &&
@@ -112,8 +111,7 @@ static void lease_read(struct item *item, struct term *term)
 		return;
 	term->slots = (uint32_t)number_read(item, "slots", 2, UINT32_MAX);
 	require(item, "slots", !term->shared);
-	cJSON_ArrayForEach(slot, member(item, "slot_list"))
-	{
+	cJSON_ArrayForEach(slot, member(item, "slot_list")) {
 		require(item, "slot_list", count < GROUP_MAX && is_whole(slot, 0, term->slots - 1));
 		if (!item->bad)
 			term->slot[count++] = (uint32_t)slot->valuedouble;

@@ -38,8 +38,7 @@ static void lock_seat(struct seats *seats, const cJSON *lock)
 {
 	const cJSON *waiter = cJSON_GetArrayItem(site_member(lock, "waiters"), 0), *holder;
 
-	cJSON_ArrayForEach(holder, site_member(lock, "holders"))
-	{
+	cJSON_ArrayForEach(holder, site_member(lock, "holders")) {
 		seat_add(seats, json_text(lock, "name"),
 			(struct seat){.owner = json_text(holder, "owner"),
 				.lease = json_is(holder, "kind", "lease"),
@@ -151,8 +150,7 @@ static void leases_check(const struct site *site, struct archive *archive, size_
 	struct seats seats = {0};
 	const cJSON *lock;
 
-	cJSON_ArrayForEach(lock, site_member(site->status, "locks"))
-	{
+	cJSON_ArrayForEach(lock, site_member(site->status, "locks")) {
 		lock_seat(&seats, lock);
 	}
 	for (size_t i = 0; i < archive->n_terms; i++)

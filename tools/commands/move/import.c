@@ -88,8 +88,7 @@ static void token_check(const struct site *site, const struct term *term)
 	cJSON *status = names_next(&names, name) ? mount_status(&site->mount, name) : NULL;
 	const cJSON *holder;
 
-	cJSON_ArrayForEach(holder, site_member(status, "holders"))
-	{
+	cJSON_ArrayForEach(holder, site_member(status, "holders")) {
 		if (json_is(holder, "kind", "lease") && json_is(holder, "owner", term->owner) &&
 			json_int(holder, "uid", -1) == term->uid &&
 			json_int(holder, "token", 0) != term->token)

@@ -88,8 +88,7 @@ static void claims_charge(struct bill *bill, const cJSON *claims)
 {
 	const cJSON *claim;
 
-	cJSON_ArrayForEach(claim, claims)
-	{
+	cJSON_ArrayForEach(claim, claims) {
 		if (!json_is(claim, "kind", "lease") || site_member(claim, "position"))
 			charge(bill, (struct charge){.uid = json_int(claim, "uid", 0)}, "max_names",
 				1);
@@ -103,8 +102,7 @@ static void site_charge(struct bill *bill, const struct site *site, bool files)
 	struct archive has = {0};
 	const cJSON *lock;
 
-	cJSON_ArrayForEach(lock, site_member(site->status, "locks"))
-	{
+	cJSON_ArrayForEach(lock, site_member(site->status, "locks")) {
 		claims_charge(bill, site_member(lock, "holders"));
 		claims_charge(bill, site_member(lock, "waiters"));
 	}

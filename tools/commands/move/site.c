@@ -154,16 +154,13 @@ void site_terms(const struct site *site, struct archive *archive)
 	struct parts parts = {0};
 	const cJSON *lock, *item;
 
-	cJSON_ArrayForEach(item, site_member(site->status, "freezes"))
-	{
+	cJSON_ArrayForEach(item, site_member(site->status, "freezes")) {
 		json_names(term_add(archive, TERM_FREEZE, item)->names, SPEC_MAX + 1, item);
 	}
-	cJSON_ArrayForEach(lock, site_member(site->status, "locks"))
-	{
+	cJSON_ArrayForEach(lock, site_member(site->status, "locks")) {
 		if ((item = json_object(lock, "cooldown")))
 			part_add(&parts, TERM_COOLDOWN, item, lock);
-		cJSON_ArrayForEach(item, site_member(lock, "holders"))
-		{
+		cJSON_ArrayForEach(item, site_member(lock, "holders")) {
 			if (json_is(item, "kind", "lease"))
 				part_add(&parts, TERM_LEASE, item, lock);
 		}

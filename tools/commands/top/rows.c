@@ -27,8 +27,7 @@ static bool person_passes(const cJSON *people, const char *filter)
 {
 	const cJSON *person;
 
-	cJSON_ArrayForEach(person, people)
-	{
+	cJSON_ArrayForEach(person, people) {
 		if (strcasestr(json_text(person, "owner"), filter) ||
 			(host_of(person) && strcasestr(host_of(person), filter)))
 			return true;
@@ -59,8 +58,7 @@ static struct row row_make(const cJSON *lock)
 	if (json_true(lock, "deleted"))
 		row.removed = json_int(row.holder, "token", -1);
 	row.age_ms = json_int(row.holder, "age_ms", -1);
-	cJSON_ArrayForEach(waiter, list(lock, "waiters"))
-	{
+	cJSON_ArrayForEach(waiter, list(lock, "waiters")) {
 		int64_t ms = json_int(waiter, "waited_ms", 0);
 
 		row.waiters++;
@@ -98,8 +96,7 @@ static const cJSON *freeze_of_all(const cJSON *status)
 {
 	const cJSON *freeze;
 
-	cJSON_ArrayForEach(freeze, list(status, "freezes"))
-	{
+	cJSON_ArrayForEach(freeze, list(status, "freezes")) {
 		if (json_is(freeze, "name", "@all"))
 			return freeze;
 	}
@@ -120,8 +117,7 @@ bool rows_again(struct rows *rows, const char *filter, enum order order)
 	rows->names = room;
 	rows->count = rows->held = rows->waited = rows->frozen = 0;
 	rows->frozen_all = freeze_of_all(rows->status);
-	cJSON_ArrayForEach(lock, locks)
-	{
+	cJSON_ArrayForEach(lock, locks) {
 		struct row row = row_make(lock);
 
 		rows->held += row.holders > 0;

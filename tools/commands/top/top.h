@@ -42,8 +42,8 @@ struct top {
 	enum ask ask;
 	char question[TOP_TEXT];
 	char answer[TOP_FILTER];
-	char target
-		[SPELLING_ROOM]; /* what the question is about: a name, and the token of a hold of it */
+	/* What the question is about: a name, and the token of a hold of it. */
+	char target[SPELLING_ROOM];
 	int64_t token;
 
 	char message[TOP_TEXT]; /* what came of the last key; shown until message_ms */
