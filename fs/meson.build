@@ -1,5 +1,5 @@
 # The daemon. The tests link all of it but main().
-subdir('log/replicated')
+subdir('cluster')
 subdir('net')
 daemon_main = files('main.c')
 daemon_sources = files(
@@ -36,4 +36,4 @@ daemon_sources = files(
   'system/mountinfo.c', 'system/patron.c', 'system/proc.c', 'system/process.c', 'system/restart.c', 'system/sample.c',
   'system/prober.c', 'system/thread.c', 'system/users.c', 'system/wire.c',
 )
-daemon_lib = static_library('daemon', daemon_sources, link_with: replicated_lib, dependencies: [core, fuse, net])
+daemon_lib = static_library('daemon', daemon_sources, link_with: cluster_lib, dependencies: [core, fuse, net])

@@ -91,7 +91,7 @@ check_includes() {
 # belongs to the listed one that contains it. All of core/ but base/ may include engine.h, so it counts as core/state.
 rooms='core/view core/restore core/engine.c core/rules core/state core/base
 fs/main.c fs/serve fs/files/locks fs/files/views fs/files/plain fs/files/common fs/supervisor fs/orphans fs/engine
-fs/log fs/log/replicated fs/log/local fs/carry fs/store fs/net fs/system
+fs/cluster fs/log fs/log/local fs/carry fs/store fs/net fs/system
 tools/commands tools/mosaic,tools/playground tools/explain tools/client tools/base'
 
 # sources TREE: the C files of the product.
@@ -152,7 +152,7 @@ check_shape() {
 
 # The ways to tell a cluster from a single host: a member, a function, a backend's name or a header of the cluster.
 asks='[^[:space:]{](\.|->)cluster\>|\<(in|is)_cluster\>|\<(cluster|uplink)_[a-z_]+\([^)]|\<backend_(local|cluster)\>'
-asks="$asks"'|include "fs/(log/replicated/|engine/uplink)'
+asks="$asks"'|include "fs/(cluster/|engine/uplink)'
 
 check_backend() {
 	(cd "$1" && grep -rnE --include='*.[ch]' "$asks" fs/files fs/serve 2>&1) |
@@ -227,8 +227,8 @@ break_all() {
 	breach fs/files/views/b.c 'if (refusal->in_cluster)' 'fs/files/views/b.c tests for a cluster'
 	breach fs/files/locks/b.c 'host->backend == &backend_local' 'fs/files/locks/b.c tests for a cluster'
 	breach fs/serve/b.c 'uplink_run(host);' 'fs/serve/b.c tests for a cluster'
-	breach fs/serve/c.c '#include "fs/log/replicated/a.h"' 'fs/serve/c.c tests for a cluster'
-	breach fs/log/replicated/a.h '' >/dev/null
+	breach fs/serve/c.c '#include "fs/cluster/a.h"' 'fs/serve/c.c tests for a cluster'
+	breach fs/cluster/a.h '' >/dev/null
 	for i in 1 2 3 4 5 6 7; do
 		breach "fs/serve/speaker$i.c" '#include <fuse_lowlevel.h>' 'too many files speak FUSE'
 	done | uniq

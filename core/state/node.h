@@ -63,7 +63,7 @@ struct node {
 	struct process_id maker;
 	/* The maker's parent, if the maker was a helper such as mkdir(1). */
 	struct process_id patron;
-	/* The host's own in a cluster, see fs/log/replicated/machine.h. */
+	/* The host's own in a cluster, see fs/cluster/machine/machine.h. */
 	char *contents; /* `size` bytes; freed with the file */
 	uint64_t doomed;
 	bool excused; /* see node_excuse() */

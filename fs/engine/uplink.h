@@ -1,8 +1,8 @@
-/* A host in a cluster. Connects fs/log/replicated/ to etcd, to the clocks and to the state directory. */
+/* A host in a cluster. Connects fs/cluster/ to etcd, to the clocks and to the state directory. */
 #ifndef FS_UPLINK_H
 #define FS_UPLINK_H
 
-#include "fs/log/replicated/cluster.h"
+#include "fs/cluster/cluster.h"
 #include "fs/net/client.h"
 
 struct host;

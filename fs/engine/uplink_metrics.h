@@ -2,7 +2,7 @@
 #ifndef FS_UPLINK_METRICS_H
 #define FS_UPLINK_METRICS_H
 
-#include "fs/log/replicated/cluster.h"
+#include "fs/cluster/cluster.h"
 #include "fs/net/client.h"
 
 /* Writes them in Prometheus's text format. */

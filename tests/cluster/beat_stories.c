@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "core/state/node.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "story.h"
 
 #define SOON (TTL + TTL / 10 + 200 * MS) /* from a host's last beat until its locks are free */

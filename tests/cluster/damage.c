@@ -2,7 +2,7 @@
  * machine. Whatever the batches were, a machine from a checkpoint must continue like the one that wrote it. */
 #include <stdlib.h>
 
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "judge.h"
 #include "store.h"
 

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "core/state/node.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "story.h"
 
 #define WARNING "has a new id"

@@ -1,7 +1,7 @@
 /* Leases, cooldowns, `latest` and the numbers of slots. See judge.h. */
 #include "core/base/scan.h"
 #include "core/rules/hosts.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "judge.h"
 
 #define SLOTS 2 /* the most that a name has here */

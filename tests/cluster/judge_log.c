@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "core/rules/hosts.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "judge.h"
 
 struct machine *observer;

@@ -1,6 +1,6 @@
 /* The end of a run, when no fault is left and all processes have let go. See judge.h. */
 #include "core/state/node.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "judge.h"
 
 const char *judge_unrest(void)

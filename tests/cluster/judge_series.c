@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "core/state/node.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "judge.h"
 
 struct witness {

@@ -1,6 +1,6 @@
 /* The rules from 23 on, which came with version 2. See story.h. */
 #include "core/rules/hosts.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "story.h"
 
 /* A new process has to wait for a lease. */

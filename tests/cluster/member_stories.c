@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "fs/log/replicated/replica.h"
+#include "fs/cluster/replica.h"
 #include "story.h"
 
 /* Has h2 mount again. Returns its session so far. */

@@ -7,13 +7,13 @@ cluster_sim = files(
 )
 cluster_sim += files('member_stories.c', 'runner_stories.c')
 cluster_heap = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'
-lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: replicated_lib, link_args: cluster_heap,
+lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: cluster_lib, link_args: cluster_heap,
   dependencies: core, override_options: 'b_lto=false')
 programs += lokt_cluster_sim
 foreach name, args : {'rules': '1-48', 'seeds': '1-16', 'damage': '1-8'}
   test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: 'cluster-sim', timeout: limit, priority: 1)
 endforeach
-test('runners_test', executable('runners_test', 'runners_test.c', link_with: [replicated_lib, core_story], dependencies: core),
+test('runners_test', executable('runners_test', 'runners_test.c', link_with: [cluster_lib, core_story], dependencies: core),
   suite: 'cluster-sim', timeout: limit)
 if get_option('b_sanitize') != 'none'
   subdir_done()
@@ -21,13 +21,13 @@ endif
 
 cluster_plant = find_program('plant.py')
 cluster_planted = []
-foreach source : replicated_sources + files('../../core/state/claim.c', '../../core/rules/hold.c', '../../core/rules/lease.c',
+foreach source : cluster_sources + files('../../core/state/claim.c', '../../core/rules/hold.c', '../../core/rules/lease.c',
     '../../core/rules/slot.c', '../../core/restore/replica.c')
   cluster_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
     command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: 'plant.py')
 endforeach
 cluster_planted_lib = static_library('cluster-planted', cluster_planted, dependencies: core,
-  include_directories: include_directories('../../fs/log/replicated', '../../core/state', '../../core/rules'),
+  include_directories: include_directories('../../fs/cluster', '../../fs/cluster/machine', '../../core/state', '../../core/rules'),
   implicit_include_directories: false, override_options: ['b_lto=false', 'optimization=0'])
 lokt_cluster_planted = executable('lokt-cluster-planted', objects: lokt_cluster_sim.extract_objects(cluster_sim),
   link_whole: cluster_planted_lib, link_args: cluster_heap, dependencies: core, override_options: 'b_lto=false')

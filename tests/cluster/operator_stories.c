@@ -1,6 +1,6 @@
 /* The rules 19 to 22, about what operators do to etcd. See story.h. */
 #include "core/rules/hosts.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "story.h"
 
 /* All hosts are away while etcd is compacted. They come back to the lease on l. */

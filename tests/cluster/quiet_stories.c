@@ -1,5 +1,5 @@
 /* The rules 42 and 43, about hosts that are no elders and stay quiet. See story.h. */
-#include "fs/log/replicated/replica.h"
+#include "fs/cluster/replica.h"
 #include "story.h"
 
 /* Returns the host whose session has this place among the live ones. */

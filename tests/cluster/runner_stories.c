@@ -1,6 +1,6 @@
 /* The rules 45 and 46, about hosts that come and go, and about the files that they leave. See story.h. */
 #include "core/state/node.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "story.h"
 
 static uint64_t run_create(int host, const char *name)

@@ -3,7 +3,7 @@
 #include <time.h>
 
 #include "core/state/node.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "tests/core/harness/check.h"
 
 #define RUNNERS 10000

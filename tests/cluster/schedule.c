@@ -1,5 +1,5 @@
 /* A seed's schedule. Each has only some kinds of fault, since a lost session would clean up after many mistakes. */
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "judge.h"
 #include "net.h"
 

@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "core/state/node.h"
-#include "fs/log/replicated/replica.h"
+#include "fs/cluster/replica.h"
 #include "story.h"
 
 #define LARGE 200000 /* bytes of a file that stays as it is */

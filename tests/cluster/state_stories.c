@@ -1,5 +1,5 @@
 /* The rules 10 to 18. See story.h. */
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "story.h"
 
 static void a_host_without_memory_loads_again(void)

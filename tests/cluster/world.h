@@ -3,7 +3,7 @@
 #define TESTS_CLUSTER_WORLD_H
 
 #include "core/base/list.h"
-#include "fs/log/replicated/cluster.h"
+#include "fs/cluster/cluster.h"
 #include "core/base/timer.h"
 
 #define MS 1000000ULL /* nanoseconds */

@@ -5,7 +5,7 @@ if meson.get_compiler('c').get_id() == 'clang'
 endif
 
 # `samples` builds and runs these.
-tapped = {'link_with': replicated_lib, 'dependencies': core, 'override_options': ['b_lto=false'], 'build_by_default': false}
+tapped = {'link_with': cluster_lib, 'dependencies': core, 'override_options': ['b_lto=false'], 'build_by_default': false}
 taps = '-Wl,--wrap=machine_load,--wrap=machine_apply,--wrap=pack_bytes'
 executable('tap-sim', 'tap.c', objects: lokt_cluster_sim.extract_objects(cluster_sim), link_args: [taps, cluster_heap], kwargs: tapped)
 executable('tap-story', 'tap.c', 'tap_story.c', link_args: taps, kwargs: tapped)

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "nest.h"
 
 #define SEED_BYTES 8192 /* the longest input of the fuzzers */

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "core/state/node.h"
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 
 #define WALL_MS 1769631312123
 #define TERM                                                                                       \

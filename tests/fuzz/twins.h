@@ -3,7 +3,7 @@
 #ifndef FUZZ_TWINS_H
 #define FUZZ_TWINS_H
 
-#include "fs/log/replicated/machine.h"
+#include "fs/cluster/machine/machine.h"
 #include "nest.h"
 
 struct twins {

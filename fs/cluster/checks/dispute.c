@@ -1,0 +1,151 @@
+/* Hosts whose chains differ after the same batches. The minority leaves, and without a majority nobody grants.
+ *
+ * The elders vote at once, and two hosts outvote a single one. The other hosts vote in turns, and only while that does not
+ * decide. So one faulty host costs a few commits, and faulty elders cannot drive the others out. */
+#include <syslog.h>
+
+#include "fs/cluster/replica.h"
+
+#define FIRST_TURN_NS (200 * MS) /* for the elders to decide */
+#define TURN_NS (10 * MS)        /* between the votes of two other hosts */
+#define LATE_NS (1000 * MS)      /* for the last vote to arrive */
+#define VOTES 3                  /* in one TTL, so that a host that loads meanwhile gets them */
+
+/* The live sessions. This host is not in `agree`. */
+struct votes {
+	unsigned hosts, agree, differ;
+	bool cast; /* this host's vote is in the log, or on its way */
+};
+
+static void vote_note(struct cluster *cluster, struct session *sender, const struct report *report)
+{
+	const size_t at = report->applied % CHAINS;
+
+	if (report->applied == 0 || cluster->chains[at].count != report->applied)
+		return;
+	if (cluster->chains[at].seq == report->seq && cluster->chains[at].h == report->h) {
+		sender->agrees = report->applied;
+		sender->differs = 0;
+	} else if (!sender->differs) {
+		sender->differs = report->applied;
+		cluster->dispute.open = true;
+		if (own_is_elder(cluster))
+			commit_urge(cluster, 0); /* the others need this host's vote */
+	}
+}
+
+static void minority_leave(struct cluster *cluster)
+{
+	cluster_say(cluster, LOG_CRIT,
+		"this host has left %s, and its locks are lost: its audit log differs from that of "
+		"most hosts; "
+		"check its memory and its version of loktfs, then mount again",
+		cluster->config.name);
+	audit_flush(cluster);
+	cluster->membership->lasting.disowned = true;
+	cluster->ops.remember(cluster->ops.context);
+	own_end(cluster);
+}
+
+/* Returns the live session whose chain was the first to differ, or NULL. */
+static const struct session *first_to_differ(const struct machine *machine)
+{
+	const struct session *first = NULL;
+
+	sessions_each(session, machine)
+		if (session->differs && (!first || session->differs < first->differs))
+			first = session;
+	return first;
+}
+
+/* An agreement counts only if it is as recent as the first difference. */
+static struct votes votes_count(const struct cluster *cluster, uint64_t since)
+{
+	const struct session *own = own_session(cluster);
+	struct votes votes = {
+		.hosts = 1, .cast = !own || own_is_elder(cluster) || own->report.applied >= since};
+
+	sessions_each(session, cluster->machine) {
+		if (session->id.mount == cluster->membership->mount)
+			continue;
+		votes.hosts++;
+		votes.differ += session->differs != 0;
+		votes.agree += !session->differs && session->agrees >= since;
+	}
+	return votes;
+}
+
+/* Returns when the host of this rank votes. */
+static uint64_t turn_ns(const struct cluster *cluster, unsigned rank)
+{
+	return cluster->dispute.since_ns + FIRST_TURN_NS + rank * TURN_NS;
+}
+
+static bool is_won(const struct cluster *cluster, struct votes votes)
+{
+	return 2 * (votes.agree + votes.cast) > votes.hosts ||
+		(votes.differ == 1 && votes.agree > 0 && !machine_is_old(cluster->machine));
+}
+
+/* A host that agrees with this one would have voted in its turn, and so before this host's last batch. */
+static bool is_lost(const struct cluster *cluster, struct votes votes)
+{
+	const struct session *own = own_session(cluster);
+
+	return 2 * votes.differ > votes.hosts ||
+		(votes.differ > 1 && votes.agree == 0 && !machine_is_old(cluster->machine) && own &&
+			own->report.sent_ns > turn_ns(cluster, votes.hosts) + LATE_NS);
+}
+
+static void dispute_decide(struct cluster *cluster)
+{
+	const struct session *first = first_to_differ(cluster->machine);
+
+	if (!cluster->own.disputed)
+		cluster->dispute.since_ns = cluster->now.boot_ns;
+	cluster->own.disputed = false;
+	cluster->dispute.open = first != NULL;
+	if (!first)
+		return;
+	const struct votes votes = votes_count(cluster, first->differs);
+
+	cluster->own.disputed = !is_won(cluster, votes);
+	if (is_lost(cluster, votes))
+		minority_leave(cluster);
+	else if (cluster->own.disputed)
+		cluster_say(cluster, LOG_CRIT,
+			"no locks are granted: the audit log of %s differs from this host's; "
+			"if no majority decides, compare the two and stop the faulty host",
+			first->card.name);
+}
+
+void dispute_run(struct cluster *cluster)
+{
+	const struct session *own = cluster->own.disputed ? own_session(cluster) : NULL;
+	unsigned rank = 0;
+
+	if (!own || cluster->flight.bytes.len || own_is_elder(cluster))
+		return;
+	sessions_each(session, cluster->machine)
+		rank += session < own;
+	if (is_due(cluster,
+		    own->report.sent_ns < cluster->dispute.since_ns
+			    ? turn_ns(cluster, rank)
+			    : own->report.sent_ns + own->card.ttl_ms * MS / VOTES))
+		commit_urge(cluster, 0);
+}
+
+void chains_compare(struct cluster *cluster, struct session *sender, const struct batch *batch)
+{
+	const struct machine *machine = cluster->machine;
+	const size_t at = machine->count % CHAINS;
+
+	cluster->chains[at].count = machine->count;
+	cluster->chains[at].history = machine->history;
+	cluster->chains[at].seq = machine->chain.head.seq;
+	cluster->chains[at].h = hash_bits(machine->chain.head.h);
+	if (sender && sender->id.mount != cluster->membership->mount)
+		vote_note(cluster, sender, &batch->report);
+	if (cluster->dispute.open)
+		dispute_decide(cluster);
+}

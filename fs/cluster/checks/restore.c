@@ -1,0 +1,76 @@
+/* Notices that etcd was restored from a backup. See replica.h.
+ *
+ * A load that replays this host's last batch or line compares them. A checkpoint from after those places cannot be compared,
+ * but its sessions and tokens must not have gone back. */
+#include <syslog.h>
+
+#include "fs/cluster/replica.h"
+
+static uint64_t last_token(const struct machine *machine)
+{
+	struct record record;
+
+	engine_checkpoint(machine->engine, &record);
+	return record.next_token - 1;
+}
+
+static bool session_went_back(
+	const struct session *before, uint64_t count, const struct machine *loaded)
+{
+	const struct session *after = session_numbered(loaded, before->number);
+	const struct tombstone *rest = after ? NULL : tombstone_find(loaded, before->id);
+
+	if (after)
+		return after->id.mount != before->id.mount || after->joined != before->joined ||
+			after->slot < before->slot;
+	if (rest && rest->id.ordinal == before->id.ordinal)
+		return rest->joined != before->joined || rest->slot < before->slot;
+	return loaded->forgotten < count;
+}
+
+static bool sessions_went_back(const struct machine *known, const struct machine *loaded)
+{
+	sessions_each(before, known)
+		if (session_went_back(before, known->count, loaded))
+			return true;
+	return false;
+}
+
+/* Returns true if the deadline comes from a later batch than the session's last one, and not from a beat after that one. */
+static bool is_before_deadline(const struct session *own, uint64_t deadline_ns)
+{
+	return own_deadline(own) < deadline_ns && (deadline_ns - own_deadline(own)) % BEAT_STEP_NS;
+}
+
+bool history_is_lost(const struct cluster *cluster, const struct machine *loaded, bool lines_lost)
+{
+	const struct membership *membership = cluster->membership;
+	const struct session *own =
+		session_find(loaded, (struct session_id){membership->mount, membership->ordinal});
+	const uint64_t token =
+		cluster->loaded ? last_token(cluster->machine) : cluster->config.token;
+
+	if (cluster->load.same_batch)
+		return false;
+	return cluster->load.other_batch || loaded->count < membership->count ||
+		(own && is_before_deadline(own, membership->deadline_ns)) ||
+		(lines_lost && !membership->lasting.disowned) ||
+		sessions_went_back(cluster->machine, loaded) || last_token(loaded) < token;
+}
+
+void restore_note(struct cluster *cluster)
+{
+	struct lasting *lasting = &cluster->membership->lasting;
+
+	cluster_say(cluster, LOG_ERR,
+		"etcd was restored from a backup: all locks of %s are lost, and leases, freezes "
+		"and files are as in that backup; new locks are granted after the longest "
+		"session_ttl. If "
+		"nobody has restored it, its members differ: see lokt-cluster(7)",
+		cluster->config.name);
+	own_lose(cluster, NULL);
+	if (lasting->epoch >= cluster->machine->epoch) {
+		lasting->epoch++;
+		cluster->ops.remember(cluster->ops.context);
+	}
+}

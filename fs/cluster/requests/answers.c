@@ -1,0 +1,237 @@
+/* From an outcome to the process that asked, and the holds that follow from it. See ticket.h. */
+#include "core/rules/hosts.h"
+#include "fs/cluster/requests/ticket.h"
+
+/* A break waits so long for the holder's host; the kernel blocks locks/ meanwhile. */
+#define BREAK_NS (1000 * MS)
+/* Between two looks at a hold whose TTL has passed while it is being renewed. */
+#define RENEWAL_NS (20 * MS)
+
+static struct answer answer_of(
+	const struct cluster *cluster, const struct ticket *ticket, enum err err)
+{
+	return (struct answer){.request = ticket->request,
+		.id = claim_id(cluster->own.number, ticket->number),
+		.err = err,
+		.record = -1,
+		.token = err == OK ? ticket->outcome.value : 0};
+}
+
+/* Returns true if the claim of a ticket may be in the log and can be taken back. The first rules cannot do that for a lease. */
+static bool is_withdrawable(const struct cluster *cluster, const struct ticket *ticket)
+{
+	return ticket->state != TICKET_QUEUED && cluster->own.number &&
+		(ticket->queues || (ticket->kind == EVENT_LEASE_TAKE && own_rules(cluster) > 1));
+}
+
+void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err)
+{
+	const bool unlocks = ticket->kind == EVENT_UNLOCK;
+	const struct answer answer =
+		answer_of(cluster, ticket, unlocks || ticket->kind == EVENT_TICK ? OK : err);
+	const enum reason reason = err == ERR_INTERRUPTED ? REASON_NONE
+		: err == ERR_TIMEOUT                      ? REASON_TIMEOUT
+							  : REASON_CANCELLED;
+
+	if (is_withdrawable(cluster, ticket))
+		tickets_push(cluster,
+			&(struct event){.kind = EVENT_WITHDRAW, .id = answer.id, .reason = reason});
+	if (unlocks && ticket->state == TICKET_QUEUED)
+		ticket_silence(cluster, ticket);
+	else
+		ticket_destroy(cluster, ticket);
+	cluster->ops.answer(cluster->ops.context, &answer);
+}
+
+/* The TTL of a hold runs from the answer, however long the commit took. */
+static void hold_arm(struct cluster *cluster, struct ticket *ticket)
+{
+	struct record hold;
+
+	if (!engine_hold(cluster->machine->engine, ticket->claim, &hold) ||
+		hold.ttl_ms == TIME_NONE)
+		return;
+	clocks_read(cluster);
+	timer_set(&cluster->tickets.timers, &ticket->timer,
+		deadline_after(cluster->now.boot_ns, hold.ttl_ms));
+}
+
+/* Returns true if a lease has expired or was removed before its host could answer with it. */
+static bool has_lapsed(const struct cluster *cluster, const struct ticket *ticket)
+{
+	const struct engine *engine = cluster->machine->engine;
+	struct proposal proposal;
+	struct proposal_room room;
+
+	/* A request that has renewed a lease has no claim of its own, so the label finds it. */
+	return ticket->kind == EVENT_LEASE_TAKE &&
+		proposal_read((struct bytes){ticket->bytes, ticket->len}, 0, ticket->rules,
+			&proposal, &room) &&
+		engine_token(engine,
+			engine_own_lease(engine, room.spec.names, proposal.event.who.uid,
+				room.owner)) != ticket->outcome.value;
+}
+
+void ticket_give(struct cluster *cluster, struct ticket *ticket)
+{
+	struct answer answer = answer_of(cluster, ticket, ticket->outcome.err);
+	const bool renews = ticket->kind == EVENT_RENEW || ticket->kind == EVENT_RENEW_NAME;
+	struct ticket *renewed =
+		renews && answer.err == OK ? ticket_of_hold(cluster, answer.token) : NULL;
+
+	if (answer.err == ERR_INVALID && ticket->rules > own_rules(cluster))
+		answer.err = ERR_OLD_HOST;
+	/* Not ERR_LOST: after ESTALE the kernel would repeat the open as a new request. */
+	if (answer.err == OK && has_lapsed(cluster, ticket))
+		answer = answer_of(cluster, ticket, ERR_LOG);
+	if (renewed && cluster_holds(cluster, renewed->claim))
+		hold_arm(cluster, renewed);
+	else if (renewed)
+		answer.err = ERR_LOST;
+	if (ticket->kind == EVENT_ACQUIRE && answer.err == OK && !ticket->on_file) {
+		ticket->claim = answer.id;
+		ticket_set_state(cluster, ticket, TICKET_HOLDING);
+		hold_arm(cluster, ticket);
+	} else {
+		ticket_destroy(cluster, ticket);
+	}
+	cluster->ops.answer(cluster->ops.context, &answer);
+}
+
+/* Returns true if this host has committed no batch since it was granted a lease. The end of its session would end that lease. */
+static bool is_unconfirmed(const struct cluster *cluster, const struct ticket *ticket)
+{
+	const struct session *own = ticket->kind == EVENT_LEASE_TAKE ? own_session(cluster) : NULL;
+
+	return ticket->kind == EVENT_LEASE_TAKE && (!own || own->last < ticket->outcome.count);
+}
+
+static bool is_refreshed(const struct cluster *cluster, struct ticket *ticket)
+{
+	return !cluster->ops.refreshed ||
+		cluster->ops.refreshed(
+			cluster->ops.context, cluster->machine->edits, &ticket->turn);
+}
+
+/* Returns true if the outcome of a ticket may be given now. */
+static bool is_ripe(const struct cluster *cluster, struct ticket *ticket)
+{
+	if (ticket->outcome.err != OK)
+		return true;
+	if (ticket->kind == EVENT_BREAK)
+		return !engine_holds(cluster->machine->engine, ticket->outcome.value);
+	return (ticket->kind != EVENT_ACQUIRE && ticket->kind != EVENT_LEASE_TAKE) ||
+		(own_may_grant(cluster) && !is_unconfirmed(cluster, ticket) &&
+			is_refreshed(cluster, ticket));
+}
+
+void tickets_decide(struct cluster *cluster, const struct outcome *outcome)
+{
+	struct ticket *ticket = ticket_find(cluster, outcome->ticket);
+
+	if (!ticket || ticket->state > TICKET_SENT)
+		return;
+	ticket->outcome = *outcome;
+	ticket->turn = 0;
+	ticket_set_state(cluster, ticket, TICKET_DECIDED);
+	if (is_ripe(cluster, ticket)) {
+		ticket_give(cluster, ticket);
+	} else if (is_unconfirmed(cluster, ticket)) {
+		commit_urge(cluster, 0);
+	} else if (ticket->kind == EVENT_BREAK) {
+		ticket->late = OK;
+		timer_set(
+			&cluster->tickets.timers, &ticket->timer, cluster->now.boot_ns + BREAK_NS);
+	}
+}
+
+uint64_t tickets_settled(const struct cluster *cluster)
+{
+	const struct list *decided = &cluster->tickets.decided;
+
+	return list_empty(decided)
+		? cluster->machine->count
+		: container_of(decided->next, struct ticket, line)->outcome.count - 1;
+}
+
+void ticket_lose(struct cluster *cluster, struct ticket *ticket)
+{
+	if (ticket->state != TICKET_HOLDING)
+		return;
+	ticket_set_state(cluster, ticket, TICKET_LOST);
+	cluster->ops.notice(cluster->ops.context, ticket->request);
+}
+
+/* Tells the process first. Only then may the log give the lock to another. */
+static void hold_give_up(struct cluster *cluster, uint64_t id)
+{
+	struct ticket *ticket = ticket_of_hold(cluster, id);
+
+	if (ticket)
+		ticket_lose(cluster, ticket);
+	tickets_push(cluster, &(struct event){.kind = EVENT_YIELD, .id = id});
+}
+
+static void ticket_fire(struct cluster *cluster, struct ticket *ticket)
+{
+	if (ticket->state != TICKET_HOLDING)
+		ticket_abort(cluster, ticket, ticket->late);
+	else if (ticket->renewals)
+		timer_set(&cluster->tickets.timers, &ticket->timer,
+			cluster->now.boot_ns + RENEWAL_NS);
+	else
+		hold_give_up(cluster, ticket->claim);
+}
+
+static void recalls_yield(struct cluster *cluster)
+{
+	const struct text *recalls = &cluster->machine->recalls;
+
+	for (size_t i = 0; i < ARRAY_COUNT(recalls, struct recall); i++) {
+		struct recall *recall = ARRAY_AT(recalls, struct recall, i);
+
+		if (claim_host(recall->claim) != cluster->own.number || recall->yielded ||
+			!own_may_grant(cluster))
+			continue;
+		recall->yielded = true;
+		hold_give_up(cluster, recall->claim);
+	}
+}
+
+void tickets_run(struct cluster *cluster)
+{
+	struct timers *timers = &cluster->tickets.timers;
+	const struct ticket *hold;
+	uint64_t id;
+
+	list_each(item, following, &cluster->tickets.decided)
+		if (is_ripe(cluster, container_of(item, struct ticket, line)))
+			ticket_give(cluster, container_of(item, struct ticket, line));
+	recalls_yield(cluster);
+	while ((id = host_notice(cluster->machine->engine)))
+		if ((hold = ticket_of_hold(cluster, id)))
+			cluster->ops.notice(cluster->ops.context, hold->request);
+	while (is_due(cluster, timers_next(timers)))
+		ticket_fire(cluster,
+			container_of(
+				timers_due(timers, cluster->now.boot_ns), struct ticket, timer));
+	if (cluster->tickets.starved && cluster->own.phase != PHASE_ENDED)
+		own_lose(cluster, "not enough memory");
+	cluster->tickets.starved = false;
+}
+
+void tickets_refuse(struct cluster *cluster, enum err err, bool all)
+{
+	struct ticket *ticket;
+
+	tickets_each(ticket, cluster)
+		if (ticket->state < TICKET_HOLDING && (all || ticket->queues))
+			ticket_abort(cluster, ticket, err);
+}
+
+bool cluster_holds(const struct cluster *cluster, uint64_t id)
+{
+	const struct ticket *ticket = ticket_of_hold(cluster, id);
+
+	return ticket && ticket->state == TICKET_HOLDING && cluster_session(cluster) != 0;
+}

@@ -1,0 +1,85 @@
+/* Requests that wait until this host has applied all that the cluster had committed when they came. See replica.h.
+ *
+ * A probe reads the version of the log's key from a majority of etcd, and commits nothing. Only a probe that begins after a
+ * request counts for it. All requests that come meanwhile share the next one. */
+#include <stdlib.h>
+
+#include "fs/cluster/replica.h"
+
+struct catch_up {
+	struct list link; /* cluster::catch_ups, in order of arrival */
+	void *request;
+	uint64_t after;  /* the id of the last call before it came */
+	uint64_t count;  /* of the batches that it waits for; NEVER: not known yet */
+	uint64_t due_ns; /* when it fails */
+};
+
+static struct catch_up *catch_up_at(struct list *item)
+{
+	return container_of(item, struct catch_up, link);
+}
+
+enum err catch_up_add(struct cluster *cluster, void *request)
+{
+	struct catch_up *catch_up = malloc(sizeof(*catch_up));
+	/* A full etcd commits nothing, but answers a probe. */
+	const bool hopeless = commit_is_stuck(cluster) &&
+		(cluster->load.step != LOAD_NONE ||
+			(cluster->watch.probe.id && cluster->watch.probe.tries > 1));
+
+	if (!catch_up)
+		return ERR_NO_MEMORY;
+	*catch_up = (struct catch_up){.request = request,
+		.after = cluster->calls,
+		.count = NEVER,
+		.due_ns = deadline_after(cluster->now.boot_ns, hopeless ? 0 : CLUSTER_PATIENCE_MS)};
+	list_add_before(&cluster->catch_ups, &catch_up->link);
+	return OK;
+}
+
+bool catch_ups_need_probe(const struct cluster *cluster)
+{
+	return !list_empty(&cluster->catch_ups) &&
+		catch_up_at(cluster->catch_ups.prev)->count == NEVER;
+}
+
+void catch_ups_probed(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	list_each(item, following, &cluster->catch_ups) {
+		struct catch_up *catch_up = catch_up_at(item);
+
+		if (catch_up->count == NEVER && catch_up->after < reply->id)
+			catch_up->count = (uint64_t)reply->version;
+	}
+}
+
+/* Answers the first request. */
+static void catch_up_answer(struct cluster *cluster, enum err err)
+{
+	struct catch_up *first = catch_up_at(cluster->catch_ups.next);
+	const struct answer answer = {.request = first->request, .err = err, .record = -1};
+
+	list_remove(&first->link);
+	free(first);
+	cluster->ops.answer(cluster->ops.context, &answer);
+}
+
+void catch_ups_run(struct cluster *cluster)
+{
+	while (!list_empty(&cluster->catch_ups)) {
+		const struct catch_up *first = catch_up_at(cluster->catch_ups.next);
+
+		if (cluster->load.step == LOAD_NONE && cluster->machine->count >= first->count)
+			catch_up_answer(cluster, OK);
+		else if (cluster->own.phase == PHASE_ENDED || is_due(cluster, first->due_ns))
+			catch_up_answer(cluster, ERR_LOG);
+		else
+			break;
+	}
+}
+
+void catch_ups_finish(struct cluster *cluster)
+{
+	list_each(item, following, &cluster->catch_ups)
+		free(catch_up_at(item));
+}

@@ -1,0 +1,160 @@
+/* Brings the tickets in line with the log: after a load, after a restart of the server, and after the end of a session. */
+#include <stdlib.h>
+
+#include "core/rules/hosts.h"
+#include "fs/cluster/requests/ticket.h"
+
+bool cluster_adopt(struct cluster *cluster, uint64_t id, uint32_t session, void *request)
+{
+	const struct proposal proposal = {
+		.event = {.kind = EVENT_TICK, .id = id, .request = request},
+		.ticket = claim_number(id)};
+	struct ticket *ticket = ticket_create(cluster, &proposal);
+
+	if (ticket)
+		ticket_set_state(cluster, ticket,
+			session && session == cluster_session(cluster) ? TICKET_HOLDING
+								       : TICKET_LOST);
+	return ticket != NULL;
+}
+
+bool cluster_adopt_file(struct cluster *cluster, uint64_t handle, uint32_t session)
+{
+	if (session == cluster->membership->ordinal)
+		ARRAY_ADD(&cluster->tickets.handles, handle);
+	return !cluster->tickets.handles.failed;
+}
+
+static void outcomes_give(struct cluster *cluster)
+{
+	const struct text *outcomes = &own_session(cluster)->outcomes;
+
+	for (size_t i = 0; i < ARRAY_COUNT(outcomes, struct outcome); i++)
+		tickets_decide(cluster, ARRAY_AT(outcomes, struct outcome, i));
+}
+
+/* The new engine watches no hold, so all processes have to poll again. */
+void tickets_catch_up(struct cluster *cluster)
+{
+	struct ticket *ticket;
+
+	if (cluster->own.phase == PHASE_GREETING || cluster->own.phase == PHASE_SERVING)
+		outcomes_give(cluster);
+	tickets_each(ticket, cluster)
+		if (ticket->state == TICKET_HOLDING)
+			cluster->ops.notice(cluster->ops.context, ticket->request);
+}
+
+static int handle_compare(const void *a, const void *b)
+{
+	return (*(const uint64_t *)a > *(const uint64_t *)b) -
+		(*(const uint64_t *)a < *(const uint64_t *)b);
+}
+
+/* Ends a claim that no process has. The previous server answered its close or its interrupt, but did not commit it. */
+static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handle)
+{
+	const struct text *handles = &cluster->tickets.handles;
+	const struct engine *engine = cluster->machine->engine;
+	struct ticket *ticket = ticket_find(cluster, claim_number(id));
+
+	if (ticket && ticket->state == TICKET_QUEUED)
+		ticket_set_state(cluster, ticket, TICKET_SENT);
+	else if (ticket && ticket->state == TICKET_LOST)
+		tickets_push(cluster, &(struct event){.kind = EVENT_YIELD, .id = id});
+	else if (!ticket && engine_waits(engine, id))
+		tickets_push(cluster, &(struct event){.kind = EVENT_WITHDRAW, .id = id});
+	else if (!ticket &&
+		!(handles->len &&
+			bsearch(&handle, handles->data, ARRAY_COUNT(handles, uint64_t),
+				sizeof(handle), handle_compare)))
+		tickets_push(cluster, &(struct event){.kind = EVENT_CLOSE, .id = id});
+}
+
+/* Withdraws the leases that were granted after the previous server's last batch, and whose requests have failed meanwhile. */
+static void leases_reconcile(struct cluster *cluster)
+{
+	const struct text *outcomes = &own_session(cluster)->outcomes;
+	const struct engine *engine = cluster->machine->engine;
+	struct record hold;
+
+	for (size_t i = 0; i < ARRAY_COUNT(outcomes, struct outcome); i++) {
+		const struct outcome *outcome = ARRAY_AT(outcomes, struct outcome, i);
+		const uint64_t id = claim_id(cluster->own.number, outcome->ticket);
+
+		if (outcome->count > cluster->own.inherited &&
+			!ticket_find(cluster, outcome->ticket) && engine_hold(engine, id, &hold) &&
+			hold.hold == HOLD_LEASE)
+			tickets_push(cluster, &(struct event){.kind = EVENT_WITHDRAW, .id = id});
+	}
+}
+
+/* Gives an adopted hold the rest of its TTL. */
+static void hold_reconcile(struct cluster *cluster, struct ticket *ticket)
+{
+	const uint64_t time_ns = cluster_time(cluster).mono_ns;
+	struct record hold;
+
+	if (!engine_hold(cluster->machine->engine, ticket->claim, &hold))
+		ticket_lose(cluster, ticket);
+	else if (hold.until_ns != NEVER)
+		timer_set(&cluster->tickets.timers, &ticket->timer,
+			cluster->now.boot_ns +
+				(hold.until_ns > time_ns ? hold.until_ns - time_ns : 0));
+}
+
+void tickets_reconcile(struct cluster *cluster)
+{
+	struct text *handles = &cluster->tickets.handles;
+	uint64_t id = claim_id(cluster->own.number, 0), handle;
+	struct ticket *ticket;
+
+	if (handles->len)
+		qsort(handles->data, ARRAY_COUNT(handles, uint64_t), sizeof(handle),
+			handle_compare);
+	while ((id = host_claim_after(cluster->machine->engine, id, &handle)))
+		claim_reconcile(cluster, id, handle);
+	text_finish(handles);
+	if (own_rules(cluster) > 1)
+		leases_reconcile(cluster);
+	tickets_each(ticket, cluster) {
+		ticket->resent = false;
+		if (ticket->state == TICKET_HOLDING)
+			hold_reconcile(cluster, ticket);
+	}
+	outcomes_give(cluster);
+}
+
+/* A waiter with `latest` does not queue again, since it would replace a request that came after it. */
+static void ticket_outlive(struct cluster *cluster, struct ticket *ticket)
+{
+	if (ticket->state >= TICKET_HOLDING)
+		ticket_lose(cluster, ticket);
+	else if (ticket->kind == EVENT_RENEW && ticket->relies)
+		ticket_abort(cluster, ticket, ERR_LOST);
+	else if (ticket->relies)
+		ticket_abort(cluster, ticket,
+			ticket->state == TICKET_QUEUED && !ticket->resent ? ERR_FENCED : ERR_LOG);
+	else if (ticket->latest)
+		ticket_abort(cluster, ticket, ERR_LOG);
+	else if (ticket->queues || (ticket->state == TICKET_QUEUED && !ticket->resent))
+		ticket_set_state(cluster, ticket, TICKET_QUEUED); /* in order of arrival */
+	else
+		ticket_abort(cluster, ticket, ticket->late);
+}
+
+/* Queued proposals about claims are dropped: after a restore another session may get the same number. */
+void tickets_lose(struct cluster *cluster)
+{
+	struct ticket *ticket;
+
+	flight_forget(cluster);
+	tickets_each(ticket, cluster)
+		ticket_outlive(cluster, ticket);
+	list_each(item, following, &cluster->tickets.queue) {
+		ticket = container_of(item, struct ticket, line);
+		if (!ticket->request && (ticket->claim || ticket->kind == EVENT_UNLOCK))
+			ticket_destroy(cluster, ticket);
+	}
+	cluster->tickets.due_ns = 0;
+}

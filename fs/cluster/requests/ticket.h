@@ -1,0 +1,68 @@
+/* A request of a local process, from its proposal until it is answered or its hold is closed. */
+#ifndef FS_TICKET_H
+#define FS_TICKET_H
+
+#include "fs/cluster/replica.h"
+
+/*
+ * state    it is in         its timer means                  leads to
+ * QUEUED   tickets.queue    it has waited too long           SENT, DECIDED, or its end
+ * SENT     no list          the same                         DECIDED, QUEUED in the next session, or its end
+ * DECIDED  tickets.decided  the same                         HOLDING, QUEUED in the next session, or its end
+ * HOLDING  no list          the TTL of its hold has passed   LOST, or its end
+ * LOST     no list          -                                its end
+ */
+enum ticket_state { TICKET_QUEUED, TICKET_SENT, TICKET_DECIDED, TICKET_HOLDING, TICKET_LOST };
+
+struct ticket {
+	struct tree_node by_number; /* tickets.by_number, if it has a request */
+	struct list line;
+	struct timer timer; /* tickets.timers */
+	enum ticket_state state;
+	enum event_kind kind;
+	enum err late;   /* its answer if the timer fires */
+	bool on_file;    /* its claim is a lock on a file, and needs no ticket once it is granted */
+	bool queues;     /* as event_queues() */
+	bool latest;     /* as spec::latest */
+	uint32_t rules;  /* as event_rules() */
+	bool relies;     /* it must not be committed in a later session */
+	bool resent;     /* as proposal::resent */
+	uint64_t number; /* as proposal::ticket */
+	uint64_t claim;  /* the id of its hold, or of the one that it renews */
+	unsigned renewals; /* of its hold, that are on their way */
+	void *request;
+	uint64_t turn; /* see cluster_ops::refreshed */
+	struct outcome outcome;
+	size_t len;
+	char bytes[]; /* of its proposal */
+};
+
+/* Returns the ticket with this number, and that of the hold with this id. NULL: there is none. */
+struct ticket *ticket_find(const struct cluster *cluster, uint64_t number);
+struct ticket *ticket_of_hold(const struct cluster *cluster, uint64_t id);
+
+/* Returns the ticket with the next higher number, or NULL. Answers may add and remove tickets, so loops use this. */
+struct ticket *ticket_after(const struct cluster *cluster, uint64_t number);
+#define tickets_each(ticket, cluster)                                                              \
+	for (uint64_t at_ = 0; (ticket = ticket_after(cluster, at_)) && (at_ = ticket->number);)
+
+/* Makes a ticket at the end of the queue. Returns NULL if there is no memory. */
+struct ticket *ticket_create(struct cluster *cluster, const struct proposal *proposal);
+void ticket_destroy(struct cluster *cluster, struct ticket *ticket);
+
+/* The only place where the state changes. */
+void ticket_set_state(struct cluster *cluster, struct ticket *ticket, enum ticket_state state);
+
+/* Takes the request from a queued ticket, whose proposal is still going to be sent. */
+void ticket_silence(struct cluster *cluster, struct ticket *ticket);
+
+/* Answers a request without waiting for the log any longer, and withdraws its claim. */
+void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err);
+
+/* Gives the outcome of a ticket that is DECIDED. */
+void ticket_give(struct cluster *cluster, struct ticket *ticket);
+
+/* Tells the process of a hold that it is lost. */
+void ticket_lose(struct cluster *cluster, struct ticket *ticket);
+
+#endif

@@ -1,0 +1,85 @@
+/* The answers to a join, which bring the cluster's time and the others' chains. See replica.h.
+ *
+ * etcd may have been restored, and a silent host may have a hold that the log has lost. A host that has seen a lost batch
+ * never answers in its old session. So an answer shows that nothing was lost up to the place that its sender had reached. It
+ * speaks for a silent host only if its session began before that host's last batch, since a later one may be as blind as
+ * the joiner. */
+#include <sys/param.h>
+
+#include "fs/cluster/replica.h"
+
+#define GRACE_NS (250 * MS) /* for the last elder, which may be about to report a restore */
+
+void greeting_begin(struct cluster *cluster)
+{
+	cluster->own.phase = PHASE_GREETING;
+	cluster->own.greeting_ns = cluster->now.boot_ns;
+}
+
+/* A twin answers its clone, so that the two are told apart. */
+void greeting_answer(struct cluster *cluster, const struct batch *join)
+{
+	if (own_is_elder(cluster) || join->card.id == cluster->config.card.id)
+		commit_urge(cluster, 0);
+}
+
+/* Returns the oldest other session that has answered, or NULL. */
+static const struct session *witness_find(const struct machine *machine, const struct session *own)
+{
+	sessions_each(session, machine)
+		if (session != own && session->report.applied >= own->joined)
+			return session;
+	return NULL;
+}
+
+/* Counts the elders that have not answered, with the sessions among them that have ended without an answer. Returns the
+ * last of those elders, or NULL. */
+static const struct session *silent_find(
+	const struct machine *machine, const struct session *own, unsigned *count)
+{
+	const struct session *silent = NULL;
+	uint64_t before = own->joined;
+
+	sessions_all(session, machine) {
+		if ((session->ended && session->ended < own->joined) ||
+			(!session->ended && session_is_superseded(machine, session)))
+			continue;
+		if (!session->ended && !session_is_elder(machine, session)) {
+			before = MIN(before, session->joined);
+			break;
+		}
+		if (session->report.applied >= own->joined || session->id.mount == own->id.mount)
+			continue;
+		++*count;
+		silent = session->ended ? silent : session;
+	}
+	*count += tombstones_count(machine, before, own->joined);
+	return silent;
+}
+
+/* Returns how long a join waits for the answers that are still missing. */
+static uint64_t patience_ns(const struct cluster *cluster, const struct session *own)
+{
+	const struct machine *machine = cluster->machine;
+	const uint64_t known_ns = cluster->config.card.ttl_ms * MS / GREETING;
+	unsigned count = 0;
+	const struct session *silent = silent_find(machine, own, &count);
+	const uint64_t most_ns = cluster->own.newcomer ? NEVER : known_ns;
+
+	if (own->report.applied < own->joined)
+		return most_ns;
+	if (!silent)
+		return 0;
+	const struct session *witness = machine_is_old(machine) ? NULL : witness_find(machine, own);
+
+	if (count == 1 && witness && witness->joined < silent->last)
+		return MIN(GRACE_NS, known_ns);
+	return most_ns;
+}
+
+bool greeting_is_over(struct cluster *cluster, const struct session *own)
+{
+	const uint64_t wait_ns = patience_ns(cluster, own);
+
+	return wait_ns != NEVER && is_due(cluster, cluster->own.greeting_ns + wait_ns);
+}

@@ -1,0 +1,228 @@
+/* Reads the beats of the other hosts, and tells the log what they say. See replica.h.
+ *
+ * Only a host that presides does so. The next batch of the first such host has a survey. It begins with the least count that the other hosts have settled, if
+ * that frees a removed file, and else 0. Then three numbers for each host whose beat is overdue: that of its session, the
+ * milliseconds since its last sign of life, and the batches that it had applied then. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "core/state/node.h"
+#include "fs/cluster/replica.h"
+
+#define FIRST_READS 10 /* in one TTL, by the oldest host that is not silent */
+#define ID_LEN 27      /* bytes at the end of a key */
+
+struct beat session_beat(const struct session *session)
+{
+	struct beat beat = {.seen_ns = session->heard_ns};
+
+	if (session->beat.slot == session->slot)
+		beat = session->beat;
+	beat.settled = MAX(beat.settled, session->report.settled);
+	beat.applied = MAX(beat.applied, session->report.applied);
+	return beat;
+}
+
+static bool is_overdue(const struct cluster *cluster, const struct session *session)
+{
+	return session_beat(session).seen_ns + session->card.ttl_ms * MS / 2 <
+		cluster->survey.began_ns &&
+		session->id.mount != cluster->membership->mount;
+}
+
+/* Returns the least count that the other hosts have settled, or 0 if the log knows enough of that. */
+static uint64_t settled_news(const struct cluster *cluster)
+{
+	const struct machine *machine = cluster->machine;
+	uint64_t logged = machine->count, least = logged;
+
+	sessions_each(session, machine) {
+		if (session->number == cluster->own.number)
+			continue;
+		logged = MIN(logged, session->report.settled);
+		least = MIN(least, session_beat(session).settled);
+	}
+	for (size_t i = 0; i < ARRAY_COUNT(&machine->doomed, struct node *); i++) {
+		const uint64_t doomed = (*ARRAY_AT(&machine->doomed, struct node *, i))->doomed;
+
+		if (logged < doomed && doomed <= least)
+			return least;
+	}
+	return 0;
+}
+
+void survey_write(struct cluster *cluster, struct text *out)
+{
+	struct pack pack = {.out = out};
+
+	if (!cluster->survey.untold || own_rules(cluster) == 1)
+		return;
+	cluster->survey.untold = false;
+	pack_number(&pack, settled_news(cluster), UINT64_MAX);
+	sessions_each(session, cluster->machine) {
+		const struct beat beat = session_beat(session);
+
+		if (!is_overdue(cluster, session))
+			continue;
+		pack_number(&pack, session->number, UINT32_MAX);
+		pack_number(&pack, (cluster->now.boot_ns - beat.seen_ns) / MS, UINT64_MAX);
+		pack_number(&pack, beat.applied, UINT64_MAX);
+	}
+}
+
+void survey_note(struct cluster *cluster, const struct batch *batch)
+{
+	struct pack pack = pack_reader(batch->survey);
+
+	if (!pack_has_more(&pack))
+		return;
+	pack_number(&pack, 0, UINT64_MAX);
+	sessions_each(session, cluster->machine)
+		session->told = (struct told){.at_ns = cluster->now.boot_ns};
+	while (pack_has_more(&pack)) {
+		struct told told = {.at_ns = cluster->now.boot_ns};
+		struct session *session = session_numbered(
+			cluster->machine, (uint32_t)pack_number(&pack, 0, UINT32_MAX));
+
+		PACK_UP_TO(&pack, told.overdue_ms, CLOCK_MAX / MS);
+		PACK(&pack, told.applied);
+		if (session && session->last <= batch->report.applied)
+			session->told = told;
+	}
+}
+
+/* A read that began before a session's last batch may show a beat that this batch has deleted. */
+static void beat_note(struct cluster *cluster, struct session *session, struct beat beat)
+{
+	const struct beat known = session_beat(session);
+
+	if (session->last > cluster->survey.count)
+		return;
+	beat.slot = session->slot;
+	beat.read = cluster->survey.reads;
+	beat.seen_ns = beat.version == known.version ? known.seen_ns : cluster->now.boot_ns;
+	session->beat = beat;
+}
+
+/* Returns false if the beat is left over. That needs the join of its session to be applied. */
+static bool item_take(struct cluster *cluster, const struct etcd_item *item, const char *key)
+{
+	const char *id = key + item->key_len - ID_LEN;
+	struct session *session = session_find(cluster->machine,
+		(struct session_id){hash_bits(id), (uint32_t)strtoul(id + 17, NULL, 10)});
+	struct beat beat = {.version = item->version};
+
+	if (!session)
+		return item->changed > cluster->machine->revision;
+	if (item->len == BEAT_LEN) {
+		beat.settled = hash_bits(item->value);
+		beat.applied = hash_bits(item->value + 17);
+	}
+	beat_note(cluster, session, beat);
+	return true;
+}
+
+/* Deletes some of the beats that are left over, as after a restore. The next read finds the others. */
+static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct etcd_call call = txn_guarded(cluster);
+	char keys[ETCD_TERMS + 1][KEY_ROOM];
+	struct errand once;
+	size_t left = 0;
+
+	for (const struct etcd_item *item = reply->items; item < reply->items + reply->count;
+		item++) {
+		cluster->survey.next = item->changed + 1;
+		if (item->key_len < ID_LEN || item->key_len >= KEY_ROOM)
+			continue;
+		snprintf(keys[left], KEY_ROOM, "%.*s", (int)item->key_len, item->key);
+		if (!item_take(cluster, item, keys[left]) && left < ETCD_TERMS) {
+			call.changes[left].key = keys[left];
+			left++;
+		}
+	}
+	if (left == 0)
+		return;
+	errand_begin(cluster, &once, 0);
+	errand_send(cluster, &once, &call, 0);
+}
+
+/* Only the first host that presides tells the log. The others read so that they can take over without delay. */
+static void read_finish(struct cluster *cluster, const struct session *own)
+{
+	bool news = settled_news(cluster) != 0;
+
+	sessions_each(session, cluster->machine) {
+		if (session->beat.read != cluster->survey.reads)
+			beat_note(cluster, session, (struct beat){0});
+		news |= is_overdue(cluster, session) != (session->told.overdue_ms != 0);
+	}
+	cluster->survey.ended_ns = cluster->now.boot_ns;
+	if (sessions_are_elders(cluster->machine) ||
+		elders_silent_ns(cluster, own) > cluster->now.boot_ns)
+		return;
+	cluster->survey.untold = true;
+	if (news)
+		commit_urge(cluster, 0);
+}
+
+void survey_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	const struct session *own = own_session(cluster);
+
+	if (!own || cluster->load.step != LOAD_NONE || reply->result != ETCD_OK)
+		return;
+	page_take(cluster, reply);
+	if (reply->count == ETCD_PAGE)
+		errand_begin(cluster, &cluster->survey.errand, 0);
+	else
+		read_finish(cluster, own);
+}
+
+/* A host that has just become an elder may have left a beat, which keeps its session from being ended. */
+static bool read_is_due(struct cluster *cluster, const struct session *own)
+{
+	uint64_t ttl_ns = own->card.ttl_ms * MS, settled = cluster->machine->count;
+
+	if (own_rules(cluster) == 1 ||
+		(sessions_are_elders(cluster->machine) &&
+			!(cluster->own.gone.id && cluster->own.gone.tries > 1)))
+		return false;
+	sessions_each(session, cluster->machine) {
+		ttl_ns = MIN(ttl_ns, session->card.ttl_ms * MS);
+		settled = MIN(settled, session->report.settled);
+	}
+	if (ttl_ns > HASTE_NS && tree_awaits(cluster->machine, settled))
+		ttl_ns = HASTE_NS;
+	return is_due(cluster,
+		cluster->survey.ended_ns +
+			ttl_ns /
+				(is_due(cluster, elders_silent_ns(cluster, own)) ? FIRST_READS
+										 : SIGNS));
+}
+
+void survey_run(struct cluster *cluster, const struct session *own)
+{
+	char from[KEY_ROOM], to[KEY_ROOM];
+
+	if (!cluster->survey.errand.id && read_is_due(cluster, own)) {
+		cluster->survey.reads++;
+		cluster->survey.count = cluster->machine->count;
+		cluster->survey.began_ns = cluster->now.boot_ns;
+		cluster->survey.next = 0;
+		errand_begin(cluster, &cluster->survey.errand, 0);
+	}
+	if (!errand_is_due(cluster, &cluster->survey.errand))
+		return;
+	snprintf(from, KEY_ROOM, "lokt/%s/" BEATS "/", cluster->config.name);
+	snprintf(to, KEY_ROOM, "lokt/%s/" BEATS "0", cluster->config.name);
+	errand_send(cluster, &cluster->survey.errand,
+		&(struct etcd_call){.kind = ETCD_LIST,
+			.key = from,
+			.end = to,
+			.revision = cluster->survey.next,
+			.limit = ETCD_PAGE},
+		ARRAY_COUNT(&cluster->machine->sessions, struct session) * KEY_ROOM);
+}
