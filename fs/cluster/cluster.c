@@ -206,7 +206,7 @@ void cluster_destroy(struct cluster *cluster)
 	text_finish(&cluster->flight.bytes);
 	text_finish(&cluster->flight.proposals);
 	text_finish(&cluster->audit.lines);
-	text_finish(&cluster->fork.suspects);
+	text_finish(&cluster->split.suspects);
 	free(cluster);
 }
 
@@ -255,7 +255,7 @@ static void suspicions_run(struct cluster *cluster)
 	struct engine *engine = cluster->machine->engine;
 	const uint64_t time_ns = cluster->now.boot_ns + (uint64_t)cluster->membership->lead_ns;
 
-	if (!cluster->own.number || machine_is_old(cluster->machine) ||
+	if (!cluster->own.number || !rules_of(cluster->machine)->quiet_waiters ||
 		suspicion_next(engine) == NEVER)
 		return;
 	if (suspicion_next(engine) > time_ns)

@@ -51,9 +51,6 @@ struct session *own_session(const struct cluster *cluster);
 /* Returns true if that session is an elder, or if the first rules are in force. */
 bool own_is_elder(const struct cluster *cluster);
 
-/* Returns the version of the rules in this host's machine. */
-uint32_t own_rules(const struct cluster *cluster);
-
 /* Returns the deadline that follows from the last batch of that session. */
 uint64_t own_deadline(const struct session *session);
 
@@ -153,7 +150,7 @@ bool flight_load(struct cluster *cluster, struct bytes *load);
 /* etcd finds the batch that is on its way too large. */
 void flight_refuse(struct cluster *cluster);
 
-/* Drops the proposals that the last batch has dealt with, once its slot is filled. It may end the session. */
+/* Drops the proposals that the last batch has dealt with, once its serial is filled. It may end the session. */
 void flight_settle(struct cluster *cluster, const struct session *own);
 
 /* Drops them all, at the end of the session. */
@@ -282,16 +279,16 @@ bool migration_is_ripe(const struct cluster *cluster);
 bool migration_asks(const struct cluster *cluster);
 bool migration_needs_batch(const struct cluster *cluster, const struct session *own);
 
-/* fork.c */
+/* split.c */
 
 /* Returns false if the next batch comes from another log than this host's, which then loads again. It may give the session up. */
-bool fork_admits(struct cluster *cluster, struct bytes bytes);
+bool split_admits(struct cluster *cluster, struct bytes bytes);
 
 /* Notes the end of a load, and whether it has shown a restore. */
-void fork_loaded(struct cluster *cluster, bool restored);
+void split_loaded(struct cluster *cluster, bool restored);
 
 /* Returns true while this host must not join: until it has followed the log for a TTL without such a batch. */
-bool fork_lasts(struct cluster *cluster);
+bool split_lasts(struct cluster *cluster);
 
 /* dispute.c */
 

@@ -168,7 +168,7 @@ struct cluster_figures cluster_figures(const struct cluster *cluster)
 		.ttl_ms = cluster->config.card.ttl_ms,
 		.batches = cluster->machine->count,
 		.restores = cluster->machine->epoch % EPOCH_RESTORES,
-		.rules = own_rules(cluster),
+		.rules = rules_version(cluster->machine),
 		.used = cluster->quota.used,
 		.quota = cluster->quota.size,
 		.sessions_lost = cluster->own.losses,

@@ -355,6 +355,6 @@ static void shared_edit(struct host *host, struct proposal *proposal, struct fil
 	uplink_propose(host, proposal);
 }
 
-/* etcd syncs each change, and tree_sweep() ends files. */
+/* etcd syncs each change, and doomed_sweep() ends files. */
 const struct file_backend files_shared = {
 	.waits = true, .lags = true, .read = shared_read, .edit = shared_edit};

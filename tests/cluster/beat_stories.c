@@ -14,7 +14,7 @@ static int64_t beat_version(int host)
 
 static uint64_t batches_of(int host)
 {
-	return session_of(&hosts[host])->slot;
+	return session_of(&hosts[host])->serial;
 }
 
 /* Waits until the next beat of a host lands. */

@@ -53,8 +53,8 @@ static struct bytes damaged(const char *data, size_t len, uint64_t wounds)
 /* The first machine has seen all batches. The second is from its last checkpoint, and the others from damaged copies. */
 static struct machine *machines[8];
 
-/* Of struct text: the stored segments of the first machine, the oldest first. */
-static struct text segments;
+/* Of struct text: the stored deltas of the first machine, the oldest first. */
+static struct text deltas;
 
 /* Returns a machine from the checkpoint of another, or NULL if that is refused. */
 static struct machine *machine_copy(
@@ -79,9 +79,9 @@ static void bases_write(const struct text *saved, struct text *bases)
 {
 	uint64_t floor = 0;
 
-	for (size_t i = ARRAY_COUNT(&segments, struct text);
-		segment_base((struct bytes){saved->data, saved->len}, &floor).count;) {
-		saved = ARRAY_AT(&segments, struct text, --i);
+	for (size_t i = ARRAY_COUNT(&deltas, struct text);
+		delta_base((struct bytes){saved->data, saved->len}, &floor).count;) {
+		saved = ARRAY_AT(&deltas, struct text, --i);
 		text_add(bases, saved->data, saved->len);
 	}
 }
@@ -110,11 +110,11 @@ static void machines_store(struct text *saved)
 {
 	const struct mark mark = {.count = machines[0]->count, .size = saved->len};
 
-	if (machine_is_old(machines[0]) || one_in(4)) {
+	if (!rules_of(machines[0])->deltas || one_in(4)) {
 		text_finish(saved);
 		return;
 	}
-	ARRAY_ADD(&segments, *saved);
+	ARRAY_ADD(&deltas, *saved);
 	for (size_t i = 0; i < COUNT(machines); i++)
 		if (machines[i])
 			series_store(machines[i], &mark);
@@ -145,7 +145,7 @@ static void machines_renew(void)
 	machines_store(&saved);
 }
 
-/* The schedule's own segments are not those of these machines. */
+/* The schedule's own deltas are not those of these machines. */
 static bool is_report(struct bytes bytes)
 {
 	struct pack pack = pack_reader(bytes);
@@ -176,9 +176,9 @@ static void round_run(void)
 		machine_destroy(machines[i]);
 		machines[i] = NULL;
 	}
-	for (size_t i = 0; i < ARRAY_COUNT(&segments, struct text); i++)
-		text_finish(ARRAY_AT(&segments, struct text, i));
-	text_finish(&segments);
+	for (size_t i = 0; i < ARRAY_COUNT(&deltas, struct text); i++)
+		text_finish(ARRAY_AT(&deltas, struct text, i));
+	text_finish(&deltas);
 }
 
 void damage_run(uint64_t seed)

@@ -11,7 +11,7 @@ static struct request *write_of(uint64_t file, size_t len)
 	return write;
 }
 
-/* Only member 0 takes the batch, and it is slow. That copy races the empty batch for its slot. */
+/* Only member 0 takes the batch, and it is slow. That copy races the empty batch for its serial number. */
 static void a_refused_batch_may_land(uint64_t file, size_t len)
 {
 	struct request *first, *second;

@@ -117,7 +117,7 @@ void judge_loss(const struct request *hold)
 	const uint64_t ttl_ms = hold->spec.ttl_ms;
 
 	must(hold->broken || hold->process->hold != hold || !session_lasts(hold) ||
-			store.restores || store.forked || hold->process->host->leapt ||
+			store.restores || store.split || hold->process->host->leapt ||
 			(ttl_ms != TIME_NONE &&
 				world.now >= hold->renewed +
 						(hold->process->host->servers ? term_of(ttl_ms)

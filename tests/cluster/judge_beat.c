@@ -73,7 +73,7 @@ void judge_idle(uint64_t time)
 
 		must(session && session->number == old->number, "%s loses its session at rest",
 			NAME(host));
-		must(session->slot == old->slot || session_is_elder(observer, session),
+		must(session->serial == old->serial || session_is_elder(observer, session),
 			"%s commits although it is idle and no elder", NAME(host));
 		beats += beat_of(session).version > 0;
 	}

@@ -65,8 +65,8 @@ static uint64_t witness_find(uint64_t count)
 	return 0;
 }
 
-/* Appends the parts of a segment. Returns false if a story has deleted one. */
-static bool segment_fetch(const struct mark *mark, struct text *parts)
+/* Appends the parts of a delta. Returns false if a story has deleted one. */
+static bool delta_fetch(const struct mark *mark, struct text *parts)
 {
 	for (uint64_t at = 0; at < mark->size; at += mark->part_size) {
 		char key[128];
@@ -102,8 +102,8 @@ size_t judge_stored(const struct mark *mark)
 	uint64_t floor = 0;
 	size_t len = 0;
 
-	for (; piece.count && segment_fetch(&piece, &parts); len = parts.len)
-		piece = segment_base((struct bytes){parts.data + len, piece.size}, &floor);
+	for (; piece.count && delta_fetch(&piece, &parts); len = parts.len)
+		piece = delta_base((struct bytes){parts.data + len, piece.size}, &floor);
 	if (mark->count && !piece.count)
 		series_check(mark, &parts);
 	text_finish(&parts);

@@ -50,7 +50,7 @@ static void hosts_stop_while_another_log_goes_on(void)
 	batch_lands(first, host_clock(&hosts[2]));
 	batch_lands(second, host_clock(&hosts[2]));
 	expect(!hold->lost);
-	store.forked = true;
+	store.split = true;
 	for (int i = 0; i < 3 * SIGNS; i++) {
 		batch_lands(first, host_clock(&hosts[2]));
 		expect(hold->lost && !wait->done && host_said(&hosts[2], "members differ"));

@@ -31,7 +31,7 @@ static uint64_t batches_of(int first, int end)
 	uint64_t sum = 0;
 
 	while (first < end)
-		sum += session_of(ranked(first++))->slot;
+		sum += session_of(ranked(first++))->serial;
 	return sum;
 }
 

@@ -63,8 +63,8 @@ static void names_change(void)
 	}
 }
 
-/* The writer h0 is slow, and stores its segment when the next one is due already. */
-static void a_segment_is_overtaken(uint64_t file)
+/* The writer h0 is slow, and stores its delta when the next one is due already. */
+static void a_delta_is_overtaken(uint64_t file)
 {
 	uint64_t count;
 
@@ -81,7 +81,7 @@ static void a_segment_is_overtaken(uint64_t file)
 	checkpoints_pass(2);
 }
 
-static void a_segment_has_what_changed(void)
+static void a_delta_has_what_changed(void)
 {
 	const uint64_t file = created("h");
 
@@ -90,7 +90,7 @@ static void a_segment_has_what_changed(void)
 	written(0, file, LARGE, 100);
 	checkpoints_pass(1);
 	expect(newest().size < LARGE / 50);
-	a_segment_is_overtaken(file);
+	a_delta_is_overtaken(file);
 	contents_change();
 	names_change();
 }
@@ -123,7 +123,7 @@ static void parts_delete(uint64_t count)
 }
 
 /* The first parts vanish while the others are on their way, as in a restore. */
-static void a_segment_has_no_hole(uint64_t file)
+static void a_delta_has_no_hole(uint64_t file)
 {
 	const uint64_t count = observer->checkpoint.count;
 	int64_t revision = store.revision;
@@ -139,12 +139,12 @@ static void a_segment_has_no_hole(uint64_t file)
 	checkpoints_pass(2);
 }
 
-static void a_damaged_segment_is_no_base(void)
+static void a_damaged_delta_is_no_base(void)
 {
 	struct mark mark;
 
 	checkpoints_pass(1);
-	a_segment_has_no_hole(created("h"));
+	a_delta_has_no_hole(created("h"));
 	parts_delete(store.damaged = newest().count);
 	host_strike(&hosts[2], BLOW_SERVER, 0);
 	pass(SECOND);
@@ -155,8 +155,8 @@ static void a_damaged_segment_is_no_base(void)
 }
 
 void (*const series_stories[])(void) = {
-	a_segment_has_what_changed,
+	a_delta_has_what_changed,
 	the_series_stays_short,
-	a_damaged_segment_is_no_base,
+	a_damaged_delta_is_no_base,
 	NULL,
 };

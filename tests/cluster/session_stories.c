@@ -129,7 +129,7 @@ static void a_new_server_continues_the_session(void)
 	const struct request *hold = holder(0, "a");
 	const uint64_t file = file_create();
 
-	for (int i = 0; i < 20; i++) { /* the batches of two servers race for one slot */
+	for (int i = 0; i < 20; i++) { /* the batches of two servers race for one serial number */
 		struct request *append = act_append(on(0), file);
 
 		net.hosts[0].mute = world.now + SECOND;

@@ -29,7 +29,7 @@ extern struct store {
 	size_t request_max;   /* bytes; 0: etcd's default, which no request may exceed */
 	size_t request_more;  /* for member 0 */
 	unsigned restores;
-	bool forked;      /* a story lets batches from another log land */
+	bool split;       /* a story lets batches from another log land */
 	bool vandalized;  /* a story has deleted an entry */
 	uint64_t damaged; /* the count of the last checkpoint whose parts a story has deleted */
 } store;

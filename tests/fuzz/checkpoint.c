@@ -1,13 +1,13 @@
-/* A cluster's state as a host finds it in etcd: the distance between checkpoints, a chain of segments with the newest first, and
- * then batches. The chain, each segment and each batch follow their length (nest.h). A checkpoint of the first rules is a chain of one.
+/* A cluster's state as a host finds it in etcd: the distance between checkpoints, a chain of deltas with the newest first, and
+ * then batches. The chain, each delta and each batch follow their length (nest.h). A checkpoint of the first rules is a chain of one.
  * What loads can be stepped, saved and loaded again (twins.h). */
 #include "fuzz.h"
 #include "twins.h"
 
-/* Appends a segment, with the true size of its base. A base without a size of parts stays as it is. */
-static void segment_add(struct text *out, struct pb segment, size_t base_size)
+/* Appends a delta, with the true size of its base. A base without a size of parts stays as it is. */
+static void delta_add(struct text *out, struct pb delta, size_t base_size)
 {
-	struct pack in = pack_reader((struct bytes){segment.data, segment.len});
+	struct pack in = pack_reader((struct bytes){delta.data, delta.len});
 	struct pack pack = {.out = out};
 	struct mark base = {0};
 
@@ -16,7 +16,7 @@ static void segment_add(struct text *out, struct pb segment, size_t base_size)
 
 	mark_pack(&in, &base);
 	if (in.bad || !base_size || !base.part_size) {
-		text_add(out, segment.data, segment.len);
+		text_add(out, delta.data, delta.len);
 		return;
 	}
 	base.size = base_size;
@@ -26,18 +26,18 @@ static void segment_add(struct text *out, struct pb segment, size_t base_size)
 	text_add(out, in.at, (size_t)(in.end - in.at));
 }
 
-/* Writes the first segment of a chain to `newest`, and the others to `bases`. */
+/* Writes the first delta of a chain to `newest`, and the others to `bases`. */
 static void chain_write(struct pb chain, struct text *newest, struct text *bases)
 {
-	const struct pb segment = nest_take(&chain);
+	const struct pb delta = nest_take(&chain);
 	struct text older = {0};
 
 	if (chain.len)
 		chain_write(chain, bases, &older);
-	segment_add(newest, segment, bases->len);
+	delta_add(newest, delta, bases->len);
 	text_add(bases, older.data, older.len);
 	text_finish(&older);
-	free((void *)segment.data);
+	free((void *)delta.data);
 }
 
 /* Frees the room to spare, so that the sanitizer sees a read past the end. */

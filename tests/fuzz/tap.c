@@ -113,8 +113,7 @@ bool __wrap_machine_load(struct machine *machine, struct bytes bytes, struct byt
 
 	seed_add(seed, NEST_OPEN, 2);
 	nest_add(seed, &inputs[0], bytes.data, bytes.data + bytes.len);
-	for (struct mark base; (base = segment_base(bytes, &floor)).count;
-		bases.data += base.size) {
+	for (struct mark base; (base = delta_base(bytes, &floor)).count; bases.data += base.size) {
 		bytes = (struct bytes){bases.data, base.size};
 		nest_add(seed, &inputs[1], bytes.data, bytes.data + bytes.len);
 	}

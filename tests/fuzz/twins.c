@@ -88,19 +88,19 @@ bool twins_load(struct twins *twins, struct bytes newest, struct bytes bases)
 	return true;
 }
 
-/* Collects the segments that a checkpoint needs, as a host does. */
-static void bases_write(const struct twins *twins, struct bytes segment, struct text *bases)
+/* Collects the deltas that a checkpoint needs, as a host does. */
+static void bases_write(const struct twins *twins, struct bytes delta, struct text *bases)
 {
 	const struct checkpoint *at = ARRAY_AT(&twins->checkpoints, struct checkpoint, 0);
 	size_t i = ARRAY_COUNT(&twins->checkpoints, struct checkpoint);
 	uint64_t floor = 0;
 
-	for (struct mark base; (base = segment_base(segment, &floor)).count;) {
+	for (struct mark base; (base = delta_base(delta, &floor)).count;) {
 		do
 			CHECK(i > 0);
 		while (at[--i].count != base.count);
-		segment = bytes_of(&at[i].bytes);
-		text_add(bases, segment.data, segment.len);
+		delta = bytes_of(&at[i].bytes);
+		text_add(bases, delta.data, delta.len);
 	}
 }
 
@@ -136,7 +136,7 @@ static void checkpoint_check(struct twins *twins, bool whole)
 	fuzz_tell("a checkpoint of %zu bytes", bytes.len);
 	ARRAY_ADD(&twins->checkpoints, checkpoint);
 	saved_check(twins->machines[1], &checkpoint.bytes);
-	if (twins->loaded && (!whole || segment_base(bytes, &(uint64_t){0}).count))
+	if (twins->loaded && (!whole || delta_base(bytes, &(uint64_t){0}).count))
 		return;
 	bases_write(twins, bytes, &bases);
 	CHECK(machine_load(machine_renew(twins, 1), bytes, bytes_of(&bases)));

@@ -84,7 +84,7 @@ static uint64_t turn_ns(const struct cluster *cluster, unsigned rank)
 static bool is_won(const struct cluster *cluster, struct votes votes)
 {
 	return 2 * (votes.agree + votes.cast) > votes.hosts ||
-		(votes.differ == 1 && votes.agree > 0 && !machine_is_old(cluster->machine));
+		(votes.differ == 1 && votes.agree > 0 && rules_of(cluster->machine)->elders);
 }
 
 /* A host that agrees with this one would have voted in its turn, and so before this host's last batch. */
@@ -93,8 +93,8 @@ static bool is_lost(const struct cluster *cluster, struct votes votes)
 	const struct session *own = own_session(cluster);
 
 	return 2 * votes.differ > votes.hosts ||
-		(votes.differ > 1 && votes.agree == 0 && !machine_is_old(cluster->machine) && own &&
-			own->report.sent_ns > turn_ns(cluster, votes.hosts) + LATE_NS);
+		(votes.differ > 1 && votes.agree == 0 && rules_of(cluster->machine)->elders &&
+			own && own->report.sent_ns > turn_ns(cluster, votes.hosts) + LATE_NS);
 }
 
 static void dispute_decide(struct cluster *cluster)

@@ -22,9 +22,9 @@ static bool session_went_back(
 
 	if (after)
 		return after->id.mount != before->id.mount || after->joined != before->joined ||
-			after->slot < before->slot;
+			after->serial < before->serial;
 	if (rest && rest->id.ordinal == before->id.ordinal)
-		return rest->joined != before->joined || rest->slot < before->slot;
+		return rest->joined != before->joined || rest->serial < before->serial;
 	return loaded->forgotten < count;
 }
 

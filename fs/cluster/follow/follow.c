@@ -148,7 +148,7 @@ void follow_remember(struct cluster *cluster)
 
 bool follow_knows_rules(struct cluster *cluster, const struct machine *machine)
 {
-	const uint32_t rules = hosts_settings(machine->engine)->rules;
+	const uint32_t rules = rules_version(machine);
 
 	if (rules <= cluster->config.settings.rules)
 		return true;
@@ -179,12 +179,11 @@ static void batch_note(struct cluster *cluster, struct session *sender, const st
 void follow_take(struct cluster *cluster, struct bytes bytes, int64_t revision, bool has_entry)
 {
 	struct machine *machine = followed(cluster);
-	const bool migrates =
-		cluster->history_needed && hosts_settings(machine->engine)->rules == 1;
+	const bool migrates = cluster->history_needed && !rules_of(machine)->entries;
 	struct session *sender;
 	struct batch batch;
 
-	if (machine == cluster->machine && !fork_admits(cluster, bytes))
+	if (machine == cluster->machine && !split_admits(cluster, bytes))
 		return;
 	sender = machine_apply(machine, bytes, revision, &batch);
 	if (machine->starved) {
@@ -362,7 +361,7 @@ static void probe_send(struct cluster *cluster)
 {
 	struct etcd_call call = {.kind = ETCD_GET,
 		.key = cluster->log_key,
-		.bare = machine_is_old(followed(cluster))};
+		.bare = !rules_of(followed(cluster))->entries};
 
 	errand_send(cluster, &cluster->watch.probe, &call, 0);
 }
@@ -381,7 +380,8 @@ void follow_run(struct cluster *cluster)
 	if (expects && !cluster->watch.probe.id &&
 		(catch_ups_need_probe(cluster) || cluster->own.probes || watch_is_silent(cluster)))
 		probe_begin(cluster);
-	if (cluster->tickets.waiting && !cluster->watch.probe.id && !machine_is_old(machine) &&
+	if (cluster->tickets.waiting && !cluster->watch.probe.id &&
+		rules_of(machine)->quiet_waiters &&
 		is_due(cluster, cluster->watch.heard_ns + WAITING_NS))
 		probe_begin(cluster);
 	if (errand_is_due(cluster, &cluster->watch.probe))

@@ -65,7 +65,9 @@ static void found_send(struct cluster *cluster)
 	snprintf(charter, sizeof(charter), "%016" PRIx64 "%016" PRIx64 "%016" PRIx64 "%016" PRIx64,
 		config->random[1] | 1, config->random[2], config->random[3],
 		config->checkpoint_work);
-	pointer_write(&(struct pointer){beginning, beginning, config->settings.rules > 1}, pointer);
+	pointer_write(
+		&(struct pointer){beginning, beginning, rules_row(config->settings.rules)->entries},
+		pointer);
 	call.changes[1] = (struct etcd_change){
 		.key = cluster->pointer_key, .value = pointer, .len = strlen(pointer)};
 	errand_send(cluster, &cluster->load.errand, &call, 0);
@@ -191,7 +193,7 @@ static void replay_begin(struct cluster *cluster)
 	load_progress(cluster);
 }
 
-/* Later segments would build on a damaged one. The older checkpoint may merely have been deleted meanwhile. */
+/* Later deltas would build on a damaged one. The older checkpoint may merely have been deleted meanwhile. */
 static void parts_fail(struct cluster *cluster)
 {
 	cluster->load.damaged |= cluster->load.mark.count == cluster->load.stored;
@@ -225,7 +227,7 @@ static void part_take(struct cluster *cluster, const struct etcd_reply *reply)
 	else if (bytes.len > cluster->load.piece.size || hash_of(bytes) != cluster->load.piece.hash)
 		parts_fail(cluster);
 	else
-		piece_begin(cluster, segment_base(bytes, &cluster->load.floor));
+		piece_begin(cluster, delta_base(bytes, &cluster->load.floor));
 }
 
 static bool is_useless(const struct cluster *cluster, const struct mark *mark)
@@ -308,7 +310,7 @@ static void load_finish(struct cluster *cluster)
 		const struct session *known = session_find(cluster->machine, session->id);
 
 		session->heard_ns = cluster->now.boot_ns;
-		if (known && known->slot == session->slot && cluster->load.same_batch &&
+		if (known && known->serial == session->serial && cluster->load.same_batch &&
 			!cluster->machine->starved) {
 			session->heard_ns = known->heard_ns;
 			session->beat = known->beat;
@@ -327,7 +329,7 @@ static void load_finish(struct cluster *cluster)
 	cluster->loaded = true;
 	memset(cluster->chains, 0, sizeof(cluster->chains));
 	cluster->ops.reloaded(cluster->ops.context);
-	fork_loaded(cluster, restored);
+	split_loaded(cluster, restored);
 	if (restored)
 		restore_note(cluster);
 	if (lines_lost) {

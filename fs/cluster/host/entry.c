@@ -27,7 +27,7 @@ static bool needs_no_session(enum batch_kind kind)
 void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batch_kind kind,
 	struct bytes bytes, struct entry_room *room)
 {
-	const bool apart = own_rules(cluster) > 1 && !needs_no_session(kind);
+	const bool apart = rules_of(cluster->machine)->entries && !needs_no_session(kind);
 	struct etcd_compare *compare = call->compares;
 	struct etcd_change *change = call->changes;
 
@@ -37,7 +37,8 @@ void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batc
 		change++;
 	change[0] = (struct etcd_change){
 		.key = cluster->log_key, .value = bytes.data, .len = bytes.len};
-	if (!apart && !(needs_no_session(kind) && cluster->config.settings.rules > 1))
+	if (!apart &&
+		!(needs_no_session(kind) && rules_row(cluster->config.settings.rules)->entries))
 		return;
 	const uint64_t hash = hash_of(bytes);
 
@@ -73,5 +74,5 @@ bool log_ends_with(struct log_end end, const struct machine *machine)
 
 bool batch_is_stored_twice(const struct batch *batch)
 {
-	return needs_no_session(batch->kind) && batch->report.rules > 1;
+	return needs_no_session(batch->kind) && rules_row(batch->report.rules)->entries;
 }

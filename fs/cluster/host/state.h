@@ -63,7 +63,7 @@ struct entry_room {
 /*
  * phase     the host                                          leads to
  * JOINING   has no session and asks for one                   GREETING
- * FENCING   fills the slot of the previous server's batch     GREETING
+ * FENCING   fills the serial of the previous server's batch     GREETING
  * GREETING  waits for the others to answer its join           SERVING
  * SERVING   commits proposals
  * ENDED     does nothing any more
@@ -95,7 +95,7 @@ struct cluster {
 	struct {
 		enum phase phase;
 		uint32_t number;      /* as session::number; 0: not known */
-		uint64_t fence;       /* the slot that has to be filled; 0: not known yet */
+		uint64_t fence;       /* the serial that has to be filled; 0: not known yet */
 		uint64_t inherited;   /* session::last when that became known */
 		uint64_t greeting_ns; /* since when it waits for the others */
 		uint64_t urged_ns;    /* when to send a batch, even an empty one; NEVER */
@@ -121,10 +121,10 @@ struct cluster {
 		struct errand errand;
 		struct text bytes; /* empty: there is none */
 		enum batch_kind kind;
-		uint64_t slot, sent_ns;
+		uint64_t serial, sent_ns;
 		struct text proposals; /* that have left the queue and are not in the log yet */
 		size_t taken, most; /* bytes of those in this batch, and in any that has several */
-		/* `sent_ns` of a batch for this slot that etcd found too large; 0. */
+		/* `sent_ns` of a batch for this serial that etcd found too large; 0. */
 		uint64_t refused_ns;
 		bool silent; /* some of those proposals have no request */
 	} flight;
@@ -202,11 +202,11 @@ struct cluster {
 		struct errand errand;
 		struct machine *machine; /* owned */
 		struct mark mark;        /* of the checkpoint */
-		/* Of the segment that is being read: that one, or one of its bases. */
+		/* Of the delta that is being read: that one, or one of its bases. */
 		struct mark piece;
-		struct text parts; /* of all segments so far */
-		size_t start;      /* of that segment in them */
-		uint64_t floor;    /* see segment_base() */
+		struct text parts; /* of all deltas so far */
+		size_t start;      /* of that delta in them */
+		uint64_t floor;    /* see delta_base() */
 		bool damaged;      /* the newer checkpoint is, so this host asks for a whole one */
 		int64_t revision;  /* at which the charter was read */
 		uint64_t stored;   /* the count of the newer checkpoint */
@@ -227,7 +227,7 @@ struct cluster {
 		int64_t version; /* of the pointer that it replaces */
 		uint64_t floor,
 			kept; /* the count of the first checkpoint, and the revision of the first entry, that stay */
-		bool segment, compacts;
+		bool delta, compacts;
 		bool confirmed;
 		uint64_t span; /* revisions since the checkpoint before; 0 under the first rules */
 		uint64_t computed; /* as report::checkpoint */
@@ -274,7 +274,7 @@ struct cluster {
 		struct text suspects;
 		bool open;         /* one of them has sent a second */
 		uint64_t quiet_ns; /* a TTL after the last load */
-	} fork;
+	} split;
 
 	struct {
 		uint64_t count, history, seq, h;

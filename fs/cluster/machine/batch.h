@@ -51,9 +51,9 @@ enum batch_kind {
 	BATCH_EVENTS, /* without proposals it is a heartbeat */
 	BATCH_JOIN,   /* begins the sender's session, and ends the earlier ones of its mount */
 	BATCH_LEAVE,  /* ends it */
-	BATCH_GONE,   /* ends the session of a silent host; takes no slot of the sender */
+	BATCH_GONE,   /* ends the session of a silent host; takes no serial of the sender */
 	BATCH_ASK,    /* a host without a session needs a new checkpoint */
-	BATCH_STORED, /* lands with the pointer to a segment, and has no sender. The first rules do not have it */
+	BATCH_STORED, /* lands with the pointer to a delta, and has no sender. The first rules do not have it */
 };
 
 struct batch {

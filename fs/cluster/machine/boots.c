@@ -48,7 +48,7 @@ bool boot_is_copy(
 	const struct machine *machine, const struct host_card *card, uint64_t mount, uint64_t count)
 {
 	sessions_with(session, machine, BY_HOST, card->id)
-		if (session->slot > 1 && session->joined > count && session->id.mount != mount)
+		if (session->serial > 1 && session->joined > count && session->id.mount != mount)
 			return !boot_is_known(machine, card);
 	return false;
 }
@@ -71,8 +71,8 @@ static struct life life_of(const struct machine *machine, const struct host_card
 static void clone_part(
 	struct machine *machine, const struct host_card *twin, struct host_card clone)
 {
-	tree_spare(machine, twin);
-	tree_spare(machine, &clone);
+	doomed_spare(machine, twin);
+	doomed_spare(machine, &clone);
 	sessions_all(session, machine)
 		if (card_same_boot(&session->card, &clone))
 			session->card.id = clone_id(&clone);

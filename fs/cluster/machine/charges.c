@@ -20,7 +20,7 @@ static bool excuse_fits(
 
 void charge_lift(struct machine *machine, struct node *node)
 {
-	if (!machine_is_old(machine) && node_is_nameless(node) &&
+	if (rules_of(machine)->departures && node_is_nameless(node) &&
 		excuse_fits(machine, LIMIT_FILES, 1, EXCUSED_FILES) &&
 		excuse_fits(machine, LIMIT_SPACE, node->charged, EXCUSED_KIB))
 		node_excuse(machine->engine, node, true);

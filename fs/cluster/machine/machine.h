@@ -6,6 +6,7 @@
 #include "batch.h"
 #include "core/base/chain.h"
 #include "core/engine.h"
+#include "rules.h"
 #include "series.h"
 
 #define MS 1000000ULL       /* nanoseconds */
@@ -17,24 +18,25 @@
 /* machine::epoch counts the restores of etcd below this number. Each multiple of it stands for an epoch that an import has
  * skipped. Hosts remember the sum, so a restore begins above imported tokens. */
 #define EPOCH_RESTORES 65536
+#define EPOCH_TOKENS 1000000000000ULL /* more than a cluster grants between two restores */
 
 #define GONE_KEPT 10 /* the table and the status keep so many of the hosts that have gone */
 #define TOMBSTONES 1024
 #define BUCKETS 1024
 
 /* The members that sessions are looked up by: `number`, session_id::mount and host_card::id. */
-enum session_key { BY_NUMBER, BY_MOUNT, BY_HOST, SESSION_KEYS };
+enum session_index { BY_NUMBER, BY_MOUNT, BY_HOST, SESSION_INDEXES };
 
 /* See table.c. */
 struct table_index {
-	uint32_t newest[SESSION_KEYS][BUCKETS];
+	uint32_t newest[SESSION_INDEXES][BUCKETS];
 	uint32_t first_live, last_live;
 };
 
 /* The rest of a session that has left the table soon after its end. The first rules have none. */
 struct tombstone {
 	struct session_id id;
-	uint64_t slot, joined, ended, ended_ns;
+	uint64_t serial, joined, ended, ended_ns;
 };
 
 /* The answer to a proposal. It is kept until its host has given it, since that host's server may crash first. */
@@ -48,7 +50,7 @@ struct outcome {
 
 /* A session's beat, as a host has read it. See survey.c. */
 struct beat {
-	uint64_t slot;             /* session::slot then; the next batch outdates all this */
+	uint64_t serial;           /* session::serial then; the next batch outdates all this */
 	int64_t version;           /* of its key; 0: there is none */
 	uint64_t seen_ns;          /* since when this host knows that version */
 	uint64_t read;             /* the number of the last read that found it */
@@ -68,7 +70,7 @@ struct session {
 	uint32_t number; /* process_id::host of its processes */
 	struct host_card card;
 	struct report report;         /* its latest */
-	uint64_t slot;                /* the number of its batches: the version of its key */
+	uint64_t serial;              /* the number of its batches: the version of its key */
 	uint64_t joined, last, ended; /* counts of batches; `ended` is 0 while it lives */
 	uint64_t last_ns;             /* the cluster's time at its last batch, or at its end */
 	int64_t wall_lead_ms;         /* its wall clock less the cluster's time */
@@ -76,7 +78,7 @@ struct session {
 	struct text pins;             /* as batch::pins */
 	bool in_use, stays;           /* while the table is pruned */
 	bool ephemeral;               /* as batch::ephemeral */
-	uint32_t older[SESSION_KEYS], next_live; /* see table.c */
+	uint32_t older[SESSION_INDEXES], next_live; /* see table.c */
 
 	/* See wall.c. The first rules do not have them. */
 	int64_t shift_ms; /* the part of `wall_lead_ms` that its host has not reported itself */
@@ -176,6 +178,8 @@ void machine_destroy(struct machine *machine);
 struct session *machine_apply(
 	struct machine *machine, struct bytes bytes, int64_t revision, struct batch *batch);
 
+/* step.c */
+
 /* Steps the engine with an event and with all ticks that follow from it. Returns the answer to the event itself, unless it
  * is a claim. Claims are answered through the listener. */
 struct outcome machine_step(struct machine *machine, struct event *event);
@@ -183,8 +187,11 @@ struct outcome machine_step(struct machine *machine, struct event *event);
 /* Adds a line about a host. */
 void machine_log(struct machine *machine, enum record_kind kind, uint32_t host, const char *detail);
 
-/* Returns true while the first version of the rules is in force. */
-bool machine_is_old(const struct machine *machine);
+/* Records the outcome of a ticket of this host's session, and passes it to the listener. */
+void outcome_add(struct machine *machine, uint32_t host, uint64_t ticket, struct outcome outcome);
+
+/* Notes that the last batch begins a term. See machine::anchor. */
+void anchor_set(struct machine *machine, uint32_t host);
 
 /* Begins an epoch. Its tokens and the numbers of its files are above those of all earlier ones. */
 void machine_begin_epoch(struct machine *machine, uint32_t epoch);
@@ -199,7 +206,7 @@ void table_unlink(struct machine *machine, const struct session *session);
 void table_index(struct machine *machine);
 
 /* Returns the next session with this key that is older than `newer`, or NULL. Begin with NULL. */
-struct session *session_with(const struct machine *machine, enum session_key by, uint64_t key,
+struct session *session_with(const struct machine *machine, enum session_index by, uint64_t key,
 	const struct session *newer);
 
 /* Steps through the live sessions. Begin with NULL. Returns NULL at the end. */
@@ -290,29 +297,40 @@ bool boot_is_copy(const struct machine *machine, const struct host_card *card, u
 /* Looks for boots with the sender's id that have run at the same time as it. The later one of each pair gets a new id. */
 void boots_compare(struct machine *machine, const struct session *sender);
 
-/* tree.c */
+/* edits.c */
+
+/* Steps the engine with a change of names or attributes. */
+struct outcome machine_change(struct machine *machine, const struct actor *who,
+	enum record_kind kind, const struct change *change);
 
 /* Apply the proposal of an EVENT_CHANGE, and of an EVENT_WRITE. */
-struct outcome tree_change(struct machine *machine, struct proposal *proposal);
-struct outcome tree_edit(struct machine *machine, struct proposal *proposal);
+struct outcome file_change_apply(struct machine *machine, struct proposal *proposal);
+struct outcome file_edit_apply(struct machine *machine, struct proposal *proposal);
+
+/* doomed.c */
+
+#define SPARED UINT64_MAX /* node::doomed of a file that stays after all */
+
+/* Dooms a file as of the last batch. Each host has to report on it again. */
+void doom(struct machine *machine, struct node *node);
 
 /* Dooms the files in run/ that the host of a new session created in other boots. They stay while such a boot has a session. */
-void tree_reboot(struct machine *machine, const struct session *joiner);
+void doomed_reboot(struct machine *machine, const struct session *joiner);
 
 /* Dooms the files in run/ that ephemeral sessions of a boot created, if the session that has ended was its last live one. */
-void tree_depart(struct machine *machine, const struct session *ended);
+void doomed_depart(struct machine *machine, const struct session *ended);
 
 /* Undoes both for the files of one boot, unless it is ephemeral and has no live session. */
-void tree_spare(struct machine *machine, const struct host_card *card);
+void doomed_spare(struct machine *machine, const struct host_card *card);
 
 /* Takes in from a batch's survey how far the hosts have come that have not committed since. */
-void tree_survey(struct machine *machine, const struct batch *batch);
+void doomed_survey(struct machine *machine, const struct batch *batch);
 
 /* Returns true if a file that still has a name was doomed after this count. */
-bool tree_awaits(const struct machine *machine, uint64_t settled);
+bool doomed_await(const struct machine *machine, uint64_t settled);
 
 /* Removes the doomed files that no host has open. */
-void tree_sweep(struct machine *machine);
+void doomed_sweep(struct machine *machine);
 
 /* charges.c */
 
@@ -333,7 +351,7 @@ void checkpoint_decide(struct machine *machine, const struct batch *batch);
 /* Writes the checkpoint that the last batch has made due. It is the same on every host, byte for byte. */
 void machine_save(struct machine *machine, struct text *out);
 
-/* Reads a checkpoint into a new machine. `bases` has the segments that it needs, see segment_base(). Returns false if they are
+/* Reads a checkpoint into a new machine. `bases` has the deltas that it needs, see delta_base(). Returns false if they are
  * invalid or there is no memory. */
 bool machine_load(struct machine *machine, struct bytes bytes, struct bytes bases);
 

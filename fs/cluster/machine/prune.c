@@ -86,7 +86,7 @@ static void ended_forget(struct machine *machine, uint64_t ended)
 static void session_bury(struct machine *machine, const struct session *session)
 {
 	const struct tombstone tombstone = {
-		session->id, session->slot, session->joined, session->ended, session->last_ns};
+		session->id, session->serial, session->joined, session->ended, session->last_ns};
 
 	if (machine->now.mono_ns >= session->last_ns + KEEP_NS)
 		ended_forget(machine, session->ended);
@@ -150,7 +150,7 @@ void sessions_prune(struct machine *machine)
 	uint64_t horizons[2] = {0};
 	size_t left = 0;
 
-	if (!machine_is_old(machine)) {
+	if (rules_of(machine)->departures) {
 		if (!prune_is_due(machine))
 			return;
 		horizons[0] = gone_horizon(machine, false);

@@ -20,7 +20,7 @@ bool session_is_elder(const struct machine *machine, const struct session *sessi
 {
 	unsigned elders = 0;
 
-	if (machine_is_old(machine))
+	if (!rules_of(machine)->elders)
 		return !session->ended;
 	sessions_each(older, machine) {
 		if (session_is_superseded(machine, older))
@@ -37,7 +37,7 @@ bool sessions_are_elders(const struct machine *machine)
 
 	sessions_each(session, machine)
 		if (++count > ELDERS)
-			return machine_is_old(machine);
+			return !rules_of(machine)->elders;
 	return true;
 }
 
@@ -48,7 +48,7 @@ static uint64_t time_most(const struct machine *machine, const struct session *s
 	const uint64_t ttl_ns = session->card.ttl_ms * MS;
 	const uint64_t eldest_ns = session_after(machine, NULL)->card.ttl_ms * MS;
 
-	if (machine_is_old(machine))
+	if (!rules_of(machine)->elders)
 		return session->last_ns + ttl_ns;
 	return machine->now.mono_ns + (ttl_ns > eldest_ns ? ttl_ns : eldest_ns);
 }
@@ -89,8 +89,8 @@ static void outcomes_prune(struct session *session)
 
 static void report_take(struct machine *machine, struct session *session, const struct batch *batch)
 {
-	session->slot++;
-	session->ephemeral |= batch->ephemeral && !machine_is_old(machine);
+	session->serial++;
+	session->ephemeral |= batch->ephemeral && rules_of(machine)->departures;
 	session->report = batch->report;
 	session->last = machine->count;
 	session->told = (struct told){0};
@@ -130,9 +130,10 @@ void session_hear(struct machine *machine, struct session *session, const struct
 	wall_hear(machine, session, batch, time_advance(machine, session, batch), before);
 	if (batch->kind != BATCH_GONE)
 		report_take(machine, session, batch);
-	if (machine_is_old(machine))
+	if (rules_of(machine)->twins)
+		boots_compare(machine, session);
+	if (!rules_of(machine)->outages)
 		return;
-	boots_compare(machine, session);
 	wall_agree(machine, session, batch, before);
 	if (batch->kind != BATCH_JOIN)
 		joins_log(machine);
@@ -148,7 +149,7 @@ static void session_close(struct machine *machine, struct session *session, cons
 	text_finish(&session->outcomes);
 	text_finish(&session->pins);
 	machine_log(machine, RECORD_GONE, session->number, why);
-	tree_depart(machine, session);
+	doomed_depart(machine, session);
 }
 
 /* A host answers with a lease only once it has committed a batch since the grant. So no process has the later ones. */
@@ -187,7 +188,7 @@ static bool join_is_stale(const struct machine *machine, const struct batch *bat
 			return true;
 	return tombstone_find(machine, batch->sender) ||
 		batch->report.applied < machine->forgotten ||
-		batch->report.rules < hosts_settings(machine->engine)->rules;
+		batch->report.rules < rules_version(machine);
 }
 
 uint64_t longest_ttl_ns(const struct machine *machine)
@@ -234,7 +235,7 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 
 	if (join_is_stale(machine, batch))
 		return NULL;
-	if (!machine_is_old(machine))
+	if (rules_of(machine)->twins)
 		fresh.card.id = boot_host_id(machine, &fresh.card);
 	sessions_prune(machine);
 	do
@@ -254,8 +255,8 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 			session_end(machine, earlier, "expired");
 	joins_log(machine);
 	if (session->ephemeral)
-		tree_spare(machine, &session->card);
-	tree_reboot(machine, session);
+		doomed_spare(machine, &session->card);
+	doomed_reboot(machine, session);
 	return session;
 }
 

@@ -1,4 +1,4 @@
-/* Decides when a segment is due, what it has, and which ones stay. See series.h. */
+/* Decides when a delta is due, what it has, and which ones stay. See series.h. */
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -6,12 +6,12 @@
 #include "core/state/node.h"
 #include "machine.h"
 
-#define SEGMENTS 4      /* in machine::checkpoint_work */
-#define FILE_COST 256   /* bytes that a file counts for, without its contents */
-#define FILE_WORK 512   /* writing its attributes takes about as long as writing so many bytes */
-#define CLAIM_WORK 512  /* each segment has all claims, so they put the next one off */
-#define SEGMENT_PART 64 /* of machine::checkpoint_work; reading one more segment costs as much */
-#define CROWD 64        /* each further session counts as a claim */
+#define DELTAS 4       /* in machine::checkpoint_work */
+#define FILE_COST 256  /* bytes that a file counts for, without its contents */
+#define FILE_WORK 512  /* writing its attributes takes about as long as writing so many bytes */
+#define CLAIM_WORK 512 /* each delta has all claims, so they put the next one off */
+#define DELTA_PART 64  /* of machine::checkpoint_work; reading one more delta costs as much */
+#define CROWD 64       /* each further session counts as a claim */
 #define COMPACT_NS (60000 * MS)
 #define REACH_NS (300000 * MS)
 
@@ -44,11 +44,11 @@ void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint6
 
 	if (trace && trace->summed && from < trace->summed->len)
 		trace->summed->len = 0;
-	if (!machine_is_old(machine))
+	if (rules_of(machine)->deltas)
 		range_add(machine, (struct dirty){number, from, to});
 }
 
-/* Each segment has the times of run/ and files/ themselves. */
+/* Each delta has the times of run/ and files/ themselves. */
 static void attributes_touch(struct machine *machine, uint64_t number)
 {
 	if (number >= NODE_FIRST)
@@ -70,7 +70,7 @@ void series_note(struct machine *machine, const struct record *record)
 {
 	const struct change *change = &record->change;
 
-	if (machine_is_old(machine))
+	if (!rules_of(machine)->deltas)
 		return;
 	machine->checkpoint.work += FILE_WORK;
 	attributes_touch(machine, change->node);
@@ -82,9 +82,9 @@ void series_note(struct machine *machine, const struct record *record)
 	machine->starved |= !trace_stamp(&machine->series, change->node, stamp_now(machine));
 }
 
-/* A segment that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it.
+/* A delta that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it.
  * Growing files put it off too: it would only copy what the log has, and much of that is gone again soon. */
-/* Each segment has all sessions too, and files may keep thousands of ended ones in the table. */
+/* Each delta has all sessions too, and files may keep thousands of ended ones in the table. */
 static uint64_t sessions_work(const struct machine *machine)
 {
 	const size_t count = ARRAY_COUNT(&machine->sessions, struct session);
@@ -103,7 +103,7 @@ uint64_t series_distance(const struct machine *machine)
 	return claims * CLAIM_WORK + sessions_work(machine) +
 		2 * MIN(grown, machine->checkpoint_work) +
 		(pending ? machine->checkpoint_work + 2 * pending
-			 : machine->checkpoint_work / SEGMENTS);
+			 : machine->checkpoint_work / DELTAS);
 }
 
 static int range_compare(const void *left, const void *right)
@@ -235,7 +235,7 @@ void series_store(struct machine *machine, const struct mark *mark)
 		return;
 	array_shift(&series->ranges, series->sealed * sizeof(struct dirty));
 	series->sealed = series->pending = 0;
-	series->cost += mark->size + machine->checkpoint_work / SEGMENT_PART;
+	series->cost += mark->size + machine->checkpoint_work / DELTA_PART;
 	ARRAY_ADD(&series->stored, stored);
 	machine->starved |= series->stored.failed;
 	if ((kept = series_behind(machine, REACH_KEPT)))

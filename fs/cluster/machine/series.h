@@ -1,8 +1,8 @@
 /* The series of checkpoints under the second rules. It is a part of the machine, and the same on all hosts.
  *
- * A checkpoint is a segment. It has the whole state but for the files. Of those it has the ones that have changed since the
- * last stored segment, its base, and of their contents only the changed ranges. Loading reads a segment and its bases, back to
- * its floor. To raise the floor, a segment takes some of the oldest files along, as if they had changed. */
+ * A checkpoint is a delta. It has the whole state but for the files. Of those it has the ones that have changed since the
+ * last stored delta, its base, and of their contents only the changed ranges. Loading reads a delta and its bases, back to
+ * its floor. To raise the floor, a delta takes some of the oldest files along, as if they had changed. */
 #ifndef FS_SERIES_H
 #define FS_SERIES_H
 
@@ -28,11 +28,11 @@ struct stamp {
 struct trace {
 	struct tree_node by_number, by_stamp;
 	uint64_t number;
-	struct stamp stamp;          /* the segments from here on have all of the file */
+	struct stamp stamp;          /* the deltas from here on have all of the file */
 	struct chain_prefix *summed; /* owned, or NULL. It is this host's own and decides nothing */
 };
 
-/* A segment that the log reports as stored. */
+/* A delta that the log reports as stored. */
 struct stored {
 	struct mark mark;
 	uint64_t floor, work, time_ns; /* as when it was computed */
@@ -40,13 +40,13 @@ struct stored {
 
 struct series {
 	struct text ranges; /* of struct dirty: all changes since the base */
-	size_t sealed; /* so many of them are in the last segment; they are sorted and disjoint */
-	uint64_t pending;   /* about the bytes of that segment; 0: it is stored */
+	size_t sealed;    /* so many of them are in the last delta; they are sorted and disjoint */
+	uint64_t pending; /* about the bytes of that delta; 0: it is stored */
 	struct text stored; /* of struct stored, the oldest first; the last one is the base */
-	uint64_t floor; /* the last segment needs none with a lower count; 0: there is none yet */
-	uint64_t work;  /* of all batches up to the last segment */
-	uint64_t files; /* files_cost() at that segment */
-	uint64_t cost;  /* of loading all segments that were ever stored, in bytes */
+	uint64_t floor;     /* the last delta needs none with a lower count; 0: there is none yet */
+	uint64_t work;      /* of all batches up to the last delta */
+	uint64_t files;     /* files_cost() at that delta */
+	uint64_t cost;      /* of loading all deltas that were ever stored, in bytes */
 	struct tree by_number, by_stamp; /* of struct trace; owned */
 	struct {
 		uint64_t number, left; /* its first `left` bytes are still to come */
@@ -82,7 +82,7 @@ void trace_sum(struct machine *machine, const struct node *node, char sum[CHAIN_
 
 /* series.c */
 
-/* Returns about the bytes of all files in a segment. */
+/* Returns about the bytes of all files in a delta. */
 uint64_t files_cost(const struct machine *machine);
 
 /* Notes that a range of a file changes. A truncation is an empty range at the new end. */
@@ -91,41 +91,41 @@ void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint6
 /* Notes all files that a change affects. Call it before the change is applied. */
 void series_note(struct machine *machine, const struct record *record);
 
-/* Returns the work after which the next segment is due. */
+/* Returns the work after which the next delta is due. */
 uint64_t series_distance(const struct machine *machine);
 
-/* Decides what the segment after this batch has. A whole one needs no other. */
+/* Decides what the delta after this batch has. A whole one needs no other. */
 void series_seal(struct machine *machine, bool whole);
 
-/* Applies a BATCH_STORED. It counts only for the last segment. */
+/* Applies a BATCH_STORED. It counts only for the last delta. */
 void series_store(struct machine *machine, const struct mark *mark);
 
-/* Returns the base of the next segment, or NULL. */
+/* Returns the base of the next delta, or NULL. */
 const struct stored *series_base(const struct series *series);
 
 /* How far the log reaches back: for a host that wants its lines, and twice as far, for one that is still loading. */
 enum reach { REACH_OLDER = 1, REACH_KEPT };
 
-/* Returns the newest stored segment that lies so far back, or NULL. */
+/* Returns the newest stored delta that lies so far back, or NULL. */
 const struct stored *series_behind(const struct machine *machine, enum reach reach);
 
 /* Returns true if the writer of the last checkpoint compacts etcd. */
 bool series_compacts(const struct machine *machine);
 
-/* segment.c */
+/* delta.c */
 
-/* Writes the beginning of a segment: its floor, its base and its files. */
-void segment_write(const struct machine *machine, struct text *out);
+/* Writes the beginning of a delta: its floor, its base and its files. */
+void delta_write(const struct machine *machine, struct text *out);
 
-/* Returns true if a checkpoint is a segment. The first rules have another format. */
-bool is_segment(struct bytes checkpoint);
+/* Returns true if a checkpoint is a delta. The first rules have another format. */
+bool is_delta(struct bytes checkpoint);
 
-/* Returns the base that has to be read after a segment, or a mark with the count 0. `*floor` is 0 for the newest segment,
+/* Returns the base that has to be read after a delta, or a mark with the count 0. `*floor` is 0 for the newest delta,
  * which sets it. */
-struct mark segment_base(struct bytes segment, uint64_t *floor);
+struct mark delta_base(struct bytes delta, uint64_t *floor);
 
-/* Makes the files in a new machine from a series. `pack` reads the newest segment, and is left at the rest of its state.
+/* Makes the files in a new machine from a series. `pack` reads the newest delta, and is left at the rest of its state.
  * `bases` has the others, the newest first. */
-void segments_read(struct machine *machine, struct pack *pack, struct bytes bases);
+void deltas_read(struct machine *machine, struct pack *pack, struct bytes bases);
 
 #endif

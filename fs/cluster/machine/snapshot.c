@@ -9,7 +9,7 @@
 #define CHECKPOINT_REVISIONS 100000 /* other users of etcd make revisions too */
 
 /* Under the first rules a checkpoint is due when replaying the log costs more than loading one. */
-static uint64_t old_distance(const struct machine *machine)
+static uint64_t whole_distance(const struct machine *machine)
 {
 	const struct room files = change_room(machine->engine, 0, LIMIT_FILES);
 	const struct room space = change_room(machine->engine, 0, LIMIT_SPACE);
@@ -21,14 +21,14 @@ static uint64_t old_distance(const struct machine *machine)
 static bool checkpoint_is_due(const struct machine *machine)
 {
 	return machine->checkpoint.work >=
-		(machine_is_old(machine) ? old_distance(machine) : series_distance(machine)) ||
+		(rules_of(machine)->deltas ? series_distance(machine) : whole_distance(machine)) ||
 		machine->now.mono_ns - machine->checkpoint.time_ns >= CHECKPOINT_NS ||
 		machine->revision - machine->checkpoint.revision >= CHECKPOINT_REVISIONS;
 }
 
 void checkpoint_set(struct machine *machine, bool whole)
 {
-	if (!machine_is_old(machine) && !machine->starved)
+	if (rules_of(machine)->deltas && !machine->starved)
 		series_seal(machine, whole);
 	machine->checkpoint.count = machine->count;
 	machine->checkpoint.time_ns = machine->now.mono_ns;
@@ -68,7 +68,7 @@ static void session_pack(struct pack *pack, struct session *session)
 	card_pack(pack, &session->card);
 	report_pack(pack, &session->report);
 	PACK(pack, session->number);
-	PACK(pack, session->slot);
+	PACK(pack, session->serial);
 	PACK(pack, session->joined);
 	PACK(pack, session->last);
 	PACK(pack, session->ended);
@@ -96,14 +96,14 @@ static void recall_pack(struct pack *pack, struct recall *recall)
 	PACK(pack, recall->pid);
 }
 
-/* A segment has its files apart. */
-static void engine_pack(struct pack *pack, struct machine *machine, bool segment)
+/* A delta has its files apart. */
+static void engine_pack(struct pack *pack, struct machine *machine, bool delta)
 {
 	struct text saved = {0};
 	struct bytes bytes;
 
 	if (pack->out && text_reserve(&saved, 1))
-		(segment ? engine_save_rest : engine_save)(machine->engine, &saved);
+		(delta ? engine_save_rest : engine_save)(machine->engine, &saved);
 	bytes = (struct bytes){saved.data, saved.len};
 	pack_bytes(pack, &bytes);
 	pack->bad |= saved.failed;
@@ -125,9 +125,9 @@ static void contents_pack(struct pack *pack, struct node *node)
 		pack->bad = true;
 }
 
-static void files_pack(struct pack *pack, struct machine *machine, bool segment)
+static void files_pack(struct pack *pack, struct machine *machine, bool delta)
 {
-	const uint64_t last = segment ? NODE_FILES : NODE_LAST;
+	const uint64_t last = delta ? NODE_FILES : NODE_LAST;
 
 	for (struct node *node = NULL;
 		(node = node_after(machine->engine, node ? node->number : 0)) &&
@@ -170,7 +170,7 @@ static void departures_pack(struct pack *pack, struct machine *machine)
 		struct tombstone *tombstone = ARRAY_AT(all, struct tombstone, i);
 
 		session_id_pack(pack, &tombstone->id);
-		PACK(pack, tombstone->slot);
+		PACK(pack, tombstone->serial);
 		PACK(pack, tombstone->joined);
 		PACK(pack, tombstone->ended);
 		PACK_UP_TO(pack, tombstone->ended_ns, CLOCK_MAX);
@@ -218,7 +218,7 @@ static void head_pack(struct pack *pack, struct chain_head *head)
 		pack->bad = true;
 }
 
-static void machine_pack(struct pack *pack, struct machine *machine, bool segment)
+static void machine_pack(struct pack *pack, struct machine *machine, bool delta)
 {
 	PACK(pack, machine->count);
 	PACK(pack, machine->revision);
@@ -235,7 +235,7 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool segmen
 	PACK(pack, machine->configured);
 	PACK(pack, machine->last_number);
 	PACK(pack, machine->forgotten);
-	/* With another count, a later batch would find a segment due that nothing has sealed. */
+	/* With another count, a later batch would find a delta due that nothing has sealed. */
 	if (PACK(pack, machine->checkpoint.count) != machine->count && !pack->out)
 		pack->bad = true;
 	PACK(pack, machine->checkpoint.time_ns);
@@ -247,9 +247,9 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool segmen
 	for (size_t i = 0, n = array_pack(pack, &machine->recalls, sizeof(struct recall)); i < n;
 		i++)
 		recall_pack(pack, ARRAY_AT(&machine->recalls, struct recall, i));
-	engine_pack(pack, machine, segment);
-	files_pack(pack, machine, segment);
-	if (segment) {
+	engine_pack(pack, machine, delta);
+	files_pack(pack, machine, delta);
+	if (delta) {
 		wall_pack(pack, machine);
 		series_pack(pack, &machine->series);
 		departures_pack(pack, machine);
@@ -258,29 +258,29 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool segmen
 
 void machine_save(struct machine *machine, struct text *out)
 {
-	const bool segment = !machine_is_old(machine);
+	const bool delta = rules_of(machine)->deltas;
 	struct pack pack = {.out = out};
 
-	if (segment)
-		segment_write(machine, out);
-	machine_pack(&pack, machine, segment);
+	if (delta)
+		delta_write(machine, out);
+	machine_pack(&pack, machine, delta);
 	out->failed |= pack.bad;
 }
 
 bool machine_load(struct machine *machine, struct bytes bytes, struct bytes bases)
 {
-	const bool segment = is_segment(bytes);
+	const bool delta = is_delta(bytes);
 	struct pack pack = pack_reader(bytes);
 
-	if (segment)
-		segments_read(machine, &pack, bases);
+	if (delta)
+		deltas_read(machine, &pack, bases);
 	if (!pack.bad)
-		machine_pack(&pack, machine, segment);
+		machine_pack(&pack, machine, delta);
 	table_index(machine);
 	if (!pack.bad)
 		charges_update(machine);
-	if (segment)
+	if (delta)
 		machine->series.files = files_cost(machine);
-	return !pack.bad && segment != machine_is_old(machine) &&
-		(!segment || files_are_traced(machine));
+	return !pack.bad && delta == rules_of(machine)->deltas &&
+		(!delta || files_are_traced(machine));
 }

@@ -20,7 +20,7 @@ static size_t bucket_of(uint64_t key)
 	return (key * SPREAD >> 32) % BUCKETS;
 }
 
-static uint64_t key_of(const struct session *session, enum session_key by)
+static uint64_t key_of(const struct session *session, enum session_index by)
 {
 	return by == BY_NUMBER   ? session->number
 		: by == BY_MOUNT ? session->id.mount
@@ -33,7 +33,7 @@ void table_link(struct machine *machine, struct session *session)
 	struct session *last = linked(machine, index->last_live);
 	const uint32_t link = link_to(machine, session);
 
-	for (enum session_key by = 0; by < SESSION_KEYS; by++) {
+	for (enum session_index by = 0; by < SESSION_INDEXES; by++) {
 		uint32_t *newest = &index->newest[by][bucket_of(key_of(session, by))];
 
 		session->older[by] = *newest;
@@ -83,7 +83,7 @@ struct session *session_after(const struct machine *machine, const struct sessio
 	return next;
 }
 
-struct session *session_with(const struct machine *machine, enum session_key by, uint64_t key,
+struct session *session_with(const struct machine *machine, enum session_index by, uint64_t key,
 	const struct session *newer)
 {
 	struct session *session = linked(
@@ -119,7 +119,7 @@ bool session_is_superseded(const struct machine *machine, const struct session *
 		if (later <= session)
 			break;
 		if (card_same_host(&later->card, &session->card) &&
-			(session->ended || later->slot > 1))
+			(session->ended || later->serial > 1))
 			return true;
 	}
 	return false;

@@ -30,14 +30,14 @@ static int64_t bounded(int64_t value, int64_t least, int64_t most)
 /* A join that has landed late has an old time, so a session in doubt counts from its second batch on. */
 static bool is_counted(const struct session *session, bool doubted)
 {
-	return doubted ? session->doubt_ns && session->slot > 1 : !session->doubt_ns;
+	return doubted ? session->doubt_ns && session->serial > 1 : !session->doubt_ns;
 }
 
 /* The lead of a session that lives on beats may be a second off, so it has no vote. */
 static bool is_idle(const struct machine *machine, const struct session *session)
 {
 	return machine->now.mono_ns > session->last_ns + 2 * MS * session->card.ttl_ms &&
-		!machine_is_old(machine);
+		rules_of(machine)->elders;
 }
 
 /* Returns the median lead of the sessions that are in doubt, or of the others. Of two in the middle it takes the earlier. */
@@ -45,7 +45,7 @@ static int64_t wall_lead(const struct machine *machine, const struct session *se
 {
 	int64_t leads[VOTES] = {sender->wall_lead_ms};
 	size_t count = doubted || !sender->doubt_ns;
-	size_t left = doubted || machine_is_old(machine) ? SIZE_MAX : VOTERS;
+	size_t left = doubted || !rules_of(machine)->elders ? SIZE_MAX : VOTERS;
 
 	sessions_each(session, machine) {
 		size_t at = count;
@@ -94,7 +94,7 @@ static const struct session *measured_last(
 	const struct machine *machine, const struct session *joiner)
 {
 	sessions_with(session, machine, BY_HOST, joiner->card.id)
-		if (card_same_boot(&session->card, &joiner->card) && session->slot > 1 &&
+		if (card_same_boot(&session->card, &joiner->card) && session->serial > 1 &&
 			!session->doubt_ns)
 			return session;
 	return NULL;
@@ -175,7 +175,7 @@ void wall_hear(struct machine *machine, struct session *sender, const struct bat
 {
 	const int64_t lead_ms = batch->report.wall_ms + batch->waited_ms - ms_of(time_ns);
 
-	if (machine_is_old(machine)) {
+	if (!rules_of(machine)->outages) {
 		sender->wall_lead_ms = lead_ms;
 		wall_set(machine, sender);
 		return;

@@ -21,7 +21,9 @@ static struct answer answer_of(
 static bool is_withdrawable(const struct cluster *cluster, const struct ticket *ticket)
 {
 	return ticket->state != TICKET_QUEUED && cluster->own.number &&
-		(ticket->queues || (ticket->kind == EVENT_LEASE_TAKE && own_rules(cluster) > 1));
+		(ticket->queues ||
+			(ticket->kind == EVENT_LEASE_TAKE &&
+				rules_of(cluster->machine)->withdrawals));
 }
 
 void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err)
@@ -79,7 +81,7 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket)
 	struct ticket *renewed =
 		renews && answer.err == OK ? ticket_of_hold(cluster, answer.token) : NULL;
 
-	if (answer.err == ERR_INVALID && ticket->rules > own_rules(cluster))
+	if (answer.err == ERR_INVALID && ticket->rules > rules_version(cluster->machine))
 		answer.err = ERR_OLD_HOST;
 	/* Not ERR_LOST: after ESTALE the kernel would repeat the open as a new request. */
 	if (answer.err == OK && has_lapsed(cluster, ticket))

@@ -295,7 +295,7 @@ enum err cluster_propose(struct cluster *cluster, const struct proposal *proposa
 		interrupt_note(cluster, claim_number(event->id));
 		return OK;
 	}
-	if (event->kind == EVENT_SUSPECT && !machine_is_old(cluster->machine) &&
+	if (event->kind == EVENT_SUSPECT && rules_of(cluster->machine)->quiet_waiters &&
 		suspect_is_harmless(cluster->machine->engine, event))
 		return OK;
 	if ((err = proposal_check(cluster, proposal)) == OK)

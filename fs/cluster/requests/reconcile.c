@@ -115,7 +115,7 @@ void tickets_reconcile(struct cluster *cluster)
 	while ((id = host_claim_after(cluster->machine->engine, id, &handle)))
 		claim_reconcile(cluster, id, handle);
 	text_finish(handles);
-	if (own_rules(cluster) > 1)
+	if (rules_of(cluster->machine)->withdrawals)
 		leases_reconcile(cluster);
 	tickets_each(ticket, cluster) {
 		ticket->resent = false;

@@ -71,7 +71,7 @@ static void beat_send(struct cluster *cluster, const struct session *own)
 	session_key(cluster, BEATS, own->id, beat);
 	call.key = cluster->log_key;
 	call.compares[2] = (struct etcd_compare){
-		.key = session, .test = ETCD_VERSION_IS, .version = (int64_t)own->slot};
+		.key = session, .test = ETCD_VERSION_IS, .version = (int64_t)own->serial};
 	call.changes[0] =
 		(struct etcd_change){.key = beat, .value = cluster->beat.value, .len = BEAT_LEN};
 	errand_send(cluster, &cluster->beat.errand, &call, 0);
@@ -134,7 +134,7 @@ static bool sign_is_due(struct cluster *cluster, const struct session *own)
 
 	return is_due(cluster, last_ns + own->card.ttl_ms * MS / SIGNS) ||
 		(is_due(cluster, last_ns + HASTE_NS / SIGNS) &&
-			tree_awaits(cluster->machine, own->report.settled)) ||
+			doomed_await(cluster->machine, own->report.settled)) ||
 		(last_ns < silent_ns && is_due(cluster, silent_ns + BEAT_STEP_NS) &&
 			!session_is_elder(cluster->machine, own) &&
 			is_due(cluster, silent_ns + rank_ns(cluster, own, NULL)));

@@ -50,10 +50,10 @@ static struct batch batch_of(const struct cluster *cluster, enum batch_kind kind
 		.sender = {membership->mount, membership->ordinal},
 		.card = cluster->config.card,
 		.epoch = membership->lasting.epoch,
-		.ephemeral = cluster->config.ephemeral && own_rules(cluster) > 1,
+		.ephemeral = cluster->config.ephemeral && rules_of(cluster->machine)->departures,
 		.asks = kind == BATCH_EVENTS &&
 			(migration_asks(cluster) ||
-				(cluster->load.damaged && own_rules(cluster) > 1)),
+				(cluster->load.damaged && rules_of(cluster->machine)->deltas)),
 		.report = {.rules = cluster->config.settings.rules,
 			.sent_ns = cluster->now.boot_ns,
 			.time_ns = cluster->now.boot_ns + (uint64_t)membership->lead_ns,
@@ -88,7 +88,7 @@ bool pins_have_changed(struct cluster *cluster, const struct session *own)
 }
 
 /* Makes the next batch. */
-static void flight_begin(struct cluster *cluster, enum batch_kind kind, uint64_t slot)
+static void flight_begin(struct cluster *cluster, enum batch_kind kind, uint64_t serial)
 {
 	struct text *bytes = &cluster->flight.bytes, *pins = &cluster->tickets.scratch;
 	struct batch batch = batch_of(cluster, kind);
@@ -101,7 +101,7 @@ static void flight_begin(struct cluster *cluster, enum batch_kind kind, uint64_t
 	if (kind == BATCH_EVENTS)
 		survey_write(cluster, &survey);
 	batch.survey = (struct bytes){survey.data, survey.failed ? 0 : survey.len};
-	cluster->flight.slot = slot;
+	cluster->flight.serial = serial;
 	if (pins->failed || !flight_load(cluster, &batch.proposals) ||
 		!text_reserve(bytes,
 			2 * sizeof(batch) + pins->len + batch.survey.len + batch.proposals.len)) {
@@ -112,7 +112,7 @@ static void flight_begin(struct cluster *cluster, enum batch_kind kind, uint64_t
 	batch_pack(&(struct pack){.out = bytes}, &batch);
 	text_finish(&survey);
 	beat_drop(cluster);
-	cluster->beat.allowed = own_rules(cluster) > 1;
+	cluster->beat.allowed = rules_of(cluster->machine)->elders;
 	cluster->flight.kind = kind;
 	cluster->flight.sent_ns = cluster->now.boot_ns;
 	cluster->own.urged_ns = NEVER;
@@ -139,18 +139,18 @@ static void flight_send(struct cluster *cluster)
 	char key[KEY_ROOM], first[KEY_ROOM], beats[2][KEY_ROOM];
 	struct entry_room room;
 
-	if (own_rules(cluster) > 1)
+	if (rules_of(cluster->machine)->outages)
 		batch_stamp(bytes, cluster->now);
 	session_key(cluster, SESSIONS, id, key);
 	call.compares[2] = (struct etcd_compare){
-		.key = key, .test = ETCD_VERSION_IS, .version = (int64_t)cluster->flight.slot};
+		.key = key, .test = ETCD_VERSION_IS, .version = (int64_t)cluster->flight.serial};
 	call.changes[0] = (struct etcd_change){
 		.key = key, .value = cluster->flight.kind == BATCH_LEAVE ? NULL : ""};
 	if (cluster->flight.kind == BATCH_JOIN) {
 		session_key(cluster, SESSIONS, (struct session_id){id.mount, 0}, first);
 		call.changes[1] = (struct etcd_change){.key = first, .end = key};
 	}
-	if (own_rules(cluster) > 1)
+	if (rules_of(cluster->machine)->elders)
 		call.changes[call.changes[1].key ? 2 : 1] = beat_delete(cluster, id, beats);
 	txn_append(cluster, &call, cluster->flight.kind, (struct bytes){bytes->data, bytes->len},
 		&room);
@@ -174,7 +174,8 @@ static uint64_t turn_ns(
 {
 	const uint64_t delay_ns = rank_ns(cluster, own, without);
 
-	return delay_ns > ELDERS * RANK_NS && own_rules(cluster) > 1 && own_presides(cluster, own)
+	return delay_ns > ELDERS * RANK_NS && rules_of(cluster->machine)->elders &&
+			own_presides(cluster, own)
 		? ELDERS * RANK_NS
 		: delay_ns;
 }
@@ -204,7 +205,7 @@ static bool batch_is_due(struct cluster *cluster, const struct session *own)
 	const struct machine *machine = cluster->machine;
 	const uint64_t sent_ns = own->report.sent_ns;
 
-	if (cluster->own.phase == PHASE_FENCING && own->slot == cluster->own.fence)
+	if (cluster->own.phase == PHASE_FENCING && own->serial == cluster->own.fence)
 		return true;
 	if (cluster->flight.proposals.len || migration_needs_batch(cluster, own))
 		return true;
@@ -212,14 +213,14 @@ static bool batch_is_due(struct cluster *cluster, const struct session *own)
 		is_due(cluster, cluster->tickets.due_ns))
 		return true;
 	return is_due(cluster, cluster->own.urged_ns) ||
-		(cluster->tickets.waiting && machine_is_old(machine) &&
+		(cluster->tickets.waiting && !rules_of(machine)->quiet_waiters &&
 			is_due(cluster, sent_ns + WAITING_NS)) ||
 		(owes_report(machine, own) && is_due(cluster, sent_ns + REPORT_NS)) ||
 		(machine->quiet_ns > machine->now.mono_ns &&
 			deadline_is_due(cluster, own, machine->quiet_ns)) ||
 		deadline_is_due(cluster, own,
-			(machine_is_old(machine) ? engine_deadline : engine_shared_deadline)(
-				machine->engine));
+			(rules_of(machine)->quiet_waiters ? engine_shared_deadline
+							  : engine_deadline)(machine->engine));
 }
 
 /* The comparison fails if the silent host has committed a batch or a beat that this host has not seen yet. */
@@ -236,9 +237,9 @@ static void gone_send(struct cluster *cluster, const struct session *silent)
 	session_key(cluster, SESSIONS, silent->id, key);
 	session_key(cluster, BEATS, silent->id, beat);
 	call.compares[2] = (struct etcd_compare){
-		.key = key, .test = ETCD_VERSION_IS, .version = (int64_t)silent->slot};
+		.key = key, .test = ETCD_VERSION_IS, .version = (int64_t)silent->serial};
 	call.changes[0] = (struct etcd_change){.key = key};
-	if (own_rules(cluster) > 1) {
+	if (rules_of(cluster->machine)->elders) {
 		call.compares[3] = (struct etcd_compare){.key = beat,
 			.test = ETCD_VERSION_IS,
 			.version = session_beat(silent).version};
@@ -288,7 +289,7 @@ static void join_run(struct cluster *cluster)
 {
 	const uint64_t patience_ns = cluster->config.card.ttl_ms * MS / 2;
 
-	if (cluster->own.probes || own_is_ending(cluster) || fork_lasts(cluster))
+	if (cluster->own.probes || own_is_ending(cluster) || split_lasts(cluster))
 		return;
 	if (cluster->flight.bytes.len && !is_due(cluster, cluster->flight.sent_ns + patience_ns))
 		return;
@@ -313,7 +314,7 @@ static void leave_run(struct cluster *cluster, const struct session *own)
 	if (host_claim_after(cluster->machine->engine, claim_id(own->number, 0), &handle))
 		own_end(cluster);
 	else
-		flight_begin(cluster, BATCH_LEAVE, own->slot);
+		flight_begin(cluster, BATCH_LEAVE, own->serial);
 }
 
 void commit_run(struct cluster *cluster)
@@ -337,7 +338,7 @@ void commit_run(struct cluster *cluster)
 		if (idle && cluster->leaving && may_leave(cluster, own))
 			leave_run(cluster, own);
 		else if (idle && batch_is_due(cluster, own))
-			flight_begin(cluster, BATCH_EVENTS, own->slot);
+			flight_begin(cluster, BATCH_EVENTS, own->serial);
 	}
 	if (errand_is_due(cluster, &cluster->flight.errand))
 		flight_send(cluster);

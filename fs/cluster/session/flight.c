@@ -1,7 +1,7 @@
 /* The proposals that have left the queue, until a batch has brought them into the log. See replica.h.
  *
  * If etcd finds a batch too large, another member may still take a copy of it. So an empty batch competes for the same
- * slot. If that one lands, the proposals go again in smaller batches, and one that is too large by itself fails. */
+ * serial. If that one lands, the proposals go again in smaller batches, and one that is too large by itself fails. */
 #include "fs/cluster/requests/ticket.h"
 
 /* Returns the bytes of the first proposals that fit into `most`. It is at least one, if there is any. */
@@ -71,7 +71,7 @@ void flight_settle(struct cluster *cluster, const struct session *own)
 	struct text *proposals = &cluster->flight.proposals;
 	const uint64_t refused_ns = cluster->flight.refused_ns;
 
-	if (!cluster->flight.taken || own->slot <= cluster->flight.slot)
+	if (!cluster->flight.taken || own->serial <= cluster->flight.serial)
 		return;
 	if (refused_ns && own->report.sent_ns != refused_ns) {
 		if (proposals_fit(proposals, 0) == cluster->flight.taken) {

@@ -70,7 +70,8 @@ static uint64_t patience_ns(const struct cluster *cluster, const struct session 
 		return most_ns;
 	if (!silent)
 		return 0;
-	const struct session *witness = machine_is_old(machine) ? NULL : witness_find(machine, own);
+	const struct session *witness =
+		rules_of(machine)->elders ? witness_find(machine, own) : NULL;
 
 	if (count == 1 && witness && witness->joined < silent->last)
 		return MIN(GRACE_NS, known_ns);

@@ -58,7 +58,7 @@ void options_announce(struct cluster *cluster)
 		return;
 	if (cluster->machine->configured && cluster->config.imposes)
 		settings_announce(cluster);
-	if (cluster->config.ephemeral && machine_is_old(cluster->machine))
+	if (cluster->config.ephemeral && !rules_of(cluster->machine)->departures)
 		cluster_say(cluster, LOG_WARNING,
 			"the option ephemeral has no effect yet: %s runs an older loktfs; upgrade "
 			"all hosts",

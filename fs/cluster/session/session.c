@@ -19,12 +19,8 @@ bool own_is_elder(const struct cluster *cluster)
 {
 	const struct session *own = own_session(cluster);
 
-	return machine_is_old(cluster->machine) || (own && session_is_elder(cluster->machine, own));
-}
-
-uint32_t own_rules(const struct cluster *cluster)
-{
-	return hosts_settings(cluster->machine->engine)->rules;
+	return !rules_of(cluster->machine)->elders ||
+		(own && session_is_elder(cluster->machine, own));
 }
 
 uint32_t cluster_session(const struct cluster *cluster)
@@ -39,7 +35,7 @@ uint32_t cluster_session(const struct cluster *cluster)
 int64_t own_wall(const struct cluster *cluster, struct now local, int64_t wall_ms)
 {
 	const struct session *own = own_session(cluster);
-	const int64_t estimate_ms = own && own->slot > 1 && !machine_is_old(cluster->machine)
+	const int64_t estimate_ms = own && own->serial > 1 && rules_of(cluster->machine)->outages
 		? wall_estimate(cluster->machine, own, local)
 		: 0;
 
@@ -178,13 +174,13 @@ void own_update(struct cluster *cluster)
 		greeting_begin(cluster);
 		commit_urge(cluster, 0);
 	}
-	if (cluster->flight.bytes.len && session->slot > cluster->flight.slot) {
+	if (cluster->flight.bytes.len && session->serial > cluster->flight.serial) {
 		commit_drop(cluster);
 		if (!cluster->own.disputed)
 			cluster->trouble[0] = '\0';
 	}
 	if (!cluster->own.fence) {
-		cluster->own.fence = session->slot;
+		cluster->own.fence = session->serial;
 		cluster->own.inherited = session->last;
 	}
 	cluster->own.number = session->number;
@@ -219,7 +215,7 @@ void own_run(struct cluster *cluster)
 		lineage_continue(cluster);
 	if (!session)
 		return;
-	if (cluster->own.phase == PHASE_FENCING && session->slot > cluster->own.fence &&
+	if (cluster->own.phase == PHASE_FENCING && session->serial > cluster->own.fence &&
 		cluster->resumed) {
 		tickets_reconcile(cluster);
 		greeting_begin(cluster);

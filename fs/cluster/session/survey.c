@@ -18,7 +18,7 @@ struct beat session_beat(const struct session *session)
 {
 	struct beat beat = {.seen_ns = session->heard_ns};
 
-	if (session->beat.slot == session->slot)
+	if (session->beat.serial == session->serial)
 		beat = session->beat;
 	beat.settled = MAX(beat.settled, session->report.settled);
 	beat.applied = MAX(beat.applied, session->report.applied);
@@ -57,7 +57,7 @@ void survey_write(struct cluster *cluster, struct text *out)
 {
 	struct pack pack = {.out = out};
 
-	if (!cluster->survey.untold || own_rules(cluster) == 1)
+	if (!cluster->survey.untold || !rules_of(cluster->machine)->elders)
 		return;
 	cluster->survey.untold = false;
 	pack_number(&pack, settled_news(cluster), UINT64_MAX);
@@ -100,7 +100,7 @@ static void beat_note(struct cluster *cluster, struct session *session, struct b
 
 	if (session->last > cluster->survey.count)
 		return;
-	beat.slot = session->slot;
+	beat.serial = session->serial;
 	beat.read = cluster->survey.reads;
 	beat.seen_ns = beat.version == known.version ? known.seen_ns : cluster->now.boot_ns;
 	session->beat = beat;
@@ -186,7 +186,7 @@ static bool read_is_due(struct cluster *cluster, const struct session *own)
 {
 	uint64_t ttl_ns = own->card.ttl_ms * MS, settled = cluster->machine->count;
 
-	if (own_rules(cluster) == 1 ||
+	if (!rules_of(cluster->machine)->elders ||
 		(sessions_are_elders(cluster->machine) &&
 			!(cluster->own.gone.id && cluster->own.gone.tries > 1)))
 		return false;
@@ -194,7 +194,7 @@ static bool read_is_due(struct cluster *cluster, const struct session *own)
 		ttl_ns = MIN(ttl_ns, session->card.ttl_ms * MS);
 		settled = MIN(settled, session->report.settled);
 	}
-	if (ttl_ns > HASTE_NS && tree_awaits(cluster->machine, settled))
+	if (ttl_ns > HASTE_NS && doomed_await(cluster->machine, settled))
 		ttl_ns = HASTE_NS;
 	return is_due(cluster,
 		cluster->survey.ended_ns +

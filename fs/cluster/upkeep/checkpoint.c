@@ -2,7 +2,7 @@
  *
  * Its writer and the elders compute it after the same batch, and report its hash. The writer stores the parts and then
  * switches the pointer. It begins once another host has reported the same hash, or at once if there is no other host.
- * The same transaction appends a BATCH_STORED, so all hosts know on which segment the next one can build. */
+ * The same transaction appends a BATCH_STORED, so all hosts know on which delta the next one can build. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/param.h>
@@ -14,9 +14,9 @@
 #define MARK_LEN (6 * 17)
 #define NO_HISTORY (1ULL << 62) /* a revision that etcd never reaches */
 #define LEAST_PART 256          /* bytes */
-/* A segment has parts of down to this fraction of the size, since commits queue behind them. */
+/* A delta has parts of down to this fraction of the size, since commits queue behind them. */
 #define SMALL_PARTS 16
-#define FEW_PARTS 256 /* only a segment with more has larger ones */
+#define FEW_PARTS 256 /* only a delta with more has larger ones */
 
 static void mark_write(const struct mark *mark, char *text)
 {
@@ -92,7 +92,7 @@ static size_t part_size_of(const struct cluster *cluster, size_t size)
 {
 	const size_t most = cluster->config.part_size, least = MAX(most / SMALL_PARTS, LEAST_PART);
 
-	if (machine_is_old(cluster->machine) || size / FEW_PARTS > most || least > most / 8)
+	if (!rules_of(cluster->machine)->deltas || size / FEW_PARTS > most || least > most / 8)
 		return most;
 	return size / FEW_PARTS > least ? size / FEW_PARTS : least;
 }
@@ -122,7 +122,7 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 	}
 	store_end(cluster);
 	cluster->store.bytes = bytes;
-	cluster->store.segment = !machine_is_old(machine);
+	cluster->store.delta = rules_of(machine)->deltas;
 	cluster->store.compacts = series_compacts(machine);
 	cluster->store.done = 0;
 	cluster->store.confirmed = false;
@@ -154,7 +154,7 @@ void checkpoint_note(
 	const struct session *first = session_after(machine, NULL);
 
 	if (sender && sender->id.mount != cluster->membership->mount &&
-		(!cluster->dispute.open || machine_is_old(machine)) &&
+		(!cluster->dispute.open || !rules_of(machine)->elders) &&
 		batch->report.checkpoint == cluster->store.pointer.newer.hash)
 		cluster->store.confirmed = true;
 	if (batch->kind == BATCH_STORED)
@@ -226,7 +226,7 @@ static void switch_send(struct cluster *cluster)
 	if (cluster->store.floor)
 		call.changes[1] = (struct etcd_change){.key = from, .end = to};
 	batch_pack(&(struct pack){.out = &bytes}, &batch);
-	if (cluster->store.segment && !bytes.failed)
+	if (cluster->store.delta && !bytes.failed)
 		txn_append(
 			cluster, &call, BATCH_STORED, (struct bytes){bytes.data, bytes.len}, &room);
 	call.compares[2] = (struct etcd_compare){.key = cluster->pointer_key,
@@ -264,8 +264,8 @@ static void older_choose(struct cluster *cluster, const struct pointer *found)
 	struct pointer *own = &cluster->store.pointer;
 
 	cluster->store.span =
-		cluster->store.segment ? own->newer.revision - found->newer.revision : 0;
-	if (!cluster->store.segment) {
+		cluster->store.delta ? own->newer.revision - found->newer.revision : 0;
+	if (!cluster->store.delta) {
 		own->older = found->newer;
 		cluster->store.floor = own->older.count;
 		cluster->store.kept = own->older.revision;
@@ -280,10 +280,10 @@ static void older_choose(struct cluster *cluster, const struct pointer *found)
 	cluster->store.kept = kept ? kept->mark.revision : 0;
 }
 
-/* A small segment lets commits pass between its parts, as long as it keeps up with them. */
+/* A small delta lets commits pass between its parts, as long as it keeps up with them. */
 static bool has_time(const struct cluster *cluster)
 {
-	return cluster->store.segment && !cluster->leaving &&
+	return cluster->store.delta && !cluster->leaving &&
 		cluster->store.pointer.newer.part_size < cluster->config.part_size &&
 		cluster->machine->checkpoint.work < cluster->store.done;
 }

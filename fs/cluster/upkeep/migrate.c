@@ -25,7 +25,7 @@ bool migration_is_ripe(const struct cluster *cluster)
 	sessions_each(session, cluster->machine)
 		if (session->report.applied < cluster->history_needed)
 			return false;
-	return own_rules(cluster) > 1;
+	return rules_of(cluster->machine)->entries;
 }
 
 bool migration_asks(const struct cluster *cluster)
@@ -37,7 +37,7 @@ bool migration_asks(const struct cluster *cluster)
 /* One request is enough, so the other hosts wait for their next batch. */
 bool migration_needs_batch(const struct cluster *cluster, const struct session *own)
 {
-	if (!cluster->history_needed || own_rules(cluster) == 1)
+	if (!cluster->history_needed || !rules_of(cluster->machine)->entries)
 		return false;
 	return own->report.applied < cluster->history_needed ||
 		(own == session_after(cluster->machine, NULL) && migration_asks(cluster));

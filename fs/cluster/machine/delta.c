@@ -1,13 +1,13 @@
-/* The files in a segment, as bytes and back. See series.h.
+/* The files in a delta, as bytes and back. See series.h.
  *
- * A segment begins with a zero, its floor, its base and its files up to the number 0. Each file has its number, its attributes with its names,
+ * A delta begins with a zero, its floor, its base and its files up to the number 0. Each file has its number, its attributes with its names,
  * and its ranges up to an empty one. A file that is gone has no attributes. The rest of the state follows, see snapshot.c. */
 #include <stdlib.h>
 
 #include "core/state/node.h"
 #include "machine.h"
 
-struct segment {
+struct delta {
 	uint64_t floor;
 	struct mark base;
 };
@@ -16,16 +16,16 @@ struct segment {
 struct image {
 	uint64_t number;
 	struct bytes attributes;
-	size_t segment;      /* 0 is the newest */
+	size_t delta;        /* 0 is the newest */
 	struct image *child; /* that waits for this folder */
 	bool begun;
 };
 
-static void segment_pack(struct pack *pack, struct segment *segment)
+static void delta_pack(struct pack *pack, struct delta *delta)
 {
 	pack_number(pack, 0, 0);
-	PACK(pack, segment->floor);
-	mark_pack(pack, &segment->base);
+	PACK(pack, delta->floor);
+	mark_pack(pack, &delta->base);
 }
 
 static void attributes_pack(struct pack *pack, struct record *record, struct stamp *stamp)
@@ -90,16 +90,16 @@ static size_t file_write(
 	return at;
 }
 
-void segment_write(const struct machine *machine, struct text *out)
+void delta_write(const struct machine *machine, struct text *out)
 {
 	const struct series *series = &machine->series;
 	const struct stored *base = series_base(series);
-	struct segment segment = {series->floor, base ? base->mark : (struct mark){0}};
+	struct delta delta = {series->floor, base ? base->mark : (struct mark){0}};
 	struct pack pack = {.out = out};
 	struct text scratch = {0};
 
 	text_reserve(out, series->pending);
-	segment_pack(&pack, &segment);
+	delta_pack(&pack, &delta);
 	for (size_t at = 0; at < series->sealed;)
 		at = file_write(machine, at, &scratch, &pack);
 	pack_number(&pack, 0, 0);
@@ -107,20 +107,20 @@ void segment_write(const struct machine *machine, struct text *out)
 	text_finish(&scratch);
 }
 
-bool is_segment(struct bytes checkpoint)
+bool is_delta(struct bytes checkpoint)
 {
 	return checkpoint.len && checkpoint.data[0] == 0;
 }
 
-struct mark segment_base(struct bytes bytes, uint64_t *floor)
+struct mark delta_base(struct bytes bytes, uint64_t *floor)
 {
 	struct pack pack = pack_reader(bytes);
-	struct segment segment = {0};
+	struct delta delta = {0};
 
-	segment_pack(&pack, &segment);
+	delta_pack(&pack, &delta);
 	if (!*floor)
-		*floor = segment.floor;
-	return !pack.bad && segment.base.count >= *floor ? segment.base : (struct mark){0};
+		*floor = delta.floor;
+	return !pack.bad && delta.base.count >= *floor ? delta.base : (struct mark){0};
 }
 
 /* Reads the next file, up to its ranges. Returns false after the last one. */
@@ -145,46 +145,46 @@ static bool range_read(struct pack *pack, struct dirty *range, struct bytes *dat
 /* All that is known while a series is read. */
 struct reading {
 	struct machine *machine;
-	struct text segments; /* of struct pack, each at its files, the newest first */
-	struct text images;   /* of struct image */
-	uint64_t room;        /* for contents: the series has each of their bytes */
+	struct text deltas; /* of struct pack, each at its files, the newest first */
+	struct text images; /* of struct image */
+	uint64_t room;      /* for contents: the series has each of their bytes */
 };
 
-/* Adds a segment and its images, and reads past them. The ranges of the newest one still count as changed. */
-static void segment_scan(struct reading *reading, struct pack *pack)
+/* Adds a delta and its images, and reads past them. The ranges of the newest one still count as changed. */
+static void delta_scan(struct reading *reading, struct pack *pack)
 {
-	struct image image = {.segment = ARRAY_COUNT(&reading->segments, struct pack)};
+	struct image image = {.delta = ARRAY_COUNT(&reading->deltas, struct pack)};
 	struct text *ranges = &reading->machine->series.ranges;
 	struct bytes data = {0};
 
 	reading->room += (size_t)(pack->end - pack->at);
-	segment_pack(pack, &(struct segment){0});
-	ARRAY_ADD(&reading->segments, *pack);
+	delta_pack(pack, &(struct delta){0});
+	ARRAY_ADD(&reading->deltas, *pack);
 	while (image_read(pack, &image)) {
 		struct dirty range = {.number = image.number};
 
 		ARRAY_ADD(&reading->images, image);
 		do {
-			if (image.segment == 0)
+			if (image.delta == 0)
 				ARRAY_ADD(ranges, range);
 		} while (range_read(pack, &range, &data));
 	}
-	pack->bad |= reading->segments.failed || reading->images.failed || ranges->failed;
+	pack->bad |= reading->deltas.failed || reading->images.failed || ranges->failed;
 }
 
-/* Returns false unless `bases` has exactly the segments that `last` needs. */
+/* Returns false unless `bases` has exactly the deltas that `last` needs. */
 static bool bases_scan(struct reading *reading, struct bytes last, struct bytes bases)
 {
 	uint64_t floor = 0;
 
-	for (struct mark base; (base = segment_base(last, &floor)).count;) {
+	for (struct mark base; (base = delta_base(last, &floor)).count;) {
 		if (base.size > bases.len)
 			return false;
 		last = (struct bytes){bases.data, base.size};
 		bases = (struct bytes){bases.data + last.len, bases.len - last.len};
 		struct pack pack = pack_reader(last);
 
-		segment_scan(reading, &pack);
+		delta_scan(reading, &pack);
 		if (pack.bad)
 			return false;
 	}
@@ -204,7 +204,7 @@ static int image_compare(const void *left, const void *right)
 
 	if (a->number != b->number)
 		return number_compare(a, b);
-	return a->segment < b->segment ? -1 : a->segment > b->segment;
+	return a->delta < b->delta ? -1 : a->delta > b->delta;
 }
 
 /* Leaves the newest image of each file that is not gone, by number. */
@@ -309,7 +309,7 @@ static bool file_finish(struct engine *engine, const struct image *image)
 	return !names.bad;
 }
 
-/* Copies the ranges of a segment into the files, as far as those still reach. */
+/* Copies the ranges of a delta into the files, as far as those still reach. */
 static void contents_fill(struct engine *engine, struct pack pack)
 {
 	struct image image = {0};
@@ -337,19 +337,19 @@ static bool files_create(struct reading *reading)
 	for (size_t i = 0; i < ARRAY_COUNT(&reading->images, struct image); i++)
 		if (!file_finish(engine, ARRAY_AT(&reading->images, struct image, i)))
 			return false;
-	for (size_t i = ARRAY_COUNT(&reading->segments, struct pack); i-- > 0;)
-		contents_fill(engine, *ARRAY_AT(&reading->segments, struct pack, i));
+	for (size_t i = ARRAY_COUNT(&reading->deltas, struct pack); i-- > 0;)
+		contents_fill(engine, *ARRAY_AT(&reading->deltas, struct pack, i));
 	return true;
 }
 
-void segments_read(struct machine *machine, struct pack *pack, struct bytes bases)
+void deltas_read(struct machine *machine, struct pack *pack, struct bytes bases)
 {
 	const struct bytes newest = {pack->at, (size_t)(pack->end - pack->at)};
 	struct reading reading = {.machine = machine};
 
-	segment_scan(&reading, pack);
+	delta_scan(&reading, pack);
 	machine->series.sealed = ARRAY_COUNT(&machine->series.ranges, struct dirty);
 	pack->bad = pack->bad || !bases_scan(&reading, newest, bases) || !files_create(&reading);
-	text_finish(&reading.segments);
+	text_finish(&reading.deltas);
 	text_finish(&reading.images);
 }

@@ -32,7 +32,7 @@ static bool is_out_of_step(const struct machine *machine, const struct batch *ba
 /* Returns true if a session is suspected already. It is from now on. */
 static bool is_suspected(struct cluster *cluster, struct session_id id)
 {
-	struct text *suspects = &cluster->fork.suspects;
+	struct text *suspects = &cluster->split.suspects;
 
 	for (size_t i = 0; i < ARRAY_COUNT(suspects, struct session_id); i++) {
 		const struct session_id *each = ARRAY_AT(suspects, struct session_id, i);
@@ -46,18 +46,18 @@ static bool is_suspected(struct cluster *cluster, struct session_id id)
 }
 
 /* It loads again, since its next member may have the other log. */
-static void fork_stop(struct cluster *cluster)
+static void split_stop(struct cluster *cluster)
 {
 	cluster_say(cluster, LOG_CRIT,
 		"etcd's members differ: other hosts see another log of %s, so this host's locks "
 		"are lost, and it grants none; replace the faulty member as in lokt-cluster(7)",
 		cluster->config.name);
-	cluster->fork.open = true;
+	cluster->split.open = true;
 	own_lose(cluster, NULL);
 	load_begin(cluster, LOOK_NS);
 }
 
-bool fork_admits(struct cluster *cluster, struct bytes bytes)
+bool split_admits(struct cluster *cluster, struct bytes bytes)
 {
 	struct pack pack = pack_reader(bytes);
 	struct batch batch = {0};
@@ -69,22 +69,22 @@ bool fork_admits(struct cluster *cluster, struct bytes bytes)
 
 	if (batch.kind == BATCH_EVENTS && (differs || is_out_of_step(cluster->machine, &batch)) &&
 		is_suspected(cluster, batch.sender))
-		fork_stop(cluster);
+		split_stop(cluster);
 	else if (differs) /* this host may be the one that has missed a restore */
 		load_begin(cluster, 0);
 	return cluster->load.step == LOAD_NONE;
 }
 
-void fork_loaded(struct cluster *cluster, bool restored)
+void split_loaded(struct cluster *cluster, bool restored)
 {
-	cluster->fork.quiet_ns = cluster->now.boot_ns +
+	cluster->split.quiet_ns = cluster->now.boot_ns +
 		MAX(longest_ttl_ns(cluster->machine), cluster->config.card.ttl_ms * MS);
 	if (restored)
-		cluster->fork.suspects.len = 0;
+		cluster->split.suspects.len = 0;
 }
 
-bool fork_lasts(struct cluster *cluster)
+bool split_lasts(struct cluster *cluster)
 {
-	cluster->fork.open = cluster->fork.open && !is_due(cluster, cluster->fork.quiet_ns);
-	return cluster->fork.open;
+	cluster->split.open = cluster->split.open && !is_due(cluster, cluster->split.quiet_ns);
+	return cluster->split.open;
 }

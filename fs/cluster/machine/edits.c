@@ -1,0 +1,125 @@
+/* The files of run/ and files/ in a cluster. Their contents come through the log and lie in memory. See machine.h. */
+#include <stdlib.h>
+
+#include "core/rules/file_lock.h"
+#include "core/rules/write.h"
+#include "core/state/node.h"
+#include "machine.h"
+
+/* Gives contents of `had` bytes another size. Returns false if there is no memory. */
+static bool contents_resize(struct machine *machine, struct node *node, uint64_t had, uint64_t size)
+{
+	char *contents = size < SIZE_MAX ? realloc(node->contents, size + 1) : NULL;
+
+	if (!contents) {
+		machine->starved = true;
+		return false;
+	}
+	if (size > had)
+		memset(contents + had, 0, size - had);
+	node->contents = contents;
+	return true;
+}
+
+/* Returns the file that loses a name by a change and must outlive it, or NULL. */
+static struct node *loser_of(
+	const struct machine *machine, enum record_kind kind, const struct change *change)
+{
+	const struct location *place = kind == RECORD_RENAME ? &change->to : &change->at;
+	const struct node *folder = node_find(machine->engine, place->folder);
+	const struct entry *entry = folder ? entry_find(folder, place->name) : NULL;
+
+	if (!entry || (kind != RECORD_REMOVE && kind != RECORD_RENAME))
+		return NULL;
+	return entry->node->type == NODE_FILE || entry->node->doomed ? entry->node : NULL;
+}
+
+struct outcome machine_change(struct machine *machine, const struct actor *who,
+	enum record_kind kind, const struct change *change)
+{
+	return machine_step(machine,
+		&(struct event){
+			.kind = EVENT_CHANGE, .who = *who, .record = kind, .change = change});
+}
+
+struct outcome file_change_apply(struct machine *machine, struct proposal *proposal)
+{
+	const enum record_kind kind = proposal->event.record;
+	struct change change = *proposal->event.change;
+	struct node *node = node_find(machine->engine, change.node);
+	struct node *loser = loser_of(machine, kind, &change);
+	struct outcome outcome;
+
+	change.open = loser != NULL;
+	if (kind == RECORD_CREATE && change.type == NODE_LINK)
+		change.size = proposal->data.len;
+	if (kind == RECORD_CHANGE && node)
+		write_keep(node, proposal->sets, &change);
+	outcome = machine_change(machine, &proposal->event.who, kind, &change);
+	if (outcome.err != OK)
+		return outcome;
+	if (loser && node_is_nameless(loser)) {
+		doom(machine, loser);
+		charge_lift(machine, loser);
+	}
+	if (change.size && (node = node_find(machine->engine, outcome.value)) &&
+		contents_resize(machine, node, 0, change.size))
+		memcpy(node->contents, proposal->data.data, change.size);
+	return outcome;
+}
+
+/* Notes a write, or a truncation to `from`. The zeros of a hole are work for a checkpoint, although no batch has them. */
+static void edit_note(struct machine *machine, const struct node *node, uint64_t from, size_t len)
+{
+	const uint64_t hole = from > node->size ? from - node->size : 0;
+
+	machine->edits++;
+	series_touch(machine, node->number, from - hole, from + len);
+	if (rules_of(machine)->deltas)
+		machine->checkpoint.work += hole;
+}
+
+static enum err contents_edit(
+	struct machine *machine, struct node *node, const struct proposal *proposal)
+{
+	const struct actor *who = &proposal->event.who;
+	const struct span span = write_span(node, proposal->edit == EDIT_APPEND,
+		proposal->edit == EDIT_TRUNCATE, proposal->offset, proposal->data.len);
+	const struct change change = {.node = node->number, .size = span.size};
+	const enum err err = change_may_write(machine->engine, node->number, change.size);
+	struct change tame;
+
+	if (file_fenced(machine->engine, who->process.host, &proposal->event.locker))
+		return ERR_FENCED;
+	if (err != OK)
+		return err;
+	if (write_tames(node, who->uid, &tame))
+		machine_change(machine, who, RECORD_CHANGE, &tame);
+	if (machine->starved || !contents_resize(machine, node, node->size, change.size))
+		return ERR_NO_MEMORY;
+	edit_note(machine, node, span.from, proposal->data.len);
+	memcpy(node->contents + span.from, proposal->data.data, proposal->data.len);
+	if (node->doomed &&
+		!node_is_nameless(node)) { /* a live process takes a stale PID file over */
+		node->doomed = SPARED;
+		node->maker = who->process;
+		node->patron = (struct process_id){0};
+	}
+	return machine_step(
+		machine, &(struct event){.kind = EVENT_WRITE, .who = *who, .change = &change})
+		.err;
+}
+
+struct outcome file_edit_apply(struct machine *machine, struct proposal *proposal)
+{
+	struct node *node = node_find(machine->engine, proposal->event.change->node);
+
+	if (!node || node->type != NODE_FILE)
+		return (struct outcome){.err = ERR_LOST};
+	if (node->doomed &&
+		node->doomed != SPARED) /* its host has to report again whether it is open */
+		doom(machine, node);
+	return (struct outcome){
+		.err = proposal->edit == EDIT_OPEN ? OK : contents_edit(machine, node, proposal),
+		.value = node->number};
+}

@@ -1,0 +1,27 @@
+/* The table of the rules' versions. See rules.h. */
+#include "core/rules/hosts.h"
+#include "machine.h"
+
+#define VERSION_2                                                                                  \
+	.elders = true, .deltas = true, .entries = true, .departures = true,                       \
+	.quiet_waiters = true, .outages = true, .twins = true, .withdrawals = true
+
+static const struct rules rows[RULES + 1] = {
+	[1] = {0},         /* 0.1.0 */
+	[2] = {VERSION_2}, /* 0.2.0 */
+};
+
+const struct rules *rules_row(uint32_t version)
+{
+	return &rows[version < RULES ? version : RULES];
+}
+
+uint32_t rules_version(const struct machine *machine)
+{
+	return hosts_settings(machine->engine)->rules;
+}
+
+const struct rules *rules_of(const struct machine *machine)
+{
+	return rules_row(rules_version(machine));
+}

@@ -1,0 +1,136 @@
+/* Steps the engine with one event, and turns its effects into lines and outcomes. See machine.h. */
+#include <stdio.h>
+
+#include "core/rules/hosts.h"
+#include "core/state/node.h"
+#include "machine.h"
+
+#define EPOCH_NODES 10000000000ULL
+
+static void line_add(struct machine *machine, const struct record *record)
+{
+	const struct session *session = session_numbered(machine, record->host);
+	struct text *line = &machine->line;
+
+	line->len = 0;
+	if ((machine->starved |= !text_reserve(line, 1)))
+		return;
+	chain_begin(&machine->chain, line);
+	record_write(record, session ? session->card.name : "", line);
+	chain_seal(&machine->chain, line, 0);
+	machine->starved |= line->failed;
+	if (!machine->starved)
+		machine->listener.line(machine->listener.context,
+			(struct bytes){line->data, line->len}, &machine->chain.head);
+}
+
+void machine_log(struct machine *machine, enum record_kind kind, uint32_t host, const char *detail)
+{
+	struct record record = record_new(kind, machine->now.wall_ms);
+
+	record.host = host;
+	snprintf(record.detail, sizeof(record.detail), "%s", detail);
+	line_add(machine, &record);
+}
+
+void outcome_add(struct machine *machine, uint32_t host, uint64_t ticket, struct outcome outcome)
+{
+	struct session *session = session_numbered(machine, host);
+
+	if (!ticket || !session || session->ended)
+		return;
+	outcome.ticket = ticket;
+	outcome.count = machine->count;
+	ARRAY_ADD(&session->outcomes, outcome);
+	machine->starved |= session->outcomes.failed;
+	if (!machine->starved)
+		machine->listener.outcome(machine->listener.context, session, &outcome);
+}
+
+/* Logs a record. Adds the checksum of a write, and applies a change. */
+static void record_do(struct machine *machine, struct record *record)
+{
+	if (record->kind == RECORD_WRITE) {
+		const struct node *node = node_find(machine->engine, record->change.node);
+		char sum[CHAIN_HEX + 1];
+
+		trace_sum(machine, node, sum);
+		memcpy(record->change.sum, sum, sizeof(record->change.sum) - 1);
+	}
+	line_add(machine, record);
+	if (!record_is_change(record->kind))
+		return;
+	series_note(machine, record);
+	engine_replay(machine->engine, record);
+}
+
+void anchor_set(struct machine *machine, uint32_t host)
+{
+	if (machine->anchor.count != machine->count || !host)
+		machine->anchor.host = host;
+	machine->anchor.count = machine->count;
+	machine->anchor.time_ns = machine->now.mono_ns;
+}
+
+/* Returns true if an answer begins a term that has to run from the commit: a cooldown, or the TTL of a lease that has waited. */
+static bool begins_at_commit(
+	const struct event *event, const struct answer *answer, const struct record *record)
+{
+	return record && answer->err == OK && !answer->request &&
+		(record->every_ms || (record->hold == HOLD_LEASE && answer->id != event->id));
+}
+
+/* Steps once, and empties the effects. The answer with a request is the event's own. */
+static void step_once(struct machine *machine, const struct event *event, struct outcome *own)
+{
+	struct effects *fx = machine->fx;
+
+	engine_step(machine->engine, event, fx);
+	machine->starved |= engine_starved(machine->engine);
+	for (size_t i = 0; i < fx->n_records && !machine->starved; i++)
+		record_do(machine, &fx->records[i]);
+	for (size_t i = 0; i < fx->n_answers; i++) {
+		const struct answer *answer = &fx->answers[i];
+		const struct record *record =
+			answer->record >= 0 ? &fx->records[answer->record] : NULL;
+
+		if (begins_at_commit(event, answer, record))
+			anchor_set(machine, 0);
+		if (answer->request)
+			*own = (struct outcome){
+				.err = answer->err, .value = record ? record->id : answer->id};
+		else
+			outcome_add(machine, claim_host(answer->id), claim_number(answer->id),
+				(struct outcome){
+					.err = answer->err, .value = record ? record->token : 0});
+	}
+	fx->n_records = fx->n_answers = fx->n_paths = 0;
+}
+
+struct outcome machine_step(struct machine *machine, struct event *event)
+{
+	struct outcome own = {0};
+
+	event->now = machine->now;
+	event->request = event_is_claim(event) ? NULL : machine;
+	if (!machine->starved)
+		step_once(machine, event, &own);
+	while (!machine->starved && engine_deadline(machine->engine) == 0)
+		step_once(machine, &(struct event){.kind = EVENT_TICK, .now = machine->now}, &own);
+	if (machine->starved)
+		return (struct outcome){.err = ERR_NO_MEMORY};
+	return own;
+}
+
+void machine_begin_epoch(struct machine *machine, uint32_t epoch)
+{
+	const uint32_t restores = epoch % EPOCH_RESTORES;
+	struct record record = record_new(RECORD_CHECKPOINT, 0);
+
+	machine->epoch = epoch;
+	record.next_token = (epoch / EPOCH_RESTORES + restores) * EPOCH_TOKENS + 1;
+	record.token_limit = INT64_MAX;
+	record.change.node =
+		restores * EPOCH_NODES < NODE_LAST - EPOCH_NODES ? restores * EPOCH_NODES : 0;
+	engine_replay(machine->engine, &record);
+}
