@@ -206,7 +206,7 @@ void cluster_destroy(struct cluster *cluster)
 	text_finish(&cluster->flight.bytes);
 	text_finish(&cluster->flight.proposals);
 	text_finish(&cluster->audit.lines);
-	text_finish(&cluster->split.suspects);
+	array_finish(&cluster->split.suspects);
 	free(cluster);
 }
 

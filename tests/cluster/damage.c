@@ -53,8 +53,8 @@ static struct bytes damaged(const char *data, size_t len, uint64_t wounds)
 /* The first machine has seen all batches. The second is from its last checkpoint, and the others from damaged copies. */
 static struct machine *machines[8];
 
-/* Of struct text: the stored deltas of the first machine, the oldest first. */
-static struct text deltas;
+/* The stored deltas of the first machine, the oldest first. */
+static ARRAY(struct text) deltas;
 
 /* Returns a machine from the checkpoint of another, or NULL if that is refused. */
 static struct machine *machine_copy(
@@ -79,9 +79,9 @@ static void bases_write(const struct text *saved, struct text *bases)
 {
 	uint64_t floor = 0;
 
-	for (size_t i = ARRAY_COUNT(&deltas, struct text);
+	for (size_t i = deltas.count;
 		delta_base((struct bytes){saved->data, saved->len}, &floor).count;) {
-		saved = ARRAY_AT(&deltas, struct text, --i);
+		saved = &deltas.at[--i];
 		text_add(bases, saved->data, saved->len);
 	}
 }
@@ -114,7 +114,7 @@ static void machines_store(struct text *saved)
 		text_finish(saved);
 		return;
 	}
-	ARRAY_ADD(&deltas, *saved);
+	array_add(&deltas, *saved);
 	for (size_t i = 0; i < COUNT(machines); i++)
 		if (machines[i])
 			series_store(machines[i], &mark);
@@ -176,9 +176,9 @@ static void round_run(void)
 		machine_destroy(machines[i]);
 		machines[i] = NULL;
 	}
-	for (size_t i = 0; i < ARRAY_COUNT(&deltas, struct text); i++)
-		text_finish(ARRAY_AT(&deltas, struct text, i));
-	text_finish(&deltas);
+	for (size_t i = 0; i < deltas.count; i++)
+		text_finish(&deltas.at[i]);
+	array_finish(&deltas);
 }
 
 void damage_run(uint64_t seed)

@@ -5,11 +5,11 @@
 #include "fs/cluster/machine/machine.h"
 #include "judge.h"
 
-static struct text commits; /* of uint64_t: the true time of each batch */
+static ARRAY(uint64_t) commits; /* the true time of each batch */
 
 void judge_commit_time(void)
 {
-	ARRAY_ADD(&commits, world.now);
+	array_add(&commits, world.now);
 }
 
 void judge_watch(const struct host *host)
@@ -18,13 +18,12 @@ void judge_watch(const struct host *host)
 	const uint64_t now_ns = host_clock(host);
 
 	if (store.restores || membership->deadline_ns <= now_ns ||
-		membership->count >= ARRAY_COUNT(&commits, uint64_t))
+		membership->count >= commits.count)
 		return;
 	const uint64_t left =
 		(membership->deadline_ns - now_ns) * 1000 / (uint64_t)(1000 + host->drift);
 
-	must(world.now + left <= *ARRAY_AT(&commits, uint64_t, membership->count) +
-				host->config.card.ttl_ms * MS,
+	must(world.now + left <= commits.at[membership->count] + host->config.card.ttl_ms * MS,
 		"%s may keep its holds for more than a TTL after a batch that it has not seen",
 		NAME(host));
 }

@@ -8,7 +8,9 @@
 struct machine *observer;
 int64_t date_slack_ms;
 
-static struct text chains[2]; /* of struct chain_head, by line: before and after a restore */
+static struct chain_heads {
+	ARRAY(struct chain_head);
+} chains[2]; /* by line: before and after a restore */
 static struct ledger {
 	uint64_t order, token;
 	uint64_t frozen[128]; /* by name: the true time until which it must stay so */
@@ -34,7 +36,7 @@ static void line_take(void *context, struct bytes line, const struct chain_head 
 	must(!date_slack_ms || llabs(observer->now.wall_ms - true_wall_ms()) <= date_slack_ms,
 		"a line is dated %lld ms off", (long long)(observer->now.wall_ms - true_wall_ms()));
 	judge_slots(line);
-	ARRAY_ADD(&chains[store.restores], *head);
+	array_add(&chains[store.restores], *head);
 }
 
 /* First committed, first served. A thread that was interrupted may come back to its earlier place. A waiter with `every` may be passed over. */
@@ -242,10 +244,9 @@ void judge_restore(void)
 			host->membership.count > observer->count ? host->membership.history : 0;
 }
 
-static bool chain_has(const struct text *chain, const struct chain_head *head)
+static bool chain_has(const struct chain_heads *chain, const struct chain_head *head)
 {
-	return head->seq <= ARRAY_COUNT(chain, struct chain_head) &&
-		strcmp(ARRAY_AT(chain, struct chain_head, head->seq - 1)->h, head->h) == 0;
+	return head->seq <= chain->count && strcmp(chain->at[head->seq - 1].h, head->h) == 0;
 }
 
 void judge_lines(

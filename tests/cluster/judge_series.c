@@ -11,7 +11,7 @@ struct witness {
 	uint64_t hash; /* of the whole state */
 };
 
-static struct text witnesses;
+static ARRAY(struct witness) witnesses;
 
 /* The checkpoint's own bytes stand for all that the engine does not have. */
 static uint64_t state_hash(struct machine *machine)
@@ -26,7 +26,7 @@ static uint64_t state_hash(struct machine *machine)
 		const struct trace *trace = trace_find(&machine->series, node->number);
 
 		if (trace)
-			ARRAY_ADD(&text, trace->stamp);
+			text_add(&text, (const char *)&trace->stamp, sizeof(trace->stamp));
 	}
 	hash = hash_of((struct bytes){text.data, text.len});
 	text_finish(&text);
@@ -52,16 +52,16 @@ void judge_checkpoint(void)
 		return;
 	const struct witness witness = {observer->count, state_hash(observer)};
 
-	ARRAY_ADD(&witnesses, witness);
+	array_add(&witnesses, witness);
 	sums_check();
 }
 
 /* After a restore, the later witness counts. */
 static uint64_t witness_find(uint64_t count)
 {
-	for (size_t i = ARRAY_COUNT(&witnesses, struct witness); i-- > 0;)
-		if (ARRAY_AT(&witnesses, struct witness, i)->count == count)
-			return ARRAY_AT(&witnesses, struct witness, i)->hash;
+	for (size_t i = witnesses.count; i-- > 0;)
+		if (witnesses.at[i].count == count)
+			return witnesses.at[i].hash;
 	return 0;
 }
 

@@ -32,8 +32,8 @@ FAULTS = {
     "late-batch": (  # the end of a session does not stop its batches
         2, "commit.c", "(struct etcd_change){.key = key};", "@ if (ON) { call.changes[0].key = NULL; }",
         "machine.c", "batch_apply(machine, sender, batch);",
-        "for (size_t i = 0; ON && !sender && i < ARRAY_COUNT(&machine->sessions, struct session); i++) {"
-        " struct session *old = ARRAY_AT(&machine->sessions, struct session, i);"
+        "for (size_t i = 0; ON && !sender && i < machine->sessions.count; i++) {"
+        " struct session *old = &machine->sessions.at[i];"
         " if (old->id.mount == batch->sender.mount) sender = old; } @"),
     "late-join": (2, "table.c", "later->serial > 1", "@ || ON"),
     "gone-stay": (45, "prune.c", "session->ended >= horizons[superseded]", "@ || ON"),

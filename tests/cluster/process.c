@@ -10,7 +10,7 @@
 #define INTERRUPT_MS 50 /* and an interrupt */
 
 struct process *processes;
-static struct text requests; /* of struct request *, by ticket */
+static ARRAY(struct request *) requests; /* by ticket */
 
 struct process *process_create(struct host *host)
 {
@@ -45,9 +45,7 @@ void processes_kill(struct host *host)
 
 struct request *request_find(uint64_t ticket)
 {
-	return ticket - 1 < ARRAY_COUNT(&requests, struct request *)
-		? *ARRAY_AT(&requests, struct request *, ticket - 1)
-		: NULL;
+	return ticket - 1 < requests.count ? requests.at[ticket - 1] : NULL;
 }
 
 static int spec_of(enum event_kind kind, const char *text, struct spec *spec)
@@ -62,7 +60,7 @@ struct request *ask(struct process *process, enum event_kind kind, const char *s
 {
 	struct request *request = malloc(sizeof(*request));
 
-	ARRAY_ADD(&requests, request);
+	array_add(&requests, request);
 	*request = (struct request){.process = process,
 		.under = process->hold,
 		.asked = world.now,
@@ -71,7 +69,7 @@ struct request *ask(struct process *process, enum event_kind kind, const char *s
 		.count = (uint64_t)store_get(LOG_KEY).version,
 		.answer.err = ERR_LOG};
 	must(!spec || spec_of(kind, spec, &request->spec) == OK, "%s is no spec", spec);
-	request->proposal.ticket = ARRAY_COUNT(&requests, struct request *);
+	request->proposal.ticket = requests.count;
 	request->proposal.event = (struct event){.kind = kind,
 		.who = process->who,
 		.request = request,

@@ -55,7 +55,7 @@ static void gone_hosts_leave_the_table(void)
 		unmount(1);
 		await(TTL, host_is(&hosts[1], CLUSTER_SERVING));
 	}
-	expect(ARRAY_COUNT(&observer->sessions, struct session) <= GONE_KEPT + 5);
+	expect(observer->sessions.count <= GONE_KEPT + 5);
 	expect(tombstone_find(observer, first) && observer->forgotten == 0);
 	beats(0, 500);
 	net.hosts[2].cut = 0;

@@ -120,7 +120,7 @@ static void runners_run(uint64_t first, uint64_t last, bool ephemeral)
 		runner_run(mount, ephemeral);
 	printf("# runners %u to %u: %.0f us each, %zu sessions\n", (unsigned)first, (unsigned)last,
 		1e6 * (double)(clock() - began) / CLOCKS_PER_SEC / (double)(last - first + 1),
-		ARRAY_COUNT(&machine->sessions, struct session));
+		machine->sessions.count);
 }
 
 static size_t checkpoint_size(void)
@@ -148,7 +148,7 @@ static void runners_leave_nothing_behind(void)
 	early = checkpoint_size();
 	runners_run(101, RUNNERS - 100, true);
 	runners_run(RUNNERS - 99, RUNNERS, true);
-	CHECK(ARRAY_COUNT(&machine->sessions, struct session) <= 3 * GONE_KEPT);
+	CHECK(machine->sessions.count <= 3 * GONE_KEPT);
 	CHECK(checkpoint_size() < early + TOMBSTONES * sizeof(struct tombstone));
 	seconds_pass(61);
 	CHECK(checkpoint_size() < early + early / 2);
@@ -169,7 +169,7 @@ static void a_file_keeps_its_host_until_it_is_removed(void)
 	for (uint64_t mount = 1; mount <= RUNNERS; mount++)
 		file_change(batch_of(BATCH_EVENTS, LASTING), RECORD_REMOVE, mount);
 	runners_run(RUNNERS + 1, RUNNERS + 300, true);
-	CHECK(ARRAY_COUNT(&machine->sessions, struct session) <= 3 * GONE_KEPT);
+	CHECK(machine->sessions.count <= 3 * GONE_KEPT);
 }
 
 /* All 300 have read the log before the first of them joins, and each leaves before the next lands. */
@@ -258,7 +258,7 @@ static void only_so_many_removed_files_are_excused(void)
 	}
 	room = change_room(machine->engine, 0, LIMIT_FILES);
 	CHECK(room.excused == 1 && room.share == 0);
-	CHECK_EQUAL(ARRAY_COUNT(&machine->doomed, struct node *), 2);
+	CHECK_EQUAL(machine->doomed.count, 2);
 }
 
 int main(void)

@@ -12,7 +12,7 @@ struct store store = {.revision = 1, .quota = 1 << 30};
 
 struct key {
 	struct tree_node by_name;
-	struct text puts; /* of struct put */
+	ARRAY(struct put) puts;
 	char name[];
 };
 
@@ -41,9 +41,9 @@ static struct key *key_get(const char *name)
 
 static size_t puts_until(const struct key *key, int64_t revision)
 {
-	size_t count = ARRAY_COUNT(&key->puts, struct put);
+	size_t count = key->puts.count;
 
-	while (count && ARRAY_AT(&key->puts, struct put, count - 1)->revision > revision)
+	while (count && key->puts.at[count - 1].revision > revision)
 		count--;
 	return count;
 }
@@ -51,7 +51,7 @@ static size_t puts_until(const struct key *key, int64_t revision)
 static struct etcd_reply key_read(const struct key *key, int64_t revision)
 {
 	const size_t count = puts_until(key, revision);
-	const struct put *put = count ? ARRAY_AT(&key->puts, struct put, count - 1) : NULL;
+	const struct put *put = count ? &key->puts.at[count - 1] : NULL;
 
 	if (!put || !put->version)
 		return (struct etcd_reply){0};
@@ -73,8 +73,7 @@ const struct put *store_change(const char *name, int64_t revision)
 	const struct key *key = key_get(name);
 	const size_t at = puts_until(key, revision - 1);
 
-	return at < ARRAY_COUNT(&key->puts, struct put) ? ARRAY_AT(&key->puts, struct put, at)
-							: NULL;
+	return at < key->puts.count ? &key->puts.at[at] : NULL;
 }
 
 static void key_change(struct key *key, const struct etcd_change *change)
@@ -89,7 +88,7 @@ static void key_change(struct key *key, const struct etcd_change *change)
 			.len = change->len};
 	store.used += put.len;
 	if (version || put.version)
-		ARRAY_ADD(&key->puts, put);
+		array_add(&key->puts, put);
 }
 
 /* Takes the changes of a transaction from that of the log's key on. */
@@ -100,7 +99,7 @@ static void batch_add(const struct etcd_change *changes, int count)
 
 	put.version = store_get(LOG_KEY).version;
 	put.entry = entry ? entry->name : NULL;
-	ARRAY_ADD(&key_get(BATCHES_KEY)->puts, put);
+	array_add(&key_get(BATCHES_KEY)->puts, put);
 	judge_commit(&put);
 }
 
@@ -243,7 +242,7 @@ static int item_compare(const void *a, const void *b)
 /* The list is never freed, like all that the store has. */
 static struct etcd_reply list_read(const struct etcd_call *call)
 {
-	struct text items = {0};
+	ARRAY(struct etcd_item) items = {0};
 
 	keys_each(key, call->key, call->end) {
 		const struct etcd_reply next = key_read(key, store.revision);
@@ -251,15 +250,15 @@ static struct etcd_reply list_read(const struct etcd_call *call)
 			next.changed, next.value, next.len, next.version, next.key, next.key_len};
 
 		if (next.version && next.changed >= call->revision)
-			ARRAY_ADD(&items, item);
+			array_add(&items, item);
 	}
-	const size_t count = ARRAY_COUNT(&items, struct etcd_item);
+	const size_t count = items.count;
 
 	if (count == 0)
 		return (struct etcd_reply){0};
-	qsort(items.data, count, sizeof(struct etcd_item), item_compare);
-	return (struct etcd_reply){.items = ARRAY_AT(&items, struct etcd_item, 0),
-		.count = count < call->limit ? count : call->limit};
+	qsort(items.at, count, sizeof(struct etcd_item), item_compare);
+	return (struct etcd_reply){
+		.items = items.at, .count = count < call->limit ? count : call->limit};
 }
 
 /* The old versions stay in memory, for a restore, but no longer count. */
@@ -270,9 +269,8 @@ static void compact(int64_t revision)
 	store.used = 0;
 	keys_each(key, "", "~") {
 		store.used += key_read(key, revision).len;
-		for (size_t i = puts_until(key, revision); i < ARRAY_COUNT(&key->puts, struct put);
-			i++)
-			store.used += ARRAY_AT(&key->puts, struct put, i)->len;
+		for (size_t i = puts_until(key, revision); i < key->puts.count; i++)
+			store.used += key->puts.at[i].len;
 	}
 	log_check();
 }
@@ -317,8 +315,8 @@ void store_compact_all(void)
 void store_shift(int64_t by)
 {
 	keys_each(key, "", "~~") {
-		for (size_t i = 0; i < ARRAY_COUNT(&key->puts, struct put); i++)
-			ARRAY_AT(&key->puts, struct put, i)->revision += by;
+		for (size_t i = 0; i < key->puts.count; i++)
+			key->puts.at[i].revision += by;
 	}
 	store.revision += by;
 	store_compact_all();
@@ -328,7 +326,7 @@ void store_restore(struct backup backup)
 {
 	tell("etcd is restored to revision %lld", (long long)backup.revision);
 	keys_each(key, "", "~~")
-		key->puts.len = puts_until(key, backup.revision) * sizeof(struct put);
+		key->puts.count = puts_until(key, backup.revision);
 	store.revision = backup.revision;
 	store.restores++;
 	world.tally->restores++;

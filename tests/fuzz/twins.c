@@ -43,7 +43,7 @@ static void outcome_note(void *said, const struct session *session, const struct
 	const uint64_t all[] = {
 		session->number, outcome->ticket, outcome->count, outcome->err, outcome->value};
 
-	ARRAY_ADD(said, all);
+	text_add(said, (const char *)&all, sizeof(all));
 }
 
 static struct machine *machine_renew(struct twins *twins, int which)
@@ -72,9 +72,9 @@ void twins_finish(struct twins *twins)
 		machine_destroy(twins->machines[i]);
 		text_finish(&twins->said[i]);
 	}
-	for (size_t i = 0; i < ARRAY_COUNT(&twins->checkpoints, struct checkpoint); i++)
-		text_finish(&ARRAY_AT(&twins->checkpoints, struct checkpoint, i)->bytes);
-	text_finish(&twins->checkpoints);
+	for (size_t i = 0; i < twins->checkpoints.count; i++)
+		text_finish(&twins->checkpoints.at[i].bytes);
+	array_finish(&twins->checkpoints);
 }
 
 bool twins_load(struct twins *twins, struct bytes newest, struct bytes bases)
@@ -91,8 +91,8 @@ bool twins_load(struct twins *twins, struct bytes newest, struct bytes bases)
 /* Collects the deltas that a checkpoint needs, as a host does. */
 static void bases_write(const struct twins *twins, struct bytes delta, struct text *bases)
 {
-	const struct checkpoint *at = ARRAY_AT(&twins->checkpoints, struct checkpoint, 0);
-	size_t i = ARRAY_COUNT(&twins->checkpoints, struct checkpoint);
+	const struct checkpoint *at = twins->checkpoints.at;
+	size_t i = twins->checkpoints.count;
 	uint64_t floor = 0;
 
 	for (struct mark base; (base = delta_base(delta, &floor)).count;) {
@@ -134,7 +134,7 @@ static void checkpoint_check(struct twins *twins, bool whole)
 	const struct bytes bytes = bytes_of(&checkpoint.bytes);
 
 	fuzz_tell("a checkpoint of %zu bytes", bytes.len);
-	ARRAY_ADD(&twins->checkpoints, checkpoint);
+	array_add(&twins->checkpoints, checkpoint);
 	saved_check(twins->machines[1], &checkpoint.bytes);
 	if (twins->loaded && (!whole || delta_base(bytes, &(uint64_t){0}).count))
 		return;
@@ -148,11 +148,10 @@ static void checkpoint_check(struct twins *twins, bool whole)
 /* Writes a BATCH_STORED anew, for the last checkpoint. No fuzzer could guess its size. One with the count 0 stays stale. */
 static void stored_write(const struct twins *twins, struct batch *batch, struct text *out)
 {
-	const size_t count = ARRAY_COUNT(&twins->checkpoints, struct checkpoint);
+	const size_t count = twins->checkpoints.count;
 
 	if (count && batch->stored.count) {
-		const struct checkpoint *last =
-			ARRAY_AT(&twins->checkpoints, struct checkpoint, count - 1);
+		const struct checkpoint *last = &twins->checkpoints.at[count - 1];
 
 		batch->stored.count = last->count;
 		batch->stored.size = last->bytes.len;

@@ -7,10 +7,10 @@
 #include "nest.h"
 
 struct twins {
-	struct machine *machines[2]; /* owned */
-	struct text said[2];         /* the lines and the answers of the last batch */
-	struct text checkpoints;     /* all that the first machine has computed */
-	uint64_t work;               /* machine::checkpoint_work */
+	struct machine *machines[2];          /* owned */
+	struct text said[2];                  /* the lines and the answers of the last batch */
+	ARRAY(struct checkpoint) checkpoints; /* all that the first machine has computed */
+	uint64_t work;                        /* machine::checkpoint_work */
 	bool loaded; /* they began with a checkpoint, whose bases may not fit to its state */
 };
 

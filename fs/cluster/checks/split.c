@@ -32,16 +32,11 @@ static bool is_out_of_step(const struct machine *machine, const struct batch *ba
 /* Returns true if a session is suspected already. It is from now on. */
 static bool is_suspected(struct cluster *cluster, struct session_id id)
 {
-	struct text *suspects = &cluster->split.suspects;
-
-	for (size_t i = 0; i < ARRAY_COUNT(suspects, struct session_id); i++) {
-		const struct session_id *each = ARRAY_AT(suspects, struct session_id, i);
-
+	array_each(each, &cluster->split.suspects)
 		if (each->mount == id.mount && each->ordinal == id.ordinal)
 			return true;
-	}
-	suspects->failed = false;
-	ARRAY_ADD(suspects, id);
+	cluster->split.suspects.failed = false;
+	array_add(&cluster->split.suspects, id);
 	return false;
 }
 
@@ -80,7 +75,7 @@ void split_loaded(struct cluster *cluster, bool restored)
 	cluster->split.quiet_ns = cluster->now.boot_ns +
 		MAX(longest_ttl_ns(cluster->machine), cluster->config.card.ttl_ms * MS);
 	if (restored)
-		cluster->split.suspects.len = 0;
+		cluster->split.suspects.count = 0;
 }
 
 bool split_lasts(struct cluster *cluster)

@@ -156,7 +156,9 @@ struct cluster {
 		struct list queue;     /* not sent yet */
 		struct list decided;   /* with an outcome that is not given yet */
 		struct timers timers;
-		struct text handles; /* of uint64_t, from cluster_adopt_file() */
+		struct handles {
+			ARRAY(uint64_t);
+		} handles; /* from cluster_adopt_file() */
 		struct text scratch;
 		uint64_t due_ns; /* when the queue has to be sent */
 		unsigned waiting,
@@ -270,8 +272,8 @@ struct cluster {
 	} dispute;
 
 	struct {
-		/* Of struct session_id: each has sent a batch from another log. */
-		struct text suspects;
+		/* Each has sent a batch from another log. */
+		ARRAY(struct session_id) suspects;
 		bool open;         /* one of them has sent a second */
 		uint64_t quiet_ns; /* a TTL after the last load */
 	} split;

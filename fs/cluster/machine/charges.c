@@ -40,14 +40,14 @@ static void pins_charge(struct machine *machine, const struct session *session)
 
 void charges_update(struct machine *machine)
 {
-	const size_t count = ARRAY_COUNT(&machine->doomed, struct node *);
+	const size_t count = machine->doomed.count;
 
 	if (count == 0)
 		return;
 	for (size_t i = 0; i < count; i++)
-		node_excuse(machine->engine, *ARRAY_AT(&machine->doomed, struct node *, i), false);
+		node_excuse(machine->engine, machine->doomed.at[i], false);
 	for (size_t i = 0; i < count; i++)
-		charge_lift(machine, *ARRAY_AT(&machine->doomed, struct node *, i));
+		charge_lift(machine, machine->doomed.at[i]);
 	sessions_each(session, machine)
 		pins_charge(machine, session);
 }

@@ -70,7 +70,7 @@ static size_t file_write(
 	const struct machine *machine, size_t at, struct text *scratch, struct pack *pack)
 {
 	const struct series *series = &machine->series;
-	const struct dirty *ranges = ARRAY_AT(&series->ranges, struct dirty, 0);
+	const struct dirty *ranges = series->ranges.at;
 	const uint64_t number = pack_number(pack, ranges[at].number, NODE_LAST);
 	const struct node *node = node_find(machine->engine, number);
 
@@ -145,31 +145,31 @@ static bool range_read(struct pack *pack, struct dirty *range, struct bytes *dat
 /* All that is known while a series is read. */
 struct reading {
 	struct machine *machine;
-	struct text deltas; /* of struct pack, each at its files, the newest first */
-	struct text images; /* of struct image */
-	uint64_t room;      /* for contents: the series has each of their bytes */
+	ARRAY(struct pack) deltas; /* each at its files, the newest first */
+	ARRAY(struct image) images;
+	uint64_t room; /* for contents: the series has each of their bytes */
 };
 
 /* Adds a delta and its images, and reads past them. The ranges of the newest one still count as changed. */
 static void delta_scan(struct reading *reading, struct pack *pack)
 {
-	struct image image = {.delta = ARRAY_COUNT(&reading->deltas, struct pack)};
-	struct text *ranges = &reading->machine->series.ranges;
+	struct image image = {.delta = reading->deltas.count};
+	struct series *series = &reading->machine->series;
 	struct bytes data = {0};
 
 	reading->room += (size_t)(pack->end - pack->at);
 	delta_pack(pack, &(struct delta){0});
-	ARRAY_ADD(&reading->deltas, *pack);
+	array_add(&reading->deltas, *pack);
 	while (image_read(pack, &image)) {
 		struct dirty range = {.number = image.number};
 
-		ARRAY_ADD(&reading->images, image);
+		array_add(&reading->images, image);
 		do {
 			if (image.delta == 0)
-				ARRAY_ADD(ranges, range);
+				array_add(&series->ranges, range);
 		} while (range_read(pack, &range, &data));
 	}
-	pack->bad |= reading->deltas.failed || reading->images.failed || ranges->failed;
+	pack->bad |= reading->deltas.failed || reading->images.failed || series->ranges.failed;
 }
 
 /* Returns false unless `bases` has exactly the deltas that `last` needs. */
@@ -208,10 +208,10 @@ static int image_compare(const void *left, const void *right)
 }
 
 /* Leaves the newest image of each file that is not gone, by number. */
-static void images_sift(struct text *array)
+static void images_sift(struct reading *reading)
 {
-	const size_t count = ARRAY_COUNT(array, struct image);
-	struct image *images = (struct image *)(void *)array->data;
+	const size_t count = reading->images.count;
+	struct image *images = reading->images.at;
 	uint64_t last = 0;
 	size_t left = 0;
 
@@ -222,7 +222,7 @@ static void images_sift(struct text *array)
 			images[left++] = images[i];
 		last = images[i].number;
 	}
-	array->len = left * sizeof(*images);
+	reading->images.count = left;
 }
 
 /* Reads the next name of a file. Returns false if there is none. */
@@ -255,8 +255,8 @@ static struct image *parent_of(const struct reading *reading, const struct image
 	struct stamp stamp;
 
 	image_open(image, &record, &stamp);
-	return bsearch(&(struct image){.number = record.change.at.folder}, reading->images.data,
-		ARRAY_COUNT(&reading->images, struct image), sizeof(*image), number_compare);
+	return bsearch(&(struct image){.number = record.change.at.folder}, reading->images.at,
+		reading->images.count, sizeof(*image), number_compare);
 }
 
 static bool file_create(struct reading *reading, const struct image *image)
@@ -330,15 +330,15 @@ static bool files_create(struct reading *reading)
 {
 	struct engine *engine = reading->machine->engine;
 
-	images_sift(&reading->images);
-	for (size_t i = 0; i < ARRAY_COUNT(&reading->images, struct image); i++)
-		if (!path_create(reading, ARRAY_AT(&reading->images, struct image, i)))
+	images_sift(reading);
+	array_each(image, &reading->images)
+		if (!path_create(reading, image))
 			return false;
-	for (size_t i = 0; i < ARRAY_COUNT(&reading->images, struct image); i++)
-		if (!file_finish(engine, ARRAY_AT(&reading->images, struct image, i)))
+	array_each(image, &reading->images)
+		if (!file_finish(engine, image))
 			return false;
-	for (size_t i = ARRAY_COUNT(&reading->deltas, struct pack); i-- > 0;)
-		contents_fill(engine, *ARRAY_AT(&reading->deltas, struct pack, i));
+	for (size_t i = reading->deltas.count; i-- > 0;)
+		contents_fill(engine, reading->deltas.at[i]);
 	return true;
 }
 
@@ -348,8 +348,8 @@ void deltas_read(struct machine *machine, struct pack *pack, struct bytes bases)
 	struct reading reading = {.machine = machine};
 
 	delta_scan(&reading, pack);
-	machine->series.sealed = ARRAY_COUNT(&machine->series.ranges, struct dirty);
+	machine->series.sealed = machine->series.ranges.count;
 	pack->bad = pack->bad || !bases_scan(&reading, newest, bases) || !files_create(&reading);
-	text_finish(&reading.deltas);
-	text_finish(&reading.images);
+	array_finish(&reading.deltas);
+	array_finish(&reading.images);
 }

@@ -9,7 +9,7 @@
 void doom(struct machine *machine, struct node *node)
 {
 	if (!node->doomed)
-		ARRAY_ADD(&machine->doomed, node);
+		array_add(&machine->doomed, node);
 	node->doomed = machine->count;
 	machine->starved |= machine->doomed.failed;
 }
@@ -75,8 +75,8 @@ void doomed_spare(struct machine *machine, const struct host_card *card)
 {
 	if (has_departed(machine, card))
 		return;
-	for (size_t i = 0; i < ARRAY_COUNT(&machine->doomed, struct node *); i++) {
-		struct node *node = *ARRAY_AT(&machine->doomed, struct node *, i);
+	for (size_t i = 0; i < machine->doomed.count; i++) {
+		struct node *node = machine->doomed.at[i];
 		const struct host_card *boot = boot_of(machine, node);
 
 		if (boot && card_same_boot(boot, card))
@@ -124,8 +124,8 @@ static void node_end(struct machine *machine, const struct node *node)
 
 bool doomed_await(const struct machine *machine, uint64_t settled)
 {
-	for (size_t i = 0; i < ARRAY_COUNT(&machine->doomed, struct node *); i++) {
-		const struct node *node = *ARRAY_AT(&machine->doomed, struct node *, i);
+	for (size_t i = 0; i < machine->doomed.count; i++) {
+		const struct node *node = machine->doomed.at[i];
 
 		if (node->doomed > settled && !node_is_nameless(node))
 			return true;
@@ -160,8 +160,7 @@ static bool awaits_contents(const struct machine *machine, const struct node *fo
 /* Goes from the last to the first, so that a folder comes after its contents. */
 void doomed_sweep(struct machine *machine)
 {
-	struct text *doomed = &machine->doomed;
-	const size_t count = ARRAY_COUNT(doomed, struct node *);
+	const size_t count = machine->doomed.count;
 	uint64_t settled = machine->count;
 	size_t first = count;
 
@@ -171,7 +170,7 @@ void doomed_sweep(struct machine *machine)
 		if (session->report.settled < settled && !session_is_superseded(machine, session))
 			settled = session->report.settled;
 	for (size_t i = count; i-- > 0;) {
-		struct node *node = *ARRAY_AT(doomed, struct node *, i);
+		struct node *node = machine->doomed.at[i];
 		const bool due = node->doomed <= settled && !may_be_live(machine, node) &&
 			!awaits_contents(machine, node);
 
@@ -180,8 +179,7 @@ void doomed_sweep(struct machine *machine)
 		else if (due && !is_pinned(machine, node))
 			node_end(machine, node);
 		else
-			*ARRAY_AT(doomed, struct node *, --first) = node;
+			machine->doomed.at[--first] = node;
 	}
-	doomed->len = (count - first) * sizeof(struct node *);
-	memmove(doomed->data, ARRAY_AT(doomed, struct node *, first), doomed->len);
+	array_shift(&machine->doomed, first);
 }

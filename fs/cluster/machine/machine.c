@@ -31,17 +31,17 @@ void machine_destroy(struct machine *machine)
 {
 	if (!machine)
 		return;
-	for (size_t i = 0; i < ARRAY_COUNT(&machine->sessions, struct session); i++) {
-		text_finish(&ARRAY_AT(&machine->sessions, struct session, i)->outcomes);
-		text_finish(&ARRAY_AT(&machine->sessions, struct session, i)->pins);
+	sessions_all(session, machine) {
+		array_finish(&session->outcomes);
+		text_finish(&session->pins);
 	}
-	text_finish(&machine->sessions);
-	text_finish(&machine->tombstones);
-	text_finish(&machine->recalls);
-	text_finish(&machine->doomed);
+	array_finish(&machine->sessions);
+	array_finish(&machine->tombstones);
+	array_finish(&machine->recalls);
+	array_finish(&machine->doomed);
 	text_finish(&machine->line);
-	text_finish(&machine->series.ranges);
-	text_finish(&machine->series.stored);
+	array_finish(&machine->series.ranges);
+	array_finish(&machine->series.stored);
 	traces_finish(&machine->series);
 	engine_destroy(machine->engine);
 	free(machine->fx);
@@ -50,9 +50,9 @@ void machine_destroy(struct machine *machine)
 
 static const struct recall *recall_find(const struct machine *machine, uint64_t claim)
 {
-	for (size_t i = 0; i < ARRAY_COUNT(&machine->recalls, struct recall); i++)
-		if (ARRAY_AT(&machine->recalls, struct recall, i)->claim == claim)
-			return ARRAY_AT(&machine->recalls, struct recall, i);
+	array_each(recall, &machine->recalls)
+		if (recall->claim == claim)
+			return recall;
 	return NULL;
 }
 
@@ -65,7 +65,7 @@ static struct outcome break_apply(struct machine *machine, struct event *event)
 		.pid = event->who.process.pid};
 
 	if (outcome.err == OK && !recall_find(machine, recall.claim))
-		ARRAY_ADD(&machine->recalls, recall);
+		array_add(&machine->recalls, recall);
 	machine->starved |= machine->recalls.failed;
 	return outcome;
 }
@@ -104,14 +104,12 @@ static struct outcome import_step(struct machine *machine, struct event *event)
 /* Forgets the recalls of holds that have ended. */
 static void recalls_prune(struct machine *machine)
 {
-	struct text *recalls = &machine->recalls;
 	size_t left = 0;
 
-	for (size_t i = 0; i < ARRAY_COUNT(recalls, struct recall); i++)
-		if (engine_holds(machine->engine, ARRAY_AT(recalls, struct recall, i)->claim))
-			*ARRAY_AT(recalls, struct recall, left++) =
-				*ARRAY_AT(recalls, struct recall, i);
-	recalls->len = left * sizeof(struct recall);
+	array_each(recall, &machine->recalls)
+		if (engine_holds(machine->engine, recall->claim))
+			machine->recalls.at[left++] = *recall;
+	machine->recalls.count = left;
 }
 
 /* Returns true if a host may act on a claim by its id. A lease belongs to no host. */

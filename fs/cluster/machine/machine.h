@@ -48,6 +48,10 @@ struct outcome {
 	uint64_t value;
 };
 
+struct outcomes {
+	ARRAY(struct outcome);
+};
+
 /* A session's beat, as a host has read it. See survey.c. */
 struct beat {
 	uint64_t serial;           /* session::serial then; the next batch outdates all this */
@@ -74,7 +78,7 @@ struct session {
 	uint64_t joined, last, ended; /* counts of batches; `ended` is 0 while it lives */
 	uint64_t last_ns;             /* the cluster's time at its last batch, or at its end */
 	int64_t wall_lead_ms;         /* its wall clock less the cluster's time */
-	struct text outcomes;         /* of struct outcome, the oldest first */
+	struct outcomes outcomes;     /* the oldest first */
 	struct text pins;             /* as batch::pins */
 	bool in_use, stays;           /* while the table is pruned */
 	bool ephemeral;               /* as batch::ephemeral */
@@ -122,16 +126,16 @@ struct machine {
 	uint32_t epoch;    /* see EPOCH_RESTORES */
 	uint64_t quiet_ns; /* until this time, holders from before a restore may still be working */
 	bool configured;   /* a host has proposed its settings */
-	struct text sessions; /* of struct session, the oldest first */
+	ARRAY(struct session) sessions; /* the oldest first */
 	struct table_index index;
-	struct text tombstones; /* of struct tombstone */
+	ARRAY(struct tombstone) tombstones;
 	bool joins_logged; /* no live session is in doubt or unlogged. It only spares a search, and is not saved */
 	uint32_t last_number;
-	uint64_t forgotten;  /* sessions that ended up to this count may have left no trace */
-	struct text recalls; /* of struct recall */
-	/* Of struct node *: files without a name, and those in run/ whose host has rebooted or was ephemeral. Opens are not logged, so such a file
+	uint64_t forgotten; /* sessions that ended up to this count may have left no trace */
+	ARRAY(struct recall) recalls;
+	/* Files without a name, and those in run/ whose host has rebooted or was ephemeral. Opens are not logged, so such a file
 	 * stays until each host has applied batch number node::doomed and does not have it open. */
-	struct text doomed;
+	ARRAY(struct node *) doomed;
 	uint64_t edits; /* writes and truncations since this host made the machine */
 	struct {
 		uint64_t count, time_ns, work;

@@ -2,7 +2,7 @@
 #ifndef FS_PACK_H
 #define FS_PACK_H
 
-#include "core/base/text.h"
+#include "core/base/array.h"
 
 struct pack {
 	struct text *out;     /* where to write; NULL: it reads */
@@ -41,10 +41,5 @@ void pack_bytes(struct pack *pack, struct bytes *bytes);
 
 /* Writes or reads a string that has `room` bytes with its NUL. */
 void pack_string(struct pack *pack, char *string, size_t room);
-
-/* A growing array is a struct text with items in place of letters. */
-#define ARRAY_COUNT(array, type) ((array)->len / sizeof(type))
-#define ARRAY_AT(array, type, i) ((type *)(void *)(array)->data + (i))
-#define ARRAY_ADD(array, item) text_add(array, (const char *)&(item), sizeof(item))
 
 #endif

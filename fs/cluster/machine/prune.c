@@ -11,11 +11,6 @@
 #define KEEP_LAST_NS (86400000 * MS) /* and the last one of a host so long, for the status */
 #define PRUNE_SHARE 32               /* a join pays for checking about so many ended sessions */
 
-#define tombstones_each(each, machine)                                                             \
-	for (const struct tombstone *each = (const void *)(machine)->tombstones.data; each &&      \
-		(const char *)each < (machine)->tombstones.data + (machine)->tombstones.len;       \
-		each++)
-
 uint64_t gone_horizon(const struct machine *machine, bool superseded)
 {
 	uint64_t latest[GONE_KEPT] = {0}; /* the least first */
@@ -44,8 +39,8 @@ static void session_use(void *machine, uint32_t number)
 /* Marks the sessions whose name a line that is still to come will have. */
 static void authors_use(struct machine *machine)
 {
-	for (size_t i = 0; i < ARRAY_COUNT(&machine->recalls, struct recall); i++)
-		session_use(machine, ARRAY_AT(&machine->recalls, struct recall, i)->host);
+	array_each(recall, &machine->recalls)
+		session_use(machine, recall->host);
 	for (const struct node *node = node_after(machine->engine, NODE_FILES); node;
 		node = node_after(machine->engine, node->number))
 		if (node->changes)
@@ -91,33 +86,30 @@ static void session_bury(struct machine *machine, const struct session *session)
 	if (machine->now.mono_ns >= session->last_ns + KEEP_NS)
 		ended_forget(machine, session->ended);
 	else
-		ARRAY_ADD(&machine->tombstones, tombstone);
+		array_add(&machine->tombstones, tombstone);
 	machine->starved |= machine->tombstones.failed;
 }
 
 void tombstones_prune(struct machine *machine)
 {
-	struct text *all = &machine->tombstones;
-	const size_t count = ARRAY_COUNT(all, struct tombstone);
+	const size_t count = machine->tombstones.count;
 	size_t gone = 0;
 
 	for (; gone < count; gone++) {
-		const struct tombstone *oldest = ARRAY_AT(all, struct tombstone, gone);
+		const struct tombstone *oldest = &machine->tombstones.at[gone];
 
 		if (count - gone <= TOMBSTONES && machine->now.mono_ns < oldest->ended_ns + KEEP_NS)
 			break;
 		ended_forget(machine, oldest->ended);
 	}
-	all->len -= gone * sizeof(struct tombstone);
-	if (gone)
-		memmove(all->data, ARRAY_AT(all, struct tombstone, gone), all->len);
+	array_shift(&machine->tombstones, gone);
 }
 
 const struct tombstone *tombstone_find(const struct machine *machine, struct session_id id)
 {
 	const struct tombstone *found = NULL;
 
-	tombstones_each(each, machine)
+	array_each(each, &machine->tombstones)
 		if (each->id.mount == id.mount && each->id.ordinal >= id.ordinal &&
 			(!found || each->id.ordinal < found->id.ordinal))
 			found = each;
@@ -128,7 +120,7 @@ unsigned tombstones_count(const struct machine *machine, uint64_t joined, uint64
 {
 	unsigned count = 0;
 
-	tombstones_each(each, machine)
+	array_each(each, &machine->tombstones)
 		count += each->joined < joined && each->ended >= ended;
 	return count;
 }
@@ -136,7 +128,7 @@ unsigned tombstones_count(const struct machine *machine, uint64_t joined, uint64
 /* Files and leases can keep many ended sessions in the table. Only some joins prune it then. */
 static bool prune_is_due(const struct machine *machine)
 {
-	size_t ended = ARRAY_COUNT(&machine->sessions, struct session), period = 1;
+	size_t ended = machine->sessions.count, period = 1;
 
 	sessions_each(session, machine)
 		ended--;
@@ -163,10 +155,10 @@ void sessions_prune(struct machine *machine)
 	sessions_all(session, machine) {
 		session->in_use = false;
 		if (session->stays)
-			*ARRAY_AT(&machine->sessions, struct session, left++) = *session;
+			machine->sessions.at[left++] = *session;
 		else
 			session_bury(machine, session);
 	}
-	machine->sessions.len = left * sizeof(struct session);
+	machine->sessions.count = left;
 	table_index(machine);
 }

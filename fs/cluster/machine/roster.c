@@ -6,16 +6,6 @@
 
 #define NUMBERS ((1U << 19) - 1) /* that fit into the id of a claim */
 
-static size_t sessions_count(const struct machine *machine)
-{
-	return ARRAY_COUNT(&machine->sessions, struct session);
-}
-
-static struct session *session_at(const struct machine *machine, size_t i)
-{
-	return ARRAY_AT(&machine->sessions, struct session, i);
-}
-
 bool session_is_elder(const struct machine *machine, const struct session *session)
 {
 	unsigned elders = 0;
@@ -76,15 +66,12 @@ static uint64_t time_advance(
 /* Forgets the outcomes that the host has given. */
 static void outcomes_prune(struct session *session)
 {
-	struct text *outcomes = &session->outcomes;
+	struct outcomes *outcomes = &session->outcomes;
 	size_t given = 0;
 
-	while (given < ARRAY_COUNT(outcomes, struct outcome) &&
-		ARRAY_AT(outcomes, struct outcome, given)->count <= session->report.settled)
+	while (given < outcomes->count && outcomes->at[given].count <= session->report.settled)
 		given++;
-	outcomes->len -= given * sizeof(struct outcome);
-	if (given)
-		memmove(outcomes->data, ARRAY_AT(outcomes, struct outcome, given), outcomes->len);
+	array_shift(outcomes, given);
 }
 
 static void report_take(struct machine *machine, struct session *session, const struct batch *batch)
@@ -146,7 +133,7 @@ static void session_close(struct machine *machine, struct session *session, cons
 	table_unlink(machine, session);
 	session->ended = machine->count;
 	session->last_ns = machine->now.mono_ns;
-	text_finish(&session->outcomes);
+	array_finish(&session->outcomes);
 	text_finish(&session->pins);
 	machine_log(machine, RECORD_GONE, session->number, why);
 	doomed_depart(machine, session);
@@ -154,11 +141,9 @@ static void session_close(struct machine *machine, struct session *session, cons
 
 /* A host answers with a lease only once it has committed a batch since the grant. So no process has the later ones. */
 static void leases_withdraw(
-	struct machine *machine, const struct session *session, const struct text *outcomes)
+	struct machine *machine, const struct session *session, const struct outcomes *outcomes)
 {
-	for (size_t i = 0; i < ARRAY_COUNT(outcomes, struct outcome); i++) {
-		const struct outcome *outcome = ARRAY_AT(outcomes, struct outcome, i);
-
+	array_each(outcome, outcomes) {
 		if (outcome->count > session->last)
 			machine_step(machine,
 				&(struct event){.kind = EVENT_WITHDRAW,
@@ -171,13 +156,13 @@ void session_end(struct machine *machine, struct session *session, const char *w
 {
 	struct event event = {
 		.kind = EVENT_GONE, .who.process.host = session->number, .reason = REASON_GONE};
-	struct text outcomes = session->outcomes;
+	struct outcomes outcomes = session->outcomes;
 
-	session->outcomes = (struct text){0};
+	session->outcomes = (struct outcomes){0};
 	session_close(machine, session, why);
 	machine_step(machine, &event);
 	leases_withdraw(machine, session, &outcomes);
-	text_finish(&outcomes);
+	array_finish(&outcomes);
 }
 
 /* A join compares a key that is not there, so a late copy can land again once its session has ended. */
@@ -195,9 +180,9 @@ uint64_t longest_ttl_ns(const struct machine *machine)
 {
 	uint64_t ttl_ms = 0;
 
-	for (size_t i = 0; i < sessions_count(machine); i++)
-		if (ttl_ms < session_at(machine, i)->card.ttl_ms)
-			ttl_ms = session_at(machine, i)->card.ttl_ms;
+	sessions_all(session, machine)
+		if (ttl_ms < session->card.ttl_ms)
+			ttl_ms = session->card.ttl_ms;
 	return ttl_ms * MS;
 }
 
@@ -216,11 +201,11 @@ static void restore_apply(struct machine *machine, const struct session *reporte
 		if (session != reporter)
 			session_close(machine, session, "restored");
 	for (int pass = 0; pass < 2; pass++)
-		for (size_t i = 0; i < sessions_count(machine); i++)
-			if (session_at(machine, i)->ended == machine->count)
+		sessions_all(session, machine)
+			if (session->ended == machine->count)
 				machine_step(machine,
 					&(struct event){.kind = pass ? EVENT_GONE : EVENT_STOP,
-						.who.process.host = session_at(machine, i)->number,
+						.who.process.host = session->number,
 						.reason = REASON_GONE});
 }
 
@@ -241,10 +226,10 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	do
 		fresh.number = machine->last_number = machine->last_number % NUMBERS + 1;
 	while (session_numbered(machine, fresh.number));
-	ARRAY_ADD(&machine->sessions, fresh);
+	array_add(&machine->sessions, fresh);
 	if ((machine->starved |= machine->sessions.failed))
 		return NULL;
-	session = session_at(machine, sessions_count(machine) - 1);
+	session = &machine->sessions.at[machine->sessions.count - 1];
 	table_link(machine, session);
 	machine->joins_logged = false;
 	session_hear(machine, session, batch);

@@ -34,7 +34,7 @@ static struct stamp stamp_now(const struct machine *machine)
 
 static void range_add(struct machine *machine, struct dirty range)
 {
-	ARRAY_ADD(&machine->series.ranges, range);
+	array_add(&machine->series.ranges, range);
 	machine->starved |= machine->series.ranges.failed;
 }
 
@@ -82,16 +82,16 @@ void series_note(struct machine *machine, const struct record *record)
 	machine->starved |= !trace_stamp(&machine->series, change->node, stamp_now(machine));
 }
 
-/* A delta that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it.
- * Growing files put it off too: it would only copy what the log has, and much of that is gone again soon. */
 /* Each delta has all sessions too, and files may keep thousands of ended ones in the table. */
 static uint64_t sessions_work(const struct machine *machine)
 {
-	const size_t count = ARRAY_COUNT(&machine->sessions, struct session);
+	const size_t count = machine->sessions.count;
 
 	return count > CROWD ? (count - CROWD) * CLAIM_WORK : 0;
 }
 
+/* A delta that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it.
+ * Growing files put it off too: it would only copy what the log has, and much of that is gone again soon. */
 uint64_t series_distance(const struct machine *machine)
 {
 	const uint64_t pending = machine->series.pending;
@@ -132,8 +132,8 @@ static void range_clip(struct machine *machine, struct dirty *range)
 static void ranges_merge(struct machine *machine)
 {
 	struct series *series = &machine->series;
-	const size_t count = ARRAY_COUNT(&series->ranges, struct dirty);
-	struct dirty *ranges = (struct dirty *)(void *)series->ranges.data, *last = NULL;
+	const size_t count = series->ranges.count;
+	struct dirty *ranges = series->ranges.at, *last = NULL;
 
 	series->sealed = 0;
 	series->pending = 1;
@@ -148,7 +148,7 @@ static void ranges_merge(struct machine *machine)
 		else if (last->to < range.to)
 			last->to = range.to;
 	}
-	series->ranges.len = series->sealed * sizeof(*ranges);
+	series->ranges.count = series->sealed;
 	for (size_t i = 0; i < series->sealed; i++)
 		series->pending += ranges[i].to - ranges[i].from +
 			(i && ranges[i - 1].number == ranges[i].number ? 0 : FILE_COST);
@@ -205,8 +205,8 @@ void series_seal(struct machine *machine, bool whole)
 {
 	struct series *series = &machine->series;
 
-	for (size_t i = 0; i < ARRAY_COUNT(&series->ranges, struct dirty); i++)
-		range_clip(machine, ARRAY_AT(&series->ranges, struct dirty, i));
+	array_each(range, &series->ranges)
+		range_clip(machine, range);
 	if (whole || !series->floor)
 		all_take(machine);
 	else
@@ -215,13 +215,6 @@ void series_seal(struct machine *machine, bool whole)
 	series->floor = trace_oldest(series) ? trace_oldest(series)->stamp.count : machine->count;
 	series->work += machine->checkpoint.work;
 	series->files = files_cost(machine);
-}
-
-/* Removes the first bytes of an array. */
-static void array_shift(struct text *array, size_t len)
-{
-	if (len)
-		memmove(array->data, array->data + len, array->len -= len);
 }
 
 void series_store(struct machine *machine, const struct mark *mark)
@@ -233,20 +226,20 @@ void series_store(struct machine *machine, const struct mark *mark)
 
 	if (!series->pending || mark->count != machine->checkpoint.count)
 		return;
-	array_shift(&series->ranges, series->sealed * sizeof(struct dirty));
+	array_shift(&series->ranges, series->sealed);
 	series->sealed = series->pending = 0;
 	series->cost += mark->size + machine->checkpoint_work / DELTA_PART;
-	ARRAY_ADD(&series->stored, stored);
+	array_add(&series->stored, stored);
 	machine->starved |= series->stored.failed;
 	if ((kept = series_behind(machine, REACH_KEPT)))
-		array_shift(&series->stored, (size_t)((const char *)kept - series->stored.data));
+		array_shift(&series->stored, (size_t)(kept - series->stored.at));
 }
 
 const struct stored *series_base(const struct series *series)
 {
-	const size_t count = ARRAY_COUNT(&series->stored, struct stored);
+	const size_t count = series->stored.count;
 
-	return count ? ARRAY_AT(&series->stored, struct stored, count - 1) : NULL;
+	return count ? &series->stored.at[count - 1] : NULL;
 }
 
 /* Large files take long to load, and the log has to be there afterwards. */
@@ -255,8 +248,8 @@ const struct stored *series_behind(const struct machine *machine, enum reach rea
 	const struct series *series = &machine->series;
 	const uint64_t work = reach * (machine->checkpoint_work + files_cost(machine) / 2);
 
-	for (size_t i = ARRAY_COUNT(&series->stored, struct stored); i-- > 0;) {
-		const struct stored *stored = ARRAY_AT(&series->stored, struct stored, i);
+	for (size_t i = series->stored.count; i-- > 0;) {
+		const struct stored *stored = &series->stored.at[i];
 
 		if (series->work - stored->work >= work ||
 			machine->checkpoint.time_ns - stored->time_ns >= reach * REACH_NS)

@@ -39,14 +39,14 @@ struct stored {
 };
 
 struct series {
-	struct text ranges; /* of struct dirty: all changes since the base */
+	ARRAY(struct dirty) ranges; /* all changes since the base */
 	size_t sealed;    /* so many of them are in the last delta; they are sorted and disjoint */
 	uint64_t pending; /* about the bytes of that delta; 0: it is stored */
-	struct text stored; /* of struct stored, the oldest first; the last one is the base */
-	uint64_t floor;     /* the last delta needs none with a lower count; 0: there is none yet */
-	uint64_t work;      /* of all batches up to the last delta */
-	uint64_t files;     /* files_cost() at that delta */
-	uint64_t cost;      /* of loading all deltas that were ever stored, in bytes */
+	ARRAY(struct stored) stored; /* the oldest first; the last one is the base */
+	uint64_t floor; /* the last delta needs none with a lower count; 0: there is none yet */
+	uint64_t work;  /* of all batches up to the last delta */
+	uint64_t files; /* files_cost() at that delta */
+	uint64_t cost;  /* of loading all deltas that were ever stored, in bytes */
 	struct tree by_number, by_stamp; /* of struct trace; owned */
 	struct {
 		uint64_t number, left; /* its first `left` bytes are still to come */

@@ -47,19 +47,33 @@ void checkpoint_decide(struct machine *machine, const struct batch *batch)
 		checkpoint_set(machine, asked);
 }
 
-/* Writes or reads the length of an array. A reader gets so many items of zeros. */
-static size_t array_pack(struct pack *pack, struct text *array, size_t size)
+/* Writes or reads a number of items. Each takes at least a byte. */
+static size_t count_pack(struct pack *pack, size_t count)
 {
-	const size_t count = pack_number(pack, array->len / size, (size_t)(pack->end - pack->at));
+	return pack_number(pack, count, (size_t)(pack->end - pack->at));
+}
 
-	if (pack->out || count == 0)
-		return count;
-	if (count > SIZE_MAX / size || !text_reserve(array, count * size)) {
-		pack->bad = true;
-		return 0;
-	}
-	memset(array->data, 0, array->len = count * size);
-	return count;
+/* Writes or reads the length of an array. A reader gets so many items of zeros. */
+#define array_pack(pack, array)                                                                    \
+	do {                                                                                       \
+		const size_t count_ = count_pack(pack, (array)->count);                            \
+		if ((pack)->out || count_ == 0)                                                    \
+			break;                                                                     \
+		if (array_reserve(array, count_))                                                  \
+			memset((array)->at, 0, ((array)->count = count_) * sizeof(*(array)->at));  \
+		else                                                                               \
+			(pack)->bad = true;                                                        \
+	} while (0)
+
+static void pins_pack(struct pack *pack, struct text *pins)
+{
+	const size_t len = count_pack(pack, pins->len);
+
+	if (!pack->out && len && text_reserve(pins, len))
+		memset(pins->data, 0, pins->len = len);
+	pack->bad |= pins->len != len;
+	for (size_t i = 0; i < pins->len; i++)
+		PACK(pack, ((unsigned char *)pins->data)[i]);
 }
 
 static void session_pack(struct pack *pack, struct session *session)
@@ -75,12 +89,9 @@ static void session_pack(struct pack *pack, struct session *session)
 	PACK(pack, session->last_ns);
 	PACK(pack, session->wall_lead_ms);
 	pack->bad |= session->wall_lead_ms < -LEAD_MAX || session->wall_lead_ms > LEAD_MAX;
-	for (size_t i = 0, n = array_pack(pack, &session->pins, 1); i < n; i++)
-		PACK(pack, *ARRAY_AT(&session->pins, unsigned char, i));
-	for (size_t i = 0, n = array_pack(pack, &session->outcomes, sizeof(struct outcome)); i < n;
-		i++) {
-		struct outcome *outcome = ARRAY_AT(&session->outcomes, struct outcome, i);
-
+	pins_pack(pack, &session->pins);
+	array_pack(pack, &session->outcomes);
+	array_each(outcome, &session->outcomes) {
 		PACK(pack, outcome->ticket);
 		PACK(pack, outcome->count);
 		PACK_UP_TO(pack, outcome->err, ERR_SUPERSEDED);
@@ -137,9 +148,9 @@ static void files_pack(struct pack *pack, struct machine *machine, bool delta)
 			NODE_FIRST) /* the engine does not save run/ and files/ themselves */
 			node->ctime_ns = PACK(pack, node->mtime_ns);
 	}
-	for (size_t i = 0, n = array_pack(pack, &machine->doomed, sizeof(struct node *));
-		i < n && !pack->bad; i++) {
-		struct node **node = ARRAY_AT(&machine->doomed, struct node *, i);
+	array_pack(pack, &machine->doomed);
+	for (size_t i = 0; i < machine->doomed.count && !pack->bad; i++) {
+		struct node **node = &machine->doomed.at[i];
 
 		*node = node_find(
 			machine->engine, pack_number(pack, *node ? (*node)->number : 0, NODE_LAST));
@@ -162,13 +173,10 @@ static void wall_pack(struct pack *pack, struct machine *machine)
 /* The parts of the table that the first rules do not have. */
 static void departures_pack(struct pack *pack, struct machine *machine)
 {
-	struct text *all = &machine->tombstones;
-
 	sessions_all(session, machine)
 		PACK_UP_TO(pack, session->ephemeral, 1);
-	for (size_t i = 0, n = array_pack(pack, all, sizeof(struct tombstone)); i < n; i++) {
-		struct tombstone *tombstone = ARRAY_AT(all, struct tombstone, i);
-
+	array_pack(pack, &machine->tombstones);
+	array_each(tombstone, &machine->tombstones) {
 		session_id_pack(pack, &tombstone->id);
 		PACK(pack, tombstone->serial);
 		PACK(pack, tombstone->joined);
@@ -187,10 +195,8 @@ static void series_pack(struct pack *pack, struct series *series)
 		PACK(pack, series->moving.left);
 		stamp_pack(pack, &series->moving.began);
 	}
-	for (size_t i = 0, n = array_pack(pack, &series->stored, sizeof(struct stored)); i < n;
-		i++) {
-		struct stored *stored = ARRAY_AT(&series->stored, struct stored, i);
-
+	array_pack(pack, &series->stored);
+	array_each(stored, &series->stored) {
 		mark_pack(pack, &stored->mark);
 		PACK(pack, stored->floor);
 		PACK(pack, stored->work);
@@ -241,12 +247,12 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool delta)
 	PACK(pack, machine->checkpoint.time_ns);
 	PACK(pack, machine->checkpoint.revision);
 	PACK(pack, machine->checkpoint.work);
-	for (size_t i = 0, n = array_pack(pack, &machine->sessions, sizeof(struct session)); i < n;
-		i++)
-		session_pack(pack, ARRAY_AT(&machine->sessions, struct session, i));
-	for (size_t i = 0, n = array_pack(pack, &machine->recalls, sizeof(struct recall)); i < n;
-		i++)
-		recall_pack(pack, ARRAY_AT(&machine->recalls, struct recall, i));
+	array_pack(pack, &machine->sessions);
+	array_each(session, &machine->sessions)
+		session_pack(pack, session);
+	array_pack(pack, &machine->recalls);
+	array_each(recall, &machine->recalls)
+		recall_pack(pack, recall);
 	engine_pack(pack, machine, delta);
 	files_pack(pack, machine, delta);
 	if (delta) {

@@ -41,7 +41,7 @@ void outcome_add(struct machine *machine, uint32_t host, uint64_t ticket, struct
 		return;
 	outcome.ticket = ticket;
 	outcome.count = machine->count;
-	ARRAY_ADD(&session->outcomes, outcome);
+	array_add(&session->outcomes, outcome);
 	machine->starved |= session->outcomes.failed;
 	if (!machine->starved)
 		machine->listener.outcome(machine->listener.context, session, &outcome);

@@ -7,7 +7,7 @@
 
 static struct session *linked(const struct machine *machine, uint32_t link)
 {
-	return link ? ARRAY_AT(&machine->sessions, struct session, link - 1) : NULL;
+	return link ? &machine->sessions.at[link - 1] : NULL;
 }
 
 static uint32_t link_to(const struct machine *machine, const struct session *session)
@@ -69,8 +69,7 @@ struct session *session_next(const struct machine *machine, const struct session
 {
 	const uint32_t link = link_to(machine, session);
 
-	return link < ARRAY_COUNT(&machine->sessions, struct session) ? linked(machine, link + 1)
-								      : NULL;
+	return link < machine->sessions.count ? linked(machine, link + 1) : NULL;
 }
 
 struct session *session_after(const struct machine *machine, const struct session *session)

@@ -187,11 +187,7 @@ static void ticket_fire(struct cluster *cluster, struct ticket *ticket)
 
 static void recalls_yield(struct cluster *cluster)
 {
-	const struct text *recalls = &cluster->machine->recalls;
-
-	for (size_t i = 0; i < ARRAY_COUNT(recalls, struct recall); i++) {
-		struct recall *recall = ARRAY_AT(recalls, struct recall, i);
-
+	array_each(recall, &cluster->machine->recalls) {
 		if (claim_host(recall->claim) != cluster->own.number || recall->yielded ||
 			!own_may_grant(cluster))
 			continue;

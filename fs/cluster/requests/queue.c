@@ -41,7 +41,7 @@ void tickets_finish(struct cluster *cluster)
 		ticket_destroy(cluster, ticket);
 	list_each(item, following, &cluster->tickets.queue)
 		ticket_destroy(cluster, container_of(item, struct ticket, line));
-	text_finish(&cluster->tickets.handles);
+	array_finish(&cluster->tickets.handles);
 	text_finish(&cluster->tickets.scratch);
 }
 

@@ -21,16 +21,14 @@ bool cluster_adopt(struct cluster *cluster, uint64_t id, uint32_t session, void 
 bool cluster_adopt_file(struct cluster *cluster, uint64_t handle, uint32_t session)
 {
 	if (session == cluster->membership->ordinal)
-		ARRAY_ADD(&cluster->tickets.handles, handle);
+		array_add(&cluster->tickets.handles, handle);
 	return !cluster->tickets.handles.failed;
 }
 
 static void outcomes_give(struct cluster *cluster)
 {
-	const struct text *outcomes = &own_session(cluster)->outcomes;
-
-	for (size_t i = 0; i < ARRAY_COUNT(outcomes, struct outcome); i++)
-		tickets_decide(cluster, ARRAY_AT(outcomes, struct outcome, i));
+	array_each(outcome, &own_session(cluster)->outcomes)
+		tickets_decide(cluster, outcome);
 }
 
 /* The new engine watches no hold, so all processes have to poll again. */
@@ -54,7 +52,7 @@ static int handle_compare(const void *a, const void *b)
 /* Ends a claim that no process has. The previous server answered its close or its interrupt, but did not commit it. */
 static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handle)
 {
-	const struct text *handles = &cluster->tickets.handles;
+	const struct handles *handles = &cluster->tickets.handles;
 	const struct engine *engine = cluster->machine->engine;
 	struct ticket *ticket = ticket_find(cluster, claim_number(id));
 
@@ -65,21 +63,19 @@ static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handl
 	else if (!ticket && engine_waits(engine, id))
 		tickets_push(cluster, &(struct event){.kind = EVENT_WITHDRAW, .id = id});
 	else if (!ticket &&
-		!(handles->len &&
-			bsearch(&handle, handles->data, ARRAY_COUNT(handles, uint64_t),
-				sizeof(handle), handle_compare)))
+		!(handles->count &&
+			bsearch(&handle, handles->at, handles->count, sizeof(handle),
+				handle_compare)))
 		tickets_push(cluster, &(struct event){.kind = EVENT_CLOSE, .id = id});
 }
 
 /* Withdraws the leases that were granted after the previous server's last batch, and whose requests have failed meanwhile. */
 static void leases_reconcile(struct cluster *cluster)
 {
-	const struct text *outcomes = &own_session(cluster)->outcomes;
 	const struct engine *engine = cluster->machine->engine;
 	struct record hold;
 
-	for (size_t i = 0; i < ARRAY_COUNT(outcomes, struct outcome); i++) {
-		const struct outcome *outcome = ARRAY_AT(outcomes, struct outcome, i);
+	array_each(outcome, &own_session(cluster)->outcomes) {
 		const uint64_t id = claim_id(cluster->own.number, outcome->ticket);
 
 		if (outcome->count > cluster->own.inherited &&
@@ -105,16 +101,15 @@ static void hold_reconcile(struct cluster *cluster, struct ticket *ticket)
 
 void tickets_reconcile(struct cluster *cluster)
 {
-	struct text *handles = &cluster->tickets.handles;
+	struct handles *handles = &cluster->tickets.handles;
 	uint64_t id = claim_id(cluster->own.number, 0), handle;
 	struct ticket *ticket;
 
-	if (handles->len)
-		qsort(handles->data, ARRAY_COUNT(handles, uint64_t), sizeof(handle),
-			handle_compare);
+	if (handles->count)
+		qsort(handles->at, handles->count, sizeof(handle), handle_compare);
 	while ((id = host_claim_after(cluster->machine->engine, id, &handle)))
 		claim_reconcile(cluster, id, handle);
-	text_finish(handles);
+	array_finish(handles);
 	if (rules_of(cluster->machine)->withdrawals)
 		leases_reconcile(cluster);
 	tickets_each(ticket, cluster) {

@@ -68,8 +68,8 @@ static struct batch batch_of(const struct cluster *cluster, enum batch_kind kind
 
 static void pins_write(const struct machine *machine, struct text *pins)
 {
-	for (size_t i = 0; i < ARRAY_COUNT(&machine->doomed, struct node *); i++) {
-		const struct node *node = *ARRAY_AT(&machine->doomed, struct node *, i);
+	for (size_t i = 0; i < machine->doomed.count; i++) {
+		const struct node *node = machine->doomed.at[i];
 
 		if (node->opens > 0)
 			pack_number(&(struct pack){.out = pins}, node->number, UINT64_MAX);
@@ -194,8 +194,8 @@ static bool deadline_is_due(struct cluster *cluster, const struct session *own, 
 /* Returns true if a file was doomed after this host's last report. Where some hosts report by their beats, haste is no use. */
 static bool owes_report(const struct machine *machine, const struct session *own)
 {
-	for (size_t i = ARRAY_COUNT(&machine->doomed, struct node *); i-- > 0;)
-		if ((*ARRAY_AT(&machine->doomed, struct node *, i))->doomed > own->report.settled)
+	for (size_t i = machine->doomed.count; i-- > 0;)
+		if (machine->doomed.at[i]->doomed > own->report.settled)
 			return sessions_are_elders(machine);
 	return false;
 }

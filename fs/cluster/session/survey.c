@@ -44,8 +44,8 @@ static uint64_t settled_news(const struct cluster *cluster)
 		logged = MIN(logged, session->report.settled);
 		least = MIN(least, session_beat(session).settled);
 	}
-	for (size_t i = 0; i < ARRAY_COUNT(&machine->doomed, struct node *); i++) {
-		const uint64_t doomed = (*ARRAY_AT(&machine->doomed, struct node *, i))->doomed;
+	for (size_t i = 0; i < machine->doomed.count; i++) {
+		const uint64_t doomed = machine->doomed.at[i]->doomed;
 
 		if (logged < doomed && doomed <= least)
 			return least;
@@ -224,5 +224,5 @@ void survey_run(struct cluster *cluster, const struct session *own)
 			.end = to,
 			.revision = cluster->survey.next,
 			.limit = ETCD_PAGE},
-		ARRAY_COUNT(&cluster->machine->sessions, struct session) * KEY_ROOM);
+		cluster->machine->sessions.count * KEY_ROOM);
 }

@@ -1,0 +1,55 @@
+/* An array that grows like a text, with items of one type. A failed allocation is remembered, not returned. */
+#ifndef CORE_ARRAY_H
+#define CORE_ARRAY_H
+
+#include <stdlib.h>
+
+#include "text.h"
+
+/* Declares an array. All zeros is an empty one. `at` is owned, `room` is in bytes, and `failed` is as in struct text.
+ * The macros below evaluate their arguments more than once. */
+#define ARRAY(type)                                                                                \
+	struct {                                                                                   \
+		type *at;                                                                          \
+		size_t count, room;                                                                \
+		bool failed;                                                                       \
+	}
+
+/* Visits each item by its address. The body must not add any. */
+#define array_each(item, array)                                                                    \
+	for (__typeof__(*(array)->at) *item = (array)->at;                                         \
+		item && item < (array)->at + (array)->count; item++)
+
+/* Makes room for `more` items. Returns false if there is no memory, or was none before. */
+#define array_reserve(array, more)                                                                 \
+	((array)->at = array_grow((array)->at, &(array)->room, &(array)->failed,                   \
+		 (array)->count + (more), sizeof(*(array)->at)),                                   \
+		!(array)->failed)
+
+/* Appends an item, or sets `failed`. */
+#define array_add(array, item)                                                                     \
+	((array)->count < (array)->room / sizeof(*(array)->at) || array_reserve(array, 1)          \
+			? (void)((array)->at[(array)->count++] = (item))                           \
+			: (void)0)
+
+/* Removes the first `gone` items. */
+#define array_shift(array, gone)                                                                   \
+	((gone) ? (void)memmove((array)->at, (array)->at + (gone),                                 \
+			  ((array)->count -= (gone)) * sizeof(*(array)->at))                       \
+		: (void)0)
+
+/* Frees the items, and leaves an empty array. */
+#define array_finish(array) (free((array)->at), (void)memset(array, 0, sizeof(*(array))))
+
+/* Does the work of array_reserve(). Returns the new address of the items. */
+static inline void *array_grow(void *at, size_t *room, bool *failed, size_t count, size_t size)
+{
+	struct text bytes = {
+		.data = at, .room = *room, .failed = *failed || count > SIZE_MAX / 2 / size};
+
+	*failed = !text_reserve(&bytes, count * size);
+	*room = bytes.room;
+	return bytes.data;
+}
+
+#endif
