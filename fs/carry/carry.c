@@ -24,7 +24,7 @@
 /* Where the tables stand. */
 #define WAITS_AT HEAD_SIZE
 #define FILES_AT (WAITS_AT + WAITS_MAX * sizeof(struct carry_wait))
-#define PAUSES_AT (FILES_AT + FILES_MAX * sizeof(struct carry_file))
+#define PAUSES_AT (FILES_AT + FILES_MAX * sizeof(union carry_entry))
 #define WRITES_AT (PAUSES_AT + CARRY_PAUSES * sizeof(struct carry_pause))
 #define SHORT_AT (WRITES_AT + CARRY_WRITES * sizeof(struct carry_write))
 #define LONG_AT (SHORT_AT + NAMES_MAX * NAME_SHORT)
@@ -119,7 +119,7 @@ static bool tables_check(struct carry *carry)
 		head->n_promises > CARRY_PROMISES_MAX || head->n_proposed > PROPOSED_MAX)
 		return false;
 	for (uint64_t i = head->n_files; i-- > 1;) {
-		struct carry_file *file = &carry->files[i];
+		struct carry_file *file = &carry->entries[i].file;
 
 		file->handle = file->holder = NULL;
 		if (file->kind == CARRY_NONE || file->kind > CARRY_NODE)
@@ -146,7 +146,7 @@ bool carry_map(struct carry *carry, int fd)
 	carry->head = (struct carry_head *)(void *)base;
 	carry->proposed = (struct carry_request *)(void *)(base + PROPOSED_AT);
 	carry->waits = (struct carry_wait *)(void *)(base + WAITS_AT);
-	carry->files = (struct carry_file *)(void *)(base + FILES_AT);
+	carry->entries = (union carry_entry *)(void *)(base + FILES_AT);
 	carry->pauses = (struct carry_pause *)(void *)(base + PAUSES_AT);
 	carry->writes = (struct carry_write *)(void *)(base + WRITES_AT);
 	carry->debt = (struct debt *)(void *)(base + DEBT_AT);
@@ -195,12 +195,12 @@ struct carry_file *carry_file_add(
 	struct carry_file *file, entry = *filled;
 
 	if (index)
-		carry->free_file = carry->files[index].next;
+		carry->free_file = carry->entries[index].file.next;
 	else if (head->n_files < FILES_MAX)
 		index = head->n_files++;
 	else
 		return NULL;
-	file = &carry->files[index];
+	file = &carry->entries[index].file;
 	entry.kind = CARRY_NONE;
 	entry.generation = (uint32_t)head->next_generation++;
 	entry.unique = unique;
@@ -216,12 +216,13 @@ void carry_file_remove(struct carry *carry, struct carry_file *file)
 	in_this_order();
 	file->handle = NULL;
 	file->next = carry->free_file;
-	carry->free_file = (uint64_t)(file - carry->files);
+	carry->free_file = (uint64_t)((const union carry_entry *)file - carry->entries);
 }
 
 uint64_t carry_file_number(const struct carry *carry, const struct carry_file *file)
 {
-	return (uint64_t)file->generation << 32 | (uint64_t)(file - carry->files);
+	return (uint64_t)file->generation << 32 |
+		(uint64_t)((const union carry_entry *)file - carry->entries);
 }
 
 struct carry_file *carry_file_find(const struct carry *carry, uint64_t number)
@@ -231,7 +232,7 @@ struct carry_file *carry_file_find(const struct carry *carry, uint64_t number)
 
 	if (index == 0 || index >= carry->head->n_files)
 		return NULL;
-	file = &carry->files[index];
+	file = &carry->entries[index].file;
 	return file->kind != CARRY_NONE && file->generation == number >> 32 ? file : NULL;
 }
 

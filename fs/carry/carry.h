@@ -41,7 +41,7 @@ enum carry_kind {
 	CARRY_AUDIT,
 	CARRY_VIEW,
 	CARRY_DIR,
-	CARRY_NODE, /* a file of run/ or files/; without an inode, the note of a lock: see files/plain/lost_lock.c */
+	CARRY_NODE, /* a file of run/ or files/; without an inode, a struct carry_note */
 };
 
 /* An open file: what a new server needs to go on with it. Its place in the table, with the generation above
@@ -85,8 +85,47 @@ struct carry_file {
 		bool follow; /* a reader of the log that waits for more */
 		bool told;   /* a file to which a command was written: see command_is_over() */
 	};
-	bool within; /* a reader of the log */
+	union {
+		bool within; /* a reader of the log */
+		/* A file whose locks each have a carry_note. A server of 8bc865d kept none. */
+		bool has_notes;
+	};
 };
+
+/* A lock that this host has granted in a cluster: the stored form of struct lock_note, see files/plain/lost_lock.h. */
+struct carry_note {
+	/* These are as in an open file. `kind` is CARRY_NODE, and all after `generation` are 0. */
+	uint32_t kind, generation;
+	uint64_t unique;
+	void *handle;
+	uint64_t poll, inode;
+
+	uint32_t uid;
+	int32_t pid;
+	uint64_t start;     /* as range::start */
+	uint64_t hold_kind; /* an enum hold_kind */
+	uint64_t owner;
+	uint64_t tail;     /* as range::tail */
+	uint64_t start_ns; /* of the process */
+	uint64_t file;
+	/* Its nodes in this server's index. A new server clears it as carry_file::holder. */
+	struct note_place *place;
+	uint64_t fh;
+	uint32_t session;
+	bool unused_before[2], shared, unused_after[3];
+};
+
+/* An entry in the table of open files. Code that handles notes uses the union, which may alias either member. */
+union carry_entry {
+	struct carry_file file;
+	struct carry_note note;
+};
+
+/* Returns true if an entry is a note and not an open file. */
+static inline bool carry_is_note(const union carry_entry *entry)
+{
+	return entry->file.kind == CARRY_NODE && !entry->file.inode;
+}
 
 /* A request that is parked, or that the engine is asked about. */
 struct carry_wait {
@@ -190,7 +229,7 @@ struct carry_name {
 struct carry {
 	struct carry_head *head; /* NULL: not mapped */
 	struct carry_wait *waits;
-	struct carry_file *files;
+	union carry_entry *entries;
 	struct carry_pause *pauses;
 	struct carry_write *writes;
 	/* Requests that wait for a commit; `unique` is 0 in a free entry. */

@@ -77,9 +77,9 @@ static void files_revive(struct daemon *daemon, const struct revival *revival)
 	struct carry *carry = &daemon->carry;
 
 	for (uint64_t i = 1; i < carry->head->n_files; i++) {
-		struct carry_file *file = &carry->files[i];
+		struct carry_file *file = &carry->entries[i].file;
 
-		if (file->kind == CARRY_NONE || carry_is_note(file))
+		if (file->kind == CARRY_NONE || carry_is_note(&carry->entries[i]))
 			continue;
 		/* An open that nobody got is none, and one that comes again is made again. */
 		if (file->undelivered ||
@@ -183,8 +183,8 @@ static void polls_wake(const struct daemon *daemon)
 	const struct carry *carry = &daemon->carry;
 
 	for (uint64_t i = 1; i < carry->head->n_files; i++)
-		if (carry->files[i].kind != CARRY_NONE && carry->files[i].poll)
-			wire_wake(fuse_session_fd(daemon->session), carry->files[i].poll);
+		if (carry->entries[i].file.kind != CARRY_NONE && carry->entries[i].file.poll)
+			wire_wake(fuse_session_fd(daemon->session), carry->entries[i].file.poll);
 }
 
 void revival_finish(struct daemon *daemon)

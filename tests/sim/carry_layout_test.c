@@ -141,31 +141,32 @@ static void request_members(void)
 
 static void file_members(void)
 {
-	WITH(c.files[1].kind, OLD_FILE, 4, 8);
-	ANY(c.files[1].generation, OLD_FILE + 4, 4);
-	ANY(c.files[1].unique, OLD_FILE + 8, 8);
-	ANY(c.files[1].poll, OLD_FILE + 24, 8);
-	ANY(c.files[1].inode, OLD_FILE + 32, 8);
-	ANY(c.files[1].uid, OLD_FILE + 40, 4);
-	ANY(c.files[1].tid, OLD_FILE + 44, 4);
-	ANY(c.files[1].token, OLD_FILE + 48, 8);
-	WITH(c.files[1].len, OLD_FILE + 48, 8, counter);
-	WITH(c.files[1].base, OLD_FILE + 48, 8, counter);
-	ANY(c.files[1].skipped, OLD_FILE + 56, 8);
-	ANY(c.files[1].from, OLD_FILE + 64, 8);
-	ANY(c.files[1].expected, OLD_FILE + 72, 8);
-	ANY(c.files[1].next_seq, OLD_FILE + 80, 8);
-	ANY(c.files[1].locked, OLD_FILE + 88, 8);
-	ANY(c.files[1].claim, OLD_FILE + 104, 8);
-	WITH(c.files[1].bridged, OLD_FILE + 104, 8, counter);
-	ANY(c.files[1].session, OLD_FILE + 112, 4);
-	FLAG(c.files[1].undelivered, OLD_FILE + 116, 3);
-	FLAG(c.files[1].taking, OLD_FILE + 117, 4);
-	FLAG(c.files[1].pending, OLD_FILE + 118, 5);
-	FLAG(c.files[1].privileged, OLD_FILE + 119, 6);
-	FLAG(c.files[1].follow, OLD_FILE + 120, 7);
-	FLAG(c.files[1].told, OLD_FILE + 120, 7);
-	FLAG(c.files[1].within, OLD_FILE + 121, 8);
+	WITH(c.entries[1].file.kind, OLD_FILE, 4, 8);
+	ANY(c.entries[1].file.generation, OLD_FILE + 4, 4);
+	ANY(c.entries[1].file.unique, OLD_FILE + 8, 8);
+	ANY(c.entries[1].file.poll, OLD_FILE + 24, 8);
+	ANY(c.entries[1].file.inode, OLD_FILE + 32, 8);
+	ANY(c.entries[1].file.uid, OLD_FILE + 40, 4);
+	ANY(c.entries[1].file.tid, OLD_FILE + 44, 4);
+	ANY(c.entries[1].file.token, OLD_FILE + 48, 8);
+	WITH(c.entries[1].file.len, OLD_FILE + 48, 8, counter);
+	WITH(c.entries[1].file.base, OLD_FILE + 48, 8, counter);
+	ANY(c.entries[1].file.skipped, OLD_FILE + 56, 8);
+	ANY(c.entries[1].file.from, OLD_FILE + 64, 8);
+	ANY(c.entries[1].file.expected, OLD_FILE + 72, 8);
+	ANY(c.entries[1].file.next_seq, OLD_FILE + 80, 8);
+	ANY(c.entries[1].file.locked, OLD_FILE + 88, 8);
+	ANY(c.entries[1].file.claim, OLD_FILE + 104, 8);
+	WITH(c.entries[1].file.bridged, OLD_FILE + 104, 8, counter);
+	ANY(c.entries[1].file.session, OLD_FILE + 112, 4);
+	FLAG(c.entries[1].file.undelivered, OLD_FILE + 116, 3);
+	FLAG(c.entries[1].file.taking, OLD_FILE + 117, 4);
+	FLAG(c.entries[1].file.pending, OLD_FILE + 118, 5);
+	FLAG(c.entries[1].file.privileged, OLD_FILE + 119, 6);
+	FLAG(c.entries[1].file.follow, OLD_FILE + 120, 7);
+	FLAG(c.entries[1].file.told, OLD_FILE + 120, 7);
+	FLAG(c.entries[1].file.within, OLD_FILE + 121, 8);
+	FLAG(c.entries[1].file.has_notes, OLD_FILE + 121, 8);
 }
 
 static void name_members(int table, off_t offset)
@@ -217,7 +218,7 @@ static void every_member_is_found(void)
 static void added_members(void)
 {
 	counter = 0;
-	ANY(c.files[1].part_owner, OLD_FILE + 80, 8);
+	ANY(c.entries[1].file.part_owner, OLD_FILE + 80, 8);
 	ANY(c.spool.shared->keeper, OLD_SPOOL, 8);
 	ANY(c.debt->after.seq, OLD_DEBT, 8);
 	WITH(c.debt->after.h[63], OLD_DEBT + 8 + 63, 1, 'h');
@@ -271,6 +272,33 @@ static void the_spool_is_found(void)
 	close(old);
 }
 
+/* Checks the offset and the size of a member of a note. */
+#define NOTE(name, offset, size)                                                                   \
+	do {                                                                                       \
+		CHECK_EQUAL(offsetof(union carry_entry, note.name), offset);                       \
+		CHECK_EQUAL(sizeof(c.entries->note.name), size);                                   \
+	} while (0)
+
+static void a_note_keeps_its_layout(void)
+{
+	CHECK_EQUAL(sizeof(struct carry_note), 128);
+	NOTE(kind, 0, 4);
+	NOTE(generation, 4, 4);
+	NOTE(inode, 32, 8);
+	NOTE(uid, 40, 4);
+	NOTE(pid, 44, 4);
+	NOTE(start, 48, 8);
+	NOTE(hold_kind, 56, 8);
+	NOTE(owner, 64, 8);
+	NOTE(tail, 72, 8);
+	NOTE(start_ns, 80, 8);
+	NOTE(file, 88, 8);
+	NOTE(fh, 104, 8);
+	NOTE(session, 112, 4);
+	NOTE(shared, 118, 1);
+	CHECK_EQUAL(offsetof(struct carry_note, place), offsetof(struct carry_file, holder));
+}
+
 /* Checks that the values count up from `first`. */
 #define COUNT_UP(first, ...)                                                                       \
 	do {                                                                                       \
@@ -297,6 +325,7 @@ int main(void)
 	static const struct check_case cases[] = {
 		{"every member of layout 7 is found", every_member_is_found},
 		{"the spool, the debt and the parts of 9477774 are found", the_spool_is_found},
+		{"a note of a lock has the layout of 9477774", a_note_keeps_its_layout},
 		{"stored numbers keep their meaning", stored_numbers_keep_their_meaning},
 	};
 

@@ -116,8 +116,8 @@ struct handle *handle_next(const struct daemon *daemon, uint64_t *at)
 	const struct carry *carry = &daemon->carry;
 
 	while (++*at < carry->head->n_files)
-		if (carry->files[*at].kind != CARRY_NONE && carry->files[*at].handle)
-			return carry->files[*at].handle;
+		if (carry->entries[*at].file.kind != CARRY_NONE && carry->entries[*at].file.handle)
+			return carry->entries[*at].file.handle;
 	return NULL;
 }
 

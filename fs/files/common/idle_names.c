@@ -21,8 +21,8 @@ static void users_mark(const struct daemon *daemon)
 	struct fuse_in_header header;
 
 	for (uint64_t i = 1; i < carry->head->n_files; i++)
-		if (carry->files[i].kind != CARRY_NONE)
-			inode_find(&daemon->inodes, carry->files[i].inode);
+		if (carry->entries[i].file.kind != CARRY_NONE)
+			inode_find(&daemon->inodes, carry->entries[i].file.inode);
 	for (uint32_t copy = 0; (copy = spool_next(&carry->spool, copy));)
 		if (spool_read(&carry->spool, copy, &header, sizeof(header)) >= sizeof(header))
 			inode_find(&daemon->inodes, header.nodeid);

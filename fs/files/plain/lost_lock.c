@@ -1,11 +1,4 @@
-/* See lost_lock.h. A note is a carry_file of kind CARRY_NODE without an inode or a handle. It uses these members:
- *
- * locked    lock_note::file          from      lock_note::owner      tid       the pid of its process
- * claim     lock_note::fh            skipped   lock_note::kind       next_seq  the start of that process
- * pending   lock_note::shared        session, uid                    holder    its struct note_place
- * token     range::start              expected  range::tail
- *
- * In the entry of an open file, `within` says that its locks have notes. A server of version 0.1.0 kept none. */
+/* See lost_lock.h. */
 #include "lost_lock.h"
 
 #include "core/rules/file_lock.h"
@@ -17,60 +10,59 @@
 
 /* Visits the notes of a file that have a value in one of the trees. The body may add and remove notes. */
 #define notes_each(entry, order, file, value)                                                      \
-	for (struct carry_file *entry = NULL;                                                      \
+	for (union carry_entry *entry = NULL;                                                      \
 		(entry = note_after(daemon, order, (struct note_key){file, value, entry}));)
 
 /* Visits the notes that may be those of a call's owner. */
 #define owned_each(entry, call)                                                                    \
 	for (struct note_key at_ = {0}, *once_ = &at_; once_; once_ = NULL)                        \
-		for (struct carry_file * entry; (entry = owned_next(daemon, call, &at_));)
+		for (union carry_entry * entry; (entry = owned_next(daemon, call, &at_));)
 
-bool carry_is_note(const struct carry_file *entry)
+struct lock_note note_read(const union carry_entry *entry)
 {
-	return entry->kind == CARRY_NODE && !entry->inode;
-}
+	const struct carry_note stored = entry->note;
 
-struct lock_note note_read(const struct carry_file *entry)
-{
-	return (struct lock_note){.file = entry->locked,
-		.fh = entry->claim,
-		.owner = entry->from,
-		.kind = (enum hold_kind)entry->skipped,
-		.shared = entry->pending,
-		.session = entry->session,
-		.uid = entry->uid,
-		.process = {.pid = entry->tid, .start_ns = entry->next_seq},
-		.part = {entry->token, entry->expected,
-			entry->pending ? MODE_SHARED : MODE_EXCLUSIVE}};
+	return (struct lock_note){.file = stored.file,
+		.fh = stored.fh,
+		.owner = stored.owner,
+		.kind = (enum hold_kind)stored.hold_kind,
+		.shared = stored.shared,
+		.session = stored.session,
+		.uid = stored.uid,
+		.process = {.pid = stored.pid, .start_ns = stored.start_ns},
+		.part = {stored.start, stored.tail, stored.shared ? MODE_SHARED : MODE_EXCLUSIVE}};
 }
 
 /* Returns the new entry, or NULL if the table of open files is full. */
-static struct carry_file *note_write(struct daemon *daemon, const struct lock_note *note)
+static union carry_entry *note_write(struct daemon *daemon, const struct lock_note *note)
 {
-	const struct carry_file filled = {.kind = CARRY_NODE,
-		.locked = note->file,
-		.claim = note->fh,
-		.from = note->owner,
-		.skipped = note->kind,
-		.pending = note->shared,
+	union carry_entry filled = {0};
+
+	filled.note = (struct carry_note){.kind = CARRY_NODE,
+		.file = note->file,
+		.fh = note->fh,
+		.owner = note->owner,
+		.hold_kind = note->kind,
+		.shared = note->shared,
 		.session = note->session,
 		.uid = note->uid,
-		.tid = note->process.pid,
-		.next_seq = note->process.start_ns,
-		.token = note->part.start,
-		.expected = note->part.tail};
-	struct carry_file *entry = carry_file_add(&daemon->carry, &filled, 0);
+		.pid = note->process.pid,
+		.start_ns = note->process.start_ns,
+		.start = note->part.start,
+		.tail = note->part.tail};
+	union carry_entry *entry =
+		(union carry_entry *)carry_file_add(&daemon->carry, &filled.file, 0);
 
 	if (entry)
 		note_link(daemon, entry);
 	return entry;
 }
 
-static void note_remove(struct daemon *daemon, struct carry_file *entry)
+static void note_remove(struct daemon *daemon, union carry_entry *entry)
 {
 	note_unlink(daemon, entry);
-	daemon->notes.freed |= entry->session != host_session(&daemon->host);
-	carry_file_remove(&daemon->carry, entry);
+	daemon->notes.freed |= entry->note.session != host_session(&daemon->host);
+	carry_file_remove(&daemon->carry, &entry->file);
 }
 
 /* Returns locker::file for a call, or 0 if its file is not in run/ or files/. */
@@ -89,12 +81,12 @@ static bool same_owner(const struct lock_note *note, const struct lock_call *cal
 
 /* Steps through the notes that may be those of a call's owner: those of its open file, then those of its lock owner. Begin with
  * zeroes. Returns NULL at the end. */
-static struct carry_file *owned_next(
+static union carry_entry *owned_next(
 	const struct daemon *daemon, const struct lock_call *call, struct note_key *at)
 {
 	if (!at->file)
 		*at = (struct note_key){file_of(call), call->fh, NULL};
-	struct carry_file *entry = note_after(daemon, NOTES_BY_OWNER, *at);
+	union carry_entry *entry = note_after(daemon, NOTES_BY_OWNER, *at);
 
 	if (!entry && call->kind == HOLD_FCNTL && at->value != call->owner) {
 		*at = (struct note_key){at->file, call->owner, NULL};
@@ -105,7 +97,7 @@ static struct carry_file *owned_next(
 }
 
 /* Takes some bytes out of a note that has any of them. If the table has no room for a split, the note stays whole. */
-static void note_cut(struct daemon *daemon, struct carry_file *entry, struct range cut)
+static void note_cut(struct daemon *daemon, union carry_entry *entry, struct range cut)
 {
 	struct lock_note right = note_read(entry);
 	const bool has_left = right.part.start < cut.start, has_right = right.part.tail < cut.tail;
@@ -114,18 +106,18 @@ static void note_cut(struct daemon *daemon, struct carry_file *entry, struct ran
 	if (has_left && has_right && !note_write(daemon, &right))
 		return;
 	in_this_order();
-	daemon->notes.freed |= entry->session != host_session(&daemon->host);
+	daemon->notes.freed |= entry->note.session != host_session(&daemon->host);
 	if (has_left)
-		entry->expected = INT64_MAX - (cut.start - 1);
+		entry->note.tail = INT64_MAX - (cut.start - 1);
 	else if (has_right)
-		entry->token = right.part.start;
+		entry->note.start = right.part.start;
 	else
 		note_remove(daemon, entry);
 }
 
 /* Takes the bytes of a call out of its owner's notes, except for `kept`. */
 static void notes_replace(
-	struct daemon *daemon, const struct lock_call *call, const struct carry_file *kept)
+	struct daemon *daemon, const struct lock_call *call, const union carry_entry *kept)
 {
 	owned_each(entry, call) {
 		if (entry == kept)
@@ -163,7 +155,7 @@ void note_add(struct daemon *daemon, const struct lock_call *call, uint32_t uid,
 	const struct lock_note note = {file_of(call), call->fh, call->owner, call->kind,
 		call->type == F_RDLCK, session, uid, process, wide.part};
 
-	file->within = true;
+	file->has_notes = true;
 	notes_replace(daemon, &wide, note_write(daemon, &note));
 }
 
@@ -205,7 +197,7 @@ bool note_is_lost(const struct daemon *daemon, const struct lock_call *call)
 }
 
 /* Removes a note of the present session unless the engine has its hold. `host` is this host's number. */
-static void note_compare(struct daemon *daemon, struct carry_file *entry, uint32_t host)
+static void note_compare(struct daemon *daemon, union carry_entry *entry, uint32_t host)
 {
 	const struct lock_note note = note_read(entry);
 	const struct carry_file *file = carry_file_find(&daemon->carry, note.fh);
@@ -282,10 +274,10 @@ void notes_check(struct daemon *daemon)
 	daemon->notes.broken = broken;
 	struct note_key at = {0};
 
-	for (struct carry_file *entry;
+	for (union carry_entry *entry;
 		standing.session && (entry = note_behind(daemon, NOTES_BY_FH, at));) {
 		at = note_key(entry, NOTES_BY_FH);
-		if (entry->session == standing.session)
+		if (entry->note.session == standing.session)
 			note_compare(daemon, entry, standing.number);
 	}
 }
@@ -304,7 +296,7 @@ static void note_guess(struct daemon *daemon, struct carry_file *file)
 	process_put(opener);
 	note_write(daemon, &note);
 	in_this_order();
-	file->within = true;
+	file->has_notes = true;
 }
 
 void notes_revive(struct daemon *daemon)
@@ -313,15 +305,15 @@ void notes_revive(struct daemon *daemon)
 	struct handle *handle;
 
 	for (uint64_t i = 1; i < carry->head->n_files; i++) {
-		struct carry_file *entry = &carry->files[i];
+		union carry_entry *entry = &carry->entries[i];
 
 		if (carry_is_note(entry) && handle_find(daemon, note_read(entry).fh))
 			note_link(daemon, entry);
 		else if (carry_is_note(entry))
-			carry_file_remove(carry, entry);
+			carry_file_remove(carry, &entry->file);
 	}
 	for (uint64_t at = 0; (handle = handle_next(daemon, &at));)
-		if (plain_is_open(handle) && handle->file->session && !handle->file->within)
+		if (plain_is_open(handle) && handle->file->session && !handle->file->has_notes)
 			note_guess(daemon, handle->file);
 }
 
@@ -334,18 +326,18 @@ static bool conflicts(const struct lock_note *note, const struct lock_call *call
 }
 
 /* Steps through the lost notes behind a key, up to the file `last`. It passes over the present session's notes of a file at once. */
-static const struct carry_file *lost_next(
+static const union carry_entry *lost_next(
 	const struct daemon *daemon, struct note_key *at, uint64_t last)
 {
 	const uint32_t session = host_session(&daemon->host);
-	const struct carry_file *entry;
+	const union carry_entry *entry;
 
-	while ((entry = note_behind(daemon, NOTES_BY_SESSION, *at)) && entry->locked <= last) {
-		if (entry->session != session) {
+	while ((entry = note_behind(daemon, NOTES_BY_SESSION, *at)) && entry->note.file <= last) {
+		if (entry->note.session != session) {
 			*at = note_key(entry, NOTES_BY_SESSION);
 			return entry;
 		}
-		*at = (struct note_key){entry->locked, session + 1ULL, NULL};
+		*at = (struct note_key){entry->note.file, session + 1ULL, NULL};
 	}
 	return NULL;
 }
@@ -355,7 +347,7 @@ bool lost_lock_find(
 {
 	struct note_key at = {.file = file_of(call)};
 
-	for (const struct carry_file *entry; (entry = lost_next(daemon, &at, at.file));) {
+	for (const union carry_entry *entry; (entry = lost_next(daemon, &at, at.file));) {
 		*found = note_read(entry);
 		if (conflicts(found, call))
 			return true;
@@ -381,7 +373,7 @@ void lost_locks_visit(const struct daemon *daemon,
 {
 	struct note_key at = {0};
 
-	for (const struct carry_file *entry; (entry = lost_next(daemon, &at, UINT64_MAX));) {
+	for (const union carry_entry *entry; (entry = lost_next(daemon, &at, UINT64_MAX));) {
 		const struct lock_note note = note_read(entry);
 
 		visit(&note, context);

@@ -40,11 +40,8 @@ void notes_check(struct daemon *daemon);
 /* Removes the notes of a call's owner if the engine shows that its lock has ended within the session. */
 void note_check(struct daemon *daemon, const struct lock_call *call);
 
-/* Returns true if an entry of the carry is a note and not an open file. */
-bool carry_is_note(const struct carry_file *entry);
-
-/* Returns what such an entry notes. */
-struct lock_note note_read(const struct carry_file *entry);
+/* Returns the lock that a note in the carry stands for. */
+struct lock_note note_read(const union carry_entry *entry);
 
 /* Takes over the notes of the previous server, once its open files are revived. */
 void notes_revive(struct daemon *daemon);

@@ -9,10 +9,10 @@
 /* The nodes of a note in the trees of daemon::notes. */
 struct note_place {
 	struct tree_node nodes[NOTE_ORDERS];
-	struct carry_file *entry;
+	union carry_entry *entry;
 };
 
-struct note_key note_key(const struct carry_file *entry, enum note_order order)
+struct note_key note_key(const union carry_entry *entry, enum note_order order)
 {
 	const struct lock_note note = note_read(entry);
 	const uint64_t values[NOTE_ORDERS] = {
@@ -23,7 +23,7 @@ struct note_key note_key(const struct carry_file *entry, enum note_order order)
 	return (struct note_key){note.file, values[order], entry};
 }
 
-static struct carry_file *entry_at(const struct tree_node *node, enum note_order order)
+static union carry_entry *entry_at(const struct tree_node *node, enum note_order order)
 {
 	return node ? container_of(node - order, struct note_place, nodes)->entry : NULL;
 }
@@ -63,26 +63,26 @@ void notes_init(struct daemon *daemon)
 	tree_init(&daemon->notes.trees[NOTES_BY_SESSION], session_compare);
 }
 
-struct carry_file *note_behind(
+union carry_entry *note_behind(
 	const struct daemon *daemon, enum note_order order, struct note_key key)
 {
 	key.entry = key.entry ? key.entry + 1 : NULL;
 	return entry_at(tree_from(&daemon->notes.trees[order], &key), order);
 }
 
-struct carry_file *note_after(
+union carry_entry *note_after(
 	const struct daemon *daemon, enum note_order order, struct note_key key)
 {
-	struct carry_file *entry = note_behind(daemon, order, key);
+	union carry_entry *entry = note_behind(daemon, order, key);
 
-	return entry && entry->locked == key.file && note_key(entry, order).value == key.value
+	return entry && entry->note.file == key.file && note_key(entry, order).value == key.value
 		? entry
 		: NULL;
 }
 
-void note_link(struct daemon *daemon, struct carry_file *entry)
+void note_link(struct daemon *daemon, union carry_entry *entry)
 {
-	struct note_place *place = entry->holder = malloc(sizeof(*place));
+	struct note_place *place = entry->note.place = malloc(sizeof(*place));
 
 	if (place)
 		place->entry = entry;
@@ -95,13 +95,13 @@ void note_link(struct daemon *daemon, struct carry_file *entry)
 	}
 }
 
-void note_unlink(struct daemon *daemon, struct carry_file *entry)
+void note_unlink(struct daemon *daemon, union carry_entry *entry)
 {
-	struct note_place *place = entry->holder;
+	struct note_place *place = entry->note.place;
 
 	for (enum note_order order = 0; order < NOTE_ORDERS; order++)
 		tree_remove(&daemon->notes.trees[order], &place->nodes[order]);
-	entry->holder = NULL;
+	entry->note.place = NULL;
 	free(place);
 }
 

@@ -7,7 +7,7 @@
 /* Notes with the same key are ordered by their entries. */
 struct note_key {
 	uint64_t file, value; /* the value depends on the order */
-	const struct carry_file *entry;
+	const union carry_entry *entry;
 };
 
 /* Make the empty index, and free it. The notes stay in the carry. */
@@ -15,18 +15,18 @@ void notes_init(struct daemon *daemon);
 void notes_finish(struct daemon *daemon);
 
 /* Enters a note. Without memory the server restarts, and the next one enters it. */
-void note_link(struct daemon *daemon, struct carry_file *entry);
-void note_unlink(struct daemon *daemon, struct carry_file *entry);
+void note_link(struct daemon *daemon, union carry_entry *entry);
+void note_unlink(struct daemon *daemon, union carry_entry *entry);
 
 /* Returns the key of a note in one order. */
-struct note_key note_key(const struct carry_file *entry, enum note_order order);
+struct note_key note_key(const union carry_entry *entry, enum note_order order);
 
 /* Returns the first note behind a key, of whichever file, or NULL. The key's entry may be NULL, or a removed note. */
-struct carry_file *note_behind(
+union carry_entry *note_behind(
 	const struct daemon *daemon, enum note_order order, struct note_key key);
 
 /* The same, but only if it has the file and the value of the key. */
-struct carry_file *note_after(
+union carry_entry *note_after(
 	const struct daemon *daemon, enum note_order order, struct note_key key);
 
 #endif
