@@ -336,25 +336,3 @@ static void local_drop(struct host *host, uint64_t number, bool run)
 
 const struct file_backend files_local = {
 	.read = local_read, .edit = local_edit, .sync = local_sync, .drop = local_drop};
-
-static ssize_t shared_read(
-	struct host *host, const struct node *node, char *data, size_t len, uint64_t offset)
-{
-	(void)host;
-	if (offset >= node->size)
-		return 0;
-	if (len > node->size - offset)
-		len = (size_t)(node->size - offset);
-	memcpy(data, node->contents + offset, len);
-	return (ssize_t)len;
-}
-
-static void shared_edit(struct host *host, struct proposal *proposal, struct file_request *request)
-{
-	(void)request;
-	uplink_propose(host, proposal);
-}
-
-/* etcd syncs each change, and doomed_sweep() ends files. */
-const struct file_backend files_shared = {
-	.waits = true, .lags = true, .read = shared_read, .edit = shared_edit};

@@ -41,8 +41,8 @@ struct file_backend {
 	void (*drop)(struct host *host, uint64_t number, bool run);
 };
 
-/* A single host has the contents on its disk. In a cluster they come through the log and lie in memory. */
-extern const struct file_backend files_local, files_shared;
+/* A single host has the contents on its disk. uplink.c has the backend of a cluster. */
+extern const struct file_backend files_local;
 
 /* Returns the one that this host uses. */
 static inline const struct file_backend *host_files(const struct host *host)

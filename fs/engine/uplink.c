@@ -1,11 +1,14 @@
 /* The backend of a host in a cluster. See uplink.h and backend.h. */
 #include "uplink.h"
 
+#include <string.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "core/base/timer.h"
 #include "core/rules/hosts.h"
+#include "core/state/node.h"
+#include "files.h"
 #include "fs/carry/carry.h"
 #include "fs/system/message.h"
 #include "fs/system/restart.h"
@@ -15,7 +18,8 @@
 
 #define LEAVE_MS 1500 /* how long to wait for the last commits */
 
-void uplink_propose(struct host *host, struct proposal *proposal)
+/* Proposes an event of the request in hand, see host::call. The answer never comes before this returns. */
+static void uplink_propose(struct host *host, struct proposal *proposal)
 {
 	const struct event *event = &proposal->event;
 	enum err err;
@@ -187,6 +191,28 @@ static void uplink_measure(const struct host *host, struct text *text)
 {
 	uplink_metrics(host->uplink->cluster, host->uplink->client, text);
 }
+
+static ssize_t shared_read(
+	struct host *host, const struct node *node, char *data, size_t len, uint64_t offset)
+{
+	(void)host;
+	if (offset >= node->size)
+		return 0;
+	if (len > node->size - offset)
+		len = (size_t)(node->size - offset);
+	memcpy(data, node->contents + offset, len);
+	return (ssize_t)len;
+}
+
+static void shared_edit(struct host *host, struct proposal *proposal, struct file_request *request)
+{
+	(void)request;
+	uplink_propose(host, proposal);
+}
+
+/* The contents come through the log and lie in memory. etcd syncs each change, and doomed_sweep() ends files. */
+static const struct file_backend files_shared = {
+	.waits = true, .lags = true, .read = shared_read, .edit = shared_edit};
 
 const struct backend backend_cluster = {
 	.files = &files_shared,

@@ -5,8 +5,6 @@
 #include "fs/cluster/cluster.h"
 #include "fs/net/client.h"
 
-struct host;
-
 /* The mount options for a cluster. */
 struct uplink_options {
 	char *cluster; /* its name; NULL: this is a single host */
@@ -22,8 +20,5 @@ struct uplink_options {
 
 /* Returns true if this program could serve a mount with these options, else false after a message. */
 bool uplink_try(const struct uplink_options *options);
-
-/* Proposes an event of the request in hand, see host::call. The answer never comes before this returns. */
-void uplink_propose(struct host *host, struct proposal *proposal);
 
 #endif
