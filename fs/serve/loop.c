@@ -29,7 +29,7 @@
 #include "fs/system/message.h"
 #include "fs/system/process.h"
 #include "fs/system/users.h"
-#include "inflight.h"
+#include "intake.h"
 #include "lagging.h"
 #include "loading.h"
 #include "parent.h"

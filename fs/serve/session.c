@@ -15,7 +15,7 @@
 #include "fs/system/libfuse.h"
 #include "fs/system/message.h"
 #include "fs/system/wire.h"
-#include "inflight.h"
+#include "intake.h"
 #include "lagging.h"
 #include "loading.h"
 #include "ops.h"

@@ -7,7 +7,7 @@
 #include "fs/files/common/request.h"
 #include "fs/files/plain/locking.h"
 #include "fs/files/plain/lost_lock.h"
-#include "inflight.h"
+#include "intake.h"
 #include "lagging.h"
 #include "loading.h"
 #include "releases.h"

@@ -1,6 +1,6 @@
 /* What is noted of the kernel's requests as they come, for the server that may have to go on. */
-#ifndef FS_INFLIGHT_H
-#define FS_INFLIGHT_H
+#ifndef FS_INTAKE_H
+#define FS_INTAKE_H
 
 #include <stddef.h>
 

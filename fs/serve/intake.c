@@ -1,5 +1,5 @@
-/* See inflight.h. */
-#include "inflight.h"
+/* See intake.h. */
+#include "intake.h"
 
 #include <string.h>
 
