@@ -1,8 +1,10 @@
-# The lock engine.
-core_sources = files(
-  'engine.c',
+# The lock engine, and base/, which is all that the tools link of it.
+core_base_sources = files(
   'base/chain.c', 'base/duration.c', 'base/explain.c', 'base/linux.c', 'base/path.c', 'base/protobuf.c', 'base/scan.c',
   'base/spec.c', 'base/text.c', 'base/timer.c', 'base/tree.c', 'base/word.c',
+)
+core_engine_sources = files(
+  'engine.c',
   'restore/checkpoint.c', 'restore/ranges.c', 'restore/replay.c', 'restore/replica.c',
   'rules/change.c', 'rules/cooldown.c', 'rules/deadlock.c', 'rules/dependents.c', 'rules/file_lock.c', 'rules/freeze.c', 'rules/hold.c',
   'rules/hosts.c', 'rules/import.c', 'rules/lease.c', 'rules/party.c', 'rules/queue.c', 'rules/rebuild.c', 'rules/repaint.c',
@@ -11,6 +13,11 @@ core_sources = files(
   'state/range.c', 'state/record.c', 'state/settings.c', 'state/state.c', 'state/user.c',
   'view/listing.c', 'view/metrics.c', 'view/obstacle.c', 'view/ranges.c', 'view/view.c',
 )
+core_sources = core_base_sources + core_engine_sources
 root = include_directories('..')
-core_lib = static_library('core', core_sources, dependencies: crypto, include_directories: root)
+core_base_lib = static_library('core-base', core_base_sources, dependencies: crypto, include_directories: root)
+core_base = declare_dependency(link_with: core_base_lib, dependencies: crypto, include_directories: root)
+# This archive has the objects of base/ too.
+core_lib = static_library('core', core_engine_sources, objects: core_base_lib.extract_all_objects(recursive: false),
+  dependencies: crypto, include_directories: root)
 core = declare_dependency(link_with: core_lib, dependencies: crypto, include_directories: root)

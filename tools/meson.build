@@ -3,8 +3,8 @@ base_sources = files(
   'base/args.c', 'base/duration.c', 'base/json.c', 'base/lines.c', 'base/moment.c', 'base/output.c', 'base/sibling.c',
   'base/spelling.c', 'base/statusline.c', 'base/system.c', 'base/table.c', 'base/user.c',
 )
-base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core, cjson]),
-  dependencies: [core, cjson], include_directories: include_directories('.'))
+base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core_base, cjson]),
+  dependencies: [core_base, cjson], include_directories: include_directories('.'))
 lokt_sources = files(
   'client/caller.c', 'client/children.c', 'client/cluster.c',
   'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/keeper.c',
