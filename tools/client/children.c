@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/processes.h"
 #include "process.h"
 
 /* All processes, and at the same index their parents. It is empty where the kernel lists children. */
@@ -41,21 +42,15 @@ bool family_has(const struct family *family, pid_t pid)
 static struct census census_take(void)
 {
 	struct census census = {.needed = access("/proc/thread-self/children", F_OK) != 0};
-	DIR *folder = census.needed ? opendir("/proc") : NULL;
-	const struct dirent *entry;
 
-	while (folder && (entry = readdir(folder))) {
-		const pid_t pid = atoi(entry->d_name);
-
-		if (pid <= 0)
-			continue;
-		family_add(&census.processes, pid);
+	if (!census.needed)
+		return census;
+	processes_each(process) {
+		family_add(&census.processes, process.pid);
 		if (census.parents.count < census.processes.count)
-			family_add(&census.parents, (pid_t)process_parent(pid));
+			family_add(&census.parents, (pid_t)process_parent(process.pid));
 		census.processes.count = census.parents.count;
 	}
-	if (folder)
-		closedir(folder);
 	return census;
 }
 

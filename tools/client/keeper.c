@@ -15,6 +15,7 @@
 
 #include "cluster.h"
 #include "base/json.h"
+#include "base/processes.h"
 #include "mount.h"
 #include "process.h"
 
@@ -257,14 +258,8 @@ static void first_renew(cJSON *lock)
 static void processes_look(
 	struct hunt *hunt, void (*found)(struct hunt *hunt, int64_t pid, const char *path))
 {
-	DIR *dir = opendir("/proc");
-	const struct dirent *entry;
-
-	while (dir && (entry = readdir(dir)))
-		if (isdigit((unsigned char)*entry->d_name))
-			process_look(hunt, strtoll(entry->d_name, NULL, 10), found);
-	if (dir)
-		closedir(dir);
+	processes_each(process)
+		process_look(hunt, process.pid, found);
 }
 
 void keepers_find(const struct mount *mount, cJSON *status)

@@ -15,6 +15,7 @@
 #include "core/base/linux.h"
 #include "base/json.h"
 #include "base/output.h"
+#include "base/processes.h"
 
 /* Reads as much of a file of a process as fits into a terminated string. Returns its length. */
 static size_t proc_read(int64_t pid, const char *file, char *text, size_t room)
@@ -228,17 +229,8 @@ bool process_runs(int64_t pid)
 
 bool process_runs_nested(int64_t pid)
 {
-	DIR *dir = opendir("/proc");
-	const struct dirent *entry;
-	bool found = false;
-
-	while (!found && dir && (entry = readdir(dir))) {
-		const int64_t outer = strtoll(entry->d_name, NULL, 10);
-
-		found = outer > 0 && status_number(outer, "\nNSpid:\t") == pid &&
-			process_runs(outer);
-	}
-	if (dir)
-		closedir(dir);
-	return found;
+	processes_each(outer)
+		if (status_number(outer.pid, "\nNSpid:\t") == pid && process_runs(outer.pid))
+			return true;
+	return false;
 }

@@ -1,7 +1,6 @@
 /* See advice.h. */
 #include "advice.h"
 
-#include <dirent.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -15,6 +14,7 @@
 #include "base/json.h"
 #include "client/caller.h"
 #include "base/output.h"
+#include "base/processes.h"
 #include "client/label.h"
 #include "client/process.h"
 #include "obstacle.h"
@@ -101,20 +101,15 @@ static bool is_guarded(const cJSON *keepers, int64_t pid)
 /* Returns a keeper with a child that has no descriptor and no guard, or 0. Python and Node start children so. */
 static int64_t parent_find(const cJSON *keepers)
 {
-	DIR *dir = opendir("/proc");
-	const struct dirent *entry;
-	int64_t found = 0;
+	processes_each(process) {
+		const int64_t pid = process.pid, parent = process_parent(pid);
 
-	while (!found && dir && (entry = readdir(dir))) {
-		const int64_t pid = strtoll(entry->d_name, NULL, 10), parent = process_parent(pid);
-
-		if (pid != getpid() && pids_have(keepers, parent) && !pids_have(keepers, pid) &&
-			process_runs(pid) && !is_guarded(keepers, parent))
-			found = parent;
+		if (parent && pid != getpid() && pids_have(keepers, parent) &&
+			!pids_have(keepers, pid) && process_runs(pid) &&
+			!is_guarded(keepers, parent))
+			return parent;
 	}
-	if (dir)
-		closedir(dir);
-	return found;
+	return 0;
 }
 
 /* Returns "kill PID…" for the keepers, or NULL. It leaves out those that a guard ends. */

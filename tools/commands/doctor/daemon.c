@@ -2,7 +2,6 @@
 #include "doctor.h"
 
 #include <commit.h>
-#include <dirent.h>
 #include <inttypes.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -13,6 +12,7 @@
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "base/processes.h"
 #include "client/process.h"
 #include "base/spelling.h"
 #include "client/timed_call.h"
@@ -93,18 +93,12 @@ static bool process_is_for(pid_t pid, const char *root, bool *serves)
 /* Finds both processes of a mount that does not answer. */
 static void parts_find(const char *root, struct part *server, struct part *supervisor)
 {
-	DIR *dir = opendir("/proc");
-	const struct dirent *entry;
-
-	while (dir && (entry = readdir(dir))) {
-		pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
+	processes_each(process) {
 		bool serves;
 
-		if (process_is_ours(pid) && process_is_for(pid, root, &serves))
-			(serves ? server : supervisor)->pid = pid;
+		if (process_is_ours(process.pid) && process_is_for(process.pid, root, &serves))
+			(serves ? server : supervisor)->pid = process.pid;
 	}
-	if (dir)
-		closedir(dir);
 }
 
 /* Why it may be that a process does nothing. False: it does. */

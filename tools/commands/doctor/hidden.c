@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/output.h"
+#include "base/processes.h"
 
 /* What is looked at. */
 struct below {
@@ -35,14 +36,14 @@ static bool descriptor_is_below(const struct below *below, int dir, const char *
 		st.stx_dev_minor == below->parent_st.stx_dev_minor;
 }
 
-static bool process_is_below(const struct below *below, const char *pid)
+static bool process_is_below(const struct below *below, pid_t pid)
 {
 	char path[64];
 	const struct dirent *entry;
 	bool found = false;
 	DIR *dir;
 
-	snprintf(path, sizeof(path), "/proc/%.16s/fd", pid);
+	snprintf(path, sizeof(path), "/proc/%d/fd", (int)pid);
 	dir = opendir(path);
 	while (dir && !found && (entry = readdir(dir)))
 		found = isdigit((unsigned char)*entry->d_name) &&
@@ -55,23 +56,18 @@ static bool process_is_below(const struct below *below, const char *pid)
 /* Names the processes that have files open there, as far as the caller may look into them. Returns how many. */
 static int processes_find(const struct below *below, char *names, size_t room)
 {
-	DIR *dir = opendir("/proc");
-	const struct dirent *entry;
 	char path[64], command[32];
 	int count = 0;
 
-	while (dir && (entry = readdir(dir))) {
-		if (!isdigit((unsigned char)*entry->d_name) ||
-			!process_is_below(below, entry->d_name))
+	processes_each(process) {
+		if (!process_is_below(below, process.pid))
 			continue;
-		snprintf(path, sizeof(path), "/proc/%.16s/comm", entry->d_name);
+		snprintf(path, sizeof(path), "/proc/%d/comm", (int)process.pid);
 		if (!doctor_line(path, command, sizeof(command)))
 			strcpy(command, "?");
-		text_append(names, room, "%spid %.16s (%s)", count++ ? ", " : "", entry->d_name,
+		text_append(names, room, "%spid %d (%s)", count++ ? ", " : "", (int)process.pid,
 			command);
 	}
-	if (dir)
-		closedir(dir);
 	return count;
 }
 
