@@ -6,6 +6,7 @@
 #include "chain.h"
 #include "err.h"
 #include "option.h"
+#include "utf8.h"
 
 #define HASH_DIGITS 16
 
@@ -31,7 +32,7 @@ void path_shorten(const char *path, char name[NAME_MAX_LEN + 1])
 		return;
 	}
 	len = path_fits(path, NAME_MAX_LEN - 1 - HASH_DIGITS);
-	for (int i = 0; i < 3 && (path[len] & 0xc0) == 0x80; i++) /* keep letters of UTF-8 whole */
+	for (int i = 0; i < 3 && utf8_continues(path[len]); i++) /* keep letters of UTF-8 whole */
 		len--;
 	chain_sum(no_key, path, strlen(path), hash);
 	hash[HASH_DIGITS] = '\0';

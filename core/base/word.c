@@ -4,27 +4,15 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The bounds of the second byte leave out overlong forms, surrogates and what is above U+10FFFF (RFC 3629). */
+#include "utf8.h"
+
 size_t letter_len(const unsigned char *c)
 {
-	static const struct {
-		unsigned char first, last, low, high;
-	} forms[] = {{0xc2, 0xc2, 0xa0, 0xbf}, {0xc3, 0xdf, 0x80, 0xbf}, {0xe0, 0xe0, 0xa0, 0xbf},
-		{0xe1, 0xe1, 0x80, 0xbf}, {0xe2, 0xe2, 0x82, 0xbf}, {0xe3, 0xec, 0x80, 0xbf},
-		{0xed, 0xed, 0x80, 0x9f}, {0xee, 0xef, 0x80, 0xbf}, {0xf0, 0xf0, 0x90, 0xbf},
-		{0xf1, 0xf3, 0x80, 0xbf}, {0xf4, 0xf4, 0x80, 0x8f}};
-	const size_t len = *c < 0xe0 ? 2 : *c < 0xf0 ? 3 : 4;
-	size_t form = 0;
+	const char *end = (const char *)c;
+	const int32_t code = utf8_next(&end);
 
-	while (form < sizeof(forms) / sizeof(*forms) && *c > forms[form].last)
-		form++;
-	if (form == sizeof(forms) / sizeof(*forms) || *c < forms[form].first ||
-		c[1] < forms[form].low || c[1] > forms[form].high)
-		return 0;
-	for (size_t i = 2; i < len; i++)
-		if ((c[i] & 0xc0) != 0x80)
-			return 0;
-	return len;
+	return code < 0xa0 || (code >= 0x2000 && code <= 0x207f) ? 0
+								 : (size_t)(end - (const char *)c);
 }
 
 bool word_is_printable(const char *text)

@@ -7,6 +7,7 @@
 #include "core/state/record.h"
 #include "core/base/scan.h"
 #include "core/base/text.h"
+#include "core/base/utf8.h"
 #include "core/base/word.h"
 
 static void room_is_kept(void)
@@ -83,6 +84,32 @@ static void strings(void)
 	string_check("\xc2\x9b", "\"\\u00c2\\u009b\"");                       /* CSI */
 	string_check("\xe2\x80\xa8", "\"\\u00e2\\u0080\\u00a8\"");            /* a line end */
 	string_check("\xe2\x80\xae", "\"\\u00e2\\u0080\\u00ae\"");            /* right to left */
+}
+
+static void utf8_is_decoded(void)
+{
+	static const struct {
+		const char *bytes;
+		int32_t code;
+		int len;
+	} rows[] = {{"\x7f", 0x7f, 1}, {"\xc2\x80", 0x80, 2}, {"\xdf\xbf\x80", 0x7ff, 2},
+		{"\xe0\xa0\x80", 0x800, 3}, {"\xed\x9f\xbf", 0xd7ff, 3},
+		{"\xee\x80\x80", 0xe000, 3}, {"\xf0\x90\x80\x80", 0x10000, 4},
+		{"\xf4\x8f\xbf\xbf", 0x10ffff, 4}, {"\x80\x80", UTF8_INVALID, 1},
+		{"\xf5\x80\x80\x80", UTF8_INVALID, 1}, {"\xe6\x9d", UTF8_INVALID, 2},
+		{"\xe6x", UTF8_INVALID, 1}, {"\xc1\xbf", UTF8_INVALID, 2},
+		{"\xe0\x9f\xbf", UTF8_INVALID, 3}, {"\xf0\x8f\xbf\xbf", UTF8_INVALID, 4},
+		{"\xed\xa0\x80", UTF8_INVALID, 3}, {"\xed\xbf\xbf", UTF8_INVALID, 3},
+		{"\xf4\x90\x80\x80", UTF8_INVALID, 4}};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		const char *end = rows[i].bytes;
+
+		CHECK(utf8_next(&end) == rows[i].code);
+		CHECK_EQUAL(end - rows[i].bytes, rows[i].len);
+	}
+	CHECK_EQUAL(utf8_length("j\xc3\xbcrgen \xf0\x9f\x94\x92"), 8);
+	CHECK(utf8_length("j\xfcrgen") == -1);
 }
 
 /* What messages call a record is what its line does. */
@@ -202,6 +229,7 @@ int main(void)
 		{"what is printed is whole, or cut", what_is_printed},
 		{"keys are parted where they have to be", keys},
 		{"strings are JSON, and read as what was written", strings},
+		{"UTF-8 is decoded", utf8_is_decoded},
 		{"a record has one word", words},
 		{"any text is one word of a shell", shell_words},
 		{"a mistyped word finds the nearest one", mistyped_words},

@@ -7,26 +7,18 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "core/base/word.h"
-
-/* Length of the character at `at` if it is safe to print, else 0. */
-static size_t clean_length(const unsigned char *at)
-{
-	if (*at == 0xe2 && (at[1] & 0xfe) == 0x80 && (at[2] & 0xc0) == 0x80)
-		return 3; /* U+2000 to U+207F, such as dashes and quotation marks */
-	return *at >= 0x20 && *at < 0x7f ? 1 : letter_len(at);
-}
+#include "core/base/utf8.h"
 
 void text_clean(char *text)
 {
-	unsigned char *at = (unsigned char *)text;
+	while (*text) {
+		const char *end = text;
+		const int32_t code = utf8_next(&end);
 
-	while (*at) {
-		size_t len = clean_length(at);
-
-		if (len == 0)
-			*at = '?';
-		at += len ? len : 1;
+		if ((code >= 0x20 && code < 0x7f) || code >= 0xa0)
+			text += end - text;
+		else
+			*text++ = '?';
 	}
 }
 

@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "memory.h"
+#include "core/base/utf8.h"
 #include "unicode.h"
 
 const char *model_text(const cJSON *object, const char *name)
@@ -110,7 +111,7 @@ static const char *check_name(const char *text)
 		return "is not a string; put it in quotes";
 	if (unicode_is_blank(text))
 		return "is empty; give the item a name";
-	return unicode_length(text) > 200 ? "is too long; use at most 200 characters" : NULL;
+	return utf8_length(text) > 200 ? "is too long; use at most 200 characters" : NULL;
 }
 
 /* Checks one member of a body and adds it to `fields`. */
@@ -128,7 +129,7 @@ static const char *field_take(cJSON *fields, const cJSON *member)
 	} else if (strcmp(name, "description") == 0) {
 		if (!(text = cJSON_IsNull(member) ? "" : text))
 			return "is not a string; put it in quotes";
-		if (unicode_length(text) > 4096)
+		if (utf8_length(text) > 4096)
 			return "is too long; use at most 4096 characters";
 	} else if (strcmp(name, "status") == 0) {
 		if (!text || !(text = model_status(text)))

@@ -5,9 +5,6 @@
 #include <stdbool.h>
 #include <wchar.h>
 
-/* Returns the number of characters, or -1 if `text` is not valid UTF-8. */
-long unicode_length(const char *text);
-
 /* Returns true if `text` has nothing but white space. */
 bool unicode_is_blank(const char *text);
 

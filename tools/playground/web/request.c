@@ -6,28 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/utf8.h"
+
 static bool is_utf8(const char *text)
 {
-	static const unsigned least[] = {0, 0x80, 0x800, 0x10000};
-
-	for (const unsigned char *at = (const unsigned char *)text; *at;) {
-		unsigned code = *at++;
-		int more = code >= 0xf0 ? 3 : code >= 0xe0 ? 2 : 1;
-
-		if (code < 0x80)
-			continue;
-		if (code < 0xc0 || code > 0xf4)
-			return false;
-		code &= 0x3fu >> more;
-		for (int i = 0; i < more; i++) {
-			if ((*at & 0xc0) != 0x80)
-				return false;
-			code = code << 6 | (*at++ & 0x3fu);
-		}
-		if (code < least[more] || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff))
-			return false;
-	}
-	return true;
+	return utf8_length(text) >= 0;
 }
 
 /* cJSON silently ends a string at \u0000, and at \u without four hexadecimal digits. */
