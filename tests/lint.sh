@@ -57,10 +57,12 @@ cppcheck --quiet --enable=warning,portability --std=c11 -j 2 -D_GNU_SOURCE -I. -
 	--include="$(pkg-config --variable=includedir libcjson)/cjson/cJSON.h" "${wrong[@]/#/--suppress=}" \
 	--error-exitcode=1 core fs tools || rc=1
 scripts | xargs shellcheck || rc=1
+pyflakes3 tests/harness/servers.py && mypy --strict --cache-dir=/dev/null tests/harness/servers.py || rc=1
 pyflakes3 tests/histories/hosts tests/histories/jobs || rc=1
-env -C tests/histories mypy --strict --follow-imports=silent --allow-untyped-calls --cache-dir=/dev/null -p hosts -p jobs || rc=1
+env -C tests/histories MYPYPATH=../harness mypy --strict --follow-imports=silent --allow-untyped-calls --cache-dir=/dev/null \
+	-p hosts -p jobs || rc=1
 pyflakes3 tests/compare && env -C tests mypy --strict --cache-dir=/dev/null -p compare || rc=1
 pyflakes3 tests/fuzz/samples && mypy --strict --cache-dir=/dev/null tests/fuzz/samples || rc=1
 pyflakes3 tests/promises/samples || rc=1
-env -C tests/promises mypy --strict --cache-dir=/dev/null -p samples || rc=1
+env -C tests/promises MYPYPATH=../harness mypy --strict --cache-dir=/dev/null -p samples || rc=1
 exit $rc

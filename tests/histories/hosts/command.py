@@ -13,8 +13,10 @@ from collections import Counter
 from pathlib import Path
 from typing import NoReturn
 
+from servers import ETCD
+
 from . import failover, faults, mosaic, rollout, verdict
-from .etcd import ETCD, ETCDCTL, ETCDUTL
+from .etcd import ETCDCTL, ETCDUTL
 from .lab import Lab, isolate
 from .workload import Workload
 

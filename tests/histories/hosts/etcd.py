@@ -1,24 +1,22 @@
 """The members of etcd, and what an operator does to them."""
 
 import contextlib
-import http.client
-import json
 import os
 import random
 import shutil
 import signal
-import subprocess
 from pathlib import Path
 from typing import Any, Optional
 
+from servers import ETCD, UNREADY, Member, Process, command, until
+
 from .network import Network
-from .waiting import command, until
 
 MEMBERS = ["e1", "e2", "e3"]
 QUOTA = 32 << 20
 BALLAST, BALLAST_END = "YmJi", "YmJj"  # the keys that begin with "bbb", in base64
 LOKT, LOKT_END = "bG9rdC8=", "bG9rdDA="  # and those with "lokt/"
-ETCD, ETCDCTL = os.environ.get("ETCD", "etcd"), os.environ.get("ETCDCTL", "etcdctl")
+ETCDCTL = os.environ.get("ETCDCTL", "etcdctl")
 ETCDUTL = os.environ.get("ETCDUTL") or shutil.which(os.path.join(os.path.dirname(ETCDCTL), "etcdutl")) or ETCDCTL
 AUTO_COMPACTION = ["--auto-compaction-mode=periodic", "--auto-compaction-retention=2s"]
 BUMP = ["--bump-revision=1000000000", "--mark-compacted"]
@@ -28,26 +26,20 @@ class Etcd:
     def __init__(self, network: Network, directory: str, compacts: bool) -> None:
         self.network, self.directory = network, directory
         self.compacts = compacts  # members start with auto-compaction
-        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.processes: dict[str, Process] = {}
         self.backup_path = f"{directory}/backup.db"
 
     def url(self, member: str, port: int = 2379) -> str:
         return f"http://{self.network.addresses[member]}:{port}"
 
-    def identity(self, member: str) -> list[str]:
-        return ["--name", member, "--data-dir", f"{self.directory}/{member}",
-                "--initial-advertise-peer-urls", self.url(member, 2380),
-                "--initial-cluster", ",".join(f"{each}={self.url(each, 2380)}" for each in MEMBERS)]
+    def member(self, name: str) -> Member:
+        return Member(name, f"{self.directory}/{name}", self.url(name), {each: self.url(each, 2380) for each in MEMBERS})
 
     def start(self, *members: str) -> None:
         for member in members:
-            with open(f"{self.directory}/{member}.log", "ab") as log:
-                self.processes[member] = subprocess.Popen(
-                    [*self.network.enter(member), "env", "GOGC=400", ETCD, *self.identity(member), "--logger=zap",
-                     "--listen-client-urls", self.url(member), "--advertise-client-urls", self.url(member),
-                     "--listen-peer-urls", self.url(member, 2380), f"--quota-backend-bytes={QUOTA}",
-                     "--election-timeout=500", "--heartbeat-interval=50", "--pre-vote", *(AUTO_COMPACTION if self.compacts else [])],
-                    stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            self.processes[member] = self.member(member).start(
+                [*self.network.enter(member), "env", "GOGC=400", ETCD], "--logger=zap", f"--quota-backend-bytes={QUOTA}",
+                "--election-timeout=500", "--heartbeat-interval=50", "--pre-vote", *(AUTO_COMPACTION if self.compacts else []))
 
     def signal(self, member: str, number: int) -> None:
         if self.processes[member].poll() is not None:
@@ -62,12 +54,7 @@ class Etcd:
 
     def call(self, member: str, path: str, timeout: float = 3, **request: Any) -> Any:
         """Calls a member's JSON gateway. Partitions do not affect this process."""
-        with contextlib.closing(http.client.HTTPConnection(self.network.addresses[member], 2379, timeout)) as link:
-            link.request("POST", f"/v3/{path}", json.dumps(request))
-            response = link.getresponse()
-            if response.status != 200:
-                raise RuntimeError(response.read().decode())
-            return json.load(response)
+        return self.member(member).call(path, timeout, **request)
 
     def insist(self, member: str, path: str, **request: Any) -> Any:
         return until(f"{member} answers {path}", lambda: [self.call(member, path, **request)])[0]
@@ -75,7 +62,7 @@ class Etcd:
     def leader(self) -> Optional[str]:
         """Returns a member that takes itself for the leader."""
         for member in MEMBERS:
-            with contextlib.suppress(OSError, RuntimeError, http.client.HTTPException):
+            with contextlib.suppress(*UNREADY):
                 status = self.call(member, "maintenance/status", timeout=0.2)
                 if status.get("leader") == status["header"]["member_id"]:
                     return member
@@ -84,7 +71,7 @@ class Etcd:
     def settle(self) -> str:
         """Waits until all members are up to date. Returns the leader."""
         for member in MEMBERS:
-            self.insist(member, "kv/range", key=BALLAST)
+            self.member(member).await_serving()
         return until("etcd has a leader", self.leader)
 
     def alarms(self) -> list[Any]:
@@ -162,4 +149,4 @@ class Etcd:
         """Replaces the data of all members, which must be down."""
         for member in MEMBERS:
             shutil.rmtree(f"{self.directory}/{member}")
-            command(ETCDUTL, "snapshot", "restore", self.backup_path, *self.identity(member), *(BUMP if bumps else []))
+            command(ETCDUTL, "snapshot", "restore", self.backup_path, *self.member(member).identity(), *(BUMP if bumps else []))

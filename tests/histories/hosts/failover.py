@@ -10,9 +10,10 @@ import statistics
 import time
 from typing import Callable, Iterator
 
+from servers import PATIENCE, until
+
 from .etcd import MEMBERS
 from .lab import Host, Lab
-from .waiting import PATIENCE, until
 
 pool = concurrent.futures.ThreadPoolExecutor(8)
 

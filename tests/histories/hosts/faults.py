@@ -11,9 +11,10 @@ import time
 from collections import Counter
 from typing import Iterable, Iterator
 
+from servers import command, until
+
 from .etcd import MEMBERS
 from .lab import HOSTS, Host, Lab
-from .waiting import command, until
 
 AT_ONCE = 3
 LENGTHS = (0.02, 0.1, 0.25, 0.5, 0.8, 0.95, 1.1, 1.6)  # of a fault, in TTLs

@@ -1,7 +1,6 @@
 """A test cluster: three members of etcd and five hosts, each in a network namespace of its own."""
 
 import ctypes
-import json
 import os
 import re
 import signal
@@ -13,10 +12,10 @@ from typing import Any, Optional
 
 from mount import Mount
 from process import Diary
+from servers import command, mount_start, status, until
 
 from .etcd import MEMBERS, QUOTA, Etcd
 from .network import Network
-from .waiting import command, until
 
 HOSTS = ["h1", "h2", "h3", "h4", "h5"]
 MNT_DETACH = 2
@@ -76,8 +75,7 @@ class Host(Mount):
         def attempt() -> bool:
             if self.is_refused():
                 self.advance(in_place=False)
-            daemon = subprocess.Popen([*self.command, "-f", "-o", f"state={self.state},{self.options}", self.path],
-                                      stdin=subprocess.DEVNULL, stdout=self.messages, stderr=self.messages)
+            daemon = mount_start(self.command, f"state={self.state},{self.options}", self.path, self.messages)
             until(f"{self.name} answers", lambda: daemon.poll() is not None or self.status(), pause=0.02)
             return daemon.poll() is None
 
@@ -105,7 +103,7 @@ class Host(Mount):
         self.look()
 
     def status(self) -> Any:
-        return json.loads(Path(self.path, "status.json").read_bytes())
+        return status(self.path)
 
     def grant(self) -> None:
         """Waits for a grant on this host. It then shows all earlier commits."""

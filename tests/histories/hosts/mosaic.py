@@ -5,9 +5,10 @@ import subprocess
 from collections import Counter
 from pathlib import Path
 
+from servers import PATIENCE, command, until
+
 from .etcd import MEMBERS
 from .lab import HOSTS, Lab
-from .waiting import PATIENCE, command, until
 
 
 def paint(lab: Lab) -> None:

@@ -14,7 +14,7 @@ import time
 from pathlib import Path
 from typing import Iterable, Iterator
 
-from .waiting import command
+from servers import command
 
 TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x1, 0x1000
 

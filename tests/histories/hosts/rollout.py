@@ -5,9 +5,10 @@ import random
 import time
 from collections import Counter
 
+from servers import until
+
 from .faults import COMPACTING, Fault, deal, strike
 from .lab import HOSTS, Host, Lab
-from .waiting import until
 
 GAP = 10  # faults between two upgrades, at most
 

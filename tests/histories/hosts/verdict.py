@@ -7,13 +7,13 @@ import shutil
 from pathlib import Path
 
 from check import Violation, tell
+from servers import command, until
 
 from .files import check_files
 from .holds import HoldsCheck
 from .lab import HOSTS, Lab
 from .logs import Logs
 from .records import HostsHistory
-from .waiting import command, until
 
 # A supervisor hides a crash from the clients, but logs it.
 CRASH = re.compile(r".*(Sanitizer|runtime error|cannot continue|crashed while|keeps crashing|\) ended: (?!Killed)).*")

@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import NoReturn
 
 from hosts.command import FAILURES, Parser, count
-from hosts.etcd import ETCD
 from hosts.lab import isolate
+from servers import ETCD
 
 from . import table
 from .recipes import RECIPES, Kind

@@ -14,8 +14,8 @@ import time
 from pathlib import Path
 from typing import Any, Callable, Optional
 
-from hosts.waiting import command
 from process import stat_of
+from servers import command
 
 from .recipes import Kind, Recipe
 from .service import Service

@@ -5,7 +5,7 @@ import signal
 import time
 from typing import Optional
 
-from hosts.waiting import until
+from servers import until
 
 from .contest import Contender, Contest, Job
 from .recipes import Kind, Recipe

@@ -4,7 +4,7 @@ import time
 from pathlib import Path
 from typing import Any, Optional
 
-from hosts.waiting import until
+from servers import until
 
 from .contest import CONTENDERS, Contender, Job
 from .lane import LINGER, Lane

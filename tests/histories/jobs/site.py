@@ -8,9 +8,9 @@ from typing import Iterator, Optional
 
 from hosts.etcd import MEMBERS
 from hosts.lab import Lab
-from hosts.waiting import command, until
 from mount import Mount
 from process import Diary, stat_of
+from servers import command, until
 
 JOBS = Path(__file__).resolve().parent
 WORKING = 3  # hosts with jobs. Any others join first and stay elders, so that hosts with jobs beat.

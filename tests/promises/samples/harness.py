@@ -3,15 +3,16 @@ import collections
 import contextlib
 import json
 import os
+import shlex
 import signal
 import subprocess
 import tempfile
-import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-Process = subprocess.Popen[bytes]
+import servers
+from servers import Process, serves
 
 RELEASE = os.environ["RELEASE"]
 SAMPLES = Path(os.environ["SAMPLES"])
@@ -80,12 +81,7 @@ def errno_of(action: Callable[[], object]) -> int | None:
 
 def until(what: str, test: Callable[[], object]) -> None:
     """Waits until `test` returns something true. A file that is missing or half written counts as false."""
-    for _ in range(400 * PATIENCE):
-        with contextlib.suppress(OSError, ValueError):
-            if test():
-                return
-        time.sleep(0.05)
-    raise TimeoutError(f"waited in vain until {what}")
+    servers.until(what, test, seconds=COMMAND_SECONDS, retried=(OSError, ValueError))
 
 
 def work_anew() -> None:
@@ -105,11 +101,6 @@ def running(command: str) -> Iterator[Process]:
     finally:
         process.kill()
         process.wait()
-
-
-def serves(point: str) -> bool:
-    status = load(f"{point}/status.json")
-    return "cluster" not in status or bool(status["cluster"]["state"] == "serving")
 
 
 @contextlib.contextmanager
@@ -139,14 +130,12 @@ def crash(state: str, *points: str) -> None:
     sh(f"flock {state}/lock true")
 
 
-def etcd_member() -> str:
-    """Returns the flags that describe the only member, for etcd and for restoring its snapshot."""
-    peer = os.environ["PEER_URL"]
-    return f"--name e --data-dir etcd --initial-cluster e={peer} --initial-advertise-peer-urls {peer}"
+def etcd_member() -> servers.Member:
+    return servers.Member("e", "etcd", os.environ["CLIENT_URL"], {"e": os.environ["PEER_URL"]})
 
 
 def etcd_restore() -> None:
-    sh(f"$(command -v etcdutl || echo etcdctl) snapshot restore etcd.db {etcd_member()}")
+    sh(f"$(command -v etcdutl || echo etcdctl) snapshot restore etcd.db {shlex.join(etcd_member().identity())}")
 
 
 def etcd_compact() -> None:
@@ -157,8 +146,11 @@ def etcd_compact() -> None:
 @contextlib.contextmanager
 def etcd() -> Iterator[str]:
     """Runs etcd, and yields the mount options that all hosts share."""
-    client, peer = os.environ["CLIENT_URL"], os.environ["PEER_URL"]
-    with running(f"etcd {etcd_member()} --listen-peer-urls {peer} --listen-client-urls {client} "
-                 f"--advertise-client-urls {client} 2>etcd.log"):
-        until("etcd serves", lambda: "ok" in sh(f"etcdctl --endpoints {client} get x && echo ok", None))
-        yield f"allow_other,cluster=sample,etcd={client}"
+    member = etcd_member()
+    process = member.start(["etcd"])
+    try:
+        member.await_serving(COMMAND_SECONDS)
+        yield f"allow_other,cluster=sample,etcd={member.url}"
+    finally:
+        process.kill()
+        process.wait()

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # What the scripts check-RELEASE and make-RELEASE share. The harness of the mount tests limits their time and cleans
 # up after them. harness.py reads the variables that are exported here.
-PYTHONPATH=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
-SAMPLES=$(realpath -e "${2:-$PYTHONPATH}") || exit 1
-. "$PYTHONPATH/../harness/lib.sh" || exit 1
-export RELEASE=${0##*-} PYTHONPATH SAMPLES WORK=$T/work DAEMON_LOG=$T/daemon.log
+promises=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
+SAMPLES=$(realpath -e "${2:-$promises}") || exit 1
+. "$promises/../harness/lib.sh" || exit 1
+export RELEASE=${0##*-} PYTHONPATH=$promises:$promises/../harness SAMPLES WORK=$T/work DAEMON_LOG=$T/daemon.log
 export LOKT_MOUNT=$WORK/m PATH=$LOKT_BUILD:$PATH ETCDCTL_API=3
 unset LOKT_OWNER LOKT_AGENT_ID NOTIFY_SOCKET
 umask 022

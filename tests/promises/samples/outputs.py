@@ -5,6 +5,8 @@ import re
 from collections.abc import Callable
 from typing import Any
 
+from servers import Timeout
+
 from .harness import RELEASE, SAMPLES, load, same, sh, summary, tally, until, work_anew
 
 Outputs = dict[str, Any]
@@ -42,7 +44,7 @@ def lacking(name: str, value: Any) -> list[str]:
 def awaited(name: str, look: Callable[[], Any]) -> Outputs:
     """Returns an output that gets some members a moment later. If one never comes, check() names it."""
     if PROMISED.exists():
-        with contextlib.suppress(TimeoutError):
+        with contextlib.suppress(Timeout):
             until(name, lambda: not lacking(name, look()))
     return {name: look()}
 

@@ -2,7 +2,9 @@
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 
-from ..harness import mounted, serves
+from servers import serves
+
+from ..harness import mounted
 
 
 def single(options: str = "rw", point: str = "m", prefix: str = "") -> AbstractContextManager[None]:
