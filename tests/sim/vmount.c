@@ -47,7 +47,7 @@ void carry_each(void (*use)(struct span span))
 	struct spool_shared *spool = tables.spool.shared;
 
 	use((struct span){(char *)tables.waits, head->n_waits * sizeof(*tables.waits)});
-	use((struct span){(char *)tables.files, head->n_files * sizeof(*tables.files)});
+	use((struct span){(char *)tables.entries, head->n_files * sizeof(*tables.entries)});
 	/* The next entry may be filled in before it counts. */
 	use((struct span){(char *)tables.writes, (head->n_writes + 1) * sizeof(*tables.writes)});
 	for (int32_t i = 0; i < CARRY_PAUSES; i += CARRY_PAUSES_NEAR)
