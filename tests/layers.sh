@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The layers: what each may include, and what the engine may call.
 #
-#	layers.sh TREE CORE-ARCHIVE
+#	layers.sh TREE CORE-ARCHIVE CLUSTER-ARCHIVE
 #
 # core/   itself; the C library's string and integer headers; libcrypto for the chain
 # fs/     core/, libfuse, POSIX; only the few files that speak FUSE include its header. Of the log it includes journal.h
@@ -12,6 +12,8 @@
 # tests/  core/, and the mount; fuzz/ and sim/ the daemon too, and fuzz/ the tools
 #
 # Within core/, fs/ and tools/, a folder includes only itself and those after it in `rooms`.
+# In core/ and fs/cluster/ the same holds for calls. Each folder of fs/cluster/ keeps its state.h to itself, and only
+# host/ and cluster.c write struct cluster. The cluster's code and its README name the same rules.
 # fs/files/ and fs/serve/ reach a cluster only through fs/engine/backend.h.
 # No I/O, clock, threads, globals of the process, errno or fuse in core/. The rules are tried on a
 # tree that breaks each of them first: a check that finds nothing there finds nothing anywhere.
@@ -91,7 +93,8 @@ check_includes() {
 # belongs to the listed one that contains it. All of core/ but base/ may include engine.h, so it counts as core/state.
 rooms='core/view core/restore core/engine.c core/rules core/state core/base
 fs/main.c fs/serve fs/files/locks fs/files/views fs/files/plain fs/files/common fs/supervisor fs/orphans fs/engine
-fs/cluster fs/log fs/log/local fs/carry fs/store fs/net fs/system
+fs/cluster fs/cluster/follow fs/cluster/checks fs/cluster/session fs/cluster/requests fs/cluster/upkeep fs/cluster/host
+fs/cluster/machine fs/log fs/log/local fs/carry fs/store fs/net fs/system
 tools/commands tools/mosaic,tools/playground tools/explain tools/client tools/base'
 
 # sources TREE: the C files of the product.
@@ -111,12 +114,21 @@ edges() {
 	done
 }
 
+# Reads "room kind symbol" as nm(1) has them, and prints "room room function" for each call.
+calls_match() {
+	awk '$2 == "U" { used[$1 " " $3] } $2 != "U" { home[$3] = $1 }
+		END { for (use in used) if (split(use, u, " ") && u[2] in home) print u[1], home[u[2]], u[2] }'
+}
+
 # core_calls ARCHIVE: "room room function" for each call in core/. meson names the object of state/lock.c state_lock.c.o.
 core_calls() {
 	nm -Ag "$1" 2>/dev/null | sed -nE 's/^(.*[/:])?([a-z]+)(_[a-z_]+)?\.c\.o:[0-9a-f ]* ([A-Z]) /core\/\2 \4 /p' |
-		sed 's/^core\/engine /core\/engine.c /' |
-		awk '$2 == "U" { used[$1 " " $3] } $2 != "U" { home[$3] = $1 }
-			END { for (use in used) if (split(use, u, " ") && u[2] in home) print u[1], home[u[2]], u[2] }'
+		sed 's/^core\/engine /core\/engine.c /' | calls_match
+}
+
+# cluster_calls ARCHIVE: the same for fs/cluster/. Its objects are named as those of core/.
+cluster_calls() {
+	nm -Ag "$1" 2>/dev/null | sed -nE 's/^(.*[/:])?([a-z]+)(_[a-z_]+)?\.c\.o:[0-9a-f ]* ([A-Z]) /fs\/cluster\/\2 \4 /p' | calls_match
 }
 
 # Reads lines of sources, edges and core_calls, and prints those that break the order of the rooms.
@@ -136,6 +148,11 @@ check_rooms() {
 		}
 		{ from = room($1); to = room($2); uses = NF == 3 ? " calls " $3 "() of " : " includes " }
 		NF == 1 && !(from in place) { print $1 " is in no folder that tests/layers.sh lists" }
+		$2 == "fs/cluster/cluster.h" && from != "fs/cluster/machine" && place[from] < place["fs/log"] { next }
+		NF == 2 && $2 ~ /^fs\/cluster\/[a-z]+\/state.h$/ && from != to && to != "fs/cluster/host" && $1 != "fs/cluster/cluster.c" {
+			print $1 uses $2 ", which is private"
+			next
+		}
 		!(from in place) || !(to in place) || from == to { next }
 		place[to] <= place[from] { print $1 uses $2 ", which is not below it"; next }
 		to == "fs/log/local" && from !~ /^fs\/log/ { print $1 uses $2 " past fs/log/journal.h" }'
@@ -159,10 +176,29 @@ check_backend() {
 		sed -E 's/^([^:]*):([0-9]+):.*/\1 tests for a cluster in line \2/'
 }
 
+# An assignment to a member of struct cluster, other than through the pointer to a folder's own state.
+writes='(cluster->(membership->|(own|config|stuck|pace|audit|now)\.)[a-z_.]+|cluster->[a-z_]+|membership->[a-z_.]+)'
+writes="$writes"'(\[[^]]*\])?( [-+*/|&]?=( |$)|\+\+|--)'
+
+check_writes() {
+	(cd "$1" && grep -rnE --include='*.c' --exclude=cluster.c --exclude-dir=host "$writes" fs/cluster) |
+		sed -E 's/^([^:]*):([0-9]+):.*/\1 writes the state of the host in line \2/'
+}
+
+# The README defines a rule as "**name** (N)", and the code cites it as: Rule "name".
+check_rules() {
+	comm -3 <(grep -oE '\*\*[a-z-]+\*\* \([0-9]+\)' "$1/fs/cluster/README.md" | cut -d'*' -f3 | sort -u) \
+		<(grep -rhoE --include='*.[ch]' '\<[Rr]ules? "[a-z-]+"( and "[a-z-]+")?' "$1/fs/cluster" | cut -d'"' -f2,4 |
+			tr '"' '\n' | grep . | sort -u) |
+		sed -E 's/^\t(.*)/the README of fs\/cluster has no rule \1/; t; s/^/no code cites the rule /'
+}
+
 check_all() {
 	check_calls "$2"
 	check_includes "$1"
-	{ sources "$1"; edges "$1" core; edges "$1" fs; edges "$1" tools; core_calls "$2"; } | check_rooms
+	{ sources "$1"; edges "$1" core; edges "$1" fs; edges "$1" tools; core_calls "$2"; cluster_calls "$3"; } | check_rooms
+	check_writes "$1"
+	check_rules "$1"
 	check_shape "$1"
 	check_backend "$1"
 }
@@ -179,9 +215,9 @@ upward() {
 	breach "$1" "#include \"${3:-$2}\"" "$1 includes $2"
 }
 
-# object NAME CODE: adds an object to the archive of the broken tree.
+# object ARCHIVE NAME CODE: adds an object to an archive of the broken tree.
 object() {
-	"${CC:-cc}" -c -x c - -o "$scratch/$1.c.o" <<<"$2" && ar rc "$scratch/core.a" "$scratch/$1.c.o"
+	"${CC:-cc}" -c -x c - -o "$scratch/$2.c.o" <<<"$3" && ar rc "$scratch/$1.a" "$scratch/$2.c.o"
 }
 
 # Makes a tree with every breach there is, and prints a line for each.
@@ -232,28 +268,38 @@ break_all() {
 	for i in 1 2 3 4 5 6 7; do
 		breach "fs/serve/speaker$i.c" '#include <fuse_lowlevel.h>' 'too many files speak FUSE'
 	done | uniq
-	object state_lock 'int open(const char *, int, ...); int *__errno_location(void); int step(void);
+	object core state_lock 'int open(const char *, int, ...); int *__errno_location(void); int step(void);
 		int f(void) { return open("x", 0) + *__errno_location() + step(); }'
-	object engine 'int step(void) { return 0; }'
+	object core engine 'int step(void) { return 0; }'
+	object cluster host_own 'int load(void); int f(void) { return load(); }'
+	object cluster follow_load 'int load(void) { return 0; }'
+	echo 'fs/cluster/host calls load() of fs/cluster/follow'
+	upward fs/cluster/upkeep/a.c fs/cluster/session/a.h
+	upward fs/cluster/machine/a.c fs/cluster/cluster.h
+	upward fs/cluster/follow/a.c fs/cluster/session/state.h
+	breach fs/cluster/checks/a.c 'cluster->own.phase = PHASE_ENDED;' 'fs/cluster/checks/a.c writes the state'
+	breach fs/cluster/checks/b.c '/* Rule "made-up". */' 'the README of fs/cluster has no rule made-up'
+	breach fs/cluster/README.md '- **unkept** (1)' 'no code cites the rule unkept'
 	printf '%s\n' 'core calls open' 'core calls __errno_location' 'core/state calls step() of core/engine.c'
 }
 
 command -v nm >/dev/null || exit 77
-if [ ! -s "$2" ] || [ ! -d "$1/core" ]; then
-	echo "usage: layers.sh TREE CORE-ARCHIVE"
+if [ ! -s "$2" ] || [ ! -s "${3-}" ] || [ ! -d "$1/core" ]; then
+	echo "usage: layers.sh TREE CORE-ARCHIVE CLUSTER-ARCHIVE"
 	exit 64
 fi
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/lokt-layers.XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
 expected=$(break_all)
-found=$(check_all "$scratch" "$scratch/core.a")
+found=$(check_all "$scratch" "$scratch/core.a" "$scratch/cluster.a")
 missed=$(while read -r line; do grep -qF -- "$line" <<<"$found" || echo "$line"; done <<<"$expected")
 if [ -n "$missed" ] || [ "$(wc -l <<<"$found")" -ne "$(wc -l <<<"$expected")" ]; then
 	printf 'the rules do not find exactly the breaches of the broken tree; missed:\n%s\nfound:\n%s\n' "$missed" "$found"
 	exit 1
 fi
 [ -n "$(core_calls "$2")" ] || { echo "found no calls between the objects of $2"; exit 1; }
-breaches=$(check_all "$1" "$2")
+[ -n "$(cluster_calls "$3")" ] || { echo "found no calls between the objects of $3"; exit 1; }
+breaches=$(check_all "$@")
 [ -z "$breaches" ] && exit 0
 echo "$breaches"
 exit 1

@@ -26,8 +26,8 @@ foreach program : programs
   endif
 endforeach
 
-test('layers', bash, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path()],
-  suite: 'once', timeout: limit, depends: core_lib)
+test('layers', bash, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path(), cluster_lib.full_path()],
+  suite: 'once', timeout: limit, depends: [core_lib, cluster_lib])
 test('oldest', bash, args: [files('oldest.sh'), meson.project_build_root(), loktfs_exe, lokt_exe, get_variable('playground_exe', [])],
   suite: 'once', timeout: limit)
 test('quotes', bash, args: [files('quotes.sh'), meson.project_source_root()], suite: 'once', timeout: limit, env: in_build)

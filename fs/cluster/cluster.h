@@ -1,6 +1,7 @@
-/* One host of a cluster: propose, commit, step, answer. README.md in this folder has the rules.
+/* One host of a cluster. README.md in this folder explains the protocol and names its rules.
  *
- * It does no I/O and reads no clock itself. Its user passes in requests and etcd's replies, and then calls cluster_run(). */
+ * The host does no I/O and reads no clock itself. The caller passes in requests and etcd's replies, and then calls
+ * cluster_run(). */
 #ifndef FS_CLUSTER_H
 #define FS_CLUSTER_H
 

@@ -1,8 +1,10 @@
-/* What a host can tell about its cluster without changing anything. See cluster.h. */
+/* Read-only questions about the host and its cluster, for the daemon, the status and the metrics. See cluster.h. */
 #include <inttypes.h>
 #include <sys/param.h>
 
-#include "replica.h"
+#include "requests/requests.h"
+#include "session/session.h"
+#include "upkeep/upkeep.h"
 
 #define STALL_NS (1000 * MS)
 
@@ -23,20 +25,6 @@ bool cluster_is_reloading(const struct cluster *cluster)
 		(cluster_session(cluster) || !commit_is_stuck(cluster));
 }
 
-struct now cluster_time(const struct cluster *cluster)
-{
-	const struct now last = cluster->machine->now,
-			 local = cluster->ops.now(cluster->ops.context);
-	const int64_t since_ns =
-		(int64_t)(local.boot_ns + (uint64_t)cluster->membership->lead_ns - last.mono_ns);
-	const uint64_t more_ns = since_ns > 0 ? (uint64_t)since_ns : 0;
-
-	if (last.wall_ms == 0)
-		return local;
-	return (struct now){last.mono_ns + more_ns, last.boot_ns + more_ns,
-		own_wall(cluster, local, last.wall_ms + (int64_t)(more_ns / MS))};
-}
-
 uint32_t cluster_host(const struct cluster *cluster)
 {
 	return cluster->own.number;
@@ -44,18 +32,8 @@ uint32_t cluster_host(const struct cluster *cluster)
 
 bool cluster_lags(const struct cluster *cluster)
 {
-	return cluster->tickets.silent > 0 || cluster->flight.silent ||
+	return tickets_are_silent(cluster) || commit_is_silent(cluster) ||
 		cluster->own.phase == PHASE_FENCING;
-}
-
-const char *cluster_oldest_host(const struct cluster *cluster)
-{
-	const struct session *oldest = NULL;
-
-	sessions_each(session, cluster->machine)
-		if (!oldest || session->report.rules < oldest->report.rules)
-			oldest = session;
-	return oldest ? oldest->card.name : "";
 }
 
 const char *cluster_host_name(const struct cluster *cluster, uint32_t host)
@@ -86,16 +64,9 @@ enum cluster_state cluster_state(const struct cluster *cluster)
 		return CLUSTER_JOINING;
 	if (cluster->own.disputed)
 		return CLUSTER_DISPUTED;
-	if (cluster->load.step != LOAD_NONE ||
-		(cluster->flight.bytes.len && now_ns > cluster->flight.sent_ns + STALL_NS) ||
-		(cluster->beat.step != BEAT_NONE && now_ns > cluster->beat.sent_ns + STALL_NS))
+	if (cluster->loading || (now_ns > STALL_NS && commit_is_older(cluster, now_ns - STALL_NS)))
 		return CLUSTER_STALLED;
 	return phase == PHASE_SERVING ? CLUSTER_SERVING : CLUSTER_WAITING;
-}
-
-const char *cluster_trouble(const struct cluster *cluster)
-{
-	return cluster->trouble;
 }
 
 static uint64_t ms_between(uint64_t from_ns, uint64_t to_ns)
@@ -134,7 +105,7 @@ static uint64_t silence_ms(
 	if (session->ended || sessions_are_elders(cluster->machine))
 		return ms_between(session->last_ns, now.mono_ns);
 	if (is_own(cluster, session))
-		return ms_between(MAX(session->heard_ns, cluster->beat.sure_ns), now_ns);
+		return ms_between(MAX(session->heard_ns, beat_counted_ns(cluster)), now_ns);
 	return told->at_ns ? told->overdue_ms + ms_between(told->at_ns, now_ns)
 			   : ms_between(session->heard_ns, now_ns);
 }
@@ -160,7 +131,7 @@ struct cluster_figures cluster_figures(const struct cluster *cluster)
 {
 	const uint64_t now_ns = cluster->ops.now(cluster->ops.context).boot_ns;
 	const struct now now = cluster_time(cluster);
-	const uint64_t current_ns = MAX(cluster->watch.applied_ns, cluster->beat.sure_ns);
+	const uint64_t current_ns = MAX(cluster->applied_ns, beat_counted_ns(cluster));
 	struct cluster_figures figures = {.name = cluster->config.name,
 		.state = cluster_state(cluster),
 		.age_ms = cluster->loaded ? ms_between(current_ns, now_ns) : 0,
@@ -169,11 +140,10 @@ struct cluster_figures cluster_figures(const struct cluster *cluster)
 		.batches = cluster->machine->count,
 		.restores = cluster->machine->epoch % EPOCH_RESTORES,
 		.rules = rules_version(cluster->machine),
-		.used = cluster->quota.used,
-		.quota = cluster->quota.size,
-		.sessions_lost = cluster->own.losses,
+		.sessions_lost = own_losses(cluster),
 		.repeats = cluster->repeats};
 
+	upkeep_figures(cluster, &figures);
 	sessions_each(session, cluster->machine)
 		figures.hosts[host_state(cluster, session, now)]++;
 	return figures;
@@ -242,14 +212,7 @@ void cluster_view(const struct cluster *cluster, struct text *text)
 	text_key_u64(text, "checkpoint", machine->checkpoint.count);
 	text_key_u64(text, "epoch", figures.restores);
 	text_key_u64(text, "rules", figures.rules);
-	text_key_u64(text, "used_bytes", cluster->quota.used);
-	text_key_u64(text, "quota_bytes", cluster->quota.size);
-	text_put(
-		text, cluster->config.keeps_history ? ",\"compacts\":false" : ",\"compacts\":true");
-	if (cluster->compaction.kept) {
-		text_key_string(text, "history_kept_for", cluster->compaction.keeper);
-		text_key_u64(text, "history_from", cluster->compaction.kept);
-	}
+	upkeep_view(cluster, text);
 	text_put(text, ",\"hosts\":[");
 	hosts_write(cluster, text);
 	text_put(text, "]");

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "fs/cluster/replica.h"
+#include "fs/cluster/session/state.h"
 #include "story.h"
 
 /* Has h2 mount again. Returns its session so far. */

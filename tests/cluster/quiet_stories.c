@@ -1,5 +1,6 @@
 /* The rules 42 and 43, about hosts that are no elders and stay quiet. See story.h. */
-#include "fs/cluster/replica.h"
+#include "fs/cluster/checks/checks.h"
+#include "fs/cluster/upkeep/state.h"
 #include "story.h"
 
 /* Returns the host whose session has this place among the live ones. */
@@ -158,8 +159,9 @@ static void elders_confirm_a_checkpoint(void)
 /* A faulty host commits until it has to write a checkpoint, which only the other faulty ones would confirm. */
 static void checkpoint_in_dispute(struct host *host)
 {
-	await(TTL, host->cluster->dispute.open);
-	while (host_is(host, CLUSTER_DISPUTED) && host->cluster->store.step == STORE_NONE) {
+	await(TTL, chains_differ(host->cluster));
+	while (host_is(host, CLUSTER_DISPUTED) &&
+		host->cluster->upkeep->writer.step == STORE_NONE) {
 		SERVER(host, commit_urge(host->cluster, 0));
 		host_wake(host);
 		pass(2 * MS);

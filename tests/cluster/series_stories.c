@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "core/state/node.h"
-#include "fs/cluster/replica.h"
+#include "fs/cluster/host/host.h"
 #include "story.h"
 
 #define LARGE 200000 /* bytes of a file that stays as it is */

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "fs/cluster/replica.h"
+#include "fs/cluster/host/host.h"
 #include "judge.h"
 
 #define REQUEST_MAX (3 << 19) /* etcd's limit, in bytes */

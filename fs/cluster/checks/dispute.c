@@ -1,10 +1,11 @@
-/* Hosts whose chains differ after the same batches. The minority leaves, and without a majority nobody grants.
+/* Decides between hosts whose chains differ after the same batches. See checks.h.
  *
- * The elders vote at once, and two hosts outvote a single one. The other hosts vote in turns, and only while that does not
- * decide. So one faulty host costs a few commits, and faulty elders cannot drive the others out. */
+ * The minority leaves the cluster. Without a majority, no host grants. The elders vote at once, and two hosts outvote a single
+ * one. The other hosts vote in turns, and only while that does not decide. So one faulty host costs a few commits, and faulty
+ * elders cannot drive the others out. */
 #include <syslog.h>
 
-#include "fs/cluster/replica.h"
+#include "fs/cluster/checks/state.h"
 
 #define FIRST_TURN_NS (200 * MS) /* for the elders to decide */
 #define TURN_NS (10 * MS)        /* between the votes of two other hosts */
@@ -19,16 +20,16 @@ struct votes {
 
 static void vote_note(struct cluster *cluster, struct session *sender, const struct report *report)
 {
-	const size_t at = report->applied % CHAINS;
+	const struct chain_note *note = &cluster->checks->chains[report->applied % CHAINS];
 
-	if (report->applied == 0 || cluster->chains[at].count != report->applied)
+	if (report->applied == 0 || note->count != report->applied)
 		return;
-	if (cluster->chains[at].seq == report->seq && cluster->chains[at].h == report->h) {
+	if (note->seq == report->seq && note->h == report->h) {
 		sender->agrees = report->applied;
 		sender->differs = 0;
 	} else if (!sender->differs) {
 		sender->differs = report->applied;
-		cluster->dispute.open = true;
+		cluster->checks->differs = true;
 		if (own_is_elder(cluster))
 			commit_urge(cluster, 0); /* the others need this host's vote */
 	}
@@ -42,8 +43,7 @@ static void minority_leave(struct cluster *cluster)
 		"check its memory and its version of loktfs, then mount again",
 		cluster->config.name);
 	audit_flush(cluster);
-	cluster->membership->lasting.disowned = true;
-	cluster->ops.remember(cluster->ops.context);
+	disowned_remember(cluster, true);
 	own_end(cluster);
 }
 
@@ -76,9 +76,9 @@ static struct votes votes_count(const struct cluster *cluster, uint64_t since)
 }
 
 /* Returns when the host of this rank votes. */
-static uint64_t turn_ns(const struct cluster *cluster, unsigned rank)
+static uint64_t vote_ns(const struct cluster *cluster, unsigned rank)
 {
-	return cluster->dispute.since_ns + FIRST_TURN_NS + rank * TURN_NS;
+	return cluster->checks->disputed_ns + FIRST_TURN_NS + rank * TURN_NS;
 }
 
 static bool is_won(const struct cluster *cluster, struct votes votes)
@@ -87,29 +87,30 @@ static bool is_won(const struct cluster *cluster, struct votes votes)
 		(votes.differ == 1 && votes.agree > 0 && rules_of(cluster->machine)->elders);
 }
 
-/* A host that agrees with this one would have voted in its turn, and so before this host's last batch. */
+/* A host that agrees with this one would have voted in its turn, and so before this host's last batch. Rule "quiet". */
 static bool is_lost(const struct cluster *cluster, struct votes votes)
 {
 	const struct session *own = own_session(cluster);
 
 	return 2 * votes.differ > votes.hosts ||
 		(votes.differ > 1 && votes.agree == 0 && rules_of(cluster->machine)->elders &&
-			own && own->report.sent_ns > turn_ns(cluster, votes.hosts) + LATE_NS);
+			own && own->report.sent_ns > vote_ns(cluster, votes.hosts) + LATE_NS);
 }
 
+/* Rule "majority". */
 static void dispute_decide(struct cluster *cluster)
 {
 	const struct session *first = first_to_differ(cluster->machine);
 
 	if (!cluster->own.disputed)
-		cluster->dispute.since_ns = cluster->now.boot_ns;
-	cluster->own.disputed = false;
-	cluster->dispute.open = first != NULL;
+		cluster->checks->disputed_ns = cluster->now.boot_ns;
+	own_dispute(cluster, false);
+	cluster->checks->differs = first != NULL;
 	if (!first)
 		return;
 	const struct votes votes = votes_count(cluster, first->differs);
 
-	cluster->own.disputed = !is_won(cluster, votes);
+	own_dispute(cluster, !is_won(cluster, votes));
 	if (is_lost(cluster, votes))
 		minority_leave(cluster);
 	else if (cluster->own.disputed)
@@ -124,13 +125,13 @@ void dispute_run(struct cluster *cluster)
 	const struct session *own = cluster->own.disputed ? own_session(cluster) : NULL;
 	unsigned rank = 0;
 
-	if (!own || cluster->flight.bytes.len || own_is_elder(cluster))
+	if (!own || commit_progress(cluster).len || own_is_elder(cluster))
 		return;
 	sessions_each(session, cluster->machine)
 		rank += session < own;
 	if (is_due(cluster,
-		    own->report.sent_ns < cluster->dispute.since_ns
-			    ? turn_ns(cluster, rank)
+		    own->report.sent_ns < cluster->checks->disputed_ns
+			    ? vote_ns(cluster, rank)
 			    : own->report.sent_ns + own->card.ttl_ms * MS / VOTES))
 		commit_urge(cluster, 0);
 }
@@ -138,14 +139,16 @@ void dispute_run(struct cluster *cluster)
 void chains_compare(struct cluster *cluster, struct session *sender, const struct batch *batch)
 {
 	const struct machine *machine = cluster->machine;
-	const size_t at = machine->count % CHAINS;
 
-	cluster->chains[at].count = machine->count;
-	cluster->chains[at].history = machine->history;
-	cluster->chains[at].seq = machine->chain.head.seq;
-	cluster->chains[at].h = hash_bits(machine->chain.head.h);
+	cluster->checks->chains[machine->count % CHAINS] = (struct chain_note){machine->count,
+		machine->history, machine->chain.head.seq, hash_bits(machine->chain.head.h)};
 	if (sender && sender->id.mount != cluster->membership->mount)
 		vote_note(cluster, sender, &batch->report);
-	if (cluster->dispute.open)
+	if (cluster->checks->differs)
 		dispute_decide(cluster);
+}
+
+bool chains_differ(const struct cluster *cluster)
+{
+	return cluster->checks->differs;
 }

@@ -1,10 +1,10 @@
-/* Notices that etcd was restored from a backup. See replica.h.
+/* Notices that etcd was restored from a backup. See state.h.
  *
  * A load that replays this host's last batch or line compares them. A checkpoint from after those places cannot be compared,
  * but its sessions and tokens must not have gone back. */
 #include <syslog.h>
 
-#include "fs/cluster/replica.h"
+#include "fs/cluster/checks/state.h"
 
 static uint64_t last_token(const struct machine *machine)
 {
@@ -14,6 +14,7 @@ static uint64_t last_token(const struct machine *machine)
 	return record.next_token - 1;
 }
 
+/* Rule "restored-sessions". */
 static bool session_went_back(
 	const struct session *before, uint64_t count, const struct machine *loaded)
 {
@@ -42,7 +43,15 @@ static bool is_before_deadline(const struct session *own, uint64_t deadline_ns)
 	return own_deadline(own) < deadline_ns && (deadline_ns - own_deadline(own)) % BEAT_STEP_NS;
 }
 
-bool history_is_lost(const struct cluster *cluster, const struct machine *loaded, bool lines_lost)
+bool lines_are_lost(
+	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence)
+{
+	return evidence.other_line || loaded->chain.head.seq < cluster->audit.head.seq;
+}
+
+/* Rules "restore" and "restored-tokens". */
+bool history_is_lost(
+	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence)
 {
 	const struct membership *membership = cluster->membership;
 	const struct session *own =
@@ -50,18 +59,21 @@ bool history_is_lost(const struct cluster *cluster, const struct machine *loaded
 	const uint64_t token =
 		cluster->loaded ? last_token(cluster->machine) : cluster->config.token;
 
-	if (cluster->load.same_batch)
+	if (evidence.same_batch)
 		return false;
-	return cluster->load.other_batch || loaded->count < membership->count ||
+	return evidence.other_batch || loaded->count < membership->count ||
 		(own && is_before_deadline(own, membership->deadline_ns)) ||
-		(lines_lost && !membership->lasting.disowned) ||
+		(lines_are_lost(cluster, loaded, evidence) && !membership->lasting.disowned) ||
 		sessions_went_back(cluster->machine, loaded) || last_token(loaded) < token;
 }
 
-void restore_note(struct cluster *cluster)
+void checks_loaded(struct cluster *cluster, bool restored)
 {
-	struct lasting *lasting = &cluster->membership->lasting;
-
+	memset(cluster->checks->chains, 0, sizeof(cluster->checks->chains));
+	join_loaded(cluster);
+	if (!restored)
+		return;
+	cluster->checks->suspects.count = 0;
 	cluster_say(cluster, LOG_ERR,
 		"etcd was restored from a backup: all locks of %s are lost, and leases, freezes "
 		"and files are as in that backup; new locks are granted after the longest "
@@ -69,8 +81,5 @@ void restore_note(struct cluster *cluster)
 		"nobody has restored it, its members differ: see lokt-cluster(7)",
 		cluster->config.name);
 	own_lose(cluster, NULL);
-	if (lasting->epoch >= cluster->machine->epoch) {
-		lasting->epoch++;
-		cluster->ops.remember(cluster->ops.context);
-	}
+	restore_remember(cluster);
 }

@@ -1,4 +1,4 @@
-/* Continues the log where a watch cannot, because etcd has compacted its history. See replica.h.
+/* Continues the log where a watch cannot, because etcd has compacted its history. See state.h.
  *
  * The bridge reads the log's key at the oldest revision that etcd has, and then the entries up to there, in pages. It applies
  * none before it has them all: the first must be the machine's last batch, and their number must be the one in the log's key.
@@ -6,50 +6,58 @@
  *
  * A checkpoint names the revision that its writer saw. If a fault of etcd has shifted this member's revisions, or those of a
  * backup, a second attempt finds the checkpoint's last batch by its hash alone. */
-#include "fs/cluster/replica.h"
+#include "fs/cluster/follow/state.h"
 
 #define FIRST_PAGE 16        /* entries */
 #define PAGE_BYTES (1 << 20) /* about; etcd limits only the number of keys */
 
 void bridge_drop(struct cluster *cluster)
 {
-	cluster->bridge.errand.id = 0;
-	cluster->bridge.limit = 0;
-	cluster->bridge.searches = false;
-	text_finish(&cluster->bridge.entries);
+	struct bridge *bridge = &cluster->follower->bridge;
+
+	bridge->errand.id = 0;
+	bridge->limit = 0;
+	bridge->searches = false;
+	text_finish(&bridge->entries);
 }
 
 void bridge_begin(struct cluster *cluster, int64_t revision)
 {
-	cluster->watch.id = 0;
-	if (cluster->bridge.errand.id)
+	struct bridge *bridge = &cluster->follower->bridge;
+
+	cluster->follower->watch.id = 0;
+	if (bridge->errand.id)
 		return;
-	cluster->bridge.revision = revision;
-	errand_begin(cluster, &cluster->bridge.errand, 0);
+	bridge->revision = revision;
+	errand_begin(cluster, &bridge->errand, 0);
 }
 
+/* Rule "search". */
 void bridge_fail(struct cluster *cluster)
 {
-	if (cluster->load.step != LOAD_REPLAY) {
+	struct bridge *bridge = &cluster->follower->bridge;
+	const struct load *load = &cluster->follower->load;
+
+	if (!load->machine) {
 		load_begin(cluster, 0);
-	} else if (cluster->bridge.searches ||
-		followed(cluster)->count != cluster->load.mark.count) {
+	} else if (bridge->searches || followed(cluster)->count != load->mark.count) {
 		load_skip(cluster);
 	} else {
 		bridge_drop(cluster);
 		bridge_begin(cluster, 0);
-		cluster->bridge.searches = true;
+		bridge->searches = true;
 	}
 }
 
 /* Applies the entries, unless one of them makes the host load again or leave. */
 static void bridge_cross(struct cluster *cluster)
 {
+	struct bridge *bridge = &cluster->follower->bridge;
 	const struct machine *machine = followed(cluster);
-	struct text entries = cluster->bridge.entries;
+	struct text entries = bridge->entries;
 	struct pack pack = pack_reader((struct bytes){entries.data, entries.len});
 
-	cluster->bridge.entries = (struct text){0};
+	bridge->entries = (struct text){0};
 	bridge_drop(cluster);
 	while (pack_has_more(&pack) && followed(cluster) == machine) {
 		const int64_t revision = (int64_t)pack_number(&pack, 0, INT64_MAX);
@@ -60,28 +68,31 @@ static void bridge_cross(struct cluster *cluster)
 	}
 	text_finish(&entries);
 	if (followed(cluster) == machine)
-		follow_after(cluster, cluster->bridge.revision);
+		watch_after(cluster, bridge->revision);
 }
 
 /* Asks for the entries from a revision on. */
 static void page_begin(struct cluster *cluster, int64_t revision, size_t limit)
 {
-	cluster->bridge.next = revision;
-	cluster->bridge.limit = limit < ETCD_PAGE ? (unsigned)limit : ETCD_PAGE;
-	errand_begin(cluster, &cluster->bridge.errand, 0);
+	struct bridge *bridge = &cluster->follower->bridge;
+
+	bridge->next = revision;
+	bridge->limit = limit < ETCD_PAGE ? (unsigned)limit : ETCD_PAGE;
+	errand_begin(cluster, &bridge->errand, 0);
 }
 
 static void end_take(struct cluster *cluster, const struct etcd_reply *reply)
 {
+	struct bridge *bridge = &cluster->follower->bridge;
 	const struct machine *machine = followed(cluster);
-	const struct log_end end = cluster->bridge.end = log_end_of(reply);
+	const struct log_end end = bridge->end = log_end_of(reply);
 
-	cluster->bridge.reached = (struct log_end){0};
-	if (cluster->bridge.searches)
-		cluster->bridge.revision = reply->revision;
+	bridge->reached = (struct log_end){0};
+	if (bridge->searches)
+		bridge->revision = reply->revision;
 	if (log_ends_with(end, machine))
 		bridge_cross(cluster);
-	else if (cluster->bridge.searches && end.count >= machine->count)
+	else if (bridge->searches && end.count >= machine->count)
 		page_begin(cluster, 0, FIRST_PAGE);
 	else if (end.count > machine->count)
 		page_begin(cluster, machine->revision, FIRST_PAGE);
@@ -92,14 +103,15 @@ static void end_take(struct cluster *cluster, const struct etcd_reply *reply)
 /* Returns false if the first entry is not the last batch of the machine. A search skips those before that one. */
 static bool entry_take(struct cluster *cluster, const struct etcd_item *item)
 {
+	struct bridge *bridge = &cluster->follower->bridge;
 	struct machine *machine = followed(cluster);
-	struct log_end *reached = &cluster->bridge.reached;
-	struct pack pack = {.out = &cluster->bridge.entries};
+	struct log_end *reached = &bridge->reached;
+	struct pack pack = {.out = &bridge->entries};
 	struct bytes bytes = {item->value, item->len};
 
 	if (reached->count < machine->count) {
 		*reached = (struct log_end){machine->count, item->changed, hash_of(bytes)};
-		if (!cluster->bridge.searches)
+		if (!bridge->searches)
 			return log_ends_with(*reached, machine);
 		if (reached->hash == machine->last)
 			machine->revision = machine->checkpoint.revision = item->changed;
@@ -108,16 +120,18 @@ static bool entry_take(struct cluster *cluster, const struct etcd_item *item)
 		return true;
 	}
 	*reached = (struct log_end){.count = reached->count + 1, .revision = item->changed};
-	if (item->changed == cluster->bridge.end.revision)
+	if (item->changed == bridge->end.revision)
 		reached->hash = hash_of(bytes);
 	pack_number(&pack, (uint64_t)item->changed, INT64_MAX);
 	pack_bytes(&pack, &bytes);
 	return true;
 }
 
+/* Rule "entries". */
 static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 {
-	const struct log_end *reached = &cluster->bridge.reached, *end = &cluster->bridge.end;
+	struct bridge *bridge = &cluster->follower->bridge;
+	const struct log_end *reached = &bridge->reached, *end = &bridge->end;
 	bool fits = reply->count > 0;
 	size_t bytes = 1;
 
@@ -125,9 +139,9 @@ static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 		fits = entry_take(cluster, &reply->items[i]);
 		bytes += reply->items[i].len;
 	}
-	if (cluster->bridge.entries.failed) {
+	if (bridge->entries.failed) {
 		bridge_drop(cluster);
-		follow_again(cluster, reply->member);
+		watch_restart(cluster, reply->member);
 	} else if (fits && reached->revision < end->revision) {
 		page_begin(cluster, reached->revision + 1, 1 + reply->count * PAGE_BYTES / bytes);
 	} else if (fits && reached->count == end->count && reached->hash == end->hash) {
@@ -141,8 +155,8 @@ void bridge_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	if (reply->result != ETCD_OK) { /* another compaction */
 		bridge_drop(cluster);
-		follow_again(cluster, reply->member);
-	} else if (cluster->bridge.limit) {
+		watch_restart(cluster, reply->member);
+	} else if (cluster->follower->bridge.limit) {
 		page_take(cluster, reply);
 	} else {
 		end_take(cluster, reply);
@@ -151,19 +165,20 @@ void bridge_receive(struct cluster *cluster, const struct etcd_reply *reply)
 
 void bridge_run(struct cluster *cluster)
 {
+	struct bridge *bridge = &cluster->follower->bridge;
 	struct etcd_call call = {
-		.kind = ETCD_GET, .key = cluster->log_key, .revision = cluster->bridge.revision};
+		.kind = ETCD_GET, .key = cluster->log_key, .revision = bridge->revision};
 	char first[KEY_ROOM];
 
-	if (!errand_is_due(cluster, &cluster->bridge.errand))
+	if (!errand_is_due(cluster, &bridge->errand))
 		return;
-	if (cluster->bridge.limit) {
+	if (bridge->limit) {
 		entry_key(cluster, 0, 0, first);
 		call = (struct etcd_call){.kind = ETCD_LIST,
 			.key = first,
 			.end = cluster->log_end_key,
-			.revision = cluster->bridge.next,
-			.limit = cluster->bridge.limit};
+			.revision = bridge->next,
+			.limit = bridge->limit};
 	}
-	errand_send(cluster, &cluster->bridge.errand, &call, call.limit ? PAGE_BYTES : 0);
+	errand_send(cluster, &bridge->errand, &call, call.limit ? PAGE_BYTES : 0);
 }

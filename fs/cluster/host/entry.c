@@ -1,22 +1,19 @@
-/* How a batch is stored in etcd. See replica.h.
+/* How a batch is stored in etcd. See host.h.
  *
- * The version of the log's key counts the batches. Its value is the hash of the last one, and the batch itself is an entry: a
- * key of its own, from the same revision. Under the first rules the value is the batch, since older hosts read only that key.
+ *	log                  "#" and 16 hex digits of the last batch's hash. The key's version counts the batches
+ *	log/REVISION.HASH    the batch's entry, written in the same transaction. Its value is described in machine/batch.c
  *
- * A writer cannot know the revision or the count that its batch will get. So an entry's key begins with the last revision
- * that the writer has heard of, and only etcd's own note of the revision gives the order. */
+ * Under version 1 of the rules, the value of "log" is the batch itself, and there is no entry. A join and a BATCH_ASK are stored
+ * both ways, since their senders cannot know the version in force when they land.
+ *
+ * A sender cannot know the revision that its batch will get either. So REVISION is only the last one that it has heard of, and
+ * the entry's mod_revision gives the order. */
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "fs/cluster/replica.h"
+#include "fs/cluster/host/host.h"
 
 #define HASH_SIGN '#' /* no batch begins with it */
-
-void entry_key(const struct cluster *cluster, uint64_t revision, uint64_t hash, char key[KEY_ROOM])
-{
-	snprintf(key, KEY_ROOM, "lokt/%s/log/%016" PRIx64 ".%016" PRIx64, cluster->config.name,
-		revision, hash);
-}
 
 /* Returns true if a batch may land under other rules than its sender has seen. It is stored both ways. */
 static bool needs_no_session(enum batch_kind kind)
@@ -24,6 +21,7 @@ static bool needs_no_session(enum batch_kind kind)
 	return kind == BATCH_JOIN || kind == BATCH_ASK;
 }
 
+/* Rule "entries". */
 void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batch_kind kind,
 	struct bytes bytes, struct entry_room *room)
 {

@@ -1,10 +1,10 @@
-/* How long a host waits before it repeats a call. See replica.h.
+/* How long a host waits before it repeats a call. See host.h.
  *
  * A call that a dead leader has lost looks like one that a busy etcd has queued. The first needs a quick repeat, and the
  * second none. So a host repeats quickly only while an election could last, and only if its last commits were quick. */
 #include <sys/param.h>
 
-#include "fs/cluster/replica.h"
+#include "fs/cluster/host/host.h"
 
 #define EAGER_NS (700 * MS)    /* of waiting, after which the waits begin to grow */
 #define BACKOFF_NS (1000 * MS) /* they grow up to this, or to a tenth of the TTL */
@@ -49,6 +49,7 @@ static uint64_t backoff(const struct cluster *cluster, uint64_t waited_ns)
 	return deadline_ns > now_ns ? MIN(wait_ns, (deadline_ns - now_ns) / 2) : wait_ns;
 }
 
+/* Rule "backoff". */
 uint64_t pace_wait(const struct cluster *cluster, uint64_t waited_ns)
 {
 	const uint64_t backoff_ns = backoff(cluster, waited_ns);

@@ -1,4 +1,18 @@
-/* See batch.h. */
+/* A batch as bytes and back. See batch.h.
+ *
+ * A number is a varint. Bytes and strings have their length before them, see pack.h. In this order:
+ *
+ *	kind, mount, ordinal
+ *	report       rules, sent_ns, time_ns, wall_ms, applied, history, seq, h, settled, checkpoint
+ *	of a join    name, id, boot, ttl_ms, epoch
+ *	of a gone    the mount and the ordinal of the silent session
+ *	of a stored  revision, count, seq, size, hash, part_size
+ *	pins         bytes: the numbers of files
+ *	proposals    bytes: each proposal as bytes again
+ *	since version 2 of the rules, with zeros at the end left out: flags (1 asks, 2 ephemeral), waited_ms, survey as bytes
+ *
+ * A proposal has its ticket, its row in `forms`, and the parts that this row names, in the order of parts_pack(). A later version
+ * may append members to a batch and to a proposal. This version skips them. */
 #include "batch.h"
 
 #include "core/base/chain.h"
@@ -43,7 +57,7 @@ void report_pack(struct pack *pack, struct report *report)
 	PACK(pack, report->checkpoint);
 }
 
-/* The members that the first rules do not have. Zeros at the end are left out. */
+/* The members that version 2 of the rules added. Zeros at the end are left out. */
 static void tail_pack(struct pack *pack, struct batch *batch)
 {
 	unsigned flags = batch->asks + 2U * batch->ephemeral;
@@ -422,6 +436,7 @@ static bool event_ok(const struct event *event)
 	}
 }
 
+/* Rules "host-number" and "versions". */
 bool proposal_read(struct bytes bytes, uint32_t host, uint32_t rules, struct proposal *proposal,
 	struct proposal_room *room)
 {

@@ -1,6 +1,4 @@
-/* One entry of the log in etcd: what a host says about itself, and the requests of its processes.
- *
- * A later version may append members to a batch and to a proposal. This version skips them. */
+/* A batch is the unit of the log: a host's report about itself, and the requests of its processes. */
 #ifndef FS_BATCH_H
 #define FS_BATCH_H
 
@@ -51,16 +49,16 @@ enum batch_kind {
 	BATCH_EVENTS, /* without proposals it is a heartbeat */
 	BATCH_JOIN,   /* begins the sender's session, and ends the earlier ones of its mount */
 	BATCH_LEAVE,  /* ends it */
-	BATCH_GONE,   /* ends the session of a silent host; takes no serial of the sender */
+	BATCH_GONE,   /* ends the session of a silent host; takes no serial number of the sender */
 	BATCH_ASK,    /* a host without a session needs a new checkpoint */
-	BATCH_STORED, /* lands with the pointer to a delta, and has no sender. The first rules do not have it */
+	BATCH_STORED, /* lands with the pointer to a delta, and has no sender. Since version 2 of the rules */
 };
 
 struct batch {
 	enum batch_kind kind;
 	struct session_id sender;
 	struct report report;
-	/* Between its report and the sending of this copy. The first rules do not have it. */
+	/* Between its report and the sending of this copy. Since version 2 of the rules. */
 	uint32_t waited_ms;
 	struct host_card card; /* of BATCH_JOIN */
 	uint32_t epoch; /* of BATCH_JOIN: above machine::epoch, it reports that etcd was restored */
@@ -68,9 +66,9 @@ struct batch {
 	struct mark stored;     /* of BATCH_STORED */
 	struct bytes pins;      /* the numbers of the doomed files that are open on the sender */
 	struct bytes proposals; /* each as by pack_bytes() */
-	bool asks; /* for a checkpoint, as BATCH_ASK does. The first rules do not have it */
-	struct bytes survey; /* of the beats, see survey.c. The first rules do not have it */
-	bool ephemeral; /* the sender's files in run/ end with it. The first rules do not have it */
+	bool asks;           /* for a checkpoint, as BATCH_ASK does. Since version 2 of the rules */
+	struct bytes survey; /* of the beats, see survey.c. Since version 2 of the rules */
+	bool ephemeral; /* the sender's files in run/ end with it. Since version 2 of the rules */
 };
 
 /* What an EVENT_WRITE does to the file change::node. */

@@ -96,6 +96,7 @@ static const struct session *twin_of(const struct machine *machine, const struct
 	return twin;
 }
 
+/* Rule "twins". */
 void boots_compare(struct machine *machine, const struct session *sender)
 {
 	for (const struct session *twin; (twin = twin_of(machine, sender));) {

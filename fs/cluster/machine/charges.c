@@ -38,6 +38,7 @@ static void pins_charge(struct machine *machine, const struct session *session)
 	}
 }
 
+/* Rule "ephemeral". */
 void charges_update(struct machine *machine)
 {
 	const size_t count = machine->doomed.count;

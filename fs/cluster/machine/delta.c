@@ -1,7 +1,16 @@
-/* The files in a delta, as bytes and back. See series.h.
+/* The files of a delta, as bytes and back. See series.h.
  *
- * A delta begins with a zero, its floor, its base and its files up to the number 0. Each file has its number, its attributes with its names,
- * and its ranges up to an empty one. A file that is gone has no attributes. The rest of the state follows, see snapshot.c. */
+ * The encoding is that of pack.h. In this order:
+ *
+ *	0            a checkpoint of version 1 of the rules begins with its count, which is never 0
+ *	floor
+ *	base         revision, count, seq, size, hash, part_size
+ *	each file    its number
+ *	             bytes: its attributes as in attributes_pack(), then folder and name of each name. None if it is gone
+ *	             each changed range as bytes and its offset, then empty bytes
+ *	0
+ *
+ * The rest of the state follows, see snapshot.c. */
 #include <stdlib.h>
 
 #include "core/state/node.h"

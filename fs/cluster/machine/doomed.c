@@ -22,7 +22,7 @@ static bool has_other_boot(const struct machine *machine, const struct host_card
 	return false;
 }
 
-/* The join of a dead boot may land late. It has not seen the sessions of the boots after it. */
+/* The join of a dead boot may land late. It has not seen the sessions of the boots after it. Rule "twins". */
 void doomed_reboot(struct machine *machine, const struct session *joiner)
 {
 	const struct host_card *card = &joiner->card;
@@ -48,6 +48,7 @@ static bool has_departed(const struct machine *machine, const struct host_card *
 	return false;
 }
 
+/* Rule "ephemeral". */
 void doomed_depart(struct machine *machine, const struct session *ended)
 {
 	const struct node *run = node_find(machine->engine, NODE_RUN);
@@ -133,7 +134,7 @@ bool doomed_await(const struct machine *machine, uint64_t settled)
 	return false;
 }
 
-/* A host sends a beat only while its pins are those of its last batch. */
+/* A host sends a beat only while its pins are those of its last batch. Rule "doomed". */
 void doomed_survey(struct machine *machine, const struct batch *batch)
 {
 	struct pack survey = pack_reader(batch->survey);
@@ -146,7 +147,7 @@ void doomed_survey(struct machine *machine, const struct batch *batch)
 			session->report.settled = settled;
 }
 
-/* Returns true if a folder has to wait for a doomed file in it. Under the first rules such a folder stays for good. */
+/* Returns true if a folder has to wait for a doomed file in it. Under version 1 of the rules such a folder stays for good. */
 static bool awaits_contents(const struct machine *machine, const struct node *folder)
 {
 	if (!rules_of(machine)->departures)

@@ -1,4 +1,4 @@
-/* The files of run/ and files/ in a cluster. Their contents come through the log and lie in memory. See machine.h. */
+/* Changes and writes in run/ and files/. A cluster's files come through the log and lie in memory. See machine.h. */
 #include <stdlib.h>
 
 #include "core/rules/file_lock.h"

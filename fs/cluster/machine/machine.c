@@ -1,4 +1,4 @@
-/* From a batch to lines and outcomes. See machine.h. */
+/* Applies one batch: its sender's report, its proposals, and the deadlines that its time has reached. See machine.h. */
 #include "machine.h"
 
 #include <stdlib.h>
@@ -56,6 +56,7 @@ static const struct recall *recall_find(const struct machine *machine, uint64_t 
 	return NULL;
 }
 
+/* Rule "tell-first". */
 static struct outcome break_apply(struct machine *machine, struct event *event)
 {
 	const struct outcome outcome = machine_step(machine, event);
@@ -88,7 +89,7 @@ static uint64_t next_token(const struct machine *machine)
 	return record.next_token;
 }
 
-/* A jump may end just below the next epoch, so that one is skipped too. */
+/* A jump may end just below the next epoch, so that one is skipped too. Rule "restore". */
 static struct outcome import_step(struct machine *machine, struct event *event)
 {
 	const uint64_t before = next_token(machine);
@@ -164,7 +165,8 @@ static void claim_apply(struct machine *machine, uint32_t host, struct proposal 
 		machine_step(machine, event);
 }
 
-/* Returns true if an earlier session of the same mount was granted this very request for a lease, and has missed that. */
+/* Returns true if an earlier session of the same mount was granted this very request for a lease, and has missed that.
+ * Rule "lease-again". */
 static bool is_repeated(
 	const struct machine *machine, uint32_t host, const struct proposal *proposal)
 {

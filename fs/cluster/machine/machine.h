@@ -1,5 +1,7 @@
-/* The replicated state: the engine, the sessions, the contents of files, the time and the chain. The same batches give the
- * same state and the same lines on every host. Nothing here reads a clock or knows which host it runs on. */
+/* The state that all hosts share: the engine, the sessions, the contents of files, the time and the chain.
+ *
+ * The same batches give the same state and the same lines on every host. Nothing in this folder reads a clock or knows which host
+ * it runs on. */
 #ifndef FS_MACHINE_H
 #define FS_MACHINE_H
 
@@ -33,7 +35,7 @@ struct table_index {
 	uint32_t first_live, last_live;
 };
 
-/* The rest of a session that has left the table soon after its end. The first rules have none. */
+/* The rest of a session that has left the table soon after its end. Since version 2 of the rules. */
 struct tombstone {
 	struct session_id id;
 	uint64_t serial, joined, ended, ended_ns;
@@ -73,8 +75,8 @@ struct session {
 	struct session_id id;
 	uint32_t number; /* process_id::host of its processes */
 	struct host_card card;
-	struct report report;         /* its latest */
-	uint64_t serial;              /* the number of its batches: the version of its key */
+	struct report report; /* its latest */
+	uint64_t serial;      /* of its next batch, counted from 0: the version of its key */
 	uint64_t joined, last, ended; /* counts of batches; `ended` is 0 while it lives */
 	uint64_t last_ns;             /* the cluster's time at its last batch, or at its end */
 	int64_t wall_lead_ms;         /* its wall clock less the cluster's time */
@@ -84,7 +86,7 @@ struct session {
 	bool ephemeral;               /* as batch::ephemeral */
 	uint32_t older[SESSION_INDEXES], next_live; /* see table.c */
 
-	/* See wall.c. The first rules do not have them. */
+	/* See wall.c. Since version 2 of the rules. */
 	int64_t shift_ms; /* the part of `wall_lead_ms` that its host has not reported itself */
 	/* Until this time it waits for an answer to its join; 0: it is not in doubt. */
 	uint64_t doubt_ns;
@@ -249,10 +251,10 @@ unsigned tombstones_count(const struct machine *machine, uint64_t joined, uint64
 /* roster.c */
 
 /* Returns true if a session is one of the ELDERS oldest that live and are not superseded. The others commit only when they
- * have something to commit. Under the first rules each live session is an elder. */
+ * have something to commit. Under version 1 of the rules each live session is an elder. */
 bool session_is_elder(const struct machine *machine, const struct session *session);
 
-/* Returns true if there are too few sessions for any to need a beat, or the first rules are in force. */
+/* Returns true if there are too few sessions for any to need a beat, or the rules have no elders. */
 bool sessions_are_elders(const struct machine *machine);
 
 /* Applies a BATCH_JOIN. Returns the new session, or NULL if the batch is out of date. */
@@ -274,7 +276,7 @@ void rules_raise(struct machine *machine);
 void wall_hear(struct machine *machine, struct session *sender, const struct batch *batch,
 	uint64_t time_ns, struct now before);
 
-/* Then, once the sender has its new report, ends doubts and sets the time of day. The first rules do without this step. */
+/* Then, once the sender has its new report, ends doubts and sets the time of day. It needs rules::outages. */
 void wall_agree(struct machine *machine, struct session *sender, const struct batch *batch,
 	struct now before);
 

@@ -1,4 +1,4 @@
-/* See pack.h. A number is a varint of Protocol Buffers. */
+/* Writes and reads numbers, bytes and strings. A number is a varint of Protocol Buffers. See pack.h. */
 #include "pack.h"
 
 #include "core/base/protobuf.h"

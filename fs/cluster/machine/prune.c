@@ -59,7 +59,7 @@ static bool host_matters(const struct machine *machine, const struct session *la
 	return false;
 }
 
-/* `horizons` has gone_horizon() of the last sessions of hosts, and of the others. */
+/* `horizons` has gone_horizon() of the last sessions of hosts, and of the others. Rule "tombstone". */
 static bool session_stays(
 	const struct machine *machine, const struct session *session, const uint64_t horizons[2])
 {

@@ -1,4 +1,4 @@
-/* The table of sessions, and the time that they agree on. See machine.h. */
+/* Begins and ends sessions, and advances the cluster's time with each batch. See machine.h. */
 #include <stdio.h>
 
 #include "core/rules/hosts.h"
@@ -43,7 +43,7 @@ static uint64_t time_most(const struct machine *machine, const struct session *s
 	return machine->now.mono_ns + (ttl_ns > eldest_ns ? ttl_ns : eldest_ns);
 }
 
-/* A host that joins does not know the time. Returns the time that the batch counts as sent at. */
+/* A host that joins does not know the time. Returns the time that the batch counts as sent at. Rule "cluster-time". */
 static uint64_t time_advance(
 	struct machine *machine, const struct session *session, const struct batch *batch)
 {
@@ -139,7 +139,8 @@ static void session_close(struct machine *machine, struct session *session, cons
 	doomed_depart(machine, session);
 }
 
-/* A host answers with a lease only once it has committed a batch since the grant. So no process has the later ones. */
+/* A host answers with a lease only once it has committed a batch since the grant. So no process has the later ones.
+ * Rule "confirmed-lease". */
 static void leases_withdraw(
 	struct machine *machine, const struct session *session, const struct outcomes *outcomes)
 {
@@ -165,7 +166,7 @@ void session_end(struct machine *machine, struct session *session, const char *w
 	array_finish(&outcomes);
 }
 
-/* A join compares a key that is not there, so a late copy can land again once its session has ended. */
+/* A join compares a key that is not there, so a late copy can land again once its session has ended. Rule "serial". */
 static bool join_is_stale(const struct machine *machine, const struct batch *batch)
 {
 	sessions_with(session, machine, BY_MOUNT, batch->sender.mount)
@@ -186,7 +187,8 @@ uint64_t longest_ttl_ns(const struct machine *machine)
 	return ttl_ms * MS;
 }
 
-/* etcd has lost batches, and with them holds that may last for another TTL. All waits end first, so that none is granted. */
+/* etcd has lost batches, and with them holds that may last for another TTL. All waits end first, so that none is granted.
+ * Rule "restore". */
 static void restore_apply(struct machine *machine, const struct session *reporter, uint32_t epoch)
 {
 	const uint64_t until_ns = machine->now.mono_ns + longest_ttl_ns(machine);
@@ -245,6 +247,7 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	return session;
 }
 
+/* Rule "settings". */
 void rules_raise(struct machine *machine)
 {
 	struct settings settings = *hosts_settings(machine->engine);

@@ -187,7 +187,7 @@ static uint64_t file_take(struct machine *machine, const struct node *node, uint
 	return to - from + FILE_WORK;
 }
 
-/* Takes the oldest files along while the series costs much more than the files do. */
+/* Takes the oldest files along while the series costs much more than the files do. Rule "floor". */
 static void oldest_take(struct machine *machine)
 {
 	const uint64_t allowed = 2 * files_cost(machine) + machine->checkpoint_work;
@@ -201,6 +201,7 @@ static void oldest_take(struct machine *machine)
 			file_take(machine, node_find(machine->engine, trace->number), most - taken);
 }
 
+/* Rule "delta". */
 void series_seal(struct machine *machine, bool whole)
 {
 	struct series *series = &machine->series;
@@ -217,6 +218,7 @@ void series_seal(struct machine *machine, bool whole)
 	series->files = files_cost(machine);
 }
 
+/* Rule "delta". */
 void series_store(struct machine *machine, const struct mark *mark)
 {
 	struct series *series = &machine->series;
@@ -242,7 +244,7 @@ const struct stored *series_base(const struct series *series)
 	return count ? &series->stored.at[count - 1] : NULL;
 }
 
-/* Large files take long to load, and the log has to be there afterwards. */
+/* Large files take long to load, and the log has to be there afterwards. Rule "floor". */
 const struct stored *series_behind(const struct machine *machine, enum reach reach)
 {
 	const struct series *series = &machine->series;
@@ -258,7 +260,7 @@ const struct stored *series_behind(const struct machine *machine, enum reach rea
 	return NULL;
 }
 
-/* A compaction reads all keys of etcd, and large files make those many. */
+/* A compaction reads all keys of etcd, and large files make those many. Rule "confirmed-checkpoint". */
 bool series_compacts(const struct machine *machine)
 {
 	const struct stored *base = series_base(&machine->series);

@@ -1,8 +1,8 @@
-/* The series of checkpoints under the second rules. It is a part of the machine, and the same on all hosts.
+/* The series of checkpoints, since version 2 of the rules. It is a part of the machine, so all hosts have the same.
  *
- * A checkpoint is a delta. It has the whole state but for the files. Of those it has the ones that have changed since the
- * last stored delta, its base, and of their contents only the changed ranges. Loading reads a delta and its bases, back to
- * its floor. To raise the floor, a delta takes some of the oldest files along, as if they had changed. */
+ * Each checkpoint is a delta. It has the whole state but for the files. Of those it has only the changes since the last stored
+ * delta, which is its base. A load reads a delta and its bases, back to its floor. To raise the floor, a delta takes some of the
+ * oldest files along, as if they had changed. */
 #ifndef FS_SERIES_H
 #define FS_SERIES_H
 
@@ -117,7 +117,7 @@ bool series_compacts(const struct machine *machine);
 /* Writes the beginning of a delta: its floor, its base and its files. */
 void delta_write(const struct machine *machine, struct text *out);
 
-/* Returns true if a checkpoint is a delta. The first rules have another format. */
+/* Returns true if a checkpoint is a delta. Version 1 of the rules has another format. */
 bool is_delta(struct bytes checkpoint);
 
 /* Returns the base that has to be read after a delta, or a mark with the count 0. `*floor` is 0 for the newest delta,

@@ -1,14 +1,24 @@
-/* When a checkpoint is due, and the machine as its bytes. See machine.h. */
+/* Decides when a checkpoint is due, and writes and reads the machine as its bytes. See machine.h.
+ *
+ * The encoding is that of pack.h, and machine_pack() has the order:
+ *
+ *	since version 2 of the rules: the files that changed, see delta.c
+ *	the place in the log, the chain, the time and the epoch
+ *	the sessions with their outcomes, and the recalls
+ *	the engine as bytes, see core/restore/replica.c
+ *	version 1: the contents of all files
+ *	the doomed files
+ *	since version 2: the shifts of the wall clocks, the series, and the tombstones */
 #include <stdlib.h>
 
 #include "core/state/node.h"
 #include "machine.h"
 
-#define WORK_FILE 1024 /* bytes that a file counts for under the first rules */
+#define WORK_FILE 1024 /* bytes that a file counts for under version 1 of the rules */
 #define CHECKPOINT_NS (600000 * MS)
 #define CHECKPOINT_REVISIONS 100000 /* other users of etcd make revisions too */
 
-/* Under the first rules a checkpoint is due when replaying the log costs more than loading one. */
+/* Under version 1 of the rules a checkpoint is due when replaying the log costs more than loading one. */
 static uint64_t whole_distance(const struct machine *machine)
 {
 	const struct room files = change_room(machine->engine, 0, LIMIT_FILES);
@@ -170,7 +180,7 @@ static void wall_pack(struct pack *pack, struct machine *machine)
 	}
 }
 
-/* The parts of the table that the first rules do not have. */
+/* The parts of the table that version 2 of the rules added. */
 static void departures_pack(struct pack *pack, struct machine *machine)
 {
 	sessions_all(session, machine)

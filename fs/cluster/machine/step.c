@@ -72,7 +72,8 @@ void anchor_set(struct machine *machine, uint32_t host)
 	machine->anchor.time_ns = machine->now.mono_ns;
 }
 
-/* Returns true if an answer begins a term that has to run from the commit: a cooldown, or the TTL of a lease that has waited. */
+/* Returns true if an answer begins a term that has to run from the commit: a cooldown, or the TTL of a lease that has waited.
+ * Rule "from-commit". */
 static bool begins_at_commit(
 	const struct event *event, const struct answer *answer, const struct record *record)
 {
@@ -107,6 +108,7 @@ static void step_once(struct machine *machine, const struct event *event, struct
 	fx->n_records = fx->n_answers = fx->n_paths = 0;
 }
 
+/* Rule "whole-step". */
 struct outcome machine_step(struct machine *machine, struct event *event)
 {
 	struct outcome own = {0};

@@ -111,7 +111,8 @@ bool card_same_host(const struct host_card *a, const struct host_card *b)
 	return a->id == b->id && strcmp(a->name, b->name) == 0;
 }
 
-/* The join of a dead mount may land late. That session never has a second batch, and must not hide the live one. */
+/* The join of a dead mount may land late. That session never has a second batch, and must not hide the live one.
+ * Rule "serial". */
 bool session_is_superseded(const struct machine *machine, const struct session *session)
 {
 	sessions_with(later, machine, BY_HOST, session->card.id) {

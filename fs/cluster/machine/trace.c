@@ -1,4 +1,4 @@
-/* The traces of files, by number and by stamp. See series.h. */
+/* Each file has a trace, which says from which delta on the series has all of it. See series.h. */
 #include <stdlib.h>
 
 #include "core/state/node.h"

@@ -40,7 +40,8 @@ static bool is_idle(const struct machine *machine, const struct session *session
 		rules_of(machine)->elders;
 }
 
-/* Returns the median lead of the sessions that are in doubt, or of the others. Of two in the middle it takes the earlier. */
+/* Returns the median lead of the sessions that are in doubt, or of the others. Of two in the middle it takes the earlier.
+ * Rule "cluster-time". */
 static int64_t wall_lead(const struct machine *machine, const struct session *sender, bool doubted)
 {
 	int64_t leads[VOTES] = {sender->wall_lead_ms};
@@ -140,6 +141,7 @@ static int64_t drift_of(const struct session *last, const struct batch *batch)
 	return SLACK_MS + bounded(passed_ms(last, batch), 0, most_ms) / DRIFT;
 }
 
+/* Rule "outage". */
 static void join_measure(struct machine *machine, struct session *joiner, const struct batch *batch)
 {
 	const struct session *last = measured_last(machine, joiner);
@@ -152,7 +154,7 @@ static void join_measure(struct machine *machine, struct session *joiner, const 
 }
 
 /* A host that has kept its session may bring lost time back. That undoes a shift, and no more. Returns false if the batch
- * was made before the last shift, so that its own lead is out of date. */
+ * was made before the last shift, so that its own lead is out of date. Rule "outage". */
 static bool batch_measure(struct machine *machine, const struct session *sender,
 	const struct batch *batch, int64_t advance_ms)
 {

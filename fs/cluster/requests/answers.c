@@ -1,6 +1,6 @@
-/* From an outcome to the process that asked, and the holds that follow from it. See ticket.h. */
+/* Answers a request once its outcome is known, and ends holds that expire or are broken. See state.h. */
 #include "core/rules/hosts.h"
-#include "fs/cluster/requests/ticket.h"
+#include "fs/cluster/requests/state.h"
 
 /* A break waits so long for the holder's host; the kernel blocks locks/ meanwhile. */
 #define BREAK_NS (1000 * MS)
@@ -17,7 +17,8 @@ static struct answer answer_of(
 		.token = err == OK ? ticket->outcome.value : 0};
 }
 
-/* Returns true if the claim of a ticket may be in the log and can be taken back. The first rules cannot do that for a lease. */
+/* Returns true if the claim of a ticket may be in the log and can be taken back. A lease needs rules::withdrawals.
+ * Rule "withdrawal". */
 static bool is_withdrawable(const struct cluster *cluster, const struct ticket *ticket)
 {
 	return ticket->state != TICKET_QUEUED && cluster->own.number &&
@@ -54,11 +55,11 @@ static void hold_arm(struct cluster *cluster, struct ticket *ticket)
 		hold.ttl_ms == TIME_NONE)
 		return;
 	clocks_read(cluster);
-	timer_set(&cluster->tickets.timers, &ticket->timer,
+	timer_set(&cluster->requests->timers, &ticket->timer,
 		deadline_after(cluster->now.boot_ns, hold.ttl_ms));
 }
 
-/* Returns true if a lease has expired or was removed before its host could answer with it. */
+/* Returns true if a lease has expired or was removed before its host could answer with it. Rule "withdrawal". */
 static bool has_lapsed(const struct cluster *cluster, const struct ticket *ticket)
 {
 	const struct engine *engine = cluster->machine->engine;
@@ -100,7 +101,8 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket)
 	cluster->ops.answer(cluster->ops.context, &answer);
 }
 
-/* Returns true if this host has committed no batch since it was granted a lease. The end of its session would end that lease. */
+/* Returns true if this host has committed no batch since it was granted a lease. The end of its session would end that lease.
+ * Rule "confirmed-lease". */
 static bool is_unconfirmed(const struct cluster *cluster, const struct ticket *ticket)
 {
 	const struct session *own = ticket->kind == EVENT_LEASE_TAKE ? own_session(cluster) : NULL;
@@ -142,14 +144,14 @@ void tickets_decide(struct cluster *cluster, const struct outcome *outcome)
 		commit_urge(cluster, 0);
 	} else if (ticket->kind == EVENT_BREAK) {
 		ticket->late = OK;
-		timer_set(
-			&cluster->tickets.timers, &ticket->timer, cluster->now.boot_ns + BREAK_NS);
+		timer_set(&cluster->requests->timers, &ticket->timer,
+			cluster->now.boot_ns + BREAK_NS);
 	}
 }
 
 uint64_t tickets_settled(const struct cluster *cluster)
 {
-	const struct list *decided = &cluster->tickets.decided;
+	const struct list *decided = &cluster->requests->decided;
 
 	return list_empty(decided)
 		? cluster->machine->count
@@ -164,7 +166,7 @@ void ticket_lose(struct cluster *cluster, struct ticket *ticket)
 	cluster->ops.notice(cluster->ops.context, ticket->request);
 }
 
-/* Tells the process first. Only then may the log give the lock to another. */
+/* Tells the process first. Only then may the log give the lock to another. Rule "tell-first". */
 static void hold_give_up(struct cluster *cluster, uint64_t id)
 {
 	struct ticket *ticket = ticket_of_hold(cluster, id);
@@ -179,7 +181,7 @@ static void ticket_fire(struct cluster *cluster, struct ticket *ticket)
 	if (ticket->state != TICKET_HOLDING)
 		ticket_abort(cluster, ticket, ticket->late);
 	else if (ticket->renewals)
-		timer_set(&cluster->tickets.timers, &ticket->timer,
+		timer_set(&cluster->requests->timers, &ticket->timer,
 			cluster->now.boot_ns + RENEWAL_NS);
 	else
 		hold_give_up(cluster, ticket->claim);
@@ -196,13 +198,13 @@ static void recalls_yield(struct cluster *cluster)
 	}
 }
 
-void tickets_run(struct cluster *cluster)
+bool tickets_run(struct cluster *cluster)
 {
-	struct timers *timers = &cluster->tickets.timers;
+	struct timers *timers = &cluster->requests->timers;
 	const struct ticket *hold;
 	uint64_t id;
 
-	list_each(item, following, &cluster->tickets.decided)
+	list_each(item, following, &cluster->requests->decided)
 		if (is_ripe(cluster, container_of(item, struct ticket, line)))
 			ticket_give(cluster, container_of(item, struct ticket, line));
 	recalls_yield(cluster);
@@ -213,9 +215,18 @@ void tickets_run(struct cluster *cluster)
 		ticket_fire(cluster,
 			container_of(
 				timers_due(timers, cluster->now.boot_ns), struct ticket, timer));
-	if (cluster->tickets.starved && cluster->own.phase != PHASE_ENDED)
-		own_lose(cluster, "not enough memory");
-	cluster->tickets.starved = false;
+	const bool starved = cluster->requests->starved;
+
+	cluster->requests->starved = false;
+	return !starved;
+}
+
+void tickets_fail(struct cluster *cluster, uint64_t number, enum err err)
+{
+	struct ticket *ticket = ticket_find(cluster, number);
+
+	if (ticket)
+		ticket_abort(cluster, ticket, err);
 }
 
 void tickets_refuse(struct cluster *cluster, enum err err, bool all)
@@ -227,6 +238,7 @@ void tickets_refuse(struct cluster *cluster, enum err err, bool all)
 			ticket_abort(cluster, ticket, err);
 }
 
+/* Rule "fence". */
 bool cluster_holds(const struct cluster *cluster, uint64_t id)
 {
 	const struct ticket *ticket = ticket_of_hold(cluster, id);

@@ -1,13 +1,13 @@
-/* Requests that wait until this host has applied all that the cluster had committed when they came. See replica.h.
+/* Requests that wait until this host has applied all that the cluster had committed when they came. See state.h.
  *
  * A probe reads the version of the log's key from a majority of etcd, and commits nothing. Only a probe that begins after a
  * request counts for it. All requests that come meanwhile share the next one. */
 #include <stdlib.h>
 
-#include "fs/cluster/replica.h"
+#include "fs/cluster/requests/state.h"
 
 struct catch_up {
-	struct list link; /* cluster::catch_ups, in order of arrival */
+	struct list link; /* requests::catch_ups, in order of arrival */
 	void *request;
 	uint64_t after;  /* the id of the last call before it came */
 	uint64_t count;  /* of the batches that it waits for; NEVER: not known yet */
@@ -19,33 +19,36 @@ static struct catch_up *catch_up_at(struct list *item)
 	return container_of(item, struct catch_up, link);
 }
 
-enum err catch_up_add(struct cluster *cluster, void *request)
+enum err catch_up_add(struct cluster *cluster, void *request, enum outage outage)
 {
 	struct catch_up *catch_up = malloc(sizeof(*catch_up));
-	/* A full etcd commits nothing, but answers a probe. */
-	const bool hopeless = commit_is_stuck(cluster) &&
-		(cluster->load.step != LOAD_NONE ||
-			(cluster->watch.probe.id && cluster->watch.probe.tries > 1));
+	const uint64_t patience_ms = outage == OUTAGE_ALL ? 0 : CLUSTER_PATIENCE_MS;
 
 	if (!catch_up)
 		return ERR_NO_MEMORY;
 	*catch_up = (struct catch_up){.request = request,
 		.after = cluster->calls,
 		.count = NEVER,
-		.due_ns = deadline_after(cluster->now.boot_ns, hopeless ? 0 : CLUSTER_PATIENCE_MS)};
-	list_add_before(&cluster->catch_ups, &catch_up->link);
+		.due_ns = deadline_after(cluster->now.boot_ns, patience_ms)};
+	list_add_before(&cluster->requests->catch_ups, &catch_up->link);
 	return OK;
+}
+
+bool catch_ups_wait(const struct cluster *cluster)
+{
+	return !list_empty(&cluster->requests->catch_ups);
 }
 
 bool catch_ups_need_probe(const struct cluster *cluster)
 {
-	return !list_empty(&cluster->catch_ups) &&
-		catch_up_at(cluster->catch_ups.prev)->count == NEVER;
+	return catch_ups_wait(cluster) &&
+		catch_up_at(cluster->requests->catch_ups.prev)->count == NEVER;
 }
 
+/* Rule "catch-up". */
 void catch_ups_probed(struct cluster *cluster, const struct etcd_reply *reply)
 {
-	list_each(item, following, &cluster->catch_ups) {
+	list_each(item, following, &cluster->requests->catch_ups) {
 		struct catch_up *catch_up = catch_up_at(item);
 
 		if (catch_up->count == NEVER && catch_up->after < reply->id)
@@ -56,7 +59,7 @@ void catch_ups_probed(struct cluster *cluster, const struct etcd_reply *reply)
 /* Answers the first request. */
 static void catch_up_answer(struct cluster *cluster, enum err err)
 {
-	struct catch_up *first = catch_up_at(cluster->catch_ups.next);
+	struct catch_up *first = catch_up_at(cluster->requests->catch_ups.next);
 	const struct answer answer = {.request = first->request, .err = err, .record = -1};
 
 	list_remove(&first->link);
@@ -66,10 +69,10 @@ static void catch_up_answer(struct cluster *cluster, enum err err)
 
 void catch_ups_run(struct cluster *cluster)
 {
-	while (!list_empty(&cluster->catch_ups)) {
-		const struct catch_up *first = catch_up_at(cluster->catch_ups.next);
+	while (catch_ups_wait(cluster)) {
+		const struct catch_up *first = catch_up_at(cluster->requests->catch_ups.next);
 
-		if (cluster->load.step == LOAD_NONE && cluster->machine->count >= first->count)
+		if (!cluster->loading && cluster->machine->count >= first->count)
 			catch_up_answer(cluster, OK);
 		else if (cluster->own.phase == PHASE_ENDED || is_due(cluster, first->due_ns))
 			catch_up_answer(cluster, ERR_LOG);
@@ -80,6 +83,6 @@ void catch_ups_run(struct cluster *cluster)
 
 void catch_ups_finish(struct cluster *cluster)
 {
-	list_each(item, following, &cluster->catch_ups)
+	list_each(item, following, &cluster->requests->catch_ups)
 		free(catch_up_at(item));
 }

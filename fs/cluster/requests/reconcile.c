@@ -1,8 +1,8 @@
-/* Brings the tickets in line with the log: after a load, after a restart of the server, and after the end of a session. */
+/* Compares the tickets with the log: after a load, after a restart of the server, and after a lost session. See state.h. */
 #include <stdlib.h>
 
 #include "core/rules/hosts.h"
-#include "fs/cluster/requests/ticket.h"
+#include "fs/cluster/requests/state.h"
 
 bool cluster_adopt(struct cluster *cluster, uint64_t id, uint32_t session, void *request)
 {
@@ -21,8 +21,8 @@ bool cluster_adopt(struct cluster *cluster, uint64_t id, uint32_t session, void 
 bool cluster_adopt_file(struct cluster *cluster, uint64_t handle, uint32_t session)
 {
 	if (session == cluster->membership->ordinal)
-		array_add(&cluster->tickets.handles, handle);
-	return !cluster->tickets.handles.failed;
+		array_add(&cluster->requests->handles, handle);
+	return !cluster->requests->handles.failed;
 }
 
 static void outcomes_give(struct cluster *cluster)
@@ -52,7 +52,7 @@ static int handle_compare(const void *a, const void *b)
 /* Ends a claim that no process has. The previous server answered its close or its interrupt, but did not commit it. */
 static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handle)
 {
-	const struct handles *handles = &cluster->tickets.handles;
+	const struct handles *handles = &cluster->requests->handles;
 	const struct engine *engine = cluster->machine->engine;
 	struct ticket *ticket = ticket_find(cluster, claim_number(id));
 
@@ -69,8 +69,9 @@ static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handl
 		tickets_push(cluster, &(struct event){.kind = EVENT_CLOSE, .id = id});
 }
 
-/* Withdraws the leases that were granted after the previous server's last batch, and whose requests have failed meanwhile. */
-static void leases_reconcile(struct cluster *cluster)
+/* Withdraws the leases that were granted after the previous server's last batch, and whose requests have failed meanwhile.
+ * Rule "withdrawal". */
+static void leases_reconcile(struct cluster *cluster, uint64_t inherited)
 {
 	const struct engine *engine = cluster->machine->engine;
 	struct record hold;
@@ -78,9 +79,8 @@ static void leases_reconcile(struct cluster *cluster)
 	array_each(outcome, &own_session(cluster)->outcomes) {
 		const uint64_t id = claim_id(cluster->own.number, outcome->ticket);
 
-		if (outcome->count > cluster->own.inherited &&
-			!ticket_find(cluster, outcome->ticket) && engine_hold(engine, id, &hold) &&
-			hold.hold == HOLD_LEASE)
+		if (outcome->count > inherited && !ticket_find(cluster, outcome->ticket) &&
+			engine_hold(engine, id, &hold) && hold.hold == HOLD_LEASE)
 			tickets_push(cluster, &(struct event){.kind = EVENT_WITHDRAW, .id = id});
 	}
 }
@@ -94,14 +94,15 @@ static void hold_reconcile(struct cluster *cluster, struct ticket *ticket)
 	if (!engine_hold(cluster->machine->engine, ticket->claim, &hold))
 		ticket_lose(cluster, ticket);
 	else if (hold.until_ns != NEVER)
-		timer_set(&cluster->tickets.timers, &ticket->timer,
+		timer_set(&cluster->requests->timers, &ticket->timer,
 			cluster->now.boot_ns +
 				(hold.until_ns > time_ns ? hold.until_ns - time_ns : 0));
 }
 
-void tickets_reconcile(struct cluster *cluster)
+/* Rule "restart". */
+void tickets_reconcile(struct cluster *cluster, uint64_t inherited)
 {
-	struct handles *handles = &cluster->tickets.handles;
+	struct handles *handles = &cluster->requests->handles;
 	uint64_t id = claim_id(cluster->own.number, 0), handle;
 	struct ticket *ticket;
 
@@ -111,7 +112,7 @@ void tickets_reconcile(struct cluster *cluster)
 		claim_reconcile(cluster, id, handle);
 	array_finish(handles);
 	if (rules_of(cluster->machine)->withdrawals)
-		leases_reconcile(cluster);
+		leases_reconcile(cluster, inherited);
 	tickets_each(ticket, cluster) {
 		ticket->resent = false;
 		if (ticket->state == TICKET_HOLDING)
@@ -120,7 +121,8 @@ void tickets_reconcile(struct cluster *cluster)
 	outcomes_give(cluster);
 }
 
-/* A waiter with `latest` does not queue again, since it would replace a request that came after it. */
+/* A waiter with `latest` does not queue again, since it would replace a request that came after it.
+ * Rules "fence" and "latest". */
 static void ticket_outlive(struct cluster *cluster, struct ticket *ticket)
 {
 	if (ticket->state >= TICKET_HOLDING)
@@ -143,13 +145,12 @@ void tickets_lose(struct cluster *cluster)
 {
 	struct ticket *ticket;
 
-	flight_forget(cluster);
 	tickets_each(ticket, cluster)
 		ticket_outlive(cluster, ticket);
-	list_each(item, following, &cluster->tickets.queue) {
+	list_each(item, following, &cluster->requests->queue) {
 		ticket = container_of(item, struct ticket, line);
 		if (!ticket->request && (ticket->claim || ticket->kind == EVENT_UNLOCK))
 			ticket_destroy(cluster, ticket);
 	}
-	cluster->tickets.due_ns = 0;
+	cluster->requests->due_ns = 0;
 }

@@ -1,19 +1,19 @@
-/* The answers to a join, which bring the cluster's time and the others' chains. See replica.h.
+/* After its join, a host waits for batches of the elders before it grants. See state.h.
  *
- * etcd may have been restored, and a silent host may have a hold that the log has lost. A host that has seen a lost batch
- * never answers in its old session. So an answer shows that nothing was lost up to the place that its sender had reached. It
- * speaks for a silent host only if its session began before that host's last batch, since a later one may be as blind as
- * the joiner. */
+ * These answers bring the cluster's time and the others' chains. They also rule out a restore of etcd, after which a silent
+ * host may have a hold that the log has lost. A host that has seen a lost batch never answers in its old session. So an answer
+ * proves that the log is whole as far as its sender had read it. It covers a silent host only if the sender's session began
+ * before that host's last batch. */
 #include <sys/param.h>
 
-#include "fs/cluster/replica.h"
+#include "fs/cluster/session/state.h"
 
 #define GRACE_NS (250 * MS) /* for the last elder, which may be about to report a restore */
 
 void greeting_begin(struct cluster *cluster)
 {
-	cluster->own.phase = PHASE_GREETING;
-	cluster->own.greeting_ns = cluster->now.boot_ns;
+	own_enter(cluster, PHASE_GREETING);
+	cluster->committer->join.greeting_ns = cluster->now.boot_ns;
 }
 
 /* A twin answers its clone, so that the two are told apart. */
@@ -57,14 +57,14 @@ static const struct session *silent_find(
 	return silent;
 }
 
-/* Returns how long a join waits for the answers that are still missing. */
+/* Returns how long a join waits for the answers that are still missing. Rule "greeting". */
 static uint64_t patience_ns(const struct cluster *cluster, const struct session *own)
 {
 	const struct machine *machine = cluster->machine;
 	const uint64_t known_ns = cluster->config.card.ttl_ms * MS / GREETING;
 	unsigned count = 0;
 	const struct session *silent = silent_find(machine, own, &count);
-	const uint64_t most_ns = cluster->own.newcomer ? NEVER : known_ns;
+	const uint64_t most_ns = cluster->committer->join.newcomer ? NEVER : known_ns;
 
 	if (own->report.applied < own->joined)
 		return most_ns;
@@ -82,5 +82,5 @@ bool greeting_is_over(struct cluster *cluster, const struct session *own)
 {
 	const uint64_t wait_ns = patience_ns(cluster, own);
 
-	return wait_ns != NEVER && is_due(cluster, cluster->own.greeting_ns + wait_ns);
+	return wait_ns != NEVER && is_due(cluster, cluster->committer->join.greeting_ns + wait_ns);
 }

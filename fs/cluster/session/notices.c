@@ -1,4 +1,4 @@
-/* Tells the operator what the options of this mount do to the cluster. See replica.h. */
+/* Warns the operator if this mount's options change the settings of all hosts, or have no effect yet. See state.h. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <syslog.h>
@@ -6,7 +6,7 @@
 #include "core/base/duration.h"
 #include "core/rules/hosts.h"
 #include "core/state/user.h"
-#include "fs/cluster/replica.h"
+#include "fs/cluster/session/state.h"
 
 #define VALUE_ROOM 32
 

@@ -1,15 +1,16 @@
-/* Reads the beats of the other hosts, and tells the log what they say. See replica.h.
+/* A host that presides reads the beats of the other hosts. See state.h.
  *
- * Only a host that presides does so. The next batch of the first such host has a survey. It begins with the least count that the other hosts have settled, if
- * that frees a removed file, and else 0. Then three numbers for each host whose beat is overdue: that of its session, the
- * milliseconds since its last sign of life, and the batches that it had applied then. */
+ * The oldest such host reports the result in batch::survey, as a list of numbers:
+ *
+ *	SETTLED                      the least report::settled of the other hosts if that frees a doomed file, else 0
+ *	NUMBER SILENT_MS APPLIED     for each overdue session: the time since its last sign of life, and its progress then */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
 #include "core/state/node.h"
-#include "fs/cluster/replica.h"
+#include "fs/cluster/session/state.h"
 
 #define FIRST_READS 10 /* in one TTL, by the oldest host that is not silent */
 #define ID_LEN 27      /* bytes at the end of a key */
@@ -28,7 +29,7 @@ struct beat session_beat(const struct session *session)
 static bool is_overdue(const struct cluster *cluster, const struct session *session)
 {
 	return session_beat(session).seen_ns + session->card.ttl_ms * MS / 2 <
-		cluster->survey.began_ns &&
+		cluster->committer->survey.began_ns &&
 		session->id.mount != cluster->membership->mount;
 }
 
@@ -55,11 +56,12 @@ static uint64_t settled_news(const struct cluster *cluster)
 
 void survey_write(struct cluster *cluster, struct text *out)
 {
+	struct survey *survey = &cluster->committer->survey;
 	struct pack pack = {.out = out};
 
-	if (!cluster->survey.untold || !rules_of(cluster->machine)->elders)
+	if (!survey->untold || !rules_of(cluster->machine)->elders)
 		return;
-	cluster->survey.untold = false;
+	survey->untold = false;
 	pack_number(&pack, settled_news(cluster), UINT64_MAX);
 	sessions_each(session, cluster->machine) {
 		const struct beat beat = session_beat(session);
@@ -96,12 +98,13 @@ void survey_note(struct cluster *cluster, const struct batch *batch)
 /* A read that began before a session's last batch may show a beat that this batch has deleted. */
 static void beat_note(struct cluster *cluster, struct session *session, struct beat beat)
 {
+	const struct survey *survey = &cluster->committer->survey;
 	const struct beat known = session_beat(session);
 
-	if (session->last > cluster->survey.count)
+	if (session->last > survey->count)
 		return;
 	beat.serial = session->serial;
-	beat.read = cluster->survey.reads;
+	beat.read = survey->reads;
 	beat.seen_ns = beat.version == known.version ? known.seen_ns : cluster->now.boot_ns;
 	session->beat = beat;
 }
@@ -129,12 +132,11 @@ static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct etcd_call call = txn_guarded(cluster);
 	char keys[ETCD_TERMS + 1][KEY_ROOM];
-	struct errand once;
 	size_t left = 0;
 
 	for (const struct etcd_item *item = reply->items; item < reply->items + reply->count;
 		item++) {
-		cluster->survey.next = item->changed + 1;
+		cluster->committer->survey.next = item->changed + 1;
 		if (item->key_len < ID_LEN || item->key_len >= KEY_ROOM)
 			continue;
 		snprintf(keys[left], KEY_ROOM, "%.*s", (int)item->key_len, item->key);
@@ -143,27 +145,26 @@ static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 			left++;
 		}
 	}
-	if (left == 0)
-		return;
-	errand_begin(cluster, &once, 0);
-	errand_send(cluster, &once, &call, 0);
+	if (left > 0)
+		call_once(cluster, &call);
 }
 
 /* Only the first host that presides tells the log. The others read so that they can take over without delay. */
 static void read_finish(struct cluster *cluster, const struct session *own)
 {
+	struct survey *survey = &cluster->committer->survey;
 	bool news = settled_news(cluster) != 0;
 
 	sessions_each(session, cluster->machine) {
-		if (session->beat.read != cluster->survey.reads)
+		if (session->beat.read != survey->reads)
 			beat_note(cluster, session, (struct beat){0});
 		news |= is_overdue(cluster, session) != (session->told.overdue_ms != 0);
 	}
-	cluster->survey.ended_ns = cluster->now.boot_ns;
+	survey->ended_ns = cluster->now.boot_ns;
 	if (sessions_are_elders(cluster->machine) ||
 		elders_silent_ns(cluster, own) > cluster->now.boot_ns)
 		return;
-	cluster->survey.untold = true;
+	survey->untold = true;
 	if (news)
 		commit_urge(cluster, 0);
 }
@@ -172,23 +173,24 @@ void survey_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	const struct session *own = own_session(cluster);
 
-	if (!own || cluster->load.step != LOAD_NONE || reply->result != ETCD_OK)
+	if (!own || cluster->loading || reply->result != ETCD_OK)
 		return;
 	page_take(cluster, reply);
 	if (reply->count == ETCD_PAGE)
-		errand_begin(cluster, &cluster->survey.errand, 0);
+		errand_begin(cluster, &cluster->committer->survey.errand, 0);
 	else
 		read_finish(cluster, own);
 }
 
-/* A host that has just become an elder may have left a beat, which keeps its session from being ended. */
+/* A host that has just become an elder may have left a beat, which keeps its session from being ended. Rule "survey". */
 static bool read_is_due(struct cluster *cluster, const struct session *own)
 {
+	const struct gone *gone = &cluster->committer->gone;
 	uint64_t ttl_ns = own->card.ttl_ms * MS, settled = cluster->machine->count;
 
 	if (!rules_of(cluster->machine)->elders ||
 		(sessions_are_elders(cluster->machine) &&
-			!(cluster->own.gone.id && cluster->own.gone.tries > 1)))
+			!(gone->errand.id && gone->errand.tries > 1)))
 		return false;
 	sessions_each(session, cluster->machine) {
 		ttl_ns = MIN(ttl_ns, session->card.ttl_ms * MS);
@@ -197,7 +199,7 @@ static bool read_is_due(struct cluster *cluster, const struct session *own)
 	if (ttl_ns > HASTE_NS && doomed_await(cluster->machine, settled))
 		ttl_ns = HASTE_NS;
 	return is_due(cluster,
-		cluster->survey.ended_ns +
+		cluster->committer->survey.ended_ns +
 			ttl_ns /
 				(is_due(cluster, elders_silent_ns(cluster, own)) ? FIRST_READS
 										 : SIGNS));
@@ -205,24 +207,25 @@ static bool read_is_due(struct cluster *cluster, const struct session *own)
 
 void survey_run(struct cluster *cluster, const struct session *own)
 {
+	struct survey *survey = &cluster->committer->survey;
 	char from[KEY_ROOM], to[KEY_ROOM];
 
-	if (!cluster->survey.errand.id && read_is_due(cluster, own)) {
-		cluster->survey.reads++;
-		cluster->survey.count = cluster->machine->count;
-		cluster->survey.began_ns = cluster->now.boot_ns;
-		cluster->survey.next = 0;
-		errand_begin(cluster, &cluster->survey.errand, 0);
+	if (!survey->errand.id && read_is_due(cluster, own)) {
+		survey->reads++;
+		survey->count = cluster->machine->count;
+		survey->began_ns = cluster->now.boot_ns;
+		survey->next = 0;
+		errand_begin(cluster, &survey->errand, 0);
 	}
-	if (!errand_is_due(cluster, &cluster->survey.errand))
+	if (!errand_is_due(cluster, &survey->errand))
 		return;
 	snprintf(from, KEY_ROOM, "lokt/%s/" BEATS "/", cluster->config.name);
 	snprintf(to, KEY_ROOM, "lokt/%s/" BEATS "0", cluster->config.name);
-	errand_send(cluster, &cluster->survey.errand,
+	errand_send(cluster, &survey->errand,
 		&(struct etcd_call){.kind = ETCD_LIST,
 			.key = from,
 			.end = to,
-			.revision = cluster->survey.next,
+			.revision = survey->next,
 			.limit = ETCD_PAGE},
 		cluster->machine->sessions.count * KEY_ROOM);
 }

@@ -1,96 +1,75 @@
-/* Stores checkpoints in etcd. See replica.h.
+/* Stores checkpoints in etcd. See upkeep.h.
  *
- * Its writer and the elders compute it after the same batch, and report its hash. The writer stores the parts and then
- * switches the pointer. It begins once another host has reported the same hash, or at once if there is no other host.
- * The same transaction appends a BATCH_STORED, so all hosts know on which delta the next one can build. */
-#include <inttypes.h>
-#include <stdio.h>
+ * The writer and the elders compute a checkpoint after the same batch, and report its hash. The writer waits until another host
+ * has reported the same hash, unless it is alone. It then stores the parts and switches the pointer. That transaction also
+ * appends a BATCH_STORED, which tells all hosts the base of the next delta. */
 #include <sys/param.h>
 
-#include "fs/cluster/replica.h"
+#include "fs/cluster/upkeep/state.h"
 
 /* Until a host reports its hash, unless it has a batch to send before. */
 #define CONFIRM_NS (50 * MS)
-#define MARK_LEN (6 * 17)
-#define NO_HISTORY (1ULL << 62) /* a revision that etcd never reaches */
-#define LEAST_PART 256          /* bytes */
+#define LEAST_PART 256 /* bytes */
 /* A delta has parts of down to this fraction of the size, since commits queue behind them. */
 #define SMALL_PARTS 16
 #define FEW_PARTS 256 /* only a delta with more has larger ones */
 
-static void mark_write(const struct mark *mark, char *text)
-{
-	sprintf(text,
-		"%016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64
-		" %016" PRIx64 "\n",
-		mark->revision, mark->count, mark->seq, mark->size, mark->hash, mark->part_size);
-}
-
-static struct mark mark_read(const char *text)
-{
-	return (struct mark){hash_bits(text), hash_bits(text + 17), hash_bits(text + 34),
-		hash_bits(text + 51), hash_bits(text + 68), hash_bits(text + 85)};
-}
-
-/* It begins with the oldest revision that the cluster needs, so that ETCD_LEAST finds that of all clusters. If it needs none,
- * the revision of the older checkpoint follows on a third line. */
-void pointer_write(const struct pointer *pointer, char text[POINTER_ROOM])
-{
-	struct mark older = pointer->older;
-
-	if (pointer->complete)
-		older.revision = NO_HISTORY;
-	mark_write(&older, text);
-	mark_write(&pointer->newer, text + MARK_LEN);
-	if (pointer->complete)
-		sprintf(text + 2 * MARK_LEN, "%016" PRIx64 "\n", pointer->older.revision);
-}
-
-bool pointer_read(struct pointer *pointer, const struct etcd_reply *reply)
-{
-	if (reply->len < 2 * MARK_LEN)
-		return false;
-	*pointer = (struct pointer){mark_read(reply->value), mark_read(reply->value + MARK_LEN),
-		reply->len >= POINTER_ROOM - 1};
-	if (pointer->complete)
-		pointer->older.revision = hash_bits(reply->value + 2 * MARK_LEN);
-	return true;
-}
-
-void part_key(
-	const struct cluster *cluster, const struct mark *mark, size_t offset, char key[KEY_ROOM])
-{
-	snprintf(key, KEY_ROOM, "lokt/%s/parts/%016" PRIx64 ".%016" PRIx64 ".%" PRIu64 ".%zu",
-		cluster->config.name, mark->count, mark->hash, mark->part_size, offset);
-}
-
 bool checkpoint_is_busy(const struct cluster *cluster)
 {
-	return cluster->store.step != STORE_NONE && cluster->store.confirmed;
+	const struct writer *writer = &cluster->upkeep->writer;
+
+	return writer->step != STORE_NONE && writer->confirmed;
 }
 
 static void store_end(struct cluster *cluster)
 {
-	text_finish(&cluster->store.bytes);
-	cluster->store.step = STORE_NONE;
-	cluster->store.errand.id = 0;
+	struct writer *writer = &cluster->upkeep->writer;
+
+	text_finish(&writer->bytes);
+	writer->step = STORE_NONE;
+	writer->errand.id = 0;
 }
 
 void checkpoint_drop(struct cluster *cluster)
 {
 	store_end(cluster);
-	cluster->cut.errand.id = 0;
+	cluster->upkeep->cut.errand.id = 0;
+}
+
+void checkpoint_damaged(struct cluster *cluster)
+{
+	cluster->upkeep->writer.damaged = true;
+}
+
+/* Later deltas would build on a damaged one, so it takes a whole checkpoint. Rule "parts". */
+bool checkpoint_is_wanted(const struct cluster *cluster)
+{
+	return migration_asks(cluster) ||
+		(cluster->upkeep->writer.damaged && rules_of(cluster->machine)->deltas);
+}
+
+uint64_t checkpoint_hash(const struct cluster *cluster)
+{
+	return cluster->upkeep->writer.computed;
+}
+
+size_t checkpoint_part_size(const struct cluster *cluster)
+{
+	return cluster->upkeep->writer.part_size;
 }
 
 static void step_begin(struct cluster *cluster, int step)
 {
-	cluster->store.step = step;
-	errand_begin(cluster, &cluster->store.errand, 0);
+	struct writer *writer = &cluster->upkeep->writer;
+
+	writer->step = step;
+	errand_begin(cluster, &writer->errand, 0);
 }
 
 static size_t part_size_of(const struct cluster *cluster, size_t size)
 {
-	const size_t most = cluster->config.part_size, least = MAX(most / SMALL_PARTS, LEAST_PART);
+	const size_t most = cluster->upkeep->writer.part_size,
+		     least = MAX(most / SMALL_PARTS, LEAST_PART);
 
 	if (!rules_of(cluster->machine)->deltas || size / FEW_PARTS > most || least > most / 8)
 		return most;
@@ -100,6 +79,7 @@ static size_t part_size_of(const struct cluster *cluster, size_t size)
 /* The sender of the batch is the writer, since it was alive a moment ago. Without one, every elder writes the same parts. */
 static void checkpoint_compute(struct cluster *cluster, const struct session *sender)
 {
+	struct writer *writer = &cluster->upkeep->writer;
 	struct machine *machine = cluster->machine;
 	const bool elder = own_is_elder(cluster);
 	const bool writes =
@@ -109,11 +89,11 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 	struct text bytes = {0};
 
 	if (complete && !busy)
-		cluster->history_needed = 0;
+		migration_end(cluster);
 	if (!writes && !elder)
 		return;
 	machine_save(machine, &bytes);
-	cluster->store.computed = bytes.failed ? 0 : hash_of((struct bytes){bytes.data, bytes.len});
+	writer->computed = bytes.failed ? 0 : hash_of((struct bytes){bytes.data, bytes.len});
 	if (elder)
 		commit_urge(cluster, CONFIRM_NS);
 	if (!writes || busy || bytes.failed || !cluster->own.number) {
@@ -121,15 +101,15 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 		return;
 	}
 	store_end(cluster);
-	cluster->store.bytes = bytes;
-	cluster->store.delta = rules_of(machine)->deltas;
-	cluster->store.compacts = series_compacts(machine);
-	cluster->store.done = 0;
-	cluster->store.confirmed = false;
-	cluster->store.pointer.complete = complete;
-	cluster->store.pointer.newer =
+	writer->bytes = bytes;
+	writer->delta = rules_of(machine)->deltas;
+	writer->compacts = series_compacts(machine);
+	writer->done = 0;
+	writer->confirmed = false;
+	writer->pointer.complete = complete;
+	writer->pointer.newer =
 		(struct mark){(uint64_t)machine->revision, machine->count, machine->chain.head.seq,
-			bytes.len, cluster->store.computed, part_size_of(cluster, bytes.len)};
+			bytes.len, writer->computed, part_size_of(cluster, bytes.len)};
 	step_begin(cluster, STORE_PARTS);
 }
 
@@ -142,55 +122,63 @@ static void switch_end(struct cluster *cluster)
 /* The watch may be faster than the reply to the switch. */
 static void stored_note(struct cluster *cluster, const struct mark *mark)
 {
-	if (cluster->store.step == STORE_SWITCH &&
-		mark->count == cluster->store.pointer.newer.count)
+	const struct writer *writer = &cluster->upkeep->writer;
+
+	if (writer->step == STORE_SWITCH && mark->count == writer->pointer.newer.count)
 		switch_end(cluster);
 }
 
-void checkpoint_note(
-	struct cluster *cluster, const struct session *sender, const struct batch *batch)
+/* Rules "confirmed-checkpoint" and "quiet". */
+void checkpoint_note(struct cluster *cluster, const struct session *sender,
+	const struct batch *batch, bool differs)
 {
+	struct writer *writer = &cluster->upkeep->writer;
 	const struct machine *machine = cluster->machine;
 	const struct session *first = session_after(machine, NULL);
 
 	if (sender && sender->id.mount != cluster->membership->mount &&
-		(!cluster->dispute.open || !rules_of(machine)->elders) &&
-		batch->report.checkpoint == cluster->store.pointer.newer.hash)
-		cluster->store.confirmed = true;
+		(!differs || !rules_of(machine)->elders) &&
+		batch->report.checkpoint == writer->pointer.newer.hash)
+		writer->confirmed = true;
 	if (batch->kind == BATCH_STORED)
 		stored_note(cluster, &batch->stored);
 	if (batch->kind == BATCH_ASK || batch->asks)
-		cluster->load.damaged = false;
+		writer->damaged = false;
 	if (machine->checkpoint.count == machine->count)
 		checkpoint_compute(cluster, sender);
 	if (first && !session_after(machine, first))
-		cluster->store.confirmed = true;
+		writer->confirmed = true;
 }
 
+/* Rule "too-large". */
 void checkpoint_shrink(struct cluster *cluster)
 {
-	struct mark *mark = &cluster->store.pointer.newer;
+	struct writer *writer = &cluster->upkeep->writer;
+	struct mark *mark = &writer->pointer.newer;
 
-	if (cluster->store.step != STORE_PARTS || mark->part_size < 2 * LEAST_PART)
+	if (writer->step != STORE_PARTS || mark->part_size < 2 * LEAST_PART)
 		return;
-	cluster->config.part_size = mark->part_size /= 2;
-	cluster->store.done = 0;
+	writer->part_size = mark->part_size /= 2;
+	writer->done = 0;
 	step_begin(cluster, STORE_PARTS);
 }
 
 static size_t part_len(const struct cluster *cluster)
 {
-	const size_t left = cluster->store.bytes.len - cluster->store.done;
-	const size_t most = cluster->store.pointer.newer.part_size;
+	const struct writer *writer = &cluster->upkeep->writer;
+	const size_t left = writer->bytes.len - writer->done;
+	const size_t most = writer->pointer.newer.part_size;
 
 	return left < most ? left : most;
 }
 
-/* A part needs the one before it, and the pointer needs the last one. So a restore of etcd cannot leave a hole. */
+/* A part needs the one before it, and the pointer needs the last one. So a restore of etcd cannot leave a hole.
+ * Rule "parts". */
 static void part_send(struct cluster *cluster)
 {
-	const struct mark *mark = &cluster->store.pointer.newer;
-	const size_t done = cluster->store.done;
+	struct writer *writer = &cluster->upkeep->writer;
+	const struct mark *mark = &writer->pointer.newer;
+	const size_t done = writer->done;
 	struct etcd_call call = txn_guarded(cluster);
 	char key[KEY_ROOM], before[KEY_ROOM];
 
@@ -203,53 +191,54 @@ static void part_send(struct cluster *cluster)
 			.key = before, .test = ETCD_VERSION_ABOVE, .version = 0};
 	}
 	call.changes[0] = (struct etcd_change){
-		.key = key, .value = cluster->store.bytes.data + done, .len = part_len(cluster)};
-	errand_send(cluster, &cluster->store.errand, &call, part_len(cluster));
+		.key = key, .value = writer->bytes.data + done, .len = part_len(cluster)};
+	errand_send(cluster, &writer->errand, &call, part_len(cluster));
 }
 
 /* Switches the pointer, and deletes the parts of the checkpoints that are not needed any more. */
 static void switch_send(struct cluster *cluster)
 {
-	const struct mark *mark = &cluster->store.pointer.newer;
+	struct writer *writer = &cluster->upkeep->writer;
+	const struct mark *mark = &writer->pointer.newer;
 	struct batch batch = {.kind = BATCH_STORED, .stored = *mark};
 	struct etcd_call call = txn_guarded(cluster);
 	char value[POINTER_ROOM], last[KEY_ROOM], from[KEY_ROOM], to[KEY_ROOM];
 	struct text bytes = {0};
 	struct entry_room room;
 
-	pointer_write(&cluster->store.pointer, value);
+	pointer_write(&writer->pointer, value);
 	part_key(cluster, mark, (mark->size - 1) / mark->part_size * mark->part_size, last);
 	part_key(cluster, &(struct mark){0}, 0, from);
-	part_key(cluster, &(struct mark){.count = cluster->store.floor}, 0, to);
+	part_key(cluster, &(struct mark){.count = writer->floor}, 0, to);
 	call.changes[0] = (struct etcd_change){
 		.key = cluster->pointer_key, .value = value, .len = strlen(value)};
-	if (cluster->store.floor)
+	if (writer->floor)
 		call.changes[1] = (struct etcd_change){.key = from, .end = to};
 	batch_pack(&(struct pack){.out = &bytes}, &batch);
-	if (cluster->store.delta && !bytes.failed)
+	if (writer->delta && !bytes.failed)
 		txn_append(
 			cluster, &call, BATCH_STORED, (struct bytes){bytes.data, bytes.len}, &room);
-	call.compares[2] = (struct etcd_compare){.key = cluster->pointer_key,
-		.test = ETCD_VERSION_IS,
-		.version = cluster->store.version};
+	call.compares[2] = (struct etcd_compare){
+		.key = cluster->pointer_key, .test = ETCD_VERSION_IS, .version = writer->version};
 	call.compares[3] =
 		(struct etcd_compare){.key = last, .test = ETCD_VERSION_ABOVE, .version = 0};
 	if (bytes.failed)
 		is_due(cluster, cluster->now.boot_ns + MS);
 	else
-		errand_send(cluster, &cluster->store.errand, &call, 0);
+		errand_send(cluster, &writer->errand, &call, 0);
 	text_finish(&bytes);
 }
 
 void checkpoint_run(struct cluster *cluster)
 {
-	struct errand *errand = &cluster->store.errand;
+	struct writer *writer = &cluster->upkeep->writer;
+	struct errand *errand = &writer->errand;
 
-	if (!cluster->store.confirmed || !errand_is_due(cluster, errand))
+	if (!writer->confirmed || !errand_is_due(cluster, errand))
 		return;
-	if (cluster->store.step == STORE_PARTS)
+	if (writer->step == STORE_PARTS)
 		part_send(cluster);
-	else if (cluster->store.step == STORE_READ)
+	else if (writer->step == STORE_READ)
 		errand_send(cluster, errand,
 			&(struct etcd_call){.kind = ETCD_GET, .key = cluster->pointer_key}, 0);
 	else
@@ -259,16 +248,16 @@ void checkpoint_run(struct cluster *cluster)
 /* Chooses the pointer's older checkpoint, and what stays in etcd. `found` is the pointer so far. */
 static void older_choose(struct cluster *cluster, const struct pointer *found)
 {
+	struct writer *writer = &cluster->upkeep->writer;
 	const struct stored *older = series_behind(cluster->machine, REACH_OLDER);
 	const struct stored *kept = series_behind(cluster->machine, REACH_KEPT);
-	struct pointer *own = &cluster->store.pointer;
+	struct pointer *own = &writer->pointer;
 
-	cluster->store.span =
-		cluster->store.delta ? own->newer.revision - found->newer.revision : 0;
-	if (!cluster->store.delta) {
+	writer->span = writer->delta ? own->newer.revision - found->newer.revision : 0;
+	if (!writer->delta) {
 		own->older = found->newer;
-		cluster->store.floor = own->older.count;
-		cluster->store.kept = own->older.revision;
+		writer->floor = own->older.count;
+		writer->kept = own->older.revision;
 		return;
 	}
 	own->older = found->older;
@@ -276,32 +265,35 @@ static void older_choose(struct cluster *cluster, const struct pointer *found)
 		own->older = older->mark;
 	if (kept && kept->mark.count > own->older.count)
 		kept = NULL;
-	cluster->store.floor = kept ? kept->floor : 0;
-	cluster->store.kept = kept ? kept->mark.revision : 0;
+	writer->floor = kept ? kept->floor : 0;
+	writer->kept = kept ? kept->mark.revision : 0;
 }
 
 /* A small delta lets commits pass between its parts, as long as it keeps up with them. */
 static bool has_time(const struct cluster *cluster)
 {
-	return cluster->store.delta && !cluster->leaving &&
-		cluster->store.pointer.newer.part_size < cluster->config.part_size &&
-		cluster->machine->checkpoint.work < cluster->store.done;
+	const struct writer *writer = &cluster->upkeep->writer;
+
+	return writer->delta && !cluster->leaving &&
+		writer->pointer.newer.part_size < writer->part_size &&
+		cluster->machine->checkpoint.work < writer->done;
 }
 
 void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
-	const struct mark *own = &cluster->store.pointer.newer;
+	struct writer *writer = &cluster->upkeep->writer;
+	const struct mark *own = &writer->pointer.newer;
 	struct pointer found = {.older = *own, .newer = *own};
 
-	if (cluster->store.step == STORE_PARTS) {
-		cluster->store.done += part_len(cluster);
-		cluster->store.step = part_len(cluster) ? STORE_PARTS : STORE_READ;
-		errand_begin(cluster, &cluster->store.errand, has_time(cluster) ? YIELD_NS : 0);
-	} else if (cluster->store.step == STORE_SWITCH) {
+	if (writer->step == STORE_PARTS) {
+		writer->done += part_len(cluster);
+		writer->step = part_len(cluster) ? STORE_PARTS : STORE_READ;
+		errand_begin(cluster, &writer->errand, has_time(cluster) ? YIELD_NS : 0);
+	} else if (writer->step == STORE_SWITCH) {
 		switch_end(cluster);
 	} else if (!pointer_read(&found, reply) || found.newer.count < own->count) {
 		older_choose(cluster, &found);
-		cluster->store.version = reply->version;
+		writer->version = reply->version;
 		step_begin(cluster, STORE_SWITCH);
 	} else {
 		store_end(cluster);

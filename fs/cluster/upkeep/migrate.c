@@ -1,44 +1,70 @@
-/* Brings a cluster of the first rules from etcd's history to entries. See replica.h.
+/* Frees a cluster of version 1 of the rules from etcd's history. See upkeep.h.
  *
- * Its batches have no entries, and hosts send such batches until they have seen the rules rise. Once all have reported that,
- * a checkpoint makes the history unnecessary, and its pointer says so. */
-#include "fs/cluster/replica.h"
+ * Under that version a batch has no entry, so only etcd's history has it. A host sends such batches until it has seen the
+ * version rise. Once all hosts have reported that, a checkpoint covers those batches, and its pointer is marked complete. */
+#include "fs/cluster/upkeep/state.h"
 
-void migration_note(struct cluster *cluster, uint64_t count)
+void migration_begin(struct cluster *cluster, const struct pointer *pointer)
 {
-	if (cluster->history_needed < count)
-		cluster->history_needed = count;
+	const uint64_t covered = pointer->newer.count;
+
+	cluster->upkeep->migration = (struct migration){
+		.covered = covered, .history_needed = pointer->complete ? 0 : covered + !covered};
+}
+
+void migration_note(
+	struct cluster *cluster, uint64_t count, bool has_entry, const struct rules *before)
+{
+	struct migration *migration = &cluster->upkeep->migration;
+	const bool migrates = migration->history_needed && !before->entries;
+
+	if (count >= migration->covered && (!has_entry || migrates) &&
+		migration->history_needed < count)
+		migration->history_needed = count;
+	if (!has_entry)
+		migration->last_bare = count;
+}
+
+void migration_end(struct cluster *cluster)
+{
+	cluster->upkeep->migration.history_needed = 0;
 }
 
 /* The host that was to store the last checkpoint of the migration may have failed. That needs another checkpoint, but no new
  * reports, which idle hosts would not send. */
-void migration_compare(struct cluster *cluster, const struct pointer *pointer)
+bool migration_compare(struct cluster *cluster, const struct pointer *pointer)
 {
-	if (!pointer->complete)
-		migration_note(cluster, 1);
-	else if (pointer->newer.count >= cluster->history_needed)
-		cluster->history_needed = 0;
+	struct migration *migration = &cluster->upkeep->migration;
+
+	if (!pointer->complete && !migration->history_needed)
+		migration->history_needed = 1;
+	else if (pointer->complete && pointer->newer.count >= migration->history_needed)
+		migration_end(cluster);
+	return !pointer->complete || migration->last_bare <= pointer->newer.count;
 }
 
+/* Rule "migration". */
 bool migration_is_ripe(const struct cluster *cluster)
 {
 	sessions_each(session, cluster->machine)
-		if (session->report.applied < cluster->history_needed)
+		if (session->report.applied < cluster->upkeep->migration.history_needed)
 			return false;
 	return rules_of(cluster->machine)->entries;
 }
 
 bool migration_asks(const struct cluster *cluster)
 {
-	return cluster->history_needed && migration_is_ripe(cluster) &&
+	return cluster->upkeep->migration.history_needed && migration_is_ripe(cluster) &&
 		!checkpoint_is_busy(cluster);
 }
 
 /* One request is enough, so the other hosts wait for their next batch. */
 bool migration_needs_batch(const struct cluster *cluster, const struct session *own)
 {
-	if (!cluster->history_needed || !rules_of(cluster->machine)->entries)
+	const struct migration *migration = &cluster->upkeep->migration;
+
+	if (!migration->history_needed || !rules_of(cluster->machine)->entries)
 		return false;
-	return own->report.applied < cluster->history_needed ||
+	return own->report.applied < migration->history_needed ||
 		(own == session_after(cluster->machine, NULL) && migration_asks(cluster));
 }

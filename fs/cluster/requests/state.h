@@ -1,23 +1,27 @@
-/* A request of a local process, from its proposal until it is answered or its hold is closed. */
-#ifndef FS_TICKET_H
-#define FS_TICKET_H
+/* The state of this folder, and the functions that only its files call.
+ *
+ * A ticket is a request of a local process, from its proposal until it is answered or its hold is closed. */
+#ifndef FS_CLUSTER_REQUESTS_STATE_H
+#define FS_CLUSTER_REQUESTS_STATE_H
 
-#include "fs/cluster/replica.h"
+#include "core/base/list.h"
+#include "core/base/timer.h"
+#include "fs/cluster/requests/requests.h"
 
 /*
- * state    it is in         its timer means                  leads to
- * QUEUED   tickets.queue    it has waited too long           SENT, DECIDED, or its end
- * SENT     no list          the same                         DECIDED, QUEUED in the next session, or its end
- * DECIDED  tickets.decided  the same                         HOLDING, QUEUED in the next session, or its end
- * HOLDING  no list          the TTL of its hold has passed   LOST, or its end
- * LOST     no list          -                                its end
+ * state    in the list  its timer means                  leads to
+ * QUEUED   queue        it has waited too long           SENT, DECIDED, or its end
+ * SENT     -            the same                         DECIDED, QUEUED in the next session, or its end
+ * DECIDED  decided      the same                         HOLDING, QUEUED in the next session, or its end
+ * HOLDING  -            the TTL of its hold has passed   LOST, or its end
+ * LOST     -            -                                its end
  */
 enum ticket_state { TICKET_QUEUED, TICKET_SENT, TICKET_DECIDED, TICKET_HOLDING, TICKET_LOST };
 
 struct ticket {
-	struct tree_node by_number; /* tickets.by_number, if it has a request */
+	struct tree_node by_number; /* requests::by_number, if it has a request */
 	struct list line;
-	struct timer timer; /* tickets.timers */
+	struct timer timer; /* requests::timers */
 	enum ticket_state state;
 	enum event_kind kind;
 	enum err late;   /* its answer if the timer fires */
@@ -37,7 +41,21 @@ struct ticket {
 	char bytes[]; /* of its proposal */
 };
 
-/* Returns the ticket with this number, and that of the hold with this id. NULL: there is none. */
+struct requests {
+	struct tree by_number; /* of struct ticket: all with a request */
+	struct list queue;     /* not sent yet */
+	struct list decided;   /* with an outcome that is not given yet */
+	struct timers timers;
+	struct handles {
+		ARRAY(uint64_t);
+	} handles;                /* from cluster_adopt_file() */
+	uint64_t due_ns;          /* when the queue has to be sent */
+	unsigned waiting, silent; /* see tickets_are_waiting() */
+	bool starved;             /* there was no memory for a proposal of this host's own */
+	struct list catch_ups;    /* see catch_up.c */
+};
+
+/* Return the ticket with this number, and that of the hold with this id. NULL: there is none. */
 struct ticket *ticket_find(const struct cluster *cluster, uint64_t number);
 struct ticket *ticket_of_hold(const struct cluster *cluster, uint64_t id);
 
@@ -64,5 +82,11 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket);
 
 /* Tells the process of a hold that it is lost. */
 void ticket_lose(struct cluster *cluster, struct ticket *ticket);
+
+/* Has a request wait until this host has caught up. Returns OK or ERR_NO_MEMORY. */
+enum err catch_up_add(struct cluster *cluster, void *request, enum outage outage);
+
+/* Frees all such requests without an answer. */
+void catch_ups_finish(struct cluster *cluster);
 
 #endif

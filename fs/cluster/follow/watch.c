@@ -1,0 +1,245 @@
+/* Watches etcd for the next batch, and checks a silent watch with a probe. See state.h.
+ *
+ * A watch starts at the last batch that was applied. If its first event is another batch, or if etcd has compacted that
+ * revision, bridge.c takes over. A probe reads the log's key. The host sends one if the watch is silent while a batch is
+ * expected or a process waits. */
+#include "fs/cluster/follow/state.h"
+
+#define BUSY_NS (1000 * MS)    /* a large event may stall for so long */
+#define SLOW_NS (50 * MS)      /* a watch may be so much slower than a probe */
+#define START_NS (300 * MS)    /* or so much at its start: etcd serves old revisions every 100 ms */
+#define LARGE_BYTES (64 << 10) /* a batch that is costly to repeat */
+
+static void watch_again(struct cluster *cluster, unsigned member, uint64_t delay_ns)
+{
+	struct watch *watch = &cluster->follower->watch;
+
+	if (cluster->now.boot_ns + delay_ns >= watch->due_ns)
+		return;
+	watch->due_ns = cluster->now.boot_ns + delay_ns;
+	watch->member = member % cluster->config.members;
+}
+
+void watch_restart(struct cluster *cluster, unsigned member)
+{
+	watch_again(cluster, member, 0);
+}
+
+static void probe_begin(struct cluster *cluster)
+{
+	struct watch *watch = &cluster->follower->watch;
+
+	watch->probed = followed(cluster)->count;
+	errand_begin(cluster, &watch->probe, 0);
+}
+
+void watch_begin(struct cluster *cluster)
+{
+	cluster->follower->watch.due_ns = NEVER;
+	watch_again(cluster, cluster->member, 0);
+	probe_begin(cluster);
+}
+
+void watch_hear(struct cluster *cluster)
+{
+	cluster->follower->watch.heard_ns = cluster->now.boot_ns;
+}
+
+bool probe_is_late(const struct cluster *cluster)
+{
+	const struct watch *watch = &cluster->follower->watch;
+
+	return watch->probe.id && watch->probe.tries > 1;
+}
+
+static void watch_fail(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct watch *watch = &cluster->follower->watch;
+	const uint64_t wait_ns =
+		watch->tries < cluster->config.members ? 0 : pace_wait(cluster, watch->waited_ns);
+
+	watch->id = 0;
+	watch->waited_ns += wait_ns;
+	if (reply->result == ETCD_COMPACTED)
+		bridge_begin(cluster, reply->revision);
+	else
+		watch_again(cluster, reply->member + 1, wait_ns);
+}
+
+/* A new watch would have to fetch the event again. It may be this host's own batch, with the reply behind it. */
+static void watch_spare(struct cluster *cluster)
+{
+	struct watch *watch = &cluster->follower->watch;
+
+	watch->busy_ns = cluster->now.boot_ns + BUSY_NS;
+	watch->heard_ns = cluster->now.boot_ns;
+	watch->due_ns = NEVER;
+	if (commit_progress(cluster).len > LARGE_BYTES)
+		commit_defer(cluster);
+}
+
+/* Takes an event of the log's key. Rule "serial". */
+static void log_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct watch *watch = &cluster->follower->watch;
+	const struct machine *machine = followed(cluster);
+
+	if (!watch->verified) {
+		watch->verified = true;
+		if (!log_ends_with(log_end_of(reply), machine))
+			bridge_begin(cluster, machine->revision);
+	} else if ((uint64_t)reply->version != machine->count + 1) { /* an event is missing */
+		watch->id = 0;
+		watch_again(cluster, reply->member, SLOW_NS);
+	} else if (log_has_hash(reply)) {
+		watch->announced = reply->changed;
+	} else {
+		follow_take(
+			cluster, (struct bytes){reply->value, reply->len}, reply->changed, false);
+	}
+}
+
+void watch_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct watch *watch = &cluster->follower->watch;
+	const int64_t announced = watch->announced;
+
+	if (reply->result == ETCD_MOVING) {
+		watch_spare(cluster);
+		return;
+	}
+	watch->busy_ns = 0;
+	if (reply->result != ETCD_OK) {
+		watch_fail(cluster, reply);
+		return;
+	}
+	watch->heard_ns = cluster->now.boot_ns;
+	watch->due_ns = NEVER;
+	watch->tries = 0;
+	watch->waited_ns = 0;
+	watch->announced = 0;
+	if (reply->key_len == strlen(cluster->log_key))
+		log_receive(cluster, reply);
+	else if (reply->changed == announced)
+		follow_take(cluster, (struct bytes){reply->value, reply->len}, announced, true);
+}
+
+/* A probe at this member has found a batch that the watch has not brought. The watch begins anew unless it does so soon. */
+static void watch_doubt(struct cluster *cluster, unsigned member)
+{
+	const struct watch *watch = &cluster->follower->watch;
+	const unsigned tries = watch->tries < 10 ? watch->tries : 10;
+	const bool starting = tries > 0 || cluster->follower->load.machine;
+	uint64_t wait_ns = starting ? START_NS * (tries ? tries : 1) : SLOW_NS;
+
+	if (!watch->id && watch->waited_ns) { /* its backoff can end */
+		watch_again(cluster, member, REPEAT_NS);
+		return;
+	}
+	wait_ns += pace_jitter(cluster, 2 * cluster->pace.round_ns);
+	if (watch->busy_ns > cluster->now.boot_ns + wait_ns)
+		wait_ns = watch->busy_ns - cluster->now.boot_ns;
+	watch_again(cluster, member + (tries > 1 ? watch->tries : 0), wait_ns);
+}
+
+void probe_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct watch *watch = &cluster->follower->watch;
+	struct load *load = &cluster->follower->load;
+	const struct machine *machine = followed(cluster);
+	const uint64_t count = (uint64_t)reply->version;
+	struct log_end end = log_end_of(reply);
+
+	watch->heard_ns = cluster->now.boot_ns;
+	join_probed(cluster);
+	if (reply->len == 0) /* see probe_send() */
+		end.hash = machine->last;
+	if (count < watch->probed || (count == machine->count && !log_ends_with(end, machine))) {
+		load_begin(cluster, SLOW_NS);
+		return;
+	}
+	/* The watch would wait for a revision that etcd has not reached. */
+	if (count > machine->count && end.revision <= machine->revision &&
+		!cluster->follower->bridge.errand.id) {
+		bridge_fail(cluster);
+		return;
+	}
+	catch_ups_probed(cluster, reply);
+	if (count > machine->count && machine->count == watch->probed)
+		watch_doubt(cluster, reply->member);
+	if (load->machine && count < load->target) {
+		load->target = count;
+		load_progress(cluster);
+	}
+}
+
+/* `verified`: the last batch is known to be the log's newest at this revision, so the watch begins after it. */
+static void watch_send(struct cluster *cluster, int64_t revision, bool verified)
+{
+	struct watch *watch = &cluster->follower->watch;
+	const struct etcd_call call = {.kind = ETCD_WATCH,
+		.id = call_id(cluster),
+		.member = watch->member,
+		.key = cluster->log_key,
+		.end = cluster->log_end_key,
+		.revision = revision + verified};
+
+	watch->id = call.id;
+	watch->verified = verified;
+	watch->busy_ns = 0;
+	watch->announced = 0;
+	watch->due_ns = NEVER;
+	watch->heard_ns = cluster->now.boot_ns;
+	watch->tries++;
+	cluster->ops.call(cluster->ops.context, &call);
+}
+
+void watch_after(struct cluster *cluster, int64_t revision)
+{
+	watch_send(cluster, revision, true);
+}
+
+/* Returns true if the watch has been silent for longer than a batch should take. */
+static bool watch_is_silent(struct cluster *cluster)
+{
+	const struct commit_progress progress = commit_progress(cluster);
+	const uint64_t wait_ns = pace_wait(cluster, progress.waited_ns);
+
+	return is_due(cluster, progress.sent_ns + wait_ns) &&
+		is_due(cluster, cluster->follower->watch.heard_ns + wait_ns);
+}
+
+/* Under version 1 of the rules the value is a batch of any size, so the probe leaves it out. Otherwise it is a hash or a join. */
+static void probe_send(struct cluster *cluster)
+{
+	struct watch *watch = &cluster->follower->watch;
+	struct etcd_call call = {.kind = ETCD_GET,
+		.key = cluster->log_key,
+		.bare = !rules_of(followed(cluster))->entries};
+
+	watch->probe.vital = join_needs_probe(cluster);
+	errand_send(cluster, &watch->probe, &call, 0);
+}
+
+/* Rule "quiet". */
+void watch_run(struct cluster *cluster)
+{
+	struct watch *watch = &cluster->follower->watch;
+	const struct machine *machine = followed(cluster);
+	const bool expects = cluster->follower->load.machine || commit_expects(cluster) ||
+		join_needs_probe(cluster) || catch_ups_wait(cluster);
+
+	if (!machine)
+		return;
+	if (!cluster->follower->bridge.errand.id && is_due(cluster, watch->due_ns))
+		watch_send(cluster, machine->revision, machine->count == 0);
+	if (expects && !watch->probe.id &&
+		(catch_ups_need_probe(cluster) || join_needs_probe(cluster) ||
+			watch_is_silent(cluster)))
+		probe_begin(cluster);
+	if (tickets_are_waiting(cluster) && !watch->probe.id && rules_of(machine)->quiet_waiters &&
+		is_due(cluster, watch->heard_ns + WAITING_NS))
+		probe_begin(cluster);
+	if (errand_is_due(cluster, &watch->probe))
+		probe_send(cluster);
+}

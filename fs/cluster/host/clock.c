@@ -1,0 +1,103 @@
+/* This host's clocks, and its estimate of the cluster's time. See host.h. */
+#include "fs/cluster/host/host.h"
+
+#define JUMP_NS (5 * MS) /* the two clocks may differ by this between two readings */
+#define DRIFT 10         /* two clocks differ by at most this part of the time */
+
+/* If CLOCK_BOOTTIME has advanced more than the wall clock, one of them has jumped. Only this host's own deadline believes
+ * the longer time. Leases and the sessions of others must not end early. Rule "cluster-time". */
+void clocks_read(struct cluster *cluster)
+{
+	struct membership *membership = cluster->membership;
+	const struct now now = cluster->ops.now(cluster->ops.context);
+	const uint64_t wall_ns = now.wall_ms > membership->wall_ms
+		? (uint64_t)(now.wall_ms - membership->wall_ms) * MS
+		: 0;
+	const uint64_t boot_ns = now.boot_ns - membership->boot_ns;
+
+	cluster->now = now;
+	membership->boot_ns = now.boot_ns;
+	membership->wall_ms = now.wall_ms;
+	if (boot_ns <= wall_ns + JUMP_NS)
+		return;
+	membership->lead_ns -= (int64_t)(boot_ns - wall_ns);
+	sessions_each(session, cluster->machine) {
+		session->heard_ns += boot_ns - wall_ns;
+		session->beat.seen_ns += boot_ns - wall_ns;
+	}
+}
+
+bool is_due(struct cluster *cluster, uint64_t when_ns)
+{
+	if (when_ns <= cluster->now.boot_ns)
+		return true;
+	if (when_ns < cluster->wake_ns)
+		cluster->wake_ns = when_ns;
+	return false;
+}
+
+uint64_t own_time_ns(const struct cluster *cluster)
+{
+	return cluster->now.boot_ns + (uint64_t)cluster->membership->lead_ns;
+}
+
+/* A host is never behind the log's time. It also goes back to it if the log has clamped the time of its batch. */
+void lead_update(struct cluster *cluster, const struct session *own)
+{
+	const struct machine *machine = cluster->machine;
+	const int64_t lead_ns = (int64_t)(machine->now.mono_ns - cluster->now.boot_ns);
+
+	if (cluster->own.phase == PHASE_JOINING || cluster->membership->lead_ns < lead_ns ||
+		(own && own->last == machine->count && own->report.time_ns > machine->now.mono_ns))
+		cluster->membership->lead_ns = lead_ns;
+}
+
+/* See machine::anchor. */
+void lead_limit(struct cluster *cluster)
+{
+	struct membership *membership = cluster->membership;
+	const struct machine *machine = cluster->machine;
+	const int64_t most_ns = (int64_t)(machine->now.mono_ns + AHEAD_NS - cluster->now.boot_ns);
+	const bool own = machine->anchor.host == cluster->own.number;
+
+	if (machine->anchor.count > membership->count + own && membership->lead_ns > most_ns)
+		membership->lead_ns = most_ns;
+}
+
+/* A host that lives on beats does not set the cluster's time, so a fast clock would run away from it. A batch that was
+ * long on its way takes no more of the lead than drift explains. Rule "stand-in". */
+void lead_trim(struct cluster *cluster)
+{
+	const struct session *own = own_session(cluster);
+	const int64_t drift_ns = (int64_t)(cluster->now.boot_ns - cluster->applied_ns) / DRIFT;
+	const int64_t over_ns = cluster->membership->lead_ns -
+		(int64_t)(cluster->machine->now.mono_ns + AHEAD_NS / 2 - cluster->now.boot_ns);
+
+	if (over_ns > 0 && own && !session_is_elder(cluster->machine, own))
+		cluster->membership->lead_ns -= over_ns < drift_ns ? over_ns : drift_ns;
+}
+
+/* Returns the cluster's time of day. That is `wall_ms`, unless this host's clocks show that the cluster has lost time since. */
+static int64_t own_wall(const struct cluster *cluster, struct now local, int64_t wall_ms)
+{
+	const struct session *own = own_session(cluster);
+	const int64_t estimate_ms = own && own->serial > 1 && rules_of(cluster->machine)->outages
+		? wall_estimate(cluster->machine, own, local)
+		: 0;
+
+	return estimate_ms > wall_ms + (int64_t)(AHEAD_NS / MS) ? estimate_ms : wall_ms;
+}
+
+struct now cluster_time(const struct cluster *cluster)
+{
+	const struct now last = cluster->machine->now,
+			 local = cluster->ops.now(cluster->ops.context);
+	const int64_t since_ns =
+		(int64_t)(local.boot_ns + (uint64_t)cluster->membership->lead_ns - last.mono_ns);
+	const uint64_t more_ns = since_ns > 0 ? (uint64_t)since_ns : 0;
+
+	if (last.wall_ms == 0)
+		return local;
+	return (struct now){last.mono_ns + more_ns, last.boot_ns + more_ns,
+		own_wall(cluster, local, last.wall_ms + (int64_t)(more_ns / MS))};
+}

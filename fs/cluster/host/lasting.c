@@ -1,0 +1,86 @@
+/* What a host remembers for its next server, and in its state directory for its next mount. See host.h. */
+#include <syslog.h>
+
+#include "fs/carry/barrier.h"
+#include "fs/cluster/host/host.h"
+
+void progress_remember(struct cluster *cluster)
+{
+	struct membership *membership = cluster->membership;
+
+	if (membership->lasting.epoch < cluster->machine->epoch) {
+		membership->lasting.epoch = cluster->machine->epoch;
+		cluster->ops.remember(cluster->ops.context);
+	}
+	lead_limit(cluster);
+	in_this_order();
+	membership->count = 0;
+	in_this_order();
+	membership->history = cluster->machine->history;
+	in_this_order();
+	membership->count = cluster->machine->count;
+	cluster->applied_ns = cluster->now.boot_ns;
+}
+
+void charter_remember(struct cluster *cluster, const char *charter)
+{
+	memcpy(cluster->charter, charter, CHARTER_LEN);
+	if (cluster->membership->lasting.cluster)
+		return;
+	cluster->membership->lasting.cluster = hash_bits(charter);
+	cluster->ops.remember(cluster->ops.context);
+}
+
+void restore_remember(struct cluster *cluster)
+{
+	if (cluster->membership->lasting.epoch <
+		cluster->machine->epoch) /* another host has reported it */
+		return;
+	cluster->membership->lasting.epoch++;
+	cluster->ops.remember(cluster->ops.context);
+}
+
+void disowned_remember(struct cluster *cluster, bool disowned)
+{
+	cluster->membership->lasting.disowned = disowned;
+	cluster->ops.remember(cluster->ops.context);
+}
+
+uint64_t cluster_identity(const struct cluster *cluster, struct lineage *lineage)
+{
+	*lineage = cluster->config.lineage;
+	return cluster->config.card.id;
+}
+
+static void clone_become(struct cluster *cluster)
+{
+	cluster->config.card.id = clone_id(&cluster->config.card);
+	cluster_say(cluster, LOG_WARNING,
+		"this host has a new id in %s: another machine has used the old one, so the state "
+		"directory was copied or is an older backup; give each clone an empty state "
+		"directory and a host name of its own",
+		cluster->config.name);
+}
+
+/* Each session is covered by the lineage in its state directory, since this runs before the join. Rule "twins". */
+void lineage_continue(struct cluster *cluster)
+{
+	struct lineage *lineage = &cluster->config.lineage;
+
+	if (lineage->mount == cluster->membership->mount)
+		return;
+	if (lineage->mount &&
+		boot_is_copy(
+			cluster->machine, &cluster->config.card, lineage->mount, lineage->count))
+		clone_become(cluster);
+	*lineage = (struct lineage){cluster->membership->mount, cluster->machine->count};
+	cluster->ops.remember(cluster->ops.context);
+}
+
+void identity_update(struct cluster *cluster)
+{
+	if (boot_host_id(cluster->machine, &cluster->config.card) == cluster->config.card.id)
+		return;
+	clone_become(cluster);
+	cluster->ops.remember(cluster->ops.context);
+}

@@ -1,0 +1,128 @@
+/* This host's place in the cluster: its phase, its deadline, and whether it may grant. See host.h. */
+#include "fs/carry/barrier.h"
+#include "fs/cluster/host/host.h"
+
+#define MARGIN 10 /* this part of the TTL covers the drift of two clocks */
+
+struct session *own_session(const struct cluster *cluster)
+{
+	return session_find(cluster->machine,
+		(struct session_id){cluster->membership->mount, cluster->membership->ordinal});
+}
+
+bool own_is_elder(const struct cluster *cluster)
+{
+	const struct session *own = own_session(cluster);
+
+	return !rules_of(cluster->machine)->elders ||
+		(own && session_is_elder(cluster->machine, own));
+}
+
+uint32_t cluster_session(const struct cluster *cluster)
+{
+	const struct membership *membership = cluster->membership;
+
+	return cluster->ops.now(cluster->ops.context).boot_ns < membership->deadline_ns
+		? membership->ordinal
+		: 0;
+}
+
+/* Rule "margin". */
+uint64_t margin_ns(const struct session *session)
+{
+	return session->card.ttl_ms * MS / MARGIN;
+}
+
+/* The others count the TTL from when they saw the batch, which is never before it was sent. Rule "deadline". */
+uint64_t own_deadline(const struct session *session)
+{
+	return session->report.sent_ns + session->card.ttl_ms * MS - margin_ns(session);
+}
+
+/* Rule "fence". */
+bool own_may_grant(const struct cluster *cluster)
+{
+	return cluster->own.phase == PHASE_SERVING && !cluster->own.disputed && !cluster->loading &&
+		cluster_session(cluster) != 0;
+}
+
+void own_enter(struct cluster *cluster, enum phase phase)
+{
+	if (phase == PHASE_JOINING) {
+		cluster->membership->deadline_ns = 0;
+		in_this_order(); /* before any process is told */
+		cluster->own.number = 0;
+	}
+	if (phase == PHASE_SERVING)
+		cluster->membership->configured = true;
+	cluster->own.phase = phase;
+}
+
+void own_ordinal_next(struct cluster *cluster)
+{
+	cluster->membership->ordinal++;
+}
+
+void own_confirm(struct cluster *cluster, const struct session *own)
+{
+	cluster->own.number = own->number;
+	if (cluster->membership->deadline_ns < own_deadline(own)) /* else a beat has moved it */
+		cluster->membership->deadline_ns = own_deadline(own);
+}
+
+void own_extend(struct cluster *cluster, const struct session *own, uint64_t sent_ns)
+{
+	cluster->membership->deadline_ns =
+		own_deadline(own) + (sent_ns - own->report.sent_ns) / BEAT_STEP_NS * BEAT_STEP_NS;
+}
+
+void own_dispute(struct cluster *cluster, bool disputed)
+{
+	cluster->own.disputed = disputed;
+}
+
+void own_load_begin(struct cluster *cluster)
+{
+	cluster->loading = true;
+}
+
+void own_load_end(struct cluster *cluster, struct machine *machine)
+{
+	/* The batches since the checkpoint are no new events. */
+	engine_inherit_counters(machine->engine, cluster->machine->engine);
+	machine_destroy(cluster->machine);
+	cluster->machine = machine;
+	if (!cluster->loaded)
+		stuck_clear(cluster);
+	cluster->loading = false;
+	cluster->loaded = true;
+	cluster->ops.reloaded(cluster->ops.context);
+}
+
+void commit_urge(struct cluster *cluster, uint64_t delay_ns)
+{
+	if (cluster->now.boot_ns + delay_ns < cluster->own.urged_ns)
+		cluster->own.urged_ns = cluster->now.boot_ns + delay_ns;
+}
+
+void commit_urge_end(struct cluster *cluster)
+{
+	cluster->own.urged_ns = NEVER;
+}
+
+struct text *scratch_take(struct cluster *cluster)
+{
+	cluster->scratch.len = 0;
+	cluster->scratch.failed = false;
+	return &cluster->scratch;
+}
+
+const char *cluster_oldest_host(const struct cluster *cluster)
+{
+	const struct session *oldest = NULL;
+
+	sessions_each(session, cluster->machine)
+		if (!oldest || session->report.rules < oldest->report.rules)
+			oldest = session;
+	return oldest ? oldest->card.name : "";
+}

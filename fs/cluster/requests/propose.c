@@ -1,0 +1,141 @@
+/* Accepts or refuses a new proposal, and decides how long its request waits for the log. See requests.h. */
+#include "core/rules/deadlock.h"
+#include "core/rules/file_lock.h"
+#include "fs/cluster/requests/state.h"
+#include "fs/cluster/upkeep/upkeep.h"
+
+/* A release that nobody waits for may share the commit of the next request. */
+#define LAZY_NS 300000
+/* The log gets so long to report a timeout, and a reader to see its own changes. */
+#define LATE_MS 250
+/* The same for an interrupted request that may not have to wait at all. */
+#define INTERRUPT_NS (50 * MS)
+
+/* Sets how long a request waits for the log, and its answer after that. The kernel blocks a folder during a change, so waits
+ * in vain would add up. A renewal keeps its hold while it waits, and a request of the previous server may have an outcome.
+ * Rule "stuck". */
+static void patience_set(struct cluster *cluster, struct ticket *ticket, const struct event *event,
+	enum outage outage)
+{
+	uint64_t ms = event->kind == EVENT_TICK ? LATE_MS : CLUSTER_PATIENCE_MS;
+
+	if (outage != OUTAGE_NONE && !ticket->resent && event->kind != EVENT_RENEW &&
+		event->kind != EVENT_RENEW_NAME)
+		ms = 0;
+	ticket->late = ERR_LOG;
+	if (event_is_claim(event) && event->spec->timeout_ms > 0) {
+		ms = event->spec->timeout_ms == TIME_NONE ? TIME_NONE
+							  : event->spec->timeout_ms + LATE_MS;
+		ticket->late = ERR_TIMEOUT;
+	}
+	timer_set(&cluster->requests->timers, &ticket->timer,
+		deadline_after(cluster->now.boot_ns, ms));
+}
+
+/* The next cluster_run() answers a waiter. A killed process must not hang while etcd is away. Other requests
+ * cannot be withdrawn, and a process would repeat them after EINTR. */
+static void interrupt_note(struct cluster *cluster, uint64_t number)
+{
+	struct ticket *ticket = ticket_find(cluster, number);
+	const bool waits =
+		engine_waits(cluster->machine->engine, claim_id(cluster->own.number, number));
+	const uint64_t due_ns = cluster->now.boot_ns + (waits ? 0 : INTERRUPT_NS);
+
+	if (!ticket || !ticket->queues || ticket->state >= TICKET_HOLDING ||
+		ticket->timer.deadline_ns < due_ns)
+		return;
+	ticket->late = ERR_INTERRUPTED;
+	timer_set(&cluster->requests->timers, &ticket->timer, due_ns);
+}
+
+static bool is_lazy(const struct cluster *cluster, const struct event *event)
+{
+	const struct engine *engine = cluster->machine->engine;
+
+	if (event->kind == EVENT_UNLOCK)
+		return !event->request && !file_contended(engine, event->locker.file);
+	return event->kind == EVENT_CLOSE && !engine_waited_for(engine, event->id);
+}
+
+/* Returns true if a proposal makes the files larger. */
+static bool takes_room(const struct proposal *proposal)
+{
+	return proposal->data.len > 0 || (proposal->edit == EDIT_TRUNCATE && proposal->offset > 0);
+}
+
+/* Returns true if the previous server may have committed a request that must not happen twice. Rule "latest". */
+static bool is_in_doubt(const struct proposal *proposal)
+{
+	const struct event *event = &proposal->event;
+
+	return proposal->resent && event->request &&
+		(!event_queues(event) || event->spec->latest) && event->kind != EVENT_UNLOCK &&
+		event->kind != EVENT_CATCH_UP;
+}
+
+/* Returns the error for a proposal that this host refuses by itself, or OK. */
+static enum err proposal_check(const struct cluster *cluster, const struct proposal *proposal)
+{
+	const enum event_kind kind = proposal->event.kind;
+
+	if (kind == EVENT_RENEW && ticket_of_hold(cluster, proposal->event.id) &&
+		!cluster_holds(cluster, proposal->event.id))
+		return ERR_LOST;
+	if (kind == EVENT_WRITE && proposal->relies && proposal->relies != cluster_session(cluster))
+		return ERR_FENCED;
+	if (cluster->leaving && (kind == EVENT_ACQUIRE || kind == EVENT_LEASE_TAKE))
+		return ERR_STOPPING;
+	/* The outcomes of a lost session are gone, and its requests must not happen twice. */
+	if (cluster->own.phase == PHASE_ENDED ||
+		(is_in_doubt(proposal) && cluster->own.phase != PHASE_FENCING))
+		return ERR_LOG;
+	return takes_room(proposal) && !proposal->resent && quota_is_tight(cluster) ? ERR_FULL : OK;
+}
+
+static enum err proposal_queue(struct cluster *cluster, const struct proposal *proposal,
+	struct ticket *hold, enum outage outage)
+{
+	const struct event *event = &proposal->event;
+	const bool first = list_empty(&cluster->requests->queue);
+	struct ticket *ticket = ticket_create(cluster, proposal);
+
+	if (!ticket)
+		return ERR_NO_MEMORY;
+	ticket->relies = hold ||
+		(proposal->relies && proposal->relies == cluster->membership->ordinal &&
+			cluster->membership->deadline_ns);
+	if (ticket->request)
+		patience_set(cluster, ticket, event, outage);
+	if (hold && event->kind == EVENT_RENEW)
+		hold->renewals++;
+	if (!is_lazy(cluster, event))
+		cluster->requests->due_ns = 0;
+	else if (first)
+		cluster->requests->due_ns = cluster->now.boot_ns + LAZY_NS;
+	return OK;
+}
+
+enum err tickets_propose(
+	struct cluster *cluster, const struct proposal *proposal, enum outage outage)
+{
+	const struct event *event = &proposal->event;
+	struct ticket *hold = ticket_of_hold(cluster, event->id);
+	enum err err;
+
+	if (event->kind == EVENT_INTERRUPT) {
+		interrupt_note(cluster, claim_number(event->id));
+		return OK;
+	}
+	if (event->kind == EVENT_SUSPECT && rules_of(cluster->machine)->quiet_waiters &&
+		suspect_is_harmless(cluster->machine->engine, event))
+		return OK;
+	if ((err = proposal_check(cluster, proposal)) == OK)
+		err = event->kind == EVENT_CATCH_UP && !event->commits
+			? catch_up_add(cluster, event->request, outage)
+			: proposal_queue(cluster, proposal, hold, outage);
+	if (hold && err != ERR_NO_MEMORY && event->kind == EVENT_CLOSE)
+		ticket_destroy(cluster, hold);
+	else if (hold && err != ERR_NO_MEMORY && event->kind == EVENT_PRUNE)
+		ticket_lose(cluster, hold);
+	return err != OK && err != ERR_LOST && is_in_doubt(proposal) ? ERR_LOG : err;
+}

@@ -1,0 +1,67 @@
+/* Ends the sessions of silent hosts. See state.h. Rules "deadline" and "survey". */
+#include "fs/cluster/session/state.h"
+
+/* The comparison fails if the silent host has committed a batch or a beat that this host has not seen yet. */
+static void gone_send(struct cluster *cluster, const struct session *silent)
+{
+	struct etcd_call call = txn_guarded(cluster);
+	struct batch batch = batch_of(cluster, BATCH_GONE);
+	struct text bytes = {0};
+	struct entry_room room;
+	char key[KEY_ROOM], beat[KEY_ROOM];
+
+	batch.gone = silent->id;
+	batch_pack(&(struct pack){.out = &bytes}, &batch);
+	session_key(cluster, SESSIONS, silent->id, key);
+	session_key(cluster, BEATS, silent->id, beat);
+	call.compares[2] = (struct etcd_compare){
+		.key = key, .test = ETCD_VERSION_IS, .version = (int64_t)silent->serial};
+	call.changes[0] = (struct etcd_change){.key = key};
+	if (rules_of(cluster->machine)->elders) {
+		call.compares[3] = (struct etcd_compare){.key = beat,
+			.test = ETCD_VERSION_IS,
+			.version = session_beat(silent).version};
+		call.changes[1] = (struct etcd_change){.key = beat};
+	}
+	if (!bytes.failed) {
+		txn_append(
+			cluster, &call, BATCH_GONE, (struct bytes){bytes.data, bytes.len}, &room);
+		errand_send(cluster, &cluster->committer->gone.errand, &call, 0);
+	}
+	text_finish(&bytes);
+}
+
+static void silent_run(struct cluster *cluster, const struct session *own)
+{
+	struct gone *gone = &cluster->committer->gone;
+
+	sessions_each(session, cluster->machine) {
+		const uint64_t end_ns = session_beat(session).seen_ns + session->card.ttl_ms * MS;
+
+		if (session == own || !is_due(cluster, end_ns) ||
+			!is_due(cluster, end_ns + turn_ns(cluster, own, session)))
+			continue;
+		if (!gone->errand.id || gone->number != session->number)
+			errand_begin(cluster, &gone->errand, 0);
+		gone->number = session->number;
+		if (errand_is_due(cluster, &gone->errand))
+			gone_send(cluster, session);
+		return;
+	}
+	gone->errand.id = 0;
+}
+
+/* No session is ended during a read, which may show its beat. */
+void gone_run(struct cluster *cluster, const struct session *own)
+{
+	struct survey *survey = &cluster->committer->survey;
+
+	if (!own_presides(cluster, own)) {
+		cluster->committer->gone.errand.id = survey->errand.id = 0;
+		survey->untold = false;
+		return;
+	}
+	survey_run(cluster, own);
+	if (!survey->errand.id)
+		silent_run(cluster, own);
+}

@@ -1,0 +1,68 @@
+/* Decides when a host without a session asks for one. See session.h. */
+#include <sys/param.h>
+
+#include "core/rules/hosts.h"
+#include "fs/cluster/session/state.h"
+
+void join_bar(struct cluster *cluster)
+{
+	cluster->committer->join.barred = true;
+}
+
+void join_loaded(struct cluster *cluster)
+{
+	cluster->committer->join.quiet_ns = cluster->now.boot_ns +
+		MAX(longest_ttl_ns(cluster->machine), cluster->config.card.ttl_ms * MS);
+}
+
+static bool is_barred(struct cluster *cluster)
+{
+	struct join *join = &cluster->committer->join;
+
+	join->barred = join->barred && !is_due(cluster, join->quiet_ns);
+	return join->barred;
+}
+
+/* A join that waits inside etcd would have an old date. Rule "outage". */
+bool join_needs_probe(const struct cluster *cluster)
+{
+	return cluster->committer->join.probes;
+}
+
+void join_probed(struct cluster *cluster)
+{
+	cluster->committer->join.probes = false;
+}
+
+/* Returns true while a join would end a lost session whose holders may still be ending their jobs. The other hosts leave them
+ * that time too. The join that reports a restore frees no lock. Rule "margin". */
+static bool jobs_are_ending(struct cluster *cluster)
+{
+	const struct machine *machine = cluster->machine;
+	uint64_t handle;
+
+	if (cluster->membership->lasting.epoch > machine->epoch)
+		return false;
+	sessions_each(session, machine)
+		if (session->id.mount == cluster->membership->mount &&
+			host_claim_after(machine->engine, claim_id(session->number, 0), &handle))
+			return !is_due(
+				cluster, cluster->committer->join.lost_ns + margin_ns(session));
+	return false;
+}
+
+/* A join that lands late would begin a session with little time left, so another one replaces it. */
+void join_run(struct cluster *cluster)
+{
+	const struct flight *flight = &cluster->committer->flight;
+	const uint64_t patience_ns = cluster->config.card.ttl_ms * MS / 2;
+
+	if (join_needs_probe(cluster) || jobs_are_ending(cluster) || is_barred(cluster))
+		return;
+	if (flight->bytes.len && !is_due(cluster, flight->sent_ns + patience_ns))
+		return;
+	commit_drop(cluster);
+	own_ordinal_next(cluster);
+	flight_begin(cluster, BATCH_JOIN, 0);
+	is_due(cluster, cluster->now.boot_ns + patience_ns);
+}

@@ -1,0 +1,62 @@
+/* Passes replies and turns to the parts of this folder, and reports on them. See upkeep.h. */
+#include "fs/cluster/upkeep/state.h"
+
+void upkeep_init(struct cluster *cluster)
+{
+	cluster->upkeep->quota.size = cluster->config.quota;
+	cluster->upkeep->writer.part_size = cluster->config.part_size;
+}
+
+void upkeep_finish(struct cluster *cluster)
+{
+	text_finish(&cluster->upkeep->writer.bytes);
+}
+
+void upkeep_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct upkeep *upkeep = cluster->upkeep;
+
+	if (errand_ends(cluster, &upkeep->compaction.errand, reply))
+		compaction_receive(cluster, reply);
+	else if (errand_ends(cluster, &upkeep->cut.errand, reply))
+		cut_receive(cluster, reply);
+	else if (errand_ends(cluster, &upkeep->quota.errand, reply))
+		quota_receive(cluster, reply);
+	else if (errand_ends(cluster, &upkeep->writer.errand, reply))
+		checkpoint_receive(cluster, reply);
+	else if (reply->result == ETCD_TOO_LARGE && reply->id == upkeep->writer.errand.id)
+		checkpoint_shrink(cluster);
+}
+
+void upkeep_run(struct cluster *cluster)
+{
+	checkpoint_run(cluster);
+	cut_run(cluster);
+	compaction_run(cluster);
+	quota_run(cluster);
+}
+
+bool upkeep_is_busy(const struct cluster *cluster)
+{
+	return checkpoint_is_busy(cluster) || cluster->upkeep->cut.errand.id;
+}
+
+void upkeep_figures(const struct cluster *cluster, struct cluster_figures *figures)
+{
+	figures->used = cluster->upkeep->quota.used;
+	figures->quota = cluster->upkeep->quota.size;
+}
+
+void upkeep_view(const struct cluster *cluster, struct text *text)
+{
+	const struct upkeep *upkeep = cluster->upkeep;
+
+	text_key_u64(text, "used_bytes", upkeep->quota.used);
+	text_key_u64(text, "quota_bytes", upkeep->quota.size);
+	text_put(
+		text, cluster->config.keeps_history ? ",\"compacts\":false" : ",\"compacts\":true");
+	if (upkeep->compaction.kept) {
+		text_key_string(text, "history_kept_for", upkeep->compaction.keeper);
+		text_key_u64(text, "history_from", upkeep->compaction.kept);
+	}
+}
