@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,6 +22,8 @@
 #include <unistd.h>
 
 enum { COUNT_AT = 4, AGAIN_AT = 10 }; /* where they stand in it */
+
+#define UNIQUE_AT 8 /* in struct fuse_out_header */
 
 static char *plan; /* the file; NULL: nobody dies */
 
@@ -115,9 +118,22 @@ ssize_t pwrite(int fd, const void *data, size_t len, off_t offset)
 	return done;
 }
 
+/* Returns true if a message to the kernel only asks whether a request still waits (fact 33). Its number is odd. */
+static bool is_question(const struct iovec *parts)
+{
+	uint64_t unique = 0;
+
+	if (parts->iov_len >= UNIQUE_AT + sizeof(unique))
+		memcpy(&unique, (const char *)parts->iov_base + UNIQUE_AT, sizeof(unique));
+	return unique & 1;
+}
+
+/* A new server asks about each request of the last batch before it serves. If those questions counted in a series, a long batch
+ * would kill every server at its start, and the supervisor would begin to refuse requests. */
 ssize_t writev(int fd, const struct iovec *parts, int count)
 {
-	const bool due = kind_of(fd) == 'r' && is_due('r');
+	const bool due = kind_of(fd) == 'r' && !(number_get(AGAIN_AT) > 1 && is_question(parts)) &&
+		is_due('r');
 	ssize_t done;
 
 	if (due && plan[2] != 'a')
