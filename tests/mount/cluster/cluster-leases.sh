@@ -62,7 +62,7 @@ within "commits" 0 5 $(($(jq .cluster.batches "$M/status.json") - batches))
 
 # ---- guard waits for the commit of its release, but not for ever ----
 
-# The job stops etcd, so the release cannot be committed.
-code 7 guard step -- sh -c "kill -STOP ${ETCD_PIDS[0]}; exit 7"
+# The job stops etcd, so the release cannot be committed. Its other threads run on until one of them has taken the signal.
+code 7 guard step -- sh -c 'kill -STOP $0; until grep -q "^State:.T" /proc/$0/status; do sleep 0.02; done; exit 7' "${ETCD_PIDS[0]}"
 kill -CONT "${ETCD_PIDS[0]}"
 told "etcd has not confirmed the release"
