@@ -217,3 +217,21 @@ void cooldowns_by_wall(struct engine *engine)
 					cooldown_until_ms(cooldown), cooldown->every_ms));
 	}
 }
+
+/* A cooldown only moves towards the tree's beginning, so the loop meets each once. */
+bool cooldowns_credit(struct engine *engine, uint64_t token, uint64_t lost_ns)
+{
+	bool found = false;
+
+	for (struct tree_node *n = tree_first(&engine->cooldowns.armed), *next; n; n = next) {
+		struct timer *timer = &cooldown_at(n)->timer;
+
+		next = tree_next(n);
+		if (cooldown_at(n)->token >= token || timer->deadline_ns <= 1 || lost_ns == 0)
+			continue;
+		timer_set(&engine->cooldowns, timer,
+			timer->deadline_ns > lost_ns ? timer->deadline_ns - lost_ns : 1);
+		found = true;
+	}
+	return found;
+}

@@ -33,4 +33,8 @@ int cooldown_restore(struct engine *engine, const struct record *record);
 /* Moves the end of every cooldown to its time on the wall clock, since another boot has begun. */
 void cooldowns_by_wall(struct engine *engine);
 
+/* Brings the cooldowns of the grants below `token` nearer to their end, by time that has passed while the engine's clock stood
+ * still. Returns false if there are none. */
+bool cooldowns_credit(struct engine *engine, uint64_t token, uint64_t lost_ns);
+
 #endif

@@ -87,6 +87,19 @@ static void grant(struct engine *engine, struct claim *claim, struct effects *fx
 		claim->request = NULL;
 }
 
+/* Returns the token of the cooldown for which a claim is denied, or 0. */
+static uint64_t denial_cooldown(
+	const struct engine *engine, const struct claim *claim, enum reason reason)
+{
+	if (engine->settings.rules < 3 || !claim->every_ms ||
+		(reason != REASON_HELD && reason != REASON_TIMEOUT))
+		return 0;
+	for (uint32_t i = 0; i < claim->links; i++)
+		if (claim->link[i].lock->cooldown)
+			return claim->link[i].lock->cooldown->token;
+	return 0;
+}
+
 void claim_deny(struct engine *engine, struct claim *claim, enum err err, enum reason reason,
 	const char *more, struct effects *fx)
 {
@@ -97,7 +110,9 @@ void claim_deny(struct engine *engine, struct claim *claim, enum err err, enum r
 		.owner = claim->owner};
 
 	claim_names(claim, names);
-	const bool logged = reason != REASON_NONE && deny(engine, names, &who, reason, more, fx);
+	const bool logged = reason != REASON_NONE &&
+		deny_for(engine, names, &who, reason, denial_cooldown(engine, claim, reason), more,
+			fx);
 
 	if (claim->state == CLAIM_WAITING && logged)
 		effects_answer_logged(fx, claim->request, claim->id, err);

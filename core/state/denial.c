@@ -12,6 +12,7 @@ struct key {
 	const char *names;
 	uint32_t uid;
 	enum reason reason;
+	uint64_t cooldown; /* as record::cooldown */
 };
 
 struct denial {
@@ -33,6 +34,8 @@ int denial_compare(const void *key, const struct tree_node *node)
 		return a->uid < b->uid ? -1 : 1;
 	if (a->reason != b->reason)
 		return a->reason < b->reason ? -1 : 1;
+	if (a->cooldown != b->cooldown)
+		return a->cooldown < b->cooldown ? -1 : 1;
 	return strcmp(a->names, b->names);
 }
 
@@ -45,7 +48,7 @@ static struct denial *denial_create(struct engine *engine, const struct key *key
 
 	if (!denial)
 		return NULL;
-	*denial = (struct denial){.key = {denial->names, key->uid, key->reason}};
+	*denial = (struct denial){.key = {denial->names, key->uid, key->reason, key->cooldown}};
 	memcpy(denial->names, key->names, len);
 	timer_init(&denial->timer);
 	timer_set(&engine->quiets, &denial->timer, end_ns);
@@ -68,13 +71,14 @@ static struct record *denial_record(
 	strcpy(record->names, key->names);
 	record->uid = key->uid;
 	record->reason = key->reason;
+	record->cooldown = key->cooldown;
 	return record;
 }
 
-bool deny(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
-	const char *more, struct effects *fx)
+bool deny_for(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
+	uint64_t cooldown, const char *more, struct effects *fx)
 {
-	struct key key = {names, who->uid, reason};
+	struct key key = {names, who->uid, reason, cooldown};
 	struct tree_node *node = tree_find(&engine->denials, &key);
 
 	engine->counters.denials[reason]++;
@@ -96,6 +100,12 @@ bool deny(struct engine *engine, const char *names, const struct actor *who, enu
 	if (reason != REASON_SUPERSEDED) /* each of those is a job that will never run */
 		denial_create(engine, &key, deadline_after(engine->now.mono_ns, WINDOW_MS));
 	return true;
+}
+
+bool deny(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
+	const char *more, struct effects *fx)
+{
+	return deny_for(engine, names, who, reason, 0, more, fx);
 }
 
 void denial_quiet(struct engine *engine, struct timer *timer, struct effects *fx)
@@ -132,6 +142,7 @@ void denials_write(const struct engine *engine, struct text *text)
 		strcpy(part.owner, denial->owner);
 		part.uid = denial->key.uid;
 		part.reason = denial->key.reason;
+		part.cooldown = denial->key.cooldown;
 		part.count = denial->count;
 		part.pid = denial->pid;
 		part.host = denial->host;
@@ -142,7 +153,7 @@ void denials_write(const struct engine *engine, struct text *text)
 
 int denial_restore(struct engine *engine, const struct record *part)
 {
-	const struct key key = {part->names, part->uid, part->reason};
+	const struct key key = {part->names, part->uid, part->reason, part->cooldown};
 	struct denial *denial;
 
 	if (part->until_ns == NEVER || tree_find(&engine->denials, &key))

@@ -13,6 +13,10 @@ struct denial;
 bool deny(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
 	const char *more, struct effects *fx);
 
+/* The same, with record::cooldown. */
+bool deny_for(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
+	uint64_t cooldown, const char *more, struct effects *fx);
+
 /* Ends the second of the denial whose timer this is. Adds at most one record. */
 struct timer;
 void denial_quiet(struct engine *engine, struct timer *timer, struct effects *fx);

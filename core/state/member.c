@@ -88,6 +88,8 @@ const struct member record_members[] = {
 	{KEY("reason"), .type = TYPE_WORD, .offset = AT(reason),
 		.kinds = BIT(RECORD_DENY) | BIT(RECORD_AUTO_PRUNE) | BIT(PART_DENIAL),
 		.optional = true, WORDS(reason_words)},
+	{KEY("cooldown"), .type = TYPE_U64, .offset = AT(cooldown),
+		.kinds = BIT(RECORD_DENY) | BIT(PART_DENIAL), .optional = true},
 	{KEY("signal"), .type = TYPE_U32, .offset = AT(signal),
 		.kinds = BIT(RECORD_AUTO_PRUNE) | BIT(RECORD_RECOVER), .optional = true},
 	{KEY("count"), .type = TYPE_U64, .offset = AT(count),

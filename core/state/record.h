@@ -193,7 +193,8 @@ struct record {
 	uint64_t until_ns; /* when a freeze (CLOCK_BOOTTIME) or a checkpoint's hold ends; NEVER */
 	int64_t until_wall_ms;      /* the same by wall time, for the next boot */
 	uint64_t every_ms, next_ns; /* the length of a cooldown, and its end on CLOCK_BOOTTIME */
-	int64_t since_ms;           /* when an imported lease or cooldown was granted, since 1970 */
+	uint64_t cooldown; /* of a denial: the token of the cooldown that caused it; 0: none did */
+	int64_t since_ms;  /* when an imported lease or cooldown was granted, since 1970 */
 	uint64_t next_token, token_limit;
 	uint32_t format; /* of a checkpoint: RECORD_FORMAT; 0: it does not say */
 

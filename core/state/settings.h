@@ -12,8 +12,9 @@ struct scan;
 struct text;
 
 /* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots,
- * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. */
-#define RULES 2
+ * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial.
+ * fs/cluster/machine/rules.h has what each adds to a cluster. */
+#define RULES 3
 
 enum limit {
 	LIMIT_HOLDS,   /* descriptors that hold a lock, or have lost it */

@@ -80,9 +80,9 @@ void hosts_create(int count, uint32_t ttl_ms)
 	}
 }
 
-void host_make_old(struct host *host)
+void host_make_old(struct host *host, uint32_t rules)
 {
-	host->config.settings.rules = 1;
+	host->config.settings.rules = rules;
 	hosts_each(other)
 		if (other != host)
 			host_strike(other, BLOW_PAUSE, 300 * MS);

@@ -64,8 +64,8 @@ extern struct host {
 /* Makes hosts until there are so many. Their servers start as soon as time passes. */
 void hosts_create(int count, uint32_t ttl_ms);
 
-/* Has a host that has not started yet know only the first rules, and join before the others. */
-void host_make_old(struct host *host);
+/* Has a host that has not started yet know only an older version of the rules, and join before the others. */
+void host_make_old(struct host *host, uint32_t rules);
 
 /* Replaces its server by one that knows all rules, as soon as it is between two turns. */
 void host_upgrade(void *host);

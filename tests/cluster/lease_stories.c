@@ -51,8 +51,9 @@ static void a_waiting_lease_finds_its_own_grant(void)
 	const struct request *hold = holder(0, "l");
 	struct request *lease = lease_waiter(1, "l@ttl=1h,timeout=1h");
 
-	net.hosts[1].deaf = world.now + 2 * TTL;
-	hand_over(hold, lease);
+	act_release(hold->process);
+	await(10 * MS, lease->fates[0].ok && hosts[1].membership.count >= lease->fates[0].count);
+	net.hosts[1].deaf = world.now + 2 * TTL; /* it does not see its confirmation land */
 	const uint64_t token = lease->fates[0].value;
 
 	expect(succeeds(lease)->answer.token == token && host_said(&hosts[1], "are lost"));

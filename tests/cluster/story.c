@@ -95,6 +95,7 @@ static void story_tell(uint64_t rule)
 		{44, slow_stories},
 		{45, runner_stories},
 		{47, member_stories},
+		{49, cooldown_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)
@@ -109,8 +110,8 @@ static void story_tell(uint64_t rule)
 void rule_run(uint64_t rule)
 {
 	hosts_create(3, TTL / MS);
-	if (IS_MIXED(rule))
-		host_make_old(&hosts[2]);
+	if (OLD_RULES(rule))
+		host_make_old(&hosts[2], OLD_RULES(rule));
 	all_serve();
 	story_tell(rule);
 	schedule_end();

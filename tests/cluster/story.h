@@ -15,13 +15,14 @@ extern void (*const session_stories[])(void), (*const state_stories[])(void),
 	(*const operator_stories[])(void), (*const lease_stories[])(void),
 	(*const host_stories[])(void), (*const etcd_stories[])(void),
 	(*const series_stories[])(void);
-extern void (*const quiet_stories[])(void);  /* 42 and 43 */
-extern void (*const runner_stories[])(void); /* 45 and 46 */
-extern void (*const member_stories[])(void); /* 47 and 48 */
-extern void (*const slow_stories[])(void);   /* 44 */
-extern void (*const beat_stories[])(void);   /* 38 to 41 */
-/* In these stories h2 begins with the first rules. */
-#define IS_MIXED(rule) ((rule) == 20 || (rule) == 29 || (rule) == 44)
+extern void (*const quiet_stories[])(void);    /* 42 and 43 */
+extern void (*const runner_stories[])(void);   /* 45 and 46 */
+extern void (*const member_stories[])(void);   /* 47 and 48 */
+extern void (*const slow_stories[])(void);     /* 44 */
+extern void (*const beat_stories[])(void);     /* 38 to 41 */
+extern void (*const cooldown_stories[])(void); /* 49 to 51 */
+/* The older version of the rules with which h2 begins a story, or 0. */
+#define OLD_RULES(rule) ((rule) == 20 || (rule) == 29 || (rule) == 44 ? 1 : (rule) == 51 ? 2 : 0)
 
 /* Returns a new process on a host. */
 struct process *on(int host);

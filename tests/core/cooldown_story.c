@@ -1,4 +1,5 @@
 /* Stories about `every`: a grant begins a cooldown on its names. */
+#include "core/rules/cooldown.h"
 #include "core/view/obstacle.h"
 #include "harness/story.h"
 
@@ -42,6 +43,47 @@ static void a_job_runs_once_in_a_period(void)
 		"[  4500] job: released by carol after 500\n"
 		"[  6000] job: cooled down\n"
 		"[  6000] job: leased to dave, token 3\n");
+	world_destroy(w);
+}
+
+static void a_denial_names_the_cooldown(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "held");
+	runs(w, "alice", "job@every=1h");
+	w->settings.rules = 2;
+	world_configure(w);
+	runs(w, "bob", "job@every=1h,try");
+	w->settings.rules = 3;
+	world_configure(w);
+	runs(w, "bob", "held@every=1h,try");
+	CHECK(!log_has(w, "\"cooldown\""));
+	runs(w, "bob", "job@every=1h,try");
+	CHECK(log_has(w, "\"reason\":\"held\",\"cooldown\":2,"));
+	runs(w, "bob", "job@every=1h,try");
+	opens(w, "carol", "free+job@every=1h,timeout=1s");
+	advance(w, 1000);
+	CHECK(log_has(w, "\"reason\":\"held\",\"cooldown\":2,\"count\":1,"));
+	CHECK(log_has(w, "\"reason\":\"timeout\",\"cooldown\":2,"));
+	world_destroy(w);
+}
+
+static void lost_time_is_credited(void)
+{
+	struct world *w = world_create();
+
+	runs(w, "alice", "early@every=10s");
+	runs(w, "alice", "late@every=10s");
+	CHECK(!cooldowns_credit(w->engine, 1, 4000000000));
+	CHECK(cooldowns_credit(w->engine, 2, 4000000000));
+	advance(w, 5999);
+	CHECK(!runs(w, "bob", "early@every=1s,try"));
+	advance(w, 1);
+	CHECK(runs(w, "bob", "early@every=1s,try") && !runs(w, "bob", "late@every=1s,try"));
+	CHECK(cooldowns_credit(w->engine, 3, UINT64_MAX));
+	advance(w, 1);
+	CHECK(runs(w, "bob", "late@every=1s,try"));
 	world_destroy(w);
 }
 
@@ -242,6 +284,8 @@ int main(void)
 	static const struct check_case cases[] = {
 		{"a job runs once in a period", a_job_runs_once_in_a_period},
 		{"status and the log show it", status_and_log_show_it},
+		{"a denial names the cooldown", a_denial_names_the_cooldown},
+		{"lost time is credited", lost_time_is_credited},
 		{"a waiter holds nobody back", a_waiter_holds_nobody_back},
 		{"a holder hears of the waiter", a_holder_hears_of_the_waiter_at_the_end},
 		{"a waiter makes no deadlock", a_waiter_makes_no_deadlock},

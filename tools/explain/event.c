@@ -121,7 +121,10 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 		out_add(out, "host %s", host_of(event));
 	}
 	grant_add(out, event);
-	if (*json_text(event, "reason"))
+	if (json_int(event, "cooldown", 0) > 0)
+		out_add(out, "%scooldown",
+			json_is(event, "reason", "held") ? "" : "timeout in the ");
+	else if (*json_text(event, "reason"))
 		out_add(out, "%.64s", json_text(event, "reason"));
 	if (*json_text(event, "limit"))
 		out_add(out, "%.64s", json_text(event, "limit"));

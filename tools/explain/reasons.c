@@ -241,18 +241,23 @@ static void ago_print(const cJSON *event)
 	printf(" %s ago", text);
 }
 
-/* The log gives a denial for a cooldown the reason "held". */
+/* A denial for a cooldown has the reason "held" too. `cools`: it may be one, although the log does not say so. */
 static void denial_print(const cJSON *event, bool cools)
 {
 	const bool held = json_is(event, "reason", "held");
+	const int64_t cooldown = json_int(event, "cooldown", 0);
 	int64_t count = json_int(event, "count", 1);
 	char cycle[REFUSAL_TEXT];
 
 	printf("  denied  ");
 	who_print(event);
 	ago_print(event);
-	printf(": %s%s", held ? "already " : "", json_text(event, "reason"));
-	if (held && cools)
+	if (cooldown)
+		printf(": %sin the cooldown after token %" PRId64, held ? "" : "timeout ",
+			cooldown);
+	else
+		printf(": %s%s", held ? "already " : "", json_text(event, "reason"));
+	if (held && cools && !cooldown)
 		printf(", or in the cooldown");
 	if (json_is(event, "reason", "superseded"))
 		printf(" by a later request with --latest");

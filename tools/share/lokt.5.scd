@@ -748,8 +748,9 @@ Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *na
 |  *deny*
 :  The request was refused. *reason* is _held_, _timeout_, _frozen_, _deadlock_, _limit_,
    _permission_, _cancelled_ or _superseded_. _limit_ comes with the *limit*. _deadlock_ comes with the *cycle*,
-   in which each *pid* waits for a *name*. The first refusal is logged at once. Further ones with
-   the same name, user and reason within a second share one more line with their *count*. Each
+   in which each *pid* waits for a *name*. _held_ and _timeout_ come with *cooldown* if one was in the way: the token
+   of the grant that began it. The first refusal is logged at once. Further ones with
+   the same name, user, reason and cooldown within a second share one more line with their *count*. Each
    _superseded_ request has its own line.
 |  *cooldown-end*, *cooldown-break*
 :  The cooldown of the grant *token* ran out. It was cleared: *by_uid*, *by_pid*.

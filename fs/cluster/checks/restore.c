@@ -6,14 +6,6 @@
 
 #include "fs/cluster/checks/state.h"
 
-static uint64_t last_token(const struct machine *machine)
-{
-	struct record record;
-
-	engine_checkpoint(machine->engine, &record);
-	return record.next_token - 1;
-}
-
 /* Rule "restored-sessions". */
 static bool session_went_back(
 	const struct session *before, uint64_t count, const struct machine *loaded)
@@ -57,14 +49,14 @@ bool history_is_lost(
 	const struct session *own =
 		session_find(loaded, (struct session_id){membership->mount, membership->ordinal});
 	const uint64_t token =
-		cluster->loaded ? last_token(cluster->machine) : cluster->config.token;
+		cluster->loaded ? machine_next_token(cluster->machine) - 1 : cluster->config.token;
 
 	if (evidence.same_batch)
 		return false;
 	return evidence.other_batch || loaded->count < membership->count ||
 		(own && is_before_deadline(own, membership->deadline_ns)) ||
 		(lines_are_lost(cluster, loaded, evidence) && !membership->lasting.disowned) ||
-		sessions_went_back(cluster->machine, loaded) || last_token(loaded) < token;
+		sessions_went_back(cluster->machine, loaded) || machine_next_token(loaded) <= token;
 }
 
 void checks_loaded(struct cluster *cluster, bool restored)

@@ -81,20 +81,12 @@ static struct outcome yield_apply(struct machine *machine, struct event *event)
 	return machine_step(machine, event);
 }
 
-static uint64_t next_token(const struct machine *machine)
-{
-	struct record record;
-
-	engine_checkpoint(machine->engine, &record);
-	return record.next_token;
-}
-
 /* A jump may end just below the next epoch, so that one is skipped too. Rule "restore". */
 static struct outcome import_step(struct machine *machine, struct event *event)
 {
-	const uint64_t before = next_token(machine);
+	const uint64_t before = machine_next_token(machine);
 	const struct outcome outcome = machine_step(machine, event);
-	const uint64_t after = next_token(machine), skipped = after / EPOCH_TOKENS + 1;
+	const uint64_t after = machine_next_token(machine), skipped = after / EPOCH_TOKENS + 1;
 
 	if (after > before && skipped > machine->epoch / EPOCH_RESTORES)
 		machine->epoch =

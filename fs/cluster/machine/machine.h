@@ -125,6 +125,7 @@ struct machine {
 	uint64_t history; /* the hash of all batches */
 	struct now now; /* the cluster's time stands for both CLOCK_MONOTONIC and CLOCK_BOOTTIME */
 	uint64_t shifted;  /* the count of the last batch that shifted the sessions' leads */
+	uint64_t dated;    /* a host has reported its clocks after the grants below this token */
 	uint32_t epoch;    /* see EPOCH_RESTORES */
 	uint64_t quiet_ns; /* until this time, holders from before a restore may still be working */
 	bool configured;   /* a host has proposed its settings */
@@ -193,6 +194,9 @@ struct outcome machine_step(struct machine *machine, struct event *event);
 /* Adds a line about a host. */
 void machine_log(struct machine *machine, enum record_kind kind, uint32_t host, const char *detail);
 
+/* Returns the token of the next grant. */
+uint64_t machine_next_token(const struct machine *machine);
+
 /* Records the outcome of a ticket of this host's session, and passes it to the listener. */
 void outcome_add(struct machine *machine, uint32_t host, uint64_t ticket, struct outcome outcome);
 
@@ -257,13 +261,16 @@ bool session_is_elder(const struct machine *machine, const struct session *sessi
 /* Returns true if there are too few sessions for any to need a beat, or the rules have no elders. */
 bool sessions_are_elders(const struct machine *machine);
 
+/* Returns the count up to which a session has confirmed its grants. Its host has not answered with a later lease or cooldown. */
+uint64_t session_confirmed(const struct session *session);
+
 /* Applies a BATCH_JOIN. Returns the new session, or NULL if the batch is out of date. */
 struct session *session_begin(struct machine *machine, const struct batch *batch);
 
 /* Takes in what a batch says about its sender, and advances the time. */
 void session_hear(struct machine *machine, struct session *session, const struct batch *batch);
 
-/* Ends a session with its holds and waits, and with the leases that were granted to it after its last batch. `why` is for the log. */
+/* Ends a session with its holds and waits, and with the leases and cooldowns that it has not confirmed. `why` is for the log. */
 void session_end(struct machine *machine, struct session *session, const char *why);
 
 /* Raises the version of the rules to the newest that all live sessions know. */

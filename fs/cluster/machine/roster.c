@@ -139,30 +139,44 @@ static void session_close(struct machine *machine, struct session *session, cons
 	doomed_depart(machine, session);
 }
 
-/* A host answers with a lease only once it has committed a batch since the grant. So no process has the later ones.
- * Rule "confirmed-lease". */
-static void leases_withdraw(
-	struct machine *machine, const struct session *session, const struct outcomes *outcomes)
+/* A batch may land long after its host has given up. So only a batch that was made after the grant confirms it. A host that does
+ * not know that rule answers after any batch. Rules "confirmed-lease" and "confirmed-cooldown". */
+uint64_t session_confirmed(const struct session *session)
 {
-	array_each(outcome, outcomes) {
-		if (outcome->count > session->last)
-			machine_step(machine,
-				&(struct event){.kind = EVENT_WITHDRAW,
-					.id = claim_id(session->number, outcome->ticket),
-					.reason = REASON_GONE});
-	}
+	return rules_row(session->report.rules)->confirmations ? session->report.applied
+							       : session->last;
 }
 
+/* Withdraws the grants after a count. No process has such a lease, and no job has begun such a cooldown. */
+static void grants_withdraw(
+	struct machine *machine, uint32_t host, const struct outcomes *outcomes, uint64_t confirmed)
+{
+	array_each(outcome, outcomes)
+		if (outcome->count > confirmed)
+			machine_step(machine,
+				&(struct event){.kind = EVENT_WITHDRAW,
+					.id = claim_id(host, outcome->ticket),
+					.reason = REASON_GONE});
+}
+
+/* The cooldown of a hold can be withdrawn only while that hold is there. The session's waits end first, so that none is granted. */
 void session_end(struct machine *machine, struct session *session, const char *why)
 {
 	struct event event = {
-		.kind = EVENT_GONE, .who.process.host = session->number, .reason = REASON_GONE};
+		.kind = EVENT_STOP, .who.process.host = session->number, .reason = REASON_GONE};
 	struct outcomes outcomes = session->outcomes;
+	const bool confirms = rules_of(machine)->confirmations;
 
 	session->outcomes = (struct outcomes){0};
 	session_close(machine, session, why);
+	if (confirms) {
+		machine_step(machine, &event);
+		grants_withdraw(machine, session->number, &outcomes, session_confirmed(session));
+	}
+	event.kind = EVENT_GONE;
 	machine_step(machine, &event);
-	leases_withdraw(machine, session, &outcomes);
+	if (!confirms)
+		grants_withdraw(machine, session->number, &outcomes, session->last);
 	array_finish(&outcomes);
 }
 

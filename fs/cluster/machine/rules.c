@@ -1,14 +1,16 @@
-/* The table of the rules' versions. See rules.h. */
+/* The table of the rules' versions. See rules.h. Rule "version-2". */
 #include "core/rules/hosts.h"
 #include "machine.h"
 
 #define VERSION_2                                                                                  \
 	.elders = true, .deltas = true, .entries = true, .departures = true,                       \
 	.quiet_waiters = true, .outages = true, .twins = true, .withdrawals = true
+#define VERSION_3 VERSION_2, .confirmations = true, .credits = true
 
 static const struct rules rows[RULES + 1] = {
 	[1] = {0},         /* 0.1.0 */
 	[2] = {VERSION_2}, /* 0.2.0 */
+	[3] = {VERSION_3}, /* 0.3.0 */
 };
 
 const struct rules *rules_row(uint32_t version)

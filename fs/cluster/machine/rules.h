@@ -21,6 +21,10 @@ struct rules {
 	bool outages;       /* the time of day makes up for the time lost in an outage */
 	bool twins;         /* a clone is told from a reboot */
 	bool withdrawals;   /* a lease is taken back if its request failed */
+
+	/* Version 3. The engine also names the cooldown in a denial. */
+	bool confirmations; /* a lease or a cooldown counts only once its host has seen the grant */
+	bool credits;       /* cooldowns run on during an outage */
 };
 
 /* Returns the row of a version. A version that this host does not know gets the newest row. */

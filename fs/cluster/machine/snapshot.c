@@ -8,7 +8,8 @@
  *	the engine as bytes, see core/restore/replica.c
  *	version 1: the contents of all files
  *	the doomed files
- *	since version 2: the shifts of the wall clocks, the series, and the tombstones */
+ *	since version 2: the shifts of the wall clocks, the series, and the tombstones
+ *	since version 3: machine::dated */
 #include <stdlib.h>
 
 #include "core/state/node.h"
@@ -270,6 +271,8 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool delta)
 		series_pack(pack, &machine->series);
 		departures_pack(pack, machine);
 	}
+	if (rules_of(machine)->credits)
+		PACK(pack, machine->dated);
 }
 
 void machine_save(struct machine *machine, struct text *out)

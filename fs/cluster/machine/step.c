@@ -136,3 +136,11 @@ void machine_begin_epoch(struct machine *machine, uint32_t epoch)
 		restores * EPOCH_NODES < NODE_LAST - EPOCH_NODES ? restores * EPOCH_NODES : 0;
 	engine_replay(machine->engine, &record);
 }
+
+uint64_t machine_next_token(const struct machine *machine)
+{
+	struct record record;
+
+	engine_checkpoint(machine->engine, &record);
+	return record.next_token;
+}

@@ -8,6 +8,7 @@
  * believed. */
 #include <stdlib.h>
 
+#include "core/rules/cooldown.h"
 #include "machine.h"
 
 #define JITTER_MS 1000 /* the wall time does not go back by less than this */
@@ -141,6 +142,23 @@ static int64_t drift_of(const struct session *last, const struct batch *batch)
 	return SLACK_MS + bounded(passed_ms(last, batch), 0, most_ms) / DRIFT;
 }
 
+/* Makes up for time that a host has measured as lost, with both of its clocks. `last` has its previous report.
+ *
+ * Cooldowns get the credit only for time that has surely passed since their grant. A session that has ended may have missed many
+ * small losses before that, and a live one up to a second or a tenth of its TTL. The anchor keeps other hosts from bringing the
+ * same time back. Rule "credit". */
+static void loss_note(
+	struct machine *machine, const struct session *last, int64_t lost_ms, uint64_t before)
+{
+	const int64_t sure_ms = lost_ms - bounded(last->card.ttl_ms / DRIFT, JITTER_MS, LEAD_MAX);
+
+	leads_shift(machine, lost_ms, before);
+	if (rules_of(machine)->credits && before == ALL && !last->ended && sure_ms > 0 &&
+		cooldowns_credit(machine->engine, machine->dated,
+			(uint64_t)bounded(sure_ms, 0, (int64_t)WALL_MAX) * MS))
+		anchor_set(machine, 0);
+}
+
 /* Rule "outage". */
 static void join_measure(struct machine *machine, struct session *joiner, const struct batch *batch)
 {
@@ -150,7 +168,7 @@ static void join_measure(struct machine *machine, struct session *joiner, const 
 	if (!last || !clocks_agree(last, batch) || lost_ms < -drift_of(last, batch))
 		joiner->doubt_ns = machine->now.mono_ns + joiner->card.ttl_ms * MS / GREETING;
 	else if (lost_ms > 0)
-		leads_shift(machine, lost_ms, ALL);
+		loss_note(machine, last, lost_ms, ALL);
 }
 
 /* A host that has kept its session may bring lost time back. That undoes a shift, and no more. Returns false if the batch
@@ -163,12 +181,17 @@ static bool batch_measure(struct machine *machine, const struct session *sender,
 
 	if (sender->doubt_ns || !clocks_agree(sender, batch))
 		return true;
+	const bool dates =
+		rules_of(machine)->credits && batch->report.applied >= machine->anchor.count;
+
 	if (lost_ms > drift_of(sender, batch))
-		leads_shift(machine, lost_ms,
+		loss_note(machine, sender, lost_ms,
 			growth_of(machine, sender, batch) > SLACK_MS ? ALL : machine->shifted);
 	else
 		leads_shift(machine, bounded(lost_ms, -bounded(advance_ms, 0, sender->shift_ms), 0),
 			ALL);
+	if (dates) /* all time that was lost before those grants is measured now */
+		machine->dated = machine_next_token(machine);
 	return current;
 }
 

@@ -101,13 +101,16 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket)
 	cluster->ops.answer(cluster->ops.context, &answer);
 }
 
-/* Returns true if this host has committed no batch since it was granted a lease. The end of its session would end that lease.
- * Rule "confirmed-lease". */
+/* Returns true if the end of this host's session would take back the lease or the cooldown of a grant. This goes by the newest
+ * rules that the host knows, since they may come into force before its next batch. */
 static bool is_unconfirmed(const struct cluster *cluster, const struct ticket *ticket)
 {
-	const struct session *own = ticket->kind == EVENT_LEASE_TAKE ? own_session(cluster) : NULL;
+	if (ticket->kind != EVENT_LEASE_TAKE &&
+		!(ticket->cools && rules_row(cluster->config.settings.rules)->confirmations))
+		return false;
+	const struct session *own = own_session(cluster);
 
-	return ticket->kind == EVENT_LEASE_TAKE && (!own || own->last < ticket->outcome.count);
+	return !own || session_confirmed(own) < ticket->outcome.count;
 }
 
 static bool is_refreshed(const struct cluster *cluster, struct ticket *ticket)

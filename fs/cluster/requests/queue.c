@@ -87,6 +87,7 @@ struct ticket *ticket_create(struct cluster *cluster, const struct proposal *pro
 		.on_file = hold_is_on_file(event->hold),
 		.queues = event_queues(event),
 		.latest = event_is_claim(event) && event->spec->latest,
+		.cools = event_is_claim(event) && event->spec->every_ms,
 		.rules = event_rules(event),
 		.resent = proposal->resent,
 		.number = proposal->ticket,

@@ -69,7 +69,7 @@ static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handl
 		tickets_push(cluster, &(struct event){.kind = EVENT_CLOSE, .id = id});
 }
 
-/* Withdraws the leases that were granted after the previous server's last batch, and whose requests have failed meanwhile.
+/* Withdraws the leases that the previous server has not confirmed, and whose requests have failed meanwhile.
  * Rule "withdrawal". */
 static void leases_reconcile(struct cluster *cluster, uint64_t inherited)
 {

@@ -61,8 +61,8 @@ bool tickets_run(struct cluster *cluster);
 /* Finds the outcomes that came while the machine was loaded. */
 void tickets_catch_up(struct cluster *cluster);
 
-/* Compares the session's claims with the requests and holds of a new server. `inherited` is the count of the previous server's
- * last batch. */
+/* Compares the session's claims with the requests and holds of a new server. `inherited` is session_confirmed() as the previous
+ * server left it. */
 void tickets_reconcile(struct cluster *cluster, uint64_t inherited);
 
 /* The session is over: holds are lost, waiters queue again, and requests that may have been committed fail. */

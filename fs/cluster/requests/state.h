@@ -28,6 +28,7 @@ struct ticket {
 	bool on_file;    /* its claim is a lock on a file, and needs no ticket once it is granted */
 	bool queues;     /* as event_queues() */
 	bool latest;     /* as spec::latest */
+	bool cools;      /* its grant begins a cooldown */
 	uint32_t rules;  /* as event_rules() */
 	bool relies;     /* it must not be committed in a later session */
 	bool resent;     /* as proposal::resent */

@@ -92,7 +92,7 @@ void own_update(struct cluster *cluster)
 	}
 	if (!join->fence) {
 		join->fence = session->serial;
-		join->inherited = session->last;
+		join->inherited = session_confirmed(session);
 	}
 	own_confirm(cluster, session);
 }

@@ -15,7 +15,7 @@
 /* The way into a session. */
 struct join {
 	uint64_t fence; /* the serial number that a new server has to use up; 0: not known yet */
-	uint64_t inherited;   /* session::last when that became known */
+	uint64_t inherited;   /* session_confirmed() when that became known */
 	uint64_t greeting_ns; /* since when it waits for the others */
 	bool newcomer;        /* it cannot tell by itself whether etcd was restored */
 	uint64_t losses;      /* of sessions */
