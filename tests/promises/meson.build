@@ -16,6 +16,8 @@ foreach release, parts : {
       kwargs: on_mount)
   endforeach
 endforeach
+test('promises-rules-3', bash, args: [files('check-9477774'), 'cluster'], suite: ['mount', 'once', 'extra'], timeout: limit,
+  env: in_build + ['LOKT_SAMPLE=rules-3'], depends: on_mount['depends'])
 
 # This test builds 9477774, so only tools/test --all runs it.
 test('promises-guard-mixed', bash, args: files('guard-mixed.sh'), suite: ['mount', 'once', 'extra'], priority: 1,

@@ -358,8 +358,9 @@ its reasons to the system log.
 
 	Meanwhile opens wait within their timeout, and holds are lost as in *CHOOSING SESSION_TTL*.
 	Reads show the last state, but wait for a pending change in their folder. A server that
-	restarts has no state to show: see *A restart of the server*. Leases, cooldowns and freezes
-	last longer by the time without any session.
+	restarts has no state to show: see *A restart of the server*. Leases and freezes last longer by
+	the time without any session. Cooldowns run on, unless the first host that is back has rebooted. A
+	request with *every* that fails meanwhile leaves no cooldown.
 
 *One host: the same, or guard kills its job, or holders get POLLERR and ESTALE.*
 	The host is cut off, was paused, or has a link that is too slow for the cluster's writes.

@@ -267,6 +267,9 @@ the other changes that a script can notice.
 - An import of a cooldown with the token 2^64-1 is refused.
 - In a cluster, requests about _run/_ and _files/_ wait while a restarted server loads its state. They failed with
   *EIO* if that took more than 4 seconds.
+- A cluster gets version 3 of the rules, which version 0.2.0 refuses. Cooldowns then run on during an outage, and a
+  request that an outage has failed leaves no lease or cooldown. A lease and a grant with *every* take one more commit.
+- *lokt audit* prints _cooldown_ instead of _held_ for a refusal by a cooldown. Its JSON keeps the *reason*.
 
 ## From 0.1.0 (8bc865d) to 0.2.0
 

@@ -70,6 +70,13 @@ blames() {
 	[[ $why = *"${1#*/}"*"host "[$2]" runs a loktfs that is too old"* ]]
 }
 
+# denial_has COOLDOWN: a refusal by a cooldown names it, or does not while a host of the release has to write the same line.
+denial_has() {
+	code 0 guard "cool-$1" --every 1h --mount "$T/a" -- true
+	code 2 guard "cool-$1" --every 1h -n --mount "$T/a" -- true
+	same "the member cooldown" "$1" "$(M=$T/a events ".event == \"deny\" and .name == \"cool-$1\"" | jq 'has("cooldown")')"
+}
+
 # new_options_fail OLD-HOSTS: a refuses each spec that the release lacks. A plain lease may have a TTL.
 new_options_fail() {
 	local spec why
@@ -116,6 +123,7 @@ for host in a b c; do
 	a)
 		hold slot 'rig@slots=2'
 		new_options_fail bc
+		release_is_early || denial_has false
 		checkpoints_agree
 		;;
 	b) new_options_fail c ;;
@@ -129,16 +137,15 @@ for spec in "${specs[@]}"; do
 	: >"a/$spec" || fail "$spec is refused after the upgrade: $(<a/why)"
 done
 let_go "$slot"
+denial_has true
 migrated() {
 	[[ $(etcd_ctl get --print-value-only lokt/@checkpoints/test) = 4* ]]
 }
 wait_until 10 migrated || fail "the cluster still needs etcd's history"
-if release_is_early; then
-	catch_up c
-	"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
-	told "version 2 of the rules"
-	check "this build still serves" served_by "$NEW"
-fi
+catch_up c
+"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
+told "version 3 of the rules"
+check "this build still serves" served_by "$NEW"
 
 touch enough
 finished "${workers[@]}"

@@ -5,6 +5,7 @@ it. A cluster's time stands still while no host runs.
 """
 import hashlib
 import json
+import os
 import time
 from typing import Any
 
@@ -13,9 +14,14 @@ from .harness import RELEASE, load, read, same, sh, sh_json, tally
 YEAR_2099 = 4070995200  # seconds since 1970
 
 
+def path_of(name: str) -> str:
+    """A sample of a format that no release has written yet has the name LOKT_SAMPLE in the place of the release's."""
+    return f'"$SAMPLES/{name}-{os.environ.get("LOKT_SAMPLE", RELEASE)}.txz"'
+
+
 def unpack(name: str) -> Any:
     """Unpacks a sample into the working directory, and returns what is expected of it."""
-    sh(f'tar -xpJf "$SAMPLES/{name}-{RELEASE}.txz"')
+    sh(f"tar -xpJf {path_of(name)}")
     return load("expected.json")
 
 
@@ -26,7 +32,7 @@ def pack(name: str, want: dict[str, Any], paths: str) -> None:
     with open("expected.json", "w") as file:
         json.dump(want, file)
     sh("tar --sparse --sort=name --numeric-owner --exclude='*.log' --exclude='*.tmp' "
-       f'-cJf "$SAMPLES/{name}-{RELEASE}.txz" expected.json {paths}')
+       f"-cJf {path_of(name)} expected.json {paths}")
 
 
 def in_future() -> str:

@@ -76,7 +76,8 @@ def cluster() -> Outputs:
             sh("sync n/files")
             same("a new host", want["contents"], contents("n"))
             same("cluster", want["cluster"], load("n/status.json")["cluster"])
-            same("limits", want["settings"], load("n/status.json")["log"]["settings"])
+            rules = {"rules": 0}  # they rise
+            same("limits", want["settings"] | rules, load("n/status.json")["log"]["settings"] | rules)
             sh("lokt guard x -- lokt guard x -n --mount n -- true", 2)
             all_can_be_used()
     return {}
