@@ -17,8 +17,8 @@ foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock
   test(name, executable(name, name + '.c', link_with: core_story, dependencies: core), suite: 'core', timeout: limit)
 endforeach
 replay_test = executable('replay_test', 'replay_test.c', link_with: core_story, dependencies: core)
-test('replay_test', replay_test, suite: ['core', 'extra'], timeout: limit)
-test('replay_test-short', replay_test, args: '1', suite: ['core', 'once'], timeout: limit)
+test('replay_test', replay_test, suite: ['core', 'extra', 'once'], timeout: limit)
+test('replay_test-short', replay_test, args: '1', suite: ['core', 'checked'], timeout: limit)
 foreach name : ['memory_life_test', 'memory_test', 'range_test']
   test(name, executable(name, name + '.c', 'harness/memory.c', link_with: core_story, dependencies: core,
     link_args: '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'), suite: 'core', timeout: limit)

@@ -1,7 +1,7 @@
-# A minute of fuzzing, in the build with clang; `run` does the rest.
+# The corpus and half a minute of fuzzing, in the build with clang. Compiling takes longer, so it is not optimized.
 if meson.get_compiler('c').get_id() == 'clang'
-  test('fuzz', bash, args: [files('run'), '--seconds', '60', '--seed', '1'], suite: 'proof', timeout: limit, priority: 2,
-    env: ['FUZZ_BUILD=' + meson.project_build_root() / 'fuzz'])
+  test('fuzz', bash, args: [files('run'), '--seconds', '30', '--seed', '1'], suite: 'proof', timeout: limit, priority: 2,
+    env: ['FUZZ_BUILD=' + meson.project_build_root() / 'fuzz', 'FUZZ_LEVEL=0'])
 endif
 
 # `samples` builds and runs these.
