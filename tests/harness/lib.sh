@@ -204,12 +204,13 @@ own_pids() {
 	umount -l -a -t fuse.loktfs
 }
 
-# flights shared|exclusive: starts the test once more when nobody else needs otherwise. A descriptor that is on
+# flights shared|exclusive [visible]: starts the test once more when nobody else needs otherwise. A descriptor that is on
 # its way through a socket, whosever, might be of any hold to a daemon that looks for who outlived its mount
 # (fs/orphans/fd_scan.c): tests of that are shared, and those with descriptors on their way have the time for themselves.
+# Other programs of the machine pass descriptors too. So root's test also gets a pid namespace, unless it needs them visible.
 flights() {
-	[ -z "${LOKT_FLIGHTS-}" ] || return 0
-	LOKT_FLIGHTS=1 LOKT_TEST_DIR=$T exec flock -o "--$1" "$LOKT_BUILD" bash "$lib_self"
+	[ -n "${LOKT_FLIGHTS-}" ] || LOKT_FLIGHTS=1 LOKT_TEST_DIR=$T exec flock -o "--$1" "$LOKT_BUILD" bash "$lib_self"
+	[ -n "${2-}${LOKT_NO_PTRACE-}" ] || ! unshare --pid --fork --mount-proc true 2>/dev/null || own_pids
 }
 
 # check DESCRIPTION COMMAND…: the command succeeds.

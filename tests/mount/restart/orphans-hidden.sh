@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Holds that outlived their mount in processes that are hard to see, or not to be seen at all.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
-flights shared
+flights shared visible
 . "$lib_tree/tests/harness/orphans-lib.sh" || exit 1
 
 [ "$(id -u)" = 0 ] || skip "other namespaces need root"
