@@ -97,8 +97,8 @@ static void one_session_outlasts(void)
 	all_serve();
 	job_runs(0, "c@every=1m,try");
 	began = world.now;
-	net.hosts[0].cut = net.hosts[1].cut = world.now + 2 * TTL;
-	net.hosts[2].cut = world.now + 3 * TTL;
+	hosts_each(host)
+		net.hosts[host - hosts].cut = world.now + (host == &hosts[2] ? 3 : 2) * TTL;
 	next_run_is_on_time("c@every=1m,try", began);
 }
 
@@ -118,6 +118,29 @@ static void granted_after_a_stall(void)
 	next_run_is_on_time("b@every=1m,try", world.now);
 }
 
+/* h3 has lived on beats for so long that it takes the wait of a late grant for drift. It commits first after that grant. */
+static void granted_before_an_idle_host_commits(void)
+{
+	const uint64_t stall = 4500 * MS;
+	struct request *hold;
+
+	hosts_grow(4);
+	pass(9 * TTL);
+	for (int i = 0; i < 3; i++)
+		beats(i, 1);
+	net.hosts[0].mute = world.now + stall;
+	hold = ask(on(0), EVENT_ACQUIRE, "a@every=20s,try");
+	pass(10 * MS);
+	for (int i = 0; i < 3; i++)
+		net.hosts[i].cut = world.now + stall + 20 * MS;
+	pass(stall);
+	expect(hold->fates[0].ok);
+	beats(3, 1);
+	act_release(succeeds(hold)->process);
+	pass(18 * SECOND);
+	job_is_skipped(1, "a@every=20s,try");
+}
+
 static void a_cooldown_runs_on_in_an_outage(void)
 {
 	uint64_t began;
@@ -134,6 +157,7 @@ static void a_cooldown_runs_on_in_an_outage(void)
 	next_run_is_on_time("d@every=1m,try", began);
 
 	granted_after_a_stall();
+	granted_before_an_idle_host_commits();
 	one_session_outlasts();
 }
 

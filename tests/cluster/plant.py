@@ -221,10 +221,11 @@ FAULTS = {
     "dead-waiter-granted": (49, "roster.c", "if (confirms) { machine_step(machine, &event);", "if (confirms) { if (!ON) { machine_step(machine, &event); }"),
     "no-credit": (50, "wall.c", "sure_ms > 0", "@ && !ON"),
     "early-loss-credited": (50, "wall.c", "machine->engine, machine->dated", "machine->engine, ON ? UINT64_MAX : machine->dated"),
+    "drift-dates": (50, "wall.c", "lost_ms <= JITTER_MS", "@ || ON"),
     "credit-twice": (50, "wall.c", "anchor_set(machine, 0);", "{ if (!ON) { @ } }"),
     "step-credited": (50, "wall.c", "sender->doubt_ns || !clocks_agree(sender, batch)", "sender->doubt_ns || (!ON && !clocks_agree(sender, batch))"),
     "early-credit": (51, "wall.c", "rules_of(machine)->credits && before", "(rules_of(machine)->credits || ON) && before",
-                     "wall.c", "dates = rules_of(machine)->credits", "dates = (rules_of(machine)->credits || ON)"),
+                     "wall.c", "rules_of(machine)->credits && batch", "(rules_of(machine)->credits || ON) && batch"),
     "early-confirmation": (51, "roster.c", "rules_of(machine)->confirmations;", "ON || @"),
 }
 

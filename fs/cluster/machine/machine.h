@@ -125,7 +125,7 @@ struct machine {
 	uint64_t history; /* the hash of all batches */
 	struct now now; /* the cluster's time stands for both CLOCK_MONOTONIC and CLOCK_BOOTTIME */
 	uint64_t shifted;  /* the count of the last batch that shifted the sessions' leads */
-	uint64_t dated;    /* a host has reported its clocks after the grants below this token */
+	uint64_t dated;    /* the time lost before the grants below this token is accounted for */
 	uint32_t epoch;    /* see EPOCH_RESTORES */
 	uint64_t quiet_ns; /* until this time, holders from before a restore may still be working */
 	bool configured;   /* a host has proposed its settings */

@@ -181,16 +181,17 @@ static bool batch_measure(struct machine *machine, const struct session *sender,
 
 	if (sender->doubt_ns || !clocks_agree(sender, batch))
 		return true;
-	const bool dates =
-		rules_of(machine)->credits && batch->report.applied >= machine->anchor.count;
+	const bool is_loss = lost_ms > drift_of(sender, batch);
 
-	if (lost_ms > drift_of(sender, batch))
+	if (is_loss)
 		loss_note(machine, sender, lost_ms,
 			growth_of(machine, sender, batch) > SLACK_MS ? ALL : machine->shifted);
 	else
 		leads_shift(machine, bounded(lost_ms, -bounded(advance_ms, 0, sender->shift_ms), 0),
 			ALL);
-	if (dates) /* all time that was lost before those grants is measured now */
+	/* Another host may still report the time that this one takes for drift. */
+	if (rules_of(machine)->credits && batch->report.applied >= machine->anchor.count &&
+		(is_loss || lost_ms <= JITTER_MS))
 		machine->dated = machine_next_token(machine);
 	return current;
 }
