@@ -55,6 +55,8 @@ bool call_start(struct member *member, struct call *call)
 	call->received = call->end = 0;
 	call->delivered = member->grpc.transport.written;
 	grpc_start(&member->grpc, &call->rpc, member->login.token);
+	if (call->purpose == FOR_USER && call->kind != ETCD_WATCH && call->kind != ETCD_STATUS)
+		member_await(member, call->started_ns);
 	if (call->rpc.request.len > LARGE_BYTES)
 		client_wake(member->client, call->started_ns + LOOK_NS);
 	return true;
@@ -107,6 +109,8 @@ static void call_fail(struct member *member, struct call *call, const struct fai
 	if (call->kind == ETCD_COMPACT && strstr(call->rpc.error, "permission denied"))
 		member->client->compaction_denied = true;
 	call_end(member, call);
+	if (failure->result != ETCD_UNAVAILABLE)
+		member_serve(member, call);
 	view_fail(member, call, failure);
 	if (call->purpose == FOR_LOGIN)
 		login_fail(member, call, failure);
@@ -180,12 +184,13 @@ static void reply_receive(struct member *member, struct call *call)
 	if (stranger_refuse(member, call))
 		return;
 	call_end(member, call);
+	member_serve(member, call);
 	member->failures = 0;
 	if (call->purpose == FOR_LOGIN)
 		login_receive(member, message);
 	else if (call->purpose == FOR_VIEW)
 		view_receive(member, call, message);
-	else
+	else if (call->purpose == FOR_USER)
 		user_receive(member, call, message);
 }
 
@@ -210,8 +215,10 @@ static void watch_receive(struct member *member, struct call *call)
 		call->deadline_ns = NEVER;
 		call->final = true;
 		schema_reply(message, ETCD_WATCH, &reply);
-		while (call->state == CALL_STARTED && schema_event(&message, &reply))
+		while (call->state == CALL_STARTED && schema_event(&message, &reply)) {
+			member_serve(member, call);
 			member->client->receiver(member->client->context, &reply);
+		}
 	}
 	if (call->state == CALL_STARTED && rpc->ended)
 		call_reject(member, call);
@@ -247,14 +254,22 @@ static void progress_report(struct member *member, struct call *call)
 	const bool moved = request_has_moved(member, call) || received > call->received;
 
 	call->received = received;
-	if (moved)
-		member->client->receiver(member->client->context, &reply);
+	if (!moved)
+		return;
+	member_serve(member, call);
+	member->client->receiver(member->client->context, &reply);
+}
+
+/* A member answers for its status without the others. It hangs only if it checks the token, and that is ahead of its log. */
+static void call_expire(struct member *member, struct call *call)
+{
+	if (call->state == CALL_STARTED && call->purpose == FOR_VIEW && call->kind == ETCD_STATUS)
+		login_verify(member, call, 0);
+	call_fail(member, call, &failure_late);
 }
 
 static void call_run(struct member *member, struct call *call)
 {
-	static const struct failure late = {
-		ETCD_UNAVAILABLE, "the call timed out; check etcd's quorum, disks and load"};
 	static const struct failure starved = {
 		ETCD_UNAVAILABLE, "out of memory; check the limits of loktfs on this host"};
 
@@ -279,7 +294,7 @@ static void call_run(struct member *member, struct call *call)
 	else if (call->state == CALL_WAITING && member->login.failure.result)
 		call_fail(member, call, &member->login.failure);
 	else if (client_is_due(member->client, call->deadline_ns))
-		call_fail(member, call, &late);
+		call_expire(member, call);
 }
 
 /* Calls that the receiver adds wait for the next run, or one that always fails would never let this loop end. */

@@ -25,6 +25,11 @@ bool client_is_due(struct client *client, uint64_t time_ns)
 	return false;
 }
 
+uint64_t client_jitter(uint64_t span_ns)
+{
+	return span_ns - span_ns / 2048 * (clock_mono() % 1021);
+}
+
 /* A timer that will fire too early is left alone, which saves a system call for most calls. Setting it also clears it. */
 static void timer_arm(struct client *client)
 {

@@ -6,6 +6,10 @@
 const struct failure failure_full = {ETCD_FULL,
 	"its quota is reached; raise --quota-backend-bytes or run `etcdctl compact` and "
 	"`etcdctl defrag`, then `etcdctl alarm disarm`"};
+const struct failure failure_leaderless = {ETCD_UNAVAILABLE,
+	"it has no leader; check that a majority of the members is running and connected"};
+const struct failure failure_late = {
+	ETCD_UNAVAILABLE, "the call timed out; check etcd's quorum, disks and load"};
 
 /* A cancelled watch has a message but no status code, so errors are recognized by their words. */
 static const struct {
@@ -17,8 +21,7 @@ static const struct {
 	{"future revision", ETCD_COMPACTED,
 		"it does not have the revision; check whether it was restored from a backup"},
 	{"space exceeded", ETCD_FULL, failure_full.why},
-	{"no leader", ETCD_UNAVAILABLE,
-		"it has no leader; check that a majority of the members is running and connected"},
+	{"no leader", ETCD_UNAVAILABLE, failure_leaderless.why},
 	{"for learner", ETCD_UNAVAILABLE,
 		"it is a learner; run `etcdctl member promote`, or leave it out of etcd="},
 	{"authentication failed", ETCD_REFUSED,

@@ -9,7 +9,9 @@ struct failure {
 	char why[CLIENT_WHY];    /* `why; what to do`, in one line */
 };
 
-extern const struct failure failure_full; /* etcd has reached its quota */
+extern const struct failure failure_full;       /* etcd has reached its quota */
+extern const struct failure failure_leaderless; /* the member has no leader */
+extern const struct failure failure_late;       /* a call got no answer in time */
 
 /* Fills in `failure`. Always returns false. */
 bool failure_set(struct failure *failure, enum etcd_result result, const char *format, ...)

@@ -1,4 +1,7 @@
-/* Exchanges the user's password for a token, on each connection and whenever the token expires. See member.h. */
+/* Exchanges the user's password for a token. See member.h.
+ *
+ * Each login costs etcd a bcrypt hash, and the logins of a whole fleet outlast a session. So a token outlasts its connection
+ * and is kept in use, and failed logins back off. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -8,9 +11,13 @@
 #include "member.h"
 
 #define RETRY_NS (100 * MS)
-#define REFUSED_NS (2000 * MS) /* each attempt costs etcd a bcrypt hash */
-#define FRESH_NS (1000 * MS)   /* no token expires sooner */
-#define LOGIN_NS (3000 * MS)   /* for the first attempt: etcd may lose it, and all calls wait */
+#define REFUSED_NS (2000 * MS) /* at least, after a wrong password */
+#define COSTLY_NS (250 * MS)   /* a quicker failure has not strained etcd */
+#define BACKOFF_NS (250 * MS)  /* doubles with each setback */
+#define BACKOFF_STEPS 5
+#define USE_NS (60000 * MS)  /* by default etcd drops a token that is unused for 5 minutes */
+#define FRESH_NS (1000 * MS) /* no token expires sooner */
+#define LOGIN_NS (3000 * MS) /* for the first attempt: etcd may lose it, and all calls wait */
 
 struct account {
 	char name[256], password[1024];
@@ -70,24 +77,76 @@ void login_reset(struct member *member)
 	member->login.due_ns = 0;
 }
 
-void login_run(struct member *member)
+/* Plans the next attempt after one that has failed or was abandoned. */
+static void login_postpone(struct member *member, bool refused)
+{
+	const uint64_t now_ns = member->client->now_ns;
+	uint64_t wait_ns = RETRY_NS;
+
+	if (refused || now_ns >= member->login.started_ns + COSTLY_NS) {
+		member->login.setbacks += member->login.setbacks < BACKOFF_STEPS;
+		wait_ns = client_jitter(BACKOFF_NS << member->login.setbacks);
+	}
+	member->login.state = LOGIN_NEEDED;
+	member->login.due_ns = now_ns + (refused && wait_ns < REFUSED_NS ? REFUSED_NS : wait_ns);
+}
+
+void login_disconnect(struct member *member)
+{
+	if (member->login.state == LOGIN_RUNNING)
+		login_postpone(member, false);
+	else if (member->login.state == LOGIN_DONE && !member->login.token)
+		login_reset(member);
+	if (member->login.failure.result != ETCD_REFUSED)
+		member->login.failure.result = ETCD_OK;
+}
+
+/* A restore begins a new log. etcd holds each call until its log has reached the token's index, and only then rejects it. */
+void login_verify(struct member *member, const struct call *call, uint64_t raft_index)
+{
+	if (member->login.token && call->login == member->login.count &&
+		schema_token_index(member->login.token) > raft_index) {
+		login_reset(member);
+		client_wake(member->client, member->client->now_ns);
+	}
+}
+
+static void login_begin(struct member *member)
 {
 	struct client *client = member->client;
 	struct account account;
 	struct call *call;
 
-	if (member->login.state != LOGIN_NEEDED || !client_is_due(client, member->login.due_ns))
-		return;
 	member->login.due_ns = client->now_ns + REFUSED_NS;
 	if (!account_read(&client->options, &account, &member->login.failure) ||
 		!(call = call_add(member, NULL)))
 		return;
 	call->purpose = FOR_LOGIN;
 	call->final = true;
-	if (!member->login.failure.result)
+	if (!member->login.setbacks)
 		call->deadline_ns = client->now_ns + LOGIN_NS;
 	call->rpc.path = schema_login(&call->rpc.request, account.name, account.password);
 	member->login.state = LOGIN_RUNNING;
+	member->login.started_ns = client->now_ns;
+}
+
+/* A spare member gets only calls for its status, and most versions of etcd do not look at their token. */
+static void token_use(struct member *member)
+{
+	struct call *call = call_add(member, &(struct etcd_call){.kind = ETCD_GET, .key = "lokt/"});
+
+	if (call)
+		call->purpose = FOR_TOKEN;
+	member->login.due_ns = member->client->now_ns + client_jitter(USE_NS);
+}
+
+void login_run(struct member *member)
+{
+	if (member->login.token && client_is_due(member->client, member->login.due_ns))
+		token_use(member);
+	else if (member->login.state == LOGIN_NEEDED &&
+		client_is_due(member->client, member->login.due_ns))
+		login_begin(member);
 }
 
 static void login_succeed(struct member *member)
@@ -95,7 +154,10 @@ static void login_succeed(struct member *member)
 	member->login.state = LOGIN_DONE;
 	member->login.failure.result = ETCD_OK;
 	member->login.done_ns = member->client->now_ns;
+	member->login.due_ns = member->login.done_ns + client_jitter(USE_NS);
+	member->login.setbacks = 0;
 	member->login.count++;
+	member->stalled_ns = 0;
 	client_wake(member->client, member->client->now_ns);
 }
 
@@ -117,10 +179,10 @@ void login_fail(struct member *member, const struct call *call, const struct fai
 		login_succeed(member);
 		return;
 	}
-	member->login.state = LOGIN_NEEDED;
+	login_postpone(member, failure->result == ETCD_REFUSED);
 	member->login.failure = *failure;
-	member->login.due_ns =
-		member->client->now_ns + (failure->result == ETCD_REFUSED ? REFUSED_NS : RETRY_NS);
+	if (failure->result == ETCD_UNAVAILABLE && !member->peer.learner)
+		member_await(member, call->started_ns);
 	client_wake(member->client, member->client->now_ns);
 }
 

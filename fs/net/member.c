@@ -1,7 +1,7 @@
 /* Keeps a member connected. See member.h.
  *
  * TCP notices neither a stopped process nor a healed partition in time. So a quiet connection is probed, and a silent one is
- * replaced. */
+ * replaced. So is a connection that serves no calls, since a name or a load balancer may lead to another member next time. */
 #include "member.h"
 
 #include <netdb.h>
@@ -16,6 +16,9 @@
 #define REFUSED_NS (1000 * MS) /* the backoff after a wrong certificate */
 #define LOOKUP_NS (10 * MS)    /* between two checks for the first lookup's result */
 #define MOVE_NS (500 * MS)     /* at each IP address, once all have been useless */
+#define MOVE_STEPS 3           /* that time grows by so many times MOVE_NS */
+#define STALL_NS (1500 * MS)   /* for any answer to a call; grows by so much with each stall */
+#define STALL_STEPS 5
 
 struct failure member_blame(const struct member *member, const struct failure *failure)
 {
@@ -47,6 +50,32 @@ void member_hear(struct member *member)
 {
 	member->heard_ns = member->client->now_ns;
 	member->expected_ns = member->grpc.ready ? NEVER : answer_deadline(member);
+}
+
+void member_await(struct member *member, uint64_t since_ns)
+{
+	if (!member->stalled_ns)
+		member->stalled_ns = since_ns;
+	client_wake(member->client, member->client->now_ns + STALL_NS);
+}
+
+/* While one member serves, the others keep their connections. An etcd that commits slowly keeps its longer limit. */
+void member_serve(struct member *member, const struct call *call)
+{
+	struct client *client = member->client;
+
+	if (call->purpose != FOR_USER || call->kind == ETCD_STATUS)
+		return;
+	for (unsigned i = 0; i < client->count; i++)
+		client->members[i].stalled_ns = 0;
+	if (call->kind == ETCD_TXN && call->state == CALL_DONE &&
+		client->now_ns < call->started_ns + STALL_NS / 2)
+		member->stalls -= member->stalls > 0;
+}
+
+bool member_is_reachable(const struct member *member)
+{
+	return member->grpc.ready || (member->moves && !member->down.result && !member->unreached);
 }
 
 static void connection_open(struct member *member)
@@ -81,7 +110,8 @@ static void connection_reset(struct member *member, uint64_t delay_ns)
 	grpc_close(&member->grpc);
 	member->peer = (struct peer){0};
 	calls_run(member);
-	login_reset(member);
+	login_disconnect(member);
+	member->stalled_ns = 0;
 	member->view.due_ns = 0;
 }
 
@@ -100,49 +130,71 @@ static void connection_close(struct member *member)
 	if (reached || member->unreached >= transport->address.targets.count) {
 		member->down = transport->failure;
 		member->failures += member->failures < BACKOFF_STEPS;
-		delay_ns = member->down.result == ETCD_REFUSED ? REFUSED_NS
-							       : member->failures * BACKOFF_NS;
-		delay_ns -= delay_ns / 2048 * (clock_mono() % 1021); /* jitter */
+		delay_ns = client_jitter(member->down.result == ETCD_REFUSED
+				? REFUSED_NS
+				: member->failures * BACKOFF_NS);
 	}
 	if (!member->grpc.ready)
 		target_advance(member);
 	connection_reset(member, delay_ns);
 }
 
+/* A single IP address may be a load balancer. If other members are given, they are tried first, until the calls stall. */
 static bool peer_is_useless(const struct member *member)
 {
 	const struct peer *peer = &member->peer;
 
+	if (member->grpc.transport.address.targets.count < 2)
+		return member->client->count == 1 && (peer->leaderless || peer->learner);
 	return peer->leaderless || peer->learner || identity_rejects(member) ||
 		(peer->asked && !peer->cluster && member->client->identity.chosen);
 }
 
-/* Returns true if the member should try the next IP address of its name now. */
+/* Returns true if the member should connect again now, to the next IP address if its name has several. */
 static bool move_is_due(struct member *member)
 {
 	const unsigned addresses = member->grpc.transport.address.targets.count;
+	const unsigned rounds = member->moves / (4 * addresses);
+	const uint64_t stay_ns = MOVE_NS * (1 + (rounds < MOVE_STEPS ? rounds : MOVE_STEPS));
 
-	if (addresses < 2 || !member->grpc.ready || member->grpc.transport.failure.result)
-		return false;
-	if (identity_needs_next_address(member))
+	if (addresses > 1 && identity_needs_next_address(member))
 		return true;
 	return peer_is_useless(member) &&
 		(member->moves < 2 * addresses ||
-			client_is_due(member->client, member->moved_ns + MOVE_NS));
+			client_is_due(member->client, member->moved_ns + stay_ns));
 }
 
-static void connection_move(struct member *member)
+/* A login has its own deadline, since etcd would have to hash the password again. */
+static bool calls_have_stalled(struct member *member)
 {
-	static const struct failure left = {ETCD_UNAVAILABLE,
-		"the member at one of its addresses cannot serve; check etcd's members and quorum"};
+	return member->stalled_ns && member->login.state != LOGIN_RUNNING &&
+		client_is_due(member->client, member->stalled_ns + STALL_NS * (1 + member->stalls));
+}
 
+static void connection_move(struct member *member, const struct failure *why)
+{
 	member->moves++;
 	member->moved_ns = member->client->now_ns;
 	member->unreached = 0;
 	grpc_close(&member->grpc);
-	calls_abandon(member, &left);
+	calls_abandon(member, why);
 	target_advance(member);
 	connection_reset(member, 0);
+}
+
+/* Gives up a working connection if another one may reach a better member. */
+static void connection_review(struct member *member)
+{
+	static const struct failure left = {ETCD_UNAVAILABLE,
+		"the member at one of its addresses cannot serve; check etcd's members and quorum"};
+
+	if (calls_have_stalled(member)) {
+		member->stalls += member->stalls < STALL_STEPS;
+		connection_move(
+			member, member->peer.leaderless ? &failure_leaderless : &failure_late);
+	} else if (move_is_due(member)) {
+		connection_move(member, member->peer.leaderless ? &failure_leaderless : &left);
+	}
 }
 
 static void connection_check(struct member *member)
@@ -183,8 +235,8 @@ void member_run(struct member *member, bool event)
 		view_run(member);
 	}
 	calls_run(member);
-	if (move_is_due(member))
-		connection_move(member);
+	if (grpc->ready && !grpc->transport.failure.result)
+		connection_review(member);
 	if (grpc->session && !grpc->transport.failure.result)
 		connection_check(member);
 	grpc_send(grpc);

@@ -11,7 +11,8 @@
 struct call {
 	struct list link;
 	struct rpc rpc;
-	enum { FOR_USER, FOR_VIEW, FOR_LOGIN } purpose;
+	/* A call FOR_TOKEN only keeps the token from expiring. */
+	enum { FOR_USER, FOR_VIEW, FOR_LOGIN, FOR_TOKEN } purpose;
 	enum { CALL_WAITING, CALL_STARTED, CALL_DONE } state; /* only calls_run() frees a call */
 	enum etcd_kind kind;
 	uint64_t id;
@@ -45,14 +46,18 @@ struct member {
 	uint64_t connect_ns;  /* the next attempt */
 	uint64_t heard_ns;    /* the last sign of life */
 	uint64_t expected_ns; /* the connection fails without another one by then */
-	unsigned moves;       /* to another IP address, since the last useful reply */
-	uint64_t moved_ns;    /* the last of them */
+	unsigned moves;    /* working connections that were given up since the last useful reply */
+	uint64_t moved_ns; /* the last of them */
+	uint64_t stalled_ns; /* the first call here since any member has served one; 0: none */
+	unsigned stalls;     /* moves for that reason, less the quick commits since */
 	struct peer peer;
 	struct {
 		enum { LOGIN_NEEDED, LOGIN_RUNNING, LOGIN_DONE } state;
 		char *token; /* owned; NULL: none */
 		unsigned count;
-		uint64_t due_ns, done_ns;
+		unsigned setbacks; /* costly attempts that failed in a row */
+		uint64_t due_ns;   /* of the next attempt, or of the token's next use */
+		uint64_t started_ns, done_ns;
 		struct failure failure; /* of the last one */
 	} login;
 	struct {
@@ -101,11 +106,23 @@ void client_wake(struct client *client, uint64_t time_ns);
 /* Returns true if this time has come. Otherwise the client will run at that time. */
 bool client_is_due(struct client *client, uint64_t time_ns);
 
+/* Returns a random time from half of `span_ns` to all of it. */
+uint64_t client_jitter(uint64_t span_ns);
+
 /* member.c: Reads, passes replies on, reconnects and writes. `event`: epoll has reported its socket. */
 void member_run(struct member *member, bool event);
 
 /* Notes a sign of life. */
 void member_hear(struct member *member);
+
+/* Notes that etcd owes an answer on this connection since that time. */
+void member_await(struct member *member, uint64_t since_ns);
+
+/* Notes that etcd has served `call`, or a part of it. */
+void member_serve(struct member *member, const struct call *call);
+
+/* Returns true if the member is connected, or if this host is replacing a connection that worked. */
+bool member_is_reachable(const struct member *member);
 
 /* Returns `failure` as a whole message, with the member's address. */
 struct failure member_blame(const struct member *member, const struct failure *failure);
@@ -159,7 +176,13 @@ bool login_check(const struct client_options *options, struct failure *failure);
 /* Forgets the token. */
 void login_reset(struct member *member);
 
-/* Adds a call for a token, if one is needed. */
+/* Prepares for another connection. The token and the backoff stay. */
+void login_disconnect(struct member *member);
+
+/* Forgets the token of the status call `call` if the member has not reached its place in the log. */
+void login_verify(struct member *member, const struct call *call, uint64_t raft_index);
+
+/* Adds a call for a token if one is needed, or a call that keeps the token from expiring. */
 void login_run(struct member *member);
 
 /* Take the response to that call, or its failure. */

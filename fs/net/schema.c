@@ -2,6 +2,7 @@
 #include "schema.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 /* Fields of requests */
 enum { RANGE_KEY = 1, RANGE_END, RANGE_LIMIT, RANGE_REVISION, RANGE_ORDER, RANGE_SORT_BY };
@@ -238,4 +239,12 @@ struct etcd_status schema_status(struct pb message)
 struct pb schema_token(struct pb message)
 {
 	return pb_get(message, LOGIN_TOKEN).bytes;
+}
+
+/* A simple token is LETTERS.INDEX, and a JWT has two dots. */
+uint64_t schema_token_index(const char *token)
+{
+	const char *dot = strchr(token, '.');
+
+	return dot && !strchr(dot + 1, '.') ? strtoull(dot + 1, NULL, 10) : 0;
 }

@@ -39,4 +39,7 @@ struct etcd_status schema_status(struct pb message);
 /* Returns the token in the response to a login. */
 struct pb schema_token(struct pb message);
 
+/* Returns the index in etcd's log that a simple token names. Returns 0 for another kind of token. */
+uint64_t schema_token_index(const char *token);
+
 #endif

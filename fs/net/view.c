@@ -6,6 +6,7 @@
 
 #define REFRESH_NS (3000 * MS)
 #define TROUBLE_NS (250 * MS) /* after a failure, and while there is no leader */
+#define TOKEN_NS (3000 * MS)  /* for the first status with the token of an earlier connection */
 
 /* A user that may not see the status reads a key instead. That shows the cluster id, and that there is a leader. */
 static void view_ask(struct member *member, enum etcd_kind kind)
@@ -15,6 +16,8 @@ static void view_ask(struct member *member, enum etcd_kind kind)
 	if (!call)
 		return;
 	call->purpose = FOR_VIEW;
+	if (member->login.token && !member->peer.asked && kind == ETCD_STATUS)
+		call->deadline_ns = member->client->now_ns + TOKEN_NS;
 	member->view.due_ns = NEVER;
 }
 
@@ -60,6 +63,8 @@ void view_receive(struct member *member, const struct call *call, struct pb mess
 	member->peer.leaderless = told && !member->view.status.leader;
 	member->peer.learner = member->view.status.learner;
 	member->peer.secretive = !told;
+	if (told)
+		login_verify(member, call, member->view.status.raft_index);
 	fullness_note(member, member->view.status.no_space);
 	member->view.failure.result = ETCD_OK;
 	member->view.seen_ns = told ? now_ns : 0;
@@ -152,9 +157,10 @@ static struct failure trouble_find(const struct member *member)
 
 static void peer_write(const struct member *member, struct text *text)
 {
-	flag_write(text, "reachable", member->grpc.ready);
+	flag_write(text, "reachable", member_is_reachable(member));
 	flag_write(text, "stranger", identity_rejects(member));
-	flag_write(text, "learner", member->peer.learner);
+	flag_write(text, "learner",
+		member->peer.learner || (!member->peer.asked && member->view.status.learner));
 	identity_write(member, text);
 	if (member->peer.secretive) {
 		flag_write(text, "status_denied", true);
@@ -184,7 +190,7 @@ static void member_write(const struct member *member, struct text *text)
 
 static bool is_healthy(const struct member *member)
 {
-	const bool answered = member->view.seen_ns || member->peer.secretive;
+	const bool answered = member->view.status.leader || member->peer.secretive;
 
 	return member->grpc.ready && answered && !member->peer.leaderless &&
 		!trouble_find(member).result;

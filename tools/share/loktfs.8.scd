@@ -120,7 +120,8 @@ Durations are as in *lokt*(5).
 	Share the mount with all hosts that give this name, see *lokt-cluster*(7). Give *etcd=* once for
 	each member of etcd, up to nine, or a list as in _etcd=e1,e2,e3_. The default port is 2379. An address
 	takes no user or password. If a name has several IP addresses, the host leaves one whose member has no leader,
-	is a learner, or belongs to another etcd.
+	is a learner, or belongs to another etcd. An address may be a load balancer: the host connects again if
+	its member has no leader or answers no calls.
 
 *ca=*_file_, *cert=*_file_, *key=*_file_
 	The certificate that signed etcd's (default: those of the system), and this host's
@@ -131,6 +132,7 @@ Durations are as in *lokt*(5).
 	since *mount*(8) keeps *user=* for itself. etcd 3.4.42, 3.5.28, 3.6 and later let only the
 	role _root_ compact, so give that role or *compact=no*. Some of them also tell their size only to
 	_root_, and then fill up without a warning. *user=*_name_*:*_password_ works too, but *ps*(1) shows it.
+	A host keeps its login when it reconnects, and backs off from logins that fail.
 
 *host=*_name_
 	The name of this host in the status and the log. Default: that of the machine.

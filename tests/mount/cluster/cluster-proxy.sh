@@ -4,13 +4,6 @@
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need node
 
-# proxy_start MODE…: sets `proxy` to its address.
-proxy_start() {
-	proxy=127.0.0.1:$(etcd_port)
-	node "$lib_tree/tests/harness/etcd-proxy.js" "${proxy#*:}" "${ETCD_URLS[0]}" "$@" >"$T/$proxy" 2>&1 &
-	wait_until 10 grep ready "$T/$proxy" || fail "the proxy does not start: $(<"$T/$proxy")"
-}
-
 # A host that writes enough stores a checkpoint, and then tries to compact.
 compaction_is_denied() {
 	head -c 100000 /dev/urandom >"$M/files/data"
