@@ -42,6 +42,7 @@ static inline uint64_t inode_shown_node(uint64_t shown)
 }
 
 #define STATUS_SUFFIX ".json" /* of the files in status/ */
+#define STATUS_MOUNT "@mount" /* the one of them that is about no name */
 
 struct inode {
 	struct tree_node by_number, by_text;

@@ -34,6 +34,10 @@ enum err name_accept(
 		err = name_read(text, len, spec);
 		break;
 	case INODE_STATUS:
+		if (strcmp(text, STATUS_MOUNT STATUS_SUFFIX) == 0) {
+			*name = STATUS_MOUNT;
+			return OK;
+		}
 		if (len > suffix && strcmp(text + len - suffix, STATUS_SUFFIX) == 0)
 			err = name_read(text, len - suffix, spec);
 	}

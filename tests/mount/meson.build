@@ -9,7 +9,7 @@ mount_once = ['alerts', 'boot', 'busy', 'cluster-example', 'cluster-leases', 'cl
 # Only tools/test --all runs these.
 mount_extra = ['boot', 'busy', 'cluster-manual', 'guard-compare', 'mosaic-scale', 'mosaic-scenes', 'package', 'unit-stop']
 # The long tests start first.
-mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
+mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-grace', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-compare', 'guard-job', 'idioms', 'mosaic',
   'mosaic-modes', 'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'spellings', 'survive-ends',
   'survive-supervisor', 'twin', 'unit', 'upgrade-odd']

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "label.h"
 #include "mount.h"
 #include "mounts.h"
 
@@ -65,4 +66,9 @@ const cJSON *caller_lease(const struct caller *caller, const cJSON *status)
 			return holder;
 	}
 	return NULL;
+}
+
+bool holder_has_grace(const cJSON *holder)
+{
+	return json_is(holder, "kind", "lease") && label_is_run(json_text(holder, "owner"), NULL);
 }

@@ -29,4 +29,7 @@ bool caller_owns(const struct caller *caller, const cJSON *item);
 /* Returns the caller's lease among the holders in the status of a name, or NULL. */
 const cJSON *caller_lease(const struct caller *caller, const cJSON *status);
 
+/* Returns true if a holder or a waiter is the lease of a guard --grace. Its pid is that of the guard. */
+bool holder_has_grace(const cJSON *holder);
+
 #endif

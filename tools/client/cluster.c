@@ -60,8 +60,7 @@ bool host_is_other(const struct mount *mount, const cJSON *item)
 
 cJSON *cluster_read(const struct mount *mount)
 {
-	char path[PATH_MAX];
-	char *text = mount_status_path(mount, NULL, path) == 0 ? json_slurp(path) : NULL;
+	char *text = mount_summary(mount);
 	cJSON *status = text && strstr(text, "\"cluster\":") ? json_parse(text) : NULL;
 	cJSON *cluster = cJSON_DetachItemFromObjectCaseSensitive(status, "cluster");
 

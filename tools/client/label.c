@@ -1,11 +1,18 @@
 /* See label.h. */
 #include "label.h"
 
-#include <stdio.h>
+#include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 
 #include "base/args.h"
+#include "base/output.h"
+
+#define RUN_MARK ":grace-"
+#define RUN_DIGITS 10
+#define RUN_LEN (sizeof(RUN_MARK) - 1 + RUN_DIGITS)
 
 static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 			      "0123456789._:-";
@@ -16,6 +23,16 @@ static const char *variable(const char *name)
 	const char *text = getenv(name);
 
 	return text && *text ? text : NULL;
+}
+
+/* Copies text into `room` bytes, with '_' for each character that a label cannot have. */
+static void label_make(char *out, size_t room, const char *text)
+{
+	const size_t len = strnlen(text, room - 1);
+
+	*(char *)mempcpy(out, text, len) = '\0';
+	for (char *at = out; *(at += strspn(at, allowed));)
+		*at = '_';
 }
 
 bool label_is_valid(const char *text)
@@ -36,8 +53,30 @@ bool label_choose(const struct args *args, const char *flag, char out[LABEL_ROOM
 			LABEL_ROOM - 1, flag);
 		return false;
 	}
-	snprintf(out, LABEL_ROOM, "%s", from ? from : "");
-	for (char *at = out; *(at += strspn(at, allowed));)
-		*at = '_';
+	label_make(out, LABEL_ROOM, from ? from : "");
 	return true;
+}
+
+int label_for_run(char out[LABEL_ROOM], const char *base)
+{
+	uint64_t number;
+
+	if (getrandom(&number, sizeof(number), 0) < 0)
+		return errno;
+	label_make(out, LABEL_ROOM - RUN_LEN, base);
+	text_append(out, LABEL_ROOM, RUN_MARK "%0*" PRIx64, RUN_DIGITS,
+		number >> (64 - 4 * RUN_DIGITS));
+	return 0;
+}
+
+bool label_is_run(const char *label, const char *base)
+{
+	const size_t len = strlen(label);
+	char own[LABEL_ROOM];
+
+	if (len < RUN_LEN || strncmp(label + len - RUN_LEN, RUN_MARK, strlen(RUN_MARK)) != 0 ||
+		strspn(label + len - RUN_DIGITS, "0123456789abcdef") != RUN_DIGITS)
+		return false;
+	label_make(own, LABEL_ROOM - RUN_LEN, base ? base : "");
+	return !base || (strlen(own) == len - RUN_LEN && strncmp(label, own, len - RUN_LEN) == 0);
 }

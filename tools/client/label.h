@@ -16,6 +16,13 @@ bool label_is_valid(const char *text);
  * refused where it comes from the flag: false, having said so. */
 bool label_choose(const struct args *args, const char *flag, char out[LABEL_ROOM]);
 
+/* Makes the label of one run of guard --grace: `base`, cut to fit, then ":grace-" and random digits. Under a common label one
+ * run would renew and release the lease of the next. Returns 0 or an errno. */
+int label_for_run(char out[LABEL_ROOM], const char *base);
+
+/* Returns true if label_for_run() can have made this label from `base`, or with NULL from any. */
+bool label_is_run(const char *label, const char *base);
+
 #define FLAG_OWNER(value)                                                                          \
 	{                                                                                          \
 		FLAG("owner", FLAG_TEXT, value, "LABEL",                                           \

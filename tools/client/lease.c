@@ -118,6 +118,67 @@ int lease_drop(const struct lease *lease, const struct mount *mount, const char 
 	return err == 0 && unlink(path) < 0 ? errno : err;
 }
 
+/* Interprets the errno of a call about a lease. The folder is also empty while nothing is mounted, and a host that has just
+ * started may not have come to the grant yet. So a lease has ended only if the status lacks it after catching up. */
+static int absence_judge(const struct mount *mount, const char *name, const char *label, int err)
+{
+	char path[PATH_MAX];
+	const cJSON *holder;
+	cJSON *status = NULL;
+	int fd;
+
+	if (err != ENOENT && err != EPERM && err != ESTALE)
+		return err;
+	if (mount_status_path(mount, name, path) || (fd = open(path, O_RDONLY | O_CLOEXEC)) < 0)
+		return EIO;
+	if (fsync(fd) == 0)
+		status = json_read(path);
+	close(fd);
+	err = status ? ESTALE : EIO;
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
+		if (json_is(holder, "owner", label))
+			err = EAGAIN;
+	}
+	cJSON_Delete(status);
+	return err;
+}
+
+int lease_look(const struct mount *mount, const char *name, const char *label)
+{
+	const struct request request = request_of(name, label);
+	char member[LABEL_ROOM + 16];
+	struct lease lease;
+	const int err = file_open(&lease, mount, &request, O_RDONLY);
+
+	lease_close(&lease);
+	snprintf(member, sizeof(member), "\"owner\":\"%s\"", label);
+	return strstr(lease.line, member) ? 0
+					  : absence_judge(mount, name, label, err ? err : ENOENT);
+}
+
+int lease_extend(const struct mount *mount, const char *name, const char *label, int64_t ttl_ms)
+{
+	struct lease lease;
+	int err = lease_open(&lease, mount, name, label);
+
+	if (err == 0)
+		err = lease_renew(&lease, ttl_ms);
+	lease_close(&lease);
+	return absence_judge(mount, name, label, err);
+}
+
+/* The look keeps a refusal out of the log, where the name has passed to another lease. */
+int lease_cancel(const struct mount *mount, const char *name, const char *label)
+{
+	const struct request request = request_of(name, label);
+	char path[PATH_MAX];
+	int err;
+
+	if ((err = lease_look(mount, name, label)) || (err = lease_path(mount, &request, path)))
+		return err;
+	return unlink(path) == 0 ? 0 : absence_judge(mount, name, label, errno);
+}
+
 void lease_close(struct lease *lease)
 {
 	if (lease->fd >= 0)

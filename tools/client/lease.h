@@ -32,6 +32,18 @@ int lease_renew(const struct lease *lease, int64_t ttl_ms);
 /* Releases the lease that lease_open() has found. Returns as that does. */
 int lease_drop(const struct lease *lease, const struct mount *mount, const char *names);
 
+/* The next three find a lease by one name and a label that no other has. They keep nothing open, so they work across
+ * restarts of the daemon. They return 0, ESTALE if the lease has certainly ended, or another errno if that is not known. */
+
+/* Looks at it. Only a lease that seems to have ended costs a call to etcd. */
+int lease_look(const struct mount *mount, const char *name, const char *label);
+
+/* Renews it for `ttl_ms`. */
+int lease_extend(const struct mount *mount, const char *name, const char *label, int64_t ttl_ms);
+
+/* Releases it. */
+int lease_cancel(const struct mount *mount, const char *name, const char *label);
+
 /* Closes the file, if it is open. The lease stays, and so does `line`. */
 void lease_close(struct lease *lease);
 

@@ -37,6 +37,10 @@ int mount_status_path(const struct mount *mount, const char *name, char path[PAT
  * NULL with errno set; EIO if a host has not read its cluster's state yet. */
 cJSON *mount_status(const struct mount *mount, const char *name);
 
+/* Returns the text of the status without its locks, so the cost does not depend on them. An earlier release, and a host that
+ * is loading, give all of status.json instead. The caller frees it. NULL with errno set. */
+char *mount_summary(const struct mount *mount);
+
 /* Prints the status as the mount has it. Returns 0 or an errno. */
 int mount_status_copy(const struct mount *mount, const char *name);
 

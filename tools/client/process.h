@@ -9,6 +9,7 @@
 
 #define PROCESS_NAME 64
 #define PROCESS_WITNESS "witness"    /* the name of the warden's other child */
+#define PROCESS_RENEWER "renewer"    /* keeps the lease of --grace; `pkill lokt` must miss it */
 #define PROCESS_WARDEN "lokt-warden" /* the name of the process between guard and its command */
 
 /* The name of the command that a holder's process runs (proc_pid_comm(5)), with what guard runs,

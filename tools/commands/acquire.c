@@ -98,11 +98,12 @@ int acquire_hold(struct hold *hold, const struct mount *mount, struct request *r
 	return err;
 }
 
-int acquire_lease(struct lease *lease, const struct mount *mount, struct request *request)
+int acquire_lease(struct lease *lease, const struct mount *mount, struct request *request,
+	enum deed deed, bool quiet)
 {
-	struct requeue requeue = {.mount = mount, .request = request};
-	struct notice notice = {mount, DEED_LEASE, request, getpid()};
-	const pid_t teller = teller_start(&notice, request->timeout_ms > 0);
+	struct requeue requeue = {.mount = mount, .request = request, .quiet = quiet};
+	struct notice notice = {mount, deed, request, getpid()};
+	const pid_t teller = teller_start(&notice, !quiet && request->timeout_ms > 0);
 	int err;
 
 	if (request->timeout_ms > 0)

@@ -4,6 +4,8 @@
 
 #include <stdbool.h>
 
+#include "explain/refusal.h"
+
 struct args;
 struct hold;
 struct lease;
@@ -42,7 +44,8 @@ int acquire_check(const struct args *args, const struct request *request);
  * of lokt(5), or EXDEV if another log has taken the mount's place. */
 int acquire_hold(struct hold *hold, const struct mount *mount, struct request *request, bool quiet);
 
-/* Does the same for a lease. */
-int acquire_lease(struct lease *lease, const struct mount *mount, struct request *request);
+/* Does the same for a lease. With DEED_HOLD the report has the advice for `lokt guard`. */
+int acquire_lease(struct lease *lease, const struct mount *mount, struct request *request,
+	enum deed deed, bool quiet);
 
 #endif

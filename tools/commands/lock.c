@@ -200,7 +200,7 @@ int lock_main(int argc, char **argv)
 
 	if (!lock_parse(&wish, argc, argv, &code))
 		return code;
-	err = acquire_lease(&lease, &wish.mount, &wish.request);
+	err = acquire_lease(&lease, &wish.mount, &wish.request, DEED_LEASE, false);
 	old = err == EINVAL && mount_is_old(&wish.mount);
 	if ((old || err == EOPNOTSUPP) && is_plain(&wish.request))
 		err = lock_take_old(&wish, &lease, start);

@@ -7,6 +7,7 @@
 
 #include "base/args.h"
 #include "base/duration.h"
+#include "client/caller.h"
 #include "client/hold.h"
 #include "base/json.h"
 #include "client/label.h"
@@ -104,13 +105,34 @@ static int renew_hold(const struct wish *wish)
 	return err ? renew_refuse(wish, err) : renew_report(wish, hold_ttl_ms(wish));
 }
 
+/* Returns the TTL of the lease if this command runs under guard --grace in a cluster, or else -1. That guard renews the lease
+ * itself, and relies on its TTL. */
+static int64_t grace_ttl_ms(const struct wish *wish)
+{
+	const char *token = getenv("LOKT_TOKEN");
+	cJSON *status = token ? leases_status(&wish->mount, wish->names) : NULL;
+	const cJSON *holder;
+	int64_t ttl_ms = -1;
+
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
+		if (token && holder_has_grace(holder) &&
+			strtoll(token, NULL, 10) == json_int(holder, "token", -1))
+			ttl_ms = json_int(holder, "ttl_ms", -1);
+	}
+	cJSON_Delete(status);
+	return ttl_ms;
+}
+
 /* Renews the caller's lease, or else its hold. Returns the exit code. */
 static int renew_run(const struct wish *wish)
 {
 	struct lease lease;
 	uint64_t ttl_ms = (uint64_t)wish->ttl_ms;
+	const int64_t kept_ms = grace_ttl_ms(wish);
 	int err;
 
+	if (kept_ms >= 0)
+		return renew_report(wish, kept_ms);
 	if (!lease_find(&lease, &wish->mount, wish->names, wish->label, &err))
 		return CODE_ERROR;
 	if ((err == ENOENT || err == EPERM) && may_be_hold(wish))

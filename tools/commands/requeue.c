@@ -101,9 +101,11 @@ static bool is_back(const struct requeue *requeue)
 	char name[NAME_MAX + 1];
 
 	name_first(name, sizeof(name), requeue->request->names);
-	cJSON *status = mount_status(requeue->mount, *requeue->cluster ? NULL : name);
-	const bool back = status != NULL;
+	cJSON *status = mount_status(requeue->mount, name);
+	cJSON *cluster = status && *requeue->cluster ? cluster_read(requeue->mount) : NULL;
+	const bool back = status && !cluster_is_unread(cluster);
 
+	cJSON_Delete(cluster);
 	cJSON_Delete(status);
 	return back;
 }

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/args.h"
+#include "client/caller.h"
 #include "client/cluster.h"
 #include "base/duration.h"
 #include "client/hold.h"
@@ -176,7 +177,8 @@ static int break_await(const struct target *target, const cJSON *holder)
 /* Only the flag selects. An agent has its label in the environment, and still means all holds by --force. */
 static bool is_selected(const struct wish *wish, const cJSON *item)
 {
-	return !wish->only || json_is(item, "owner", wish->only);
+	return !wish->only || json_is(item, "owner", wish->only) ||
+		label_is_run(json_text(item, "owner"), wish->only);
 }
 
 /* Breaks a hold, and names the processes that its guard kills for that. Returns 0 or an errno. */
@@ -192,6 +194,10 @@ static int holder_break(const struct target *target, const cJSON *holder)
 
 	if (err == 0 && kills)
 		say("%s: guard kills the job that held it: %s", target->name, list);
+	if (err == 0 && holder_has_grace(holder) && host_is_remote(holder))
+		say("%s: the job has --grace; if host %s is cut off, it continues for up to that "
+		    "long",
+			target->name, host_of(holder));
 	return err == 0 && host_of(holder) ? break_await(target, holder) : err;
 }
 

@@ -187,7 +187,7 @@ static void holder_print(const cJSON *holder)
 		printf(", with %s%s%s", holder_call(holder), *bytes ? " on " : "", bytes);
 	if (lease)
 		printf(", as a lease");
-	else if (is_above(holder))
+	if ((!lease || holder_has_grace(holder)) && is_above(holder))
 		printf("; this command runs under it");
 	if (*keeper)
 		printf("; %s", keeper);

@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "base/output.h"
+#include "client/caller.h"
 #include "client/cluster.h"
 #include "client/process.h"
 
@@ -68,7 +69,8 @@ void victims_add(struct family *victims, const cJSON *holder, const char *name)
 	if (!warden || guard_has_argument(warden, "warn"))
 		return;
 	/* A warden that has closed its descriptor spares the processes that have done so too. */
-	const char *kept = process_has_lock(warden, name) == 0 ? name : NULL;
+	const char *kept =
+		!holder_has_grace(holder) && process_has_lock(warden, name) == 0 ? name : NULL;
 	const struct family children = children_of((pid_t)warden);
 
 	for (size_t i = 0; i < children.count; i++)

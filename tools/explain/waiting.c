@@ -61,7 +61,8 @@ static bool is_held_by(const cJSON *holder, int64_t pid)
 {
 	const cJSON *keeper, *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
 
-	if (host_is_remote(holder) || json_is(holder, "kind", "lease"))
+	if (host_is_remote(holder) ||
+		(json_is(holder, "kind", "lease") && !holder_has_grace(holder)))
 		return false;
 	cJSON_ArrayForEach(keeper, keepers) {
 		if (keeper->valuedouble == (double)pid)

@@ -227,9 +227,6 @@ locks for all of it, and up to a tenth more:
 |  1m
 :  30 s
 :  a restart of all members, a busy or virtual host, or a distant etcd
-|  20m
-:  10 min
-:  long jobs, and repairs by hand
 
 Each host has its own value, and changing it takes a new mount. Three waits depend on other hosts' values.
 If all elders crash at once, the next host takes over after half of theirs, and only then begins to time
@@ -239,28 +236,16 @@ silent, the files in *run/* of hosts that have rebooted or gone stay until its s
 # A LONG JOB AND AN OUTAGE
 
 *lokt guard* kills its job when the session is lost, since another host may then get the lock. With the
-default, nine seconds without etcd end a job of six hours. There are three ways to keep it:
-
-*Take a lease.*
-	It needs neither a session nor etcd while the job runs, so it survives any outage. Make it
-	longer than the job, and end the job before it expires. If the host crashes, the name stays
-	held until the TTL has passed or you run *lokt unlock --force*.
+default, nine seconds without etcd end a job of six hours, and so does a restart of the daemon. Give
+such a job *--grace*:
 
 ```
-export LOKT_OWNER="$$-$(hostname)"
-lokt lock nightly 7h --wait || exit
-code=0; timeout -k 1m 6h /srv/nightly.sh || code=$?
-until lokt unlock nightly || [ $? != 1 ]; do sleep 10; done
-exit $code
+lokt guard nightly --grace 30m -- /srv/nightly.sh
 ```
 
-*Raise session_ttl*
-	on the hosts that run such jobs, and keep *guard*, without *--ttl*. That covers outages
-	of up to half an hour. The lock is still free at once when the job ends.
-
-*Let the job continue*
-	with *guard --on-lost warn*. A second job may then start, so the storage must refuse a
-	LOKT_TOKEN that is lower than the highest it has seen.
+The job then continues through any outage shorter than 30 minutes. In return a crashed host keeps this
+one lock for up to a quarter longer than that, or until you run *lokt unlock --force*. The host's other
+locks are not affected. *A JOB IN AN OUTAGE* in *lokt*(1) has the limits.
 
 # UPGRADES
 
@@ -364,7 +349,7 @@ its reasons to the system log.
 
 *One host: the same, or guard kills its job, or holders get POLLERR and ESTALE.*
 	The host is cut off, was paused, or has a link that is too slow for the cluster's writes.
-	Repair the network, or raise *session_ttl*. Its waiters queue again when it is back. A host that is cut off notifies its holders before another host
+	Repair the network, and give long jobs *--grace*. Its waiters queue again when it is back. A host that is cut off notifies its holders before another host
 	gets their locks. A paused one does so only when it continues: their writes to locked files
 	fail, but all other storage must check the token.
 
@@ -381,8 +366,8 @@ its reasons to the system log.
 	It waits for silent elders, see *Joining and leaving*. That ends within their *session_ttl*.
 
 *A host has crashed, and still holds a lock.*
-	Its locks are free after its *session_ttl*. Its leases stay until they expire or you run
-	*lokt unlock --force*. If only its server crashes, holds and waits continue after a pause.
+	Its locks are free after its *session_ttl*. Its leases, also those of *guard --grace*, stay until they
+	expire or you run *lokt unlock --force*. If only its server crashes, holds and waits continue after a pause.
 
 *Two jobs ran at once.*
 	On a host that is cut off, only *lokt guard* ends a job. A job under *flock*(1) or a shell's

@@ -66,6 +66,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	- *--owner* _LABEL_: the label in status and log.
 	- *--on-lost* _WHAT_: when the hold is lost, *kill* the command and its descendants (the
 	  default), send them *term*, or only *warn*.
+	- *--grace* _DUR_: let the job continue through an outage shorter than _DUR_, from 5s to 24d. It
+	  cannot be combined with *--ttl*. See *A JOB IN AN OUTAGE*.
 	- *--max-time* _DUR_: end the whole job _DUR_ after the grant, with SIGTERM and then SIGKILL.
 	  *guard* says so, also with *-q*, and exits with 124. A TTL does not end a job that hangs.
 	- *--kill-after* _DUR_: after the SIGTERM of *--on-lost term* or *--max-time*, send SIGKILL after _DUR_, or
@@ -291,6 +293,7 @@ returns when the command has ended. The lock may last longer:
 	On a cluster the hold is also lost when the daemon ends, when this host is cut off, and when the
 	daemon does not answer before the host's deadline. *guard* then acts on *--on-lost*, a tenth of
 	*session_ttl* before another host can get the lock. *--kill-after* waits for half of that at most.
+	*--grace* lets the job continue instead.
 
 Work that the command hands to another program is no part of the job: a container of *docker run*, a
 command of *ssh*(1), or a service. *guard* can end only the client, and the work continues without the
@@ -309,6 +312,53 @@ As the first process of a container, *guard* reaps orphans, and ends on SIGTERM 
 after *guard* has returned for as long as the job needs it, keeps no pipe or terminal open, and then
 reports to *syslog*(3). _witness_ notices which signals the command gets by itself. Do not send SIGKILL to the
 warden: if *guard* is gone too, the job is not watched, and only its descriptors keep the lock.
+
+# A JOB IN AN OUTAGE
+
+With *--grace* _DUR_ the job continues through any outage shorter than _DUR_: of etcd, of the network, or
+of its own daemon. An outage lasts until this host serves again, which can take some seconds after the
+repair. The queue, slots, *--every*, *--latest*, the token and the release are as without the flag.
+
+On a single host the flag only turns off the mount's default TTL. Such a hold survives any outage.
+
+On a cluster *guard* takes a lease with a TTL of 1.25 times _DUR_. So a crashed host keeps this lock for
+that long, plus any time that etcd is down. A process named _renewer_ renews the lease 32 times in each
+_DUR_, and releases it when the job has ended. If the job ends during an outage, that process stays and
+retries the release for up to one TTL. A break reaches a connected job within a second.
+
+The job ends before the lease can. *guard* acts on *--on-lost* nine tenths of the TTL after it sent the
+last renewal that was confirmed. *--kill-after* waits for half of the last tenth at most. The time of a
+suspend counts.
+
+The lease differs from a descriptor's hold in these ways:
+
+[[ *what*
+:< *with --grace on a cluster*
+|  break
+:  A host that is cut off, or whose daemon is down, cannot learn of a break. Its job runs beside the
+   next one until the host is back or the grace has ended. *unlock --force* warns of that.
+|  restore
+:  A restore of etcd drops a lease that is newer than the backup, and acts as a break. It brings
+   back a lease that was released since, for up to one TTL.
+|  SIGKILL
+:  If _renewer_ is killed, the job is ended and the lock stays for up to one TTL. The same holds
+   if a whole cgroup or container is killed. If only *guard* and the warden are killed, the
+   descendants that have LOKT_FD keep the lock. If all three are, it expires under them.
+|  LOKT_FD
+:  It is a pipe, and keeps the lock as the descriptor does. After a loss it gives *POLLERR*, and a
+   write gives *SIGPIPE*. It cannot be read, and does not report waiters.
+|  read-only
+:  *guard* exits with 1 on a read-only view of the mount.
+|  label
+:  Each run adds _:grace-_ and ten digits to its label. *unlock --force --owner* also takes the
+   label without them. The lease counts towards *max_leases*.
+|  TTL
+:  *lokt renew* in the job succeeds and changes nothing. A stopped *guard* keeps the lock.
+|  deadlock
+:  A wait inside the job is not checked against this lock.
+|  versions
+:  All hosts must be newer than version 0.1.0. With a daemon of version 0.2.0, *guard* ignores the
+   mount's *timeout=*.
 
 # DIFFERENCES FROM THE BARE COMMAND
 
@@ -623,6 +673,15 @@ and longer than the hosts' clocks and delays differ:
 
 *lokt status report* shows who ran last. After a failed run, *lokt unlock report --force* lets the next
 one begin at once.
+
+## A long job on a cluster
+
+Without *--grace*, nine seconds without etcd or a restart of the daemon end the job. This one continues
+through half an hour of either. If its host crashes, the next job waits for up to 37.5 minutes:
+
+```
+lokt guard nightly --grace 30m --max-time 6h -- /srv/nightly.sh
+```
 
 ## Deploy only the newest
 

@@ -41,6 +41,8 @@ command works through the same files. *lokt-cluster*(7) lists what differs when 
 :  All holders, waiters and freezes, with counters.
 |  *status/*_name_*.json*
 :  The same for one name, cheap enough to read 20 times a second.
+|  *status/@mount.json*
+:  The mount and its cluster without any lock. *ls* does not list this file.
 |  *why*
 :  Why the reader's last request was refused, and what would work.
 |  *audit*
@@ -597,6 +599,9 @@ file has *deleted*, and may share its name with a newer one. *log* has the numbe
 and the hash of the newest line of the log, the token of the next grant, and the limits as in the event *settings*.
 *supervisor_pid* is null while there is no supervisor. *commit* names the build of the server. The numbers in
 *totals* are those of *METRICS*. Version 0.1.0 lacks *commit*, *next_token* and *settings*.
+
+*status/@mount.json* is *status.json* without *locks*, *freezes* and *totals*, so its cost does not depend on the
+locks. It adds *timeout_ms* if the mount has a default timeout. Version 0.2.0 gives *EINVAL*.
 
 Times are RFC 3339 in UTC with milliseconds. Each open takes a snapshot. Open the file again for a
 newer one. *st_size* is the size of the snapshot. If the server restarts while a file or directory

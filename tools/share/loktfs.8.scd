@@ -255,6 +255,8 @@ the other changes that a script can notice.
   error when a job that was cut short keeps it.
 - A waiting *guard* or *lock* waits up to a minute for a restart of the daemon. It exited with 1 at once.
 - A waiter with *--latest* that was paused fails as superseded if a later request has come meanwhile.
+- On a cluster a running *guard* reads _status/@mount.json_ instead of _status.json_, once its daemon is upgraded.
+  *guard --grace* replaces a script that keeps a lease for a long job. Its lock is a lease in the status and the log.
 - *lokt unlock --force --owner* _LABEL_ breaks only that label's holds. It broke all.
 - Another user's symbolic link to a folder below the link's own folder, such as _current_ to _releases/v2_, is
   followed again. Version 0.2.0 gave *EACCES*. If the daemon may not trace the caller, *readlink*(2) adds a slash to it.

@@ -59,7 +59,8 @@ static void state_render(const struct daemon *daemon, const struct view *view, s
 	view_totals(view, text);
 }
 
-static void status_render(const struct daemon *daemon, const struct view *view, struct text *text)
+/* Writes the first members of status.json. */
+static void head_render(const struct daemon *daemon, const struct view *view, struct text *text)
 {
 	const struct chain_head *head = &daemon->host.journal.chain.head;
 	const int32_t supervisor = daemon->carry.head->supervisor;
@@ -85,6 +86,22 @@ static void status_render(const struct daemon *daemon, const struct view *view, 
 	text_key(text, "settings");
 	settings_write(hosts_settings(view->engine), text);
 	text_put(text, "}");
+}
+
+/* Writes status/@mount.json. Each guard in a cluster reads it every few seconds, so nothing in it grows with the locks. */
+static void summary_render(const struct daemon *daemon, const struct view *view, struct text *text)
+{
+	head_render(daemon, view, text);
+	if (daemon->options.defaults.timeout_ms != TIME_NONE)
+		text_key_u64(text, "timeout_ms", daemon->options.defaults.timeout_ms);
+	if (daemon->host.backend->status)
+		daemon->host.backend->status(&daemon->host, text);
+	text_put(text, "}\n");
+}
+
+static void status_render(const struct daemon *daemon, const struct view *view, struct text *text)
+{
+	head_render(daemon, view, text);
 	state_render(daemon, view, text);
 	if (daemon->host.backend->status)
 		daemon->host.backend->status(&daemon->host, text);
@@ -158,6 +175,8 @@ static void node_render(struct daemon *daemon, fuse_req_t req, uint64_t number, 
 	} else if (inode && inode->dir == INODE_LEASES) {
 		lease_parse(inode->text, strlen(inode->text), &spec);
 		view_lease(&view, &spec, text);
+	} else if (inode && strcmp(inode->text, STATUS_MOUNT) == 0) {
+		summary_render(daemon, &view, text);
 	} else if (inode) {
 		name_render(daemon, &view, inode->text, text);
 	}

@@ -76,9 +76,9 @@ same "the moved file" data "$(inside cat /mnt/b/files/f)"
 check "the moved lease" inside lokt exists --mount /mnt/b moved
 follow 'etcdctl defrag'
 
-# ---- a job under a lease outlasts an outage that kills one under guard ----
+# ---- a job with --grace outlasts an outage that kills one without ----
 printf '#!/bin/sh\n: >/srv/began\nuntil [ -e /srv/end ]; do sleep 0.1; done\n: >/srv/ended\n' | install -D /dev/stdin "$G/srv/nightly.sh"
-admin "$(block 'lokt lock nightly' | sed 's/sleep 10/sleep 0.2/')" >"$T/job" 2>&1 &
+admin "$(block 'lokt guard nightly')" >"$T/job" 2>&1 &
 job=$!
 wait_until 10 test -e "$G/srv/began" || fail "the job does not begin: $(<"$T/job")"
 inside lokt guard --mount /mnt/lokt guarded -- sleep 1d >/dev/null 2>&1 &
@@ -90,7 +90,7 @@ check "a change after the backup" admin 'echo later >/mnt/lokt/files/f; sync /mn
 check "the members stop" inside systemctl kill -s KILL e1 e2 e3
 wait_until 10 gone $guard || fail "the job under guard continues"
 wait_until 10 state_is /mnt/b joining || fail "the other host keeps its session"
-[ ! -e "$G/srv/ended" ] && ! gone $job || fail "the job under a lease has ended: $(<"$T/job")"
+[ ! -e "$G/srv/ended" ] && ! gone $job || fail "the job with --grace has ended: $(<"$T/job")"
 : >"$G/srv/end"
 
 # ---- the restore ----
@@ -99,7 +99,7 @@ for n in 1 2 3; do
 	follow 'snapshot restore' "$(own $n)"
 done
 check "the members start again" inside systemctl restart e1 e2 e3
-wait_until 30 gone $job || fail "the lease is not released: $(<"$T/job")"
+wait_until 30 gone $job || fail "guard does not return: $(<"$T/job")"
 wait $job && [ -e "$G/srv/ended" ] || fail "the job has failed: $(<"$T/job")"
 later=$(inside lokt guard --mount /mnt/b nightly --timeout 2m -- printenv LOKT_TOKEN) || fail "no grant after the restore"
 ((later > token)) || fail "the token $later repeats; $token was granted before"

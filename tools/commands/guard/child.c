@@ -1,12 +1,14 @@
 /* See child.h. */
 #include "child.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/output.h"
@@ -65,4 +67,28 @@ pid_t child_start(char **argv, int fd, const struct launch *launch)
 	if (child == 0)
 		child_run(argv, fd, launch, parent);
 	return child;
+}
+
+void inheritance_drop(void)
+{
+	const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	DIR *folder = opendir("/proc/self/fd");
+	const struct dirent *entry;
+	struct stat messages;
+
+	dup2(null, STDIN_FILENO);
+	dup2(null, STDOUT_FILENO);
+	if (fstat(STDERR_FILENO, &messages) < 0 || !S_ISREG(messages.st_mode))
+		dup2(null, STDERR_FILENO);
+	while (folder && (entry = readdir(folder))) {
+		const int fd = (int)strtol(entry->d_name, NULL, 10);
+
+		if (fd > STDERR_FILENO && fcntl(fd, F_GETFD) == 0)
+			close(fd);
+	}
+	if (folder)
+		closedir(folder);
+	close(null);
+	if (chdir("/") < 0)
+		say("cannot change to /: %s", strerror(errno));
 }

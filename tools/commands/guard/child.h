@@ -1,4 +1,4 @@
-/* Starts the command that guard runs. */
+/* Starts the command that guard runs. It alone keeps what guard's caller passed on. */
 #ifndef TOOLS_CHILD_H
 #define TOOLS_CHILD_H
 
@@ -16,5 +16,9 @@ struct launch {
  * caller dies. Returns its pid, or -1 with errno set. A command that cannot be run ends with 127 (not found) or 126, after a
  * message. */
 pid_t child_start(char **argv, int fd, const struct launch *launch);
+
+/* Closes what guard's caller passed on, so that no pipe, terminal, folder or other lock is kept. Those descriptors are the
+ * ones without FD_CLOEXEC. Messages may still go to a regular file. */
+void inheritance_drop(void);
 
 #endif

@@ -1,6 +1,7 @@
 /* What `lokt guard` is to do once it has the lock, and what its two main processes tell each other.
  *
  *	guard            the process that the user started: passes signals on, prints, and exits with the command's code
+ *	├─ renewer       only with --grace in a cluster: keeps the lease that stands in for the hold, see renewer.h
  *	└─ lokt-warden   in a session of its own: watches the hold, and ends the job when that is lost or guard is killed
  *	   ├─ COMMAND    in guard's process group
  *	   └─ witness    in that group too, see relay.h
@@ -15,6 +16,7 @@
 
 #include "client/hold.h"
 #include "job.h"
+#include "renewer.h"
 #include "watchdog.h"
 
 struct request;
@@ -28,13 +30,15 @@ struct duty {
 	const struct mount *mount;
 	const struct request *request; /* that was granted */
 	struct hold hold;              /* guard takes and drops it */
+	struct renewer renewer;        /* with a TTL, `hold` is a lease and its descriptor a pipe */
 	enum on_lost on_lost;
 	int64_t kill_after_ms; /* from SIGTERM to SIGKILL, or DURATION_UNSET */
 	int64_t max_time_ms;   /* from the grant to the end of the job, or DURATION_NONE */
+	int64_t grace_ms;      /* or DURATION_UNSET */
 	int64_t granted_ms;    /* CLOCK_BOOTTIME */
 	bool close;            /* the command gets no descriptor */
-	bool reentered;        /* the hold is an ancestor's, and has no descriptor here */
-	char **argv;           /* the command */
+	bool reentered;  /* the hold is an ancestor's, and the command gets no new descriptor */
+	char **argv;     /* the command */
 	bool replicated; /* the hold is a cluster's and not lost, so supervise_run() releases it */
 };
 

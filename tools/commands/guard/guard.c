@@ -21,6 +21,7 @@
 #include "base/output.h"
 #include "explain/refusal.h"
 #include "client/request.h"
+#include "grace.h"
 #include "reenter.h"
 #include "supervise.h"
 #include "client/target.h"
@@ -55,6 +56,15 @@ static int on_lost_parse(const struct args *args, const char *text, struct duty 
 	return CODE_OK;
 }
 
+static int grace_check(const struct guard *guard, const struct args *args)
+{
+	if (guard->duty.grace_ms < GRACE_LEAST_MS || guard->duty.grace_ms > GRACE_MOST_MS)
+		return args_refuse(args, "--grace takes a duration from 5s to 24d");
+	if (guard->request.ttl_ms != DURATION_UNSET)
+		return args_refuse(args, "--grace sets the TTL itself; leave out --ttl");
+	return CODE_OK;
+}
+
 /* What the flags and operands must be to one another. */
 static int guard_check(struct guard *guard, const struct args *args, const char *where)
 {
@@ -75,6 +85,8 @@ static int guard_check(struct guard *guard, const struct args *args, const char 
 	if (!args->rest || !args->rest[0])
 		return args_refuse(args, "missing COMMAND; it follows --");
 	if (acquire_check(args, request) != CODE_OK)
+		return CODE_USAGE;
+	if (guard->duty.grace_ms != DURATION_UNSET && grace_check(guard, args) != CODE_OK)
 		return CODE_USAGE;
 	guard->duty.argv = args->rest;
 	request->names = args->operands[0];
@@ -109,6 +121,8 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 		FLAG_OWNER(&owner),
 		{FLAG("on-lost", FLAG_TEXT, &on_lost, "WHAT",
 			"when the hold is lost: kill (default), term or warn")},
+		{FLAG("grace", FLAG_TIME, &guard->duty.grace_ms, "DUR",
+			"let the job continue through an outage shorter than DUR")},
 		{FLAG("max-time", FLAG_LIMIT, &guard->duty.max_time_ms, "DUR",
 			 "end the job DUR after the grant, and exit with 124"),
 			.least = 1},
@@ -158,7 +172,7 @@ static bool descriptor_inherit(const struct guard *guard, const char *token)
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
 	if (!guard->duty.reentered || !outer || strcmp(outer, token) != 0 ||
 		fcntl(fd, F_GETFD) != 0 || readlink(path, link, sizeof(link) - 1) < 0 ||
-		!strstr(link, "/locks/"))
+		!strstr(link, guard->duty.renewer.tenure ? "pipe:" : "/locks/"))
 		return false;
 	if (guard->duty.close)
 		fcntl(fd, F_SETFD, FD_CLOEXEC);
@@ -182,23 +196,49 @@ static int environment_set(const struct guard *guard, char slots[SLOTS_TEXT])
 	return 0;
 }
 
-/* Takes the lock, or finds an ancestor's hold of it. Returns 0 or an errno. */
+/* Takes the lock by a descriptor, and writes its slots. Returns 0 or an errno. */
+static int descriptor_take(struct guard *guard, char slots[SLOTS_TEXT])
+{
+	struct duty *duty = &guard->duty;
+	const int err = acquire_hold(&duty->hold, &guard->mount, &guard->request, guard->quiet);
+
+	duty->granted_ms = boot_ms();
+	return err == 0 && guard->request.slots > 1 ? hold_slots(&duty->hold, slots) : err;
+}
+
+/* Takes the lock, or finds an ancestor's hold of it. That hold decides whether there is a grace. Returns 0 or an errno. */
 static int guard_take(struct guard *guard)
 {
 	struct duty *duty = &guard->duty;
 	char slots[SLOTS_TEXT];
 	int err = 0;
 
-	duty->reentered =
-		guard->reenter && reenter_find(&guard->mount, &guard->request, &duty->hold, slots);
+	duty->reentered = guard->reenter && reenter_find(duty, slots);
+	duty->granted_ms = boot_ms();
 	if (!duty->reentered) {
 		*slots = '\0';
-		err = acquire_hold(&duty->hold, &guard->mount, &guard->request, guard->quiet);
+		duty->renewer = (struct renewer){0};
+		err = duty->grace_ms == DURATION_UNSET ? 0 : grace_prepare(duty, &guard->request);
 	}
-	duty->granted_ms = boot_ms();
-	if (err == 0 && !duty->reentered && guard->request.slots > 1)
-		err = hold_slots(&duty->hold, slots);
+	if (err == 0 && duty->renewer.ttl_ms)
+		err = grace_take(duty, &guard->request, guard->quiet, slots);
+	else if (err == 0 && !duty->reentered)
+		err = descriptor_take(guard, slots);
 	return err ? err : environment_set(guard, slots);
+}
+
+/* Says why the lock was not taken. Returns the exit code. */
+static int guard_refuse(struct guard *guard, int err, int64_t waited_ms)
+{
+	const bool lease = guard->duty.renewer.ttl_ms != 0;
+
+	hold_drop(&guard->duty.hold);
+	if (lease && grace_refusal_say(&guard->duty, err))
+		return CODE_ERROR;
+	const int code = refusal_judge(&guard->mount, lease ? DEED_LEASE : DEED_HOLD,
+		&guard->request, err, waited_ms, guard->quiet);
+
+	return code == CODE_HELD ? (int)guard->refused : code;
 }
 
 int guard_main(int argc, char **argv)
@@ -208,6 +248,7 @@ int guard_main(int argc, char **argv)
 			.request = &guard.request,
 			.hold.fd = -1,
 			.kill_after_ms = DURATION_UNSET,
+			.grace_ms = DURATION_UNSET,
 			.max_time_ms = DURATION_NONE},
 		.refused = CODE_HELD};
 	int code;
@@ -217,14 +258,7 @@ int guard_main(int argc, char **argv)
 	const int64_t start = monotonic_ms();
 	const int err = guard_take(&guard);
 
-	if (err) {
-		hold_drop(&guard.duty.hold);
-		code = refusal_judge(&guard.mount, DEED_HOLD, &guard.request, err,
-			monotonic_ms() - start, guard.quiet);
-		code = code == CODE_HELD ? (int)guard.refused : code;
-	} else {
-		code = supervise_run(&guard.duty);
-	}
+	code = err ? guard_refuse(&guard, err, monotonic_ms() - start) : supervise_run(&guard.duty);
 	duty_finish(&guard.duty);
 	return code;
 }

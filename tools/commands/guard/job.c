@@ -126,7 +126,7 @@ static bool link_is(const char *link, const char *name)
 
 static bool is_lock(const char *link, const void *spec)
 {
-	return link_is(link, spec) && strstr(link, "/locks/");
+	return strcmp(link, spec) == 0 || (link_is(link, spec) && strstr(link, "/locks/"));
 }
 
 static bool is_memfd(const char *link, const void *name)

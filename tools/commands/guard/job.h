@@ -46,7 +46,7 @@ size_t job_children(const struct job *job);
 bool job_has_memfd(const struct job *job, const char *name);
 
 /* Takes children out of the job, with their descendants. With `spec` NULL that is every present child. Otherwise a child
- * stays if it or a descendant may have locks/`spec` open. */
+ * stays if it or a descendant may have locks/`spec` open, or the pipe whose link is `spec`. */
 void job_spare(struct job *job, const char *spec);
 
 #endif

@@ -12,6 +12,7 @@
 #include "client/caller.h"
 #include "client/cluster.h"
 #include "client/process.h"
+#include "client/request.h"
 
 void marker_name(char out[MARKER_TEXT], uint64_t token)
 {
@@ -19,7 +20,8 @@ void marker_name(char out[MARKER_TEXT], uint64_t token)
 }
 
 /* In a container the holder has another pid than in the status. A process may also have inherited the hold, from a guard
- * that has returned. In both cases its descriptor is the evidence. */
+ * that has returned. In both cases its descriptor is the evidence. The lease of --grace has none, so there its
+ * guard or its warden must be an ancestor. */
 static bool has_hold(int64_t pid, const cJSON *holder, const char *name)
 {
 	const char *token = getenv("LOKT_TOKEN");
@@ -27,8 +29,10 @@ static bool has_hold(int64_t pid, const cJSON *holder, const char *name)
 
 	if (coeval && json_int(holder, "pid", 0) == pid)
 		return true;
-	return (coeval || (token && strtoll(token, NULL, 10) == json_int(holder, "token", 0))) &&
-		process_has_lock(pid, name) > 0;
+	if (!coeval && !(token && strtoll(token, NULL, 10) == json_int(holder, "token", 0)))
+		return false;
+	return holder_has_grace(holder) ? process_is_guard(pid) && guard_has_argument(pid, name)
+					: process_has_lock(pid, name) > 0;
 }
 
 static bool is_inherited(const cJSON *holder, const char *name)
@@ -41,28 +45,33 @@ static bool is_inherited(const cJSON *holder, const char *name)
 
 static bool is_suitable(const cJSON *holder, const struct request *request)
 {
-	return !host_is_remote(holder) && !json_is(holder, "kind", "lease") &&
+	return !host_is_remote(holder) &&
+		(!json_is(holder, "kind", "lease") || holder_has_grace(holder)) &&
 		json_is(holder, "mode", "shared") == request->shared &&
 		json_int(holder, "slots", 1) == (int64_t)(request->slots ? request->slots : 1);
 }
 
 /* Finds the ancestor's hold of one name. All names must have the same. Appends its slot to `slots`. */
-static bool name_find(const struct mount *mount, const struct request *request, const char *name,
-	struct hold *hold, char slots[SLOTS_TEXT])
+static bool name_find(struct duty *duty, const char *name, char slots[SLOTS_TEXT])
 {
-	cJSON *status = mount_status(mount, name);
+	cJSON *status = mount_status(duty->mount, name);
+	struct hold *hold = &duty->hold;
 	const cJSON *holder;
 	struct caller caller;
 
-	caller_find(&caller, mount, NULL);
+	caller_find(&caller, duty->mount, NULL);
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders")) {
 		const uint64_t token = (uint64_t)json_int(holder, "token", 0);
 
 		if ((hold->token && token != hold->token) || !caller_is_user(&caller, holder) ||
-			!is_suitable(holder, request) || !is_inherited(holder, name))
+			!is_suitable(holder, duty->request) || !is_inherited(holder, name))
 			continue;
 		hold->token = token;
 		hold->pid = (uint64_t)json_int(holder, "pid", 0);
+		if (holder_has_grace(holder)) {
+			snprintf(duty->renewer.label, LABEL_ROOM, "%s", json_text(holder, "owner"));
+			duty->renewer.ttl_ms = json_int(holder, "ttl_ms", 0);
+		}
 		if (json_int(holder, "slot", -1) >= 0)
 			text_append(slots, SLOTS_TEXT, "%s%" PRId64, *slots ? " " : "",
 				json_int(holder, "slot", 0));
@@ -79,23 +88,22 @@ static int name_compare(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-bool reenter_find(const struct mount *mount, const struct request *request, struct hold *hold,
-	char slots[SLOTS_TEXT])
+bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT])
 {
 	char list[REQUEST_ROOM], *rest = list, *names[REQUEST_ROOM], marker[MARKER_TEXT];
 	size_t count = 0;
 
-	*hold = (struct hold){.fd = -1};
+	duty->hold = (struct hold){.fd = -1};
 	*slots = '\0';
-	snprintf(list, sizeof(list), "%s", request->names);
+	snprintf(list, sizeof(list), "%s", duty->request->names);
 	do {
 		names[count++] = strsep(&rest, "+");
 	} while (rest);
 	qsort(names, count, sizeof(*names), name_compare); /* the order of LOKT_SLOT */
 	for (size_t i = 0; i < count; i++)
-		if (!name_find(mount, request, names[i], hold, slots))
+		if (!name_find(duty, names[i], slots))
 			return false;
-	marker_name(marker, hold->token);
+	marker_name(marker, duty->hold.token);
 	memfd_create(marker, MFD_CLOEXEC); /* it stays open; without it the job is only watched */
 	return true;
 }

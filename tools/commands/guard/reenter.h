@@ -8,16 +8,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "client/hold.h"
-#include "client/mount.h"
-#include "client/request.h"
+#include "duty.h"
 
 #define MARKER_TEXT 64
 
 /* Returns true if this process or an ancestor has a live hold of the request's names, in its mode and of the same user.
- * It then fills in `hold`, without a descriptor, and `slots`, and opens the marker. */
-bool reenter_find(const struct mount *mount, const struct request *request, struct hold *hold,
-	char slots[SLOTS_TEXT]);
+ * It then fills in duty::hold, without a descriptor, and `slots`, and opens the marker. For the lease of a --grace it also
+ * sets the label and the TTL of duty::renewer. */
+bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT]);
 
 /* Writes the name of the marker of a hold, as the link of its descriptor ends. */
 void marker_name(char out[MARKER_TEXT], uint64_t token);

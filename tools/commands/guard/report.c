@@ -24,6 +24,14 @@ static void expiry_add(char out[REPORT_TEXT], int64_t ttl_ms)
 	text_append(out, REPORT_TEXT, "not renewed within %s", ttl);
 }
 
+static void grace_add(char out[REPORT_TEXT], int64_t ttl_ms)
+{
+	char grace[DURATION_TEXT];
+
+	duration_spell(grace, ttl_ms - ttl_ms / 5);
+	text_append(out, REPORT_TEXT, "an outage has outlasted the --grace of %s", grace);
+}
+
 static void break_add(char out[REPORT_TEXT], const cJSON *event, const cJSON *cluster)
 {
 	const cJSON *host = cluster_host(cluster, json_int(event, "by_host_id", 0));
@@ -47,6 +55,8 @@ static void revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64
 		break_add(out, broken, cluster);
 	else if (stale)
 		expiry_add(out, ttl_ms);
+	else if (duty->renewer.tenure)
+		text_append(out, REPORT_TEXT, "its lease was released, or etcd was restored");
 	else
 		text_append(out, REPORT_TEXT,
 			cluster ? "this host was cut off, or the hold expired or was broken"
@@ -63,6 +73,10 @@ static void cause_add(
 
 	if (fate == FATE_TTL)
 		expiry_add(out, report->ttl_ms);
+	else if (fate == FATE_GRACE)
+		grace_add(out, report->ttl_ms);
+	else if (fate == FATE_RENEWER)
+		text_append(out, REPORT_TEXT, "the process that renewed its lease has died");
 	else if (fate == FATE_DAEMON)
 		text_append(out, REPORT_TEXT, "the daemon has ended");
 	else if (fate == FATE_SESSION)

@@ -238,7 +238,9 @@ static void release_await(struct duty *duty, bool parted)
 	if (!duty->replicated)
 		return;
 	hold_drop(&duty->hold);
-	if (!parted || cluster_catch_up(duty->mount, duty->request->names) != 0)
+	if (!parted ||
+		(duty->renewer.tenure ? !renewer_await(&duty->renewer)
+				      : cluster_catch_up(duty->mount, duty->request->names) != 0))
 		say("%s: etcd has not confirmed the release yet; other hosts may still see the "
 		    "lock as held",
 			duty->request->names);
@@ -247,7 +249,7 @@ static void release_await(struct duty *duty, bool parted)
 void duty_finish(struct duty *duty)
 {
 	hold_drop(&duty->hold);
-	if (!duty->replicated)
+	if (!duty->replicated && !duty->renewer.tenure)
 		mount_settle(duty->mount); /* a release, and not the death of a holder */
 }
 
@@ -261,7 +263,8 @@ int supervise_run(struct duty *duty)
 	int err;
 
 	launch_note(&launch);
-	if ((err = watchdog_init(&watchdog, duty->mount, duty->request->names, &duty->hold)))
+	if ((err = watchdog_init(&watchdog, duty->mount, duty->request->names, &duty->hold,
+		     duty->renewer.tenure)))
 		return refusal_say(duty->mount, DEED_READ, duty->request->names, err, 0);
 	supervisor.duty = duty;
 	if ((err = supervisor_start(&supervisor, &watchdog, &launch))) {

@@ -1,18 +1,14 @@
 /* See warden.h. Its main thread never calls the mount and never writes to a pipe, so nothing can make it miss a deadline. */
 #include "warden.h"
 
-#include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/duration.h"
@@ -23,32 +19,6 @@
 
 #define LEAVE_MS 250 /* how long guard waits for the rest of a job that was cut short */
 #define LEND_MS 250  /* between two searches for a guard --reenter */
-
-/* Closes what guard's caller passed on, so that no pipe, terminal, folder or other lock is kept. Those descriptors are the
- * ones without FD_CLOEXEC. Messages may still go to a regular file. */
-static void inheritance_drop(void)
-{
-	const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-	DIR *folder = opendir("/proc/self/fd");
-	const struct dirent *entry;
-	struct stat messages;
-
-	dup2(null, STDIN_FILENO);
-	dup2(null, STDOUT_FILENO);
-	if (fstat(STDERR_FILENO, &messages) < 0 || !S_ISREG(messages.st_mode))
-		dup2(null, STDERR_FILENO);
-	while (folder && (entry = readdir(folder))) {
-		const int fd = (int)strtol(entry->d_name, NULL, 10);
-
-		if (fd > STDERR_FILENO && fcntl(fd, F_GETFD) == 0)
-			close(fd);
-	}
-	if (folder)
-		closedir(folder);
-	close(null);
-	if (chdir("/") < 0)
-		say("cannot change to /: %s", strerror(errno));
-}
 
 static _Noreturn void warden_exit(struct warden *warden)
 {
@@ -214,8 +184,8 @@ static int warden_begin(struct warden *warden, const struct launch *launch)
 	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
 	if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 ||
 		(warden->signals = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)) < 0 ||
-		(warden->job.command = child_start(
-			 duty->argv, duty->close ? -1 : duty->hold.fd, launch)) < 0)
+		(warden->job.command = child_start(duty->argv,
+			 duty->close || duty->reentered ? -1 : duty->hold.fd, launch)) < 0)
 		return errno;
 	relay_start(&warden->relay, duty->argv);
 	prctl(PR_SET_NAME, PROCESS_WARDEN);

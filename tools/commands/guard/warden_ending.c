@@ -1,4 +1,5 @@
 /* How the warden ends a job: after a lost hold, after --max-time, or when guard is killed. See warden_parts.h. */
+#include <stdio.h>
 #include <sys/socket.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -28,7 +29,10 @@ void bystanders_spare(struct warden *warden)
 {
 	char spec[REQUEST_ROOM];
 
-	request_write(warden->duty->request, spec);
+	if (warden->duty->renewer.tenure)
+		snprintf(spec, sizeof(spec), "%s", warden->duty->renewer.link);
+	else
+		request_write(warden->duty->request, spec);
 	if (!warden->job.command && !warden->cut_short && !warden->killed && !warden->lost)
 		job_spare(&warden->job, warden->duty->close ? NULL : spec);
 }

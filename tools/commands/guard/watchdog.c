@@ -18,6 +18,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "client/process.h"
+#include "renewer.h"
 
 #define RETRY_MS 20
 #define ORPHAN_MS 100 /* between two looks at a hold that the new mount keeps */
@@ -33,8 +34,7 @@ static bool is_dead(int err)
 static int session_read(const struct watchdog *watchdog, int64_t *until_ms)
 {
 	const int64_t asked_ms = boot_ms();
-	char path[PATH_MAX];
-	char *text = mount_status_path(&watchdog->mount, NULL, path) == 0 ? json_slurp(path) : NULL;
+	char *text = mount_summary(&watchdog->mount);
 	uint64_t left_ms = 0;
 
 	if (!text)
@@ -54,7 +54,9 @@ static void deadline_set(struct watchdog *watchdog)
 
 	if (ms == WATCHDOG_NEVER)
 		return;
-	watchdog->overdue = ms == session_ms ? FATE_SESSION : FATE_TTL;
+	watchdog->overdue = ms == session_ms ? FATE_SESSION
+		: watchdog->tenure           ? FATE_GRACE
+					     : FATE_TTL;
 	watchdog->last_ms = least(session_ms + watchdog->session_span_ms / 18,
 		watchdog->expiry_ms + watchdog->ttl_ms / 20);
 	watchdog->deadline_ms = ms;
@@ -125,12 +127,23 @@ static int renew(struct watchdog *watchdog)
 		: hold_renew_token(&watchdog->hold, &watchdog->mount, watchdog->name);
 }
 
+/* Takes the deadline from the renewer. Returns ESTALE once that process has closed the pipe. */
+static int tenure_check(struct watchdog *watchdog)
+{
+	watchdog->ttl_ms = watchdog->tenure->ttl_ms;
+	watchdog->expiry_ms = tenure_deadline_ms(watchdog->tenure);
+	deadline_set(watchdog);
+	return watchdog->hung_up ? ESTALE : 0;
+}
+
 /* Checks the hold and renews it if that is due. A single host's daemon reports a loss by itself, so the hold is looked at
  * only `in_doubt`, and for its TTL before a renewal. Returns as look(). */
 static int check(struct watchdog *watchdog, bool in_doubt)
 {
 	int err = 0;
 
+	if (watchdog->tenure)
+		return tenure_check(watchdog);
 	if (in_doubt || watchdog->orphan || watchdog->cluster || renewal_ms(watchdog) <= 0)
 		err = look(watchdog);
 	if (err == 0 && watchdog->cluster)
@@ -163,19 +176,21 @@ static bool is_open(const struct watchdog *watchdog)
 }
 
 /* Moves watchdog::last_ms after the daemon has revoked the hold before its deadline. A break by force leaves the job all its
- * time. A TTL that the job has shortened leaves it none. */
+ * time. A TTL that the job has shortened leaves it none, nor does any other end of a lease, such as a restore of etcd. */
 static void revocation_weigh(struct watchdog *watchdog)
 {
+	const bool lease = watchdog->tenure != NULL;
 	int64_t until_ms = 0;
-	cJSON *expiry;
+	cJSON *event;
 
 	if (boot_ms() >= watchdog->deadline_ms ||
-		(watchdog->cluster && (session_read(watchdog, &until_ms) || until_ms <= boot_ms())))
+		(watchdog->cluster && !lease &&
+			(session_read(watchdog, &until_ms) || until_ms <= boot_ms())))
 		return;
-	expiry = history_last(
-		&watchdog->mount, "stale-break", NULL, "token", (int64_t)watchdog->hold.token);
-	watchdog->last_ms = expiry ? 0 : WATCHDOG_NEVER;
-	cJSON_Delete(expiry);
+	event = history_last(&watchdog->mount, lease ? "force-break" : "stale-break", NULL, "token",
+		(int64_t)watchdog->hold.token);
+	watchdog->last_ms = (lease ? event != NULL : event == NULL) ? WATCHDOG_NEVER : 0;
+	cJSON_Delete(event);
 	eventfd_write(watchdog->news, 1);
 }
 
@@ -185,7 +200,7 @@ static void judge(struct watchdog *watchdog, int err)
 	if (!is_open(watchdog))
 		watchdog->fate = FATE_RELEASED;
 	else if (err == ESTALE)
-		watchdog->fate = FATE_REVOKED;
+		watchdog->fate = watchdog->tenure ? watchdog->tenure->fate : FATE_REVOKED;
 	else if (is_dead(err) && watchdog->cluster)
 		watchdog->fate = FATE_DAEMON;
 	else if (err && !watchdog->cluster && !watchdog->trouble)
@@ -202,7 +217,9 @@ static int rest_ms(const struct watchdog *watchdog, int err)
 {
 	int64_t rest = is_suspended(watchdog) ? IDLE_MS : renewal_ms(watchdog);
 
-	if (watchdog->cluster)
+	if (watchdog->tenure)
+		rest = llabs(watchdog->expiry_ms - boot_ms()) / 3;
+	else if (watchdog->cluster)
 		rest = least(rest, (watchdog->session_ms - boot_ms()) / 3);
 	if (watchdog->closed)
 		rest = least(rest, IDLE_MS);
@@ -234,14 +251,14 @@ static void descriptor_close(struct watchdog *watchdog)
 }
 
 /* Makes one check, after epoll has reported `events` for the hold. The daemon reports a loss with EPOLLHUP. EPOLLERR alone
- * comes from the kernel, when the mount is dead. Returns as look(). */
+ * comes from the kernel, when the mount is dead or the pipe has no reader. Returns as look(). */
 static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
 {
 	int err;
 
 	watchdog->busy_ms = boot_ms();
 	err = listen_begin(watchdog);
-	watchdog->hung_up |= (events & EPOLLHUP) != 0;
+	watchdog->hung_up |= (events & (watchdog->tenure ? EPOLLERR : EPOLLHUP)) != 0;
 	if (err == 0 && watchdog->letting_go && !watchdog->closed)
 		descriptor_close(watchdog);
 	if (err == 0 && watchdog->fate == FATE_HELD)
@@ -276,7 +293,7 @@ static int kind_find(struct watchdog *watchdog)
 
 	if (!text || strstr(text, "\"holder\":null")) {
 		free(text);
-		text = mount_status_path(mount, NULL, path) == 0 ? json_slurp(path) : NULL;
+		text = mount_summary(mount);
 	}
 	if (!text && errno != ENOLCK)
 		return errno;
@@ -301,7 +318,7 @@ static int mount_pin(struct mount *mount)
 }
 
 int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
-	const struct hold *hold)
+	const struct hold *hold, const struct tenure *tenure)
 {
 	struct epoll_event wake = {.events = EPOLLIN | EPOLLET};
 	int err;
@@ -310,6 +327,8 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		.deadline_ms = WATCHDOG_NEVER,
 		.mount = *mount,
 		.hold = *hold,
+		.tenure = tenure,
+		.cluster = tenure != NULL,
 		.borrowed = hold->fd < 0,
 		.listens = hold->fd < 0,
 		.orphan = hold->fd < 0,
@@ -322,8 +341,9 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		(watchdog->epoll = epoll_create1(EPOLL_CLOEXEC)) < 0 ||
 		epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, watchdog->wake, &wake) < 0)
 		return errno;
-	if ((err = kind_find(watchdog)) ||
-		(watchdog->cluster && (err = mount_pin(&watchdog->mount))))
+	if (!tenure &&
+		((err = kind_find(watchdog)) ||
+			(watchdog->cluster && (err = mount_pin(&watchdog->mount)))))
 		return err;
 	return check(watchdog, false);
 }

@@ -3,7 +3,10 @@
  * timer set to a deadline shortly before that.
  *
  * It goes on without a working descriptor, by the hold's token: after watchdog_let_go(), and in the next mount after the
- * daemon of a single host was restarted. */
+ * daemon of a single host was restarted.
+ *
+ * With --grace in a cluster the renewer makes the calls instead, and the descriptor is its pipe. The thread then only follows
+ * what that process publishes. */
 #ifndef TOOLS_WATCHDOG_H
 #define TOOLS_WATCHDOG_H
 
@@ -14,6 +17,8 @@
 #include "client/hold.h"
 #include "client/mount.h"
 
+struct tenure;
+
 /* What has become of a hold. All from FATE_REVOKED on are losses. */
 enum fate {
 	FATE_HELD,
@@ -22,6 +27,8 @@ enum fate {
 	FATE_DAEMON,   /* the daemon of a cluster's host has ended */
 	FATE_SESSION,  /* the host's session was not confirmed in time */
 	FATE_TTL,      /* no renewal was confirmed in time */
+	FATE_GRACE,    /* the same, for the lease of --grace */
+	FATE_RENEWER,  /* the process that renews that lease has died */
 };
 
 #define WATCHDOG_NEVER INT64_MAX
@@ -50,6 +57,7 @@ struct watchdog {
 	struct mount mount;
 	char name[NAME_MAX + 1];
 	struct hold hold;
+	const struct tenure *tenure; /* of the renewer; NULL: there is none */
 	int epoll, wake;
 	bool borrowed; /* the hold is another process's, so only its token is known */
 	bool listens, orphan, hung_up; /* the hold is in `epoll`; its mount is dead; it is lost */
@@ -58,10 +66,10 @@ struct watchdog {
 };
 
 /* Finds out whether the mount is a cluster's, and sets the first deadline. `names` are those of the hold, which has no
- * descriptor if it is an ancestor's. Returns 0 or an
- * errno. The descriptors stay open until the process ends, and a child process may take over. */
+ * descriptor if it is an ancestor's. `tenure` may be NULL. Returns 0 or an errno.
+ * The descriptors stay open until the process ends, and a child process may take over. */
 int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
-	const struct hold *hold);
+	const struct hold *hold, const struct tenure *tenure);
 
 /* Starts the thread, which runs until the hold or the process ends. Returns 0 or an errno. */
 int watchdog_start(struct watchdog *watchdog);

@@ -1,0 +1,113 @@
+/* See grace.h. */
+#include "grace.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "client/caller.h"
+#include "client/lease.h"
+#include "client/mount.h"
+#include "client/name.h"
+#include "client/request.h"
+#include "commands/acquire.h"
+#include "explain/refusal.h"
+
+/* Makes the request for a lease that waits as the hold would. With `reenter`, a request that is repeated after a restart of
+ * the daemon finds the grant whose answer was lost. */
+static void request_adapt(struct request *request, const struct renewer *renewer, int64_t wait_ms)
+{
+	if (request->timeout_ms == DURATION_UNSET)
+		request->timeout_ms = wait_ms;
+	if (request->try || request->timeout_ms == 0)
+		request->timeout_ms = DURATION_UNSET;
+	request->thaw &= request->timeout_ms > 0;
+	request->try = false;
+	request->reenter = true;
+	request->ttl_ms = renewer->ttl_ms;
+	request->owner = renewer->label;
+}
+
+/* Returns true if a request that has failed may have been granted all the same. */
+static bool is_in_doubt(int err)
+{
+	return err == EIO || err == ENOTCONN || err == ECONNABORTED || err == ESHUTDOWN;
+}
+
+/* Waits for the lease, and notes its token and its slots. Returns 0 or an errno. */
+static int lease_acquire(
+	struct duty *duty, struct request *request, bool quiet, char slots[SLOTS_TEXT])
+{
+	struct lease lease;
+	const int err = acquire_lease(&lease, duty->mount, request, DEED_HOLD, quiet);
+
+	lease_close(&lease); /* a write that failed on this descriptor would release the lease */
+	if (err && !is_in_doubt(err))
+		renewer_dismiss(&duty->renewer);
+	if (err)
+		return err == EEXIST ? EAGAIN : err;
+	if (!json_u64(lease.line, "token", &duty->hold.token))
+		return ESTALE;
+	cJSON *line = json_parse(lease.line);
+
+	if (!line)
+		return ENOMEM;
+	slots_list(slots, line);
+	cJSON_Delete(line);
+	return 0;
+}
+
+int grace_prepare(struct duty *duty, struct request *request)
+{
+	char *text = mount_summary(duty->mount);
+	cJSON *summary = text ? json_parse(text) : NULL;
+	const int err = summary ? 0 : text ? EBADMSG : errno;
+	const bool cluster = json_object(summary, "cluster");
+	const int64_t wait_ms = json_int(summary, "timeout_ms", DURATION_NONE);
+	struct renewer *renewer = &duty->renewer;
+	struct caller caller;
+
+	cJSON_Delete(summary);
+	free(text);
+	request->ttl_ms = DURATION_NONE;
+	if (!cluster)
+		return err;
+	caller_find(&caller, duty->mount, request->owner);
+	renewer->ttl_ms = duty->grace_ms + duty->grace_ms / 4;
+	request_adapt(request, renewer, wait_ms);
+	return label_for_run(renewer->label, caller.owner);
+}
+
+int grace_take(struct duty *duty, struct request *request, bool quiet, char slots[SLOTS_TEXT])
+{
+	struct renewer *renewer = &duty->renewer;
+	int err;
+
+	renewer->mount = duty->mount;
+	renewer->borrowed = duty->reentered;
+	name_first(renewer->name, sizeof(renewer->name), request->names);
+	err = renewer_start(renewer, &duty->hold.fd);
+	if (err == 0 && !duty->reentered)
+		err = lease_acquire(duty, request, quiet, slots);
+	duty->granted_ms = boot_ms();
+	return err ? err : renewer_begin(renewer);
+}
+
+bool grace_refusal_say(const struct duty *duty, int err)
+{
+	const char *names = duty->request->names;
+
+	if (err == EROFS)
+		say("%s: --grace needs a lease, and this view of the mount is read-only; add the "
+		    "mount to the unit's ReadWritePaths=",
+			names);
+	else if (err == ESTALE)
+		say("%s: the lease was broken or has expired before the job could start", names);
+	else if (err == EINVAL && mount_is_old(duty->mount))
+		refusal_say_old(duty->mount, names);
+	else
+		return false;
+	return true;
+}

@@ -1,0 +1,236 @@
+/* See renewer.h. */
+#include "renewer.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/duration.h"
+#include "child.h"
+#include "client/lease.h"
+#include "client/process.h"
+#include "client/timed_call.h"
+
+#define LOOK_MS 250 /* between two looks for a break, and between two attempts */
+
+/* Renewals in a TTL. The deadline is an eighth of --grace later than --grace. An outage may begin just before a renewal,
+ * which uses a quarter of that eighth. The rest is for the host to connect and join again. */
+#define RENEWALS 40
+
+/* From guard to the renewer. The reply is an errno. */
+enum errand { ERRAND_BEGIN = 1, ERRAND_DISMISS, ERRAND_AWAIT };
+
+/* The state of the process. Times are milliseconds of CLOCK_BOOTTIME. */
+struct watch {
+	const struct renewer *renewer;
+	struct tenure *tenure;
+	int pipe, channel; /* -1: closed */
+	int64_t due_ms;    /* of the next look; WATCHDOG_NEVER before the grant */
+	int64_t begun_ms;  /* since when guard waits in renewer_begin(), or 0 */
+};
+
+static void reply(const struct watch *watch, int err)
+{
+	send(watch->channel, &err, sizeof(err), MSG_NOSIGNAL);
+}
+
+/* Sleeps. Returns false if SIGTERM has come by its end. */
+static bool nap(void)
+{
+	sigset_t set;
+
+	usleep(LOOK_MS * 1000);
+	return sigpending(&set) < 0 || !sigismember(&set, SIGTERM);
+}
+
+/* Releases the lease, and tries for one TTL. A service manager's SIGTERM leaves it as long as guard waits. */
+static _Noreturn void release(const struct renewer *renewer)
+{
+	const int64_t start_ms = boot_ms();
+
+	while (!renewer->borrowed && boot_ms() - start_ms < renewer->ttl_ms) {
+		const int err = lease_cancel(renewer->mount, renewer->name, renewer->label);
+
+		if (err == 0 || err == ESTALE || (!nap() && boot_ms() - start_ms >= TIMED_CALL_MS))
+			break;
+	}
+	_exit(0);
+}
+
+/* Reports a loss. A lease that may still exist stays for its whole TTL, since the job has the last tenth to end. */
+static _Noreturn void lose(struct watch *watch, enum fate fate)
+{
+	struct tenure *tenure = watch->tenure;
+
+	tenure->fate = fate;
+	if (watch->begun_ms)
+		reply(watch, fate == FATE_REVOKED ? ESTALE : EIO);
+	if (fate == FATE_REVOKED || watch->renewer->borrowed)
+		_exit(0);
+	close(watch->pipe);
+	reply(watch, 0); /* for renewer_await() */
+	while (boot_ms() < tenure->sent_ms + tenure->ttl_ms)
+		if (!nap())
+			_exit(0);
+	release(watch->renewer);
+}
+
+/* Returns true if the deadline has passed. Before the job starts there is none, and guard waits for one TTL. */
+static bool is_overdue(const struct watch *watch)
+{
+	return boot_ms() >= (watch->begun_ms ? watch->begun_ms + watch->tenure->ttl_ms
+					     : tenure_deadline_ms(watch->tenure));
+}
+
+/* Renews the lease if that is due, and otherwise looks at it. A renewal that is confirmed after the deadline does not count,
+ * since the warden has acted by then. */
+static void lease_tend(struct watch *watch)
+{
+	const struct renewer *renewer = watch->renewer;
+	struct tenure *tenure = watch->tenure;
+	const int64_t sent_ms = boot_ms(), pace_ms = tenure->ttl_ms / RENEWALS;
+	const bool renews = sent_ms - tenure->sent_ms >= pace_ms;
+	int err = 0;
+
+	if (renews)
+		err = lease_extend(renewer->mount, renewer->name, renewer->label, tenure->ttl_ms);
+	else if (!watch->begun_ms)
+		err = lease_look(renewer->mount, renewer->name, renewer->label);
+	if (err == ESTALE || is_overdue(watch))
+		lose(watch, err == ESTALE ? FATE_REVOKED : FATE_GRACE);
+	if (renews && err == 0)
+		tenure->sent_ms = sent_ms;
+	if (watch->begun_ms && err == 0 && boot_ms() - tenure->sent_ms < 2 * pace_ms + LOOK_MS) {
+		watch->begun_ms = 0;
+		reply(watch, 0);
+	}
+	watch->due_ms =
+		least(boot_ms() + LOOK_MS, err ? WATCHDOG_NEVER : tenure->sent_ms + pace_ms);
+}
+
+/* Returns false if no process has the end for writing. The job may write "renew" to it, which is not needed. */
+static bool pipe_drain(int fd)
+{
+	struct pollfd end = {.fd = fd};
+	char bytes[PIPE_BUF];
+
+	return read(fd, bytes, sizeof(bytes)) != 0 && poll(&end, 1, 0) < 1;
+}
+
+/* The pipe is checked after the errand is read, so renewer_await() finds guard's own end closed. */
+static void errand_run(struct watch *watch)
+{
+	enum errand errand = 0;
+	const ssize_t len = recv(watch->channel, &errand, sizeof(errand), MSG_DONTWAIT);
+
+	if (errand == ERRAND_DISMISS)
+		_exit(0);
+	if (!pipe_drain(watch->pipe))
+		release(watch->renewer);
+	if (errand == ERRAND_BEGIN) {
+		watch->due_ms = watch->begun_ms = boot_ms();
+	} else if (errand == ERRAND_AWAIT) {
+		reply(watch, 0);
+	} else if (len == 0) {
+		close(watch->channel);
+		watch->channel = -1;
+	}
+}
+
+static _Noreturn void watch_run(struct watch *watch)
+{
+	setsid();
+	prctl(PR_SET_NAME, PROCESS_RENEWER);
+	inheritance_drop();
+	fcntl(watch->pipe, F_SETFL, O_NONBLOCK);
+	for (;;) {
+		struct pollfd fds[] = {{watch->pipe, POLLIN, 0}, {watch->channel, POLLIN, 0}};
+		const int64_t rest = watch->due_ms - boot_ms();
+
+		poll(fds, 2, watch->due_ms == WATCHDOG_NEVER ? -1 : rest > 0 ? (int)rest : 0);
+		errand_run(watch);
+		if (boot_ms() >= watch->due_ms)
+			lease_tend(watch);
+	}
+}
+
+/* The new process blocks all signals from its first instruction on. Returns as fork(2). */
+static pid_t fork_blocked(void)
+{
+	sigset_t all, mask;
+
+	sigfillset(&all);
+	sigprocmask(SIG_SETMASK, &all, &mask);
+	const pid_t pid = fork();
+
+	if (pid != 0)
+		sigprocmask(SIG_SETMASK, &mask, NULL);
+	return pid;
+}
+
+int renewer_start(struct renewer *renewer, int *fd)
+{
+	struct tenure *tenure = mmap(
+		NULL, sizeof(*tenure), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	int ends[2], channel[2];
+	struct stat st;
+
+	if (tenure == MAP_FAILED)
+		return errno;
+	tenure->ttl_ms = renewer->ttl_ms;
+	tenure->sent_ms = boot_ms() - (renewer->borrowed ? renewer->ttl_ms : 0);
+	tenure->fate = FATE_RENEWER;
+	if (pipe2(ends, O_CLOEXEC) < 0 || fstat(ends[1], &st) < 0 ||
+		socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) < 0 ||
+		(renewer->pid = fork_blocked()) < 0)
+		return errno;
+	close(ends[renewer->pid == 0]);
+	close(channel[renewer->pid == 0]);
+	if (renewer->pid == 0)
+		watch_run(&(struct watch){renewer, tenure, ends[0], channel[0], WATCHDOG_NEVER, 0});
+	snprintf(renewer->link, sizeof(renewer->link), "pipe:[%ju]", (uintmax_t)st.st_ino);
+	renewer->tenure = tenure;
+	renewer->channel = channel[1];
+	*fd = ends[1];
+	return 0;
+}
+
+/* Returns the reply, ETIMEDOUT, or ESRCH once the renewer has ended and is reaped. */
+static int errand_send(const struct renewer *renewer, enum errand errand, int patience_ms)
+{
+	struct pollfd channel = {renewer->channel, POLLIN, 0};
+	int err, ready;
+
+	send(channel.fd, &errand, sizeof(errand), MSG_NOSIGNAL);
+	while ((ready = poll(&channel, 1, patience_ms)) < 0 && errno == EINTR)
+		continue;
+	if (ready < 1)
+		return ETIMEDOUT;
+	if (recv(channel.fd, &err, sizeof(err), 0) == sizeof(err))
+		return err;
+	waitpid(renewer->pid, NULL, 0);
+	return ESRCH;
+}
+
+int renewer_begin(const struct renewer *renewer)
+{
+	return errand_send(renewer, ERRAND_BEGIN, -1);
+}
+
+void renewer_dismiss(const struct renewer *renewer)
+{
+	errand_send(renewer, ERRAND_DISMISS, TIMED_CALL_MS);
+}
+
+bool renewer_await(const struct renewer *renewer)
+{
+	return errand_send(renewer, ERRAND_AWAIT, TIMED_CALL_MS) != ETIMEDOUT;
+}

@@ -1,0 +1,65 @@
+/* The renewer: the process that keeps the lease of guard --grace in a cluster, see duty.h.
+ *
+ * A cluster's hold ends with its host's session, and a lease does not. But nothing ends a lease when its job does. So a pipe
+ * stands in for the hold's descriptor, and the renewer does what the daemon would do for that:
+ *
+ *	the renewer sees                          it
+ *	the last end for writing closed           releases the lease
+ *	the lease broken                          closes the end for reading, which the watchdog and the job notice
+ *	no renewal confirmed by the deadline      does the same, and releases the lease once its TTL has passed
+ *
+ * It starts before the request, so a guard that is killed at any moment leaves no lease. It may hang in the mount, so the
+ * job's end never depends on it: the warden has its own timer for the deadline. */
+#ifndef TOOLS_RENEWER_H
+#define TOOLS_RENEWER_H
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "client/label.h"
+#include "watchdog.h"
+
+/* What the renewer publishes, in shared memory. */
+struct tenure {
+	int64_t ttl_ms;          /* of the lease */
+	_Atomic int64_t sent_ms; /* CLOCK_BOOTTIME before the last request that was confirmed */
+	_Atomic enum fate fate;  /* why the pipe has no reader, once that is so */
+};
+
+struct renewer {
+	const struct mount *mount;
+	char name[NAME_MAX + 1]; /* one of the lease's */
+	char label[LABEL_ROOM];
+	int64_t ttl_ms;
+	bool borrowed; /* the lease is an ancestor's, so it is renewed and never released */
+
+	/* renewer_start() sets the rest. */
+	struct tenure *tenure; /* NULL: there is no renewer */
+	pid_t pid;
+	int channel;
+	char link[32]; /* the pipe, as /proc/PID/fd shows it */
+};
+
+/* Returns when the job must be told to end. Rule "margin" of the cluster leaves the same tenth. */
+static inline int64_t tenure_deadline_ms(const struct tenure *tenure)
+{
+	return tenure->sent_ms + tenure->ttl_ms - tenure->ttl_ms / 10;
+}
+
+/* Starts the process, before the lease is requested. Sets `*fd` to the pipe's end for writing. Returns 0 or an errno. */
+int renewer_start(struct renewer *renewer, int *fd);
+
+/* Reports the grant, and waits until the lease is known to have nearly all its TTL left. Returns 0, ESTALE if the lease has
+ * ended, or EIO if no renewal was confirmed within its TTL. */
+int renewer_begin(const struct renewer *renewer);
+
+/* Ends the process after a request that has certainly not been granted. */
+void renewer_dismiss(const struct renewer *renewer);
+
+/* Waits until the lease is released, unless another process still has the pipe. The caller has closed its own end. Returns
+ * false after TIMED_CALL_MS; the renewer then keeps trying. */
+bool renewer_await(const struct renewer *renewer);
+
+#endif
