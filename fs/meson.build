@@ -17,7 +17,8 @@ daemon_sources = files(
   'files/plain/refresh.c',
   'files/views/audit_file.c', 'files/views/audit_reader.c', 'files/views/dir_file.c', 'files/views/view_file.c',
   'files/views/why_file.c',
-  'log/copy.c', 'log/debt.c', 'log/findings.c', 'log/journal.c', 'log/journal_open.c', 'log/recovery.c',
+  'log/backlog.c', 'log/copier.c', 'log/copy.c', 'log/debt.c', 'log/findings.c', 'log/journal.c', 'log/journal_open.c',
+  'log/journal_read.c', 'log/recovery.c',
   'log/local/damage.c', 'log/local/disk.c', 'log/local/history.c', 'log/local/rotation.c', 'log/local/spares.c',
   'log/local/reserve.c', 'log/local/syncer.c',
   'orphans/fd_scan.c', 'orphans/orphan.c', 'orphans/orphan_scan.c', 'orphans/orphan_watch.c',
@@ -34,6 +35,6 @@ daemon_sources = files(
   'system/caller.c', 'system/clock.c', 'system/descriptors.c', 'system/fuser.c', 'system/inspect.c',
   'system/libfuse.c', 'system/message.c', 'system/mount_id.c',
   'system/mountinfo.c', 'system/patron.c', 'system/proc.c', 'system/process.c', 'system/restart.c', 'system/sample.c',
-  'system/prober.c', 'system/thread.c', 'system/users.c', 'system/wire.c',
+  'system/prober.c', 'system/thread.c', 'system/users.c', 'system/wire.c', 'system/worker.c',
 )
 daemon_lib = static_library('daemon', daemon_sources, link_with: cluster_lib, dependencies: [core, fuse, net])

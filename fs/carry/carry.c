@@ -150,6 +150,7 @@ bool carry_map(struct carry *carry, int fd)
 	carry->pauses = (struct carry_pause *)(void *)(base + PAUSES_AT);
 	carry->writes = (struct carry_write *)(void *)(base + WRITES_AT);
 	carry->debt = (struct debt *)(void *)(base + DEBT_AT);
+	carry->backlog = (struct backlog *)(void *)(base + DEBT_AT);
 	carry->parts = (struct carry_part *)(void *)(base + PARTS_AT);
 	carry->names[0] = base + SHORT_AT;
 	carry->names[1] = base + LONG_AT;

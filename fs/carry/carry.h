@@ -240,6 +240,7 @@ struct carry {
 	uint64_t free_name[2];
 	struct spool spool;
 	struct debt *debt;
+	struct backlog *backlog;
 	struct carry_part *parts;
 };
 

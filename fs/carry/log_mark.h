@@ -25,6 +25,23 @@ struct debt {
 		<< 20]; /* JSON objects; enough for the ends of as many holds as the default limits allow */
 };
 
+#define BACKLOG_RING (32 << 20)
+#define BACKLOG_SEAMS 32
+
+/* In a cluster: the newest lines of this host's copy of the audit log. It lies in the place of struct debt, which a cluster does
+ * not use. All numbers are offsets in that log. An older server leaves it all zeros, which is empty. */
+struct backlog {
+	uint64_t kept;    /* the ring has the bytes from here on */
+	uint64_t written; /* the disk has those before this one, and perhaps more */
+	uint64_t end;
+	struct seams {
+		uint64_t at[BACKLOG_SEAMS]; /* of lines that follow a gap, in no order */
+	} seams;
+	char ring[BACKLOG_RING]; /* a byte's place is its offset modulo the size */
+};
+
+_Static_assert(sizeof(struct backlog) <= sizeof(struct debt), "the backlog must fit");
+
 static inline void seen_set(struct seen *seen, const struct chain_head *head, uint64_t end)
 {
 	const unsigned next = !seen->current;

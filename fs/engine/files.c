@@ -84,7 +84,7 @@ static bool node_stays(const void *context, uint64_t number)
 
 void files_clean(struct host *host)
 {
-	const struct journal *journal = &host->journal;
+	struct journal *journal = &host->journal;
 	const struct recovery *found = &journal->found;
 	const bool lost = found->damaged || found->format < FILES_FORMAT;
 	const unsigned kept = contents_clean(host->contents, journal_directory(journal),

@@ -54,6 +54,7 @@ struct host_setup {
 	struct membership *membership;
 	bool again;        /* this server continues a live mount */
 	struct debt *debt; /* of a single host, or NULL */
+	struct backlog *backlog;
 };
 
 /* Chooses the backend. It opens the log, checks it and recovers from it, or joins the cluster. `host` is zeroed, but for its

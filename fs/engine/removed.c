@@ -17,9 +17,45 @@ struct copy_head {
 
 #define HEAD sizeof(struct copy_head)
 
-static int state_of(const struct host *host)
+/* Turns 0 or an errno into the result of an errand. */
+static ssize_t errand_result(int err)
 {
-	return journal_directory(&host->journal);
+	errno = err;
+	return err ? -1 : 0;
+}
+
+static ssize_t errand_read(const struct errand *errand, int dir)
+{
+	errno = ENOENT;
+	return contents_read(errand->context, dir, errand->number, errand->size, errand->out,
+		errand->len, errand->offset);
+}
+
+static ssize_t errand_write(const struct errand *errand, int dir)
+{
+	return errand_result(contents_write(errand->context, dir, errand->number, errand->size,
+		errand->in, errand->len, errand->offset));
+}
+
+/* errand::offset is the new size. */
+static ssize_t errand_resize(const struct errand *errand, int dir)
+{
+	return errand_result(contents_resize(
+		errand->context, dir, errand->number, errand->size, errand->offset));
+}
+
+static ssize_t errand_remove(const struct errand *errand, int dir)
+{
+	contents_remove(errand->context, dir, errand->number);
+	return 0;
+}
+
+/* Runs an errand on the copy of a file. A copy that a stalled disk cannot remove stays until removed_clean(). */
+static ssize_t copy_access(struct host *host, uint64_t number, struct errand errand)
+{
+	errand.context = host->contents;
+	errand.number = REMOVED_COPY + number;
+	return journal_errand(&host->journal, &errand);
 }
 
 void removed_init(struct host *host)
@@ -70,7 +106,7 @@ static void removed_drop(struct host *host, struct node *node)
 	const bool drops = files->drop && node->type != NODE_FOLDER, run = node->kept.in_run;
 
 	if (node->kept.stored)
-		contents_remove(host->contents, state_of(host), REMOVED_COPY + node->number);
+		copy_access(host, node->number, (struct errand){.run = errand_remove});
 	list_remove(&node->kept.link);
 	load_add(&host->removed.closed_load, node, -1);
 	removed_free(host, node);
@@ -137,8 +173,11 @@ void removed_reload(struct host *host, bool known)
 static int copy_write(
 	struct host *host, const struct node *node, const void *data, size_t len, uint64_t offset)
 {
-	return contents_write(host->contents, state_of(host), REMOVED_COPY + node->number,
-		node->kept.stored ? HEAD + node->size : offset, data, len, offset);
+	const struct errand errand = {errand_write,
+		.size = node->kept.stored ? HEAD + node->size : offset, .offset = offset,
+		.len = len, .in = data};
+
+	return copy_access(host, node->number, errand) < 0 ? errno : 0;
 }
 
 static int head_write(struct host *host, const struct node *node)
@@ -172,7 +211,7 @@ bool removed_prepare(struct host *host, struct node *node)
 		return true;
 	node->kept.stored = head_write(host, node) == 0 && copy_fill(host, node);
 	if (!node->kept.stored)
-		contents_remove(host->contents, state_of(host), REMOVED_COPY + node->number);
+		copy_access(host, node->number, (struct errand){.run = errand_remove});
 	return node->kept.stored;
 }
 
@@ -205,8 +244,9 @@ struct node *removed_revive(struct host *host, uint64_t number)
 	errno = ENOENT;
 	if (node)
 		return node->kept.stored ? node : NULL;
-	if (contents_read(host->contents, state_of(host), REMOVED_COPY + number, HEAD,
-		    (char *)&head, HEAD, 0) != HEAD ||
+	if (copy_access(host, number,
+		    (struct errand){errand_read, .size = HEAD, .len = HEAD,
+			    .out = (char *)&head}) != HEAD ||
 		head.size > NODE_SIZE_MAX || !(node = malloc(sizeof(*node))))
 		return NULL;
 	*node = (struct node){.number = number,
@@ -236,16 +276,27 @@ static bool copy_stays(const void *host, uint64_t number)
 
 void removed_clean(struct host *host)
 {
-	contents_clean(host->contents, state_of(host), 0, false, copy_stays, host);
+	const int state = journal_directory(&host->journal);
+
+	contents_clean(host->contents, state, 0, false, copy_stays, host);
 	while (host->contents->n_buried > 0)
-		contents_sweep(host->contents, state_of(host));
+		contents_sweep(host->contents, state);
 }
 
 static ssize_t removed_read(
 	struct host *host, const struct node *node, char *data, size_t len, uint64_t offset)
 {
-	return contents_read(host->contents, state_of(host), REMOVED_COPY + node->number,
-		HEAD + node->size, data, len, HEAD + offset);
+	return copy_access(host, node->number,
+		(struct errand){errand_read, .size = HEAD + node->size, .offset = HEAD + offset,
+			.len = len, .out = data});
+}
+
+static int copy_resize(struct host *host, const struct node *node, uint64_t size)
+{
+	const struct errand errand = {
+		errand_resize, .size = HEAD + node->size, .offset = HEAD + size};
+
+	return copy_access(host, node->number, errand) < 0 ? errno : 0;
 }
 
 /* Stores the bytes of an EVENT_WRITE to an open file. Returns 0 or an errno. */
@@ -264,8 +315,7 @@ static int copy_edit(struct host *host, struct node *node, const struct proposal
 		return ENOSPC;
 	err = edit->edit != EDIT_TRUNCATE
 		? copy_write(host, node, edit->data.data, edit->data.len, HEAD + span.from)
-		: contents_resize(host->contents, state_of(host), REMOVED_COPY + node->number,
-			  HEAD + node->size, HEAD + size);
+		: copy_resize(host, node, size);
 	if (err != 0)
 		return err;
 	load_add(load, node, -1);

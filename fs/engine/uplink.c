@@ -2,6 +2,7 @@
 #include "uplink.h"
 
 #include <string.h>
+#include <sys/param.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -59,6 +60,7 @@ static void uplink_run(struct host *host)
 	const uint64_t wake_ns = cluster_run(host->uplink->cluster);
 	const struct now now = clock_now();
 
+	journal_copy_run(&host->journal, now.mono_ns);
 	if (cluster_host(host->uplink->cluster))
 		host->uplink->membership->rules = hosts_settings(host->engine)->rules;
 	host->uplink->due_ns = wake_ns == NEVER
@@ -106,7 +108,7 @@ static void uplink_tick(struct host *host, const struct now *now)
 
 static uint64_t uplink_deadline(const struct host *host)
 {
-	return host->uplink->due_ns;
+	return MIN(host->uplink->due_ns, journal_copy_deadline(&host->journal));
 }
 
 static struct standing uplink_standing(const struct host *host)
@@ -184,6 +186,9 @@ static void uplink_view(const struct host *host, struct text *text)
 	text_put(text, ",\"cluster\":{");
 	cluster_view(host->uplink->cluster, text);
 	client_view(host->uplink->client, text);
+	text_key_u64(text, "disk_stall_ms", journal_copy_stall_ms(&host->journal));
+	text_key_string(text, "disk_error",
+		host->journal.write_err ? strerror(host->journal.write_err) : "");
 	text_put(text, "}");
 }
 

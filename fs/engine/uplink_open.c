@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -24,6 +25,10 @@
 #define RELOAD_MS 4000 /* for the state after a restart; then see serve/loading.h */
 #define GREET_MS 1000  /* for the other hosts to answer */
 
+/* The longest wait for the local disk is this part of the session's TTL, and at most so many milliseconds. */
+#define DISK_SHARE 20
+#define DISK_MS 500
+
 static struct now now_read(void *host)
 {
 	(void)host;
@@ -35,13 +40,15 @@ static void call_send(void *context, const struct etcd_call *call)
 	client_call(((struct host *)context)->uplink->client, call);
 }
 
+/* Rules "cluster-id" and "twins" need the cluster's id and the lineage on the disk before the join. No session exists then, so the
+ * server may wait. The carry or etcd has all later changes too, until a stalled disk has taken them. */
 static void member_save(void *context)
 {
-	const struct host *host = context;
+	struct host *host = context;
 	const struct lasting *lasting = &host->uplink->membership->lasting;
 	struct member *member = &host->uplink->member;
+	const struct member before = *member;
 	struct lineage lineage;
-	int err;
 
 	member->host = cluster_identity(host->uplink->cluster, &lineage);
 	member->mount = lineage.mount;
@@ -50,11 +57,9 @@ static void member_save(void *context)
 	member->cluster = lasting->cluster;
 	member->epoch = lasting->epoch;
 	member->disowned = lasting->disowned;
-	if ((err = member_write(journal_directory(&host->journal), member)) != 0)
-		message(LOG_ERR,
-			"cannot write %s/cluster: %s; the next mount may need an empty state "
-			"directory",
-			host->journal.disk.path, strerror(err));
+	journal_copy_member(&host->journal, member,
+		!cluster_session(host->uplink->cluster) &&
+			(member->cluster != before.cluster || member->mount != before.mount));
 }
 
 static void reply_take(void *context, const struct etcd_reply *reply)
@@ -183,7 +188,6 @@ static bool config_fill(
 	config->imposes = options->imposes;
 	config->keeps_history = options->keeps_history;
 	config->logged = journal->chain.head;
-	config->token = journal_copy_token(journal);
 	return true;
 }
 
@@ -255,34 +259,47 @@ static struct client *client_open(const struct uplink_options *options, struct h
 	return client;
 }
 
+/* Takes membership::lasting from the state directory, unless the previous server has left it. Returns true if that server has left
+ * a change unsaved. */
+static bool lasting_load(struct lasting *lasting, const struct member *member)
+{
+	if (!lasting->cluster)
+		*lasting = (struct lasting){member->cluster, member->epoch, member->disowned};
+	return member->cluster &&
+		(lasting->epoch != member->epoch || lasting->disowned != !!member->disowned);
+}
+
 /* Joins the cluster with a host whose journal is open as a copy. A new mount waits for its session. A new server for an old
  * mount (`again`) waits only a short time for the state. Returns false after a message. */
-static bool uplink_join(struct host *host, const struct uplink_options *options,
-	const struct settings *settings, struct membership *membership, bool again)
+static bool uplink_join(struct host *host, const struct host_setup *setup)
 {
 	const struct cluster_ops ops = {now_read, call_send, answer_give, notice_give, lines_copy,
 		engine_replace, member_save, operator_tell, host, refreshed_ask};
-	struct cluster_config config = {
-		.settings = *settings, .checkpoint_work = CHECKPOINT_WORK, .part_size = PART_SIZE};
-	struct uplink *uplink = host->uplink = calloc(1, sizeof(*uplink));
+	struct cluster_config config = {.settings = *setup->settings,
+		.checkpoint_work = CHECKPOINT_WORK,
+		.part_size = PART_SIZE};
+	const struct uplink_options *options = setup->uplink;
+	const uint64_t patience_ns = MIN(options->ttl_ms / DISK_SHARE, DISK_MS) * 1000000;
+	struct uplink *uplink = host->uplink;
+	const bool again = setup->again;
 
-	if (uplink) {
-		if (!member_load(host, options->cluster, again) ||
-			!(uplink->client = client_open(options, host)))
-			return false;
-		if (uplink->member.cluster)
-			client_recall(uplink->client, uplink->member.etcd);
-		journal_check_copy(&host->journal);
-		uplink->membership = membership;
-		if (!membership->lasting.cluster)
-			membership->lasting = (struct lasting){uplink->member.cluster,
-				uplink->member.epoch, uplink->member.disowned};
-	}
-	if (!uplink || !config_fill(host, options, &config) ||
-		!(host->uplink->cluster = cluster_create(&config, &ops, membership))) {
+	if (!member_load(host, options->cluster, again) ||
+		!(uplink->client = client_open(options, host)))
+		return false;
+	if (uplink->member.cluster)
+		client_recall(uplink->client, uplink->member.etcd);
+	uplink->membership = setup->membership;
+	const bool unsaved = lasting_load(&uplink->membership->lasting, &uplink->member);
+
+	message_limit_wait(patience_ns);
+	if (!journal_start_copy(&host->journal, setup->backlog, patience_ns, &config.token) ||
+		!config_fill(host, options, &config) ||
+		!(uplink->cluster = cluster_create(&config, &ops, uplink->membership))) {
 		message(LOG_ERR, "cannot join %s: %s", options->cluster, strerror(errno));
 		return false;
 	}
+	if (unsaved)
+		member_save(host);
 	host->engine = cluster_engine(host->uplink->cluster);
 	if (again)
 		uplink_await(host, CLUSTER_JOINING, RELOAD_MS, 3 * RELOAD_MS);
@@ -293,9 +310,9 @@ bool uplink_open(struct host *host, const struct host_setup *setup)
 {
 	if (!journal_open_copy(&host->journal, setup->state, setup->lock, setup->keep))
 		return false;
-	if ((host->journal.engine = engine_create()))
-		return uplink_join(
-			host, setup->uplink, setup->settings, setup->membership, setup->again);
+	if ((host->journal.engine = engine_create()) &&
+		(host->uplink = calloc(1, sizeof(*host->uplink))))
+		return uplink_join(host, setup);
 	message(LOG_ERR, "cannot open the log: not enough memory");
 	return false;
 }

@@ -1,19 +1,22 @@
-/* A host's copy of its cluster's audit log. See journal.h. */
+/* A host's copy of its cluster's audit log, on the disk. See journal.h and copier.h. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <syslog.h>
 
+#include "backlog.h"
+#include "copier.h"
 #include "core/base/timer.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
-#include "journal.h"
 
 #define GRANT ",\"event\":\"acquire\""
 #define TOKEN ",\"token\":"
-#define TOKEN_FILES 8 /* are searched for a grant, so that a start stays quick */
-/* Between two looks at the directory, and between two tries after a failure. */
-#define LOOK_NS 1000000000
+#define TOKEN_FILES 8      /* are searched for a grant, so that a start stays quick */
+#define LOOK_NS 1000000000 /* between two looks at the directory */
+#define CHUNK (64 << 10)   /* the most bytes of one write */
+#define CHUNKS 32          /* the history to keep is written in at least so many */
 
 /* Checks the lines of a file. Returns the bytes up to the first invalid one. */
 static size_t lines_check(struct chain *chain, const char *data, size_t len)
@@ -56,9 +59,9 @@ bool journal_open_copy(struct journal *journal, const char *state, int lock, uin
 	return disk_open(&journal->disk, state, lock, NULL, keep);
 }
 
-uint64_t journal_copy_token(const struct journal *journal)
+/* Returns the token of the last grant in the newest files, or 0. */
+static uint64_t token_last(const struct disk *disk)
 {
-	const struct disk *disk = &journal->disk;
 	uint64_t token = 0;
 
 	for (size_t i = 0; i < disk->count && i < TOKEN_FILES && !token; i++) {
@@ -72,7 +75,8 @@ uint64_t journal_copy_token(const struct journal *journal)
 	return token;
 }
 
-void journal_check_copy(struct journal *journal)
+/* Finds the last valid line, and quarantines the rest. */
+static void end_check(struct journal *journal)
 {
 	struct disk *disk = &journal->disk;
 
@@ -93,9 +97,8 @@ void journal_check_copy(struct journal *journal)
 }
 
 /* A gap begins a new file, so that readers are told what they have missed. Returns 0 or an errno. */
-static int copy_write(struct journal *journal, const char *lines, size_t len, bool gap)
+static int copy_write(struct disk *disk, const char *lines, size_t len, bool gap)
 {
-	struct disk *disk = &journal->disk;
 	int err = disk_settle(disk, false);
 
 	if (err != 0 || disk->state != DISK_WHOLE) {
@@ -109,26 +112,79 @@ static int copy_write(struct journal *journal, const char *lines, size_t len, bo
 	return disk_rotate(disk, lines, len, disk->fd < 0 || disk->state != DISK_WHOLE);
 }
 
-void journal_copy(struct journal *journal, const char *lines, size_t len,
-	const struct chain_head *head, bool gap)
+/* Copies the job's next lines, up to a gap. Returns their length. */
+static size_t chunk_read(const struct copy_job *job, char data[CHUNK])
 {
-	const uint64_t now_ns = clock_mono_coarse();
+	const uint64_t to = MIN(job->to, seams_next(&job->seams, job->from + 1));
+	const size_t len = MIN(to - job->from, CHUNK);
+
+	backlog_read(job->backlog, job->from, data, len);
+	const char *end = memrchr(data, '\n', MIN(len, job->disk->keep / CHUNKS));
+
+	if (!end)
+		end = memchr(data, '\n', len);
+	return end ? (size_t)(end - data) + 1 : len;
+}
+
+void copy_job_run(void *context)
+{
+	struct copy_job *job = context;
+	struct disk *disk = job->disk;
+	char data[CHUNK];
 	int err;
 
-	journal->chain.head = *head;
-	if (now_ns - journal->looked_ns > LOOK_NS && journal->disk.count > 0) {
-		journal->looked_ns = now_ns;
-		disk_look(&journal->disk);
+	if (clock_mono_coarse() - job->looked_ns > LOOK_NS && disk->count > 0) {
+		job->looked_ns = clock_mono_coarse();
+		disk_look(disk);
 	}
-	if (now_ns < journal->rotate_ns)
-		return;
-	err = copy_write(journal, lines, len, gap || journal->write_err);
-	if (err != 0 && err != journal->write_err)
+	while (job->from < job->to) {
+		const size_t len = chunk_read(job, data);
+		const bool gap = job->err || seams_next(&job->seams, job->from) == job->from;
+
+		if ((job->err = copy_write(disk, data, len, gap)) != 0)
+			break;
+		job->from += len;
+	}
+	if (job->saves && (err = member_write(disk->dir, &job->member)) != 0)
 		message(LOG_ERR,
-			"cannot write the log in %s: %s; locks still work, but this host's audit "
-			"misses events",
-			journal->disk.path, strerror(err));
-	journal->write_err = err;
-	journal->rotate_ns = err ? now_ns + LOOK_NS : 0;
-	journal->sealed++;
+			"cannot write %s/cluster: %s; the next mount may need an empty state "
+			"directory",
+			disk->path, strerror(err));
+}
+
+/* Writes the lines that the previous server left. Returns false if there are none. A release without a backlog may have served
+ * since, so the first of them is checked against the disk's last line. */
+static bool backlog_recover(struct journal *journal, const struct backlog *backlog)
+{
+	struct copy_job job = {.disk = &journal->disk,
+		.backlog = backlog,
+		.from = MAX(backlog->written, disk_end(&journal->disk)),
+		.to = backlog->end,
+		.seams = backlog->seams,
+		.err = journal->write_err};
+	struct chain chain;
+	char data[CHUNK];
+
+	if (job.from >= job.to || job.to - backlog->written > BACKLOG_RING)
+		return false;
+	const char *end = memchr(data, '\n', chunk_read(&job, data));
+
+	if (!end || lines_check(&chain, data, (size_t)(end - data) + 1) == 0)
+		return false;
+	chain = journal->chain;
+	if (disk_skip(job.disk, job.from) || chain_check(&chain, data, (size_t)(end - data)) != OK)
+		job.err = ESTALE; /* begins a new file */
+	copy_job_run(&job);
+	journal->write_err = job.err;
+	return true;
+}
+
+bool journal_start_copy(
+	struct journal *journal, struct backlog *backlog, uint64_t patience_ns, uint64_t *token)
+{
+	end_check(journal);
+	if (backlog_recover(journal, backlog))
+		end_check(journal);
+	*token = token_last(&journal->disk);
+	return copier_open(journal, backlog, patience_ns);
 }

@@ -14,6 +14,7 @@
 #include "core/engine.h"
 #include "fs/carry/log_mark.h"
 #include "fs/log/local/disk.h"
+#include "fs/store/member.h"
 #include "recovery.h"
 
 struct journal {
@@ -41,6 +42,7 @@ struct journal {
 	struct recovery found;      /* at the start */
 	struct seen *seen;          /* its last line, for the next server */
 	struct debt *debt;          /* likewise, or NULL */
+	struct copier *copier;      /* in a cluster; owned. See copier.h before using `disk` */
 };
 
 /* Opens the log in the directory `state`, whose lock `lock` is, checks it, and makes the engine that it tells of, which is
@@ -56,16 +58,46 @@ void journal_debt_take(struct journal *journal, struct debt *debt);
 void journal_debt_add(struct journal *journal, const struct record *record);
 
 /* In a cluster, etcd has the state. The journal is then only a copy of the lines for readers, without checkpoints, and it is
- * never down. Opening it returns false after a message. Checking it finds its last valid line, and quarantines the rest. */
+ * never down. Opening it returns false after a message. */
 bool journal_open_copy(struct journal *journal, const char *state, int lock, uint64_t keep);
-void journal_check_copy(struct journal *journal);
 
-/* Returns the token of the last grant in the newest files of such a copy, or 0. */
-uint64_t journal_copy_token(const struct journal *journal);
+/* Writes the lines that the previous server left in the backlog, finds the last valid line, and quarantines the rest. Sets `token`
+ * to that of the last grant in the newest files, or to 0. From then on no call waits for the disk longer than `patience_ns`,
+ * unless it says so. Returns false with errno set. */
+bool journal_start_copy(
+	struct journal *journal, struct backlog *backlog, uint64_t patience_ns, uint64_t *token);
 
-/* Appends lines to such a copy. `head` is the last of them. `gap`: they do not continue the lines before. */
+/* Appends lines to such a copy. `head` is the last of them. `gap`: they do not continue the lines before. Readers see them at
+ * once, and the disk gets them after journal_copy_run(). */
 void journal_copy(struct journal *journal, const char *lines, size_t len,
 	const struct chain_head *head, bool gap);
+
+/* Begins the writes that are due, and reports a stalled disk. Call it in each turn of the cluster, and at the deadline at the latest.
+ * Both times are on CLOCK_MONOTONIC. */
+void journal_copy_run(struct journal *journal, uint64_t now_ns);
+uint64_t journal_copy_deadline(const struct journal *journal);
+
+/* Write all lines now, and also replace the file "cluster" after them. With `wait` they wait for the disk without a limit. Else a
+ * stalled disk is written later. Flushing does nothing on a single host. */
+void journal_copy_flush(struct journal *journal, bool wait);
+void journal_copy_member(struct journal *journal, const struct member *member, bool wait);
+
+/* Returns for how long the disk of such a copy has not responded, or 0 if it is not stalled. */
+uint64_t journal_copy_stall_ms(const struct journal *journal);
+
+/* An access to the state directory `dir`. `run` may outlast the caller, so it uses nothing but the errand and `context`. It returns
+ * the bytes that it has stored in `out`, or -1 with errno set. The numbers are its own. */
+struct errand {
+	ssize_t (*run)(const struct errand *errand, int dir);
+	void *context;
+	uint64_t number, size, offset;
+	size_t len; /* of `in` or `out`; one of them at most is not NULL */
+	const char *in;
+	char *out;
+};
+
+/* Runs an errand and returns its result. In a cluster it fails with EIO if the disk is stalled, and may then still happen. */
+ssize_t journal_errand(struct journal *journal, const struct errand *errand);
 
 /* Writes the name of this machine. */
 void journal_host_name(char name[65]);
@@ -130,8 +162,9 @@ void journal_own(const struct journal *journal, struct record *record, enum reco
 struct record *journal_record(
 	const struct journal *journal, struct effects *fx, enum record_kind kind);
 
-/* Returns the state directory. It can change when the log could not be written for a while. */
-int journal_directory(const struct journal *journal);
+/* Returns the state directory. It can change when the log could not be written for a while. In a cluster this
+ * waits for the disk without a limit, so a server that serves uses journal_errand(). */
+int journal_directory(struct journal *journal);
 
 /* How the log stands with the space on its disk. */
 struct journal_space {
@@ -145,8 +178,9 @@ struct journal_space journal_space(const struct journal *journal);
 uint64_t journal_first(const struct journal *journal);
 uint64_t journal_end(const struct journal *journal);
 
-/* Where the log goes on at or after `offset`: it may have gaps. */
-uint64_t journal_next(const struct journal *journal, uint64_t offset);
+/* Counts the calls that a stalled disk has refused. If it rises during journal_read(), journal_next() or journal_seam(), their
+ * result is void. journal::sealed rises when they are worth another try. */
+uint64_t journal_refusals(const struct journal *journal);
 
 /* Reads what stands at `offset`: `len` bytes, fewer only at the end. 0 at the end; -1 when it is no longer there, or
  * cannot be read. */
@@ -159,10 +193,12 @@ void journal_unpin(struct journal *journal, struct pin *pin);
 /* Changes the part that a pin names. */
 void journal_repin(struct journal *journal, struct pin *pin, uint64_t from, uint64_t to);
 
-/* As journal_next(), with the deleted files that are kept for a pin. journal_read() reads one of those at a time. */
-uint64_t journal_next_pinned(const struct journal *journal, const struct pin *pin, uint64_t offset);
+/* Returns where the log continues at or after `offset`, since it may have gaps. That includes the deleted files that are kept for
+ * the pin. journal_read() reads one of those at a time. */
+uint64_t journal_next(struct journal *journal, const struct pin *pin, uint64_t offset);
 
-/* Returns the first offset from this one on at which a file of the log begins, or UINT64_MAX. */
-uint64_t journal_seam(const struct journal *journal, uint64_t offset);
+/* Returns the first offset from this one on at which a file of the log begins, or UINT64_MAX. Among the newest lines of a
+ * copy it finds only the files that follow a gap. */
+uint64_t journal_seam(struct journal *journal, uint64_t offset);
 
 #endif

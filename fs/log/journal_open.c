@@ -6,6 +6,7 @@
 #include <sys/utsname.h>
 #include <syslog.h>
 
+#include "copier.h"
 #include "core/base/timer.h"
 #include "fs/store/member.h"
 #include "fs/system/clock.h"
@@ -56,6 +57,8 @@ bool journal_open(
 
 void journal_close(struct journal *journal)
 {
+	if (journal->copier)
+		copier_close(journal);
 	if (journal->disk.path)
 		disk_close(&journal->disk);
 	text_finish(&journal->batch);

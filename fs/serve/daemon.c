@@ -45,7 +45,8 @@ static bool log_open(struct daemon *daemon, const char *state, int lock)
 		.settings = &options->settings,
 		.membership = &head->membership,
 		.again = head->init_len > 0,
-		.debt = daemon->carry.debt};
+		.debt = daemon->carry.debt,
+		.backlog = daemon->carry.backlog};
 
 	host->answer = request_answer;
 	host->promise = requests_promise;

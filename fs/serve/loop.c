@@ -219,6 +219,7 @@ static void signals_read(struct loop *loop)
 	while (read(loop->signals, &info, sizeof(info)) == sizeof(info)) {
 		if (info.ssi_signo == SIGUSR1) {
 			commits_await(loop->daemon);
+			journal_copy_flush(&loop->daemon->host.journal, false);
 			loop->daemon->carry.head->life = LIFE_LEAVING;
 			_exit(EXIT_SUCCESS);
 		}

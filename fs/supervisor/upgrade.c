@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -94,8 +95,8 @@ static bool trial_judge(struct upgrade *upgrade, char word[CONTROL_WORD])
 	if (status == 0)
 		return true;
 	if (late)
-		snprintf(word, CONTROL_WORD, "the new program has not read the log within %d s",
-			TRY_S);
+		snprintf(word, CONTROL_WORD,
+			"the new program has not read the log within %d s; check the disk", TRY_S);
 	else if (!*word)
 		snprintf(word, CONTROL_WORD, "the new program failed its test run: %s",
 			WIFSIGNALED(status) ? strsignal(WTERMSIG(status))
@@ -231,6 +232,17 @@ static bool lockers_survive(const struct options *options, int carry)
 	return true;
 }
 
+/* Hangs while the disk of a state directory takes no writes, so that the trial is late. The next server would hang in its start,
+ * and lose the session that the running one keeps. */
+static void disk_await(const char *state)
+{
+	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (dir >= 0 && futimens(dir, NULL) == 0)
+		fsync(dir);
+	file_close(&dir);
+}
+
 int upgrade_tried(const struct options *options, int carry)
 {
 	if (!carry_fits(carry)) {
@@ -241,6 +253,8 @@ int upgrade_tried(const struct options *options, int carry)
 	}
 	if (!libfuse_try(options->fuse))
 		return EXIT_FAILURE;
+	if (options->uplink.cluster)
+		disk_await(options->state);
 	if (options->uplink.cluster ? !rules_known(options, carry) || !uplink_try(&options->uplink)
 				    : !recovery_try(options->state))
 		return EXIT_FAILURE;

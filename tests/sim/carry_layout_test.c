@@ -224,6 +224,8 @@ static void added_members(void)
 	WITH(c.debt->after.h[63], OLD_DEBT + 8 + 63, 1, 'h');
 	ANY(c.debt->len, OLD_DEBT + 80, 8);
 	WITH(c.debt->lines[(64 << 20) - 1], OLD_DEBT + 88 + (64 << 20) - 1, 1, 'l');
+	ANY(c.backlog->seams.at[BACKLOG_SEAMS - 1], OLD_DEBT + 272, 8);
+	WITH(c.backlog->ring[(32 << 20) - 1], OLD_DEBT + 280 + (32 << 20) - 1, 1, 'r');
 	ANY(c.parts[1].since_ns, OLD_PART, 8);
 	ANY(c.parts[1].start, OLD_PART + 8, 8);
 	ANY(c.parts[1].tail, OLD_PART + 16, 8);

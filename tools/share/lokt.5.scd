@@ -626,6 +626,10 @@ for the state after a restart of the server (*lokt-cluster*(7)). *status.json* h
 	The number of commits to the log, etcd's revision of the last, the commit of the last checkpoint, the
 	number of restores, the version of the rules, and etcd's size.
 
+*disk_stall_ms*, *disk_error*
+	How long the disk of the state directory has not responded (0 below 2 s), and why this host's copy of the
+	audit log cannot be written, or "". Locks work in both cases.
+
 *compacts*, *compaction_denied*, *history_kept_for*, *history_from*
 	Whether this host compacts etcd, and whether etcd has denied that. The last two name a cluster of
 	version 0.1.0 that needs etcd's history, and its oldest revision.

@@ -17,13 +17,13 @@
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/request.h"
 
-/* A read that waits at the end. */
+/* A read that waits at the end, or for a stalled disk. */
 struct audit_read {
 	struct request request;
 	struct list link; /* daemon::reads */
 	struct audit *audit;
-	size_t size;
-	uint64_t offset;
+	struct audit_ask ask;
+	bool stalled;
 	uint32_t wait; /* its entry, see carry_wait */
 };
 
@@ -130,18 +130,30 @@ bool audit_revive(struct daemon *daemon, struct carry_file *file)
 	return true;
 }
 
+static void read_free(struct daemon *daemon, struct audit_read *read)
+{
+	list_remove(&read->link);
+	carry_wait_remove(&daemon->carry, read->wait);
+	free(read);
+}
+
+/* The read stays parked while the disk is stalled. */
 static void read_done(struct daemon *daemon, struct request *request, enum err err)
 {
 	struct audit_read *read = container_of(request, struct audit_read, request);
+	struct audit_bytes bytes = {0};
+
+	if (err == OK)
+		bytes = audit_fetch(daemon, read->audit, &read->ask);
+	if ((read->stalled = bytes.stalled) && !daemon->stopping)
+		return;
 	fuse_req_t req = request_take(request);
 
 	if (err != OK)
 		fuse_reply_err(req, err == ERR_INTERRUPTED ? EINTR : EIO);
-	else if (!audit_reply(daemon, read->audit, req, read->size, read->offset))
-		fuse_reply_buf(req, NULL, 0);
-	list_remove(&read->link);
-	carry_wait_remove(&daemon->carry, read->wait);
-	free(read);
+	else
+		audit_reply(read->audit, req, &read->ask, bytes);
+	read_free(daemon, read);
 }
 
 static void read_interrupt(struct daemon *daemon, struct request *request)
@@ -152,8 +164,8 @@ static void read_interrupt(struct daemon *daemon, struct request *request)
 static const struct request_type read_type = {.done = read_done, .interrupt = read_interrupt};
 
 /* Keeps a read until there is something to reply with. */
-static void read_park(
-	struct daemon *daemon, struct audit *audit, fuse_req_t req, size_t size, uint64_t offset)
+static void read_park(struct daemon *daemon, struct audit *audit, fuse_req_t req,
+	const struct audit_ask *ask, bool stalled)
 {
 	struct audit_read *read = calloc(1, sizeof(*read));
 
@@ -162,8 +174,8 @@ static void read_park(
 		return;
 	}
 	read->audit = audit;
-	read->size = size;
-	read->offset = offset;
+	read->ask = *ask;
+	read->stalled = stalled;
 	read->wait = carry_wait_add(&daemon->carry, daemon->call.unique);
 	list_add_before(&daemon->reads, &read->link);
 	request_init(&read->request, req, &read_type);
@@ -173,15 +185,15 @@ static void audit_read(struct daemon *daemon, struct handle *handle, fuse_req_t 
 	off_t offset, int flags)
 {
 	struct audit *audit = container_of(handle, struct audit, handle);
+	const struct audit_ask ask = {(uint64_t)offset, size, daemon->call.cached};
+	const struct audit_bytes bytes = audit_fetch(daemon, audit, &ask);
 
-	if (audit_reply(daemon, audit, req, size, (uint64_t)offset))
-		return;
-	if (!handle->file->follow || daemon->stopping)
-		fuse_reply_buf(req, NULL, 0);
-	else if (flags & O_NONBLOCK)
+	if (daemon->stopping || !(bytes.stalled || (bytes.at_end && handle->file->follow)))
+		audit_reply(audit, req, &ask, bytes);
+	else if (bytes.at_end && (flags & O_NONBLOCK))
 		fuse_reply_err(req, EAGAIN);
 	else
-		read_park(daemon, audit, req, size, (uint64_t)offset);
+		read_park(daemon, audit, req, &ask, bytes.stalled);
 }
 
 static void poll_forget(struct audit *audit)
@@ -240,7 +252,8 @@ void audit_wake(struct daemon *daemon)
 	list_each(item, following, &daemon->reads) {
 		struct audit_read *read = container_of(item, struct audit_read, link);
 
-		if (daemon->stopping || audit_has(daemon, read->audit, read->offset))
+		if (daemon->stopping || read->stalled ||
+			audit_has(daemon, read->audit, read->ask.offset))
 			read_done(daemon, &read->request, OK);
 	}
 	list_each(item, following, &daemon->polled) {

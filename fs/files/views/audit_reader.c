@@ -152,7 +152,7 @@ static ssize_t pass_read(
 	size_t len = 0;
 
 	for (uint64_t end = pin->from, at; len < size;) {
-		if ((at = near ? journal_next_pinned(journal, pin, end) : end) >= pin->to)
+		if ((at = near ? journal_next(journal, pin, end) : end) >= pin->to)
 			break;
 		const ssize_t more = journal_read(journal, at, data + len,
 			size - len < pin->to - at ? size - len : pin->to - at);
@@ -168,20 +168,20 @@ static ssize_t pass_read(
 }
 
 /* Returns where in the log a read at `offset` begins. */
-static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t offset)
+static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t offset, bool cached)
 {
-	const struct journal *journal = &daemon->host.journal;
+	struct journal *journal = &daemon->host.journal;
 	struct carry_file *file = audit->handle.file;
 
 	/* The page cache would fill a short reply up with zeros. The kernel ends such a copy at the size that it knows. */
-	if (!is_near(file, offset) || (daemon->call.cached && file->skipped == 0))
+	if (!is_near(file, offset) || (cached && file->skipped == 0))
 		audit->goal = 0;
 	if (offset != file->expected)
 		put_at(audit, offset);
 	file->from = offset;
 	file->bridged = 0;
 	const uint64_t at = file->base + offset + file->skipped;
-	const uint64_t next = journal_next_pinned(journal, &audit->pin, at);
+	const uint64_t next = journal_next(journal, &audit->pin, at);
 
 	if (at < audit->pin.to && next >= audit->pin.to &&
 		!audit->overrun) { /* the rest of its pass is gone */
@@ -193,37 +193,71 @@ static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t 
 	return next;
 }
 
-bool audit_reply(
-	struct daemon *daemon, struct audit *audit, fuse_req_t req, size_t size, uint64_t offset)
+/* Moves the reader, and reads unless it has to be told what it missed. Returns as journal_read() does. */
+static ssize_t bytes_find(struct daemon *daemon, struct audit *audit, const struct audit_ask *ask,
+	char data[READ_MOST])
+{
+	struct carry_file *file = audit->handle.file;
+	struct journal *journal = &daemon->host.journal;
+	const bool near = is_near(file, ask->offset);
+	const uint64_t at = place_find(daemon, audit, ask->offset, ask->cached);
+	const size_t size = ask->size < READ_MOST ? ask->size : READ_MOST;
+
+	if (audit->missed.len > 0)
+		return 0;
+	if (file->follow)
+		return stream_read(daemon, file, at, data, size);
+	pass_update(journal, audit, at);
+	return pass_read(journal, audit, near, data, size);
+}
+
+/* Puts a reader back where it stood. */
+static void reader_restore(
+	struct audit *audit, const struct audit *before, const struct carry_file *file)
+{
+	*audit->handle.file = *file;
+	audit->missed.len = before->missed.len;
+	audit->missed_at = before->missed_at;
+	audit->pin.from = before->pin.from;
+	audit->pin.to = before->pin.to;
+	audit->goal = before->goal;
+	audit->ends = before->ends;
+	audit->overrun = before->overrun;
+}
+
+struct audit_bytes audit_fetch(
+	struct daemon *daemon, struct audit *audit, const struct audit_ask *ask)
 {
 	/* As much as the kernel ever asks for: it takes a shorter reply for the end of the file, and sendfile(2) ends. */
 	static char data[READ_MOST];
-	struct carry_file *file = audit->handle.file;
-	struct journal *journal = &daemon->host.journal;
-	const bool near = is_near(file, offset);
-	const uint64_t at = place_find(daemon, audit, offset);
-	ssize_t len;
+	const struct audit before = *audit;
+	const struct carry_file file = *audit->handle.file;
+	const uint64_t refusals = journal_refusals(&daemon->host.journal);
+	const ssize_t len = bytes_find(daemon, audit, ask, data);
 
-	if (audit->missed.len > 0) {
-		missed_reply(audit, req, size);
-		return true;
-	}
-	if (size > sizeof(data))
-		size = sizeof(data);
-	if (!file->follow)
-		pass_update(journal, audit, at);
-	len = file->follow ? stream_read(daemon, file, at, data, size)
-			   : pass_read(journal, audit, near, data, size);
-	if (len == 0)
-		return false;
-	if (len < 0) {
+	if (journal_refusals(&daemon->host.journal) == refusals)
+		return (struct audit_bytes){
+			data, len, .at_end = len == 0 && audit->missed.len == 0};
+	reader_restore(audit, &before, &file);
+	return (struct audit_bytes){.len = -1, .stalled = true};
+}
+
+void audit_reply(
+	struct audit *audit, fuse_req_t req, const struct audit_ask *ask, struct audit_bytes bytes)
+{
+	struct carry_file *file = audit->handle.file;
+
+	if (bytes.len < 0) {
 		fuse_reply_err(req, EIO);
-		return true;
+	} else if (bytes.at_end) {
+		fuse_reply_buf(req, NULL, 0);
+	} else if (audit->missed.len > 0) {
+		missed_reply(audit, req, ask->size);
+	} else {
+		file->within = bytes.data[bytes.len - 1] != '\n';
+		file->expected = ask->offset + (uint64_t)bytes.len;
+		fuse_reply_buf(req, bytes.data, (size_t)bytes.len);
 	}
-	file->within = data[len - 1] != '\n';
-	file->expected = offset + (uint64_t)len;
-	fuse_reply_buf(req, data, (size_t)len);
-	return true;
 }
 
 bool audit_has(const struct daemon *daemon, const struct audit *audit, uint64_t offset)

@@ -44,9 +44,26 @@ struct audit {
 /* Keeps the log as it is now for a new reader of `audit.jsonl`. Every reader ends with journal_unpin(). */
 void audit_pin(struct daemon *daemon, struct audit *audit, bool follow);
 
-/* Replies with what stands at `offset`; false, with no reply, at the end of the log. */
-bool audit_reply(
-	struct daemon *daemon, struct audit *audit, fuse_req_t req, size_t size, uint64_t offset);
+/* A read. */
+struct audit_ask {
+	uint64_t offset;
+	size_t size;
+	bool cached; /* as call::cached */
+};
+
+/* The result of a read. */
+struct audit_bytes {
+	const char *data; /* valid until the next read */
+	ssize_t len;      /* -1: it failed */
+	bool at_end;      /* of the log: the reply is empty */
+	bool stalled; /* in a cluster: the disk does not respond, and the reader has not moved */
+};
+
+/* Read what stands at the offset, and reply with that. The reply may be left out at the end and after a stall. */
+struct audit_bytes audit_fetch(
+	struct daemon *daemon, struct audit *audit, const struct audit_ask *ask);
+void audit_reply(
+	struct audit *audit, fuse_req_t req, const struct audit_ask *ask, struct audit_bytes bytes);
 
 /* Whether there is something to reply to a read at `offset` with. */
 bool audit_has(const struct daemon *daemon, const struct audit *audit, uint64_t offset);

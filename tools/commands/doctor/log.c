@@ -131,6 +131,23 @@ static void writable_check(struct doctor *doctor)
 	free(metrics);
 }
 
+/* Checks the disk under a host's copy of its cluster's log. */
+static void copy_check(struct doctor *doctor, const cJSON *cluster)
+{
+	const int64_t stall_ms = json_int(cluster, "disk_stall_ms", 0);
+	const char *error = json_text(cluster, "disk_error");
+	char text[DURATION_TEXT];
+
+	duration_spell(text, stall_ms);
+	if (stall_ms > 0)
+		doctor_add(doctor, LEVEL_WARN, "log", "check the disk of its state directory",
+			"this host's disk has not responded for %s; locks still work", text);
+	else if (*error)
+		doctor_add(doctor, LEVEL_WARN, "log", "check the disk of its state directory",
+			"this host cannot write its copy of the audit log: %s; locks still work",
+			error);
+}
+
 void log_check(struct doctor *doctor)
 {
 	char *both = doctor->status ? timed_call(head_read, &doctor->mount) : NULL, *line;
@@ -155,6 +172,8 @@ void log_check(struct doctor *doctor)
 	if (!cluster) { /* cluster_check() covers both */
 		writable_check(doctor);
 		clock_check(doctor, event);
+	} else {
+		copy_check(doctor, json_object(doctor->status, "cluster"));
 	}
 	ntp_check(doctor);
 	cJSON_Delete(status);
