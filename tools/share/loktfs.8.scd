@@ -545,6 +545,14 @@ other setting. The line for /etc/fstab has it too. Mount once by hand, so that t
 A drop-in with *After=network-online.target* delays the mount. Then only cron waits for it, and other
 services need *After=loktfs@*_name_*.service*.
 
+At a shutdown the unit stops after the ordinary services, so they can finish their work and release their locks.
+It waits 5 minutes for them. A service that takes longer needs *After=loktfs@*_name_*.service*.
+With the line in /etc/fstab, a service needs *RequiresMountsFor=* instead.
+
+In a cluster those releases need the network, and systemd stops the network beside the ordinary services. So give a
+service that holds locks *After=network.target*, and *After=etcd.service* on a member of etcd. Otherwise its job may be
+killed during a long stop, and its locks stay for *session_ttl*. The drop-in above also keeps the network until the mount has ended.
+
 *apt remove* stops and disables all instances of the unit, and keeps their state. Other mounts keep
 running. *apt purge* also deletes /var/lib/lokt with the logs, leases, freezes and files of all
 mounts there, unless Lokt is still mounted. Drop-ins and other state directories stay.

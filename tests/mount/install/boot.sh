@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The Debian package on a booted system: an upgrade from the release, a reboot with a waiter and without etcd, reload, removal,
-# another install, and a purge.
+# The Debian package on a booted system: an upgrade from the release, a shutdown with a waiter and slow jobs, a boot without etcd,
+# reload, removal, another install, and a purge.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
 . "$lib_tree/tests/harness/package-lib.sh" || exit 1
@@ -70,6 +70,12 @@ guest_unit probe.service '[Service]' Type=oneshot RemainAfterExit=yes 'ExecStart
 guest_unit cron.service '[Service]' Type=oneshot RemainAfterExit=yes 'ExecStart=test -e /mnt/b/status.json' \
 	'[Install]' WantedBy=multi-user.target
 check "the probes" inside systemctl enable network probe cron
+check "the network starts" inside systemctl start network
+# Two jobs under guard write to their mounts at the end of a slow stop. The order keeps etcd, but names no mount.
+printf '%s\n' 'trap "sleep 2; echo clean >$1/files/stop-${1##*/}; exit" TERM' ': >/run/job-${1##*/}' 'while :; do sleep 0.2; done' >"$G/job"
+guest_unit job@.service '[Unit]' After=etcd.service '[Service]' 'ExecStart=lokt guard --mount /mnt/%i job-%i -- sh /job /mnt/%i'
+check "the jobs start" inside systemctl start job@{a,b}
+wait_until 10 inside test -e /run/job-a -a -e /run/job-b || fail "the jobs do not run"
 guest_reboot
 rm "$G/etc/systemd/system/loktfs@.service.d/slow.conf"
 same "the units" "active active active" "$(inside systemctl is-active network probe cron | xargs)"
@@ -82,6 +88,10 @@ check "etcd starts" inside systemctl start etcd
 for host in a b c; do
 	wait_until 30 is /mnt/$host '.cluster.state == "serving"' || fail "$host does not serve"
 	same "the file on $host" data "$(inside cat /mnt/$host/files/f)"
+done
+for host in a b; do
+	same "the stop of the job on $host" clean "$(inside cat /mnt/c/files/stop-$host)"
+	same "the end of its hold" release "$(inside cat /mnt/c/audit.jsonl | jq -rs "map(select(.name == \"job-$host\"))[-1].event")"
 done
 check "the cluster ends" inside systemctl stop loktfs@mnt-{a,b} mnt-c.mount
 inside systemctl kill -s KILL etcd
