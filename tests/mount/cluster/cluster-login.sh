@@ -34,8 +34,8 @@ lokt_stop
 
 # Each host has its own cluster, so that it must notice the restore by itself. The status of b hangs too, as in etcd 3.6.
 proxy_start wary
-ETCD_OPTIONS=etcd=$proxy host_start b cluster=wary,user=root:secret,session_ttl=1m
-host_start a user=root:secret,session_ttl=1m
+ETCD_OPTIONS=etcd=$proxy host_start b cluster=wary,user=root:secret,session_ttl=4s
+host_start a user=root:secret,session_ttl=4s
 check "a snapshot" etcd_ctl snapshot save etcd.db
 catch_up a b
 etcd_kill 0
