@@ -8,8 +8,8 @@
 #include "fs/system/clock.h"
 #include "member.h"
 
-#define TIMER_TAG CLIENT_MEMBERS /* a socket's tag is its member's index */
-#define VOTE_NS (1000 * MS)      /* without a majority, calls wait so long for the other members */
+#define TIMER_TAG (RENEWAL_TAG + CLIENT_MEMBERS)
+#define VOTE_NS (1000 * MS) /* without a majority, calls wait so long for the other members */
 
 void client_wake(struct client *client, uint64_t time_ns)
 {
@@ -134,6 +134,7 @@ void client_destroy(struct client *client)
 		struct member *member = &client->members[i];
 
 		grpc_close(&member->grpc);
+		renewal_stop(member);
 		address_finish(&member->grpc.transport.address);
 		calls_finish(member);
 		login_reset(member);
@@ -183,8 +184,10 @@ void client_run(struct client *client)
 	client->wake_ns = NEVER;
 	client->running = true;
 	identity_run(client);
-	for (unsigned i = 0; i < client->count; i++)
+	for (unsigned i = 0; i < client->count; i++) {
 		member_run(&client->members[i], reported[i]);
+		renewal_run(&client->members[i], reported[RENEWAL_TAG + i]);
+	}
 	client->running = false;
 	timer_arm(client);
 }

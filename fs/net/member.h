@@ -8,6 +8,9 @@
 #define MS UINT64_C(1000000)
 #define NEVER UINT64_MAX
 
+/* The epoll tag of a member's socket is its index. That of its second socket is greater by this. */
+#define RENEWAL_TAG CLIENT_MEMBERS
+
 struct call {
 	struct list link;
 	struct rpc rpc;
@@ -66,6 +69,10 @@ struct member {
 		struct failure failure;           /* of the last request for it */
 		bool full; /* that status, or a reply since, says that etcd has no space */
 	} view;
+	struct {
+		struct grpc grpc; /* open only for a handshake */
+		uint64_t due_ns;  /* of its start, or of its end; 0: not planned */
+	} renewal;
 };
 
 /* The cluster id that a member, or an IP address, has last sent. */
@@ -169,6 +176,12 @@ bool identity_needs_next_address(const struct member *member);
 
 /* Writes the strangers among the IP addresses of the member's name, for status.json. */
 void identity_write(const struct member *member, struct text *text);
+
+/* renewal.c: Keeps the dates of the certificates current. `event`: epoll has reported the second socket. */
+void renewal_run(struct member *member, bool event);
+
+/* Closes the second socket. The next run plans another handshake. */
+void renewal_stop(struct member *member);
 
 /* login.c: Returns true if the user and the password are complete and readable, or not given. */
 bool login_check(const struct client_options *options, struct failure *failure);

@@ -4,8 +4,8 @@ net_sources = files('absent.c')
 net_needs = [core]
 if nghttp2.found()
   net_sources = files(
-    'address.c', 'calls.c', 'client.c', 'failure.c', 'grpc.c', 'identity.c', 'login.c', 'member.c', 'schema.c', 'tls.c',
-    'transport.c', 'view.c',
+    'address.c', 'calls.c', 'client.c', 'failure.c', 'grpc.c', 'identity.c', 'login.c', 'member.c', 'renewal.c',
+    'schema.c', 'tls.c', 'transport.c', 'view.c',
   )
   net_needs += [nghttp2, dependency('libssl'), dependency('threads')]
 endif

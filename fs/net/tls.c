@@ -141,6 +141,13 @@ void tls_end(struct tls *tls)
 	tls->ssl = NULL;
 }
 
+int64_t tls_expiry(const struct tls *tls)
+{
+	const int64_t own_ms = tls->own_expires_ms;
+
+	return own_ms && (!tls->expires_ms || own_ms < tls->expires_ms) ? own_ms : tls->expires_ms;
+}
+
 bool tls_is_ready(const struct tls *tls)
 {
 	return tls->ssl && SSL_is_init_finished(tls->ssl);

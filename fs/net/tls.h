@@ -19,6 +19,9 @@ bool tls_check(const struct client_options *options, struct failure *failure);
 bool tls_begin(struct tls *tls, struct failure *failure);
 void tls_end(struct tls *tls);
 
+/* Returns the earlier of the two times of expiry, or 0 if none is known. */
+int64_t tls_expiry(const struct tls *tls);
+
 /* Returns true once the handshake is complete. */
 bool tls_is_ready(const struct tls *tls);
 

@@ -124,6 +124,18 @@ static void alarm_write(struct text *text, const char *name, bool raised)
 	text_string(text, name);
 }
 
+/* The last status of a member that is gone says nothing about etcd's alarms now. */
+static bool alarms_are_current(const struct member *member)
+{
+	return member_is_reachable(member);
+}
+
+/* The same holds for its certificates. Those of a member that is refused are seen again at each attempt. */
+static bool dates_are_current(const struct member *member)
+{
+	return member->down.result != ETCD_UNAVAILABLE;
+}
+
 static void status_write(const struct member *member, struct text *text)
 {
 	const struct etcd_status *status = &member->view.status;
@@ -140,8 +152,8 @@ static void status_write(const struct member *member, struct text *text)
 	text_key_u64(text, "db_bytes", status->db_bytes);
 	text_key_u64(text, "used_bytes", status->used_bytes);
 	text_put(text, ",\"alarms\":[");
-	alarm_write(text, "NOSPACE", status->no_space);
-	alarm_write(text, "CORRUPT", status->corrupt);
+	alarm_write(text, "NOSPACE", status->no_space && alarms_are_current(member));
+	alarm_write(text, "CORRUPT", status->corrupt && alarms_are_current(member));
 	text_printf(text, "],\"rtt_ms\":%" PRIu64 ".%03" PRIu64, rtt_us / 1000, rtt_us % 1000);
 	text_key_u64(text, "age_ms", (clock_mono() - member->view.seen_ns) / MS);
 }
@@ -181,9 +193,9 @@ static void member_write(const struct member *member, struct text *text)
 		text_key_string(text, "error", member_blame(member, &failure).why);
 	if (member->view.seen_ns)
 		status_write(member, text);
-	if (tls->expires_ms)
+	if (tls->expires_ms && dates_are_current(member))
 		text_key_time(text, "cert_expires_at", tls->expires_ms);
-	if (tls->own_expires_ms)
+	if (tls->own_expires_ms && dates_are_current(member))
 		text_key_time(text, "client_cert_expires_at", tls->own_expires_ms);
 	text_put(text, "}");
 }
@@ -196,24 +208,21 @@ static bool is_healthy(const struct member *member)
 		!trouble_find(member).result;
 }
 
-/* Returns the earlier of two times, of which 0 is none. */
-static int64_t earlier(int64_t a_ms, int64_t b_ms)
-{
-	return a_ms && (!b_ms || a_ms < b_ms) ? a_ms : b_ms;
-}
-
 struct client_health client_health(const struct client *client)
 {
 	struct client_health health = {.members = client->count};
 
 	for (unsigned i = 0; i < client->count; i++) {
 		const struct member *member = &client->members[i];
-		const struct tls *tls = &member->grpc.transport.tls;
+		const int64_t expires_ms = tls_expiry(&member->grpc.transport.tls);
 
 		health.healthy += is_healthy(member);
-		health.alarmed += member->view.status.no_space || member->view.status.corrupt;
-		health.expires_ms =
-			earlier(health.expires_ms, earlier(tls->expires_ms, tls->own_expires_ms));
+		if (alarms_are_current(member) && !identity_rejects(member))
+			health.alarmed +=
+				member->view.status.no_space || member->view.status.corrupt;
+		if (expires_ms && dates_are_current(member) &&
+			(!health.expires_ms || expires_ms < health.expires_ms))
+			health.expires_ms = expires_ms;
 	}
 	return health;
 }

@@ -7,7 +7,7 @@ mount_once = ['alerts', 'boot', 'busy', 'cluster-example', 'cluster-leases', 'cl
   'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'spellings',
   'unit', 'unit-stop', 'upgrade-odd']
 # Only tools/test --all runs these.
-mount_extra = ['boot', 'busy', 'cluster-manual', 'guard-compare', 'mosaic-scale', 'mosaic-scenes', 'package', 'unit-stop']
+mount_extra = ['boot', 'busy', 'cluster-manual', 'cluster-renewal', 'guard-compare', 'mosaic-scale', 'mosaic-scenes', 'package', 'unit-stop']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-grace', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-compare', 'guard-job', 'idioms', 'mosaic',

@@ -734,7 +734,8 @@ These describe one host. Their counters can be summed over hosts.
 	Calls to etcd that were sent again. It grows while etcd is slow or out of reach.
 
 *lokt_etcd_certificate_expiry_timestamp_seconds*
-	With TLS, when the first certificate expires: this host's, or a member's.
+	With TLS, when the first certificate expires: this host's, or a member's. A member that is gone does not count.
+	A renewed certificate shows within a minute in the last 30 days of the old one, and otherwise within an hour.
 
 # AUDIT
 

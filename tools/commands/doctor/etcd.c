@@ -180,7 +180,7 @@ static void certificate_check(
 					   : LEVEL_OK;
 
 	doctor_add(doctor, level, "certificate",
-		level == LEVEL_OK ? "" : "replace it; it is read at each reconnect",
+		level == LEVEL_OK ? "" : "replace it; the new date shows within a minute",
 		"that of %s %s at %s", whose ? whose : json_text(first, "address"),
 		left <= 0 ? "expired" : "expires", json_text(first, key));
 }

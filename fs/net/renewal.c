@@ -1,0 +1,65 @@
+/* Notices renewed certificates. See member.h.
+ *
+ * Only a handshake shows them, and a connection may outlast them. So a second connection makes one from time to time. The dates
+ * change only if it succeeds, since a warning must stay while the new certificates do not work. */
+#include <time.h>
+
+#include "member.h"
+
+#define SOON_MS (30LL * 24 * 3600 * 1000) /* before an expiry; `lokt doctor` warns later */
+#define OFTEN_NS (60000 * MS)             /* between two handshakes from then on */
+#define SELDOM_NS (3600000 * MS)          /* and until then */
+#define HANDSHAKE_NS (10000 * MS)
+
+static void renewal_plan(struct member *member)
+{
+	const int64_t left_ms = tls_expiry(&member->grpc.transport.tls) - time(NULL) * 1000LL;
+
+	member->renewal.due_ns =
+		member->client->now_ns + client_jitter(left_ms < SOON_MS ? OFTEN_NS : SELDOM_NS);
+}
+
+static void renewal_begin(struct member *member)
+{
+	const struct transport *used = &member->grpc.transport;
+	struct grpc *grpc = &member->renewal.grpc;
+
+	grpc->transport = (struct transport){.address.tls = true,
+		.tls = {.options = used->tls.options, .address = &used->address},
+		.epoll = used->epoll,
+		.fd = -1,
+		.tag = RENEWAL_TAG + member->index};
+	grpc_open(grpc, &used->address.targets.list[member->target]);
+	member->renewal.due_ns = member->client->now_ns + HANDSHAKE_NS;
+}
+
+void renewal_stop(struct member *member)
+{
+	if (member->renewal.grpc.session)
+		grpc_close(&member->renewal.grpc);
+	member->renewal.due_ns = 0;
+}
+
+void renewal_run(struct member *member, bool event)
+{
+	struct grpc *grpc = &member->renewal.grpc;
+	struct tls *tls = &member->grpc.transport.tls;
+
+	if (!member->grpc.ready || !member->grpc.transport.address.tls)
+		return;
+	if (event && grpc_receive(grpc))
+		grpc_send(grpc);
+	if (grpc->ready) {
+		tls->expires_ms = grpc->transport.tls.expires_ms;
+		tls->own_expires_ms = grpc->transport.tls.own_expires_ms;
+	}
+	const bool due = member->renewal.due_ns && member->renewal.due_ns <= member->client->now_ns;
+
+	if (due && !grpc->session)
+		renewal_begin(member);
+	else if (due || grpc->ready || (grpc->session && grpc->transport.failure.result))
+		renewal_stop(member);
+	if (!member->renewal.due_ns)
+		renewal_plan(member);
+	client_wake(member->client, member->renewal.due_ns);
+}
