@@ -92,7 +92,8 @@ check_includes() {
 # The folders from the top down. Two that are joined by a comma may not use each other. A folder that is not listed
 # belongs to the listed one that contains it. All of core/ but base/ may include engine.h, so it counts as core/state.
 rooms='core/view core/restore core/engine.c core/rules core/state core/base
-fs/main.c fs/serve fs/files/locks fs/files/views fs/files/plain fs/files/common fs/supervisor fs/orphans fs/engine
+fs/main.c fs/serve fs/files/locks fs/files/views fs/files/plain fs/files/lost fs/files/common
+fs/supervisor fs/orphans fs/engine
 fs/cluster fs/cluster/follow fs/cluster/checks fs/cluster/session fs/cluster/requests fs/cluster/upkeep fs/cluster/host
 fs/cluster/machine fs/log fs/log/local fs/carry fs/store fs/net fs/system
 tools/commands tools/mosaic,tools/playground tools/explain tools/client tools/base'

@@ -92,7 +92,7 @@ struct carry_file {
 	};
 };
 
-/* A lock that this host has granted in a cluster: the stored form of struct lock_note, see files/plain/lost_lock.h. */
+/* A lock that this host has granted in a cluster: the stored form of struct lock_note, see files/lost/note.h. */
 struct carry_note {
 	/* These are as in an open file. `kind` is CARRY_NODE, and all after `generation` are 0. */
 	uint32_t kind, generation;

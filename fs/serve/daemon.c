@@ -9,7 +9,8 @@
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/plain/file_lock.h"
-#include "fs/files/plain/note_index.h"
+#include "fs/files/lost/note_index.h"
+#include "fs/files/lost/parking.h"
 #include "fs/files/plain/plain.h"
 #include "fs/files/plain/refresh.h"
 #include "fs/files/common/request.h"
@@ -69,7 +70,7 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 	list_init(&daemon->polled);
 	holds_init(daemon);
 	notes_init(daemon);
-	list_init(&daemon->parked);
+	parking_init(daemon);
 	contents_init(&daemon->contents);
 	daemon->locks_release = file_lock_release;
 	daemon->next_id = 1;

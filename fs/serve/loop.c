@@ -22,7 +22,7 @@
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/common/request.h"
 #include "fs/files/plain/file_lock.h"
-#include "fs/files/plain/locking.h"
+#include "fs/files/lost/parking.h"
 #include "fs/files/plain/refresh.h"
 #include "fs/system/clock.h"
 #include "fs/system/fuse.h"
@@ -423,7 +423,7 @@ int loop_run(struct daemon *daemon, void (*ready)(void *), void *context)
 	loop_stop(&loop);
 	daemon->stopping = true;
 	releases_reply(daemon);
-	lockings_resume(daemon);
+	parking_resume(daemon);
 	deferred_refuse(daemon, &daemon->unnamed, ESHUTDOWN);
 	loading_handle(daemon);
 	lagging_handle(daemon);

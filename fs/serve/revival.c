@@ -118,6 +118,7 @@ void revival_begin(struct daemon *daemon)
 		server_restart();
 	files_revive(daemon, revival);
 	notes_revive(daemon);
+	notes_guess(daemon);
 	promises_keep(&revival->promises, daemon->carry.head);
 }
 

@@ -5,7 +5,7 @@
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/common/request.h"
-#include "fs/files/plain/locking.h"
+#include "fs/files/lost/parking.h"
 #include "fs/files/plain/lost_lock.h"
 #include "intake.h"
 #include "lagging.h"
@@ -21,7 +21,7 @@ void requests_settle(struct daemon *daemon)
 		daemon->host.backend->send(&daemon->host);
 	host_flush(&daemon->host);
 	notes_check(daemon);
-	lockings_resume(daemon);
+	parking_resume(daemon);
 	lagging_handle(daemon);
 	if (daemon->undelivered) {
 		undelivered_close(daemon);

@@ -88,15 +88,17 @@ struct daemon {
 	struct list openings;  /* of struct opening: views to render after the batch's answers */
 	struct list reads;     /* of struct audit_read: waiting for the next event */
 	struct list polled;    /* of struct audit: somebody sleeps in poll(2) on it */
-	int32_t stale_tid;  /* the last thread that was sent to look audit.jsonl up again, plus 1 */
-	struct tree bound;  /* of struct hold_more, by process: holds that end with it */
-	struct list parked; /* of struct locking: waiters that are in no queue, see locking.h */
+	int32_t stale_tid; /* the last thread that was sent to look audit.jsonl up again, plus 1 */
+	struct tree bound; /* of struct hold_more, by process: holds that end with it */
+	struct {
+		struct list waiters; /* of struct parked, the oldest first */
+		bool due;            /* one of them may be free to queue */
+	} parking;                   /* see lost/parking.h */
 	struct {
 		struct tree trees[NOTE_ORDERS]; /* see note_index.h */
 		uint64_t broken;                /* counters::broken at the last notes_check() */
 		bool checked;                   /* this server has made that check */
-		bool freed;                     /* a parked waiter may be free to queue */
-	} notes;                                /* see lost_lock.h */
+	} notes;                                /* see lost/note.h */
 	struct {
 		uint64_t ns;      /* no hold was granted earlier */
 		int64_t uses;     /* left until it is computed again */

@@ -10,6 +10,7 @@
 #include "fs/files/common/errors.h"
 #include "fs/files/common/request.h"
 #include "fs/files/common/wait.h"
+#include "fs/files/lost/parking.h"
 #include "fs/system/process.h"
 #include "fs/system/restart.h"
 #include "lost_lock.h"
@@ -19,13 +20,12 @@
 
 struct locking {
 	struct request request;
-	struct list parked; /* daemon::parked, or alone */
+	struct parked parked;
 	struct lock_call call;
 	struct process_id process;
-	uint64_t id;       /* of the claim */
-	uint64_t since_ns; /* when its wait began, which orders the parked waiters */
-	uint32_t wait;     /* its entry, see carry_wait */
-	uint32_t session;  /* the end of this session parks it; 0: no such end does */
+	uint64_t id;      /* of the claim */
+	uint32_t wait;    /* its entry, see carry_wait */
+	uint32_t session; /* the end of this session parks it; 0: no such end does */
 	bool interrupted;
 };
 
@@ -49,7 +49,6 @@ static void locking_end(struct daemon *daemon, struct locking *locking, enum err
 	const struct handle *handle = handle_find(daemon, call->fh);
 	fuse_req_t req = request_take(&locking->request);
 
-	list_remove(&locking->parked);
 	if (err == ERR_INTERRUPTED) {
 		part_pause(&daemon->carry, fuse_req_ctx(req)->pid, locking->wait, call->part);
 		wait_pause(daemon, locking->wait, call->inode,
@@ -67,25 +66,15 @@ static void locking_end(struct daemon *daemon, struct locking *locking, enum err
 	free(locking);
 }
 
-static struct locking *parked_at(const struct list *item)
-{
-	return container_of(item, struct locking, parked);
-}
-
 /* Keeps a request out of the engine. It fails if it must not wait. */
 static void locking_park(struct daemon *daemon, struct locking *locking)
 {
-	struct list *next = &daemon->parked;
-
-	daemon->carry.waits[locking->wait].since_ns = locking->since_ns | CARRY_ON_FILE;
-	if (!locking->call.waits || locking->interrupted) {
+	daemon->carry.waits[locking->wait].since_ns = locking->parked.since_ns | CARRY_ON_FILE;
+	if (!locking->call.waits || locking->interrupted)
 		locking_end(
 			daemon, locking, locking->call.waits ? ERR_INTERRUPTED : ERR_WOULD_WAIT);
-		return;
-	}
-	while (next->prev != &daemon->parked && parked_at(next->prev)->since_ns > locking->since_ns)
-		next = next->prev;
-	list_add_before(next, &locking->parked);
+	else
+		parked_add(daemon, &locking->parked);
 }
 
 static bool is_blocked(const struct daemon *daemon, const struct locking *locking)
@@ -124,7 +113,7 @@ static void locking_done(struct daemon *daemon, struct request *request, enum er
 		locking_park(daemon, locking);
 	} else if ((err == ERR_FENCED || err == ERR_LOG) && locking->session &&
 		locking->session != host_session(&daemon->host)) {
-		daemon->notes.freed = true;
+		daemon->parking.due = true;
 		locking_park(daemon, locking);
 	} else {
 		locking_end(daemon, locking, err);
@@ -136,11 +125,11 @@ static void locking_interrupt(struct daemon *daemon, struct request *request)
 	struct locking *locking = container_of(request, struct locking, request);
 
 	locking->interrupted = true;
-	if (list_empty(&locking->parked))
+	if (list_empty(&locking->parked.link))
 		host_step(
 			&daemon->host, &(struct event){.kind = EVENT_INTERRUPT, .id = locking->id});
 	else
-		locking_end(daemon, locking, ERR_INTERRUPTED);
+		parked_end(daemon, &locking->parked, ERR_INTERRUPTED);
 }
 
 static uint64_t locking_unique(const struct daemon *daemon, const struct request *request)
@@ -207,28 +196,37 @@ static void locking_ask(struct daemon *daemon, struct locking *locking, uint32_t
 	process_put(process);
 }
 
-void lockings_resume(struct daemon *daemon)
+static bool parked_is_blocked(struct daemon *daemon, struct parked *parked)
 {
-	if (list_empty(&daemon->parked) || (!daemon->notes.freed && !daemon->stopping))
-		return;
-	const struct standing standing = host_standing(&daemon->host);
-	const uint64_t unique = daemon->host.call.unique;
+	const struct locking *locking = container_of(parked, struct locking, parked);
 
-	if (standing.joining && !daemon->stopping)
-		return;
-	daemon->notes.freed = false;
-	list_each(item, following, &daemon->parked) {
-		struct locking *locking = parked_at(item);
-
-		if (daemon->stopping || !handle_find(daemon, locking->call.fh)) {
-			locking_end(daemon, locking, daemon->stopping ? ERR_STOPPING : ERR_LOST);
-		} else if (!is_blocked(daemon, locking)) {
-			list_remove(item);
-			locking_ask(daemon, locking, standing.session);
-		}
-	}
-	daemon->host.call.unique = unique;
+	return handle_find(daemon, locking->call.fh) && is_blocked(daemon, locking);
 }
+
+static bool parked_wants(const struct parked *parked, uint64_t file)
+{
+	const uint64_t inode = container_of(parked, const struct locking, parked)->call.inode;
+
+	return inode_is_node(inode) && plain_number(inode) == file;
+}
+
+static void parked_ask(struct daemon *daemon, struct parked *parked, uint32_t session)
+{
+	struct locking *locking = container_of(parked, struct locking, parked);
+
+	if (handle_find(daemon, locking->call.fh))
+		locking_ask(daemon, locking, session);
+	else
+		locking_end(daemon, locking, ERR_LOST);
+}
+
+static void parked_fail(struct daemon *daemon, struct parked *parked, enum err err)
+{
+	locking_end(daemon, container_of(parked, struct locking, parked), err);
+}
+
+static const struct parked_type parked_type = {
+	parked_is_blocked, parked_wants, parked_ask, parked_fail};
 
 /* Returns when the wait of a request began. A thread that comes back after a signal keeps its place. */
 static uint64_t since_of(const struct daemon *daemon, fuse_req_t req, uint64_t inode)
@@ -259,11 +257,8 @@ static struct locking *locking_create(
 		fuse_reply_err(req, ENOLCK);
 		return NULL;
 	}
-	*locking = (struct locking){.call = *call,
-		.id = daemon_claim(daemon),
-		.since_ns = since_of(daemon, req, call->inode),
-		.wait = wait};
-	list_init(&locking->parked);
+	*locking = (struct locking){.call = *call, .id = daemon_claim(daemon), .wait = wait};
+	parked_init(&locking->parked, &parked_type, since_of(daemon, req, call->inode));
 	request_init(&locking->request, req, &lock_type);
 	return locking;
 }
@@ -281,25 +276,12 @@ void locking_begin(struct daemon *daemon, fuse_req_t req, const struct lock_call
 			grant_return(daemon, call);
 		notes_unlock(daemon, call);
 	}
-	lockings_resume(daemon); /* earlier waiters go first */
+	parking_resume(daemon); /* earlier waiters go first */
 	if (lost_lock_bars(daemon, &locking->call)) {
 		locking_end(daemon, locking, ERR_FENCED);
 	} else if (is_blocked(daemon, locking) || (call->waits && standing.joining)) {
-		daemon->notes.freed |= standing.joining;
 		locking_park(daemon, locking);
 	} else {
 		locking_ask(daemon, locking, standing.session);
 	}
-}
-
-size_t lockings_parked(const struct daemon *daemon, uint64_t file)
-{
-	size_t count = 0;
-
-	list_each(item, following, &daemon->parked) {
-		const uint64_t inode = parked_at(item)->call.inode;
-
-		count += inode_is_node(inode) && plain_number(inode) == file;
-	}
-	return count;
 }

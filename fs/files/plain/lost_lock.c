@@ -4,66 +4,14 @@
 #include "core/rules/file_lock.h"
 #include "core/rules/hosts.h"
 #include "fs/files/common/daemon.h"
+#include "fs/files/lost/note_index.h"
 #include "fs/system/process.h"
-#include "note_index.h"
 #include "plain.h"
-
-/* Visits the notes of a file that have a value in one of the trees. The body may add and remove notes. */
-#define notes_each(entry, order, file, value)                                                      \
-	for (union carry_entry *entry = NULL;                                                      \
-		(entry = note_after(daemon, order, (struct note_key){file, value, entry}));)
 
 /* Visits the notes that may be those of a call's owner. */
 #define owned_each(entry, call)                                                                    \
 	for (struct note_key at_ = {0}, *once_ = &at_; once_; once_ = NULL)                        \
 		for (union carry_entry * entry; (entry = owned_next(daemon, call, &at_));)
-
-struct lock_note note_read(const union carry_entry *entry)
-{
-	const struct carry_note stored = entry->note;
-
-	return (struct lock_note){.file = stored.file,
-		.fh = stored.fh,
-		.owner = stored.owner,
-		.kind = (enum hold_kind)stored.hold_kind,
-		.shared = stored.shared,
-		.session = stored.session,
-		.uid = stored.uid,
-		.process = {.pid = stored.pid, .start_ns = stored.start_ns},
-		.part = {stored.start, stored.tail, stored.shared ? MODE_SHARED : MODE_EXCLUSIVE}};
-}
-
-/* Returns the new entry, or NULL if the table of open files is full. */
-static union carry_entry *note_write(struct daemon *daemon, const struct lock_note *note)
-{
-	union carry_entry filled = {0};
-
-	filled.note = (struct carry_note){.kind = CARRY_NODE,
-		.file = note->file,
-		.fh = note->fh,
-		.owner = note->owner,
-		.hold_kind = note->kind,
-		.shared = note->shared,
-		.session = note->session,
-		.uid = note->uid,
-		.pid = note->process.pid,
-		.start_ns = note->process.start_ns,
-		.start = note->part.start,
-		.tail = note->part.tail};
-	union carry_entry *entry =
-		(union carry_entry *)carry_file_add(&daemon->carry, &filled.file, 0);
-
-	if (entry)
-		note_link(daemon, entry);
-	return entry;
-}
-
-static void note_remove(struct daemon *daemon, union carry_entry *entry)
-{
-	note_unlink(daemon, entry);
-	daemon->notes.freed |= entry->note.session != host_session(&daemon->host);
-	carry_file_remove(&daemon->carry, &entry->file);
-}
 
 /* Returns locker::file for a call, or 0 if its file is not in run/ or files/. */
 static uint64_t file_of(const struct lock_call *call)
@@ -106,7 +54,7 @@ static void note_cut(struct daemon *daemon, union carry_entry *entry, struct ran
 	if (has_left && has_right && !note_write(daemon, &right))
 		return;
 	in_this_order();
-	daemon->notes.freed |= entry->note.session != host_session(&daemon->host);
+	daemon->parking.due |= entry->note.session != host_session(&daemon->host);
 	if (has_left)
 		entry->note.tail = INT64_MAX - (cut.start - 1);
 	else if (has_right)
@@ -299,19 +247,10 @@ static void note_guess(struct daemon *daemon, struct carry_file *file)
 	file->has_notes = true;
 }
 
-void notes_revive(struct daemon *daemon)
+void notes_guess(struct daemon *daemon)
 {
-	struct carry *carry = &daemon->carry;
 	struct handle *handle;
 
-	for (uint64_t i = 1; i < carry->head->n_files; i++) {
-		union carry_entry *entry = &carry->entries[i];
-
-		if (carry_is_note(entry) && handle_find(daemon, note_read(entry).fh))
-			note_link(daemon, entry);
-		else if (carry_is_note(entry))
-			carry_file_remove(carry, &entry->file);
-	}
 	for (uint64_t at = 0; (handle = handle_next(daemon, &at));)
 		if (plain_is_open(handle) && handle->file->session && !handle->file->has_notes)
 			note_guess(daemon, handle->file);
@@ -323,23 +262,6 @@ static bool conflicts(const struct lock_note *note, const struct lock_call *call
 	return note->file == file_of(call) && !(note->shared && call->type == F_RDLCK) &&
 		parts_overlap(note->part, call->part) &&
 		(note->kind == call->kind ? !same_owner(note, call) : note->fh != call->fh);
-}
-
-/* Steps through the lost notes behind a key, up to the file `last`. It passes over the present session's notes of a file at once. */
-static const union carry_entry *lost_next(
-	const struct daemon *daemon, struct note_key *at, uint64_t last)
-{
-	const uint32_t session = host_session(&daemon->host);
-	const union carry_entry *entry;
-
-	while ((entry = note_behind(daemon, NOTES_BY_SESSION, *at)) && entry->note.file <= last) {
-		if (entry->note.session != session) {
-			*at = note_key(entry, NOTES_BY_SESSION);
-			return entry;
-		}
-		*at = (struct note_key){entry->note.file, session + 1ULL, NULL};
-	}
-	return NULL;
 }
 
 bool lost_lock_find(
@@ -366,16 +288,4 @@ bool lost_lock_bars(const struct daemon *daemon, const struct lock_call *call)
 			return true;
 	}
 	return false;
-}
-
-void lost_locks_visit(const struct daemon *daemon,
-	void (*visit)(const struct lock_note *note, void *context), void *context)
-{
-	struct note_key at = {0};
-
-	for (const union carry_entry *entry; (entry = lost_next(daemon, &at, UINT64_MAX));) {
-		const struct lock_note note = note_read(entry);
-
-		visit(&note, context);
-	}
 }

@@ -15,7 +15,7 @@
 #include "fs/system/restart.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/text_file.h"
-#include "fs/files/plain/lost_lock.h"
+#include "lost_view.h"
 #include "why_file.h"
 
 /* An open, or a question for the size, that waits for the answers of its batch: rendering must not hold those up. */

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "fs/system/restart.h"
-#include "lost_lock.h"
+#include "note.h"
 
 /* The nodes of a note in the trees of daemon::notes. */
 struct note_place {

@@ -1,11 +1,12 @@
-/* The lost locks in a status. See lost_lock.h. */
+/* See lost_view.h. */
+#include "lost_view.h"
+
 #include "core/base/path.h"
-#include "fs/files/common/daemon.h"
+#include "core/rules/file_lock.h"
+#include "fs/files/lost/note.h"
+#include "fs/files/lost/parking.h"
 #include "fs/system/process.h"
 #include "fs/system/users.h"
-#include "locking.h"
-#include "lost_lock.h"
-#include "plain.h"
 
 struct lost_list {
 	const struct daemon *daemon;
@@ -47,7 +48,7 @@ static void lost_lock_write(
 		text_key_u64(text, "uid", note->uid);
 	}
 	part_write(note->part, text);
-	text_key_u64(text, "waiters", lockings_parked(daemon, note->file));
+	text_key_u64(text, "waiters", parked_count(daemon, note->file));
 	text_put(text, "}");
 }
 

@@ -1,4 +1,4 @@
-/* Finds the notes of lost_lock.h by owner, open file or session, however many their file has. */
+/* Finds the notes of note.h by owner, open file or session, however many their file has. */
 #ifndef FS_NOTE_INDEX_H
 #define FS_NOTE_INDEX_H
 
@@ -28,5 +28,10 @@ union carry_entry *note_behind(
 /* The same, but only if it has the file and the value of the key. */
 union carry_entry *note_after(
 	const struct daemon *daemon, enum note_order order, struct note_key key);
+
+/* Visits the notes of a file that have a value in one of the trees. The body may add and remove notes. */
+#define notes_each(entry, order, file, value)                                                      \
+	for (union carry_entry *entry = NULL;                                                      \
+		(entry = note_after(daemon, order, (struct note_key){file, value, entry}));)
 
 #endif

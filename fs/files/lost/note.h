@@ -1,0 +1,43 @@
+/* Locks that were lost with the host's session. The cluster forgets such a lock, but its process may still work under it. So the
+ * host grants no conflicting lock to another local process until the holder gives it up.
+ *
+ * The host keeps a note of each lock that it grants. A lock is lost if its note is from an earlier session. Notes are entries in the
+ * carry's table of open files, so they outlive the server. A single host has no sessions and keeps no notes. */
+#ifndef FS_NOTE_H
+#define FS_NOTE_H
+
+#include "core/state/range.h"
+#include "fs/files/common/daemon.h"
+
+struct note_key;
+
+/* A lock that a local process was granted and has not given up. */
+struct lock_note {
+	uint64_t file;      /* as locker::file */
+	uint64_t fh, owner; /* as in struct lock_call */
+	/* HOLD_OPEN if a server without notes granted it; it then counts as exclusive. */
+	enum hold_kind kind;
+	bool shared;
+	uint32_t session, uid;
+	struct process_id process;
+	struct range part; /* an owner has one note for each of its ranges */
+};
+
+/* Returns the lock that a note in the carry stands for. */
+struct lock_note note_read(const union carry_entry *entry);
+
+/* Adds a note. Returns its entry, or NULL if the table of open files is full. */
+union carry_entry *note_write(struct daemon *daemon, const struct lock_note *note);
+void note_remove(struct daemon *daemon, union carry_entry *entry);
+
+/* Takes over the notes of the previous server, once its open files are revived. */
+void notes_revive(struct daemon *daemon);
+
+/* Steps through the lost notes behind a key, up to the file `last`. Returns NULL at the end. */
+const union carry_entry *lost_next(const struct daemon *daemon, struct note_key *at, uint64_t last);
+
+/* Calls a function for each lost lock. */
+void lost_locks_visit(const struct daemon *daemon,
+	void (*visit)(const struct lock_note *note, void *context), void *context);
+
+#endif

@@ -1,0 +1,42 @@
+/* Waiters that are parked on their host, while a lost lock is in their way (note.h) or the host has no session. A parked waiter is
+ * in no queue of the engine, so it holds up no other host. The end of a session parks all its waiters. */
+#ifndef FS_PARKING_H
+#define FS_PARKING_H
+
+#include "fs/files/common/daemon.h"
+
+struct parked;
+
+struct parked_type {
+	/* Returns true if a lost lock is still in the way. */
+	bool (*is_blocked)(struct daemon *daemon, struct parked *parked);
+	/* Returns true if it waits for this lock_note::file. */
+	bool (*wants)(const struct parked *parked, uint64_t file);
+	/* These send it to the engine, or fail it. It is no longer parked by then. */
+	void (*ask)(struct daemon *daemon, struct parked *parked, uint32_t session);
+	void (*end)(struct daemon *daemon, struct parked *parked, enum err err);
+};
+
+struct parked {
+	const struct parked_type *type;
+	struct list link;  /* daemon::parking, or alone */
+	uint64_t since_ns; /* when its wait began, which orders the parked waiters */
+};
+
+/* Makes daemon::parking, and a waiter that is not parked yet. */
+void parking_init(struct daemon *daemon);
+void parked_init(struct parked *parked, const struct parked_type *type, uint64_t since_ns);
+
+/* Parks a waiter. */
+void parked_add(struct daemon *daemon, struct parked *parked);
+
+/* Fails a parked waiter. */
+void parked_end(struct daemon *daemon, struct parked *parked, enum err err);
+
+/* Sends the parked waiters that may now queue to the engine, in order of arrival. If the daemon is stopping, it refuses them all. */
+void parking_resume(struct daemon *daemon);
+
+/* Returns the number of parked waiters for a lock_note::file. */
+size_t parked_count(const struct daemon *daemon, uint64_t file);
+
+#endif
