@@ -11,7 +11,7 @@ daemon_sources = files(
   'files/locks/deadlock.c', 'files/locks/freeze_file.c', 'files/locks/hold_file.c', 'files/locks/hold_open.c',
   'files/locks/lease_file.c', 'files/locks/lease_open.c', 'files/locks/renew_file.c',
   'files/plain/file_lock.c', 'files/plain/locking.c', 'files/plain/lost_lock.c',
-  'files/lost/note.c', 'files/lost/note_index.c', 'files/lost/parking.c',
+  'files/lost/gate.c', 'files/lost/lost_hold.c', 'files/lost/note.c', 'files/lost/note_index.c', 'files/lost/parking.c',
   'files/views/lost_view.c', 'files/plain/part.c', 'files/views/why_plain.c',
   'files/plain/plain_attr.c', 'files/plain/plain_change.c', 'files/plain/plain_file.c',
   'files/plain/plain_path.c', 'files/plain/plain_recover.c', 'files/plain/plain_request.c', 'files/plain/plain_rights.c',

@@ -29,6 +29,13 @@ void slots_assign(const struct engine *engine, struct claim *claim)
 		claim->link[i].slot = slot_free(claim->link[i].lock);
 }
 
+uint32_t slot_next(const struct engine *engine, const char *name)
+{
+	const struct lock *lock = lock_find(engine, name);
+
+	return lock ? slot_free(lock) : 0;
+}
+
 bool slots_restore(struct claim *claim, const struct record *record)
 {
 	claim->numbered = record->slot.count > 0;

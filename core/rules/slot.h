@@ -3,6 +3,7 @@
 #define CORE_SLOT_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 struct claim;
 struct engine;
@@ -12,7 +13,10 @@ struct record;
  * neither do those under version 1 of the rules. */
 void slots_assign(const struct engine *engine, struct claim *claim);
 
-/* Gives such a claim the numbers in its record. Returns false if they are out of range or taken. */
+/* Returns the number that a grant of this name would get now. In a full pool that is its size. */
+uint32_t slot_next(const struct engine *engine, const char *name);
+
+/* Gives a claim the numbers in its record. Returns false if they are out of range or taken. */
 bool slots_restore(struct claim *claim, const struct record *record);
 
 #endif

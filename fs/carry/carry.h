@@ -87,7 +87,7 @@ struct carry_file {
 	};
 	union {
 		bool within; /* a reader of the log */
-		/* A file whose locks each have a carry_note. A server of 8bc865d kept none. */
+		/* Each of its locks has a carry_note. 8bc865d kept none, and 9477774 none for locks/. */
 		bool has_notes;
 	};
 };
@@ -102,11 +102,11 @@ struct carry_note {
 
 	uint32_t uid;
 	int32_t pid;
-	uint64_t start;     /* as range::start */
+	uint64_t start;     /* as range::start; of a hold in locks/, lock_note::slot */
 	uint64_t hold_kind; /* an enum hold_kind */
-	uint64_t owner;
-	uint64_t tail;     /* as range::tail */
-	uint64_t start_ns; /* of the process */
+	uint64_t owner;     /* of such a hold, lock_note::slots */
+	uint64_t tail;      /* as range::tail */
+	uint64_t start_ns;  /* of the process */
 	uint64_t file;
 	/* Its nodes in this server's index. A new server clears it as carry_file::holder. */
 	struct note_place *place;
@@ -139,6 +139,8 @@ struct carry_wait {
 #define CARRY_CAME_BACK 2ULL /* … where it had been before */
 #define CARRY_ON_FILE 4ULL   /* it is flock(2) or fcntl(2) */
 #define CARRY_MARKS 7ULL
+/* In place of CARRY_WAITS: it is parked, see files/lost/gate.h. Older servers take it for a new request. */
+#define CARRY_PARKED CARRY_CAME_BACK
 
 /* Somebody whose wait was interrupted, and who may come back. One for each thread. */
 struct carry_pause {

@@ -9,6 +9,7 @@
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/plain/file_lock.h"
+#include "fs/files/lost/gate.h"
 #include "fs/files/lost/note_index.h"
 #include "fs/files/lost/parking.h"
 #include "fs/files/plain/plain.h"
@@ -71,6 +72,7 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 	holds_init(daemon);
 	notes_init(daemon);
 	parking_init(daemon);
+	gates_init(daemon);
 	contents_init(&daemon->contents);
 	daemon->locks_release = file_lock_release;
 	daemon->next_id = 1;

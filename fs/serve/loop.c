@@ -158,6 +158,7 @@ static uint64_t deadline(const struct daemon *daemon)
 		next = daemon->supervisor_ns;
 	next = next < orphans ? next : orphans;
 	next = next < names ? next : names;
+	next = next < parking_deadline(daemon) ? next : parking_deadline(daemon);
 	next = next < daemon->loading_ns ? next : daemon->loading_ns;
 	next = next < refresh_deadline(daemon) ? next : refresh_deadline(daemon);
 	return next < daemon->doubt_ns ? next : daemon->doubt_ns;
@@ -340,6 +341,8 @@ static void chores_do(struct daemon *daemon, uint64_t now_ns)
 		orphans_look(&daemon->orphans);
 		requests_settle(daemon);
 	}
+	if (parking_deadline(daemon) <= now_ns)
+		requests_settle(daemon);
 	if (refresh_deadline(daemon) <= now_ns) {
 		refresh_expire(daemon);
 		requests_settle(daemon);

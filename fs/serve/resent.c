@@ -113,7 +113,8 @@ void resent_handle(struct daemon *daemon, struct resent *resent)
 {
 	if (!resent->data)
 		return;
-	if (resent->wait && !(daemon->carry.waits[resent->wait].since_ns & CARRY_WAITS)) {
+	if (resent->wait &&
+		!(daemon->carry.waits[resent->wait].since_ns & (CARRY_WAITS | CARRY_PARKED))) {
 		carry_wait_remove(&daemon->carry, resent->wait);
 		resent->wait = 0;
 	}

@@ -1,6 +1,7 @@
 /* Stories about the numbers that holders of slots get. */
 #include <string.h>
 
+#include "core/rules/slot.h"
 #include "harness/story.h"
 
 #define NO_SLOT UINT32_MAX
@@ -42,6 +43,20 @@ static void a_holder_gets_the_lowest_free_number(void)
 	CHECK_EQUAL(slot_of(w, opens(w, "erin", "gpu@slots=3"), 0), 0);
 	CHECK_EQUAL(slot_of(w, opens(w, "erin", "one@slots=1"), 0), NO_SLOT);
 	CHECK_EQUAL(slot_of(w, opens(w, "erin", "all@shared"), 0), NO_SLOT);
+	world_destroy(w);
+}
+
+static void the_next_number_is_known_before_the_grant(void)
+{
+	struct world *w = world_create();
+
+	CHECK_EQUAL(slot_next(w->engine, "gpu"), 0);
+	opens(w, "alice", "gpu@slots=2");
+	CHECK_EQUAL(slot_next(w->engine, "gpu"), 1);
+	opens(w, "bob", "gpu@slots=2");
+	CHECK_EQUAL(slot_next(w->engine, "gpu"), 2);
+	closes(w, "alice", "gpu");
+	CHECK_EQUAL(slot_next(w->engine, "gpu"), 0);
 	world_destroy(w);
 }
 
@@ -131,6 +146,7 @@ int main(void)
 {
 	static const struct check_case cases[] = {
 		{"a holder gets the lowest free number", a_holder_gets_the_lowest_free_number},
+		{"the next number is known", the_next_number_is_known_before_the_grant},
 		{"a group gets a number at each name", a_group_gets_a_number_at_each_name},
 		{"numbers survive a restart", numbers_survive_a_restart},
 		{"a crowd is numbered too", a_crowd_is_numbered_too},

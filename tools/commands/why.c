@@ -115,7 +115,8 @@ static int target_explain(const struct target *target, bool json)
 		advice_find_file(&advice, &reasons, target->path);
 	else
 		advice_find(&advice, reasons.status, &reasons.caller);
-	is_free = json_is(reasons.status, "state", "free") && !lockfile_blocks(&reasons.lockfile);
+	is_free = json_is(reasons.status, "state", "free") && !lockfile_blocks(&reasons.lockfile) &&
+		json_count(reasons.status, "lost_locks") == 0;
 	if (json) {
 		json_print(&reasons, &advice);
 	} else {

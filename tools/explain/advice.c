@@ -271,6 +271,14 @@ static void cooldown_advise(
 		ask_advise(advice, cooldown, "to clear the cooldown");
 }
 
+static void lost_advise(struct advice *advice, const cJSON *status)
+{
+	if (json_count(status, "lost_locks") > 0)
+		snprintf(advice->warning, sizeof(advice->warning),
+			"end the job that lost its lock if it is stuck; other hosts do not wait "
+			"for it");
+}
+
 void advice_find(struct advice *advice, const cJSON *status, const struct caller *caller)
 {
 	const char *name = json_text(status, "name");
@@ -281,11 +289,12 @@ void advice_find(struct advice *advice, const cJSON *status, const struct caller
 	*advice = (struct advice){0};
 	if (slots > 1)
 		snprintf(same, sizeof(same), " --slots %" PRId64, slots);
+	lost_advise(advice, status);
 	share_advise(advice, status, name);
 	if (frozen)
 		advice_add(advice, "waits for the thaw and its turn; --timeout DUR limits the wait",
 			"lokt guard %s%s --wait -- COMMAND", name, same);
-	else if (held || waiters_ahead(status, NULL) > 0)
+	else if (held || waiters_ahead(status, NULL) > 0 || json_count(status, "lost_locks") > 0)
 		advice_add(advice, "waits for its turn; --timeout DUR limits the wait",
 			"lokt guard %s%s -- COMMAND", name, same);
 	else
@@ -360,10 +369,7 @@ void advice_find_file(struct advice *advice, const struct reasons *reasons, cons
 
 	*advice = (struct advice){0};
 	word_quote(word, path);
-	if (lost)
-		snprintf(advice->warning, sizeof(advice->warning),
-			"end the job that lost its lock if it is stuck; other hosts do not wait "
-			"for it");
+	lost_advise(advice, status);
 	if (reasons->lockfile.use == USE_STALE)
 		remove_advise(advice, reasons, word);
 	else if (lockfile_blocks(&reasons->lockfile) && !lost)

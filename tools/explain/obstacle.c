@@ -166,6 +166,19 @@ void removed_print(const cJSON *status, const char *indent)
 	}
 }
 
+bool lost_spell(char out[REFUSAL_TEXT], const cJSON *status)
+{
+	const cJSON *lock =
+		cJSON_GetArrayItem(cJSON_GetObjectItemCaseSensitive(status, "lost_locks"), 0);
+
+	if (!lock)
+		return false;
+	snprintf(out, REFUSAL_TEXT, "in use on this host (");
+	process_add(out, lock);
+	text_append(out, REFUSAL_TEXT, " lost it with the session and has not unlocked it)");
+	return true;
+}
+
 void lost_print(const cJSON *status, const char *indent)
 {
 	const cJSON *lock;
@@ -180,6 +193,8 @@ void lost_print(const cJSON *status, const char *indent)
 			text_append(
 				text, sizeof(text), " (ended; another process has its descriptor)");
 		ranges_append(bytes, sizeof(bytes), lock);
+		if (json_int(lock, "slot", -1) >= 0)
+			snprintf(bytes, sizeof(bytes), "slot %" PRId64, json_int(lock, "slot", 0));
 		printf("%s%s lost its %slock on %s%s%s with the session and has not unlocked it; "
 		       "this "
 		       "host keeps other %s out",
@@ -281,7 +296,7 @@ bool reason_spell(
 		freeze_spell(out, freeze, true);
 	else if (err != EBUSY && request->every_ms && json_object(status, "cooldown"))
 		cooling_spell(out, status);
-	else if (err == EBUSY || !obstacle_spell(out, status))
+	else if (err == EBUSY || (!obstacle_spell(out, status) && !lost_spell(out, status)))
 		return false;
 	return true;
 }

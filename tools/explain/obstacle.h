@@ -41,6 +41,9 @@ void removed_print(const cJSON *status, const char *indent);
 /* Prints a line for each lock in a status that was lost with the host's session, and whose holder has not unlocked it. */
 void lost_print(const cJSON *status, const char *indent);
 
+/* Writes the text after "NAME is" for the first of them. Returns false if there is none. */
+bool lost_spell(char out[REFUSAL_TEXT], const cJSON *status);
+
 /* "frozen by ada (new disks), thaws in 7 s" of a freeze as status/<name>.json has it; with `scope`, it says so
  * when that is a freeze of the whole mount. */
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope);

@@ -315,6 +315,8 @@ void reasons_print(const struct reasons *reasons)
 		printf("%s is %s\n", reasons->name, text);
 	else if (*reasons->lockfile.because)
 		verdict_print(reasons);
+	else if (json_count(reasons->status, "lost_locks") > 0)
+		printf("%s is in use on this host\n", reasons->name);
 	else
 		printf("%s is free\n", reasons->name);
 	if (freeze && strcmp(state, "frozen") != 0) {

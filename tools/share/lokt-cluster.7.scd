@@ -473,7 +473,14 @@ the state, for up to 4 s, or 12 s while the log keeps arriving. After that it se
 - A lock on a file in *run/* or *files/* that was lost with the session still excludes the other
   processes of its own host, until its holder unlocks or closes the file. A try fails with *EAGAIN*,
   and *why* names the holder. A waiter waits on its host, in no queue, and holds up no other host.
-  The holder itself may lock the file again. A hold in *locks/* does not exclude others in this way.
+  The holder itself may lock the file again.
+- A hold in *locks/* that was lost with the session excludes conflicting opens and leases on its own
+  host in the same way, until it is closed. Its TTL no longer counts, but *bind=pid* does. A hold that
+  had expired or was broken excludes no process. A process that has the lost descriptor may open the
+  name again. If the daemon cannot see a process's descriptors, as with threads, the opener and its
+  descendants may.
+- In a pool, a lost hold takes one of the slots on its host. A request there also waits while the
+  lowest free number is that of a lost hold.
 
 ## Files
 

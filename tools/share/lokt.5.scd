@@ -648,10 +648,11 @@ for the state after a restart of the server (*lokt-cluster*(7)). *status.json* h
 	*stranger_addresses* of a name. A *learner* has no vote. With *status_denied*, etcd does not tell
 	the version and the sizes.
 
-*status.json* and *status/*_name_*.json* also have *lost_locks*, if there are any: the locks on files that
-processes of this host have lost with the session and have not unlocked. Each has *name*, *mode*, *pid*,
+*status.json* and *status/*_name_*.json* also have *lost_locks*, if there are any: the holds and the locks on files
+that processes of this host have lost with the session and have not given up. Each has *name*, *mode*, *pid*,
 *pid_start_ns*, *pid_status* and the number of local *waiters*. It also has *kind*, *owner* and *uid*,
-unless version 0.1.0 granted and lost it. Each lost byte range is an entry of its own, with *ranges*.
+unless an older version granted and lost it. Each lost byte range is an entry of its own, with *ranges*.
+So is each name of a group. A hold in a pool has *slots*, and *slot* if that is known.
 
 # METRICS
 

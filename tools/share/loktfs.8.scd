@@ -271,6 +271,8 @@ the other changes that a script can notice.
 - An import of a cooldown with the token 2^64-1 is refused.
 - In a cluster, requests about _run/_ and _files/_ wait while a restarted server loads its state. They failed with
   *EIO* if that took more than 4 seconds.
+- In a cluster, a hold in _locks/_ that was lost with the session keeps the other processes of its host out until it
+  is closed. They got the lock. *lost_locks* lists such a hold, and *lokt why* does not call its name free.
 - A cluster gets version 3 of the rules, which version 0.2.0 refuses. Cooldowns then run on during an outage, and a
   request that an outage has failed leaves no lease or cooldown. A lease and a grant with *every* take one more commit.
 - *lokt audit* prints _cooldown_ instead of _held_ for a refusal by a cooldown. Its JSON keeps the *reason*.

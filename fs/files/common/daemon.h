@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "core/base/list.h"
+#include "core/base/timer.h"
 #include "core/view/view.h"
 #include "fs/carry/carry.h"
 #include "fs/carry/inode.h"
@@ -91,9 +92,12 @@ struct daemon {
 	int32_t stale_tid; /* the last thread that was sent to look audit.jsonl up again, plus 1 */
 	struct tree bound; /* of struct hold_more, by process: holds that end with it */
 	struct {
-		struct list waiters; /* of struct parked, the oldest first */
-		bool due;            /* one of them may be free to queue */
-	} parking;                   /* see lost/parking.h */
+		struct list waiters;  /* of struct parked, the oldest first */
+		struct timers timers; /* their timeouts */
+		struct tree gates;    /* those of gate.h, by request */
+		uint64_t turns;       /* see parking_watch(); 0: none of them needs that */
+		bool due;             /* one of them may be free to queue */
+	} parking;                    /* see lost/parking.h */
 	struct {
 		struct tree trees[NOTE_ORDERS]; /* see note_index.h */
 		uint64_t broken;                /* counters::broken at the last notes_check() */

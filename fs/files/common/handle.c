@@ -74,7 +74,7 @@ static struct libfuse_open open_info(struct daemon *daemon, uint64_t unique, str
 		.keep_cache = cached};
 }
 
-void handle_reply_open(struct daemon *daemon, fuse_req_t req, uint64_t unique,
+bool handle_reply_open(struct daemon *daemon, fuse_req_t req, uint64_t unique,
 	struct handle *handle, const struct carry_file *filled)
 {
 	const struct libfuse_open file = open_info(daemon, unique, handle, filled);
@@ -83,6 +83,7 @@ void handle_reply_open(struct daemon *daemon, fuse_req_t req, uint64_t unique,
 		handle_opened(daemon, handle, libfuse_reply_open(req, &file));
 	else
 		handle_refuse(daemon, req, handle);
+	return file.fh != 0;
 }
 
 void handle_reply_create(struct daemon *daemon, fuse_req_t req, uint64_t unique,

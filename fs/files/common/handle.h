@@ -94,8 +94,8 @@ void lease_touch(struct daemon *daemon, fuse_req_t req, const struct inode *inod
 
 /* Replies to request `unique` that the file is open as `handle`; `filled` says what the next server would need
  * to know of it. The kernel keeps none of its bytes. If nobody is there to have it, and so nobody to
- * close it, or there are too many, handles_close() will. */
-void handle_reply_open(struct daemon *daemon, fuse_req_t req, uint64_t unique,
+ * close it, or there are too many, handles_close() will. Returns false if the handle is freed already. */
+bool handle_reply_open(struct daemon *daemon, fuse_req_t req, uint64_t unique,
 	struct handle *handle, const struct carry_file *filled);
 
 /* The same for a file that was just created. */

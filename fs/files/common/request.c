@@ -40,7 +40,7 @@ static void mark(fuse_req_t req, void *data)
 
 	if (!request->marked)
 		*link_to(daemon, NULL) = request;
-	request->marked = true;
+	request->marked = request->interrupted = true;
 }
 
 uint32_t request_keep(struct daemon *daemon)

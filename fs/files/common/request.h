@@ -27,6 +27,8 @@ struct request {
 	struct request *next; /* in daemon::interrupted */
 	uint32_t copy;        /* in the spool; 0: it has none */
 	bool marked;          /* it is in daemon::interrupted */
+	bool interrupted;     /* it has been in there */
+	bool waits; /* see lost/gate.h: it may wait, and is parked when the session ends */
 };
 
 /* Makes a request of the kernel's, or of nobody (NULL). */

@@ -8,6 +8,7 @@
 
 #include "core/base/duration.h"
 #include "fs/files/common/daemon.h"
+#include "fs/files/lost/lost_hold.h"
 #include "fs/system/process.h"
 #include "fs/system/restart.h"
 #include "fs/system/wire.h"
@@ -83,7 +84,11 @@ void hold_free(struct hold *hold)
 
 bool hold_bind(struct daemon *daemon, struct hold *hold)
 {
-	if (!hold->process || !hold_more(hold) || !process_watch(hold->process))
+	if (!hold->process || !hold_more(hold))
+		return false;
+	if (hold->more->bound)
+		return true;
+	if (!process_watch(hold->process))
 		return false;
 	hold->more->bound = &daemon->bound;
 	tree_insert(&daemon->bound, hold->process, &hold->more->by_process);
@@ -107,6 +112,25 @@ void hold_rewatch(struct daemon *daemon, struct hold *hold)
 		hold_bind(daemon, hold); /* if it cannot be watched, closing ends it */
 }
 
+/* Notes a hold that the previous server has not noted, and watches the process of a lost one with bind=pid. */
+static void hold_renote(struct daemon *daemon, struct hold *hold)
+{
+	struct carry_file *file = hold->handle.file;
+
+	if (!hold_is_noted(daemon, file))
+		hold_notes_write(daemon, file);
+	if (hold->process)
+		return;
+	const struct process_id bound = lost_hold_bound(daemon, file);
+
+	if (bound.pid <= 0)
+		return;
+	if ((hold->process = process_revive(bound)))
+		hold_bind(daemon, hold);
+	else if (errno == ESRCH)
+		hold_notes_remove(daemon, file);
+}
+
 void holds_rewatch(struct daemon *daemon)
 {
 	struct handle *handle;
@@ -119,6 +143,8 @@ void holds_rewatch(struct daemon *daemon)
 			if (handle->type == &hold_type && !hold->process &&
 				engine_bound(daemon->host.engine, hold->id) == bound)
 				hold_rewatch(daemon, hold);
+			if (handle->type == &hold_type && !bound)
+				hold_renote(daemon, hold);
 		}
 }
 
@@ -133,6 +159,8 @@ static void hold_release(struct daemon *daemon, struct handle *handle)
 		hold_free(hold);
 		return;
 	}
+	if (handle->file)
+		hold_notes_remove(daemon, handle->file);
 	if (hold->process && !process_is(hold->process, daemon->call.opener))
 		event.reason = process_end(hold->process, &event.signal);
 	else if (!hold->process && engine_process(daemon->host.engine, hold->id).pid > 0)
@@ -335,11 +363,15 @@ static unsigned hold_poll(
 
 void hold_notify(void *context, void *request)
 {
-	const struct daemon *daemon = context;
+	struct daemon *daemon = context;
 	struct hold *hold = container_of(request, struct hold, request);
+	struct carry_file *file = hold->handle.file;
 
-	if (hold->handle.file && !host_holds(&daemon->host, hold->id))
-		hold->handle.file->session = 0; /* it stays lost for the next server */
+	if (file && !host_holds(&daemon->host, hold->id)) {
+		if (file->session && file->session == host_session(&daemon->host))
+			hold_notes_remove(daemon, file); /* by its TTL or a break */
+		file->session = 0;                       /* it stays lost for the next server */
+	}
 	if (!hold->more || !hold->more->poll)
 		return;
 	fuse_lowlevel_notify_poll(hold->more->poll);
@@ -373,6 +405,7 @@ void holds_unbind(struct daemon *daemon)
 			if (event.reason == REASON_NONE)
 				event.reason = REASON_UNKNOWN;
 			hold_unbind(hold);
+			hold_notes_remove(daemon, hold->handle.file);
 			host_step(&daemon->host, &event);
 		}
 }

@@ -6,6 +6,8 @@
 
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
+#include "fs/files/lost/gate.h"
+#include "fs/files/lost/lost_hold.h"
 #include "fs/system/proc.h"
 #include "fs/system/process.h"
 #include "fs/system/restart.h"
@@ -45,7 +47,9 @@ static void hold_reply(struct daemon *daemon, struct hold *hold, fuse_req_t req,
 	if (waited)
 		hold->process = process_again(engine_process(engine, hold->id));
 	hold_enlist(daemon, hold, filled.inode);
-	handle_reply_open(daemon, req, daemon->carry.waits[wait].unique, &hold->handle, &filled);
+	if (handle_reply_open(
+		    daemon, req, daemon->carry.waits[wait].unique, &hold->handle, &filled))
+		hold_notes_write(daemon, hold->handle.file);
 	carry_wait_remove(&daemon->carry, wait);
 	if (waited) /* in a long queue the next waiter needs a new pidfd, which would delay its grant */
 		process_put(process_again(
@@ -61,14 +65,65 @@ static void hold_refuse(struct daemon *daemon, struct hold *hold, fuse_req_t req
 		.name = inode ? inode->text : NULL,
 		.since_ns = since_ns & ~CARRY_MARKS};
 
-	refuse(req, error, &asked);
+	gate_refuse(daemon, req, error, asked);
 	hold_unwait(daemon, hold);
 	hold_free(hold);
+}
+
+/* Asks the engine for the hold. */
+static void hold_ask(struct daemon *daemon, struct request *request, const struct spec *spec)
+{
+	struct hold *hold = container_of(request, struct hold, request);
+	struct event event = {.id = hold->id, .spec = spec, .request = request};
+	struct process *process;
+
+	event.who = request_actor(request->req, &process);
+	if (hold->process) /* it has asked before */
+		process_put(process);
+	else
+		hold->process = process;
+	if (spec->owner[0])
+		event.who.owner = spec->owner;
+	if (spec->bind == BIND_PID && !hold_bind(daemon, hold)) {
+		hold_refuse(daemon, hold, hold_take(hold), hold->process ? ENOLCK : EINVAL);
+		return;
+	}
+	if (wait_ask(daemon, hold->handle.asked.wait, hold->handle.asked.inode, &event) &&
+		spec->bind == BIND_FD) {
+		process_put(hold->process);
+		hold->process = NULL;
+	}
+}
+
+static struct entrant hold_entrant(struct hold *hold, const struct spec *spec)
+{
+	return (struct entrant){.request = &hold->request,
+		.spec = spec,
+		.wait = hold->handle.asked.wait,
+		.ask = hold_ask};
+}
+
+/* Returns true if the gate has taken an open back in place of this answer. */
+static bool hold_is_retaken(struct daemon *daemon, struct hold *hold, enum err err)
+{
+	if (!gate_may_retake(daemon, &hold->request, err))
+		return false;
+	const struct inode *inode = inode_find(&daemon->inodes, hold->handle.asked.inode);
+	struct spec spec;
+
+	if (!inode || daemon_spec(daemon, INODE_LOCKS, inode->text, &spec) != OK)
+		return false;
+	const struct entrant entrant = hold_entrant(hold, &spec);
+
+	return gate_retake(daemon, &entrant, err);
 }
 
 static void hold_done(struct daemon *daemon, struct request *request, enum err err)
 {
 	struct hold *hold = container_of(request, struct hold, request);
+
+	if (hold_is_retaken(daemon, hold, err))
+		return;
 	fuse_req_t req = hold_take(hold);
 
 	hold->id = daemon->call.claim;
@@ -85,10 +140,7 @@ static void hold_done(struct daemon *daemon, struct request *request, enum err e
 
 static void hold_interrupt(struct daemon *daemon, struct request *request)
 {
-	struct event event = {
-		.kind = EVENT_INTERRUPT, .id = container_of(request, struct hold, request)->id};
-
-	host_step(&daemon->host, &event);
+	gate_interrupt(daemon, request, container_of(request, struct hold, request)->id);
 }
 
 static uint64_t hold_unique(const struct daemon *daemon, const struct request *request)
@@ -155,25 +207,6 @@ static struct hold *hold_create(
 	return hold;
 }
 
-/* Asks the engine for the hold. */
-static void hold_ask(struct daemon *daemon, struct hold *hold, const struct spec *spec)
-{
-	struct event event = {.id = hold->id, .spec = spec, .request = &hold->request};
-
-	event.who = request_actor(hold->request.req, &hold->process);
-	if (spec->owner[0])
-		event.who.owner = spec->owner;
-	if (spec->bind == BIND_PID && !hold_bind(daemon, hold)) {
-		hold_refuse(daemon, hold, hold_take(hold), hold->process ? ENOLCK : EINVAL);
-		return;
-	}
-	if (wait_ask(daemon, hold->handle.asked.wait, hold->handle.asked.inode, &event) &&
-		spec->bind == BIND_FD) {
-		process_put(hold->process);
-		hold->process = NULL;
-	}
-}
-
 /* Answers an open with the grant that it was promised: the server died before it said so. */
 static void hold_grant_again(struct daemon *daemon, struct hold *hold, uint64_t token)
 {
@@ -202,10 +235,12 @@ void hold_open(
 	}
 	if (!(hold = hold_create(daemon, req, inode, wait_enter(daemon))))
 		return;
+	const struct entrant entrant = hold_entrant(hold, &spec);
+
 	if (promise)
 		hold_grant_again(daemon, hold, promise->token);
 	else
-		hold_ask(daemon, hold, &spec);
+		gate_enter(daemon, &entrant);
 }
 
 void hold_repause(struct daemon *daemon, const struct carry_pause *pause)

@@ -8,6 +8,7 @@
 #include "fs/files/common/errors.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/wait.h"
+#include "fs/files/lost/gate.h"
 #include "fs/system/process.h"
 #include "fs/system/restart.h"
 #include "fs/system/users.h"
@@ -65,18 +66,62 @@ static void lease_refuse(struct daemon *daemon, struct lease_file *file, fuse_re
 {
 	const uint64_t since_ns = file->wait ? daemon->carry.waits[file->wait].since_ns : 0;
 
-	refuse(req, error,
-		&(struct asked){.deed = DEED_OPEN,
+	gate_refuse(daemon, req, error,
+		(struct asked){.deed = DEED_OPEN,
 			.dir = INODE_LEASES,
 			.name = file->text,
 			.since_ns = since_ns & ~CARRY_MARKS});
 	lease_file_free(file);
 }
 
+/* Sends the request of an open to the engine. */
+static void lease_send(struct daemon *daemon, struct request *request, const struct spec *spec)
+{
+	const struct lease_file *file = container_of(request, struct lease_file, request);
+	struct event event = {.kind = file->taking ? EVENT_LEASE_TAKE : EVENT_LEASE_OPEN};
+	struct process *process = lease_actor(&event, spec, request);
+
+	if (file->taking) {
+		event.hold = HOLD_LEASE;
+		event.id = file->id;
+	}
+	if (file->wait)
+		wait_ask(daemon, file->wait, file->inode, &event);
+	else
+		host_step(&daemon->host, &event);
+	process_put(process);
+}
+
+static struct entrant lease_entrant(struct lease_file *file, const struct spec *spec)
+{
+	return (struct entrant){.request = &file->request,
+		.spec = spec,
+		.wait = file->wait,
+		.lease = true,
+		.ask = lease_send};
+}
+
+/* Returns true if the gate has taken a request back in place of this answer. */
+static bool lease_is_retaken(struct daemon *daemon, struct lease_file *file, enum err err)
+{
+	struct spec spec;
+
+	if (!file->taking || !gate_may_retake(daemon, &file->request, err))
+		return false;
+	lease_parse(file->text, strlen(file->text), &spec);
+	lease_complete(daemon, &spec);
+	const struct entrant entrant = lease_entrant(file, &spec);
+
+	return gate_retake(daemon, &entrant, err);
+}
+
 /* The engine has answered whether the opener has the lease. */
 static void lease_done(struct daemon *daemon, struct request *request, enum err err)
 {
 	struct lease_file *file = container_of(request, struct lease_file, request);
+
+	if (lease_is_retaken(daemon, file, err))
+		return;
 	fuse_req_t req = request_take(request);
 	const uint32_t wait = file->wait;
 
@@ -101,10 +146,7 @@ static uint64_t lease_unique(const struct daemon *daemon, const struct request *
 
 static void lease_interrupt(struct daemon *daemon, struct request *request)
 {
-	struct event event = {.kind = EVENT_INTERRUPT,
-		.id = container_of(request, struct lease_file, request)->id};
-
-	host_step(&daemon->host, &event);
+	gate_interrupt(daemon, request, container_of(request, struct lease_file, request)->id);
 }
 
 static const struct request_type lease_request = {.done = lease_done, .unique = lease_unique};
@@ -117,24 +159,19 @@ void lease_complete(const struct daemon *daemon, struct spec *spec)
 		spec->ttl_ms = daemon->options.lease_ttl_ms;
 }
 
-/* Asks the engine: for the lease, or whether it is the opener's own. */
+/* Asks for the lease, or whether it is the opener's own. */
 static void lease_ask(
 	struct daemon *daemon, struct lease_file *file, fuse_req_t req, const struct spec *spec)
 {
-	struct event event = {.kind = file->taking ? EVENT_LEASE_TAKE : EVENT_LEASE_OPEN};
-	struct process *process;
+	const struct entrant entrant = lease_entrant(file, spec);
 
-	if (file->taking) {
-		event.hold = HOLD_LEASE;
-		event.id = file->id = daemon_claim(daemon);
-	}
 	request_init(&file->request, req, file->wait ? &waiting_request : &lease_request);
-	process = lease_actor(&event, spec, &file->request);
-	if (file->wait)
-		wait_ask(daemon, file->wait, file->inode, &event);
-	else
-		host_step(&daemon->host, &event);
-	process_put(process);
+	if (file->taking) {
+		file->id = daemon_claim(daemon);
+		gate_enter(daemon, &entrant);
+	} else {
+		lease_send(daemon, &file->request, spec);
+	}
 }
 
 static void lease_take(

@@ -7,8 +7,7 @@
 struct lock_note note_read(const union carry_entry *entry)
 {
 	const struct carry_note stored = entry->note;
-
-	return (struct lock_note){.file = stored.file,
+	struct lock_note note = {.file = stored.file,
 		.fh = stored.fh,
 		.owner = stored.owner,
 		.kind = (enum hold_kind)stored.hold_kind,
@@ -17,23 +16,31 @@ struct lock_note note_read(const union carry_entry *entry)
 		.uid = stored.uid,
 		.process = {.pid = stored.pid, .start_ns = stored.start_ns},
 		.part = {stored.start, stored.tail, stored.shared ? MODE_SHARED : MODE_EXCLUSIVE}};
+
+	if (note.file & NOTE_NAMED) {
+		note.slots = (uint32_t)stored.owner;
+		note.slot = (uint32_t)stored.start;
+		note.owner = note.part.start = 0;
+	}
+	return note;
 }
 
 union carry_entry *note_write(struct daemon *daemon, const struct lock_note *note)
 {
+	const bool named = note->file & NOTE_NAMED;
 	union carry_entry filled = {0};
 
 	filled.note = (struct carry_note){.kind = CARRY_NODE,
 		.file = note->file,
 		.fh = note->fh,
-		.owner = note->owner,
+		.owner = named ? note->slots : note->owner,
 		.hold_kind = note->kind,
 		.shared = note->shared,
 		.session = note->session,
 		.uid = note->uid,
 		.pid = note->process.pid,
 		.start_ns = note->process.start_ns,
-		.start = note->part.start,
+		.start = named ? note->slot : note->part.start,
 		.tail = note->part.tail};
 	union carry_entry *entry =
 		(union carry_entry *)carry_file_add(&daemon->carry, &filled.file, 0);

@@ -11,16 +11,21 @@
 
 struct note_key;
 
+/* lock_note::file of a hold in locks/ is a hash of its name with this bit. A group has a note for each name. */
+#define NOTE_NAMED (1ULL << 63)
+#define NOTE_NO_SLOT UINT32_MAX
+
 /* A lock that a local process was granted and has not given up. */
 struct lock_note {
-	uint64_t file;      /* as locker::file */
+	uint64_t file;      /* as locker::file, or see NOTE_NAMED */
 	uint64_t fh, owner; /* as in struct lock_call */
-	/* HOLD_OPEN if a server without notes granted it; it then counts as exclusive. */
+	/* On a file, HOLD_OPEN means that a server without notes granted it. It then counts as exclusive. */
 	enum hold_kind kind;
 	bool shared;
 	uint32_t session, uid;
 	struct process_id process;
-	struct range part; /* an owner has one note for each of its ranges */
+	struct range part;    /* an owner has one note for each of its ranges */
+	uint32_t slots, slot; /* of a hold in locks/: spec::slots, and its number or NOTE_NO_SLOT */
 };
 
 /* Returns the lock that a note in the carry stands for. */

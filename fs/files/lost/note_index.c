@@ -19,8 +19,9 @@ struct note_key note_key(const union carry_entry *entry, enum note_order order)
 		[NOTES_BY_OWNER] = note.kind == HOLD_FCNTL ? note.owner : note.fh,
 		[NOTES_BY_FH] = note.fh,
 		[NOTES_BY_SESSION] = note.session};
+	const bool by_hold = (note.file & NOTE_NAMED) && order != NOTES_BY_SESSION;
 
-	return (struct note_key){note.file, values[order], entry};
+	return (struct note_key){by_hold ? NOTE_NAMED : note.file, values[order], entry};
 }
 
 static union carry_entry *entry_at(const struct tree_node *node, enum note_order order)
@@ -75,7 +76,8 @@ union carry_entry *note_after(
 {
 	union carry_entry *entry = note_behind(daemon, order, key);
 
-	return entry && entry->note.file == key.file && note_key(entry, order).value == key.value
+	return entry && note_key(entry, order).file == key.file &&
+			note_key(entry, order).value == key.value
 		? entry
 		: NULL;
 }

@@ -4,7 +4,7 @@
 
 #include "fs/files/common/daemon.h"
 
-/* Notes with the same key are ordered by their entries. */
+/* Notes with the same key are ordered by their entries. By owner and open file, all holds in locks/ have the file NOTE_NAMED. */
 struct note_key {
 	uint64_t file, value; /* the value depends on the order */
 	const union carry_entry *entry;

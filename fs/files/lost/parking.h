@@ -21,20 +21,27 @@ struct parked {
 	const struct parked_type *type;
 	struct list link;  /* daemon::parking, or alone */
 	uint64_t since_ns; /* when its wait began, which orders the parked waiters */
+	struct timer timer;
 };
 
 /* Makes daemon::parking, and a waiter that is not parked yet. */
 void parking_init(struct daemon *daemon);
 void parked_init(struct parked *parked, const struct parked_type *type, uint64_t since_ns);
 
-/* Parks a waiter. */
-void parked_add(struct daemon *daemon, struct parked *parked);
+/* Parks a waiter. It fails with ERR_TIMEOUT at `until_ns` (CLOCK_MONOTONIC, or NEVER). */
+void parked_add(struct daemon *daemon, struct parked *parked, uint64_t until_ns);
 
 /* Fails a parked waiter. */
 void parked_end(struct daemon *daemon, struct parked *parked, enum err err);
 
 /* Sends the parked waiters that may now queue to the engine, in order of arrival. If the daemon is stopping, it refuses them all. */
 void parking_resume(struct daemon *daemon);
+
+/* Returns when the next parked waiter times out. parking_resume() fails it then. */
+uint64_t parking_deadline(const struct daemon *daemon);
+
+/* Has parking_resume() look at the waiters again when any hold begins or ends. Otherwise it looks when a lost lock ends. */
+void parking_watch(struct daemon *daemon);
 
 /* Returns the number of parked waiters for a lock_note::file. */
 size_t parked_count(const struct daemon *daemon, uint64_t file);

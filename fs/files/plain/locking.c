@@ -26,7 +26,6 @@ struct locking {
 	uint64_t id;      /* of the claim */
 	uint32_t wait;    /* its entry, see carry_wait */
 	uint32_t session; /* the end of this session parks it; 0: no such end does */
-	bool interrupted;
 };
 
 /* Keeps the process of a new hold, to tell at the last close how it ended. */
@@ -70,11 +69,11 @@ static void locking_end(struct daemon *daemon, struct locking *locking, enum err
 static void locking_park(struct daemon *daemon, struct locking *locking)
 {
 	daemon->carry.waits[locking->wait].since_ns = locking->parked.since_ns | CARRY_ON_FILE;
-	if (!locking->call.waits || locking->interrupted)
+	if (!locking->call.waits || locking->request.interrupted)
 		locking_end(
 			daemon, locking, locking->call.waits ? ERR_INTERRUPTED : ERR_WOULD_WAIT);
 	else
-		parked_add(daemon, &locking->parked);
+		parked_add(daemon, &locking->parked, NEVER);
 }
 
 static bool is_blocked(const struct daemon *daemon, const struct locking *locking)
@@ -124,7 +123,6 @@ static void locking_interrupt(struct daemon *daemon, struct request *request)
 {
 	struct locking *locking = container_of(request, struct locking, request);
 
-	locking->interrupted = true;
 	if (list_empty(&locking->parked.link))
 		host_step(
 			&daemon->host, &(struct event){.kind = EVENT_INTERRUPT, .id = locking->id});

@@ -101,7 +101,7 @@ void note_add(struct daemon *daemon, const struct lock_call *call, uint32_t uid,
 		return;
 	const struct lock_call wide = call_widen(daemon, call);
 	const struct lock_note note = {file_of(call), call->fh, call->owner, call->kind,
-		call->type == F_RDLCK, session, uid, process, wide.part};
+		call->type == F_RDLCK, session, uid, process, wide.part, 0, 0};
 
 	file->has_notes = true;
 	notes_replace(daemon, &wide, note_write(daemon, &note));
@@ -222,8 +222,8 @@ void notes_check(struct daemon *daemon)
 	daemon->notes.broken = broken;
 	struct note_key at = {0};
 
-	for (union carry_entry *entry;
-		standing.session && (entry = note_behind(daemon, NOTES_BY_FH, at));) {
+	for (union carry_entry *entry; standing.session &&
+		(entry = note_behind(daemon, NOTES_BY_FH, at)) && entry->note.file < NOTE_NAMED;) {
 		at = note_key(entry, NOTES_BY_FH);
 		if (entry->note.session == standing.session)
 			note_compare(daemon, entry, standing.number);

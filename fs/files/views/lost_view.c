@@ -3,14 +3,14 @@
 
 #include "core/base/path.h"
 #include "core/rules/file_lock.h"
-#include "fs/files/lost/note.h"
+#include "fs/files/lost/lost_hold.h"
 #include "fs/files/lost/parking.h"
 #include "fs/system/process.h"
 #include "fs/system/users.h"
 
 struct lost_list {
 	const struct daemon *daemon;
-	const struct node *node; /* NULL: all files */
+	uint64_t file; /* as lock_note::file; 0: all */
 	struct text *text;
 	size_t count;
 };
@@ -35,18 +35,25 @@ static void lost_lock_write(
 {
 	char name[NAME_MAX_LEN + 1] = "./(deleted)";
 
-	node_lock_name(node_find(daemon->host.engine, note->file), name);
+	if (note->file & NOTE_NAMED)
+		note_name(daemon, note, name);
+	else
+		node_lock_name(node_find(daemon->host.engine, note->file), name);
 	text_put(text, "{");
 	text_key_string(text, "name", name);
 	text_key_u64(text, "pid", (uint64_t)note->process.pid);
 	text_key_u64(text, "pid_start_ns", note->process.start_ns);
 	text_key_string(text, "pid_status", process_status(note->process));
 	text_key_string(text, "mode", note->shared ? "shared" : "exclusive");
-	if (note->kind != HOLD_OPEN) {
+	if (note->uid != UINT32_MAX) {
 		text_key_string(text, "kind", hold_word(note->kind));
 		text_key_string(text, "owner", user_name(note->uid));
 		text_key_u64(text, "uid", note->uid);
 	}
+	if (note->slots > 1)
+		text_key_u64(text, "slots", note->slots);
+	if (note->slots > 1 && note->slot != NOTE_NO_SLOT)
+		text_key_u64(text, "slot", note->slot);
 	part_write(note->part, text);
 	text_key_u64(text, "waiters", parked_count(daemon, note->file));
 	text_put(text, "}");
@@ -56,7 +63,7 @@ static void lost_list_add(const struct lock_note *note, void *context)
 {
 	struct lost_list *list = context;
 
-	if (list->node && list->node->number != note->file)
+	if (list->file && list->file != note->file)
 		return;
 	text_put(list->text, list->count++ ? "," : ",\"lost_locks\":[");
 	lost_lock_write(list->daemon, note, list->text);
@@ -64,11 +71,13 @@ static void lost_list_add(const struct lock_note *note, void *context)
 
 void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text)
 {
-	struct lost_list list = {.daemon = daemon,
-		.node = name && name_is_path(name) ? node_at(daemon->host.engine, name) : NULL,
-		.text = text};
+	const bool path = name && name_is_path(name);
+	const struct node *node = path ? node_at(daemon->host.engine, name) : NULL;
+	struct lost_list list = {.daemon = daemon, .text = text};
 
-	if (list.node || !name)
+	if (name)
+		list.file = node ? node->number : name_key(name);
+	if (node || !path)
 		lost_locks_visit(daemon, lost_list_add, &list);
 	text_put(text, list.count ? "]" : "");
 }

@@ -75,7 +75,9 @@ static void lost_lock_write(const struct refusal *refusal, struct text *text)
 
 bool why_plain_write(const struct refusal *refusal, struct text *text)
 {
-	if (refusal->lost && (refusal->error == EAGAIN || refusal->error == EINTR)) {
+	if (refusal->lost &&
+		(refusal->error == EAGAIN || refusal->error == EINTR || refusal->error == EEXIST ||
+			refusal->error == ETIMEDOUT)) {
 		lost_lock_write(refusal, text);
 		return true;
 	}

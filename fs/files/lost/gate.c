@@ -1,0 +1,269 @@
+/* See gate.h. */
+#include "gate.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+#include "fs/system/users.h"
+#include "lost_hold.h"
+#include "parking.h"
+
+/* A parked request. */
+struct gate {
+	struct parked parked;
+	struct tree_node by_request;
+	struct entrant entrant;
+	struct rival rival;
+	uint64_t returned; /* the claim of a grant that it gave back; else 0 */
+	struct spec spec;
+};
+
+static const struct parked_type gate_type;
+
+static int gate_compare(const void *request, const struct tree_node *node)
+{
+	const uintptr_t a = (uintptr_t)request,
+			b = (uintptr_t)container_of(node, const struct gate, by_request)
+				    ->entrant.request;
+
+	return (a > b) - (a < b);
+}
+
+void gates_init(struct daemon *daemon)
+{
+	tree_init(&daemon->parking.gates, gate_compare);
+}
+
+static struct rival rival_of(const struct entrant *entrant)
+{
+	return (struct rival){
+		.spec = entrant->spec, .tid = fuse_req_ctx(entrant->request->req)->pid};
+}
+
+static uint32_t uid_of(const struct entrant *entrant)
+{
+	return fuse_req_ctx(entrant->request->req)->uid;
+}
+
+/* Returns true if the engine answers a request without a new grant, because a name is frozen or it renews a lease. */
+static bool needs_no_grant(const struct daemon *daemon, const struct entrant *entrant)
+{
+	const struct engine *engine = daemon->host.engine;
+	const struct spec *spec = entrant->spec;
+	const uint32_t uid = uid_of(entrant);
+	struct obstacle freeze;
+
+	return (!spec->frozen_wait && obstacle_freeze(engine, spec->names, &freeze)) ||
+		(spec->reenter &&
+			engine_own_lease(engine, spec->names, uid,
+				spec->owner[0] ? spec->owner : user_name(uid)));
+}
+
+static bool is_blocked(
+	const struct daemon *daemon, const struct entrant *entrant, struct rival *rival)
+{
+	struct lock_note lost;
+
+	return lost_hold_find(daemon, rival, &lost) && !needs_no_grant(daemon, entrant);
+}
+
+/* Returns when the wait of a request began, or 0 if it has none yet. */
+static uint64_t since_of(const struct daemon *daemon, const struct entrant *entrant)
+{
+	return entrant->wait ? daemon->carry.waits[entrant->wait].since_ns & ~CARRY_MARKS : 0;
+}
+
+/* Sends a request to the engine. A waiter relies on `session`, so the host gets it back when that session ends. */
+static void entrant_ask(struct daemon *daemon, const struct entrant *entrant, uint32_t session)
+{
+	struct request *request = entrant->request;
+	struct carry_wait *entry = &daemon->carry.waits[entrant->wait];
+	const uint64_t since_ns = since_of(daemon, entrant),
+		       unique = request->type->unique(daemon, request);
+	struct spec spec = *entrant->spec;
+
+	if (since_ns && request->waits && spec.timeout_ms != TIME_NONE) {
+		const uint64_t waited_ms = (clock_mono() - since_ns) / 1000000;
+
+		spec.timeout_ms = waited_ms < spec.timeout_ms ? spec.timeout_ms - waited_ms : 1;
+	}
+	daemon->host.call.unique = unique;
+	daemon->host.call.relies = request->waits ? session : 0;
+	entrant->ask(daemon, request, &spec);
+	if (since_ns && entry->unique == unique) /* it is not answered yet */
+		entry->since_ns = since_ns;
+}
+
+/* Fails the parked waiter that a request with `latest` replaces. */
+static void latest_replace(struct daemon *daemon, const struct entrant *entrant)
+{
+	list_each(item, following, &daemon->parking.waiters) {
+		struct parked *parked = container_of(item, struct parked, link);
+		const struct gate *gate = parked->type == &gate_type
+			? container_of(parked, struct gate, parked)
+			: NULL;
+
+		if (gate && gate->spec.latest && uid_of(&gate->entrant) == uid_of(entrant) &&
+			strcmp(gate->spec.names, entrant->spec->names) == 0)
+			parked_end(daemon, parked, ERR_SUPERSEDED);
+	}
+}
+
+/* Keeps a request out of the engine. It fails if it must not wait. */
+static void entrant_park(struct daemon *daemon, const struct entrant *entrant, uint64_t returned)
+{
+	struct request *request = entrant->request;
+	const enum err err = !request->waits ? (entrant->lease ? ERR_EXISTS : ERR_WOULD_WAIT)
+		: request->interrupted       ? ERR_INTERRUPTED
+					     : OK;
+	struct gate *gate = err == OK ? malloc(sizeof(*gate)) : NULL;
+	uint64_t since_ns = since_of(daemon, entrant);
+
+	if (!gate) {
+		request->type->done(daemon, request, err == OK ? ERR_NO_MEMORY : err);
+		return;
+	}
+	if (!since_ns)
+		since_ns = clock_mono() & ~CARRY_MARKS;
+	*gate = (struct gate){.entrant = *entrant, .returned = returned, .spec = *entrant->spec};
+	gate->entrant.spec = &gate->spec;
+	gate->rival = rival_of(&gate->entrant);
+	daemon->carry.waits[entrant->wait].since_ns = since_ns | CARRY_PARKED;
+	tree_insert(&daemon->parking.gates, request, &gate->by_request);
+	parked_init(&gate->parked, &gate_type, since_ns);
+	parked_add(daemon, &gate->parked, deadline_after(since_ns, gate->spec.timeout_ms));
+	if (returned || gate->spec.slots > 1)
+		parking_watch(daemon);
+}
+
+void gate_enter(struct daemon *daemon, const struct entrant *entrant)
+{
+	static const struct slot_list unknown;
+
+	if (!daemon->host.backend->commits_later) {
+		entrant->ask(daemon, entrant->request, entrant->spec);
+		return;
+	}
+	const struct standing standing = host_standing(&daemon->host);
+	struct rival rival = rival_of(entrant);
+
+	/* The previous server may have queued it, or got its slot. */
+	if (daemon->revival && !since_of(daemon, entrant))
+		rival.granted = &unknown;
+	entrant->request->waits = entrant->spec->timeout_ms > 0;
+	if (entrant->spec->latest)
+		latest_replace(daemon, entrant);
+	parking_resume(daemon); /* earlier waiters go first */
+	if ((entrant->request->waits && standing.joining) || is_blocked(daemon, entrant, &rival))
+		entrant_park(daemon, entrant, 0);
+	else
+		entrant_ask(daemon, entrant, standing.session);
+}
+
+bool gate_may_retake(const struct daemon *daemon, const struct request *request, enum err err)
+{
+	if (err == OK)
+		return daemon->host.backend->commits_later;
+	return request->waits && (err == ERR_FENCED || err == ERR_LOG) &&
+		host_standing(&daemon->host).joining;
+}
+
+/* Ends the grant that is being answered if a lost hold keeps it out. A request that has renewed a lease has no claim. */
+static bool grant_return(struct daemon *daemon, const struct entrant *entrant, uint64_t claim)
+{
+	struct rival rival = rival_of(entrant);
+	struct lock_note lost;
+	struct record hold;
+
+	if (!engine_hold(daemon->host.engine, claim, &hold))
+		return false;
+	rival.granted = &hold.slot;
+	if (!lost_hold_find(daemon, &rival, &lost))
+		return false;
+	if (entrant->spec->every_ms) /* a withdrawal also ends its cooldown */
+		host_step(&daemon->host, &(struct event){.kind = EVENT_WITHDRAW, .id = claim});
+	host_step(&daemon->host, &(struct event){.kind = EVENT_CLOSE, .id = claim});
+	return true;
+}
+
+bool gate_retake(struct daemon *daemon, const struct entrant *entrant, enum err err)
+{
+	const uint64_t returned = err == OK ? daemon->call.claim : 0;
+
+	/* In the next session a waiter with `latest` would replace a newer request. */
+	if (err == OK ? !grant_return(daemon, entrant, returned) : entrant->spec->latest)
+		return false;
+	entrant_park(daemon, entrant, returned);
+	return true;
+}
+
+void gate_interrupt(struct daemon *daemon, const struct request *request, uint64_t id)
+{
+	struct tree_node *node = tree_find(&daemon->parking.gates, request);
+
+	if (node)
+		parked_end(daemon, &container_of(node, struct gate, by_request)->parked,
+			ERR_INTERRUPTED);
+	else
+		host_step(&daemon->host, &(struct event){.kind = EVENT_INTERRUPT, .id = id});
+}
+
+void gate_refuse(struct daemon *daemon, fuse_req_t req, int error, struct asked asked)
+{
+	struct spec spec;
+	struct rival rival = {.spec = &spec, .tid = fuse_req_ctx(req)->pid};
+	struct lock_note lost;
+
+	if ((error == EAGAIN || error == EEXIST || error == ETIMEDOUT || error == EINTR) &&
+		daemon->host.backend->commits_later && asked.name &&
+		daemon_spec(daemon, asked.dir, asked.name, &spec) == OK &&
+		lost_hold_find(daemon, &rival, &lost)) {
+		asked.lost = true;
+		asked.lost_by = lost.process.pid;
+	}
+	refuse(req, error, &asked);
+}
+
+/* Until a returned grant has ended, the engine shows its slot as taken. */
+static bool gate_is_blocked(struct daemon *daemon, struct parked *parked)
+{
+	struct gate *gate = container_of(parked, struct gate, parked);
+	const bool returns = engine_holds(daemon->host.engine, gate->returned);
+	const bool blocked = returns || is_blocked(daemon, &gate->entrant, &gate->rival);
+
+	if (returns || (blocked && gate->spec.slots > 1))
+		parking_watch(daemon);
+	return blocked;
+}
+
+static bool gate_wants(const struct parked *parked, uint64_t file)
+{
+	const char *names = container_of(parked, const struct gate, parked)->spec.names;
+	char name[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name))
+		if (name_key(name) == file)
+			return true;
+	return false;
+}
+
+static void gate_ask(struct daemon *daemon, struct parked *parked, uint32_t session)
+{
+	struct gate *gate = container_of(parked, struct gate, parked);
+
+	tree_remove(&daemon->parking.gates, &gate->by_request);
+	entrant_ask(daemon, &gate->entrant, session);
+	free(gate);
+}
+
+static void gate_end(struct daemon *daemon, struct parked *parked, enum err err)
+{
+	struct gate *gate = container_of(parked, struct gate, parked);
+	struct request *request = gate->entrant.request;
+
+	tree_remove(&daemon->parking.gates, &gate->by_request);
+	free(gate);
+	request->type->done(daemon, request, err);
+}
+
+static const struct parked_type gate_type = {gate_is_blocked, gate_wants, gate_ask, gate_end};

@@ -1,0 +1,219 @@
+/* See lost_hold.h. */
+#include "lost_hold.h"
+
+#include "core/rules/slot.h"
+#include "fs/system/proc.h"
+#include "fs/system/process.h"
+#include "note_index.h"
+
+#define FILES_MAX 64  /* descriptors on the mount that a rival is searched for */
+#define FAMILY_MAX 64 /* generations that are searched for an opener */
+
+/* What /proc shows of a rival. It is read at the first conflict. */
+struct sight {
+	struct process_id family[FAMILY_MAX];
+	uint64_t inodes[FILES_MAX];
+	size_t relatives;
+	int files; /* -1: they cannot be seen */
+	bool known;
+};
+
+uint64_t name_key(const char *name)
+{
+	uint64_t hash = 0xcbf29ce484222325; /* FNV-1a */
+
+	for (; *name; name++)
+		hash = (hash ^ (unsigned char)*name) * 0x100000001b3;
+	return hash | NOTE_NAMED;
+}
+
+/* Returns the file that a hold was opened by, or NULL. */
+static const struct inode *inode_of(const struct daemon *daemon, uint64_t fh)
+{
+	const struct carry_file *file = carry_file_find(&daemon->carry, fh);
+
+	return file ? inode_find(&daemon->inodes, file->inode) : NULL;
+}
+
+static bool spec_of(const struct daemon *daemon, uint64_t fh, struct spec *spec)
+{
+	const struct inode *inode = inode_of(daemon, fh);
+
+	return inode && daemon_spec(daemon, INODE_LOCKS, inode->text, spec) == OK;
+}
+
+void hold_notes_remove(struct daemon *daemon, const struct carry_file *file)
+{
+	const uint64_t fh = carry_file_number(&daemon->carry, file);
+
+	notes_each(entry, NOTES_BY_FH, NOTE_NAMED, fh) {
+		note_remove(daemon, entry);
+	}
+}
+
+void hold_notes_write(struct daemon *daemon, struct carry_file *file)
+{
+	struct lock_note note = {.fh = carry_file_number(&daemon->carry, file),
+		.kind = HOLD_OPEN,
+		.session = file->session,
+		.uid = UINT32_MAX};
+	char name[NAME_MAX_LEN + 1];
+	struct record hold;
+	struct spec spec;
+
+	if (!file->session || !spec_of(daemon, note.fh, &spec))
+		return;
+	const bool known = engine_holds(daemon->host.engine, file->claim) &&
+		engine_hold(daemon->host.engine, file->claim, &hold) && hold.token == file->token;
+	const char *names = spec.names;
+
+	if (known) {
+		note.uid = hold.uid;
+		note.process = (struct process_id){.pid = hold.pid, .start_ns = hold.start_ns};
+	}
+	note.shared = spec.mode == MODE_SHARED;
+	note.slots = spec.slots;
+	hold_notes_remove(daemon, file);
+	for (uint32_t i = 0; names_next(&names, name); i++) {
+		note.file = name_key(name);
+		note.slot = known && i < hold.slot.count ? hold.slot.numbers[i] : NOTE_NO_SLOT;
+		note_write(daemon, &note);
+	}
+	in_this_order();
+	file->has_notes = known;
+}
+
+/* Returns the first note of a hold, or NULL. */
+static const union carry_entry *note_of(const struct daemon *daemon, uint64_t fh)
+{
+	return note_after(daemon, NOTES_BY_FH, (struct note_key){NOTE_NAMED, fh, NULL});
+}
+
+bool hold_is_noted(const struct daemon *daemon, const struct carry_file *file)
+{
+	return file->has_notes && note_of(daemon, carry_file_number(&daemon->carry, file));
+}
+
+struct process_id lost_hold_bound(const struct daemon *daemon, const struct carry_file *file)
+{
+	const uint64_t fh = carry_file_number(&daemon->carry, file);
+	const union carry_entry *entry = note_of(daemon, fh);
+	struct spec spec;
+
+	return entry && spec_of(daemon, fh, &spec) && spec.bind == BIND_PID
+		? note_read(entry).process
+		: (struct process_id){0};
+}
+
+bool note_name(
+	const struct daemon *daemon, const struct lock_note *note, char name[NAME_MAX_LEN + 1])
+{
+	struct spec spec;
+
+	if (!spec_of(daemon, note->fh, &spec))
+		return false;
+	for (const char *names = spec.names; names_next(&names, name);)
+		if (name_key(name) == note->file)
+			return true;
+	return false;
+}
+
+/* Returns true if a rival has the descriptor of a lost hold. /proc shows only its file, which other holds may share. Then the
+ * opener decides, unless the rival has as many descriptors as the file has holds. */
+static bool is_own(
+	const struct daemon *daemon, const struct sight *sight, const struct lock_note *note)
+{
+	const struct inode *inode = inode_of(daemon, note->fh);
+	bool descends = note->process.pid <= 0;
+	int descriptors = 0;
+
+	for (size_t i = 0; i < sight->relatives; i++)
+		descends |= process_same(sight->family[i], note->process);
+	if (sight->files < 0 || !inode)
+		return descends;
+	for (int i = 0; i < sight->files; i++)
+		descriptors += sight->inodes[i] == inode_shown(inode);
+	if (descriptors == 0 || descends)
+		return descriptors > 0;
+	list_each(item, following, &inode->holds)
+		if (--descriptors < 0)
+			return false;
+	return true;
+}
+
+static void sight_read(const struct daemon *daemon, struct rival *rival, struct sight *sight)
+{
+	struct note_key at = {.file = NOTE_NAMED};
+
+	sight->relatives = process_family(rival->tid, sight->family, FAMILY_MAX);
+	sight->files = sight->relatives ? proc_descriptors(sight->family[0], daemon->orphans.device,
+						  sight->inodes, FILES_MAX)
+					: -1;
+	sight->known = true;
+	rival->stranger = true;
+	for (const union carry_entry *entry; (entry = lost_next(daemon, &at, UINT64_MAX));) {
+		const struct lock_note note = note_read(entry);
+
+		if (is_own(daemon, sight, &note))
+			rival->stranger = false;
+	}
+}
+
+/* Returns the number of this host's holds on a name that are not lost. */
+static uint32_t holds_count(const struct daemon *daemon, uint64_t key)
+{
+	uint32_t count = 0;
+
+	notes_each(entry, NOTES_BY_SESSION, key, host_session(&daemon->host)) {
+		count++;
+	}
+	return count;
+}
+
+/* Returns the number that a rival has or would get at the n-th of its names. */
+static uint32_t slot_of(
+	const struct daemon *daemon, const struct rival *rival, const char *name, uint32_t n)
+{
+	if (!rival->granted)
+		return slot_next(daemon->host.engine, name);
+	return n < rival->granted->count ? rival->granted->numbers[n] : NOTE_NO_SLOT;
+}
+
+/* Finds a lost hold on the n-th of a rival's names. In a pool it must have the rival's number, or this host's holds must fill the
+ * pool. */
+static bool name_is_barred(const struct daemon *daemon, struct rival *rival, struct sight *sight,
+	const char *name, uint32_t n, struct lock_note *found)
+{
+	const struct spec *spec = rival->spec;
+	struct note_key at = {.file = name_key(name)};
+	uint32_t lost = 0;
+
+	for (const union carry_entry *entry; (entry = lost_next(daemon, &at, at.file));) {
+		const struct lock_note note = note_read(entry);
+
+		if (note.shared && spec->mode == MODE_SHARED)
+			continue;
+		if (!rival->stranger && !sight->known)
+			sight_read(daemon, rival, sight);
+		if (!rival->stranger && is_own(daemon, sight, &note))
+			continue;
+		*found = note;
+		lost++;
+		if (spec->slots < 2 || spec->slots != note.slots ||
+			(note.slot != NOTE_NO_SLOT && note.slot == slot_of(daemon, rival, name, n)))
+			return true;
+	}
+	return lost && lost + holds_count(daemon, at.file) >= spec->slots;
+}
+
+bool lost_hold_find(const struct daemon *daemon, struct rival *rival, struct lock_note *found)
+{
+	const char *names = rival->spec->names;
+	char name[NAME_MAX_LEN + 1];
+	struct sight sight = {0};
+
+	for (uint32_t n = 0; names_next(&names, name); n++)
+		if (name_is_barred(daemon, rival, &sight, name, n, found))
+			return true;
+	return false;
+}
