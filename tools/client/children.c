@@ -111,12 +111,3 @@ void family_complete(struct family *family)
 		children_add(family, family->all[i], &census);
 	census_finish(&census);
 }
-
-pid_t child_eldest(pid_t pid)
-{
-	const struct family children = pid > 0 ? children_of(pid) : (struct family){0};
-	const pid_t eldest = children.count ? children.all[0] : 0;
-
-	free(children.all);
-	return eldest;
-}

@@ -21,7 +21,4 @@ struct family children_of(pid_t pid);
 /* Adds the descendants of all processes in the list, each after its parent. */
 void family_complete(struct family *family);
 
-/* Returns the eldest child of a process, or 0. */
-pid_t child_eldest(pid_t pid);
-
 #endif

@@ -145,17 +145,28 @@ bool process_is_witness(int64_t pid)
 		process_is_named(process_parent(pid), PROCESS_WARDEN);
 }
 
-int64_t warden_command(int64_t pid)
+static bool is_renewer(int64_t pid)
 {
-	const struct family children = children_of((pid_t)pid);
+	return process_is_named(pid, PROCESS_RENEWER);
+}
+
+/* Returns the eldest child of a process that is no helper, or 0. */
+static int64_t child_eldest(int64_t pid, bool (*is_helper)(int64_t))
+{
+	const struct family children = pid > 0 ? children_of((pid_t)pid) : (struct family){0};
 	size_t at = 0;
 
-	while (at < children.count && process_is_witness(children.all[at]))
+	while (at < children.count && is_helper(children.all[at]))
 		at++;
 	const int64_t found = at < children.count ? children.all[at] : 0;
 
 	free(children.all);
 	return found;
+}
+
+int64_t warden_command(int64_t pid)
+{
+	return child_eldest(pid, process_is_witness);
 }
 
 bool process_is_named(int64_t pid, const char *name)
@@ -169,14 +180,14 @@ bool process_is_named(int64_t pid, const char *name)
 bool process_is_guard(int64_t pid)
 {
 	return process_is_named(pid, PROCESS_WARDEN) ||
-		process_is_named(child_eldest((pid_t)pid), PROCESS_WARDEN);
+		process_is_named(child_eldest(pid, is_renewer), PROCESS_WARDEN);
 }
 
 /* The command that `lokt guard` runs says more than its own name. */
 static void name_of_child(int64_t pid, char out[PROCESS_NAME])
 {
 	char name[PROCESS_NAME];
-	int64_t child = strcmp(out, "lokt") == 0 ? child_eldest((pid_t)pid) : 0;
+	int64_t child = strcmp(out, "lokt") == 0 ? child_eldest(pid, is_renewer) : 0;
 
 	if (process_is_named(child, PROCESS_WARDEN))
 		child = warden_command(child);

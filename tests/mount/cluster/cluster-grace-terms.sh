@@ -32,6 +32,9 @@ told cooldown
 
 # ---- the queue ----
 guard q "${grace[@]}" -- ./work q
+code 2 why q
+told "lokt, running "
+refute "why takes the renewer for the command" grep -q renewer "$T/said"
 code 2 guard q -n "${grace[@]}" -- true
 code 2 guard q -w 100ms "${grace[@]}" -- true
 code 2 guard q --mount "$T/c" "${grace[@]}" -- true
@@ -69,6 +72,13 @@ returns far 137
 code 0 guard own "${grace[@]}" -- "$LOKT" guard own --reenter -n -- true
 code 0 guard own --slots 2 "${grace[@]}" -- "$LOKT" renew own 1s --json
 same "renew leaves the TTL" 4500000 "$(jq .holder.ttl_ms "$T/said")"
+
+if unshare -m true 2>/dev/null; then
+	# shellcheck disable=SC2016 # the inner shell expands it
+	unshare -m sh -c 'mount -i -o remount,bind,ro "$LOKT_MOUNT" && exec "$@"' - \
+		"$LOKT" guard own "${grace[@]}" -- true 2>"$T/said" && fail "a job runs on a read-only view"
+	told ReadWritePaths=
+fi
 
 # ---- the lock lasts as long as the job ----
 guard left "${grace[@]}" -- sh -c './work left &'
