@@ -239,7 +239,7 @@ void removed_close(struct host *host, struct node *node)
 struct node *removed_revive(struct host *host, uint64_t number)
 {
 	struct node *node = removed_find(host, number);
-	struct copy_head head;
+	struct copy_head head = {0};
 
 	errno = ENOENT;
 	if (node)

@@ -167,7 +167,8 @@ static bool backlog_recover(struct journal *journal, const struct backlog *backl
 
 	if (job.from >= job.to || job.to - backlog->written > BACKLOG_RING)
 		return false;
-	const char *end = memchr(data, '\n', chunk_read(&job, data));
+	const size_t len = chunk_read(&job, data);
+	const char *end = memchr(data, '\n', len);
 
 	if (!end || lines_check(&chain, data, (size_t)(end - data) + 1) == 0)
 		return false;
