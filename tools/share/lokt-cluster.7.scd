@@ -134,8 +134,9 @@ host's copy of the audit log, which has a gap after a long absence, and removed 
 
 A host keeps its locks while the disk of that directory stalls or fails. It warns, and so does *lokt doctor*. Up to
 32 MiB of new audit lines wait in memory, where readers see them; beyond that the copy has a gap. A read of older
-lines waits for a stalled disk, and a file that was opened after its removal gives *EIO*. A mount and an upgrade
-wait for the disk. So does a server that restarts after a crash, and its host may then lose its locks.
+lines waits for a stalled disk. A file that is opened or written after its removal needs the disk too, and fails with
+*ESTALE* or *EIO*. A mount and an unmount wait for the disk, and an upgrade waits or fails. A server that restarts
+after a crash also waits, and its host may then lose its locks.
 
 A new host cannot notice that etcd was restored, so it grants nothing until the elders have answered
 it. One dead elder delays it by 250 ms. If two have just died, or the only other host, it waits until
