@@ -179,6 +179,15 @@ bool identity_needs_next_address(const struct member *member)
 		member->peer.asked && !identity_admits(member);
 }
 
+/* One name has one connection, so its other addresses are unknown. */
+static bool chosen_may_answer(const struct client *client)
+{
+	for (unsigned i = 0; i < client->count; i++)
+		if (!client->members[i].down.result && !identity_rejects(&client->members[i]))
+			return true;
+	return addresses_vote(client);
+}
+
 struct failure identity_failure(const struct member *member)
 {
 	const struct client *client = member->client;
@@ -186,7 +195,13 @@ struct failure identity_failure(const struct member *member)
 	const bool tied = votes_count(client, 0) == 0; /* no vote is left to wait for */
 	struct failure failure;
 
-	if (chosen)
+	if (chosen && !chosen_may_answer(client))
+		failure_set(&failure, ETCD_UNAVAILABLE,
+			"it belongs to another etcd cluster (id %" PRIx64 ", not %" PRIx64
+			"), and no member of that one answers; bring those back, or if they are "
+			"lost, keep this member and see FAILURES in lokt-cluster(7)",
+			member->peer.cluster, chosen);
+	else if (chosen)
 		failure_set(&failure, ETCD_UNAVAILABLE,
 			"it belongs to another etcd cluster (id %" PRIx64 ", not %" PRIx64
 			"); correct etcd=, or stop that member and add it to its cluster again",

@@ -77,3 +77,9 @@ new=$!
 refused "$T/d.state" "cluster=twice,etcd=$stranger,etcd=${stranger/127.0.0.1/localhost},etcd=${ETCD_URLS[0]}"
 finished $known $new
 let_go "${first:?}"
+
+# If the others are lost, the restored member has the only copy, and must not be replaced.
+on pair
+wait_until 10 members '.[0].error | test("stop that member")' || fail "the members: $(members .)"
+etcd_kill 0 1
+wait_until 10 members '.[0].error | test("keep this member")' || fail "the members: $(members .)"
