@@ -93,6 +93,18 @@ etcdctl user grant-role lokt lokt
 Clusters with different names can share an etcd. To remove one, unmount its hosts, and delete the
 prefix _lokt/NAME/_ and the key _lokt/@checkpoints/NAME_.
 
+## Changing the password
+
+A host reads *password_file=* at each login, and stays logged in until the password changes in etcd. So first
+replace _lokt.password_ on all hosts, and then run this at once. Holds continue:
+
+```
+etcdctl user passwd lokt --interactive=false <lokt.password
+```
+
+Between the two steps, restart no member and no host, since a login would fail. After the second, each host logs in at
+each member, which costs that member one bcrypt hash. A large fleet needs a *session_ttl* that outlasts those logins.
+
 # HOSTS
 
 On each host, copy _ca.pem_ and _lokt.password_ to /etc/lokt, readable by root only. Mount once by
@@ -359,6 +371,24 @@ its reasons to the system log.
 	gets their locks. A paused one does so only when it continues: their writes to locked files
 	fail, but all other storage must check the token.
 
+*Two of three members are lost for good.*
+	The third cannot elect a leader or remove them. Make sure that they never start with their data again, and
+	wait for the longest *session_ttl*. Then make the survivor a cluster of one member:
+
+```
+echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/default/etcd
+systemctl restart etcd
+sed -i /ETCD_FORCE_NEW_CLUSTER/d /etc/default/etcd
+```
+
+	It keeps its cluster id, so the hosts join by themselves. If it lacks the last commits, they treat that as a
+	restore, see *BACKUP*. Then add the new members under the old names, one at a time. Set each up as in *SETTING UP ETCD*,
+	with an empty data directory and the variables that this prints. etcd has no quorum until the second member runs:
+
+```
+etcdctl member add e2 --peer-urls https://e2:2380
+```
+
 *Grants are slow.*
 	If _lokt_cluster_repeats_total_ grows, check etcd's CPU and disk, and the network. The minimum of
 	_lokt_cluster_deadline_seconds_ shows how close a host came to losing its holds.
@@ -381,11 +411,12 @@ its reasons to the system log.
 
 *Writes to files fail with ENOSPC.*
 	etcd has reached 75% of its quota, or the files a tenth of it. Hosts warn from 60% on. Make room
-	as follows, also when etcd is full. Then remove files or raise the quota.
+	as follows, also when etcd is full. Then remove files or raise the quota. A member serves nothing during
+	its *defrag*. The long timeout makes *etcdctl* wait for each member before it begins with the next.
 
 ```
 etcdctl compact "$(etcdctl get lokt/ -w json | jq .header.revision)"
-etcdctl defrag --cluster
+etcdctl defrag --cluster --command-timeout=1h
 etcdctl alarm disarm
 etcdctl put lokt/@disarmed yes && etcdctl del lokt/@disarmed
 ```
@@ -413,7 +444,8 @@ etcdctl endpoint hashkv --cluster \\
 ```
 
 *doctor says that a member belongs to another etcd.*
-	It came back as an etcd of its own. Replace it in the same way. Hosts use only the members
+	It came back as an etcd of its own. Replace it in the same way, unless it is the only member left. If it was
+	restored from a backup of lost members, add new members to it under the old names. Hosts use only the members
 	with the cluster id of the majority, and create a cluster only on its word. If none has a
 	majority, a host stays with the etcd that it has used. A new host needs half of the given
 	members, and no other answer. Give each member as its own *etcd=*: a host that reaches only one

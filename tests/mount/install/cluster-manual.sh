@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Follows lokt-cluster(7) on a booted system, with the page's own blocks of code: etcd with TLS and users, the move from a single
-# host, the unit, a shared etcd, a long job through an outage, and a restore. The members differ only in their loopback address.
+# host, the unit, a shared etcd, a long job through an outage, a restore, another password, and the loss of two members.
+# The members differ only in their loopback address.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
 
@@ -37,7 +38,7 @@ own() {
 
 brief='s/cluster=prod/&,session_ttl=3s/'
 printf '127.0.0.%s\n' '1 localhost e1' '2 e2' '3 e3' | install -m 644 /dev/stdin "$G/etc/hosts"
-install -D /dev/null "$G/root/setup/exported"
+echo export ETCDCTL_{DIAL,COMMAND}_TIMEOUT=1m | install -D /dev/stdin "$G/root/setup/exported" # for a busy machine
 for n in 1 2 3; do # as Debian's unit
 	guest_unit e$n.service '[Service]' Type=notify User=etcd EnvironmentFile=/etc/default/%p "ExecStart=$(command -v etcd)"
 	block ETCD_NAME | sed "$(own $n)" >"$G/etc/default/e$n"
@@ -74,7 +75,7 @@ echo 'lokt /mnt/b fuse.loktfs cluster=prod,etcd=e1,e2,e3,ca=/etc/lokt/ca.pem,etc
 check "it mounts" admin 'mkdir /mnt/b; mount /mnt/b'
 same "the moved file" data "$(inside cat /mnt/b/files/f)"
 check "the moved lease" inside lokt exists --mount /mnt/b moved
-follow 'etcdctl defrag'
+follow 'etcdctl defrag' '/--command-timeout/s/^/env -u ETCDCTL_COMMAND_TIMEOUT /'
 
 # ---- a job with --grace outlasts an outage that kills one without ----
 printf '#!/bin/sh\n: >/srv/began\nuntil [ -e /srv/end ]; do sleep 0.1; done\n: >/srv/ended\n' | install -D /dev/stdin "$G/srv/nightly.sh"
@@ -104,3 +105,32 @@ wait $job && [ -e "$G/srv/ended" ] || fail "the job has failed: $(<"$T/job")"
 later=$(inside lokt guard --mount /mnt/b nightly --timeout 2m -- printenv LOKT_TOKEN) || fail "no grant after the restore"
 ((later > token)) || fail "the token $later repeats; $token was granted before"
 same "the file of the backup" data "$(inside cat /mnt/b/files/f)"
+
+# ---- another password: the hold outlasts it ----
+sed -i 's/etcd_user=shared/etcd_user=lokt/; s/session_ttl=3s/session_ttl=1m/' "$G/etc/fstab"
+check "the second host gets a longer session" admin 'umount /mnt/b; mount /mnt/b'
+inside lokt guard --mount /mnt/b guarded -- sh -c ': >/srv/held; until [ -e /srv/free ]; do sleep 0.1; done' >"$T/job" 2>&1 &
+job=$!
+wait_until 10 test -e "$G/srv/held" || fail "guard gets no lock: $(<"$T/job")"
+check "the hosts get it" admin 'openssl rand -hex 16 >lokt.password; cp lokt.password /etc/lokt'
+follow 'user passwd'
+check "a grant with the new password" inside lokt guard --mount /mnt/b x --timeout 1m -- true
+: >"$G/srv/free"
+wait $job || fail "the job has failed: $(<"$T/job")"
+check "the second host leaves" inside umount /mnt/b
+
+# ---- two members are lost for good ----
+check "the members are lost" admin 'systemctl kill -s KILL e2 e3; rm -r /var/lib/etcd/lokt[23]'
+wait_until 10 state_is /mnt/lokt joining || fail "the host keeps its session"
+wait_until 5 eval 'inside lokt doctor --mount /mnt/lokt | grep "lost for good"' || fail "doctor does not name the recipe"
+follow FORCE_NEW 's,default/etcd,default/e1,; s/restart etcd/restart e1/'
+check "a grant by the survivor" inside lokt guard --mount /mnt/lokt x --timeout 1m -- true
+for n in 2 3; do # etcd takes a member only after the others have been connected for 5 s
+	add=$(block 'member add' | sed "s/e2/e$n/g")
+	wait_until 5 eval 'admin "$add" >"$T/added" || ! sleep 0.5' || fail "e$n is not added"
+	grep ^ETCD_ "$T/added" >>"$G/etc/default/e$n"
+	check "e$n starts" inside systemctl restart e$n
+done
+check "the survivor stops" inside systemctl stop e1
+check "a grant by the new members" inside lokt guard --mount /mnt/lokt x --timeout 1m -- true
+same "the file at the new members" data "$(inside cat /mnt/lokt/files/f)"

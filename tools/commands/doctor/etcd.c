@@ -91,7 +91,9 @@ static void members_check(struct doctor *doctor, const cJSON *cluster)
 			: json_is(cluster, "state", "serving");
 	}
 	if (!led)
-		doctor_add(doctor, LEVEL_FAIL, "quorum", "bring a majority of the members back",
+		doctor_add(doctor, LEVEL_FAIL, "quorum",
+			"bring a majority of the members back; if they are lost for good, see "
+			"FAILURES in lokt-cluster(7)",
 			"no leader is known; %d of %d members are reachable", reached, count);
 	else if (reached - 1 <= count / 2)
 		doctor_add(doctor, LEVEL_WARN, "quorum",
