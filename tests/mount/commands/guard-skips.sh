@@ -60,7 +60,7 @@ code 0 unlock daily --force --owner a
 
 # ---- --close ----
 
-code 0 guard outer -- "$LOKT" guard closed -o -- sh -c 'echo "fd=${LOKT_FD-}"; ls -l /proc/$$/fd | grep -c locks/closed || :'
+code 0 guard outer -- "$LOKT" guard closed -o -- sh -c 'echo "fd=${LOKT_FD-}"; ls -l /proc/$$/fd 2>/dev/null | grep -c locks/closed || :'
 same "the command has no descriptor" $'fd=\n0' "$(<"$T/said")"
 guard free --close -- sh -c './work free & until [ -e free.pid ]; do sleep 0.02; done'
 returns free 0

@@ -29,13 +29,12 @@ check "it is written again" eval 'echo again >"$F/d/missing"'
 same "what it has then" again "$(cat "$F/d/missing")"
 
 # The end of the log is damaged: the file that was named there is gone, but its contents are saved.
-before=$(wc -l <"$M/audit.jsonl")
 tree "$F" >"$T/files"
 echo lost >"$F/d/lost"
 lost=$(stored files/d/lost)
 lokt_stop
 file=$(lib_stored | tail -n 1)
-sed -i "$((before + 1))s/create/cremate/" "$file"
+sed -i '\|"files/d/lost"|s/create/cremate/' "$file"
 lokt_start
 check "the rest is there" diff "$T/files" <(tree "$F")
 check "it is said" told '1 files were named only in lost lines .*contents/set-aside'
