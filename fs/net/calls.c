@@ -251,13 +251,14 @@ static void progress_report(struct member *member, struct call *call)
 	const struct etcd_reply reply = {
 		.id = call->id, .member = member->index, .result = ETCD_MOVING};
 	const size_t received = call->rpc.responses.len - call->rpc.taken;
-	const bool moved = request_has_moved(member, call) || received > call->received;
+	const bool sent = request_has_moved(member, call), grown = received > call->received;
 
 	call->received = received;
-	if (!moved)
-		return;
-	member_serve(member, call);
-	member->client->receiver(member->client->context, &reply);
+	/* A part of a small response proves nothing: the whole may be an error, or a watch's first. */
+	if (sent || (grown && received > LARGE_BYTES))
+		member_serve(member, call);
+	if (sent || grown)
+		member->client->receiver(member->client->context, &reply);
 }
 
 /* A member answers for its status without the others. It hangs only if it checks the token, and that is ahead of its log. */
