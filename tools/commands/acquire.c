@@ -41,7 +41,9 @@ static int teller_run(void *data)
 	if (!ends_with(notice->waiter) || usleep(PATIENCE_MS * 1000) != 0)
 		return 0;
 	copy = _Fork(); /* it needs a heap of its own, and may hang in the mount */
-	if (copy == 0 && ends_with(self))
+	if (copy == 0 && !ends_with(self))
+		_exit(0);
+	if (copy == 0)
 		waiting_say(notice->mount, notice->deed, notice->request, notice->waiter);
 	else if (copy > 0)
 		waitpid(copy, NULL, 0);

@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# A grant that comes just as the notice "waiting" is due leaves no process behind. One would keep guard's pipes, and with
+# --grace its lock.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+need strace
+strace -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
+lokt_start
+export LOKT_MOUNT=$M
+
+# descendant PID DEPTH: the process has a descendant so many generations down.
+descendant() {
+	local pids=$1 depth
+	for ((depth = 0; depth < $2; depth++)); do
+		pids=$(pgrep -d, -P "$pids") || return 1
+	done
+}
+
+# Each process stalls in its first prctl(2), which ties it to its parent's life. strace ends with the last process.
+hold holder x
+ASAN_OPTIONS=detect_leaks=0 strace -f -o /dev/null -e trace=prctl -e inject=prctl:delay_enter=1s:when=1 "$LOKT" guard x -- touch ran &
+tracer=$!
+wait_until 10 descendant $tracer 3 || fail "no process is started for the notice"
+let_go "${holder:?}"
+wait_until 10 test -e ran || fail "the command does not run"
+wait_until 10 gone $tracer || fail "a process of guard is left"
