@@ -8,6 +8,7 @@ import dataclasses
 import http.client
 import json
 import os
+import ssl
 import subprocess
 import time
 import urllib.parse
@@ -56,6 +57,7 @@ class Member:
     data: str  # its directory; its messages go to the same path with ".log"
     url: str  # for clients
     peers: dict[str, str]  # the peer URL of each member, including this one
+    tls: Optional[ssl.SSLContext] = None  # to reach it, if its URL has https
 
     def identity(self) -> list[str]:
         """Returns the flags that describe it, for etcd and for restoring a snapshot."""
@@ -71,7 +73,9 @@ class Member:
 
     def ask(self, path: str, body: Optional[str] = None, timeout: float = PATIENCE) -> str:
         """Sends a GET, or a POST if there is a body. It uses no proxy."""
-        with contextlib.closing(http.client.HTTPConnection(urllib.parse.urlsplit(self.url).netloc, timeout=timeout)) as link:
+        address = urllib.parse.urlsplit(self.url).netloc
+        with contextlib.closing(http.client.HTTPSConnection(address, timeout=timeout, context=self.tls) if self.tls
+                                else http.client.HTTPConnection(address, timeout=timeout)) as link:
             link.request("POST" if body else "GET", path, body)
             response = link.getresponse()
             text = response.read().decode()

@@ -13,8 +13,9 @@ foreach name, suite : {'histories': 'extra', 'planted': 'proof'}
     depends: [on_mount['depends'], loktfs_planted, lokt_life])
 endforeach
 # Five hosts with their contenders need most of two CPUs, or they lose their sessions. So that test runs alone, near the end.
-foreach hosts : ['1', '5']
-  test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, '--seconds=15'], suite: ['mount', 'proof'],
+# It leaves out two faults that have a longer one in their column.
+foreach hosts, args : {'1': ['--seconds=15'], '5': ['--without', 'kill-etcd', 'restart']}
+  test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, args], suite: ['mount', 'proof'],
     priority: hosts == '1' ? 2 : -1, is_parallel: hosts == '1', kwargs: on_mount)
 endforeach
 test('jobs-caught', bash, args: mount_scripts['jobs-caught'], suite: ['mount', 'proof', 'extra'], priority: 2,

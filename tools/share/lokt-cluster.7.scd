@@ -56,10 +56,14 @@ ETCD_PEER_KEY_FILE=/etc/etcd/etcd.key
 ETCD_PEER_TRUSTED_CA_FILE=/etc/etcd/ca.pem
 ETCD_PEER_CLIENT_CERT_AUTH=true
 ETCD_SNAPSHOT_COUNT=1000
+ETCD_PRE_VOTE=true
 ```
 
 A member keeps its last *--snapshot-count* commits in memory, and 5000 more, whatever is compacted.
 The default is 100000 before etcd 3.6, which takes gigabytes if files are written often.
+
+*--pre-vote* is the default since etcd 3.5. Without it, a member that was cut off forces elections
+when it returns. They can stop the whole cluster for long enough to end jobs.
 
 Run *systemctl restart etcd* on all members at once, since the first waits for the second. Then
 create the users:

@@ -557,9 +557,13 @@ A recipe is safe against a fault if a second job cannot start while the first on
 :[ *signal*
 :[ *server*
 :[ *daemon*
+:[ *stall*
+:[ *outage*
 :[ *host*
 :[ *break*
 |  lokt guard
+:  yes
+:  yes
 :  yes
 :  yes
 :  yes
@@ -570,14 +574,28 @@ A recipe is safe against a fault if a second job cannot start while the first on
 :  yes
 :  yes
 :  yes
+:  yes
+:  yes
+:  late
+|  lokt guard --grace
+:  yes
+:  yes
+:  yes
+:  yes
+:  yes
+:  yes
 :  late
 |  lokt guard, via docker or ssh
 :  no
 :  yes
 :  yes
+:  yes
+:  no
 :  no
 :  no
 |  lokt lock, then unlock
+:  yes
+:  yes
 :  yes
 :  yes
 :  yes
@@ -587,27 +605,37 @@ A recipe is safe against a fault if a second job cannot start while the first on
 :  yes
 :  yes
 :  yes
+:  yes
+:  local
 :  no
 :  no
 |  flock run/x
 :  yes
 :  yes
 :  yes
+:  yes
+:  local
 :  no
 :  no
 |  these two, via Python or Node
 :  no
 :  yes
 :  yes
+:  yes
+:  local
 :  no
 :  no
 |  Node's proper-lockfile
 :  no
 :  yes
 :  no
+:  yes
+:  no
 :  no
 :  no
 |  filelock's soft locks
+:  stale
+:  yes
 :  stale
 :  yes
 :  stale
@@ -620,7 +648,11 @@ The faults:
   SIGKILL, and a child keeps working.
 - *server*: the server crashes or is upgraded.
 - *daemon*: on a single host, the whole daemon is killed or restarted.
-- *host*: in a cluster, the job's host is cut off, or its daemon is killed or restarted.
+- *stall*: in a cluster, etcd, the network or the server pauses for up to 3 s, with the default
+  *session_ttl*. Or etcd's members are restarted one at a time, one member loses its leader, or the
+  disk of the state directory stalls.
+- *outage*: in a cluster, etcd is down or the job's host is cut off for longer than that.
+- *host*: in a cluster, the daemon of the job's host is killed or restarted.
 - *break*: the lock is broken with *unlock --force*, or its lock file is removed.
 
 The answers:
@@ -628,6 +660,7 @@ The answers:
 - *yes*: safe, and the next job gets its turn.
 - *late*: the next job starts at once, and *guard* kills the first one a moment later. With
   *--kill-after* that takes up to its _DUR_.
+- *local*: safe only against jobs of the same host.
 - *no*: both jobs can work at once.
 - *stale*: the lock file can stay behind and block all jobs. Newer versions of the library remove it
   instead, even while the job works.
@@ -640,6 +673,14 @@ under one hold by *--reenter* count as one job: they do not exclude each other.
 With *--close* no process of the job has the descriptor. So SIGKILL of both *guard* and its warden frees
 the lock while the command's descendants still work. Without the flag their descriptors keep it.
 
+In a cluster, *--grace* gives up some guarantees of the first row. *A JOB IN AN OUTAGE* has the details:
+
+- A break is not safe while the job's host is cut off or its daemon is down.
+- A restore of etcd acts as a break if the lock is newer than the backup.
+- After a crash of the host, or SIGKILL of the renewer, the next job waits for up to 1.25 _DUR_.
+- SIGKILL of *guard*, its warden and the renewer is not safe: no descriptor keeps the lock.
+- LOKT_FD is a pipe and cannot be read, and a read-only view of the mount is refused.
+
 *guard* cannot end work that it hands to *docker run*, *ssh*(1) or a service. It ends only the client,
 also when a TTL or *--max-time* runs out, so the _yes_ in that row holds only without these. The safe
 form has *guard* inside, next to the work, and belongs to the first row: _ssh HOST lokt guard deploy -- JOB_.
@@ -647,6 +688,106 @@ form has *guard* inside, next to the work, and belongs to the first row: _ssh HO
 A lease is safe while its TTL lasts, if *unlock* runs after the whole job has ended.
 The other recipes rely on the descriptor or on the process that took the lock. Python
 and Node do not pass the descriptor on to their children.
+
+# WHICH JOB SURVIVES
+
+This table says whether a running job survives a fault, and whether a due job starts. A job is due
+while it waits for the lock. The faults are those of *WHICH RECIPE IS SAFE*.
+
+[< *recipe*
+:[ *server*
+:[ *daemon*
+:[ *stall*
+:[ *outage*
+:[ *host*
+|  lokt guard
+:  yes
+:  yes
+:  yes
+:  killed
+:  killed
+|  lokt guard --ttl
+:  yes
+:  killed
+:  yes
+:  killed
+:  killed
+|  lokt guard --grace
+:  yes
+:  yes
+:  yes
+:  yes
+:  yes
+|  lokt guard --grace, past DUR
+:  yes
+:  yes
+:  yes
+:  killed
+:  killed
+|  lokt guard --latest
+:  yes
+:  skipped
+:  yes
+:  both
+:  both
+|  lokt guard, via docker or ssh
+:  yes
+:  yes
+:  yes
+:  yes
+:  yes
+|  lokt lock, then unlock
+:  yes
+:  yes
+:  yes
+:  yes
+:  yes
+|  9>locks/x
+:  yes
+:  skipped
+:  yes
+:  yes
+:  skipped
+|  flock run/x
+:  yes
+:  skipped
+:  yes
+:  yes
+:  skipped
+|  these two, via Python or Node
+:  yes
+:  skipped
+:  yes
+:  yes
+:  skipped
+|  Node's proper-lockfile
+:  yes
+:  skipped
+:  yes
+:  skipped
+:  skipped
+|  filelock's soft locks
+:  yes
+:  skipped
+:  yes
+:  skipped
+:  skipped
+
+The answers:
+
+- *yes*: the running job continues, and the due job starts in its turn.
+- *killed*: *guard* may kill the running job. The due job starts.
+- *skipped*: the due job may fail with an error instead of starting. The running job continues.
+- *both*: *killed* and *skipped*.
+
+A job that continues may have lost its lock, see the previous table. The row of *guard* also holds with
+*--close*, *--every*, *--max-time*, *--reenter* and *--slots*. Any recipe fails if it begins while there is
+no mount.
+
+The first row of *--grace* holds while the outage is shorter than its _DUR_, and the second for a longer one.
+
+A run with *--try* may fail with an error during a fault. With *--every* it then begins no cooldown,
+so a retry runs the job. An outage between two runs does not cost the second one.
 
 # COOKBOOK
 

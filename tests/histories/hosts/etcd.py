@@ -23,6 +23,8 @@ BUMP = ["--bump-revision=1000000000", "--mark-compacted"]
 
 
 class Etcd:
+    scheme = "http"
+
     def __init__(self, network: Network, directory: str, compacts: bool) -> None:
         self.network, self.directory = network, directory
         self.compacts = compacts  # members start with auto-compaction
@@ -30,7 +32,7 @@ class Etcd:
         self.backup_path = f"{directory}/backup.db"
 
     def url(self, member: str, port: int = 2379) -> str:
-        return f"http://{self.network.addresses[member]}:{port}"
+        return f"{self.scheme}://{self.network.addresses[member]}:{port}"
 
     def member(self, name: str) -> Member:
         return Member(name, f"{self.directory}/{name}", self.url(name), {each: self.url(each, 2380) for each in MEMBERS})

@@ -44,7 +44,7 @@ def isolate() -> None:
     # unshare(1) ignores signals, so it is killed when this process ends. The shell is process 1, and reaps the daemons.
     # Without a session of their own, a stopped process would bring SIGHUP on all when the user's shell ends.
     sys.exit(subprocess.call(["setpriv", "--pdeathsig=KILL", *UNSHARE, "sh", "-c", 'LOKT_LAB=$$ "$@"; exit', "sh",
-                              sys.executable, "-B", *sys.argv], env=kept, start_new_session=True))
+                              sys.executable, "-B", *sys.argv], env=kept, start_new_session=True, close_fds=False))
 
 
 class HostDiary(Diary):
@@ -86,6 +86,11 @@ class Host(Mount):
         """Returns true if the cluster has begun newer rules while this host's old daemon had no session."""
         said = Path(self.messages.name).read_bytes()
         return bool(self.successor) and (b"of the rules, and this loktfs knows" in said or b"from a newer loktfs" in said)
+
+    def adopt_successor(self) -> None:
+        """The next upgrade or mount runs the newer daemon."""
+        assert self.successor
+        self.command[-1], self.successor = self.successor, None
 
     def advance(self, in_place: bool) -> None:
         """Changes to the newer daemon, behind the open mount or for the next one."""
@@ -144,16 +149,27 @@ class Lab:
         self.directory, self.build, self.ttl = directory, build, ttl
         self.diary = Diary(f"{directory}/diary")
         self.network = Network(MEMBERS + hosts)
-        self.etcd = Etcd(self.network, directory, compacts)
-        self.etcd.start(*MEMBERS)
-        self.etcd.settle()
+        self.etcd = self.start_etcd(compacts)
         self.hosts: dict[str, Host] = {}
         for i, name in enumerate(hosts):
-            members = "".join(f",etcd={self.etcd.url(member)}" for member in MEMBERS[i % 3:] + MEMBERS[:i % 3])
-            self.hosts[name] = Host(self, name, old or loktfs, f"cluster=lab{members},session_ttl={ttl * 1000:.0f}ms,"
-                                    f"etcd_quota={QUOTA},deadlock_timeout=none,audit_max=4G", loktfs if old else None)
-            self.hosts[name].start()
+            options = self.options(name, MEMBERS[i % 3:] + MEMBERS[:i % 3])
+            self.hosts[name] = Host(self, name, old or loktfs, options, loktfs if old else None)
+            self.start_host(self.hosts[name])
         self.grant()
+
+    def start_etcd(self, compacts: bool) -> Etcd:
+        etcd = Etcd(self.network, self.directory, compacts)
+        etcd.start(*MEMBERS)
+        etcd.settle()
+        return etcd
+
+    def options(self, host: str, members: list[str]) -> str:
+        """Returns the mount options of a host that tries the members in this order."""
+        return f"cluster=lab{''.join(f',etcd={self.etcd.url(member)}' for member in members)},session_ttl={self.ttl * 1000:.0f}ms," \
+            f"etcd_quota={QUOTA},deadlock_timeout=none,audit_max=4G"
+
+    def start_host(self, host: Host) -> None:
+        host.start()
 
     def grant(self) -> None:
         for host in self.hosts.values():

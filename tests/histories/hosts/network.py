@@ -52,6 +52,13 @@ class Network:
         sets = (", ".join(self.addresses[node] for node in nodes) for nodes in (sources, targets))
         return "ip saddr {{ {} }} ip daddr {{ {} }}".format(*sets)
 
+    def forward(self, address: str, node: str) -> None:
+        """Passes new connections to an address on to a node, as a TCP load balancer does. Older ones keep their node."""
+        command("nft", "-f", "-", text=f"""table ip balancer
+            flush table ip balancer
+            table ip balancer {{ chain prerouting {{
+                type nat hook prerouting priority -100; ip daddr {address} dnat to {self.addresses[node]}; }}; }}\n""")
+
     @contextlib.contextmanager
     def dropping(self, *matches: str) -> Iterator[None]:
         table = f"table ip fault{next(self.tables)}"

@@ -1,4 +1,4 @@
-"""Jobs contend by each documented recipe while faults hit them. Checks the table in lokt(1). It needs root."""
+"""Jobs contend by each documented recipe while faults hit them. Checks the tables in lokt(1). It needs root."""
 
 import argparse
 import os
@@ -15,27 +15,33 @@ from pathlib import Path
 from typing import NoReturn
 
 from hosts.command import FAILURES, Parser, count
+from hosts.etcd import ETCDCTL
 from hosts.lab import isolate
 from servers import ETCD
 
 from . import table
+from .cluster import DEFAULT_TTL
+from .disk import start_freezer
+from .faults import FAULTS, columns
 from .recipes import RECIPES, Kind
 from .score import Score
 from .site import JOBS, PROGRAMS, Site
-from .storm import COLUMNS, Storm
+from .storm import Storm
 
 
 def parser() -> Parser:
     parser = Parser(description=__doc__, epilog="A run continues until each fault has hit each recipe. "
-                    "Exit: 0 the table holds, 1 a violation or a cell without proof, 64 usage, 77 no namespaces.")
+                    "Exit: 0 the tables hold, 1 a violation or a cell without proof, 64 usage, 77 no namespaces.")
     parser.add_argument("--jobs", action="store_true", required=True, help="instead of the histories of descriptors")
-    parser.add_argument("--hosts", type=int, choices=COLUMNS, default=1, help="a single host (the default) or a cluster")
+    parser.add_argument("--hosts", type=int, choices=(1, 3, 5), default=1, help="a single host (the default) or a cluster")
     parser.add_argument("--faults", type=count, default=0, metavar="N", help="make at least so many faults")
     parser.add_argument("--seconds", type=count, default=0, metavar="S", help="make faults for at least so long")
-    parser.add_argument("--only", nargs="+", choices=COLUMNS[3], metavar="FAULT", help="only these faults: %(choices)s")
+    parser.add_argument("--only", nargs="+", choices=FAULTS, metavar="FAULT", help="only these faults: %(choices)s")
+    parser.add_argument("--without", nargs="+", choices=FAULTS, default=[], metavar="FAULT", help="all faults but these")
     parser.add_argument("--recipes", nargs="+", choices=[recipe.name for recipe in RECIPES], metavar="RECIPE",
                         help="only these recipes: %(choices)s")
-    parser.add_argument("--ttl", type=count, default=4, metavar="SECONDS", help="session_ttl, guard's --ttl, and the age of a stale lock (4)")
+    parser.add_argument("--ttl", type=count, default=DEFAULT_TTL, metavar="SECONDS",
+                        help=f"session_ttl, guard's --ttl, and the age of a stale lock ({DEFAULT_TTL})")
     parser.add_argument("--seed", type=int, default=random.getrandbits(32), help="decides the faults, but not their timing")
     parser.add_argument("--patience", type=count, default=60, metavar="SECONDS", help="until a job has starved (60)")
     parser.add_argument("--manual", type=Path, default=table.MANUAL, metavar="FILE", help="another source of lokt(1)")
@@ -43,6 +49,7 @@ def parser() -> Parser:
     parser.add_argument("--dir", default=tempfile.gettempdir(), help="where to make that directory")
     parser.add_argument("--build", metavar="DIR", help="the build directory (LOKT_BUILD, or build)",
                         default=os.environ.get("LOKT_BUILD", str(JOBS.parents[2] / "build")))
+    parser.add_argument("--from", dest="old", metavar="DIR", help="begin on the loktfs of this older build, and upgrade under faults")
     return parser
 
 
@@ -60,18 +67,23 @@ def arguments() -> argparse.Namespace:
     args.dir, args.build = os.path.abspath(args.dir), os.path.abspath(args.build)
     if not os.path.isdir(args.dir):
         usage.error(f"cannot use {args.dir}: it is not a directory; check --dir")
-    if args.hosts == 1 and "cut-host" in (args.only or []):
-        usage.error("cannot cut off a single host; add --hosts 3")
-    for programs, advice in ([ETCD, "ip", "nft"] if args.hosts > 1 else [], "tools/deps test"), \
+    if odd := set(args.only or []) - columns(args.hosts).keys():
+        usage.error(f"cannot make {min(odd)} on a single host; add --hosts 3")
+    args.columns = {kind: column for kind, column in columns(args.hosts).items() if kind in (args.only or FAULTS) and kind not in args.without}
+    args.old = args.old and os.path.abspath(f"{args.old}/loktfs")
+    if args.old and (args.hosts != 5 or "upgrade" not in args.columns):
+        usage.error("cannot use --from: it needs --hosts 5 and the fault upgrade")
+    if args.old and not shutil.which(args.old):
+        usage.error(f"cannot find {args.old}; give --from the build directory of an older release")
+    for programs, advice in ([ETCD, ETCDCTL, "ip", "nft", "openssl"] if args.hosts > 1 else [], "tools/deps test"), \
                             ([f"{args.build}/loktfs", f"{args.build}/lokt"], "meson setup build && ninja -C build"):
         for program in programs:
             if not shutil.which(program):
                 usage.error(f"cannot find {program}; run `{advice}`")
     try:
-        args.table = table.read(args.manual, {recipe.row for recipe in RECIPES},
-                                {column for columns in COLUMNS.values() for column in columns.values()})
+        args.tables = table.read(args.manual, [*columns(1).values(), *columns(3).values()])
     except (OSError, ValueError) as error:
-        usage.error(f"cannot read the table in {args.manual}: {error}; see its section {table.SECTION}")
+        usage.error(f"cannot read the tables in {args.manual}: {error}; see {table.SAFETY} and {table.PROGRESS} there")
     return args
 
 
@@ -91,14 +103,18 @@ def run(args: argparse.Namespace) -> bool:
                if flag not in (lock if recipe.kind is Kind.LEASE else guard)}
     for recipe, flag in lacking.items():
         print(f"NOT PROVED: {recipe.name} is left out, since this lokt has no {flag}")
-    score = Score(args.table, [recipe for recipe in recipes if recipe not in lacking],
-                  {kind: column for kind, column in COLUMNS[args.hosts].items() if not args.only or kind in args.only})
-    if not score.recipes:
+    score = Score(args.tables, [recipe for recipe in recipes if recipe not in lacking], args.columns)
+    if not score.recipes or not score.columns:
         return False
     directory = tempfile.mkdtemp(prefix="lokt-history.", dir=args.dir)
     print(f"seed {args.seed}: in {directory}", flush=True)
-    site, begun = Site(directory, args.build, args.hosts, args.ttl), time.monotonic()
-    Storm(site, score, args.seed, args.patience).run(args.faults, args.seconds)
+    site, begun = Site(directory, args.build, args.hosts, args.ttl, args.old), time.monotonic()
+    if "stall-disk" in score.columns and not site.disk:
+        print("stall-disk is left out: it needs mkfs.ext4 and a loop device", flush=True)
+        del score.columns["stall-disk"]
+        if not score.columns:
+            os._exit(77)
+    Storm(site, score, args.seed, args.patience).run(args.faults, args.seconds, bool(args.old))
     right = score.report(time.monotonic() - begun) and not lacking
     site.end()
     if right and not args.keep:
@@ -108,6 +124,7 @@ def run(args: argparse.Namespace) -> bool:
 
 def main() -> NoReturn:
     args = arguments()
+    start_freezer()
     isolate()
     signal.signal(signal.SIGHUP, signal.SIG_DFL)  # the wrappers would inherit what nohup(1) has set
     right = False

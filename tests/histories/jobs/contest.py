@@ -1,4 +1,4 @@
-"""One lock, and three contenders that run job after job under it. A job works until the proof ends it."""
+"""One lock, and the contenders that run job after job under it. A job works until the proof ends it."""
 
 import contextlib
 import dataclasses
@@ -17,13 +17,17 @@ from typing import Any, Callable, Optional
 from process import stat_of
 from servers import command
 
+from .faults import UNMOUNTING
 from .recipes import Kind, Recipe
 from .service import Service
 from .site import Site
+from .table import Loss
 
-CONTENDERS = 3
+CONTENDERS = 3  # on a cluster the first host has one more, so that a fault meets a job and a waiter there
+KILL_AFTER = 3  # seconds; longer than a host that is cut off can wait
 BACK_OFF = 0.3  # seconds after a wrapper that ran no job
 RELEASED = (0, 3, 4)  # the exit codes for done, not found and not yours
+INTENDED = {"--latest": 2, "--max-time 1s": 124}  # with this flag and exit code, `guard` may end before its job reports
 
 
 @dataclasses.dataclass
@@ -33,6 +37,7 @@ class Job:
     channel: socket.socket
     token: Optional[int] = None  # of its hold, once a fault is aimed at it
     dismissed: bool = False
+    begun: float = dataclasses.field(default_factory=time.monotonic)
 
     def works(self) -> bool:
         return not self.dismissed and stat_of(self.pid)[0] not in "ZX"
@@ -53,6 +58,10 @@ class Contender(threading.Thread):
         self.wrapper: Optional[subprocess.Popen[bytes]] = None  # it is not reaped, so its pid and group stay its own
         self.channel: Optional[socket.socket] = None
         self.mutex = threading.Lock()
+        self.job: Optional[Job] = None  # the wrapper's last one
+        self.since = 0.0  # when the wrapper began to wait
+        self.signalled = False  # the proof has signalled this wrapper
+        self.queued = False  # the proof has seen this wrapper in the queue
 
     def run(self) -> None:
         while not self.contest.closed:
@@ -65,8 +74,32 @@ class Contender(threading.Thread):
                 with self.mutex:
                     wrapper, self.wrapper, self.channel = self.wrapper, None, None
             if wrapper:
-                wrapper.wait()
+                self.audit(wrapper.wait())
             self.conclude(ran=self.jobs > before)
+
+    def audit(self, code: int) -> None:
+        """Reports a wrapper that has ended although the proof did not end its job. A library's loop never ends."""
+        self.audit_job()
+        recipe = self.contest.recipe
+        intended = any(flag in recipe.line and code == its_code for flag, its_code in INTENDED.items())
+        if (not self.job or recipe.kind is Kind.SOFT) and self.is_due() and not intended:
+            self.report(Loss.SKIP, self.since, f"a wrapper on {self.host} exited with {code} instead of running its job")
+
+    def is_due(self) -> bool:
+        """Any wrapper fails if it begins without a mount. So around such a fault it counts only if it was seen to wait or to work."""
+        return self.queued or bool(self.job) or UNMOUNTING.isdisjoint(self.contest.site.faults_since(self.since, self.host))
+
+    def audit_job(self) -> None:
+        if (job := self.job) and not job.works() and not job.dismissed:
+            job.dismissed = True
+            if "--max-time 1s" not in self.contest.recipe.line:
+                self.report(Loss.KILL, job.begun, f"pid {job.pid} on {self.host} did not get to the end of its work")
+
+    def report(self, loss: Loss, since: float, text: str) -> None:
+        contest = self.contest
+        if not (self.signalled or contest.closed or contest.broken):
+            contest.note(f"{loss.value} {self.host}")
+            contest.on_loss(contest, loss, contest.site.faults_since(since, self.host), text)
 
     def conclude(self, ran: bool) -> None:
         """Runs the last step of a pipeline. A pipeline with --reenter keeps its label and retries until its job has run.
@@ -86,12 +119,13 @@ class Contender(threading.Thread):
 
     def launch(self, ours: socket.socket, theirs: socket.socket) -> None:
         contest, site = self.contest, self.contest.site
-        grace = random.choice((1, 1, site.ttl + 1))  # the last is longer than a cluster can wait
-        environment = {**site.environment(self.host), "NAME": contest.name, "REFEREE": str(contest.referee), "GRACE": str(grace),
-                       "LABEL": str(self.label)}
+        kill_after = random.choice((1, 1, KILL_AFTER))
+        environment = {**site.environment(self.host), "NAME": contest.name, "REFEREE": str(contest.referee),
+                       "KILL_AFTER": str(kill_after), "LABEL": str(self.label)}
         with self.mutex, open(contest.log, "ab") as log, contextlib.ExitStack() as stack:
             if contest.closed:
                 return
+            self.job, self.since, self.signalled, self.queued = None, time.monotonic(), False, False
             stdin = subprocess.DEVNULL
             if "submit" in contest.recipe.line:
                 service = Service(theirs, contest.log, environment)
@@ -104,13 +138,16 @@ class Contender(threading.Thread):
     def listen(self, channel: socket.socket) -> None:
         with contextlib.suppress(ConnectionResetError), channel.makefile() as lines:
             for word, pid, *remark in map(str.split, lines):
-                self.contest.begin(Job(self, int(pid), channel), word == "overlaps", remark)
+                self.job = Job(self, int(pid), channel, dismissed=bool(remark))  # with a remark it does not stay to work
+                self.since = self.job.begun
+                self.contest.begin(self.job, word == "overlaps", remark)
 
     def signal(self, number: int, group: bool) -> bool:
         """Returns false if no process got the signal."""
         with self.mutex:
             if not self.wrapper or (not group and stat_of(self.wrapper.pid)[0] == "Z"):
                 return False
+            self.signalled = True
             (os.killpg if group else os.kill)(self.wrapper.pid, number)
             return True
 
@@ -124,16 +161,20 @@ class Contender(threading.Thread):
 class Contest:
     numbers = itertools.count(1)
 
-    def __init__(self, site: Site, recipe: Recipe) -> None:
+    def __init__(self, site: Site, recipe: Recipe, on_loss: Callable[["Contest", Loss, list[str], str], None]) -> None:
+        """`on_loss` gets each kill and each skip, with the faults that its job or wrapper has met."""
         self.site, self.recipe, self.name = site, recipe, f"{recipe.name}.{next(self.numbers):05}"
+        self.on_loss = on_loss
         self.referee, self.log = Path(site.directory, "referee", self.name), Path(site.directory, f"{recipe.name}.log")
         self.next_label = itertools.count(1).__next__
-        self.closed = False
-        self.lost_sessions = site.lost_sessions()  # before this lock was first used
+        self.closed = self.broken = False
+        self.created = time.monotonic()
         self.overlap = ""  # describes the first one
+        self.overlapped = 0.0  # when that began
         self.jobs: list[Job] = []
         self.changed = threading.Condition()
-        self.contenders = [Contender(self, host) for host, _ in zip(itertools.cycle(site.mounts), range(CONTENDERS))]
+        hosts = itertools.islice(itertools.cycle(site.mounts), CONTENDERS + bool(site.lab))
+        self.contenders = [Contender(self, host) for host in hosts]
         for contender in self.contenders:
             contender.start()
 
@@ -143,6 +184,7 @@ class Contest:
             if overlaps and not self.overlap:
                 others = "".join(f" beside pid {other.pid} on {other.contender.host}" for other in self.jobs)
                 self.overlap = " ".join([f"pid {job.pid} on {job.contender.host} began{others}", *remark])
+                self.overlapped = job.begun
             self.jobs.append(job)
             job.contender.jobs += 1
             self.changed.notify_all()
@@ -170,13 +212,6 @@ class Contest:
     def begun(self) -> int:
         return sum(contender.jobs for contender in self.contenders)
 
-    def starved_session(self) -> Optional[str]:
-        """Names a session that has run out since this lock was first used. `guard` gives up a little before its host does."""
-        if (lost := self.site.lost_sessions()) > self.lost_sessions:
-            return str(lost)
-        gave_up = f"{self.name}: the hold is lost (this host's session was not confirmed in time)"
-        return self.name if gave_up.encode() in self.log.read_bytes() else None
-
     def target(self) -> str:
         return self.name if self.recipe.kind in (Kind.OPEN, Kind.LEASE) else f"run/{self.name}"
 
@@ -187,7 +222,7 @@ class Contest:
                                    stdout=log, stderr=log, env=self.site.environment(host))
 
     def status(self, host: str) -> dict[str, Any]:
-        """Returns what the host says about the lock. It tells the proof how long to wait, and never excuses a job."""
+        """Returns what the host says about the lock. It tells the proof how long to wait, and never excuses an overlap."""
         name = self.target().replace("/", "%2F")
         with contextlib.suppress(OSError):
             return dict(json.loads(Path(self.site.mounts[host].path, f"status/{name}.json").read_bytes()))
@@ -200,6 +235,16 @@ class Contest:
         """Only Lokt's own locks have a queue. The libraries poll all the time."""
         return self.recipe.kind is Kind.SOFT or bool(self.status(host).get("waiters"))
 
+    def see_queue(self, host: str) -> None:
+        """Marks the wrappers that wait. A waiter's environment has the label of its contender."""
+        wrappers = {f"LABEL={contender.label}".encode(): (contender, contender.wrapper) for contender in self.contenders}
+        for waiter in self.status(host).get("waiters", []):
+            with contextlib.suppress(OSError):
+                for label in wrappers.keys() & Path(f"/proc/{waiter['pid']}/environ").read_bytes().split(b"\0"):
+                    contender, wrapper = wrappers[label]
+                    with contender.mutex:
+                        contender.queued = contender.wrapper is wrapper
+
     def force(self, host: str) -> bool:
         """Breaks the lock from this host, as an admin would."""
         if self.recipe.kind is Kind.SOFT:
@@ -209,6 +254,8 @@ class Contest:
         return True
 
     def close(self) -> None:
+        for contender in self.contenders:
+            contender.audit_job()
         self.closed = True
         for contender in self.contenders:
             contender.close()

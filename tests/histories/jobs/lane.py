@@ -7,15 +7,17 @@ from typing import Optional
 
 from servers import until
 
-from .contest import Contender, Contest, Job
+from .contest import KILL_AFTER, Contender, Contest, Job
+from .faults import UNMOUNTING
 from .recipes import Kind, Recipe
 from .score import Score
 from .site import Site
-from .table import Answer
+from .table import Answer, Loss
 
 SIGNALS = [(number, group) for number in (signal.SIGTERM, signal.SIGKILL, signal.SIGINT, signal.SIGHUP) for group in (True, False)]
 LINGER = 0.3  # seconds for a fault to take effect
 PROMPTLY = 5  # seconds for what takes milliseconds on an idle machine
+STAYS = 0.7  # the chance that a job which has survived a fault also meets the next one
 RUSH = 12  # jobs in a round of a soft lock, whose races are between one job and the next
 
 
@@ -29,9 +31,10 @@ class Lane:
 
     def begin(self) -> None:
         """Starts the contenders on a new lock."""
-        self.contest = Contest(self.site, self.recipe)
+        self.contest = Contest(self.site, self.recipe, self.judge_loss)
         self.met: list[tuple[str, str]] = []  # the kind and the description of this lock's faults
         self.job: Optional[Job] = None  # the target of the next fault
+        self.excused = Loss.NONE  # what an earlier fault may cost the present wrappers; a stricter fault needs new ones
 
     def replace(self) -> None:
         self.close()
@@ -46,11 +49,20 @@ class Lane:
         faults = ", ".join(text for _, text in self.met[-4:]) or "none"
         self.score.violate(f"{what}; lock {self.contest.name}; its last faults: {faults}")
 
+    def judge_loss(self, contest: Contest, loss: Loss, kinds: list[str], text: str) -> None:
+        """A kill or a skip needs a fault that the second table blames for it, or a machine that was measured to be too slow."""
+        if self.score.allow(self.recipe, loss, kinds):
+            return
+        if why := self.site.gauge.starvation(now := time.monotonic()):
+            self.score.note_starved(why, now)
+        else:
+            self.score.violate(f"{loss.value}: {text}; lock {contest.name}; the faults meanwhile: {', '.join(kinds[-4:]) or 'none'}")
+
     def is_clean(self) -> bool:
         """Any overlap is a violation here, since the lock has met only safe faults. A starved host is not a safe fault."""
-        if self.contest.overlap and self.score.table[self.recipe.row, "host"] is not Answer.YES and \
-                (session := self.contest.starved_session()):
-            self.score.note_starved(session)
+        if self.contest.overlap and self.site.lab and self.score.tables.safety[self.recipe.row, "outage"] is not Answer.YES and \
+                (why := self.site.gauge.starvation(self.contest.overlapped)):
+            self.score.note_starved(why, self.contest.overlapped)
         elif self.contest.overlap:
             self.violate(f"overlap: {self.contest.overlap}")
             if self.met:
@@ -58,10 +70,15 @@ class Lane:
                     self.score.overlaps[self.score.cell(self.recipe, self.met[-1][0])] += 1
         return not self.contest.overlap
 
+    def may_be_stale(self) -> bool:
+        """An unplanned outage can leave a lock file behind, as a planned one can."""
+        return bool(self.site.lab) and self.score.tables.safety[self.recipe.row, "outage"] is Answer.STALE and \
+            self.site.gauge.has_hitch(self.contest.created)
+
     def rotate(self, host: Optional[str], full: bool = True, strict: bool = True) -> bool:
         """Ends job after job until one works on the host. In a `full` round each contender has had one by then.
 
-        Returns false after a violation. An overlap is one only if `strict`.
+        Returns false if the lock must be replaced. An overlap is a violation only if `strict`.
         """
         contest = self.contest
         before = {contender: contender.jobs if self.met else 0 for contender in contest.contenders if full}
@@ -77,7 +94,9 @@ class Lane:
                 job.dismiss()
             return strict and bool(contest.overlap)
 
-        done = contest.wait(turn, self.patience)
+        done = contest.wait(lambda: turn() or self.may_be_stale(), self.patience)
+        if self.may_be_stale():
+            return False
         if not done:
             self.violate(f"starvation: a contender had no job for {self.patience} s (see {contest.log.name})")
         return done and (not strict or self.is_clean())
@@ -85,7 +104,9 @@ class Lane:
     def prepare(self, kind: str, host: Optional[str] = None) -> None:
         """Waits until a job works on the host and another waits. Some jobs stay for several faults, such as a restart and a break."""
         safe = self.score.answer(self.recipe, kind) in (Answer.YES, Answer.LATE)
-        stays = safe and self.job and self.job.works() and host in (None, self.job.contender.host) and self.random.random() < 0.6
+        fresh = self.excused in (Loss.NONE, self.score.may_lose(self.recipe, kind))
+        stays = safe and fresh and self.job and self.job.works() and host in (None, self.job.contender.host) and \
+            (self.score.columns[kind] == "stall" or self.random.random() < STAYS)
         if not (self.is_clean() and (stays or self.rotate(host, full=safe or bool(self.met))) and self.await_waiter()):
             self.replace()
 
@@ -105,6 +126,8 @@ class Lane:
         self.struck = time.monotonic()
         if self.job and not self.job.works():
             self.job = None
+        if self.job and kind in UNMOUNTING:
+            self.contest.see_queue(self.job.contender.host)
         if self.job:
             self.job.token = self.job.token or self.contest.token(self.job.contender.host)
         return self.job is not None
@@ -116,18 +139,26 @@ class Lane:
     def await_overlap(self, kind: str) -> None:
         """Waits for the first overlap in a cell that says `no`. If none comes, the storm repeats the fault."""
         self.contest.wait(lambda: self.contest.overlap or not self.job or not self.score.lacks_overlap(self.recipe, kind),
-                          min(self.patience, 3 * PROMPTLY))
+                          min(self.patience, self.site.ttl + 2 * PROMPTLY))
 
-    def judge(self, kind: str) -> None:
-        """Called when the fault is over."""
+    def is_spoilt(self, kind: str) -> bool:
+        """A stall proves nothing if the machine was starved meanwhile, since any kill was then excused."""
+        return self.score.columns[kind] == "stall" and self.score.last_starved > self.struck
+
+    def judge(self, kind: str, *others: str) -> None:
+        """Called when the fault is over. Any others came with it, and have its column."""
         contest, answer, cell = self.contest, self.score.answer(self.recipe, kind), self.score.cell(self.recipe, kind)
         if answer is Answer.LATE and self.job:
             self.await_end(self.job)
         elif self.job:
             self.linger(self.job)
+        if answer is Answer.LOCAL and self.job and contest.overlap:
+            self.try_locally(self.job)
+        self.excused = self.score.may_lose(self.recipe, kind)
         blocked = answer is Answer.STALE and not contest.overlap and self.is_blocked()
         with self.score.mutex:
-            self.score.hits[self.recipe, kind] += self.job is not None
+            for each in kind, *others:
+                self.score.hits[self.recipe, each] += self.job is not None and not self.is_spoilt(kind)
             self.score.overlaps[cell] += answer is not Answer.YES and bool(contest.overlap)
             self.score.blocked[cell] += blocked
         if answer is not Answer.YES or not self.is_clean():
@@ -140,9 +171,29 @@ class Lane:
         contest.wait(lambda: contest.overlap or not job.works() or (contest.has_waiter(host) and contest.token(host) == job.token),
                      PROMPTLY, 0.03)
 
+    def try_locally(self, job: Job) -> None:
+        """The job has lost its lock. Ends the jobs of other hosts, until each rival on its own host has had a chance."""
+        contest, host = self.contest, job.contender.host
+        rivals = [contender for contender in contest.contenders if contender.host == host and contender is not job.contender]
+        enough = contest.begun() + len(contest.contenders)
+
+        def local() -> list[Job]:
+            return [other for other in contest.working() if other.contender in rivals and job.works()]
+
+        def turn() -> bool:
+            for other in contest.working():
+                if other.contender.host != host:
+                    other.dismiss()
+            return bool(local()) or contest.begun() >= enough
+
+        if rivals and not contest.wait(turn, self.patience):
+            self.violate(f"starvation: a lost lock on {host} has kept the other hosts out for {self.patience} s")
+        for other in local():
+            self.violate(f"overlap: pid {other.pid} began beside pid {job.pid} on their own host {host}")
+
     def await_end(self, job: Job) -> None:
         """The job never ends by itself. When it has been killed, all contenders must get the lock again."""
-        limit = PROMPTLY + (self.site.ttl + 1 if "$GRACE" in self.recipe.line else 0)
+        limit = PROMPTLY + (KILL_AFTER if "$KILL_AFTER" in self.recipe.line else 0)
         if self.contest.wait(lambda: not job.works(), limit, 0.01):
             self.score.delays.setdefault(self.recipe.name, []).append(time.monotonic() - self.struck)
             self.rotate(None, strict=False)
@@ -191,6 +242,7 @@ class Lane:
         self.prepare("break")
         if self.meet("break", "break"):
             host = self.random.choice(list(self.site.mounts))
+            self.contest.broken = True
             until(f"{self.contest.name} is broken", lambda: self.force(host))
             self.score.count("break")
             self.await_overlap("break")

@@ -1,7 +1,7 @@
-"""The documented ways to run a job under a lock. Each is a line for sh(1), and belongs to a row of the manual's table.
+"""The documented ways to run a job under a lock. Each is a line for sh(1), and belongs to a row of each table in the manual.
 
 A line finds `lokt`, `work` and `submit` on its PATH. $LOKT_MOUNT is the mount, $RUN its folder run/, and $NAME the lock.
-$LABEL is a number that grows with each request.
+$LABEL is a number that grows with each request. A lease under `--grace $GRACE` lasts for $TTL seconds, so a long fault outlasts it.
 """
 
 import dataclasses
@@ -22,6 +22,11 @@ class Recipe:
     kind: Kind
     line: str
     slots: int = 1
+    flag: str = ""  # of `guard`, if it has a row of its own in the second table
+
+    @property
+    def progress_row(self) -> str:
+        return f"{GUARD} {self.flag}" if self.flag else GUARD if self.row == CLOSE else self.row
 
 
 # Neither passes the lock's descriptor on. Python's child is a shell, so the work is a grandchild.
@@ -65,7 +70,7 @@ esac'"""
 IF_LATEST = """sh -c 'if [ -e "$REFEREE.$LABEL" ]; then echo "overlaps $$ although a newer request had come"; else work; fi'"""
 
 GUARD, LEASE, REDIRECT, FLOCK = "lokt guard", "lokt lock, then unlock", "9>locks/x", "flock run/x"
-CLOSE, HANDED = "lokt guard --close", "lokt guard, via docker or ssh"
+CLOSE, GRACE, HANDED = "lokt guard --close", "lokt guard --grace", "lokt guard, via docker or ssh"
 INDIRECT, PROPER, FILELOCK = "these two, via Python or Node", "Node's proper-lockfile", "filelock's soft locks"
 
 RECIPES = [
@@ -74,20 +79,23 @@ RECIPES = [
     Recipe("guard-python", GUARD, Kind.OPEN, f"exec lokt guard $NAME -- {PYTHON}"),
     Recipe("guard-node", GUARD, Kind.OPEN, f"exec lokt guard $NAME -- {NODE}"),
     Recipe("guard-reparented", GUARD, Kind.OPEN, f"exec lokt guard $NAME -- {REPARENTED}"),
-    Recipe("guard-background", GUARD, Kind.OPEN, "exec lokt guard $NAME --ttl $TTL -- sh -c 'work &'"),
-    Recipe("guard-ttl", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL -- {PYTHON}"),
-    Recipe("guard-kill-after", GUARD, Kind.OPEN, "exec lokt guard $NAME --on-lost term --kill-after $GRACE -- sh -c 'work; exit'"),
+    Recipe("guard-background", GUARD, Kind.OPEN, "exec lokt guard $NAME --ttl $TTL -- sh -c 'work &'", flag="--ttl"),
+    Recipe("guard-ttl", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL -- {PYTHON}", flag="--ttl"),
+    Recipe("guard-kill-after", GUARD, Kind.OPEN, "exec lokt guard $NAME --on-lost term --kill-after $KILL_AFTER -- sh -c 'work; exit'"),
     Recipe("guard-max-time", GUARD, Kind.OPEN, "exec lokt guard $NAME --max-time 1h --kill-after 1h -- sh -c 'work; exit'"),
     Recipe("guard-reenter", GUARD, Kind.OPEN, f"exec lokt guard $NAME -- {REENTER} sh -c 'work; exit'"),
-    Recipe("guard-reenter-bare", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL -- {BARE.format(f'{REENTER} work')}"),
+    Recipe("guard-reenter-bare", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL -- {BARE.format(f'{REENTER} work')}", flag="--ttl"),
     Recipe("guard-inside", GUARD, Kind.OPEN, "exec submit lokt guard $NAME -- work"),
     Recipe("overtime", GUARD, Kind.OPEN, f"exec lokt guard $NAME --max-time 1s --kill-after 500ms -- {BARE.format('work')}"),
     Recipe("slots", GUARD, Kind.OPEN, f"exec lokt guard $NAME --slots 2 --owner $LABEL -- {IN_SLOT}", slots=2),
     Recipe("every", GUARD, Kind.OPEN, "exec lokt guard $NAME --every 1d --owner $LABEL -- work"),
-    Recipe("latest", GUARD, Kind.OPEN, f"exec lokt guard $NAME --latest --owner $LABEL -- {IF_LATEST}"),
+    Recipe("latest", GUARD, Kind.OPEN, f"exec lokt guard $NAME --latest --owner $LABEL -- {IF_LATEST}", flag="--latest"),
     Recipe("freeze", GUARD, Kind.OPEN, "exec lokt guard $NAME --wait --owner $LABEL -- work"),
     Recipe("close", CLOSE, Kind.OPEN, "exec lokt guard $NAME --close -- sh -c 'work; exit'"),
-    Recipe("close-reenter", CLOSE, Kind.OPEN, f"exec lokt guard $NAME --close --ttl $TTL -- {LEFT_BEHIND}"),
+    Recipe("close-reenter", CLOSE, Kind.OPEN, f"exec lokt guard $NAME --close --ttl $TTL -- {LEFT_BEHIND}", flag="--ttl"),
+    Recipe("grace", GRACE, Kind.OPEN, "exec lokt guard $NAME --grace 2m -- sh -c 'work; exit'"),
+    Recipe("grace-slots", GRACE, Kind.OPEN, f"exec lokt guard $NAME --grace 2m --slots 2 --owner $LABEL -- {IN_SLOT}", slots=2),
+    Recipe("grace-short", GRACE, Kind.OPEN, f"exec lokt guard $NAME --grace $GRACE -- {BARE.format('work')}", flag="--grace, past DUR"),
     Recipe("guard-outside", HANDED, Kind.OPEN, "exec lokt guard $NAME -- submit work"),
     Recipe("lease-reenter", LEASE, Kind.LEASE, f"{LOCK} --reenter && {LOCK} --reenter && work; exit"),
     Recipe("lease-waiter", LEASE, Kind.LEASE, f"{LOCK} && work; exit"),

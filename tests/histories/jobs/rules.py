@@ -6,7 +6,7 @@ from typing import Any, Optional
 
 from servers import until
 
-from .contest import CONTENDERS, Contender, Job
+from .contest import Contender, Job
 from .lane import LINGER, Lane
 
 
@@ -25,7 +25,8 @@ class WaiterLane(Lane):
 
     def is_queued(self) -> bool:
         """Returns false while a rival of the working job has yet to queue."""
-        return not self.job or not self.job.works() or len(waiters(self.contest.status(self.job.contender.host))) >= CONTENDERS - 1
+        return not self.job or not self.job.works() or \
+            len(waiters(self.contest.status(self.job.contender.host))) >= len(self.contest.contenders) - 1
 
     def victim(self, job: Job) -> Contender:
         return self.random.choice([contender for contender in self.contest.contenders if contender is not job.contender])
@@ -34,7 +35,7 @@ class WaiterLane(Lane):
         """Ends jobs meanwhile, so that the waiter's turn comes while its host is away."""
         end = time.monotonic() + seconds
         time.sleep(min(LINGER, seconds))
-        for _ in range(CONTENDERS - 1):
+        for _ in self.contest.contenders[1:]:
             self.contest.wait(self.contest.working, end - time.monotonic())
             for job in self.contest.working():
                 job.dismiss()
@@ -62,7 +63,7 @@ class OvertimeLane(Lane):
 
 
 class LatestLane(Lane):
-    """While a job works, its two rivals supersede each other. A request that was superseded must never run."""
+    """While a job works, its rivals supersede each other. A request that was superseded must never run."""
 
     def begin(self) -> None:
         super().begin()
@@ -137,9 +138,9 @@ class GateLane(Lane):
     def linger(self, job: Job) -> None:
         """The rivals get their chance in settle(), once the hit is counted."""
 
-    def judge(self, kind: str) -> None:
+    def judge(self, kind: str, *others: str) -> None:
         self.lost_sessions = self.site.lost_sessions()
-        super().judge(kind)
+        super().judge(kind, *others)
         if self.job and not self.settle():
             self.replace()
 

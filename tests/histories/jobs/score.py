@@ -1,18 +1,28 @@
-"""What the run has seen in each cell of the table, and the verdict."""
+"""What the run has seen in each cell of the tables, and the verdict."""
 
+import math
 import threading
 from collections import Counter
+from typing import Callable
 
 from .recipes import Recipe
-from .table import Answer, Cell, Table
+from .table import AIMED, Answer, Cell, Loss, Tables
 
-STARVED_MOST = 2  # sessions in a short run
+STARVED_MOST = 2  # times in a short run
+SPELL = 20  # seconds within which losses count as one time
+
+
+def show(title: str, rows: list[str], columns: list[str], spell: Callable[[Cell], str]) -> None:
+    if columns:
+        print(f"{title:31}" + "".join(f"{column:19}" for column in columns).rstrip())
+        for row in dict.fromkeys(rows):
+            print(f"{row:31}" + "".join(f"{spell((row, column)):19}" for column in columns).rstrip())
 
 
 class Score:
-    def __init__(self, table: Table, recipes: list[Recipe], columns: dict[str, str]) -> None:
+    def __init__(self, tables: Tables, recipes: list[Recipe], columns: dict[str, str]) -> None:
         """`columns` has the column of each kind of fault in this run."""
-        self.table, self.recipes, self.columns = table, recipes, columns
+        self.tables, self.recipes, self.columns = tables, recipes, columns
         self.mutex = threading.Lock()
         self.faults = Counter[str]()
         self.hits = Counter[tuple[Recipe, str]]()  # faults that met a working job while another waited
@@ -20,13 +30,29 @@ class Score:
         self.jobs = 0
         self.delays: dict[str, list[float]] = {}  # for each recipe, the seconds from the start of `unlock --force` to the end of the job
         self.violations: list[str] = []
-        self.starved: set[str] = set()  # the lost sessions that no fault was aimed at, and that let jobs overlap
+        self.losses = Counter[tuple[Loss, Cell]]()  # the kills and skips that the second table allows
+        self.cron = Counter[str]()
+        self.starved = 0  # how often the machine, and no fault, was to blame
+        self.last_starved = self.spell_begun = -math.inf
 
     def cell(self, recipe: Recipe, kind: str) -> Cell:
         return recipe.row, self.columns[kind]
 
     def answer(self, recipe: Recipe, kind: str) -> Answer:
-        return self.table[self.cell(recipe, kind)]
+        return self.tables.safety[self.cell(recipe, kind)]
+
+    def may_lose(self, recipe: Recipe, kind: str) -> Loss:
+        return self.tables.progress.get((recipe.progress_row, self.columns[kind]), Loss.NONE)
+
+    def allow(self, recipe: Recipe, loss: Loss, kinds: list[str]) -> bool:
+        """Counts a kill or a skip for the last of these faults that may cause it. Returns false if none may."""
+        blamed = [kind for kind in kinds if self.may_lose(recipe, kind).allows(loss)]
+        with self.mutex:
+            self.losses.update((loss, (recipe.progress_row, self.columns[kind])) for kind in blamed[-1:])
+        return bool(blamed)
+
+    def count_cron(self, what: str) -> None:
+        self.cron[what] += 1
 
     def count(self, kind: str) -> None:
         with self.mutex:
@@ -37,37 +63,47 @@ class Score:
             self.violations.append(text)
             print(f"VIOLATION: {text}", flush=True)
 
-    def note_starved(self, session: str) -> None:
-        """A busy machine may starve a host now and then. If it happens often, some safe fault ends sessions."""
-        print("a host has lost its session unplanned, so a lock is replaced", flush=True)
-        self.starved.add(session)
-        if len(self.starved) > STARVED_MOST + self.faults.total() // 500:
-            self.violate(f"{len(self.starved)} sessions were lost without a fault of their host")
+    def note_starved(self, why: str, at: float) -> None:
+        """Counts an excuse for a loss at this time. If that happens often, some safe fault may end sessions."""
+        with self.mutex:
+            self.last_starved = max(self.last_starved, at)
+            if self.last_starved < self.spell_begun + SPELL:
+                return
+            self.spell_begun, self.starved = self.last_starved, self.starved + 1
+        print(f"a host was starved: {why}", flush=True)
+        if self.starved > STARVED_MOST + self.faults.total() // 500:
+            self.violate(f"hosts were starved {self.starved} times; the machine is too busy, or a safe fault ends sessions")
 
     def lacks_overlap(self, recipe: Recipe, kind: str) -> bool:
-        """Returns true if the table says `no`, and the referee has yet to show it."""
-        return self.answer(recipe, kind) is Answer.NO and not self.overlaps[self.cell(recipe, kind)]
+        """Returns true if the table says `no` or `local`, and the referee has yet to show it."""
+        return self.answer(recipe, kind) in (Answer.NO, Answer.LOCAL) and not self.overlaps[self.cell(recipe, kind)]
 
     def gaps(self, kind: str) -> list[str]:
         """Returns what is not proved yet about this kind of fault."""
         missed = ", ".join(recipe.name for recipe in self.recipes if not self.hits[recipe, kind])
         return ([f"{kind} never hit a working job of {missed}"] if missed else []) + \
-            sorted({f"the table says no for '{recipe.row}' and {self.columns[kind]}, but no jobs overlapped"
+            sorted({f"the table says {self.answer(recipe, kind).value} for '{recipe.row}' and {self.columns[kind]}, but no jobs overlapped"
                     for recipe in self.recipes if self.lacks_overlap(recipe, kind)})
 
-    def spell(self, cell: Cell) -> str:
+    def spell_safety(self, cell: Cell) -> str:
         hits = sum(count for (recipe, kind), count in self.hits.items() if self.cell(recipe, kind) == cell)
-        blocked = f"+{self.blocked[cell]}" if self.table[cell] is Answer.STALE else ""
-        return f"{self.table[cell].value} {self.overlaps[cell]}{blocked}/{hits}"
+        blocked = f"+{self.blocked[cell]}" if self.tables.safety[cell] is Answer.STALE else ""
+        return f"{self.tables.safety[cell].value} {self.overlaps[cell]}{blocked}/{hits}"
+
+    def spell_progress(self, cell: Cell) -> str:
+        hits = sum(count for (recipe, kind), count in self.hits.items() if (recipe.progress_row, self.columns[kind]) == cell)
+        return f"{self.tables.progress[cell].value} {self.losses[Loss.KILL, cell]}+{self.losses[Loss.SKIP, cell]}/{hits}"
 
     def report(self, seconds: float) -> bool:
-        """Prints the results. Returns true if they prove the table."""
+        """Prints the results. Returns true if they prove the tables."""
         print(f"{self.faults.total()} faults and {self.jobs} jobs in {seconds:.0f} s: "
               + ", ".join(f"{self.faults[kind]} {kind}" for kind in self.columns))
         columns = list(dict.fromkeys(self.columns.values()))
-        print(f"{'overlaps(+blocked)/hits':31}" + "".join(f"{column:16}" for column in columns).rstrip())
-        for row in dict.fromkeys(recipe.row for recipe in self.recipes):
-            print(f"{row:31}" + "".join(f"{self.spell((row, column)):16}" for column in columns).rstrip())
+        show("overlaps(+blocked)/hits", [recipe.row for recipe in self.recipes], columns, self.spell_safety)
+        show("kills+skips/hits", [recipe.progress_row for recipe in self.recipes],
+             [column for column in columns if column not in AIMED], self.spell_progress)
+        if self.cron:
+            print("runs of --try --every: " + ", ".join(f"{count} {what}" for what, count in self.cron.items()))
         if self.delays:
             print("from a break to the end of the job, at most: "
                   + ", ".join(f"{name} {max(delays):.2f} s" for name, delays in sorted(self.delays.items())))

@@ -1,16 +1,22 @@
-"""One host or a cluster, the referee's tmpfs, and the faults that hit a whole host."""
+"""One host or a cluster, the referee's tmpfs, and the record of which fault hit which host when."""
 
 import contextlib
+import dataclasses
+import functools
+import math
 import os
-import signal
+import time
 from pathlib import Path
 from typing import Iterator, Optional
 
 from hosts.etcd import MEMBERS
-from hosts.lab import Lab
 from mount import Mount
-from process import Diary, stat_of
-from servers import command, until
+from process import Diary
+from servers import command
+
+from .cluster import Cluster
+from .disk import Disk
+from .gauge import Gauge
 
 JOBS = Path(__file__).resolve().parent
 WORKING = 3  # hosts with jobs. Any others join first and stay elders, so that hosts with jobs beat.
@@ -24,21 +30,40 @@ def tmpfs(path: str) -> str:
     return path
 
 
+def favour(pid: int) -> None:
+    """Gives more CPU to the session of this process. The kernel may otherwise give as much to each wrapper's session."""
+    with contextlib.suppress(OSError):
+        Path(f"/proc/{pid}/autogroup").write_text("-10")
+
+
+@dataclasses.dataclass
+class Episode:
+    """A fault, from just before it began until its hosts granted locks again."""
+
+    kind: str
+    hosts: list[str]
+    begun: float
+    ended: float = math.inf
+
+
 class Site:
-    def __init__(self, directory: str, build: str, hosts: int, ttl: int) -> None:
+    def __init__(self, directory: str, build: str, hosts: int, ttl: int, old: Optional[str]) -> None:
+        """The hosts of a cluster begin on the daemon `old`, if there is one."""
         self.directory, self.build, self.ttl = directory, build, ttl
-        self.lab: Optional[Lab] = None
-        self.mounts: dict[str, Mount] = {}
-        self.memory = [tmpfs(f"{directory}/referee")]
-        if hosts == 1:
-            os.mkdir(f"{directory}/h1")
-            self.mounts["h1"] = Mount(f"{build}/loktfs", f"{directory}/h1", "audit_max=64M", Diary(f"{directory}/diary"), "h1")
-            self.mounts["h1"].start()
-        else:
-            self.memory += [tmpfs(f"{directory}/{member}") for member in MEMBERS]  # a busy disk must not end a session
-            self.lab = Lab(directory, build, f"{build}/loktfs", ttl, [f"h{i + 1}" for i in range(hosts)])
-            self.mounts.update(list(self.lab.hosts.items())[-WORKING:])
+        self.lab: Optional[Cluster] = None
+        self.disk: Optional[Disk] = None
+        self.all: dict[str, Mount] = {}
+        self.episodes: list[Episode] = []
         self.diary = Diary(f"{directory}/diary")
+        self.memory = [tmpfs(f"{directory}/{name}") for name in ("referee", "states")]  # a busy disk must not kill a job
+        favour(os.getpid())
+        if hosts == 1:
+            self.start_host()
+        else:
+            self.start_cluster(hosts, old)
+        self.mounts = dict(list(self.all.items())[-WORKING:])  # the hosts with jobs
+        probes = [functools.partial(self.cluster.etcd.is_healthy, member) for member in MEMBERS if hosts > 1]
+        self.gauge = Gauge(ttl, self.all.values(), probes)
         self.programs = f"{directory}/bin"
         os.mkdir(self.programs)
         os.symlink(f"{build}/lokt", f"{self.programs}/lokt")
@@ -47,71 +72,60 @@ class Site:
         for host, mount in self.mounts.items():
             os.symlink(f"{mount.path}/run", self.run(host))
 
+    def start_host(self) -> None:
+        os.mkdir(f"{self.directory}/h1")
+        self.all["h1"] = mount = Mount(f"{self.build}/loktfs", f"{self.directory}/h1", "audit_max=64M", self.diary, "h1")
+        mount.state = f"{self.directory}/states/h1"
+        mount.start()
+        favour(mount.server)
+
+    def start_cluster(self, hosts: int, old: Optional[str]) -> None:
+        states = f"{self.directory}/states"
+        self.memory += [tmpfs(f"{self.directory}/{name}") for name in ("image", *MEMBERS)]
+        with contextlib.suppress(RuntimeError, OSError):
+            self.disk = Disk(f"{self.directory}/image/ext4", states)
+            self.memory.append(states)
+        self.lab = Cluster(self.directory, self.build, self.ttl, hosts, states, old)
+        self.all.update(self.lab.hosts)
+
+    @property
+    def cluster(self) -> Cluster:
+        assert self.lab
+        return self.lab
+
     def run(self, host: str) -> str:
         """Returns a link to run/. Newer versions of filelock would create that folder in the bare mount point."""
         return f"{self.directory}/{host}/run"
 
     def environment(self, host: str) -> dict[str, str]:
         return {**os.environ, **PROGRAMS, "PATH": f"{self.programs}:{PROGRAMS['PATH']}", "JOBS": str(JOBS), "TTL": str(self.ttl),
+                "GRACE": f"{max(5000, 800 * self.ttl)}ms", "POLL": "0.125" if self.lab else "0.05",  # a cluster commits each poll
                 "LOKT_MOUNT": self.mounts[host].path, "RUN": self.run(host)}
 
     def lost_sessions(self) -> int:
         """Returns how often a running host has said that its session is over."""
         return sum(Path(self.directory, host, "daemon.log").read_text().count("all locks of this host are lost") for host in self.mounts)
 
-    def strike(self, host: str, role: str, number: int) -> None:
-        until(f"{host} has a {role}", lambda: bool(self.mounts[host].signal(role, number)), pause=0.005)
-
     def resume(self, host: str) -> None:
         """Waits until the host grants locks again."""
-        self.mounts[host].look()
+        self.all[host].look()
+        favour(self.all[host].server)
         if self.lab:
             self.lab.hosts[host].grant()
 
     @contextlib.contextmanager
-    def fault(self, kind: str, host: str) -> Iterator[None]:
-        """The fault lasts for the body of the `with` statement. A server comes back by itself."""
-        self.diary.write(f"fault {kind} {host}")
-        with getattr(self, kind.replace("-", "_"))(host):
-            yield
-        self.resume(host)
-        self.diary.write(f"fault {kind} ends")
-
-    @contextlib.contextmanager
-    def kill_server(self, host: str) -> Iterator[None]:
-        server = self.mounts[host].server
-        self.strike(host, "server", signal.SIGKILL)
-        until(f"the server of {host} has ended", lambda: stat_of(server)[0] in "ZX", pause=0.005)
+    def episode(self, kind: str, hosts: list[str]) -> Iterator[None]:
+        self.episodes.append(episode := Episode(kind, hosts, time.monotonic()))
         yield
+        episode.ended = time.monotonic()
 
-    @contextlib.contextmanager
-    def upgrade(self, host: str) -> Iterator[None]:
-        if not self.mounts[host].upgrade():
-            raise RuntimeError(f"{host} cannot upgrade; see its daemon.log")
-        yield
-
-    @contextlib.contextmanager
-    def kill_daemon(self, host: str) -> Iterator[None]:
-        for number in signal.SIGSTOP, signal.SIGKILL:  # each would start the other again
-            for role in "supervisor", "server":
-                self.strike(host, role, number)
-        yield
-        self.mounts[host].start()
-
-    @contextlib.contextmanager
-    def restart(self, host: str) -> Iterator[None]:
-        if not self.mounts[host].end():
-            raise RuntimeError(f"{host} does not end after SIGTERM")
-        yield
-        self.mounts[host].start()
-
-    def cut_host(self, host: str) -> contextlib.AbstractContextManager[None]:
-        assert self.lab
-        return self.lab.network.cut([host], self.lab.network.others([host]))
+    def faults_since(self, since: float, host: str) -> list[str]:
+        """Returns the kinds of the faults that were at work on this host at some moment from then on."""
+        return [episode.kind for episode in self.episodes if episode.ended >= since and host in episode.hosts]
 
     def end(self) -> None:
         if self.lab:
             self.lab.end()
-        elif not self.mounts["h1"].end():
+        elif not self.all["h1"].end():
             raise RuntimeError("h1 does not end after SIGTERM")
-        command("umount", "--lazy", *self.memory)
+        command("umount", "--lazy", *reversed(self.memory))

@@ -10,7 +10,7 @@ import time
 from typing import Any, Iterator
 
 filelock: Any = importlib.import_module("filelock")  # its classes depend on its version
-POLL = 0.05  # seconds
+POLL = float(os.environ.get("POLL", 0))  # seconds
 
 
 class ReadWriteLock:

@@ -2,49 +2,56 @@
 
 import concurrent.futures
 import contextlib
+import itertools
 import random
 import threading
 import time
-from typing import Callable, Iterator
+from typing import Callable, Iterator, Optional
 
+from servers import status, until
+
+from .cron import Cron
+from .faults import FAULTS, LONG, Faults
 from .lane import Lane
+from .recipes import Recipe
 from .rules import LANES
 from .score import Score
 from .site import Site
-from .table import Answer
+from .table import AIMED, Answer, Loss
 
-# For each size of a site, the column of the manual's table that each kind of fault belongs to.
-COMMON = {"signal": "signal", "kill-server": "server", "upgrade": "server"}
-CLUSTER = {**COMMON, "kill-daemon": "host", "restart": "host", "cut-host": "host", "break": "break"}
-COLUMNS = {1: {**COMMON, "kill-daemon": "daemon", "restart": "daemon", "break": "break"}, 3: CLUSTER, 5: CLUSTER}
-
-LONG = 1.15  # TTLs; after such a fault the locks of the host have expired
-LENGTHS = (0, 0.05, 0.2, 0.5, 0.8, 1, LONG)
 ATTEMPTS = 4  # for a kind of fault that has not proved its cells
+TOGETHER = ["isolate-member", "stall-disk"]  # both last long and must cost nothing
+GAP = 2  # steps before each upgrade from an older release
 
 
 class Storm:
     def __init__(self, site: Site, score: Score, seed: int, patience: int) -> None:
-        self.site, self.score, self.random = site, score, random.Random(seed)
-        self.lanes = [LANES.get(recipe.name, Lane)(site, score, recipe, self.random.getrandbits(60), patience)
-                      for recipe in score.recipes]
-        self.pool = concurrent.futures.ThreadPoolExecutor(len(self.lanes) + 1)
+        self.site, self.score, self.patience, self.random = site, score, patience, random.Random(seed)
+        self.faults = Faults(site, self.random.getrandbits(60))
+        self.lanes: list[Lane] = []
+        self.cron: Optional[Cron] = None
+        self.pool = concurrent.futures.ThreadPoolExecutor(len(score.recipes) + 1)
         self.host = next(iter(site.mounts))
         self.harmless = [kind for kind, column in score.columns.items() if column == "server" and
-                         all(score.answer(recipe, kind) is Answer.YES for recipe in score.recipes)]
+                         all(score.answer(recipe, kind) is Answer.YES and score.may_lose(recipe, kind) is Loss.NONE
+                             for recipe in score.recipes)]
+
+    def add_lanes(self, recipes: list[Recipe]) -> None:
+        self.lanes += [LANES.get(recipe.name, Lane)(self.site, self.score, recipe, self.random.getrandbits(60), self.patience)
+                       for recipe in recipes]
 
     def each(self, act: Callable[[Lane], object]) -> None:
         list(self.pool.map(act, self.lanes))
 
     @contextlib.contextmanager
     def failing_servers(self) -> Iterator[None]:
-        """Meanwhile servers are killed and upgraded at random moments, since the table calls that safe for all."""
+        """Meanwhile servers are killed and upgraded at random moments, since the tables call that safe for all."""
         over, dice = threading.Event(), random.Random(self.random.getrandbits(60))
 
         def strike() -> None:
             while self.harmless and not over.wait(dice.uniform(0.2, 1.6)):
                 kind = dice.choice(self.harmless)
-                with self.site.fault(kind, dice.choice(list(self.site.mounts))):
+                with self.faults.make([kind], dice.choice(list(self.site.mounts))):
                     self.score.count(kind)
 
         striker = self.pool.submit(strike)
@@ -54,20 +61,48 @@ class Storm:
             over.set()
         striker.result()
 
-    def hit_host(self, kind: str) -> None:
-        """The first fault of a kind outlasts the TTL, so that every run has a long one."""
-        if self.random.random() < 0.5:
+    def aim(self, kind: str) -> str:
+        """Returns the host of the next fault. The first fault of a kind hits the host that has two contenders."""
+        if kind == "isolate-member":
+            self.host = self.site.cluster.balanced
+        elif self.score.gaps(kind):
+            self.host = next(iter(self.site.mounts))
+        elif self.random.random() < 0.5:
             self.host = self.random.choice(list(self.site.mounts))
-        length = 0 if self.score.columns[kind] == "server" else LONG if self.score.gaps(kind) else self.random.choice(LENGTHS)
+        return self.host
+
+    def length(self, kind: str) -> float:
+        """Returns the TTLs of the next fault. The first fault of a kind has its greatest length, or else the second."""
+        fault, made, columns = FAULTS[kind], self.score.faults[kind], self.score.columns
+        defers = fault.first and any(column == columns[kind] and not FAULTS[other].first for other, column in columns.items())
+        if defers and made == 0:
+            return fault.first
+        return fault.lengths[-1] if self.score.gaps(kind) or (defers and made == 1) else self.random.choice(fault.lengths)
+
+    def hit_host(self, kinds: list[str], host: str, before: Callable[[], None] = lambda: None) -> None:
+        kind, length = kinds[0], self.length(kinds[0])
         with self.failing_servers():
-            self.each(lambda lane: lane.prepare(kind, self.host))
-        self.each(lambda lane: lane.meet(kind, f"{kind} {self.host}" + (f" for {length:g} TTL" if length else "")))
-        with self.site.fault(kind, self.host):
-            self.score.count(kind)
-            self.each(lambda lane: lane.endure(length * self.site.ttl))
+            self.each(lambda lane: lane.prepare(kind, host))
+        before()
+        if self.cron:
+            self.cron.prepare(kind, host, length * self.site.ttl)
+        self.each(lambda lane: lane.meet(kind, f"{' and '.join(kinds)} {host}" + (f" for {length:g} TTL" if length else "")))
+        with self.faults.make(kinds, host):
+            end = time.monotonic() + length * self.site.ttl
+            for each in kinds:
+                self.score.count(each)
+            if self.cron:
+                self.cron.fire(host)
+            enduring = [self.pool.submit(lane.endure, length * self.site.ttl) for lane in self.lanes]
+            time.sleep(max(0, end - time.monotonic()))
+        for lane in enduring:
+            lane.result()
+        cron = self.cron and self.pool.submit(self.cron.judge, kind, host)
         if length == LONG:
             self.each(lambda lane: lane.await_overlap(kind))
-        self.each(lambda lane: lane.judge(kind))
+        self.each(lambda lane: lane.judge(*kinds))
+        if cron:
+            cron.result()
 
     def step(self, kind: str) -> None:
         def signal(lane: Lane) -> None:
@@ -75,20 +110,48 @@ class Storm:
             lane.send_signal()
             lane.signal_blindly()
 
-        if kind in ("signal", "break"):
+        if kind in AIMED:
             with self.failing_servers():
                 self.each(signal if kind == "signal" else lambda lane: lane.break_lock())
         else:
-            self.hit_host(kind)
+            kinds = [each for each in TOGETHER if each in self.score.columns] if kind in TOGETHER else [kind]
+            self.hit_host(kinds, self.aim(kinds[0]))
 
-    def deal(self) -> Iterator[str]:
-        kinds = list(self.score.columns)
-        while True:
+    def deal(self, kinds: list[str]) -> Iterator[str]:
+        """Deals each kind once in a round. In a cluster most kinds take seconds of waiting, so the quick ones come twice."""
+        if set(TOGETHER) <= set(kinds):
+            kinds = [kind for kind in kinds if kind not in TOGETHER[1:]]
+        quick = [kind for kind in kinds if kind in AIMED and self.site.lab]
+        while kinds:
             yield from self.random.sample(kinds, len(kinds))
+            yield from quick
 
-    def run(self, faults: int, seconds: int) -> None:
+    def roll(self) -> None:
+        """Upgrades the hosts in place, with faults in between. The oldest host comes last, so the older rules last until then."""
+        kinds, made = self.deal([kind for kind in self.score.columns if FAULTS[kind].mixed]), []
+        for name, host in reversed(self.site.cluster.hosts.items()):
+            for kind in itertools.islice(kinds, GAP):
+                self.step(kind)
+            if name in self.site.mounts:
+                self.hit_host(["upgrade"], name, host.adopt_successor)
+            else:
+                host.adopt_successor()
+                with self.faults.make(["upgrade"], name):
+                    self.score.count("upgrade")
+            made.append(str(self.score.faults.total()))
+        print(f"hosts upgraded after {', '.join(made)} faults", flush=True)
+        newest = max(host["rules"] for host in status(self.site.mounts[self.host].path)["cluster"]["hosts"])
+        for mount in self.site.mounts.values():
+            until("the newest rules have begun", lambda: bool(status(mount.path)["cluster"]["rules"] == newest))
+
+    def run(self, faults: int, seconds: int, rolls: bool) -> None:
         """Makes at least so many faults, for at least so long. Then it repeats the kinds that have not proved their cells."""
-        end, kinds = time.monotonic() + seconds, self.deal()
+        end, kinds = time.monotonic() + seconds, self.deal(list(self.score.columns))
+        self.add_lanes(self.score.recipes)
+        if rolls:
+            self.roll()
+        if any(recipe.name == "every" for recipe in self.score.recipes):
+            self.cron = Cron(self.site, self.score, self.patience)
         while (made := self.score.faults.total()) < faults or time.monotonic() < end:
             self.step(next(kinds))
             if self.score.faults.total() // 100 > made // 100:

@@ -1,32 +1,65 @@
-"""Reads the table of lokt(1) that says which recipe is safe against which fault."""
+"""Reads the two tables of lokt(1): which recipe is safe against which fault, and which keeps its jobs running."""
 
+import dataclasses
 import enum
 from pathlib import Path
+from typing import Callable, Iterable, TypeVar
+
+from .recipes import RECIPES
 
 MANUAL = Path(__file__).resolve().parents[3] / "tools/share/lokt.1.scd"
-SECTION = "WHICH RECIPE IS SAFE"
+SAFETY, PROGRESS = "WHICH RECIPE IS SAFE", "WHICH JOB SURVIVES"
+AIMED = {"signal", "break"}  # these faults are meant to end a job, so the second table lacks them
 
 
 class Answer(enum.Enum):
     YES = "yes"
     LATE = "late"
+    LOCAL = "local"
     NO = "no"
     STALE = "stale"
 
 
+class Loss(enum.Enum):
+    """What a fault may cost."""
+
+    NONE = "yes"
+    KILL = "killed"
+    SKIP = "skipped"
+    BOTH = "both"
+
+    def allows(self, loss: "Loss") -> bool:
+        return self in (loss, Loss.BOTH)
+
+
+T = TypeVar("T")
 Cell = tuple[str, str]  # a row and a column
-Table = dict[Cell, Answer]
 
 
-def read(manual: Path, rows: set[str], columns: set[str]) -> Table:
-    """Raises ValueError unless the table has exactly these rows and columns, so that no cell goes unchecked."""
+@dataclasses.dataclass
+class Tables:
+    safety: dict[Cell, Answer]
+    progress: dict[Cell, Loss]
+
+
+def parse(text: str, section: str, answer: Callable[[str], T], rows: set[str], columns: set[str]) -> dict[Cell, T]:
+    """Reads the first table of the section."""
     lines: list[list[str]] = []
-    for line in manual.read_text(encoding="utf-8").partition(f"\n# {SECTION}\n")[2].partition("\n# ")[0].splitlines():
+    for line in text.partition(f"\n# {section}\n")[2].partition("\n# ")[0].splitlines():
         if line.startswith(("[", "|")):
             lines.append([])
-        if lines and line.startswith(("[", "|", ":")):
+        if lines and not line:
+            break
+        if lines:
             lines[-1].append(line[2:].strip(" *"))
-    table = {(row, column): Answer(word) for row, *words in lines[1:] for column, word in zip(lines[0][1:], words, strict=True)}
+    table = {(row, column): answer(word) for row, *words in lines[1:] for column, word in zip(lines[0][1:], words, strict=True)}
     if odd := table.keys() ^ {(row, column) for row in rows for column in columns}:
-        raise ValueError("the manual and the proof differ in the cell '{}', '{}'".format(*min(odd)))
+        raise ValueError("{} and the proof differ in the cell '{}', '{}'".format(section, *min(odd)))
     return table
+
+
+def read(manual: Path, columns: Iterable[str]) -> Tables:
+    """Raises ValueError unless the tables have exactly the rows of the recipes and these columns, so that no cell goes unchecked."""
+    text, columns = manual.read_text(encoding="utf-8"), set(columns)
+    return Tables(parse(text, SAFETY, Answer, {recipe.row for recipe in RECIPES}, columns),
+                  parse(text, PROGRESS, Loss, {recipe.progress_row for recipe in RECIPES}, columns - AIMED))

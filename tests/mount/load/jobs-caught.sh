@@ -1,37 +1,65 @@
 #!/usr/bin/env bash
-# The proof of whole jobs (tests/histories/jobs) fails on a wrong table, and on the release 8bc865d.
+# The proof of whole jobs (tests/histories/jobs) fails on a wrong table, and on the releases 8bc865d and 9477774.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 need python3 node
 
 # caught CODE VERDICT ARG…: the proof exits with this code, and a line of its output begins with the verdict.
 caught() {
-	local code
 	"$lib_tree/tests/histories/run" --jobs --dir "$T" "${@:3}" >"$T/out" 2>&1
-	code=$?
-	[ $code -ne 77 ] || skip "$(<"$T/out")"
-	[ $code -eq "$1" ] && grep -E "^$2" "$T/out" || fail "wanted exit code $1 and '$2', got $code: $(<"$T/out")"
+	judge $? "$T/out" "$1" "$2"
 }
 
-# answer ROW WORD: writes the manual to $T/manual, with this answer to a signal in that row.
+# judge GOT FILE CODE VERDICT…: the same for a run that has ended, with its exit code and its output.
+judge() {
+	local verdict
+	[ "$1" -ne 77 ] || skip "$(<"$2")"
+	for verdict in "${@:4}"; do
+		[ "$1" -eq "$3" ] && grep -E "^$verdict" "$2" || fail "wanted exit code $3 and '$verdict', got $1: $(<"$2")"
+	done
+}
+
+# answer SECTION ROW WORD [COLUMN]: writes the manual to $T/manual, with this answer in that row. The default column is 1.
 answer() {
-	sed "\\%^|  $1\$%{n;s/.*/:  $2/}" "$lib_tree/tools/share/lokt.1.scd" >"$T/manual"
+	awk -v section="# WHICH $1" -v row="|  $2" -v word=":  $3" -v column="${4:-1}" '
+		/^# / { inside = index($0, section) == 1 }
+		inside && $0 == row { cell = NR + column }
+		{ print NR == cell ? word : $0 }' "$lib_tree/tools/share/lokt.1.scd" >"$T/manual"
 }
 
-answer 'these two. via Python or Node' yes
+# release COMMIT: sets `old` to the directory of its build.
+release() {
+	old=$("$lib_tree/tests/promises/build-release.sh" "$1")
+	case $? in
+	0) ;;
+	77) skip "${old#SKIP: }" ;;
+	*) fail "cannot build the release $1" ;;
+	esac
+}
+
+# This run mostly waits for its faults to end, so the others run meanwhile.
+release 9477774
+"$lib_tree/tests/histories/run" --jobs --dir "$T" --build "$old" --hosts 3 --only stall-disk stop-etcd \
+	--recipes guard every subshell --patience 15 >"$T/cluster" 2>&1 &
+cluster=$!
+
+answer RECIPE 'these two, via Python or Node' yes
 caught 1 'VIOLATION: overlap: .* lock flock-python' --manual "$T/manual" --only signal --recipes flock-python
-answer 'lokt guard, via docker or ssh' yes
+answer RECIPE 'lokt guard, via docker or ssh' yes
 caught 1 'VIOLATION: overlap: .* lock guard-outside' --manual "$T/manual" --only signal --recipes guard-outside
-answer 'flock run/x' no
+answer RECIPE 'flock run/x' no
 caught 1 "NOT PROVED: the table says no for 'flock run/x'" --manual "$T/manual" --only signal --recipes flock --patience 1
-answer 'flock run/x' perhaps
+answer JOB 'lokt guard --ttl' yes 2
+caught 1 'VIOLATION: killed: .* lock guard-ttl.*restart' --manual "$T/manual" --only restart --recipes guard-ttl --ttl 3
+answer JOB 'flock run/x' yes 2
+caught 1 'VIOLATION: skipped: .* lock flock.*restart' --manual "$T/manual" --only restart --recipes flock --ttl 1
+answer RECIPE 'flock run/x' perhaps
 caught 64 'run: cannot read the table' --manual "$T/manual"
 
-old=$("$lib_tree/tests/promises/build-release.sh" 8bc865d)
-case $? in
-0) ;;
-77) skip "${old#SKIP: }" ;;
-*) fail "no release to test" ;;
-esac
+release 8bc865d
 caught 1 'VIOLATION: overlap: .* lock guard-python.*SIGTERM' --build "$old" --only signal --recipes guard-python close
 grep '^NOT PROVED: close is left out' "$T/out" || fail "a flag that the release lacks is not named: $(<"$T/out")"
+
+wait $cluster
+judge $? "$T/cluster" 1 'VIOLATION: skipped: .*cron.* stop-etcd' 'VIOLATION: overlap: .* on their own host .* lock subshell' \
+	'(VIOLATION: killed: .* lock guard.*stall-disk|stall-disk is left out)'
