@@ -143,6 +143,14 @@ uint64_t engine_lease(const struct engine *engine, const char *names);
 uint64_t engine_own_lease(
 	const struct engine *engine, const char *names, uint32_t uid, const char *owner);
 
+/* The newest claims with `latest` of one user on the same names. What does not exist is 0. */
+struct newest {
+	struct process_id waiter, holder;
+	uint64_t token; /* of that holder */
+};
+
+struct newest engine_newest(const struct engine *engine, const char *names, uint32_t uid);
+
 /* Finds the claim that `who` may renew by its token: an open hold of the host that asks, and of the same user unless
  * `who` is privileged. Returns OK, ERR_LOST or ERR_PERMISSION. */
 enum err engine_renewable(const struct engine *engine, const char *name, uint64_t token,

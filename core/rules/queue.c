@@ -1,6 +1,8 @@
 /* See queue.h. First come, first served; a waiter that is paused or waits out a cooldown is passed over. */
 #include "queue.h"
 
+#include <string.h>
+
 #include "cooldown.h"
 #include "core/state/denial.h"
 #include "file_lock.h"
@@ -325,6 +327,39 @@ static void claim_supersede(struct engine *engine, const struct claim *claim, st
 			claim_settle(engine, earlier, fx);
 		return;
 	}
+}
+
+static bool is_latest_of(const struct claim *claim, const char *names, uint32_t uid)
+{
+	char own[SPEC_MAX + 1];
+
+	if (!claim->latest || claim->superseded || claim->user->uid != uid)
+		return false;
+	claim_names(claim, own);
+	return strcmp(own, names) == 0;
+}
+
+struct newest engine_newest(const struct engine *engine, const char *names, uint32_t uid)
+{
+	char first[NAME_MAX_LEN + 1];
+	const char *rest = names;
+	const struct lock *lock = names_next(&rest, first) ? lock_find(engine, first) : NULL;
+	struct newest newest = {0};
+
+	if (!lock)
+		return newest;
+	list_each(item, following, &lock->waiters)
+		if (is_latest_of(claim_at(item), names, uid))
+			newest.waiter = claim_at(item)->process;
+	list_each(item, following, &lock->holders) {
+		const struct claim *claim = claim_at(item);
+
+		if (claim->token > newest.token && is_latest_of(claim, names, uid)) {
+			newest.holder = claim->process;
+			newest.token = claim->token;
+		}
+	}
+	return newest;
 }
 
 /* Decides about a claim that has just arrived, or come back. */

@@ -16,6 +16,9 @@ struct gate {
 	struct rival rival;
 	uint64_t returned; /* the claim of a grant that it gave back; else 0 */
 	struct spec spec;
+	bool watches;        /* it has `latest`, and `older` was current when it was parked */
+	bool superseded;     /* by a request that the engine has got since */
+	struct newest older; /* the claims that came before it */
 };
 
 static const struct parked_type gate_type;
@@ -132,7 +135,10 @@ static void entrant_park(struct daemon *daemon, const struct entrant *entrant, u
 	tree_insert(&daemon->parking.gates, request, &gate->by_request);
 	parked_init(&gate->parked, &gate_type, since_ns);
 	parked_add(daemon, &gate->parked, deadline_after(since_ns, gate->spec.timeout_ms));
-	if (returned || gate->spec.slots > 1)
+	gate->watches = gate->spec.latest && host_standing(&daemon->host).serving;
+	if (gate->watches)
+		gate->older = engine_newest(daemon->host.engine, gate->spec.names, uid_of(entrant));
+	if (returned || gate->spec.slots > 1 || gate->watches)
 		parking_watch(daemon);
 }
 
@@ -224,14 +230,28 @@ void gate_refuse(struct daemon *daemon, fuse_req_t req, int error, struct asked 
 	refuse(req, error, &asked);
 }
 
+/* Returns true if a later request with `latest` has reached the engine, which could not replace a waiter that it does not know.
+ * Processes are compared, since a waiter that is interrupted comes back with another claim. */
+static bool is_superseded(const struct daemon *daemon, const struct gate *gate)
+{
+	const struct newest now =
+		engine_newest(daemon->host.engine, gate->spec.names, uid_of(&gate->entrant));
+
+	return (now.waiter.pid > 0 && !process_same(now.waiter, gate->older.waiter)) ||
+		(now.token > gate->older.token && !process_same(now.holder, gate->older.waiter));
+}
+
 /* Until a returned grant has ended, the engine shows its slot as taken. */
 static bool gate_is_blocked(struct daemon *daemon, struct parked *parked)
 {
 	struct gate *gate = container_of(parked, struct gate, parked);
+
+	if ((gate->superseded = gate->watches && is_superseded(daemon, gate)))
+		return false;
 	const bool returns = engine_holds(daemon->host.engine, gate->returned);
 	const bool blocked = returns || is_blocked(daemon, &gate->entrant, &gate->rival);
 
-	if (returns || (blocked && gate->spec.slots > 1))
+	if (returns || (blocked && (gate->spec.slots > 1 || gate->watches)))
 		parking_watch(daemon);
 	return blocked;
 }
@@ -247,15 +267,6 @@ static bool gate_wants(const struct parked *parked, uint64_t file)
 	return false;
 }
 
-static void gate_ask(struct daemon *daemon, struct parked *parked, uint32_t session)
-{
-	struct gate *gate = container_of(parked, struct gate, parked);
-
-	tree_remove(&daemon->parking.gates, &gate->by_request);
-	entrant_ask(daemon, &gate->entrant, session);
-	free(gate);
-}
-
 static void gate_end(struct daemon *daemon, struct parked *parked, enum err err)
 {
 	struct gate *gate = container_of(parked, struct gate, parked);
@@ -264,6 +275,19 @@ static void gate_end(struct daemon *daemon, struct parked *parked, enum err err)
 	tree_remove(&daemon->parking.gates, &gate->by_request);
 	free(gate);
 	request->type->done(daemon, request, err);
+}
+
+static void gate_ask(struct daemon *daemon, struct parked *parked, uint32_t session)
+{
+	struct gate *gate = container_of(parked, struct gate, parked);
+
+	if (gate->superseded) {
+		gate_end(daemon, parked, ERR_SUPERSEDED);
+		return;
+	}
+	tree_remove(&daemon->parking.gates, &gate->by_request);
+	entrant_ask(daemon, &gate->entrant, session);
+	free(gate);
 }
 
 static const struct parked_type gate_type = {gate_is_blocked, gate_wants, gate_ask, gate_end};

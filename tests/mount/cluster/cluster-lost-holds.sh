@@ -91,6 +91,26 @@ tries own OK
 die KILL "$bound"
 wait_until 5 eval ': <"$L/p@try"' || fail "a hold with bind=pid outlives its process"
 
+# A request with `latest` on another host replaces a parked one, but only if it has come later.
+take stale x@latest
+parked x 3
+L=$T/other/locks hold running x@latest
+refused "$stale" ECANCELED
+L=$T/other/locks queue earlier x@latest
+catch_up m
+take stale x@latest
+parked x 3
+let_go "$running"
+granted "$earlier"
+catch_up m
+parked x 3
+L=$T/other/locks queue fresh x@latest
+catch_up m
+refused "$stale" ECANCELED
+let_go "$earlier"
+granted "$fresh"
+let_go "$fresh"
+
 "$LOKT" lock a 1h --wait 9>&- &
 lease=$!
 take older a@latest
