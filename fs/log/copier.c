@@ -152,6 +152,7 @@ void journal_copy_run(struct journal *journal, uint64_t now_ns)
 	copier->waited_ns = 0;
 	if (!disk_take(journal, 0) && !copier->stalled && now_ns > copier->lent_ns + STALL_NS) {
 		copier->stalled = true;
+		journal->sealed += copier->awaited; /* some readers give up now */
 		message(LOG_WARNING,
 			"the disk of %s does not respond; locks still work, and this host keeps "
 			"its audit in memory meanwhile; check that disk",

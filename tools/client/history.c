@@ -29,11 +29,31 @@ static int history_open(const struct mount *mount, off_t *size)
 	return fd;
 }
 
+/* Returns `offset`, or a later one if the lines there are on a stalled disk. A cluster's host has its newest lines in memory. */
+static off_t offset_at_hand(int fd, off_t offset)
+{
+	struct stat st;
+	char byte;
+
+	if (offset < 0)
+		offset = 0;
+	if (pread(fd, &byte, 1, offset) >= 0 || errno != EAGAIN || fstat(fd, &st) < 0)
+		return offset;
+	for (off_t high = st.st_size;;) {
+		const off_t middle = offset + (high - offset) / 2;
+
+		if (middle <= offset)
+			return high;
+		*(pread(fd, &byte, 1, middle) < 0 ? &offset : &high) = middle;
+	}
+}
+
 /* Reads the log from `offset` to its end, and closes it. Hands `see` the events after the line `after`. */
 static void events_read(int fd, off_t offset, uint64_t after, const char *needle,
 	bool (*see)(cJSON *event, void *data), void *data)
 {
-	bool cut = fd >= 0 && offset > 0 && lseek(fd, offset, SEEK_SET) >= 0;
+	const off_t from = offset_at_hand(fd, offset);
+	bool cut = from > 0 && lseek(fd, from, SEEK_SET) >= 0 && from == offset;
 	struct lines lines;
 	char *line;
 	size_t len;
@@ -78,6 +98,8 @@ struct bookmark history_bookmark(const struct mount *mount)
 	if (fd < 0)
 		return bookmark;
 	window_read(fd, size - WINDOW, text);
+	if (!*text)
+		window_read(fd, offset_at_hand(fd, size - WINDOW), text);
 	close(fd);
 	char *end = strrchr(text, '\n');
 

@@ -13,7 +13,7 @@ struct mount;
 
 /* Hands `see` the events whose lines contain `needle`, oldest first, as far as the last megabyte of
  * the log goes back. Where `see` returns true it has kept the event, and deletes it. A log that
- * cannot be read has no events. */
+ * cannot be read has no events, nor has the part that is on a stalled disk. */
 void history_each(const struct mount *mount, const char *needle,
 	bool (*see)(cJSON *event, void *data), void *data);
 

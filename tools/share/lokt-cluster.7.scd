@@ -150,7 +150,9 @@ host's copy of the audit log, which has a gap after a long absence, and removed 
 
 A host keeps its locks while the disk of that directory stalls or fails. It warns, and so does *lokt doctor*. Up to
 32 MiB of new audit lines wait in memory, where readers see them; beyond that the copy has a gap. A read of older
-lines waits for a stalled disk. A file that is opened or written after its removal needs the disk too, and fails with
+lines waits for a stalled disk. If *audit.jsonl* was opened with *O_NONBLOCK*, it fails with *EAGAIN* once the stall has
+lasted 2 s. So *guard* and *why* continue without those lines.
+A file that is opened or written after its removal needs the disk too, and fails with
 *ESTALE* or *EIO*. A mount and an unmount wait for the disk, and an upgrade waits or fails. A server that restarts
 after a crash also waits, and its host may then lose its locks.
 

@@ -106,6 +106,7 @@ void audit_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct f
 		return;
 	}
 	audit->unique = daemon->call.unique;
+	audit->impatient = !filled.follow && (fi->flags & O_NONBLOCK);
 	request_init(&audit->request, req, &open_type);
 	event.who = request_actor(req, &process);
 	event.request = &audit->request;
@@ -137,6 +138,12 @@ static void read_free(struct daemon *daemon, struct audit_read *read)
 	free(read);
 }
 
+/* Returns true if a read that the disk has refused fails instead of waiting. A disk that is only slow fails no read. */
+static bool gives_up(const struct daemon *daemon, const struct audit *audit)
+{
+	return audit->impatient && journal_copy_stall_ms(&daemon->host.journal) > 0;
+}
+
 /* The read stays parked while the disk is stalled. */
 static void read_done(struct daemon *daemon, struct request *request, enum err err)
 {
@@ -145,12 +152,14 @@ static void read_done(struct daemon *daemon, struct request *request, enum err e
 
 	if (err == OK)
 		bytes = audit_fetch(daemon, read->audit, &read->ask);
-	if ((read->stalled = bytes.stalled) && !daemon->stopping)
+	if ((read->stalled = bytes.stalled) && !daemon->stopping && !gives_up(daemon, read->audit))
 		return;
 	fuse_req_t req = request_take(request);
 
 	if (err != OK)
 		fuse_reply_err(req, err == ERR_INTERRUPTED ? EINTR : EIO);
+	else if (bytes.stalled && !daemon->stopping)
+		fuse_reply_err(req, EAGAIN);
 	else
 		audit_reply(read->audit, req, &read->ask, bytes);
 	read_free(daemon, read);
@@ -190,7 +199,7 @@ static void audit_read(struct daemon *daemon, struct handle *handle, fuse_req_t 
 
 	if (daemon->stopping || !(bytes.stalled || (bytes.at_end && handle->file->follow)))
 		audit_reply(audit, req, &ask, bytes);
-	else if (bytes.at_end && (flags & O_NONBLOCK))
+	else if (bytes.stalled ? gives_up(daemon, audit) : (flags & O_NONBLOCK) != 0)
 		fuse_reply_err(req, EAGAIN);
 	else
 		read_park(daemon, audit, req, &ask, bytes.stalled);

@@ -37,6 +37,7 @@ struct audit {
 	uint64_t goal;      /* pin::to when the pass began; 0: the next read begins one */
 	unsigned ends;      /* empty replies in a row */
 	bool overrun;       /* it has lost a pass and begun another, which it may do once */
+	bool impatient;     /* it opened `audit.jsonl` with O_NONBLOCK */
 	struct list polled; /* daemon::polled */
 	struct fuse_pollhandle *poll;
 };

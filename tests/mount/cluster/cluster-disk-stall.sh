@@ -67,6 +67,8 @@ reader=$!
 answers sh -c '"$LOKT" doctor >said; true' || fail "doctor waits for the disk"
 told "disk has not responded"
 check "a grant beside a reader of old lines" answers "$LOKT" guard third -- true
+answers sh -c '"$LOKT" why second >said' || fail "why waits for the disk"
+told "held it until"
 state_is job held || fail "the hold is lost"
 thaw
 
@@ -81,8 +83,17 @@ check "the copy catches up" wait_until 5 is_stored
 check "the message names the disk" wait_until 5 grep -q "the disk of $T/disk/state does not respond" disk/messages
 refute "a message blames etcd" grep etcd disk/messages
 
-# The crash leaves lines in memory. etcd cannot replace them, since a checkpoint follows them.
+# A new server has no old lines in memory. guard reads the log before it waits, and after a break.
+lokt_die KILL
+wait_until 20 serving a || fail "a does not serve after a restart"
+at a
 freeze
+catch_up a
+answers sh -c '"$LOKT" guard broken -- sh -c "$0" 2>said; [ $? = 137 ]' \
+	'"$LOKT" unlock broken --force --mount b; sleep 100' || fail "guard waits for the disk"
+told "broken by"
+
+# The crash leaves lines in memory. etcd cannot replace them, since a checkpoint follows them.
 answers "$LOKT" guard fourth -- true || fail "the host waits for its disk"
 for _ in 1 2 3 4 5 6 7 8; do
 	answers dd if=/dev/zero of=a/files/big bs=256K count=3 conv=notrunc status=none || fail "a write fails"
