@@ -354,6 +354,8 @@ The lease differs from a descriptor's hold in these ways:
    label without them. The lease counts towards *max_leases*.
 |  TTL
 :  *lokt renew* in the job succeeds and changes nothing. A stopped *guard* keeps the lock.
+|  rival
+:  A job that runs on after its grace, as with *--on-lost warn*, keeps no rival on its own host out.
 |  deadlock
 :  A wait inside the job is not checked against this lock.
 |  versions
