@@ -74,19 +74,22 @@ def each_point(path, point):
     """LOKT_POINTS=1 tries each kind of lock at each point. Otherwise the kinds take turns."""
     a, b = Process(path), Process(None)
     rounds = 0
+    each_appends = point[0] != "a" or unless_cluster("A thread appends many lines at once, after the replies")
     for number in itertools.count(1):
         for lock in KINDS if "LOKT_POINTS" in os.environ else [KINDS[(number + POINTS.index(point)) % 3]]:
             b.opens(9, path)
             shell(f"dying {point} {number}")
             steps(a, b, lock)
             os.statvfs(at(path))  # close(2) does not wait for the server
+            if number == 1:
+                await_crash()
             happened = disarm()
             catch_up()
             rounds += 1
             same(([], 2 * rounds), (holders(path), len(events(path, "acquire"))), f"{lock} at {number}")
         if not happened:
             break
-    assert number > 3
+    assert number > 3 or not each_appends
 
 
 @story("a b", "a h", "a a")
@@ -96,10 +99,10 @@ def fence(path, point):
     force(path)
     b.gets()
     a.does("write()", "EIO")
-    assert disarm()
+    await_crash()
     shell(f"dying {point} 1")
     a.does("flock(UN)").does("write()")
-    assert disarm()
+    await_crash()
     same(["force-break", "unfence"], [line["event"] for line in events(path, "force-break", "unfence")])
 
 
