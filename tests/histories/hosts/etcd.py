@@ -126,6 +126,12 @@ class Etcd:
         self.settle()
         while alarms := self.alarms():
             self.insist(MEMBERS[0], "maintenance/alarm", action="DEACTIVATE", **alarms[0])
+        # Until it has stored a later write, a member of etcd 3.4 that restarts applies the writes that the alarm has rejected,
+        # and differs from then on. cluster-alarm.sh tests that. Hashing makes a member store what it has applied.
+        self.insist(MEMBERS[0], "kv/put", key=BALLAST)
+        self.settle()
+        for member in MEMBERS:
+            self.insist(member, "maintenance/hash")
 
     def compare(self) -> None:
         """Fails unless all members have the same keys, with the same versions, at one revision."""
