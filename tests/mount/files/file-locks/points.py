@@ -74,7 +74,7 @@ def each_point(path, point):
     """LOKT_POINTS=1 tries each kind of lock at each point. Otherwise the kinds take turns."""
     a, b = Process(path), Process(None)
     rounds = 0
-    each_appends = point[0] != "a" or unless_cluster("A thread appends many lines at once, after the replies")
+    each_appends = point[0] != "a" or os.environ.get("LOKT_BACKEND") != "cluster"  # there a thread appends many lines at once
     for number in itertools.count(1):
         for lock in KINDS if "LOKT_POINTS" in os.environ else [KINDS[(number + POINTS.index(point)) % 3]]:
             b.opens(9, path)
