@@ -199,7 +199,7 @@ static void the_time_falls_back(void)
 		beats(i, 1);
 	date_slack_ms = 0;
 	net.hosts[0].mute = world.now + TTL / 4;
-	succeeds(act_lease(on(0), "l@ttl=4s"));
+	holder(0, "l@ttl=4s");
 	host_strike(&hosts[0], BLOW_PAUSE, SECOND);
 	date_slack_ms = slack_ms;
 	pass(10 * MS);

@@ -110,10 +110,30 @@ static void a_restart_keeps_the_older_replaced(void)
 	}
 }
 
+static void the_newest_is_found(void)
+{
+	struct world *w = world_create();
+
+	CHECK_EQUAL(engine_newest(w->engine, "x", 1001).token, 0);
+	opens(w, "alice", "x@latest");
+	opens(w, "alice/2", "x");
+	opens(w, "bob", "x@latest");
+	const struct newest held = engine_newest(w->engine, "x", 1001);
+
+	CHECK(held.token == 1 && held.holder.pid == 1001 && held.waiter.pid == 0);
+	opens(w, "alice/3", "x@latest");
+	const struct newest awaited = engine_newest(w->engine, "x", 1001);
+
+	CHECK(awaited.token == 1 && awaited.waiter.pid != 0 && awaited.waiter.pid != 1001);
+	CHECK_EQUAL(engine_newest(w->engine, "x+y", 1001).waiter.pid, 0);
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
 		{"only the newest waits", only_the_newest_waits},
+		{"the newest is found", the_newest_is_found},
 		{"other requests stay", other_requests_stay},
 		{"a refused newcomer replaces nobody", a_refused_newcomer_replaces_nobody},
 		{"an interrupted waiter learns it later", an_interrupted_waiter_learns_it_later},

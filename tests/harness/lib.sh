@@ -210,7 +210,7 @@ own_pids() {
 # Other programs of the machine pass descriptors too. So root's test also gets a pid namespace, unless it needs them visible.
 flights() {
 	[ -n "${LOKT_FLIGHTS-}" ] || LOKT_FLIGHTS=1 LOKT_TEST_DIR=$T exec flock -o "--$1" "$LOKT_BUILD" bash "$lib_self"
-	[ -n "${2-}${LOKT_NO_PTRACE-}" ] || ! unshare --pid --fork --mount-proc true 2>/dev/null || own_pids
+	[ -n "${2-}${LOKT_NO_PTRACE-}" ] || ! unshare --pid --fork --mount-proc true 2>/dev/null || own_pids env
 }
 
 # check DESCRIPTION COMMAND…: the command succeeds.
