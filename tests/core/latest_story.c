@@ -124,7 +124,7 @@ static void the_newest_is_found(void)
 	opens(w, "alice/3", "x@latest");
 	const struct newest awaited = engine_newest(w->engine, "x", 1001);
 
-	CHECK(awaited.token == 1 && awaited.waiter.pid != 0 && awaited.waiter.pid != 1001);
+	CHECK(awaited.token == 1 && awaited.waiter.pid == 1001);
 	CHECK_EQUAL(engine_newest(w->engine, "x+y", 1001).waiter.pid, 0);
 	world_destroy(w);
 }

@@ -141,8 +141,8 @@ untold gap
 lokt_started
 prlimit --pid "$D" --fsize=1:
 catch_up b
+wait_until 5 says "disk is full" audit verify || fail "$(<"$T/said")" # once the copy has failed
 code 1 audit verify
-told "disk is full"
 prlimit --pid "$D" --fsize=unlimited:
 has_gap() {
 	catch_up b && says "intact between the gaps" audit verify
