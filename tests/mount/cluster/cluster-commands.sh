@@ -138,12 +138,16 @@ wait_until 5 renewed || fail "guard does not outlast its first deadline: $(<"$T/
 
 code 0 audit verify
 untold gap
+# b is away while etcd replaces the lines with a checkpoint.
+lines_replaced() {
+	dd if=/dev/zero of="$T/a/files/big" bs=256K count=3 conv=notrunc status=none
+	! etcd_ctl get --keys-only "$missed" | grep -q .
+}
 lokt_started
-prlimit --pid "$D" --fsize=1:
-catch_up b
-wait_until 5 says "disk is full" audit verify || fail "$(<"$T/said")" # once the copy has failed
-code 1 audit verify
-prlimit --pid "$D" --fsize=unlimited:
+lokt_stop
+missed=$(etcd_ctl get --prefix --keys-only --limit 1 --order DESCEND --sort-by CREATE lokt/test/log/)
+wait_until 10 lines_replaced || fail "no checkpoint deletes entries"
+host_start b
 has_gap() {
 	catch_up b && says "intact between the gaps" audit verify
 }
