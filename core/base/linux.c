@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "word.h"
+
 /* Decodes the bytes that are written in `format`, and `slash` as '/'. `to` may be `from`. */
 static void unescape(char *to, const char *from, const char *format, char slash)
 {
@@ -63,4 +65,19 @@ void instance_unescape(char *path, const char *instance)
 {
 	*path = '/';
 	unescape(path + 1, instance, "\\x%2x%n", '-');
+}
+
+bool instance_escape(char instance[INSTANCE_MAX + 1], const char *path)
+{
+	size_t len = 0;
+
+	for (path += path[1] != '\0'; *path && len + 4 <= INSTANCE_MAX; path++)
+		if (*path == '/')
+			instance[len++] = '-';
+		else if (*path != '-' && (len > 0 || *path != '.') && strchr(WORD_PLAIN ":", *path))
+			instance[len++] = *path;
+		else
+			len += (size_t)snprintf(instance + len, 5, "\\x%02x", (unsigned char)*path);
+	instance[len] = '\0';
+	return !*path;
 }

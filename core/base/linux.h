@@ -40,4 +40,8 @@ bool stat_line_parse(const char *text, long hertz, struct stat_line *stat);
  * one byte more than the name. */
 void instance_unescape(char *path, const char *instance);
 
+/* Does the reverse for an absolute path without empty parts. Returns false if the name would exceed INSTANCE_MAX bytes. */
+#define INSTANCE_MAX 200
+bool instance_escape(char instance[INSTANCE_MAX + 1], const char *path);
+
 #endif

@@ -79,8 +79,9 @@ void text_string(struct text *text, const char *string)
 		const char *end = string;
 		size_t len;
 
-		while ((len = is_plain((unsigned char)*end) ? 1 : letter_len((const void *)end)) >
-			0)
+		while ((len = is_plain((unsigned char)*end)
+				       ? 1
+				       : letter_len((const void *)end, text->narrow)) > 0)
 			end += len;
 		text_add(text, string, (size_t)(end - string));
 		if (*end == '\0')

@@ -6,20 +6,27 @@
 
 #include "utf8.h"
 
-size_t letter_len(const unsigned char *c)
+bool letter_is_safe(int32_t code)
+{
+	return code >= 0xa0 && !(code >= 0x2028 && code <= 0x202e) &&
+		!(code >= 0x2066 && code <= 0x206f);
+}
+
+size_t letter_len(const unsigned char *c, bool narrow)
 {
 	const char *end = (const char *)c;
 	const int32_t code = utf8_next(&end);
 
-	return code < 0xa0 || (code >= 0x2000 && code <= 0x207f) ? 0
-								 : (size_t)(end - (const char *)c);
+	if (!letter_is_safe(code) || (narrow && code >= 0x2000 && code <= 0x207f))
+		return 0;
+	return (size_t)(end - (const char *)c);
 }
 
 bool word_is_printable(const char *text)
 {
 	size_t len;
 
-	while ((len = *text >= ' ' && *text < 0x7f ? 1 : letter_len((const void *)text)) > 0)
+	while ((len = *text >= ' ' && *text < 0x7f ? 1 : letter_len((const void *)text, false)) > 0)
 		text += len;
 	return *text == '\0';
 }

@@ -5,14 +5,18 @@
 #include <limits.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #define WORD_PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 #define WORD_QUOTED (4 * PATH_MAX + 4) /* room for word_quote() */
 #define WORD_MAX 32                    /* letters of a word for word_distance() */
 
-/* Returns the length of the UTF-8 character beyond ASCII at `c`. Returns 0 if it is malformed, a control (U+0080 to
- * U+009F), or in U+2000 to U+207F, which include line ends and changes of direction. */
-size_t letter_len(const unsigned char *c);
+/* Returns true for a code point beyond ASCII that is no control, no line end and no override of the direction. */
+bool letter_is_safe(int32_t code);
+
+/* Returns the length of such a character at `c`, or else 0. With `narrow` nothing from U+2000 to U+207F counts, as in
+ * version 0.2.0. */
+size_t letter_len(const unsigned char *c, bool narrow);
 
 /* Returns true if `text` has only such characters and printable ASCII. */
 bool word_is_printable(const char *text);

@@ -111,6 +111,7 @@ static void state_write(const struct engine *engine, bool with_files, struct tex
 	record.token_limit = engine->token_limit;
 	if (engine->settings.rules == 1) /* hosts that know only those must save the same bytes */
 		record.format = 3;
+	text->narrow = settings_are_narrow(&engine->settings);
 	text_put(text, "{\"seq\":0");
 	record_write(&record, "", text);
 	if (with_files)

@@ -172,6 +172,7 @@ static const char *cycle_write(struct engine *engine, const struct way *cycle)
 
 	text->len = 0;
 	text->failed = false;
+	text->narrow = settings_are_narrow(&engine->settings);
 	text_put(text, ",\"cycle\":[");
 	for (unsigned i = 0; i < cycle->depth; i++) {
 		const struct wait *wait = &cycle->waits[i];

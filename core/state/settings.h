@@ -3,6 +3,7 @@
 #ifndef CORE_SETTINGS_H
 #define CORE_SETTINGS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct effects;
@@ -12,8 +13,8 @@ struct scan;
 struct text;
 
 /* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots,
- * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial.
- * fs/cluster/machine/rules.h has what each adds to a cluster. */
+ * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial,
+ * and escapes fewer letters. fs/cluster/machine/rules.h has what each adds to a cluster. */
 #define RULES 3
 
 enum limit {
@@ -50,5 +51,11 @@ void settings_change(struct engine *engine, const struct event *event, struct ef
 /* Write and read the settings as an object with the names and values of the mount options. Reading skips unknown members. */
 void settings_write(const struct settings *settings, struct text *text);
 void settings_read(struct scan *scan, struct settings *settings);
+
+/* Returns text::narrow for what all hosts of a cluster must write alike. */
+static inline bool settings_are_narrow(const struct settings *settings)
+{
+	return settings->rules < 3;
+}
 
 #endif

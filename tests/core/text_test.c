@@ -84,6 +84,17 @@ static void strings(void)
 	string_check("\xc2\x9b", "\"\\u00c2\\u009b\"");                       /* CSI */
 	string_check("\xe2\x80\xa8", "\"\\u00e2\\u0080\\u00a8\"");            /* a line end */
 	string_check("\xe2\x80\xae", "\"\\u00e2\\u0080\\u00ae\"");            /* right to left */
+	string_check("\xe2\x81\xa6", "\"\\u00e2\\u0081\\u00a6\"");            /* an isolate */
+	string_check(
+		"\xe2\x80\x99\xe2\x80\x94", "\"\xe2\x80\x99\xe2\x80\x94\""); /* a quote, a dash */
+	string_check("\xe2\x80\x8c\xe2\x80\x8d", "\"\xe2\x80\x8c\xe2\x80\x8d\""); /* joiners */
+
+	struct text narrow = {.narrow = true};
+
+	text_string(&narrow, "\xe2\x80\x99");
+	text_add(&narrow, "", 1);
+	CHECK_STRING(narrow.data, "\"\\u00e2\\u0080\\u0099\"");
+	text_finish(&narrow);
 }
 
 static void utf8_is_decoded(void)
@@ -171,6 +182,15 @@ static void mount_lines(void)
 	CHECK(!mount_line_parse("2 1 8:1 / /", &mount) && !mount_line_parse("x - y", &mount));
 	instance_unescape(path, "mnt-my\\x2dlocks\\x");
 	CHECK_STRING(path, "/mnt/my-locks\\x");
+
+	char instance[INSTANCE_MAX + 1], lengthy[INSTANCE_MAX + 1] = "/";
+
+	CHECK(instance_escape(instance, "/.a/my-locks/.b c"));
+	CHECK_STRING(instance, "\\x2ea-my\\x2dlocks-.b\\x20c");
+	CHECK(instance_escape(instance, "/"));
+	CHECK_STRING(instance, "-");
+	memset(lengthy + 1, ' ', INSTANCE_MAX - 1);
+	CHECK(!instance_escape(instance, lengthy));
 }
 
 #define STAT_REST " T 7 9 9 0 -1 4194308 1 2 3 4 5 6 7 8 20 0 3 0 250 9 9 18446744073709551615 1 2 "

@@ -25,6 +25,7 @@ struct rules {
 	/* Version 3. The engine also names the cooldown in a denial. */
 	bool confirmations; /* a lease or a cooldown counts only once its host has seen the grant */
 	bool credits;       /* cooldowns run on during an outage */
+	bool punctuation;   /* lines have curly quotes, dashes and joiners unescaped */
 };
 
 /* Returns the row of a version. A version that this host does not know gets the newest row. */

@@ -13,6 +13,7 @@ static void line_add(struct machine *machine, const struct record *record)
 	struct text *line = &machine->line;
 
 	line->len = 0;
+	line->narrow = !rules_of(machine)->punctuation;
 	if ((machine->starved |= !text_reserve(line, 1)))
 		return;
 	chain_begin(&machine->chain, line);

@@ -5,14 +5,15 @@
 #include "archive.h"
 #include "core/base/word.h"
 
-/* Writes a member that may have any bytes. Percent-encoding leaves valid UTF-8, which every reader of JSON keeps. */
+/* Writes a member that may have any bytes. Percent-encoding leaves valid UTF-8, which every reader of JSON keeps.
+ * It is narrow, since version 0.2.0 would compute another checksum of the other letters. */
 static void bytes_write(struct text *text, const char *key, const char *bytes)
 {
 	text_key(text, key);
 	text_put(text, "\"");
 	for (const unsigned char *at = (const void *)bytes; *at;) {
 		const size_t len =
-			*at >= ' ' && *at < 0x7f ? !strchr("\"\\%", *at) : letter_len(at);
+			*at >= ' ' && *at < 0x7f ? !strchr("\"\\%", *at) : letter_len(at, true);
 
 		if (len)
 			text_add(text, (const char *)at, len);
