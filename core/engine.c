@@ -318,13 +318,15 @@ struct totals engine_totals(const struct engine *engine)
 {
 	struct totals totals = {.freezes = engine->freeze_all ? 1 : 0,
 		.waiters = engine->has[LIMIT_WAITERS],
-		.readers = engine->has[LIMIT_READERS]};
+		.readers = engine->has[LIMIT_READERS],
+		.files = engine->has[LIMIT_FILES]};
 
 	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n)) {
 		const struct lock *lock = container_of(n, struct lock, by_name);
 
 		totals.names += lock_in_use(lock);
 		totals.freezes += lock->freeze != NULL;
+		totals.cooldowns += lock->cooldown != NULL;
 	}
 	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n)) {
 		const struct claim *claim = container_of(n, struct claim, index);

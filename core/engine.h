@@ -177,9 +177,9 @@ struct room change_room(const struct engine *engine, uint32_t uid, enum limit li
 enum err change_may_write(const struct engine *engine, uint64_t node, uint64_t size);
 
 /* How many names are in use; how many hold (leases too; a group once), wait (paused ones too), are frozen or
- * read the audit stream. */
+ * read the audit stream, and how many cooldowns and files there are. */
 struct totals {
-	uint64_t names, holders, leases, waiters, freezes, readers;
+	uint64_t names, holders, leases, waiters, freezes, readers, cooldowns, files;
 };
 struct totals engine_totals(const struct engine *engine);
 

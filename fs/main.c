@@ -15,6 +15,7 @@
 #include "fs/supervisor/control.h"
 #include "fs/supervisor/notify.h"
 #include "fs/supervisor/options.h"
+#include "fs/supervisor/recall.h"
 #include "fs/supervisor/rlimits.h"
 #include "fs/supervisor/spawn.h"
 #include "fs/supervisor/supervisor.h"
@@ -72,7 +73,7 @@ static int begin(int argc, char **argv)
 	struct options options;
 	int code = options_parse(&options, argc, argv);
 
-	if (code == 0 && options.idle)
+	if (code == 0 && options.idle && !options.recall)
 		message(LOG_WARNING,
 			"options without effect: %s; to let others use the mount, give allow_other "
 			"or admins=GROUP",
@@ -86,6 +87,8 @@ static int begin(int argc, char **argv)
 			fuse_pkgversion());
 	} else if (code == 0 && options.upgrade) {
 		code = control_upgrade(&options);
+	} else if (code == 0 && options.recall) {
+		code = recall_print(&options);
 	} else if (code == 0) {
 		code = mount_begin(&options);
 	}

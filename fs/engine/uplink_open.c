@@ -2,6 +2,7 @@
 #include "uplink_open.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,6 +12,7 @@
 
 #include "core/rules/hosts.h"
 #include "core/base/timer.h"
+#include "fs/log/retirement.h"
 #include "fs/system/message.h"
 #include "removed.h"
 
@@ -145,13 +147,6 @@ static bool member_load(struct host *host, const char *name, bool again)
 			"cannot read %s/cluster: %s; give an empty state=, since etcd has all "
 			"locks and files",
 			path, strerror(err));
-	} else if (journal_end(&host->journal) > 0 && !again) {
-		message(LOG_ERR,
-			"cannot join %s: %s has the leases and files of a single host; mount it "
-			"without cluster= and run lokt export, then join with another state= and "
-			"run "
-			"lokt import",
-			name, path);
 	} else {
 		*member = (struct member){0};
 		snprintf(member->name, sizeof(member->name), "%s", name);
@@ -191,13 +186,19 @@ static bool config_fill(
 	return true;
 }
 
+static bool tokens_lag(const struct host *host)
+{
+	return host->uplink->floor && host_next_token(host) < host->uplink->floor;
+}
+
 void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, uint64_t most_ms)
 {
 	struct uplink *uplink = host->uplink;
 	const uint64_t begun_ns = uplink->progress_ns = clock_mono();
 	const uint32_t session = cluster_session(host->uplink->cluster);
 
-	for (host->backend->send(host); cluster_state(host->uplink->cluster) < state;
+	for (host->backend->send(host);
+		cluster_state(host->uplink->cluster) < state || tokens_lag(host);
 		host->backend->send(host)) {
 		const uint64_t now_ns = clock_mono(), most_ns = deadline_after(begun_ns, most_ms);
 		uint64_t until_ns = deadline_after(uplink->progress_ns, ms);
@@ -248,6 +249,30 @@ static bool join_await(struct host *host, bool background)
 	return true;
 }
 
+/* Has the cluster's tokens continue above those of the single host that this was. Returns false after a message. */
+static bool tokens_raise(struct host *host, uint64_t floor)
+{
+	char line[64];
+	const int len = snprintf(
+		line, sizeof(line), "{\"event\":\"token-jump\",\"next_token\":%" PRIu64 "}", floor);
+	const struct proposal jump = {
+		.event = {.kind = EVENT_IMPORT,
+			.who = {.uid = geteuid(), .owner = "loktfs", .privileged = true},
+			.line = line,
+			.line_len = (size_t)len}};
+
+	host->uplink->floor = floor;
+	if (tokens_lag(host) && cluster_propose(host->uplink->cluster, &jump) == OK)
+		uplink_await(host, CLUSTER_WAITING, JOIN_MS, 8 * JOIN_MS);
+	if (!tokens_lag(host))
+		return true;
+	message(LOG_ERR,
+		"cannot join %s: its tokens did not move above those of this single host; upgrade "
+		"any host of version 0.1.0, and mount again",
+		host->uplink->member.name);
+	return false;
+}
+
 /* Returns NULL after a message. */
 static struct client *client_open(const struct uplink_options *options, struct host *host)
 {
@@ -271,7 +296,7 @@ static bool lasting_load(struct lasting *lasting, const struct member *member)
 
 /* Joins the cluster with a host whose journal is open as a copy. A new mount waits for its session. A new server for an old
  * mount (`again`) waits only a short time for the state. Returns false after a message. */
-static bool uplink_join(struct host *host, const struct host_setup *setup)
+static bool uplink_join(struct host *host, const struct host_setup *setup, uint64_t floor)
 {
 	const struct cluster_ops ops = {now_read, call_send, answer_give, notice_give, lines_copy,
 		engine_replace, member_save, operator_tell, host, refreshed_ask};
@@ -303,18 +328,35 @@ static bool uplink_join(struct host *host, const struct host_setup *setup)
 	host->engine = cluster_engine(host->uplink->cluster);
 	if (again)
 		uplink_await(host, CLUSTER_JOINING, RELOAD_MS, 3 * RELOAD_MS);
-	return again || join_await(host, options->background && uplink->member.cluster);
+	return again ||
+		(join_await(host, options->background && uplink->member.cluster && !floor) &&
+			tokens_raise(host, floor));
 }
 
-bool uplink_open(struct host *host, const struct host_setup *setup)
+static bool copy_open(struct host *host, const struct host_setup *setup, uint64_t floor)
 {
 	if (!journal_open_copy(&host->journal, setup->state, setup->lock, setup->keep))
 		return false;
 	if ((host->journal.engine = engine_create()) &&
 		(host->uplink = calloc(1, sizeof(*host->uplink))))
-		return uplink_join(host, setup);
+		return uplink_join(host, setup, floor);
 	message(LOG_ERR, "cannot open the log: not enough memory");
 	return false;
+}
+
+bool uplink_open(struct host *host, const struct host_setup *setup)
+{
+	struct retirement retirement = {0};
+	const bool open =
+		(setup->again ||
+			retirement_begin(&retirement, setup->state, setup->uplink->cluster)) &&
+		copy_open(host, setup, retirement.floor);
+
+	if (open && retirement.floor)
+		retirement_finish(&retirement, setup->state);
+	else if (*retirement.folder)
+		retirement_undo(&retirement, setup->state);
+	return open;
 }
 
 void uplink_close(struct host *host)

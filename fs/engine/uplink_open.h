@@ -6,6 +6,8 @@
 #include "host.h"
 
 struct uplink {
+	uint64_t
+		floor; /* a new mount waits for the next token to reach this; see log/retirement.h */
 	struct cluster *cluster;
 	struct client *client;
 	struct membership *membership;

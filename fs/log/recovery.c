@@ -359,7 +359,17 @@ static int engine_age(struct engine *engine, const struct recovery *recovery)
 	return 0;
 }
 
-int recovery_peek(int dir, struct totals *live)
+/* The end of the log may be lost in a power failure, but not the note of the tokens. */
+static uint64_t token_bound(int dir, const struct engine *engine)
+{
+	const uint64_t noted = note_tokens(dir);
+	struct record record;
+
+	engine_checkpoint(engine, &record);
+	return noted > record.next_token ? noted : record.next_token;
+}
+
+int recovery_peek(int dir, struct totals *live, uint64_t *token)
 {
 	struct engine *engine = NULL;
 	struct recovery recovery = {0};
@@ -378,6 +388,7 @@ int recovery_peek(int dir, struct totals *live)
 		else if (!recovery.no_memory)
 			err = EBADMSG;
 		*live = engine_totals(engine);
+		*token = token_bound(dir, engine);
 	}
 	engine_destroy(engine);
 	free(data);

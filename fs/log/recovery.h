@@ -60,8 +60,9 @@ void recovery_text(const struct recovery *recovery, char text[DETAIL_MAX + 1]);
  * changes nothing. False after a message. */
 bool recovery_try(const char *state);
 
-/* Counts the holds, leases and freezes that a start on the log in `dir` would keep now. Changes nothing. Returns 0, EBADMSG
+/* Counts the holds, leases and freezes that a start on the log in `dir` would keep now, and writes a `token` above all
+ * that it has granted. Changes nothing. Returns 0, EBADMSG
  * if the log is damaged or of a newer format, or another errno. */
-int recovery_peek(int dir, struct totals *live);
+int recovery_peek(int dir, struct totals *live, uint64_t *token);
 
 #endif

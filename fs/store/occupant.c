@@ -12,6 +12,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/base/word.h"
 #include "directory.h"
 #include "fs/system/fuser.h"
 #include "fs/system/message.h"
@@ -114,7 +115,7 @@ static void remains_say(int dir, const char *mountpoint, int pid)
 			message(LOG_ERR,
 				"cannot mount at %s: its daemon still serves that mount at %s; end "
 				"it with fusermount3 -u %s",
-				mountpoint, at, at);
+				mountpoint, at, word_quote((char[WORD_QUOTED]){0}, at));
 			return;
 		}
 		fuser_find(&(struct fuser){.device = device}, &found);

@@ -380,6 +380,9 @@ int mount_options_parse(struct options *options, const char *list)
 		code = cluster_address_check(list + (word - copy))
 			? option_parse(options, word, before)
 			: OPTIONS_USAGE;
+		if (code == 0 && *word && strncmp(word, "state=", 6) != 0 &&
+			strcmp(word, "restored") != 0)
+			code = list_add(&options->given, word);
 		if (strchr(word, '='))
 			before = word;
 	}

@@ -20,12 +20,14 @@
 const char options_usage[] =
 	"usage: loktfs [-f] [-d] [-o OPTIONS] [SOURCE] MOUNTPOINT\n"
 	"       loktfs --upgrade MOUNTPOINT\n"
+	"       loktfs --options [-o OPTIONS] MOUNTPOINT\n"
 	"\n"
 	"Mounts a lock service and serves it in the background. SOURCE is ignored.\n"
 	"\n"
 	"  -f, --foreground  stay in the foreground\n"
 	"  -d, --debug       stay in the foreground and print every request\n"
 	"      --upgrade     replace the loktfs of a mount with this one, while it is in use\n"
+	"      --options     print the options with which it was last mounted there\n"
 	"  -h, --help        print this help\n"
 	"  -V, --version     print the version\n"
 	"  -o OPTIONS        mount options, separated by commas\n"
@@ -159,7 +161,7 @@ int options_parse(struct options *options, int argc, char **argv)
 		{"debug", no_argument, NULL, 'd'}, {"help", no_argument, NULL, 'h'},
 		{"version", no_argument, NULL, 'V'}, {"upgrade", no_argument, NULL, 'U'},
 		{"state", required_argument, NULL, 's'}, {"admins", required_argument, NULL, 'a'},
-		{"base", required_argument, NULL, 'b'}, {0}};
+		{"base", required_argument, NULL, 'b'}, {"options", no_argument, NULL, 'R'}, {0}};
 	int c, code;
 
 	*options = (struct options){0};
@@ -170,6 +172,7 @@ int options_parse(struct options *options, int argc, char **argv)
 		case 'd': options->debug = true; /* fall through */
 		case 'f': options->foreground = true; break;
 		case 'U': options->upgrade = true; break;
+		case 'R': options->recall = true; break;
 		case 'h': options->help = true; return 0;
 		case 'V': options->version = true; return 0;
 		case 's': /* for ourselves: a path may have a comma in it */
@@ -260,6 +263,7 @@ void options_finish(struct options *options)
 	free(options->mountpoint);
 	free(options->fuse);
 	free(options->idle);
+	free(options->given);
 	cluster_options_finish(&options->uplink);
 	*options = (struct options){0};
 }

@@ -28,10 +28,12 @@ struct options {
 	bool allow_other, foreground, debug;
 	char *fuse;         /* a list of options for libfuse, or NULL; owned */
 	char *idle;         /* of options that have no effect, or NULL; owned */
+	char *given;        /* of all options but state= and restored, or NULL; owned */
 	bool restored;      /* the state directory was copied back from a backup */
 	bool no_resend;     /* as if the kernel were older than 6.9 */
 	bool ranges;        /* in a cluster: locks on parts of files, and no shared mappings */
 	bool upgrade;       /* asked for, of the mount that is there */
+	bool recall;        /* asked for: see recall.h */
 	bool help, version; /* asked for: nothing else counts */
 	const char *commit; /* of this build, for status.json; main() sets it, else it is NULL */
 };

@@ -55,7 +55,7 @@ static void advise(const struct options *options, const struct served *served, b
 static bool log_objects(int dir, char why[WHY])
 {
 	struct totals live;
-	const int err = recovery_peek(dir, &live);
+	const int err = recovery_peek(dir, &live, &(uint64_t){0});
 
 	if (err == 0)
 		snprintf(why, WHY,

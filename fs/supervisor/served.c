@@ -275,3 +275,31 @@ bool served_each(const struct options *options,
 		(geteuid() == 0 || base_search(&search, options->state)) &&
 		base_search(&search, base_of_owner(mountpoint, base));
 }
+
+static struct {
+	char state[PATH_MAX];
+	int64_t since_ns;
+} latest;
+
+static bool latest_note(const struct options *options, const struct served *served)
+{
+	const int64_t since_ns = served_since(served->state, options->mountpoint);
+
+	if (since_ns > latest.since_ns || !*latest.state) {
+		strcpy(latest.state, served->state);
+		latest.since_ns = since_ns;
+	}
+	return true;
+}
+
+bool served_last(const struct options *options, char state[PATH_MAX])
+{
+	struct served own = {.unit = NULL};
+
+	snprintf(own.state, sizeof(own.state), "%s", options->state);
+	if (served_by_own(options) || served_since(own.state, options->mountpoint))
+		latest_note(options, &own);
+	served_each(options, latest_note);
+	strcpy(state, latest.state);
+	return *state;
+}

@@ -37,6 +37,9 @@ bool served_by_own(const struct options *options);
 bool served_each(const struct options *options,
 	bool (*visit)(const struct options *options, const struct served *served));
 
+/* Writes the directory that served the mount point last, which may be that of `options`. Returns false if none is known. */
+bool served_last(const struct options *options, char state[PATH_MAX]);
+
 /* Opens the directory that the mount covers. Returns -1 if it cannot be reached, as for every user but root. */
 int served_below(const char *mountpoint);
 

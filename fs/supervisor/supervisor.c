@@ -16,6 +16,7 @@
 #include "background.h"
 #include "control.h"
 #include "core/base/timer.h"
+#include "core/base/word.h"
 #include "fs/carry/carry.h"
 #include "fs/store/directory.h"
 #include "fs/store/state_file.h"
@@ -29,6 +30,7 @@
 #include "notify.h"
 #include "predecessor.h"
 #include "progress.h"
+#include "recall.h"
 #include "refuse.h"
 #include "restarts.h"
 #include "served.h"
@@ -113,6 +115,7 @@ static void upgrade_undo(struct supervisor *supervisor)
 static void start_note(struct supervisor *supervisor)
 {
 	served_note(supervisor->options, supervisor->below);
+	recall_note(supervisor->options);
 	progress_write(supervisor->options, supervisor->below, &supervisor->head->seen);
 	supervisor->below = served_detach(supervisor->below);
 }
@@ -157,6 +160,9 @@ static void server_serves(struct supervisor *supervisor)
  * and it is all over. */
 static bool give_up(struct supervisor *supervisor)
 {
+	char word[WORD_QUOTED];
+
+	word_quote(word, supervisor->options->mountpoint);
 	if (!supervisor->told) {
 		message(LOG_CRIT, "cannot serve %s: the server keeps crashing; check the log in %s",
 			supervisor->options->mountpoint, supervisor->options->state);
@@ -167,7 +173,7 @@ static bool give_up(struct supervisor *supervisor)
 		"every %d s; restart it with loktfs --upgrade %s, or unmount with fusermount3 -uz "
 		"%s",
 		supervisor->options->mountpoint, supervisor->options->state, RESTARTS_RARELY_S,
-		supervisor->options->mountpoint, supervisor->options->mountpoint);
+		word, word);
 	notify("STATUS=The server keeps crashing; see the system log");
 	return true;
 }
@@ -443,6 +449,7 @@ int supervise_on(struct options *options, const struct kept *kept)
 	/* The program that mounted may have left no note. The log's end is not synced now, so it is not noted. */
 	supervisor.below = served_below(options->mountpoint);
 	served_note_covered(options, supervisor.below);
+	recall_note(options);
 	go_on(&supervisor, server_adopt(&supervisor) || server_ended(&supervisor));
 	return EXIT_SUCCESS;
 }

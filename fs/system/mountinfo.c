@@ -13,6 +13,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/base/word.h"
 #include "message.h"
 #include "proc.h"
 
@@ -79,16 +80,19 @@ static int answer_of(const char *path)
 /* Says why one cannot mount where a Lokt mount is. */
 static void mounted_say(const char *path, int err)
 {
+	char word[WORD_QUOTED];
+
+	word_quote(word, path);
 	if (err == EIO)
 		message(LOG_ERR,
 			"cannot mount at %s: the server of the Lokt mount there keeps crashing; "
 			"restart it with loktfs --upgrade %s, or unmount with fusermount3 -uz %s",
-			path, path, path);
+			path, word, word);
 	else
 		message(LOG_ERR,
 			"cannot mount at %s: a Lokt mount is already there; end it with "
 			"fusermount3 -u %s",
-			path, path);
+			path, word);
 }
 
 bool mountpoint_prepare(const char *path)
@@ -100,7 +104,8 @@ bool mountpoint_prepare(const char *path)
 	if (err == ENOTCONN || err == ECONNABORTED) {
 		message(LOG_WARNING, "unmounting %s, whose daemon has ended", path);
 		if (!mountpoint_unmount(path)) {
-			message(LOG_ERR, "cannot unmount %s; try fusermount3 -uz %s", path, path);
+			message(LOG_ERR, "cannot unmount %s; try fusermount3 -uz %s", path,
+				word_quote((char[WORD_QUOTED]){0}, path));
 			return false;
 		}
 		err = answer_of(path);

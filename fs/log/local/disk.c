@@ -10,6 +10,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/base/word.h"
 #include "damage.h"
 #include "fs/store/directory.h"
 #include "fs/store/format.h"
@@ -180,7 +181,7 @@ bool disk_open(struct disk *disk, const char *path, int lock, const struct chain
 		message(LOG_ERR,
 			"the log for this mount is missing from %s; requests fail until it is "
 			"restored; if a file system was mounted over it: umount -l %s",
-			disk->path, disk->path);
+			disk->path, word_quote((char[WORD_QUOTED]){0}, disk->path));
 	disk_close(disk);
 	return false;
 }

@@ -21,9 +21,6 @@ asks() {
 }
 
 etcd_start 1
-lokt_start
-lokt_stop
-rejected 'of a single host' "cluster=test,$ETCD_OPTIONS"
 host_start a session_ttl=1m
 host_start b
 echo 1h >b/leases/kept

@@ -1,0 +1,173 @@
+/* See retirement.h. */
+#include "retirement.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <syslog.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "fs/store/member.h"
+#include "fs/store/segment.h"
+#include "fs/store/state_file.h"
+#include "fs/store/watermark.h"
+#include "fs/system/message.h"
+#include "recovery.h"
+
+#define FLOOR "floor"
+
+static uint64_t floor_read(int dir)
+{
+	char text[32] = "";
+	int fd = file_open(dir, FLOOR, O_RDONLY);
+
+	if (fd >= 0)
+		file_read(fd, text, sizeof(text) - 1, 0);
+	file_close(&fd);
+	return strtoull(text, NULL, 10);
+}
+
+/* Returns 0 or an errno. */
+static int floor_write(int dir, uint64_t floor)
+{
+	char text[32];
+	const int len = snprintf(text, sizeof(text), "%020" PRIu64 "\n", floor);
+	int fd = file_open(dir, FLOOR, O_WRONLY | O_CREAT);
+	int err = fd < 0 ? errno : file_write(fd, text, (size_t)len);
+
+	if (err == 0 && (fsync(fd) != 0 || fsync(dir) != 0))
+		err = errno;
+	file_close(&fd);
+	return err;
+}
+
+static int entry_move(int from, int to, const char *name)
+{
+	return renameat(from, name, to, name) == 0 || errno == ENOENT ? 0 : errno;
+}
+
+/* The newest segment has the whole state, so it moves last. Returns 0 or an errno. */
+static int log_move(int from, int to)
+{
+	static const char *const others[] = {NOTE_END, NOTE_TOKENS, "lost", "key", "contents"};
+	struct segment *segments = NULL;
+	char name[SEGMENT_NAME];
+	size_t count = 0;
+	int err = segments_find(from, &segments, &count) ? 0 : errno;
+
+	for (size_t i = 0; err == 0 && i < sizeof(others) / sizeof(others[0]); i++)
+		err = entry_move(from, to, others[i]);
+	for (size_t i = 0; err == 0 && i < count; i++) {
+		segment_name(segments[i].start, name);
+		err = entry_move(from, to, name);
+	}
+	free(segments);
+	return err == 0 && (fsync(to) != 0 || fsync(from) != 0) ? errno : err;
+}
+
+static bool has_log(int dir)
+{
+	struct segment *segments = NULL;
+	size_t count = 0;
+
+	segments_find(dir, &segments, &count);
+	free(segments);
+	return count > 0;
+}
+
+static bool is_member(int dir)
+{
+	return member_read(dir, &(struct member){0}) != ENOENT;
+}
+
+/* Returns false after a message if the log has anything that the cluster would lack. */
+static bool log_is_idle(int dir, const char *state, const char *cluster, uint64_t *token)
+{
+	struct totals live;
+	const int err = recovery_peek(dir, &live, token);
+
+	if (err != 0)
+		message(LOG_ERR,
+			"cannot join %s: %s has the log of a single host, which cannot be read "
+			"(%s); "
+			"mount it once without cluster=, or join with another state=",
+			cluster, state,
+			err == EBADMSG ? "damaged, or of a newer format" : strerror(err));
+	else if (live.holders + live.freezes + live.cooldowns + live.files > 0)
+		message(LOG_ERR,
+			"cannot join %s: %s has the leases and files of a single host (holds "
+			"%" PRIu64 ", leases %" PRIu64 ", freezes %" PRIu64 ", cooldowns %" PRIu64
+			", files %" PRIu64
+			"); mount it without cluster= and end or remove those, or "
+			"run lokt export, then join with another state= and run lokt import",
+			cluster, state, live.holders - live.leases, live.leases, live.freezes,
+			live.cooldowns, live.files);
+	else
+		return true;
+	return false;
+}
+
+/* Returns false after a message. */
+static bool log_retire(struct retirement *retirement, int dir, const char *state, uint64_t token)
+{
+	int folder = -1, err;
+
+	if (token > retirement->floor)
+		retirement->floor = token;
+	snprintf(retirement->folder, sizeof(retirement->folder), "single-host.%lld",
+		(long long)time(NULL));
+	if ((err = floor_write(dir, retirement->floor)) == 0)
+		err = mkdirat(dir, retirement->folder, 0700) != 0 ||
+				(folder = openat(dir, retirement->folder, O_RDONLY | O_CLOEXEC)) < 0
+			? errno
+			: log_move(dir, folder);
+	file_close(&folder);
+	if (err != 0)
+		message(LOG_ERR,
+			"cannot move the log of %s to %s: %s; join with another state=", state,
+			retirement->folder, strerror(err));
+	return err == 0;
+}
+
+bool retirement_begin(struct retirement *retirement, const char *state, const char *cluster)
+{
+	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	uint64_t token = 0;
+
+	*retirement = (struct retirement){.floor = floor_read(dir)};
+	const bool ok = dir < 0 || is_member(dir) || !has_log(dir) ||
+		(log_is_idle(dir, state, cluster, &token) &&
+			log_retire(retirement, dir, state, token));
+
+	file_close(&dir);
+	return ok;
+}
+
+void retirement_finish(const struct retirement *retirement, const char *state)
+{
+	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (*retirement->folder)
+		message(LOG_NOTICE, "the log of the single host is kept in %s/%s", state,
+			retirement->folder);
+	unlinkat(dir, FLOOR, 0);
+	file_close(&dir);
+}
+
+void retirement_undo(const struct retirement *retirement, const char *state)
+{
+	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	int folder = openat(dir, retirement->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (folder >= 0 && !is_member(dir) && !has_log(dir)) {
+		if (log_move(folder, dir) == 0)
+			unlinkat(dir, retirement->folder, AT_REMOVEDIR);
+	}
+	file_close(&folder);
+	file_close(&dir);
+}

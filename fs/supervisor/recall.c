@@ -1,0 +1,124 @@
+/* See recall.h. */
+#include "recall.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "core/base/linux.h"
+#include "core/base/text.h"
+#include "fs/store/state_file.h"
+#include "fs/system/message.h"
+#include "served.h"
+
+#define NAME "options"
+#define NEXT "options.new"
+#define NOTE_MAX (8 * PATH_MAX)
+
+static bool option_is(const char *word, const char *name)
+{
+	return strncmp(word, name, strlen(name)) == 0;
+}
+
+static bool has_relative_path(const char *word)
+{
+	return (option_is(word, "ca=") || option_is(word, "cert=") || option_is(word, "key=") ||
+		       option_is(word, "password_file=")) &&
+		strchr(word, '=')[1] != '/';
+}
+
+/* Writes the given options as the note has them, each behind a comma. */
+static void given_write(const struct options *options, struct text *text)
+{
+	for (const char *word = options->given; word && *word; word += strspn(word, ",")) {
+		const size_t len = strcspn(word, ",");
+		size_t done = 0;
+
+		text_put(text, ",");
+		if (options->uplink.base && has_relative_path(word)) {
+			text_add(text, word, done = strcspn(word, "=") + 1);
+			text_put(text, options->uplink.base);
+			text_put(text, "/");
+		}
+		text_add(text, word + done, len - done);
+		word += len;
+	}
+}
+
+void recall_note(const struct options *options)
+{
+	int dir = open(options->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	int fd = file_open(dir, NEXT, O_WRONLY | O_CREAT | O_TRUNC);
+	struct text text = {0};
+
+	given_write(options, &text);
+	text_put(&text, "\n");
+	const size_t comma = text.len > 1;
+
+	if (fd < 0 || text.failed || file_write(fd, text.data + comma, text.len - comma) != 0 ||
+		renameat(dir, NEXT, dir, NAME) != 0) {
+		unlinkat(dir, NEXT, 0);
+		unlinkat(dir, NAME, 0);
+	}
+	text_finish(&text);
+	file_close(&fd);
+	file_close(&dir);
+}
+
+/* Appends the noted options behind a comma. Returns false if there is no whole note. */
+static bool noted_write(const char *state, struct text *text)
+{
+	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	int fd = file_open(dir, NAME, O_RDONLY);
+	char note[NOTE_MAX];
+	const ssize_t len = fd < 0 ? 0 : file_read(fd, note, sizeof(note), 0);
+	const bool whole = len > 0 && note[len - 1] == '\n';
+
+	if (whole && len > 1) {
+		text_put(text, ",");
+		text_add(text, note, (size_t)len - 1);
+	}
+	file_close(&fd);
+	file_close(&dir);
+	return whole;
+}
+
+/* A new state directory lies in the default one, and is named as that of the unit. */
+static void state_find(const struct options *options, char state[PATH_MAX])
+{
+	char name[INSTANCE_MAX + 1];
+
+	if (options->state_given) {
+		snprintf(state, PATH_MAX, "%s", options->state);
+	} else if (!served_last(options, state)) {
+		if (!instance_escape(name, options->mountpoint))
+			served_name(name, "mount.", options->mountpoint);
+		snprintf(state, PATH_MAX, "%s/%s", options->state, name);
+	}
+}
+
+int recall_print(const struct options *options)
+{
+	struct text text = {0};
+	char state[PATH_MAX];
+
+	state_find(options, state);
+	text_put(&text, "state=");
+	text_put(&text, state);
+	given_write(options, &text);
+	const bool noted = !options->given && noted_write(state, &text);
+
+	text_put(&text, options->restored ? ",restored\n" : "\n");
+	const bool printed = !strchr(state, ',') && !text.failed &&
+		file_write(STDOUT_FILENO, text.data, text.len) == 0;
+
+	if (!printed)
+		message(LOG_ERR, "cannot print the options of %s%s", options->mountpoint,
+			strchr(state, ',') ? ": its state directory has a comma; give -o state=DIR"
+					   : "");
+	text_finish(&text);
+	return !printed ? EXIT_FAILURE : noted ? EXIT_SUCCESS : RECALL_NONE;
+}

@@ -1,0 +1,17 @@
+/* The options with which a mount point was last served, for lokt mount. They are a line in the file "options" of the state
+ * directory, as -o takes them. It has absolute paths, and lacks state= and restored. */
+#ifndef FS_RECALL_H
+#define FS_RECALL_H
+
+#include "options.h"
+
+#define RECALL_NONE 3 /* the exit code if the options do not come from a note */
+
+/* Notes the options. A failure is not reported, and leaves no note. */
+void recall_note(const struct options *options);
+
+/* Prints the options for another mount there. Its state directory is the given one, else the last one, else a new one. The other
+ * options are the given ones, else those that this directory has noted. Returns 0, RECALL_NONE, or 1 after a message. */
+int recall_print(const struct options *options);
+
+#endif

@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# A single host with nothing live joins a cluster with its state directory. Its log is kept, and tokens continue above its own.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/move-lib.sh" || exit 1
+
+# rejected TEXT OPTIONS: the host does not mount, and keeps its log.
+rejected() {
+	local before
+	before=$(cat "$S"/log.* | cksum)
+	"$LOKTFS" -o "state=$S,cluster=test,$2" "$M" >said 2>&1 && fail "it mounts with $2"
+	told "$1"
+	same "its log" "$before" "$(cat "$S"/log.* | cksum)"
+}
+
+etcd_start 1
+host_start a
+single b restored # its tokens are far ahead
+while IFS='|' read -r live make remove; do
+	check "$make" bash -c "$make"
+	lokt_stop
+	rejected "$live 1" "$ETCD_OPTIONS"
+	single b
+	check "$remove" bash -c "$remove"
+done <<-'END'
+	leases|"$LOKT" lock x 1h|"$LOKT" unlock x
+	freezes|"$LOKT" freeze x 1h|"$LOKT" unfreeze x
+	cooldowns|"$LOKT" guard x --every 1h -- true|"$LOKT" unlock x --force
+	files|: >b/files/f|rm b/files/f
+END
+token=$(jq .token "$L/x")
+lokt_stop
+
+# A join that fails loses nothing.
+rejected "cannot load" "$ETCD_OPTIONS,user=u,password_file=$T/none"
+single b
+refute "a warning" grep "served before" "$T/daemon.log"
+check "the history" happened ".token == $token"
+lokt_stop
+history=$(cat "$S"/log.* | cksum)
+
+host_start b
+same "the old log" "$history" "$(cat "$S"/single-host.*/log.* | cksum)"
+for host in b a; do
+	(($(jq .token $host/locks/x) > token)) || fail "$host repeats a token"
+done
+catch_up a b
+code 0 audit verify
+lokt_stop
+host_start b
