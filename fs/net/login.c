@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "member.h"
@@ -39,6 +40,20 @@ static bool password_read(const char *file, struct account *account, struct fail
 		failure_set(failure, ETCD_REFUSED,
 			"cannot load password_file=%s: %s; give a file with the password of user=",
 			file, why);
+}
+
+/* Removes a byte-order mark and the blanks at the end, which editors add. Returns false if there are none. */
+static bool password_trim(char *password)
+{
+	const size_t len = strlen(password),
+		     mark = strncmp(password, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+	size_t end = len;
+
+	while (end > mark && (password[end - 1] == ' ' || password[end - 1] == '\t'))
+		end--;
+	memmove(password, password + mark, end - mark);
+	password[end - mark] = '\0';
+	return end - mark < len;
 }
 
 static bool account_read(
@@ -121,6 +136,8 @@ static void login_begin(struct member *member)
 	if (!account_read(&client->options, &account, &member->login.failure) ||
 		!(call = call_add(member, NULL)))
 		return;
+	if (member->login.trims)
+		password_trim(account.password);
 	call->purpose = FOR_LOGIN;
 	call->final = true;
 	if (!member->login.setbacks)
@@ -172,11 +189,30 @@ void login_receive(struct member *member, struct pb message)
 		member->login.state = LOGIN_NEEDED;
 }
 
+/* etcd may have the password with those bytes or without them, so a refusal changes to the other spelling. Returns true if that is
+ * the trimmed one, which is then tried at once. */
+static bool spelling_change(struct member *member)
+{
+	struct account account;
+	struct failure failure;
+
+	member->login.trims = !member->login.trims &&
+		account_read(&member->client->options, &account, &failure) &&
+		password_trim(account.password);
+	return member->login.trims;
+}
+
 /* Hosts may get their password before etcd begins to require it. */
 void login_fail(struct member *member, const struct call *call, const struct failure *failure)
 {
 	if (strstr(call->rpc.error, "authentication is not enabled")) {
 		login_succeed(member);
+		return;
+	}
+	if (failure->result == ETCD_REFUSED && spelling_change(member)) {
+		member->login.state = LOGIN_NEEDED;
+		member->login.due_ns = 0;
+		client_wake(member->client, member->client->now_ns);
 		return;
 	}
 	login_postpone(member, failure->result == ETCD_REFUSED);

@@ -58,6 +58,7 @@ struct member {
 		enum { LOGIN_NEEDED, LOGIN_RUNNING, LOGIN_DONE } state;
 		char *token; /* owned; NULL: none */
 		unsigned count;
+		bool trims;        /* the password is sent without the bytes that an editor adds */
 		unsigned setbacks; /* costly attempts that failed in a row */
 		uint64_t due_ns;   /* of the next attempt, or of the token's next use */
 		uint64_t started_ns, done_ns;

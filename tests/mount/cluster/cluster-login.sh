@@ -23,6 +23,16 @@ check "a user" etcd_ctl user add root:secret
 check "authentication" etcd_ctl auth enable
 ETCD_CTL_FLAGS=(--user root:secret)
 
+# An editor's bytes around a password do no harm, and a password that really ends with a blank works.
+check "another user" etcd_ctl user add 'blank:secret '
+check "its role" etcd_ctl user grant-role blank root
+printf '\xef\xbb\xbfsecret \r\n' >root.password
+printf 'secret \n' >blank.password
+for user in root blank; do
+	host_start a "user=$user,password_file=$user.password"
+	lokt_stop
+done
+
 host_start a user=root:secret,session_ttl=1m
 before=$(logins)
 etcd_pause 0
