@@ -43,6 +43,8 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 		plain_lookup(daemon, req, parent, name);
 		return;
 	}
+	if (parent == INODE_LOCKS || parent == INODE_LEASES || parent == INODE_FREEZES)
+		refusal_outdate(req, name);
 	if (parent == INODE_ROOT && refresh_lookup(daemon, req, name))
 		return;
 	if (root) {

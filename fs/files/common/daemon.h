@@ -121,17 +121,17 @@ struct daemon {
 		struct carry_file *file; /* to be forgotten; NULL: it was */
 	} releases[RELEASES_MAX];        /* to be answered after the batch's answers */
 	size_t n_releases;
-	struct handle *closed;    /* the last of them, if it has not taken effect yet */
-	struct refusal *refusals; /* see refusal.c; owned, NULL before the first */
-	unsigned undelivered;     /* opened for somebody who was gone by then, and to be closed */
-	uint64_t woken;           /* journal::sealed when the readers of the log were last woken */
-	int64_t logged_ms;        /* when the log last grew, since 1970 */
-	uint64_t next_id;         /* of the next claim */
-	uint64_t doubt_ns;        /* when doubts_settle() is due; NEVER */
-	uint64_t loading_ns;      /* when a request in `loading` is due; NEVER */
-	uint64_t log_began;       /* journal_end() when this server opened the log */
-	uint64_t requests;        /* read from the kernel */
-	unsigned closing;         /* closed freezes that wait for their commit */
+	struct handle *closed;     /* the last of them, if it has not taken effect yet */
+	struct refusals *refusals; /* see refusal.c; owned, NULL before the first */
+	unsigned undelivered;      /* opened for somebody who was gone by then, and to be closed */
+	uint64_t woken;            /* journal::sealed when the readers of the log were last woken */
+	int64_t logged_ms;         /* when the log last grew, since 1970 */
+	uint64_t next_id;          /* of the next claim */
+	uint64_t doubt_ns;         /* when doubts_settle() is due; NEVER */
+	uint64_t loading_ns;       /* when a request in `loading` is due; NEVER */
+	uint64_t log_began;        /* journal_end() when this server opened the log */
+	uint64_t requests;         /* read from the kernel */
+	unsigned closing;          /* closed freezes that wait for their commit */
 	/* file_lock_release(), for handle_release(), which lies below it */
 	void (*locks_release)(struct daemon *daemon, struct carry_file *file);
 	bool ready;    /* the kernel has said hello */

@@ -18,25 +18,34 @@
 #define KEEP_NS 600000000000 /* ten minutes */
 #define FAMILY_MAX 64        /* generations that a reader is asked about */
 
+struct refusals {
+	struct refusal last[REFUSALS];
+	struct asker asked[REFUSALS]; /* the last request of each thread, refused or not */
+	uint64_t until_ns;            /* when the last refusal is forgotten */
+};
+
 /* The entry of this thread; NULL if it cannot be seen or there is no memory. */
 static struct refusal *refusal_of(struct daemon *daemon, int32_t tid)
 {
 	if (tid > 0 && !daemon->refusals)
-		daemon->refusals = calloc(REFUSALS, sizeof(struct refusal));
-	return tid > 0 && daemon->refusals ? &daemon->refusals[tid % REFUSALS] : NULL;
+		daemon->refusals = calloc(1, sizeof(struct refusals));
+	return tid > 0 && daemon->refusals ? &daemon->refusals->last[tid % REFUSALS] : NULL;
 }
 
-/* Notes the process of this thread and its ancestors, unless the last refusal here was of the same. */
-static void kin_note(struct refusal *refusal, int32_t tid)
+/* Looks up the ancestors only if the entry had another process. */
+static void asker_note(struct asker *asker, const struct fuse_ctx *ctx, uint64_t now_ns)
 {
-	struct process *process = process_get(tid);
+	struct process *process = process_get(ctx->pid);
 	const struct process_id id = process ? process_id(process) : (struct process_id){0};
 
 	process_put(process);
-	if (process_same(refusal->kin[0], id))
+	asker->tid = ctx->pid;
+	asker->uid = ctx->uid;
+	asker->at_ns = now_ns;
+	if (process_same(asker->kin[0], id))
 		return;
-	memset(refusal->kin, 0, sizeof(refusal->kin));
-	process_family(tid, refusal->kin, KIN);
+	memset(asker->kin, 0, sizeof(asker->kin));
+	process_family(ctx->pid, asker->kin, KIN);
 }
 
 /* Copies as much as there is room for, and a NUL. */
@@ -77,7 +86,7 @@ static void limit_note(const struct engine *engine, struct refusal *refusal, con
 		limits = of_log;
 	for (; *names; names++)
 		count += *names == '+';
-	obstacle_limit(engine, refusal->uid, limits, count, &refusal->obstacle);
+	obstacle_limit(engine, refusal->by.uid, limits, count, &refusal->obstacle);
 }
 
 static void old_host_note(const struct host *host, struct refusal *refusal)
@@ -160,10 +169,8 @@ static void refusal_note(
 
 	if (!refusal)
 		return;
-	kin_note(refusal, ctx->pid);
-	refusal->tid = ctx->pid;
-	refusal->uid = ctx->uid;
-	refusal->at_ns = now_ns;
+	asker_note(&refusal->by, ctx, now_ns);
+	daemon->refusals->until_ns = now_ns + KEEP_NS;
 	refusal->waited_ms = asked->since_ns && asked->since_ns < now_ns
 		? (now_ns - asked->since_ns) / 1000000
 		: 0;
@@ -212,8 +219,25 @@ void refusal_forget(fuse_req_t req)
 	const struct daemon *daemon = fuse_req_userdata(req);
 	const int32_t tid = fuse_req_ctx(req)->pid;
 
-	if (tid > 0 && daemon->refusals && daemon->refusals[tid % REFUSALS].tid == tid)
-		daemon->refusals[tid % REFUSALS].at_ns = 0;
+	if (tid > 0 && daemon->refusals && daemon->refusals->last[tid % REFUSALS].by.tid == tid)
+		daemon->refusals->last[tid % REFUSALS].by.at_ns = 0;
+}
+
+/* Programs look at a name again after it was refused, so that does not count. */
+void refusal_outdate(fuse_req_t req, const char *name)
+{
+	struct refusals *refusals = ((struct daemon *)fuse_req_userdata(req))->refusals;
+	const struct fuse_ctx *ctx = fuse_req_ctx(req);
+	const uint64_t now_ns = refusals && refusals->until_ns ? clock_mono() : 0;
+
+	if (!now_ns || ctx->pid <= 0)
+		return;
+	const struct refusal *own = &refusals->last[ctx->pid % REFUSALS];
+
+	if (now_ns > refusals->until_ns)
+		refusals->until_ns = 0;
+	else if (!name || own->by.tid != ctx->pid || strcmp(own->name, name) != 0)
+		asker_note(&refusals->asked[ctx->pid % REFUSALS], ctx, now_ns);
 }
 
 /* The asking process and its ancestors. The first `near` of them are in its session. */
@@ -233,12 +257,12 @@ static void reader_init(struct reader *reader, int32_t tid)
 		reader->near++;
 }
 
-/* Returns how far the refusal is from the reader, in generations; `count` if it does not concern it. */
-static size_t refusal_distance(const struct refusal *refusal, const struct reader *reader)
+/* Returns how far the asker is from the reader, in generations; `count` if it does not concern it. */
+static size_t asker_distance(const struct asker *asker, const struct reader *reader)
 {
 	for (size_t i = 0; i < reader->count; i++)
 		for (size_t j = 0; j < (i < reader->near ? KIN : 1); j++)
-			if (process_same(reader->family[i], refusal->kin[j]))
+			if (process_same(reader->family[i], asker->kin[j]))
 				return i;
 	return reader->count;
 }
@@ -253,20 +277,39 @@ const struct refusal *refusal_find(fuse_req_t req)
 
 	reader_init(&reader, ctx->pid);
 	for (size_t i = 0, nearest = reader.count; daemon->refusals && i < REFUSALS; i++) {
-		const struct refusal *refusal = &daemon->refusals[i];
+		const struct refusal *refusal = &daemon->refusals->last[i];
 		size_t distance;
 
-		if (!refusal->at_ns || refusal->uid != ctx->uid ||
-			now_ns - refusal->at_ns > KEEP_NS)
+		if (!refusal->by.at_ns || refusal->by.uid != ctx->uid ||
+			now_ns - refusal->by.at_ns > KEEP_NS)
 			continue;
-		distance = refusal_distance(refusal, &reader);
-		if (distance == 0 && refusal->tid == ctx->pid)
+		distance = asker_distance(&refusal->by, &reader);
+		if (distance == 0 && refusal->by.tid == ctx->pid)
 			return refusal;
 		if (distance < nearest ||
-			(found && distance == nearest && refusal->at_ns > found->at_ns)) {
+			(found && distance == nearest && refusal->by.at_ns > found->by.at_ns)) {
 			found = refusal;
 			nearest = distance;
 		}
 	}
 	return found;
+}
+
+/* Other threads of the reader have requests of their own. */
+bool refusal_is_outdated(fuse_req_t req, const struct refusal *refusal)
+{
+	const struct refusals *refusals = ((struct daemon *)fuse_req_userdata(req))->refusals;
+	const struct fuse_ctx *ctx = fuse_req_ctx(req);
+	struct reader reader;
+
+	reader_init(&reader, ctx->pid);
+	const size_t nearest = asker_distance(&refusal->by, &reader);
+
+	for (const struct asker *asker = refusals->asked; asker < refusals->asked + REFUSALS;
+		asker++)
+		if (asker->at_ns > refusal->by.at_ns && asker->uid == ctx->uid &&
+			asker_distance(asker, &reader) <= nearest &&
+			(asker->tid == ctx->pid || !process_same(asker->kin[0], reader.family[0])))
+			return true;
+	return false;
 }

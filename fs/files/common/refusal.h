@@ -34,12 +34,17 @@ struct asked {
 	struct range range; /* the bytes of that hold which are; at a limit, those of the request */
 };
 
-/* Texts may be cut. `said` has the circle of a deadlock instead, or the name of a host that is too old. */
-struct refusal {
+/* The sender of a request. */
+struct asker {
 	struct process_id kin[KIN]; /* the process and its ancestors; {0} where not known */
 	int32_t tid;
 	uint32_t uid;
 	uint64_t at_ns; /* CLOCK_MONOTONIC; 0: this entry is free */
+};
+
+/* Texts may be cut. `said` has the circle of a deadlock instead, or the name of a host that is too old. */
+struct refusal {
+	struct asker by;
 	uint64_t waited_ms;
 	const struct backend *backend; /* for its words */
 	int error;                     /* an errno */
@@ -64,6 +69,13 @@ void refuse_inode(fuse_req_t req, int error, enum deed deed, uint64_t inode);
 
 /* Forgets the refusal of the thread that sends this request: creating a file begins with a failed look-up. */
 void refusal_forget(fuse_req_t req);
+
+/* Notes a request that may succeed, or fail in the kernel, so that an earlier refusal is not taken for its answer. `name` is
+ * what a look-up asks for, and otherwise NULL. Costs nothing without a recent refusal. */
+void refusal_outdate(fuse_req_t req, const char *name);
+
+/* Returns true if whoever sends this request, or a process that it answers for, has asked for something since the refusal. */
+bool refusal_is_outdated(fuse_req_t req, const struct refusal *refusal);
 
 /* The last refusal that concerns whoever sends this request: of its own thread, else of the nearest process among
  * itself and its ancestors. Within a session, a process answers for its children too: in a shell, `rm` is refused and

@@ -228,6 +228,7 @@ void hold_open(
 		fuse_reply_err(req, ENOTTY);
 		return;
 	}
+	refusal_outdate(req, NULL);
 	if (err != OK || is_walker(fi)) {
 		refuse_inode(req, err != OK ? errno_of(err) : EACCES, DEED_OPEN, inode->number);
 		carry_wait_remove(&daemon->carry, daemon->call.requeued);

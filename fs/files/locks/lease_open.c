@@ -215,6 +215,7 @@ void lease_file_open(struct daemon *daemon, fuse_req_t req, const char *text, ui
 	struct lease_file *file = error ? NULL : lease_file_create(text, inode);
 	struct spec spec;
 
+	refusal_outdate(req, NULL);
 	if (!file && !error && daemon->call.requeued) /* a waiter must not notice */
 		server_restart();
 	if (!file) {

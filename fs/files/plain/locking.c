@@ -268,6 +268,7 @@ void locking_begin(struct daemon *daemon, fuse_req_t req, const struct lock_call
 
 	if (!locking)
 		return;
+	refusal_outdate(req, NULL);
 	/* flock(2) releases a lock that it cannot upgrade at once. Otherwise two readers would wait for each other. */
 	if (call->kind == HOLD_FLOCK && is_blocked(daemon, locking)) {
 		if (note_is_current(daemon, call))

@@ -12,7 +12,10 @@
 #include "fs/engine/backend.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/daemon.h"
+#include "fs/system/clock.h"
 #include "why_plain.h"
+
+#define FRESH_MS 10000 /* an older refusal is shown with its age */
 
 /* "db is held by ada (pid 4123)"; nothing if nobody was in the way. Returns whether somebody was. */
 static bool user_write(const struct obstacle *found, struct text *text)
@@ -351,6 +354,18 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 	}
 }
 
+/* A later command may have failed before it reached the mount. */
+static void age_write(const struct refusal *refusal, struct text *text)
+{
+	const uint64_t age_ms = (clock_mono() - refusal->by.at_ns) / 1000000;
+
+	if (age_ms < FRESH_MS)
+		return;
+	text_put(text, " (denied ");
+	duration_write(age_ms, text);
+	text_put(text, " ago)");
+}
+
 void why_render(fuse_req_t req, struct text *text)
 {
 	const struct refusal *refusal = refusal_find(req);
@@ -364,6 +379,8 @@ void why_render(fuse_req_t req, struct text *text)
 	}
 	if (!refusal)
 		return;
+	if (refusal_is_outdated(req, refusal))
+		text_put(text, "the mount did not deny your last request; an earlier one was ");
 	if (refusal->dir != INODE_ROOT && folder) { /* else the name is a whole path */
 		text_put(text, folder);
 		text_put(text, "/");
@@ -372,5 +389,6 @@ void why_render(fuse_req_t req, struct text *text)
 	text_put(text, ": ");
 	if (!import_write(refusal, text) && !why_plain_write(refusal, text))
 		reason_write(refusal, text);
+	age_write(refusal, text);
 	text_put(text, "\n");
 }

@@ -9,7 +9,7 @@ lokt_start max_holds=2
 
 # why TEXT: this is what the file says to a child of this shell; pid N stands for any process.
 why() {
-	same "the reason" "$1" "$(sed -E 's/pid [0-9]+/pid N/g' "$M/why")"
+	same "the reason" "$1" "$(sed -E 's/pid [0-9]+/pid N/g; s/ \(denied [0-9]+ s ago\)$//' "$M/why")"
 }
 
 # no COMMAND…: it is refused.
@@ -82,8 +82,15 @@ last="leases/new: there is no such lease; create the file with > to take it"
 why "$last"
 no test -e "$M/no-such-file"
 why "$last"
-check "a lease is taken" bash -c ": >'$M/leases/newer'"
-why "$last"
+
+# A refusal is not the answer to a later request that was granted, or that the kernel has failed.
+earlier="the mount did not deny your last request; an earlier one was $last"
+for later in ": >'$M/leases/newer'" ": <'$L/own'" "flock '$M/run/x' true" "! : >'$L/feature/login'"; do
+	no cat "$M/leases/new"
+	why "$last"
+	check "$later" bash -c "$later"
+	why "$earlier"
+done
 
 # Two sessions, as of two terminals, have their own refusals.
 setsid -w bash -c "rm '$L/nobody' 2>/dev/null; cat '$M/why'" >"$T/said"
