@@ -121,6 +121,20 @@ static void value_refuse(const struct args *args, const struct flag *flag, const
 			flag->least ? "over 0, up to " : "up to ", text);
 }
 
+/* The list lasts as long as the program. */
+static void list_extend(const char **list, const char *text)
+{
+	static char *joined;
+	char *longer;
+
+	if (asprintf(&longer, "%s%s%s", *list ? *list : "", *list ? "," : "", text) < 0) {
+		say("out of memory");
+		exit(CODE_ERROR);
+	}
+	free(joined);
+	*list = joined = longer;
+}
+
 /* Puts `text` where the flag wants it. Returns false, having said why, if it does not fit. */
 static bool flag_set(const struct args *args, const struct flag *flag, const char *text)
 {
@@ -129,11 +143,14 @@ static bool flag_set(const struct args *args, const struct flag *flag, const cha
 	switch (flag->kind) {
 	case FLAG_ON: *(bool *)flag->value = true; break;
 	case FLAG_TEXT: *(const char **)flag->value = text; break;
+	case FLAG_LIST: list_extend(flag->value, text); break;
 	case FLAG_TIME:
 	case FLAG_LIMIT: fits = time_parse(flag, text, flag->value); break;
 	case FLAG_PERCENT: fits = percent_parse(text, flag->value); break;
 	case FLAG_NUMBER: fits = number_parse(flag, text, flag->value); break;
 	}
+	if (strcmp(flag->name, "mount") == 0)
+		advice_set_mount(text);
 	if (!fits)
 		value_refuse(args, flag, text);
 	return fits;
@@ -223,4 +240,54 @@ bool args_parse(struct args *args, int argc, char **argv, int *code)
 	while (!args->takes_command && ++end < argc)
 		args->operands[args->noperands++] = argv[end];
 	return true;
+}
+
+/* Returns true if the next argument is the value of the flag `text`. */
+static bool flag_wants_next(const struct args *args, const char *text)
+{
+	for (size_t i = 0; i < args->nflags; i++) {
+		const struct flag *flag = &args->flags[i];
+		const char *letter = flag->letter ? strchr(text, flag->letter) : NULL;
+
+		if (flag->kind != FLAG_ON &&
+			(text[1] == '-' ? strncmp(flag->name, text + 2, strlen(text + 2)) == 0
+					: letter && !letter[1]))
+			return true;
+	}
+	return false;
+}
+
+int args_find_command(const struct args *args, int argc, char **argv)
+{
+	bool named = false;
+
+	for (int i = 0; i < argc && strcmp(argv[i], "--") != 0; i++) {
+		const bool flag = argv[i][0] == '-' && argv[i][1];
+
+		if (named &&
+			(!flag || strcmp(argv[i], "-c") == 0 || strcmp(argv[i], "--command") == 0))
+			return i;
+		named |= !flag;
+		i += flag && flag_wants_next(args, argv[i]);
+	}
+	return 0;
+}
+
+int args_refuse_line(const char *why, int argc, char **argv, int at)
+{
+	char line[2 * WORD_QUOTED] = "", word[WORD_QUOTED];
+	bool whole = true;
+
+	for (int i = 0; i < argc; i++) {
+		const bool shell = i == at && *argv[i] == '-' && strcmp(argv[i], "--") != 0;
+
+		if (i == at && strcmp(argv[i], "--") != 0)
+			whole &= text_append_whole(line, sizeof(line), shell ? " -- sh -c" : " --");
+		if (!shell)
+			whole &= strlen(argv[i]) < PATH_MAX &&
+				text_append_whole(line, sizeof(line), " %s",
+					*argv[i] ? word_quote(word, argv[i]) : "''");
+	}
+	say("%s: lokt guard%s", why, whole ? line : " NAME -- COMMAND");
+	return CODE_USAGE;
 }

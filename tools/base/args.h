@@ -9,6 +9,7 @@
 enum flag_kind {
 	FLAG_ON,      /* bool: the flag takes no value */
 	FLAG_TEXT,    /* const char *: any value */
+	FLAG_LIST,    /* const char *: the values of all its uses, joined by commas */
 	FLAG_TIME,    /* int64_t: a duration in ms */
 	FLAG_LIMIT,   /* int64_t: a duration in ms, or DURATION_NONE for `none` */
 	FLAG_NUMBER,  /* uint64_t: a number of at most `limit` (0: any) */
@@ -57,6 +58,13 @@ bool args_parse(struct args *args, int argc, char **argv, int *code);
 /* Parses the argument after the first operand, if there is one, as a duration above 0: `NAME 10m`. `*ms` is
  * DURATION_UNSET, or the value of a flag. Returns false after a message if the duration is invalid, or if both are given. */
 bool args_take_time(struct args *args, int64_t *ms);
+
+/* Returns the index in `argv` at which a COMMAND begins that the user has not put behind `--`, or behind a -c as for flock(1).
+ * That is the second operand. Returns 0 if there is none before a `--`. Call it before args_parse(). */
+int args_find_command(const struct args *args, int argc, char **argv);
+
+/* Says `why`, and shows the line `lokt guard` with argv[0..at), `--`, and the command from there on. Returns CODE_USAGE. */
+int args_refuse_line(const char *why, int argc, char **argv, int at);
 
 /* Says what is wrong, and how to get help; returns CODE_USAGE. */
 int args_refuse(const struct args *args, const char *format, ...)

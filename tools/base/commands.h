@@ -18,6 +18,9 @@ int import_main(int argc, char **argv);
 int top_main(int argc, char **argv);
 int doctor_main(int argc, char **argv);
 int prime_main(int argc, char **argv);
+int mount_main(int argc, char **argv);
+int unmount_main(int argc, char **argv);
+int name_main(int argc, char **argv);
 int demo_main(int argc, char **argv);
 
 #endif

@@ -150,9 +150,10 @@ cJSON *json_read(const char *path)
 
 	if (!text)
 		return NULL;
+	errno = 0;
 	object = json_parse(text);
 	free(text);
-	if (!object)
+	if (!object && errno != ENOMEM)
 		errno = EBADMSG;
 	return object;
 }
@@ -165,9 +166,11 @@ cJSON *json_read_raw(const char *path)
 	if (!text)
 		return NULL;
 	bytes_restore(text, true);
+	errno = 0;
 	object = cJSON_Parse(text);
 	free(text);
-	errno = EBADMSG;
+	if (errno != ENOMEM)
+		errno = EBADMSG;
 	return object;
 }
 

@@ -8,6 +8,9 @@
 #include <unistd.h>
 
 #include "core/base/utf8.h"
+#include "core/base/word.h"
+
+static const char *advised_mount;
 
 void text_clean(char *text)
 {
@@ -15,7 +18,7 @@ void text_clean(char *text)
 		const char *end = text;
 		const int32_t code = utf8_next(&end);
 
-		if ((code >= 0x20 && code < 0x7f) || code >= 0xa0)
+		if ((code >= 0x20 && code < 0x7f) || letter_is_safe(code))
 			text += end - text;
 		else
 			*text++ = '?';
@@ -60,6 +63,34 @@ void say(const char *format, ...)
 	fflush(stdout);
 	fprintf(stderr, "lokt: %s\n", text ? text : "out of memory");
 	free(text);
+}
+
+void advice_set_mount(const char *mount)
+{
+	advised_mount = mount;
+}
+
+const char *advice_lokt(void)
+{
+	static char words[sizeof("lokt --mount ") + WORD_QUOTED];
+
+	if (!advised_mount || !*advised_mount)
+		return "lokt";
+	word_quote(stpcpy(words, "lokt --mount "), advised_mount);
+	return words;
+}
+
+void advice_copy(char *out, size_t room, const char *advice)
+{
+	const char *at = strncmp(advice, "lokt ", 5) == 0 ? advice : strstr(advice, " lokt ");
+
+	*out = '\0';
+	if (at && *at == ' ')
+		at++;
+	if (!at || strncmp(at, "lokt mount", 10) == 0 ||
+		!text_append_whole(out, room, "%.*s%s%s", (int)(at - advice), advice, advice_lokt(),
+			at + strlen("lokt")))
+		text_append(out, room, "%s", advice);
 }
 
 int output_end(int code)

@@ -16,7 +16,7 @@ enum code {
 };
 
 /* Replaces in place what could steer a terminal with '?': C0 controls, DEL, C1 controls (also as
- * UTF-8), and bytes that are not UTF-8. The text never grows. */
+ * UTF-8), overrides of the direction, and bytes that are not UTF-8. The text never grows. */
 void text_clean(char *text);
 
 /* Appends the formatted text to `text`, which has `room` bytes, cutting it where they end. */
@@ -30,6 +30,15 @@ bool text_append_whole(char *text, size_t room, const char *format, ...)
 
 /* Prints "lokt: …" as one cleaned line to standard error. */
 void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* Notes the value of --mount, which suggested commands must repeat. */
+void advice_set_mount(const char *mount);
+
+/* Returns the first words of a suggested command: "lokt", or "lokt --mount DIR". */
+const char *advice_lokt(void);
+
+/* Copies advice, with those words for the first "lokt " that begins a word. They are left out if they do not fit. */
+void advice_copy(char *out, size_t room, const char *advice);
 
 /* Ends a command whose work is to print: the exit code, or CODE_ERROR, having said so, if standard
  * output did not take it all. */

@@ -64,6 +64,53 @@ static void descriptor_replace(int target, const char *path, int flags)
 	}
 }
 
+/* Reads `fd` to its end, or until `room` is full. */
+static void text_read(int fd, char *out, size_t room)
+{
+	size_t len = 0;
+	ssize_t count;
+
+	while ((count = read(fd, out + len, room - 1 - len)) > 0)
+		len += (size_t)count;
+	out[len - (len > 0 && out[len - 1] == '\n')] = '\0';
+}
+
+int program_call(const char *const argv[], char *out, size_t room, bool quiet)
+{
+	int ends[2], status = -1;
+	pid_t child;
+
+	fflush(stdout);
+	signal(SIGCHLD, SIG_DFL);
+	if (pipe2(ends, O_CLOEXEC) != 0)
+		return -1;
+	if ((child = fork()) == 0) {
+		if (out)
+			dup2(ends[1], STDOUT_FILENO);
+		if (quiet)
+			descriptor_replace(STDERR_FILENO, "/dev/null", O_WRONLY);
+		program_run(argv);
+	}
+	close(ends[1]);
+	if (out)
+		text_read(ends[0], out, room);
+	close(ends[0]);
+	return child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status)
+		? WEXITSTATUS(status)
+		: -1;
+}
+
+int folder_make(const char *path, mode_t mode)
+{
+	char above[PATH_MAX];
+
+	for (const char *slash = path; (slash = strchr(slash + 1, '/'));) {
+		snprintf(above, sizeof(above), "%.*s", (int)(slash - path), path);
+		mkdir(above, mode);
+	}
+	return mkdir(path, mode) == 0 || errno == EEXIST ? 0 : errno;
+}
+
 void output_redirect(const char *log)
 {
 	descriptor_replace(STDIN_FILENO, "/dev/null", O_RDONLY);

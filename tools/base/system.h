@@ -18,6 +18,13 @@ bool program_find(char out[PATH_MAX], const char *name);
 /* Replaces this process with the program argv[0]. */
 _Noreturn void program_run(const char *const argv[]);
 
+/* Runs a program and waits for it. Unless `out` is NULL, it gets the program's output without the last newline. With
+ * `quiet` the program's messages are dropped. Returns the exit code, or -1 if a signal ended it or it did not start. */
+int program_call(const char *const argv[], char *out, size_t room, bool quiet);
+
+/* Creates a folder and those above it. Returns 0 or an errno. */
+int folder_make(const char *path, mode_t mode);
+
 /* Appends standard output and error to `log`, and reads standard input from /dev/null. */
 void output_redirect(const char *log);
 

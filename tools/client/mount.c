@@ -76,8 +76,8 @@ void mount_failure_say(const struct mount *mount, int err)
 			mount->root, remount_program(mount->root), text, text);
 	} else if (err == EACCES) {
 		say("permission denied: %s was mounted without -o allow_other, or a parent "
-		    "directory is closed",
-			mount->root);
+		    "directory is closed; for a lock service of your own: %s mount",
+			mount->root, remount_words("lokt", false));
 	} else if (err == EROFS) {
 		say("the mount is read-only here; in a systemd unit, add ReadWritePaths=%s",
 			mount->root);
@@ -110,12 +110,17 @@ static void absence_say(void)
 	char advice[REMOUNT_TEXT];
 	struct mounts mounts;
 
-	remount_advise(advice, NULL, false);
-	say("there is no lokt mount; %s", advice);
 	mounts_search(&mounts, NULL);
 	if (*mounts.demos)
 		say("to use a demo's mount, name it with --mount DIR or LOKT_MOUNT: %s",
 			mounts.demos);
+	if (*mounts.passed)
+		say("the system's mount is down; to use a private one instead, name it with "
+		    "--mount "
+		    "DIR or LOKT_MOUNT: %s",
+			mounts.passed);
+	remount_advise(advice, NULL, false);
+	say("there is no lokt mount; %s", advice);
 }
 
 int mount_find(struct mount *mount, const char *flag)

@@ -4,6 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+#include "setup.h"
 
 /* Whether it is a bind mount of only a part of a lokt mount. */
 static bool is_part(const struct mount_line *mounted)
@@ -79,6 +82,29 @@ static void point_append(char *list, size_t room, const char *point)
 	snprintf(list + len, room - len, "%s%s", len ? ", " : "", point);
 }
 
+/* The kernel escapes blanks in paths, so only the type and the source can match. */
+#define SOURCE_IS(line, source) (strstr(line, " - " MOUNT_TYPE " " source " ") != NULL)
+
+/* Returns true if root has a mount for all users, or has set one up. */
+static bool system_has_mount(void)
+{
+	FILE *table = fopen("/proc/self/mountinfo", "re");
+	struct mount_line next;
+	struct setup setup;
+	char *line = NULL;
+	size_t room = 0;
+	bool found = false;
+
+	while (!found && table && getline(&line, &room, table) > 0)
+		found = mount_line_parse(line, &next) && strcmp(next.type, MOUNT_TYPE) == 0 &&
+			next.owner == 0 && next.allow_other && !is_part(&next) &&
+			!SOURCE_IS(line, MOUNT_DEMO);
+	free(line);
+	if (table)
+		fclose(table);
+	return found || (setup_find(&setup, NULL) && setup.kind <= SETUP_FSTAB && setup.needs_root);
+}
+
 void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
 {
 	FILE *table = fopen("/proc/self/mountinfo", "re");
@@ -91,9 +117,14 @@ void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
 		if (!mount_line_parse(line, &next) || strcmp(next.type, MOUNT_TYPE) != 0 ||
 			is_part(&next) || strcmp(next.device, mounts->first.device) == 0)
 			continue;
-		/* The kernel escapes blanks in paths, so only the type and the source can match. */
-		if (strstr(line, " - " MOUNT_TYPE " " MOUNT_DEMO " ")) {
+		const bool private = SOURCE_IS(line, MOUNT_PRIVATE) && !next.allow_other;
+
+		if (private && next.owner != geteuid())
+			continue;
+		if (SOURCE_IS(line, MOUNT_DEMO)) {
 			point_append(mounts->demos, sizeof(mounts->demos), next.point);
+		} else if (private && system_has_mount()) {
+			point_append(mounts->passed, sizeof(mounts->passed), next.point);
 		} else if (!accept || accept(next.point)) {
 			if (mounts->count++ == 0)
 				mounts->first = next;

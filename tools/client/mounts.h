@@ -9,6 +9,10 @@
 /* The source (fsname=) of a demo's private mount. Such a mount ends with the demo, so it is used only when it is named. */
 #define MOUNT_DEMO "lokt-private-demo"
 
+/* The source of a user's own mount, as lokt mount makes it. Two mounts do not exclude each other, so where the system has
+ * one for all users, even one that is down, this one is used only when it is named. */
+#define MOUNT_PRIVATE "lokt-private"
+
 /* Finds the mount that has the absolute path `path`. Bind mounts of only a part of a lokt mount are skipped. Returns true
  * if it is a lokt mount. Otherwise `mounted` describes the mount that is there; its point is "" if that is unknown. */
 bool mounts_find(const char *path, struct mount_line *mounted);
@@ -25,9 +29,11 @@ struct mounts {
 	struct mount_line first;
 	char points[512]; /* all mount points, separated by commas */
 	char demos[512];  /* the same for the mounts of demos, which the other members omit */
+	char passed
+		[512]; /* the same for this user's private mounts, if they yield to the system's */
 };
 
-/* Searches for lokt mounts whose mount point `accept` returns true for (NULL: all). */
+/* Searches for lokt mounts whose mount point `accept` returns true for (NULL: all). It leaves out other users' private mounts. */
 void mounts_search(struct mounts *mounts, bool (*accept)(const char *point));
 
 #endif

@@ -2,188 +2,92 @@
 #include "remount.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <glob.h>
-#include <mntent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include "mounts.h"
 #include "base/output.h"
+#include "base/system.h"
+#include "mounts.h"
+#include "setup.h"
 
-#define UNIT "loktfs@"
-#define SUFFIX ".service"
-#define STATES "/var/lib/lokt/"
-
-/* Instances that are enabled or running; see systemd.unit(5). */
-#define UNITS_IN_USE                                                                               \
-	"{/{etc,run,usr/local/lib,usr/lib}/systemd/system/*.{wants,requires}/,"                    \
-	"/run/systemd/units/invocation:}" UNIT "?*" SUFFIX
-
-/* Drop-ins and state directories, which also stay when an instance is no longer used. */
-#define UNITS_KNOWN "{/{etc,run}/systemd/system/" UNIT "?*" SUFFIX "{,.d}," STATES "*/}"
-
-/* A search for the way in which a mount is set up. */
-struct setup {
-	char path[PATH_MAX];  /* what it must serve; "": anything */
-	char point[PATH_MAX]; /* the mount point that was found */
-	const char *command;  /* starts it, with `word` as its operand */
-	char word[PATH_MAX];
-	bool needs_root;
-};
-
-/* Makes a path absolute, without symbolic links as far as it exists. A path in a dead mount cannot be resolved whole. */
-static void path_resolve(char out[PATH_MAX], const char *path)
+/* Returns true if a shell with this PATH would run `program` for its name. */
+static bool program_is_on(const char *folders, const char *program)
 {
-	char steps[PATH_MAX], real[PATH_MAX], *rest = NULL;
+	char path[PATH_MAX], real[PATH_MAX];
 
-	snprintf(steps, sizeof(steps), "%s", path);
-	if (*path == '/' || !getcwd(out, PATH_MAX))
-		strcpy(out, "/");
-	for (const char *step = strtok_r(steps, "/", &rest); step;
-		step = strtok_r(NULL, "/", &rest)) {
-		text_append(out, PATH_MAX, "%s%s", out[1] ? "/" : "", step);
-		if (realpath(out, real))
-			strcpy(out, real);
-	}
-}
-
-/* Notes a mount point. Returns true if it serves what is looked for. */
-static bool point_take(struct setup *setup, const char *point)
-{
-	path_resolve(setup->point, point);
-	return !*setup->path || mounts_is_within(setup->path, setup->point);
-}
-
-static bool fstab_find(struct setup *setup)
-{
-	FILE *table = setmntent("/etc/fstab", "re");
-	const struct mntent *line;
-	bool found = false;
-
-	while (!found && table && (line = getmntent(table))) {
-		found = (strcmp(line->mnt_type, MOUNT_TYPE) == 0 ||
-				strncmp(line->mnt_fsname, "loktfs#", strlen("loktfs#")) == 0) &&
-			point_take(setup, line->mnt_dir);
-		snprintf(setup->word, sizeof(setup->word), "%s", line->mnt_dir);
-		/* Such a mount is its user's, and so is its default state directory. */
-		setup->needs_root = !hasmntopt(line, "user") && !hasmntopt(line, "users");
-	}
-	if (table)
-		endmntent(table);
-	setup->command = "mount";
-	return found;
-}
-
-/* Returns true if the instance that `file` belongs to serves what is looked for. It changes `file`. */
-static bool unit_take(struct setup *setup, char *file)
-{
-	char *instance = strstr(file, UNIT), point[NAME_MAX + 2];
-	struct statx st;
-
-	if (strncmp(file, STATES, strlen(STATES)) != 0) {
-		instance += strlen(UNIT);
-		if (strcmp(strrchr(instance, '.'), ".d") == 0)
-			*strrchr(instance, '.') = '\0';
-		*strrchr(instance, '.') = '\0';
-		instance_unescape(point, instance);
-	} else { /* root's default state directory has other folders too */
-		*strrchr(file, '/') = '\0';
-		instance_unescape(point, instance = strrchr(file, '/') + 1);
-		if (!*setup->path && statx(AT_FDCWD, point, AT_STATX_DONT_SYNC, 0, &st) != 0)
-			return false;
-	}
-	snprintf(setup->word, sizeof(setup->word), UNIT "%s", instance);
-	return point_take(setup, point);
-}
-
-static bool unit_find(struct setup *setup, const char *pattern)
-{
-	glob_t files = {0};
-	bool found = false;
-
-	if (glob(pattern, GLOB_BRACE, NULL, &files) == 0)
-		for (size_t i = 0; !found && i < files.gl_pathc; i++)
-			found = unit_take(setup, files.gl_pathv[i]);
-	globfree(&files);
-	setup->command = "systemctl restart";
-	setup->needs_root = true;
-	return found;
-}
-
-static bool program_is_on_path(void)
-{
-	char path[PATH_MAX];
-
-	for (const char *dir = getenv("PATH"); dir && *dir; dir += strspn(dir, ":")) {
+	for (const char *dir = folders; dir && *dir; dir += strspn(dir, ":")) {
 		const int len = (int)strcspn(dir, ":");
 
-		snprintf(path, sizeof(path), "%.*s/loktfs", len, dir);
+		snprintf(path, sizeof(path), "%.*s%s", len, dir, strrchr(program, '/'));
 		if (access(path, X_OK) == 0)
-			return true;
+			return realpath(path, real) && strcmp(real, program) == 0;
 		dir += len;
 	}
 	return false;
 }
 
-const char *remount_program(const char *point)
+const char *remount_words(const char *name, bool as_root)
 {
-	struct mount_line mounted;
+	static char words[WORD_QUOTED + sizeof("sudo ")];
+	const bool sudo = as_root && geteuid() != 0;
+	const char *folders =
+		sudo ? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin" : getenv("PATH");
+	char found[PATH_MAX], real[PATH_MAX];
+	const bool bare = !program_find(found, name) || !realpath(found, real) ||
+		program_is_on(folders, real);
 
-	if (geteuid() != 0 && point && mounts_find(point, &mounted) && mounted.owner != geteuid())
-		return "sudo loktfs";
-	if (program_is_on_path())
-		return "loktfs";
-	if (access("/usr/local/sbin/loktfs", X_OK) == 0)
-		return "/usr/local/sbin/loktfs";
-	return access("/usr/sbin/loktfs", X_OK) == 0 ? "/usr/sbin/loktfs" : "loktfs";
+	word_quote(stpcpy(words, sudo ? "sudo " : ""), bare ? name : real);
+	return words;
 }
 
-/* Returns true if this user may write the absolute `path`, or create it. fusermount3 mounts nowhere else. */
-static bool is_writable(const char *path)
+const char *remount_program(const char *point)
 {
+	return remount_words("loktfs", remount_needs_root(point));
+}
+
+bool remount_needs_root(const char *path)
+{
+	struct mount_line mounted;
 	char dir[PATH_MAX], *slash;
 
+	if (mounts_find(path, &mounted))
+		return mounted.owner != geteuid();
 	snprintf(dir, sizeof(dir), "%s", path);
 	while (access(dir, F_OK) != 0 && errno == ENOENT && (slash = strrchr(dir, '/')))
 		slash[slash == dir] = '\0';
-	return access(dir, W_OK) == 0 || errno != EACCES;
+	return access(dir, W_OK) != 0 && errno == EACCES;
 }
 
-/* Advises on a mount that neither a unit nor /etc/fstab has. `point` may be NULL. */
-static void bare_advise(char out[REMOUNT_TEXT], const char *point, bool dead)
+/* Writes the command that starts a mount which is set up. */
+static void setup_advise(char out[REMOUNT_TEXT], const struct setup *setup)
 {
-	char word[WORD_QUOTED] = "DIR";
+	char word[WORD_QUOTED];
 
-	if (point)
-		word_quote(word, point);
-	snprintf(out, REMOUNT_TEXT, "%s: ",
-		dead ? "restart it with the state= and other options that it had"
-		     : "if one ran before, use its state= and other options; start one with");
-	if (point && !dead && !is_writable(point))
-		text_append(out, REMOUNT_TEXT,
-			"sudo mkdir -p %s && sudo loktfs -o allow_other,OPTIONS %s", word, word);
+	if (setup->kind == SETUP_STATE)
+		text_append(out, REMOUNT_TEXT, "%s mount %s", remount_words("lokt", true),
+			word_quote(word, setup->point));
 	else
-		text_append(out, REMOUNT_TEXT, "%s -o OPTIONS %s", remount_program(point), word);
+		text_append(out, REMOUNT_TEXT, "%s%s %s",
+			setup->needs_root && geteuid() != 0 ? "sudo " : "",
+			setup->kind == SETUP_FSTAB ? "mount" : "systemctl restart",
+			word_quote(word, setup->word));
 }
 
 void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead)
 {
-	struct setup setup = {0};
 	char word[WORD_QUOTED];
+	struct setup setup;
 
-	if (path)
-		path_resolve(setup.path, path);
-	if (unit_find(&setup, UNITS_IN_USE) || fstab_find(&setup) ||
-		unit_find(&setup, UNITS_KNOWN)) {
-		word_quote(word, setup.word);
-		snprintf(out, REMOUNT_TEXT, "%s %s%s with: %s%s %s", dead ? "restart" : "start",
-			path ? "it" : "the one at ", path ? "" : setup.point,
-			setup.needs_root && geteuid() != 0 ? "sudo " : "", setup.command, word);
-		return;
+	if (path ? setup_find(&setup, path) : setup_find_default(&setup)) {
+		snprintf(out, REMOUNT_TEXT, "%s %s%s with: ", dead ? "restart" : "start",
+			path ? "it" : "the one at ", path ? "" : setup.point);
+		setup_advise(out, &setup);
+	} else {
+		snprintf(out, REMOUNT_TEXT, "%s with: %s mount%s%s",
+			dead ? "restart it" : "start one",
+			remount_words("lokt", path && remount_needs_root(setup.path)),
+			path ? " " : "", path ? word_quote(word, setup.path) : "");
 	}
-	bare_advise(out, path ? setup.path : NULL, dead);
 }

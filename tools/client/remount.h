@@ -1,5 +1,5 @@
 /* How to bring back a mount that is dead or missing. A mount with another state directory would grant every held lock
- * again, so the advice is to start it the way it is set up: by its systemd unit, or by its line in /etc/fstab. */
+ * again, so the advice is to start it the way it is set up: by its systemd unit, by its line in /etc/fstab, or by lokt mount. */
 #ifndef TOOLS_REMOUNT_H
 #define TOOLS_REMOUNT_H
 
@@ -7,15 +7,20 @@
 
 #include "base/spelling.h"
 
-#define REMOUNT_TEXT (2 * WORD_QUOTED) /* room for any advice */
+#define REMOUNT_TEXT (3 * WORD_QUOTED) /* room for any advice */
 
 /* Writes what to do, such as "restart it with: systemctl restart loktfs@mnt-lokt". `path` is the mount point or a path in
- * it; with NULL, any mount that is set up will do. `dead`: the mount is still there, without its daemon. No daemon is
- * asked. If neither a unit nor /etc/fstab has the mount, the command has a placeholder for its options. */
+ * it; NULL stands for this user's default. `dead`: the mount is still there, without its daemon. No daemon is asked. */
 void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead);
 
-/* Returns the words with which this user runs loktfs for the mount at `point`, such as "sudo loktfs" for another user's
- * mount, or "/usr/sbin/loktfs" if it is not on the PATH. */
+/* Returns the words with which this user runs lokt or loktfs, such as "sudo lokt", or "/usr/sbin/loktfs" if it is not on the
+ * PATH. They last until the next call. */
+const char *remount_words(const char *name, bool as_root);
+
+/* Does the same for the loktfs of the mount at `point`. */
 const char *remount_program(const char *point);
+
+/* Returns true if another user has mounted at the absolute `path`, or this one may not write or create it. */
+bool remount_needs_root(const char *path);
 
 #endif

@@ -13,6 +13,7 @@
 #include "core/base/path.h"
 #include "base/json.h"
 #include "mounts.h"
+#include "name.h"
 #include "base/output.h"
 
 #define LINKS_MAX 40 /* symbolic links in a row, as in the kernel */
@@ -97,9 +98,10 @@ static bool file_locate(
 
 static int path_refuse(const char *text)
 {
-	say("'%s' is not a name, nor a file in run/ or files/ of a lokt mount; give a name like "
-	    "deploy or a path like run/x.lock",
-		text);
+	say("'%s' is not a name, nor a file in run/ or files/ of a lokt mount; to make a name of "
+	    "it, "
+	    "write: %s",
+		text, name_advise(text));
 	return CODE_USAGE;
 }
 

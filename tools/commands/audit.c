@@ -40,15 +40,20 @@ static bool since_parse(struct audit *audit, const char *text)
 	return true;
 }
 
-/* Takes what is no flag: nothing, or `verify [FILE]`. False, having said why, if it does not fit. */
+/* Takes what is no flag: nothing, a lock, or `verify [FILE]`. False, having said why, if it does not fit. */
 static bool audit_operands(struct audit *audit, const struct args *args)
 {
 	bool chosen = audit->tail || audit->name || *audit->since;
 
 	audit->verify = args->noperands > 0 && strcmp(args->operands[0], "verify") == 0;
 	audit->file = audit->verify && args->noperands > 1 ? args->operands[1] : NULL;
+	if (args->noperands == 1 && !audit->verify && !audit->name) {
+		audit->name = args->operands[0];
+		return true;
+	}
 	if (args->noperands > 0 && !audit->verify)
-		args_refuse(args, "unexpected argument '%s'", args->operands[0]);
+		args_refuse(args, "unexpected argument '%s'; it takes one NAME or PATH",
+			args->operands[args->noperands - 1]);
 	else if (args->noperands > 2)
 		args_refuse(args, "verify takes one FILE at most");
 	else if (audit->verify && chosen)
@@ -63,16 +68,17 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 {
 	const char *where = NULL, *since = NULL;
 	const struct flag flags[] = {
-		{FLAG("tail", FLAG_ON, &audit->tail, NULL, "print new events as they happen")},
+		{FLAG("tail", FLAG_ON, &audit->tail, NULL, "print new events as they happen"),
+			.letter = 'f', .brief = "follow"},
 		{FLAG("since", FLAG_TEXT, &since, "WHEN",
 			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15:12Z")},
 		{FLAG("name", FLAG_TEXT, &audit->name, "LOCK",
-			"only of this name or path, such as run/x.pid")},
+			"the same as the operand: only this name or path")},
 		{FLAG("json", FLAG_ON, &audit->json, NULL, "print the log's own lines")},
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {.command = "audit",
-		.synopsis = "[--tail] [--since WHEN] [--name LOCK] [--json]\n"
+		.synopsis = "[NAME|PATH] [--tail] [--since WHEN] [--json]\n"
 			    "       lokt audit verify [FILE] [--json]",
 		.about = "Prints the events in the log. --tail prints new ones as they happen; "
 			 "with\n"

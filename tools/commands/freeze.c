@@ -134,7 +134,8 @@ static void unfreeze_report(const struct mount *mount, const char *name, bool li
 	if (freeze) {
 		freeze_spell(text, freeze, true);
 		word_quote(word, json_text(freeze, "name"));
-		say("%s is still %s; lift that with: lokt unfreeze %s", name, text, word);
+		say("%s is still %s; lift that with: %s unfreeze %s", name, text, advice_lokt(),
+			word);
 	} else if (!lifted) {
 		say("%s is not frozen", freeze_what(name));
 	}

@@ -1,6 +1,7 @@
 /* lokt lock: a hold that outlives the command. */
 #include "base/commands.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -17,6 +18,8 @@
 #include "client/mount.h"
 #include "client/name.h"
 #include "base/output.h"
+#include "core/base/duration.h"
+#include "core/base/err.h"
 #include "explain/leases.h"
 #include "explain/refusal.h"
 #include "client/request.h"
@@ -30,7 +33,7 @@ struct wish {
 	struct mount mount;
 	struct request request;
 	char label[LABEL_ROOM];
-	bool json;
+	bool json, quiet;
 };
 
 /* Checks the flags and operands. A lease waits only if its own spec has a timeout, so --wait gives it one. */
@@ -54,6 +57,28 @@ static int lock_check(struct request *request, const struct args *args, const ch
 	return CODE_OK;
 }
 
+/* `lock NAME -- COMMAND` is meant for guard. `lock -- NAME` and `lock NAME -- 10m` are right. Returns true after showing the line. */
+static bool line_is_refused(const struct args *args, int argc, char **argv)
+{
+	int at = 0;
+	uint64_t ms;
+
+	while (at < argc && strcmp(argv[at], "--") != 0)
+		at++;
+	if (at + 1 >= argc || isdigit((unsigned char)*argv[at + 1]) ||
+		duration_parse(argv[at + 1], strlen(argv[at + 1]), &ms) == OK)
+		return false;
+	char *const dashes = argv[at];
+
+	argv[at] = argv[at + 1]; /* is a second operand, if a name comes before */
+	const bool named = args_find_command(args, at + 1, argv) == at && at > 0;
+
+	argv[at] = dashes;
+	return named &&
+		args_refuse_line(
+			"lock: a lease runs no command; to run one under the lock", argc, argv, at);
+}
+
 static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 {
 	const char *where = NULL, *owner = NULL;
@@ -65,8 +90,13 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		FLAG_OWNER(&owner),
 		{FLAG("wait", FLAG_ON, &request->thaw, NULL,
 			"wait for its turn, also while NAME is frozen")},
-		{FLAG("timeout", FLAG_LIMIT, &request->timeout_ms, "DUR", "wait for at most DUR")},
-		{FLAG("try", FLAG_ON, &request->try, NULL, "do not wait (the default)")},
+		{FLAG("timeout", FLAG_LIMIT, &request->timeout_ms, "DUR", "wait for at most DUR"),
+			.letter = 'w'},
+		{FLAG("try", FLAG_ON, &request->try, NULL, "do not wait (the default)"),
+			.letter = 'n'},
+		{FLAG("quiet", FLAG_ON, &wish->quiet, NULL,
+			 "print neither the lease nor who holds the lock"),
+			.letter = 'q'},
 		{FLAG("reenter", FLAG_ON, &request->reenter, NULL,
 			"renew the lease if your label has it already")},
 		FLAG_SHARED(request, 0),
@@ -86,7 +116,8 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		.flags = flags,
 		.nflags = sizeof(flags) / sizeof(flags[0])};
 
-	if (!args_parse(&args, argc, argv, code))
+	*code = CODE_USAGE;
+	if (line_is_refused(&args, argc, argv) || !args_parse(&args, argc, argv, code))
 		return false;
 	*code = CODE_USAGE;
 	request->owner = wish->label;
@@ -113,7 +144,7 @@ static int lock_queue(const struct wish *wish, int64_t timeout_ms)
 
 	request.ttl_ms = QUEUE_TTL_MS;
 	request.timeout_ms = timeout_ms;
-	err = acquire_hold(&hold, &wish->mount, &request, false);
+	err = acquire_hold(&hold, &wish->mount, &request, wish->quiet);
 	hold_drop(&hold);
 	return err;
 }
@@ -151,7 +182,7 @@ static void lock_report(const struct wish *wish, const struct lease *lease)
 	json_names(names, sizeof(names), line);
 	if (line && wish->json)
 		fputs(lease->line, stdout);
-	else if (line)
+	else if (line && !wish->quiet)
 		printf("%s is leased to %s for %s%s%s\n", names, json_text(line, "owner"), ttl,
 			strchr(slots, ' ') ? ", slots "
 				: *slots   ? ", slot "
@@ -177,12 +208,12 @@ static bool own_say(const struct wish *wish)
 		found = lease && (*wish->label || !host_is_other(&wish->mount, lease));
 		if (found) {
 			holder_spell(text, lease);
-			say("%s is already %s; %s it with: lokt %s %s%s%s", name, text,
+			say("%s is already %s; %s it with: %s %s %s%s%s", name, text,
 				wish->request.reenter
 					? "--reenter needs the same names and mode; release"
 					: *wish->label ? "add --reenter, or renew"
 						       : "renew",
-				wish->request.reenter ? "unlock" : "renew", name,
+				advice_lokt(), wish->request.reenter ? "unlock" : "renew", name,
 				*wish->label ? " --owner " : "", wish->label);
 		}
 		cJSON_Delete(status);
@@ -200,18 +231,18 @@ int lock_main(int argc, char **argv)
 
 	if (!lock_parse(&wish, argc, argv, &code))
 		return code;
-	err = acquire_lease(&lease, &wish.mount, &wish.request, DEED_LEASE, false);
+	err = acquire_lease(&lease, &wish.mount, &wish.request, DEED_LEASE, wish.quiet);
 	old = err == EINVAL && mount_is_old(&wish.mount);
 	if ((old || err == EOPNOTSUPP) && is_plain(&wish.request))
 		err = lock_take_old(&wish, &lease, start);
 	else if (old)
 		return refusal_say_old(&wish.mount, wish.request.names);
 	lease_close(&lease);
-	if (err == EEXIST && own_say(&wish))
+	if (err == EEXIST && !wish.quiet && own_say(&wish))
 		return CODE_HELD;
 	if (err)
-		return refusal_judge(
-			&wish.mount, DEED_LEASE, &wish.request, err, monotonic_ms() - start, false);
+		return refusal_judge(&wish.mount, DEED_LEASE, &wish.request, err,
+			monotonic_ms() - start, wish.quiet);
 	if (wish.request.reenter)
 		lease_host_warn(&wish.mount, &lease, wish.label, "renewed");
 	lock_report(&wish, &lease);

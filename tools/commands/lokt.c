@@ -13,6 +13,7 @@
 #include "base/output.h"
 #include "base/spelling.h"
 #include "commands/guard/witness.h"
+#include "commands/guess.h"
 #include "core/base/word.h"
 
 static int version_main(int argc, char **argv);
@@ -21,14 +22,17 @@ static const struct command {
 	const char *name;
 	int (*run)(int argc, char **argv);
 	const char *help;
-	bool newer; /* than the first release: there it could be a name or a value, and still is */
+	int release; /* the first that had it, from 0; before that it could be a value, and still is */
 } commands[] = {
 	{.name = "guard", .run = guard_main, .help = "run a command while holding a lock"},
 	{.name = "lock",
 		.run = lock_main,
 		.help = "take a lease: a lock that outlives this command"},
 	{.name = "unlock", .run = unlock_main, .help = "release a lease; --force breaks any hold"},
-	{"renew", renew_main, "extend your lease, or the lock that this command runs under", true},
+	{.name = "renew",
+		.run = renew_main,
+		.help = "extend your lease, or the lock that this command runs under",
+		.release = 1},
 	{.name = "status", .run = status_main, .help = "show holders, waiters and freezes"},
 	{.name = "exists", .run = exists_main, .help = "exit 0 if a lock is held, 3 if not"},
 	{.name = "why",
@@ -40,22 +44,41 @@ static const struct command {
 	{.name = "freeze", .run = freeze_main, .help = "deny new holds on a lock for a while"},
 	{.name = "unfreeze", .run = unfreeze_main, .help = "lift a freeze"},
 	{.name = "top", .run = top_main, .help = "show holders, waiters and events live"},
+	{.name = "mount",
+		.run = mount_main,
+		.help = "start a lock service, if none serves you yet",
+		.release = 2},
+	{.name = "unmount",
+		.run = unmount_main,
+		.help = "end it, and show what is still held",
+		.release = 2},
+	{.name = "name",
+		.run = name_main,
+		.help = "print a valid name for any text, such as a branch",
+		.release = 2},
 	{.name = "doctor", .run = doctor_main, .help = "check a mount, and say how to fix it"},
-	{"export", export_main, "write leases, freezes, files and the next token as JSON", true},
-	{"import", import_main, "add such an export to this mount; tokens jump ahead", true},
+	{.name = "export",
+		.run = export_main,
+		.help = "write leases, freezes, files and the next token as JSON",
+		.release = 1},
+	{.name = "import",
+		.run = import_main,
+		.help = "add such an export to this mount; tokens jump ahead",
+		.release = 1},
 	{.name = "prime",
 		.run = prime_main,
 		.help = "print instructions for a coding agent's rules file"},
 	{.name = "demo",
 		.run = demo_main,
 		.help = "demo mosaic: one lock, many painters; demo playground: a live cluster"},
-	{"run", guard_main, "the same as guard", true},
-	{"list", status_main, "the same as status", true},
-	{"ls", status_main, "the same as status", true},
-	{"version", version_main, "print the version", true},
+	{.name = "run", .run = guard_main, .help = "the same as guard", .release = 1},
+	{.name = "list", .run = status_main, .help = "the same as status", .release = 1},
+	{.name = "ls", .run = status_main, .help = "the same as status", .release = 1},
+	{.name = "version", .run = version_main, .help = "print the version", .release = 1},
 };
 
 #define COMMANDS (sizeof(commands) / sizeof(commands[0]))
+#define RELEASES 3
 
 static void help_print(FILE *stream)
 {
@@ -98,20 +121,18 @@ static void init_become(void)
 			signal(fatal[i], init_end);
 }
 
-static const struct command *command_find(const char *name)
+/* Returns the command of this name that a release had, or NULL. */
+static const struct command *command_of(int release, const char *name)
 {
 	for (size_t i = 0; i < COMMANDS; i++)
-		if (strcmp(name, commands[i].name) == 0)
+		if (commands[i].release <= release && strcmp(name, commands[i].name) == 0)
 			return &commands[i];
 	return NULL;
 }
 
-/* The same, of the first release's commands alone. */
-static const struct command *command_find_old(const char *name)
+static const struct command *command_find(const char *name)
 {
-	const struct command *command = command_find(name);
-
-	return command && !command->newer ? command : NULL;
+	return command_of(RELEASES, name);
 }
 
 /* `lokt version` and `lokt --version`. */
@@ -135,15 +156,14 @@ static bool is_value(char **argv, int at)
 	return at > 1 && argv[at - 1][0] == '-' && !strchr(argv[at - 1], '=');
 }
 
-typedef const struct command *command_finder(const char *name);
-
 /* Where the command stands: the first word, or the second if the first may be a flag's value. What
  * is no command there is a mistake. */
-static int command_search(int argc, char **argv, command_finder *find)
+static int command_search(int argc, char **argv, int release)
 {
 	int at = 1;
 
-	while (at < argc && (argv[at][0] == '-' || (!find(argv[at]) && is_value(argv, at))))
+	while (at < argc &&
+		(argv[at][0] == '-' || (!command_of(release, argv[at]) && is_value(argv, at))))
 		at++;
 	return at;
 }
@@ -168,6 +188,8 @@ static int command_refuse(const char *word, const char *next)
 	unsigned distance = UINT_MAX;
 	char quoted[WORD_QUOTED];
 
+	if (!(next && command_find(next)) && guess_answer(word, next))
+		return CODE_USAGE;
 	word_quote(quoted, strlen(word) <= NAME_MAX ? word : "NAME");
 	for (size_t i = 0; i < COMMANDS; i++)
 		if (word_closer(word, commands[i].name, &distance))
@@ -211,17 +233,17 @@ int main(int argc, char **argv)
 {
 	if (argc > 1 && strcmp(argv[1], WITNESS_FLAG) == 0)
 		return witness_main();
-	command_finder *find = command_find_old;
-	int at = command_search(argc, argv, find);
+	const struct command *command = NULL;
+	int release = -1, at = argc;
 
-	if (at == argc || !find(argv[at]))
-		at = command_search(argc, argv, find = command_find);
-	const struct command *command = at < argc ? find(argv[at]) : NULL;
-
+	while (!command && ++release < RELEASES) {
+		at = command_search(argc, argv, release);
+		command = at < argc ? command_of(release, argv[at]) : NULL;
+	}
 	descriptors_fill();
 	if (getpid() == 1)
 		init_become();
-	if (command && is_value(argv, at) && argv[at + 1] && find(argv[at + 1])) {
+	if (command && is_value(argv, at) && argv[at + 1] && command_of(release, argv[at + 1])) {
 		say("'%s' may be the command or the value of %s; put flags after the command",
 			argv[at], argv[at - 1]);
 		return CODE_USAGE;

@@ -8,11 +8,13 @@
 #include <unistd.h>
 
 #include "base/args.h"
+#include "base/system.h"
 #include "client/mounts.h"
+#include "client/name.h"
+#include "client/remount.h"
+#include "client/setup.h"
 #include "base/output.h"
 #include "base/spelling.h"
-
-#define MOUNT_USUAL "/mnt/lokt"
 
 /* What each tool's rules file looks like around the paragraph. */
 static const struct format {
@@ -38,7 +40,8 @@ static const char before[] =
 	"Other agents, people and jobs work here too. Before you change or run what another\n"
 	"could use at the same time (a checkout, a branch, a database, a deployment, a port, a\n"
 	"device), take its lock; give it back when you are done, also when you failed. One name\n"
-	"for one thing: letters, digits, `.`, `_`, `-`. Reading needs no lock.\n\n"
+	"for one thing: letters, digits, `.`, `_`, `-`; `lokt name TEXT` makes one of any\n"
+	"text, such as a branch. Reading needs no lock.\n\n"
 	"```sh\n";
 
 static const char after[] =
@@ -75,31 +78,43 @@ static const char after[] =
 	"- A program's own lock file may be in the mount's `run/` or `files/`. If one is in your\n"
 	"  way, `lokt why PATH` says who has it or that it is stale; report that to your user.\n";
 
-/* A path as a word of the shell. */
-static void word_print(const char *path)
+/* Names the checkout by its repository, which all its worktrees share. Outside of one the name is "checkout". */
+static void checkout_name(char name[NAME_TEXT])
 {
-	char word[WORD_QUOTED];
+	char said[PATH_MAX], folder[PATH_MAX], part[NAME_TEXT], whole[NAME_TEXT];
 
-	word_quote(word, path);
-	fputs(word, stdout);
+	strcpy(name, "checkout");
+	if (program_call((const char *[]){"git", "rev-parse", "--git-common-dir", NULL}, said,
+		    sizeof(said), true) != 0 ||
+		!realpath(said, folder))
+		return;
+	name_make(whole, folder);
+	if (strcmp(strrchr(folder, '/'), "/.git") == 0)
+		*strrchr(folder, '/') = '\0';
+	name_make(part, *folder ? strrchr(folder, '/') + 1 : "root");
+	text_append(name, NAME_TEXT, "-%.32s-%s", part, whole + strlen(whole) - NAME_HASH);
 }
 
 static void block_print(const char *root)
 {
+	char word[WORD_QUOTED], name[NAME_TEXT];
+
+	word_quote(word, root);
+	checkout_name(name);
 	printf("export LOKT_AGENT_ID=agent-$(od -An -N4 -tx4 /dev/urandom | tr -d ' ') "
-	       "LOKT_MOUNT=");
-	word_print(root);
-	puts("\n"
-	     "echo \"$LOKT_AGENT_ID\" # your id\n"
-	     "lokt why checkout # who has it, or that it is free\n"
-	     "lokt guard checkout --ttl 1m --timeout 5m -- ./deploy.sh || exit # one command under "
-	     "the lock\n"
-	     "lokt lock checkout --owner \"$LOKT_AGENT_ID\" --ttl 10m --timeout 5m || exit # now "
-	     "it is yours");
-	fputs("echo 10m >> ", stdout);
-	word_print(root);
-	puts("/leases/checkout@owner=\"$LOKT_AGENT_ID\" || exit # 10 more minutes\n"
-	     "lokt unlock checkout --owner \"$LOKT_AGENT_ID\" || exit # done");
+	       "LOKT_MOUNT=%s\n"
+	       "echo \"$LOKT_AGENT_ID\" # your id\n",
+		word);
+	printf("lokt why %s # who has this checkout, or that it is free\n", name);
+	printf("lokt guard %s --ttl 1m --timeout 5m -- ./deploy.sh || exit # one command under the "
+	       "lock\n",
+		name);
+	printf("lokt lock %s --owner \"$LOKT_AGENT_ID\" --ttl 10m --timeout 5m || exit # now it is "
+	       "yours\n",
+		name);
+	printf("echo 10m >> %s/leases/%s@owner=\"$LOKT_AGENT_ID\" || exit # 10 more minutes\n",
+		word, name);
+	printf("lokt unlock %s --owner \"$LOKT_AGENT_ID\" || exit # done\n", name);
 }
 
 /* An agent may work elsewhere. */
@@ -126,13 +141,18 @@ static void root_find(char root[PATH_MAX], const char *flag)
 		return;
 	}
 	mounts_search(&mounts, NULL);
-	strcpy(root, mounts.count > 0 ? mounts.first.point : MOUNT_USUAL);
-	if (mounts.count == 0)
-		say("there is no lokt mount; the text is for one at " MOUNT_USUAL);
-	else if (mounts.count > 1)
+	strcpy(root, mounts.first.point);
+	if (mounts.count == 0) {
+		char advice[REMOUNT_TEXT];
+
+		setup_default_point(root);
+		remount_advise(advice, NULL, false);
+		say("there is no lokt mount, so the text is for one at %s; %s", root, advice);
+	} else if (mounts.count > 1) {
 		say("there are several lokt mounts; the text is for %s; choose another with "
 		    "--mount DIR",
 			root);
+	}
 }
 
 static const struct format *format_find(const char *name)

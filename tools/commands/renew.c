@@ -40,7 +40,8 @@ static int renew_refuse(const struct wish *wish, int err)
 	} else if (err != EPERM && err != ENOENT && err != ESTALE) {
 		code = refusal_say(&wish->mount, DEED_LEASE, wish->names, err, 0);
 	} else if (!json_object(status, "holder")) {
-		say("nobody holds %s; take it with: lokt lock %s", wish->names, wish->names);
+		say("nobody holds %s; take it with: %s lock %s", wish->names, advice_lokt(),
+			wish->names);
 		code = CODE_NOT_FOUND;
 	} else {
 		foreign_spell(text, &wish->mount, status, " to renew");

@@ -97,8 +97,8 @@ static void namesake_print(const struct target *target, const char *folder)
 
 	if (!*target->path && mount_path(&target->mount, folder, target->name, path) == 0 &&
 		lstat(path, &st) == 0)
-		printf("  note    the file %s/%s is a different lock; see: lokt why %s/%s\n",
-			folder, target->name, folder, target->name);
+		printf("  note    the file %s/%s is a different lock; see: %s why %s/%s\n", folder,
+			target->name, advice_lokt(), folder, target->name);
 }
 
 static int target_explain(const struct target *target, bool json)

@@ -28,15 +28,22 @@ static void advice_add(struct advice *advice, const char *does, const char *form
 
 static void advice_add(struct advice *advice, const char *does, const char *format, ...)
 {
-	char *command, *copy;
+	char *plain, *command = NULL, *copy;
 	va_list args;
 	int len;
 
 	if (advice->count == ADVICE_MAX || !(copy = strdup(does)))
 		return;
 	va_start(args, format);
-	len = vasprintf(&command, format, args);
+	len = vasprintf(&plain, format, args);
 	va_end(args);
+	if (len >= 0) {
+		const bool ours = strncmp(plain, "lokt ", strlen("lokt ")) == 0;
+
+		len = asprintf(&command, "%s%s", ours ? advice_lokt() : "",
+			plain + (ours ? strlen("lokt") : 0));
+		free(plain);
+	}
 	if (len < 0) {
 		free(copy);
 		return;

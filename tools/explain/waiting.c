@@ -50,8 +50,9 @@ static bool wait_say(const struct mount *mount, enum deed deed, const struct req
 		    "instead, add --reenter",
 			name, text, caller.owner);
 	else if (found)
-		say("%s is %s; waiting for your own lease; release it with: lokt unlock %s%s%s",
-			name, text, name, *request->owner ? " --owner " : "", request->owner);
+		say("%s is %s; waiting for your own lease; release it with: %s unlock %s%s%s", name,
+			text, advice_lokt(), name, *request->owner ? " --owner " : "",
+			request->owner);
 	cJSON_Delete(status);
 	return found;
 }

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/lines.h"
+#include "client/saved.h"
 #include "mosaic/colour.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/ledger.h"
@@ -96,7 +97,10 @@ static void ledger_judge(struct verify *verify)
 
 	lines_init(&lines, fd);
 	while (fd >= 0 && lines_next(&lines, &line, &len) > 0) {
-		bool parsed = ledger_parse(line, &entry);
+		line = saved_trim(line, &len);
+		if (len == 0)
+			continue;
+		const bool parsed = ledger_parse(line, &entry);
 
 		verify->lines++;
 		chain_judge(verify, line, len, parsed ? entry.i : VERDICT_NO_TILE);

@@ -76,7 +76,8 @@ _lokt_operand() {
 	unfreeze) _lokt_frozen "$2" ;;
 	demo) COMPREPLY=($(compgen -W 'mosaic playground' -- "$2")) ;;
 	'demo playground') COMPREPLY=($(compgen -W 'start stop status clean bench passwords' -- "$2")) ;;
-	audit) COMPREPLY=($(compgen -W verify -- "$2")) ;;
+	audit) _lokt_locks "$2" verify ;;
+	mount | unmount) _lokt_value DIR "$2" ;;
 	'audit verify' | import) _lokt_value FILE "$2" ;;
 	guard | run | lock | renew) _lokt_value NAME "$2" ;;
 	unlock) if [[ $2 = *+* && $2 != */* ]]; then _lokt_value NAME "$2"; else _lokt_locks "$2"; fi ;;

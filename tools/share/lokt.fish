@@ -79,6 +79,9 @@ function __lokt_operand --argument-names command
 			string split ' ' 'start stop status clean bench passwords'
 		case audit
 			echo verify
+			__lokt_locks
+		case mount unmount
+			__lokt_value DIR
 		case 'audit verify' import
 			__lokt_value FILE
 		case guard run lock renew
@@ -136,6 +139,7 @@ complete -c loktfs -f -a '(__fish_complete_directories (commandline -ct))'
 complete -c loktfs -s f -l foreground -d 'stay in the foreground'
 complete -c loktfs -s d -l debug -d 'stay in the foreground and print every request'
 complete -c loktfs -l upgrade -d 'replace the loktfs of a mount while it is in use'
+complete -c loktfs -l options -d 'print the options with which it was last mounted there'
 complete -c loktfs -s h -l help -d 'print help'
 complete -c loktfs -s V -l version -d 'print the version'
 complete -c loktfs -s o -x -d 'mount options' -a '(__fish_append , (__loktfs_options))'

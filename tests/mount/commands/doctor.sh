@@ -119,7 +119,7 @@ lokt_started
 doctor 0
 lokt_slay
 doctor 1
-says "^fail +answer +the daemon of $M is gone — restart it with the state= and other options that it had: loktfs -o OPTIONS $M"
+says "^fail +answer +the daemon of $M is gone — restart it with: .*lokt mount $M"
 check "gone" fusermount3 -uz "$M"
 doctor 1
 says "^fail +mount +nothing is mounted at $M.* — .*loktfs"

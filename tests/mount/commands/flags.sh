@@ -108,7 +108,7 @@ done
 # ---- finding the mount ----
 code 1 status --mount "$T"
 told "$T is not a lokt mount; "
-told "start one with: loktfs -o OPTIONS $T"
+told "lokt mount $T"
 code 1 status --mount "$T/nothing"
 LOKT_MOUNT=$T code 0 status --mount "$M/"
 LOKT_MOUNT=$T code 1 status
@@ -139,7 +139,8 @@ for command in status "status x" "exists x" "why x" "lock x" "unlock x" "freeze 
 	audit "audit verify" "guard x -- true"; do
 	# shellcheck disable=SC2086
 	code 1 $command
-	told "the daemon of the mount at $M is gone; restart it with the state= and other options that it had: loktfs -o OPTIONS $M"
+	told "the daemon of the mount at $M is gone; restart it with: "
+	told "lokt mount $M"
 	# shellcheck disable=SC2086
 	LOKT_MOUNT=$L code 1 $command
 	told "the daemon of the mount at $M is gone"

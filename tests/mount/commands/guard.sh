@@ -113,7 +113,7 @@ code 64 "$LOKT" guard $'x\033[2J' -- true
 refute "a control byte on the terminal" grep -q $'\033' "$T/said"
 code 0 "$LOKT" guard --help
 code 1 "$LOKT" guard x --mount "$T" -- true
-told "loktfs -o OPTIONS $T"
+told "lokt mount $T"
 
 # ---- it waits, also over a stop ----
 hold holder x

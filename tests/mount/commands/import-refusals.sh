@@ -45,6 +45,9 @@ rejected 1 "not what lokt export writes" packed
 rejected 1 "not what lokt export writes" /dev/zero
 rejected 1 "not what lokt export writes" old/status.json
 rejected 1 "more than 1 GiB" huge
+printf '{"a":%.0s' {1..2000} >deep
+rejected 1 "nested more than" deep
+edited 1 ".exported_ts is missing or invalid" '.exported_ts |= rtrimstr("Z")'
 edited 1 "version 2 of the format" '.version = 2'
 edited 1 ".leases[1].uid is missing or invalid" '.leases[1].uid = -1'
 edited 1 "exceed 2^53" '.next_token = 9007199254740000'
@@ -71,4 +74,19 @@ rejected 1 "files/dir: it exists with another type" saved
 told "files/alias: it exists with other contents"
 same "files outside the mount" "" "$(ls -A outside)"
 rm new/files/{dir,alias}
+sed 's/Z"/+00:00"/g' saved >zoned
+code 0 import zoned
 code 0 import saved
+
+# A lack of memory is no damage. A sanitizer cannot work under such a limit.
+! grep -q __asan_init "$LOKT" || exit 0
+single large
+for file in {1..8}; do
+	head -c 1M /dev/urandom >"$M/files/$file"
+done
+"$LOKT" export >large.json || fail "cannot export"
+for kib in {16000..48000..4000}; do
+	(ulimit -v "$kib" && exec "$LOKT" import large.json) 2>>hungry
+done
+check "memory was short" grep -q memory hungry
+refute "it blames the file" grep damaged hungry

@@ -44,6 +44,22 @@ check "by the variable" grep -q "LOKT_MOUNT=/some/where$" <(LOKT_MOUNT=/some/whe
 check "from wherever one works" grep -q "LOKT_MOUNT=$T/m$" <(lokt prime --mount m)
 check "by what is mounted, or where it usually is" grep -Eq "LOKT_MOUNT=/" <(lokt prime 2>/dev/null)
 
+# ---- worktrees of a repository share the lock, and other repositories have their own ----
+if command -v git >/dev/null; then
+	name_in() {
+		(cd "$1" && prime) | sed -n 's/^lokt why \([^ ]*\).*/\1/p'
+	}
+	for repository in one/app two/app; do
+		check "a repository" git init -q "$T/$repository"
+	done
+	check "a commit" git -C one/app -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m first
+	check "a worktree" git -C one/app worktree add -q "$T/tree"
+	mkdir tree/below
+	[[ $(name_in one/app) = checkout-app-?????????? ]] || fail "the name is $(name_in one/app)"
+	same "the name in a worktree" "$(name_in one/app)" "$(name_in tree/below)"
+	[ "$(name_in one/app)" != "$(name_in two/app)" ] || fail "two repositories share a lock"
+fi
+
 # ---- every command works, in the order of the text ----
 cd "$T/work" || exit 1
 cat >deploy.sh <<-'END'

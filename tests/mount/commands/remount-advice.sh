@@ -14,6 +14,7 @@ for folder in $units /run /var/lib; do
 done
 : >/etc/fstab
 install -m 755 "$LOKT" "$T/bin/lokt"
+PATH=$LOKT_BUILD:$PATH
 
 M="$T/it's a-mount"
 mkdir "$M"
@@ -32,13 +33,14 @@ advises() {
 set_ups() {
 	local trace
 	for trace in "$units/multi-user.target.wants/loktfs@$instance.service" "$units/loktfs@$instance.service.d/" \
-		"/run/systemd/units/invocation:loktfs@$instance.service" "/var/lib/lokt/$instance/"; do
+		"/run/systemd/units/invocation:loktfs@$instance.service"; do
 		mkdir -p "${trace%/*}"
 		[ -d "$trace" ] || ln -s nowhere "$trace"
 		advises "systemctl|restart|loktfs@$instance" "$@"
 		rm -r "$trace"
 	done
-	mkdir "/var/lib/lokt/$instance" # left from the time before the line
+	mkdir -p "/var/lib/lokt/$instance" # it stays from the time before the line
+	advises "lokt|mount|$M" "$@"
 	echo "lokt ${M// /\\040} fuse.loktfs state=$S,allow_other 0 0" >/etc/fstab
 	advises "mount|$M" "$@"
 	command=(setpriv --reuid 65534 --regid 65534 --clear-groups "$T/bin/lokt")
@@ -50,7 +52,7 @@ set_ups() {
 
 # ---- no mount ----
 mkdir -p /var/lib/lokt/contents
-advises "loktfs|-o|OPTIONS|DIR"
+advises "lokt|mount"
 set_ups
 ln -s "$M" link
 set_ups --mount link/locks
@@ -65,8 +67,7 @@ lokt_slay
 set_ups
 ln -s nowhere "$units/multi-user.target.wants/loktfs@mnt-other.service"
 echo "lokt $T/it fuse.loktfs defaults 0 0" >/etc/fstab
-advises "loktfs|-o|OPTIONS|$M"
-refute "that command as it is" "$LOKTFS" -o OPTIONS "$M"
+advises "lokt|mount|$M"
 
 # ---- the advice works: mount(8) replaces the dead mount, and the lease is still there ----
 [ -x /sbin/mount.fuse3 ] || exit 0

@@ -64,7 +64,7 @@ check "version" grep -Eq '^lokt [0-9]+\.[0-9]+' <("$LOKT" --version)
 # ---- finding the mount ----
 "$LOKT" status --mount "$T" >"$T/out" 2>&1
 same "no mount there" 1 $?
-check "it says how to start one" grep -q "start one with: loktfs -o OPTIONS $T" "$T/out"
+check "it says how to start one" grep -q "start one with: .*lokt mount $T" "$T/out"
 unset LOKT_MOUNT
 if [ "$(id -u)" = 0 ]; then
 	mkdir "$T/bound"

@@ -104,9 +104,23 @@ for who in inside as_nobody; do
 	same "the warnings of doctor" "" "$(grep '^warn' <<<"$said" | grep -vE '^warn +(ntp|answer|descriptors) ')"
 done
 said=$(as_nobody lokt status --mount /tmp 2>&1)
-same "advice for a user's folder" "/usr/sbin/loktfs -o OPTIONS /tmp" "${said##*: }"
+same "advice for a user's folder" "lokt mount /tmp" "${said##*: }"
 said=$(as_nobody lokt status --mount /mnt/new 2>&1)
-same "advice for root's folder" "sudo mkdir -p /mnt/new && sudo loktfs -o allow_other,OPTIONS /mnt/new" "${said##*: }"
+same "advice for root's folder" "sudo lokt mount /mnt/new" "${said##*: }"
+
+# ---- lokt mount and lokt unmount use the unit ----
+odd='/mnt/a b%"c' unit=loktfs@$(systemd-escape -p '/mnt/a b%"c')
+refute "a wrong option" inside lokt mount "$odd" -o ttl=soon
+said=$(inside lokt mount "$odd" -o state=/dev/null/x 2>&1) && fail "it mounts without a state directory"
+check "the daemon's message is shown: $said" grep -q "cannot use the state directory" <<<"$said"
+check "a mount for each boot" inside lokt mount --boot "$odd" -o 'lease_ttl=7m,state=/var/lib/a b%"c'
+same "its unit" "active enabled" "$(inside systemctl is-active "$unit") $(inside systemctl is-enabled "$unit")"
+check "a lease" as_nobody lokt lock --mount "$odd" x
+check "its end" inside lokt unmount "$odd"
+same "its unit" "inactive disabled" "$(inside systemctl is-active "$unit") $(inside systemctl is-enabled "$unit")"
+check "another mount" inside lokt mount "$odd"
+is "$odd" '.locks[0].holder.ttl_ms == 420000' || fail "the lease is gone"
+check "its end" inside lokt unmount "$odd"
 
 # ---- reload ----
 check "a reload" inside systemctl reload loktfs@mnt-lokt

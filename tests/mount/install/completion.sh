@@ -24,6 +24,8 @@ cat >"$T/cases" <<END
 lokt |$("$LOKT" --help | awk '/^  [a-z]/ { print $1 }' | one_line)
 lokt --|--help --version
 lokt unfr|unfreeze
+lokt mount di|dir
+lokt audit d|db deploy
 lokt renew d|db deploy
 lokt run d|db deploy
 lokt run x -- mountpoin|mountpoint
@@ -59,7 +61,7 @@ lokt demo mosaic --order |hilbert scanline spiral
 lokt demo mosaic --picture |noise padlock
 lokt demo mosaic --view |ledger picture
 lokt demo mosaic --tile-|--tile-delay
-loktfs --|--debug --foreground --help --upgrade --version
+loktfs --|--debug --foreground --help --options --upgrade --version
 loktfs --fore|--foreground
 loktfs dir/s|dir/sub
 lokt status --ho|--hosts

@@ -38,6 +38,10 @@ ledger() {
 "$LOKT" demo mosaic --verify "$T/whole" >"$T/out" || fail "$(<"$T/out")"
 check "VERIFIED" grep -q '^VERIFIED  16 tiles, each once and in order' "$T/out"
 
+cp -r "$T/whole" "$T/windows"
+sed -i '1s/^/\xef\xbb\xbf/; s/$/\r/' "$T/windows/mosaic.ledger.jsonl"
+check "a ledger as Windows saves it" "$LOKT" demo mosaic --verify "$T/windows"
+
 found 4 'place and colour fit the index' ledger sed '5s/"i":4/"i":4000000000/'
 found 0 'the picture is whole' sed -i 's/,"picture":"padlock"//' mosaic.state.json
 found 4 'no tile missing' ledger sed 5d

@@ -169,7 +169,7 @@ done
 # ---- without a mount ----
 "$LOKT" demo mosaic --mount "$T/nowhere" --dir "$T/none" >"$T/out" 2>&1
 same "no mount" 1 $?
-check "one line, with the remedy" grep -q "start one with: loktfs" "$T/out"
+check "one line, with the remedy" grep -q "start one with: .*lokt mount" "$T/out"
 same "one line" 1 "$(wc -l <"$T/out")"
 for bad in --grid=0x5 --grid=5 --grid=5x --workers=0 --tile=0 --ttl=0 --mode=maybe --name=.x extra; do
 	"$LOKT" demo mosaic $bad >/dev/null 2>&1

@@ -32,7 +32,7 @@ void doctor_add(struct doctor *doctor, enum level level, const char *about, cons
 	doctor->findings = findings;
 	finding = &findings[doctor->count++];
 	*finding = (struct finding){.level = level, .about = about};
-	snprintf(finding->todo, sizeof(finding->todo), "%s", todo);
+	advice_copy(finding->todo, sizeof(finding->todo), todo);
 	va_start(args, format);
 	vsnprintf(finding->what, sizeof(finding->what), format, args);
 	va_end(args);
@@ -128,6 +128,8 @@ int doctor_main(int argc, char **argv)
 		json_print(&doctor);
 	else
 		lines_print(&doctor);
+	if (!json && *doctor.remount)
+		say("no mount serves; %s", doctor.remount);
 	code = level_count(&doctor, LEVEL_FAIL) > 0 ? CODE_ERROR : CODE_OK;
 	cJSON_Delete(doctor.status);
 	free(doctor.findings);

@@ -10,6 +10,7 @@
 #include <cjson/cJSON.h>
 
 #include "client/mount.h"
+#include "client/remount.h"
 
 enum level { LEVEL_OK, LEVEL_NOTE, LEVEL_WARN, LEVEL_FAIL, LEVELS };
 
@@ -22,7 +23,8 @@ struct finding {
 };
 
 struct doctor {
-	struct finding *findings; /* owned */
+	char remount[REMOUNT_TEXT]; /* how to start the mount; "" if it is there */
+	struct finding *findings;   /* owned */
 	size_t count;
 
 	struct mount mount;   /* the one that is looked at; its root is "" when there is none */

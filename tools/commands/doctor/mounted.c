@@ -24,18 +24,17 @@ static void mount_take(struct doctor *doctor, const struct mount_line *mounted)
 }
 
 /* Writes how to start the mount at `path` (NULL: any), and returns `todo`. */
-static const char *remount_todo(char todo[FINDING_TEXT], const char *path, bool dead)
+static const char *remount_todo(
+	struct doctor *doctor, char todo[FINDING_TEXT], const char *path, bool dead)
 {
-	char advice[REMOUNT_TEXT];
-
 	*todo = '\0';
-	remount_advise(advice, path, dead);
-	if (!text_append_whole(todo, FINDING_TEXT, "%s", advice))
-		strcpy(todo, "lokt status prints the command that starts it");
+	remount_advise(doctor->remount, path, dead);
+	if (!text_append_whole(todo, FINDING_TEXT, "%s", doctor->remount))
+		strcpy(todo, "the last line has the command that starts it");
 	return todo;
 }
 
-static char *path_resolve(const void *path)
+static char *real_find(const void *path)
 {
 	return realpath(path, NULL);
 }
@@ -48,9 +47,9 @@ static void named_find(struct doctor *doctor, const char *name)
 	char todo[FINDING_TEXT], *real;
 
 	mounts_search(&all, NULL);
-	real = timed_call(path_resolve, name);
+	real = timed_call(real_find, name);
 	if (!real && errno != ENOTCONN && errno != ETIMEDOUT && errno != EACCES)
-		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, name, false),
+		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(doctor, todo, name, false),
 			"%.200s: %s", name, strerror(errno));
 	else if (mounts_find(real ? real : name, &mounted))
 		mount_take(doctor, &mounted);
@@ -58,7 +57,7 @@ static void named_find(struct doctor *doctor, const char *name)
 		doctor_add(doctor, LEVEL_FAIL, "mount", "name the mount point of a lokt",
 			"%.200s is a mount of type %s, not " MOUNT_TYPE, name, mounted.type);
 	else
-		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, name, false),
+		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(doctor, todo, name, false),
 			"nothing is mounted at %.200s%s%.200s", name,
 			all.count > 0 ? "; there are lokt mounts at " : "", all.points);
 	free(real);
@@ -72,11 +71,15 @@ static void any_find(struct doctor *doctor)
 
 	mounts_search(&all, NULL);
 	if (all.count == 0)
-		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(todo, NULL, false),
+		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(doctor, todo, NULL, false),
 			"there is no mount of type " MOUNT_TYPE "%s%.300s",
 			*all.demos ? " except a demo's, which needs --mount DIR: " : "", all.demos);
 	else
 		mount_take(doctor, &all.first);
+	if (*all.passed)
+		doctor_add(doctor, LEVEL_NOTE, "mount", "name it with --mount DIR or LOKT_MOUNT",
+			"commands prefer the system's mount to your private one at %.300s",
+			all.passed);
 	if (all.count > 1)
 		doctor_add(doctor, LEVEL_WARN, "mount", "choose one with --mount DIR or LOKT_MOUNT",
 			"there are several lokt mounts: %.300s; this checks the first", all.points);
@@ -100,7 +103,7 @@ static void answer_refused(struct doctor *doctor, int err)
 			"with fusermount3 -uz",
 			"%.200s did not answer within %d s", root, TIMED_CALL_MS / 1000);
 	} else if (err == ENOTCONN || err == ECONNABORTED) {
-		doctor_add(doctor, LEVEL_FAIL, "answer", remount_todo(todo, root, true),
+		doctor_add(doctor, LEVEL_FAIL, "answer", remount_todo(doctor, todo, root, true),
 			"the daemon of %.200s is gone", root);
 	} else if (err == EIO) {
 		word_quote(word, root);

@@ -94,6 +94,20 @@ static int guard_check(struct guard *guard, const struct args *args, const char 
 	return name_accept_group(request->names) ? CODE_OK : CODE_USAGE;
 }
 
+/* A line without `--` cannot be right, so the flags of its COMMAND need not be understood. Returns true after showing the right line. */
+static bool line_is_refused(const struct args *args, int argc, char **argv)
+{
+	const int at = args_find_command(args, argc, argv);
+	uint64_t ms;
+
+	for (int i = 0; i < argc; i++)
+		if (strcmp(argv[i], "--") == 0 ||
+			(i <= at && (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0)))
+			return false;
+	return at > 0 && duration_parse(argv[at], strlen(argv[at]), &ms) != OK &&
+		args_refuse_line("guard: put -- before the command", argc, argv, at);
+}
+
 static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 {
 	const char *mount = NULL, *on_lost = NULL, *owner = NULL;
@@ -149,6 +163,10 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 		.takes_command = true,
 	};
 
+	if (line_is_refused(&args, argc, argv)) {
+		*code = CODE_USAGE;
+		return false;
+	}
 	if (!args_parse(&args, argc, argv, code))
 		return false;
 	*code = on_lost_parse(&args, on_lost, &guard->duty);

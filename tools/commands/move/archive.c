@@ -7,8 +7,8 @@
 #include <stdlib.h>
 
 #include "base/json.h"
+#include "base/moment.h"
 #include "base/output.h"
-#include "core/base/scan.h"
 
 const char *const term_words[TERM_KINDS] = {"freeze", "lease", "cooldown"};
 const char *const file_words[FILE_KINDS] = {"file", "folder", "symlink", "hardlink"};
@@ -85,16 +85,17 @@ struct file *archive_find(const struct archive *archive, const char *path)
 		: NULL;
 }
 
+/* A tool may have rewritten the time in any form of RFC 3339. One without a zone would depend on the machine. */
 int64_t json_time(const cJSON *object, const char *key)
 {
-	char quoted[32];
-	struct scan scan = {.at = quoted};
+	const char *text = json_text(object, key);
+	const size_t date = strlen("2026-01-28T20:15");
+	int64_t ms;
 
-	snprintf(quoted, sizeof(quoted), "\"%.25s\"", json_text(object, key));
-	scan.end = quoted + strlen(quoted);
-	const int64_t ms = scan_time(&scan);
-
-	return scan.bad || scan.at != scan.end ? -1 : ms;
+	return strlen(text) > date && text[4] == '-' && strpbrk(text + date, "Z+-") &&
+			moment_parse(text, MOMENT_NEXT, &ms)
+		? ms
+		: -1;
 }
 
 /* A value on its way into the hash, as `jq -jcS .` prints it. */

@@ -1,6 +1,7 @@
 /* Reads an export, and checks everything that does not depend on the mount. See archive.h. */
 #include <ctype.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <openssl/evp.h>
 #include <stdlib.h>
@@ -8,6 +9,7 @@
 
 #include "archive.h"
 #include "base/json.h"
+#include "base/moment.h"
 #include "base/output.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
@@ -17,6 +19,7 @@
 
 #define CHUNK 65536
 #define VALUES_MAX (16 * ARCHIVE_ITEMS) /* each costs the parser a hundred bytes */
+#define DEPTH_MAX (CJSON_NESTING_LIMIT - 1)
 #define SECONDS_MAX 9223372035 /* of a file's time: the mount keeps nanoseconds in 63 bits */
 #define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
@@ -285,15 +288,42 @@ static bool foreign_refuse(const char *name)
 	return false;
 }
 
+/* Writes the times in an export as lokt export has. Another spelling of the same moment is no damage. */
+static void times_restore(cJSON *json)
+{
+	char stamp[MOMENT_STAMP];
+	int64_t ms;
+
+	for (cJSON *item = json->child; item; item = item->next) {
+		times_restore(item);
+		if (!cJSON_IsString(item) || !item->string ||
+			(fnmatch("*_ts", item->string, 0) != 0 &&
+				strcmp(item->string, "expires_at") != 0) ||
+			(ms = json_time(json, item->string)) < 0)
+			continue;
+		moment_stamp(stamp, ms);
+		cJSON_SetValuestring(item, stamp);
+	}
+}
+
+static bool sum_is(const cJSON *json, const cJSON *said)
+{
+	char sum[65];
+
+	json_sum(json, sum);
+	return cJSON_IsString(said) && strcmp(said->valuestring, sum) == 0;
+}
+
 /* Takes the checksum out of an export. Returns true if it is right, or if the admin has removed it. */
 static bool sum_check(cJSON *json)
 {
 	cJSON *said = cJSON_DetachItemFromObjectCaseSensitive(json, "sha256");
-	char sum[65];
-	bool ok;
+	bool ok = !said || sum_is(json, said);
 
-	json_sum(json, sum);
-	ok = !said || (cJSON_IsString(said) && strcmp(said->valuestring, sum) == 0);
+	if (!ok) {
+		times_restore(json);
+		ok = sum_is(json, said);
+	}
 	cJSON_Delete(said);
 	return ok;
 }
@@ -354,19 +384,44 @@ static bool input_read(struct text *text, int fd, const char *name)
 	return len == 0 && text->len > 0;
 }
 
+/* Returns false after a message if the parser would need too much memory or stack for the text. */
+static bool input_is_bounded(const struct text *text, const char *name)
+{
+	size_t values = 0, depth = 0;
+	bool quoted = false;
+
+	for (size_t i = 0; i < text->len && values <= VALUES_MAX && depth <= DEPTH_MAX; i++) {
+		const char c = text->data[i];
+
+		i += quoted && c == '\\';
+		quoted ^= c == '"';
+		values += !quoted && (c == ',' || c == '[' || c == '{');
+		depth += !quoted && (c == '[' || c == '{');
+		depth -= !quoted && (c == ']' || c == '}') && depth > 0;
+	}
+	if (depth > DEPTH_MAX)
+		say("cannot import %s: it is nested more than %d deep, which no export is", name,
+			DEPTH_MAX);
+	else if (values > VALUES_MAX)
+		say("cannot import %s: it has more than %d items", name, ARCHIVE_ITEMS);
+	return depth <= DEPTH_MAX && values <= VALUES_MAX;
+}
+
+/* cJSON reports a lack of memory as a fault of its input. */
+static void *memory_get(size_t size)
+{
+	return array_grow(NULL, 0, size);
+}
+
 /* Returns NULL after a message. */
 static cJSON *input_parse(const struct text *text, const char *name)
 {
 	const char *end = text->data;
-	size_t values = 0;
 	cJSON *json;
 
-	for (size_t i = 0; i < text->len; i++)
-		values += text->data[i] == ',' || text->data[i] == '[';
-	if (values > VALUES_MAX) {
-		say("cannot import %s: it has more than %d items", name, ARCHIVE_ITEMS);
+	if (!input_is_bounded(text, name))
 		return NULL;
-	}
+	cJSON_InitHooks(&(cJSON_Hooks){memory_get, free});
 	json = cJSON_ParseWithOpts(text->data, &end, true);
 	if (json && end == text->data + text->len)
 		return json;

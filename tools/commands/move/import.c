@@ -130,7 +130,8 @@ static void import_report(const struct archive *archive)
 				term->present ? "the mount has one of its own"
 					      : "it has run out since the export");
 		else if (strcmp(term->names, "@all") == 0)
-			say("the whole mount is frozen; lift that with: lokt unfreeze @all");
+			say("the whole mount is frozen; lift that with: %s unfreeze @all",
+				advice_lokt());
 	}
 	counts_spell(counts, archive);
 	printf("imported %s\n", counts);

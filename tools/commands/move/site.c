@@ -34,7 +34,7 @@ static int rights_check(const struct site *site, int err)
 			site->verb, remount_program(site->mount.root),
 			word_quote(root, site->mount.root));
 	else if (err == EIO && cluster_trouble(trouble, cluster))
-		say("cannot %s: %s; run lokt doctor", site->verb, trouble);
+		say("cannot %s: %s; run %s doctor", site->verb, trouble, advice_lokt());
 	else if (err)
 		mount_failure_say(&site->mount, err);
 	cJSON_Delete(cluster);

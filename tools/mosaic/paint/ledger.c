@@ -12,6 +12,7 @@
 #include "base/lines.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "client/saved.h"
 
 #define HOST_KEY ",\"host\":\""
 #define TAIL 2048 /* bytes from the end in which a whole last line must be */
@@ -39,10 +40,11 @@ bool ledger_has_host(const char *line, const char *host)
 }
 
 /* Reads the index and the hash out of the last line. False if it is not one of ours. */
-static bool line_end(const char *line, size_t len, struct ledger_end *end)
+static bool line_end(char *line, size_t len, struct ledger_end *end)
 {
 	char prev[SEAL_ROOM];
 
+	line = saved_trim(line, &len);
 	if (!seal_check(line, len, prev, end->h) || !json_u64(line, "i", &end->next))
 		return false;
 	end->next++;

@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "core/base/word.h"
 #include "janitor.h"
 #include "node.h"
 #include "base/output.h"
@@ -53,9 +54,9 @@ static bool nodes_claim(void)
 		if (board_claim(id) >= 0)
 			continue;
 		say("cannot start node %d: it already runs at http://localhost:%d; "
-		    "if it was killed, restart it in another node's page, or run 'lokt demo "
-		    "playground stop'",
-			id, board->nodes[id].port);
+		    "if it was killed, restart it in another node's page, or run: lokt demo "
+		    "playground stop --dir %s",
+			id, board->nodes[id].port, word_quote((char[WORD_QUOTED]){0}, board_dir));
 		return false;
 	}
 	for (int id = 0; id < NODES; id++) {
@@ -159,7 +160,8 @@ static void announce(void)
 	if (own.foreground)
 		puts("Stop with Ctrl-C.");
 	else
-		printf("Stop with 'lokt demo playground stop --dir %s'.\n", board_dir);
+		printf("Stop with: lokt demo playground stop --dir %s\n",
+			word_quote((char[WORD_QUOTED]){0}, board_dir));
 	fflush(stdout);
 }
 

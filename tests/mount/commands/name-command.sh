@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# lokt name never changes a name, and needs no mount.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+export LOKT_MOUNT=$T/nowhere
+while IFS='|' read -r name text; do
+	same "the name of '$text'" "$name" "$("$LOKT" name "$text")"
+	same "the name of that name" "$name" "$("$LOKT" name -- "$name")"
+done <"$lib_tree/tests/promises/names-1.txt"
+same "bytes that are no text" "a-b-$(printf 'a\n\377b' | sha256sum | cut -c -10)" "$("$LOKT" name $'a\n\377b')"
+code 64 name
+code 64 name my job
+
+# Values that are the names of the new commands keep their meaning.
+lokt_start
+export LOKT_MOUNT=$M
+for word in name mount unmount; do
+	code 0 --owner $word lock $word 1m
+	code 0 --owner $word renew $word
+	same "the label" $word "$(status $word .holder.owner)"
+done
+
+# Text as people type it comes back unchanged. An override of the direction does not reach a terminal.
+reason=$'Don’t — “db”… می\xe2\x80\x8cشود 👩\xe2\x80\x8d💻'
+code 0 freeze deploy 1h --reason "$reason"
+same "the reason" "$reason" "$(status deploy .freeze.reason)"
+code 2 guard deploy -- true
+told "$reason"
+code 0 freeze deploy 1h --reason $'\xe2\x80\xaelive'
+code 2 guard deploy -- true
+refute "an override is printed" grep -F $'\xe2\x80\xae' "$T/said"
+: >"$M/files/Ada’s.lock"
+code 0 audit "files/Ada’s.lock"
+told "files/Ada’s.lock"

@@ -1,0 +1,154 @@
+/* See setup.h. */
+#include "setup.h"
+
+#include <fcntl.h>
+#include <glob.h>
+#include <mntent.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/output.h"
+#include "mounts.h"
+
+#define INSTANCES SETUP_UNIT "?*.service"
+
+/* See systemd.unit(5). Drop-ins and state directories also stay when an instance is no longer used. */
+#define ENABLED                                                                                    \
+	"{/{etc,run,usr/local/lib,usr/lib}/systemd/system/*.{wants,requires}/,"                    \
+	"/run/systemd/units/invocation:}" INSTANCES
+#define EDITED "/{etc,run}/systemd/system/" INSTANCES "{,.d}"
+
+void path_resolve(char out[PATH_MAX], const char *path)
+{
+	char steps[PATH_MAX], real[PATH_MAX], *rest = NULL;
+
+	snprintf(steps, sizeof(steps), "%s", path);
+	if (*path == '/' || !getcwd(out, PATH_MAX))
+		strcpy(out, "/");
+	for (const char *step = strtok_r(steps, "/", &rest); step;
+		step = strtok_r(NULL, "/", &rest)) {
+		text_append(out, PATH_MAX, "%s%s", out[1] ? "/" : "", step);
+		if (realpath(out, real))
+			strcpy(out, real);
+	}
+}
+
+/* Notes a mount point. Returns true if it serves what is looked for. */
+static bool point_take(struct setup *setup, const char *point)
+{
+	path_resolve(setup->point, point);
+	return !*setup->path || mounts_is_within(setup->path, setup->point);
+}
+
+static bool fstab_find(struct setup *setup)
+{
+	FILE *table = setmntent("/etc/fstab", "re");
+	const struct mntent *line;
+	bool found = false;
+
+	while (!found && table && (line = getmntent(table))) {
+		found = (strcmp(line->mnt_type, MOUNT_TYPE) == 0 ||
+				strncmp(line->mnt_fsname, "loktfs#", strlen("loktfs#")) == 0) &&
+			point_take(setup, line->mnt_dir);
+		snprintf(setup->word, sizeof(setup->word), "%s", line->mnt_dir);
+		/* Such a mount is its user's, and so is its default state directory. */
+		setup->needs_root = !hasmntopt(line, "user") && !hasmntopt(line, "users");
+	}
+	if (table)
+		endmntent(table);
+	return found;
+}
+
+/* Returns true if the instance that `file` belongs to serves what is looked for. It changes `file`. */
+static bool unit_take(struct setup *setup, char *file)
+{
+	char *instance = strstr(file, SETUP_UNIT), point[NAME_MAX + 2];
+	struct statx st;
+
+	if (strncmp(file, SETUP_STATES, strlen(SETUP_STATES)) != 0) {
+		instance += strlen(SETUP_UNIT);
+		if (strcmp(strrchr(instance, '.'), ".d") == 0)
+			*strrchr(instance, '.') = '\0';
+		*strrchr(instance, '.') = '\0';
+		instance_unescape(point, instance);
+	} else { /* root's default state directory has other folders too */
+		*strrchr(file, '/') = '\0';
+		instance_unescape(point, instance = strrchr(file, '/') + 1);
+		if (!*setup->path && statx(AT_FDCWD, point, AT_STATX_DONT_SYNC, 0, &st) != 0)
+			return false;
+	}
+	snprintf(setup->word, sizeof(setup->word), SETUP_UNIT "%s", instance);
+	return point_take(setup, point);
+}
+
+static bool unit_find(struct setup *setup, const char *pattern)
+{
+	glob_t files = {0};
+	bool found = false;
+
+	if (glob(pattern, GLOB_BRACE, NULL, &files) == 0)
+		for (size_t i = 0; !found && i < files.gl_pathc; i++)
+			found = unit_take(setup, files.gl_pathv[i]);
+	globfree(&files);
+	setup->needs_root = true;
+	return found;
+}
+
+enum setup_kind setup_find(struct setup *setup, const char *path)
+{
+	*setup = (struct setup){0};
+	if (path)
+		path_resolve(setup->path, path);
+	if (unit_find(setup, ENABLED))
+		setup->kind = SETUP_ENABLED;
+	else if (fstab_find(setup))
+		setup->kind = SETUP_FSTAB;
+	else if (unit_find(setup, EDITED))
+		setup->kind = SETUP_EDITED;
+	else if (unit_find(setup, SETUP_STATES "*/"))
+		setup->kind = SETUP_STATE;
+	return setup->kind;
+}
+
+const char *setup_home(void)
+{
+	const char *home = getenv("HOME");
+	const struct passwd *user;
+
+	if (home && *home == '/')
+		return home;
+	user = getpwuid(geteuid());
+	return user && *user->pw_dir == '/' ? user->pw_dir : NULL;
+}
+
+enum setup_kind setup_find_default(struct setup *setup)
+{
+	const char *home = geteuid() != 0 ? setup_home() : NULL;
+	char own[PATH_MAX];
+	struct statx st;
+
+	if (setup_find(setup, NULL) < SETUP_EDITED || !home)
+		return setup->kind;
+	snprintf(own, sizeof(own), "%s" SETUP_OWN_POINT, home);
+	if (statx(AT_FDCWD, own, AT_STATX_DONT_SYNC, 0, &st) == 0)
+		setup->kind = SETUP_NONE;
+	return setup->kind;
+}
+
+bool setup_default_point(char point[PATH_MAX])
+{
+	const char *home = geteuid() != 0 ? setup_home() : NULL;
+	struct setup setup;
+
+	if (setup_find_default(&setup))
+		strcpy(point, setup.point);
+	else if (home)
+		snprintf(point, PATH_MAX, "%s" SETUP_OWN_POINT, home);
+	else
+		strcpy(point, SETUP_POINT);
+	return setup.kind || home || geteuid() == 0;
+}

@@ -1,0 +1,46 @@
+/* How a mount is set up on this system: by an instance of the unit loktfs@, or by a line of /etc/fstab. No daemon is asked. */
+#ifndef TOOLS_SETUP_H
+#define TOOLS_SETUP_H
+
+#include <limits.h>
+#include <stdbool.h>
+
+#define SETUP_UNIT "loktfs@"
+#define SETUP_STATES "/var/lib/lokt/"      /* has the state directory of each instance */
+#define SETUP_POINT "/mnt/lokt"            /* where root mounts by default */
+#define SETUP_OWN_POINT "/.local/mnt/lokt" /* the same for other users, in their home */
+
+/* In the order in which they count. */
+enum setup_kind {
+	SETUP_NONE,
+	SETUP_ENABLED, /* an instance that is enabled or running */
+	SETUP_FSTAB,
+	SETUP_EDITED, /* an instance that only has a drop-in */
+	SETUP_STATE,  /* only a state directory with an instance's name */
+};
+
+struct setup {
+	enum setup_kind kind;
+	char path[PATH_MAX];  /* what was asked for, made absolute; "": anything */
+	char point[PATH_MAX]; /* the mount point that was found */
+	char word[PATH_MAX];  /* the instance, such as loktfs@mnt-lokt, or the line's mount point */
+	bool needs_root;      /* to start it */
+};
+
+/* Finds the set-up of the mount at or above `path`, or with NULL of any mount. Returns setup::kind. */
+enum setup_kind setup_find(struct setup *setup, const char *path);
+
+/* Finds the set-up that this user's commands should use. The remains of a system's mount, SETUP_EDITED and SETUP_STATE, do not
+ * count once a user has had a mount of their own. Returns setup::kind. */
+enum setup_kind setup_find_default(struct setup *setup);
+
+/* Writes the mount point of that set-up, or else this user's usual one. Returns false if that needs a home and there is none. */
+bool setup_default_point(char point[PATH_MAX]);
+
+/* Returns this user's home, by HOME or else by the user database, or NULL. */
+const char *setup_home(void);
+
+/* Makes a path absolute, without symbolic links as far as it exists. A path in a dead mount cannot be resolved whole. */
+void path_resolve(char out[PATH_MAX], const char *path);
+
+#endif

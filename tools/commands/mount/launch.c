@@ -1,0 +1,183 @@
+/* See launch.h. */
+#include "launch.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "base/system.h"
+#include "client/mount.h"
+#include "client/mounts.h"
+#include "client/remount.h"
+#include "client/setup.h"
+
+#define NOT_NOTED 3 /* see --options in loktfs(8) */
+
+void launch_look(struct launch *launch, const char *path)
+{
+	char status[PATH_MAX + sizeof("/status.json")], real[PATH_MAX];
+	struct mount_line mounted;
+
+	path_resolve(real, path);
+	const bool found = mounts_find(real, &mounted);
+
+	strcpy(launch->point, found ? mounted.point : real);
+	launch->allow_other = found && mounted.allow_other;
+	snprintf(status, sizeof(status), "%s/status.json", launch->point);
+	launch->err = found && access(status, F_OK) != 0 ? errno : 0;
+	if (!found)
+		launch->state = POINT_EMPTY;
+	else if (launch->err == ENOTCONN || launch->err == ECONNABORTED)
+		launch->state = POINT_DEAD;
+	else
+		launch->state = launch->err ? POINT_FAILING : POINT_SERVING;
+}
+
+/* Reads the server's command line. Returns its pid and writes its option state=, or returns 0. */
+static pid_t server_find(const char *point, char state[PATH_MAX + 8])
+{
+	struct mount mount;
+	char path[32], *word = NULL;
+	size_t room = 0;
+	bool ours = false;
+
+	strcpy(mount.root, point);
+	char *text = mount_summary(&mount);
+	cJSON *status = text ? json_parse(text) : NULL;
+	const pid_t pid = (pid_t)json_int(json_object(status, "daemon"), "pid", 0);
+
+	free(text);
+	cJSON_Delete(status);
+	snprintf(path, sizeof(path), "/proc/%d/cmdline", pid);
+	FILE *file = fopen(path, "re");
+
+	while (file && getdelim(&word, &room, '\0', file) > 0) {
+		if (strncmp(word, "--state=", strlen("--state=")) == 0)
+			snprintf(state, PATH_MAX + 8, "%s", word + strlen("--"));
+		ours = strcmp(word, point) == 0;
+	}
+	if (file)
+		fclose(file);
+	free(word);
+	return ours ? pid : 0;
+}
+
+pid_t launch_server(const struct launch *launch)
+{
+	char state[PATH_MAX + 8];
+
+	return server_find(launch->point, state);
+}
+
+bool options_have(const char *list, const char *word, size_t len)
+{
+	for (const char *at = list; *at; at += strcspn(at, ","), at += *at == ',')
+		if (strcspn(at, ",") == len && memcmp(at, word, len) == 0)
+			return true;
+	return false;
+}
+
+/* Asks loktfs for the options of a mount at `point`, given these two lists. Returns its exit code. */
+static int options_ask(
+	char out[LAUNCH_OPTIONS], const char *point, const char *state, const char *more)
+{
+	return program_call((const char *[]){"loktfs", "--options", "-o", state, "-o",
+				    more ? more : "", point, NULL},
+		out, LAUNCH_OPTIONS, false);
+}
+
+static int code_of(int asked)
+{
+	return asked == NOT_NOTED                         ? CODE_OK
+		: asked == CODE_OK || asked == CODE_USAGE ? asked
+							  : CODE_ERROR;
+}
+
+/* Checks that a mount which serves has the wanted options. */
+static int serving_prepare(struct launch *launch)
+{
+	char state[PATH_MAX + 8] = "", wanted[LAUNCH_OPTIONS] = "", word[WORD_QUOTED];
+	int code = CODE_OK;
+
+	server_find(launch->point, state);
+	if (launch->wanted)
+		code = code_of(options_ask(wanted, launch->point, state, launch->wanted));
+	if (code == CODE_OK)
+		code = code_of(options_ask(launch->options, launch->point, state, NULL));
+	for (const char *at = wanted; code == CODE_OK && *at; at += *at == ',') {
+		const int len = (int)strcspn(at, ",");
+
+		if (!options_have(launch->options, at, (size_t)len) &&
+			!options_have("restored", at, (size_t)len)) {
+			say("%s is mounted already, without the option %.*s; to change that, first "
+			    "run: %s unmount %s",
+				launch->point, len, at,
+				remount_words("lokt", remount_needs_root(launch->point)),
+				word_quote(word, launch->point));
+			code = CODE_ERROR;
+		}
+		at += len;
+	}
+	return code;
+}
+
+/* Options that come from no note get the defaults of lokt mount. A later fsname= overrides an earlier one, so none is added
+ * beside the user's. */
+static void defaults_add(struct launch *launch)
+{
+	const char *more = "";
+
+	if (geteuid() == 0 || (launch->allow_other && !launch->wanted))
+		more = "allow_other";
+	else if (!strstr(launch->options, ",fsname="))
+		more = "fsname=" MOUNT_PRIVATE;
+	if (*more && !options_have(launch->options, more, strlen(more)) &&
+		!options_have(launch->options, "allow_root", strlen("allow_root")))
+		text_append(launch->options, sizeof(launch->options), ",%s", more);
+}
+
+/* All users must reach root's mount, whatever the umask is. */
+static int point_make(const char *point)
+{
+	const mode_t mask = geteuid() == 0 ? umask(022) : 0;
+	const int err = folder_make(point, geteuid() == 0 ? 0755 : 0700);
+
+	if (geteuid() == 0)
+		umask(mask);
+	if (err)
+		say("cannot create %s: %s; name another folder: lokt mount DIR", point,
+			strerror(err));
+	return err;
+}
+
+/* The note of the state directory lies below the mount, so a dead one goes first. */
+int launch_prepare(struct launch *launch)
+{
+	int code;
+
+	if (launch->state == POINT_SERVING)
+		return serving_prepare(launch);
+	if (launch->state == POINT_DEAD)
+		mount_detach(launch->point);
+	code = options_ask(launch->options, launch->point, "", launch->wanted);
+	if (code == NOT_NOTED && launch->state == POINT_DEAD && !launch->wanted)
+		say("an older loktfs served %s and did not note its options; only its state "
+		    "directory is used again",
+			launch->point);
+	if (code == NOT_NOTED)
+		defaults_add(launch);
+	code = code_of(code);
+	return code == CODE_OK && point_make(launch->point) != 0 ? CODE_ERROR : code;
+}
+
+int launch_run(const struct launch *launch)
+{
+	const char *const argv[] = {"loktfs", "-o", launch->options, launch->point, NULL};
+
+	return program_call(argv, NULL, 0, false) == 0 ? CODE_OK : CODE_ERROR;
+}

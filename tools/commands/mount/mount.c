@@ -1,0 +1,260 @@
+/* lokt mount: starts a lock service, unless one serves this user already. */
+#include "base/commands.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "base/output.h"
+#include "base/system.h"
+#include "client/mount.h"
+#include "client/mounts.h"
+#include "client/remount.h"
+#include "client/setup.h"
+#include "launch.h"
+#include "service.h"
+
+/* Of two commands at once, the second must not take the first one's new mount for the dead one. The lock ends with this
+ * process. Where it cannot be had, loktfs still refuses a second daemon. */
+static void turn_await(void)
+{
+	const char *home = setup_home();
+	char path[PATH_MAX] = "/run";
+
+	if (geteuid() != 0 && home) {
+		setenv("HOME", home, 1); /* for loktfs */
+		snprintf(path, sizeof(path), "%s/.local/state", home);
+		folder_make(path, 0700);
+	}
+	text_append(path, sizeof(path), "/lokt-mount.lock");
+	flock(open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600), LOCK_EX);
+}
+
+static bool is_serving(const char *point)
+{
+	struct launch launch;
+
+	launch_look(&launch, point);
+	return launch.state == POINT_SERVING;
+}
+
+static bool is_meant_for_us(const char *point)
+{
+	struct mount_line mounted;
+
+	return mounts_find(point, &mounted) && (mounted.owner == geteuid() || mounted.allow_other);
+}
+
+/* Chooses the mount point if none is named. Returns false after a message. */
+static bool point_choose(char point[PATH_MAX])
+{
+	struct mounts mounts;
+	struct setup setup;
+
+	mounts_search(&mounts, is_serving);
+	if (mounts.count == 0)
+		mounts_search(&mounts, is_meant_for_us);
+	strcpy(point, mounts.first.point);
+	if (mounts.count > 0 || (!setup_find_default(&setup) && service_find_own(point)) ||
+		setup_default_point(point))
+		return true;
+	say("cannot choose a folder: you have no home; name one: lokt mount DIR");
+	return false;
+}
+
+/* Returns true, after a message, if this user cannot start the mount. */
+static bool is_refused(const struct launch *launch, const struct setup *setup, bool named)
+{
+	char advice[REMOUNT_TEXT];
+
+	if (geteuid() == 0 ||
+		(setup->kind ? !setup->needs_root : !remount_needs_root(launch->point)))
+		return false;
+	remount_advise(advice, launch->point, launch->state == POINT_DEAD);
+	if (named)
+		say("only root can mount at %s; %s", launch->point, advice);
+	else
+		say("the system's mount at %s is down, and one of your own would not exclude its "
+		    "users; %s",
+			launch->point, advice);
+	return true;
+}
+
+/* Returns CODE_OK if the options are not the admin's business, or none are wanted. */
+static int options_refuse(const struct launch *launch, const char *where)
+{
+	if (!launch->wanted)
+		return CODE_OK;
+	say("cannot use -o: %s has the options of %s; change them there", where, launch->point);
+	return CODE_ERROR;
+}
+
+static int fstab_start(const struct launch *launch, const struct setup *setup)
+{
+	if (options_refuse(launch, "/etc/fstab") != CODE_OK)
+		return CODE_ERROR;
+	if (launch->state == POINT_DEAD)
+		mount_detach(launch->point);
+	folder_make(launch->point, 0755);
+	return program_call((const char *[]){"mount", setup->word, NULL}, NULL, 0, false) == 0
+		? CODE_OK
+		: CODE_ERROR;
+}
+
+/* The unit serves all users, so it cannot stand in for a mount that did not. */
+static bool suits_unit(const struct launch *launch)
+{
+	return options_have(launch->options, "allow_other", strlen("allow_other"));
+}
+
+/* Starts the mount in the way in which it is set up. Returns an exit code. */
+static int mount_start(struct launch *launch, const struct setup *setup)
+{
+	const bool unit = service_is_possible(launch->point);
+	int code;
+
+	if (setup->kind == SETUP_FSTAB)
+		return fstab_start(launch, setup);
+	if (unit &&
+		(service_is_edited(launch->point) ||
+			(setup->kind == SETUP_ENABLED && !launch->wanted)))
+		return options_refuse(launch, "a drop-in of its unit") == CODE_OK &&
+				service_start(launch->point, false)
+			? CODE_OK
+			: CODE_ERROR;
+	if ((code = launch_prepare(launch)) != CODE_OK)
+		return code;
+	if (!unit || !suits_unit(launch))
+		return launch_run(launch);
+	return service_configure(launch) && service_start(launch->point, true) ? CODE_OK
+									       : CODE_ERROR;
+}
+
+/* Has a mount that serves come back after a reboot. Returns false after a message. */
+static bool boot_add(struct launch *launch)
+{
+	char word[WORD_QUOTED];
+	struct setup setup;
+
+	setup_find(&setup, launch->point);
+	if (setup.kind == SETUP_FSTAB && setup.needs_root)
+		return true;
+	if (geteuid() != 0 && remount_needs_root(launch->point)) {
+		say("only root can have %s mounted at boot: %s mount --boot %s", launch->point,
+			remount_words("lokt", true), word_quote(word, launch->point));
+		return false;
+	}
+	if (!service_is_possible(launch->point))
+		return service_add_own(launch->point);
+	if (setup.kind == SETUP_ENABLED || service_is_edited(launch->point))
+		return service_do("enable", launch->point);
+	launch->wanted = NULL;
+	if (launch_prepare(launch) != CODE_OK)
+		return false;
+	if (suits_unit(launch))
+		return service_configure(launch) && service_do("enable", launch->point);
+	say("cannot mount at boot: the unit serves all users, and %s does not; unmount it, and "
+	    "repeat this with -o allow_other",
+		launch->point);
+	return false;
+}
+
+/* Says what serves, and whether commands find it by themselves. */
+static void outcome_print(const struct launch *launch, bool started)
+{
+	char point[PATH_MAX], word[WORD_QUOTED];
+	struct mounts mounts;
+
+	strcpy(point, launch->point);
+	text_clean(point);
+	printf("Lokt %s %s at %s\n", started ? "now serves" : "already serves",
+		launch->allow_other ? "all users" : "you", point);
+	mounts_search(&mounts, is_serving);
+	if (!getenv("LOKT_MOUNT") &&
+		(mounts.count != 1 || strcmp(mounts.first.point, launch->point) != 0))
+		say("there is another lokt mount, which does not exclude this one; to use this "
+		    "one: "
+		    "export LOKT_MOUNT=%s",
+			word_quote(word, launch->point));
+}
+
+static int mount_provide(struct launch *launch, bool named)
+{
+	struct mount mount;
+	struct setup setup;
+
+	if (launch->state == POINT_SERVING)
+		return launch->wanted ? launch_prepare(launch) : CODE_OK;
+	if (launch->state == POINT_FAILING) {
+		strcpy(mount.root, launch->point);
+		mount_failure_say(&mount, launch->err);
+		return CODE_ERROR;
+	}
+	if (setup_find(&setup, launch->point))
+		strcpy(launch->point, setup.point);
+	return is_refused(launch, &setup, named) ? CODE_ERROR : mount_start(launch, &setup);
+}
+
+static int mount_run(struct launch *launch, const char *where, bool boot)
+{
+	char point[PATH_MAX];
+	int code;
+
+	turn_await();
+	if (!where && !point_choose(point))
+		return CODE_ERROR;
+	launch_look(launch, where ? where : point);
+	const bool started = launch->state != POINT_SERVING;
+
+	if ((code = mount_provide(launch, where)) != CODE_OK)
+		return code;
+	launch_look(launch, strcpy(point, launch->point));
+	outcome_print(launch, started);
+	if (boot && !boot_add(launch))
+		return CODE_ERROR;
+	if (boot)
+		puts("It comes back after a reboot.");
+	return output_end(CODE_OK);
+}
+
+int mount_main(int argc, char **argv)
+{
+	static struct launch launch;
+	const char *where = NULL;
+	bool boot = false;
+	const struct flag flags[] = {
+		{FLAG("options", FLAG_LIST, &launch.wanted, "OPTIONS",
+			 "as for loktfs (default: those that it had)"),
+			.letter = 'o'},
+		{FLAG("boot", FLAG_ON, &boot, NULL, "also mount it after each reboot")},
+		{FLAG("mount", FLAG_TEXT, &where, "DIR", "the same as the operand")},
+	};
+	struct args args = {.command = "mount",
+		.synopsis = "[DIR] [-o OPTIONS] [--boot]",
+		.about = "Starts a lock service of your own at ~" SETUP_OWN_POINT
+			 ", or as root one for\n"
+			 "all users at " SETUP_POINT
+			 ". It outlasts your logout, and cron finds it.\n"
+			 "Without DIR it starts nothing if a mount serves you already. It can be\n"
+			 "repeated, and repairs a dead mount.\n",
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
+	int code;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	if (args.noperands > 1 || (args.noperands == 1 && !*args.operands[0]))
+		return args_refuse(&args, "it takes one DIR; options follow -o, with commas");
+	if (args.noperands == 1 && strchr(args.operands[0], '=') && *args.operands[0] != '/' &&
+		*args.operands[0] != '.')
+		return args_refuse(&args, "'%s' is no DIR; options follow -o", args.operands[0]);
+	if (args.noperands == 1)
+		where = args.operands[0];
+	if (!where)
+		where = getenv("LOKT_MOUNT");
+	return mount_run(&launch, where && *where ? where : NULL, boot);
+}

@@ -1,0 +1,212 @@
+/* lokt unmount: ends a lock service, and says what it still has. */
+#include "base/commands.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "base/system.h"
+#include "client/cluster.h"
+#include "client/mount.h"
+#include "client/mounts.h"
+#include "client/process.h"
+#include "client/remount.h"
+#include "client/setup.h"
+#include "explain/obstacle.h"
+#include "explain/refusal.h"
+#include "launch.h"
+#include "service.h"
+
+#define SHOWN 10     /* locks, before "and N more" */
+#define END_MS 30000 /* for the daemon to end */
+
+/* Chooses the mount point if none is named. Returns an exit code, after a message unless it is CODE_OK. */
+static int point_choose(char point[PATH_MAX])
+{
+	struct mounts mounts;
+	struct setup setup;
+
+	mounts_search(&mounts, NULL);
+	if (mounts.count > 1 || *mounts.passed) {
+		say("there are several lokt mounts: %s%s%s; name one: lokt unmount DIR",
+			mounts.count ? mounts.points : "the system's", *mounts.passed ? ", " : "",
+			mounts.passed);
+		return CODE_ERROR;
+	}
+	if (mounts.count == 1) {
+		strcpy(point, mounts.first.point);
+	} else if (geteuid() == 0 && setup_find(&setup, NULL) == SETUP_ENABLED) {
+		strcpy(point, setup.point);
+	} else if (!service_find_own(point)) {
+		say("there is no lokt mount to end");
+		return CODE_NOT_FOUND;
+	}
+	return CODE_OK;
+}
+
+/* Returns true if a process of this host holds or waits. Leases and freezes need no daemon. */
+static bool is_in_use(const struct mount *mount, const cJSON *lock)
+{
+	const cJSON *claim;
+
+	cJSON_ArrayForEach(claim, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
+		if (!json_is(claim, "kind", "lease") && !host_is_other(mount, claim))
+			return true;
+	}
+	cJSON_ArrayForEach(claim, cJSON_GetObjectItemCaseSensitive(lock, "waiters")) {
+		if (!host_is_other(mount, claim))
+			return true;
+	}
+	return false;
+}
+
+/* Prints the locks, or only those in use. Returns their number. */
+static int locks_print(const struct mount *mount, const cJSON *status, bool in_use)
+{
+	char text[REFUSAL_TEXT];
+	const cJSON *lock;
+	int count = 0;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "locks")) {
+		const cJSON *freeze = json_object(lock, "freeze");
+
+		if (in_use && !is_in_use(mount, lock))
+			continue;
+		if (json_is(lock, "state", "frozen") && freeze)
+			freeze_spell(text, freeze, true);
+		else if (!obstacle_spell(text, lock))
+			continue;
+		if (count++ < SHOWN)
+			printf("%s is %s\n", json_text(lock, "name"), text);
+	}
+	if (count > SHOWN)
+		printf("and %d more\n", count - SHOWN);
+	return count;
+}
+
+/* Takes away what would bring the mount back. Stopping the unit ends its daemon. Returns true if there was such a thing. */
+static bool boot_remove(const char *point)
+{
+	struct setup setup;
+
+	if (setup_find(&setup, point) == SETUP_FSTAB)
+		puts("Its line in /etc/fstab stays.");
+	if (setup.kind == SETUP_ENABLED && service_is_possible(point))
+		return service_do("disable", point) && service_do("stop", point);
+	return service_remove_own(point);
+}
+
+/* A mount with open files, or with a shell in it, ends only with its daemon. Returns false after a message. */
+static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
+{
+	const pid_t supervisor =
+		(pid_t)json_int(json_object(status, "daemon"), "supervisor_pid", 0);
+	const int64_t end_ms = monotonic_ms() + END_MS;
+	char point[PATH_MAX];
+
+	launch_look(launch, strcpy(point, launch->point));
+	if (launch->state == POINT_SERVING && server > 0)
+		kill(server, SIGTERM);
+	else if (launch->state != POINT_EMPTY)
+		mount_detach(point);
+	while (server > 0 && (process_runs(server) || process_runs(supervisor)) &&
+		monotonic_ms() < end_ms)
+		sleep_ms(10);
+	if (!mounts_find(point, &(struct mount_line){0}))
+		return true;
+	say("%s is still mounted; run %s doctor", point, advice_lokt());
+	return false;
+}
+
+static int serving_end(struct launch *launch, bool force)
+{
+	char word[WORD_QUOTED];
+	struct mount mount;
+	int code = CODE_HELD;
+
+	strcpy(mount.root, launch->point);
+	cJSON *status = launch->state == POINT_SERVING ? mount_status(&mount, NULL) : NULL;
+	const pid_t server = launch->state == POINT_SERVING ? launch_server(launch) : 0;
+
+	if (!force && locks_print(&mount, status, true) > 0) {
+		say("%s stays mounted, since processes use these locks; to end it anyway: %s "
+		    "unmount "
+		    "--force %s",
+			mount.root, remount_words("lokt", false), word_quote(word, mount.root));
+	} else {
+		const int left = locks_print(&mount, status, false);
+
+		boot_remove(mount.root);
+		code = daemon_end(launch, status, server) ? CODE_OK : CODE_ERROR;
+		text_clean(mount.root);
+		if (code == CODE_OK)
+			printf("%s is unmounted%s\n", mount.root,
+				left ? "; the next mount has those of these locks that still last"
+				     : "");
+	}
+	cJSON_Delete(status);
+	return code;
+}
+
+static int unmount_run(const char *where, bool force)
+{
+	static struct launch launch;
+	struct mount_line mounted;
+	char word[WORD_QUOTED];
+
+	launch_look(&launch, where);
+	if (launch.state == POINT_EMPTY) {
+		const bool removed = boot_remove(launch.point);
+
+		say("no lokt mount is at %s%s", launch.point,
+			removed ? "; it is no longer mounted at boot" : "");
+		return removed ? CODE_OK : CODE_NOT_FOUND;
+	}
+	if (geteuid() != 0 && mounts_find(launch.point, &mounted) && mounted.owner != geteuid()) {
+		say("%s is another user's mount; to end it for all: %s unmount %s", launch.point,
+			remount_words("lokt", true), word_quote(word, launch.point));
+		return CODE_NOT_YOURS;
+	}
+	return output_end(serving_end(&launch, force));
+}
+
+int unmount_main(int argc, char **argv)
+{
+	const char *where = getenv("LOKT_MOUNT");
+	char point[PATH_MAX];
+	bool force = false;
+	const struct flag flags[] = {
+		{FLAG("force", FLAG_ON, &force, NULL, "also while processes hold locks or wait"),
+			.letter = 'f'},
+		{FLAG("mount", FLAG_TEXT, &where, "DIR", "the same as the operand")},
+	};
+	struct args args = {.command = "unmount",
+		.synopsis = "[DIR] [--force]",
+		.about =
+			"Ends a lock service, also for later boots, and lists what is still held.\n"
+			"Leases, freezes and files are kept for the next mount. Exits with 2 if a\n"
+			"process holds a lock or waits.\n",
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
+	int code;
+
+	if (!args_parse(&args, argc, argv, &code))
+		return code;
+	if (args.noperands > 1 || (args.noperands == 1 && !*args.operands[0]))
+		return args_refuse(&args, "it takes one DIR");
+	if (args.noperands == 1)
+		where = args.operands[0];
+	if (!where || !*where) {
+		if ((code = point_choose(point)) != CODE_OK)
+			return code;
+		where = point;
+	}
+	return unmount_run(where, force);
+}

@@ -1,0 +1,33 @@
+/* lokt name: a valid name for any text. */
+#include "base/commands.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/args.h"
+#include "base/output.h"
+#include "client/name.h"
+
+/* A single argument is the text even if it begins with a dash, so that "$BRANCH" needs no `--`. */
+int name_main(int argc, char **argv)
+{
+	struct args args = {.command = "name",
+		.synopsis = "TEXT",
+		.about = "Prints a valid name for TEXT, and needs no mount. A valid name stays as "
+			 "it is.\n"
+			 "Any other text gets its letters and a short hash:\n\n"
+			 "  lokt guard \"$(lokt name \"$BRANCH\")\" -- make\n",
+		.operands = argv,
+		.noperands = 1};
+	char name[NAME_TEXT];
+	int code;
+
+	if ((argc != 1 || strcmp(argv[0], "--help") == 0 || strcmp(argv[0], "-h") == 0) &&
+		!args_parse(&args, argc, argv, &code))
+		return code;
+	if (args.noperands != 1)
+		return args_refuse(&args, "it takes one TEXT; put quotes around it");
+	name_make(name, args.operands[0]);
+	puts(name);
+	return output_end(CODE_OK);
+}
