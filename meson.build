@@ -33,8 +33,10 @@ loktfs_exe = executable('loktfs', daemon_main, commit_h, whole ? core_sources + 
   override_options: whole ? ['b_lto=true'] : [], install: true, install_dir: get_option('sbindir'))
 lokt_exe = executable('lokt', lokt_sources, commit_h, dependencies: lokt_needs, install: true)
 
+installed = [loktfs_exe, lokt_exe]
 subdir('tools/playground')
 subdir('tools/share')
+alias_target('installed', installed + pages) # what tools/install builds
 if get_option('buildtype') != 'plain' # packages are built without the tests
   subdir('tests')
 endif

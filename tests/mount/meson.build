@@ -4,14 +4,14 @@ mount_both = ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'f
   'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade']
 # These run in the released build only.
 mount_once = ['alerts', 'boot', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'cluster-sight', 'completion', 'fstab', 'guard-compare', 'idioms', 'install', 'manual', 'mosaic',
-  'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'spellings',
+  'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'package', 'readme', 'spellings',
   'unit', 'unit-stop', 'upgrade-odd']
 # Only tools/test --all runs these.
-mount_extra = ['boot', 'busy', 'cluster-manual', 'cluster-renewal', 'guard-compare', 'mosaic-scale', 'mosaic-scenes', 'package', 'unit-stop']
+mount_extra = ['boot', 'busy', 'cluster-manual', 'cluster-renewal', 'guard-compare', 'mosaic-scale', 'mosaic-scenes', 'package', 'readme', 'unit-stop']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-grace', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-compare', 'guard-job', 'idioms', 'mosaic',
-  'mosaic-modes', 'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'spellings', 'survive-ends',
+  'mosaic-modes', 'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'readme', 'spellings', 'survive-ends',
   'survive-supervisor', 'twin', 'unit', 'upgrade-odd']
 # These need programs of tests/histories or tests/cluster, which register them.
 mount_scripts = {}

@@ -4,6 +4,21 @@ lokt-cluster(7)
 
 lokt-cluster - run one Lokt mount on many hosts
 
+# A TRIAL ON TWO MACHINES
+
+Both need Lokt (*tools/install*). Write the first machine's name or address for _one_. Run the first two lines there, and
+then the last two on both. The second *guard* waits for the first, and names its host:
+
+```
+sudo apt install etcd-server
+etcd --data-dir ~/trial.etcd --listen-peer-urls http://localhost:12380 --{listen,advertise}-client-urls=http://0.0.0.0:12379 2>~/trial.log &
+lokt mount ~/trial -o cluster=trial,etcd=one:12379
+lokt guard --mount ~/trial deploy -- sleep 30
+```
+
+This etcd has no password and no TLS, so use it only on a network that you trust. To end the trial, run *lokt unmount ~/trial*
+on both, and then stop that etcd. *examples/cluster.sh* runs three hosts on one machine instead.
+
 # DESCRIPTION
 
 Hosts that mount with the same *cluster=* have the same locks, leases, freezes, files and audit log.
@@ -15,15 +30,18 @@ session. Leases, freezes and files do not. The three hosts with the oldest sessi
 They answer new hosts, check the checkpoints and watch the other sessions. The next oldest host replaces
 an elder that is gone.
 
-*loktfs*(8) has the mount options, and *lokt*(5) the status and the metrics. *examples/cluster.sh*
-runs three hosts on one machine, for a first try.
+*loktfs*(8) has the mount options, and *lokt*(5) the status and the metrics.
 
 # SETTING UP ETCD
 
-Use three or five members of etcd 3.4 to 3.6, with disks that sync fast. Lokt has been tried with 3.4 and 3.5.
-Prefer 3.5.16 or later, see *etcd's members differ* in *FAILURES*. The examples run as root on Debian, with the members e1, e2 and e3 and the packages _etcd-server_ and _etcd-client_.
+Use three or five members of etcd 3.4 to 3.6, with disks that sync fast. Lokt has been tried with 3.4.23, which Debian 12 has, and
+with 3.5.16, which Debian 13 has. Prefer the newer one, see *etcd's members differ* in *FAILURES*. A member may be a host too.
 
-Make a CA, a certificate for the members, and two passwords. Keep them in a private directory:
+The examples run as root on Debian, with the members e1, e2 and e3. Each machine must resolve those names. The members reach
+each other at TCP port 2380, and the hosts reach them at 2379. A host opens no port. Run *apt install etcd-server etcd-client* on
+each member, which also creates the user _etcd_ and its folder /var/lib/etcd.
+
+On e1, make a CA, a certificate for the members, and two passwords. Keep them in a private directory:
 
 ```
 umask 077
@@ -37,7 +55,13 @@ openssl rand -hex 16 >root.password
 openssl rand -hex 16 >lokt.password
 ```
 
-On each member, copy _ca.pem_, _etcd.pem_ and _etcd.key_ to /etc/etcd, readable by the user _etcd_.
+Copy _ca.pem_, _etcd.pem_ and _etcd.key_ to each member, and give them to etcd there:
+
+```
+install -d -o etcd -m 700 /etc/etcd
+install -o etcd -m 600 ca.pem etcd.pem etcd.key /etc/etcd
+```
+
 Write /etc/default/etcd, with the member's own name in the first three lines. Each variable stands
 for the flag of the same name:
 
@@ -66,7 +90,7 @@ The default is 100000 before etcd 3.6, which takes gigabytes if files are writte
 when it returns. They can stop the whole cluster for long enough to end jobs.
 
 Run *systemctl restart etcd* on all members at once, since the first waits for the second. Then
-create the users:
+create the users, on e1:
 
 ```
 export ETCDCTL_ENDPOINTS=https://e1:2379 ETCDCTL_CACERT=$PWD/ca.pem
@@ -111,14 +135,13 @@ each member, which costs that member one bcrypt hash. A large fleet needs a *ses
 
 # HOSTS
 
-On each host, copy _ca.pem_ and _lokt.password_ to /etc/lokt, readable by root only. Mount once by
-hand, with the state directory that the unit will use:
+Install Lokt on each host as root, and copy _ca.pem_ and _lokt.password_ there. If the host has a mount already, end that
+with *lokt unmount*, and see *MOVING FROM ONE HOST*. These lines serve /mnt/lokt, now and at each boot:
 
 ```
-mkdir -p /mnt/lokt
-loktfs -o cluster=prod,etcd=e1,e2,e3,ca=/etc/lokt/ca.pem \\
-    -o user=lokt,password_file=/etc/lokt/lokt.password \\
-    -o allow_other,state=/var/lib/lokt/mnt-lokt /mnt/lokt
+install -D -m 600 -t /etc/lokt ca.pem lokt.password
+lokt mount --boot -o cluster=prod,etcd=e1,e2,e3,ca=/etc/lokt/ca.pem \\
+    -o user=lokt,password_file=/etc/lokt/lokt.password
 lokt doctor
 lokt status --hosts
 ```
@@ -131,7 +154,8 @@ change. Other options apply to each host's own processes.
 
 ## At boot
 
-Unmount, and put the options into a drop-in with *systemctl edit loktfs@mnt-lokt*:
+*lokt mount --boot* has enabled the unit, with the options in a drop-in. To write that yourself, as with a tool for
+configuration, use *systemctl edit loktfs@mnt-lokt*:
 
 ```
 [Service]
@@ -332,17 +356,21 @@ too, run *lokt export* and *lokt import* to make tokens jump.
 
 # MOVING FROM ONE HOST
 
-A cluster refuses the state directory of a single host, and leaves it as it is. Move the leases,
+A single host that has no hold, lease, freeze, cooldown or file joins with its state directory. Its log is kept there, in
+the folder _single-host.TIME_, and the cluster's tokens continue above its own. That needs all hosts newer than version 0.1.0.
+
+Otherwise the cluster refuses that directory, names what is live, and leaves it as it is. Move the leases,
 freezes, files and tokens with an export. Two mounts grant each lock independently, so end the old one
 first:
 
 ```
 lokt freeze @all 1h || exit     # then wait until lokt status shows no open hold
 lokt export >lokt.json || exit
-systemctl stop loktfs@mnt-lokt  # or umount, if no unit serves it
+lokt unmount
+mv /var/lib/lokt/mnt-lokt /var/lib/lokt-single
 ```
 
-Rename the old state directory, and mount as in *HOSTS*. Then run this before other hosts begin to work:
+Mount as in *HOSTS*. Then run this before other hosts begin to work:
 
 ```
 lokt import lokt.json && lokt unfreeze @all
@@ -463,6 +491,18 @@ etcdctl endpoint hashkv --cluster \\
 *A host's audit log lacks lines.*
 	The host was away, or its disk is full and it has given up the oldest history. Locks work.
 	Read the log on another host.
+
+# LIMITS
+
+- A cluster grants nothing without etcd's quorum. An outage of half of *session_ttl*, or a link that is too slow, can end all holds
+  but leases and those of *guard --grace*. A host that is cut off ends only the jobs of *guard*: see *WHICH RECIPE IS SAFE*
+  in *lokt*(1).
+- If the whole daemon ends, its host loses its holds, and only *guard* and *lock* queue again.
+- Locks can overlap if etcd's members differ, or if etcd is down for less than *session_ttl* in a restore. A restore ends
+  all holds, and turns leases back.
+- Hosts trust each other and share user ids. They and etcd have all files unencrypted.
+- 300 hosts have been tried. Each gets every change.
+- inotify and shared mappings stay within one host, SQLite's WAL fails, and byte ranges need *-o ranges*.
 
 # DIFFERENCES FROM ONE HOST
 

@@ -13,13 +13,213 @@ lokt - take, watch, freeze and break locks of a Lokt mount
 # DESCRIPTION
 
 *lokt* works through the files of a mount (*lokt*(5)), with the permissions of the user who runs it.
+*lokt mount* starts one. *COOKBOOK* has the usual lines, and *COMMANDS* all the flags.
+
+# COOKBOOK
+
+## A lock service of your own
+
+This needs no root. The mount outlasts your logout, and with *--boot* a reboot. As root, it serves all users:
+
+```
+lokt mount --boot
+```
+
+## A cron job that must not overlap
+
+If the previous run is still working, the new one ends quietly with 0. So no run may keep the lock
+for ever: *--max-time* ends one that hangs, and says so in cron's mail, and *-o* lets no helper keep
+it. Leave *-o* out if the script leaves work in the background. Give the full path of _lokt_, because
+cron's PATH lacks ~/.local/bin and /usr/local/bin. *command -v lokt* prints it.
+
+```
+*/5 * * * *  ~/.local/bin/lokt guard backup -n -q -E 0 -o --max-time 2h -- /srv/backup.sh
+```
+
+## One crontab on many hosts
+
+A short job has often ended before the next host's cron starts it, so a lock alone would let it run on
+each host. With *--every* only the first host runs it. Choose a time a little shorter than the period,
+and longer than the hosts' clocks and delays differ:
+
+```
+*/5 * * * *  /usr/local/bin/lokt guard report -n -q -E 0 -o --max-time 1h --every 4m -- /srv/report.sh
+```
+
+*lokt status report* shows who ran last. After a failed run, *lokt unlock report --force* lets the next
+one begin at once.
+
+## A long job on a cluster
+
+Without *--grace*, nine seconds without etcd or a restart of the daemon end the job. This one continues
+through half an hour of either. If its host crashes, the next job waits for up to 37.5 minutes:
+
+```
+lokt guard nightly --grace 30m --max-time 6h -- /srv/nightly.sh
+```
+
+## Deploy only the newest
+
+The running deploy finishes. Each new one supersedes the one that waits, so only the last to arrive runs
+next. All of them must run as the same user. With *-E 0* a superseded job does not fail its pipeline.
+A freeze or a timeout would give 0 too, so this line waits for the thaw, and without a limit:
+
+```
+lokt guard deploy --latest --wait -w none -E 0 -- ./deploy.sh
+```
+
+## A rolling reboot
+
+On a cluster, this lets two hosts reboot at a time. A lease outlasts the reboot of its host, and its TTL
+frees the slot of a host that never returns. *--reenter* makes the line safe to repeat:
+
+```
+lokt lock reboot 30m --slots 2 --owner "$(hostname)" --wait --reenter &&
+    systemctl reboot
+```
+
+Release the lease when the host is healthy again. Exit code 3 means that it had none:
+
+```
+lokt unlock reboot --owner "$(hostname)" || [ $? = 3 ]
+```
+
+## Wait, but not for ever
+
+```
+lokt guard deploy --timeout 5m -- ./deploy.sh
+```
+
+## A lock across the steps of a pipeline
+
+Each step is a process of its own, so a lease keeps the lock between them. The label tells one
+pipeline from another, and the TTL frees the lock if the pipeline never gets to its last step:
+
+```
+lokt lock staging 30m --owner "ci-$BUILD_ID" --timeout 10m || exit
+lokt renew staging --owner "ci-$BUILD_ID" || exit
+lokt unlock staging --owner "ci-$BUILD_ID"
+```
+
+Add *--reenter* to the first line if that step can be retried. Otherwise the retry waits for its own lease.
+
+## One lock for each branch
+
+A name cannot have a slash, and a + joins two names. *lokt name* makes a valid name of any text:
+
+```
+lokt guard "$(lokt name "$BRANCH")" -- ./deploy.sh
+```
+
+## Four jobs at a time
+
+Each job gets a number from 0 to 3 that no other running job has:
+
+```
+lokt guard gpu --slots 4 -- sh -c 'CUDA_VISIBLE_DEVICES=${LOKT_SLOT:?} ./train.py'
+```
+
+## Many readers, one writer
+
+```
+lokt guard index --shared -- ./search.sh
+lokt guard index -- ./rebuild.sh
+```
+
+## Two things at once
+
+The order of the names does not matter, and there is no deadlock:
+
+```
+lokt guard db+cache -- ./migrate.sh
+```
+
+## A maintenance window
+
+Keep new holders out, wait for the current one to finish, do the work, and lift the freeze. If the
+work fails, the freeze ends by itself. The loop renews the freeze, so that a long wait does not use it
+up. Only exit code 3 of *exists* means that the lock is free.
+
+Run this as root, the mount's owner or an admin. For any other user it exits with 4 before the work,
+since a holder's user may freeze a lock only while the hold lasts. The work must end within the 30
+minutes of the freeze:
+
+```
+while :; do
+    lokt freeze deploy 30m --reason "database upgrade" || exit
+    lokt exists deploy
+    case $? in 0) sleep 5 ;; 3) break ;; *) exit 1 ;; esac
+done
+./upgrade.sh && lokt unfreeze deploy
+```
+
+## A program that has its own lock file
+
+Change only its path to one in *run/*. That works for *flock*(2), *fcntl*(2), PID files, and locks
+made by *mkdir*(2) such as those of Node's proper-lockfile. Node has no *flock* of its own, but can
+lend an open descriptor to *flock*(1). Choose *guard* instead when you need a TTL, slots, or the job
+ended when its lock is lost.
+
+## A lock that a hanging script loses
+
+*guard* renews for as long as its command runs, and *--max-time* limits the whole run. To renew only while there is progress, open the lock in
+a shell and renew it after each step:
+
+```
+( for file in *.csv; do ./load "$file" && lokt renew load || exit; done
+) 9>/mnt/lokt/locks/load@ttl=10m
+```
+
+The script keeps running after it has lost the lock. If it could then do harm, send the fencing
+token with each write, and let the storage refuse a token lower than the highest it has seen.
+*examples/leader.py* does that.
+
+## Locks between containers
+
+Mount Lokt on the host, and give the containers its parent directory. Then they also see the mount
+after it was unmounted and mounted again:
+
+```
+sudo lokt mount
+docker run -v /mnt:/mnt:rslave -e LOKT_MOUNT=/mnt/lokt ...
+```
+
+The daemon on the host sees the containers' processes and shows their pids as the host has them. If
+it cannot see them, for example because it runs in a container itself, locks still work, but
+*bind=pid* and deadlock detection do not.
+
+## Several users
+
+```
+sudo lokt mount -o admins=ops
+```
+
+|[ *Who*
+:< *may*
+|  everybody
+:  acquire and renew locks of their own, and read everything
+|  the user of a holder
+:  break that hold, and freeze its name
+|  the user who set a freeze
+:  lift it
+|  root, the mount's owner, members of _ops_
+:  break, freeze and lift everything, remove leases, export and import
+
+Root's *lokt mount* adds the option *allow_other*. Without it only the user who mounted can use the mount.
+
+# USAGE
+
 *--mount* or LOKT_MOUNT names the mount or a directory inside it. Without them *lokt* uses the only
 mount there is. It ignores the private mounts of demos, whose source is _lokt-private-demo_, unless
-they are named. If the mount is dead or missing, *lokt* names the systemd unit or the *mount*(8)
-command that starts it.
+they are named. If the mount is dead or missing, *lokt* names the command that starts it. No command
+mounts by itself.
+
+Two mounts do not exclude each other. So a user's own mount from *lokt mount*, whose source is _lokt-private_, must be
+named too where the system has a mount, even one that is down. That is a mount of root for all users, an enabled or
+running instance of _loktfs@_, or a line in /etc/fstab.
 
 Flags may stand before or after the operands. *lokt* _COMMAND_ *--help* lists them all. All commands
-but *version* and *demo playground* take *--mount* _DIR_. They take *--json* where a script can use it.
+but *name*, *version* and *demo playground* take *--mount* _DIR_. They take *--json* where a script can use it.
 _DUR_ is a duration as in *lokt*(5): _90s_, _10m_, _1h30m_, _2d_ or a number of seconds.
 
 On a cluster (*lokt-cluster*(7)) the commands name the host of each holder, waiter and event. A command
@@ -93,8 +293,9 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 
 	- *--ttl* _DUR_: the same as the operand _DUR_. Default: the mount's.
 	- *--wait*: wait for the lock, also while it is frozen.
-	- *--timeout* _DUR_: wait, and give up after _DUR_. Without *--wait* a freeze ends the wait.
-	- *--try*: do not wait, which is the default.
+	- *-w*, *--timeout* _DUR_: wait, and give up after _DUR_. Without *--wait* a freeze ends the wait.
+	- *-n*, *--try*: do not wait, which is the default.
+	- *-q*, *--quiet*: print neither the lease nor who holds the lock. *--json* still prints the lease.
 	- *--owner* _LABEL_: the label. Only the same user with the same label can renew or release
 	  the lease. A label has at most one lease on a name, so a second *lock* waits or fails.
 	- *--reenter*: if your label has this lease already, renew it and succeed. The names and the
@@ -162,10 +363,10 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 *lokt unfreeze* _NAME_ | _PATH_
 	Lifts a freeze. Exits with 3 if _NAME_ is not frozen.
 
-*lokt audit* [*--tail*] [*--since* _TIME_] [*--name* _NAME_ | _PATH_]
+*lokt audit* [_NAME_ | _PATH_] [*-f* | *--tail*] [*--since* _TIME_]
 	Prints the history. *--since* begins at a time: _10m ago_, _yesterday_, _18:00_, or a date
 	and time. *--tail* prints new events as they happen. With both, the events since that time
-	come first. *--name* picks one lock or file.
+	come first. The operand picks one lock or file. So does *--name*, which a lock called _verify_ needs.
 
 *lokt audit verify* [_FILE_]
 	Checks the hash chain of the mount's log and compares its end with *status.json*, or checks
@@ -183,6 +384,32 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	freeze names after you confirm. *?* shows the keys. Without a terminal it prints the table
 	once. A _PATH_ sets the filter. On a cluster it writes _label_@_host_, and the filter matches
 	hosts too.
+
+*lokt mount* [_DIR_] [*-o* _OPTIONS_] [*--boot*]
+	Starts a lock service, unless one serves there already. It repairs a dead mount. The mount gets the state
+	directory that it had, and without *-o* also the options. A new one gets a state directory of its own,
+	below the default of *loktfs*(8).
+
+	Without _DIR_, *--mount* or LOKT_MOUNT it starts nothing if any mount serves you. If the system's mount is down, it
+	exits with 1 and names the command for an admin. Otherwise it mounts at _~/.local/mnt/lokt_, for you alone. Root mounts at
+	_/mnt/lokt_ for all users, through the unit or /etc/fstab if they can serve that folder.
+
+	- *-o*, *--options* _OPTIONS_: the mount options of *loktfs*(8). They replace the earlier ones, except
+	  *state=*. If the mount serves without them, that is an error. The unit gets them in the drop-in
+	  _lokt-mount.conf_. If /etc/fstab or another drop-in has options, change them there instead.
+	- *--boot*: also mount after each reboot. For root that enables the unit. Another user gets a unit
+	  _lokt-mount-\*.service_ in ~/.config/systemd/user, and lingering (*loginctl*(1)). If that is not allowed, or
+	  systemd does not run, the mount stays, and the command exits with 1 and says what to do.
+
+	Where *logind.conf*(5) has *KillUserProcesses=yes*, a logout ends a mount that was started in that session.
+
+*lokt unmount* [_DIR_] [*-f* | *--force*]
+	Ends the mount, undoes *--boot*, and lists the locks that are still held or frozen. Leases, freezes and _files/_
+	are kept for the next mount. If a process of this host holds a lock or waits, it changes nothing and exits with 2,
+	unless *--force* is given. *THE JOB* says what happens to a job then. Exits with 3 if there is no mount.
+
+*lokt name* _TEXT_
+	Prints a valid name for any text, and needs no mount. See *NAMES FOR ANY TEXT*.
 
 *lokt doctor*
 	Checks the mount, its state directory, the clock, the kernel and your rights, and says how
@@ -205,6 +432,10 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 *lokt prime* [*--format* _FORMAT_]
 	Prints the instructions that a coding agent needs to use the mount. _FORMAT_ is *claude-md*,
 	*cursorrules*, *windsurfrules*, *copilot*, *clinerules* or *aider*.
+
+	Run it in the repository. The name of the checkout's lock then has a hash of the path of git's common
+	directory. So all worktrees of this clone share the lock, and other repositories have their own.
+	Outside a repository the name is _checkout_.
 
 *lokt demo mosaic* [flags]
 	Hundreds of processes paint one picture, a padlock, under one lock. Then a verifier checks
@@ -298,7 +529,7 @@ returns when the command has ended. The lock may last longer:
 Work that the command hands to another program is no part of the job: a container of *docker run*, a
 command of *ssh*(1), or a service. *guard* can end only the client, and the work continues without the
 lock. Put *guard* inside, next to the work: _docker run IMAGE lokt guard deploy -- JOB_, or
-_ssh HOST lokt guard deploy -- JOB_. *Locks between containers* below shows how a container gets the mount.
+_ssh HOST lokt guard deploy -- JOB_. *Locks between containers* above shows how a container gets the mount.
 
 The command gets each signal once, whether it is sent to *guard*, to its process group, or by the
 terminal. The same holds for a signal to each process of the job, and to each process named _lokt_. A
@@ -403,6 +634,18 @@ says whether *flock*(1) has them too.
 
 *THE JOB* says how late a signal can be, and what SIGTSTP does.
 
+# NAMES FOR ANY TEXT
+
+*lokt name* prints a valid name as it is. It makes any other text into a name in these steps, which no version will change:
+
+. Replace each byte other than A-Z a-z 0-9 . \_ with a dash, and each run of dashes with one.
+. Remove the dots and dashes at the start, and keep the first 48 characters.
+. Add a dash, unless the result is empty or ends with one.
+. Add the first 10 hexadecimal digits of the SHA-256 of the text's bytes.
+
+So _feature/login_ becomes _feature-login-df7c7aeb35_, and _1.0+build5_ becomes _1.0-build5-8597dcf02e_. Texts that
+differ in case or encoding get different names.
+
 # PATHS
 
 A _PATH_ is a file in *run/* or *files/*. It need not exist.
@@ -466,8 +709,8 @@ to one of the same kind. Two mounts grant each lock independently, so end the ol
 ```
 lokt freeze @all 1h || exit     # then wait until lokt status shows no open hold
 lokt export >lokt.json || exit
-umount /mnt/lokt                # or systemctl stop, if a unit serves it
-loktfs -o state=/var/lib/lokt-prod,cluster=prod,etcd=URL /mnt/lokt
+lokt unmount
+lokt mount --boot -o state=/var/lib/lokt-prod,cluster=prod,etcd=URL
 lokt import lokt.json && lokt unfreeze @all
 ```
 
@@ -790,182 +1033,6 @@ The first row of *--grace* holds while the outage is shorter than its _DUR_, and
 
 A run with *--try* may fail with an error during a fault. With *--every* it then begins no cooldown,
 so a retry runs the job. An outage between two runs does not cost the second one.
-
-# COOKBOOK
-
-## A cron job that must not overlap
-
-If the previous run is still working, the new one ends quietly with 0. So no run may keep the lock
-for ever: *--max-time* ends one that hangs, and says so in cron's mail, and *-o* lets no helper keep
-it. Leave *-o* out if the script leaves work in the background. If _lokt_ is
-in /usr/local/bin, give the full path, because cron's PATH often lacks that folder.
-
-```
-*/5 * * * *  lokt guard backup -n -q -E 0 -o --max-time 2h -- /srv/backup.sh
-```
-
-## One crontab on many hosts
-
-A short job has often ended before the next host's cron starts it, so a lock alone would let it run on
-each host. With *--every* only the first host runs it. Choose a time a little shorter than the period,
-and longer than the hosts' clocks and delays differ:
-
-```
-*/5 * * * *  lokt guard report -n -q -E 0 -o --max-time 1h --every 4m -- /srv/report.sh
-```
-
-*lokt status report* shows who ran last. After a failed run, *lokt unlock report --force* lets the next
-one begin at once.
-
-## A long job on a cluster
-
-Without *--grace*, nine seconds without etcd or a restart of the daemon end the job. This one continues
-through half an hour of either. If its host crashes, the next job waits for up to 37.5 minutes:
-
-```
-lokt guard nightly --grace 30m --max-time 6h -- /srv/nightly.sh
-```
-
-## Deploy only the newest
-
-The running deploy finishes. Each new one supersedes the one that waits, so only the last to arrive runs
-next. All of them must run as the same user. With *-E 0* a superseded job does not fail its pipeline.
-A freeze or a timeout would give 0 too, so this line waits for the thaw, and without a limit:
-
-```
-lokt guard deploy --latest --wait -w none -E 0 -- ./deploy.sh
-```
-
-## A rolling reboot
-
-On a cluster, this lets two hosts reboot at a time. A lease outlasts the reboot of its host, and its TTL
-frees the slot of a host that never returns. *--reenter* makes the line safe to repeat:
-
-```
-lokt lock reboot 30m --slots 2 --owner "$(hostname)" --wait --reenter &&
-    systemctl reboot
-```
-
-Release the lease when the host is healthy again. Exit code 3 means that it had none:
-
-```
-lokt unlock reboot --owner "$(hostname)" || [ $? = 3 ]
-```
-
-## Wait, but not for ever
-
-```
-lokt guard deploy --timeout 5m -- ./deploy.sh
-```
-
-## A lock across the steps of a pipeline
-
-Each step is a process of its own, so a lease keeps the lock between them. The label tells one
-pipeline from another, and the TTL frees the lock if the pipeline never gets to its last step:
-
-```
-lokt lock release 30m --owner "ci-$BUILD_ID" --timeout 10m || exit
-lokt renew release --owner "ci-$BUILD_ID" || exit
-lokt unlock release --owner "ci-$BUILD_ID"
-```
-
-Add *--reenter* to the first line if that step can be retried. Otherwise the retry waits for its own lease.
-
-## Four jobs at a time
-
-Each job gets a number from 0 to 3 that no other running job has:
-
-```
-lokt guard gpu --slots 4 -- sh -c 'CUDA_VISIBLE_DEVICES=${LOKT_SLOT:?} ./train.py'
-```
-
-## Many readers, one writer
-
-```
-lokt guard index --shared -- ./search.sh
-lokt guard index -- ./rebuild.sh
-```
-
-## Two things at once
-
-The order of the names does not matter, and there is no deadlock:
-
-```
-lokt guard db+cache -- ./migrate.sh
-```
-
-## A maintenance window
-
-Keep new holders out, wait for the current one to finish, do the work, and lift the freeze. If the
-work fails, the freeze ends by itself. The loop renews the freeze, so that a long wait does not use it
-up. Only exit code 3 of *exists* means that the lock is free.
-
-Run this as root, the mount's owner or an admin. For any other user it exits with 4 before the work,
-since a holder's user may freeze a lock only while the hold lasts. The work must end within the 30
-minutes of the freeze:
-
-```
-while :; do
-    lokt freeze deploy 30m --reason "database upgrade" || exit
-    lokt exists deploy
-    case $? in 0) sleep 5 ;; 3) break ;; *) exit 1 ;; esac
-done
-./upgrade.sh && lokt unfreeze deploy
-```
-
-## A program that has its own lock file
-
-Change only its path to one in *run/*. That works for *flock*(2), *fcntl*(2), PID files, and locks
-made by *mkdir*(2) such as those of Node's proper-lockfile. Node has no *flock* of its own, but can
-lend an open descriptor to *flock*(1). Choose *guard* instead when you need a TTL, slots, or the job
-ended when its lock is lost.
-
-## A lock that a hanging script loses
-
-*guard* renews for as long as its command runs, and *--max-time* limits the whole run. To renew only while there is progress, open the lock in
-a shell and renew it after each step:
-
-```
-( for file in *.csv; do ./load "$file" && lokt renew load || exit; done
-) 9>/mnt/lokt/locks/load@ttl=10m
-```
-
-The script keeps running after it has lost the lock. If it could then do harm, send the fencing
-token with each write, and let the storage refuse a token lower than the highest it has seen.
-*examples/leader.py* does that.
-
-## Locks between containers
-
-Mount Lokt on the host, and give the containers its parent directory. Then they also see the mount
-after it was unmounted and mounted again:
-
-```
-loktfs -o allow_other /mnt/lokt
-docker run -v /mnt:/mnt:rslave -e LOKT_MOUNT=/mnt/lokt ...
-```
-
-The daemon on the host sees the containers' processes and shows their pids as the host has them. If
-it cannot see them, for example because it runs in a container itself, locks still work, but
-*bind=pid* and deadlock detection do not.
-
-## Several users
-
-```
-loktfs -o allow_other,admins=ops /mnt/lokt
-```
-
-|[ *Who*
-:< *may*
-|  everybody
-:  acquire and renew locks of their own, and read everything
-|  the user of a holder
-:  break that hold, and freeze its name
-|  the user who set a freeze
-:  lift it
-|  root, the mount's owner, members of _ops_
-:  break, freeze and lift everything, remove leases, export and import
-
-Without *allow_other* only the user who mounted can use the mount.
 
 # SEE ALSO
 

@@ -58,8 +58,8 @@ command works through the same files. *lokt-cluster*(7) lists what differs when 
 
 # NAMES AND SPECS
 
-A _name_ has up to 128 characters from A-Z a-z 0-9 . \_ - and does not begin with . or -. A _spec_
-is
+A _name_ has up to 128 characters from A-Z a-z 0-9 . \_ - and does not begin with . or -. *lokt name* makes
+one of any text. A _spec_ is
 
 	_name_[*+*_name_...][*@*_option_[*,*_option_...]]
 
@@ -216,6 +216,10 @@ locks/gpu: gpu is in use with slots=2; use the same value
 For up to ten minutes, the file shows the last refusal of the reader, of its ancestors, or of
 commands started from the same shell. Users see only their own refusals. The file is empty after a
 restart of the server, and for a process that the daemon cannot see.
+
+If one of those processes has asked for a lock since, and was not refused, the line begins with _the mount did not deny
+your last request_. A command can also fail before it reaches the mount, so a refusal that is older than ten seconds
+ends with its age.
 
 # HOLDING
 
@@ -743,6 +747,10 @@ These describe one host. Their counters can be summed over hosts.
 Each line is one JSON object without spaces: *seq*, *ts*, *event*, *name* or *names*, *token*,
 *owner*, *uid*, *host*, *pid*, then members that depend on the event, and finally *prev* and *h*.
 
+Here and in the status, texts are in UTF-8. An escape from _\\u0080_ to _\\u00ff_ stands for one byte: of invalid UTF-8, of a
+control, of a line separator, or of an override of the direction (U+2028 to U+202E, U+2066 to U+206F). While a cluster
+has a host of version 0.2.0 or older, its log also escapes the rest of U+2000 to U+207F.
+
 |[ *acquire*
 :< The lock was granted: *waited_ms*, *mode*, *kind*, and *slots*, *bind* and *ttl_ms* if the hold
    has them. *slot* or *slot_list* come with *slots*, and *every_ms* with a cooldown. *file*, *handle* and *lock_owner* identify a lock on a file.
@@ -894,9 +902,9 @@ print(n, "lines, intact")
 	The checksum of all other members. Blanks and their order do not change it. An export without
 	it is imported unchecked, so remove it when you edit one.
 
-The members *exported_ts*, *acquired_ts* and *expires_at* have the form _YYYY-MM-DDThh:mm:ss.sssZ_ and no
-other. In *name*, *owner*, *reason*, *path* and *target*, _%XX_ stands for a byte that is not printable UTF-8, and
-for % " and \\.
+The members *exported_ts*, *acquired_ts* and *expires_at* have the form _YYYY-MM-DDThh:mm:ss.sssZ_. An import also takes
+another zone, such as _+00:00_, and that alone does not spoil the checksum. In *name*, *owner*, *reason*, *path* and
+*target*, _%XX_ stands for a byte that is not printable UTF-8 or belongs to U+2000 to U+207F, and for % " and \\.
 
 ```
 jq -jcS 'del(.sha256)' lokt.json | sha256sum     # equals .sha256
@@ -951,6 +959,14 @@ then gets *ESTALE*. The path always works, but it then has another inode number.
 A process in a pid namespace that the daemon cannot see has pid 0 and the status _unknown_. It can
 acquire and release locks as usual, but *bind=pid* fails and deadlocks are not detected. The daemon
 ignores a /proc that belongs to another pid namespace.
+
+# LIMITS
+
+- Locks are advisory. A holder that is paused, or not under *lokt guard*, may act after it has lost its lock.
+- Byte ranges have no fair queue, and their tokens are no fences. See *LOCKS ON FILES* and *DIFFERENCES FROM A DISK*.
+- By default a file has 1 MiB, all files 64 MiB, and each user has limits (*loktfs*(8)). A TTL is at most 30 days.
+- The log keeps 256 MiB, or less on a full disk, and a power failure can cost its end. A single host that cannot write
+  it grants nothing.
 
 # IN SHELLS
 

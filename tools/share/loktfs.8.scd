@@ -12,12 +12,15 @@ loktfs - mount a lock service
 
 *loktfs* *--upgrade* _MOUNTPOINT_
 
+*loktfs* *--options* [*-o* _OPTIONS_] _MOUNTPOINT_
+
 # DESCRIPTION
 
 *loktfs* mounts a Lokt file system and serves it in the background. *lokt*(5) describes its files.
 The command returns when the mount is ready. If mounting fails, it prints a message and exits with a
 code other than 0. Root can mount, and so can every user who has *fusermount3*(1) and may open
-/dev/fuse. _SOURCE_ is ignored.
+/dev/fuse. _SOURCE_ is ignored. *lokt mount* and *lokt unmount* (*lokt*(1)) are the easier way: they choose
+the folders and remember the options.
 
 To stop it, use *umount*(8) or *fusermount3 -u*. If the mount is in use, send SIGTERM to its server
 or its supervisor. Waiters then get *ESHUTDOWN*, and readers of *audit* get the end of the file.
@@ -34,6 +37,12 @@ Messages go to standard error until the mount is ready, then to *syslog*(3).
 
 *--upgrade*
 	Replace the *loktfs* of a mount with this one, while the mount is in use. See *UPGRADING*.
+
+*--options*
+	Mount nothing, and print the options for another mount at _MOUNTPOINT_, as *-o* takes them. The state directory is
+	the given one, else the last one, else a new one below the default. The other options are the given ones, else those that
+	this directory last had. Exits with 3 unless they are the latter. A mount hides the note of a state directory outside the
+	default one, so give *state=* while one is there.
 
 *-h*, *--help*
 	Print help.
@@ -111,7 +120,7 @@ Durations are as in *lokt*(5).
 
 *fsname=*_NAME_
 	The source shown in the list of mounts. Default: _lokt_. *lokt*(1) uses a mount with the
-	source _lokt-private-demo_ only when it is named.
+	source _lokt-private-demo_ only when it is named, and one with _lokt-private_ only if the system has none.
 
 *context=*_CONTEXT_, *fscontext=*, *defcontext=*, *rootcontext=*
 	Passed on to SELinux.
@@ -208,7 +217,7 @@ holders stay valid, waiters keep their order, and readers of *audit* miss nothin
 ends, the server starts a new one. *status.json* has both process ids and the number of restarts,
 and the log has a *recover* line for each restart.
 
-If both are killed at once, the mount is dead. Run *loktfs* again with the same options: it replaces
+If both are killed at once, the mount is dead. Run *lokt mount*, or *loktfs* with the same options: it replaces
 the dead mount and keeps every hold whose descriptor a process still has. The systemd unit does that
 by itself, and retries every second until it succeeds. A host of a cluster keeps only its leases.
 
@@ -276,6 +285,11 @@ the other changes that a script can notice.
 - A cluster gets version 3 of the rules, which version 0.2.0 refuses. Cooldowns then run on during an outage, and a
   request that an outage has failed leaves no lease or cooldown. A lease and a grant with *every* take one more commit.
 - *lokt audit* prints _cooldown_ instead of _held_ for a refusal by a cooldown. Its JSON keeps the *reason*.
+- JSON has curly quotes, dashes and joiners in UTF-8, instead of an escape for each byte. *lokt* prints paths with them as they are.
+- *why* marks a refusal that is not the answer to the last request, and gives the age of an old one.
+- *lokt prime* names the lock of a checkout after its repository. That lock does not exclude the _checkout_ of an older text.
+- Suggested commands repeat *--mount*, also in the *advice* of *lokt why --json*.
+- The state directory of a single host with nothing live may join a cluster. It was refused.
 
 ## From 0.1.0 (8bc865d) to 0.2.0
 
@@ -467,6 +481,9 @@ _state_/reserve._number_
 _state_/lock
 	The lock of the daemon that uses the directory. It names the last mount point.
 
+_state_/options
+	The options of the last mount, for *--options*. It is replaced by way of _options.new_.
+
 _state_/upgrade._device_
 	The socket through which *--upgrade* reaches the supervisor. Only root and the mount's owner
 	can connect to it. It is removed when the mount ends.
@@ -503,6 +520,12 @@ _state_/cluster
 	The cluster's name and id, this host's id, its epoch of tokens, etcd's own id, and whether the other hosts
 	have rejected this host's log. It is replaced by way of _cluster.new_.
 
+_state_/single-host._time_/
+	The log from before this host joined. It is a state directory itself.
+
+_state_/floor
+	A token above all of that log. It is removed once the cluster's tokens have reached it.
+
 Elsewhere:
 
 _default state_/served._hash_
@@ -513,17 +536,19 @@ _default state_/progress._hash_
 
 # INSTALLING
 
-In Lokt's source, *tools/package* builds a Debian package. On other systems this installs Lokt to
-/usr/local:
+In Lokt's source, *tools/install* builds Lokt and installs it into ~/.local, as root into /usr/local, or into
+*--prefix* _DIR_. On Debian it first installs the packages for the build, or prints the line for an admin. Run again, it
+upgrades the mounts of that install. With *--remove* it ends them and removes the install; their state stays.
+
+On Debian 12 or later, this builds and installs a package instead:
 
 ```
-CFLAGS=-O2 meson setup build --buildtype=plain
-sudo meson install -C build
+tools/deps package && sudo apt install "$(tools/package)"
 ```
 
 # AT BOOT
 
-Add a line to /etc/fstab. *mount*(8) finds *loktfs* in /usr/local/sbin or /usr/sbin, whatever PATH
+*lokt mount --boot* sets this up. To do it by hand, add a line to /etc/fstab. *mount*(8) finds *loktfs* in /usr/local/sbin or /usr/sbin, whatever PATH
 is. *x-systemd.requires-mounts-for=* waits for the file system with the state directory:
 
 ```

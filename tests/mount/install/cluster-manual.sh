@@ -45,23 +45,30 @@ for n in 1 2 3; do # as Debian's unit
 done
 guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
 
+# ---- the trial, with two homes in place of two machines ----
+mapfile -t trial < <(block 'cluster=trial' | sed 's/one:/e1:/')
+check "the trial's etcd" admin "export HOME=/root; ${trial[1]% &} >&2 & echo \$! >trial.pid"
+for home in /srv/one /srv/two; do
+	check "the trial's mount" admin "HOME=$home; ${trial[2]}"
+done
+admin "HOME=/srv/one; ${trial[3]}" >/dev/null 2>&1 &
+wait_until 10 inside lokt exists --mount /srv/two/trial deploy || fail "the second host does not see the lock"
+check "the trial ends" admin 'lokt unmount -f /srv/one/trial; lokt unmount /srv/two/trial; kill "$(<trial.pid)"; rm -r /var/lib/lokt/*'
+
 # ---- etcd ----
 follow 'openssl req'
-check "the files are copied" admin 'id etcd || useradd -r etcd
-	rm -rf /var/lib/etcd; install -d -o etcd /etc/etcd /var/lib/etcd
-	install -o etcd -m 600 ca.pem etcd.pem etcd.key /etc/etcd
-	install -D -m 600 -t /etc/lokt ca.pem lokt.password'
+check "what the package does" admin 'id etcd || useradd -r etcd; rm -rf /var/lib/etcd; install -d -o etcd /var/lib/etcd'
+follow 'install -o etcd'
 check "the members start" inside systemctl restart e1 e2 e3
 follow 'auth enable'
 refute "etcd without a user" admin 'env -u ETCDCTL_USER etcdctl get lokt/'
 
 # ---- a single host becomes the first host ----
-check "a single host" admin 'systemctl start loktfs@mnt-lokt; lokt lock moved 1h; echo data >/mnt/lokt/files/f'
+check "a single host" admin 'lokt mount; lokt lock moved 1h; echo data >/mnt/lokt/files/f'
 follow 'lokt freeze @all'
-check "its directory is renamed" inside mv /var/lib/lokt/mnt-lokt /var/lib/lokt/old
 follow 'lokt status --hosts' "$brief"
 follow 'lokt import'
-check "it is unmounted" inside umount /mnt/lokt
+check "it is unmounted" inside lokt unmount
 block '[Service]' | sed "$brief" | install -Dm 644 /dev/stdin "$G/etc/systemd/system/loktfs@mnt-lokt.service.d/override.conf"
 check "the unit starts" admin 'systemctl daemon-reload; systemctl enable --now loktfs@mnt-lokt'
 wait_until 10 state_is /mnt/lokt serving || fail "the unit does not serve"

@@ -24,8 +24,8 @@ idioms=() origins=()
 # add ORIGIN TEXT: the command that it protects becomes `job`. If it has none, the next line is that.
 add() {
 	local text
-	text=$(sed -E "s,^\*/5[ *]+,,; s,^sudo ,,; s, +# .*,,; s,/mnt/lokt,$M,g
-		s,(\./|/srv/)[a-z.]+|\.\.\.|systemctl [a-z]+,job,g" <<<"$2")
+	text=$(sed -E "s,^\*/5[ *]+,,; s,^[^ ]*/bin/lokt,lokt,; s,^sudo ,,; s, +# .*,,; s,/mnt/lokt,$M,g
+		s,(\./|/srv/)[a-z.]+|\.\.\.|systemctl [a-z]+|make$|sleep 30,job,g; s, --mount ~/trial,," <<<"$2")
 	[[ $text =~ (^|\ )job($|[\ \']) ]] || text+=$'\njob'
 	idioms+=("$text") origins+=("$1")
 }
@@ -74,13 +74,13 @@ cd "$T" || exit 1
 
 mkdir bin ran
 printf '#!/bin/sh\n: >"$RAN"\n' >bin/job
-printf '#!/bin/sh\n[ "$1" != "${BROKEN-}" ] && exec "%s" "$@"\n' "$LOKT" >bin/lokt
+printf '#!/bin/sh\n[ "$1" != mount ] && [ "$1" != "${BROKEN-}" ] && exec "%s" "$@"\n' "$LOKT" >bin/lokt
 printf '#!/bin/sh\nexit 1\n' >bin/systemctl # no idiom may reach the real one
 chmod +x bin/*
 ln -s m/locks m/run .
 ln -s m a
 : >rows.csv
-export PATH=$T/bin:$PATH LOKT_MOUNT=$M mount=$M host=web BUILD_ID=1
+export PATH=$T/bin:$PATH LOKT_MOUNT=$M mount=$M host=web BUILD_ID=1 BRANCH=feature/login
 
 # run NUMBER SHELL: runs one idiom. The file ran/NUMBER.SHELL appears if it gets to its job.
 run() {

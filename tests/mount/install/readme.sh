@@ -1,0 +1,56 @@
+#!/usr/bin/env bash
+# The README's blocks of shell and its crontab lines, as they stand, for an ordinary user with a blank in the home's path.
+# tools/install is real. tools/quickstart and tools/test are not run again from here, and the playground is only asked for help.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/others.sh" || exit 1
+
+need git meson flock
+own_mounts
+others_mount
+mkdir -p /etc/systemd/system 2>/dev/null
+for folder in /mnt /run /srv /var/lib/lokt /etc/systemd/system; do
+	[ ! -d $folder ] || mount -t tmpfs -o mode=755 none $folder || fail "cannot cover $folder"
+done
+trap 'umount -l /mnt/lokt 2>/dev/null' EXIT
+home="$T/home/a user" tree=$T/home/lokt
+mkdir "$home" "$tree"
+git -C "$lib_tree" ls-files -z | tar -C "$lib_tree" --null -T - -c | tar -C "$tree" -x || skip "this is no checkout"
+for job in "$tree"/{deploy.sh,train.py,upgrade.sh,tools/quickstart,tools/test} /srv/{backup,job}.sh; do
+	printf '#!/bin/sh\necho "${0##*/}" >>"$HOME/ran"\n' | install /dev/stdin "$job"
+done
+printf 'all:\n\t@echo make >>"$$HOME/ran"\n' >"$tree/Makefile"
+chown -R "$user" "$T/home"
+
+# shell CODE: runs it in a new shell of the user, in the checkout.
+shell() {
+	as_user env -i -C "$tree" HOME="$home" PATH=/usr/bin:/bin CFLAGS=-O0 BRANCH=feature/login bash -ec "$1"
+}
+
+# lines LANGUAGE: those of all such blocks.
+lines() {
+	awk -v fence="\`\`\`$1" '/^```/ { inside = $0 == fence; next } inside' "$lib_tree/README.md"
+}
+
+refute "a line that closes the terminal" grep -w 'exit' <(lines sh)
+mapfile -t commands < <(lines sh)
+shell "${commands[0]}" >installed 2>&1 || fail "${commands[0]}: $(<installed)"
+path=$(grep 'export PATH=' installed) || fail "it prints no line for the PATH: $(<installed)"
+for command in "${commands[@]:1}"; do
+	case $command in
+	*'tools/deps playground'*) continue ;;
+	*'playground start'*) command=${command/start/--help} ;;
+	esac
+	check "$command" shell "$path; $command"
+done
+check "the manual" test -s "$home/.local/share/man/man1/lokt.1"
+
+mapfile -t entries < <(lines crontab | cut -d' ' -f 7-)
+check "${entries[0]}" shell "${entries[0]}"
+check "the system's mount" "$LOKT" mount
+check "${entries[1]}" shell "${entries[1]}"
+check "its end" "$LOKT" unmount
+same "what has run" "backup.sh deploy.sh job.sh make quickstart test train.py upgrade.sh" "$(sort -u "$home/ran" | xargs)"
+
+check "the removal" shell 'tools/install --remove'
+same "mounts that are left" 0 "$(grep -c ' fuse.loktfs ' /proc/self/mounts)"
+same "files that are left" "" "$(find "$home/.local" ! -type d ! -path '*/state/*')"
