@@ -89,7 +89,8 @@ static int look(struct watchdog *watchdog)
 	return watchdog->hung_up ? ESTALE : err;
 }
 
-/* The second look proves that the deadline is not that of a later session. */
+/* The second look proves that the deadline is not that of a later session. The known deadline still holds if a slow reply, as
+ * during a restart of the server, gives an earlier one. */
 static int session_check(struct watchdog *watchdog)
 {
 	int64_t until_ms = 0;
@@ -97,7 +98,8 @@ static int session_check(struct watchdog *watchdog)
 
 	if ((err = session_read(watchdog, &until_ms)) || (err = look(watchdog)))
 		return err;
-	watchdog->session_ms = until_ms;
+	if (until_ms > watchdog->session_ms || watchdog->session_ms == WATCHDOG_NEVER)
+		watchdog->session_ms = until_ms;
 	if (until_ms - boot_ms() > watchdog->session_span_ms)
 		watchdog->session_span_ms = until_ms - boot_ms();
 	deadline_set(watchdog);
