@@ -78,7 +78,7 @@ code 0 freeze x --ttl "30 days"
 told "x is frozen for 30 d"
 code 0 unfreeze x
 code 64 guard x true
-told "put -- before the command: x -- true"
+told "put -- before the command: lokt guard x -- true"
 for name in a/b .a "a b" 'a@ttl=1s' "$(printf 'a%.0s' {1..129})" ä ''; do
 	for command in status exists why lock unlock freeze unfreeze "audit --name"; do
 		# shellcheck disable=SC2086

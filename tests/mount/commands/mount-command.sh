@@ -125,3 +125,4 @@ code 0 mount
 told "did not note its options"
 lokt_started
 code 0 exists kept
+code 0 unmount
