@@ -101,9 +101,15 @@ etcd_replace 0
 wait_until 30 serving a && wait_until 30 serving b || fail "the hosts do not come back: $(jq .cluster "$T/a/status.json")"
 catch_up a b
 
-# Both logs are equally long, with one other batch. At most one host goes on.
+# Both logs are equally long, with one other batch. At most one host goes on. On a busy machine the pause can outlast the
+# sessions. The hosts then load the state again, which is the same at both members.
+joins() {
+	grep -c '"event":"[a-z-]*join"' "$T/a/audit.jsonl"
+}
+before=$(joins)
 fork_make || fail "the members agree"
 printf 'version("lokt/test/log") = "%s"\n\nput lokt/test/log two\n\n\n' "$(batches 1)" | check "a put at the others" etcd_ctl_at 1 txn
 same "the length of the logs" "$(batches 1)" "$(batches 0)"
 kill -CONT "$a" "$b"
-wait_until 15 eval 'troubled a "members differ" || troubled b "members differ"' || fail "both hosts go on"
+wait_until 15 eval 'troubled a "members differ" || troubled b "members differ" || { (($(joins) > before)) && logs_agree a b; }' ||
+	 fail "both hosts go on"

@@ -18,6 +18,15 @@ inside() {
 		fail "not granted: $(cat "$T/inside.$inside_count")"
 }
 
+# freed NAME TEXT: the hold ends. A descriptor that another program of this machine leaves in a socket rightly keeps it.
+freed() {
+	local pid
+	wait_until 5 state_is "$1" free && return
+	pid=$(events '.event == "recover"' | sed -n 's/.*"process \([0-9]*\) may have it or pass it on".*/\1/p' | tail -n 1)
+	[ -z "$pid" ] || [ "$(ps -o pgid= -p "$pid")" = "$(ps -o pgid= -p $$)" ] || skip "another program keeps descriptors in a socket"
+	fail "$2"
+}
+
 # ---- other mounts of it ----
 mkdir "$T/root" "$T/locks"
 : >"$T/file"
@@ -42,14 +51,14 @@ done
 same "of what has no name any more" true "$(status apart .holder.orphan)"
 kill "$apart" # its descriptor might have been of any
 kill "$copied"
-wait_until 5 state_is copied free || fail "copied stays"
+freed copied "copied stays"
 queue next one
 kill "$one"
 granted "$next"
 let_go "$next"
 kill "$bound" "$dir" "$left"
 for name in copied bound dir left apart; do
-	wait_until 5 state_is $name free || fail "$name stays"
+	freed $name "$name stays"
 done
 
 # Another mount's lock of the same name is another lock.
@@ -61,7 +70,7 @@ theirs=$!
 wait_until 5 grep -q '^open OK' "$T/theirs" || fail "no second lock"
 again kill die KILL "$mine"
 jq '.daemon | .pid, .supervisor_pid' "$T/m2/status.json" >>"$T/daemons"
-wait_until 5 state_is same free || fail "another mount's counts"
+freed same "another mount's counts"
 umount "$T/m2" 2>/dev/null || umount -l "$T/m2"
 kill "$theirs"
 
@@ -74,7 +83,7 @@ read -r inner _ <"/proc/$outer/task/$outer/children"
 again kill
 kept below "$inner"
 kill -KILL "$inner"
-wait_until 5 state_is below free || fail "below stays"
+freed below "below stays"
 wait $outer 2>/dev/null
 lokt_stop
 
@@ -117,7 +126,7 @@ leave
 lokt_start
 unseen ours
 die KILL "$ours"
-wait_until 5 state_is theirs free || fail "who was seen there is gone with it"
+freed theirs "who was seen there is gone with it"
 take next short # in the queue, unless the two seconds are over
 granted "$next"
 let_go "$next" 2>/dev/null
@@ -139,4 +148,4 @@ unseen ours
 leave
 # And whoever sees all sees that it is gone.
 lokt_start
-wait_until 5 state_is ours free || fail "nobody has it"
+freed ours "nobody has it"
