@@ -268,7 +268,8 @@ int args_find_command(const struct args *args, int argc, char **argv)
 			(!flag || strcmp(argv[i], "-c") == 0 || strcmp(argv[i], "--command") == 0))
 			return i;
 		named |= !flag;
-		i += flag && flag_wants_next(args, argv[i]);
+		i += flag && flag_wants_next(args, argv[i]) && i + 1 < argc &&
+			strcmp(argv[i + 1], "--") != 0;
 	}
 	return 0;
 }

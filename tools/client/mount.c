@@ -47,6 +47,11 @@ static int mount_search(struct mount *mount)
 	}
 	if (mounts.count == 0)
 		mounts_search(&mounts, NULL);
+	if (mounts.count > 0 && *mounts.passed)
+		say("using the system's mount at %s, whose locks do not exclude those of your own "
+		    "at "
+		    "%s; end that one with lokt unmount DIR, or choose with LOKT_MOUNT",
+			mounts.first.point, mounts.passed);
 	strcpy(mount->root, mounts.first.point);
 	return mounts.count > 0 ? 0 : ENOENT;
 }

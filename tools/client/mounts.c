@@ -102,7 +102,7 @@ static bool system_has_mount(void)
 	free(line);
 	if (table)
 		fclose(table);
-	return found || (setup_find(&setup, NULL) && setup.kind <= SETUP_FSTAB && setup.needs_root);
+	return found || (setup_find(&setup, NULL) && setup.kind <= SETUP_NOTED && setup.needs_root);
 }
 
 void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
@@ -119,9 +119,9 @@ void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
 			continue;
 		const bool private = SOURCE_IS(line, MOUNT_PRIVATE) && !next.allow_other;
 
-		if (private && next.owner != geteuid())
-			continue;
-		if (SOURCE_IS(line, MOUNT_DEMO)) {
+		if (private && next.owner != geteuid()) {
+			point_append(mounts->others, sizeof(mounts->others), next.point);
+		} else if (SOURCE_IS(line, MOUNT_DEMO)) {
 			point_append(mounts->demos, sizeof(mounts->demos), next.point);
 		} else if (private && system_has_mount()) {
 			point_append(mounts->passed, sizeof(mounts->passed), next.point);

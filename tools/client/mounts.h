@@ -31,9 +31,10 @@ struct mounts {
 	char demos[512];  /* the same for the mounts of demos, which the other members omit */
 	char passed
 		[512]; /* the same for this user's private mounts, if they yield to the system's */
+	char others[512]; /* the same for other users' private mounts */
 };
 
-/* Searches for lokt mounts whose mount point `accept` returns true for (NULL: all). It leaves out other users' private mounts. */
+/* Searches for lokt mounts whose mount point `accept` returns true for (NULL: all). */
 void mounts_search(struct mounts *mounts, bool (*accept)(const char *point));
 
 #endif

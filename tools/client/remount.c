@@ -65,7 +65,7 @@ static void setup_advise(char out[REMOUNT_TEXT], const struct setup *setup)
 {
 	char word[WORD_QUOTED];
 
-	if (setup->kind == SETUP_STATE)
+	if (setup->kind == SETUP_NOTED || setup->kind == SETUP_STATE)
 		text_append(out, REMOUNT_TEXT, "%s mount %s", remount_words("lokt", true),
 			word_quote(word, setup->point));
 	else

@@ -11,9 +11,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/json.h"
 #include "base/output.h"
+#include "base/system.h"
 #include "mounts.h"
 
+#define NOTE "mount-point"
+#define IN_USE '+'
+#define ENDED '-'
 #define INSTANCES SETUP_UNIT "?*.service"
 
 /* See systemd.unit(5). Drop-ins and state directories also stay when an instance is no longer used. */
@@ -55,6 +60,7 @@ static bool fstab_find(struct setup *setup)
 				strncmp(line->mnt_fsname, "loktfs#", strlen("loktfs#")) == 0) &&
 			point_take(setup, line->mnt_dir);
 		snprintf(setup->word, sizeof(setup->word), "%s", line->mnt_dir);
+		setup->at_boot = !hasmntopt(line, "noauto");
 		/* Such a mount is its user's, and so is its default state directory. */
 		setup->needs_root = !hasmntopt(line, "user") && !hasmntopt(line, "users");
 	}
@@ -98,6 +104,68 @@ static bool unit_find(struct setup *setup, const char *pattern)
 	return found;
 }
 
+/* Writes the path of root's note, or of this user's. Returns NULL if there is no home for it. */
+static const char *note_path(char path[PATH_MAX], bool roots)
+{
+	const char *home = roots ? "" : setup_home();
+
+	snprintf(path, PATH_MAX, "%s%s" NOTE, home ? home : "",
+		roots ? SETUP_STATES : "/.local/state/lokt/");
+	return home ? path : NULL;
+}
+
+/* Returns the first byte of a note, IN_USE or ENDED, and writes the mount point after it. Returns 0 if that is gone. */
+static char note_read(char point[PATH_MAX], bool roots)
+{
+	char path[PATH_MAX], *text = note_path(path, roots) ? json_slurp(path) : NULL, mark = 0;
+	struct statx st;
+
+	if (text && *text && text[1] == '/' &&
+		statx(AT_FDCWD, text + 1, AT_STATX_DONT_SYNC, 0, &st) == 0) {
+		snprintf(point, PATH_MAX, "%s", text + 1);
+		mark = *text;
+	}
+	free(text);
+	return mark;
+}
+
+static void note_write(const char *point, char mark)
+{
+	char path[PATH_MAX];
+	FILE *file = NULL;
+
+	if (note_path(path, geteuid() == 0)) {
+		*strrchr(path, '/') = '\0';
+		folder_make(path, geteuid() == 0 ? 0755 : 0700);
+		file = fopen(note_path(path, geteuid() == 0), "we");
+	}
+	if (file) {
+		fprintf(file, "%c%s", mark, point);
+		fclose(file);
+	}
+}
+
+void setup_note(const char *point)
+{
+	note_write(point, IN_USE);
+}
+
+void setup_note_end(const char *point)
+{
+	char noted[PATH_MAX];
+
+	if (note_read(noted, geteuid() == 0) && strcmp(noted, point) == 0)
+		note_write(point, ENDED);
+}
+
+static bool note_find(struct setup *setup, char mark)
+{
+	char point[PATH_MAX];
+
+	setup->needs_root = true;
+	return note_read(point, true) == mark && point_take(setup, point);
+}
+
 enum setup_kind setup_find(struct setup *setup, const char *path)
 {
 	*setup = (struct setup){0};
@@ -107,9 +175,13 @@ enum setup_kind setup_find(struct setup *setup, const char *path)
 		setup->kind = SETUP_ENABLED;
 	else if (fstab_find(setup))
 		setup->kind = SETUP_FSTAB;
+	else if (note_find(setup, IN_USE))
+		setup->kind = SETUP_NOTED;
+	else if (note_find(setup, ENDED))
+		setup->kind = SETUP_STATE;
 	else if (unit_find(setup, EDITED))
 		setup->kind = SETUP_EDITED;
-	else if (unit_find(setup, SETUP_STATES "*/"))
+	else if (unit_find(setup, SETUP_STATES "mnt-lokt/") || unit_find(setup, SETUP_STATES "*/"))
 		setup->kind = SETUP_STATE;
 	return setup->kind;
 }
@@ -127,14 +199,9 @@ const char *setup_home(void)
 
 enum setup_kind setup_find_default(struct setup *setup)
 {
-	const char *home = geteuid() != 0 ? setup_home() : NULL;
 	char own[PATH_MAX];
-	struct statx st;
 
-	if (setup_find(setup, NULL) < SETUP_EDITED || !home)
-		return setup->kind;
-	snprintf(own, sizeof(own), "%s" SETUP_OWN_POINT, home);
-	if (statx(AT_FDCWD, own, AT_STATX_DONT_SYNC, 0, &st) == 0)
+	if (setup_find(setup, NULL) >= SETUP_EDITED && geteuid() != 0 && note_read(own, false))
 		setup->kind = SETUP_NONE;
 	return setup->kind;
 }
@@ -146,9 +213,9 @@ bool setup_default_point(char point[PATH_MAX])
 
 	if (setup_find_default(&setup))
 		strcpy(point, setup.point);
-	else if (home)
-		snprintf(point, PATH_MAX, "%s" SETUP_OWN_POINT, home);
-	else
+	else if (!home)
 		strcpy(point, SETUP_POINT);
+	else if (!note_read(point, false))
+		snprintf(point, PATH_MAX, "%s" SETUP_OWN_POINT, home);
 	return setup.kind || home || geteuid() == 0;
 }

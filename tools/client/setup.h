@@ -15,8 +15,9 @@ enum setup_kind {
 	SETUP_NONE,
 	SETUP_ENABLED, /* an instance that is enabled or running */
 	SETUP_FSTAB,
+	SETUP_NOTED,  /* root has run lokt mount, and not lokt unmount */
 	SETUP_EDITED, /* an instance that only has a drop-in */
-	SETUP_STATE,  /* only a state directory with an instance's name */
+	SETUP_STATE, /* only a state directory with an instance's name, or the note of an ended mount */
 };
 
 struct setup {
@@ -24,6 +25,7 @@ struct setup {
 	char path[PATH_MAX];  /* what was asked for, made absolute; "": anything */
 	char point[PATH_MAX]; /* the mount point that was found */
 	char word[PATH_MAX];  /* the instance, such as loktfs@mnt-lokt, or the line's mount point */
+	bool at_boot;         /* SETUP_FSTAB: the line lacks noauto */
 	bool needs_root;      /* to start it */
 };
 
@@ -31,10 +33,16 @@ struct setup {
 enum setup_kind setup_find(struct setup *setup, const char *path);
 
 /* Finds the set-up that this user's commands should use. The remains of a system's mount, SETUP_EDITED and SETUP_STATE, do not
- * count once a user has had a mount of their own. Returns setup::kind. */
+ * count once a user has a note of their own. Returns setup::kind. */
 enum setup_kind setup_find_default(struct setup *setup);
 
-/* Writes the mount point of that set-up, or else this user's usual one. Returns false if that needs a home and there is none. */
+/* Notes that this user's commands use the mount at `point`, so that lokt mount returns there. */
+void setup_note(const char *point);
+
+/* Notes that the mount has ended on purpose, if it is the noted one. */
+void setup_note_end(const char *point);
+
+/* Writes the mount point of that set-up, or else this user's noted or usual one. Returns false if that needs a home and there is none. */
 bool setup_default_point(char point[PATH_MAX]);
 
 /* Returns this user's home, by HOME or else by the user database, or NULL. */

@@ -5,55 +5,70 @@
 #include <string.h>
 
 #include "base/output.h"
+#include "base/spelling.h"
+#include "client/name.h"
 #include "core/base/word.h"
 
-/* In a line, %s stands for the name of a lock. */
 static const struct guess {
-	const char *words, *purpose, *line;
-	bool if_named; /* without a name the next line applies */
+	const char *words, *purpose;
+	const char *line;    /* the right command, which gets the same arguments */
+	const char *operand; /* if there are none */
+	const char *command; /* for guard, if they have no `--` */
 } guesses[] = {
 	{" acquire take get grab claim hold obtain lease try trylock ",
-		"take a lock until lokt unlock", "lock %s", false},
-	{" release free drop leave give ", "release your lease", "unlock %s", false},
-	{" wait await block ", "wait until a lock is free", "guard %s -- true", false},
-	{" exec with flock do ", "run a command under a lock", "guard %s -- COMMAND", false},
+		"take a lock until lokt unlock", "lock", "NAME", ""},
+	{" release free drop leave give ", "release your lease", "unlock", "NAME", ""},
+	{" wait await block ", "wait until a lock is free", "guard", "NAME", "true"},
+	{" exec with flock do ", "run a command under a lock", "guard", "NAME", "COMMAND"},
 	{" break kill steal force rm remove delete del clear revoke ", "break a lock",
-		"unlock --force %s", false},
-	{" extend refresh keepalive touch heartbeat ", "extend your lease", "renew %s", false},
-	{" log logs history events ", "show the events", "audit %s", true},
-	{" log logs history events ", "show the events", "audit", false},
-	{" tail follow watch ", "follow the events", "audit -f %s", true},
-	{" tail follow watch ", "follow the events", "audit -f", false},
-	{" show info ps locks who holders state ", "show holders and waiters", "status %s",
-		true},
-	{" show info ps locks who holders state ", "show holders and waiters", "status",
-		false},
-	{" check test held locked ", "test whether a lock is held", "exists %s", false},
-	{" thaw resume ", "lift a freeze", "unfreeze %s", false},
-	{" pause suspend ", "keep new holders out", "freeze %s", false},
-	{" init start setup serve server daemon up install create new ", "start a lock service",
-		"mount", false},
-	{" stop down umount shutdown quit ", "end the lock service", "unmount", false},
-	{" verify ", "check the log", "audit verify", false},
-	{" backup dump ", "save leases, freezes and files", "export >lokt.json", false},
-	{" restore load ", "add an export", "import lokt.json", false},
+		"unlock --force", "NAME", ""},
+	{" extend refresh keepalive touch heartbeat ", "extend your lease", "renew", "NAME", ""},
+	{" log logs history events ", "show the events", "audit", "", ""},
+	{" tail follow watch ", "follow the events", "audit -f", "", ""},
+	{" show info ps locks who holders state ", "show holders and waiters", "status", "", ""},
+	{" check test held locked ", "test whether a lock is held", "exists", "NAME", ""},
+	{" thaw resume ", "lift a freeze", "unfreeze", "NAME", ""},
+	{" pause suspend ", "keep new holders out", "freeze", "NAME", ""},
+	{" init start setup serve server daemon up install ", "start a lock service", "mount", "",
+		""},
+	{" stop down umount shutdown quit ", "end the lock service", "unmount", "", ""},
+	{" verify ", "check the log", "audit verify", "", ""},
+	{" backup dump ", "save leases, freezes and files", "export", ">lokt.json", ""},
+	{" restore load ", "add an export", "import", "lokt.json", ""},
 };
 
-bool guess_answer(const char *word, const char *next)
+/* Writes the arguments as words of a shell. A first one that is no name, and hardly a path, goes through lokt name. */
+static void arguments_write(char *line, size_t room, const struct guess *guess, char *const *rest)
 {
-	const bool named = next && *next != '-' && strlen(next) <= NAME_MAX;
-	char needle[WORD_MAX + 3], name[WORD_QUOTED];
+	char word[WORD_QUOTED];
+	bool dashes = false;
+
+	for (char *const *at = rest; *at; at++) {
+		const bool odd = at == rest && strcmp(guess->operand, "NAME") == 0 &&
+			!strchr("-./", **at) && !spelling_is_path(*at) &&
+			(*at)[strspn(*at, WORD_PLAIN "+@")];
+
+		dashes |= strcmp(*at, "--") == 0;
+		text_append_whole(
+			line, room, " %s", odd ? name_advise(*at) : word_quote(word, *at));
+	}
+	if (!*rest && *guess->operand)
+		text_append(line, room, " %s", guess->operand);
+	if (!dashes && *guess->command)
+		text_append(line, room, " -- %s", guess->command);
+}
+
+bool guess_answer(const char *word, char *const *rest)
+{
+	char needle[WORD_MAX + 3], line[WORD_QUOTED] = "";
 
 	snprintf(needle, sizeof(needle), " %.*s ", WORD_MAX, word);
-	word_quote(name, named ? next : "NAME");
 	for (size_t i = 0; i < sizeof(guesses) / sizeof(guesses[0]); i++) {
-		const char *line = guesses[i].line, *mark = strstr(line, "%s");
-
-		if (!strcasestr(guesses[i].words, needle) || (guesses[i].if_named && !named))
+		if (!strcasestr(guesses[i].words, needle))
 			continue;
-		say("there is no command '%s'; to %s: lokt %.*s%s%s", word, guesses[i].purpose,
-			(int)(mark ? (size_t)(mark - line) : strlen(line)), line, mark ? name : "",
-			mark ? mark + 2 : "");
+		arguments_write(line, sizeof(line), &guesses[i], rest);
+		say("there is no command '%s'; to %s: lokt %s%s", word, guesses[i].purpose,
+			guesses[i].line, line);
 		return true;
 	}
 	return false;

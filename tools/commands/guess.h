@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-/* Prints the right line and returns true, if `word` is a known guess. `next` is the argument after it, or NULL. */
-bool guess_answer(const char *word, const char *next);
+/* Prints the right line and returns true, if `word` is a known guess. `rest` are the arguments after it, up to a NULL. */
+bool guess_answer(const char *word, char *const *rest);
 
 #endif

@@ -57,26 +57,30 @@ static int lock_check(struct request *request, const struct args *args, const ch
 	return CODE_OK;
 }
 
-/* `lock NAME -- COMMAND` is meant for guard. `lock -- NAME` and `lock NAME -- 10m` are right. Returns true after showing the line. */
+/* `lock NAME -- COMMAND` and `lock NAME -c COMMAND` are meant for guard, which takes neither a lease's time nor --json. But
+ * `lock -- NAME` and `lock NAME -- 10m` are right. Returns true after showing the line. */
 static bool line_is_refused(const struct args *args, int argc, char **argv)
 {
-	int at = 0;
+	int at = 0, kept = 0, second;
 	uint64_t ms;
 
-	while (at < argc && strcmp(argv[at], "--") != 0)
+	while (at < argc && strcmp(argv[at], "--") != 0 && strcmp(argv[at], "-c") != 0)
 		at++;
 	if (at + 1 >= argc || isdigit((unsigned char)*argv[at + 1]) ||
 		duration_parse(argv[at + 1], strlen(argv[at + 1]), &ms) == OK)
 		return false;
-	char *const dashes = argv[at];
+	char *const mark = argv[at];
 
-	argv[at] = argv[at + 1]; /* is a second operand, if a name comes before */
-	const bool named = args_find_command(args, at + 1, argv) == at && at > 0;
-
-	argv[at] = dashes;
-	return named &&
-		args_refuse_line(
-			"lock: a lease runs no command; to run one under the lock", argc, argv, at);
+	argv[at] = (char[]){"COMMAND"}; /* is a second operand, if a name comes before */
+	second = args_find_command(args, at + 1, argv);
+	argv[at] = mark;
+	if (second == 0)
+		return false;
+	for (int i = 0; i < argc; i++)
+		if (i >= at || (i != second && strcmp(argv[i], "--json") != 0))
+			argv[kept++] = argv[i];
+	return args_refuse_line("lock: a lease runs no command; to run one under the lock", kept,
+		argv, at - (argc - kept));
 }
 
 static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)

@@ -188,8 +188,6 @@ static int command_refuse(const char *word, const char *next)
 	unsigned distance = UINT_MAX;
 	char quoted[WORD_QUOTED];
 
-	if (!(next && command_find(next)) && guess_answer(word, next))
-		return CODE_USAGE;
 	word_quote(quoted, strlen(word) <= NAME_MAX ? word : "NAME");
 	for (size_t i = 0; i < COMMANDS; i++)
 		if (word_closer(word, commands[i].name, &distance))
@@ -254,5 +252,6 @@ int main(int argc, char **argv)
 	}
 	if (at == argc || strcmp(argv[at], "help") == 0)
 		return plain_main(argc > 1 ? argv[1] : "", at == 1 && argc > 2 ? argv[2] : NULL);
-	return command_refuse(argv[at], argv[at + 1]);
+	return guess_answer(argv[at], argv + at + 1) ? CODE_USAGE
+						     : command_refuse(argv[at], argv[at + 1]);
 }

@@ -92,7 +92,10 @@ static void checkout_name(char name[NAME_TEXT])
 	if (strcmp(strrchr(folder, '/'), "/.git") == 0)
 		*strrchr(folder, '/') = '\0';
 	name_make(part, *folder ? strrchr(folder, '/') + 1 : "root");
-	text_append(name, NAME_TEXT, "-%.32s-%s", part, whole + strlen(whole) - NAME_HASH);
+	if (*folder && strcmp(part, strrchr(folder, '/') + 1) != 0)
+		part[strlen(part) > NAME_HASH ? strlen(part) - NAME_HASH - 1 : 0] = '\0';
+	text_append(name, NAME_TEXT, "%s%.32s-%s", *part ? "-" : "", part,
+		whole + strlen(whole) - NAME_HASH);
 }
 
 static void block_print(const char *root)

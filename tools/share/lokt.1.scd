@@ -216,7 +216,8 @@ mounts by itself.
 
 Two mounts do not exclude each other. So a user's own mount from *lokt mount*, whose source is _lokt-private_, must be
 named too where the system has a mount, even one that is down. That is a mount of root for all users, an enabled or
-running instance of _loktfs@_, or a line in /etc/fstab.
+running instance of _loktfs@_, a line in /etc/fstab, or root's *lokt mount* until its *lokt unmount*. While both serve,
+commands warn of that.
 
 Flags may stand before or after the operands. *lokt* _COMMAND_ *--help* lists them all. All commands
 but *name*, *version* and *demo playground* take *--mount* _DIR_. They take *--json* where a script can use it.
@@ -388,10 +389,11 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 *lokt mount* [_DIR_] [*-o* _OPTIONS_] [*--boot*]
 	Starts a lock service, unless one serves there already. It repairs a dead mount. The mount gets the state
 	directory that it had, and without *-o* also the options. A new one gets a state directory of its own,
-	below the default of *loktfs*(8).
+	below the default of *loktfs*(8), and its folder must be empty.
 
 	Without _DIR_, *--mount* or LOKT_MOUNT it starts nothing if any mount serves you. If the system's mount is down, it
-	exits with 1 and names the command for an admin. Otherwise it mounts at _~/.local/mnt/lokt_, for you alone. Root mounts at
+	exits with 1 and names the command for an admin. Otherwise it returns to the folder of the last mount that was your only one,
+	or mounts at _~/.local/mnt/lokt_, for you alone. Root mounts at
 	_/mnt/lokt_ for all users, through the unit or /etc/fstab if they can serve that folder.
 
 	- *-o*, *--options* _OPTIONS_: the mount options of *loktfs*(8). They replace the earlier ones, except
@@ -405,7 +407,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 
 *lokt unmount* [_DIR_] [*-f* | *--force*]
 	Ends the mount, undoes *--boot*, and lists the locks that are still held or frozen. Leases, freezes and _files/_
-	are kept for the next mount. If a process of this host holds a lock or waits, it changes nothing and exits with 2,
+	are kept for the next mount. If a process of this host holds a lock, waits, or has a live lock file among the first 200 in
+	_run/_, it changes nothing and exits with 2,
 	unless *--force* is given. *THE JOB* says what happens to a job then. Exits with 3 if there is no mount.
 
 *lokt name* _TEXT_

@@ -531,6 +531,9 @@ Elsewhere:
 _default state_/served._hash_
 	A link to another state directory: see *ANOTHER STATE DIRECTORY*.
 
+/var/lib/lokt/mount-point, ~/.local/state/lokt/mount-point
+	The folder to which *lokt mount* returns, behind a + or, after *lokt unmount*, a -.
+
 _default state_/progress._hash_
 	How far the log of a mount point had come: see *A LOST STATE DIRECTORY*.
 

@@ -63,12 +63,12 @@ exec 8>&-
 
 # ---- what people type ----
 export LOKT_MOUNT=$M
-for guess in 'acquire z' 'extend z' 'history z' log 'release z' 'wait z' 'take z' 'info z' 'break z' init verify; do
+for guess in 'acquire z' 'extend z' 'history z' log 'release z' 'wait z' 'take z' 'info z' 'break z' 'take feature/login' 'release feature/login' 'exec z -- true' "init $T/m" "umount $T/m" verify; do
 	# shellcheck disable=SC2086 # words
 	code 64 $guess
 	follow 0
 done
-for line in 'lock z -- ls -d /' 'lock -w 5 z -- ls -d /' 'guard z ls -d /' 'guard -w 5 z -q ls -d /' "guard z -c 'ls -d / | cat'"; do
+for line in 'lock z -- ls -d /' 'lock -w 5 z -- ls -d /' 'lock z 5m --json -c "ls -d /"' 'guard z ls -d -- /' 'guard z ls -d /' 'guard -w 5 z -q ls -d /' "guard z -c 'ls -d / | cat'"; do
 	eval "code 64 $line"
 	follow 0
 	same "the output of the line for: $line" / "$(<"$T/out")"

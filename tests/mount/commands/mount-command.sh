@@ -82,7 +82,9 @@ wait $job
 # ---- the system's counts, also while it is down ----
 (umask 077 && code 0 mount)
 told "now serves all users at /mnt/lokt"
+told "prefer this mount to their own"
 user 3 exists kept
+told "do not exclude those of your own at $own"
 user 0 exists kept --mount "$own"
 user 0 mount
 told "at /mnt/lokt"
@@ -94,6 +96,25 @@ user 1 mount
 told "the system's mount at /mnt/lokt is down"
 code 0 mount
 user 0 guard build -- true
+umount /mnt/lokt # as a reboot does
+user 1 guard build -- true
+code 0 mount /mnt/lokt
+
+# Neither a second mount nor a bind mount becomes the system's.
+code 0 mount /mnt/a
+told "export LOKT_MOUNT=/mnt/a"
+code 64 unmount /mnt/a/locks
+code 0 unmount /mnt/a
+mkdir /mnt/bound && mount --bind /mnt/lokt /mnt/bound
+slay /mnt/lokt
+code 1 mount /mnt/bound
+told "bind it again"
+code 0 mount
+told "at /mnt/lokt"
+echo $$ >/mnt/lokt/run/job.pid
+code 2 unmount
+told "run/job.pid is in use"
+rm /mnt/lokt/run/job.pid
 code 0 unmount
 mkdir /etc/systemd/system/multi-user.target.wants
 ln -s nowhere /etc/systemd/system/multi-user.target.wants/loktfs@mnt-lokt.service
@@ -102,6 +123,18 @@ told "sudo systemctl restart loktfs@mnt-lokt"
 user 1 mount
 rm -r /etc/systemd/system/multi-user.target.wants
 user 0 exists kept
+user 0 unmount
+
+# ---- another folder is remembered, also after a repair that fails ----
+user 1 mount "$T/home"
+told "would hide the files"
+user 0 mount "$T/home/other"
+user 0 lock there
+slay "$T/home/other" as_user
+user 64 mount -o ttl=soon
+user 1 mount -o cluster=c,etcd=127.0.0.1:1
+user 0 mount
+user 0 exists there
 user 0 unmount
 
 # ---- a mount that loktfs has made keeps its state directory and its options ----
@@ -116,7 +149,8 @@ code 0 lock other
 told "for 9 min"
 same "its options" "state=$S,lease_ttl=9m" "$("$LOKTFS" --options -o "state=$S" "$M")"
 code 0 unmount
-code 0 mount "$M" -o lease_ttl=3m
+code 0 mount "$M" -o ttl=1h
+told "left out: lease_ttl"
 lokt_started
 code 0 exists kept
 rm "$S/options" # as an older release leaves it

@@ -65,20 +65,29 @@ static int grace_check(const struct guard *guard, const struct args *args)
 	return CODE_OK;
 }
 
+static bool is_duration(const char *text)
+{
+	uint64_t ms;
+
+	return duration_parse(text, strlen(text), &ms) == OK;
+}
+
 /* What the flags and operands must be to one another. */
 static int guard_check(struct guard *guard, const struct args *args, const char *where)
 {
 	struct request *request = &guard->request;
-	uint64_t ms;
 
 	if (args->noperands == 0)
 		return args_refuse(args, "missing NAME and COMMAND");
 	if (target_redirect("guard", args->operands[0], where))
 		return CODE_USAGE;
-	if (args->noperands > 1 && request->thaw &&
-		duration_parse(args->operands[0], strlen(args->operands[0]), &ms) == OK)
+	if (args->noperands > 1 && request->thaw && is_duration(args->operands[0]))
 		return args_refuse(args, "--wait takes no value; to limit the wait use -w %s",
 			args->operands[0]);
+	if (args->noperands > 1 && is_duration(args->operands[1]))
+		return args_refuse(args,
+			"a duration needs a flag: -w %s limits the wait, and --max-time the job",
+			args->operands[1]);
 	if (args->noperands > 1)
 		return args_refuse(args, "it takes one NAME; put -- before the command: %s -- %s",
 			args->operands[0], args->operands[1]);
@@ -94,17 +103,18 @@ static int guard_check(struct guard *guard, const struct args *args, const char 
 	return name_accept_group(request->names) ? CODE_OK : CODE_USAGE;
 }
 
-/* A line without `--` cannot be right, so the flags of its COMMAND need not be understood. Returns true after showing the right line. */
+/* A line with a second operand cannot be right, so the flags of its COMMAND need not be understood. Returns true after showing the
+ * right line. guard_check() has the words for two names, and for a duration without its flag. */
 static bool line_is_refused(const struct args *args, int argc, char **argv)
 {
 	const int at = args_find_command(args, argc, argv);
-	uint64_t ms;
 
-	for (int i = 0; i < argc; i++)
-		if (strcmp(argv[i], "--") == 0 ||
-			(i <= at && (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0)))
+	for (int i = 0; i < at; i++)
+		if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0)
 			return false;
-	return at > 0 && duration_parse(argv[at], strlen(argv[at]), &ms) != OK &&
+	return at > 0 && !is_duration(argv[at]) &&
+		(at + 1 == argc || strcmp(argv[at + 1], "--") != 0) &&
+		!(at > 1 && strcmp(argv[at - 2], "--wait") == 0 && is_duration(argv[at - 1])) &&
 		args_refuse_line("guard: put -- before the command", argc, argv, at);
 }
 

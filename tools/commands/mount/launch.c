@@ -1,6 +1,7 @@
 /* See launch.h. */
 #include "launch.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -126,53 +127,117 @@ static int serving_prepare(struct launch *launch)
 	return code;
 }
 
-/* Options that come from no note get the defaults of lokt mount. A later fsname= overrides an earlier one, so none is added
- * beside the user's. */
+/* Options that come from no note get the defaults of lokt mount. A dead mount shows whether it served all users. A later fsname=
+ * overrides an earlier one, so none is added beside the user's. */
 static void defaults_add(struct launch *launch)
 {
-	const char *more = "";
+	const bool for_all = launch->state == POINT_DEAD && !launch->wanted ? launch->allow_other
+									    : geteuid() == 0;
+	const char *more = for_all ? "allow_other" : "fsname=" MOUNT_PRIVATE;
 
-	if (geteuid() == 0 || (launch->allow_other && !launch->wanted))
-		more = "allow_other";
-	else if (!strstr(launch->options, ",fsname="))
-		more = "fsname=" MOUNT_PRIVATE;
-	if (*more && !options_have(launch->options, more, strlen(more)) &&
-		!options_have(launch->options, "allow_root", strlen("allow_root")))
+	if (for_all ? !options_have(launch->options, more, strlen(more)) &&
+				!options_have(launch->options, "allow_root", strlen("allow_root"))
+		    : geteuid() != 0 && !strstr(launch->options, ",fsname="))
 		text_append(launch->options, sizeof(launch->options), ",%s", more);
 }
 
-/* All users must reach root's mount, whatever the umask is. */
+/* Returns true if the state directory of these options exists. */
+static bool state_exists(const char *options)
+{
+	const char *state = options + strlen("state=");
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%.*s", (int)strcspn(state, ","), state);
+	return access(path, F_OK) == 0;
+}
+
+static bool folder_has_files(const char *path)
+{
+	DIR *dir = opendir(path);
+	int count = 0;
+
+	while (dir && count <= 2 && readdir(dir))
+		count++;
+	if (dir)
+		closedir(dir);
+	return count > 2; /* beside . and .. */
+}
+
+/* Returns false after a message if a new lock service there is surely a mistake. `had` are the options without the wanted ones. */
+static bool novelty_check(const struct launch *launch, const char *had)
+{
+	char word[WORD_QUOTED];
+
+	if (state_exists(had) || (launch->wanted && strstr(launch->wanted, "state=")))
+		return true;
+	if (launch->state == POINT_DEAD)
+		say("the dead mount at %s is cleared, but has no state directory here; if it was a "
+		    "bind "
+		    "mount, repair the original and bind it again; for a new lock service: lokt "
+		    "mount %s",
+			launch->point, word_quote(word, launch->point));
+	else if (folder_has_files(launch->point))
+		say("a mount would hide the files in %s; name an empty or a new folder",
+			launch->point);
+	else
+		return true;
+	return false;
+}
+
+/* Says which earlier options the new mount lacks. */
+static void losses_say(const struct launch *launch, const char *had, bool noted)
+{
+	char lost[LAUNCH_OPTIONS] = "";
+
+	for (const char *at = had + strcspn(had, ","); *at++ == ','; at += strcspn(at, ","))
+		if (!options_have(launch->options, at, strcspn(at, ",")))
+			text_append(lost, sizeof(lost), "%s%.*s", *lost ? "," : "",
+				(int)strcspn(at, ",="), at);
+	if (*lost)
+		say("-o replaces the earlier options; changed or left out: %s", lost);
+	else if (!noted && !launch->wanted && state_exists(had))
+		say("an older loktfs served %s and did not note its options; only its state "
+		    "directory is used again",
+			launch->point);
+}
+
 static int point_make(const char *point)
 {
-	const mode_t mask = geteuid() == 0 ? umask(022) : 0;
 	const int err = folder_make(point, geteuid() == 0 ? 0755 : 0700);
 
-	if (geteuid() == 0)
-		umask(mask);
 	if (err)
 		say("cannot create %s: %s; name another folder: lokt mount DIR", point,
 			strerror(err));
 	return err;
 }
 
-/* The note of the state directory lies below the mount, so a dead one goes first. */
+/* The note of the state directory lies below the mount, so a dead one goes first, unless the wanted options are wrong. */
 int launch_prepare(struct launch *launch)
 {
-	int code;
+	char had[LAUNCH_OPTIONS];
+	int last, code;
 
 	if (launch->state == POINT_SERVING)
 		return serving_prepare(launch);
-	if (launch->state == POINT_DEAD)
+	if (launch->state == POINT_DEAD) {
+		if ((code = code_of(options_ask(had, launch->point, "", launch->wanted))) !=
+			CODE_OK)
+			return code;
 		mount_detach(launch->point);
+	}
 	code = options_ask(launch->options, launch->point, "", launch->wanted);
-	if (code == NOT_NOTED && launch->state == POINT_DEAD && !launch->wanted)
-		say("an older loktfs served %s and did not note its options; only its state "
-		    "directory is used again",
-			launch->point);
+	if (code_of(code) != CODE_OK)
+		return code_of(code);
+	last = options_ask(had, launch->point, "", NULL);
+	if (code_of(last) != CODE_OK)
+		strcpy(had, launch->options);
+	if (!novelty_check(launch, had))
+		return CODE_ERROR;
 	if (code == NOT_NOTED)
 		defaults_add(launch);
-	code = code_of(code);
-	return code == CODE_OK && point_make(launch->point) != 0 ? CODE_ERROR : code;
+	losses_say(launch, had, last == CODE_OK);
+	launch->known = true;
+	return point_make(launch->point) != 0 ? CODE_ERROR : CODE_OK;
 }
 
 int launch_run(const struct launch *launch)

@@ -23,6 +23,7 @@ struct launch {
 	bool allow_other; /* of the mount that is there */
 	char options
 		[LAUNCH_OPTIONS]; /* as -o takes them, with state= first; set by launch_prepare() */
+	bool known;               /* that has found them for a new mount */
 };
 
 /* Looks at `path`, or at the mount that it lies in, and sets all members before `options` but `wanted`. */

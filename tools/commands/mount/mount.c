@@ -1,11 +1,13 @@
 /* lokt mount: starts a lock service, unless one serves this user already. */
 #include "base/commands.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/args.h"
@@ -78,8 +80,9 @@ static bool is_refused(const struct launch *launch, const struct setup *setup, b
 	if (named)
 		say("only root can mount at %s; %s", launch->point, advice);
 	else
-		say("the system's mount at %s is down, and one of your own would not exclude its "
-		    "users; %s",
+		say("the system's mount at %s is down, and one of your own (lokt mount DIR) would "
+		    "not "
+		    "exclude its users; %s",
 			launch->point, advice);
 	return true;
 }
@@ -141,8 +144,11 @@ static bool boot_add(struct launch *launch)
 	struct setup setup;
 
 	setup_find(&setup, launch->point);
-	if (setup.kind == SETUP_FSTAB && setup.needs_root)
-		return true;
+	if (setup.kind == SETUP_FSTAB && setup.needs_root) {
+		if (!setup.at_boot)
+			say("cannot mount at boot: the line in /etc/fstab has noauto; remove that");
+		return setup.at_boot;
+	}
 	if (geteuid() != 0 && remount_needs_root(launch->point)) {
 		say("only root can have %s mounted at boot: %s mount --boot %s", launch->point,
 			remount_words("lokt", true), word_quote(word, launch->point));
@@ -163,9 +169,10 @@ static bool boot_add(struct launch *launch)
 	return false;
 }
 
-/* Says what serves, and whether commands find it by themselves. */
+/* Says what serves, and whether commands find it by themselves. If they do, it is this user's mount from now on. */
 static void outcome_print(const struct launch *launch, bool started)
 {
+	const char *named = getenv("LOKT_MOUNT");
 	char point[PATH_MAX], word[WORD_QUOTED];
 	struct mounts mounts;
 
@@ -174,12 +181,20 @@ static void outcome_print(const struct launch *launch, bool started)
 	printf("Lokt %s %s at %s\n", started ? "now serves" : "already serves",
 		launch->allow_other ? "all users" : "you", point);
 	mounts_search(&mounts, is_serving);
-	if (!getenv("LOKT_MOUNT") &&
-		(mounts.count != 1 || strcmp(mounts.first.point, launch->point) != 0))
-		say("there is another lokt mount, which does not exclude this one; to use this "
-		    "one: "
-		    "export LOKT_MOUNT=%s",
+	const bool alone = mounts.count == 1 && strcmp(mounts.first.point, launch->point) == 0;
+
+	path_resolve(point, named && *named ? named : launch->point);
+	if (!mounts_is_within(point, launch->point) || (!alone && (started || !named)))
+		say("commands may use another lokt mount, which does not exclude this one; to use "
+		    "this "
+		    "one: export LOKT_MOUNT=%s",
 			word_quote(word, launch->point));
+	else if (alone && started && !named && (geteuid() != 0 || launch->allow_other))
+		setup_note(launch->point);
+	if (started && geteuid() == 0 && launch->allow_other && *mounts.others)
+		say("users' commands now prefer this mount to their own, whose locks it does not "
+		    "have: %s",
+			mounts.others);
 }
 
 static int mount_provide(struct launch *launch, bool named)
@@ -204,13 +219,19 @@ static int mount_run(struct launch *launch, const char *where, bool boot)
 	char point[PATH_MAX];
 	int code;
 
+	if (geteuid() == 0)
+		umask(022); /* all users must reach its mount and its note */
 	turn_await();
 	if (!where && !point_choose(point))
 		return CODE_ERROR;
 	launch_look(launch, where ? where : point);
 	const bool started = launch->state != POINT_SERVING;
 
-	if ((code = mount_provide(launch, where)) != CODE_OK)
+	code = mount_provide(launch, where);
+	if (launch->known && launch->state == POINT_DEAD && !where && code != CODE_OK)
+		setup_note(
+			launch->point); /* the dead mount is gone, and the next try must come here too */
+	if (code != CODE_OK)
 		return code;
 	launch_look(launch, strcpy(point, launch->point));
 	outcome_print(launch, started);
@@ -219,6 +240,26 @@ static int mount_run(struct launch *launch, const char *where, bool boot)
 	if (boot)
 		puts("It comes back after a reboot.");
 	return output_end(CODE_OK);
+}
+
+/* Refuses a word that was hardly meant as a new folder. `flag` is the value of --mount. */
+static bool operand_accept(const struct args *args, const char *flag)
+{
+	const char *text = args->operands[0];
+	const bool is_new = access(text, F_OK) != 0 && errno == ENOENT;
+	char needle[16];
+
+	snprintf(needle, sizeof(needle), " %.12s ", text);
+	if (flag)
+		args_refuse(args, "DIR is given twice; leave --mount out");
+	else if (is_new && text[strcspn(text, "=/")] == '=')
+		args_refuse(args, "'%s' is no DIR; options follow -o", text);
+	else if (is_new && strstr(" status list ls help start stop restart boot ", needle))
+		args_refuse(
+			args, "it has no subcommands; for a folder of that name write ./%s", text);
+	else
+		return true;
+	return false;
 }
 
 int mount_main(int argc, char **argv)
@@ -249,9 +290,8 @@ int mount_main(int argc, char **argv)
 		return code;
 	if (args.noperands > 1 || (args.noperands == 1 && !*args.operands[0]))
 		return args_refuse(&args, "it takes one DIR; options follow -o, with commas");
-	if (args.noperands == 1 && strchr(args.operands[0], '=') && *args.operands[0] != '/' &&
-		*args.operands[0] != '.')
-		return args_refuse(&args, "'%s' is no DIR; options follow -o", args.operands[0]);
+	if (args.noperands == 1 && !operand_accept(&args, where))
+		return CODE_USAGE;
 	if (args.noperands == 1)
 		where = args.operands[0];
 	if (!where)

@@ -235,7 +235,7 @@ static bool own_unit_write(char *path, const char *self, const char *point)
 		      "StartLimitIntervalSec=0\n\n"
 		      "[Install]\nWantedBy=default.target\n\n"
 		      "[Service]\nType=oneshot\nRemainAfterExit=yes\nRestart=on-"
-		      "failure\nRestartSec=5\n"
+		      "failure\nRestartSec=5\nRestartPreventExitStatus=64 127\n"
 		      "OOMPolicy=continue\nExecStart=/usr/bin/env \"",
 			file);
 		quoted_write(file, self, true);

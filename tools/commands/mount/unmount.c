@@ -2,6 +2,7 @@
 #include "base/commands.h"
 
 #include <errno.h>
+#include <fts.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,13 +20,16 @@
 #include "client/process.h"
 #include "client/remount.h"
 #include "client/setup.h"
+#include "client/target.h"
 #include "explain/obstacle.h"
+#include "explain/reasons.h"
 #include "explain/refusal.h"
 #include "launch.h"
 #include "service.h"
 
-#define SHOWN 10     /* locks, before "and N more" */
-#define END_MS 30000 /* for the daemon to end */
+#define SHOWN 10      /* locks, before "and N more" */
+#define FILES_MAX 200 /* of run/ are judged, which reads the end of the log for each */
+#define END_MS 30000  /* for the daemon to end */
 
 /* Chooses the mount point if none is named. Returns an exit code, after a message unless it is CODE_OK. */
 static int point_choose(char point[PATH_MAX])
@@ -91,11 +95,40 @@ static int locks_print(const struct mount *mount, const cJSON *status, bool in_u
 	return count;
 }
 
+/* Prints the PID files and other lock files in run/ whose process runs. It could not remove them later. Returns their number. */
+static int files_print(const struct mount *mount)
+{
+	char run[PATH_MAX];
+	char *const roots[] = {run, NULL};
+	FTS *tree = mount_path(mount, "", "run", run) == 0
+		? fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, NULL)
+		: NULL;
+	static struct target target;
+	struct reasons reasons;
+	const FTSENT *entry;
+	int count = 0;
+
+	for (int seen = 0; tree && seen < FILES_MAX && count < SHOWN && (entry = fts_read(tree));
+		seen++) {
+		if (entry->fts_level == 0 || entry->fts_info == FTS_DP ||
+			target_find(&target, entry->fts_path, NULL, NULL) != CODE_OK ||
+			reasons_ask(&reasons, &target) != 0)
+			continue;
+		if (reasons.lockfile.use == USE_LIVE && ++count)
+			printf("%s is in use: %s\n", target.name, reasons.lockfile.because);
+		reasons_finish(&reasons);
+	}
+	if (tree)
+		fts_close(tree);
+	return count;
+}
+
 /* Takes away what would bring the mount back. Stopping the unit ends its daemon. Returns true if there was such a thing. */
 static bool boot_remove(const char *point)
 {
 	struct setup setup;
 
+	setup_note_end(point);
 	if (setup_find(&setup, point) == SETUP_FSTAB)
 		puts("Its line in /etc/fstab stays.");
 	if (setup.kind == SETUP_ENABLED && service_is_possible(point))
@@ -135,7 +168,7 @@ static int serving_end(struct launch *launch, bool force)
 	cJSON *status = launch->state == POINT_SERVING ? mount_status(&mount, NULL) : NULL;
 	const pid_t server = launch->state == POINT_SERVING ? launch_server(launch) : 0;
 
-	if (!force && locks_print(&mount, status, true) > 0) {
+	if (!force && status && locks_print(&mount, status, true) + files_print(&mount) > 0) {
 		say("%s stays mounted, since processes use these locks; to end it anyway: %s "
 		    "unmount "
 		    "--force %s",
@@ -147,9 +180,10 @@ static int serving_end(struct launch *launch, bool force)
 		code = daemon_end(launch, status, server) ? CODE_OK : CODE_ERROR;
 		text_clean(mount.root);
 		if (code == CODE_OK)
-			printf("%s is unmounted%s\n", mount.root,
-				left ? "; the next mount has those of these locks that still last"
-				     : "");
+			printf("%s is unmounted%s%s\n", mount.root,
+				left ? "; what still lasts of this comes back with: lokt mount "
+				     : "",
+				left ? word_quote(word, launch->point) : "");
 	}
 	cJSON_Delete(status);
 	return code;
@@ -159,7 +193,7 @@ static int unmount_run(const char *where, bool force)
 {
 	static struct launch launch;
 	struct mount_line mounted;
-	char word[WORD_QUOTED];
+	char word[WORD_QUOTED], real[PATH_MAX];
 
 	launch_look(&launch, where);
 	if (launch.state == POINT_EMPTY) {
@@ -173,6 +207,19 @@ static int unmount_run(const char *where, bool force)
 		say("%s is another user's mount; to end it for all: %s unmount %s", launch.point,
 			remount_words("lokt", true), word_quote(word, launch.point));
 		return CODE_NOT_YOURS;
+	}
+	path_resolve(real, where);
+	if (strcmp(real, launch.point) != 0 && where != getenv("LOKT_MOUNT")) {
+		say("%s is no mount point; to end the whole mount: lokt unmount %s", where,
+			word_quote(word, launch.point));
+		return CODE_USAGE;
+	}
+	if (launch.err == EACCES && !force) {
+		say("cannot see whether the private mount at %s is in use; to end it anyway: lokt "
+		    "unmount "
+		    "--force %s",
+			launch.point, word_quote(word, launch.point));
+		return CODE_HELD;
 	}
 	return output_end(serving_end(&launch, force));
 }
