@@ -73,11 +73,12 @@ blames() {
 # denial_has COOLDOWN: a refusal by a cooldown names it, or does not while a host of the release has to write the same line.
 # The same holds for curly quotes without escapes.
 denial_has() {
+	local late="it’s — late"
 	code 0 guard "cool-$1" --every 1h --mount "$T/a" -- true
 	code 2 guard "cool-$1" --every 1h -n --mount "$T/a" -- true
-	code 0 freeze "cold-$1" 1h --reason 'it’s — late' --mount "$T/a"
+	code 0 freeze "cold-$1" 1h --reason "$late" --mount "$T/a"
 	: >"$T/a/files/Ada’s-$1"
-	same "curly quotes in the log" "$1" "$(M=$T/a events ".name == \"cold-$1\"" | jq '.detail == "it’s — late"')"
+	same "curly quotes in the log" "$1" "$(M=$T/a events ".name == \"cold-$1\"" | jq --arg late "$late" '.detail == $late')"
 	same "the member cooldown" "$1" "$(M=$T/a events ".event == \"deny\" and .name == \"cool-$1\"" | jq 'has("cooldown")')"
 }
 
