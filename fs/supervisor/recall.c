@@ -15,7 +15,6 @@
 #include "served.h"
 
 #define NAME "options"
-#define NEXT "options.new"
 #define NOTE_MAX (8 * PATH_MAX)
 
 static bool option_is(const char *word, const char *name)
@@ -48,26 +47,6 @@ static void given_write(const struct options *options, struct text *text)
 	}
 }
 
-void recall_note(const struct options *options)
-{
-	int dir = open(options->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	int fd = file_open(dir, NEXT, O_WRONLY | O_CREAT | O_TRUNC);
-	struct text text = {0};
-
-	given_write(options, &text);
-	text_put(&text, "\n");
-	const size_t comma = text.len > 1;
-
-	if (fd < 0 || text.failed || file_write(fd, text.data + comma, text.len - comma) != 0 ||
-		renameat(dir, NEXT, dir, NAME) != 0) {
-		unlinkat(dir, NEXT, 0);
-		unlinkat(dir, NAME, 0);
-	}
-	text_finish(&text);
-	file_close(&fd);
-	file_close(&dir);
-}
-
 /* Appends the noted options behind a comma. Returns false if there is no whole note. */
 static bool noted_write(const char *state, struct text *text)
 {
@@ -84,6 +63,30 @@ static bool noted_write(const char *state, struct text *text)
 	file_close(&fd);
 	file_close(&dir);
 	return whole;
+}
+
+/* The note is written over itself, and only if it differs, so a full disk does not cost it. */
+void recall_note(const struct options *options)
+{
+	struct text text = {0}, old = {0};
+	const bool noted = noted_write(options->state, &old);
+
+	given_write(options, &text);
+	const bool same = noted && old.len == text.len &&
+		(!text.len || memcmp(old.data, text.data, text.len) == 0);
+	int dir = same ? -1 : open(options->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	int fd = dir < 0 ? -1 : file_open(dir, NAME, O_WRONLY | O_CREAT);
+	const size_t comma = text.len > 0;
+
+	text_put(&text, "\n");
+	if (fd >= 0 &&
+		(text.failed || file_write(fd, text.data + comma, text.len - comma) != 0 ||
+			ftruncate(fd, (off_t)(text.len - comma)) != 0 || fsync(fd) != 0))
+		unlinkat(dir, NAME, 0);
+	text_finish(&text);
+	text_finish(&old);
+	file_close(&fd);
+	file_close(&dir);
 }
 
 /* A new state directory lies in the default one, and is named as that of the unit. */

@@ -10,7 +10,8 @@ host_start early session_ttl=1m
 echo 1h >"$M/leases/kept" && echo data >"$M/files/f" || exit 1
 if release_is_early; then
 	code 1 export
-	told "the running daemon is too old; upgrade it with loktfs --upgrade"
+	told "the running daemon is too old; upgrade it with "
+	told "loktfs --upgrade"
 else
 	"$OLD/lokt" export >"$T/of-early" || fail "the release cannot export"
 fi

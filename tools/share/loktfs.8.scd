@@ -482,7 +482,7 @@ _state_/lock
 	The lock of the daemon that uses the directory. It names the last mount point.
 
 _state_/options
-	The options of the last mount, for *--options*. It is replaced by way of _options.new_.
+	The options of the last mount, for *--options*.
 
 _state_/upgrade._device_
 	The socket through which *--upgrade* reaches the supervisor. Only root and the mount's owner

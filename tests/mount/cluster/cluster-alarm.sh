@@ -106,10 +106,12 @@ catch_up a b
 joins() {
 	grep -c '"event":"[a-z-]*join"' "$T/a/audit.jsonl"
 }
+joined_alike() {
+	(($(joins) > before)) && [ "$(jq .log.h "$T/a/status.json")" = "$(jq .log.h "$T/b/status.json")" ]
+}
 before=$(joins)
 fork_make || fail "the members agree"
 printf 'version("lokt/test/log") = "%s"\n\nput lokt/test/log two\n\n\n' "$(batches 1)" | check "a put at the others" etcd_ctl_at 1 txn
 same "the length of the logs" "$(batches 1)" "$(batches 0)"
 kill -CONT "$a" "$b"
-wait_until 15 eval 'troubled a "members differ" || troubled b "members differ" || { (($(joins) > before)) && logs_agree a b; }' ||
-	 fail "both hosts go on"
+wait_until 15 eval 'troubled a "members differ" || troubled b "members differ" || joined_alike' || fail "both hosts go on"

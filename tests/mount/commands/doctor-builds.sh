@@ -16,7 +16,8 @@ PATH=$T/other:$PATH code 0 doctor
 told "warn  version      lokt and the serving loktfs are $this, but $T/other/loktfs is $other — install both from one build"
 check "the upgrade" other/loktfs --upgrade "$M"
 PATH=$T/other:$PATH code 0 doctor
-told "warn  version      lokt is $this, but loktfs $other serves the mount — install both from one build, then run loktfs --upgrade '$M'"
+told "warn  version      lokt is $this, but loktfs $other serves the mount — install both from one build, then run "
+told "loktfs --upgrade '$M'"
 
 # This build is installed again.
 code 0 doctor

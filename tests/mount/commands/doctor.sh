@@ -5,7 +5,7 @@
 # doctor CODE [ARG…]: runs it; what it prints is in $T/out.
 doctor() {
 	local code
-	"$LOKT" doctor "${@:2}" >"$T/out" 2>&1
+	"$LOKT" doctor "${@:2}" >"$T/out" 2>"$T/err"
 	code=$?
 	same "exit code of doctor ${*:2}, which says
 $(<"$T/out")" "$1" $code
