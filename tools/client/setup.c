@@ -154,32 +154,29 @@ void setup_note_end(const char *point)
 {
 	char noted[PATH_MAX];
 
-	if (note_read(noted, geteuid() == 0) && strcmp(noted, point) == 0)
-		note_write(point, ENDED);
+	if (note_read(noted, geteuid() == 0) != IN_USE || strcmp(noted, point) == 0)
+		note_write("/", ENDED);
 }
 
-static bool note_find(struct setup *setup, char mark)
-{
-	char point[PATH_MAX];
-
-	setup->needs_root = true;
-	return note_read(point, true) == mark && point_take(setup, point);
-}
-
+/* Once root has ended a mount on purpose, only the remains at the usual mount point count, unless another is asked for. */
 enum setup_kind setup_find(struct setup *setup, const char *path)
 {
+	char noted[PATH_MAX];
+	const char mark = note_read(noted, true);
+
 	*setup = (struct setup){0};
 	if (path)
 		path_resolve(setup->path, path);
 	if (unit_find(setup, ENABLED))
-		setup->kind = SETUP_ENABLED;
-	else if (fstab_find(setup))
-		setup->kind = SETUP_FSTAB;
-	else if (note_find(setup, IN_USE))
-		setup->kind = SETUP_NOTED;
-	else if (note_find(setup, ENDED))
-		setup->kind = SETUP_STATE;
-	else if (unit_find(setup, EDITED))
+		return setup->kind = SETUP_ENABLED;
+	if (fstab_find(setup))
+		return setup->kind = SETUP_FSTAB;
+	setup->needs_root = true;
+	if (mark == IN_USE && point_take(setup, noted))
+		return setup->kind = SETUP_NOTED;
+	if (!path && mark == ENDED)
+		strcpy(setup->path, SETUP_POINT);
+	if (unit_find(setup, EDITED))
 		setup->kind = SETUP_EDITED;
 	else if (unit_find(setup, SETUP_STATES "mnt-lokt/") || unit_find(setup, SETUP_STATES "*/"))
 		setup->kind = SETUP_STATE;
@@ -215,7 +212,7 @@ bool setup_default_point(char point[PATH_MAX])
 		strcpy(point, setup.point);
 	else if (!home)
 		strcpy(point, SETUP_POINT);
-	else if (!note_read(point, false))
+	else if (note_read(point, false) != IN_USE)
 		snprintf(point, PATH_MAX, "%s" SETUP_OWN_POINT, home);
 	return setup.kind || home || geteuid() == 0;
 }

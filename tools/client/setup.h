@@ -17,7 +17,7 @@ enum setup_kind {
 	SETUP_FSTAB,
 	SETUP_NOTED,  /* root has run lokt mount, and not lokt unmount */
 	SETUP_EDITED, /* an instance that only has a drop-in */
-	SETUP_STATE, /* only a state directory with an instance's name, or the note of an ended mount */
+	SETUP_STATE,  /* only a state directory with an instance's name */
 };
 
 struct setup {
@@ -39,7 +39,7 @@ enum setup_kind setup_find_default(struct setup *setup);
 /* Notes that this user's commands use the mount at `point`, so that lokt mount returns there. */
 void setup_note(const char *point);
 
-/* Notes that the mount has ended on purpose, if it is the noted one. */
+/* Notes that a mount has ended on purpose, unless another is the noted one. */
 void setup_note_end(const char *point);
 
 /* Writes the mount point of that set-up, or else this user's noted or usual one. Returns false if that needs a home and there is none. */

@@ -392,7 +392,7 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	below the default of *loktfs*(8), and its folder must be empty.
 
 	Without _DIR_, *--mount* or LOKT_MOUNT it starts nothing if any mount serves you. If the system's mount is down, it
-	exits with 1 and names the command for an admin. Otherwise it returns to the folder of the last mount that was your only one,
+	exits with 1 and names the command for an admin. Otherwise it returns to the folder of your only mount, unless *lokt unmount* has ended that,
 	or mounts at _~/.local/mnt/lokt_, for you alone. Root mounts at
 	_/mnt/lokt_ for all users, through the unit or /etc/fstab if they can serve that folder.
 

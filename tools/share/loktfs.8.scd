@@ -532,7 +532,7 @@ _default state_/served._hash_
 	A link to another state directory: see *ANOTHER STATE DIRECTORY*.
 
 /var/lib/lokt/mount-point, ~/.local/state/lokt/mount-point
-	The folder to which *lokt mount* returns, behind a + or, after *lokt unmount*, a -.
+	The folder to which *lokt mount* returns, behind a +. After *lokt unmount* it has _-/_.
 
 _default state_/progress._hash_
 	How far the log of a mount point had come: see *A LOST STATE DIRECTORY*.

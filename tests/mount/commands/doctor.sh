@@ -122,7 +122,7 @@ doctor 1
 says "^fail +answer +the daemon of $M is gone — restart it with: .*lokt mount $M"
 check "gone" fusermount3 -uz "$M"
 doctor 1
-says "^fail +mount +nothing is mounted at $M.* — .*loktfs"
+says "^fail +mount +nothing is mounted at $M.* — .*lokt mount"
 doctor 1 --mount /proc
 says '^fail +mount +/proc is a mount of type proc'
 doctor 1 --mount "$T/nowhere"

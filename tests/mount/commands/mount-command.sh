@@ -136,6 +136,9 @@ user 1 mount -o cluster=c,etcd=127.0.0.1:1
 user 0 mount
 user 0 exists there
 user 0 unmount
+user 0 mount
+told "at $own"
+user 0 unmount
 
 # ---- a mount that loktfs has made keeps its state directory and its options ----
 chown 0 "$M"
