@@ -19,8 +19,11 @@ begin() {
 remove() {
 	wait_until 5 rm -rf "$S" || fail "the state directory stays"
 }
-# no_directory: it is deleted, the server dies, and everybody is told so.
+# no_directory: it is deleted, the server dies, and everybody is told so. A server that noticed the loss would begin a new
+# file, and the copy would be out of date.
 no_directory() {
+	kill -STOP "$D"
+	wait_until 5 lib_stopped "$D" || fail "the server does not stop"
 	remove
 	kill -KILL "$D"
 	wait_until 10 grep -q 'keeps crashing' "$T/said" || fail "it is not said: $(cat "$T/said")"
