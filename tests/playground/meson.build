@@ -7,7 +7,7 @@ foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1
     check: true).stdout().strip().split('\n')
   name = import('fs').stem(script)
   kind = name.split('-')[0]
-  suites = ['playground', kind in ['api', 'items', 'streams'] ? 'checked' : 'once']
+  suites = ['playground', kind in ['api', 'streams'] ? 'checked' : 'once']
   suites += kind == 'lint' ? [] : ['mount']
   suites += kind == 'api' ? [] : ['extra']
   # A page leaves a node that is silent for 1.5 s, and other tests would starve a browser beside three nodes.
@@ -16,4 +16,4 @@ foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1
     kwargs: on_mount)
 endforeach
 test('playground-items-short', bash, args: [files('items.sh'), 'bad_input', 'life_of_an_item', 'search', 'half_closed'],
-  suite: ['playground', 'mount', 'once'], priority: 1, kwargs: on_mount)
+  suite: ['playground', 'mount', 'checked'], priority: 1, kwargs: on_mount)
