@@ -242,9 +242,10 @@ bool args_parse(struct args *args, int argc, char **argv, int *code)
 	return true;
 }
 
-/* Returns true if the next argument is the value of the flag `text`. */
-static bool flag_wants_next(const struct args *args, const char *text)
+bool args_wants_value(const struct args *args, const char *text)
 {
+	if (text[0] != '-' || !text[1])
+		return false;
 	for (size_t i = 0; i < args->nflags; i++) {
 		const struct flag *flag = &args->flags[i];
 		const char *letter = flag->letter ? strchr(text, flag->letter) : NULL;
@@ -268,7 +269,7 @@ int args_find_command(const struct args *args, int argc, char **argv)
 			(!flag || strcmp(argv[i], "-c") == 0 || strcmp(argv[i], "--command") == 0))
 			return i;
 		named |= !flag;
-		i += flag && flag_wants_next(args, argv[i]) && i + 1 < argc &&
+		i += args_wants_value(args, argv[i]) && i + 1 < argc &&
 			strcmp(argv[i + 1], "--") != 0;
 	}
 	return 0;

@@ -59,6 +59,9 @@ bool args_parse(struct args *args, int argc, char **argv, int *code);
  * DURATION_UNSET, or the value of a flag. Returns false after a message if the duration is invalid, or if both are given. */
 bool args_take_time(struct args *args, int64_t *ms);
 
+/* Returns true if `text` is a flag whose value is the next argument. */
+bool args_wants_value(const struct args *args, const char *text);
+
 /* Returns the index in `argv` at which a COMMAND begins that the user has not put behind `--`, or behind a -c as for flock(1).
  * That is the second operand. Returns 0 if there is none before a `--`. Call it before args_parse(). */
 int args_find_command(const struct args *args, int argc, char **argv);

@@ -1,7 +1,6 @@
 /* lokt lock: a hold that outlives the command. */
 #include "base/commands.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -62,19 +61,24 @@ static int lock_check(struct request *request, const struct args *args, const ch
 static bool line_is_refused(const struct args *args, int argc, char **argv)
 {
 	int at = 0, kept = 0, second;
+	char time[256] = "";
 	uint64_t ms;
 
 	while (at < argc && strcmp(argv[at], "--") != 0 && strcmp(argv[at], "-c") != 0)
-		at++;
-	if (at + 1 >= argc || isdigit((unsigned char)*argv[at + 1]) ||
-		duration_parse(argv[at + 1], strlen(argv[at + 1]), &ms) == OK)
+		at += 1 + args_wants_value(args, argv[at]);
+	if (at + 1 >= argc)
 		return false;
 	char *const mark = argv[at];
 
 	argv[at] = (char[]){"COMMAND"}; /* is a second operand, if a name comes before */
 	second = args_find_command(args, at + 1, argv);
 	argv[at] = mark;
-	if (second == 0)
+	for (int i = second; second > 0 && i < argc; i++) /* as args_take_time() joins them */
+		if (i > at ||
+			(i < at && *argv[i] != '-' &&
+				(i == second || !args_wants_value(args, argv[i - 1]))))
+			text_append(time, sizeof(time), "%s ", argv[i]);
+	if (second == 0 || duration_parse(time, strlen(time), &ms) == OK)
 		return false;
 	for (int i = 0; i < argc; i++)
 		if (i >= at || (i != second && strcmp(argv[i], "--json") != 0))

@@ -20,6 +20,11 @@ for word in name mount unmount; do
 	same "the label" $word "$(status $word .holder.owner)"
 done
 
+# So do lines of lock that look like those of guard.
+code 0 lock a 10m --owner -c --wait
+code 0 lock b 1 -- hour
+same "the TTL" 3600000 "$(status b .holder.ttl_ms)"
+
 # Text as people type it comes back unchanged. An override of the direction does not reach a terminal.
 reason=$'Don’t — “db”… می\xe2\x80\x8cشود 👩\xe2\x80\x8d💻'
 code 0 freeze deploy 1h --reason "$reason"
