@@ -16,7 +16,7 @@
 #include "base/system.h"
 #include "mounts.h"
 
-#define NOTE "mount-point"
+#define NOTE "lokt-mount-point"
 #define IN_USE '+'
 #define ENDED '-'
 #define INSTANCES SETUP_UNIT "?*.service"
@@ -104,13 +104,14 @@ static bool unit_find(struct setup *setup, const char *pattern)
 	return found;
 }
 
-/* Writes the path of root's note, or of this user's. Returns NULL if there is no home for it. */
+/* Writes the path of root's note, or of this user's. Returns NULL if there is no home for it. Root's lies beside the state
+ * directories, which other users may be unable to enter. */
 static const char *note_path(char path[PATH_MAX], bool roots)
 {
 	const char *home = roots ? "" : setup_home();
 
 	snprintf(path, PATH_MAX, "%s%s" NOTE, home ? home : "",
-		roots ? SETUP_STATES : "/.local/state/lokt/");
+		roots ? "/var/lib/" : "/.local/state/");
 	return home ? path : NULL;
 }
 

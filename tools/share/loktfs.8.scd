@@ -531,7 +531,7 @@ Elsewhere:
 _default state_/served._hash_
 	A link to another state directory: see *ANOTHER STATE DIRECTORY*.
 
-/var/lib/lokt/mount-point, ~/.local/state/lokt/mount-point
+/var/lib/lokt-mount-point, ~/.local/state/lokt-mount-point
 	The folder to which *lokt mount* returns, behind a +. After *lokt unmount* it has _-/_.
 
 _default state_/progress._hash_

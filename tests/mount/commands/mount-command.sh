@@ -80,6 +80,7 @@ user 0 unlock job --force
 wait $job
 
 # ---- the system's counts, also while it is down ----
+mkdir -m 700 /var/lib/lokt # as a plain loktfs leaves it
 (umask 077 && code 0 mount)
 told "now serves all users at /mnt/lokt"
 told "prefer this mount to their own"
