@@ -48,9 +48,11 @@ static void named_find(struct doctor *doctor, const char *name)
 
 	mounts_search(&all, NULL);
 	real = timed_call(real_find, name);
-	if (!real && errno != ENOTCONN && errno != ETIMEDOUT && errno != EACCES)
+	const int err = errno;
+
+	if (!real && err != ENOTCONN && err != ETIMEDOUT && err != EACCES)
 		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(doctor, todo, name, false),
-			"%.200s: %s", name, strerror(errno));
+			"%.200s: %s", name, strerror(err));
 	else if (mounts_find(real ? real : name, &mounted))
 		mount_take(doctor, &mounted);
 	else if (real && strcmp(real, mounted.point) == 0)
