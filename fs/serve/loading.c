@@ -30,17 +30,15 @@ static bool is_blind(const struct daemon *daemon, const struct wire *wire, const
 		!name_exists(daemon, inode, name);
 }
 
-/* The previous server may have committed a change, which a process would repeat after EINTR. So that request waits as long as
- * any change does, and then fails with EIO. Returns false if no request of this number is kept. */
+/* Programs do not expect EINTR from an ordinary file, and would repeat a change that the previous server has committed. So
+ * the request waits as long as any change does, and then fails with EIO. Returns false if no request of this number is kept. */
 static bool loading_interrupt(struct daemon *daemon, uint64_t unique)
 {
 	struct deferred *deferred = deferred_find(&daemon->loading, unique);
 
 	if (!deferred)
 		return false;
-	if (!deferred->wire.named || !host_inherits(&daemon->host, deferred->wire.unique)) {
-		deferred_answer(daemon, deferred, EINTR);
-	} else if (deferred->due_ns == NEVER) {
+	if (deferred->due_ns == NEVER) {
 		deferred->due_ns = deadline_after(clock_mono(), CLUSTER_PATIENCE_MS);
 		daemon->loading_ns = MIN(daemon->loading_ns, deferred->due_ns);
 	}

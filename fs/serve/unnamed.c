@@ -14,15 +14,18 @@
 #define ROOM 8192
 #define BATCH 32 /* requests between two appends */
 
-/* Answers the request of this number with EINTR: a process that is killed waits for the answer. Returns false if no such
- * request is kept. */
+/* Ends a request that may go on to wait for a lock, since its interrupt does not come again. Any other waits for the name,
+ * which takes a few seconds at most: programs do not expect EINTR from an ordinary file. Returns false if no request of this
+ * number is kept. */
 static bool unnamed_interrupt(struct daemon *daemon, uint64_t unique)
 {
 	struct deferred *deferred = deferred_find(&daemon->unnamed, unique);
 
 	if (!deferred)
 		return false;
-	deferred_answer(daemon, deferred, EINTR);
+	if (deferred->wire.kind == WIRE_LOCK ||
+		(deferred->wire.kind == WIRE_OPEN && !inode_is_node(deferred->wire.inode)))
+		deferred_answer(daemon, deferred, EINTR);
 	return true;
 }
 

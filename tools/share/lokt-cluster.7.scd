@@ -532,8 +532,8 @@ the state, for up to 4 s, or 12 s while the log keeps arriving. After that it se
 - Opens, *flock*(2) and *fcntl*(2) wait for their lock as ever. Holders are told when the session ends.
 - Requests about _run/_ and _files/_ wait for the state, in their order. They fail with *EIO* only
   when the session has ended and the load has made no progress for 5 s.
-- A signal ends such a wait with *EINTR*. A change that the previous server may have made fails with
-  *EIO* instead, 5 s after the signal. The kernel lets one lookup in a folder wait at a time, and
+- After a signal such a request waits 5 s more and then fails with *EIO*, never with *EINTR*. A change
+  that the previous server got may have happened. The kernel lets one lookup in a folder wait at a time, and
   a signal reaches the others only in their turn.
 - *status.json* and *why* say that the host is loading. A try, and other requests about locks, leases and
   freezes that cannot wait, fail with *EIO* within 5 s.

@@ -64,16 +64,18 @@ for pid in "${waiting[@]}" "$sent" "$doubted" "$late" "$interrupted"; do
 	asks "$pid"
 done
 
-# A signal ends a wait. A change that may have happened must not be repeated, so it does not get EINTR.
+# A signal limits a wait. Programs do not expect EINTR, and would repeat a change that may have happened.
 kill -TERM "$interrupted" "$doubted"
-answered interrupted EINTR
 expect 'open ETIMEDOUT' open:rw:a/locks/free@timeout=100ms
 expect 'open EIO' open:rw:a/locks/free@try
 expect 'open EIO' open:rd:a/status/free.json
 check "why" grep -q "has not read the cluster's state" a/why
+answered interrupted EIO
 answered doubted EIO
 
 restart
+kill -STOP "$late" && kill -CONT "$late" # as by Ctrl-Z and fg
+asks "$late"
 etcd_resume 0
 answered sent OK
 answered late OK

@@ -32,6 +32,16 @@ same "ada is not answered" "" "$(said "$first")"
 kill -KILL "$gives_up"
 wait_until 5 lib_dead "$gives_up" || fail "a process that waits for its user's name cannot be killed"
 
+# ---- but Ctrl-Z and fg do not fail a call about an ordinary file ----
+others_are "$ada"
+"${lib_as[@]}" mkdir "$M/files/made" &
+maker=$!
+lib_as=()
+wait_until 5 grep -q 'request_wait\|fuse' "/proc/$maker/wchan" || fail "mkdir does not wait"
+"$TRY" "settle:$M"
+kill -STOP "$maker" && kill -CONT "$maker"
+"$TRY" "settle:$M"
+
 # ---- the next server goes on with it ----
 asked=$(now_ms)
 lokt_die
@@ -42,6 +52,7 @@ same "ada is still not answered" "" "$(said "$first")"
 
 # ---- the directory answers ----
 people "$ada ada" "$bob bob"
+wait "$maker" || fail "mkdir has failed"
 wait_until 5 lib_waits "$first" x || fail "ada does not wait: $(said "$first")"
 wait_until 5 lib_waits "$second" x || fail "ada does not wait: $(said "$second")"
 names=$(status x '[.waiters[].owner] | join(" ")')
