@@ -27,6 +27,7 @@ CONTENDERS = 3  # on a cluster the first host has one more, so that a fault meet
 KILL_AFTER = 3  # seconds; longer than a host that is cut off can wait
 BACK_OFF = 0.3  # seconds after a wrapper that ran no job
 RELEASED = (0, 3, 4)  # the exit codes for done, not found and not yours
+KILLED = 128 + signal.SIGKILL  # guard's exit code after it has started its command and killed it
 INTENDED = {"--latest": 2, "--max-time 1s": 124}  # with this flag and exit code, `guard` may end before its job reports
 
 
@@ -82,7 +83,9 @@ class Contender(threading.Thread):
         self.audit_job()
         recipe = self.contest.recipe
         intended = any(flag in recipe.line and code == its_code for flag, its_code in INTENDED.items())
-        if (not self.job or recipe.kind is Kind.SOFT) and self.is_due() and not intended:
+        if not self.job and code == KILLED and "guard" in recipe.line:
+            self.report(Loss.KILL, self.since, f"guard on {self.host} killed its job before that could report")
+        elif (not self.job or recipe.kind is Kind.SOFT) and self.is_due() and not intended:
             self.report(Loss.SKIP, self.since, f"a wrapper on {self.host} exited with {code} instead of running its job")
 
     def is_due(self) -> bool:
