@@ -14,6 +14,7 @@ struct engine;
 /* What has happened since the engine was made. */
 struct counters {
 	uint64_t grants, releases, renewals, expired, pruned, broken, freezes;
+	uint64_t failed; /* holds whose last line has a signal, or an exit code other than 0 */
 	uint64_t denials[REASONS];
 };
 

@@ -71,7 +71,7 @@ static void unknown_explain(struct piece word, unsigned folder, struct text *why
 	if (nearest)
 		text_printf(why, ", the nearest is %s", nearest->word);
 	for (size_t i = 0; i < OPTIONS; i++) {
-		if (!(spec_options[i].folders & folder) || spec_options[i].sets == ~0U) /* for rm */
+		if (!(spec_options[i].folders & folder) || (spec_options[i].sets & SETS_OUTCOME))
 			continue;
 		text_put(why, before);
 		text_put(why, spec_options[i].word);

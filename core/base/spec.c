@@ -8,6 +8,7 @@
 #include "duration.h"
 #include "err.h"
 #include "option.h"
+#include "outcome.h"
 
 bool is_name_byte(char c)
 {
@@ -122,6 +123,45 @@ static int slots_parse(struct piece value, struct spec *spec)
 	return err;
 }
 
+static int take_parse(struct piece value, struct spec *spec)
+{
+	uint64_t take = 1;
+	int err = number_parse(value, UINT32_MAX, &take);
+
+	spec->take = (uint32_t)take;
+	return err;
+}
+
+static int exit_parse(struct piece value, struct spec *spec)
+{
+	uint64_t code = 0;
+	int err = piece_is(value, "0") ? OK : number_parse(value, 255, &code);
+
+	spec->outcome = OUTCOME_EXIT + (uint32_t)code;
+	return err;
+}
+
+static int signal_parse(struct piece value, struct spec *spec)
+{
+	uint64_t signal = 0;
+	int err = number_parse(value, OUTCOME_MAX - OUTCOME_SIGNAL, &signal);
+
+	spec->outcome = OUTCOME_SIGNAL + (uint32_t)signal;
+	return err;
+}
+
+uint32_t outcome_parse(const char *text, size_t len)
+{
+	const size_t trimmed = blanks_trim(&text, len);
+	struct piece value, word = piece_cut((struct piece){text, trimmed}, ' ', &value);
+	struct spec spec;
+
+	if ((piece_is(word, "exit") && exit_parse(value, &spec) == OK) ||
+		(piece_is(word, "signal") && signal_parse(value, &spec) == OK))
+		return spec.outcome;
+	return OUTCOME_NONE;
+}
+
 static int bind_parse(struct piece value, struct spec *spec)
 {
 	spec->bind = piece_is(value, "pid") ? BIND_PID : BIND_FD;
@@ -161,6 +201,7 @@ const struct option spec_options[OPTIONS] = {
 	{"try", NULL, 2, IN_BOTH, try_parse},
 	{"shared", NULL, 16, IN_BOTH, shared_parse},
 	{"slots", "a number from 1", 16, IN_BOTH, slots_parse},
+	{"take", "a number from 1 to that of slots", 512, IN_BOTH, take_parse},
 	{"owner", "1 to 64 of A-Z a-z 0-9 . _ - :", 4, IN_BOTH, owner_parse},
 	{"frozen", "wait", 8, IN_BOTH, frozen_parse},
 	{"bind", "pid or fd", 32, IN_LOCKS, bind_parse},
@@ -169,6 +210,8 @@ const struct option spec_options[OPTIONS] = {
 	{"reenter", NULL, 256, IN_LEASES, reenter_parse},
 	{"token", "the number of a grant", ~0U, IN_LOCKS, token_parse},
 	{"cooldown", "the number of a grant", ~0U, IN_LOCKS, cooldown_parse},
+	{"exit", "a number from 0 to 255", SETS_OUTCOME, IN_LEASES, exit_parse},
+	{"signal", "a number from 1 to 64", SETS_OUTCOME, IN_LEASES, signal_parse},
 };
 
 /* Reads one option that this folder allows and that is not `*set` yet. */
@@ -234,7 +277,7 @@ int spec_read(const char *text, size_t len, unsigned folder, const struct spec_d
 
 	if (len > SPEC_MAX)
 		return ERR_TOO_LONG;
-	*spec = (struct spec){.mode = MODE_EXCLUSIVE, .slots = 1};
+	*spec = (struct spec){.mode = MODE_EXCLUSIVE, .slots = 1, .take = 1};
 	spec->ttl_ms = defaults->ttl_ms;
 	spec->timeout_ms = defaults->timeout_ms;
 	if ((err = names_parse(names, spec->names)) != OK)
@@ -250,6 +293,8 @@ int spec_read(const char *text, size_t len, unsigned folder, const struct spec_d
 
 const char *spec_conflict(const struct spec *spec, bool lease)
 {
+	if (spec->take > spec->slots)
+		return "take is more than the pool has; give slots, with at least that number";
 	if (spec->latest && spec->timeout_ms == 0)
 		return lease ? "latest is for waiters; add timeout=10m, or leave it out"
 			     : "latest is for waiters; let it wait, or leave latest out";

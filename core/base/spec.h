@@ -30,6 +30,8 @@ struct spec {
 	char owner[OWNER_MAX + 1]; /* empty: the user's name */
 	enum mode mode;
 	uint32_t slots;      /* how many may hold at once, each exclusively */
+	uint32_t take;       /* how many of those it takes at each name; see take_count() */
+	uint32_t outcome;    /* that `rm` of a lease reports, as in outcome.h */
 	uint64_t ttl_ms;     /* or TIME_NONE */
 	uint64_t timeout_ms; /* 0: try; or TIME_NONE */
 	uint64_t token;      /* which grant `rm` is to break; 0: none, as in every spec to open */
@@ -40,6 +42,12 @@ struct spec {
 	bool reenter;        /* of a lease: renews it if its label has it already */
 	enum bind bind;
 };
+
+/* Returns how many slots a `take` stands for. Specs and records may have 0 in place of 1. */
+static inline uint32_t take_count(uint32_t take)
+{
+	return take ? take : 1;
+}
 
 /* Whether `text[0..len)` is a name: [A-Za-z0-9._-]{1,128}, not beginning with '.' or '-'.
  * OK, ERR_INVALID, or ERR_TOO_LONG. */

@@ -73,6 +73,7 @@ static int end_replay(struct engine *engine, const struct record *record)
 
 	if (!claim)
 		return ERR_CORRUPT;
+	cooldown_conclude(claim, record_outcome(record));
 	if (leaves_descriptor(claim, record))
 		claim_set_state(engine, claim, CLAIM_LOST);
 	else

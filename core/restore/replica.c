@@ -109,8 +109,8 @@ static void state_write(const struct engine *engine, bool with_files, struct tex
 
 	engine_checkpoint(engine, &record);
 	record.token_limit = engine->token_limit;
-	if (engine->settings.rules == 1) /* hosts that know only those must save the same bytes */
-		record.format = 3;
+	if (engine->settings.rules < 3) /* hosts that know only those must save the same bytes */
+		record.format = engine->settings.rules == 1 ? 3 : 4;
 	text->narrow = settings_are_narrow(&engine->settings);
 	text_put(text, "{\"seq\":0");
 	record_write(&record, "", text);

@@ -86,6 +86,7 @@ static int cooldown_create(struct engine *engine, const struct record *record)
 	*cooldown = (struct cooldown){.user = user_get(engine, record->uid),
 		.pid = record->pid,
 		.host = record->host,
+		.outcome = record_outcome(record),
 		.token = record->token,
 		.every_ms = record->every_ms,
 		.since_wall_ms = record->wall_ms};
@@ -114,6 +115,14 @@ bool cooldown_begin(struct engine *engine, const struct claim *claim)
 	record.every_ms = claim->every_ms;
 	record.next_ns = deadline_after(engine->now.boot_ns, claim->every_ms);
 	return cooldown_create(engine, &record) == OK;
+}
+
+void cooldown_conclude(const struct claim *hold, uint32_t outcome)
+{
+	struct cooldown *cooldown = hold->link[0].lock->cooldown;
+
+	if (outcome != OUTCOME_NONE && cooldown && cooldown->token == hold->token)
+		cooldown->outcome = outcome;
 }
 
 int cooldown_restore(struct engine *engine, const struct record *record)
@@ -152,6 +161,7 @@ static void cooldown_describe(const struct cooldown *cooldown, struct record *re
 	record->host = cooldown->host;
 	record->every_ms = cooldown->every_ms;
 	record->next_ns = cooldown->timer.deadline_ns;
+	record_set_outcome(record, cooldown->outcome);
 }
 
 void cooldown_end(struct engine *engine, struct cooldown *cooldown, struct effects *fx)

@@ -13,6 +13,9 @@ struct engine;
  * memory. */
 bool cooldown_begin(struct engine *engine, const struct claim *claim);
 
+/* Notes the outcome of a hold in the cooldown that it began, if that still runs. */
+void cooldown_conclude(const struct claim *hold, uint32_t outcome);
+
 /* Returns the cooldown that the grant with this token began on these names, or NULL. */
 struct cooldown *cooldown_find(const struct engine *engine, const char *names, uint64_t token);
 

@@ -2,8 +2,8 @@
  *
  * A waiter waits for those who hold one of its names, and for what the waiters before it there wait for.
  * A hold does not end while a process that waits has a descriptor of it: so a way from a waiter over
- * holds and the waiting processes that have them, back to its own process, is a deadlock. Of slots, one
- * given back is enough: there no hold may lead out. What was not seen leads out. */
+ * holds and the waiting processes that have them, back to its own process, is a deadlock. In a pool, it is one
+ * only if the holds that lead out have too few slots for the waiter or for one before it. What was not seen leads out. */
 #include "deadlock.h"
 
 #include <stdlib.h>
@@ -84,10 +84,11 @@ static enum lead hold_lead(struct search *search, const struct claim *hold)
 	return lead;
 }
 
-/* The same of the name's holders: the worst of them, but of slots none may lead out. */
-static enum lead holders_lead(struct search *search, const struct link *link)
+/* The same of the name's holders: the worst of them. A pool leads out if `take` of its slots are free or lead out. */
+static enum lead holders_lead(struct search *search, const struct link *link, uint32_t take)
 {
 	const struct lock *lock = link->lock;
+	uint32_t coming = lock_slots_free(lock);
 	enum lead worst = LEAD_OUT;
 
 	list_each(item, following, &lock->holders) {
@@ -98,7 +99,7 @@ static enum lead holders_lead(struct search *search, const struct link *link)
 			continue;
 		enum lead lead = hold_lead(search, claim_at(item));
 
-		if (lock->slots > 1 && lead == LEAD_OUT)
+		if (lock->slots > 1 && lead == LEAD_OUT && (coming += claim_at(item)->take) >= take)
 			return LEAD_OUT;
 		worst = greater(worst, lead);
 		if (lock->slots == 1 && worst == LEAD_BACK)
@@ -112,10 +113,11 @@ static enum lead link_lead(struct search *search, const struct link *link)
 {
 	const struct lock *lock = link->lock;
 	bool blocked = !lock_compatible(lock, link_claim(link));
+	uint32_t take = link_claim(link)->take;
 	enum lead worst = LEAD_OUT;
 
 	if (file_passes(link_claim(link))) /* it waits for no waiter */
-		return holders_lead(search, link);
+		return holders_lead(search, link, take);
 	for (struct list *at = link->place.prev; at != &lock->waiters; at = at->prev) {
 		const struct claim *earlier = claim_at(at);
 
@@ -126,12 +128,14 @@ static enum lead link_lead(struct search *search, const struct link *link)
 			earlier->every_ms) /* it may be passed over */
 			continue;
 		blocked |= !lock_compatible(lock, earlier);
+		if (take < earlier->take)
+			take = earlier->take;
 		if (earlier->links > 1)
 			worst = greater(worst, claim_lead(search, earlier));
 		if (worst == LEAD_BACK)
 			return worst;
 	}
-	return blocked ? greater(worst, holders_lead(search, link)) : worst;
+	return blocked ? greater(worst, holders_lead(search, link, take)) : worst;
 }
 
 /* The same of a waiter. */

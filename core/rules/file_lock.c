@@ -106,7 +106,7 @@ void file_enter(
 		return;
 	if (own && !fits && claim->kind == HOLD_FLOCK) {
 		fences_end(engine, own, event);
-		hold_end(engine, own, REASON_NONE, 0, fx);
+		hold_end(engine, own, (struct parting){0}, fx);
 	}
 	if (party_has_more(claim, false) || (fits && family_hold(link->lock, event)))
 		place = link->lock->waiters.next;

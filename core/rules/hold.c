@@ -1,29 +1,38 @@
 /* See hold.h. */
 #include "hold.h"
 
+#include "cooldown.h"
 #include "core/state/denial.h"
 #include "core/state/index.h"
 #include "lease.h"
 #include "core/state/state.h"
 
-/* Says how a hold ended: released, or its holder's end. */
-static void end_record(const struct claim *claim, struct engine *engine, enum reason reason,
-	int32_t signal, struct effects *fx)
+static struct parting parting_of(const struct event *event)
 {
-	bool closed = reason == REASON_NONE;
+	return (struct parting){event->reason, event->signal, event->outcome};
+}
+
+/* Says how a hold ended: released, or its holder's end. */
+static void end_record(const struct claim *claim, struct engine *engine, struct parting parting,
+	struct effects *fx)
+{
+	bool closed = parting.reason == REASON_NONE;
 	struct record *record =
 		claim_record(claim, fx, closed ? RECORD_RELEASE : RECORD_AUTO_PRUNE, &engine->now);
 
-	record->reason = reason;
-	record->signal = signal;
+	record->reason = parting.reason;
+	record->signal = closed ? 0 : parting.signal;
+	record_set_outcome(record, parting.outcome);
+	cooldown_conclude(claim, parting.outcome);
+	engine->counters.failed += record->signal != 0 || record->exit > OUTCOME_EXIT;
 	*(closed ? &engine->counters.releases : &engine->counters.pruned) += 1;
 }
 
-void hold_end(struct engine *engine, struct claim *claim, enum reason reason, int32_t signal,
-	struct effects *fx)
+void hold_end(
+	struct engine *engine, struct claim *claim, struct parting parting, struct effects *fx)
 {
 	if (claim->state == CLAIM_HELD)
-		end_record(claim, engine, reason, signal, fx);
+		end_record(claim, engine, parting, fx);
 	else if (hold_is_on_file(claim->kind))
 		claim_record(claim, fx, RECORD_UNFENCE, &engine->now);
 	claim_destroy(engine, claim);
@@ -42,7 +51,9 @@ void holds_end(struct engine *engine, struct effects *fx)
 {
 	while (!list_empty(&engine->ending.holds) && effects_room(fx))
 		hold_end(engine, container_of(engine->ending.holds.next, struct claim, attention),
-			engine->ending.reason, engine->ending.signal, fx);
+			(struct parting){
+				.reason = engine->ending.reason, .signal = engine->ending.signal},
+			fx);
 }
 
 void hold_close(struct engine *engine, const struct event *event, struct effects *fx)
@@ -51,7 +62,7 @@ void hold_close(struct engine *engine, const struct event *event, struct effects
 
 	if (!claim)
 		return;
-	hold_end(engine, claim, event->reason, event->signal, fx);
+	hold_end(engine, claim, parting_of(event), fx);
 }
 
 void hold_prune(struct engine *engine, const struct event *event, struct effects *fx)
@@ -60,7 +71,7 @@ void hold_prune(struct engine *engine, const struct event *event, struct effects
 
 	if (!claim || claim->state != CLAIM_HELD)
 		return;
-	end_record(claim, engine, event->reason, event->signal, fx);
+	end_record(claim, engine, parting_of(event), fx);
 	hold_lose(engine, claim);
 }
 

@@ -8,9 +8,16 @@ struct claim;
 struct engine;
 struct lock;
 
-/* Ends a hold, lost or not, with its record. `reason` and `signal` say how its process ended. */
-void hold_end(struct engine *engine, struct claim *claim, enum reason reason, int32_t signal,
-	struct effects *fx);
+/* How a holder parted from its hold, as in struct event. Zeros mean a release without an outcome. */
+struct parting {
+	enum reason reason;
+	int32_t signal;
+	uint32_t outcome;
+};
+
+/* Ends a hold, lost or not, with its record. A lost one takes no outcome. */
+void hold_end(
+	struct engine *engine, struct claim *claim, struct parting parting, struct effects *fx);
 
 /* Marks a hold for holds_end(). One event may end more holds than the effects have room for. */
 void hold_end_soon(struct engine *engine, struct claim *claim, const struct event *event);

@@ -26,10 +26,13 @@ static bool term_ok(uint64_t ms)
 
 static bool lease_ok(const struct record *record)
 {
+	const uint32_t take = take_count(record->take);
+
 	return names_ok(record->names) && record->hold == HOLD_LEASE && term_ok(record->ttl_ms) &&
-		(record->slots > 1 ? record->mode == MODE_EXCLUSIVE &&
-					record->slot.count == names_count(record->names)
-				   : record->slot.count == 0);
+		(record->slots > 1 ? record->mode == MODE_EXCLUSIVE && take <= record->slots &&
+					record->slot.count ==
+						slot_list_length(names_count(record->names), take)
+				   : record->slot.count == 0 && take == 1);
 }
 
 static int lease_replay(struct engine *engine, const struct record *record)
@@ -180,13 +183,29 @@ static enum err tokens_raise(struct engine *engine, const struct record *record,
 	return record->next_token > engine->next_token ? import_log(engine, record, fx) : OK;
 }
 
-/* Reads the line of an event into the record that it asks for. Members that an import has no use for are left out. */
-static enum err line_read(const struct event *event, struct record *record)
+/* Returns false if the line of an event is no object. */
+static bool line_scan(const struct event *event, struct record *said)
 {
 	struct scan scan = {.at = event->line, .end = event->line + event->line_len};
-	struct record said = record_new(RECORD_KINDS, 0);
 
-	if (record_read(&scan, &said, NULL, NULL) != OK || scan.at != scan.end ||
+	record_init(said, RECORD_KINDS, 0);
+	return record_read(&scan, said, NULL, NULL) == OK && scan.at == scan.end;
+}
+
+bool import_takes(const struct event *event)
+{
+	struct record said;
+
+	return line_scan(event, &said) && said.take > 1;
+}
+
+/* Reads the line of an event into the record that it asks for. Members that an import has no use for are left out. */
+static enum err line_read(
+	const struct engine *engine, const struct event *event, struct record *record)
+{
+	struct record said;
+
+	if (!line_scan(event, &said) ||
 		(said.kind != RECORD_TOKEN_JUMP && (!*said.owner || said.uid == UINT32_MAX)))
 		return ERR_INVALID;
 	record_init(record, said.kind, event->now.wall_ms);
@@ -206,6 +225,10 @@ static enum err line_read(const struct event *event, struct record *record)
 	strcpy(record->names, said.names);
 	strcpy(record->owner, said.owner);
 	strcpy(record->detail, said.detail);
+	if (engine->settings.rules >= 3) {
+		record->take = said.take > 1 ? said.take : 0;
+		record_set_outcome(record, record_outcome(&said));
+	}
 	return OK;
 }
 
@@ -227,7 +250,7 @@ void import_apply(struct engine *engine, const struct event *event, struct effec
 	struct record record;
 	enum err err = !event->who.privileged ? ERR_PERMISSION
 		: event->unlogged             ? ERR_LOG
-					      : line_read(event, &record);
+					      : line_read(engine, event, &record);
 
 	if (err == OK)
 		err = record_import(engine, &record, fx);

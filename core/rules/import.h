@@ -13,12 +13,15 @@ struct engine;
 /* Applies an EVENT_IMPORT, and answers it. Its line is an object with the members of the line that it adds to the log:
  *
  *   token-jump       next_token
- *   import           name, token, owner, uid, mode, slots, slot or slot_list, ttl_ms, since, expires_at
- *   cooldown-import  name, token, owner, uid, every_ms, since
+ *   import           name, token, owner, uid, mode, slots, take, slot or slot_list, ttl_ms, since, expires_at
+ *   cooldown-import  name, token, owner, uid, every_ms, since, exit or signal
  *   freeze           name, owner, uid, ttl_ms, expires_at, detail
  *
- * The answer is OK also if the thing has ended by now, or is here already. */
+ * Before version 3 of the rules it skips take, exit and signal. The answer is OK also if the thing has ended by now, or is here already. */
 void import_apply(struct engine *engine, const struct event *event, struct effects *fx);
+
+/* Returns true if the line of an EVENT_IMPORT takes several slots. */
+bool import_takes(const struct event *event);
 
 /* Replays a record of the first three kinds. Returns OK, or with nothing changed ERR_NO_MEMORY or ERR_CORRUPT. */
 int import_replay(struct engine *engine, const struct record *record);

@@ -39,7 +39,8 @@ bool lease_reenter(struct engine *engine, struct claim *claim, struct effects *f
 		? lease_labelled(claim->link[0].lock, claim->user->uid, claim->owner)
 		: NULL;
 
-	if (!lease || lease->mode != claim->mode || !claims_same_names(lease, claim))
+	if (!lease || lease->mode != claim->mode || lease->take != claim->take ||
+		!claims_same_names(lease, claim))
 		return false;
 	claim_renew(engine, lease,
 		&(struct event){.now = engine->now,
@@ -120,9 +121,7 @@ void lease_remove(struct engine *engine, const struct event *event, struct effec
 	}
 	if (!(claim = lease_own(engine, event, fx)))
 		return;
-	claim_record(claim, fx, RECORD_RELEASE, &event->now);
-	engine->counters.releases++;
-	claim_destroy(engine, claim);
+	hold_end(engine, claim, (struct parting){.outcome = event->outcome}, fx);
 	effects_answer_logged(fx, event->request, event->id, OK);
 }
 

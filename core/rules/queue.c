@@ -20,10 +20,11 @@ bool lock_compatible(const struct lock *lock, const struct claim *claim)
 	if (lock->file)
 		return file_fits(claim);
 	const struct claim *holder = claim_at(lock->holders.next);
+	const uint64_t further = (uint64_t)lock->further + claim->take - 1;
 
 	if (claim->mode == MODE_SHARED)
 		return holder->mode == MODE_SHARED;
-	return holder->mode == MODE_EXCLUSIVE && lock->holding < claim->slots;
+	return holder->mode == MODE_EXCLUSIVE && further + lock->holding < claim->slots;
 }
 
 const struct claim *lock_first_waiting(const struct lock *lock)
@@ -216,6 +217,7 @@ static enum err claim_from(struct engine *engine, const struct event *event, str
 		.owner = event->who.owner,
 		.uid = event->who.uid,
 		.slots = spec->slots,
+		.take = take_count(spec->take),
 		.locker = hold_is_on_file(event->hold) ? &event->locker : NULL};
 	enum err err = claim_create(engine, &form, created);
 

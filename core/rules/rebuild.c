@@ -17,12 +17,15 @@ int claim_restore(
 		.owner = record->owner,
 		.uid = record->uid,
 		.slots = record->slots ? record->slots : 1,
+		.take = take_count(record->take),
 		.locker = hold_is_on_file(record->hold) ? &record->locker : NULL};
 	struct claim *claim;
 	int err;
 
 	if (!(form.locker ? form.locker->file && path_ok(record->names)
 			  : names_ok(record->names)) ||
+		(form.take > 1 &&
+			(form.take > form.slots || form.locker || record->mode == MODE_SHARED)) ||
 		!range_ok(&record->locker, record->hold) || claim_find(engine, id))
 		return ERR_CORRUPT;
 	if ((err = claim_create(engine, &form, &claim)) != OK)

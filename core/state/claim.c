@@ -46,11 +46,18 @@ static enum err link_init(struct claim *claim, struct lock *lock)
 	return OK;
 }
 
+/* Adds a holder to the counts of its lock (1), or takes it out (-1). */
+static void link_count(const struct link *link, int sign)
+{
+	link->lock->holding += (unsigned)sign;
+	link->lock->further += (uint32_t)sign * (link_claim(link)->take - 1);
+}
+
 static void link_finish(struct engine *engine, struct link *link)
 {
 	index_leave(link);
 	if (link_claim(link)->state == CLAIM_HELD)
-		link->lock->holding--;
+		link_count(link, -1);
 	else if (link_claim(link)->state != CLAIM_LOST)
 		link->lock->waiting--;
 	list_remove(&link->place);
@@ -69,19 +76,28 @@ static void claim_free(struct engine *engine, struct claim *claim)
 	free(claim);
 }
 
+/* Returns the bytes between a claim and its label. */
+static size_t links_size(const struct claim_form *form)
+{
+	if (form->locker)
+		return sizeof(struct link) + sizeof(struct locker) + sizeof(struct extent);
+	const size_t names = names_count(form->names);
+
+	return names * sizeof(struct link) +
+		(form->take > 1 ? slot_list_length(names, form->take) * sizeof(uint32_t) : 0);
+}
+
 /* An empty claim with room for its links and its label. Not by calloc(3): where that is new memory each time (glibc
  * before 2.41), malloc(3) takes what was just freed. */
 static struct claim *claim_alloc(struct engine *engine, const struct claim_form *form)
 {
-	size_t size = sizeof(struct claim) +
-		(form->locker ? sizeof(struct link) + sizeof(struct locker) + sizeof(struct extent)
-			      : names_count(form->names) * sizeof(struct link));
+	size_t size = sizeof(struct claim) + links_size(form);
 	size_t owner_len = strlen(form->owner) + 1;
 	struct claim *claim = engine_alloc(engine, size + owner_len);
 
 	if (!claim)
 		return NULL;
-	*claim = (struct claim){.slots = form->slots};
+	*claim = (struct claim){.slots = form->slots, .take = form->take};
 	claim->owner = memcpy((char *)claim + size, form->owner, owner_len);
 	if (form->locker)
 		*claim_locker(claim) = *form->locker;
@@ -228,10 +244,10 @@ static void link_move(struct engine *engine, struct link *link, enum claim_state
 		link_append(link, &link->lock->holders);
 		link->lock->watched |= link_claim(link)->watched;
 		link->lock->waiting--;
-		link->lock->holding++;
+		link_count(link, 1);
 	} else if (state == CLAIM_LOST) {
 		list_remove(&link->place);
-		link->lock->holding--;
+		link_count(link, -1);
 		if (link->lock->file)
 			link_lose(link);
 	}
@@ -286,7 +302,8 @@ static bool asks_for(const struct event *event, const struct claim *claim)
 	claim_names(claim, names);
 	return strcmp(names, spec->names) == 0 && strcmp(claim->owner, event->who.owner) == 0 &&
 		claim->mode == spec->mode && claim->slots == spec->slots &&
-		claim->ttl_ms == spec->ttl_ms && claim->every_ms == spec->every_ms &&
+		claim->take == take_count(spec->take) && claim->ttl_ms == spec->ttl_ms &&
+		claim->every_ms == spec->every_ms &&
 		(claim->kind == HOLD_LEASE) == (event->kind == EVENT_LEASE_TAKE) &&
 		claim->latest == spec->latest && claim->reenter == spec->reenter &&
 		claim->wait_until_ns == deadline_after(claim->queued_ns, spec->timeout_ms) &&
@@ -345,12 +362,14 @@ uint64_t claim_clock(const struct claim *claim, const struct now *now)
 
 uint64_t claim_age_ms(const struct claim *claim, const struct now *now)
 {
-	if (claim->kind == HOLD_LEASE)
+	const bool waits = claim->state == CLAIM_WAITING || claim->state == CLAIM_PAUSED;
+	const uint64_t since_ns = waits ? claim->queued_ns : claim->acquired_ns;
+
+	if (claim->kind == HOLD_LEASE && !waits)
 		return now->wall_ms > claim->acquired_wall_ms
 			? (uint64_t)(now->wall_ms - claim->acquired_wall_ms)
 			: 0;
-	return now->mono_ns > claim->acquired_ns ? (now->mono_ns - claim->acquired_ns) / 1000000
-						 : 0;
+	return now->mono_ns > since_ns ? (now->mono_ns - since_ns) / 1000000 : 0;
 }
 
 void claim_expire_at(struct engine *engine, struct claim *claim, uint64_t deadline_ns)
@@ -365,6 +384,14 @@ void claim_arm(struct engine *engine, struct claim *claim)
 		claim->until_wall_ms = engine->now.wall_ms + (int64_t)claim->ttl_ms;
 	claim_expire_at(
 		engine, claim, deadline_after(claim_clock(claim, &engine->now), claim->ttl_ms));
+}
+
+void claim_slots(const struct claim *claim, struct slot_list *list)
+{
+	list->count = 0;
+	for (uint32_t i = 0; claim->numbered && i < claim->links; i++)
+		for (uint32_t j = 0; j < claim->take; j++)
+			list->numbers[list->count++] = link_slots(&claim->link[i])[j];
 }
 
 void claim_describe(const struct claim *claim, struct record *record)
@@ -382,9 +409,8 @@ void claim_describe(const struct claim *claim, struct record *record)
 		record->locker = *claim_locker(claim);
 	record->bind = claim->bind;
 	record->slots = claim->slots > 1 ? claim->slots : 0;
-	record->slot.count = claim->numbered ? claim->links : 0;
-	for (uint32_t i = 0; i < record->slot.count; i++)
-		record->slot.numbers[i] = claim->link[i].slot;
+	record->take = claim->take > 1 ? claim->take : 0;
+	claim_slots(claim, &record->slot);
 	record->ttl_ms = claim->ttl_ms;
 }
 

@@ -37,8 +37,8 @@ struct claim {
 	struct list attention;      /* engine::patient, suspects, noticed or ending, or alone */
 	enum claim_state state : 8; /* small: there may be very many that wait */
 	enum hold_kind kind : 8;
-	enum mode mode : 8;
-	enum bind bind : 8;
+	enum mode mode : 4;
+	enum bind bind : 4;
 	bool frozen_wait : 1;
 	bool latest : 1, reenter : 1; /* as in struct spec */
 	bool superseded : 1;          /* a later claim has replaced it, so its wait ends */
@@ -52,6 +52,7 @@ struct claim {
 	uint8_t looks;    /* deadlock checks since its wait began or resumed */
 	uint16_t links;
 	uint32_t slots, renewals;
+	uint32_t take;     /* slots at each of its names; at least 1 */
 	uint32_t every_ms; /* as in struct spec, while it waits */
 	uint64_t id;
 	void *request; /* the host's own for as long as it waits or has a descriptor */
@@ -85,6 +86,16 @@ static inline struct claim *link_claim(const struct link *link)
 static inline struct claim *claim_at(const struct list *place)
 {
 	return link_claim(container_of(place, struct link, place));
+}
+
+/* Returns the claim::take numbers of a hold at one name, if it is claim::numbered. Several lie between the links and the owner. */
+static inline uint32_t *link_slots(const struct link *link)
+{
+	const struct claim *claim = link_claim(link);
+
+	if (claim->take == 1)
+		return (uint32_t *)(uintptr_t)&link->slot;
+	return (uint32_t *)(uintptr_t)&claim->link[claim->links] + link->position * claim->take;
 }
 
 /* Returns what identifies a claim on a file. It lies between the one link and the owner. */
@@ -122,8 +133,8 @@ struct kept {
 
 /* What a claim is made of; the texts are copied. */
 struct claim_form {
-	const char *names, *owner; /* names as in spec::names */
-	uint32_t uid, slots;
+	const char *names, *owner;   /* names as in spec::names */
+	uint32_t uid, slots, take;   /* take as claim::take; 1 on a file */
 	const struct locker *locker; /* of a claim on a file; else NULL */
 };
 
@@ -173,7 +184,7 @@ void claim_names(const struct claim *claim, char names[SPEC_MAX + 1]);
 /* Now, on the clock that this hold's TTL runs on. */
 uint64_t claim_clock(const struct claim *claim, const struct now *now);
 
-/* How long it has been held. A lease's age goes by the wall: it may be older than the boot. */
+/* How long it has been held, or has waited. A lease's age goes by the wall: it may be older than the boot. */
 uint64_t claim_age_ms(const struct claim *claim, const struct now *now);
 
 /* Its TTL begins to run now. */
@@ -184,6 +195,9 @@ void claim_expire_at(struct engine *engine, struct claim *claim, uint64_t deadli
 
 /* What it counts as among its user's limits. */
 enum limit claim_limit(const struct claim *claim);
+
+/* Fills in the numbers of a hold's slots. */
+void claim_slots(const struct claim *claim, struct slot_list *list);
 
 /* Fills in what every record of a claim that was granted says of it. */
 void claim_describe(const struct claim *claim, struct record *record);

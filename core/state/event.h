@@ -62,7 +62,7 @@ struct actor {
 enum event_kind {
 	EVENT_ACQUIRE, /* id, spec, request; on a file also hold, locker, and family for a shared lock */
 	EVENT_INTERRUPT, /* id: of a claim that waits */
-	EVENT_CLOSE,     /* id: of a claim that holds or lost; reason, signal: how it ended */
+	EVENT_CLOSE, /* id: of a claim that holds or lost; reason, signal, outcome: how it ended */
 	EVENT_PRUNE, /* id: of a claim whose process ended, though not its descriptor; the same */
 	EVENT_RENEW, /* id, ttl_ms (TIME_NONE: the last one again) */
 	EVENT_RENEW_NAME,     /* name, ttl_ms, family: the writer and its ancestors */
@@ -70,7 +70,7 @@ enum event_kind {
 	EVENT_LEASE_TAKE,     /* id, spec, request: as EVENT_ACQUIRE, for a lease */
 	EVENT_LEASE_OPEN,     /* spec: whether this user, by this label, may renew it */
 	EVENT_LEASE_RENEW,    /* spec, ttl_ms (TIME_NONE: the last one again) */
-	EVENT_LEASE_REMOVE,   /* spec */
+	EVENT_LEASE_REMOVE,   /* spec, outcome */
 	EVENT_COOLDOWN_BREAK, /* name, token: of the grant that began it */
 	EVENT_FREEZE,         /* name ("@all": everything), ttl_ms, why */
 	EVENT_UNFREEZE,       /* name */
@@ -133,6 +133,7 @@ struct event {
 	bool complete; /* and none but these for as long as it waits: it runs a single thread */
 	enum reason reason;
 	int32_t signal;
+	uint32_t outcome; /* that the holder has reported, as in outcome.h */
 	bool trusted, same_boot, keep;
 	bool commits;  /* the host's own events must be committed too */
 	bool unlogged; /* its host cannot write the log: whatever must be logged gets ERR_LOG */

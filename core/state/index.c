@@ -48,7 +48,7 @@ uint64_t owner_key(uint32_t host, enum hold_kind kind, const struct locker *lock
 	return kind == HOLD_FLOCK ? ~handle_key(host, locker) : locker->owner * FNV_PRIME + host;
 }
 
-/* Finds the key of a claim in a facet that is not of ranges. Returns false if it has none. */
+/* Finds the key of a claim in a facet that is not of ranges or slots. Returns false if it has none. */
 static bool key_of(const struct link *link, enum facet facet, uint64_t *key)
 {
 	const struct claim *claim = link_claim(link);
@@ -57,8 +57,6 @@ static bool key_of(const struct link *link, enum facet facet, uint64_t *key)
 		*key = claim->token;
 	else if (facet == BY_PROCESS && !claim_needs_label(claim))
 		*key = process_key(claim->process);
-	else if (facet == BY_SLOT && claim->numbered)
-		*key = link->slot;
 	else if (facet == BY_LEASE && claim->kind == HOLD_LEASE)
 		*key = 0;
 	else if ((facet == BY_LABEL || facet == WAITERS_BY_LABEL) && claim->kind == HOLD_LEASE)
@@ -152,6 +150,11 @@ static bool is_entered(const struct link *link, enum facet facet)
 	return link->entered >> facet & 1;
 }
 
+static uint32_t numbers_count(const struct link *link)
+{
+	return link_claim(link)->numbered ? link_claim(link)->take : 0;
+}
+
 static void facet_leave(struct link *link, enum facet facet)
 {
 	uint64_t key;
@@ -161,6 +164,9 @@ static void facet_leave(struct link *link, enum facet facet)
 
 		for (uint32_t i = 0; i < set->count; i++)
 			mark_remove(link, facet, ranges_of(set)[i].start);
+	} else if (facet == BY_SLOT) {
+		for (uint32_t i = 0; i < numbers_count(link); i++)
+			mark_remove(link, facet, link_slots(link)[i]);
 	} else if (key_of(link, facet, &key)) {
 		mark_remove(link, facet, key);
 	}
@@ -203,6 +209,13 @@ void index_ranges_enter(struct link *link, uint32_t from, uint32_t count)
 	ranges_enter(link, BY_EXCLUSIVE, from, count);
 }
 
+static void numbers_enter(struct link *link)
+{
+	for (uint32_t i = 0; i < numbers_count(link) && is_entered(link, BY_SLOT); i++)
+		if (!mark_add(link, BY_SLOT, link_slots(link)[i], 0))
+			facet_leave(link, BY_SLOT);
+}
+
 /* Returns false if there is no memory. */
 static bool facet_enter(struct link *link, enum facet facet)
 {
@@ -212,6 +225,8 @@ static bool facet_enter(struct link *link, enum facet facet)
 	link->lock->index->entered[facet]++;
 	if (is_of_ranges(facet))
 		ranges_enter(link, facet, 0, claim_extent(link_claim(link))->ranges.count);
+	else if (facet == BY_SLOT)
+		numbers_enter(link);
 	else if (key_of(link, facet, &key) && !mark_add(link, facet, key, 0))
 		facet_leave(link, facet);
 	return is_entered(link, facet);
@@ -276,20 +291,20 @@ struct link *index_after(
 	return mark && mark->key == key ? mark->link : NULL;
 }
 
-uint32_t index_slots_taken(const struct lock *lock)
+uint32_t index_slot_free(const struct lock *lock, uint32_t n)
 {
-	uint32_t taken = 0;
+	uint32_t below = 0; /* marks below the result */
 
 	facet_complete(lock, BY_SLOT); /* a part of it gives a lower number */
-	for (const struct tree_node *n = lock->index ? lock->index->marks[BY_SLOT].root : NULL;
-		n;) {
-		const uint64_t key = mark_at(n)->key;
-		const bool full = key == taken + (n->kid[0] ? mark_at(n->kid[0])->size : 0);
+	for (const struct tree_node *at = lock->index ? lock->index->marks[BY_SLOT].root : NULL;
+		at;) {
+		const uint32_t rank = below + (at->kid[0] ? mark_at(at->kid[0])->size : 0);
+		const bool passed = mark_at(at)->key - rank <= n;
 
-		taken = full ? (uint32_t)key + 1 : taken;
-		n = n->kid[full];
+		below = passed ? rank + 1 : below;
+		at = at->kid[passed];
 	}
-	return taken;
+	return below + n;
 }
 
 /* Returns the mark with the lowest order that passes the test, of `best` and a subtree. With `any` it returns the first that

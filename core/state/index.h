@@ -20,8 +20,8 @@ enum facet {
 	BY_LABEL,   /* label_key() of a lease */
 	BY_OWNER,   /* owner_key() of a claim on a file */
 	BY_HANDLE,  /* handle_key() of the same */
-	BY_SLOT,
-	BY_SHARED, /* the first byte of each shared range; see index_clash() */
+	BY_SLOT,    /* each number of a hold */
+	BY_SHARED,  /* the first byte of each shared range; see index_clash() */
 	BY_EXCLUSIVE,
 	WAITERS_BY_LABEL, /* the facets above are of holders */
 	WAITERS_BY_OWNER,
@@ -39,8 +39,8 @@ uint64_t handle_key(uint32_t host, const struct locker *locker);
 struct link *index_after(
 	const struct lock *lock, enum facet facet, uint64_t key, const struct link *link);
 
-/* Returns a number below which every slot is taken. It is the lowest free one, unless the lock has no index. */
-uint32_t index_slots_taken(const struct lock *lock);
+/* Returns the free number of a pool that has `n` free ones below it. Without a whole index the result may be lower. */
+uint32_t index_slot_free(const struct lock *lock, uint32_t n);
 
 /* A search for a hold on a file that clashes with some bytes. */
 struct clash {

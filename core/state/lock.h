@@ -22,7 +22,7 @@ struct link {
 	/* In claim::link, see link_claim(). A pointer would make each waiter larger. */
 	uint16_t position;
 	uint16_t entered; /* a bit for each facet of lock::index that knows it */
-	uint32_t slot;    /* its number there, if claim::numbered */
+	uint32_t slot;    /* see link_slots() */
 	uint64_t order;   /* unique in its lock; it grows along lock::holders */
 };
 
@@ -36,6 +36,7 @@ struct lock {
 	struct index *index;          /* owned, or NULL */
 	uint64_t orders;              /* the next link::order */
 	unsigned waiting, holding, links;
+	uint32_t further; /* slots that its holders have beyond one each */
 	unsigned partial; /* how many of its claims are claim::partial */
 	bool leased;      /* a lease was granted since its queue last ran to the end */
 	bool reentrant;   /* false only if no waiter can renew a lease here */
@@ -66,7 +67,8 @@ struct cooldown {
 	struct timer timer; /* engine::cooldowns */
 	struct user *user;
 	int32_t pid;
-	uint32_t host; /* the host of `pid`, as process_id::host */
+	uint32_t host;    /* the host of `pid`, as process_id::host */
+	uint32_t outcome; /* of the hold that began it, as in outcome.h */
 	uint64_t token, every_ms;
 	int64_t since_wall_ms;
 	char owner[OWNER_MAX + 1];
@@ -78,6 +80,12 @@ struct cooldown {
 static inline int64_t cooldown_until_ms(const struct cooldown *cooldown)
 {
 	return cooldown->since_wall_ms + (int64_t)cooldown->every_ms;
+}
+
+/* Returns how many slots of a pool no holder has. */
+static inline uint32_t lock_slots_free(const struct lock *lock)
+{
+	return lock->slots - lock->holding - lock->further;
 }
 
 /* The lock of this name, or NULL while nobody uses it. */

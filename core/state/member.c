@@ -17,6 +17,7 @@ static const char *const type_words[] = {"file", "folder", "symlink"};
 #define WRITE BIT(PART_WRITE)
 #define COOLING (BIT(RECORD_ACQUIRE) | BIT(PART_COOLDOWN) | BIT(RECORD_COOLDOWN_IMPORT))
 #define LEASE BIT(RECORD_IMPORT)
+#define OUTCOME (BIT(RECORD_RELEASE) | BIT(RECORD_AUTO_PRUNE) | (COOLING & ~BIT(RECORD_ACQUIRE)))
 #define IMPORTING (LEASE | BIT(RECORD_COOLDOWN_IMPORT) | BIT(RECORD_TOKEN_JUMP))
 #define BREAKING (BIT(RECORD_FORCE_BREAK) | BIT(RECORD_COOLDOWN_BREAK))
 #define PART (FILES | HOLD | FREEZE | BIT(PART_COOLDOWN))
@@ -77,6 +78,8 @@ const struct member record_members[] = {
 		.optional = true, WORDS(bind_words)},
 	{KEY("slots"), .type = TYPE_U32, .offset = AT(slots),
 		.kinds = BIT(RECORD_ACQUIRE) | CLAIM | LEASE, .optional = true},
+	{KEY("take"), .type = TYPE_U32, .offset = AT(take),
+		.kinds = BIT(RECORD_ACQUIRE) | CLAIM | LEASE, .optional = true},
 	{KEY("slot"), .type = TYPE_SLOT, .offset = AT(slot),
 		.kinds = BIT(RECORD_ACQUIRE) | HOLD | LEASE, .optional = true},
 	{KEY("slot_list"), .type = TYPE_SLOTS, .offset = AT(slot),
@@ -90,8 +93,11 @@ const struct member record_members[] = {
 		.optional = true, WORDS(reason_words)},
 	{KEY("cooldown"), .type = TYPE_U64, .offset = AT(cooldown),
 		.kinds = BIT(RECORD_DENY) | BIT(PART_DENIAL), .optional = true},
+	{KEY("exit"), .type = TYPE_EXIT, .offset = AT(exit), .kinds = OUTCOME, .optional = true},
 	{KEY("signal"), .type = TYPE_U32, .offset = AT(signal),
-		.kinds = BIT(RECORD_AUTO_PRUNE) | BIT(RECORD_RECOVER), .optional = true},
+		.kinds = OUTCOME | BIT(RECORD_RECOVER), .optional = true},
+	{KEY("told"), .type = TYPE_U32, .offset = AT(told), .kinds = BIT(RECORD_AUTO_PRUNE),
+		.optional = true},
 	{KEY("count"), .type = TYPE_U64, .offset = AT(count),
 		.kinds = ALL | WRITE | BIT(PART_DENIAL), .optional = true},
 	{KEY("by_uid"), .type = TYPE_U32, .offset = AT(by_uid), .kinds = BREAKING | IMPORTING},

@@ -77,6 +77,25 @@ void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)
 		record->change = (struct change){0};
 }
 
+void record_set_outcome(struct record *record, uint32_t outcome)
+{
+	if (outcome == OUTCOME_NONE)
+		return;
+	record->told = outcome_is_signal(outcome);
+	record->signal = record->told ? (int32_t)outcome_number(outcome) : 0;
+	record->exit = record->told ? 0 : outcome;
+}
+
+uint32_t record_outcome(const struct record *record)
+{
+	const uint32_t signal = (uint32_t)record->signal;
+
+	if (signal == 0 || signal > OUTCOME_MAX - OUTCOME_SIGNAL ||
+		(record->kind == RECORD_AUTO_PRUNE && !record->told))
+		return record->exit;
+	return OUTCOME_SIGNAL + signal;
+}
+
 /* The numbers of a locker come from a host and its kernel, and may have any value. */
 static bool member_is_of_locker(const struct member *member)
 {
@@ -141,6 +160,7 @@ static void member_write(
 	case TYPE_U64: text_u64(text, *(const uint64_t *)at); break;
 	case TYPE_END: text_u64(text, INT64_MAX - *(const uint64_t *)at); break;
 	case TYPE_U32: text_u64(text, *(const uint32_t *)at); break;
+	case TYPE_EXIT: text_u64(text, outcome_number(*(const uint32_t *)at)); break;
 	case TYPE_TIME: text_time(text, *(const int64_t *)at); break;
 	case TYPE_STRING:
 	case TYPE_NAME: text_string(text, at); break;
@@ -233,7 +253,7 @@ static void slot_read(struct scan *scan, struct slot_list *list)
 {
 	const uint32_t number = scan_u32(scan);
 
-	if (!(scan->bad |= list->count == GROUP_MAX))
+	if (!(scan->bad |= list->count == SLOT_LIST_MAX))
 		list->numbers[list->count++] = number;
 }
 
@@ -255,6 +275,14 @@ static uint32_t mode_read(struct scan *scan)
 	for (const char *digit = digits; *digit; digit++)
 		mode = mode * 8 + (uint32_t)(*digit - '0');
 	return mode;
+}
+
+/* A code that no process can exit with is no outcome. */
+static uint32_t exit_read(struct scan *scan)
+{
+	const uint32_t code = scan_u32(scan);
+
+	return code <= 255 ? OUTCOME_EXIT + code : OUTCOME_NONE;
 }
 
 static size_t string_room(const struct member *member)
@@ -287,6 +315,7 @@ static void member_read(struct scan *scan, const struct member *member, void *at
 	case TYPE_MODE: *(uint32_t *)at = mode_read(scan); break;
 	case TYPE_SETTINGS: settings_read(scan, at); break;
 	case TYPE_U32: *(uint32_t *)at = scan_u32(scan); break;
+	case TYPE_EXIT: *(uint32_t *)at = exit_read(scan); break;
 	}
 }
 

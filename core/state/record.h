@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "core/base/outcome.h"
 #include "core/base/scan.h"
 #include "settings.h"
 #include "core/base/spec.h"
@@ -154,15 +155,23 @@ struct range {
  * An older program must find the version before it touches anything, whatever else has changed. So in every format
  * the first line of a file begins with `{"seq":N,"ts":"…","event":"…","format":N`, is a line as chain.h has it, and is in
  * a file that is named as segment.h says. */
-#define RECORD_FORMAT 4
+#define RECORD_FORMAT 5
 #define RECORD_FORMAT_ROOM 192 /* bytes of a line that are enough for record_format() */
 
 #define DETAIL_MAX 127 /* bytes of a free text for operators */
 
-/* The slots of a hold: none, or one for each of its names. */
+#define SLOT_LIST_MAX GROUP_MAX
+
+/* The slots of a hold: none, or those that it takes at its first name in ascending order, then those at the next. */
 struct slot_list {
-	uint32_t count, numbers[GROUP_MAX];
+	uint32_t count, numbers[SLOT_LIST_MAX];
 };
+
+/* Returns how many numbers a hold in a pool has. It has none if a list has no room for them. */
+static inline uint32_t slot_list_length(size_t names, uint32_t take)
+{
+	return (uint64_t)names * take <= SLOT_LIST_MAX ? (uint32_t)names * take : 0;
+}
 
 struct record {
 	enum record_kind kind;
@@ -178,8 +187,8 @@ struct record {
 	enum hold_kind hold;
 	struct locker locker;
 	enum bind bind;
-	uint32_t slots;
-	uint64_t ttl_ms;   /* or TIME_NONE */
+	uint32_t slots, take; /* 0 in place of 1 */
+	uint64_t ttl_ms;      /* or TIME_NONE */
 	uint64_t at_ns;    /* where a TTL runs from: CLOCK_MONOTONIC, for a lease CLOCK_BOOTTIME */
 	uint64_t start_ns; /* of the holder's process, CLOCK_BOOTTIME */
 	uint32_t renewals;
@@ -187,6 +196,9 @@ struct record {
 	uint32_t partial; /* 1: of a checkpoint's hold whose bytes follow as PART_RANGE */
 	enum reason reason;
 	int32_t signal;
+	uint32_t exit; /* OUTCOME_EXIT plus the code; 0: none */
+	uint32_t
+		told; /* 1: the signal of a RECORD_AUTO_PRUNE is an outcome, not what killed the holder */
 	uint64_t count;
 	uint32_t by_uid;
 	int32_t by_pid;
@@ -243,6 +255,10 @@ static inline void record_set_range(struct record *record, struct range range)
 	record->locker.tail = range.tail;
 	record->mode = range.mode;
 }
+
+/* Set and return the outcome of a line that ends a hold, or of a cooldown. It replaces the signal that killed the holder. */
+void record_set_outcome(struct record *record, uint32_t outcome);
+uint32_t record_outcome(const struct record *record);
 
 /* Makes a record that says nothing but its kind and its time. */
 void record_init(struct record *record, enum record_kind kind, int64_t wall_ms);

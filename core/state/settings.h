@@ -14,7 +14,7 @@ struct text;
 
 /* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots,
  * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial,
- * and escapes fewer letters. fs/cluster/machine/rules.h has what each adds to a cluster. */
+ * escapes fewer letters, and adds `take` and outcomes. fs/cluster/machine/rules.h has what each adds to a cluster. */
 #define RULES 3
 
 enum limit {

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/state/state.h"
 #include "view.h"
 
 static bool ends_with(const char *name, const char *end)
@@ -60,7 +61,39 @@ static void counters_write(const struct counters *counters, struct text *text)
 	metric_write(text, "pruned_total", "Holds whose holder died." OF_CLUSTER, counters->pruned);
 	metric_write(text, "broken_total", "Holds broken by force." OF_CLUSTER, counters->broken);
 	metric_write(text, "freezes_total", "Freezes set or moved." OF_CLUSTER, counters->freezes);
+	metric_write(text, "jobs_failed_total",
+		"Holds that ended with a signal, or with an exit code other than 0." OF_CLUSTER,
+		counters->failed);
 	denials_write(counters, text);
+}
+
+/* Returns the longest hold or wait among these claims, in milliseconds. */
+static uint64_t oldest_ms(
+	const struct view *view, const struct tree *claims, enum claim_state state)
+{
+	uint64_t most = 0;
+
+	for (struct tree_node *n = tree_first(claims); n; n = tree_next(n)) {
+		const struct claim *claim = container_of(n, struct claim, index);
+
+		if (claim->state == state && claim_age_ms(claim, &view->now) > most)
+			most = claim_age_ms(claim, &view->now);
+	}
+	return most;
+}
+
+static void ages_write(const struct view *view, struct text *text)
+{
+	const struct engine *engine = view->engine;
+	const uint64_t waiting_ms = oldest_ms(view, &engine->claims, CLAIM_WAITING),
+		       paused_ms = oldest_ms(view, &engine->paused, CLAIM_PAUSED);
+
+	metric_write(text, "oldest_hold_seconds",
+		"Age of the oldest hold or lease; 0 without any." OF_CLUSTER,
+		oldest_ms(view, &engine->claims, CLAIM_HELD));
+	metric_write(text, "oldest_wait_seconds",
+		"Longest wait of a current waiter; 0 without any." OF_CLUSTER,
+		waiting_ms > paused_ms ? waiting_ms : paused_ms);
 }
 
 void view_metrics(const struct view *view, struct text *text)
@@ -73,5 +106,6 @@ void view_metrics(const struct view *view, struct text *text)
 	metric_write(text, "leases", "Leases." OF_CLUSTER, totals.leases);
 	metric_write(text, "waiters", "Waiters." OF_CLUSTER, totals.waiters);
 	metric_write(text, "freezes", "Freezes." OF_CLUSTER, totals.freezes);
+	ages_write(view, text);
 	counters_write(engine_counters(view->engine), text);
 }

@@ -38,6 +38,7 @@ bool obstacle_cooldown(const struct engine *engine, const char *names, struct ob
 		*found = (struct obstacle){.kind = OBSTACLE_COOLDOWN,
 			.pid = cooldown->pid,
 			.host = cooldown->host,
+			.outcome = cooldown->outcome,
 			.token = cooldown->token,
 			.since_wall_ms = cooldown->since_wall_ms,
 			.until_wall_ms = cooldown_until_ms(cooldown)};
@@ -85,6 +86,25 @@ bool obstacle_user(const struct engine *engine, const char *names, struct obstac
 			.token = claim->token};
 		strcpy(found->name, name);
 		strcpy(found->owner, claim->owner);
+		return true;
+	}
+	return false;
+}
+
+bool obstacle_shortage(const struct engine *engine, const struct spec *spec, struct obstacle *found)
+{
+	const char *names = spec->names;
+	char name[NAME_MAX_LEN + 1];
+
+	while (spec->take > 1 && names_next(&names, name)) {
+		const struct lock *lock = lock_find(engine, name);
+
+		if (!lock || !lock->holding || lock->slots != spec->slots ||
+			lock_slots_free(lock) >= spec->take)
+			continue;
+		obstacle_user(engine, name, found);
+		found->slots = lock->slots;
+		found->free = lock_slots_free(lock);
 		return true;
 	}
 	return false;

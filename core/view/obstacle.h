@@ -23,6 +23,8 @@ struct obstacle {
 	bool lease;       /* OBSTACLE_HOLD: it is a lease */
 	/* OBSTACLE_SLOTS: how many; OBSTACLE_LIMIT: what it is set to, 0: not known. */
 	uint32_t count;
+	uint32_t slots, free;        /* of a pool that has too few for a `take`; else 0 */
+	uint32_t outcome;            /* OBSTACLE_COOLDOWN: as in outcome.h */
 	int32_t pid;                 /* who holds, waits or froze it; 0: not known */
 	uint32_t host;               /* of `pid`, as process_id::host */
 	uint64_t token;              /* OBSTACLE_HOLD, OBSTACLE_COOLDOWN */
@@ -41,6 +43,10 @@ bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct
 
 /* The first holder, or the first waiter of a name that nobody holds. */
 bool obstacle_user(const struct engine *engine, const char *names, struct obstacle *found);
+
+/* The first holder of a pool that has fewer free slots than a spec takes. Returns false if there is none, or it takes one. */
+bool obstacle_shortage(
+	const struct engine *engine, const struct spec *spec, struct obstacle *found);
 
 /* The limit that denied this user `count` more names, or one more of something else. `limits` are those that it can have
  * been, ended by LIMITS; the last of them was it if no other is reached. */

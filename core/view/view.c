@@ -71,21 +71,26 @@ static void group_write(const struct claim *claim, struct text *text)
 	text_put(text, "]");
 }
 
-/* Writes the slot of a hold at `lock`. Without a lock, a group gets the slots at all its names. */
-static void slot_write(const struct claim *claim, const struct lock *lock, struct text *text)
+/* Writes how many slots a claim takes, and their numbers. A hold that takes one shows only that at `link`, if there is a link. */
+static void slots_write(const struct claim *claim, const struct link *link, struct text *text)
 {
-	const bool list = !lock && claim->links > 1;
+	struct slot_list list;
 
+	if (claim->take > 1)
+		text_key_u64(text, "take", claim->take);
 	if (!claim->numbered)
 		return;
-	text_key(text, list ? "slot_list" : "slot");
-	for (uint32_t i = 0; i < claim->links; i++) {
-		if (list)
-			text_put(text, i == 0 ? "[" : ",");
-		if (!lock || claim->link[i].lock == lock)
-			text_u64(text, claim->link[i].slot);
+	if (claim->take == 1 && (link || claim->links == 1)) {
+		text_key_u64(text, "slot", *link_slots(link ? link : claim->link));
+		return;
 	}
-	text_put(text, list ? "]" : "");
+	claim_slots(claim, &list);
+	text_key(text, "slot_list");
+	for (uint32_t i = 0; i < list.count; i++) {
+		text_put(text, i == 0 ? "[" : ",");
+		text_u64(text, list.numbers[i]);
+	}
+	text_put(text, "]");
 }
 
 /* Who has the hold of a mount that is gone; nothing of any other. */
@@ -131,7 +136,7 @@ static void holder_write(const struct view *view, const struct list *place, stru
 	text_key_u64(text, "renewals", claim->renewals);
 	if (claim->slots > 1)
 		text_key_u64(text, "slots", claim->slots);
-	slot_write(claim, container_of(place, struct link, place)->lock, text);
+	slots_write(claim, container_of(place, struct link, place), text);
 	group_write(claim, text);
 	ranges_write(claim, text);
 	orphan_write(view, claim, text);
@@ -160,6 +165,7 @@ static void terms_write(const struct claim *claim, struct text *text)
 {
 	if (claim->kind == HOLD_LEASE)
 		text_key_string(text, "kind", hold_word(claim->kind));
+	slots_write(claim, NULL, text);
 	if (claim->every_ms)
 		text_key_u64(text, "every_ms", claim->every_ms);
 	if (claim->latest)
@@ -184,7 +190,7 @@ static void waiters_write(const struct view *view, const struct lock *lock, stru
 		text_key_u64(text, "uid", claim->user->uid);
 		text_key_u64(text, "pid", (uint64_t)claim->process.pid);
 		text_key_string(text, "mode", mode_word(claim->mode));
-		text_key_u64(text, "waited_ms", ms_since(claim->queued_ns, view->now.mono_ns));
+		text_key_u64(text, "waited_ms", claim_age_ms(claim, &view->now));
 		host_write(view, claim->process.host, text);
 		group_write(claim, text);
 		terms_write(claim, text);
@@ -229,6 +235,9 @@ static void cooldown_write(
 	text_key_time(text, "expires_at",
 		wall_of(view, end_ns, view->now.boot_ns, cooldown_until_ms(cooldown)));
 	text_key_u64(text, "remaining_ms", ms_since(view->now.boot_ns, end_ns));
+	if (cooldown->outcome != OUTCOME_NONE)
+		text_key_u64(
+			text, outcome_word(cooldown->outcome), outcome_number(cooldown->outcome));
 	text_put(text, "}");
 }
 
@@ -347,7 +356,7 @@ static void hold_write(const struct view *view, const struct claim *claim, struc
 		text_key_string(text, "name", claim->link[0].lock->name);
 	group_write(claim, text);
 	text_key_u64(text, "token", claim->token);
-	slot_write(claim, NULL, text);
+	slots_write(claim, NULL, text);
 	text_key_string(text, "mode", mode_word(claim->mode));
 	text_key_string(text, "owner", claim->owner);
 	text_key_u64(text, "uid", claim->user->uid);

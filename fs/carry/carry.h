@@ -56,7 +56,10 @@ struct carry_file {
 	void *handle;  /* of this server's, NULL in a new one */
 	uint64_t poll; /* the kernel's number for who sleeps in poll(2), 0: nobody ever did */
 	uint64_t inode;
-	uint32_t uid;
+	union {
+		uint32_t uid;
+		uint32_t outcome; /* of a hold, as in outcome.h. 8bc865d and 9477774 leave it 0 */
+	};
 	int32_t tid;
 	union {
 		uint64_t token; /* of a hold, or of the lease that writing renews; 0: none */
@@ -105,7 +108,7 @@ struct carry_note {
 	uint64_t start;     /* as range::start; of a hold in locks/, lock_note::slot */
 	uint64_t hold_kind; /* an enum hold_kind */
 	uint64_t owner;     /* of such a hold, lock_note::slots */
-	uint64_t tail;      /* as range::tail */
+	uint64_t tail;      /* as range::tail; of such a hold, lock_note::take minus 1 */
 	uint64_t start_ns;  /* of the process */
 	uint64_t file;
 	/* Its nodes in this server's index. A new server clears it as carry_file::holder. */

@@ -70,6 +70,7 @@ static bool orphan_add(struct orphans *orphans, uint64_t id, bool blind)
 		.mode = hold.mode,
 		.bind = hold.bind,
 		.slots = hold.slots ? hold.slots : 1,
+		.take = take_count(hold.take),
 		.grant = grant_of(&hold),
 		.sight = blind || hold.pid == 0 ? SIGHT_BLIND : SIGHT_NONE};
 	orphan->opener = process_find(orphan->grant.holder);

@@ -63,7 +63,7 @@ static void orphan_seen(struct look *look, struct orphan *orphan, struct process
 static bool is_by(const struct orphan *orphan, const struct spec *spec)
 {
 	return orphan->mode == spec->mode && orphan->slots == spec->slots &&
-		orphan->bind == spec->bind &&
+		orphan->take == spec->take && orphan->bind == spec->bind &&
 		(!spec->owner[0] || strcmp(orphan->owner, spec->owner) == 0);
 }
 

@@ -35,7 +35,7 @@ struct orphan {
 	uint64_t file;       /* as locker::file; 0: it is no lock on a file */
 	enum mode mode;
 	enum bind bind;
-	uint32_t slots;
+	uint32_t slots, take;
 	struct grant grant;
 	enum sight sight;
 	struct process_id keeper; /* whom that is about; {0} for SIGHT_BLIND and SIGHT_OPEN */

@@ -278,6 +278,7 @@ static void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 	} else if (parent == INODE_LEASES && err == OK) {
 		event.kind = EVENT_LEASE_REMOVE;
 		event.spec = &spec;
+		event.outcome = spec.outcome;
 	}
 	if (parent != INODE_LOCKS && parent != INODE_LEASES && parent != INODE_FREEZES)
 		change_refuse(req, parent, name);

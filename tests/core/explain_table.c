@@ -10,7 +10,8 @@
 #include "core/base/text.h"
 
 #define X64 "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
-#define OPTIONS "options are ttl, timeout, try, shared, slots, owner, frozen, bind, every, latest"
+#define OPTIONS                                                                                    \
+	"options are ttl, timeout, try, shared, slots, take, owner, frozen, bind, every, latest"
 #define NAMES "is not a name; use A-Z a-z 0-9 . _ - and no leading . or -, as in "
 
 static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
@@ -52,7 +53,7 @@ static const struct {
 	  {"db@bind=pid", "bind is only for locks/; leave it out"},
 	  {"db@ownr=1",
 		  "unknown option ownr, the nearest is owner; options are ttl, timeout, try, "
-		  "shared, slots, owner, frozen, every, latest, reenter"},
+		  "shared, slots, take, owner, frozen, every, latest, reenter"},
 	  {"db@ttl=none", "a lease needs a TTL; write a time such as ttl=10m"},
 	  {"db@latest", "latest is for waiters; add timeout=10m, or leave it out"},
 	  {"db@frozen=wait", "frozen=wait is for waiters; add timeout=10m, or leave it out"},

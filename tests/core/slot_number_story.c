@@ -15,6 +15,14 @@ static uint32_t slot_of(const struct world *w, uint64_t id, uint32_t n)
 	return n < hold.slot.count ? hold.slot.numbers[n] : NO_SLOT;
 }
 
+static uint32_t next_of(const struct world *w, const char *name)
+{
+	uint32_t slot;
+
+	slots_next(w->engine, name, 1, &slot);
+	return slot;
+}
+
 static bool line_has(const struct world *w, uint64_t id, const char *part)
 {
 	const struct view view = world_view(w, w->engine);
@@ -50,13 +58,13 @@ static void the_next_number_is_known_before_the_grant(void)
 {
 	struct world *w = world_create();
 
-	CHECK_EQUAL(slot_next(w->engine, "gpu"), 0);
+	CHECK_EQUAL(next_of(w, "gpu"), 0);
 	opens(w, "alice", "gpu@slots=2");
-	CHECK_EQUAL(slot_next(w->engine, "gpu"), 1);
+	CHECK_EQUAL(next_of(w, "gpu"), 1);
 	opens(w, "bob", "gpu@slots=2");
-	CHECK_EQUAL(slot_next(w->engine, "gpu"), 2);
+	CHECK_EQUAL(next_of(w, "gpu"), 2);
 	closes(w, "alice", "gpu");
-	CHECK_EQUAL(slot_next(w->engine, "gpu"), 0);
+	CHECK_EQUAL(next_of(w, "gpu"), 0);
 	world_destroy(w);
 }
 

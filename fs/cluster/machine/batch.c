@@ -12,12 +12,14 @@
  *	since version 2 of the rules, with zeros at the end left out: flags (1 asks, 2 ephemeral), waited_ms, survey as bytes
  *
  * A proposal has its ticket, its row in `forms`, and the parts that this row names, in the order of parts_pack(). A later version
- * may append members to a batch and to a proposal. This version skips them. */
+ * may append members to a batch and to a proposal. This version skips them. Version 3 of the rules appends OUTCOME so, if there is
+ * one: a close must count under all rules. */
 #include "batch.h"
 
 #include "core/base/chain.h"
 #include "core/base/duration.h"
 #include "core/rules/freeze.h"
+#include "rules.h"
 
 void session_id_pack(struct pack *pack, struct session_id *id)
 {
@@ -128,7 +130,9 @@ enum {
 	SETTINGS = 2048,
 	TERMS = 4096,
 	LINE = 8192,
-	RANGE = 16384
+	RANGE = 16384,
+	TAKE = 32768,
+	OUTCOME = 65536
 };
 
 /* The events that a host may propose. A row's place is its number in the log, so new ones go last. An older host
@@ -141,8 +145,8 @@ static const struct form {
 	{.kind = EVENT_TICK, .parts = 0},
 	{.kind = EVENT_ACQUIRE, .parts = WHO | SPEC | LOCKER | FAMILY},
 	{.kind = EVENT_WITHDRAW, .parts = CLAIM | END},
-	{.kind = EVENT_CLOSE, .parts = CLAIM | END},
-	{.kind = EVENT_PRUNE, .parts = CLAIM | END},
+	{.kind = EVENT_CLOSE, .parts = CLAIM | END | OUTCOME},
+	{.kind = EVENT_PRUNE, .parts = CLAIM | END | OUTCOME},
 	{.kind = EVENT_YIELD, .parts = CLAIM},
 	{.kind = EVENT_UNLOCK, .parts = LOCKER | END},
 	{.kind = EVENT_RENEW, .parts = CLAIM | TTL},
@@ -151,7 +155,7 @@ static const struct form {
 	{.kind = EVENT_LEASE_TAKE, .parts = WHO | SPEC},
 	{.kind = EVENT_LEASE_OPEN, .parts = WHO | SPEC},
 	{.kind = EVENT_LEASE_RENEW, .parts = WHO | SPEC | TTL},
-	{.kind = EVENT_LEASE_REMOVE, .parts = WHO | SPEC},
+	{.kind = EVENT_LEASE_REMOVE, .parts = WHO | SPEC | OUTCOME},
 	{.kind = EVENT_FREEZE, .parts = WHO | NAME | TTL},
 	{.kind = EVENT_UNFREEZE, .parts = WHO | NAME},
 	{.kind = EVENT_SUSPECT, .parts = CLAIM | HOLDS},
@@ -164,6 +168,8 @@ static const struct form {
 	{EVENT_IMPORT, WHO | LINE, 2},
 	{EVENT_ACQUIRE, WHO | SPEC | LOCKER | RANGE | FAMILY, 2},
 	{EVENT_UNLOCK, LOCKER | RANGE | END, 2},
+	{EVENT_ACQUIRE, WHO | SPEC | TERMS | TAKE | LOCKER | FAMILY, 3},
+	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS | TAKE, 3},
 };
 
 #define FORMS (sizeof(forms) / sizeof(forms[0]))
@@ -176,6 +182,8 @@ static bool has_range(const struct event *event)
 
 uint32_t event_rules(const struct event *event)
 {
+	if (event_is_claim(event) && event->spec->take > 1)
+		return 3;
 	if (has_range(event))
 		return 2;
 	switch (event->kind) {
@@ -239,6 +247,13 @@ static void terms_pack(struct pack *pack, struct spec *spec)
 	PACK_UP_TO(pack, spec->every_ms, DURATION_MAX_MS);
 	PACK(pack, spec->latest);
 	PACK(pack, spec->reenter);
+}
+
+static void name_pack(struct pack *pack, struct event *event, struct proposal_room *room)
+{
+	pack_string(pack, room->name, sizeof(room->name));
+	pack_string(pack, room->why, sizeof(room->why));
+	PACK(pack, event->token);
 }
 
 static void locker_pack(struct pack *pack, struct event *event)
@@ -337,11 +352,10 @@ static void parts_pack(
 		spec_pack(pack, &room->spec);
 	if (parts & TERMS)
 		terms_pack(pack, &room->spec);
-	if (parts & NAME) {
-		pack_string(pack, room->name, sizeof(room->name));
-		pack_string(pack, room->why, sizeof(room->why));
-		PACK(pack, event->token);
-	}
+	if (parts & TAKE)
+		PACK_UP_TO(pack, room->spec.take, room->spec.slots);
+	if (parts & NAME)
+		name_pack(pack, event, room);
 	if (parts & TTL)
 		duration_pack(pack, &event->ttl_ms);
 	if (parts & END) {
@@ -402,6 +416,8 @@ void proposal_write(const struct proposal *proposal, struct text *out)
 	PACK(&pack, form);
 	if (form < FORMS)
 		parts_pack(&pack, forms[form].parts, &copy, &room);
+	if (form < FORMS && (forms[form].parts & OUTCOME) && copy.event.outcome != OUTCOME_NONE)
+		PACK(&pack, copy.event.outcome);
 }
 
 static bool name_ok(const char *name)
@@ -415,6 +431,8 @@ static bool event_ok(const struct event *event)
 	const struct spec *spec = event->spec;
 
 	if (has_range(event) && (event->hold != HOLD_FCNTL || event->unlock != UNLOCK_CALL))
+		return false;
+	if (spec->take > 1 && spec->mode == MODE_SHARED)
 		return false;
 	switch (event->kind) {
 	case EVENT_ACQUIRE:
@@ -436,7 +454,7 @@ static bool event_ok(const struct event *event)
 	}
 }
 
-/* Rules "host-number" and "versions". */
+/* Rules "host-number", "versions", "take" and "job-outcome". */
 bool proposal_read(struct bytes bytes, uint32_t host, uint32_t rules, struct proposal *proposal,
 	struct proposal_room *room)
 {
@@ -457,6 +475,8 @@ bool proposal_read(struct bytes bytes, uint32_t host, uint32_t rules, struct pro
 	form = &forms[pack_number(&pack, 0, FORMS - 1)];
 	event->kind = form->kind;
 	parts_pack(&pack, form->parts, proposal, room);
+	if ((form->parts & OUTCOME) && rules_row(rules)->job_outcomes && pack_has_more(&pack))
+		PACK_UP_TO(&pack, event->outcome, OUTCOME_MAX);
 	for (size_t i = 0; i < event->relatives; i++)
 		room->family[i].host = host;
 	if (event->kind == EVENT_LEASE_TAKE && !(form->parts & TERMS))

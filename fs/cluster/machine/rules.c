@@ -5,7 +5,9 @@
 #define VERSION_2                                                                                  \
 	.elders = true, .deltas = true, .entries = true, .departures = true,                       \
 	.quiet_waiters = true, .outages = true, .twins = true, .withdrawals = true
-#define VERSION_3 VERSION_2, .confirmations = true, .credits = true, .punctuation = true
+#define VERSION_3                                                                                  \
+	VERSION_2, .confirmations = true, .credits = true, .punctuation = true, .takes = true,     \
+		   .job_outcomes = true
 
 static const struct rules rows[RULES + 1] = {
 	[1] = {0},         /* 0.1.0 */

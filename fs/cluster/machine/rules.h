@@ -26,6 +26,8 @@ struct rules {
 	bool confirmations; /* a lease or a cooldown counts only once its host has seen the grant */
 	bool credits;       /* cooldowns run on during an outage */
 	bool punctuation;   /* lines have curly quotes, dashes and joiners unescaped */
+	bool takes;         /* a claim may take several slots */
+	bool job_outcomes;  /* the end of a hold may say how its job ended */
 };
 
 /* Returns the row of a version. A version that this host does not know gets the newest row. */

@@ -1,6 +1,7 @@
 /* Accepts or refuses a new proposal, and decides how long its request waits for the log. See requests.h. */
 #include "core/rules/deadlock.h"
 #include "core/rules/file_lock.h"
+#include "core/rules/import.h"
 #include "fs/cluster/requests/state.h"
 #include "fs/cluster/upkeep/upkeep.h"
 
@@ -89,6 +90,9 @@ static enum err proposal_check(const struct cluster *cluster, const struct propo
 	if (cluster->own.phase == PHASE_ENDED ||
 		(is_in_doubt(proposal) && cluster->own.phase != PHASE_FENCING))
 		return ERR_LOG;
+	if (kind == EVENT_IMPORT && cluster->loaded && !rules_of(cluster->machine)->takes &&
+		import_takes(&proposal->event))
+		return ERR_OLD_HOST; /* rule "take" */
 	return takes_room(proposal) && !proposal->resent && quota_is_tight(cluster) ? ERR_FULL : OK;
 }
 

@@ -89,6 +89,19 @@ static void limit_note(const struct engine *engine, struct refusal *refusal, con
 	obstacle_limit(engine, refusal->by.uid, limits, count, &refusal->obstacle);
 }
 
+/* Finds the cooldown, the holder or the waiter that was in the way. */
+static void user_note(const struct engine *engine, struct refusal *refusal, const char *names,
+	const struct spec *spec)
+{
+	const bool asks = refusal->deed == DEED_OPEN && refusal->error != EPERM;
+	struct obstacle *found = &refusal->obstacle;
+
+	if ((asks ? spec->every_ms > 0 : spec->cooldown) && obstacle_cooldown(engine, names, found))
+		return;
+	if (!asks || !obstacle_shortage(engine, spec, found))
+		obstacle_user(engine, names, found);
+}
+
 static void old_host_note(const struct host *host, struct refusal *refusal)
 {
 	const char *name = host->backend->oldest_host ? host->backend->oldest_host(host) : "";
@@ -125,12 +138,7 @@ static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
 			break;
 		/* fall through */
 	case EEXIST:
-	case EPERM:
-		if ((refusal->deed == DEED_OPEN && refusal->error != EPERM ? !spec.every_ms
-									   : !spec.cooldown) ||
-			!obstacle_cooldown(engine, names, found))
-			obstacle_user(engine, names, found);
-		break;
+	case EPERM: user_note(engine, refusal, names, &spec); break;
 	case ENOLCK: limit_note(engine, refusal, names, &spec); break;
 	case EOPNOTSUPP: old_host_note(&daemon->host, refusal); break;
 	case EDEADLK: {

@@ -1,4 +1,4 @@
-/* locks/<spec>, once it is open: the last close releases, writing renews, reading shows the hold. */
+/* locks/<spec>, once it is open: the last close releases, writing renews or reports the outcome, reading shows the hold. */
 #include "hold_file.h"
 
 #include <errno.h>
@@ -22,6 +22,7 @@ struct hold_more {
 	struct tree *bound;           /* daemon::bound while it is in there, else NULL */
 	struct tree_node by_process;
 	struct hold *hold;
+	uint32_t outcome; /* as carry_file::outcome, while it is bound: a waiter has no file */
 };
 
 static const struct handle_type hold_type;
@@ -95,9 +96,10 @@ bool hold_bind(struct daemon *daemon, struct hold *hold)
 	return true;
 }
 
-void hold_rewatch(struct daemon *daemon, struct hold *hold)
+void hold_rewatch(struct daemon *daemon, struct hold *hold, uint32_t outcome)
 {
-	struct event event = {.kind = EVENT_PRUNE, .id = hold->id, .reason = REASON_UNKNOWN};
+	struct event event = {
+		.kind = EVENT_PRUNE, .id = hold->id, .reason = REASON_UNKNOWN, .outcome = outcome};
 
 	hold->process = process_revive(engine_process(daemon->host.engine, hold->id));
 	if (!hold->process && errno != ESRCH)
@@ -108,8 +110,8 @@ void hold_rewatch(struct daemon *daemon, struct hold *hold)
 		host_step(&daemon->host, &event);
 	else if (!hold_more(hold))
 		server_restart();
-	else
-		hold_bind(daemon, hold); /* if it cannot be watched, closing ends it */
+	else if (hold_bind(daemon, hold)) /* if it cannot be watched, closing ends it */
+		hold->more->outcome = outcome;
 }
 
 /* Notes a hold that the previous server has not noted, and watches the process of a lost one with bind=pid. */
@@ -142,7 +144,7 @@ void holds_rewatch(struct daemon *daemon)
 
 			if (handle->type == &hold_type && !hold->process &&
 				engine_bound(daemon->host.engine, hold->id) == bound)
-				hold_rewatch(daemon, hold);
+				hold_rewatch(daemon, hold, handle->file->outcome);
 			if (handle->type == &hold_type && !bound)
 				hold_renote(daemon, hold);
 		}
@@ -159,8 +161,10 @@ static void hold_release(struct daemon *daemon, struct handle *handle)
 		hold_free(hold);
 		return;
 	}
-	if (handle->file)
+	if (handle->file) {
 		hold_notes_remove(daemon, handle->file);
+		event.outcome = handle->file->outcome;
+	}
 	if (hold->process && !process_is(hold->process, daemon->call.opener))
 		event.reason = process_end(hold->process, &event.signal);
 	else if (!hold->process && engine_process(daemon->host.engine, hold->id).pid > 0)
@@ -321,6 +325,23 @@ static bool renew_parse(const char *data, size_t size, uint64_t *ttl_ms)
 	return data[5] == ' ' && duration_parse(data + 6, len - 6, ttl_ms) == OK && *ttl_ms > 0;
 }
 
+/* Keeps an outcome for the end of the hold. The engine does not learn of it before, so a cluster needs no commit. */
+static void outcome_keep(struct daemon *daemon, struct hold *hold, fuse_req_t req, uint32_t outcome,
+	const struct asked *asked)
+{
+	if (daemon->stopping || !host_holds(&daemon->host, hold->id)) {
+		refuse(req, daemon->stopping ? ESHUTDOWN : ESTALE, asked);
+		return;
+	}
+	hold->handle.file->outcome = outcome;
+	if (hold->more)
+		hold->more->outcome = outcome;
+	if (daemon->call.ioctl)
+		fuse_reply_ioctl(req, 0, NULL, 0);
+	else
+		fuse_reply_write(req, asked->size);
+}
+
 static void hold_write(
 	struct daemon *daemon, struct handle *handle, fuse_req_t req, const char *data, size_t size)
 {
@@ -332,14 +353,18 @@ static void hold_write(
 		.name = inode ? inode->text : "",
 		.said = data,
 		.size = size};
+	const uint32_t outcome = outcome_parse(data, size);
 
-	if (!renew_parse(data, size, &event.ttl_ms)) {
+	if (outcome == OUTCOME_NONE && !renew_parse(data, size, &event.ttl_ms)) {
 		refuse(req, EINVAL, &asked);
 		return;
 	}
 	handle->file->told = true;
 	handle->file->expected = 0; /* what is read next is a fresh line */
-	request_command(daemon, req, &event, &asked);
+	if (outcome != OUTCOME_NONE)
+		outcome_keep(daemon, hold, req, outcome, &asked);
+	else
+		request_command(daemon, req, &event, &asked);
 }
 
 static unsigned hold_poll(
@@ -399,7 +424,9 @@ void holds_unbind(struct daemon *daemon)
 
 	while ((process = process_ended()))
 		while ((hold = bound_find(daemon, process))) {
-			struct event event = {.kind = EVENT_PRUNE, .id = hold->id};
+			struct event event = {.kind = EVENT_PRUNE,
+				.id = hold->id,
+				.outcome = hold->more->outcome};
 
 			event.reason = process_end(process, &event.signal);
 			if (event.reason == REASON_NONE)

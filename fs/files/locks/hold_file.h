@@ -34,8 +34,8 @@ void hold_enlist(struct daemon *daemon, struct hold *hold, uint64_t number);
 /* Binds the hold that is asked for to its process. False if that cannot be seen. */
 bool hold_bind(struct daemon *daemon, struct hold *hold);
 
-/* Goes on watching the process of a hold from before the restart, which may end with it. */
-void hold_rewatch(struct daemon *daemon, struct hold *hold);
+/* Goes on watching the process of a hold from before the restart, which may end with it. `outcome` is what it has reported. */
+void hold_rewatch(struct daemon *daemon, struct hold *hold, uint32_t outcome);
 
 /* The hold that an open file is, or NULL; and the file that it was opened by, which says its spec. */
 const struct hold *hold_of(const struct handle *handle);

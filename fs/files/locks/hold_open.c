@@ -212,7 +212,7 @@ static void hold_grant_again(struct daemon *daemon, struct hold *hold, uint64_t 
 {
 	hold->id = engine_replayed(token);
 	engine_adopt(daemon->host.engine, hold->id, &hold->request);
-	hold_rewatch(daemon, hold);
+	hold_rewatch(daemon, hold, OUTCOME_NONE);
 	hold_reply(daemon, hold, hold_take(hold), token);
 }
 

@@ -230,7 +230,9 @@ void lease_file_open(struct daemon *daemon, fuse_req_t req, const char *text, ui
 	lease_parse(text, strlen(text), &spec);
 	if (takes && (!inode || (fi->flags & O_NONBLOCK))) /* a create would block the folder */
 		spec.timeout_ms = 0;
-	if (takes)
+	if (spec.outcome != OUTCOME_NONE) /* only for rm */
+		lease_refuse(daemon, file, req, EINVAL);
+	else if (takes)
 		lease_take(daemon, file, req, &spec);
 	else if (mode == O_RDONLY)
 		lease_look(daemon, file, req, &spec);

@@ -73,11 +73,15 @@ void hold_notes_write(struct daemon *daemon, struct carry_file *file)
 	}
 	note.shared = spec.mode == MODE_SHARED;
 	note.slots = spec.slots;
+	note.take = known && hold.slot.count ? 1 : spec.take;
 	hold_notes_remove(daemon, file);
-	for (uint32_t i = 0; names_next(&names, name); i++) {
+	for (uint32_t i = 0; names_next(&names, name);) {
 		note.file = name_key(name);
-		note.slot = known && i < hold.slot.count ? hold.slot.numbers[i] : NOTE_NO_SLOT;
-		note_write(daemon, &note);
+		for (uint32_t left = spec.take; left > 0; left -= note.take, i++) {
+			note.slot =
+				known && i < hold.slot.count ? hold.slot.numbers[i] : NOTE_NO_SLOT;
+			note_write(daemon, &note);
+		}
 	}
 	in_this_order();
 	file->has_notes = known;
@@ -159,34 +163,43 @@ static void sight_read(const struct daemon *daemon, struct rival *rival, struct 
 	}
 }
 
-/* Returns the number of this host's holds on a name that are not lost. */
-static uint32_t holds_count(const struct daemon *daemon, uint64_t key)
+/* Returns the slots of this host's holds on a name that are not lost. */
+static uint64_t slots_held(const struct daemon *daemon, uint64_t key)
 {
-	uint32_t count = 0;
+	uint64_t count = 0;
 
 	notes_each(entry, NOTES_BY_SESSION, key, host_session(&daemon->host)) {
-		count++;
+		count += note_read(entry).take;
 	}
 	return count;
 }
 
-/* Returns the number that a rival has or would get at the n-th of its names. */
-static uint32_t slot_of(
-	const struct daemon *daemon, const struct rival *rival, const char *name, uint32_t n)
+/* Returns true if a rival has or would get this number at the n-th of its names. */
+static bool gets_slot(const struct daemon *daemon, const struct rival *rival, const char *name,
+	uint32_t n, uint32_t slot)
 {
+	const uint32_t take = rival->spec->take;
+	uint32_t next[SLOT_LIST_MAX];
+
+	if (rival->granted ? rival->granted->count == 0
+			   : !slot_list_length(names_count(rival->spec->names), take))
+		return false;
 	if (!rival->granted)
-		return slot_next(daemon->host.engine, name);
-	return n < rival->granted->count ? rival->granted->numbers[n] : NOTE_NO_SLOT;
+		slots_next(daemon->host.engine, name, take, next);
+	for (uint32_t i = 0; i < take; i++)
+		if (slot == (rival->granted ? rival->granted->numbers[n * take + i] : next[i]))
+			return true;
+	return false;
 }
 
-/* Finds a lost hold on the n-th of a rival's names. In a pool it must have the rival's number, or this host's holds must fill the
- * pool. */
+/* Finds a lost hold on the n-th of a rival's names. In a pool it must have one of the rival's numbers, or this host's holds must
+ * leave too few slots. */
 static bool name_is_barred(const struct daemon *daemon, struct rival *rival, struct sight *sight,
 	const char *name, uint32_t n, struct lock_note *found)
 {
 	const struct spec *spec = rival->spec;
 	struct note_key at = {.file = name_key(name)};
-	uint32_t lost = 0;
+	uint64_t lost = 0;
 
 	for (const union carry_entry *entry; (entry = lost_next(daemon, &at, at.file));) {
 		const struct lock_note note = note_read(entry);
@@ -198,12 +211,12 @@ static bool name_is_barred(const struct daemon *daemon, struct rival *rival, str
 		if (!rival->stranger && is_own(daemon, sight, &note))
 			continue;
 		*found = note;
-		lost++;
+		lost += note.take;
 		if (spec->slots < 2 || spec->slots != note.slots ||
-			(note.slot != NOTE_NO_SLOT && note.slot == slot_of(daemon, rival, name, n)))
+			(note.slot != NOTE_NO_SLOT && gets_slot(daemon, rival, name, n, note.slot)))
 			return true;
 	}
-	return lost && lost + holds_count(daemon, at.file) >= spec->slots;
+	return lost && lost + slots_held(daemon, at.file) + spec->take > spec->slots;
 }
 
 bool lost_hold_find(const struct daemon *daemon, struct rival *rival, struct lock_note *found)

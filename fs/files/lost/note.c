@@ -20,7 +20,8 @@ struct lock_note note_read(const union carry_entry *entry)
 	if (note.file & NOTE_NAMED) {
 		note.slots = (uint32_t)stored.owner;
 		note.slot = (uint32_t)stored.start;
-		note.owner = note.part.start = 0;
+		note.take = (uint32_t)stored.tail + 1;
+		note.owner = note.part.start = note.part.tail = 0;
 	}
 	return note;
 }
@@ -41,7 +42,7 @@ union carry_entry *note_write(struct daemon *daemon, const struct lock_note *not
 		.pid = note->process.pid,
 		.start_ns = note->process.start_ns,
 		.start = named ? note->slot : note->part.start,
-		.tail = note->part.tail};
+		.tail = named ? note->take - 1 : note->part.tail};
 	union carry_entry *entry =
 		(union carry_entry *)carry_file_add(&daemon->carry, &filled.file, 0);
 

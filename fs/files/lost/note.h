@@ -11,7 +11,7 @@
 
 struct note_key;
 
-/* lock_note::file of a hold in locks/ is a hash of its name with this bit. A group has a note for each name. */
+/* lock_note::file of a hold in locks/ is a hash of its name with this bit. It has a note for each name, and there for each of its numbers. */
 #define NOTE_NAMED (1ULL << 63)
 #define NOTE_NO_SLOT UINT32_MAX
 
@@ -26,6 +26,7 @@ struct lock_note {
 	struct process_id process;
 	struct range part;    /* an owner has one note for each of its ranges */
 	uint32_t slots, slot; /* of a hold in locks/: spec::slots, and its number or NOTE_NO_SLOT */
+	uint32_t take;        /* of the same: how many slots the note stands for */
 };
 
 /* Returns the lock that a note in the carry stands for. */

@@ -101,7 +101,7 @@ void note_add(struct daemon *daemon, const struct lock_call *call, uint32_t uid,
 		return;
 	const struct lock_call wide = call_widen(daemon, call);
 	const struct lock_note note = {file_of(call), call->fh, call->owner, call->kind,
-		call->type == F_RDLCK, session, uid, process, wide.part, 0, 0};
+		call->type == F_RDLCK, session, uid, process, wide.part, 0, 0, 0};
 
 	file->has_notes = true;
 	notes_replace(daemon, &wide, note_write(daemon, &note));

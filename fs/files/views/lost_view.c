@@ -52,6 +52,8 @@ static void lost_lock_write(
 	}
 	if (note->slots > 1)
 		text_key_u64(text, "slots", note->slots);
+	if (note->take > 1)
+		text_key_u64(text, "take", note->take);
 	if (note->slots > 1 && note->slot != NOTE_NO_SLOT)
 		text_key_u64(text, "slot", note->slot);
 	part_write(note->part, text);

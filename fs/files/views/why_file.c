@@ -29,6 +29,8 @@ static bool user_write(const struct obstacle *found, struct text *text)
 		text_put(text, " (a lease)");
 	else if (found->pid > 0)
 		text_printf(text, " (pid %d)", found->pid);
+	if (found->slots)
+		text_printf(text, ", and has %u of %u slots free", found->free, found->slots);
 	return true;
 }
 
@@ -51,6 +53,9 @@ static bool cooldown_write(const struct obstacle *found, struct text *text)
 		return false;
 	text_printf(text, "%s was last run by %s at ", found->name, found->owner);
 	time_write(found->since_wall_ms, text);
+	if (found->outcome != OUTCOME_NONE)
+		text_printf(text, " (%s %u)", outcome_word(found->outcome),
+			outcome_number(found->outcome));
 	text_put(text, ", and may run again at ");
 	time_write(found->until_wall_ms + 999, text);
 	return true;
@@ -92,7 +97,10 @@ static void write_explain(const struct refusal *refusal, struct text *text)
 	text_put(text, "'");
 	text_plain(text, refusal->said, strcspn(refusal->said, "\n"));
 	text_put(text, "' is not understood; write ");
-	if (refusal->dir == INODE_LOCKS)
+	if (refusal->dir == INODE_LOCKS &&
+		(strstr(refusal->said, "exit") || strstr(refusal->said, "signal")))
+		text_put(text, "exit and a number from 0 to 255, or signal and one from 1 to 64");
+	else if (refusal->dir == INODE_LOCKS)
 		text_put(text, "renew, or renew and a time, as in renew 10m");
 	else if (refusal->dir == INODE_ROOT)
 		text_put(text, "a name, or a name and a time, as in db 10m");
@@ -118,6 +126,8 @@ static void invalid_write(const struct refusal *refusal, struct text *text)
 	else if (!named &&
 		spec_explain(refusal->name, refusal->name_len, refusal->dir == INODE_LEASES, text))
 		return;
+	else if (strstr(refusal->name, "exit=") || strstr(refusal->name, "signal="))
+		text_put(text, "exit and signal are for rm alone; leave them out");
 	else if (found->kind == OBSTACLE_SLOTS && found->count > 1)
 		text_printf(text, "%s is in use with slots=%u; use the same value", found->name,
 			found->count);
