@@ -43,6 +43,15 @@ static const char *const contradictions[] = {
 	ACQUIRE(A126 "+" B128 "b", "2"),
 	ACQUIRE(A126 "+b+" B128, "2"),
 	ACQUIRE("caf\\u00c3\\u00a9", "2"),
+	/* a take that no pool has, or other numbers than it takes */
+	GRANT("\"name\":\"free\",\"take\":2", "2"),
+	GRANT("\"name\":\"free\",\"slots\":2,\"take\":3", "2"),
+	GRANT("\"name\":\"free\",\"slots\":2,\"take\":2,\"mode\":\"shared\"", "2"),
+	GRANT("\"name\":\"free\",\"slots\":3,\"take\":2,\"slot\":0", "2"),
+	GRANT("\"name\":\"free\",\"slots\":3,\"take\":2,\"slot_list\":[1,1]", "2"),
+	GRANT("\"name\":\"free\",\"slots\":3,\"take\":2,\"slot_list\":[1,3]", "2"),
+	GRANT("\"name\":\"free\",\"slots\":999,\"take\":999,\"slot_list\":[0,1]", "2"),
+	ON_FILE("run/x", ",\"file\":7,\"slots\":2,\"take\":2"),
 	/* an end or a renewal of what is not held */
 	"{\"event\":\"release\",\"name\":\"deploy\",\"token\":2}",
 	"{\"event\":\"release\",\"name\":\"deploy\"}",

@@ -10,14 +10,16 @@
 #define STEPS 3000
 
 static const char *const specs[] = {"a", "b", "c", "d", "a+b", "c+b", "a+d", "b+c+d", "a@shared",
-	"b@shared", "a+c@shared", "d@shared", "s@slots=2", "s@slots=2", "t@slots=2", "s+t@slots=2"};
+	"b@shared", "a+c@shared", "d@shared", "s@slots=2", "s@slots=2", "t@slots=2", "s+t@slots=2",
+	"s@slots=2,take=2", "p@slots=4", "p@slots=4", "p@slots=4,take=2", "p@slots=4,take=3",
+	"p+q@slots=4,take=2", "q@slots=4,take=4"};
 
 /* What somebody holds or waits for. */
 struct want {
 	uint64_t id, place; /* the first request that had it */
 	char who[16], names[16];
 	bool shared, holds;
-	int slots;
+	int slots, take;
 };
 
 struct scene {
@@ -39,6 +41,14 @@ static void scene_sort(struct scene *scene)
 	scene->wants[i] = last;
 }
 
+/* Returns the number that a spec gives this option, or 1. */
+static int option_of(const char *spec, const char *option)
+{
+	const char *at = strstr(spec, option);
+
+	return at ? atoi(at + strlen(option)) : 1;
+}
+
 /* How things stand in the world: first come first. */
 static struct scene scene_of(const struct world *w)
 {
@@ -53,7 +63,8 @@ static struct scene scene_of(const struct world *w)
 		CHECK(++scene.count < PEOPLE * 20);
 		*want = (struct want){.id = id, .holds = request->answered};
 		want->place = places[id] ? places[id] : id;
-		want->slots = strstr(request->spec, "@slots=2") ? 2 : 1;
+		want->slots = option_of(request->spec, "slots=");
+		want->take = option_of(request->spec, "take=");
 		strcpy(want->who, request->who);
 		strcpy(want->names, request->name);
 		want->shared = strstr(request->spec, "@shared") != NULL;
@@ -99,9 +110,9 @@ static bool has_room(const struct scene *scene, int i, char name)
 			continue;
 		if (other->holds ? want->shared != other->shared : j < i)
 			return false;
-		held += other->holds;
+		held += other->holds ? other->take : 0;
 	}
-	return want->shared || held < want->slots;
+	return want->shared || held + want->take <= want->slots;
 }
 
 static bool may_have(const struct scene *scene, int i)

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "core/base/timer.h"
+#include "core/rules/import.h"
 #include "harness/deed.h"
 
 #define ALICE ",\"owner\":\"alice\",\"uid\":1001"
@@ -224,9 +225,41 @@ static void invalid_objects_change_nothing(void)
 	world_destroy(w);
 }
 
+#define POOL LEASE ",\"name\":\"gpu\",\"slots\":4,\"take\":2"
+
+static bool takes_several(const char *line)
+{
+	return import_takes(&(struct event){.line = line, .line_len = strlen(line)});
+}
+
+static void take_and_outcomes_need_the_third_rules(void)
+{
+	struct world *w = world_jumped(world_create());
+
+	CHECK(takes_several("{" POOL "}") && !takes_several("{" LEASE "}"));
+	w->settings.rules = 2;
+	world_configure(w);
+	CHECK_EQUAL(imports(w, "root", POOL ",\"token\":7,\"slot_list\":[1,3]", 3000), ERR_INVALID);
+	CHECK_EQUAL(
+		imports(w, "root", COOLDOWN ",\"name\":\"a\",\"token\":5,\"exit\":3", 3000), OK);
+	CHECK(!log_has(w, "\"exit\""));
+	w->settings.rules = 3;
+	world_configure(w);
+	CHECK_EQUAL(imports(w, "root", POOL ",\"token\":7,\"slot\":1", 3000), ERR_INVALID);
+	CHECK_EQUAL(imports(w, "root", POOL ",\"token\":7,\"slot_list\":[1,3]", 3000), OK);
+	CHECK_EQUAL(
+		imports(w, "root", COOLDOWN ",\"name\":\"b\",\"token\":6,\"exit\":3", 3000), OK);
+	world_restart(w, true, true);
+	CHECK(status_has(w, "\"remaining_ms\":3000,\"exit\":3}"));
+	opens(w, "bob", "gpu@slots=4,take=2");
+	CHECK(status_has(w, "\"slot_list\":[1,3]") && status_has(w, "\"slot_list\":[0,2]"));
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
+		{"take and outcomes need the third rules", take_and_outcomes_need_the_third_rules},
 		{"tokens only jump ahead", tokens_only_jump_ahead},
 		{"a lease keeps its user, token and end", a_lease_keeps_its_user_token_and_end},
 		{"a lease lasts its TTL at most", a_lease_lasts_its_ttl_at_most},

@@ -88,6 +88,7 @@ static void on_pool(struct event *event, struct spec *spec)
 
 	*spec = (struct spec){.names = "x", .mode = MODE_EXCLUSIVE, .slots = 7, .ttl_ms = 300};
 	spec->timeout_ms = 200;
+	spec->take = below(3) ? 1 : 2 + below(2);
 	event->kind = kinds[below(sizeof(kinds) / sizeof(kinds[0]))];
 	event->name = spec->names;
 	spec->reenter = event->kind == EVENT_LEASE_TAKE && below(2);

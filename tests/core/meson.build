@@ -11,9 +11,9 @@ foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock
     'group_story', 'hosts_test', 'import_story',
     'interrupt_story', 'language_view_test', 'latest_story', 'lease_owner_story', 'lease_queue_story',
     'lease_restart_story', 'lease_story', 'limit_count_story', 'limit_story', 'lines_story', 'log_story', 'model_test', 'name_table',
-    'obstacle_test', 'owed_table', 'path_story', 'path_table', 'permission_story', 'queue_story', 'range_story', 'record_test',
+    'obstacle_test', 'outcome_story', 'owed_table', 'path_story', 'path_table', 'permission_story', 'queue_story', 'range_story', 'record_test',
     'replica_test', 'restart_story', 'shared_story', 'slot_number_story', 'slots_story',
-    'spec_table', 'stranger_story', 'survival_story', 'text_test', 'ttl_story', 'view_test', 'watch_story']
+    'spec_table', 'stranger_story', 'survival_story', 'take_story', 'text_test', 'ttl_story', 'view_test', 'watch_story']
   test(name, executable(name, name + '.c', link_with: core_story, dependencies: core), suite: 'core', timeout: limit)
 endforeach
 replay_test = executable('replay_test', 'replay_test.c', link_with: core_story, dependencies: core)

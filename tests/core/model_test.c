@@ -63,9 +63,10 @@ static void check_slots(const struct world *w, const struct asker *a)
 
 	CHECK(engine_hold(w->engine, a->id, &hold) ||
 		engine_hold(w->engine, engine_replayed(a->token), &hold));
-	for (int i = 0; i < MODEL_NAMES && a->asked.slots > 1; i++)
-		if (a->names & 1U << i)
-			CHECK_EQUAL(hold.slot.numbers[n++], a->slot[i]);
+	for (int i = 0; i < MODEL_NAMES; i++)
+		for (uint32_t slot = 0; slot < a->asked.slots; slot++)
+			if (a->slots[i] >> slot & 1)
+				CHECK_EQUAL(hold.slot.numbers[n++], slot);
 	CHECK_EQUAL(hold.slot.count, n);
 }
 
@@ -94,7 +95,10 @@ static void check_stages(const struct world *w, const struct model *model)
 		CHECK_EQUAL(engine_lease(w->engine, name) != 0, leased >> i & 1);
 		CHECK_EQUAL(obstacle_cooldown(w->engine, name, &found),
 			model->cooling[i].ends != NEVER);
+		if (model->cooling[i].ends != NEVER)
+			CHECK_EQUAL(found.outcome, model->cooling[i].outcome);
 	}
+	CHECK_EQUAL(engine_counters(w->engine)->failed, model->failed);
 	CHECK_EQUAL(engine_totals(w->engine).holders, holders);
 	CHECK_EQUAL(engine_totals(w->engine).waiters, waiters);
 }

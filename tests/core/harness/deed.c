@@ -199,12 +199,20 @@ uint64_t unfreezes(struct world *world, const char *who, const char *name)
 	return asks(world, &event, who, name);
 }
 
+void reports(struct world *world, uint64_t id, uint32_t outcome)
+{
+	world->requests[id - 1].outcome = outcome;
+}
+
 /* The descriptor of request `id` is gone. */
 static void closed(struct world *world, uint64_t id, enum reason reason, int signal)
 {
 	struct request *request = &world->requests[id - 1];
-	struct event event = {
-		.kind = EVENT_CLOSE, .id = request->id, .reason = reason, .signal = signal};
+	struct event event = {.kind = EVENT_CLOSE,
+		.id = request->id,
+		.reason = reason,
+		.signal = signal,
+		.outcome = request->outcome};
 
 	CHECK(!request->closed);
 	request->closed = true;
@@ -239,7 +247,8 @@ void survived_id(struct world *world, uint64_t id, int signal)
 	struct event event = {.kind = EVENT_PRUNE,
 		.id = world->requests[id - 1].id,
 		.reason = signal ? REASON_KILLED : REASON_EXITED,
-		.signal = signal};
+		.signal = signal,
+		.outcome = world->requests[id - 1].outcome};
 
 	tell(world, "%s dies, survived by %s", world->requests[id - 1].who,
 		world->requests[id - 1].name);

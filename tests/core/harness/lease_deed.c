@@ -17,6 +17,7 @@ static uint64_t asks(struct world *world, struct event *event, const char *who, 
 	if (event->kind == EVENT_LEASE_TAKE)
 		comes_back(world, who, text, spec.ttl_ms);
 	event->spec = &spec;
+	event->outcome = spec.outcome;
 	event->who = actor_of(who, owner);
 	if (spec.owner[0])
 		event->who.owner = spec.owner;

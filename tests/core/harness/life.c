@@ -16,15 +16,19 @@ static const char *const options[] = {"", "", "@try", "@timeout=30ms", "@timeout
 	"@shared", "@shared,try", "@shared,ttl=80ms", "@shared,timeout=150ms",
 	"@shared,frozen=wait", "@every=60ms", "@every=300ms,try",
 	"@shared,every=40ms,timeout=200ms", "@latest", "@latest,frozen=wait,every=20ms"};
-static const char *const slots_options[] = {"@slots=2", "@slots=2,try", "@slots=2,ttl=70ms",
-	"@slots=2,timeout=100ms", "@slots=2,frozen=wait", "@slots=3", "@slots=2,every=50ms",
-	"@slots=2,latest"};
+static const char *const slots_options[] = {"@slots=3", "@slots=3,try", "@slots=3,ttl=70ms",
+	"@slots=3,timeout=100ms", "@slots=3,frozen=wait", "@slots=2", "@slots=3,every=50ms",
+	"@slots=3,latest", "@slots=3,take=2", "@slots=3,take=2,try",
+	"@slots=3,take=3,timeout=150ms", "@slots=3,take=2,every=90ms,latest"};
 static const char *const lease_options[] = {"@timeout=150ms", "@timeout=none,owner=ci", "@shared",
 	"@shared,timeout=100ms,owner=ci", "@timeout=1s,frozen=wait", "@every=100ms",
 	"@timeout=300ms,latest", "@reenter,ttl=90ms", "@reenter,ttl=90ms,timeout=1s",
 	"@reenter,ttl=90ms,timeout=1s,shared,every=50ms", "@reenter,ttl=90ms,timeout=1s,latest"};
-static const char *const lease_slots_options[] = {"@slots=2", "@slots=2,timeout=200ms,owner=ci",
-	"@slots=2,timeout=1s,reenter,ttl=90ms", "@slots=2,timeout=100ms,every=30ms"};
+static const char *const lease_slots_options[] = {"@slots=3", "@slots=3,timeout=200ms,owner=ci",
+	"@slots=3,timeout=1s,reenter,ttl=90ms", "@slots=3,timeout=100ms,every=30ms",
+	"@slots=3,take=2,timeout=1s,reenter,ttl=90ms", "@slots=3,take=3"};
+static const uint32_t outcomes[] = {
+	OUTCOME_NONE, OUTCOME_NONE, OUTCOME_EXIT, OUTCOME_EXIT + 3, OUTCOME_SIGNAL + 15};
 static const char *const ttls[] = {"20ms", "100ms", "1500ms", NULL};
 
 /* How often each kind is chosen, of a hundred. */
@@ -217,6 +221,7 @@ struct act life_choose(struct life *life, const struct world *world)
 		strcpy(act.spec, "@all");
 	act.ttl = ttls[below(life, 4)];
 	act.ms = below(life, 40);
+	act.outcome = ANY(life, outcomes);
 	switch (act.kind) {
 	case ACT_OPEN: open_choose(life, world, &act); break;
 	case ACT_CLOSE:
@@ -243,8 +248,22 @@ struct act life_choose(struct life *life, const struct world *world)
 	return act;
 }
 
+static void lease_remove(struct world *world, const struct act *act)
+{
+	char spec[SPEC_ROOM + 16];
+	const int len = snprintf(spec, sizeof(spec), "%s", act->spec);
+
+	if (act->outcome != OUTCOME_NONE)
+		snprintf(spec + len, sizeof(spec) - (size_t)len, "%c%s=%u",
+			strchr(act->spec, '@') ? ',' : '@', outcome_word(act->outcome),
+			outcome_number(act->outcome));
+	removes(world, act->who, spec);
+}
+
 void life_do(struct world *world, const struct act *act)
 {
+	if (act->kind == ACT_CLOSE || act->kind == ACT_DIE || act->kind == ACT_PRUNE)
+		reports(world, act->id, act->outcome);
 	switch (act->kind) {
 	case ACT_OPEN: opens(world, act->who, act->spec); break;
 	case ACT_CLOSE: closes_id(world, act->id); break;
@@ -258,7 +277,7 @@ void life_do(struct world *world, const struct act *act)
 	case ACT_TAKE: takes(world, act->who, act->spec, act->ttl); break;
 	case ACT_TOUCH: touches(world, act->who, act->spec, act->ttl); break;
 	case ACT_REOPEN: reopens(world, act->who, act->spec); break;
-	case ACT_REMOVE: removes(world, act->who, act->spec); break;
+	case ACT_REMOVE: lease_remove(world, act); break;
 	case ACT_FREEZE: freezes(world, act->who, act->spec, act->ttl); break;
 	case ACT_UNFREEZE: unfreezes(world, act->who, act->spec); break;
 	case ACT_ADVANCE: advance(world, act->ms); break;

@@ -34,6 +34,7 @@ struct act {
 	const char *ttl;      /* of a freeze, a lease or a renewal, or NULL */
 	uint64_t id;          /* of a request, which can be closed, interrupted or renewed */
 	uint64_t token, ms;
+	uint32_t outcome; /* with which a hold or a lease ends */
 };
 
 struct life {

@@ -95,7 +95,7 @@ bool model_reenter(struct model *model, struct asker *asker)
 {
 	for (struct asker *a = model->askers; a < model->askers + model->count; a++) {
 		if (!asker->asked.reenter || !same_label(a, asker) || a->names != asker->names ||
-			a->asked.mode != asker->asked.mode)
+			a->asked.mode != asker->asked.mode || a->asked.take != asker->asked.take)
 			continue;
 		a->asked.ttl_ms = asker->asked.ttl_ms;
 		model_arm(model, a, model_after(model, true, a->asked.ttl_ms));
@@ -109,7 +109,8 @@ bool model_reenter(struct model *model, struct asker *asker)
 static bool slot_taken(const struct model *model, int name, uint32_t slot)
 {
 	for (const struct asker *a = model->askers; a < model->askers + model->count; a++)
-		if (a->stage == STAGE_HOLDS && (a->names & 1U << name) && a->slot[name] == slot)
+		if (a->stage == STAGE_HOLDS && (a->names & 1U << name) &&
+			(a->slots[name] >> slot & 1))
 			return true;
 	return false;
 }
@@ -117,8 +118,12 @@ static bool slot_taken(const struct model *model, int name, uint32_t slot)
 /* Gives one name to an asker that is being granted. */
 static void name_give(struct model *model, struct asker *asker, int name)
 {
-	while (slot_taken(model, name, asker->slot[name]))
-		asker->slot[name]++;
+	for (uint32_t slot = 0, left = asker->asked.take; asker->asked.slots > 1 && left > 0;
+		slot++)
+		if (!slot_taken(model, name, slot)) {
+			asker->slots[name] |= 1U << slot;
+			left--;
+		}
 	if (!asker->asked.every_ms)
 		return;
 	model->cooling[name] =
@@ -142,9 +147,9 @@ static bool has_room(const struct model *model, const struct asker *asker, unsig
 			continue;
 		if (a->asked.mode != asker->asked.mode || same_label(a, asker))
 			return false;
-		held++;
+		held += a->asked.take;
 	}
-	return asker->asked.mode == MODE_SHARED || held < asker->asked.slots;
+	return asker->asked.mode == MODE_SHARED || held + asker->asked.take <= asker->asked.slots;
 }
 
 static bool can_have_all(const struct model *model, const struct asker *asker)
@@ -197,6 +202,7 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 	int n = 0;
 
 	model->n_answers = 0;
+	model->failed = 0;
 	for (int i = model->count; i-- > 0;)
 		if (!is_leased(&model->askers[i]))
 			model_remove(model, &model->askers[i]);

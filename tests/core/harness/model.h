@@ -26,8 +26,8 @@ struct asker {
 	enum stage stage;
 	bool lease;    /* once it holds, `until` is on CLOCK_BOOTTIME, else on CLOCK_MONOTONIC */
 	bool replaced; /* by a later one with `latest` */
-	uint32_t slot[MODEL_NAMES];
-	unsigned names; /* a bit for each */
+	unsigned slots[MODEL_NAMES]; /* a bit for each number that it has there */
+	unsigned names;              /* a bit for each */
 	char who[16], spec[SPEC_ROOM];
 	struct spec asked; /* `owner` is never empty */
 };
@@ -42,9 +42,11 @@ struct model {
 	struct cooling {
 		uint64_t ends, armed; /* NEVER: none. Each name of a group has a copy */
 		uint64_t id, token;
+		uint32_t outcome;
 		char by[16];
 	} cooling[MODEL_NAMES];
 	uint64_t now, slept, arms; /* milliseconds; CLOCK_BOOTTIME is the sum */
+	uint64_t failed;           /* jobs, since the last restart */
 	struct outcome {
 		uint64_t id;
 		enum err err;

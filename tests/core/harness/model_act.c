@@ -194,6 +194,16 @@ static bool is_lease_on(const struct asker *asker, unsigned names)
 	return is_leased(asker) && !(names & ~asker->names);
 }
 
+/* Ends a hold whose holder has reported this outcome. */
+static void job_end(struct model *model, struct asker *asker, uint32_t outcome, bool killed)
+{
+	model->failed += outcome == OUTCOME_NONE ? killed : outcome != OUTCOME_EXIT;
+	for (int i = 0; i < MODEL_NAMES; i++)
+		if (model->cooling[i].id == asker->id)
+			model->cooling[i].outcome = outcome;
+	model_remove(model, asker);
+}
+
 /* What somebody does with a lease that is there, or not. */
 static void model_lease(struct model *model, const struct act *act, uint64_t id)
 {
@@ -225,7 +235,9 @@ static void model_lease(struct model *model, const struct act *act, uint64_t id)
 	} else {
 		model_answer(model, id, OK, 0);
 		if (act->kind == ACT_REMOVE)
-			model_remove(model, asker);
+			job_end(model, asker,
+				same_user(act->who, asker->who) ? act->outcome : OUTCOME_NONE,
+				false);
 	}
 }
 
@@ -255,7 +267,7 @@ static void model_end(struct model *model, const struct act *act)
 	struct asker *asker = model_find(model, act->id);
 
 	if (asker)
-		model_remove(model, asker);
+		job_end(model, asker, act->outcome, act->kind != ACT_CLOSE && act->ms % 2);
 }
 
 static void model_interrupt(struct model *model, uint64_t id)

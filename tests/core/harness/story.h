@@ -28,6 +28,7 @@ struct request {
 	uint64_t token;                     /* once it is granted */
 	uint64_t id;                        /* of its claim */
 	uint64_t queued_ns, interrupted_ns; /* for world_survive() */
+	uint32_t outcome;                   /* that its holder has reported */
 	enum hold_kind hold;                /* of a lock on a file */
 	struct locker locker;
 };
@@ -117,6 +118,9 @@ void dies_id(struct world *world, uint64_t id, int signal);
 void survived_id(struct world *world, uint64_t id, int signal);
 void interrupted_id(struct world *world, uint64_t id);
 uint64_t renews_id(struct world *world, uint64_t id, const char *ttl);
+
+/* The holder of a request reports an outcome. The host keeps it until the hold ends. */
+void reports(struct world *world, uint64_t id, uint32_t outcome);
 
 /* What the host sees of a process from now on: that it has a descriptor of request `id`, or has
  * not. Else it has what it opened, until that is closed. */
