@@ -29,12 +29,12 @@ struct audit {
 	const char *file; /* and not the mount's log, but this */
 };
 
-/* Takes --since. Returns false if that is no moment. */
-static bool since_parse(struct audit *audit, const char *text)
+/* Takes --since. Returns false after a message if that is no moment. */
+static bool since_parse(struct audit *audit, const struct args *args, const char *text)
 {
 	int64_t ms;
 
-	if (!moment_parse(text, MOMENT_LAST, &ms))
+	if (!args_take_since(args, text, &ms))
 		return false;
 	moment_stamp(audit->since, ms);
 	return true;
@@ -70,8 +70,7 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 	const struct flag flags[] = {
 		{FLAG("tail", FLAG_ON, &audit->tail, NULL, "print new events as they happen"),
 			.letter = 'f', .brief = "follow"},
-		{FLAG("since", FLAG_TEXT, &since, "WHEN",
-			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15:12Z")},
+		FLAG_SINCE(&since),
 		{FLAG("name", FLAG_TEXT, &audit->name, "LOCK",
 			"the same as the operand: only this name or path")},
 		{FLAG("json", FLAG_ON, &audit->json, NULL, "print the log's own lines")},
@@ -94,14 +93,9 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 	if (!args_parse(&args, argc, argv, code))
 		return false;
 	*code = CODE_USAGE;
-	if (since && !since_parse(audit, since))
-		args_refuse(&args,
-			"--since takes a time like 10m ago, yesterday, 18:00 or "
-			"2026-01-28T20:15:12Z, not '%s'",
-			since);
-	else if (!audit_operands(audit, &args))
+	if ((since && !since_parse(audit, &args, since)) || !audit_operands(audit, &args))
 		return false;
-	else if (audit->name)
+	if (audit->name)
 		*code = target_find(&audit->target, audit->name, name_accept, where);
 	else
 		*code = !audit->file && mount_find(&audit->target.mount, where) < 0 ? CODE_ERROR

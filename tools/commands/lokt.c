@@ -41,6 +41,10 @@ static const struct command {
 	{.name = "audit",
 		.run = audit_main,
 		.help = "show past or new events; audit verify checks the log"},
+	{.name = "stats",
+		.run = stats_main,
+		.help = "show what ran, who waited and what failed",
+		.release = 2},
 	{.name = "freeze", .run = freeze_main, .help = "deny new holds on a lock for a while"},
 	{.name = "unfreeze", .run = unfreeze_main, .help = "lift a freeze"},
 	{.name = "top", .run = top_main, .help = "show holders, waiters and events live"},
@@ -189,7 +193,8 @@ static int command_refuse(const char *word, const char *next)
 	char quoted[WORD_QUOTED];
 
 	word_quote(quoted, strlen(word) <= NAME_MAX ? word : "NAME");
-	for (size_t i = 0; i < COMMANDS; i++)
+	/* The first near command that begins with the word wins: "stat" is status, not stats. */
+	for (size_t i = 0; i < COMMANDS && !(near && strstr(near, word) == near); i++)
 		if (word_closer(word, commands[i].name, &distance))
 			near = commands[i].name;
 	if (near)

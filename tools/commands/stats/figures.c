@@ -1,0 +1,129 @@
+/* The table of lokt stats. See report.h. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/output.h"
+#include "base/statusline.h"
+#include "cell.h"
+#include "report.h"
+
+#define OTHERS "(others)"
+#define SPREAD_TITLES "   P50  P95  MAX"
+#define SPREAD_WIDTH 16 /* as those titles */
+#define AGO_WIDTH 7
+
+/* The widths of the columns that vary. */
+struct widths {
+	int name, grants, refusals, failures, outcome;
+};
+
+static void width_raise(int *width, size_t least)
+{
+	if ((int)least > *width)
+		*width = (int)least;
+}
+
+static size_t digits(uint64_t number)
+{
+	return (size_t)snprintf(NULL, 0, "%" PRIu64, number);
+}
+
+static void widths_fit(struct widths *widths, const char *name, const struct figures *figures)
+{
+	char outcome[RUN_WORD];
+
+	run_outcome(outcome, &figures->last);
+	width_raise(&widths->name, text_width(name));
+	width_raise(&widths->grants, digits(figures->grants));
+	width_raise(&widths->refusals, digits(figures->refusals));
+	width_raise(&widths->failures, digits(figures->failures));
+	width_raise(&widths->outcome, figures->last.token ? strlen(outcome) : 0);
+}
+
+static struct widths widths_find(const struct tally *tally, int width)
+{
+	struct widths widths = {sizeof("NAME") - 1, sizeof("GRANTS") - 1, sizeof("REFUSED") - 1,
+		sizeof("FAILED") - 1, sizeof("OUTCOME") - 1};
+
+	for (size_t i = 0; i < tally->count; i++)
+		widths_fit(&widths, tally->rows[i]->name, &tally->rows[i]->figures);
+	if (tally->overflowed)
+		widths_fit(&widths, OTHERS, &tally->others);
+	width -= 1 + widths.grants + 1 + widths.refusals + 1 + widths.failures + 2 * SPREAD_WIDTH +
+		AGO_WIDTH + widths.outcome;
+	if (widths.name > width)
+		widths.name = width;
+	width_raise(&widths.name, strlen("NAME"));
+	return widths;
+}
+
+static void titles_print(const struct widths *widths)
+{
+	printf("%*s  ---- WAIT ----  ---- HOLD ----  - LAST RUN -\n",
+		widths->name + widths->grants + widths->refusals + widths->failures + 3, "");
+	printf("%-*s %*s %*s %*s" SPREAD_TITLES SPREAD_TITLES "   AGO OUTCOME\n", widths->name,
+		"NAME", widths->grants, "GRANTS", widths->refusals, "REFUSED", widths->failures,
+		"FAILED");
+}
+
+/* Prints three durations, and in the blank after them a '+' if the longest has not ended. Returns true in that case. */
+static bool spread_print(const struct spread *spread)
+{
+	static const unsigned percents[] = {50, 95, 100};
+	const bool open = spread->open && spread->oldest_ms >= spread_percentile(spread, 100);
+	char text[CELL_TEXT];
+
+	for (size_t i = 0; i < sizeof(percents) / sizeof(percents[0]); i++) {
+		int64_t ms = spread->count ? (int64_t)spread_percentile(spread, percents[i]) : -1;
+
+		if (open && percents[i] == 100)
+			ms = (int64_t)spread->oldest_ms;
+		cell_duration(text, ms);
+		printf(" %4s", text);
+	}
+	putchar(open ? '+' : ' ');
+	return open;
+}
+
+/* Returns true if the row has a '+'. */
+static bool row_print(const struct widths *widths, const char *name, const struct figures *figures,
+	int64_t now_ms)
+{
+	const struct run *last = &figures->last;
+	const int64_t ago_ms = now_ms > last->at_ms ? now_ms - last->at_ms : 0;
+	char ago[CELL_TEXT], outcome[RUN_WORD] = "-";
+	bool open;
+
+	if ((int)text_width(name) > widths->name) {
+		puts(name);
+		name = "";
+	}
+	cell_print(name, widths->name);
+	printf(" %*" PRIu64 " %*" PRIu64 " %*" PRIu64 " ", widths->grants, figures->grants,
+		widths->refusals, figures->refusals, widths->failures, figures->failures);
+	open = spread_print(&figures->wait);
+	open |= spread_print(&figures->hold);
+	cell_duration(ago, last->token ? ago_ms : -1);
+	if (last->token)
+		run_outcome(outcome, last);
+	printf(" %4s ", ago);
+	cell_print_last(outcome, widths->outcome, last);
+	return open;
+}
+
+void figures_print(const struct survey *survey, int width)
+{
+	const struct tally *tally = &survey->tally;
+	const struct widths widths = widths_find(tally, width);
+	bool open = false;
+
+	titles_print(&widths);
+	for (size_t i = 0; i < tally->count; i++)
+		open |= row_print(
+			&widths, tally->rows[i]->name, &tally->rows[i]->figures, survey->now_ms);
+	if (tally->overflowed)
+		open |= row_print(&widths, OTHERS, &tally->others, survey->now_ms);
+	if (open && !*survey->target.name)
+		puts("+ is still going on; lokt status shows who holds and waits.");
+}

@@ -1,0 +1,73 @@
+/* See present.h. */
+#include "present.h"
+
+#include <stdio.h>
+
+#include "base/json.h"
+#include "base/moment.h"
+#include "client/cluster.h"
+
+static int64_t duration_of(const cJSON *item, const char *key)
+{
+	const int64_t ms = json_int(item, key, 0);
+
+	return ms > 0 ? ms : 0;
+}
+
+static int64_t time_of(const cJSON *item, const char *key, int64_t otherwise)
+{
+	int64_t ms;
+
+	return moment_parse(json_text(item, key), MOMENT_LAST, &ms) ? ms : otherwise;
+}
+
+/* Sets what holders, waiters and freezes have in common. */
+static void run_fill(struct run *run, enum run_state state, const cJSON *item)
+{
+	*run = (struct run){.state = state,
+		.token = (uint64_t)json_int(item, "token", 0),
+		.waited_ms = RUN_UNKNOWN,
+		.held_ms = RUN_UNKNOWN,
+		.pid = (uint32_t)json_int(item, "pid", 0),
+		.take = (uint32_t)json_int(item, "take", 0),
+		.shared = json_is(item, "mode", "shared"),
+		.group = json_count(item, "names") > 1};
+	json_names(run->names, sizeof(run->names), item);
+	snprintf(run->owner, sizeof(run->owner), "%s", json_text(item, "owner"));
+	snprintf(run->host, sizeof(run->host), "%s", host_of(item) ? host_of(item) : "");
+}
+
+static void lock_visit(const cJSON *lock, int64_t now_ms, present_visit *see, void *data)
+{
+	const cJSON *item;
+	struct run run;
+
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
+		run_fill(&run, RUN_HELD, item);
+		run.held_ms = duration_of(item, "age_ms");
+		run.at_ms = time_of(item, "acquired_ts", now_ms);
+		see(json_text(lock, "name"), &run, data);
+	}
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(lock, "waiters")) {
+		run_fill(&run, RUN_WAITING, item);
+		run.waited_ms = duration_of(item, "waited_ms");
+		run.at_ms = now_ms;
+		see(json_text(lock, "name"), &run, data);
+	}
+}
+
+void present_each(const cJSON *status, int64_t now_ms, present_visit *see, void *data)
+{
+	const cJSON *item;
+	struct run run;
+
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "freezes")) {
+		run_fill(&run, RUN_FROZEN, item);
+		run.at_ms = time_of(item, "since", now_ms);
+		run.held_ms = now_ms > run.at_ms ? now_ms - run.at_ms : 0;
+		snprintf(run.detail, sizeof(run.detail), "%s", json_text(item, "reason"));
+		see(run.names, &run, data);
+	}
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "locks"))
+		lock_visit(item, now_ms, see, data);
+}

@@ -1,0 +1,64 @@
+/* See run.h. */
+#include "run.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "core/base/outcome.h"
+
+const char *run_state_word(enum run_state state)
+{
+	static const char *const words[] = {
+		[RUN_RELEASED] = "released",
+		[RUN_EXPIRED] = "expired",
+		[RUN_BROKEN] = "broken",
+		[RUN_PRUNED] = "pruned",
+		[RUN_GRANTED] = "unknown",
+		[RUN_HELD] = "held",
+		[RUN_WAITING] = "waiting",
+		[RUN_REFUSED] = "refused",
+		[RUN_FREEZING] = "thawed",
+		[RUN_FROZEN] = "frozen",
+		[RUN_THAWED] = "thawed",
+	};
+
+	return words[state];
+}
+
+bool run_failed(const struct run *run)
+{
+	return run->outcome > OUTCOME_EXIT;
+}
+
+bool run_is_freeze(const struct run *run)
+{
+	return run->state >= RUN_FREEZING;
+}
+
+bool run_is_open(const struct run *run)
+{
+	return run->state == RUN_HELD || run->state == RUN_WAITING || run->state == RUN_FROZEN;
+}
+
+void run_outcome(char out[RUN_WORD], const struct run *run)
+{
+	const char *word = run_state_word(run->state);
+
+	if (strcmp(run->reason, "gone") == 0)
+		word = "host gone";
+	else if (strcmp(run->reason, "exited") == 0 || strcmp(run->reason, "reboot") == 0)
+		word = run->reason;
+	if (run->outcome == OUTCOME_NONE)
+		snprintf(out, RUN_WORD, "%s", word);
+	else
+		snprintf(out, RUN_WORD, "%s %u", outcome_word(run->outcome),
+			outcome_number(run->outcome));
+}
+
+void run_update(struct run *run, const struct run *later)
+{
+	run->state = later->state;
+	run->held_ms = later->held_ms;
+	run->outcome = later->outcome;
+	strcpy(run->reason, later->reason);
+}

@@ -1,0 +1,121 @@
+/* lokt stats: what ran, who waited and what failed. Here: the command line, and the lines around the report. */
+#include "base/commands.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <locale.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "base/moment.h"
+#include "base/output.h"
+#include "client/cluster.h"
+#include "client/name.h"
+#include "explain/refusal.h"
+#include "report.h"
+
+#define WIDTH_DEFAULT 80
+
+static bool stats_parse(struct survey *survey, bool *json, int argc, char **argv, int *code)
+{
+	const char *where = NULL, *since = NULL;
+	const struct flag flags[] = {
+		FLAG_SINCE(&since),
+		{FLAG("json", FLAG_ON, json, NULL, "print the figures as JSON")},
+		FLAG_MOUNT(&where),
+	};
+	struct args args = {.command = "stats",
+		.synopsis = "[NAME|PATH] [--since WHEN] [--json]",
+		.about = "Sums up the log for each name, the most waited for first: grants,\n"
+			 "refusals, failed jobs, the median (P50), P95 and longest wait and hold,\n"
+			 "and the last run. With a NAME it also draws a timeline of recent "
+			 "runs.\n" TARGET_HELP,
+		.flags = flags,
+		.nflags = sizeof(flags) / sizeof(flags[0])};
+
+	if (!args_parse(&args, argc, argv, code))
+		return false;
+	if (since && !args_take_since(&args, since, &survey->since_ms))
+		*code = CODE_USAGE;
+	else if (args.noperands > 0)
+		*code = target_settle(&survey->target, &args, name_accept, where);
+	else
+		*code = mount_find(&survey->target.mount, where) < 0 ? CODE_ERROR : CODE_OK;
+	return *code == CODE_OK;
+}
+
+static int width_find(void)
+{
+	const char *columns = getenv("COLUMNS");
+	const long wanted = columns ? strtol(columns, NULL, 10) : 0;
+	struct winsize size;
+
+	if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
+		return size.ws_col;
+	return wanted > 0 && wanted <= UINT16_MAX ? (int)wanted : WIDTH_DEFAULT;
+}
+
+/* Says from when the figures are complete. */
+static void coverage_print(const struct coverage *coverage, int64_t since_ms)
+{
+	const bool covered = since_ms > coverage->complete_ms;
+	char first[MOMENT_TEXT], complete[MOMENT_TEXT];
+
+	moment_spell(first, coverage->first_ms);
+	moment_spell(complete, covered ? since_ms : coverage->complete_ms);
+	if (coverage->first_seq == 0)
+		puts("This host has no line of the log yet.");
+	else if (covered)
+		printf("Counted since %s; that history is complete.\n", complete);
+	else if (coverage->gaps > 0)
+		printf("The log begins at %s and has %" PRIu64 " gap%s.\n"
+		       "The history is complete since %s.\n",
+			first, coverage->gaps, coverage->gaps == 1 ? "" : "s", complete);
+	else
+		printf("The history is complete since %s%s.\n", complete,
+			coverage->first_seq == 1 ? ", when the log began"
+						 : "; the rest is not kept");
+}
+
+static void words_print(const struct survey *survey)
+{
+	const int width = width_find();
+	const char *name = survey->target.name;
+
+	setlocale(LC_CTYPE, "C.UTF-8"); /* names are UTF-8 in any locale */
+	if (survey->tally.count > 0)
+		figures_print(survey, width);
+	else
+		printf("No runs or refusals%s%s.\n", *name ? " of " : "", name);
+	putchar('\n');
+	if (survey->story.count > 0)
+		timeline_print(survey, width);
+	coverage_print(&survey->coverage, survey->since_ms);
+}
+
+static int stats_run(struct survey *survey, bool json)
+{
+	int err;
+
+	cluster_warn_mount(&survey->target.mount);
+	err = survey_take(survey);
+	if (err == 0 && !json)
+		words_print(survey);
+	else if (err == 0 && !object_print(survey))
+		err = ENOMEM;
+	tally_finish(&survey->tally);
+	return err ? refusal_say(&survey->target.mount, DEED_READ, "audit", err, 0)
+		   : output_end(CODE_OK);
+}
+
+int stats_main(int argc, char **argv)
+{
+	static struct survey survey; /* too large for a small stack */
+	bool json = false;
+	int code;
+
+	return stats_parse(&survey, &json, argc, argv, &code) ? stats_run(&survey, json) : code;
+}

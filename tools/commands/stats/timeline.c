@@ -1,0 +1,172 @@
+/* The timeline of lokt stats NAME: a line for each entry, with a bar on a common axis. See report.h. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "axis.h"
+#include "base/duration.h"
+#include "base/output.h"
+#include "base/statusline.h"
+#include "cell.h"
+#include "report.h"
+
+#define LABEL_TEXT 640
+#define BAR_MAX 120
+#define BAR_LEAST 12
+#define FRAME_WIDTH 17 /* the bar's borders, two durations, and the blanks between all columns */
+
+/* The marks of a bar, in the order of the legend. */
+static const struct {
+	char mark;
+	const char *meaning;
+} marks[] = {{'.', "waited"}, {'#', "held"}, {'=', "shared"}, {'x', "refused"}, {'*', "frozen"},
+	{'>', "goes on"}, {'?', "end unknown"}};
+
+struct layout {
+	bool dated;               /* some entry is not of today */
+	int when, who, bar, note; /* widths */
+	struct axis axis;
+	bool used[128]; /* by mark */
+};
+
+/* Writes a local time. */
+static void when_write(char out[CELL_TEXT], int64_t ms, const char *format)
+{
+	const time_t seconds = (time_t)(ms / 1000);
+	struct tm tm;
+
+	if (!localtime_r(&seconds, &tm) || !strftime(out, CELL_TEXT, format, &tm))
+		strcpy(out, "-");
+}
+
+static void who_write(char out[LABEL_TEXT], const struct run *run)
+{
+	snprintf(out, LABEL_TEXT, "%s%s%s", *run->owner ? run->owner : "-", *run->host ? "@" : "",
+		run->host);
+}
+
+static void note_write(char out[LABEL_TEXT], const struct run *run)
+{
+	*out = '\0';
+	if (run_is_freeze(run)) {
+		text_append(out, LABEL_TEXT, "%s%s%s%s", *run->names == '@' ? "all " : "",
+			run->state == RUN_THAWED && run->held_ms < 0 ? "thawed" : "frozen",
+			*run->detail ? ": " : "", run->detail);
+	} else if (run->state == RUN_REFUSED) {
+		if (run->count > 1)
+			text_append(out, LABEL_TEXT, "%" PRIu64 " ", run->count);
+		text_append(out, LABEL_TEXT, "refused: %s", run->reason);
+	} else {
+		run_outcome(out, run);
+		if (run->take > 1)
+			text_append(out, LABEL_TEXT, ", %" PRIu32 " slots", run->take);
+		if (run->group)
+			text_append(out, LABEL_TEXT, " (%s)", run->names);
+	}
+}
+
+static void width_raise(int *width, const char *text, int most)
+{
+	const int needed = (int)text_width(text);
+
+	if (needed > *width)
+		*width = needed < most ? needed : most;
+}
+
+static void layout_find(struct layout *layout, const struct survey *survey, int width)
+{
+	char today[CELL_TEXT], day[CELL_TEXT], text[LABEL_TEXT];
+
+	when_write(today, survey->now_ms, "%F");
+	for (size_t i = 0; i < survey->story.count; i++) {
+		const struct run *run = &survey->story.shown[i]->run;
+
+		when_write(day, axis_span(run).from_ms, "%F");
+		layout->dated |= strcmp(day, today) != 0;
+		who_write(text, run);
+		width_raise(&layout->who, text, width / 5);
+		note_write(text, run);
+		width_raise(&layout->note, text, width / 4 + 1);
+	}
+	layout->when = layout->dated ? sizeof("12-31 23:59") - 1 : sizeof("23:59:59") - 1;
+	layout->bar = width - layout->when - layout->who - layout->note - FRAME_WIDTH;
+	if (layout->bar < BAR_LEAST)
+		layout->bar = BAR_LEAST;
+	if (layout->bar > BAR_MAX)
+		layout->bar = BAR_MAX;
+	axis_fit(&layout->axis, &survey->story, layout->bar);
+}
+
+/* A hold ends before the column in which the next begins, but has at least one. */
+static void bar_write(char bar[BAR_MAX + 1], const struct layout *layout, const struct run *run)
+{
+	const int asked = axis_column(&layout->axis, axis_span(run).from_ms);
+	const int begun = axis_column(&layout->axis, run->at_ms);
+	const int ended = axis_column(&layout->axis, axis_span(run).to_ms);
+	const char mark = run_is_freeze(run) ? '*' : run->shared ? '=' : '#';
+
+	memset(bar, ' ', (size_t)layout->bar);
+	bar[layout->bar] = '\0';
+	if (run->state == RUN_REFUSED) {
+		bar[begun] = bar[ended] = 'x';
+		return;
+	}
+	memset(bar + asked, '.', (size_t)(begun - asked));
+	memset(bar + begun, mark, (size_t)(ended > begun ? ended - begun : 1));
+	if (run_is_open(run))
+		bar[ended] = '>';
+	else if (run->state == RUN_GRANTED || run->state == RUN_FREEZING)
+		bar[begun] = '?';
+}
+
+static void entry_print(struct layout *layout, const struct run *run)
+{
+	char when[CELL_TEXT], waited[CELL_TEXT], held[CELL_TEXT];
+	char text[LABEL_TEXT], bar[BAR_MAX + 1];
+
+	when_write(when, axis_span(run).from_ms, layout->dated ? "%m-%d %H:%M" : "%T");
+	printf("%-*s  ", layout->when, when);
+	who_write(text, run);
+	cell_print(text, layout->who);
+	bar_write(bar, layout, run);
+	for (const char *mark = bar; *mark; mark++)
+		layout->used[(int)*mark] = true;
+	cell_duration(waited, run->waited_ms);
+	cell_duration(held, run->state == RUN_REFUSED ? RUN_UNKNOWN : run->held_ms);
+	printf(" |%s| %4s %4s  ", bar, waited, held);
+	note_write(text, run);
+	cell_print_last(text, layout->note, run);
+}
+
+static void legend_print(const struct layout *layout)
+{
+	char unit[DURATION_TEXT];
+	const char *gap = "";
+
+	for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++)
+		if (layout->used[(int)marks[i].mark]) {
+			printf("%s%c %s", gap, marks[i].mark, marks[i].meaning);
+			gap = "  ";
+		}
+	duration_spell(unit, layout->axis.unit_ms);
+	printf("\nA column is %s%s.\n", unit,
+		layout->axis.shortened ? "; idle time is left out" : "");
+}
+
+void timeline_print(const struct survey *survey, int width)
+{
+	struct layout layout = {.who = sizeof("WHO") - 1, .note = sizeof("OUTCOME") - 1};
+	const struct story *story = &survey->story;
+
+	layout_find(&layout, survey, width);
+	printf("%-*s  %-*s  %*s  WAIT HOLD  OUTCOME\n", layout.when, "ASKED", layout.who, "WHO",
+		layout.bar, "");
+	for (size_t i = 0; i < story->count; i++)
+		entry_print(&layout, &story->shown[i]->run);
+	if (story->omitted)
+		printf("and %" PRIu64 " more holding or waiting; lokt status shows all\n",
+			story->omitted);
+	putchar('\n');
+	legend_print(&layout);
+}
