@@ -57,8 +57,16 @@ END
 echo 'no line' >"$T/log" && sed -i "6r $T/log" "$M/audit.jsonl"
 same "a damaged line is a gap" 2 "$(stats .history.gaps)"
 
-# ---- the name with the most waiting is dropped early, comes back, and is still counted exactly ----
+# ---- entries are in the order of asking, also after the clock was set back ----
 echo '{"version":1}' >"$M/status.json"
+{
+	line 1 30 deny '"name":"x","owner":"second","reason":"held"'
+	line 2 31 acquire '"name":"x","owner":"first","token":1,"waited_ms":120000'
+	line 3 10 acquire '"name":"x","owner":"third","token":2,"waited_ms":0'
+} >"$M/audit.jsonl"
+same "the order" "first second third" "$(stats '.timeline[].owner' x)"
+
+# ---- the name with the most waiting is dropped early, comes back, and is still counted exactly ----
 awk -v form="$(line %d 00 acquire '"name":"%s","token":%d,"waited_ms":%d')" 'BEGIN {
 	for (i = 1; i <= 12000; i++)
 		printf form "\n", i, i == 1 || i == 12000 ? "late" : "n" i, i, i == 1 ? 0 : i, i

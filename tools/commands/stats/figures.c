@@ -124,6 +124,6 @@ void figures_print(const struct survey *survey, int width)
 			&widths, tally->rows[i]->name, &tally->rows[i]->figures, survey->now_ms);
 	if (tally->overflowed)
 		open |= row_print(&widths, OTHERS, &tally->others, survey->now_ms);
-	if (open && !*survey->target.name)
-		puts("+ is still going on; lokt status shows who holds and waits.");
+	if (open)
+		puts("+ has not ended yet");
 }

@@ -4,6 +4,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Makes the entry of a run. `fresh`: its `at_ms` is the time of this report, so an earlier time means a step of the clock. */
+static struct story_entry entry_make(struct story *story, const struct run *run, bool fresh)
+{
+	if (fresh && run->at_ms < story->latest_ms)
+		story->stepped_ms += story->latest_ms - run->at_ms;
+	if (fresh)
+		story->latest_ms = run->at_ms;
+	return (struct story_entry){
+		run->at_ms + story->stepped_ms - (run->waited_ms > 0 ? run->waited_ms : 0),
+		++story->orders, *run};
+}
+
 /* Returns the entry that `run` is a later report of, or NULL. */
 static struct story_entry *pending_find(struct story *story, const struct run *run)
 {
@@ -19,7 +31,7 @@ static struct story_entry *pending_find(struct story *story, const struct run *r
 }
 
 /* Adds an entry. If there is no room, it replaces the oldest grant that the status has not confirmed. */
-static void pending_add(struct story *story, const struct run *run, uint64_t order)
+static void pending_add(struct story *story, const struct run *run, bool fresh)
 {
 	struct story_entry *entry = NULL;
 
@@ -31,7 +43,7 @@ static void pending_add(struct story *story, const struct run *run, uint64_t ord
 			if (old->run.state == RUN_GRANTED && (!entry || old->order < entry->order))
 				entry = old;
 	if (entry)
-		*entry = (struct story_entry){order, *run};
+		*entry = entry_make(story, run, fresh);
 }
 
 static void pending_remove(struct story *story, struct story_entry *entry)
@@ -39,9 +51,9 @@ static void pending_remove(struct story *story, struct story_entry *entry)
 	*entry = story->pending[--story->npending];
 }
 
-static void ended_add(struct story *story, const struct run *run, uint64_t order)
+static void ended_add(struct story *story, struct story_entry entry)
 {
-	story->ended[story->nended++ % STORY_ENDED] = (struct story_entry){order, *run};
+	story->ended[story->nended++ % STORY_ENDED] = entry;
 }
 
 /* Refusals for one reason share an entry until something else happens. A job that polls would else fill the timeline. */
@@ -62,7 +74,7 @@ static void refusal_add(struct story *story, const struct run *run)
 			own->pid = 0;
 		return;
 	}
-	ended_add(story, run, ++story->orders);
+	ended_add(story, entry_make(story, run, true));
 	story->refusals++;
 }
 
@@ -84,7 +96,7 @@ static void end_add(struct story *story, const struct run *run, bool early)
 	if (entry && run_is_freeze(run))
 		entry->run.held_ms = freeze_length(&entry->run, run->at_ms);
 	if (!early)
-		ended_add(story, entry ? &entry->run : run, entry ? entry->order : 0);
+		ended_add(story, entry ? *entry : entry_make(story, run, false));
 	if (entry)
 		pending_remove(story, entry);
 }
@@ -95,9 +107,9 @@ static void freeze_add(struct story *story, const struct run *run)
 	struct story_entry *entry = pending_find(story, run);
 
 	if (!entry) {
-		pending_add(story, run, ++story->orders);
+		pending_add(story, run, true);
 	} else if (entry->run.expires_ms < run->at_ms) { /* its thaw was in a gap */
-		*entry = (struct story_entry){++story->orders, *run};
+		*entry = entry_make(story, run, true);
 	} else {
 		entry->run.expires_ms = run->expires_ms;
 		strcpy(entry->run.detail, run->detail);
@@ -117,7 +129,7 @@ static void present_add(struct story *story, const struct run *run)
 		if (run->state == RUN_FROZEN && run->at_ms > entry->run.at_ms) /* extended */
 			entry->run.held_ms += run->at_ms - entry->run.at_ms;
 	} else {
-		pending_add(story, run, 0);
+		pending_add(story, run, false);
 	}
 }
 
@@ -132,9 +144,9 @@ void story_add(struct story *story, const struct run *run, bool early)
 		break;
 	case RUN_WAITING:
 		if (story->waiters++ < STORY_OPEN)
-			pending_add(story, run, ++story->orders);
+			pending_add(story, run, true);
 		break;
-	case RUN_GRANTED: pending_add(story, run, ++story->orders); break;
+	case RUN_GRANTED: pending_add(story, run, true); break;
 	case RUN_FREEZING: freeze_add(story, run); break;
 	case RUN_HELD:
 	case RUN_FROZEN: present_add(story, run); break;
@@ -142,15 +154,14 @@ void story_add(struct story *story, const struct run *run, bool early)
 	}
 }
 
-/* The order of the log decides, since the clock may have been set. An entry whose beginning was not read has none. */
 static int order_compare(const void *left, const void *right)
 {
 	const struct story_entry *a = *(const struct story_entry *const *)left;
 	const struct story_entry *b = *(const struct story_entry *const *)right;
 
-	if (a->order != b->order)
-		return a->order < b->order ? -1 : 1;
-	return (a->run.at_ms > b->run.at_ms) - (a->run.at_ms < b->run.at_ms);
+	if (a->asked_ms != b->asked_ms)
+		return a->asked_ms < b->asked_ms ? -1 : 1;
+	return (a->order > b->order) - (a->order < b->order);
 }
 
 /* Shows an entry that is over, in place of the oldest if there are enough. */

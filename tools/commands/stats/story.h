@@ -12,7 +12,8 @@
 #define STORY_PENDING 512 /* grants whose wait is remembered until their end is read */
 
 struct story_entry {
-	uint64_t order; /* in which they began */
+	int64_t asked_ms; /* when it began, by a clock that is never set back */
+	uint64_t order;   /* in which it was read */
 	struct run run;
 };
 
@@ -23,7 +24,8 @@ struct story {
 	size_t nended, npending;                   /* `nended` counts all that ever were there */
 	size_t refusals; /* the last entries of `ended` that a further refusal may join */
 	uint64_t orders;
-	uint64_t holders, waiters; /* that the status has reported */
+	int64_t latest_ms, stepped_ms; /* the newest time read, and the sum of the steps back */
+	uint64_t holders, waiters;     /* that the status has reported */
 
 	/* Set by story_close(). */
 	const struct story_entry *shown[STORY_SHOWN];

@@ -21,7 +21,7 @@ static const struct {
 	char mark;
 	const char *meaning;
 } marks[] = {{'.', "waited"}, {'#', "held"}, {'=', "shared"}, {'x', "refused"}, {'*', "frozen"},
-	{'>', "goes on"}, {'?', "end unknown"}};
+	{'>', "not ended"}, {'?', "end unknown"}};
 
 struct layout {
 	bool dated;               /* some entry is not of today */
