@@ -16,6 +16,7 @@
 #include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "core/base/outcome.h"
 #include "core/base/renewal.h"
 #include "mount.h"
 
@@ -59,8 +60,8 @@ static int view_open(const char *path)
 	return fd < 0 && errno == EROFS ? open(path, O_RDONLY | O_CLOEXEC) : fd;
 }
 
-/* Sends a renewal to such a file. Returns 0 or an errno: EROFS if the daemon is too old for the view. */
-static int renewal_send(int fd, const char text[RENEWAL_SIZE])
+/* Sends a command to such a file. Returns 0 or an errno: EROFS if the daemon is too old for the view. */
+static int command_send(int fd, const char text[RENEWAL_SIZE])
 {
 	if (write(fd, text, strlen(text)) >= 0 ||
 		(errno == EBADF && ioctl(fd, RENEWAL_IOCTL, text) == 0))
@@ -98,11 +99,19 @@ int hold_renew(struct hold *hold)
 {
 	static const char command[RENEWAL_SIZE] = "renew";
 	const int64_t now = monotonic_ms();
-	const int err = renewal_send(hold->fd, command);
+	const int err = command_send(hold->fd, command);
 
 	if (err == 0)
 		hold->since_ms = now;
 	return err;
+}
+
+int hold_report(const struct hold *hold, uint32_t outcome)
+{
+	char text[RENEWAL_SIZE] = "";
+
+	snprintf(text, sizeof(text), "%s %" PRIu32, outcome_word(outcome), outcome_number(outcome));
+	return command_send(hold->fd, text);
 }
 
 int hold_renew_name(const struct mount *mount, const char *name, int64_t ttl_ms)
@@ -117,7 +126,7 @@ int hold_renew_name(const struct mount *mount, const char *name, int64_t ttl_ms)
 	text_append(text, sizeof(text), "%s", name);
 	if (ttl_ms != DURATION_UNSET)
 		text_append(text, sizeof(text), " %" PRId64 "ms", ttl_ms);
-	err = renewal_send(fd, text);
+	err = command_send(fd, text);
 	close(fd);
 	return err;
 }
@@ -175,13 +184,70 @@ int hold_slots(struct hold *hold, char out[SLOTS_TEXT])
 
 void slots_list(char out[SLOTS_TEXT], const cJSON *item)
 {
-	const cJSON *slot;
+	uint32_t numbers[SLOTS_MOST];
+	const size_t count = slots_read(numbers, item, NULL), take = slots_taken(item);
 
 	*out = '\0';
+	for (size_t i = 0; i < count; i++)
+		text_append(out, SLOTS_TEXT, "%s%" PRIu32,
+			i % take    ? ","
+				: i ? " "
+				    : "",
+			numbers[i]);
+}
+
+/* Returns the place of a name in a group, or 0 outside a group. */
+static size_t name_place(const cJSON *item, const char *name)
+{
+	const cJSON *each;
+	size_t place = 0;
+
+	cJSON_ArrayForEach(each, cJSON_GetObjectItemCaseSensitive(item, "names")) {
+		if (cJSON_IsString(each) && strcmp(each->valuestring, name) == 0)
+			break;
+		place++;
+	}
+	return place;
+}
+
+size_t slots_read(uint32_t out[SLOTS_MOST], const cJSON *item, const char *name)
+{
+	const size_t take = slots_taken(item), place = name ? name_place(item, name) : 0;
+	size_t count = 0, seen = 0;
+	const cJSON *slot;
+
 	if (json_int(item, "slot", -1) >= 0)
-		text_append(out, SLOTS_TEXT, "%" PRId64, json_int(item, "slot", 0));
-	cJSON_ArrayForEach(slot, cJSON_GetObjectItemCaseSensitive(item, "slot_list"))
-		text_append(out, SLOTS_TEXT, "%s%d", *out ? " " : "", slot->valueint);
+		out[count++] = (uint32_t)json_int(item, "slot", 0);
+	cJSON_ArrayForEach(slot, cJSON_GetObjectItemCaseSensitive(item, "slot_list")) {
+		if ((!name || seen++ / take == place) && count < SLOTS_MOST)
+			out[count++] = (uint32_t)(int64_t)slot->valuedouble;
+	}
+	return count;
+}
+
+size_t slots_taken(const cJSON *item)
+{
+	const int64_t take = json_int(item, "take", 1);
+
+	return take > 1 ? (size_t)take : 1;
+}
+
+int64_t slots_used(const cJSON *status)
+{
+	const cJSON *holder;
+	int64_t used = 0;
+
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
+		used += (int64_t)slots_taken(holder);
+	return used;
+}
+
+bool take_is_unknown(const struct mount *mount)
+{
+	char path[PATH_MAX];
+
+	return mount_path(mount, "locks", "x@slots=2,take=2", path) == 0 &&
+		access(path, F_OK) < 0 && errno == EINVAL;
 }
 
 int hold_glance(const struct hold *hold)

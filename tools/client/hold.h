@@ -3,6 +3,7 @@
 #define TOOLS_HOLD_H
 
 #include <signal.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 #include <cjson/cJSON.h>
@@ -10,6 +11,7 @@
 struct mount;
 
 #define HOLD_LINE 4096  /* room for the line of a hold or lease */
+#define SLOTS_MOST 128  /* slot numbers of one hold */
 #define SLOTS_TEXT 1536 /* room for the slots of the largest group */
 
 struct hold {
@@ -28,6 +30,10 @@ int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
 
 /* Writes `renew`. Returns 0, ESTALE if the hold is lost, or another errno: not known. */
 int hold_renew(struct hold *hold);
+
+/* Reports how the job has ended, as in core/base/outcome.h. The mount logs that at the release. Returns 0 or an errno: EINVAL
+ * if the daemon is too old. */
+int hold_report(const struct hold *hold, uint32_t outcome);
 
 /* Renews the hold or lease of this process on a name through the file renew. `ttl_ms` may be DURATION_UNSET. Returns 0 or
  * an errno: ENOENT if there is none. */
@@ -52,9 +58,22 @@ int hold_look(struct hold *hold);
 /* Writes the slots of the hold, as slots_list() does. Returns as hold_look(). */
 int hold_slots(struct hold *hold, char out[SLOTS_TEXT]);
 
-/* Writes the slot of a holder, a hold's line or an event, or "" if it has none. A group has a number for each of its sorted
- * names, separated by spaces. */
+/* Writes the slot of a holder, a hold's line or an event, or "" if it has none. Commas separate the slots of one name, and
+ * spaces the sorted names of a group: "0,1 2,3". */
 void slots_list(char out[SLOTS_TEXT], const cJSON *item);
+
+/* Reads the numbers of an item's slots at `name`, or at all its names (NULL), and returns their count. That is 0 outside a
+ * pool, and for a hold that takes too many slots to number them. */
+size_t slots_read(uint32_t out[SLOTS_MOST], const cJSON *item, const char *name);
+
+/* Returns how many slots a holder or waiter takes at each of its names. It is at least 1. */
+size_t slots_taken(const cJSON *item);
+
+/* Returns how many slots the holders in the status of a lock take together. */
+int64_t slots_used(const cJSON *status);
+
+/* Returns true if the daemon is of a release without the option take. */
+bool take_is_unknown(const struct mount *mount);
 
 /* Gives it back. Nothing if there is none. */
 void hold_drop(struct hold *hold);

@@ -10,6 +10,7 @@
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "core/base/outcome.h"
 #include "label.h"
 #include "mount.h"
 #include "request.h"
@@ -105,17 +106,35 @@ int lease_renew(const struct lease *lease, int64_t ttl_ms)
 	return write(lease->fd, text, strlen(text)) < 0 ? errno : 0;
 }
 
+/* Unlinks a lease. It leaves the outcome out, and clears it, if the daemon is too old or the file's name too long. */
+static int lease_remove(
+	const struct mount *mount, const char *names, const char *label, uint32_t *outcome)
+{
+	struct request request = request_of(names, label);
+	char path[PATH_MAX];
+
+	for (;; *outcome = OUTCOME_NONE) {
+		request.outcome = *outcome;
+		int err = lease_path(mount, &request, path);
+
+		if (err == 0 && unlink(path) < 0)
+			err = errno;
+		if (*outcome == OUTCOME_NONE || (err != EINVAL && err != ENAMETOOLONG))
+			return err;
+	}
+}
+
 /* The lease may have passed to a waiter since the open. Without a label, an admin's unlink would break that one. */
-int lease_drop(const struct lease *lease, const struct mount *mount, const char *names)
+int lease_drop(
+	const struct lease *lease, const struct mount *mount, const char *names, uint32_t *outcome)
 {
 	cJSON *line = json_parse(lease->line);
 	const char *owner = json_text(line, "owner");
-	const struct request request = request_of(names, label_is_valid(owner) ? owner : "");
-	char path[PATH_MAX];
-	const int err = line ? lease_path(mount, &request, path) : ENOMEM;
+	const char *label = label_is_valid(owner) ? owner : "";
+	const int err = line ? lease_remove(mount, names, label, outcome) : ENOMEM;
 
 	cJSON_Delete(line);
-	return err == 0 && unlink(path) < 0 ? errno : err;
+	return err;
 }
 
 /* Interprets the errno of a call about a lease. The folder is also empty while nothing is mounted, and a host that has just
@@ -168,15 +187,12 @@ int lease_extend(const struct mount *mount, const char *name, const char *label,
 }
 
 /* The look keeps a refusal out of the log, where the name has passed to another lease. */
-int lease_cancel(const struct mount *mount, const char *name, const char *label)
+int lease_cancel(const struct mount *mount, const char *name, const char *label, uint32_t outcome)
 {
-	const struct request request = request_of(name, label);
-	char path[PATH_MAX];
-	int err;
+	const int err = lease_look(mount, name, label);
 
-	if ((err = lease_look(mount, name, label)) || (err = lease_path(mount, &request, path)))
-		return err;
-	return unlink(path) == 0 ? 0 : absence_judge(mount, name, label, errno);
+	return err ? err
+		   : absence_judge(mount, name, label, lease_remove(mount, name, label, &outcome));
 }
 
 void lease_close(struct lease *lease)

@@ -29,8 +29,10 @@ int lease_open(
 /* Renews an open lease for `ttl_ms`, or for as long as before (DURATION_UNSET). Returns 0 or an errno: ESTALE if it has ended. */
 int lease_renew(const struct lease *lease, int64_t ttl_ms);
 
-/* Releases the lease that lease_open() has found. Returns as that does. */
-int lease_drop(const struct lease *lease, const struct mount *mount, const char *names);
+/* Releases the lease that lease_open() has found, and reports `*outcome` as in core/base/outcome.h. Sets that to OUTCOME_NONE
+ * if the daemon has refused it. Returns as lease_open(). */
+int lease_drop(
+	const struct lease *lease, const struct mount *mount, const char *names, uint32_t *outcome);
 
 /* The next three find a lease by one name and a label that no other has. They keep nothing open, so they work across
  * restarts of the daemon. They return 0, ESTALE if the lease has certainly ended, or another errno if that is not known. */
@@ -41,8 +43,8 @@ int lease_look(const struct mount *mount, const char *name, const char *label);
 /* Renews it for `ttl_ms`. */
 int lease_extend(const struct mount *mount, const char *name, const char *label, int64_t ttl_ms);
 
-/* Releases it. */
-int lease_cancel(const struct mount *mount, const char *name, const char *label);
+/* Releases it, and reports the outcome if the daemon accepts that. */
+int lease_cancel(const struct mount *mount, const char *name, const char *label, uint32_t outcome);
 
 /* Closes the file, if it is open. The lease stays, and so does `line`. */
 void lease_close(struct lease *lease);

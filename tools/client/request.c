@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "core/base/outcome.h"
 
 /* Appends an option: '@' before the first, ',' before the others. */
 static void option_add(char out[REQUEST_ROOM], const char *format, ...)
@@ -46,12 +47,17 @@ void request_write(const struct request *request, char out[REQUEST_ROOM])
 		option_add(out, "frozen=wait");
 	if (request->slots)
 		option_add(out, "slots=%" PRIu64, request->slots);
+	if (request->take > 1)
+		option_add(out, "take=%" PRIu64, request->take);
 	if (request->every_ms)
 		time_add(out, "every", request->every_ms);
 	if (request->latest)
 		option_add(out, "latest");
 	if (request->reenter)
 		option_add(out, "reenter");
+	if (request->outcome != OUTCOME_NONE)
+		option_add(out, "%s=%" PRIu32, outcome_word(request->outcome),
+			outcome_number(request->outcome));
 	if (request->owner && *request->owner)
 		option_add(out, "owner=%s", request->owner);
 }

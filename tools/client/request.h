@@ -15,6 +15,8 @@ struct request {
 	bool latest, reenter;
 	int64_t every_ms;  /* 0: not said */
 	uint64_t slots;    /* 0: not said */
+	uint64_t take;     /* how many of the slots; 0: not said */
+	uint32_t outcome;  /* for the removal of a lease, as in core/base/outcome.h */
 	const char *owner; /* the label; NULL or "": the user's name */
 };
 

@@ -1,6 +1,7 @@
 /* See acquire.h. */
 #include "acquire.h"
 
+#include <inttypes.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -76,6 +77,12 @@ int acquire_check(const struct args *args, const struct request *request)
 		return args_refuse(args, "--try does not wait; leave out --wait and --timeout");
 	if (request->shared && request->slots)
 		return args_refuse(args, "--shared and --slots exclude each other");
+	if (request->take > 1 && !request->slots)
+		return args_refuse(args, "--take needs the size of the pool; add --slots N");
+	if (request->take > 1 && request->take > request->slots)
+		return args_refuse(args,
+			"--take %" PRIu64 " can never be granted: it is more than --slots %" PRIu64,
+			request->take, request->slots);
 	if (request->latest && (request->try || request->timeout_ms == 0))
 		return args_refuse(args, "--latest is for waiters; leave out %s",
 			request->try ? "--try" : "--timeout 0");

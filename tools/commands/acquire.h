@@ -24,6 +24,11 @@ struct request;
 		FLAG("slots", FLAG_NUMBER, &(request)->slots, "N", "be one of up to N holders"),   \
 			.least = 1, .limit = 1000000                                               \
 	}
+#define FLAG_TAKE(request)                                                                         \
+	{                                                                                          \
+		FLAG("take", FLAG_NUMBER, &(request)->take, "N", "take N of the --slots at once"), \
+			.least = 1, .limit = 1000000                                               \
+	}
 #define FLAG_EVERY(request)                                                                        \
 	{                                                                                          \
 		FLAG("every", FLAG_TIME, &(request)->every_ms, "DUR",                              \

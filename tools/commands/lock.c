@@ -109,6 +109,7 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 			"renew the lease if your label has it already")},
 		FLAG_SHARED(request, 0),
 		FLAG_SLOTS(request),
+		FLAG_TAKE(request),
 		FLAG_EVERY(request),
 		FLAG_LATEST(request),
 		{FLAG("json", FLAG_ON, &wish->json, NULL, "print the lease as JSON")},
@@ -186,16 +187,13 @@ static void lock_report(const struct wish *wish, const struct lease *lease)
 	char ttl[DURATION_TEXT], slots[SLOTS_TEXT], names[REFUSAL_TEXT];
 
 	duration_spell(ttl, json_int(line, "ttl_ms", 0));
-	slots_list(slots, line);
+	slots_spell(slots, line);
 	json_names(names, sizeof(names), line);
 	if (line && wish->json)
 		fputs(lease->line, stdout);
 	else if (line && !wish->quiet)
 		printf("%s is leased to %s for %s%s%s\n", names, json_text(line, "owner"), ttl,
-			strchr(slots, ' ') ? ", slots "
-				: *slots   ? ", slot "
-					   : "",
-			slots);
+			*slots ? ", " : "", slots);
 	cJSON_Delete(line);
 }
 

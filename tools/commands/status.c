@@ -53,12 +53,13 @@ static void cell_process(struct table *table, size_t column, const cJSON *item, 
 }
 
 /* The table has this column only while a holder has a slot. */
-static void cell_slot(struct table *table, const cJSON *holder)
+static void cell_slot(struct table *table, const cJSON *holder, const char *name)
 {
-	char text[48];
+	char text[SLOTS_TEXT] = "";
 
-	snprintf(text, sizeof(text), "%" PRId64 " (of %" PRId64 ")", json_int(holder, "slot", 0),
-		json_int(holder, "slots", 1));
+	if (slots_append(text, sizeof(text), holder, name) == 0 && !slots_spell(text, holder))
+		return;
+	text_append(text, sizeof(text), " (of %" PRId64 ")", json_int(holder, "slots", 1));
 	table_cell(table, COLUMN_SLOT, text, NULL);
 }
 
@@ -114,8 +115,7 @@ static void lock_row(struct table *table, const cJSON *lock, bool cluster)
 		table_number(table, 7, first ? json_count(lock, "waiters") : 0);
 		if (first)
 			cell_time(table, 8, freeze, "remaining_ms");
-		if (json_int(holder, "slot", -1) >= 0)
-			cell_slot(table, holder);
+		cell_slot(table, holder, json_text(lock, "name"));
 		holder = holder ? holder->next : NULL;
 	}
 }
@@ -158,8 +158,10 @@ static void all_print(const cJSON *status)
 /* All that is told of a holder in one cell: how it holds, by which grant, who and where it is. */
 static void cell_grant(struct table *table, size_t column, const cJSON *holder)
 {
-	int64_t slots = json_int(holder, "slots", 1);
-	char text[REFUSAL_TEXT], names[REFUSAL_TEXT], keeper[REFUSAL_TEXT];
+	const int64_t slots = json_int(holder, "slots", 1);
+	const size_t take = slots_taken(holder);
+	char text[REFUSAL_TEXT], names[REFUSAL_TEXT], keeper[REFUSAL_TEXT],
+		numbers[SLOTS_TEXT] = "";
 
 	json_names(names, sizeof(names), holder);
 	keeper_spell(keeper, holder);
@@ -167,10 +169,12 @@ static void cell_grant(struct table *table, size_t column, const cJSON *holder)
 	if (holder_call(holder))
 		text_append(text, sizeof(text), " %s", holder_call(holder));
 	ranges_append(text, sizeof(text), holder);
-	if (slots > 1)
+	if (take > 1)
+		snprintf(text, sizeof(text), "%zu of %" PRId64 " slots", take, slots);
+	else if (slots > 1)
 		snprintf(text, sizeof(text), "one of %" PRId64 " slots", slots);
-	if (json_int(holder, "slot", -1) >= 0)
-		text_append(text, sizeof(text), ", slot %" PRId64, json_int(holder, "slot", 0));
+	if (slots_append(numbers, sizeof(numbers), holder, NULL) > 0)
+		text_append(text, sizeof(text), ", slot%s %.128s", take > 1 ? "s" : "", numbers);
 	text_append(text, sizeof(text), ", token %" PRId64 ", uid %" PRId64,
 		json_int(holder, "token", 0), json_int(holder, "uid", 0));
 	if (!host_of(holder))

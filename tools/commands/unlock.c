@@ -16,16 +16,20 @@
 #include "client/mount.h"
 #include "client/name.h"
 #include "base/output.h"
+#include "core/base/outcome.h"
 #include "explain/leases.h"
 #include "explain/refusal.h"
 #include "explain/victims.h"
 #include "client/target.h"
+
+#define NO_EXIT UINT64_MAX
 
 /* What a user wants to be released. */
 struct wish {
 	struct target target;
 	char label[LABEL_ROOM];
 	const char *only; /* with `force`, the label whose holds are broken; NULL: all */
+	uint64_t exit;    /* the job's exit code, or NO_EXIT */
 	bool force, json;
 };
 
@@ -36,6 +40,9 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 		{FLAG("force", FLAG_ON, &wish->force, NULL,
 			"break the holds on NAME (all, or --owner's) and its cooldown")},
 		FLAG_OWNER(&owner),
+		{FLAG("exit", FLAG_NUMBER, &wish->exit, "CODE",
+			 "log CODE as the exit code of the lease's job"),
+			.limit = 255},
 		{FLAG("json", FLAG_ON, &wish->json, NULL, "print the released tokens as JSON")},
 		FLAG_MOUNT(&where),
 	};
@@ -54,6 +61,8 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 		return false;
 	*code = CODE_USAGE;
 	wish->only = owner;
+	if (wish->force && wish->exit != NO_EXIT)
+		return !args_refuse(&args, "--exit is for your own lease; leave out --force");
 	if (args.noperands == 1 && !wish->force &&
 		target_redirect("unlock", args.operands[0], where))
 		return false;
@@ -112,16 +121,22 @@ static int unlock_lease(const struct wish *wish, cJSON *tokens)
 {
 	const struct target *target = &wish->target;
 	struct lease lease;
+	uint32_t outcome =
+		wish->exit == NO_EXIT ? OUTCOME_NONE : OUTCOME_EXIT + (uint32_t)wish->exit;
 	uint64_t token = 0;
 	int err;
 
 	if (!lease_find(&lease, &target->mount, target->name, wish->label, &err))
 		return CODE_ERROR;
 	if (err == 0)
-		err = lease_drop(&lease, &target->mount, target->name);
+		err = lease_drop(&lease, &target->mount, target->name, &outcome);
 	lease_close(&lease);
 	if (err)
 		return unlock_refuse(wish, err);
+	if (wish->exit != NO_EXIT && outcome == OUTCOME_NONE)
+		say("%s is released without its exit code: the daemon is too old, or the names and "
+		    "the label are too long",
+			target->name);
 	lease_host_warn(&target->mount, &lease, wish->label, "released");
 	json_u64(lease.line, "token", &token);
 	cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)token));
@@ -311,7 +326,7 @@ static void tokens_print(const struct wish *wish, const cJSON *tokens, bool clea
 
 int unlock_main(int argc, char **argv)
 {
-	struct wish wish = {0};
+	struct wish wish = {.exit = NO_EXIT};
 	bool cleared = false;
 	cJSON *tokens;
 	int code;

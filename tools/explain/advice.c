@@ -72,7 +72,7 @@ static void share_advise(struct advice *advice, const cJSON *status, const char 
 	if (json_is(holder, "mode", "shared"))
 		advice_add(advice, "shares it with its holders at once",
 			"lokt guard %s --shared -- COMMAND", name);
-	if (slots > json_count(status, "holders"))
+	if (slots > slots_used(status))
 		advice_add(advice, "takes a free slot at once",
 			"lokt guard %s --slots %" PRId64 " -- COMMAND", name, slots);
 }

@@ -100,10 +100,18 @@ static void grant_add(char *out, const cJSON *event)
 	number_add(out, event, "token", "token");
 	if (json_is(event, "event", "token-jump"))
 		number_add(out, event, "next_token", "to");
-	slots_list(slots, event);
-	if (*slots)
-		out_add(out, "slot%s %.64s", strchr(slots, ' ') ? "s" : "", slots);
+	if (slots_spell(slots, event))
+		out_add(out, "%.70s", slots);
 	time_add(out, event, "every_ms", "every");
+}
+
+/* A signal is the outcome of a job, or it has killed the holder or the server. */
+static void end_add(char *out, const cJSON *event)
+{
+	const bool outcome = json_is(event, "event", "release") || json_int(event, "told", 0) > 0;
+
+	number_add(out, event, "exit", "exit");
+	number_add(out, event, "signal", outcome ? "signal" : "by signal");
 }
 
 void event_spell(char out[EVENT_TEXT], const cJSON *event)
@@ -128,7 +136,7 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 		out_add(out, "%.64s", json_text(event, "reason"));
 	if (*json_text(event, "limit"))
 		out_add(out, "%.64s", json_text(event, "limit"));
-	number_add(out, event, "signal", "by signal");
+	end_add(out, event);
 	number_add(out, event, "size", "bytes");
 	time_add(out, event, "waited_ms", "waited");
 	time_add(out, event, "held_ms", "held");

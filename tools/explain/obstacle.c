@@ -25,11 +25,56 @@ void terms_append(char *out, size_t room, const cJSON *waiter)
 	duration_spell(every, json_int(waiter, "every_ms", 0));
 	if (json_is(waiter, "kind", "lease") && !holder_is_lease(waiter))
 		text_append(out, room, "%sfor a lease", *out ? ", " : "");
+	if (slots_taken(waiter) > 1 && json_int(waiter, "position", 0) > 0)
+		text_append(out, room, "%stakes %zu slots", *out ? ", " : "", slots_taken(waiter));
 	if (json_int(waiter, "every_ms", 0) > 0)
 		text_append(out, room, "%severy %s", *out ? ", " : "", every);
 	if (json_true(waiter, "latest"))
 		text_append(out, room, "%slatest", *out ? ", " : "");
 	ranges_append(out, room, waiter);
+}
+
+size_t slots_append(char *out, size_t room, const cJSON *item, const char *name)
+{
+	uint32_t numbers[SLOTS_MOST];
+	const size_t count = slots_read(numbers, item, name), take = slots_taken(item);
+
+	for (size_t i = 0; i < count; i++) {
+		size_t last = i;
+
+		while (last + 1 < count && (last + 1) % take &&
+			numbers[last + 1] == numbers[last] + 1)
+			last++;
+		text_append(out, room, "%s%" PRIu32, i % take ? "," : i ? " " : "", numbers[i]);
+		if (last - i < 2)
+			continue;
+		text_append(out, room, "-%" PRIu32, numbers[last]);
+		i = last;
+	}
+	return count;
+}
+
+bool slots_spell(char out[SLOTS_TEXT], const cJSON *item)
+{
+	char numbers[SLOTS_TEXT] = "";
+	const size_t count = slots_append(numbers, sizeof(numbers), item, NULL);
+
+	*out = '\0';
+	if (count > 0)
+		text_append(out, SLOTS_TEXT, "slot%s %s", count > 1 ? "s" : "", numbers);
+	else if (slots_taken(item) > 1)
+		text_append(out, SLOTS_TEXT, "%zu slots", slots_taken(item));
+	return *out != '\0';
+}
+
+void outcome_append(char *out, size_t room, const char *before, const cJSON *item)
+{
+	const int64_t code = json_int(item, "exit", -1), signal = json_int(item, "signal", 0);
+
+	if (signal > 0)
+		text_append(out, room, "%skilled by signal %" PRId64, before, signal);
+	else if (code >= 0)
+		text_append(out, room, "%sexited with %" PRId64, before, code);
 }
 
 /* "pid 4123", or what is known in its place. */
@@ -92,13 +137,13 @@ void holder_spell(char out[REFUSAL_TEXT], const cJSON *holder)
 {
 	int64_t remaining = json_int(holder, "remaining_ms", -1);
 	char age[DURATION_TEXT], left[DURATION_TEXT];
-	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT];
+	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT], slots[SLOTS_TEXT];
 
 	duration_spell(age, json_int(holder, "age_ms", 0));
 	snprintf(out, REFUSAL_TEXT, "held by %.128s (", json_text(holder, "owner"));
 	process_add(out, holder);
-	if (json_int(holder, "slot", -1) >= 0)
-		text_append(out, REFUSAL_TEXT, ", slot %" PRId64, json_int(holder, "slot", 0));
+	if (slots_spell(slots, holder))
+		text_append(out, REFUSAL_TEXT, ", %.128s", slots);
 	ranges_append(out, REFUSAL_TEXT, holder);
 	text_append(out, REFUSAL_TEXT, ", %s", age);
 	if (remaining >= 0) {
@@ -128,7 +173,7 @@ int waiters_ahead(const cJSON *status, const cJSON **first)
 bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status)
 {
 	const cJSON *holder = json_object(status, "holder"), *first = NULL;
-	const int64_t slots = json_int(holder, "slots", 1);
+	const int64_t slots = json_int(holder, "slots", 1), used = slots_used(status);
 	const int waiting = waiters_ahead(status, &first);
 	const int more = (holder ? json_count(status, "holders") : waiting) - 1;
 
@@ -146,8 +191,8 @@ bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status)
 	if (!holder)
 		text_append(out, REFUSAL_TEXT, " wait%s for it first", more > 0 ? "" : "s");
 	else if (slots > 1)
-		text_append(out, REFUSAL_TEXT, ", %d of %" PRId64 " slots", more + 1, slots);
-	if (holder && waiting > 0 && (slots > more + 1 || json_is(holder, "mode", "shared")))
+		text_append(out, REFUSAL_TEXT, ", %" PRId64 " of %" PRId64 " slots", used, slots);
+	if (holder && waiting > 0 && (slots > used || json_is(holder, "mode", "shared")))
 		text_append(out, REFUSAL_TEXT, "; %d wait%s for it first", waiting,
 			waiting > 1 ? "" : "s");
 	return true;
@@ -186,15 +231,14 @@ void lost_print(const cJSON *status, const char *indent)
 	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "lost_locks")) {
 		const bool shared = json_is(lock, "mode", "shared");
 		const int64_t waiting = json_int(lock, "waiters", 0);
-		char text[REFUSAL_TEXT] = "", bytes[RANGES_TEXT] = "";
+		char text[REFUSAL_TEXT] = "", bytes[SLOTS_TEXT];
 
 		process_add(text, lock);
 		if (json_is(lock, "pid_status", "dead"))
 			text_append(
 				text, sizeof(text), " (ended; another process has its descriptor)");
-		ranges_append(bytes, sizeof(bytes), lock);
-		if (json_int(lock, "slot", -1) >= 0)
-			snprintf(bytes, sizeof(bytes), "slot %" PRId64, json_int(lock, "slot", 0));
+		if (!slots_spell(bytes, lock))
+			ranges_append(bytes, RANGES_TEXT, lock);
 		printf("%s%s lost its %slock on %s%s%s with the session and has not unlocked it; "
 		       "this "
 		       "host keeps other %s out",
@@ -230,7 +274,9 @@ void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown)
 	snprintf(out, REFUSAL_TEXT, "in a cooldown (last run by %.128s",
 		json_text(cooldown, "owner"));
 	host_append(out, REFUSAL_TEXT, cooldown);
-	text_append(out, REFUSAL_TEXT, " %s ago, next run in %s)", age, left);
+	text_append(out, REFUSAL_TEXT, " %s ago", age);
+	outcome_append(out, REFUSAL_TEXT, ", ", cooldown);
+	text_append(out, REFUSAL_TEXT, ", next run in %s)", left);
 }
 
 bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event)
@@ -259,7 +305,7 @@ static int64_t slots_in_use(const cJSON *status)
 
 /* The text after "NAME is …" when its users do not agree on how many may hold it. False if nobody
  * uses it by now, or if they agree with the request. */
-static bool slots_spell(char out[REFUSAL_TEXT], const cJSON *status, int64_t asked)
+static bool mismatch_spell(char out[REFUSAL_TEXT], const cJSON *status, int64_t asked)
 {
 	int64_t slots = slots_in_use(status);
 
@@ -285,18 +331,31 @@ static void cooling_spell(char out[REFUSAL_TEXT], const cJSON *status)
 	text_append(out, REFUSAL_TEXT, "%s", text);
 }
 
+/* Adds why the free slots of a pool do not help a request, if it has any. */
+static void shortage_add(char out[REFUSAL_TEXT], const cJSON *status, uint64_t take)
+{
+	const int64_t left =
+		json_int(json_object(status, "holder"), "slots", 0) - slots_used(status);
+
+	if (left > 0 && (uint64_t)left < take)
+		text_append(out, REFUSAL_TEXT, "; %" PRId64 " free is too few for --take %" PRIu64,
+			left, take);
+}
+
 bool reason_spell(
 	char out[REFUSAL_TEXT], const cJSON *status, const struct request *request, int err)
 {
 	const cJSON *freeze = json_object(status, "freeze");
 
 	if (err == EINVAL)
-		return slots_spell(out, status, (int64_t)request->slots);
+		return mismatch_spell(out, status, (int64_t)request->slots);
 	if (freeze && (err == EBUSY || !json_object(status, "holder")))
 		freeze_spell(out, freeze, true);
 	else if (err != EBUSY && request->every_ms && json_object(status, "cooldown"))
 		cooling_spell(out, status);
 	else if (err == EBUSY || (!obstacle_spell(out, status) && !lost_spell(out, status)))
 		return false;
+	else
+		shortage_add(out, status, request->take);
 	return true;
 }

@@ -7,6 +7,8 @@
 
 #include <cjson/cJSON.h>
 
+#include "client/hold.h"
+
 struct request;
 
 #define REFUSAL_TEXT 512 /* room for what the functions below write */
@@ -29,8 +31,19 @@ int waiters_ahead(const cJSON *status, const cJSON **first);
 /* Returns true for a lease that is granted. It has no process, unlike one that waits. */
 bool holder_is_lease(const cJSON *item);
 
-/* Appends the terms of a waiter, each after a comma unless it comes first: "for a lease", "every 4 min", "latest", "byte 7". */
+/* Appends the terms of a waiter, each after a comma unless it comes first: "for a lease", "takes 2 slots",
+ * "every 4 min", "latest", "byte 7". */
 void terms_append(char *out, size_t room, const cJSON *waiter);
+
+/* Appends the numbers of an item's slots at `name`, or at all its names (NULL), with ranges: "0,1" or "0-5,7". Returns how many
+ * there are. */
+size_t slots_append(char *out, size_t room, const cJSON *item, const char *name);
+
+/* Writes "slot 3", "slots 0-5,7", or "200 slots" if they have no numbers. Returns false if it has written "". */
+bool slots_spell(char out[SLOTS_TEXT], const cJSON *item);
+
+/* Appends `before` and "exited with 3" or "killed by signal 9", if an event or a cooldown says how its job ended. */
+void outcome_append(char *out, size_t room, const char *before, const cJSON *item);
 
 /* Returns "flock" or "fcntl" for the holder of a file, or for its event. Returns NULL for any other. */
 const char *holder_call(const cJSON *holder);
@@ -48,7 +61,8 @@ bool lost_spell(char out[REFUSAL_TEXT], const cJSON *status);
  * when that is a freeze of the whole mount. */
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope);
 
-/* "in a cooldown (last run by ada 12 s ago, next run in 48 s)" of a cooldown as status/<name>.json has it. */
+/* "in a cooldown (last run by ada 12 s ago, exited with 0, next run in 48 s)" of a cooldown as status/<name>.json
+ * has it. */
 void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown);
 
 /* "pid 12 waits for a, pid 17 waits for b": the cycle of a denial for a deadlock. False if the

@@ -167,7 +167,7 @@ static void holder_print(const cJSON *holder)
 	bool lease = json_is(holder, "kind", "lease");
 	int64_t renewals = json_int(holder, "renewals", 0);
 	const char *until = json_text(holder, "expires_at");
-	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT], bytes[RANGES_TEXT] = "";
+	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT], bytes[RANGES_TEXT] = "", slots[SLOTS_TEXT];
 
 	ranges_append(bytes, sizeof(bytes), holder);
 	json_names(names, sizeof(names), holder);
@@ -179,8 +179,8 @@ static void holder_print(const cJSON *holder)
 		printf(", renewed %" PRId64 " time%s", renewals, renewals == 1 ? "" : "s");
 	if (json_is(holder, "mode", "shared"))
 		printf(", shared");
-	if (json_int(holder, "slot", -1) >= 0)
-		printf(", in slot %" PRId64, json_int(holder, "slot", 0));
+	if (slots_spell(slots, holder))
+		printf(", in %s", slots);
 	if (*names)
 		printf(", in the group %s", names);
 	if (holder_call(holder))
@@ -271,9 +271,9 @@ static void denial_print(const cJSON *event, bool cools)
 static void end_print(const cJSON *event)
 {
 	const char *kind = json_text(event, "event"), *reason = json_text(event, "reason");
-	int64_t signal = json_int(event, "signal", 0);
-	char user[USER_TEXT];
+	char user[USER_TEXT], outcome[REFUSAL_TEXT] = "";
 
+	outcome_append(outcome, sizeof(outcome), ": ", event);
 	user_spell(user, json_int(event, "by_uid", -1));
 	printf("  before  ");
 	who_print(event);
@@ -283,8 +283,8 @@ static void end_print(const cJSON *event)
 		printf(": its TTL expired");
 	else if (strcmp(kind, "force-break") == 0)
 		printf(": broken by %s", user);
-	else if (signal > 0)
-		printf(": killed by signal %" PRId64, signal);
+	else if (*outcome)
+		fputs(outcome, stdout);
 	else if (strcmp(reason, "gone") == 0)
 		printf(": the session of its host ended");
 	else if (*reason)

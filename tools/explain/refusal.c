@@ -11,6 +11,7 @@
 #include "base/duration.h"
 #include "event.h"
 #include "client/history.h"
+#include "client/hold.h"
 #include "base/json.h"
 #include "base/moment.h"
 #include "client/mount.h"
@@ -160,7 +161,8 @@ static void why_say(const struct mount *mount, const char *names, int err)
 
 static int invalid_say(const struct mount *mount, const struct request *request)
 {
-	if ((request->every_ms || request->latest) && mount_is_old(mount))
+	if (((request->every_ms || request->latest) && mount_is_old(mount)) ||
+		(request->take > 1 && take_is_unknown(mount)))
 		return refusal_say_old(mount, request->names);
 	if (!reason_say(mount, request, EINVAL, ""))
 		why_say(mount, request->names, EINVAL);

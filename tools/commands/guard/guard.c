@@ -140,6 +140,7 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 			.letter = 'q'},
 		FLAG_SHARED(request, 's'),
 		FLAG_SLOTS(request),
+		FLAG_TAKE(request),
 		FLAG_EVERY(request),
 		FLAG_LATEST(request),
 		FLAG_OWNER(&owner),
@@ -167,7 +168,8 @@ static bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 			 "or with 2 if\nthe lock was not granted. COMMAND inherits the descriptor "
 			 "of the lock, so the\nlock lasts until its last child has ended too. "
 			 "LOKT_FD has the number of that\ndescriptor, LOKT_TOKEN the fencing "
-			 "token, and LOKT_SLOT the slot, from 0.\n",
+			 "token, and LOKT_SLOT the slot, from 0. With\n--take it has several, as "
+			 "in 0,1.\n",
 		.flags = flags,
 		.nflags = sizeof(flags) / sizeof(flags[0]),
 		.takes_command = true,

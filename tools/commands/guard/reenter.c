@@ -48,10 +48,26 @@ static bool is_suitable(const cJSON *holder, const struct request *request)
 	return !host_is_remote(holder) &&
 		(!json_is(holder, "kind", "lease") || holder_has_grace(holder)) &&
 		json_is(holder, "mode", "shared") == request->shared &&
+		slots_taken(holder) >= request->take &&
 		json_int(holder, "slots", 1) == (int64_t)(request->slots ? request->slots : 1);
 }
 
-/* Finds the ancestor's hold of one name. All names must have the same. Appends its slot to `slots`. */
+/* Appends the lowest of a holder's slots at a name, as many as the request takes. */
+static void slots_lend(char slots[SLOTS_TEXT], const cJSON *holder, const char *name,
+	const struct request *request)
+{
+	uint32_t numbers[SLOTS_MOST];
+	const size_t count = slots_read(numbers, holder, name);
+
+	for (size_t i = 0; i < count && (i == 0 || i < request->take); i++)
+		text_append(slots, SLOTS_TEXT, "%s%" PRIu32,
+			i                ? ","
+				: *slots ? " "
+					 : "",
+			numbers[i]);
+}
+
+/* Finds the ancestor's hold of one name. All names must have the same. Appends its slots to `slots`. */
 static bool name_find(struct duty *duty, const char *name, char slots[SLOTS_TEXT])
 {
 	cJSON *status = mount_status(duty->mount, name);
@@ -72,9 +88,7 @@ static bool name_find(struct duty *duty, const char *name, char slots[SLOTS_TEXT
 			snprintf(duty->renewer.label, LABEL_ROOM, "%s", json_text(holder, "owner"));
 			duty->renewer.ttl_ms = json_int(holder, "ttl_ms", 0);
 		}
-		if (json_int(holder, "slot", -1) >= 0)
-			text_append(slots, SLOTS_TEXT, "%s%" PRId64, *slots ? " " : "",
-				json_int(holder, "slot", 0));
+		slots_lend(slots, holder, name, duty->request);
 		break;
 	}
 	const bool found = holder != NULL;

@@ -52,12 +52,14 @@ static bool nap(void)
 }
 
 /* Releases the lease, and tries for one TTL. A service manager's SIGTERM leaves it as long as guard waits. */
-static _Noreturn void release(const struct renewer *renewer)
+static _Noreturn void release(const struct watch *watch)
 {
+	const struct renewer *renewer = watch->renewer;
 	const int64_t start_ms = boot_ms();
 
 	while (!renewer->borrowed && boot_ms() - start_ms < renewer->ttl_ms) {
-		const int err = lease_cancel(renewer->mount, renewer->name, renewer->label);
+		const int err = lease_cancel(
+			renewer->mount, renewer->name, renewer->label, watch->tenure->outcome);
 
 		if (err == 0 || err == ESTALE || (!nap() && boot_ms() - start_ms >= TIMED_CALL_MS))
 			break;
@@ -80,7 +82,7 @@ static _Noreturn void lose(struct watch *watch, enum fate fate)
 	while (boot_ms() < tenure->sent_ms + tenure->ttl_ms)
 		if (!nap())
 			_exit(0);
-	release(watch->renewer);
+	release(watch);
 }
 
 /* Returns true if the deadline has passed. Before the job starts there is none, and guard waits for one TTL. */
@@ -134,7 +136,7 @@ static void errand_run(struct watch *watch)
 	if (errand == ERRAND_DISMISS)
 		_exit(0);
 	if (!pipe_drain(watch->pipe))
-		release(watch->renewer);
+		release(watch);
 	if (errand == ERRAND_BEGIN) {
 		watch->due_ms = watch->begun_ms = boot_ms();
 	} else if (errand == ERRAND_AWAIT) {

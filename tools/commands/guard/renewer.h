@@ -21,11 +21,12 @@
 #include "client/label.h"
 #include "watchdog.h"
 
-/* What the renewer publishes, in shared memory. */
+/* What the renewer publishes, in shared memory. Only `outcome` goes the other way. */
 struct tenure {
-	int64_t ttl_ms;          /* of the lease */
-	_Atomic int64_t sent_ms; /* CLOCK_BOOTTIME before the last request that was confirmed */
-	_Atomic enum fate fate;  /* why the pipe has no reader, once that is so */
+	int64_t ttl_ms;           /* of the lease */
+	_Atomic int64_t sent_ms;  /* CLOCK_BOOTTIME before the last request that was confirmed */
+	_Atomic enum fate fate;   /* why the pipe has no reader, once that is so */
+	_Atomic uint32_t outcome; /* of the job, for the release; see core/base/outcome.h */
 };
 
 struct renewer {

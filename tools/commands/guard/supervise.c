@@ -16,6 +16,7 @@
 
 #include "base/output.h"
 #include "client/cluster.h"
+#include "core/base/outcome.h"
 #include "explain/refusal.h"
 #include "report.h"
 #include "client/request.h"
@@ -150,9 +151,17 @@ static bool children_reap(void)
 	return pid == 0;
 }
 
+/* For timed_call(): reports that the job of a hold was killed. */
+static char *kill_report(const void *hold)
+{
+	hold_report(hold, OUTCOME_SIGNAL + SIGKILL);
+	return strdup("");
+}
+
 /* Ends the job after the warden's death, which has made its processes guard's children. Returns the exit code. */
 static int job_take_over(struct supervisor *supervisor)
 {
+	const struct duty *duty = supervisor->duty;
 	struct job *job = &supervisor->job;
 	struct report report = {.kind = REPORT_KILLED};
 
@@ -160,12 +169,16 @@ static int job_take_over(struct supervisor *supervisor)
 	sigaction(
 		SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL}, NULL); /* see job_children() */
 	report.survivors = job_kill(job);
-	say("%s: the process that watched the hold has died", supervisor->duty->request->names);
+	say("%s: the process that watched the hold has died", duty->request->names);
 	report_handle(supervisor, &report);
 	while (children_reap() && (job->spared.count == 0 || job_children(job) > 0)) {
 		usleep(AGAIN_MS * 1000);
 		job_kill(job);
 	}
+	if (!duty->reentered && duty->renewer.tenure)
+		duty->renewer.tenure->outcome = OUTCOME_SIGNAL + SIGKILL;
+	else if (!duty->reentered)
+		free(timed_call(kill_report, &duty->hold));
 	return 128 + SIGKILL;
 }
 

@@ -23,6 +23,7 @@
 static _Noreturn void warden_exit(struct warden *warden)
 {
 	relay_stop(&warden->relay);
+	outcome_await(warden);
 	_exit(0);
 }
 
@@ -117,19 +118,13 @@ static void timers_run(struct warden *warden)
 	ending_run(warden);
 }
 
-static int exit_code(const struct warden *warden)
-{
-	if (warden->overtime)
-		return CODE_OVERTIME;
-	return warden->kill_ms != NEVER && warden->code == CODE_OK ? CODE_ERROR : warden->code;
-}
-
 /* Lets guard return, once the command has ended. A job that has to end must do so first, and has not succeeded. */
 static void guard_dismiss(struct warden *warden)
 {
 	const bool done = ending_is_done(warden);
 	const bool doomed = warden->kill_ms != NEVER && !(warden->immune && !warden->lost);
 
+	outcome_report(warden);
 	if (warden->parting == GUARD_WAITS && (done || !doomed)) {
 		warden_tell(warden,
 			(struct report){.kind = REPORT_ENDED,

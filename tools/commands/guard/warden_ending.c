@@ -1,5 +1,8 @@
-/* How the warden ends a job: after a lost hold, after --max-time, or when guard is killed. See warden_parts.h. */
+/* How the warden ends a job: after a lost hold, after --max-time, or when guard is killed. It also reports the outcome.
+ * See warden_parts.h. */
+#include <poll.h>
 #include <stdio.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -7,6 +10,8 @@
 #include "base/duration.h"
 #include "base/output.h"
 #include "client/request.h"
+#include "client/timed_call.h"
+#include "core/base/outcome.h"
 #include "report.h"
 #include "warden_parts.h"
 
@@ -124,6 +129,41 @@ void ending_run(struct warden *warden)
 	else
 		warden_tell(warden,
 			(struct report){.kind = REPORT_KILLED, .survivors = job_finish(warden)});
+}
+
+int exit_code(const struct warden *warden)
+{
+	if (warden->overtime)
+		return CODE_OVERTIME;
+	return warden->kill_ms != NEVER && warden->code == CODE_OK ? CODE_ERROR : warden->code;
+}
+
+/* The hold of --reenter is an ancestor's, and so is its outcome. */
+void outcome_report(struct warden *warden)
+{
+	const struct duty *duty = warden->duty;
+	const uint32_t outcome = warden->signal && !warden->overtime
+		? OUTCOME_SIGNAL + (uint32_t)warden->signal
+		: OUTCOME_EXIT + (uint32_t)exit_code(warden);
+
+	if (warden->reported || duty->reentered)
+		return;
+	warden->reported = true;
+	if (duty->renewer.tenure)
+		duty->renewer.tenure->outcome = outcome;
+	else if (!warden->lost || !watchdog_stuck(warden->watchdog))
+		watchdog_report(warden->watchdog, outcome);
+}
+
+/* Guard's end closes the channel. Without guard the wait has a limit of its own. */
+void outcome_await(const struct warden *warden)
+{
+	struct pollfd fds[] = {{warden->watchdog->news, POLLIN, 0}, {warden->channel, 0, 0}};
+	eventfd_t count;
+
+	while (watchdog_is_reporting(warden->watchdog) && !fds[1].revents &&
+		poll(fds, 2, warden->channel < 0 ? TIMED_CALL_MS : -1) != 0)
+		eventfd_read(warden->watchdog->news, &count);
 }
 
 bool ending_is_done(const struct warden *warden)

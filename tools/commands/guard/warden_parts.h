@@ -23,6 +23,8 @@ struct warden {
 		GUARD_GONE,
 	} parting;
 	int code;          /* of the command, once it has ended */
+	int signal;        /* that has ended the command, or 0 */
+	bool reported;     /* outcome_report() has run */
 	bool stopped;      /* the command is */
 	bool childless;    /* the whole job has ended */
 	bool cut_short;    /* the command did not end by itself */
@@ -57,6 +59,15 @@ int64_t ending_due_ms(const struct warden *warden);
 
 /* Ends a job that is out of time, and sends SIGKILL when that is due. */
 void ending_run(struct warden *warden);
+
+/* Returns guard's exit code, once the command has ended. */
+int exit_code(const struct warden *warden);
+
+/* Passes the command's outcome on to the mount, once. It does not wait for that. */
+void outcome_report(struct warden *warden);
+
+/* Waits until the mount has the outcome. If the daemon hangs, it waits for as long as guard does. */
+void outcome_await(const struct warden *warden);
 
 /* Returns true if nothing is left to do, once the command has ended. */
 bool ending_is_done(const struct warden *warden);

@@ -90,7 +90,8 @@ static void command_note(struct warden *warden, int status)
 	if (WIFSTOPPED(status) || WIFCONTINUED(status))
 		return;
 	warden->job.command = 0;
-	warden->code = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+	warden->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+	warden->code = warden->signal ? 128 + warden->signal : WEXITSTATUS(status);
 	warden->cut_short |= was_killed(status);
 	warden->by_interrupt = warden->in_doubt = WIFSIGNALED(status) && WTERMSIG(status) == SIGINT;
 	if (warden->in_doubt)

@@ -18,6 +18,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "client/process.h"
+#include "core/base/outcome.h"
 #include "renewer.h"
 
 #define RETRY_MS 20
@@ -252,16 +253,29 @@ static void descriptor_close(struct watchdog *watchdog)
 	eventfd_write(watchdog->news, 1);
 }
 
+static void outcome_send(struct watchdog *watchdog)
+{
+	if (watchdog->outcome == OUTCOME_NONE)
+		return;
+	if (has_descriptor(watchdog))
+		hold_report(&watchdog->hold, watchdog->outcome);
+	watchdog->outcome = OUTCOME_NONE;
+	eventfd_write(watchdog->news, 1);
+}
+
 /* Makes one check, after epoll has reported `events` for the hold. The daemon reports a loss with EPOLLHUP. EPOLLERR alone
  * comes from the kernel, when the mount is dead or the pipe has no reader. Returns as look(). */
 static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
 {
+	const bool letting_go =
+		watchdog->letting_go; /* read first, since it is set after the outcome */
 	int err;
 
 	watchdog->busy_ms = boot_ms();
+	outcome_send(watchdog);
 	err = listen_begin(watchdog);
 	watchdog->hung_up |= (events & (watchdog->tenure ? EPOLLERR : EPOLLHUP)) != 0;
-	if (err == 0 && watchdog->letting_go && !watchdog->closed)
+	if (err == 0 && letting_go && !watchdog->closed)
 		descriptor_close(watchdog);
 	if (err == 0 && watchdog->fate == FATE_HELD)
 		err = check(watchdog, in_doubt || events);
@@ -381,6 +395,17 @@ bool watchdog_stuck(const struct watchdog *watchdog)
 	const int64_t busy_ms = watchdog->busy_ms;
 
 	return busy_ms && boot_ms() - busy_ms > PAUSED_MS;
+}
+
+void watchdog_report(struct watchdog *watchdog, uint32_t outcome)
+{
+	watchdog->outcome = outcome;
+	watchdog_wake(watchdog);
+}
+
+bool watchdog_is_reporting(const struct watchdog *watchdog)
+{
+	return watchdog->outcome != OUTCOME_NONE && watchdog->fate == FATE_HELD;
 }
 
 void watchdog_let_go(struct watchdog *watchdog)

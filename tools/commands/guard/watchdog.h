@@ -54,6 +54,7 @@ struct watchdog {
 	_Atomic enum fate fate, overdue; /* what is known; what it means if the deadline passes */
 	_Atomic int64_t deadline_ms, busy_ms; /* since when a check runs, or 0 */
 	_Atomic bool letting_go;
+	_Atomic uint32_t outcome; /* that the thread has yet to report */
 	struct mount mount;
 	char name[NAME_MAX + 1];
 	struct hold hold;
@@ -82,6 +83,12 @@ enum fate watchdog_verdict(const struct watchdog *watchdog);
 
 /* Returns true if the thread waits for a daemon that seems to hang. */
 bool watchdog_stuck(const struct watchdog *watchdog);
+
+/* Has the thread report the job's outcome through the descriptor, before it closes that. A failure is ignored. */
+void watchdog_report(struct watchdog *watchdog, uint32_t outcome);
+
+/* Returns true until that is done, or the hold has ended. watchdog::news announces both. */
+bool watchdog_is_reporting(const struct watchdog *watchdog);
 
 /* Has the thread close this process's descriptor of the hold. It goes on for as long as another process has one. */
 void watchdog_let_go(struct watchdog *watchdog);

@@ -55,6 +55,21 @@ struct file *archive_add_file(struct archive *archive)
 	return &archive->files[archive->n_files++];
 }
 
+size_t term_numbers(const struct term *term)
+{
+	const uint64_t count = (uint64_t)names_count(term->names) * take_count(term->take);
+
+	return term->slots > 1 && count <= GROUP_MAX ? (size_t)count : 0;
+}
+
+const struct term *archive_find_take(const struct archive *archive)
+{
+	for (size_t i = 0; i < archive->n_terms; i++)
+		if (archive->terms[i].take > 1 && !archive->terms[i].skipped)
+			return &archive->terms[i];
+	return NULL;
+}
+
 void text_end(struct text *text)
 {
 	if (!text_reserve(text, 1))

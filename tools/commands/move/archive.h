@@ -13,7 +13,9 @@
 #include "core/base/text.h"
 
 #define ARCHIVE_FORMAT "lokt-export"
-#define ARCHIVE_VERSION 1 /* raise it when an older lokt would import less than the file has */
+/* The newest version. An export gets the lowest that has all its members, so an older lokt imports all of it or nothing.
+ * Version 2 adds "take". */
+#define ARCHIVE_VERSION 2
 #define ARCHIVE_BYTES (1UL << 30) /* the largest export */
 #define ARCHIVE_ITEMS 262144      /* the most leases, cooldowns, freezes and files in one */
 #define ARCHIVE_NUMBER_MAX ((1LL << 53) - 1) /* the highest that JSON carries exactly */
@@ -27,7 +29,8 @@ struct term {
 	char owner[OWNER_MAX + 1], reason[REASON_MAX + 1];
 	uint32_t uid;
 	bool shared;
-	uint32_t slots, slot[GROUP_MAX]; /* if there are several: its number at each name */
+	uint32_t slots, take;     /* the size of its pool, and its share; 0 may stand for 1 */
+	uint32_t slot[GROUP_MAX]; /* `take` numbers for each name; see term_numbers() */
 	int64_t token;
 	int64_t ttl_ms;             /* of a cooldown: its length */
 	int64_t since_ms, until_ms; /* since 1970; only a lease has the first */
@@ -67,6 +70,12 @@ void *array_grow(void *array, size_t count, size_t size);
 /* Append an item of zeros, and return it. It moves at the next call. */
 struct term *archive_add_term(struct archive *archive, enum term_kind kind);
 struct file *archive_add_file(struct archive *archive);
+
+/* Returns how many slot numbers a lease has. It has none outside a pool, or if term::slot has no room for all. */
+size_t term_numbers(const struct term *term);
+
+/* Returns the first lease that is not skipped and takes several slots, or NULL. */
+const struct term *archive_find_take(const struct archive *archive);
 
 /* Puts a NUL behind a text. Ends the program if an allocation for the text has failed. */
 void text_end(struct text *text);

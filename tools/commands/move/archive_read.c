@@ -110,16 +110,20 @@ static void lease_read(struct item *item, struct term *term)
 	term->since_ms = time_read(item, "acquired_ts");
 	term->shared = json_is(item->json, "mode", "shared");
 	require(item, "mode", term->shared || json_is(item->json, "mode", "exclusive"));
-	if (!member(item, "slots"))
+	if (!member(item, "slots") && !member(item, "take"))
 		return;
 	term->slots = (uint32_t)number_read(item, "slots", 2, UINT32_MAX);
 	require(item, "slots", !term->shared);
+	term->take = member(item, "take") ? (uint32_t)number_read(item, "take", 1, term->slots) : 1;
 	cJSON_ArrayForEach(slot, member(item, "slot_list")) {
-		require(item, "slot_list", count < GROUP_MAX && is_whole(slot, 0, term->slots - 1));
+		const int64_t least = count % term->take ? (int64_t)term->slot[count - 1] + 1 : 0;
+
+		require(item, "slot_list",
+			count < GROUP_MAX && is_whole(slot, least, term->slots - 1));
 		if (!item->bad)
 			term->slot[count++] = (uint32_t)slot->valuedouble;
 	}
-	require(item, "slot_list", count == names_count(term->names));
+	require(item, "slot_list", count == term_numbers(term));
 }
 
 static void freeze_read(struct item *item, struct term *term)

@@ -42,9 +42,13 @@ void term_write_grant(const struct term *term, struct text *text)
 	if (term->slots < 2)
 		return;
 	text_key_u64(text, "slots", term->slots);
+	if (term->take > 1)
+		text_key_u64(text, "take", term->take);
+	if (term_numbers(term) == 0)
+		return;
 	text_key(text, "slot_list");
 	text_put(text, "[");
-	for (size_t i = 0; i < names_count(term->names); i++) {
+	for (size_t i = 0; i < term_numbers(term); i++) {
 		text_element(text);
 		text_u64(text, term->slot[i]);
 	}
@@ -103,7 +107,8 @@ static void file_write(const struct file *file, struct text *text)
 
 void archive_write(const struct archive *archive, struct text *text)
 {
-	text_printf(text, "{\"format\":\"%s\",\"version\":%d", ARCHIVE_FORMAT, ARCHIVE_VERSION);
+	text_printf(text, "{\"format\":\"%s\",\"version\":%d", ARCHIVE_FORMAT,
+		archive_find_take(archive) ? 2 : 1);
 	text_key_time(text, "exported_ts", archive->exported_ms);
 	text_key_u64(text, "next_token", (uint64_t)archive->next_token);
 	for (enum term_kind kind = 0; kind < TERM_KINDS; kind++) {

@@ -1,25 +1,30 @@
 /* Compares an import with its mount, before anything is changed. See site.h. */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "base/json.h"
 #include "base/output.h"
+#include "client/hold.h"
 #include "core/base/path.h"
 #include "site.h"
 #include "tree.h"
 
-#define TOLD_MAX 20 /* conflicts that are named */
+#define TOLD_MAX 20  /* conflicts that are named */
+#define TAKE_RULES 3 /* the first version of a cluster's rules that has take */
 
-/* A holder at one name, in the mount or in the import. */
+/* A holder at one name, in the mount or in the import. A holder of several numbered slots has a seat for each. */
 struct seat {
 	char name[NAME_MAX_LEN + 1];
 	struct term *term; /* NULL: it is in the mount */
 	const char *owner;
 	bool lease, shared;
 	bool waited_for; /* an import never overtakes a waiter */
-	int64_t uid, slots, slot, since_ms;
+	bool further;    /* it is not the first seat of its holder */
+	int64_t uid, slots, take, since_ms;
+	int64_t slot; /* -1: it has no number */
 };
 
 struct seats {
@@ -27,47 +32,56 @@ struct seats {
 	size_t count;
 };
 
-static void seat_add(struct seats *seats, const char *name, struct seat seat)
+/* Adds a seat for each of `count` numbers, or one without a number. */
+static void seat_add(struct seats *seats, const char *name, const uint32_t *numbers, size_t count,
+	struct seat seat)
 {
 	snprintf(seat.name, sizeof(seat.name), "%s", name);
-	seats->at = array_grow(seats->at, seats->count, sizeof(seat));
-	seats->at[seats->count++] = seat;
+	for (size_t i = 0; i == 0 || i < count; i++) {
+		seat.slot = count ? (int64_t)numbers[i] : -1;
+		seat.further = i > 0;
+		seats->at = array_grow(seats->at, seats->count, sizeof(seat));
+		seats->at[seats->count++] = seat;
+	}
 }
 
 static void lock_seat(struct seats *seats, const cJSON *lock)
 {
 	const cJSON *waiter = cJSON_GetArrayItem(site_member(lock, "waiters"), 0), *holder;
+	const char *name = json_text(lock, "name");
+	uint32_t numbers[SLOTS_MOST];
 
 	cJSON_ArrayForEach(holder, site_member(lock, "holders")) {
-		seat_add(seats, json_text(lock, "name"),
+		seat_add(seats, name, numbers, slots_read(numbers, holder, name),
 			(struct seat){.owner = json_text(holder, "owner"),
 				.lease = json_is(holder, "kind", "lease"),
 				.shared = json_is(holder, "mode", "shared"),
 				.waited_for = waiter != NULL,
 				.uid = json_int(holder, "uid", 0),
 				.slots = json_int(holder, "slots", 0),
-				.slot = json_int(holder, "slot", -1),
+				.take = (int64_t)slots_taken(holder),
 				.since_ms = json_time(holder, "acquired_ts")});
 	}
 	if (waiter && json_count(lock, "holders") == 0)
-		seat_add(seats, json_text(lock, "name"),
+		seat_add(seats, name, NULL, 0,
 			(struct seat){.owner = json_text(waiter, "owner"), .waited_for = true});
 }
 
 static void lease_seat(struct seats *seats, struct term *term)
 {
 	const char *names = term->names;
+	const size_t each = term_numbers(term) / names_count(names);
 	char name[NAME_MAX_LEN + 1];
 
 	for (size_t i = 0; names_next(&names, name); i++)
-		seat_add(seats, name,
+		seat_add(seats, name, &term->slot[i * each], each,
 			(struct seat){.term = term,
 				.owner = term->owner,
 				.lease = true,
 				.shared = term->shared,
 				.uid = term->uid,
 				.slots = term->slots,
-				.slot = term->slot[i],
+				.take = take_count(term->take),
 				.since_ms = term->since_ms});
 }
 
@@ -79,8 +93,9 @@ static int number_compare(int64_t a, int64_t b)
 static int label_compare(const void *x, const void *y)
 {
 	const struct seat *a = x, *b = y;
-	int order = strcmp(a->name, b->name);
+	int order = a->further - b->further;
 
+	order = order ? order : strcmp(a->name, b->name);
 	order = order ? order : a->lease - b->lease;
 	order = order ? order : number_compare(a->uid, b->uid);
 	return order ? order : strcmp(a->owner, b->owner);
@@ -112,7 +127,7 @@ static void clash_tell(const struct seat *a, const struct seat *b, size_t *found
 static void labels_check(struct seats *seats, size_t *found)
 {
 	qsort(seats->at, seats->count, sizeof(struct seat), label_compare);
-	for (size_t i = 1; i < seats->count; i++) {
+	for (size_t i = 1; i < seats->count && !seats->at[i].further; i++) {
 		const struct seat *a = &seats->at[i - 1], *b = &seats->at[i];
 
 		if (label_compare(a, b) != 0 || (!a->term && !b->term))
@@ -126,22 +141,51 @@ static void labels_check(struct seats *seats, size_t *found)
 static bool seats_agree(const struct seat *a, const struct seat *b)
 {
 	return !a->waited_for && !b->waited_for && a->slots == b->slots &&
-		(a->slots > 1 ? a->slot != b->slot : a->shared && b->shared);
+		(a->slots > 1 ? a->slot < 0 || a->slot != b->slot : a->shared && b->shared);
 }
 
-/* Seats that each agree with their neighbours all agree. */
+/* Seats that each agree with their neighbours all agree. A lease that clashes at several slots of a name is named once. */
 static void modes_check(struct seats *seats, size_t *found)
 {
-	const struct seat *a = NULL;
+	const struct seat *a = NULL, *told = NULL;
 
 	qsort(seats->at, seats->count, sizeof(struct seat), slot_compare);
 	for (const struct seat *b = seats->at; b < seats->at + seats->count; b++) {
 		if (b->term && b->term->present)
 			continue;
 		if (a && (a->term || b->term) && strcmp(a->name, b->name) == 0 &&
-			!seats_agree(a, b))
-			clash_tell(a, b, found);
+			!seats_agree(a, b)) {
+			const struct seat *lease = a->term ? a : b;
+
+			if (!told || lease->take == 1 || told->term != lease->term ||
+				strcmp(told->name, lease->name) != 0)
+				clash_tell(a, b, found);
+			told = lease;
+		}
 		a = b;
+	}
+}
+
+/* Adds up the slots of each pool, since some holders have no numbers that could clash. The seats are sorted by name. */
+static void pools_check(const struct seats *seats, size_t *found)
+{
+	const struct seat *const end = seats->at + seats->count;
+
+	for (const struct seat *first = seats->at, *at = first; first < end; first = at) {
+		const struct seat *lease = NULL, *other = NULL;
+		int64_t used = 0;
+
+		for (; at < end && strcmp(at->name, first->name) == 0; at++) {
+			if (at->further || (at->term && at->term->present))
+				continue;
+			used += at->take;
+			if (at->term && !lease)
+				lease = at;
+			else
+				other = at;
+		}
+		if (lease && other && lease->slots > 1 && used > lease->slots)
+			clash_tell(lease, other, found);
 	}
 }
 
@@ -159,6 +203,8 @@ static void leases_check(const struct site *site, struct archive *archive, size_
 	if (seats.count) {
 		labels_check(&seats, found);
 		modes_check(&seats, found);
+		if (*found == 0)
+			pools_check(&seats, found);
 	}
 	free(seats.at);
 }
@@ -250,11 +296,29 @@ static const char *file_conflict(int root, struct file *file)
 	return why;
 }
 
+/* Returns false after a message if a lease takes several slots, and the mount cannot grant that. */
+static bool takes_check(const struct site *site, const struct archive *archive)
+{
+	const struct term *term = archive_find_take(archive);
+	const cJSON *cluster = json_object(site->status, "cluster");
+	const bool old = term && take_is_unknown(&site->mount);
+
+	if (!old && !(term && cluster && json_int(cluster, "rules", 0) < TAKE_RULES))
+		return true;
+	say("nothing was imported: the lease %s of %s takes %" PRIu32 " slots, and %s", term->names,
+		term->owner, term->take,
+		old ? "the running daemon is too old for that; upgrade loktfs"
+		    : "a host of the cluster is too old for that; upgrade loktfs on all hosts");
+	return false;
+}
+
 int conflicts_find(const struct site *site, struct archive *archive)
 {
 	size_t found = 0, names;
 
 	terms_mark(site, archive);
+	if (!takes_check(site, archive))
+		return CODE_ERROR;
 	leases_check(site, archive, &found);
 	names = found;
 	for (size_t i = 0; i < archive->n_files; i++) {

@@ -10,8 +10,11 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "client/cluster.h"
+#include "client/hold.h"
 #include "client/remount.h"
 #include "core/base/word.h"
+
+_Static_assert(SLOTS_MOST == GROUP_MAX, "slots_read() fills term::slot");
 
 static int site_file(const struct site *site, const char *name, int flags)
 {
@@ -126,6 +129,7 @@ static struct term *term_add(struct archive *archive, enum term_kind kind, const
 	term->uid = (uint32_t)json_int(json, "uid", 0);
 	term->shared = json_is(json, "mode", "shared");
 	term->slots = (uint32_t)json_int(json, "slots", 0);
+	term->take = (uint32_t)slots_taken(json);
 	term->token = json_int(json, "token", 0);
 	term->ttl_ms = json_int(json, kind == TERM_COOLDOWN ? "every_ms" : "ttl_ms", 0);
 	term->since_ms = json_time(json, "acquired_ts");
@@ -146,6 +150,8 @@ static void parts_join(const struct parts *parts, struct archive *archive)
 				parts->at[i].name);
 			term->slot[n] = (uint32_t)json_int(parts->at[i].json, "slot", 0);
 		}
+		if (term->take > 1) /* each part lists the slots at all names */
+			slots_read(term->slot, first->json, NULL);
 	}
 }
 

@@ -92,7 +92,7 @@ static void mode_put(char *cell, const cJSON *person)
 	else if (holder_call(person))
 		snprintf(cell, GRID_CELL, "%s %s", mode, holder_call(person));
 	else if (slots > 1)
-		snprintf(cell, GRID_CELL, "1 of %" PRId64, slots);
+		snprintf(cell, GRID_CELL, "%zu of %" PRId64, slots_taken(person), slots);
 	else
 		snprintf(cell, GRID_CELL, "%s", mode);
 }
@@ -102,6 +102,7 @@ void people_cells(struct cells *cells, const cJSON *person)
 	char(*text)[GRID_CELL] = cells->text;
 	int64_t position = json_int(person, "position", 0);
 	const char *status = host_is_remote(person) ? "remote" : json_text(person, "pid_status");
+	char numbers[GRID_CELL] = "";
 
 	if (position > 0)
 		snprintf(text[PEOPLE_ROLE], GRID_CELL, "%" PRId64, position);
@@ -114,9 +115,9 @@ void people_cells(struct cells *cells, const cJSON *person)
 	grid_time(text[PEOPLE_LEFT], GRID_CELL, json_int(person, "remaining_ms", -1));
 	number_put(text[PEOPLE_TOKEN], json_int(person, "token", 0));
 	mode_put(text[PEOPLE_MODE], person);
-	if (json_int(person, "slot", -1) >= 0)
-		text_append(text[PEOPLE_MODE], GRID_CELL, ", slot %" PRId64,
-			json_int(person, "slot", 0));
+	if (slots_append(numbers, sizeof(numbers), person, NULL) > 0)
+		text_append(text[PEOPLE_MODE], GRID_CELL, ", slot%s %s",
+			slots_taken(person) > 1 ? "s" : "", numbers);
 	terms_append(text[PEOPLE_MODE], GRID_CELL, person);
 	snprintf(text[PEOPLE_STATUS], GRID_CELL, "%s",
 		keeper_first(person) ? "inherited"

@@ -8,6 +8,7 @@
 
 #include "client/cluster.h"
 #include "base/json.h"
+#include "client/hold.h"
 #include "client/keeper.h"
 #include "explain/obstacle.h"
 
@@ -157,7 +158,8 @@ void row_state(char out[ROW_STATE], const struct row *row)
 				: row->cooldown ? "cooldown"
 						: "waited");
 	else if (slots > 1)
-		snprintf(out, ROW_STATE, "slots %zu/%" PRId64, row->holders, slots);
+		snprintf(
+			out, ROW_STATE, "slots %" PRId64 "/%" PRId64, slots_used(row->lock), slots);
 	else if (json_is(holder, "mode", "shared"))
 		snprintf(out, ROW_STATE, "shared %s%zu", MB_CUR_MAX > 1 ? "×" : "x", row->holders);
 	else if (json_is(holder, "kind", "lease"))
