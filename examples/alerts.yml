@@ -28,6 +28,13 @@ groups:
         annotations:
           summary: This host has lost its holds; check its jobs, and read the daemon's messages.
 
+      # Set the limit above your longest job and lease. In a cluster it fires for each host.
+      - alert: LoktHolderStuck
+        expr: lokt_oldest_hold_seconds > 6 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: A lock is held for over 6 hours; run lokt status, and lokt why with its name.
+
       # These fire once for a cluster. The median leaves out hosts that are cut off.
       - alert: LoktEtcdMemberDown
         expr: quantile by (lokt_cluster) (0.5, lokt_etcd_members - lokt_etcd_members_healthy) > 0

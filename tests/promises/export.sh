@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Imports export-1.json, the sample of version 1 of that format, and checks that all of its content is there.
+# Imports the samples of both versions of that format, and checks that all of their content is there.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 
@@ -13,3 +13,10 @@ jq 'del(.sha256) | (.leases, .cooldowns, .freezes)[].expires_at = "2200-01-01T00
 single n
 code 0 import "$T/fresh"
 picture | diff -a "${sample%.json}.txt" - || fail "the mount differs from the one that wrote the sample"
+
+jq 'del(.sha256) | .leases[].expires_at = "2200-01-01T00:00:00.000Z"' "${sample%1.json}2.json" >"$T/fresh"
+single o
+code 0 import "${sample%1.json}2.json"
+code 0 import "$T/fresh"
+same "the leases of version 2" '[["farm",200,null],["gpu",3,[0,1,2]],["gpu",2,[3,4,0,1]],["rig",2,[3,4,0,1]]]' \
+	"$(jq -c '[.locks[] | .name as $name | .holders[] | [$name, .take, .slot_list]]' "$M/status.json")"

@@ -92,3 +92,17 @@ code 0 unlock pool --force --owner job1
 returns pool 137
 same "the other holder" job0 "$(status pool '[.holders[].owner] | join(" ")')"
 check "its job continues" runs job0
+
+code 3 guard untold -- sh -c 'exit 3'
+same "what guard says about an outcome that the daemon refuses" "" "$(<"$T/said")"
+code 0 lock untold
+code 0 unlock untold --exit 3
+told "released without its exit code"
+code 3 exists untold
+code 1 guard wide --slots 4 --take 2 -- true
+told "too old for these options"
+next=$(jq .log.next_token "$M/status.json")
+jq 'del(.sha256) | .leases[].expires_at = "2200-01-01T00:00:00.000Z"' "$lib_tree/tests/promises/export-2.json" >takes
+code 1 import takes
+told "the running daemon is too old"
+same "the next token after the refused import" "$next" "$(jq .log.next_token "$M/status.json")"

@@ -39,6 +39,14 @@ else
 	imports "$T/saved" late
 fi
 
+on late
+code 1 guard wide --slots 4 --take 2 -- true
+told "too old"
+jq 'del(.sha256) | .leases[].expires_at = "2200-01-01T00:00:00.000Z"' "$lib_tree/tests/promises/export-2.json" >takes
+code 1 import takes
+told "nothing was imported"
+code 3 guard untold -- sh -c 'exit 3'
+
 on early
 upgrade
 on late

@@ -57,6 +57,13 @@ if true 2>/dev/null >"$M/leases/fleet@ttl=720h,slots=2,owner=web-1"; then
 	exec 9>"$L/newest"; no bash -c ': >"$1/newest@latest"' bash "$L" 9>&- & sleep 0.3
 	bash -c ': >"$1/newest@latest"' bash "$L" 9>&- & sleep 0.3; exec 9>&-; wait
 fi
+# Since format 5: leases that take several slots, and outcomes.
+if true 2>/dev/null >"$M/leases/cards@ttl=720h,slots=4,take=2"; then
+	: >"$M/leases/east+west@ttl=720h,slots=4,take=3"; : >"$M/leases/farm@ttl=720h,slots=300,take=200"
+	: >"$M/leases/step@ttl=1h"; rm "$M/leases/step@signal=9"
+	no "$lokt" --mount "$M" guard failed --every 720h -- sh -c 'exit 77'
+	no bash -c 'exec 9<>"$1/told"; echo signal 15 >&9; kill -9 $$' bash "$L"
+fi
 # stop, a line that a kill cut short, start: corrupt-break
 umount "$M"; sleep 0.4
 logs=("$S"/log.*)
@@ -176,7 +183,9 @@ for lock in status["locks"]:
         if h["kind"] == "lease":
             print("lease", lock["name"], h["owner"], h["uid"], h["token"], h["ttl_ms"], h["renewals"])
             if "slot" in h: print("slot", lock["name"], h["slot"])
+            if "take" in h: print("take", lock["name"], h["take"], json.dumps(h.get("slot_list", []), separators=(",", ":")))
     if c := lock.get("cooldown"): print("cooldown", lock["name"], c["owner"], c["uid"], c["token"], c["every_ms"])
+    if c and "exit" in c: print("exit", lock["name"], c["exit"])
 tokens = sorted({h["token"] for l in status["locks"] for h in l["holders"] if h["kind"] != "lease"})
 for token in tokens: print("open", token)
 for f in status["freezes"]: print("freeze", f["name"], f["owner"], f["uid"], f["ttl_ms"])

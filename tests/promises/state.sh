@@ -75,6 +75,12 @@ kept() {
 			is "$1: its 30 days" yes "$( ((left > ttl - 600000 && left <= ttl)) && echo yes || echo "$left")"
 			;;
 		slot) is "$1: the slot at $name" "$owner" "$(member "$(<"$M/status/$name.json")" slot)" ;;
+		take) # NAME TAKE SLOTS
+			line=$(<"$M/status/$name.json")
+			[[ $line =~ \"slot_list\":(\[[0-9,]*\]) ]] && left=${BASH_REMATCH[1]} || left=[]
+			is "$1: the slots at $name" "$owner $uid" "$(member "$line" take) $left"
+			;;
+		exit) is "$1: the last run of $name" "$owner" "$(member "$(<"$M/status/$name.json")" exit)" ;;
 		cooldown)
 			line=$(<"$M/status/$name.json") line=${line#*\"cooldown\":}
 			is "$1: cooldown $name" "$owner $uid $token $ttl" \

@@ -306,6 +306,11 @@ Upgrade or restart etcd one member at a time. That is a pause of 100 ms, or of o
 leader. Hosts read their certificates at each reconnect. If a member's address changes, mount again,
 host by host.
 
+## From version 0.2.0
+
+While any host runs version 0.2.0 or older, *take* is refused with *EOPNOTSUPP*, and so is the import of a lease
+that has it. The outcome of a job is accepted, but not logged.
+
 ## From version 0.1.0
 
 While any host runs version 0.1.0:

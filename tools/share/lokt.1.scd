@@ -111,12 +111,27 @@ A name cannot have a slash, and a + joins two names. *lokt name* makes a valid n
 lokt guard "$(lokt name "$BRANCH")" -- ./deploy.sh
 ```
 
-## Four jobs at a time
+## Four GPUs on each host
 
-Each job gets a number from 0 to 3 that no other running job has:
+Each job gets numbers from 0 to 3 that no other running job has. This one needs two, and gets both or
+none. A name is the same lock on all hosts of a cluster, so each host's pool has a name of its own:
 
 ```
-lokt guard gpu --slots 4 -- sh -c 'CUDA_VISIBLE_DEVICES=${LOKT_SLOT:?} ./train.py'
+lokt guard "gpu-$(hostname)" --slots 4 --take 2 -- sh -c 'CUDA_VISIBLE_DEVICES=${LOKT_SLOT:?} ./train.py'
+```
+
+To drain the pool for maintenance, take all its slots. Running jobs finish, and later ones wait behind this one:
+
+```
+lokt guard "gpu-$(hostname)" --slots 4 --take 4 -- ./upgrade.sh
+```
+
+## Did last night's job succeed?
+
+*guard* reports how its command ended, and the log keeps that. For a lease, *unlock --exit* does the same:
+
+```
+lokt stats backup --since yesterday
 ```
 
 ## Many readers, one writer
@@ -257,6 +272,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	- *-q*, *--quiet*: do not say who holds the lock.
 	- *-s*, *--shared*: share the lock with others that say *--shared*.
 	- *--slots* _N_: allow up to _N_ holders. Each gets the lowest free number from 0, in LOKT_SLOT.
+	- *--take* _N_: take _N_ of the slots at once, or none. Later waiters stay behind this one, even
+	  if enough slots are free for them. A group takes _N_ at each name.
 	- *--every* _DUR_: begin a cooldown of _DUR_ with the grant. Until it ends, requests with
 	  *--every* wait, or fail with *--try* as if the lock were held. Other requests ignore it. It
 	  also runs if the command fails.
@@ -281,6 +298,12 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	  under that hold, at once. Use it in hooks and scripts that may be called under the lock.
 	  Commands that run under one hold do not exclude each other. An outer *guard* keeps the hold
 	  until this one has ended. If the hold ends all the same, it counts as lost within 100 ms.
+	  With *--take* the ancestor must have at least as many slots, and the command gets the lowest of them.
+
+	The line of the log that ends the hold has the command's *exit* code or *signal*. After
+	*--max-time* that is the code 124. The command's arguments are never logged. There is no outcome
+	with *--reenter*, if the hold was broken or has expired, if the daemon of a single host was
+	restarted during the job, or if the daemon or a host of the cluster has version 0.2.0 or older.
 
 	On a cluster *guard* exits after its release is committed. If that takes more than three
 	seconds, it warns and exits with its command's code.
@@ -302,14 +325,17 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	- *--reenter*: if your label has this lease already, renew it and succeed. The names and the
 	  mode must be the same. On a cluster give each job a label, since the default one is the
 	  same on all hosts. Without a label *lock* warns if the lease was taken on another host.
-	- *--shared*, *--slots* _N_, *--every* _DUR_, *--latest*: as for *guard*. *--latest* needs
+	- *--shared*, *--slots* _N_, *--take* _N_, *--every* _DUR_, *--latest*: as for *guard*. *--latest* needs
 	  *--wait* or *--timeout*.
 
-*lokt unlock* _NAME_[+_NAME_...] [*--force*] [*--owner* _LABEL_]
+*lokt unlock* _NAME_[+_NAME_...] [*--force* | *--exit* _CODE_] [*--owner* _LABEL_]
 	Releases your lease. *--force* breaks every hold on _NAME_, including holds that are not
 	leases. The holder's user, the mount's owner and an admin may do that. Exits with 3 if there
 	is nothing to release. One name of a group is enough to release all of it. *--force* takes one
 	name, and also clears its cooldown; *--json* then adds *cooldown_cleared*.
+
+	*--exit* logs _CODE_, from 0 to 255, as the outcome of the lease's job. With an older daemon
+	*unlock* releases the lease without it, and warns.
 
 	With the flag *--owner*, *--force* breaks only the holds and the cooldown of that label. A label
 	in the environment selects nothing. A *guard* kills its job when its hold is broken, so
@@ -331,8 +357,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 
 *lokt status* [_NAME_ | _PATH_]
 	Shows every name that is held, waited for or frozen, or the details of one. It exits with 0
-	even if the name is free. It also shows each holder's slot, and for a name in a cooldown who
-	ran last and when the next run may begin.
+	even if the name is free. It also shows each holder's slots, and for a name in a cooldown who
+	ran last, how that run ended, and when the next run may begin.
 
 *lokt status --hosts*
 	Lists the hosts of a cluster: their holds and waits, how many commits each is behind, when
@@ -379,6 +405,43 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	and *missing*. Lines that were cut out of a file fail the check, and so does any gap in a
 	_FILE_. A whole file that was removed from the state directory looks like a gap: compare with
 	another host.
+
+*lokt stats* [_NAME_ | _PATH_] [*--since* _TIME_] [*--json*]
+	Sums up the log in a row for each name, ordered by the total time that was waited for it.
+	A row has the grants, refusals and failures, the median, 95th percentile and longest of the
+	waits and holds, and the last run with its outcome. A failure is a hold that ended with an
+	exit code other than 0, or with a signal. *+* marks a wait or hold that has not ended. A
+	group counts at each of its names. *--since* is that of *audit*. The last line says from when
+	the history is complete.
+
+	With an operand it also draws a timeline of the last 16 runs, refusals and freezes, and of
+	up to 8 holders and 8 waiters of the present. The output fits the terminal, or else
+	COLUMNS or 80 columns.
+
+	The median and the percentile are by nearest rank. They are exact up to 127 ms, and at most
+	1.6% too high above that. The log has no wait of a refused request, so a timeout adds no wait.
+	A lock on a file that is renamed while held has its grant under the old path and its end
+	under the new one. Of more than 10,000 names, it lists 5,000 or more of those with the most
+	waiting and sums up the rest in one row. It reads the log twice then.
+
+	*--json* prints one object. Durations are in milliseconds, and an unknown member is left out.
+
+	- *now*, *since*: the time of the report, and that of *--since*.
+	- *history*: *first_ts* and *first_seq* of the oldest line, *last_seq* of the newest, the number
+	  of *gaps* between them, and *complete_since*.
+	- *names*: the rows. *others* is the row of the names that are not listed, if there are any.
+	- A row has *name*, *grants*, *refusals*, *failures*, *wait*, *hold* and *last*. *refused*
+	  counts the refusals by the reasons of the log, and by _cooldown_. *ended* counts the holds
+	  that were _released_, _expired_, _broken_ or _pruned_.
+	- *wait* and *hold* have *count*, *total_ms*, *median_ms*, *p95_ms* and *max_ms* of those that
+	  have ended. *open* counts those that have not, and *oldest_ms* is the longest of them.
+	- *last* is the run that was granted last: *state*, *ts* of the grant, *token*, *owner*, *pid*,
+	  *host* in a cluster, *names* of a group, *shared*, *take*, *waited_ms*, *held_ms*, and *exit*,
+	  *signal* or *reason* as in the log. *state* is one of the four ends, _held_, or _unknown_ if
+	  the log lacks the end.
+	- *timeline*, with an operand: objects like *last*. Their *state* may also be _waiting_,
+	  _refused_ (with *count* and *last_ts*), _frozen_ or _thawed_ (with *name*, and *held_ms* for
+	  the length). *omitted* counts the present holders and waiters that it leaves out.
 
 *lokt top* [_PATH_]
 	Shows holders, waiters and events live. It can sort and filter, and it can break holds and
@@ -492,7 +555,8 @@ A time without a zone is local.
 
 A daemon of version 0.1.0 lacks *--every*, *--latest*, *--reenter*, and leases with *--slots*, *--shared*
 or several names. The message names the daemon or host to upgrade. *lock* still waits there, but other
-waiters may go first. Slots have no numbers, and LOKT_SLOT is not set.
+waiters may go first. Slots have no numbers, and LOKT_SLOT is not set. *--take* needs a daemon
+that is newer than version 0.2.0, in a cluster on all hosts. So does the import of a lease that has it.
 
 # THE JOB
 
@@ -787,8 +851,9 @@ and ends the command, *guard* dies of it too. A shell then ends its script.
 
 *LOKT_SLOT*
 	Set by *guard --slots* for its command: the number of its slot, from 0. A group has a number for
-	each name, in the order of the sorted names and separated by spaces. *guard* without *--slots*
-	removes the variable.
+	each name, in the order of the sorted names and separated by spaces. With *--take* commas join the
+	numbers at one name: _0,1_. *guard* removes the variable without *--slots*, and if a hold has more
+	than 128 slots in all, since those have no numbers.
 
 *LOKT_ROOT*
 	Where *demo mosaic* keeps its files: _$LOKT_ROOT/demo/mosaic_, else _.lokt/demo/mosaic_.
@@ -1029,7 +1094,7 @@ The answers:
 - *both*: *killed* and *skipped*.
 
 A job that continues may have lost its lock, see the previous table. The row of *guard* also holds with
-*--close*, *--every*, *--max-time*, *--reenter* and *--slots*. Any recipe fails if it begins while there is
+*--close*, *--every*, *--max-time*, *--reenter*, *--slots* and *--take*. Any recipe fails if it begins while there is
 no mount.
 
 The first row of *--grace* holds while the outage is shorter than its _DUR_, and the second for a longer one.

@@ -290,6 +290,12 @@ the other changes that a script can notice.
 - *lokt prime* names the lock of a checkout after its repository. That lock does not exclude the _checkout_ of an older text.
 - Suggested commands repeat *--mount*, also in the *advice* of *lokt why --json*.
 - The state directory of a single host with nothing live may join a cluster. It was refused.
+- The line that ends a hold of *guard* has *exit* or *signal*, and *lokt audit*, *status* and *why* print that. On a daemon of
+  version 0.2.0, the file *why* may show the refused write of that outcome.
+- A holder with *take* has *slot_list* instead of *slot*, so the number of holders is not that of the used slots.
+- An export of a lease with *take* has version 2, which version 0.2.0 refuses. The *lokt export* of that version writes such a
+  lease with one slot, so upgrade *lokt* first.
+- A state directory gets format 5, which version 0.2.0 refuses.
 
 ## From 0.1.0 (8bc865d) to 0.2.0
 

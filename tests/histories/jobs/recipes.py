@@ -21,7 +21,7 @@ class Recipe:
     row: str
     kind: Kind
     line: str
-    slots: int = 1
+    slots: int = 1  # jobs that may work at once
     flag: str = ""  # of `guard`, if it has a row of its own in the second table
 
     @property
@@ -66,6 +66,12 @@ IN_SLOT = """sh -c 'case $LOKT_SLOT in
 *) echo "overlaps $$ in slot ${LOKT_SLOT:-none}" ;;
 esac'"""
 
+# Jobs that take two of five slots get one of two pairs, and never the fifth slot. Each pair has a referee.
+IN_PAIR = """sh -c 'case $LOKT_SLOT in
+0,1 | 2,3) REFEREE=$REFEREE.$LOKT_SLOT work ;;
+*) echo "overlaps $$ in slots ${LOKT_SLOT:-none}" ;;
+esac'"""
+
 # The proof creates this file for a request that must not run any more.
 IF_LATEST = """sh -c 'if [ -e "$REFEREE.$LABEL" ]; then echo "overlaps $$ although a newer request had come"; else work; fi'"""
 
@@ -88,6 +94,7 @@ RECIPES = [
     Recipe("guard-inside", GUARD, Kind.OPEN, "exec submit lokt guard $NAME -- work"),
     Recipe("overtime", GUARD, Kind.OPEN, f"exec lokt guard $NAME --max-time 1s --kill-after 500ms -- {BARE.format('work')}"),
     Recipe("slots", GUARD, Kind.OPEN, f"exec lokt guard $NAME --slots 2 --owner $LABEL -- {IN_SLOT}", slots=2),
+    Recipe("take", GUARD, Kind.OPEN, f"exec lokt guard $NAME --slots 5 --take 2 --owner $LABEL -- {IN_PAIR}", slots=2),
     Recipe("every", GUARD, Kind.OPEN, "exec lokt guard $NAME --every 1d --owner $LABEL -- work"),
     Recipe("latest", GUARD, Kind.OPEN, f"exec lokt guard $NAME --latest --owner $LABEL -- {IF_LATEST}", flag="--latest"),
     Recipe("freeze", GUARD, Kind.OPEN, "exec lokt guard $NAME --wait --owner $LABEL -- work"),

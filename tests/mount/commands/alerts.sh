@@ -20,6 +20,7 @@ declare -A healthy=(
 	['lokt_etcd_certificate_expiry_timestamp_seconds{lokt_cluster="c"']=1300000x20
 	['lokt_log_writable{job="node"']=1x20
 	['lokt_log_disk_full{job="node"']=0x20
+	['lokt_oldest_hold_seconds{job="node"']=3600+60x20
 )
 
 # story HOSTS PATTERN VALUES ALERT: of the hosts a, b and c, these have other values in one series. Exactly this alert fires, once.
@@ -48,6 +49,8 @@ story() {
 	story a disk_full '0x19 1' LoktDiskFull
 	story a lost '0x15 1x4' LoktSessionLost
 	story a lost '0x5 1x14' ''
+	story a oldest 21600+60x20 LoktHolderStuck
+	story a oldest '21600+60x18 0x1' ''
 	story abc healthy 2x20 LoktEtcdMemberDown
 	story abc healthy '3x17 2x2' ''
 	story a healthy 0x20 ''
