@@ -4,6 +4,7 @@
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "core/base/explain.h"
+#include "core/base/outcome.h"
 #include "core/base/spec.h"
 #include "core/base/text.h"
 #include "fuzz.h"
@@ -35,6 +36,7 @@ static void spec_check(const struct spec *spec)
 	CHECK(spec->ttl_ms == TIME_NONE || (spec->ttl_ms > 0 && spec->ttl_ms <= DURATION_MAX_MS));
 	CHECK(spec->timeout_ms == TIME_NONE || spec->timeout_ms <= DURATION_MAX_MS);
 	CHECK(spec->slots >= 1 && (spec->slots == 1 || spec->mode == MODE_EXCLUSIVE));
+	CHECK(spec->take >= 1 && spec->take <= spec->slots && spec->outcome <= OUTCOME_MAX);
 	CHECK(spec->token <= TOKENS_MOST && (spec->token || !spec->cooldown));
 	CHECK(spec->every_ms <= DURATION_MAX_MS && !(spec->latest && spec->timeout_ms == 0));
 }
@@ -54,6 +56,16 @@ static char *time_write(char *at, bool *first, const char *word, uint64_t ms)
 	if (ms != TIME_NONE)
 		sprintf(value, "%llums", (unsigned long long)ms);
 	return option_write(at, first, word, value);
+}
+
+/* Writes how many slots a spec takes, and its outcome. */
+static char *job_write(char *at, const struct spec *spec)
+{
+	at += sprintf(at, ",take=%u", spec->take);
+	if (spec->outcome != OUTCOME_NONE)
+		at += sprintf(
+			at, ",%s=%u", outcome_word(spec->outcome), outcome_number(spec->outcome));
+	return at;
 }
 
 /* The longest way to say a spec: the names backwards, and every option that has a value. */
@@ -95,7 +107,7 @@ static size_t spec_write(const struct spec *spec, bool lease, char *text)
 		at = option_write(at, &first, "reenter", "");
 	if (!lease)
 		at = option_write(at, &first, "bind=", spec->bind == BIND_PID ? "pid" : "fd");
-	return (size_t)(at - text);
+	return (size_t)(job_write(at, spec) - text);
 }
 
 static void same_check(const struct spec *a, const struct spec *b)
@@ -104,6 +116,7 @@ static void same_check(const struct spec *a, const struct spec *b)
 	CHECK(a->mode == b->mode && a->slots == b->slots && a->bind == b->bind);
 	CHECK(a->token == b->token && a->frozen_wait == b->frozen_wait);
 	CHECK(a->every_ms == b->every_ms && a->cooldown == b->cooldown);
+	CHECK(a->take == b->take && a->outcome == b->outcome);
 	CHECK(a->latest == b->latest && a->reenter == b->reenter);
 	CHECK(a->token || (a->ttl_ms == b->ttl_ms && a->timeout_ms == b->timeout_ms));
 }
@@ -150,9 +163,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	explanation_check(text, size, false, err);
 	lease_err = lease_parse(text, size, &lease);
 	explanation_check(text, size, true, lease_err);
-	if (lease_err == OK) { /* without `reenter`, a lease's spec is also that of a lock */
+	if (lease_err ==
+		OK) { /* without `reenter` or an outcome, a lease's spec is also that of a lock */
 		accepted_check(text, size, true, &lease);
-		CHECK((err == OK) == !lease.reenter && lease.token == 0 && lease.bind == BIND_FD);
+		CHECK((err == OK) == (!lease.reenter && !lease.outcome) && lease.token == 0 &&
+			lease.bind == BIND_FD);
 		CHECK(!lease.frozen_wait || lease.timeout_ms > 0);
 	}
 	if (name_check(text, size) == OK)

@@ -88,6 +88,14 @@ long, and with *EINVAL* if it is wrong in another way, such as an option that is
 	Each holder gets the lowest free number from 0 as its *slot*, and keeps it through restarts.
 	Use it to choose a GPU or a test rig. A group has a slot at each of its names.
 
+*take=*_N_
+	Get _N_ of the *slots* at once, or none: the lowest free ones, and in a group _N_ at each name. _N_ is from 1 to
+	*slots*, and *take=1* is the same as no *take*. Later waiters stay behind the request, so it cannot starve.
+	Taking all slots drains the pool.
+
+	A hold of more than 128 slots, counted over all its names, gets no numbers. In a cluster *take* fails with
+	*EOPNOTSUPP* while a host runs 0.2.0 or older.
+
 *every=*_DUR_
 	Start at most one such job in _DUR_. See *Cooldowns*.
 
@@ -234,6 +242,10 @@ Reading a descriptor that is open for reading returns one JSON line:
 *slot* (in a group *slot_list*, in the order of *names*)
 	Only if *slots* is above 1: the holder's own number.
 
+*take*
+	Only if it is above 1. The hold then has no *slot*. Its *slot_list* has that many numbers in ascending order, and
+	in a group that many for each name.
+
 *acquired_ts*, *ttl_ms*, *expires_at*
 	When the hold began, its TTL, and when it expires. The last two are null without a TTL.
 
@@ -245,8 +257,21 @@ begin a new line. An open and a write also begin a new line, and so does a progr
 another one has read the whole line. *pread*(2) at offset 0 always begins a new line.
 
 A *write* takes one command: *renew*, or *renew* _DUR_ for a new TTL from now. Anything else is
-*EINVAL* and changes nothing. Renewing a hold without a TTL succeeds and changes nothing. A newline
+*EINVAL* and changes nothing. The only exception is an outcome, see below.
+Renewing a hold without a TTL succeeds and changes nothing. A newline
 after the command is allowed, and so is an empty line written after it on the same descriptor.
+
+The _outcome_ says how the job ended: *exit* _N_ (0 to 255) or *signal* _N_ (1 to 64). The last one that was written
+appears in the line that ends the hold, and in the cooldown that the hold began. *lokt guard* reports it, and a script can
+do the same:
+
+```
+( ./backup.sh; echo "exit $?" >&9 ) 9>/mnt/lokt/locks/backup
+```
+
+An outcome survives a restart of the server, but not the end of the mount. A lost hold has none, and the write fails
+with *ESTALE*. A cluster drops outcomes while a host runs 0.2.0 or older. It also drops one if the server crashes
+between the close and its commit.
 
 The *token* is a fencing token: a 64-bit number that grows with every grant, across names, restarts
 and reboots. Storage that remembers the highest token it has seen, and refuses lower ones, is safe
@@ -281,7 +306,7 @@ part of a cycle of processes that wait for each other. The others in the cycle k
 
 Only a certain deadlock is reported. Each process of the cycle must have a single thread, and the
 daemon must see in /proc that it still has the descriptor. So there is no *EDEADLK* if /proc cannot
-be read, if a hold of the same spec is already lost, or if another process may free a slot. The
+be read, if a hold of the same spec is already lost, or if other processes may free enough slots. The
 *cycle* in the log's *deny* lists the processes.
 
 A waiting *fcntl*(2) is checked in the same way, so its *EDEADLK* comes later than on a disk. A
@@ -333,6 +358,11 @@ rm /mnt/lokt/leases/reboot@owner=web-1
 *reenter*
 	If the label has this lease already, renew it and succeed. So a step can be retried. Without
 	*reenter* the request waits for that lease to end, and later waiters stay behind it.
+	So does one with another *take*.
+
+*exit=*_N_, *signal=*_N_
+	The outcome of the job, as in *rm leases/backup@exit=3*. An open refuses them. They are dropped if an admin
+	breaks the lease of another user.
 
 To renew or release a lease, give its label and any of its names. If a name has several leases,
 *cat* shows a line for each, or only that of the spec's label. An admin must then give the label too.
@@ -561,7 +591,8 @@ This table is about *run/* and *files/*. *FILES* has their limits, and the rule 
 	not the thread. *pid_start_ns* is when it started after boot. *pid_status* is _alive_,
 	_dead_ or _unknown_. *kind* is _open_, _lease_, _flock_ or _fcntl_. If *flock*(1) locks a shell's descriptor, the
 	holder is the shell. *mode* is _exclusive_ or _shared_. *slots*
-	and *slot* appear if *slots* is above 1, and *names* in a group. *orphan* is true for a hold whose mount
+	and *slot* appear if *slots* is above 1, and *names* in a group. With *take* above 1 a holder has *take*, and the
+	*slot_list* of its whole hold in place of *slot*. *orphan* is true for a hold whose mount
 	is gone, and *kept_by* is the process that still has a descriptor of it: see *WHEN THE
 	DAEMON ENDS*.
 
@@ -571,12 +602,12 @@ This table is about *run/* and *files/*. *FILES* has their limits, and the rule 
 	holder's own *mode* is _exclusive_ if that of any range is.
 
 *waiters*
-	The waiters in order, with *names* as above. *kind* appears for a lease, and *every_ms* and
+	The waiters in order, with *names* as above. *kind* appears for a lease, *take* if it is above 1, and *every_ms* and
 	*latest* if the spec gave them.
 
 *cooldown*
 	Only during a cooldown: *owner*, *uid*, *pid* and *token* of the grant that began it, *since*,
-	*every_ms*, *expires_at* and *remaining_ms*.
+	*every_ms*, *expires_at* and *remaining_ms*. It has *exit* or *signal* once that hold has ended with an outcome.
 
 *freeze*
 	Null unless the name is frozen: *name* (the name or _@all_), *owner*, *uid*, *pid*, *since*,
@@ -656,7 +687,8 @@ for the state after a restart of the server (*lokt-cluster*(7)). *status.json* h
 that processes of this host have lost with the session and have not given up. Each has *name*, *mode*, *pid*,
 *pid_start_ns*, *pid_status* and the number of local *waiters*. It also has *kind*, *owner* and *uid*,
 unless an older version granted and lost it. Each lost byte range is an entry of its own, with *ranges*.
-So is each name of a group. A hold in a pool has *slots*, and *slot* if that is known.
+So is each name of a group, and each number of a hold with *take*. A hold in a pool has *slots*, and *slot* if that is known.
+Otherwise it has its *take*, if that is above 1.
 
 # METRICS
 
@@ -682,6 +714,12 @@ Each host reports these for the whole cluster, so do not sum them over hosts. Ta
 
 *lokt_names*, *lokt_holders*, *lokt_leases*, *lokt_waiters*, *lokt_freezes*
 	The names in use, the holds, those of them that are leases, the waiters and the freezes.
+
+*lokt_oldest_hold_seconds*, *lokt_oldest_wait_seconds*
+	The age of the oldest hold or lease, and the longest wait of a current waiter. Each is 0 if there is none.
+
+*lokt_jobs_failed_total*
+	Holds whose last line has a *signal*, or an *exit* other than 0.
 
 *lokt_grants_total*, *lokt_releases_total*, *lokt_renewals_total*, *lokt_freezes_total*
 	The events *acquire*, *release*, *renew* and *freeze* of *AUDIT*.
@@ -752,11 +790,11 @@ control, of a line separator, or of an override of the direction (U+2028 to U+20
 has a host of version 0.2.0 or older, its log also escapes the rest of U+2000 to U+207F.
 
 |[ *acquire*
-:< The lock was granted: *waited_ms*, *mode*, *kind*, and *slots*, *bind* and *ttl_ms* if the hold
+:< The lock was granted: *waited_ms*, *mode*, *kind*, and *slots*, *take*, *bind* and *ttl_ms* if the hold
    has them. *slot* or *slot_list* come with *slots*, and *every_ms* with a cooldown. *file*, *handle* and *lock_owner* identify a lock on a file.
    *start* and *end* are the first and the last byte of a range. *start* is left out if it is 0, and *end* if the range has no end.
 |  *release*
-:  The descriptor was closed or unlocked, or the lease removed: *held_ms*.
+:  The descriptor was closed or unlocked, or the lease removed: *held_ms*. The line has *exit* or *signal* if the holder reported an outcome.
 |  *convert*, *unfence*
 :  A lock on a file changed its *mode*, or got the bytes from *start* to *end* in that mode; *handle* is a further
    open file that it was taken through. A broken one was unlocked or closed.
@@ -784,6 +822,7 @@ has a host of version 0.2.0 or older, its log also escapes the rest of U+2000 to
 |  *auto-prune*
 :  The holder ended without closing. *reason* is _killed_ (with the *signal*), _exited_, _reboot_ or
    _unknown_. A holder that closes and ends within the same moment may be logged as _exited_.
+   An outcome replaces the signal that killed the holder: the line then has *exit*, or *signal* and *told*.
 |  *force-break*
 :  The hold was broken: *by_uid*, *by_pid*.
 |  *corrupt-break*
@@ -880,11 +919,11 @@ print(n, "lines, intact")
 *lokt export* writes one JSON object of at most 1 GiB and 262144 items. Every later version imports it.
 
 *format*, *version*, *exported_ts*, *next_token*
-	_lokt-export_, 1, the time of the export, and the token of the next grant then.
+	_lokt-export_, 1 (2 if a lease has *take*), the time of the export, and the token of the next grant then.
 
 *leases*
 	Each has *names*, *token*, *mode*, *owner*, *uid*, *ttl_ms*, *acquired_ts* and *expires_at*, and
-	perhaps *slots* and *slot_list*.
+	perhaps *slots*, *take* and *slot_list*.
 
 *cooldowns*
 	Each has *names*, *token*, *owner*, *uid*, *every_ms* and *expires_at*.
