@@ -330,6 +330,7 @@ static void outcome_keep(struct daemon *daemon, struct hold *hold, fuse_req_t re
 	const struct asked *asked)
 {
 	if (daemon->stopping || !host_holds(&daemon->host, hold->id)) {
+		host_flush(&daemon->host); /* the line of the loss comes before the answer */
 		refuse(req, daemon->stopping ? ESHUTDOWN : ESTALE, asked);
 		return;
 	}
