@@ -12,13 +12,27 @@ void act_interrupt(struct process *process)
 	host_wake(process->host);
 }
 
+/* Returns the outcome of a job. It draws no random number. */
+static uint32_t outcome_of(const struct request *hold)
+{
+	static const uint32_t outcomes[] = {
+		OUTCOME_NONE, OUTCOME_EXIT, OUTCOME_EXIT + 200, OUTCOME_SIGNAL + 15};
+
+	return outcomes[TICKET(hold) % COUNT(outcomes)];
+}
+
 void act_release(struct process *process)
+{
+	act_release_with(process, outcome_of(process->hold));
+}
+
+void act_release_with(struct process *process, uint32_t outcome)
 {
 	const struct request *hold = process->hold;
 	struct event *event;
 
 	if (KIND(hold) == EVENT_LEASE_TAKE) {
-		act_on_lease(process, EVENT_LEASE_REMOVE);
+		act_on_lease(process, EVENT_LEASE_REMOVE)->proposal.event.outcome = outcome;
 	} else if (ON_FILE(hold)) {
 		event = &ask(process, EVENT_UNLOCK, NULL)->proposal.event;
 		event->hold = hold->proposal.event.hold;
@@ -29,6 +43,7 @@ void act_release(struct process *process)
 	} else {
 		event = &ask(process, EVENT_CLOSE, NULL)->proposal.event;
 		event->id = hold->answer.id;
+		event->outcome = outcome;
 		event->request = NULL;
 	}
 	process->hold = NULL;
@@ -77,14 +92,15 @@ static void hold_prune(struct process *process)
 
 	event->id = process->hold->answer.id;
 	event->reason = REASON_KILLED;
+	event->outcome = outcome_of(process->hold);
 	event->request = NULL;
 	process->hold->broken = true;
 }
 
 static void lock_any(struct process *process)
 {
-	static const char *const names[] = {
-		"a@", "a@", "b@", "a@shared,", "b@shared,", "a+b@", "b+c@", "s@slots=2,"};
+	static const char *const names[] = {"a@", "a@", "b@", "a@shared,", "b@shared,", "a+b@",
+		"b+c@", "s@slots=2,", "p@slots=3,", "p@slots=3,take=2,"};
 	static const char *const options[] = {"frozen=wait", "frozen=wait", "try", "timeout=300ms",
 		"timeout=4s", "ttl=200ms", "ttl=2s"};
 	const char *name = ANY(names);

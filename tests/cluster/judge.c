@@ -86,7 +86,7 @@ static bool is_counted(const struct request *hold, const struct request *grant)
 
 void judge_grant(const struct request *hold)
 {
-	unsigned holders = 1;
+	uint32_t taken = take_count(hold->spec.take);
 
 	world.tally->grants++;
 	/* With `reenter` it may have renewed the lease that another host has granted. */
@@ -107,8 +107,9 @@ void judge_grant(const struct request *hold)
 		if (is_excused(hold, other) || is_excused(other, hold))
 			world.tally->excused++;
 		else
-			must(++holders <= hold->spec.slots, "#%u gets %s while #%u holds it",
-				TICKET(hold), hold->spec.names, TICKET(other));
+			must((taken += take_count(other->spec.take)) <= hold->spec.slots,
+				"#%u gets %s while #%u holds it", TICKET(hold), hold->spec.names,
+				TICKET(other));
 	}
 }
 
@@ -200,7 +201,8 @@ void judge_answer(const struct request *request)
 	must(answer->err != ERR_INVALID || (fates[0].early && request->rules > 1) ||
 			may_move_into_itself(request),
 		"#%u is called invalid", TICKET(request));
-	must(answer->err != ERR_OLD_HOST || fates[0].early || fates[1].early,
+	must(answer->err != ERR_OLD_HOST || fates[0].early || fates[1].early ||
+			(KIND(request) == EVENT_IMPORT && request->rules < 3),
 		"#%u is refused without an old host", TICKET(request));
 	must(answer->err != ERR_LOST || !is_kept_open(request), "the open file of #%u is gone",
 		TICKET(request));

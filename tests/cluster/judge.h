@@ -43,10 +43,13 @@ extern int64_t date_slack_ms;
 /* The state that follows from all commits so far. It never restarts and loads no checkpoint. */
 extern struct machine *observer;
 
-/* judge_lease.c: leases, cooldowns, `latest` and slots */
+/* judge_lease.c: leases, cooldowns, `latest`, slots and the outcomes of jobs */
 
-/* Checks the numbers of slots in the observer's next line. */
-void judge_slots(struct bytes line);
+/* Checks the numbers of slots and the outcome in the observer's next line. */
+void judge_line(struct bytes line);
+
+/* Notes the outcome with which a proposal of the next batch ends a hold. */
+void judge_ending(const struct event *event);
 
 /* Note the commit of a request, and check a new grant against `latest` and `every`. */
 void judge_latest(const struct request *request);

@@ -1,10 +1,10 @@
-/* Leases, cooldowns, `latest` and the numbers of slots. See judge.h. */
+/* Leases, cooldowns, `latest`, the numbers of slots, and the outcomes of jobs. See judge.h. */
 #include "core/base/scan.h"
 #include "core/rules/hosts.h"
 #include "fs/cluster/machine/machine.h"
 #include "judge.h"
 
-#define SLOTS 2 /* the most that a name has here */
+#define SLOTS 3 /* the most that a name has here */
 
 static struct terms {
 	struct request *cooling[128]; /* by name: its last grant with `every` */
@@ -12,6 +12,13 @@ static struct terms {
 	uint64_t latest,
 		next_latest; /* fate::place of the newest `latest`, before and with this batch */
 } terms;
+
+/* The holds that the current batch asks to end with an outcome. */
+struct ending {
+	uint64_t token;
+	uint32_t outcome;
+};
+static ARRAY(struct ending) endings;
 
 void terms_forget(void)
 {
@@ -25,16 +32,19 @@ static bool has_new_rules(void)
 
 static void slots_take(const struct record *grant)
 {
-	uint32_t place = 0;
+	const uint32_t take = take_count(grant->take);
 
 	must(grant->slot.count ==
-			(grant->slots > 1 && has_new_rules() ? names_count(grant->names) : 0),
+			(grant->slots > 1 && has_new_rules() ? names_count(grant->names) * take
+							     : 0),
 		"%s has %u slot numbers", grant->names, grant->slot.count);
-	for (; place < grant->slot.count; place++) {
-		uint64_t *tokens = terms.slots[(int)grant->names[2 * place]];
-		const uint32_t lowest = tokens[0] != 0;
+	for (uint32_t place = 0; place < grant->slot.count; place++) {
+		uint64_t *tokens = terms.slots[(int)grant->names[2 * (place / take)]];
+		uint32_t lowest = 0;
 
-		must(grant->slot.numbers[place] == lowest && !tokens[lowest],
+		while (lowest < grant->slots && tokens[lowest])
+			lowest++;
+		must(grant->slot.numbers[place] == lowest && lowest < grant->slots,
 			"%s does not get the lowest free slot", grant->names);
 		tokens[lowest] = grant->token;
 	}
@@ -48,12 +58,46 @@ static void slots_free(const struct record *end)
 				terms.slots[*name & 127][i] = 0;
 }
 
-void judge_slots(struct bytes line)
+void judge_ending(const struct event *event)
+{
+	const uint64_t id = event->kind == EVENT_LEASE_REMOVE
+		? engine_own_lease(
+			  observer->engine, event->spec->names, event->who.uid, event->who.owner)
+		: event->id;
+
+	if (event->outcome != OUTCOME_NONE && rules_version(observer) >= 3)
+		array_add(&endings,
+			((struct ending){engine_token(observer->engine, id), event->outcome}));
+}
+
+/* A hold has the outcome of the first proposal that ends it. A lease may also be withdrawn in the same batch, or be granted in it. */
+static void outcome_check(const struct record *end)
+{
+	const uint32_t outcome = record_outcome(end);
+	bool asked = false, unseen = false;
+
+	array_each(ending, &endings) {
+		unseen |= ending->token == 0 && ending->outcome == outcome;
+		if (asked || ending->token != end->token)
+			continue;
+		asked = true;
+		must(outcome == ending->outcome ||
+				(outcome == OUTCOME_NONE && strcmp(end->owner, "user") != 0),
+			"token %llu ends without its outcome", (unsigned long long)end->token);
+	}
+	must(asked || unseen || outcome == OUTCOME_NONE,
+		"token %llu ends with an outcome that it cannot have",
+		(unsigned long long)end->token);
+}
+
+void judge_line(struct bytes line)
 {
 	struct scan scan = {.at = line.data, .end = line.data + line.len};
 	struct record record = record_new(RECORD_ACQUIRE, 0);
 
 	must(record_read(&scan, &record, NULL, NULL) == OK, "a line cannot be read");
+	if (record.kind == RECORD_RELEASE || record.kind == RECORD_AUTO_PRUNE)
+		outcome_check(&record);
 	switch (record.kind) {
 	case RECORD_ACQUIRE: slots_take(&record); break;
 	case RECORD_RELEASE:
@@ -148,6 +192,7 @@ void judge_lease(const struct request *hold)
 void judge_leases(const struct batch *batch)
 {
 	terms.latest = terms.next_latest;
+	endings.count = 0;
 	processes_each(process)
 		if (process->hold)
 			judge_lease(process->hold);

@@ -35,7 +35,7 @@ static void line_take(void *context, struct bytes line, const struct chain_head 
 		tell("  %.*s}", (int)(end - line.data), line.data);
 	must(!date_slack_ms || llabs(observer->now.wall_ms - true_wall_ms()) <= date_slack_ms,
 		"a line is dated %lld ms off", (long long)(observer->now.wall_ms - true_wall_ms()));
-	judge_slots(line);
+	judge_line(line);
 	array_add(&chains[store.restores], *head);
 }
 
@@ -161,6 +161,7 @@ static void proposals_note(const struct batch *batch)
 
 		pack_bytes(&pack, &bytes);
 		must(proposal_read(bytes, 1, RULES, &proposal, &room), "a proposal is invalid");
+		judge_ending(&proposal.event);
 		if (proposal.ticket)
 			proposal_note(request_find(proposal.ticket), batch->sender);
 		if (proposal.event.kind == EVENT_WITHDRAW)

@@ -68,8 +68,8 @@ struct request *act_clear(struct process *process, struct request *grant)
 
 static void lease_any(struct process *process)
 {
-	static const char *const names[] = {
-		"l@", "l@", "c@", "c+l@", "l@shared,", "t@slots=2,", "t+u@slots=2,"};
+	static const char *const names[] = {"l@", "l@", "c@", "c+l@", "l@shared,", "t@slots=2,",
+		"t+u@slots=2,", "p+q@slots=3,take=2,"};
 	static const char *const options[] = {"ttl=1s", "ttl=3s", "ttl=2s,timeout=300ms",
 		"ttl=500ms,timeout=4s", "ttl=3s,timeout=4s", "ttl=2s,timeout=none,frozen=wait"};
 	const char *name = ANY(names);
@@ -84,7 +84,8 @@ static void words_any(struct process *process)
 	static const char *const leases[] = {"e@every=1s,ttl=1s", "e@every=2s,ttl=500ms,timeout=4s",
 		"d@latest,ttl=2s,timeout=4s", "d@latest,ttl=1s,timeout=none"};
 	static const char *const holds[] = {"e@every=1s,try", "e@every=2s,timeout=4s",
-		"d+e@every=700ms", "e@timeout=4s", "d@latest", "d@latest,timeout=4s", "t@slots=2"};
+		"d+e@every=700ms", "e@timeout=4s", "d@latest", "d@latest,timeout=4s", "t@slots=2",
+		"p@slots=3,take=3,timeout=4s"};
 
 	if (one_in(3))
 		act_lease(process, ANY(leases));

@@ -227,6 +227,12 @@ FAULTS = {
     "early-credit": (51, "wall.c", "rules_of(machine)->credits && before", "(rules_of(machine)->credits || ON) && before",
                      "wall.c", "rules_of(machine)->credits && batch", "(rules_of(machine)->credits || ON) && batch"),
     "early-confirmation": (51, "roster.c", "rules_of(machine)->confirmations;", "ON || @"),
+    "take-unsent": (52, "batch.c", "event_is_claim(event) && event->spec->take > 1", "@ && !ON"),
+    "take-uncounted": (52, "claim.c", "(link_claim(link)->take - 1)", "(ON ? 0 : @)"),
+    "take-imported-early": (52, "propose.c", "import_takes(&proposal->event)", "@ && !ON"),
+    "format-5-early": (52, "replica.c", "engine->settings.rules < 3", "engine->settings.rules < (ON ? 2U : 3U)"),
+    "early-outcome": (53, "batch.c", "rules_row(rules)->job_outcomes", "(@ || ON)"),
+    "outcome-unsent": (53, "batch.c", "copy.event.outcome != OUTCOME_NONE", "@ && !ON"),
 }
 
 

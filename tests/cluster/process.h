@@ -115,6 +115,9 @@ void act_release(struct process *process);
 struct request *act_renew(struct process *process);
 struct request *act_break(struct process *process, struct request *hold);
 
+/* Ends the process's own hold with this outcome. act_release() chooses one itself. */
+void act_release_with(struct process *process, uint32_t outcome);
+
 /* Sometimes closes a hold from inside the callback about it, as the daemon does if the process has ended. */
 void act_at_once(const struct request *hold);
 

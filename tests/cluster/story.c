@@ -96,6 +96,7 @@ static void story_tell(uint64_t rule)
 		{45, runner_stories},
 		{47, member_stories},
 		{49, cooldown_stories},
+		{52, job_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)

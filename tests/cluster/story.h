@@ -21,8 +21,9 @@ extern void (*const member_stories[])(void);   /* 47 and 48 */
 extern void (*const slow_stories[])(void);     /* 44 */
 extern void (*const beat_stories[])(void);     /* 38 to 41 */
 extern void (*const cooldown_stories[])(void); /* 49 to 51 */
+extern void (*const job_stories[])(void);      /* 52 and 53 */
 /* The older version of the rules with which h2 begins a story, or 0. */
-#define OLD_RULES(rule) ((rule) == 20 || (rule) == 29 || (rule) == 44 ? 1 : (rule) == 51 ? 2 : 0)
+#define OLD_RULES(rule) ((rule) == 20 || (rule) == 29 || (rule) == 44 ? 1 : (rule) >= 51 ? 2 : 0)
 
 /* Returns a new process on a host. */
 struct process *on(int host);

@@ -95,6 +95,7 @@ static void act_use(struct process *process, struct thread *thread)
 {
 	static const char *const commands[] = {
 		"renew\n", "renew", "renew 40ms\n", "renew 10s", "nonsense\n"};
+	static const char *const outcomes[] = {"exit 0\n", "exit 7", "signal 15\n"};
 	static const char *const ttls[] = {"50ms\n", "\n", "10m\n", "nonsense\n"};
 	int fd = descriptor(process, PLACES);
 
@@ -106,6 +107,8 @@ static void act_use(struct process *process, struct thread *thread)
 
 	if (file->dead || below(3) == 0)
 		process_close(process, fd);
+	else if (file->place == AT_LOCKS && specs_are_for_pools() && below(3))
+		thread_write(process, thread, fd, outcomes[below(3)]);
 	else if (in_tree(file->place))
 		tree_use(process, thread, fd);
 	else if (file->place == AT_ROOT && below(3) && !file->read_by)
@@ -176,7 +179,10 @@ static void act_job(struct process *process, struct thread *thread)
 	}
 	snprintf(text, sizeof(text), "%s@owner=%s", hold->wish.names[below(hold->wish.n_names)],
 		hold->wish.owner);
-	if (below(4))
+	if (specs_are_for_pools() && below(2))
+		thread_unlink(process, thread, AT_LEASES,
+			strcat(text, below(2) ? ",exit=7" : ",signal=2"));
+	else if (below(4))
 		thread_unlink(process, thread, AT_LEASES, text);
 	else
 		thread_touch(process, thread, text);
@@ -249,9 +255,9 @@ static void act_call(void)
 		act_beside(process, thread);
 	else if (tree_is_busy() && below(2))
 		tree_act(process, thread);
-	else if (what < 45)
+	else if (what < (specs_are_for_pools() ? 30 : 45))
 		act_open(process, thread);
-	else if (specs_are_for_jobs() && what >= 68 && what < 86)
+	else if (specs_are_for_jobs() && what >= (specs_are_for_pools() ? 80 : 68) && what < 86)
 		act_job(process, thread);
 	else if (what < 80)
 		act_use(process, thread);

@@ -147,6 +147,7 @@ static void file_members(void)
 	ANY(c.entries[1].file.poll, OLD_FILE + 24, 8);
 	ANY(c.entries[1].file.inode, OLD_FILE + 32, 8);
 	ANY(c.entries[1].file.uid, OLD_FILE + 40, 4);
+	WITH(c.entries[1].file.outcome, OLD_FILE + 40, 4, counter); /* 0 in a hold of a release */
 	ANY(c.entries[1].file.tid, OLD_FILE + 44, 4);
 	ANY(c.entries[1].file.token, OLD_FILE + 48, 8);
 	WITH(c.entries[1].file.len, OLD_FILE + 48, 8, counter);

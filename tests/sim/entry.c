@@ -103,13 +103,32 @@ bool tokens_have(const struct tokens *tokens, uint64_t token)
 /* Reads an array of numbers. */
 static void slots_read(struct entry *entry, const char *at)
 {
-	for (char *end; *at != ']' && entry->n_slots < NAMES; at = end)
+	for (char *end; *at != ']' && entry->n_slots < SLOT_NUMBERS; at = end)
 		entry->slots[entry->n_slots++] = (unsigned)strtoul(at + 1, &end, 10);
 }
 
 static bool is(const char *key, size_t len, const char *word)
 {
 	return strlen(word) == len && memcmp(key, word, len) == 0;
+}
+
+/* Reads a number about the pool, the cooldown or the outcome of a job. */
+static void job_read(struct entry *entry, const char *key, size_t len, uint64_t number)
+{
+	if (is(key, len, "slots"))
+		entry->wish.slots = (unsigned)number;
+	else if (is(key, len, "take"))
+		entry->wish.take = (unsigned)number;
+	else if (is(key, len, "slot"))
+		entry->slots[0] = (unsigned)number, entry->n_slots = 1;
+	else if (is(key, len, "every_ms"))
+		entry->wish.every_ms = number;
+	else if (is(key, len, "exit"))
+		entry->exited = EXITED(number);
+	else if (is(key, len, "signal"))
+		entry->signal = (unsigned)number;
+	else if (is(key, len, "told"))
+		entry->told = number;
 }
 
 static void number_read(struct entry *entry, const char *key, size_t len, const char *at)
@@ -138,12 +157,8 @@ static void number_read(struct entry *entry, const char *key, size_t len, const 
 		entry->node = number;
 	else if (is(key, len, "exchange"))
 		entry->exchange = number;
-	else if (is(key, len, "slots"))
-		entry->wish.slots = (unsigned)number;
-	else if (is(key, len, "slot"))
-		entry->slots[0] = (unsigned)number, entry->n_slots = 1;
-	else if (is(key, len, "every_ms"))
-		entry->wish.every_ms = number;
+	else
+		job_read(entry, key, len, number);
 }
 
 static void member_read(
@@ -189,7 +204,7 @@ bool entry_read(const char *line, size_t len, struct entry *entry)
 {
 	const char *at = line + 1, *end = line + len;
 
-	*entry = (struct entry){.ttl_ms = NONE, .until_ns = NONE, .wish.slots = 1};
+	*entry = (struct entry){.ttl_ms = NONE, .until_ns = NONE, .wish.slots = 1, .wish.take = 1};
 	if (len < 2 || *line != '{' || line[len - 1] != '}')
 		return false;
 	while (at < end && *at == '"') {

@@ -4,7 +4,8 @@
 
 #include "world.h"
 
-#define TOKENS 64 /* of a checkpoint that are read */
+#define TOKENS 64      /* of a checkpoint that are read */
+#define SLOT_NUMBERS 8 /* of a grant that are read */
 
 struct tokens {
 	uint64_t list[TOKENS];
@@ -18,7 +19,9 @@ struct entry {
 	char event[16], reason[16], prev[72], h[72];
 	int32_t pid, by_pid;
 	uint32_t uid;
-	unsigned slots[NAMES], n_slots;
+	unsigned slots[SLOT_NUMBERS], n_slots;
+	unsigned exited, signal; /* the first as EXITED() */
+	bool told;
 	struct tokens holds, cooldowns; /* of a checkpoint */
 	/* Of run/ and files/. */
 	char path[32], to[32];

@@ -270,7 +270,9 @@ static void hold_used(const struct process *process, const struct thread *thread
 		lease_read(process, thread->file->lease, data, len);
 	if (!thread->file->hold)
 		return;
-	if (thread->op == OP_WRITE) {
+	if (thread->op == OP_WRITE && outcome_written(thread->text)) {
+		outcome_answered(process, thread, err);
+	} else if (thread->op == OP_WRITE) {
 		renew_answered(process, thread, err);
 	} else if (err != 0) {
 		if (err != EINTR && err != ECONNABORTED && err != ESTALE)

@@ -81,6 +81,13 @@ void slots_granted(const struct entry *entry, struct hold *hold);
 void slot_read(
 	const struct process *process, const struct hold *hold, const char *data, size_t len);
 
+/* Returns the outcome that a written text reports, as wish::outcome. */
+unsigned outcome_written(const char *text);
+
+/* Judge the answer to such a write, and the outcome in the line that ends a hold. */
+void outcome_answered(const struct process *process, const struct thread *thread, int err);
+void outcome_logged(const struct entry *entry, const struct hold *hold);
+
 /* The lines of a lease name its owner and not the caller. These note a line with each call that may have caused it. */
 void lease_logged(const struct hold *hold, enum op op, uint64_t seq);
 void lease_reentered(const struct hold *hold, uint64_t seq);

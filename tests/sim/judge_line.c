@@ -164,6 +164,7 @@ static void ended(const struct entry *entry)
 		closed(entry, hold);
 	else if (!asked_to_break(hold) && !world->judge.failed_ns)
 		fail("the %s was broken, but nobody asked for it", hold_shown(hold));
+	outcome_logged(entry, hold);
 	if (entry->by_pid)
 		call_logged(
 			entry->by_pid, OP_UNLINK, hold->lease ? AT_LEASES : AT_LOCKS, entry->seq);

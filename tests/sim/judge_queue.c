@@ -1,5 +1,5 @@
 /* See judge.h: the queues. Which waiter may be granted or superseded, which must wait, and the numbers of slots. */
-#include <stdlib.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "entry.h"
@@ -148,8 +148,8 @@ void waiter_rests(const struct request *request)
 				request->thread->text);
 }
 
-/* Returns the lowest number that no holder of this name has, apart from `hold`. */
-static unsigned slot_lowest(const char *name, const struct hold *hold)
+/* Returns the lowest number that no holder of this name has. */
+static unsigned slot_lowest(const char *name)
 {
 	unsigned taken = 0, slot = 0;
 
@@ -157,8 +157,8 @@ static unsigned slot_lowest(const char *name, const struct hold *hold)
 		const struct hold *other = &world->judge.holds[i];
 		const int at = wish_index(&other->wish, name);
 
-		if (other != hold && !other->ended && at >= 0)
-			taken |= 1U << other->slots[at];
+		if (!other->ended && at >= 0)
+			taken |= other->slots[at];
 	}
 	while (taken >> slot & 1)
 		slot++;
@@ -167,24 +167,37 @@ static unsigned slot_lowest(const char *name, const struct hold *hold)
 
 void slots_granted(const struct entry *entry, struct hold *hold)
 {
-	if (entry->n_slots != (hold->wish.slots > 1 ? hold->wish.n_names : 0))
+	const struct wish *wish = &hold->wish;
+
+	if (entry->n_slots != (wish->slots > 1 ? wish->n_names * wish->take : 0)) {
 		fail("the %s has %u slot numbers", hold_shown(hold), entry->n_slots);
+		return;
+	}
 	for (unsigned i = 0; i < entry->n_slots; i++) {
-		hold->slots[i] = slot_lowest(hold->wish.names[i], hold);
-		if (entry->slots[i] != hold->slots[i])
+		const char *name = wish->names[i / wish->take];
+		const unsigned lowest = slot_lowest(name);
+
+		hold->slots[i / wish->take] |= 1U << lowest;
+		if (entry->slots[i] != lowest)
 			fail("the %s has slot %u at %s, but the lowest free one is %u",
-				hold_shown(hold), entry->slots[i], hold->wish.names[i],
-				hold->slots[i]);
+				hold_shown(hold), entry->slots[i], name, lowest);
 	}
 }
 
 void slot_read(const struct process *process, const struct hold *hold, const char *data, size_t len)
 {
-	const char *key = hold->wish.n_names > 1 ? "\"slot_list\":[" : "\"slot\":";
-	const char *at = memmem(data, len, key, strlen(key));
+	const bool list = hold->wish.n_names * hold->wish.take > 1;
+	char text[TEXT];
+	int at = sprintf(text, list ? "\"slot_list\":[" : "\"slot\":");
 
-	if (hold->wish.slots > 1 && !hold->ended && !log_failed(0) &&
-		(!at || strtoul(at + strlen(key), NULL, 10) != hold->slots[0]))
-		fail("%d has slot %u of the %s and reads another", process->pid, hold->slots[0],
+	if (hold->wish.slots == 1 || hold->ended || log_failed(0))
+		return;
+	for (unsigned i = 0; i < hold->wish.n_names; i++)
+		for (unsigned slot = 0; slot < hold->wish.slots; slot++)
+			if (hold->slots[i] >> slot & 1)
+				at += sprintf(text + at, "%u,", slot);
+	text[at - 1] = list ? ']' : ',';
+	if (!memmem(data, len, text, (size_t)at))
+		fail("%d has %s of the %s and reads other slots", process->pid, text,
 			hold_shown(hold));
 }

@@ -57,13 +57,14 @@ bool wish_includes(const struct wish *whole, const struct wish *part)
 	return true;
 }
 
-static unsigned holders_of(const char *name)
+static unsigned slots_taken(const char *name)
 {
 	unsigned count = 0;
 
 	for (unsigned i = 0; i < world->judge.n_holds; i++)
-		count += !world->judge.holds[i].ended &&
-			wish_index(&world->judge.holds[i].wish, name) >= 0;
+		if (!world->judge.holds[i].ended &&
+			wish_index(&world->judge.holds[i].wish, name) >= 0)
+			count += world->judge.holds[i].wish.take;
 	return count;
 }
 
@@ -78,7 +79,7 @@ bool hold_bars(const struct hold *hold, const struct wish *wish)
 		return hold->wish.shared != wish->shared;
 	for (unsigned i = 0; i < wish->n_names; i++)
 		if (wish_index(&hold->wish, wish->names[i]) >= 0 &&
-			holders_of(wish->names[i]) >= wish->slots)
+			slots_taken(wish->names[i]) + wish->take > wish->slots)
 			return true;
 	return hold->wish.slots != wish->slots;
 }
@@ -119,7 +120,8 @@ bool same_names(const struct wish *a, const struct wish *b)
 
 bool same_wish(const struct wish *a, const struct wish *b)
 {
-	return a->shared == b->shared && a->slots == b->slots && same_names(a, b);
+	return a->shared == b->shared && a->slots == b->slots && a->take == b->take &&
+		same_names(a, b);
 }
 
 bool may_be_of(const struct file *file, const struct hold *hold)

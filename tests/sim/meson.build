@@ -31,7 +31,7 @@ sim_daemon = sim_plain ? static_library('daemon-told', daemon_sources, link_with
   c_args: '-fsanitize=thread', override_options: 'b_lto=false', build_by_default: false) : daemon_lib
 sim_sources = files(
   'acts.c', 'calls.c', 'dice.c', 'entry.c', 'files.c', 'judge.c', 'judge_cooldown.c', 'judge_lease.c',
-  'judge_line.c', 'judge_log.c', 'judge_queue.c', 'judge_rest.c', 'judge_state.c', 'judge_stream.c', 'judge_tree.c',
+  'judge_line.c', 'judge_log.c', 'judge_outcome.c', 'judge_queue.c', 'judge_rest.c', 'judge_state.c', 'judge_stream.c', 'judge_tree.c',
   'kernel.c', 'life.c', 'memory.c', 'people.c', 'run.c', 'schedule.c', 'shrink.c', 'sim.c', 'specs.c', 'state.c',
   'stores.c', 'story.c', 'tree.c', 'vcalls.c', 'vdisk.c', 'vlook.c', 'vmount.c', 'vprocess.c', 'vsystem.c', 'vthread.c',
 )

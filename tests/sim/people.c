@@ -176,6 +176,12 @@ static void option_add(struct wish *wish, const char *text)
 		wish->timeout_ms = duration(text + 8);
 	else if (strncmp(text, "slots=", 6) == 0)
 		wish->slots = (unsigned)atoi(text + 6);
+	else if (strncmp(text, "take=", 5) == 0)
+		wish->take = (unsigned)atoi(text + 5);
+	else if (strncmp(text, "exit=", 5) == 0)
+		wish->outcome = EXITED(atoi(text + 5));
+	else if (strncmp(text, "signal=", 7) == 0)
+		wish->outcome = SIGNALLED(atoi(text + 7));
 	else if (strncmp(text, "token=", 6) == 0)
 		wish->token = strtoull(text + 6, NULL, 10);
 	else if (strncmp(text, "cooldown=", 9) == 0)
@@ -198,7 +204,7 @@ void wish_parse(const char *text, struct wish *wish)
 {
 	size_t end = strcspn(text, "@");
 
-	*wish = (struct wish){.slots = 1, .ttl_ms = NONE, .timeout_ms = NONE};
+	*wish = (struct wish){.slots = 1, .take = 1, .ttl_ms = NONE, .timeout_ms = NONE};
 	for (size_t at = 0; at < end;) {
 		size_t len = strcspn(text + at, "+@");
 

@@ -40,10 +40,11 @@
  *   none. A descriptor reads the line of its own lease.
  * - `every`: a request with it is not granted during a cooldown, and holds back nobody meanwhile. A cooldown lasts its time,
  *   unless its user or root clears it. Checkpoints have exactly the current ones.
- * - Slots and `latest`: a holder has the lowest free number at each name. Only a later request of the same user supersedes
+ * - Slots and `latest`: a holder has the lowest free numbers at each name. Only a later request of the same user supersedes
  *   a waiter, and two such requests never wait together.
  * - Holds: no TTL is cut short or overrun. No hold ends while it is open, and none outlives its last descriptor. Write, read
  *   and poll report a lost hold. At the end nothing is held.
+ * - Outcomes: the line that ends a hold has the last one that was written, whenever the server crashes. A break has none.
  * - Answers: every request is answered once. A grant, renewal, lease or freeze is logged before it is answered, and the
  *   answer agrees with the log. Leases, freezes and cooldowns are synced before they are answered, and survive a power
  *   failure. EAGAIN, EEXIST, EBUSY, ETIMEDOUT, ECANCELED, EINTR and EIO have a reason.

@@ -39,11 +39,13 @@ static const char *const specs[] = {
 	"b+d@shared",
 };
 
-/* Neighbours contend for the same names. */
-static const struct {
+struct job {
 	enum place place;
 	const char *text;
-} jobs[] = {
+};
+
+/* Neighbours contend for the same names. */
+static const struct job jobs[] = {
 	{AT_LEASES, "a@timeout=10m"},
 	{AT_LEASES, "a@timeout=200ms,ttl=50ms,owner=x"},
 	{AT_LOCKS, "a"},
@@ -76,11 +78,31 @@ static const struct {
 	{AT_LEASES, "c@slots=2,every=60ms,ttl=50ms"},
 };
 
+static const struct job pools[] = {
+	{AT_LOCKS, "f@slots=4"},
+	{AT_LOCKS, "f@slots=4,take=2"},
+	{AT_LEASES, "f@slots=4,take=2,timeout=5s,owner=x,reenter"},
+	{AT_LOCKS, "f@slots=4,bind=pid"},
+	{AT_LOCKS, "f@slots=4,take=4,timeout=300ms"},
+	{AT_LOCKS, "f+g@slots=4,take=2,ttl=200ms"},
+	{AT_LOCKS, "f@slots=4,every=100ms"},
+	{AT_LEASES, "f@slots=4,timeout=1s,ttl=300ms"},
+	{AT_LOCKS, "f@slots=4,take=3,try"},
+	{AT_LOCKS, "g@slots=4,take=2,latest"},
+};
+
+bool specs_are_for_pools(void)
+{
+	struct dice dice = dice_of(world->seed, 0, 93);
+
+	return dice_once(&dice, 5);
+}
+
 bool specs_are_for_jobs(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 94);
 
-	return dice_once(&dice, 3);
+	return dice_once(&dice, 3) || specs_are_for_pools();
 }
 
 /* Returns an index below `count`, from the seed's own range of 3 to `most` - 1 neighbours. */
@@ -99,8 +121,9 @@ const char *spec_of_lock(void)
 
 const char *spec_of_job(enum place *place)
 {
-	const uint32_t i = index_pick(COUNT(jobs), 10);
+	const struct job *job = specs_are_for_pools() ? &pools[index_pick(COUNT(pools), 10)]
+						      : &jobs[index_pick(COUNT(jobs), 10)];
 
-	*place = jobs[i].place;
-	return jobs[i].text;
+	*place = job->place;
+	return job->text;
 }

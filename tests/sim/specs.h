@@ -7,6 +7,9 @@
 /* Returns true if this seed's processes use waiting leases, `every` and `latest`. */
 bool specs_are_for_jobs(void);
 
+/* Returns true if they also take several slots of a pool, and report outcomes. */
+bool specs_are_for_pools(void);
+
 /* Returns a spec for locks/. */
 const char *spec_of_lock(void);
 

@@ -59,11 +59,16 @@ struct wish {
 	bool lease;    /* it is under leases/ */
 	bool cooldown; /* `token` means the cooldown of that grant */
 	uint32_t uid;
-	unsigned slots;
+	unsigned slots, take;
+	unsigned outcome;                   /* EXITED() or SIGNALLED(); 0: none */
 	uint64_t ttl_ms, timeout_ms, token; /* NONE, NONE, 0 where nothing is said */
 	uint64_t every_ms;                  /* 0 likewise */
 	char owner[16];
 };
+
+/* The outcomes of a job. */
+#define EXITED(code) (1000 + (unsigned)(code))
+#define SIGNALLED(signal) (2000 + (unsigned)(signal))
 
 /* Where a file is in the mount. */
 enum place { AT_ROOT, AT_LOCKS, AT_LEASES, AT_FREEZES, AT_STATUS, AT_RUN, AT_FILES, PLACES };
@@ -282,7 +287,8 @@ struct hold {
 	uint64_t since_ns; /* CLOCK_MONOTONIC; of a lease CLOCK_BOOTTIME */
 	struct term term;
 	struct cooldown_seen cooldown;
-	unsigned slots[NAMES]; /* its number at each name, if wish::slots is above 1 */
+	unsigned slots[NAMES]; /* a bit for each of its numbers at each name */
+	unsigned outcome;      /* of the last write that was answered, as wish::outcome */
 	bool dropped;          /* a lease whose taker wrote what was refused */
 	/* world::lives when its process got EIO for it, so that it is to be taken back; else 0. */
 	unsigned refused;

@@ -1,0 +1,98 @@
+/* Rules 52 and 53: claims that take several slots, and the outcomes of jobs. h2 begins with version 2. See story.h. */
+#include "core/view/obstacle.h"
+#include "fs/cluster/machine/machine.h"
+#include "story.h"
+
+static bool is_saved_with(const char *part)
+{
+	struct text text = {0};
+
+	engine_save(observer->engine, &text);
+	const bool has = memmem(text.data, text.len, part, strlen(part));
+
+	text_finish(&text);
+	return has;
+}
+
+static struct request *import_take(int host)
+{
+	static const char line[] = "{\"event\":\"import\",\"slots\":3,\"take\":2}";
+	struct request *request = ask(on(host), EVENT_IMPORT, NULL);
+
+	request->proposal.event.line = line;
+	request->proposal.event.line_len = strlen(line);
+	return request;
+}
+
+static void upgrade(void)
+{
+	host_upgrade(&hosts[2]);
+	await(TTL, rules_version(observer) == 3);
+	all_serve();
+}
+
+static void take_needs_version_3(void)
+{
+	struct request *one = holder(0, "p@slots=3,take=1"), *two, *all, *late;
+
+	ends(ask(on(1), EVENT_ACQUIRE, "p@slots=3,take=2"), ERR_OLD_HOST);
+	ends(act_lease(on(1), "p@slots=3,take=2,ttl=1s"), ERR_OLD_HOST);
+	ends(import_take(1), ERR_OLD_HOST);
+	expect(is_saved_with("\"format\":4,"));
+	upgrade();
+	two = succeeds(act_lease(on(1), "p+q@slots=3,take=2,ttl=1h"));
+	ends(ask(on(2), EVENT_ACQUIRE, "p@slots=3,try"), ERR_WOULD_WAIT);
+	all = waiter(2, "p@slots=3,take=3");
+	late = waiter(1, "p@slots=3");
+	checkpoints_pass(2);
+	hosts_grow(4); /* it loads the holds and the waiters */
+	act_release(one->process);
+	pass(SECOND);
+	expect(!all->done && !late->done);
+	act_release(two->process);
+	act_release(succeeds(all)->process);
+	succeeds(late);
+}
+
+/* Ends a job that reports this outcome. Returns the batches that this took. */
+static uint64_t job_ends(struct request *hold, uint32_t outcome)
+{
+	const uint64_t before = observer->count;
+
+	act_release_with(hold->process, outcome);
+	await(SECOND, !engine_holds(observer->engine, hold->answer.id));
+	pass(10 * MS);
+	return observer->count - before;
+}
+
+static void all_show(const char *name, uint32_t outcome)
+{
+	struct obstacle found;
+
+	hosts_each(host) {
+		succeeds(ask(process_create(host), EVENT_TICK, NULL));
+		expect(obstacle_cooldown(cluster_engine(host->cluster), name, &found));
+		expect(found.outcome == outcome);
+	}
+}
+
+static void an_outcome_comes_with_the_close(void)
+{
+	job_ends(holder(0, "a@every=1h"), OUTCOME_EXIT + 3);
+	job_ends(succeeds(act_lease(on(0), "b@every=1h,ttl=1h")), OUTCOME_EXIT + 3);
+	all_show("a", OUTCOME_NONE);
+	all_show("b", OUTCOME_NONE);
+	upgrade();
+	expect(job_ends(holder(0, "e@every=1h"), OUTCOME_EXIT + 3) == 1);
+	job_ends(succeeds(act_lease(on(1), "l@every=1h,ttl=1h")), OUTCOME_SIGNAL + 15);
+	checkpoints_pass(2);
+	hosts_grow(4);
+	all_show("e", OUTCOME_EXIT + 3);
+	all_show("l", OUTCOME_SIGNAL + 15);
+}
+
+void (*const job_stories[])(void) = {
+	take_needs_version_3,
+	an_outcome_comes_with_the_close,
+	NULL,
+};
