@@ -5,6 +5,7 @@ says nothing, or what has no program in it. deaf: asks for upgrades to what is n
 squat: listens at SOCKET and answers nobody. All but `program` stay until they are killed."""
 import os
 import resource
+import select
 import signal
 import socket
 import sys
@@ -38,6 +39,10 @@ def main(path, what, more):
             if what == "deaf" or isinstance(problem, BrokenPipeError):
                 continue
             sys.exit(str(problem))
+    for caller in callers if what == "deaf" else []:  # until it has its answer, its upgrade is in the way of others
+        answer = select.poll()
+        answer.register(caller, select.POLLIN)
+        answer.poll()
     print("done", flush=True)
     signal.pause()
 
