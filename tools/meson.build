@@ -8,8 +8,8 @@ base = declare_dependency(link_with: static_library('base', base_sources, depend
 lokt_sources = files(
   'client/caller.c', 'client/children.c', 'client/cluster.c',
   'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/keeper.c',
-  'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/process.c',
-  'client/remount.c', 'client/request.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
+  'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/place.c',
+  'client/process.c', 'client/remount.c', 'client/request.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
   'client/target.c', 'client/timed_call.c',
   'commands/acquire.c', 'commands/audit.c', 'commands/digest.c', 'commands/exists.c', 'commands/freeze.c',
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',

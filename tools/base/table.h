@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define TABLE_COLUMNS 10
+#define TABLE_COLUMNS 11
 
 /* Styles of cells. */
 #define BOLD "1"

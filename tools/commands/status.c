@@ -14,6 +14,7 @@
 #include "client/keeper.h"
 #include "client/mount.h"
 #include "client/name.h"
+#include "client/place.h"
 #include "base/output.h"
 #include "explain/refusal.h"
 #include "base/table.h"
@@ -21,6 +22,7 @@
 #include "explain/ranges.h"
 
 #define COLUMN_SLOT 9
+#define COLUMN_PLACE 10
 
 /* Puts a number of milliseconds into a cell; a dash where there is none. */
 static void cell_time(struct table *table, size_t column, const cJSON *object, const char *key)
@@ -38,7 +40,7 @@ static void cell_process(struct table *table, size_t column, const cJSON *item, 
 	const bool orphan = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(item, "orphan"));
 	const int64_t keeper = keeper_first(item);
 	const int64_t pid = keeper ? keeper : json_int(item, orphan ? "kept_by" : "pid", 0);
-	char text[128] = "-";
+	char text[128 + PLACE_TEXT] = "-", place[PLACE_TEXT];
 
 	if (holder_is_lease(item))
 		strcpy(text, "lease");
@@ -49,6 +51,8 @@ static void cell_process(struct table *table, size_t column, const cJSON *item, 
 		strcpy(text, "orphan");
 	if (*word)
 		host_append(text, sizeof(text), item);
+	if (*word && *place_spell(place, item))
+		text_append(text, sizeof(text), " in %s", place);
 	table_cell(table, column, text, *text == '-' ? DIM : NULL);
 }
 
@@ -61,6 +65,29 @@ static void cell_slot(struct table *table, const cJSON *holder, const char *name
 		return;
 	text_append(text, sizeof(text), " (of %" PRId64 ")", json_int(holder, "slots", 1));
 	table_cell(table, COLUMN_SLOT, text, NULL);
+}
+
+/* The table has this column only while a holder runs in a container or a unit. */
+static void cell_place(struct table *table, const cJSON *holder)
+{
+	char text[PLACE_TEXT];
+
+	if (*place_spell(text, holder))
+		table_cell(table, COLUMN_PLACE, text, NULL);
+}
+
+static bool places_are_known(const cJSON *status)
+{
+	const cJSON *lock, *holder;
+	struct place place;
+
+	cJSON_ArrayForEach(lock, cJSON_GetObjectItemCaseSensitive(status, "locks")) {
+		cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
+			if (place_find(&place, holder))
+				return true;
+		}
+	}
+	return false;
 }
 
 static bool slots_are_held(const cJSON *status)
@@ -116,6 +143,7 @@ static void lock_row(struct table *table, const cJSON *lock, bool cluster)
 		if (first)
 			cell_time(table, 8, freeze, "remaining_ms");
 		cell_slot(table, holder, json_text(lock, "name"));
+		cell_place(table, holder);
 		holder = holder ? holder->next : NULL;
 	}
 }
@@ -135,6 +163,8 @@ static void all_print(const cJSON *status)
 	for (size_t i = 0; i < columns; i++)
 		if (cluster || strcmp(heads[i], "HOST") != 0)
 			table_cell(&table, i, heads[i], DIM);
+	if (places_are_known(status))
+		table_cell(&table, COLUMN_PLACE, "RUNS IN", DIM);
 	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "freezes")) {
 		const bool whole = json_is(item, "name", "@all");
 

@@ -16,6 +16,7 @@
 #include "base/output.h"
 #include "base/processes.h"
 #include "client/label.h"
+#include "client/place.h"
 #include "client/process.h"
 #include "obstacle.h"
 #include "reasons.h"
@@ -194,6 +195,23 @@ static void kill_advise(struct advice *advice, const cJSON *holder, const char *
 	free(command);
 }
 
+/* Offers to stop the holder's container, pod or service. Unlike a break, that leaves nothing of its job running. */
+static void stop_advise(struct advice *advice, const cJSON *holder, const struct caller *caller)
+{
+	char does[PLACE_NAME + 80];
+	struct place place;
+
+	if (!place_find(&place, holder) || !*place.stop)
+		return;
+	const bool own = place.user == caller->uid;
+
+	if (place.user >= 0 && !own) /* it takes a login of that user */
+		return;
+	snprintf(does, sizeof(does), "%sstops the holder's %s, and all in it",
+		own ? "" : "for an admin: ", place.kind);
+	advice_add(advice, does, "%s", place.stop);
+}
+
 /* Offers a break, and names the processes that it kills. In a pool it offers that of the first holder's label. */
 static void force_advise(struct advice *advice, const cJSON *status, const char *does)
 {
@@ -231,6 +249,7 @@ static void release_advise(
 		advice_add(advice, "releases your lease", "lokt unlock %s", name);
 		return;
 	}
+	stop_advise(advice, holder, caller);
 	if (caller_owns(caller, holder) && json_count(status, "holders") == 1) {
 		kill_advise(advice, holder, "");
 		force_advise(
@@ -354,6 +373,7 @@ static void flock_advise(struct advice *advice, const cJSON *status, const char 
 static void break_advise(
 	struct advice *advice, const cJSON *holder, const char *word, const struct caller *caller)
 {
+	stop_advise(advice, holder, caller);
 	if (!caller_is_user(caller, holder))
 		ask_advise(advice, holder, "to release it");
 	if (caller_is_user(caller, holder) || caller->admin)

@@ -11,7 +11,7 @@
 struct caller;
 struct reasons;
 
-#define ADVICE_MAX 8
+#define ADVICE_MAX 9
 
 /* A line has any length, because a command that is cut may do harm. */
 struct advice {

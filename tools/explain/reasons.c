@@ -17,6 +17,7 @@
 #include "base/moment.h"
 #include "client/mount.h"
 #include "base/output.h"
+#include "client/place.h"
 #include "client/process.h"
 #include "refusal.h"
 #include "client/target.h"
@@ -100,6 +101,7 @@ static void command_add(cJSON *holder)
 	} else if (cJSON_IsObject(holder) && process_name(holder, name)) {
 		cJSON_AddStringToObject(holder, "command", name);
 	}
+	place_note(holder);
 }
 
 int reasons_ask(struct reasons *reasons, const struct target *target)
@@ -116,6 +118,8 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "holders"))
 		command_add(holder);
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "waiters"))
+		place_note(holder);
 	snprintf(needle, sizeof(needle), "\"%s\"", name);
 	if (*target->path) /* the log may spell odd bytes and long paths differently */
 		needle[1 + strcspn(name, "/%")] = '\0';
@@ -139,11 +143,12 @@ void reasons_finish(struct reasons *reasons)
 	*reasons = (struct reasons){0};
 }
 
-/* "ada (pid 4123: backup.sh)" */
+/* "ada (pid 4123: backup.sh) in unit backup.service" */
 static void who_print(const cJSON *item)
 {
 	int64_t keeper = keeper_first(item), pid = keeper ? keeper : json_int(item, "pid", 0);
 	const char *command = json_text(item, "command");
+	const cJSON *place = json_object(item, "runs_in");
 	char host[80] = "";
 
 	host_append(host, sizeof(host), item);
@@ -152,6 +157,8 @@ static void who_print(const cJSON *item)
 		printf(" (pid %" PRId64 "%s%s%s)", pid, host, *command ? ": " : "", command);
 	else
 		fputs(host, stdout);
+	if (place)
+		printf(" in %s %s", json_text(place, "kind"), json_text(place, "name"));
 }
 
 /* Whether the caller is below this hold: guard tells its command the token. */

@@ -70,7 +70,8 @@ static void grid_grow(struct grid *grid)
 void grid_fit(struct grid *grid)
 {
 	for (size_t i = 0; i < grid->count; i++)
-		grid->width[i] = grid->columns[i].least;
+		grid->width[i] =
+			grid->columns[i].optional && !grid->want[i] ? 0 : grid->columns[i].least;
 	while (grid_width(grid) > grid->room && grid_hide(grid))
 		continue;
 	grid_grow(grid);

@@ -11,10 +11,11 @@
 
 struct column {
 	const char *head;
-	size_t least; /* its width when there is little */
-	bool grows;   /* up to what its texts want */
-	bool right;   /* aligned to the right */
-	int rank;     /* the highest goes first when there is too little room; 0 stays */
+	size_t least;  /* its width when there is little */
+	bool grows;    /* up to what its texts want */
+	bool optional; /* shown only once a cell has had a text; it must grow */
+	bool right;    /* aligned to the right */
+	int rank;      /* the highest goes first when there is too little room; 0 stays */
 };
 
 struct cells {

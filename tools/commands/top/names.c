@@ -8,6 +8,7 @@
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/keeper.h"
+#include "client/place.h"
 #include "base/output.h"
 #include "explain/refusal.h"
 
@@ -21,6 +22,7 @@ const struct column names_columns[NAMES_COLUMNS] = {
 	[NAMES_WAIT] = {.head = "WAIT", .least = 4, .right = true, .rank = 4},
 	[NAMES_LONGEST] = {.head = "LONGEST", .least = 7, .right = true, .rank = 8},
 	[NAMES_THAW] = {.head = "THAW", .least = 6, .right = true, .rank = 7},
+	[NAMES_PLACE] = {.head = "RUNS IN", .least = 9, .grows = true, .optional = true, .rank = 9},
 };
 
 const struct column people_columns[PEOPLE_COLUMNS] = {
@@ -31,8 +33,10 @@ const struct column people_columns[PEOPLE_COLUMNS] = {
 	[PEOPLE_LEFT] = {.head = "TTL", .least = 6, .right = true, .rank = 3},
 	[PEOPLE_TOKEN] = {.head = "TOKEN", .least = 9, .right = true, .rank = 4},
 	[PEOPLE_MODE] = {.head = "MODE", .least = 9, .grows = true, .rank = 5},
-	[PEOPLE_STATUS] = {.head = "PROCESS", .least = 9, .rank = 6},
-	[PEOPLE_UID] = {.head = "UID", .least = 6, .right = true, .rank = 7},
+	[PEOPLE_STATUS] = {.head = "PROCESS", .least = 9, .rank = 7},
+	[PEOPLE_UID] = {.head = "UID", .least = 6, .right = true, .rank = 8},
+	[PEOPLE_PLACE] =
+		{.head = "RUNS IN", .least = 22, .grows = true, .optional = true, .rank = 6},
 };
 
 static void number_put(char *cell, int64_t number)
@@ -76,6 +80,7 @@ void names_cells(struct cells *cells, const struct row *row)
 	number_put(text[NAMES_WAIT], (int64_t)row->waiters);
 	grid_time(text[NAMES_LONGEST], GRID_CELL, row->longest_ms);
 	grid_time(text[NAMES_THAW], GRID_CELL, json_int(row->freeze, "remaining_ms", -1));
+	place_spell(text[NAMES_PLACE], row->holder);
 }
 
 /* "exclusive", "shared", "1 of 4", or of a group, all its names. */
@@ -124,4 +129,5 @@ void people_cells(struct cells *cells, const cJSON *person)
 			: *status    ? status
 				     : "-");
 	snprintf(text[PEOPLE_UID], GRID_CELL, "%" PRId64, json_int(person, "uid", -1));
+	place_spell(text[PEOPLE_PLACE], person);
 }

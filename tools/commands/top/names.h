@@ -15,6 +15,7 @@ enum names_column {
 	NAMES_WAIT,
 	NAMES_LONGEST,
 	NAMES_THAW,
+	NAMES_PLACE,
 	NAMES_COLUMNS
 };
 
@@ -28,6 +29,7 @@ enum people_column {
 	PEOPLE_MODE,
 	PEOPLE_STATUS,
 	PEOPLE_UID,
+	PEOPLE_PLACE,
 	PEOPLE_COLUMNS
 };
 

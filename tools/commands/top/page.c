@@ -215,6 +215,7 @@ static const char *const help[] = {
 	"WAIT     number of waiters",
 	"LONGEST  their longest wait",
 	"THAW     time left of the freeze",
+	"RUNS IN  its container, pod or unit",
 };
 
 #define HELP_LINES ((int)(sizeof(help) / sizeof(*help)))

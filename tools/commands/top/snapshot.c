@@ -20,6 +20,8 @@ static void line_print(const struct grid *grid, const struct cells *cells)
 		const char *text = cells ? cells->text[i] : grid->columns[i].head;
 		size_t pad = grid->width[i] - text_width(text);
 
+		if (grid->columns[i].optional && (grid->width[i] == 0 || !*text))
+			continue;
 		printf("%*s%s", (int)(owed + (grid->columns[i].right ? pad : 0)), "", text);
 		owed = grid->gap + (grid->columns[i].right ? 0 : pad);
 	}

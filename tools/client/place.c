@@ -1,0 +1,212 @@
+/* See place.h. A runtime names the cgroup of a container in one of two ways, in version 1 and 2 of cgroups alike:
+ *
+ *	            by itself                        through systemd
+ *	Docker      /docker/ID                       docker-ID.scope
+ *	Podman      /libpod_parent/libpod-ID         libpod-ID.scope
+ *	containerd  /NAMESPACE/ID                    nerdctl-ID.scope
+ *	Kubernetes  /kubepods/QOS/podUID/[crio-]ID   kubepods-QOS-podUID.slice/{cri-containerd,crio,docker}-ID.scope */
+#include "place.h"
+
+#include <glob.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "base/spelling.h"
+#include "caller.h"
+#include "cluster.h"
+#include "keeper.h"
+#include "process.h"
+
+#define HEX "0123456789abcdef"
+#define LABEL "abcdefghijklmnopqrstuvwxyz0123456789.-" /* of names in Kubernetes */
+#define ID_LEN 64
+#define ID_SHOWN 12
+
+/* The folders of a cgroup's path that tell something. They point into that path. */
+struct folders {
+	const char *container, *parent; /* the outermost one with an id, and the one above it */
+	const char *id;                 /* in `container` */
+	char *pod;                      /* the uid in a folder above it */
+	const char *unit;               /* the innermost one */
+	int64_t user;                   /* of user@UID.service, or -1 */
+};
+
+static bool begins_with(const char *text, const char *start)
+{
+	return strncmp(text, start, strlen(start)) == 0;
+}
+
+static bool ends_with(const char *text, const char *end)
+{
+	return strlen(text) > strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+/* Returns the id in the name of a container's folder, or NULL. The monitor of a container has a folder with its id too. */
+static const char *id_find(const char *folder)
+{
+	const char *dash = strrchr(folder, '-'), *id = dash ? dash + 1 : folder;
+
+	return strspn(id, HEX) == ID_LEN && !strstr(folder, "conmon") ? id : NULL;
+}
+
+/* Returns the uid in the name of a pod's folder, or NULL. That of a static pod has no dashes. */
+static char *uid_find(char *folder)
+{
+	char *dash = begins_with(folder, "pod") ? NULL : strrchr(folder, '-');
+	char *word = dash ? dash + 1 : folder;
+
+	return begins_with(word, "pod") && strspn(word + 3, HEX "-_") >= 32 ? word + 3 : NULL;
+}
+
+static struct folders path_split(char *path)
+{
+	struct folders found = {.parent = "", .user = -1};
+
+	for (char *folder; (folder = strsep(&path, "/")); found.parent = folder) {
+		if ((found.id = id_find(folder))) {
+			found.container = folder;
+			break;
+		}
+		if (uid_find(folder))
+			found.pod = uid_find(folder);
+		if (sscanf(folder, "user@%" SCNd64 ".service", &found.user) != 1 &&
+			(ends_with(folder, ".service") || ends_with(folder, ".scope")))
+			found.unit = folder;
+	}
+	return found;
+}
+
+/* kubelet keeps the logs of a pod in /var/log/pods/NAMESPACE_NAME_UID. A privileged pod finds them below the host's first
+ * process. Returns false if that folder cannot be seen. */
+static bool pod_name(struct place *place, char *uid)
+{
+	char pattern[128], space[64], name[PLACE_NAME - sizeof(space)], end = '\0';
+	glob_t found;
+
+	uid[strspn(uid, HEX "-_")] = '\0';
+	for (char *at = uid; (at = strchr(at, '_'));)
+		*at = '-';
+	snprintf(pattern, sizeof(pattern), "{,/proc/1/root}/var/log/pods/*_%.36s", uid);
+	if (glob(pattern, GLOB_BRACE, NULL, &found) == 0)
+		sscanf(strrchr(*found.gl_pathv, '/'), "/%63[" LABEL "]_%135[" LABEL "]%c", space,
+			name, &end);
+	globfree(&found);
+	if (end != '_')
+		return false;
+	place->kind = "pod";
+	snprintf(place->name, sizeof(place->name), "%s/%s", space, name);
+	snprintf(place->stop, sizeof(place->stop), "kubectl delete pod -n %s %s", space, name);
+	return true;
+}
+
+static void container_name(struct place *place, const struct folders *in)
+{
+	const char *runtime = in->pod || begins_with(in->container, "cri") ? "crictl"
+		: begins_with(in->container, "libpod-")                    ? "podman"
+		: begins_with(in->container, "nerdctl-")                   ? "nerdctl"
+		: begins_with(in->container, "docker-") || strcmp(in->parent, "docker") == 0
+		? "docker"
+		: NULL;
+
+	place->kind = "container";
+	snprintf(place->name, sizeof(place->name), "%.*s", ID_SHOWN, in->id);
+	if (runtime)
+		snprintf(place->stop, sizeof(place->stop), "%s stop %s", runtime, place->name);
+	else if (in->id == in->container && *in->parent && *in->parent != '.' &&
+		!in->parent[strspn(in->parent, LABEL)])
+		snprintf(place->stop, sizeof(place->stop), "ctr -n %.76s tasks kill %.*s",
+			in->parent, ID_LEN, in->id);
+}
+
+/* systemd starts a service in a new session. A job of cron or sshd has a session of its own, and outlives a stop of their unit. */
+static bool unit_name(struct place *place, const struct folders *in, int64_t pid)
+{
+	const char *unit = in->unit;
+	char word[WORD_QUOTED];
+
+	if (!unit || strlen(unit) >= sizeof(place->name))
+		return false;
+	place->kind = "unit";
+	strcpy(place->name, unit);
+	text_clean(place->name);
+	if (ends_with(unit, ".service") &&
+		process_is_named(process_parent(getsid((pid_t)pid)), "systemd"))
+		text_append_whole(place->stop, sizeof(place->stop), "systemctl %sstop %s",
+			in->user < 0 ? "" : "--user ", word_quote(word, place->name));
+	return true;
+}
+
+/* Reads the lines of cgroups(7), "NUMBER:CONTROLLERS:PATH". A container in any of them goes before a unit. */
+static bool lines_read(struct place *place, char *text, int64_t pid)
+{
+	struct folders best = {0};
+
+	for (char *line; !best.container && (line = strsep(&text, "\n"));) {
+		const struct folders found = path_split(strchrnul(line, '/'));
+
+		if (found.container || found.unit)
+			best = found;
+	}
+	*place = (struct place){.user = best.user};
+	if (!best.container)
+		return unit_name(place, &best, pid);
+	if (!best.pod || !pod_name(place, best.pod))
+		container_name(place, &best);
+	return true;
+}
+
+static char *cgroup_read(int64_t pid)
+{
+	char path[48];
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/cgroup", pid);
+	return json_slurp(path);
+}
+
+bool place_find(struct place *place, const cJSON *item)
+{
+	static char *own;
+	const int64_t heir = json_int(item, "kept_by", keeper_first(item));
+	const int64_t pid = heir ? heir : json_int(item, "pid", 0);
+	const bool waits = json_int(item, "position", 0) > 0;
+	const bool lease = json_is(item, "kind", "lease") && !waits;
+
+	if (pid <= 0 || host_is_remote(item) || (lease && !holder_has_grace(item)))
+		return false;
+	if (!own)
+		own = cgroup_read(process_self());
+	char *text = cgroup_read(pid);
+	const bool found = text && !(own && strcmp(text, own) == 0) &&
+		lines_read(place, text, pid) &&
+		(heir || waits || process_start_ns(pid) == json_int(item, "pid_start_ns", -1));
+
+	free(text);
+	return found;
+}
+
+const char *place_spell(char out[PLACE_TEXT], const cJSON *item)
+{
+	struct place place;
+
+	*out = '\0';
+	if (place_find(&place, item))
+		snprintf(out, PLACE_TEXT, "%.16s %s", place.kind, place.name);
+	return out;
+}
+
+void place_note(cJSON *item)
+{
+	struct place place;
+
+	if (!place_find(&place, item))
+		return;
+	cJSON *object = cJSON_AddObjectToObject(item, "runs_in");
+
+	cJSON_AddStringToObject(object, "kind", place.kind);
+	cJSON_AddStringToObject(object, "name", place.name);
+}
