@@ -245,3 +245,38 @@ bool process_runs_nested(int64_t pid)
 			return true;
 	return false;
 }
+
+static void namespace_read(int64_t pid, char name[32])
+{
+	char path[64];
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/ns/pid", pid);
+	memset(name, 0, 32);
+	if (readlink(path, name, 31) < 0)
+		*name = '\0';
+}
+
+bool process_is_nested(int64_t pid)
+{
+	const int64_t inner = status_number(pid, "\nNSpid:\t");
+
+	return inner > 0 && inner != pid;
+}
+
+int64_t process_beside(int64_t neighbour, int64_t inner)
+{
+	char wanted[32], found[32];
+
+	namespace_read(neighbour, wanted);
+	if (!*wanted)
+		return -1;
+	processes_each(outer) {
+		if (status_number(outer.pid, "\nNSpid:\t") != inner || !process_runs(outer.pid) ||
+			outer.pid == inner)
+			continue;
+		namespace_read(outer.pid, found);
+		if (!*found || strcmp(found, wanted) == 0)
+			return *found ? outer.pid : -1;
+	}
+	return 0;
+}

@@ -61,4 +61,11 @@ bool process_runs(int64_t pid);
 /* Returns true if a visible process has this pid in its own pid namespace, such as a container's. */
 bool process_runs_nested(int64_t pid);
 
+/* Returns true if the process has another pid in its own namespace than here. */
+bool process_is_nested(int64_t pid);
+
+/* Returns the pid here of the process that the nested process `neighbour` knows as `inner`. Returns 0 if none runs, and -1 if
+ * the caller may not see their namespaces. */
+int64_t process_beside(int64_t neighbour, int64_t inner);
+
 #endif

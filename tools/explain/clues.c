@@ -17,9 +17,10 @@
 #include "client/target.h"
 
 #define DIGITS "0123456789"
-#define PID_LIMIT 4194304 /* see pid_max in proc(5) */
-#define PID_RESERVED 300  /* lower numbers in a text are more often parts of a date */
-#define SLACK_S 2         /* for the rounding of two clocks */
+#define PID_LIMIT 4194304     /* see pid_max in proc(5) */
+#define PID_RESERVED 300      /* lower numbers in a text are more often parts of a date */
+#define SLACK_S 2             /* for the rounding of two clocks */
+#define PROMPT_NS 60000000000 /* another process writes a PID file so soon after the start */
 
 /* Whether the caller sees the daemon under its pid, and so shares its view of processes. */
 static bool sees_daemon(const cJSON *status)
@@ -45,11 +46,42 @@ static bool is_foreign(const cJSON *file)
 	return host_is_remote(file) || *json_text(file, "written_on");
 }
 
-static enum life life_find(int64_t pid, const cJSON *status, time_t changed)
+/* Returns the file's creator, or the process for which it was made, if that still runs and is visible. Returns 0 otherwise. */
+static int64_t writer_find(const cJSON *file)
+{
+	const int64_t creator = json_int(file, "pid", 0), patron = json_int(file, "for_pid", 0);
+
+	if (creator > 0 && process_start_ns(creator) == json_int(file, "pid_start_ns", -1))
+		return creator;
+	return patron > 0 && process_start_ns(patron) == json_int(file, "for_start_ns", -1) ? patron
+											    : 0;
+}
+
+/* The writer's pid namespace is not known any more. A container's numbers are low, and on the host they belong to processes
+ * that began at the boot. So a process counts only if it has made the file, or began at about the same time. */
+static bool may_be_namesake(int64_t pid, const cJSON *file)
+{
+	const int64_t start_ns = process_start_ns(pid);
+	const int64_t creator_ns = json_int(file, "pid_start_ns", 0);
+
+	if (start_ns == creator_ns || start_ns == json_int(file, "for_start_ns", -1))
+		return false;
+	return pid == 1 || (start_ns > 0 && start_ns < creator_ns - PROMPT_NS);
+}
+
+/* Judges the pid in its writer's namespace, and sets clues::outer. */
+static enum life life_find(struct clues *clues, const cJSON *status, time_t changed)
 {
 	const cJSON *file = json_object(status, "file");
+	const int64_t writer = writer_find(file);
+	const bool nested = writer && process_is_nested(writer);
+	const int64_t pid = clues->outer = nested ? process_beside(writer, clues->pid) : clues->pid;
 
-	if (is_foreign(file))
+	if (is_foreign(file) || pid < 0)
+		return LIFE_UNKNOWN;
+	if (pid == 0)
+		return LIFE_DEAD;
+	if (process_runs(pid) && !writer && may_be_namesake(pid, file))
 		return LIFE_UNKNOWN;
 	if (process_runs(pid))
 		return began_after(pid, changed) ? LIFE_REUSED : LIFE_ALIVE;
@@ -103,7 +135,7 @@ static void text_read(struct clues *clues, const char *path, const cJSON *status
 		clues->empty = len == 0;
 		pid_find(clues, text, json_object(status, "file"));
 		if (clues->pid)
-			clues->life = life_find(clues->pid, status, st.st_ctime);
+			clues->life = life_find(clues, status, st.st_ctime);
 	}
 	if (fd >= 0)
 		close(fd);

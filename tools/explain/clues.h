@@ -24,8 +24,9 @@ struct clues {
 	bool crowded;             /* a folder with more in it than a PID file that is not in use */
 	char inner[NAME_MAX + 1]; /* the PID file in a folder; "": none */
 	int64_t pid;              /* in its contents, its target or its PID file; 0: none */
-	bool guessed;             /* `pid` is only a number in other text */
-	enum life life;           /* of `pid` */
+	int64_t outer;  /* the number of `pid` here, which differs if a container wrote it */
+	bool guessed;   /* `pid` is only a number in other text */
+	enum life life; /* of `pid` */
 };
 
 /* Reads the file, folder or symbolic link. `status` is from target_status(). */

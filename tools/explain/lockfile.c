@@ -236,6 +236,7 @@ static void creator_print(const cJSON *file)
 void lockfile_print(const struct lockfile *lockfile, const cJSON *status)
 {
 	const cJSON *file = json_object(status, "file"), *opener;
+	const int64_t pid = lockfile->clues.pid, outer = lockfile->clues.outer;
 	int shown = 0;
 
 	if (!file)
@@ -243,7 +244,9 @@ void lockfile_print(const struct lockfile *lockfile, const cJSON *status)
 	creator_print(file);
 	if (json_int(file, "named_pid", 0) && lockfile->use != USE_FREE) {
 		printf("  names   ");
-		process_print(lockfile->clues.pid, 0, json_text(file, "named_status"));
+		process_print(outer > 0 ? outer : pid, 0, json_text(file, "named_status"));
+		if (outer > 0 && outer != pid)
+			printf(", which is pid %" PRId64 " in its container", pid);
 		putchar('\n');
 	}
 	cJSON_ArrayForEach(opener, cJSON_GetObjectItemCaseSensitive(file, "open_by")) {
