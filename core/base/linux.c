@@ -36,6 +36,7 @@ bool mount_line_parse(const char *line, struct mount_line *mount)
 	owner = strstr(options, "user_id=");
 	mount->owner = owner ? (uint32_t)strtoul(owner + strlen("user_id="), NULL, 10) : 0;
 	mount->allow_other = strstr(options, "allow_other");
+	mount->receives = strstr(line, " shared:") || strstr(line, " master:");
 	return true;
 }
 

@@ -17,6 +17,7 @@ struct mount_line {
 	char type[64];
 	uint32_t owner;   /* the user who mounted it; 0 if it is not a FUSE mount */
 	bool allow_other; /* other users may use it */
+	bool receives;    /* mounts below it in another namespace show here too */
 };
 
 /* Returns false if the line is malformed. */

@@ -67,11 +67,20 @@ static void mount_name(struct mount *mount, const char *path)
 		strcpy(mount->root, mounted.point);
 }
 
+void mount_blindness_say(const struct mount *mount)
+{
+	if (mounts_miss_next(mount->root))
+		say("if the daemon runs outside this container, its next mount will not show at "
+		    "%s; " MOUNTS_PROPAGATE,
+			mount->root);
+}
+
 void mount_failure_say(const struct mount *mount, int err)
 {
 	char text[REMOUNT_TEXT];
 
 	if (err == ENOTCONN || err == ECONNABORTED) {
+		mount_blindness_say(mount);
 		remount_advise(text, mount->root, true);
 		say("the daemon of the mount at %s is gone; %s", mount->root, text);
 	} else if (err == EIO) {

@@ -19,6 +19,9 @@ int mount_find(struct mount *mount, const char *flag);
  * the flag nor LOKT_MOUNT names one. */
 int mount_find_any(struct mount *mount, const char *flag);
 
+/* After the daemon has ended, warns if the caller's container cannot see the next mount. */
+void mount_blindness_say(const struct mount *mount);
+
 /* Says why the mount does not serve, and what to do. `err` is the errno of an access to its status. */
 void mount_failure_say(const struct mount *mount, int err);
 

@@ -4,9 +4,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "setup.h"
+
+#define FIRST_NAMESPACE 0xEFFFFFFC /* PROC_PID_INIT_INO: the number of the first pid namespace */
 
 /* Whether it is a bind mount of only a part of a lokt mount. */
 static bool is_part(const struct mount_line *mounted)
@@ -54,6 +57,29 @@ bool mounts_find(const char *path, struct mount_line *mounted)
 {
 	cover_find(path, false, mounted);
 	return strcmp(mounted->type, MOUNT_TYPE) == 0;
+}
+
+bool mounts_in_container(void)
+{
+	struct stat own, first;
+
+	return (stat("/proc/self/ns/pid", &own) == 0 && own.st_ino != FIRST_NAMESPACE) ||
+		(stat("/proc/self/ns/mnt", &own) == 0 && stat("/proc/1/ns/mnt", &first) == 0 &&
+			own.st_ino != first.st_ino);
+}
+
+/* A volume of the mount point alone lies in the container's own root, which has nothing to receive. */
+bool mounts_miss_next(const char *point)
+{
+	struct mount_line around;
+	char parent[PATH_MAX];
+
+	snprintf(parent, sizeof(parent), "%s", point);
+	if (!strrchr(parent, '/') || !mounts_in_container())
+		return false;
+	*strrchr(parent, '/') = '\0';
+	cover_find(parent, true, &around);
+	return !around.receives || strcmp(around.type, "overlay") == 0;
 }
 
 void mounts_unbind(char path[PATH_MAX])

@@ -20,6 +20,17 @@ bool mounts_find(const char *path, struct mount_line *mounted);
 /* Returns true if the absolute `path` is the mount point `point`, or lies below it. */
 bool mounts_is_within(const char *path, const char *point);
 
+/* Returns true if the caller has a pid or mount namespace of its own. */
+bool mounts_in_container(void);
+
+/* Returns true if the caller is in a container, and will not see a mount that a daemon outside makes at `point` later. */
+bool mounts_miss_next(const char *point);
+
+/* What helps then. */
+#define MOUNTS_PROPAGATE                                                                           \
+	"give the container the mount point's parent folder with rslave (in Kubernetes, "          \
+	"mountPropagation: HostToContainer)"
+
 /* If the absolute `path` is in a bind mount of a part of a lokt mount, rewrites it as a path in the whole mount. */
 void mounts_unbind(char path[PATH_MAX]);
 

@@ -135,9 +135,11 @@ static int outage_await(struct requeue *requeue)
 {
 	if (!requeue->outage_ms || monotonic_ms() - requeue->asked_ms >= SERVED_MS) {
 		requeue->outage_ms = monotonic_ms();
-		if (!requeue->quiet)
+		if (!requeue->quiet) {
 			say("%s: the daemon has stopped; waiting up to a minute for its restart",
 				requeue->request->names);
+			mount_blindness_say(requeue->mount);
+		}
 	}
 	for (int others = 0; others < 2;) { /* a daemon that is stopping can seem to be another */
 		usleep(LOOK_MS * 1000);

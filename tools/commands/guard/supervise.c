@@ -90,6 +90,9 @@ static void report_handle(struct supervisor *supervisor, const struct report *re
 		report_spell(text, supervisor->duty, report, true);
 		say("%s", text);
 	}
+	if (report->kind == REPORT_TROUBLE ||
+		(report->kind == REPORT_LOST && report->fate == FATE_GRACE))
+		mount_blindness_say(supervisor->duty->mount);
 }
 
 /* Runs until the command has ended, and fills in that report. Returns false if the warden has died. */
