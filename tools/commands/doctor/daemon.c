@@ -237,7 +237,11 @@ static void version_check(struct doctor *doctor)
 		*commit ? commit : "commit not reported");
 	upgrade_advise(todo, matches ? "" : "install both from one build, then ",
 		matches ? path : NULL, doctor->mount.root);
-	if (strcmp(serving, BUILD) != 0)
+	if (strcmp(serving, BUILD) != 0 && doctor->guest)
+		doctor_add(doctor, LEVEL_NOTE, "version", "",
+			"this container's lokt is %s, and loktfs %s serves the mount", BUILD,
+			serving);
+	else if (strcmp(serving, BUILD) != 0)
 		doctor_add(doctor, LEVEL_WARN, "version", todo,
 			"lokt %s %s, but loktfs %s serves the mount",
 			matches ? "and the installed loktfs are" : "is", BUILD, serving);

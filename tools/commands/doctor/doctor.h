@@ -33,6 +33,7 @@ struct doctor {
 	cJSON *status;        /* of it; owned; NULL: it does not answer */
 	pid_t pid;            /* its server, or else its supervisor; 0: not to be seen from here */
 	uid_t uid;            /* whose that is */
+	bool guest;           /* the caller is in a container, and a daemon outside it serves */
 	char state[PATH_MAX]; /* the state directory; "": not known */
 	char admins[64];      /* -o admins=; "": not given, or not known */
 };

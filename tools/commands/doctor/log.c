@@ -85,7 +85,8 @@ static void ntp_check(struct doctor *doctor)
 	struct timex now = {0};
 
 	if (adjtimex(&now) == TIME_ERROR || (now.status & STA_UNSYNC))
-		doctor_add(doctor, LEVEL_WARN, "ntp", "run chrony or systemd-timesyncd",
+		doctor_add(doctor, doctor->guest ? LEVEL_NOTE : LEVEL_WARN, "ntp",
+			"run chrony or systemd-timesyncd",
 			"the kernel reports that the clock is not synchronised");
 	else
 		doctor_add(doctor, LEVEL_OK, "ntp", "", "the clock is synchronised");

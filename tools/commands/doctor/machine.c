@@ -187,9 +187,11 @@ static void suspend_check(struct doctor *doctor)
 
 void machine_check(struct doctor *doctor)
 {
-	device_check(doctor);
-	helper_check(doctor);
-	allow_check(doctor);
+	if (!doctor->guest) { /* a job's container does not mount */
+		device_check(doctor);
+		helper_check(doctor);
+		allow_check(doctor);
+	}
 	kernel_check(doctor);
 	timeout_check(doctor);
 	background_check(doctor);

@@ -11,6 +11,7 @@
 #include "base/json.h"
 #include "client/mounts.h"
 #include "base/output.h"
+#include "client/process.h"
 #include "client/remount.h"
 #include "client/timed_call.h"
 
@@ -105,6 +106,10 @@ static void answer_refused(struct doctor *doctor, int err)
 			"with fusermount3 -uz",
 			"%.200s did not answer within %d s", root, TIMED_CALL_MS / 1000);
 	} else if (err == ENOTCONN || err == ECONNABORTED) {
+		if (mounts_miss_next(root))
+			doctor_add(doctor, LEVEL_NOTE, "volume", MOUNTS_PROPAGATE,
+				"if the daemon runs outside this container, its next mount will "
+				"not show here");
 		doctor_add(doctor, LEVEL_FAIL, "answer", remount_todo(doctor, todo, root, true),
 			"the daemon of %.200s is gone", root);
 	} else if (err == EIO) {
@@ -162,4 +167,7 @@ void mounted_check(struct doctor *doctor, const char *flag)
 	doctor_add(doctor, LEVEL_OK, "mount", "", "%.300s is of type " MOUNT_TYPE "%s",
 		doctor->mount.root, doctor->allow_other ? ", for all users" : "");
 	answer_check(doctor);
+	doctor->guest = doctor->status && mounts_in_container() &&
+		!process_is_named(
+			json_int(json_object(doctor->status, "daemon"), "pid", 0), "loktfs");
 }

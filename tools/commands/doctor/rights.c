@@ -8,6 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "client/mounts.h"
+
 /* Whether the caller is of the group that breaks and freezes everything. */
 static bool admin(const struct doctor *doctor)
 {
@@ -36,11 +38,35 @@ static void namespace_check(struct doctor *doctor)
 			ours.st_ino == its.st_ino))
 		doctor_add(doctor, LEVEL_OK, "namespace", "",
 			"you and the daemon see the same processes");
+	else if (doctor->guest)
+		doctor_add(doctor, LEVEL_NOTE, "namespace", "",
+			"you are in a container: the pids in the status are those of the daemon's "
+			"namespace");
 	else
 		doctor_add(doctor, LEVEL_WARN, "namespace",
 			"join the daemon's pid namespace, or do not use bind=pid",
 			"you and the daemon are in different pid namespaces: it may not know the "
 			"processes that you lock with");
+}
+
+/* Returns true if the daemon has other mounts than the caller. */
+static bool daemon_is_outside(const struct doctor *doctor)
+{
+	struct stat ours, its;
+	char path[64];
+
+	snprintf(path, sizeof(path), "/proc/%d/ns/mnt", (int)doctor->pid);
+	return doctor->guest ||
+		(stat("/proc/self/ns/mnt", &ours) == 0 && stat(path, &its) == 0 &&
+			ours.st_ino != its.st_ino);
+}
+
+static void volume_check(struct doctor *doctor)
+{
+	if (daemon_is_outside(doctor) && mounts_miss_next(doctor->mount.root))
+		doctor_add(doctor, LEVEL_WARN, "volume", MOUNTS_PROPAGATE,
+			"after a restart of the daemon this container will not see the new mount, "
+			"and guard cannot watch its lock");
 }
 
 void rights_check(struct doctor *doctor)
@@ -52,6 +78,7 @@ void rights_check(struct doctor *doctor)
 	if (!doctor->status)
 		return;
 	namespace_check(doctor);
+	volume_check(doctor);
 	if (uid == 0)
 		what = "everything", why = ": you are root";
 	else if (uid == doctor->owner)
