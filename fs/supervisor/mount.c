@@ -2,8 +2,10 @@
 #include "mount.h"
 
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <poll.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -12,6 +14,37 @@
 #include "fs/system/message.h"
 
 #define FLAGS "-osubtype=loktfs,fsname=lokt,nosuid,nodev"
+
+static bool may_mount(void)
+{
+	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+	struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {0};
+
+	return syscall(SYS_capget, &header, sets) != 0 ||
+		(sets[CAP_TO_INDEX(CAP_SYS_ADMIN)].effective & CAP_TO_MASK(CAP_SYS_ADMIN));
+}
+
+/* Returns what to do after a mount has failed. Root lacks the device or the capability only in a container. */
+static const char *failure_advise(void)
+{
+	const int device = open("/dev/fuse", O_RDWR | O_CLOEXEC);
+	const bool powerless = geteuid() == 0 && !may_mount();
+
+	if (device >= 0)
+		close(device);
+	if (device < 0 && powerless)
+		return "loktfs lacks /dev/fuse and CAP_SYS_ADMIN; give its container --device "
+		       "/dev/fuse --cap-add SYS_ADMIN, or privileged: true in Kubernetes";
+	if (powerless)
+		return "loktfs lacks CAP_SYS_ADMIN; give its container --cap-add SYS_ADMIN, or "
+		       "privileged: true in Kubernetes";
+	if (device < 0)
+		return "allow access to /dev/fuse: modprobe fuse creates it, and a container needs "
+		       "--device /dev/fuse";
+	return geteuid() == 0
+		? "check that no AppArmor, SELinux or seccomp profile forbids mount(2)"
+		: "mount as root, or install fusermount3 (package fuse3)";
+}
 
 int mount_open(const struct options *options, char identity[MOUNT_TEXT])
 {
@@ -28,10 +61,8 @@ int mount_open(const struct options *options, char identity[MOUNT_TEXT])
 	session = libfuse_mount(&setup, options->mountpoint);
 	/* Without memory libfuse may say that it is mounted, at descriptor 0. */
 	if (!session || (fuse = fuse_session_fd(session)) <= 2) {
-		message(LOG_ERR,
-			"cannot mount at %s: %s; mount as root, or install fusermount3 (package "
-			"fuse3) and allow access to /dev/fuse",
-			options->mountpoint, libfuse_error());
+		message(LOG_ERR, "cannot mount at %s: %s; %s", options->mountpoint, libfuse_error(),
+			failure_advise());
 		return -1;
 	}
 	/* Without it nobody could tell later which holds are of this mount. */
