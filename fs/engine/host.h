@@ -48,7 +48,7 @@ struct host_setup {
 	int lock;          /* on that directory */
 	uint64_t keep;     /* bytes of the log */
 	struct seen *seen; /* the last line that a server before saw in it, and will say ours */
-	/* NULL on a single host, which needs only `debt` of the rest. */
+	/* A single host needs only `debt` of the rest, and the name in `uplink`, which may be NULL. */
 	const struct uplink_options *uplink;
 	const struct settings *settings;
 	struct membership *membership;

@@ -15,10 +15,14 @@
 #include "fs/system/mount_id.h"
 #include "host.h"
 #include "takeover.h"
+#include "uplink.h"
 
 static bool local_open(struct host *host, const struct host_setup *setup)
 {
 	if (journal_open(&host->journal, setup->state, setup->lock, setup->keep, setup->seen)) {
+		if (setup->uplink && setup->uplink->host)
+			snprintf(host->journal.host, sizeof(host->journal.host), "%s",
+				setup->uplink->host);
 		host->engine = host->journal.engine;
 		journal_debt_take(&host->journal, setup->debt);
 		return true;

@@ -48,8 +48,8 @@ static const char *mistake_find(const struct uplink_options *options)
 
 	if (!options->cluster &&
 		(client->members || client->ca || client->cert || client->key ||
-			client->password_file || options->host || options->ttl_ms ||
-			options->quota || options->keeps_history || options->ephemeral))
+			client->password_file || options->ttl_ms || options->quota ||
+			options->keeps_history || options->ephemeral))
 		return "missing cluster=NAME: the options for many hosts need it; give the same "
 		       "name on each host";
 	if (options->cluster && !client->members)
