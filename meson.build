@@ -12,9 +12,14 @@ if meson.get_compiler('c').get_id() == 'gcc' and meson.get_compiler('c').version
   add_project_arguments('-Wno-array-bounds', language: 'c')
 endif
 
-fuse = dependency('fuse3', version: '>=3.10', include_type: 'system')
-cjson = dependency('libcjson', version: '>=1.7.13')
-crypto = dependency('libcrypto', version: '>=3.0')
+# --default-library=static makes programs that need no library at run time, without the demos. tools/package uses it.
+static = get_option('default_library') == 'static'
+if static
+  add_project_link_arguments('-static', '-Wl,--gc-sections', language: 'c')
+endif
+fuse = dependency('fuse3', version: '>=3.10', include_type: 'system', static: static)
+cjson = dependency('libcjson', version: '>=1.7.13', static: static)
+crypto = dependency('libcrypto', version: '>=3.0', static: static)
 
 # The commit, for --version. `git archive` writes it here; in a clone git tells it.
 commit = '$Format:%h$'
@@ -28,13 +33,15 @@ subdir('tools')
 # The two programs are declared here, so that they lie at the top of the build directory.
 # A release is optimized as one program. It has objects of its own, since tests wrap functions between those of the libraries.
 whole = get_option('buildtype') == 'release'
-loktfs_exe = executable('loktfs', daemon_main, commit_h, whole ? core_sources + daemon_sources : [],
+loktfs_exe = executable('loktfs', daemon_main, static_sources, commit_h, whole ? core_sources + daemon_sources : [],
   link_with: whole ? cluster_lib : daemon_lib, dependencies: [core, fuse, net],
   override_options: whole ? ['b_lto=true'] : [], install: true, install_dir: get_option('sbindir'))
 lokt_exe = executable('lokt', lokt_sources, commit_h, dependencies: lokt_needs, install: true)
 
 installed = [loktfs_exe, lokt_exe]
-subdir('tools/playground')
+if not static
+  subdir('tools/playground')
+endif
 subdir('tools/share')
 alias_target('installed', installed + pages) # what tools/install builds
 if get_option('buildtype') != 'plain' # packages are built without the tests

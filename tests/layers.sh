@@ -96,7 +96,7 @@ fs/main.c fs/serve fs/files/locks fs/files/views fs/files/plain fs/files/lost fs
 fs/supervisor fs/orphans fs/engine
 fs/cluster fs/cluster/follow fs/cluster/checks fs/cluster/session fs/cluster/requests fs/cluster/upkeep fs/cluster/host
 fs/cluster/machine fs/log fs/log/local fs/carry fs/store fs/net fs/system
-tools/commands tools/mosaic,tools/playground tools/explain tools/client tools/base'
+tools/commands tools/image,tools/mosaic,tools/playground tools/explain tools/client tools/base'
 
 # sources TREE: the C files of the product.
 sources() {

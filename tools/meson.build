@@ -11,7 +11,7 @@ lokt_sources = files(
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/place.c',
   'client/process.c', 'client/remount.c', 'client/request.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
   'client/target.c', 'client/timed_call.c',
-  'commands/acquire.c', 'commands/audit.c', 'commands/digest.c', 'commands/exists.c', 'commands/freeze.c',
+  'commands/acquire.c', 'commands/audit.c', 'commands/exists.c', 'commands/freeze.c',
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',
   'commands/requeue.c',
   'commands/status.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',
@@ -36,6 +36,8 @@ lokt_sources = files(
   'explain/advice.c', 'explain/clues.c', 'explain/event.c', 'explain/leases.c', 'explain/lockfile.c',
   'explain/obstacle.c', 'explain/ranges.c',
   'explain/reasons.c', 'explain/refusal.c', 'explain/victims.c', 'explain/waiting.c',
+)
+mosaic_sources = files(
   'mosaic/board.c', 'mosaic/colour.c', 'mosaic/crew.c', 'mosaic/demo.c', 'mosaic/escape.c', 'mosaic/findings.c',
   'mosaic/hooks.c', 'mosaic/hosts.c', 'mosaic/mosaic.c', 'mosaic/order.c', 'mosaic/padlock.c', 'mosaic/plan.c',
   'mosaic/play.c', 'mosaic/private.c', 'mosaic/reports.c', 'mosaic/run.c', 'mosaic/summary.c', 'mosaic/tail.c',
@@ -47,4 +49,13 @@ lokt_sources = files(
   'mosaic/screen/paint.c', 'mosaic/screen/plain.c', 'mosaic/screen/side.c', 'mosaic/screen/tiles.c',
   'mosaic/screen/view.c',
 )
-lokt_needs = [base, dependency('ncursesw'), dependency('threads')]
+lokt_needs = [base, dependency('ncursesw', static: static), dependency('threads')]
+
+static_sources = static ? files('image/names.c') : []
+if static
+  terminfo = run_command('infocmp', '-0', '-q', '-Q2', 'xterm', check: true).stdout().strip().split()[-1]
+  lokt_needs += declare_dependency(compile_args: '-DLOKT_TERMINFO="@0@"'.format(terminfo))
+  lokt_sources += static_sources + files('image/demo.c')
+else
+  lokt_sources += mosaic_sources + files('commands/digest.c')
+endif

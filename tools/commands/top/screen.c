@@ -55,6 +55,10 @@ bool screen_start(void)
 	if (!isatty(STDOUT_FILENO) || !term || strcmp(term, "dumb") == 0)
 		return false;
 	screen = newterm(NULL, stdout, stdin);
+#ifdef LOKT_TERMINFO /* a small image describes no terminal, so the static program brings xterm */
+	if (!screen && setenv("TERMINFO", LOKT_TERMINFO, 1) == 0)
+		screen = newterm("xterm", stdout, stdin);
+#endif
 	if (!screen)
 		return false;
 	colours_start();

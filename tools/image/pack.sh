@@ -1,0 +1,102 @@
+# shellcheck shell=sh disable=SC2154 # tools/package sets `work`
+# Builds the static lokt and the image. tools/package sources this in a copy of the tree, whose files have the commit's time.
+#
+# loktfs is static too: `loktfs --upgrade` starts the new program among the libraries of the old container.
+umask 022
+version=$(sed -n "s/^  version: '\(.*\)',/\1/p" meson.build)
+made=$(stat -c %Y meson.build)
+export LIBRARY_PATH="/usr/local/lib/lokt-static${LIBRARY_PATH:+:$LIBRARY_PATH}" # tools/deps puts libcjson.a there
+
+# programs_build PROGRAM…
+programs_build() {
+	if [ "$(${CC:-cc} -print-file-name=libcjson.a)" = libcjson.a ] || ! command -v busybox >/dev/null; then
+		echo "tools/package: libcjson.a or busybox is missing; \`tools/deps image\` installs them" >&2
+		exit 1
+	fi
+	echo "Building $*, which takes about half a minute." >&2
+	quietly env CFLAGS="-ffunction-sections -fdata-sections ${CFLAGS:--O2 -fstack-protector-strong -D_FORTIFY_SOURCE=2}" \
+		LDFLAGS="-s ${LDFLAGS-}" meson setup --buildtype=plain --default-library=static "$work/build"
+	quietly ninja -C "$work/build" "$@"
+}
+
+# licences_copy FOLDER PACKAGE…: Lokt's licence, the terms and versions of these Debian packages, and the texts that they cite.
+licences_copy() {
+	to=$1
+	shift
+	install -D -m 644 LICENSE "$to/lokt"
+	for package; do
+		cp "/usr/share/doc/$package/copyright" "$to/$package"
+	done
+	grep -ohE '/usr/share/common-licenses/[A-Za-z0-9.-]*[A-Za-z0-9]' "$to"/* | sort -u | xargs -I @ cp -L @ "$to"
+	# shellcheck disable=SC2016 # these are dpkg-query's
+	dpkg-query -W -f '${Package}: Debian source package ${source:Package} ${source:Version}\n' "$@" >"$to/SOURCES"
+}
+
+# archive FOLDER [MEMBER…]: prints a tar archive that does not depend on who makes it, or when.
+archive() {
+	tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$made" -cf - -C "$@"
+}
+
+static_pack() {
+	name=lokt-$version-linux-$(uname -m)
+	install -D "$work/build/lokt" "$work/$name/lokt"
+	licences_copy "$work/$name/licences" libc6 libgcc-s1 libcjson1 libssl3 libtinfo6
+	archive "$work" "$name" | gzip -n >"$work/$name.tar.gz"
+	deliver "$work/$name.tar.gz"
+}
+
+# root_fill FOLDER: the files of the image. busybox runs loktfs-node, the probes, and the copy of an init container.
+root_fill() {
+	mkdir -p "$1/bin" "$1/etc" && mkdir -m 1777 "$1/tmp"
+	install -D -t "$1/usr/bin" "$work/build/lokt"
+	install -D -t "$1/usr/sbin" "$work/build/loktfs" tools/image/loktfs-node
+	install "$(command -v busybox)" "$1/bin"
+	ldd "$1/bin/busybox" 2>/dev/null | grep -o '/[^ ]*' | xargs -r cp -L --parents -t "$1"
+	for applet in $(busybox --list); do
+		[ -e "$1/bin/$applet" ] || ln -s busybox "$1/bin/$applet"
+	done
+	echo root:x:0:0::/:/bin/sh >"$1/etc/passwd"
+	echo root:x:0: >"$1/etc/group"
+	licences_copy "$1/usr/share/licences" busybox libc6 libgcc-s1 libcjson1 libssl3 libtinfo6 libfuse3-3 libnghttp2-14
+}
+
+# blob TYPE: stores standard input in the layout, and prints the members of its descriptor.
+blob() {
+	cat >"$work/blob"
+	sum=$(sha256sum <"$work/blob" | cut -c-64)
+	printf '"mediaType":"application/vnd.oci.image.%s","digest":"sha256:%s","size":%s' "$1" "$sum" "$(wc -c <"$work/blob")"
+	mv "$work/blob" "$work/oci/blobs/sha256/$sum"
+}
+
+sum_of() {
+	echo "$1" | grep -oE '[0-9a-f]{64}'
+}
+
+# The OCI image layout, and the manifest.json that older versions of Docker read instead.
+image_pack() {
+	name=localhost/lokt:$version
+	architecture=$(dpkg --print-architecture | sed 's/^armhf$/arm/; s/^i386$/386/; s/^ppc64el$/ppc64le/')
+	mkdir -p "$work/oci/blobs/sha256"
+	root_fill "$work/root"
+	layer=$(archive "$work/root" . | blob layer.v1.tar)
+	config=$(blob config.v1+json <<-END
+		{"created":"$(date -u -d "@$made" +%FT%TZ)","architecture":"$architecture","os":"linux",
+		"config":{"Env":["PATH=/usr/sbin:/usr/bin:/bin"],"Cmd":["lokt","--help"]},
+		"rootfs":{"type":"layers","diff_ids":["sha256:$(sum_of "$layer")"]}}
+	END
+	)
+	manifest=$(blob manifest.v1+json <<-END
+		{"schemaVersion":2,"mediaType":"application/vnd.oci.image.manifest.v1+json","config":{$config},"layers":[{$layer}]}
+	END
+	)
+	cat >"$work/oci/index.json" <<-END
+		{"schemaVersion":2,"manifests":[{$manifest,
+		"annotations":{"io.containerd.image.name":"$name","org.opencontainers.image.ref.name":"$name"}}]}
+	END
+	cat >"$work/oci/manifest.json" <<-END
+		[{"Config":"blobs/sha256/$(sum_of "$config")","RepoTags":["$name"],"Layers":["blobs/sha256/$(sum_of "$layer")"]}]
+	END
+	echo '{"imageLayoutVersion":"1.0.0"}' >"$work/oci/oci-layout"
+	archive "$work/oci" blobs index.json manifest.json oci-layout >"$work/lokt-$version-$architecture.oci.tar"
+	deliver "$work/lokt-$version-$architecture.oci.tar"
+}
