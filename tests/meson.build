@@ -19,6 +19,7 @@ subdir('fuzz')
 subdir('programs')
 subdir('promises')
 subdir('playground')
+subdir('containers')
 
 foreach program : programs
   if import('fs').parent(program.full_path()) != meson.project_build_root()

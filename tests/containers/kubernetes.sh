@@ -1,0 +1,171 @@
+#!/usr/bin/env bash
+# examples/kubernetes on a real kubelet: the refusal, the workloads, an update from 9477774, and rounds of faults.
+# LOKT_NODE is `single` or `cluster`; a cluster has a second host outside Kubernetes. LOKT_ROUNDS is 6, one of each fault.
+. "$(dirname "$0")/../harness/lib.sh" || exit 1
+PATH=$PATH:/usr/local/lib/lokt-kubernetes
+need kubelet kube-apiserver kube-controller-manager kube-scheduler kubectl etcd openssl
+[ -x /usr/lib/cni/bridge ] || skip "no CNI plugins here"
+release=$("$lib_tree/tests/promises/build-release.sh" 9477774) || case $? in
+77) skip "${release#SKIP: }" ;;
+*) fail "cannot build the release" ;;
+esac
+. "$lib_tree/tests/containers/node-lib.sh" || exit 1
+. "$lib_tree/tests/containers/kubelet-lib.sh" || exit 1
+. "$lib_tree/tests/harness/etcd-lib.sh" || exit 1
+N=/run/lokt/mnt R=/run/lokt/referee
+export LOKT_MOUNT=$N
+
+# apply TAG OPTIONS ALONE: the example, with these values.
+apply() {
+	rm -rf "$T/example" && cp -r "$lib_tree/examples/kubernetes" "$T/example"
+	echo secret >"$T/example/password"
+	sed -i "/name: loktfs,/s|newTag: .*|newTag: $1}\n- {name: busybox, newName: localhost/job, newTag: '1'}|; s|- LOKT_OPTIONS=|&$2|
+		s|ALONE=no|ALONE=$3|; s|files: \[\]|files: [password]|" "$T/example/kustomization.yaml"
+	check "the manifests apply" kubectl apply --warnings-as-errors -k "$T/example"
+}
+
+daemon_pod() { kubectl -n lokt get pods -l app=loktfs -o name; }
+daemon_says() { kubectl -n lokt logs "$(daemon_pod)" | grep -F "$1"; }
+serves() { [ "$(jq -r .daemon.version $N/status.json)" = "$1" ]; }
+supervisor() { jq .daemon.supervisor_pid $N/status.json; }
+is_new() { [ "$(supervisor)" -gt 0 ] && [ "$(supervisor)" != "$1" ]; }
+has_waiters() { [ "$(jq '.waiters | length' "$N/status/$1.json")" -ge "$2" ]; }
+workers() { pgrep -f '^/tools/lokt guard worker|^sleep 2147483647' -u 1000 | paste -sd ' '; }
+
+# Both return when the next daemon serves.
+daemon_kill() {
+	set -- "$(supervisor)"
+	check "the daemon's container is killed" ctr tasks kill -a -s KILL "$(container_of lokt "$(daemon_pod)" loktfs)"
+	await "the container's restart" is_new "$1"
+}
+daemon_delete() {
+	set -- "$(supervisor)"
+	kubectl -n lokt delete --wait=false "$(daemon_pod)" >/dev/null
+	await "the next pod of the daemon" is_new "$1"
+}
+
+update_await() {
+	check "the update rolls out" kubectl -n lokt rollout status daemonset/loktfs-update --timeout 3m
+}
+
+kubernetes_start
+shell_copy "$T/job" && rm -f "$T/job/bin/flock" && program_copy "$T/job" flock
+check "the image of the jobs" image_import "$T/job" localhost/job:1
+# The release's image has shared libraries, and the new one has none.
+shell_copy "$T/old" && program_copy "$T/old" "$release/loktfs" usr/sbin && touch -d 2020-01-01 "$T/old/usr/sbin/loktfs"
+install -t "$T/old/usr/sbin" "$lib_tree/tools/image/loktfs-node"
+check "the image of the release" image_import "$T/old" localhost/lokt:old
+
+# ---- as they come, the manifests refuse to give each node locks of its own ----
+
+apply old '' no
+await "the refusal" daemon_says "without cluster= each node has locks of its own"
+refute "nothing is mounted" test -e $N/status.json
+
+options='' alone=yes
+if [ "${LOKT_NODE:-single}" = cluster ]; then
+	etcd_start 1 --bcrypt-cost 4
+	check "a user" etcd_ctl user add root:secret
+	check "authentication" etcd_ctl auth enable
+	options=cluster=test,$ETCD_OPTIONS,user=root,password_file=/etc/lokt/password alone=no
+fi
+apply old "$options" $alone
+await "the release serves" serves 0.2.0
+update_await
+await "one replica works, and one waits" has_waiters worker 1
+
+# ---- an update and a restart keep the job and the waiter ----
+
+before=$(workers) token=$(jq .holder.token $N/status/worker.json) old=$(supervisor)
+apply "${IMAGE#*:}" "$options" $alone
+update_await
+check "the new version serves" serves "${IMAGE#*:}"
+same "in the same mount" "$old" "$(supervisor)"
+daemon_kill
+same "the pod has its old image" localhost/lokt:old "$(kubectl -n lokt get "$(daemon_pod)" -o 'jsonpath={.spec.containers[0].image}')"
+check "and runs the new program" serves "${IMAGE#*:}"
+await "the waiter is back" has_waiters worker 1
+daemon_delete
+await "the waiter is back again" has_waiters worker 1
+same "the hold" "$token" "$(jq .holder.token $N/status/worker.json)"
+same "the processes of both replicas" "$before" "$(workers)"
+
+# ---- the workloads ----
+
+code 2 why worker
+pod=$(sed -n 's/^  held .* in pod jobs\/\(worker-[^ ]*\) .*/\1/p' "$T/said")
+told "kubectl delete pod -n jobs $pod"
+kubectl -n lokt exec "$(daemon_pod)" -- lokt status --mount $N >"$T/said"
+told "pod jobs/$pod"
+kubectl -n jobs exec "$pod" -c worker -- /tools/lokt doctor >"$T/said"
+told " 0 failed"
+same "doctor's warnings in a job's pod" "" "$(grep ^warn "$T/said" | grep -v '^warn  etcd ')"
+kubectl -n jobs delete --wait=false pod "$pod" >/dev/null
+await "the other replica takes over" jq -e ".holder.token > $token" $N/status/worker.json
+kubectl -n jobs create job --from cronjob/backup now >/dev/null
+check "the CronJob runs" kubectl -n jobs wait --for condition=Complete job/now --timeout 3m
+kubectl -n jobs logs job/now -c backup >"$T/said"
+told "backup with token"
+
+# ---- rounds: each fault hits a job while others wait. The referee is a flock of the kernel, outside Lokt ----
+
+mkdir -m 777 $R && install -m 666 /dev/null $R/flock && install -m 666 /dev/null $R/log
+cat >$R/work <<-'END'
+	cd "${0%/*}" && exec 8<flock || exit
+	flock -n 8 || echo overlap >>log
+	echo "$LOKT_TOKEN $LOKT_OWNER" >>log
+	until [ -e "end.$LOKT_TOKEN" ]; do sleep 0.1; done
+END
+loop='trap exit TERM; while :; do "$0" guard round -- sh "$1/work" & wait $!; sleep 0.1; done'
+check "the contenders" kubectl -n jobs patch deployment worker --type json -p "$(jq -nc --arg loop "$loop" '[
+	{op: "replace", path: "/spec/strategy", value: {type: "Recreate"}},
+	{op: "replace", path: "/spec/template/spec/containers/0/command", value: ["sh", "-c", $loop, "/tools/lokt", "/lokt/referee"]}]')"
+contenders=2
+if [ -n "$options" ]; then
+	echo secret >"$T/password"
+	lokt_start "${options/\/etc\/lokt/$T},host=outside"
+	LOKT_MOUNT=$M LOKT_OWNER=outside sh -c "$loop" "$LOKT" $R 2>"$T/outside.log" &
+	contenders=3
+fi
+
+# Sets `token` and `pod` once the holder's job works, and all others wait.
+job_works() {
+	read -r token pod < <(tail -n 1 $R/log) && [ ! -e "$R/end.$token" ] && has_waiters round $((contenders - 1)) &&
+		[ "$(jq .holder.token $N/status/round.json)" = "$token" ]
+}
+
+pod_works() {
+	await "round $round: a job, and its rivals in the queue" job_works
+	[ "$pod" != outside ] || { touch "$R/end.$token" && pod_works; }
+}
+
+fault_delete() { kubectl -n jobs delete --wait=false pod "$pod" >/dev/null; }
+fault_kill() { ctr tasks kill -s KILL "$(container_of jobs "pod/$pod" worker)"; }
+fault_pause() {
+	set -- "$(container_of jobs "pod/$pod" worker)"
+	ctr tasks pause "$1" && sleep 2 && ctr tasks resume "$1" || return
+	same "round $round: a paused job keeps its lock" "$token" "$(jq .holder.token $N/status/round.json)"
+}
+fault_update() {
+	set -- "$(jq .daemon.pid $N/status.json)"
+	kubectl -n lokt rollout restart daemonset/loktfs-update >/dev/null && update_await || return
+	refute "round $round: the server is replaced" test "$1" = "$(jq .daemon.pid $N/status.json)"
+	same "round $round: the job has its lock after an update" "$token" "$(jq .holder.token $N/status/round.json)"
+}
+is_running() { [ -n "$(kubectl -n jobs get pod "$pod" -o 'jsonpath={.status.containerStatuses[0].state.running}')" ]; }
+has_ended() { [ "$(tail -n 1 $R/log)" != "$token $pod" ]; }
+
+faults=(fault_delete fault_pause daemon_kill fault_kill fault_update daemon_delete)
+for ((round = 0; round < ${LOKT_ROUNDS:-6}; round++)); do
+	fault=${faults[round % ${#faults[@]}]}
+	pod_works
+	await "round $round: the pod's status" is_running
+	$fault || fail "round $round: $fault failed"
+	[[ $fault = fault_@(delete|kill) ]] || { sleep 1 && touch "$R/end.$token"; } # a rival has had its chance
+	await "round $round: the next job after $fault" has_ended
+	touch "$R/end.$token"
+	refute "round $round: jobs overlap after $fault" grep overlap $R/log
+done
+pod_works
+refute "the referee sees an overlap" flock -n $R/flock true
+echo "$round rounds, $(wc -l <$R/log) jobs, no overlap, and no lock stayed"

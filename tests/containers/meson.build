@@ -1,0 +1,6 @@
+# The image under containerd, and the manifests on a kubelet.
+in_containers = {'suite': ['mount', 'once', 'extra'], 'timeout': limit, 'depends': on_mount['depends'], 'priority': 2}
+test('image', bash, args: files('image.sh'), env: in_build, kwargs: in_containers)
+foreach mode : ['single', 'cluster']
+  test('kubernetes-' + mode, bash, args: files('kubernetes.sh'), env: in_build + ['LOKT_NODE=' + mode], kwargs: in_containers)
+endforeach
