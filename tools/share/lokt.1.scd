@@ -191,17 +191,7 @@ token with each write, and let the storage refuse a token lower than the highest
 
 ## Locks between containers
 
-Mount Lokt on the host, and give the containers its parent directory. Then they also see the mount
-after it was unmounted and mounted again:
-
-```
-sudo lokt mount
-docker run -v /mnt:/mnt:rslave -e LOKT_MOUNT=/mnt/lokt ...
-```
-
-The daemon on the host sees the containers' processes and shows their pids as the host has them. If
-it cannot see them, for example because it runs in a container itself, locks still work, but
-*bind=pid* and deadlock detection do not.
+*lokt-containers*(7) has the recipes for Docker, Podman, Compose, CI runners and Kubernetes.
 
 ## Several users
 
@@ -360,6 +350,10 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	even if the name is free. It also shows each holder's slots, and for a name in a cooldown who
 	ran last, how that run ended, and when the next run may begin.
 
+	*status*, *why* and *top* name the container or pod of a process on this host, or else its systemd unit, unless
+	you run in the same one. The tables then have the column *RUNS IN*. *why* offers the command that stops the holder's, and
+	its *--json* has *runs_in*, with *kind* and *name*.
+
 *lokt status --hosts*
 	Lists the hosts of a cluster: their holds and waits, how many commits each is behind, when
 	it was last heard, and how far its clock is ahead. Only the elders hear the other hosts, which
@@ -483,6 +477,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	if *lokt*, the serving *loktfs* and the installed one are not the same build, and if a start
 	found the log gone or replaced. Exits with 1 if a check failed.
 
+	In a job's container it skips what only a daemon needs, and warns of a volume that would hide the next mount.
+
 	On a cluster it also checks this host's session, the reach and version of each member of etcd, the quorum,
 	the quota, and the other hosts. It warns of a clock that is 2 seconds off, and of a
 	certificate that expires within 14 days.
@@ -596,7 +592,7 @@ returns when the command has ended. The lock may last longer:
 Work that the command hands to another program is no part of the job: a container of *docker run*, a
 command of *ssh*(1), or a service. *guard* can end only the client, and the work continues without the
 lock. Put *guard* inside, next to the work: _docker run IMAGE lokt guard deploy -- JOB_, or
-_ssh HOST lokt guard deploy -- JOB_. *Locks between containers* above shows how a container gets the mount.
+_ssh HOST lokt guard deploy -- JOB_. *lokt-containers*(7) shows how a container gets the mount.
 
 The command gets each signal once, whether it is sent to *guard*, to its process group, or by the
 terminal. The same holds for a signal to each process of the job, and to each process named _lokt_. A
@@ -759,6 +755,9 @@ the contents, the target of a symbolic link, or a file in the folder with _pid_ 
 counts as data unless its name has the word _lock_, _lck_ or _pid_, it has its creator's PID, or it is
 in *run/* and is empty or has a PID. Earlier locks are looked up in the last megabyte of the log. An
 older file without a PID may be a flock file, so it is *free* instead of *stale*.
+
+A PID is judged in the namespace of the file's creator, while that runs. Afterwards the verdict is *unknown* if the PID is 1, or
+if its process here is over a minute older than the creator. A container may have written it.
 
 On a cluster a file is *stale* only on the host that made it, and only if it has no PID or that of its
 creator. The log must show no change by another host, which *--json* gives as *written_on*.
@@ -1104,4 +1103,4 @@ so a retry runs the job. An outage between two runs does not cost the second one
 
 # SEE ALSO
 
-*lokt*(5), *lokt-cluster*(7), *loktfs*(8)
+*lokt*(5), *lokt-cluster*(7), *lokt-containers*(7), *loktfs*(8)

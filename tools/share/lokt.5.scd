@@ -990,6 +990,7 @@ of the old mount is open any more. *lokt doctor* lists it.
 # CONTAINERS
 
 A daemon on the host sees the processes in its containers, and shows their pids as the host has them.
+*lokt-containers*(7) has the recipes.
 
 Mount a folder into a container, not a single lock. The daemon forgets a name that is not open or waited for, once at
 least 8192 others were looked up. Before Linux 6.18 a bind mount of that one file, or a descriptor made with *O_PATH*,

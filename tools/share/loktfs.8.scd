@@ -118,6 +118,9 @@ Durations are as in *lokt*(5).
 
 	In a cluster all these limits and *deadlock_timeout* apply to every host. See *HOSTS* in *lokt-cluster*(7).
 
+*host=*_name_
+	The name of this host in the status and the log. Default: that of the machine.
+
 *fsname=*_NAME_
 	The source shown in the list of mounts. Default: _lokt_. *lokt*(1) uses a mount with the
 	source _lokt-private-demo_ only when it is named, and one with _lokt-private_ only if the system has none.
@@ -142,9 +145,6 @@ Durations are as in *lokt*(5).
 	role _root_ compact, so give that role or *compact=no*. Some of them also tell their size only to
 	_root_, and then fill up without a warning. *user=*_name_*:*_password_ works too, but *ps*(1) shows it.
 	A host keeps its login when it reconnects, and backs off from logins that fail.
-
-*host=*_name_
-	The name of this host in the status and the log. Default: that of the machine.
 
 *bg*
 	Mount even if etcd does not answer within a second, and join when it does. Until then nothing is
@@ -278,6 +278,9 @@ the other changes that a script can notice.
 - An *ftruncate*(2) that a crash of the server interrupts is judged by its descriptor. It fails if that is fenced, and
   succeeds if only the file's mode has changed. Version 0.2.0 did the opposite.
 - An import of a cooldown with the token 2^64-1 is refused.
+- *lokt status*, *why* and *top* name the container or unit of a process, and their tables then end with the column *RUNS IN*.
+- *lokt why* gives _unknown_ instead of _live_ for a PID file whose number may be a container's.
+- In a job's container *lokt doctor* omits the lines about mounting, and gives notes instead of warnings about the host.
 - In a cluster, requests about _run/_ and _files/_ wait while a restarted server loads its state. They failed with
   *EIO* if that took more than 4 seconds.
 - In a cluster, a hold in _locks/_ that was lost with the session keeps the other processes of its host out until it
@@ -646,4 +649,4 @@ writing.
 
 # SEE ALSO
 
-*lokt*(1), *lokt*(5), *lokt-cluster*(7), *fusermount3*(1), *mount.fuse3*(8), *systemd.unit*(5)
+*lokt*(1), *lokt*(5), *lokt-cluster*(7), *lokt-containers*(7), *fusermount3*(1), *mount.fuse3*(8), *systemd.unit*(5)

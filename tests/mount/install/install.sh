@@ -19,6 +19,7 @@ $(find "$lib_tree/tools/playground/page" -type f -printf 'share/lokt/playground/
 share/man/man1/lokt.1
 share/man/man5/lokt.5
 share/man/man7/lokt-cluster.7
+share/man/man7/lokt-containers.7
 share/man/man8/loktfs.8
 share/zsh/site-functions/_lokt" "$(cd "$T/root$prefix" && find . ! -type d -printf '%P\n' | sort)"
 same "nothing beside the prefix" "" "$(find "$T/root" ! -type d ! -path "$T/root$prefix/*")"

@@ -3,7 +3,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need scdoc mandoc
-for page in lokt.1 lokt.5 lokt-cluster.7 loktfs.8; do
+for page in lokt.1 lokt.5 lokt-cluster.7 lokt-containers.7 loktfs.8; do
 	same "scdoc on $page" "" "$(scdoc <"$lib_tree/tools/share/$page.scd" 2>&1 >"$T/$page")"
 	# scdoc begins paragraphs where none would be needed, in every page there is.
 	same "mandoc on $page" "" "$(mandoc -T lint -W warning "$T/$page" |
@@ -11,7 +11,7 @@ for page in lokt.1 lokt.5 lokt-cluster.7 loktfs.8; do
 	mandoc -T utf8 -O width=500 "$T/$page" | sed 's/.\x08//g' >"$T/$page.txt"
 done
 if man --version >/dev/null 2>&1; then
-	for page in lokt.1 lokt.5 lokt-cluster.7 loktfs.8; do
+	for page in lokt.1 lokt.5 lokt-cluster.7 lokt-containers.7 loktfs.8; do
 		# One long page, since groff warns if a table's row lands on a page break, which man does not show.
 		same "man on $page" "" "$(sed '/^\.TH/a .pl 100000v' "$T/$page" | MANWIDTH=80 man --warnings -l - 2>&1 >/dev/null)"
 	done
