@@ -88,6 +88,7 @@ struct ticket *ticket_create(struct cluster *cluster, const struct proposal *pro
 		.queues = event_queues(event),
 		.latest = event_is_claim(event) && event->spec->latest,
 		.cools = event_is_claim(event) && event->spec->every_ms,
+		.reports = event->outcome != OUTCOME_NONE,
 		.rules = event_rules(event),
 		.resent = proposal->resent,
 		.number = proposal->ticket,

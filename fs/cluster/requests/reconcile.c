@@ -69,6 +69,22 @@ static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handl
 		tickets_push(cluster, &(struct event){.kind = EVENT_CLOSE, .id = id});
 }
 
+/* claim_reconcile() also ends the holds whose own close is queued already. A close with an outcome has to come first.
+ * Rule "job-outcome". */
+static void reports_advance(struct cluster *cluster)
+{
+	struct list *queue = &cluster->requests->queue;
+
+	list_each(item, following, queue) {
+		const struct ticket *ticket = container_of(item, struct ticket, line);
+
+		if (!ticket->reports || ticket->request)
+			continue;
+		list_remove(item);
+		list_add_before(queue->next, item);
+	}
+}
+
 /* Withdraws the leases that the previous server has not confirmed, and whose requests have failed meanwhile.
  * Rule "withdrawal". */
 static void leases_reconcile(struct cluster *cluster, uint64_t inherited)
@@ -110,6 +126,7 @@ void tickets_reconcile(struct cluster *cluster, uint64_t inherited)
 		qsort(handles->at, handles->count, sizeof(handle), handle_compare);
 	while ((id = host_claim_after(cluster->machine->engine, id, &handle)))
 		claim_reconcile(cluster, id, handle);
+	reports_advance(cluster);
 	array_finish(handles);
 	if (rules_of(cluster->machine)->withdrawals)
 		leases_reconcile(cluster, inherited);

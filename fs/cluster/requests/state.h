@@ -29,6 +29,7 @@ struct ticket {
 	bool queues;     /* as event_queues() */
 	bool latest;     /* as spec::latest */
 	bool cools;      /* its grant begins a cooldown */
+	bool reports;    /* it has the outcome of a job */
 	uint32_t rules;  /* as event_rules() */
 	bool relies;     /* it must not be committed in a later session */
 	bool resent;     /* as proposal::resent */
