@@ -70,12 +70,14 @@ void memory_fail(long n, bool for_good)
 
 static struct world *watched;
 
-/* Returns true if the step did nothing but refuse this request. Only a cooldown needs memory at its grant. Its claim may
- * have waited by then, or have replaced a waiter. */
+/* Returns true if the step did nothing but refuse this request. Only a cooldown and the conversion of a range need memory
+ * at their grant. Their claim may have waited by then. That of a cooldown may also have replaced a waiter. */
 static bool is_alone(const struct event *event, const struct answer *answer, uint64_t waiters)
 {
 	const struct request *request = &watched->requests[(uintptr_t)answer->request - 1];
 
+	if (request->hold == HOLD_FCNTL && answer->request != event->request)
+		return false;
 	return !strstr(request->spec, "every") ||
 		(answer->request == event->request && waiters == 0);
 }
