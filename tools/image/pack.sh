@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # tools/package sets `work`
+# shellcheck shell=sh
 # Builds the static lokt and the image. tools/package sources this in a copy of the tree, whose files have the commit's time.
 #
 # loktfs is static too: `loktfs --upgrade` starts the new program among the libraries of the old container.
@@ -28,7 +28,6 @@ licences_copy() {
 		cp "/usr/share/doc/$package/copyright" "$to/$package"
 	done
 	grep -ohE '/usr/share/common-licenses/[A-Za-z0-9.-]*[A-Za-z0-9]' "$to"/* | sort -u | xargs -I @ cp -L @ "$to"
-	# shellcheck disable=SC2016 # these are dpkg-query's
 	dpkg-query -W -f '${Package}: Debian source package ${source:Package} ${source:Version}\n' "$@" >"$to/SOURCES"
 }
 
