@@ -72,7 +72,8 @@ fi
 apply old "$options" $alone
 await "the release serves" serves 0.2.0
 update_await
-await "one replica works, and one waits" has_waiters worker 1
+await "one replica waits" has_waiters worker 1
+await "and one works" pgrep -u 1000 -x sleep
 
 # ---- an update and a restart keep the job and the waiter ----
 
