@@ -115,7 +115,14 @@ Every container with the volume can take any name, and read the whole status and
 
 # WHAT WAS TRIED
 
-TRIED
+All of it ran as root on one machine with Debian 12, Linux 7.3, version 1 of cgroups and runc 1.1.5:
+
+- The image and the manifests with containerd 1.6.20, on one node of Kubernetes 1.34.3. Its cluster had a second host outside
+  Kubernetes. The static *lokt* ran beside busybox, and in an image without a C library.
+- *COPY --from*, jobs and the daemon with Podman 4.3.1, without systemd and *--boot*.
+
+Docker, Compose, a CI runner, rootless containers and several nodes were not run. The names of cgroups under Docker, CRI-O and
+systemd were tested only with cgroups of version 2 that a test made.
 
 # SEE ALSO
 
