@@ -22,10 +22,10 @@ COPY --from=localhost/lokt:0.3.0 /usr/bin/lokt /usr/bin/lokt
 
 # DOCKER AND PODMAN
 
-Mount Lokt on the host, in a folder that has nothing else. *docker* takes the same arguments as *podman*.
+Mount Lokt on the host, in a folder that has nothing else. *docker* takes the same arguments as *podman*. As root:
 
 ```
-sudo mkdir -p /srv/lokt/mnt && sudo lokt mount --boot /srv/lokt/mnt
+mkdir -p /srv/lokt/mnt && lokt mount --boot /srv/lokt/mnt
 podman load -i lokt-0.3.0-amd64.oci.tar
 podman run -v /srv/lokt:/lokt:rslave -e LOKT_MOUNT=/lokt/mnt \\
 	-u 1000 -e LOKT_OWNER=nightly IMAGE lokt guard backup -- ./backup.sh
