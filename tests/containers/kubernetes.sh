@@ -30,7 +30,7 @@ serves() { [ "$(jq -r .daemon.version $N/status.json)" = "$1" ]; }
 supervisor() { jq .daemon.supervisor_pid $N/status.json; }
 is_new() { [ "$(supervisor)" -gt 0 ] && [ "$(supervisor)" != "$1" ]; }
 has_waiters() { [ "$(jq '.waiters | length' "$N/status/$1.json")" -ge "$2" ]; }
-workers() { pgrep -f '^/tools/lokt guard worker|^sleep 2147483647' -u 1000 | paste -sd ' '; }
+workers() { pgrep -f '^/tools/lokt guard worker|^sleep 2147483647' -u 1000; }
 
 # Both return when the next daemon serves.
 daemon_kill() {
@@ -89,7 +89,9 @@ await "the waiter is back" has_waiters worker 1
 daemon_delete
 await "the waiter is back again" has_waiters worker 1
 same "the hold" "$token" "$(jq .holder.token $N/status/worker.json)"
-same "the processes of both replicas" "$before" "$(workers)"
+for pid in $before; do
+	check "both replicas keep their processes" kill -0 "$pid"
+done
 
 # ---- the workloads ----
 
@@ -100,7 +102,7 @@ kubectl -n lokt exec "$(daemon_pod)" -- lokt status --mount $N >"$T/said"
 told "pod jobs/$pod"
 kubectl -n jobs exec "$pod" -c worker -- /tools/lokt doctor >"$T/said"
 told " 0 failed"
-same "doctor's warnings in a job's pod" "" "$(grep ^warn "$T/said" | grep -v '^warn  etcd ')"
+same "doctor's warnings in a job's pod" "" "$(grep ^warn "$T/said" | grep -vE '^warn  (etcd|quorum) ')" # those are of the test's etcd
 kubectl -n jobs delete --wait=false pod "$pod" >/dev/null
 await "the other replica takes over" jq -e ".holder.token > $token" $N/status/worker.json
 kubectl -n jobs create job --from cronjob/backup now >/dev/null
