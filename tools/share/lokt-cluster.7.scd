@@ -548,6 +548,7 @@ the state, for up to 4 s, or 12 s while the log keeps arriving. After that it se
 - A hold is also lost when its host is cut off, or its daemon ends. There are no orphans. Lost locks on
   files fence their descriptors.
 - A waiter queues again when its host has lost its session. With *latest* it fails with *EIO* instead.
+  Other hosts' requests, and a *try* of its own host that was under way, may then come before it.
 - A grant that crosses a signal to its waiter is taken back. The log then has an *acquire* and a *release*
   that no process saw, and a waiter that retries goes to the end of the queue.
 - The holder's host ends a hold that expires or is broken, after it has told the holder. If that host

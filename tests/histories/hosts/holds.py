@@ -106,6 +106,8 @@ class HoldsCheck(Check):
             first, last = (bisect.bisect(grants[early.host_name], time, key=lambda c: int(c.begun)) for time in (since, until))
             later = [claim for claim in grants[early.host_name][first:last] if claim.ended < until]
             for late in later[ARRIVALS:]:
+                if late.tries and late.steady_until(late.begun) < late.ended:
+                    continue  # it was under way when the session ended, and the waiters queue again behind it
                 if late.first.begun > since + ARRIVAL and set(late.names) & set(early.names):
                     raise Violation("a waiter was lost: its host serves later ones", early, late)
 
