@@ -26,7 +26,7 @@ add() {
 	local text
 	text=$(sed -E "s,^\*/5[ *]+,,; s,^[^ ]*/bin/lokt,lokt,; s,^sudo ,,; s, +# .*,,; s,/mnt/lokt,$M,g
 		s,(\./|/srv/)[a-z.]+|\.\.\.|systemctl [a-z]+|make$|sleep 30,job,g; s, --mount ~/trial,," <<<"$2")
-	[[ $text =~ (^|\ )job($|[\ \']) ]] || text+=$'\njob'
+	[[ $text =~ (^|\ )job($|[\ \'\;]) ]] || text+=$'\njob'
 	idioms+=("$text") origins+=("$1")
 }
 
