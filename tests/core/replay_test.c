@@ -19,7 +19,7 @@ static void fate(struct run *run, uint64_t dice, int step)
 {
 	struct world *w = run->world;
 
-	if (step % (STEPS / CHECKPOINTS) == 0 && !w->journal.failing) {
+	if (run->count <= (size_t)step / (STEPS / CHECKPOINTS) && !w->journal.failing) {
 		world_checkpoint(w);
 		run->checkpoints[run->count++] = w->journal.checkpoint;
 	}
