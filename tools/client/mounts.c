@@ -1,12 +1,14 @@
 /* See mounts.h. */
 #include "mounts.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "process.h"
 #include "setup.h"
 
 #define FIRST_NAMESPACE 0xEFFFFFFC /* PROC_PID_INIT_INO: the number of the first pid namespace */
@@ -59,13 +61,28 @@ bool mounts_find(const char *path, struct mount_line *mounted)
 	return strcmp(mounted->type, MOUNT_TYPE) == 0;
 }
 
+/* Returns the number of a process's namespace of this kind, or 0 if the caller may not see it. */
+static ino_t namespace_of(int64_t pid, const char *kind)
+{
+	char path[64];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/ns/%s", pid, kind);
+	return stat(path, &st) == 0 ? st.st_ino : 0;
+}
+
 bool mounts_in_container(void)
 {
-	struct stat own, first;
+	const int64_t self = process_self();
+	const ino_t pids = namespace_of(self, "pid"), mounts = namespace_of(self, "mnt");
 
-	return (stat("/proc/self/ns/pid", &own) == 0 && own.st_ino != FIRST_NAMESPACE) ||
-		(stat("/proc/self/ns/mnt", &own) == 0 && stat("/proc/1/ns/mnt", &first) == 0 &&
-			own.st_ino != first.st_ino);
+	for (int64_t pid = self; mounts && (pid = process_parent(pid)) > 0;) {
+		const ino_t above = namespace_of(pid, "mnt");
+
+		if (above && above != mounts)
+			return true;
+	}
+	return pids && pids != FIRST_NAMESPACE;
 }
 
 /* A volume of the mount point alone lies in the container's own root, which has nothing to receive. */

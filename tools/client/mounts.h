@@ -20,7 +20,7 @@ bool mounts_find(const char *path, struct mount_line *mounted);
 /* Returns true if the absolute `path` is the mount point `point`, or lies below it. */
 bool mounts_is_within(const char *path, const char *point);
 
-/* Returns true if the caller has a pid or mount namespace of its own. */
+/* Returns true if the caller has a pid namespace of its own, or other mounts than an ancestor. */
 bool mounts_in_container(void);
 
 /* Returns true if the caller is in a container, and will not see a mount that a daemon outside makes at `point` later. */
