@@ -15,6 +15,7 @@ endif
 # --default-library=static makes programs that need no library at run time, without the demos. tools/package uses it.
 static = get_option('default_library') == 'static'
 if static
+  add_project_arguments('-DLOKT_STATIC', language: 'c')
   add_project_link_arguments('-static', '-Wl,--gc-sections', language: 'c')
 endif
 fuse = dependency('fuse3', version: '>=3.10', include_type: 'system', static: static)

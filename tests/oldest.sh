@@ -6,7 +6,7 @@
 # Exit: 0 they do not · 1 one does, with a line for each reason · 77 this system cannot tell.
 set -u -o pipefail
 export LC_ALL=C
-declare -A oldest=([GLIBC]=2.34 [FUSE]=3.10 [OPENSSL]=3.0.0 [NCURSESW6]=6.2 [NCURSES6_TINFO]=6.2)
+declare -A oldest=([GLIBC]=2.34 [FUSE]=3.10 [OPENSSL]=3.0.0)
 
 # later A B: version A is later than B.
 later() {

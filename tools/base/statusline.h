@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 
-#include <ncurses.h>
+#include "terminal.h"
 
 #define STATUSLINE_NOTES 12
 #define STATUSLINE_TEXT 200

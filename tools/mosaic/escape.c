@@ -6,8 +6,7 @@
 #include <stddef.h>
 #include <unistd.h>
 
-#include <ncurses.h>
-
+#include "base/terminal.h"
 #include "base/output.h"
 
 #define LOOK_US 500000

@@ -4,8 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <ncurses.h>
-
+#include "base/terminal.h"
 #include "core/base/duration.h"
 #include "base/duration.h"
 #include "base/json.h"

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include <ncurses.h>
+#include "base/terminal.h"
 
 struct top;
 

@@ -9,8 +9,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include <ncurses.h>
-
+#include "base/terminal.h"
 #include "base/args.h"
 #include "base/duration.h"
 #include "base/json.h"

@@ -11,6 +11,7 @@
 #include <term.h>
 
 #include "base/output.h"
+#include "base/terminal.h"
 
 #define DIRECT 0x1000000 /* colours */
 

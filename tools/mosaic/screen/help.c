@@ -1,8 +1,7 @@
 /* See help.h. */
 #include "mosaic/screen/help.h"
 
-#include <ncurses.h>
-
+#include "base/terminal.h"
 #include "mosaic/screen/paint.h"
 #include "base/statusline.h"
 

@@ -6,8 +6,7 @@
 #include <stdint.h>
 #include <wchar.h>
 
-#include <ncurses.h>
-
+#include "base/terminal.h"
 #include "mosaic/screen/depth.h"
 
 /* What a text is about; quiet colours, and without any, weights. */

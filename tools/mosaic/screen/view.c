@@ -8,8 +8,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include <ncurses.h>
-
+#include "base/terminal.h"
 #include "base/duration.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
