@@ -35,6 +35,7 @@ static int hold_read(struct hold *hold, char line[HOLD_LINE])
 	json_u64(line, "token", &hold->token);
 	json_u64(line, "pid", &hold->pid);
 	json_u64(line, "ttl_ms", &ttl);
+	hold->single = strstr(line, "\"cluster\":false") != NULL;
 	if (strstr(line, "\"ttl_ms\":")) /* a host that is loading its state leaves it out */
 		hold->ttl_ms = (int64_t)ttl;
 	return strstr(line, "\"state\":\"lost\"") ? ESTALE : 0;
@@ -91,7 +92,7 @@ int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
 	if (err)
 		hold_drop(hold);
 	else
-		hold->since_ms = monotonic_ms() - grant_age_ms(line, start);
+		hold->since_ms = hold->ttl_ms ? monotonic_ms() - grant_age_ms(line, start) : start;
 	return err;
 }
 

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/json.h"
@@ -15,6 +16,8 @@
 #include "base/output.h"
 #include "remount.h"
 #include "base/spelling.h"
+
+#define ROOT_INODE 1
 
 /* Whether a mount serves there. Returns 0 or an errno. */
 static int mount_check(const struct mount *mount)
@@ -56,6 +59,16 @@ static int mount_search(struct mount *mount)
 	return mounts.count > 0 ? 0 : ENOENT;
 }
 
+/* Returns true if a path is the root of a FUSE file system or the like. This asks no daemon, and is much faster than the list of
+ * mounts. A bind mount of a part of Lokt has another inode. */
+static bool is_root(const char *path)
+{
+	struct statx st;
+
+	return statx(AT_FDCWD, path, AT_STATX_DONT_SYNC, STATX_INO, &st) == 0 &&
+		(st.stx_attributes & STATX_ATTR_MOUNT_ROOT) && st.stx_ino == ROOT_INODE;
+}
+
 /* Takes the mount at `path`, or the one that `path` is a directory of. */
 static void mount_name(struct mount *mount, const char *path)
 {
@@ -63,7 +76,7 @@ static void mount_name(struct mount *mount, const char *path)
 
 	if (!realpath(path, mount->root))
 		snprintf(mount->root, sizeof(mount->root), "%s", path);
-	if (mounts_find(mount->root, &mounted))
+	if (!is_root(mount->root) && mounts_find(mount->root, &mounted))
 		strcpy(mount->root, mounted.point);
 }
 

@@ -357,7 +357,7 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		(watchdog->epoll = epoll_create1(EPOLL_CLOEXEC)) < 0 ||
 		epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, watchdog->wake, &wake) < 0)
 		return errno;
-	if (!tenure &&
+	if (!tenure && !hold->single &&
 		((err = kind_find(watchdog)) ||
 			(watchdog->cluster && (err = mount_pin(&watchdog->mount)))))
 		return err;
