@@ -63,8 +63,9 @@ bool name_accept(const char *text)
 		return true;
 	if (!strchr(text, '+'))
 		return name_refuse(text);
-	say("'%s' is a group, and this takes one name; to make one of it, write: %s", text,
-		name_advise(text));
+	say("'%s' is a group, and this takes one name; give one of its names, or to make one of "
+	    "it, write: %s",
+		text, name_advise(text));
 	return false;
 }
 

@@ -82,8 +82,8 @@ static struct folders path_split(char *path)
 }
 
 /* kubelet keeps the logs of a pod in /var/log/pods/NAMESPACE_NAME_UID. A privileged pod finds them below the host's first
- * process. Returns false if that folder cannot be seen. */
-static bool pod_name(struct place *place, char *uid)
+ * process. Leaves the container's name if that folder cannot be seen. */
+static void pod_name(struct place *place, char *uid)
 {
 	char pattern[128], space[64], name[PLACE_NAME - sizeof(space)], end = '\0';
 	glob_t found;
@@ -97,11 +97,12 @@ static bool pod_name(struct place *place, char *uid)
 			name, &end);
 	globfree(&found);
 	if (end != '_')
-		return false;
+		return;
 	place->kind = "pod";
 	snprintf(place->name, sizeof(place->name), "%s/%s", space, name);
-	snprintf(place->stop, sizeof(place->stop), "kubectl delete pod -n %s %s", space, name);
-	return true;
+	if (strchr(uid, '-')) /* kubectl cannot end a static pod */
+		snprintf(place->stop, sizeof(place->stop), "kubectl delete pod -n %s %s", space,
+			name);
 }
 
 static void container_name(struct place *place, const struct folders *in)
@@ -155,8 +156,9 @@ static bool lines_read(struct place *place, char *text, int64_t pid)
 	*place = (struct place){.user = best.user};
 	if (!best.container)
 		return unit_name(place, &best, pid);
-	if (!best.pod || !pod_name(place, best.pod))
-		container_name(place, &best);
+	container_name(place, &best);
+	if (best.pod)
+		pod_name(place, best.pod);
 	return true;
 }
 

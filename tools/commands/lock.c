@@ -215,8 +215,8 @@ static bool own_say(const struct wish *wish)
 		if (found) {
 			holder_spell(text, lease);
 			say("%s is already %s; %s it with: %s %s %s%s%s", name, text,
-				wish->request.reenter
-					? "--reenter needs the same names and mode; release"
+				wish->request.reenter  ? "--reenter needs the same names and mode, "
+							 "slots and take; release"
 					: *wish->label ? "add --reenter, or renew"
 						       : "renew",
 				advice_lokt(), wish->request.reenter ? "unlock" : "renew", name,

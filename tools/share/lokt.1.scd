@@ -553,6 +553,7 @@ A daemon of version 0.1.0 lacks *--every*, *--latest*, *--reenter*, and leases w
 or several names. The message names the daemon or host to upgrade. *lock* still waits there, but other
 waiters may go first. Slots have no numbers, and LOKT_SLOT is not set. *--take* needs a daemon
 that is newer than version 0.2.0, in a cluster on all hosts. So does the import of a lease that has it.
+Export such a lease with today's *lokt*, since that of version 0.2.0 gives it one slot.
 
 # THE JOB
 

@@ -12,7 +12,7 @@ trap 'kill $(jobs -p) 2>/dev/null; wait; find "$groups" -depth -type d -delete' 
 printf '#!/bin/sh\nexec unshare -C "%s" "$@"\n' "$LOKT" >"$T/lokt" && chmod +x "$T/lokt" && LOKT=$T/lokt
 mount -t tmpfs logs /var/log
 id=0123456789ab$(printf 'c%.0s' {1..52}) uid=11111111-2222-3333-4444-555555555555
-mkdir -p "/var/log/pods/team_backup-x7k2p_$uid"
+mkdir -p "/var/log/pods/team_backup-x7k2p_$uid" "/var/log/pods/team_static-node1_${uid//-/}"
 
 # move PID CGROUP
 move() {
@@ -45,6 +45,7 @@ for group in "kubepods/burstable/pod$uid/"{,crio-}"$id" \
 	"kubepods.slice/kubepods-besteffort-pod${uid//-/_}.slice/"{cri-containerd,crio,docker}"-$id.scope"; do
 	named "$group" "pod team/backup-x7k2p" "kubectl delete pod -n team backup-x7k2p"
 done
+named "kubepods/pod${uid//-/}/$id" "pod team/static-node1" "crictl stop ${id:0:12}"
 named "system.slice/cron.service" "unit cron.service" # to stop cron would not end its job
 named "other" ""
 
