@@ -75,6 +75,7 @@ static void a_checkpoint_loads_at_other_revisions(void)
 	all_load_after_a_shift(3);
 	all_load_after_a_shift(-3);
 	all_load_after_a_shift(-200); /* to before the checkpoint */
+	checkpoints_pass(12);
 }
 
 void (*const member_stories[])(void) = {

@@ -63,6 +63,7 @@ static void a_checkpoint_ends_the_need_for_history(void)
 {
 	succeeds(act_lease(on(0), "l@ttl=1m"));
 	checkpoints_pass(3);
+	compaction_passes();
 	expect(store.compacted > 1 && store_entries() <= (size_t)HOSTS);
 	net.hosts[1].mute = net.hosts[1].deaf = world.now + SECOND;
 	ask(on(1), EVENT_TICK, NULL);
@@ -93,6 +94,7 @@ static void witness_returns_late(enum blow blow, int grants)
 	while (grants-- > 0)
 		act_release(holder(1, "b")->process);
 	beats(1, 500);
+	compaction_passes();
 	expect(store.compacted > backup.revision + 100);
 	expect(holder(0, "a")->answer.token > token);
 	expect(host_said(&hosts[0], "restored"));

@@ -215,6 +215,7 @@ FAULTS = {
     "none-votes": (43, "dispute.c", "if (!own ||", "@ ON ||"),
     "lone-stays": (43, "dispute.c", "votes.differ > 1", "@ && !ON"),
     "elders-outvote": (43, "dispute.c", "votes.agree == 0", "(@ || ON)", "dispute.c", "own->report.sent_ns > vote_ns(cluster, votes.hosts) + LATE_NS", "(@ || ON)"),
+    "cut-by-foreign-revision": (48, "checkpoint.c", "newest->revision - batches", "ON ? UINT64_MAX : @"),
     "cooldown-unconfirmed": (49, "answers.c", "ticket->cools &&", "@ !ON &&"),
     "late-batch-confirms": (49, "roster.c", "rules_row(session->report.rules)->confirmations", "@ && !ON"),
     "cooldown-stays": (49, "roster.c", "&outcomes, session_confirmed(session)", "&outcomes, ON ? UINT64_MAX : session_confirmed(session)"),
@@ -233,6 +234,15 @@ FAULTS = {
     "format-5-early": (52, "replica.c", "engine->settings.rules < 3", "engine->settings.rules < (ON ? 2U : 3U)"),
     "early-outcome": (53, "batch.c", "rules_row(rules)->job_outcomes", "(@ || ON)"),
     "outcome-unsent": (53, "batch.c", "copy.event.outcome != OUTCOME_NONE", "@ && !ON"),
+    "no-gathering": (54, "gather.c", "gather->awaited ? gather->until_ns", "!ON && @"),
+    "lone-process-waits": (54, "gather.c", "event->request && gather->awaited", "@ && !(ON && event->kind != EVENT_ACQUIRE)"),
+    "release-alone": (54, "gather.c", "cluster->requests->gather.returns", "(@ && !ON)"),
+    "release-always-waits": (54, "gather.c", "!engine_waited_for(engine, event->id)", "@ || ON"),
+    "newest-compacted": (55, "compaction.c", "!quota_is_ample(cluster);", "(ON || !quota_is_ample(cluster));"),
+    "spared-when-full": (55, "quota.c", "quota->size / 100 * AMPLE_PERCENT", "@ || ON"),
+    "leader-ignored": (56, "watch.c", "!reply->leader ||", "@ ON ||"),
+    "fleet-at-leader": (56, "watch.c", "!own_is_elder(cluster)", "(@ && !ON)"),
+    "leader-chased": (56, "watch.c", "cluster->now.boot_ns + STEER_NS", "ON ? 0 : @"),
 }
 
 

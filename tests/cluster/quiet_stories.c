@@ -1,6 +1,5 @@
 /* The rules 42 and 43, about hosts that are no elders and stay quiet. See story.h. */
 #include "fs/cluster/checks/checks.h"
-#include "fs/cluster/upkeep/state.h"
 #include "story.h"
 
 /* Returns the host whose session has this place among the live ones. */
@@ -100,7 +99,11 @@ static void one_blind_elder_is_not_believed(void)
 	struct host *newcomer = ranked(HOSTS - 1);
 	const int owner = index_of(ranked(ELDERS));
 
+	/* The sessions of the other two elders are going to end seconds apart. */
+	net.hosts[index_of(ranked(1))].cut = world.now + 2 * TTL;
+	pass(3 * SECOND);
 	newcomer_make(newcomer, SECOND);
+	beats(index_of(ranked(2)), 1);
 	beats(index_of(oldest), 1);
 	pass(10 * MS);
 	const struct backup backup = {.revision = store.revision, .compacted = store.compacted};
@@ -160,8 +163,9 @@ static void elders_confirm_a_checkpoint(void)
 static void checkpoint_in_dispute(struct host *host)
 {
 	await(TTL, chains_differ(host->cluster));
-	while (host_is(host, CLUSTER_DISPUTED) &&
-		host->cluster->upkeep->writer.step == STORE_NONE) {
+	pass(10 * MS); /* the elders vote */
+	for (const uint64_t count = observer->checkpoint.count;
+		chains_differ(host->cluster) && observer->checkpoint.count == count;) {
 		SERVER(host, commit_urge(host->cluster, 0));
 		host_wake(host);
 		pass(2 * MS);

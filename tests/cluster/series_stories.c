@@ -73,6 +73,7 @@ static void a_delta_is_overtaken(uint64_t file)
 		beats(0, 1);
 	net.hosts[0].mute = world.now + SECOND;
 	count = observer->checkpoint.count;
+	pass(50 * MS); /* the others confirm it */
 	written(1, file, 0, LARGE);
 	expect(observer->checkpoint.count > count);
 	net.hosts[1].mute = world.now + 2 * SECOND;
@@ -110,6 +111,7 @@ static void the_series_stays_short(void)
 		expect(mark.size < LARGE / 4 * 3);
 		expect(judge_stored(&mark) < 3 * live + 2 * work);
 	}
+	compaction_passes();
 	expect(store.used < 7 * live + 8 * work);
 }
 

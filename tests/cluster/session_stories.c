@@ -27,9 +27,9 @@ static void a_join_lands_late(uint64_t file)
 {
 	struct process *writer = on(1);
 
-	net.hosts[1].mute = world.now + 2 * SECOND;
+	net.hosts[1].mute = world.now + 3 * SECOND;
 	host_strike(&hosts[1], BLOW_MOUNT, 0);
-	pass(SECOND);
+	pass(3 * SECOND / 2); /* a join waits for a tenth of the TTL */
 	net.hosts[1].mute = 0;
 	host_strike(&hosts[1], BLOW_MOUNT, 0);
 	all_serve();

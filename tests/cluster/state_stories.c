@@ -50,6 +50,7 @@ static void a_checkpoint_replaces_the_history(void)
 	expect(store_get(POINTER_KEY).version == version); /* no other host has confirmed one */
 	pass(2 * SECOND);
 	beats(0, 300);
+	compaction_passes();
 	expect(store.compacted > 200);
 	all_serve();
 	expect(hosts[2].gaps == 1);

@@ -48,6 +48,11 @@ void checkpoints_pass(int count)
 	pass(100 * MS);
 }
 
+void compaction_passes(void)
+{
+	pass(11 * SECOND); /* two looks at the pointers */
+}
+
 uint64_t file_create(void)
 {
 	return succeeds(act_change(on(0), RECORD_CREATE, "f"))->answer.token;
@@ -97,6 +102,7 @@ static void story_tell(uint64_t rule)
 		{47, member_stories},
 		{49, cooldown_stories},
 		{52, job_stories},
+		{54, rate_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)

@@ -22,8 +22,10 @@ extern void (*const slow_stories[])(void);     /* 44 */
 extern void (*const beat_stories[])(void);     /* 38 to 41 */
 extern void (*const cooldown_stories[])(void); /* 49 to 51 */
 extern void (*const job_stories[])(void);      /* 52 and 53 */
+extern void (*const rate_stories[])(void);     /* 54 to 56 */
 /* The older version of the rules with which h2 begins a story, or 0. */
-#define OLD_RULES(rule) ((rule) == 20 || (rule) == 29 || (rule) == 44 ? 1 : (rule) >= 51 ? 2 : 0)
+#define OLD_RULES(rule)                                                                            \
+	((rule) == 20 || (rule) == 29 || (rule) == 44 ? 1 : (rule) >= 51 && (rule) <= 53 ? 2 : 0)
 
 /* Returns a new process on a host. */
 struct process *on(int host);
@@ -41,6 +43,9 @@ void beats(int host, int count);
 
 /* Has h0 commit until so many more checkpoints are stored. */
 void checkpoints_pass(int count);
+
+/* Waits until the compaction that the last checkpoint asked for is done. */
+void compaction_passes(void);
 
 /* Creates files/f. Returns its number. */
 uint64_t file_create(void);

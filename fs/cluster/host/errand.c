@@ -113,9 +113,9 @@ uint64_t call_id(struct cluster *cluster)
 	return ++cluster->calls;
 }
 
-void member_skip(struct cluster *cluster)
+void member_choose(struct cluster *cluster, unsigned member)
 {
-	cluster->member++;
+	cluster->member = member;
 }
 
 struct etcd_call txn_guarded(const struct cluster *cluster)

@@ -93,6 +93,7 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket)
 		answer.err = ERR_LOST;
 	if (ticket->kind == EVENT_ACQUIRE && answer.err == OK && !ticket->on_file) {
 		ticket->claim = answer.id;
+		gather_grant(cluster, answer.id);
 		ticket_set_state(cluster, ticket, TICKET_HOLDING);
 		hold_arm(cluster, ticket);
 	} else {

@@ -1,12 +1,9 @@
 /* Accepts or refuses a new proposal, and decides how long its request waits for the log. See requests.h. */
 #include "core/rules/deadlock.h"
-#include "core/rules/file_lock.h"
 #include "core/rules/import.h"
 #include "fs/cluster/requests/state.h"
 #include "fs/cluster/upkeep/upkeep.h"
 
-/* A release that nobody waits for may share the commit of the next request. */
-#define LAZY_NS 300000
 /* The log gets so long to report a timeout, and a reader to see its own changes. */
 #define LATE_MS 250
 /* The same for an interrupted request that may not have to wait at all. */
@@ -47,15 +44,6 @@ static void interrupt_note(struct cluster *cluster, uint64_t number)
 		return;
 	ticket->late = ERR_INTERRUPTED;
 	timer_set(&cluster->requests->timers, &ticket->timer, due_ns);
-}
-
-static bool is_lazy(const struct cluster *cluster, const struct event *event)
-{
-	const struct engine *engine = cluster->machine->engine;
-
-	if (event->kind == EVENT_UNLOCK)
-		return !event->request && !file_contended(engine, event->locker.file);
-	return event->kind == EVENT_CLOSE && !engine_waited_for(engine, event->id);
 }
 
 /* Returns true if a proposal makes the files larger. */
@@ -112,10 +100,7 @@ static enum err proposal_queue(struct cluster *cluster, const struct proposal *p
 		patience_set(cluster, ticket, event, outage);
 	if (hold && event->kind == EVENT_RENEW)
 		hold->renewals++;
-	if (!is_lazy(cluster, event))
-		cluster->requests->due_ns = 0;
-	else if (first)
-		cluster->requests->due_ns = cluster->now.boot_ns + LAZY_NS;
+	gather_propose(cluster, event, first);
 	return OK;
 }
 

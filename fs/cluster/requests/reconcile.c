@@ -169,5 +169,5 @@ void tickets_lose(struct cluster *cluster)
 		if (!ticket->request && (ticket->claim || ticket->kind == EVENT_UNLOCK))
 			ticket_destroy(cluster, ticket);
 	}
-	cluster->requests->due_ns = 0;
+	cluster->requests->gather.due_ns = 0;
 }

@@ -43,6 +43,15 @@ struct ticket {
 	char bytes[]; /* of its proposal */
 };
 
+/* When the queue is sent. */
+struct gather {
+	uint64_t due_ns;    /* not before this */
+	unsigned awaited;   /* processes that were just granted a lock, and have not asked again */
+	uint64_t until_ns;  /* the queue waits for them until then */
+	uint64_t closed_ns; /* when a hold was last closed */
+	bool returns;       /* the last proposal is a claim that came right after that */
+};
+
 struct requests {
 	struct tree by_number; /* of struct ticket: all with a request */
 	struct list queue;     /* not sent yet */
@@ -50,8 +59,8 @@ struct requests {
 	struct timers timers;
 	struct handles {
 		ARRAY(uint64_t);
-	} handles;                /* from cluster_adopt_file() */
-	uint64_t due_ns;          /* when the queue has to be sent */
+	} handles; /* from cluster_adopt_file() */
+	struct gather gather;
 	unsigned waiting, silent; /* see tickets_are_waiting() */
 	bool starved;             /* there was no memory for a proposal of this host's own */
 	struct list catch_ups;    /* see catch_up.c */
@@ -84,6 +93,13 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket);
 
 /* Tells the process of a hold that it is lost. */
 void ticket_lose(struct cluster *cluster, struct ticket *ticket);
+
+/* Note a hold that a process was just given, and a new proposal. `first`: the queue was empty before it. */
+void gather_grant(struct cluster *cluster, uint64_t id);
+void gather_propose(struct cluster *cluster, const struct event *event, bool first);
+
+/* Returns true if the queue has waited long enough for more proposals. */
+bool gather_is_over(struct cluster *cluster);
 
 /* Has a request wait until this host has caught up. Returns OK or ERR_NO_MEMORY. */
 enum err catch_up_add(struct cluster *cluster, void *request, enum outage outage);

@@ -245,6 +245,15 @@ void checkpoint_run(struct cluster *cluster)
 		switch_send(cluster);
 }
 
+/* Returns the revision of an earlier checkpoint. It may have been counted by a member with higher revisions, but each batch since
+ * has taken one. Rule "search". */
+static uint64_t revision_of(const struct mark *earlier, const struct mark *newest)
+{
+	const uint64_t batches = MIN(newest->count - earlier->count, newest->revision);
+
+	return MIN(earlier->revision, newest->revision - batches);
+}
+
 /* Chooses the pointer's older checkpoint, and what stays in etcd. `found` is the pointer so far. */
 static void older_choose(struct cluster *cluster, const struct pointer *found)
 {
@@ -257,7 +266,7 @@ static void older_choose(struct cluster *cluster, const struct pointer *found)
 	if (!writer->delta) {
 		own->older = found->newer;
 		writer->floor = own->older.count;
-		writer->kept = own->older.revision;
+		writer->kept = revision_of(&own->older, &own->newer);
 		return;
 	}
 	own->older = found->older;
@@ -266,7 +275,7 @@ static void older_choose(struct cluster *cluster, const struct pointer *found)
 	if (kept && kept->mark.count > own->older.count)
 		kept = NULL;
 	writer->floor = kept ? kept->floor : 0;
-	writer->kept = kept ? kept->mark.revision : 0;
+	writer->kept = kept ? revision_of(&kept->mark, &own->newer) : 0;
 }
 
 /* A small delta lets commits pass between its parts, as long as it keeps up with them. */

@@ -1,8 +1,10 @@
 /* Compacts etcd after a checkpoint, as far as all clusters in it allow. See state.h.
  *
  * A compaction applies to all of etcd. A cluster that has not migrated keeps its log in etcd's history, so the compaction stops at
- * the oldest revision that any such cluster needs. */
+ * the oldest revision that any such cluster needs. Other programs read a key and then watch it from that revision. So a host
+ * notes etcd's revision at one look, and compacts up to it at the next, unless space is short. */
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "fs/cluster/upkeep/state.h"
 
@@ -14,6 +16,8 @@ void compaction_ask(struct cluster *cluster)
 	struct compaction *compaction = &cluster->upkeep->compaction;
 
 	compaction->wanted = !cluster->config.keeps_history;
+	if (compaction->noted && quota_is_ample(cluster)) /* the next look is planned */
+		return;
 	compaction->floor = 0;
 	errand_begin(cluster, &compaction->errand, 0);
 }
@@ -21,13 +25,14 @@ void compaction_ask(struct cluster *cluster)
 static void look_later(struct cluster *cluster)
 {
 	struct compaction *compaction = &cluster->upkeep->compaction;
-	const bool glances = own_session(cluster) && !own_is_elder(cluster) && !compaction->kept;
+	const bool glances = own_session(cluster) && !own_is_elder(cluster) && !compaction->kept &&
+		!compaction->noted;
 
 	compaction->floor = 0;
 	errand_begin(cluster, &compaction->errand, glances ? GLANCE_NS : LOOK_NS);
 }
 
-/* Rule "migration". */
+/* Rules "migration" and "spare". */
 void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct compaction *compaction = &cluster->upkeep->compaction;
@@ -44,13 +49,21 @@ void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	const bool own = strcmp(compaction->keeper, cluster->config.name) == 0;
 
 	/* The late join of an old host has no entry, and may have come after the checkpoint. */
-	if ((own && !migration_compare(cluster, &least)) || !compaction->wanted) {
+	if (own && !migration_compare(cluster, &least)) {
 		look_later(cluster);
 		return;
 	}
+	const int64_t newest = compaction->wanted ? reply->revision : 0;
+	const bool hurries = newest && !quota_is_ample(cluster);
+
+	compaction->floor = MIN(hurries ? newest : compaction->noted,
+		least.complete ? reply->revision : (int64_t)least.older.revision);
+	compaction->noted = hurries ? 0 : newest;
 	compaction->wanted = false;
-	compaction->floor = least.complete ? reply->revision : (int64_t)least.older.revision;
-	errand_begin(cluster, &compaction->errand, 0);
+	if (compaction->floor)
+		errand_begin(cluster, &compaction->errand, 0);
+	else
+		look_later(cluster);
 }
 
 void compaction_run(struct cluster *cluster)

@@ -6,6 +6,7 @@
 
 #define LOOK_NS (5000 * MS)
 #define LOOK_PART 64 /* it also looks whenever the log has grown by this part of the quota */
+#define AMPLE_PERCENT 25
 #define WARN_PERCENT 60
 #define TIGHT_PERCENT 75
 /* Etcd needs room for the files in several checkpoints, and in the log between them. */
@@ -19,6 +20,13 @@ void quota_note(struct cluster *cluster, size_t len)
 bool quota_awaits(const struct cluster *cluster, const struct etcd_reply *reply)
 {
 	return reply->id == cluster->upkeep->quota.errand.id;
+}
+
+bool quota_is_ample(const struct cluster *cluster)
+{
+	const struct quota *quota = &cluster->upkeep->quota;
+
+	return quota->used + quota->since < quota->size / 100 * AMPLE_PERCENT;
 }
 
 /* Rule "quota". */

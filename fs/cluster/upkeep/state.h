@@ -38,6 +38,7 @@ struct cut {
 struct compaction {
 	struct errand errand;
 	bool wanted;
+	int64_t noted; /* the revision up to which it compacts at the next look, or 0 */
 	int64_t floor; /* up to which it compacts now; 0: it reads the pointers */
 	uint64_t kept; /* the oldest revision that a cluster needs; 0: none needs any */
 	char keeper[CLUSTER_NAME_MAX + 1]; /* that cluster */
@@ -94,6 +95,9 @@ void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply)
 void compaction_run(struct cluster *cluster);
 
 /* quota.c */
+
+/* Returns true if etcd has room for some more seconds of history. */
+bool quota_is_ample(const struct cluster *cluster);
 
 void quota_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void quota_run(struct cluster *cluster);

@@ -38,7 +38,7 @@ compacted() {
 		etcd_ctl get --rev "$revision" lokt/test/id 2>&1 | grep -q compacted
 }
 revision=$(jq .cluster.revision c/status.json)
-wait_until 1 compacted || fail "etcd is never compacted"
+wait_until 10 compacted || fail "etcd is never compacted"
 if [ "$(id -u)" = 0 ] && [ -x /sbin/mount.fuse3 ]; then
 	echo "$LOKTFS#lokt $T/b fuse _netdev,state=$T/b.state,cluster=test,host=b,$ETCD_OPTIONS 0 0" >fstab
 	check "a mount by fstab" mount --fstab fstab "$T/b"

@@ -32,6 +32,6 @@ wait_until 5 doctor_is_content || fail "doctor says: $(<"$T/said")"
 lokt_stop
 
 ETCD_OPTIONS=etcd=$proxy host_start b cluster=strict,etcd_quota=16M,session_ttl=1m
-wait_until 2 compaction_is_denied || fail "it never compacts: $(jq .cluster "$M/status.json")"
+wait_until 10 compaction_is_denied || fail "it never compacts: $(jq .cluster "$M/status.json")"
 doctor_awaited "mount with compact=no, or grant this user the role root"
 lokt_stop

@@ -119,7 +119,7 @@ compacted() {
 	[[ $(etcd_ctl get --rev 2 lokt/test/id 2>&1) = *'has been compacted'* ]]
 }
 head -c 1000000 /dev/urandom >data
-wait_until 1 compacted || fail "etcd is not compacted: $(jq .cluster "$M/status.json")"
+wait_until 10 compacted || fail "etcd is not compacted: $(jq .cluster "$M/status.json")"
 wait_until 5 cmp data "$T/b/files/data" || fail "the file differs on the other host"
 on b
 lokt_started

@@ -1,0 +1,149 @@
+/* Rules 54 to 56: fewer and shorter commits for the same requests, and a compaction that spares other programs. See story.h. */
+#include "fs/cluster/host/state.h"
+#include "story.h"
+
+#define MOMENT (MS / 10) /* a host reacts within it */
+
+static unsigned commits_sent(void)
+{
+	return net.hosts[0].calls[ETCD_TXN];
+}
+
+/* Returns as soon as the request has its answer. */
+static struct request *answered(struct request *request)
+{
+	await(100 * MS, request->done);
+	return request;
+}
+
+static struct request *claim(struct process *process, const char *name)
+{
+	return ask(process, EVENT_ACQUIRE, name);
+}
+
+/* Whatever a lone process asks after a grant is sent at once. */
+static void a_lone_process_never_waits(void)
+{
+	static const enum event_kind kinds[] = {EVENT_TICK, EVENT_ACQUIRE};
+	static const char *const names[][2] = {{"a", "b"}, {"c", "d"}};
+
+	for (size_t i = 0; i < COUNT(kinds); i++) {
+		pass(10 * MS);
+		answered(claim(on(0), names[i][0]));
+		const unsigned before = commits_sent();
+		struct request *next = ask(on(0), kinds[i], names[i][1]);
+
+		pass(MOMENT);
+		expect(commits_sent() == before + 1);
+		succeeds(next);
+	}
+}
+
+/* Four processes are answered together. They come back one by one, and still share a commit. */
+static void a_batch_waits_for_those_just_answered(void)
+{
+	static const char *const names[] = {"e", "f", "g", "h"};
+	struct request *holds[COUNT(names)];
+
+	pass(10 * MS);
+	for (size_t i = 0; i < COUNT(names); i++)
+		holds[i] = claim(on(0), names[i]);
+	answered(holds[0]);
+	const unsigned before = commits_sent();
+
+	for (size_t i = 0; i < COUNT(names); i++) {
+		expect(holds[i]->done && commits_sent() == before);
+		act_release(holds[i]->process);
+		holds[i] = claim(holds[i]->process, names[i]);
+		pass(MOMENT);
+	}
+	expect(commits_sent() == before + 1);
+	succeeds(holds[0]);
+}
+
+/* Releases a lock that another process waits for, and claims it again. Returns true if the release was sent first. */
+static bool hands_over_at_once(struct request **hold)
+{
+	const unsigned before = commits_sent();
+
+	act_release((*hold)->process);
+	pass(MOMENT);
+	const bool sent = commits_sent() > before;
+
+	*hold = claim((*hold)->process, "z");
+	pass(20 * MS);
+	return sent;
+}
+
+static void a_release_waits_only_among_processes_that_return(void)
+{
+	struct request *first = holder(0, "z"), *second = waiter(0, "z");
+
+	expect(hands_over_at_once(&first));
+	expect(second->done && !hands_over_at_once(&second));
+	expect(first->done);
+	act_release(first->process); /* it does not return, and the lock still passes on */
+	answered(second);
+}
+
+static void commits_gather_requests(void)
+{
+	net.slow = 2 * MS;
+	beats(0, 5);
+	a_lone_process_never_waits();
+	a_batch_waits_for_those_just_answered();
+	a_release_waits_only_among_processes_that_return();
+	net.slow = 0;
+}
+
+/* Under a steady load etcd is compacted again and again, but never up to a revision of the last seconds. That ends
+ * when its space is short. */
+static void a_compaction_spares_the_last_seconds(void)
+{
+	int64_t revisions[4] = {0}; /* of the last seconds */
+
+	for (size_t second = 0; second < 12; second++) {
+		const uint64_t end = world.now + SECOND;
+
+		beats(0, 100);
+		pass(end - world.now);
+		expect(store.compacted <= revisions[second % COUNT(revisions)] + 1);
+		revisions[second % COUNT(revisions)] = store.revision;
+	}
+	expect(store.compacted > 500);
+	store.ballast = store.quota / 3;
+	compaction_passes();
+	const int64_t before = store.revision;
+
+	beats(0, 300);
+	expect(store.compacted > before);
+}
+
+/* Returns how long a host takes for twenty commits. */
+static uint64_t commits_take(int host)
+{
+	const uint64_t began = world.now;
+
+	beats(host, 20);
+	return world.now - began;
+}
+
+static void elders_ask_the_leader(void)
+{
+	hosts_grow(4);
+	net.leader = 3;
+	commits_take(0);
+	commits_take(3);
+	expect(hosts[0].cluster->member == 2 && hosts[3].cluster->member == 0);
+	/* The others still name a leader that hangs. It costs a host one wait now and then. */
+	pass(TTL + SECOND);
+	net.members[2].paused = world.now + TTL;
+	expect(commits_take(0) < SECOND);
+}
+
+void (*const rate_stories[])(void) = {
+	commits_gather_requests,
+	a_compaction_spares_the_last_seconds,
+	elders_ask_the_leader,
+	NULL,
+};
