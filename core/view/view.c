@@ -363,8 +363,6 @@ static void hold_write(const struct view *view, const struct claim *claim, struc
 	text_key_u64(text, "pid", (uint64_t)claim->process.pid);
 	if (claim->kind == HOLD_LEASE)
 		host_write(view, claim->process.host, text);
-	else
-		text_put(text, view->host_name ? ",\"cluster\":true" : ",\"cluster\":false");
 	text_key_time(text, "acquired_ts", claim->acquired_wall_ms);
 	ttl_write(view, claim, text);
 	text_key_string(text, "state", claim->state == CLAIM_HELD ? "held" : "lost");

@@ -63,7 +63,7 @@ int main(int argc, char **argv)
 		.places = argv + 5,
 		.n_places = argc - 5,
 		.processes = atoi(argv[2]),
-		.count = (size_t)atoi(argv[3]) * (size_t)atoi(argv[4]),
+		.count = (size_t)(atoi(argv[3]) * atof(argv[4])),
 		.interval_ns = 1e9 / atoi(argv[3])};
 	if (!(plan.start_ns = shared_create((1 + plan.count) * sizeof(uint64_t))))
 		return EXIT_FAILURE;
@@ -77,7 +77,7 @@ int main(int argc, char **argv)
 	if (!crew_finish(&crew))
 		return EXIT_FAILURE;
 	qsort(plan.took_ns, plan.count, sizeof(uint64_t), shortest_first);
-	printf("%.1f %.1f\n", (double)plan.took_ns[plan.count / 2] / 1e6,
+	printf("%.2f %.2f\n", (double)plan.took_ns[plan.count / 2] / 1e6,
 		(double)plan.took_ns[plan.count * 99 / 100] / 1e6);
 	return EXIT_SUCCESS;
 }

@@ -20,7 +20,6 @@ struct hold {
 	uint64_t pid;     /* of the opener, as the daemon sees it */
 	int64_t ttl_ms;   /* 0: held until closed */
 	int64_t since_ms; /* CLOCK_MONOTONIC of the last moment it surely was held in full */
-	bool single; /* the daemon has said that it is no cluster's; 0.2.0 and older do not say */
 };
 
 /* Opens locks/<spec> and so takes or waits for it. A wait that is interrupted goes on where it was

@@ -246,9 +246,6 @@ Reading a descriptor that is open for reading returns one JSON line:
 	Only if it is above 1. The hold then has no *slot*. Its *slot_list* has that many numbers in ascending order, and
 	in a group that many for each name.
 
-*cluster*
-	Whether the hold is a cluster's, and so ends with this host's session. Versions before 0.3.0 lack it.
-
 *acquired_ts*, *ttl_ms*, *expires_at*
 	When the hold began, its TTL, and when it expires. The last two are null without a TTL.
 
