@@ -1,10 +1,12 @@
-/* The ioctl(2) that renews without a write, for a read-only view of the mount. Its users include <sys/ioctl.h>. */
-#ifndef CORE_RENEWAL_H
-#define CORE_RENEWAL_H
+/* The commands of ioctl(2) that the mount knows. Their users include <sys/ioctl.h>. */
+#ifndef CORE_IOCTLS_H
+#define CORE_IOCTLS_H
 
-/* The bytes of its argument: the text that would be written, and at least one NUL. */
+/* Renews without a write, for a read-only view of the mount. Its argument is the text that would be written, with a NUL. */
 #define RENEWAL_SIZE 320
-
 #define RENEWAL_IOCTL _IOW('L', 0xe1, char[RENEWAL_SIZE])
+
+/* Succeeds only on a mount that is no cluster's, since version 0.3.0. It takes one request, and the status takes seven. */
+#define SINGLE_IOCTL _IO('L', 0xe2)
 
 #endif

@@ -78,6 +78,7 @@ struct backend {
 	bool commits_later;
 	/* A write in run/ and files/ is an event, which the log accepts or refuses. Otherwise it reaches the disk first. */
 	bool logs_writes;
+	bool single; /* no other host shares the locks */
 	/* This host's log is a copy, which may lack lines between two files. */
 	bool log_has_gaps;
 

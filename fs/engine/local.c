@@ -282,6 +282,7 @@ static void local_stop(struct host *host)
 }
 
 const struct backend backend_local = {
+	.single = true,
 	.files = &files_local,
 	.open = local_open,
 	.start = local_start,

@@ -17,7 +17,7 @@
 #include "base/moment.h"
 #include "base/output.h"
 #include "core/base/outcome.h"
-#include "core/base/renewal.h"
+#include "core/base/ioctls.h"
 #include "mount.h"
 
 /* Reads the line of the hold, with its token and TTL, into `line` too. As hold_look(). */
@@ -35,7 +35,6 @@ static int hold_read(struct hold *hold, char line[HOLD_LINE])
 	json_u64(line, "token", &hold->token);
 	json_u64(line, "pid", &hold->pid);
 	json_u64(line, "ttl_ms", &ttl);
-	hold->single = strstr(line, "\"cluster\":false") != NULL;
 	if (strstr(line, "\"ttl_ms\":")) /* a host that is loading its state leaves it out */
 		hold->ttl_ms = (int64_t)ttl;
 	return strstr(line, "\"state\":\"lost\"") ? ESTALE : 0;

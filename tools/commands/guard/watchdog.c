@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/ioctl.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
@@ -18,6 +19,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "client/process.h"
+#include "core/base/ioctls.h"
 #include "core/base/outcome.h"
 #include "renewer.h"
 
@@ -357,7 +359,7 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		(watchdog->epoll = epoll_create1(EPOLL_CLOEXEC)) < 0 ||
 		epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, watchdog->wake, &wake) < 0)
 		return errno;
-	if (!tenure && !hold->single &&
+	if (!tenure && ioctl(hold->fd, SINGLE_IOCTL) != 0 &&
 		((err = kind_find(watchdog)) ||
 			(watchdog->cluster && (err = mount_pin(&watchdog->mount)))))
 		return err;
