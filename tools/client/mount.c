@@ -59,7 +59,7 @@ static int mount_search(struct mount *mount)
 	return mounts.count > 0 ? 0 : ENOENT;
 }
 
-/* Returns true if a path is the root of a FUSE file system or the like. This asks no daemon, and is much faster than the list of
+/* Returns true if a path is the root of a whole mount. This asks no daemon, and is much faster than the list of
  * mounts. A bind mount of a part of Lokt has another inode. */
 static bool is_root(const char *path)
 {
@@ -76,7 +76,9 @@ static void mount_name(struct mount *mount, const char *path)
 
 	if (!realpath(path, mount->root))
 		snprintf(mount->root, sizeof(mount->root), "%s", path);
-	if (!is_root(mount->root) && mounts_find(mount->root, &mounted))
+	else if (is_root(mount->root))
+		return;
+	if (mounts_find(mount->root, &mounted))
 		strcpy(mount->root, mounted.point);
 }
 
