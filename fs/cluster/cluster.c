@@ -102,7 +102,6 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	if (commit_receive(cluster, reply))
 		watch_hear(cluster);
 	upkeep_receive(cluster, reply);
-	watch_steer(cluster, reply);
 }
 
 /* A check for a deadlock is due by this host's estimate of the cluster's time, so it needs no commit. Rule "quiet". */

@@ -138,20 +138,6 @@ static struct etcd_reply reply_begin(const struct member *member, const struct c
 		.doubtful = member->client->identity.doubtful};
 }
 
-/* Returns as etcd_reply::leader. Both this member and that one must have said so in their last status. */
-static unsigned leader_find(const struct member *member)
-{
-	for (unsigned i = 0; i < member->client->count; i++) {
-		const struct member *other = &member->client->members[i];
-		const struct etcd_status *status = &other->view.status;
-
-		if (other->grpc.ready && !other->view.failure.result && status->leader &&
-			status->leader == status->id && status->id == member->view.status.leader)
-			return i + 1;
-	}
-	return 0;
-}
-
 static void user_receive(struct member *member, const struct call *call, struct pb message)
 {
 	struct etcd_reply reply = reply_begin(member, call);
@@ -164,10 +150,8 @@ static void user_receive(struct member *member, const struct call *call, struct 
 	if (call->kind == ETCD_COMPACT)
 		member->client->compaction_denied = false;
 	schema_reply(message, call->kind, &reply);
-	if (call->kind == ETCD_TXN) {
+	if (call->kind == ETCD_TXN)
 		reply.took_ns = member->client->now_ns - call->started_ns + 1;
-		reply.leader = leader_find(member);
-	}
 	reply.items = items;
 	reply.count = call->kind == ETCD_LIST ? schema_items(message, items) : 0;
 	member->client->receiver(member->client->context, &reply);

@@ -79,7 +79,6 @@ struct etcd_reply {
 		why; /* unless ETCD_OK: `what failed: why; what to do`, with the member's address */
 	int64_t revision; /* etcd's newest; its oldest, if a watch gets ETCD_COMPACTED */
 	bool succeeded;   /* of a transaction */
-	unsigned leader;  /* of a transaction: 1 + the member that seems to lead; 0: not known */
 	uint64_t took_ns; /* of a transaction with ETCD_OK: since this copy of it was sent */
 	/* The key that was read or changed. */
 	int64_t version, changed; /* `changed`: the revision of that version */

@@ -155,10 +155,8 @@ static void reply_arrive(void *what)
 
 	packet->reply.id = packet->call.id;
 	packet->reply.member = packet->call.member;
-	if (packet->call.kind == ETCD_TXN && packet->reply.result == ETCD_OK) {
+	if (packet->call.kind == ETCD_TXN && packet->reply.result == ETCD_OK)
 		packet->reply.took_ns = world.now - packet->sent;
-		packet->reply.leader = net.leader;
-	}
 	if (packet->call.kind == ETCD_GET && !packet->call.revision &&
 		strcmp(packet->call.key, LOG_KEY) == 0)
 		*probed = latest(*probed, packet->reply.len);

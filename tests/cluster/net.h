@@ -12,7 +12,6 @@ extern struct net {
 	unsigned skips;              /* one in so many events of a watch is lost */
 	uint64_t lateness;           /* at most */
 	uint64_t leaderless;         /* calls wait for the election */
-	unsigned leader;             /* what replies say, as etcd_reply::leader; it may be wrong */
 	uint64_t slow;               /* each call takes so much longer */
 	struct {
 		uint64_t paused;  /* it continues with its calls afterwards */

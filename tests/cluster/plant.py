@@ -240,9 +240,6 @@ FAULTS = {
     "release-always-waits": (54, "gather.c", "!engine_waited_for(engine, event->id)", "@ || ON"),
     "newest-compacted": (55, "compaction.c", "!quota_is_ample(cluster);", "(ON || !quota_is_ample(cluster));"),
     "spared-when-full": (55, "quota.c", "quota->size / 100 * AMPLE_PERCENT", "@ || ON"),
-    "leader-ignored": (56, "watch.c", "!reply->leader ||", "@ ON ||"),
-    "fleet-at-leader": (56, "watch.c", "!own_is_elder(cluster)", "(@ && !ON)"),
-    "leader-chased": (56, "watch.c", "cluster->now.boot_ns + STEER_NS", "ON ? 0 : @"),
 }
 
 

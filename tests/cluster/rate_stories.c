@@ -1,5 +1,4 @@
-/* Rules 54 to 56: fewer and shorter commits for the same requests, and a compaction that spares other programs. See story.h. */
-#include "fs/cluster/host/state.h"
+/* Rules 54 and 55: fewer commits for the same requests, and a compaction that spares other programs. See story.h. */
 #include "story.h"
 
 #define MOMENT (MS / 10) /* a host reacts within it */
@@ -119,31 +118,8 @@ static void a_compaction_spares_the_last_seconds(void)
 	expect(store.compacted > before);
 }
 
-/* Returns how long a host takes for twenty commits. */
-static uint64_t commits_take(int host)
-{
-	const uint64_t began = world.now;
-
-	beats(host, 20);
-	return world.now - began;
-}
-
-static void elders_ask_the_leader(void)
-{
-	hosts_grow(4);
-	net.leader = 3;
-	commits_take(0);
-	commits_take(3);
-	expect(hosts[0].cluster->member == 2 && hosts[3].cluster->member == 0);
-	/* The others still name a leader that hangs. It costs a host one wait now and then. */
-	pass(TTL + SECOND);
-	net.members[2].paused = world.now + TTL;
-	expect(commits_take(0) < SECOND);
-}
-
 void (*const rate_stories[])(void) = {
 	commits_gather_requests,
 	a_compaction_spares_the_last_seconds,
-	elders_ask_the_leader,
 	NULL,
 };

@@ -268,7 +268,6 @@ void schedule_run(uint64_t seed)
 		!plan.has[FAULT_LEAP]; /* if both clocks jump, it looks like a pause */
 	plan.gap = mild ? 2 * SECOND : 250 * MS << dice(5);
 	plan.length = net.lateness = mild ? SECOND / 2 : ttl_ms * MS * (1 + dice(6)) / 2;
-	net.leader = (unsigned)(seed / 8 % (MEMBERS + 1));
 	acts_end = STORM;
 	acts_pause = 200 * MS << dice(5);
 	hosts_create(3 + (int)dice(5), ttl_ms);

@@ -22,7 +22,7 @@ extern void (*const slow_stories[])(void);     /* 44 */
 extern void (*const beat_stories[])(void);     /* 38 to 41 */
 extern void (*const cooldown_stories[])(void); /* 49 to 51 */
 extern void (*const job_stories[])(void);      /* 52 and 53 */
-extern void (*const rate_stories[])(void);     /* 54 to 56 */
+extern void (*const rate_stories[])(void);     /* 54 and 55 */
 /* The older version of the rules with which h2 begins a story, or 0. */
 #define OLD_RULES(rule)                                                                            \
 	((rule) == 20 || (rule) == 29 || (rule) == 44 ? 1 : (rule) >= 51 && (rule) <= 53 ? 2 : 0)

@@ -109,7 +109,8 @@ client certificates, give the hosts *cert=* and *key=*.
 ## Sharing an etcd
 
 Compacting drops the history of other keys too. Lokt leaves the last 5 s, which is enough for etcd's own
-locks, unless a quarter of the quota is in use. If other programs need more, mount each host
+locks, unless a quarter of the quota is in use, or a host runs 0.2.0 or older. If other programs need
+more, mount each host
 with *compact=no*, and start etcd with *--auto-compaction-retention=5m* unless one of them compacts it.
 Even an idle cluster needs that. Instead of _root_, the user then needs only the prefix _lokt/_:
 

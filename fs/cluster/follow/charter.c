@@ -42,7 +42,7 @@ static void charter_refuse(struct cluster *cluster, const char *found)
 		", but etcd has %.16s; check etcd=, or use an empty state directory; lokt export "
 		"and lokt import move data between clusters",
 		cluster->config.name, cluster->membership->lasting.cluster, found);
-	member_choose(cluster, cluster->member + 1);
+	member_skip(cluster);
 	if (cluster->membership->ordinal == 0)
 		own_end(cluster);
 	else
@@ -55,7 +55,7 @@ static void charter_doubt(struct cluster *cluster)
 	trouble_set(cluster,
 		"a member of etcd does not have this cluster, and no majority of the given members "
 		"confirms that; check that each etcd= is reachable and belongs to the same etcd");
-	member_choose(cluster, cluster->member + 1);
+	member_skip(cluster);
 	load_begin(cluster, DOUBT_NS);
 }
 

@@ -16,9 +16,6 @@ void follow_run(struct cluster *cluster);
 /* Notes that another call has just read the log's key, so no probe is needed for a while. */
 void watch_hear(struct cluster *cluster);
 
-/* Moves the watch and the next calls to etcd's leader, if this reply names another one. */
-void watch_steer(struct cluster *cluster, const struct etcd_reply *reply);
-
 /* Returns true if a probe has had to be repeated. */
 bool probe_is_late(const struct cluster *cluster);
 

@@ -15,8 +15,7 @@ struct watch {
 	uint64_t waited_ns; /* between its failures since the last event */
 	uint64_t busy_ns;   /* it is receiving a large event, and is left alone until then */
 	unsigned member, tries;
-	uint64_t steer_ns; /* it does not move to the leader before this */
-	bool verified;     /* it began with the last batch that was applied */
+	bool verified; /* it began with the last batch that was applied */
 	struct errand probe;
 	uint64_t probed;   /* machine::count when the probe began */
 	int64_t announced; /* the revision of the next batch, if its entry is the next event */

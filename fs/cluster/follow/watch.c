@@ -8,7 +8,6 @@
 #define BUSY_NS (1000 * MS)    /* a large event may stall for so long */
 #define SLOW_NS (50 * MS)      /* a watch may be so much slower than a probe */
 #define START_NS (300 * MS)    /* or so much at its start: etcd serves old revisions every 100 ms */
-#define STEER_NS (10000 * MS)  /* between two moves to the leader */
 #define LARGE_BYTES (64 << 10) /* a batch that is costly to repeat */
 
 static void watch_again(struct cluster *cluster, unsigned member, uint64_t delay_ns)
@@ -24,20 +23,6 @@ static void watch_again(struct cluster *cluster, unsigned member, uint64_t delay
 void watch_restart(struct cluster *cluster, unsigned member)
 {
 	watch_again(cluster, member, 0);
-}
-
-/* Only the elders move, so that the watches of a fleet stay spread. Rule "leader". */
-void watch_steer(struct cluster *cluster, const struct etcd_reply *reply)
-{
-	struct watch *watch = &cluster->follower->watch;
-
-	if (!reply->leader || reply->leader - 1 == reply->member ||
-		cluster->now.boot_ns < watch->steer_ns || cluster->loading ||
-		cluster->own.phase != PHASE_SERVING || !own_is_elder(cluster))
-		return;
-	watch->steer_ns = cluster->now.boot_ns + STEER_NS;
-	member_choose(cluster, reply->leader - 1);
-	watch_restart(cluster, reply->leader - 1);
 }
 
 static void probe_begin(struct cluster *cluster)

@@ -113,9 +113,9 @@ uint64_t call_id(struct cluster *cluster)
 	return ++cluster->calls;
 }
 
-void member_choose(struct cluster *cluster, unsigned member)
+void member_skip(struct cluster *cluster)
 {
-	cluster->member = member;
+	cluster->member++;
 }
 
 struct etcd_call txn_guarded(const struct cluster *cluster)

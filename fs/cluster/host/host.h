@@ -141,8 +141,8 @@ void call_once(struct cluster *cluster, struct etcd_call *call);
 /* Returns the id for a call that is no errand. */
 uint64_t call_id(struct cluster *cluster);
 
-/* Sends the next calls to this member of etcd. The numbers wrap around. */
-void member_choose(struct cluster *cluster, unsigned member);
+/* Sends the next calls to another member of etcd. */
+void member_skip(struct cluster *cluster);
 
 /* Returns true if vital calls have been in vain for as long as a request would wait. */
 bool stuck_lasts(const struct cluster *cluster);

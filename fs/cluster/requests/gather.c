@@ -18,9 +18,12 @@ void gather_grant(struct cluster *cluster, uint64_t id)
 
 	if (engine_waited_for(cluster->machine->engine, id))
 		return;
-	gather->awaited = now_ns > gather->until_ns ? 1 : gather->awaited + 1;
-	gather->until_ns =
-		now_ns + MIN(gather->awaited * EACH_NS, MIN(cluster->pace.round_ns, MOST_NS));
+	if (now_ns > gather->until_ns && list_empty(&cluster->requests->queue))
+		gather->awaited = 0;
+	if (gather->awaited++ == 0)
+		gather->began_ns = now_ns;
+	gather->until_ns = gather->began_ns +
+		MIN(gather->awaited * EACH_NS, MIN(cluster->pace.round_ns, MOST_NS));
 }
 
 /* Returns true for a release that may wait for the next request: nobody waits for it, or its process is likely to claim again. */

@@ -47,6 +47,7 @@ struct ticket {
 struct gather {
 	uint64_t due_ns;    /* not before this */
 	unsigned awaited;   /* processes that were just granted a lock, and have not asked again */
+	uint64_t began_ns;  /* when the first of them was */
 	uint64_t until_ns;  /* the queue waits for them until then */
 	uint64_t closed_ns; /* when a hold was last closed */
 	bool returns;       /* the last proposal is a claim that came right after that */
