@@ -12,7 +12,9 @@ void *library_find(const char *file, const char *name);
 #define LIBRARY_ITEM(file, name)                                                                   \
 	(*__extension__({                                                                          \
 		static __typeof__(name) *_Atomic address;                                          \
-		address ? address : (address = library_find(file, #name));                         \
+		if (!address)                                                                      \
+			address = library_find(file, #name);                                       \
+		(__typeof__(name) *)address;                                                       \
 	}))
 
 #endif
