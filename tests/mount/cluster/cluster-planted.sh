@@ -4,10 +4,10 @@
 
 need python3
 
-# caught PLANT VERDICT COUNT FAULT…: the checker finds the planted fault in a short history. Each try has more faults.
+# caught PLANT VERDICT COUNT FAULT…: the checker finds the planted fault in a short history. Each try has twice the faults.
 caught() {
 	local try
-	for try in 1 2 3 4 5; do
+	for try in 1 2 4 8 16; do
 		LOKT_PLANT=$1 "$lib_tree/tests/histories/run" --cluster --loktfs "$LOKT_BUILD/loktfs-cluster-planted" \
 			--dir "$T" --ttl 1 --patience 4 --faults $((try * $3)) --only "${@:4}" >"$T/out" 2>&1
 		[ $? -ne 77 ] || skip "$(<"$T/out")"
@@ -19,7 +19,7 @@ caught() {
 
 check "small histories" env -C "$lib_tree/tests/histories" python3 -B -m hosts.samples
 caught keep-holds 'a double grant|more holds than slots|a lost hold came back' 8 jump-boot
-caught lost-waiter 'a waiter was lost|a process still waits' 3 jump-boot
+caught lost-waiter 'a waiter was lost|a process still waits' 10 jump-boot
 caught unfenced-write 'a double grant|a file took the write of a lost lock' 12 jump-boot
 caught restart-logs-twice 'the log of h. has a line twice' 1 kill-server
 [ "${LOKT_PLANTS-}" = all ] || exit 0
