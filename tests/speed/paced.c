@@ -53,7 +53,7 @@ int main(int argc, char **argv)
 	struct plan plan;
 	struct crew crew;
 
-	if (argc < 6 || atoi(argv[2]) < 1 || atoi(argv[3]) < 1 || atoi(argv[4]) < 1) {
+	if (argc < 6 || atoi(argv[2]) < 1 || atoi(argv[3]) * atof(argv[4]) < 1) {
 		fputs("usage: paced KIND PROCESSES RATE SECONDS WHERE...\n"
 		      "Prints p50 and p99 in milliseconds. KIND and WHERE are those of cycles.\n",
 			stderr);
