@@ -54,6 +54,7 @@ class Site:
         self.disk: Optional[Disk] = None
         self.all: dict[str, Mount] = {}
         self.episodes: list[Episode] = []
+        self.outdated: set[str] = set()  # the hosts that still run an older release
         self.diary = Diary(f"{directory}/diary")
         self.memory = [tmpfs(f"{directory}/{name}") for name in ("referee", "states")]  # a busy disk must not kill a job
         favour(os.getpid())

@@ -129,6 +129,7 @@ class Storm:
     def roll(self) -> None:
         """Upgrades the hosts in place, with faults in between. The oldest host comes last, so the older rules last until then."""
         kinds, made = self.deal([kind for kind in self.score.columns if FAULTS[kind].mixed]), []
+        self.site.outdated = set(self.site.cluster.hosts)
         for name, host in reversed(self.site.cluster.hosts.items()):
             for kind in itertools.islice(kinds, GAP):
                 self.step(kind)
@@ -138,6 +139,7 @@ class Storm:
                 host.adopt_successor()
                 with self.faults.make(["upgrade"], name):
                     self.score.count("upgrade")
+            self.site.outdated.remove(name)
             made.append(str(self.score.faults.total()))
         print(f"hosts upgraded after {', '.join(made)} faults", flush=True)
         newest = max(host["rules"] for host in status(self.site.mounts[self.host].path)["cluster"]["hosts"])
@@ -147,9 +149,11 @@ class Storm:
     def run(self, faults: int, seconds: int, rolls: bool) -> None:
         """Makes at least so many faults, for at least so long. Then it repeats the kinds that have not proved their cells."""
         end, kinds = time.monotonic() + seconds, self.deal(list(self.score.columns))
-        self.add_lanes(self.score.recipes)
+        late = [recipe for recipe in self.score.recipes if rolls and "--take" in recipe.line]  # an older release refuses it
+        self.add_lanes([recipe for recipe in self.score.recipes if recipe not in late])
         if rolls:
             self.roll()
+        self.add_lanes(late)
         if any(recipe.name == "every" for recipe in self.score.recipes):
             self.cron = Cron(self.site, self.score, self.patience)
         while (made := self.score.faults.total()) < faults or time.monotonic() < end:
