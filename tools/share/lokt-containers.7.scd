@@ -13,8 +13,15 @@ folder as a volume, and *lokt* unless it opens the files itself. In a checkout, 
 tools/deps image && tools/package --static --image
 ```
 
-That makes a *lokt* which runs in any image and has every command but the demos. It also makes an OCI archive of the image
-_localhost/lokt:0.3.0_, with that *lokt* and *loktfs*. Both have the licences of their libraries. To put *lokt* into your image:
+That writes two archives beside the checkout, and prints their paths. The first has a *lokt* which runs in any image and has every
+command but the demos. The second is the OCI image _localhost/lokt:0.3.0_, with that *lokt* and *loktfs*. Both have the licences of
+their libraries. Load the image:
+
+```
+podman load -i ../lokt-0.3.0-amd64.oci.tar
+```
+
+To put *lokt* into your own image, add this line to its Dockerfile:
 
 ```
 COPY --from=localhost/lokt:0.3.0 /usr/bin/lokt /usr/bin/lokt
@@ -26,15 +33,14 @@ Mount Lokt on the host, in a folder that has nothing else. *docker* takes the sa
 
 ```
 mkdir -p /srv/lokt/mnt && lokt mount --boot /srv/lokt/mnt
-podman load -i lokt-0.3.0-amd64.oci.tar
 podman run -v /srv/lokt:/lokt:rslave -e LOKT_MOUNT=/lokt/mnt \\
 	-u 1000 -e LOKT_OWNER=nightly IMAGE lokt guard backup -- ./backup.sh
 ```
 
 Without *rslave*, or with a volume of the mount point alone, a container does not see the mount after a restart of the daemon.
-Its job keeps the lock, but *guard* cannot renew it or notice a break. *guard* and *lokt doctor* then say so.
+On a single host its job keeps the lock, but *guard* cannot renew it or notice a break. *guard* and *lokt doctor* then say so.
 
-Put *guard* inside the container. Around *docker run* it can end only the client.
+_IMAGE_ is your image with *lokt* in it. Put *guard* inside the container. Around *docker run* it can end only the client.
 
 On the host, *lokt status*, *why* and *top* name the container or pod of each holder and waiter, or else its systemd unit.
 *why* has the command that stops it.

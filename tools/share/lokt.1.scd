@@ -47,12 +47,12 @@ and longer than the hosts' clocks and delays differ:
 ```
 
 *lokt status report* shows who ran last. After a failed run, *lokt unlock report --force* lets the next
-one begin at once.
+one begin at once. It also kills a run that is still working.
 
 ## A long job on a cluster
 
-Without *--grace*, nine seconds without etcd or a restart of the daemon end the job. This one continues
-through half an hour of either. If its host crashes, the next job waits for up to 37.5 minutes:
+Without *--grace*, a restart of the daemon ends the job. So do nine seconds without etcd, and five can. This job
+continues through half an hour of either. If its host crashes, the next job waits for up to 37.5 minutes:
 
 ```
 lokt guard nightly --grace 30m --max-time 6h -- /srv/nightly.sh
@@ -262,11 +262,13 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	- *-q*, *--quiet*: do not say who holds the lock.
 	- *-s*, *--shared*: share the lock with others that say *--shared*.
 	- *--slots* _N_: allow up to _N_ holders. Each gets the lowest free number from 0, in LOKT_SLOT.
-	- *--take* _N_: take _N_ of the slots at once, or none. Later waiters stay behind this one, even
-	  if enough slots are free for them. A group takes _N_ at each name.
+	  All holders and waiters must give the same _N_. It cannot be combined with *--shared*.
+	- *--take* _N_: take _N_ of the slots at once, or none. It needs *--slots*. Later waiters stay behind
+	  this one, even if enough slots are free for them. A group takes _N_ at each name.
 	- *--every* _DUR_: begin a cooldown of _DUR_ with the grant. Until it ends, requests with
 	  *--every* wait, or fail with *--try* as if the lock were held. Other requests ignore it. It
-	  also runs if the command fails.
+	  also runs if the command fails. It covers the whole name, so a pool starts one such job in _DUR_.
+	  _DUR_ is at most 30d.
 	- *--latest*: supersede your user's earlier waiter for the same names that also has *--latest*.
 	  That one exits with 2 and does not run its command; *-E* and *-q* apply. The holder is left
 	  alone. A waiter that was stopped or paused is also superseded if a later request of its user
@@ -289,6 +291,7 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	  Commands that run under one hold do not exclude each other. An outer *guard* keeps the hold
 	  until this one has ended. If the hold ends all the same, it counts as lost within 100 ms.
 	  With *--take* the ancestor must have at least as many slots, and the command gets the lowest of them.
+	  A command that runs under the ancestor's hold ignores a cooldown.
 
 	The line of the log that ends the hold has the command's *exit* code or *signal*. After
 	*--max-time* that is the code 124. The command's arguments are never logged. There is no outcome
@@ -312,8 +315,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	- *-q*, *--quiet*: print neither the lease nor who holds the lock. *--json* still prints the lease.
 	- *--owner* _LABEL_: the label. Only the same user with the same label can renew or release
 	  the lease. A label has at most one lease on a name, so a second *lock* waits or fails.
-	- *--reenter*: if your label has this lease already, renew it and succeed. The names and the
-	  mode must be the same. On a cluster give each job a label, since the default one is the
+	- *--reenter*: if your label has this lease already, renew it and succeed. The names, the
+	  mode, *--slots* and *--take* must be the same. On a cluster give each job a label, since the default one is the
 	  same on all hosts. Without a label *lock* warns if the lease was taken on another host.
 	- *--shared*, *--slots* _N_, *--take* _N_, *--every* _DUR_, *--latest*: as for *guard*. *--latest* needs
 	  *--wait* or *--timeout*.
@@ -346,7 +349,7 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	Without a label these commands warn if the lease was taken on another host, and name that host.
 
 *lokt status* [_NAME_ | _PATH_]
-	Shows every name that is held, waited for or frozen, or the details of one. It exits with 0
+	Shows every name that is held, waited for, frozen or in a cooldown, or the details of one. It exits with 0
 	even if the name is free. It also shows each holder's slots, and for a name in a cooldown who
 	ran last, how that run ended, and when the next run may begin.
 
@@ -404,7 +407,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	Sums up the log in a row for each name, ordered by the total time that was waited for it.
 	A row has the grants, refusals and failures, the median, 95th percentile and longest of the
 	waits and holds, and the last run with its outcome. A failure is a hold that ended with an
-	exit code other than 0, or with a signal. *+* marks a wait or hold that has not ended. A
+	exit code other than 0, or with a signal. A hold that was broken or has expired has no outcome,
+	so it is no failure, even if *guard* killed its job. *+* marks a wait or hold that has not ended. A
 	group counts at each of its names. *--since* is that of *audit*. The last line says from when
 	the history is complete.
 
@@ -414,6 +418,7 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 
 	The median and the percentile are by nearest rank. They are exact up to 127 ms, and at most
 	1.6% too high above that. The log has no wait of a refused request, so a timeout adds no wait.
+	Repeated refusals reach the log up to a second late.
 	A lock on a file that is renamed while held has its grant under the old path and its end
 	under the new one. Of more than 10,000 names, it lists 5,000 or more of those with the most
 	waiting and sums up the rest in one row. It reads the log twice then.
@@ -453,8 +458,8 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	or mounts at _~/.local/mnt/lokt_, for you alone. Root mounts at
 	_/mnt/lokt_ for all users, through the unit or /etc/fstab if they can serve that folder.
 
-	- *-o*, *--options* _OPTIONS_: the mount options of *loktfs*(8). They replace the earlier ones, except
-	  *state=*. If the mount serves without them, that is an error. The unit gets them in the drop-in
+	- *-o*, *--options* _OPTIONS_: the mount options of *loktfs*(8). They replace the earlier ones, but
+	  the state directory stays unless they have *state=*. If the mount serves without them, that is an error. The unit gets them in the drop-in
 	  _lokt-mount.conf_. If /etc/fstab or another drop-in has options, change them there instead.
 	- *--boot*: also mount after each reboot. For root that enables the unit. Another user gets a unit
 	  _lokt-mount-\*.service_ in ~/.config/systemd/user, and lingering (*loginctl*(1)). If that is not allowed, or
@@ -463,10 +468,13 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	Where *logind.conf*(5) has *KillUserProcesses=yes*, a logout ends a mount that was started in that session.
 
 *lokt unmount* [_DIR_] [*-f* | *--force*]
-	Ends the mount, undoes *--boot*, and lists the locks that are still held or frozen. Leases, freezes and _files/_
+	Ends the mount, undoes *--boot*, and lists the locks that are still held or frozen. Leases, cooldowns, freezes and _files/_
 	are kept for the next mount. If a process of this host holds a lock, waits, or has a live lock file among the first 200 in
 	_run/_, it changes nothing and exits with 2,
 	unless *--force* is given. *THE JOB* says what happens to a job then. Exits with 3 if there is no mount.
+
+	On a cluster a job of *guard --grace* has a lease, so it does not prevent the unmount. That job is ended
+	unless the mount is back within its grace.
 
 *lokt name* _TEXT_
 	Prints a valid name for any text, and needs no mount. See *NAMES FOR ANY TEXT*.
@@ -553,7 +561,7 @@ A daemon of version 0.1.0 lacks *--every*, *--latest*, *--reenter*, and leases w
 or several names. The message names the daemon or host to upgrade. *lock* still waits there, but other
 waiters may go first. Slots have no numbers, and LOKT_SLOT is not set. *--take* needs a daemon
 that is newer than version 0.2.0, in a cluster on all hosts. So does the import of a lease that has it.
-Export such a lease with today's *lokt*, since that of version 0.2.0 gives it one slot.
+Export such a lease with this version of *lokt*, since that of version 0.2.0 gives it one slot.
 
 # THE JOB
 
@@ -777,11 +785,14 @@ to one of the same kind. Two mounts grant each lock independently, so end the ol
 lokt freeze @all 1h || exit     # then wait until lokt status shows no open hold
 lokt export >lokt.json || exit
 lokt unmount
-lokt mount --boot -o state=/var/lib/lokt-prod,cluster=prod,etcd=URL
+lokt mount --boot /mnt/lokt -o state=/var/lib/lokt-prod,cluster=prod,etcd=URL
 lokt import lokt.json && lokt unfreeze @all
 ```
 
-Both need root, the mount's owner or an admin. Only root can read the private files of other users, or
+Give *lokt mount* the old mount's folder, and repeat the options that are to stay, such as *admins=*. If the old
+mount is a cluster's, also wait for the jobs of *guard --grace*, which *lokt status* shows as leases.
+
+*export* and *import* need root, the mount's owner or an admin. Only root can read the private files of other users, or
 give files to them. Users and groups are carried by their numbers. All hosts of a cluster must be
 newer than version 0.1.0 for an import; the error names one that is not.
 
@@ -841,7 +852,7 @@ and ends the command, *guard* dies of it too. A shell then ends its script.
 	The mount, if *--mount* is not given.
 
 *LOKT_OWNER*, *LOKT_AGENT_ID*
-	The label, if *--owner* is not given. The first that is set counts. Characters that a label
+	The label, if *--owner* is not given. The first that is set counts, and the default is your user name. Characters that a label
 	cannot have become \_, and the label is cut at 64.
 
 *LOKT_FD*, *LOKT_TOKEN*
