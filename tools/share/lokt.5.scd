@@ -256,8 +256,8 @@ The offset of the descriptor does not matter. Reads return the line piece by pie
 begin a new line. An open and a write also begin a new line, and so does a program that reads after
 another one has read the whole line. *pread*(2) at offset 0 always begins a new line.
 
-A *write* takes one command: *renew*, or *renew* _DUR_ for a new TTL from now. Anything else is
-*EINVAL* and changes nothing. The only exception is an outcome, see below.
+A *write* takes one command: *renew*, *renew* _DUR_ for a new TTL from now, or an outcome (see below). Anything else is
+*EINVAL* and changes nothing.
 Renewing a hold without a TTL succeeds and changes nothing. A newline
 after the command is allowed, and so is an empty line written after it on the same descriptor.
 
@@ -266,7 +266,7 @@ appears in the line that ends the hold, and in the cooldown that the hold began.
 do the same:
 
 ```
-( ./backup.sh; echo "exit $?" >&9 ) 9>/mnt/lokt/locks/backup
+( ./backup.sh; code=$?; echo "exit $code" >&9; exit $code ) 9>/mnt/lokt/locks/backup
 ```
 
 An outcome survives a restart of the server, but not the end of the mount. A lost hold has none, and the write fails
@@ -357,8 +357,8 @@ rm /mnt/lokt/leases/reboot@owner=web-1
 
 *reenter*
 	If the label has this lease already, renew it and succeed. So a step can be retried. Without
-	*reenter* the request waits for that lease to end, and later waiters stay behind it.
-	So does one with another *take*.
+	*reenter* the request fails with *EEXIST*. If it has a timeout, it waits for that lease to end, and
+	later waiters stay behind it. *reenter* has no effect if the names, the mode or *take* differ from the lease's.
 
 *exit=*_N_, *signal=*_N_
 	The outcome of the job, as in *rm leases/backup@exit=3*. An open refuses them. They are dropped if an admin
@@ -632,8 +632,9 @@ This table is about *run/* and *files/*. *FILES* has their limits, and the rule 
 *locks* has an object as above for each name that is held, waited for or frozen, or has a cooldown. The lock on a removed
 file has *deleted*, and may share its name with a newer one. *log* has the number
 and the hash of the newest line of the log, the token of the next grant, and the limits as in the event *settings*.
-*supervisor_pid* is null while there is no supervisor. *commit* names the build of the server. The numbers in
-*totals* are those of *METRICS*. Version 0.1.0 lacks *commit*, *next_token* and *settings*.
+*supervisor_pid* is null while there is no supervisor. *commit* names the build of the server. *totals* has
+*names*, *holders*, *leases*, *waiters*, *freezes*, *grants*, *releases*, *renewals*, *expired*, *pruned*, *broken* and the sum of
+all *denials*, as in *METRICS*. Version 0.1.0 lacks *commit*, *next_token* and *settings*.
 
 *status/@mount.json* is *status.json* without *locks*, *freezes* and *totals*, so its cost does not depend on the
 locks. It adds *timeout_ms* if the mount has a default timeout. Version 0.2.0 gives *EINVAL*.
@@ -681,7 +682,8 @@ for the state after a restart of the server (*lokt-cluster*(7)). *status.json* h
 	Each member of etcd with its *address*, whether it is *reachable*, is the *leader* and *has_leader*, its
 	*version*, and an *error* or *alarms*. TLS adds *cert_expires_at* and *client_cert_expires_at*. A *stranger* belongs to another etcd, as do the
 	*stranger_addresses* of a name. A *learner* has no vote. With *status_denied*, etcd does not tell
-	the version and the sizes.
+	the version and the sizes. *id*, *cluster_id*, *term*, *raft_index*, *db_bytes* and *used_bytes* come from the member's
+	last status. *rtt_ms* is how long that call took, and *age_ms* how old its answer is.
 
 *status.json* and *status/*_name_*.json* also have *lost_locks*, if there are any: the holds and the locks on files
 that processes of this host have lost with the session and have not given up. Each has *name*, *mode*, *pid*,
@@ -725,7 +727,8 @@ Each host reports these for the whole cluster, so do not sum them over hosts. Ta
 	The events *acquire*, *release*, *renew* and *freeze* of *AUDIT*.
 
 *lokt_expired_total*, *lokt_pruned_total*, *lokt_broken_total*
-	Holds whose TTL passed, whose holder died, and that were broken.
+	The events *stale-break*, *auto-prune* and *force-break*. A holder that exits without closing counts as pruned,
+	even if its job succeeded.
 
 *lokt_denials_total*
 	Refused requests, by *reason* as in *deny*.
@@ -822,7 +825,7 @@ has a host of version 0.2.0 or older, its log also escapes the rest of U+2000 to
 |  *auto-prune*
 :  The holder ended without closing. *reason* is _killed_ (with the *signal*), _exited_, _reboot_ or
    _unknown_. A holder that closes and ends within the same moment may be logged as _exited_.
-   An outcome replaces the signal that killed the holder: the line then has *exit*, or *signal* and *told*.
+   An outcome replaces the signal that killed the holder: the line then has *exit*, or *signal* with *told* set to 1.
 |  *force-break*
 :  The hold was broken: *by_uid*, *by_pid*.
 |  *corrupt-break*
@@ -853,7 +856,7 @@ has a host of version 0.2.0 or older, its log also escapes the rest of U+2000 to
 :  The mount has other limits, or another *deadlock_timeout*, than before. *settings* has each by the name
    of its option (*max_space* in KiB), and the version of the *rules* by which locks are granted.
 |  *checkpoint*
-:  The first line of each stored file: the full state, from which recovery starts.
+:  The first line of each stored file: the full state, from which recovery starts. *format* is the version of the log's format.
 
 *audit* supports *poll* and *lseek*(2). Its offsets are never reused. *SEEK_END* skips the history.
 With *O_NONBLOCK* a read at the end fails with *EAGAIN*. *poll* waits for lines after the last read.
@@ -880,7 +883,7 @@ The audit log is the same on all hosts, byte for byte. A host's copy may begin l
 absence. It has no *start*, *stop* or *checkpoint*, no crashes of servers, and no denials by *max_views* or *max_readers*, which count for each host.
 *join* and *gone* say that a session began and ended. The *detail* of *gone* is _left_, _silent_, _expired_ (its host
 has joined again) or _restored_. _gone_ is the *reason* of the *auto-prune* of its holds. A restore of etcd also
-logs a *recover*. *host_id* is the number of the session. Each *pid* in a *cycle* has one too.
+logs a *recover*. *host_id* is the number of the session. Each *pid* in a *cycle* has one too, and *by_pid* has *by_host_id*.
 
 ## Keeping the whole log
 
@@ -926,7 +929,7 @@ print(n, "lines, intact")
 	perhaps *slots*, *take* and *slot_list*.
 
 *cooldowns*
-	Each has *names*, *token*, *owner*, *uid*, *every_ms* and *expires_at*.
+	Each has *names*, *token*, *owner*, *uid*, *every_ms* and *expires_at*. The outcome of its job is not exported.
 
 *freezes*
 	Each has *name*, *owner*, *uid*, *ttl_ms* and *expires_at*, and perhaps a *reason*.
@@ -1059,4 +1062,4 @@ jq -c 'select(.name == "deploy")' /mnt/lokt/audit.jsonl
 
 # SEE ALSO
 
-*lokt*(1), *lokt-cluster*(7), *loktfs*(8), *flock*(1), *open*(2), *poll*(2)
+*lokt*(1), *lokt-cluster*(7), *lokt-containers*(7), *loktfs*(8), *flock*(1), *open*(2), *poll*(2)

@@ -20,7 +20,8 @@ loktfs - mount a lock service
 The command returns when the mount is ready. If mounting fails, it prints a message and exits with a
 code other than 0. Root can mount, and so can every user who has *fusermount3*(1) and may open
 /dev/fuse. _SOURCE_ is ignored. *lokt mount* and *lokt unmount* (*lokt*(1)) are the easier way: they choose
-the folders and remember the options.
+the folders and remember the options. In a container the daemon needs /dev/fuse and *CAP_SYS_ADMIN*, see
+*lokt-containers*(7).
 
 To stop it, use *umount*(8) or *fusermount3 -u*. If the mount is in use, send SIGTERM to its server
 or its supervisor. Waiters then get *ESHUTDOWN*, and readers of *audit* get the end of the file.
@@ -41,7 +42,8 @@ Messages go to standard error until the mount is ready, then to *syslog*(3).
 *--options*
 	Mount nothing, and print the options for another mount at _MOUNTPOINT_, as *-o* takes them. The state directory is
 	the given one, else the last one, else a new one below the default. The other options are the given ones, else those that
-	this directory last had. Exits with 3 unless they are the latter. A mount hides the note of a state directory outside the
+	this directory last had. Exits with 0 if it prints the last options, and with 3 if options were given or none are
+	known. A mount hides the note of a state directory outside the
 	default one, so give *state=* while one is there.
 
 *-h*, *--help*
@@ -119,7 +121,8 @@ Durations are as in *lokt*(5).
 	In a cluster all these limits and *deadlock_timeout* apply to every host. See *HOSTS* in *lokt-cluster*(7).
 
 *host=*_name_
-	The name of this host in the status and the log. Default: that of the machine.
+	The name of this host in the status and the log. It is a name as in *lokt*(5), of up to 64 characters.
+	Default: that of the machine.
 
 *fsname=*_NAME_
 	The source shown in the list of mounts. Default: _lokt_. *lokt*(1) uses a mount with the
@@ -135,6 +138,9 @@ Durations are as in *lokt*(5).
 	is a learner, or belongs to another etcd. An address may be a load balancer: the host connects again if
 	its member has no leader or answers no calls.
 
+	The cluster's name has the same form as that of *host=*. *loktfs* refuses *etcd=*, *ca=*, *cert=*, *key=*,
+	*password_file=*, *ephemeral*, *session_ttl=*, *etcd_quota=* and *compact=no* without *cluster=*.
+
 *ca=*_file_, *cert=*_file_, *key=*_file_
 	The certificate that signed etcd's (default: those of the system), and this host's
 	certificate and key. With these, an address without a scheme uses TLS.
@@ -144,7 +150,8 @@ Durations are as in *lokt*(5).
 	since *mount*(8) keeps *user=* for itself. etcd 3.4.42, 3.5.28, 3.6 and later let only the
 	role _root_ compact, so give that role or *compact=no*. Some of them also tell their size only to
 	_root_, and then fill up without a warning. *user=*_name_*:*_password_ works too, but *ps*(1) shows it.
-	A host keeps its login when it reconnects, and backs off from logins that fail.
+	The password is the first line of _file_. If etcd refuses it, the host also tries it without a byte-order mark
+	and trailing blanks. A host keeps its login when it reconnects, and backs off from logins that fail.
 
 *bg*
 	Mount even if etcd does not answer within a second, and join when it does. Until then nothing is
@@ -157,14 +164,14 @@ Durations are as in *lokt*(5).
 	For a host that never comes back, such as a CI runner. The files that it creates in _run/_ are removed
 	when it unmounts, or when the other hosts end its session after *session_ttl*. So a host that is cut
 	off for that long loses them with its locks. The removal may take 5 s more, and waits for hosts that are
-	silent. A file stays while another host has it open or locked, and a folder stays if a file is left in it. Leases and _files/_ are not affected. The option needs
-	*cluster=*, and has no effect while any host runs version 0.1.0.
+	silent. A file stays while another host has it open or locked, and a folder stays if a file is left in it. Leases and _files/_ are not affected. The option
+	has no effect while any host runs version 0.1.0.
 
 *ranges*
 	Allow *fcntl*(2) locks on byte ranges in a cluster, and refuse shared mappings with *ENODEV*. Hosts
 	do not share memory, so with both SQLite's WAL mode would lose rows without an error. Without the
-	option a lock on a range fails with *ENOLCK*, also on kernels that have no shared mappings here. So
-	it does while any host of the cluster runs version 0.1.0. Hosts may differ in the option, and each
+	option a lock on a range fails with *ENOLCK*, also on kernels that have no shared mappings here. It
+	also fails while any host of the cluster runs version 0.1.0. Hosts may differ in the option, and each
 	respects the ranges of the others. Changing it takes a new mount: an upgrade keeps it. A single
 	host has both, and the option has no effect there.
 
@@ -197,7 +204,7 @@ as *umask=*, which have no effect here. The mount is always *nosuid* and *nodev*
 
 # EXIT STATUS
 
-0: the mount is ready. 1: an error. 64: wrong usage.
+0: the mount is ready. 1: an error. 3: *--options* did not print the last options. 64: wrong usage.
 
 # ENVIRONMENT
 
@@ -298,6 +305,7 @@ the other changes that a script can notice.
 - A holder with *take* has *slot_list* instead of *slot*, so the number of holders is not that of the used slots.
 - An export of a lease with *take* has version 2, which version 0.2.0 refuses. The *lokt export* of that version writes such a
   lease with one slot, so upgrade *lokt* first.
+- At a shutdown the unit stops after the ordinary services, and waits up to 5 minutes for them.
 - A state directory gets format 5, which version 0.2.0 refuses.
 
 ## From 0.1.0 (8bc865d) to 0.2.0
@@ -411,7 +419,7 @@ switches to the log that appears there. It takes over the leases, cooldowns and 
 all current holds. New tokens are higher than any in either log, and *seq* continues from the log
 that appeared. A lease whose lock is held by then is lost, and the log has a *force-break* for it.
 
-Each checkpoint names the format of the log. *loktfs* refuses a log of a newer format and changes
+Each checkpoint names the format of the log, which is 5 in this version. *loktfs* refuses a log of a newer format and changes
 nothing in it.
 
 # ANOTHER STATE DIRECTORY
@@ -541,7 +549,7 @@ _default state_/served._hash_
 	A link to another state directory: see *ANOTHER STATE DIRECTORY*.
 
 /var/lib/lokt-mount-point, ~/.local/state/lokt-mount-point
-	The folder to which *lokt mount* returns, behind a +. After *lokt unmount* it has _-/_.
+	The mount point that *lokt mount* uses again, after a plus sign. *lokt unmount* replaces the text with _-/_.
 
 _default state_/progress._hash_
 	How far the log of a mount point had come: see *A LOST STATE DIRECTORY*.
