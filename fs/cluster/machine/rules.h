@@ -2,7 +2,7 @@
  *
  * Hosts compare hashes of their lines and checkpoints. So a host must compute exactly the bytes of the version in force, even
  * if it knows a newer one, and no version can ever be dropped. Code asks for a member of struct rules, not for a number.
- * batch.c lists the version that each kind of proposal needs. */
+ * proposal.c lists the version that each kind of proposal needs. */
 #ifndef FS_CLUSTER_RULES_H
 #define FS_CLUSTER_RULES_H
 

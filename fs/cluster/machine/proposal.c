@@ -1,0 +1,383 @@
+/* A proposal as bytes and back. See proposal.h.
+ *
+ * A proposal has its ticket, its row in `forms`, and the parts that this row names, in the order of parts_pack(). A later version
+ * may append members to it. This version skips them. Version 3 of the rules appends OUTCOME so, if there is one: a close must
+ * count under all rules. */
+#include "proposal.h"
+
+#include "core/base/duration.h"
+#include "core/rules/freeze.h"
+#include "rules.h"
+
+/* The parts of an event. */
+enum {
+	WHO = 1,
+	CLAIM = 2,
+	SPEC = 4,
+	NAME = 8,
+	TTL = 16,
+	END = 32,
+	LOCKER = 64,
+	FAMILY = 128,
+	HOLDS = 256,
+	CHANGE = 512,
+	EDIT = 1024,
+	SETTINGS = 2048,
+	TERMS = 4096,
+	LINE = 8192,
+	RANGE = 16384,
+	TAKE = 32768,
+	OUTCOME = 65536
+};
+
+/* The events that a host may propose. A row's place is its number in the log, so new ones go last. An older host
+ * refuses a row that it lacks, and so does this one under that host's rules. */
+static const struct form {
+	enum event_kind kind;
+	unsigned parts;
+	uint32_t rules; /* the version that added it, if that is not the first */
+} forms[] = {
+	{.kind = EVENT_TICK, .parts = 0},
+	{.kind = EVENT_ACQUIRE, .parts = WHO | SPEC | LOCKER | FAMILY},
+	{.kind = EVENT_WITHDRAW, .parts = CLAIM | END},
+	{.kind = EVENT_CLOSE, .parts = CLAIM | END | OUTCOME},
+	{.kind = EVENT_PRUNE, .parts = CLAIM | END | OUTCOME},
+	{.kind = EVENT_YIELD, .parts = CLAIM},
+	{.kind = EVENT_UNLOCK, .parts = LOCKER | END},
+	{.kind = EVENT_RENEW, .parts = CLAIM | TTL},
+	{.kind = EVENT_RENEW_NAME, .parts = WHO | NAME | TTL | FAMILY},
+	{.kind = EVENT_BREAK, .parts = WHO | NAME},
+	{.kind = EVENT_LEASE_TAKE, .parts = WHO | SPEC},
+	{.kind = EVENT_LEASE_OPEN, .parts = WHO | SPEC},
+	{.kind = EVENT_LEASE_RENEW, .parts = WHO | SPEC | TTL},
+	{.kind = EVENT_LEASE_REMOVE, .parts = WHO | SPEC | OUTCOME},
+	{.kind = EVENT_FREEZE, .parts = WHO | NAME | TTL},
+	{.kind = EVENT_UNFREEZE, .parts = WHO | NAME},
+	{.kind = EVENT_SUSPECT, .parts = CLAIM | HOLDS},
+	{.kind = EVENT_CHANGE, .parts = WHO | CHANGE | EDIT},
+	{.kind = EVENT_WRITE, .parts = WHO | LOCKER | EDIT},
+	{.kind = EVENT_SETTINGS, .parts = WHO | SETTINGS},
+	{EVENT_ACQUIRE, WHO | SPEC | TERMS | LOCKER | FAMILY, 2},
+	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS, 2},
+	{EVENT_COOLDOWN_BREAK, WHO | NAME, 2},
+	{EVENT_IMPORT, WHO | LINE, 2},
+	{EVENT_ACQUIRE, WHO | SPEC | LOCKER | RANGE | FAMILY, 2},
+	{EVENT_UNLOCK, LOCKER | RANGE | END, 2},
+	{EVENT_ACQUIRE, WHO | SPEC | TERMS | TAKE | LOCKER | FAMILY, 3},
+	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS | TAKE, 3},
+};
+
+#define FORMS (sizeof(forms) / sizeof(forms[0]))
+
+static bool has_range(const struct event *event)
+{
+	return (event->kind == EVENT_ACQUIRE || event->kind == EVENT_UNLOCK) &&
+		(event->locker.start || event->locker.tail);
+}
+
+uint32_t event_rules(const struct event *event)
+{
+	if (event_is_claim(event) && event->spec->take > 1)
+		return 3;
+	if (has_range(event))
+		return 2;
+	switch (event->kind) {
+	case EVENT_ACQUIRE: return event->spec->every_ms || event->spec->latest ? 2 : 1;
+	case EVENT_LEASE_TAKE: return lease_is_plain(event->spec) ? 1 : 2;
+	case EVENT_COOLDOWN_BREAK:
+	case EVENT_IMPORT: return 2;
+	default: return 1;
+	}
+}
+
+/* Returns the oldest row that can carry an event, or FORMS. */
+static size_t form_of(const struct event *event)
+{
+	const enum event_kind kind = event->kind == EVENT_CATCH_UP ? EVENT_TICK : event->kind;
+	const uint32_t rules = event_rules(event);
+	size_t form = 0;
+
+	while (form < FORMS &&
+		(forms[form].kind != kind || (rules > 1 && forms[form].rules < rules) ||
+			(has_range(event) && !(forms[form].parts & RANGE))))
+		form++;
+	return form;
+}
+
+/* TIME_NONE is written as 0. */
+static void duration_pack(struct pack *pack, uint64_t *ms)
+{
+	*ms = pack_number(pack, *ms + 1, DURATION_MAX_MS + 1) - 1;
+}
+
+static void process_pack(struct pack *pack, struct process_id *process)
+{
+	PACK_UP_TO(pack, process->pid, INT32_MAX);
+	PACK(pack, process->start_ns);
+}
+
+static void who_pack(struct pack *pack, struct actor *who, struct proposal_room *room)
+{
+	process_pack(pack, &who->process);
+	PACK_UP_TO(pack, who->tid, INT32_MAX);
+	PACK(pack, who->uid);
+	PACK(pack, who->privileged);
+	pack_string(pack, room->owner, sizeof(room->owner));
+}
+
+static void spec_pack(struct pack *pack, struct spec *spec)
+{
+	pack_string(pack, spec->names, sizeof(spec->names));
+	pack_string(pack, spec->owner, sizeof(spec->owner));
+	PACK_UP_TO(pack, spec->mode, MODE_SHARED);
+	PACK(pack, spec->slots);
+	duration_pack(pack, &spec->ttl_ms);
+	duration_pack(pack, &spec->timeout_ms);
+	PACK(pack, spec->frozen_wait);
+	PACK_UP_TO(pack, spec->bind, BIND_PID);
+}
+
+static void terms_pack(struct pack *pack, struct spec *spec)
+{
+	PACK_UP_TO(pack, spec->every_ms, DURATION_MAX_MS);
+	PACK(pack, spec->latest);
+	PACK(pack, spec->reenter);
+}
+
+static void name_pack(struct pack *pack, struct event *event, struct proposal_room *room)
+{
+	pack_string(pack, room->name, sizeof(room->name));
+	pack_string(pack, room->why, sizeof(room->why));
+	PACK(pack, event->token);
+}
+
+static void locker_pack(struct pack *pack, struct event *event)
+{
+	PACK_UP_TO(pack, event->hold, HOLD_FCNTL);
+	PACK_UP_TO(pack, event->unlock, UNLOCK_RELEASE);
+	PACK(pack, event->locker.file);
+	PACK(pack, event->locker.handle);
+	PACK(pack, event->locker.owner);
+}
+
+static void range_pack(struct pack *pack, struct locker *locker)
+{
+	PACK_UP_TO(pack, locker->start, INT64_MAX);
+	PACK_UP_TO(pack, locker->tail, INT64_MAX - locker->start);
+}
+
+static void location_pack(struct pack *pack, struct location *place)
+{
+	PACK(pack, place->folder);
+	pack_string(pack, place->name, sizeof(place->name));
+}
+
+static void change_pack(struct pack *pack, struct event *event, struct change *change)
+{
+	event->record = RECORD_CREATE +
+		pack_number(pack, event->record - RECORD_CREATE, RECORD_CHANGE - RECORD_CREATE);
+	PACK_UP_TO(pack, change->type, NODE_LINK);
+	PACK_UP_TO(pack, change->mode, 07777);
+	PACK(pack, change->owner);
+	PACK(pack, change->gid);
+	PACK_UP_TO(pack, change->exchange, 1);
+	PACK(pack, change->keep);
+	PACK(pack, change->atime_ns);
+	PACK(pack, change->mtime_ns);
+	PACK_UP_TO(pack, change->for_pid, INT32_MAX);
+	PACK(pack, change->for_start_ns);
+	location_pack(pack, &change->at);
+	location_pack(pack, &change->to);
+}
+
+static void edit_pack(struct pack *pack, struct proposal *proposal, struct change *change)
+{
+	PACK(pack, change->node);
+	PACK_UP_TO(pack, proposal->edit, EDIT_OPEN);
+	PACK_UP_TO(pack, proposal->offset, INT64_MAX);
+	PACK(pack, proposal->sets);
+	pack_bytes(pack, &proposal->data);
+}
+
+static void settings_pack(struct pack *pack, struct settings *settings)
+{
+	duration_pack(pack, &settings->deadlock_ms);
+	PACK(pack, settings->max_file);
+	for (enum limit i = 0; i < LIMITS; i++) {
+		PACK(pack, settings->limits.user[i]);
+		PACK(pack, settings->limits.total[i]);
+	}
+}
+
+static void line_pack(struct pack *pack, struct event *event)
+{
+	struct bytes line = {event->line, event->line_len};
+
+	pack_bytes(pack, &line);
+	event->line = line.data;
+	event->line_len = line.len;
+}
+
+static void lists_pack(
+	struct pack *pack, unsigned parts, struct event *event, struct proposal_room *room)
+{
+	if (parts & FAMILY) {
+		PACK_UP_TO(pack, event->relatives, PROPOSAL_FAMILY);
+		for (size_t i = 0; i < event->relatives; i++)
+			process_pack(pack, &room->family[i]);
+	}
+	if (parts & HOLDS) {
+		PACK(pack, event->complete);
+		PACK_UP_TO(pack, event->n_holds, PROPOSAL_HOLDS);
+		for (size_t i = 0; i < event->n_holds; i++)
+			PACK(pack, room->holds[i]);
+	}
+}
+
+static void parts_pack(
+	struct pack *pack, unsigned parts, struct proposal *proposal, struct proposal_room *room)
+{
+	struct event *event = &proposal->event;
+
+	if (parts & WHO)
+		who_pack(pack, &event->who, room);
+	if (parts & CLAIM)
+		PACK(pack, event->id);
+	if (parts & SPEC)
+		spec_pack(pack, &room->spec);
+	if (parts & TERMS)
+		terms_pack(pack, &room->spec);
+	if (parts & TAKE)
+		PACK_UP_TO(pack, room->spec.take, room->spec.slots);
+	if (parts & NAME)
+		name_pack(pack, event, room);
+	if (parts & TTL)
+		duration_pack(pack, &event->ttl_ms);
+	if (parts & END) {
+		PACK_UP_TO(pack, event->reason, REASONS - 1);
+		PACK_UP_TO(pack, event->signal, 127);
+	}
+	if (parts & LOCKER)
+		locker_pack(pack, event);
+	if (parts & RANGE)
+		range_pack(pack, &event->locker);
+	if (parts & CHANGE)
+		change_pack(pack, event, &room->change);
+	if (parts & EDIT)
+		edit_pack(pack, proposal, &room->change);
+	if (parts & SETTINGS)
+		settings_pack(pack, &room->settings);
+	if (parts & LINE)
+		line_pack(pack, event);
+	lists_pack(pack, parts, event, room);
+}
+
+static void string_copy(char *to, size_t room, const char *from)
+{
+	*(char *)mempcpy(to, from ? from : "", from ? strnlen(from, room - 1) : 0) = '\0';
+}
+
+/* Copies what an event points to. */
+static void room_fill(struct proposal_room *room, struct event *event)
+{
+	if (event->spec)
+		room->spec = *event->spec;
+	if (event->change)
+		room->change = *event->change;
+	if (event->settings)
+		room->settings = *event->settings;
+	string_copy(room->owner, sizeof(room->owner), event->who.owner);
+	string_copy(room->name, sizeof(room->name), event->name);
+	string_copy(room->why, sizeof(room->why), event->why);
+	if (event->relatives > PROPOSAL_FAMILY)
+		event->relatives = PROPOSAL_FAMILY;
+	if (event->n_holds > PROPOSAL_HOLDS)
+		event->n_holds = PROPOSAL_HOLDS;
+	for (size_t i = 0; i < event->relatives; i++)
+		room->family[i] = event->family[i];
+	for (size_t i = 0; i < event->n_holds; i++)
+		room->holds[i] = event->holds[i];
+}
+
+void proposal_write(const struct proposal *proposal, struct text *out)
+{
+	struct pack pack = {.out = out};
+	struct proposal copy = *proposal;
+	struct proposal_room room;
+	size_t form = form_of(&copy.event);
+
+	room_fill(&room, &copy.event);
+	PACK(&pack, copy.ticket);
+	PACK(&pack, form);
+	if (form < FORMS)
+		parts_pack(&pack, forms[form].parts, &copy, &room);
+	if (form < FORMS && (forms[form].parts & OUTCOME) && copy.event.outcome != OUTCOME_NONE)
+		PACK(&pack, copy.event.outcome);
+}
+
+static bool name_ok(const char *name)
+{
+	return name_check(name, strlen(name)) == OK;
+}
+
+/* Returns true if the state that an event leads to can be saved and loaded again. */
+static bool event_ok(const struct event *event)
+{
+	const struct spec *spec = event->spec;
+
+	if (has_range(event) && (event->hold != HOLD_FCNTL || event->unlock != UNLOCK_CALL))
+		return false;
+	if (spec->take > 1 && spec->mode == MODE_SHARED)
+		return false;
+	switch (event->kind) {
+	case EVENT_ACQUIRE:
+		if (hold_is_on_file(event->hold))
+			return event->locker.file && spec->slots == 1 && path_ok(spec->names) &&
+				!spec->every_ms && !spec->latest;
+		return event->hold == HOLD_OPEN && !event->locker.file && spec->slots > 0 &&
+			names_ok(spec->names);
+	case EVENT_LEASE_TAKE:
+		return names_ok(spec->names) && spec->ttl_ms != TIME_NONE && spec->slots > 0;
+	case EVENT_LEASE_OPEN:
+	case EVENT_LEASE_RENEW:
+	case EVENT_LEASE_REMOVE: return names_ok(spec->names);
+	case EVENT_FREEZE:
+		return event->ttl_ms != TIME_NONE &&
+			(strcmp(event->name, FREEZE_ALL) == 0 || name_ok(event->name) ||
+				path_ok(event->name));
+	default: return true;
+	}
+}
+
+/* Rules "host-number", "versions", "take" and "job-outcome". */
+bool proposal_read(struct bytes bytes, uint32_t host, uint32_t rules, struct proposal *proposal,
+	struct proposal_room *room)
+{
+	struct pack pack = pack_reader(bytes);
+	struct event *event = &proposal->event;
+	const struct form *form;
+
+	memset(room, 0, sizeof(*room));
+	*proposal = (struct proposal){.event = {.who = {.process.host = host, .owner = room->owner},
+					      .spec = &room->spec,
+					      .name = room->name,
+					      .why = room->why,
+					      .family = room->family,
+					      .holds = room->holds,
+					      .change = &room->change,
+					      .settings = &room->settings}};
+	PACK_UP_TO(&pack, proposal->ticket, claim_number(UINT64_MAX));
+	form = &forms[pack_number(&pack, 0, FORMS - 1)];
+	event->kind = form->kind;
+	parts_pack(&pack, form->parts, proposal, room);
+	if ((form->parts & OUTCOME) && rules_row(rules)->job_outcomes && pack_has_more(&pack))
+		PACK_UP_TO(&pack, event->outcome, OUTCOME_MAX);
+	for (size_t i = 0; i < event->relatives; i++)
+		room->family[i].host = host;
+	if (event->kind == EVENT_LEASE_TAKE && !(form->parts & TERMS))
+		room->spec.timeout_ms = 0; /* such a lease never waits, whatever it says */
+	if (((form->parts & TTL) && event->ttl_ms == 0) ||
+		(event_is_claim(event) && room->spec.ttl_ms == 0))
+		return false;
+	return !pack.bad && form->rules <= rules && event_rules(event) <= rules && event_ok(event);
+}
