@@ -35,6 +35,8 @@ same "its token" "$token" "$(status long .holder.token)"
 on b
 code 2 guard long -n -- true
 on a
+code 2 unmount "$M"
+told "long is held"
 finish long
 returns long 137
 same "guard's messages" "" "$(<long.err)"

@@ -13,6 +13,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/system.h"
+#include "client/caller.h"
 #include "client/cluster.h"
 #include "client/mount.h"
 #include "client/mounts.h"
@@ -54,13 +55,14 @@ static int point_choose(char point[PATH_MAX])
 	return CODE_OK;
 }
 
-/* Returns true if a process of this host holds or waits. Leases and freezes need no daemon. */
+/* Returns true if a process of this host holds or waits. Freezes and leases need no daemon, but for that of guard --grace. */
 static bool is_in_use(const struct mount *mount, const cJSON *lock)
 {
 	const cJSON *claim;
 
 	cJSON_ArrayForEach(claim, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
-		if (!json_is(claim, "kind", "lease") && !host_is_other(mount, claim))
+		if ((!json_is(claim, "kind", "lease") || holder_has_grace(claim)) &&
+			!host_is_other(mount, claim))
 			return true;
 	}
 	cJSON_ArrayForEach(claim, cJSON_GetObjectItemCaseSensitive(lock, "waiters")) {
