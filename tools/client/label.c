@@ -80,3 +80,8 @@ bool label_is_run(const char *label, const char *base)
 	label_make(own, LABEL_ROOM - RUN_LEN, base ? base : "");
 	return !base || (strlen(own) == len - RUN_LEN && strncmp(label, own, len - RUN_LEN) == 0);
 }
+
+size_t label_base_len(const char *label)
+{
+	return strlen(label) - (label_is_run(label, NULL) ? RUN_LEN : 0);
+}

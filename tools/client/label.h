@@ -3,6 +3,7 @@
 #define TOOLS_LABEL_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #define LABEL_ROOM 65 /* 64 characters of A-Z a-z 0-9 . _ : - */
 
@@ -22,6 +23,9 @@ int label_for_run(char out[LABEL_ROOM], const char *base);
 
 /* Returns true if label_for_run() can have made this label from `base`, or with NULL from any. */
 bool label_is_run(const char *label, const char *base);
+
+/* Returns the length of a label without what label_for_run() has added. */
+size_t label_base_len(const char *label);
 
 #define FLAG_OWNER(value)                                                                          \
 	{                                                                                          \

@@ -418,7 +418,7 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 
 	The median and the percentile are by nearest rank. They are exact up to 127 ms, and at most
 	1.6% too high above that. The log has no wait of a refused request, so a timeout adds no wait.
-	Repeated refusals reach the log up to a second late.
+	Repeated refusals reach the log up to a second late. A refused unlock, renewal or freeze does not count.
 	A lock on a file that is renamed while held has its grant under the old path and its end
 	under the new one. Of more than 10,000 names, it lists 5,000 or more of those with the most
 	waiting and sums up the rest in one row. It reads the log twice then.
@@ -472,9 +472,6 @@ does not wait for the lock exit with 1 after up to five seconds. The change may 
 	are kept for the next mount. If a process of this host holds a lock, waits, or has a live lock file among the first 200 in
 	_run/_, it changes nothing and exits with 2,
 	unless *--force* is given. *THE JOB* says what happens to a job then. Exits with 3 if there is no mount.
-
-	On a cluster a job of *guard --grace* has a lease, so it does not prevent the unmount. That job is ended
-	unless the mount is back within its grace.
 
 *lokt name* _TEXT_
 	Prints a valid name for any text, and needs no mount. See *NAMES FOR ANY TEXT*.

@@ -52,6 +52,15 @@ wait $waiter
 exec 8>&-
 same "after a break" "thawed broken released" "$(stats '.timeline[].state' busy)"
 
+# ---- a refused unlock is no refused run, and a run of --grace goes by its owner ----
+code 0 lock kept 1m --owner ada:grace-0123456789
+code 4 unlock kept --owner bob
+code 0 unlock kept --owner ada:grace-0123456789
+same "the log has it" deny "$(events '.name == "kept" and .reason == "permission"' | jq -r .event)"
+same "the refusals" 0 "$(stats '.names[].refusals' kept)"
+code 0 stats kept
+check "the owner: $(<"$T/said")" grep -Eq ' ada(@[^ ]+)? +\|' "$T/said"
+
 # ---- files and long names fit 80 columns of ASCII ----
 path=run/$'a+b\n.lock' long=$(printf 'n%.0s' {1..70})
 flock "$M/$path" true

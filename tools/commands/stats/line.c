@@ -166,7 +166,11 @@ enum line_kind line_read(struct line *line, const char *text, size_t len)
 			.held_ms = RUN_UNKNOWN,
 			.count = 1};
 		members_read(&scan, &line->run);
-		return scan.bad ? LINE_BAD : *line->run.names ? LINE_RUN : LINE_OTHER;
+		if (scan.bad)
+			return LINE_BAD;
+		/* No request for a lock is refused for this reason: only an unlock, a renewal or a freeze. */
+		return *line->run.names && !is(line->run.reason, "permission") ? LINE_RUN
+									       : LINE_OTHER;
 	}
 	return is(event, "corrupt-break") && !memmem(text, len, FILE_DAMAGE, strlen(FILE_DAMAGE))
 		? LINE_LOSS

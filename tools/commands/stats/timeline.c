@@ -9,6 +9,7 @@
 #include "base/output.h"
 #include "base/statusline.h"
 #include "cell.h"
+#include "client/label.h"
 #include "report.h"
 
 #define LABEL_TEXT 640
@@ -42,8 +43,10 @@ static void when_write(char out[CELL_TEXT], int64_t ms, const char *format)
 
 static void who_write(char out[LABEL_TEXT], const struct run *run)
 {
-	snprintf(out, LABEL_TEXT, "%s%s%s", *run->owner ? run->owner : "-", *run->host ? "@" : "",
-		run->host);
+	const char *owner = *run->owner ? run->owner : "-";
+
+	snprintf(out, LABEL_TEXT, "%.*s%s%s", (int)label_base_len(owner), owner,
+		*run->host ? "@" : "", run->host);
 }
 
 static void note_write(char out[LABEL_TEXT], const struct run *run)
