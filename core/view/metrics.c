@@ -58,7 +58,8 @@ static void counters_write(const struct counters *counters, struct text *text)
 	metric_write(text, "renewals_total", "TTLs renewed." OF_CLUSTER, counters->renewals);
 	metric_write(
 		text, "expired_total", "Holds whose TTL passed." OF_CLUSTER, counters->expired);
-	metric_write(text, "pruned_total", "Holds whose holder died." OF_CLUSTER, counters->pruned);
+	metric_write(text, "pruned_total", "Holds whose holder ended without closing." OF_CLUSTER,
+		counters->pruned);
 	metric_write(text, "broken_total", "Holds broken by force." OF_CLUSTER, counters->broken);
 	metric_write(text, "freezes_total", "Freezes set or moved." OF_CLUSTER, counters->freezes);
 	metric_write(text, "jobs_failed_total",
@@ -100,7 +101,8 @@ void view_metrics(const struct view *view, struct text *text)
 {
 	const struct totals totals = engine_totals(view->engine);
 
-	metric_write(text, "names", "Names that are held, waited for or frozen." OF_CLUSTER,
+	metric_write(text, "names",
+		"Names that are held, waited for, frozen or in a cooldown." OF_CLUSTER,
 		totals.names);
 	metric_write(text, "holders", "Holds, with leases." OF_CLUSTER, totals.holders);
 	metric_write(text, "leases", "Leases." OF_CLUSTER, totals.leases);

@@ -101,7 +101,9 @@ static bool ancestor_say(const struct mount *mount, enum deed deed, const char *
 		    ") holds the "
 		    "lock, and may be waiting for this command%s",
 			name, text, ancestor,
-			deed == DEED_HOLD ? "; guard --reenter runs under that hold" : "");
+			deed == DEED_HOLD ? "; guard --reenter runs under that hold, given the "
+					    "same mode and enough slots"
+					  : "");
 	cJSON_Delete(status);
 	return ancestor != 0;
 }
