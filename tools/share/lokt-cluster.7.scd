@@ -205,7 +205,7 @@ reboot.
 # SIZING
 
 *tests/bench --fleet* in Lokt's source measures real mounts and one member of etcd 3.4.23 on one machine.
-These figures are from 2 CPUs (Intel Xeon, 2.6 GHz), with a *session_ttl* of 10s. The last column is not
+These figures are from 2 CPUs (AMD EPYC, 2.4 GHz), with a *session_ttl* of 10s. The last column is not
 measured. It continues the line through the two before it:
 
 [< *hosts*
@@ -218,32 +218,32 @@ measured. It continues the line through the two before it:
 :  0.9
 :  9
 :  30
-:  90
-:  300
+:  89
+:  295
 |  idle: calls a second
 :  3
-:  28
-:  90
+:  29
+:  86
 :  254
-:  826
+:  840
 |  idle: kB a second from etcd
 :  0.8
 :  11
-:  39
-:  113
-:  374
+:  38
+:  115
+:  384
 |  idle: CPUs of etcd
-:  0.01
+:  0.02
 :  0.03
-:  0.08
-:  0.21
-:  0.64
+:  0.10
+:  0.20
+:  0.54
 |  all wait: CPUs of etcd
-:  0.01
-:  0.05
-:  0.13
-:  0.34
-:  1.1
+:  0.02
+:  0.06
+:  0.16
+:  0.31
+:  0.84
 
 An idle host writes to etcd three times in each *session_ttl*, and only the elders' writes go to all
 hosts. The elders read all the others' 16 times in the shortest *session_ttl* of any host. A host with a
@@ -294,8 +294,8 @@ lokt guard nightly --grace 30m -- /srv/nightly.sh
 ```
 
 The job then continues through any outage shorter than 30 minutes. In return a crashed host keeps this
-one lock for up to a quarter longer than that, or until you run *lokt unlock --force*. The host's other
-locks are not affected. *A JOB IN AN OUTAGE* in *lokt*(1) has the limits.
+one lock for up to a quarter longer than that, plus any time that etcd is down, or until you run
+*lokt unlock --force*. The host's other locks are not affected. *A JOB IN AN OUTAGE* in *lokt*(1) has the limits.
 
 # UPGRADES
 
@@ -311,7 +311,8 @@ host by host.
 ## From version 0.2.0
 
 While any host runs version 0.2.0 or older, *take* is refused with *EOPNOTSUPP*, and so is the import of a lease
-that has it. The outcome of a job is accepted, but not logged.
+that has it. The outcome of a job is accepted, but not logged. Cooldowns last longer by the time of an outage,
+and a request that an outage has failed may leave its lease or cooldown.
 
 ## From version 0.1.0
 
@@ -403,8 +404,9 @@ its reasons to the system log.
 	Meanwhile opens wait within their timeout, and holds are lost as in *CHOOSING SESSION_TTL*.
 	Reads show the last state, but wait for a pending change in their folder. A server that
 	restarts has no state to show: see *A restart of the server*. Leases and freezes last longer by
-	the time without any session. Cooldowns run on, unless the first host that is back has rebooted. A
-	request with *every* that fails meanwhile leaves no cooldown.
+	the time without any session. Cooldowns run on, unless the first host that is back has rebooted, or
+	had lost its session before the outage. A request with *every* that fails meanwhile leaves no
+	cooldown, unless the outage began during the commit that confirms its grant.
 
 *One host: the same, or guard kills its job, or holders get POLLERR and ESTALE.*
 	The host is cut off, was paused, or has a link that is too slow for the cluster's writes.
@@ -566,8 +568,8 @@ the state, for up to 4 s, or 12 s while the log keeps arriving. After that it se
   had expired or was broken excludes no process. A process that has the lost descriptor may open the
   name again. If the daemon cannot see a process's descriptors, as with threads, the opener and its
   descendants may.
-- In a pool, a lost hold takes one of the slots on its host. A request there also waits while the
-  lowest free number is that of a lost hold.
+- In a pool, a lost hold keeps its slots on its host. A request there also waits while it would get
+  the number of a lost hold.
 
 ## Files
 
@@ -587,4 +589,4 @@ the state, for up to 4 s, or 12 s while the log keeps arriving. After that it se
 
 # SEE ALSO
 
-*lokt*(1), *lokt*(5), *loktfs*(8), *etcd*(1), *etcdctl*(1)
+*lokt*(1), *lokt*(5), *loktfs*(8), *lokt-containers*(7), *etcd*(1), *etcdctl*(1)
