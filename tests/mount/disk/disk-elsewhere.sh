@@ -28,9 +28,15 @@ dies() {
 		grep -q '^open OK' "$T/try" && fail "$1: $spec is granted"
 	done
 }
+# grants_here: a grant reaches the log in the state directory. Until the server notices a move, it writes where it was.
+grants=0
+grants_here() {
+	local name=y$((++grants))
+	"$TRY" "open:rw:$L/$name@try" close && grep -q "\"name\":\"$name\"" "$S"/log.*
+}
 # whole WHAT: all goes on.
 whole() {
-	wait_until 30 "$TRY" "open:rw:$L/y@try" close || fail "$1: no service"
+	wait_until 30 grants_here || fail "$1: no service"
 	lokt_started
 	same "$1: the hold" "$token held" "$(jq -rs '"\(.[].token) \(.[].state)"' <&9)"
 	check "$1: renewed" eval 'echo renew >&9'

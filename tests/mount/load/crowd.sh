@@ -35,6 +35,21 @@ gather() {
 	wait_until 30 grep -q started "$T/crowd" || fail "the crowd does not start"
 }
 
+# looks: reads the status of a held name 200 times, and sets `spent` to the daemon's clock ticks for that.
+looks() {
+	local before i
+	hold beside y@ttl=1h
+	queue waits y
+	before=$(ticks)
+	for ((i = 0; i < 200; i++)); do
+		[[ $(<"$M/status/y.json") = *'"state":"held"'* ]] || fail "y is not held"
+	done
+	spent=$(($(ticks) - before))
+	let_go "$beside"
+	granted "$waits"
+	let_go "$waits"
+}
+
 # Debian's kernel gives a heap huge pages, so it grows by 2 MiB at once. PR_SET_THP_DISABLE (41) keeps the pages small.
 need python3
 cat >"$T/small-pages" <<EOF
@@ -50,6 +65,9 @@ LOKTFS=$T/small-pages lokt_start
 for _ in {1..512}; do
 	(: <"$L/x") || fail "a process gets no lock"
 done
+
+looks
+alone=$spent
 
 # A first crowd brings what the daemon keeps anyway: buffers, and the heap's first growth.
 hold holder x
@@ -74,17 +92,9 @@ for ((seconds = 0; ; seconds++)); do
 	((seconds < 30)) || fail "the daemon keeps using the processor while all wait"
 done
 
-# Reading the status of one name 20 times a second for ten seconds, next to the crowd, takes less than a second of CPU time.
-hold beside y@ttl=1h
-queue waits y
-before=$(ticks)
-for ((i = 0; i < 200; i++)); do
-	[[ $(<"$M/status/y.json") = *'"state":"held"'* ]] || fail "y is not held"
-done
-within "clock ticks for 200 looks" 0 99 $(($(ticks) - before))
-let_go "$beside"
-granted "$waits"
-let_go "$waits"
+# The status of another name costs about what it does without the crowd.
+looks
+within "clock ticks for 200 looks, against $alone alone" 0 $((4 * alone + 30)) "$spent"
 
 status x '.waiters[].pid' >"$T/queue"
 status x '.waiters[].position' >"$T/positions"
