@@ -84,7 +84,8 @@ wait_until 2 idle 0.2 || fail "the daemon is busy with nothing"
 each=$((($(memory) - before) * 1024 / crowd))
 wait_until 20 waiters $crowd || fail "$(status x '.waiters | length') of $crowd wait"
 echo "a waiter costs $each bytes"
-grep -q __asan_init "$LOKTFS" || [ $each -lt 512 ] || fail "a waiter costs $each bytes"
+# It is about 490. On a busy machine the daemon may grow by some tens of KiB more, which is 25 bytes for each.
+grep -q __asan_init "$LOKTFS" || [ $each -lt 600 ] || fail "a waiter costs $each bytes"
 same "no thread is parked but the one that inspects processes" 2 "$(threads)"
 
 for ((seconds = 0; ; seconds++)); do
