@@ -119,6 +119,7 @@ lib_outer() {
 		wait "$lib_inner"
 		rc=$?
 	done
+	trap '' PIPE # a reader such as head(1) may be gone, and the mounts must still end
 	[ $rc -ne 124 ] && [ $rc -ne 137 ] || echo "FAIL: not done after $limit s"
 	[ ! -e "$T/failed" ] || rc=1
 	[ $rc -eq 0 ] || [ $rc -eq 77 ] || lib_post_mortem
