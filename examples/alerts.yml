@@ -1,5 +1,5 @@
 # Alerts for Prometheus. Copy this file, and list it under rule_files.
-# The section METRICS of lokt(5) says how to feed node_exporter.
+# The section METRICS of lokt(5) says how to feed node_exporter. For Kubernetes see kubernetes/prometheus.yml.
 groups:
   - name: lokt
     rules:
@@ -8,6 +8,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The mount is gone or hangs, or its metrics are not copied; run lokt doctor.
+
+      # For the scrape job of Kubernetes.
+      - alert: LoktMountDown
+        expr: up{job="lokt"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: This node has no mount, or cannot be scraped; read the log of its loktfs pod.
 
       - alert: LoktNotServing
         expr: min by (instance) (lokt_log_writable or lokt_cluster_state{state="serving"}) == 0
@@ -29,11 +37,15 @@ groups:
           summary: This host has lost its holds; check its jobs, and read the daemon's messages.
 
       # Set the limit above your longest job and lease. In a cluster it fires for each host.
+      # List the locks that are held for good, as kubernetes/deployment.yaml holds "worker".
+      # The second line is for daemons before 0.4.0, which name no lock.
       - alert: LoktHolderStuck
-        expr: lokt_oldest_hold_seconds > 6 * 3600
+        expr: >-
+          (lokt_long_hold_seconds{name!~"worker|leader"}
+          or (lokt_oldest_hold_seconds unless ignoring (name) lokt_long_hold_seconds)) > 6 * 3600
         labels: {severity: warning}
         annotations:
-          summary: A lock is held for over 6 hours; run lokt status, and lokt why with its name.
+          summary: '{{ or $labels.name "A lock" }} is held for over 6 hours; run lokt status, and lokt why with its name.'
 
       # For any job, for an hour. It fires once for a cluster.
       - alert: LoktJobFailed

@@ -6,6 +6,9 @@
 #include "core/state/state.h"
 #include "view.h"
 
+/* A shorter hold gets no series, so that passing names do not fill Prometheus. */
+#define LONG_HOLD_MS (10 * 60 * 1000)
+
 static bool ends_with(const char *name, const char *end)
 {
 	const char *last = strrchr(name, '_');
@@ -21,15 +24,19 @@ void metric_begin(struct text *text, const char *name, const char *help)
 		ends_with(name, "_total") ? "counter" : "gauge");
 }
 
-void metric_sample(struct text *text, const char *name, const char *labels, uint64_t value)
+/* Ends a series. If it is in `seconds`, `value` is in milliseconds. */
+static void value_write(struct text *text, uint64_t value, bool seconds)
 {
-	const bool seconds = ends_with(name, "_seconds");
-
-	text_printf(text, "lokt_%s%s ", name, labels);
 	text_u64(text, seconds ? value / 1000 : value);
 	if (seconds)
 		text_printf(text, ".%03u", (unsigned)(value % 1000));
 	text_put(text, "\n");
+}
+
+void metric_sample(struct text *text, const char *name, const char *labels, uint64_t value)
+{
+	text_printf(text, "lokt_%s%s ", name, labels);
+	value_write(text, value, ends_with(name, "_seconds"));
 }
 
 void metric_write(struct text *text, const char *name, const char *help, uint64_t value)
@@ -97,6 +104,46 @@ static void ages_write(const struct view *view, struct text *text)
 		waiting_ms > paused_ms ? waiting_ms : paused_ms);
 }
 
+/* A path may have any byte, and one invalid label would fail the whole scrape. So other bytes are encoded as in a URL. */
+static void long_hold_write(struct text *text, const char *name, uint64_t age_ms)
+{
+	text_put(text, "lokt_long_hold_seconds{name=\"");
+	for (const char *c = name; *c; c++) {
+		if (*c < ' ' || *c > '~' || strchr("\"\\%", *c))
+			text_printf(text, "%%%02X", (unsigned char)*c);
+		else
+			text_add(text, c, 1);
+	}
+	text_put(text, "\"} ");
+	value_write(text, age_ms, true);
+}
+
+/* Writes one series for each name. A removed file's lock keeps its name, and such namesakes are neighbours in the tree. */
+static void long_holds_write(const struct view *view, struct text *text)
+{
+	uint64_t most = 0;
+
+	metric_begin(text, "long_hold_seconds",
+		"Age of a name's oldest hold or lease, from 10 minutes on." OF_CLUSTER);
+	for (struct tree_node *n = tree_first(&view->engine->locks); n;) {
+		const struct lock *lock = container_of(n, struct lock, by_name);
+
+		list_each(item, following, &lock->holders) {
+			const struct claim *claim =
+				link_claim(container_of(item, struct link, place));
+
+			if (claim_age_ms(claim, &view->now) > most)
+				most = claim_age_ms(claim, &view->now);
+		}
+		n = tree_next(n);
+		if (n && strcmp(container_of(n, struct lock, by_name)->name, lock->name) == 0)
+			continue;
+		if (most >= LONG_HOLD_MS)
+			long_hold_write(text, lock->name, most);
+		most = 0;
+	}
+}
+
 void view_metrics(const struct view *view, struct text *text)
 {
 	const struct totals totals = engine_totals(view->engine);
@@ -109,5 +156,6 @@ void view_metrics(const struct view *view, struct text *text)
 	metric_write(text, "waiters", "Waiters." OF_CLUSTER, totals.waiters);
 	metric_write(text, "freezes", "Freezes." OF_CLUSTER, totals.freezes);
 	ages_write(view, text);
+	long_holds_write(view, text);
 	counters_write(engine_counters(view->engine), text);
 }

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "core/view/obstacle.h"
+#include "harness/lock_deed.h"
 #include "harness/story.h"
 
 static uint32_t parsed(const char *text)
@@ -107,6 +108,30 @@ static void a_cooldown_keeps_that_of_its_own_run(void)
 	}
 }
 
+static void metrics_name_each_long_hold_once(void)
+{
+	const char *path = "run/\"5%\xff";
+	struct world *w = world_create();
+	struct opened first = {.who = "alice", .handle = 1}, second = {.who = "bob", .handle = 2};
+
+	first.file = creates(w, path, NODE_FILE);
+	locks(w, first, HOLD_FLOCK, "exclusive");
+	opens(w, "alice", "a@shared");
+	advance(w, 1000);
+	unlinks(w, path);
+	second.file = creates(w, path, NODE_FILE);
+	locks(w, second, HOLD_FLOCK, "exclusive");
+	opens(w, "bob", "a@shared");
+	advance(w, 598999);
+	CHECK(!metrics_have(w, "\nlokt_long_hold_seconds"));
+	opens(w, "carol", "young");
+	advance(w, 1001);
+	CHECK(metrics_have(w,
+		"gauge\nlokt_long_hold_seconds{name=\"a\"} 601.000\n"
+		"lokt_long_hold_seconds{name=\"run/%225%25%FF\"} 601.000\n#"));
+	world_destroy(w);
+}
+
 static void metrics_show_the_oldest_hold_and_wait(void)
 {
 	struct world *w = world_create();
@@ -139,6 +164,7 @@ int main(void)
 		{"the last line of a hold has it", the_last_line_of_a_hold_has_it},
 		{"a lost hold takes none", a_lost_hold_takes_none},
 		{"a cooldown keeps that of its own run", a_cooldown_keeps_that_of_its_own_run},
+		{"metrics name each long hold once", metrics_name_each_long_hold_once},
 		{"metrics show the oldest hold and wait", metrics_show_the_oldest_hold_and_wait},
 	};
 

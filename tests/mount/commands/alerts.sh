@@ -26,6 +26,10 @@ declare -A healthy=(
 	['lokt_log_writable{job="node"']=1x20
 	['lokt_log_disk_full{job="node"']=0x20
 	['lokt_oldest_hold_seconds{job="node"']=3600+60x20
+	['up{job="lokt"']=1x20
+	['lokt_oldest_hold_seconds{job="lokt"']=90000+60x20
+	['lokt_long_hold_seconds{job="lokt",name="worker"']=90000+60x20 # a standby Deployment
+	['lokt_long_hold_seconds{job="lokt",name="backup"']=3600+60x20
 )
 
 # story HOSTS PATTERN VALUES ALERT: of the hosts a, b and c, these have other values in one series. Exactly this alert fires, once.
@@ -63,6 +67,9 @@ story() {
 	story a lost '0x5 1x14' ''
 	story a oldest 21600+60x20 LoktHolderStuck
 	story a oldest '21600+60x18 0x1' ''
+	story a backup 21600+60x20 LoktHolderStuck
+	story a ^up '1x15 0x4' LoktMountDown
+	story a ^up '1x19 0' ''
 	story abc healthy 2x20 LoktEtcdMemberDown
 	story abc healthy '3x17 2x2' ''
 	story a healthy 0x20 ''
