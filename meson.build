@@ -22,10 +22,14 @@ fuse = dependency('fuse3', version: '>=3.10', include_type: 'system', static: st
 cjson = dependency('libcjson', version: '>=1.7.13', static: static)
 crypto = dependency('libcrypto', version: '>=3.0', static: static)
 
-# The commit, for --version. `git archive` writes it here; in a clone git tells it.
+# The commit names a build, and its time orders two builds of one version. `git archive` writes both here.
 commit = '$Format:%h$'
-commit_h = vcs_tag(input: 'tools/share/commit.h.in', output: 'commit.h', fallback: 'unknown commit',
-  command: commit.startswith('$') ? ['git', 'describe', '--always', '--dirty=+', '--exclude=*'] : ['echo', commit])
+commit_time = '$Format:%ct$'
+commit_h = [
+  vcs_tag(input: 'tools/share/commit.h.in', output: 'commit.h', fallback: 'unknown commit',
+    command: commit.startswith('$') ? ['git', 'describe', '--always', '--dirty=+', '--exclude=*'] : ['echo', commit]),
+  vcs_tag(input: 'tools/share/commit_time.h.in', output: 'commit_time.h', fallback: '0',
+    command: commit.startswith('$') ? ['git', 'log', '-1', '--no-show-signature', '--format=%ct'] : ['echo', commit_time])]
 
 subdir('core')
 subdir('fs')

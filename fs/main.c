@@ -1,5 +1,6 @@
 /* loktfs: mounts a lock service, and stays behind it. */
 #include <commit.h>
+#include <commit_time.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -36,6 +37,7 @@ static int role_play(const char *role, int argc, char **argv)
 		return code;
 	if (strcmp(role, ROLE_SERVE) == 0) {
 		options.commit = LOKT_COMMIT;
+		options.commit_time = LOKT_COMMIT_TIME;
 		code = serve(&options, &kept);
 	} else if (strcmp(role, ROLE_TRY) == 0) {
 		code = upgrade_tried(&options, kept.carry);

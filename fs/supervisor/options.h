@@ -36,7 +36,8 @@ struct options {
 	bool upgrade;       /* asked for, of the mount that is there */
 	bool recall;        /* asked for: see recall.h */
 	bool help, version; /* asked for: nothing else counts */
-	const char *commit; /* of this build, for status.json; main() sets it, else it is NULL */
+	/* Of this build, for status.json. Both are NULL unless main() sets them. The time is a JSON number. */
+	const char *commit, *commit_time;
 };
 
 /* Reads the arguments. 0, or the exit code after a message: 64 for what is no usage, 1 for what

@@ -68,8 +68,11 @@ static void head_render(const struct daemon *daemon, const struct view *view, st
 	text_key_time(text, "now", view->now.wall_ms);
 	text_put(text, ",\"daemon\":{");
 	text_key_string(text, "version", LOKT_VERSION);
-	if (daemon->options.commit)
+	if (daemon->options.commit) {
 		text_key_string(text, "commit", daemon->options.commit);
+		text_key(text, "commit_time");
+		text_put(text, daemon->options.commit_time);
+	}
 	text_key_u64(text, "pid", (uint64_t)getpid());
 	if (supervisor > 0)
 		text_key_u64(text, "supervisor_pid", (uint64_t)supervisor);

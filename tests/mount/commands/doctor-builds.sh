@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# lokt doctor tells two builds of one version apart, and its advice works.
+# lokt doctor tells two builds of one version apart, and its advice works. It never advises an older program.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 M="$T/a mount"
@@ -13,10 +13,10 @@ sed "s/$commit/${commit//?/z}/g" "$LOKTFS" >other/loktfs && chmod +x other/loktf
 
 # Another build is installed, and then it serves.
 PATH=$T/other:$PATH code 0 doctor
-told "warn  version      lokt and the serving loktfs are $this, but $T/other/loktfs is $other — install both from one build"
+told "warn  version      lokt and the serving loktfs are $this, but $T/other/loktfs is $other — install both from the newer build"
 check "the upgrade" other/loktfs --upgrade "$M"
 PATH=$T/other:$PATH code 0 doctor
-told "warn  version      lokt is $this, but loktfs $other serves the mount — install both from one build, then run "
+told "warn  version      lokt is $this, but loktfs $other serves the mount — install both from the newer build, then run "
 told "loktfs --upgrade '$M'"
 
 # This build is installed again.
@@ -31,3 +31,16 @@ told "ok    version      lokt and loktfs are $this"
 printf '#!/bin/sh\necho nonsense\n' >other/loktfs.new && chmod +x other/loktfs.new && mv other/loktfs{.new,}
 PATH=$T/other:$PATH code 0 doctor
 told "ok    version      lokt and loktfs are $this"
+
+# newer_serves EDIT: after an upgrade to a program with this edit, doctor does not advise the way back.
+newer_serves() {
+	sed "s/$commit/${commit//?/z}/g; $1" "$LOKTFS" >other/loktfs.new && chmod +x other/loktfs.new && mv other/loktfs{.new,}
+	check "the upgrade" other/loktfs --upgrade "$M"
+	lokt_started
+	code 0 doctor
+	told "(${commit//?/z}) serves the mount"
+	refute "doctor advises a downgrade after $1" grep -e --upgrade said
+}
+time=$(jq .daemon.commit_time "$M/status.json")
+newer_serves "s/${version//./[.]}/9${version:1}/g"
+[ "$time" = 0 ] || newer_serves "s/$time/$((time + 1))/g"

@@ -2,6 +2,7 @@
 #include "doctor.h"
 
 #include <commit.h>
+#include <commit_time.h>
 #include <inttypes.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -13,6 +14,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/processes.h"
+#include "client/mounts.h"
 #include "client/process.h"
 #include "base/spelling.h"
 #include "client/timed_call.h"
@@ -224,6 +226,17 @@ static void upgrade_advise(
 		snprintf(todo, FINDING_TEXT, "%srun %s --upgrade MOUNTPOINT", first, usual);
 }
 
+/* Returns true if the daemon has a later version than this lokt, or a later commit of the same version. */
+static bool daemon_is_newer(const cJSON *daemon)
+{
+	const int order = strverscmp(json_text(daemon, "version"), LOKT_VERSION);
+	const int64_t own_time = strtoll(LOKT_COMMIT_TIME, NULL, 10);
+
+	if (order != 0)
+		return order > 0;
+	return own_time && json_int(daemon, "commit_time", 0) > own_time;
+}
+
 /* Compares three builds: this lokt, the loktfs that serves, and the installed one. */
 static void version_check(struct doctor *doctor)
 {
@@ -232,15 +245,19 @@ static void version_check(struct doctor *doctor)
 	char serving[BUILD_TEXT], installed[BUILD_TEXT], path[PATH_MAX], todo[FINDING_TEXT];
 	const bool found = installed_find(path, installed);
 	const bool matches = found && strcmp(installed, BUILD) == 0;
+	const bool newer = daemon_is_newer(daemon);
 
 	snprintf(serving, sizeof(serving), "%.32s (%.48s)", json_text(daemon, "version"),
 		*commit ? commit : "commit not reported");
-	upgrade_advise(todo, matches ? "" : "install both from one build, then ",
+	upgrade_advise(todo, matches ? "" : "install both from the newer build, then ",
 		matches ? path : NULL, doctor->mount.root);
-	if (strcmp(serving, BUILD) != 0 && doctor->guest)
+	if (strcmp(serving, BUILD) != 0 && (doctor->guest || (newer && mounts_in_container())))
 		doctor_add(doctor, LEVEL_NOTE, "version", "",
 			"this container's lokt is %s, and loktfs %s serves the mount", BUILD,
 			serving);
+	else if (newer)
+		doctor_add(doctor, LEVEL_WARN, "version", "install the build that serves",
+			"lokt is %s, but the newer loktfs %s serves the mount", BUILD, serving);
 	else if (strcmp(serving, BUILD) != 0)
 		doctor_add(doctor, LEVEL_WARN, "version", todo,
 			"lokt %s %s, but loktfs %s serves the mount",
