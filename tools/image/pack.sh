@@ -32,10 +32,11 @@ archives_linked() {
 	done | sort -u | sed "s,.*/libcjson\.a$,$(${CC:-cc} -print-file-name=libcjson.so),"
 }
 
-# package_of FILE: prints its Debian package. dpkg knows some files of /usr only by their path without /usr.
+# package_of FILE: prints its Debian package, with the architecture if that may differ.
+# dpkg knows some files of /usr only by their path without /usr.
 package_of() {
 	real=$(realpath "$1")
-	dpkg-query -S "$real" "${real#/usr}" 2>/dev/null | grep -v 'diversion ' | sed -n '1s/[:,].*//p' | grep . || {
+	dpkg-query -S "$real" "${real#/usr}" 2>/dev/null | grep -v 'diversion ' | sed -n '1s/[:,] .*//p' | grep . || {
 		echo "tools/package: cannot find the licence of $1: no Debian package has that file; use the packaged one" >&2
 		exit 1
 	}
@@ -46,7 +47,7 @@ package_of() {
 licences_copy() {
 	install -D -m 644 LICENSE "$1/lokt"
 	while IFS= read -r file; do
-		package=$(package_of "$file"):$(dpkg --print-architecture)
+		package=$(package_of "$file")
 		cp "/usr/share/doc/${package%:*}/copyright" "$1/$(dpkg-query -W -f '${source:Package}' "$package")"
 		dpkg-query -W -f '${Package}: Debian source package ${source:Package} ${source:Version}\n' "$package"
 	done >"$work/sources"
@@ -67,11 +68,24 @@ static_pack() {
 	deliver "$work/$name.tar.gz"
 }
 
-# root_fill FOLDER: the files of the image. busybox runs loktfs-node, the probes, and the copy of an init container.
+# authorities_copy FOLDER: writes Debian's public CAs where OpenSSL looks, and prints the path of one for its licence.
+# This machine's own bundle may have private CAs.
+authorities_copy() {
+	root=$1
+	set -- /usr/share/ca-certificates/mozilla/*.crt
+	[ -e "$1" ] || lacks ca-certificates
+	mkdir -p "$root/etc/ssl/certs" "$root/usr/lib/ssl"
+	printf '%s\0' "$@" | LC_ALL=C sort -z | xargs -0 awk 1 >"$root/etc/ssl/certs/ca-certificates.crt"
+	ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
+	echo "$1"
+}
+
+# root_fill FOLDER: the files of the image. busybox runs loktfs-node, the probes, the server of the metrics, and the copy of an init container.
 root_fill() {
 	mkdir -p "$1/bin" "$1/etc" && mkdir -m 1777 "$1/tmp"
 	install -D -t "$1/usr/bin" "$work/build/lokt"
 	install -D -t "$1/usr/sbin" "$work/build/loktfs" tools/image/loktfs-node
+	install -D -t "$1/usr/share/lokt/www/cgi-bin" tools/image/metrics
 	install "$(command -v busybox)" "$1/bin"
 	ldd "$1/bin/busybox" 2>/dev/null | grep -o '/[^ ]*' | tee "$work/copied" | xargs -r cp -L --parents -t "$1"
 	for applet in $(busybox --list); do
@@ -79,6 +93,7 @@ root_fill() {
 	done
 	echo root:x:0:0::/:/bin/sh >"$1/etc/passwd"
 	echo root:x:0: >"$1/etc/group"
+	authorities_copy "$1" >>"$work/copied"
 	{ command -v busybox && cat "$work/copied" && archives_linked lokt loktfs; } | licences_copy "$1/usr/share/licences"
 }
 
