@@ -10,9 +10,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
+#include "core/base/linux.h"
 #include "fs/store/directory.h"
 #include "fs/store/state_file.h"
 #include "fs/store/watermark.h"
@@ -119,9 +121,9 @@ static uint64_t tokens_read(const struct options *options, const struct progress
 }
 
 /* Parses the newer of the attribute's text and the file. An attribute that can no longer be written is out of date. Changes
- * `progress` only if it returns true. */
-static bool notes_read(
-	const struct options *options, const char *attribute, struct progress *progress)
+ * `progress` only if it returns true. `remote` says that the mount point is on a network file system. */
+static bool notes_read(const struct options *options, const char *attribute, bool remote,
+	struct progress *progress)
 {
 	char name[SERVED_NAME], text[TEXT] = "";
 	DIR *base = base_open(options, false, name);
@@ -133,8 +135,7 @@ static bool notes_read(
 		closedir(base);
 	}
 	filed_state = text_parse(text, &filed);
-	if (state && directory_is_remote(options->mountpoint) &&
-		!served_same_place(state, options->state))
+	if (state && remote && !served_same_place(state, options->state))
 		state = NULL; /* another machine's */
 	if (filed_state && (!state || filed.wall_ms > parsed.wall_ms)) {
 		state = filed_state;
@@ -163,6 +164,7 @@ void progress_write(const struct options *options, int below, const struct seen 
 	struct chain_head line;
 	struct seen copy;
 	struct progress last = {0};
+	struct statfs fs;
 	char text[TEXT] = "";
 
 	if (options->uplink.cluster) {
@@ -174,7 +176,9 @@ void progress_write(const struct options *options, int below, const struct seen 
 		return;
 	line = seen_head(&copy);
 	fgetxattr(below, ATTRIBUTE, text, sizeof(text) - 1);
-	notes_read(options, text, &last);
+	/* A request by path would go to our own mount, and hang if its server has just ended. */
+	notes_read(options, text, fstatfs(below, &fs) == 0 && magic_is_remote((uint32_t)fs.f_type),
+		&last);
 	snprintf(text, sizeof(text), "%" PRIu64 " %.64s %" PRIu64 " %" PRIu64 " %" PRId64 " %s",
 		line.seq, line.seq ? line.h : "-", seen_end(&copy), tokens_read(options, &last),
 		clock_now().wall_ms, options->state);
@@ -191,5 +195,5 @@ bool progress_read(const struct options *options, struct progress *progress)
 	char text[TEXT] = "";
 
 	getxattr(options->mountpoint, ATTRIBUTE, text, sizeof(text) - 1);
-	return notes_read(options, text, progress);
+	return notes_read(options, text, directory_is_remote(options->mountpoint), progress);
 }
