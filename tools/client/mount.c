@@ -106,6 +106,11 @@ void mount_failure_say(const struct mount *mount, int err)
 		say("the mount at %s fails: its server keeps crashing (see the system log); "
 		    "restart it with %s --upgrade %s, or unmount with fusermount3 -uz %s",
 			mount->root, remount_program(mount->root), text, text);
+	} else if (err == EACCES && mounts_in_container()) {
+		say("permission denied: %s was mounted without -o allow_other, or a parent "
+		    "directory is closed; run this container as the mount's owner "
+		    "(rootless Podman: --userns=keep-id, and no -u)",
+			mount->root);
 	} else if (err == EACCES) {
 		say("permission denied: %s was mounted without -o allow_other, or a parent "
 		    "directory is closed; for a lock service of your own: %s mount",

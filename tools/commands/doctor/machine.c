@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "client/mounts.h"
 #include "core/base/mount_advice.h"
 
 #define FUSE_SETTINGS "/proc/sys/fs/fuse/"
@@ -83,8 +84,12 @@ static void helper_check(struct doctor *doctor)
 	bool root = geteuid() == 0;
 	char path[PATH_MAX];
 	struct stat st;
+	const bool found = program_find("fusermount3", path);
 
-	if (!program_find("fusermount3", path))
+	if (!found && root && mounts_in_container())
+		doctor_add(doctor, LEVEL_NOTE, "fusermount3", "",
+			"this container has no fusermount3; only root can mount");
+	else if (!found)
 		doctor_add(doctor, root ? LEVEL_WARN : unless_mounted(doctor), "fusermount3",
 			"install the package fuse3", "fusermount3 is not on PATH%s",
 			root ? "; only root can mount" : "");

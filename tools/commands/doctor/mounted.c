@@ -141,6 +141,9 @@ static void answer_check(struct doctor *doctor)
 
 	took = monotonic_ms() - began;
 	doctor->status = text ? json_parse(text) : NULL;
+	doctor->guest = (doctor->status || (!text && err == EACCES)) && mounts_in_container() &&
+		!process_is_named(
+			json_int(json_object(doctor->status, "daemon"), "pid", 0), "loktfs");
 	free(text);
 	duration_spell(spelt, took);
 	if (!text)
@@ -188,7 +191,4 @@ void mounted_check(struct doctor *doctor, const char *flag)
 	doctor_add(doctor, LEVEL_OK, "mount", "", "%.300s is of type " MOUNT_TYPE "%s",
 		doctor->mount.root, doctor->allow_other ? ", for all users" : "");
 	answer_check(doctor);
-	doctor->guest = doctor->status && mounts_in_container() &&
-		!process_is_named(
-			json_int(json_object(doctor->status, "daemon"), "pid", 0), "loktfs");
 }

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "client/caller.h"
 #include "client/mounts.h"
 
 /* Whether the caller is of the group that breaks and freezes everything. */
@@ -71,14 +72,17 @@ static void volume_check(struct doctor *doctor)
 
 void rights_check(struct doctor *doctor)
 {
-	uid_t uid = geteuid();
-	const struct passwd *user = getpwuid(uid);
+	struct caller caller;
 	const char *what = "what you hold", *why = "";
 
 	if (!doctor->status)
 		return;
 	namespace_check(doctor);
 	volume_check(doctor);
+	caller_find(&caller, &doctor->mount, NULL);
+	const uid_t uid = (uid_t)caller.uid;
+	const struct passwd *user = uid == getuid() ? getpwuid(uid) : NULL;
+
 	if (uid == 0)
 		what = "everything", why = ": you are root";
 	else if (uid == doctor->owner)
