@@ -11,7 +11,7 @@ groups:
 
       # For the scrape job of Kubernetes.
       - alert: LoktMountDown
-        expr: up{job="lokt"} == 0
+        expr: up{app="lokt-metrics"} == 0
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -56,7 +56,8 @@ groups:
         annotations:
           summary: A job has failed; run lokt stats --since 1h.
 
-      # These two need `lokt last --metrics NAME...` in lokt-last.prom. They also see a job that has lost its hold.
+      # These two need `lokt last --metrics NAME...` in lokt-last.prom, or LOKT_JOBS in kubernetes/metrics.yaml.
+      # They also see a job that has lost its hold.
       - alert: LoktLastRunFailed
         expr: lokt_last_status == 2
         labels: {severity: warning}
@@ -64,8 +65,11 @@ groups:
           summary: The last run of {{ $labels.name }} has failed; run lokt last with that name.
 
       # Set the limit above the period of your jobs. A job without a known success has 0, and fires too.
+      # A new node of Kubernetes has no history, so there the latest success of any node counts.
       - alert: LoktJobMissing
-        expr: time() - lokt_last_success_timestamp_seconds > 26 * 3600
+        expr: >-
+          time() - (lokt_last_success_timestamp_seconds{app!="lokt-metrics"}
+          or max by (name) (lokt_last_success_timestamp_seconds{app="lokt-metrics"})) > 26 * 3600
         labels: {severity: critical}
         annotations:
           summary: No run of {{ $labels.name }} has succeeded for 26 hours; run lokt last with that name.

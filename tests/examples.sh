@@ -10,8 +10,8 @@ lokt_start
 # ---- what they are: short, of three languages, and each is tried below ----
 
 same "the examples" "agents.sh cluster.sh cron.sh deploy.sh gpus.py leader.py playground.sh readers.pl" \
-	"$(find "$examples" -type f -perm -100 -printf '%f\n' | sort | paste -sd ' ')"
-same "nothing else is there but the README, the alerts and the manifests" 11 "$(find "$examples" -maxdepth 1 | sed 1d | wc -l)"
+	"$(find "$examples" -maxdepth 1 -type f -perm -100 -printf '%f\n' | sort | paste -sd ' ')"
+same "nothing else is there but the README, the alerts and the manifests" 12 "$(find "$examples" -maxdepth 1 | sed 1d | wc -l)"
 for file in "$examples"/*.{sh,py,pl}; do
 	check "the README names $file" grep -qF "| \`${file##*/}\` |" "$examples/README.md"
 	[ "${file##*/}" != cluster.sh ] || continue # it makes its own mounts: see mount/cluster/cluster-example.sh

@@ -1,4 +1,5 @@
 # A nightly job that never runs beside another holder of "backup", such as a run by hand or on a host outside Kubernetes.
+# With --wait a pod waits through a freeze, instead of failing.
 apiVersion: batch/v1
 kind: CronJob
 metadata: {name: backup, namespace: jobs}
@@ -20,7 +21,7 @@ spec:
           - name: backup
             image: busybox # yours
             imagePullPolicy: IfNotPresent
-            command: [/tools/lokt, guard, backup, --timeout, 1h, --grace, 5m, --, sh, -c, 'echo "backup with token $LOKT_TOKEN"']
+            command: [/tools/lokt, guard, backup, --timeout, 1h, --wait, --grace, 5m, --, sh, -c, 'echo "backup with token $LOKT_TOKEN"']
             env:
             - {name: LOKT_MOUNT, value: /lokt/mnt}
             - {name: LOKT_OWNER, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
@@ -30,4 +31,4 @@ spec:
             - {name: tools, mountPath: /tools, readOnly: true}
           volumes:
           - {name: lokt, persistentVolumeClaim: {claimName: lokt}}
-          - {name: tools, emptyDir: {}}
+          - {name: tools, emptyDir: {medium: Memory}} # the node's disk may be noexec

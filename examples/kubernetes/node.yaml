@@ -5,6 +5,15 @@ metadata:
   name: lokt
   labels: {pod-security.kubernetes.io/enforce: privileged}
 ---
+# Some clusters, such as GKE, admit a critical pod only where a quota covers it.
+apiVersion: v1
+kind: ResourceQuota
+metadata: {name: critical-pods, namespace: lokt}
+spec:
+  hard: {pods: 10k}
+  scopeSelector:
+    matchExpressions: [{scopeName: PriorityClass, operator: In, values: [system-node-critical, system-cluster-critical]}]
+---
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {name: loktfs, namespace: lokt}
@@ -27,13 +36,23 @@ spec:
         image: loktfs
         command: [loktfs-node, serve]
         envFrom: [{configMapRef: {name: loktfs}}]
+        env:
+        - {name: LOKT_WAIT_FOR_ETCD, value: "yes"}
+        - {name: LOKT_MOUNT, value: /run/lokt/mnt}
+        - {name: PATH, value: "/var/lib/lokt:/usr/sbin:/usr/bin:/bin"} # "loktfs" is then the updated program
         securityContext: {privileged: true} # Bidirectional needs it
         resources:
           requests: {cpu: 100m, memory: 64Mi}
-        # The probes pass while etcd is away, since a restart would not help then.
-        startupProbe: {exec: {command: [cat, /run/lokt/mnt/metrics]}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 600}
-        readinessProbe: {exec: {command: [cat, /run/lokt/mnt/metrics]}, periodSeconds: 10, timeoutSeconds: 5}
-        livenessProbe: {exec: {command: [cat, /run/lokt/mnt/metrics]}, periodSeconds: 30, timeoutSeconds: 20, failureThreshold: 4}
+        # Ready means that this node grants locks.
+        readinessProbe: {exec: {command: [grep, -x, lokt_log_writable 1, /run/lokt/mnt/metrics]}, periodSeconds: 5, timeoutSeconds: 5}
+        # Only a mount that does not answer is restarted. A restart would not help while etcd is away.
+        livenessProbe:
+          exec: {command: [sh, -c, '! grep -q " /run/lokt/mnt " /proc/mounts || cat /run/lokt/mnt/metrics >/dev/null']}
+          initialDelaySeconds: 300 # for the load of a large state
+          periodSeconds: 30
+          timeoutSeconds: 20
+          failureThreshold: 4
+        terminationMessagePolicy: FallbackToLogsOnError
         volumeMounts:
         - {name: parent, mountPath: /run/lokt, mountPropagation: Bidirectional}
         - {name: state, mountPath: /var/lib/lokt}
@@ -43,8 +62,8 @@ spec:
       - {name: state, hostPath: {path: /var/lib/lokt, type: DirectoryOrCreate}}
       - {name: secret, secret: {secretName: loktfs, defaultMode: 0400}}
 ---
-# A new image rolls through this DaemonSet. On each node it hands its loktfs to the running daemon, and then only sleeps.
-# If a node refuses the program, the rollout stops there, and the old one keeps serving.
+# Another image rolls through this DaemonSet. On each node it hands its loktfs to the running daemon, and then only sleeps.
+# If a node refuses the program, the rollout stops there, and the previous program keeps serving.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {name: loktfs-update, namespace: lokt}
@@ -62,7 +81,10 @@ spec:
       initContainers:
       - name: update
         image: loktfs
-        command: [loktfs-node, update]
+        # The image of 0.3.0 never goes back, and reports success. cmp makes that a failure.
+        command: [sh, -ec, 'loktfs-node update; [ "$LOKT_FOLLOW_IMAGE" != yes ] || cmp -s /usr/sbin/loktfs /var/lib/lokt/loktfs']
+        env: [{name: LOKT_FOLLOW_IMAGE, value: "yes"}] # an older image takes effect too
+        terminationMessagePolicy: FallbackToLogsOnError
         securityContext: {privileged: true}
         volumeMounts:
         - {name: parent, mountPath: /run/lokt, mountPropagation: HostToContainer}

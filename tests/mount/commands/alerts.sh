@@ -26,7 +26,8 @@ declare -A healthy=(
 	['lokt_log_writable{job="node"']=1x20
 	['lokt_log_disk_full{job="node"']=0x20
 	['lokt_oldest_hold_seconds{job="node"']=3600+60x20
-	['up{job="lokt"']=1x20
+	['up{app="lokt-metrics"']=1x20
+	['lokt_last_success_timestamp_seconds{app="lokt-metrics",name="pods"']=-92400x20
 	['lokt_oldest_hold_seconds{job="lokt"']=90000+60x20
 	['lokt_long_hold_seconds{job="lokt",name="worker"']=90000+60x20 # a standby Deployment
 	['lokt_long_hold_seconds{job="lokt",name="backup"']=3600+60x20
@@ -59,6 +60,8 @@ story() {
 	story a last_status '2x19 0' ''
 	story a last_status 3x20 ''
 	story a last_success -92401x20 LoktJobMissing
+	story ab pods -92401x20 ''
+	story abc pods -92401x20 LoktJobMissing
 	story a serving '1x15 0x4' LoktNotServing
 	story a serving '1x19 0' ''
 	story a writable 0x20 LoktNotServing

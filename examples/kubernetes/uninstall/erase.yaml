@@ -1,0 +1,39 @@
+# Erases the state, the audit log and the program that Lokt has left on each node. See "Uninstalling" in lokt-containers(7).
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: lokt-erase
+  labels: {pod-security.kubernetes.io/enforce: privileged}
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: {name: erase, namespace: lokt-erase}
+spec:
+  selector:
+    matchLabels: {app: erase}
+  template:
+    metadata:
+      labels: {app: erase}
+    spec:
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 1
+      tolerations: [{operator: Exists}]
+      initContainers:
+      - name: erase
+        image: busybox
+        imagePullPolicy: IfNotPresent
+        workingDir: /var/lib/lokt # a mount outside Kubernetes may have its state here too
+        command:
+        - sh
+        - -ec
+        - |
+          mkdir -p node && exec 9>>node/lock
+          flock -n 9 || { echo "cannot erase the state: loktfs still runs on this node; delete its manifests first"; exit 1; }
+          rm -rf node loktfs loktfs.new loktfs.pinned
+        securityContext: {privileged: true} # or SELinux denies the node's files
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts: [{name: state, mountPath: /var/lib/lokt}]
+      containers:
+      - {name: done, image: busybox, imagePullPolicy: IfNotPresent, command: [sleep, "2147483647"]}
+      volumes:
+      - {name: state, hostPath: {path: /var/lib/lokt, type: DirectoryOrCreate}}
