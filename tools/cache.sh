@@ -130,13 +130,15 @@ cjson_provide() {
 	rm -rf "$apt"
 }
 
-# Debian has no kubelet. It comes from conda-forge if micromamba is installed, and its tests are skipped otherwise.
+# Debian has no kubelet or CoreDNS, and its Prometheus cannot find pods. They come from conda-forge if micromamba is installed,
+# and their tests are skipped otherwise.
 kubernetes_provide() {
-	[ ! -e "$cache/bin/kubelet" ] && command -v micromamba >/dev/null || return 0
-	echo "Unpacking into $cache: Kubernetes, from conda-forge"
+	[ ! -e "$cache/bin/kube-prometheus" ] && command -v micromamba >/dev/null || return 0
+	echo "Unpacking into $cache: Kubernetes, CoreDNS and Prometheus, from conda-forge"
 	logged micromamba create -y -r "$cache/mamba" -p "$cache/mamba/kubernetes" --override-channels -c conda-forge --no-deps \
-		kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 &&
-		(cd "$cache/mamba/kubernetes/bin" && install -D -t "$cache/bin" kube-apiserver kube-controller-manager kube-scheduler kubectl kubelet) ||
+		kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 coredns prometheus &&
+		(cd "$cache/mamba/kubernetes/bin" && mv prometheus kube-prometheus &&
+			install -D -t "$cache/bin" kube-apiserver kube-controller-manager kube-scheduler kubectl kubelet coredns kube-prometheus) ||
 		say "continuing without Kubernetes"
 	rm -rf "$cache/mamba"
 }

@@ -44,6 +44,11 @@ inside --cap-add CAP_SYS_ADMIN --device /dev/fuse "$IMAGE" \
 	sh -c 'mkdir -p /lokt/mnt; loktfs -o host=box /lokt/mnt && lokt guard x -- lokt status x' || fail "$(<"$T/said")"
 told "on box"
 
+# Without ca= it reads the image's CAs. With a FIFO in their place, the writer ends only once loktfs has opened them.
+inside --cap-add CAP_SYS_ADMIN --device /dev/fuse "$IMAGE" sh -ec 'bundle=/etc/ssl/certs/ca-certificates.crt
+	grep -q "BEGIN CERTIFICATE" $bundle; rm $bundle; mkfifo $bundle; mkdir /m
+	loktfs -o cluster=c,etcd=https://127.0.0.1:1 /m & timeout 60 dd if=/dev/null of=$bundle' || fail "the CAs are not read: $(<"$T/said")"
+
 # ---- jobs in containers ----
 
 M=$N lokt_start allow_other

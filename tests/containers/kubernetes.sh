@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # examples/kubernetes on a real kubelet: the refusal, the workloads, an update from 9477774, and rounds of faults.
 # LOKT_NODE is `single` or `cluster`; a cluster has a second host outside Kubernetes. LOKT_ROUNDS is 6, one of each fault.
+# A single node has the manifests of c4b3fc3, which must work with today's image.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 need kubelet kube-apiserver kube-controller-manager kube-scheduler kubectl etcd openssl
 release=$("$lib_tree/tests/promises/build-release.sh" 9477774) || case $? in
@@ -16,9 +17,14 @@ export LOKT_MOUNT=$N
 
 # apply TAG OPTIONS ALONE: the example, with these values.
 apply() {
-	rm -rf "$T/example" && cp -r "$lib_tree/examples/kubernetes" "$T/example"
+	rm -rf "$T/example" && mkdir "$T/example"
+	if [ "${LOKT_NODE:-single}" = single ]; then
+		git -C "$lib_tree" archive c4b3fc3:examples/kubernetes | tar -x -C "$T/example"
+	else
+		cp -r "$lib_tree/examples/kubernetes/." "$T/example"
+	fi
 	echo secret >"$T/example/password"
-	sed -i "/name: loktfs,/s|newTag: .*|newTag: $1}\n- {name: busybox, newName: localhost/job, newTag: '1'}|; s|- LOKT_OPTIONS=|&$2|
+	sed -i "s|newTag: .*|newTag: ${IMAGE#*:}}|; /name: loktfs,/s|newTag: .*|newTag: $1}|; s| metrics.yaml,||; s|- LOKT_OPTIONS=|&$2|
 		s|ALONE=no|ALONE=$3|; s|files: \[\]|files: [password]|" "$T/example/kustomization.yaml"
 	check "the manifests apply" kubectl apply --warnings-as-errors -k "$T/example"
 }
@@ -50,11 +56,9 @@ update_await() {
 }
 
 kubernetes_start
-shell_copy "$T/job" && rm -f "$T/job/bin/flock" && program_copy "$T/job" flock
-check "the image of the jobs" image_import "$T/job" localhost/job:1
 # The release's image has shared libraries, and the new one has none.
 shell_copy "$T/old" && program_copy "$T/old" "$release/loktfs" usr/sbin && touch -d 2020-01-01 "$T/old/usr/sbin/loktfs"
-install -t "$T/old/usr/sbin" "$lib_tree/tools/image/loktfs-node"
+git -C "$lib_tree" show c4b3fc3:tools/image/loktfs-node | install /dev/stdin "$T/old/usr/sbin/loktfs-node"
 check "the image of the release" image_import "$T/old" localhost/lokt:old
 
 # ---- as they come, the manifests refuse to give each node locks of its own ----
@@ -93,6 +97,18 @@ same "the hold" "$token" "$(jq .holder.token $N/status/worker.json)"
 for pid in $before; do
 	check "both replicas keep their processes" kill -0 "$pid"
 done
+
+# ---- the image of a release does not go back. Today's manifests do not call that a success ----
+
+update_ends() {
+	kubectl -n lokt get pods -l app=loktfs-update -o json | jq -e ".items[].status.initContainerStatuses[] |
+		select(.image == \"localhost/lokt:old\") | (.state.terminated // .lastState.terminated).exitCode == $1"
+}
+apply old "$options" $alone
+await "the old image's update" update_ends $((${#options} > 0))
+check "the new version stays" serves "${IMAGE#*:}"
+apply "${IMAGE#*:}" "$options" $alone
+update_await
 
 # ---- the workloads ----
 

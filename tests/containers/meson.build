@@ -4,3 +4,5 @@ test('image', bash, args: files('image.sh'), env: in_build, kwargs: in_container
 foreach mode : ['single', 'cluster']
   test('kubernetes-' + mode, bash, args: files('kubernetes.sh'), env: in_build + ['LOKT_NODE=' + mode], kwargs: in_containers)
 endforeach
+test('kubernetes-overlay', bash, args: files('overlay.sh'), env: in_build, kwargs: in_containers)
+test('node-script', bash, args: files('node-script.sh'), env: in_build, kwargs: in_containers)

@@ -49,8 +49,16 @@ cgroups_remove() {
 	wait_until 10 eval 'find "${groups[@]}" -depth -type d -delete; ! ls -d "${groups[@]}" | grep -q .'
 }
 
-node_enter() {
+# machine_exec COMMAND…: becomes a machine in the cgroups of $T/cgroups, which ends with the command.
+machine_exec() {
 	local group
+	while read -r group; do
+		echo 0 >"$group/cgroup.procs"
+	done <"$T/cgroups"
+	exec unshare -mnpuiCf --kill-child --mount-proc --propagation private catatonit -- "$@"
+}
+
+node_enter() {
 	[ "$(id -u)" = 0 ] || skip "containers need root"
 	[ -d /sys/fs/cgroup/freezer ] || skip "the tests of containers need version 1 of cgroups"
 	unshare -mnpuiCf --mount-proc true 2>/dev/null || skip "no namespaces here"
@@ -58,18 +66,13 @@ node_enter() {
 	: >"$T/cgroups"
 	trap cgroups_remove EXIT
 	cgroups_make
-	(
-		while read -r group; do
-			echo 0 >"$group/cgroup.procs"
-		done <"$T/cgroups"
-		LOKT_UNSHARED=1 LOKT_TEST_DIR=$T exec unshare -mnpuiCf --kill-child --mount-proc --propagation private \
-			catatonit -- bash "$lib_self"
-	)
+	(LOKT_UNSHARED=1 LOKT_TEST_DIR=$T machine_exec bash "$lib_self")
 	set -- $?
 	rm -f "$T/daemons" # these pids mean nothing here
 	exit "$1"
 }
 
+# node_furnish NAME
 node_furnish() {
 	local group controller folder
 	umount -l -a -t fuse.loktfs
@@ -81,7 +84,7 @@ node_furnish() {
 	for folder in /var/lib /var/log; do
 		mkdir -p "$T$folder" && mount --bind "$T$folder" $folder || return
 	done
-	mount -t tmpfs -o mode=755 none /run && mount --make-rshared / && hostname node1 && ip link set lo up
+	mount -t tmpfs -o mode=755 none /run && mount --make-rshared / && hostname "$1" && ip link set lo up
 }
 
 # Starts containerd, with Lokt's image in the namespace that Kubernetes uses.
@@ -119,16 +122,20 @@ shell_copy() {
 	done
 }
 
-# image_import ROOT NAME [COMMAND]: makes an image of a folder. COMMAND is the inside of a JSON array.
-image_import() (
+# image_make ROOT NAME [COMMAND]: makes the image ROOT.tar of a folder. COMMAND is the inside of a JSON array.
+image_make() (
 	mkdir "$1.image" && cd "$1.image" && tar -C "$1" -cf layer.tar . || exit
-	printf '{"architecture":"%s","os":"linux","config":{"Env":["PATH=/usr/sbin:/usr/bin:/bin"],"Cmd":[%s]},
+	printf '{"architecture":"%s","os":"linux","config":{"Env":["PATH=/usr/local/bin:/usr/sbin:/usr/bin:/bin"],"Cmd":[%s]},
 		"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
 		"$(basename "$IMAGES"/*.oci.tar .oci.tar | sed 's/.*-//')" "${3-}" "$(sha256sum <layer.tar | cut -c-64)" >config.json
 	echo "[{\"Config\":\"config.json\",\"RepoTags\":[\"$2\"],\"Layers\":[\"layer.tar\"]}]" >manifest.json
-	tar -c layer.tar config.json manifest.json | ctr images import - >/dev/null
+	tar -cf "$1.tar" layer.tar config.json manifest.json
 )
+
+image_import() {
+	image_make "$@" && ctr images import "$1.tar" >/dev/null
+}
 
 [ -n "${LOKT_UNSHARED-}" ] || node_enter
 unset http_proxy https_proxy HTTP_PROXY HTTPS_PROXY
-node_furnish || skip "cannot set up the mounts of a node here"
+node_furnish node1 || skip "cannot set up the mounts of a node here"

@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# loktfs-node without Kubernetes: which program serves after updates, rollbacks and restarts, on a disk that is noexec.
+. "$(dirname "$0")/../harness/lib.sh" || exit 1
+need busybox
+is_root || skip "a node needs root"
+own_pids env
+for folder in /run /var/lib /usr/sbin; do check "a private $folder" mount -t tmpfs -o mode=755 none $folder; done
+mount -o remount,noexec /var/lib && mkdir /var/lib/lokt
+N=/run/lokt/mnt node=(busybox sh "$lib_tree/tools/image/loktfs-node")
+version=$("$LOKT" --version | cut -d' ' -f2)
+export LOKT_EACH_NODE_ALONE=yes LOKT_FOLLOW_IMAGE=yes
+
+# image DIGIT: the image's program has that major version, and its age to match. The program 0 refuses everything.
+image() {
+	if [ "$1" = 0 ]; then
+		printf '#!/bin/sh\necho too old; exit 1\n'
+	else
+		sed "s/${version//./[.]}/$1${version:1}/g" "$LOKTFS"
+	fi | install /dev/stdin /usr/sbin/loktfs && touch -d "202$1-01-01" /usr/sbin/loktfs
+}
+update() { image "$1" && "${node[@]}" update >said 2>&1; }
+runs() { same "$1" "$2${version:1}" "$(jq -r .daemon.version $N/status.json)"; }
+stop() { kill $daemon && wait $daemon; }
+start() {
+	image "$1"
+	"${node[@]}" serve >>daemon.log 2>&1 &
+	daemon=$!
+	wait_until 10 cat $N/status.json || fail "the daemon does not start"
+}
+scrape() { PATH=$LOKT_BUILD:$PATH busybox sh "$lib_tree/tools/image/metrics" >said; }
+
+start 2
+check "an update" update 3
+runs "after an update" 3
+stop && start 2
+runs "after a restart of the older pod" 3
+check "a rollback" update 1
+runs "after a rollback" 1
+stop && start 2
+runs "after a restart of the newer pod" 1
+
+refute "a rollback that is refused" update 0
+told "too old"
+stop
+"${node[@]}" update >said 2>&1 &
+wait_until 10 pgrep -P $! -f 'sleep 1' || fail "the update does not wait for the mount: $(<said)"
+die TERM $!
+start 2
+runs "after a reboot during that rollback" 1
+
+unset LOKT_FOLLOW_IMAGE
+check "an update as released" update 4
+check "a rollback as released" update 3
+told "keeps its newer loktfs 4"
+runs "without LOKT_FOLLOW_IMAGE" 4
+stop && start 5
+runs "in a new pod" 5
+
+scrape
+told "lokt_log_writable 1"
+stop
+scrape
+told "Status: 503"
+
+# A first join is retried only on request, and SIGTERM ends the retries.
+rm -r /var/lib/lokt/node
+export LOKT_OPTIONS=cluster=test,etcd=127.0.0.1:1,ca=$T/missing
+refute "a join that fails" "${node[@]}" serve
+LOKT_WAIT_FOR_ETCD=yes "${node[@]}" serve 2>said &
+daemon=$!
+wait_until 20 eval '(($(grep -c retrying said) > 1))' || fail "it does not retry: $(<said)"
+stop || :
