@@ -15,7 +15,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: This node has no mount, or cannot be scraped; read the log of its loktfs pod.
+          summary: This node has no mount, or cannot be scraped; read the logs of its loktfs and lokt-metrics pods.
 
       - alert: LoktNotServing
         expr: min by (instance) (lokt_log_writable or lokt_cluster_state{state="serving"}) == 0

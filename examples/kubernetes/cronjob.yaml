@@ -1,5 +1,5 @@
 # A nightly job that never runs beside another holder of "backup", such as a run by hand or on a host outside Kubernetes.
-# With --wait a pod waits through a freeze, instead of failing.
+# With --wait a pod waits through a freeze, within its --timeout, instead of failing.
 apiVersion: batch/v1
 kind: CronJob
 metadata: {name: backup, namespace: jobs}

@@ -12,6 +12,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 1 # as PID 1, httpd ignores SIGTERM
+      nodeSelector: {kubernetes.io/os: linux}
       tolerations: [{operator: Exists}]
       securityContext: {runAsNonRoot: true, runAsUser: 65534, runAsGroup: 65534, seccompProfile: {type: RuntimeDefault}}
       containers:

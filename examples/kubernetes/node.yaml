@@ -30,6 +30,7 @@ spec:
       dnsPolicy: ClusterFirstWithHostNet
       automountServiceAccountToken: false
       priorityClassName: system-node-critical
+      nodeSelector: {kubernetes.io/os: linux}
       tolerations: [{operator: Exists}]
       containers:
       - name: loktfs
@@ -77,6 +78,8 @@ spec:
       hostPID: true
       hostNetwork: true
       automountServiceAccountToken: false
+      priorityClassName: system-node-critical # or a full node would stop the rollout
+      nodeSelector: {kubernetes.io/os: linux}
       tolerations: [{operator: Exists}]
       initContainers:
       - name: update

@@ -10,10 +10,10 @@ N=/run/lokt/mnt node=(busybox sh "$lib_tree/tools/image/loktfs-node")
 version=$("$LOKT" --version | cut -d' ' -f2)
 export LOKT_EACH_NODE_ALONE=yes LOKT_FOLLOW_IMAGE=yes
 
-# image DIGIT: the image's program has that major version, and its age to match. The program 0 refuses everything.
+# image DIGIT: the image's program has that major version, and its age to match. The programs 0 and 9 always fail.
 image() {
-	if [ "$1" = 0 ]; then
-		printf '#!/bin/sh\necho too old; exit 1\n'
+	if [[ $1 = [09] ]]; then
+		printf '#!/bin/sh\necho unfit; exit 1\n'
 	else
 		sed "s/${version//./[.]}/$1${version:1}/g" "$LOKTFS"
 	fi | install /dev/stdin /usr/sbin/loktfs && touch -d "202$1-01-01" /usr/sbin/loktfs
@@ -39,14 +39,30 @@ runs "after a rollback" 1
 stop && start 2
 runs "after a restart of the newer pod" 1
 
-refute "a rollback that is refused" update 0
-told "too old"
+# update_waits DIGIT: begins an update without a mount, and ends it there, since this test has one image at a time.
+update_waits() {
+	image "$1" && : >said
+	"${node[@]}" update >said 2>&1 &
+	wait_until 10 grep waiting said || fail "the update does not wait for the mount: $(<said)"
+	die TERM $!
+}
+for unfit in 0 9; do
+	refute "an image that is refused" update $unfit
+	told unfit
+	stop
+	update_waits $unfit
+	start 2
+	runs "after a reboot during that rollout" 1
+done
+
+# A node whose first image cannot start is rolled back.
 stop
-"${node[@]}" update >said 2>&1 &
-wait_until 10 pgrep -P $! -f 'sleep 1' || fail "the update does not wait for the mount: $(<said)"
-die TERM $!
-start 2
-runs "after a reboot during that rollback" 1
+rm /var/lib/lokt/loktfs*
+update_waits 2
+image 9
+refute "the pod's own program" "${node[@]}" serve
+start 9
+runs "at the next start" 2
 
 unset LOKT_FOLLOW_IMAGE
 check "an update as released" update 4
@@ -58,6 +74,8 @@ runs "in a new pod" 5
 
 scrape
 told "lokt_log_writable 1"
+LOKT_JOBS="backup a/b" scrape
+told "Status: 503"
 stop
 scrape
 told "Status: 503"

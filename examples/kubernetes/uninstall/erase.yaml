@@ -17,10 +17,11 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 1
+      nodeSelector: {kubernetes.io/os: linux}
       tolerations: [{operator: Exists}]
       initContainers:
       - name: erase
-        image: busybox
+        image: busybox # or any with sh and flock, which the image of Lokt lacks
         imagePullPolicy: IfNotPresent
         workingDir: /var/lib/lokt # a mount outside Kubernetes may have its state here too
         command:
@@ -29,7 +30,7 @@ spec:
         - |
           mkdir -p node && exec 9>>node/lock
           flock -n 9 || { echo "cannot erase the state: loktfs still runs on this node; delete its manifests first"; exit 1; }
-          rm -rf node loktfs loktfs.new loktfs.pinned
+          rm -rf node loktfs loktfs.new loktfs.next loktfs.pinned loktfs.turn $(grep -ls " $PWD/node" progress.* || :)
         securityContext: {privileged: true} # or SELinux denies the node's files
         terminationMessagePolicy: FallbackToLogsOnError
         volumeMounts: [{name: state, mountPath: /var/lib/lokt}]
