@@ -27,7 +27,7 @@ node_boot() {
 	: >"$T/cgroups"
 	cgroups_make
 	{ declare -f && declare -p T R CNI IMAGES IMPORTS && echo "node_run $1"; } >"$T/init"
-	machine_exec bash -O extglob "$T/init" &
+	machine_exec bash -O extglob "$T/init" 2>>"$T/init.log" &
 	disown
 	wait_until 20 pgrep -P $! || fail "node$1 does not boot"
 	node_init[$1]=$(pgrep -P $!)
