@@ -107,12 +107,12 @@ stop_painter() {
 	return 1
 }
 
-# all_paint: each of 16 has a tile.
+# all_paint: each of 16 has a tile. On a slow machine a worker loses its tile by the TTL, and claims a further one.
 all_paint() {
 	local marks
 	marks=$(<"$T/crash/mosaic.claims")
 	marks=${marks//[!c]/}
-	[ ${#marks} = 16 ]
+	[ ${#marks} -ge 16 ]
 }
 
 # (The lock to commit under is frozen, so that it is not over before that.)
