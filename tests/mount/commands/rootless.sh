@@ -5,7 +5,7 @@
 others_ready
 cp "$LOKT" bin
 export LOKT_MOUNT=$M
-rootless() { as $ada unshare -rmpf --mount-proc "$@" >said 2>&1; }
+rootless() { as "$ada" unshare -rmpf --mount-proc "$@" >said 2>&1; }
 rootless true || skip "no user namespaces here"
 
 lokt_start allow_other
