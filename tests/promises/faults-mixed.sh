@@ -6,5 +6,5 @@
 "$lib_tree/tests/histories/run" --cluster --faults 12 --from "$OLD" --dir "$T" >"$T/out" 2>&1
 code=$?
 [ $code -ne 77 ] || skip "$(<"$T/out")"
-[ $code -eq 0 ] || fail "$(<"$T/out")"
+[ $code -eq 0 ] || fail "$(cat "$T/out" && tail -n 6 "$T"/lokt-history.*/h?/daemon.log)"
 cat "$T/out"
