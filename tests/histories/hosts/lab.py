@@ -1,5 +1,6 @@
 """A test cluster: three members of etcd and five hosts, each in a network namespace of its own."""
 
+import contextlib
 import ctypes
 import os
 import re
@@ -11,8 +12,8 @@ from pathlib import Path
 from typing import Any, Optional
 
 from mount import Mount
-from process import Diary
-from servers import command, mount_start, status, until
+from process import Diary, children_of
+from servers import Process, command, mount_start, status, until
 
 from .etcd import MEMBERS, QUOTA, Etcd
 from .network import Network
@@ -76,11 +77,22 @@ class Host(Mount):
             if self.is_refused():
                 self.advance(in_place=False)
             daemon = mount_start(self.command, f"state={self.state},{self.options}", self.path, self.messages)
-            until(f"{self.name} answers", lambda: daemon.poll() is not None or self.status(), pause=0.02)
+            until(f"{self.name} answers", lambda: daemon.poll() is not None or self.answers(daemon), pause=0.02)
             return daemon.poll() is None
 
         until(f"{self.name} is mounted (see its daemon.log)", attempt)
-        self.look()
+
+    def answers(self, daemon: Process) -> bool:
+        """Waits for a starting daemon, and kills it if it is refused. It would try each new checkpoint for 64 s."""
+        def kill_if_refused() -> None:
+            if daemon.poll() is None and self.is_refused():
+                for pid in daemon.pid, *children_of(daemon.pid):
+                    with contextlib.suppress(ProcessLookupError):
+                        os.kill(pid, signal.SIGKILL)
+                daemon.wait()
+
+        self.look(kill_if_refused)
+        return True
 
     def is_refused(self) -> bool:
         """Returns true if the cluster has begun newer rules while this host's old daemon had no session."""
