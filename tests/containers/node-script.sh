@@ -39,6 +39,14 @@ runs "after a rollback" 1
 stop && start 2
 runs "after a restart of the newer pod" 1
 
+# Half a copy must not take the last room of the log.
+mount -o "remount,noexec,size=$(($(du -sk /var/lib | cut -f1) + 64))k" /var/lib
+refute "an update on a full disk" update 3
+told "free some space"
+check "a lock after that" "$LOKT" guard x --mount $N -- true
+same "what it leaves" "loktfs loktfs.pinned" "$(cd /var/lib/lokt && echo loktfs*)"
+mount -o remount,noexec,size=50% /var/lib
+
 # update_waits DIGIT: begins an update without a mount, and ends it there, since this test has one image at a time.
 update_waits() {
 	image "$1" && : >said
