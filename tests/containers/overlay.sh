@@ -103,5 +103,9 @@ same "what stays on the nodes" "" "$(find node*/var/lib/lokt -name node -o -name
 if [ "$count" != 1 ]; then
 	volumes_add
 	follow secret.sh
-	check "the import" kubectl -n lokt exec -i ds/loktfs -- lokt import - <lokt.json
+	follow 'lokt import'
+	await "the workloads that stayed" waiting worker 1
 fi
+check "a job of the user's stays" kubectl -n jobs get job/now
+follow claim.yaml
+refute "the namespace of the jobs" kubectl get namespace jobs
