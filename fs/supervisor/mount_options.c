@@ -161,8 +161,12 @@ static int option_parse(
 		def->at - offsetof(struct options, settings) < sizeof(struct settings);
 	if (def->parse(def, value, options))
 		return 0;
-	message(LOG_ERR, "invalid value '%s' for the option %s; see loktfs --help",
-		value ? password_hide(value, shown) : "", def->word);
+	const bool names_group = value && *value && def->at == offsetof(struct options, admins);
+
+	message(LOG_ERR, "invalid value '%s' for the option %s%s",
+		value ? password_hide(value, shown) : "", def->word,
+		names_group ? ": there is no such group; create it, or name another"
+			    : "; see loktfs --help");
 	return OPTIONS_USAGE;
 }
 

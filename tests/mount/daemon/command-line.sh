@@ -46,6 +46,7 @@ for option in ttl=banana ttl= ttl ttl=0 ttl=-1 ttl=721h timeout=x freeze_ttl=non
 	max_leases=/1 max_freezes=1/x max_readers=1/2/3 max_names=99999999999999999999; do
 	refuses "$option" "${option%%=*}" -o "state=$S,$option" "$M"
 done
+refuses "an unknown group" 'no such group' -o "state=$S,admins=no-such-group-here" "$M"
 refuses "read-only" 'read-only' -o "state=$S,ro" "$M"
 refuses "remount" 'unmount' -o "state=$S,remount" "$M"
 refuses "drop_privileges" 'drop_privileges' -o "state=$S,drop_privileges" "$M"
