@@ -30,7 +30,8 @@ static void advise(const struct options *options, const struct served *served, b
 		: word_quote(words[2], options->state);
 
 	if (served->unit)
-		snprintf(command, sizeof(command), "systemctl restart loktfs@%s",
+		snprintf(command, sizeof(command),
+			"sudo lokt mount %s or systemctl restart loktfs@%s", mountpoint,
 			word_quote(words[3], served->unit));
 	else if (*served->cluster)
 		snprintf(command, sizeof(command),

@@ -124,7 +124,7 @@ instance=$(sed 's,^/,,; s,-,\\x2d,g; s,/,-,g' <<<"$M")
 rm -r $default
 S=$default/$instance leave leases/build
 forget
-refuses "$M" "systemctl restart loktfs@'$instance',"
+refuses "$M" "sudo lokt mount $M or systemctl restart loktfs@'$instance',"
 as=(as_user)
 refuses "$M" "Permission denied" "systemctl restart"
 rm -r $default
