@@ -99,7 +99,9 @@ bool args_take_time(struct args *args, int64_t *ms)
 		args_refuse(args,
 			"the duration is given twice, as '%s' and with --ttl; leave one out", text);
 	else
-		args_refuse(args, "it takes NAME and a duration like 10m or 1h30m, not '%s'", text);
+		args_refuse(args,
+			"it takes NAME and a duration like 10m or 1h30m (up to 30 days), not '%s'",
+			text);
 	return false;
 }
 

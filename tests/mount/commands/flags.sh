@@ -74,6 +74,8 @@ for ttl in 31d 5w -1 '' 5parsecs 31536000 1m1h 1h30; do
 	code 64 freeze x --ttl "$ttl"
 	told "takes a duration"
 done
+code 64 freeze x 31d
+told "up to 30 days"
 code 0 freeze x --ttl "30 days"
 told "x is frozen for 30 d"
 code 0 unfreeze x
