@@ -186,8 +186,7 @@ static void outcome_print(const struct launch *launch, bool started)
 
 	path_resolve(point, named && *named ? named : launch->point);
 	if (!mounts_is_within(point, launch->point) || (!alone && (started || !named)))
-		say("commands may use another lokt mount, which does not exclude this one; to use "
-		    "this "
+		say("commands may use another lokt mount, which may have other locks; to use this "
 		    "one: export LOKT_MOUNT=%s",
 			word_quote(word, launch->point));
 	else if (alone && started && !named && (geteuid() != 0 || launch->allow_other))
