@@ -57,6 +57,13 @@ bool caller_owns(const struct caller *caller, const cJSON *item)
 	return caller_is_user(caller, item) && json_is(item, "owner", caller->owner);
 }
 
+bool caller_runs(const struct caller *caller, const cJSON *holder)
+{
+	return caller_owns(caller, holder) ||
+		(caller_is_user(caller, holder) &&
+			label_is_run(json_text(holder, "owner"), caller->owner));
+}
+
 const cJSON *caller_lease(const struct caller *caller, const cJSON *status)
 {
 	json_each(holder, status, "holders")

@@ -26,6 +26,9 @@ bool caller_is_user(const struct caller *caller, const cJSON *item);
 /* Returns true if it also has the caller's label. Agents share a user, so a hold under another label is not the caller's. */
 bool caller_owns(const struct caller *caller, const cJSON *item);
 
+/* Returns true if the caller owns a hold, or if that is the lease of its guard --grace. */
+bool caller_runs(const struct caller *caller, const cJSON *holder);
+
 /* Returns the caller's lease among the holders in the status of a name, or NULL. */
 const cJSON *caller_lease(const struct caller *caller, const cJSON *status);
 

@@ -245,7 +245,7 @@ static void release_advise(
 		return;
 	}
 	stop_advise(advice, holder, caller);
-	if (caller_owns(caller, holder) && json_count(status, "holders") == 1) {
+	if (caller_runs(caller, holder) && json_count(status, "holders") == 1) {
 		kill_advise(advice, holder, "");
 		force_advise(
 			advice, status, "force-releases your own hold, if its process is stuck");

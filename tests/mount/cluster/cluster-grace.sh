@@ -34,6 +34,8 @@ check "the job has outlasted all three" runs long
 same "its token" "$token" "$(status long .holder.token)"
 on b
 code 2 guard long -n -- true
+code 2 why long
+told "force-releases your own hold"
 on a
 code 2 unmount "$M"
 told "long is held"
