@@ -24,7 +24,7 @@ chown -R "$user" "$T/home"
 
 # shell CODE: runs it in a new shell of the user, in the checkout.
 shell() {
-	as_user env -i -C "$tree" HOME="$home" PATH=/usr/bin:/bin CFLAGS=-O0 BRANCH=feature/login bash -ec "$1"
+	as_user env -i -C "$tree" HOME="$home" PATH=/usr/bin:/bin CFLAGS=-O0 BUILD_ID=41 bash -ec "$1"
 }
 
 # lines LANGUAGE: those of all such blocks.
