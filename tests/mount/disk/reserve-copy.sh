@@ -7,13 +7,16 @@ need jq etcd
 [ "$(id -u)" = 0 ] || skip "mounting a tmpfs needs root"
 mount -t tmpfs -o size=256k,mode=700 lokt-test "$S" 2>/dev/null || skip "no tmpfs can be mounted here"
 lokt_start
+# A thread writes the copy later. It has no reserve before its first lines, and the metrics follow its work.
+: <"$L/first"
+wait_until 10 eval 'stored_log | grep -q first' || fail "the copy has no first line"
 for ((i = 0; i < 250; i++)); do
 	((i % 10)) || cat /dev/zero >>"$S/ballast" 2>/dev/null
 	: <"$L/job" || fail "grant $i"
 done
 : <"$L/last"
 wait_until 10 happened '.event == "release" and .name == "last"' || fail "the copy misses the last line"
-check "history was given up" grep -q '^lokt_log_dropped_bytes_total [1-9]' "$M/metrics"
+wait_until 10 grep '^lokt_log_dropped_bytes_total [1-9]' "$M/metrics" || fail "no history was given up"
 cat "$M/audit.jsonl" >"$T/log"
 verify_chain "$T/log" '*'
 lokt_stop
