@@ -71,7 +71,7 @@ static void checkpoint_ask(struct cluster *cluster, int64_t version)
 		.key = cluster->pointer_key, .test = ETCD_VERSION_IS, .version = version};
 	if (!bytes.failed) {
 		txn_append(cluster, &call, BATCH_ASK, (struct bytes){bytes.data, bytes.len}, &room);
-		call_once(cluster, &call);
+		call_unretried(cluster, &call);
 	}
 	text_finish(&bytes);
 }

@@ -178,7 +178,7 @@ bool retry_call_ends(
 	struct cluster *cluster, struct retry_call *retry_call, const struct etcd_reply *reply);
 
 /* Sends a call to etcd without retries. The reply is ignored. */
-void call_once(struct cluster *cluster, struct etcd_call *call);
+void call_unretried(struct cluster *cluster, struct etcd_call *call);
 
 /* Returns a new unique id for a call to etcd. */
 uint64_t call_id(struct cluster *cluster);

@@ -101,7 +101,7 @@ bool retry_call_ends(
 	return false;
 }
 
-void call_once(struct cluster *cluster, struct etcd_call *call)
+void call_unretried(struct cluster *cluster, struct etcd_call *call)
 {
 	struct retry_call once;
 

@@ -156,7 +156,7 @@ static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 		}
 	}
 	if (left > 0)
-		call_once(cluster, &call);
+		call_unretried(cluster, &call);
 }
 
 /* The first host that presides tells the log. The others read so that they can take over without delay, and tell only if
