@@ -1,4 +1,4 @@
-/* What loktfs and lokt doctor advise where the right to mount is missing. */
+/* What loktfs and lokt doctor advise where the right to mount or unmount is missing. */
 #ifndef CORE_MOUNT_ADVICE_H
 #define CORE_MOUNT_ADVICE_H
 
@@ -12,6 +12,11 @@
 /* no_new_privs makes the kernel ignore the setuid bit of fusermount3. */
 #define ADVICE_PRIVILEGES                                                                          \
 	"mount as root, or drop the container's no-new-privileges or the unit's NoNewPrivileges="
+
+/* fusermount3 unmounts for a user only what it finds in this file. systemd and Docker make it, but a bare root lacks it. */
+#define MTAB "/etc/mtab"
+#define MTAB_MISSING "fusermount3 cannot unmount for a user without " MTAB
+#define ADVICE_MTAB "as root, run ln -s ../proc/self/mounts " MTAB
 
 /* The folders are those of profiles/apparmor.d/fusermount3 in AppArmor's source. Ubuntu has it since 25.04. */
 #define ADVICE_PROFILE                                                                             \

@@ -13,6 +13,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/base/mount_advice.h"
 #include "core/base/word.h"
 #include "message.h"
 #include "proc.h"
@@ -32,7 +33,11 @@ bool mountpoint_unmount(const char *path)
 		execlp("fusermount3", "fusermount3", "-uqz", "--", path, (char *)NULL);
 		_exit(127);
 	}
-	return child > 0 && waitpid(child, &status, 0) == child && status == 0;
+	if (child > 0 && waitpid(child, &status, 0) == child && status == 0)
+		return true;
+	if (geteuid() != 0 && access(MTAB, F_OK) != 0)
+		message(LOG_ERR, "%s stays mounted: " MTAB_MISSING "; " ADVICE_MTAB, path);
+	return false;
 }
 
 /* Reads the next mount. False at the end. */

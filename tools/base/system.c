@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "core/base/mount_advice.h"
 #include "output.h"
 
 #define BUILD_FOLDER "/tools/playground" /* of this program, below lokt in a build directory */
@@ -214,6 +215,7 @@ bool point_mounted(const char *path)
 void mount_detach(const char *path)
 {
 	pid_t child;
+	int status = 0;
 
 	if (umount2(path, MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
 		return;
@@ -221,7 +223,9 @@ void mount_detach(const char *path)
 	if (child == 0)
 		program_run((const char *[]){"fusermount3", "-uzq", "--", path, NULL});
 	if (child > 0)
-		waitpid(child, NULL, 0);
+		waitpid(child, &status, 0);
+	if (status != 0 && geteuid() != 0 && access(MTAB, F_OK) != 0)
+		say("%s stays mounted: " MTAB_MISSING "; " ADVICE_MTAB, path);
 }
 
 void point_detach(const char *path)

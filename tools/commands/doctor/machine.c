@@ -97,6 +97,8 @@ static void helper_check(struct doctor *doctor)
 		doctor_add(doctor, unless_mounted(doctor), "fusermount3",
 			"as root, run chown root and chmod u+s on it", "%.200s is not setuid root",
 			path);
+	else if (!root && access(MTAB, F_OK) != 0)
+		doctor_add(doctor, LEVEL_WARN, "fusermount3", ADVICE_MTAB, MTAB_MISSING);
 	else
 		doctor_add(doctor, LEVEL_OK, "fusermount3", "", "%.200s", path);
 }

@@ -173,6 +173,10 @@ static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
 	while (server > 0 && (process_runs(server) || process_runs(supervisor)) &&
 		monotonic_ms() < end_ms)
 		sleep_ms(10);
+	/* The daemon could not unmount. A second try shows the reason here. */
+	launch_look(launch, point);
+	if (server > 0 && launch->state == POINT_DEAD)
+		mount_detach(point);
 	if (!mounts_find(point, &(struct mount_line){0}))
 		return true;
 	say("%s is still mounted; run %s doctor", point, advice_lokt());
