@@ -5,14 +5,14 @@ mount_both = ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'f
 # These run in the released build only.
 mount_once = ['alerts', 'boot', 'boot-early', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'cluster-sight', 'completion', 'fstab', 'guard-compare', 'guide', 'idioms', 'install', 'late-disk', 'manual', 'mosaic',
   'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'own-unit', 'package', 'readme', 'root-install', 'services', 'spellings',
-  'unit', 'unit-edited', 'unit-stop', 'upgrade-odd', 'upgrade-unfit', 'week']
+  'unit', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-odd', 'upgrade-unfit', 'week']
 # Only tools/test --all runs these.
-mount_extra = ['boot', 'boot-early', 'busy', 'cluster-manual', 'cluster-renewal', 'guard-compare', 'late-disk', 'mosaic-scale', 'mosaic-scenes', 'own-unit', 'package', 'readme', 'root-install', 'services', 'unit-edited', 'unit-stop', 'upgrade-unfit', 'week']
+mount_extra = ['boot', 'boot-early', 'busy', 'cluster-manual', 'cluster-renewal', 'guard-compare', 'late-disk', 'mosaic-scale', 'mosaic-scenes', 'own-unit', 'package', 'readme', 'root-install', 'services', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-unfit', 'week']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-grace', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-slow-load', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-compare', 'guard-job', 'idioms', 'mosaic',
   'mosaic-modes', 'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'readme', 'root-install', 'spellings', 'survive-ends',
-  'survive-supervisor', 'twin', 'unit', 'upgrade-odd', 'week']
+  'survive-supervisor', 'twin', 'unit', 'unstable', 'upgrade-odd', 'week']
 # These need programs of tests/histories or tests/cluster, which register them. `debian` is registered below.
 mount_scripts = {}
 elsewhere = ['cluster-planted', 'debian', 'histories', 'jobs-caught', 'planted']

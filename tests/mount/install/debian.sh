@@ -6,7 +6,7 @@ export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-2400}
 
 need git
 git -C "$lib_tree" rev-parse HEAD >/dev/null 2>&1 || skip "this is no checkout"
-debian_make sudo,git,make
+debian_make trixie sudo,git,make
 check "the group sudo" chroot "$DEBIAN" usermod -aG sudo ada
 echo 'ada ALL=(ALL) NOPASSWD: ALL' | install -m 440 /dev/stdin "$DEBIAN/etc/sudoers.d/ada"
 check "the repository" git clone -q --bare --no-local "$lib_tree" "$DEBIAN/srv/lokt.git"

@@ -8,7 +8,7 @@
 need git jq systemd-nspawn nsenter pgrep
 own_mounts
 release=$("$lib_tree/tests/promises/build-release.sh" c4b3fc3) || { code=$? && echo "$release" && exit $code; }
-debian_make rsync
+debian_make trixie rsync
 mkdir "$DEBIAN/srv/lokt"
 git -C "$lib_tree" archive HEAD | tar -x -C "$DEBIAN/srv/lokt" || fail "cannot copy the last commit"
 debian_run root >said 2>&1 <<'END' || skip "cannot make a Debian 13: $(tail -n 1 said)"

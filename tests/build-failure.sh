@@ -1,0 +1,42 @@
+#!/usr/bin/env bash
+# When the build fails, tools/quickstart and tools/install show the compiler's error, and blame only a version that is too old.
+set -u
+tools=$(realpath "$(dirname "$0")/../tools")
+T=$(mktemp -d) && cd "$T" || exit 1
+trap 'rm -rf "$T"' EXIT
+mkdir -p bin tools && cp "$tools"/{quickstart,install,build.sh} tools
+ln -s "$(type -P true)" tools/deps
+PATH=$T/bin:$PATH
+
+fail() {
+	printf 'FAIL: %s; it said:\n%s\n' "$1" "$(<said)"
+	exit 1
+}
+
+# fails_with PATTERN: each of the two fails, and says that.
+fails_with() {
+	local command
+	for command in tools/quickstart "tools/install --prefix $T/prefix"; do
+		! $command >said 2>&1 || fail "$command succeeds"
+		grep -qE -e "$1" said || fail "$command does not say '$1'"
+	done
+}
+
+# The error comes first, and many lines of notes follow it.
+echo '#error the cause' >broken.c
+for ((line = 0; line < 40; line++)); do
+	echo '#warning a note'
+done >>broken.c
+cat >meson.build <<'END'
+project('broken', 'c')
+alias_target('installed', executable('loktfs', 'broken.c'), executable('lokt', 'broken.c'))
+END
+fails_with 'broken.c:1:.*the cause'
+! grep -qE 'old|later' said || fail "it blames a version"
+
+printf '#!/bin/sh\necho glibc 2.31\n' | install /dev/stdin bin/getconf
+fails_with '^glibc 2.31 is too old: Lokt needs 2.34 or later$'
+
+rm -r build
+echo "dependency('no-such-library')" >>meson.build
+fails_with 'ERROR: .*no-such-library'

@@ -1,0 +1,35 @@
+# shellcheck shell=sh
+# How tools/quickstart and tools/install run a step of the build, and explain its failure.
+
+# if_older NAME OLDEST VERSION: prints a line if that version is known and older.
+if_older() {
+	[ -z "$3" ] || printf '%s\n' "$2" "$3" | sort -CV || echo "$1 $3 is too old: Lokt needs $2 or later"
+}
+
+# Prints a line for each part of this machine that is too old.
+too_old() {
+	if_older meson 0.61 "$(meson --version)"
+	if_older libfuse 3.10 "$(pkg-config --modversion fuse3)"
+	if_older cJSON 1.7.13 "$(pkg-config --modversion libcjson)"
+	if_older OpenSSL 3.0 "$(pkg-config --modversion libcrypto)"
+	if_older glibc 2.34 "$(getconf GNU_LIBC_VERSION | cut -d ' ' -f 2)"
+	if_older gcc 11 "$(${CC:-cc} -v 2>&1 | sed -n 's/^gcc version \([0-9.]*\).*/\1/p')"
+} 2>/dev/null
+
+# Copies what explains a failure: the output of ninja's first failed command, or else the last lines.
+failure_cut() {
+	awk '/^FAILED: / && !failed++ { getline; shown = 1; next }
+		/^\[[0-9]+\/[0-9]+\] |^ninja: / { shown = 0; next }
+		shown { print }
+		{ lines[++count] = $0 }
+		END { if (!failed) for (i = count > 30 ? count - 29 : 1; i <= count; i++) print lines[i] }'
+}
+
+# build_step COMMAND…: runs meson or ninja quietly. If that fails, it says why and exits.
+build_step() {
+	said=$("$@" 2>&1) && return
+	printf '%s\n' "$said" | failure_cut >&2
+	echo "tools/${0##*/}: the build failed, for the reason above" >&2
+	too_old >&2
+	exit 1
+}
