@@ -7,7 +7,7 @@
 #
 # The functions are about the mount $M. PREFIX begins the names of their locks and files.
 need flock python3
-RELEASE=${LOKT_RELEASE:-c4b3fc3}
+RELEASE=${LOKT_RELEASE:-42db032}
 OLD=$("$lib_tree/tests/promises/build-release.sh" "$RELEASE") || {
 	code=$?
 	echo "$OLD"
@@ -64,6 +64,12 @@ upgrade() {
 	wait_until 5 served_by "$NEW" || fail "the release still serves $M"
 	lokt_started
 	wait_until 15 shows '(.cluster.state // "serving") == "serving"' || fail "$M does not serve after its upgrade"
+}
+
+# downgrade: the release takes the mount back.
+downgrade() {
+	local release=$OLD
+	OLD=$NEW NEW=$release upgrade
 }
 
 # shows FILTER: the filter is true of status.json.

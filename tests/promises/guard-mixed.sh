@@ -4,7 +4,7 @@
 flights shared
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 
-RELEASE=${LOKT_RELEASE:-c4b3fc3}
+RELEASE=${LOKT_RELEASE:-42db032}
 old=$("$lib_tree/tests/promises/build-release.sh" "$RELEASE") || { code=$?; echo "$old"; exit $code; }
 export LOKT_MOUNT=$M
 ttl=$((${LOKT_TEST_PATIENCE:-3} * 1000))ms
@@ -107,11 +107,15 @@ passed() {
 	returns paused "$1"
 }
 
-code 1 guard nightly --every 1h --retry 1m -- true
-told "too old for these options"
-
-# The log of a release does not say which grant had `latest`.
-passed 0 --shared
+if [ "$RELEASE" = 9477774 ] || [ "$RELEASE" = c4b3fc3 ]; then
+	code 1 guard nightly --every 1h --retry 1m -- true
+	told "too old for these options"
+	passed 0 --shared # its log does not say which grant had `latest`, so each one of the same mode counts
+else
+	code 3 guard nightly --every 1h -- sh -c 'exit 3'
+	code 0 guard nightly --every 1h --retry 1ms -w 1m -- true
+	passed 0
+fi
 passed 2 --latest
 
 if [ "$RELEASE" != 9477774 ]; then

@@ -57,14 +57,19 @@ else
 	done
 fi
 code 3 guard untold -- sh -c 'exit 3'
-code 1 guard nightly --every 1h --retry 1m -- true
-told "too old"
-release_is_early || : <"$L/nightly@every=1h"
+if release_is_before 0.4.0; then
+	code 1 guard nightly --every 1h --retry 1m -- true
+	told "too old"
+	release_is_early || : <"$L/nightly@every=1h"
+else
+	code 3 guard nightly --every 1h --mount "$T/early" -- sh -c 'exit 3'
+	code 0 guard nightly --every 1h --retry 1ms -w 1m -- true
+fi
 
 on early
 upgrade
 on late
 rules_awaited
-release_is_early || code 2 guard nightly --every 1h --retry 1ms -n -- true # its outcome is not known
+release_is_early || code 2 guard nightly --every 1h --retry 1ms -n -- true # it has not reported a failure
 imports "$T/saved" early
 wait_until 5 logs_agree early late || fail "the logs differ: $(diff early/audit.jsonl late/audit.jsonl)"

@@ -12,6 +12,7 @@ foreach release, parts : {
   '8bc865d': ['single', 'cluster', 'playground', 'surface'],
   '9477774': ['single', 'cluster', 'export', 'export-cluster', 'playground', 'surface', 'surface-cluster'],
   'c4b3fc3': ['single', 'cluster', 'export', 'export-cluster', 'notes', 'names', 'surface', 'surface-cluster'],
+  '42db032': ['single', 'cluster', 'export', 'export-cluster', 'notes', 'machines', 'surface', 'surface-cluster'],
 }
   foreach part : parts
     test('promises-@0@-@1@'.format(release, part), bash, args: [files('check-' + release), part], suite: ['mount', 'once'],
@@ -31,7 +32,7 @@ endforeach
 foreach name : ['faults-mixed', 'import-mixed', 'ranges-mixed']
   upgrades += {'promises-' + name: files(name + '.sh')}
 endforeach
-foreach release : ['8bc865d', '9477774', 'c4b3fc3']
+foreach release : ['8bc865d', '9477774', 'c4b3fc3', '42db032']
   guard_mixed = release == '8bc865d' ? {} : {'promises-guard-mixed': files('guard-mixed.sh')}
   foreach name, script : upgrades + guard_mixed
     test(name + '-from-' + release, bash, args: script, suite: ['mount', 'once', 'extra'], timeout: limit, priority: 1,

@@ -152,9 +152,15 @@ migrated() {
 }
 wait_until 10 migrated || fail "the cluster still needs etcd's history"
 catch_up c
-"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
-told "version 4 of the rules"
-check "this build still serves" served_by "$NEW"
+if release_is_before 0.4.0; then
+	"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
+	told "version 4 of the rules"
+	check "this build still serves" served_by "$NEW"
+else
+	downgrade # the release has the same rules, so a host can go back
+	all_work
+	holds_kept a b c
+fi
 
 touch enough
 finished "${workers[@]}"

@@ -37,10 +37,13 @@ def flags(commands: str) -> Outputs:
             for command in commands.split()}
 
 
-def metrics() -> dict[str, None]:
+def metrics_in(text: str) -> dict[str, None]:
     """Returns each name with its type, and with the names of its labels."""
-    text = read("m/metrics").decode()
     return words(r"(?m)^# TYPE (.*)", text) | words(r"(?m)^lokt_\S+", re.sub(r'="[^"]*"', "", text))
+
+
+def metrics() -> dict[str, None]:
+    return metrics_in(read("m/metrics").decode())
 
 
 def lacking(name: str, value: Any) -> list[str]:
