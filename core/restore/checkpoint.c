@@ -74,7 +74,7 @@ void node_record(const struct node *node, struct record *record)
 }
 
 /* Writes everything about a file, with its first name if it has one. */
-static void node_write(const struct node *node, const struct entry *entry, struct text *text)
+static void node_write(const struct node *node, const struct dentry *entry, struct text *text)
 {
 	struct record record;
 
@@ -86,7 +86,7 @@ static void node_write(const struct node *node, const struct entry *entry, struc
 	record_write_part(&record, text);
 }
 
-static bool is_first_name(const struct entry *entry)
+static bool is_first_name(const struct dentry *entry)
 {
 	return entry->node->names.next == &entry->same;
 }
@@ -94,7 +94,7 @@ static bool is_first_name(const struct entry *entry)
 /* Writes the files of a tree. */
 static void tree_write(const struct node *root, struct text *text)
 {
-	for (const struct entry *entry = NULL; (entry = entry_after(root, entry));)
+	for (const struct dentry *entry = NULL; (entry = entry_after(root, entry));)
 		if (is_first_name(entry))
 			node_write(entry->node, entry, text);
 }
@@ -103,7 +103,7 @@ static void tree_write(const struct node *root, struct text *text)
 static void names_write(const struct node *node, struct text *text)
 {
 	list_each(item, following, &node->names) {
-		const struct entry *entry = container_of(item, struct entry, same);
+		const struct dentry *entry = container_of(item, struct dentry, same);
 		struct record record = record_new(RECORD_LINK, 0);
 
 		if (is_first_name(entry))

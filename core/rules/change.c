@@ -9,7 +9,7 @@
 /* What a change refers to in the current state. NULL: it does not exist. */
 struct sight {
 	struct node *node, *folder, *to;
-	struct entry *at, *over;
+	struct dentry *at, *over;
 };
 
 static struct node *folder_find(const struct engine *engine, const struct location *place)
@@ -46,7 +46,7 @@ static bool lies_in(const struct node *folder, const struct node *node)
 
 /* Checks whether a new name may be created there. */
 static enum err free_check(
-	const struct node *folder, const struct location *place, const struct entry *taken)
+	const struct node *folder, const struct location *place, const struct dentry *taken)
 {
 	if (!folder)
 		return ERR_ABSENT;
@@ -74,13 +74,13 @@ static enum err link_check(const struct sight *sight, const struct change *chang
 		return ERR_ABSENT;
 	if (sight->node->type == NODE_FOLDER)
 		return ERR_PERMISSION;
-	const struct entry *name = container_of(sight->node->names.next, struct entry, same);
+	const struct dentry *name = container_of(sight->node->names.next, struct dentry, same);
 
 	return node_is_in_run(name->folder) == node_is_in_run(sight->folder) ? OK : ERR_CROSSING;
 }
 
 /* Checks whether unlink(2) may remove a file, or rmdir(2) a folder. */
-static enum err remove_check(const struct entry *entry, enum node_type type)
+static enum err remove_check(const struct dentry *entry, enum node_type type)
 {
 	if (!entry)
 		return ERR_ABSENT;
@@ -131,7 +131,7 @@ static enum err change_check(
 
 /* Returns true if this user may remove or replace a name. All users may write to run/ and files/, but only the owner
  * of a file or a privileged user may remove it there. In other folders the modes decide, and the host checks them. */
-static bool entry_is_open_to(const struct entry *entry, const struct actor *who)
+static bool entry_is_open_to(const struct dentry *entry, const struct actor *who)
 {
 	return !entry || entry->folder->number >= NODE_FIRST || who->privileged ||
 		entry->node->uid == who->uid;
@@ -202,7 +202,7 @@ const char *change_path(struct effects *fx, const struct node *node)
 {
 	if (list_empty(&node->names))
 		return NULL;
-	const struct entry *entry = container_of(node->names.next, struct entry, same);
+	const struct dentry *entry = container_of(node->names.next, struct dentry, same);
 
 	return path_note(fx, entry->folder, entry->name);
 }
@@ -320,7 +320,7 @@ static void create_replay(
 }
 
 /* Removes a name. If it was the last one and the file is not open, the file goes too. */
-static void name_remove(struct engine *engine, struct entry *entry, const struct record *record)
+static void name_remove(struct engine *engine, struct dentry *entry, const struct record *record)
 {
 	struct node *node = entry->node;
 

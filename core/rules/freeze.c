@@ -89,7 +89,7 @@ static struct freeze *freeze_of_file(const struct engine *engine, const struct l
 	if (node)
 		for (struct list *at = node->names.next; !freeze && at != &node->names;
 			at = at->next) {
-			entry_lock_name(container_of(at, struct entry, same), name);
+			entry_lock_name(container_of(at, struct dentry, same), name);
 			freeze = freeze_find(engine, name);
 		}
 	return freeze ? freeze : engine->freeze_all;

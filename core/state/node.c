@@ -17,7 +17,7 @@ int node_compare(const void *number, const struct tree_node *node)
 
 static int entry_compare(const void *name, const struct tree_node *node)
 {
-	return strcmp(name, container_of(node, const struct entry, by_name)->name);
+	return strcmp(name, container_of(node, const struct dentry, by_name)->name);
 }
 
 struct node *node_find(const struct engine *engine, uint64_t number)
@@ -27,20 +27,20 @@ struct node *node_find(const struct engine *engine, uint64_t number)
 	return node ? container_of(node, struct node, by_number) : NULL;
 }
 
-struct entry *entry_find(const struct node *folder, const char *name)
+struct dentry *entry_find(const struct node *folder, const char *name)
 {
 	struct tree_node *node = tree_find(&folder->entries, name);
 
-	return node ? container_of(node, struct entry, by_name) : NULL;
+	return node ? container_of(node, struct dentry, by_name) : NULL;
 }
 
-struct entry *entry_next(const struct node *folder, const char *name)
+struct dentry *entry_next(const struct node *folder, const char *name)
 {
 	struct tree_node *node = tree_from(&folder->entries, name);
 
 	if (node && entry_compare(name, node) == 0)
 		node = tree_next(node);
-	return node ? container_of(node, struct entry, by_name) : NULL;
+	return node ? container_of(node, struct dentry, by_name) : NULL;
 }
 
 uint64_t node_next(const struct engine *engine)
@@ -76,7 +76,7 @@ struct node *node_parent(const struct node *folder)
 {
 	return list_empty(&folder->names)
 		? NULL
-		: container_of(folder->names.next, struct entry, same)->folder;
+		: container_of(folder->names.next, struct dentry, same)->folder;
 }
 
 /* Writes a part of a path so that it ends at `at`. If it does not fit after `start`, its beginning is left out. Returns
@@ -97,7 +97,7 @@ size_t node_path(const struct node *folder, const char *name, char path[PATH_ROO
 		at = part_write(path, at, "/");
 		if (!list_empty(&folder->names))
 			at = part_write(path, at,
-				container_of(folder->names.next, struct entry, same)->name);
+				container_of(folder->names.next, struct dentry, same)->name);
 		else if (folder->number < NODE_FIRST)
 			at = part_write(path, at, folder->number == NODE_RUN ? "run" : "files");
 	}
@@ -108,7 +108,7 @@ size_t node_path(const struct node *folder, const char *name, char path[PATH_ROO
 	return (size_t)(end - at);
 }
 
-void entry_lock_name(const struct entry *entry, char name[NAME_MAX_LEN + 1])
+void entry_lock_name(const struct dentry *entry, char name[NAME_MAX_LEN + 1])
 {
 	char path[PATH_ROOM];
 
@@ -121,10 +121,10 @@ void entry_lock_name(const struct entry *entry, char name[NAME_MAX_LEN + 1])
 void node_lock_name(const struct node *node, char name[NAME_MAX_LEN + 1])
 {
 	if (node && !list_empty(&node->names))
-		entry_lock_name(container_of(node->names.next, struct entry, same), name);
+		entry_lock_name(container_of(node->names.next, struct dentry, same), name);
 }
 
-const struct entry *entry_after(const struct node *root, const struct entry *entry)
+const struct dentry *entry_after(const struct node *root, const struct dentry *entry)
 {
 	const struct tree_node *next = tree_first(entry ? &entry->node->entries : &root->entries);
 
@@ -133,9 +133,9 @@ const struct entry *entry_after(const struct node *root, const struct entry *ent
 		if (!next && entry->folder == root)
 			return NULL;
 		if (!next)
-			entry = container_of(entry->folder->names.next, struct entry, same);
+			entry = container_of(entry->folder->names.next, struct dentry, same);
 	}
-	return next ? container_of(next, struct entry, by_name) : NULL;
+	return next ? container_of(next, struct dentry, by_name) : NULL;
 }
 
 /* Searches below a folder for the file whose path was shortened to `name`. */
@@ -143,7 +143,7 @@ static const struct node *node_search(const struct node *folder, const char *nam
 {
 	char other[NAME_MAX_LEN + 1];
 
-	for (const struct entry *entry = NULL; (entry = entry_after(folder, entry));) {
+	for (const struct dentry *entry = NULL; (entry = entry_after(folder, entry));) {
 		entry_lock_name(entry, other);
 		if (strcmp(name, other) == 0)
 			return entry->node;
@@ -160,7 +160,7 @@ const struct node *node_at(const struct engine *engine, const char *name)
 		return NULL;
 	for (char *slash = strchr(path, '/'); slash;) {
 		char *part = slash + 1;
-		const struct entry *entry;
+		const struct dentry *entry;
 
 		if ((slash = strchr(part, '/')))
 			*slash = '\0';
@@ -204,10 +204,10 @@ void nodes_finish(struct engine *engine)
 	free(engine->spare_entry);
 }
 
-static struct entry *entry_alloc(struct engine *engine, const char *name)
+static struct dentry *entry_alloc(struct engine *engine, const char *name)
 {
 	const size_t len = strlen(name) + 1;
-	struct entry *entry = engine_alloc(engine, sizeof(*entry) + len);
+	struct dentry *entry = engine_alloc(engine, sizeof(*entry) + len);
 
 	if (entry)
 		memcpy(entry->name, name, len);
@@ -216,7 +216,7 @@ static struct entry *entry_alloc(struct engine *engine, const char *name)
 
 bool node_reserve(struct engine *engine, const char *name)
 {
-	struct entry *spare = engine->spare_entry;
+	struct dentry *spare = engine->spare_entry;
 
 	if (!engine->spare_node)
 		engine->spare_node = engine_alloc(engine, sizeof(*engine->spare_node));
@@ -252,7 +252,7 @@ static void link_count(struct engine *engine, const struct node *node, int count
 
 void entry_create(struct engine *engine, struct node *folder, struct node *node)
 {
-	struct entry *entry = engine->spare_entry;
+	struct dentry *entry = engine->spare_entry;
 
 	engine->spare_entry = NULL;
 	entry->folder = folder;
@@ -263,7 +263,7 @@ void entry_create(struct engine *engine, struct node *folder, struct node *node)
 	++*(node->type == NODE_FOLDER ? &folder->links : &node->links);
 }
 
-void entry_destroy(struct engine *engine, struct entry *entry)
+void entry_destroy(struct engine *engine, struct dentry *entry)
 {
 	--*(entry->node->type == NODE_FOLDER ? &entry->folder->links : &entry->node->links);
 	tree_remove(&entry->folder->entries, &entry->by_name);
@@ -321,7 +321,7 @@ uint64_t node_clear(struct engine *engine, struct node *folder)
 
 	for (;;) {
 		struct tree_node *first = tree_first(&at->entries);
-		struct entry *entry = first ? container_of(first, struct entry, by_name) : NULL;
+		struct dentry *entry = first ? container_of(first, struct dentry, by_name) : NULL;
 
 		if (entry && entry->node->entries.root) {
 			at = entry->node;

@@ -27,7 +27,7 @@ struct user;
 #define NODE_SIZE_MAX (1ULL << 40) /* no file in the tree may have more bytes than this */
 
 /* A directory entry: one name of a file in one folder. */
-struct entry {
+struct dentry {
 	struct tree_node by_name; /* link in the folder's node::entries */
 	struct list same;         /* link in the file's node::names */
 	struct node *folder, *node;
@@ -98,14 +98,14 @@ struct node {
 struct node *node_find(const struct engine *engine, uint64_t number);
 
 /* Returns the entry for a name in a folder, or NULL. */
-struct entry *entry_find(const struct node *folder, const char *name);
+struct dentry *entry_find(const struct node *folder, const char *name);
 
 /* Returns the first entry of a folder whose name sorts after `name`, or NULL. "" finds the first one. */
-struct entry *entry_next(const struct node *folder, const char *name);
+struct dentry *entry_next(const struct node *folder, const char *name);
 
 /* Iterates over all entries below `root`, each folder before its contents. Pass NULL as `entry` first, then the
  * previous result. Returns NULL at the end. */
-const struct entry *entry_after(const struct node *root, const struct entry *entry);
+const struct dentry *entry_after(const struct node *root, const struct dentry *entry);
 
 /* Fills in a log record from which a replay can recreate the file. The record does not include the file's names. */
 void node_record(const struct node *node, struct record *record);
@@ -146,7 +146,7 @@ size_t node_path(const struct node *folder, const char *name, char path[PATH_ROO
 
 /* Writes the file's lock name into `name`. A lock on a file is named by the file's path, such as "run/a/b.lock".
  * base/path.h explains how a long path is shortened. */
-void entry_lock_name(const struct entry *entry, char name[NAME_MAX_LEN + 1]);
+void entry_lock_name(const struct dentry *entry, char name[NAME_MAX_LEN + 1]);
 
 /* Writes the file's path into `name`, as entry_lock_name() does. For a file with several hard links, uses the first
  * one in node::names. Leaves `name` unchanged if `node` is NULL or has no directory entry. */
@@ -169,7 +169,7 @@ struct node *node_create(struct engine *engine, uint64_t number, enum node_type 
 void entry_create(struct engine *engine, struct node *folder, struct node *node);
 
 /* Removes one name of a file. The file itself is not destroyed. */
-void entry_destroy(struct engine *engine, struct entry *entry);
+void entry_destroy(struct engine *engine, struct dentry *entry);
 
 /* Removes a nameless file from the engine. If `kept.keep` is set and the file is not open, moves the node to that
  * node_keep. Otherwise frees the node. */

@@ -44,10 +44,10 @@ struct engine {
 	} ending;
 	struct node run, files;
 	uint64_t next_node;
-	struct node *spare_node;   /* owned, from node_reserve(); or NULL */
-	struct entry *spare_entry; /* likewise */
-	struct freeze *freeze_all; /* owned */
-	struct now now;            /* of the last event */
+	struct node *spare_node;    /* owned, from node_reserve(); or NULL */
+	struct dentry *spare_entry; /* likewise */
+	struct freeze *freeze_all;  /* owned */
+	struct now now;             /* of the last event */
 	uint64_t next_token, token_limit;
 	uint64_t withdrawn;  /* the id of the hold that gain_return() works on, or 0 */
 	uint64_t trims_owed; /* unlocks that have shortened a range since the log failed */

@@ -10,7 +10,7 @@
 #include "core/base/spec.h"
 #include "inode.h"
 
-#define MAGIC 0x374b4b4f4cULL /* a change of the layout raises it, and needs a conversion */
+#define CARRY_MAGIC 0x374b4b4f4cULL /* a change of the layout raises it, and needs a conversion */
 
 #define HEAD_SIZE (64ULL << 10)
 #define WAITS_MAX (1ULL << 22)
@@ -45,7 +45,7 @@ static size_t name_size(int table)
 int carry_create(void)
 {
 	int fd = memfd_create("lokt", MFD_CLOEXEC);
-	const struct carry_head head = {.magic = MAGIC,
+	const struct carry_head head = {.magic = CARRY_MAGIC,
 		.next_inode = INODE_FIRST,
 		.next_generation = 1,
 		.n_files = 1,
@@ -65,7 +65,7 @@ bool carry_fits(int fd)
 {
 	uint64_t magic;
 
-	return pread(fd, &magic, sizeof(magic), 0) == sizeof(magic) && magic == MAGIC;
+	return pread(fd, &magic, sizeof(magic), 0) == sizeof(magic) && magic == CARRY_MAGIC;
 }
 
 bool carry_lacks_locker(int fd, const struct carry_head *head)
@@ -124,7 +124,7 @@ static bool tables_check(struct carry *carry)
 {
 	struct carry_head *head = carry->head;
 
-	if (head->magic != MAGIC || head->n_files > FILES_MAX || head->n_waits > WAITS_MAX ||
+	if (head->magic != CARRY_MAGIC || head->n_files > FILES_MAX || head->n_waits > WAITS_MAX ||
 		head->n_names[0] > NAMES_MAX || head->n_names[1] > NAMES_MAX ||
 		head->init_len > CARRY_INIT_MAX || head->n_requests > CARRY_REQUESTS_MAX ||
 		head->n_promises > CARRY_PROMISES_MAX || head->n_proposed > PROPOSED_MAX)

@@ -25,7 +25,7 @@ struct loss {
 
 static void loss_add(struct loss *loss, const struct node *node, uint64_t has)
 {
-	const struct entry *entry = container_of(node->names.next, struct entry, same);
+	const struct dentry *entry = container_of(node->names.next, struct dentry, same);
 
 	if (node_is_nameless(node) || loss->count++ > 0)
 		return;
@@ -111,7 +111,7 @@ uint64_t files_above(const struct host *host, const struct host *other)
 
 /* Returns the record that gives this name to a file of another host. The file is created, or gets another name if it is
  * here already. */
-static struct record name_record(const struct engine *engine, const struct entry *entry,
+static struct record name_record(const struct engine *engine, const struct dentry *entry,
 	const struct node *folder, uint64_t number)
 {
 	struct record record = record_new(RECORD_LINK, 0);
@@ -125,11 +125,11 @@ static struct record name_record(const struct engine *engine, const struct entry
 }
 
 /* Adds one name. A folder of the other host has no use for its `version`, which holds the number of the same folder here. */
-static int entry_join(struct engine *engine, const struct entry *entry, uint64_t raise,
+static int entry_join(struct engine *engine, const struct dentry *entry, uint64_t raise,
 	struct files_joined *joined)
 {
 	const struct node *folder = node_find(engine, entry->folder->version);
-	const struct entry *there = folder ? entry_find(folder, entry->name) : NULL;
+	const struct dentry *there = folder ? entry_find(folder, entry->name) : NULL;
 	struct node *node = entry->node;
 	const bool both = there && node->type == NODE_FOLDER && there->node->type == NODE_FOLDER;
 	struct record record;
@@ -155,7 +155,7 @@ int files_join(struct host *host, struct host *other, uint64_t raise, struct fil
 
 	for (uint64_t root = NODE_RUN; root <= NODE_FILES; root++) {
 		struct node *folder = node_find(other->engine, root);
-		const struct entry *entry = NULL;
+		const struct dentry *entry = NULL;
 
 		folder->version = root;
 		while (err == OK && (entry = entry_after(folder, entry)))

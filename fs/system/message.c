@@ -22,7 +22,7 @@ static struct {
 	bool running;         /* a thread will write all of `entries` before it ends */
 	bool late;            /* that thread has exceeded the patience, so no caller waits for it */
 	unsigned first, count, dropped;
-	struct entry {
+	struct queued {
 		int priority;
 		char *text;
 	} entries[QUEUE_MAX];
@@ -65,7 +65,7 @@ static void *queue_write(void *context)
 	(void)context;
 	pthread_mutex_lock(&queue.mutex);
 	while (queue.count > 0) {
-		const struct entry entry = queue.entries[queue.first++ % QUEUE_MAX];
+		const struct queued entry = queue.entries[queue.first++ % QUEUE_MAX];
 		const unsigned dropped = --queue.count == 0 ? queue.dropped : 0;
 
 		queue.dropped -= dropped;
@@ -113,7 +113,7 @@ __attribute__((format(printf, 2, 0))) static bool queue_add(
 
 	if (running && queue.count < QUEUE_MAX) {
 		queue.entries[(queue.first + queue.count++) % QUEUE_MAX] =
-			(struct entry){priority, text};
+			(struct queued){priority, text};
 	} else {
 		queue.dropped += running;
 		free(text);

@@ -60,7 +60,7 @@ void opens_count(const struct host *host)
 /* Returns the number of a file as the process's host sees it, or 0. */
 static uint64_t file_find(const struct process *process, uint64_t folder, const char *name)
 {
-	const struct entry *entry =
+	const struct dentry *entry =
 		entry_find(node_find(cluster_engine(process->host->cluster), folder), name);
 
 	return entry ? entry->node->number : 0;

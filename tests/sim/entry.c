@@ -101,7 +101,7 @@ bool tokens_have(const struct tokens *tokens, uint64_t token)
 }
 
 /* Reads an array of numbers. */
-static void slots_read(struct entry *entry, const char *at)
+static void slots_read(struct log_entry *entry, const char *at)
 {
 	for (char *end; *at != ']' && entry->n_slots < SLOT_NUMBERS; at = end)
 		entry->slots[entry->n_slots++] = (unsigned)strtoul(at + 1, &end, 10);
@@ -113,7 +113,7 @@ static bool is(const char *key, size_t len, const char *word)
 }
 
 /* Reads a number about the pool, the cooldown or the outcome of a job. */
-static void job_read(struct entry *entry, const char *key, size_t len, uint64_t number)
+static void job_read(struct log_entry *entry, const char *key, size_t len, uint64_t number)
 {
 	if (is(key, len, "slots"))
 		entry->wish.slots = (unsigned)number;
@@ -135,7 +135,7 @@ static void job_read(struct entry *entry, const char *key, size_t len, uint64_t 
 		entry->told = number;
 }
 
-static void number_read(struct entry *entry, const char *key, size_t len, const char *at)
+static void number_read(struct log_entry *entry, const char *key, size_t len, const char *at)
 {
 	uint64_t number = strtoull(at, NULL, 10);
 
@@ -166,7 +166,7 @@ static void number_read(struct entry *entry, const char *key, size_t len, const 
 }
 
 static void member_read(
-	struct entry *entry, const char *key, size_t len, const char *at, const char *end)
+	struct log_entry *entry, const char *key, size_t len, const char *at, const char *end)
 {
 	if (*at >= '0' && *at <= '9')
 		number_read(entry, key, len, at);
@@ -204,11 +204,12 @@ static void member_read(
 		slots_read(entry, at);
 }
 
-bool entry_read(const char *line, size_t len, struct entry *entry)
+bool entry_read(const char *line, size_t len, struct log_entry *entry)
 {
 	const char *at = line + 1, *end = line + len;
 
-	*entry = (struct entry){.ttl_ms = NONE, .until_ns = NONE, .wish.slots = 1, .wish.take = 1};
+	*entry = (struct log_entry){
+		.ttl_ms = NONE, .until_ns = NONE, .wish.slots = 1, .wish.take = 1};
 	if (len < 2 || *line != '{' || line[len - 1] != '}')
 		return false;
 	while (at < end && *at == '"') {

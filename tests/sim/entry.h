@@ -12,7 +12,7 @@ struct tokens {
 	unsigned count;
 };
 
-struct entry {
+struct log_entry {
 	uint64_t seq, token, ttl_ms, at_ns, until_ns, count;
 	int64_t wall_ms;
 	struct wish wish; /* names, mode, slots, kind, user and every */
@@ -31,7 +31,7 @@ struct entry {
 };
 
 /* Takes a line apart. False: it is none. */
-bool entry_read(const char *line, size_t len, struct entry *entry);
+bool entry_read(const char *line, size_t len, struct log_entry *entry);
 
 /* Returns true if this token is among them. */
 bool tokens_have(const struct tokens *tokens, uint64_t token);

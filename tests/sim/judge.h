@@ -11,11 +11,11 @@
 void judge_log(void);
 
 /* Judges a line of the log that follows from the one before. */
-struct entry;
-void line_judge(const struct entry *entry);
+struct log_entry;
+void line_judge(const struct log_entry *entry);
 
 /* Report about run/ and files/ to the judge: a line of the log; that the lines after `seq` are lost; a power failure. */
-void tree_line(const struct entry *entry);
+void tree_line(const struct log_entry *entry);
 void tree_roll_back(uint64_t seq);
 void tree_power(void);
 
@@ -27,7 +27,7 @@ void tree_judge(const struct process *process, struct thread *thread, int err, c
 
 /* A checkpoint must have just the holds that there are. After a failure of the log the lines of those that ended
  * meanwhile may be missing: it is what the checkpoint says. */
-void judge_checkpoint(const struct entry *entry);
+void judge_checkpoint(const struct log_entry *entry);
 
 /* The server rests: whatever it could do by now must be done. */
 void judge_rest(void);
@@ -64,8 +64,8 @@ void call_logged(int32_t pid, enum op op, enum place place, uint64_t seq);
 void line_acked(uint64_t seq);
 
 /* Judge the line of a grant, and of a denial, against the requests that wait. */
-void queue_granted(const struct entry *entry, struct hold *hold);
-void queue_denied(const struct entry *entry);
+void queue_granted(const struct log_entry *entry, struct hold *hold);
+void queue_denied(const struct log_entry *entry);
 
 /* The server reads the INTERRUPT of a request. */
 void judge_interrupted(struct request *request);
@@ -77,7 +77,7 @@ void latest_asked(const struct request *request);
 void waiter_rests(const struct request *request);
 
 /* Judge the slot numbers in the line of a grant, and in the text that its holder reads. */
-void slots_granted(const struct entry *entry, struct hold *hold);
+void slots_granted(const struct log_entry *entry, struct hold *hold);
 void slot_read(
 	const struct process *process, const struct hold *hold, const char *data, size_t len);
 
@@ -86,7 +86,7 @@ unsigned outcome_written(const char *text);
 
 /* Judge the answer to such a write, and the outcome in the line that ends a hold. */
 void outcome_answered(const struct process *process, const struct thread *thread, int err);
-void outcome_logged(const struct entry *entry, const struct hold *hold);
+void outcome_logged(const struct log_entry *entry, const struct hold *hold);
 
 /* The lines of a lease name its owner and not the caller. These note a line with each call that may have caused it. */
 void lease_logged(const struct hold *hold, enum op op, uint64_t seq);
@@ -101,9 +101,9 @@ void lease_read(
 	const struct process *process, const struct hold *lease, const char *data, size_t len);
 
 /* Judge cooldowns: at a grant, at the line of their end, in a checkpoint, and when the server rests. */
-void cooldown_begun(const struct entry *entry, struct hold *hold);
-void cooldown_ended(const struct entry *entry);
-void cooldowns_checkpointed(const struct entry *entry);
+void cooldown_begun(const struct log_entry *entry, struct hold *hold);
+void cooldown_ended(const struct log_entry *entry);
+void cooldowns_checkpointed(const struct log_entry *entry);
 void cooldown_rests(const struct hold *hold);
 
 /* Returns true if a cooldown is in the way of a wish, or was since then (CLOCK_MONOTONIC; NONE: only now). */

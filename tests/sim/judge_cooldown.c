@@ -56,7 +56,7 @@ bool was_cooling(const struct wish *wish, uint64_t seq)
 }
 
 /* Judges a grant during the cooldown of `first`. The log does not have the option, and all specs with it have 50 ms. */
-static void retried(const struct entry *entry, struct hold *hold, const struct hold *first)
+static void retried(const struct log_entry *entry, struct hold *hold, const struct hold *first)
 {
 	const struct hold *run = last_run(first);
 
@@ -67,7 +67,7 @@ static void retried(const struct entry *entry, struct hold *hold, const struct h
 	hold->cooldown.after_ms = entry->after_ms;
 }
 
-void cooldown_begun(const struct entry *entry, struct hold *hold)
+void cooldown_begun(const struct log_entry *entry, struct hold *hold)
 {
 	const uint64_t every_ms = entry->wish.every_ms;
 	const uint64_t slept_ns = hold->lease ? 0 : world->boot_ns - world->mono_ns;
@@ -97,7 +97,7 @@ static void cooldown_stop(struct hold *hold, uint64_t seq)
 }
 
 /* Only its user or root may clear a cooldown, and only by its token. */
-static void cooldown_broken(const struct entry *entry, const struct hold *hold)
+static void cooldown_broken(const struct log_entry *entry, const struct hold *hold)
 {
 	const struct process *process = process_of(entry->by_pid);
 	bool asked = false;
@@ -112,7 +112,7 @@ static void cooldown_broken(const struct entry *entry, const struct hold *hold)
 	call_logged(entry->by_pid, OP_UNLINK, AT_LOCKS, entry->seq);
 }
 
-void cooldown_ended(const struct entry *entry)
+void cooldown_ended(const struct log_entry *entry)
 {
 	struct hold *hold = hold_of_token(entry->token);
 
@@ -140,7 +140,7 @@ void cooldown_rests(const struct hold *hold)
 		fail("the cooldown of the %s lasts beyond its time", hold_shown(hold));
 }
 
-void cooldowns_checkpointed(const struct entry *entry)
+void cooldowns_checkpointed(const struct log_entry *entry)
 {
 	for (unsigned i = 0; i < entry->cooldowns.count; i++) {
 		const struct hold *hold = hold_of_token(entry->cooldowns.list[i]);

@@ -25,7 +25,7 @@ void call_logged(int32_t pid, enum op op, enum place place, uint64_t seq)
 	}
 }
 
-static struct term term_of(const struct entry *entry)
+static struct term term_of(const struct log_entry *entry)
 {
 	return (struct term){
 		.until_ns = entry->ttl_ms == NONE ? NONE : entry->at_ns + entry->ttl_ms * MS,
@@ -33,7 +33,7 @@ static struct term term_of(const struct entry *entry)
 		.until_wall_ms = entry->wall_ms + (int64_t)entry->ttl_ms};
 }
 
-static struct hold *hold_add(const struct entry *entry)
+static struct hold *hold_add(const struct log_entry *entry)
 {
 	struct judge *judge = &world->judge;
 
@@ -55,7 +55,7 @@ static struct hold *hold_add(const struct entry *entry)
 	return hold;
 }
 
-static void acquired(const struct entry *entry)
+static void acquired(const struct log_entry *entry)
 {
 	struct judge *judge = &world->judge;
 
@@ -109,7 +109,7 @@ static bool is_awaited(const struct hold *hold)
 	return false;
 }
 
-static void closed(const struct entry *entry, const struct hold *hold)
+static void closed(const struct log_entry *entry, const struct hold *hold)
 {
 	const struct process *process = process_of(hold->pid);
 
@@ -149,7 +149,7 @@ static void expired(const struct hold *hold)
 		fail("the %s expired, but its renewal had come in time", hold_shown(hold));
 }
 
-static void ended(const struct entry *entry)
+static void ended(const struct log_entry *entry)
 {
 	struct hold *hold = hold_of_token(entry->token);
 
@@ -179,7 +179,7 @@ static void ended(const struct entry *entry)
 		hold->file->lost_ns = world->mono_ns;
 }
 
-static void renewed(const struct entry *entry)
+static void renewed(const struct log_entry *entry)
 {
 	struct hold *hold = hold_of_token(entry->token);
 
@@ -220,7 +220,7 @@ static struct freeze_seen *freeze_of(const char *name)
 }
 
 /* Whether the freeze is one that its process writes just now; it may also begin by closing. */
-static bool is_written(const struct entry *entry)
+static bool is_written(const struct log_entry *entry)
 {
 	const struct process *process = process_of(entry->pid);
 
@@ -231,7 +231,7 @@ static bool is_written(const struct entry *entry)
 	return false;
 }
 
-static void frozen(const struct entry *entry)
+static void frozen(const struct log_entry *entry)
 {
 	struct freeze_seen *freeze = freeze_of(entry->wish.names[0]);
 
@@ -257,7 +257,7 @@ static void frozen(const struct entry *entry)
 		call_logged(entry->pid, OP_WRITE, AT_FREEZES, entry->seq);
 }
 
-static void thawed(const struct entry *entry)
+static void thawed(const struct log_entry *entry)
 {
 	struct freeze_seen *freeze = freeze_of(entry->wish.names[0]);
 	bool lifted = strcmp(entry->event, "unfreeze") == 0;
@@ -276,7 +276,7 @@ static void thawed(const struct entry *entry)
 		call_logged(entry->pid, OP_UNLINK, AT_FREEZES, entry->seq);
 }
 
-void line_judge(const struct entry *entry)
+void line_judge(const struct log_entry *entry)
 {
 	const char *event = entry->event;
 

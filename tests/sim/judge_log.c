@@ -11,7 +11,7 @@
 #include "vdisk.h"
 
 /* The hash of a line as the contract has it, in one run of several: it takes time. */
-static void hash_check(const char *line, size_t len, const struct entry *entry)
+static void hash_check(const char *line, size_t len, const struct log_entry *entry)
 {
 	unsigned char digest[32];
 	char text[65];
@@ -40,7 +40,7 @@ static void hash_check(const char *line, size_t len, const struct entry *entry)
 static void line_read(const char *line, size_t len, uint64_t end, bool gap)
 {
 	struct judge *judge = &world->judge;
-	struct entry entry;
+	struct log_entry entry;
 
 	if (!entry_read(line, len, &entry)) {
 		fail("this is no line of a log: %s", shown(line, len));
@@ -197,7 +197,7 @@ void judge_boot(void)
 	terms_rebase();
 }
 
-void judge_checkpoint(const struct entry *entry)
+void judge_checkpoint(const struct log_entry *entry)
 {
 	if (world->judge.booting) /* on a full disk this may be long after the start */
 		terms_rebase();

@@ -46,7 +46,7 @@ static bool is_offered(const struct hold *hold, unsigned outcome)
 	return false;
 }
 
-void outcome_logged(const struct entry *entry, const struct hold *hold)
+void outcome_logged(const struct log_entry *entry, const struct hold *hold)
 {
 	const bool pruned = strcmp(entry->event, "auto-prune") == 0;
 	const unsigned outcome = entry->signal && (!pruned || entry->told)

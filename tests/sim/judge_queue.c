@@ -7,7 +7,7 @@
 #include "story.h"
 
 /* Returns the request that a line answers, or NULL if it is gone. A process makes one at a time. */
-static struct request *request_of(const struct entry *entry)
+static struct request *request_of(const struct log_entry *entry)
 {
 	for (size_t i = 0; i < world->kernel.n_requests; i++) {
 		struct request *request = &world->kernel.requests[i];
@@ -54,7 +54,7 @@ static bool is_as_asked(const struct hold *hold, const struct wish *wish)
 		(wish->ttl_ms == NONE || wish->ttl_ms == hold->term.ttl_ms);
 }
 
-void queue_granted(const struct entry *entry, struct hold *hold)
+void queue_granted(const struct log_entry *entry, struct hold *hold)
 {
 	struct request *request = request_of(entry);
 
@@ -73,7 +73,7 @@ void queue_granted(const struct entry *entry, struct hold *hold)
 	order_check(request, hold);
 }
 
-void queue_denied(const struct entry *entry)
+void queue_denied(const struct log_entry *entry)
 {
 	struct request *request = request_of(entry);
 
@@ -166,7 +166,7 @@ static unsigned slot_lowest(const char *name)
 	return slot;
 }
 
-void slots_granted(const struct entry *entry, struct hold *hold)
+void slots_granted(const struct log_entry *entry, struct hold *hold)
 {
 	const struct wish *wish = &hold->wish;
 

@@ -88,7 +88,7 @@ static uint64_t name_end(const char *path, uint64_t seq)
 	return name->node;
 }
 
-static void renamed(const struct entry *entry)
+static void renamed(const struct log_entry *entry)
 {
 	enum place place;
 	const char *text;
@@ -116,7 +116,7 @@ static void cleared(uint64_t seq)
 }
 
 /* Notes in the call that caused this line that it was logged. */
-static void logged(const struct entry *entry)
+static void logged(const struct log_entry *entry)
 {
 	struct process *process = process_of(entry->pid);
 
@@ -125,7 +125,7 @@ static void logged(const struct entry *entry)
 			process->threads[t].logged_seq = entry->seq;
 }
 
-void tree_line(const struct entry *entry)
+void tree_line(const struct log_entry *entry)
 {
 	struct tree_file *file;
 

@@ -29,7 +29,7 @@ void delete_pending_reboot(struct machine *machine, const struct session *joiner
 
 	if (!has_other_boot(machine, card))
 		return;
-	for (const struct entry *entry = NULL; (entry = entry_after(run, entry));) {
+	for (const struct dentry *entry = NULL; (entry = entry_after(run, entry));) {
 		const struct session *maker = session_numbered(machine, entry->node->maker.host);
 
 		if (maker && card_same_host(&maker->card, card) && maker->card.boot != card->boot &&
@@ -54,7 +54,7 @@ void delete_pending_depart(struct machine *machine, const struct session *ended)
 
 	if (!has_departed(machine, &ended->card))
 		return;
-	for (const struct entry *entry = NULL; (entry = entry_after(run, entry));) {
+	for (const struct dentry *entry = NULL; (entry = entry_after(run, entry));) {
 		const struct session *maker = session_numbered(machine, entry->node->maker.host);
 
 		if (maker && maker->ephemeral && card_same_boot(&maker->card, &ended->card))
@@ -112,7 +112,7 @@ static void node_end(struct machine *machine, const struct node *node)
 		.process.host = node->maker.host, .privileged = true, .owner = ""};
 
 	while (!machine->starved && !node_is_nameless(node)) {
-		const struct entry *entry = container_of(node->names.next, struct entry, same);
+		const struct dentry *entry = container_of(node->names.next, struct dentry, same);
 		struct change change = {
 			.type = node->type, .open = 1, .at.folder = entry->folder->number};
 
@@ -151,7 +151,7 @@ static bool awaits_contents(const struct machine *machine, const struct node *fo
 {
 	if (!rules_of(machine)->departures)
 		return false;
-	for (const struct entry *entry = NULL; (entry = entry_after(folder, entry));)
+	for (const struct dentry *entry = NULL; (entry = entry_after(folder, entry));)
 		if (entry->node->delete_pending)
 			return true;
 	return false;

@@ -67,7 +67,7 @@ static void attributes_write(const struct series *series, const struct node *nod
 	node_record(node, &record);
 	attributes_pack(&pack, &record, &trace_find(series, node->number)->stamp);
 	list_each(item, following, &node->names) {
-		struct entry *entry = container_of(item, struct entry, same);
+		struct dentry *entry = container_of(item, struct dentry, same);
 
 		pack_number(&pack, entry->folder->number, NODE_LAST);
 		pack_string(&pack, entry->name, 0);

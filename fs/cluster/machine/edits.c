@@ -27,7 +27,7 @@ static struct node *loser_of(
 {
 	const struct location *place = kind == RECORD_RENAME ? &change->to : &change->at;
 	const struct node *folder = node_find(machine->engine, place->folder);
-	const struct entry *entry = folder ? entry_find(folder, place->name) : NULL;
+	const struct dentry *entry = folder ? entry_find(folder, place->name) : NULL;
 
 	if (!entry || (kind != RECORD_REMOVE && kind != RECORD_RENAME))
 		return NULL;

@@ -57,7 +57,7 @@ static void attributes_touch(struct machine *machine, uint64_t number)
 static void location_touch(struct machine *machine, const struct location *place)
 {
 	const struct node *folder = node_find(machine->engine, place->folder);
-	const struct entry *entry = folder ? entry_find(folder, place->name) : NULL;
+	const struct dentry *entry = folder ? entry_find(folder, place->name) : NULL;
 
 	if (folder)
 		attributes_touch(machine, folder->number);

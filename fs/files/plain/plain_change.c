@@ -24,7 +24,7 @@ void plain_refuse(
 	char path[PATH_ROOM];
 
 	if (folder && !name && !list_empty(&folder->names)) {
-		const struct entry *entry = container_of(folder->names.next, struct entry, same);
+		const struct dentry *entry = container_of(folder->names.next, struct dentry, same);
 
 		folder = entry->folder;
 		name = entry->name;
@@ -69,7 +69,7 @@ static void rights_fill(const struct daemon *daemon, fuse_req_t req, struct chan
 struct node *plain_named(const struct daemon *daemon, uint64_t folder, const char *name)
 {
 	const struct node *node = inode_node(daemon, folder);
-	const struct entry *entry = node ? entry_find(node, name) : NULL;
+	const struct dentry *entry = node ? entry_find(node, name) : NULL;
 
 	return entry ? entry->node : NULL;
 }
@@ -77,7 +77,7 @@ struct node *plain_named(const struct daemon *daemon, uint64_t folder, const cha
 void plain_names(const struct daemon *daemon, uint64_t folder, struct text *names)
 {
 	const struct node *node = inode_node(daemon, folder);
-	const struct entry *entry = node ? entry_next(node, "") : NULL;
+	const struct dentry *entry = node ? entry_next(node, "") : NULL;
 
 	for (; entry; entry = entry_next(node, entry->name))
 		text_add(names, entry->name, strlen(entry->name) + 1);
@@ -152,7 +152,7 @@ static int may_take(
 	const struct daemon *daemon, fuse_req_t req, const struct location *place, bool moves)
 {
 	const struct node *folder = node_find(daemon->host.engine, place->folder);
-	const struct entry *entry = folder ? entry_find(folder, place->name) : NULL;
+	const struct dentry *entry = folder ? entry_find(folder, place->name) : NULL;
 	const uid_t uid = fuse_req_ctx(req)->uid;
 
 	if (!entry || uid == 0)
@@ -170,7 +170,7 @@ static void name_take(struct daemon *daemon, fuse_req_t req, enum record_kind ki
 	struct change *change, const struct location *place)
 {
 	const struct node *folder = node_find(daemon->host.engine, place->folder);
-	const struct entry *entry = entry_find(folder, place->name);
+	const struct dentry *entry = entry_find(folder, place->name);
 	struct plain_request request = {.reply = REPLY_DONE,
 		.loser = entry ? entry->node->number : 0,
 		.in_run = node_is_in_run(folder)};

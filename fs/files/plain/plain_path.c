@@ -93,7 +93,7 @@ static unsigned depth_of(const struct node *folder, const char *target)
 	if (*target == '/')
 		return 0;
 	for (const char *name; (name = strsep(&rest, "/"));) {
-		const struct entry *entry;
+		const struct dentry *entry;
 
 		if (!*name || strcmp(name, ".") == 0)
 			continue;
@@ -129,7 +129,7 @@ static enum follow follow_of(const struct node *link, const char *target, uid_t 
 	bool judged = false;
 
 	for (const struct list *at = link->names.next; at != &link->names; at = at->next) {
-		const struct node *folder = container_of(at, const struct entry, same)->folder;
+		const struct node *folder = container_of(at, const struct dentry, same)->folder;
 
 		if (is_planted(folder, link, uid)) {
 			const enum follow here = follow_in(folder, link, target);
