@@ -69,7 +69,8 @@ upgrade() {
 # downgrade: the release takes the mount back.
 downgrade() {
 	local release=$OLD
-	OLD=$NEW NEW=$release upgrade
+	local OLD=$NEW NEW=$release
+	upgrade
 }
 
 # shows FILTER: the filter is true of status.json.
