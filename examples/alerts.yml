@@ -99,4 +99,4 @@ groups:
         expr: min by (lokt_cluster) (lokt_etcd_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
-          summary: The certificate of a host or a member of etcd expires within 14 days; renew it.
+          summary: The certificate of a host, of a member of etcd or of their CA expires within 14 days; renew it.

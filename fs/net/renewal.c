@@ -50,8 +50,8 @@ void renewal_run(struct member *member, bool event)
 	if (event && grpc_receive(grpc))
 		grpc_send(grpc);
 	if (grpc->ready) {
-		tls->expires_ms = grpc->transport.tls.expires_ms;
-		tls->own_expires_ms = grpc->transport.tls.own_expires_ms;
+		tls->member = grpc->transport.tls.member;
+		tls->own = grpc->transport.tls.own;
 	}
 	const bool due = member->renewal.due_ns && member->renewal.due_ns <= member->client->now_ns;
 

@@ -74,13 +74,57 @@ static int64_t expiry_ms(const X509 *certificate)
 	return (int64_t)timegm(&end) * 1000;
 }
 
+/* Returns the earlier of two times. 0 is none. */
+static int64_t earlier(int64_t a_ms, int64_t b_ms)
+{
+	return a_ms && (!b_ms || a_ms < b_ms) ? a_ms : b_ms;
+}
+
+static bool has_passed(int64_t ms)
+{
+	return ms && ms / 1000 <= time(NULL);
+}
+
+/* After a failed verification the chain has the certificates that were found until then. The leaf is the first. */
+static struct expiry chain_expiry(const X509_STORE_CTX *verification)
+{
+	const STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(verification);
+	struct expiry expiry = {.leaf_ms = expiry_ms(X509_STORE_CTX_get0_cert(verification))};
+
+	for (int i = 1; i < sk_X509_num(chain); i++)
+		expiry.ca_ms = earlier(expiry.ca_ms, expiry_ms(sk_X509_value(chain, i)));
+	return expiry;
+}
+
+/* Builds this host's chain from cert= and ca=. Only etcd judges it, and its root may be unknown here. False: no memory. */
+static bool own_expiry_note(struct tls *tls)
+{
+	X509_STORE *store = SSL_CTX_get_cert_store(SSL_get_SSL_CTX(tls->ssl));
+	X509 *leaf = SSL_get_certificate(tls->ssl);
+	STACK_OF(X509) *intermediates = NULL;
+
+	if (!leaf)
+		return true;
+	SSL_get0_chain_certs(tls->ssl, &intermediates);
+	X509_STORE_CTX *verification = X509_STORE_CTX_new();
+	const bool ready =
+		verification && X509_STORE_CTX_init(verification, store, leaf, intermediates);
+
+	if (ready) {
+		X509_verify_cert(verification);
+		tls->own = chain_expiry(verification);
+	}
+	X509_STORE_CTX_free(verification);
+	return ready;
+}
+
 /* Notes the expiry even of a certificate that is rejected. The verdict stays OpenSSL's. */
 static int on_verify(int verdict, X509_STORE_CTX *chain)
 {
 	const SSL *ssl = X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx());
 	struct tls *tls = SSL_get_app_data(ssl);
 
-	tls->expires_ms = expiry_ms(X509_STORE_CTX_get0_cert(chain));
+	tls->member = chain_expiry(chain);
 	return verdict;
 }
 
@@ -112,7 +156,6 @@ static bool handshake_prepare(struct tls *tls)
 {
 	SSL *ssl = tls->ssl;
 
-	tls->own_expires_ms = expiry_ms(SSL_get_certificate(ssl));
 	SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
 	SSL_set_connect_state(ssl);
 	SSL_set_verify(ssl, SSL_VERIFY_PEER, on_verify);
@@ -132,7 +175,8 @@ bool tls_begin(struct tls *tls, struct failure *failure)
 	SSL_CTX_free(context);
 	if (!loaded)
 		return false;
-	return (tls->ssl && handshake_prepare(tls)) || failure_local(failure, ENOMEM);
+	return (tls->ssl && own_expiry_note(tls) && handshake_prepare(tls)) ||
+		failure_local(failure, ENOMEM);
 }
 
 void tls_end(struct tls *tls)
@@ -143,9 +187,8 @@ void tls_end(struct tls *tls)
 
 int64_t tls_expiry(const struct tls *tls)
 {
-	const int64_t own_ms = tls->own_expires_ms;
-
-	return own_ms && (!tls->expires_ms || own_ms < tls->expires_ms) ? own_ms : tls->expires_ms;
+	return earlier(earlier(tls->member.leaf_ms, tls->member.ca_ms),
+		earlier(tls->own.leaf_ms, tls->own.ca_ms));
 }
 
 bool tls_is_ready(const struct tls *tls)
@@ -162,8 +205,8 @@ static bool member_certificate_fail(const struct tls *tls, long verdict, struct 
 	if (verdict == X509_V_ERR_CERT_HAS_EXPIRED)
 		return failure_set(failure, ETCD_REFUSED,
 			"%s has expired; renew it, or correct this host's clock",
-			tls->expires_ms / 1000 <= time(NULL) ? "its certificate"
-							     : "the certificate of its CA");
+			has_passed(tls->member.leaf_ms) ? "its certificate"
+							: "the certificate of its CA");
 	if (verdict == X509_V_ERR_CERT_NOT_YET_VALID)
 		return failure_set(failure, ETCD_REFUSED,
 			"its certificate is not valid yet; correct this host's clock");
@@ -180,9 +223,12 @@ static bool own_certificate_fail(const struct tls *tls, struct failure *failure)
 	if (!file)
 		return failure_set(failure, ETCD_REFUSED,
 			"it requires a client certificate; mount with cert= and key=");
-	if (tls->own_expires_ms / 1000 <= time(NULL))
+	if (has_passed(tls->own.leaf_ms))
 		return failure_set(failure, ETCD_REFUSED,
 			"the client certificate %s has expired; renew it", file);
+	if (has_passed(tls->own.ca_ms))
+		return failure_set(failure, ETCD_REFUSED,
+			"a CA of the client certificate %s has expired; renew that CA", file);
 	return failure_set(failure, ETCD_REFUSED,
 		"it rejects the client certificate %s; use one that its --trusted-ca-file has "
 		"signed for clients",

@@ -4,12 +4,17 @@
 
 #include "address.h"
 
+/* When a certificate expires, and when the first of the CAs above it does. Both are since 1970, and 0 if unknown. */
+struct expiry {
+	int64_t leaf_ms, ca_ms;
+};
+
 struct tls {
 	struct ssl_st *ssl; /* NULL: not begun */
 	const struct client_options *options;
 	const struct address *address;
-	/* When the member's certificate and this host's expire, since 1970. 0: unknown. They outlast tls_end(). */
-	int64_t expires_ms, own_expires_ms;
+	struct expiry member,
+		own; /* of the member's certificate and this host's; they outlast tls_end() */
 };
 
 /* Returns true if the files of `options` can be used. */
@@ -19,7 +24,7 @@ bool tls_check(const struct client_options *options, struct failure *failure);
 bool tls_begin(struct tls *tls, struct failure *failure);
 void tls_end(struct tls *tls);
 
-/* Returns the earlier of the two times of expiry, or 0 if none is known. */
+/* Returns the earliest time of expiry in both chains, or 0 if none is known. */
 int64_t tls_expiry(const struct tls *tls);
 
 /* Returns true once the handshake is complete. */

@@ -136,6 +136,20 @@ static bool dates_are_current(const struct member *member)
 	return member->down.result != ETCD_UNAVAILABLE;
 }
 
+static void date_write(struct text *text, const char *key, int64_t ms)
+{
+	if (ms)
+		text_key_time(text, key, ms);
+}
+
+static void dates_write(const struct tls *tls, struct text *text)
+{
+	date_write(text, "cert_expires_at", tls->member.leaf_ms);
+	date_write(text, "ca_expires_at", tls->member.ca_ms);
+	date_write(text, "client_cert_expires_at", tls->own.leaf_ms);
+	date_write(text, "client_ca_expires_at", tls->own.ca_ms);
+}
+
 static void status_write(const struct member *member, struct text *text)
 {
 	const struct etcd_status *status = &member->view.status;
@@ -193,10 +207,8 @@ static void member_write(const struct member *member, struct text *text)
 		text_key_string(text, "error", member_blame(member, &failure).why);
 	if (member->view.seen_ns)
 		status_write(member, text);
-	if (tls->expires_ms && dates_are_current(member))
-		text_key_time(text, "cert_expires_at", tls->expires_ms);
-	if (tls->own_expires_ms && dates_are_current(member))
-		text_key_time(text, "client_cert_expires_at", tls->own_expires_ms);
+	if (dates_are_current(member))
+		dates_write(tls, text);
 	text_put(text, "}");
 }
 

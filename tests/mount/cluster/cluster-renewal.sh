@@ -31,7 +31,7 @@ alarm() {
 		-d "{\"action\":\"$1\",\"memberID\":1,\"alarm\":\"NOSPACE\"}"
 }
 
-check "a CA" openssl req -x509 "${new_key[@]}" -subj /CN=ca -keyout ca.key -out ca.pem
+check "a CA" openssl req -x509 "${new_key[@]}" -subj /CN=ca -days 730 -keyout ca.key -out ca.pem
 certificates 5
 ETCD_SCHEME=https ETCD_CTL_FLAGS=(--cacert ca.pem)
 etcd_start 3 --cert-file server.pem --key-file server.key

@@ -161,9 +161,8 @@ static void compaction_check(struct doctor *doctor, const cJSON *cluster)
 	history_check(doctor, cluster);
 }
 
-/* Checks the certificate under `key` that expires first. `whose` is NULL for that of a member. */
-static void certificate_check(
-	struct doctor *doctor, const cJSON *cluster, const char *key, const char *whose)
+/* Returns the member of etcd with the earliest time under `key`, or NULL if none has one. */
+static const cJSON *earliest_find(const cJSON *cluster, const char *key)
 {
 	const cJSON *first = NULL;
 
@@ -171,17 +170,35 @@ static void certificate_check(
 		if (*json_text(member, key) &&
 			(!first || strcmp(json_text(member, key), json_text(first, key)) < 0))
 			first = member;
-	if (!first)
-		return;
-	const int64_t left = -moment_age_ms(json_text(first, key));
+	return first;
+}
+
+static void expiry_report(struct doctor *doctor, const char *end, bool of_ca, const char *whose)
+{
+	const int64_t left = -moment_age_ms(end);
 	const enum level level = left <= 0 ? LEVEL_FAIL
 		: left < EXPIRY_SOON_MS    ? LEVEL_WARN
 					   : LEVEL_OK;
 
 	doctor_add(doctor, level, "certificate",
 		level == LEVEL_OK ? "" : "replace it; the new date shows within a minute",
-		"that of %s %s at %s", whose ? whose : json_text(first, "address"),
-		left <= 0 ? "expired" : "expires", json_text(first, key));
+		"that of %s%s %s at %s", of_ca ? "a CA of " : "", whose,
+		left <= 0 ? "expired" : "expires", end);
+}
+
+/* Checks the certificate or CA that expires first. `whose` is NULL for those of the members. */
+static void chain_check(struct doctor *doctor, const cJSON *cluster, const char *leaf_key,
+	const char *ca_key, const char *whose)
+{
+	const cJSON *leaf = earliest_find(cluster, leaf_key), *ca = earliest_find(cluster, ca_key);
+
+	if (!leaf)
+		return;
+	const bool of_ca = ca && strcmp(json_text(ca, ca_key), json_text(leaf, leaf_key)) < 0;
+	const cJSON *member = of_ca ? ca : leaf;
+
+	expiry_report(doctor, json_text(member, of_ca ? ca_key : leaf_key), of_ca,
+		whose ? whose : json_text(member, "address"));
 }
 
 static void host_check(struct doctor *doctor, const cJSON *host)
@@ -260,8 +277,8 @@ void cluster_check(struct doctor *doctor)
 	members_check(doctor, cluster);
 	quota_check(doctor, cluster);
 	compaction_check(doctor, cluster);
-	certificate_check(doctor, cluster, "cert_expires_at", NULL);
-	certificate_check(doctor, cluster, "client_cert_expires_at", "this host");
+	chain_check(doctor, cluster, "cert_expires_at", "ca_expires_at", NULL);
+	chain_check(doctor, cluster, "client_cert_expires_at", "client_ca_expires_at", "this host");
 	before = doctor->count;
 	json_each(host, cluster, "hosts")
 		host_check(doctor, host);
