@@ -417,7 +417,7 @@ int loop_run(struct daemon *daemon, void (*ready)(void *), void *context)
 		}
 	}
 
-	const bool readers = !list_empty(&daemon->reads);
+	const bool readers = !list_empty(&daemon->reads) || !list_empty(&daemon->polled);
 
 	loop_stop(&loop);
 	daemon->stopping = true;

@@ -391,6 +391,26 @@ lib_dead() {
 	[[ ${stat##*) } == Z* ]]
 }
 
+# freezable WHAT SERVER PID: the process can be stopped after the server, as in a suspend. SIGSTOP wakes it as the freezer
+# does, and needs no root. A process that asks the mount now and then may be caught in a request, so it has several tries.
+freezable() {
+	local try stopped
+	for try in {3..7}; do
+		sleep "0.$try" # it goes back to its wait
+		kill -STOP "$2" "$3" || fail "cannot stop the server and $1"
+		wait_until 1 lib_halted "$3"
+		stopped=$?
+		kill -CONT "$2" "$3"
+		[ $stopped != 0 ] || return 0
+	done
+	fail "$1 waits for a reply of the server, so it cannot be frozen"
+}
+
+# lib_halted PID: each of its threads is stopped.
+lib_halted() {
+	lib_stopped "$1" && ! grep -qs '^State:.[^T]' "/proc/$1"/task/*/status
+}
+
 # Has everything of the daemon ended? The supervisor uses the state directory a moment longer than the server.
 lokt_ended() {
 	! mounted && lib_dead "$D" && lib_dead "${lib_supervisor[$D]:-$D}"

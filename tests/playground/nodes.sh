@@ -74,6 +74,7 @@ ETCD_NAME=other playground_start
 cluster_becomes 0 "$healthy"' and ([.nodes[].role] | sort) == ["follower", "follower", "leader"]'
 cluster_becomes 1 "all(.nodes[]; .hash == $(tail -n 1 "${MOUNTS[0]}/audit.jsonl" | jq .h))"
 same "health" 2 "$(curl -sf "${URLS[2]}/_raft/health" | jq .node_id)"
+freezable "a web server" "$(jq .daemon.pid "${MOUNTS[1]}/status.json")" "$(pgrep -P "$SUPERVISOR" -x lokt-web-1)"
 play 1 start --port "${PORTS[0]}"
 told "already runs at ${URLS[0]}"
 DIR=$T/second play 1 start --port "${PORTS[0]}"

@@ -60,6 +60,7 @@ static int lines_fill(struct lines *lines)
 	if (n < 0)
 		return errno == EAGAIN ? 0 : -1;
 	lines->end += (size_t)n;
+	errno = 0;
 	return n > 0;
 }
 

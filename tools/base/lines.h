@@ -15,8 +15,8 @@ void lines_init(struct lines *lines, int fd);
 void lines_finish(struct lines *lines);
 
 /* The next complete line, terminated, without its newline, in `*line` and `*len`; valid until the
- * next call. Returns 1; 0 if there is none yet (end of file, or EAGAIN of a non-blocking one); -1
- * with errno set. An incomplete last line stays until the rest of it comes. */
+ * next call. Returns 1; 0 if there is none yet, with errno 0 at the end of the file and EAGAIN
+ * otherwise; -1 with errno set. An incomplete last line stays until the rest of it comes. */
 int lines_next(struct lines *lines, char **line, size_t *len);
 
 /* Bytes that were read and are not a complete line. */

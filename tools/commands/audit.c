@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -10,6 +11,7 @@
 #include "base/args.h"
 #include "client/cluster.h"
 #include "explain/event.h"
+#include "base/follow.h"
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/moment.h"
@@ -27,6 +29,7 @@ struct audit {
 	char since[MOMENT_STAMP]; /* skips events with a smaller `ts`; "": skips none */
 	bool tail, json, colour;
 	bool found;       /* an event was printed */
+	bool behind;      /* more lines may follow the last one that was read */
 	bool verify;      /* check it in place of printing it */
 	const char *file; /* and not the mount's log, but this */
 };
@@ -135,30 +138,70 @@ static void line_print(struct audit *audit, const char *line, size_t len)
 	cJSON_Delete(event);
 }
 
-/* Prints what there is, and with --tail what comes. Returns 0 or an errno. */
-static int audit_follow(struct audit *audit, int fd)
+/* Prints the lines that can be read now. Returns 0 at the end, EAGAIN if more may come, or another errno. */
+static int lines_print(struct audit *audit, struct lines *lines)
 {
-	struct lines lines;
 	char *line;
 	size_t len;
-	int more;
 
-	lines_init(&lines, fd);
-	while ((more = lines_next(&lines, &line, &len)) > 0) {
+	while (lines_next(lines, &line, &len) > 0) {
+		audit->behind = !strstr(line, "\"event\":\"stop\"");
 		line_print(audit, line, len);
 		if (audit->tail && fflush(stdout) < 0)
-			break;
+			return 0;
 	}
-	more = more < 0 ? errno : 0;
+	return errno;
+}
+
+/* Returns true if a read of `path` has failed because the daemon was stopped. A crash leaves a dead mount behind. Before
+ * 0.5.0, a daemon that stops does not wait for a reader that polls. */
+static bool is_unmounted(const char *path, int err)
+{
+	return (err == ENOTCONN || err == ECONNABORTED) &&
+		(access(path, F_OK) == 0 || errno == ENOENT);
+}
+
+/* Prints new lines until the mount ends. Returns 0 or an errno. */
+static int lines_follow(struct audit *audit, struct lines *lines, const char *path)
+{
+	struct pollfd news = {follow_open(lines->fd), POLLIN, 0};
+	int err = EAGAIN;
+
+	if (news.fd < 0)
+		return errno;
+	while (err == EAGAIN) {
+		audit->behind = false;
+		err = poll(&news, 1, -1) < 0 && errno != EINTR ? errno : lines_print(audit, lines);
+	}
+	close(news.fd);
+	return !audit->behind && is_unmounted(path, err) ? 0 : err;
+}
+
+/* Prints what there is, and with --tail what comes. Returns 0 or an errno. */
+static int audit_print(struct audit *audit, const char *path)
+{
+	const int fd = open(path, O_RDONLY | O_CLOEXEC | (audit->tail ? O_NONBLOCK : 0));
+	struct lines lines;
+
+	if (fd < 0)
+		return errno;
+	if (audit->tail && !*audit->since)
+		lseek(fd, 0, SEEK_END);
+	lines_init(&lines, fd);
+	int err = lines_print(audit, &lines);
+
+	if (err == EAGAIN && audit->tail)
+		err = lines_follow(audit, &lines, path);
 	lines_finish(&lines);
-	return more;
+	close(fd);
+	return err;
 }
 
 int audit_main(int argc, char **argv)
 {
 	struct audit audit = {.colour = output_colour(stdout)};
 	char path[PATH_MAX];
-	int code, fd, err;
+	int code, err;
 
 	if (!audit_parse(&audit, argc, argv, &code))
 		return code;
@@ -166,13 +209,8 @@ int audit_main(int argc, char **argv)
 		return output_end(verify_log(&audit.target.mount, audit.file, audit.json));
 	cluster_warn_mount(&audit.target.mount);
 	err = mount_path(&audit.target.mount, "", audit.tail ? "audit" : "audit.jsonl", path);
-	fd = err ? -1 : open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return refusal_say(&audit.target.mount, DEED_READ, "audit", err ? err : errno, 0);
-	if (audit.tail && !*audit.since)
-		lseek(fd, 0, SEEK_END);
-	err = audit_follow(&audit, fd);
-	close(fd);
+	if (!err)
+		err = audit_print(&audit, path);
 	if (!err && audit.name && !audit.found && !audit.tail)
 		since_say_none(audit.name, *audit.since);
 	return err ? refusal_say(&audit.target.mount, DEED_READ, "audit", err, 0)

@@ -222,7 +222,9 @@ static unsigned audit_poll(
 		audit->poll = poll;
 		list_add_before(&daemon->polled, &audit->polled);
 	}
-	return audit_has(daemon, audit, handle->file->expected) ? POLLIN | POLLRDNORM : 0;
+	if (daemon->stopping || audit_has(daemon, audit, handle->file->expected))
+		return POLLIN | POLLRDNORM;
+	return 0;
 }
 
 static void audit_release(struct daemon *daemon, struct handle *handle)

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # A reader of audit.jsonl continues across an upgrade from a release, and new opens get their own size.
+# This build's lokt audit --tail follows the release's mount.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 
@@ -16,6 +17,16 @@ reader_is_level() {
 	cat <&8 >>"$T/read"
 	[ "$(wc -c <"$T/read")" = "$(stat -Lc %s /dev/fd/8)" ] && [ "$(tail -n 1 "$T/read")" = "$(tail -n 1 /dev/fd/8)" ]
 }
+
+lokt_start
+"$NEW/lokt" audit --tail --mount "$M" >followed 2>&1 &
+follower=$!
+wait_until 5 reads_at_end $follower || fail "--tail does not go to the end: $(<followed)"
+cycles 1
+wait_until 5 grep -q acquire followed || fail "--tail does not follow: $(<followed)"
+freezable "lokt audit --tail" "$D" $follower
+lokt_stop
+wait $follower || fail "--tail fails when the daemon stops: $(<followed)"
 
 lokt_start audit_max=64K
 exec 8<"$M/audit.jsonl"

@@ -1,6 +1,6 @@
 /* What the screen shows, fetched by a process of its own: a mount that hangs must not hang the keys.
  *
- * The process sleeps in poll(2) on `audit`; what comes there makes it read status.json, and without
+ * The process sleeps until `audit` has news; what comes there makes it read status.json, and without
  * anything it reads it once a second. It says what it found, and does what it is asked, in lines. */
 #ifndef TOOLS_TOP_FEED_H
 #define TOOLS_TOP_FEED_H

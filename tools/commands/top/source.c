@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
+#include "base/follow.h"
 #include "client/freeze.h"
 #include "client/hold.h"
 #include "base/json.h"
@@ -34,6 +35,7 @@ struct source {
 	const struct mount *mount;
 	FILE *news;
 	int asks, audit;
+	int follow;          /* polled in place of `audit` */
 	struct lines asked;  /* from `asks` */
 	struct lines events; /* from `audit` */
 	bool partial;        /* the next line of `audit` lacks its beginning */
@@ -178,7 +180,7 @@ static int64_t look_due(const struct source *source)
 static bool step(struct source *source)
 {
 	int64_t now = monotonic_ms(), due = look_due(source), calm = source->heard_ms + REST_MS;
-	struct pollfd ends[2] = {{source->asks, POLLIN, 0}, {source->audit, POLLIN, 0}};
+	struct pollfd ends[2] = {{source->asks, POLLIN, 0}, {source->follow, POLLIN, 0}};
 
 	if (now >= due) {
 		if (!look(source))
@@ -216,7 +218,7 @@ void source_run(const struct mount *mount, int news, int asks)
 		return;
 	if (mount_path(mount, "", "audit", path) == 0)
 		source.audit = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	if (source.audit < 0) {
+	if (source.audit < 0 || (source.follow = follow_open(source.audit)) < 0) {
 		tell_end(&source, errno);
 		return;
 	}

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "events.h"
+#include "base/follow.h"
 #include "base/lines.h"
 
 #define LINE_START "{\"seq\":"
@@ -67,10 +68,12 @@ static bool is_mounted(int fd, const char *path)
 
 static void follow(int fd, const char *path)
 {
-	struct pollfd readable = {.fd = fd, .events = POLLIN};
+	struct pollfd readable = {.fd = follow_open(fd), .events = POLLIN};
 	off_t size = lseek(fd, 0, SEEK_END);
 	struct lines lines;
 
+	if (readable.fd < 0)
+		return;
 	lseek(fd, size > HISTORY_BYTES ? size - HISTORY_BYTES : 0, SEEK_SET);
 	lines_init(&lines, fd);
 	for (bool live = false; drain(&lines, live); live = true) {
@@ -80,6 +83,7 @@ static void follow(int fd, const char *path)
 			break;
 	}
 	lines_finish(&lines);
+	close(readable.fd);
 }
 
 void *audit_follow(void *mount)

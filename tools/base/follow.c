@@ -1,0 +1,22 @@
+/* See follow.h. */
+#include "follow.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/epoll.h>
+#include <unistd.h>
+
+int follow_open(int fd)
+{
+	struct epoll_event event = {.events = EPOLLIN};
+	const int set = epoll_create1(EPOLL_CLOEXEC);
+
+	if (set < 0 || epoll_ctl(set, EPOLL_CTL_ADD, fd, &event) == 0)
+		return set;
+	const int err = errno;
+
+	close(set);
+	errno = err;
+	/* epoll refuses a file on a disk, which is always readable. */
+	return err == EPERM ? fcntl(fd, F_DUPFD_CLOEXEC, 0) : -1;
+}
