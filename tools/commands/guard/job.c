@@ -83,6 +83,28 @@ struct survivors job_signal(const struct job *job, int sig, pid_t group)
 	return survivors;
 }
 
+struct survivors job_ask_to_end(const struct job *job)
+{
+	const struct family pids = job_list(job);
+	struct survivors survivors = {0}, relayed = {.asked = true};
+	struct family reached = {0}; /* these had the signal, or an ancestor of theirs had it */
+
+	for (size_t i = 0; i < pids.count; i++) {
+		const pid_t pid = pids.all[i];
+		const int err = process_signal(pid, SIGTERM);
+		const bool relay = err && family_has(&reached, (pid_t)process_parent(pid));
+
+		if (!err || relay)
+			family_add(&reached, pid);
+		survivor_add(relay ? &relayed : &survivors, pid, err);
+	}
+	free(reached.all);
+	free(pids.all);
+	if (pids.count == 0)
+		return job_signal(job, SIGTERM, JOB_NO_GROUP);
+	return survivors.count || !relayed.count ? survivors : relayed;
+}
+
 /* Returns true if a link ends with this file's name. " (deleted)" may follow. */
 static bool link_is(const char *link, const char *name)
 {

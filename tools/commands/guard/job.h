@@ -21,7 +21,7 @@ struct survivors {
 	unsigned count;
 	pid_t pid; /* the first of them */
 	int err;
-	bool asked; /* a parent of theirs was sent SIGTERM instead of SIGKILL */
+	bool asked; /* an ancestor of theirs was sent SIGTERM, and may pass it on */
 };
 
 #define JOB_NO_GROUP (-1)
@@ -34,6 +34,10 @@ struct survivors job_signal(const struct job *job, int sig, pid_t group);
 
 /* Does the same for the command alone. */
 void job_signal_command(const struct job *job, int sig, pid_t group);
+
+/* Sends SIGTERM to each process. Returns those that it cannot reach even through an ancestor such as sudo. If there are
+ * none, returns those that depend on an ancestor, with `asked`. */
+struct survivors job_ask_to_end(const struct job *job);
 
 /* Stops all processes and then kills them, so that none can react to the end of another. A process that forks meanwhile
  * may leave a child: repeat the call until the job has ended.

@@ -94,9 +94,16 @@ static void cause_add(
 /* Adds what came of a signal: `done`, or which processes it did not reach. */
 static void outcome_add(char out[REPORT_TEXT], const struct survivors *survivors, const char *done)
 {
-	if (survivors->count == 0 || survivors->asked) {
-		text_append(out, REPORT_TEXT, "%s",
-			survivors->asked ? "its command was sent SIGTERM" : done);
+	if (survivors->asked) {
+		text_append(out, REPORT_TEXT, "its command was sent SIGTERM");
+		if (survivors->count > 0)
+			text_append(out, REPORT_TEXT,
+				", which pid %d gets only if its parent passes it on",
+				(int)survivors->pid);
+		return;
+	}
+	if (survivors->count == 0) {
+		text_append(out, REPORT_TEXT, "%s", done);
 		return;
 	}
 	text_append(out, REPORT_TEXT, "cannot end pid %d", (int)survivors->pid);

@@ -73,7 +73,7 @@ struct survivors job_finish(struct warden *warden)
 /* Sends SIGTERM to the job, and has it killed after `patience_ms`, unless that is DURATION_UNSET. */
 static struct survivors job_terminate(struct warden *warden, int64_t patience_ms)
 {
-	const struct survivors survivors = job_signal(&warden->job, SIGTERM, JOB_NO_GROUP);
+	const struct survivors survivors = job_ask_to_end(&warden->job);
 
 	job_signal(&warden->job, SIGCONT, JOB_NO_GROUP);
 	if (patience_ms != DURATION_UNSET)
