@@ -344,6 +344,12 @@ mounted() {
 	[[ $(</proc/self/mountinfo) = *" $M "* ]]
 }
 
+# tail_repeats: tail(1) is that of uutils, which starts again when audit.jsonl shrinks. It follows only if it polls, and
+# ---disable-inotify asks for that in a way that GNU's tail accepts too.
+tail_repeats() {
+	[[ $(tail --version) = *uutils* ]]
+}
+
 # reads_at_end PID: it has a file of the mount open, and is behind its beginning there.
 reads_at_end() {
 	local fd

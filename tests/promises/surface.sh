@@ -270,7 +270,7 @@ members freeze "$(last freeze)" $common name owner ttl_ms
 members unfreeze "$(last unfreeze)" $common name owner
 members thaw "$(last thaw)" $common name owner
 has "audit" "$(head -n 1 "$M/audit")" '"seq":1,'
-tail -c 0 -f "$M/audit.jsonl" >"$T/tail" &
+tail ---disable-inotify -c 0 -f "$M/audit.jsonl" >"$T/tail" &
 follower=$!
 children+=($follower)
 sleep 0.2

@@ -9,6 +9,7 @@
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
+#include "fs/system/caller.h"
 #include "fs/system/clock.h"
 #include "fs/system/process.h"
 #include "fs/system/restart.h"
@@ -189,11 +190,24 @@ static void read_park(struct daemon *daemon, struct audit *audit, fuse_req_t req
 	request_init(&read->request, req, &read_type);
 }
 
+/* Returns true if splice(2) or sendfile(2) reads `audit` through the page cache. It would end after the history (fact 21),
+ * whereas EINVAL makes programs fall back to read(2). A page fault looks the same, but an error would kill its process. */
+static bool is_spliced(const struct daemon *daemon, const struct audit *audit, fuse_req_t req)
+{
+	return audit->filled.follow && daemon->call.cached &&
+		!caller_may_map(fuse_req_ctx(req)->pid, daemon->orphans.device, INODE_AUDIT);
+}
+
 static void audit_read(struct daemon *daemon, struct handle *handle, fuse_req_t req, size_t size,
 	off_t offset, int flags)
 {
 	struct audit *audit = container_of(handle, struct audit, handle);
 	const struct audit_ask ask = {(uint64_t)offset, size, daemon->call.cached};
+
+	if (is_spliced(daemon, audit, req)) {
+		fuse_reply_err(req, EINVAL);
+		return;
+	}
 	const struct audit_bytes bytes = audit_fetch(daemon, audit, &ask);
 
 	if (daemon->stopping || !(bytes.stalled || (bytes.at_end && handle->file->follow)))

@@ -39,7 +39,7 @@ size=$(stat -c %s "$M/audit.jsonl")
 same "st_size" "$(dd if="$M/audit.jsonl" status=none | wc -c)" "$size"
 event third
 [ "$(stat -c %s "$M/audit.jsonl")" -gt "$size" ] || fail "st_size does not grow"
-tail -n 0 -f "$M/audit.jsonl" >"$T/tail" 2>&1 &
+tail ---disable-inotify -n 0 -f "$M/audit.jsonl" >"$T/tail" 2>&1 &
 tail=$!
 wait_until 5 reads_at_end $tail || fail "tail -f does not go to the end"
 event fourth

@@ -7,7 +7,7 @@ cycles() {
 	"$CROWD" churn 1 $(($1 / 2)) "$L" >"$T/churn" || fail "$(cat "$T/churn")"
 }
 
-tail -n 0 -s 0.05 -f "$M/audit.jsonl" >"$T/followed" 2>"$T/complaints" &
+tail ---disable-inotify -n 0 -s 0.05 -f "$M/audit.jsonl" >"$T/followed" 2>"$T/complaints" &
 follower=$!
 wait_until 5 reads_at_end $follower || fail "tail -f does not go to the end"
 exec 8<"$M/audit"
@@ -26,8 +26,10 @@ done
 last=$(tail -n 1 "$M/audit.jsonl" | jq .seq)
 wait_until 5 grep -q "^{\"seq\":$last," "$T/followed" || fail "tail -f does not come to the end"
 die TERM $follower
-same "nothing twice" "$(jq .seq "$T/followed" | sort -u | wc -l)" "$(wc -l <"$T/followed")"
-same "no complaint" "" "$(cat "$T/complaints")"
+if ! tail_repeats; then
+	same "nothing twice" "$(jq .seq "$T/followed" | sort -u | wc -l)" "$(wc -l <"$T/followed")"
+	same "no complaint" "" "$(cat "$T/complaints")"
+fi
 
 # Overrun in the middle of a line: the notice is a line of its own.
 dd bs=4096 count=2 status=none <&8 >>"$T/slow"

@@ -76,7 +76,7 @@ lease=$(status l .holder.token)
 # … and who reads.
 cat "$M/audit" >"$T/stream1" 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 stream1=$!
-tail -n +1 -f -s 0.05 "$M/audit.jsonl" >"$T/stream2" 2>/dev/null 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
+tail ---disable-inotify -n +1 -f -s 0.05 "$M/audit.jsonl" >"$T/stream2" 2>/dev/null 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 stream2=$!
 look sleeper "open:rd:$M/audit" seek:end:0 poll:in:60000 read
 look nonblock "open:rd+nonblock:$M/audit" seek:end:0 read pause read
