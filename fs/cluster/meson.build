@@ -1,7 +1,8 @@
 # One host of a cluster. The simulator links it without the rest of the daemon.
 cluster_sources = files(
   'cluster.c', 'view.c',
-  'follow/backfill.c', 'follow/cluster_meta.c', 'follow/follow.c', 'follow/load.c', 'follow/watch.c',
+  'follow/backfill.c', 'follow/cluster_meta.c', 'follow/fetch.c', 'follow/follow.c', 'follow/load.c',
+  'follow/watch.c',
   'checks/dispute.c', 'checks/restore.c', 'checks/split.c',
   'session/beat.c', 'session/beat_scan.c', 'session/commit.c', 'session/elders.c', 'session/flight.c', 'session/gone.c',
   'session/join.c', 'session/join_sync.c', 'session/load_beat.c', 'session/notices.c', 'session/outbox.c', 'session/session.c',

@@ -153,7 +153,8 @@ static void user_receive(struct member *member, const struct call *call, struct 
 	if (call->kind == ETCD_TXN)
 		reply.took_ns = member->client->now_ns - call->started_ns + 1;
 	reply.items = items;
-	reply.count = call->kind == ETCD_LIST ? schema_items(message, items) : 0;
+	if (call->kind == ETCD_LIST || call->kind == ETCD_KEYS)
+		reply.count = schema_items(message, items);
 	member->client->receiver(member->client->context, &reply);
 }
 

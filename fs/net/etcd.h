@@ -20,6 +20,7 @@ enum etcd_kind {
 	ETCD_WATCH, /* replies for each put of those keys from `revision` on; ends the watch before it */
 	ETCD_COMPACT, /* drops the history before `revision` */
 	ETCD_STATUS,  /* asks a member about itself */
+	ETCD_KEYS, /* lists the first `limit` keys from `key` up to `end`, by name and without values */
 };
 
 /* A key's version counts its puts. A key that is not there has version 0 and no value. */
@@ -86,7 +87,7 @@ struct etcd_reply {
 	size_t len;
 	const char *key; /* without a NUL */
 	size_t key_len;
-	/* Of ETCD_LIST. */
+	/* Of ETCD_LIST and ETCD_KEYS. */
 	const struct etcd_item *items;
 	size_t count;
 	/* No majority of the given members is known yet to be the same etcd as this one. */

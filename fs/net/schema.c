@@ -107,6 +107,12 @@ const char *schema_call(struct text *out, const struct etcd_call *call)
 		return "/etcdserverpb.KV/Range";
 	case ETCD_LEAST: return sorted_write(out, call, SORT_BY_VALUE, 1);
 	case ETCD_LIST: return sorted_write(out, call, SORT_BY_CHANGED, call->limit);
+	case ETCD_KEYS:
+		pb_put_string(out, RANGE_KEY, call->key);
+		pb_put_string(out, RANGE_END, call->end);
+		pb_put_number(out, RANGE_LIMIT, call->limit);
+		pb_put_number(out, RANGE_KEYS_ONLY, true);
+		return "/etcdserverpb.KV/Range";
 	case ETCD_WATCH:
 		pb_put_string(out, CREATE_KEY, call->key);
 		pb_put_string(out, CREATE_END, call->end);

@@ -24,7 +24,7 @@ uint64_t schema_member(struct pb message);
 /* Reads a response into `reply`. The events of a watch are left to schema_event(). */
 void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *reply);
 
-/* Reads the keys in the response to ETCD_LIST, and returns their number. */
+/* Reads the keys in the response to ETCD_LIST or ETCD_KEYS, and returns their number. */
 size_t schema_items(struct pb message, struct etcd_item items[ETCD_PAGE]);
 
 /* Takes the next event off a watch's response. Returns false if none is left. */

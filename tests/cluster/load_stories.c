@@ -95,10 +95,47 @@ static void an_old_host_allows_no_beat(void)
 	pass(TTL);
 }
 
+/* Restarts the server of h0 with etcd far away. Returns the number of round trips that the load takes. */
+static uint64_t round_trips(void)
+{
+	const uint64_t round = 80 * MS;
+
+	pass(SECOND);
+	const uint64_t began = world.now;
+
+	net.slow = round;
+	host_strike(&hosts[0], BLOW_SERVER, 0);
+	pass(MS);
+	await(3 * TTL, hosts[0].cluster && cluster_is_loaded(hosts[0].cluster));
+	const uint64_t took = world.now - began;
+
+	net.slow = 0;
+	all_serve();
+	return took / round;
+}
+
+/* Many parts of one checkpoint share a round trip, and so do many small deltas. */
+static void a_load_reads_ahead(void)
+{
+	static const char data[200000];
+	const uint64_t file = succeeds(act_change(on(1), RECORD_CREATE, "g"))->answer.token;
+	struct request *write = act_append(on(1), file);
+
+	write->proposal.edit = EDIT_WRITE;
+	write->proposal.data = (struct bytes){data, sizeof(data)};
+	succeeds(write);
+	checkpoints_pass(2);
+	expect(store_count("lokt/sim/parts/", "lokt/sim/parts0") > 200);
+	expect(round_trips() < 25);
+	checkpoints_pass(60);
+	expect(round_trips() < 25);
+}
+
 static void a_load_keeps_the_session(void)
 {
 	an_old_host_allows_no_beat();
 	a_break_waits_for_the_load();
+	a_load_reads_ahead();
 	a_late_batch_is_no_restore();
 	a_load_ends_the_session(2 * TTL, cut);
 	a_load_ends_the_session(LOAD_MOST, nothing);

@@ -274,7 +274,7 @@ static struct packet *packet_of(struct host *host, const struct etcd_call *call)
 void net_call(struct host *host, const struct etcd_call *call)
 {
 	static const char *const kinds[] = {
-		"txn", "get", "least", "list", "watch", "compact", "status"};
+		"txn", "get", "least", "list", "watch", "compact", "status", "keys"};
 	const bool lost = net.hosts[host - hosts].cut > world.now || one_in(net.never);
 	struct watch *watch = &watches[host - hosts];
 	const char *key = call->changes[0].key ? call->changes[0].key : call->key;

@@ -242,6 +242,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "release-always-waits": (54, "gather.c", "!engine_waited_for(engine, event->id)", "@ || ON"),
     "newest-compacted": (55, "compaction.c", "!quota_is_ample(cluster);", "(ON || !quota_is_ample(cluster));"),
     "load-silent": (56, "cluster.c", "load_beat_run(cluster);", "if (!ON) { @ }"),
+    "load-part-by-part": (56, "fetch.c", "fetch->count < FETCH_READS", "@ && !(ON && fetch->count)"),
     "load-for-ever": (56, "load_beat.c", "membership->load_steps < LOAD_MOST_NS / BEAT_STEP_NS", "(@ || ON)"),
     "load-beat-unheard": (56, "load_beat.c", "cluster_outlasts_load(membership) &&", "(cluster_outlasts_load(membership) || ON) &&"),
     "load-misses-restore": (56, "outbox.c", "epoch > cluster->machine->epoch", "@ && !ON"),

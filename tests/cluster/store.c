@@ -246,8 +246,9 @@ static struct etcd_reply list_read(const struct etcd_call *call)
 
 	keys_each(key, call->key, call->end) {
 		const struct etcd_reply next = key_read(key, store.revision);
+		const size_t len = call->kind == ETCD_KEYS ? 0 : next.len;
 		const struct etcd_item item = {
-			next.changed, next.value, next.len, next.version, next.key, next.key_len};
+			next.changed, next.value, len, next.version, next.key, next.key_len};
 
 		if (next.version && next.changed >= call->revision)
 			array_add(&items, item);
@@ -256,7 +257,8 @@ static struct etcd_reply list_read(const struct etcd_call *call)
 
 	if (count == 0)
 		return (struct etcd_reply){0};
-	qsort(items.at, count, sizeof(struct etcd_item), item_compare);
+	if (call->kind == ETCD_LIST)
+		qsort(items.at, count, sizeof(struct etcd_item), item_compare);
 	return (struct etcd_reply){
 		.items = items.at, .count = count < call->limit ? count : call->limit};
 }
@@ -289,7 +291,7 @@ struct etcd_reply store_apply(const struct etcd_call *call)
 		reply = key_read(key_get(call->key), revision);
 	else if (call->kind == ETCD_LEAST)
 		reply = least_find(call);
-	else if (call->kind == ETCD_LIST)
+	else if (call->kind == ETCD_LIST || call->kind == ETCD_KEYS)
 		reply = list_read(call);
 	else if (call->kind == ETCD_COMPACT)
 		compact(revision);

@@ -112,20 +112,21 @@ void follow_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		backfill_receive(cluster, reply);
 	else if (retry_call_ends(cluster, &follower->load.retry_call, reply))
 		load_receive(cluster, reply);
+	else if (fetch_awaits(cluster, reply->id))
+		load_fetched(cluster, fetch_receive(cluster, reply));
 }
 
 void follow_run(struct cluster *cluster)
 {
 	load_run(cluster);
+	fetch_run(cluster);
 	watch_run(cluster);
 	backfill_run(cluster);
 }
 
 void follow_finish(struct cluster *cluster)
 {
-	struct load *load = &cluster->follower->load;
-
-	machine_destroy(load->machine);
-	text_finish(&load->parts);
+	machine_destroy(cluster->follower->load.machine);
+	fetch_drop(cluster);
 	backfill_drop(cluster);
 }

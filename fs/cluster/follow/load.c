@@ -20,7 +20,8 @@ void load_note(struct cluster *cluster, const struct etcd_reply *reply)
 	struct load *load = &cluster->follower->load;
 	const bool has_state = (reply->result == ETCD_OK || reply->result == ETCD_MOVING) &&
 		(reply->id == load->retry_call.id || reply->id == cluster->follower->watch.id ||
-			reply->id == cluster->follower->backfill.retry_call.id);
+			reply->id == cluster->follower->backfill.retry_call.id ||
+			fetch_awaits(cluster, reply->id));
 
 	if (cluster->loaded || !has_state || ++load->steps <= load->most_steps)
 		return;
@@ -34,7 +35,7 @@ void load_begin(struct cluster *cluster, uint64_t delay_ns)
 	struct load *load = &cluster->follower->load;
 
 	machine_destroy(load->machine);
-	text_finish(&load->parts);
+	fetch_drop(cluster);
 	load->machine = NULL;
 	load->target = NEVER;
 	load->steps = 0;
@@ -97,7 +98,7 @@ static void checkpoint_await(struct cluster *cluster, int64_t version)
 static void replay_begin(struct cluster *cluster)
 {
 	struct load *load = &cluster->follower->load;
-	const struct text *parts = &load->parts;
+	const struct text *parts = &cluster->follower->fetch.bytes;
 	const struct mark *mark = &load->mark;
 	struct machine *machine = load->machine = machine_create();
 
@@ -113,7 +114,7 @@ static void replay_begin(struct cluster *cluster)
 		load_begin(cluster, AGAIN_NS);
 		return;
 	}
-	text_finish(&load->parts);
+	fetch_drop(cluster);
 	memcpy(machine->key, cluster->cluster_meta + 16, CHAIN_KEY);
 	machine->checkpoint_work = hash_bits(cluster->cluster_meta + 16 + CHAIN_KEY);
 	machine->revision = machine->checkpoint.revision = (int64_t)mark->revision;
@@ -131,36 +132,14 @@ static void parts_fail(struct cluster *cluster)
 	load_skip(cluster);
 }
 
-static void piece_begin(struct cluster *cluster, struct mark piece)
+void load_fetched(struct cluster *cluster, enum fetch_state state)
 {
-	struct load *load = &cluster->follower->load;
-
-	load->piece = piece;
-	load->start = load->parts.len;
-	if (piece.count)
-		load_step(cluster, LOAD_PARTS, 0);
-	else
-		replay_begin(cluster);
-}
-
-static void part_take(struct cluster *cluster, const struct etcd_reply *reply)
-{
-	struct load *load = &cluster->follower->load;
-	struct text *parts = &load->parts;
-
-	text_add(parts, reply->value, reply->len);
-	if (parts->failed) {
-		load_begin(cluster, AGAIN_NS);
-		return;
+	switch (state) {
+	case FETCH_BUSY: break;
+	case FETCH_DONE: replay_begin(cluster); break;
+	case FETCH_DAMAGED: parts_fail(cluster); break;
+	case FETCH_FAILED: load_begin(cluster, AGAIN_NS); break;
 	}
-	const struct bytes bytes = {parts->data + load->start, parts->len - load->start};
-
-	if (bytes.len < load->piece.size)
-		load_step(cluster, LOAD_PARTS, 0);
-	else if (bytes.len > load->piece.size || hash_of(bytes) != load->piece.hash)
-		parts_fail(cluster);
-	else
-		piece_begin(cluster, delta_base(bytes, &load->floor));
 }
 
 static bool is_useless(const struct cluster *cluster, const struct mark *mark)
@@ -189,8 +168,10 @@ static void pointer_take(struct cluster *cluster, const struct etcd_reply *reply
 		: pointer.newer;
 	load->stored = pointer.newer.count;
 	migration_begin(cluster, &pointer);
-	load->floor = 0;
-	piece_begin(cluster, load->mark);
+	if (load->mark.count)
+		fetch_begin(cluster, &load->mark);
+	else
+		replay_begin(cluster);
 }
 
 void load_receive(struct cluster *cluster, const struct etcd_reply *reply)
@@ -204,12 +185,8 @@ void load_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		load_begin(cluster, 0);
 	} else if (load->step == LOAD_CLUSTER_META) {
 		cluster_meta_take(cluster, reply);
-	} else if (load->step == LOAD_POINTER) {
-		pointer_take(cluster, reply);
-	} else if (reply->len == 0) {
-		parts_fail(cluster);
 	} else {
-		part_take(cluster, reply);
+		pointer_take(cluster, reply);
 	}
 }
 
@@ -217,22 +194,16 @@ void load_run(struct cluster *cluster)
 {
 	struct load *load = &cluster->follower->load;
 	struct etcd_call call = {.kind = ETCD_GET, .key = cluster->id_key};
-	char key[KEY_ROOM];
 
 	if (!retry_call_is_due(cluster, &load->retry_call))
 		return;
 	load->retry_call.vital = load->retry_call.tries > 0;
 	if (load->step == LOAD_POINTER)
 		call.key = cluster->pointer_key;
-	if (load->step == LOAD_PARTS) {
-		part_key(cluster, &load->piece, load->parts.len - load->start, key);
-		call.key = key;
-	}
 	if (load->step == LOAD_CREATE)
 		cluster_meta_create(cluster);
 	else
-		retry_call_send(cluster, &load->retry_call, &call,
-			load->step == LOAD_PARTS ? checkpoint_part_size(cluster) : 0);
+		retry_call_send(cluster, &load->retry_call, &call, 0);
 }
 
 static void load_finish(struct cluster *cluster)

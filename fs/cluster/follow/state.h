@@ -49,19 +49,46 @@ struct backfill {
 	bool searches;
 };
 
-/* Loads the cluster's state from etcd: its metadata, the checkpoint pointer, a checkpoint, and then the later batches.
- * A checkpoint may store only the files that changed since an older checkpoint, its base. The load then fetches the chain of
- * bases too, newest first. */
+#define FETCH_READS 32 /* parts on their way, at most; a member takes 64 calls of one host */
+
+/* A part of a checkpoint, as its key describes it. */
+struct part {
+	uint64_t count, hash; /* of its checkpoint */
+	uint64_t size;        /* the most bytes that it has */
+	uint64_t offset;      /* within its checkpoint */
+};
+
+/* The read of one part. The part has arrived once the call has ended. */
+struct part_read {
+	struct retry_call retry_call;
+	struct part part;
+	uint64_t began_ns;
+	struct text bytes;
+};
+
+/* Reads a checkpoint for a load. A checkpoint may store only the files that changed since an older checkpoint, its base. The
+ * fetch then reads the chain of bases too, newest first. */
+struct fetch {
+	struct retry_call listing; /* reads the next page of keys */
+	char from[KEY_ROOM];       /* where that page begins */
+	ARRAY(struct part) unread; /* the listed parts whose read has not begun */
+	/* A ring of the `count` reads from `first` on. They may end in any order, and are taken in this one. */
+	struct part_read reads[FETCH_READS];
+	unsigned first, count;
+	uint64_t asked, window; /* bytes of those reads, and the number from which no more begin */
+	struct mark piece;      /* the checkpoint in hand: the starting one or a base */
+	struct text bytes;      /* of all checkpoints taken so far */
+	size_t start;           /* offset in `bytes` of the checkpoint in hand */
+	uint64_t floor;         /* batch number of the oldest base to fetch; 0 until known */
+};
+
+/* Loads the cluster's state from etcd: its metadata, the checkpoint pointer, a checkpoint, and then the later batches. */
 struct load {
-	enum { LOAD_CLUSTER_META, LOAD_CREATE, LOAD_POINTER, LOAD_PARTS } step;
+	enum { LOAD_CLUSTER_META, LOAD_CREATE, LOAD_POINTER } step;
 	struct retry_call retry_call;
 	/* The state being rebuilt, which the load owns. NULL until the checkpoint has been read, and after the load. */
 	struct machine *machine;
 	struct mark mark;    /* the checkpoint that the load starts from */
-	struct mark piece;   /* the checkpoint being fetched: the starting one or a base */
-	struct text parts;   /* the bytes of all checkpoints read so far */
-	size_t start;        /* offset in `parts` of the checkpoint being fetched */
-	uint64_t floor;      /* batch number of the oldest base to fetch; 0 until known */
 	int64_t revision;    /* etcd revision at which the cluster's metadata was read */
 	uint64_t stored;     /* batch number of the newest checkpoint in etcd */
 	uint64_t target;     /* the load ends after this many batches; NEVER until known */
@@ -76,6 +103,7 @@ struct load {
 struct follower {
 	struct watch watch;
 	struct backfill backfill;
+	struct fetch fetch;
 	struct load load;
 };
 
@@ -124,6 +152,25 @@ void backfill_fail(struct cluster *cluster);
 void backfill_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void backfill_run(struct cluster *cluster);
 
+/* fetch.c */
+
+/* FETCH_DAMAGED: a part is missing or wrong. FETCH_FAILED: memory or etcd has failed, and another attempt may succeed. */
+enum fetch_state { FETCH_BUSY, FETCH_DONE, FETCH_DAMAGED, FETCH_FAILED };
+
+/* fetch_begin() starts reading the checkpoint `mark` and its bases. fetch_drop() stops that, and frees what was read. */
+void fetch_begin(struct cluster *cluster, const struct mark *mark);
+void fetch_drop(struct cluster *cluster);
+
+/* Returns true if the call `id` belongs to the fetch. */
+bool fetch_awaits(struct cluster *cluster, uint64_t id);
+
+/* Takes the reply to such a call. After FETCH_DONE, fetch::bytes has the checkpoints. Unless the result is FETCH_BUSY, the
+ * caller has to drop the fetch. */
+enum fetch_state fetch_receive(struct cluster *cluster, const struct etcd_reply *reply);
+
+/* Sends the calls that are due. */
+void fetch_run(struct cluster *cluster);
+
 /* load.c */
 
 /* Moves the load to `step`, a LOAD_* value, and schedules that step's call to etcd for `delay_ns` from now. */
@@ -140,6 +187,9 @@ void load_progress(struct cluster *cluster);
 /* Keeps the host from mistaking its slow first load for an outage of etcd. Counts `reply`, and resets the outage detection
  * if this attempt to load has received more replies than any earlier one. */
 void load_note(struct cluster *cluster, const struct etcd_reply *reply);
+
+/* Continues the load by the result of fetch_receive(). */
+void load_fetched(struct cluster *cluster, enum fetch_state state);
 
 void load_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void load_run(struct cluster *cluster);

@@ -53,11 +53,6 @@ uint64_t checkpoint_hash(const struct cluster *cluster)
 	return cluster->upkeep->writer.computed;
 }
 
-size_t checkpoint_part_size(const struct cluster *cluster)
-{
-	return cluster->upkeep->writer.part_size;
-}
-
 static void step_begin(struct cluster *cluster, int step)
 {
 	struct writer *writer = &cluster->upkeep->writer;

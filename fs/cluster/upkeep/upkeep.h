@@ -37,9 +37,6 @@ void checkpoint_damaged(struct cluster *cluster);
 bool checkpoint_is_wanted(const struct cluster *cluster);
 uint64_t checkpoint_hash(const struct cluster *cluster);
 
-/* Returns the most bytes of one part. It shrinks if etcd refuses a part. */
-size_t checkpoint_part_size(const struct cluster *cluster);
-
 /* migrate.c */
 
 /* Starts over from the pointer that a load has read. */

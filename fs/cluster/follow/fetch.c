@@ -1,0 +1,247 @@
+/* Reads the bytes of a checkpoint and its bases from etcd, many parts in each round trip. See state.h.
+ *
+ * A delta names only its own base. To read further ahead, the fetch first lists the keys of all parts. It then reads them newest
+ * checkpoint first, and skips those that the series does not need. */
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "fs/cluster/follow/state.h"
+
+#define KEYS_PAGE 256            /* etcd loads the values of a page, although it sends none */
+#define FIRST_WINDOW (128 << 10) /* bytes */
+#define WINDOW (512 << 10)       /* at most, since a beat's reply waits behind them */
+#define SLOW_READS 5             /* a read is slow if the TTL has time for fewer */
+
+/* Returns the read that has `older` reads before it. */
+static struct part_read *read_at(struct fetch *fetch, unsigned older)
+{
+	assert(older < FETCH_READS);
+	return &fetch->reads[(fetch->first + older) % FETCH_READS];
+}
+
+void fetch_drop(struct cluster *cluster)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+
+	for (unsigned i = 0; i < fetch->count; i++)
+		text_finish(&read_at(fetch, i)->bytes);
+	array_finish(&fetch->unread);
+	text_finish(&fetch->bytes);
+	*fetch = (struct fetch){0};
+}
+
+void fetch_begin(struct cluster *cluster, const struct mark *mark)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+
+	assert(mark->count && !fetch->count && !fetch->bytes.len);
+	fetch->piece = *mark;
+	fetch->window = FIRST_WINDOW;
+	part_key(cluster, &(struct mark){0}, 0, fetch->from);
+	retry_call_begin(cluster, &fetch->listing, 0);
+}
+
+/* Reads a key as part_key() writes it. Returns false if it is another key. */
+static bool part_parse(const char *key, struct part *part)
+{
+	return sscanf(strrchr(key, '/'), "/%16" SCNx64 ".%16" SCNx64 ".%18" SCNu64 ".%18" SCNu64,
+		       &part->count, &part->hash, &part->size, &part->offset) == 4;
+}
+
+/* The part to read first comes last. */
+static int part_compare(const void *left, const void *right)
+{
+	const struct part *a = left, *b = right;
+
+	if (a->count != b->count)
+		return a->count < b->count ? -1 : 1;
+	return (a->offset < b->offset) - (a->offset > b->offset);
+}
+
+/* Returns true if a part belongs to the checkpoint in hand, or may belong to one of its bases. */
+static bool part_is_wanted(const struct fetch *fetch, const struct part *part)
+{
+	const struct mark *piece = &fetch->piece;
+
+	if (part->count == piece->count)
+		return part->hash == piece->hash && part->size == piece->part_size;
+	return part->count < piece->count && part->count >= fetch->floor;
+}
+
+/* Begins reads until the window is full. A part counts with its largest size. Rule "load-beat". */
+static enum fetch_state reads_begin(struct cluster *cluster)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+
+	while (fetch->unread.count && fetch->count < FETCH_READS && fetch->asked < fetch->window) {
+		const struct part *part = &fetch->unread.at[--fetch->unread.count];
+
+		if (!part_is_wanted(fetch, part))
+			continue;
+		struct part_read *read = read_at(fetch, fetch->count++);
+
+		*read = (struct part_read){.part = *part, .began_ns = cluster->now.boot_ns};
+		retry_call_begin(cluster, &read->retry_call, 0);
+		fetch->asked += part->size;
+	}
+	return fetch->count ? FETCH_BUSY : FETCH_DAMAGED;
+}
+
+static enum fetch_state keys_take(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+
+	for (size_t i = 0; i < reply->count; i++) {
+		const struct etcd_item *item = &reply->items[i];
+		struct part part;
+
+		/* The next page begins after this key, since a blank sorts before all digits. */
+		snprintf(fetch->from, KEY_ROOM, "%.*s ", (int)item->key_len, item->key);
+		if (!strchr(fetch->from, '/') || item->key_len + 1 >= KEY_ROOM)
+			return FETCH_DAMAGED;
+		if (part_parse(fetch->from, &part))
+			array_add(&fetch->unread, part);
+	}
+	if (fetch->unread.failed)
+		return FETCH_FAILED;
+	if (reply->count >= KEYS_PAGE) {
+		retry_call_begin(cluster, &fetch->listing, 0);
+		return FETCH_BUSY;
+	}
+	if (fetch->unread.count)
+		qsort(fetch->unread.at, fetch->unread.count, sizeof(struct part), part_compare);
+	return reads_begin(cluster);
+}
+
+/* Appends the next part in order. After the last part of a checkpoint, turns to its base. */
+static enum fetch_state part_take(struct fetch *fetch, const struct part_read *read)
+{
+	if (!part_is_wanted(fetch, &read->part))
+		return FETCH_BUSY;
+	if (read->part.count != fetch->piece.count || read->bytes.len == 0)
+		return FETCH_DAMAGED;
+	text_add(&fetch->bytes, read->bytes.data, read->bytes.len);
+	if (fetch->bytes.failed)
+		return FETCH_FAILED;
+	const struct bytes bytes = {
+		fetch->bytes.data + fetch->start, fetch->bytes.len - fetch->start};
+
+	if (bytes.len < fetch->piece.size)
+		return FETCH_BUSY;
+	if (bytes.len > fetch->piece.size || hash_of(bytes) != fetch->piece.hash)
+		return FETCH_DAMAGED;
+	fetch->piece = delta_base(bytes, &fetch->floor);
+	fetch->start = fetch->bytes.len;
+	return fetch->piece.count ? FETCH_BUSY : FETCH_DONE;
+}
+
+/* Takes the parts that have arrived, up to the first that has not. */
+static enum fetch_state reads_end(struct cluster *cluster)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+	enum fetch_state state = FETCH_BUSY;
+
+	while (state == FETCH_BUSY && fetch->count && !read_at(fetch, 0)->retry_call.id) {
+		struct part_read *read = read_at(fetch, 0);
+
+		state = part_take(fetch, read);
+		text_finish(&read->bytes);
+		assert(fetch->asked >= read->part.size);
+		fetch->asked -= read->part.size;
+		fetch->first++;
+		fetch->count--;
+	}
+	return state == FETCH_BUSY ? reads_begin(cluster) : state;
+}
+
+/* The window doubles in each round trip. On a slow link it shrinks, down to one part, so that beats still get through. */
+static void window_adapt(struct cluster *cluster, const struct part_read *read)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+	const uint64_t slow_ns = cluster->config.card.ttl_ms * MS / SLOW_READS;
+
+	if (cluster->now.boot_ns - read->began_ns > slow_ns)
+		fetch->window = MAX(fetch->window / 2, 1);
+	else
+		fetch->window = MIN(fetch->window + read->part.size, WINDOW);
+}
+
+static struct part_read *read_find(struct fetch *fetch, uint64_t id)
+{
+	for (unsigned i = 0; i < fetch->count; i++)
+		if (read_at(fetch, i)->retry_call.id == id)
+			return read_at(fetch, i);
+	return NULL;
+}
+
+bool fetch_awaits(struct cluster *cluster, uint64_t id)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+
+	return id == fetch->listing.id || read_find(fetch, id);
+}
+
+/* The reads share one link, so none is repeated while the bytes of another move. */
+static void reads_defer(struct cluster *cluster)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+
+	for (unsigned i = 0; i < fetch->count; i++)
+		if (read_at(fetch, i)->retry_call.tries)
+			retry_call_defer(cluster, &read_at(fetch, i)->retry_call);
+}
+
+enum fetch_state fetch_receive(struct cluster *cluster, const struct etcd_reply *reply)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+	struct part_read *read = read_find(fetch, reply->id);
+
+	if (reply->result == ETCD_OK || reply->result == ETCD_MOVING)
+		reads_defer(cluster);
+	if (!retry_call_ends(cluster, read ? &read->retry_call : &fetch->listing, reply))
+		return FETCH_BUSY;
+	if (reply->result != ETCD_OK)
+		return FETCH_FAILED;
+	if (!read)
+		return keys_take(cluster, reply);
+	if (reply->len)
+		text_add(&read->bytes, reply->value, reply->len);
+	window_adapt(cluster, read);
+	return read->bytes.failed ? FETCH_FAILED : reads_end(cluster);
+}
+
+static void call_send(struct cluster *cluster, struct retry_call *retry_call, struct etcd_call call)
+{
+	retry_call->vital = retry_call->tries > 0;
+	retry_call_send(cluster, retry_call, &call, WINDOW);
+}
+
+void fetch_run(struct cluster *cluster)
+{
+	struct fetch *fetch = &cluster->follower->fetch;
+	char key[KEY_ROOM];
+
+	if (retry_call_is_due(cluster, &fetch->listing)) {
+		part_key(cluster, &(struct mark){.count = fetch->piece.count + 1}, 0, key);
+		call_send(cluster, &fetch->listing,
+			(struct etcd_call){.kind = ETCD_KEYS,
+				.key = fetch->from,
+				.end = key,
+				.limit = KEYS_PAGE});
+	}
+	for (unsigned i = 0; i < fetch->count; i++) {
+		struct part_read *read = read_at(fetch, i);
+		const struct part *part = &read->part;
+		const struct mark mark = {
+			.count = part->count, .hash = part->hash, .part_size = part->size};
+
+		if (!retry_call_is_due(cluster, &read->retry_call))
+			continue;
+		part_key(cluster, &mark, part->offset, key);
+		call_send(cluster, &read->retry_call,
+			(struct etcd_call){.kind = ETCD_GET, .key = key});
+	}
+}
