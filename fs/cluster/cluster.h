@@ -23,6 +23,8 @@
 /* How long a request may wait for etcd, unless it waits for a lock. The request then fails with ERR_LOG, but may still
  * take effect. */
 #define CLUSTER_PATIENCE_MS 5000
+/* Two requests with `latest` that are made within this time count as simultaneous, and their commits order them. */
+#define CLUSTER_TIE_MS 500
 
 struct cluster;
 

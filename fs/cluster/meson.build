@@ -7,7 +7,7 @@ cluster_sources = files(
   'session/beat.c', 'session/beat_scan.c', 'session/commit.c', 'session/elders.c', 'session/flight.c', 'session/gone.c',
   'session/join.c', 'session/join_sync.c', 'session/load_beat.c', 'session/notices.c', 'session/outbox.c', 'session/session.c',
   'requests/answers.c', 'requests/catch_up.c', 'requests/gather.c', 'requests/propose.c', 'requests/queue.c',
-  'requests/reconcile.c',
+  'requests/reconcile.c', 'requests/rivals.c',
   'upkeep/checkpoint.c', 'upkeep/compaction.c', 'upkeep/cut.c', 'upkeep/migrate.c', 'upkeep/quota.c', 'upkeep/upkeep.c',
   'host/audit.c', 'host/clock.c', 'host/entry.c', 'host/keys.c', 'host/own.c', 'host/pace.c', 'host/persisted.c',
   'host/pointer.c', 'host/retry_call.c', 'host/trouble.c',

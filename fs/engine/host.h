@@ -32,9 +32,10 @@ struct host {
 	/* In a cluster, events are proposed and answered later. journal::engine then counts only this host's open views and readers. */
 	struct uplink *uplink; /* private to that backend */
 	struct {
-		uint64_t unique; /* the kernel's number for it */
-		uint32_t relies; /* as proposal::relies */
-	} call;                  /* the request in hand */
+		uint64_t unique;    /* the kernel's number for it */
+		uint32_t relies;    /* as proposal::relies */
+		uint64_t waited_ns; /* as proposal::waited_ns */
+	} call;                     /* the request in hand */
 	uint64_t inherited; /* wire_order() of the last request that an earlier server had read */
 	void (*proposed)(void *context); /* that request waits for a commit, and is no acquire */
 	void (*notice)(void *context, void *request); /* as in struct cluster_ops */

@@ -28,6 +28,7 @@ static void uplink_propose(struct host *host, struct proposal *proposal)
 		proposal->ticket = claim_number(host->call.unique);
 		proposal->resent = host_inherits(host, host->call.unique);
 		proposal->relies = host->call.relies;
+		proposal->waited_ns = host->call.waited_ns;
 	}
 	if (event->request && !event_queues(event) && event->kind != EVENT_TICK &&
 		event->kind != EVENT_CATCH_UP)

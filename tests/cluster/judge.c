@@ -151,6 +151,15 @@ static bool has_lapsed(const struct request *request)
 	return false;
 }
 
+/* Returns true if a request with `latest` has lost its session or its server, or has waited long enough for a rival to pass. */
+static bool may_be_overtaken(const struct request *request)
+{
+	const struct host *host = request->process->host;
+
+	return !host->membership.deadline_ns || request->proposal.resent || host->leapt ||
+		world.now - request->asked > CLUSTER_TIE_MS * MS / 1000 * (1000 - DRIFT);
+}
+
 static void claim_check(const struct request *request)
 {
 	const struct host *host = request->process->host;
@@ -170,7 +179,7 @@ static void claim_check(const struct request *request)
 		return;
 	must(err != ERR_STOPPING &&
 			(err != ERR_LOG || request->spec.timeout_ms == 0 ||
-				(request->spec.latest && !host->membership.deadline_ns) ||
+				(request->spec.latest && may_be_overtaken(request)) ||
 				host_is(host, CLUSTER_ENDED)),
 		"the waiter #%u is sent away", TICKET(request));
 	must(err != ERR_TIMEOUT || request->spec.timeout_ms != TIME_NONE, "#%u had no timeout",

@@ -133,8 +133,113 @@ static void latest_is_cut_off(enum blow blow)
 	act_release(succeeds(newer)->process);
 }
 
-static void latest_never_queues_again(void)
+/* Makes a request on h1, once that host has recovered from its last stall and no batch is on its way. */
+static struct request *latest_after_a_rest(void)
 {
+	act_release(holder(1, "z")->process);
+	pass(500 * MS);
+	return ask(on(1), EVENT_ACQUIRE, "d@latest");
+}
+
+/* A request on h1 cannot reach the log for 3 s. Meanwhile a newer one comes on h2. */
+static struct request *newer_in_a_stall(const struct request *older)
+{
+	net.hosts[1].cut = world.now + 3 * SECOND;
+	pass(SECOND);
+	return act_again(on(2), older);
+}
+
+static void a_finished_rival_fails_latest(void)
+{
+	struct request *older = latest_after_a_rest();
+
+	act_release(succeeds(newer_in_a_stall(older))->process);
+	ends(older, ERR_LOG);
+	expect(!older->fates[0].first);
+}
+
+static void a_waiting_rival_outlasts_latest(void)
+{
+	const struct request *hold = holder(0, "d");
+	struct request *older = latest_after_a_rest(), *newer;
+
+	net.hosts[1].mute = world.now + 3 * SECOND; /* its batch lands when the stall ends */
+	pass(SECOND);
+	newer = act_again(on(2), older);
+	ends(older, ERR_LOG);
+	pass(SECOND);
+	act_release(hold->process);
+	act_release(succeeds(newer)->process);
+}
+
+/* The stall begins with the very batch that has the request. A deaf host gets the rival's batch together with its own. */
+static void a_late_batch_fails_latest(bool deaf)
+{
+	struct request *older = latest_after_a_rest();
+
+	for (const uint64_t count = observer->count; observer->count == count;)
+		pass(MS / 100);
+	net.hosts[1].mute = world.now + 3 * SECOND;
+	pass(SECOND);
+	if (deaf)
+		net.hosts[1].deaf = world.now + 3 * SECOND;
+	act_release(succeeds(act_again(on(2), older))->process);
+	ends(older, ERR_LOG);
+	await(TTL, older->fates[0].first);
+	act_release(holder(0, "d")->process);
+}
+
+/* The next server has not seen the rival, and may find only a checkpoint from after it. */
+static void a_restart_keeps_the_rival(int checkpoints)
+{
+	struct request *older = latest_after_a_rest();
+
+	act_release(succeeds(newer_in_a_stall(older))->process);
+	checkpoints_pass(checkpoints);
+	host_strike(&hosts[1], BLOW_SERVER, 0);
+	ends(older, ERR_LOG);
+}
+
+/* The next server cannot tell what has become of a request whose session is lost, even if it sees no rival. */
+static void a_lost_session_fails_resent_latest(void)
+{
+	const struct request *hold = holder(0, "d");
+	struct request *request = waiter(1, "d@latest");
+
+	net.hosts[1].mute = world.now + TTL + SECOND;
+	hosts[1].traps[AT_SAY] = (struct trap){1, BLOW_SERVER, 0};
+	ends(request, ERR_LOG);
+	all_serve();
+	act_release(hold->process);
+}
+
+/* Earlier requests, other names and other users are no rivals. */
+static void latest_outwaits_a_stall(void)
+{
+	struct request *before = succeeds(latest_after_a_rest()), *request, *other;
+
+	act_release(before->process);
+	act_release(succeeds(act_again(on(2), before))->process);
+	request = act_again(on(1), before);
+	other = newer_in_a_stall(request);
+	strcpy(other->spec.names, "e");
+	act_release(succeeds(other)->process);
+	other = act_again(on(2), request);
+	other->proposal.event.who.uid++;
+	act_release(succeeds(other)->process);
+	act_release(succeeds(request)->process);
+}
+
+static void latest_never_overtakes(void)
+{
+	a_finished_rival_fails_latest();
+	a_waiting_rival_outlasts_latest();
+	a_late_batch_fails_latest(false);
+	a_late_batch_fails_latest(true);
+	a_restart_keeps_the_rival(0);
+	a_restart_keeps_the_rival(8);
+	a_lost_session_fails_resent_latest();
+	latest_outwaits_a_stall();
 	latest_is_cut_off(BLOW_PAUSE);
 	latest_is_cut_off(BLOW_SERVER);
 }
@@ -239,7 +344,7 @@ void (*const lease_stories[])(void) = {
 	a_waiting_lease_finds_its_own_grant,
 	a_lease_and_its_answer_agree,
 	a_late_grant_keeps_its_term,
-	latest_never_queues_again,
+	latest_never_overtakes,
 	catching_up_reads_and_commits_nothing,
 	an_old_host_keeps_the_first_rules,
 	NULL,

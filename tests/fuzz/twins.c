@@ -52,7 +52,8 @@ static struct machine *machine_renew(struct twins *twins, int which)
 
 	CHECK(machine);
 	machine->checkpoint_work = twins->work;
-	machine->listener = (struct machine_listener){line_note, outcome_note, &twins->said[which]};
+	machine->listener = (struct machine_listener){
+		.line = line_note, .outcome = outcome_note, .context = &twins->said[which]};
 	machine_destroy(twins->machines[which]);
 	return twins->machines[which] = machine;
 }

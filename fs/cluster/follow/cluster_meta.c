@@ -70,6 +70,7 @@ static bool cluster_meta_fits(const struct cluster *cluster, const struct etcd_r
 void cluster_meta_take(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	cluster->follower->load.revision = reply->revision;
+	cluster->follower->load.revision_ns = cluster->now.boot_ns;
 	if (reply->doubtful && !cluster_meta_fits(cluster, reply)) {
 		cluster_meta_doubt(cluster);
 	} else if (reply->version == 0 && !cluster->membership->persisted.cluster) {

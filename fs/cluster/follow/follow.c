@@ -35,9 +35,33 @@ static void outcome_take(
 		tickets_decide(cluster, outcome);
 }
 
+/* Returns the first time at which this host knew that etcd had the last batch of a machine. */
+static uint64_t seen_ns(const struct cluster *cluster, const struct machine *machine)
+{
+	const struct load *load = &cluster->follower->load;
+
+	return cluster->loading && machine->revision <= load->revision ? load->revision_ns
+								       : cluster->now.boot_ns;
+}
+
+/* A load also brings batches again that this mount has seen. Rule "latest". */
+static void latest_take(void *context, const struct session *sender, const struct event *event)
+{
+	struct cluster *cluster = context;
+	const struct machine *machine = followed(cluster);
+
+	if (machine->count > cluster->membership->count)
+		rivals_note(cluster, sender, event, seen_ns(cluster, machine));
+}
+
 void follow_begin(struct cluster *cluster)
 {
-	followed(cluster)->listener = (struct machine_listener){line_take, outcome_take, cluster};
+	struct machine *machine = followed(cluster);
+
+	machine->listener =
+		(struct machine_listener){line_take, outcome_take, cluster, latest_take};
+	if (machine->count > cluster->membership->count)
+		rivals_miss(cluster, seen_ns(cluster, machine));
 	watch_begin(cluster);
 }
 

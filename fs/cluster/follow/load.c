@@ -228,6 +228,8 @@ static void load_finish(struct cluster *cluster)
 	load->evidence.other_line = false;
 	own_load_end(cluster, machine);
 	checks_loaded(cluster, restored);
+	if (restored) /* the load took new batches for ones that this mount had seen */
+		rivals_miss(cluster, cluster->now.boot_ns);
 	if (lines_lost)
 		audit_restart(cluster);
 	progress_remember(cluster);

@@ -88,11 +88,12 @@ struct load {
 	struct retry_call retry_call;
 	/* The state being rebuilt, which the load owns. NULL until the checkpoint has been read, and after the load. */
 	struct machine *machine;
-	struct mark mark;    /* the checkpoint that the load starts from */
-	int64_t revision;    /* etcd revision at which the cluster's metadata was read */
-	uint64_t stored;     /* batch number of the newest checkpoint in etcd */
-	uint64_t target;     /* the load ends after this many batches; NEVER until known */
-	uint64_t useless[2]; /* revisions of the last two checkpoints that failed to load */
+	struct mark mark;     /* the checkpoint that the load starts from */
+	int64_t revision;     /* etcd revision at which the cluster's metadata was read */
+	uint64_t revision_ns; /* when that reply came */
+	uint64_t stored;      /* batch number of the newest checkpoint in etcd */
+	uint64_t target;      /* the load ends after this many batches; NEVER until known */
+	uint64_t useless[2];  /* revisions of the last two checkpoints that failed to load */
 	uint64_t asked_ns;
 	/* `steps` counts etcd's successful replies in the current load attempt. `most_steps` is the highest count that any
 	 * attempt has reached. Only a new highest count is treated as progress. Both are used only for the first load. */

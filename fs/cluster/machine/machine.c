@@ -150,6 +150,9 @@ static void claim_apply(struct machine *machine, uint32_t host, struct proposal 
 	struct event *event = &proposal->event;
 
 	event->id = claim_id(host, proposal->ticket);
+	if (event->spec->latest && machine->listener.latest)
+		machine->listener.latest(
+			machine->listener.context, session_numbered(machine, host), event);
 	if (event->locker.file >= node_next(machine->engine) && event->locker.file <= NODE_LAST)
 		outcome_add(machine, host, proposal->ticket, (struct outcome){.err = ERR_LOST});
 	else if (proposal->ticket && !engine_process(machine->engine, event->id).host)

@@ -149,6 +149,8 @@ struct machine_listener {
 	void (*outcome)(
 		void *context, const struct session *session, const struct outcome *outcome);
 	void *context;
+	/* Gets each claim with `latest` before the engine does. May be NULL. */
+	void (*latest)(void *context, const struct session *sender, const struct event *event);
 };
 
 struct machine {

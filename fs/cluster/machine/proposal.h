@@ -39,6 +39,7 @@ struct proposal {
 	 * ordinal N. For example, a write under a lock names the session in which the lock was granted. If that session has
 	 * ended, the lock is lost and the write is refused. */
 	uint32_t relies;
+	uint64_t waited_ns; /* how long the daemon has kept the request before it proposes it */
 	bool resent; /* true if resent after a server restart; it may already be in the log */
 };
 

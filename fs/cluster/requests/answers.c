@@ -211,6 +211,7 @@ bool tickets_run(struct cluster *cluster)
 	list_each(item, following, &cluster->requests->decided)
 		if (is_ripe(cluster, container_of(item, struct ticket, line)))
 			ticket_give(cluster, container_of(item, struct ticket, line));
+	rivals_run(cluster);
 	recalls_yield(cluster);
 	while ((id = host_notice(cluster->machine->engine)))
 		if ((hold = ticket_of_hold(cluster, id)))

@@ -105,6 +105,8 @@ static enum err proposal_queue(struct cluster *cluster, const struct proposal *p
 			cluster->membership->deadline_ns);
 	if (ticket->request)
 		patience_set(cluster, ticket, event, outage);
+	if (ticket->latest)
+		race_begin(cluster, ticket, proposal);
 	if (hold && event->kind == EVENT_RENEW)
 		hold->renewals++;
 	gather_propose(cluster, event, first);

@@ -168,8 +168,11 @@ size_t tickets_size(const struct cluster *cluster)
 	size_t size = 0, count = 0;
 
 	list_each(item, following, &cluster->requests->queue) {
-		const size_t len = LENGTH_BYTES + container_of(item, struct ticket, line)->len;
+		const struct ticket *ticket = container_of(item, struct ticket, line);
+		const size_t len = LENGTH_BYTES + ticket->len;
 
+		if (ticket->race.step == RACE_HELD) /* rule "latest" */
+			break;
 		if (count == BATCH_PROPOSALS || (count > 0 && size + len > BATCH_BYTES))
 			break;
 		size += len;
@@ -196,5 +199,6 @@ bool tickets_take(struct cluster *cluster, size_t size, struct text *proposals)
 		else
 			ticket_destroy(cluster, ticket);
 	}
+	races_start(cluster);
 	return silent;
 }

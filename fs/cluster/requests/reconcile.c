@@ -56,6 +56,8 @@ static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handl
 	const struct engine *engine = cluster->machine->engine;
 	struct ticket *ticket = ticket_find(cluster, claim_number(id));
 
+	if (ticket)
+		ticket->race.step = RACE_NONE;
 	if (ticket && ticket->state == TICKET_QUEUED)
 		ticket_set_state(cluster, ticket, TICKET_SENT);
 	else if (ticket && ticket->state == TICKET_LOST)

@@ -68,6 +68,15 @@ void tickets_reconcile(struct cluster *cluster, uint64_t inherited);
 /* The session is over: holds are lost, waiters queue again, and requests that may have been committed fail. */
 void tickets_lose(struct cluster *cluster);
 
+/* rivals.c */
+
+/* Takes a claim with `latest` that the machine is about to apply. Its batch existed at `seen_ns`. */
+void rivals_note(struct cluster *cluster, const struct session *sender, const struct event *event,
+	uint64_t seen_ns);
+
+/* Notes that this host will never see some batches, which existed at `seen_ns`. They may have any claim with `latest`. */
+void rivals_miss(struct cluster *cluster, uint64_t seen_ns);
+
 /* catch_up.c */
 
 /* Return true if a request waits until this host has caught up, and if one still has to learn how long the log is. */

@@ -22,6 +22,20 @@
  */
 enum ticket_state { TICKET_QUEUED, TICKET_SENT, TICKET_DECIDED, TICKET_HOLDING, TICKET_LOST };
 
+/* A request with `latest` on its way to the log. Its rivals are the requests with `latest` of other mounts that have the same
+ * user and names. */
+struct race {
+	enum {
+		RACE_NONE, /* the ticket is no such request, or the log has it */
+		/* It stays in the queue while one batch goes ahead. If that batch stalls, a rival fails the request before it
+		 * can replace that rival. */
+		RACE_HELD,
+		RACE_RUNNING,
+	} step;
+	uint64_t key;      /* see rival_key() */
+	uint64_t until_ns; /* the request fails if this host learns of a rival after this time */
+};
+
 struct ticket {
 	struct tree_node by_number; /* for lookup by number, if the ticket has a request */
 	struct list line;
@@ -45,6 +59,7 @@ struct ticket {
 	/* The answer to a grant waits until this host's file caches are up to date. The callback that checks this keeps its
 	 * progress here, starting from 0. */
 	uint64_t turn;
+	struct race race;
 	struct outcome outcome;
 	size_t len;
 	char bytes[]; /* the serialized proposal, `len` bytes */
@@ -66,6 +81,18 @@ struct gather {
 	bool returns;
 };
 
+#define RIVAL_ROWS 256
+
+/* The last requests with `latest` that other mounts have committed. */
+struct rivals {
+	struct rival_row {
+		uint64_t key;
+		uint64_t seen_ns; /* when this host learned of the last one with that key */
+	} rows[RIVAL_ROWS];
+	uint64_t missed_ns; /* like `seen_ns`, for all requests that the rows may lack */
+	bool due;           /* true if there is a new rival or request since rivals_run() */
+};
+
 struct requests {
 	struct tree by_number; /* all tickets whose `request` is set */
 	struct list queue;     /* tickets that are not sent yet */
@@ -76,6 +103,7 @@ struct requests {
 		ARRAY(uint64_t);
 	} handles;
 	struct gather gather;
+	struct rivals rivals;
 	/* `waiting` counts the sent claims that may wait for a busy lock and have no outcome yet. `silent` counts the
 	 * tickets for which no process expects an answer. */
 	unsigned waiting, silent;
@@ -114,6 +142,18 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket);
 
 /* Marks a HOLDING ticket as LOST and notifies the holder. Does nothing in any other state. */
 void ticket_lose(struct cluster *cluster, struct ticket *ticket);
+
+/* Returns a hash of the user and the names of a claim with `latest`. */
+uint64_t rival_key(const struct event *event);
+
+/* Begins the race of a new ticket whose `proposal` has `latest`. */
+void race_begin(struct cluster *cluster, struct ticket *ticket, const struct proposal *proposal);
+
+/* Lets the held requests in the queue follow the batch that is being made. */
+void races_start(struct cluster *cluster);
+
+/* Fails the requests that are not in the log yet, and that a rival has overtaken. */
+void rivals_run(struct cluster *cluster);
 
 /* After the grant of hold `id`, delays the next batch briefly: the new holder will probably send another request. */
 void gather_grant(struct cluster *cluster, uint64_t id);

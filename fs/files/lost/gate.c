@@ -8,7 +8,7 @@
 #include "lost_hold.h"
 #include "parking.h"
 
-/* How long a request with `latest` waits until its host can commit. Any later, it could replace a newer request of another host. */
+/* How long a request with `latest` waits until its host can commit. The cluster fails it if a rival has come meanwhile. */
 #define DELAY_MS 5000
 
 /* A parked request. */
@@ -87,16 +87,19 @@ static void entrant_ask(struct daemon *daemon, const struct entrant *entrant, ui
 	struct carry_wait *entry = &daemon->carry.waits[entrant->wait];
 	const uint64_t since_ns = since_of(daemon, entrant),
 		       unique = request->type->unique(daemon, request);
+	const uint64_t waited_ns = since_ns ? clock_mono() - since_ns : 0;
 	struct spec spec = *entrant->spec;
 
 	if (since_ns && request->waits && spec.timeout_ms != TIME_NONE) {
-		const uint64_t waited_ms = (clock_mono() - since_ns) / 1000000;
+		const uint64_t waited_ms = waited_ns / 1000000;
 
 		spec.timeout_ms = waited_ms < spec.timeout_ms ? spec.timeout_ms - waited_ms : 1;
 	}
 	daemon->host.call.unique = unique;
 	daemon->host.call.relies = request->waits ? session : 0;
+	daemon->host.call.waited_ns = waited_ns;
 	entrant->ask(daemon, request, &spec);
+	daemon->host.call.waited_ns = 0;
 	if (since_ns && entry->unique == unique) /* it is not answered yet */
 		entry->since_ns = since_ns;
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A request with --latest fails on a host that is cut off, since it would later supersede a newer one. It outwaits a short delay.
+# A request with --latest fails on a host that is cut off, since it would later supersede a newer one. It outwaits a short delay,
+# unless another host has such a request meanwhile.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
@@ -22,6 +23,7 @@ stall() {
 	becomes "$1" stalled
 }
 
+need node
 etcd_start 1
 host_start brief session_ttl=3s
 host_start patient session_ttl=5m
@@ -70,6 +72,21 @@ etcd_resume 0
 becomes patient serving
 code 0 unlock earlier --mount "$M"
 returns earlier 0
+
+# Only one host stalls, and has noticed that. The other host's job has ended before the stalled host hears of it.
+proxy_start
+link=$!
+ETCD_OPTIONS=etcd=$proxy host_start far session_ttl=5m
+kill -STOP $link
+"$TRY" "open:rw+nonblock:$M/locks/stall" >/dev/null &
+becomes far stalled
+deploy overtaken far
+wait_until 5 grep -q 'request_wait\|fuse' "/proc/${guards[overtaken]}/wchan" || fail "it does not wait: $(<overtaken.err)"
+sleep 0.6 # requests within 500 ms count as simultaneous
+code 0 guard overtaken --latest --mount "$T/patient" -- true
+kill -CONT $link
+returns overtaken 1
+refute "the job of the older request" test -e overtaken
 
 # A new server has to join, since the session has run out.
 at brief

@@ -1,0 +1,121 @@
+/* Keeps a request with `latest` from overtaking a newer one of another host. See state.h. Rule "latest".
+ *
+ * The machine takes the order of commits for the order of requests. A stall breaks that, and only the stalled host can tell.
+ * So this host notes when it learns of each rival, and fails its own request if that was clearly after the request was made.
+ * The rival may still be the older one, so the request does not count as superseded. */
+#include <assert.h>
+#include <sys/param.h>
+
+#include "fs/cluster/requests/state.h"
+
+uint64_t rival_key(const struct event *event)
+{
+	const char *names = event->spec->names;
+
+	assert(event_is_claim(event) && event->spec->latest);
+	return hash_of((struct bytes){names, strlen(names)}) + event->who.uid;
+}
+
+/* Returns the row of a key. If there is none, it returns the row that was seen longest ago. */
+static struct rival_row *row_of(struct rivals *rivals, uint64_t key)
+{
+	struct rival_row *oldest = rivals->rows;
+
+	for (struct rival_row *row = rivals->rows; row < rivals->rows + RIVAL_ROWS; row++) {
+		if (row->key == key)
+			return row;
+		if (row->seen_ns < oldest->seen_ns)
+			oldest = row;
+	}
+	return oldest;
+}
+
+void rivals_miss(struct cluster *cluster, uint64_t seen_ns)
+{
+	struct rivals *rivals = &cluster->requests->rivals;
+
+	rivals->missed_ns = MAX(rivals->missed_ns, seen_ns);
+	rivals->due = true;
+}
+
+static void rival_add(struct cluster *cluster, uint64_t key, uint64_t seen_ns)
+{
+	struct rivals *rivals = &cluster->requests->rivals;
+	struct rival_row *row = row_of(rivals, key);
+
+	if (row->key != key) {
+		rivals_miss(cluster, row->seen_ns);
+		*row = (struct rival_row){.key = key};
+	}
+	row->seen_ns = MAX(row->seen_ns, seen_ns);
+	rivals->due = true;
+}
+
+/* Returns true if a request is not in the log yet, and a newer one may be. */
+static bool is_overtaken(struct cluster *cluster, const struct ticket *ticket)
+{
+	struct rivals *rivals = &cluster->requests->rivals;
+
+	if (ticket->race.step == RACE_NONE || ticket->state > TICKET_SENT)
+		return false;
+	const struct rival_row *row = row_of(rivals, ticket->race.key);
+
+	return rivals->missed_ns > ticket->race.until_ns ||
+		(row->key == ticket->race.key && row->seen_ns > ticket->race.until_ns);
+}
+
+void race_begin(struct cluster *cluster, struct ticket *ticket, const struct proposal *proposal)
+{
+	const uint64_t now_ns = cluster->now.boot_ns;
+	const uint64_t until_ns = now_ns + CLUSTER_TIE_MS * MS - MIN(proposal->waited_ns, now_ns);
+	/* Only the previous server knew when it got the request. */
+	const bool undated = proposal->resent && !proposal->waited_ns;
+
+	ticket->race =
+		(struct race){RACE_HELD, rival_key(&proposal->event), undated ? 0 : until_ns};
+	cluster->requests->rivals.due = true;
+}
+
+void races_start(struct cluster *cluster)
+{
+	list_each(item, following, &cluster->requests->queue) {
+		struct race *race = &container_of(item, struct ticket, line)->race;
+
+		if (race->step == RACE_HELD)
+			race->step = RACE_RUNNING;
+	}
+}
+
+/* This host's request enters the log. It may have a rival before it that rivals_run() has not seen yet. */
+static void race_end(struct cluster *cluster, uint64_t number)
+{
+	struct ticket *ticket = ticket_find(cluster, number);
+
+	if (ticket && is_overtaken(cluster, ticket))
+		ticket_abort(cluster, ticket, ERR_LOG);
+	else if (ticket)
+		ticket->race.step = RACE_NONE;
+}
+
+void rivals_note(struct cluster *cluster, const struct session *sender, const struct event *event,
+	uint64_t seen_ns)
+{
+	if (sender->id.mount == cluster->membership->mount)
+		race_end(cluster, claim_number(event->id));
+	else
+		rival_add(cluster, rival_key(event), seen_ns);
+}
+
+/* A host that may not grant sends no request, and may not know yet which of them the log has. */
+void rivals_run(struct cluster *cluster)
+{
+	struct rivals *rivals = &cluster->requests->rivals;
+	struct ticket *ticket;
+
+	if (!rivals->due || !own_may_grant(cluster))
+		return;
+	rivals->due = false;
+	tickets_each(ticket, cluster)
+		if (is_overtaken(cluster, ticket))
+			ticket_abort(cluster, ticket, ERR_LOG);
+}
