@@ -5,7 +5,7 @@ tools=$(realpath "$(dirname "$0")/../tools")
 T=$(mktemp -d) && cd "$T" || exit 1
 trap 'rm -rf "$T"' EXIT
 mkdir -p bin tools && cp "$tools"/{quickstart,install,build.sh} tools
-ln -s "$(type -P true)" tools/deps
+install /dev/null tools/deps
 PATH=$T/bin:$PATH
 
 fail() {

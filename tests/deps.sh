@@ -11,7 +11,8 @@ done
 
 # mock NAME CODE: a program with this shell code.
 mock() {
-	printf '#!/bin/sh\n%s\n' "$2" | install /dev/stdin "bin/$1"
+	printf '#!/bin/sh\n%s\n' "$2" >"bin/$1"
+	chmod +x "bin/$1"
 }
 
 # deps CODE TASK: it exits with this code. Its output and each call of a mock that logs are in `said`, in their order.

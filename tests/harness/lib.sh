@@ -117,7 +117,8 @@ lib_outer() {
 	S=$T/s
 	mkdir "$T/m" "$S"
 	mkfifo -m 600 "$T/never"
-	LOKT_TEST_DIR=$T timeout -k 5 "$limit" bash "$0" "$@" &
+	# A command in the background ignores two signals, and the timeout of uutils would pass that on.
+	LOKT_TEST_DIR=$T env --default-signal=INT,QUIT timeout -k 5 "$limit" bash "$0" "$@" &
 	lib_inner=$!
 	trap 'kill -TERM "$lib_inner" 2>/dev/null' INT TERM HUP
 	wait "$lib_inner"
@@ -344,10 +345,20 @@ mounted() {
 	[[ $(</proc/self/mountinfo) = *" $M "* ]]
 }
 
-# tail_repeats: tail(1) is that of uutils, which starts again when audit.jsonl shrinks. It follows only if it polls, and
+# is_uutils PROGRAM: it is that of uutils, not GNU's.
+is_uutils() {
+	[[ $("$1" --version) = *uutils* ]]
+}
+
+# tail_repeats: tail(1) starts again when audit.jsonl shrinks. That of uutils follows only if it polls, and
 # ---disable-inotify asks for that in a way that GNU's tail accepts too.
 tail_repeats() {
-	[[ $(tail --version) = *uutils* ]]
+	is_uutils tail
+}
+
+# read_all: copies standard input with read(2). The cat of uutils uses splice(2), which stops at the file's size.
+read_all() {
+	dd bs=128K status=none
 }
 
 # reads_at_end PID: it has a file of the mount open, and is behind its beginning there.

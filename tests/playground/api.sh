@@ -30,7 +30,7 @@ table "the page and the routes" <<EOF
 0 GET /../page/app.js   | | | 404 |
 0 GET /%2e%2e%2fpage/app.js | | | 404 |
 0 GET /$T/outside.html  | | | 404 |
-0 GET /app.js%00.png    | | | 400 |
+0 GET /app.js%00.png    | | | 400! |
 0 GET /%c0%af           | | | 400 |
 0 GET $locks?q=%ed%a0%80 | | | 400 |
 0 GET /%C3%A4%25s       | | | 404 | "/ä%s" in text

@@ -3,7 +3,8 @@
 A row is: NODE METHOD PATH | headers, separated by ; | body | status | condition
 
 The condition is a Python expression about the reply's `json`, `text` and `headers`. A body that begins with = is an
-expression too. A GET row whose status ends with ... is repeated until it holds. Every error must have the common form.
+expression too. A GET row whose status ends with ... is repeated until it holds. Every error must have the common form,
+unless its status ends with !, which means that a newer libmicrohttpd refuses the request itself.
 """
 import http.client
 import json
@@ -23,7 +24,8 @@ def complaint(request, headers, body, status, condition):
     reply = connection.getresponse()
     text = reply.read().decode()
     value = json.loads(text) if text and reply.headers["Content-Type"] == "application/json" else None
-    if (reply.status == int(status[:3]) and (reply.status < 400 or re.fullmatch(".+: .+; .+", value["error"]))
+    formless = reply.status < 400 or (status.endswith("!") and value is None)
+    if (reply.status == int(status[:3]) and (formless or re.fullmatch(".+: .+; .+", value["error"]))
             and eval(condition or "True", {"json": value, "text": text, "headers": reply.headers})):
         return None
     return f"{reply.status}\n{reply.headers}{text[:2000]}"

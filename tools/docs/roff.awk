@@ -52,7 +52,9 @@ END {
 		after_heading = line[n - 1] ~ /^\.S[HS] / || line[n - 2] ~ /^\.S[HS]$/
 		if (line[n] ~ /^\.[LP]P$/ && after_heading)
 			continue
-		if (line[n] == ".TS") {
+		if (line[n] == ".if n \\" && line[n + 1] == ".sp -1" && after_heading) {
+			n += 3 # lowdown 3 takes back the space before a list, but a heading leaves none
+		} else if (line[n] == ".TS") {
 			if (!after_heading && line[n - 1] !~ /^\.[LP]P$/)
 				print ".PP"
 			n = table_start(n)

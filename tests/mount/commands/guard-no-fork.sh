@@ -22,7 +22,7 @@ die TERM $job
 wait_until 10 state_is x free || fail "the lock outlasts the command"
 
 code 0 guard x --no-fork --ttl none -- true
-code 0 guard x -F -- sh -c 'cat <&$LOKT_FD'
+code 0 guard x -F -- sh -c 'head -n 1 <&$LOKT_FD'
 refute "the hold has the mount's TTL" grep -q '"ttl_ms":[1-9]' "$T/said"
 code 0 guard x -F -- bash -c 'exec {LOKT_FD}>&-; "$LOKT" guard x --timeout 1m -- true'
 code 0 guard x -F -- sh -c '"$LOKT" guard x --reenter --try -- true; exit'

@@ -51,7 +51,7 @@ same "it gives back, it does not die with it" 0 \
 	"$(count '.name == "x" and .event == "auto-prune"')"
 
 # ---- it holds, its command has the descriptor and the token ----
-"$LOKT" guard --ttl 30s x -- sh -c 'eval "cat <&$LOKT_FD"; echo "$LOKT_TOKEN"' >"$T/out"
+"$LOKT" guard --ttl 30s x -- sh -c 'eval "head -n 1 <&$LOKT_FD"; echo "$LOKT_TOKEN"' >"$T/out"
 same "the hold, read by the command" "x held 30000 $(tail -n 1 "$T/out")" \
 	"$(head -n 1 "$T/out" | jq -r '"\(.name) \(.state) \(.ttl_ms) \(.token)"')"
 code 2 "$LOKT" guard x -- "$LOKT" guard --try x -- true

@@ -7,7 +7,8 @@ need prlimit
 # start FLAG LIMIT PATTERN: serves under this limit of ulimit, or is refused with a line that says PATTERN.
 start() {
 	local rc
-	(ulimit "$1" "$2" && exec timeout 20 "$LOKTFS" -o "state=$S" "$M") </dev/null 2>&1 | cat >"$T/out"
+	# shellcheck disable=SC2016 # the inner shell expands it
+	timeout 20 bash -c 'ulimit "$1" "$2" && exec "${@:3}"' - "$1" "$2" "$LOKTFS" -o "state=$S" "$M" </dev/null 2>&1 | cat >"$T/out"
 	rc=${PIPESTATUS[0]}
 	if [ $rc -eq 0 ]; then
 		starts=$((starts + 1))

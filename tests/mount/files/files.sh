@@ -98,7 +98,7 @@ lokt_start "$(for_others max_file_size=64K,max_space=1M/1100K,max_files=300/320)
 cd "$M" || fail "no mount"
 same "df sees that" "1100 1100 1024 1024 320 320" "$(stat -fc '%b %f %a %S %c %d' run)"
 same "a large file" "File too large 65536" \
-	"$(head -c 100000 /dev/zero 2>&1 >run/a | grep -o 'File too large') $(stat -c %s run/a)"
+	"$(dd if=/dev/zero of=run/a bs=4K count=25 2>&1 | grep -o 'File too large') $(stat -c %s run/a)"
 same "a user's space" 1024 "$(for i in {1..20}; do head -c 65536 /dev/zero; done 2>&1 |
 	split -b 65536 - run/s 2>/dev/null; du -sk run | cut -f1)"
 leave 0 run/*

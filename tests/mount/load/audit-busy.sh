@@ -39,7 +39,7 @@ for ((i = 0; $(dd bs=256K count=1 status=none <&8 | tee -a "$T/slow" | wc -c) > 
 done
 check "a slow copy is whole" whole "$T/slow" "$seq"
 : <"$L/after"
-same "two more ends" "" "$(cat - - <&8)"
+same "two more ends" "" "$(read_all <&8 && read_all <&8)"
 check "reading continues after the end" grep -q after <&8
 exec 8<&-
 

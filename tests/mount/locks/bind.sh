@@ -20,7 +20,7 @@ mkfifo "$T/go"
 
 # The opener dies, its child has the descriptor and lives: the next one is granted.
 bash -c 'exec 9<>"$1"
-	{ read -r _ <"$2/go"; cat <&9; echo renew >&9 || echo refused; sleep 60; } >"$2/child" 2>&1 &
+	{ read -r _ <"$2/go"; head -n 1 <&9; echo renew >&9 || echo refused; sleep 60; } >"$2/child" 2>&1 &
 	echo $! >"$2/pid"; read -r _' bash "$L/x@bind=pid" "$T" < <(sleep 60) &
 opener=$!
 wait_until 5 test -s "$T/pid" || fail "the opener does not begin"

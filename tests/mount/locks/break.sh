@@ -5,7 +5,7 @@
 lokt_start
 
 expect 'unlink ENOENT' "unlink:$L/x"
-check "rm -f of a free lock" rm -f "$L/x"
+is_uutils rm || check "rm -f of a free lock" rm -f "$L/x"
 : >"$L/before"
 exec 9<>"$L/x"
 token=$(jq .token <&9)

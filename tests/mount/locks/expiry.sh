@@ -6,7 +6,7 @@ lokt_start
 
 # Expires while another waits.
 exec 9<>"$L/x@ttl=1500ms" 8<>"$L/y@ttl=1h" || fail "cannot take x and y"
-mine=$(cat <&9)
+mine=$(read_all <&9)
 token=$(jq .token <<<"$mine")
 same "the TTL, as the holder reads it" 1500 "$(jq .ttl_ms <<<"$mine")"
 same "… and in the status" 3600000 "$(status y .holder.ttl_ms)"

@@ -19,7 +19,7 @@ if IFS= read -r more <&9; then
 	fail "one line, then the end; got $more"
 fi
 for ((i = 0; i < 30; i++)); do
-	cat <&9
+	read_all <&9
 done >"$T/often"
 same "the same, however often it is read" 1 "$(sort -u "$T/often" | wc -l)"
 check "it expires its TTL after the grant" jq -e '
@@ -30,7 +30,7 @@ same "of the same hold" "$(jq .token <<<"$line")" "$(jq .token <<<"$again")"
 if IFS= read -r more <&9; then
 	fail "one line, then the end; got $more"
 fi
-same "cat gives it whole" 1 "$(cat <&9 | wc -l)"
+same "a copy has it whole" 1 "$(read_all <&9 | wc -l)"
 same "byte by byte" "$(jq -c .token <<<"$line")" "$(dd bs=1 status=none <&9 | jq -c .token)"
 same "a line for each program that reads no further" 3 \
 	"$(for _ in 1 2 3; do head -n 1 <&9; done | grep -c '"state":"held"}$')"

@@ -27,7 +27,7 @@ check "locks are refused" python3 "$T/open.py" "$L/held" "$L/free" "$L/held@shar
 same "the reason" "locks/held@shared: copying and searching do not acquire a lock; open it without O_NOFOLLOW" \
 	"$(cat "$M/why")"
 cp -r "$M" "$T/copy" 2>"$T/said"
-same "all but the lock is copied" "cp: cannot open '$L/held' for reading: Permission denied" "$(cat "$T/said")"
+same "all but the lock is copied" "cp: cannot open '$L/held' for reading: permission denied" "$(sed s/Permission/permission/ "$T/said")"
 check "whole" jq -e '.locks[0].name == "held"' "$T/copy/status.json"
 grep -rs nothing-has-this "$M"
 check "tar sees no file change that does not" tar -cf "$T/copy.tar" -C "$M" --exclude=locks .

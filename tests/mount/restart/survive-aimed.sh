@@ -158,8 +158,7 @@ exec 6<"$M/status.json" 5<"$M/metrics" 4<"$M/status.json"
 dd bs=100 count=1 <&6 >/dev/null 2>&1
 cat <&4 >/dev/null
 lokt_die
-same "half a text" "dd: error reading 'standard input': Stale file handle" \
-	"$(dd bs=100 count=1 2>&1 >/dev/null <&6 | head -n 1)"
+same "half a text" "Stale file handle" "$(dd bs=100 count=1 2>&1 >/dev/null <&6 | grep -o 'Stale file handle')"
 check "one that was not begun" grep -q lokt_ <&5
 same "the end of one" "" "$(cat <&4)"
 check "a fresh one" jq -e .daemon.restarts "$M/status.json"

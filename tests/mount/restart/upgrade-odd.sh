@@ -40,6 +40,7 @@ token=$(jq -s '.[].token' <&9)
 
 # Programs that are none.
 : >"$T/plain"
+printf '#!/bin/sh\nexit 1\n' | install /dev/stdin "$T/fails"
 while IFS='|' read -r what file wanted; do
 	got=$(upgrade "$file")
 	[[ $got = *$wanted* ]] || fail "$what: $got"
@@ -47,7 +48,7 @@ while IFS='|' read -r what file wanted; do
 done <<EOF
 a directory|$T|failed its test run
 no program|$T/plain|failed its test run
-not loktfs|$(type -P false)|failed its test run
+not loktfs|$T/fails|failed its test run
 one that ends at once|$(odd ends)|did not start
 EOF
 
