@@ -115,7 +115,7 @@ same "no socket is left" "" "$(find "$S" -type s)"
 # A supervisor whose parent wants to hear of no child knows all the same how they end.
 env --ignore-signal=CHLD "$LOKTFS" -o "state=$S" "$M" </dev/null >>"$T/daemon.log" 2>&1 || fail "no start"
 lokt_started
-got=$(upgrade "$(type -P false)")
+got=$(upgrade "$T/fails")
 [[ $got = *"failed its test run"* ]] || fail "without SIGCHLD: $got"
 lokt_stop
 
