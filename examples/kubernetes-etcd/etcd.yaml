@@ -80,7 +80,8 @@ spec:
         ports: [{name: metrics, containerPort: 2381}]
         # A new pod has a new address, and DNS may give the old one for 30 s. With this delay the first member of a rolling
         # restart can be found before the third one stops.
-        readinessProbe: {httpGet: {path: /health, port: metrics}, initialDelaySeconds: 15, periodSeconds: 3, timeoutSeconds: 5}
+        # /health also fails while etcd is full, which would stall the rollout of a larger quota.
+        readinessProbe: {httpGet: {path: /readyz, port: metrics}, initialDelaySeconds: 15, periodSeconds: 3, timeoutSeconds: 5}
         resources:
           requests: {cpu: 200m, memory: 512Mi}
         securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}

@@ -74,6 +74,11 @@ images_make() {
 	check "the next image" image_make "$next" localhost/lokt:next
 }
 
+# The stand-in has /readyz from 3.5.11 on. Debian 12 has etcd 3.4.23.
+etcd_has_readyz() {
+	{ echo 3.5.11 && "${ETCD:-etcd}" --version | sed -n 's/^etcd Version: //p'; } | sort -VC
+}
+
 # CoreDNS caches for 30 s, as kubeadm sets it up.
 nodes_start() {
 	local n
@@ -90,6 +95,7 @@ nodes_start() {
 		volumeBindingMode: WaitForFirstConsumer, metadata: {name: local, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}}
 	END
 	volumes_add
+	etcd_has_readyz || sed -i 's|path: /readyz|path: /health|' examples/kubernetes-etcd/etcd.yaml
 	# One node has to take all three members.
 	[ "$NODES" != 1 ] || sed -i '/requiredDuringScheduling/,+1d' examples/kubernetes-etcd/etcd.yaml
 	for n in $NODES; do await "node$n" kubectl wait --for condition=Ready "node/node$n" --timeout 10s; done

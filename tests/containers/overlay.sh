@@ -64,6 +64,11 @@ roll_out "${IMAGE#*:}"
 follow '-c update'
 told "serves $N"
 
+# ---- the snapshot before an upgrade of etcd ----
+
+follow port-forward
+check "it has the cluster" grep -q lokt/@checkpoints/prod etcd.db
+
 # ---- Prometheus ----
 
 sed -i "s|role: pod|&, kubeconfig_file: $KUBECONFIG|; 1i global: {scrape_interval: 5s}" examples/kubernetes/prometheus.yml
