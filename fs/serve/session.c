@@ -146,6 +146,8 @@ static void request_handle(struct daemon *daemon, void *data, size_t len)
 	if (loading_keep(daemon, &wire, data, len) || unnamed_keep(daemon, &wire, data, len) ||
 		lagging_keep(daemon, &wire, data, len))
 		return;
+	/* libfuse may give this request the address of one that was just answered. */
+	daemon->taken.req = NULL;
 	if (wire.kind == WIRE_INIT) {
 		libfuse_greet(daemon->session);
 		wire_hello(fuse_session_fd(daemon->session), data, len, mount_has_maps(daemon),
@@ -163,7 +165,6 @@ static void request_handle(struct daemon *daemon, void *data, size_t len)
 
 void session_handle(struct daemon *daemon, void *data, size_t len)
 {
-	daemon->taken.req = NULL; /* libfuse may give that address to this request */
 	daemon->call.data = data;
 	daemon->call.len = len;
 	request_handle(daemon, data, len);
