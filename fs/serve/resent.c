@@ -101,11 +101,23 @@ static void resents_sort(struct resents *resents)
 	resents->count = count;
 }
 
+static void interrupts_match(const struct resents *resents)
+{
+	for (size_t i = 0; i < resents->count; i++) {
+		const uint64_t unique = resents->list[i].wire.interrupted;
+		struct resent *resent = unique ? resent_find(resents, unique) : NULL;
+
+		if (resent)
+			resent->interrupted = true;
+	}
+}
+
 bool resents_read(struct daemon *daemon, struct resents *resents)
 {
 	if (!spooled_add(daemon, resents) || !unread_add(daemon, resents))
 		return false;
 	resents_sort(resents);
+	interrupts_match(resents);
 	return true;
 }
 
@@ -119,9 +131,11 @@ void resent_handle(struct daemon *daemon, struct resent *resent)
 		resent->wait = 0;
 	}
 	daemon->call.requeued = resent->wait;
+	daemon->call.withdrawn = resent->interrupted;
 	daemon->call.copy = resent->copy;
 	session_handle(daemon, resent->data, resent->len);
 	daemon->call.requeued = 0;
+	daemon->call.withdrawn = false;
 	free(resent->data);
 	resent->data = NULL;
 }

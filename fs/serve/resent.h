@@ -14,8 +14,9 @@ struct resent {
 	void *data; /* owned; NULL once it was handled */
 	size_t len;
 	struct wire wire;
-	uint32_t copy; /* in the spool */
-	uint32_t wait; /* its entry, of an open of a lock that had come; 0: of none */
+	uint32_t copy;    /* in the spool */
+	uint32_t wait;    /* its entry, of an open of a lock that had come; 0: of none */
+	bool interrupted; /* its INTERRUPT is in the list too */
 };
 
 /* Returns true for a request that may ask for a lock. */

@@ -6,7 +6,8 @@
  *
  * 1. A request that was not answered comes again, and is done as if it had come now, in order of arrival. Who
  *    waited goes on waiting: in the order and with the time of his first arrival. Deadlines fire when what came
- *    again is done, as after any stall: a close that arrived in time counts.
+ *    again is done, as after any stall: a close that arrived in time counts. A request for a lease that was
+ *    interrupted is not granted.
  * 2. A grant whose line is in the log and which was not answered is answered with that same grant; if it was
  *    lost meanwhile, with a hold that is lost. A lock or a lease that was denied by a line of the log is denied, even
  *    if it is free by now. Removing, thawing and renewing that are in the log are answered that they are done.

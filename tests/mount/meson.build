@@ -1,7 +1,7 @@
 # Each script in a folder below is a test. tools/test --all runs it under the sanitizers only (`checked`), unless it is named here.
 # These run in both builds, since speed, memory or the order of stores matters to them.
 mount_both = ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'file-locks-points', 'files-points', 'hold',
-  'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade']
+  'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade', 'waits-in-a-batch']
 # These run in the released build only.
 mount_once = ['alerts', 'boot', 'boot-early', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'cluster-sight', 'completion', 'fstab', 'guard-compare', 'guide', 'idioms', 'install', 'late-disk', 'manual', 'mosaic',
   'mosaic-private', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'own-unit', 'package', 'readme', 'root-install', 'services', 'spellings',

@@ -44,6 +44,7 @@ struct call {
 	int32_t opener;             /* of a close: a thread that has sent an open since, or 0 */
 	bool ioctl;                 /* it is an ioctl(2), whose reply has a form of its own */
 	bool cached;    /* of a read: it fills the page cache, for sendfile(2) or a mapping */
+	bool withdrawn; /* it was interrupted before this server handled it again */
 	bool caught_up; /* it has waited for the closes before it */
 	bool behind;    /* the host could not catch up for it, see lagging.h */
 	bool heard;     /* libfuse has called one of our operations for it */

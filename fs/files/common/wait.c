@@ -56,7 +56,7 @@ bool wait_ask(struct daemon *daemon, uint32_t wait, uint64_t inode, struct event
 	return queued_ns != 0;
 }
 
-void wait_pause(
+const struct carry_pause *wait_pause(
 	struct daemon *daemon, uint32_t wait, uint64_t inode, enum mode mode, fuse_req_t req)
 {
 	const struct fuse_ctx *ctx = fuse_req_ctx(req);
@@ -64,7 +64,7 @@ void wait_pause(
 	struct process *process = process_get(ctx->pid);
 
 	if (!process)
-		return;
+		return NULL;
 	daemon->carry.head->paused[(pause - daemon->carry.pauses) / CARRY_PAUSES_NEAR] = true;
 	pause->until_ns = 0; /* whoever had this place has it no more */
 	in_this_order();
@@ -79,6 +79,7 @@ void wait_pause(
 	pause->until_ns = clock_mono() + GRACE_MS * 1000000ULL;
 	daemon->carry.head->paused_until_ns = pause->until_ns;
 	process_put(process);
+	return pause;
 }
 
 struct event wait_paused_event(struct daemon *daemon, const struct carry_pause *pause)

@@ -15,8 +15,9 @@ uint32_t wait_enter(struct daemon *daemon);
  * `inode` its file. Returns true if it waits now. Otherwise it may be answered and freed already. */
 bool wait_ask(struct daemon *daemon, uint32_t wait, uint64_t inode, struct event *event);
 
-/* Notes that a request was interrupted. Its thread may come back for the same place. */
-void wait_pause(
+/* Notes that a request was interrupted. Its thread may come back for the same place. Returns the note, or NULL if that
+ * thread is gone. */
+const struct carry_pause *wait_pause(
 	struct daemon *daemon, uint32_t wait, uint64_t inode, enum mode mode, fuse_req_t req);
 
 /* Returns the event that keeps the place of such a thread after a restart, without its spec. */

@@ -12,6 +12,7 @@
 #include "fs/system/process.h"
 #include "fs/system/restart.h"
 #include "fs/system/users.h"
+#include "hold_file.h"
 #include "lease_file.h"
 
 /* Replies that the file is open. */
@@ -174,6 +175,21 @@ static void lease_ask(
 	}
 }
 
+/* Fails a request that was interrupted before a restart. The engine might grant it at once, and the lease would outlive
+ * its killed taker. A waiter keeps its place, as after any interrupt. */
+static void lease_withdraw(struct daemon *daemon, struct lease_file *file, fuse_req_t req)
+{
+	const uint32_t wait = file->wait;
+	const struct carry_pause *pause = daemon->carry.waits[wait].since_ns & CARRY_WAITS
+		? wait_pause(daemon, wait, file->inode, MODE_EXCLUSIVE, req)
+		: NULL;
+
+	lease_refuse(daemon, file, req, EINTR);
+	carry_wait_remove(&daemon->carry, wait);
+	if (pause)
+		hold_repause(daemon, pause);
+}
+
 static void lease_take(
 	struct daemon *daemon, struct lease_file *file, fuse_req_t req, struct spec *spec)
 {
@@ -187,6 +203,8 @@ static void lease_take(
 		lease_refuse(daemon, file, req, EINVAL);
 	} else if (spec->timeout_ms > 0 && !(file->wait = wait_enter(daemon))) {
 		lease_refuse(daemon, file, req, ENOLCK);
+	} else if (file->wait && daemon->call.withdrawn && !daemon->host.backend->commits_later) {
+		lease_withdraw(daemon, file, req);
 	} else {
 		lease_ask(daemon, file, req, spec);
 	}
