@@ -97,6 +97,7 @@ void judge_opened(struct process *process, struct thread *thread, struct file *f
 {
 	struct hold *found = NULL;
 
+	file->opened_seq = world->judge.seq;
 	if (file->place == AT_LEASES)
 		file->lease = hold_of_line(thread->logged_seq);
 	if (file->place != AT_LOCKS)

@@ -18,6 +18,8 @@ static bool call_means(const struct process *process, const struct thread *threa
 		return false;
 	if (file && file->lease)
 		return file->lease == hold;
+	if (file && hold->seq > file->opened_seq) /* a descriptor never means a later lease */
+		return false;
 	if (file)
 		wish_parse(file->text, &wish);
 	return wish_includes(&hold->wish, &wish) && same_label(process->uid, &wish, hold);

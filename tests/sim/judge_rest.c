@@ -36,10 +36,17 @@ static void rest_of_request(struct request *request)
 		fail("request %llu is not answered", (unsigned long long)request->order);
 }
 
+/* Returns true if a search of processes has broken off in this time, so that the server is right to keep a hold. */
+static bool was_unsure(uint64_t within_ns)
+{
+	return world->unsure_ns && world->mono_ns < world->unsure_ns + within_ns;
+}
+
 /* After a restart it may take a while to see that nobody was told of a grant. */
 static bool in_doubt(void)
 {
-	return world->revived_ns && world->mono_ns < world->revived_ns + DOUBT_NS;
+	return world->revived_ns &&
+		(world->mono_ns < world->revived_ns + DOUBT_NS || was_unsure(DOUBT_NS));
 }
 
 /* That the last descriptor of a mount which is gone was closed is seen a while later, and holds by one spec are
@@ -52,7 +59,7 @@ static bool may_be_unseen(const struct hold *hold)
 		if (world->files[i].used && world->files[i].dead &&
 			may_be_of(&world->files[i], hold))
 			return true;
-	return world->mono_ns < hold->released_ns + UNSEEN_NS;
+	return world->mono_ns < hold->released_ns + UNSEEN_NS || was_unsure(UNSEEN_NS);
 }
 
 static void rest_of_hold(const struct hold *hold)

@@ -247,7 +247,7 @@ static void seeds_read(struct plan *plan, const char *text)
 	char *end;
 
 	plan->first = strtoull(text, &end, 10);
-	plan->last = *end == '-' ? strtoull(end + 1, NULL, 10) : UINT64_MAX - plan->jobs;
+	plan->last = *end == '-' && end[1] ? strtoull(end + 1, NULL, 10) : UINT64_MAX - plan->jobs;
 }
 
 /* An option and its value; false: there is no such. */

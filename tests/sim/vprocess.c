@@ -252,12 +252,22 @@ bool __wrap_search_sees(void)
 	return true;
 }
 
+/* In a third of the schedules every other search breaks off, as when the server has no descriptor left for /proc. */
 bool __wrap_search_all(const struct search *search)
 {
-	for (size_t i = 0; i < PEOPLE; i++)
+	struct dice schedule = dice_of(world->seed, 0, 72);
+	struct dice dice = dice_of(world->seed, world->mono_ns, 73);
+	const bool fails = dice_once(&schedule, 3) && !world->over && dice_once(&dice, 2);
+	const size_t seen = fails ? dice_below(&dice, 3) : PEOPLE;
+
+	for (size_t i = 0; i < seen; i++)
 		if (world->people[i].used && world->people[i].alive)
 			__wrap_search_process(search, world->people[i].pid);
-	return true;
+	if (fails) {
+		say("the search of processes breaks off");
+		world->unsure_ns = world->mono_ns;
+	}
+	return !fails;
 }
 
 /* The file that a process was found to have. */

@@ -89,9 +89,10 @@ struct file {
 	char text[TEXT]; /* its name in its directory */
 	uint64_t fh, node, kh, mount_id;
 	int flags;
-	struct hold *hold;  /* what it was granted; NULL: none */
-	struct hold *lease; /* the lease that its open took; NULL: none */
-	uint64_t lost_ns;   /* when its hold was lost before it was closed; 0: it was not */
+	struct hold *hold;   /* what it was granted; NULL: none */
+	struct hold *lease;  /* the lease that its open took; NULL: none */
+	uint64_t opened_seq; /* the last line of the log when its open was answered */
+	uint64_t lost_ns;    /* when its hold was lost before it was closed; 0: it was not */
 	/* Of a reader of `audit`. `offset` is where it reads next, or where it writes next in run/ and files/. `seq` is the
 	 * last line that it has read whole. */
 	uint64_t offset, seq;
@@ -413,6 +414,7 @@ struct world {
 	unsigned closing;
 	bool terminate;      /* the server was told to end */
 	uint64_t revived_ns; /* CLOCK_MONOTONIC, when a server last followed another; 0: never */
+	uint64_t unsure_ns;  /* the same, when a search of processes last broke off */
 	uint64_t points, target;
 	uint64_t stores, store_target; /* the same of stores to the carry */
 	struct torn torn;
