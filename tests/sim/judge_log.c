@@ -154,7 +154,7 @@ void judge_log(void)
 		if (gap && !judge->power_lost)
 			fail("there is a gap in the log before byte %llu",
 				(unsigned long long)start);
-		if (!end)
+		if (!end || *line == ' ') /* a crash has interrupted its write, or its removal */
 			return;
 		judge->known = start + (uint64_t)(end + 1 - vfile->data);
 		line_read(line, (size_t)(end - line), judge->known, gap);

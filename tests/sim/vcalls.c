@@ -196,6 +196,8 @@ static ssize_t write_at(struct vfile *vfile, uint32_t at, const char *data, size
 	}
 	ssize_t written = put(vfile, at, data, part);
 
+	if (is_log && data[0] == ' ') /* padding cuts a file too */
+		log_was_cut();
 	if (is_log && !full)
 		world->judge.log_failed = false;
 	point("after a write");
@@ -329,9 +331,8 @@ int __wrap_renameat(int from_dir, const char *from, int to_dir, const char *to)
 		vfile_name(old, "");
 	vfile_name(vfile, to);
 	log_was_cut();
-	/* A late first checkpoint of a boot has this server's view of the wall clock, also if the server dies now. */
-	if (world->judge.booting && world->judge.failed_ns && vfile->log_start != NONE &&
-		!world->faults.sync_bad)
+	/* The first checkpoint of a boot has this server's view of the wall clock, also if the server dies now. */
+	if (world->judge.booting && vfile->log_start != NONE && !world->faults.sync_bad)
 		judge_log();
 	point("after a rename");
 	return 0;

@@ -13,11 +13,13 @@
 
 #define VFD_FIRST 10000
 #define STATE_SMALL 2048 /* bytes of a checkpoint that the least reserve must cope with */
+#define ASIDE_ROOM 2048  /* bytes of reserve.0 before a quarantined end has used it */
 
 void log_fails(void)
 {
 	world->judge.log_failed = true;
 	world->judge.failed_ns = world->mono_ns;
+	world->judge.granted_ns = 0; /* an earlier grant at this same time proves no recovery */
 }
 
 struct vfile *vfile_find(const char *name)
@@ -145,7 +147,7 @@ bool vdisk_is_outgrown(void)
 	const char *end = last ? memchr(last->data, '\n', last->len) : NULL;
 
 	return world->faults.filled &&
-		(!end || end - last->data > STATE_SMALL || !aside || aside->len == 0);
+		(!end || end - last->data > STATE_SMALL || !aside || aside->len < ASIDE_ROOM);
 }
 
 /* Some of what was appended since the last sync. */
@@ -208,4 +210,12 @@ void vdisk_lose_power(struct dice *dice)
 		vfile->durable_len = vfile->clean = vfile->len;
 	}
 	folder_lose();
+}
+
+void vdisk_show(void)
+{
+	for (size_t i = 0; i < world->n_vfiles; i++)
+		if (world->vfiles[i].used && world->vfiles[i].name[0])
+			say("  disk: %s has %u bytes, %u with padding", world->vfiles[i].name,
+				vfile_lines_len(&world->vfiles[i]), world->vfiles[i].len);
 }

@@ -42,6 +42,9 @@ uint32_t vfile_lines_len(const struct vfile *vfile);
  * end has used up a part of that. */
 bool vdisk_is_outgrown(void);
 
+/* Adds a list of the files to the story. */
+void vdisk_show(void);
+
 /* The offset of the log where its last file ends; 0: there is none. */
 uint64_t vdisk_log_end(void);
 

@@ -195,6 +195,8 @@ void __wrap_message(int priority, const char *format, ...)
 	vsnprintf(world->told_by_server, sizeof(world->told_by_server), format, args);
 	va_end(args);
 	say("the server says: %s", world->told_by_server);
+	if (strstr(world->told_by_server, strerror(ENOSPC)))
+		vdisk_show();
 	if (strstr(world->told_by_server, strerror(ENOSPC)) && vdisk_is_outgrown())
 		log_fails();
 }
