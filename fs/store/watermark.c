@@ -79,7 +79,10 @@ bool note_is_damaged(int dir, const char *name)
 	return strcmp(name, NOTE_END) == 0 ? end_said(&line).seq == 0 : tokens_said(&line) == 0;
 }
 
-/* Writes the line where none was, or over the one before. A descriptor; -1 with errno set. */
+/* Writes the line where none was, or over the one before. Returns a descriptor, or -1 with errno set.
+ *
+ * A short write leaves the first digits of a higher token limit before the last digits of the old one. That is still a limit,
+ * so the file stays: a full disk would have no room for a new one. Any other half line is removed. */
 static int line_write(int dir, const char *name, const struct line *line)
 {
 	char aside[ASIDE_NAME];
@@ -96,8 +99,9 @@ static int line_write(int dir, const char *name, const struct line *line)
 	written = pwrite(fd, line->text, line->len, 0);
 	if (written == (ssize_t)line->len)
 		return fd;
-	if (written >= 0) { /* half a line is none */
-		unlinkat(dir, name, 0);
+	if (written >= 0) {
+		if (strcmp(name, NOTE_TOKENS) != 0 || note_tokens(dir) == 0)
+			unlinkat(dir, name, 0);
 		errno = ENOSPC;
 	}
 	file_close(&fd);
