@@ -130,10 +130,13 @@ static bool reading_begin(struct reading *reading)
 	return false;
 }
 
-/* Whether the rest of the file is a line that a dying daemon did not come to the end of. */
+/* Returns true if the rest of the file is what a server left when it crashed. It was writing a line, or padding over lines
+ * that it took back. */
 static bool torn(const struct reading *reading, const char *boot, const char *rest, size_t len)
 {
-	return reading->recovery->lines > 0 && !memchr(rest, '\n', len) &&
+	const bool unfinished = !memchr(rest, '\n', len) || *rest == SEGMENT_PADDING;
+
+	return reading->recovery->lines > 0 && unfinished &&
 		strcmp(reading->recovery->boot, boot) == 0 &&
 		reading->seen.seq <= reading->chain->head.seq;
 }

@@ -13,7 +13,7 @@
 
 #include "state_file.h"
 
-#define PADDING ' '
+#define BLANKS_MOST 256 /* in a row within a line */
 
 void segment_name(uint64_t start, char name[SEGMENT_NAME])
 {
@@ -69,9 +69,11 @@ bool segment_size_read(int fd, struct segment *segment)
 		left = size < sizeof(data) ? size : sizeof(data);
 		if (file_read(fd, data, left, (off_t)(size - left)) != (ssize_t)left)
 			return false;
-		for (; left > 0 && data[left - 1] == PADDING; left--)
+		for (; left > 0 && data[left - 1] == SEGMENT_PADDING; left--)
 			size--;
 	}
+	if (left > 0 && data[left - 1] != '\n' && (uint64_t)st.st_size - size < BLANKS_MOST)
+		size = (uint64_t)st.st_size; /* the blanks belong to a torn line */
 	segment->size = size;
 	segment->length = size < (uint64_t)st.st_size ? (uint64_t)st.st_size : 0;
 	return true;
@@ -82,7 +84,7 @@ int segment_pad(int fd, uint64_t from, uint64_t to)
 	char data[16384];
 	int err = 0;
 
-	memset(data, PADDING, sizeof(data));
+	memset(data, SEGMENT_PADDING, sizeof(data));
 	for (; err == 0 && from < to; from += sizeof(data))
 		err = file_write_at(
 			fd, data, to - from < sizeof(data) ? to - from : sizeof(data), from);

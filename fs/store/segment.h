@@ -18,6 +18,7 @@ struct segment {
 };
 
 #define SEGMENT_NAME 80 /* room for the name of a file */
+#define SEGMENT_PADDING ' '
 
 /* The name of the segment that begins there. */
 void segment_name(uint64_t start, char name[SEGMENT_NAME]);

@@ -91,6 +91,18 @@ same "what was torn" "$torn" "$(cat "$S"/set-aside.*)"
 [ "$now" -lt $((token + 1000)) ] || fail "a torn line costs the tokens' limit: $now after $token"
 same "the files" ${#files[@]} "$(find "$S" -name 'log.*' | wc -l)"
 
+# Blanks at its end are not the padding of a full disk.
+again
+printf '%s ' "$torn" >>"$S/$last"
+serves "a torn line that ends with a blank"
+check "the disk is not full" grep -qx 'lokt_log_disk_full 0' "$M/metrics"
+
+# The server crashed while it padded over a line that it took back.
+again
+printf '    "}\n' >>"$S/$last"
+serves "half the padding"
+broken "half the padding" "aside.$(end_of "$last" "$(size "$last")")" 7
+
 # The end is missing, to the line: `end` knows of more.
 again
 head -n -3 "$T/sound/$last" >"$S/$last"
