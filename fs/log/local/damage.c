@@ -173,7 +173,8 @@ void damage_history(struct disk *disk, bool thorough)
 	if (first == 0)
 		return;
 	for (size_t i = 0; i < first; i++)
-		segment_aside(disk, &disk->segments[i]);
+		if (!reserve_adopt(disk, &disk->segments[i]))
+			segment_aside(disk, &disk->segments[i]);
 	disk->count -= first;
 	memmove(disk->segments, disk->segments + first, disk->count * sizeof(*disk->segments));
 }

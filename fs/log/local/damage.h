@@ -34,7 +34,7 @@ bool damage_settle(struct disk *disk);
 
 /* What stands before a gap: older segments that do not lead up to the last one, by their sizes, or, if it
  * is to be `thorough`, by the hashes where they meet. Nothing shows that they are its history, and no
- * reader is led over the gap. */
+ * reader is led over the gap. On a full disk they first refill the reserve, or the log could not begin another file. */
 void damage_history(struct disk *disk, bool thorough);
 
 #endif

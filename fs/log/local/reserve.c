@@ -2,6 +2,7 @@
 #include "reserve.h"
 
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -158,6 +159,26 @@ int reserve_take_oldest(struct disk *disk, const char *name)
 	reserve_report(disk, disk->segments[0].size);
 	memmove(disk->segments, disk->segments + 1, --disk->count * sizeof(*disk->segments));
 	return fsync(disk->dir) == 0 ? 0 : errno;
+}
+
+bool reserve_adopt(struct disk *disk, const struct segment *segment)
+{
+	const uint64_t need = 4 * disk->reserve.margin; /* no reserve file is made shorter */
+	char old[SEGMENT_NAME];
+
+	if (segment_length(segment) < need)
+		return false;
+	segment_name(segment->start, old);
+	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+		if (file_extend(disk->dir, names[i], need) == 0)
+			continue;
+		if (renameat(disk->dir, old, disk->dir, names[i]) != 0)
+			return false;
+		fsync(disk->dir); /* a failure leaves at worst an old file that fails its check */
+		reserve_report(disk, segment->size);
+		return true;
+	}
+	return false;
 }
 
 /* Opens a file that has `need` bytes allocated, and sets its `length`. A file with a second name may be part of a backup, and

@@ -21,6 +21,7 @@
 #define RESERVE_ASIDE "reserve.0" /* for a torn end of the log, which must be quarantined */
 
 struct disk;
+struct segment;
 
 struct reserve {
 	uint64_t margin;  /* bytes that the last file needs past its last line */
@@ -55,6 +56,10 @@ int reserve_reuse(
 /* Gives up the oldest file of the log: renames it to `name`, or deletes it if that is NULL. There must be a newer one.
  * Returns 0 or an errno. */
 int reserve_take_oldest(struct disk *disk, const char *name);
+
+/* Takes a file that has left the log's history in place of a reserve file, if the disk has no room for one. Returns false if the
+ * reserve does not need it. */
+bool reserve_adopt(struct disk *disk, const struct segment *segment);
 
 /* Counts history that is given up for lack of space, and warns the operator once a minute. */
 void reserve_report(struct disk *disk, uint64_t dropped);

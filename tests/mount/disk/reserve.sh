@@ -66,6 +66,14 @@ grants 300 "$S/ballast"
 same "the half line is quarantined" '{"seq":' "$(cat "$S"/set-aside.*)"
 intact "after a restart"
 
+# A power failure after a failed sync cuts the file before the last. The log still needs the space of its history.
+lokt_stop
+file=$(lib_stored | tail -n 2 | head -n 1)
+printf '%300s' '' | dd of="$file" bs=1 seek=$(($(sed '$d' "$file" | wc -c) - 300)) conv=notrunc status=none
+lokt_start
+grants 1000 "$S/ballast"
+intact "after a gap in the history"
+
 # With space again, the reserve comes back and the padding goes.
 mount -o remount,size=8m "$S"
 for ((i = 0; i < 20 && $(metric disk_full); i++)); do
