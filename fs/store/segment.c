@@ -13,8 +13,6 @@
 
 #include "state_file.h"
 
-#define BLANKS_MOST 256 /* in a row within a line */
-
 void segment_name(uint64_t start, char name[SEGMENT_NAME])
 {
 	snprintf(name, SEGMENT_NAME, "log.%020" PRIu64 ".jsonl", start);
@@ -72,8 +70,6 @@ bool segment_size_read(int fd, struct segment *segment)
 		for (; left > 0 && data[left - 1] == SEGMENT_PADDING; left--)
 			size--;
 	}
-	if (left > 0 && data[left - 1] != '\n' && (uint64_t)st.st_size - size < BLANKS_MOST)
-		size = (uint64_t)st.st_size; /* the blanks belong to a torn line */
 	segment->size = size;
 	segment->length = size < (uint64_t)st.st_size ? (uint64_t)st.st_size : 0;
 	return true;

@@ -91,12 +91,6 @@ same "what was torn" "$torn" "$(cat "$S"/set-aside.*)"
 [ "$now" -lt $((token + 1000)) ] || fail "a torn line costs the tokens' limit: $now after $token"
 same "the files" ${#files[@]} "$(find "$S" -name 'log.*' | wc -l)"
 
-# Blanks at its end are not the padding of a full disk.
-again
-printf '%s ' "$torn" >>"$S/$last"
-serves "a torn line that ends with a blank"
-check "the disk is not full" grep -qx 'lokt_log_disk_full 0' "$M/metrics"
-
 # The server crashed while it padded over a line that it took back.
 again
 printf '    "}\n' >>"$S/$last"
