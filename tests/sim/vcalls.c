@@ -167,6 +167,12 @@ static size_t fitting(const struct vfile *vfile, uint32_t at, size_t len)
 	return at < room ? room - at : 0;
 }
 
+/* Returns true if the server frees reserved blocks when this write fails: it pads a file, or overwrites a reserve file. */
+static bool uses_reserve(const struct vfile *vfile, const char *data)
+{
+	return vfile->log_start != NONE ? data[0] == ' ' : strncmp(vfile->name, "reserve.", 8) == 0;
+}
+
 /* A write may be cut short: by a signal that kills, or because the disk is full. */
 static ssize_t write_at(struct vfile *vfile, uint32_t at, const char *data, size_t len)
 {
@@ -188,6 +194,8 @@ static ssize_t write_at(struct vfile *vfile, uint32_t at, const char *data, size
 		say("the disk is full: %zu of %zu bytes are written to %s", part, len, vfile->name);
 		if (is_log)
 			log_fails();
+		if (world->faults.full && uses_reserve(vfile, data))
+			world->judge.reserve_failed = true;
 		if (part == 0)
 			return oops(ENOSPC);
 	} else if (world->faults.short_writes && is_log && len > 1 && dice_once(&dice, 2)) {

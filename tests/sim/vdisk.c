@@ -145,9 +145,10 @@ bool vdisk_is_outgrown(void)
 {
 	const struct vfile *last = log_last(), *aside = vfile_find("reserve.0");
 	const char *end = last ? memchr(last->data, '\n', last->len) : NULL;
+	const bool large = !end || end - last->data > STATE_SMALL;
+	const bool used = !aside || aside->len < ASIDE_ROOM;
 
-	return world->faults.filled &&
-		(!end || end - last->data > STATE_SMALL || !aside || aside->len < ASIDE_ROOM);
+	return world->faults.filled && (large || used || world->judge.reserve_failed);
 }
 
 /* Some of what was appended since the last sync. */

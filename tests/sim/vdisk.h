@@ -38,8 +38,8 @@ bool vdisk_is_safe(uint64_t offset);
 /* Returns the length of a file of the log without its padding. */
 uint32_t vfile_lines_len(const struct vfile *vfile);
 
-/* Returns true if the disk is filled and the log may rightly have no room: its state is large for its reserve, or a quarantined
- * end has used up a part of that. */
+/* Returns true if the disk is filled and the log may rightly have no room: its state is large for its reserve, a quarantined
+ * end has used up a part of that, or the disk has refused to overwrite it. */
 bool vdisk_is_outgrown(void);
 
 /* Adds a list of the files to the story. */
