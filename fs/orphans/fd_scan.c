@@ -114,19 +114,19 @@ static bool numbers_read(struct numbers *numbers)
 	return numbers->last > 0 && given > 0;
 }
 
-/* Looks at the processes in the order of their numbers. False: there are more than `most`, begun
- * faster than they can be looked at. */
+/* Looks at the processes in the order of their numbers. Returns false if the listing fails, or has more
+ * than `most`: they begin faster than they can be looked at. */
 static bool processes_look(const struct search *search, DIR *dir, int32_t most)
 {
 	struct dirent *entry;
 	int32_t count = 0;
 
-	while (count <= most && (entry = readdir(dir)))
+	while (count <= most && (errno = 0, entry = readdir(dir)))
 		if (atoi(entry->d_name) > 0) {
 			search_process(search, atoi(entry->d_name));
 			count++;
 		}
-	return count <= most;
+	return count <= most && errno == 0;
 }
 
 bool search_all(const struct search *search)

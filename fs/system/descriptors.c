@@ -93,8 +93,11 @@ static bool entry_walk(
 	if (len < 0 && errno != ENAMETOOLONG)
 		return is_gone();
 	path[len > 0 ? len : 0] = '\0';
-	if (len > 7 && memcmp(path, "socket:", 7) == 0 && info_read(dir, name, info))
+	if (len > 7 && memcmp(path, "socket:", 7) == 0) {
+		if (!info_read(dir, name, info))
+			return is_gone();
 		walk->passed |= info_field(info, "scm_fds:", 10) > 0;
+	}
 	if (len > 0 && *path != '/')
 		return true;
 	if (!file_read(dir, name, &st))
@@ -134,9 +137,10 @@ static bool thread_walk(struct walk *walk, struct text *found, int32_t tid)
 
 	if (!dir)
 		return is_empty(tid);
-	while (seen && (entry = readdir(dir)))
+	while (seen && (errno = 0, entry = readdir(dir)))
 		if (isdigit((unsigned char)*entry->d_name))
 			seen = entry_walk(walk, found, tid, dirfd(dir), entry->d_name);
+	seen = seen && errno == 0;
 	entry_walk(walk, found, tid, dirfd(dir), "../cwd");
 	closedir(dir);
 	return seen || is_empty(tid);
@@ -159,8 +163,8 @@ static void process_walk(void *data, struct text *found)
 	snprintf(path, sizeof(path), "/proc/%d/task", walk->pid);
 	DIR *dir = opendir(path);
 
-	walk->complete = dir || is_gone();
-	while (dir && (entry = readdir(dir))) {
+	walk->complete = true;
+	while (dir && (errno = 0, entry = readdir(dir))) {
 		const int32_t tid = atoi(entry->d_name);
 
 		if (tid <= 0)
@@ -169,6 +173,7 @@ static void process_walk(void *data, struct text *found)
 			walk->complete &= thread_walk(walk, found, tid);
 		before = tid;
 	}
+	walk->complete &= errno == 0 || is_gone();
 	if (dir)
 		closedir(dir);
 }

@@ -161,8 +161,9 @@ bool proc_has_thread(int32_t pid)
 	snprintf(path, sizeof(path), "/proc/%d/task", pid);
 	if (!(dir = opendir(path))) /* ESRCH: it was reaped while the path was resolved */
 		return errno != ENOENT && errno != ESRCH;
-	while (!found && (entry = readdir(dir)))
+	while (!found && (errno = 0, entry = readdir(dir)))
 		found = atoi(entry->d_name) > 0 && !thread_exits(atoi(entry->d_name));
+	found = found || (errno != 0 && errno != ENOENT && errno != ESRCH);
 	closedir(dir);
 	return found;
 }
