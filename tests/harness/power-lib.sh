@@ -7,9 +7,9 @@ truncate -s 24M "$T/disk.0"
 mkfs.ext4 -q "$T/disk.0" || skip "no disk can be made here"
 mount -o loop "$T/disk.0" "$S" 2>/dev/null || skip "no disk can be mounted here"
 
-# cut: a power failure and a new boot, with the data that is on the disk. The daemon starts again with $options.
+# power_off: a power failure and a new boot. The disk has only what it had got, and is not mounted yet.
 boots=0 options=
-cut() {
+power_off() {
 	local disk=$T/disk.$((boots + 1))
 	lokt_kill # first, because a copy made during writes would be inconsistent
 	cp "$T/disk.$boots" "$disk"
@@ -19,6 +19,15 @@ cut() {
 	echo "01234567-89ab-cdef-0123-4567890000$((10 + boots))" >"$T/boot_id.$boots"
 	mount --bind "$T/boot_id.$boots" /proc/sys/kernel/random/boot_id 2>/dev/null ||
 		skip "no other boot id can be shown here"
-	mount -o loop "$disk" "$S" || fail "the disk cannot be mounted"
+}
+
+disk_mount() {
+	mount -o loop "$T/disk.$boots" "$S" || fail "the disk cannot be mounted"
+}
+
+# cut: a power failure, after which the daemon starts again with $options.
+cut() {
+	power_off
+	disk_mount
 	lokt_start "$options"
 }
