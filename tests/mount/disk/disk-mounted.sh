@@ -77,4 +77,16 @@ mount --bind "$T/disk" "$S"
 wait_until 30 state_is above held || fail "no service after the log came back"
 lokt_started
 same "the hold above" held "$(jq -rs '.[-1].state' <&5)"
+
+# The log that appears has a hold whose process still runs. Only a start looks for that process, so nothing is granted before.
+lokt_kill
+wait_until 20 umount "$S" || fail "the state directory is still in use"
+lokt_forget
+lokt_start
+mount --bind "$T/disk" "$S"
+wait_until 10 eval '! "$TRY" "open:rw:$L/probe@try"' || fail "the log with a live hold is used"
+expect 'open EIO' "open:rw:$L/above@try"
+lokt_stop
+lokt_start
+expect 'open EAGAIN' "open:rw:$L/above@try"
 lokt_stop
