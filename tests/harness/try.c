@@ -20,7 +20,7 @@
  *	member:PATH raw:PATH
  *	                    prints that member of each JSON value of standard input, and nothing
  *	                    else: see member.h. raw: strings without quotes
- *	mkdir rmdir unlink chmod chown truncate utimes stat symlink :FILE, rename link :FILE:FILE
+ *	mkdir rmdir unlink chmod chown truncate utimes stat symlink :FILE, rename exchange link :FILE:FILE
  *	getxattr:FILE:NAME
  *
  * Exit: 0 every step worked · 1 one did not · 64 usage.
@@ -323,6 +323,13 @@ static void step_rename(char *arg)
 	say("rename", rename(arg, to));
 }
 
+static void step_exchange(char *arg)
+{
+	char *to = second(arg);
+
+	say("exchange", renameat2(AT_FDCWD, arg, AT_FDCWD, to, RENAME_EXCHANGE));
+}
+
 static void step_link(char *arg)
 {
 	char *to = second(arg);
@@ -369,6 +376,7 @@ static const struct {
 	{"stat", step_stat},
 	{"symlink", step_symlink},
 	{"rename", step_rename},
+	{"exchange", step_exchange},
 	{"link", step_link},
 	{"getxattr", step_getxattr},
 };

@@ -57,6 +57,10 @@ session_is_over() {
 }
 wait_until 10 session_is_over || fail "the session lasts"
 unknown "${commands[@]}"
+for folder in leases freezes; do
+	expect 'stat EIO' "stat:$M/$folder/free"
+	check "a listing of $folder fails" grep -q 'Input/output error' <(ls "$M/$folder" 2>&1)
+done
 code 3 last nightly
 told "this host is not serving"
 code 0 last nightly --metrics

@@ -49,7 +49,7 @@ printf '{"a":%.0s' {1..2000} >deep
 rejected 1 "nested more than" deep
 edited 1 ".exported_ts is missing or invalid" '.exported_ts |= rtrimstr("Z")'
 edited 1 "version 3 of the format" '.version = 3'
-edited 1 ".leases[1].uid is missing or invalid" '.leases[1].uid = -1'
+edited 1 ".leases[1].uid is missing or invalid" '.leases[1].uid = 0.5'
 edited 1 "exceed 2^53" '.next_token = 9007199254740000'
 for path in ../out "$T/out" dir/../../out %2E%2E/out; do
 	edited 1 ".files[0].path is missing or invalid" ".files[0].path = \"$path\""
@@ -60,6 +60,37 @@ edited 2 "in the export also leased by" '.leases += [.leases[0] | .owner = "twin
 edited 1 "max_leases=7, and the limit is 6" '.leases += [.leases[0] | .names = ["more"]]'
 edited 1 "max_files=10, and the limit is 8" '.files += [.files[0] | .path = ("1", "2", "3", "4")]'
 edited 1 "max_file_size is 1024" '.files[0].base64 = "AAAA" * 400'
+
+# Each bound, as [member, least, most]; of a text it is the length. One jq writes an export for each value just beyond a bound,
+# and two with all members at a bound. Those two pass the reader, and fail only for the file that they have twice.
+jq -r 'def put($path; $n): setpath($path; if getpath($path) | type == "string" then "x" * $n // "" else $n end);
+	def numbered: .leases[3] |= (.slot_list = [range(.take)]);
+	def line($text): "\($text)\t\(tojson)";
+	del(.sha256) | .files = [first(.files[] | select(.type == "file")) | .path = "x" | (., ., .)]
+	| .leases = [first(.leases[] | select(.names == ["plain"])) | ., (. + {slots: 3, take: 1, slot_list: [0]} | (., ., .))]
+	| .freezes[0].reason = "x" | .cooldowns[0].names = ["x"]
+	| .next_token as $next | 4294967295 as $u32 | 2592000000 as $month | 9223372035 as $seconds
+	| [(path((.leases, .cooldowns)[0].token) | [., 1, $next - 1]),
+		(path((.leases, .cooldowns, .freezes, .files)[0].uid, .files[0].gid) | [., 0, $u32 - 1]),
+		(path((.leases, .freezes)[0].ttl_ms, .cooldowns[0].every_ms) | [., 1, $month]),
+		(path((.leases, .cooldowns, .freezes)[0].owner) | [., 1, 64]),
+		(path((.leases, .cooldowns)[0].names[0], .freezes[0].name) | [., 1, 128]),
+		(path(.cooldowns[0] | .attempt, .after_ms) | [., 0, $u32]),
+		(path(.files[0] | .atime, .mtime) | [., -$seconds, $seconds]),
+		(path(.files[0] | .atime_nsec, .mtime_nsec) | [., 0, 999999999]),
+		[path(.cooldowns[0].run_token), 0, 9007199254740991], [path(.cooldowns[0].exit), 0, 255],
+		[path(.cooldowns[0].signal), 0, 64], [path(.freezes[0].reason), 1, 127], [path(.files[0].path), 1, 255],
+		[path(.leases[1].slots), 2, $u32], [path(.leases[2].slot_list[0]), 0, 2], [path(.leases[3].take), 1, 3]] as $bounds
+	| ((1, 2) as $side | reduce $bounds[] as $row (.; put($row[0]; $row[$side])) | numbered | line("is there twice")),
+		($bounds[] as [$path, $least, $most] | put($path; $least - 1, $most + 1) | numbered
+			| line(".\($path[0])[\($path[1])].\($path[2]) is missing or invalid")),
+		(.version = 0 | line(".version is missing")), (.next_token = (0, 9007199254740992) | line(".next_token is missing"))
+	' saved >bounds || fail "jq cannot write the exports"
+while IFS=$'\t' read -r text json; do
+	echo "$json" >edited
+	code 1 import edited
+	told "$text"
+done <bounds
 
 hold job b
 rejected 2 "cannot import the lease a+b of ci: b is in use by" saved

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Rights in run/ and files/: many groups, root's right to execute, other users' symbolic links, and denied lookups.
+# Rights in run/ and files/: many groups, root's right to execute, renames, other users' symbolic links, and denied lookups.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 others_ready
@@ -36,6 +36,34 @@ chmod 601 "$F/group"
 check "root can execute mode 601" test -x "$F/group"
 mkdir -m 0 "$F/shut"
 check "root can search mode 0" test -x "$F/shut"
+
+# Both names of a rename, an exchange or a link need their rights.
+mkdir -m 777 "$F/names" && cd "$F/names" || fail "cannot enter the folder"
+as "$ada" bash -ec 'mkdir -m 1777 sticky; mkdir -m 777 open far; mkdir closed open/folder; touch {sticky,closed,open}/ada
+	touch open/unreadable open/both; chmod 622 open/unreadable; chmod 666 open/both' || fail "no files of ada"
+as "$bob" sh -ec 'touch sticky/bob sticky/spare open/bob; mkdir far/empty' || fail "no files of bob"
+while read -r result one other; do
+	for step in "rename:$one:$other" "exchange:$one:$other" "exchange:$other:$one"; do
+		expect_as "$bob" "${step%%:*} $result" "$step"
+	done
+done <<'END'
+EPERM sticky/ada sticky/bob
+EPERM sticky/bob sticky/ada
+EPERM sticky/ada open/bob
+EPERM open/bob sticky/ada
+EACCES closed/ada open/bob
+EACCES open/bob closed/ada
+EACCES open/folder far/empty
+END
+expect_as "$bob" 'link EACCES' link:open/bob:closed/new
+expect_as "$bob" 'link EPERM' link:open/ada:open/new
+expect_as "$bob" 'link EPERM' link:open/unreadable:open/new
+check "a link to a file that bob may read and write" as "$bob" "$TRY" link:open/both:open/new
+check "a folder that keeps its parent" as "$bob" "$TRY" exchange:open/folder:open/bob exchange:open/folder:open/bob
+check "a folder that is replaced" as "$bob" "$TRY" rename:far/empty:open/folder
+check "the owner of the files" as "$bob" "$TRY" rename:sticky/spare:sticky/bob
+check "the owner of the sticky folder" as "$ada" "$TRY" rename:sticky/ada:sticky/bob
+cd "$T" || fail "cannot leave the folder"
 
 # link_is TARGET LINK: the daemon has to see readlink(1) asleep, which a busy machine may delay.
 link_is() {
