@@ -150,6 +150,14 @@ static void shell_words(void)
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		CHECK_STRING(word_quote(word, rows[i][0]), rows[i][1]);
+	for (const char *odd = " !\"#$&()*;<>?[\\]`{|}~"; *odd;
+		odd++) { /* each alone needs quotes */
+		const char bare[] = {*odd, '\0'}, quoted[] = {'\'', *odd, '\'', '\0'};
+
+		CHECK_STRING(word_quote(word, bare), quoted);
+	}
+	CHECK_STRING(word_quote(word, "'"), "''\\'''");
+	CHECK_STRING(word_quote(word, "\\n\t"), "$'\\134n\\011'");
 	memset(huge, '\n', sizeof(huge) - 1);
 	CHECK_EQUAL(strlen(word_quote(word, huge)), WORD_QUOTED - 1);
 }
@@ -188,6 +196,8 @@ static void mount_lines(void)
 
 	CHECK(instance_escape(instance, "/.a/my-locks/.b c"));
 	CHECK_STRING(instance, "\\x2ea-my\\x2dlocks-.b\\x20c");
+	CHECK(instance_escape(instance, "/%i\\x20@"));
+	CHECK_STRING(instance, "\\x25i\\x5cx20\\x40");
 	CHECK(instance_escape(instance, "/"));
 	CHECK_STRING(instance, "-");
 	memset(lengthy + 1, ' ', INSTANCE_MAX - 1);

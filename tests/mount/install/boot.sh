@@ -109,11 +109,13 @@ said=$(as_nobody lokt status --mount /mnt/new 2>&1)
 same "advice for root's folder" "sudo lokt mount /mnt/new" "${said##*: }"
 
 # ---- lokt mount and lokt unmount use the unit ----
-odd='/mnt/a b%"c' unit=loktfs@$(systemd-escape -p '/mnt/a b%"c')
+name=$'a b%20"c\'d\\n${e}' # each part means something to systemd
+odd=/mnt/$name unit=loktfs@$(systemd-escape -p "/mnt/$name")
 refute "a wrong option" inside lokt mount "$odd" -o ttl=soon
 said=$(inside lokt mount "$odd" -o state=/dev/null/x 2>&1) && fail "it mounts without a state directory"
 check "the daemon's message is shown: $said" grep -q "cannot use the state directory" <<<"$said"
-check "a mount for each boot" inside lokt mount --boot "$odd" -o 'lease_ttl=7m,state=/var/lib/a b%"c'
+check "a mount for each boot" inside lokt mount --boot "$odd" -o "lease_ttl=7m,state=/var/lib/$name"
+check "its state directory" inside test -d "/var/lib/$name"
 same "its unit" "active enabled" "$(inside systemctl is-active "$unit") $(inside systemctl is-enabled "$unit")"
 check "a lease" as_nobody lokt lock --mount "$odd" x
 check "its end" inside lokt unmount "$odd"

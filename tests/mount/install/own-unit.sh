@@ -65,6 +65,12 @@ ada 1 'lokt mount -o state=/dev/null/x'
 told "cannot use the state directory"
 wait_until 20 is_stopped || fail "the unit retries"
 
+# ---- the unit runs a lokt from a folder whose name means something to systemd ----
+install -D "$LOKT" "$G/opt/"'a b%20"c\n${d}/lokt'
+ada 0 '/opt/a\ b*/lokt mount'
+refute "the unit has not started" is_stopped
+ada 0 'lokt exists kept; lokt unmount'
+
 # ---- without --boot the link dangles after a reboot, until lokt mount runs ----
 # The unit lacks the shell's XDG_STATE_HOME.
 ada 0 'XDG_STATE_HOME=~/xdg lokt mount -o state=$HOME/given; lokt lock given'
