@@ -109,7 +109,7 @@ said=$(as_nobody lokt status --mount /mnt/new 2>&1)
 same "advice for root's folder" "sudo lokt mount /mnt/new" "${said##*: }"
 
 # ---- lokt mount and lokt unmount use the unit ----
-name=$'a b%20"c\'d\\n${e}' # each part means something to systemd
+name=$'a b%20"c\'d\\n$e' # each part means something to systemd
 odd=/mnt/$name unit=loktfs@$(systemd-escape -p "/mnt/$name")
 refute "a wrong option" inside lokt mount "$odd" -o ttl=soon
 said=$(inside lokt mount "$odd" -o state=/dev/null/x 2>&1) && fail "it mounts without a state directory"
@@ -123,6 +123,11 @@ same "its unit" "inactive disabled" "$(inside systemctl is-active "$unit") $(ins
 check "another mount" inside lokt mount "$odd"
 is "$odd" '.locks[0].holder.ttl_ms == 420000' || fail "the lease is gone"
 check "its end" inside lokt unmount "$odd"
+for point in '/mnt/${e}' '/mnt/$$'; do # the unit would mount somewhere else
+	check "a mount at $point" inside lokt mount "$point"
+	check "it serves there" inside test -e "$point/status.json"
+	check "its end" inside lokt unmount "$point"
+done
 
 # ---- reload ----
 check "a reload" inside systemctl reload loktfs@mnt-lokt

@@ -17,11 +17,18 @@
 	"lokt-mount.conf" /* sorts before the override.conf of systemctl edit, which so wins */
 #define STOCK_END "state=%S/lokt/%i $OPTIONS %f"
 
+/* systemd replaces ${NAME} and $$ also in the text of %f, so the unit would mount somewhere else. */
+static bool has_variable(const char *point)
+{
+	return fnmatch("*${*}*", point, 0) == 0 || strstr(point, "$$");
+}
+
 bool service_is_possible(const char *point)
 {
 	char unit[UNIT_ROOM], text[PATH_MAX];
 
-	return geteuid() == 0 && systemd_runs() && unit_name(unit, SETUP_UNIT, point) &&
+	return geteuid() == 0 && systemd_runs() && !has_variable(point) &&
+		unit_name(unit, SETUP_UNIT, point) &&
 		program_call(ARGV("systemctl", "show", "--property=LoadState", unit), text,
 			sizeof(text), true) == 0 &&
 		strcmp(text, "LoadState=loaded") == 0;
