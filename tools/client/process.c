@@ -191,19 +191,6 @@ bool process_is_guard(int64_t pid)
 		process_is_named(child_eldest(pid, is_renewer), PROCESS_WARDEN);
 }
 
-bool process_ends_container(void)
-{
-	static const char *const inits[] = {
-		"docker-init", "podman-init", "tini", "tini-static", "dumb-init", "catatonit"};
-	const int64_t self = process_self(), parent = process_parent(self);
-
-	/* With -P catatonit has no command, and keeps a pod alive. */
-	for (size_t i = 0; getppid() == 1 && i < sizeof(inits) / sizeof(*inits); i++)
-		if (process_is_named(parent, inits[i]) && !guard_has_argument(parent, "-P"))
-			return child_eldest(parent, is_renewer) == self; /* and not an orphan */
-	return getpid() == 1;
-}
-
 /* The command that `lokt guard` runs says more than its own name. */
 static void name_of_child(int64_t pid, char out[PROCESS_NAME])
 {
@@ -250,6 +237,44 @@ static int64_t status_number(int64_t pid, const char *key)
 	}
 	free(text);
 	return number;
+}
+
+/* Returns true for an init that exits with its command. With -P catatonit has no command, and keeps a pod alive. */
+static bool is_init(int64_t pid)
+{
+	static const char *const inits[] = {
+		"docker-init", "podman-init", "tini", "tini-static", "dumb-init", "catatonit"};
+
+	for (size_t i = 0; i < sizeof(inits) / sizeof(*inits); i++)
+		if (process_is_named(pid, inits[i]))
+			return !guard_has_argument(pid, "-P");
+	return false;
+}
+
+/* The renewer that an earlier guard has left does not count. */
+static bool is_only_child(int64_t pid, int64_t parent)
+{
+	const struct family children = children_of((pid_t)parent);
+	bool alone = family_has(&children, (pid_t)pid);
+
+	for (size_t i = 0; i < children.count && alone; i++)
+		alone = children.all[i] == pid || is_renewer(children.all[i]);
+	free(children.all);
+	return alone;
+}
+
+/* Nothing shows which of several children is an init's command. The eldest may be from before the init's exec. */
+bool process_ends_container(void)
+{
+	if (getpid() == 1)
+		return true;
+	for (int64_t pid = process_self(), parent; (parent = process_parent(pid)); pid = parent) {
+		if (!is_init(parent) || !is_only_child(pid, parent))
+			return false;
+		if (parent == 1 || status_number(parent, "\nNSpid:\t") == 1)
+			return true;
+	}
+	return false;
 }
 
 bool process_runs(int64_t pid)

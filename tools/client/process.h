@@ -50,8 +50,8 @@ bool process_is_named(int64_t pid, const char *name);
 /* Returns true if the process is `lokt guard` or its warden. Either keeps the lock until its whole job has ended. */
 bool process_is_guard(int64_t pid);
 
-/* Returns true if the caller's container ends with it: the caller is PID 1, or the command of an init such as that of
- * `docker run --init`. */
+/* Returns true if the caller's container ends with it: the caller is PID 1, or each of its ancestors is a known init
+ * without another child, as under `docker run --init`. Returns false in doubt. */
 bool process_ends_container(void);
 
 #define PROCESS_COMMAND 100
