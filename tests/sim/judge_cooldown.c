@@ -125,7 +125,7 @@ void cooldown_ended(const struct log_entry *entry)
 
 	if (strcmp(entry->event, "cooldown-break") == 0)
 		cooldown_broken(entry, hold);
-	else if (!hold->refused &&
+	else if (!hold->refused && !hold->cooldown.was_over &&
 		world->boot_ns + (term->by_wall ? WALL_SLACK_MS * MS : 0) < term->until_ns)
 		fail("the cooldown of the %s ended before its time", hold_shown(hold));
 	cooldown_stop(hold, entry->seq);

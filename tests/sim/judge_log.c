@@ -192,6 +192,12 @@ static void terms_rebase(void)
 
 void judge_boot(void)
 {
+	for (unsigned i = 0; i < world->judge.n_holds; i++) {
+		struct cooldown_seen *cooldown = &world->judge.holds[i].cooldown;
+
+		cooldown->was_over |= world->judge.log_failed &&
+			cooldown->term.until_ns <= world->boot_ns + WALL_SLACK_MS * MS;
+	}
 	world->judge.start_wall_ns = world->wall_ns;
 	world->judge.start_boot_ns = world->boot_ns;
 	terms_rebase();
@@ -256,6 +262,7 @@ void judge_power(void)
 	tree_power();
 	for (unsigned i = 0; i < judge->n_holds; i++) {
 		judge->holds[i].file = NULL;
+		judge->holds[i].cooldown.was_over = false;
 		judge->holds[i].released = !judge->holds[i].lease;
 	}
 	judge_boot();

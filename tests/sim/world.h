@@ -273,6 +273,7 @@ struct term {
 /* The time after a grant with `every`, according to the log. */
 struct cooldown_seen {
 	bool running;
+	bool was_over; /* for an earlier server of this boot, which may still owe that line */
 	struct term term;
 	uint64_t began_ns;         /* when the line of the grant was read (CLOCK_MONOTONIC) */
 	const struct hold *passed; /* of a retry: the grant whose cooldown it has passed */
