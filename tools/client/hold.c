@@ -16,6 +16,7 @@
 #include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "core/base/idle.h"
 #include "core/base/outcome.h"
 #include "core/base/ioctls.h"
 #include "mount.h"
@@ -53,11 +54,11 @@ static int64_t grant_age_ms(const char *line, int64_t start_ms)
 }
 
 /* Opens a file for reading and writing, or only for reading in a read-only view of the mount. */
-static int view_open(const char *path)
+static int view_open(const char *path, int flags)
 {
-	const int fd = open(path, O_RDWR | O_CLOEXEC);
+	const int fd = open(path, O_RDWR | O_CLOEXEC | flags);
 
-	return fd < 0 && errno == EROFS ? open(path, O_RDONLY | O_CLOEXEC) : fd;
+	return fd < 0 && errno == EROFS ? open(path, O_RDONLY | O_CLOEXEC | flags) : fd;
 }
 
 /* Sends a command to such a file. Returns 0 or an errno: EROFS if the daemon is too old for the view. */
@@ -69,7 +70,8 @@ static int command_send(int fd, const char text[RENEWAL_SIZE])
 	return errno == ENOTTY ? EROFS : errno;
 }
 
-int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
+/* Does what hold_take() does, with further flags for open(2). */
+static int hold_open(struct hold *hold, const struct mount *mount, const char *spec, int flags,
 	const volatile sig_atomic_t *stop)
 {
 	char path[PATH_MAX], line[HOLD_LINE];
@@ -80,7 +82,7 @@ int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
 	if (err)
 		return err;
 	do {
-		hold->fd = view_open(path);
+		hold->fd = view_open(path, flags);
 	} while (hold->fd < 0 && errno == EINTR && !(stop && *stop));
 	if (hold->fd < 0)
 		return errno;
@@ -92,6 +94,21 @@ int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
 		hold_drop(hold);
 	else
 		hold->since_ms = hold->ttl_ms ? monotonic_ms() - grant_age_ms(line, start) : start;
+	return err;
+}
+
+int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
+	const volatile sig_atomic_t *stop)
+{
+	return hold_open(hold, mount, spec, 0, stop);
+}
+
+int hold_take_idle(struct hold *hold, const struct mount *mount, const char *spec)
+{
+	const int err = mount->idle_flags ? hold_open(hold, mount, spec, IDLE_FLAGS, NULL) : EAGAIN;
+
+	if (err == 0) /* the job inherits O_NONBLOCK otherwise */
+		fcntl(hold->fd, F_SETFL, 0);
 	return err;
 }
 
@@ -122,7 +139,7 @@ static int renew_send(const struct mount *mount, const char text[RENEWAL_SIZE])
 
 	if (err)
 		return err;
-	if ((fd = view_open(path)) < 0)
+	if ((fd = view_open(path, 0)) < 0)
 		return errno;
 	err = command_send(fd, text);
 	close(fd);

@@ -28,6 +28,10 @@ struct hold {
 int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
 	const volatile sig_atomic_t *stop);
 
+/* Does the same if the mount is a single host's and nobody uses the names. Otherwise it returns EAGAIN, and nothing is logged. It
+ * also does so if the daemon is too old for that. */
+int hold_take_idle(struct hold *hold, const struct mount *mount, const char *spec);
+
 /* Writes `renew`. Returns 0, ESTALE if the hold is lost, or another errno: not known. */
 int hold_renew(struct hold *hold);
 

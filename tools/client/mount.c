@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "core/base/idle.h"
 #include "keeper.h"
 #include "mounts.h"
 #include "base/output.h"
@@ -20,13 +21,18 @@
 
 #define ROOT_INODE 1
 
-/* Whether a mount serves there. Returns 0 or an errno. */
-static int mount_check(const struct mount *mount)
+/* Returns 0 if a mount serves there, or an errno. A daemon that sets the mark lets the kernel cache no lookup of this file, so
+ * the mark is fresh. */
+static int mount_check(struct mount *mount)
 {
 	char path[PATH_MAX];
-	int err = mount_path(mount, "", "status.json", path);
+	struct statx st;
+	const int err = mount_path(mount, "", "status.json", path);
 
-	return err == 0 && access(path, F_OK) < 0 ? errno : err;
+	mount->idle_flags = err == 0 &&
+		statx(AT_FDCWD, path, AT_STATX_DONT_SYNC, STATX_ATIME, &st) == 0 &&
+		st.stx_atime.tv_nsec % 1000000 == IDLE_MARK_NS;
+	return err == 0 && !mount->idle_flags && access(path, F_OK) < 0 ? errno : err;
 }
 
 static bool is_usable(const char *point)

@@ -10,6 +10,7 @@
 struct mount {
 	char root[PATH_MAX]; /* the mount point, without a slash at the end */
 	bool listed;         /* a search found it in the table of mounts, with Lokt's type */
+	bool idle_flags;     /* its daemon knows IDLE_FLAGS of core/base/idle.h */
 };
 
 /* Finds the mount: `flag` (--mount) if it is not NULL, else LOKT_MOUNT, else the only mount of type fuse.loktfs that

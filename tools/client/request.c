@@ -41,8 +41,6 @@ void request_write(const struct request *request, char out[REQUEST_ROOM])
 	time_add(out, "timeout", request->timeout_ms);
 	if (request->try)
 		option_add(out, "try");
-	if (request->idle)
-		option_add(out, "idle");
 	if (request->shared)
 		option_add(out, "shared");
 	if (request->thaw)

@@ -12,7 +12,7 @@ struct request {
 	int64_t ttl_ms, timeout_ms; /* DURATION_UNSET, DURATION_NONE or milliseconds */
 	bool try, shared;
 	bool thaw; /* wait for a thaw too, in place of failing */
-	bool latest, reenter, idle;
+	bool latest, reenter;
 	int64_t every_ms, retry_ms; /* 0: not said */
 	uint64_t slots;             /* 0: not said */
 	uint64_t take;              /* how many of the slots; 0: not said */

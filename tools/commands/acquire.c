@@ -98,24 +98,15 @@ int acquire_check(const struct args *args, const struct request *request)
 	return CODE_OK;
 }
 
-int acquire_idle(struct hold *hold, const struct mount *mount, struct request *request)
+int acquire_idle(struct hold *hold, const struct mount *mount, const struct request *request)
 {
-	struct request idle = *request;
 	char text[REQUEST_ROOM];
 
 	if (request->latest || request->thaw)
 		return EAGAIN;
 	orphans_reap();
-	idle.idle = true;
-	idle.try = false;
-	idle.timeout_ms = DURATION_UNSET;
-	request_write(&idle, text);
-	const int err = hold_take(hold, mount, text, NULL);
-
-	if (err == 0) /* the warden knows the job's descriptors by their spec */
-		*request = idle;
-	/* An older daemon lacks the option, and the spec may have no room for it. */
-	return err == EINVAL || err == ENAMETOOLONG ? EAGAIN : err;
+	request_write(request, text);
+	return hold_take_idle(hold, mount, text);
 }
 
 int acquire_hold(struct hold *hold, const struct mount *mount, struct request *request, bool quiet)

@@ -51,9 +51,8 @@ struct request;
 int acquire_check(const struct args *args, const struct request *request);
 
 /* Takes the hold if the mount is a single host's and nobody uses the names. That needs none of the preparations for a wait.
- * Returns as acquire_hold(), or EAGAIN if that function is to be called; the log then has no trace of this one.
- * After a grant `request` is the one that was made. */
-int acquire_idle(struct hold *hold, const struct mount *mount, struct request *request);
+ * Returns as acquire_hold(), or EAGAIN if that function is to be called; the log then has no trace of this one. */
+int acquire_idle(struct hold *hold, const struct mount *mount, const struct request *request);
 
 /* Takes the hold that `request` asks for. If that takes longer than a second, reports once what is in the way, unless
  * `quiet`. After a restart of the daemon it asks again, with the rest of the timeout in `request`. Returns 0 or an errno

@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include "core/base/idle.h"
 #include "daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/fuse.h"
@@ -40,6 +41,7 @@ static void inode_fill(const struct daemon *daemon, const struct inode *inode, s
 	st->st_size = (off_t)inode->size;
 	if (inode->dir == INODE_STATUS || inode->dir == INODE_ROOT) {
 		times_fill(st, inode->found_ms);
+		st->st_atim.tv_nsec += IDLE_MARK_NS;
 		return;
 	}
 	st->st_mode = S_IFREG | (inode->dir == INODE_LOCKS ? 0666 : 0644);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/idle.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
 #include "fs/files/lost/gate.h"
@@ -183,6 +184,8 @@ static enum err hold_spec(const struct daemon *daemon, const struct inode *inode
 		err = ERR_INVALID;
 	if (err == OK && (fi->flags & O_NONBLOCK))
 		spec->timeout_ms = 0;
+	if (err == OK && (fi->flags & IDLE_FLAGS) == IDLE_FLAGS)
+		spec->idle = true;
 	return err == OK && spec_conflict(spec, false) ? ERR_INVALID : err;
 }
 

@@ -10,6 +10,11 @@ export LOKT_MOUNT=$M
 ASAN_OPTIONS=detect_leaks=0 strace -o calls "$LOKT" guard x+y -F -- true || fail "guard fails"
 refute "guard starts a process or reads the log for a free lock" grep -E '^clone|audit\.jsonl' calls
 
+# The job has the file that a waiter would have, so fuser(1) and -ef find it.
+# shellcheck disable=SC2016 # the inner shell expands them
+code 0 guard x -- bash -c '[ "/dev/fd/$LOKT_FD" -ef "$1" ] && readlink "/dev/fd/$LOKT_FD"' - "$L/x"
+same "the path of a free lock" "$L/x" "$(<"$T/said")"
+
 hold holder y
 "$LOKT" guard x+y -- true 2>notice &
 waiter=$!
