@@ -1,6 +1,7 @@
 /* See entry.h. One pass over the members of an object; what is inside of one is skipped. */
 #include "entry.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -165,6 +166,20 @@ static void number_read(struct log_entry *entry, const char *key, size_t len, co
 		job_read(entry, key, len, number);
 }
 
+static void freezes_note(struct log_entry *entry, const char *at, const char *end)
+{
+	entry->freezes = at;
+	entry->freezes_len = (size_t)(end - at);
+}
+
+bool entry_has_freeze(const struct log_entry *entry, const char *name)
+{
+	char member[32];
+	const int len = snprintf(member, sizeof(member), "\"name\":\"%s\"", name);
+
+	return entry->freezes && memmem(entry->freezes, entry->freezes_len, member, (size_t)len);
+}
+
 static void member_read(
 	struct log_entry *entry, const char *key, size_t len, const char *at, const char *end)
 {
@@ -200,6 +215,8 @@ static void member_read(
 		tokens_read(&entry->holds, at, end);
 	else if (is(key, len, "cooldowns"))
 		tokens_read(&entry->cooldowns, at, end);
+	else if (is(key, len, "freezes"))
+		freezes_note(entry, at, end);
 	else if (is(key, len, "slot_list"))
 		slots_read(entry, at);
 }

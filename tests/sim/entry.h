@@ -24,6 +24,8 @@ struct log_entry {
 	bool told;
 	uint64_t attempt, after_ms;     /* of a grant with `every` */
 	struct tokens holds, cooldowns; /* of a checkpoint */
+	const char *freezes;            /* its array of them, within the line; NULL: none */
+	size_t freezes_len;
 	/* Of run/ and files/. */
 	char path[32], to[32];
 	uint64_t node;
@@ -35,5 +37,8 @@ bool entry_read(const char *line, size_t len, struct log_entry *entry);
 
 /* Returns true if this token is among them. */
 bool tokens_have(const struct tokens *tokens, uint64_t token);
+
+/* Returns true if a checkpoint has a freeze of this name. */
+bool entry_has_freeze(const struct log_entry *entry, const char *name);
 
 #endif

@@ -203,12 +203,28 @@ void judge_boot(void)
 	terms_rebase();
 }
 
+/* After the log has failed, a checkpoint may stand for the line that ends a freeze. */
+static void freezes_checkpointed(const struct log_entry *entry)
+{
+	for (unsigned i = 0; i < world->judge.n_freezes; i++) {
+		struct freeze_seen *freeze = &world->judge.freezes[i];
+
+		if (freeze->ended || entry_has_freeze(entry, freeze->name))
+			continue;
+		if (!world->judge.failed_ns)
+			fail("a checkpoint lacks the freeze of %s", freeze->name);
+		freeze->ended = true;
+		freeze->ended_seq = entry->seq;
+	}
+}
+
 void judge_checkpoint(const struct log_entry *entry)
 {
 	if (world->judge.booting) /* on a full disk this may be long after the start */
 		terms_rebase();
 	world->judge.booting = false;
 	cooldowns_checkpointed(entry);
+	freezes_checkpointed(entry);
 	for (unsigned i = 0; i < entry->holds.count; i++) {
 		const struct hold *hold = hold_of_token(entry->holds.list[i]);
 
