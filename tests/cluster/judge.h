@@ -78,7 +78,8 @@ struct etcd_reply beat_of(const struct session *session);
 /* Checks that a transaction has left no beat of an ended session that it has put or ended. */
 void judge_beats(const struct etcd_call *call);
 
-/* Lets time pass over hosts that are at rest. All sessions must last, only elders may commit, and no other beats may exist. */
+/* Lets time pass over hosts that are at rest. All sessions must last, only elders may commit, and no other beats may exist.
+ * Only a restore may leave one, and only while all hosts are elders. */
 void judge_idle(uint64_t time);
 
 /* judge_rest.c: the end */

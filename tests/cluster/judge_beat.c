@@ -5,6 +5,7 @@
 #include "fs/cluster/machine/machine.h"
 #include "judge.h"
 
+static const char sessions[] = "lokt/sim/sessions/";
 static ARRAY(uint64_t) commits; /* the true time of each batch */
 
 void judge_commit_time(void)
@@ -45,7 +46,6 @@ struct etcd_reply beat_of(const struct session *session)
 
 void judge_beats(const struct etcd_call *call)
 {
-	static const char sessions[] = "lokt/sim/sessions/";
 	const char *key = call->changes[0].key;
 	char session[100], beat[100];
 
@@ -57,6 +57,30 @@ void judge_beats(const struct etcd_call *call)
 	snprintf(beat, sizeof(beat), BEATS_KEY "%s", strrchr(key, '/'));
 	must(store_get(session).version || !store_get(beat).version, "%s outlives its session",
 		beat);
+}
+
+/* Returns true if a restore has ended the session of this beat. Only that end leaves the session's key. */
+static bool restore_has_left(const char *beat)
+{
+	char session[100];
+
+	sessions_each(live, observer)
+		if (beat_of(live).key == beat)
+			return false;
+	snprintf(session, sizeof(session), "%s%s", sessions, strrchr(beat, '/') + 1);
+	return store.restores && store_get(session).version;
+}
+
+/* Returns the number of beats that may stay without a session, since no host reads beats while all are elders. */
+static size_t beats_excused(void)
+{
+	const struct etcd_reply beats = store_apply(&(struct etcd_call){
+		.kind = ETCD_KEYS, .key = BEATS_KEY "/", .end = BEATS_KEY "0", .limit = ETCD_PAGE});
+	size_t count = 0;
+
+	for (size_t i = 0; i < beats.count; i++)
+		count += restore_has_left(beats.items[i].key);
+	return sessions_are_elders(observer) ? count : 0;
 }
 
 void judge_idle(uint64_t time)
@@ -76,6 +100,6 @@ void judge_idle(uint64_t time)
 			"%s commits although it is idle and no elder", NAME(host));
 		beats += beat_of(session).version > 0;
 	}
-	must(store_count(BEATS_KEY "/", BEATS_KEY "0") == beats,
+	must(store_count(BEATS_KEY "/", BEATS_KEY "0") == beats + beats_excused(),
 		"the beat of an ended session is left");
 }

@@ -1,4 +1,5 @@
 /* Rules 56 and 57: a session and its holds last while a new server loads. See story.h. */
+#include "fs/cluster/machine/machine.h"
 #include "story.h"
 
 #define LOAD_MOST (300 * SECOND)
@@ -63,6 +64,27 @@ static void restore(void)
 	store_restore(backup);
 	hosts_each(host)
 		net_unwatch(host, true);
+}
+
+static void crash_and_restore(void)
+{
+	expect(beat_of(session_of(&hosts[2])).version > 0);
+	host_strike(&hosts[2], BLOW_MACHINE, TTL);
+	restore();
+}
+
+/* h2 loads too, and dies. So no join of its mount deletes its beat, and three hosts read no beats. */
+static void a_restore_ends_a_load_and_leaves_a_beat(void)
+{
+	net.hosts[2].deaf = world.now + 3 * TTL;
+	beats(1, 1);
+	net_load_slowly(&hosts[2], 3 * TTL);
+	a_load_ends_the_session(2 * TTL, crash_and_restore);
+	judge_idle(TTL);
+	expect(store_count(BEATS_KEY "/", BEATS_KEY "0") == 1);
+	hosts_grow(ELDERS + 1);
+	pass(TTL);
+	judge_idle(TTL);
 }
 
 /* A batch of the old server lands after the new one has moved the deadline, and a checkpoint covers it. */
@@ -139,7 +161,7 @@ static void a_load_keeps_the_session(void)
 	a_late_batch_is_no_restore();
 	a_load_ends_the_session(2 * TTL, cut);
 	a_load_ends_the_session(LOAD_MOST, nothing);
-	a_load_ends_the_session(2 * TTL, restore);
+	a_restore_ends_a_load_and_leaves_a_beat();
 }
 
 /* The judge checks that the hold lasts for a TTL after each renewal. */
