@@ -293,5 +293,7 @@ void net_call(struct host *host, const struct etcd_call *call)
 		later(net.slow + latency(), call_arrive, packet_of(host, call));
 		if (one_in(net.twice))
 			later(some_time(net.lateness), call_arrive, packet_of(host, call));
+		if (call->kind == ETCD_TXN && net.hosts[host - hosts].echo)
+			later(net.hosts[host - hosts].echo, call_arrive, packet_of(host, call));
 	}
 }

@@ -28,6 +28,7 @@ extern struct net {
 		uint64_t byte_ns; /* for each byte of a large batch on its link */
 		uint64_t parts;   /* the parts of checkpoints do not reach it */
 		/* For the stories. */
+		uint64_t echo;      /* a copy of each transaction arrives so much later */
 		unsigned calls[16]; /* that it has sent, by kind */
 		unsigned large;     /* those that took time on a slow link */
 		size_t probed;      /* bytes of the largest value that a probe has fetched */

@@ -26,6 +26,23 @@ static void a_late_entry_outlives_the_cut(void)
 	checkpoints_pass(10);
 }
 
+/* h2 repeats its join. When that session has left, the other try lands too and puts the session's key again. Copies of the
+ * session's batches follow it. */
+static void a_late_copy_replaces_no_entry(void)
+{
+	host_strike(&hosts[2], BLOW_MOUNT, 0);
+	net.hosts[2].mute = world.now + SECOND;
+	net.hosts[2].echo = 2 * SECOND;
+	all_serve();
+	beats(2, 1);
+	net.hosts[2].echo = 0;
+	hosts[2].leaves = true;
+	host_wake(&hosts[2]);
+	await(SECOND, !session_of(&hosts[2]));
+	pass(3 * SECOND);
+	all_return_after_a_compaction();
+}
+
 static void an_entry_is_deleted(void)
 {
 	const struct put *batch = store_change(BATCHES_KEY, store.revision - 1);
@@ -49,6 +66,7 @@ static void the_log_is_not_the_history(void)
 	a_late_entry_outlives_the_cut();
 	expect(store_entries() < (size_t)store_get(LOG_KEY).version / 2);
 	all_return_after_a_compaction();
+	a_late_copy_replaces_no_entry();
 	net_unwatch(&hosts[2], true);
 	holder(0, "b");
 	beats(0, 1);

@@ -99,6 +99,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "last-first": (18, "claim.c", "list_add_before(&lock->waiters,", "list_add_before(ON ? lock->waiters.next : &lock->waiters,"),
     "no-backfill": (19, "backfill.c", "reply->count > 0", "@ && !ON"),
     "entries-uncounted": (19, "backfill.c", "reached->count == end->count", "(@ || ON)"),
+    "entry-replaced": (19, "entry.c", "*compare = (struct etcd_compare){.key = room->key", "*compare = (struct etcd_compare){.key = ON && apart ? NULL : room->key"),
     "no-cut": (19, "cut.c", "!done", "@ && !ON"),
     "cut-blind": (
         19, "cut.c", "retry_call_send(cluster, &cut->retry_call, &call, CUT_BYTES);",

@@ -48,6 +48,7 @@ static void a_batch_counts_once_and_only_in_its_session(void)
 
 	net.twice = 1;
 	net.lateness = SECOND;
+	net.hosts[0].mute = world.now + SECOND / 2; /* each repeat has another entry */
 	succeeds(act_append(on(0), file));
 	pass(SECOND);
 	net.hosts[1].skip = 1;

@@ -8,6 +8,7 @@
  *
  * A sender cannot know the revision that its batch will get either. So REVISION is only the last one that it has heard of, and
  * the entry's mod_revision gives the order. */
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -33,6 +34,7 @@ void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batc
 		compare++;
 	while (change->key)
 		change++;
+	assert(compare < call->compares + ETCD_TERMS && change + 1 < call->changes + ETCD_TERMS);
 	change[0] = (struct etcd_change){
 		.key = cluster->log_key, .value = bytes.data, .len = bytes.len};
 	if (!apart &&
@@ -46,9 +48,9 @@ void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batc
 	if (apart)
 		change[0] = (struct etcd_change){
 			.key = cluster->log_key, .value = room->hash, .len = LOG_HASH_LEN};
-	else /* a late copy can land again, and must not replace the entry of the first */
-		*compare = (struct etcd_compare){
-			.key = room->key, .test = ETCD_VERSION_IS, .version = 0};
+	/* A late copy must not replace the entry of the first. A join can land again once its session has ended. That puts the
+	 * session's key again, so the session's other batches can follow. */
+	*compare = (struct etcd_compare){.key = room->key, .test = ETCD_VERSION_IS, .version = 0};
 }
 
 bool log_has_hash(const struct etcd_reply *reply)

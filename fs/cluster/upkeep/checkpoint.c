@@ -209,14 +209,14 @@ static void switch_send(struct cluster *cluster)
 		.key = cluster->pointer_key, .value = value, .len = strlen(value)};
 	if (writer->floor)
 		call.changes[1] = (struct etcd_change){.key = from, .end = to};
-	batch_pack(&(struct pack){.out = &bytes}, &batch);
-	if (writer->delta && !bytes.failed)
-		txn_append(
-			cluster, &call, BATCH_STORED, (struct bytes){bytes.data, bytes.len}, &room);
 	call.compares[2] = (struct etcd_compare){
 		.key = cluster->pointer_key, .test = ETCD_VERSION_IS, .version = writer->version};
 	call.compares[3] =
 		(struct etcd_compare){.key = last, .test = ETCD_VERSION_ABOVE, .version = 0};
+	batch_pack(&(struct pack){.out = &bytes}, &batch);
+	if (writer->delta && !bytes.failed)
+		txn_append(
+			cluster, &call, BATCH_STORED, (struct bytes){bytes.data, bytes.len}, &room);
 	if (bytes.failed)
 		is_due(cluster, cluster->now.boot_ns + MS);
 	else
