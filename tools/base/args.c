@@ -217,6 +217,8 @@ static void options_make(
 			*options++ = (struct option){flag->alias, takes, NULL, NAMED + (int)i};
 		if (flag->letter)
 			letters += sprintf(letters, "%c%s", flag->letter, takes ? ":" : "");
+		if (flag->second_letter)
+			letters += sprintf(letters, "%c%s", flag->second_letter, takes ? ":" : "");
 	}
 	*options++ = (struct option){"help", no_argument, NULL, 'h'};
 	*options = (struct option){0};
@@ -225,7 +227,10 @@ static void options_make(
 static const struct flag *flag_find(const struct args *args, int option)
 {
 	for (size_t i = 0; i < args->nflags; i++)
-		if (option == NAMED + (int)i || (option && option == args->flags[i].letter))
+		if (option == NAMED + (int)i ||
+			(option &&
+				(option == args->flags[i].letter ||
+					option == args->flags[i].second_letter)))
 			return &args->flags[i];
 	return NULL;
 }
@@ -295,17 +300,29 @@ bool args_parse(struct args *args, int argc, char **argv, int *code)
 	return true;
 }
 
+/* The first letter that takes a value takes the rest of the word, as in -w5sec. */
+static bool letters_want_value(const struct args *args, const char *letters)
+{
+	for (; *letters; letters++) {
+		const struct flag *flag = flag_find(args, (unsigned char)*letters);
+
+		if (flag && flag->kind != FLAG_ON)
+			return !letters[1];
+	}
+	return false;
+}
+
 bool args_wants_value(const struct args *args, const char *text)
 {
-	if (text[0] != '-' || !text[1])
+	if (text[0] != '-')
 		return false;
+	if (text[1] != '-')
+		return letters_want_value(args, text + 1);
 	for (size_t i = 0; i < args->nflags; i++) {
 		const struct flag *flag = &args->flags[i];
-		const char *letter = flag->letter ? strchr(text, flag->letter) : NULL;
-		const bool named = flag->release <= release_find(args, text) &&
-			strncmp(flag->name, text + 2, strlen(text + 2)) == 0;
 
-		if (flag->kind != FLAG_ON && (text[1] == '-' ? named : letter && !letter[1]))
+		if (flag->kind != FLAG_ON && flag->release <= release_find(args, text) &&
+			strncmp(flag->name, text + 2, strlen(text + 2)) == 0)
 			return true;
 	}
 	return false;
@@ -318,31 +335,11 @@ int args_find_command(const struct args *args, int argc, char **argv)
 	for (int i = 0; i < argc && strcmp(argv[i], "--") != 0; i++) {
 		const bool flag = argv[i][0] == '-' && argv[i][1];
 
-		if (named &&
-			(!flag || strcmp(argv[i], "-c") == 0 || strcmp(argv[i], "--command") == 0))
+		if (named && !flag)
 			return i;
 		named |= !flag;
 		i += args_wants_value(args, argv[i]) && i + 1 < argc &&
 			strcmp(argv[i + 1], "--") != 0;
 	}
 	return 0;
-}
-
-int args_refuse_line(const char *why, int argc, char **argv, int at)
-{
-	char line[2 * WORD_QUOTED] = "", word[WORD_QUOTED];
-	bool whole = true;
-
-	for (int i = 0; i < argc; i++) {
-		const bool shell = i == at && *argv[i] == '-' && strcmp(argv[i], "--") != 0;
-
-		if (i == at && strcmp(argv[i], "--") != 0)
-			whole &= text_append_whole(line, sizeof(line), shell ? " -- sh -c" : " --");
-		if (!shell)
-			whole &= strlen(argv[i]) < PATH_MAX &&
-				text_append_whole(line, sizeof(line), " %s",
-					*argv[i] ? word_quote(word, argv[i]) : "''");
-	}
-	say("%s: lokt guard%s", why, whole ? line : " NAME -- COMMAND");
-	return CODE_USAGE;
 }

@@ -28,7 +28,8 @@ struct flag {
 	/* Needed if the name begins as an older flag does: how many releases came before this flag. An abbreviation keeps
 	 * the meaning of the first release that knew it. */
 	unsigned release;
-	char letter; /* -n beside --try; 0: none */
+	char letter;        /* -n beside --try; 0: none */
+	char second_letter; /* that the help does not list; 0: none */
 };
 
 /* The members that every flag has. A row of a table names the others after it. */
@@ -70,12 +71,8 @@ bool args_take_time(struct args *args, int64_t *ms);
 /* Returns true if `text` is a flag whose value is the next argument. */
 bool args_wants_value(const struct args *args, const char *text);
 
-/* Returns the index in `argv` at which a COMMAND begins that the user has not put behind `--`, or behind a -c as for flock(1).
- * That is the second operand. Returns 0 if there is none before a `--`. Call it before args_parse(). */
+/* Returns the index in `argv` of the second operand, or 0 if there is none before a `--`. Call it before args_parse(). */
 int args_find_command(const struct args *args, int argc, char **argv);
-
-/* Says `why`, and shows the line `lokt guard` with argv[0..at), `--`, and the command from there on. Returns CODE_USAGE. */
-int args_refuse_line(const char *why, int argc, char **argv, int at);
 
 /* Says what is wrong, and how to get help; returns CODE_USAGE. */
 int args_refuse(const struct args *args, const char *format, ...)

@@ -5,6 +5,7 @@
 #include <openssl/sha.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "core/base/err.h"
 #include "core/base/spec.h"
@@ -40,20 +41,81 @@ void name_make(char name[NAME_TEXT], const char *text)
 		snprintf(name + len + 2 * i, 3, "%02x", hash[i]);
 }
 
+bool name_is_group(const char *text)
+{
+	size_t len;
+
+	do {
+		len = strcspn(text, "+");
+		if (name_check(text, len) != OK)
+			return false;
+		text += len;
+	} while (*text++);
+	return true;
+}
+
+bool name_is_descriptor(const char *text)
+{
+	const size_t len = strspn(text, "0123456789");
+
+	return len > 0 && len <= 3 && !text[len];
+}
+
+static int spec_check(const char *text)
+{
+	static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
+	struct spec spec;
+
+	return spec_parse(text, strlen(text), &none, &spec);
+}
+
+/* Returns true if the text begins as only paths do, or if its first step exists. */
+static bool is_path(const char *text)
+{
+	char step[NAME_MAX + 2];
+
+	snprintf(step, sizeof(step), "%.*s", (int)strcspn(text, "/") + 1, text);
+	return strchr("/.~", *text) || access(step, F_OK) == 0;
+}
+
+enum misname name_classify(const char *text)
+{
+	if (!*text)
+		return MISNAME_EMPTY;
+	if (strpbrk(text, "*?["))
+		return MISNAME_PATTERN;
+	if (is_path(text))
+		return MISNAME_PATH;
+	if (strcmp(text, "@all") == 0 || (strchr(text, '@') && spec_check(text) == OK))
+		return MISNAME_OPTIONS;
+	return strchr(text, '+') ? MISNAME_GROUP : MISNAME_TEXT;
+}
+
 const char *name_advise(const char *text)
 {
 	static char words[WORD_QUOTED + 32];
 	char word[WORD_QUOTED];
 
+	if (name_classify(text) != MISNAME_TEXT)
+		return NULL;
 	snprintf(words, sizeof(words), "\"$(lokt name %s)\"", word_quote(word, text));
 	return words;
 }
 
 static bool name_refuse(const char *text)
 {
+	static const char *const hints[] = {
+		[MISNAME_TEXT] = "; to make one of it, write: ",
+		[MISNAME_PATH] = "",
+		[MISNAME_PATTERN] = "; there are no patterns, so name each lock",
+		[MISNAME_GROUP] = "; + joins names, and each must be one",
+		[MISNAME_OPTIONS] = "; options are flags here, and only a freeze takes @all",
+		[MISNAME_EMPTY] = "",
+	};
+	const char *advice = name_advise(text);
+
 	say("'%s' is not a name: 1 to %d of A-Z a-z 0-9 . _ -, and no . or - in front%s%s", text,
-		NAME_MAX_LEN, *text ? "; to make one of it, write: " : "",
-		*text ? name_advise(text) : "");
+		NAME_MAX_LEN, hints[name_classify(text)], advice ? advice : "");
 	return false;
 }
 
@@ -61,28 +123,17 @@ bool name_accept(const char *text)
 {
 	if (name_check(text, strlen(text)) == OK)
 		return true;
-	if (!strchr(text, '+'))
+	if (!name_is_group(text))
 		return name_refuse(text);
-	say("'%s' is a group, and this takes one name; give one of its names, or to make one of "
-	    "it, write: %s",
-		text, name_advise(text));
+	say("'%s' is a group, and this takes one name; give its names one at a time", text);
 	return false;
 }
 
 bool name_accept_group(const char *text)
 {
-	static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
-	const char *at = text;
-	struct spec spec;
-	size_t len;
-
-	do {
-		len = strcspn(at, "+");
-		if (name_check(at, len) != OK)
-			return name_refuse(text);
-		at += len;
-	} while (*at++);
-	if (spec_parse(text, strlen(text), &none, &spec) != ERR_INVALID)
+	if (!name_is_group(text))
+		return name_refuse(text);
+	if (spec_check(text) != ERR_INVALID)
 		return true;
 	say("'%s' has the same name twice", text);
 	return false;

@@ -18,7 +18,27 @@ bool name_accept_group(const char *text);
  * lock, so this never changes. */
 void name_make(char name[NAME_TEXT], const char *text);
 
-/* Returns the shell's words for that name, "$(lokt name TEXT)". They last until the next call. */
+/* Returns true if `text` is a valid name, or several joined by '+'. */
+bool name_is_group(const char *text);
+
+/* Returns true if `text` is a number that a script would give to flock(1) as a descriptor. */
+bool name_is_descriptor(const char *text);
+
+/* What the user has probably meant by a text that is no name. */
+enum misname {
+	MISNAME_TEXT,    /* such as a branch; only this one may go through name_make() as it is */
+	MISNAME_PATH,    /* one file has many of them */
+	MISNAME_PATTERN, /* prod-* */
+	MISNAME_GROUP,   /* a+b */
+	MISNAME_OPTIONS, /* a@ttl=1s, or @all */
+	MISNAME_EMPTY,
+};
+
+/* Classifies such a text. feature/login is a path only if the current directory has a folder `feature`. */
+enum misname name_classify(const char *text);
+
+/* Returns the shell's words for the name of such a text, "$(lokt name TEXT)", or NULL unless it is a MISNAME_TEXT. They last
+ * until the next call. */
 const char *name_advise(const char *text);
 
 /* Writes the first name of a group. A single name, or the spelling of a path, is copied. */

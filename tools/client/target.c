@@ -47,7 +47,8 @@ static bool steps_walk(char path[PATH_MAX], char *steps)
 	return true;
 }
 
-/* Follows `text` from the folder `path` until it reaches a lokt mount. Returns false if it ends elsewhere. */
+/* Follows `text` from the folder `path` until it reaches a lokt mount. Returns false if it ends elsewhere.
+ * `path` is where it has ended. */
 static bool path_follow(char path[PATH_MAX], const char *text, struct mount_line *mounted)
 {
 	char steps[PATH_MAX];
@@ -60,7 +61,8 @@ static bool path_follow(char path[PATH_MAX], const char *text, struct mount_line
 		if (mounts_find(path, mounted))
 			return true;
 		len = readlink(path, steps, sizeof(steps));
-		dirname(path);
+		if (len > 0)
+			dirname(path);
 	}
 	return false;
 }
@@ -96,12 +98,80 @@ static bool file_locate(
 	return true;
 }
 
+/* Returns the name or group in a path from the root of a mount, such as locks/NAME, or NULL. */
+static const char *name_within(const char *path)
+{
+	static const char *const folders[] = {"locks/", "leases/", "freezes/"};
+
+	for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++)
+		if (strncmp(path, folders[i], strlen(folders[i])) == 0)
+			return path + strlen(folders[i]);
+	return NULL;
+}
+
+/* Takes the name out of such a path. A path with options has none, since they would be lost. */
+static enum target_kind lock_guess(struct target *target, const char *path)
+{
+	const char *name = name_within(path);
+
+	if (!name || !name_is_group(name) || strlen(name) >= sizeof(target->name))
+		return TARGET_NONE;
+	strcpy(target->name, name);
+	return TARGET_LOCK;
+}
+
+/* Does the work of target_guess() for a path of the file system. */
+static enum target_kind path_guess(struct target *target, const char *text)
+{
+	struct mount_line mounted;
+
+	if (*text == '~' || (*text != '/' && !realpath(".", target->path)))
+		return TARGET_NONE;
+	if (!path_follow(target->path, text, &mounted)) {
+		name_make(target->name, target->path);
+		return TARGET_FOREIGN;
+	}
+	const char *inner = target->path + strlen(mounted.point);
+
+	inner += *inner == '/';
+	strcpy(target->mount.root, mounted.point);
+	return spelling_is_path(inner) ? TARGET_FILE : lock_guess(target, inner);
+}
+
+enum target_kind target_guess(struct target *target, const char *text)
+{
+	if (name_is_group(text))
+		return TARGET_NONE;
+	const enum misname misname = name_classify(text);
+
+	*target = (struct target){0};
+	name_make(target->name, text);
+	if (spelling_is_path(text))
+		return TARGET_FILE;
+	if (misname == MISNAME_PATH)
+		return path_guess(target, text);
+	if (name_within(text))
+		return lock_guess(target, text);
+	return misname == MISNAME_TEXT ? TARGET_TEXT : TARGET_NONE;
+}
+
 static int path_refuse(const char *text)
 {
-	say("'%s' is not a name, nor a file in run/ or files/ of a lokt mount; to make a name of "
-	    "it, "
-	    "write: %s",
-		text, name_advise(text));
+	struct target meant;
+	const enum target_kind kind = target_guess(&meant, text);
+	const char *hint = "", *name = "";
+
+	if (kind == TARGET_TEXT) {
+		hint = "; to make a name of it, write: ";
+		name = name_advise(text);
+	} else if (kind == TARGET_LOCK) {
+		hint = "; give the name alone: ";
+		name = meant.name;
+	} else if (kind == TARGET_FOREIGN) {
+		hint = "; give the name that its jobs use, or move the file to run/";
+	}
+	say("'%s' is not a name, nor a file in run/ or files/ of a lokt mount%s%s", text, hint,
+		name);
 	return CODE_USAGE;
 }
 

@@ -30,6 +30,18 @@ int target_find(struct target *target, const char *text, bool (*accept)(const ch
 int target_settle(struct target *target, const struct args *args, bool (*accept)(const char *name),
 	const char *where);
 
+/* What an operand stands for where only names are taken. */
+enum target_kind {
+	TARGET_NONE, /* it is a name or a group already, or no name can replace it */
+	TARGET_TEXT, /* a text such as a branch */
+	TARGET_LOCK, /* a path such as locks/NAME; mount::root is its mount, or "" for the usual one */
+	TARGET_FILE,    /* a file in run/ or files/, which no name excludes */
+	TARGET_FOREIGN, /* a file outside of Lokt; all its paths lead to one name, except hard links */
+};
+
+/* Finds a name to advise for `text`, and prints nothing. Unless it returns TARGET_NONE, target::name is valid for guard. */
+enum target_kind target_guess(struct target *target, const char *text);
+
 /* For commands that take no path. If `text` is one, says what to use instead and returns true. */
 bool target_redirect(const char *command, const char *text, const char *where);
 

@@ -5,72 +5,81 @@
 #include <string.h>
 
 #include "base/output.h"
-#include "base/spelling.h"
 #include "client/name.h"
+#include "client/target.h"
 #include "core/base/word.h"
+#include "guard/flags.h"
 
 static const struct guess {
 	const char *words, *purpose;
 	const char *line;    /* the right command, which gets the same arguments */
 	const char *operand; /* if there are none */
-	const char *command; /* for guard, if they have no `--` */
 } guesses[] = {
 	{" acquire take get grab claim hold obtain lease try trylock ",
-		"take a lock until lokt unlock", "lock", "NAME", ""},
-	{" release free drop leave give ", "release your lease", "unlock", "NAME", ""},
-	{" await block ", "wait until a lock is free", "wait", "NAME", ""},
-	{" exec with flock do ", "run a command under a lock", "guard", "NAME", "COMMAND"},
+		"take a lock until lokt unlock", "lock", "NAME"},
+	{" release free drop leave give ", "release your lease", "unlock", "NAME"},
+	{" await block ", "wait until a lock is free", "wait", "NAME"},
+	{" exec with flock do ", "run a command under a lock", "guard", "NAME -- COMMAND"},
 	{" break kill steal force rm remove delete del clear revoke ", "break a lock",
-		"unlock --force", "NAME", ""},
-	{" extend refresh keepalive touch heartbeat ", "extend your lease", "renew", "NAME", ""},
-	{" log logs events ", "show the events", "audit", "", ""},
+		"unlock --force", "NAME"},
+	{" extend refresh keepalive touch heartbeat ", "extend your lease", "renew", "NAME"},
+	{" log logs events ", "show the events", "audit", ""},
 	{" history timeline runs jobs failed failures report summary statistics ",
-		"show what ran, waited and failed", "stats", "", ""},
-	{" tail follow watch ", "follow the events", "audit -f", "", ""},
-	{" show info ps locks who holders state ", "show holders and waiters", "status", "", ""},
-	{" check test held locked ", "test whether a lock is held", "exists", "NAME", ""},
-	{" thaw resume ", "lift a freeze", "unfreeze", "NAME", ""},
-	{" pause suspend ", "keep new holders out", "freeze", "NAME", ""},
-	{" init start setup serve server daemon up install ", "start a lock service", "mount", "",
-		""},
-	{" stop down umount shutdown quit ", "end the lock service", "unmount", "", ""},
-	{" verify ", "check the log", "audit verify", "", ""},
-	{" backup dump ", "save leases, freezes and files", "export", ">lokt.json", ""},
-	{" restore load ", "add an export", "import", "lokt.json", ""},
+		"show what ran, waited and failed", "stats", ""},
+	{" tail follow watch ", "follow the events", "audit -f", ""},
+	{" show info ps locks who holders state ", "show holders and waiters", "status", ""},
+	{" check test held locked ", "test whether a lock is held", "exists", "NAME"},
+	{" thaw resume ", "lift a freeze", "unfreeze", "NAME"},
+	{" pause suspend ", "keep new holders out", "freeze", "NAME"},
+	{" init start setup serve server daemon up install ", "start a lock service", "mount", ""},
+	{" stop down umount shutdown quit ", "end the lock service", "unmount", ""},
+	{" verify ", "check the log", "audit verify", ""},
+	{" backup dump ", "save leases, freezes and files", "export", ">lokt.json"},
+	{" restore load ", "add an export", "import", "lokt.json"},
 };
 
-/* Writes the arguments as words of a shell. A first one that is no name, and hardly a path, goes through lokt name. */
+/* Writes the arguments as words of a shell. A first one that is a text such as a branch goes through lokt name. */
 static void arguments_write(char *line, size_t room, const struct guess *guess, char *const *rest)
 {
 	char word[WORD_QUOTED];
-	bool dashes = false;
+	struct target meant;
 
 	for (char *const *at = rest; *at; at++) {
-		const bool odd = at == rest && strcmp(guess->operand, "NAME") == 0 &&
-			!strchr("-./", **at) && !spelling_is_path(*at) &&
-			(*at)[strspn(*at, WORD_PLAIN "+@")];
+		const bool odd = at == rest && strcmp(guess->operand, "NAME") == 0 && **at != '-' &&
+			target_guess(&meant, *at) == TARGET_TEXT;
 
-		dashes |= strcmp(*at, "--") == 0;
 		text_append_whole(
 			line, room, " %s", odd ? name_advise(*at) : word_quote(word, *at));
 	}
 	if (!*rest && *guess->operand)
 		text_append(line, room, " %s", guess->operand);
-	if (!dashes && *guess->command)
-		text_append(line, room, " -- %s", guess->command);
 }
 
-bool guess_answer(const char *word, char *const *rest)
+static void guess_say(const struct guess *guess, const char *word, char **rest)
 {
-	char needle[WORD_MAX + 3], line[WORD_QUOTED] = "";
+	char why[WORD_MAX + 128], line[WORD_QUOTED] = "";
+	int count = 0;
+
+	snprintf(why, sizeof(why), "there is no command '%s'; to %s", word, guess->purpose);
+	while (rest[count])
+		count++;
+	if (count > 0 && strcmp(guess->line, "guard") == 0) {
+		guard_advise(why, count, rest);
+		return;
+	}
+	arguments_write(line, sizeof(line), guess, rest);
+	say("%s: lokt %s%s", why, guess->line, line);
+}
+
+bool guess_answer(const char *word, char **rest)
+{
+	char needle[WORD_MAX + 3];
 
 	snprintf(needle, sizeof(needle), " %.*s ", WORD_MAX, word);
 	for (size_t i = 0; i < sizeof(guesses) / sizeof(guesses[0]); i++) {
 		if (!strcasestr(guesses[i].words, needle))
 			continue;
-		arguments_write(line, sizeof(line), &guesses[i], rest);
-		say("there is no command '%s'; to %s: lokt %s%s", word, guesses[i].purpose,
-			guesses[i].line, line);
+		guess_say(&guesses[i], word, rest);
 		return true;
 	}
 	return false;

@@ -5,6 +5,6 @@
 #include <stdbool.h>
 
 /* Prints the right line and returns true, if `word` is a known guess. `rest` are the arguments after it, up to a NULL. */
-bool guess_answer(const char *word, char *const *rest);
+bool guess_answer(const char *word, char **rest);
 
 #endif

@@ -2,8 +2,11 @@
 #include "base/commands.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "acquire.h"
 #include "base/args.h"
@@ -23,6 +26,7 @@
 #include "explain/refusal.h"
 #include "client/request.h"
 #include "client/target.h"
+#include "guard/flags.h"
 #include "requeue.h"
 
 /* A hold that only stands in the queue for a lease: over soon, should this process be stopped. */
@@ -34,6 +38,7 @@ struct wish {
 	struct request request;
 	char label[LABEL_ROOM];
 	bool json, quiet;
+	bool descriptor; /* the name may be meant as one, as in `flock -n 9` */
 };
 
 /* Checks the flags and operands. */
@@ -89,8 +94,15 @@ static bool line_is_refused(const struct args *args, int argc, char **argv)
 	for (int i = 0; i < argc; i++)
 		if (i >= at || (i != second && strcmp(argv[i], "--json") != 0))
 			argv[kept++] = argv[i];
-	return args_refuse_line("lock: a lease runs no command; to run one under the lock", kept,
-		argv, at - (argc - kept));
+	guard_advise("lock: a lease runs no command; to run one under the lock", kept, argv);
+	return true;
+}
+
+/* A number is a valid name. It is suspect after flock's -n, which `lock` does not need, or if that descriptor is open. */
+static bool descriptor_is_meant(const char *name, bool try)
+{
+	return name_is_descriptor(name) &&
+		(try || (atoi(name) > STDERR_FILENO && fcntl(atoi(name), F_GETFD) == 0));
 }
 
 static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
@@ -136,10 +148,12 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		return false;
 	*code = CODE_USAGE;
 	request->owner = wish->label;
-	if (args_take_time(&args, &request->ttl_ms) &&
-		lock_check(request, &args, where) == CODE_OK &&
-		label_choose(&args, owner, wish->label))
-		*code = requeue_find_mount(&wish->mount, where, request, wish->quiet);
+	if (!args_take_time(&args, &request->ttl_ms) ||
+		lock_check(request, &args, where) != CODE_OK ||
+		!label_choose(&args, owner, wish->label))
+		return false;
+	wish->descriptor = descriptor_is_meant(request->names, request->try);
+	*code = requeue_find_mount(&wish->mount, where, request, wish->quiet);
 	return *code == CODE_OK;
 }
 
@@ -260,6 +274,10 @@ int lock_main(int argc, char **argv)
 			monotonic_ms() - start, wish.quiet);
 	if (wish.request.reenter)
 		lease_host_warn(&wish.mount, &lease, wish.label, "renewed");
+	if (wish.descriptor && !wish.quiet)
+		say("leased the name '%s', not a descriptor: all scripts share it, and it outlasts "
+		    "this one; for a descriptor keep flock, and open a file in run/ of the mount",
+			wish.request.names);
 	lock_report(&wish, &lease);
 	return CODE_OK;
 }

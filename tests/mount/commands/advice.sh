@@ -69,13 +69,13 @@ for guess in 'acquire z' 'extend z' 'history z' log 'release z' 'await z' 'take 
 	code 64 $guess
 	follow 0
 done
-for line in 'lock z -- ls -d /' 'lock -w 5 z -- ls -d /' 'lock z 5m --json -c "ls -d /"' 'guard z ls -d -- /' 'guard z ls -d /' 'guard -w 5 z -q ls -d /' "guard z -c 'ls -d / | cat'"; do
+for line in 'lock z -- ls -d /' 'lock -w 5 z -- ls -d /' 'lock z 5m --json -c "ls -d /"' 'guard z ls -d -- /' 'guard z ls -d /' 'guard -w 5 z -q ls -d /'; do
 	eval "code 64 $line"
 	follow 0
 	same "the output of the line for: $line" / "$(<"$T/out")"
 done
-for text in feature/login "it's" c++; do
-	code 64 guard "$text" -- true
+for text in feature/login "it's"; do
+	code 64 lock "$text"
 	said=$(<"$T/said")
 	check "the name for $text" bash -c "lokt guard ${said##*write: } -- true"
 done

@@ -73,7 +73,7 @@ verdict locked run/x.lock "\"open_by\":[$pid]"
 
 # ---- commands that take none ----
 code 64 guard run/x.lock -- true
-told "flock $R/x.lock COMMAND"
+told "flock $R/x.lock true"
 code 64 lock ./outside
 told "flock $R/x.lock COMMAND"
 code 64 renew run/x.lock

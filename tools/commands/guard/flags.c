@@ -1,6 +1,8 @@
 /* See flags.h. */
 #include "flags.h"
 
+#include <paths.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/args.h"
@@ -12,6 +14,7 @@
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "grace.h"
+#include "rewrite.h"
 
 /* Reads --on-lost, whose value may be NULL. --kill-after implies term, unless it can be meant for --max-time. */
 static int on_lost_parse(const struct args *args, const char *text, struct duty *duty)
@@ -97,18 +100,36 @@ static bool is_duration(const char *text)
 	return duration_parse(text, strlen(text), &ms) == OK;
 }
 
+/* Finds the command: what follows `--`, or a shell for the string of -c. flock(1) chooses the same shell. */
+static int command_choose(struct guard *guard, const struct args *args)
+{
+	char *const shell = getenv("SHELL");
+	const bool string = guard->shell[2] != NULL;
+
+	guard->shell[0] = shell && *shell ? shell : (char *)_PATH_BSHELL;
+	guard->shell[1] = (char *)"-c";
+	guard->duty.argv = string ? guard->shell : args->rest;
+	if (string && args->rest)
+		return args_refuse(args, "-c and -- each give a command; leave out one of them");
+	if (!guard->duty.argv && name_is_descriptor(args->operands[0]))
+		return args_refuse(args,
+			"it locks no descriptor; keep flock for %s, and open a file in run/ of the "
+			"mount",
+			args->operands[0]);
+	if (!guard->duty.argv || !guard->duty.argv[0])
+		return args_refuse(args, "missing COMMAND; it follows --");
+	return CODE_OK;
+}
+
 /* What the flags and operands must be to one another. */
 static int guard_check(struct guard *guard, const struct args *args)
 {
 	struct request *request = &guard->request;
 
 	if (args->noperands == 0)
-		return args_refuse(args, "missing NAME and COMMAND");
-	if (target_redirect("guard", args->operands[0], guard->where))
-		return CODE_USAGE;
-	if (args->noperands > 1 && request->thaw && is_duration(args->operands[0]))
-		return args_refuse(args, "--wait takes no value; to limit the wait use -w %s",
-			args->operands[0]);
+		return args_refuse(args, "missing NAME%s", guard->shell[2] ? "" : " and COMMAND");
+	if (args->noperands > 1 && guard->shell[2])
+		return args_refuse(args, "-c takes one STRING; put quotes around the command");
 	if (args->noperands > 1 && is_duration(args->operands[1]))
 		return args_refuse(args,
 			"a duration needs a flag: -w %s limits the wait, and --max-time the job",
@@ -116,36 +137,58 @@ static int guard_check(struct guard *guard, const struct args *args)
 	if (args->noperands > 1)
 		return args_refuse(args, "it takes one NAME; put -- before the command: %s -- %s",
 			args->operands[0], args->operands[1]);
-	if (!args->rest || !args->rest[0])
-		return args_refuse(args, "missing COMMAND; it follows --");
+	if (target_redirect("guard", args->operands[0], guard->where) ||
+		command_choose(guard, args) != CODE_OK)
+		return CODE_USAGE;
+	if (guard->exclusive && (request->shared || request->slots > 1))
+		return args_refuse(args, "--exclusive admits one holder; leave out --%s",
+			request->shared ? "shared" : "slots");
 	if (acquire_check(args, request) != CODE_OK)
 		return CODE_USAGE;
 	if (guard->duty.grace_ms != DURATION_UNSET && grace_check(guard, args) != CODE_OK)
 		return CODE_USAGE;
-	guard->duty.argv = args->rest;
 	request->names = args->operands[0];
 	request->owner = guard->label;
 	return name_accept_group(request->names) ? CODE_OK : CODE_USAGE;
 }
 
-/* A line with a second operand cannot be right, so the flags of its COMMAND need not be understood. Returns true after showing the
- * right line. guard_check() has the words for two names, and for a duration without its flag. */
-static bool line_is_refused(const struct args *args, int argc, char **argv)
+/* Parses and checks the arguments. Returns as guard_parse(). */
+static bool args_read(struct guard *guard, struct args *args, int argc, char **argv, int *code)
 {
-	const int at = args_find_command(args, argc, argv);
-
-	for (int i = 0; i < at; i++)
-		if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0)
-			return false;
-	return at > 0 && !is_duration(argv[at]) &&
-		(at + 1 == argc || strcmp(argv[at + 1], "--") != 0) &&
-		!(at > 1 && strcmp(argv[at - 2], "--wait") == 0 && is_duration(argv[at - 1])) &&
-		args_refuse_line("guard: put -- before the command", argc, argv, at);
+	if (!args_parse(args, argc, argv, code))
+		return false;
+	if (guard->no_fork)
+		*code = no_fork_check(guard, args, guard->on_lost);
+	else
+		*code = on_lost_parse(args, guard->on_lost, &guard->duty);
+	if (*code == CODE_OK)
+		*code = guard_check(guard, args);
+	if (*code == CODE_OK && !label_choose(args, guard->owner, guard->label))
+		*code = CODE_USAGE;
+	if (*code == CODE_OK && guard->under_lease)
+		*code = under_lease_check(guard, args);
+	return *code == CODE_OK;
 }
 
-bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
+/* Reads the line, or advises another. The advised line has passed the same checks, so guard does not refuse it. */
+static bool line_read(
+	struct guard *guard, struct args *args, int argc, char **argv, const char *why, int *code)
 {
-	const char *on_lost = NULL, *owner = NULL;
+	struct rewrite rewrite;
+
+	if (!rewrite_make(&rewrite, args, argc, argv, why))
+		return args_read(guard, args, argc, argv, code);
+	if (args_read(guard, args, rewrite.argc, rewrite.argv, code)) {
+		rewrite_say(&rewrite, guard);
+		*code = CODE_USAGE;
+	}
+	rewrite_free(&rewrite);
+	return false;
+}
+
+/* Describes the flags, and reads the line with them. `why` is as for rewrite_make(). */
+static bool flags_read(struct guard *guard, int argc, char **argv, const char *why, int *code)
+{
 	struct request *request = &guard->request;
 	const struct flag flags[] = {
 		{FLAG("ttl", FLAG_LIMIT, &request->ttl_ms, "DUR",
@@ -169,8 +212,8 @@ bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 		FLAG_EVERY(request),
 		FLAG_RETRY(request),
 		FLAG_LATEST(request),
-		FLAG_OWNER(&owner),
-		{FLAG("on-lost", FLAG_TEXT, &on_lost, "WHAT",
+		FLAG_OWNER(&guard->owner),
+		{FLAG("on-lost", FLAG_TEXT, &guard->on_lost, "WHAT",
 			"when the hold is lost: kill (default), term or warn")},
 		{FLAG("grace", FLAG_TIME, &guard->duty.grace_ms, "DUR",
 			"let the job continue through an outage shorter than DUR")},
@@ -188,8 +231,17 @@ bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 			 "if your label has a lease of the lock, run under it"),
 			.release = 4},
 		{FLAG("no-fork", FLAG_ON, &guard->no_fork, NULL,
-			 "become COMMAND; if it closes LOKT_FD, the lock is free"),
+			 "become COMMAND; for programs, not for scripts"),
 			.letter = 'F', .release = 4},
+		{FLAG("command", FLAG_TEXT, &guard->shell[2], "STRING",
+			 "run STRING with $SHELL -c, instead of -- COMMAND"),
+			.letter = 'c', .release = 5},
+		{FLAG("exclusive", FLAG_ON, &guard->exclusive, NULL,
+			 "be the only holder (the default); also -e"),
+			.letter = 'x', .second_letter = 'e', .release = 5},
+		{FLAG("nonblock", FLAG_ON, &request->try, NULL, "the same as --try"),
+			.alias = "nonblocking", .release = 5},
+		{FLAG("nb", FLAG_ON, &request->try, NULL, "the same as --try"), .release = 5},
 		FLAG_MOUNT(&guard->where),
 	};
 	struct args args = {
@@ -201,26 +253,28 @@ bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
 			 "of the lock, so the\nlock lasts until its last child has ended too. "
 			 "LOKT_FD has the number of that\ndescriptor, LOKT_TOKEN the fencing "
 			 "token, and LOKT_SLOT the slot, from 0. With\n--take it has several, as "
-			 "in 0,1.\n",
+			 "in 0,1.\n\nWith -F only that descriptor keeps the lock. It is usually 3, "
+			 "so a script's\n`exec 3>&1` frees the lock while the script runs.\n",
 		FLAGS(flags),
 		.takes_command = true,
 	};
 
-	if (line_is_refused(&args, argc, argv)) {
-		*code = CODE_USAGE;
-		return false;
-	}
-	if (!args_parse(&args, argc, argv, code))
-		return false;
-	if (guard->no_fork)
-		*code = no_fork_check(guard, &args, on_lost);
-	else
-		*code = on_lost_parse(&args, on_lost, &guard->duty);
-	if (*code == CODE_OK)
-		*code = guard_check(guard, &args);
-	if (*code == CODE_OK && !label_choose(&args, owner, guard->label))
-		*code = CODE_USAGE;
-	if (*code == CODE_OK && guard->under_lease)
-		*code = under_lease_check(guard, &args);
-	return *code == CODE_OK;
+	guard->request.ttl_ms = guard->request.timeout_ms = DURATION_UNSET;
+	guard->duty.kill_after_ms = guard->duty.grace_ms = DURATION_UNSET;
+	guard->duty.max_time_ms = DURATION_NONE;
+	guard->refused = CODE_HELD;
+	return line_read(guard, &args, argc, argv, why, code);
+}
+
+bool guard_parse(struct guard *guard, int argc, char **argv, int *code)
+{
+	return flags_read(guard, argc, argv, NULL, code);
+}
+
+int guard_advise(const char *why, int argc, char **argv)
+{
+	struct guard guard = {0};
+	int code;
+
+	return flags_read(&guard, argc, argv, why, &code) ? CODE_USAGE : code;
 }

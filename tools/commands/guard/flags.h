@@ -12,17 +12,23 @@
 
 /* What the user asked for, and the mount that serves it. */
 struct guard {
-	const char *where; /* the value of --mount, or NULL */
+	const char *where, *owner,
+		*on_lost; /* the values of --mount, --owner and --on-lost, or NULL */
 	struct mount mount;
 	struct request request;
 	char label[LABEL_ROOM];
 	struct duty duty;
-	bool quiet, reenter, under_lease, no_fork;
+	bool quiet, reenter, under_lease, no_fork, exclusive;
+	char *shell[4];   /* the command of -c */
 	uint64_t refused; /* the exit code when the lock is not granted */
 };
 
-/* Reads and checks the command line. `guard` has the defaults, and its mount is still to be found afterwards. Returns true
+/* Reads and checks the command line. The mount is still to be found afterwards. Returns true
  * to continue, or false after --help or a usage error, with the exit code in `*code`. */
 bool guard_parse(struct guard *guard, int argc, char **argv, int *code);
+
+/* For another command whose arguments are meant for guard. Says `why` with a line that guard takes, or what guard would
+ * refuse in them. `argv` is as for args_parse(). Returns the exit code. */
+int guard_advise(const char *why, int argc, char **argv);
 
 #endif

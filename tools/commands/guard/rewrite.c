@@ -1,0 +1,285 @@
+/* See rewrite.h. */
+#include "rewrite.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/args.h"
+#include "base/duration.h"
+#include "base/output.h"
+#include "client/name.h"
+#include "core/base/duration.h"
+#include "core/base/err.h"
+#include "flags.h"
+
+/* The old arguments, and what those before `at` have said. */
+struct reading {
+	const struct args *args;
+	char **argv;
+	int argc, at;
+	int name;    /* its index in the new arguments, or -1 */
+	int timeout; /* the same for a -w with a separate value */
+	bool try, string, help;
+};
+
+static bool is(const char *word, const char *text)
+{
+	return word && strcmp(word, text) == 0;
+}
+
+static bool is_duration(const char *text)
+{
+	uint64_t ms;
+
+	return text && duration_parse(text, strlen(text), &ms) == OK;
+}
+
+/* Returns true if `word` has this letter, after only such flags as take no value. */
+static bool has_letter(const char *word, char letter)
+{
+	const size_t len = strspn(word + 1, "sexnoFq");
+
+	return memchr(word + 1, letter, len + 1) != NULL;
+}
+
+static void word_add(struct rewrite *rewrite, const char *word)
+{
+	rewrite->argv[rewrite->argc++] = (char *)word;
+}
+
+static void change_note(struct rewrite *rewrite, const char *why)
+{
+	if (!rewrite->why)
+		rewrite->why = why;
+}
+
+/* Returns the argument after the present one, or NULL if that is no value of a flag. */
+static const char *value_peek(const struct reading *old)
+{
+	const char *next = old->at + 1 < old->argc ? old->argv[old->at + 1] : NULL;
+
+	return is(next, "--") ? NULL : next;
+}
+
+/* Returns true if the present argument is flock's `--wait SECONDS`. In `--wait 10 -- COMMAND` the 10 is the name. */
+static bool wait_has_value(const struct reading *old)
+{
+	const int rest = old->at + 2;
+
+	return is(old->argv[old->at], "--wait") && is_duration(value_peek(old)) &&
+		(old->name >= 0 ||
+			args_find_command(old->args, old->argc - rest + 1, old->argv + rest - 1) >
+				0);
+}
+
+/* Adds a limit of the wait. flock(1) takes .5 for 0.5. */
+static void timeout_add(
+	struct rewrite *rewrite, struct reading *old, const char *flag, const char *value)
+{
+	old->timeout = rewrite->argc;
+	word_add(rewrite, flag);
+	snprintf(rewrite->fraction, sizeof(rewrite->fraction), "0%s", value);
+	if (*value == '.' && is_duration(rewrite->fraction)) {
+		change_note(rewrite, "guard: a duration begins with a digit");
+		value = rewrite->fraction;
+	}
+	word_add(rewrite, value);
+}
+
+/* Copies or rewrites the present flag, and moves on to its value if it has one. */
+static void flag_read(struct rewrite *rewrite, struct reading *old)
+{
+	const char *word = old->argv[old->at];
+	const bool joined = strncmp(word, "--wait=", 7) == 0;
+
+	old->help |= is(word, "--help") || has_letter(word, 'h');
+	old->string |= strncmp(word, "--com", 5) == 0 || has_letter(word, 'c');
+	old->try |= strncmp(word, "--non", 5) == 0 || is(word, "--nb") || has_letter(word, 'n');
+	if (is(word, "--verbose")) {
+		change_note(rewrite, "guard: there is no flag '--verbose'; leave it out");
+	} else if (joined || wait_has_value(old)) {
+		change_note(rewrite, "guard: --wait takes no value; to limit the wait use -w");
+		timeout_add(rewrite, old, "-w", joined ? word + 7 : old->argv[++old->at]);
+	} else if ((is(word, "-w") || is(word, "--timeout")) && value_peek(old)) {
+		timeout_add(rewrite, old, word, old->argv[++old->at]);
+	} else {
+		word_add(rewrite, word);
+		if (args_wants_value(old->args, word) && value_peek(old))
+			word_add(rewrite, old->argv[++old->at]);
+	}
+}
+
+/* Returns true if the present operand begins the command. guard has other words for two names, for a duration without its
+ * flag, and for a string that lacks its quotes. */
+static bool command_begins(const struct reading *old, const char *name)
+{
+	const char *word = old->argv[old->at];
+	const bool last = old->at + 1 < old->argc && is(old->argv[old->at + 1], "--");
+	const bool two_names = last && name_is_group(name) && name_is_group(word);
+
+	return !old->string && !two_names && !is_duration(word);
+}
+
+/* Reads the flags and the name. Returns false if an operand is neither the name nor the command. */
+static bool flags_read(struct rewrite *rewrite, struct reading *old)
+{
+	for (; old->at < old->argc && !is(old->argv[old->at], "--"); old->at++) {
+		const char *word = old->argv[old->at];
+
+		if (word[0] == '-' && word[1]) {
+			flag_read(rewrite, old);
+		} else if (old->name >= 0) {
+			change_note(rewrite, "guard: put -- before the command");
+			return command_begins(old, rewrite->argv[old->name]);
+		} else {
+			old->name = rewrite->argc;
+			word_add(rewrite, word);
+		}
+	}
+	return true;
+}
+
+/* Replaces a path or another text with a name. A path in locks/ also chooses the mount. */
+static void name_replace(struct rewrite *rewrite, int at)
+{
+	rewrite->kind = target_guess(&rewrite->target, rewrite->argv[at]);
+	if (rewrite->kind == TARGET_NONE)
+		return;
+	rewrite->operand = rewrite->argv[at];
+	rewrite->argv[at] = rewrite->target.name;
+	if (rewrite->kind == TARGET_LOCK && *rewrite->target.mount.root) {
+		word_add(rewrite, "--mount");
+		word_add(rewrite, rewrite->target.mount.root);
+	}
+}
+
+/* flock(1) ignores -w beside -n, and guard refuses the two. */
+static void timeout_drop(struct rewrite *rewrite, int at)
+{
+	rewrite->argc -= 2;
+	for (int i = at; i < rewrite->argc; i++)
+		rewrite->argv[i] = rewrite->argv[i + 2];
+}
+
+/* Adds `--` and the command, or a placeholder. guard has other words for a descriptor. */
+static void command_add(struct rewrite *rewrite, const struct reading *old, bool descriptor)
+{
+	const bool dashes = old->at < old->argc && is(old->argv[old->at], "--");
+
+	if (old->at == old->argc && (old->string || descriptor))
+		return;
+	word_add(rewrite, "--");
+	for (int i = old->at + dashes; i < old->argc; i++)
+		word_add(rewrite, old->argv[i]);
+	if (old->at + dashes == old->argc)
+		word_add(rewrite, "COMMAND");
+}
+
+/* Appends words as a shell reads them. Returns false if they do not all fit. */
+static bool words_append(char *line, size_t room, char *const *words)
+{
+	char word[WORD_QUOTED];
+
+	for (; *words; words++)
+		if (strlen(*words) >= PATH_MAX ||
+			!text_append_whole(
+				line, room, " %s", **words ? word_quote(word, *words) : "''"))
+			return false;
+	return true;
+}
+
+/* Writes rewrite::line. A command that is too long for a message becomes a placeholder. */
+static void line_write(struct rewrite *rewrite, const char *name)
+{
+	*rewrite->line = '\0';
+	if (!words_append(rewrite->line, sizeof(rewrite->line), rewrite->argv))
+		snprintf(rewrite->line, sizeof(rewrite->line), " %s -- COMMAND", name);
+}
+
+bool rewrite_make(
+	struct rewrite *rewrite, const struct args *args, int argc, char **argv, const char *why)
+{
+	struct reading old = {.args = args, .argv = argv, .argc = argc, .name = -1, .timeout = -1};
+	const int room = 2 * argc + 6;
+	char **words = calloc((size_t)room + 1, sizeof(*words));
+
+	if (!words) {
+		say("out of memory");
+		exit(CODE_ERROR);
+	}
+	words[0] = argv[-1];
+	rewrite->argv = words + 1;
+	rewrite->argc = 0;
+	rewrite->why = why;
+	rewrite->operand = NULL;
+	rewrite->kind = TARGET_NONE;
+	const bool understood = flags_read(rewrite, &old) && old.name >= 0 && !old.help;
+
+	if (old.try && old.timeout >= 0)
+		change_note(rewrite, "guard: -n does not wait; leave out -w");
+	if (understood)
+		name_replace(rewrite, old.name);
+	if (!understood || (!rewrite->why && !rewrite->operand)) {
+		rewrite_free(rewrite);
+		return false;
+	}
+	const char *name = rewrite->argv[old.name];
+
+	if (old.try && old.timeout >= 0)
+		timeout_drop(rewrite, old.timeout);
+	command_add(rewrite, &old, name_is_descriptor(name));
+	assert(rewrite->argc < room);
+	rewrite->argv[rewrite->argc] = NULL;
+	line_write(rewrite, name);
+	return true;
+}
+
+/* Shows the line for flock(1), since only that excludes the other users of a file. */
+static void flock_say(struct rewrite *rewrite, const struct guard *guard)
+{
+	const struct request *request = &guard->request;
+	char *const line = rewrite->line, word[WORD_QUOTED];
+	const size_t room = sizeof(rewrite->line);
+
+	if (target_find(&rewrite->target, rewrite->operand, spelling_is_path, guard->where))
+		return;
+	snprintf(line, room, "%s%s%s%s", request->shared ? " -s" : "", request->try ? " -n" : "",
+		guard->duty.close ? " -o" : "", guard->no_fork ? " -F" : "");
+	if (request->timeout_ms != DURATION_UNSET && request->timeout_ms != DURATION_NONE)
+		text_append(line, room, " -w %.10g", (double)request->timeout_ms / 1000);
+	if (guard->refused != CODE_HELD)
+		text_append(line, room, " -E %" PRIu64, guard->refused);
+	text_append(line, room, " %s", word_quote(word, rewrite->target.path));
+	const size_t len = strlen(line);
+
+	if (!words_append(line, room, guard->duty.argv))
+		snprintf(line + len, room - len, " COMMAND");
+	say("cannot guard %s: guard takes a name, not a file; flock locks the file, with no flags "
+	    "of guard but -s, -n, -w, -E, -o and -F: flock%s",
+		rewrite->target.name, line);
+}
+
+void rewrite_say(struct rewrite *rewrite, const struct guard *guard)
+{
+	static const char *const hints[] = {
+		[TARGET_TEXT] = "lokt name makes one of such a text",
+		[TARGET_LOCK] = "the lock at that path has one",
+		[TARGET_FOREIGN] =
+			"no name excludes flock on that file, so give all its jobs this one",
+	};
+
+	if (rewrite->kind == TARGET_FILE)
+		flock_say(rewrite, guard);
+	else if (rewrite->operand)
+		say("'%s' is not a name; %s: lokt guard%s", rewrite->operand, hints[rewrite->kind],
+			rewrite->line);
+	else
+		say("%s: lokt guard%s", rewrite->why, rewrite->line);
+}
+
+void rewrite_free(struct rewrite *rewrite)
+{
+	free(rewrite->argv - 1);
+}
