@@ -38,7 +38,7 @@ if ! is_root; then
 	name=$(id -un) || skip "this user has no name"
 	export LOKT_MOUNT=$T/$name/.local/mnt/lokt
 	follow "$name" --replace /home/ada "$T/$name" --replace '(?<![\w/])ada\b' "$name" --replace '(?<=[" ])/mnt/lokt' "$LOKT_MOUNT" \
-		"${in_home[@]}" --skip '^sudo |^lokt unmount' --ignore 'lokt: commands may use another'
+		"${in_home[@]}" --skip '^sudo |^lokt unmount|/run/lock/' --ignore 'lokt: commands may use another'
 	exit
 fi
 
@@ -54,6 +54,7 @@ forget() {
 	for folder in /mnt /run /var/lib /etc/systemd/system; do
 		[ ! -d $folder ] || mount -t tmpfs -o mode=755 none $folder || fail "cannot cover $folder"
 	done
+	mkdir -m 1777 /run/lock
 }
 
 # Root's mount is the system's from the start, so the last section mounts it a second time.
