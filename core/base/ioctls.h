@@ -9,4 +9,8 @@
 /* Succeeds only on a mount that is no cluster's, since version 0.3.0. It takes one request, and the status takes seven. */
 #define SINGLE_IOCTL _IO('L', 0xe2)
 
+/* Succeeds only on a single host whose daemon awaits the outcomes of orphans after a start, as those after 0.4.0 do. The
+ * reporter of an outcome then need not keep the descriptor. */
+#define AWAITS_IOCTL _IO('L', 0xe3)
+
 #endif

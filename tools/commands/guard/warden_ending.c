@@ -182,7 +182,8 @@ void outcome_report(struct warden *warden, bool final)
 		watchdog_report(warden->watchdog, outcome);
 }
 
-/* Keeps the descriptor, so that the hold stays, until this daemon or the next has the outcome. */
+/* Tries until this daemon or the next has the outcome. A daemon that only hangs takes it through the descriptor. That is closed
+ * once the mount is dead, unless the daemon is so old that it would then end the hold without waiting for the outcome. */
 static _Noreturn void courier_run(const struct warden *warden)
 {
 	const int64_t grace_ms = warden->duty->grace_ms, start_ms = boot_ms();
@@ -190,9 +191,11 @@ static _Noreturn void courier_run(const struct warden *warden)
 
 	inheritance_drop();
 	close(warden->channel);
-	do
+	do {
 		watchdog_deliver(warden->watchdog);
-	while (warden->watchdog->undelivered && boot_ms() < until_ms && retry_nap(start_ms));
+		if (warden->watchdog->orphan && warden->watchdog->awaited)
+			hold_drop(&warden->watchdog->hold);
+	} while (warden->watchdog->undelivered && boot_ms() < until_ms && retry_nap(start_ms));
 	_exit(0);
 }
 

@@ -385,7 +385,8 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		(watchdog->epoll = epoll_create1(EPOLL_CLOEXEC)) < 0 ||
 		epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, watchdog->wake, &wake) < 0)
 		return errno;
-	if (!tenure && ioctl(hold->fd, SINGLE_IOCTL) != 0 &&
+	watchdog->awaited = !tenure && ioctl(hold->fd, AWAITS_IOCTL) == 0;
+	if (!tenure && !watchdog->awaited && ioctl(hold->fd, SINGLE_IOCTL) != 0 &&
 		((err = kind_find(watchdog)) ||
 			(watchdog->cluster && (err = mount_pin(&watchdog->mount)))))
 		return err;

@@ -44,6 +44,7 @@ struct watchdog {
 	int timer; /* readable when watchdog_verdict() is due */
 	int news;  /* an eventfd, readable when the verdict or a member below has changed */
 	bool cluster;
+	bool awaited; /* the next daemon will wait for the outcome of a hold that is closed */
 	_Atomic bool closed;      /* watchdog_let_go() is done */
 	_Atomic bool undelivered; /* the outcome waits for the next daemon */
 	_Atomic int trouble;      /* the errno of the first check that failed */
