@@ -33,7 +33,7 @@ static int lease_path(const struct mount *mount, const struct request *request, 
 	return mount_path(mount, "leases", file, path);
 }
 
-/* An interrupted wait continues in its place, which the mount keeps for a second. */
+/* Repeats an interrupted open, unless the request waits. Its caller then decides. */
 static int file_open(
 	struct lease *lease, const struct mount *mount, const struct request *request, int flags)
 {
@@ -45,7 +45,7 @@ static int file_open(
 		return err;
 	do {
 		lease->fd = open(path, flags | O_CLOEXEC, 0644);
-	} while (lease->fd < 0 && errno == EINTR && !request->latest);
+	} while (lease->fd < 0 && errno == EINTR && request->timeout_ms <= 0);
 	if (lease->fd < 0)
 		return errno;
 	while (pread(lease->fd, lease->line, sizeof(lease->line) - 1, 0) < 0 && errno == EINTR)

@@ -16,7 +16,7 @@ struct lease {
 };
 
 /* Takes the lease that `request` asks for. It waits only if the request has a timeout. Returns 0 or an errno: EEXIST if
- * it is held, EBUSY if it is frozen, EAGAIN if others come first, EINTR if a wait with `latest` was interrupted. */
+ * it is held, EBUSY if it is frozen, EAGAIN if others come first, EINTR if a wait was interrupted. */
 int lease_take(struct lease *lease, const struct mount *mount, const struct request *request);
 
 /* Does the same in a way that every release of the daemon supports. It uses only the name, the label and the TTL. */

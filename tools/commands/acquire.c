@@ -114,7 +114,7 @@ int acquire_hold(struct hold *hold, const struct mount *mount, struct request *r
 	struct requeue requeue = {.mount = mount, .request = request, .quiet = quiet};
 	struct notice notice = {mount, DEED_HOLD, request, getpid()};
 	const pid_t teller = teller_start(&notice, !quiet && !request->try);
-	const sig_atomic_t stop = request->latest;
+	const sig_atomic_t stop = true; /* requeue_wanted() decides after an interruption */
 	char text[REQUEST_ROOM];
 	int err;
 

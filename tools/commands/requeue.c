@@ -25,13 +25,15 @@
 #define BOOT_LOOKS 10   /* between two questions to systemd */
 #define SERVED_MS 1000  /* a request that lasted so long has found a daemon that serves */
 #define SKEW_MS 2000    /* how far a cluster's time may be from this host's */
+#define LATE_MS 250     /* after a timeout, for the daemon's own answer */
 #define LATEST_RULES 4  /* the first version of the rules that logs `latest` */
 
 void requeue_begin(struct requeue *requeue)
 {
 	requeue->began_ms = requeue->asked_ms = monotonic_ms();
 	requeue->timeout_ms = requeue->request->timeout_ms;
-	if (requeue->request->try || requeue->timeout_ms == 0)
+	requeue->waits = !requeue->request->try && requeue->timeout_ms != 0;
+	if (!requeue->waits)
 		return;
 	requeue->bookmark = history_bookmark(requeue->mount);
 	cJSON *cluster = requeue->bookmark.replicated ? cluster_read(requeue->mount) : NULL;
@@ -175,6 +177,37 @@ static void timeout_shorten(const struct requeue *requeue)
 		requeue->request->timeout_ms = left_ms > 0 ? left_ms : 1;
 }
 
+/* Reads the mount's default for a request without a timeout, since a repeated request would get all of it again. */
+static void timeout_resolve(struct requeue *requeue)
+{
+	char *text = requeue->timeout_ms == DURATION_UNSET ? mount_summary(requeue->mount) : NULL;
+	cJSON *summary = text ? json_parse(text) : NULL;
+
+	if (summary)
+		requeue->timeout_ms = json_int(summary, "timeout_ms", DURATION_NONE);
+	cJSON_Delete(summary);
+	free(text);
+}
+
+/* Only the same spec gets its place back, so the next request must keep its timeout. But a pause may have lasted over a
+ * second, and the mount then starts that timeout anew. So a timer ends the request, and a last one gets the rest of the time.
+ * Returns 0 if the request is to be made again, or else its errno. */
+static int pause_end(struct requeue *requeue)
+{
+	if (!requeue->waits)
+		return 0;
+	if (requeue->request->latest && is_superseded(requeue))
+		return ECANCELED;
+	timeout_resolve(requeue);
+	const int64_t left_ms = timeout_left_ms(requeue);
+
+	if (left_ms <= 0)
+		timeout_shorten(requeue);
+	else if (left_ms != DURATION_NONE)
+		interrupter_start(&requeue->timer, left_ms + LATE_MS);
+	return 0;
+}
+
 static bool is_gone(int err)
 {
 	return err == ESHUTDOWN || err == ENOTCONN || err == ECONNABORTED;
@@ -236,6 +269,7 @@ static int outage_await(struct requeue *requeue)
 		others = is_back(requeue) ? others + 1 : 0;
 		if (others == 0 || !is_same_service(requeue))
 			continue;
+		timeout_resolve(requeue);
 		timeout_shorten(requeue);
 		return 0;
 	}
@@ -246,8 +280,9 @@ bool requeue_wanted(struct requeue *requeue, int *err)
 {
 	const bool gone = is_gone(*err) || (*err == ENOENT && requeue->outage_ms);
 
+	interrupter_stop(&requeue->timer);
 	if (*err == EINTR)
-		*err = is_superseded(requeue) ? ECANCELED : 0;
+		*err = pause_end(requeue);
 	else if (gone && !requeue->request->latest && requeue->bookmark.seq)
 		*err = outage_await(requeue);
 	else

@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/interrupter.h"
 #include "client/history.h"
 
 struct mount;
@@ -17,8 +18,10 @@ struct requeue {
 	bool quiet;
 
 	/* The rest is private. Times are milliseconds of CLOCK_MONOTONIC. */
+	bool waits;                 /* the request has a place in a queue */
+	struct interrupter timer;   /* ends a request that was repeated with its whole timeout */
 	int64_t began_ms, asked_ms; /* the first request, and the last */
-	int64_t timeout_ms;         /* of the first request */
+	int64_t timeout_ms;         /* of the first request, or the mount's default */
 	int64_t outage_ms;          /* since when the daemon is away; 0: it is not */
 	struct bookmark bookmark;   /* the end of the log before the first request */
 	char cluster[64];           /* its id, or "" */
@@ -32,8 +35,8 @@ int requeue_find_mount(struct mount *mount, const char *flag, struct request *re
 void requeue_begin(struct requeue *requeue);
 
 /* Takes the errno of a request, or 0. Returns true if the request is to be made again; it may first wait up to a minute for
- * the daemon, and shorten the request's timeout. Otherwise `*err` is the result. EINTR must reach this function for a
- * request with `latest`. */
+ * the daemon, and shorten the request's timeout. Otherwise `*err` is the result. Call it after each request. EINTR must
+ * reach this function for a request that waits. */
 bool requeue_wanted(struct requeue *requeue, int *err);
 
 #endif
