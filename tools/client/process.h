@@ -12,6 +12,9 @@
 #define PROCESS_RENEWER "renewer"    /* keeps the lease of --grace; `pkill lokt` must miss it */
 #define PROCESS_WARDEN "lokt-warden" /* the name of the process between guard and its command */
 
+/* With a token, the name of the memfd of a guard that runs under another's hold or under a lease. */
+#define PROCESS_MARKER "lokt-reenter-"
+
 /* The name of the command that a holder's process runs (proc_pid_comm(5)), with what guard runs,
  * and whether it is stopped; cleaned. `holder` is as status/<name>.json has it. False if it cannot
  * be known: it runs elsewhere, has ended, or hides. */

@@ -115,6 +115,18 @@ static int unlock_refuse(const struct wish *wish, int err)
 	return code;
 }
 
+/* Writes the processes that guard --under-lease kills when the lease with this token ends, or "". */
+static void lease_job_name(char out[VICTIMS_TEXT], const struct target *target, uint64_t token)
+{
+	cJSON *status = leases_status(&target->mount, target->name);
+
+	*out = '\0';
+	json_each(holder, status, "holders")
+		if (json_int(holder, "token", 0) == (int64_t)token)
+			victims_name(out, holder, json_text(status, "name"));
+	cJSON_Delete(status);
+}
+
 /* Gives one's lease back. The mount decides whose it is, at the open: an admin's unlink alone would break another's. */
 static int unlock_lease(const struct wish *wish, cJSON *tokens)
 {
@@ -122,11 +134,14 @@ static int unlock_lease(const struct wish *wish, cJSON *tokens)
 	struct lease lease;
 	uint32_t outcome =
 		wish->exit == NO_EXIT ? OUTCOME_NONE : OUTCOME_EXIT + (uint32_t)wish->exit;
+	char job[VICTIMS_TEXT] = "";
 	uint64_t token = 0;
 	int err;
 
 	if (!lease_find(&lease, &target->mount, target->name, wish->label, &err))
 		return CODE_ERROR;
+	if (err == 0 && json_u64(lease.line, "token", &token))
+		lease_job_name(job, target, token);
 	if (err == 0)
 		err = lease_drop(&lease, &target->mount, target->name, &outcome);
 	lease_close(&lease);
@@ -137,7 +152,10 @@ static int unlock_lease(const struct wish *wish, cJSON *tokens)
 		    "the label are too long",
 			target->name);
 	lease_host_warn(&target->mount, &lease, wish->label, "released");
-	json_u64(lease.line, "token", &token);
+	if (*job)
+		say("%s: guard kills the job that ran under the lease: %s; to leave a server "
+		    "running, give guard --close",
+			target->name, job);
 	cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)token));
 	return CODE_OK;
 }
@@ -194,11 +212,8 @@ static bool is_selected(const struct wish *wish, const cJSON *item)
 /* Breaks a hold, and names the processes that its guard kills for that. Returns 0 or an errno. */
 static int holder_break(const struct target *target, const cJSON *holder)
 {
-	struct family victims = {0};
 	char list[VICTIMS_TEXT];
-
-	victims_add(&victims, holder, target->name);
-	const bool kills = victims_spell(list, &victims);
+	const bool kills = victims_name(list, holder, target->name);
 	const int err =
 		hold_break(&target->mount, target->name, (uint64_t)json_int(holder, "token", 0));
 

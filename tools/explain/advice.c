@@ -233,6 +233,16 @@ static void force_advise(struct advice *advice, const cJSON *status, const char 
 		selects ? label : "");
 }
 
+/* Offers to release the caller's lease, and names the processes that this kills. */
+static void unlock_advise(struct advice *advice, const cJSON *lease, const char *name)
+{
+	char list[VICTIMS_TEXT], text[VICTIMS_TEXT + 80] = "releases your lease";
+
+	if (victims_name(list, lease, name))
+		text_append(text, sizeof(text), "; guard then kills %s", list);
+	advice_add(advice, text, "lokt unlock %s", name);
+}
+
 static void release_advise(
 	struct advice *advice, const cJSON *status, const char *name, const struct caller *caller)
 {
@@ -241,7 +251,7 @@ static void release_advise(
 	if (!holder)
 		return;
 	if (caller_lease(caller, status)) {
-		advice_add(advice, "releases your lease", "lokt unlock %s", name);
+		unlock_advise(advice, caller_lease(caller, status), name);
 		return;
 	}
 	stop_advise(advice, holder, caller);

@@ -23,6 +23,7 @@
 #include "client/target.h"
 #include "base/user.h"
 #include "ranges.h"
+#include "victims.h"
 
 #define SHOWN 5 /* holders, and waiters, before "and N more" */
 
@@ -104,6 +105,16 @@ static void command_add(cJSON *holder)
 	place_note(holder);
 }
 
+/* Sets a lease's "job" to the processes that run under it by guard --under-lease. */
+static void job_note(cJSON *holder, const char *name)
+{
+	char list[VICTIMS_TEXT];
+
+	if (json_is(holder, "kind", "lease") && !holder_has_grace(holder) &&
+		victims_name(list, holder, name))
+		cJSON_AddStringToObject(holder, "job", list);
+}
+
 int reasons_ask(struct reasons *reasons, const struct target *target)
 {
 	const struct mount *mount = &target->mount;
@@ -111,13 +122,17 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	char needle[SPELLING_ROOM + 2];
 	char label[LABEL_ROOM];
 	cJSON *holder;
+	int shown = 0;
 
 	*reasons = (struct reasons){.name = name, .status = target_status(target)};
 	if (!reasons->status)
 		return errno;
 	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "holders"))
+	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "holders")) {
 		command_add(holder);
+		if (shown++ < SHOWN)
+			job_note(holder, name);
+	}
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "waiters"))
 		place_note(holder);
 	snprintf(needle, sizeof(needle), "\"%s\"", name);
@@ -194,6 +209,8 @@ static void holder_print(const cJSON *holder)
 		printf(", with %s%s%s", holder_call(holder), *bytes ? " on " : "", bytes);
 	if (lease)
 		printf(", as a lease");
+	if (*json_text(holder, "job"))
+		printf("; a job runs under it: %s", json_text(holder, "job"));
 	if ((!lease || holder_has_grace(holder)) && is_above(holder))
 		printf("; this command runs under it");
 	if (*keeper)

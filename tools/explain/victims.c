@@ -1,15 +1,49 @@
 /* See victims.h. It follows what commands/guard/warden.c does when the hold is lost. */
 #include "victims.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/json.h"
 #include "base/output.h"
+#include "base/processes.h"
 #include "client/caller.h"
 #include "client/cluster.h"
 #include "client/process.h"
 
 #define NAMED 3
+
+/* Identifies the descriptors that keep a hold. */
+struct descriptor {
+	const char *name; /* of the lock */
+	struct family
+		renewers; /* for a lease of --under-lease, whose descriptors are their pipes */
+};
+
+static bool is_same(const char *link, const void *other)
+{
+	return strcmp(link, other) == 0;
+}
+
+static bool is_pipe_of(const char *link, const void *context)
+{
+	const struct family *renewers = context;
+
+	for (size_t i = 0; i < renewers->count && strncmp(link, "pipe:", 5) == 0; i++)
+		if (process_has_link(renewers->all[i], is_same, link) > 0)
+			return true;
+	return false;
+}
+
+/* Returns true if the process has such a descriptor, or hides its descriptors. */
+static bool may_have(int64_t pid, const struct descriptor *descriptor)
+{
+	if (descriptor->renewers.count)
+		return process_has_link(pid, is_pipe_of, &descriptor->renewers) != 0;
+	return process_has_lock(pid, descriptor->name) != 0;
+}
 
 /* Returns the nearest warden at or above a process that has this lock's name among its arguments, or 0. */
 static int64_t warden_above(int64_t pid, const char *name)
@@ -36,44 +70,108 @@ static int64_t warden_below(const cJSON *holder)
 	return warden;
 }
 
-/* Adds a child of the warden with its descendants. With `name`, only if one of them may have that lock open. */
-static void branch_add(struct family *victims, pid_t child, const char *name)
+/* Adds a child of the warden with its descendants. With `kept`, only if one of them may have that descriptor. */
+static void branch_add(struct family *victims, pid_t child, const struct descriptor *kept)
 {
 	struct family branch = {0};
-	bool doomed = !name;
+	bool doomed = !kept;
 
 	family_add(&branch, child);
 	family_complete(&branch);
 	for (size_t i = 0; i < branch.count && !doomed; i++)
-		doomed = process_has_lock(branch.all[i], name) != 0;
+		doomed = may_have(branch.all[i], kept);
 	for (size_t i = 0; i < branch.count && doomed; i++)
 		if (process_runs(branch.all[i]) && !process_is_witness(branch.all[i]))
 			family_add(victims, branch.all[i]);
 	free(branch.all);
 }
 
-void victims_add(struct family *victims, const cJSON *holder, const char *name)
+/* Adds a warden's job. A warden that has closed its descriptor spares the processes that have done so too. With `descriptor`
+ * NULL all of the job counts. */
+static void job_add(struct family *victims, int64_t warden, const struct descriptor *descriptor)
+{
+	if (guard_has_argument(warden, "warn"))
+		return;
+	const bool spares = descriptor && !may_have(warden, descriptor);
+	const struct family children = children_of((pid_t)warden);
+
+	for (size_t i = 0; i < children.count; i++)
+		branch_add(victims, children.all[i], spares ? descriptor : NULL);
+	free(children.all);
+}
+
+/* Returns true if the process is of a guard that runs under this lease. Another mount may have the same token. */
+static bool is_under(int64_t pid, const cJSON *lease, const char *name)
+{
+	bool named = guard_has_argument(pid, name);
+	char marker[80];
+
+	json_each(each, lease, "names")
+		named |= cJSON_IsString(each) && guard_has_argument(pid, each->valuestring);
+	snprintf(marker, sizeof(marker), "/memfd:" PROCESS_MARKER "%" PRId64 " (deleted)",
+		json_int(lease, "token", 0));
+	return named && process_has_link(pid, is_same, marker) > 0;
+}
+
+/* Returns true if the process is in the list, or one of its ancestors. */
+static bool is_within(int64_t pid, const struct family *family)
+{
+	while (pid > 0 && !family_has(family, (pid_t)pid))
+		pid = process_parent(pid);
+	return pid > 0;
+}
+
+/* Adds the jobs of guard --under-lease. Such a guard renews the lease first, so most leases need no search. */
+static void lease_jobs_add(struct family *victims, const cJSON *lease, const char *name)
+{
+	struct descriptor descriptor = {.name = name};
+	struct family wardens = {0};
+
+	if (json_int(lease, "renewals", 0) == 0)
+		return;
+	processes_each(process) {
+		const bool warden = process_is_named(process.pid, PROCESS_WARDEN);
+
+		if ((warden || process_is_named(process.pid, PROCESS_RENEWER)) &&
+			is_under(process.pid, lease, name))
+			family_add(warden ? &wardens : &descriptor.renewers, process.pid);
+	}
+	for (size_t i = 0; i < wardens.count; i++)
+		if (!is_within(process_parent(wardens.all[i]), &wardens))
+			job_add(victims, wardens.all[i], &descriptor);
+	free(wardens.all);
+	free(descriptor.renewers.all);
+}
+
+/* Adds the job of the guard that has acquired the hold. */
+static void holder_job_add(struct family *victims, const cJSON *holder, const char *name)
 {
 	const cJSON *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
-
-	if (host_is_remote(holder))
-		return;
+	const struct descriptor descriptor = {.name = name};
 	int64_t warden = warden_below(holder);
 
 	if (!warden)
 		warden = warden_above(json_int(holder, "kept_by", 0), name);
 	json_each_in(keeper, keepers)
 		warden = warden ? warden : warden_above(keeper->valueint, name);
-	if (!warden || guard_has_argument(warden, "warn"))
-		return;
-	/* A warden that has closed its descriptor spares the processes that have done so too. */
-	const char *kept =
-		!holder_has_grace(holder) && process_has_lock(warden, name) == 0 ? name : NULL;
-	const struct family children = children_of((pid_t)warden);
+	if (warden)
+		job_add(victims, warden, holder_has_grace(holder) ? NULL : &descriptor);
+}
 
-	for (size_t i = 0; i < children.count; i++)
-		branch_add(victims, children.all[i], kept);
-	free(children.all);
+void victims_add(struct family *victims, const cJSON *holder, const char *name)
+{
+	if (json_is(holder, "kind", "lease") && !holder_has_grace(holder))
+		lease_jobs_add(victims, holder, name); /* another host may have taken the lease */
+	else if (!host_is_remote(holder))
+		holder_job_add(victims, holder, name);
+}
+
+bool victims_name(char out[VICTIMS_TEXT], const cJSON *holder, const char *name)
+{
+	struct family victims = {0};
+
+	victims_add(&victims, holder, name);
+	return victims_spell(out, &victims);
 }
 
 bool victims_spell(char out[VICTIMS_TEXT], struct family *victims)

@@ -1,4 +1,4 @@
-/* The processes that a break will kill: the job of the `lokt guard` that has the hold. */
+/* The processes that a break or an unlock will kill: the job of the `lokt guard` that has the hold, or runs under the lease. */
 #ifndef TOOLS_VICTIMS_H
 #define TOOLS_VICTIMS_H
 
@@ -16,5 +16,8 @@ void victims_add(struct family *victims, const cJSON *holder, const char *name);
 
 /* Writes "pid 12 (make all), pid 13 (cc x.c) and 4 more", and frees the list. Returns false if it is empty. */
 bool victims_spell(char out[VICTIMS_TEXT], struct family *victims);
+
+/* Does both for one holder. */
+bool victims_name(char out[VICTIMS_TEXT], const cJSON *holder, const char *name);
 
 #endif

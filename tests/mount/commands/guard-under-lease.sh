@@ -63,6 +63,24 @@ code 0 lock child 2s
 works child
 outlasts child
 
+# why and unlock name the job that an unlock kills. A server without the descriptor is no part of it.
+code 0 lock deploy+site 1h
+"$LOKT" guard site --under-lease -- bash -c './work server & ./work detached {LOKT_FD}>&- &' 2>server.err
+"$LOKT" guard site --under-lease --close -- sh -c './work closed &' 2>closed.err
+guard site --under-lease -- ./work site
+for name in server detached closed; do
+	works $name
+done
+for command in "2 why" "0 unlock"; do
+	code "${command% *}" "${command#* }" deploy
+	told "pid $(<server.pid) ("
+	told "pid $(<site.pid) ("
+	refute "$command names a process that continues" grep -E "pid ($(<detached.pid)|$(<closed.pid)) |more" "$T/said"
+done
+ends server site
+check "the server of --close continues" runs closed
+check "the server without the descriptor continues" runs detached
+
 # A later lease of the same label is another one. The renewer sees only that one.
 code 0 lock again 1h
 guard again --under-lease -- ./work again

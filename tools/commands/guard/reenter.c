@@ -25,7 +25,7 @@ enum cover { COVER_NONE, COVER_HOLD, COVER_GRACE };
 
 void marker_name(char out[MARKER_TEXT], uint64_t token)
 {
-	snprintf(out, MARKER_TEXT, "lokt-reenter-%" PRIu64, token);
+	snprintf(out, MARKER_TEXT, PROCESS_MARKER "%" PRIu64, token);
 }
 
 static enum cover cover_find(const char *name)
