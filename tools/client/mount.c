@@ -37,7 +37,7 @@ static int mount_check(struct mount *mount)
 
 static bool is_usable(const char *point)
 {
-	struct mount mount;
+	struct mount mount = {0};
 
 	snprintf(mount.root, sizeof(mount.root), "%s", point);
 	return mount_check(&mount) == 0;
