@@ -16,6 +16,7 @@
 #include "core/rules/queue.h"
 #include "core/rules/restart.h"
 #include "core/state/state.h"
+#include "core/rules/vacancy.h"
 #include "core/rules/wait.h"
 #include "core/rules/write.h"
 
@@ -183,6 +184,7 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_RECOVER: holds_recover(engine, event, fx); break;
 	case EVENT_REQUEUE: requeue(engine, event, fx); break;
 	case EVENT_KEEP: orphan_keep(engine, event, fx); break;
+	case EVENT_VACATE: orphan_vacate(engine, event); break;
 	case EVENT_CHANGE: change_ask(engine, event, fx); break;
 	case EVENT_WRITE: write_note(engine, event, fx); break;
 	case EVENT_SETTLE: writes_log(engine, NEVER, fx); break;

@@ -72,7 +72,7 @@ uint64_t engine_replayed(uint64_t token);
 bool engine_adopt(struct engine *engine, uint64_t id, void *request);
 
 /* The next hold after `id` that nobody is known to have a descriptor of: it came from the log and was not
- * adopted. The host looks whether somebody has, and says EVENT_KEEP or EVENT_CLOSE. 0: no more. */
+ * adopted. The host looks whether somebody has, and says EVENT_KEEP, EVENT_VACATE or EVENT_CLOSE. 0: no more. */
 uint64_t engine_orphan(const struct engine *engine, uint64_t id);
 
 /* What is known of a hold, as its line in a checkpoint says it. False: it holds nothing. */

@@ -12,6 +12,7 @@
 #include "range_change.h"
 #include "slot.h"
 #include "core/state/state.h"
+#include "vacancy.h"
 
 bool lock_compatible(const struct lock *lock, const struct claim *claim)
 {
@@ -275,8 +276,7 @@ static bool claim_meets_holder(const struct claim *claim)
 	return false;
 }
 
-/* Queues the claim, or denies it where it may not wait. */
-static void wait_or_deny(struct engine *engine, struct claim *claim, struct effects *fx)
+void claim_deny_overdue(struct engine *engine, struct claim *claim, struct effects *fx)
 {
 	const bool tries = claim->wait_until_ns == claim->queued_ns;
 
@@ -285,8 +285,15 @@ static void wait_or_deny(struct engine *engine, struct claim *claim, struct effe
 	else if (tries)
 		claim_deny(engine, claim, ERR_WOULD_WAIT,
 			claim_admissible(claim) ? REASON_FROZEN : REASON_HELD, NULL, fx);
-	else if (claim->wait_until_ns <= engine->now.mono_ns)
+	else
 		claim_deny(engine, claim, ERR_TIMEOUT, REASON_TIMEOUT, NULL, fx);
+}
+
+/* Queues the claim, or denies it where it may not wait. */
+static void wait_or_deny(struct engine *engine, struct claim *claim, struct effects *fx)
+{
+	if (claim->wait_until_ns <= engine->now.mono_ns && !vacancy_spares(claim))
+		claim_deny_overdue(engine, claim, fx);
 	else if (!user_may(engine, claim->user, LIMIT_WAITERS, 0))
 		claim_deny_limit(engine, claim, LIMIT_WAITERS, fx);
 	else

@@ -29,4 +29,7 @@ bool claim_admissible(const struct claim *claim);
 /* Grants or refuses the claim if the moment has come; false while it goes on waiting. */
 bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx);
 
+/* Denies a waiter whose time is over: as held or frozen if it was a try, else for its timeout. */
+void claim_deny_overdue(struct engine *engine, struct claim *claim, struct effects *fx);
+
 #endif

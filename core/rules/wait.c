@@ -6,6 +6,7 @@
 #include "queue.h"
 #include "core/state/index.h"
 #include "core/state/state.h"
+#include "vacancy.h"
 
 void interrupt(struct engine *engine, const struct event *event, struct effects *fx)
 {
@@ -50,8 +51,10 @@ void claim_due(struct engine *engine, struct claim *claim, struct effects *fx)
 	} else if (claim_ripens(claim) && retry_wake(engine, claim)) {
 		holders_notice(engine, claim);
 		lock_touch(engine, claim->link[0].lock);
+	} else if (vacancy_spares(claim)) {
+		vacancy_await(engine, claim);
 	} else if (claim->state == CLAIM_WAITING) {
-		claim_deny(engine, claim, ERR_TIMEOUT, REASON_TIMEOUT, NULL, fx);
+		claim_deny_overdue(engine, claim, fx);
 	} else if (claim->state == CLAIM_PAUSED) {
 		claim_deny(engine, claim, ERR_INTERRUPTED, REASON_CANCELLED, NULL, fx);
 	} else { /* it holds: what is lost has no timer */

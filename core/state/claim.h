@@ -27,8 +27,9 @@ enum claim_state { CLAIM_WAITING, CLAIM_PAUSED, CLAIM_HELD, CLAIM_LOST };
 /* Whether the host has lost track of a hold's descriptor. */
 enum orphan {
 	ORPHAN_NOT,
-	ORPHAN_FOUND, /* read from the log; the process with the descriptor is unknown */
-	ORPHAN_KEPT,  /* its mount is gone, but the host keeps the hold */
+	ORPHAN_FOUND,  /* read from the log; the process with the descriptor is unknown */
+	ORPHAN_KEPT,   /* its mount is gone, but the host keeps the hold */
+	ORPHAN_VACANT, /* no process has it, and the host will close it: see rules/vacancy.h */
 };
 
 struct claim {

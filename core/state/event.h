@@ -85,7 +85,8 @@ enum event_kind {
 			* keep: open holds stay, and the host watches them */
 	EVENT_REQUEUE, /* id, spec, hold, request, since_ns: a waiter from before the restart. until_ns: 0, or how long an
 			* interrupted one may still come back */
-	EVENT_KEEP,   /* id, name: an orphan stays, and why */
+	EVENT_KEEP, /* id, name: an orphan stays, and why */
+	EVENT_VACATE, /* id: of an orphan that no process has, and whose EVENT_CLOSE follows shortly */
 	EVENT_CHANGE, /* record, change: a request to change run/ or files/ */
 	EVENT_WRITE,  /* change: the contents of a file there have changed */
 	EVENT_SETTLE, /* logs at once what is otherwise logged once a second */

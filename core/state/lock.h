@@ -42,6 +42,7 @@ struct lock {
 	bool reentrant;   /* false only if no waiter can renew a lease here */
 	bool watched;     /* false only if no holder is claim::watched and not yet noticed */
 	bool entangled;   /* false only if no waiter here is a group or has a struct kept */
+	bool vacated;     /* false only if no holder is ORPHAN_VACANT */
 	uint32_t slots;   /* what everybody says who waits or holds, while there is anybody */
 	/* The lock on a file. The freeze of its path belongs to another lock, which has the same name and no file. */
 	uint64_t file;            /* as locker::file; 0: none */

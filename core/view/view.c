@@ -98,7 +98,7 @@ static void orphan_write(const struct view *view, const struct claim *claim, str
 {
 	int32_t pid;
 
-	if (claim->orphan != ORPHAN_KEPT)
+	if (claim->orphan != ORPHAN_KEPT && claim->orphan != ORPHAN_VACANT)
 		return;
 	pid = view->keeper ? view->keeper(view->context, claim->id) : 0;
 	text_put(text, ",\"orphan\":true");

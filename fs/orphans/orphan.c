@@ -6,6 +6,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "core/base/outcome.h"
 #include "core/base/timer.h"
 #include "fd_scan.h"
 #include "fs/engine/host.h"
@@ -15,7 +16,8 @@
 #include "fs/system/process.h"
 #include "orphan_scan.h"
 
-#define LOOK_NS 1000000000ULL /* between two looks */
+#define LOOK_NS 1000000000ULL  /* between two looks */
+#define AWAIT_NS 1000000000ULL /* for outcomes, after a start; guard retries four times a second */
 
 /* This very process, with a reference to be put back; NULL: it is gone, or not to be seen. */
 static struct process *process_find(struct process_id id)
@@ -93,6 +95,7 @@ static void orphans_collect(struct orphans *orphans, bool blind)
 		if (!engine_hold(engine, id, &hold) || hold.token >= orphans->first_token)
 			continue;
 		if (!orphan_add(orphans, id, blind)) {
+			orphans->incomplete = true;
 			message(LOG_CRIT,
 				"cannot watch the holder of %s (token %llu): not enough memory; if "
 				"that holder has ended, break the hold",
@@ -145,6 +148,19 @@ static void orphan_end(struct orphans *orphans, const struct orphan *orphan)
 	host_step(orphans->host, &event);
 }
 
+/* Returns true if an orphan that no process has may still get an outcome. A lock on a file has none. */
+static bool orphan_is_awaited(const struct orphans *orphans, const struct orphan *orphan)
+{
+	return orphans->awaited_ns && !orphan->file && orphan->outcome == OUTCOME_NONE;
+}
+
+static void vacancy_begin(struct orphans *orphans, struct orphan *orphan)
+{
+	orphan->vacant = true;
+	orphan_let_go(orphan);
+	host_step(orphans->host, &(struct event){.kind = EVENT_VACATE, .id = orphan->id});
+}
+
 /* Takes those out of the list that are over, whoever ended them; `sure`: nobody has those that were
  * not seen. */
 static void orphans_sweep(struct orphans *orphans, bool sure)
@@ -153,9 +169,12 @@ static void orphans_sweep(struct orphans *orphans, bool sure)
 
 	for (size_t i = 0; i < orphans->count; i++) {
 		struct orphan *orphan = &orphans->all[i];
-		const bool over = sure && orphan->sight == SIGHT_NONE;
+		const bool over = orphan->vacant || (sure && orphan->sight == SIGHT_NONE);
 
-		if (over || !engine_holds(orphans->host->engine, orphan->id)) {
+		if (over && !orphan->vacant && orphan_is_awaited(orphans, orphan))
+			vacancy_begin(orphans, orphan);
+		if ((over && !orphan_is_awaited(orphans, orphan)) ||
+			!engine_holds(orphans->host->engine, orphan->id)) {
 			orphan_end(orphans, orphan);
 			orphan_free(orphan);
 		} else {
@@ -200,12 +219,47 @@ int32_t orphan_keeper(const void *context, uint64_t id)
 
 bool orphan_conclude(struct orphans *orphans, uint64_t id, uint32_t outcome)
 {
-	for (size_t i = 0; i < orphans->count; i++)
-		if (orphans->all[i].id == id) {
-			orphans->all[i].outcome = outcome;
-			return true;
+	for (size_t i = 0; i < orphans->count; i++) {
+		struct orphan *orphan = &orphans->all[i];
+
+		if (orphan->id != id)
+			continue;
+		orphan->outcome = outcome;
+		if (orphan->vacant) { /* the next look takes it out of the list */
+			orphan_end(orphans, orphan);
+			host_flush(orphans->host);
 		}
+		return true;
+	}
 	return false;
+}
+
+bool orphans_are_awaited(const struct orphans *orphans)
+{
+	return orphans->count > 0 && orphans->awaited_ns != 0;
+}
+
+/* Returns true if two lists of names, as in spec::names, have one in common. */
+static bool names_meet(const char *these, const char *those)
+{
+	char one[NAME_MAX_LEN + 1], other[NAME_MAX_LEN + 1];
+
+	while (names_next(&these, one))
+		for (const char *rest = those; names_next(&rest, other);)
+			if (strcmp(one, other) == 0)
+				return true;
+	return false;
+}
+
+void orphans_make_way(struct orphans *orphans, const struct spec *spec)
+{
+	for (size_t i = 0; orphans_are_awaited(orphans) && i < orphans->count; i++) {
+		const struct orphan *orphan = &orphans->all[i];
+
+		if (orphan->vacant && orphan->slots != spec->slots &&
+			names_meet(orphan->names, spec->names))
+			orphan_end(orphans, orphan);
+	}
 }
 
 /* When the next look is due; with nobody left, the old mounts are forgotten. */
@@ -215,7 +269,7 @@ static void orphans_plan(struct orphans *orphans)
 	if (orphans->count > 0)
 		return;
 	orphans_finish(orphans);
-	if (!engine_recovering(orphans->host->engine))
+	if (!orphans->incomplete)
 		mounts_forget(orphans->host->journal.mount);
 }
 
@@ -249,6 +303,8 @@ static void orphans_settle(struct orphans *orphans, bool sure, bool first)
 	for (size_t i = 0; i < orphans->count; i++) {
 		struct orphan *orphan = &orphans->all[i];
 
+		if (orphan->vacant)
+			continue;
 		orphan_watch(orphan);
 		if (!first && process_same(orphan->said, orphan->keeper))
 			continue;
@@ -293,8 +349,10 @@ void orphans_recover(struct orphans *orphans)
 	snprintf(orphans->mounts, sizeof(orphans->mounts), "%s", *mounts ? mounts : "*");
 	orphans_collect(orphans, !search_sees() || look_begin(orphans).mounts.foreign);
 	look = look_begin(orphans);
+	orphans->awaited_ns = NEVER; /* the second begins after this look, which may take long */
 	orphans_settle(orphans, look_end(&look), true);
 	host_flush(orphans->host);
+	orphans->awaited_ns = clock_mono() + AWAIT_NS;
 }
 
 /* Looks again at the keeper of an orphan, and so at all that it has. */
@@ -315,7 +373,8 @@ static void keeper_look(struct look *look, struct process_id keeper)
 static void keepers_look(struct look *look)
 {
 	for (size_t i = 0; i < look->count; i++)
-		look->orphans[i].looked = look->orphans[i].sight == SIGHT_BLIND;
+		look->orphans[i].looked =
+			look->orphans[i].sight == SIGHT_BLIND || look->orphans[i].vacant;
 	for (size_t i = 0; i < look->count; i++)
 		if (!look->orphans[i].looked)
 			keeper_look(look, look->orphans[i].keeper);
@@ -327,6 +386,8 @@ void orphans_look(struct orphans *orphans)
 
 	if (orphans->count == 0)
 		return;
+	if (orphans->awaited_ns <= clock_mono())
+		orphans->awaited_ns = 0;
 	orphans_listen(orphans);
 	look = look_begin(orphans);
 	if (!mounts_gone(&look.mounts))
@@ -336,6 +397,8 @@ void orphans_look(struct orphans *orphans)
 
 uint64_t orphans_deadline(const struct orphans *orphans)
 {
+	if (orphans_are_awaited(orphans) && orphans->awaited_ns < orphans->next_ns)
+		return orphans->awaited_ns;
 	return orphans->count ? orphans->next_ns : NEVER;
 }
 

@@ -3,6 +3,9 @@
  * such hold until no process has a descriptor of it any more, its TTL passes, or somebody breaks
  * it.
  *
+ * A job that ended while no daemon ran has closed its descriptor, and still tries to report its outcome. So in a server's first
+ * second an orphan that no process has stays, as a vacant hold (core/rules/vacancy.h), until that outcome arrives.
+ *
  * Closing a descriptor of a dead mount is not told to the daemon of the next one, so the processes that have
  * one are looked at every second, and all when those have none any more. Once seen, a file is listened to
  * (orphan_watch.h): while it was not closed its hold stays, whoever has it. Several holds by one spec cannot be told
@@ -26,6 +29,7 @@
 
 struct host;
 struct orphan;
+struct spec;
 struct spec_defaults;
 
 struct orphans {
@@ -42,6 +46,8 @@ struct orphans {
 	char mounts[DETAIL_MAX + 1]; /* which they may be of */
 	struct closes closes;        /* what becomes of their files */
 	uint64_t next_ns; /* when to look again, CLOCK_MONOTONIC; it counts while there are any */
+	uint64_t awaited_ns; /* until when vacant ones stay, on that clock; 0: no longer */
+	bool incomplete;     /* one is missing from `all`, for lack of memory */
 };
 
 /* The log was replayed: looks at every hold of a mount before this one, which nobody adopted, and
@@ -70,8 +76,15 @@ enum sighting orphan_descriptor_search(struct orphans *orphans, uint64_t id, uin
 /* The process that was seen to have this one; 0: nobody was. `orphans` as view::context. */
 int32_t orphan_keeper(const void *orphans, uint64_t id);
 
-/* Keeps the outcome of an orphan's job for the line that ends it. Returns false if hold `id` is no orphan. */
+/* Keeps the outcome of an orphan's job for the line that ends it, and logs that at once if it is vacant.
+ * Returns false if hold `id` is no orphan. */
 bool orphan_conclude(struct orphans *orphans, uint64_t id, uint32_t outcome);
+
+/* Returns true while there may be vacant holds, for which even a try waits. */
+bool orphans_are_awaited(const struct orphans *orphans);
+
+/* Ends the vacant holds on a request's names that have another number of slots. The engine would refuse it for them. */
+void orphans_make_way(struct orphans *orphans, const struct spec *spec);
 
 void orphans_finish(struct orphans *orphans);
 

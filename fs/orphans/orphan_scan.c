@@ -151,7 +151,8 @@ void look_at(struct look *look, int32_t pid)
 static bool look_lacks(const struct look *look, bool known)
 {
 	for (size_t i = 0; i < look->count; i++)
-		if (look->orphans[i].sight == SIGHT_NONE && !(known && look->orphans[i].open))
+		if (look->orphans[i].sight == SIGHT_NONE && !look->orphans[i].vacant &&
+			!(known && look->orphans[i].open))
 			return true;
 	return false;
 }

@@ -43,6 +43,7 @@ struct orphan {
 	struct process_id said;   /* whom the log says it of */
 	struct process *opener;   /* the holder; NULL: it is gone, or not to be seen */
 	struct process *process;  /* the keeper, watched; NULL: nobody, or it cannot be */
+	bool vacant;              /* no process has it, and it stays only for its outcome */
 	bool looked;              /* at its keeper, in this round */
 	int watch;                /* of its file, see orphan_watch.h; 0: none */
 	bool open;                /* the file was not closed since it was seen */

@@ -227,7 +227,8 @@ static void op_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned command, void *add
 	daemon->call.ioctl = true;
 	if (handle && handle->type->renew && size == RENEWAL_SIZE)
 		handle->type->renew(daemon, handle, req, text, strnlen(text, size));
-	else if (command == SINGLE_IOCTL && daemon->host.backend->single)
+	else if ((command == SINGLE_IOCTL || command == AWAITS_IOCTL) &&
+		daemon->host.backend->single)
 		fuse_reply_ioctl(req, 0, NULL, 0);
 	else
 		fuse_reply_err(req, ENOTTY);

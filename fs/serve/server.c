@@ -82,11 +82,11 @@ static bool begin(struct daemon *daemon)
 	daemon->orphans.first_token = head->first_token;
 	if (!daemon->host.backend->logs_writes)
 		plain_recover(daemon, again);
+	orphans_recover(&daemon->orphans); /* before any request, which may be about one */
 	if (again) {
 		ready(daemon); /* from here on it answers */
 		revival_finish(daemon);
 	}
-	orphans_recover(&daemon->orphans);
 	if (!again) { /* what ended meanwhile ends before anybody is served */
 		const struct now now = clock_now();
 

@@ -3,10 +3,47 @@
 #include <string.h>
 
 #include "judge.h"
+#include "people.h"
 #include "story.h"
 
 #define UNSEEN_NS (5000 * MS)
 #define DOUBT_NS (12000 * MS)
+#define AWAIT_NS (1001 * MS) /* a server's first second */
+#define NOTICE_NS (11 * MS)  /* until it fails a request that waited in vain */
+
+/* Returns true if the server may keep a hold of an earlier mount only for its outcome, or has just ended it. */
+static bool is_vacant(const struct hold *hold)
+{
+	const struct process *process = process_of(hold->pid);
+	const uint64_t until_ns =
+		hold->ended ? hold->ended_ns + NOTICE_NS : world->judge.first_rest_ns + AWAIT_NS;
+
+	return !hold->lease && hold->mount_id != world->kernel.mount_id &&
+		(hold->released || (hold->wish.bind && (!process || !process->alive))) &&
+		world->mono_ns <= until_ns;
+}
+
+static bool meets_vacancy(const struct wish *wish)
+{
+	for (unsigned i = 0; i < world->judge.n_holds; i++)
+		if (is_vacant(&world->judge.holds[i]) &&
+			wishes_meet(&world->judge.holds[i].wish, wish))
+			return true;
+	return false;
+}
+
+/* Returns true if a request may outlast its time: it, or another for one of its names, meets such a hold. */
+static bool awaits_vacancy(const struct request *request)
+{
+	for (size_t i = 0; i < world->kernel.n_requests; i++) {
+		const struct request *other = &world->kernel.requests[i];
+
+		if (other->used && other->waits && wishes_meet(&other->wish, &request->wish) &&
+			meets_vacancy(&other->wish))
+			return true;
+	}
+	return meets_vacancy(&request->wish);
+}
 
 static void rest_of_request(struct request *request)
 {
@@ -20,11 +57,11 @@ static void rest_of_request(struct request *request)
 	if (request->interrupted)
 		fail("request %llu was interrupted and is not answered",
 			(unsigned long long)request->order);
-	if (request->waits && request->wish.try)
+	if (request->waits && request->wish.try && !awaits_vacancy(request))
 		fail("%d waits for %s, but did not ask to", request->process->pid, thread->text);
 	if (request->waits)
 		waiter_rests(request);
-	if (request->waits && request->wish.timeout_ms != NONE &&
+	if (request->waits && request->wish.timeout_ms != NONE && !awaits_vacancy(request) &&
 		world->mono_ns > request->settled_ns + request->wish.timeout_ms * MS + MS)
 		fail("%d waits for %s longer than it asked for", request->process->pid,
 			thread->text);
@@ -72,9 +109,10 @@ static void rest_of_hold(const struct hold *hold)
 		return;
 	if (hold->lease && hold->refused == world->lives)
 		fail("the %s is held, but its request has failed", hold_shown(hold));
-	if (hold->term.until_ns != NONE && now_ns > hold->term.until_ns + slack_ns)
+	if (hold->term.until_ns != NONE && now_ns > hold->term.until_ns + slack_ns &&
+		!is_vacant(hold))
 		fail("the %s is held beyond its time", hold_shown(hold));
-	if (!hold->lease && hold->released && !may_be_unseen(hold))
+	if (!hold->lease && hold->released && !may_be_unseen(hold) && !is_vacant(hold))
 		fail("the %s is held, but its last descriptor is closed", hold_shown(hold));
 	if (!hold->lease && !hold->claimed && !in_doubt() &&
 		hold->mount_id == world->kernel.mount_id)
@@ -108,6 +146,9 @@ void judge_rest(void)
 	struct judge *judge = &world->judge;
 
 	judge_log();
+	if (judge->rested_life != world->lives)
+		judge->first_rest_ns = world->mono_ns;
+	judge->rested_life = world->lives;
 	if (log_failed(world->mono_ns) || !world->kernel.greeted)
 		return;
 	for (size_t i = 0; i < world->kernel.n_requests; i++)

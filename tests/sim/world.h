@@ -347,12 +347,14 @@ struct line {
 };
 
 struct judge {
-	char h[65];            /* of the last line */
-	uint64_t known;        /* offset up to which the log was read */
-	uint64_t seq, token;   /* of the last line; the highest that was granted */
-	uint64_t token_told;   /* the highest that somebody was told of */
-	uint64_t acked;        /* the last line that must outlive the machine */
-	uint64_t granted_ns;   /* when something last was */
+	char h[65];             /* of the last line */
+	uint64_t known;         /* offset up to which the log was read */
+	uint64_t seq, token;    /* of the last line; the highest that was granted */
+	uint64_t token_told;    /* the highest that somebody was told of */
+	uint64_t acked;         /* the last line that must outlive the machine */
+	uint64_t granted_ns;    /* when something last was */
+	uint64_t first_rest_ns; /* when the server of `rested_life` first rested */
+	unsigned rested_life;
 	int64_t start_wall_ns; /* when the server started, while `booting` */
 	uint64_t start_boot_ns;
 	bool log_failed;    /* the last write of the log did */

@@ -190,6 +190,13 @@ static void lease_withdraw(struct daemon *daemon, struct lease_file *file, fuse_
 		hold_repause(daemon, pause);
 }
 
+/* Even a try waits for a vacant hold, and may have done so under the previous server. */
+static bool lease_may_wait(const struct daemon *daemon, const struct spec *spec)
+{
+	return spec->timeout_ms > 0 || daemon->call.requeued ||
+		orphans_are_awaited(&daemon->orphans);
+}
+
 static void lease_take(
 	struct daemon *daemon, struct lease_file *file, fuse_req_t req, struct spec *spec)
 {
@@ -201,7 +208,7 @@ static void lease_take(
 		lease_grant(daemon, file, req);
 	} else if (spec_conflict(spec, true)) {
 		lease_refuse(daemon, file, req, EINVAL);
-	} else if (spec->timeout_ms > 0 && !(file->wait = wait_enter(daemon))) {
+	} else if (lease_may_wait(daemon, spec) && !(file->wait = wait_enter(daemon))) {
 		lease_refuse(daemon, file, req, ENOLCK);
 	} else if (file->wait && daemon->call.withdrawn && !daemon->host.backend->commits_later) {
 		lease_withdraw(daemon, file, req);

@@ -177,6 +177,7 @@ void gate_enter(struct daemon *daemon, const struct entrant *entrant)
 	static const struct slot_list unknown;
 
 	if (!daemon->host.backend->commits_later) {
+		orphans_make_way(&daemon->orphans, entrant->spec);
 		entrant->ask(daemon, entrant->request, entrant->spec);
 		return;
 	}

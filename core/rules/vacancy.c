@@ -1,0 +1,89 @@
+/* See vacancy.h. */
+#include "vacancy.h"
+
+#include <assert.h>
+
+#include "core/state/state.h"
+#include "queue.h"
+
+#define AGAIN_MS 10 /* between two checks of a claim whose deadline has passed */
+
+void orphan_vacate(struct engine *engine, const struct event *event)
+{
+	struct claim *claim = claim_find(engine, event->id);
+
+	if (!claim || claim->state != CLAIM_HELD)
+		return;
+	assert(claim->orphan && claim->kind == HOLD_OPEN);
+	claim->orphan = ORPHAN_VACANT;
+	for (uint32_t i = 0; i < claim->links; i++)
+		claim->link[i].lock->vacated = true;
+}
+
+static bool lock_has_vacancy(struct lock *lock)
+{
+	if (!lock->vacated)
+		return false;
+	list_each(item, following, &lock->holders)
+		if (claim_at(item)->orphan == ORPHAN_VACANT)
+			return true;
+	lock->vacated = false;
+	return false;
+}
+
+static bool meets_vacancy(const struct claim *claim)
+{
+	for (uint32_t i = 0; i < claim->links; i++)
+		if (lock_has_vacancy(claim->link[i].lock))
+			return true;
+	return false;
+}
+
+/* Returns true if a queue of this waiter begins with a group that waits for a vacant hold at another name. */
+static bool follows_vacancy(const struct claim *claim)
+{
+	for (uint32_t i = 0; i < claim->links; i++) {
+		const struct claim *first = lock_first_waiting(claim->link[i].lock);
+
+		if (first && meets_vacancy(first))
+			return true;
+	}
+	return false;
+}
+
+/* Returns true if the holders of a lock that are not vacant leave room for a waiter. */
+static bool fits_beside_rest(const struct lock *lock, const struct claim *claim)
+{
+	uint64_t taken = claim->take;
+
+	list_each(item, following, &lock->holders) {
+		const struct claim *holder = claim_at(item);
+
+		if (holder->orphan == ORPHAN_VACANT)
+			continue;
+		taken += holder->take;
+		if (holder->mode != claim->mode ||
+			(claim->mode == MODE_EXCLUSIVE && taken > claim->slots))
+			return false;
+	}
+	return true;
+}
+
+bool vacancy_spares(const struct claim *claim)
+{
+	if (claim->state != CLAIM_WAITING)
+		return claim->orphan == ORPHAN_VACANT;
+	if (!meets_vacancy(claim) && !follows_vacancy(claim))
+		return false;
+	for (uint32_t i = 0; i < claim->links; i++)
+		if (!fits_beside_rest(claim->link[i].lock, claim))
+			return false;
+	return claim->ripe || !claim_cools(claim); /* a retry that is due depends on the outcome */
+}
+
+void vacancy_await(struct engine *engine, struct claim *claim)
+{
+	const uint64_t now_ns = claim_ripens(claim) ? engine->now.boot_ns : engine->now.mono_ns;
+
+	claim_expire_at(engine, claim, deadline_after(now_ns, AGAIN_MS));
+}

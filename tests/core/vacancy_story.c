@@ -1,0 +1,119 @@
+/* An orphan that no process has stays until its outcome may have arrived. That costs no request its lock. */
+#include "core/base/outcome.h"
+#include "harness/story.h"
+
+static void vacates(struct world *w, uint64_t token)
+{
+	world_step(w, &(struct event){.kind = EVENT_VACATE, .id = engine_replayed(token)});
+}
+
+static void ends(struct world *w, uint64_t token, uint32_t outcome)
+{
+	world_step(w,
+		&(struct event){.kind = EVENT_CLOSE,
+			.id = engine_replayed(token),
+			.reason = REASON_UNKNOWN,
+			.outcome = outcome});
+}
+
+static void tries_and_timeouts_wait_for_its_end(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "a+b+c@ttl=100ms");
+	world_orphan(w);
+	vacates(w, 1);
+	vacates(w, 99);
+	CHECK(status_has(w, "\"orphan\":true,\"kept_by\":null"));
+	const uint64_t try = opens(w, "bob", "a@try"), second = opens(w, "carol", "a@try");
+	const uint64_t brief = opens(w, "dave", "b@timeout=50ms");
+	const uint64_t patient = opens(w, "erin", "b@timeout=2s");
+	const uint64_t lease = takes(w, "frank", "c", "1h");
+
+	advance(w, 1000);
+	CHECK(pending(w, try) && pending(w, second) && pending(w, brief) && pending(w, lease));
+	CHECK(!log_has(w, "stale-break"));
+	ends(w, 1, OUTCOME_NONE);
+	CHECK(got(w, try, OK) && got(w, brief, OK) && got(w, lease, OK));
+	advance(w, 10);
+	CHECK(got(w, second, ERR_WOULD_WAIT) && pending(w, patient));
+	advance(w, 990);
+	CHECK(got(w, patient, ERR_TIMEOUT));
+	world_destroy(w);
+}
+
+static void a_request_that_its_end_cannot_help_does_not_wait(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "a");
+	opens(w, "alice", "pool@slots=3");
+	opens(w, "bob", "pool@slots=3");
+	opens(w, "bob", "b");
+	opens(w, "alice", "daily@every=1h");
+	world_orphan(w);
+	vacates(w, 1);
+	vacates(w, 2);
+	vacates(w, 5);
+	CHECK(got(w, opens(w, "carol", "a+b@try"), ERR_WOULD_WAIT));
+	CHECK(got(w, opens(w, "carol", "a+b@shared,try"), ERR_WOULD_WAIT));
+	CHECK(got(w, opens(w, "carol", "daily@every=1h,try"), ERR_WOULD_WAIT));
+	CHECK(got(w, opens(w, "carol", "pool@slots=3,take=3,try"), ERR_WOULD_WAIT));
+	CHECK(got(w, opens(w, "carol", "pool@slots=3,try"), OK));
+	const uint64_t last = opens(w, "dave", "pool@slots=3,try");
+
+	CHECK(pending(w, last));
+	ends(w, 2, OUTCOME_NONE);
+	CHECK(got(w, last, OK));
+	world_destroy(w);
+}
+
+static void a_try_behind_a_group_waits_with_it(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "a");
+	world_orphan(w);
+	vacates(w, 1);
+	const uint64_t group = opens(w, "bob", "a+b@shared,try");
+	const uint64_t reader = opens(w, "carol", "b@shared,try");
+
+	advance(w, 500);
+	ends(w, 1, OUTCOME_NONE);
+	CHECK(got(w, group, OK) && got(w, reader, OK));
+	world_destroy(w);
+}
+
+static void a_retry_goes_by_the_outcome(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "good@every=1h,retry=1s");
+	opens(w, "alice", "bad@every=1h,retry=1s");
+	advance(w, 5000);
+	world_orphan(w);
+	vacates(w, 1);
+	vacates(w, 2);
+	const uint64_t good = opens(w, "bob", "good@every=1h,retry=1s,try");
+	const uint64_t bad = opens(w, "bob", "bad@every=1h,retry=1s,try");
+
+	advance(w, 250);
+	ends(w, 1, OUTCOME_EXIT);
+	ends(w, 2, OUTCOME_EXIT + 3);
+	advance(w, 10);
+	CHECK(got(w, good, ERR_WOULD_WAIT) && got(w, bad, OK));
+	world_destroy(w);
+}
+
+int main(void)
+{
+	static const struct check_case cases[] = {
+		{"tries and timeouts wait for its end", tries_and_timeouts_wait_for_its_end},
+		{"a request that its end cannot help does not wait",
+			a_request_that_its_end_cannot_help_does_not_wait},
+		{"a try behind a group waits with it", a_try_behind_a_group_waits_with_it},
+		{"a retry goes by the outcome", a_retry_goes_by_the_outcome},
+	};
+
+	return CHECK_RUN(cases);
+}

@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# A job that ends while the daemon is down frees its lock. The next daemon waits a second for the outcome, and so do requests.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+skip_on_cluster 'There are no orphans'
+. "$lib_tree/tests/harness/guard-lib.sh" || exit 1
+export LOKT_MOUNT=$M
+
+# reporter NAME: prints the process that reports the outcome of this job.
+reporter() {
+	pgrep -f -- "guard $1 .* $T\$"
+}
+
+has_closed() {
+	local pid
+	pid=$(reporter "$1") && [ -d "/proc/$pid" ] && [ -z "$(find "/proc/$pid/fd" -lname "*/locks/$1*")" ]
+}
+
+lokt_start
+guard good --every 1h --retry 1ms -- sh -c './work good; exit 0' "$T"
+guard bad --every 1h --retry 1ms -- sh -c './work bad; exit 3' "$T"
+guard mute --grace 1m -- sh -c './work mute; exit 0' "$T"
+lokt_stop
+kill -KILL "$(<good.pid)" "$(<bad.pid)" "$(<mute.pid)"
+returns good 0
+returns bad 3
+returns mute 0
+wait_until 5 has_closed mute || fail "the reporter of an ended job keeps its descriptor"
+# Like a reporter in a container that never sees the next mount.
+mute=$(reporter mute)
+kill -STOP "$mute"
+echo "$mute" >reporter.stopped
+trap 'kill -KILL "$(<reporter.stopped)"; lib_jobs_end' EXIT
+lokt_start
+"$LOKT" guard good --every 1h --retry 1ms --try -- touch good.again 2>/dev/null
+"$LOKT" guard bad --every 1h --retry 1ms --try -- touch bad.again
+refute "a good job is repeated" test -e good.again
+check "a failed job is repeated" test -e bad.again
+outcome_is good "[0,null]"
+check "a try gets the lock of an ended job" "$LOKT" guard mute --try -- true
+
+# No request fails for a hold that nobody has, whatever it asks for, and although the server crashes meanwhile.
+exec 5<>"$L/a+b" 6<>"$L/pool@slots=2" 7<>"$L/brief" 8<>"$L/leased" 9<>"$L/resized@slots=2"
+lokt_stop
+exec 5>&- 6>&- 7>&- 8>&- 9>&-
+lokt_start
+declare -A asks
+for spec in locks/b+c@try locks/pool@slots=2,take=2,try locks/brief@timeout=1ms leases/leased locks/resized@slots=3,try; do
+	bash -c ': >"$1"' - "$M/$spec" &
+	asks[$spec]=$!
+done
+wait_until 5 happened '.event == "acquire" and .slots == 3' || fail "a pool cannot change its size"
+lokt_die
+for spec in "${!asks[@]}"; do
+	wait "${asks[$spec]}" || fail "$spec is refused"
+done
