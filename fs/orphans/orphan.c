@@ -47,13 +47,6 @@ static void orphan_free(struct orphan *orphan)
 	free(orphan->owner);
 }
 
-static struct grant grant_of(const struct record *hold)
-{
-	return (struct grant){.holder = {hold->pid, hold->host, hold->start_ns},
-		.uid = hold->uid,
-		.at_ns = hold->at_ns};
-}
-
 /* Adds a hold to the list. False: there is no memory. */
 static bool orphan_add(struct orphans *orphans, uint64_t id, bool blind)
 {
@@ -239,25 +232,13 @@ bool orphans_are_awaited(const struct orphans *orphans)
 	return orphans->count > 0 && orphans->awaited_ns != 0;
 }
 
-/* Returns true if two lists of names, as in spec::names, have one in common. */
-static bool names_meet(const char *these, const char *those)
-{
-	char one[NAME_MAX_LEN + 1], other[NAME_MAX_LEN + 1];
-
-	while (names_next(&these, one))
-		for (const char *rest = those; names_next(&rest, other);)
-			if (strcmp(one, other) == 0)
-				return true;
-	return false;
-}
-
 void orphans_make_way(struct orphans *orphans, const struct spec *spec)
 {
 	for (size_t i = 0; orphans_are_awaited(orphans) && i < orphans->count; i++) {
 		const struct orphan *orphan = &orphans->all[i];
 
 		if (orphan->vacant && orphan->slots != spec->slots &&
-			names_meet(orphan->names, spec->names))
+			orphan_meets(orphan, spec->names))
 			orphan_end(orphans, orphan);
 	}
 }
@@ -409,7 +390,6 @@ void orphans_hurry(struct orphans *orphans)
 
 void orphans_finish(struct orphans *orphans)
 {
-
 	while (orphans->count > 0)
 		orphan_free(&orphans->all[--orphans->count]);
 	closes_finish(&orphans->closes);
@@ -417,47 +397,4 @@ void orphans_finish(struct orphans *orphans)
 	free(orphans->keepers);
 	orphans->all = NULL;
 	orphans->keepers = NULL;
-}
-
-/* A look for the file of a hold of our own mount. */
-struct own_look {
-	uint64_t inode;
-	struct grant grant;
-	bool found, hidden;
-};
-
-static void own_found(void *context, const struct finding *finding)
-{
-	struct own_look *look = context;
-
-	look->found |= finding->inode == look->inode;
-	look->hidden |= finding->inode == 0;
-}
-
-static void own_hidden(void *context, int32_t pid, enum hiding hiding)
-{
-	struct own_look *look = context;
-	const struct hider hider = hider_of(pid, hiding);
-
-	look->hidden |= hider_may_have(&hider, &look->grant);
-}
-
-enum sighting orphan_descriptor_search(struct orphans *orphans, uint64_t id, uint64_t inode)
-{
-	struct own_look look = {.inode = inode};
-	struct mounts own = {.count = 1};
-	const struct search search = {
-		.mounts = &own, .found = own_found, .hidden = own_hidden, .context = &look};
-	struct record hold;
-
-	if (!engine_hold(orphans->host->engine, id, &hold))
-		return SIGHTING_NONE;
-	look.grant = grant_of(&hold);
-	look.hidden = !device_read(orphans->device, own.devices) || !search_sees() || !hold.pid;
-	for (int passes = 0; passes < PASSES && !look.found && !look.hidden; passes++)
-		if (!search_all(&search))
-			look.hidden = true;
-	if (look.found)
-		return SIGHTING_SEEN;
-	return look.hidden ? SIGHTING_UNSURE : SIGHTING_NONE;
 }

@@ -14,6 +14,24 @@ int orphan_compare(const void *a, const void *b)
 	return strcmp(((const struct orphan *)a)->names, ((const struct orphan *)b)->names);
 }
 
+struct grant grant_of(const struct record *hold)
+{
+	return (struct grant){.holder = {hold->pid, hold->host, hold->start_ns},
+		.uid = hold->uid,
+		.at_ns = hold->at_ns};
+}
+
+bool orphan_meets(const struct orphan *orphan, const char *names)
+{
+	char one[NAME_MAX_LEN + 1], other[NAME_MAX_LEN + 1];
+
+	for (const char *own = orphan->names; names_next(&own, one);)
+		for (const char *rest = names; names_next(&rest, other);)
+			if (strcmp(one, other) == 0)
+				return true;
+	return false;
+}
+
 /* Which process this number is. */
 static struct process_id process_of(struct look *look, int32_t pid)
 {

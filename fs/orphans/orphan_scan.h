@@ -28,6 +28,9 @@ struct grant {
 			   earlier */
 };
 
+/* Returns that of a hold, from its line in a checkpoint. */
+struct grant grant_of(const struct record *hold);
+
 /* A hold of a mount that is gone. */
 struct orphan {
 	uint64_t id;
@@ -48,6 +51,9 @@ struct orphan {
 	int watch;                /* of its file, see orphan_watch.h; 0: none */
 	bool open;                /* the file was not closed since it was seen */
 };
+
+/* Returns true if an orphan has one of these names, as in spec::names. */
+bool orphan_meets(const struct orphan *orphan, const char *names);
 
 /* One look for some orphans, sorted by their names. What it sees stands in them: who is seen once
  * is not looked for any more. */
