@@ -114,8 +114,11 @@ bool vdisk_is_safe(uint64_t offset)
 
 uint32_t vfile_lines_len(const struct vfile *vfile)
 {
-	uint32_t len = vfile->len;
+	const char *zero = world->boots > 1 ? memchr(vfile->data, '\0', vfile->len) : NULL;
+	uint32_t len = zero ? (uint32_t)(zero - vfile->data) : vfile->len;
 
+	while (zero && len > 0 && vfile->data[len - 1] != '\n')
+		len--;
 	while (len > 0 && vfile->data[len - 1] == ' ')
 		len--;
 	return len;

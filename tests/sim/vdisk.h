@@ -35,7 +35,7 @@ const struct vfile *vdisk_unsafe(uint64_t offset);
 /* Returns true if a power failure leaves the log up to `offset`, or a later checkpoint. */
 bool vdisk_is_safe(uint64_t offset);
 
-/* Returns the length of a file of the log without its padding. */
+/* Returns the length of a file of the log without its padding. It ends before a line in which a power failure has left zeros. */
 uint32_t vfile_lines_len(const struct vfile *vfile);
 
 /* Returns true if the disk is filled and the log may rightly have no room: its state is large for its reserve, a quarantined
