@@ -91,6 +91,19 @@ static void an_outcome_comes_with_the_close(void)
 	all_show("l", OUTCOME_SIGNAL + 15);
 }
 
+/* One batch passes both the time of the retry and the end of the cooldown. The retry came first, and begins no cooldown. */
+static void a_retry_comes_just_before_the_end(void)
+{
+	struct request *retry;
+
+	job_ends(holder(0, "d@every=2s"), OUTCOME_EXIT + 3);
+	retry = waiter(1, "d@every=1m,retry=1900ms");
+	hosts_each(host)
+		host_strike(host, BLOW_PAUSE, 3 * SECOND);
+	job_ends(succeeds(retry), OUTCOME_EXIT);
+	holder(2, "d@every=2s,try");
+}
+
 static void one_host_retries(void)
 {
 	const char *const spec = "e@every=1m,retry=10s";
@@ -116,6 +129,7 @@ static void one_host_retries(void)
 	expect(!second->done);
 	pass(6 * SECOND);
 	expect(second->done);
+	a_retry_comes_just_before_the_end();
 }
 
 void (*const job_stories[])(void) = {

@@ -12,6 +12,10 @@ static struct terms {
 	uint64_t slots[128][SLOTS];   /* by name and number: the token of the holder, or 0 */
 	uint64_t latest,
 		next_latest; /* fate::place of the newest `latest`, before and with this batch */
+	uint64_t granted;    /* the token of the last grant in the log */
+	struct ended {
+		uint64_t token, granted; /* of a cooldown, and of the last grant before its end */
+	} ended[128];                    /* by the cooldown's first name */
 } terms;
 
 /* The holds that the current batch asks to end with an outcome. */
@@ -99,6 +103,10 @@ void judge_line(struct bytes line)
 	must(record_read(&scan, &record, NULL, NULL) == OK, "a line cannot be read");
 	if (record.kind == RECORD_RELEASE || record.kind == RECORD_AUTO_PRUNE)
 		outcome_check(&record);
+	if (record.kind == RECORD_ACQUIRE)
+		terms.granted = record.token;
+	if (record.kind == RECORD_COOLDOWN_END || record.kind == RECORD_COOLDOWN_BREAK)
+		terms.ended[(int)*record.names] = (struct ended){record.token, terms.granted};
 	switch (record.kind) {
 	case RECORD_ACQUIRE: slots_take(&record); break;
 	case RECORD_RELEASE:
@@ -130,17 +138,26 @@ static bool is_void(struct request *grant)
 	return grant->cools.withdrawn;
 }
 
+/* Returns the token of the cooldown that was in force at a grant, or 0. It may have ended later in the same batch. */
+static uint64_t cooldown_at_grant(const char *names, uint64_t token)
+{
+	const struct ended *ended = &terms.ended[(int)*names];
+	struct obstacle found;
+
+	if (token <= ended->granted)
+		return ended->token;
+	return obstacle_cooldown(observer->engine, names, &found) ? found.token : 0;
+}
+
 /* Returns true if a grant is a retry: the cooldown is still that of an earlier grant. */
 static bool retry_check(const struct request *request, uint64_t token)
 {
 	struct request *first = terms.cooling[(int)*request->spec.names];
-	struct obstacle found;
+	const uint64_t cooldown = cooldown_at_grant(request->spec.names, token);
 
-	if (!request->spec.retry_ms || !first || first == request ||
-		!obstacle_cooldown(observer->engine, request->spec.names, &found) ||
-		found.token == token)
+	if (!request->spec.retry_ms || !first || first == request || !cooldown || cooldown == token)
 		return false;
-	must(found.token == first->cools.token &&
+	must(cooldown == first->cools.token &&
 			strcmp(first->spec.names, request->spec.names) == 0 &&
 			world.now >= first->cools.run + term_of(request->spec.retry_ms),
 		"#%u retries too soon after #%u", TICKET(request), TICKET(first));
