@@ -52,13 +52,13 @@ void lead_update(struct cluster *cluster, const struct session *own)
 		cluster->membership->lead_ns = lead_ns;
 }
 
-/* See machine::anchor. */
+/* See machine::anchor. A new server has the number 0 until it has found its session, and 0 exempts no host. */
 void lead_limit(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;
 	const struct machine *machine = cluster->machine;
 	const int64_t most_ns = (int64_t)(machine->now.mono_ns + AHEAD_NS - cluster->now.boot_ns);
-	const bool own = machine->anchor.host == cluster->own.number;
+	const bool own = machine->anchor.host && machine->anchor.host == cluster->own.number;
 
 	if (machine->anchor.count > membership->count + own && membership->lead_ns > most_ns)
 		membership->lead_ns = most_ns;
