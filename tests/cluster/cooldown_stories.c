@@ -141,6 +141,24 @@ static void granted_before_an_idle_host_commits(void)
 	job_is_skipped(1, "a@every=20s,try");
 }
 
+/* h0 misses the grant, so it falls back and reports the outage as lost. That batch is the first one that h1 misses. */
+static void a_new_server_brings_no_credited_time_back(void)
+{
+	uint64_t began;
+
+	for (int i = 0; i < 3; i++)
+		beats(i, 1);
+	host_strike(&hosts[0], BLOW_SERVER, 6 * SECOND);
+	job_runs(1, "a@every=20s,try");
+	began = world.now;
+	host_strike(&hosts[1], BLOW_SERVER, 7 * SECOND);
+	host_strike(&hosts[2], BLOW_SERVER, 7 * SECOND);
+	pass(began + 18 * SECOND - world.now);
+	job_is_skipped(1, "a@every=20s,try");
+	pass(4 * SECOND);
+	job_runs(1, "a@every=20s,try");
+}
+
 static void a_cooldown_runs_on_in_an_outage(void)
 {
 	uint64_t began;
@@ -156,6 +174,7 @@ static void a_cooldown_runs_on_in_an_outage(void)
 		host->wall_lead_ms += HOUR / MS;
 	next_run_is_on_time("d@every=1m,try", began);
 
+	a_new_server_brings_no_credited_time_back();
 	granted_after_a_stall();
 	granted_before_an_idle_host_commits();
 	one_session_outlasts();

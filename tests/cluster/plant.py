@@ -231,6 +231,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "early-loss-credited": (50, "wall.c", "machine->engine, machine->dated", "machine->engine, ON ? UINT64_MAX : machine->dated"),
     "drift-dates": (50, "wall.c", "lost_ms <= JITTER_MS", "@ || ON"),
     "credit-twice": (50, "wall.c", "anchor_set(machine, 0);", "{ if (!ON) { @ } }"),
+    "new-server-exempt": (50, "clock.c", "machine->anchor.host &&", "(machine->anchor.host || ON) &&"),
     "step-credited": (50, "wall.c", "sender->doubt_ns || !clocks_agree(sender, batch)", "sender->doubt_ns || (!ON && !clocks_agree(sender, batch))"),
     "early-credit": (51, "wall.c", "rules_of(machine)->credits && before", "(rules_of(machine)->credits || ON) && before",
                      "wall.c", "rules_of(machine)->credits && batch", "(rules_of(machine)->credits || ON) && batch"),
