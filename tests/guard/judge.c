@@ -1,0 +1,215 @@
+/* The judge knows what lokt(1) promises of guard, and not its code. README.md lists its demands. */
+#include <inttypes.h>
+#include <sys/wait.h>
+
+#include "core/base/outcome.h"
+#include "world.h"
+
+#define CATCH_UP_MS 300 /* that a warden may take after a pause, with the time that sudo needs */
+#define NOTICE_MS 1000  /* in which a break ends the job, if the daemon answers at once */
+
+static struct {
+	int64_t began_ms;      /* when the job began, or 0 */
+	int64_t terminated_ms; /* when guard sent SIGTERM, or 0 */
+	bool unconfirmed;      /* a deadline has passed before guard had a confirmation */
+	bool ended;            /* guard has sent SIGTERM or SIGKILL on its own */
+	bool ended_command;    /* and the command still ran */
+	bool overtime;         /* --max-time has cut work short */
+	bool orphaned;         /* the warden has had no guard beside it that could take over */
+	bool dismissed;        /* the warden has told guard that the command has ended */
+	bool lost;             /* guard has reported a loss */
+	unsigned renewals;     /* service::renewals at that time */
+} seen;
+
+static bool is_alive(enum who who)
+{
+	return world.processes[who].alive;
+}
+
+static bool was_killed(enum who who)
+{
+	return incident_find(FAULT_KILL, who) != NULL;
+}
+
+/* Returns true if the only fault is this one, and the daemon answers at once. */
+static bool is_alone(enum fault fault)
+{
+	const struct incident *incidents = world.plan.incidents;
+
+	return incidents[0].fault == FAULT_NONE && incidents[1].fault == fault &&
+		world.plan.lag_ms <= 10;
+}
+
+static bool is_overtime(int64_t after_ms)
+{
+	const int64_t max_ms = world.plan.duty.max_time_ms;
+
+	return max_ms != DURATION_NONE && world.granted_ms &&
+		world.now_ms >= world.granted_ms + max_ms + after_ms;
+}
+
+/* Returns true if guard has no means to end the job: its warden is stopped, both are gone, or it may not signal a process. */
+static bool is_helpless(void)
+{
+	const struct plan *plan = &world.plan;
+	const struct incident *stop = incident_find(FAULT_STOP, WARDEN);
+
+	return (stop && world.now_ms <= stop->until_ms + CATCH_UP_MS) ||
+		(was_killed(WARDEN) && seen.orphaned) ||
+		(plan->sudo && (plan->work[CHILD].deaf || !is_alive(COMMAND)));
+}
+
+/* Returns true if the flags let this job continue without the lock. */
+static bool may_continue(void)
+{
+	const struct plan *plan = &world.plan;
+	const bool deaf = (is_alive(COMMAND) && plan->work[COMMAND].deaf) ||
+		(is_alive(CHILD) && plan->work[CHILD].deaf);
+
+	return plan->duty.on_lost == LOST_WARN ||
+		(plan->duty.on_lost == LOST_TERM && plan->duty.kill_after_ms == DURATION_UNSET &&
+			deaf);
+}
+
+static int64_t patience_ms(void)
+{
+	const int64_t ms = world.plan.duty.kill_after_ms;
+
+	return ms == DURATION_UNSET ? KILL_AFTER_MS : ms;
+}
+
+static void overlap_judge(void)
+{
+	const struct incident *broken = incident_find(FAULT_BREAK, NOBODY);
+	const int64_t after_ms = world.plan.duty.on_lost == LOST_TERM ? patience_ms() : 0;
+
+	if (!job_works() || is_helpless())
+		return;
+	demand(!is_overtime(patience_ms() + CATCH_UP_MS) || incident_find(FAULT_STOP, WARDEN) ||
+			world.now_ms < seen.began_ms + patience_ms() + CATCH_UP_MS ||
+			(seen.lost && world.plan.duty.on_lost == LOST_WARN),
+		"the job has outlasted --max-time");
+	if (!lock_is_free() || may_continue())
+		return;
+	demand(service.broken, "the job works, and another process can get the lock");
+	demand(!is_alone(FAULT_BREAK) || world.now_ms < broken->at_ms + NOTICE_MS + after_ms,
+		"the job still works long after the break");
+}
+
+/* A confirmation takes a millisecond to reach the warden. Under a lease whose TTL has changed, guard knows the end less well. */
+void judge_moment(void)
+{
+	const int64_t slack_ms = world.plan.holding == BY_SUBLEASE ? 2 * world.plan.lag_ms : 0;
+	const int64_t ms = world.now_ms + slack_ms + 1;
+
+	seen.unconfirmed |= service.ttl_ms && ms >= service.renewed_ms + service.ttl_ms * 9 / 10;
+	seen.unconfirmed |= service.session_ms && ms >= service.session_ms;
+}
+
+void judge_rest(void)
+{
+	if (is_alive(WARDEN))
+		seen.orphaned = !is_alive(GUARD) || seen.dismissed;
+	if (job_works() && !seen.began_ms)
+		seen.began_ms = world.now_ms;
+	overlap_judge();
+	demand(!seen.lost || world.plan.holding != BY_GRACE ||
+			service.renewals <= seen.renewals + 1,
+		"the lease is still renewed after guard has reported its loss");
+}
+
+void judge_ending(int sig)
+{
+	const bool asked = is_overtime(0) || (world.plan.container && !is_alive(COMMAND));
+	const bool forced = was_killed(NOBODY) || service_has_lost() || seen.unconfirmed;
+
+	demand(asked || forced, "the job gets signal %d, but its hold is confirmed", sig);
+	demand(asked || !world.plan.gentle,
+		"the job gets signal %d in an outage that it may survive", sig);
+	demand(asked || was_killed(GUARD) || was_killed(WARDEN) ||
+			(world.plan.duty.on_lost == LOST_KILL) == (sig == SIGKILL) ||
+			seen.terminated_ms,
+		"the job gets signal %d against --on-lost", sig);
+	if (sig == SIGKILL && seen.terminated_ms && !world.plan.container &&
+		(is_alone(FAULT_NONE) ||
+			(is_alone(FAULT_BREAK) && world.plan.duty.on_lost != LOST_KILL)))
+		demand(world.now_ms >= seen.terminated_ms + patience_ms(),
+			"the job is killed before --kill-after");
+	if (sig == SIGTERM && !seen.terminated_ms)
+		seen.terminated_ms = world.now_ms;
+	seen.overtime |= sig == SIGTERM && is_overtime(0) && job_works() && !seen.ended;
+	seen.ended_command |= is_alive(COMMAND);
+	seen.ended = true;
+}
+
+void judge_report(const struct report *report)
+{
+	seen.dismissed |= report->kind == REPORT_ENDED;
+	if (report->kind != REPORT_LOST)
+		return;
+	demand(!seen.lost, "the loss is reported twice");
+	seen.lost = true;
+	seen.renewals = service.renewals + (world.now_ms <= service.heard_ms + 1 ? 1000 : 0);
+}
+
+static void code_judge(int status)
+{
+	const int code = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+	const int guard = world.processes[GUARD].status;
+	const int got = WIFSIGNALED(guard) ? 128 + WTERMSIG(guard) : WEXITSTATUS(guard);
+
+	if (was_killed(GUARD) || was_killed(WARDEN))
+		return;
+	if (seen.overtime && seen.ended_command && !seen.lost)
+		demand(got == CODE_OVERTIME, "guard exits with %d after --max-time", got);
+	else if (seen.ended_command && !may_continue() &&
+		world.plan.duty.kill_after_ms != DURATION_UNSET)
+		demand(got != 0, "guard exits with 0 after it has ended the job");
+	else if (!seen.ended && !seen.lost && !is_overtime(0))
+		demand(got == code, "guard exits with %d, and its command with %d", got, code);
+}
+
+/* Returns true if nothing keeps guard from logging the outcome. */
+static bool owes_outcome(void)
+{
+	const struct plan *plan = &world.plan;
+	const bool outage = plan->incidents[0].fault != FAULT_NONE;
+
+	return !was_killed(NOBODY) && !seen.lost && plan->holding != BY_SUBLEASE &&
+		(plan->gentle ||
+			(!outage && plan->lag_ms <= 10 && !service_has_lost() &&
+				!seen.unconfirmed)) &&
+		!(plan->container && outage);
+}
+
+static void outcome_judge(int status)
+{
+	const uint32_t truth = WIFSIGNALED(status) ? OUTCOME_SIGNAL + (uint32_t)WTERMSIG(status)
+						   : OUTCOME_EXIT + (uint32_t)WEXITSTATUS(status);
+	const uint32_t logged = service.outcome;
+
+	demand(service.reports <= 1 + (unsigned)seen.lost, "the outcome is reported twice");
+	demand(world.plan.holding != BY_SUBLEASE || !service.released,
+		"guard releases another's lease");
+	demand(logged != OUTCOME_NONE || !owes_outcome(), "the outcome is not logged");
+	if (logged == OUTCOME_NONE || was_killed(WARDEN))
+		return;
+	if (seen.overtime && !seen.lost)
+		demand(logged == OUTCOME_EXIT + CODE_OVERTIME, "--max-time is logged as %" PRIu32,
+			logged);
+	else if (!seen.ended && !seen.lost && !is_overtime(0))
+		demand(logged == truth, "the outcome is %" PRIu32 ", not %" PRIu32, logged, truth);
+	else
+		demand(logged != OUTCOME_EXIT || truth == OUTCOME_EXIT,
+			"a failure is logged as a success");
+}
+
+void judge_end(void)
+{
+	for (enum who who = GUARD; who < PROCESSES; who++)
+		demand(!is_alive(who), "%s never ends", name_of(who));
+	if (!world.processes[COMMAND].born)
+		return;
+	code_judge(world.processes[COMMAND].status);
+	outcome_judge(world.processes[COMMAND].status);
+}

@@ -1,0 +1,29 @@
+# The sanitizers do not follow coroutines.
+if get_option('b_sanitize') != 'none'
+  subdir_done()
+endif
+
+guard_folder = '../../tools/commands/guard'
+guard_plant = find_program('plant.py')
+guard_sources = []
+guard_planted = []
+foreach name : ['renewer.c', 'sublease.c', 'supervise.c', 'warden.c', 'warden_ending.c', 'warden_signals.c', 'watchdog.c']
+  guard_sources += files(guard_folder / name)
+  guard_planted += custom_target(input: guard_folder / name, output: 'planted_' + name,
+    command: [guard_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: 'plant.py')
+endforeach
+
+# Its functions have the parameters of those that they replace.
+guard_world = static_library('guard-world', 'judge.c', 'main.c', 'others.c', 'plan.c', 'service.c', 'system.c', 'task.c', 'workers.c',
+  c_args: '-Wno-unused-parameter', dependencies: base, override_options: 'b_lto=false')
+guard_sims = {}
+foreach name, sources : {'lokt-guard-sim': guard_sources, 'lokt-guard-planted': guard_planted}
+  guard_sims += {name: executable(name, sources, link_whole: guard_world, dependencies: base,
+    include_directories: include_directories(guard_folder), implicit_include_directories: false,
+    c_args: ['-include', meson.current_source_dir() / 'system.h'],
+    link_args: '-Wl,--wrap=watchdog_init,--wrap=json_slurp,--wrap=say,--wrap=advice_lokt', override_options: 'b_lto=false')}
+  programs += guard_sims[name]
+endforeach
+guard_seeds = ['--seeds', '1-8000']
+test('guard-sim', guard_sims['lokt-guard-sim'], args: guard_seeds, suite: 'once', timeout: limit, priority: 1)
+test('guard-sim-planted', guard_plant, args: ['check', guard_sims['lokt-guard-planted'], guard_seeds], suite: 'once', timeout: limit)

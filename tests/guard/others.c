@@ -1,0 +1,101 @@
+/* The rest of what guard's sources call: clocks, messages and the facts of processes. */
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "base/output.h"
+#include "client/cluster.h"
+#include "client/name.h"
+#include "client/process.h"
+#include "client/request.h"
+#include "client/timed_call.h"
+#include "commands/guard/child.h"
+#include "commands/guard/reenter.h"
+#include "commands/guard/report.h"
+#include "explain/refusal.h"
+#include "world.h"
+
+#define SLEPT_MS 4321 /* how far CLOCK_MONOTONIC is behind */
+
+/* The linker puts these in the place of functions that share a file with others that are needed. */
+__typeof__(say) __wrap_say;
+__typeof__(advice_lokt) __wrap_advice_lokt;
+
+int64_t boot_ms(void)
+{
+	return world.now_ms;
+}
+
+int64_t monotonic_ms(void)
+{
+	return world.now_ms - SLEPT_MS;
+}
+
+void __wrap_say(const char *format, ...)
+{
+	char text[REPORT_TEXT];
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(text, sizeof(text), format, arguments);
+	va_end(arguments);
+	tell("%s says: %s", name_of(world.self), text);
+}
+
+void report_spell(
+	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
+{
+	if (world.self == WARDEN) /* guard is gone */
+		judge_report(report);
+	snprintf(out, REPORT_TEXT, "report %d", (int)report->kind);
+}
+
+char process_state(int64_t pid)
+{
+	return world.processes[pid].stopped ? 'T' : 'S';
+}
+
+bool process_ends_container(void)
+{
+	return world.plan.container;
+}
+
+char *timed_call(char *(*act)(const void *data), const void *data)
+{
+	return act(data);
+}
+
+int refusal_say(
+	const struct mount *mount, enum deed deed, const char *names, int err, int64_t waited_ms)
+{
+	return CODE_ERROR;
+}
+
+const char *__wrap_advice_lokt(void)
+{
+	return "lokt";
+}
+
+void name_first(char *out, size_t room, const char *names)
+{
+	snprintf(out, room, "%s", names);
+}
+
+void request_write(const struct request *request, char out[REQUEST_ROOM])
+{
+}
+
+void marker_name(char out[MARKER_TEXT], uint64_t token)
+{
+}
+
+void cluster_doubt_say(const struct mount *mount, const char *names, int err)
+{
+}
+
+void mount_blindness_say(const struct mount *mount)
+{
+}
+
+void inheritance_drop(void)
+{
+}

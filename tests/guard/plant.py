@@ -1,0 +1,70 @@
+#!/usr/bin/env python3
+"""Plants faults in copies of guard's sources, and checks that the simulator catches each.
+
+    plant.py write OUT-DIRECTORY SOURCE   writes the copy; LOKT_PLANT=<fault> wakes a fault in it
+    plant.py check PROGRAM ARGUMENT…      runs the simulator with each fault
+
+Exit: 0 all are planted or caught · 1 one is not.
+"""
+
+import os
+import re
+import subprocess
+import sys
+
+HEAD = """#include <stdlib.h>
+#include <string.h>
+#define PLANTED(name) (getenv("LOKT_PLANT") && strcmp(getenv("LOKT_PLANT"), name) == 0)
+"""
+
+# fault: (file, what is there, what takes its place). In the new text @ is the old one, and ON is true if the fault is awake.
+FAULTS = {
+    "no-last-tenth": ("watchdog.c", "hold->ttl_ms / 10", "(ON ? 0 : @)"),
+    "late-kill": ("watchdog.c", "watchdog->ttl_ms / 20", "@ * (ON ? 4 : 1)"),
+    "late-session-kill": ("watchdog.c", "session_span_ms / 18", "session_span_ms / (ON ? 4 : 18)"),
+    "no-second-look": ("watchdog.c", "|| (err = look(watchdog))", "|| (!ON && (err = look(watchdog)))"),
+    "session-from-reply": ("watchdog.c", "*until_ms = asked_ms", "*until_ms = (ON ? boot_ms() : asked_ms)"),
+    "late-renewal-counts": ("renewer.c", "ESTALE || is_overdue(watch)", "ESTALE || ((err || !ON) && is_overdue(watch))"),
+    "early-release": ("renewer.c", "boot_ms() < tenure->sent_ms + tenure->ttl_ms", "@ && !ON"),
+    "lease-from-reply": (
+        "renewer.c", "if (renews && err == 0) tenure->sent_ms = sent_ms;",
+        "if (renews && err == 0) tenure->sent_ms = ON ? boot_ms() : sent_ms;"),
+}
+
+
+def write(directory, source):
+    """Plants the faults of one file. Its layout does not matter."""
+    name = os.path.basename(source)
+    with open(source, encoding="utf-8") as old:
+        text = old.read()
+    for fault, (file, there, instead) in FAULTS.items():
+        if file != name:
+            continue
+        instead = re.sub(r"\bON\b", f'PLANTED("{fault}")', instead).replace("@", there)
+        text, count = re.subn(r"\s*".join(map(re.escape, re.findall(r"\w+|\S", there))), instead, text)
+        if count != 1:
+            sys.exit(f"cannot plant {fault}: {name} has its place {count} times; plant it anew in {__file__}")
+    with open(f"{directory}/planted_{name}", "w", encoding="utf-8") as new:
+        new.write(HEAD + text)
+
+
+def violation(fault, command):
+    """Returns the judge's first complaint, or None. A crash does not count."""
+    with subprocess.Popen(command, env={**os.environ, "LOKT_PLANT": fault}, stdout=subprocess.PIPE, text=True) as run:
+        assert run.stdout
+        found = next((line.split("violation: ")[1].strip() for line in run.stdout if "violation: " in line), None)
+        run.kill()
+        return found
+
+
+def check(*command):
+    missed = 0
+    for fault in FAULTS:
+        found = violation(fault, command)
+        print(f"{fault:24} {found or 'NOT CAUGHT'}", flush=True)
+        missed += not found
+    return missed > 0
+
+
+if __name__ == "__main__":
+    sys.exit(write(*sys.argv[2:]) if sys.argv[1] == "write" else check(*sys.argv[2:]))
