@@ -19,9 +19,9 @@ HEAD = """#include <stdlib.h>
 
 # fault: (file, what is there, what takes its place). In the new text @ is the old one, and ON is true if the fault is awake.
 FAULTS = {
-    "no-last-tenth": ("watchdog.c", "hold->ttl_ms / 10", "(ON ? 0 : @)"),
-    "late-kill": ("watchdog.c", "watchdog->ttl_ms / 20", "@ * (ON ? 4 : 1)"),
-    "late-session-kill": ("watchdog.c", "session_span_ms / 18", "session_span_ms / (ON ? 4 : 18)"),
+    "no-last-tenth": ("margin.c", "ttl_ms - margin_ms(ttl_ms)", "(ON ? ttl_ms : @)"),
+    "late-kill": ("margin.c", "lost_ms + margin_ms(ttl_ms) / 2", "@ * (ON ? 4 : 1)"),
+    "late-session-kill": ("margin.c", "margin_ms(span_ms * 10 / 9) / 2", "(ON ? span_ms / 4 : @)"),
     "no-second-look": ("watchdog.c", "|| (err = look(watchdog))", "|| (!ON && (err = look(watchdog)))"),
     "session-from-reply": ("watchdog.c", "*until_ms = asked_ms", "*until_ms = (ON ? boot_ms() : asked_ms)"),
     "late-renewal-counts": ("renewer.c", "ESTALE || is_overdue(watch)", "ESTALE || ((err || !ON) && is_overdue(watch))"),

@@ -321,6 +321,14 @@ cJSON *mount_status(const struct mount *mount, const char *name)
 	return call_end("the status", err == ESTALE ? 0 : err) ? NULL : json_parse(text);
 }
 
+/* Answers for the status of a cluster's lock. */
+__typeof__(json_read) __wrap_json_read;
+
+cJSON *__wrap_json_read(const char *path)
+{
+	return json_parse("{\"holder\":{\"host_id\":1}}");
+}
+
 int mount_status_path(const struct mount *mount, const char *name, char path[PATH_MAX])
 {
 	strcpy(path, "status");

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/json.h"
 #include "client/request.h"
 #include "commands/guard/sublease.h"
 #include "commands/guard/supervise.h"
@@ -365,13 +366,11 @@ int __wrap_watchdog_init(struct watchdog *watchdog, const struct mount *mount, c
 	return __real_watchdog_init(watchdog, mount, names, hold, tenure);
 }
 
-/* Answers for /proc/self/fdinfo, which lists the files in the epoll set, and for the status of a cluster's lock. */
-char *__wrap_json_slurp(const char *path);
+/* Answers for /proc/self/fdinfo, which lists the files in the epoll set. */
+__typeof__(json_slurp) __wrap_json_slurp;
 
 char *__wrap_json_slurp(const char *path)
 {
-	if (strncmp(path, "/proc/", strlen("/proc/")) != 0)
-		return strdup("{\"holder\":{\"host_id\":1}}");
 	return strdup(kernel.listens && fd_is_open(FD_HOLD) ? "tfd: 1\ntfd: 2\n" : "tfd: 1\n");
 }
 

@@ -24,7 +24,6 @@
 /* Reads the line of the hold, with its token and TTL, into `line` too. As hold_look(). */
 static int hold_read(struct hold *hold, char line[HOLD_LINE])
 {
-	uint64_t ttl = 0;
 	ssize_t n;
 
 	do {
@@ -33,23 +32,27 @@ static int hold_read(struct hold *hold, char line[HOLD_LINE])
 	if (n < 0)
 		return errno;
 	line[n] = '\0';
-	json_u64(line, "token", &hold->token);
-	json_u64(line, "pid", &hold->pid);
-	json_u64(line, "ttl_ms", &ttl);
-	if (strstr(line, "\"ttl_ms\":")) /* a host that is loading its state leaves it out */
-		hold->ttl_ms = (int64_t)ttl;
-	return strstr(line, "\"state\":\"lost\"") ? ESTALE : 0;
+	cJSON *object = json_parse(line);
+	const int err = !object ? EBADMSG : json_is(object, "state", "held") ? 0 : ESTALE;
+
+	json_u64(line, "token", &hold->token); /* cJSON would round one above 2^53 */
+	/* A host that is loading its state leaves these out. */
+	hold->pid = (uint64_t)json_int(object, "pid", (int64_t)hold->pid);
+	if (cJSON_HasObjectItem(object, "ttl_ms"))
+		hold->ttl_ms = json_int(object, "ttl_ms", 0);
+	cJSON_Delete(object);
+	return err;
 }
 
 /* How long ago the grant of a fresh hold was: not when open(2) returned, for on a busy machine
  * much of a short TTL is over before the process runs again. At most since `start_ms`. */
 static int64_t grant_age_ms(const char *line, int64_t start_ms)
 {
-	static const char key[] = "\"acquired_ts\":\"";
-	const char *stamp = strstr(line, key);
-	int64_t age = stamp ? moment_age_ms(stamp + strlen(key)) : -1,
-		most = monotonic_ms() - start_ms;
+	cJSON *object = json_parse(line);
+	const int64_t age = moment_age_ms(json_text(object, "acquired_ts"));
+	const int64_t most = monotonic_ms() - start_ms;
 
+	cJSON_Delete(object);
 	return age >= 0 && age < most ? age : most;
 }
 
@@ -183,16 +186,16 @@ int hold_renew_token(struct hold *hold, const struct mount *mount, const char *n
 /* The pid tells the hold from one with the same token in another state directory. */
 int hold_look_token(const struct hold *hold, const struct mount *mount, const char *name)
 {
-	char path[PATH_MAX], token[48], pid[48];
-	char *status = mount_status_path(mount, name, path) == 0 ? json_slurp(path) : NULL;
-	bool held;
+	char path[PATH_MAX];
+	cJSON *status = mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
+	bool held = false;
 
 	if (!status)
 		return errno;
-	snprintf(token, sizeof(token), "\"token\":%" PRIu64 ",", hold->token);
-	snprintf(pid, sizeof(pid), "\"pid\":%" PRIu64 ",", hold->pid);
-	held = strstr(status, token) && strstr(status, pid);
-	free(status);
+	json_each(holder, status, "holders")
+		held |= (double)json_int(holder, "token", 0) == (double)hold->token &&
+			json_int(holder, "pid", 0) == (int64_t)hold->pid;
+	cJSON_Delete(status);
 	return held ? 0 : ESTALE;
 }
 

@@ -161,17 +161,30 @@ static int absence_judge(const struct mount *mount, const char *name, const char
 	return err;
 }
 
+/* Returns true if one of the lines is that of a lease with this label. It cuts the text into its lines. */
+static bool lines_have_owner(char *lines, const char *label)
+{
+	bool found = false;
+
+	for (const char *line; !found && (line = strsep(&lines, "\n"));) {
+		cJSON *lease = json_parse(line);
+
+		found = json_is(lease, "owner", label);
+		cJSON_Delete(lease);
+	}
+	return found;
+}
+
 int lease_look(const struct mount *mount, const char *name, const char *label)
 {
 	const struct request request = request_of(name, label);
-	char member[LABEL_ROOM + 16];
 	struct lease lease;
 	const int err = file_open(&lease, mount, &request, O_RDONLY);
 
 	lease_close(&lease);
-	snprintf(member, sizeof(member), "\"owner\":\"%s\"", label);
-	return strstr(lease.line, member) ? 0
-					  : absence_judge(mount, name, label, err ? err : ENOENT);
+	return lines_have_owner(lease.line, label)
+		? 0
+		: absence_judge(mount, name, label, err ? err : ENOENT);
 }
 
 /* The kernel looks the name up each time, and the reply has the attributes. */

@@ -94,7 +94,7 @@ int grace_prepare(struct duty *duty, struct request *request)
 	if (!cluster)
 		return err;
 	caller_find(&caller, duty->mount, request->owner);
-	renewer->ttl_ms = duty->grace_ms + duty->grace_ms / 4;
+	renewer->ttl_ms = ttl_of_grace(duty->grace_ms);
 	request_adapt(request, renewer, wait_ms);
 	return label_for_run(renewer->label, caller.owner);
 }

@@ -20,9 +20,8 @@
 #include "client/timed_call.h"
 #include "sublease.h"
 
-#define LOOK_MS 400     /* between two looks for a break */
-#define RETRY_MS 250    /* between two attempts */
-#define CONFIRM_MS 1500 /* for a renewal after an outage, with its retries */
+#define LOOK_MS 400  /* between two looks for a break */
+#define RETRY_MS 250 /* between two attempts */
 
 /* From guard to the renewer. The reply is an errno. */
 enum renewer_op { RENEWER_OP_BEGIN = 1, RENEWER_OP_DISMISS, RENEWER_OP_AWAIT };
@@ -32,7 +31,7 @@ struct watch {
 	const struct renewer *renewer;
 	struct tenure *tenure;
 	int pipe, channel;  /* -1: closed */
-	int64_t due_ms;     /* of the next look; WATCHDOG_NEVER before the grant */
+	int64_t due_ms;     /* of the next look; NEVER before the grant */
 	int64_t begun_ms;   /* since when guard waits in renewer_begin(), or 0 */
 	int64_t granted_ms; /* lease_granted_ms() before the last look that succeeded, or 0 */
 };
@@ -89,7 +88,7 @@ static _Noreturn void lose(struct watch *watch, enum fate fate)
 static bool is_overdue(const struct watch *watch)
 {
 	return boot_ms() >= (watch->begun_ms ? watch->begun_ms + watch->tenure->ttl_ms
-					     : tenure_deadline_ms(watch->tenure));
+					     : tenure_deadlines(watch->tenure).lost_ms);
 }
 
 /* Returns as lease_look(). A sole holder still has its lease while the time of the grant is the same. */
@@ -106,23 +105,14 @@ static int look(struct watch *watch)
 	return err;
 }
 
-/* Returns the time between two renewals. The deadline is a tenth of the TTL later than --grace, and an outage may begin just
- * before a renewal. So that tenth must cover this time, and the renewal after the outage. */
-static int64_t pace_of(int64_t ttl_ms)
-{
-	const int64_t pace_ms = least(ttl_ms * 2 / 25, ttl_ms / 10 - CONFIRM_MS);
-
-	return pace_ms > ttl_ms / 40 ? pace_ms : ttl_ms / 40;
-}
-
 /* Renews the lease if that is due, and otherwise looks at it. A renewal that is confirmed after the deadline does not count,
  * since the warden has acted by then. */
 static void lease_tend(struct watch *watch)
 {
 	const struct renewer *renewer = watch->renewer;
 	struct tenure *tenure = watch->tenure;
-	const int64_t sent_ms = boot_ms(), pace_ms = pace_of(tenure->ttl_ms);
-	const bool renews = sent_ms - tenure->sent_ms >= pace_ms;
+	const int64_t sent_ms = boot_ms();
+	const bool renews = sent_ms >= tenure_deadlines(tenure).check_ms;
 	int err = 0;
 
 	if (renews)
@@ -133,16 +123,17 @@ static void lease_tend(struct watch *watch)
 		lose(watch, err == ESTALE ? FATE_REVOKED : FATE_GRACE);
 	if (renews && err == 0)
 		tenure->sent_ms = sent_ms;
-	if (watch->begun_ms && err == 0 && boot_ms() - tenure->sent_ms < tenure->ttl_ms / 10) {
+	if (watch->begun_ms && err == 0 &&
+		boot_ms() - tenure->sent_ms < margin_ms(tenure->ttl_ms)) {
 		watch->begun_ms = 0;
 		reply(watch, 0);
 	}
 	/* All renewers of a host look at the same moments, so the daemon wakes once for them. */
 	watch->due_ms = least((boot_ms() / LOOK_MS + 1) * LOOK_MS,
-		err ? boot_ms() + RETRY_MS : tenure->sent_ms + pace_ms);
+		err ? boot_ms() + RETRY_MS : tenure_deadlines(tenure).check_ms);
 }
 
-/* Does the same for --under-lease, which renews after a third of the TTL. */
+/* Does the same for --under-lease. */
 static void sublease_tend(struct watch *watch)
 {
 	struct tenure *tenure = watch->tenure;
@@ -150,14 +141,14 @@ static void sublease_tend(struct watch *watch)
 	if (sublease_look(watch->renewer, tenure) == ESTALE)
 		lose(watch, FATE_REVOKED);
 	const int64_t sent_ms = boot_ms();
-	const bool renewed = sent_ms - tenure->sent_ms >= tenure->ttl_ms / 3 &&
-		sublease_renew(watch->renewer) == 0;
+	const bool renewed =
+		sent_ms >= tenure_deadlines(tenure).check_ms && sublease_renew(watch->renewer) == 0;
 
 	if (is_overdue(watch))
 		lose(watch, FATE_GRACE);
 	if (renewed)
 		tenure->sent_ms = sent_ms;
-	watch->due_ms = boot_ms() + least(SUBLEASE_LOOK_MS, tenure->ttl_ms / 10);
+	watch->due_ms = boot_ms() + least(SUBLEASE_LOOK_MS, margin_ms(tenure->ttl_ms));
 }
 
 /* Returns false if no process has the end for writing. The job may write "renew" to it, which is not needed. */
@@ -201,7 +192,7 @@ static _Noreturn void watch_run(struct watch *watch)
 		struct pollfd fds[] = {{watch->pipe, POLLIN, 0}, {watch->channel, POLLIN, 0}};
 		const int64_t rest = watch->due_ms - boot_ms();
 
-		if (poll(fds, 2, watch->due_ms == WATCHDOG_NEVER ? -1 : rest > 0 ? (int)rest : 0))
+		if (poll(fds, 2, watch->due_ms == NEVER ? -1 : rest > 0 ? (int)rest : 0))
 			renewer_op_run(watch);
 		if (boot_ms() >= watch->due_ms && watch->renewer->token)
 			sublease_tend(watch);
@@ -246,8 +237,7 @@ int renewer_start(struct renewer *renewer, int *fd)
 	close(ends[renewer->pid == 0]);
 	close(channel[renewer->pid == 0]);
 	if (renewer->pid == 0)
-		watch_run(&(struct watch){
-			renewer, tenure, ends[0], channel[0], WATCHDOG_NEVER, 0, 0});
+		watch_run(&(struct watch){renewer, tenure, ends[0], channel[0], NEVER, 0, 0});
 	snprintf(renewer->link, sizeof(renewer->link), "pipe:[%ju]", (uintmax_t)st.st_ino);
 	renewer->tenure = tenure;
 	renewer->channel = channel[1];

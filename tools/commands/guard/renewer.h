@@ -47,12 +47,12 @@ struct renewer {
 	char link[32]; /* the pipe, as /proc/PID/fd shows it */
 };
 
-/* Returns when the job must be told to end. Rule "margin" of the cluster leaves the same tenth. */
-static inline int64_t tenure_deadline_ms(const struct tenure *tenure)
+/* Returns the deadlines of the lease. */
+static inline struct deadlines tenure_deadlines(const struct tenure *tenure)
 {
 	const int64_t ttl_ms = tenure->ttl_ms;
 
-	return tenure->sent_ms + ttl_ms - ttl_ms / 10;
+	return (tenure->variable ? ttl_deadlines : grace_deadlines)(tenure->sent_ms, ttl_ms);
 }
 
 /* Sleeps between two attempts that began at `start_ms`. Returns false if a blocked SIGTERM is pending, as from a service

@@ -28,7 +28,7 @@ static void grace_add(char out[REPORT_TEXT], int64_t ttl_ms)
 {
 	char grace[DURATION_TEXT];
 
-	duration_spell(grace, ttl_ms - ttl_ms / 5);
+	duration_spell(grace, grace_of_ttl(ttl_ms));
 	text_append(out, REPORT_TEXT, "an outage has outlasted the --grace of %s", grace);
 }
 

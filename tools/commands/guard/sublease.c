@@ -48,10 +48,11 @@ int sublease_look(const struct renewer *renewer, struct tenure *tenure)
 int sublease_renew(const struct renewer *renewer)
 {
 	struct lease lease;
-	uint64_t token = 0;
 	int err = lease_open(&lease, renewer->mount, renewer->name, renewer->label);
+	cJSON *line = json_parse(lease.line);
+	const uint64_t token = (uint64_t)json_int(line, "token", 0);
 
-	json_u64(lease.line, "token", &token);
+	cJSON_Delete(line);
 	if (err == 0)
 		err = token == renewer->token ? lease_renew(&lease, DURATION_UNSET) : ENOENT;
 	lease_close(&lease);

@@ -9,8 +9,6 @@
 #include "duty.h"
 #include "relay.h"
 
-#define NEVER WATCHDOG_NEVER
-
 /* Times are milliseconds of CLOCK_BOOTTIME. */
 struct warden {
 	const struct duty *duty;

@@ -33,49 +33,52 @@ static bool is_dead(int err)
 	return err == ENOTCONN || err == ECONNABORTED;
 }
 
+/* Returns the status of the mount, which the caller deletes, or NULL with errno set. */
+static cJSON *summary_read(const struct watchdog *watchdog)
+{
+	char *text = mount_summary(&watchdog->mount);
+	cJSON *summary = text ? json_parse(text) : NULL;
+
+	if (text && !summary)
+		errno = EBADMSG;
+	free(text);
+	return summary;
+}
+
 /* Reads until when this host's holds last. The time is taken first, so a slow reply only shortens the result. */
 static int session_read(struct watchdog *watchdog, int64_t *until_ms)
 {
 	const int64_t asked_ms = boot_ms();
-	char *text = mount_summary(&watchdog->mount);
-	uint64_t left_ms = 0;
+	cJSON *summary = summary_read(watchdog);
 
-	if (!text)
+	if (!summary)
 		return errno;
-	json_u64(text, "deadline_ms", &left_ms);
-	watchdog->loading = strstr(text, "\"state\":\"loading\"") != NULL;
-	free(text);
-	*until_ms = asked_ms + (int64_t)left_ms;
+	watchdog->loading = json_is(json_object(summary, "cluster"), "state", "loading");
+	*until_ms = asked_ms + json_int(json_object(summary, "cluster"), "deadline_ms", 0);
+	cJSON_Delete(summary);
 	return 0;
 }
 
-/* A deadline comes after nine tenths of a TTL, the hold's or the session's. The job must end in the middle of the last tenth. */
+/* Publishes the earlier of the deadlines, and sets the timer to it. */
 static void deadline_set(struct watchdog *watchdog)
 {
-	const int64_t session_ms = watchdog->session_ms;
-	const int64_t ms = least(session_ms, watchdog->expiry_ms);
+	const int64_t ms = least(watchdog->session.lost_ms, watchdog->ttl.lost_ms);
 	const struct itimerspec when = {.it_value = {ms / 1000, ms % 1000 * 1000000}};
 
-	if (ms == WATCHDOG_NEVER)
+	if (ms == NEVER)
 		return;
-	watchdog->overdue = ms == session_ms ? FATE_SESSION
-		: watchdog->tenure           ? FATE_GRACE
-					     : FATE_TTL;
-	watchdog->last_ms = least(session_ms + watchdog->session_span_ms / 18,
-		watchdog->expiry_ms + watchdog->ttl_ms / 20);
+	watchdog->overdue = ms == watchdog->session.lost_ms ? FATE_SESSION
+		: watchdog->tenure                          ? FATE_GRACE
+							    : FATE_TTL;
+	watchdog->last_ms = least(watchdog->session.kill_ms, watchdog->ttl.kill_ms);
 	watchdog->deadline_ms = ms;
 	timerfd_settime(watchdog->timer, TFD_TIMER_ABSTIME, &when, NULL);
 }
 
 /* The job may have changed the TTL since the last renewal. The hold then lasts at least as long as this says. */
-static void expiry_set(struct watchdog *watchdog)
+static struct deadlines hold_deadlines(const struct hold *hold)
 {
-	const struct hold *hold = &watchdog->hold;
-
-	if (hold->ttl_ms)
-		watchdog->expiry_ms = boot_ms() - monotonic_ms() + hold->since_ms + hold->ttl_ms -
-			hold->ttl_ms / 10;
-	deadline_set(watchdog);
+	return ttl_deadlines(boot_ms() - monotonic_ms() + hold->since_ms, hold->ttl_ms);
 }
 
 static bool has_descriptor(const struct watchdog *watchdog)
@@ -107,20 +110,18 @@ static int session_check(struct watchdog *watchdog)
 
 	if ((err = session_read(watchdog, &until_ms)) || (err = look(watchdog)))
 		return err;
-	if (until_ms > watchdog->session_ms || watchdog->session_ms == WATCHDOG_NEVER)
-		watchdog->session_ms = until_ms;
-	if (until_ms - boot_ms() > watchdog->session_span_ms)
-		watchdog->session_span_ms = until_ms - boot_ms();
+	if (watchdog->session.lost_ms > until_ms && watchdog->session.lost_ms != NEVER)
+		until_ms = watchdog->session.lost_ms;
+	if (until_ms - boot_ms() > watchdog->span_ms)
+		watchdog->span_ms = until_ms - boot_ms();
+	watchdog->session = session_deadlines(until_ms, watchdog->span_ms, boot_ms());
 	deadline_set(watchdog);
 	return 0;
 }
 
-/* Returns the time until the next renewal, which is due after a third of the TTL. */
-static int64_t renewal_ms(const struct watchdog *watchdog)
+static bool renewal_is_due(const struct watchdog *watchdog)
 {
-	const struct hold *hold = &watchdog->hold;
-
-	return hold->ttl_ms ? hold->since_ms + hold->ttl_ms / 3 - monotonic_ms() : WATCHDOG_NEVER;
+	return hold_deadlines(&watchdog->hold).check_ms <= boot_ms();
 }
 
 /* Returns true if a renewal is due, but guard is stopped. */
@@ -128,7 +129,7 @@ static bool is_suspended(const struct watchdog *watchdog)
 {
 	const pid_t guard = watchdog->guard;
 
-	return guard && renewal_ms(watchdog) <= 0 && process_state(guard) == 'T';
+	return guard && renewal_is_due(watchdog) && process_state(guard) == 'T';
 }
 
 static int renew(struct watchdog *watchdog)
@@ -142,7 +143,7 @@ static int renew(struct watchdog *watchdog)
 static int tenure_check(struct watchdog *watchdog)
 {
 	watchdog->ttl_ms = watchdog->tenure->ttl_ms;
-	watchdog->expiry_ms = tenure_deadline_ms(watchdog->tenure);
+	watchdog->ttl = tenure_deadlines(watchdog->tenure);
 	deadline_set(watchdog);
 	return watchdog->hung_up ? ESTALE : 0;
 }
@@ -157,15 +158,17 @@ static int check(struct watchdog *watchdog, bool in_doubt)
 		return tenure_check(watchdog);
 	/* The status of a lock waits during a load. So without a descriptor only session_check() looks, since it notices a load. */
 	if ((watchdog->cluster && has_descriptor(watchdog)) ||
-		(!watchdog->cluster && (in_doubt || watchdog->orphan || renewal_ms(watchdog) <= 0)))
+		(!watchdog->cluster && (in_doubt || watchdog->orphan || renewal_is_due(watchdog))))
 		err = look(watchdog);
 	if (err == 0 && watchdog->cluster)
 		err = session_check(watchdog);
-	if (err == 0 && renewal_ms(watchdog) <= 0 && !is_suspended(watchdog))
+	if (err == 0 && renewal_is_due(watchdog) && !is_suspended(watchdog))
 		err = renew(watchdog);
 	watchdog->ttl_ms = watchdog->hold.ttl_ms;
-	if (err != ESTALE)
-		expiry_set(watchdog);
+	if (err != ESTALE) {
+		watchdog->ttl = hold_deadlines(&watchdog->hold);
+		deadline_set(watchdog);
+	}
 	return err;
 }
 
@@ -205,7 +208,7 @@ static void revocation_weigh(struct watchdog *watchdog)
 	if (!event && lease && watchdog->tenure->variable) /* its owner's unlock is like a break */
 		event = history_last(
 			&watchdog->mount, "release", NULL, "token", (int64_t)watchdog->hold.token);
-	watchdog->last_ms = (lease ? event != NULL : event == NULL) ? WATCHDOG_NEVER : 0;
+	watchdog->last_ms = (lease ? event != NULL : event == NULL) ? NEVER : 0;
 	cJSON_Delete(event);
 	eventfd_write(watchdog->news, 1);
 }
@@ -231,19 +234,21 @@ static void judge(struct watchdog *watchdog, int err)
 /* Returns the time until the next check, after one that returned `err`. -1: none is needed. */
 static int rest_ms(const struct watchdog *watchdog, int err)
 {
-	int64_t rest = is_suspended(watchdog) ? IDLE_MS : renewal_ms(watchdog);
+	const int64_t now_ms = boot_ms();
+	const int64_t renewal_ms =
+		is_suspended(watchdog) ? now_ms + IDLE_MS : watchdog->ttl.check_ms;
+	const int64_t due_ms = least(renewal_ms, watchdog->session.check_ms);
+	int64_t rest = due_ms == NEVER ? NEVER : due_ms - now_ms;
 
 	if (watchdog->tenure)
-		rest = llabs(watchdog->expiry_ms - boot_ms()) / 3;
-	else if (watchdog->cluster)
-		rest = least(rest, (watchdog->session_ms - boot_ms()) / 3);
+		rest = llabs(watchdog->ttl.lost_ms - now_ms) / 3;
 	if (watchdog->closed)
 		rest = least(rest, IDLE_MS);
 	if (err)
 		rest = watchdog->orphan && !watchdog->hold.ttl_ms ? ORPHAN_MS : RETRY_MS;
 	else if (watchdog->orphan || (watchdog->tenure && watchdog->tenure->variable))
 		rest = least(rest, ORPHAN_MS);
-	return rest == WATCHDOG_NEVER ? -1 : rest > 0 ? (int)least(rest, INT_MAX) : 1;
+	return rest == NEVER ? -1 : rest > 0 ? (int)least(rest, INT_MAX) : 1;
 }
 
 /* Adds the hold to the epoll set, which asks the daemon. Returns 0 or an errno. */
@@ -331,22 +336,24 @@ static void *watchdog_run(void *data)
  * cluster. Returns 0 or an errno. */
 static int kind_find(struct watchdog *watchdog)
 {
-	const struct mount *mount = &watchdog->mount;
 	char path[PATH_MAX];
-	char *text = mount_status_path(mount, watchdog->name, path) == 0 ? json_slurp(path) : NULL;
+	cJSON *status = mount_status_path(&watchdog->mount, watchdog->name, path) == 0
+		? json_read(path)
+		: NULL;
 
-	if (!text || strstr(text, "\"holder\":null")) {
-		free(text);
-		text = mount_summary(mount);
+	if (!json_object(status, "holder")) {
+		cJSON_Delete(status);
+		status = summary_read(watchdog);
 	}
-	if (!text && errno != ENOLCK)
+	if (!status && errno != ENOLCK)
 		return errno;
-	if (!text)
+	if (!status)
 		say("%s: cannot read the status, so a cluster's deadline is not watched; raise "
 		    "max_views=",
 			watchdog->name);
-	watchdog->cluster = text && (strstr(text, "\"host_id\":") || strstr(text, "\"cluster\":"));
-	free(text);
+	watchdog->cluster = json_object(status, "cluster") ||
+		json_int(json_object(status, "holder"), "host_id", -1) >= 0;
+	cJSON_Delete(status);
 	return 0;
 }
 
@@ -367,8 +374,8 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 	struct epoll_event wake = {.events = EPOLLIN | EPOLLET};
 	int err;
 
-	*watchdog = (struct watchdog){.last_ms = WATCHDOG_NEVER,
-		.deadline_ms = WATCHDOG_NEVER,
+	*watchdog = (struct watchdog){.last_ms = NEVER,
+		.deadline_ms = NEVER,
 		.mount = *mount,
 		.hold = *hold,
 		.tenure = tenure,
@@ -376,8 +383,8 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		.borrowed = hold->fd < 0,
 		.listens = hold->fd < 0,
 		.orphan = hold->fd < 0,
-		.expiry_ms = WATCHDOG_NEVER,
-		.session_ms = WATCHDOG_NEVER};
+		.ttl = NO_DEADLINES,
+		.session = NO_DEADLINES};
 	snprintf(watchdog->name, sizeof(watchdog->name), "%.*s", (int)strcspn(names, "+"), names);
 	if ((watchdog->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC)) < 0 ||
 		(watchdog->news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0 ||

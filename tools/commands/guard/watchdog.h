@@ -16,6 +16,7 @@
 
 #include "client/hold.h"
 #include "client/mount.h"
+#include "margin.h"
 
 struct tenure;
 
@@ -31,14 +32,6 @@ enum fate {
 	FATE_RENEWER,  /* the process that renews that lease has died */
 };
 
-#define WATCHDOG_NEVER INT64_MAX
-
-/* Returns the earlier of two times. */
-static inline int64_t least(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 /* Times are milliseconds of CLOCK_BOOTTIME. */
 struct watchdog {
 	int timer; /* readable when watchdog_verdict() is due */
@@ -49,7 +42,7 @@ struct watchdog {
 	_Atomic bool undelivered; /* the outcome waits for the next daemon */
 	_Atomic int trouble;      /* the errno of the first check that failed */
 	_Atomic int64_t ttl_ms;   /* of the hold, as last seen */
-	_Atomic int64_t last_ms;  /* the job must have ended by then, or WATCHDOG_NEVER */
+	_Atomic int64_t last_ms;  /* the job must have ended by then, or NEVER */
 	_Atomic pid_t guard; /* the hold is not renewed while this process is stopped; 0: none */
 
 	/* The rest is private. */
@@ -64,9 +57,9 @@ struct watchdog {
 	int epoll, wake;
 	bool borrowed; /* the hold is another process's, so only its token is known */
 	bool listens, orphan, hung_up; /* the hold is in `epoll`; its mount is dead; it is lost */
-	int64_t expiry_ms;             /* the deadline that the TTL sets */
 	bool loading; /* the host's server was loading its state when the deadline was last read */
-	int64_t session_ms, session_span_ms; /* the host's deadline; the most that it was ahead */
+	struct deadlines ttl, session;
+	int64_t span_ms; /* the most that the session's deadline was ahead */
 };
 
 /* Finds out whether the mount is a cluster's, and sets the first deadline. `names` are those of the hold, which has no
