@@ -360,7 +360,7 @@ pid_t sim_fork(void)
 __typeof__(watchdog_init) __wrap_watchdog_init, __real_watchdog_init;
 
 int __wrap_watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
-	const struct hold *hold, const struct tenure *tenure)
+	const struct hold *hold, struct tenure *tenure)
 {
 	kernel.watchdog = watchdog;
 	return __real_watchdog_init(watchdog, mount, names, hold, tenure);

@@ -1,241 +1,403 @@
-/* See warden.h. Its main thread never calls the mount and never writes to a pipe, so nothing can make it miss a deadline. */
+/* The warden's decisions. See warden.h. */
 #include "warden.h"
 
-#include <errno.h>
-#include <poll.h>
-#include <string.h>
-#include <sys/eventfd.h>
-#include <sys/prctl.h>
-#include <sys/signalfd.h>
-#include <sys/socket.h>
+#include <assert.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/duration.h"
 #include "base/output.h"
-#include "client/process.h"
 #include "client/timed_call.h"
-#include "reenter.h"
-#include "warden_parts.h"
+#include "core/base/outcome.h"
 
-#define LEAVE_MS 250 /* how long guard waits for the rest of a job that was cut short */
-#define LEND_MS 250  /* between two calls of descriptor_offer() */
+#define AGAIN_MS 100  /* between two rounds of SIGKILL */
+#define ASKED_MS 1000 /* from SIGTERM to SIGKILL, for a parent such as sudo */
+#define STOP_MS 500   /* from SIGTSTP to SIGSTOP */
+#define LEAVE_MS 250  /* how long guard waits for the rest of a job that was cut short */
+#define LEND_MS 250   /* between two searches for a process that needs the warden's descriptor */
 
-static _Noreturn void warden_exit(struct warden *warden)
+#define EMIT(fx, ...) emit(fx, &(struct warden_effect){.kind = __VA_ARGS__})
+#define TELL(fx, ...) EMIT(fx, DO_TELL, .report = {.kind = __VA_ARGS__})
+
+static void emit(struct warden_effects *fx, const struct warden_effect *effect)
 {
-	relay_stop(&warden->relay);
-	outcome_await(warden);
-	/* Guard asks the renewer as soon as the channel closes, so the pipe must close first. */
-	if (warden->duty->renewer.tenure && !warden->watchdog->closed)
-		close(warden->duty->hold.fd);
-	_exit(0);
+	assert(fx->count < sizeof(fx->list) / sizeof(*fx->list));
+	fx->list[fx->count++] = *effect;
 }
 
-static void guard_part(struct warden *warden)
+/* Changes one of the four states, by the table in warden.h. */
+static void phase_set(enum phase *phase, enum phase to)
 {
-	inheritance_drop();
-	close(warden->channel);
-	warden->channel = -1;
-	warden->parting = GUARD_GONE;
-	warden->leave_ms = NEVER;
-	warden->watchdog->guard = 0;
+	static const unsigned next[GUARD_GONE + 1] = {
+		[COMMAND_RUNS] = 1 << COMMAND_STOPPED | 1 << COMMAND_IN_DOUBT | 1 << COMMAND_ENDED,
+		[COMMAND_STOPPED] = 1 << COMMAND_RUNS | 1 << COMMAND_IN_DOUBT | 1 << COMMAND_ENDED,
+		[COMMAND_IN_DOUBT] = 1 << COMMAND_ENDED,
+		[JOB_LIVES] = 1 << JOB_KILLED,
+		[JOB_KILLED] = 1 << JOB_ASKED | 1 << JOB_IMMUNE,
+		[JOB_ASKED] = 1 << JOB_KILLED,
+		[JOB_IMMUNE] = 1 << JOB_KILLED,
+		[HOLD_KEPT] = 1 << HOLD_TROUBLED | 1 << HOLD_LOST,
+		[HOLD_TROUBLED] = 1 << HOLD_LOST,
+		[GUARD_WAITS] = 1 << GUARD_KNOWS | 1 << GUARD_GONE,
+		[GUARD_KNOWS] = 1 << GUARD_LEAVES | 1 << GUARD_GONE,
+		[GUARD_LEAVES] = 1 << GUARD_GONE,
+	};
+
+	assert(to == *phase || (next[*phase] & 1U << to));
+	*phase = to;
 }
 
-static void guard_killed(struct warden *warden)
+struct warden warden_make(const struct duty *duty)
 {
-	const struct survivors survivors = job_finish(warden);
-
-	guard_part(warden);
-	if (survivors.count)
-		warden_tell(warden, (struct report){.kind = REPORT_KILLED, .survivors = survivors});
+	return (struct warden){.duty = duty,
+		.command = COMMAND_RUNS,
+		.job = JOB_LIVES,
+		.hold = HOLD_KEPT,
+		.guard = GUARD_WAITS,
+		.kill_ms = NEVER,
+		.stop_ms = NEVER,
+		.lend_ms = NEVER,
+		.leave_ms = NEVER,
+		.catch_up_ms = NEVER};
 }
 
-/* Lets go of the descriptor after a command that ended by itself, unless a guard --reenter still runs under the hold, or
- * the outcome may still change. */
-static void descriptor_offer(struct warden *warden)
-{
-	char marker[MARKER_TEXT];
+/* ---- ending the job ---- */
 
-	marker_name(marker, warden->duty->hold.token);
-	warden->lend_ms = boot_ms() + LEND_MS;
-	if (job_has_memfd(&warden->job, marker) || outcome_is_open(warden))
-		return;
+/* What a command has left without the descriptor is no part of its job, if the command has ended by itself. */
+static void bystanders_spare(const struct warden *warden, struct warden_effects *fx)
+{
+	if (warden->command >= COMMAND_IN_DOUBT && !warden->cut_short && warden->job == JOB_LIVES &&
+		warden->hold != HOLD_LOST)
+		EMIT(fx, DO_SPARE);
+}
+
+/* Under a CPU limit a busy job starves the search for its processes. So PID 1 stops its container during the first one. */
+static void job_finish(struct warden *warden, struct warden_effects *fx)
+{
+	EMIT(fx, DO_KILL, .ask = warden->kill_ms == NEVER,
+		.pause = warden->duty->init && warden->job == JOB_LIVES && !warden->last);
+	phase_set(&warden->job, JOB_KILLED);
+	warden->kill_ms = warden->now_ms + AGAIN_MS;
+}
+
+static void survivors_note(struct warden *warden, const struct survivors *survivors)
+{
+	const int64_t now_ms = warden->now_ms, last_ms = warden->verdict.last_ms;
+
+	warden->immune = survivors->count;
+	warden->kill_ms = now_ms + AGAIN_MS;
+	if (survivors->asked) {
+		phase_set(&warden->job, JOB_ASKED);
+		warden->kill_ms = last_ms > now_ms ? least(last_ms, now_ms + ASKED_MS)
+						   : now_ms + JOB_RELAY_MS;
+	} else if (survivors->count) {
+		phase_set(&warden->job, JOB_IMMUNE);
+	}
+}
+
+/* Sends SIGTERM to the job, and has it killed after `patience_ms`, unless that is DURATION_UNSET. */
+static void job_terminate(struct warden *warden, int64_t patience_ms, struct warden_effects *fx)
+{
+	EMIT(fx, DO_TERMINATE);
+	EMIT(fx, DO_SIGNAL, .sig = SIGCONT, .reach = REACH_NONE);
+	if (patience_ms != DURATION_UNSET)
+		warden->kill_ms = least(warden->kill_ms, warden->now_ms + patience_ms);
+}
+
+/* Returns when SIGKILL is due. --kill-after does not wait until another holder can get the lock. */
+static int64_t kill_due_ms(const struct warden *warden)
+{
+	const bool first = warden->kill_ms != NEVER && warden->job == JOB_LIVES;
+
+	return first ? least(warden->kill_ms, warden->verdict.last_ms) : warden->kill_ms;
+}
+
+/* Returns when the job is out of time, or NEVER. */
+static int64_t overtime_ms(const struct warden *warden)
+{
+	const struct duty *duty = warden->duty;
+
+	if (duty->max_time_ms == DURATION_NONE || warden->overtime || warden->job != JOB_LIVES)
+		return NEVER;
+	return duty->granted_ms + duty->max_time_ms;
+}
+
+static void overtime_begin(struct warden *warden, struct warden_effects *fx)
+{
+	const int64_t after_ms = warden->duty->kill_after_ms;
+
+	bystanders_spare(warden, fx);
+	warden->overtime = true;
+	warden->cut_short |= warden->guard == GUARD_WAITS;
+	job_terminate(warden, after_ms == DURATION_UNSET ? KILL_AFTER_MS : after_ms, fx);
+	TELL(fx, REPORT_OVERTIME);
+	EMIT(fx, DO_REVIVE); /* a stopped guard would keep the lock */
+}
+
+static void hold_lose(struct warden *warden, enum fate fate, struct warden_effects *fx)
+{
+	bystanders_spare(warden, fx);
+	if (warden->duty->on_lost == LOST_KILL)
+		job_finish(warden, fx);
+	else if (warden->duty->on_lost == LOST_TERM)
+		job_terminate(warden, warden->duty->kill_after_ms, fx);
+	phase_set(&warden->hold, HOLD_LOST);
+	warden->reported = false; /* the command may have succeeded, but the job has not */
+	TELL(fx, REPORT_LOST, .fate = fate, .ttl_ms = warden->verdict.ttl_ms);
+}
+
+/* ---- the outcome, and guard's return ---- */
+
+static int exit_code(const struct warden *warden)
+{
+	if (warden->overtime)
+		return CODE_OVERTIME;
+	return warden->kill_ms != NEVER && warden->code == CODE_OK ? CODE_ERROR : warden->code;
+}
+
+/* Returns true if the outcome is still to be reported. The hold of --reenter is an ancestor's, and so is its outcome. */
+static bool outcome_is_owed(const struct warden *warden)
+{
+	return !warden->reported && !warden->duty->reentered;
+}
+
+static void outcome_report(struct warden *warden, struct warden_effects *fx)
+{
+	assert(warden->command >= COMMAND_IN_DOUBT);
+	if (outcome_is_owed(warden))
+		EMIT(fx, DO_OUTCOME,
+			.outcome = warden->signal && !warden->overtime
+				? OUTCOME_SIGNAL + (uint32_t)warden->signal
+				: OUTCOME_EXIT + (uint32_t)exit_code(warden));
+	warden->reported = true;
+}
+
+/* The warden keeps its descriptor for a guard --reenter, and while --max-time may still change the outcome. */
+static void descriptor_offer(struct warden *warden, struct warden_effects *fx)
+{
+	warden->lend_ms = warden->now_ms + LEND_MS;
+	EMIT(fx, DO_SEARCH, .lock = outcome_is_owed(warden) && overtime_ms(warden) != NEVER);
+}
+
+static void descriptor_close(struct warden *warden, struct warden_effects *fx)
+{
 	warden->lend_ms = NEVER;
-	outcome_report(warden, true);
-	watchdog_let_go(warden->watchdog);
+	outcome_report(warden, fx);
+	EMIT(fx, DO_LET_GO);
 }
 
-static void order_follow(struct warden *warden, const struct order *order)
+static void guard_leave(struct warden *warden, bool last, struct warden_effects *fx)
 {
-	if (order->sig) {
-		signal_hear(warden, *order, RECIPIENT_GUARD);
-		return;
-	}
-	warden->parting = GUARD_LEAVES;
-	warden->last = order->last;
-	if ((warden->cut_short || warden->last) && !warden->lost)
-		warden->leave_ms = boot_ms() + (warden->cut_short ? LEAVE_MS : 0);
+	phase_set(&warden->guard, GUARD_LEAVES);
+	warden->last = last;
+	if ((warden->cut_short || last) && warden->hold != HOLD_LOST)
+		warden->leave_ms = warden->now_ms + (warden->cut_short ? LEAVE_MS : 0);
 	else if (!warden->cut_short)
-		descriptor_offer(warden);
+		descriptor_offer(warden, fx);
 }
 
-/* ECONNRESET says that guard left a report unread. Its last orders follow. */
-static void orders_read(struct warden *warden)
+/* Parts from guard. If guard has not meant to exit, it was killed, and its job must not outlive it. */
+static void guard_part(struct warden *warden, struct warden_effects *fx)
 {
-	struct order order;
-	ssize_t len;
-
-	while ((len = recv(warden->channel, &order, sizeof(order), MSG_DONTWAIT)) > 0 ||
-		(len < 0 && errno == ECONNRESET))
-		if (len > 0)
-			order_follow(warden, &order);
-	if (len < 0 && errno == EAGAIN)
-		return;
-	if (warden->parting == GUARD_LEAVES)
-		guard_part(warden);
-	else
-		guard_killed(warden);
+	if (warden->guard != GUARD_LEAVES)
+		job_finish(warden, fx);
+	EMIT(fx, DO_PART);
+	EMIT(fx, DO_WARN, .report.kind = REPORT_KILLED);
+	phase_set(&warden->guard, GUARD_GONE);
+	warden->leave_ms = NEVER;
 }
 
-static void hold_judge(struct warden *warden)
+/* Returns true if the warden has no process left to wait for or to kill. */
+static bool job_is_over(const struct warden *warden, const struct warden_event *rest)
 {
-	const enum fate fate = warden->lost ? FATE_HELD : watchdog_verdict(warden->watchdog);
-	const int trouble = warden->watchdog->trouble;
+	if (rest->childless || warden->hold != HOLD_LOST)
+		return rest->childless || (rest->releasing && rest->ended);
+	if (warden->job == JOB_IMMUNE)
+		return rest->running <= warden->immune;
+	/* --max-time also ends what has survived the SIGTERM of a lost hold. */
+	const bool due = warden->duty->on_lost == LOST_TERM && overtime_ms(warden) != NEVER;
 
-	if (fate == FATE_RELEASED)
-		warden_exit(warden);
-	if (fate != FATE_HELD) {
-		hold_lost(warden, fate);
-	} else if (trouble && !warden->troubled && !warden->lost) {
-		warden->troubled = true;
-		warden_tell(warden, (struct report){.kind = REPORT_TROUBLE, .code = trouble});
-	}
-}
-
-static void timers_run(struct warden *warden)
-{
-	const bool stopped = warden->stopped || !warden->job.command;
-
-	if (warden->stop_ms != NEVER && (stopped || boot_ms() >= warden->stop_ms)) {
-		if (!stopped)
-			job_signal(&warden->job, SIGSTOP, JOB_NO_GROUP);
-		warden->stop_ms = NEVER;
-		warden_tell(warden, (struct report){.kind = REPORT_STOPPED});
-	}
-	if (boot_ms() >= warden->lend_ms)
-		descriptor_offer(warden);
-	/* The container's end would kill the rest of the job, but also each renewer. */
-	if (warden->last && !warden->killed && boot_ms() >= warden->leave_ms) {
-		outcome_report(warden, true);
-		job_finish(warden);
-		warden->leave_ms = boot_ms() + TIMED_CALL_MS / 2;
-	}
-	ending_run(warden);
+	return (warden->kill_ms == NEVER && !due) || rest->ended;
 }
 
 /* Lets guard return, once the command has ended. A job that has to end must do so first, and has not succeeded. */
-static void guard_dismiss(struct warden *warden)
+static void guard_dismiss(struct warden *warden, bool over, struct warden_effects *fx)
 {
-	const bool done = ending_is_done(warden);
-	const bool doomed = warden->kill_ms != NEVER && !(warden->immune && !warden->lost);
+	const bool lost = warden->hold == HOLD_LOST;
+	const bool doomed = warden->kill_ms != NEVER && (warden->job != JOB_IMMUNE || lost);
+	const bool kept = warden->now_ms >= warden->leave_ms && !lost &&
+		(warden->job != JOB_LIVES || !warden->last);
 
-	outcome_report(warden, done);
-	if (warden->parting == GUARD_WAITS && (done || !doomed)) {
-		warden_tell(warden,
-			(struct report){.kind = REPORT_ENDED,
-				.code = exit_code(warden),
-				.stays = !done,
-				.interrupted = warden->by_interrupt && warden->interrupted,
-				.stuck = watchdog_stuck(warden->watchdog)});
-		warden->parting = GUARD_KNOWS;
+	if (over || overtime_ms(warden) == NEVER)
+		outcome_report(warden, fx);
+	if (warden->guard == GUARD_WAITS && (over || !doomed)) {
+		TELL(fx, REPORT_ENDED, .code = exit_code(warden), .stays = !over,
+			.interrupted = warden->signal == SIGINT && warden->interrupted,
+			.stuck = warden->verdict.stuck);
+		phase_set(&warden->guard, GUARD_KNOWS);
 	}
-	if (done)
-		warden_exit(warden);
-	if (warden->parting != GUARD_LEAVES)
+	if (over) {
+		EMIT(fx, DO_EXIT);
+	} else if (warden->guard == GUARD_LEAVES) {
+		if (kept && !warden->last)
+			TELL(fx, REPORT_KEPT);
+		if (kept || lost || warden->verdict.closed || warden->lend_ms != NEVER)
+			guard_part(warden, fx);
+	}
+}
+
+/* ---- signals ---- */
+
+bool signal_asks_to_end(int sig)
+{
+	return sig == SIGTERM || sig == SIGINT || sig == SIGHUP || sig == SIGQUIT || sig == SIGPIPE;
+}
+
+/* Passes a signal on to those that have not had it. The whole job stops and continues; other signals are for the command.
+ * After its end, a signal to the warden ends the rest, and so does one to a guard that waits for the rest. */
+static void signal_pass(
+	struct warden *warden, const struct warden_event *event, struct warden_effects *fx)
+{
+	const struct delivery *signal = &event->signal;
+	const int sig = signal->receipt.sig;
+	const bool ends = signal->recipients & RECIPIENT_WARDEN
+		? signal_asks_to_end(sig)
+		: event->fatal && warden->kill_ms != NEVER;
+
+	if (signal->recipients == RECIPIENT_COMMAND) {
+		warden->interrupted |= signal->reach != REACH_NONE;
+		phase_set(&warden->command, COMMAND_ENDED);
+	} else if (sig == SIGTSTP || sig == SIGTTIN || sig == SIGTTOU) {
+		EMIT(fx, DO_SIGNAL, .sig = SIGTSTP, .reach = signal->reach);
+		warden->stop_ms = warden->now_ms + STOP_MS;
+	} else if (sig == SIGCONT) {
+		EMIT(fx, DO_SIGNAL, .sig = SIGCONT, .reach = signal->reach);
+		EMIT(fx, DO_CHECK); /* a renewal may be overdue */
+		warden->stop_ms = NEVER;
+	} else if (!signal->late) {
+		if (sig == SIGINT)
+			warden->interrupted = signal->reach != REACH_NONE;
+		EMIT(fx, DO_FORWARD, .sig = sig, .reach = signal->reach);
+	} else if (ends) {
+		bystanders_spare(warden, fx);
+		EMIT(fx, DO_SIGNAL, .sig = sig, .reach = signal->reach);
+	}
+}
+
+/* A shell, or another guard, passes on the death of its own child as the exit code 128+n. But 141 is the usual end of a
+ * pipeline under pipefail, and git exits with 129 after wrong usage. */
+static void command_note(struct warden *warden, int status)
+{
+	if (WIFSTOPPED(status) || WIFCONTINUED(status)) {
+		phase_set(&warden->command, WIFSTOPPED(status) ? COMMAND_STOPPED : COMMAND_RUNS);
 		return;
-	const bool kept =
-		boot_ms() >= warden->leave_ms && !warden->lost && (warden->killed || !warden->last);
+	}
+	warden->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+	warden->code = warden->signal ? 128 + warden->signal : WEXITSTATUS(status);
+	const int sig = warden->code - 128;
 
-	if (kept && !warden->last)
-		warden_tell(warden,
-			(struct report){.kind = REPORT_KEPT,
-				.survivors = job_running(&warden->job, warden->relay.witness)});
-	if (kept || warden->lost || warden->watchdog->closed || warden->lend_ms != NEVER)
-		guard_part(warden);
+	warden->cut_short |=
+		sig > 0 && sig < NSIG && sig != SIGPIPE && (sig != SIGHUP || warden->signal);
+	phase_set(&warden->command, warden->signal == SIGINT ? COMMAND_IN_DOUBT : COMMAND_ENDED);
 }
 
-static void events_wait(struct warden *warden)
+/* ---- time ---- */
+
+/* Returns false if nothing else is to be done now. A warden that is far past the deadline was paused, and so was its watchdog. */
+static bool hold_judge(struct warden *warden, struct warden_effects *fx)
 {
-	const int64_t due_ms = least(ending_due_ms(warden),
+	const struct verdict *verdict = &warden->verdict;
+	const int64_t late_ms =
+		verdict->fate == FATE_HELD ? warden->now_ms - verdict->deadline_ms : -1;
+
+	if (late_ms > PAUSED_MS && warden->catch_up_ms == NEVER)
+		warden->catch_up_ms = warden->now_ms + PAUSED_MS;
+	if (late_ms >= 0 && warden->catch_up_ms != NEVER && warden->now_ms < warden->catch_up_ms) {
+		EMIT(fx, DO_CHECK);
+		return false;
+	}
+	warden->catch_up_ms = NEVER;
+	if (verdict->fate == FATE_RELEASED) {
+		EMIT(fx, DO_EXIT);
+	} else if (verdict->fate != FATE_HELD || late_ms >= 0) {
+		hold_lose(warden, late_ms >= 0 ? verdict->overdue : verdict->fate, fx);
+	} else if (verdict->trouble && warden->hold == HOLD_KEPT) {
+		phase_set(&warden->hold, HOLD_TROUBLED);
+		TELL(fx, REPORT_TROUBLE, .code = verdict->trouble);
+	}
+	return verdict->fate != FATE_RELEASED;
+}
+
+static void timers_run(struct warden *warden, struct warden_effects *fx)
+{
+	const int64_t now_ms = warden->now_ms;
+
+	if (warden->stop_ms != NEVER &&
+		(warden->command != COMMAND_RUNS || now_ms >= warden->stop_ms)) {
+		if (warden->command == COMMAND_RUNS)
+			EMIT(fx, DO_SIGNAL, .sig = SIGSTOP, .reach = REACH_NONE);
+		warden->stop_ms = NEVER;
+		TELL(fx, REPORT_STOPPED);
+	}
+	if (now_ms >= warden->lend_ms)
+		descriptor_offer(warden, fx);
+	/* The container's end would kill the rest of the job, but also each renewer. */
+	if (warden->last && warden->job == JOB_LIVES && now_ms >= warden->leave_ms) {
+		outcome_report(warden, fx);
+		job_finish(warden, fx);
+		warden->leave_ms = now_ms + TIMED_CALL_MS / 2;
+	}
+	if (now_ms >= overtime_ms(warden))
+		overtime_begin(warden, fx);
+	if (now_ms < kill_due_ms(warden))
+		return;
+	const bool news = warden->job == JOB_LIVES || warden->job == JOB_ASKED;
+
+	job_finish(warden, fx);
+	if (news)
+		TELL(fx, REPORT_KILLED);
+}
+
+bool warden_watches(const struct warden *warden)
+{
+	return warden->hold != HOLD_LOST && warden->catch_up_ms == NEVER;
+}
+
+int64_t warden_deadline(const struct warden *warden)
+{
+	if (warden->catch_up_ms != NEVER)
+		return warden->now_ms + 1;
+	return least(least(kill_due_ms(warden), overtime_ms(warden)),
 		least(warden->stop_ms, least(warden->leave_ms, warden->lend_ms)));
-	const int64_t rest = least(due_ms - boot_ms(), 1000);
-	struct pollfd fds[] = {{warden->channel, POLLIN, 0}, {warden->signals, POLLIN, 0},
-		{warden->watchdog->news, POLLIN, 0}, {warden->relay.channel, POLLIN, 0},
-		{warden->lost ? -1 : warden->watchdog->timer, POLLIN, 0}};
-	eventfd_t count;
-
-	poll(fds, 5, due_ms == NEVER ? -1 : rest > 0 ? (int)rest : 0);
-	if (fds[0].revents)
-		orders_read(warden);
-	signals_run(warden);
-	if (fds[2].revents)
-		eventfd_read(warden->watchdog->news, &count);
 }
 
-/* Starts the witness and the command behind its gate, and leaves guard's session. SIGKILL to guard's group then misses the warden, and the
- * warden does not count as the parent that could continue a stopped group. Returns 0 or an errno. */
-static int warden_begin(struct warden *warden, const struct launch *launch)
+void warden_step(struct warden *warden, const struct warden_event *event, int64_t now_ms,
+	const struct verdict *verdict, struct warden_effects *fx)
 {
-	const struct duty *duty = warden->duty;
-	const bool passes = !duty->close && (!duty->reentered || duty->renewer.token);
-	sigset_t set;
-
-	sigfillset(&set);
-	sigprocmask(SIG_SETMASK, &set, NULL);
-	/* If SIGCHLD is ignored, the exit code is lost. */
-	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
-	relay_start(&warden->relay, duty->argv); /* first, so that pgrep -n finds the command */
-	if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 ||
-		(warden->signals = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)) < 0 ||
-		(warden->job.command =
-				child_start(duty->argv, passes ? duty->hold.fd : -1, launch)) < 0)
-		return errno;
-	prctl(PR_SET_NAME, PROCESS_WARDEN);
-	setsid();
-	warden->watchdog->guard = getppid();
-	return watchdog_start(warden->watchdog);
-}
-
-_Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
-	const struct launch *launch, int channel)
-{
-	struct warden warden = {.duty = duty,
-		.watchdog = watchdog,
-		.channel = channel,
-		.group = getpgrp(),
-		.relay.channel = -1,
-		.kill_ms = NEVER,
-		.leave_ms = NEVER,
-		.lend_ms = NEVER,
-		.stop_ms = NEVER};
-	const int err = warden_begin(&warden, launch);
-
-	if (err) {
-		say("cannot start %s: %s", duty->argv[0], strerror(err));
-		/* The warden's exit opens the gate. */
-		if (warden.job.command > 0 && kill(warden.job.command, SIGKILL) == 0)
-			waitpid(warden.job.command, NULL, 0);
-		warden_tell(&warden, (struct report){.kind = REPORT_ENDED, .unstarted = true});
-		warden_exit(&warden);
+	warden->now_ms = now_ms;
+	warden->verdict = *verdict;
+	switch (event->kind) {
+	case ON_SIGNAL:
+		warden->cut_short |= event->fatal &&
+			(!event->signal.late || event->signal.recipients == RECIPIENT_GUARD);
+		break;
+	case ON_REACH: signal_pass(warden, event, fx); break;
+	case ON_COMMAND: command_note(warden, event->status); break;
+	case ON_LEAVING: guard_leave(warden, event->last, fx); break;
+	case ON_HANGUP: guard_part(warden, fx); break;
+	case ON_TIME:
+		if (!event->childless && (warden->hold == HOLD_LOST || hold_judge(warden, fx)))
+			timers_run(warden, fx);
+		break;
+	case ON_REST:
+		if (event->childless || warden->catch_up_ms == NEVER)
+			guard_dismiss(warden, job_is_over(warden, event), fx);
+		break;
+	case ON_KILLED: survivors_note(warden, &event->survivors); break;
+	case ON_SEARCHED:
+		if (!event->found)
+			descriptor_close(warden, fx);
+		break;
 	}
-	close(launch->gate[1]);
-	for (;;) {
-		events_wait(&warden);
-		if (!warden.childless) {
-			hold_judge(&warden);
-			timers_run(&warden);
-		}
-		if (!warden.job.command && !warden.in_doubt)
-			guard_dismiss(&warden);
-	}
+	if (warden->command == COMMAND_IN_DOUBT && warden->interrupted)
+		phase_set(&warden->command, COMMAND_ENDED);
 }

@@ -26,7 +26,6 @@
 #define RETRY_MS 20
 #define ORPHAN_MS 100 /* between two looks at a hold that the new mount keeps */
 #define IDLE_MS 1000  /* between two looks at whether it is still open, or guard still stopped */
-#define PAUSED_MS 250 /* a process that is this late was paused; it gets as long to catch up */
 
 static bool is_dead(int err)
 {
@@ -369,7 +368,7 @@ static int mount_pin(struct mount *mount)
 }
 
 int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
-	const struct hold *hold, const struct tenure *tenure)
+	const struct hold *hold, struct tenure *tenure)
 {
 	struct epoll_event wake = {.events = EPOLLIN | EPOLLET};
 	int err;
@@ -412,29 +411,26 @@ void watchdog_wake(const struct watchdog *watchdog)
 	eventfd_write(watchdog->wake, 1);
 }
 
-enum fate watchdog_verdict(const struct watchdog *watchdog)
-{
-	const int64_t now = boot_ms();
-	const int64_t until = now - watchdog->deadline_ms > PAUSED_MS ? now + PAUSED_MS : now;
-
-	while (watchdog->fate == FATE_HELD && watchdog->deadline_ms <= boot_ms()) {
-		if (boot_ms() >= until)
-			return watchdog->overdue;
-		watchdog_wake(watchdog);
-		usleep(1000);
-	}
-	return watchdog->fate;
-}
-
-bool watchdog_stuck(const struct watchdog *watchdog)
+struct verdict watchdog_verdict(const struct watchdog *watchdog)
 {
 	const int64_t busy_ms = watchdog->busy_ms;
 
-	return busy_ms && boot_ms() - busy_ms > PAUSED_MS;
+	return (struct verdict){.fate = watchdog->fate,
+		.overdue = watchdog->overdue,
+		.deadline_ms = watchdog->deadline_ms,
+		.last_ms = watchdog->last_ms,
+		.ttl_ms = watchdog->ttl_ms,
+		.trouble = watchdog->trouble,
+		.closed = watchdog->closed,
+		.stuck = busy_ms && boot_ms() - busy_ms > PAUSED_MS};
 }
 
 void watchdog_report(struct watchdog *watchdog, uint32_t outcome)
 {
+	if (watchdog->tenure) {
+		watchdog->tenure->outcome = outcome;
+		return;
+	}
 	watchdog->outcome = outcome;
 	watchdog->reporting = true;
 	watchdog_wake(watchdog);

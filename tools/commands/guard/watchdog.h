@@ -32,28 +32,39 @@ enum fate {
 	FATE_RENEWER,  /* the process that renews that lease has died */
 };
 
-/* Times are milliseconds of CLOCK_BOOTTIME. */
+#define PAUSED_MS 250 /* a process that is this late was paused; it gets as long to catch up */
+
+/* What the thread knows at one moment. Times are milliseconds of CLOCK_BOOTTIME, or NEVER. */
+struct verdict {
+	enum fate fate, overdue; /* what is known; what it means if the deadline passes */
+	int64_t deadline_ms;     /* when the hold counts as lost */
+	int64_t last_ms;         /* when the job must be killed at the latest */
+	int64_t ttl_ms;          /* of the hold, as last seen */
+	int trouble;             /* the errno of the first check that failed */
+	bool closed;             /* watchdog_let_go() is done */
+	bool stuck;              /* the thread waits for a daemon that seems to hang */
+};
+
 struct watchdog {
-	int timer; /* readable when watchdog_verdict() is due */
-	int news;  /* an eventfd, readable when the verdict or a member below has changed */
+	int timer; /* readable from verdict::deadline_ms on */
+	int news; /* an eventfd, readable when the verdict has changed, or an outcome is reported */
 	bool cluster;
 	bool awaited; /* the next daemon will wait for the outcome of a hold that is closed */
-	_Atomic bool closed;      /* watchdog_let_go() is done */
-	_Atomic bool undelivered; /* the outcome waits for the next daemon */
-	_Atomic int trouble;      /* the errno of the first check that failed */
-	_Atomic int64_t ttl_ms;   /* of the hold, as last seen */
-	_Atomic int64_t last_ms;  /* the job must have ended by then, or NEVER */
+	_Atomic bool closed,
+		undelivered; /* as in the verdict; the outcome waits for the next daemon */
 	_Atomic pid_t guard; /* the hold is not renewed while this process is stopped; 0: none */
 
 	/* The rest is private. */
-	_Atomic enum fate fate, overdue; /* what is known; what it means if the deadline passes */
-	_Atomic int64_t deadline_ms, busy_ms; /* since when a check runs, or 0 */
+	_Atomic enum fate fate, overdue;
+	_Atomic int64_t deadline_ms, last_ms, ttl_ms;
+	_Atomic int trouble;
+	_Atomic int64_t busy_ms; /* since when a check runs, or 0 */
 	_Atomic bool letting_go, reporting;
 	_Atomic uint32_t outcome; /* of the job, or OUTCOME_NONE */
 	struct mount mount;
 	char name[NAME_MAX + 1];
 	struct hold hold;
-	const struct tenure *tenure; /* of the renewer; NULL: there is none */
+	struct tenure *tenure; /* of the renewer; NULL: there is none */
 	int epoll, wake;
 	bool borrowed; /* the hold is another process's, so only its token is known */
 	bool listens, orphan, hung_up; /* the hold is in `epoll`; its mount is dead; it is lost */
@@ -66,7 +77,7 @@ struct watchdog {
  * descriptor if it is an ancestor's. `tenure` may be NULL. Returns 0 or an errno.
  * The descriptors stay open until the process ends, and a child process may take over. */
 int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
-	const struct hold *hold, const struct tenure *tenure);
+	const struct hold *hold, struct tenure *tenure);
 
 /* Starts the thread, which runs until the hold or the process ends. Returns 0 or an errno. */
 int watchdog_start(struct watchdog *watchdog);
@@ -75,12 +86,10 @@ int watchdog_start(struct watchdog *watchdog);
 void watchdog_wake(const struct watchdog *watchdog);
 
 /* Returns what has become of the hold. It never calls the mount. */
-enum fate watchdog_verdict(const struct watchdog *watchdog);
+struct verdict watchdog_verdict(const struct watchdog *watchdog);
 
-/* Returns true if the thread waits for a daemon that seems to hang. */
-bool watchdog_stuck(const struct watchdog *watchdog);
-
-/* Has the thread report the job's outcome, before it closes the descriptor. After a restart of the daemon it uses the token. */
+/* Has the thread report the job's outcome, before it closes the descriptor. After a restart of the daemon it uses the token.
+ * A renewer reports it with the release instead. */
 void watchdog_report(struct watchdog *watchdog, uint32_t outcome);
 
 /* Returns true until that is done, or the hold has ended. watchdog::news announces both. */

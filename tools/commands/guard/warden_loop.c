@@ -1,0 +1,321 @@
+/* The warden's process. It turns what happens into events for warden_step(), and the effects into system calls. Its main
+ * thread never calls the mount and never writes to a pipe, so nothing can make it miss a deadline. */
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "base/duration.h"
+#include "base/output.h"
+#include "client/process.h"
+#include "client/request.h"
+#include "client/timed_call.h"
+#include "reenter.h"
+#include "report.h"
+#include "warden.h"
+
+#define RESTART_MS 10000 /* an outcome waits at least this long for the next daemon */
+
+#define STEP(loop, ...) step(loop, &(struct warden_event){.kind = __VA_ARGS__})
+
+struct loop {
+	struct warden warden;
+	const struct duty *duty;
+	struct watchdog *watchdog;
+	struct job job;
+	struct relay relay;
+	int channel, signals;        /* the socket to guard, or -1 once guard is gone; a signalfd */
+	pid_t groups[REACH_ALL + 1]; /* for job_signal(), by who has had a signal */
+	bool childless;
+};
+
+/* Sends a report to guard. Without guard it is printed, and written to the system log. */
+static void report_send(const struct loop *loop, struct report report, struct survivors survivors)
+{
+	char text[REPORT_TEXT];
+
+	report.survivors = report.kind == REPORT_KEPT ? job_running(&loop->job, loop->relay.witness)
+						      : survivors;
+	if (loop->channel >= 0) {
+		send(loop->channel, &report, sizeof(report), MSG_NOSIGNAL | MSG_DONTWAIT);
+	} else if (report.kind != REPORT_STOPPED) {
+		report_spell(text, loop->duty, &report, false);
+		say("%s", text);
+		syslog(LOG_WARNING, "%s", text);
+	}
+}
+
+/* Returns how job.h knows the hold's descriptor. */
+static const char *spec_of(const struct duty *duty, char spec[REQUEST_ROOM])
+{
+	request_write(duty->request, spec);
+	return duty->renewer.tenure ? duty->renewer.link : spec;
+}
+
+static struct warden_event kill_do(struct loop *loop, const struct warden_effect *effect)
+{
+	if (effect->pause)
+		kill(-1, SIGSTOP);
+	const struct survivors survivors = job_kill(&loop->job, effect->ask);
+
+	if (effect->pause)
+		kill(-1, SIGCONT);
+	return (struct warden_event){.kind = ON_KILLED, .survivors = survivors};
+}
+
+static struct warden_event search_do(const struct loop *loop, bool lock)
+{
+	char marker[MARKER_TEXT], spec[REQUEST_ROOM];
+
+	marker_name(marker, loop->duty->hold.token);
+	return (struct warden_event){.kind = ON_SEARCHED,
+		.found = job_has_memfd(&loop->job, marker) ||
+			(lock && job_has_lock(&loop->job, spec_of(loop->duty, spec)))};
+}
+
+static void channel_close(struct loop *loop)
+{
+	inheritance_drop();
+	close(loop->channel);
+	loop->channel = -1;
+	loop->watchdog->guard = 0;
+}
+
+/* Tries until this daemon or the next has the outcome. A daemon that only hangs takes it through the descriptor. That is closed
+ * once the mount is dead, unless the daemon is so old that it would then end the hold without waiting for the outcome. */
+static _Noreturn void courier_run(struct loop *loop)
+{
+	const int64_t grace_ms = loop->duty->grace_ms, start_ms = boot_ms();
+	const int64_t until_ms = start_ms + (grace_ms > RESTART_MS ? grace_ms : RESTART_MS);
+
+	channel_close(loop);
+	do {
+		watchdog_deliver(loop->watchdog);
+		if (loop->watchdog->orphan && loop->watchdog->awaited)
+			hold_drop(&loop->watchdog->hold);
+	} while (loop->watchdog->undelivered && boot_ms() < until_ms && retry_nap(start_ms));
+	_exit(0);
+}
+
+/* Waits until the daemon has the outcome. If the daemon hangs, the wait ends when guard exits, or after a limit if guard is
+ * gone. A new process then waits for the daemon, as for one that is down. */
+static _Noreturn void loop_exit(struct loop *loop)
+{
+	const struct watchdog *watchdog = loop->watchdog;
+	const bool hopeless = loop->warden.hold == HOLD_LOST && loop->warden.verdict.stuck;
+	struct pollfd fds[] = {{watchdog->news, POLLIN, 0}, {loop->channel, 0, 0}};
+	eventfd_t count;
+
+	relay_stop(&loop->relay);
+	while (!hopeless && watchdog_is_reporting(watchdog) && !fds[1].revents &&
+		poll(fds, 2, loop->channel < 0 ? TIMED_CALL_MS : -1) != 0)
+		eventfd_read(watchdog->news, &count);
+	if ((watchdog->undelivered || watchdog_is_reporting(watchdog)) && !watchdog->closed &&
+		fork() == 0)
+		courier_run(loop);
+	/* Guard asks the renewer as soon as the channel closes, so the pipe must close first. */
+	if (loop->duty->renewer.tenure && !watchdog->closed)
+		close(loop->duty->hold.fd);
+	_exit(0);
+}
+
+/* Steps the warden, carries out the effects, and then steps it with their results. */
+static void step(struct loop *loop, const struct warden_event *event)
+{
+	const struct verdict verdict = watchdog_verdict(loop->watchdog);
+	struct warden_event killed = {0}, searched = {0};
+	struct survivors survivors = {0};
+	struct warden_effects fx = {0};
+	char spec[REQUEST_ROOM];
+
+	warden_step(&loop->warden, event, boot_ms(), &verdict, &fx);
+	for (const struct warden_effect *it = fx.list; it < fx.list + fx.count; it++)
+		switch (it->kind) {
+		case DO_SIGNAL: job_signal(&loop->job, it->sig, loop->groups[it->reach]); break;
+		case DO_FORWARD:
+			job_signal_command(&loop->job, it->sig, loop->groups[it->reach]);
+			break;
+		case DO_TERMINATE: survivors = job_ask_to_end(&loop->job); break;
+		case DO_KILL: survivors = (killed = kill_do(loop, it)).survivors; break;
+		case DO_SPARE:
+			job_spare(&loop->job, loop->duty->close ? NULL : spec_of(loop->duty, spec));
+			break;
+		case DO_SEARCH: searched = search_do(loop, it->lock); break;
+		case DO_TELL:
+		case DO_WARN:
+			if (it->kind == DO_TELL || survivors.count)
+				report_send(loop, it->report, survivors);
+			break;
+		case DO_CHECK: watchdog_wake(loop->watchdog); break;
+		case DO_OUTCOME: watchdog_report(loop->watchdog, it->outcome); break;
+		case DO_LET_GO: watchdog_let_go(loop->watchdog); break;
+		case DO_REVIVE:
+			if (loop->watchdog->guard == getppid())
+				kill(getppid(), SIGCONT);
+			break;
+		case DO_PART: channel_close(loop); break;
+		case DO_EXIT: loop_exit(loop);
+		}
+	if (killed.kind == ON_KILLED)
+		step(loop, &killed);
+	if (searched.kind == ON_SEARCHED)
+		step(loop, &searched);
+}
+
+/* Returns true if `sig` ends the job. It does not if guard's caller ignores it, as nohup(1) does. */
+static bool is_fatal(int sig)
+{
+	struct sigaction action;
+
+	return signal_asks_to_end(sig) && sigaction(sig, NULL, &action) == 0 &&
+		action.sa_handler != SIG_IGN;
+}
+
+static void signal_hear(struct loop *loop, struct order order, enum recipient recipient)
+{
+	const struct delivery signal = {
+		.receipt = {order.sig, order.sender, boot_ms(), order.delayed},
+		.recipients = recipient,
+		.late = !loop->job.command};
+
+	STEP(loop, ON_SIGNAL, .signal = signal, .fatal = is_fatal(order.sig));
+	relay_hear(&loop->relay, &signal);
+}
+
+/* ECONNRESET says that guard left a report unread. Its last orders follow. */
+static void orders_read(struct loop *loop)
+{
+	struct order order;
+	ssize_t len;
+
+	while ((len = recv(loop->channel, &order, sizeof(order), MSG_DONTWAIT)) > 0 ||
+		(len < 0 && errno == ECONNRESET))
+		if (len > 0 && order.sig)
+			signal_hear(loop, order, RECIPIENT_GUARD);
+		else if (len > 0)
+			STEP(loop, ON_LEAVING, .last = order.last);
+	if (len == 0 || errno != EAGAIN)
+		STEP(loop, ON_HANGUP);
+}
+
+static void children_reap(struct loop *loop)
+{
+	int status;
+	pid_t pid;
+
+	while ((pid = waitpid(-1, &status, WNOHANG | WUNTRACED | WCONTINUED | __WALL)) > 0) {
+		if (pid == loop->relay.witness)
+			relay_reaped(&loop->relay, status);
+		if (pid != loop->job.command)
+			continue;
+		STEP(loop, ON_COMMAND, .status = status);
+		if (loop->warden.command >= COMMAND_IN_DOUBT)
+			loop->job.command = 0;
+		if (loop->warden.command == COMMAND_IN_DOUBT)
+			signal_hear(loop, (struct order){.sig = SIGINT, .sender = SENDER_ANY},
+				RECIPIENT_COMMAND);
+	}
+	loop->childless = pid < 0;
+}
+
+/* The warden's own signals are SIGPIPE and the like, after a message. The witness ends with the last other child. */
+static void signals_read(struct loop *loop)
+{
+	struct signalfd_siginfo info;
+	struct delivery signal;
+
+	while (read(loop->signals, &info, sizeof(info)) == sizeof(info))
+		if (info.ssi_signo != SIGCHLD && (pid_t)info.ssi_pid != getpid())
+			signal_hear(loop,
+				(struct order){
+					.sig = (int)info.ssi_signo, .sender = (pid_t)info.ssi_pid},
+				RECIPIENT_WARDEN);
+	children_reap(loop);
+	while (relay_next(&loop->relay, &signal))
+		STEP(loop, ON_REACH, .signal = signal, .fatal = is_fatal(signal.receipt.sig));
+	if (loop->warden.command == COMMAND_ENDED && loop->relay.witness &&
+		job_children(&(struct job){0}) <= 1) {
+		relay_stop(&loop->relay);
+		children_reap(loop);
+	}
+}
+
+static void loop_turn(struct loop *loop)
+{
+	const int64_t due_ms = warden_deadline(&loop->warden),
+		      rest = least(due_ms - boot_ms(), 1000);
+	struct pollfd fds[] = {{loop->channel, POLLIN, 0}, {loop->signals, POLLIN, 0},
+		{loop->watchdog->news, POLLIN, 0}, {loop->relay.channel, POLLIN, 0},
+		{warden_watches(&loop->warden) ? loop->watchdog->timer : -1, POLLIN, 0}};
+	eventfd_t count;
+
+	poll(fds, 5, due_ms == NEVER ? -1 : rest > 0 ? (int)rest : 0);
+	if (fds[0].revents)
+		orders_read(loop);
+	signals_read(loop);
+	if (fds[2].revents)
+		eventfd_read(loop->watchdog->news, &count);
+	STEP(loop, ON_TIME, .childless = loop->childless);
+	if (loop->warden.command == COMMAND_ENDED)
+		STEP(loop, ON_REST, .childless = loop->childless,
+			.ended = job_has_ended(&loop->job), .releasing = loop->job.release_ms != 0,
+			.running = loop->warden.job == JOB_IMMUNE ? job_running(&loop->job, 0).count
+								  : 0);
+}
+
+/* Starts the witness and the command behind its gate, and leaves guard's session. SIGKILL to guard's group then misses the warden, and the
+ * warden does not count as the parent that could continue a stopped group. Returns 0 or an errno. */
+static int loop_begin(struct loop *loop, const struct launch *launch)
+{
+	const struct duty *duty = loop->duty;
+	const bool passes = !duty->close && (!duty->reentered || duty->renewer.token);
+	sigset_t set;
+
+	sigfillset(&set);
+	sigprocmask(SIG_SETMASK, &set, NULL);
+	/* If SIGCHLD is ignored, the exit code is lost. */
+	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+	relay_start(&loop->relay, duty->argv); /* first, so that pgrep -n finds the command */
+	if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 ||
+		(loop->signals = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)) < 0 ||
+		(loop->job.command = child_start(duty->argv, passes ? duty->hold.fd : -1, launch)) <
+			0)
+		return errno;
+	prctl(PR_SET_NAME, PROCESS_WARDEN);
+	setsid();
+	loop->watchdog->guard = getppid();
+	return watchdog_start(loop->watchdog);
+}
+
+_Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
+	const struct launch *launch, int channel)
+{
+	struct loop loop = {.warden = warden_make(duty),
+		.duty = duty,
+		.watchdog = watchdog,
+		.channel = channel,
+		.groups = {[REACH_NONE] = JOB_NO_GROUP,
+			[REACH_GROUP] = getpgrp(),
+			[REACH_ALL] = JOB_ALL},
+		.relay.channel = -1};
+	const int err = loop_begin(&loop, launch);
+
+	if (err) {
+		say("cannot start %s: %s", duty->argv[0], strerror(err));
+		/* The warden's exit opens the gate. */
+		if (loop.job.command > 0 && kill(loop.job.command, SIGKILL) == 0)
+			waitpid(loop.job.command, NULL, 0);
+		report_send(&loop, (struct report){.kind = REPORT_ENDED, .unstarted = true},
+			(struct survivors){0});
+		loop_exit(&loop);
+	}
+	close(launch->gate[1]);
+	for (;;)
+		loop_turn(&loop);
+}
