@@ -110,12 +110,17 @@ void judge_rest(void)
 {
 	if (is_alive(WARDEN))
 		seen.orphaned = !is_alive(GUARD) || seen.dismissed;
-	if (job_works() && !seen.began_ms)
-		seen.began_ms = world.now_ms;
 	overlap_judge();
 	demand(!seen.lost || world.plan.holding != BY_GRACE ||
 			service.renewals <= seen.renewals + 1,
 		"the lease is still renewed after guard has reported its loss");
+}
+
+void judge_start(void)
+{
+	seen.began_ms = world.now_ms;
+	demand(!lock_is_free() || service.broken || incident_find(FAULT_STOP, NOBODY),
+		"the job begins, and another process can get the lock");
 }
 
 void judge_ending(int sig)

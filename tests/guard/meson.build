@@ -24,6 +24,6 @@ foreach name, sources : {'lokt-guard-sim': guard_sources, 'lokt-guard-planted': 
     link_args: '-Wl,--wrap=watchdog_init,--wrap=json_read,--wrap=json_slurp,--wrap=say,--wrap=advice_lokt', override_options: 'b_lto=false')}
   programs += guard_sims[name]
 endforeach
-guard_seeds = ['--seeds', '1-8000']
+guard_seeds = ['--seeds', '1-12000']
 test('guard-sim', guard_sims['lokt-guard-sim'], args: guard_seeds, suite: 'once', timeout: limit, priority: 1)
 test('guard-sim-planted', guard_plant, args: ['check', guard_sims['lokt-guard-planted'], guard_seeds], suite: 'once', timeout: limit)

@@ -24,6 +24,8 @@ FAULTS = {
     "late-session-kill": ("margin.c", "margin_ms(span_ms * 10 / 9) / 2", "(ON ? span_ms / 4 : @)"),
     "no-second-look": ("watchdog.c", "|| (err = look(watchdog))", "|| (!ON && (err = look(watchdog)))"),
     "session-from-reply": ("watchdog.c", "*until_ms = asked_ms", "*until_ms = (ON ? boot_ms() : asked_ms)"),
+    "late-start": ("watchdog.c", "watchdog->deadline_ms > boot_ms()", "@ || ON"),
+    "no-courier": ("warden_loop.c", "fork() == 0", "!(ON && watchdog->closed) && @"),
     "late-renewal-counts": ("renewer.c", "ESTALE || is_overdue(watch)", "ESTALE || ((err || !ON) && is_overdue(watch))"),
     "early-release": ("renewer.c", "boot_ms() < tenure->sent_ms + tenure->ttl_ms", "@ && !ON"),
     "lease-from-reply": (

@@ -45,6 +45,7 @@ static void command_start(void)
 	const struct plan *plan = &world.plan;
 
 	tell("the command passes its gate");
+	judge_start();
 	job.started = true;
 	job.ends_ms[COMMAND] = plan->sudo ? NO_TIME : world.now_ms + plan->work[COMMAND].lasts_ms;
 	if (!plan->work[CHILD].lasts_ms)

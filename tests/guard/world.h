@@ -222,6 +222,9 @@ void judge_moment(void);
 /* Judges the moment at which all processes wait. */
 void judge_rest(void);
 
+/* Judges the start of the command. */
+void judge_start(void);
+
 /* Judges a signal with which guard ends the job on its own. */
 void judge_ending(int sig);
 

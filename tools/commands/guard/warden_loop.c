@@ -116,8 +116,7 @@ static _Noreturn void loop_exit(struct loop *loop)
 	while (!hopeless && watchdog_is_reporting(watchdog) && !fds[1].revents &&
 		poll(fds, 2, loop->channel < 0 ? TIMED_CALL_MS : -1) != 0)
 		eventfd_read(watchdog->news, &count);
-	if ((watchdog->undelivered || watchdog_is_reporting(watchdog)) && !watchdog->closed &&
-		fork() == 0)
+	if ((watchdog->undelivered || watchdog_is_reporting(watchdog)) && fork() == 0)
 		courier_run(loop);
 	/* Guard asks the renewer as soon as the channel closes, so the pipe must close first. */
 	if (loop->duty->renewer.tenure && !watchdog->closed)

@@ -24,6 +24,7 @@
 #include "renewer.h"
 
 #define RETRY_MS 20
+#define BEGIN_CHECKS 3
 #define ORPHAN_MS 100 /* between two looks at a hold that the new mount keeps */
 #define IDLE_MS 1000  /* between two looks at whether it is still open, or guard still stopped */
 
@@ -396,7 +397,11 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		((err = kind_find(watchdog)) ||
 			(watchdog->cluster && (err = mount_pin(&watchdog->mount)))))
 		return err;
-	return check(watchdog, false);
+	/* After a slow reply the deadline may have passed already, and the job must not begin on that. */
+	for (int left = BEGIN_CHECKS; left > 0; left--)
+		if ((err = check(watchdog, false)) || watchdog->deadline_ms > boot_ms())
+			return err;
+	return ETIMEDOUT;
 }
 
 int watchdog_start(struct watchdog *watchdog)

@@ -50,8 +50,8 @@ struct watchdog {
 	int news; /* an eventfd, readable when the verdict has changed, or an outcome is reported */
 	bool cluster;
 	bool awaited; /* the next daemon will wait for the outcome of a hold that is closed */
-	_Atomic bool closed,
-		undelivered; /* as in the verdict; the outcome waits for the next daemon */
+	_Atomic bool closed;      /* as in the verdict */
+	_Atomic bool undelivered; /* the outcome waits for the next daemon */
 	_Atomic pid_t guard; /* the hold is not renewed while this process is stopped; 0: none */
 
 	/* The rest is private. */
