@@ -25,6 +25,19 @@ static bool call_means(const struct process *process, const struct thread *threa
 	return wish_includes(&hold->wish, &wish) && same_label(process->uid, &wish, hold);
 }
 
+/* Returns true if a line about a lease may have a cause that is no such call. A failed write or request ends the lease, and a
+ * request with `reenter` renews it. */
+static bool has_other_cause(const struct hold *hold, enum op op)
+{
+	for (size_t i = 0; op != OP_UNLINK && i < world->kernel.n_requests; i++) {
+		const struct request *request = &world->kernel.requests[i];
+
+		if (request->used && request->waits && may_reenter(&request->wish, hold))
+			return true;
+	}
+	return hold->dropped || (op == OP_UNLINK && hold->refused);
+}
+
 void lease_logged(const struct hold *hold, enum op op, uint64_t seq)
 {
 	struct thread *first = NULL;
@@ -38,7 +51,7 @@ void lease_logged(const struct hold *hold, enum op op, uint64_t seq)
 				!call_means(&world->people[i], thread, op, hold))
 				continue;
 			thread->logged_seq = seq;
-			if (hold->dropped) /* a failed write may have ended the lease first */
+			if (has_other_cause(hold, op))
 				thread->shared_seq = seq;
 			if (first)
 				first->shared_seq = thread->shared_seq = seq;

@@ -168,7 +168,7 @@ static void ended(const struct log_entry *entry)
 	if (entry->by_pid)
 		call_logged(
 			entry->by_pid, OP_UNLINK, hold->lease ? AT_LEASES : AT_LOCKS, entry->seq);
-	else if (hold->lease)
+	else if (hold->lease && strcmp(entry->event, "stale-break") != 0)
 		lease_logged(hold, OP_UNLINK, entry->seq);
 	hold->cooldown.succeeded = entry->exited == EXITED(0);
 	hold->cooldown.failed = !hold->cooldown.succeeded;

@@ -90,7 +90,7 @@ void judge_interrupted(struct request *request)
 			other != request)
 			return;
 	}
-	request->withdrawn = request->settled && holds_bar(&request->wish);
+	request->withdrawn = request->settled && !world->judge.behind && holds_bar(&request->wish);
 }
 
 /* Returns true if the later of two such wishes supersedes the earlier. */

@@ -45,6 +45,16 @@ static bool awaits_vacancy(const struct request *request)
 	return meets_vacancy(&request->wish);
 }
 
+/* The server notices a moment later that a request has no such reason any more. */
+static bool may_outlast(struct request *request)
+{
+	if (awaits_vacancy(request))
+		request->spared_ns = NONE;
+	else if (request->spared_ns == NONE)
+		request->spared_ns = world->mono_ns + NOTICE_NS;
+	return world->mono_ns <= request->spared_ns;
+}
+
 static void rest_of_request(struct request *request)
 {
 	const struct thread *thread = request->thread;
@@ -57,11 +67,13 @@ static void rest_of_request(struct request *request)
 	if (request->interrupted)
 		fail("request %llu was interrupted and is not answered",
 			(unsigned long long)request->order);
-	if (request->waits && request->wish.try && !awaits_vacancy(request))
+	const bool punctual = request->waits && !may_outlast(request);
+
+	if (punctual && request->wish.try)
 		fail("%d waits for %s, but did not ask to", request->process->pid, thread->text);
 	if (request->waits)
 		waiter_rests(request);
-	if (request->waits && request->wish.timeout_ms != NONE && !awaits_vacancy(request) &&
+	if (punctual && request->wish.timeout_ms != NONE &&
 		world->mono_ns > request->settled_ns + request->wish.timeout_ms * MS + MS)
 		fail("%d waits for %s longer than it asked for", request->process->pid,
 			thread->text);
@@ -149,6 +161,7 @@ void judge_rest(void)
 	if (judge->rested_life != world->lives)
 		judge->first_rest_ns = world->mono_ns;
 	judge->rested_life = world->lives;
+	judge->behind = false;
 	if (log_failed(world->mono_ns) || !world->kernel.greeted)
 		return;
 	for (size_t i = 0; i < world->kernel.n_requests; i++)

@@ -177,7 +177,7 @@ static ssize_t request_read(struct request *request, char *data)
 		.gid = request->process ? request->process->uid : 0,
 		.pid = request->thread ? (uint32_t)request->thread->tid : 0};
 
-	request->sent = true;
+	request->sent = world->judge.behind = true;
 	__real_memcpy(data, &header, sizeof(header));
 	__real_memcpy(data + sizeof(header), request->body, request->len);
 	say("kernel: %s %llu is read", opcode_word(request->opcode),

@@ -174,6 +174,7 @@ struct request {
 	struct thread *thread;
 	struct file *file;
 	uint64_t sent_ns, settled_ns;
+	uint64_t spared_ns;   /* until when it may outlast its time for a vacant hold */
 	struct wish wish;     /* of a request for a lock or a lease */
 	bool waits;           /* it is such a request */
 	bool settled;         /* the server has slept since it read it: it waits */
@@ -362,8 +363,9 @@ struct judge {
 	bool power_lost;    /* and the server has not served since */
 	bool booting; /* nor has it said in a checkpoint how long things last by the new clocks */
 	bool stopping, stopped;
+	bool behind; /* the server has read a request since it last rested, whose lines may be to come */
 	bool reserve_failed; /* the disk refused to overwrite the reserve, as copy-on-write does */
-	uint64_t boot_seq; /* the last line before the machine's last boot */
+	uint64_t boot_seq;   /* the last line before the machine's last boot */
 	unsigned n_freezes, n_renewals, n_holds, n_tree_names, n_tree_files;
 	struct freeze_seen freezes[FREEZES];
 	struct renewal renewals[RENEWALS];
