@@ -17,6 +17,7 @@ static struct {
 	bool overtime;         /* --max-time has cut work short */
 	bool orphaned;         /* the warden has had no guard beside it that could take over */
 	bool dismissed;        /* the warden has told guard that the command has ended */
+	bool stays;            /* and that the rest of the job has not */
 	bool lost;             /* guard has reported a loss */
 	unsigned renewals;     /* service::renewals at that time */
 } seen;
@@ -150,6 +151,7 @@ void judge_ending(int sig)
 void judge_report(const struct report *report)
 {
 	seen.dismissed |= report->kind == REPORT_ENDED;
+	seen.stays |= report->stays;
 	if (report->kind != REPORT_LOST)
 		return;
 	demand(!seen.lost, "the loss is reported twice");
@@ -184,7 +186,9 @@ static bool owes_outcome(void)
 		(plan->gentle ||
 			(!outage && plan->lag_ms <= 10 && !service_has_lost() &&
 				!seen.unconfirmed)) &&
-		!(plan->container && outage);
+		!(plan->container && outage &&
+			(plan->duty.grace_ms == DURATION_UNSET ||
+				(plan->holding == BY_HOLD && seen.stays)));
 }
 
 static void outcome_judge(int status)

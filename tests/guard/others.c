@@ -54,9 +54,9 @@ char process_state(int64_t pid)
 	return world.processes[pid].stopped ? 'T' : 'S';
 }
 
-bool process_ends_container(void)
+enum container_end process_container_end(void)
 {
-	return world.plan.container;
+	return world.plan.container ? CONTAINER_ENDS : CONTAINER_STAYS;
 }
 
 char *timed_call(char *(*act)(const void *data), const void *data)

@@ -25,6 +25,8 @@ static void hold_draw(struct plan *plan)
 	plan->session_ms = plan->holding == BY_HOLD ? 0 : PICK(10000, 20000);
 	plan->duty.grace_ms = DURATION_UNSET;
 	plan->ttl_ms = plan->holding == BY_SUBLEASE ? PICK(4000, 12000) : PICK(0, 4000, 12000);
+	if (plan->holding == BY_HOLD && !plan->ttl_ms && draw(2))
+		plan->duty.grace_ms = 30000;
 	if (plan->holding == BY_GRACE) {
 		plan->duty.grace_ms = PICK(5000, 16000, 30000);
 		plan->ttl_ms = plan->duty.grace_ms * 5 / 4;
@@ -73,7 +75,7 @@ static struct incident incident_make(enum fault fault, int64_t after_ms, int64_t
 /* A stopped warden renews nothing, so it is harmless only if the hold has no TTL or a renewer. */
 static void gentle_draw(struct plan *plan, int64_t span)
 {
-	const int64_t most_ms = plan->holding == BY_GRACE ? plan->duty.grace_ms : span * 3 / 10;
+	const int64_t most_ms = plan->duty.grace_ms > 0 ? plan->duty.grace_ms : span * 3 / 10;
 	const int64_t lasts_ms = draw(2) ? most_ms - 1 : 1 + draw(most_ms - 1);
 
 	plan->lag_ms = draw(10);

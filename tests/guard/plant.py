@@ -26,6 +26,7 @@ FAULTS = {
     "session-from-reply": ("watchdog.c", "*until_ms = asked_ms", "*until_ms = (ON ? boot_ms() : asked_ms)"),
     "late-start": ("watchdog.c", "watchdog->deadline_ms > boot_ms()", "@ || ON"),
     "no-courier": ("warden_loop.c", "fork() == 0", "!(ON && watchdog->closed) && @"),
+    "container-leaves": ("supervise.c", "duty->grace_ms == DURATION_UNSET", "@ || ON"),
     "late-renewal-counts": ("renewer.c", "ESTALE || is_overdue(watch)", "ESTALE || ((err || !ON) && is_overdue(watch))"),
     "early-release": ("renewer.c", "boot_ms() < tenure->sent_ms + tenure->ttl_ms", "@ && !ON"),
     "lease-from-reply": (

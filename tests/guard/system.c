@@ -294,15 +294,16 @@ int sim_waitid(void)
 
 pid_t sim_waitpid(pid_t pid, int *status, int flags)
 {
+	const bool others = world.processes[RENEWER].alive || world.processes[COURIER].alive;
 	int ignored;
 
 	if (pid < 0 && (flags & WNOHANG)) {
 		pid = workers_reap(status ? status : &ignored);
-		return pid < 0 && world.self == GUARD && world.processes[RENEWER].alive ? 0 : pid;
+		return pid < 0 && world.self == GUARD && others ? 0 : pid;
 	}
-	while (world.processes[pid].alive)
+	while (world.processes[pid].alive && !(flags & WNOHANG))
 		task_wait(NO_TIME);
-	return pid;
+	return world.processes[pid].alive ? 0 : pid;
 }
 
 int sim_pthread_create(void *(*run)(void *), void *data)

@@ -70,7 +70,7 @@ int sim_nothing(int first, ...);
 #define mmap(...) sim_mmap()
 #define open(...) sim_open("root")
 #define pipe2(ends, flags) sim_pair("pipe", ends)
-#define poll(fds, count, timeout) sim_poll(fds, count, timeout)
+#define poll(...) sim_poll(__VA_ARGS__)
 #define prctl(...) sim_nothing(__VA_ARGS__)
 #define pthread_create(thread, attr, run, data)                                                    \
 	(sim_nothing(0, thread) + sim_pthread_create(run, data))

@@ -202,7 +202,8 @@ size_t job_children(const struct job *unused)
 {
 	const struct process *command = &world.processes[COMMAND], *child = &world.processes[CHILD];
 
-	return !command->reaped || (child->born && !child->reaped && !job.spared);
+	return world.processes[COURIER].alive || !command->reaped ||
+		(child->born && !child->reaped && !job.spared);
 }
 
 bool job_has_ended(const struct job *own)

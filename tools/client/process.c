@@ -264,17 +264,23 @@ static bool is_only_child(int64_t pid, int64_t parent)
 }
 
 /* Nothing shows which of several children is an init's command. The eldest may be from before the init's exec. */
-bool process_ends_container(void)
+enum container_end process_container_end(void)
 {
+	enum container_end end = CONTAINER_ENDS;
+
 	if (getpid() == 1)
-		return true;
+		return end;
 	for (int64_t pid = process_self(), parent; (parent = process_parent(pid)); pid = parent) {
-		if (!is_init(parent) || !is_only_child(pid, parent))
-			return false;
+		const bool init = is_init(parent), alone = is_only_child(pid, parent);
+
+		if (!init && !alone)
+			break;
+		if (!init || !alone)
+			end = CONTAINER_MAY_END;
 		if (parent == 1 || status_number(parent, "\nNSpid:\t") == 1)
-			return true;
+			return end;
 	}
-	return false;
+	return CONTAINER_STAYS;
 }
 
 bool process_runs(int64_t pid)

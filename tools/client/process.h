@@ -53,9 +53,14 @@ bool process_is_named(int64_t pid, const char *name);
 /* Returns true if the process is `lokt guard` or its warden. Either keeps the lock until its whole job has ended. */
 bool process_is_guard(int64_t pid);
 
-/* Returns true if the caller's container ends with it: the caller is PID 1, or each of its ancestors is a known init
- * without another child, as under `docker run --init`. Returns false in doubt. */
-bool process_ends_container(void);
+/* What becomes of the caller's container when the caller ends. */
+enum container_end {
+	CONTAINER_STAYS, /* or there is none */
+	CONTAINER_MAY_END, /* each ancestor is a known init or has no other child, as below an entrypoint script */
+	CONTAINER_ENDS, /* the caller is PID 1, or each ancestor is both, as under `docker run --init` */
+};
+
+enum container_end process_container_end(void);
 
 #define PROCESS_COMMAND 100
 

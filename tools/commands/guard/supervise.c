@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/duration.h"
 #include "base/output.h"
 #include "client/cluster.h"
 #include "client/name.h"
@@ -32,7 +33,8 @@ struct supervisor {
 	struct job job; /* counts only after the warden's death */
 	pid_t warden;
 	int channel, signals;
-	int stop; /* the signal that stops guard once the job has stopped; 0: none */
+	int stop;     /* the signal that stops guard once the job has stopped; 0: none */
+	bool hurried; /* guard has had a signal that asks it to end */
 };
 
 static void order_send(const struct supervisor *supervisor, struct order order)
@@ -52,6 +54,7 @@ static void signals_pass(struct supervisor *supervisor)
 		if ((pid_t)info.ssi_pid ==
 			getpid()) /* SIGPIPE, after a message that nobody reads */
 			continue;
+		supervisor->hurried |= signal_asks_to_end(sig);
 		if (sig == SIGTSTP || sig == SIGTTIN || sig == SIGTTOU)
 			supervisor->stop = sig;
 		else if (sig == SIGCONT)
@@ -130,7 +133,8 @@ static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 		signals_pass(supervisor);
 		hold_drop(&supervisor->duty
 				   ->hold); /* so the warden sees at once if no other has it */
-		order_send(supervisor, (struct order){.last = process_ends_container()});
+		order_send(supervisor,
+			(struct order){.last = process_container_end() == CONTAINER_ENDS});
 	}
 	supervisor->stop = 0;
 	for (;;) {
@@ -256,15 +260,48 @@ static void interrupt_repeat(void)
 	sigprocmask(SIG_UNBLOCK, &set, NULL);
 }
 
-/* Releases a cluster's hold, and waits until the other hosts can see that. `parted` is false if the warden still has it. */
-static void release_await(struct duty *duty, bool parted)
+/* Returns true while a child of guard tries to bring the outcome to the daemon: the renewer, or the warden's courier. */
+static bool outcome_is_pending(const struct supervisor *supervisor)
 {
-	if (!duty->replicated)
-		return;
+	const struct renewer *renewer = &supervisor->duty->renewer;
+
+	if (renewer->tenure)
+		return waitpid(renewer->pid, NULL, WNOHANG) == 0;
+	return children_reap() && job_children(&supervisor->job) > 0;
+}
+
+/* The end of the container would kill that child, and --retry would repeat a good job. So guard outlasts the outage, for up to
+ * its --grace or until it is asked to end. Returns true if it has. */
+static bool outage_outlast(struct supervisor *supervisor, enum container_end least_end)
+{
+	const struct duty *duty = supervisor->duty;
+	const int64_t until_ms = boot_ms() + duty->grace_ms;
+
+	if (duty->grace_ms == DURATION_UNSET || !outcome_is_pending(supervisor) ||
+		process_container_end() < least_end)
+		return false;
+	while (!supervisor->hurried && boot_ms() < until_ms) {
+		poll(&(struct pollfd){supervisor->signals, POLLIN, 0}, 1, AGAIN_MS);
+		signals_pass(supervisor);
+		if (!outcome_is_pending(supervisor))
+			return true;
+	}
+	return false;
+}
+
+/* Releases a cluster's hold, and waits until the other hosts can see that. `parted` is false if the warden still has it. */
+static void release_await(struct supervisor *supervisor, bool parted)
+{
+	struct duty *duty = supervisor->duty;
+	bool seen = parted;
+
 	hold_drop(&duty->hold);
-	if (!parted ||
-		(duty->renewer.tenure ? !renewer_await(&duty->renewer)
-				      : cluster_catch_up(duty->mount, duty->request->names) != 0))
+	if (parted && duty->renewer.tenure)
+		seen = renewer_await(&duty->renewer) ||
+			outage_outlast(supervisor, CONTAINER_MAY_END);
+	else if (parted)
+		seen = cluster_catch_up(duty->mount, duty->request->names) == 0;
+	if (!seen)
 		say("%s: etcd has not confirmed the release yet; other hosts may still see the "
 		    "lock as held",
 			duty->request->names);
@@ -301,7 +338,12 @@ int supervise_run(struct duty *duty)
 		parted = warden_part(&supervisor, end.stays, watchdog.cluster);
 	else
 		end = (struct report){.kind = REPORT_ENDED, .code = job_take_over(&supervisor)};
-	release_await(duty, parted);
+	if (duty->replicated) {
+		release_await(&supervisor, parted);
+	} else if (!watchdog.cluster && !end.stays && watchdog.awaited) {
+		hold_drop(&duty->hold);
+		outage_outlast(&supervisor, CONTAINER_ENDS);
+	}
 	if (end.unstarted)
 		return CODE_ERROR;
 	const bool hangs = !parted || (watchdog.cluster && end.stuck);
