@@ -9,7 +9,7 @@
 # tools/  core/base/; otherwise it uses the mount.
 #         Only tools/playground/ uses libcurl, and only its web/ uses libmicrohttpd
 # examples/   none of these: they use the mount
-# tests/  core/, and the mount; fuzz/ and sim/ the daemon too, and fuzz/ the tools
+# tests/  core/, and the mount; fuzz/ and sim/ the daemon too, and fuzz/ and guard/ the tools
 #
 # Within core/, fs/ and tools/, a folder includes only itself and those after it in `rooms`.
 # In core/ and fs/cluster/ the same holds for calls. Each folder of fs/cluster/ keeps its state.h to itself, and only
@@ -81,6 +81,7 @@ check_includes() {
 			tests:*)
 				[[ $file = tests/@(cluster|fuzz|sim)/* && $name = fs/* ]] && continue # the daemon, without a kernel
 				[[ $file = tests/fuzz/* && $name = tools/* ]] && continue
+				[[ $file = tests/guard/* && -f $tree/tools/$name ]] && continue
 				[[ $name = core/* ]] || own "$tree" "$file" "$name" tests && continue
 				;;
 			esac

@@ -149,14 +149,8 @@ static void grant_undo(struct duty *duty)
 
 int guard_main(int argc, char **argv)
 {
-	struct guard guard = {.request = {.ttl_ms = DURATION_UNSET, .timeout_ms = DURATION_UNSET},
-		.duty = {.mount = &guard.mount,
-			.request = &guard.request,
-			.hold.fd = -1,
-			.kill_after_ms = DURATION_UNSET,
-			.grace_ms = DURATION_UNSET,
-			.max_time_ms = DURATION_NONE},
-		.refused = CODE_HELD};
+	struct guard guard = {
+		.duty = {.mount = &guard.mount, .request = &guard.request, .hold.fd = -1}};
 	const int64_t start = monotonic_ms();
 	int code;
 
