@@ -24,7 +24,7 @@ static void emit(struct warden_effects *fx, const struct warden_effect *effect)
 	fx->list[fx->count++] = *effect;
 }
 
-/* Changes one of the four states, by the table in warden.h. */
+/* Changes one of the four states. The table has what each leads to. */
 static void phase_set(enum phase *phase, enum phase to)
 {
 	static const unsigned next[GUARD_GONE + 1] = {

@@ -16,39 +16,22 @@
 #include "duty.h"
 #include "relay.h"
 
-/*
- * state             means                                                     leads to
- * COMMAND_RUNS                                                                STOPPED, IN_DOUBT, ENDED
- * COMMAND_STOPPED   by a signal                                               RUNS, IN_DOUBT, ENDED
- * COMMAND_IN_DOUBT  it has died of SIGINT, which its group may have had too   ENDED
- *
- * JOB_LIVES         it has had no SIGKILL                                     KILLED
- * JOB_KILLED        it gets SIGKILL again and again                           ASKED, IMMUNE
- * JOB_ASKED         the last one left out a parent such as sudo               KILLED
- * JOB_IMMUNE        the last one could not be sent to some processes          KILLED
- *
- * HOLD_KEPT                                                                   TROUBLED, LOST
- * HOLD_TROUBLED     a check has failed, and guard was told                    LOST
- *
- * GUARD_WAITS       for REPORT_ENDED                                          KNOWS, GONE
- * GUARD_KNOWS       it still forwards its last signals                        LEAVES, GONE
- * GUARD_LEAVES      it exits as soon as the warden closes the channel         GONE
- */
+/* The states of the command, the job, the hold and guard. phase_set() in warden.c has the table of their transitions. */
 enum phase {
 	COMMAND_RUNS,
 	COMMAND_STOPPED,
-	COMMAND_IN_DOUBT,
+	COMMAND_IN_DOUBT, /* it has died of SIGINT, which its group may have had too */
 	COMMAND_ENDED,
-	JOB_LIVES,
-	JOB_KILLED,
-	JOB_ASKED,
-	JOB_IMMUNE,
+	JOB_LIVES,  /* it has had no SIGKILL */
+	JOB_KILLED, /* it gets SIGKILL again and again */
+	JOB_ASKED,  /* the last one left out a parent such as sudo */
+	JOB_IMMUNE, /* the last one could not be sent to some processes */
 	HOLD_KEPT,
-	HOLD_TROUBLED,
+	HOLD_TROUBLED, /* a check has failed, and guard was told */
 	HOLD_LOST,
-	GUARD_WAITS,
-	GUARD_KNOWS,
-	GUARD_LEAVES,
+	GUARD_WAITS,  /* for REPORT_ENDED */
+	GUARD_KNOWS,  /* it still forwards its last signals */
+	GUARD_LEAVES, /* it exits as soon as the warden closes the channel */
 	GUARD_GONE,
 };
 
@@ -87,10 +70,9 @@ struct warden_event {
 	struct delivery signal;
 	bool fatal; /* the signal asks to end, and guard's caller does not ignore it */
 	int status;
-	bool last, found;
-	bool childless, ended,
-		releasing; /* no process is left; see job_has_ended(), job::release_ms */
-	unsigned running;  /* processes of a JOB_IMMUNE */
+	bool last, found, childless;
+	bool ended, releasing; /* as job_has_ended() and job::release_ms say */
+	unsigned running;      /* processes of a JOB_IMMUNE */
 	struct survivors survivors;
 };
 

@@ -58,25 +58,30 @@ static const char *spec_of(const struct duty *duty, char spec[REQUEST_ROOM])
 	return duty->renewer.tenure ? duty->renewer.link : spec;
 }
 
-static struct warden_event kill_do(struct loop *loop, const struct warden_effect *effect)
+/* What the effects of one step have brought. */
+struct results {
+	struct survivors survivors; /* of the last signal that was to end the job */
+	bool killed, searched, found;
+};
+
+static void kill_do(struct loop *loop, const struct warden_effect *effect, struct results *results)
 {
 	if (effect->pause)
 		kill(-1, SIGSTOP);
-	const struct survivors survivors = job_kill(&loop->job, effect->ask);
-
+	results->survivors = job_kill(&loop->job, effect->ask);
+	results->killed = true;
 	if (effect->pause)
 		kill(-1, SIGCONT);
-	return (struct warden_event){.kind = ON_KILLED, .survivors = survivors};
 }
 
-static struct warden_event search_do(const struct loop *loop, bool lock)
+static void search_do(const struct loop *loop, bool lock, struct results *results)
 {
 	char marker[MARKER_TEXT], spec[REQUEST_ROOM];
 
 	marker_name(marker, loop->duty->hold.token);
-	return (struct warden_event){.kind = ON_SEARCHED,
-		.found = job_has_memfd(&loop->job, marker) ||
-			(lock && job_has_lock(&loop->job, spec_of(loop->duty, spec)))};
+	results->searched = true;
+	results->found = job_has_memfd(&loop->job, marker) ||
+		(lock && job_has_lock(&loop->job, spec_of(loop->duty, spec)));
 }
 
 static void channel_close(struct loop *loop)
@@ -124,47 +129,51 @@ static _Noreturn void loop_exit(struct loop *loop)
 	_exit(0);
 }
 
+static void effect_do(
+	struct loop *loop, const struct warden_effect *effect, struct results *results)
+{
+	const pid_t group = loop->groups[effect->reach];
+	struct job *job = &loop->job;
+	char spec[REQUEST_ROOM];
+
+	switch (effect->kind) {
+	case DO_SIGNAL: job_signal(job, effect->sig, group); break;
+	case DO_FORWARD: job_signal_command(job, effect->sig, group); break;
+	case DO_TERMINATE: results->survivors = job_ask_to_end(job); break;
+	case DO_KILL: kill_do(loop, effect, results); break;
+	case DO_SPARE: job_spare(job, loop->duty->close ? NULL : spec_of(loop->duty, spec)); break;
+	case DO_SEARCH: search_do(loop, effect->lock, results); break;
+	case DO_TELL:
+	case DO_WARN:
+		if (effect->kind == DO_TELL || results->survivors.count)
+			report_send(loop, effect->report, results->survivors);
+		break;
+	case DO_CHECK: watchdog_wake(loop->watchdog); break;
+	case DO_OUTCOME: watchdog_report(loop->watchdog, effect->outcome); break;
+	case DO_LET_GO: watchdog_let_go(loop->watchdog); break;
+	case DO_REVIVE:
+		if (loop->watchdog->guard == getppid())
+			kill(getppid(), SIGCONT);
+		break;
+	case DO_PART: channel_close(loop); break;
+	case DO_EXIT: loop_exit(loop);
+	}
+}
+
 /* Steps the warden, carries out the effects, and then steps it with their results. */
 static void step(struct loop *loop, const struct warden_event *event)
 {
 	const struct verdict verdict = watchdog_verdict(loop->watchdog);
-	struct warden_event killed = {0}, searched = {0};
-	struct survivors survivors = {0};
 	struct warden_effects fx = {0};
-	char spec[REQUEST_ROOM];
+	struct results results = {0};
 
 	warden_step(&loop->warden, event, boot_ms(), &verdict, &fx);
-	for (const struct warden_effect *it = fx.list; it < fx.list + fx.count; it++)
-		switch (it->kind) {
-		case DO_SIGNAL: job_signal(&loop->job, it->sig, loop->groups[it->reach]); break;
-		case DO_FORWARD:
-			job_signal_command(&loop->job, it->sig, loop->groups[it->reach]);
-			break;
-		case DO_TERMINATE: survivors = job_ask_to_end(&loop->job); break;
-		case DO_KILL: survivors = (killed = kill_do(loop, it)).survivors; break;
-		case DO_SPARE:
-			job_spare(&loop->job, loop->duty->close ? NULL : spec_of(loop->duty, spec));
-			break;
-		case DO_SEARCH: searched = search_do(loop, it->lock); break;
-		case DO_TELL:
-		case DO_WARN:
-			if (it->kind == DO_TELL || survivors.count)
-				report_send(loop, it->report, survivors);
-			break;
-		case DO_CHECK: watchdog_wake(loop->watchdog); break;
-		case DO_OUTCOME: watchdog_report(loop->watchdog, it->outcome); break;
-		case DO_LET_GO: watchdog_let_go(loop->watchdog); break;
-		case DO_REVIVE:
-			if (loop->watchdog->guard == getppid())
-				kill(getppid(), SIGCONT);
-			break;
-		case DO_PART: channel_close(loop); break;
-		case DO_EXIT: loop_exit(loop);
-		}
-	if (killed.kind == ON_KILLED)
-		step(loop, &killed);
-	if (searched.kind == ON_SEARCHED)
-		step(loop, &searched);
+	for (size_t i = 0; i < fx.count; i++)
+		effect_do(loop, &fx.list[i], &results);
+	if (results.killed)
+		STEP(loop, ON_KILLED, .survivors = results.survivors);
+	if (results.searched)
+		STEP(loop, ON_SEARCHED, .found = results.found);
 }
 
 /* Returns true if `sig` ends the job. It does not if guard's caller ignores it, as nohup(1) does. */
