@@ -20,8 +20,9 @@ static struct terms {
 
 /* The holds that the current batch asks to end with an outcome. */
 struct ending {
-	uint64_t token;
+	uint64_t token; /* 0 if the hold can only be one that this batch grants */
 	uint32_t outcome;
+	bool by_name; /* it removes whichever lease its owner has by then */
 };
 static ARRAY(struct ending) endings;
 
@@ -65,14 +66,15 @@ static void slots_free(const struct record *end)
 
 void judge_ending(const struct event *event)
 {
-	const uint64_t id = event->kind == EVENT_LEASE_REMOVE
-		? engine_own_lease(
-			  observer->engine, event->spec->names, event->who.uid, event->who.owner)
-		: event->id;
+	const bool by_name = event->kind == EVENT_LEASE_REMOVE;
+	const uint64_t id = by_name ? engine_own_lease(observer->engine, event->spec->names,
+					      event->who.uid, event->who.owner)
+				    : event->id;
 
 	if (event->outcome != OUTCOME_NONE && rules_version(observer) >= 3)
 		array_add(&endings,
-			((struct ending){engine_token(observer->engine, id), event->outcome}));
+			((struct ending){
+				engine_token(observer->engine, id), event->outcome, by_name}));
 }
 
 /* A hold has the outcome of the first proposal that ends it. A lease may also be withdrawn in the same batch, or be granted in it. */
@@ -89,10 +91,20 @@ static void outcome_check(const struct record *end)
 		must(outcome == ending->outcome ||
 				(outcome == OUTCOME_NONE && strcmp(end->owner, "user") != 0),
 			"token %llu ends without its outcome", (unsigned long long)end->token);
+		if (outcome == ending->outcome)
+			ending->by_name = false; /* it is used up */
 	}
 	must(asked || unseen || outcome == OUTCOME_NONE,
 		"token %llu ends with an outcome that it cannot have",
 		(unsigned long long)end->token);
+}
+
+/* The other removals of a lease that has ended may find a new one of the same owner. */
+static void endings_detach(const struct record *end)
+{
+	array_each(ending, &endings)
+		if (ending->by_name && ending->token == end->token)
+			ending->token = 0;
 }
 
 void judge_line(struct bytes line)
@@ -112,7 +124,10 @@ void judge_line(struct bytes line)
 	case RECORD_RELEASE:
 	case RECORD_STALE_BREAK:
 	case RECORD_FORCE_BREAK:
-	case RECORD_AUTO_PRUNE: slots_free(&record); break;
+	case RECORD_AUTO_PRUNE:
+		slots_free(&record);
+		endings_detach(&record);
+		break;
 	default: break;
 	}
 }
