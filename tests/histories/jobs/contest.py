@@ -102,8 +102,13 @@ class Contender(threading.Thread):
         self.record = None
 
     def is_due(self) -> bool:
-        """Any wrapper fails if it begins without a mount. So around such a fault it counts only if it was seen to wait or to work."""
-        return self.queued or bool(self.job) or UNMOUNTING.isdisjoint(self.contest.site.faults_since(self.since, self.host))
+        """Any wrapper fails if it begins without a mount. So around such a fault it counts only if it was seen to wait or to work.
+        So does a cluster's request with --latest, which fails if a rival comes while it is delayed."""
+        if self.queued or self.job:
+            return True
+        if "--latest" in self.contest.recipe.line and len(self.contest.site.all) > 1:
+            return False
+        return UNMOUNTING.isdisjoint(self.contest.site.faults_since(self.since, self.host))
 
     def audit_job(self) -> None:
         if (job := self.job) and not job.works() and not job.dismissed:

@@ -134,7 +134,7 @@ class Lane:
         self.struck = time.monotonic()
         if self.job and not self.job.works():
             self.job = None
-        if self.job and kind in UNMOUNTING:
+        if self.job and (kind in UNMOUNTING or "--latest" in self.contest.recipe.line):
             self.contest.see_queue(self.job.contender.host)
         if self.job:
             self.job.token = self.job.token or self.contest.token(self.job.contender.host)
