@@ -128,6 +128,7 @@ struct daemon {
 	uint64_t woken;            /* journal::sealed when the readers of the log were last woken */
 	int64_t logged_ms;         /* when the log last grew, since 1970 */
 	uint64_t next_id;          /* of the next claim */
+	uint64_t came_ns;          /* the stamp of the last request for a lock, see wait.c */
 	uint64_t doubt_ns;         /* when doubts_settle() is due; NEVER */
 	uint64_t loading_ns;       /* when a request in `loading` is due; NEVER */
 	uint64_t log_began;        /* journal_end() when this server opened the log */

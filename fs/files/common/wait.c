@@ -1,6 +1,8 @@
 /* See wait.h. */
 #include "wait.h"
 
+#include <sys/param.h>
+
 #include "daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/process.h"
@@ -21,38 +23,58 @@ static uint64_t wait_since(uint64_t queued_ns, uint64_t came_ns)
 		(back ? CARRY_CAME_BACK : 0);
 }
 
-/* The thread has come back: its place is its own again. */
-static void wait_unpause(struct daemon *daemon, int32_t tid, uint64_t inode)
+/* Returns the time at which a request comes. No two get the same, even from a clock that moves in ticks, since the next server
+ * orders the queues by it. */
+static uint64_t wait_stamp(struct daemon *daemon, uint64_t now_ns)
+{
+	daemon->came_ns = MAX(now_ns & ~CARRY_MARKS, daemon->came_ns + CARRY_MARKS + 1);
+	return daemon->came_ns;
+}
+
+/* Returns the pause of a thread that has come back for this file, or NULL. */
+static struct carry_pause *wait_pause_of(struct daemon *daemon, int32_t tid, uint64_t inode)
 {
 	struct carry_pause *pause;
 	const uint64_t until_ns = daemon->carry.head->paused_until_ns;
 
 	if (until_ns == 0 || until_ns < clock_mono_coarse()) /* nobody is awaited */
-		return;
+		return NULL;
 	pause = carry_pause_of(&daemon->carry, tid);
-	if (pause->tid == tid && pause->inode == inode)
-		pause->until_ns = 0;
+	return pause->until_ns && pause->tid == tid && pause->inode == inode ? pause : NULL;
+}
+
+/* Returns the stamp of the place that the engine has given to a request. The engine knows only the clock's time, `queued_ns`. */
+static uint64_t wait_place(const struct carry_wait *entry, const struct carry_pause *pause,
+	uint64_t queued_ns, uint64_t now_ns)
+{
+	if (pause && pause->since_ns >= (queued_ns & ~CARRY_MARKS))
+		return pause->since_ns;
+	return queued_ns < now_ns ? queued_ns : entry->since_ns;
 }
 
 bool wait_ask(struct daemon *daemon, uint32_t wait, uint64_t inode, struct event *event)
 {
 	struct carry_wait *entry = &daemon->carry.waits[wait];
 	const bool again = entry->since_ns & CARRY_WAITS;
-	uint64_t queued_ns;
+	const struct now now = clock_now();
 
 	event->kind = again                 ? EVENT_REQUEUE
 		: event->hold == HOLD_LEASE ? EVENT_LEASE_TAKE
 					    : EVENT_ACQUIRE;
 	event->since_ns = entry->since_ns;
-	event->now = clock_now();
+	event->now = now;
 	if (!again)
-		entry->since_ns = (event->now.mono_ns & ~CARRY_MARKS) |
-			(event->locker.file ? CARRY_ON_FILE : 0);
+		entry->since_ns =
+			wait_stamp(daemon, now.mono_ns) | (event->locker.file ? CARRY_ON_FILE : 0);
 	host_step(&daemon->host, event);
-	if ((queued_ns = engine_queued_ns(daemon->host.engine, event->id)))
-		entry->since_ns = wait_since(queued_ns, entry->since_ns);
-	if (!again)
-		wait_unpause(daemon, event->who.tid, inode);
+	const uint64_t queued_ns = engine_queued_ns(daemon->host.engine, event->id);
+	struct carry_pause *pause = again ? NULL : wait_pause_of(daemon, event->who.tid, inode);
+
+	if (queued_ns)
+		entry->since_ns = wait_since(
+			wait_place(entry, pause, queued_ns, now.mono_ns), entry->since_ns);
+	if (pause) /* its place is its own again */
+		pause->until_ns = 0;
 	return queued_ns != 0;
 }
 

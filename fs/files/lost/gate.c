@@ -87,7 +87,8 @@ static void entrant_ask(struct daemon *daemon, const struct entrant *entrant, ui
 	struct carry_wait *entry = &daemon->carry.waits[entrant->wait];
 	const uint64_t since_ns = since_of(daemon, entrant),
 		       unique = request->type->unique(daemon, request);
-	const uint64_t waited_ns = since_ns ? clock_mono() - since_ns : 0;
+	const uint64_t now_ns = since_ns ? clock_mono() : 0;
+	const uint64_t waited_ns = now_ns > since_ns ? now_ns - since_ns : 0;
 	struct spec spec = *entrant->spec;
 
 	if (since_ns && request->waits && spec.timeout_ms != TIME_NONE) {
