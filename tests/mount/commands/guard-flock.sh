@@ -49,6 +49,17 @@ code 0 guard x -w5sec --owner me -- true
 code 0 guard x --owner --verbose -- true
 code 0 guard x --owner -c -- true
 
+# A bare word is a file for flock. In guard's own form it stays a name.
+touch plain.lock "$M/run/linked"
+ln -s "$M/run/linked" linked
+advised guard -n ./plain.lock -c true
+by_path=$line
+advised guard -n plain.lock -c true
+same "the advice for a bare lock file" "$by_path" "$line"
+advised guard -n linked true
+same "the advice for a link into run/" "flock -n $M/run/linked true" "$line"
+code 0 guard -n plain.lock -- lokt exists plain.lock
+
 # ---- one refusal is enough ----
 for words in "guard -n $T/x.lock" 'guard --wait 10 ./x.lock' 'guard --wait=10 x' 'guard --verbose -x -w .5 .lock' \
 	'guard -n -w 5 srv' 'flock --nb srv/x.lock' 'guard -n run/x.lock' "guard -s -w 1.5 -E 0 -o $M/run/x.lock" \

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/args.h"
 #include "base/duration.h"
@@ -141,6 +142,18 @@ static bool flags_read(struct rewrite *rewrite, struct reading *old)
 	return true;
 }
 
+/* flock(1) takes a bare word for a file. Makes it a path if it is plainly one: an existing NAME.lock, or a way into run/. */
+static void file_spell(struct rewrite *rewrite, int at)
+{
+	const char *word = rewrite->argv[at], *dot = strrchr(word, '.');
+
+	if (!name_is_group(word) || access(word, F_OK) != 0)
+		return;
+	snprintf(rewrite->file, sizeof(rewrite->file), "./%s", word);
+	if (is(dot, ".lock") || target_guess(&rewrite->target, rewrite->file) == TARGET_FILE)
+		rewrite->argv[at] = rewrite->file;
+}
+
 /* Replaces a path or another text with a name. A path in locks/ also chooses the mount. */
 static void name_replace(struct rewrite *rewrite, int at)
 {
@@ -219,6 +232,8 @@ bool rewrite_make(
 
 	if (old.try && old.timeout >= 0)
 		change_note(rewrite, "guard: -n does not wait; leave out -w");
+	if (understood && (old.string || rewrite->why)) /* the line has flock's form */
+		file_spell(rewrite, old.name);
 	if (understood)
 		name_replace(rewrite, old.name);
 	if (!understood || (!rewrite->why && !rewrite->operand)) {

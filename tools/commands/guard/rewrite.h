@@ -17,6 +17,7 @@ struct rewrite {
 	const char *operand;   /* that stands for the name; NULL: none */
 	enum target_kind kind; /* of that operand */
 	struct target target;
+	char file[NAME_MAX + 3];    /* a bare word as a path */
 	char fraction[32];          /* the new value of -w */
 	char line[2 * WORD_QUOTED]; /* the new arguments as words of a shell */
 };
