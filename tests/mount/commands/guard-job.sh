@@ -79,6 +79,15 @@ code 0 guard closes -w 60 -- true
 wait_until 5 lib_dead $((keeper)) || fail "the warden stays after the release"
 check "a release is no loss" runs closes
 
+# A signal that guard's caller ignores does not cut the job short. SIGUSR1 arrives after it.
+lib_as=(env --ignore-signal=HUP)
+guard nohup --close -- sh -c 'trap "exit 0" USR1; ./work nohup & wait'
+lib_as=()
+kill -HUP "${guards[nohup]}"
+kill -USR1 "${guards[nohup]}"
+returns nohup 0
+check "the lock is free after an ignored SIGHUP" wait_until 5 state_is nohup free
+
 # ---- the lock is lost ----
 
 guard lost -- sh -c '(setsid ./work lost &); exec ./wrap ./work wrapped'
