@@ -6,6 +6,7 @@
 #include "world.h"
 
 #define CATCH_UP_MS 300 /* that a warden may take after a pause, with the time that sudo needs */
+#define SUDO_MS 1000    /* that sudo gets to pass SIGTERM on */
 #define NOTICE_MS 1000  /* in which a break ends the job, if the daemon answers at once */
 
 static struct {
@@ -56,8 +57,7 @@ static bool is_helpless(void)
 	const struct incident *stop = incident_find(FAULT_STOP, WARDEN);
 
 	return (stop && world.now_ms <= stop->until_ms + CATCH_UP_MS) ||
-		(was_killed(WARDEN) && seen.orphaned) ||
-		(plan->sudo && (plan->work[CHILD].deaf || !is_alive(COMMAND)));
+		(was_killed(WARDEN) && seen.orphaned) || (plan->sudo && !is_alive(COMMAND));
 }
 
 /* Returns true if the flags let this job continue without the lock. */
@@ -82,8 +82,12 @@ static int64_t patience_ms(void)
 static void overlap_judge(void)
 {
 	const struct incident *broken = incident_find(FAULT_BREAK, NOBODY);
-	const int64_t after_ms = world.plan.duty.on_lost == LOST_TERM ? patience_ms() : 0;
+	const int64_t after_ms =
+		world.plan.duty.on_lost == LOST_TERM ? patience_ms() : SUDO_MS * world.plan.sudo;
 
+	demand(!job_works() || !service.released || seen.lost || seen.unconfirmed ||
+			(was_killed(WARDEN) && seen.orphaned),
+		"the lock is released while the job works");
 	if (!job_works() || is_helpless())
 		return;
 	demand(!is_overtime(patience_ms() + CATCH_UP_MS) || incident_find(FAULT_STOP, WARDEN) ||
@@ -97,12 +101,40 @@ static void overlap_judge(void)
 		"the job still works long after the break");
 }
 
+/* Returns true if guard has sent SIGTERM, and owes the job a SIGKILL. */
+static bool is_doomed(void)
+{
+	return seen.terminated_ms && world.plan.duty.kill_after_ms != DURATION_UNSET &&
+		!world.plan.sudo && job_works();
+}
+
+/* Judges what a warden that runs must have done before this millisecond. */
+static void delay_judge(void)
+{
+	const struct incident *down = incident_find(FAULT_RESTART, NOBODY);
+
+	if (incident_find(FAULT_STOP, NOBODY) || was_killed(NOBODY))
+		return;
+	demand(!is_doomed() || world.now_ms <= seen.terminated_ms + patience_ms(),
+		"the job has outlasted --kill-after");
+	if (seen.lost || !is_alive(COMMAND) || !job_works())
+		return;
+	demand(!service.ttl_ms ||
+			world.now_ms <=
+				service.expiry_ms - service.ttl_ms / 10 + 2 * world.plan.lag_ms,
+		"no loss is reported after nine tenths of the TTL");
+	demand(!down || world.plan.holding != BY_CLUSTER_HOLD || world.plan.lag_ms > 10 ||
+			world.now_ms < down->at_ms + NOTICE_MS,
+		"no loss is reported after the end of the cluster's daemon");
+}
+
 /* A confirmation takes a millisecond to reach the warden. Under a lease whose TTL has changed, guard knows the end less well. */
 void judge_moment(void)
 {
 	const int64_t slack_ms = world.plan.holding == BY_SUBLEASE ? 2 * world.plan.lag_ms : 0;
 	const int64_t ms = world.now_ms + slack_ms + 1;
 
+	delay_judge();
 	seen.unconfirmed |= service.ttl_ms && ms >= service.renewed_ms + service.ttl_ms * 9 / 10;
 	seen.unconfirmed |= service.session_ms && ms >= service.session_ms;
 }
@@ -122,6 +154,9 @@ void judge_start(void)
 	seen.began_ms = world.now_ms;
 	demand(!lock_is_free() || service.broken || incident_find(FAULT_STOP, NOBODY),
 		"the job begins, and another process can get the lock");
+	demand(world.plan.holding != BY_GRACE || incident_find(FAULT_STOP, NOBODY) ||
+			service.expiry_ms - world.now_ms >= world.plan.duty.grace_ms,
+		"the job begins with less than its --grace");
 }
 
 void judge_ending(int sig)
@@ -150,6 +185,8 @@ void judge_ending(int sig)
 
 void judge_report(const struct report *report)
 {
+	demand(report->kind != REPORT_ENDED || !is_doomed(),
+		"guard returns before the job that it ends");
 	seen.dismissed |= report->kind == REPORT_ENDED;
 	seen.stays |= report->stays;
 	if (report->kind != REPORT_LOST)

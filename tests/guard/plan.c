@@ -4,6 +4,7 @@
 #include "world.h"
 
 #define PICK(...) ((const int64_t[]){__VA_ARGS__}[draw(sizeof((int64_t[]){__VA_ARGS__}) / 8)])
+#define RECONNECT_MS 150 /* that a host needs to reach etcd after an outage */
 #define INCIDENTS (sizeof(world.plan.incidents) / sizeof(struct incident))
 
 static const char *const faults[] = {"", "the daemon hangs", "the host is cut off",
@@ -29,7 +30,7 @@ static void hold_draw(struct plan *plan)
 		plan->duty.grace_ms = 30000;
 	if (plan->holding == BY_GRACE) {
 		plan->duty.grace_ms = PICK(5000, 16000, 30000);
-		plan->ttl_ms = plan->duty.grace_ms * 5 / 4;
+		plan->ttl_ms = ttl_of_grace(plan->duty.grace_ms);
 	}
 }
 
@@ -80,9 +81,31 @@ static void gentle_draw(struct plan *plan, int64_t span)
 
 	plan->lag_ms = draw(10);
 	plan->incidents[0] = incident_make(outage_draw(plan), 100 + draw(2 * span), lasts_ms);
+	if (plan->holding == BY_GRACE)
+		plan->incidents[0].until_ms += RECONNECT_MS;
 	if (draw(4) == 0 && (!plan->ttl_ms || plan->holding >= BY_GRACE)) {
 		plan->incidents[0] = incident_make(FAULT_STOP, 100 + draw(span), 2 * span);
 		plan->incidents[0].victim = WARDEN;
+	}
+}
+
+/* Moves the other fault to where chance seldom puts it: before a timer of the warden fires, or beside a job that guard cannot kill. */
+static void other_aim(struct plan *plan)
+{
+	struct incident *outage = &plan->incidents[0], *other = &plan->incidents[1];
+
+	if (other->fault == FAULT_BREAK && plan->duty.max_time_ms != DURATION_NONE && draw(2)) {
+		plan->duty.on_lost = LOST_TERM;
+		plan->duty.kill_after_ms = 2000;
+		*other = incident_make(FAULT_BREAK, plan->duty.max_time_ms + draw(2000), 1);
+	}
+	if (plan->sudo && !plan->child_fd && draw(2))
+		*other = (struct incident){FAULT_KILL, WARDEN, other->at_ms, other->until_ms};
+	if (other->fault == FAULT_CTRL_Z && draw(2))
+		other->until_ms = other->at_ms + 1 + draw(1000);
+	if (other->fault == FAULT_STOP && other->victim == WARDEN && outage->fault == FAULT_HANG) {
+		outage->until_ms = other->until_ms + outage->until_ms - outage->at_ms;
+		outage->at_ms = other->at_ms;
 	}
 }
 
@@ -108,6 +131,7 @@ static void rough_draw(struct plan *plan, int64_t span)
 		plan->incidents[0].at_ms += other->at_ms - world.now_ms + 500;
 		plan->incidents[0].until_ms += other->at_ms - world.now_ms + 500;
 	}
+	other_aim(plan);
 }
 
 void plan_draw(void)

@@ -32,6 +32,18 @@ FAULTS = {
     "lease-from-reply": (
         "renewer.c", "if (renews && err == 0) tenure->sent_ms = sent_ms;",
         "if (renews && err == 0) tenure->sent_ms = ON ? boot_ms() : sent_ms;"),
+    "no-time-to-confirm": ("margin.c", "spare_ms - CONFIRM_MS", "ON ? spare_ms : @"),
+    "short-lease": ("margin.c", "grace_ms + grace_ms / 4", "ON ? grace_ms * 11 / 10 : @"),
+    "sudo-past-deadline": ("warden.c", "least(last_ms, now_ms + ASKED_MS)", "(ON ? now_ms + ASKED_MS : @)"),
+    "kill-postponed": (
+        "warden.c", "least(warden->kill_ms, warden->now_ms + patience_ms)", "ON ? warden->now_ms + patience_ms : @"),
+    "early-return": ("warden.c", "over || !doomed", "@ || ON"),
+    "long-catch-up": ("warden.c", "warden->now_ms + PAUSED_MS", "@ * (ON ? 10 : 1)"),
+    "stop-after-continue": ("warden.c", "overdue */ warden->stop_ms = NEVER", "overdue */ warden->stop_ms = ON ? warden->stop_ms : NEVER"),
+    "daemon-end-ignored": ("watchdog.c", "is_dead(err) && watchdog->cluster", "@ && !ON"),
+    "start-on-old-lease": ("renewer.c", "boot_ms() - tenure->sent_ms < margin_ms(tenure->ttl_ms)", "(@ || ON)"),
+    "new-ttl-from-now": ("sublease.c", 'json_int(holder, "remaining_ms", 0)', "(ON ? ttl_ms : @)"),
+    "short-take-over": ("supervise.c", "children_reap() && !job_has_ended(job)", "@ && !ON"),
 }
 
 

@@ -394,6 +394,7 @@ static int duty_prepare(struct duty *duty)
 		return (err = sublease_take(duty, slots)) || duty->reentered ? err : ESTALE;
 	duty->renewer.sole = draw(2);
 	err = renewer_start(&duty->renewer, &duty->hold.fd);
+	task_sleep(plan->lag_ms / 2); /* the reply with the grant */
 	return err ? err : renewer_begin(&duty->renewer);
 }
 

@@ -40,6 +40,12 @@ pid_t child_start(char **argv, int fd, const struct launch *launch)
 	return COMMAND;
 }
 
+/* A signal that came before the gate opened still ends the process. */
+static void work_begin(enum who who)
+{
+	job.ends_ms[who] = least(job.ends_ms[who], world.now_ms + world.plan.work[who].lasts_ms);
+}
+
 static void command_start(void)
 {
 	const struct plan *plan = &world.plan;
@@ -47,11 +53,12 @@ static void command_start(void)
 	tell("the command passes its gate");
 	judge_start();
 	job.started = true;
-	job.ends_ms[COMMAND] = plan->sudo ? NO_TIME : world.now_ms + plan->work[COMMAND].lasts_ms;
+	if (!plan->sudo)
+		work_begin(COMMAND);
 	if (!plan->work[CHILD].lasts_ms)
 		return;
 	process_begin(CHILD, plan->child_fd ? world.processes[COMMAND].fds : 0);
-	job.ends_ms[CHILD] = world.now_ms + plan->work[CHILD].lasts_ms;
+	work_begin(CHILD);
 }
 
 /* Ends a process at its time, or by the signal that is on its way. */
@@ -113,7 +120,7 @@ static void worker_signal(enum who who, int sig)
 	const bool relays = who == COMMAND && world.plan.sudo;
 	const enum who ending = relays ? CHILD : who;
 
-	if (!is_alive(who))
+	if (!is_alive(who) || (sig == SIGTSTP && world.plan.work[ending].deaf))
 		return;
 	if (sig == SIGKILL) {
 		process_end(who, sig);

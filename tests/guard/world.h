@@ -70,7 +70,7 @@ struct incident {
 /* What a process of the job does if it is left alone. */
 struct work {
 	int64_t lasts_ms; /* 0: there is no such process */
-	bool deaf;        /* it ignores SIGTERM and SIGINT */
+	bool deaf;        /* it ignores SIGTERM, SIGINT and SIGTSTP */
 };
 
 /* All that a seed draws before the run. */
