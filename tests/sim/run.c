@@ -78,7 +78,9 @@ static void after_death(enum end how)
 	world->branches = false; /* from here on all depends on where it was to die first */
 	world->terminate = false;
 	world->closing = 0;
-	if (!world->judge.power_lost) /* else it is not yet known what of the log counts */
+	/* After a power failure it is not known what of the log counts until a server has come to rest. That server's lines
+	 * go by the wall clock as it has read it, so they cannot wait for the next one. */
+	if (!world->judge.power_lost || world->judge.rested_life == world->lives)
 		judge_log();
 	if (how == END_KILLED && supervisor_goes_on()) {
 		time_pass(dice_below(&dice, 100) * MS);
