@@ -43,7 +43,7 @@ if sim_plain
   # Each of these has failed in a search.
   foreach seed : [152, 176, 219, 277, 312, 385, 1000015, 1000034, 1000042, 1000043, 1000055, 1000079, 1000163, 1000196, 1000228,
       2000061, 2100070, 2100305, 2100630, 2302648, 2332617, 2404605, 2422569, 2444944, 7310000174,
-      57167708537445]
+      57167708537445, 758419706244394]
     test('sim-@0@'.format(seed), lokt_sim, args: ['--seeds', '@0@-@0@'.format(seed), '--jobs', '1'], suite: ['proof', 'background'],
       timeout: limit)
   endforeach

@@ -204,6 +204,7 @@ static const struct handle_type lease_type = {
 struct touch {
 	struct request request;
 	uint64_t number;
+	uint64_t unique; /* of the kernel's request */
 };
 
 static void touch_done(struct daemon *daemon, struct request *request, enum err err)
@@ -219,7 +220,13 @@ static void touch_done(struct daemon *daemon, struct request *request, enum err 
 	free(touch);
 }
 
-static const struct request_type touch_request = {.done = touch_done};
+static uint64_t touch_unique(const struct daemon *daemon, const struct request *request)
+{
+	(void)daemon;
+	return container_of(request, const struct touch, request)->unique;
+}
+
+static const struct request_type touch_request = {.done = touch_done, .unique = touch_unique};
 
 void lease_touch(struct daemon *daemon, fuse_req_t req, const struct inode *inode)
 {
@@ -235,7 +242,12 @@ void lease_touch(struct daemon *daemon, fuse_req_t req, const struct inode *inod
 	}
 	lease_parse(inode->text, strlen(inode->text), &spec);
 	touch->number = inode->number;
+	touch->unique = daemon->call.unique;
 	request_init(&touch->request, req, &touch_request);
+	if (request_promised(daemon)) {
+		touch_done(daemon, &touch->request, OK);
+		return;
+	}
 	process = lease_actor(&event, &spec, &touch->request);
 	host_step(&daemon->host, &event);
 	process_put(process);
