@@ -198,6 +198,16 @@ static bool lock_run(struct engine *engine, struct lock *lock, struct effects *f
 	return !lock->leased || reentries_run(engine, lock, fx);
 }
 
+/* Fails the waiters that were kept for a vacant hold in vain, until that gives a queue work. */
+static void spared_deny(struct engine *engine, struct effects *fx)
+{
+	struct claim *claim;
+
+	while (list_empty(&engine->dirty) && effects_room(fx) &&
+		(claim = vacancy_waited_in_vain(engine)))
+		claim_deny_overdue(engine, claim, fx);
+}
+
 void queue_run(struct engine *engine, struct effects *fx)
 {
 	holds_end(engine, fx);
@@ -210,6 +220,7 @@ void queue_run(struct engine *engine, struct effects *fx)
 			list_remove(&lock->dirty);
 		lock->links--;
 		lock_put(engine, lock);
+		spared_deny(engine, fx);
 	}
 }
 
@@ -262,6 +273,9 @@ void holders_notice(struct engine *engine, const struct claim *claim)
 static void claim_wait(struct engine *engine, struct claim *claim)
 {
 	claim_expire_at(engine, claim, claim->wait_until_ns);
+	claim->spared = false;
+	if (claim->wait_until_ns <= engine->now.mono_ns && vacancy_spares(claim))
+		claim->spared = engine->sparing = true;
 	retry_await(engine, claim);
 	claim->looks = 0;
 	list_add_before(&engine->patient[0], &claim->attention);

@@ -85,5 +85,28 @@ void vacancy_await(struct engine *engine, struct claim *claim)
 {
 	const uint64_t now_ns = claim_ripens(claim) ? engine->now.boot_ns : engine->now.mono_ns;
 
+	claim->spared = engine->sparing = true;
 	claim_expire_at(engine, claim, deadline_after(now_ns, AGAIN_MS));
+}
+
+struct claim *vacancy_waited_in_vain(struct engine *engine)
+{
+	const uint64_t until_ns = deadline_after(engine->now.mono_ns, AGAIN_MS);
+	struct claim *oldest = NULL;
+
+	if (!engine->sparing)
+		return NULL;
+	engine->sparing = false;
+	for (struct tree_node *n = tree_first(&engine->timers.armed); n; n = tree_next(n)) {
+		struct claim *claim = container_of(n, struct claim, timer.node);
+
+		if (claim->timer.deadline_ns > until_ns)
+			break;
+		if (!claim->spared || claim->state != CLAIM_WAITING)
+			continue;
+		engine->sparing = true;
+		if ((!oldest || claim->id < oldest->id) && !vacancy_spares(claim))
+			oldest = claim;
+	}
+	return oldest;
 }

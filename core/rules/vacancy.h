@@ -14,4 +14,8 @@ bool vacancy_spares(const struct claim *claim);
 /* Has the deadline of such a claim fire again shortly. */
 void vacancy_await(struct engine *engine, struct claim *claim);
 
+/* Returns the oldest waiter that has outlasted its deadline and has no reason for that any more, or NULL. It must fail at
+ * once, or it would keep a later try from a free lock. */
+struct claim *vacancy_waited_in_vain(struct engine *engine);
+
 #endif

@@ -42,6 +42,7 @@ struct claim {
 	enum bind bind : 4;
 	bool frozen_wait : 1;
 	bool latest : 1, reenter : 1; /* as in struct spec */
+	bool spared : 1;              /* it has outlasted its deadline, see rules/vacancy.h */
 	bool superseded : 1;          /* a later claim has replaced it, so its wait ends */
 	bool numbered : 1;            /* its links have slots */
 	bool watched : 1;             /* its host wants to be told when it is lost or waited for */

@@ -52,6 +52,7 @@ struct engine {
 	uint64_t withdrawn;  /* the id of the hold that gain_return() works on, or 0 */
 	uint64_t trims_owed; /* unlocks that have shortened a range since the log failed */
 	bool starved;        /* see engine_starved() */
+	bool sparing;        /* false only if no waiter is claim::spared */
 	bool ticking;        /* the last EVENT_TICK had no room for everything due */
 	struct settings settings;
 	struct text cycle;    /* the last that was found: its record is written before the next */

@@ -35,9 +35,8 @@ static void tries_and_timeouts_wait_for_its_end(void)
 	CHECK(!log_has(w, "stale-break"));
 	ends(w, 1, OUTCOME_NONE);
 	CHECK(got(w, try, OK) && got(w, brief, OK) && got(w, lease, OK));
-	advance(w, 10);
 	CHECK(got(w, second, ERR_WOULD_WAIT) && pending(w, patient));
-	advance(w, 990);
+	advance(w, 1000);
 	CHECK(got(w, patient, ERR_TIMEOUT));
 	world_destroy(w);
 }
@@ -84,6 +83,23 @@ static void a_try_behind_a_group_waits_with_it(void)
 	world_destroy(w);
 }
 
+static void a_try_that_waited_in_vain_holds_nobody_back(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "a");
+	world_orphan(w);
+	vacates(w, 1);
+	const uint64_t first = opens(w, "bob", "a");
+	const uint64_t group = opens(w, "carol", "a+b@try");
+
+	advance(w, 505);
+	ends(w, 1, OUTCOME_NONE);
+	CHECK(got(w, opens(w, "erin", "b@try"), OK));
+	CHECK(got(w, first, OK) && got(w, group, ERR_WOULD_WAIT));
+	world_destroy(w);
+}
+
 static void a_retry_goes_by_the_outcome(void)
 {
 	struct world *w = world_create();
@@ -112,6 +128,8 @@ int main(void)
 		{"a request that its end cannot help does not wait",
 			a_request_that_its_end_cannot_help_does_not_wait},
 		{"a try behind a group waits with it", a_try_behind_a_group_waits_with_it},
+		{"a try that waited in vain holds nobody back",
+			a_try_that_waited_in_vain_holds_nobody_back},
 		{"a retry goes by the outcome", a_retry_goes_by_the_outcome},
 	};
 
