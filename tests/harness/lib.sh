@@ -375,8 +375,23 @@ gone() {
 	! kill -0 "$1" 2>/dev/null
 }
 
-# lokt_start [OPTION,…]: mounts at $M, with its state in $S; sets D.
+# lokt_start [OPTION,…]: mounts at $M, with its state in $S; sets D. The holds that were closed meanwhile have ended then.
 lokt_start() {
+	lokt_launch "$@"
+	vacancies_await
+}
+
+# For a second a daemon keeps the orphans that no process has. Those whose process it cannot see look the same, and stay.
+vacancies_await() {
+	local tries text
+	for ((tries = 0; tries < 75; tries++)); do
+		{ text=$(<"$M/status.json"); } 2>/dev/null && [[ $text = *'"kept_by":null'* ]] || return 0
+		lib_nap
+	done
+}
+
+# lokt_launch [OPTION,…]: does what lokt_start does, but returns in the daemon's first second.
+lokt_launch() {
 	backend_prepare
 	"$LOKTFS" -o "state=$S$(backend_options)${1:+,$1}" "$M" </dev/null >>"$T/daemon.log" 2>&1 ||
 		fail "loktfs does not start: $(tail -n 3 "$T/daemon.log")"

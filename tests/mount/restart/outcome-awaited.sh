@@ -30,7 +30,7 @@ mute=$(reporter mute)
 kill -STOP "$mute"
 echo "$mute" >reporter.stopped
 trap 'kill -KILL "$(<reporter.stopped)"; lib_jobs_end' EXIT
-lokt_start
+lokt_launch
 "$LOKT" guard good --every 1h --retry 1ms --try -- touch good.again 2>/dev/null
 "$LOKT" guard bad --every 1h --retry 1ms --try -- touch bad.again
 refute "a good job is repeated" test -e good.again
@@ -42,7 +42,7 @@ check "a try gets the lock of an ended job" "$LOKT" guard mute --try -- true
 exec 5<>"$L/a+b" 6<>"$L/pool@slots=2" 7<>"$L/brief" 8<>"$L/leased" 9<>"$L/resized@slots=2"
 lokt_stop
 exec 5>&- 6>&- 7>&- 8>&- 9>&-
-lokt_start
+lokt_launch
 declare -A asks
 for spec in locks/b+c@try locks/pool@slots=2,take=2,try locks/brief@timeout=1ms leases/leased locks/resized@slots=3,try; do
 	bash -c ': >"$1"' - "$M/$spec" &
