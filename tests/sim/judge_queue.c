@@ -20,13 +20,14 @@ static struct request *request_of(const struct log_entry *entry)
 	return NULL;
 }
 
-/* Whether the request had been refused by then, and came again because its server died before it said so. */
+/* Whether the request had been refused or interrupted by then, and came again because its server died before it said so. */
 static bool was_refused(const struct request *request, const struct hold *other)
 {
 	const uint64_t timeout_ms = request->wish.timeout_ms;
 
 	return (request->refused_seq && request->refused_seq < other->seq) ||
 		(request->renewed_seq && request->renewed_seq < other->seq) ||
+		(request->paused_seq && request->paused_seq < other->seq) ||
 		(timeout_ms != NONE &&
 			other->since_ns >= request->thread->began_ns + timeout_ms * MS);
 }
@@ -83,6 +84,8 @@ void queue_denied(const struct log_entry *entry)
 
 void judge_interrupted(struct request *request)
 {
+	if (!request->paused_seq)
+		request->paused_seq = world->judge.seq;
 	for (size_t i = 0; i < world->kernel.n_requests; i++) {
 		const struct request *other = &world->kernel.requests[i];
 

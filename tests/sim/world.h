@@ -181,6 +181,8 @@ struct request {
 	bool granted;         /* and the log says that it was granted */
 	bool returning;       /* who was interrupted came back for his place */
 	uint64_t refused_seq; /* the line that says it was denied; 0: there is none */
+	uint64_t
+		paused_seq; /* the last line before a server first read its INTERRUPT; 0: none has */
 	/* The last line that renewed the lease that it may reenter; 0: none. */
 	uint64_t renewed_seq;
 	bool withdrawn;   /* the server has read its INTERRUPT while nothing else was under way */
