@@ -32,6 +32,16 @@ static bool was_refused(const struct request *request, const struct hold *other)
 			other->since_ns >= request->thread->began_ns + timeout_ms * MS);
 }
 
+/* Returns true if a limit may have refused the request in a server that died before its answer. Repeated denials share a line
+ * for a second, so the log need not show that. */
+static bool may_have_hit_limit(const struct request *request, const struct hold *other)
+{
+	const uint64_t limited_ns = world->judge.limited_ns;
+
+	return request->sent_ns < world->revived_ns && other->since_ns < world->revived_ns &&
+		limited_ns && limited_ns + 1000 * MS >= other->since_ns;
+}
+
 /* First come, first served: nobody who came later may have been granted what this one waited for. */
 static void order_check(const struct request *request, const struct hold *hold)
 {
@@ -40,7 +50,8 @@ static void order_check(const struct request *request, const struct hold *hold)
 
 		if (other != hold && other->mount_id == hold->mount_id &&
 			other->order > request->order && wishes_meet(&other->wish, &hold->wish) &&
-			!was_refused(request, other) && !was_cooling(&request->wish, other->seq))
+			!was_refused(request, other) && !may_have_hit_limit(request, other) &&
+			!was_cooling(&request->wish, other->seq))
 			fail("request %llu was overtaken: the %s answers request %llu",
 				(unsigned long long)request->order, hold_shown(other),
 				(unsigned long long)other->order);
@@ -78,6 +89,8 @@ void queue_denied(const struct log_entry *entry)
 {
 	struct request *request = request_of(entry);
 
+	if (strcmp(entry->reason, "limit") == 0)
+		world->judge.limited_ns = world->mono_ns;
 	if (request)
 		request->refused_seq = entry->seq;
 }

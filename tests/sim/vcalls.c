@@ -167,6 +167,16 @@ static size_t fitting(const struct vfile *vfile, uint32_t at, size_t len)
 	return at < room ? room - at : 0;
 }
 
+/* Returns true if a damaged end is too long for its reserve, and the log has no history that could take it instead. */
+static bool outgrows_aside(const struct vfile *vfile)
+{
+	unsigned older = 0;
+
+	for (size_t i = 0; i < world->n_vfiles; i++)
+		older += world->vfiles[i].used && vfile_is_history(&world->vfiles[i]);
+	return strcmp(vfile->name, "reserve.0") == 0 && older < 2;
+}
+
 /* Returns true if the server frees reserved blocks when this write fails: it pads a file, or overwrites a reserve file. */
 static bool uses_reserve(const struct vfile *vfile, const char *data)
 {
@@ -196,7 +206,7 @@ static ssize_t write_at(struct vfile *vfile, uint32_t at, const char *data, size
 		say("the disk is full: %zu of %zu bytes are written to %s", part, len, vfile->name);
 		if (is_log)
 			log_fails();
-		if (world->faults.full && uses_reserve(vfile, data))
+		if ((world->faults.full && uses_reserve(vfile, data)) || outgrows_aside(vfile))
 			world->judge.reserve_failed = true;
 		if (part == 0)
 			return oops(ENOSPC);

@@ -355,6 +355,7 @@ struct judge {
 	uint64_t seq, token;    /* of the last line; the highest that was granted */
 	uint64_t token_told;    /* the highest that somebody was told of */
 	uint64_t acked;         /* the last line that must outlive the machine */
+	uint64_t limited_ns;    /* when a limit last refused a request; 0: never */
 	uint64_t granted_ns;    /* when something last was */
 	uint64_t first_rest_ns; /* when the server of `rested_life` first rested */
 	unsigned rested_life;
