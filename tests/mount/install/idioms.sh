@@ -42,12 +42,13 @@ from_blocks() {
 		/^\$ / { other = 1 } inside && !other' "$1")
 }
 
-# from_transcripts FILE: each different command of a transcript that has a job. A lock in /run/lock is meant to work without Lokt.
+# from_transcripts FILE: each different command of a transcript that has a job. A lock in /run/lock is meant to work
+# without Lokt, and the line with flock's flags shows a refusal.
 from_transcripts() {
 	local line
 	while IFS= read -r line; do
 		add "$1" "$line"
-	done < <(sed -nE '\, /run/lock/,d; s/ &$//; s,^\$ (.* (\./|/srv/).*),\1,p' "$1" | sort -u)
+	done < <(sed -nE '\, /run/lock/| guard -xn ,d; s/ &$//; s,^\$ (.* (\./|/srv/).*),\1,p' "$1" | sort -u)
 }
 
 # from_prose FILE: each piece of code in a sentence that opens or locks a descriptor.
