@@ -100,6 +100,25 @@ static void a_try_that_waited_in_vain_holds_nobody_back(void)
 	world_destroy(w);
 }
 
+static void a_timeout_that_is_nearly_due_keeps_its_time(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "a");
+	world_orphan(w);
+	vacates(w, 1);
+	opens(w, "dave", "other");
+	const uint64_t try = opens(w, "bob", "a@try");
+	const uint64_t bystander = opens(w, "carol", "other@timeout=510ms");
+
+	advance(w, 505);
+	ends(w, 1, OUTCOME_NONE);
+	CHECK(got(w, try, OK) && pending(w, bystander));
+	advance(w, 5);
+	CHECK(got(w, bystander, ERR_TIMEOUT));
+	world_destroy(w);
+}
+
 static void a_retry_goes_by_the_outcome(void)
 {
 	struct world *w = world_create();
@@ -130,6 +149,8 @@ int main(void)
 		{"a try behind a group waits with it", a_try_behind_a_group_waits_with_it},
 		{"a try that waited in vain holds nobody back",
 			a_try_that_waited_in_vain_holds_nobody_back},
+		{"a timeout that is nearly due keeps its time",
+			a_timeout_that_is_nearly_due_keeps_its_time},
 		{"a retry goes by the outcome", a_retry_goes_by_the_outcome},
 	};
 
