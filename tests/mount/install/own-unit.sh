@@ -52,6 +52,9 @@ wait_until 20 as_ada 'lokt exists kept 2>/dev/null' || fail "the mount does not 
 ada 0 'fusermount3 -u .local/mnt/lokt'
 wait_until 20 is_stopped || fail "the unit stays"
 same "the mounts" "" "$(points)"
+# A report of what serves would come from a look at the mount, which keeps it busy at a moment that the user cannot know.
+inside journalctl --sync
+same "the unit's report" "" "$(inside journalctl -q _UID="$uid" | grep 'Lokt now serves')"
 
 # ---- a job with a timeout waits also for a unit that is not enabled: each restart has a moment without a mount ----
 ada 0 'lokt unmount; lokt mount; fusermount3 -u .local/mnt/lokt'

@@ -248,6 +248,9 @@ static int mount_run(struct launch *launch, const char *where, bool boot)
 	const bool started = launch->state != POINT_SERVING;
 
 	code = mount_provide(launch, where, boot);
+	/* The user does not wait for the unit. A look at the mount could make an unmount fail with EBUSY. */
+	if (code == CODE_OK && own_unit_is_caller())
+		return code;
 	if (launch->known && launch->state == POINT_DEAD && !where && code != CODE_OK)
 		setup_note(
 			launch->point); /* the dead mount is gone, and the next try must come here too */

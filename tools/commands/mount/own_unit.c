@@ -89,6 +89,11 @@ static bool file_has(const char *path, const char *part)
 	return found;
 }
 
+bool own_unit_is_caller(void)
+{
+	return file_has(CGROUP, "/" OWN_PREFIX);
+}
+
 /* Starts the unit with a request, and prints the messages of loktfs. Returns an exit code, or -1 if loktfs has not run. */
 static int unit_request(const struct own_unit *unit, const struct launch *launch)
 {
@@ -130,7 +135,7 @@ int own_unit_launch(struct launch *launch, bool boot)
 
 	if (!own_systemd_is_usable())
 		return launch_run(launch);
-	if (file_has(CGROUP, "/" OWN_PREFIX)) { /* the user's services must not wait for etcd */
+	if (own_unit_is_caller()) { /* the user's services must not wait for etcd */
 		if (strstr(launch->options, ",cluster=") &&
 			!options_have(launch->options, "bg", strlen("bg")))
 			text_append(launch->options, sizeof(launch->options), ",bg");
@@ -148,7 +153,7 @@ int own_unit_launch(struct launch *launch, bool boot)
 bool own_unit_answer(struct launch *launch, const char *point, int *code)
 {
 	struct own_unit unit;
-	const int fd = file_has(CGROUP, "/" OWN_PREFIX) && unit_locate(&unit, point)
+	const int fd = own_unit_is_caller() && unit_locate(&unit, point)
 		? open(unit.request, O_RDWR | O_APPEND | O_CLOEXEC)
 		: -1;
 	const bool waits = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) != 0 &&

@@ -7,6 +7,9 @@
 
 #include "launch.h"
 
+/* Returns true if such a unit runs this process. It prints nothing. */
+bool own_unit_is_caller(void);
+
 /* Runs loktfs for a prepared launch. The unit does that if the mount lies in the runtime directory, or is wanted at boot, now
  * (`boot`) or from before. Returns an exit code, after a message unless it is CODE_OK. */
 int own_unit_launch(struct launch *launch, bool boot);
