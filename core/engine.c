@@ -90,7 +90,7 @@ bool engine_starved(const struct engine *engine)
 
 /* Returns the timers with the deadline that has been due the longest, whichever clock it runs on, or NULL if none is due.
  * Of equals a thaw comes first, then a cooldown, then a lease. */
-static struct timers *timers_latest(struct engine *engine)
+static struct timers *timers_latest(struct engine *engine, const struct now *until)
 {
 	struct timers *all[] = {
 		&engine->thaws, &engine->cooldowns, &engine->lapses, &engine->timers};
@@ -98,8 +98,7 @@ static struct timers *timers_latest(struct engine *engine)
 	uint64_t most_ns = 0;
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++) {
-		const uint64_t now_ns =
-			all[i] == &engine->timers ? engine->now.mono_ns : engine->now.boot_ns;
+		const uint64_t now_ns = all[i] == &engine->timers ? until->mono_ns : until->boot_ns;
 		const struct timer *timer = timers_due(all[i], now_ns);
 
 		if (timer && (!latest || now_ns - timer->deadline_ns > most_ns)) {
@@ -111,9 +110,9 @@ static struct timers *timers_latest(struct engine *engine)
 }
 
 /* Fires that deadline. Returns false if there is none. */
-static bool fire(struct engine *engine, struct effects *fx)
+static bool fire(struct engine *engine, const struct now *until, struct effects *fx)
 {
-	const struct timers *timers = timers_latest(engine);
+	const struct timers *timers = timers_latest(engine, until);
 	struct tree_node *first = timers ? tree_first(&timers->armed) : NULL;
 
 	if (timers == &engine->thaws)
@@ -137,14 +136,14 @@ static bool has_leftovers(const struct engine *engine)
  *
  * The room in the effects decides when something is done, but never in which order, so hosts whose effects are not
  * equally full write the same log. A tick that finds queues left over from an earlier event therefore only runs those. */
-static void tick(struct engine *engine, struct effects *fx)
+static void tick(struct engine *engine, const struct now *until, struct effects *fx)
 {
 	struct timer *timer;
 
 	if (!engine->ticking && has_leftovers(engine))
 		return;
 	queue_run(engine, fx);
-	while (effects_room(fx) && fire(engine, fx))
+	while (effects_room(fx) && fire(engine, until, fx))
 		queue_run(engine, fx);
 	while (effects_room(fx) && (timer = timers_due(&engine->quiets, engine->now.mono_ns)))
 		denial_quiet(engine, timer, fx);
@@ -155,7 +154,9 @@ static void tick(struct engine *engine, struct effects *fx)
 
 void engine_step(struct engine *engine, const struct event *event, struct effects *fx)
 {
-	engine->now = event->now;
+	/* A tick may have an earlier time than the requests before it. Its grants must not begin in the past. */
+	if (event->kind != EVENT_TICK || event->now.mono_ns >= engine->now.mono_ns)
+		engine->now = event->now;
 	if (fx->n_records == 0)
 		extents_commit(engine);
 	if (!event->unlogged)
@@ -180,7 +181,7 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_DISMISS: user_dismiss(engine, event); break;
 	case EVENT_READMIT: user_readmit(engine, event); break;
 	case EVENT_SETTINGS: settings_change(engine, event, fx); break;
-	case EVENT_TICK: tick(engine, fx); break;
+	case EVENT_TICK: tick(engine, &event->now, fx); break;
 	case EVENT_RECOVER: holds_recover(engine, event, fx); break;
 	case EVENT_REQUEUE: requeue(engine, event, fx); break;
 	case EVENT_KEEP: orphan_keep(engine, event, fx); break;

@@ -58,6 +58,29 @@ static void a_retry_comes_due_in_sleep(void)
 	world_destroy(w);
 }
 
+/* The server reads its clock, stalls, and handles requests. Its tick then has the time from before them. */
+static void a_late_tick_dates_no_grant_back(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", JOB ",ttl=100ms");
+	const uint64_t other = opens(w, "alice", "other@ttl=500ms");
+
+	stall(w, 200);
+	const struct event tick = {.kind = EVENT_TICK, .now = w->now};
+
+	stall(w, 1800);
+	world_begin(w);
+	const uint64_t bob = opens(w, "bob", JOB ",ttl=1s");
+
+	engine_step(w->engine, &tick, &w->fx);
+	CHECK(engine_holds(w->engine, other)); /* its renewal may still be unread */
+	world_commit(w);
+	CHECK(got(w, bob, OK) && status_has(w, "\"after_ms\":2000"));
+	CHECK_EQUAL(world_deadline_ms(w), 3000);
+	world_destroy(w);
+}
+
 static void only_a_run_that_has_ended_is_repeated(void)
 {
 	struct world *w = world_create();
@@ -175,6 +198,7 @@ int main(void)
 	static const struct check_case cases[] = {
 		{"one waiter retries, and the end stays", one_waiter_retries_and_the_end_stays},
 		{"a retry comes due in sleep", a_retry_comes_due_in_sleep},
+		{"a late tick dates no grant back", a_late_tick_dates_no_grant_back},
 		{"only a run that has ended is repeated", only_a_run_that_has_ended_is_repeated},
 		{"a retry has the names of the cooldown", a_retry_has_the_names_of_the_cooldown},
 		{"an older cooldown needs a known failure",
