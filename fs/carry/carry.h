@@ -93,6 +93,9 @@ struct carry_file {
 		/* Each of its locks has a carry_note. 8bc865d kept none, and 9477774 none for locks/. */
 		bool has_notes;
 	};
+	/* Of a reader of the log. These were padding up to 42db032. */
+	uint8_t from_within;
+	uint32_t from_seq;
 };
 
 /* A lock that this host has granted in a cluster: the stored form of struct lock_note, see files/lost/note.h. */

@@ -220,6 +220,8 @@ static void added_members(void)
 {
 	counter = 0;
 	ANY(c.entries[1].file.part_owner, OLD_FILE + 80, 8);
+	ANY(c.entries[1].file.from_within, OLD_FILE + 122, 1);
+	ANY(c.entries[1].file.from_seq, OLD_FILE + 124, 4);
 	ANY(c.spool.shared->keeper, OLD_SPOOL, 8);
 	ANY(c.debt->after.seq, OLD_DEBT, 8);
 	WITH(c.debt->after.h[63], OLD_DEBT + 8 + 63, 1, 'h');

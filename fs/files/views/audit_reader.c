@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/base/scan.h"
+#include "fs/carry/barrier.h"
 #include "fs/files/common/daemon.h"
 
 #define READ_MOST (1 << 20) /* bytes of one read: 256 pages of 4 KiB */
@@ -42,7 +43,8 @@ static uint64_t seq_after(struct daemon *daemon, uint64_t offset)
 	return scan_u64(&scan);
 }
 
-/* Moves a reader to the next file of the log, and notes the lines that are missing before it. */
+/* Moves a reader to the next file of the log. If lines are missing before that, it stays until it has read the notice, so
+ * that a new server finds the gap again. */
 static void skip_ahead(struct daemon *daemon, struct audit *audit, uint64_t at, uint64_t next)
 {
 	struct carry_file *file = audit->handle.file;
@@ -54,9 +56,10 @@ static void skip_ahead(struct daemon *daemon, struct audit *audit, uint64_t at, 
 		text_put(&audit->missed, "{\"event\":\"missed\",\"count\":");
 		text_u64(&audit->missed, seq - file->next_seq);
 		text_put(&audit->missed, "}\n");
+		audit->missed_seq = seq;
+		return;
 	}
 	file->skipped += next - at;
-	file->skipped -= audit->missed.len; /* its bytes count as read too */
 	file->next_seq = seq;
 	file->within = false;
 }
@@ -64,14 +67,20 @@ static void skip_ahead(struct daemon *daemon, struct audit *audit, uint64_t at, 
 /* Replies with the rest of the line that says what was missed. */
 static void missed_reply(struct audit *audit, fuse_req_t req, size_t size)
 {
+	struct carry_file *file = audit->handle.file;
 	size_t left = audit->missed.len - audit->missed_at;
 	size_t part = size < left ? size : left;
 
 	fuse_reply_buf(req, audit->missed.data + audit->missed_at, part);
-	audit->handle.file->expected += part;
 	audit->missed_at += part;
-	if (audit->missed_at == audit->missed.len)
+	file->within = part < left;
+	file->skipped -= part; /* its bytes count as read, and the log does not have them */
+	if (part == left) {
+		file->next_seq = audit->missed_seq;
 		audit->missed.len = audit->missed_at = 0;
+	}
+	in_this_order();
+	file->expected += part;
 }
 
 static uint64_t newlines(const char *data, size_t len)
@@ -91,14 +100,19 @@ static bool is_near(const struct carry_file *file, uint64_t offset)
 		(!file->follow && offset > file->from && offset < file->expected);
 }
 
-/* Moves a reader. The bytes that it has skipped count only near its last read. */
+/* Moves a reader. The bytes that it has skipped count only near its last read. If that read comes again, the reader still
+ * knows its line, since a new server may have deleted the file. */
 static void put_at(struct audit *audit, uint64_t offset)
 {
 	struct carry_file *file = audit->handle.file;
+	const uint32_t lines = (uint32_t)file->next_seq - file->from_seq;
+	const bool known =
+		offset == file->from && lines < file->next_seq && lines <= file->expected - offset;
 
 	file->skipped = is_near(file, offset) ? file->skipped - file->bridged : 0;
-	file->next_seq = 0;
-	file->within = false;
+	file->next_seq = known ? file->next_seq - lines : 0;
+	file->within = known && file->from_within;
+	in_this_order();
 	file->expected = offset;
 	audit->missed.len = audit->missed_at = 0;
 }
@@ -113,7 +127,7 @@ static size_t before_gap(
 	return len;
 }
 
-/* Reads for `audit`, and counts the lines. */
+/* Reads for `audit`, up to the next gap. */
 static ssize_t stream_read(
 	struct daemon *daemon, struct carry_file *file, uint64_t at, char *data, size_t size)
 {
@@ -123,8 +137,6 @@ static ssize_t stream_read(
 		file->next_seq = seq_after(daemon, at);
 	if (len > 0 && daemon->host.backend->log_has_gaps)
 		len = (ssize_t)before_gap(daemon, file->next_seq, at, data, (size_t)len);
-	if (len > 0 && file->next_seq)
-		file->next_seq += newlines(data, (size_t)len);
 	return len;
 }
 
@@ -242,11 +254,22 @@ struct audit_bytes audit_fetch(
 	return (struct audit_bytes){.len = -1, .stalled = true};
 }
 
+/* Moves a reader past these bytes. From the store to `expected` on, put_at() can take that back. */
+static void reader_advance(struct carry_file *file, uint64_t offset, const char *data, size_t len)
+{
+	file->from_seq = (uint32_t)file->next_seq;
+	file->from_within = file->within;
+	in_this_order();
+	file->expected = offset + len;
+	in_this_order();
+	if (file->follow && file->next_seq)
+		file->next_seq += newlines(data, len);
+	file->within = data[len - 1] != '\n';
+}
+
 void audit_reply(
 	struct audit *audit, fuse_req_t req, const struct audit_ask *ask, struct audit_bytes bytes)
 {
-	struct carry_file *file = audit->handle.file;
-
 	if (bytes.len < 0) {
 		fuse_reply_err(req, EIO);
 	} else if (bytes.at_end) {
@@ -254,8 +277,7 @@ void audit_reply(
 	} else if (audit->missed.len > 0) {
 		missed_reply(audit, req, ask->size);
 	} else {
-		file->within = bytes.data[bytes.len - 1] != '\n';
-		file->expected = ask->offset + (uint64_t)bytes.len;
+		reader_advance(audit->handle.file, ask->offset, bytes.data, (size_t)bytes.len);
 		fuse_reply_buf(req, bytes.data, (size_t)bytes.len);
 	}
 }

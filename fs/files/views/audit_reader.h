@@ -25,7 +25,8 @@
  * from      where the last read began: it may come again, from the kernel, after a restart
  * expected  where a read in sequence begins
  * next_seq  of the line that stands there; 0: not known
- * within    the last byte that was read is not the end of a line */
+ * within    the last byte that was read is not the end of a line
+ * from_seq, from_within  the low half of next_seq, and within, as they were before the last read */
 struct audit {
 	struct handle handle;
 	struct request request;   /* of the open, until it is answered */
@@ -33,12 +34,13 @@ struct audit {
 	uint64_t unique;          /* of that request */
 	struct text missed;       /* the line that says what was missed, while it is being read */
 	size_t missed_at;
-	struct pin pin;     /* the rest of its pass; before the first, the log at the open */
-	uint64_t goal;      /* pin::to when the pass began; 0: the next read begins one */
-	unsigned ends;      /* empty replies in a row */
-	bool overrun;       /* it has lost a pass and begun another, which it may do once */
-	bool impatient;     /* it opened `audit.jsonl` with O_NONBLOCK */
-	struct list polled; /* daemon::polled */
+	uint64_t missed_seq; /* of the line that follows it */
+	struct pin pin;      /* the rest of its pass; before the first, the log at the open */
+	uint64_t goal;       /* pin::to when the pass began; 0: the next read begins one */
+	unsigned ends;       /* empty replies in a row */
+	bool overrun;        /* it has lost a pass and begun another, which it may do once */
+	bool impatient;      /* it opened `audit.jsonl` with O_NONBLOCK */
+	struct list polled;  /* daemon::polled */
 	struct fuse_pollhandle *poll;
 };
 

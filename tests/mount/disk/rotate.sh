@@ -13,6 +13,8 @@ cycles() {
 # A slow reader begins with the first line, and goes on when most is gone.
 exec 8<"$M/audit"
 same "the first bytes" '{"seq":1,"ts":"' "$(dd bs=15 count=1 status=none <&8)"
+exec 6<"$M/audit"
+dd bs=15 count=1 status=none <&6 >/dev/null
 exec 7<>"$L/held@ttl=1h"
 token=$(jq .token <&7)
 echo 1h >"$M/freezes/frozen"
@@ -64,6 +66,13 @@ within "the count: from the last one seen to the next" $((next - 2 - read_before
 grep -A 1000000 '"missed"' "$T/after" | sed 1d >"$T/rest"
 [ -s "$T/rest" ] || fail "nothing after missed"
 verify_chain "$T/rest" '*'
+
+# A server that crashes before it has sent the whole notice leaves that to the next one.
+same "the start of the notice" $'\n{"eve' "$(dd bs=6 count=1 status=none <&6)"
+lokt_die
+dd bs=4096 count=2 status=none <&6 >"$T/resumed"
+exec 6<&-
+same "the notice after a crash" "$line" "$(sed -n 2p "$T/resumed")"
 
 # Offsets are never reused: SEEK_END lies behind all that ever was.
 at=$("$TRY" "open:rd:$M/audit" seek:end | sed -n 's/^seek //p')
