@@ -170,7 +170,7 @@ static bool retry_check(const struct request *request, uint64_t token)
 	struct request *first = terms.cooling[(int)*request->spec.names];
 	const uint64_t cooldown = cooldown_at_grant(request->spec.names, token);
 
-	if (!request->spec.retry_ms || !first || first == request || !cooldown || cooldown == token)
+	if (!request->spec.retry_ms || !first || !cooldown || cooldown == token)
 		return false;
 	must(cooldown == first->cools.token &&
 			strcmp(first->spec.names, request->spec.names) == 0 &&
