@@ -15,8 +15,8 @@ struct text;
 /* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots,
  * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial,
  * escapes fewer letters, and adds `take` and outcomes. Version 4 logs that a grant had `latest`, and the wait of a timeout.
- * fs/cluster/machine/rules.h has what each adds to a cluster. */
-#define RULES 4
+ * Version 5 changes nothing on a single host. fs/cluster/machine/rules.h has what each adds to a cluster. */
+#define RULES 5
 
 enum limit {
 	LIMIT_HOLDS,   /* descriptors that hold a lock, or have lost it */

@@ -159,6 +159,27 @@ static void a_new_server_brings_no_credited_time_back(void)
 	job_runs(1, "a@every=20s,try");
 }
 
+/* h0 is back first, and cannot measure the outage because its clock was set. h1 reports it after a new grant. */
+static void granted_after_an_unmeasured_outage(void)
+{
+	uint64_t began;
+
+	for (int i = 0; i < 3; i++)
+		beats(i, 1);
+	host_strike(&hosts[0], BLOW_SERVER, 4 * SECOND);
+	host_strike(&hosts[1], BLOW_SERVER, 6 * SECOND);
+	host_strike(&hosts[2], BLOW_SERVER, 6 * SECOND);
+	hosts[0].wall_lead_ms -= HOUR / MS;
+	pass(5 * SECOND);
+	job_runs(0, "f@every=20s,try");
+	began = world.now;
+	pass(began + 19 * SECOND - world.now);
+	job_is_skipped(1, "f@every=20s,try");
+	hosts[0].wall_lead_ms += HOUR / MS;
+	pass(2 * SECOND);
+	job_runs(1, "f@every=20s,try");
+}
+
 static void a_cooldown_runs_on_in_an_outage(void)
 {
 	uint64_t began;
@@ -175,6 +196,7 @@ static void a_cooldown_runs_on_in_an_outage(void)
 	next_run_is_on_time("d@every=1m,try", began);
 
 	a_new_server_brings_no_credited_time_back();
+	granted_after_an_unmeasured_outage();
 	granted_after_a_stall();
 	granted_before_an_idle_host_commits();
 	one_session_outlasts();

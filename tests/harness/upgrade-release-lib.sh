@@ -78,9 +78,9 @@ shows() {
 	jq -e "$1" "$M/status.json"
 }
 
-# rules_awaited: waits until this host of a cluster follows version 4 of the rules.
+# rules_awaited: waits until this host of a cluster follows version 5 of the rules.
 rules_awaited() {
-	wait_until 10 shows '.cluster.rules >= 4' || fail "the rules stay old on $M"
+	wait_until 10 shows '.cluster.rules >= 5' || fail "the rules stay old on $M"
 }
 
 # says TEXT COMMAND…: the command prints the text, with any exit code. Its output is in $T/said.

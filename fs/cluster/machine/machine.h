@@ -165,6 +165,11 @@ struct machine {
 	/* The length of an outage is deducted from cooldowns that began before it. A cooldown is known to be that old if its
 	 * grant's token is below this value. */
 	uint64_t dated;
+	/* The last batch whose host may have lost time, and could not measure it since one of its clocks had jumped. A host that
+	 * has not reported since then may still report that time, so the `dated` from before that batch applies to it. */
+	struct unmeasured {
+		uint64_t count, dated;
+	} unmeasured;
 	/* Rises with each restore of etcd. Fencing tokens then jump ahead, so that no grant repeats a token from before
 	 * the restore. An import can raise the epoch too, see EPOCH_RESTORES. */
 	uint32_t epoch;

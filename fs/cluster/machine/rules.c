@@ -9,12 +9,14 @@
 	VERSION_2, .confirmations = true, .credits = true, .punctuation = true, .takes = true,     \
 		   .job_outcomes = true
 #define VERSION_4 VERSION_3
+#define VERSION_5 VERSION_4, .unmeasured = true
 
 static const struct rules rows[RULES + 1] = {
 	[1] = {0},         /* 0.1.0 */
 	[2] = {VERSION_2}, /* 0.2.0 */
 	[3] = {VERSION_3}, /* 0.3.0 */
 	[4] = {VERSION_4}, /* 0.4.0 */
+	[5] = {VERSION_5}, /* 0.5.0 */
 };
 
 const struct rules *rules_row(uint32_t version)

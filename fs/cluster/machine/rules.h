@@ -30,6 +30,9 @@ struct rules {
 	bool job_outcomes;  /* the end of a hold may say how its job ended */
 
 	/* Version 4. The engine logs that a grant had `latest`, and has `retry`. */
+
+	/* Version 5 */
+	bool unmeasured; /* an outage that a host could not measure shortens no later cooldown */
 };
 
 /* Returns the row of a version. A version that this host does not know gets the newest row. */

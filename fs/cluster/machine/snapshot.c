@@ -9,7 +9,8 @@
  *	version 1: the contents of all files
  *	the delete-pending files
  *	since version 2: the shifts of the wall clocks, the series, and the tombstones
- *	since version 3: machine::dated */
+ *	since version 3: machine::dated
+ *	since version 5: machine::unmeasured */
 #include <stdlib.h>
 
 #include "core/state/node.h"
@@ -273,6 +274,10 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool delta)
 	}
 	if (rules_of(machine)->credits)
 		PACK(pack, machine->dated);
+	if (rules_of(machine)->unmeasured) {
+		PACK(pack, machine->unmeasured.count);
+		PACK(pack, machine->unmeasured.dated);
+	}
 }
 
 void machine_save(struct machine *machine, struct text *out)

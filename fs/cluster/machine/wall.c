@@ -142,6 +142,29 @@ static int64_t drift_of(const struct session *last, const struct batch *batch)
 	return SLACK_MS + bounded(passed_ms(last, batch), 0, most_ms) / DRIFT;
 }
 
+/* Returns the token below which cooldowns are older than any time that this session may report as lost. */
+static uint64_t dated_for(const struct machine *machine, const struct session *last)
+{
+	return last->report.applied < machine->unmeasured.count ? machine->unmeasured.dated
+								: machine->dated;
+}
+
+/* Notes a batch whose host has had a jump of a clock, if its CLOCK_BOOTTIME says that time was lost. Rule "credit". */
+static void unmeasured_note(
+	struct machine *machine, const struct session *sender, const struct batch *batch)
+{
+	const int64_t counted_ms = ms_of(machine->now.mono_ns) - ms_of(sender->last_ns);
+	uint64_t dated = machine->dated;
+
+	if (!rules_of(machine)->unmeasured ||
+		passed_ms(sender, batch) + batch->waited_ms - counted_ms <= SLACK_MS)
+		return;
+	sessions_each(session, machine)
+		if (dated_for(machine, session) < dated)
+			dated = dated_for(machine, session);
+	machine->unmeasured = (struct unmeasured){machine->count, dated};
+}
+
 /* Makes up for time that a host has measured as lost, with both of its clocks. `last` has its previous report.
  *
  * Cooldowns get the credit only for time that has surely passed since their grant. A session that has ended may have missed many
@@ -154,7 +177,7 @@ static void loss_note(
 
 	leads_shift(machine, lost_ms, before);
 	if (rules_of(machine)->credits && before == ALL && !last->ended && sure_ms > 0 &&
-		cooldowns_credit(machine->engine, machine->dated,
+		cooldowns_credit(machine->engine, dated_for(machine, last),
 			(uint64_t)bounded(sure_ms, 0, (int64_t)WALL_MAX) * MS))
 		anchor_set(machine, 0);
 }
@@ -180,6 +203,8 @@ static bool batch_measure(struct machine *machine, const struct session *sender,
 	const bool current = batch->report.applied >= machine->shifted;
 	const int64_t lost_ms = loss_of(machine, sender, batch);
 
+	if (!clocks_agree(sender, batch))
+		unmeasured_note(machine, sender, batch);
 	if (sender->doubt_ns || !clocks_agree(sender, batch))
 		return true;
 	const bool is_loss = lost_ms > drift_of(sender, batch);

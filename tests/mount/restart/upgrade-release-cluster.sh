@@ -135,7 +135,15 @@ for host in a b c; do
 		fi
 		checkpoints_agree
 		;;
-	b) new_options_fail c ;;
+	b)
+		new_options_fail c
+		if ! release_is_before 0.4.0; then # the rules are still those of the release, so a host can go back
+			downgrade
+			all_work
+			holds_kept a b c
+			upgrade
+		fi
+		;;
 	esac
 	logs_begin_alike
 done
@@ -152,15 +160,9 @@ migrated() {
 }
 wait_until 10 migrated || fail "the cluster still needs etcd's history"
 catch_up c
-if release_is_before 0.4.0; then
-	"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
-	told "version 4 of the rules"
-	check "this build still serves" served_by "$NEW"
-else
-	downgrade # the release has the same rules, so a host can go back
-	all_work
-	holds_kept a b c
-fi
+"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
+told "version 5 of the rules"
+check "this build still serves" served_by "$NEW"
 
 touch enough
 finished "${workers[@]}"
