@@ -2,7 +2,8 @@
  * written over at any time. It has seven numbers of twelve characters: what writing a file fails with,
  * what syncing does, what reading does (an errno, or 0), by how many seconds the wall clock and
  * CLOCK_BOOTTIME are off, what listing a directory fails with, and 1 if freeing a deleted file of the log
- * hangs. Those at the end may be left out, and whoever has no such file is left alone. */
+ * hangs. Those at the end may be left out, and whoever has no such file is left alone.
+ * CLOCK_MONOTONIC stands still while the file $LOKT_STILL exists. */
 #include <dirent.h>
 #include <dlfcn.h>
 #include <errno.h>
@@ -152,8 +153,17 @@ struct dirent64 *readdir64(DIR *dir)
 
 int clock_gettime(clockid_t clock, struct timespec *time)
 {
+	static _Thread_local struct timespec last;
+	const char *still = clock == CLOCK_MONOTONIC ? getenv("LOKT_STILL") : NULL;
+	const int err = errno;
 	int rc = (int)syscall(SYS_clock_gettime, clock, time);
 
+	if (still && last.tv_sec && access(still, F_OK) == 0)
+		*time = last;
+	else if (still)
+		last = *time;
+	if (rc == 0)
+		errno = err;
 	if (clock == CLOCK_REALTIME)
 		time->tv_sec += fault(FAULT_WALL);
 	else if (clock == CLOCK_BOOTTIME)
