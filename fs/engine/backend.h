@@ -34,6 +34,8 @@ struct backend {
 	struct standing (*standing)(const struct host *host);
 	bool (*holds)(const struct host *host, uint64_t id);
 
+	/* Returns the milliseconds until the host gives up its session. It is NULL if the backend has no sessions. */
+	uint64_t (*term_ms)(const struct host *host);
 	/* Fires the deadlines that are not after `now`, flushing as it goes. */
 	void (*tick)(struct host *host, const struct now *now);
 	/* Returns the id of the claim of a file that was open in the previous server, or 0 if it has ended. A hold passes the

@@ -132,6 +132,11 @@ static bool uplink_holds(const struct host *host, uint64_t id)
 	return cluster_holds(host->uplink->cluster, id);
 }
 
+static uint64_t uplink_term_ms(const struct host *host)
+{
+	return cluster_figures(host->uplink->cluster).deadline_ms;
+}
+
 static uint64_t uplink_adopt(struct host *host, const struct carry_file *file, void *request)
 {
 	if (request && !cluster_adopt(host->uplink->cluster, file->claim, file->session, request))
@@ -229,6 +234,7 @@ const struct backend backend_cluster = {
 	.deadline = uplink_deadline,
 	.standing = uplink_standing,
 	.holds = uplink_holds,
+	.term_ms = uplink_term_ms,
 	.tick = uplink_tick,
 	.adopt = uplink_adopt,
 	.resume = uplink_resume,

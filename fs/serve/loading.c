@@ -13,7 +13,7 @@
 #include "fs/system/fuse.h"
 #include "names.h"
 
-/* How long the status of a name waits. A guard without a descriptor reads it, and must then read the deadline again in time. */
+/* How long the status of a name waits. A guard of 0.4.0 without a descriptor reads it, and must then read the deadline again in time. */
 #define STATUS_MS 3000
 
 /* Returns true if a request looks at the status of a name. Lookups in status/ must not wait, since guard needs @mount.json. */

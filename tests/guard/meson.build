@@ -21,7 +21,7 @@ foreach name, sources : {'lokt-guard-sim': guard_sources, 'lokt-guard-planted': 
   guard_sims += {name: executable(name, sources, link_whole: guard_world, dependencies: base,
     include_directories: include_directories(guard_folder), implicit_include_directories: false,
     c_args: ['-include', meson.current_source_dir() / 'system.h'],
-    link_args: '-Wl,--wrap=watchdog_init,--wrap=json_read,--wrap=json_slurp,--wrap=say,--wrap=advice_lokt', override_options: 'b_lto=false')}
+    link_args: '-Wl,--wrap=watchdog_init,--wrap=json_slurp,--wrap=say,--wrap=advice_lokt', override_options: 'b_lto=false')}
   programs += guard_sims[name]
 endforeach
 guard_seeds = ['--seeds', '1-12000']

@@ -14,6 +14,8 @@
 #include "world.h"
 
 #define COMMIT_MS 5000 /* after which a write fails on a host that is cut off */
+#define STATUS_MS 3000 /* for which the status of a lock waits during a load */
+#define STATUS_READS 4 /* requests that follow the open of a status */
 #define LATE_OUTCOME_MS 1000
 
 struct service service;
@@ -37,6 +39,11 @@ static bool is_silent(void)
 static int64_t session_deadline_ms(void)
 {
 	return service.beat_ms + world.plan.session_ms * 9 / 10;
+}
+
+static int64_t session_left_ms(void)
+{
+	return session_deadline_ms() - least(session_deadline_ms(), world.now_ms);
 }
 
 void service_grant(void)
@@ -112,12 +119,20 @@ static void lag(void)
 	task_sleep(draw(8) == 0 ? draw(world.plan.lag_ms + 1) : 0);
 }
 
+/* Lets the time pass that so many requests wait for a busy server. A path takes a lookup and an open, and a close at the end. */
+static void queue(int requests)
+{
+	if (world.plan.queue_ms)
+		task_sleep(requests * world.plan.queue_ms);
+}
+
 enum way { BY_DESCRIPTOR = 1, BY_PATH = 0, COMMITTED = 2 };
 
 /* Brings a request to the daemon. Returns 0 when the daemon can handle it, or an errno. */
 static int call_begin(enum way way)
 {
 	lag();
+	queue(way & BY_DESCRIPTOR ? 1 : 2);
 	while (fault_lasts(FAULT_HANG))
 		task_wait(NO_TIME);
 	const int64_t until_ms = world.now_ms + COMMIT_MS;
@@ -154,7 +169,7 @@ static int renewal(enum way way)
 	service.renewals++;
 	int err = hold_check(way | COMMITTED);
 
-	if (err == 0)
+	if (err == 0 && service.ttl_ms)
 		service.expiry_ms = world.now_ms + service.ttl_ms;
 	if ((err = call_end("a renewal", err)) == 0) {
 		tell("%s: the renewal of %" PRId64 " is confirmed", name_of(world.self), sent_ms);
@@ -183,7 +198,10 @@ int hold_renew(struct hold *hold)
 
 int hold_renew_token(struct hold *hold, const struct mount *mount, const char *name)
 {
-	return hold_renewal(hold, BY_PATH);
+	const int err = hold_renewal(hold, BY_PATH);
+
+	queue(1);
+	return err;
 }
 
 static int look(enum way way)
@@ -202,7 +220,33 @@ int hold_look(struct hold *hold)
 
 int hold_look_token(const struct hold *hold, const struct mount *mount, const char *name)
 {
-	return look(BY_PATH);
+	const int64_t until_ms = world.now_ms + STATUS_MS;
+
+	while (fault_lasts(FAULT_LOAD) && world.now_ms < until_ms)
+		task_wait(until_ms);
+	const int err = fault_lasts(FAULT_LOAD) ? call_end("a look", EIO) : look(BY_PATH);
+
+	queue(STATUS_READS);
+	return err;
+}
+
+int hold_term(
+	const struct hold *hold, const struct mount *mount, const char *name, int64_t *until_ms)
+{
+	const int64_t asked_ms = world.now_ms;
+
+	if (world.plan.old_daemon || !world.plan.session_ms)
+		return ENOTTY;
+	int err = hold_check(BY_PATH);
+	const int64_t term_ms = asked_ms + session_left_ms();
+
+	queue(1);
+	if ((err = call_end("the term", err)))
+		return err;
+	if (term_ms > service.session_ms)
+		service.session_ms = term_ms;
+	*until_ms = term_ms;
+	return 0;
 }
 
 static int outcome_write(enum way way, uint32_t outcome)
@@ -290,22 +334,29 @@ int sim_ioctl(void)
 	return world.plan.session_ms ? -1 : 0;
 }
 
+int cluster_detect(const struct mount *mount, bool *cluster)
+{
+	*cluster = world.plan.session_ms != 0;
+	return 0;
+}
+
 /* The deadline is that of the host's present session, which may be a later one than the hold's. */
-char *mount_summary(const struct mount *mount)
+cJSON *cluster_read(const struct mount *mount)
 {
 	const int64_t asked_ms = world.now_ms;
 	const int err = call_begin(BY_PATH);
-	const int64_t left_ms = session_deadline_ms() - least(session_deadline_ms(), world.now_ms);
+	const int64_t left_ms = session_left_ms();
 	const bool own = service.session_end_ms == NO_TIME;
 	char text[96];
 
-	snprintf(text, sizeof(text),
-		"{\"cluster\":{\"state\":\"serving\",\"deadline_ms\":%" PRId64 "}}", left_ms);
+	snprintf(text, sizeof(text), "{\"state\":\"%s\",\"deadline_ms\":%" PRId64 "}",
+		fault_lasts(FAULT_LOAD) ? "loading" : "serving", left_ms);
+	queue(STATUS_READS);
 	if ((errno = call_end("the status", err)))
 		return NULL;
 	if (own)
 		service.told_ms = asked_ms + left_ms;
-	return strdup(text);
+	return json_parse(text);
 }
 
 cJSON *mount_status(const struct mount *mount, const char *name)
@@ -319,20 +370,6 @@ cJSON *mount_status(const struct mount *mount, const char *name)
 			",\"remaining_ms\":%" PRId64 "}]}",
 			TOKEN, service.ttl_ms, service.expiry_ms - world.now_ms);
 	return call_end("the status", err == ESTALE ? 0 : err) ? NULL : json_parse(text);
-}
-
-/* Answers for the status of a cluster's lock. */
-__typeof__(json_read) __wrap_json_read;
-
-cJSON *__wrap_json_read(const char *path)
-{
-	return json_parse("{\"holder\":{\"host_id\":1}}");
-}
-
-int mount_status_path(const struct mount *mount, const char *name, char path[PATH_MAX])
-{
-	strcpy(path, "status");
-	return 0;
 }
 
 void mount_settle(const struct mount *mount)

@@ -50,7 +50,8 @@ enum fault {
 	FAULT_HANG,    /* the daemon answers nothing, and keeps no session */
 	FAULT_CUT,     /* the host is cut off from etcd */
 	FAULT_RESTART, /* the daemon ends, and a new one starts */
-	FAULT_BREAK,   /* unlock --force */
+	FAULT_LOAD,  /* a new server loads the cluster's state; it keeps the session, and renews */
+	FAULT_BREAK, /* unlock --force */
 	FAULT_NEW_TTL, /* the owner of the lease of --under-lease renews it with half its TTL */
 	FAULT_TERM,    /* SIGTERM to guard alone */
 	FAULT_CTRL_C,
@@ -83,9 +84,11 @@ struct plan {
 	int code;      /* of the command */
 	bool child_fd; /* the child inherits the descriptor, if the command has it */
 	bool sudo; /* guard may not signal the child; the command waits for it, and relays SIGTERM */
-	bool container; /* the job's container ends with guard */
-	bool gentle;    /* its only fault is an outage that the manual lets the job survive */
-	int64_t lag_ms; /* the most that a slow call is late in each direction */
+	bool container;   /* the job's container ends with guard */
+	bool gentle;      /* its only fault is an outage that the manual lets the job survive */
+	int64_t lag_ms;   /* the most that a slow call is late in each direction */
+	int64_t queue_ms; /* that each request waits for a busy server; a call makes several */
+	bool old_daemon;  /* it lacks TERM_IOCTL */
 	struct incident incidents[2]; /* an outage, and another fault */
 };
 

@@ -183,6 +183,27 @@ int hold_renew_token(struct hold *hold, const struct mount *mount, const char *n
 	return err;
 }
 
+int hold_term(
+	const struct hold *hold, const struct mount *mount, const char *name, int64_t *until_ms)
+{
+	char path[PATH_MAX], text[RENEWAL_SIZE] = "";
+	int err = mount_path(mount, "", "renew", path), fd;
+
+	if (err)
+		return err;
+	if ((fd = open(path, O_RDONLY | O_CLOEXEC)) < 0)
+		return errno;
+	text_append(text, sizeof(text), "%s@token=%" PRIu64, name, hold->token);
+	const int64_t asked_ms = boot_ms(); /* so a slow reply only shortens the result */
+	const int left_ms = ioctl(fd, TERM_IOCTL, text);
+
+	err = left_ms < 0 ? errno : 0;
+	if (err == 0)
+		*until_ms = asked_ms + left_ms;
+	close(fd);
+	return err;
+}
+
 /* The pid tells the hold from one with the same token in another state directory. */
 int hold_look_token(const struct hold *hold, const struct mount *mount, const char *name)
 {

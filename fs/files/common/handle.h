@@ -65,6 +65,9 @@ void freeze_open(struct daemon *daemon, fuse_req_t req, const struct inode *inod
 void freeze_create(struct daemon *daemon, fuse_req_t req, const struct inode *inode,
 	const struct fuse_entry_param *entry, struct fuse_file_info *fi);
 void renew_open(struct daemon *daemon, fuse_req_t req);
+
+/* Answers TERM_IOCTL on that file. */
+void renew_tell_term(struct daemon *daemon, fuse_req_t req, const char *data, size_t size);
 void audit_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi);
 void view_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi);
 

@@ -1,8 +1,10 @@
 /* renew: writing "<name> [ttl]" renews what the writer, or an ancestor of it, holds. "<name>@token=N" renews that grant
  * and no other, or takes its outcome if it is an orphan. An admin may also write a JSON object, to import it. Reading finds the file empty. */
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/base/duration.h"
 #include "core/rules/import.h"
@@ -96,6 +98,26 @@ static void renew_write(
 		command_confirm(daemon, req, size);
 	else
 		refuse(req, daemon->stopping ? ESHUTDOWN : EPERM, &asked);
+}
+
+void renew_tell_term(struct daemon *daemon, fuse_req_t req, const char *data, size_t size)
+{
+	const struct host *host = &daemon->host;
+	struct event event = {.ttl_ms = TIME_NONE};
+	struct spec spec;
+	enum err err = command_parse(data, size, &spec, &event);
+
+	if (err == OK)
+		err = spec.token ? grant_find(daemon, req, &spec, &event) : ERR_INVALID;
+	if (err == OK && !host_holds(host, event.id))
+		err = ERR_LOST;
+	if (err != OK) {
+		fuse_reply_err(req, errno_of(err));
+		return;
+	}
+	const uint64_t term_ms = host->backend->term_ms(host);
+
+	fuse_reply_ioctl(req, (int)MIN(term_ms, INT_MAX), NULL, 0);
 }
 
 /* Imports an object, see core/rules/import.h. The empty one only checks that the writer may do so. */

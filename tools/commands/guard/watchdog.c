@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
+#include "client/cluster.h"
 #include "client/history.h"
 #include "base/json.h"
 #include "base/output.h"
@@ -33,29 +34,17 @@ static bool is_dead(int err)
 	return err == ENOTCONN || err == ECONNABORTED;
 }
 
-/* Returns the status of the mount, which the caller deletes, or NULL with errno set. */
-static cJSON *summary_read(const struct watchdog *watchdog)
-{
-	char *text = mount_summary(&watchdog->mount);
-	cJSON *summary = text ? json_parse(text) : NULL;
-
-	if (text && !summary)
-		errno = EBADMSG;
-	free(text);
-	return summary;
-}
-
 /* Reads until when this host's holds last. The time is taken first, so a slow reply only shortens the result. */
 static int session_read(struct watchdog *watchdog, int64_t *until_ms)
 {
 	const int64_t asked_ms = boot_ms();
-	cJSON *summary = summary_read(watchdog);
+	cJSON *cluster = cluster_read(&watchdog->mount);
 
-	if (!summary)
-		return errno;
-	watchdog->loading = json_is(json_object(summary, "cluster"), "state", "loading");
-	*until_ms = asked_ms + json_int(json_object(summary, "cluster"), "deadline_ms", 0);
-	cJSON_Delete(summary);
+	if (!cluster)
+		return errno ? errno : EBADMSG;
+	watchdog->loading = json_is(cluster, "state", "loading");
+	*until_ms = asked_ms + json_int(cluster, "deadline_ms", 0);
+	cJSON_Delete(cluster);
 	return 0;
 }
 
@@ -101,14 +90,25 @@ static int look(struct watchdog *watchdog)
 	return watchdog->hung_up ? ESTALE : err;
 }
 
-/* The second look proves that the deadline is not that of a later session. The known deadline still holds if a slow reply, as
- * during a restart of the server, gives an earlier one. */
+/* Confirms the hold, and reads until when its session lasts. An old daemon needs many requests for that, and a second look to
+ * prove that the deadline is not that of a later session. Returns as look(). */
+static int term_read(struct watchdog *watchdog, int64_t *until_ms)
+{
+	if (!watchdog->hung_up &&
+		hold_term(&watchdog->hold, &watchdog->mount, watchdog->name, until_ms) == 0)
+		return 0;
+	const int err = session_read(watchdog, until_ms);
+
+	return err ? err : look(watchdog);
+}
+
+/* The known deadline still holds if a slow reply, as during a restart of the server, gives an earlier one. */
 static int session_check(struct watchdog *watchdog)
 {
 	int64_t until_ms = 0;
-	int err;
+	const int err = term_read(watchdog, &until_ms);
 
-	if ((err = session_read(watchdog, &until_ms)) || (err = look(watchdog)))
+	if (err)
 		return err;
 	if (watchdog->session.lost_ms > until_ms && watchdog->session.lost_ms != NEVER)
 		until_ms = watchdog->session.lost_ms;
@@ -332,29 +332,19 @@ static void *watchdog_run(void *data)
 	return NULL;
 }
 
-/* Sets watchdog::cluster. The status of the lock is cheaper than that of the mount, and its holder has a host_id only in a
- * cluster. Returns 0 or an errno. */
+/* Sets watchdog::cluster, and with it the first deadline if the daemon tells that. Returns 0 or an errno. */
 static int kind_find(struct watchdog *watchdog)
 {
-	char path[PATH_MAX];
-	cJSON *status = mount_status_path(&watchdog->mount, watchdog->name, path) == 0
-		? json_read(path)
-		: NULL;
+	watchdog->cluster = hold_term(&watchdog->hold, &watchdog->mount, watchdog->name,
+				    &watchdog->session.lost_ms) == 0;
+	const int err =
+		watchdog->cluster ? 0 : cluster_detect(&watchdog->mount, &watchdog->cluster);
 
-	if (!json_object(status, "holder")) {
-		cJSON_Delete(status);
-		status = summary_read(watchdog);
-	}
-	if (!status && errno != ENOLCK)
-		return errno;
-	if (!status)
+	if (err == ENOLCK)
 		say("%s: cannot read the status, so a cluster's deadline is not watched; raise "
 		    "max_views=",
 			watchdog->name);
-	watchdog->cluster = json_object(status, "cluster") ||
-		json_int(json_object(status, "holder"), "host_id", -1) >= 0;
-	cJSON_Delete(status);
-	return 0;
+	return err == ENOLCK ? 0 : err;
 }
 
 /* Keeps to this mount, also after a lazy unmount: a cluster's hold ends with it. Returns 0 or an errno. */
@@ -393,7 +383,7 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, watchdog->wake, &wake) < 0)
 		return errno;
 	watchdog->awaited = !tenure && ioctl(hold->fd, AWAITS_IOCTL) == 0;
-	if (!tenure && !watchdog->awaited && ioctl(hold->fd, SINGLE_IOCTL) != 0 &&
+	if (!tenure && !watchdog->awaited &&
 		((err = kind_find(watchdog)) ||
 			(watchdog->cluster && (err = mount_pin(&watchdog->mount)))))
 		return err;
