@@ -15,6 +15,7 @@ static struct {
 	bool unconfirmed;      /* a deadline has passed before guard had a confirmation */
 	bool ended;            /* guard has sent SIGTERM or SIGKILL on its own */
 	bool ended_command;    /* and the command still ran */
+	bool ended_rest;       /* or the command had ended, and its child still worked */
 	bool overtime;         /* --max-time has cut work short */
 	bool orphaned;         /* the warden has had no guard beside it that could take over */
 	bool dismissed;        /* the warden has told guard that the command has ended */
@@ -180,6 +181,7 @@ void judge_ending(int sig)
 		seen.terminated_ms = world.now_ms;
 	seen.overtime |= sig == SIGTERM && is_overtime(0) && job_works() && !seen.ended;
 	seen.ended_command |= is_alive(COMMAND);
+	seen.ended_rest |= !is_alive(COMMAND) && job_works() && !asked;
 	seen.ended = true;
 }
 
@@ -228,6 +230,13 @@ static bool owes_outcome(void)
 				(plan->holding == BY_HOLD && seen.stays)));
 }
 
+/* Returns true if the hold has ended with a release, and guard could act before that. A lost hold has no outcome. */
+static bool is_concluded(void)
+{
+	return service.released && service.session_end_ms == NO_TIME && !was_killed(GUARD) &&
+		!incident_find(FAULT_STOP, WARDEN);
+}
+
 static void outcome_judge(int status)
 {
 	const uint32_t truth = WIFSIGNALED(status) ? OUTCOME_SIGNAL + (uint32_t)WTERMSIG(status)
@@ -248,6 +257,8 @@ static void outcome_judge(int status)
 	else
 		demand(logged != OUTCOME_EXIT || truth == OUTCOME_EXIT,
 			"a failure is logged as a success");
+	demand(logged != OUTCOME_EXIT || !seen.ended_rest || !is_concluded(),
+		"the job is logged as a success, although guard has ended the rest of it");
 }
 
 void judge_end(void)

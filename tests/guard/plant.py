@@ -38,6 +38,7 @@ FAULTS = {
     "sudo-past-deadline": ("warden.c", "least(last_ms, now_ms + ASKED_MS)", "(ON ? now_ms + ASKED_MS : @)"),
     "kill-postponed": (
         "warden.c", "least(warden->kill_ms, warden->now_ms + patience_ms)", "ON ? warden->now_ms + patience_ms : @"),
+    "success-stays": ("warden.c", "!duty->reentered && !duty->renewer.tenure", "@ && !ON"),
     "early-return": ("warden.c", "over || !doomed", "@ || ON"),
     "long-catch-up": ("warden.c", "warden->now_ms + PAUSED_MS", "@ * (ON ? 10 : 1)"),
     "stop-after-continue": ("warden.c", "overdue */ warden->stop_ms = NEVER", "overdue */ warden->stop_ms = ON ? warden->stop_ms : NEVER"),

@@ -29,8 +29,14 @@ int64_t process_start_ns(int64_t pid);
 /* Returns the caller's number in /proc. That is not its pid after `unshare --pid` without a new /proc. */
 int64_t process_self(void);
 
-/* Returns 1 if `wanted` accepts the link of one of a process's descriptors, 0 if of none, and -1 if it hides them. No
- * file system is asked. */
+enum { LINK_NONE = -1, LINK_HIDDEN = -2 };
+
+/* Returns the number of a process's descriptor whose link `wanted` accepts, LINK_NONE, or LINK_HIDDEN if the process hides its
+ * descriptors. No file system is asked. */
+int process_find_link(
+	int64_t pid, bool (*wanted)(const char *link, const void *context), const void *context);
+
+/* Returns 1 if there is such a descriptor, 0 if there is none, and -1 if they are hidden. */
 int process_has_link(
 	int64_t pid, bool (*wanted)(const char *link, const void *context), const void *context);
 

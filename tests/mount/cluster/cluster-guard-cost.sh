@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A guard in a cluster reads no file that grows with the other locks.
+# A guard in a cluster reads no file that grows with the other locks. It watches a hold without any status, which takes many
+# requests and waits for a load.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 
@@ -9,9 +10,27 @@ strace -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
 etcd_start 1
 host_start a
 code 0 lock other 1h
-for flag in --ttl --grace; do
-	ASAN_OPTIONS=detect_leaks=0 strace -f -s 65536 -e trace=read,pread64 -o reads \
-		"$LOKT" guard own $flag 1m -- true || fail "guard $flag fails"
-	check "guard $flag reads the cluster's state" grep -qF deadline_ms reads
-	refute "guard $flag reads the other lock" grep -qF '\"name\":\"other\",\"state\"' reads
-done
+
+# traced ARGUMENT…: notes what guard reads, until its last process has ended.
+traced() {
+	ASAN_OPTIONS=detect_leaks=0 strace -f -s 65536 -e trace=read,pread64,ioctl -o reads "$LOKT" guard own "$@" ||
+		fail "guard $* fails"
+	refute "guard $* reads the other lock" grep -qF '\"name\":\"other\",\"state\"' reads
+}
+
+traced --grace 1m -- true
+check "guard --grace reads the cluster's state" grep -qF deadline_ms reads
+
+# The command leaves a child, which ends after the fourth answer. By then the warden has asked without a descriptor.
+answered() {
+	[ "$(grep -c '0xe4.* = [0-9]' reads)" -ge 4 ]
+}
+mkfifo go
+: >reads
+traced --ttl 1m -- sh -c ': <go &' &
+tracer=$!
+check "guard asks for the term of its hold" wait_until 20 answered
+: >go
+wait $tracer || fail "the traced guard fails"
+watchdog=$(awk '/0xe4/ { thread = $1 } END { print thread }' reads)
+refute "the warden reads a status" grep -qE "^$watchdog .*(deadline_ms|holders)" reads

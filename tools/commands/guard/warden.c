@@ -133,15 +133,29 @@ static void overtime_begin(struct warden *warden, struct warden_effects *fx)
 	EMIT(fx, DO_REVIVE); /* a stopped guard would keep the lock */
 }
 
+/* The command may have succeeded, but the job has not. If only guard's own deadline has passed, the job's end may still release
+ * the hold. So the warden takes a descriptor back, and keeps it until it has corrected the outcome. */
+static void success_revoke(struct warden *warden, struct warden_effects *fx)
+{
+	const struct duty *duty = warden->duty;
+
+	if (warden->code == CODE_OK)
+		warden->code = CODE_ERROR;
+	if (warden->verdict.fate == FATE_HELD && !duty->reentered && !duty->renewer.tenure)
+		EMIT(fx, DO_BORROW);
+	warden->reported = false;
+}
+
 static void hold_lose(struct warden *warden, enum fate fate, struct warden_effects *fx)
 {
 	bystanders_spare(warden, fx);
+	if (warden->command >= COMMAND_IN_DOUBT && warden->duty->on_lost != LOST_WARN)
+		success_revoke(warden, fx);
 	if (warden->duty->on_lost == LOST_KILL)
 		job_finish(warden, fx);
 	else if (warden->duty->on_lost == LOST_TERM)
 		job_terminate(warden, warden->duty->kill_after_ms, fx);
 	phase_set(&warden->hold, HOLD_LOST);
-	warden->reported = false; /* the command may have succeeded, but the job has not */
 	TELL(fx, REPORT_LOST, .fate = fate, .ttl_ms = warden->verdict.ttl_ms);
 }
 

@@ -83,6 +83,7 @@ struct warden_effect {
 		DO_TERMINATE, /* job_ask_to_end() */
 		DO_KILL,      /* ask, pause: job_kill(), while the whole container pauses */
 		DO_SPARE,     /* take the processes without the hold's descriptor out of the job */
+		DO_BORROW,    /* copy the hold's descriptor from the job, for another outcome */
 		DO_SEARCH,    /* lock: for a guard --reenter, and for the hold's descriptor too */
 		DO_TELL,      /* report: with the survivors of this step's signals */
 		DO_WARN,      /* the same, if there are survivors */

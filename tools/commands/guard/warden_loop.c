@@ -142,6 +142,7 @@ static void effect_do(
 	case DO_TERMINATE: results->survivors = job_ask_to_end(job); break;
 	case DO_KILL: kill_do(loop, effect, results); break;
 	case DO_SPARE: job_spare(job, loop->duty->close ? NULL : spec_of(loop->duty, spec)); break;
+	case DO_BORROW: loop->watchdog->copy = job_copy_lock(job, spec_of(loop->duty, spec)); break;
 	case DO_SEARCH: search_do(loop, effect->lock, results); break;
 	case DO_TELL:
 	case DO_WARN:

@@ -272,10 +272,10 @@ static void descriptor_close(struct watchdog *watchdog)
 }
 
 /* Reports the outcome by the token. Returns false if a later attempt may succeed. */
-static bool outcome_deliver(struct watchdog *watchdog)
+static bool outcome_deliver(struct watchdog *watchdog, uint32_t outcome)
 {
-	const int err = hold_report_token(
-		&watchdog->hold, &watchdog->mount, watchdog->name, watchdog->outcome);
+	const int err =
+		hold_report_token(&watchdog->hold, &watchdog->mount, watchdog->name, outcome);
 
 	return err == 0 || err == ESTALE || err == EINVAL || err == EPERM;
 }
@@ -283,15 +283,17 @@ static bool outcome_deliver(struct watchdog *watchdog)
 /* An orphan's outcome is repeated with each check, since the daemon keeps it only in memory. */
 void watchdog_deliver(struct watchdog *watchdog)
 {
-	const bool reporting = watchdog->reporting, writes = reporting && has_descriptor(watchdog);
-	const int err = writes ? hold_report(&watchdog->hold, watchdog->outcome) : 0;
+	const uint32_t outcome = watchdog->outcome;
+	const struct hold way = {
+		.fd = has_descriptor(watchdog) ? watchdog->hold.fd : watchdog->copy};
+	const int err = outcome != watchdog->told && way.fd >= 0 ? hold_report(&way, outcome) : 0;
 
 	if (!watchdog->cluster && (is_dead(err) || err == ESHUTDOWN))
 		watchdog->orphan = true;
-	if (watchdog->orphan && watchdog->outcome != OUTCOME_NONE)
-		watchdog->undelivered = !outcome_deliver(watchdog);
-	if (reporting) {
-		watchdog->reporting = false;
+	if (watchdog->orphan && outcome != OUTCOME_NONE)
+		watchdog->undelivered = !outcome_deliver(watchdog, outcome);
+	if (outcome != watchdog->told) {
+		watchdog->told = outcome;
 		eventfd_write(watchdog->news, 1);
 	}
 }
@@ -366,6 +368,7 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 
 	*watchdog = (struct watchdog){.last_ms = NEVER,
 		.deadline_ms = NEVER,
+		.copy = -1,
 		.mount = *mount,
 		.hold = *hold,
 		.tenure = tenure,
@@ -427,13 +430,12 @@ void watchdog_report(struct watchdog *watchdog, uint32_t outcome)
 		return;
 	}
 	watchdog->outcome = outcome;
-	watchdog->reporting = true;
 	watchdog_wake(watchdog);
 }
 
 bool watchdog_is_reporting(const struct watchdog *watchdog)
 {
-	return watchdog->reporting && watchdog->fate == FATE_HELD;
+	return watchdog->outcome != watchdog->told && watchdog->fate == FATE_HELD;
 }
 
 void watchdog_let_go(struct watchdog *watchdog)

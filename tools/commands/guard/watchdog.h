@@ -53,14 +53,16 @@ struct watchdog {
 	_Atomic bool closed;      /* as in the verdict */
 	_Atomic bool undelivered; /* the outcome waits for the next daemon */
 	_Atomic pid_t guard; /* the hold is not renewed while this process is stopped; 0: none */
+	_Atomic int
+		copy; /* of the job's descriptor, for an outcome once its own is closed; or -1 */
 
 	/* The rest is private. */
 	_Atomic enum fate fate, overdue;
 	_Atomic int64_t deadline_ms, last_ms, ttl_ms;
 	_Atomic int trouble;
 	_Atomic int64_t busy_ms; /* since when a check runs, or 0 */
-	_Atomic bool letting_go, reporting;
-	_Atomic uint32_t outcome; /* of the job, or OUTCOME_NONE */
+	_Atomic bool letting_go;
+	_Atomic uint32_t outcome, told; /* of the job, and the last one sent; or OUTCOME_NONE */
 	struct mount mount;
 	char name[NAME_MAX + 1];
 	struct hold hold;
