@@ -69,13 +69,17 @@ static int spec_check(const char *text)
 	return spec_parse(text, strlen(text), &none, &spec);
 }
 
-/* Returns true if the text begins as only paths do, or if its first step exists. */
+/* Returns true if the text begins as only paths do, ends as a lock file does, or if its first step is a folder. Whether the file
+ * itself exists does not count, since the advice would then change after a job's first run. */
 static bool is_path(const char *text)
 {
+	const char *dot = strrchr(text, '.');
 	char step[NAME_MAX + 2];
 
+	if (!strchr(text, '/') && dot && strcmp(dot, ".lock") == 0)
+		return true;
 	snprintf(step, sizeof(step), "%.*s", (int)strcspn(text, "/") + 1, text);
-	return strchr("/.~", *text) || access(step, F_OK) == 0;
+	return strchr("/.~", *text) || (strchr(text, '/') && access(step, F_OK) == 0);
 }
 
 enum misname name_classify(const char *text)

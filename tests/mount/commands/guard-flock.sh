@@ -37,7 +37,8 @@ SHELL=$BASH code 0 guard x -c 'echo "$0"'
 same "the shell of -c" "$BASH" "$(<"$T/said")"
 SHELL='' code 0 guard x -c 'echo "$0"'
 same "the default shell" /bin/sh "$(<"$T/said")"
-for wrong in '-x -s x -c true' '-x --slots 2 x -c true' 'x -c echo hello' 'x -c true -- true' 'x -c'; do
+for wrong in '-x -s x -c true' '-x --slots 2 x -c true' 'x -c echo hello' 'x -c true -- true' 'x -c' \
+	"-- $LOKT true" '-- ./x.lock'; do
 	# shellcheck disable=SC2086
 	code 64 guard $wrong
 	refute "a line is advised for: $wrong" grep ': lokt guard' "$T/said"
@@ -60,10 +61,24 @@ advised guard -n linked true
 same "the advice for a link into run/" "flock -n $M/run/linked true" "$line"
 code 0 guard -n plain.lock -- lokt exists plain.lock
 
+# The name for a text does not change when a file of that name appears.
+for text in 'my job.lock' 'my job'; do
+	advised guard -n "$text" true
+	before=$line
+	touch "$text"
+	advised guard -n "$text" true
+	same "the advice for '$text' once it exists" "$before" "$line"
+done
+advised guard -n './my job.lock' true
+by_path=$line
+advised guard -n 'my job.lock' true
+same "the advice for a bare lock file with a blank" "$by_path" "$line"
+
 # ---- one refusal is enough ----
 for words in "guard -n $T/x.lock" 'guard --wait 10 ./x.lock' 'guard --wait=10 x' 'guard --verbose -x -w .5 .lock' \
 	'guard -n -w 5 srv' 'flock --nb srv/x.lock' 'guard -n run/x.lock' "guard -s -w 1.5 -E 0 -o $M/run/x.lock" \
-	'guard -w none run/x.lock' 'guard locks/x' 'guard feature/login'; do
+	'guard -w none run/x.lock' 'guard locks/x' 'guard feature/login' 'guard -n -- ./x.lock' 'guard -- run/x.lock' \
+	'guard -n -- new.lock' 'guard -nw5 ./x.lock' 'guard -xnw 5 x' 'guard -w.5 x' 'guard -n --timeout=5 x'; do
 	for command in 'ls -d /' "-c 'ls -d / | cat'"; do
 		eval "advised $words $command"
 		follow 0

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/args.h"
@@ -15,13 +16,15 @@
 #include "core/base/err.h"
 #include "flags.h"
 
+#define PLAIN "sexnoFq" /* the letters of the flags that take no value */
+
 /* The old arguments, and what those before `at` have said. */
 struct reading {
 	const struct args *args;
 	char **argv;
 	int argc, at;
 	int name;    /* its index in the new arguments, or -1 */
-	int timeout; /* the same for a -w with a separate value */
+	int timeout; /* the same for -w */
 	bool try, string, help;
 };
 
@@ -40,7 +43,7 @@ static bool is_duration(const char *text)
 /* Returns true if `word` has this letter, after only such flags as take no value. */
 static bool has_letter(const char *word, char letter)
 {
-	const size_t len = strspn(word + 1, "sexnoFq");
+	const size_t len = strspn(word + 1, PLAIN);
 
 	return memchr(word + 1, letter, len + 1) != NULL;
 }
@@ -89,6 +92,18 @@ static void timeout_add(
 	word_add(rewrite, value);
 }
 
+/* Adds the flags of a word such as -nw5 or -nw one by one. */
+static void cluster_add(struct rewrite *rewrite, struct reading *old, const char *word)
+{
+	static const char *const flags[] = {"-s", "-e", "-x", "-n", "-o", "-F", "-q"};
+	const char *value = strchr(word, 'w') + 1;
+
+	for (size_t i = 0; PLAIN[i]; i++)
+		if (has_letter(word, PLAIN[i]))
+			word_add(rewrite, flags[i]);
+	timeout_add(rewrite, old, "-w", *value ? value : old->argv[++old->at]);
+}
+
 /* Copies or rewrites the present flag, and moves on to its value if it has one. */
 static void flag_read(struct rewrite *rewrite, struct reading *old)
 {
@@ -103,7 +118,11 @@ static void flag_read(struct rewrite *rewrite, struct reading *old)
 	} else if (joined || wait_has_value(old)) {
 		change_note(rewrite, "guard: --wait takes no value; to limit the wait use -w");
 		timeout_add(rewrite, old, "-w", joined ? word + 7 : old->argv[++old->at]);
-	} else if ((is(word, "-w") || is(word, "--timeout")) && value_peek(old)) {
+	} else if (has_letter(word, 'w') && (strchr(word, 'w')[1] || value_peek(old))) {
+		cluster_add(rewrite, old, word);
+	} else if (strncmp(word, "--timeout=", 10) == 0) {
+		timeout_add(rewrite, old, "--timeout", word + 10);
+	} else if (is(word, "--timeout") && value_peek(old)) {
 		timeout_add(rewrite, old, word, old->argv[++old->at]);
 	} else {
 		word_add(rewrite, word);
@@ -123,13 +142,28 @@ static bool command_begins(const struct reading *old, const char *name)
 	return !old->string && !two_names && !is_duration(word);
 }
 
+/* Returns true if the present argument is a `--` before flock's file. That is a path or a NAME.lock, and no program. */
+static bool file_follows(const struct reading *old)
+{
+	const char *word = old->name < 0 && old->at + 2 < old->argc ? old->argv[old->at + 1] : "";
+	struct stat st;
+
+	if (stat(word, &st) == 0 && S_ISREG(st.st_mode) && access(word, X_OK) == 0)
+		return false;
+	return *word != '-' && (strchr(word, '/') || is(strrchr(word, '.'), ".lock"));
+}
+
 /* Reads the flags and the name. Returns false if an operand is neither the name nor the command. */
 static bool flags_read(struct rewrite *rewrite, struct reading *old)
 {
-	for (; old->at < old->argc && !is(old->argv[old->at], "--"); old->at++) {
+	for (; old->at < old->argc; old->at++) {
 		const char *word = old->argv[old->at];
 
-		if (word[0] == '-' && word[1]) {
+		if (is(word, "--")) {
+			if (!file_follows(old))
+				break;
+			change_note(rewrite, "guard: put -- before the command");
+		} else if (word[0] == '-' && word[1]) {
 			flag_read(rewrite, old);
 		} else if (old->name >= 0) {
 			change_note(rewrite, "guard: put -- before the command");
@@ -147,7 +181,7 @@ static void file_spell(struct rewrite *rewrite, int at)
 {
 	const char *word = rewrite->argv[at], *dot = strrchr(word, '.');
 
-	if (!name_is_group(word) || access(word, F_OK) != 0)
+	if (strchr(word, '/') || access(word, F_OK) != 0)
 		return;
 	snprintf(rewrite->file, sizeof(rewrite->file), "./%s", word);
 	if (is(dot, ".lock") || target_guess(&rewrite->target, rewrite->file) == TARGET_FILE)
@@ -215,7 +249,7 @@ bool rewrite_make(
 	struct rewrite *rewrite, const struct args *args, int argc, char **argv, const char *why)
 {
 	struct reading old = {.args = args, .argv = argv, .argc = argc, .name = -1, .timeout = -1};
-	const int room = 2 * argc + 6;
+	const int room = ((int)strlen(PLAIN) + 2) * argc + 6;
 	char **words = calloc((size_t)room + 1, sizeof(*words));
 
 	if (!words) {
