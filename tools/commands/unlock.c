@@ -115,16 +115,25 @@ static int unlock_refuse(const struct wish *wish, int err)
 	return code;
 }
 
-/* Writes the processes that guard --under-lease kills when the lease with this token ends, or "". */
-static void lease_job_name(char out[VICTIMS_TEXT], const struct target *target, uint64_t token)
+/* Finds the processes that run under the lease with this token. */
+static void job_find(struct lease_job *job, const struct target *target, uint64_t token)
 {
 	cJSON *status = leases_status(&target->mount, target->name);
 
-	*out = '\0';
 	json_each(holder, status, "holders")
 		if (json_int(holder, "token", 0) == (int64_t)token)
-			victims_name(out, holder, json_text(status, "name"));
+			lease_job_find(job, holder, json_text(status, "name"));
 	cJSON_Delete(status);
+}
+
+static void job_say(const struct lease_job *job, const char *name)
+{
+	if (*job->killed)
+		say("%s: guard kills the job that ran under the lease: %s%s", name, job->killed,
+			job->inherits ? "; to leave a server running, give guard --close" : "");
+	if (*job->warned)
+		say("%s: a job of guard --on-lost warn continues without the lease: %s", name,
+			job->warned);
 }
 
 /* Gives one's lease back. The mount decides whose it is, at the open: an admin's unlink alone would break another's. */
@@ -134,14 +143,14 @@ static int unlock_lease(const struct wish *wish, cJSON *tokens)
 	struct lease lease;
 	uint32_t outcome =
 		wish->exit == NO_EXIT ? OUTCOME_NONE : OUTCOME_EXIT + (uint32_t)wish->exit;
-	char job[VICTIMS_TEXT] = "";
+	struct lease_job job = {0};
 	uint64_t token = 0;
 	int err;
 
 	if (!lease_find(&lease, &target->mount, target->name, wish->label, &err))
 		return CODE_ERROR;
 	if (err == 0 && json_u64(lease.line, "token", &token))
-		lease_job_name(job, target, token);
+		job_find(&job, target, token);
 	if (err == 0)
 		err = lease_drop(&lease, &target->mount, target->name, &outcome);
 	lease_close(&lease);
@@ -152,10 +161,7 @@ static int unlock_lease(const struct wish *wish, cJSON *tokens)
 		    "the label are too long",
 			target->name);
 	lease_host_warn(&target->mount, &lease, wish->label, "released");
-	if (*job)
-		say("%s: guard kills the job that ran under the lease: %s; to leave a server "
-		    "running, give guard --close",
-			target->name, job);
+	job_say(&job, target->name);
 	cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)token));
 	return CODE_OK;
 }

@@ -108,10 +108,15 @@ static void command_add(cJSON *holder)
 /* Sets a lease's "job" to the processes that run under it by guard --under-lease. */
 static void job_note(cJSON *holder, const char *name)
 {
-	char list[VICTIMS_TEXT];
+	char list[2 * VICTIMS_TEXT + 2];
+	struct lease_job job;
 
-	if (json_is(holder, "kind", "lease") && !holder_has_grace(holder) &&
-		victims_name(list, holder, name))
+	if (!json_is(holder, "kind", "lease") || holder_has_grace(holder))
+		return;
+	lease_job_find(&job, holder, name);
+	snprintf(list, sizeof(list), "%s%s%s", job.killed, *job.killed && *job.warned ? ", " : "",
+		job.warned);
+	if (*list)
 		cJSON_AddStringToObject(holder, "job", list);
 }
 

@@ -86,12 +86,15 @@ static void branch_add(struct family *victims, pid_t child, const struct descrip
 	free(branch.all);
 }
 
+static bool only_warns(int64_t warden)
+{
+	return guard_has_argument(warden, "warn");
+}
+
 /* Adds a warden's job. A warden that has closed its descriptor spares the processes that have done so too. With `descriptor`
  * NULL all of the job counts. */
 static void job_add(struct family *victims, int64_t warden, const struct descriptor *descriptor)
 {
-	if (guard_has_argument(warden, "warn"))
-		return;
 	const bool spares = descriptor && !may_have(warden, descriptor);
 	const struct family children = children_of((pid_t)warden);
 
@@ -121,14 +124,17 @@ static bool is_within(int64_t pid, const struct family *family)
 	return pid > 0;
 }
 
-/* Adds the jobs of guard --under-lease. Such a guard renews the lease first, so most leases need no search. */
-static void lease_jobs_add(struct family *victims, const cJSON *lease, const char *name)
+/* Adds the jobs of guard --under-lease. Those of --on-lost warn go to `warned`, unless that is NULL. Returns as lease_job::inherits.
+ * Such a guard renews the lease first, so most leases need no search. */
+static bool lease_jobs_add(
+	struct family *victims, struct family *warned, const cJSON *lease, const char *name)
 {
 	struct descriptor descriptor = {.name = name};
 	struct family wardens = {0};
+	bool inherits = false;
 
 	if (json_int(lease, "renewals", 0) == 0)
-		return;
+		return false;
 	processes_each(process) {
 		const bool warden = process_is_named(process.pid, PROCESS_WARDEN);
 
@@ -136,11 +142,26 @@ static void lease_jobs_add(struct family *victims, const cJSON *lease, const cha
 			is_under(process.pid, lease, name))
 			family_add(warden ? &wardens : &descriptor.renewers, process.pid);
 	}
-	for (size_t i = 0; i < wardens.count; i++)
-		if (!is_within(process_parent(wardens.all[i]), &wardens))
-			job_add(victims, wardens.all[i], &descriptor);
+	for (size_t i = 0; i < wardens.count; i++) {
+		struct family *job = only_warns(wardens.all[i]) ? warned : victims;
+
+		if (job && !is_within(process_parent(wardens.all[i]), &wardens))
+			job_add(job, wardens.all[i], &descriptor);
+	}
+	for (size_t i = 0; i < victims->count && !inherits; i++)
+		inherits = process_has_link(victims->all[i], is_pipe_of, &descriptor.renewers) > 0;
 	free(wardens.all);
 	free(descriptor.renewers.all);
+	return inherits;
+}
+
+void lease_job_find(struct lease_job *job, const cJSON *lease, const char *name)
+{
+	struct family killed = {0}, warned = {0};
+
+	job->inherits = lease_jobs_add(&killed, &warned, lease, name);
+	victims_spell(job->killed, &killed);
+	victims_spell(job->warned, &warned);
 }
 
 /* Adds the job of the guard that has acquired the hold. */
@@ -154,14 +175,15 @@ static void holder_job_add(struct family *victims, const cJSON *holder, const ch
 		warden = warden_above(json_int(holder, "kept_by", 0), name);
 	json_each_in(keeper, keepers)
 		warden = warden ? warden : warden_above(keeper->valueint, name);
-	if (warden)
+	if (warden && !only_warns(warden))
 		job_add(victims, warden, holder_has_grace(holder) ? NULL : &descriptor);
 }
 
 void victims_add(struct family *victims, const cJSON *holder, const char *name)
 {
 	if (json_is(holder, "kind", "lease") && !holder_has_grace(holder))
-		lease_jobs_add(victims, holder, name); /* another host may have taken the lease */
+		lease_jobs_add(
+			victims, NULL, holder, name); /* another host may have taken the lease */
 	else if (!host_is_remote(holder))
 		holder_job_add(victims, holder, name);
 }

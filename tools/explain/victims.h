@@ -20,4 +20,14 @@ bool victims_spell(char out[VICTIMS_TEXT], struct family *victims);
 /* Does both for one holder. */
 bool victims_name(char out[VICTIMS_TEXT], const cJSON *holder, const char *name);
 
+/* The processes that run under a lease by guard --under-lease. Each text is as from victims_spell(), or "". */
+struct lease_job {
+	char killed[VICTIMS_TEXT]; /* these end with the lease */
+	char warned[VICTIMS_TEXT]; /* these continue without it, under --on-lost warn */
+	bool inherits; /* a killed one has the lease's descriptor, so its guard lacks --close */
+};
+
+/* Finds them for a holder of the lock `name` that is a lease. */
+void lease_job_find(struct lease_job *job, const cJSON *lease, const char *name);
+
 #endif

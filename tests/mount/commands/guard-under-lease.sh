@@ -77,9 +77,24 @@ for command in "2 why" "0 unlock"; do
 	told "pid $(<site.pid) ("
 	refute "$command names a process that continues" grep -E "pid ($(<detached.pid)|$(<closed.pid)) |more" "$T/said"
 done
+told "give guard --close"
 ends server site
 check "the server of --close continues" runs closed
 check "the server without the descriptor continues" runs detached
+
+# They name a job that has --close already, and one that only gets a warning.
+code 0 lock shut+warned 1h
+guard shut --under-lease --close -- ./work shut
+guard warned --under-lease --on-lost warn -- ./work warned
+code 2 why shut
+told "pid $(<warned.pid) ("
+code 0 unlock shut
+told "kills the job that ran under the lease: pid $(<shut.pid) ("
+told "continues without the lease: pid $(<warned.pid) ("
+refute "unlock advises a flag that the job has" grep -F -e --close "$T/said"
+ends shut
+says warned "continues without it"
+finish warned
 
 # A later lease of the same label is another one. The renewer sees only that one.
 code 0 lock again 1h
