@@ -29,7 +29,7 @@ cluster_planted = []
 foreach source : cluster_sources + files('../../core/state/claim.c', '../../core/rules/hold.c', '../../core/rules/lease.c',
     '../../core/rules/slot.c', '../../core/restore/replica.c')
   cluster_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
-    command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: 'plant.py')
+    command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../harness/planting.py'])
 endforeach
 cluster_planted_lib = static_library('cluster-planted', cluster_planted, dependencies: core,
   include_directories: include_directories('../../fs/cluster', '../../fs/cluster/machine', '../../core/state', '../../core/rules'),

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env -S python3 -B
 """Plants faults in copies of the cluster's sources, and checks that the simulator catches each.
 
     plant.py write OUT-DIRECTORY SOURCE…   writes the copies; LOKT_PLANT=<fault> wakes a fault in them
@@ -8,18 +8,15 @@ Exit: 0 all are planted or caught · 1 one is not.
 """
 
 import os
-import re
 import subprocess
 import sys
 from typing import Any
 
-HEAD = """#include <stdlib.h>
-#include <string.h>
-#define PLANTED(name) (getenv("LOKT_PLANT") && strcmp(getenv("LOKT_PLANT"), name) == 0)
-"""
+sys.path.append(os.path.join(sys.path[0], "../harness"))
 
-# fault: (rule, file, what is there, what takes its place, and so on for more places).
-# In the new text @ is the old one, and ON is true if the fault is awake.
+import planting
+
+# fault: its rule, and its places as planting.py describes them
 FAULTS: dict[str, tuple[Any, ...]] = {
     "no-heartbeat": (1, "beat.c", "own->card.ttl_ms * MS / SIGNS", "@ * (ON ? 9 : 1)"),
     "deadline-from-reply": (1, "own.c", "session->report.sent_ns", "(ON ? session->heard_ns : @)"),
@@ -268,42 +265,14 @@ FAULTS: dict[str, tuple[Any, ...]] = {
 }
 
 
-def alter(name, text):
-    """Plants the faults of one file. Its layout does not matter."""
-    for fault, (_, *places) in FAULTS.items():
-        for file, there, instead in zip(places[::3], places[1::3], places[2::3]):
-            if file != name:
-                continue
-            instead = re.sub(r"\bON\b", f'PLANTED("{fault}")', instead).replace("@", there)
-            text, count = re.subn(r"\s*".join(map(re.escape, re.findall(r"\w+|\S", there))), instead, text)
-            if count != 1:
-                sys.exit(f"cannot plant {fault}: {name} has its place {count} times; plant it anew in {__file__}")
-    return HEAD + text
-
-
-def write(directory, *sources):
-    for source in sources:
-        name = os.path.basename(source)
-        with open(source, encoding="utf-8") as old, open(f"{directory}/planted_{name}", "w", encoding="utf-8") as new:
-            new.write(alter(name, old.read()))
-
-
-def violation(fault, command):
-    """Returns the judge's first complaint, or None. A crash does not count."""
-    with subprocess.Popen(command, env={**os.environ, "LOKT_PLANT": fault}, stdout=subprocess.PIPE, text=True) as run:
-        assert run.stdout
-        return next((line.split("violation: ")[1].strip()[:100] for line in run.stdout if "violation: " in line), None)
+def write(*arguments):
+    planting.write({fault: places for fault, (_, *places) in FAULTS.items()}, *arguments)
 
 
 def check(program, *arguments):
     subprocess.run([program, "--rules", f"1-{max(rule for rule, *_ in FAULTS.values())}"], check=True)
-    missed = 0
-    for fault, (rule, *_) in FAULTS.items():
-        found = violation(fault, [program, *(arguments or ["--rules", str(rule)])])
-        print(f"{rule:2} {fault:21} {found or 'NOT CAUGHT'}", flush=True)
-        missed += not found
-    return missed > 0
+    return planting.check({fault: [program, *(arguments or ["--rules", str(rule)])] for fault, (rule, *_) in FAULTS.items()})
 
 
 if __name__ == "__main__":
-    sys.exit({"write": write, "check": check}[sys.argv[1]](*sys.argv[2:]))
+    sys.exit(write(*sys.argv[2:]) if sys.argv[1] == "write" else check(*sys.argv[2:]))

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env -S python3 -B
 """Plants faults in copies of guard's sources, and checks that the simulator catches each.
 
     plant.py write OUT-DIRECTORY SOURCE   writes the copy; LOKT_PLANT=<fault> wakes a fault in it
@@ -8,16 +8,13 @@ Exit: 0 all are planted or caught · 1 one is not.
 """
 
 import os
-import re
-import subprocess
 import sys
 
-HEAD = """#include <stdlib.h>
-#include <string.h>
-#define PLANTED(name) (getenv("LOKT_PLANT") && strcmp(getenv("LOKT_PLANT"), name) == 0)
-"""
+sys.path.append(os.path.join(sys.path[0], "../harness"))
 
-# fault: (file, what is there, what takes its place). In the new text @ is the old one, and ON is true if the fault is awake.
+import planting
+
+# fault: its place, as planting.py describes it
 FAULTS = {
     "no-last-tenth": ("margin.c", "ttl_ms - margin_ms(ttl_ms)", "(ON ? ttl_ms : @)"),
     "late-kill": ("margin.c", "lost_ms + margin_ms(ttl_ms) / 2", "@ * (ON ? 4 : 1)"),
@@ -49,38 +46,12 @@ FAULTS = {
 }
 
 
-def write(directory, source):
-    """Plants the faults of one file. Its layout does not matter."""
-    name = os.path.basename(source)
-    with open(source, encoding="utf-8") as old:
-        text = old.read()
-    for fault, (file, there, instead) in FAULTS.items():
-        if file != name:
-            continue
-        instead = re.sub(r"\bON\b", f'PLANTED("{fault}")', instead).replace("@", there)
-        text, count = re.subn(r"\s*".join(map(re.escape, re.findall(r"\w+|\S", there))), instead, text)
-        if count != 1:
-            sys.exit(f"cannot plant {fault}: {name} has its place {count} times; plant it anew in {__file__}")
-    with open(f"{directory}/planted_{name}", "w", encoding="utf-8") as new:
-        new.write(HEAD + text)
-
-
-def violation(fault, command):
-    """Returns the judge's first complaint, or None. A crash does not count."""
-    with subprocess.Popen(command, env={**os.environ, "LOKT_PLANT": fault}, stdout=subprocess.PIPE, text=True) as run:
-        assert run.stdout
-        found = next((line.split("violation: ")[1].strip() for line in run.stdout if "violation: " in line), None)
-        run.kill()
-        return found
+def write(*arguments):
+    planting.write(FAULTS, *arguments)
 
 
 def check(*command):
-    missed = 0
-    for fault in FAULTS:
-        found = violation(fault, command)
-        print(f"{fault:24} {found or 'NOT CAUGHT'}", flush=True)
-        missed += not found
-    return missed > 0
+    return planting.check(dict.fromkeys(FAULTS, command))
 
 
 if __name__ == "__main__":
