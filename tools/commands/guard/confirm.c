@@ -1,0 +1,237 @@
+/* See confirm.h. */
+#include "confirm.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <sys/ioctl.h>
+#include <sys/timerfd.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "client/cluster.h"
+#include "client/history.h"
+#include "client/process.h"
+#include "core/base/ioctls.h"
+#include "renewer.h"
+
+#define RETRY_MS 20
+#define BEGIN_CHECKS 3
+#define ORPHAN_MS 100 /* between two looks at a hold that the new mount keeps */
+#define IDLE_MS 1000  /* between two looks at whether it is still open, or guard still stopped */
+
+/* Reads until when this host's holds last. The time is taken first, so a slow reply only shortens the result. */
+static int session_read(struct watchdog *watchdog, int64_t *until_ms)
+{
+	const int64_t asked_ms = boot_ms();
+	cJSON *cluster = cluster_read(&watchdog->mount);
+
+	if (!cluster)
+		return errno ? errno : EBADMSG;
+	watchdog->loading = json_is(cluster, "state", "loading");
+	*until_ms = asked_ms + json_int(cluster, "deadline_ms", 0);
+	cJSON_Delete(cluster);
+	return 0;
+}
+
+/* Publishes the earlier of the deadlines, and sets the timer to it. */
+static void deadline_set(struct watchdog *watchdog)
+{
+	const int64_t ms = least(watchdog->session.lost_ms, watchdog->ttl.lost_ms);
+	const struct itimerspec when = {.it_value = {ms / 1000, ms % 1000 * 1000000}};
+
+	if (ms == NEVER)
+		return;
+	watchdog->overdue = ms == watchdog->session.lost_ms ? FATE_SESSION
+		: watchdog->tenure                          ? FATE_GRACE
+							    : FATE_TTL;
+	watchdog->last_ms = least(watchdog->session.kill_ms, watchdog->ttl.kill_ms);
+	watchdog->deadline_ms = ms;
+	timerfd_settime(watchdog->timer, TFD_TIMER_ABSTIME, &when, NULL);
+}
+
+/* The job may have changed the TTL since the last renewal. The hold then lasts at least as long as this says. */
+static struct deadlines hold_deadlines(const struct hold *hold)
+{
+	return ttl_deadlines(boot_ms() - monotonic_ms() + hold->since_ms, hold->ttl_ms);
+}
+
+/* Returns 0, ESTALE if the hold has ended, or another errno if that is not known. A loading server has no status of a lock, but
+ * renews a hold that it has. */
+static int look(struct watchdog *watchdog)
+{
+	int err;
+
+	if (watchdog_has_descriptor(watchdog))
+		err = hold_look(&watchdog->hold);
+	else if (watchdog->loading)
+		err = hold_renew_token(&watchdog->hold, &watchdog->mount, watchdog->name);
+	else
+		err = hold_look_token(&watchdog->hold, &watchdog->mount, watchdog->name);
+	return watchdog->hung_up ? ESTALE : err;
+}
+
+/* Confirms the hold, and reads until when its session lasts. An old daemon needs many requests for that, and a second look to
+ * prove that the deadline is not that of a later session. Returns as look(). */
+static int term_read(struct watchdog *watchdog, int64_t *until_ms)
+{
+	if (!watchdog->hung_up &&
+		hold_term(&watchdog->hold, &watchdog->mount, watchdog->name, until_ms) == 0)
+		return 0;
+	const int err = session_read(watchdog, until_ms);
+
+	return err ? err : look(watchdog);
+}
+
+/* The known deadline still holds if a slow reply, as during a restart of the server, gives an earlier one. */
+static int session_check(struct watchdog *watchdog)
+{
+	int64_t until_ms = 0;
+	const int err = term_read(watchdog, &until_ms);
+
+	if (err)
+		return err;
+	if (watchdog->session.lost_ms > until_ms && watchdog->session.lost_ms != NEVER)
+		until_ms = watchdog->session.lost_ms;
+	if (until_ms - boot_ms() > watchdog->span_ms)
+		watchdog->span_ms = until_ms - boot_ms();
+	watchdog->session = session_deadlines(until_ms, watchdog->span_ms, boot_ms());
+	deadline_set(watchdog);
+	return 0;
+}
+
+static bool renewal_is_due(const struct watchdog *watchdog)
+{
+	return hold_deadlines(&watchdog->hold).check_ms <= boot_ms();
+}
+
+/* Returns true if a renewal is due, but guard is stopped. */
+static bool is_suspended(const struct watchdog *watchdog)
+{
+	const pid_t guard = watchdog->guard;
+
+	return guard && renewal_is_due(watchdog) && process_state(guard) == 'T';
+}
+
+static int renew(struct watchdog *watchdog)
+{
+	return watchdog_has_descriptor(watchdog)
+		? hold_renew(&watchdog->hold)
+		: hold_renew_token(&watchdog->hold, &watchdog->mount, watchdog->name);
+}
+
+/* Takes the deadline from the renewer. Returns ESTALE once that process has closed the pipe. */
+static int tenure_check(struct watchdog *watchdog)
+{
+	watchdog->ttl_ms = watchdog->tenure->ttl_ms;
+	watchdog->ttl = tenure_deadlines(watchdog->tenure);
+	deadline_set(watchdog);
+	return watchdog->hung_up ? ESTALE : 0;
+}
+
+int confirm_check(struct watchdog *watchdog, bool in_doubt)
+{
+	int err = 0;
+
+	if (watchdog->tenure)
+		return tenure_check(watchdog);
+	/* The status of a lock waits during a load. So without a descriptor only session_check() looks, since it notices a load. */
+	if (watchdog->cluster ? watchdog_has_descriptor(watchdog)
+			      : in_doubt || watchdog->orphan || renewal_is_due(watchdog))
+		err = look(watchdog);
+	if (err == 0 && watchdog->cluster)
+		err = session_check(watchdog);
+	if (err == 0 && renewal_is_due(watchdog) && !is_suspended(watchdog))
+		err = renew(watchdog);
+	watchdog->ttl_ms = watchdog->hold.ttl_ms;
+	if (err != ESTALE) {
+		watchdog->ttl = hold_deadlines(&watchdog->hold);
+		deadline_set(watchdog);
+	}
+	return err;
+}
+
+void confirm_weigh(struct watchdog *watchdog)
+{
+	const bool lease = watchdog->tenure != NULL;
+	int64_t until_ms = 0;
+	cJSON *event;
+
+	if (boot_ms() >= watchdog->deadline_ms ||
+		(watchdog->cluster && !lease &&
+			(session_read(watchdog, &until_ms) || until_ms <= boot_ms())))
+		return;
+	event = history_last(&watchdog->mount, lease ? "force-break" : "stale-break", NULL, "token",
+		(int64_t)watchdog->hold.token);
+	if (!event && lease && watchdog->tenure->variable) /* its owner's unlock is like a break */
+		event = history_last(
+			&watchdog->mount, "release", NULL, "token", (int64_t)watchdog->hold.token);
+	watchdog->last_ms = (lease ? event != NULL : event == NULL) ? NEVER : 0;
+	cJSON_Delete(event);
+	eventfd_write(watchdog->news, 1);
+}
+
+int confirm_rest_ms(const struct watchdog *watchdog, int err)
+{
+	const int64_t now_ms = boot_ms();
+	const int64_t renewal_ms =
+		is_suspended(watchdog) ? now_ms + IDLE_MS : watchdog->ttl.check_ms;
+	const int64_t due_ms = least(renewal_ms, watchdog->session.check_ms);
+	int64_t rest = due_ms == NEVER ? NEVER : due_ms - now_ms;
+
+	if (watchdog->tenure)
+		rest = llabs(watchdog->ttl.lost_ms - now_ms) / 3;
+	if (watchdog->closed)
+		rest = least(rest, IDLE_MS);
+	if (err)
+		rest = watchdog->orphan && !watchdog->hold.ttl_ms ? ORPHAN_MS : RETRY_MS;
+	else if (watchdog->orphan || (watchdog->tenure && watchdog->tenure->variable))
+		rest = least(rest, ORPHAN_MS);
+	return rest == NEVER ? -1 : rest > 0 ? (int)least(rest, INT_MAX) : 1;
+}
+
+/* Sets watchdog::cluster, and with it the first deadline if the daemon tells that. Returns 0 or an errno. */
+static int kind_find(struct watchdog *watchdog)
+{
+	watchdog->cluster = hold_term(&watchdog->hold, &watchdog->mount, watchdog->name,
+				    &watchdog->session.lost_ms) == 0;
+	const int err =
+		watchdog->cluster ? 0 : cluster_detect(&watchdog->mount, &watchdog->cluster);
+
+	if (err == ENOLCK)
+		say("%s: cannot read the status, so a cluster's deadline is not watched; raise "
+		    "max_views=",
+			watchdog->name);
+	return err == ENOLCK ? 0 : err;
+}
+
+/* Keeps to this mount, also after a lazy unmount: a cluster's hold ends with it. Returns 0 or an errno. */
+static int mount_pin(struct mount *mount)
+{
+	const int root = open(mount->root, O_PATH | O_CLOEXEC);
+
+	if (root < 0)
+		return errno;
+	snprintf(mount->root, sizeof(mount->root), "/proc/self/fd/%d", root);
+	return 0;
+}
+
+int confirm_begin(struct watchdog *watchdog)
+{
+	const bool lease = watchdog->tenure != NULL;
+	int err;
+
+	watchdog->awaited = !lease && ioctl(watchdog->hold.fd, AWAITS_IOCTL) == 0;
+	if (!lease && !watchdog->awaited &&
+		((err = kind_find(watchdog)) ||
+			(watchdog->cluster && (err = mount_pin(&watchdog->mount)))))
+		return err;
+	/* After a slow reply the deadline may have passed already, and the job must not begin on that. */
+	for (int left = BEGIN_CHECKS; left > 0; left--)
+		if ((err = confirm_check(watchdog, false)) || watchdog->deadline_ms > boot_ms())
+			return err;
+	return ETIMEDOUT;
+}
