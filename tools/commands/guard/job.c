@@ -106,7 +106,7 @@ struct survivors job_ask_to_end(const struct job *job)
 }
 
 /* Returns true if a link ends with this file's name. " (deleted)" may follow. */
-static bool link_is(const char *link, const char *name)
+static bool link_is(const char *link, const void *name)
 {
 	const char *last = strrchr(link, '/');
 
@@ -207,11 +207,6 @@ static bool is_lock(const char *link, const void *spec)
 	return strcmp(link, spec) == 0 || (link_is(link, spec) && strstr(link, "/locks/"));
 }
 
-static bool is_memfd(const char *link, const void *name)
-{
-	return link_is(link, name);
-}
-
 static bool job_has(const struct job *job, bool (*is)(const char *, const void *), const char *name)
 {
 	const struct family pids = job_list(job);
@@ -228,7 +223,7 @@ bool job_has_memfd(const struct job *job, const char *name)
 	char file[NAME_MAX];
 
 	snprintf(file, sizeof(file), "memfd:%s", name);
-	return job_has(job, is_memfd, file);
+	return job_has(job, link_is, file);
 }
 
 bool job_has_lock(const struct job *job, const char *spec)

@@ -16,20 +16,14 @@
 #include "client/request.h"
 #include "base/user.h"
 
-static void expiry_add(char out[REPORT_TEXT], int64_t ttl_ms)
+#define EXPIRED "not renewed within"
+
+static void duration_add(char out[REPORT_TEXT], const char *words, int64_t ms)
 {
-	char ttl[DURATION_TEXT];
+	char duration[DURATION_TEXT];
 
-	duration_spell(ttl, ttl_ms);
-	text_append(out, REPORT_TEXT, "not renewed within %s", ttl);
-}
-
-static void grace_add(char out[REPORT_TEXT], int64_t ttl_ms)
-{
-	char grace[DURATION_TEXT];
-
-	duration_spell(grace, grace_of_ttl(ttl_ms));
-	text_append(out, REPORT_TEXT, "an outage has outlasted the --grace of %s", grace);
+	duration_spell(duration, ms);
+	text_append(out, REPORT_TEXT, "%s %s", words, duration);
 }
 
 static void break_add(char out[REPORT_TEXT], const cJSON *event, const cJSON *cluster)
@@ -54,7 +48,7 @@ static void revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64
 	if (broken)
 		break_add(out, broken, cluster);
 	else if (stale)
-		expiry_add(out, ttl_ms);
+		duration_add(out, EXPIRED, ttl_ms);
 	else if (duty->renewer.token)
 		text_append(out, REPORT_TEXT, "its lease was unlocked");
 	else if (duty->renewer.tenure)
@@ -74,9 +68,10 @@ static void cause_add(
 	const enum fate fate = report->fate;
 
 	if (fate == FATE_TTL || (fate == FATE_GRACE && duty->renewer.token))
-		expiry_add(out, report->ttl_ms);
+		duration_add(out, EXPIRED, report->ttl_ms);
 	else if (fate == FATE_GRACE)
-		grace_add(out, report->ttl_ms);
+		duration_add(out, "an outage has outlasted the --grace of",
+			grace_of_ttl(report->ttl_ms));
 	else if (fate == FATE_RENEWER)
 		text_append(out, REPORT_TEXT, "the process that renewed its lease has died");
 	else if (fate == FATE_DAEMON)
@@ -121,16 +116,6 @@ static const char *trouble_spell(int err)
 			     : strerror(err);
 }
 
-static void overtime_add(
-	char out[REPORT_TEXT], const struct duty *duty, const struct report *report)
-{
-	char limit[DURATION_TEXT];
-
-	duration_spell(limit, duty->max_time_ms);
-	text_append(out, REPORT_TEXT, "the job has reached its --max-time of %s; ", limit);
-	outcome_add(out, &report->survivors, "it was sent SIGTERM");
-}
-
 static void kept_add(char out[REPORT_TEXT], const struct duty *duty, const struct survivors *rest)
 {
 	char command[PROCESS_COMMAND], name[NAME_MAX + 1];
@@ -160,7 +145,9 @@ void report_spell(
 	} else if (report->kind == REPORT_KILLED) {
 		outcome_add(out, &report->survivors, "its command was killed");
 	} else if (report->kind == REPORT_OVERTIME) {
-		overtime_add(out, duty, report);
+		duration_add(out, "the job has reached its --max-time of", duty->max_time_ms);
+		text_append(out, REPORT_TEXT, "; ");
+		outcome_add(out, &report->survivors, "it was sent SIGTERM");
 	} else if (report->kind == REPORT_KEPT) {
 		kept_add(out, duty, &report->survivors);
 	} else {

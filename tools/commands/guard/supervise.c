@@ -63,6 +63,18 @@ static void signals_pass(struct supervisor *supervisor)
 	}
 }
 
+/* Lets a blocked signal take its effect on guard. */
+static void signal_suffer(int sig)
+{
+	sigset_t set;
+
+	sigemptyset(&set);
+	sigaddset(&set, sig);
+	raise(sig);
+	sigprocmask(SIG_UNBLOCK, &set, NULL);
+	sigprocmask(SIG_BLOCK, &set, NULL);
+}
+
 /* Stops guard, unless it was continued meanwhile. The kernel does not stop an orphaned process group; then no SIGCONT comes,
  * and guard continues the job itself. */
 static void guard_stop(struct supervisor *supervisor)
@@ -72,11 +84,7 @@ static void guard_stop(struct supervisor *supervisor)
 	signals_pass(supervisor);
 	if (!supervisor->stop)
 		return;
-	sigemptyset(&set);
-	sigaddset(&set, supervisor->stop);
-	raise(supervisor->stop);
-	sigprocmask(SIG_UNBLOCK, &set, NULL); /* guard stops here */
-	sigprocmask(SIG_BLOCK, &set, NULL);
+	signal_suffer(supervisor->stop);
 	supervisor->stop = 0;
 	if (sigpending(&set) == 0 && !sigismember(&set, SIGCONT))
 		order_send(supervisor, (struct order){.sig = SIGCONT, .sender = getpid()});
@@ -249,17 +257,6 @@ static void launch_note(struct launch *launch)
 	sigaction(SIGCHLD, NULL, &launch->chld);
 }
 
-/* A shell ends its script after Ctrl-C only if its child has died of SIGINT. It continues after the exit code 130. */
-static void interrupt_repeat(void)
-{
-	sigset_t set;
-
-	sigemptyset(&set);
-	sigaddset(&set, SIGINT);
-	raise(SIGINT);
-	sigprocmask(SIG_UNBLOCK, &set, NULL);
-}
-
 /* Returns true while a child of guard tries to bring the outcome to the daemon: the renewer, or the warden's courier. */
 static bool outcome_is_pending(const struct supervisor *supervisor)
 {
@@ -350,7 +347,8 @@ int supervise_run(struct duty *duty)
 
 	if (!hangs) /* else any further call to the mount would hang too */
 		duty_finish(duty);
+	/* A shell ends its script after Ctrl-C only if its child has died of SIGINT. It continues after the exit code 130. */
 	if (end.interrupted)
-		interrupt_repeat();
+		signal_suffer(SIGINT);
 	_exit(end.code);
 }

@@ -32,6 +32,7 @@ struct loop {
 	struct relay relay;
 	int channel, signals;        /* the socket to guard, or -1 once guard is gone; a signalfd */
 	pid_t groups[REACH_ALL + 1]; /* for job_signal(), by who has had a signal */
+	const char *spec;            /* how job.h knows the hold's descriptor */
 	bool childless;
 };
 
@@ -49,13 +50,6 @@ static void report_send(const struct loop *loop, struct report report, struct su
 		say("%s", text);
 		syslog(LOG_WARNING, "%s", text);
 	}
-}
-
-/* Returns how job.h knows the hold's descriptor. */
-static const char *spec_of(const struct duty *duty, char spec[REQUEST_ROOM])
-{
-	request_write(duty->request, spec);
-	return duty->renewer.tenure ? duty->renewer.link : spec;
 }
 
 /* What the effects of one step have brought. */
@@ -76,12 +70,12 @@ static void kill_do(struct loop *loop, const struct warden_effect *effect, struc
 
 static void search_do(const struct loop *loop, bool lock, struct results *results)
 {
-	char marker[MARKER_TEXT], spec[REQUEST_ROOM];
+	char marker[MARKER_TEXT];
 
 	marker_name(marker, loop->duty->hold.token);
 	results->searched = true;
-	results->found = job_has_memfd(&loop->job, marker) ||
-		(lock && job_has_lock(&loop->job, spec_of(loop->duty, spec)));
+	results->found =
+		job_has_memfd(&loop->job, marker) || (lock && job_has_lock(&loop->job, loop->spec));
 }
 
 static void channel_close(struct loop *loop)
@@ -134,15 +128,14 @@ static void effect_do(
 {
 	const pid_t group = loop->groups[effect->reach];
 	struct job *job = &loop->job;
-	char spec[REQUEST_ROOM];
 
 	switch (effect->kind) {
 	case DO_SIGNAL: job_signal(job, effect->sig, group); break;
 	case DO_FORWARD: job_signal_command(job, effect->sig, group); break;
 	case DO_TERMINATE: results->survivors = job_ask_to_end(job); break;
 	case DO_KILL: kill_do(loop, effect, results); break;
-	case DO_SPARE: job_spare(job, loop->duty->close ? NULL : spec_of(loop->duty, spec)); break;
-	case DO_BORROW: loop->watchdog->copy = job_copy_lock(job, spec_of(loop->duty, spec)); break;
+	case DO_SPARE: job_spare(job, loop->duty->close ? NULL : loop->spec); break;
+	case DO_BORROW: loop->watchdog->copy = job_copy_lock(job, loop->spec); break;
 	case DO_SEARCH: search_do(loop, effect->lock, results); break;
 	case DO_TELL:
 	case DO_WARN:
@@ -305,16 +298,19 @@ static int loop_begin(struct loop *loop, const struct launch *launch)
 _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 	const struct launch *launch, int channel)
 {
+	char spec[REQUEST_ROOM];
 	struct loop loop = {.warden = warden_make(duty),
 		.duty = duty,
 		.watchdog = watchdog,
 		.channel = channel,
+		.spec = duty->renewer.tenure ? duty->renewer.link : spec,
 		.groups = {[REACH_NONE] = JOB_NO_GROUP,
 			[REACH_GROUP] = getpgrp(),
 			[REACH_ALL] = JOB_ALL},
 		.relay.channel = -1};
 	const int err = loop_begin(&loop, launch);
 
+	request_write(duty->request, spec);
 	if (err) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
 		/* The warden's exit opens the gate. */
