@@ -15,8 +15,8 @@ box() {
 	unshare -pf --mount-proc --kill-child "$@"
 }
 
-# The innermost init looks for the job's child after guard has returned.
-inner=(./tini -c '"$LOKT" guard x -- sh -c "sleep 100 &" && ! pgrep -x sleep; exit')
+# The innermost init looks for the job's child after guard has returned. That child may not have its name yet.
+inner=(./tini -c '"$LOKT" guard x -- sh -c "sleep 100 &" && ! pgrep -x "sleep|sh"; exit')
 check "guard ends its job under two inits" box ./docker-init -c '"$@"; exit' - "${inner[@]}"
 check "also with the outer /proc" unshare -pf --kill-child ./docker-init -c '"$@"; exit' - ./tini -c \
 	'"$LOKT" guard x -- sh -c "sleep 100 &" && "$LOKT" guard x -qn -- true; exit'
