@@ -36,6 +36,28 @@ void duration_spell(char out[DURATION_TEXT], int64_t ms)
 		pair_spell(out, s / 86400, "d", s / 3600 % 24, "h");
 }
 
+void duration_abridge(char *out, size_t room, int64_t ms)
+{
+	long long s = ms / 1000, m = s / 60, h = m / 60, d = h / 24;
+
+	if (ms < 0)
+		snprintf(out, room, "-");
+	else if (ms < 1000)
+		snprintf(out, room, "%lldms", (long long)ms);
+	else if (s < 10)
+		snprintf(out, room, "%lld.%llds", s, (long long)ms % 1000 / 100);
+	else if (s < 100)
+		snprintf(out, room, "%llds", s);
+	else if (h < 1)
+		snprintf(out, room, "%lldm%llds", m, s % 60);
+	else if (h < 48)
+		snprintf(out, room, "%lldh%lldm", h, m % 60);
+	else if (d < 100)
+		snprintf(out, room, "%lldd%lldh", d, h % 24);
+	else
+		snprintf(out, room, "%lldd", d);
+}
+
 int64_t monotonic_us(void)
 {
 	struct timespec now;

@@ -2,6 +2,7 @@
 #ifndef TOOLS_DURATION_H
 #define TOOLS_DURATION_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 #define DURATION_NONE INT64_MAX /* "none": a hold without a TTL, or a wait without a timeout */
@@ -11,6 +12,9 @@
 
 /* Spells milliseconds for people: "41 s", "12 ms", "1 h 30 min". */
 void duration_spell(char out[DURATION_TEXT], int64_t ms);
+
+/* Writes milliseconds in six columns: "120ms", "4.2s", "41s", "3m20s", "1h30m", "2d4h"; "-" below 0. */
+void duration_abridge(char *out, size_t room, int64_t ms);
 
 /* The current CLOCK_MONOTONIC, for measuring durations, in microseconds and in milliseconds. */
 int64_t monotonic_us(void);

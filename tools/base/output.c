@@ -2,13 +2,18 @@
 #include "output.h"
 
 #include <errno.h>
+#include <langinfo.h>
+#include <locale.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "core/base/utf8.h"
 #include "core/base/word.h"
+
+#define WIDTH_DEFAULT 80
 
 static const char *advised_mount;
 
@@ -106,4 +111,27 @@ bool output_colour(FILE *stream)
 	const char *no = getenv("NO_COLOR"), *term = getenv("TERM");
 
 	return isatty(fileno(stream)) && !(no && *no) && term && *term && strcmp(term, "dumb") != 0;
+}
+
+size_t output_width(void)
+{
+	const char *columns = getenv("COLUMNS");
+	const long wanted = columns ? strtol(columns, NULL, 10) : 0;
+	struct winsize size;
+
+	if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) < 0)
+		return 0;
+	if (size.ws_col > 0)
+		return size.ws_col;
+	return wanted > 0 && wanted <= UINT16_MAX ? (size_t)wanted : WIDTH_DEFAULT;
+}
+
+bool output_is_utf8(void)
+{
+	const locale_t locale = newlocale(LC_CTYPE_MASK, "", (locale_t)0);
+	const bool utf8 = locale && strcmp(nl_langinfo_l(CODESET, locale), "UTF-8") == 0;
+
+	if (locale)
+		freelocale(locale);
+	return utf8;
 }

@@ -47,4 +47,11 @@ int output_end(int code);
 /* Whether `stream` is a terminal that wants colour (see no-color.org). */
 bool output_colour(FILE *stream);
 
+/* Returns the columns of the terminal that standard output is, or 0 if it is none. A terminal that does not know its size
+ * has those of COLUMNS, or else 80. */
+size_t output_width(void);
+
+/* Returns true if the user's locale is UTF-8, so that marks beyond ASCII can be shown. It ignores setlocale(3). */
+bool output_is_utf8(void);
+
 #endif

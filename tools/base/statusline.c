@@ -39,6 +39,18 @@ size_t text_width(const char *text)
 	return width;
 }
 
+size_t text_prefix(const char *text, size_t width)
+{
+	const char *at = text;
+	int columns = 0;
+	wchar_t c;
+
+	for (size_t used; (used = text_next(at, &c, &columns)) > 0 && (size_t)columns <= width;
+		at += used)
+		width -= (size_t)columns;
+	return (size_t)(at - text);
+}
+
 /* Draws as much of `text` as fits into `room` columns from the cursor on. Returns its bytes. */
 static size_t text_part(const char *text, int room)
 {

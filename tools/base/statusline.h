@@ -36,6 +36,9 @@ void text_right(int y, int x, int room, attr_t attr, const char *text);
 /* Columns that `text` takes on a terminal. Needs setlocale(3), as all of this does. */
 size_t text_width(const char *text);
 
+/* Returns the bytes of the longest beginning of `text` that fits into `width` columns. */
+size_t text_prefix(const char *text, size_t width);
+
 /* Draws all of a text on the last lines of the screen, and what looks like a cursor after it. */
 void text_draw_last(attr_t attr, const char *text, bool cursor);
 

@@ -1,4 +1,5 @@
-/* Rows of text in aligned columns, for a terminal. */
+/* Rows of text in aligned columns. On a terminal a table fits the width: it shortens the texts that allow it, then gives up
+ * the least important columns, and only then cuts a name. In a pipe it is printed whole. */
 #ifndef TOOLS_TABLE_H
 #define TOOLS_TABLE_H
 
@@ -6,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define TABLE_COLUMNS 11
+#define TABLE_COLUMNS 12
 
 /* Styles of cells. */
 #define BOLD "1"
@@ -16,12 +17,26 @@
 #define YELLOW "33"
 #define CYAN "36"
 
+struct column {
+	const char *head;
+	int rank;     /* the highest goes first when there is too little room; 0 always stays */
+	size_t cut;   /* its texts may be cut to this width to make room for others; 0 for a name */
+	size_t least; /* its width if all texts are shorter */
+	bool optional; /* hidden on a terminal while all its texts are "" or "-" */
+	bool right;    /* aligned to the right */
+};
+
 struct table {
-	char **cells;        /* row by row, TABLE_COLUMNS each; owned; NULL is empty */
+	const struct column *columns; /* NULL: all are printed whole, also on a terminal */
+	size_t count;                 /* of `columns` */
+	char **cells;                 /* row by row, TABLE_COLUMNS each; owned; NULL is empty */
 	const char **styles; /* as cells: SGR parameters, string constants; NULL is plain */
 	size_t rows, room;
 	bool failed; /* an allocation failed: what is here is not all of it */
 };
+
+/* Begins a table with `count` columns, which must outlive it. If any has a head, the first row has the heads. */
+void table_init(struct table *table, const struct column *columns, size_t count);
 
 void table_finish(struct table *table);
 
@@ -34,7 +49,16 @@ void table_cell(struct table *table, size_t column, const char *text, const char
 /* Sets a cell to a number, or to a dash if that is not positive. */
 void table_number(struct table *table, size_t column, int64_t number);
 
-/* Prints it to standard output, columns two blanks apart, with `colour` or without. */
-void table_print(const struct table *table, bool colour);
+/* Prints it to standard output, columns two blanks apart, with `colour` or without. Cells that do not fit stay cut. */
+void table_print(struct table *table, bool colour);
+
+/* Fits `count` columns that stand `gap` apart into `room`. `widths` has the width that each wants, and gets the width that
+ * it has. A column of width 0 is not shown. */
+void columns_fit(
+	const struct column *columns, size_t count, size_t widths[], size_t room, size_t gap);
+
+/* Cuts a text in place to `width` columns, with a mark at the cut. A name loses its middle, since names often differ only
+ * at the end. Other texts lose their end. Needs setlocale(3). */
+void column_cut(const struct column *column, char *text, size_t width);
 
 #endif

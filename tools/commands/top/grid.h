@@ -1,4 +1,4 @@
-/* Columns of a table in whatever width there is: the least important go first. */
+/* The widths of a table that is drawn again and again. */
 #ifndef TOOLS_TOP_GRID_H
 #define TOOLS_TOP_GRID_H
 
@@ -6,17 +6,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define GRID_COLUMNS 10
-#define GRID_CELL 260 /* room for the text of a cell */
+#include "base/table.h"
 
-struct column {
-	const char *head;
-	size_t least;  /* its width when there is little */
-	bool grows;    /* up to what its texts want */
-	bool optional; /* shown only once a cell has had a text; it must grow */
-	bool right;    /* aligned to the right */
-	int rank;      /* the highest goes first when there is too little room; 0 stays */
-};
+#define GRID_COLUMNS TABLE_COLUMNS
+#define GRID_CELL 260 /* room for the text of a cell */
 
 struct cells {
 	char text[GRID_COLUMNS][GRID_CELL];
@@ -31,14 +24,9 @@ struct grid {
 	size_t room, gap;
 };
 
-/* Lays it out anew within `room` columns: first this, then grid_want() for each row, what its
- * growing columns would like, then grid_fit(). */
+/* Lays it out anew within `room` columns: first this, then grid_want() for each row, then grid_fit(). */
 void grid_begin(struct grid *grid, size_t room);
 void grid_want(struct grid *grid, const struct cells *cells);
 void grid_fit(struct grid *grid);
-
-/* Milliseconds in six columns: "120ms", "4.2s", "41s", "3m20s", "1h30m", "2d4h"; "-" below 0. */
-#define GRID_TIME 16
-void grid_time(char *out, size_t room, int64_t ms);
 
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/cluster.h"
+#include "base/duration.h"
 #include "base/json.h"
 #include "client/keeper.h"
 #include "client/place.h"
@@ -13,30 +14,29 @@
 #include "explain/refusal.h"
 
 const struct column names_columns[NAMES_COLUMNS] = {
-	[NAMES_NAME] = {.head = "NAME", .least = 10, .grows = true},
+	[NAMES_NAME] = {.head = "NAME", .least = 10},
 	[NAMES_STATE] = {.head = "STATE", .least = 9, .rank = 1},
-	[NAMES_HOLDER] = {.head = "HOLDER", .least = 7, .grows = true, .rank = 2},
+	[NAMES_HOLDER] = {.head = "HOLDER", .least = 7, .cut = 10, .rank = 2},
 	[NAMES_PID] = {.head = "PID", .least = 7, .right = true, .rank = 6},
 	[NAMES_AGE] = {.head = "AGE", .least = 6, .right = true, .rank = 3},
 	[NAMES_TTL] = {.head = "TTL", .least = 6, .right = true, .rank = 5},
 	[NAMES_WAIT] = {.head = "WAIT", .least = 4, .right = true, .rank = 4},
 	[NAMES_LONGEST] = {.head = "LONGEST", .least = 7, .right = true, .rank = 8},
 	[NAMES_THAW] = {.head = "THAW", .least = 6, .right = true, .rank = 7},
-	[NAMES_PLACE] = {.head = "RUNS IN", .least = 9, .grows = true, .optional = true, .rank = 9},
+	[NAMES_PLACE] = {.head = "RUNS IN", .least = 9, .cut = 16, .optional = true, .rank = 9},
 };
 
 const struct column people_columns[PEOPLE_COLUMNS] = {
 	[PEOPLE_ROLE] = {.head = "", .least = 6},
-	[PEOPLE_OWNER] = {.head = "OWNER", .least = 8, .grows = true},
+	[PEOPLE_OWNER] = {.head = "OWNER", .least = 8, .cut = 16},
 	[PEOPLE_PID] = {.head = "PID", .least = 7, .right = true, .rank = 1},
 	[PEOPLE_FOR] = {.head = "FOR", .least = 6, .right = true, .rank = 2},
 	[PEOPLE_LEFT] = {.head = "TTL", .least = 6, .right = true, .rank = 3},
 	[PEOPLE_TOKEN] = {.head = "TOKEN", .least = 9, .right = true, .rank = 4},
-	[PEOPLE_MODE] = {.head = "MODE", .least = 9, .grows = true, .rank = 5},
+	[PEOPLE_MODE] = {.head = "MODE", .least = 9, .cut = 9, .rank = 5},
 	[PEOPLE_STATUS] = {.head = "PROCESS", .least = 9, .rank = 7},
 	[PEOPLE_UID] = {.head = "UID", .least = 6, .right = true, .rank = 8},
-	[PEOPLE_PLACE] =
-		{.head = "RUNS IN", .least = 22, .grows = true, .optional = true, .rank = 6},
+	[PEOPLE_PLACE] = {.head = "RUNS IN", .least = 22, .cut = 22, .optional = true, .rank = 6},
 };
 
 static void number_put(char *cell, int64_t number)
@@ -73,13 +73,13 @@ void names_cells(struct cells *cells, const struct row *row)
 	row_state(text[NAMES_STATE], row);
 	owner_put(text[NAMES_HOLDER], row->holder);
 	pid_put(text[NAMES_PID], row->holder);
-	grid_time(text[NAMES_AGE], GRID_CELL, row->age_ms);
-	grid_time(text[NAMES_TTL], GRID_CELL,
+	duration_abridge(text[NAMES_AGE], GRID_CELL, row->age_ms);
+	duration_abridge(text[NAMES_TTL], GRID_CELL,
 		json_int(row->holder || row->freeze ? row->holder : row->cooldown, "remaining_ms",
 			-1));
 	number_put(text[NAMES_WAIT], (int64_t)row->waiters);
-	grid_time(text[NAMES_LONGEST], GRID_CELL, row->longest_ms);
-	grid_time(text[NAMES_THAW], GRID_CELL, json_int(row->freeze, "remaining_ms", -1));
+	duration_abridge(text[NAMES_LONGEST], GRID_CELL, row->longest_ms);
+	duration_abridge(text[NAMES_THAW], GRID_CELL, json_int(row->freeze, "remaining_ms", -1));
 	place_spell(text[NAMES_PLACE], row->holder);
 }
 
@@ -115,9 +115,9 @@ void people_cells(struct cells *cells, const cJSON *person)
 		strcpy(text[PEOPLE_ROLE], "holds");
 	owner_put(text[PEOPLE_OWNER], person);
 	pid_put(text[PEOPLE_PID], person);
-	grid_time(text[PEOPLE_FOR], GRID_CELL,
+	duration_abridge(text[PEOPLE_FOR], GRID_CELL,
 		json_int(person, position > 0 ? "waited_ms" : "age_ms", -1));
-	grid_time(text[PEOPLE_LEFT], GRID_CELL, json_int(person, "remaining_ms", -1));
+	duration_abridge(text[PEOPLE_LEFT], GRID_CELL, json_int(person, "remaining_ms", -1));
 	number_put(text[PEOPLE_TOKEN], json_int(person, "token", 0));
 	mode_put(text[PEOPLE_MODE], person);
 	if (slots_append(numbers, sizeof(numbers), person, NULL) > 0)

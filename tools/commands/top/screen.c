@@ -86,15 +86,15 @@ static void health_add(struct statusline *bar, const struct top *top)
 {
 	int64_t silent = monotonic_ms() - top->heard_ms;
 	const cJSON *cluster = json_object(top->rows.status, "cluster");
-	char text[GRID_TIME];
+	char text[DURATION_TEXT];
 
 	if (top->paused) {
 		statusline_add(bar, 0, A_REVERSE, "", " PAUSED ");
 	} else if (silent > SILENT_MS) {
-		grid_time(text, sizeof(text), silent / 1000 * 1000);
+		duration_abridge(text, sizeof(text), silent / 1000 * 1000);
 		statusline_add(bar, 0, screen_tint(TINT_BAD), "", "NO ANSWER FOR %s", text);
 	}
-	grid_time(text, sizeof(text), json_int(cluster, "age_ms", 0));
+	duration_abridge(text, sizeof(text), json_int(cluster, "age_ms", 0));
 	if (cluster && !json_is(cluster, "state", "serving"))
 		statusline_add(
 			bar, 0, screen_tint(TINT_BAD), "", "NOT SERVING, STATE %s OLD", text);
@@ -109,9 +109,9 @@ static void health_add(struct statusline *bar, const struct top *top)
 
 static void frozen_add(struct statusline *bar, const struct rows *rows)
 {
-	char left[GRID_TIME];
+	char left[DURATION_TEXT];
 
-	grid_time(left, sizeof(left), json_int(rows->frozen_all, "remaining_ms", -1));
+	duration_abridge(left, sizeof(left), json_int(rows->frozen_all, "remaining_ms", -1));
 	if (rows->frozen_all)
 		statusline_add(bar, 0, screen_tint(TINT_FROZEN), "", "ALL FROZEN for %s", left);
 	else
@@ -125,9 +125,9 @@ static void summary_draw(const struct top *top)
 	const cJSON *daemon = json_object(rows->status, "daemon");
 	const int64_t restarts = json_int(daemon, "restarts", 0);
 	struct statusline bar = {0};
-	char up[GRID_TIME];
+	char up[DURATION_TEXT];
 
-	grid_time(up, sizeof(up), moment_age_ms(json_text(daemon, "started_ts")));
+	duration_abridge(up, sizeof(up), moment_age_ms(json_text(daemon, "started_ts")));
 	statusline_add(&bar, 6, A_BOLD, "", "lokt top");
 	statusline_add(&bar, 3, A_NORMAL, "", "%.64s", json_text(rows->status, "host"));
 	statusline_add(&bar, 7, A_DIM, "", "up %s", up);
