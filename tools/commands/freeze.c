@@ -74,12 +74,7 @@ static int waiters_count(const struct mount *mount, const char *name)
 	int count = cJSON_GetArraySize(cJSON_GetObjectItem(status, "waiters"));
 
 	json_each(lock, status, "locks")
-		json_each(waiter, lock, "waiters") {
-			const cJSON *first =
-				cJSON_GetArrayItem(cJSON_GetObjectItem(waiter, "names"), 0);
-
-			count += !first || json_is(lock, "name", first->valuestring);
-		}
+		count += (int)waiters_once(lock);
 	cJSON_Delete(status);
 	return count;
 }

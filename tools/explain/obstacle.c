@@ -169,6 +169,18 @@ int waiters_ahead(const cJSON *status, const cJSON **first)
 	return count;
 }
 
+size_t waiters_once(const cJSON *lock)
+{
+	size_t count = 0;
+
+	json_each(waiter, lock, "waiters") {
+		const cJSON *first = cJSON_GetArrayItem(cJSON_GetObjectItem(waiter, "names"), 0);
+
+		count += !cJSON_IsString(first) || json_is(lock, "name", first->valuestring);
+	}
+	return count;
+}
+
 bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status)
 {
 	const cJSON *holder = json_object(status, "holder"), *first = NULL;

@@ -28,6 +28,9 @@ bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status);
  * cooldown do not. */
 int waiters_ahead(const cJSON *status, const cJSON **first);
 
+/* Returns how many wait for a lock of status.json. A group counts at its first name only, so that a sum counts each job once. */
+size_t waiters_once(const cJSON *lock);
+
 /* Returns true for a lease that is granted. It has no process, unlike one that waits. */
 bool holder_is_lease(const cJSON *item);
 

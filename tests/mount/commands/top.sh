@@ -85,6 +85,14 @@ sees '^[0-9:]{8} acquire +zoo +dan '
 let_go "$dan"
 misses '^zoo'
 
+# Each job that waits counts once.
+queue second deploy
+queue group api+deploy
+sees '^lokt top .* waiting 3 '
+die TERM "$second"
+die TERM "$group"
+sees '^lokt top .* waiting 1 '
+
 # What nobody changes costs next to nothing.
 requests() {
 	awk '$1 == "lokt_requests_total" { print $2 }' "$M/metrics"

@@ -110,13 +110,13 @@ bool rows_again(struct rows *rows, const char *filter, enum order order)
 		return false;
 	rows->all = all;
 	rows->names = room;
-	rows->count = rows->held = rows->waited = rows->frozen = 0;
+	rows->count = rows->held = rows->waiting = rows->frozen = 0;
 	rows->frozen_all = freeze_of_all(rows->status);
 	json_each_in(lock, locks) {
 		struct row row = row_make(lock);
 
 		rows->held += row.holders > 0;
-		rows->waited += row.waiters > 0;
+		rows->waiting += waiters_once(lock);
 		rows->frozen += row.freeze != NULL;
 		if (lock_passes(lock, filter))
 			all[rows->count++] = row;

@@ -20,10 +20,11 @@ struct row {
 enum order { ORDER_NAME, ORDER_AGE, ORDER_WAITERS, ORDERS };
 
 struct rows {
-	cJSON *status;                             /* owned; NULL before the first */
-	struct row *all;                           /* those that pass the filter; owned */
-	size_t count, names, held, waited, frozen; /* `count` of `names` pass; the rest count all */
-	const cJSON *frozen_all;                   /* the freeze of the whole mount; NULL: none */
+	cJSON *status;                     /* owned; NULL before the first */
+	struct row *all;                   /* those that pass the filter; owned */
+	size_t count, names, held, frozen; /* `count` of `names` pass; the rest count all names */
+	size_t waiting;                    /* jobs that wait for any name */
+	const cJSON *frozen_all;           /* the freeze of the whole mount; NULL: none */
 };
 
 void rows_finish(struct rows *rows);

@@ -135,8 +135,8 @@ static void summary_draw(const struct top *top)
 		statusline_add(&bar, 8, A_DIM, "", "%" PRId64 " restart%s", restarts,
 			restarts == 1 ? "" : "s");
 	statusline_add(&bar, 1, A_NORMAL, "", "held %zu", rows->held);
-	statusline_add(&bar, 1, rows->waited ? screen_tint(TINT_WAIT) : A_NORMAL, "", "waiting %zu",
-		rows->waited);
+	statusline_add(&bar, 1, rows->waiting ? screen_tint(TINT_WAIT) : A_NORMAL, "",
+		"waiting %zu", rows->waiting);
 	frozen_add(&bar, rows);
 	if (top->rate >= 0)
 		statusline_add(&bar, 2, A_NORMAL, "", "%.*f grants/s",
