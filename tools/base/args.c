@@ -19,6 +19,7 @@
 #include "core/base/word.h"
 
 #define OPTIONS_MAX 40 /* of a command */
+#define DAY_MS (24ULL * 3600 * 1000)
 
 int args_refuse(const struct args *args, const char *format, ...)
 {
@@ -68,6 +69,11 @@ static bool percent_parse(const char *text, unsigned *percent)
 		strcmp(end, *end == '%' ? "%" : "") == 0;
 }
 
+static uint64_t time_limit_ms(const struct flag *flag)
+{
+	return flag->limit ? flag->limit : DURATION_MAX_MS;
+}
+
 static bool time_parse(const struct flag *flag, const char *text, int64_t *ms)
 {
 	uint64_t read;
@@ -76,7 +82,7 @@ static bool time_parse(const struct flag *flag, const char *text, int64_t *ms)
 		*ms = DURATION_NONE;
 		return true;
 	}
-	if (duration_parse(text, strlen(text), &read) != OK)
+	if (duration_parse_up_to(text, strlen(text), time_limit_ms(flag), &read) != OK)
 		return false;
 	*ms = (int64_t)read;
 	return read >= flag->least;
@@ -118,9 +124,10 @@ static void value_refuse(const struct args *args, const struct flag *flag, const
 		args_refuse(args, "--%s takes a number, not '%s'", flag->name, text);
 	else
 		args_refuse(args,
-			"--%s takes a duration like 500ms, 2s, 1h30m%s (%s30 days), not '%s'",
+			"--%s takes a duration like 500ms, 2s, 1h30m%s (%s%llu days), not '%s'",
 			flag->name, flag->kind == FLAG_LIMIT ? " or none" : "",
-			flag->least ? "over 0, up to " : "up to ", text);
+			flag->least ? "over 0, up to " : "up to ", time_limit_ms(flag) / DAY_MS,
+			text);
 }
 
 /* The list lasts as long as the program. */
@@ -251,8 +258,10 @@ static bool option_take(struct args *args, int option, const char *text)
 			option == ':' ? "needs a value" : "takes no value");
 	if (option == 1 || !flag || wrong || !flag_set(args, flag, optarg))
 		return option == 1;
-	if (strcmp(flag->name, "since") == 0)
-		args->before_since = args->noperands;
+	if (flag->continued) {
+		args->begun = optarg;
+		args->before_begun = args->noperands;
+	}
 	if (args->noperands == 0)
 		args->listed = flag->kind == FLAG_LIST ? (int)strlen(*(char **)flag->value) : 0;
 	return true;

@@ -6,12 +6,15 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* The flag::limit for the period of a job: 400 days. */
+#define PERIOD_MAX_MS (400ULL * 24 * 3600 * 1000)
+
 enum flag_kind {
 	FLAG_ON,      /* bool: the flag takes no value */
 	FLAG_TEXT,    /* const char *: any value */
 	FLAG_LIST,    /* const char *: the values of all its uses, joined by commas */
 	FLAG_TEXTS,   /* const char *[limit]: a value for each use; further uses replace the last */
-	FLAG_TIME,    /* int64_t: a duration in ms */
+	FLAG_TIME,    /* int64_t: a duration in ms, of at most `limit` ms (0: 30 days) */
 	FLAG_LIMIT,   /* int64_t: a duration in ms, or DURATION_NONE for `none` */
 	FLAG_NUMBER,  /* uint64_t: a number of at most `limit` (0: any) */
 	FLAG_PERCENT, /* unsigned: 0 to 100, with or without a % */
@@ -23,11 +26,12 @@ struct flag {
 	void *value;      /* where to put it; keeps its default when the flag is absent */
 	const char *hint; /* what the value is called in the help; NULL for FLAG_ON */
 	const char *help;
-	unsigned long long least, limit; /* FLAG_NUMBER, and the least of a duration in ms */
+	unsigned long long least, limit; /* of a number, or of a duration in ms */
 	const char *alias;               /* a second long name, or NULL */
 	/* Needed if the name begins as an older flag does: how many releases came before this flag. An abbreviation keeps
 	 * the meaning of the first release that knew it. */
 	unsigned release;
+	bool continued;     /* the next operands may be part of its value */
 	char letter;        /* -n beside --try; 0: none */
 	char second_letter; /* that the help does not list; 0: none */
 };
@@ -46,8 +50,9 @@ struct args {
 	char **operands;    /* set by args_parse() */
 	int noperands;
 	int listed; /* the length so far of a FLAG_LIST that came just before the first operand */
-	int before_since; /* how many operands came before --since */
-	char **rest;      /* with takes_command: what follows `--`; NULL without a `--` */
+	const char *begun; /* the value of the flag that is `continued`, or NULL */
+	int before_begun;  /* how many operands came before that flag */
+	char **rest;       /* with takes_command: what follows `--`; NULL without a `--` */
 };
 
 /* Sets args::flags and args::nflags from an array. */

@@ -12,7 +12,23 @@
 #include "core/base/err.h"
 
 #define AGO "ago"
+#define DIGITS "0123456789"
+#define EPOCH_DIGITS 11                         /* more would be milliseconds */
 #define AGE_MAX_MS (3660ULL * 24 * 3600 * 1000) /* ten years; seconds since 1970 are no age */
+
+static bool is_year(long number)
+{
+	return number >= 1970 && number <= 2099;
+}
+
+/* Returns true for eight digits that begin or end with a year. Whole hours stay seconds: 20736000 is 240 days. */
+static bool is_date_number(const char *text, size_t len)
+{
+	const long number = strtol(text, NULL, 10);
+
+	return len == 8 && strspn(text, DIGITS) == 8 && number % 3600 != 0 &&
+		(is_year(number / 10000) || is_year(number % 10000));
+}
 
 /* Reads `10m`, or `10m ago`. Returns false if it is neither. */
 static bool age_parse(const char *text, uint64_t *ms)
@@ -21,7 +37,57 @@ static bool age_parse(const char *text, uint64_t *ms)
 
 	if (len > strlen(AGO) && strncasecmp(text + len - strlen(AGO), AGO, strlen(AGO)) == 0)
 		len -= strlen(AGO);
+	else if (is_date_number(text, len))
+		return false;
 	return duration_parse_up_to(text, len, AGE_MAX_MS, ms) == OK;
+}
+
+/* Reads `@1769631312`, seconds since 1970 as date(1) takes them. Returns false if it is something else. */
+static bool epoch_parse(const char *text, int64_t *ms)
+{
+	const size_t digits = *text == '@' ? strspn(text + 1, DIGITS) : 0;
+
+	if (digits == 0 || digits > EPOCH_DIGITS || text[1 + digits])
+		return false;
+	*ms = strtoll(text + 1, NULL, 10) * 1000;
+	return true;
+}
+
+/* Returns false for a day like 30 February, which mktime(3) would move into March. */
+static bool day_exists(const struct tm *tm)
+{
+	struct tm day = {.tm_year = tm->tm_year, .tm_mon = tm->tm_mon, .tm_mday = tm->tm_mday};
+
+	timegm(&day);
+	return day.tm_mday == tm->tm_mday;
+}
+
+/* Reads `20260128`, which a time of four or six digits may follow. Returns its end, or NULL. */
+static const char *compact_date_read(const char *text, struct tm *tm)
+{
+	const size_t digits = strspn(text, DIGITS);
+	int year, month, day;
+
+	if ((digits != 8 && digits != 12 && digits != 14) ||
+		sscanf(text, "%4d%2d%2d", &year, &month, &day) != 3 || !is_year(year) ||
+		month < 1 || month > 12)
+		return NULL;
+	tm->tm_year = year - 1900;
+	tm->tm_mon = month - 1;
+	tm->tm_mday = day;
+	return text + 8;
+}
+
+/* Reads `2026-01-28` or `01-28`. Returns its end, or NULL. strptime(3) alone would take 26 for a year, and 4 of the day 45. */
+static const char *dashed_date_read(const char *text, enum moment_way way, struct tm *tm)
+{
+	const struct tm today = *tm;
+	const bool has_year = strspn(text, DIGITS) == 4;
+	const char *end = strptime(text, has_year ? "%Y-%m-%d" : "%m-%d", tm);
+
+	if (!has_year && ((tm->tm_mon - today.tm_mon) * 31 + tm->tm_mday - today.tm_mday) * way < 0)
+		tm->tm_year += way;
+	return end && !isdigit((unsigned char)*end) ? end : NULL;
 }
 
 /* Reads a date at `*text`, if there is one, into `tm`, which is today. `way` finds a missing year. */
@@ -32,14 +98,13 @@ static bool date_read(const char **text, enum moment_way way, struct tm *tm)
 		int days;
 	} words[] = {{"yesterday", -1}, {"today", 0}, {"tomorrow", 1}};
 	struct tm read = *tm;
-	const char *end = strptime(*text, "%Y-%m-%d", &read);
+	const char *start = *text + strspn(*text, " ");
+	const char *end = compact_date_read(start, &read);
 
-	if (!end) {
-		read = *tm;
-		end = strptime(*text, "%m-%d", &read);
-		if (((read.tm_mon - tm->tm_mon) * 31 + read.tm_mday - tm->tm_mday) * way < 0)
-			read.tm_year += way;
-	}
+	if (!end && isdigit((unsigned char)*start))
+		end = dashed_date_read(start, way, &read);
+	if (end && !day_exists(&read))
+		return false;
 	for (size_t i = 0; !end && i < sizeof(words) / sizeof(words[0]); i++)
 		if (strncasecmp(*text, words[i].word, strlen(words[i].word)) == 0) {
 			end = *text + strlen(words[i].word);
@@ -52,12 +117,28 @@ static bool date_read(const char **text, enum moment_way way, struct tm *tm)
 	return true;
 }
 
-/* Reads a time at `*text`, if there is one, up to the milliseconds. Behind a date an hour will do. */
+/* Reads `2015` or `201512`. Returns its end, or NULL. */
+static const char *compact_time_read(const char *text, struct tm *tm)
+{
+	const size_t digits = strspn(text, DIGITS);
+	int hour, minute, second = 0;
+
+	if ((digits != 4 && digits != 6) ||
+		sscanf(text, digits == 4 ? "%2d%2d" : "%2d%2d%2d", &hour, &minute, &second) < 2 ||
+		hour > 23 || minute > 59 || second > 59)
+		return NULL;
+	tm->tm_hour = hour;
+	tm->tm_min = minute;
+	tm->tm_sec = second;
+	return text + digits;
+}
+
+/* Reads a time at `*text`, if there is one, up to the milliseconds. Behind a date an hour or mere digits will do. */
 static bool time_read(const char **text, bool dated, struct tm *tm, int *ms)
 {
 	static const char *const formats[] = {"%H:%M:%S", "%I:%M %p", "%I %p", "%H:%M", "%H"};
 	const size_t n = sizeof(formats) / sizeof(formats[0]) - !dated;
-	const char *end = NULL;
+	const char *end = dated ? compact_time_read(*text + strspn(*text, " "), tm) : NULL;
 
 	for (size_t i = 0; !end && i < n; i++) {
 		struct tm read = *tm;
@@ -111,6 +192,8 @@ bool moment_parse(const char *text, enum moment_way way, int64_t *ms)
 		*ms = now_ms - (int64_t)age;
 		return true;
 	}
+	if (epoch_parse(text, ms))
+		return true;
 	localtime_r(&now, &tm);
 	tm.tm_hour = tm.tm_min = tm.tm_sec = 0;
 	tm.tm_isdst = -1;

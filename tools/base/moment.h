@@ -1,4 +1,4 @@
-/* Moments as people write them: `18:00`, `yesterday`, `10m ago`, `2026-01-28T20:15:12+01:00`. */
+/* Moments as people write them: `18:00`, `yesterday`, `10m ago`, `20260128`, `2026-01-28T20:15:12+01:00`, `@1769631312`. */
 #ifndef TOOLS_MOMENT_H
 #define TOOLS_MOMENT_H
 

@@ -35,11 +35,11 @@ struct audit {
 };
 
 /* Takes --since. Returns false after a message if that is no moment. */
-static bool since_parse(struct audit *audit, struct args *args, const char *text, const char *where)
+static bool since_parse(struct audit *audit, struct args *args, const char *where)
 {
 	int64_t ms;
 
-	if (!since_take(args, text, where, &ms))
+	if (!since_take(args, where, &ms))
 		return false;
 	moment_stamp(audit->since, ms);
 	return true;
@@ -97,7 +97,7 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 	if (!args_parse(&args, argc, argv, code))
 		return false;
 	*code = CODE_USAGE;
-	if ((since && !since_parse(audit, &args, since, where)) || !audit_operands(audit, &args))
+	if ((since && !since_parse(audit, &args, where)) || !audit_operands(audit, &args))
 		return false;
 	if (audit->name)
 		*code = target_find(&audit->target, audit->name, name_accept, where);

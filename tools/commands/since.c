@@ -2,12 +2,15 @@
 #include "since.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "base/args.h"
 #include "base/moment.h"
 #include "base/output.h"
 #include "client/history.h"
 #include "client/mount.h"
+#include "core/base/duration.h"
+#include "core/base/err.h"
 #include "explain/event.h"
 
 /* Clears the name at `data` if the event is about it. */
@@ -32,29 +35,100 @@ static bool is_name(const char *word, const char *where)
 	return !word;
 }
 
-bool since_take(struct args *args, const char *text, const char *where, int64_t *ms)
-{
-	char **words = args->operands + args->before_since, joined[256] = "";
-	const int count = args->noperands - args->before_since;
-	int taken = moment_parse(text, MOMENT_LAST, ms) ? 0 : -1;
+/* Parses the value of a flag. Returns false if it is invalid. */
+typedef bool value_parse(const char *text, int64_t *ms);
 
-	text_append(joined, sizeof(joined), "%s", text);
+/* Parses the flag's value with as many of the next operands as continue it. Returns their number, or -1 if none is valid. */
+static int words_join(const struct args *args, value_parse *parse, int64_t *ms)
+{
+	char **words = args->operands + args->before_begun, joined[256] = "";
+	const int count = args->noperands - args->before_begun;
+	int taken = parse(args->begun, ms) ? 0 : -1;
+
+	text_append(joined, sizeof(joined), "%s", args->begun);
 	for (int i = 0; i < count && text_append_whole(joined, sizeof(joined), " %s", words[i]);
 		i++)
-		if (moment_parse(joined, MOMENT_LAST, ms))
+		if (parse(joined, ms))
 			taken = i + 1;
+	return taken;
+}
+
+static void words_remove(struct args *args, int taken)
+{
+	char **words = args->operands + args->before_begun;
+
+	args->noperands -= taken;
+	memmove(words, words + taken,
+		(size_t)(args->noperands - args->before_begun) * sizeof(*words));
+}
+
+/* Reads a duration of any length, so that the unit of one that is too long does not become a NAME. */
+static bool span_parse(const char *text, int64_t *ms)
+{
+	uint64_t read;
+
+	if (duration_parse_up_to(text, strlen(text), INT64_MAX, &read) != OK)
+		return false;
+	*ms = (int64_t)read;
+	return true;
+}
+
+/* Returns true for a number and a unit that a duration cannot have, as in `1 month`. They are not seconds and a NAME. */
+static bool unit_is_left(const struct args *args, const char *where)
+{
+	static const char *const units[] = {"month", "months", "year", "years"};
+	int64_t ms;
+
+	if (args->noperands == args->before_begun ||
+		args->begun[strspn(args->begun, "0123456789.")])
+		return false;
+	const char *word = args->operands[args->before_begun];
+	bool unit = words_join(args, span_parse, &ms) > 0;
+
+	for (size_t i = 0; i < sizeof(units) / sizeof(*units); i++)
+		unit |= strcasecmp(word, units[i]) == 0;
+	return unit && !is_name(word, where);
+}
+
+static bool since_parse(const char *text, int64_t *ms)
+{
+	return moment_parse(text, MOMENT_LAST, ms);
+}
+
+bool since_take(struct args *args, const char *where, int64_t *ms)
+{
+	char **words = args->operands + args->before_begun;
+	int taken = words_join(args, since_parse, ms);
+
 	if (taken == 1 && args->noperands == 1 && is_name(*words, where) &&
-		moment_parse(text, MOMENT_LAST, ms))
+		since_parse(args->begun, ms))
 		taken = 0;
-	if (taken < 0) {
+	if (taken < 0 || (taken == 0 && unit_is_left(args, where))) {
 		args_refuse(args,
-			"--since takes a time like 10m ago, yesterday, 18:00 or "
-			"2026-01-28T20:15:12Z, not '%s'",
-			text);
+			"--since takes a time like 10m ago, 60d, yesterday, 18:00, 20260128, "
+			"2026-01-28T20:15:12Z or @1769631312, not '%s%s%s'",
+			args->begun, taken ? "" : " ", taken ? "" : *words);
 		return false;
 	}
-	memmove(words, words + taken, (size_t)(count - taken) * sizeof(*words));
-	args->noperands -= taken;
+	words_remove(args, taken);
+	return true;
+}
+
+bool within_take(struct args *args, const char *where, int64_t *ms)
+{
+	char **words = args->operands + args->before_begun;
+	int taken = words_join(args, span_parse, ms);
+
+	if (taken == 1 && is_name(*words, where) && span_parse(args->begun, ms))
+		taken = 0;
+	if (*ms > (int64_t)PERIOD_MAX_MS || (taken == 0 && unit_is_left(args, where))) {
+		args_refuse(args,
+			"--within takes a duration like 90m, 1 day or 32d (up to 400 days), not "
+			"'%s %s'",
+			args->begun, *words);
+		return false;
+	}
+	words_remove(args, taken);
 	return true;
 }
 

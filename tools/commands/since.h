@@ -1,4 +1,4 @@
-/* What audit and stats share: the flag --since, and the note about a name without events. */
+/* What audit, stats and last share: the flags --since and --within, whose values need no quotes, and the note about a name without events. */
 #ifndef TOOLS_SINCE_H
 #define TOOLS_SINCE_H
 
@@ -7,16 +7,20 @@
 
 struct args;
 
-/* The flag of the commands that read the history. `value` is a const char *, for since_take(). */
+/* The flag of the commands that read the history. `value` is a const char *. If that is set, call since_take(). */
 #define FLAG_SINCE(value)                                                                          \
 	{                                                                                          \
 		FLAG("since", FLAG_TEXT, value, "WHEN",                                            \
-			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15:12Z")        \
+			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15:12Z"),       \
+			.continued = true                                                          \
 	}
 
-/* Parses `text`, the value of --since, into milliseconds since 1970. Removes the operands that continue it, as in
+/* Parses the value of --since into milliseconds since 1970. Removes the operands that continue it, as in
  * `--since 10m ago`. `where` is --mount. Returns false after a message if it is no moment. */
-bool since_take(struct args *args, const char *text, const char *where, int64_t *ms);
+bool since_take(struct args *args, const char *where, int64_t *ms);
+
+/* Does the same for --within, as in `--within 1 day`. `*ms` has the duration of its first word, and gets that of all. */
+bool within_take(struct args *args, const char *where, int64_t *ms);
 
 /* Says on standard error that the log has no events of `name`, in all or else since a time. */
 void since_say_none(const char *name, bool since);

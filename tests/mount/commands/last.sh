@@ -16,10 +16,21 @@ code 3 last never
 code 3 last good never
 code 2 last never bad good
 code 2 last bad never
-for line in '' a+b 'good --json --metrics' 'good --within 0' 'good --user no-such-user' 'good --owner cron@a'; do
+for line in '' a+b 'good --json --metrics' 'good --within 0' 'good --within 401d' 'good --within 401 days' \
+	'good --within 1 month' 'good --user no-such-user' 'good --owner cron@a'; do
 	# shellcheck disable=SC2086
 	code 64 last $line
 done
+
+# ---- --within takes long times, and needs no quotes ----
+for line in 'good --within 400d' 'good --within 1 day' '--within 1 h 30 min good'; do
+	# shellcheck disable=SC2086
+	code 0 last $line
+	same "the names of: $line" good "$(cut -d : -f 1 "$T/said")"
+done
+code 1 guard hours -- false
+code 2 last good --within 3600 hours
+told "hours: overdue"
 
 # ---- somebody else's run hides no failure ----
 code 0 guard bad --shared --owner reader -- true

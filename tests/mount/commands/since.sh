@@ -20,9 +20,13 @@ for command in audit stats; do
 		told other
 		refute "$command $line shows another lock" grep -q backup "$T/said"
 	done
-	for bad in 11000d 1700000000 99999999999999ms '12:00 MARS' 13-01; do
+	for bad in 11000d 1700000000 99999999999999ms '12:00 MARS' 13-01 20250230 20251301 28122025 202501282500 2025-02-29 \
+		2025-01-45 25-01-28 02-30 @ @1738095312000; do
 		code 64 $command --since "$bad"
 	done
+
+	code 64 $command --since 1 month
+	code 64 $command --since 11000 days
 
 	"$LOKT" $command bakcup --json 2>"$T/said" >/dev/null || fail "$command of an unknown name fails"
 	same "an unknown name" "lokt: the log has no events of bakcup" "$(<"$T/said")"
@@ -52,6 +56,15 @@ means 2025-01-28T20:15:12 2025-01-28 20:15:12 UTC
 means 2025-10-26T00:30:00 2025-10-26 02:30:00 CEST # this hour comes twice
 means 2025-10-26T01:30:00 2025-10-26 02:30:00 CET
 means 2025-07-01T10:00:00 2025-07-01 12:00
+means 2025-01-27T23:00:00 20250128
+means 2025-01-28T02:00:00 20250128 03:00
+means 2025-01-28T02:00:00 20250128T0300
+means 2025-01-28T02:00:00 202501280300
+means 2025-01-28T19:15:12 20250128201512
+means 2025-01-28T20:15:12 20250128T201512Z
+means 2024-02-28T23:00:00 2024-02-29
+means 2025-01-28T20:15:12 @1738095312
+same "a number of seconds" 240 "$("$LOKT" stats --json --since 20736000 | jq '[.now, .since | .[:19] + "Z" | fromdate] | (.[0] - .[1]) / 86400 | round')"
 export TZ='<+05>-5'
 means 2025-01-28T15:15:12 2025-01-28 20:15:12 +05
 export TZ='<-03>3'

@@ -11,6 +11,7 @@
 #include "client/cluster.h"
 #include "client/label.h"
 #include "client/name.h"
+#include "commands/since.h"
 #include "explain/refusal.h"
 #include "report.h"
 #include "standing.h"
@@ -44,8 +45,10 @@ static bool user_parse(const char *text, uint32_t *uid)
 }
 
 /* Returns CODE_OK, or the exit code after a message. A name counts once, since Prometheus refuses a repeated sample. */
-static int question_check(struct question *question, const struct args *args)
+static int question_check(struct question *question, struct args *args)
 {
+	if (question->within_ms && !within_take(args, question->where, &question->within_ms))
+		return CODE_USAGE;
 	if (args->noperands == 0)
 		return args_refuse(args, "missing NAME");
 	if (question->json && question->metrics)
@@ -73,7 +76,7 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 	const struct flag flags[] = {
 		{FLAG("within", FLAG_TIME, &question->within_ms, "DUR",
 			 "ask if any run has succeeded in this time"),
-			.least = 1},
+			.least = 1, .limit = PERIOD_MAX_MS, .continued = true},
 		{FLAG("owner", FLAG_TEXT, &question->owner, "LABEL",
 			"count only this label's runs")},
 		{FLAG("user", FLAG_TEXT, &question->user, "USER", "count only this user's runs")},

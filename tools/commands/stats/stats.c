@@ -38,7 +38,7 @@ static bool stats_parse(struct stats_query *query, bool *json, int argc, char **
 
 	if (!args_parse(&args, argc, argv, code))
 		return false;
-	if (since && !since_take(&args, since, where, &query->since_ms))
+	if (since && !since_take(&args, where, &query->since_ms))
 		*code = CODE_USAGE;
 	else if (args.noperands > 0)
 		*code = target_settle(&query->target, &args, name_accept, where);
