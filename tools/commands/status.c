@@ -289,6 +289,7 @@ static int status_print(const struct target *target)
 
 	if (!status)
 		return errno;
+	next_runs_note(&target->mount, status, NULL);
 	if (*target->name) {
 		cluster_warn_mount(&target->mount);
 		one_print(status);

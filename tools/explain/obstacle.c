@@ -11,6 +11,7 @@
 #include "client/cluster.h"
 #include "client/keeper.h"
 #include "client/request.h"
+#include "cooldown.h"
 #include "ranges.h"
 
 bool holder_is_lease(const cJSON *item)
@@ -20,15 +21,18 @@ bool holder_is_lease(const cJSON *item)
 
 void terms_append(char *out, size_t room, const cJSON *waiter)
 {
-	char every[DURATION_TEXT];
+	char every[DURATION_TEXT], retry[DURATION_TEXT];
 
 	duration_spell(every, json_int(waiter, "every_ms", 0));
+	duration_spell(retry, json_int(waiter, "retry_ms", 0));
 	if (json_is(waiter, "kind", "lease") && !holder_is_lease(waiter))
 		text_append(out, room, "%sfor a lease", *out ? ", " : "");
 	if (slots_taken(waiter) > 1 && json_int(waiter, "position", 0) > 0)
 		text_append(out, room, "%stakes %zu slots", *out ? ", " : "", slots_taken(waiter));
 	if (json_int(waiter, "every_ms", 0) > 0)
 		text_append(out, room, "%severy %s", *out ? ", " : "", every);
+	if (json_int(waiter, "retry_ms", 0) > 0)
+		text_append(out, room, ", retry %s", retry);
 	if (json_true(waiter, "latest"))
 		text_append(out, room, "%slatest", *out ? ", " : "");
 	ranges_append(out, room, waiter);
@@ -269,23 +273,6 @@ void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope)
 	snprintf(out, REFUSAL_TEXT, "frozen%s%.128s%s%.254s%s%s%s%s", *owner ? " by " : "", owner,
 		*reason ? " (" : "", reason, *reason ? ")" : "", *left ? ", thaws in " : "", left,
 		scope && json_is(freeze, "name", "@all") ? " (the whole mount is frozen)" : "");
-}
-
-void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown)
-{
-	const int64_t left_ms = json_int(cooldown, "remaining_ms", 0);
-	const int64_t age_ms =
-		json_int(cooldown, "every_ms", 0) - json_int(cooldown, "after_ms", 0) - left_ms;
-	char age[DURATION_TEXT], left[DURATION_TEXT];
-
-	duration_spell(age, age_ms > 0 ? age_ms : 0);
-	duration_spell(left, left_ms);
-	snprintf(out, REFUSAL_TEXT, "in a cooldown (last run by %.128s",
-		json_text(cooldown, "owner"));
-	host_append(out, REFUSAL_TEXT, cooldown);
-	text_append(out, REFUSAL_TEXT, " %s ago", age);
-	outcome_append(out, REFUSAL_TEXT, ", ", cooldown);
-	text_append(out, REFUSAL_TEXT, ", next run in %s)", left);
 }
 
 bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event)

@@ -35,7 +35,7 @@ size_t waiters_once(const cJSON *lock);
 bool holder_is_lease(const cJSON *item);
 
 /* Appends the terms of a waiter, each after a comma unless it comes first: "for a lease", "takes 2 slots",
- * "every 4 min", "latest", "byte 7". */
+ * "every 4 min", "retry 1 min", "latest", "byte 7". */
 void terms_append(char *out, size_t room, const cJSON *waiter);
 
 /* Appends the numbers of an item's slots at `name`, or at all its names (NULL), with ranges: "0,1" or "0-5,7". Returns how many
@@ -63,10 +63,6 @@ bool lost_spell(char out[REFUSAL_TEXT], const cJSON *status);
 /* "frozen by ada (new disks), thaws in 7 s" of a freeze as status/<name>.json has it; with `scope`, it says so
  * when that is a freeze of the whole mount. */
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope);
-
-/* "in a cooldown (last run by ada 12 s ago, exited with 0, next run in 48 s)" of a cooldown as status/<name>.json
- * has it. */
-void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown);
 
 /* "pid 12 waits for a, pid 17 waits for b": the cycle of a denial for a deadlock. False if the
  * event has none. */

@@ -132,6 +132,7 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	*reasons = (struct reasons){.name = name, .status = target_status(target)};
 	if (!reasons->status)
 		return errno;
+	next_runs_note(mount, reasons->status, NULL);
 	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "holders")) {
 		command_add(holder);
@@ -243,8 +244,9 @@ static void cooldown_print(const cJSON *cooldown)
 	if (!cooldown)
 		return;
 	cooldown_spell(text, cooldown);
-	printf("  and is  %s: no grants with --every until %s\n", text,
-		json_text(cooldown, "expires_at"));
+	printf("  and is  %s: no grants with --every until %s%s\n", text,
+		json_text(cooldown, "expires_at"),
+		cooldown_allows_retry(cooldown) ? ", except a retry" : "");
 }
 
 static void list_print(const cJSON *status, const char *key, void (*print)(const cJSON *item))

@@ -35,6 +35,7 @@ static bool reason_say(
 	while (!found && (name = strsep(&rest, strchr(names, '/') ? "" : "+"))) {
 		cJSON *status = mount_status(mount, name);
 
+		next_runs_note(mount, status, request);
 		found = status && reason_spell(text, status, request, err);
 		if (found && how && strcmp(name, names) != 0)
 			say("%s: %s is %s%s", names, name, text, how);

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "cooldown.h"
 #include "obstacle.h"
 
 struct mount;

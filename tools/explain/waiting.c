@@ -39,6 +39,7 @@ static bool wait_say(const struct mount *mount, enum deed deed, const struct req
 
 	queue_cut(status, waiter);
 	caller_find(&caller, mount, request->owner);
+	next_runs_note(mount, status, request);
 	found = status && reason_spell(text, status, request, EAGAIN);
 	const cJSON *own = caller_lease(&caller, status);
 

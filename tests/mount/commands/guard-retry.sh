@@ -22,8 +22,37 @@ cooldown() {
 code 3 guard job --every 23h -- sh -c 'exit 3'
 wait_until 5 state_is job free || fail "the lock stays held"
 first=$(cooldown)
-code 2 guard job -n --every 23h --retry 1h -- true
-told "exited with 3"
+
+# The next run is that of the job that asks, or else of the one that waits.
+code 2 guard job -n --every 23h --retry 3h -- true
+told "exited with 3, next run in 2 h "
+code 2 guard job -n --every 23h -- true
+told "exited with 3, next run in 22 h "
+code 2 guard job+other -n --every 23h --retry 3h -- true
+told "next run in 22 h "
+for command in status why; do
+	code 0 $command job
+	told "min, or sooner with --retry)"
+done
+queue waiter job@every=23h,retry=3h
+for line in status 'status job' 'why job'; do
+	# shellcheck disable=SC2086 # several words
+	code 0 $line
+	told "exited with 3, next run in 2 h "
+done
+code 0 top
+told " 2h5"
+die TERM "$waiter"
+code 1 guard pair+twin --every 23h -- false
+code 2 guard twin -n --every 23h --retry 3h -- true
+told "next run in 22 h "
+code 2 guard twin+pair -n --every 23h --retry 3h -- true
+told "next run in 2 h "
+hold runner slow@every=23h
+code 2 guard slow -n --every 23h --retry 3h -- true
+told "min if this one fails)"
+let_go "$runner"
+
 code 4 guard job --every 1s --retry 20ms -- sh -c 'exit 4'
 wait_until 5 state_is job free || fail "the lock stays held"
 same "the last run" "[2,4]" "$(status job '.cooldown | [.attempt, .exit]' -c)"

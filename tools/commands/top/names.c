@@ -65,6 +65,14 @@ static void owner_put(char *cell, const cJSON *person)
 		host ? "@" : "", host ? host : "");
 }
 
+/* Returns the time that the hold has left, or else that until the next run of a cooldown. */
+static int64_t ttl_find(const struct row *row)
+{
+	if (row->holder || row->freeze)
+		return json_int(row->holder, "remaining_ms", -1);
+	return json_int(row->cooldown, "next_run_ms", json_int(row->cooldown, "remaining_ms", -1));
+}
+
 void names_cells(struct cells *cells, const struct row *row)
 {
 	char(*text)[GRID_CELL] = cells->text;
@@ -74,9 +82,7 @@ void names_cells(struct cells *cells, const struct row *row)
 	owner_put(text[NAMES_HOLDER], row->holder);
 	pid_put(text[NAMES_PID], row->holder);
 	duration_abridge(text[NAMES_AGE], GRID_CELL, row->age_ms);
-	duration_abridge(text[NAMES_TTL], GRID_CELL,
-		json_int(row->holder || row->freeze ? row->holder : row->cooldown, "remaining_ms",
-			-1));
+	duration_abridge(text[NAMES_TTL], GRID_CELL, ttl_find(row));
 	number_put(text[NAMES_WAIT], (int64_t)row->waiters);
 	duration_abridge(text[NAMES_LONGEST], GRID_CELL, row->longest_ms);
 	duration_abridge(text[NAMES_THAW], GRID_CELL, json_int(row->freeze, "remaining_ms", -1));

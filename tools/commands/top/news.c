@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "client/keeper.h"
 #include "base/output.h"
+#include "explain/cooldown.h"
 #include "top.h"
 
 #define MESSAGE_MS 5000
@@ -105,6 +106,8 @@ static void status_take(struct top *top, const char *text)
 
 	if (status)
 		keepers_find(top->mount, status);
+	if (json_count(status, "locks") > 0)
+		next_runs_note(top->mount, status, NULL);
 	if (status && rows_set(&top->rows, status, top->filter, top->order)) {
 		chosen_find(top);
 		rate_work_out(top);

@@ -211,7 +211,7 @@ static const char *const help[] = {
 	"HOLDER   label of the (first) holder",
 	"AGE      of its hold",
 	"TTL      time left unless renewed,",
-	"         or left of the cooldown",
+	"         or until a cooldown lets a job run",
 	"WAIT     number of waiters",
 	"LONGEST  their longest wait",
 	"THAW     time left of the freeze",

@@ -50,6 +50,7 @@ int snapshot_print(const struct mount *mount, const char *filter)
 
 	if (!status)
 		return refusal_say(mount, DEED_READ, "status", errno, 0);
+	next_runs_note(mount, status, NULL);
 	if (!rows_set(&rows, status, filter, ORDER_NAME))
 		return refusal_say(mount, DEED_READ, "status", ENOMEM, 0);
 	cluster_warn(json_object(status, "cluster"));

@@ -1,0 +1,27 @@
+/* When a job can run again after its last run. A cooldown does not know the --retry of the next request, so the time depends
+ * on who asks. */
+#ifndef TOOLS_COOLDOWN_H
+#define TOOLS_COOLDOWN_H
+
+#include <stdbool.h>
+
+#include <cjson/cJSON.h>
+
+#include "obstacle.h"
+
+struct mount;
+struct request;
+
+/* Adds "next_run_ms" to each cooldown in a status, of one name or of all. That is the time until `request` can pass it. With
+ * NULL it is that of the first waiter with --retry, and is left out if there is none. The mount is read only for the status of
+ * one name, and only if a retry may pass. */
+void next_runs_note(const struct mount *mount, cJSON *status, const struct request *request);
+
+/* Returns true if the last run of a cooldown has not succeeded, or not yet. */
+bool cooldown_allows_retry(const cJSON *cooldown);
+
+/* "in a cooldown (last run by ada 12 s ago, exited with 0, next run in 48 s)" of a cooldown as status/<name>.json
+ * has it, with or without next_runs_note(). */
+void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown);
+
+#endif
