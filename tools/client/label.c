@@ -9,10 +9,7 @@
 
 #include "base/args.h"
 #include "base/output.h"
-
-#define RUN_MARK ":grace-"
-#define RUN_DIGITS 10
-#define RUN_LEN (sizeof(RUN_MARK) - 1 + RUN_DIGITS)
+#include "core/base/run_label.h"
 
 static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 			      "0123456789._:-";
@@ -74,8 +71,7 @@ bool label_is_run(const char *label, const char *base)
 	const size_t len = strlen(label);
 	char own[LABEL_ROOM];
 
-	if (len < RUN_LEN || strncmp(label + len - RUN_LEN, RUN_MARK, strlen(RUN_MARK)) != 0 ||
-		strspn(label + len - RUN_DIGITS, "0123456789abcdef") != RUN_DIGITS)
+	if (!label_has_run(label))
 		return false;
 	label_make(own, LABEL_ROOM - RUN_LEN, base ? base : "");
 	return !base || (strlen(own) == len - RUN_LEN && strncmp(label, own, len - RUN_LEN) == 0);
