@@ -12,6 +12,7 @@
 #include "core/rules/hold.h"
 #include "core/rules/hosts.h"
 #include "core/rules/import.h"
+#include "core/rules/jobs.h"
 #include "core/rules/lease.h"
 #include "core/rules/queue.h"
 #include "core/rules/restart.h"
@@ -48,6 +49,7 @@ struct engine *engine_create(void)
 	timers_init(&engine->cooldowns);
 	timers_init(&engine->quiets);
 	timers_init(&engine->writes);
+	jobs_init(engine);
 	nodes_init(engine);
 	engine->next_token = 1;
 	settings_init(&engine->settings);
@@ -74,6 +76,7 @@ void engine_destroy(struct engine *engine)
 	while ((node = tree_first(&engine->cooldowns.armed)))
 		cooldown_destroy(engine, container_of(node, struct cooldown, timer.node));
 	denials_finish(engine);
+	jobs_finish(engine);
 	nodes_finish(engine);
 	while ((node = tree_first(&engine->users))) { /* those who read */
 		tree_remove(&engine->users, node);
@@ -194,6 +197,7 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_YIELD: hold_yield(engine, event, fx); break;
 	case EVENT_GONE: host_gone(engine, event); break;
 	case EVENT_IMPORT: import_apply(engine, event, fx); break;
+	case EVENT_FORGET: job_forget(engine, event, fx); break;
 	case EVENT_CATCH_UP: break;
 	case EVENT_STOP:
 		waits_end(engine, event);

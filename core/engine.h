@@ -37,6 +37,11 @@ uint64_t engine_deadline(const struct engine *engine);
 /* The same without the checks for deadlocks, which each host of a cluster times by itself. */
 uint64_t engine_shared_deadline(const struct engine *engine);
 
+/* Applies what has waited for a record of a step to be logged, or owed to the log: a change in run/ or files/, and the
+ * records of jobs. Call it once for each such record, in their order. `host` is the name of record::host in a cluster, of at
+ * most JOB_HOST_MAX bytes, and else "". Returns as engine_replay() does. */
+int engine_logged(struct engine *engine, const struct record *record, const char *host);
+
 /* Takes back one grant, renewal or freeze whose record could not be logged: the last first. What
  * cannot be taken back (a release, an expiry) is left, and its record is owed to the log. The whole
  * batch must be taken back, before the next step. */

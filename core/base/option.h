@@ -38,7 +38,7 @@ int token_parse(struct piece value, struct spec *spec);
 int spec_read(const char *text, size_t len, unsigned folder, const struct spec_defaults *defaults,
 	struct spec *spec);
 
-#define OPTIONS 18
+#define OPTIONS 19
 #define SETS_OUTCOME 1024U /* in option::sets of each option that is only for rm */
 #define IN_LOCKS 1U
 #define IN_LEASES 2U

@@ -189,6 +189,14 @@ static int retry_parse(struct piece value, struct spec *spec)
 	return period_parse(value, &spec->retry_ms);
 }
 
+static int overdue_parse(struct piece value, struct spec *spec)
+{
+	const int err =
+		duration_parse_up_to(value.at, value.len, OVERDUE_MAX_MS, &spec->overdue_ms);
+
+	return err == OK && spec->overdue_ms > 0 ? OK : ERR_INVALID;
+}
+
 static int latest_parse(struct piece value, struct spec *spec)
 {
 	(void)value;
@@ -221,6 +229,7 @@ const struct option spec_options[OPTIONS] = {
 	{"bind", "pid or fd", 32, IN_LOCKS, bind_parse},
 	{"every", "a time such as 30s or 10m", 64, IN_BOTH, every_parse},
 	{"retry", "a time such as 30s or 10m", 2048, IN_BOTH, retry_parse},
+	{"overdue", "a time such as 26h, at most 400 days", 4096, IN_BOTH, overdue_parse},
 	{"latest", NULL, 128, IN_BOTH, latest_parse},
 	{"idle", NULL, 2, IN_LOCKS, idle_parse},
 	{"reenter", NULL, 256, IN_LEASES, reenter_parse},

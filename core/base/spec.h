@@ -11,6 +11,8 @@
 #define OWNER_MAX 64                 /* bytes of an owner label */
 #define GROUP_MAX (SPEC_MAX / 2 + 1) /* names in a group */
 
+#define OVERDUE_MAX_MS (400ULL * 24 * 3600 * 1000) /* the longest watch: 400 days */
+
 #define TIME_NONE UINT64_MAX /* no TTL, or no limit to the wait */
 
 /* Who may hold a name together. */
@@ -37,6 +39,7 @@ struct spec {
 	uint64_t token;      /* which grant `rm` is to break; 0: none, as in every spec to open */
 	uint64_t every_ms;   /* the least time since the last grant with `every`; 0: none */
 	uint64_t retry_ms;   /* the least time since a failed run, to pass its cooldown; 0: none */
+	uint64_t overdue_ms; /* sets the watch of its job, see rules/jobs.h; 0: leaves it */
 	bool cooldown;       /* `rm` is to end the cooldown of that grant, and not its hold */
 	bool frozen_wait;    /* wait for the thaw in place of failing */
 	bool latest;         /* supersedes its user's earlier waiter that said the same */

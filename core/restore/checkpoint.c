@@ -157,6 +157,7 @@ void engine_write_parts(const struct engine *engine, struct text *text)
 	freezes_write(engine, text);
 	text_put(text, "]");
 	cooldowns_write(engine, text);
+	jobs_write(engine, text);
 	files_write(engine, text);
 }
 

@@ -6,6 +6,7 @@
 #include "core/rules/cooldown.h"
 #include "core/rules/freeze.h"
 #include "core/rules/import.h"
+#include "core/rules/jobs.h"
 #include "core/state/state.h"
 #include "core/rules/write.h"
 
@@ -73,9 +74,10 @@ static bool leaves_descriptor(const struct claim *claim, const struct record *en
 static int end_replay(struct engine *engine, const struct record *record)
 {
 	struct claim *claim = replayed_hold(engine, record->token);
+	const int err = claim ? jobs_note(engine, record, claim->kind, "") : ERR_CORRUPT;
 
-	if (!claim)
-		return ERR_CORRUPT;
+	if (err != OK)
+		return err;
 	cooldown_conclude(claim, record_outcome(record));
 	if (leaves_descriptor(claim, record))
 		claim_set_state(engine, claim, CLAIM_LOST);
@@ -126,6 +128,8 @@ bool record_is_state(enum record_kind kind)
 	case RECORD_IMPORT:
 	case RECORD_COOLDOWN_IMPORT:
 	case RECORD_TOKEN_JUMP:
+	case RECORD_WATCH:
+	case RECORD_JOB_FORGET:
 	case RECORD_SETTINGS: return true;
 	default: return kind >= RECORD_CREATE;
 	}
@@ -145,6 +149,8 @@ bool record_outlives_machine(const struct record *record)
 	case RECORD_IMPORT:
 	case RECORD_COOLDOWN_IMPORT:
 	case RECORD_TOKEN_JUMP:
+	case RECORD_WATCH:
+	case RECORD_JOB_FORGET:
 	case RECORD_COOLDOWN_BREAK: return true;
 	case RECORD_ACQUIRE: return record->hold == HOLD_LEASE || record->every_ms;
 	case RECORD_RENEW:
@@ -186,7 +192,7 @@ static int settings_replay(struct engine *engine, const struct record *record)
 {
 	if (record->settings.rules)
 		engine->settings = record->settings;
-	return OK;
+	return jobs_note(engine, record, HOLD_OPEN, "");
 }
 
 static int checkpoint_replay(struct engine *engine, const struct record *record)
@@ -226,8 +232,19 @@ int engine_replay(struct engine *engine, const struct record *record)
 	case RECORD_TOKEN_JUMP: return import_replay(engine, record);
 	case RECORD_CHECKPOINT: return checkpoint_replay(engine, record);
 	case RECORD_SETTINGS: return settings_replay(engine, record);
+	case RECORD_DENY:
+	case RECORD_WATCH:
+	case RECORD_JOB_FORGET: return jobs_note(engine, record, HOLD_OPEN, "");
+	case PART_JOB: return job_restore(engine, record);
 	default: return record->kind >= RECORD_CREATE ? change_replay(engine, record) : OK;
 	}
+}
+
+int engine_logged(struct engine *engine, const struct record *record, const char *host)
+{
+	if (record_is_change(record->kind))
+		return change_replay(engine, record);
+	return jobs_note(engine, record, record->hold, host);
 }
 
 static void grant_undo(struct engine *engine, const struct record *record)

@@ -122,6 +122,7 @@ static void state_write(const struct engine *engine, bool with_files, struct tex
 	if (with_files)
 		files_write(engine, text);
 	cooldowns_write(engine, text);
+	jobs_write(engine, text);
 	for (size_t i = 0; i < sizeof(arrays) / sizeof(arrays[0]); i++) {
 		text_key(text, arrays[i].key);
 		text_put(text, "[");
@@ -224,7 +225,7 @@ static int part_restore(void *engine, const struct record *part)
 	case PART_USER: return user_restore(engine, part);
 	default:
 		return engine_replay(
-			engine, part); /* a freeze, a cooldown, a range, a file or a link */
+			engine, part); /* a freeze, a cooldown, a range, a job, a file or a link */
 	}
 }
 

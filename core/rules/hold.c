@@ -9,7 +9,8 @@
 
 static struct parting parting_of(const struct event *event)
 {
-	return (struct parting){event->reason, event->signal, event->outcome};
+	return (struct parting){
+		.reason = event->reason, .signal = event->signal, .outcome = event->outcome};
 }
 
 /* Says how a hold ended: released, or its holder's end. */
@@ -22,6 +23,7 @@ static void end_record(const struct claim *claim, struct engine *engine, struct 
 
 	record->reason = parting.reason;
 	record->signal = closed ? 0 : parting.signal;
+	record->returned = parting.returned;
 	record_set_outcome(record, parting.outcome);
 	cooldown_conclude(claim, parting.outcome);
 	engine->counters.failed += record->signal != 0 || record->exit > OUTCOME_EXIT;

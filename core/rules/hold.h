@@ -13,6 +13,7 @@ struct parting {
 	enum reason reason;
 	int32_t signal;
 	uint32_t outcome;
+	bool returned; /* as record::returned */
 };
 
 /* Ends a hold, lost or not, with its record. A lost one takes no outcome. */

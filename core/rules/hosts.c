@@ -16,7 +16,9 @@ static void grant_withdraw(
 	if (cooldown && cooldown->token == claim->token)
 		cooldown_end(engine, cooldown, fx);
 	hold_end(engine, claim,
-		(struct parting){.reason = reason == REASON_GONE ? reason : REASON_NONE}, fx);
+		(struct parting){.reason = reason == REASON_GONE ? reason : REASON_NONE,
+			.returned = settings_have_jobs(&engine->settings)},
+		fx);
 }
 
 /* The claim may have been granted meanwhile. The hold then ends, unless another request has been answered with the same

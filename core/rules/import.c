@@ -7,6 +7,7 @@
 #include "core/base/duration.h"
 #include "core/state/state.h"
 #include "freeze.h"
+#include "jobs.h"
 
 /* Returns the lease that a record describes, if it is here already. Its token may differ, but not the time of its grant. */
 static struct claim *lease_same(const struct engine *engine, const struct record *record)
@@ -192,11 +193,22 @@ static bool line_scan(const struct event *event, struct record *said)
 	return record_read(&scan, said, NULL, NULL) == OK && scan.at == scan.end;
 }
 
-bool import_takes(const struct event *event)
+uint32_t import_rules(const struct event *event)
 {
 	struct record said;
 
-	return line_scan(event, &said) && said.take > 1;
+	if (!line_scan(event, &said))
+		return 1;
+	if (said.kind == RECORD_WATCH)
+		return 5;
+	return said.take > 1 ? 3 : 1;
+}
+
+/* Returns false if a line lacks the user or the label that its kind needs. */
+static bool names_user(const struct record *said)
+{
+	return said->kind == RECORD_TOKEN_JUMP ||
+		(said->uid != UINT32_MAX && (*said->owner || said->kind == RECORD_WATCH));
 }
 
 /* Reads the line of an event into the record that it asks for. Members that an import has no use for are left out. */
@@ -205,8 +217,7 @@ static enum err line_read(
 {
 	struct record said;
 
-	if (!line_scan(event, &said) ||
-		(said.kind != RECORD_TOKEN_JUMP && (!*said.owner || said.uid == UINT32_MAX)))
+	if (!line_scan(event, &said) || !names_user(&said))
 		return ERR_INVALID;
 	record_init(record, said.kind, event->now.wall_ms);
 	record->host = record->by_host = event->who.process.host;
@@ -220,6 +231,7 @@ static enum err line_read(
 	record->slot = said.slot;
 	record->ttl_ms = said.ttl_ms;
 	record->every_ms = said.every_ms;
+	record->overdue_ms = said.overdue_ms;
 	record->since_ms = said.since_ms;
 	record->until_wall_ms = said.until_wall_ms;
 	strcpy(record->names, said.names);
@@ -243,6 +255,7 @@ static enum err record_import(struct engine *engine, struct record *record, stru
 	case RECORD_TOKEN_JUMP: return tokens_raise(engine, record, fx);
 	case RECORD_IMPORT: return lease_import(engine, record, fx);
 	case RECORD_COOLDOWN_IMPORT: return cooldown_import(engine, record, fx);
+	case RECORD_WATCH: return watch_import(engine, record, fx);
 	case RECORD_FREEZE:
 		return freeze_name_ok(record->names) && term_ok(record->ttl_ms) ? OK : ERR_INVALID;
 	default: return ERR_INVALID;

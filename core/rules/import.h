@@ -1,4 +1,4 @@
-/* Imports: a privileged user gives the engine a lease, a cooldown or a freeze from another mount, or raises its tokens.
+/* Imports: a privileged user gives the engine a lease, a cooldown, a freeze or a watch from another mount, or raises its tokens.
  * Each keeps its user, and ends at the same time of day as it would have there. */
 #ifndef CORE_IMPORT_H
 #define CORE_IMPORT_H
@@ -16,13 +16,14 @@ struct engine;
  *   import           name, token, owner, uid, mode, slots, take, slot or slot_list, ttl_ms, since, expires_at
  *   cooldown-import  name, token, owner, uid, every_ms, since, attempt, after_ms, run_token, exit or signal
  *   freeze           name, owner, uid, ttl_ms, expires_at, detail
+ *   watch            name, uid, overdue_ms. Its time runs from the import
  *
  * Before version 3 of the rules it skips take, exit and signal, and before version 4 attempt, after_ms and run_token.
  * The answer is OK also if the thing has ended by now, or is here already. */
 void import_apply(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Returns true if the line of an EVENT_IMPORT takes several slots. */
-bool import_takes(const struct event *event);
+/* Returns the version of the rules that the members in the line of an EVENT_IMPORT need. */
+uint32_t import_rules(const struct event *event);
 
 /* Replays a record of the first three kinds. Returns OK, or with nothing changed ERR_NO_MEMORY or ERR_CORRUPT. */
 int import_replay(struct engine *engine, const struct record *record);

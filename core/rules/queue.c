@@ -8,6 +8,7 @@
 #include "file_lock.h"
 #include "freeze.h"
 #include "hold.h"
+#include "jobs.h"
 #include "lease.h"
 #include "range_change.h"
 #include "slot.h"
@@ -415,6 +416,7 @@ void acquire(struct engine *engine, const struct event *event, struct effects *f
 	struct claim *claim = claim_paused_as(engine, event);
 	enum err err = event->unlogged ? ERR_LOG : OK;
 
+	watch_ask(engine, event, fx);
 	if (range_is_part(range_of(&event->locker, MODE_SHARED)) && engine->settings.rules == 1)
 		err = ERR_OLD_HOST;
 	if (err == OK && claim)
@@ -449,6 +451,8 @@ void requeue(struct engine *engine, const struct event *event, struct effects *f
 	claim->wait_until_ns = deadline_after(event->since_ns, event->spec->timeout_ms);
 	claim->request = event->request;
 	claim_index(engine, claim, event->id);
+	if (waits) /* the previous server may have crashed before it logged the watch */
+		watch_ask(engine, event, fx);
 	if (waits && lease_reenter(engine, claim, fx))
 		return;
 	if (claim->latest)

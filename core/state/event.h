@@ -93,6 +93,7 @@ enum event_kind {
 	EVENT_SETTLE, /* logs at once what is otherwise logged once a second */
 	EVENT_UNLOCK, /* unlock, hold, locker; reason, signal: how its process ended */
 	EVENT_IMPORT, /* line: see rules/import.h */
+	EVENT_FORGET, /* name: removes the record of a job, see rules/jobs.h */
 	/* Only in a cluster. */
 	EVENT_WITHDRAW, /* id: of a request that its host has refused itself; reason: REASON_NONE keeps its place */
 	EVENT_YIELD, /* id: of a hold whose host has told its process that it is lost; who: broke it, else its TTL passed */

@@ -28,35 +28,36 @@ static const char *const type_words[] = {"file", "folder", "symlink"};
 #define BYTES                                                                                      \
 	(BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | BIT(RECORD_UNLOCK) | BIT(PART_WAITER) |       \
 		BIT(PART_RANGE))
+#define JOB BIT(PART_JOB)
 #define WORDS(table) .word = table, .words = sizeof(table) / sizeof((table)[0])
 #define KEY(word)                                                                                  \
 	.key = word, .written = ",\"" word "\":", .written_len = sizeof(",\"" word "\":") - 1
 
 const struct member record_members[] = {
-	{KEY("ts"), .type = TYPE_TIME, .offset = AT(wall_ms), .kinds = ALL | PART},
+	{KEY("ts"), .type = TYPE_TIME, .offset = AT(wall_ms), .kinds = ALL | PART | JOB},
 	{KEY("event"), .type = TYPE_WORD, .offset = AT(kind), .kinds = ALL, WORDS(kind_words)},
 	/* Here every version looks for it: see RECORD_FORMAT. */
 	{KEY("format"), .type = TYPE_U32, .offset = AT(format), .kinds = BIT(RECORD_CHECKPOINT),
 		.optional = true},
-	{KEY("name"), .type = TYPE_NAME, .offset = AT(names), .kinds = ALL | NAMED,
+	{KEY("name"), .type = TYPE_NAME, .offset = AT(names), .kinds = ALL | NAMED | JOB,
 		.optional = true},
 	{KEY("names"), .type = TYPE_NAMES, .offset = AT(names), .kinds = ALL | NAMED,
 		.optional = true},
 	{KEY("token"), .type = TYPE_U64, .offset = AT(token),
 		.kinds = LOCKING | BIT(RECORD_RENEW) | BIT(RECORD_CONVERT) | BIT(RECORD_UNFENCE) |
 			BIT(RECORD_RECOVER) | HOLD | COOLING | BREAKING | BIT(RECORD_COOLDOWN_END) |
-			LEASE | BIT(RECORD_UNLOCK) | EXTENT,
+			LEASE | BIT(RECORD_UNLOCK) | EXTENT | JOB,
 		.optional = true},
-	{KEY("owner"), .type = TYPE_STRING, .offset = AT(owner), .kinds = ALL | OWNED,
+	{KEY("owner"), .type = TYPE_STRING, .offset = AT(owner), .kinds = ALL | OWNED | JOB,
 		.optional = true},
 	{KEY("uid"), .type = TYPE_U32, .offset = AT(uid),
-		.kinds = ALL | OWNED | WRITE | BIT(PART_USER)},
+		.kinds = ALL | OWNED | WRITE | BIT(PART_USER) | JOB},
 	{KEY("host"), .type = TYPE_HOST, .kinds = ALL},
 	{KEY("pid"), .type = TYPE_U32, .offset = AT(pid), .kinds = ALL | OWNED | WRITE},
 	{KEY("host_id"), .type = TYPE_U32, .offset = AT(host), .kinds = ALL | OWNED | WRITE,
 		.optional = true},
 	{KEY("waited_ms"), .type = TYPE_U64, .offset = AT(waited_ms), .kinds = BIT(RECORD_ACQUIRE)},
-	{KEY("held_ms"), .type = TYPE_U64, .offset = AT(held_ms), .kinds = ENDING},
+	{KEY("held_ms"), .type = TYPE_U64, .offset = AT(held_ms), .kinds = ENDING | JOB},
 	{KEY("mode"), .type = TYPE_WORD, .offset = AT(mode),
 		.kinds =
 			BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | CLAIM | LEASE | BIT(PART_RANGE),
@@ -98,17 +99,20 @@ const struct member record_members[] = {
 	{KEY("latest"), .type = TYPE_U32, .offset = AT(latest), .kinds = BIT(RECORD_ACQUIRE),
 		.optional = true},
 	{KEY("reason"), .type = TYPE_WORD, .offset = AT(reason),
-		.kinds = BIT(RECORD_DENY) | BIT(RECORD_AUTO_PRUNE) | BIT(PART_DENIAL),
+		.kinds = BIT(RECORD_DENY) | BIT(RECORD_AUTO_PRUNE) | BIT(PART_DENIAL) | JOB,
 		.optional = true, WORDS(reason_words)},
 	{KEY("cooldown"), .type = TYPE_U64, .offset = AT(cooldown),
 		.kinds = BIT(RECORD_DENY) | BIT(PART_DENIAL), .optional = true},
 	{KEY("waited_ms"), .type = TYPE_U64, .offset = AT(waited_ms),
 		.kinds = BIT(RECORD_DENY) | BIT(PART_DENIAL), .optional = true},
-	{KEY("exit"), .type = TYPE_EXIT, .offset = AT(exit), .kinds = OUTCOME, .optional = true},
+	{KEY("exit"), .type = TYPE_EXIT, .offset = AT(exit), .kinds = OUTCOME | JOB,
+		.optional = true},
 	{KEY("signal"), .type = TYPE_U32, .offset = AT(signal),
-		.kinds = OUTCOME | BIT(RECORD_RECOVER), .optional = true},
+		.kinds = OUTCOME | BIT(RECORD_RECOVER) | JOB, .optional = true},
 	{KEY("told"), .type = TYPE_U32, .offset = AT(told), .kinds = BIT(RECORD_AUTO_PRUNE),
 		.optional = true},
+	{KEY("returned"), .type = TYPE_U32, .offset = AT(returned),
+		.kinds = BIT(RECORD_RELEASE) | BIT(RECORD_AUTO_PRUNE), .optional = true},
 	{KEY("count"), .type = TYPE_U64, .offset = AT(count),
 		.kinds = ALL | WRITE | BIT(PART_DENIAL), .optional = true},
 	{KEY("by_uid"), .type = TYPE_U32, .offset = AT(by_uid), .kinds = BREAKING | IMPORTING},
@@ -130,7 +134,7 @@ const struct member record_members[] = {
 	{KEY("renewals"), .type = TYPE_U32, .offset = AT(renewals), .kinds = HOLD,
 		.optional = true},
 	{KEY("lost"), .type = TYPE_U32, .offset = AT(lost), .kinds = HOLD, .optional = true},
-	{KEY("since"), .type = TYPE_TIME, .offset = AT(since_ms), .kinds = IMPORTING,
+	{KEY("since"), .type = TYPE_TIME, .offset = AT(since_ms), .kinds = IMPORTING | JOB,
 		.optional = true},
 	{KEY("expires_at"), .type = TYPE_TIME, .offset = AT(until_wall_ms),
 		.kinds = BIT(RECORD_FREEZE) | PART | LEASE, .optional = true},
@@ -181,7 +185,24 @@ const struct member record_members[] = {
 		.kinds = BIT(RECORD_CHECKPOINT)},
 	{KEY("settings"), .type = TYPE_SETTINGS, .offset = AT(settings),
 		.kinds = BIT(RECORD_SETTINGS) | BIT(RECORD_CHECKPOINT), .optional = true},
+	{KEY("overdue_ms"), .type = TYPE_U64, .offset = AT(overdue_ms),
+		.kinds = BIT(RECORD_WATCH) | JOB, .optional = true},
+	{KEY("all"), .type = TYPE_U32, .offset = AT(all), .kinds = BIT(RECORD_JOB_FORGET),
+		.optional = true},
 	/* No line has the members from here on: see line_member_count. */
+	{KEY("runs"), .type = TYPE_STRING, .offset = AT(past.runs), .kinds = JOB, .optional = true},
+	{KEY("ended"), .type = TYPE_WORD, .offset = AT(past.ended), .kinds = JOB, .optional = true,
+		WORDS(kind_words)},
+	{KEY("ran_on"), .type = TYPE_STRING, .offset = AT(past.host), .kinds = JOB,
+		.optional = true},
+	{KEY("failures"), .type = TYPE_U32, .offset = AT(past.failures), .kinds = JOB,
+		.optional = true},
+	{KEY("success"), .type = TYPE_TIME, .offset = AT(past.success_ms), .kinds = JOB,
+		.optional = true},
+	{KEY("refused"), .type = TYPE_TIME, .offset = AT(past.refused_ms), .kinds = JOB,
+		.optional = true},
+	{KEY("refusal"), .type = TYPE_WORD, .offset = AT(past.refusal), .kinds = JOB,
+		.optional = true, WORDS(reason_words)},
 	{KEY("id"), .type = TYPE_U64, .offset = AT(id),
 		.kinds = CLAIM | BIT(PART_PLACE) | BIT(PART_DEADLINE) | BIT(PART_KEPT) | EXTENT,
 		.optional = true},
@@ -212,8 +233,8 @@ const struct member record_members[] = {
 
 #define MEMBERS (sizeof(record_members) / sizeof(record_members[0]))
 
-const size_t member_count = MEMBERS, line_member_count = MEMBERS - 13,
-	     lock_member_count = MEMBERS - 13 - 21;
+const size_t member_count = MEMBERS, line_member_count = MEMBERS - 20,
+	     lock_member_count = MEMBERS - 20 - 23;
 
 const char *hold_word(enum hold_kind kind)
 {

@@ -43,6 +43,8 @@ const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_COOLDOWN_IMPORT] = "cooldown-import",
 	[RECORD_TOKEN_JUMP] = "token-jump",
 	[RECORD_UNLOCK] = "unlock",
+	[RECORD_WATCH] = "watch",
+	[RECORD_JOB_FORGET] = "job-forget",
 };
 
 const char *const reason_words[REASONS] = {
@@ -75,6 +77,8 @@ void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)
 	record->detail[0] = record->old_owner[0] = record->old_detail[0] = '\0';
 	if (kind >= RECORD_CHECKPOINT)
 		record->change = (struct change){0};
+	if (kind >= RECORD_KINDS)
+		record->past = (struct job_past){0};
 }
 
 void record_set_outcome(struct record *record, uint32_t outcome)
@@ -291,6 +295,10 @@ static size_t string_room(const struct member *member)
 		return sizeof(((struct record *)0)->names);
 	if (member->offset == AT(owner))
 		return sizeof(((struct record *)0)->owner);
+	if (member->offset == AT(past.runs))
+		return JOB_RUNS + 1;
+	if (member->offset == AT(past.host))
+		return JOB_HOST_MAX + 1;
 	return member->offset == AT(change.sum) ? sizeof(((struct change *)0)->sum)
 						: DETAIL_MAX + 1;
 }
@@ -334,7 +342,8 @@ static const struct {
 } arrays[] = {{"holds", RECORD_ACQUIRE}, {"freezes", RECORD_FREEZE}, {"files", RECORD_CREATE},
 	{"links", RECORD_LINK}, {"writes", PART_WRITE}, {"waiters", PART_WAITER},
 	{"deadlines", PART_DEADLINE}, {"kept", PART_KEPT}, {"denials", PART_DENIAL},
-	{"users", PART_USER}, {"cooldowns", PART_COOLDOWN}, {"ranges", PART_RANGE}};
+	{"users", PART_USER}, {"cooldowns", PART_COOLDOWN}, {"ranges", PART_RANGE},
+	{"jobs", PART_JOB}};
 
 /* Returns the kind of the objects in the array of this name, or RECORD_KINDS if there is no such array. */
 static enum record_kind array_kind(const char *key)

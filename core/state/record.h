@@ -39,6 +39,8 @@ enum record_kind {
 	RECORD_COOLDOWN_IMPORT,
 	RECORD_TOKEN_JUMP,
 	RECORD_UNLOCK, /* a lock on a file has fewer bytes */
+	RECORD_WATCH,  /* a job has a new watch */
+	RECORD_JOB_FORGET,
 	/* For run/ and files/: see struct change. */
 	RECORD_CREATE,
 	RECORD_LINK,
@@ -61,6 +63,7 @@ enum record_kind {
 	PART_COOLDOWN, /* also in a checkpoint */
 	PART_RANGE,    /* likewise: bytes of a hold */
 	PART_HANDLE,   /* likewise: a further open file of a hold. It is read as a PART_RANGE */
+	PART_JOB,      /* likewise: the record of a job */
 };
 
 enum node_type { NODE_FILE, NODE_FOLDER, NODE_LINK };
@@ -155,7 +158,7 @@ struct range {
  * An older program must find the version before it touches anything, whatever else has changed. So in every format
  * the first line of a file begins with `{"seq":N,"ts":"…","event":"…","format":N`, is a line as chain.h has it, and is in
  * a file that is named as segment.h says. */
-#define RECORD_FORMAT 6
+#define RECORD_FORMAT 7
 #define RECORD_FORMAT_ROOM 192 /* bytes of a line that are enough for record_format() */
 
 #define DETAIL_MAX 127 /* bytes of a free text for operators */
@@ -182,6 +185,19 @@ struct last_run {
 	uint32_t attempt; /* from 1; 0: its outcome may not have been kept, so none is no failure */
 	uint32_t after_ms; /* from the beginning of the cooldown to that of the run */
 	char owner[OWNER_MAX + 1];
+};
+
+#define JOB_RUNS 16 /* how many results a job keeps */
+#define JOB_HOST_MAX 64
+
+/* The members of a job's record that no line has. Times are since 1970, and 0 stands for never. */
+struct job_past {
+	int64_t success_ms, refused_ms;
+	enum reason refusal;
+	enum record_kind ended;      /* the line that ended the last run */
+	uint32_t failures;           /* since the last success */
+	char runs[JOB_RUNS + 1];     /* a letter for each, the oldest first: see job.h */
+	char host[JOB_HOST_MAX + 1]; /* of the last run; empty on a single host */
 };
 
 struct record {
@@ -211,6 +227,9 @@ struct record {
 	uint32_t exit; /* OUTCOME_EXIT plus the code; 0: none */
 	uint32_t
 		told; /* 1: the signal of a RECORD_AUTO_PRUNE is an outcome, not what killed the holder */
+	uint32_t returned;   /* 1: the hold ends before its process has learned of the grant */
+	uint32_t all;        /* 1: a RECORD_JOB_FORGET is about the records of all users */
+	uint64_t overdue_ms; /* of a watch */
 	uint64_t count;
 	uint32_t by_uid;
 	int32_t by_pid;
@@ -256,7 +275,15 @@ struct record {
 	struct last_run old_run; /* likewise: the run that a retry replaced */
 
 	struct change change; /* for RECORD_CREATE and the kinds after it */
+	struct job_past past; /* for PART_JOB */
 };
+
+/* Returns true for the last line of a hold. */
+static inline bool record_ends_hold(enum record_kind kind)
+{
+	return kind == RECORD_RELEASE || kind == RECORD_STALE_BREAK || kind == RECORD_AUTO_PRUNE ||
+		kind == RECORD_FORCE_BREAK;
+}
 
 /* Returns true for a change in run/ or files/, which engine_replay() applies once the record is in the log. */
 static inline bool record_is_change(enum record_kind kind)

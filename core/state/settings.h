@@ -15,8 +15,12 @@ struct text;
 /* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots,
  * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial,
  * escapes fewer letters, and adds `take` and outcomes. Version 4 logs that a grant had `latest`, and the wait of a timeout.
- * Version 5 changes nothing on a single host. fs/cluster/machine/rules.h has what each adds to a cluster. */
+ * Version 5 remembers jobs. fs/cluster/machine/rules.h has what each adds to a cluster. */
 #define RULES 5
+
+/* The default of max_jobs for one user, and for all. A cluster begins with them when it gets version 5. */
+#define JOBS_OF_USER 256
+#define JOBS_OF_ALL 1024
 
 enum limit {
 	LIMIT_HOLDS,   /* descriptors that hold a lock, or have lost it */
@@ -28,6 +32,7 @@ enum limit {
 	LIMIT_NAMES,   /* in all holds and waits of the user */
 	LIMIT_FILES,   /* in run/ and files/, and their hard links */
 	LIMIT_SPACE,   /* KiB in those files */
+	LIMIT_JOBS,    /* records of jobs, see job.h; unlimited before version 5 */
 	LIMITS
 };
 
@@ -57,6 +62,12 @@ void settings_read(struct scan *scan, struct settings *settings);
 static inline bool settings_are_narrow(const struct settings *settings)
 {
 	return settings->rules < 3;
+}
+
+/* Returns true if the rules remember jobs. */
+static inline bool settings_have_jobs(const struct settings *settings)
+{
+	return settings->rules >= 5;
 }
 
 #endif

@@ -5,6 +5,7 @@
 #include "claim.h"
 #include "core/engine.h"
 #include "core/base/list.h"
+#include "job.h"
 #include "lock.h"
 #include "node.h"
 #include "core/base/timer.h"
@@ -42,6 +43,7 @@ struct engine {
 		enum reason reason;
 		int32_t signal;
 	} ending;
+	struct jobs jobs;
 	struct node run, files;
 	uint64_t next_node;
 	struct node *spare_node;    /* owned, from node_reserve(); or NULL */
@@ -87,6 +89,12 @@ int extent_replay(struct engine *engine, const struct record *record);
 
 /* Writes every freeze into an array of a checkpoint, in the order in which they end. */
 void freezes_write(const struct engine *engine, struct text *text);
+
+/* Writes the array "jobs" of a checkpoint, or nothing if there are none. */
+void jobs_write(const struct engine *engine, struct text *text);
+
+/* Creates the record of a job from a PART_JOB. Returns as engine_replay() does. */
+int job_restore(struct engine *engine, const struct record *part);
 
 /* Writes the arrays "files" and "links" of a checkpoint, or nothing if there has never been a file. */
 void files_write(const struct engine *engine, struct text *text);

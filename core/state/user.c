@@ -13,16 +13,23 @@ int user_compare(const void *uid, const struct tree_node *node)
 	return a < b ? -1 : a > b;
 }
 
-struct user *user_get(struct engine *engine, uint32_t uid)
+struct user *user_find(const struct engine *engine, uint32_t uid)
 {
 	struct tree_node *node = tree_find(&engine->users, &uid);
-	struct user *user;
 
-	if (node)
-		return container_of(node, struct user, by_uid);
+	return node ? container_of(node, struct user, by_uid) : NULL;
+}
+
+struct user *user_get(struct engine *engine, uint32_t uid)
+{
+	struct user *user = user_find(engine, uid);
+
+	if (user)
+		return user;
 	if (!(user = engine_alloc(engine, sizeof(*user))))
 		return NULL;
 	*user = (struct user){.uid = uid};
+	list_init(&user->unwatched);
 	tree_insert(&engine->users, &uid, &user->by_uid);
 	return user;
 }
@@ -130,6 +137,7 @@ static const struct {
 	[LIMIT_NAMES] = NAMED("max_names"),
 	[LIMIT_FILES] = NAMED("max_files"),
 	[LIMIT_SPACE] = NAMED("max_space"),
+	[LIMIT_JOBS] = NAMED("max_jobs"),
 };
 
 const char *limit_member(enum limit limit)

@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "settings.h"
+#include "core/base/list.h"
 #include "core/base/tree.h"
 
 struct record;
@@ -17,7 +18,12 @@ struct user {
 	uint32_t has[LIMITS];
 	uint32_t excused[LIMITS]; /* the part of `has` that does not count, see node_excuse() */
 	uint32_t links;           /* names of the user's files, beyond the first of each */
+	uint32_t watches;         /* the part of LIMIT_JOBS that has a watch */
+	struct list unwatched;    /* of struct job: the rest, in the order of their last runs */
 };
+
+/* Returns the user of this number, or NULL if that user has nothing. */
+struct user *user_find(const struct engine *engine, uint32_t uid);
 
 /* The user of this number, made if he has nothing yet; NULL when there is no memory. */
 struct user *user_get(struct engine *engine, uint32_t uid);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/state/state.h"
+#include "jobs.h"
 #include "view.h"
 
 /* A shorter hold gets no series, so that passing names do not fill Prometheus. */
@@ -35,7 +36,9 @@ static void value_write(struct text *text, uint64_t value, bool seconds)
 
 void metric_sample(struct text *text, const char *name, const char *labels, uint64_t value)
 {
-	text_printf(text, "lokt_%s%s ", name, labels);
+	text_printf(text, "lokt_%s", name);
+	text_put(text, labels);
+	text_put(text, " ");
 	value_write(text, value, ends_with(name, "_seconds"));
 }
 
@@ -157,5 +160,6 @@ void view_metrics(const struct view *view, struct text *text)
 	metric_write(text, "freezes", "Freezes." OF_CLUSTER, totals.freezes);
 	ages_write(view, text);
 	long_holds_write(view, text);
+	view_job_metrics(view, text);
 	counters_write(engine_counters(view->engine), text);
 }

@@ -13,6 +13,7 @@ struct view {
 	const struct engine *engine;
 	struct now now;
 	const char *host;
+	uint32_t mount_uid; /* the owner of the mount */
 	/* Whether the process still runs: "alive", "dead" or "unknown". */
 	const char *(*pid_status)(struct process_id process);
 	/* The process that was seen to have an orphan; 0: nobody was. NULL: nobody looks. */

@@ -104,7 +104,8 @@ static bool name_ok(const struct carry_name *name, int table, uint64_t next_inod
 	const size_t room = table ? CARRY_TEXT_LONG : CARRY_TEXT_SHORT;
 
 	return name->number >= INODE_FIRST && name->number < next_inode &&
-		name->dir >= INODE_ROOT && name->dir <= INODE_STATUS &&
+		((name->dir >= INODE_ROOT && name->dir <= INODE_STATUS) ||
+			name->dir == INODE_JOBS) &&
 		memchr(name->text, '\0', room);
 }
 

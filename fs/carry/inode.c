@@ -21,6 +21,8 @@ static const struct fixed {
 	{INODE_RENEW, "renew"},
 	{INODE_METRICS, "metrics"},
 	{INODE_WHY, "why"},
+	{INODE_JOBS, "jobs"},
+	{INODE_JOBS_JSON, "jobs.json"},
 };
 
 #define FIXED (sizeof(fixed) / sizeof(fixed[0]))

@@ -28,6 +28,8 @@ enum {
 	INODE_RENEW,
 	INODE_METRICS,
 	INODE_WHY,
+	INODE_JOBS,
+	INODE_JOBS_JSON,
 	INODE_FIRST = 1000, /* of the others */
 };
 
@@ -48,7 +50,7 @@ struct inode {
 	struct tree_node by_number, by_text;
 	uint64_t number;
 	struct carry_name *kept; /* the same for the next server, with its lookups */
-	uint32_t dir;     /* INODE_LOCKS, INODE_LEASES, INODE_FREEZES, INODE_STATUS or INODE_ROOT */
+	uint32_t dir;            /* the fixed number of its folder */
 	const char *text; /* its file name: a spec; a name or "@all"; a name without ".json" */
 	unsigned opens;   /* open files with a text of their own; those of a lock are not counted */
 	bool used;        /* it was found since the last round of idle_names.h */
@@ -99,10 +101,17 @@ const char *inode_fixed_name(uint64_t number);
 /* Returns true for an inode of audit.jsonl. `inode` may be NULL. */
 bool inode_is_log(const struct inode *inode);
 
+/* Returns true for a folder that has a file only while the engine has such a thing, which rm(1) then ends. */
+static inline bool inode_lists_state(uint64_t number)
+{
+	return number == INODE_LEASES || number == INODE_FREEZES || number == INODE_JOBS;
+}
+
 /* Whether the file of this fixed number is a text that is made when it is opened. */
 static inline bool inode_is_text(uint64_t number)
 {
-	return number == INODE_STATUS_JSON || number == INODE_METRICS || number == INODE_WHY;
+	return number == INODE_STATUS_JSON || number == INODE_METRICS || number == INODE_WHY ||
+		number == INODE_JOBS_JSON;
 }
 
 #endif

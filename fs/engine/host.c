@@ -15,8 +15,10 @@ static void batch_undo(struct host *host, const struct effects *fx)
 	for (size_t i = fx->n_records; i-- > 0;)
 		engine_undo(host->engine, &fx->records[i]);
 	for (size_t i = 0; i < fx->n_records; i++)
-		if (record_is_owed(fx->records, i))
+		if (record_is_owed(fx->records, i)) {
 			journal_owe(&host->journal, &fx->records[i]);
+			engine_logged(host->engine, &fx->records[i], "");
+		}
 }
 
 /* Whether nobody may be told that it is done while its record is not in the log. */
@@ -50,12 +52,10 @@ static struct effects *effects_another(struct host *host)
 	return fx;
 }
 
-/* Applies the changes to run/ and files/ that are now logged. */
-static void changes_do(struct host *host, const struct effects *fx)
+static void batch_apply(struct host *host, const struct effects *fx)
 {
 	for (size_t i = 0; i < fx->n_records; i++)
-		if (record_is_change(fx->records[i].kind))
-			engine_replay(host->engine, &fx->records[i]);
+		engine_logged(host->engine, &fx->records[i], "");
 }
 
 /* Adds the checksums to the lines about contents. */
@@ -91,7 +91,7 @@ static void batch_flush(struct host *host)
 		batch_undo(host, fx);
 		journal_pay(&host->journal, !down);
 	} else {
-		changes_do(host, fx);
+		batch_apply(host, fx);
 	}
 	answers_give(host, fx, failed);
 	fx->n_records = fx->n_answers = 0;

@@ -43,7 +43,7 @@ static int part_take(void *context, const struct record *part)
 	struct record record = *part;
 	int err;
 
-	if (record.kind == PART_COOLDOWN) /* our own stays if a name has one */
+	if (record.kind == PART_COOLDOWN || record.kind == PART_JOB) /* our own comes first */
 		return engine_replay(taking->host->engine, part) == ERR_NO_MEMORY ? ERR_NO_MEMORY
 										  : OK;
 	if (record.kind >= RECORD_CREATE) /* see files_join() */

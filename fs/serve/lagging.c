@@ -31,10 +31,10 @@ static bool begins_listing(const void *data)
 		((const struct fuse_read_in *)(header + 1))->offset == 0;
 }
 
-/* Returns true if the reply depends on holds, leases or freezes. Such a request proposes nothing itself, so its ticket is free. */
+/* Returns true if the reply depends on holds, leases, freezes or jobs. Such a request proposes nothing itself, so its ticket is free. */
 static bool shows_state(const struct daemon *daemon, const struct wire *wire, const void *data)
 {
-	const bool listed = wire->inode == INODE_LEASES || wire->inode == INODE_FREEZES;
+	const bool listed = inode_lists_state(wire->inode);
 	const struct inode *inode;
 
 	if (begins_listing(data))
@@ -60,7 +60,7 @@ static bool needs_log(const struct daemon *daemon, const struct wire *wire, cons
 		return true;
 	if (wire->looks == WIRE_AT_LOCKS)
 		return host_standing(&daemon->host).serving;
-	if (wire->inode != INODE_LEASES && wire->inode != INODE_FREEZES)
+	if (!inode_lists_state(wire->inode))
 		return false;
 	if (wire->looks != WIRE_AT_NAME)
 		return begins_listing(data);

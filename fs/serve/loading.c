@@ -40,7 +40,7 @@ static bool is_blind(const struct daemon *daemon, const struct wire *wire, const
 	/* A lease that may wait has a file in any state. */
 	if (inode == INODE_LEASES)
 		return wire->looks != WIRE_AT_NAME || !name_exists(daemon, inode, name);
-	return inode_is_node(inode) || inode == INODE_FREEZES || reads_status(daemon, wire);
+	return inode_is_node(inode) || inode_lists_state(inode) || reads_status(daemon, wire);
 }
 
 /* Programs do not expect EINTR from an ordinary file, and would repeat a change that the previous server has committed. So

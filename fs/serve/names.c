@@ -3,6 +3,7 @@
 
 #include "core/rules/freeze.h"
 #include "core/base/path.h"
+#include "core/view/jobs.h"
 
 /* Reads a name, or the escaped path of a file, into spec::names. */
 static enum err name_read(const char *text, size_t len, struct spec *spec)
@@ -28,6 +29,7 @@ enum err name_accept(
 		err = spec_parse(text, len, &daemon->options.defaults, spec);
 		return err == OK || path_grant_parse(text, len, spec) == OK ? OK : err;
 	case INODE_LEASES: return lease_parse(text, len, spec);
+	case INODE_JOBS: return name_check(text, len);
 	case INODE_FREEZES:
 		if (strcmp(text, FREEZE_ALL) == 0)
 			return OK;
@@ -46,10 +48,20 @@ enum err name_accept(
 	return err;
 }
 
+static bool job_exists(const struct daemon *daemon, const char *name)
+{
+	const struct view view = daemon_view(daemon);
+	uint32_t uid;
+
+	return view_job_owner(&view, name, &uid);
+}
+
 bool name_exists(const struct daemon *daemon, uint64_t dir, const char *name)
 {
 	struct spec spec;
 
+	if (dir == INODE_JOBS)
+		return job_exists(daemon, name);
 	if (dir == INODE_FREEZES)
 		return freeze_find(daemon->host.engine, name) != NULL;
 	if (dir == INODE_LEASES)

@@ -42,7 +42,7 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 		plain_lookup(daemon, req, parent, name);
 		return;
 	}
-	if (parent == INODE_LOCKS || parent == INODE_LEASES || parent == INODE_FREEZES)
+	if (parent == INODE_LOCKS || inode_lists_state(parent))
 		refusal_outdate(req, name);
 	if (parent == INODE_ROOT && refresh_lookup(daemon, req, name))
 		return;
@@ -284,8 +284,10 @@ static void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 		event.kind = EVENT_LEASE_REMOVE;
 		event.spec = &spec;
 		event.outcome = spec.outcome;
+	} else if (parent == INODE_JOBS) {
+		event.kind = EVENT_FORGET;
 	}
-	if (parent != INODE_LOCKS && parent != INODE_LEASES && parent != INODE_FREEZES)
+	if (parent != INODE_LOCKS && !inode_lists_state(parent))
 		change_refuse(req, parent, name);
 	else if (err != OK)
 		refuse(req, errno_of(err), &asked);

@@ -229,6 +229,7 @@ const struct option_def option_defs[] = {
 	{"max_waiters", "waiters for locks, leases and locks on files", COUNT(WAITERS, "16384")},
 	{"max_leases", "leases and cooldowns", COUNT(LEASES, "1024")},
 	{"max_freezes", "freezes", COUNT(FREEZES, "1024")},
+	{"max_jobs", "remembered jobs, with their watches", COUNT(JOBS, "256")},
 	{"max_names", "names in holds, waits and cooldowns", COUNT(NAMES, "32768")},
 	{"max_readers", "open readers of audit", COUNT(READERS, "64")},
 	{"max_views", "KiB of open status files and directories", COUNT(VIEWS, "65536")},

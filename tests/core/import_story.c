@@ -230,7 +230,7 @@ static void invalid_objects_change_nothing(void)
 
 static bool takes_several(const char *line)
 {
-	return import_takes(&(struct event){.line = line, .line_len = strlen(line)});
+	return import_rules(&(struct event){.line = line, .line_len = strlen(line)}) == 3;
 }
 
 static void take_and_outcomes_need_the_third_rules(void)

@@ -1,7 +1,7 @@
 /* A proposal as bytes and back. See proposal.h.
  *
  * A proposal has its ticket, its row in `forms`, and the parts that this row names, in the order of parts_pack(). A later version
- * may append members to it. This version skips them. Version 3 of the rules appends OUTCOME so, if there is one: a close must
+ * may append members to it. This version skips them. tail_pack() has those members, since a close, a claim and the settings must
  * count under all rules. */
 #include "proposal.h"
 
@@ -68,6 +68,7 @@ static const struct form {
 	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS | TAKE, 3},
 	{EVENT_ACQUIRE, WHO | SPEC | TERMS | TAKE | RETRY | LOCKER | FAMILY, 4},
 	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS | TAKE | RETRY, 4},
+	{EVENT_FORGET, WHO | NAME, 5},
 };
 
 #define FORMS (sizeof(forms) / sizeof(forms[0]))
@@ -91,6 +92,7 @@ uint32_t event_rules(const struct event *event)
 	case EVENT_LEASE_TAKE: return lease_is_plain(event->spec) ? 1 : 2;
 	case EVENT_COOLDOWN_BREAK:
 	case EVENT_IMPORT: return 2;
+	case EVENT_FORGET: return 5;
 	default: return 1;
 	}
 }
@@ -204,14 +206,18 @@ static void edit_pack(struct pack *pack, struct proposal *proposal, struct chang
 	pack_bytes(pack, &proposal->data);
 }
 
+static void limit_pack(struct pack *pack, struct limits *limits, enum limit limit)
+{
+	PACK(pack, limits->user[limit]);
+	PACK(pack, limits->total[limit]);
+}
+
 static void settings_pack(struct pack *pack, struct settings *settings)
 {
 	duration_pack(pack, &settings->deadlock_ms);
 	PACK(pack, settings->max_file);
-	for (enum limit i = 0; i < LIMITS; i++) {
-		PACK(pack, settings->limits.user[i]);
-		PACK(pack, settings->limits.total[i]);
-	}
+	for (enum limit i = 0; i < LIMIT_JOBS; i++)
+		limit_pack(pack, &settings->limits, i);
 }
 
 static void line_pack(struct pack *pack, struct event *event)
@@ -279,6 +285,20 @@ static void parts_pack(
 	lists_pack(pack, parts, event, room);
 }
 
+/* Packs the members that earlier versions skip, as far as these rules know them. Rules "job-outcome" and "jobs". */
+static void tail_pack(struct pack *pack, const struct form *form, const struct rules *rules,
+	struct event *event, struct proposal_room *room)
+{
+	const bool reads = !pack->out && pack_has_more(pack);
+
+	if ((form->parts & OUTCOME) && rules->job_outcomes && (reads || event->outcome))
+		PACK_UP_TO(pack, event->outcome, OUTCOME_MAX);
+	if (event_is_claim(event) && rules->jobs && (reads || room->spec.overdue_ms))
+		PACK_UP_TO(pack, room->spec.overdue_ms, OVERDUE_MAX_MS);
+	if ((form->parts & SETTINGS) && rules->jobs && (reads || pack->out))
+		limit_pack(pack, &room->settings.limits, LIMIT_JOBS);
+}
+
 static void string_copy(char *to, size_t room, const char *from)
 {
 	*(char *)mempcpy(to, from ? from : "", from ? strnlen(from, room - 1) : 0) = '\0';
@@ -316,10 +336,10 @@ void proposal_write(const struct proposal *proposal, struct text *out)
 	room_fill(&room, &copy.event);
 	PACK(&pack, copy.ticket);
 	PACK(&pack, form);
-	if (form < FORMS)
-		parts_pack(&pack, forms[form].parts, &copy, &room);
-	if (form < FORMS && (forms[form].parts & OUTCOME) && copy.event.outcome != OUTCOME_NONE)
-		PACK(&pack, copy.event.outcome);
+	if (form == FORMS)
+		return;
+	parts_pack(&pack, forms[form].parts, &copy, &room);
+	tail_pack(&pack, &forms[form], rules_row(RULES), &copy.event, &room);
 }
 
 static bool name_ok(const char *name)
@@ -340,7 +360,7 @@ static bool event_ok(const struct event *event)
 	case EVENT_ACQUIRE:
 		if (hold_is_on_file(event->hold))
 			return event->locker.file && spec->slots == 1 && path_ok(spec->names) &&
-				!spec->every_ms && !spec->latest;
+				!spec->every_ms && !spec->latest && !spec->overdue_ms;
 		return event->hold == HOLD_OPEN && !event->locker.file && spec->slots > 0 &&
 			names_ok(spec->names);
 	case EVENT_LEASE_TAKE:
@@ -348,6 +368,7 @@ static bool event_ok(const struct event *event)
 	case EVENT_LEASE_OPEN:
 	case EVENT_LEASE_RENEW:
 	case EVENT_LEASE_REMOVE: return names_ok(spec->names);
+	case EVENT_FORGET: return name_ok(event->name);
 	case EVENT_FREEZE:
 		return event->ttl_ms != TIME_NONE &&
 			(strcmp(event->name, FREEZE_ALL) == 0 || name_ok(event->name) ||
@@ -376,9 +397,10 @@ bool proposal_read(struct bytes bytes, uint32_t host, uint32_t rules, struct pro
 	PACK_UP_TO(&pack, proposal->ticket, claim_number(UINT64_MAX));
 	form = &forms[pack_number(&pack, 0, FORMS - 1)];
 	event->kind = form->kind;
+	room->settings.limits.user[LIMIT_JOBS] = UINT32_MAX;
+	room->settings.limits.total[LIMIT_JOBS] = UINT32_MAX;
 	parts_pack(&pack, form->parts, proposal, room);
-	if ((form->parts & OUTCOME) && rules_row(rules)->job_outcomes && pack_has_more(&pack))
-		PACK_UP_TO(&pack, event->outcome, OUTCOME_MAX);
+	tail_pack(&pack, form, rules_row(rules), event, room);
 	for (size_t i = 0; i < event->relatives; i++)
 		room->family[i].host = host;
 	if (event->kind == EVENT_LEASE_TAKE && !(form->parts & TERMS))

@@ -275,6 +275,10 @@ void rules_raise(struct machine *machine)
 	}
 	if (known == UINT32_MAX)
 		return;
+	if (rules_row(known)->jobs && !rules_of(machine)->jobs) {
+		settings.limits.user[LIMIT_JOBS] = JOBS_OF_USER;
+		settings.limits.total[LIMIT_JOBS] = JOBS_OF_ALL;
+	}
 	settings.rules = known;
 	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
 }

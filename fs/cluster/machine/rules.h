@@ -33,6 +33,7 @@ struct rules {
 
 	/* Version 5 */
 	bool unmeasured; /* an outage that a host could not measure shortens no later cooldown */
+	bool jobs;       /* the engine remembers jobs, and has max_jobs */
 };
 
 /* Returns the row of a version. A version that this host does not know gets the newest row. */

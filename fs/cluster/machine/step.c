@@ -6,9 +6,17 @@
 
 #define EPOCH_NODES 10000000000ULL
 
-static void line_add(struct machine *machine, const struct record *record)
+_Static_assert(HOST_NAME_ROOM <= JOB_HOST_MAX + 1, "the record of a job has the name of a host");
+
+static const char *host_of(const struct machine *machine, const struct record *record)
 {
 	const struct session *session = session_numbered(machine, record->host);
+
+	return session ? session->card.name : "";
+}
+
+static void line_add(struct machine *machine, const struct record *record)
+{
 	struct text *line = &machine->line;
 
 	line->len = 0;
@@ -16,7 +24,7 @@ static void line_add(struct machine *machine, const struct record *record)
 	if ((machine->starved |= !text_reserve(line, 1)))
 		return;
 	chain_begin(&machine->chain, line);
-	record_write(record, session ? session->card.name : "", line);
+	record_write(record, host_of(machine, record), line);
 	chain_seal(&machine->chain, line, 0);
 	machine->starved |= line->failed;
 	if (!machine->starved)
@@ -47,7 +55,7 @@ void outcome_add(struct machine *machine, uint32_t host, uint64_t ticket, struct
 		machine->listener.outcome(machine->listener.context, session, &outcome);
 }
 
-/* Logs a record. Adds the checksum of a write, and applies a change. */
+/* Logs a record. Adds the checksum of a write, and applies what has waited for the line. */
 static void record_do(struct machine *machine, struct record *record)
 {
 	if (record->kind == RECORD_WRITE) {
@@ -58,10 +66,10 @@ static void record_do(struct machine *machine, struct record *record)
 		memcpy(record->change.sum, sum, sizeof(record->change.sum) - 1);
 	}
 	line_add(machine, record);
-	if (!record_is_change(record->kind))
-		return;
-	series_note(machine, record);
-	engine_replay(machine->engine, record);
+	if (record_is_change(record->kind))
+		series_note(machine, record);
+	engine_logged(machine->engine, record, host_of(machine, record));
+	machine->starved |= engine_starved(machine->engine);
 }
 
 void anchor_set(struct machine *machine, uint32_t host)

@@ -85,9 +85,9 @@ static enum err proposal_check(const struct cluster *cluster, const struct propo
 	if (cluster->own.phase == PHASE_ENDED ||
 		(is_in_doubt(proposal) && cluster->own.phase != PHASE_FENCING))
 		return ERR_LOG;
-	if (kind == EVENT_IMPORT && cluster->loaded && !rules_of(cluster->machine)->takes &&
-		import_takes(&proposal->event))
-		return ERR_OLD_HOST; /* rule "take" */
+	if (kind == EVENT_IMPORT && cluster->loaded &&
+		import_rules(&proposal->event) > rules_version(cluster->machine))
+		return ERR_OLD_HOST; /* rules "take" and "jobs" */
 	return takes_room(proposal) && !proposal->resent && quota_is_tight(cluster) ? ERR_FULL : OK;
 }
 

@@ -41,7 +41,8 @@ static void settings_announce(struct cluster *cluster)
 		const char *name = setting_spell(&cluster->config.settings, which, after);
 
 		setting_spell(hosts_settings(cluster->machine->engine), which, before);
-		if (strcmp(before, after) == 0)
+		if (strcmp(before, after) == 0 ||
+			(which == LIMIT_JOBS && !rules_of(cluster->machine)->jobs))
 			continue;
 		snprintf(text, sizeof(text),
 			"this mount changes %s from %s to %s on all hosts of %s; a mount that sets "
@@ -49,6 +50,15 @@ static void settings_announce(struct cluster *cluster)
 			name, before, after, cluster->config.name);
 		cluster->ops.say(cluster->ops.context, LOG_WARNING, text);
 	}
+}
+
+static bool sets_max_jobs(const struct cluster *cluster)
+{
+	const struct limits *limits = &cluster->config.settings.limits;
+
+	return cluster->config.imposes &&
+		(limits->user[LIMIT_JOBS] != JOBS_OF_USER ||
+			limits->total[LIMIT_JOBS] != JOBS_OF_ALL);
 }
 
 void options_announce(struct cluster *cluster)
@@ -61,5 +71,10 @@ void options_announce(struct cluster *cluster)
 		cluster_say(cluster, LOG_WARNING,
 			"the option ephemeral has no effect yet: %s runs an older loktfs; upgrade "
 			"all hosts",
+			cluster_oldest_host(cluster));
+	if (sets_max_jobs(cluster) && !rules_of(cluster->machine)->jobs)
+		cluster_say(cluster, LOG_WARNING,
+			"the option max_jobs has no effect: %s runs an older loktfs; upgrade all "
+			"hosts, then mount again",
 			cluster_oldest_host(cluster));
 }

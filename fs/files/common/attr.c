@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "core/base/idle.h"
+#include "core/view/jobs.h"
 #include "daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/fuse.h"
@@ -16,6 +17,7 @@ static mode_t mode_of(uint64_t number)
 	case INODE_STATUS: return S_IFDIR | 0555;
 	case INODE_LOCKS:
 	case INODE_LEASES:
+	case INODE_JOBS:
 	case INODE_FREEZES: return S_IFDIR | 0777;
 	case INODE_RENEW: return S_IFREG | 0666;
 	default: return S_IFREG | 0444;
@@ -29,7 +31,7 @@ static void times_fill(struct stat *st, int64_t wall_ms)
 	st->st_atim = st->st_ctim = st->st_mtim;
 }
 
-/* The owner and the time of a file under locks/, leases/, freezes/ or status/. */
+/* The owner and the time of a file under locks/, leases/, freezes/, status/ or jobs/. */
 static void inode_fill(const struct daemon *daemon, const struct inode *inode, struct stat *st)
 {
 	const struct engine *engine = daemon->host.engine;
@@ -42,6 +44,13 @@ static void inode_fill(const struct daemon *daemon, const struct inode *inode, s
 	if (inode->dir == INODE_STATUS || inode->dir == INODE_ROOT) {
 		times_fill(st, inode->found_ms);
 		st->st_atim.tv_nsec += IDLE_MARK_NS;
+		return;
+	}
+	if (inode->dir == INODE_JOBS) {
+		const struct view view = daemon_view(daemon);
+
+		times_fill(st, inode->found_ms);
+		view_job_owner(&view, inode->text, &st->st_uid);
 		return;
 	}
 	st->st_mode = S_IFREG | (inode->dir == INODE_LOCKS ? 0666 : 0644);
@@ -87,7 +96,7 @@ bool attr_fill(const struct daemon *daemon, uint64_t number, struct stat *st)
 		.st_blksize = 4096};
 	times_fill(st, daemon->carry.head->started_wall_ms);
 	if (S_ISDIR(st->st_mode))
-		st->st_nlink = number == INODE_ROOT ? 8 : 2;
+		st->st_nlink = number == INODE_ROOT ? 9 : 2;
 	if (inode)
 		inode_fill(daemon, inode, st);
 	if (number == INODE_AUDIT || number == INODE_AUDIT_JSONL || inode_is_log(inode)) {

@@ -226,8 +226,8 @@ static bool grant_return(struct daemon *daemon, const struct entrant *entrant, u
 	rival.granted = &hold.slot;
 	if (!lost_hold_find(daemon, &rival, &lost))
 		return false;
-	if (entrant->spec->every_ms) /* a withdrawal also ends its cooldown */
-		host_step(&daemon->host, &(struct event){.kind = EVENT_WITHDRAW, .id = claim});
+	/* A withdrawal also ends its cooldown, and counts as no run. */
+	host_step(&daemon->host, &(struct event){.kind = EVENT_WITHDRAW, .id = claim});
 	host_step(&daemon->host, &(struct event){.kind = EVENT_CLOSE, .id = claim});
 	return true;
 }

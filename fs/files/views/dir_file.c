@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/view/jobs.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/plain/plain.h"
 #include "fs/files/common/text_file.h"
@@ -44,6 +45,7 @@ static enum listing listing_of(uint64_t number)
 static void dir_render(struct daemon *daemon, struct text_file *file)
 {
 	const uint64_t number = file->inode;
+	const struct view view = daemon_view(daemon);
 	struct text *names = &file->text;
 
 	text_add(names, ".\0..", sizeof(".\0.."));
@@ -51,7 +53,9 @@ static void dir_render(struct daemon *daemon, struct text_file *file)
 		plain_names(daemon, number, names);
 		return;
 	}
-	if (number != INODE_ROOT)
+	if (number == INODE_JOBS)
+		view_job_names(&view, names);
+	else if (number != INODE_ROOT)
 		view_names(daemon->host.engine, listing_of(number), names);
 	for (uint64_t n = INODE_LOCKS; number == INODE_ROOT && inode_fixed_name(n); n++)
 		if (n != INODE_AUDIT) /* it never ends: what reads every file would hang */

@@ -1,4 +1,4 @@
-/* status.json, status/<name>.json, metrics and why: text made at the open, one moment each; and the sizes of all such texts. */
+/* status.json, status/<name>.json, jobs.json, jobs/<name>, metrics and why: text made at the open, one moment each; and the sizes of all such texts. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -7,6 +7,7 @@
 
 #include "fs/files/common/attr.h"
 #include "core/rules/hosts.h"
+#include "core/view/jobs.h"
 #include "core/view/metrics.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/clock.h"
@@ -36,6 +37,7 @@ struct view daemon_view(const struct daemon *daemon)
 		.host_name = backend->host_name,
 		.cluster = &daemon->host,
 		.host = daemon->host.journal.host,
+		.mount_uid = geteuid(),
 		.pid_status = process_status,
 		.keeper = orphan_keeper,
 		.context = &daemon->orphans,
@@ -122,6 +124,22 @@ static void name_render(
 	text_put(text, "}\n");
 }
 
+/* Writes jobs/NAME, or with NULL jobs.json. A mount that cannot know the jobs must not look as if it had none. */
+static void jobs_render(
+	const struct daemon *daemon, const struct view *view, const char *name, struct text *text)
+{
+	text_put(text, "{\"version\":1");
+	text_key_time(text, "now", view->now.wall_ms);
+	text_key(text, "jobs");
+	if (host_standing(&daemon->host).loading)
+		text_put(text, "null,\"unknown\":\"loading\"");
+	else if (!settings_have_jobs(hosts_settings(view->engine)))
+		text_put(text, "null,\"unknown\":\"old-host\"");
+	else
+		view_jobs(view, name, text);
+	text_put(text, "}\n");
+}
+
 static void log_render(const struct daemon *daemon, struct text *text)
 {
 	const struct host *host = &daemon->host;
@@ -171,6 +189,10 @@ static void node_render(struct daemon *daemon, fuse_req_t req, uint64_t number, 
 		status_render(daemon, &view, text);
 	} else if (number == INODE_METRICS) {
 		metrics_render(daemon, &view, text);
+	} else if (number == INODE_JOBS_JSON) {
+		jobs_render(daemon, &view, NULL, text);
+	} else if (inode && inode->dir == INODE_JOBS) {
+		jobs_render(daemon, &view, inode->text, text);
 	} else if (inode && inode->dir == INODE_FREEZES) {
 		view_freeze(&view, inode->text, text);
 	} else if (inode && inode->dir == INODE_LEASES) {

@@ -111,7 +111,8 @@ static void write_explain(const struct refusal *refusal, struct text *text)
 static void invalid_write(const struct refusal *refusal, struct text *text)
 {
 	const struct obstacle *found = &refusal->obstacle;
-	const bool named = refusal->dir == INODE_FREEZES || refusal->dir == INODE_STATUS;
+	const bool named = refusal->dir == INODE_FREEZES || refusal->dir == INODE_STATUS ||
+		refusal->dir == INODE_JOBS;
 	char name[NAME_MAX_LEN + 1];
 
 	if (refusal->deed == DEED_WRITE)
@@ -227,6 +228,8 @@ static void absent_write(const struct refusal *refusal, struct text *text)
 		text_put(text, "there is no such lease; create the file with > to take it");
 	else if (refusal->dir == INODE_FREEZES)
 		text_put(text, "it is not frozen; write a time such as 10m to freeze it");
+	else if (refusal->dir == INODE_JOBS)
+		text_put(text, "no such job is remembered; list jobs/ for those that are");
 	else if (refusal->dir == INODE_STATUS)
 		text_put(text, "no such file; add .json to the name of a lock");
 	else if (refusal->dir == INODE_LOCKS)
@@ -241,7 +244,7 @@ static void absent_write(const struct refusal *refusal, struct text *text)
 /* EPERM: somebody else's. */
 static void permission_write(const struct refusal *refusal, struct text *text)
 {
-	const bool known = refusal->deed != DEED_CHANGE &&
+	const bool known = refusal->deed != DEED_CHANGE && refusal->dir != INODE_JOBS &&
 		(user_write(&refusal->obstacle, text) || cooldown_write(&refusal->obstacle, text));
 
 	if (known)
@@ -253,6 +256,8 @@ static void permission_write(const struct refusal *refusal, struct text *text)
 	else if (refusal->dir == INODE_FREEZES)
 		text_put(text,
 			"only a holder, the mount's owner or an admin may freeze and thaw it");
+	else if (refusal->dir == INODE_JOBS)
+		text_put(text, "only the job's user, the mount's owner or an admin may forget it");
 	else if (refusal->dir == INODE_ROOT)
 		text_put(text, "only the holder and its child processes may renew it");
 	else if (refusal->dir == INODE_LEASES)
@@ -309,8 +314,8 @@ static bool import_write(const struct refusal *refusal, struct text *text)
 	case EEXIST: text_put(text, "one of its names is in use; see lokt status"); break;
 	case ENOLCK:
 		text_put(text,
-			"max_leases, max_names or max_freezes is reached; mount with a higher "
-			"limit");
+			"max_leases, max_names, max_freezes or max_jobs is reached; mount with a "
+			"higher limit");
 		break;
 	case EOPNOTSUPP:
 		text_put(text, "host ");

@@ -34,8 +34,7 @@ void host_flush(struct host *host)
 
 	CHECK(journal_append(&host->journal, fx->records, fx->n_records));
 	for (size_t i = 0; i < fx->n_records; i++)
-		if (record_is_change(fx->records[i].kind))
-			CHECK_EQUAL(engine_replay(host->engine, &fx->records[i]), OK);
+		CHECK_EQUAL(engine_logged(host->engine, &fx->records[i], ""), OK);
 	if (fx->n_answers)
 		host->err = fx->answers[fx->n_answers - 1].err;
 	fx->n_records = fx->n_answers = 0;

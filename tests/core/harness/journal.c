@@ -52,8 +52,10 @@ void journal_undo(
 	for (size_t i = count; i-- > 0;)
 		engine_undo(engine, &records[i]);
 	for (size_t i = 0; i < count; i++)
-		if (record_is_owed(records, i))
+		if (record_is_owed(records, i)) {
 			journal->owed[journal->n_owed++] = records[i];
+			CHECK_EQUAL(engine_logged(engine, &records[i], ""), OK);
+		}
 }
 
 void journal_pay(struct journal *journal)

@@ -37,8 +37,8 @@ static void note(struct engine *engine, struct told *told, const struct effects 
 		record_write(&fx->records[i], "box", &text);
 		chain_seal(&told->chain, &text, 0);
 		CHECK(!text.failed);
-		if (engine && record_is_change(fx->records[i].kind))
-			CHECK_EQUAL(engine_replay(engine, &fx->records[i]), OK);
+		if (engine)
+			CHECK_EQUAL(engine_logged(engine, &fx->records[i], ""), OK);
 	}
 	for (size_t i = answers; i < fx->n_answers; i++) {
 		told->answers ^= fx->answers[i].id * 64 + fx->answers[i].err;

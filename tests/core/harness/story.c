@@ -125,8 +125,7 @@ static void flush(struct world *world)
 		tell_record(world, &fx->records[i]);
 	}
 	for (size_t i = 0; logged && i < fx->n_records; i++)
-		if (record_is_change(fx->records[i].kind))
-			CHECK_EQUAL(engine_replay(world->engine, &fx->records[i]), OK);
+		CHECK_EQUAL(engine_logged(world->engine, &fx->records[i], ""), OK);
 	if (!logged)
 		journal_undo(&world->journal, world->engine, fx->records, fx->n_records);
 	for (size_t i = 0; i < fx->n_answers; i++) {

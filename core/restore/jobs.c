@@ -1,0 +1,73 @@
+/* The records of jobs in a checkpoint, and back. See state/state.h. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/state/state.h"
+
+static void job_write(const struct job *job, struct text *text)
+{
+	struct record part = record_new(PART_JOB, job->last.ended_ms);
+
+	strcpy(part.names, job->name);
+	strcpy(part.owner, job->last.owner);
+	part.uid = job->user->uid;
+	part.token = job->last.token;
+	part.held_ms = job->last.held_ms;
+	part.reason = job->last.reason;
+	record_set_outcome(&part, job->last.outcome);
+	part.overdue_ms = job->overdue_ms;
+	part.since_ms = job->changed_ms;
+	part.past = job->past;
+	record_write_part(&part, text);
+}
+
+void jobs_write(const struct engine *engine, struct text *text)
+{
+	const struct job *job = job_after(engine, NULL, NULL);
+
+	if (!job)
+		return;
+	text_key(text, "jobs");
+	text_put(text, "[");
+	for (; job; job = job_after(engine, NULL, job))
+		if (job->overdue_ms)
+			job_write(job, text);
+	list_each(item, following, &engine->jobs.unwatched)
+		job_write(container_of(item, struct job, of_all), text);
+	text_put(text, "]");
+}
+
+static bool part_ok(const struct record *part)
+{
+	static const char letters[] = {RUN_SUCCEEDED, RUN_FAILED, RUN_UNTOLD, '\0'};
+	const char *runs = part->past.runs;
+
+	return name_check(part->names, strlen(part->names)) == OK &&
+		part->overdue_ms <= OVERDUE_MAX_MS && runs[strspn(runs, letters)] == '\0' &&
+		(*runs ? record_ends_hold(part->past.ended) : part->overdue_ms > 0);
+}
+
+int job_restore(struct engine *engine, const struct record *part)
+{
+	if (!part_ok(part) || job_find(engine, part->names, part->uid))
+		return ERR_CORRUPT;
+	struct job *job = job_alloc(engine, part->names);
+	struct user *user = job ? user_get(engine, part->uid) : NULL;
+
+	if (!user) {
+		free(job);
+		return ERR_NO_MEMORY;
+	}
+	job_enter(engine, job, user);
+	if (part->overdue_ms)
+		job_watch(engine, job, part->overdue_ms);
+	job->changed_ms = part->since_ms;
+	job->past = part->past;
+	job->last.ended_ms = part->wall_ms;
+	job->last.token = part->token;
+	job->last.held_ms = part->held_ms;
+	job->last.outcome = record_outcome(part);
+	job->last.reason = part->reason;
+	strcpy(job->last.owner, part->owner);
+	return OK;
+}

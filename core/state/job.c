@@ -1,0 +1,155 @@
+/* See job.h. */
+#include "job.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "state.h"
+
+struct key {
+	const char *name;
+	uint32_t uid;
+};
+
+static struct job *job_at(const struct tree_node *node)
+{
+	return node ? container_of(node, struct job, by_key) : NULL;
+}
+
+static int job_compare(const void *wanted, const struct tree_node *node)
+{
+	const struct key *key = wanted;
+	const struct job *job = job_at(node);
+	const int order = strcmp(key->name, job->name);
+
+	return order ? order : (key->uid > job->user->uid) - (key->uid < job->user->uid);
+}
+
+void jobs_init(struct engine *engine)
+{
+	tree_init(&engine->jobs.by_key, job_compare);
+	list_init(&engine->jobs.unwatched);
+}
+
+void jobs_finish(struct engine *engine)
+{
+	struct job *job;
+
+	while ((job = job_after(engine, NULL, NULL)))
+		job_destroy(engine, job);
+}
+
+struct job *job_find(const struct engine *engine, const char *name, uint32_t uid)
+{
+	return job_at(tree_find(&engine->jobs.by_key, &(struct key){name, uid}));
+}
+
+struct job *job_after(const struct engine *engine, const char *name, const struct job *job)
+{
+	const struct key first = {name ? name : "", 0};
+	struct job *next =
+		job_at(job ? tree_next(&job->by_key) : tree_from(&engine->jobs.by_key, &first));
+
+	return next && (!name || strcmp(next->name, name) == 0) ? next : NULL;
+}
+
+bool job_is_stale(const struct job *job, int64_t now_ms)
+{
+	return !job->overdue_ms && now_ms - job->last.ended_ms > JOB_KEEP_MS;
+}
+
+bool job_has_room(const struct engine *engine, uint32_t uid)
+{
+	const struct user *user = user_find(engine, uid);
+
+	return (user ? user->watches : 0) < engine->jobs.user_max &&
+		(uid == 0 || engine->jobs.watches < engine->jobs.total_max);
+}
+
+static struct job *oldest_of_all(const struct engine *engine)
+{
+	assert(!list_empty(&engine->jobs.unwatched));
+	return container_of(engine->jobs.unwatched.next, struct job, of_all);
+}
+
+static struct job *oldest_of(const struct user *user)
+{
+	assert(!list_empty(&user->unwatched));
+	return container_of(user->unwatched.next, struct job, of_user);
+}
+
+void jobs_evict(struct engine *engine, const struct job *newest, int64_t now_ms)
+{
+	const struct jobs *jobs = &engine->jobs;
+	const struct user *user = newest->user;
+
+	assert(job_has_room(engine, user->uid) && jobs->unwatched.prev == &newest->of_all);
+	while (oldest_of_all(engine) != newest && job_is_stale(oldest_of_all(engine), now_ms))
+		job_destroy(engine, oldest_of_all(engine));
+	while (user->has[LIMIT_JOBS] > jobs->user_max)
+		job_destroy(engine, oldest_of(user));
+	while (user->uid != 0 && engine->has[LIMIT_JOBS] > jobs->total_max)
+		job_destroy(engine, oldest_of_all(engine));
+}
+
+struct job *job_alloc(struct engine *engine, const char *name)
+{
+	struct job *job = engine_alloc(engine, sizeof(*job) + strlen(name) + 1);
+
+	if (!job)
+		return NULL;
+	*job = (struct job){0};
+	strcpy(job->name, name);
+	list_init(&job->of_all);
+	list_init(&job->of_user);
+	return job;
+}
+
+void job_enter(struct engine *engine, struct job *job, struct user *user)
+{
+	assert(!job_find(engine, job->name, user->uid));
+	job->user = user;
+	user_add(engine, user, LIMIT_JOBS, 1);
+	tree_insert(&engine->jobs.by_key, &(struct key){job->name, user->uid}, &job->by_key);
+	job_touch(engine, job);
+}
+
+static void job_unlist(struct job *job)
+{
+	list_remove(&job->of_all);
+	list_remove(&job->of_user);
+}
+
+void job_touch(struct engine *engine, struct job *job)
+{
+	if (job->overdue_ms)
+		return;
+	job_unlist(job);
+	list_add_before(&engine->jobs.unwatched, &job->of_all);
+	list_add_before(&job->user->unwatched, &job->of_user);
+}
+
+void job_watch(struct engine *engine, struct job *job, uint64_t overdue_ms)
+{
+	assert(overdue_ms > 0);
+	if (!job->overdue_ms) {
+		job_unlist(job);
+		job->user->watches++;
+		engine->jobs.watches++;
+	}
+	job->overdue_ms = overdue_ms;
+}
+
+void job_destroy(struct engine *engine, struct job *job)
+{
+	if (job->overdue_ms) {
+		job->user->watches--;
+		engine->jobs.watches--;
+	}
+	job_unlist(job);
+	tree_remove(&engine->jobs.by_key, &job->by_key);
+	user_add(engine, job->user, LIMIT_JOBS, -1);
+	user_put(engine, job->user);
+	free(job);
+}

@@ -1,0 +1,81 @@
+/* The records of jobs. A job is the runs of one name by one user. rules/jobs.h says what changes a record. */
+#ifndef CORE_JOB_H
+#define CORE_JOB_H
+
+#include "core/base/list.h"
+#include "core/base/tree.h"
+#include "record.h"
+
+struct engine;
+struct user;
+
+/* How long a record without a watch stays after its last run. */
+#define JOB_KEEP_MS (30LL * 24 * 3600 * 1000)
+
+/* The letters of job_past::runs. */
+#define RUN_SUCCEEDED 's'
+#define RUN_FAILED 'f'
+#define RUN_UNTOLD 'u'
+
+/* All times are in milliseconds since 1970, and 0 stands for never. */
+struct job {
+	struct tree_node by_key;
+	struct list of_all, of_user; /* jobs::unwatched and user::unwatched; alone with a watch */
+	struct user *user;
+	uint64_t overdue_ms; /* the watch: the longest time without a success; 0: none */
+	int64_t changed_ms;  /* the first change of the watch since the last success */
+	struct job_past past;
+	struct {
+		int64_t ended_ms;
+		uint64_t token, held_ms;
+		uint32_t outcome;   /* as in outcome.h */
+		enum reason reason; /* of a prune */
+		char owner[OWNER_MAX + 1];
+	} last; /* counts if past::runs is not empty */
+	char name[];
+};
+
+struct jobs {
+	struct tree by_key;    /* of struct job, by name and then by user */
+	struct list unwatched; /* of struct job, in the order of their last runs */
+	uint32_t watches;
+	/* The settings as of the last line that was applied. Those of the engine may be ahead. */
+	bool kept; /* the rules have jobs */
+	uint32_t user_max, total_max;
+};
+
+/* Makes an empty table, and frees all records. */
+void jobs_init(struct engine *engine);
+void jobs_finish(struct engine *engine);
+
+/* Returns the record of a job, or NULL. */
+struct job *job_find(const struct engine *engine, const char *name, uint32_t uid);
+
+/* Steps through the records of a name, or with NULL of all names. Begin with a `job` of NULL. Returns NULL at the end. */
+struct job *job_after(const struct engine *engine, const char *name, const struct job *job);
+
+/* Returns true if a record has no watch, and its last run is too long ago. It then counts as gone. */
+bool job_is_stale(const struct job *job, int64_t now_ms);
+
+/* Returns true if a user can have one more record, if need be in place of one without a watch. */
+bool job_has_room(const struct engine *engine, uint32_t uid);
+
+/* Removes stale records, and then the oldest until the one that was just entered fits. job_has_room() must be true. */
+void jobs_evict(struct engine *engine, const struct job *newest, int64_t now_ms);
+
+/* Returns an empty record that is not in the table, to be entered or passed to free(3). Returns NULL without memory. */
+struct job *job_alloc(struct engine *engine, const char *name);
+
+/* Enters such a record as the newest. The job must have none. */
+void job_enter(struct engine *engine, struct job *job, struct user *user);
+
+/* Makes a record the newest, after a run. */
+void job_touch(struct engine *engine, struct job *job);
+
+/* Sets job::overdue_ms, which must not be 0. */
+void job_watch(struct engine *engine, struct job *job, uint64_t overdue_ms);
+
+/* Removes and frees a record. */
+void job_destroy(struct engine *engine, struct job *job);
+
+#endif

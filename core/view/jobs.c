@@ -1,0 +1,196 @@
+/* See jobs.h. */
+#include "jobs.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "core/rules/freeze.h"
+#include "core/state/state.h"
+#include "metrics.h"
+
+/* How a job stands at one moment. Without a watch all is false. */
+struct health {
+	int64_t due_ms; /* it is overdue after this time */
+	bool overdue;
+	bool excused; /* a freeze keeps it from running, and being overdue is no trouble */
+	bool trouble;
+};
+
+/* Any holder may freeze a name, and must not hide the trouble of another user's job that way. */
+static bool freeze_excuses(const struct view *view, const struct job *job, const char *name)
+{
+	const struct freeze *freeze = freeze_find(view->engine, name);
+
+	return freeze &&
+		(freeze->uid == 0 || freeze->uid == view->mount_uid ||
+			freeze->uid == job->user->uid);
+}
+
+static struct health health_of(const struct view *view, const struct job *job)
+{
+	const int64_t from_ms =
+		job->changed_ms > job->past.success_ms ? job->changed_ms : job->past.success_ms;
+	struct health health = {.due_ms = from_ms + (int64_t)job->overdue_ms};
+
+	if (!job->overdue_ms)
+		return health;
+	health.overdue = view->now.wall_ms > health.due_ms;
+	health.excused = health.overdue &&
+		(freeze_excuses(view, job, job->name) || freeze_excuses(view, job, FREEZE_ALL));
+	health.trouble = job->past.failures > 0 || (health.overdue && !health.excused);
+	return health;
+}
+
+/* As job_after(), without the stale records. */
+static const struct job *shown_after(
+	const struct view *view, const char *name, const struct job *job)
+{
+	do
+		job = job_after(view->engine, name, job);
+	while (job && job_is_stale(job, view->now.wall_ms));
+	return job;
+}
+
+static void flag_write(struct text *text, const char *key, bool value)
+{
+	text_key(text, key);
+	text_put(text, value ? "true" : "false");
+}
+
+static void null_write(struct text *text, const char *key)
+{
+	text_key(text, key);
+	text_put(text, "null");
+}
+
+static void moment_write(struct text *text, const char *key, int64_t wall_ms)
+{
+	if (wall_ms)
+		text_key_time(text, key, wall_ms);
+	else
+		null_write(text, key);
+}
+
+static const char *result_word(char run)
+{
+	if (run == RUN_UNTOLD)
+		return "untold";
+	return run == RUN_SUCCEEDED ? "ok" : "failed";
+}
+
+static void last_write(const struct view *view, const struct job *job, struct text *text)
+{
+	const struct job_past *past = &job->past;
+
+	text_key(text, "last");
+	text_put(text, "{");
+	text_key_string(text, "result", result_word(past->runs[strlen(past->runs) - 1]));
+	text_key_time(text, "ended_ts", job->last.ended_ms);
+	text_key_u64(text, "held_ms", job->last.held_ms);
+	text_key_string(text, "event", record_kind_word(past->ended));
+	if (job->last.reason != REASON_NONE)
+		text_key_string(text, "reason", reason_word(job->last.reason));
+	if (job->last.outcome != OUTCOME_NONE)
+		text_key_u64(
+			text, outcome_word(job->last.outcome), outcome_number(job->last.outcome));
+	text_key_u64(text, "token", job->last.token);
+	text_key_string(text, "owner", job->last.owner);
+	text_key_string(text, "host", view->host_name ? past->host : view->host);
+	text_put(text, "}");
+}
+
+static void watch_write(const struct job *job, const struct health *health, struct text *text)
+{
+	text_key(text, "watch");
+	text_put(text, "{");
+	text_key_u64(text, "overdue_ms", job->overdue_ms);
+	moment_write(text, "changed_ts", job->changed_ms);
+	text_key_time(text, "due_ts", health->due_ms);
+	flag_write(text, "overdue", health->overdue);
+	flag_write(text, "excused", health->excused);
+	moment_write(text, "refused_ts", job->past.refused_ms);
+	if (job->past.refused_ms)
+		text_key_string(text, "refusal", reason_word(job->past.refusal));
+	text_put(text, "}");
+}
+
+static void job_write(const struct view *view, const struct job *job, struct text *text)
+{
+	const struct health health = health_of(view, job);
+
+	text_put(text, "{");
+	text_key_string(text, "name", job->name);
+	text_key_u64(text, "uid", job->user->uid);
+	flag_write(text, "trouble", health.trouble);
+	text_key_string(text, "runs", job->past.runs);
+	text_key_u64(text, "failures", job->past.failures);
+	moment_write(text, "last_success_ts", job->past.success_ms);
+	if (*job->past.runs)
+		last_write(view, job, text);
+	else
+		null_write(text, "last");
+	if (job->overdue_ms)
+		watch_write(job, &health, text);
+	else
+		null_write(text, "watch");
+	text_put(text, "}");
+}
+
+void view_jobs(const struct view *view, const char *name, struct text *text)
+{
+	text_put(text, "[");
+	for (const struct job *job = NULL; (job = shown_after(view, name, job));) {
+		text_element(text);
+		job_write(view, job, text);
+	}
+	text_put(text, "]");
+}
+
+void view_job_names(const struct view *view, struct text *text)
+{
+	const char *before = "";
+
+	for (const struct job *job = NULL; (job = shown_after(view, NULL, job));) {
+		if (strcmp(job->name, before) != 0)
+			text_add(text, job->name, strlen(job->name) + 1);
+		before = job->name;
+	}
+}
+
+bool view_job_owner(const struct view *view, const char *name, uint32_t *uid)
+{
+	const struct job *job = shown_after(view, name, NULL);
+
+	if (!job)
+		return false;
+	*uid = job->user->uid;
+	return true;
+}
+
+/* A name needs no escapes. */
+static void series_write(
+	const struct job *job, const char *metric, uint64_t value, struct text *text)
+{
+	char labels[NAME_MAX_LEN + 32];
+
+	snprintf(labels, sizeof(labels), "{name=\"%s\",uid=\"%" PRIu32 "\"}", job->name,
+		job->user->uid);
+	metric_sample(text, metric, labels, value);
+}
+
+void view_job_metrics(const struct view *view, struct text *text)
+{
+	static const char trouble[] = "job_trouble", success[] = "job_success_timestamp_seconds";
+	const struct job *job = NULL;
+
+	metric_begin(text, trouble,
+		"1 if a watched job is overdue, or has failed since its last success." OF_CLUSTER);
+	while ((job = job_after(view->engine, NULL, job)))
+		if (job->overdue_ms)
+			series_write(job, trouble, health_of(view, job).trouble, text);
+	metric_begin(text, success, "When a watched job last succeeded, or 0." OF_CLUSTER);
+	while ((job = job_after(view->engine, NULL, job)))
+		if (job->overdue_ms)
+			series_write(job, success, (uint64_t)job->past.success_ms, text);
+}
