@@ -15,6 +15,9 @@ check "a job runs" inside "$LOKT" guard plain -n -- "$LOKT" exists plain
 check "its TTL is renewed" inside "$LOKT" guard long --ttl 3s -- sh -c \
 	'until [ "$(grep -c "\"event\":\"renew\"" "$LOKT_MOUNT/audit.jsonl")" -ge 3 ]; do sleep 0.2; done'
 check "a job renews by name" inside "$LOKT" guard named --ttl 1m -- "$LOKT" renew named --ttl 1h
+# shellcheck disable=SC2016
+check "a watch is set and read" inside sh -c ': <"$LOKT_MOUNT/locks/watched@overdue=1h" && grep 3600000 "$LOKT_MOUNT/jobs/watched"'
+refute "a job is forgotten" inside rm "$M/jobs/watched"
 inside "$LOKT" lock lease 1m 2>"$T/said" && fail "a lease is taken"
 told "make $M writable"
 # An agent inherits the variable from its terminal's service.

@@ -7,7 +7,8 @@ lokt_start
 "$CROWD" churn 1 200 "$L" >"$T/churn" || fail "$(cat "$T/churn")" # a log of more than one page or two
 echo 10m >"$M/leases/leased"
 echo 1h >"$M/freezes/frozen"
-files=(status.json metrics audit.jsonl leases/leased freezes/frozen status/leased.json status/unused.json)
+: >"$M/leases/watched@overdue=1h"
+files=(status.json jobs.json jobs/watched metrics audit.jsonl leases/leased freezes/frozen status/leased.json status/unused.json)
 
 cat >"$T/copy.py" <<'EOF'
 import mmap, os, sys

@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# A cluster has no records of jobs while a host runs 0.4.0. They begin when the last host is upgraded.
+LOKT_RELEASE=42db032
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
+. "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
+. "$lib_tree/tests/harness/records-lib.sh" || exit 1
+
+etcd_start 1 --unsafe-no-fsync
+host_start b session_ttl=2m
+exec 9<>"$L/long"
+expect 'open EINVAL' "open:rw:$L/backup@overdue=1h"
+host_start a session_ttl=2m 9>&-
+run early "exit 1"
+upgrade
+
+run backup@overdue=1h "exit 1"
+same "beside an older host" '[null,"old-host"]' "$(jq -c '[.jobs, .unknown]' a/jobs.json)"
+same "the folder" "" "$(remembered)"
+refute "gauges of jobs" grep ^lokt_job_ a/metrics
+catch_up b
+wait_until 5 logs_agree a b || fail "the logs differ: $(diff a/audit.jsonl b/audit.jsonl)"
+
+at b
+upgrade
+for host in a b; do
+	on $host
+	rules_awaited
+	same "$host has nothing from before" "[]" "$(records)"
+done
+run backup@overdue=1h "exit 0"
+echo "exit 5" >&9
+exec 9>&-
+settled
+catch_up a
+same "the records of both hosts" "$(records)" "$(M=$T/a records)"
+same "the first watch" "s 3600000" "$(record backup '.runs, .watch.overdue_ms')"
+same "a run that began on the release" "f 5" "$(record long '.runs, .last.exit')"
+wait_until 5 logs_agree a b || fail "the logs differ: $(diff a/audit.jsonl b/audit.jsonl)"
