@@ -23,7 +23,7 @@ for flag in --help -h; do
 	same "$flag: stderr" 0 "$(wc -c <"$T/err")"
 done
 for word in MOUNTPOINT state= ttl= timeout= freeze_ttl= lease_ttl= deadlock_timeout= admins= max_holds= \
-	max_waiters= max_leases= max_freezes= max_readers= max_names= max_views= audit_max= allow_other; do
+	max_waiters= max_leases= max_freezes= max_jobs= max_readers= max_names= max_views= audit_max= allow_other; do
 	"$LOKTFS" --help | grep -qF "$word" || fail "--help does not tell of $word"
 done
 same "--version" 1 "$("$LOKTFS" --version | grep -cE '^loktfs [0-9]+\.[0-9]+\.[0-9]+')"

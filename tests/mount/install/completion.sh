@@ -71,7 +71,7 @@ loktfs -o pass|password_file=
 loktfs -o ep|ephemeral
 loktfs -o et|etcd= etcd_quota=
 loktfs -o freeze_t|freeze_ttl=
-loktfs -o max_|max_file_size= max_files= max_freezes= max_holds= max_leases= max_names= max_readers= max_space= max_views= max_waiters=
+loktfs -o max_|max_file_size= max_files= max_freezes= max_holds= max_jobs= max_leases= max_names= max_readers= max_space= max_views= max_waiters=
 loktfs -o ttl=1s,audit|ttl=1s,audit_max=
 loktfs -o ttl=1s,allow_other di|dir
 END

@@ -112,6 +112,11 @@ after_retry() {
 	opening retry@every=1h,retry=1ms,try OK
 }
 
+before_overdue() { grant overdue overdue=26h; }
+after_overdue() {
+	same "$way: the watches" "93600000 93600000" "$(jq -r '.jobs[].watch.overdue_ms' "$M/jobs/overdue"{,.open} | paste -sd' ')"
+}
+
 # The opener's child keeps the descriptor, so only bind=pid ends the hold with the opener.
 before_bind() {
 	bash -c 'exec 9<>"$1" && { sleep 900 & echo $! >"$2"; wait; }' bash "$L/bind@bind=pid" "$T/child.$way" &
