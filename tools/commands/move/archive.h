@@ -108,6 +108,14 @@ void archive_write(const struct archive *archive, struct text *text);
 /* Appends the members "names", "token" and those of a lease's mode and slots or a cooldown's last run. */
 void term_write_grant(const struct term *term, struct text *text);
 
+/* archive_parse.c */
+
+/* Reads all of a descriptor as JSON, which the caller deletes. Returns NULL after a message that calls the input `name`. */
+cJSON *archive_parse(int fd, const char *name);
+
+/* Says that the input `name` is no export. Returns false. */
+bool foreign_refuse(const char *name);
+
 /* archive_read.c */
 
 /* Reads an export from a descriptor, and checks all of it. Returns false after a message that calls it `name`. */

@@ -1,11 +1,9 @@
 /* Reads an export, and checks everything that does not depend on the mount. See archive.h. */
 #include <ctype.h>
-#include <errno.h>
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <openssl/evp.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "archive.h"
 #include "base/json.h"
@@ -17,9 +15,6 @@
 #include "core/base/word.h"
 #include "tree.h"
 
-#define CHUNK 65536
-#define VALUES_MAX (16 * ARCHIVE_ITEMS) /* each costs the parser a hundred bytes */
-#define DEPTH_MAX (CJSON_NESTING_LIMIT - 1)
 #define SECONDS_MAX 9223372035 /* of a file's time: the mount keeps nanoseconds in 63 bits */
 #define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
@@ -285,14 +280,6 @@ static bool files_check(struct archive *archive, const char *name)
 	return true;
 }
 
-static bool foreign_refuse(const char *name)
-{
-	say("cannot import %s: it is not what lokt export writes; if it is compressed or no longer "
-	    "UTF-8, convert it first",
-		name);
-	return false;
-}
-
 /* Writes the times in an export as lokt export has. Another spelling of the same moment is no damage. */
 static void times_restore(cJSON *json)
 {
@@ -357,93 +344,11 @@ static bool head_read(struct archive *archive, cJSON *json, const char *name)
 	return false;
 }
 
-/* Returns false if these first bytes cannot begin an object. */
-static bool may_be_object(const struct text *text)
-{
-	const char *at = text->data;
-
-	return blanks_trim(&at, text->len) == 0 || *at == '{' || text->len < 3;
-}
-
-/* Reads all of the input, unless its start or its size rules it out. Returns false after a message. */
-static bool input_read(struct text *text, int fd, const char *name)
-{
-	struct stat st;
-	const bool large = fstat(fd, &st) == 0 && st.st_size > (off_t)ARCHIVE_BYTES;
-	ssize_t len = 1;
-
-	while (len != 0 && !large && text->len <= ARCHIVE_BYTES && text_reserve(text, CHUNK)) {
-		if ((len = read(fd, text->data + text->len, CHUNK)) < 0 && errno != EINTR) {
-			say("cannot read %s: %s", name, strerror(errno));
-			return false;
-		}
-		text->len += len > 0 ? (size_t)len : 0;
-		if (text->len <= CHUNK && !may_be_object(text))
-			return foreign_refuse(name);
-	}
-	text_end(text);
-	if (len != 0)
-		say("cannot import %s: it has more than 1 GiB, which no export has", name);
-	else if (text->len == 0)
-		say("cannot import %s: it is empty; check that lokt export has succeeded", name);
-	return len == 0 && text->len > 0;
-}
-
-/* Returns false after a message if the parser would need too much memory or stack for the text. */
-static bool input_is_bounded(const struct text *text, const char *name)
-{
-	size_t values = 0, depth = 0;
-	bool quoted = false;
-
-	for (size_t i = 0; i < text->len && values <= VALUES_MAX && depth <= DEPTH_MAX; i++) {
-		const char c = text->data[i];
-
-		i += quoted && c == '\\';
-		quoted ^= c == '"';
-		values += !quoted && (c == ',' || c == '[' || c == '{');
-		depth += !quoted && (c == '[' || c == '{');
-		depth -= !quoted && (c == ']' || c == '}') && depth > 0;
-	}
-	if (depth > DEPTH_MAX)
-		say("cannot import %s: it is nested more than %d deep, which no export is", name,
-			DEPTH_MAX);
-	else if (values > VALUES_MAX)
-		say("cannot import %s: it has more than %d items", name, ARCHIVE_ITEMS);
-	return depth <= DEPTH_MAX && values <= VALUES_MAX;
-}
-
-/* cJSON reports a lack of memory as a fault of its input. */
-static void *memory_get(size_t size)
-{
-	return array_grow(NULL, 0, size);
-}
-
-/* Returns NULL after a message. */
-static cJSON *input_parse(const struct text *text, const char *name)
-{
-	const char *end = text->data;
-	cJSON *json;
-
-	if (!input_is_bounded(text, name))
-		return NULL;
-	cJSON_InitHooks(&(cJSON_Hooks){memory_get, free});
-	json = cJSON_ParseWithOpts(text->data, &end, true);
-	if (json && end == text->data + text->len)
-		return json;
-	say("cannot import %s: it is cut short or damaged at byte %zu of %zu; copy or export it "
-	    "again",
-		name, (size_t)(end - text->data), text->len);
-	cJSON_Delete(json);
-	return NULL;
-}
-
 bool archive_read(struct archive *archive, int fd, const char *name)
 {
-	struct text text = {0};
-	cJSON *json = input_read(&text, fd, name) ? input_parse(&text, name) : NULL;
+	cJSON *json = archive_parse(fd, name);
 	bool ok = json && head_read(archive, json, name);
 
-	text_finish(&text);
 	for (enum term_kind kind = 0; ok && kind <= TERM_KINDS; kind++)
 		ok = items_read(archive, json, kind, name);
 	cJSON_Delete(json);
