@@ -88,6 +88,14 @@ static void same_check(const struct archive *a, const struct archive *b)
 	CHECK(a->n_terms == b->n_terms && a->n_files == b->n_files);
 	for (size_t i = 0; i < a->n_terms; i++)
 		term_check(&a->terms[i], &b->terms[i]);
+	CHECK(a->n_watches == b->n_watches);
+	for (size_t i = 0; i < a->n_watches; i++) {
+		const struct watch *watch = &a->watches[i];
+
+		CHECK(archive_find_watch(b, watch) == &b->watches[i]);
+		CHECK(watch->overdue_ms == b->watches[i].overdue_ms);
+		CHECK(watch->overdue_ms > 0 && watch->overdue_ms <= (int64_t)OVERDUE_MAX_MS);
+	}
 	for (size_t i = 0; i < a->n_files; i++) {
 		const struct file *file = &a->files[i], *other = &b->files[i];
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Imports the samples of both versions of that format, and checks that all of their content is there.
+# Imports the samples of all versions of that format, and checks that all of their content is there.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 
@@ -20,3 +20,8 @@ code 0 import "${sample%1.json}2.json"
 code 0 import "$T/fresh"
 same "the leases of version 2" '[["farm",200,null],["gpu",3,[0,1,2]],["gpu",2,[3,4,0,1]],["rig",2,[3,4,0,1]]]' \
 	"$(jq -c '[.locks[] | .name as $name | .holders[] | [$name, .take, .slot_list]]' "$M/status.json")"
+
+single p
+code 0 import "${sample%1.json}3.json"
+same "the watches of version 3" '[["backup",0,93600000],["backup",1000,259200000],["yearly",0,34560000000]]' \
+	"$(jq -c '[.jobs[] | [.name, .uid, .watch.overdue_ms]]' "$M/jobs.json")"

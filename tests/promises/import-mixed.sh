@@ -56,6 +56,15 @@ else
 		code 0 unlock "$name" --force
 	done
 fi
+sample=$lib_tree/tests/promises/export-3.json
+if release_is_before 0.5.0; then
+	code 1 import "$sample"
+	told "nothing was imported: the export has watches of jobs, and a host of the cluster is too old"
+	code 1 import "$sample" --mount "$T/early"
+	told "the running daemon is too old"
+	release_is_early || check "the release refuses version 3" says "version 3 of the format" "$OLD/lokt" import "$sample"
+	release_is_early || same "a new lokt exports from the release" 1 "$("$LOKT" export --mount "$T/early" | jq .version)"
+fi
 code 3 guard untold -- sh -c 'exit 3'
 if release_is_before 0.4.0; then
 	code 1 guard nightly --every 1h --retry 1m -- true
@@ -72,4 +81,7 @@ on late
 rules_awaited
 release_is_early || code 2 guard nightly --every 1h --retry 1ms -n -- true # it has not reported a failure
 imports "$T/saved" early
+says_awaited "3 watches" "$LOKT" import "$sample"
+catch_up early
+same "the watches on the upgraded host" "$(jq -c .watches "$sample")" "$("$LOKT" export --mount "$T/early" | jq -c .watches)"
 wait_until 5 logs_agree early late || fail "the logs differ: $(diff early/audit.jsonl late/audit.jsonl)"

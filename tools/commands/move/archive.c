@@ -29,6 +29,7 @@ void archive_finish(struct archive *archive)
 	}
 	free(archive->files);
 	free(archive->terms);
+	free(archive->watches);
 	*archive = (struct archive){0};
 }
 
@@ -57,6 +58,18 @@ struct file *archive_add_file(struct archive *archive)
 	return &archive->files[archive->n_files++];
 }
 
+struct watch *archive_add_watch(struct archive *archive)
+{
+	archive->watches = array_grow(archive->watches, archive->n_watches, sizeof(struct watch));
+	archive->watches[archive->n_watches] = (struct watch){0};
+	return &archive->watches[archive->n_watches++];
+}
+
+size_t archive_items(const struct archive *archive)
+{
+	return archive->n_terms + archive->n_watches + archive->n_files;
+}
+
 size_t term_numbers(const struct term *term)
 {
 	const uint64_t count = (uint64_t)names_count(term->names) * take_count(term->take);
@@ -70,6 +83,11 @@ const struct term *archive_find_take(const struct archive *archive)
 		if (archive->terms[i].take > 1 && !archive->terms[i].skipped)
 			return &archive->terms[i];
 	return NULL;
+}
+
+bool watch_is_skipped(const struct watch *watch)
+{
+	return watch->present_ms && watch->present_ms != watch->overdue_ms;
 }
 
 void text_end(struct text *text)
@@ -89,8 +107,19 @@ static int file_compare(const void *a, const void *b)
 	return path_compare(((const struct file *)a)->path, b);
 }
 
+static int watch_compare(const void *x, const void *y)
+{
+	const struct watch *a = x, *b = y;
+
+	if (a->uid != b->uid)
+		return a->uid > b->uid ? -1 : 1;
+	return strcmp(a->name, b->name);
+}
+
 void archive_sort(struct archive *archive)
 {
+	if (archive->n_watches)
+		qsort(archive->watches, archive->n_watches, sizeof(struct watch), watch_compare);
 	if (archive->n_files)
 		qsort(archive->files, archive->n_files, sizeof(struct file), file_compare);
 }
@@ -100,6 +129,13 @@ struct file *archive_find(const struct archive *archive, const char *path)
 	return archive->n_files
 		? bsearch(path, archive->files, archive->n_files, sizeof(struct file), path_compare)
 		: NULL;
+}
+
+struct watch *archive_find_watch(const struct archive *archive, const struct watch *job)
+{
+	if (!archive->n_watches)
+		return NULL;
+	return bsearch(job, archive->watches, archive->n_watches, sizeof(*job), watch_compare);
 }
 
 /* A tool may have rewritten the time in any form of RFC 3339. One without a zone would depend on the machine. */

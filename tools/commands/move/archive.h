@@ -14,10 +14,10 @@
 
 #define ARCHIVE_FORMAT "lokt-export"
 /* The newest version. An export gets the lowest that has all its members, so an older lokt imports all of it or nothing.
- * Version 2 adds "take". */
-#define ARCHIVE_VERSION 2
-#define ARCHIVE_BYTES (1UL << 30) /* the largest export */
-#define ARCHIVE_ITEMS 262144      /* the most leases, cooldowns, freezes and files in one */
+ * Version 2 adds "take", and version 3 "watches". */
+#define ARCHIVE_VERSION 3
+#define ARCHIVE_BYTES (1UL << 30)            /* the largest export */
+#define ARCHIVE_ITEMS 262144                 /* the most items in one; see archive_items() */
 #define ARCHIVE_NUMBER_MAX ((1LL << 53) - 1) /* the highest that JSON carries exactly */
 
 enum term_kind { TERM_FREEZE, TERM_LEASE, TERM_COOLDOWN, TERM_KINDS };
@@ -46,6 +46,14 @@ struct term {
 	bool present;               /* of an import: the mount has it already */
 };
 
+/* The watch of a job. An export has none of its runs. */
+struct watch {
+	char name[NAME_MAX_LEN + 1];
+	uint32_t uid;
+	int64_t overdue_ms;
+	int64_t present_ms; /* of an import: the overdue_ms that the mount has for this job, or 0 */
+};
+
 enum file_kind { FILE_PLAIN, FILE_FOLDER, FILE_SYMLINK, FILE_HARDLINK, FILE_KINDS };
 
 /* A name in files/. A hard link has only a path and data. */
@@ -59,9 +67,10 @@ struct file {
 
 struct archive {
 	int64_t next_token, exported_ms;
-	struct term *terms; /* owned */
-	struct file *files; /* owned; sorted by path */
-	size_t n_terms, n_files;
+	struct term *terms;    /* owned */
+	struct file *files;    /* owned; sorted by path */
+	struct watch *watches; /* owned; sorted as by archive_sort() */
+	size_t n_terms, n_files, n_watches;
 };
 
 /* The words for the kinds. */
@@ -78,6 +87,10 @@ void *array_grow(void *array, size_t count, size_t size);
 /* Append an item of zeros, and return it. It moves at the next call. */
 struct term *archive_add_term(struct archive *archive, enum term_kind kind);
 struct file *archive_add_file(struct archive *archive);
+struct watch *archive_add_watch(struct archive *archive);
+
+/* Returns the number of its freezes, leases, cooldowns, watches and files. */
+size_t archive_items(const struct archive *archive);
 
 /* Returns how many slot numbers a lease has. It has none outside a pool, or if term::slot has no room for all. */
 size_t term_numbers(const struct term *term);
@@ -85,14 +98,21 @@ size_t term_numbers(const struct term *term);
 /* Returns the first lease that is not skipped and takes several slots, or NULL. */
 const struct term *archive_find_take(const struct archive *archive);
 
+/* Returns true if the mount of an import watches this job with another time. */
+bool watch_is_skipped(const struct watch *watch);
+
 /* Puts a NUL behind a text. Ends the program if an allocation for the text has failed. */
 void text_end(struct text *text);
 
-/* Sorts the files by path, so that each folder comes before the names in it. */
+/* Sorts the files by path, so that each folder comes before the names in it. Sorts the watches by falling uid and by name.
+ * Root's watches then come last, and leave the total of max_jobs to the users that it binds. */
 void archive_sort(struct archive *archive);
 
 /* Returns the file with this path in a sorted archive, or NULL. */
 struct file *archive_find(const struct archive *archive, const char *path);
+
+/* Returns a watch of this job in a sorted archive, or NULL. */
+struct watch *archive_find_watch(const struct archive *archive, const struct watch *job);
 
 /* Returns a member that is a time as the mount writes it, in milliseconds since 1970, or -1. */
 int64_t json_time(const cJSON *object, const char *key);
@@ -107,6 +127,9 @@ void archive_write(const struct archive *archive, struct text *text);
 
 /* Appends the members "names", "token" and those of a lease's mode and slots or a cooldown's last run. */
 void term_write_grant(const struct term *term, struct text *text);
+
+/* Appends the members of a watch. */
+void watch_write(const struct watch *watch, struct text *text);
 
 /* archive_parse.c */
 

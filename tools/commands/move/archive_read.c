@@ -18,6 +18,9 @@
 #define SECONDS_MAX 9223372035 /* of a file's time: the mount keeps nanoseconds in 63 bits */
 #define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
+/* The arrays of an export, after those of enum term_kind. */
+enum { ARRAY_FILES = TERM_KINDS, ARRAY_WATCHES, ARRAYS };
+
 /* An object that is being read. */
 struct item {
 	const cJSON *json;
@@ -215,28 +218,46 @@ static void file_read(struct item *item, struct file *file)
 	text_end(&file->data);
 }
 
-/* Reads one of the arrays; TERM_KINDS stands for the files. Returns false after a message. */
-static bool items_read(
-	struct archive *archive, const cJSON *json, enum term_kind kind, const char *name)
+static void watch_read(struct item *item, struct watch *watch)
 {
-	static const char *const keys[] = {"freezes", "leases", "cooldowns", "files"};
+	bytes_read(item, "name", watch->name, sizeof(watch->name));
+	require(item, "name", name_check(watch->name, strlen(watch->name)) == OK);
+	watch->uid = id_read(item, "uid");
+	watch->overdue_ms = number_read(item, "overdue_ms", 1, OVERDUE_MAX_MS);
+}
+
+static void item_read(struct item *item, struct archive *archive, int kind)
+{
+	if (kind == ARRAY_FILES)
+		file_read(item, archive_add_file(archive));
+	else if (kind == ARRAY_WATCHES)
+		watch_read(item, archive_add_watch(archive));
+	else
+		term_read(
+			item, archive_add_term(archive, (enum term_kind)kind), archive->next_token);
+}
+
+/* Reads one of the arrays. Returns false after a message. */
+static bool items_read(struct archive *archive, const cJSON *json, int kind, const char *name)
+{
+	static const char *const keys[ARRAYS] = {
+		"freezes", "leases", "cooldowns", "files", "watches"};
 	const cJSON *array = cJSON_GetObjectItemCaseSensitive(json, keys[kind]);
 	struct item item = {0};
 	size_t index = 0;
 
+	if (!array && kind == ARRAY_WATCHES)
+		return true;
 	if (!cJSON_IsArray(array)) {
 		say("cannot import %s: .%s is missing or no array; export again", name, keys[kind]);
 		return false;
 	}
 	for (item.json = array->child; item.json; item.json = item.json->next, index++) {
-		if (archive->n_terms + archive->n_files == ARCHIVE_ITEMS) {
+		if (archive_items(archive) == ARCHIVE_ITEMS) {
 			say("cannot import %s: it has more than %d items", name, ARCHIVE_ITEMS);
 			return false;
 		}
-		if (kind == TERM_KINDS)
-			file_read(&item, archive_add_file(archive));
-		else
-			term_read(&item, archive_add_term(archive, kind), archive->next_token);
+		item_read(&item, archive, kind);
 		if (item.bad) {
 			say("cannot import %s: .%s[%zu].%s is missing or invalid; see EXPORTS in "
 			    "lokt(5)",
@@ -265,9 +286,23 @@ static const char *file_misfit(const struct archive *archive, const struct file 
 	return NULL;
 }
 
-static bool files_check(struct archive *archive, const char *name)
+static bool watches_check(const struct archive *archive, const char *name)
 {
-	archive_sort(archive);
+	for (size_t i = 1; i < archive->n_watches; i++) {
+		const struct watch *watch = &archive->watches[i];
+
+		if (watch->uid == watch[-1].uid && strcmp(watch->name, watch[-1].name) == 0) {
+			say("cannot import %s: the watch %s of uid %" PRIu32
+			    " is there twice; see EXPORTS in lokt(5)",
+				name, watch->name, watch->uid);
+			return false;
+		}
+	}
+	return true;
+}
+
+static bool files_check(const struct archive *archive, const char *name)
+{
 	for (size_t i = 0; i < archive->n_files; i++) {
 		const char *why = file_misfit(archive, &archive->files[i]);
 
@@ -349,8 +384,11 @@ bool archive_read(struct archive *archive, int fd, const char *name)
 	cJSON *json = archive_parse(fd, name);
 	bool ok = json && head_read(archive, json, name);
 
-	for (enum term_kind kind = 0; ok && kind <= TERM_KINDS; kind++)
+	for (int kind = 0; ok && kind < ARRAYS; kind++)
 		ok = items_read(archive, json, kind, name);
 	cJSON_Delete(json);
-	return ok && files_check(archive, name);
+	if (!ok)
+		return false;
+	archive_sort(archive);
+	return watches_check(archive, name) && files_check(archive, name);
 }

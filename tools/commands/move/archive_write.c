@@ -108,10 +108,38 @@ static void file_write(const struct file *file, struct text *text)
 		bytes_write(text, "target", file->data.data);
 }
 
+void watch_write(const struct watch *watch, struct text *text)
+{
+	text_key_string(text, "name", watch->name);
+	text_key_u64(text, "uid", watch->uid);
+	text_key_u64(text, "overdue_ms", (uint64_t)watch->overdue_ms);
+}
+
+/* Without a watch there is no such member, as in the earlier versions. */
+static void watches_write(const struct archive *archive, struct text *text)
+{
+	if (!archive->n_watches)
+		return;
+	text_put(text, ",\n\"watches\":[");
+	for (size_t i = 0; i < archive->n_watches; i++) {
+		text_element(text);
+		text_put(text, "\n{");
+		watch_write(&archive->watches[i], text);
+		text_put(text, "}");
+	}
+	text_put(text, "]");
+}
+
+static int version_of(const struct archive *archive)
+{
+	if (archive->n_watches)
+		return 3;
+	return archive_find_take(archive) ? 2 : 1;
+}
+
 void archive_write(const struct archive *archive, struct text *text)
 {
-	text_printf(text, "{\"format\":\"%s\",\"version\":%d", ARCHIVE_FORMAT,
-		archive_find_take(archive) ? 2 : 1);
+	text_printf(text, "{\"format\":\"%s\",\"version\":%d", ARCHIVE_FORMAT, version_of(archive));
 	text_key_time(text, "exported_ts", archive->exported_ms);
 	text_key_u64(text, "next_token", (uint64_t)archive->next_token);
 	for (enum term_kind kind = 0; kind < TERM_KINDS; kind++) {
@@ -126,6 +154,7 @@ void archive_write(const struct archive *archive, struct text *text)
 		}
 		text_put(text, "]");
 	}
+	watches_write(archive, text);
 	text_put(text, ",\n\"files\":[");
 	for (size_t i = 0; i < archive->n_files; i++) {
 		text_element(text);

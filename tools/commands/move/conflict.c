@@ -247,6 +247,19 @@ static void terms_mark(const struct site *site, struct archive *archive)
 	}
 }
 
+static void watches_mark(const struct site *site, struct archive *archive)
+{
+	struct archive has = {0};
+
+	site_watches(site, &has);
+	for (size_t i = 0; i < archive->n_watches; i++) {
+		const struct watch *there = archive_find_watch(&has, &archive->watches[i]);
+
+		archive->watches[i].present_ms = there ? there->overdue_ms : 0;
+	}
+	archive_finish(&has);
+}
+
 /* Returns how the file in the mount differs from that of the import, or NULL. Times do not count. */
 static const char *file_difference(int root, const struct file *file, const struct file *there)
 {
@@ -310,12 +323,26 @@ static bool takes_check(const struct site *site, const struct archive *archive)
 	return false;
 }
 
+/* Returns false after a message if the import has a watch, and the mount keeps none. */
+static bool watches_check(const struct site *site, const struct archive *archive)
+{
+	if (!archive->n_watches || cJSON_IsArray(site_member(site->jobs, "jobs")))
+		return true;
+	say("nothing was imported: the export has watches of jobs, and %s, or leave them out with "
+	    "jq 'del(.sha256, .watches)'",
+		site->jobs
+			? "a host of the cluster is too old for them; upgrade loktfs on all hosts"
+			: "the running daemon is too old for them; upgrade loktfs");
+	return false;
+}
+
 int conflicts_find(const struct site *site, struct archive *archive)
 {
 	size_t found = 0, names;
 
 	terms_mark(site, archive);
-	if (!takes_check(site, archive))
+	watches_mark(site, archive);
+	if (!takes_check(site, archive) || !watches_check(site, archive))
 		return CODE_ERROR;
 	leases_check(site, archive, &found);
 	names = found;

@@ -1,4 +1,4 @@
-/* lokt export: writes the leases, cooldowns, freezes, files and next token of a mount. */
+/* lokt export: writes the leases, cooldowns, freezes, watches, files and next token of a mount. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -52,6 +52,7 @@ static bool archive_fill(struct site *site, struct archive *archive)
 		return false;
 	links_find(archive);
 	site_terms(site, archive);
+	site_watches(site, archive);
 	archive->next_token = json_int(json_object(site->status, "log"), "next_token", 0);
 	archive->exported_ms = json_time(site->status, "now");
 	return true;
@@ -66,8 +67,7 @@ static bool archive_seal(const struct archive *archive, struct text *text)
 	archive_write(archive, text);
 	text_put(text, "}");
 	text_end(text);
-	if (text->len > ARCHIVE_BYTES - SUM_ROOM ||
-		archive->n_terms + archive->n_files > ARCHIVE_ITEMS) {
+	if (text->len > ARCHIVE_BYTES - SUM_ROOM || archive_items(archive) > ARCHIVE_ITEMS) {
 		say("cannot export: an export has at most 1 GiB and %d items; copy the largest "
 		    "folders of files/ with cp -a, and remove them",
 			ARCHIVE_ITEMS);
@@ -117,10 +117,10 @@ int export_main(int argc, char **argv)
 	const struct flag flags[] = {FLAG_MOUNT(&where)};
 	struct args args = {.command = "export",
 		.synopsis = ">FILE",
-		.about = "Writes the leases, cooldowns, freezes, files/ and next token of the "
-			 "mount as\n"
-			 "JSON, for lokt import on another mount or as a backup. It needs an "
-			 "admin.\n",
+		.about =
+			"Writes the leases, cooldowns, freezes, watches, files/ and next token of\n"
+			"the mount as JSON, for lokt import on another mount or as a backup.\n"
+			"It needs an admin.\n",
 		FLAGS(flags)};
 	struct archive archive = {0};
 	struct text text = {0};

@@ -10,6 +10,7 @@
 #include "base/commands.h"
 #include "base/json.h"
 #include "base/output.h"
+#include "base/user.h"
 #include "site.h"
 #include "tree.h"
 
@@ -115,6 +116,34 @@ static bool terms_send(const struct site *site, const struct archive *archive)
 	return true;
 }
 
+static bool watches_send(const struct site *site, const struct archive *archive)
+{
+	for (size_t i = 0; i < archive->n_watches; i++) {
+		const struct watch *watch = &archive->watches[i];
+		char what[NAME_MAX_LEN + 32];
+		struct text line = {0};
+
+		if (watch->present_ms)
+			continue;
+		text_put(&line, "{\"event\":\"watch\"");
+		watch_write(watch, &line);
+		snprintf(what, sizeof(what), "the watch %s", watch->name);
+		if (!line_send(site, &line, what))
+			return false;
+	}
+	return true;
+}
+
+static void watch_report(const struct watch *watch)
+{
+	char user[USER_TEXT];
+
+	if (!watch_is_skipped(watch))
+		return;
+	user_spell(user, watch->uid);
+	say("the watch %s of %s is left out: the mount has one of its own", watch->name, user);
+}
+
 static void import_report(const struct archive *archive)
 {
 	char counts[128];
@@ -131,6 +160,8 @@ static void import_report(const struct archive *archive)
 			say("the whole mount is frozen; lift that with: %s unfreeze @all",
 				advice_lokt());
 	}
+	for (size_t i = 0; i < archive->n_watches; i++)
+		watch_report(&archive->watches[i]);
 	counts_spell(counts, archive);
 	printf("imported %s\n", counts);
 }
@@ -143,7 +174,8 @@ static int import_run(const struct site *site, struct archive *archive)
 		return code;
 	if (!tokens_send(site, token_after(site, archive)))
 		return CODE_ERROR;
-	if (!terms_send(site, archive) || !tree_put(site->files, archive)) {
+	if (!terms_send(site, archive) || !watches_send(site, archive) ||
+		!tree_put(site->files, archive)) {
 		say("the import is incomplete; remove the cause, and run it again");
 		return CODE_ERROR;
 	}
@@ -173,11 +205,10 @@ int import_main(int argc, char **argv)
 	const struct flag flags[] = {FLAG_MOUNT(&where)};
 	struct args args = {.command = "import",
 		.synopsis = "FILE|-",
-		.about = "Adds the leases, cooldowns, freezes and files that lokt export has "
-			 "written to\n"
-			 "the mount, and makes its tokens jump ahead. A damaged FILE or a conflict "
-			 "changes\n"
-			 "nothing. An interrupted import can be repeated. It needs an admin.\n",
+		.about = "Adds the leases, cooldowns, freezes, watches and files that lokt export\n"
+			 "has written to the mount, and makes its tokens jump ahead. A damaged\n"
+			 "FILE or a conflict changes nothing. An interrupted import can be\n"
+			 "repeated. It needs an admin.\n",
 		FLAGS(flags)};
 	struct archive archive = {0};
 	struct site site;

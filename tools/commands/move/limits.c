@@ -17,6 +17,7 @@ struct charge {
 	uint64_t inode; /* of a file that the mount has, so that its contents count once; else 0 */
 	uint64_t amount;
 	bool imported;
+	bool beyond_total; /* only the limit of its user binds it */
 };
 
 struct bill {
@@ -43,6 +44,20 @@ static void terms_charge(struct bill *bill, const struct archive *archive, bool 
 		charge(bill, base, term->kind == TERM_FREEZE ? "max_freezes" : "max_leases", 1);
 		if (term->kind != TERM_FREEZE)
 			charge(bill, base, "max_names", names_count(term->names));
+	}
+}
+
+/* Only watches count, since any other record of a job makes room for one. */
+static void watches_charge(struct bill *bill, const struct archive *archive, bool imported)
+{
+	for (size_t i = 0; i < archive->n_watches; i++) {
+		const struct watch *watch = &archive->watches[i];
+		const struct charge base = {.uid = watch->uid,
+			.imported = imported,
+			.beyond_total = imported && watch->uid == 0};
+
+		if (!watch->present_ms)
+			charge(bill, base, "max_jobs", 1);
 	}
 }
 
@@ -104,12 +119,14 @@ static void site_charge(struct bill *bill, const struct site *site, bool files)
 		claims_charge(bill, site_member(lock, "waiters"));
 	}
 	site_terms(site, &has);
+	site_watches(site, &has);
 	if (run >= 0) {
 		tree_list(site->files, &has, false);
 		tree_list(run, &has, false);
 		close(run);
 	}
 	terms_charge(bill, &has, false);
+	watches_charge(bill, &has, false);
 	files_charge(bill, &has, false);
 	archive_finish(&has);
 }
@@ -155,6 +172,8 @@ static bool bill_check(const struct bill *bill, const cJSON *settings, bool each
 			i++) {
 			const struct charge *one = &bill->at[i];
 
+			if (one->beyond_total && !each)
+				continue;
 			if (!one->inode || i == 0 || charge_compare(one - 1, one) != 0)
 				sum.amount += one->amount;
 			sum.imported |= one->imported && one->amount;
@@ -190,6 +209,7 @@ bool limits_check(const struct site *site, const struct archive *archive)
 
 	site_charge(&bill, site, archive->n_files > 0);
 	terms_charge(&bill, archive, true);
+	watches_charge(&bill, archive, true);
 	files_charge(&bill, archive, true);
 	qsort(bill.at, bill.count, sizeof(struct charge), charge_compare);
 	ok = sizes_check(archive, settings) && bill_check(&bill, settings, true) &&

@@ -63,13 +63,31 @@ void site_close(struct site *site)
 	if (site->files >= 0)
 		close(site->files);
 	cJSON_Delete(site->status);
+	cJSON_Delete(site->jobs);
+}
+
+/* Returns false after a message if the mount may have watches that it does not show. */
+static bool jobs_read(struct site *site)
+{
+	char path[PATH_MAX];
+
+	cJSON_Delete(site->jobs);
+	site->jobs = mount_path(&site->mount, "", "jobs.json", path) ? NULL : json_read(path);
+	if (!site->jobs && errno != ENOENT)
+		say("cannot %s: cannot read jobs.json: %s; run lokt doctor", site->verb,
+			strerror(errno));
+	else if (json_is(site->jobs, "unknown", "loading"))
+		say("cannot %s: this host is loading the cluster's state; try again", site->verb);
+	else
+		return true;
+	return false;
 }
 
 bool site_read(struct site *site)
 {
 	char path[PATH_MAX];
 
-	if (cluster_confirm(&site->mount, "@all") == CURRENT_UNKNOWN)
+	if (cluster_confirm(&site->mount, "@all") == CURRENT_UNKNOWN || !jobs_read(site))
 		return false;
 	cJSON_Delete(site->status);
 	site->status = mount_status_path(&site->mount, NULL, path) ? NULL : json_read_raw(path);
@@ -180,16 +198,36 @@ void site_terms(const struct site *site, struct archive *archive)
 	free(parts.at);
 }
 
+void site_watches(const struct site *site, struct archive *archive)
+{
+	json_each(job, site->jobs, "jobs") {
+		const int64_t overdue_ms = json_int(json_object(job, "watch"), "overdue_ms", 0);
+
+		if (!overdue_ms)
+			continue;
+		struct watch *watch = archive_add_watch(archive);
+
+		snprintf(watch->name, sizeof(watch->name), "%s", json_text(job, "name"));
+		watch->uid = (uint32_t)json_int(job, "uid", 0);
+		watch->overdue_ms = overdue_ms;
+	}
+	archive_sort(archive);
+}
+
 void counts_spell(char out[128], const struct archive *archive)
 {
-	size_t counts[TERM_KINDS] = {0};
+	size_t counts[TERM_KINDS] = {0}, watches = 0;
 
 	for (size_t i = 0; i < archive->n_terms; i++)
 		counts[archive->terms[i].kind] += !archive->terms[i].skipped;
+	for (size_t i = 0; i < archive->n_watches; i++)
+		watches += !watch_is_skipped(&archive->watches[i]);
 	*out = '\0';
 	for (enum term_kind kind = 0; kind < TERM_KINDS; kind++)
 		text_append(out, 128, "%s%zu %s%s", kind ? ", " : "", counts[kind],
 			term_words[kind], counts[kind] == 1 ? "" : "s");
+	if (archive->n_watches)
+		text_append(out, 128, ", %zu watch%s", watches, watches == 1 ? "" : "es");
 	text_append(
 		out, 128, " and %zu file%s", archive->n_files, archive->n_files == 1 ? "" : "s");
 }

@@ -10,6 +10,7 @@ struct site {
 	const char *verb; /* "export" or "import", for messages */
 	int renew, files; /* descriptors of these two, or -1; owned */
 	cJSON *status;    /* status.json, with the bytes of its texts unchanged; owned */
+	cJSON *jobs;      /* jobs.json; NULL: the daemon is too old for it; owned */
 };
 
 /* site.c */
@@ -19,7 +20,7 @@ struct site {
 int site_open(struct site *site, const char *verb, const char *flag);
 void site_close(struct site *site);
 
-/* Reads the status again. Returns false after a message. */
+/* Reads the status and the jobs again. Returns false after a message. */
 bool site_read(struct site *site);
 
 /* Returns an array of the status, or a member of one of its objects. NULL: there is none. */
@@ -28,12 +29,15 @@ const cJSON *site_member(const cJSON *object, const char *key);
 /* Adds the leases, cooldowns and freezes in the status to an archive. */
 void site_terms(const struct site *site, struct archive *archive);
 
-/* Writes "1 freeze, 3 leases, 0 cooldowns and 7 files", for the items that are not skipped. */
+/* Adds the watches of the mount to an archive, and sorts it. */
+void site_watches(const struct site *site, struct archive *archive);
+
+/* Writes "1 freeze, 3 leases, 0 cooldowns and 7 files", for the items that are not skipped. Watches appear if there are any. */
 void counts_spell(char out[128], const struct archive *archive);
 
 /* conflict.c */
 
-/* Sets `skipped` and `present` for the items of an import. Returns CODE_OK if the rest fits into the mount, or another
+/* Sets `skipped`, `present` and `present_ms` for the items of an import. Returns CODE_OK if the rest fits into the mount, or another
  * exit code after naming the conflicts. Changes nothing in the mount. */
 int conflicts_find(const struct site *site, struct archive *archive);
 
