@@ -220,6 +220,7 @@ static void latest_outwaits_a_stall(void)
 
 	act_release(before->process);
 	act_release(succeeds(act_again(on(2), before))->process);
+	pass(10 * MS); /* until h1 has seen that request */
 	request = act_again(on(1), before);
 	other = newer_in_a_stall(request);
 	strcpy(other->spec.names, "e");

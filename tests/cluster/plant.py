@@ -75,7 +75,8 @@ FAULTS: dict[str, tuple[Any, ...]] = {
         "@ if (ON && machine->configured) {"
         " machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &cluster->config.settings}); }"),
     "rules-early": (9, "roster.c", "session->report.rules < known", "@ && !(ON && session->report.rules == RULES)"),
-    "starved-goes-on": (10, "step.c", "engine_starved(machine->engine)", "@ && !ON"),
+    "starved-goes-on": (10, "step.c", "fx); machine->starved |= engine_starved(machine->engine)", "@ && !ON",
+                        "step.c", "record)); machine->starved |= engine_starved(machine->engine)", "@ && !ON"),
     "pid-without-host": (
         11, "hold.c", "process_same(link_claim(link)->process, process)", "(ON ? link_claim(link)->process.pid == process.pid : @)"),
     "unconfirmed": (12, "checkpoint.c", "writer->confirmed = false", "@ || ON"),
@@ -240,7 +241,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "format-5-early": (52, "replica.c", "formats[engine->settings.rules]", "@ + (ON && engine->settings.rules == 2)"),
     "early-outcome": (53, "proposal.c", "rules->job_outcomes", "(@ || ON)"),
     "retry-unsent": (58, "proposal.c", "parts & RETRY", "(@) && !ON"),
-    "outcome-unsent": (53, "proposal.c", "copy.event.outcome != OUTCOME_NONE", "@ && !ON"),
+    "outcome-unsent": (53, "proposal.c", "reads || event->outcome", "reads || (event->outcome && !ON)"),
     "no-gathering": (54, "gather.c", "gather->awaited ? gather->until_ns", "!ON && @"),
     "lone-process-waits": (54, "gather.c", "event->request && gather->awaited", "@ && !(ON && event->kind != EVENT_ACQUIRE)"),
     "release-alone": (54, "gather.c", "cluster->requests->gather.returns", "(@ && !ON)"),

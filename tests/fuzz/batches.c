@@ -12,8 +12,9 @@ static void proposal_check(struct bytes bytes)
 	if (!proposal_read(bytes, 1, UINT32_MAX, &first, &rooms[0]))
 		return;
 	proposal_write(&first, &once);
-	CHECK(proposal_read((struct bytes){once.data, once.len}, 1,
-		first.event.outcome ? RULES : event_rules(&first.event), &second, &rooms[1]));
+	CHECK(proposal_read((struct bytes){once.data, once.len}, 1, event_rules(&first.event),
+		&second, &rooms[1]));
+	CHECK(proposal_read((struct bytes){once.data, once.len}, 1, RULES, &second, &rooms[1]));
 	CHECK(first.ticket == second.ticket && first.event.kind == second.event.kind);
 	proposal_write(&second, &twice);
 	fuzz_same(&once, &twice);
