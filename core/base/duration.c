@@ -76,7 +76,7 @@ static bool number_read(struct rest *rest, struct number *number)
 	if (!digit_next(rest))
 		return false;
 	for (; digit_next(rest); rest->at++)
-		if (number->whole <= DURATION_MAX_MS) /* else it is too large already */
+		if (number->whole < UINT64_MAX / 10) /* else it is too large already */
 			number->whole = number->whole * 10 + (uint64_t)(*rest->at - '0');
 	if (rest->at == rest->end || *rest->at != '.')
 		return true;
@@ -135,11 +135,11 @@ int duration_parse_up_to(const char *text, size_t len, uint64_t most_ms, uint64_
 
 		if (least == DAY && letter_skip(&rest, 't'))
 			least = 1, below = DAY;
-		if (!number_read(&rest, &number) || number.whole > DURATION_MAX_MS)
+		if (!number_read(&rest, &number))
 			return ERR_INVALID;
 		if (rest.at < rest.end || below != UINT64_MAX || iso)
 			unit = unit_read(&rest, iso ? 1 : SIZE_MAX);
-		if (unit < least || unit >= below)
+		if (unit < least || unit >= below || number.whole > most_ms / unit)
 			return ERR_INVALID;
 		total += number.whole * unit +
 			(number.part * unit + number.scale / 2) / number.scale;
