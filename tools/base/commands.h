@@ -8,6 +8,7 @@ int lock_main(int argc, char **argv);
 int unlock_main(int argc, char **argv);
 int renew_main(int argc, char **argv);
 int status_main(int argc, char **argv);
+int jobs_main(int argc, char **argv);
 int exists_main(int argc, char **argv);
 int wait_main(int argc, char **argv);
 int why_main(int argc, char **argv);

@@ -8,6 +8,7 @@
 
 #include "base/duration.h"
 #include "core/base/outcome.h"
+#include "core/base/spec.h"
 
 /* Appends an option: '@' before the first, ',' before the others. */
 static void option_add(char out[REQUEST_ROOM], const char *format, ...)
@@ -62,4 +63,18 @@ void request_write(const struct request *request, char out[REQUEST_ROOM])
 			outcome_number(request->outcome));
 	if (request->owner && *request->owner)
 		option_add(out, "owner=%s", request->owner);
+	const size_t len = strlen(out);
+
+	if (request->overdue_ms)
+		time_add(out, "overdue", request->overdue_ms);
+	if (strlen(out) > SPEC_MAX)
+		out[len] = '\0';
+}
+
+bool request_has_watch(const struct request *request)
+{
+	char text[REQUEST_ROOM];
+
+	request_write(request, text);
+	return strstr(text, "overdue=");
 }

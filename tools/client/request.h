@@ -14,13 +14,18 @@ struct request {
 	bool thaw; /* wait for a thaw too, in place of failing */
 	bool latest, reenter;
 	int64_t every_ms, retry_ms; /* 0: not said */
+	int64_t overdue_ms;         /* the watch; 0: not said */
 	uint64_t slots;             /* 0: not said */
 	uint64_t take;              /* how many of the slots; 0: not said */
 	uint32_t outcome;           /* for the removal of a lease, as in core/base/outcome.h */
 	const char *owner;          /* the label; NULL or "": the user's name */
 };
 
-/* Writes it as the name of a file under locks/ or leases/. Too long, it is cut: the mount refuses both. */
+/* Writes it as the name of a file under locks/ or leases/. Too long, it is cut: the mount refuses both.
+ * The watch is left out if it does not fit, since a job must not fail for it. */
 void request_write(const struct request *request, char out[REQUEST_ROOM]);
+
+/* Returns true if that text has the watch. */
+bool request_has_watch(const struct request *request);
 
 #endif

@@ -34,18 +34,18 @@ void timed_call_end(pid_t pid)
 }
 
 /* Waits for a process to end. Returns its exit code, which is an errno, or ETIMEDOUT. */
-static int outcome_wait(pid_t pid)
+static int outcome_wait(pid_t pid, int ms)
 {
 	int status;
 
-	if (process_wait(pid, TIMED_CALL_MS, &status))
+	if (process_wait(pid, ms, &status))
 		return WIFEXITED(status) ? WEXITSTATUS(status) : EIO;
 	timed_call_end(pid);
 	return ETIMEDOUT;
 }
 
 /* The other process writes the text to a file without a name. */
-char *timed_call(char *(*act)(const void *data), const void *data)
+char *timed_call_for(int ms, char *(*act)(const void *data), const void *data)
 {
 	const int fd = memfd_create("timed_call", MFD_CLOEXEC);
 	char path[32], *text = NULL;
@@ -59,11 +59,16 @@ char *timed_call(char *(*act)(const void *data), const void *data)
 		text = act(data);
 		_exit(!text || dprintf(fd, "%s", text) < 0 ? errno : 0);
 	}
-	err = pid < 0 ? errno : outcome_wait(pid);
+	err = pid < 0 ? errno : outcome_wait(pid, ms);
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
 	if (err == 0 && !(text = json_slurp(path)))
 		err = errno;
 	close(fd);
 	errno = err;
 	return text;
+}
+
+char *timed_call(char *(*act)(const void *data), const void *data)
+{
+	return timed_call_for(TIMED_CALL_MS, act, data);
 }

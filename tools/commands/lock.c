@@ -27,6 +27,7 @@
 #include "client/request.h"
 #include "client/target.h"
 #include "guard/flags.h"
+#include "overdue.h"
 #include "requeue.h"
 
 /* A hold that only stands in the queue for a lease: over soon, should this process be stopped. */
@@ -131,6 +132,7 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		FLAG_EVERY(request),
 		FLAG_RETRY(request),
 		FLAG_LATEST(request),
+		FLAG_OVERDUE(request, "watch the job; only unlock --exit 0 is a success"),
 		{FLAG("json", FLAG_ON, &wish->json, NULL, "print the lease as JSON")},
 		FLAG_MOUNT(&where),
 	};
@@ -260,6 +262,7 @@ int lock_main(int argc, char **argv)
 	const int64_t asked = monotonic_ms();
 
 	request_adapt(&wish.request);
+	overdue_prepare(&wish.mount, &wish.request, true, wish.quiet);
 	err = acquire_lease(&lease, &wish.mount, &wish.request, DEED_LEASE, wish.quiet);
 	old = err == EINVAL && mount_is_old(&wish.mount);
 	if ((old || err == EOPNOTSUPP) && is_plain(&wish.request))
@@ -267,6 +270,7 @@ int lock_main(int argc, char **argv)
 	else if (old)
 		return refusal_say_old(&wish.mount, wish.request.names);
 	lease_close(&lease);
+	overdue_confirm(&wish.mount, &wish.request, true, err);
 	if (err == EEXIST && !wish.quiet && own_say(&wish))
 		return CODE_HELD;
 	if (err)

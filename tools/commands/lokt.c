@@ -34,6 +34,10 @@ static const struct command {
 		.help = "extend your lease, or the lock that this command runs under",
 		.release = 1},
 	{.name = "status", .run = status_main, .help = "show holders, waiters and freezes"},
+	{.name = "jobs",
+		.run = jobs_main,
+		.help = "show which jobs run, wait, have failed or are overdue",
+		.release = 4},
 	{.name = "exists", .run = exists_main, .help = "exit 0 if a lock is held, 3 if not"},
 	{.name = "wait", .run = wait_main, .help = "wait until nobody holds a lock", .release = 3},
 	{.name = "why",
@@ -87,7 +91,7 @@ static const struct command {
 };
 
 #define COMMANDS (sizeof(commands) / sizeof(commands[0]))
-#define RELEASES 4
+#define RELEASES 5
 
 static void help_print(FILE *stream)
 {

@@ -254,8 +254,7 @@ int refusal_say(
 	return request_explain(mount, deed, &(struct request){.names = names}, err, waited_ms);
 }
 
-/* Whether that errno says that somebody else has the lock, froze it, or took the place in its queue. */
-static bool refusal_is_held(int err)
+bool refusal_is_held(int err)
 {
 	return err == EAGAIN || err == EEXIST || err == EBUSY || err == ETIMEDOUT ||
 		err == EDEADLK || err == ECANCELED;

@@ -11,6 +11,7 @@
 #include "client/name.h"
 #include "client/target.h"
 #include "commands/acquire.h"
+#include "commands/overdue.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "grace.h"
@@ -64,6 +65,7 @@ static int no_fork_check(struct guard *guard, const struct args *args, const cha
 		{guard->reenter, "reenter"},
 		{guard->request.retry_ms != 0, "retry"},
 		{guard->under_lease, "under-lease"},
+		{guard->request.overdue_ms != 0, "overdue-after"},
 	};
 
 	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++)
@@ -90,6 +92,20 @@ static int under_lease_check(const struct guard *guard, const struct args *args)
 			"--%s needs a grant, and --under-lease may run without one; give it to "
 			"lock instead",
 			guard->request.latest ? "latest" : "every");
+	return CODE_OK;
+}
+
+/* A command under another's hold reports no outcome, so its watch would never see a success. */
+static int overdue_check(const struct guard *guard, const struct args *args)
+{
+	if (guard->reenter)
+		return args_refuse(args,
+			"--overdue-after needs an outcome, and --reenter may run without telling "
+			"one; give it to the outer guard instead");
+	if (guard->under_lease)
+		return args_refuse(args,
+			"--overdue-after needs an outcome, and --under-lease may run without "
+			"telling one; give it to lock instead, and unlock with --exit");
 	return CODE_OK;
 }
 
@@ -165,6 +181,8 @@ static bool args_read(struct guard *guard, struct args *args, int argc, char **a
 		*code = guard_check(guard, args);
 	if (*code == CODE_OK && !label_choose(args, guard->owner, guard->label))
 		*code = CODE_USAGE;
+	if (*code == CODE_OK && guard->request.overdue_ms)
+		*code = overdue_check(guard, args);
 	if (*code == CODE_OK && guard->under_lease)
 		*code = under_lease_check(guard, args);
 	return *code == CODE_OK;
@@ -212,6 +230,7 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		FLAG_EVERY(request),
 		FLAG_RETRY(request),
 		FLAG_LATEST(request),
+		FLAG_OVERDUE(request, "watch the job: lokt jobs reports DUR without a success"),
 		FLAG_OWNER(&guard->owner),
 		{FLAG("on-lost", FLAG_TEXT, &guard->on_lost, "WHAT",
 			"when the hold is lost: kill (default), term or warn")},

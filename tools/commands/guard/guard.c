@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "commands/acquire.h"
+#include "commands/overdue.h"
 #include "commands/requeue.h"
 #include "core/base/spec.h"
 #include "base/duration.h"
@@ -162,8 +163,10 @@ int guard_main(int argc, char **argv)
 		code = requeue_find_mount(&guard.mount, guard.where, &guard.request, guard.quiet);
 	if (code != CODE_OK)
 		return code;
+	overdue_prepare(&guard.mount, &guard.request, false, guard.quiet);
 	const int err = guard_take(&guard);
 
+	overdue_confirm(&guard.mount, &guard.request, false, err);
 	if (err)
 		code = guard_refuse(&guard, err, monotonic_ms() - start);
 	else if (guard.no_fork)

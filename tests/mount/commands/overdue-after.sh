@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# --overdue-after of guard and lock sets a watch, also if the request is refused. A job never fails for its watch.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+export LOKT_MOUNT=$M
+. "$lib_tree/tests/harness/terminal.sh" || exit 1
+
+lokt_start max_jobs=9/9
+
+# watched NAME MS
+watched() {
+	same "the watch of $1" "$2" "$(jq '.jobs[0].watch.overdue_ms' "$M/jobs/$1")"
+}
+
+silent() {
+	same "nothing is printed" "" "$(<"$T/said")"
+}
+
+# ---- each kind of request ----
+code 0 guard free --overdue-after 400d -- true
+silent
+watched free $((400 * 86400000))
+code 0 guard free -- true
+watched free $((400 * 86400000))
+code 0 guard a+b --grace 1m --overdue-after 1h -- true
+watched a 3600000
+watched b 3600000
+hold holder busy
+code 0 guard busy -n -q -E 0 --overdue-after 2h -- false
+silent
+watched busy 7200000
+code 2 lock busy --overdue-after 3h
+watched busy 10800000
+code 1 guard busy --slots 2 --overdue-after 4h -- true
+watched busy 14400000
+let_go "$holder"
+
+# ---- a lease tells its outcome only with --exit ----
+code 0 lock lease 1h
+code 0 lock lease 1h --reenter -q --overdue-after 1h
+silent
+watched lease 3600000
+code 0 unlock lease
+code 0 lock lease -q --overdue-after 1h
+told "the last run told no outcome"
+code 0 unlock lease --exit 0
+code 0 lock lease -q --overdue-after 1h
+silent
+
+# ---- what is refused ----
+for flag in -F --reenter --under-lease; do
+	code 64 guard other "$flag" --owner me --overdue-after 1h -- true
+	told "--overdue-after needs"
+done
+code 64 guard other --overdue-after 401d -- true
+told "up to 400 days"
+code 64 lock other --overdue-after 0
+refute "a refused line sets no watch" test -e "$M/jobs/other"
+
+# ---- a terminal learns of a new watch, once ----
+shows 100x20 bash -c '"$0" guard new --overdue-after 26h -- true && "$0" guard new --overdue-after 26h -- true &&
+	"$0" guard quiet -q --overdue-after 26h -- true && "$0" lock leased --owner me --overdue-after 1h' "$LOKT"
+sees '^code 0'
+same "the notices" "lokt: watching new: it is overdue after 26 h without a success
+lokt: to end the watch: lokt jobs --forget new
+lokt: watching leased: it is overdue after 1 h without a success
+lokt: only this counts as a success: lokt unlock leased --exit 0 --owner me
+lokt: to end the watch: lokt jobs --forget leased" "$(screen | grep ^lokt:)"
+
+# ---- the job runs without its watch ----
+printf -v long %0120d 0
+code 7 guard "a$long+b$long" -q --overdue-after 1h -- sh -c 'exit 7'
+told "--overdue-after has no effect: names and options together are limited to 255 bytes"
+code 7 guard ninth+tenth -q --overdue-after 1h -- sh -c 'exit 7'
+told "tenth: --overdue-after has no effect: the mount has no room"
+refute "only the name without a watch has a warning" grep ninth "$T/said"
+watched ninth 3600000

@@ -1,0 +1,93 @@
+/* See records.h. */
+#include "records.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "core/base/scan.h"
+#include "core/base/word.h"
+#include "mount.h"
+#include "remount.h"
+
+#define JOBS_RULES 5 /* the first version of the cluster's rules that has jobs */
+
+cJSON *records_read(const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX];
+	const int err = name ? mount_path(mount, "jobs", name, path)
+			     : mount_path(mount, "", "jobs.json", path);
+
+	return err ? NULL : json_read(path);
+}
+
+bool records_are_offered(const struct mount *mount)
+{
+	char path[PATH_MAX];
+
+	return mount_path(mount, "", "jobs.json", path) != 0 || access(path, F_OK) == 0 ||
+		errno != ENOENT;
+}
+
+static void old_host_spell(char out[RECORDS_TEXT], const cJSON *cluster)
+{
+	const char *name = NULL;
+
+	json_each(host, cluster, "hosts")
+		if (!name && !json_is(host, "state", "gone") &&
+			json_int(host, "rules", 0) < JOBS_RULES)
+			name = json_text(host, "name");
+	snprintf(out, RECORDS_TEXT, "%s%s runs an older loktfs; upgrade all hosts",
+		name ? "host " : "a host of the cluster", name ? name : "");
+}
+
+bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *records,
+	const cJSON *cluster)
+{
+	char root[WORD_QUOTED];
+
+	if (cJSON_IsArray(cJSON_GetObjectItemCaseSensitive(records, "jobs")))
+		return false;
+	if (!records) {
+		strcpy(out, "the daemon of this mount is too old");
+		text_append_whole(out, RECORDS_TEXT, "; upgrade it with: %s --upgrade %s",
+			remount_program(mount->root), word_quote(root, mount->root));
+	} else if (json_is(records, "unknown", "old-host")) {
+		old_host_spell(out, cluster);
+	} else {
+		snprintf(out, RECORDS_TEXT,
+			"this host has not read the cluster's state from etcd yet; run %s doctor",
+			advice_lokt());
+	}
+	return true;
+}
+
+const cJSON *records_find(const cJSON *records, const char *name, int64_t uid)
+{
+	json_each(record, records, "jobs")
+		if (json_is(record, "name", name) && json_int(record, "uid", -1) == uid)
+			return record;
+	return NULL;
+}
+
+int64_t record_time_ms(const cJSON *object, const char *key)
+{
+	char quoted[40];
+
+	snprintf(quoted, sizeof(quoted), "\"%s\"", json_text(object, key));
+	struct scan scan = {.at = quoted, .end = quoted + strlen(quoted)};
+	const int64_t ms = scan_time(&scan);
+
+	return scan.bad ? 0 : ms;
+}
+
+int records_forget(const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX];
+	const int err = mount_path(mount, "jobs", name, path);
+
+	return err == 0 && unlink(path) < 0 ? errno : err;
+}

@@ -1,0 +1,211 @@
+/* lokt jobs: whether all is well. Here: the command line, which rows are shown, and the exit code. */
+#include "base/commands.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/args.h"
+#include "base/output.h"
+#include "client/name.h"
+#include "core/base/spec.h"
+#include "forget.h"
+#include "print.h"
+
+struct question {
+	const char *where;
+	bool all, json, forget, trouble;
+	char **patterns; /* names, and prefixes that end with '*' */
+	int count;
+};
+
+static bool is_prefix(const char *pattern)
+{
+	return *pattern && pattern[strlen(pattern) - 1] == '*';
+}
+
+static bool pattern_matches(const char *pattern, const char *name)
+{
+	if (is_prefix(pattern))
+		return strncmp(pattern, name, strlen(pattern) - 1) == 0;
+	return strcmp(pattern, name) == 0;
+}
+
+/* Returns CODE_OK, or CODE_USAGE after a message. */
+static int pattern_check(const struct args *args, const char *pattern, bool forget)
+{
+	if (!strchr(pattern, '*'))
+		return name_accept(pattern) ? CODE_OK : CODE_USAGE;
+	if (forget)
+		return args_refuse(args, "--forget takes whole names, not '%s'", pattern);
+	const size_t len = strlen(pattern) - 1;
+
+	if (!is_prefix(pattern) || (len > 0 && name_check(pattern, len) != 0))
+		return args_refuse(args,
+			"'%s' is no pattern: only the beginning of a name may have a * after it",
+			pattern);
+	return CODE_OK;
+}
+
+static int question_check(struct question *question, const struct args *args)
+{
+	question->patterns = args->operands;
+	question->count = args->noperands;
+	if (question->forget && (question->all || question->json || question->trouble))
+		return args_refuse(args, "--forget takes only names, and no other flag");
+	if (question->forget && question->count == 0)
+		return args_refuse(args, "missing NAME after --forget");
+	if (question->all && question->trouble)
+		return args_refuse(args, "--trouble checks all watches anyway; leave out --all");
+	for (int i = 0; i < question->count; i++)
+		if (pattern_check(args, question->patterns[i], question->forget) != CODE_OK)
+			return CODE_USAGE;
+	return CODE_OK;
+}
+
+static bool question_parse(struct question *question, int argc, char **argv, int *code)
+{
+	const struct flag flags[] = {
+		{FLAG("all", FLAG_ON, &question->all, NULL,
+			"also show the jobs that have not run for a day")},
+		{FLAG("trouble", FLAG_ON, &question->trouble, NULL,
+			"show only trouble; exit with 2 if there is any, 3 if unknown")},
+		{FLAG("forget", FLAG_ON, &question->forget, NULL,
+			"end the watch of each NAME, and forget its runs")},
+		{FLAG("json", FLAG_ON, &question->json, NULL, "print the rows as JSON")},
+		FLAG_MOUNT(&question->where),
+	};
+	struct args args = {.command = "jobs",
+		.synopsis = "[NAME | 'PREFIX*']… [--all | --trouble] [--json]",
+		.about = "Shows the jobs that are watched, in use or frozen, or ran in the last "
+			 "day.\n"
+			 "guard --overdue-after DUR watches a job. It is in trouble if it has "
+			 "failed\n"
+			 "since its last success, or has had none for DUR. RUNS ends with the "
+			 "newest\n"
+			 "run: a dot succeeded, a cross failed, and ? told no outcome.\n",
+		FLAGS(flags)};
+
+	return args_parse(&args, argc, argv, code) &&
+		(*code = question_check(question, &args)) == CODE_OK;
+}
+
+/* Returns true if a row has a name that matches. With `watched` only a watch counts. */
+static bool rows_match(const struct job_rows *rows, const char *pattern, bool watched)
+{
+	for (const struct job_row *row = rows->all; row < rows->all + rows->count; row++)
+		if ((row->watched || !watched) && pattern_matches(pattern, row->name))
+			return true;
+	return false;
+}
+
+/* Returns true if the question finds something for each operand, or else says which finds nothing. */
+static bool patterns_confirm(const struct question *question, const struct job_rows *rows)
+{
+	bool found = true;
+
+	if (question->trouble && question->count == 0 && !rows_match(rows, "*", true)) {
+		say("no job is watched; add --overdue-after DUR to a job's lokt guard");
+		return false;
+	}
+	for (int i = 0; i < question->count; i++) {
+		const char *pattern = question->patterns[i];
+
+		if (rows_match(rows, pattern, question->trouble))
+			continue;
+		found = false;
+		if (rows_match(rows, pattern, false))
+			say("%s is not watched; add --overdue-after DUR to its lokt guard",
+				pattern);
+		else
+			say("no job matches %s; %s jobs --all lists them", pattern, advice_lokt());
+	}
+	return found;
+}
+
+static bool row_is_asked(const struct question *question, const struct job_row *row)
+{
+	bool asked = question->count == 0;
+
+	for (int i = 0; !asked && i < question->count; i++)
+		asked = pattern_matches(question->patterns[i], row->name);
+	return asked && (row->trouble || !question->trouble);
+}
+
+/* Keeps the rows that are to be shown. Returns how many more --all would show. */
+static size_t rows_select(const struct question *question, struct job_rows *rows)
+{
+	const bool all = question->all || question->count > 0;
+	size_t kept = 0, more = 0;
+
+	for (const struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
+		if (!row_is_asked(question, row))
+			continue;
+		if (all || job_row_is_current(row))
+			rows->all[kept++] = *row;
+		else
+			more++;
+	}
+	rows->count = kept;
+	return more;
+}
+
+static bool board_print(const struct question *question, const struct job_rows *rows, size_t more)
+{
+	if (!job_rows_print(rows))
+		return false;
+	if (rows->count == 0 && question->count == 0 && !question->trouble)
+		puts("no job is watched or in use, or ran in the last day");
+	if (more > 0)
+		printf("%zu more: %s jobs --all\n", more, advice_lokt());
+	return true;
+}
+
+/* Prints the rows. Returns the exit code, which is CODE_ERROR if the board is not known to be right. */
+static int rows_answer(
+	const struct question *question, const struct sample *sample, struct job_rows *rows)
+{
+	const bool found = patterns_confirm(question, rows);
+	const size_t more = rows_select(question, rows);
+
+	if (question->json ? !job_rows_print_json(rows, sample, more)
+			   : !board_print(question, rows, more)) {
+		say("cannot show the jobs: %s", strerror(ENOMEM));
+		return CODE_ERROR;
+	}
+	if (!sample->current)
+		return CODE_ERROR;
+	if (question->trouble && rows->count > 0)
+		return CODE_HELD;
+	return found ? CODE_OK : CODE_NOT_FOUND;
+}
+
+/* A host that is cut off shows its last board, but gives no verdict: another host may have run the jobs since. */
+static int question_answer(const struct question *question)
+{
+	struct job_rows rows = {0};
+	struct sample sample;
+	int code = CODE_ERROR;
+
+	if (sample_take(&sample, question->where) && (sample.current || !question->trouble)) {
+		if (job_rows_make(&rows, sample.records, sample.status))
+			code = rows_answer(question, &sample, &rows);
+		else
+			say("cannot show the jobs: %s", strerror(ENOMEM));
+	}
+	job_rows_finish(&rows);
+	sample_finish(&sample);
+	return output_end(code == CODE_ERROR && question->trouble ? CODE_NOT_FOUND : code);
+}
+
+int jobs_main(int argc, char **argv)
+{
+	struct question question = {0};
+	int code;
+
+	if (!question_parse(&question, argc, argv, &code))
+		return code;
+	if (question.forget)
+		return jobs_forget(question.where, question.patterns, question.count);
+	return question_answer(&question);
+}

@@ -1,0 +1,180 @@
+/* See print.h. */
+#include "print.h"
+
+#include <locale.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/json.h"
+#include "base/moment.h"
+#include "base/output.h"
+#include "base/statusline.h"
+#include "base/table.h"
+#include "words.h"
+
+enum { COLUMN_JOB, COLUMN_STATE, COLUMN_RUNS, COLUMN_LAST_OK, COLUMN_NOW, COLUMNS };
+
+#define GAPS (2 * (COLUMNS - 1))
+#define RUNS_LEAST 4 /* as wide as its head */
+
+static const struct column columns[COLUMNS] = {
+	[COLUMN_JOB] = {.head = "JOB"},
+	[COLUMN_STATE] = {.head = "STATE"},
+	[COLUMN_RUNS] = {.head = "RUNS", .rank = 3},
+	[COLUMN_LAST_OK] = {.head = "LAST OK", .rank = 2},
+	[COLUMN_NOW] = {.head = "NOW", .rank = 1, .cut = 28},
+};
+
+/* ---- the table ---- */
+
+/* Returns how many runs each row shows. On a terminal the oldest make room for the texts of the rows in trouble. */
+static size_t runs_fit(const struct job_rows *rows, const struct job_words words[])
+{
+	size_t title = 0, state = 0, last_ok = strlen("LAST OK"), now = 0;
+	const size_t room = output_width();
+
+	if (room == 0)
+		return JOB_TEXT;
+	setlocale(LC_CTYPE, "C.UTF-8"); /* as table_print() does */
+	for (size_t i = 0; i < rows->count; i++) {
+		const size_t wanted = text_width(words[i].now);
+
+		title = MAX(title, text_width(words[i].title));
+		state = MAX(state, strlen(words[i].state));
+		last_ok = MAX(last_ok, strlen(words[i].last_ok));
+		now = MAX(
+			now, rows->all[i].trouble ? wanted : MIN(wanted, columns[COLUMN_NOW].cut));
+	}
+	const size_t others = title + state + last_ok + now + GAPS;
+
+	return room > others + RUNS_LEAST ? room - others : RUNS_LEAST;
+}
+
+static const char *run_mark(char run, bool utf8)
+{
+	if (run == 's')
+		return utf8 ? "·" : ".";
+	if (run == 'f')
+		return utf8 ? "✗" : "x";
+	return "?";
+}
+
+static void runs_spell(char out[JOB_TEXT], const char *runs, size_t most, bool utf8)
+{
+	*out = '\0';
+	for (runs += strlen(runs) - MIN(strlen(runs), most); *runs; runs++)
+		text_append_whole(out, JOB_TEXT, "%s", run_mark(*runs, utf8));
+}
+
+static const char *state_style(const struct job_row *row)
+{
+	if (row->trouble)
+		return BOLD ";" RED;
+	switch (row->health) {
+	case HEALTH_OK: return GREEN;
+	case HEALTH_EXCUSED: return CYAN;
+	case HEALTH_FAILED: return YELLOW;
+	default: return DIM;
+	}
+}
+
+static void row_add(struct table *table, const struct job_row *row, const struct job_words *words,
+	const char *runs)
+{
+	table_row(table);
+	table_cell(table, COLUMN_JOB, words->title, row->trouble ? BOLD : NULL);
+	table_cell(table, COLUMN_STATE, words->state, state_style(row));
+	if (*runs)
+		table_cell(table, COLUMN_RUNS, runs, NULL);
+	table_cell(table, COLUMN_LAST_OK, words->last_ok, row->success_ms ? NULL : DIM);
+	if (*words->now)
+		table_cell(table, COLUMN_NOW, words->now, NULL);
+}
+
+bool job_rows_print(const struct job_rows *rows)
+{
+	struct job_words *words = calloc(rows->count + 1, sizeof(*words));
+	const bool utf8 = output_is_utf8();
+	char runs[JOB_TEXT];
+	struct table table;
+
+	if (!words)
+		return false;
+	for (size_t i = 0; i < rows->count; i++)
+		job_words_make(&words[i], &rows->all[i]);
+	const size_t most = runs_fit(rows, words);
+
+	table_init(&table, columns, COLUMNS);
+	for (size_t i = 0; i < rows->count; i++) {
+		runs_spell(runs, rows->all[i].runs, most, utf8);
+		row_add(&table, &rows->all[i], &words[i], runs);
+	}
+	const bool whole = !table.failed;
+
+	if (whole && rows->count > 0)
+		table_print(&table, output_colour(stdout));
+	table_finish(&table);
+	free(words);
+	return whole;
+}
+
+/* ---- JSON ---- */
+
+/* Adds a text, or null for NULL. */
+static bool text_add(cJSON *object, const char *key, const char *text)
+{
+	return text ? cJSON_AddStringToObject(object, key, text)
+		    : cJSON_AddNullToObject(object, key);
+}
+
+/* Adds a copy of a member of a record, or null if it has none. */
+static bool member_copy(cJSON *object, const cJSON *record, const char *key)
+{
+	const cJSON *member = cJSON_GetObjectItemCaseSensitive(record, key);
+
+	return member ? cJSON_AddItemToObject(object, key, cJSON_Duplicate(member, true))
+		      : cJSON_AddNullToObject(object, key) != NULL;
+}
+
+static bool row_write(cJSON *array, const struct job_row *row)
+{
+	cJSON *item = cJSON_CreateObject();
+	char success[MOMENT_STAMP];
+	struct job_words words;
+
+	job_words_make(&words, row);
+	moment_stamp(success, row->success_ms);
+	return cJSON_AddItemToArray(array, item) && text_add(item, "name", row->name) &&
+		member_copy(item, row->record, "uid") &&
+		cJSON_AddBoolToObject(item, "trouble", row->trouble) &&
+		text_add(item, "state", health_word(row->health)) &&
+		text_add(item, "cause", words.cause) && text_add(item, "detail", words.now) &&
+		text_add(item, "runs", row->runs) && member_copy(item, row->record, "failures") &&
+		text_add(item, "last_success_ts", row->success_ms ? success : NULL) &&
+		member_copy(item, row->record, "last") && member_copy(item, row->record, "watch") &&
+		cJSON_AddNumberToObject(item, "holders", json_count(row->lock, "holders")) &&
+		cJSON_AddNumberToObject(item, "waiters", json_count(row->lock, "waiters")) &&
+		cJSON_AddBoolToObject(item, "frozen", row->freeze != NULL);
+}
+
+bool job_rows_print_json(const struct job_rows *rows, const struct sample *sample, size_t more)
+{
+	cJSON *all = cJSON_CreateObject();
+	bool whole = member_copy(all, sample->records, "now") &&
+		cJSON_AddBoolToObject(all, "current", sample->current) &&
+		cJSON_AddNumberToObject(all, "more", (double)more);
+	cJSON *array = cJSON_AddArrayToObject(all, "jobs");
+
+	for (size_t i = 0; whole && i < rows->count; i++)
+		whole = row_write(array, &rows->all[i]);
+	char *text = whole && array ? cJSON_PrintUnformatted(all) : NULL;
+
+	whole = text != NULL;
+	if (whole)
+		puts(text);
+	cJSON_free(text);
+	cJSON_Delete(all);
+	return whole;
+}

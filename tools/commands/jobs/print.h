@@ -1,0 +1,14 @@
+/* The board as a table, and as JSON. Both functions return false without memory. */
+#ifndef TOOLS_JOBS_PRINT_H
+#define TOOLS_JOBS_PRINT_H
+
+#include "rows.h"
+#include "sample.h"
+
+/* Prints nothing if there are no rows. */
+bool job_rows_print(const struct job_rows *rows);
+
+/* `more` is the number of rows that only --all shows. */
+bool job_rows_print_json(const struct job_rows *rows, const struct sample *sample, size_t more);
+
+#endif

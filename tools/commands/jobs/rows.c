@@ -1,0 +1,180 @@
+/* See rows.h. */
+#include "rows.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/json.h"
+#include "base/spelling.h"
+#include "client/records.h"
+
+#define CURRENT_MS (24LL * 3600 * 1000)
+
+static int64_t record_end_ms(const cJSON *record)
+{
+	return record_time_ms(json_object(record, "last"), "ended_ts");
+}
+
+static enum health health_of(const cJSON *record)
+{
+	const cJSON *watch = json_object(record, "watch"), *last = json_object(record, "last");
+
+	if (!record)
+		return HEALTH_NONE;
+	if (json_true(watch, "overdue") && !json_true(watch, "excused"))
+		return HEALTH_OVERDUE;
+	if (json_int(record, "failures", 0) > 0)
+		return HEALTH_FAILED;
+	if (json_true(watch, "excused"))
+		return HEALTH_EXCUSED;
+	if (!last)
+		return HEALTH_NEW;
+	return json_is(last, "result", "ok") ? HEALTH_OK : HEALTH_UNTOLD;
+}
+
+/* `record` may be NULL. */
+static struct job_row row_of(const char *name, const cJSON *record)
+{
+	return (struct job_row){.name = name,
+		.record = record,
+		.runs = json_text(record, "runs"),
+		.success_ms = record_time_ms(record, "last_success_ts"),
+		.health = health_of(record),
+		.watched = json_object(record, "watch"),
+		.trouble = json_true(record, "trouble")};
+}
+
+/* Makes the one row of the records from `first` up to `end`, which have no watch. The runs of several users cannot be put in
+ * order, so the row then has only the last. */
+static struct job_row row_merge(const cJSON *first, const cJSON *end)
+{
+	const cJSON *latest = first;
+	int64_t success_ms = 0;
+
+	for (const cJSON *record = first; record != end; record = record->next) {
+		if (record_end_ms(record) > record_end_ms(latest))
+			latest = record;
+		success_ms = MAX(success_ms, record_time_ms(record, "last_success_ts"));
+	}
+	struct job_row row = row_of(json_text(first, "name"), latest);
+
+	row.success_ms = success_ms;
+	if (first->next != end && *row.runs)
+		row.runs += strlen(row.runs) - 1;
+	return row;
+}
+
+/* Adds the rows of the name of `first`. Its records follow each other. Returns the first record of the next name. */
+static const cJSON *name_add(struct job_rows *rows, const cJSON *first)
+{
+	const char *name = json_text(first, "name");
+	const size_t before = rows->count;
+	const cJSON *end = first;
+
+	do {
+		if (json_object(end, "watch"))
+			rows->all[rows->count++] = row_of(name, end);
+		end = end->next;
+	} while (json_is(end, "name", name));
+	if (rows->count == before)
+		rows->all[rows->count++] = row_merge(first, end);
+	for (size_t i = before; i < rows->count; i++)
+		rows->all[i].ambiguous = first->next != end;
+	return end;
+}
+
+static int name_compare(const void *left, const void *right)
+{
+	const struct job_row *a = left, *b = right;
+
+	return strcmp(a->name, b->name);
+}
+
+/* Gives a lock to the rows of its name, or adds a row for it. The first `sorted` rows are in the order of their names. */
+static void lock_add(struct job_rows *rows, size_t sorted, const cJSON *lock)
+{
+	const struct job_row key = row_of(json_text(lock, "name"), NULL);
+	struct job_row *row = bsearch(&key, rows->all, sorted, sizeof(key), name_compare);
+
+	if (!row) {
+		rows->all[rows->count] = key;
+		rows->all[rows->count++].lock = lock;
+		return;
+	}
+	while (row > rows->all && name_compare(row - 1, &key) == 0)
+		row--;
+	for (; row < rows->all + sorted && name_compare(row, &key) == 0; row++)
+		row->lock = lock;
+}
+
+static const cJSON *mount_freeze(const cJSON *status)
+{
+	json_each(freeze, status, "freezes")
+		if (json_is(freeze, "name", "@all"))
+			return freeze;
+	return NULL;
+}
+
+static int row_rank(const struct job_row *row)
+{
+	if (row->trouble)
+		return row->health == HEALTH_OVERDUE ? 0 : 1;
+	return row->health == HEALTH_FAILED ? 2 : 3;
+}
+
+static int row_compare(const void *left, const void *right)
+{
+	const struct job_row *a = left, *b = right;
+	const int64_t a_uid = json_int(a->record, "uid", 0), b_uid = json_int(b->record, "uid", 0);
+
+	if (row_rank(a) != row_rank(b))
+		return row_rank(a) - row_rank(b);
+	return name_compare(a, b) ? name_compare(a, b) : (a_uid > b_uid) - (a_uid < b_uid);
+}
+
+bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *status)
+{
+	const size_t most =
+		(size_t)json_count(records, "jobs") + (size_t)json_count(status, "locks");
+	const cJSON *record = cJSON_GetArrayItem(cJSON_GetObjectItem(records, "jobs"), 0);
+	const cJSON *whole = mount_freeze(status);
+	const int64_t now_ms = record_time_ms(records, "now");
+
+	*rows = (struct job_rows){.all = calloc(most + 1, sizeof(*rows->all))};
+	if (!rows->all)
+		return false;
+	while (record)
+		record = name_add(rows, record);
+	const size_t sorted = rows->count;
+
+	qsort(rows->all, sorted, sizeof(*rows->all), name_compare);
+	json_each(lock, status, "locks")
+		if (!spelling_is_path(json_text(lock, "name")))
+			lock_add(rows, sorted, lock);
+	assert(rows->count <= most);
+	for (struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
+		const cJSON *own = json_object(row->lock, "freeze");
+
+		row->freeze = own ? own : whole;
+		row->now_ms = now_ms;
+	}
+	qsort(rows->all, rows->count, sizeof(*rows->all), row_compare);
+	return true;
+}
+
+void job_rows_finish(struct job_rows *rows)
+{
+	free(rows->all);
+	*rows = (struct job_rows){0};
+}
+
+bool job_row_is_current(const struct job_row *row)
+{
+	const bool frozen = json_is(row->freeze, "name", row->name);
+	const bool used = json_count(row->lock, "holders") + json_count(row->lock, "waiters") > 0;
+
+	return row->watched || used || frozen ||
+		row->now_ms - record_end_ms(row->record) <= CURRENT_MS;
+}

@@ -1,0 +1,50 @@
+/* The rows of the board, from jobs.json and status.json. Start reading the command here. This file decides which rows there
+ * are and how each job stands, words.h has their texts, and jobs.c prints them. Neither of the first two uses the mount. */
+#ifndef TOOLS_JOBS_ROWS_H
+#define TOOLS_JOBS_ROWS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cjson/cJSON.h>
+
+enum health {
+	HEALTH_OVERDUE, /* watched, and too long without a success; its last run may have failed too */
+	HEALTH_FAILED,  /* a run has failed since the last success */
+	HEALTH_EXCUSED, /* overdue during a freeze that excuses it */
+	HEALTH_OK,      /* the last run succeeded */
+	HEALTH_UNTOLD,  /* the last run told no outcome */
+	HEALTH_NEW,     /* watched, and no run has ended yet */
+	HEALTH_NONE,    /* the name has no record */
+};
+
+/* One user's watch of a name, or else a name that nobody watches. Its pointers lead into the two files. */
+struct job_row {
+	const char *name;
+	const cJSON *record; /* of the watch, or else of the user who ran last; NULL: none */
+	const cJSON *lock;   /* in the status; NULL if the name is not in use */
+	const cJSON *freeze; /* of the name, or else of the whole mount; NULL: none */
+	const char *runs;    /* oldest first: s succeeded, f failed, u told no outcome */
+	int64_t success_ms;  /* when the last success ended, since 1970; 0: never */
+	int64_t now_ms;      /* the mount's time */
+	enum health health;
+	bool watched, trouble;
+	bool ambiguous; /* other users have records of this name too */
+};
+
+struct job_rows {
+	struct job_row *all; /* trouble first, then other failures; each part by name */
+	size_t count;
+};
+
+/* Makes the rows of all names. `records` is jobs.json, and `status` is status.json. Both must outlive the rows. Returns
+ * false without memory. Call job_rows_finish() in either case. */
+bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *status);
+
+void job_rows_finish(struct job_rows *rows);
+
+/* Returns true if the name is watched, in use or frozen, or ran in the last day. */
+bool job_row_is_current(const struct job_row *row);
+
+#endif

@@ -1,0 +1,20 @@
+/* Reads the two files of the board. Another process does that, since a check for trouble must not hang with its mount. */
+#ifndef TOOLS_JOBS_SAMPLE_H
+#define TOOLS_JOBS_SAMPLE_H
+
+#include <stdbool.h>
+
+#include <cjson/cJSON.h>
+
+struct sample {
+	cJSON *status, *records; /* status.json and jobs.json; owned */
+	bool current;            /* false: this host is cut off, and shows its last state */
+};
+
+/* Finds the mount (`where`: --mount) and reads it. Returns false, after a message, if the mount is down, stuck, loading or
+ * too old. A sample that is not current has had a message too. Call sample_finish() in either case. */
+bool sample_take(struct sample *sample, const char *where);
+
+void sample_finish(struct sample *sample);
+
+#endif

@@ -1,0 +1,22 @@
+/* The texts of a row of the board. They are safe to print, and only a user's own words in them go beyond ASCII. */
+#ifndef TOOLS_JOBS_WORDS_H
+#define TOOLS_JOBS_WORDS_H
+
+#include "rows.h"
+
+#define JOB_TEXT 384 /* room for each text */
+
+struct job_words {
+	char title[JOB_TEXT];   /* "backup", or "backup (root)" */
+	char state[JOB_TEXT];   /* "overdue 3h", "failed (3)", "ok" */
+	char last_ok[JOB_TEXT]; /* "29h ago", "never", or "-" without a record */
+	char now[JOB_TEXT];     /* why it is overdue, or else how it failed and who uses the name */
+	const char *cause;      /* why it is overdue, as one word for programs; NULL if it is not */
+};
+
+void job_words_make(struct job_words *words, const struct job_row *row);
+
+/* Returns the word for programs: "overdue", "failed", "excused", "ok", "untold", "new" or "none". */
+const char *health_word(enum health health);
+
+#endif
