@@ -43,6 +43,10 @@ static const char *const contradictions[] = {
 	ACQUIRE(A126 "+" B128 "b", "2"),
 	ACQUIRE(A126 "+b+" B128, "2"),
 	ACQUIRE("caf\\u00c3\\u00a9", "2"),
+	/* a watch without a time or a name, and a run of no name */
+	"{\"event\":\"watch\",\"name\":\"free\"," HOLD "}",
+	"{\"event\":\"watch\",\"name\":\"a/b\",\"overdue_ms\":1," HOLD "}",
+	"{\"event\":\"release\",\"name\":\"a/b\",\"token\":1,\"exit\":0," HOLD "}",
 	/* a take that no pool has, or other numbers than it takes */
 	GRANT("\"name\":\"free\",\"take\":2", "2"),
 	GRANT("\"name\":\"free\",\"slots\":2,\"take\":3", "2"),

@@ -257,9 +257,31 @@ static void take_and_outcomes_need_the_third_rules(void)
 	world_destroy(w);
 }
 
+#define WATCH "\"event\":\"watch\",\"uid\":1001,\"overdue_ms\":"
+
+static void a_watch_is_imported_once(void)
+{
+	static const char line[] = "{" WATCH "1,\"name\":\"a\"}";
+	struct world *w = world_limited(LIMIT_JOBS, 1, 4);
+
+	CHECK_EQUAL(import_rules(&(struct event){.line = line, .line_len = strlen(line)}), 5);
+	CHECK_EQUAL(imports(w, "root", WATCH "0,\"name\":\"a\"", 0), ERR_INVALID);
+	CHECK_EQUAL(imports(w, "root", WATCH "34560000001,\"name\":\"a\"", 0), ERR_INVALID);
+	CHECK_EQUAL(imports(w, "root", WATCH "1,\"names\":[\"a\",\"b\"]", 0), ERR_INVALID);
+	CHECK_EQUAL(imports(w, "root", WATCH "34560000000,\"name\":\"a\"", 0), OK);
+	CHECK_EQUAL(imports(w, "root", WATCH "7,\"name\":\"a\"", 0), OK);
+	CHECK_EQUAL(imports(w, "root", WATCH "7,\"name\":\"b\"", 0), ERR_LIMIT);
+	CHECK(log_has(w, "\"overdue_ms\":34560000000") && !log_has(w, "\"overdue_ms\":7"));
+	w->settings.rules = 4;
+	world_configure(w);
+	CHECK_EQUAL(imports(w, "root", WATCH "7,\"name\":\"a\"", 0), ERR_INVALID);
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
+		{"a watch is imported once", a_watch_is_imported_once},
 		{"take and outcomes need the third rules", take_and_outcomes_need_the_third_rules},
 		{"tokens only jump ahead", tokens_only_jump_ahead},
 		{"a lease keeps its user, token and end", a_lease_keeps_its_user_token_and_end},

@@ -229,7 +229,7 @@ static void settings(void)
 		"\"host\":\"box\",\"pid\":0,\"settings\":{\"rules\":5,\"deadlock_timeout\":"
 		"\"500ms\",\"max_holds\":\"16384/65536\"}}\n"
 		"{\"seq\":3,\"ts\":\"2026-01-28T20:15:12.123Z\",\"event\":\"checkpoint\","
-		"\"format\":6,\"uid\":0,\"host\":\"box\",\"pid\":0,\"next_token\":1,"
+		"\"format\":7,\"uid\":0,\"host\":\"box\",\"pid\":0,\"next_token\":1,"
 		"\"token_limit\":1000001,\"settings\":{\"rules\":5,\"deadlock_timeout\":\"500ms\","
 		"\"max_holds\":\"16384/65536\"},\"holds\":[],\"freezes\":[]}\n");
 	world_destroy(w);
@@ -248,7 +248,7 @@ static void a_checkpoint(void)
 	world_checkpoint(w);
 	expect_lines(w, w->journal.checkpoint,
 		"{\"seq\":6,\"ts\":\"2026-01-28T20:15:12.223Z\",\"event\":\"checkpoint\","
-		"\"format\":6,\"uid\":0,"
+		"\"format\":7,\"uid\":0,"
 		"\"host\":\"box\",\"pid\":0,\"next_token\":3,\"token_limit\":1000003,"
 		"\"settings\":{\"rules\":5},\"holds\":["
 		"{\"ts\":\"2026-01-28T20:15:12.123Z\",\"name\":\"deploy\",\"token\":1,\"owner\":"
@@ -277,7 +277,7 @@ static void a_checkpoint_of_it_all(void)
 	world_checkpoint(w);
 	expect_lines(w, w->journal.checkpoint,
 		"{\"seq\":6,\"ts\":\"2026-01-28T20:15:13.123Z\",\"event\":\"checkpoint\","
-		"\"format\":6,"
+		"\"format\":7,"
 		"\"uid\":0,\"host\":\"box\",\"pid\":0,\"next_token\":4,\"token_limit\":1000004,"
 		"\"settings\":{\"rules\":5},\"holds\":[{\"ts\":\"2026-01-28T20:15:12.123Z\","
 		"\"names\":[\"a\",\"b\"],"

@@ -3,7 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/state/job.h"
 #include "core/view/obstacle.h"
+#include "harness/deed.h"
 #include "harness/model.h"
 
 #define STEPS 10000
@@ -103,6 +105,27 @@ static void check_stages(const struct world *w, const struct model *model)
 	CHECK_EQUAL(engine_totals(w->engine).waiters, waiters);
 }
 
+static void check_jobs(const struct world *w, const struct model *model)
+{
+	int count = 0;
+
+	for (const struct job *job = NULL; (job = job_after(w->engine, NULL, job));)
+		count++;
+	CHECK_EQUAL(count, model->n_memories);
+	for (const struct memory *m = model->memories; m < model->memories + count; m++) {
+		const char name[] = {'l', 'o', 'c', 'k', (char)('0' + m->name), '\0'};
+		char owner[OWNER_MAX + 1];
+		const struct job *job = job_find(w->engine, name, actor_of(m->who, owner).uid);
+
+		CHECK(job);
+		CHECK_STRING(job->past.runs, m->runs);
+		CHECK_EQUAL(job->past.failures, m->failures);
+		CHECK_EQUAL(job->past.success_ms, m->success_ms);
+		CHECK_EQUAL(job->overdue_ms, m->overdue_ms);
+		CHECK_EQUAL(job->changed_ms, m->changed_ms);
+	}
+}
+
 /* The daemon comes again, or the machine, whose clocks then begin at nothing. */
 static void restart(struct world *w, struct model *model, uint64_t dice)
 {
@@ -121,12 +144,13 @@ static void restart(struct world *w, struct model *model, uint64_t dice)
 static void live(uint64_t seed)
 {
 	struct model *model = malloc(sizeof(*model));
-	struct world *w = world_create();
+	struct world *w = world_limited(LIMIT_JOBS, MODEL_JOBS_OF_USER, MODEL_JOBS_OF_ALL);
 	struct life life = {.seed = seed};
 	uint64_t highest = 0;
 
 	CHECK(model);
 	model_init(model);
+	model->epoch_ms = w->now.wall_ms;
 	for (int i = 0; i < STEPS; i++) {
 		struct act act = life_choose(&life, w);
 		size_t before = answered(w);
@@ -136,11 +160,13 @@ static void live(uint64_t seed)
 		check_answers(w, model, before);
 		check_tokens(w, model, &highest);
 		check_stages(w, model);
+		check_jobs(w, model);
 		if (i % 400 == 399) {
 			restart(w, model, check_random(&life.seed));
 			check_stages(w, model);
 		}
 	}
+	CHECK(model->evictions > 20);
 	world_destroy(w);
 	free(model);
 }

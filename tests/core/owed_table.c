@@ -28,6 +28,8 @@ static const struct {
 	[RECORD_IMPORT] = {true, false, true, true},
 	[RECORD_COOLDOWN_IMPORT] = {true, false, true, true},
 	[RECORD_TOKEN_JUMP] = {true, false, true, true},
+	[RECORD_WATCH] = {true, false, true, true},
+	[RECORD_JOB_FORGET] = {true, false, true, true},
 	[RECORD_CREATE] = {true, true, false, false},
 	[RECORD_LINK] = {true, true, false, false},
 	[RECORD_REMOVE] = {true, true, false, false},

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/view/jobs.h"
 #include "harness/any_lock.h"
 #include "harness/life.h"
 
@@ -44,6 +45,8 @@ static struct world *bounded(void)
 	w->settings.limits.user[LIMIT_WAITERS] = 4;
 	w->settings.limits.user[LIMIT_LEASES] = 2;
 	w->settings.limits.total[LIMIT_FREEZES] = 3;
+	w->settings.limits.user[LIMIT_JOBS] = 4;
+	w->settings.limits.total[LIMIT_JOBS] = 18;
 	world_configure(w);
 	return w;
 }
@@ -125,6 +128,15 @@ static struct engine *recovered(struct world *w, size_t from)
 	return engine;
 }
 
+static struct text jobs_of(const struct world *w, const struct engine *engine)
+{
+	const struct view view = world_view(w, engine);
+	struct text text = {0};
+
+	view_jobs(&view, NULL, &text);
+	return text;
+}
+
 static void every_checkpoint_leads_to_the_same_end(void)
 {
 	for (uint64_t seed = 10; seed < 10 + lives; seed++) {
@@ -139,13 +151,17 @@ static void every_checkpoint_leads_to_the_same_end(void)
 		takes(w, "erin", "f+g@slots=2,every=1h", "1h");
 		free(settled_picture(w));
 		char *views = world_views(w, w->engine), *whole = NULL;
+		struct text jobs = jobs_of(w, w->engine);
 
 		for (size_t i = 0; i < run.count; i++) {
 			size_t from = i ? run.checkpoints[i] : 0;
 			struct engine *engine = recovered(w, from);
 			char *picture = world_picture(w, engine), *again = world_views(w, engine);
+			struct text same = jobs_of(w, engine);
 
 			CHECK_STRING(again, views);
+			check_same(&same, &jobs);
+			text_finish(&same);
 			if (whole)
 				CHECK_STRING(picture, whole);
 			else
@@ -155,6 +171,7 @@ static void every_checkpoint_leads_to_the_same_end(void)
 			engine_destroy(engine);
 		}
 		CHECK(run.count > CHECKPOINTS / 2 && engine_totals(w->engine).holders >= 4);
+		text_finish(&jobs);
 		free(views);
 		free(whole);
 		world_destroy(w);
@@ -175,6 +192,7 @@ static void a_life_is_full(void)
 	CHECK(counters->grants > 100 && counters->expired > 10 && counters->pruned > 10);
 	CHECK(log_has(run.world, "cooldown-end") && log_has(run.world, "cooldown-break"));
 	CHECK(log_has(run.world, "slot_list"));
+	CHECK(log_has(run.world, "\"watch\"") && log_has(run.world, "job-forget"));
 	world_destroy(run.world);
 }
 

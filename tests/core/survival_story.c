@@ -301,7 +301,8 @@ static void what_is_known_of_a_hold(void)
 static struct world *live(uint64_t seed, uint64_t often)
 {
 	struct world *w = world_create();
-	struct life life = {.seed = seed};
+	/* After a crash a waiter asks for its watch again, even if that was changed meanwhile. */
+	struct life life = {.seed = seed, .watchless = true};
 
 	for (int i = 0; i < 2000; i++) {
 		struct act act = life_choose(&life, w);

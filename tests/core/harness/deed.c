@@ -199,6 +199,14 @@ uint64_t unfreezes(struct world *world, const char *who, const char *name)
 	return asks(world, &event, who, name);
 }
 
+uint64_t forgets(struct world *world, const char *who, const char *name)
+{
+	struct event event = {.kind = EVENT_FORGET};
+
+	tell(world, "%s > forget %s", who, name);
+	return asks(world, &event, who, name);
+}
+
 void reports(struct world *world, uint64_t id, uint32_t outcome)
 {
 	world->requests[id - 1].outcome = outcome;

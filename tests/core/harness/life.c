@@ -212,6 +212,22 @@ static void break_choose(struct life *life, const struct world *world, struct ac
 		act->spec[5] = '\0'; /* one of its names is enough */
 }
 
+/* Lets some threads ask for a watch, and turns some thaws into the end of a record. A thread always asks for the same watch,
+ * so that it is recognized when it comes back. */
+static void job_choose(struct act *act)
+{
+	const char last = act->who[strlen(act->who) - 1];
+	const size_t len = strlen(act->spec);
+
+	if ((act->kind == ACT_OPEN || act->kind == ACT_TAKE) && (last == '1' || last == '2') &&
+		!strstr(act->spec, "overdue"))
+		snprintf(act->spec + len, SPEC_ROOM - len, "%coverdue=%cs",
+			strchr(act->spec, '@') ? ',' : '@', last);
+	if ((act->kind == ACT_UNFREEZE || act->kind == ACT_REOPEN) && act->ms % 2 &&
+		!strchr(act->spec, '@') && !strchr(act->spec, '+'))
+		act->kind = ACT_FORGET;
+}
+
 struct act life_choose(struct life *life, const struct world *world)
 {
 	struct act act = {.kind = kind_choose(life, world)};
@@ -249,6 +265,8 @@ struct act life_choose(struct life *life, const struct world *world)
 	case ACT_SUSPEND: act.ms *= 20; break;
 	default: break;
 	}
+	if (!life->watchless)
+		job_choose(&act);
 	return act;
 }
 
@@ -284,6 +302,7 @@ void life_do(struct world *world, const struct act *act)
 	case ACT_REMOVE: lease_remove(world, act); break;
 	case ACT_FREEZE: freezes(world, act->who, act->spec, act->ttl); break;
 	case ACT_UNFREEZE: unfreezes(world, act->who, act->spec); break;
+	case ACT_FORGET: forgets(world, act->who, act->spec); break;
 	case ACT_ADVANCE: advance(world, act->ms); break;
 	case ACT_STALL: stall(world, act->ms); break;
 	case ACT_SUSPEND: suspended(world, act->ms); break;

@@ -20,6 +20,7 @@ enum act_kind {
 	ACT_REMOVE,
 	ACT_FREEZE,
 	ACT_UNFREEZE,
+	ACT_FORGET,
 	ACT_ADVANCE, /* from here on time passes */
 	ACT_STALL,
 	ACT_SUSPEND,
@@ -40,6 +41,7 @@ struct act {
 struct life {
 	uint64_t seed;
 	uint64_t again; /* the request that was interrupted last; 0: none */
+	bool watchless; /* no request has `overdue`, and no record is forgotten */
 };
 
 /* What is done next: something that the kernel could do to a daemon. */

@@ -98,7 +98,9 @@ static void step(struct engine *engine, const struct event *event, struct effect
 			is_alone(event, &fx->answers[i], waiters)) {
 			after = world_picture(watched, engine);
 			CHECK_STRING(after, before);
-			CHECK(fx->n_answers == 1 && fx->n_records == 0 && memory.failed > 0);
+			CHECK(fx->n_answers == 1 && memory.failed > 0);
+			CHECK(fx->n_records == 0 ||
+				(fx->n_records == 1 && fx->records[0].kind == RECORD_WATCH));
 			free(after);
 		}
 	free(before);

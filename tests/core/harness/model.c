@@ -56,6 +56,12 @@ void model_remove(struct model *model, struct asker *asker)
 	memmove(asker, asker + 1, (size_t)(end - asker) * sizeof(*asker));
 }
 
+void model_lose(struct model *model, struct asker *asker)
+{
+	model_ran(model, asker, asker->lease ? 'u' : 'f');
+	model_remove(model, asker);
+}
+
 uint64_t model_after(const struct model *model, bool boot, uint64_t ms)
 {
 	return ms == TIME_NONE ? NEVER : model->now + (boot ? model->slept : 0) + ms;
@@ -235,6 +241,23 @@ void model_settle(struct model *model)
 	}
 }
 
+/* Ends the holds that are no leases, in the order of their grants. */
+static void orphans_end(struct model *model, char run)
+{
+	for (;;) {
+		struct asker *first = NULL;
+
+		for (struct asker *a = model->askers; a < model->askers + model->count; a++)
+			if (a->stage == STAGE_HOLDS && !a->lease &&
+				(!first || a->token < first->token))
+				first = a;
+		if (!first)
+			return;
+		model_ran(model, first, run);
+		model_remove(model, first);
+	}
+}
+
 void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 {
 	const uint64_t boot = model->now + model->slept;
@@ -243,6 +266,7 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 
 	model->n_answers = 0;
 	model->failed = 0;
+	orphans_end(model, same_boot ? 'u' : 'f');
 	for (int i = model->count; i-- > 0;)
 		if (!is_leased(&model->askers[i]))
 			model_remove(model, &model->askers[i]);
@@ -257,7 +281,9 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 			*until[i] = *until[i] > boot + (uint64_t)away_ms
 				? *until[i] - boot - (uint64_t)away_ms
 				: 0;
-	if (!same_boot)
+	if (!same_boot) {
+		model->epoch_ms += (int64_t)boot + away_ms;
 		model->now = model->slept = 0;
+	}
 	model_fire(model);
 }

@@ -14,6 +14,9 @@
 #define MODEL_ASKERS 1000 /* more than ever wait or hold at a time */
 #define MODEL_ANSWERS 1000
 
+#define MODEL_JOBS_OF_USER 4
+#define MODEL_JOBS_OF_ALL 18
+
 #define NEVER UINT64_MAX
 
 enum stage { STAGE_WAITS, STAGE_PAUSED, STAGE_HOLDS };
@@ -49,6 +52,15 @@ struct model {
 		uint32_t outcome;
 		char by[16];
 	} cooling[MODEL_NAMES];
+	struct memory {
+		int name;
+		char who[16], runs[17];
+		uint32_t failures;
+		uint64_t overdue_ms;
+		int64_t success_ms, changed_ms;
+	} memories[MODEL_JOBS_OF_ALL + MODEL_JOBS_OF_USER]; /* in the order of their last runs */
+	int n_memories, evictions;
+	int64_t epoch_ms;          /* the time of day at which the clocks began */
 	uint64_t now, slept, arms; /* milliseconds; CLOCK_BOOTTIME is the sum */
 	uint64_t failed;           /* jobs, since the last restart */
 	struct outcome {
@@ -88,6 +100,14 @@ void model_cool(struct model *model, uint64_t id);
 
 /* Answers a waiter with `reenter` by renewing the lease of its label. Returns false if it has none. */
 bool model_reenter(struct model *model, struct asker *asker);
+
+/* Remember the end of a hold, as 's', 'f' or 'u'; the watch that a request asks for; and an ACT_FORGET. */
+void model_ran(struct model *model, const struct asker *asker, char run);
+void model_watch(struct model *model, const struct asker *asker);
+void model_forget(struct model *model, const struct act *act, uint64_t id);
+
+/* Ends a hold by its TTL or a break. */
+void model_lose(struct model *model, struct asker *asker);
 
 /* Returns true if `a` and `b` are the same user, with or without a thread. */
 bool same_user(const char *a, const char *b);

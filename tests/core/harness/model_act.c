@@ -112,6 +112,7 @@ static void model_ask(struct model *model, const struct act *act, uint64_t id)
 {
 	struct asker *asker = asker_add(model, act), *paused = paused_find(model, asker);
 
+	model_watch(model, asker);
 	model->count--; /* until it is known to be new, and to fit */
 	if (!paused && slots_differ(model, asker->names, asker->asked.slots)) {
 		model_answer(model, id, misfit(model, asker), 0);
@@ -197,7 +198,13 @@ static bool is_lease_on(const struct asker *asker, unsigned names)
 /* Ends a hold whose holder has reported this outcome. */
 static void job_end(struct model *model, struct asker *asker, uint32_t outcome, bool killed)
 {
-	model->failed += outcome == OUTCOME_NONE ? killed : outcome != OUTCOME_EXIT;
+	const bool failed = outcome == OUTCOME_NONE ? killed : outcome != OUTCOME_EXIT;
+
+	model->failed += failed;
+	if (failed)
+		model_ran(model, asker, 'f');
+	else
+		model_ran(model, asker, outcome == OUTCOME_EXIT ? 's' : 'u');
 	for (int i = 0; i < MODEL_NAMES; i++)
 		if (model->cooling[i].run == asker->id)
 			model->cooling[i].outcome = outcome;
@@ -301,7 +308,7 @@ static void model_break(struct model *model, const struct act *act, uint64_t id)
 	else if (strcmp(act->who, "root") != 0 && !same_user(act->who, holder->who))
 		err = ERR_PERMISSION;
 	else
-		model_remove(model, holder);
+		model_lose(model, holder);
 	model_answer(model, id, err, 0);
 }
 
@@ -354,6 +361,7 @@ void model_do(struct model *model, const struct act *act, uint64_t id)
 	case ACT_REMOVE: model_lease(model, act, id); break;
 	case ACT_FREEZE:
 	case ACT_UNFREEZE: model_freeze(model, act, id); break;
+	case ACT_FORGET: model_forget(model, act, id); break;
 	case ACT_ADVANCE: model_advance(model, act->ms); break;
 	case ACT_STALL: model->now += act->ms; return;
 	case ACT_SUSPEND: model->slept += act->ms; break;

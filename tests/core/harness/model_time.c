@@ -71,6 +71,8 @@ void model_fire(struct model *model)
 			due.frozen->thaws = NEVER;
 		} else if (due.cooling) {
 			model_cool(model, due.cooling->id);
+		} else if (due.asker->stage == STAGE_HOLDS) {
+			model_lose(model, due.asker);
 		} else if (!ripens(due.asker) || !waits_on(model, due.asker)) {
 			if (due.asker->stage == STAGE_WAITS)
 				model_answer(model, due.asker->id, ERR_TIMEOUT, 0);

@@ -36,6 +36,7 @@ struct world *world_create(void)
 		&(struct event){
 			.kind = EVENT_SETTINGS, .now = world->now, .settings = &world->settings},
 		&world->fx);
+	engine_logged(world->engine, &world->fx.records[0], "");
 	world->fx.n_records = 0;
 	journal_init(&world->journal);
 	journal_checkpoint(&world->journal, world->engine, world->now.wall_ms);

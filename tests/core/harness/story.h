@@ -88,6 +88,7 @@ uint64_t breaks(struct world *world, const char *who, const char *name, uint64_t
 uint64_t clears(struct world *world, const char *who, const char *name, uint64_t token);
 uint64_t freezes(struct world *world, const char *who, const char *name, const char *ttl);
 uint64_t unfreezes(struct world *world, const char *who, const char *name);
+uint64_t forgets(struct world *world, const char *who, const char *name);
 
 /* The same with leases: one is taken, renewed by name, opened to be renewed, removed. A TTL in the spec comes first. */
 uint64_t takes(struct world *world, const char *who, const char *spec, const char *ttl);

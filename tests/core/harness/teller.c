@@ -118,6 +118,10 @@ void tell_record(struct world *world, const struct record *r)
 	case RECORD_COOLDOWN_BREAK:
 		tell(world, "%s: cooldown cleared by uid %u", r->names, r->by_uid);
 		break;
+	case RECORD_WATCH:
+		tell(world, "%s: watched by %s for %" PRIu64, r->names, r->owner, r->overdue_ms);
+		break;
+	case RECORD_JOB_FORGET:
 	case RECORD_IMPORT:
 	case RECORD_COOLDOWN_IMPORT:
 	case RECORD_TOKEN_JUMP: tell(world, "%s: %s", r->names, record_kind_word(r->kind)); break;

@@ -1,0 +1,131 @@
+/* See model.h: what is remembered of jobs. */
+#include <string.h>
+
+#include "model.h"
+
+static int64_t wall_of(const struct model *model)
+{
+	return model->epoch_ms + (int64_t)(model->now + model->slept);
+}
+
+static struct memory *memory_find(struct model *model, int name, const char *who)
+{
+	for (struct memory *m = model->memories; m < model->memories + model->n_memories; m++)
+		if (m->name == name && same_user(m->who, who))
+			return m;
+	return NULL;
+}
+
+static void memory_remove(struct model *model, struct memory *memory)
+{
+	const struct memory *end = &model->memories[--model->n_memories];
+
+	memmove(memory, memory + 1, (size_t)(end - memory) * sizeof(*memory));
+}
+
+/* Counts the records of a user, or with NULL of all. */
+static int memories_count(const struct model *model, const char *who, bool watched_only)
+{
+	int count = 0;
+
+	for (const struct memory *m = model->memories; m < model->memories + model->n_memories; m++)
+		count += (!who || same_user(m->who, who)) && (m->overdue_ms || !watched_only);
+	return count;
+}
+
+static bool has_room(const struct model *model, const char *who)
+{
+	return memories_count(model, who, true) < MODEL_JOBS_OF_USER &&
+		(same_user(who, "root") || memories_count(model, NULL, true) < MODEL_JOBS_OF_ALL);
+}
+
+static void oldest_remove(struct model *model, const char *who)
+{
+	struct memory *oldest = model->memories;
+
+	while (oldest->overdue_ms || (who && !same_user(oldest->who, who)))
+		oldest++;
+	memory_remove(model, oldest);
+	model->evictions++;
+}
+
+static struct memory *memory_add(struct model *model, int name, const char *who)
+{
+	if (!has_room(model, who))
+		return NULL;
+	while (memories_count(model, who, false) >= MODEL_JOBS_OF_USER)
+		oldest_remove(model, who);
+	while (!same_user(who, "root") && model->n_memories >= MODEL_JOBS_OF_ALL)
+		oldest_remove(model, NULL);
+	struct memory *memory = &model->memories[model->n_memories++];
+
+	*memory = (struct memory){.name = name};
+	strcpy(memory->who, who);
+	return memory;
+}
+
+static void run_note(struct model *model, struct memory *memory, char run)
+{
+	struct memory newest = *memory;
+	const size_t count = strlen(newest.runs);
+	const size_t kept = count < sizeof(newest.runs) - 1 ? count : count - 1;
+
+	memmove(newest.runs, newest.runs + count - kept, kept);
+	newest.runs[kept] = run;
+	newest.failures = run == 's' ? 0 : newest.failures + (run == 'f');
+	if (run == 's') {
+		newest.success_ms = wall_of(model);
+		newest.changed_ms = 0;
+	}
+	memory_remove(model, memory);
+	model->memories[model->n_memories++] = newest;
+}
+
+void model_ran(struct model *model, const struct asker *asker, char run)
+{
+	for (int name = 0; name < MODEL_NAMES; name++) {
+		if (!(asker->names & 1U << name))
+			continue;
+		struct memory *memory = memory_find(model, name, asker->who);
+
+		if (!memory && run != 'u')
+			memory = memory_add(model, name, asker->who);
+		if (memory)
+			run_note(model, memory, run);
+	}
+}
+
+void model_watch(struct model *model, const struct asker *asker)
+{
+	for (int name = 0; asker->asked.overdue_ms && name < MODEL_NAMES; name++) {
+		if (!(asker->names & 1U << name))
+			continue;
+		struct memory *memory = memory_find(model, name, asker->who);
+
+		if (!memory)
+			memory = memory_add(model, name, asker->who);
+		if (!memory || memory->overdue_ms == asker->asked.overdue_ms ||
+			(!memory->overdue_ms && !has_room(model, asker->who)))
+			continue;
+		memory->overdue_ms = asker->asked.overdue_ms;
+		if (!memory->changed_ms)
+			memory->changed_ms = wall_of(model);
+	}
+}
+
+void model_forget(struct model *model, const struct act *act, uint64_t id)
+{
+	enum err err = ERR_ABSENT;
+
+	for (struct memory *m = model->memories + model->n_memories; m-- > model->memories;) {
+		if (m->name != act->spec[4] - '0')
+			continue;
+		if (same_user(act->who, "root") || same_user(act->who, m->who)) {
+			memory_remove(model, m);
+			err = OK;
+		} else if (err != OK) {
+			err = ERR_PERMISSION;
+		}
+	}
+	model_answer(model, id, err, 0);
+}
