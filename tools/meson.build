@@ -1,14 +1,14 @@
 # The lokt command. The playground links base/ too.
 base_sources = files(
   'base/args.c', 'base/duration.c', 'base/follow.c', 'base/json.c', 'base/library.c', 'base/lines.c', 'base/moment.c',
-  'base/interrupter.c', 'base/output.c', 'base/processes.c',
+  'base/interrupter.c', 'base/output.c', 'base/processes.c', 'base/prose.c',
   'base/sibling.c', 'base/spelling.c', 'base/statusline.c', 'base/system.c', 'base/table.c', 'base/user.c',
 )
 base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core_base, cjson]),
   dependencies: [core_base, cjson], include_directories: include_directories('.'))
 lokt_sources = files(
   'client/boot.c', 'client/caller.c', 'client/children.c', 'client/cluster.c',
-  'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/keeper.c',
+  'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/job_command.c', 'client/keeper.c',
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/own_point.c',
   'client/place.c', 'client/records.c',
   'client/process.c', 'client/remount.c', 'client/request.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
@@ -16,7 +16,7 @@ lokt_sources = files(
   'commands/acquire.c', 'commands/audit.c', 'commands/exists.c', 'commands/freeze.c',
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',
   'commands/overdue.c', 'commands/requeue.c', 'commands/since.c',
-  'commands/status.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',
+  'commands/status.c', 'commands/status_table.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',
   'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c', 'commands/doctor/people.c',
   'commands/doctor/rights.c', 'commands/doctor/settings.c', 'commands/doctor/state.c',

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "output.h"
+#include "prose.h"
 #include "statusline.h"
 
 #define GAP 2
@@ -90,12 +91,15 @@ void column_cut(const struct column *column, char *text, size_t width)
 	if (whole <= width)
 		return;
 	assert(width > 0);
-	const size_t tail = column->cut > 0 ? 0 : (width - 1) / 2;
+	const size_t tail = column->cut > 0 && !column->label ? 0 : (width - 1) / 2;
 	char *head_end = text + text_prefix(text, width - 1 - tail);
 	const char *rest = text + text_prefix(text, whole - tail);
 
 	if (text_width(rest) > tail) /* it begins with half of a wide letter */
 		rest += text_prefix(rest, 2);
+	if (rest - head_end < (ptrdiff_t)strlen("…") && width > tail + 1 && output_is_utf8())
+		head_end =
+			text + text_prefix(text, width - 2 - tail); /* for the bytes of the mark */
 	const bool roomy = rest - head_end >= (ptrdiff_t)strlen("…");
 	const char *mark = roomy && output_is_utf8() ? "…" : "~";
 
@@ -192,18 +196,18 @@ static const struct column *table_column(const struct table *table, size_t colum
 	return column < table->count ? &table->columns[column] : &plain;
 }
 
-/* Returns the width that a column wants. With `fitted` an optional column that says nothing wants none. */
+/* Returns the width that a column wants. An optional column that says nothing wants none. */
 static size_t column_want(const struct table *table, size_t column, bool fitted)
 {
 	const size_t heads = table_has_heads(table);
 	size_t widest = table_column(table, column)->least;
-	bool shown = !fitted || !table_column(table, column)->optional;
+	bool shown = !table_column(table, column)->optional;
 
 	for (size_t row = 0; row < table->rows; row++) {
 		const char *text = table->cells[row * TABLE_COLUMNS + column];
 		const size_t width = text ? text_width(text) : 0;
 
-		shown |= row >= heads && width > 0 && strcmp(text, "-") != 0;
+		shown |= row >= heads && width > 0 && !(fitted && strcmp(text, "-") == 0);
 		if (width > widest)
 			widest = width;
 	}
@@ -222,7 +226,7 @@ static void row_print(const struct table *table, size_t row, const size_t widths
 
 		if (widths[i] == 0)
 			continue;
-		if (!text) {
+		if (!text || !*text) {
 			owed += widths[i] + GAP;
 			continue;
 		}
@@ -239,6 +243,23 @@ static void row_print(const struct table *table, size_t row, const size_t widths
 	putchar('\n');
 }
 
+/* Prints the texts of a row whose columns were given up and spill. They begin below the second column. */
+static void row_spill(const struct table *table, size_t row, const size_t widths[])
+{
+	bool begun = false;
+
+	for (size_t i = 0; i < table->count; i++) {
+		const char *text = table->cells[row * TABLE_COLUMNS + i];
+
+		if (widths[i] > 0 || !table->columns[i].spills || !text || !*text)
+			continue;
+		prose("%*s%s", begun ? 0 : (int)(widths[0] + GAP), begun ? "; " : "", text);
+		begun = true;
+	}
+	if (begun)
+		prose("\n");
+}
+
 void table_print(struct table *table, bool colour)
 {
 	const size_t room = table->columns ? output_width() : 0;
@@ -249,6 +270,8 @@ void table_print(struct table *table, bool colour)
 		widths[i] = column_want(table, i, room > 0);
 	if (room > 0)
 		columns_fit(table->columns, table->count, widths, room, GAP);
-	for (size_t row = 0; row < table->rows; row++)
+	for (size_t row = 0; row < table->rows; row++) {
 		row_print(table, row, widths, colour);
+		row_spill(table, row, widths);
+	}
 }

@@ -22,8 +22,10 @@ struct column {
 	int rank;     /* the highest goes first when there is too little room; 0 always stays */
 	size_t cut;   /* its texts may be cut to this width to make room for others; 0 for a name */
 	size_t least; /* its width if all texts are shorter */
-	bool optional; /* hidden on a terminal while all its texts are "" or "-" */
-	bool right;    /* aligned to the right */
+	bool optional; /* hidden while it has no text, and on a terminal also while it has only dashes */
+	bool label;  /* its texts are cut as names are */
+	bool spills; /* if it is given up, its texts are printed below their rows */
+	bool right;  /* aligned to the right */
 };
 
 struct table {

@@ -15,6 +15,7 @@
 
 #include "cluster.h"
 #include "base/json.h"
+#include "caller.h"
 #include "base/processes.h"
 #include "mount.h"
 #include "process.h"
@@ -357,4 +358,17 @@ void keepers_find_flock(cJSON *status)
 	}
 	if (cJSON_GetArraySize(keepers) == 0 || !cJSON_AddItemToObject(holder, "keepers", keepers))
 		cJSON_Delete(keepers);
+}
+
+int64_t keeper_local(const cJSON *item)
+{
+	const int64_t heir = json_int(item, "kept_by", keeper_first(item));
+	const int64_t pid = heir ? heir : json_int(item, "pid", 0);
+	const bool waits = json_int(item, "position", 0) > 0;
+	const bool lease = json_is(item, "kind", "lease") && !waits;
+
+	if (pid <= 0 || host_is_remote(item) || (lease && !holder_has_grace(item)))
+		return 0;
+	return heir || waits || process_start_ns(pid) == json_int(item, "pid_start_ns", -1) ? pid
+											    : 0;
 }

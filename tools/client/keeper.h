@@ -17,6 +17,10 @@ void keepers_find(const struct mount *mount, cJSON *status);
 /* The first of them; 0: nobody is seen, or the opener still has the hold. */
 int64_t keeper_first(const cJSON *holder);
 
+/* Returns the process of this host that has a hold or waits now. Returns 0 if it is on another host, has ended or is hidden.
+ * A lease has a process only while a guard --grace keeps it. */
+int64_t keeper_local(const cJSON *item);
+
 /* Returns an array of the visible processes that opened a file of the mount by this path; the caller deletes it. /proc
  * does not show which of them has the lock. */
 cJSON *openers_find(const struct mount *mount, const char *path);

@@ -17,8 +17,6 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/spelling.h"
-#include "caller.h"
-#include "cluster.h"
 #include "keeper.h"
 #include "process.h"
 
@@ -176,22 +174,22 @@ static char *cgroup_read(int64_t pid)
 bool place_find(struct place *place, const cJSON *item)
 {
 	static char *own;
-	const int64_t heir = json_int(item, "kept_by", keeper_first(item));
-	const int64_t pid = heir ? heir : json_int(item, "pid", 0);
-	const bool waits = json_int(item, "position", 0) > 0;
-	const bool lease = json_is(item, "kind", "lease") && !waits;
+	const int64_t pid = keeper_local(item);
 
-	if (pid <= 0 || host_is_remote(item) || (lease && !holder_has_grace(item)))
+	if (pid <= 0)
 		return false;
 	if (!own)
 		own = cgroup_read(process_self());
 	char *text = cgroup_read(pid);
-	const bool found = text && !(own && strcmp(text, own) == 0) &&
-		lines_read(place, text, pid) &&
-		(heir || waits || process_start_ns(pid) == json_int(item, "pid_start_ns", -1));
+	const bool found = text && !(own && strcmp(text, own) == 0) && lines_read(place, text, pid);
 
 	free(text);
 	return found;
+}
+
+bool place_is_shown(const char *name)
+{
+	return !ends_with(name, ".scope") || begins_with(name, "machine-") || output_width() == 0;
 }
 
 const char *place_spell(char out[PLACE_TEXT], const cJSON *item)
@@ -199,7 +197,7 @@ const char *place_spell(char out[PLACE_TEXT], const cJSON *item)
 	struct place place;
 
 	*out = '\0';
-	if (place_find(&place, item))
+	if (place_find(&place, item) && place_is_shown(place.name))
 		snprintf(out, PLACE_TEXT, "%.16s %s", place.kind, place.name);
 	return out;
 }

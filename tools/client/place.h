@@ -24,7 +24,10 @@ struct place {
  * in no such place, or if it shares its cgroup with the caller. A lease has a place only while a guard --grace keeps it. */
 bool place_find(struct place *place, const cJSON *item);
 
-/* Writes it as "pod team/backup-x7k2p", or "" if there is none. Returns `out`. */
+/* Returns false for the name of a place that a terminal does not show: a scope such as a login's, which is no container. */
+bool place_is_shown(const char *name);
+
+/* Writes it as "pod team/backup-x7k2p", or "" if none is shown. Returns `out`. */
 const char *place_spell(char out[PLACE_TEXT], const cJSON *item);
 
 /* Adds it to the item as the object "runs_in", if there is one. */

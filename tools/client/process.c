@@ -200,6 +200,14 @@ bool process_is_guard(int64_t pid)
 		process_is_named(child_eldest(pid, is_renewer), PROCESS_WARDEN);
 }
 
+int64_t process_job(int64_t pid)
+{
+	const int64_t warden = process_is_named(pid, "lokt") ? child_eldest(pid, is_renewer) : pid;
+	const int64_t job = process_is_named(warden, PROCESS_WARDEN) ? warden_command(warden) : 0;
+
+	return job ? job : pid;
+}
+
 /* The command that `lokt guard` runs says more than its own name. */
 static void name_of_child(int64_t pid, char out[PROCESS_NAME])
 {

@@ -53,6 +53,9 @@ bool process_is_witness(int64_t pid);
 /* Returns the eldest process of a warden's job, or 0. */
 int64_t warden_command(int64_t pid);
 
+/* Returns the process that does a holder's work: for a guard or its warden the command, if that runs, or else `pid` itself. */
+int64_t process_job(int64_t pid);
+
 /* Returns true if that is its name in proc_pid_comm(5). */
 bool process_is_named(int64_t pid, const char *name);
 

@@ -11,172 +11,36 @@
 #include "base/duration.h"
 #include "hosts.h"
 #include "base/json.h"
-#include "client/keeper.h"
+#include "client/job_command.h"
 #include "client/mount.h"
 #include "client/name.h"
-#include "client/place.h"
 #include "base/output.h"
+#include "base/prose.h"
 #include "explain/refusal.h"
 #include "base/table.h"
 #include "client/target.h"
 #include "explain/ranges.h"
+#include "status_table.h"
 
-#define COLUMN_SLOT 9
-#define COLUMN_PLACE 10
+enum person_column {
+	PERSON_ROLE,
+	PERSON_OWNER,
+	PERSON_PROCESS,
+	PERSON_AGE,
+	PERSON_TERMS,
+	PERSON_GRANT,
+	PERSON_COMMAND,
+	PERSON_COLUMNS
+};
 
-/* Puts a number of milliseconds into a cell; a dash where there is none. */
-static void cell_time(struct table *table, size_t column, const cJSON *object, const char *key)
-{
-	int64_t ms = json_int(object, key, -1);
-	char text[DURATION_TEXT];
-
-	duration_spell(text, ms);
-	table_cell(table, column, ms < 0 ? "-" : text, ms < 0 ? DIM : NULL);
-}
-
-/* Puts a holder's or waiter's process into a cell: the one that has the hold now. A lease has none. */
-static void cell_process(struct table *table, size_t column, const cJSON *item, const char *word)
-{
-	const bool orphan = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(item, "orphan"));
-	const int64_t keeper = keeper_first(item);
-	const int64_t pid = keeper ? keeper : json_int(item, orphan ? "kept_by" : "pid", 0);
-	char text[128 + PLACE_TEXT] = "-", place[PLACE_TEXT];
-
-	if (holder_is_lease(item))
-		strcpy(text, "lease");
-	else if (pid > 0)
-		snprintf(text, sizeof(text), "%s%" PRId64 "%s", word, pid,
-			orphan ? " (orphan)" : "");
-	else if (orphan)
-		strcpy(text, "orphan");
-	if (*word)
-		host_append(text, sizeof(text), item);
-	if (*word && *place_spell(place, item))
-		text_append(text, sizeof(text), " in %s", place);
-	table_cell(table, column, text, *text == '-' ? DIM : NULL);
-}
-
-/* The table has this column only while a holder has a slot. */
-static void cell_slot(struct table *table, const cJSON *holder, const char *name)
-{
-	char text[SLOTS_TEXT] = "";
-
-	if (slots_append(text, sizeof(text), holder, name) == 0 && !slots_spell(text, holder))
-		return;
-	text_append(text, sizeof(text), " (of %" PRId64 ")", json_int(holder, "slots", 1));
-	table_cell(table, COLUMN_SLOT, text, NULL);
-}
-
-/* The table has this column only while a holder runs in a container or a unit. */
-static void cell_place(struct table *table, const cJSON *holder)
-{
-	char text[PLACE_TEXT];
-
-	if (*place_spell(text, holder))
-		table_cell(table, COLUMN_PLACE, text, NULL);
-}
-
-static bool places_are_known(const cJSON *status)
-{
-	struct place place;
-
-	json_each(lock, status, "locks")
-		json_each(holder, lock, "holders")
-			if (place_find(&place, holder))
-				return true;
-	return false;
-}
-
-static bool slots_are_held(const cJSON *status)
-{
-	json_each(lock, status, "locks")
-		if (json_int(json_object(lock, "holder"), "slots", 1) > 1)
-			return true;
-	return false;
-}
-
-static void cooldown_print(const cJSON *lock)
-{
-	char text[REFUSAL_TEXT];
-
-	if (!json_object(lock, "cooldown"))
-		return;
-	cooldown_spell(text, json_object(lock, "cooldown"));
-	printf("%s is %s\n", json_text(lock, "name"), text);
-}
-
-static const char *state_style(const char *state)
-{
-	return strcmp(state, "held") == 0 ? YELLOW : strcmp(state, "frozen") == 0 ? CYAN : GREEN;
-}
-
-/* One line for a lock; more below it when several hold. */
-static void lock_row(struct table *table, const cJSON *lock, bool cluster)
-{
-	const cJSON *holder = cJSON_GetObjectItemCaseSensitive(lock, "holders"), *freeze;
-	const char *state = json_text(lock, "state");
-	char name[SPELLING_ROOM + 16];
-
-	snprintf(name, sizeof(name), "%s%s", json_text(lock, "name"),
-		json_true(lock, "deleted") ? " (removed)" : "");
-	holder = holder ? holder->child : NULL;
-	freeze = json_object(lock, "freeze");
-	for (bool first = true; first || holder; first = false) {
-		table_row(table);
-		table_cell(table, 0, first ? name : "", BOLD);
-		table_cell(table, 1, first ? state : "", state_style(state));
-		table_cell(
-			table, 2, holder ? json_text(holder, "owner") : "-", holder ? NULL : DIM);
-		if (cluster)
-			table_cell(table, 3, host_of(holder) ? host_of(holder) : "-",
-				holder ? NULL : DIM);
-		cell_process(table, 4, holder, "");
-		cell_time(table, 5, holder, "age_ms");
-		cell_time(table, 6, holder, "remaining_ms");
-		table_number(table, 7, first ? json_count(lock, "waiters") : 0);
-		if (first)
-			cell_time(table, 8, freeze, "remaining_ms");
-		cell_slot(table, holder, json_text(lock, "name"));
-		cell_place(table, holder);
-		holder = holder ? holder->next : NULL;
-	}
-}
-
-static void all_print(const cJSON *status)
-{
-	static const char *const heads[] = {"NAME", "STATE", "OWNER", "HOST", "PID", "HELD FOR",
-		"EXPIRES IN", "WAITING", "THAWS IN", "SLOT"};
-	bool colour = output_colour(stdout), all = false;
-	const bool cluster = json_object(status, "cluster");
-	const size_t columns = COLUMN_SLOT + slots_are_held(status);
-	struct table table = {0};
-	char text[REFUSAL_TEXT];
-
-	table_row(&table);
-	for (size_t i = 0; i < columns; i++)
-		if (cluster || strcmp(heads[i], "HOST") != 0)
-			table_cell(&table, i, heads[i], DIM);
-	if (places_are_known(status))
-		table_cell(&table, COLUMN_PLACE, "RUNS IN", DIM);
-	json_each(item, status, "freezes") {
-		const bool whole = json_is(item, "name", "@all");
-
-		if (!whole && !*json_text(item, "reason")) /* the table says it all */
-			continue;
-		freeze_spell(text, item, false);
-		printf("%s is %s\n", whole ? "the whole mount" : json_text(item, "name"), text);
-		all |= whole;
-	}
-	json_each(item, status, "locks") {
-		cooldown_print(item);
-		lock_row(&table, item, cluster);
-	}
-	if (table.rows > 1)
-		table_print(&table, colour);
-	else if (!all)
-		puts("nothing is held, waited for or frozen");
-	table_finish(&table);
-}
+/* The details of one name lose nothing in a narrow terminal. */
+static const struct column person_columns[PERSON_COLUMNS] = {
+	[PERSON_PROCESS] = {.rank = 2, .spills = true},
+	[PERSON_AGE] = {.rank = 1, .spills = true},
+	[PERSON_TERMS] = {.rank = 3, .spills = true},
+	[PERSON_GRANT] = {.rank = 4, .spills = true},
+	[PERSON_COMMAND] = {.rank = 5, .spills = true},
+};
 
 /* All that is told of a holder in one cell: how it holds, by which grant, who and where it is. */
 static void cell_grant(struct table *table, size_t column, const cJSON *holder)
@@ -207,6 +71,16 @@ static void cell_grant(struct table *table, size_t column, const cJSON *holder)
 	table_cell(table, column, text, DIM);
 }
 
+static void cell_command(struct table *table, const cJSON *person)
+{
+	char command[PROCESS_COMMAND], text[PROCESS_COMMAND + 16];
+
+	if (output_width() == 0 || !*job_command(command, person))
+		return;
+	snprintf(text, sizeof(text), "runs %s", command);
+	table_cell(table, PERSON_COMMAND, text, NULL);
+}
+
 static void holder_rows(struct table *table, const cJSON *status)
 {
 	char text[64];
@@ -218,14 +92,16 @@ static void holder_rows(struct table *table, const cJSON *status)
 		duration_spell(age, json_int(holder, "age_ms", 0));
 		duration_spell(expires, left);
 		table_row(table);
-		table_cell(table, 0, "holder", DIM);
-		table_cell(table, 1, json_text(holder, "owner"), BOLD);
-		cell_process(table, 2, holder, "pid ");
+		table_cell(table, PERSON_ROLE, "holder", DIM);
+		table_cell(table, PERSON_OWNER, json_text(holder, "owner"), BOLD);
+		status_cell_process(table, PERSON_PROCESS, holder, "pid ");
 		snprintf(text, sizeof(text), "for %s", age);
-		table_cell(table, 3, text, NULL);
+		table_cell(table, PERSON_AGE, text, NULL);
 		snprintf(text, sizeof(text), "expires in %s", expires);
-		table_cell(table, 4, left < 0 ? "does not expire" : text, left < 0 ? DIM : YELLOW);
-		cell_grant(table, 5, holder);
+		table_cell(table, PERSON_TERMS, left < 0 ? "does not expire" : text,
+			left < 0 ? DIM : YELLOW);
+		cell_grant(table, PERSON_GRANT, holder);
+		cell_command(table, holder);
 	}
 }
 
@@ -236,18 +112,18 @@ static void waiter_rows(struct table *table, const cJSON *status)
 	json_each(waiter, status, "waiters") {
 		table_row(table);
 		snprintf(text, sizeof(text), "waiter %" PRId64, json_int(waiter, "position", 0));
-		table_cell(table, 0, text, DIM);
-		table_cell(table, 1, json_text(waiter, "owner"), NULL);
-		cell_process(table, 2, waiter, "pid ");
+		table_cell(table, PERSON_ROLE, text, DIM);
+		table_cell(table, PERSON_OWNER, json_text(waiter, "owner"), NULL);
+		status_cell_process(table, PERSON_PROCESS, waiter, "pid ");
 		duration_spell(waited, json_int(waiter, "waited_ms", 0));
 		snprintf(text, sizeof(text), "for %s", waited);
-		table_cell(table, 3, text, NULL);
+		table_cell(table, PERSON_AGE, text, NULL);
 		json_names(names, sizeof(names), waiter);
 		if (!*names && !json_is(waiter, "mode", "exclusive"))
 			text_append(names, sizeof(names), "%s", json_text(waiter, "mode"));
 		terms_append(names, sizeof(names), waiter);
 		if (*names)
-			table_cell(table, 4, names, DIM);
+			table_cell(table, PERSON_TERMS, names, DIM);
 	}
 }
 
@@ -258,11 +134,12 @@ static void one_print(const cJSON *status)
 	const char *state = lost ? "in use on this host" : json_text(status, "state");
 	const cJSON *freeze = json_object(status, "freeze");
 	bool colour = output_colour(stdout);
-	struct table table = {0};
+	struct table table;
 	char text[REFUSAL_TEXT];
 
+	table_init(&table, person_columns, PERSON_COLUMNS);
 	if (colour)
-		printf("\033[" BOLD "m%s\033[0m is \033[%sm%s\033[0m\n", name, state_style(state),
+		printf("\033[" BOLD "m%s\033[0m is \033[%sm%s\033[0m\n", name, status_style(state),
 			state);
 	else
 		printf("%s is %s\n", name, state);
@@ -273,13 +150,15 @@ static void one_print(const cJSON *status)
 	lost_print(status, "");
 	if (json_object(status, "file") && !json_object(status, "holder") &&
 		json_count(status, "lost_locks") == 0)
-		printf("the %s exists and is not locked; lokt why says whether it is in use\n",
+		prose("the %s exists and is not locked; lokt why says whether it is in use\n",
 			json_text(json_object(status, "file"), "type"));
 	removed_print(status, "");
-	cooldown_print(status);
+	status_cooldown_print(status);
 	if (freeze) {
 		freeze_spell(text, freeze, true);
-		printf(colour ? "\033[" CYAN "m%s\033[0m\n" : "%s\n", text);
+		fputs(colour ? "\033[" CYAN "m" : "", stdout);
+		prose("%s\n", text);
+		fputs(colour ? "\033[0m" : "", stdout);
 	}
 }
 
@@ -295,7 +174,7 @@ static int status_print(const struct target *target)
 		one_print(status);
 	} else {
 		cluster_warn(json_object(status, "cluster"));
-		all_print(status);
+		status_table_print(status);
 		lost_print(status, "");
 	}
 	cJSON_Delete(status);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "explain/advice.h"
@@ -16,6 +17,7 @@
 #include "client/mount.h"
 #include "client/name.h"
 #include "base/output.h"
+#include "base/prose.h"
 #include "explain/reasons.h"
 #include "explain/refusal.h"
 #include "client/target.h"
@@ -23,21 +25,39 @@
 
 #define ALIGNED_MAX 100 /* a longer command does not widen the other lines */
 
+/* Returns the width of the commands, beside which their effects stand. It is 0 if the terminal is too narrow for that. */
+static int commands_width(const struct advice *advice)
+{
+	const size_t room = output_width();
+	size_t width = 0, does = 0;
+
+	for (size_t i = 0; i < advice->count; i++) {
+		if (strlen(advice->lines[i].command) <= ALIGNED_MAX || room > 0)
+			width = MAX(width, strlen(advice->lines[i].command));
+		does = MAX(does, strlen(advice->lines[i].does));
+	}
+	return room > 0 && 2 + width + 2 + does > room ? 0 : (int)width;
+}
+
+/* A command is never folded, so that it can be copied. */
 static void advice_print(const struct advice *advice)
 {
-	int width = 0;
+	const int width = commands_width(advice);
 
-	for (size_t i = 0; i < advice->count; i++)
-		if ((int)strlen(advice->lines[i].command) > width &&
-			strlen(advice->lines[i].command) <= ALIGNED_MAX)
-			width = (int)strlen(advice->lines[i].command);
 	puts("What you can do:");
-	for (size_t i = 0; i < advice->count; i++)
-		printf("  %-*s  %s\n", width, advice->lines[i].command, advice->lines[i].does);
+	for (size_t i = 0; i < advice->count; i++) {
+		if (width > 0 || output_width() == 0) {
+			printf("  %-*s  %s\n", width, advice->lines[i].command,
+				advice->lines[i].does);
+		} else {
+			printf("  %s\n", advice->lines[i].command);
+			prose("      %s\n", advice->lines[i].does);
+		}
+	}
 	if (*advice->warning)
-		printf("  %s\n", advice->warning);
+		prose("  %s\n", advice->warning);
 	if (*advice->ask)
-		printf("  %s\n", advice->ask);
+		prose("  %s\n", advice->ask);
 }
 
 /* The mount's status with what else is known: "denials", "ended" and "advice". */
@@ -84,7 +104,7 @@ static int refusal_print(const char *where)
 	if (!text)
 		return CODE_ERROR;
 	cluster_warn_mount(&mount);
-	puts(*text ? text : "no request of this shell was denied lately");
+	prose("%s\n", *text ? text : "no request of this shell was denied lately");
 	free(text);
 	return output_end(CODE_OK);
 }
@@ -97,7 +117,7 @@ static void namesake_print(const struct target *target, const char *folder)
 
 	if (!*target->path && mount_path(&target->mount, folder, target->name, path) == 0 &&
 		lstat(path, &st) == 0)
-		printf("  note    the file %s/%s is a different lock; see: %s why %s/%s\n", folder,
+		prose("  note    the file %s/%s is a different lock; see: %s why %s/%s\n", folder,
 			target->name, advice_lokt(), folder, target->name);
 }
 
@@ -121,7 +141,7 @@ static int target_explain(const struct target *target, bool json)
 		json_print(&reasons, &advice);
 	} else {
 		if (*target->link)
-			printf("%s is a symbolic link to %s\n", target->link, target->name);
+			prose("%s is a symbolic link to %s\n", target->link, target->name);
 		reasons_print(&reasons);
 		namesake_print(target, "run");
 		namesake_print(target, "files");

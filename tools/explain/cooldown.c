@@ -106,6 +106,11 @@ void next_runs_note(const struct mount *mount, cJSON *status, const struct reque
 		cJSON_Delete(sources.all);
 }
 
+int64_t cooldown_next_ms(const cJSON *cooldown)
+{
+	return json_int(cooldown, NEXT_RUN, json_int(cooldown, "remaining_ms", -1));
+}
+
 static void next_run_append(char out[REFUSAL_TEXT], const cJSON *cooldown)
 {
 	const int64_t left_ms = json_int(cooldown, "remaining_ms", 0);

@@ -4,6 +4,7 @@
 #define TOOLS_COOLDOWN_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include <cjson/cJSON.h>
 
@@ -16,6 +17,9 @@ struct request;
  * NULL it is that of the first waiter with --retry, and is left out if there is none. The mount is read only for the status of
  * one name, and only if a retry may pass. */
 void next_runs_note(const struct mount *mount, cJSON *status, const struct request *request);
+
+/* Returns that time, or else the time until the cooldown ends, or -1 for NULL. */
+int64_t cooldown_next_ms(const cJSON *cooldown);
 
 /* Returns true if the last run of a cooldown has not succeeded, or not yet. */
 bool cooldown_allows_retry(const cJSON *cooldown);

@@ -11,6 +11,7 @@
 #include "client/cluster.h"
 #include "base/duration.h"
 #include "base/json.h"
+#include "base/prose.h"
 #include "client/keeper.h"
 #include "base/moment.h"
 #include "client/process.h"
@@ -200,11 +201,11 @@ static void process_print(int64_t pid, int64_t start_ns, const char *status)
 	if (strcmp(status, "unknown") != 0 && (start_ns == 0 || start_ns == process_start_ns(pid)))
 		process_command(pid, command);
 	if (pid <= 0)
-		printf("a process that the daemon cannot see");
+		prose("a process that the daemon cannot see");
 	else if (strcmp(status, "alive") == 0 || strcmp(status, "reused") == 0)
-		printf("pid %" PRId64 " (running%s%s)", pid, *command ? ": " : "", command);
+		prose("pid %" PRId64 " (running%s%s)", pid, *command ? ": " : "", command);
 	else
-		printf("pid %" PRId64 " (%s)", pid,
+		prose("pid %" PRId64 " (%s)", pid,
 			strcmp(status, "dead") == 0 ? "ended" : "not visible");
 }
 
@@ -216,21 +217,21 @@ static void creator_print(const cJSON *file)
 
 	duration_spell(age, made > 0 ? made : 0);
 	user_spell(user, json_int(file, "uid", -1));
-	printf("  %-7s of %s, made %s ago (%s)", json_text(file, "type"), user, age,
+	prose("  %-7s of %s, made %s ago (%s)", json_text(file, "type"), user, age,
 		json_text(file, "created_ts"));
 	duration_spell(age, changed);
 	if (changed >= 0 && made - changed > 1000)
-		printf(", changed %s ago", age);
-	printf("\n  made    by ");
+		prose(", changed %s ago", age);
+	prose("\n  made    by ");
 	process_print(json_int(file, "pid", 0), json_int(file, "pid_start_ns", 0),
 		json_text(file, "pid_status"));
 	if (json_int(file, "for_pid", 0) > 0) {
-		printf(" for ");
+		prose(" for ");
 		process_print(json_int(file, "for_pid", 0), json_int(file, "for_start_ns", 0),
 			json_text(file, "for_status"));
 	}
 	host_append(host, sizeof(host), file);
-	puts(host);
+	prose("%s\n", host);
 }
 
 void lockfile_print(const struct lockfile *lockfile, const cJSON *status)
@@ -243,20 +244,20 @@ void lockfile_print(const struct lockfile *lockfile, const cJSON *status)
 		return;
 	creator_print(file);
 	if (json_int(file, "named_pid", 0) && lockfile->use != USE_FREE) {
-		printf("  names   ");
+		prose("  names   ");
 		process_print(outer > 0 ? outer : pid, 0, json_text(file, "named_status"));
 		if (outer > 0 && outer != pid)
-			printf(", which is pid %" PRId64 " in its container", pid);
-		putchar('\n');
+			prose(", which is pid %" PRId64 " in its container", pid);
+		prose("\n");
 	}
 	json_each(opener, file, "open_by") {
 		if (shown++ == OPENERS_SHOWN) {
-			printf("          and %d more\n",
+			prose("          and %d more\n",
 				json_count(file, "open_by") - OPENERS_SHOWN);
 			break;
 		}
-		printf("  open    in ");
+		prose("  open    in ");
 		process_print((int64_t)opener->valuedouble, 0, "alive");
-		putchar('\n');
+		prose("\n");
 	}
 }

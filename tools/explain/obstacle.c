@@ -8,6 +8,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/output.h"
+#include "base/prose.h"
 #include "client/cluster.h"
 #include "client/keeper.h"
 #include "client/request.h"
@@ -219,8 +220,8 @@ void removed_print(const cJSON *status, const char *indent)
 
 	json_each(lock, status, "removed") {
 		if (json_object(lock, "holder") && obstacle_spell(text, lock))
-			printf("%sa removed file of this name is still %s; that does not lock a "
-			       "new file\n",
+			prose("%sa removed file of this name is still %s; that does not lock a "
+			      "new file\n",
 				indent, text);
 	}
 }
@@ -251,14 +252,14 @@ void lost_print(const cJSON *status, const char *indent)
 				text, sizeof(text), " (ended; another process has its descriptor)");
 		if (!slots_spell(bytes, lock))
 			ranges_append(bytes, RANGES_TEXT, lock);
-		printf("%s%s lost its %slock on %s%s%s with the session and has not unlocked it; "
-		       "this "
-		       "host keeps other %s out",
+		prose("%s%s lost its %slock on %s%s%s with the session and has not unlocked it; "
+		      "this "
+		      "host keeps other %s out",
 			indent, text, shared ? "shared " : "", bytes, *bytes ? " of " : "",
 			json_text(lock, "name"), shared ? "writers" : "processes");
 		if (waiting > 0)
-			printf(" (%" PRId64 " waiting)", waiting);
-		putchar('\n');
+			prose(" (%" PRId64 " waiting)", waiting);
+		prose("\n");
 	}
 }
 

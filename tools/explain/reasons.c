@@ -17,6 +17,7 @@
 #include "base/moment.h"
 #include "client/mount.h"
 #include "base/output.h"
+#include "base/prose.h"
 #include "client/place.h"
 #include "client/process.h"
 #include "refusal.h"
@@ -173,13 +174,13 @@ static void who_print(const cJSON *item)
 	char host[80] = "";
 
 	host_append(host, sizeof(host), item);
-	printf("%s", json_text(item, "owner"));
+	prose("%s", json_text(item, "owner"));
 	if (pid > 0)
-		printf(" (pid %" PRId64 "%s%s%s)", pid, host, *command ? ": " : "", command);
+		prose(" (pid %" PRId64 "%s%s%s)", pid, host, *command ? ": " : "", command);
 	else
-		fputs(host, stdout);
-	if (place)
-		printf(" in %s %s", json_text(place, "kind"), json_text(place, "name"));
+		prose("%s", host);
+	if (place && place_is_shown(json_text(place, "name")))
+		prose(" in %s %s", json_text(place, "kind"), json_text(place, "name"));
 }
 
 /* Whether the caller is below this hold: guard tells its command the token. */
@@ -200,28 +201,28 @@ static void holder_print(const cJSON *holder)
 	ranges_append(bytes, sizeof(bytes), holder);
 	json_names(names, sizeof(names), holder);
 	keeper_spell(keeper, holder);
-	printf("  held    by ");
+	prose("  held    by ");
 	who_print(holder);
-	printf(" since %s%s%s", json_text(holder, "acquired_ts"), *until ? " until " : "", until);
+	prose(" since %s%s%s", json_text(holder, "acquired_ts"), *until ? " until " : "", until);
 	if (renewals > 0)
-		printf(", renewed %" PRId64 " time%s", renewals, renewals == 1 ? "" : "s");
+		prose(", renewed %" PRId64 " time%s", renewals, renewals == 1 ? "" : "s");
 	if (json_is(holder, "mode", "shared"))
-		printf(", shared");
+		prose(", shared");
 	if (slots_spell(slots, holder))
-		printf(", in %s", slots);
+		prose(", in %s", slots);
 	if (*names)
-		printf(", in the group %s", names);
+		prose(", in the group %s", names);
 	if (holder_call(holder))
-		printf(", with %s%s%s", holder_call(holder), *bytes ? " on " : "", bytes);
+		prose(", with %s%s%s", holder_call(holder), *bytes ? " on " : "", bytes);
 	if (lease)
-		printf(", as a lease");
+		prose(", as a lease");
 	if (*json_text(holder, "job"))
-		printf("; a job runs under it: %s", json_text(holder, "job"));
+		prose("; a job runs under it: %s", json_text(holder, "job"));
 	if ((!lease || holder_has_grace(holder)) && is_above(holder))
-		printf("; this command runs under it");
+		prose("; this command runs under it");
 	if (*keeper)
-		printf("; %s", keeper);
-	putchar('\n');
+		prose("; %s", keeper);
+	prose("\n");
 }
 
 static void waiter_print(const cJSON *waiter)
@@ -232,9 +233,9 @@ static void waiter_print(const cJSON *waiter)
 	if (json_is(waiter, "mode", "shared"))
 		text_append(text, sizeof(text), ", shared");
 	terms_append(text, sizeof(text), waiter);
-	printf("  queue   %" PRId64 ". ", json_int(waiter, "position", 0));
+	prose("  queue   %" PRId64 ". ", json_int(waiter, "position", 0));
 	who_print(waiter);
-	printf(" for %s\n", text);
+	prose(" for %s\n", text);
 }
 
 static void cooldown_print(const cJSON *cooldown)
@@ -244,7 +245,7 @@ static void cooldown_print(const cJSON *cooldown)
 	if (!cooldown)
 		return;
 	cooldown_spell(text, cooldown);
-	printf("  and is  %s: no grants with --every until %s%s\n", text,
+	prose("  and is  %s: no grants with --every until %s%s\n", text,
 		json_text(cooldown, "expires_at"),
 		cooldown_allows_retry(cooldown) ? ", except a retry" : "");
 }
@@ -260,7 +261,7 @@ static void list_print(const cJSON *status, const char *key, void (*print)(const
 		print(item);
 	}
 	if (cJSON_GetArraySize(list) > SHOWN)
-		printf("          and %d more\n", cJSON_GetArraySize(list) - SHOWN);
+		prose("          and %d more\n", cJSON_GetArraySize(list) - SHOWN);
 }
 
 /* "12 s ago", of an event. */
@@ -269,7 +270,7 @@ static void ago_print(const cJSON *event)
 	char text[DURATION_TEXT];
 
 	duration_spell(text, moment_age_ms(json_text(event, "ts")));
-	printf(" %s ago", text);
+	prose(" %s ago", text);
 }
 
 /* A denial for a cooldown has the reason "held" too. `cools`: it may be one, although the log does not say so. */
@@ -280,23 +281,22 @@ static void denial_print(const cJSON *event, bool cools)
 	int64_t count = json_int(event, "count", 1);
 	char cycle[REFUSAL_TEXT];
 
-	printf("  denied  ");
+	prose("  denied  ");
 	who_print(event);
 	ago_print(event);
 	if (cooldown)
-		printf(": %sin the cooldown after token %" PRId64, held ? "" : "timeout ",
-			cooldown);
+		prose(": %sin the cooldown after token %" PRId64, held ? "" : "timeout ", cooldown);
 	else
-		printf(": %s%s", held ? "already " : "", json_text(event, "reason"));
+		prose(": %s%s", held ? "already " : "", json_text(event, "reason"));
 	if (held && cools && !cooldown)
-		printf(", or in the cooldown");
+		prose(", or in the cooldown");
 	if (json_is(event, "reason", "superseded"))
-		printf(" by a later request with --latest");
+		prose(" by a later request with --latest");
 	if (cycle_spell(cycle, event))
-		printf(": %s", cycle);
+		prose(": %s", cycle);
 	if (count > 1)
-		printf(", %" PRId64 " times", count);
-	putchar('\n');
+		prose(", %" PRId64 " times", count);
+	prose("\n");
 }
 
 static void end_print(const cJSON *event)
@@ -306,21 +306,21 @@ static void end_print(const cJSON *event)
 
 	outcome_append(outcome, sizeof(outcome), ": ", event);
 	user_spell(user, json_int(event, "by_uid", -1));
-	printf("  before  ");
+	prose("  before  ");
 	who_print(event);
-	printf(" held it until");
+	prose(" held it until");
 	ago_print(event);
 	if (strcmp(kind, "stale-break") == 0)
-		printf(": its TTL expired");
+		prose(": its TTL expired");
 	else if (strcmp(kind, "force-break") == 0)
-		printf(": broken by %s", user);
+		prose(": broken by %s", user);
 	else if (*outcome)
-		fputs(outcome, stdout);
+		prose("%s", outcome);
 	else if (strcmp(reason, "gone") == 0)
-		printf(": the session of its host ended");
+		prose(": the session of its host ended");
 	else if (*reason)
-		printf(": %s", reason);
-	putchar('\n');
+		prose(": %s", reason);
+	prose("\n");
 }
 
 static void verdict_print(const struct reasons *reasons)
@@ -328,8 +328,7 @@ static void verdict_print(const struct reasons *reasons)
 	static const char *const uses[] = {
 		"is free", "is held", "is in use", "may be in use", "is stale"};
 
-	printf("%s %s: %s\n", reasons->name, uses[reasons->lockfile.use],
-		reasons->lockfile.because);
+	prose("%s %s: %s\n", reasons->name, uses[reasons->lockfile.use], reasons->lockfile.because);
 }
 
 void reasons_print(const struct reasons *reasons)
@@ -341,18 +340,18 @@ void reasons_print(const struct reasons *reasons)
 	if (freeze)
 		freeze_spell(text, freeze, true);
 	if (freeze && strcmp(state, "frozen") == 0)
-		printf("%s is %s: no new holders until then\n", reasons->name, text);
+		prose("%s is %s: no new holders until then\n", reasons->name, text);
 	else if (obstacle_spell(text, reasons->status))
-		printf("%s is %s\n", reasons->name, text);
+		prose("%s is %s\n", reasons->name, text);
 	else if (*reasons->lockfile.because)
 		verdict_print(reasons);
 	else if (json_count(reasons->status, "lost_locks") > 0)
-		printf("%s is in use on this host\n", reasons->name);
+		prose("%s is in use on this host\n", reasons->name);
 	else
-		printf("%s is free\n", reasons->name);
+		prose("%s is free\n", reasons->name);
 	if (freeze && strcmp(state, "frozen") != 0) {
 		freeze_spell(text, freeze, true);
-		printf("  and is  %s: no new holders until then\n", text);
+		prose("  and is  %s: no new holders until then\n", text);
 	}
 	if (freeze && lockfile_blocks(&reasons->lockfile))
 		verdict_print(reasons);

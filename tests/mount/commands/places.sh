@@ -65,6 +65,17 @@ told "pid $waiter in unit backup.service"
 code 2 why job
 told "(pid $waiter) in unit backup.service"
 
+# A login's scope says nothing to a reader.
+if command -v script >/dev/null; then
+	move "$holder" user.slice/user-0.slice/session-4.scope
+	for line in status 'status job' 'why job'; do
+		COLUMNS=200 script -qc "$LOKT $line" /dev/null </dev/null >"$T/said"
+		told job
+		refute "$line names a login" grep 'RUNS IN\|session-4' "$T/said"
+	done
+	told "in unit backup.service"
+fi
+
 # A service is a session that systemd has started.
 cp /bin/sh "$T/systemd"
 "$T/systemd" -c 'setsid "$@"; :' - "$TRY" "open:rw:$L/service" pause >/dev/null &

@@ -1,78 +1,64 @@
-/* The table of lokt stats. See report.h. */
+/* The table of lokt stats. See report.h. Its columns stand one blank apart, and those that end a group have a further
+ * place, which is blank or has a '+'. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "base/output.h"
+#include "base/prose.h"
 #include "base/statusline.h"
+#include "base/table.h"
 #include "cell.h"
 #include "report.h"
 
 #define OTHERS "(others)"
-#define HISTOGRAM_TITLES "   P50  P95  MAX"
-#define HISTOGRAM_WIDTH 16 /* as those titles */
-#define AGO_WIDTH 7
+#define DASHES "----"
 
-/* The widths of the columns that vary. */
-struct widths {
-	int name, grants, refusals, failures, outcome;
+enum figure {
+	NAME,
+	GRANTS,
+	REFUSED,
+	FAILED,
+	WAIT_P50,
+	WAIT_P95,
+	WAIT_MAX,
+	HOLD_P50,
+	HOLD_P95,
+	HOLD_MAX,
+	AGO,
+	OUTCOME,
+	FIGURES
 };
 
-static void width_raise(int *width, size_t least)
-{
-	if ((int)least > *width)
-		*width = (int)least;
-}
+static const struct column columns[FIGURES] = {
+	[NAME] = {.head = "NAME"},
+	[GRANTS] = {.head = "GRANTS", .rank = 2},
+	[REFUSED] = {.head = "REFUSED", .rank = 5},
+	[FAILED] = {.head = "FAILED ", .rank = 1},
+	[WAIT_P50] = {.head = " P50", .rank = 7},
+	[WAIT_P95] = {.head = " P95", .rank = 8},
+	[WAIT_MAX] = {.head = " MAX ", .rank = 3},
+	[HOLD_P50] = {.head = " P50", .rank = 6},
+	[HOLD_P95] = {.head = " P95", .rank = 9},
+	[HOLD_MAX] = {.head = " MAX ", .rank = 4},
+	[AGO] = {.head = " AGO"},
+	[OUTCOME] = {.head = "OUTCOME"},
+};
 
-static size_t digits(uint64_t number)
-{
-	return (size_t)snprintf(NULL, 0, "%" PRIu64, number);
-}
+struct row {
+	char name[SPELLING_ROOM];
+	char text[FIGURES][MAX(CELL_TEXT, RUN_WORD)]; /* from GRANTS on */
+	const struct run *last;
+	bool open; /* it has a '+' */
+};
 
-static void widths_fit(struct widths *widths, const char *name, const struct figures *figures)
-{
-	char outcome[RUN_WORD];
-
-	run_outcome(outcome, &figures->last);
-	width_raise(&widths->name, text_width(name));
-	width_raise(&widths->grants, digits(figures->grants));
-	width_raise(&widths->refusals, digits(figures->refusals));
-	width_raise(&widths->failures, digits(figures->failed));
-	width_raise(&widths->outcome, figures->last.token ? strlen(outcome) : 0);
-}
-
-static struct widths widths_find(const struct tally *tally, int width)
-{
-	struct widths widths = {sizeof("NAME") - 1, sizeof("GRANTS") - 1, sizeof("REFUSED") - 1,
-		sizeof("FAILED") - 1, sizeof("OUTCOME") - 1};
-
-	for (size_t i = 0; i < tally->count; i++)
-		widths_fit(&widths, tally->rows[i]->name, &tally->rows[i]->figures);
-	if (tally->overflowed)
-		widths_fit(&widths, OTHERS, &tally->others);
-	width -= 1 + widths.grants + 1 + widths.refusals + 1 + widths.failures +
-		2 * HISTOGRAM_WIDTH + AGO_WIDTH + widths.outcome;
-	if (widths.name > width)
-		widths.name = width;
-	width_raise(&widths.name, strlen("NAME"));
-	return widths;
-}
-
-static void titles_print(const struct widths *widths)
-{
-	printf("%*s  ---- WAIT ----  ---- HOLD ----  - LAST RUN -\n",
-		widths->name + widths->grants + widths->refusals + widths->failures + 3, "");
-	printf("%-*s %*s %*s %*s" HISTOGRAM_TITLES HISTOGRAM_TITLES "   AGO OUTCOME\n",
-		widths->name, "NAME", widths->grants, "GRANTS", widths->refusals, "REFUSED",
-		widths->failures, "FAILED");
-}
-
-/* Prints three durations, and in the blank after them a '+' if the longest has not ended. Returns true in that case. */
-static bool histogram_print(const struct histogram *histogram)
+/* Writes three durations from the column `first` on, and a '+' behind the longest if that has not ended. */
+static void histogram_write(struct row *row, enum figure first, const struct histogram *histogram)
 {
 	static const unsigned percents[] = {50, 95, 100};
 	const bool open =
 		histogram->open && histogram->oldest_ms >= histogram_percentile(histogram, 100);
-	char text[CELL_TEXT];
 
 	for (size_t i = 0; i < sizeof(percents) / sizeof(percents[0]); i++) {
 		int64_t ms = histogram->count
@@ -81,51 +67,130 @@ static bool histogram_print(const struct histogram *histogram)
 
 		if (open && percents[i] == 100)
 			ms = (int64_t)histogram->oldest_ms;
-		cell_duration(text, ms);
-		printf(" %4s", text);
+		cell_duration(row->text[first + i], ms);
 	}
-	putchar(open ? '+' : ' ');
-	return open;
+	text_append(row->text[first + 2], CELL_TEXT, open ? "+" : " ");
+	row->open |= open;
 }
 
-/* Returns true if the row has a '+'. */
-static bool row_print(const struct widths *widths, const char *name, const struct figures *figures,
-	int64_t now_ms)
+/* Writes the row of that number. The one behind the tally's last is that of the others. */
+static void row_write(struct row *row, const struct stats_query *query, size_t number)
 {
+	const struct tally *tally = &query->tally;
+	const bool named = number < tally->count;
+	const struct figures *figures = named ? &tally->rows[number]->figures : &tally->others;
 	const struct run *last = &figures->last;
-	const int64_t ago_ms = now_ms > last->at_ms ? now_ms - last->at_ms : 0;
-	char ago[CELL_TEXT], outcome[RUN_WORD] = "-";
-	bool open;
 
-	if ((int)text_width(name) > widths->name) {
-		puts(name);
-		name = "";
-	}
-	cell_print(name, widths->name);
-	printf(" %*" PRIu64 " %*" PRIu64 " %*" PRIu64 " ", widths->grants, figures->grants,
-		widths->refusals, figures->refusals, widths->failures, figures->failed);
-	open = histogram_print(&figures->all_waits);
-	open |= histogram_print(&figures->hold);
-	cell_duration(ago, last->token ? ago_ms : -1);
+	*row = (struct row){.last = last, .text[OUTCOME] = "-"};
+	snprintf(row->name, sizeof(row->name), "%s", named ? tally->rows[number]->name : OTHERS);
+	snprintf(row->text[GRANTS], CELL_TEXT, "%" PRIu64, figures->grants);
+	snprintf(row->text[REFUSED], CELL_TEXT, "%" PRIu64, figures->refusals);
+	snprintf(row->text[FAILED], CELL_TEXT, "%" PRIu64 " ", figures->failed);
+	histogram_write(row, WAIT_P50, &figures->all_waits);
+	histogram_write(row, HOLD_P50, &figures->hold);
+	cell_duration(row->text[AGO], last->token ? MAX(query->now_ms - last->at_ms, 0) : -1);
 	if (last->token)
-		run_outcome(outcome, last);
-	printf(" %4s ", ago);
-	cell_print_last(outcome, widths->outcome, last);
-	return open;
+		run_outcome(row->text[OUTCOME], last);
+}
+
+static size_t rows_count(const struct stats_query *query)
+{
+	return query->tally.count + query->tally.overflowed;
+}
+
+static void widths_want(size_t widths[FIGURES], const struct stats_query *query)
+{
+	struct row row;
+
+	for (size_t i = 0; i < FIGURES; i++)
+		widths[i] = strlen(columns[i].head);
+	for (size_t number = 0; number < rows_count(query); number++) {
+		row_write(&row, query, number);
+		for (size_t i = 0; i < FIGURES; i++)
+			widths[i] = MAX(widths[i], text_width(i == NAME ? row.name : row.text[i]));
+	}
+}
+
+/* Returns the width of the columns from `first` to `last`, with a blank behind each that is shown. */
+static size_t span_width(const size_t widths[FIGURES], enum figure first, enum figure last)
+{
+	size_t width = 0;
+
+	for (size_t i = first; i <= last; i++)
+		width += widths[i] > 0 ? widths[i] + 1 : 0;
+	return width;
+}
+
+/* Leaves the names only the room that the figures do not need. */
+static void names_narrow(size_t widths[FIGURES], size_t room)
+{
+	const size_t figures = span_width(widths, GRANTS, OUTCOME);
+
+	widths[NAME] = MIN(widths[NAME], room > figures ? room - figures : 0);
+	widths[NAME] = MAX(widths[NAME], strlen(columns[NAME].head));
+}
+
+/* Prints a title of four letters over a group of columns, such as "---- WAIT ----". */
+static void title_print(const char *title, size_t span)
+{
+	const int side = ((int)span - 2 - (int)strlen(title)) / 2, dashes = MAX(side - 1, 0);
+
+	if (span > 0 && side == 0)
+		printf("%-*s", (int)span, title);
+	else if (span > 0)
+		printf("%.*s %s %-*.*s", dashes, DASHES, title,
+			(int)span - dashes - 2 - (int)strlen(title), dashes, DASHES);
+}
+
+static void heads_print(const size_t widths[FIGURES])
+{
+	printf("%*s", (int)span_width(widths, NAME, FAILED), "");
+	title_print("WAIT", span_width(widths, WAIT_P50, WAIT_MAX));
+	title_print("HOLD", span_width(widths, HOLD_P50, HOLD_MAX));
+	puts("- LAST RUN -");
+	cell_print(columns[NAME].head, (int)widths[NAME]);
+	for (size_t i = GRANTS; i < OUTCOME; i++)
+		if (widths[i] > 0)
+			printf(" %*s", (int)widths[i], columns[i].head);
+	printf(" %s\n", columns[OUTCOME].head);
+}
+
+static void row_print(const size_t widths[FIGURES], const struct row *row)
+{
+	const bool apart = text_width(row->name) > widths[NAME];
+
+	if (apart)
+		puts(row->name);
+	cell_print(apart ? "" : row->name, (int)widths[NAME]);
+	for (size_t i = GRANTS; i < OUTCOME; i++)
+		if (widths[i] > 0)
+			printf(" %*s", (int)widths[i], row->text[i]);
+	putchar(' ');
+	cell_print_last(row->text[OUTCOME], (int)widths[OUTCOME], row->last);
 }
 
 void figures_print(const struct stats_query *query, int width)
 {
-	const struct tally *tally = &query->tally;
-	const struct widths widths = widths_find(tally, width);
+	const bool fitted = output_width() > 0;
+	size_t widths[FIGURES];
 	bool open = false;
+	struct row row;
 
-	titles_print(&widths);
-	for (size_t i = 0; i < tally->count; i++)
-		open |= row_print(
-			&widths, tally->rows[i]->name, &tally->rows[i]->figures, query->now_ms);
-	if (tally->overflowed)
-		open |= row_print(&widths, OTHERS, &tally->others, query->now_ms);
-	if (open)
+	widths_want(widths, query);
+	if (fitted)
+		columns_fit(columns, FIGURES, widths, (size_t)width, 1);
+	else
+		names_narrow(widths, (size_t)width);
+	heads_print(widths);
+	for (size_t number = 0; number < rows_count(query); number++) {
+		row_write(&row, query, number);
+		if (fitted)
+			column_cut(&columns[NAME], row.name, widths[NAME]);
+		row_print(widths, &row);
+		open |= row.open;
+	}
+	if (open && widths[WAIT_MAX] > 0)
 		puts("+ has not ended yet");
+	if (widths[HOLD_P95] == 0)
+		prose("A wider terminal or a pipe has more columns.\n");
 }

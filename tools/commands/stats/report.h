@@ -5,7 +5,8 @@
 #include "core/base/text.h"
 #include "stats_query.h"
 
-/* Prints a table with one row for each lock, at most `width` columns wide. A long lock name gets a line of its own. */
+/* Prints a table with one row for each lock, at most `width` columns wide. On a terminal a long name
+ * takes the room of other columns. In a pipe it gets a line of its own. */
 void figures_print(const struct stats_query *query, int width);
 
 /* Draws the recent runs of the queried lock, at most `width` columns wide. There must be at least one run. */

@@ -6,12 +6,11 @@
 #include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/ioctl.h>
-#include <unistd.h>
 
 #include "base/args.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "base/prose.h"
 #include "client/cluster.h"
 #include "client/name.h"
 #include "commands/since.h"
@@ -51,10 +50,9 @@ static int width_find(void)
 {
 	const char *columns = getenv("COLUMNS");
 	const long wanted = columns ? strtol(columns, NULL, 10) : 0;
-	struct winsize size;
 
-	if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
-		return size.ws_col;
+	if (output_width() > 0)
+		return (int)output_width();
 	return wanted > 0 && wanted <= UINT16_MAX ? (int)wanted : WIDTH_DEFAULT;
 }
 
@@ -67,15 +65,15 @@ static void coverage_print(const struct coverage *coverage, int64_t since_ms)
 	moment_spell(first, coverage->first_ms);
 	moment_spell(complete, covered ? since_ms : coverage->complete_ms);
 	if (coverage->first_seq == 0)
-		puts("This host has no line of the log yet.");
+		prose("This host has no line of the log yet.\n");
 	else if (covered)
-		printf("Counted since %s; that history is complete.\n", complete);
+		prose("Counted since %s; that history is complete.\n", complete);
 	else if (coverage->gaps > 0)
-		printf("The log begins at %s and has %" PRIu64 " gap%s.\n"
-		       "The history is complete since %s.\n",
+		prose("The log begins at %s and has %" PRIu64 " gap%s.\n"
+		      "The history is complete since %s.\n",
 			first, coverage->gaps, coverage->gaps == 1 ? "" : "s", complete);
 	else
-		printf("The history is complete since %s%s.\n", complete,
+		prose("The history is complete since %s%s.\n", complete,
 			coverage->first_seq == 1 ? ", when the log began"
 						 : "; the rest is not kept");
 }
@@ -89,7 +87,7 @@ static void words_print(const struct stats_query *query)
 	if (query->tally.count > 0)
 		figures_print(query, width);
 	else
-		printf("No runs or refusals%s%s.\n", *name ? " of " : "", name);
+		prose("No runs or refusals%s%s.\n", *name ? " of " : "", name);
 	putchar('\n');
 	if (query->recent.count > 0)
 		timeline_print(query, width);

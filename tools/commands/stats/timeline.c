@@ -7,6 +7,7 @@
 #include "axis.h"
 #include "base/duration.h"
 #include "base/output.h"
+#include "base/prose.h"
 #include "base/statusline.h"
 #include "cell.h"
 #include "client/label.h"
@@ -77,6 +78,15 @@ static void width_raise(int *width, const char *text, int most)
 		*width = needed < most ? needed : most;
 }
 
+/* Takes one column from the wider of the two texts, unless both are as narrow as their heads. */
+static void texts_narrow(struct layout *layout)
+{
+	if (layout->note > layout->who && layout->note > (int)strlen("OUTCOME"))
+		layout->note--;
+	else if (layout->who > (int)strlen("WHO"))
+		layout->who--;
+}
+
 static void layout_find(struct layout *layout, const struct stats_query *query, int width)
 {
 	char today[CELL_TEXT], day[CELL_TEXT], text[LABEL_TEXT];
@@ -94,8 +104,9 @@ static void layout_find(struct layout *layout, const struct stats_query *query, 
 	}
 	layout->when = layout->dated ? sizeof("12-31 23:59") - 1 : sizeof("23:59:59") - 1;
 	layout->bar = width - layout->when - layout->who - layout->note - FRAME_WIDTH;
-	if (layout->bar < BAR_LEAST)
-		layout->bar = BAR_LEAST;
+	for (; layout->bar < BAR_LEAST; layout->bar++)
+		if (output_width() > 0)
+			texts_narrow(layout);
 	if (layout->bar > BAR_MAX)
 		layout->bar = BAR_MAX;
 	axis_fit(&layout->axis, &query->recent, layout->bar);
@@ -149,11 +160,11 @@ static void legend_print(const struct layout *layout)
 
 	for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++)
 		if (layout->used[(int)marks[i].mark]) {
-			printf("%s%c %s", gap, marks[i].mark, marks[i].meaning);
+			prose("%s%c %s", gap, marks[i].mark, marks[i].meaning);
 			gap = "  ";
 		}
 	duration_spell(unit, layout->axis.unit_ms);
-	printf("\nA column is %s%s.\n", unit,
+	prose("\nA column is %s%s.\n", unit,
 		layout->axis.shortened ? "; idle time is left out" : "");
 }
 
@@ -168,7 +179,7 @@ void timeline_print(const struct stats_query *query, int width)
 	for (size_t i = 0; i < recent->count; i++)
 		entry_print(&layout, &recent->shown[i]->run);
 	if (recent->omitted)
-		printf("and %" PRIu64 " more holding or waiting; lokt status shows all\n",
+		prose("and %" PRIu64 " more holding or waiting; lokt status shows all\n",
 			recent->omitted);
 	putchar('\n');
 	legend_print(&layout);

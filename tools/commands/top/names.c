@@ -8,6 +8,7 @@
 #include "client/cluster.h"
 #include "base/duration.h"
 #include "base/json.h"
+#include "client/job_command.h"
 #include "client/keeper.h"
 #include "client/place.h"
 #include "base/output.h"
@@ -16,27 +17,29 @@
 const struct column names_columns[NAMES_COLUMNS] = {
 	[NAMES_NAME] = {.head = "NAME", .least = 10},
 	[NAMES_STATE] = {.head = "STATE", .least = 9, .rank = 1},
-	[NAMES_HOLDER] = {.head = "HOLDER", .least = 7, .cut = 10, .rank = 2},
-	[NAMES_PID] = {.head = "PID", .least = 7, .right = true, .rank = 6},
+	[NAMES_HOLDER] = {.head = "HOLDER", .least = 7, .cut = 10, .label = true, .rank = 2},
+	[NAMES_PID] = {.head = "PID", .least = 7, .right = true, .rank = 7},
 	[NAMES_AGE] = {.head = "AGE", .least = 6, .right = true, .rank = 3},
-	[NAMES_TTL] = {.head = "TTL", .least = 6, .right = true, .rank = 5},
+	[NAMES_TTL] = {.head = "TTL", .least = 6, .right = true, .rank = 6},
 	[NAMES_WAIT] = {.head = "WAIT", .least = 4, .right = true, .rank = 4},
-	[NAMES_LONGEST] = {.head = "LONGEST", .least = 7, .right = true, .rank = 8},
-	[NAMES_THAW] = {.head = "THAW", .least = 6, .right = true, .rank = 7},
-	[NAMES_PLACE] = {.head = "RUNS IN", .least = 9, .cut = 16, .optional = true, .rank = 9},
+	[NAMES_LONGEST] = {.head = "LONGEST", .least = 7, .right = true, .rank = 9},
+	[NAMES_THAW] = {.head = "THAW", .least = 6, .right = true, .rank = 8},
+	[NAMES_PLACE] = {.head = "RUNS IN", .least = 9, .cut = 22, .optional = true, .rank = 10},
+	[NAMES_COMMAND] = {.head = "COMMAND", .least = 7, .cut = 10, .optional = true, .rank = 5},
 };
 
 const struct column people_columns[PEOPLE_COLUMNS] = {
 	[PEOPLE_ROLE] = {.head = "", .least = 6},
-	[PEOPLE_OWNER] = {.head = "OWNER", .least = 8, .cut = 16},
+	[PEOPLE_OWNER] = {.head = "OWNER", .least = 8, .cut = 16, .label = true},
 	[PEOPLE_PID] = {.head = "PID", .least = 7, .right = true, .rank = 1},
 	[PEOPLE_FOR] = {.head = "FOR", .least = 6, .right = true, .rank = 2},
 	[PEOPLE_LEFT] = {.head = "TTL", .least = 6, .right = true, .rank = 3},
 	[PEOPLE_TOKEN] = {.head = "TOKEN", .least = 9, .right = true, .rank = 4},
 	[PEOPLE_MODE] = {.head = "MODE", .least = 9, .cut = 9, .rank = 5},
-	[PEOPLE_STATUS] = {.head = "PROCESS", .least = 9, .rank = 7},
-	[PEOPLE_UID] = {.head = "UID", .least = 6, .right = true, .rank = 8},
-	[PEOPLE_PLACE] = {.head = "RUNS IN", .least = 22, .cut = 22, .optional = true, .rank = 6},
+	[PEOPLE_STATUS] = {.head = "PROCESS", .least = 9, .rank = 8},
+	[PEOPLE_UID] = {.head = "UID", .least = 6, .right = true, .rank = 9},
+	[PEOPLE_PLACE] = {.head = "RUNS IN", .least = 22, .cut = 22, .optional = true, .rank = 7},
+	[PEOPLE_COMMAND] = {.head = "COMMAND", .least = 7, .cut = 10, .optional = true, .rank = 6},
 };
 
 static void number_put(char *cell, int64_t number)
@@ -65,12 +68,15 @@ static void owner_put(char *cell, const cJSON *person)
 		host ? "@" : "", host ? host : "");
 }
 
-/* Returns the time that the hold has left, or else that until the next run of a cooldown. */
+/* Returns the time that the hold has left, or else that until the next run of a cooldown. A terminal may have no room for
+ * THAW, so there a freeze has its time here too. */
 static int64_t ttl_find(const struct row *row)
 {
-	if (row->holder || row->freeze)
+	if (row->holder)
 		return json_int(row->holder, "remaining_ms", -1);
-	return json_int(row->cooldown, "next_run_ms", json_int(row->cooldown, "remaining_ms", -1));
+	if (row->freeze)
+		return output_width() > 0 ? json_int(row->freeze, "remaining_ms", -1) : -1;
+	return cooldown_next_ms(row->cooldown);
 }
 
 void names_cells(struct cells *cells, const struct row *row)
@@ -87,6 +93,7 @@ void names_cells(struct cells *cells, const struct row *row)
 	duration_abridge(text[NAMES_LONGEST], GRID_CELL, row->longest_ms);
 	duration_abridge(text[NAMES_THAW], GRID_CELL, json_int(row->freeze, "remaining_ms", -1));
 	place_spell(text[NAMES_PLACE], row->holder);
+	job_command(text[NAMES_COMMAND], output_width() > 0 ? row->holder : NULL);
 }
 
 /* "exclusive", "shared", "1 of 4", or of a group, all its names. */
@@ -136,4 +143,5 @@ void people_cells(struct cells *cells, const cJSON *person)
 				     : "-");
 	snprintf(text[PEOPLE_UID], GRID_CELL, "%" PRId64, json_int(person, "uid", -1));
 	place_spell(text[PEOPLE_PLACE], person);
+	job_command(text[PEOPLE_COMMAND], person);
 }

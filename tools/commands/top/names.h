@@ -16,6 +16,7 @@ enum names_column {
 	NAMES_LONGEST,
 	NAMES_THAW,
 	NAMES_PLACE,
+	NAMES_COMMAND,
 	NAMES_COLUMNS
 };
 
@@ -30,6 +31,7 @@ enum people_column {
 	PEOPLE_STATUS,
 	PEOPLE_UID,
 	PEOPLE_PLACE,
+	PEOPLE_COMMAND,
 	PEOPLE_COLUMNS
 };
 

@@ -28,7 +28,7 @@ static void heads_draw(const struct grid *grid, int y, size_t marked)
 	}
 }
 
-static void cells_draw(const struct grid *grid, int y, const struct cells *cells,
+static void cells_draw(const struct grid *grid, int y, struct cells *cells,
 	const attr_t attrs[GRID_COLUMNS], bool chosen)
 {
 	int x = 0;
@@ -36,10 +36,13 @@ static void cells_draw(const struct grid *grid, int y, const struct cells *cells
 	if (chosen)
 		mvhline(y, 0, ' ' | A_REVERSE, COLS);
 	for (size_t i = 0; i < grid->count; i++) {
-		int width = (int)grid->width[i], len = (int)text_width(cells->text[i]);
+		const int width = (int)grid->width[i];
 
 		if (width == 0)
 			continue;
+		column_cut(&grid->columns[i], cells->text[i], grid->width[i]);
+		const int len = (int)text_width(cells->text[i]);
+
 		text_draw(y, x + (grid->columns[i].right && len < width ? width - len : 0), width,
 			chosen ? A_REVERSE : attrs[i], cells->text[i]);
 		x += width + (int)grid->gap;
@@ -211,11 +214,12 @@ static const char *const help[] = {
 	"HOLDER   label of the (first) holder",
 	"AGE      of its hold",
 	"TTL      time left unless renewed,",
-	"         or until a cooldown lets a job run",
+	"         or until the thaw or next run",
 	"WAIT     number of waiters",
 	"LONGEST  their longest wait",
 	"THAW     time left of the freeze",
-	"RUNS IN  its container, pod or unit",
+	"RUNS IN  its container, pod or service",
+	"COMMAND  the holder's job",
 };
 
 #define HELP_LINES ((int)(sizeof(help) / sizeof(*help)))

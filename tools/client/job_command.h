@@ -1,0 +1,12 @@
+/* The command that a holder or waiter runs, for a column of a table. */
+#ifndef TOOLS_JOB_COMMAND_H
+#define TOOLS_JOB_COMMAND_H
+
+#include "process.h"
+
+/* Writes the command line of an item of the status, cleaned and without its program's folder or interpreter: "backup.sh --full".
+ * That of a guard is its job's. Writes "" if the process is on another host, has ended, is hidden, or only took a lease.
+ * Returns `out`. */
+const char *job_command(char out[PROCESS_COMMAND], const cJSON *item);
+
+#endif
