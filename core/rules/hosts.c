@@ -7,17 +7,28 @@
 #include "core/state/state.h"
 #include "wait.h"
 
-/* Ends a hold whose process never learned of the grant. No job has run, so a cooldown that it began ends too. */
+/* Returns true if the process cannot have learned of a grant that is withdrawn. A host that is gone has answered any grant at
+ * once, except a lease or one with a cooldown. So its job may have run until then. */
+static bool is_unseen(const struct claim *claim, enum reason reason)
+{
+	const struct cooldown *cooldown = claim->link[0].lock->cooldown;
+
+	return reason != REASON_GONE || claim->kind == HOLD_LEASE ||
+		(cooldown && cooldown->run.token == claim->token);
+}
+
+/* Ends a hold whose grant is taken back. A cooldown that it began ends too, since no job has run. */
 static void grant_withdraw(
 	struct engine *engine, struct claim *claim, enum reason reason, struct effects *fx)
 {
 	struct cooldown *cooldown = claim->link[0].lock->cooldown;
+	const bool returned = settings_have_jobs(&engine->settings) && is_unseen(claim, reason);
 
 	if (cooldown && cooldown->token == claim->token)
 		cooldown_end(engine, cooldown, fx);
 	hold_end(engine, claim,
 		(struct parting){.reason = reason == REASON_GONE ? reason : REASON_NONE,
-			.returned = settings_have_jobs(&engine->settings)},
+			.returned = returned},
 		fx);
 }
 
