@@ -1,6 +1,7 @@
 /* The tickets, and the queue of the proposals that are not sent yet. See state.h. */
 #include <stdlib.h>
 
+#include "core/rules/import.h"
 #include "fs/cluster/requests/state.h"
 
 /* A batch is capped, so that one host does not keep the others waiting. One write of 1 MiB still fits into etcd's 1.5. */
@@ -74,6 +75,15 @@ void ticket_set_state(struct cluster *cluster, struct ticket *ticket, enum ticke
 	ticket->state = state;
 }
 
+/* Returns the oldest version of the rules under which an event can succeed. Rules "take" and "jobs". */
+static uint32_t rules_needed(const struct event *event)
+{
+	const uint32_t of_form = event_rules(event);
+	const uint32_t of_line = event->kind == EVENT_IMPORT ? import_rules(event) : 0;
+
+	return of_line > of_form ? of_line : of_form;
+}
+
 struct ticket *ticket_create(struct cluster *cluster, const struct proposal *proposal)
 {
 	struct text *bytes = scratch_take(cluster);
@@ -89,7 +99,7 @@ struct ticket *ticket_create(struct cluster *cluster, const struct proposal *pro
 		.latest = event_is_claim(event) && event->spec->latest,
 		.cools = event_is_claim(event) && event->spec->every_ms,
 		.reports = event->outcome != OUTCOME_NONE,
-		.rules = event_rules(event),
+		.rules = rules_needed(event),
 		.resent = proposal->resent,
 		.number = proposal->ticket,
 		.claim = event->id,
