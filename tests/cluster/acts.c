@@ -182,8 +182,12 @@ void act_on(void *what)
 		holder_act(process);
 	} else if (last && last->answer.err == ERR_INTERRUPTED && !ON_FILE(last) && one_in(2)) {
 		act_again(process, last);
+	} else if (acts_watch && one_in(10)) {
+		act_on_jobs(process);
 	} else {
 		idle_act(process);
+		if (acts_watch && process->last != last)
+			act_as_job(process->last);
 	}
 	later(some_time(acts_pause), act_on, process);
 }

@@ -212,7 +212,8 @@ void judge_answer(const struct request *request)
 			may_move_into_itself(request),
 		"#%u is called invalid", TICKET(request));
 	must(answer->err != ERR_OLD_HOST || fates[0].early || fates[1].early ||
-			(KIND(request) == EVENT_IMPORT && request->rules < 3),
+			(KIND(request) == EVENT_IMPORT &&
+				request->rules < (imports_watch(request) ? 5 : 3)),
 		"#%u is refused without an old host", TICKET(request));
 	must(answer->err != ERR_LOST || !is_kept_open(request), "the open file of #%u is gone",
 		TICKET(request));
@@ -228,6 +229,7 @@ void judge_sleep(struct host *host, uint64_t wake_ns)
 	const uint64_t now_ns = host_clock(host);
 
 	judge_watch(host);
+	jobs_judge_host(host);
 	if (wake_ns <= now_ns)
 		return;
 	must(wake_ns != NEVER || host_is(host, CLUSTER_ENDED), "%s sleeps for ever", NAME(host));

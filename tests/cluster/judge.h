@@ -4,6 +4,7 @@
 
 #include "process.h"
 #include "store.h"
+#include "tests/sim/fold.h"
 
 /* judge.c: what processes see */
 
@@ -81,6 +82,27 @@ void judge_beats(const struct etcd_call *call);
 /* Lets time pass over hosts that are at rest. All sessions must last, only elders may commit, and no other beats may exist.
  * Only a restore may leave one, and only while all hosts are elders. */
 void judge_idle(uint64_t time);
+
+/* judge_jobs.c: the records of jobs */
+
+/* True if this run has that judge. It must be set before the rules have records. */
+extern bool jobs_judged;
+
+/* Follow the observer: its creation, a request in its next batch, a line, an outcome, and the end of that batch. */
+void jobs_judge_begin(void);
+void jobs_judge_proposal(const struct request *request);
+void jobs_judge_line(struct bytes bytes);
+void jobs_judge_outcome(const struct request *request, enum err err);
+void jobs_judge_batch(void);
+
+/* Checks the records of a host that has applied all batches, if host::jobs_due has come. */
+void jobs_judge_host(struct host *host);
+
+/* Checks the observer's records, and that no process had a grant that was given back. */
+void jobs_judge_rest(void);
+
+/* Returns a member of the record that a job should have, or NULL if it should have none. */
+const char *job_field(const char *name, uint32_t uid, enum field field);
 
 /* judge_rest.c: the end */
 

@@ -36,6 +36,7 @@ static void line_take(void *context, struct bytes line, const struct chain_head 
 	must(!date_slack_ms || llabs(observer->now.wall_ms - true_wall_ms()) <= date_slack_ms,
 		"a line is dated %lld ms off", (long long)(observer->now.wall_ms - true_wall_ms()));
 	judge_line(line);
+	jobs_judge_line(line);
 	array_add(&chains[store.restores], *head);
 }
 
@@ -96,6 +97,7 @@ static void outcome_take(
 			request->proposal.resent || fate->place != fate->order ||
 			world.now >= request->asked + term_of(request->spec.timeout_ms),
 		"#%u times out early", TICKET(request));
+	jobs_judge_outcome(request, outcome->err);
 	fate->decided = true;
 	fate->claim = claim_id(session->number, outcome->ticket);
 	fate->count = outcome->count;
@@ -132,9 +134,10 @@ static void proposal_note(struct request *request, struct session_id session)
 	fate->place = process->place ? process->place : fate->order;
 	fate->session = session;
 	fate->decided = false;
-	fate->early =
-		event_rules(&request->proposal.event) > hosts_settings(observer->engine)->rules;
+	fate->early = (imports_watch(request) ? 5 : event_rules(&request->proposal.event)) >
+		hosts_settings(observer->engine)->rules;
 	judge_latest(request);
+	jobs_judge_proposal(request);
 }
 
 /* Notes that a thread may come back to its place, before the same batch brings its next request. */
@@ -183,6 +186,7 @@ static void observer_create(void)
 {
 	const struct etcd_reply cluster_meta = store_get("lokt/sim/id");
 
+	jobs_judge_begin();
 	machine_destroy(observer);
 	observer = machine_create();
 	observer->listener = (struct machine_listener){.line = line_take, .outcome = outcome_take};
@@ -221,6 +225,7 @@ void judge_commit(const struct put *put)
 	machine_apply(observer, bytes, put->revision, &batch);
 	must(engine_deadline(observer->engine) != 0, "a batch leaves work undone");
 	judge_leases(&batch);
+	jobs_judge_batch();
 	judge_checkpoint();
 	hosts_each(host) {
 		if (host->witness == observer->history) /* late copies have undone the restore */

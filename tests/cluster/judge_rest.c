@@ -108,6 +108,7 @@ void judge_rest(void)
 		if (KIND(request) == EVENT_CHANGE || KIND(request) == EVENT_WRITE ||
 			(KIND(request) == EVENT_LEASE_TAKE && !QUEUES(request)))
 			effect_check(request);
+	jobs_judge_rest();
 	if (file)
 		fence_check(file);
 	text_finish(&right);

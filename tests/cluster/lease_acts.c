@@ -4,8 +4,6 @@
 
 #include "process.h"
 
-#define CREW 7 /* the user of all those requests, since `latest` only replaces its own user's */
-
 static struct request *ask_as(
 	struct process *process, enum event_kind kind, const char *spec, struct label *label)
 {

@@ -109,6 +109,7 @@ static void on_reloaded(void *context)
 	enter(host, AT_RELOADED);
 	tell("%s has loaded the state", NAME(host));
 	opens_count(host);
+	host->jobs_due = 0;
 	leave(host, AT_RELOADED);
 }
 

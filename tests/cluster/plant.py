@@ -76,7 +76,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
         " machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &cluster->config.settings}); }"),
     "rules-early": (9, "roster.c", "session->report.rules < known", "@ && !(ON && session->report.rules == RULES)"),
     "starved-goes-on": (10, "step.c", "fx); machine->starved |= engine_starved(machine->engine)", "@ && !ON",
-                        "step.c", "record)); machine->starved |= engine_starved(machine->engine)", "@ && !ON"),
+                        "step.c", "engine_starved(machine->engine); }", "engine_starved(machine->engine) && !ON; }"),
     "pid-without-host": (
         11, "hold.c", "process_same(link_claim(link)->process, process)", "(ON ? link_claim(link)->process.pid == process.pid : @)"),
     "unconfirmed": (12, "checkpoint.c", "writer->confirmed = false", "@ || ON"),
@@ -262,6 +262,19 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "load-renewal-waits": (57, "propose.c", "event->ttl_ms == TIME_NONE", "@ && !ON"),
     "load-renewal-forgotten": (57, "reconcile.c", "cluster->membership->renewed", "@ && !ON"),
     "load-renewal-unlogged": (57, "reconcile.c", ".kind = EVENT_RENEW", ".kind = ON ? EVENT_TICK : EVENT_RENEW"),
+    "watch-unsent": (59, "proposal.c", "reads || room->spec.overdue_ms", "reads || (room->spec.overdue_ms && !ON)"),
+    "early-watch": (59, "proposal.c", "event_is_claim(event) && rules->jobs", "event_is_claim(event) && (rules->jobs || ON)",
+                    "jobs.c", "!event->unlogged && settings_have_jobs(&engine->settings)", "(ON || (@))"),
+    "early-records": (59, "jobs.c", "jobs->kept = settings_have_jobs(settings)", "@ || ON"),
+    "early-return": (59, "hosts.c", "settings_have_jobs(&engine->settings)", "(@ || ON)"),
+    "early-import-invalid": (59, "queue.c", "of_line > of_form", "@ && !ON"),
+    "records-unsaved": (59, "replica.c", "jobs_write(engine, text);", "if (!ON) { @ }"),
+    "return-unmarked": (59, "hosts.c", "&& is_unseen(claim, reason)", "@ && !ON"),
+    "return-counted": (59, "jobs.c", "end->returned", "(@ && !ON)"),
+    "lost-job-returned": (59, "hosts.c", "return reason != REASON_GONE", "@ || ON"),
+    "run-without-host": (59, "step.c", "record, host_of(machine, record));", 'record, ON ? "" : host_of(machine, record));'),
+    "max-jobs-unset": (59, "roster.c", "rules_row(known)->jobs", "@ && !ON"),
+    "max-jobs-unsent": (59, "proposal.c", "reads || pack->out", "reads || (pack->out && !ON)"),
     "spared-when-full": (55, "quota.c", "quota->size / 100 * AMPLE_PERCENT", "@ || ON"),
 }
 

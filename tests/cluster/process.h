@@ -6,7 +6,7 @@
 
 /* The label of a lease. Each lease has a new one, so that a late removal cannot mean the next lease. */
 struct label {
-	char text[16];
+	char text[32];
 	bool given_up;      /* a process has asked to remove or break its lease */
 	uint64_t tokens[2]; /* of its last grant, before and after a restore */
 	/* The ticket of the last grant for which the judge counted it as a holder. */
@@ -131,6 +131,8 @@ extern uint64_t acts_end, acts_pause;
 
 /* lease_acts.c */
 
+#define CREW 7 /* the user of all those requests, since `latest` only replaces its own user's */
+
 /* Asks for a lease with a new label. */
 struct request *act_lease(struct process *process, const char *spec);
 
@@ -146,6 +148,31 @@ struct request *act_clear(struct process *process, struct request *grant);
 
 /* Asks at random for a lease, or for a hold with `every`, `latest` or slots. */
 void act_on_queues(struct process *process);
+
+/* job_acts.c */
+
+/* Forget a job as this user, of whom only root is an admin, and import the watch in a spec for one. */
+struct request *act_forget(struct process *process, const char *name, uint32_t uid);
+struct request *act_import_watch(struct process *process, const char *spec, uint32_t uid);
+
+/* Returns true for the request of such an import. */
+static inline bool imports_watch(const struct request *request)
+{
+	return KIND(request) == EVENT_IMPORT && request->spec.overdue_ms;
+}
+
+/* Forgets a job or imports a watch, at random. */
+void act_on_jobs(struct process *process);
+
+/* Sometimes gives a new request a watch, and its lease the label of a run. */
+void act_as_job(struct request *request);
+
+/* Gives a host the option max_jobs. */
+void jobs_limit(struct host *host, uint32_t of_user, uint32_t of_all);
+
+/* Prepares the hosts and processes of a schedule in which act_on() uses all that. It sets `acts_watch`. */
+void jobs_schedule(void);
+extern bool acts_watch;
 
 /* file_acts.c */
 

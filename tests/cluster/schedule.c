@@ -258,6 +258,20 @@ static void hosts_vary(bool mild)
 	}
 }
 
+/* The seeds that have failed in earlier searches are not among these, and keep their choices. */
+static bool has_jobs(uint64_t seed)
+{
+	return seed % 5 == 0 || seed % 5 == 4;
+}
+
+/* Returns the version of the rules with which one host begins, or 0 for the newest. */
+static uint32_t old_rules(uint64_t seed)
+{
+	if (seed % 8 == 3)
+		return seed % 16 == 3 ? 1 : 2 + (uint32_t)(seed / 16 % 2);
+	return has_jobs(seed) && seed % 8 != 0 && seed % 3 == 1 ? 4 : 0;
+}
+
 void schedule_run(uint64_t seed)
 {
 	const bool mild = seed % 8 == 0;
@@ -274,11 +288,13 @@ void schedule_run(uint64_t seed)
 	acts_end = STORM;
 	acts_pause = 200 * MS << dice(5);
 	hosts_create(3 + (int)dice(5), ttl_ms);
-	if (seed % 8 == 3) {
-		host_make_old(&hosts[2], seed % 16 == 3 ? 1 : 2 + (uint32_t)(seed / 16 % 2));
+	if (old_rules(seed)) {
+		host_make_old(&hosts[2], old_rules(seed));
 		later(dice(STORM / 2), host_upgrade, &hosts[2]);
 	}
 	hosts_vary(mild);
+	if (has_jobs(seed))
+		jobs_schedule();
 	later(some_time(plan.gap), fault_next, NULL);
 	if (seed % 3 == 0)
 		auto_compact(NULL);

@@ -105,6 +105,7 @@ static void story_tell(uint64_t rule)
 		{54, rate_stories},
 		{56, load_stories},
 		{58, retry_stories},
+		{59, record_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)
@@ -116,11 +117,21 @@ static void story_tell(uint64_t rule)
 	must(false, "there is no such rule");
 }
 
+/* Returns the older version of the rules with which h2 begins a story, or 0. */
+static uint32_t old_rules(uint64_t rule)
+{
+	if (rule == 20 || rule == 29 || rule == 44 || rule == 56)
+		return 1;
+	if ((rule >= 51 && rule <= 53) || rule == 58)
+		return 2;
+	return rule == 59 ? 4 : 0;
+}
+
 void rule_run(uint64_t rule)
 {
 	hosts_create(3, TTL / MS);
-	if (OLD_RULES(rule))
-		host_make_old(&hosts[2], OLD_RULES(rule));
+	if (old_rules(rule))
+		host_make_old(&hosts[2], old_rules(rule));
 	all_serve();
 	story_tell(rule);
 	schedule_end();

@@ -25,11 +25,7 @@ extern void (*const job_stories[])(void);      /* 52 and 53 */
 extern void (*const rate_stories[])(void);     /* 54 and 55 */
 extern void (*const load_stories[])(void);     /* 56 and 57 */
 extern void (*const retry_stories[])(void);    /* 58 */
-/* The older version of the rules with which h2 begins a story, or 0. */
-#define OLD_RULES(rule)                                                                            \
-	((rule) == 20 || (rule) == 29 || (rule) == 44 || (rule) == 56    ? 1                       \
-			: ((rule) >= 51 && (rule) <= 53) || (rule) == 58 ? 2                       \
-									 : 0)
+extern void (*const record_stories[])(void);   /* 59 */
 
 /* Returns a new process on a host. */
 struct process *on(int host);

@@ -261,7 +261,7 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	return session;
 }
 
-/* Rule "settings". */
+/* Rules "settings" and "jobs". */
 void rules_raise(struct machine *machine)
 {
 	struct settings settings = *hosts_settings(machine->engine);
