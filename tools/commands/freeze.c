@@ -16,6 +16,7 @@
 #include "client/mount.h"
 #include "client/name.h"
 #include "base/output.h"
+#include "explain/near.h"
 #include "explain/refusal.h"
 #include "client/target.h"
 
@@ -126,6 +127,7 @@ int freeze_main(int argc, char **argv)
 	code = target_settle(&target, &args, freeze_name_check, where);
 	if (code != CODE_OK)
 		return code;
+	near_say(&target.mount, target.name); /* the freeze will make the name known */
 	refused = waiters_count(&target.mount, target.name);
 	err = reason_write(&target.mount, target.name, ttl_ms, reason);
 	if (err)
@@ -153,6 +155,7 @@ static void unfreeze_report(const struct mount *mount, const char *name, bool li
 			word);
 	} else if (!lifted) {
 		say("%s is not frozen", freeze_what(name));
+		near_say(mount, name);
 	}
 	cJSON_Delete(status);
 }

@@ -19,6 +19,7 @@
 #include "explain/refusal.h"
 #include "base/table.h"
 #include "client/target.h"
+#include "explain/near.h"
 #include "explain/ranges.h"
 #include "status_table.h"
 
@@ -219,6 +220,8 @@ int status_main(int argc, char **argv)
 	if (json)
 		cluster_warn_mount(&target.mount);
 	err = json ? mount_status_copy(&target.mount, name) : status_print(&target);
+	if (name && !err)
+		near_say(&target.mount, name);
 	return err ? refusal_say(&target.mount, DEED_READ, name ? name : "status", err, 0)
 		   : output_end(CODE_OK);
 }

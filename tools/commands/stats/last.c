@@ -12,6 +12,7 @@
 #include "client/label.h"
 #include "client/name.h"
 #include "commands/since.h"
+#include "explain/near.h"
 #include "explain/refusal.h"
 #include "report.h"
 #include "standing.h"
@@ -22,7 +23,8 @@ struct question {
 	int64_t within_ms;
 	bool json, metrics;
 	struct standing *names;
-	size_t count;
+	size_t count, logged; /* of `names`, and of those that the log has had so far */
+	struct known known;   /* names of the log, while one of `names` is not among them */
 	struct stats_query query;
 };
 
@@ -95,12 +97,32 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		(*code = question_check(question, &args)) == CODE_OK;
 }
 
+/* Notes a name of the log. `standing` is NULL unless it was asked for. */
+static void name_note(struct question *question, struct standing *standing, const char *name)
+{
+	if (standing && !standing->logged) {
+		standing->logged = true;
+		question->logged++;
+	} else if (!standing && question->logged < question->count) {
+		known_add(&question->known, name);
+	}
+}
+
+static void unknown_say(struct question *question)
+{
+	for (size_t i = 0; i < question->count; i++)
+		if (!question->names[i].logged)
+			known_near_say(&question->known, &question->query.target.mount,
+				question->names[i].name);
+}
+
 static void run_see(const char *name, const struct run *run, void *data)
 {
-	const struct question *question = data;
+	struct question *question = data;
 	struct standing *standing = name_find(question, name);
 	const char *owner = question->owner;
 
+	name_note(question, standing, name);
 	if (standing && (!question->user || run->uid == question->uid) &&
 		(!owner || strcmp(run->owner, owner) == 0 || label_is_run(run->owner, owner)))
 		standing_add(standing, run, &question->query.coverage);
@@ -123,6 +145,9 @@ static bool runs_read(struct question *question)
 	tally_finish(&query->tally);
 	if (err)
 		refusal_say(mount, DEED_READ, "audit", err, 0);
+	if (current && !err)
+		unknown_say(question);
+	known_finish(&question->known);
 	return current && !err;
 }
 

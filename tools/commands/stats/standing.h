@@ -14,11 +14,12 @@ struct verdict {
 /* A run whose token is 0 is none. */
 struct standing {
 	const char *name;
-	struct run last, success;      /* the last run that ended, and the last that succeeded */
-	uint64_t gaps;                 /* of the log before `last` ended */
-	int64_t untold_ms;             /* when the last run without an outcome ended, or 0 */
-	uint64_t running;              /* the number of holders */
-	int64_t held_ms;               /* how long the oldest of them has run, or 0 */
+	bool logged;              /* the log or the status has the name, even if no run counts */
+	struct run last, success; /* the last run that ended, and the last that succeeded */
+	uint64_t gaps;            /* of the log before `last` ended */
+	int64_t untold_ms;        /* when the last run without an outcome ended, or 0 */
+	uint64_t running;         /* the number of holders */
+	int64_t held_ms;          /* how long the oldest of them has run, or 0 */
 	const struct verdict *verdict; /* set by standing_judge() */
 };
 

@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# status, freeze and last name the nearest known name to an unknown one, on standard error alone.
+. "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
+
+# notes CODE NEAREST COMMAND NAME [ARG…]: the command exits so, and suggests NEAREST, or nothing for "".
+notes() {
+	"$LOKT" "${@:3}" >"$T/out" 2>"$T/err"
+	same "the code of ${*:3}" "$1" $?
+	same "the note of ${*:3}" "${2:+lokt: $4 is not a known name; the nearest is $2}" "$(grep nearest "$T/err")"
+	refute "standard output has the note" grep -q nearest "$T/out"
+}
+
+lokt_start
+export LOKT_MOUNT=$M
+long=terraform-state-production-europe-west-network-peering
+code 0 guard backup -- true
+code 0 guard backups -- true
+code 0 guard Nightly_DB -- true
+code 0 freeze release 1h
+hold holder deploy
+hold other $long
+: <"$L/plain" # only the log knows it
+: <"$L/plains"
+
+notes 0 backup status bakcup
+same "the status" "bakcup is free" "$(<"$T/out")"
+notes 0 deploy status deplyo --json
+notes 0 release status relase
+notes 0 Nightly_DB status nightly-db
+notes 0 $long status ${long/europe/eurpoe}
+notes 3 backup last bakcup
+notes 3 plain last plian
+notes 3 release unfreeze relase
+notes 0 deploy freeze deplyo 1m
+same "the freeze" frozen "$(status deplyo .state)"
+
+# ---- a known name, and one that is near to none ----
+for name in backup deploy deplyo zebra run/backup; do
+	notes 0 "" status $name
+done
+notes 0 "" freeze backups 1m
+notes 3 "" last plain --owner nobody
+notes 0 "" freeze @all 1m
+notes 0 backup status bakcup

@@ -1,0 +1,157 @@
+/* See near.h. */
+#include "near.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "client/mount.h"
+#include "client/name.h"
+#include "core/base/word.h"
+
+#define SOURCE_NAMES 2048
+#define TYPOS_MAX 2
+
+struct search {
+	const char *typed, *nearest;
+	unsigned distance;
+};
+
+static bool is_plain(const char *name)
+{
+	return *name != '.' && !name[strspn(name, WORD_PLAIN)] && strlen(name) < NAME_TEXT;
+}
+
+static int name_compare(const void *left, const void *right)
+{
+	return strcmp(left, right);
+}
+
+void known_finish(struct known *known)
+{
+	tdestroy(known->tree, free);
+	*known = (struct known){0};
+}
+
+/* Without memory a name is left out, which only costs a note. */
+static void name_insert(struct known *known, const char *name)
+{
+	if (tfind(name, &known->tree, name_compare) || !is_plain(name))
+		return;
+	char *copy = strdup(name);
+
+	if (copy && tsearch(copy, &known->tree, name_compare))
+		known->count++;
+	else
+		free(copy);
+}
+
+void known_add(struct known *known, const char *name)
+{
+	if (known->count < SOURCE_NAMES)
+		name_insert(known, name);
+}
+
+/* An older daemon has no folder jobs/. */
+static void folder_add(struct known *known, const struct mount *mount, const char *folder)
+{
+	char path[PATH_MAX];
+	DIR *stream = mount_path(mount, "", folder, path) == 0 ? opendir(path) : NULL;
+	const struct dirent *entry;
+
+	if (!stream)
+		return;
+	for (size_t count = 0; count < SOURCE_NAMES && (entry = readdir(stream)); count++)
+		name_insert(known, entry->d_name);
+	closedir(stream);
+}
+
+/* Asks for this one name, which a long listing may not have reached. A freeze of the whole mount makes no name known. */
+static bool mount_knows(const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX];
+
+	if (mount_path(mount, "jobs", name, path) == 0 && access(path, F_OK) == 0)
+		return true;
+	cJSON *status = mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
+	const bool knows = !status || json_object(status, "holder") ||
+		json_count(status, "waiters") > 0 || json_object(status, "cooldown") ||
+		json_is(json_object(status, "freeze"), "name", name);
+
+	cJSON_Delete(status);
+	return knows;
+}
+
+/* Copies up to WORD_MAX letters of a name as word_closer() wants them: in lower case, and with a dash for an underscore. */
+static void name_fold(char out[WORD_MAX + 1], const char *name, size_t start, size_t end)
+{
+	size_t len = 0;
+
+	for (size_t at = start; at < end; at++)
+		out[len++] = name[at] == '_' ? '-' : (char)tolower((unsigned char)name[at]);
+	out[len] = '\0';
+}
+
+/* word_closer() takes short words, so long names lose what they share at their beginning and their end. */
+static bool name_closer(const char *typed, const char *name, unsigned *distance)
+{
+	size_t start = 0, typed_end = strlen(typed), name_end = strlen(name);
+	char left[WORD_MAX + 1], right[WORD_MAX + 1];
+
+	if (MAX(typed_end, name_end) - MIN(typed_end, name_end) > TYPOS_MAX)
+		return false;
+	while (MAX(typed_end, name_end) - start > WORD_MAX) {
+		if (typed[start] == name[start]) {
+			start++;
+		} else if (typed[typed_end - 1] == name[name_end - 1]) {
+			typed_end--;
+			name_end--;
+		} else {
+			return false;
+		}
+	}
+	name_fold(left, typed, start, typed_end);
+	name_fold(right, name, start, name_end);
+	return word_closer(left, right, distance);
+}
+
+/* twalk_r(3) visits each name once as `postorder` or `leaf`, in their order. */
+static void name_visit(const void *node, VISIT visit, void *data)
+{
+	const char *name = *(const char *const *)node;
+	struct search *search = data;
+
+	if ((visit == postorder || visit == leaf) && strcmp(name, search->typed) != 0 &&
+		name_closer(search->typed, name, &search->distance))
+		search->nearest = name;
+}
+
+void known_near_say(struct known *known, const struct mount *mount, const char *name)
+{
+	struct search search = {.typed = name, .distance = TYPOS_MAX + 1};
+
+	if (!is_plain(name) || mount_knows(mount, name))
+		return;
+	if (!known->listed) {
+		folder_add(known, mount, "jobs");
+		folder_add(known, mount, "locks");
+		known->listed = true;
+	}
+	twalk_r(known->tree, name_visit, &search);
+	if (search.nearest)
+		say("%s is not a known name; the nearest is %s", name, search.nearest);
+}
+
+void near_say(const struct mount *mount, const char *name)
+{
+	struct known known = {0};
+
+	known_near_say(&known, mount, name);
+	known_finish(&known);
+}

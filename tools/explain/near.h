@@ -1,0 +1,29 @@
+/* The note about a name that the mount does not know, and that is spelt almost like one that it knows. */
+#ifndef TOOLS_NEAR_H
+#define TOOLS_NEAR_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct mount;
+
+/* A set of known names. It begins as zeros. It takes a few thousand from each source, so that a large mount costs no more. */
+struct known {
+	void *tree; /* for tsearch(3); it owns the names */
+	size_t count;
+	bool listed; /* it has those of the mount's folders */
+};
+
+void known_finish(struct known *known);
+
+/* Adds a name that the caller has come across, such as one of the log. */
+void known_add(struct known *known, const char *name);
+
+/* Says on standard error which known name is nearest to `name`. Says nothing if none is near, if `name` is a path, or if it is
+ * in use, frozen, in a cooldown or a remembered job. */
+void known_near_say(struct known *known, const struct mount *mount, const char *name);
+
+/* Does the same with the names of the mount alone. */
+void near_say(const struct mount *mount, const char *name);
+
+#endif
