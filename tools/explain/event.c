@@ -111,6 +111,21 @@ static void end_add(char *out, const cJSON *event)
 	number_add(out, event, "signal", outcome ? "signal" : "by signal");
 }
 
+/* The words of a watch, of a forgotten job, and of a grant that was no run. */
+static void job_add(char *out, const cJSON *event)
+{
+	char user[USER_TEXT];
+
+	time_add(out, event, "overdue_ms", "overdue after");
+	if (json_int(event, "returned", 0) > 0)
+		out_add(out, "given back unused");
+	if (!json_is(event, "event", "job-forget"))
+		return;
+	user_spell(user, json_int(event, "uid", -1));
+	out_add(out, "the watch and the runs of %s",
+		json_int(event, "all", 0) ? "all users" : user);
+}
+
 void event_spell(char out[EVENT_TEXT], const cJSON *event)
 {
 	char cycle[REFUSAL_TEXT], user[USER_TEXT], bytes[RANGES_TEXT] = "";
@@ -134,6 +149,7 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	if (*json_text(event, "limit"))
 		out_add(out, "%.64s", json_text(event, "limit"));
 	end_add(out, event);
+	job_add(out, event);
 	number_add(out, event, "size", "bytes");
 	time_add(out, event, "waited_ms", "waited");
 	time_add(out, event, "held_ms", "held");
@@ -180,6 +196,8 @@ const char *event_colour(const char *kind)
 		{"freeze", "\033[34m"},
 		{"unfreeze", "\033[34m"},
 		{"thaw", "\033[34m"},
+		{"watch", "\033[36m"},
+		{"job-forget", "\033[36m"},
 		{"cooldown-end", "\033[2m"},
 		{"cooldown-break", "\033[31m"},
 	};

@@ -47,6 +47,19 @@ answers 3 untold --within 9h
 answers 2 overdue --within 7h
 answers 0 ok --within 10h
 
+# ---- a grant that was given back is no run ----
+for end in 'release ' 'auto-prune ,"reason":"gone"'; do
+	begin 1
+	line 10 acquire "$x"',"token":1'
+	line 11 acquire "$x"',"token":2'
+	line 12 release "$x"',"token":1,"held_ms":7200000,"exit":0'
+	line 13 "${end% *}" "$x"',"token":2,"held_ms":7200000,"returned":1'"${end#* }"
+	answers 0 ok
+	code 0 stats x --json
+	same "$end: the figures" '[1,0,1,1,0,[1]]' \
+		"$(jq -c '[(.names[0] | .grants, .failed, .hold.count, .last.token, .last.exit), [.timeline[].token]]' "$T/said")"
+done
+
 # ---- of overlapping runs, the last to end counts, and a success has the time of its end ----
 begin 1
 line 10 acquire "$x"',"token":1'

@@ -130,6 +130,7 @@ static void members_read(struct scan *scan, struct run *run)
 			continue;
 		clustered |= is(key, "host_id");
 		cooling |= is(key, "cooldown");
+		run->returned |= is(key, "returned");
 		scan_skip(scan);
 	}
 	if (!clustered)

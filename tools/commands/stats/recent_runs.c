@@ -97,7 +97,7 @@ static void end_add(struct recent_runs *recent, const struct run *run, bool earl
 		run_update(&entry->run, run);
 	if (entry && run_is_freeze(run))
 		entry->run.held_ms = freeze_length(&entry->run, run->at_ms);
-	if (!early)
+	if (!early && !run->returned)
 		ended_add(recent, entry ? *entry : entry_make(recent, run, false));
 	if (entry)
 		pending_remove(recent, entry);

@@ -22,7 +22,7 @@ void standing_add(struct standing *standing, const struct run *run, const struct
 	standing->running += run->state == RUN_HELD;
 	if (run->state == RUN_HELD && run->held_ms > standing->held_ms)
 		standing->held_ms = run->held_ms;
-	if (run->state >= RUN_ENDS)
+	if (run->state >= RUN_ENDS || run->returned)
 		return;
 	standing->last = *run;
 	standing->gaps = coverage->gaps;

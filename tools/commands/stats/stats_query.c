@@ -6,6 +6,7 @@
 #include <search.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -120,16 +121,25 @@ static void present_see(const char *name, const struct run *run, void *query)
 	name_note(query, name, run, false);
 }
 
+/* Returns true if a line is too early to count. The return of a grant counts only if the grant did. */
+static bool line_is_early(const struct stats_query *query, const struct line *line)
+{
+	if (line->run.returned)
+		return line->run.at_ms < MAX(query->since_ms, query->coverage.first_ms);
+	return line->ts_ms < query->since_ms;
+}
+
 /* Returns false after the line that the status names. */
 static bool line_take(struct pass *pass, const char *text, size_t len)
 {
 	struct line line;
 	const enum line_kind kind = line_read(&line, text, len);
-	const bool early = kind == LINE_RUN && line.ts_ms < pass->query->since_ms;
 	char names[sizeof(line.run.names)], *rest = names;
 
 	coverage_note(&pass->query->coverage, &line, kind);
 	if (kind == LINE_RUN) {
+		const bool early = line_is_early(pass->query, &line);
+
 		loss_note(pass, &line.run);
 		strcpy(names, line.run.names);
 		for (const char *name; (name = strsep(&rest, line.run.group ? "+" : ""));)

@@ -18,12 +18,26 @@ static void figures_finish(struct figures *figures)
 }
 
 /* The log has grants in order. The end of a run whose grant was not read is ordered by its token. */
-static void last_note(struct run *last, const struct run *run)
+static void last_note(struct figures *figures, const struct run *run)
 {
-	if (run->state == RUN_GRANTED || run->token > last->token)
-		*last = *run;
-	else if (run->token == last->token)
-		run_update(last, run);
+	if (run->state == RUN_GRANTED || run->token > figures->last.token) {
+		figures->before = figures->last;
+		figures->last = *run;
+	} else if (run->token == figures->last.token) {
+		run_update(&figures->last, run);
+	} else if (run->token == figures->before.token) {
+		run_update(&figures->before, run);
+	}
+}
+
+/* Takes back a grant that was counted. Its wait stays, since the request did wait. */
+static void grant_uncount(struct figures *figures, const struct run *run)
+{
+	figures->grants -= figures->grants > 0;
+	if (run->token == figures->last.token)
+		figures->last = figures->before;
+	if (figures->before.token == figures->last.token || figures->before.token == run->token)
+		figures->before = (struct run){0};
 }
 
 static void refusals_count(struct figures *figures, const struct run *run)
@@ -37,8 +51,12 @@ static void refusals_count(struct figures *figures, const struct run *run)
 /* Returns false if there is no memory. */
 static bool figures_add(struct figures *figures, const struct run *run)
 {
+	if (run->returned) {
+		grant_uncount(figures, run);
+		return true;
+	}
 	if (run->state <= RUN_HELD)
-		last_note(&figures->last, run);
+		last_note(figures, run);
 	if (run->state != RUN_WAITING && run->waited_ms >= 0 &&
 		!histogram_add(&figures->all_waits, (uint64_t)run->waited_ms))
 		return false;

@@ -25,7 +25,8 @@ struct figures {
 	uint64_t ended[RUN_ENDS];
 	struct histogram wait, hold;
 	struct histogram all_waits; /* as `wait`, with those that timed out */
-	struct run last; /* the most recently granted run; its token is 0 if there is none */
+	struct run before; /* what `last` was until its grant, in case that is given back */
+	struct run last;   /* the most recently granted run; its token is 0 if there is none */
 };
 
 struct tally_row {
