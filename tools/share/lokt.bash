@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2207 # candidates are words
 # Completion of lokt(1) and loktfs(8) for bash. Commands, flags and options are those that --help
-# lists, names are those that the mount has in use.
+# lists, names are those that the mount has in use or remembers.
 
 # _lokt_help ARG…: the help of the program that is being typed.
 _lokt_help() {
@@ -21,6 +21,11 @@ _lokt_list() {
 		timeout 1 ls -p -- "$mount/../$1/" 2>/dev/null # it is a directory inside the mount
 }
 
+# The names that are in use, and the jobs that the mount remembers.
+_lokt_names() {
+	{ _lokt_list locks; _lokt_list jobs; } | sort -u
+}
+
 # _lokt_locks CURRENT [WORD]: names, and once their beginning is typed, paths.
 _lokt_locks() {
 	local cur=${1//\\/} entry
@@ -32,7 +37,7 @@ _lokt_locks() {
 		compopt -o filenames 2>/dev/null
 		;;
 	*/*) compopt -o default 2>/dev/null ;;
-	*) COMPREPLY=($(compgen -W "$(_lokt_list locks) ${2-} ${cur:+run/ files/}" -- "$cur")) ;;
+	*) COMPREPLY=($(compgen -W "$(_lokt_names) ${2-} ${cur:+run/ files/}" -- "$cur")) ;;
 	esac
 	[[ ${COMPREPLY[0]-} != */ ]] || compopt -o nospace 2>/dev/null
 }
@@ -54,7 +59,7 @@ _lokt_value() {
 	DIR) compopt -o filenames 2>/dev/null && COMPREPLY=($(compgen -d -- "$2")) ;;
 	FILE) compopt -o filenames 2>/dev/null && COMPREPLY=($(compgen -f -- "$2")) ;;
 	NAME) # in a group a+b, the part behind the last +
-		COMPREPLY=($(compgen -P "${2%"${2##*+}"}" -W "$(_lokt_list locks)" -- "${2##*+}"))
+		COMPREPLY=($(compgen -P "${2%"${2##*+}"}" -W "$(_lokt_names)" -- "${2##*+}"))
 		;;
 	LOCK) _lokt_locks "$2" ;;
 	DUR) words='10s 1m 10m 1h' ;;
@@ -79,6 +84,7 @@ _lokt_operand() {
 	audit) _lokt_locks "$2" verify ;;
 	mount | unmount) _lokt_value DIR "$2" ;;
 	'audit verify' | import) _lokt_value FILE "$2" ;;
+	jobs) COMPREPLY=($(compgen -W "$(_lokt_names)" -- "$2")) ;;
 	guard | run | lock | renew) _lokt_value NAME "$2" ;;
 	unlock) if [[ $2 = *+* && $2 != */* ]]; then _lokt_value NAME "$2"; else _lokt_locks "$2"; fi ;;
 	status | list | ls | exists | wait | why | stats | last) _lokt_locks "$2" ;;

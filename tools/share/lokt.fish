@@ -1,5 +1,5 @@
 # Completion of lokt(1) and loktfs(8) for fish. Commands, flags and options are those that --help
-# lists, names are those that the mount has in use.
+# lists, names are those that the mount has in use or remembers.
 
 # What DIR of the mount lists; the mount is --mount, LOKT_MOUNT or the first.
 function __lokt_list --argument-names dir
@@ -15,9 +15,15 @@ function __lokt_list --argument-names dir
 	or timeout 1 ls -p -- $mount/../$dir/ 2>/dev/null # it is a directory inside the mount
 end
 
+# The names that are in use, and the jobs that the mount remembers.
+function __lokt_known
+	__lokt_list locks
+	__lokt_list jobs
+end
+
 function __lokt_names
 	set -l head (string match -r '.*\+' -- (commandline -ct)) # of a group a+b
-	printf '%s\n' "$head"(__lokt_list locks)
+	printf '%s\n' "$head"(__lokt_known)
 end
 
 # Names, and once their beginning is typed, paths.
@@ -30,7 +36,7 @@ function __lokt_locks
 		case '*/*'
 			__lokt_value FILE
 		case '*'
-			__lokt_list locks
+			__lokt_known
 			test -z "$typed"; or printf '%s\n' run/ files/
 	end
 end
@@ -84,6 +90,8 @@ function __lokt_operand --argument-names command
 			__lokt_value DIR
 		case 'audit verify' import
 			__lokt_value FILE
+		case jobs
+			__lokt_known
 		case guard run lock renew
 			__lokt_names
 		case unlock

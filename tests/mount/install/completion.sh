@@ -7,6 +7,7 @@ need script zsh fish
 share=$lib_tree/tools/share
 lokt_start
 exec 7>"$L/db" 8>"$L/deploy"
+"$LOKT" guard nightly+cold --mount "$M" -- true
 echo 1h >"$M/freezes/cold"
 echo 1h >"$M/freezes/run%2Fx.lock"
 echo 1h >"$M/freezes/run%2F\$(touch expanded)"
@@ -31,10 +32,15 @@ lokt run d|db deploy
 lokt run x -- mountpoin|mountpoint
 lokt ls c|cold
 lokt freeze --rea|--reason
-lokt guard |cold db deploy
+lokt guard |cold db deploy nightly
 lokt guard d|db deploy
-lokt guard db+|db+cold db+db db+deploy
-lokt unlock db+|db+cold db+db db+deploy
+lokt guard db+|db+cold db+db db+deploy db+nightly
+lokt unlock db+d|db+db db+deploy
+lokt jobs |cold db deploy nightly
+lokt jobs --forget n|nightly
+lokt jobs --t|--trouble
+lokt why n|nightly
+lokt lock --ov|--overdue-after
 lokt guard --|$("$LOKT" guard --help | sed -nE 's/^  (-., )?(--[a-z-]+).*/\2/p' | one_line)
 lokt guard --ttl |10m 10s 1h 1m
 lokt guard --on-lost |kill term warn
@@ -45,7 +51,7 @@ lokt status --mount dir |
 lokt status --mount $M d|db deploy
 lokt status --mount di|dir
 lokt status --mount $M/leases d|db deploy
-lokt freeze |@all cold db deploy
+lokt freeze |@all cold db deploy nightly
 lokt unfreeze co|cold
 lokt unfreeze run/x|run/x.lock
 lokt why fil|files
