@@ -36,7 +36,7 @@ lokt_sources = files(
   'commands/stats/axis.c', 'commands/stats/cell.c', 'commands/stats/figures.c', 'commands/stats/line.c',
   'commands/stats/object.c', 'commands/stats/present.c', 'commands/stats/run.c', 'commands/stats/histogram.c',
   'commands/stats/stats.c', 'commands/stats/recent_runs.c', 'commands/stats/stats_query.c', 'commands/stats/tally.c',
-  'commands/stats/timeline.c', 'commands/stats/last.c', 'commands/stats/standing.c',
+  'commands/stats/timeline.c', 'commands/stats/last.c', 'commands/stats/standing.c', 'commands/stats/recall.c',
   'commands/top/feed.c', 'commands/top/grid.c', 'commands/top/keys.c', 'commands/top/names.c', 'commands/top/news.c',
   'commands/top/page.c', 'commands/top/recent.c', 'commands/top/rows.c', 'commands/top/screen.c',
   'commands/top/snapshot.c', 'commands/top/source.c', 'commands/top/top.c',

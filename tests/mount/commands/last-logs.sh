@@ -109,3 +109,71 @@ line 18 release "$x"',"token":99,"exit":0'
 line 19 release "$x"',"token":100,"exit":1'
 sed -i '$d' "$M/audit.jsonl" # the log ends before the line that the status names
 answers 3 incomplete
+
+# ---- the daemon's records answer where the log cannot ----
+# record UID RUNS SUCCESS ENDED MEMBERS [WATCH]: SUCCESS and ENDED are days and hours of January, as in 28T10, or - for none.
+record() {
+	local success="\"2026-01-$3:00:00.000Z\""
+	echo "{\"name\":\"x\",\"uid\":$1,\"runs\":\"$2\",\"last_success_ts\":${success/*--:*/null},\"watch\":${6:-null},
+		\"last\":{\"ended_ts\":\"2026-01-$4:00:00.000Z\",\"held_ms\":1000,\"token\":7$1,\"owner\":\"u$1\",\"host\":\"h\",$5}}"
+}
+# records RECORD…: a log that begins at 19:00, and these records.
+records() {
+	local IFS=,
+	begin 50
+	line 19 renew '"name":"y"'
+	echo "{\"now\":\"2026-01-28T20:00:00.000Z\",\"jobs\":[$*]}" >"$M/jobs.json"
+}
+good='"result":"ok","event":"release","exit":0' bad='"result":"failed","event":"release","exit":3'
+
+records "$(record 1 s 28T10 28T10 "$good")"
+answers 0 ok
+answers 0 ok --within 10h
+answers 2 overdue --within 9h
+answers 3 never --owner u1
+answers 3 never --user 2
+answers 0 ok --user 1
+check "the run is whole" jq -e '.names[0] | .last == .last_success and .last == {"state": "released",
+	"ts": "2026-01-28T09:59:59.000Z", "token": 71, "owner": "u1", "held_ms": 1000, "exit": 0}' "$T/said"
+
+records "$(record 1 s 28T10 28T10 "$good")" "$(record 2 sf 27T10 28T12 "$bad")"
+answers 0 ok --user 1
+answers 0 ok --within 11h
+answers 2 overdue --within 11h --user 2
+answers 2 failed
+check "of that success only the end is known" jq -e '.names[0] | .last_success == null and .last_success_ts == "2026-01-28T10:00:00.000Z"' "$T/said"
+code 2 last x
+told "x: failed; last run 8.0h"
+told "by u2: exit 3; last success 10h"
+code 0 last x --metrics
+told 'lokt_last_success_timestamp_seconds{name="x"} 1769594400'
+
+records "$(record 1 f - 28T12 '"result":"failed","event":"stale-break"')"
+answers 2 failed
+told '"lost":true'
+answers 2 overdue --within 7h
+answers 3 incomplete --within 9h # the record may have begun with that run
+records "$(record 1 f - 28T12 "$bad" '{"changed_ts":"2025-11-01T00:00:00.000Z"}')"
+answers 2 overdue --within 9h
+answers 3 incomplete --within 40d # another user's success would be forgotten
+answers 2 overdue --within 40d --user 1
+records "$(record 1 suf 27T10 28T12 "$bad")"
+answers 3 untold --within 9h
+answers 2 overdue --within 7h
+
+# A gap of the log takes nothing from the records, but a restore does. Nor do they have each run without an outcome.
+records "$(record 1 s 28T10 28T10 "$good")"
+seq=60
+line 19 renew '"name":"y"'
+answers 0 ok
+line 19 token-jump '"detail":"restored"'
+answers 3 incomplete
+answers 3 incomplete --within 9h
+answers 0 ok --within 10h
+records "$(record 1 s 28T10 28T10 "$good")"
+line 19 release "$x"',"token":80'
+seq=60
+line 19 renew '"name":"y"'
+answers 3 incomplete
+echo '{"jobs":null,"unknown":"old-host"}' >"$M/jobs.json"
+answers 3 incomplete

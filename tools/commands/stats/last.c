@@ -11,6 +11,7 @@
 #include "client/cluster.h"
 #include "client/label.h"
 #include "client/name.h"
+#include "client/records.h"
 #include "commands/since.h"
 #include "explain/near.h"
 #include "explain/refusal.h"
@@ -26,6 +27,8 @@ struct question {
 	size_t count, logged; /* of `names`, and of those that the log has had so far */
 	struct known known;   /* names of the log, while one of `names` is not among them */
 	struct stats_query query;
+	enum currency currency;
+	cJSON *records; /* jobs.json, once a name has needed it; owned */
 };
 
 static struct standing *name_find(const struct question *question, const char *name)
@@ -139,16 +142,31 @@ static bool runs_read(struct question *question)
 	query->now_ms = moment_now_ms();
 	if (mount_find(mount, question->where) < 0)
 		return false;
-	const bool current = cluster_confirm(mount, question->names->name) != CURRENT_UNKNOWN;
+	question->currency = cluster_confirm(mount, question->names->name);
 	const int err = stats_query_run(query);
 
 	tally_finish(&query->tally);
 	if (err)
 		refusal_say(mount, DEED_READ, "audit", err, 0);
-	if (current && !err)
+	const bool current = question->currency != CURRENT_UNKNOWN && !err;
+
+	if (current)
 		unknown_say(question);
 	known_finish(&question->known);
-	return current && !err;
+	return current;
+}
+
+/* An older daemon has no records, so the log's verdict stays. */
+static void records_ask(struct question *question, struct standing *standing)
+{
+	const int64_t uid = question->user ? (int64_t)question->uid : RECALL_ANYBODY;
+	struct recall recall;
+
+	if (!question->records)
+		question->records = records_read(&question->query.target.mount, NULL);
+	recall_make(&recall, question->records, standing->name, uid,
+		question->currency == CURRENT_CONFIRMED);
+	standing_recall(standing, &recall, &question->query, question->within_ms);
 }
 
 static int question_answer(struct question *question)
@@ -160,6 +178,9 @@ static int question_answer(struct question *question)
 	for (struct standing *one = question->names; one < question->names + question->count;
 		one++) {
 		standing_judge(one, &question->query, question->within_ms, current);
+		if (standing_is_open(one) &&
+			!question->owner) /* a record mixes its user's labels */
+			records_ask(question, one);
 		if (one->verdict->code != CODE_OK && code != CODE_HELD && !question->metrics)
 			code = one->verdict->code;
 	}
@@ -181,6 +202,7 @@ int last_main(int argc, char **argv)
 
 	if (question_parse(&question, argc, argv, &code))
 		code = question_answer(&question);
+	cJSON_Delete(question.records);
 	free(question.names);
 	return code;
 }

@@ -1,7 +1,9 @@
 /* See standing.h. */
 #include "standing.h"
 
+#include <assert.h>
 #include <inttypes.h>
+#include <sys/param.h>
 
 #include "base/output.h"
 #include "cell.h"
@@ -26,54 +28,120 @@ void standing_add(struct standing *standing, const struct run *run, const struct
 		return;
 	standing->last = *run;
 	standing->gaps = coverage->gaps;
-	if (run->outcome == OUTCOME_EXIT)
+	if (run->outcome == OUTCOME_EXIT) {
 		standing->success = *run;
-	else if (!run_failed(run))
+		standing->success_ms = run_end_ms(run);
+	} else if (!run_failed(run)) {
 		standing->untold_ms = run_end_ms(run);
+	}
+}
+
+static const struct verdict *run_judge(const struct run *run)
+{
+	if (run->outcome == OUTCOME_EXIT)
+		return &ok;
+	return run_failed(run) ? &failed : &untold;
 }
 
 /* A later run may have ended in a gap. */
 static const struct verdict *last_judge(const struct standing *standing, const struct coverage *log)
 {
-	if (log->broken || log->gaps > standing->gaps)
-		return &gap;
-	if (standing->last.outcome == OUTCOME_EXIT)
-		return &ok;
-	return run_failed(&standing->last) ? &failed : &untold;
+	return log->broken || log->gaps > standing->gaps ? &gap : run_judge(&standing->last);
 }
 
-/* One success is proof. The lack of one takes the whole period, or a log that is whole from its first line. */
-static const struct verdict *period_judge(
-	const struct standing *standing, const struct coverage *log, int64_t from_ms)
+/* Returns true if the log has the whole period, or is whole from its first line. */
+static bool log_covers(const struct coverage *log, int64_t from_ms)
 {
-	if (standing->success.token && run_end_ms(&standing->success) >= from_ms)
+	return !log->broken && (log->complete_ms <= from_ms || (log->first_seq <= 1 && !log->gaps));
+}
+
+/* One success is proof. The lack of one takes a source that has `covered` the period. */
+static const struct verdict *period_judge(
+	const struct standing *standing, bool covered, int64_t from_ms)
+{
+	if (standing->success_ms && standing->success_ms >= from_ms)
 		return &ok;
-	if (log->broken || (log->complete_ms > from_ms && (log->first_seq > 1 || log->gaps)))
+	if (!covered)
 		return &gap;
 	return standing->untold_ms && standing->untold_ms >= from_ms ? &untold : &overdue;
+}
+
+/* Returns true if no run has ended, nor has one lasted the whole period. */
+static bool is_new(const struct standing *standing, int64_t within_ms)
+{
+	return !standing->last.token && (!within_ms || standing->held_ms < within_ms);
 }
 
 void standing_judge(
 	struct standing *standing, const struct stats_query *query, int64_t within_ms, bool current)
 {
+	const int64_t from_ms = query->now_ms - within_ms;
+
 	if (!current)
 		standing->verdict = &stale;
-	else if (!standing->last.token && (!within_ms || standing->held_ms < within_ms))
+	else if (is_new(standing, within_ms))
 		standing->verdict = &never;
 	else if (within_ms)
 		standing->verdict =
-			period_judge(standing, &query->coverage, query->now_ms - within_ms);
+			period_judge(standing, log_covers(&query->coverage, from_ms), from_ms);
 	else
 		standing->verdict = last_judge(standing, &query->coverage);
 }
 
-static void run_spell(struct text *text, const char *title, const struct run *run, int64_t now_ms)
+bool standing_is_open(const struct standing *standing)
+{
+	return standing->verdict == &never || standing->verdict == &gap;
+}
+
+/* Where both have the same run, the log has more about it. */
+static void recall_merge(struct standing *standing, const struct recall *recall)
+{
+	if (recall->last.token != standing->last.token &&
+		run_end_ms(&recall->last) >= run_end_ms(&standing->last) && recall->last.token)
+		standing->last = recall->last;
+	if (recall->success_ms > standing->success_ms) {
+		const bool latest = standing->last.outcome == OUTCOME_EXIT;
+
+		standing->success = latest ? standing->last : (struct run){0};
+		standing->success_ms = recall->success_ms;
+	}
+	standing->untold_ms = MAX(standing->untold_ms, recall->untold_ms);
+}
+
+void standing_recall(struct standing *standing, const struct recall *recall,
+	const struct stats_query *query, int64_t within_ms)
+{
+	const struct coverage *log = &query->coverage;
+	const int64_t from_ms = query->now_ms - within_ms;
+	const bool covered =
+		log_covers(log, from_ms) || MAX(recall->whole_ms, log->loss_ms) <= from_ms;
+
+	assert(standing_is_open(standing));
+	recall_merge(standing, recall);
+	if (is_new(standing, within_ms))
+		return;
+	if (within_ms)
+		standing->verdict = period_judge(standing, covered, from_ms);
+	else if (standing->last.token == recall->last.token &&
+		run_end_ms(&standing->last) >= log->loss_ms)
+		standing->verdict = run_judge(&standing->last);
+	else
+		standing->verdict = &gap;
+}
+
+static void age_spell(struct text *text, const char *title, int64_t ended_ms, int64_t now_ms)
 {
 	char ago[CELL_TEXT];
 
-	cell_duration(ago, now_ms > run_end_ms(run) ? now_ms - run_end_ms(run) : 0);
-	text_printf(text, "; %s %s ago by %.*s%s", title, ago, (int)label_base_len(run->owner),
-		run->owner, *run->host ? "@" : "");
+	cell_duration(ago, MAX(now_ms - ended_ms, 0));
+	text_printf(text, "; %s %s ago", title, ago);
+}
+
+static void run_spell(struct text *text, const char *title, const struct run *run, int64_t now_ms)
+{
+	age_spell(text, title, run_end_ms(run), now_ms);
+	text_printf(text, " by %.*s%s", (int)label_base_len(run->owner), run->owner,
+		*run->host ? "@" : "");
 	text_put(text, run->host);
 }
 
@@ -88,8 +156,10 @@ void standings_spell(struct text *text, const struct standing *all, size_t count
 			run_outcome(outcome, &one->last);
 			text_printf(text, ": %s", outcome);
 		}
-		if (!one->success.token)
+		if (!one->success_ms)
 			text_put(text, "; no known success");
+		else if (!one->success.token)
+			age_spell(text, "last success", one->success_ms, now_ms);
 		else if (one->last.outcome != OUTCOME_EXIT)
 			run_spell(text, "last success", &one->success, now_ms);
 		if (one->running)
@@ -120,6 +190,8 @@ void standings_write(struct text *text, const struct standing *all, size_t count
 		text_key_u64(text, "running", one->running);
 		member_write(text, "last", &one->last);
 		member_write(text, "last_success", &one->success);
+		if (one->success_ms)
+			text_key_time(text, "last_success_ts", one->success_ms);
 		text_put(text, "}");
 	}
 	text_put(text, "]}\n");
@@ -137,7 +209,7 @@ void standings_measure(struct text *text, const struct standing *all, size_t cou
 		text_printf(text, "# HELP lokt_last_%s %s\n", metrics[i][0], metrics[i][1]);
 		text_printf(text, "# TYPE lokt_last_%s gauge\n", metrics[i][0]);
 		for (const struct standing *one = all; one < all + count; one++) {
-			const int64_t values[] = {run_end_ms(&one->success) / 1000,
+			const int64_t values[] = {one->success_ms / 1000,
 				run_end_ms(&one->last) / 1000, one->verdict->code,
 				(int64_t)one->running};
 

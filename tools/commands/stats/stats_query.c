@@ -62,6 +62,8 @@ static void coverage_note(struct coverage *coverage, const struct line *line, en
 		coverage->gaps++;
 		coverage->complete_ms = line->ts_ms;
 	}
+	if (kind == LINE_LOSS)
+		coverage->loss_ms = line->ts_ms;
 	coverage->broken = false;
 	coverage->last_seq = line->seq;
 }

@@ -17,6 +17,7 @@ struct coverage {
 	uint64_t gaps;
 	/* Times of the first line, and of the first line after the last gap. */
 	int64_t first_ms, complete_ms;
+	int64_t loss_ms; /* of the last line that reports damage or a restore, which the records share */
 	bool broken; /* the last line was unreadable or is missing, so a next line follows a gap */
 };
 

@@ -1,0 +1,87 @@
+/* See recall.h. */
+#include "recall.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/json.h"
+#include "client/records.h"
+#include "core/base/outcome.h"
+
+#define KEPT_MS (30LL * 24 * 3600 * 1000) /* a record without a watch, after its last run */
+
+static enum run_state state_of(const cJSON *last)
+{
+	if (json_is(last, "event", "stale-break"))
+		return RUN_EXPIRED;
+	if (json_is(last, "event", "force-break"))
+		return RUN_BROKEN;
+	return json_is(last, "event", "auto-prune") ? RUN_PRUNED : RUN_RELEASED;
+}
+
+static uint32_t outcome_of(const cJSON *last)
+{
+	if (json_int(last, "signal", 0) > 0)
+		return OUTCOME_SIGNAL + (uint32_t)json_int(last, "signal", 0);
+	if (json_int(last, "exit", -1) >= 0)
+		return OUTCOME_EXIT + (uint32_t)json_int(last, "exit", 0);
+	return OUTCOME_NONE;
+}
+
+static void run_fill(struct run *run, const cJSON *last, bool cluster)
+{
+	*run = (struct run){.state = state_of(last),
+		.token = (uint64_t)json_int(last, "token", 0),
+		.at_ms = record_time_ms(last, "ended_ts") - json_int(last, "held_ms", 0),
+		.waited_ms = RUN_UNKNOWN,
+		.held_ms = json_int(last, "held_ms", 0),
+		.outcome = outcome_of(last)};
+	run->lost = run->outcome == OUTCOME_NONE && json_is(last, "result", "failed");
+	snprintf(run->reason, sizeof(run->reason), "%s", json_text(last, "reason"));
+	snprintf(run->owner, sizeof(run->owner), "%s", json_text(last, "owner"));
+	snprintf(run->host, sizeof(run->host), "%s", cluster ? json_text(last, "host") : "");
+}
+
+/* Returns the earliest time at which a record is known to have existed. It has had each run of its job since. */
+static int64_t record_since_ms(const cJSON *record)
+{
+	const int64_t times[] = {record_time_ms(record, "last_success_ts"),
+		record_time_ms(json_object(record, "last"), "ended_ts"),
+		record_time_ms(json_object(record, "watch"), "changed_ts")};
+	int64_t since_ms = INT64_MAX;
+
+	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
+		if (times[i])
+			since_ms = MIN(since_ms, times[i]);
+	return since_ms;
+}
+
+/* A record has only the time of its last run. So an earlier one without an outcome may have ended just before it. */
+static void record_add(struct recall *recall, const cJSON *record, bool cluster)
+{
+	const cJSON *last = json_object(record, "last");
+	const int64_t ended_ms = record_time_ms(last, "ended_ts");
+	const char *runs = json_text(record, "runs"), *success = strrchr(runs, 's');
+
+	if (ended_ms > run_end_ms(&recall->last))
+		run_fill(&recall->last, last, cluster);
+	if (strchr(success ? success : runs, 'u'))
+		recall->untold_ms = MAX(recall->untold_ms, ended_ms);
+	recall->success_ms = MAX(recall->success_ms, record_time_ms(record, "last_success_ts"));
+	recall->whole_ms = MAX(recall->whole_ms, record_since_ms(record));
+}
+
+void recall_make(
+	struct recall *recall, const cJSON *records, const char *name, int64_t uid, bool cluster)
+{
+	*recall = (struct recall){0};
+	json_each(record, records, "jobs")
+		if (json_is(record, "name", name) &&
+			(uid == RECALL_ANYBODY || json_int(record, "uid", -1) == uid))
+			record_add(recall, record, cluster);
+	if (!recall->whole_ms)
+		recall->whole_ms = INT64_MAX;
+	if (uid == RECALL_ANYBODY) /* another user's record may have gone */
+		recall->whole_ms = MAX(recall->whole_ms, record_time_ms(records, "now") - KEPT_MS);
+}
