@@ -8,6 +8,7 @@
 
 #include "kernel.h"
 #include "people.h"
+#include "records.h"
 #include "schedule.h"
 #include "specs.h"
 #include "story.h"
@@ -81,11 +82,13 @@ static bool returns(struct process *process, struct thread *thread)
 static void act_open(struct process *process, struct thread *thread)
 {
 	enum place place = AT_LOCKS;
+	char text[TEXT];
 
 	if (returns(process, thread))
 		return;
 	const char *spec = specs_are_for_jobs() ? spec_of_job(&place) : spec_of_lock();
 
+	spec = spec_with_watch(spec, text);
 	thread_open(
 		process, thread, place, spec, asking_flags(place) | (below(12) ? 0 : O_NONBLOCK));
 }
@@ -253,6 +256,8 @@ static void act_call(void)
 		begins();
 	else if (sibling_busy(process, thread))
 		act_beside(process, thread);
+	else if (records_act(process, thread))
+		return;
 	else if (tree_is_busy() && below(2))
 		tree_act(process, thread);
 	else if (what < (specs_are_for_pools() ? 30 : 45))

@@ -8,13 +8,15 @@
 #include "judge.h"
 #include "kernel.h"
 #include "people.h"
+#include "records.h"
 #include "story.h"
 #include "tree.h"
 
 static const char *const dir_names[PLACES] = {[AT_LOCKS] = "locks",
 	[AT_LEASES] = "leases",
 	[AT_FREEZES] = "freezes",
-	[AT_STATUS] = "status"};
+	[AT_STATUS] = "status",
+	[AT_JOBS] = "jobs"};
 
 #define KERNEL_LARGEFILE 0100000 /* as every 64-bit program opens */
 
@@ -107,6 +109,7 @@ void thread_open(struct process *process, struct thread *thread, enum place plac
 		flags & O_TRUNC            ? " with >"
 			: flags & O_APPEND ? " with >>"
 					   : "");
+	records_asked(process, thread);
 	walk(process, thread);
 }
 
@@ -115,6 +118,7 @@ void thread_unlink(
 {
 	begin(thread, OP_UNLINK, place, text);
 	say("%d: rm %s/%s", process->pid, dir_names[place], text);
+	records_asked(process, thread);
 	walk(process, thread);
 }
 
@@ -139,7 +143,7 @@ void thread_read(struct process *process, struct thread *thread, int fd, bool wa
 	const struct file *file = process->fds[fd];
 	const struct fuse_read_in in = {.fh = file->fh,
 		.offset = file->place == AT_ROOT ? file->offset : 0,
-		.size = 4096,
+		.size = file_has_jobs(file) ? 65536 : 4096,
 		.flags = (uint32_t)(file->flags | (wait ? 0 : O_NONBLOCK))};
 
 	say("%d: reads %s", process->pid, file->text);
@@ -313,4 +317,5 @@ void thread_answered(struct request *request, int err, const char *data, size_t 
 			(thread->file->place == AT_LOCKS || !(revents & POLLIN));
 	}
 	thread_idle(process, thread);
+	records_continue(process, thread);
 }

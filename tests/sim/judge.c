@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "people.h"
+#include "records.h"
 #include "story.h"
 #include "vdisk.h"
 
@@ -98,6 +99,7 @@ void judge_opened(struct process *process, struct thread *thread, struct file *f
 	struct hold *found = NULL;
 
 	file->opened_seq = world->judge.seq;
+	file->ahead = file_has_jobs(file) && log_failed(world->mono_ns);
 	if (file->place == AT_LEASES)
 		file->lease = hold_of_line(thread->logged_seq);
 	if (file->place != AT_LOCKS)
@@ -377,6 +379,7 @@ void judge_answered(struct process *process, struct thread *thread, const struct
 	} else if (thread->op == OP_READ || thread->op == OP_WRITE || thread->op == OP_POLL) {
 		hold_used(process, thread, err, data, len);
 	}
+	records_answered(process, thread, request, err, (struct json){data, len});
 	if (request)
 		command_answered(process, thread, err);
 }

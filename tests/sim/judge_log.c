@@ -6,6 +6,7 @@
 
 #include "entry.h"
 #include "judge.h"
+#include "records.h"
 #include "story.h"
 #include "vcalls.h"
 #include "vdisk.h"
@@ -62,6 +63,7 @@ static void line_read(const char *line, size_t len, uint64_t end, bool gap)
 	}
 	world->lines_seen++;
 	line_judge(&entry);
+	records_line((struct json){line, len}, entry.seq);
 }
 
 /* Takes back what the lines after the last that ends at `end` or before had said. */
@@ -100,6 +102,7 @@ static void roll_back(uint64_t end)
 		if (judge->freezes[i].ended && judge->freezes[i].ended_seq > seq)
 			judge->freezes[i].ended = false;
 	tree_roll_back(seq);
+	records_roll_back(seq);
 	judge->token = judge->token_told; /* what nobody was told of never was */
 	judge->seq = seq;
 	judge->known = seq ? world->lines[seq].end : 0;

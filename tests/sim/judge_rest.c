@@ -4,6 +4,7 @@
 
 #include "judge.h"
 #include "people.h"
+#include "records.h"
 #include "story.h"
 
 #define UNSEEN_NS (5000 * MS)
@@ -71,8 +72,10 @@ static void rest_of_request(struct request *request)
 
 	if (punctual && request->wish.try)
 		fail("%d waits for %s, but did not ask to", request->process->pid, thread->text);
-	if (request->waits)
+	if (request->waits) {
 		waiter_rests(request);
+		records_rest(request);
+	}
 	if (punctual && request->wish.timeout_ms != NONE &&
 		world->mono_ns > request->settled_ns + request->wish.timeout_ms * MS + MS)
 		fail("%d waits for %s longer than it asked for", request->process->pid,

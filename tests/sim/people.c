@@ -190,6 +190,8 @@ static void option_add(struct wish *wish, const char *text)
 		wish->every_ms = duration(text + 6);
 	else if (strncmp(text, "retry=", 6) == 0)
 		wish->retry_ms = duration(text + 6);
+	else if (strncmp(text, "overdue=", 8) == 0)
+		wish->overdue_ms = duration(text + 8);
 	else if (strncmp(text, "owner=", 6) == 0)
 		snprintf(wish->owner, sizeof(wish->owner), "%.*s", (int)strcspn(text + 6, ","),
 			text + 6);

@@ -10,6 +10,7 @@
 #include "kernel.h"
 #include "life.h"
 #include "people.h"
+#include "records.h"
 #include "story.h"
 
 #define FILL_STEP 3
@@ -60,6 +61,7 @@ const char *schedule_options(void)
 		deadlocks[dice_below(&dice, 4)]);
 	strcat(options, dice_once(&dice, 2) ? ",audit_max=32K" : "");
 	strcat(options, dice_once(&dice, 8) ? ",max_holds=3,max_waiters=3" : "");
+	strcat(options, records_options());
 	return options;
 }
 
@@ -76,6 +78,8 @@ static void close_down(void)
 			return;
 		}
 	}
+	if (world->closing == 2 && records_audit())
+		return;
 	switch (world->closing++) {
 	case 0:
 	case 1: time_pass(3000 * MS); break;

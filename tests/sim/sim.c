@@ -16,6 +16,7 @@
  *	schedule, acts, specs   events: processes open, renew, poll, fork and die; time passes; disks fail
  *	people, calls     processes with threads and descriptors, and the requests that their calls become
  *	tree              their calls in run/ and files/
+ *	records, fold     their watches and forgets, and the records of jobs that follow from a log
  *	kernel, files     FUSE as the kernel speaks it: queues, interrupts, FORGET, RELEASE, poll wake-ups, RESEND
  *	vdisk, vcalls, vlook   the state directory, and what a power failure leaves of it
  *	vsystem, vprocess, vmount   time and sleeping; /proc and pidfds; the work of the supervisor

@@ -57,6 +57,8 @@ static void tables_save(void)
 	SAVE(judge->holds, judge->n_holds);
 	SAVE(judge->tree_names, judge->n_tree_names);
 	SAVE(judge->tree_files, judge->n_tree_files);
+	SAVE(world->records.fold.jobs, world->records.fold.n_jobs);
+	SAVE(world->records.lines, world->records.len);
 	SAVE(world->lines, judge->seq + 1 < LINES ? judge->seq + 1 : LINES);
 }
 
@@ -67,6 +69,7 @@ void state_save(void)
 	SAVE_UNTIL(world, files);
 	SAVE_UNTIL(&world->kernel, nodes);
 	SAVE_UNTIL(&world->judge, freezes);
+	SAVE_UNTIL(&world->records, fold.jobs);
 	tables_save();
 	for (unsigned i = 0; i < world->n_files; i++)
 		if (world->files[i].used)

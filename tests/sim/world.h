@@ -11,6 +11,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "fold.h"
+
 #define PEOPLE 10    /* processes that there may be at a time */
 #define THREADS 2    /* of a process */
 #define FDS 6        /* of a process */
@@ -63,6 +65,7 @@ struct wish {
 	unsigned outcome;                   /* EXITED() or SIGNALLED(); 0: none */
 	uint64_t ttl_ms, timeout_ms, token; /* NONE, NONE, 0 where nothing is said */
 	uint64_t every_ms, retry_ms;        /* 0 likewise */
+	uint64_t overdue_ms;                /* 0 likewise */
 	char owner[16];
 };
 
@@ -71,7 +74,17 @@ struct wish {
 #define SIGNALLED(signal) (2000 + (unsigned)(signal))
 
 /* Where a file is in the mount. */
-enum place { AT_ROOT, AT_LOCKS, AT_LEASES, AT_FREEZES, AT_STATUS, AT_RUN, AT_FILES, PLACES };
+enum place {
+	AT_ROOT,
+	AT_LOCKS,
+	AT_LEASES,
+	AT_FREEZES,
+	AT_STATUS,
+	AT_JOBS,
+	AT_RUN,
+	AT_FILES,
+	PLACES
+};
 
 /* Returns true for run/ and files/. */
 static inline bool in_tree(enum place place)
@@ -92,6 +105,7 @@ struct file {
 	struct hold *hold;   /* what it was granted; NULL: none */
 	struct hold *lease;  /* the lease that its open took; NULL: none */
 	uint64_t opened_seq; /* the last line of the log when its open was answered */
+	bool ahead;          /* the server may have owed lines to the log then */
 	uint64_t lost_ns;    /* when its hold was lost before it was closed; 0: it was not */
 	/* Of a reader of `audit`. `offset` is where it reads next, or where it writes next in run/ and files/. `seq` is the
 	 * last line that it has read whole. */
@@ -112,6 +126,13 @@ enum op {
 	OP_UNLINK,
 	OP_TOUCH,
 	OP_TREE, /* any call in run/ or files/: see tree.h */
+};
+
+/* What the records of jobs have said at some moment of a call. */
+struct job_call {
+	unsigned watched;   /* a bit for each name that had the watch, or no room for it */
+	uint64_t watch_seq; /* the last line that has set such a watch; 0: none */
+	bool was_absent, was_foreign; /* no user had a record of the name; the caller had none */
 };
 
 /* A thread, and the call that it is in. */
@@ -139,6 +160,7 @@ struct thread {
 	uint64_t shared_seq; /* a line that may also be that of another call */
 	bool was_lost;       /* OP_WRITE, OP_READ, OP_POLL: the hold was, when it began */
 	bool sleeps;         /* in poll(2), until a wake-up */
+	struct job_call job;
 	/* For OP_TREE. */
 	uint32_t opcode;  /* the request that follows the look-up of the name */
 	uint32_t rename;  /* flags of renameat2(2) */
@@ -377,6 +399,15 @@ struct judge {
 	struct tree_file tree_files[TREE_FILES];
 };
 
+/* The records of jobs according to the log, see records.h. */
+struct records {
+	unsigned audited;    /* world::lives when jobs.json was read at the end */
+	size_t len, folded;  /* bytes of `lines` that are used, and that are in `fold` */
+	uint64_t folded_seq; /* the last line of those */
+	struct fold fold;
+	char lines[1 << 20];
+};
+
 /* A file of a mount that is gone, which the server listens to: see fs/orphans/orphan_watch.h. */
 struct watched {
 	uint64_t mount_id, node; /* node 0: none */
@@ -457,6 +488,7 @@ struct world {
 	struct vfd vfds[VFDS];
 	struct kernel kernel;
 	struct judge judge;
+	struct records records;
 	struct line lines[LINES]; /* by `seq` */
 	char parts[FILES][PART_ROOM];
 
