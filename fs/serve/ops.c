@@ -42,6 +42,8 @@ static void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 		plain_lookup(daemon, req, parent, name);
 		return;
 	}
+	if (parent == INODE_JOBS) /* an earlier close counts only once its line is logged */
+		host_flush(&daemon->host);
 	if (parent == INODE_LOCKS || inode_lists_state(parent))
 		refusal_outdate(req, name);
 	if (parent == INODE_ROOT && refresh_lookup(daemon, req, name))
