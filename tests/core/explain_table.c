@@ -12,8 +12,7 @@
 #define X64 "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
 #define OPTIONS                                                                                    \
 	"options are ttl, timeout, try, shared, slots, take, owner, frozen, bind, every, retry, "  \
-	"latest, "                                                                                 \
-	"idle"
+	"overdue, latest, idle"
 #define NAMES "is not a name; use A-Z a-z 0-9 . _ - and no leading . or -, as in "
 
 static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
