@@ -69,6 +69,12 @@ fi
 if true 2>/dev/null >"$L/retried@every=720h,retry=1ms"; then
 	no "$lokt" --mount "$M" guard retried --every 1h --retry 1ms -- sh -c 'exit 78'
 fi
+# Since format 7: the records of jobs, with watches that were changed, refused and forgotten.
+if [ -d "$M/jobs" ]; then
+	for end in 0 3; do bash -c 'exec 9>"$1/watched+paired@overdue=$2" && echo "exit $3" >&9' bash "$L" "39${end}d" $end; done
+	no user bash -c ': >"$1/build@try,overdue=26h"' bash "$L"
+	: >"$L/retired@overdue=1h"; rm "$M/jobs/retired"
+fi
 # stop, a line that a kill cut short, start: corrupt-break
 umount "$M"; sleep 0.4
 logs=("$S"/log.*)
@@ -138,6 +144,7 @@ echo 720h >"$M/freezes/@all" ; rm "$M/freezes/@all"
 hold open; hold read@shared,owner=reader:1; hold read@shared; hold gpu@slots=4; hold one+two; hold long@ttl=720h; hold bound@bind=pid
 echo 720h >"$M/freezes/@all"
 cat "$M/status.json" >"$T/status.json"
+[ ! -e "$M/jobs.json" ] || cat "$M/jobs.json" >"$T/jobs.json"
 read -r server supervisor < <(daemon)
 kill -STOP "$supervisor" ; kill -9 "$server" "$supervisor"
 sleep 0.3
@@ -195,6 +202,8 @@ for lock in status["locks"]:
 tokens = sorted({h["token"] for l in status["locks"] for h in l["holders"] if h["kind"] != "lease"})
 for token in tokens: print("open", token)
 for f in status["freezes"]: print("freeze", f["name"], f["owner"], f["uid"], f["ttl_ms"])
+for job in (job for f in glob.glob(t + "/jobs.json") for job in json.load(open(f))["jobs"]):
+    print("job", job["name"], job["uid"], job["runs"] or "-", job["failures"], (job["watch"] or {}).get("overdue_ms", "-"))
 lines = [json.loads(l) for f in sorted(glob.glob(t + "/state/log.*")) for l in open(f)]
 print("token", max(l.get("token", 0) for l in lines))
 print("seq", lines[-1]["seq"], lines[-1]["h"])

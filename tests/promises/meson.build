@@ -21,8 +21,10 @@ foreach release, parts : {
 endforeach
 test('promises-rules-3', bash, args: [files('check-9477774'), 'cluster'], suite: ['mount', 'once', 'extra'], timeout: limit,
   env: in_build + ['LOKT_SAMPLE=rules-3'], depends: on_mount['depends'])
-test('promises-rules-4', bash, args: [files('check-c4b3fc3'), 'cluster'], suite: ['mount', 'once', 'extra'], timeout: limit,
-  env: in_build + ['LOKT_SAMPLE=rules-4'], depends: on_mount['depends'])
+foreach sample : ['rules-4', 'rules-5']
+  test('promises-' + sample, bash, args: [files('check-c4b3fc3'), 'cluster'], suite: ['mount', 'once', 'extra'], timeout: limit,
+    env: in_build + ['LOKT_SAMPLE=' + sample], depends: on_mount['depends'])
+endforeach
 
 # A live upgrade from each release. These tests build it, so only tools/test --all runs them.
 upgrades = {}

@@ -60,7 +60,7 @@ state_of() {
 	if [ -L "$1" ]; then readlink "$1"; elif [ -f "$1" ]; then sha256sum <"$1" | cut -c 1-16; else echo -; fi
 }
 
-# kept: every lease, cooldown, freeze and file is unchanged; $1 says when
+# kept: every lease, cooldown, freeze, job and file is unchanged; $1 says when
 kept() {
 	local kind name owner uid token ttl renewals line left
 	while read -r kind name owner uid token ttl renewals; do
@@ -86,6 +86,11 @@ kept() {
 				"$(member "$line" attempt) $(member "$line" after_ms) $(member "$line" run_token)"
 			;;
 		exit) is "$1: the last run of $name" "$owner" "$(member "$(<"$M/status/$name.json")" exit)" ;;
+		job) # NAME UID RUNS FAILURES OVERDUE_MS
+			line=$(<"$M/jobs/$name") line=${line#*\"uid\":"$owner",}
+			left=$(member "$line" overdue_ms) renewals=$(member "$line" runs)
+			is "$1: the job $name" "$uid $token $ttl" "${renewals:--} $(member "$line" failures) ${left:--}"
+			;;
 		cooldown)
 			line=$(<"$M/status/$name.json") line=${line#*\"cooldown\":}
 			is "$1: cooldown $name" "$owner $uid $token $ttl" \
