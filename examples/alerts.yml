@@ -47,29 +47,61 @@ groups:
         annotations:
           summary: '{{ or $labels.name "A lock" }} is held for over 6 hours; run lokt status, and lokt why with its name.'
 
-      # For any job, for an hour. It fires once for a cluster.
+      # The alerts about jobs fire once for a cluster, and separately for each single host. These two series tell them apart.
+      # A host of a cluster, for as long as its failures count.
+      - record: lokt:cluster_host
+        expr: group by (job, instance, lokt_cluster) (max_over_time(lokt_cluster_session_ttl_seconds[1h]))
+
+      # Such a host that knows the present. It is not cut off, and its metrics are no old copy: each read is a request.
+      - record: lokt:cluster_host:current
+        expr: >-
+          group by (job, instance, lokt_cluster) (lokt_cluster_state{state="serving"} == 1)
+          and on (job, instance) changes(lokt_requests_total[5m]) > 0
+
+      # For each job with --overdue-after. It needs no list of names. In a cluster all current hosts must agree, since one may lag.
+      - alert: LoktJobTrouble
+        expr: >-
+          (lokt_job_trouble == 1 unless on (job, instance) lokt:cluster_host)
+          or min by (lokt_cluster, name, uid) (
+            lokt_job_trouble * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The job {{ $labels.name }} of uid {{ $labels.uid }} has failed or is overdue; run lokt jobs.
+
+      # For any job, for an hour.
       - alert: LoktJobFailed
         expr: >-
-          increase(lokt_jobs_failed_total{lokt_cluster=""}[1h]) > 0
-          or max by (lokt_cluster) (increase(lokt_jobs_failed_total{lokt_cluster!=""}[1h])) > 0
+          (increase(lokt_jobs_failed_total[1h]) > 0 unless on (job, instance) lokt:cluster_host)
+          or group by (lokt_cluster) (lokt:cluster_host and on (job, instance) increase(lokt_jobs_failed_total[1h]) > 0)
         labels: {severity: warning}
         annotations:
           summary: A job has failed; run lokt stats --since 1h.
 
-      # These two need `lokt last --metrics NAME...` in lokt-last.prom, or LOKT_JOBS in kubernetes/metrics.yaml.
-      # They also see a job that has lost its hold.
+      # The next two alerts are for jobs without --overdue-after. They also see a job that has lost its hold.
+      # They need `lokt last --metrics NAME...` in lokt-last.prom, or LOKT_JOBS in kubernetes/metrics.yaml.
       - alert: LoktLastRunFailed
-        expr: lokt_last_status == 2
+        expr: >-
+          (lokt_last_status == 2 unless on (job, instance) lokt:cluster_host)
+          or min by (lokt_cluster, name) (
+            lokt_last_status * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current) == 2
         labels: {severity: warning}
         annotations:
           summary: The last run of {{ $labels.name }} has failed; run lokt last with that name.
 
-      # Set the limit above the period of your jobs. A job without a known success has 0, and fires too.
-      # A new node of Kubernetes has no history, so there the latest success of any node counts.
+      - record: lokt:last_success:timestamp_seconds
+        expr: >-
+          (lokt_last_success_timestamp_seconds unless on (job, instance) lokt:cluster_host)
+          or max by (lokt_cluster, name) (
+            lokt_last_success_timestamp_seconds * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current)
+
+      # Set both times above the period of your jobs. A job without a known success has 0, and fires too.
+      # A success still counts while the daemon is down, and after the host that knew of it has gone.
       - alert: LoktJobMissing
         expr: >-
-          time() - (lokt_last_success_timestamp_seconds{app!="lokt-metrics"}
-          or max by (name) (lokt_last_success_timestamp_seconds{app="lokt-metrics"})) > 26 * 3600
+          time() - max_over_time(lokt:last_success:timestamp_seconds[26h]) > 26 * 3600
+          and lokt:last_success:timestamp_seconds
+        for: 10m
         labels: {severity: critical}
         annotations:
           summary: No run of {{ $labels.name }} has succeeded for 26 hours; run lokt last with that name.

@@ -1,86 +1,106 @@
 #!/usr/bin/env bash
-# promtool accepts examples/alerts.yml. Each alert fires for its trouble, and none for a healthy host.
+# promtool accepts examples/alerts.yml. On the metrics of real mounts each alert fires for its trouble, and for nothing else.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/move-lib.sh" || exit 1
 
-need promtool
+need promtool python3
 rules=$lib_tree/examples/alerts.yml
 promtool check rules --lint-fatal "$rules" >said 2>&1 || fail "$(<said)"
+mkdir samples
 
-# Twenty minutes of a healthy host.
-declare -A healthy=(
-	['node_textfile_mtime_seconds{file="/var/lib/prometheus/node-exporter/lokt.prom"']=0+60x20
-	['lokt_cluster_state{lokt_cluster="c",state="serving"']=1x20
-	['lokt_cluster_state{lokt_cluster="c",state="stalled"']=0x20
-	['lokt_cluster_sessions_lost_total{lokt_cluster="c"']='3x14 0x5' # a new server
-	['lokt_etcd_members{lokt_cluster="c"']=3x20
-	['lokt_etcd_members_healthy{lokt_cluster="c"']=3x20
-	['lokt_etcd_members_alarmed{lokt_cluster="c"']=0x20
-	['lokt_etcd_used_bytes{lokt_cluster="c"']=59x20
-	['lokt_etcd_quota_bytes{lokt_cluster="c"']=100x20
-	['lokt_etcd_certificate_expiry_timestamp_seconds{lokt_cluster="c"']=1300000x20
-	['node_textfile_mtime_seconds{file="/var/lib/prometheus/node-exporter/lokt-last.prom"']=0+60x20
-	['lokt_jobs_failed_total{lokt_cluster="c"']='3x14 0x5'
-	['lokt_jobs_failed_total{job="single"']=3x20
-	['lokt_last_status{name="nightly"']=0x20
-	['lokt_last_success_timestamp_seconds{name="nightly"']=-92400x20 # 26 hours before the end
-	['lokt_log_writable{job="node"']=1x20
-	['lokt_log_disk_full{job="node"']=0x20
-	['lokt_oldest_hold_seconds{job="node"']=3600+60x20
-	['up{app="lokt-metrics"']=1x20
-	['lokt_last_success_timestamp_seconds{app="lokt-metrics",name="pods"']=-92400x20
-	['lokt_oldest_hold_seconds{job="lokt"']=90000+60x20
-	['lokt_long_hold_seconds{job="lokt",name="worker"']=90000+60x20 # a standby Deployment
-	['lokt_long_hold_seconds{job="lokt",name="backup"']=3600+60x20
-)
-
-# story HOSTS PATTERN VALUES ALERT: of the hosts a, b and c, these have other values in one series. Exactly this alert fires, once.
-story() {
-	local host series values wanted='[]'
-	[ -z "$4" ] || wanted="[{labels: '{alertname=\"$4\"}', value: 1}]"
-	printf '  - interval: 1m\n    input_series:\n'
-	for host in a b c; do
-		for series in "${!healthy[@]}"; do
-			values=${healthy[$series]}
-			[[ $1 != *$host* || ! $series =~ $2 ]] || values=$3
-			echo "      - {series: '$series,instance=\"$host\"}', values: '$values'}"
-		done
-	done
-	echo "    promql_expr_test:"
-	echo "      - {expr: 'count by (alertname) (ALERTS{alertstate=\"firing\"})', eval_time: 20m, exp_samples: $wanted}"
+# sample NAME [PATTERN]: keeps what the mount and lokt last print, once a line of the mount matches.
+sample() {
+	wait_until 30 eval "cp '$M/metrics' copy && grep -q '${2:-^lokt_log_writable 1}' copy" || fail "no sample $1: $(<copy)"
+	{ cat copy && "$LOKT" last --metrics backup 2>/dev/null; } >"samples/$1"
 }
 
-{
-	printf 'rule_files: ["%s"]\ntests:\n' "$rules"
-	story '' . '' ''
-	story a 'lokt[.]prom' 0x20 LoktMetricsStale
-	story a 'last[.]prom' 0x20 LoktMetricsStale
-	story a 'failed.*single' '0x10 1x9' LoktJobFailed
-	story abc 'failed.*cluster' '0x10 1x9' LoktJobFailed
-	story a last_status '0x19 2' LoktLastRunFailed
-	story a last_status '2x19 0' ''
-	story a last_status 3x20 ''
-	story a last_success -92401x20 LoktJobMissing
-	story ab pods -92401x20 ''
-	story abc pods -92401x20 LoktJobMissing
-	story a serving '1x15 0x4' LoktNotServing
-	story a serving '1x19 0' ''
-	story a writable 0x20 LoktNotServing
-	story a disk_full '0x19 1' LoktDiskFull
-	story a lost '0x15 1x4' LoktSessionLost
-	story a lost '0x5 1x14' ''
-	story a oldest 21600+60x20 LoktHolderStuck
-	story a oldest '21600+60x18 0x1' ''
-	story a backup 21600+60x20 LoktHolderStuck
-	story a ^up '1x15 0x4' LoktMountDown
-	story a ^up '1x19 0' ''
-	story abc healthy 2x20 LoktEtcdMemberDown
-	story abc healthy '3x17 2x2' ''
-	story a healthy 0x20 ''
-	story abc used 61x20 LoktEtcdFilling
-	story abc alarmed '0x19 1' LoktEtcdAlarm
-	story ab expiry 1200000x20 LoktCertificateExpires
-} >stories.yml
-promtool test rules stories.yml >said 2>&1 || fail "$(<said)"
+# life PREFIX: the samples before the job's first run, after a success, and after a failure.
+life() {
+	sample "$1new"
+	code 0 guard backup --overdue-after 26h -- true
+	sample "$1ok" '^lokt_job_success.* [1-9]'
+	code 1 guard backup -- false
+	sample "$1bad" '^lokt_job_trouble.* 1'
+}
+
+single alone
+life s
+code 0 guard backup --overdue-after 1ms -- true
+sample slate '^lokt_job_trouble.* 1'
+lokt_stop
+{ grep -v lokt_last_ samples/sok && "$LOKT" last --metrics backup 2>/dev/null; } >samples/sdown
+
+etcd_start 1 --unsafe-no-fsync
+host_start member session_ttl=2m
+wait_until 30 grep -q '^lokt_etcd_used_bytes' "$M/metrics" || fail "etcd's size is unknown"
+life ''
+etcd_pause 0
+cat "$L/x" >/dev/null &
+sample cut 'state="stalled"} 1'
+etcd_resume 0
+wait $!
+# A busy machine can stall a host or its etcd for a moment.
+sed -i -E 's/^(lokt_etcd_members_healthy\S*) .*/\1 1/' samples/*
+sed -i -E 's/^(lokt_log_writable|lokt_cluster_state\S*serving\S*) .*/\1 1/' samples/{new,ok,bad}
+
+# Other programs print the first three. The others take TLS, or a hold of ten minutes.
+cat samples/ok - >samples/more <<'END'
+up{app="lokt-metrics"} 1
+node_textfile_mtime_seconds{file="/var/lib/prometheus/node-exporter/lokt.prom"} 1800
+node_textfile_mtime_seconds{file="/var/lib/prometheus/node-exporter/lokt-last.prom"} 1800
+lokt_etcd_certificate_expiry_timestamp_seconds{lokt_cluster="test"} 1300000
+lokt_long_hold_seconds{name="worker"} 90000
+lokt_long_hold_seconds{name="backup"} 3600
+END
+
+cat >stories <<'END'
+a=more b=more c=more s=sok +25
+
+# One failure is one alert of each kind, also if a host leaves afterwards. A single host's success hides nothing.
+a=ok*10,bad b=ok*12,bad c=ok*10,bad*3,none s=sok LoktJobFailed LoktJobTrouble LoktLastRunFailed
+a=ok s=sok*10,sbad t=sok LoktJobFailed@s LoktJobTrouble@s LoktLastRunFailed@s
+a=ok s=slate t=slate u=sok LoktJobTrouble@s LoktJobTrouble@t
+s=slate*3,sok s~failed_total=1x30
+
+# A host that lags, is cut off or has left an old copy raises no alert about a job, and hides none.
+a=ok b=bad
+a=ok b=cut LoktNotServing@b
+b=cut +27 LoktNotServing@b
+a=ok*3,none b=bad!
+a=bad b=ok! LoktJobTrouble LoktLastRunFailed
+
+# A success counts for 26 hours: on a new host, without a daemon, and after the host that saw it. A retired job is forgotten.
+a=ok b=new
+a=ok*5,none b=new
+s=sok*5,sdown
+s=sdown*3,sok
+s=sok*5,none s~last_success=-93000x4
+a=ok b=ok c=new +27 LoktJobMissing
+a=ok s=snew t=sok LoktJobMissing@s
+
+a=more a~lokt[.]prom=0x30 LoktMetricsStale@a
+a=more a~last[.]prom=0x30 LoktMetricsStale@a
+a=more a~^up=1x25;0x4 LoktMountDown@a
+a=more a~^up=1x29;0
+a=ok a~serving=1x25;0x4 LoktNotServing@a
+a=ok a~serving=1x29;0
+s=sok s~writable=0x30 LoktNotServing@s
+s=sok s~disk_full=0x29;1 LoktDiskFull@s
+a=ok a~sessions_lost=0x15;1x14 LoktSessionLost@a
+a=ok s=sok a~sessions_lost=3x15;0x14 as~failed_total=3x15;0x14
+s=sok s~oldest_hold=21600+60x30 LoktHolderStuck@s
+a=more a~oldest_hold=90000x30
+a=more a~long_hold.*backup=21600+60x30 LoktHolderStuck@a
+a=ok b=ok c=ok abc~healthy=0x30 LoktEtcdMemberDown
+a=ok b=ok c=ok abc~healthy=1x27;0x2
+a=ok b=ok c=ok a~healthy=0x30
+a=ok b=ok ab~quota=100x30 ab~used=59x30
+a=ok b=ok ab~quota=100x30 ab~used=61x30 LoktEtcdFilling
+a=ok b=ok ab~alarmed=0x29;1 LoktEtcdAlarm
+a=more b=more c=more ab~expiry=1200000x30 LoktCertificateExpires
+END
+python3 "$lib_tree/tests/harness/alert_stories.py" "$rules" samples <stories >stories.json || fail "the stories are invalid"
+promtool test rules stories.json >said 2>&1 || fail "$(<said)"
 while read -r alert; do
-	check "a story for $alert" grep -qw "$alert" stories.yml
+	check "a story for $alert" grep -qw "$alert" stories
 done < <(sed -n 's/.*- alert: //p' "$rules")
