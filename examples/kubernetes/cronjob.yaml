@@ -1,5 +1,6 @@
 # A nightly job that never runs beside another holder of "backup", such as a run by hand or on a host outside Kubernetes.
 # With --wait a pod waits through a freeze, within its --timeout, instead of failing.
+# --overdue-after has the job watched, for `lokt jobs` and the alert LoktJobTrouble.
 apiVersion: batch/v1
 kind: CronJob
 metadata: {name: backup, namespace: jobs}
@@ -21,7 +22,7 @@ spec:
           - name: backup
             image: busybox # yours
             imagePullPolicy: IfNotPresent
-            command: [/tools/lokt, guard, backup, --timeout, 1h, --wait, --grace, 5m, --, sh, -c, 'echo "backup with token $LOKT_TOKEN"']
+            command: [/tools/lokt, guard, backup, --timeout, 1h, --wait, --grace, 5m, --overdue-after, 26h, --, sh, -c, 'echo "backup with token $LOKT_TOKEN"']
             env:
             - {name: LOKT_MOUNT, value: /lokt/mnt}
             - {name: LOKT_OWNER, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

@@ -20,7 +20,7 @@ spec:
         image: loktfs
         command: [httpd, -f, -p, "9469", -h, /usr/share/lokt/www]
         env:
-        - {name: LOKT_JOBS, value: ""} # locks of periodic jobs, such as "backup report", for the alerts about their last run
+        - {name: LOKT_JOBS, value: ""} # periodic jobs without --overdue-after, such as "backup report", for the alerts about their last run
         ports: [{name: metrics, containerPort: 9469}]
         readinessProbe: {tcpSocket: {port: metrics}, periodSeconds: 5}
         resources:

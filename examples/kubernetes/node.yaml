@@ -40,7 +40,7 @@ spec:
         env:
         - {name: LOKT_WAIT_FOR_ETCD, value: "yes"}
         - {name: LOKT_MOUNT, value: /run/lokt/mnt}
-        - {name: PATH, value: "/var/lib/lokt:/usr/sbin:/usr/bin:/bin"} # "loktfs" is then the updated program
+        - {name: PATH, value: "/var/lib/lokt:/usr/sbin:/usr/bin:/bin"} # "loktfs" and "lokt" are then the updated programs
         securityContext: {privileged: true} # Bidirectional needs it
         resources:
           requests: {cpu: 100m, memory: 64Mi}

@@ -69,7 +69,7 @@ images_make() {
 	declare -gA commits=([${IMAGE#*:}]=$("$next/usr/bin/lokt" --version | sed 's/.*(//; s/)//'))
 	commits["next"]=${commits[${IMAGE#*:}]//?/z}
 	time=$(stat -c %Y "$next/usr/sbin/loktfs")
-	sed -i "s/${commits[${IMAGE#*:}]}/${commits[next]}/g; s/$time/$((time + 1))/g" "$next/usr/sbin/loktfs"
+	sed -i "s/${commits[${IMAGE#*:}]}/${commits[next]}/g; s/$time/$((time + 1))/g" "$next"/usr/{sbin/loktfs,bin/lokt}
 	touch -d "@$((time + 1))" "$next/usr/sbin/loktfs"
 	check "the next image" image_make "$next" localhost/lokt:next
 }

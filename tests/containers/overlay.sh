@@ -57,7 +57,7 @@ same "the pods and their restarts" "$before" "$(restarts 'app!=etcd')"
 roll_out next
 follow 'lokt why' '1s/$/ || [ $? = 2 ]/'
 told "worker is held"
-told "(${commits[next]}) serves the mount"
+told "lokt and loktfs are ${IMAGE#*:} (${commits[next]})"
 refute "doctor advises a downgrade" grep -e --upgrade said
 check "the export" jq -e .version lokt.json
 roll_out "${IMAGE#*:}"

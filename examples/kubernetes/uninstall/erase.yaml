@@ -30,7 +30,7 @@ spec:
         - |
           mkdir -p node && exec 9>>node/lock
           flock -n 9 || { echo "cannot erase the state: loktfs still runs on this node; delete the namespace lokt first"; exit 1; }
-          rm -rf node loktfs loktfs.new loktfs.next loktfs.pinned loktfs.turn $(grep -ls " $PWD/node" progress.* || :)
+          rm -rf node lokt loktfs loktfs.new loktfs.next loktfs.pinned loktfs.turn $(grep -ls " $PWD/node" progress.* || :)
         securityContext: {privileged: true} # or SELinux denies the node's files
         terminationMessagePolicy: FallbackToLogsOnError
         volumeMounts: [{name: state, mountPath: /var/lib/lokt}]

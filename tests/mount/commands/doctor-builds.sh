@@ -38,9 +38,17 @@ newer_serves() {
 	check "the upgrade" other/loktfs --upgrade "$M"
 	lokt_started
 	code 0 doctor
-	told "(${commit//?/z}) serves the mount"
+	told "warn  version      lokt is $this, but the newer loktfs "
+	told "(${commit//?/z}) serves the mount — an export may be incomplete"
 	refute "doctor advises a downgrade after $1" grep -e --upgrade said
 }
 time=$(jq .daemon.commit_time "$M/status.json")
 newer_serves "s/${version//./[.]}/9${version:1}/g"
 [ "$time" = 0 ] || newer_serves "s/$time/$((time + 1))/g"
+
+# A shell in the daemon's own container gets the warning too.
+if unshare -m true 2>/dev/null; then
+	unshare -m "$LOKT" doctor >said
+	told "warn  version      lokt is $this, but the newer loktfs "
+	told "replace this container"
+fi

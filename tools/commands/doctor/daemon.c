@@ -177,11 +177,13 @@ static void parts_check(struct doctor *doctor)
 	}
 }
 
-/* Returns the path of the loktfs that a shell would run, and its --version. A user's PATH may lack sbin. */
+/* Returns the path of the loktfs that a shell would run, and its --version. A user's PATH may lack sbin.
+ * If that file cannot run, as on a noexec disk, the version of a later one must not stand for it. */
 static char *installed_ask(const void *unused)
 {
-	FILE *shell = popen("PATH=${PATH:+$PATH:}/usr/local/sbin:/usr/sbin; "
-			    "command -v loktfs && loktfs --version 2>/dev/null",
+	FILE *shell = popen(
+		"PATH=${PATH:+$PATH:}/usr/local/sbin:/usr/sbin; "
+		"path=$(command -v loktfs) && echo \"$path\" && \"$path\" --version 2>/dev/null",
 		"re");
 	char *text = NULL;
 	size_t room = 0;
@@ -237,6 +239,15 @@ static bool daemon_is_newer(const cJSON *daemon)
 	return own_time && json_int(daemon, "commit_time", 0) > own_time;
 }
 
+/* Returns what to do about a lokt that is older than the daemon. */
+static const char *lokt_advice(void)
+{
+	if (mounts_in_container())
+		return "an export may be incomplete; replace this container with one of the newer "
+		       "image";
+	return "an export may be incomplete; install the build that serves";
+}
+
 /* Compares three builds: this lokt, the loktfs that serves, and the installed one. */
 static void version_check(struct doctor *doctor)
 {
@@ -251,12 +262,12 @@ static void version_check(struct doctor *doctor)
 		*commit ? commit : "commit not reported");
 	upgrade_advise(todo, matches ? "" : "install both from the newer build, then ",
 		matches ? path : NULL, doctor->mount.root);
-	if (strcmp(serving, BUILD) != 0 && (doctor->guest || (newer && mounts_in_container())))
+	if (strcmp(serving, BUILD) != 0 && doctor->guest)
 		doctor_add(doctor, LEVEL_NOTE, "version", "",
 			"this container's lokt is %s, and loktfs %s serves the mount", BUILD,
 			serving);
 	else if (newer)
-		doctor_add(doctor, LEVEL_WARN, "version", "install the build that serves",
+		doctor_add(doctor, LEVEL_WARN, "version", lokt_advice(),
 			"lokt is %s, but the newer loktfs %s serves the mount", BUILD, serving);
 	else if (strcmp(serving, BUILD) != 0)
 		doctor_add(doctor, LEVEL_WARN, "version", todo,
