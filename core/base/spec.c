@@ -321,7 +321,7 @@ const char *spec_conflict(const struct spec *spec, bool lease)
 	if (spec->take > spec->slots)
 		return "take is more than the pool has; give slots, with at least that number";
 	if (spec->retry_ms && !spec->every_ms)
-		return "retry is for a cooldown; add every=23h, or leave it out";
+		return "retry is for a cooldown; add every=4h, or leave it out";
 	if (spec->latest && spec->timeout_ms == 0)
 		return lease ? "latest is for waiters; add timeout=10m, or leave it out"
 			     : "latest is for waiters; let it wait, or leave latest out";

@@ -15,6 +15,7 @@ follow() {
 	mkdir -p "$home/.local/bin" "$T/srv"
 	cp "$LOKT" "$LOKTFS" "$home/.local/bin"
 	printf '#!/bin/sh\n[ "$*" = reboot ]\n' | install /dev/stdin "$home/.local/bin/systemctl" # never the real one
+	printf '#!/bin/sh\n' | install /dev/stdin "$home/.local/bin/curl"
 	[ -z "$node" ] || ln -s "$node" "$home/.local/bin"
 	: >"$home/rows.csv"
 	chown -R "$1" "$home"
@@ -25,7 +26,7 @@ follow() {
 }
 
 # The sentences name flags too.
-for command in guard lock unlock freeze wait stats last audit mount; do "$LOKT" $command --help; done >help
+for command in guard lock unlock freeze wait stats jobs last audit mount; do "$LOKT" $command --help; done >help
 while read -r flag; do
 	check "lokt has no flag $flag" grep -qE -e "$flag([ ,]|$)" help
 done < <(grep -oE -e '--[a-z][a-z-]+' "$guide" | sort -u)
