@@ -326,7 +326,8 @@ struct totals engine_totals(const struct engine *engine)
 	struct totals totals = {.freezes = engine->freeze_all ? 1 : 0,
 		.waiters = engine->has[LIMIT_WAITERS],
 		.readers = engine->has[LIMIT_READERS],
-		.files = engine->has[LIMIT_FILES]};
+		.files = engine->has[LIMIT_FILES],
+		.watches = engine->jobs.watches};
 
 	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n)) {
 		const struct lock *lock = container_of(n, struct lock, by_name);

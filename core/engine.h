@@ -188,7 +188,7 @@ enum err change_may_write(const struct engine *engine, uint64_t node, uint64_t s
 /* How many names are in use; how many hold (leases too; a group once), wait (paused ones too), are frozen or
  * read the audit stream, and how many cooldowns and files there are. */
 struct totals {
-	uint64_t names, holders, leases, waiters, freezes, readers, cooldowns, files;
+	uint64_t names, holders, leases, waiters, freezes, readers, cooldowns, files, watches;
 };
 struct totals engine_totals(const struct engine *engine);
 

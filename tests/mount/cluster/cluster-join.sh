@@ -25,6 +25,7 @@ done <<-'END'
 	leases|"$LOKT" lock x 1h|"$LOKT" unlock x
 	freezes|"$LOKT" freeze x 1h|"$LOKT" unfreeze x
 	cooldowns|"$LOKT" guard x --every 1h -- true|"$LOKT" unlock x --force
+	watches|"$LOKT" guard x --overdue-after 1h -- true|"$LOKT" jobs --forget x
 	files|: >b/files/f|rm b/files/f
 END
 token=$(jq .token "$L/x")
