@@ -352,6 +352,7 @@ static void act_disk(void)
 		faults->sync_bad = true;
 		say("the disk fails to sync");
 	}
+	world->records.owing |= disk_is_failing();
 }
 
 void act(void)
@@ -359,7 +360,9 @@ void act(void)
 	struct dice dice = dice_of(world->seed, 0, 96);
 	uint32_t what = below(100);
 
-	if (what < 64)
+	if (records_want_disk())
+		act_disk();
+	else if (what < 64)
 		act_call();
 	else if (what < 76)
 		act_process();

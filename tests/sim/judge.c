@@ -99,7 +99,7 @@ void judge_opened(struct process *process, struct thread *thread, struct file *f
 	struct hold *found = NULL;
 
 	file->opened_seq = world->judge.seq;
-	file->ahead = file_has_jobs(file) && log_failed(world->mono_ns);
+	file->ahead = world->records.owing;
 	if (file->place == AT_LEASES)
 		file->lease = hold_of_line(thread->logged_seq);
 	if (file->place != AT_LOCKS)

@@ -120,9 +120,15 @@ static bool checkpoint_judge(struct json line)
 {
 	const char *differs = fold_differs_from_checkpoint(&world->records.fold, line);
 
-	if (differs && !log_failed(world->mono_ns))
+	if (differs && !world->records.owing)
 		fail("in a checkpoint %s", differs);
 	return differs != NULL;
+}
+
+/* Returns true for a line that comes only after all that the server has owed to the log. */
+static bool follows_debt(struct json line)
+{
+	return json_event_is(line, "acquire") || memmem(line.at, line.len, "writable-again", 14);
 }
 
 void records_line(struct json line, uint64_t seq)
@@ -139,6 +145,7 @@ void records_line(struct json line, uint64_t seq)
 		!world->judge.failed_ns)
 		fail("line %llu sets a watch, but nobody asked for it", (unsigned long long)seq);
 	line_keep(line, kept);
+	world->records.owing &= world->judge.log_failed || disk_is_failing() || !follows_debt(line);
 	for (struct process *process = world->people; process < world->people + PEOPLE; process++)
 		for (unsigned t = 0; t < process->n_threads; t++)
 			if (process->threads[t].op != OP_NONE)

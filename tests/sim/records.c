@@ -28,6 +28,13 @@ const char *records_options(void)
 	return records_are_used() ? options[dice_below(&dice, 4)] : "";
 }
 
+/* Failures are frequent and short, so that the log is often owed the end of a run. */
+bool records_want_disk(void)
+{
+	return records_are_used() && world->judge.n_holds > 0 &&
+		below(disk_is_failing() ? 5 : 12) == 0;
+}
+
 const char *spec_with_watch(const char *spec, char text[TEXT])
 {
 	static const char *const watches[] = {"50ms", "10m", "10m"};

@@ -14,6 +14,9 @@ bool records_are_used(void);
 /* Returns the mount options of such a seed, each after a comma. */
 const char *records_options(void);
 
+/* Returns true if the next step of such a seed is to make the disk fail, or to mend it. */
+bool records_want_disk(void);
+
 /* Returns a spec, to which such a seed sometimes adds a watch in `text`. */
 const char *spec_with_watch(const char *spec, char text[TEXT]);
 
@@ -25,6 +28,12 @@ bool records_audit(void);
 
 /* Continues after a thread's call has ended: it reads a jobs.json that it has opened, and closes it. */
 void records_continue(struct process *process, struct thread *thread);
+
+/* Returns true if each write or each sync fails. */
+static inline bool disk_is_failing(void)
+{
+	return world->faults.full || world->faults.sync_bad;
+}
 
 /* Returns true for an open jobs.json. */
 static inline bool file_has_jobs(const struct file *file)

@@ -17,7 +17,7 @@
 
 void log_fails(void)
 {
-	world->judge.log_failed = true;
+	world->judge.log_failed = world->records.owing = true;
 	world->judge.failed_ns = world->mono_ns;
 	world->judge.granted_ns = 0; /* an earlier grant at this same time proves no recovery */
 }

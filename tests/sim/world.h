@@ -401,6 +401,7 @@ struct judge {
 
 /* The records of jobs according to the log, see records.h. */
 struct records {
+	bool owing; /* the disk has failed, and no line has shown since that the log is whole */
 	unsigned audited;    /* world::lives when jobs.json was read at the end */
 	size_t len, folded;  /* bytes of `lines` that are used, and that are in `fold` */
 	uint64_t folded_seq; /* the last line of those */
