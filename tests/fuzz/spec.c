@@ -38,6 +38,7 @@ static void spec_check(const struct spec *spec)
 	CHECK(spec->slots >= 1 && (spec->slots == 1 || spec->mode == MODE_EXCLUSIVE));
 	CHECK(spec->take >= 1 && spec->take <= spec->slots && spec->outcome <= OUTCOME_MAX);
 	CHECK(spec->token <= TOKENS_MOST && (spec->token || !spec->cooldown));
+	CHECK(spec->overdue_ms <= OVERDUE_MAX_MS);
 	CHECK(spec->every_ms <= DURATION_MAX_MS && !(spec->latest && spec->timeout_ms == 0));
 }
 
@@ -103,6 +104,8 @@ static size_t spec_write(const struct spec *spec, bool lease, char *text)
 		at = time_write(at, &first, "every=", spec->every_ms);
 	if (spec->retry_ms)
 		at = time_write(at, &first, "retry=", spec->retry_ms);
+	if (spec->overdue_ms)
+		at = time_write(at, &first, "overdue=", spec->overdue_ms);
 	if (spec->latest)
 		at = option_write(at, &first, "latest", "");
 	if (spec->reenter)
@@ -119,6 +122,7 @@ static void same_check(const struct spec *a, const struct spec *b)
 	CHECK(a->token == b->token && a->frozen_wait == b->frozen_wait);
 	CHECK(a->every_ms == b->every_ms && a->cooldown == b->cooldown);
 	CHECK(a->retry_ms == b->retry_ms && (a->every_ms || !a->retry_ms));
+	CHECK(a->overdue_ms == b->overdue_ms);
 	CHECK(a->take == b->take && a->outcome == b->outcome);
 	CHECK(a->latest == b->latest && a->reenter == b->reenter);
 	CHECK(a->token || (a->ttl_ms == b->ttl_ms && a->timeout_ms == b->timeout_ms));

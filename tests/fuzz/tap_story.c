@@ -1,4 +1,4 @@
-/* A cluster's log with what the simulator lacks: imports, and locks on ranges of bytes. tap.c makes seeds of it. */
+/* A cluster's log with what the simulator lacks: imports, locks on ranges of bytes, and jobs in few batches. tap.c makes seeds of it. */
 #include <stdlib.h>
 
 #include "core/state/node.h"
@@ -8,6 +8,8 @@
 #define TERM                                                                                       \
 	"\"owner\":\"ci\",\"uid\":0,\"ttl_ms\":60000,\"since\":\"2026-01-28T20:15:00.000Z\","      \
 	"\"expires_at\":\"2026-01-28T20:16:00.000Z\"}"
+
+static uint32_t rules; /* that the host knows */
 
 static void line_drop(void *context, struct bytes line, const struct chain_head *head)
 {
@@ -37,7 +39,7 @@ static void commit(struct machine *machine, const struct event *event)
 	struct text proposal = {0}, proposals = {0}, bytes = {0};
 	struct batch batch = {.kind = event ? BATCH_EVENTS : BATCH_JOIN,
 		.sender = {1, 1},
-		.report = {.rules = 2, .wall_ms = WALL_MS, .applied = machine->count},
+		.report = {.rules = rules, .wall_ms = WALL_MS, .applied = machine->count},
 		.card = {"a", 1, 1, 10000}};
 
 	if (event) {
@@ -110,11 +112,37 @@ static void ranges_commit(struct machine *machine)
 	range_commit(machine, EVENT_ACQUIRE, MODE_EXCLUSIVE, 2, 15, 25);
 }
 
-static void story_run(void (*begin)(struct machine *machine))
+/* The short log of a watched job, which fails and is forgotten. */
+static void jobs_commit(struct machine *machine)
+{
+	static const char line[] =
+		"{\"event\":\"watch\",\"name\":\"w\",\"uid\":5,\"overdue_ms\":9}";
+	const struct actor who = {.privileged = true, .owner = "root"};
+	struct settings settings;
+	struct spec spec;
+
+	settings_init(&settings);
+	settings.limits.user[LIMIT_JOBS] = settings.limits.total[LIMIT_JOBS] = 2;
+	lease_parse("a+b@ttl=1m,overdue=1h", 21, &spec);
+	commit(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
+	commit(machine,
+		&(struct event){
+			.kind = EVENT_IMPORT, .who = who, .line = line, .line_len = strlen(line)});
+	commit(machine, &(struct event){.kind = EVENT_LEASE_TAKE, .who = who, .spec = &spec});
+	commit(machine,
+		&(struct event){.kind = EVENT_LEASE_REMOVE,
+			.who = who,
+			.spec = &spec,
+			.outcome = OUTCOME_EXIT + 3});
+	commit(machine, &(struct event){.kind = EVENT_FORGET, .who = who, .name = "b"});
+}
+
+static void story_run(uint32_t version, void (*begin)(struct machine *machine))
 {
 	struct machine *machine = machine_new(), *later = machine_new();
 	struct text saved = {0};
 
+	rules = version;
 	commit(machine, NULL);
 	begin(machine);
 	checkpoint_set(machine, true);
@@ -129,7 +157,8 @@ static void story_run(void (*begin)(struct machine *machine))
 
 int main(void)
 {
-	story_run(imports_commit);
-	story_run(ranges_commit);
+	story_run(2, imports_commit);
+	story_run(2, ranges_commit);
+	story_run(5, jobs_commit);
 	return 0;
 }
