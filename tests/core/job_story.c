@@ -122,12 +122,18 @@ static void a_grant_that_is_given_back_is_no_run(void)
 	struct world *w = world_create();
 
 	runs(w, "alice", "job", SUCCESS);
-	const uint64_t id = opens(w, "alice", "job");
+	struct event withdrawal = {.kind = EVENT_WITHDRAW, .id = opens(w, "alice", "job")};
 
-	world_step(w, &(struct event){.kind = EVENT_WITHDRAW, .id = id, .reason = REASON_GONE});
+	world_step(w, &withdrawal);
 	CHECK(log_has(w, "\"returned\":1"));
+	withdrawal.reason = REASON_GONE;
+	withdrawal.id = opens(w, "alice", "job@every=1h");
+	world_step(w, &withdrawal);
 	world_restart(w, true, true);
 	CHECK(shows(w, "job", "\"runs\":\"s\""));
+	withdrawal.id = opens(w, "alice", "job"); /* its host has answered without a confirmation */
+	world_step(w, &withdrawal);
+	CHECK(shows(w, "job", "\"runs\":\"sf\""));
 	world_destroy(w);
 }
 
