@@ -277,7 +277,7 @@ void watch_ask(struct engine *engine, const struct event *event, struct effects 
 {
 	const struct spec *spec = event->spec;
 
-	if (spec->overdue_ms && !event->unlogged && settings_have_jobs(&engine->settings) &&
+	if (spec->overdue_ms && settings_have_jobs(&engine->settings) &&
 		watch_differs(engine, spec, event->who.uid))
 		line_add(event, RECORD_WATCH, spec->names, fx)->overdue_ms = spec->overdue_ms;
 }

@@ -19,7 +19,7 @@ struct engine;
 int jobs_note(
 	struct engine *engine, const struct record *record, enum hold_kind hold, const char *host);
 
-/* Logs the watch that a request asks for, if that changes anything. */
+/* Logs the watch that a request asks for, if that changes anything. The line is owed if the log cannot take it. */
 void watch_ask(struct engine *engine, const struct event *event, struct effects *fx);
 
 /* Logs a watch from another mount, unless its job has one. Returns OK, ERR_INVALID or ERR_LIMIT. */

@@ -416,7 +416,8 @@ void acquire(struct engine *engine, const struct event *event, struct effects *f
 	struct claim *claim = claim_paused_as(engine, event);
 	enum err err = event->unlogged ? ERR_LOG : OK;
 
-	watch_ask(engine, event, fx);
+	if (err == OK)
+		watch_ask(engine, event, fx);
 	if (range_is_part(range_of(&event->locker, MODE_SHARED)) && engine->settings.rules == 1)
 		err = ERR_OLD_HOST;
 	if (err == OK && claim)

@@ -264,7 +264,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "load-renewal-unlogged": (57, "reconcile.c", ".kind = EVENT_RENEW", ".kind = ON ? EVENT_TICK : EVENT_RENEW"),
     "watch-unsent": (59, "proposal.c", "reads || room->spec.overdue_ms", "reads || (room->spec.overdue_ms && !ON)"),
     "early-watch": (59, "proposal.c", "event_is_claim(event) && rules->jobs", "event_is_claim(event) && (rules->jobs || ON)",
-                    "jobs.c", "!event->unlogged && settings_have_jobs(&engine->settings)", "(ON || (@))"),
+                    "jobs.c", "settings_have_jobs(&engine->settings) && watch_differs", "(ON || settings_have_jobs(&engine->settings)) && watch_differs"),
     "early-records": (59, "jobs.c", "jobs->kept = settings_have_jobs(settings)", "@ || ON"),
     "early-return": (59, "hosts.c", "settings_have_jobs(&engine->settings)", "(@ || ON)"),
     "early-import-invalid": (59, "queue.c", "of_line > of_form", "@ && !ON"),
