@@ -258,7 +258,7 @@ static void hosts_vary(bool mild)
 	}
 }
 
-/* The seeds that have failed in earlier searches are not among these, and keep their choices. */
+/* These remainders spare the seeds in meson.build that failed for other reasons. */
 static bool has_jobs(uint64_t seed)
 {
 	return seed % 5 == 0 || seed % 5 == 4;

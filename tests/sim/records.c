@@ -13,7 +13,7 @@ static uint32_t below(uint32_t n)
 	return dice_below(&world->dice, n);
 }
 
-/* The seeds that have failed in earlier searches are not among these, and keep their choices. */
+/* These remainders spare the seeds in meson.build that failed for other reasons. */
 bool records_are_used(void)
 {
 	return world->seed % 15 == 1 || world->seed % 15 == 3;
