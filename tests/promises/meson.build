@@ -31,7 +31,7 @@ upgrades = {}
 foreach name : mount_upgrades
   upgrades += {name: mount_scripts[name]}
 endforeach
-foreach name : ['faults-mixed', 'import-mixed', 'ranges-mixed']
+foreach name : ['board-mixed', 'faults-mixed', 'import-mixed', 'ranges-mixed']
   upgrades += {'promises-' + name: files(name + '.sh')}
 endforeach
 foreach release : ['8bc865d', '9477774', 'c4b3fc3', '42db032']

@@ -238,7 +238,8 @@ void cluster_doubt_say(const struct mount *mount, const char *names, int err)
 	if (!cluster_trouble(text, cluster))
 		snprintf(text, sizeof(text), "etcd did not confirm this host's state (%s)",
 			strerror(err));
-	say("the state of %s is unknown: %s; run %s doctor", names, text, advice_lokt());
+	say("the state of %s is unknown: %s; run %s doctor",
+		strcmp(names, "@all") == 0 ? "the mount" : names, text, advice_lokt());
 	cJSON_Delete(cluster);
 }
 

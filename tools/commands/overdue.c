@@ -84,13 +84,13 @@ static bool watches_are_full(const cJSON *records, const cJSON *summary, int64_t
 }
 
 /* Says why a name has no watch. Without a known cause it says nothing: the user may have ended the watch during the wait. */
-static void absence_say(const struct mount *mount, const char *name, int64_t uid)
+static void absence_say(
+	const struct mount *mount, const cJSON *records, const char *name, int64_t uid)
 {
-	cJSON *records = records_read(mount, NULL);
 	char *text = mount_summary(mount), why[RECORDS_TEXT];
 	cJSON *summary = text ? json_parse(text) : NULL;
 
-	if (records && records_lack(why, mount, records, json_object(summary, "cluster"))) {
+	if (records_lack(why, mount, records, json_object(summary, "cluster"))) {
 		ignored_say(name, why);
 	} else if (watches_are_full(records, summary, uid)) {
 		snprintf(why, sizeof(why),
@@ -100,40 +100,40 @@ static void absence_say(const struct mount *mount, const char *name, int64_t uid
 		ignored_say(name, why);
 	}
 	cJSON_Delete(summary);
-	cJSON_Delete(records);
 	free(text);
 }
 
-/* With `remind` the caller has just got a lease. */
-static void name_confirm(const struct mount *mount, const char *name, int64_t uid, bool remind)
+/* With `remind` the caller has just got a lease. It may hold the lock, so this reads jobs.json, which never waits for etcd. */
+static void watches_confirm(const struct mount *mount, const char *names, bool remind)
 {
-	cJSON *records = records_read(mount, name);
-	const cJSON *record = records_find(records, name, uid);
+	cJSON *records = records_read(mount, NULL);
+	char name[NAME_MAX_LEN + 1];
+	struct caller caller;
 
-	if (!watch_ms(record))
-		absence_say(mount, name, uid);
-	else if (remind && json_is(json_object(record, "last"), "result", "untold"))
-		say("%s: the last run told no outcome, so the watch saw no success; release the "
-		    "lease with unlock --exit CODE",
-			name);
+	caller_find(&caller, mount, NULL);
+	while (records && names_next(&names, name)) {
+		const cJSON *record = records_find(records, name, caller.uid);
+
+		if (!watch_ms(record))
+			absence_say(mount, records, name, caller.uid);
+		else if (remind && json_is(json_object(record, "last"), "result", "untold"))
+			say("%s: the last run told no outcome, so the watch saw no success; "
+			    "release the "
+			    "lease with unlock --exit CODE",
+				name);
+	}
 	cJSON_Delete(records);
 }
 
 void overdue_confirm(const struct mount *mount, const struct request *request, bool lease, int err)
 {
-	char name[NAME_MAX_LEN + 1];
-	struct caller caller;
-
 	/* After any other error the mount may not answer, and the command fails with a message anyway. */
 	if (!request->overdue_ms || (err && !refusal_is_held(err)))
 		return;
-	if (!request_has_watch(request)) {
+	if (request_has_watch(request))
+		watches_confirm(mount, request->names, lease && err == 0);
+	else
 		ignored_say(request->names,
 			"names and options together are limited to 255 bytes; shorten the names or "
 			"the label");
-		return;
-	}
-	caller_find(&caller, mount, NULL);
-	for (const char *names = request->names; names_next(&names, name);)
-		name_confirm(mount, name, caller.uid, lease && err == 0);
 }

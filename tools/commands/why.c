@@ -21,7 +21,10 @@
 #include "explain/reasons.h"
 #include "explain/refusal.h"
 #include "client/target.h"
+#include "client/records.h"
 #include "client/remount.h"
+#include "jobs/print.h"
+#include "jobs/trouble.h"
 
 #define ALIGNED_MAX 100 /* a longer command does not widen the other lines */
 
@@ -60,8 +63,9 @@ static void advice_print(const struct advice *advice)
 		prose("  %s\n", advice->ask);
 }
 
-/* The mount's status with what else is known: "denials", "ended" and "advice". */
-static void json_print(struct reasons *reasons, const struct advice *advice)
+/* The mount's status with what else is known: "denials", "ended", "trouble" and "advice". */
+static void json_print(
+	struct reasons *reasons, const struct trouble *trouble, const struct advice *advice)
 {
 	cJSON *all = reasons->status;
 	cJSON *denials = cJSON_AddArrayToObject(all, "denials");
@@ -74,6 +78,7 @@ static void json_print(struct reasons *reasons, const struct advice *advice)
 		cJSON_AddItemReferenceToObject(all, "ended", reasons->end);
 	else
 		cJSON_AddNullToObject(all, "ended");
+	job_rows_add_json(all, "trouble", &trouble->rows);
 
 	cJSON *commands = cJSON_AddArrayToObject(all, "advice");
 
@@ -121,8 +126,26 @@ static void namesake_print(const struct target *target, const char *folder)
 			target->name, advice_lokt(), folder, target->name);
 }
 
+static bool name_equals(const char *name, const char *other)
+{
+	return strcmp(name, other) == 0;
+}
+
+static void text_print(const struct target *target, const struct reasons *reasons,
+	const struct trouble *trouble, const struct advice *advice)
+{
+	if (*target->link)
+		prose("%s is a symbolic link to %s\n", target->link, target->name);
+	trouble_print(trouble);
+	reasons_print(reasons);
+	namesake_print(target, "run");
+	namesake_print(target, "files");
+	advice_print(advice);
+}
+
 static int target_explain(const struct target *target, bool json)
 {
+	struct trouble trouble = {0};
 	struct reasons reasons;
 	struct advice advice;
 	const int err = reasons_ask(&reasons, target);
@@ -131,22 +154,22 @@ static int target_explain(const struct target *target, bool json)
 	if (err)
 		return refusal_say(&target->mount, DEED_READ, target->name, err, 0);
 	cluster_warn_mount(&target->mount);
-	if (*target->path)
+	if (*target->path) {
 		advice_find_file(&advice, &reasons, target->path);
-	else
+	} else {
+		trouble.records = records_read(&target->mount, NULL);
+		trouble_find(&trouble, reasons.status, name_equals, target->name);
+		reasons.trouble = trouble.rows.count > 0;
 		advice_find(&advice, reasons.status, &reasons.caller);
+		trouble_advise(&trouble, &advice, &reasons.caller);
+	}
 	is_free = json_is(reasons.status, "state", "free") && !lockfile_blocks(&reasons.lockfile) &&
 		json_count(reasons.status, "lost_locks") == 0;
-	if (json) {
-		json_print(&reasons, &advice);
-	} else {
-		if (*target->link)
-			prose("%s is a symbolic link to %s\n", target->link, target->name);
-		reasons_print(&reasons);
-		namesake_print(target, "run");
-		namesake_print(target, "files");
-		advice_print(&advice);
-	}
+	if (json)
+		json_print(&reasons, &trouble, &advice);
+	else
+		text_print(target, &reasons, &trouble, &advice);
+	trouble_finish(&trouble);
 	advice_finish(&advice);
 	reasons_finish(&reasons);
 	return output_end(is_free ? CODE_OK : CODE_HELD);

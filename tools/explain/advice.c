@@ -23,11 +23,7 @@
 #include "base/spelling.h"
 #include "victims.h"
 
-/* Adds a line: `does` as it is, the command from the format. Without memory the line is left out. */
-static void advice_add(struct advice *advice, const char *does, const char *format, ...)
-	__attribute__((format(printf, 3, 4)));
-
-static void advice_add(struct advice *advice, const char *does, const char *format, ...)
+void advice_add(struct advice *advice, const char *does, const char *format, ...)
 {
 	char *plain, *command = NULL, *copy;
 	va_list args;

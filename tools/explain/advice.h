@@ -30,6 +30,10 @@ void advice_find(struct advice *advice, const cJSON *status, const struct caller
 /* Does the same for the file at the absolute `path`. It suggests removing a file only if that is stale. */
 void advice_find_file(struct advice *advice, const struct reasons *reasons, const char *path);
 
+/* Adds a line: `does` as it is, the command from the format. Without memory or room the line is left out. */
+void advice_add(struct advice *advice, const char *does, const char *format, ...)
+	__attribute__((format(printf, 3, 4)));
+
 /* Frees the lines of either. */
 void advice_finish(struct advice *advice);
 

@@ -132,10 +132,16 @@ static void name_visit(const void *node, VISIT visit, void *data)
 		search->nearest = name;
 }
 
-void known_near_say(struct known *known, const struct mount *mount, const char *name)
+const char *known_nearest(const struct known *known, const char *name)
 {
 	struct search search = {.typed = name, .distance = TYPOS_MAX + 1};
 
+	twalk_r(known->tree, name_visit, &search);
+	return search.nearest;
+}
+
+void known_near_say(struct known *known, const struct mount *mount, const char *name)
+{
 	if (!is_plain(name) || mount_knows(mount, name))
 		return;
 	if (!known->listed) {
@@ -143,9 +149,10 @@ void known_near_say(struct known *known, const struct mount *mount, const char *
 		folder_add(known, mount, "locks");
 		known->listed = true;
 	}
-	twalk_r(known->tree, name_visit, &search);
-	if (search.nearest)
-		say("%s is not a known name; the nearest is %s", name, search.nearest);
+	const char *nearest = known_nearest(known, name);
+
+	if (nearest)
+		say("%s is not a known name; the nearest is %s", name, nearest);
 }
 
 void near_say(const struct mount *mount, const char *name)

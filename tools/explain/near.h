@@ -19,6 +19,9 @@ void known_finish(struct known *known);
 /* Adds a name that the caller has come across, such as one of the log. */
 void known_add(struct known *known, const char *name);
 
+/* Returns the known name that is spelt almost like `name`, or NULL. It lasts as long as the set. */
+const char *known_nearest(const struct known *known, const char *name);
+
 /* Says on standard error which known name is nearest to `name`. Says nothing if none is near, if `name` is a path, or if it is
  * in use, frozen, in a cooldown or a remembered job. */
 void known_near_say(struct known *known, const struct mount *mount, const char *name);

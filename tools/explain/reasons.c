@@ -347,6 +347,8 @@ void reasons_print(const struct reasons *reasons)
 		verdict_print(reasons);
 	else if (json_count(reasons->status, "lost_locks") > 0)
 		prose("%s is in use on this host\n", reasons->name);
+	else if (reasons->trouble)
+		prose("  lock    nobody holds it\n");
 	else
 		prose("%s is free\n", reasons->name);
 	if (freeze && strcmp(state, "frozen") != 0) {

@@ -13,12 +13,13 @@
 
 struct reasons {
 	const char *name;
-	cJSON *status;            /* as status/<name>.json, with "command" in what holds it */
-	cJSON *denials[DENIALS];  /* events, the last is the latest; NULL in front if fewer */
-	cJSON *end;               /* the event that ended the last hold; NULL: not known */
-	struct caller caller;     /* under the label of its environment */
-	int64_t node;             /* the number of the file in the log; 0: not known */
-	enum past past;           /* of a file */
+	cJSON *status;           /* as status/<name>.json, with "command" in what holds it */
+	cJSON *denials[DENIALS]; /* events, the last is the latest; NULL in front if fewer */
+	cJSON *end;              /* the event that ended the last hold; NULL: not known */
+	struct caller caller;    /* under the label of its environment */
+	bool trouble;   /* the caller has printed a job's trouble, so "is free" would mislead */
+	int64_t node;   /* the number of the file in the log; 0: not known */
+	enum past past; /* of a file */
 	struct lockfile lockfile; /* of a file; USE_FREE for a name */
 };
 

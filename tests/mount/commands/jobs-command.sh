@@ -30,11 +30,11 @@ code 1 guard one-off -- false
 code 0 jobs --trouble
 same "nothing is printed" "" "$(<"$T/said")"
 code 3 jobs --trouble good godo
-told "no job matches godo"
+told "no job matches godo; the nearest is good"
 code 3 jobs --trouble good one-off
 told "one-off is not watched"
 code 3 jobs good 'x*'
-row 'good ok \. [0-9]+[sm] ago'
+row 'good ok \. [0-9]+[sm] ago watched'
 
 # ---- failures and the present ----
 code 0 guard billing --overdue-after 1h -- true
@@ -49,8 +49,8 @@ flock 3
 code 0 jobs
 same "trouble comes first, then other failures" "billing killed one-off deploy good gpu release" "$(names)"
 row 'billing failed \(3\) \.x [0-9]+[sm] ago failed [0-9]+[sm] ago'
-row 'killed failed x never killed by signal 9'
-row 'one-off failed \(1\) x never not watched'
+row 'killed failed x never killed by signal 9, [0-9]+[sm] ago'
+row 'one-off failed \(1\) x never not watched; failed [0-9]+[sm] ago'
 row 'deploy - - ci-41 for [0-9]+[sm]; 1 waits'
 row 'gpu - - 3 of 4 slots'
 row 'release - - frozen for 2d more: holidays'
@@ -94,6 +94,15 @@ die KILL "$waiter"
 code 0 unfreeze paused
 code 2 jobs --trouble paused
 row 'paused overdue .* skipped [0-9]+[sm] ago: it was frozen'
+
+# ---- runs that fail or tell no outcome keep a job overdue ----
+code 0 lock forgetful --overdue-after 2s
+still() { # NAME CAUSE COMMAND…: after the command, the job is overdue for that cause
+	"${@:3}"
+	[ "$(causes "$1")" = "overdue:$2" ]
+}
+check "runs that fail" wait_until 10 still failing failing "$LOKT" guard failing --overdue-after 2s -- false
+check "runs without an outcome" wait_until 10 still forgetful untold sh -c '"$0" lock forgetful --reenter && "$0" unlock forgetful' "$LOKT"
 
 # ---- a terminal of 80 columns keeps long names and the causes whole ----
 for _ in {1..16}; do

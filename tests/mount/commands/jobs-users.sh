@@ -26,14 +26,14 @@ code_as $ada 0 guard backup -- true
 same "the watch names its user" "backup (root) failed (1) x never failed N ago" "$(rows backup)"
 code_as $bob 0 guard backup --overdue-after 1h -- true
 same "a row for each watch" "backup (root) failed (1) x never failed N ago
-backup ($bob) ok . N ago" "$(rows backup)"
+backup ($bob) ok . N ago watched" "$(rows backup)"
 code_as $ada 2 jobs --trouble backup
 
 # ---- a name without a watch has one row ----
 code_as $bob 0 guard deploy -- true
 code_as $ada 0 guard deploy -- true
 code_as $ada 5 guard deploy -- sh -c 'exit 5'
-same "the last run, and anybody's success" "deploy failed (5) x N ago not watched" "$(rows deploy)"
+same "the last run, and anybody's success" "deploy failed (5) x N ago not watched; failed N ago" "$(rows deploy)"
 
 # ---- a stranger's freeze excuses nothing ----
 code_as $ada 0 guard report --overdue-after 1ms -- true
@@ -41,6 +41,9 @@ code_as $bob 0 lock report 1h --owner bob
 code_as $bob 0 freeze report 90m --reason mine
 code 2 jobs --trouble report
 told "frozen by $bob for 1h more: mine"
+
+code_as $bob 2 why report
+refute "a stranger is not told to end the watch" grep -e --forget "$T/said"
 
 # ---- --forget ----
 code_as $carol 4 jobs --forget backup

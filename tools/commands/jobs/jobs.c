@@ -9,6 +9,7 @@
 #include "base/output.h"
 #include "client/name.h"
 #include "core/base/spec.h"
+#include "explain/near.h"
 #include "forget.h"
 #include "print.h"
 
@@ -69,7 +70,7 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		{FLAG("all", FLAG_ON, &question->all, NULL,
 			"also show the jobs that have not run for a day")},
 		{FLAG("trouble", FLAG_ON, &question->trouble, NULL,
-			"show only trouble; exit with 2 if there is any, 3 if unknown")},
+			"show only trouble; exit with 2 for any, 3 if unknown")},
 		{FLAG("forget", FLAG_ON, &question->forget, NULL,
 			"end the watch of each NAME, and forget its runs")},
 		{FLAG("json", FLAG_ON, &question->json, NULL, "print the rows as JSON")},
@@ -99,6 +100,21 @@ static bool rows_match(const struct job_rows *rows, const char *pattern, bool wa
 	return false;
 }
 
+static void unmatched_say(const struct job_rows *rows, const char *pattern)
+{
+	struct known known = {0};
+
+	for (size_t i = 0; !is_prefix(pattern) && i < rows->count; i++)
+		known_add(&known, rows->all[i].name);
+	const char *nearest = known_nearest(&known, pattern);
+
+	if (nearest)
+		say("no job matches %s; the nearest is %s", pattern, nearest);
+	else
+		say("no job matches %s; %s jobs --all lists them", pattern, advice_lokt());
+	known_finish(&known);
+}
+
 /* Returns true if the question finds something for each operand, or else says which finds nothing. */
 static bool patterns_confirm(const struct question *question, const struct job_rows *rows)
 {
@@ -118,7 +134,7 @@ static bool patterns_confirm(const struct question *question, const struct job_r
 			say("%s is not watched; add --overdue-after DUR to its lokt guard",
 				pattern);
 		else
-			say("no job matches %s; %s jobs --all lists them", pattern, advice_lokt());
+			unmatched_say(rows, pattern);
 	}
 	return found;
 }

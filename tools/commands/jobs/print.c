@@ -159,17 +159,24 @@ static bool row_write(cJSON *array, const struct job_row *row)
 		cJSON_AddBoolToObject(item, "frozen", row->freeze != NULL);
 }
 
+bool job_rows_add_json(cJSON *object, const char *key, const struct job_rows *rows)
+{
+	cJSON *array = cJSON_AddArrayToObject(object, key);
+	bool whole = array != NULL;
+
+	for (size_t i = 0; whole && i < rows->count; i++)
+		whole = row_write(array, &rows->all[i]);
+	return whole;
+}
+
 bool job_rows_print_json(const struct job_rows *rows, const struct sample *sample, size_t more)
 {
 	cJSON *all = cJSON_CreateObject();
 	bool whole = member_copy(all, sample->records, "now") &&
 		cJSON_AddBoolToObject(all, "current", sample->current) &&
-		cJSON_AddNumberToObject(all, "more", (double)more);
-	cJSON *array = cJSON_AddArrayToObject(all, "jobs");
-
-	for (size_t i = 0; whole && i < rows->count; i++)
-		whole = row_write(array, &rows->all[i]);
-	char *text = whole && array ? cJSON_PrintUnformatted(all) : NULL;
+		cJSON_AddNumberToObject(all, "more", (double)more) &&
+		job_rows_add_json(all, "jobs", rows);
+	char *text = whole ? cJSON_PrintUnformatted(all) : NULL;
 
 	whole = text != NULL;
 	if (whole)

@@ -1,4 +1,4 @@
-/* The board as a table, and as JSON. Both functions return false without memory. */
+/* The board as a table, and as JSON. All functions return false without memory. */
 #ifndef TOOLS_JOBS_PRINT_H
 #define TOOLS_JOBS_PRINT_H
 
@@ -7,6 +7,9 @@
 
 /* Prints nothing if there are no rows. */
 bool job_rows_print(const struct job_rows *rows);
+
+/* Adds the rows to an object, as an array. */
+bool job_rows_add_json(cJSON *object, const char *key, const struct job_rows *rows);
 
 /* `more` is the number of rows that only --all shows. */
 bool job_rows_print_json(const struct job_rows *rows, const struct sample *sample, size_t more);

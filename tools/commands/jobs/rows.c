@@ -137,12 +137,12 @@ static int row_compare(const void *left, const void *right)
 bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *status)
 {
 	const size_t most =
-		(size_t)json_count(records, "jobs") + (size_t)json_count(status, "locks");
+		(size_t)json_count(records, "jobs") + (size_t)json_count(status, "locks") + 1;
 	const cJSON *record = cJSON_GetArrayItem(cJSON_GetObjectItem(records, "jobs"), 0);
 	const cJSON *whole = mount_freeze(status);
 	const int64_t now_ms = record_time_ms(records, "now");
 
-	*rows = (struct job_rows){.all = calloc(most + 1, sizeof(*rows->all))};
+	*rows = (struct job_rows){.all = calloc(most, sizeof(*rows->all))};
 	if (!rows->all)
 		return false;
 	while (record)
@@ -153,6 +153,8 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 	json_each(lock, status, "locks")
 		if (!spelling_is_path(json_text(lock, "name")))
 			lock_add(rows, sorted, lock);
+	if (*json_text(status, "name"))
+		lock_add(rows, sorted, status);
 	assert(rows->count <= most);
 	for (struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
 		const cJSON *own = json_object(row->lock, "freeze");

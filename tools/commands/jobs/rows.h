@@ -38,8 +38,8 @@ struct job_rows {
 	size_t count;
 };
 
-/* Makes the rows of all names. `records` is jobs.json, and `status` is status.json. Both must outlive the rows. Returns
- * false without memory. Call job_rows_finish() in either case. */
+/* Makes the rows of all names. `records` is jobs.json, and `status` is that of the mount or of one name. Both must
+ * outlive the rows. Returns false without memory. Call job_rows_finish() in either case. */
 bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *status);
 
 void job_rows_finish(struct job_rows *rows);

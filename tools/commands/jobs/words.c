@@ -1,6 +1,7 @@
 /* See words.h. */
 #include "words.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -270,7 +271,7 @@ static const char *silence_explain(char out[JOB_TEXT], const struct job_row *row
 	else
 		clause_add(out, "never started");
 	ending_add(out, last);
-	return "not-started";
+	return CAUSE_NOT_STARTED;
 }
 
 static const char *overdue_explain(char out[JOB_TEXT], const struct job_row *row)
@@ -286,30 +287,44 @@ static const char *overdue_explain(char out[JOB_TEXT], const struct job_row *row
 
 /* ---- the columns ---- */
 
-static void now_spell(char out[JOB_TEXT], const struct job_row *row)
+/* STATE has the exit code of a failure. Any other ending is told here. */
+static void failure_explain(char out[JOB_TEXT], const struct job_row *row)
 {
 	const cJSON *last = json_object(row->record, "last");
 
+	if (json_is(last, "result", "failed") && json_int(last, "exit", 0) == 0) {
+		ending_add(out, last);
+		text_append(out, JOB_TEXT, ", %s ago",
+			span(row->now_ms - record_time_ms(last, "ended_ts")).text);
+	} else {
+		failures_add(out, row);
+	}
+}
+
+static void now_spell(char out[JOB_TEXT], const struct job_row *row)
+{
 	if (row->health == HEALTH_FAILED && !row->watched)
 		clause_add(out, "not watched");
-	if (row->health == HEALTH_FAILED && json_int(last, "exit", 0) == 0)
-		ending_add(out, last); /* STATE has an exit code */
-	if (row->health == HEALTH_FAILED && !*out)
-		failures_add(out, row);
+	if (row->health == HEALTH_FAILED)
+		failure_explain(out, row);
 	holders_add(out, row, false);
 	waiters_add(out, row);
 	freeze_add(out, row, false);
-	if (row->health == HEALTH_UNTOLD && row->watched && !*out)
-		clause_add(out, "use unlock --exit");
+	if (row->watched && !*out)
+		strcpy(out, row->health == HEALTH_UNTOLD ? "use unlock --exit" : "watched");
+}
+
+static struct brief lateness(const struct job_row *row)
+{
+	return span(row->now_ms - record_time_ms(json_object(row->record, "watch"), "due_ts"));
 }
 
 static void state_spell(char out[JOB_TEXT], const struct job_row *row)
 {
-	const int64_t due_ms = record_time_ms(json_object(row->record, "watch"), "due_ts");
 	const int64_t code = json_int(json_object(row->record, "last"), "exit", 0);
 
 	if (row->health == HEALTH_OVERDUE)
-		snprintf(out, JOB_TEXT, "overdue %s", span(row->now_ms - due_ms).text);
+		snprintf(out, JOB_TEXT, "overdue %s", lateness(row).text);
 	else if (row->health == HEALTH_FAILED && code > 0)
 		snprintf(out, JOB_TEXT, "failed (%" PRId64 ")", code);
 	else if (row->health == HEALTH_UNTOLD)
@@ -343,6 +358,23 @@ void job_words_make(struct job_words *words, const struct job_row *row)
 		words->cause = overdue_explain(words->now, row);
 	else
 		now_spell(words->now, row);
+}
+
+void job_trouble_spell(char out[JOB_SENTENCE], const struct job_row *row)
+{
+	char title[JOB_TEXT], text[JOB_TEXT] = "";
+
+	assert(row->trouble);
+	title_spell(title, row);
+	if (row->health == HEALTH_OVERDUE) {
+		overdue_explain(text, row);
+		snprintf(out, JOB_SENTENCE, "%s is overdue by %s: %s", title, lateness(row).text,
+			text);
+		return;
+	}
+	failures_add(text, row);
+	ending_add(text, json_object(row->record, "last"));
+	snprintf(out, JOB_SENTENCE, "%s is in trouble: %s", title, text);
 }
 
 const char *health_word(enum health health)

@@ -4,7 +4,11 @@
 
 #include "rows.h"
 
-#define JOB_TEXT 384 /* room for each text */
+#define JOB_TEXT 384                     /* room for each text */
+#define JOB_SENTENCE (2 * JOB_TEXT + 64) /* room for job_trouble_spell() */
+
+/* The job_words::cause of a job that has stopped asking for its lock. */
+#define CAUSE_NOT_STARTED "not-started"
 
 struct job_words {
 	char title[JOB_TEXT];   /* "backup", or "backup (root)" */
@@ -14,7 +18,11 @@ struct job_words {
 	const char *cause;      /* why it is overdue, as one word for programs; NULL if it is not */
 };
 
+/* Writes the texts of a row's columns. */
 void job_words_make(struct job_words *words, const struct job_row *row);
+
+/* Writes a sentence about a job in trouble: "backup is overdue by 2d: never started". */
+void job_trouble_spell(char out[JOB_SENTENCE], const struct job_row *row);
 
 /* Returns the word for programs: "overdue", "failed", "excused", "ok", "untold", "new" or "none". */
 const char *health_word(enum health health);

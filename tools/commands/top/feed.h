@@ -22,6 +22,7 @@ struct feed {
 /* What a line of the feed is about: its first byte. The rest of it is the text. */
 enum news {
 	NEWS_STATUS = 's',   /* status.json; feed_ready() asks for the next one */
+	NEWS_JOBS = 'j',     /* jobs.json, or nothing if the daemon has none */
 	NEWS_EVENT = 'e',    /* a line of `audit` */
 	NEWS_WRITABLE = 'w', /* "1" or "0": whether the log can be written */
 	NEWS_DONE = 'd',     /* "ERRNO REQUEST": what came of one of those below */

@@ -79,8 +79,14 @@ static void chosen_find(struct top *top)
 		top_choose(top, top->at);
 }
 
+static void trouble_again(struct top *top)
+{
+	trouble_find(&top->trouble, top->rows.status, name_passes, top->filter);
+}
+
 void top_again(struct top *top)
 {
+	trouble_again(top);
 	if (rows_again(&top->rows, top->filter, top->order))
 		chosen_find(top);
 }
@@ -112,8 +118,16 @@ static void status_take(struct top *top, const char *text)
 		chosen_find(top);
 		rate_work_out(top);
 	}
+	trouble_again(top);
 	top->heard_ms = monotonic_ms();
 	feed_ready(&top->feed);
+}
+
+static void jobs_take(struct top *top, const char *text)
+{
+	trouble_finish(&top->trouble);
+	top->trouble.records = json_parse(text);
+	trouble_again(top);
 }
 
 /* Says what came of a request. */
@@ -149,6 +163,7 @@ int top_news(struct top *top, enum news kind, char *text)
 {
 	switch (kind) {
 	case NEWS_STATUS: status_take(top, text); break;
+	case NEWS_JOBS: jobs_take(top, text); break;
 	case NEWS_EVENT: recent_add(&top->recent, text); break;
 	case NEWS_WRITABLE: top->writable = *text == '1'; break;
 	case NEWS_DONE: done_say(top, text); break;

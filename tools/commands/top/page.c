@@ -127,12 +127,17 @@ static enum tint kind_tint(const char *kind)
 	return TINT_NONE;
 }
 
-void events_draw(const struct top *top, int y, int lines)
+void rule_draw(int y, const char *title)
 {
 	attrset(A_DIM);
 	mvhline(y, 0, ACS_HLINE, COLS);
 	attrset(A_NORMAL);
-	text_draw(y, 2, COLS - 2, A_DIM, " events ");
+	text_draw(y, 2, COLS - 2, A_DIM, title);
+}
+
+void events_draw(const struct top *top, int y, int lines)
+{
+	rule_draw(y, " events ");
 	for (int i = 1; i < lines; i++) {
 		const struct happened *event = recent_get(&top->recent, (size_t)(lines - 1 - i));
 

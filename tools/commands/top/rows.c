@@ -33,9 +33,14 @@ static bool person_passes(const cJSON *people, const char *filter)
 	return false;
 }
 
+bool name_passes(const char *name, const char *filter)
+{
+	return strcasestr(name, filter);
+}
+
 static bool lock_passes(const cJSON *lock, const char *filter)
 {
-	return !*filter || strcasestr(json_text(lock, "name"), filter) ||
+	return !*filter || name_passes(json_text(lock, "name"), filter) ||
 		person_passes(list(lock, "holders"), filter) ||
 		person_passes(list(lock, "waiters"), filter);
 }

@@ -33,6 +33,9 @@ void rows_finish(struct rows *rows);
  * in whatever case. False: out of memory, and nothing changed but that `status` is deleted. */
 bool rows_set(struct rows *rows, cJSON *status, const char *filter, enum order order);
 
+/* Returns true if a name passes such a filter. */
+bool name_passes(const char *name, const char *filter);
+
 /* The same status by another filter or in another order. */
 bool rows_again(struct rows *rows, const char *filter, enum order order);
 

@@ -16,6 +16,7 @@
 #include "grid.h"
 #include "page.h"
 #include "top.h"
+#include "trouble_pane.h"
 
 #define EVENTS_FROM 16 /* lines of a screen that has room for events */
 #define SILENT_MS 3000 /* a mount that says nothing for so long does not answer */
@@ -138,6 +139,9 @@ static void summary_draw(const struct top *top)
 	statusline_add(&bar, 1, rows->waiting ? screen_tint(TINT_WAIT) : A_NORMAL, "",
 		"waiting %zu", rows->waiting);
 	frozen_add(&bar, rows);
+	if (top->trouble.rows.count > 0)
+		statusline_add(
+			&bar, 0, screen_tint(TINT_BAD), "", "trouble %zu", top->trouble.rows.count);
 	if (top->rate >= 0)
 		statusline_add(&bar, 2, A_NORMAL, "", "%.*f grants/s",
 			top->rate < 10 && top->rate > 0, top->rate);
@@ -184,13 +188,17 @@ static void talk_draw(const struct top *top)
 
 void screen_draw(struct top *top)
 {
-	int body = LINES - 2, events = LINES >= EVENTS_FROM ? body / 3 + 1 : 0;
+	const bool names = top->page == PAGE_NAMES;
+	const int body = LINES - 2, events = names && LINES >= EVENTS_FROM ? body / 3 + 1 : 0;
+	const int trouble = names ? trouble_pane_lines(top, body - events) : 0;
 
 	erase();
 	if (body > 0)
 		summary_draw(top);
-	page_draw(top, 1, top->page == PAGE_NAMES ? body - events : body);
-	if (top->page == PAGE_NAMES && events > 0)
+	page_draw(top, 1, body - events - trouble);
+	if (trouble > 0)
+		trouble_pane_draw(top, 1 + body - events - trouble, trouble);
+	if (events > 0)
 		events_draw(top, 1 + body - events, events);
 	if (top->ask != ASK_NOTHING || top->message_ms > monotonic_ms())
 		talk_draw(top);

@@ -4,6 +4,8 @@
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/mount.h"
+#include "client/records.h"
+#include "commands/jobs/words.h"
 #include "base/output.h"
 #include "explain/refusal.h"
 #include "base/prose.h"
@@ -26,6 +28,20 @@ static void rows_print(const struct rows *rows)
 	table_finish(&table);
 }
 
+/* Standard output has only the table, which scripts read. */
+static void trouble_say(const struct mount *mount, const cJSON *status, const char *filter)
+{
+	struct trouble trouble = {.records = records_read(mount, NULL)};
+	char sentence[JOB_SENTENCE];
+
+	trouble_find(&trouble, status, name_passes, filter);
+	for (size_t i = 0; i < trouble.rows.count; i++) {
+		job_trouble_spell(sentence, &trouble.rows.all[i]);
+		say("%s", sentence);
+	}
+	trouble_finish(&trouble);
+}
+
 int snapshot_print(const struct mount *mount, const char *filter)
 {
 	cJSON *status = mount_status(mount, NULL);
@@ -43,6 +59,7 @@ int snapshot_print(const struct mount *mount, const char *filter)
 		prose("the whole mount is %s\n", text);
 	}
 	rows_print(&rows);
+	trouble_say(mount, status, filter);
 	rows_finish(&rows);
 	return CODE_OK;
 }

@@ -66,7 +66,18 @@ static bool tell_end(const struct source *source, int err)
 	return false;
 }
 
-/* Reads the status and whether the log can be written, and passes both on. */
+static bool jobs_tell(const struct source *source)
+{
+	char path[PATH_MAX];
+	char *text =
+		mount_path(source->mount, "", "jobs.json", path) == 0 ? json_slurp(path) : NULL;
+	const bool on = tell(source, NEWS_JOBS, text ? text : "");
+
+	free(text);
+	return on;
+}
+
+/* Reads the status, the jobs and whether the log can be written, and passes them on. */
 static bool look(struct source *source)
 {
 	static const char line[] = "\nlokt_log_writable ";
@@ -78,7 +89,7 @@ static bool look(struct source *source)
 	source->rest_ms = NEVER;
 	if (mount_path(source->mount, "", "status.json", path) != 0 || !(text = json_slurp(path)))
 		return tell_end(source, errno);
-	on = tell(source, NEWS_STATUS, text);
+	on = tell(source, NEWS_STATUS, text) && jobs_tell(source);
 	free(text);
 	text = mount_path(source->mount, "", "metrics", path) == 0 ? json_slurp(path) : NULL;
 	at = text ? strstr(text, line) : NULL;

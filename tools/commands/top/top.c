@@ -121,6 +121,7 @@ static int top_live(const struct mount *mount, const char *filter)
 	err = top_run(&top, &waiting);
 	screen_stop();
 	feed_close(&top.feed);
+	trouble_finish(&top.trouble);
 	rows_finish(&top.rows);
 	if (stopped) { /* ended by it, and seen to be */
 		signal(stopped, SIG_DFL);
@@ -147,9 +148,10 @@ int top_main(int argc, char **argv)
 	};
 	struct args args = {.command = "top",
 		.synopsis = "[PATH] [--json]",
-		.about = "Shows holders, waiters, freezes and events live; ? lists the keys. "
-			 "Without a\n"
-			 "terminal it prints the table once. A PATH sets the filter.\n" TARGET_HELP,
+		.about = "Shows holders, waiters, freezes, jobs in trouble and events live; ? "
+			 "lists the\n"
+			 "keys. Without a terminal it prints the table once. A PATH sets the "
+			 "filter.\n" TARGET_HELP,
 		FLAGS(flags)};
 	struct target target = {0};
 	int code, err;

@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "base/spelling.h"
+#include "commands/jobs/trouble.h"
 #include "feed.h"
 #include "recent.h"
 #include "rows.h"
@@ -25,6 +26,7 @@ struct top {
 	const struct mount *mount;
 	struct feed feed;
 	struct rows rows;
+	struct trouble trouble;
 	struct recent recent;
 
 	enum page page, before; /* before: what PAGE_HELP goes back to */

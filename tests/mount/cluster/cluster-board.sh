@@ -1,0 +1,38 @@
+#!/usr/bin/env bash
+# lokt jobs on a cluster: each host knows the runs of all, and one that is cut off or loading gives no verdict.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
+
+etcd_start 1 --unsafe-no-fsync
+host_start a session_ttl=1m
+code 3 guard billing --grace 1m --overdue-after 400d -- sh -c 'exit 3'
+code 0 lock blocked 1h --owner maria
+
+# ---- a new host ----
+host_start b session_ttl=1m
+code 0 guard blocked --grace 1m -n -q -E 0 --overdue-after 1ms -- true
+same "no warning" "" "$(<"$T/said")"
+code 2 jobs --trouble
+told "skipped; maria holds it"
+told "failed (3)"
+code 2 last billing
+told "@a: exit 3"
+code 0 jobs --forget blocked
+code 0 guard billing -- true
+on a
+code 0 jobs --trouble
+
+# ---- cut off ----
+etcd_pause 0
+code 3 jobs --trouble
+told "the state of the mount is unknown"
+code 1 jobs --json
+told '"current":false'
+told '"name":"billing"'
+
+# ---- loading ----
+at b
+lokt_die
+code 3 jobs --trouble
+told "has not read the cluster's state"
+etcd_resume 0

@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# A daemon or a host of a release keeps no jobs. So --overdue-after only warns, and lokt jobs --trouble gives no verdict.
+. "$(dirname "$0")/../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
+. "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
+
+# without_jobs REASON: on $M.
+without_jobs() {
+	code 7 guard backup -q --overdue-after 1h -- sh -c 'exit 7'
+	told "backup: --overdue-after has no effect: $1"
+	code 0 lock backup 1h --overdue-after 1h
+	told "has no effect: $1"
+	code 2 guard backup -n --overdue-after 1h -- true
+	code 0 unlock backup
+	code 3 jobs --trouble
+	told "the mount knows no jobs: $1"
+	code 1 jobs --forget backup
+	told "the mount knows no jobs: $1"
+	code 3 last other
+	code 0 why backup
+	told "backup is free"
+	code 0 top
+}
+
+etcd_start 1 --unsafe-no-fsync
+host_start early session_ttl=1m
+without_jobs "the daemon of this mount is too old; upgrade it with: "
+
+LOKTFS=$NEW/loktfs host_start late session_ttl=1m
+says_awaited "host early" "$LOKT" jobs
+without_jobs "host early runs an older loktfs"

@@ -1,0 +1,86 @@
+/* See trouble.h. */
+#include "trouble.h"
+
+#include <string.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/prose.h"
+#include "client/caller.h"
+#include "explain/advice.h"
+#include "words.h"
+
+static bool records_have_trouble(const cJSON *records)
+{
+	json_each(record, records, "jobs")
+		if (json_true(record, "trouble"))
+			return true;
+	return false;
+}
+
+void trouble_find(struct trouble *trouble, const cJSON *status,
+	bool (*passes)(const char *name, const char *filter), const char *filter)
+{
+	struct job_rows *rows = &trouble->rows;
+	size_t kept = 0;
+
+	job_rows_finish(rows);
+	if (!records_have_trouble(trouble->records) ||
+		!job_rows_make(rows, trouble->records, status))
+		return;
+	for (size_t i = 0; i < rows->count && rows->all[i].trouble; i++)
+		if (passes(rows->all[i].name, filter))
+			rows->all[kept++] = rows->all[i];
+	rows->count = kept;
+}
+
+void trouble_finish(struct trouble *trouble)
+{
+	job_rows_finish(&trouble->rows);
+	cJSON_Delete(trouble->records);
+	trouble->records = NULL;
+}
+
+void trouble_print(const struct trouble *trouble)
+{
+	char sentence[JOB_SENTENCE], limit[DURATION_TEXT];
+	struct job_words words;
+
+	for (size_t i = 0; i < trouble->rows.count; i++) {
+		const struct job_row *row = &trouble->rows.all[i];
+
+		job_words_make(&words, row);
+		job_trouble_spell(sentence, row);
+		duration_spell(limit, json_int(json_object(row->record, "watch"), "overdue_ms", 0));
+		prose("%s\n", sentence);
+		if (row->success_ms)
+			prose("  watch   expects a success every %s; the last was %s\n", limit,
+				words.last_ok);
+		else
+			prose("  watch   expects a success every %s; it has seen none\n", limit);
+	}
+}
+
+/* An admin's --forget would also end the watches of other users, so it is advised only for a name with one user. */
+static bool may_be_retired(const struct job_row *row, const struct caller *caller)
+{
+	const bool alone = caller->admin ? !row->ambiguous : caller_is_user(caller, row->record);
+	struct job_words words;
+
+	job_words_make(&words, row);
+	return alone && words.cause && strcmp(words.cause, CAUSE_NOT_STARTED) == 0;
+}
+
+void trouble_advise(
+	const struct trouble *trouble, struct advice *advice, const struct caller *caller)
+{
+	const struct job_rows *rows = &trouble->rows;
+
+	if (rows->count > 0)
+		advice_add(advice, "shows its last runs and refusals", "lokt stats %s",
+			rows->all->name);
+	for (size_t i = 0; i < rows->count; i++)
+		if (may_be_retired(&rows->all[i], caller))
+			advice_add(advice, "ends the watch, if the job is retired",
+				"lokt jobs --forget %s", rows->all[i].name);
+}
