@@ -89,6 +89,14 @@ static uint64_t sessions_work(const struct machine *machine)
 	return count > CROWD ? (count - CROWD) * CLAIM_WORK : 0;
 }
 
+/* Each delta has all records of jobs too. The bound keeps the log between two deltas within etcd's quota. */
+static uint64_t jobs_work(const struct machine *machine)
+{
+	const uint64_t count = MIN(used_of(machine, LIMIT_JOBS), 2 * JOBS_OF_ALL);
+
+	return machine->checkpoint_work * count / JOBS_OF_ALL;
+}
+
 /* A delta that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it.
  * Growing files put it off too: it would only copy what the log has, and much of that is gone again soon. */
 uint64_t series_distance(const struct machine *machine)
@@ -99,7 +107,7 @@ uint64_t series_distance(const struct machine *machine)
 	const uint64_t files = files_cost(machine), before = machine->series.files;
 	const uint64_t grown = files > before ? files - before : 0;
 
-	return claims * CLAIM_WORK + sessions_work(machine) +
+	return claims * CLAIM_WORK + sessions_work(machine) + jobs_work(machine) +
 		2 * MIN(grown, machine->checkpoint_work) +
 		(pending ? machine->checkpoint_work + 2 * pending
 			 : machine->checkpoint_work / DELTAS);

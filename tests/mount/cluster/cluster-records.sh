@@ -17,12 +17,13 @@ stored() {
 	etcd_ctl get --print-value-only lokt/@checkpoints/test | grep -q " $(printf %016x "$1") "
 }
 
-# checkpoint: writes until the cluster has stored a new checkpoint.
+# checkpoint: writes until the cluster has stored a new checkpoint. Sets `written` to the KiB that this took.
 checkpoint() {
 	local first last
-	first=$(jq .cluster.checkpoint "$M/status.json") last=$first
+	first=$(jq .cluster.checkpoint "$M/status.json") last=$first written=0
 	while [ "$last" = "$first" ]; do
 		check "a write" dd if=/dev/zero of="$M/files/ballast" bs=64k count=4 conv=notrunc status=none
+		written=$((written + 256))
 		last=$(jq .cluster.checkpoint "$M/status.json")
 	done
 	wait_until 10 stored "$last" || fail "the checkpoint $last is not stored"
@@ -56,6 +57,18 @@ checkpoint
 host_start c session_ttl=3s
 agree c
 same "the host of the last run" b "$(record backup .last.host)"
+
+# A checkpoint has all records, so they put it off. Without them one is due after 1 MiB.
+on a
+for ((i = 0; i < 31; i++)); do
+	: <"$L/$(printf "many$i-%d+" {1..7})many$i@overdue=1h" || fail "no watches"
+done
+checkpoint
+checkpoint
+[ $written -gt 1536 ] || fail "with 250 records a checkpoint follows $written KiB"
+rm a/jobs/many*
+catch_up c
+on c
 
 # ---- without etcd ----
 
