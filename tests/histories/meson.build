@@ -1,8 +1,8 @@
 # Histories of many processes under faults, and builds with planted faults that must be caught.
 lokt_life = executable('lokt-life', 'diary.c', 'life.c', override_options: unchecked)
 lokt_scribe = executable('lokt-scribe', 'diary.c', 'scribe.c', override_options: unchecked)
-planted = custom_target('planted', output: ['claim.c', 'hold.c', 'queue.c'],
-  input: ['../../core/state/claim.c', '../../core/rules/hold.c', '../../core/rules/queue.c'],
+planted = custom_target('planted', output: ['claim.c', 'hold.c', 'queue.c', 'jobs.c'],
+  input: ['../../core/state/claim.c', '../../core/rules/hold.c', '../../core/rules/queue.c', '../../core/restore/jobs.c'],
   command: [find_program('python3'), files('plant.py'), '@OUTDIR@', '@INPUT@'])
 loktfs_planted = executable('loktfs-planted', planted, daemon_main, commit_h, link_with: daemon_lib,
   dependencies: [core, fuse], include_directories: include_directories('../../core/state', '../../core/rules'))
@@ -19,4 +19,4 @@ foreach hosts, args : {'1': ['--seconds=15'], '5': ['--without', 'kill-etcd', 'r
     priority: hosts == '1' ? 2 : -1, is_parallel: hosts == '1', kwargs: on_mount)
 endforeach
 test('jobs-caught', bash, args: mount_scripts['jobs-caught'], suite: ['mount', 'proof', 'extra'], priority: 2,
-  kwargs: on_mount)
+  kwargs: on_mount + {'depends': [on_mount['depends'], loktfs_planted]})

@@ -84,6 +84,14 @@ FAULTS = {
         "\tif (waits && planted(\"forget\", 3)) {\n"
         "\t\tclaim_deny(engine, claim, ERR_INTERRUPTED, REASON_CANCELLED, NULL, fx);\n"
         "\t} else if (waits) {\n"),
+    "record": (  # a checkpoint loses the last failure of a job
+        "jobs.c",
+        "\tjob->past = part->past;\n",
+        "\tjob->past = part->past;\n"
+        "\tif (planted(\"record\", 1) && job->past.failures) {\n"
+        "\t\tjob->past.failures--;\n"
+        "\t\t*strrchr(job->past.runs, RUN_FAILED) = RUN_UNTOLD;\n"
+        "\t}\n"),
 }
 
 

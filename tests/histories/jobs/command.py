@@ -36,7 +36,7 @@ def parser() -> Parser:
     parser.add_argument("--hosts", type=int, choices=(1, 3, 5), default=1, help="a single host (the default) or a cluster")
     parser.add_argument("--faults", type=count, default=0, metavar="N", help="make at least so many faults")
     parser.add_argument("--seconds", type=count, default=0, metavar="S", help="make faults for at least so long")
-    parser.add_argument("--only", nargs="+", choices=FAULTS, metavar="FAULT", help="only these faults: %(choices)s")
+    parser.add_argument("--only", nargs="+", choices=FAULTS, metavar="FAULT", help="only these faults, and no reboot or join: %(choices)s")
     parser.add_argument("--without", nargs="+", choices=FAULTS, default=[], metavar="FAULT", help="all faults but these")
     parser.add_argument("--recipes", nargs="+", choices=[recipe.name for recipe in RECIPES], metavar="RECIPE",
                         help="only these recipes: %(choices)s")
@@ -71,8 +71,8 @@ def arguments() -> argparse.Namespace:
         usage.error(f"cannot make {min(odd)} on a single host; add --hosts 3")
     args.columns = {kind: column for kind, column in columns(args.hosts).items() if kind in (args.only or FAULTS) and kind not in args.without}
     args.old = args.old and os.path.abspath(f"{args.old}/loktfs")
-    if args.old and (args.hosts != 5 or "upgrade" not in args.columns):
-        usage.error("cannot use --from: it needs --hosts 5 and the fault upgrade")
+    if args.old and (args.hosts == 3 or "upgrade" not in args.columns):
+        usage.error("cannot use --from: it needs the fault upgrade, and one host or five")
     if args.old and not shutil.which(args.old):
         usage.error(f"cannot find {args.old}; give --from the build directory of an older release")
     for programs, advice in ([ETCD, ETCDCTL, "ip", "nft", "openssl"] if args.hosts > 1 else [], "tools/deps test"), \
@@ -124,7 +124,7 @@ def run(args: argparse.Namespace) -> bool:
             del score.columns[kind]
     if not score.columns:
         os._exit(77)
-    Storm(site, score, args.seed, args.patience).run(args.faults, args.seconds, bool(args.old))
+    Storm(site, score, args.seed, args.patience).run(args.faults, args.seconds, bool(args.old), passes=not args.only)
     right = score.report(time.monotonic() - begun) and not lacking
     site.end()
     if right and not args.keep:

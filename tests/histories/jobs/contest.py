@@ -99,6 +99,8 @@ class Contender(threading.Thread):
             record.signalled, record.broken = self.signalled, self.contest.broken
             record.ending = "124" if code == 124 and record.ending == "0" else record.ending
             record.ended = time.monotonic()
+        if not self.job and not self.signalled:
+            self.contest.lock.idle.append(self.since)
         self.record = None
 
     def is_due(self) -> bool:
@@ -180,6 +182,8 @@ class Contender(threading.Thread):
             if not self.wrapper or (not group and stat_of(self.wrapper.pid)[0] == "Z"):
                 return False
             self.signalled = True
+            if not self.job:
+                self.contest.lock.idle.append(time.monotonic())
             (os.killpg if group else os.kill)(self.wrapper.pid, number)
             return True
 

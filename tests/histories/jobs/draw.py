@@ -38,7 +38,8 @@ def draw(recipe: Recipe, dice: random.Random, offered: str) -> Recipe:
     closes = "--close" in switches  # no process has a descriptor then, so a child that is left has no lock
     script = choose([each.replace("INNER", " ".join(["lokt guard $NAME", *re.findall(r"--(?:slots|take) \d+", head), "--reenter --"]))
                      for each in WAITING + ([] if closes else BARE + LEAVING * 2)])
-    line = " ".join(filter(None, [head, keeping, ending, *switches, "-- bash -c", shlex.quote(script.replace("WORK", work))]))
+    watch = "" if "--reenter" in switches else "$WATCH"  # guard refuses the two together
+    line = " ".join(filter(None, [head, keeping, ending, *switches, watch, "-- bash -c", shlex.quote(script.replace("WORK", work))]))
     rows = [GRACE] * keeping.startswith("--grace") + [CLOSE] * closes or [recipe.row]
     return dataclasses.replace(recipe, line=line, row=rows[0], also=tuple(rows[1:]), leaves=script in LEAVING,
                                flags=(*recipe.flags, *filter(None, [KEEPING[keeping]])))

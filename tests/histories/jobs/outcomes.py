@@ -42,6 +42,8 @@ class Lock:
     title: str
     recipe: Recipe
     runs: dict[int, Run] = dataclasses.field(default_factory=dict)  # by token
+    idle: list[float] = dataclasses.field(default_factory=list)  # from when on a wrapper may have ended before its work reported
+    created: float = dataclasses.field(default_factory=time.monotonic)
 
 
 class Question:

@@ -2,10 +2,13 @@
 
 A line finds `lokt`, `work` and `submit` on its PATH. $LOKT_MOUNT is the mount, $RUN its folder run/, and $NAME the lock.
 $LABEL is a number that grows with each request. A lease under `--grace $GRACE` lasts for $TTL seconds, so a long fault outlasts it.
+$WATCH is `--overdue-after` with its value, if `lokt` has that flag.
 """
 
 import dataclasses
 import enum
+
+WATCH_MS = 86400_000
 
 
 class Kind(enum.Enum):
@@ -32,6 +35,10 @@ class Recipe:
     def has_outcome(self) -> bool:
         """`guard` logs how the work ended."""
         return self.row in (GUARD, CLOSE, GRACE)
+
+    @property
+    def is_watched(self) -> bool:
+        return "$WATCH" in self.line
 
     @property
     def must_commit(self) -> bool:
@@ -99,12 +106,12 @@ INDIRECT, PROPER, FILELOCK = "these two, via Python or Node", "Node's proper-loc
 NO_FORK = "lokt guard -F, LOKT_FD kept"
 
 RECIPES = [
-    Recipe("guard", GUARD, Kind.OPEN, "exec lokt guard $NAME -- work mortal"),
+    Recipe("guard", GUARD, Kind.OPEN, "exec lokt guard $NAME $WATCH -- work mortal"),
     Recipe("guard-python", GUARD, Kind.OPEN, f"exec lokt guard $NAME -- {PYTHON}", hides=True),
     Recipe("guard-node", GUARD, Kind.OPEN, f"exec lokt guard $NAME -- {NODE}", hides=True),
     Recipe("guard-reparented", GUARD, Kind.OPEN, f"exec lokt guard $NAME -- {REPARENTED}", hides=True),
     Recipe("guard-background", GUARD, Kind.OPEN, "exec lokt guard $NAME --ttl $TTL -- sh -c 'work &'", flags=("--ttl",), leaves=True),
-    Recipe("guard-ttl", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL -- {PYTHON}", flags=("--ttl",), hides=True),
+    Recipe("guard-ttl", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL $WATCH -- {PYTHON}", flags=("--ttl",), hides=True),
     Recipe("guard-kill-after", GUARD, Kind.OPEN, "exec lokt guard $NAME --on-lost term --kill-after $KILL_AFTER -- sh -c 'work; exit'"),
     *(Recipe(f"drawn-{number}", GUARD, Kind.OPEN, "exec lokt guard $NAME -- work", drawn=True) for number in (1, 2, 3)),
     Recipe("guard-reenter-bare", GUARD, Kind.OPEN, f"exec lokt guard $NAME --ttl $TTL -- {BARE.format(f'{REENTER} work')}", flags=("--ttl",)),
@@ -117,10 +124,10 @@ RECIPES = [
     Recipe("freeze", GUARD, Kind.OPEN, "exec lokt guard $NAME --wait --owner $LABEL -- work", drawn=True),
     Recipe("close", CLOSE, Kind.OPEN, "exec lokt guard $NAME --close -- sh -c 'work; exit'"),
     Recipe("close-reenter", CLOSE, Kind.OPEN, f"exec lokt guard $NAME --close --ttl $TTL -- {LEFT_BEHIND}", flags=("--ttl",), leaves=True),
-    Recipe("grace", GRACE, Kind.OPEN, "exec lokt guard $NAME --grace 2m -- sh -c 'work; exit'"),
+    Recipe("grace", GRACE, Kind.OPEN, "exec lokt guard $NAME --grace 2m $WATCH -- sh -c 'work; exit'"),
     Recipe("grace-child", GRACE, Kind.OPEN, "exec lokt guard $NAME --grace 2m -- sh -c 'work &'", leaves=True),
     Recipe("grace-short", GRACE, Kind.OPEN, f"exec lokt guard $NAME --grace $GRACE -- {BARE.format('work')}", flags=("--grace, past DUR",)),
-    Recipe("ending", GUARD, Kind.OPEN, "exec lokt guard $NAME -- work"),
+    Recipe("ending", GUARD, Kind.OPEN, "exec lokt guard $NAME $WATCH -- work"),
     Recipe("ending-grace", GRACE, Kind.OPEN, "exec lokt guard $NAME --grace 2m -- work"),
     Recipe("no-fork", NO_FORK, Kind.OPEN, "exec lokt guard $NAME --no-fork -- sh -c 'work; exit'"),
     Recipe("guard-outside", HANDED, Kind.OPEN, "exec lokt guard $NAME -- submit work"),

@@ -17,6 +17,7 @@ from servers import CACHE, command
 from .cluster import Cluster
 from .disk import Disk
 from .gauge import Gauge
+from .recipes import WATCH_MS
 
 JOBS = Path(__file__).resolve().parent
 WORKING = 3  # hosts with jobs. Any others join first and stay elders, so that hosts with jobs beat.
@@ -49,9 +50,10 @@ class Episode:
 
 class Site:
     def __init__(self, directory: str, build: str, hosts: int, ttl: int, old: Optional[str]) -> None:
-        """The hosts of a cluster begin on the daemon `old`, if there is one."""
+        """The hosts begin on the daemon `old`, if there is one."""
         self.directory, self.build, self.ttl = directory, build, ttl
         self.guard_help = command(f"{build}/lokt", "guard", "--help")
+        self.has_records = "--overdue-after" in self.guard_help
         self.lab: Optional[Cluster] = None
         self.disk: Optional[Disk] = None
         self.all: dict[str, Mount] = {}
@@ -62,7 +64,7 @@ class Site:
         self.memory = [tmpfs(f"{directory}/{name}") for name in ("referee", "states")]  # a busy disk must not kill a job
         favour(os.getpid())
         if hosts == 1:
-            self.start_host()
+            self.start_host(old)
         else:
             self.start_cluster(hosts, old)
         self.mounts = dict(list(self.all.items())[-WORKING:])  # the hosts with jobs
@@ -76,9 +78,9 @@ class Site:
         for host, mount in self.mounts.items():
             os.symlink(f"{mount.path}/run", self.run(host))
 
-    def start_host(self) -> None:
+    def start_host(self, old: Optional[str]) -> None:
         os.mkdir(f"{self.directory}/h1")
-        self.all["h1"] = mount = Mount(f"{self.build}/loktfs", f"{self.directory}/h1", "audit_max=64M", self.diary, "h1")
+        self.all["h1"] = mount = Mount(old or f"{self.build}/loktfs", f"{self.directory}/h1", "audit_max=64M", self.diary, "h1")
         mount.state = f"{self.directory}/states/h1"
         mount.start()
         favour(mount.server)
@@ -104,7 +106,15 @@ class Site:
     def environment(self, host: str) -> dict[str, str]:
         return {**os.environ, **PROGRAMS, "PATH": f"{self.programs}:{PROGRAMS['PATH']}", "JOBS": str(JOBS), "TTL": str(self.ttl),
                 "GRACE": f"{max(5000, 800 * self.ttl)}ms", "POLL": "0.125" if self.lab else "0.05",  # a cluster commits each poll
-                "LOKT_MOUNT": self.mounts[host].path, "RUN": self.run(host)}
+                "LOKT_MOUNT": self.mounts[host].path, "RUN": self.run(host),
+                "WATCH": f"--overdue-after {WATCH_MS}ms" if self.has_records else ""}
+
+    def adopt_successor(self, host: str) -> None:
+        """The host's next upgrade or mount runs the newer daemon."""
+        if self.lab:
+            self.lab.hosts[host].adopt_successor()
+        else:
+            self.all[host].command = [f"{self.build}/loktfs"]
 
     def lost_sessions(self) -> int:
         """Returns how often a running host has said that its session is over."""

@@ -14,7 +14,9 @@ from .cron import Cron
 from .faults import FAULTS, LONG, Faults
 from .lane import Lane
 from .outcomes import Outcomes
+from .passage import Passage
 from .recipes import Recipe
+from .records import Referee
 from .rules import LANES
 from .score import Score
 from .site import Site
@@ -22,7 +24,8 @@ from .table import AIMED, Answer, Loss
 
 ATTEMPTS = 4  # for a kind of fault that has not proved its cells
 TOGETHER = ["isolate-member", "stall-disk"]  # both last long and must cost nothing
-GAP = 2  # steps before each upgrade from an older release
+GAP = 2  # steps before each upgrade from an older release, and after the last
+ERA = 15  # steps between two reboots
 
 
 class Storm:
@@ -30,6 +33,7 @@ class Storm:
         self.site, self.score, self.patience, self.random = site, score, patience, random.Random(seed)
         self.faults = Faults(site, self.random.getrandbits(60))
         self.outcomes = Outcomes(site, score)
+        self.referee = Referee(site, score, self.outcomes, seed) if site.has_records else None
         self.lanes: list[Lane] = []
         self.cron: Optional[Cron] = None
         self.pool = concurrent.futures.ThreadPoolExecutor(len(score.recipes) + 1)
@@ -121,6 +125,8 @@ class Storm:
             kinds = [each for each in TOGETHER if each in self.score.columns] if kind in TOGETHER else [kind]
             with self.faults.full_store() if FAULTS[kind].slow else contextlib.nullcontext():
                 self.hit_host(kinds, self.aim(kinds[0]))
+        if self.referee:
+            self.referee.look(kind, {lane.contest.name for lane in self.lanes})
 
     def deal(self, kinds: list[str]) -> Iterator[str]:
         """Deals each kind once in a round. In a cluster most kinds take seconds of waiting, so the quick ones come twice."""
@@ -134,26 +140,57 @@ class Storm:
     def roll(self) -> None:
         """Upgrades the hosts in place, with faults in between. The oldest host comes last, so the older rules last until then."""
         kinds, made = self.deal([kind for kind in self.score.columns if FAULTS[kind].mixed]), []
-        self.site.outdated = set(self.site.cluster.hosts)
-        for name, host in reversed(self.site.cluster.hosts.items()):
+        self.site.outdated = set(self.site.all)
+        for name in reversed(self.site.all):
             for kind in itertools.islice(kinds, GAP):
                 self.step(kind)
             if name in self.site.mounts:
-                self.hit_host(["upgrade"], name, host.adopt_successor)
+                self.hit_host(["upgrade"], name, lambda: self.site.adopt_successor(name))
             else:
-                host.adopt_successor()
+                self.site.adopt_successor(name)
                 with self.faults.make(["upgrade"], name):
                     self.score.count("upgrade")
             self.site.outdated.remove(name)
             made.append(str(self.score.faults.total()))
         print(f"hosts upgraded after {', '.join(made)} faults", flush=True)
+        if self.site.lab:
+            self.await_rules()
+        self.site.is_mixed = False
+
+    def await_rules(self) -> None:
         newest = max(host["rules"] for host in status(self.site.mounts[self.host].path)["cluster"]["hosts"])
         for mount in self.site.mounts.values():
             until("the newest rules have begun", lambda: bool(status(mount.path)["cluster"]["rules"] == newest))
-        self.site.is_mixed = False
 
-    def run(self, faults: int, seconds: int, rolls: bool) -> None:
-        """Makes at least so many faults, for at least so long. Then it repeats the kinds that have not proved their cells."""
+    def begin_records(self, passes: bool) -> Optional[Passage]:
+        if not self.referee:
+            print("the records of jobs are left out, since this build has none")
+            return None
+        self.referee.begin()
+        return Passage(self.site, self.faults, self.referee) if passes else None
+
+    def close_lanes(self, passage: Optional[Passage]) -> None:
+        """The log is rotated and a host joins while jobs still work."""
+        if passage:
+            passage.rotate()
+            passage.join()
+        self.each(lambda lane: lane.finish())
+
+    def conclude(self, passage: Optional[Passage]) -> None:
+        self.close_lanes(passage)
+        self.outcomes.judge()
+        if passage:
+            passage.reboot(interrupts=not self.site.lab)
+            self.score.unproved += passage.gaps()
+        if self.referee:
+            self.referee.look("the last fault", set())
+            self.referee.judge()
+
+    def run(self, faults: int, seconds: int, rolls: bool, passes: bool) -> None:
+        """Makes at least so many faults, for at least so long. Then it repeats the kinds that have not proved their cells.
+
+        With `passes` the records also go through rotations, joins and reboots.
+        """
         end, kinds = time.monotonic() + seconds, self.deal(list(self.score.columns))
         late = [recipe for recipe in self.score.recipes if rolls and "--take" in recipe.line]  # an older release refuses it
         self.add_lanes([recipe for recipe in self.score.recipes if recipe not in late])
@@ -162,7 +199,14 @@ class Storm:
         self.add_lanes(late)
         if any(recipe.name == "every" for recipe in self.score.recipes):
             self.cron = Cron(self.site, self.score, self.patience)
+        passage, steps = self.begin_records(passes), itertools.count(1)
+        for kind in itertools.islice(kinds, GAP if rolls else 0):
+            self.step(kind)
         while (made := self.score.faults.total()) < faults or time.monotonic() < end:
+            if passage and next(steps) % ERA == 0:
+                self.close_lanes(passage)
+                passage.reboot()
+                self.each(lambda lane: lane.begin())
             self.step(next(kinds))
             if self.score.faults.total() // 100 > made // 100:
                 print(f"{self.score.faults.total()} faults", flush=True)
@@ -172,5 +216,4 @@ class Storm:
             for kind in self.score.columns:
                 if self.score.gaps(kind) and not (attempt and self.score.violations):
                     self.step(kind)
-        self.each(lambda lane: lane.finish())
-        self.outcomes.judge()
+        self.conclude(passage)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The proof of whole jobs (tests/histories/jobs) fails on a wrong table, and on the releases 8bc865d, 9477774 and c4b3fc3.
+# The proof of whole jobs (tests/histories/jobs) fails on a wrong table, on a fault in the records, and on the releases 8bc865d, 9477774 and c4b3fc3.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 need python3 node
@@ -56,6 +56,12 @@ answer JOB 'flock run/x' yes 2
 caught 1 'VIOLATION: skipped: .* lock flock.*restart' --manual "$T/manual" --only restart --recipes flock --ttl 1
 answer RECIPE 'flock run/x' perhaps
 caught 64 'run: cannot read the table' --manual "$T/manual"
+
+mkdir planted
+ln -s "$LOKT" planted/lokt
+ln -s "$LOKT_BUILD/loktfs-planted" planted/loktfs
+LOKT_PLANT=record caught 1 'VIOLATION: wrong record: after a reboot, regular' --build planted --recipes guard \
+	--without signal kill-server upgrade kill-daemon restart
 
 release 8bc865d
 caught 1 'VIOLATION: overlap: .* lock guard-python.*SIGTERM' --build "$old" --only signal --recipes guard-python close
