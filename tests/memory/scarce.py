@@ -278,6 +278,17 @@ def freezes():
     os.unlink(path("freezes", "f"))
 
 
+def jobs():
+    """A watch that finds no memory is left out, like one that finds no room."""
+    with held("j+k@overdue=1h") as fd:
+        os.write(fd.fileno(), b"exit 3")
+    assert json.loads(read("jobs.json"))["jobs"] is not None
+    for name in os.listdir(path("jobs")):
+        with open(os.path.join(path("jobs"), name), "rb") as file:
+            assert json.load(file)["jobs"]
+        os.unlink(os.path.join(path("jobs"), name))
+
+
 def looking():
     with held("a"), held("b+c"):
         assert len(json.loads(read("status.json"))["locks"]) == 3
@@ -325,7 +336,7 @@ def survived():
 
 
 DEEDS = [exclusive, waiting, interrupted, together, bound, expiring, timeout, deadlock, broken, leases,
-         freezes, looking, following, survived]
+         freezes, jobs, looking, following, survived]
 
 
 ENOUGH = {survived: 120}  # a start and the first lines of the log: there are more the longer that is
