@@ -32,6 +32,13 @@ bool records_are_offered(const struct mount *mount)
 		errno != ENOENT;
 }
 
+bool records_are_kept(const cJSON *status)
+{
+	const cJSON *settings = json_object(json_object(status, "log"), "settings");
+
+	return json_int(settings, "rules", 0) >= JOBS_RULES;
+}
+
 static void old_host_spell(char out[RECORDS_TEXT], const cJSON *cluster)
 {
 	const char *name = NULL;

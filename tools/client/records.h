@@ -18,6 +18,9 @@ cJSON *records_read(const struct mount *mount, const char *name);
 /* Returns false if the daemon is of a release that keeps no records. */
 bool records_are_offered(const struct mount *mount);
 
+/* Returns true if a status shows rules that have records. They do not while a host of the cluster is old. */
+bool records_are_kept(const cJSON *status);
+
 /* Writes why the mount knows no jobs, and what to do. `records` is jobs.json, or NULL for an old daemon. `cluster` is the
  * object of the status, or NULL. Returns false if the mount knows them. */
 bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *records,

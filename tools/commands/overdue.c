@@ -83,46 +83,56 @@ static bool watches_are_full(const cJSON *records, const cJSON *summary, int64_t
 	return slash && (own >= atol(limits) || (uid != 0 && all >= atol(slash + 1)));
 }
 
-/* Says why a name has no watch. Without a known cause it says nothing: the user may have ended the watch during the wait. */
+/* Says why names have no watch. Without a known cause it says nothing: the user may have ended the watch during the wait. */
 static void absence_say(
-	const struct mount *mount, const cJSON *records, const char *name, int64_t uid)
+	const struct mount *mount, const cJSON *summary, const char *names, int64_t uid)
 {
-	char *text = mount_summary(mount), why[RECORDS_TEXT];
-	cJSON *summary = text ? json_parse(text) : NULL;
+	cJSON *records = records_read(mount, NULL);
+	char why[RECORDS_TEXT];
 
-	if (records_lack(why, mount, records, json_object(summary, "cluster"))) {
-		ignored_say(name, why);
+	if (records && records_lack(why, mount, records, json_object(summary, "cluster"))) {
+		ignored_say(names, why);
 	} else if (watches_are_full(records, summary, uid)) {
 		snprintf(why, sizeof(why),
 			"the mount has no room for another watch; end one with %s jobs --forget "
 			"NAME, or raise loktfs -o max_jobs=",
 			advice_lokt());
-		ignored_say(name, why);
+		ignored_say(names, why);
 	}
-	cJSON_Delete(summary);
-	free(text);
+	cJSON_Delete(records);
 }
 
-/* With `remind` the caller has just got a lease. It may hold the lock, so this reads jobs.json, which never waits for etcd. */
+/* With `remind` the caller has just got a lease. */
+static void name_confirm(
+	const struct mount *mount, const cJSON *summary, const char *name, int64_t uid, bool remind)
+{
+	cJSON *records = records_read(mount, name);
+	const cJSON *record = records_find(records, name, uid);
+
+	if (!watch_ms(record))
+		absence_say(mount, summary, name, uid);
+	else if (remind && json_is(json_object(record, "last"), "result", "untold"))
+		say("%s: the last run told no outcome, so the watch saw no success; release the "
+		    "lease with unlock --exit CODE",
+			name);
+	cJSON_Delete(records);
+}
+
+/* The caller may hold the lock. So it asks for no name while a host is old: each would be missing, and wait for etcd. */
 static void watches_confirm(const struct mount *mount, const char *names, bool remind)
 {
-	cJSON *records = records_read(mount, NULL);
-	char name[NAME_MAX_LEN + 1];
+	char *text = mount_summary(mount), name[NAME_MAX_LEN + 1];
+	cJSON *summary = text ? json_parse(text) : NULL;
 	struct caller caller;
 
 	caller_find(&caller, mount, NULL);
-	while (records && names_next(&names, name)) {
-		const cJSON *record = records_find(records, name, caller.uid);
-
-		if (!watch_ms(record))
-			absence_say(mount, records, name, caller.uid);
-		else if (remind && json_is(json_object(record, "last"), "result", "untold"))
-			say("%s: the last run told no outcome, so the watch saw no success; "
-			    "release the "
-			    "lease with unlock --exit CODE",
-				name);
-	}
-	cJSON_Delete(records);
+	if (records_are_kept(summary))
+		while (names_next(&names, name))
+			name_confirm(mount, summary, name, caller.uid, remind);
+	else
+		absence_say(mount, summary, names, caller.uid);
+	cJSON_Delete(summary);
+	free(text);
 }
 
 void overdue_confirm(const struct mount *mount, const struct request *request, bool lease, int err)

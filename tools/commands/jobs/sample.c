@@ -2,7 +2,6 @@
 #include "sample.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,51 +24,51 @@ struct reader {
 	int messages; /* its standard error */
 };
 
-/* Reads the status first. A run that ends in between then shows in both files, and not in neither. Returns false after a
- * message. */
-static bool files_read(struct sample *sample, const struct mount *mount)
+/* Says why the texts of the two files have no jobs. `records` is NULL if the daemon has no such file. */
+static void lack_say(const struct mount *mount, const char *status, const char *records)
 {
-	char path[PATH_MAX], why[RECORDS_TEXT];
+	char why[RECORDS_TEXT];
 
-	if (mount_status_path(mount, NULL, path) != 0 || !(sample->status = json_read(path)) ||
-		(!(sample->records = records_read(mount, NULL)) && errno != ENOENT)) {
-		refusal_say(mount, DEED_READ, "jobs", errno, 0);
-		return false;
-	}
-	if (!records_lack(why, mount, sample->records, json_object(sample->status, "cluster")))
-		return true;
+	records_lack(why, mount, records ? json_parse(records) : NULL,
+		json_object(json_parse(status), "cluster"));
 	say("the mount knows no jobs: %s", why);
-	return false;
 }
 
-/* Returns the sample as one JSON text, or NULL. It runs in the reader, which frees nothing. */
-static char *sample_write(const struct sample *sample)
+/* Returns the sample as one JSON text, or NULL after a message. It reads the status first: a run that ends in between then
+ * shows in both files, and not in neither. */
+static char *sample_write(const struct mount *mount)
 {
-	cJSON *all = cJSON_CreateObject();
-	const bool whole = cJSON_AddItemToObject(all, "status", sample->status) &&
-		cJSON_AddItemToObject(all, "records", sample->records) &&
-		cJSON_AddBoolToObject(all, "current", sample->current);
+	const bool current = cluster_confirm(mount, "@all") != CURRENT_UNKNOWN;
+	char path[PATH_MAX], *text = NULL;
+	char *status = mount_status_path(mount, NULL, path) == 0 ? json_slurp(path) : NULL;
+	char *records =
+		status && mount_path(mount, "", "jobs.json", path) == 0 ? json_slurp(path) : NULL;
 
-	errno = ENOMEM;
-	return whole ? cJSON_PrintUnformatted(all) : NULL;
+	if (!status || (!records && errno != ENOENT))
+		refusal_say(mount, DEED_READ, "jobs", errno, 0);
+	else if (!records || !strstr(records, "\"jobs\":["))
+		lack_say(mount, status, records);
+	else if (asprintf(&text, "{\"current\":%s,\"status\":%s,\"records\":%s}",
+			 current ? "true" : "false", status, records) < 0)
+		refusal_say(mount, DEED_READ, "jobs", ENOMEM, 0);
+	else
+		return text;
+	return NULL;
 }
 
-/* For timed_call(). A reader that is stuck outlasts the command, so it must not keep the command's pipes open. */
+/* For timed_call(). The reader ends without freeing anything. If it is stuck it outlasts the command, so it must not keep
+ * the command's pipes open. */
 static char *reader_run(const void *data)
 {
 	const struct reader *reader = data;
-	struct sample sample = {0};
 	struct mount mount;
 
 	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
 		dup2(reader->messages, fd);
-	if (mount_find(&mount, reader->where) == 0) {
-		sample.current = cluster_confirm(&mount, "@all") != CURRENT_UNKNOWN;
-		if (files_read(&sample, &mount))
-			return sample_write(&sample);
-	}
+	char *text = mount_find(&mount, reader->where) == 0 ? sample_write(&mount) : NULL;
+
 	errno = SAID;
-	return NULL;
+	return text;
 }
 
 static void messages_relay(int messages)
@@ -103,10 +102,10 @@ static char *reader_await(const char *where)
 bool sample_take(struct sample *sample, const char *where)
 {
 	char *text = reader_await(where);
-	cJSON *all = text ? cJSON_Parse(text) : NULL; /* the reader has cleaned its strings */
+	cJSON *all = text ? json_parse(text) : NULL;
 
 	if (text && !all)
-		say("cannot read the jobs: %s", strerror(ENOMEM));
+		say("cannot read the jobs: %s", strerror(EBADMSG));
 	sample->status = cJSON_DetachItemFromObjectCaseSensitive(all, "status");
 	sample->records = cJSON_DetachItemFromObjectCaseSensitive(all, "records");
 	sample->current = json_true(all, "current");
