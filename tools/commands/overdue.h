@@ -5,6 +5,8 @@
 
 #include <stdbool.h>
 
+#include "core/base/spec.h"
+
 struct mount;
 struct request;
 
@@ -12,7 +14,7 @@ struct request;
 #define FLAG_OVERDUE(request, text)                                                                \
 	{                                                                                          \
 		FLAG("overdue-after", FLAG_TIME, &(request)->overdue_ms, "DUR", text),             \
-			.least = 1, .limit = PERIOD_MAX_MS, .release = 5                           \
+			.least = 1, .limit = OVERDUE_MAX_MS, .release = 5                          \
 	}
 
 /* Call it before the request. If the daemon would refuse the option, warns and takes it out of `request`. Otherwise it
