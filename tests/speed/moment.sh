@@ -33,6 +33,14 @@ before)
 	rows 7 '^\| [0-9]+ \| (own|one|) \|( [0-9,]+ \|){3}'
 	rows 1 '^- no row slower than before.*: [0-9.]+ '
 	rows 1 '^\| `the same, before` \| [0-9]+ \|'
+	rows 1 '^The speed of `guard` is [0-9.]+ '
+	;;
+jobs)
+	need etcd etcdctl python3
+	prints speed/records --limit 16 --log 1 --rounds 1
+	rows 2 '^\| (typical|longest) \|( [0-9,.]+ \|){7}'
+	rows 6 '^\| [^|]+, (ms|KiB) \|( [0-9,.]+ \|){3}'
+	rows 3 '^\| `lokt [^|]+` \|( [0-9,.]+ \|){2}'
 	;;
 cluster)
 	need etcd etcdctl
@@ -57,5 +65,5 @@ revival)
 	prints speed/revival --kills 1 --scale 0.02
 	rows 4 ' [0-9.]+ ms, +[0-9.]+ at most$'
 	;;
-*) fail "usage: moment.sh tables|before|cluster|fleet|profile|recovery|revival" ;;
+*) fail "usage: moment.sh tables|before|jobs|cluster|fleet|profile|recovery|revival" ;;
 esac
