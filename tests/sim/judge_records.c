@@ -74,6 +74,7 @@ static void call_update(const struct process *process, struct thread *thread, ui
 			continue;
 		call->watched |= 1U << i;
 		call->watch_seq = seq;
+		call->doubted |= disk_is_failing();
 	}
 }
 
@@ -161,7 +162,8 @@ static void watch_judge(const struct process *process, const struct thread *thre
 
 void records_rest(const struct request *request)
 {
-	watch_judge(request->process, request->thread);
+	if (!world->records.owing)
+		watch_judge(request->process, request->thread);
 }
 
 static void forget_answered(const struct process *process, const struct thread *thread, int err)
@@ -203,8 +205,12 @@ void records_answered(const struct process *process, const struct thread *thread
 		forget_answered(process, thread, err);
 	if (thread->op == OP_READ && err == 0 && file_has_jobs(thread->file))
 		view_judge(thread->file, data);
-	if (request && request->waits && (err == 0 || (refused && !log_failed(thread->asked_ns)))) {
+	if (!request || !request->waits)
+		return;
+	const bool whole = !world->records.owing && !log_failed(thread->asked_ns);
+
+	if (err == 0 || (refused && whole))
 		watch_judge(process, thread);
+	if ((err == 0 || refused) && whole && !thread->job.doubted)
 		line_acked(thread->job.watch_seq);
-	}
 }
