@@ -37,7 +37,7 @@ static void take_needs_version_3(void)
 
 	ends(ask(on(1), EVENT_ACQUIRE, "p@slots=3,take=2"), ERR_OLD_HOST);
 	ends(act_lease(on(1), "p@slots=3,take=2,ttl=1s"), ERR_OLD_HOST);
-	ends(import_take(1), ERR_OLD_HOST);
+	expect(!ends(import_take(1), ERR_OLD_HOST)->fates[0].first);
 	expect(is_saved_with("\"format\":4,"));
 	upgrade();
 	two = succeeds(act_lease(on(1), "p+q@slots=3,take=2,ttl=1h"));

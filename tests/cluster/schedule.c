@@ -222,12 +222,12 @@ void schedule_end(void)
 }
 
 /* A fault may still cost a session for two TTLs, since some hosts have twice the TTL. A host whose clock
- * drifts would commit its time of day now and then. */
+ * drifts would commit its time of day now and then. A late copy of a join may still land, and its host answers that. */
 static void rest_prolong(uint64_t ttl)
 {
 	hosts_each(host)
 		host_drift(host, 0);
-	pass(2 * ttl);
+	pass(2 * ttl > plan.length ? 2 * ttl : plan.length);
 	rest_await();
 	judge_idle(3 * ttl);
 }
