@@ -149,6 +149,7 @@ static void a_new_server_brings_no_credited_time_back(void)
 	for (int i = 0; i < 3; i++)
 		beats(i, 1);
 	host_strike(&hosts[0], BLOW_SERVER, 6 * SECOND);
+	beats(1, 1); /* the grant is not the first batch that h0 misses */
 	job_runs(1, "a@every=20s,try");
 	began = world.now;
 	host_strike(&hosts[1], BLOW_SERVER, 7 * SECOND);
