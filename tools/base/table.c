@@ -13,6 +13,7 @@
 #include "statusline.h"
 
 #define GAP 2
+#define OVERHANG_LEAST 20 /* a text up to this width stays in its row on any terminal */
 
 /* ---- the widths ---- */
 
@@ -82,6 +83,15 @@ void columns_fit(
 		if (!column_hide(columns, count, widths) && !widest_narrow(widths, count))
 			return;
 	widths_grow(widths, wanted, count, room - widths_sum(widths, count, gap));
+}
+
+bool column_overhangs(const struct column *column, size_t width)
+{
+	if (column->leaves == 0 || width <= OVERHANG_LEAST)
+		return false;
+	const size_t room = output_width();
+
+	return room > 0 && width + column->leaves > room;
 }
 
 void column_cut(const struct column *column, char *text, size_t width)
@@ -208,10 +218,18 @@ static size_t column_want(const struct table *table, size_t column, bool fitted)
 		const size_t width = text ? text_width(text) : 0;
 
 		shown |= row >= heads && width > 0 && !(fitted && strcmp(text, "-") == 0);
-		if (width > widest)
+		if (width > widest && !column_overhangs(table_column(table, column), width))
 			widest = width;
 	}
 	return shown ? widest : 0;
+}
+
+static void text_print(const char *text, const char *style, bool colour)
+{
+	if (style && colour)
+		printf("\033[%sm%s\033[0m", style, text);
+	else
+		fputs(text, stdout);
 }
 
 /* Blanks are owed until a cell follows them, so that no line ends with any. */
@@ -226,6 +244,13 @@ static void row_print(const struct table *table, size_t row, const size_t widths
 
 		if (widths[i] == 0)
 			continue;
+		if (text && column_overhangs(column, text_width(text))) {
+			assert(i == 0);
+			column_cut(column, text, output_width());
+			text_print(text, style, colour);
+			putchar('\n');
+			text = NULL;
+		}
 		if (!text || !*text) {
 			owed += widths[i] + GAP;
 			continue;
@@ -234,10 +259,7 @@ static void row_print(const struct table *table, size_t row, const size_t widths
 		const size_t pad = widths[i] - text_width(text);
 
 		printf("%*s", (int)(owed + (column->right ? pad : 0)), "");
-		if (style && colour)
-			printf("\033[%sm%s\033[0m", style, text);
-		else
-			fputs(text, stdout);
+		text_print(text, style, colour);
 		owed = GAP + (column->right ? 0 : pad);
 	}
 	putchar('\n');

@@ -22,6 +22,7 @@ struct column {
 	int rank;     /* the highest goes first when there is too little room; 0 always stays */
 	size_t cut;   /* its texts may be cut to this width to make room for others; 0 for a name */
 	size_t least; /* its width if all texts are shorter */
+	size_t leaves; /* of the first: a text that leaves the others less room gets a line of its own */
 	bool optional; /* hidden while it has no text, and on a terminal also while it has only dashes */
 	bool label;  /* its texts are cut as names are */
 	bool spills; /* if it is given up, its texts are printed below their rows */
@@ -58,6 +59,9 @@ void table_print(struct table *table, bool colour);
  * it has. A column of width 0 is not shown. */
 void columns_fit(
 	const struct column *columns, size_t count, size_t widths[], size_t room, size_t gap);
+
+/* Returns true if a text of this width gets a line of its own, and so does not widen its column. */
+bool column_overhangs(const struct column *column, size_t width);
 
 /* Cuts a text in place to `width` columns, with a mark at the cut. A name loses its middle, since names often differ only
  * at the end. Other texts lose their end. Needs setlocale(3). */

@@ -112,6 +112,15 @@ shows 80x30 "$LOKT" jobs
 sees '^code 0'
 check "a cause is whole" on_screen '^paused .* it was frozen$'
 check "older runs make room" on_screen '^nightly-export +ok +(·){4,15} '
+long=logs-ip-10-0-12-34.eu-west-1.compute.internal
+code 0 guard $long -- true
+shows 80x30 "$LOKT" jobs
+sees '^code 0'
+check "a long name has a line of its own" on_screen "^$long\$"
+check "the rest of its row follows" on_screen '^ +ok +· +[0-9]+[sm] ago$'
+check "it takes no room from the others" on_screen '^paused .* it was frozen$'
+shows 160x30 "$LOKT" jobs
+sees "^$long +ok "
 
 # ---- --forget ----
 code 0 jobs --forget stopped one-off

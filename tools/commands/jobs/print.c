@@ -20,7 +20,7 @@ enum { COLUMN_JOB, COLUMN_STATE, COLUMN_RUNS, COLUMN_LAST_OK, COLUMN_NOW, COLUMN
 #define RUNS_LEAST 4 /* as wide as its head */
 
 static const struct column columns[COLUMNS] = {
-	[COLUMN_JOB] = {.head = "JOB"},
+	[COLUMN_JOB] = {.head = "JOB", .leaves = 44}, /* for STATE and NOW */
 	[COLUMN_STATE] = {.head = "STATE"},
 	[COLUMN_RUNS] = {.head = "RUNS", .rank = 3},
 	[COLUMN_LAST_OK] = {.head = "LAST OK", .rank = 2},
@@ -32,7 +32,7 @@ static const struct column columns[COLUMNS] = {
 /* Returns how many runs each row shows. On a terminal the oldest make room for the texts of the rows in trouble. */
 static size_t runs_fit(const struct job_rows *rows, const struct job_words words[])
 {
-	size_t title = 0, state = 0, last_ok = strlen("LAST OK"), now = 0;
+	size_t title = strlen("JOB"), state = 0, last_ok = strlen("LAST OK"), now = 0;
 	const size_t room = output_width();
 
 	if (room == 0)
@@ -41,7 +41,8 @@ static size_t runs_fit(const struct job_rows *rows, const struct job_words words
 	for (size_t i = 0; i < rows->count; i++) {
 		const size_t wanted = text_width(words[i].now);
 
-		title = MAX(title, text_width(words[i].title));
+		if (!column_overhangs(&columns[COLUMN_JOB], text_width(words[i].title)))
+			title = MAX(title, text_width(words[i].title));
 		state = MAX(state, strlen(words[i].state));
 		last_ok = MAX(last_ok, strlen(words[i].last_ok));
 		now = MAX(
