@@ -5,10 +5,12 @@
 #include <strings.h>
 
 #include "base/args.h"
+#include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
 #include "client/history.h"
 #include "client/mount.h"
+#include "client/records.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "explain/event.h"
@@ -23,16 +25,35 @@ static bool name_see(cJSON *event, void *data)
 	return false;
 }
 
-/* Returns true if a word that could continue a time is a NAME instead: a number, or a lock in the log. */
-static bool is_name(const char *word, const char *where)
+/* Returns true if a word is the name of a remembered job, or of a lock in the log. */
+static bool is_known(const char *word, const char *where)
 {
 	struct mount mount;
 
-	if (!word[strspn(word, "0123456789")])
-		return true;
-	if (mount_look(&mount, where) == 0)
+	if (mount_look(&mount, where) != 0)
+		return false;
+	cJSON *records = records_read(&mount, word);
+	const bool remembered = json_count(records, "jobs") > 0;
+
+	cJSON_Delete(records);
+	if (!remembered)
 		history_since(&mount, &(struct bookmark){0}, word, name_see, &word);
-	return !word;
+	return remembered || !word;
+}
+
+/* Returns true if a word that could continue a time is a NAME instead: a number, or a known name. */
+static bool is_name(const char *word, const char *where)
+{
+	return !word[strspn(word, "0123456789")] || is_known(word, where);
+}
+
+/* Returns true if a NAME is among the words that could continue a duration. The number in `1 h 30 min` is none. */
+static bool words_have_name(char *const words[], int count, const char *where)
+{
+	for (int i = 0; i + 1 < count; i++)
+		if (is_known(words[i], where))
+			return true;
+	return count > 0 && is_name(words[count - 1], where);
 }
 
 /* Parses the value of a flag. Returns false if it is invalid. */
@@ -119,7 +140,7 @@ bool within_take(struct args *args, const char *where, int64_t *ms)
 	char **words = args->operands + args->before_begun;
 	int taken = words_join(args, span_parse, ms);
 
-	if (taken == 1 && is_name(*words, where) && span_parse(args->begun, ms))
+	if (words_have_name(words, taken, where) && span_parse(args->begun, ms))
 		taken = 0;
 	if (*ms > (int64_t)PERIOD_MAX_MS || (taken == 0 && unit_is_left(args, where))) {
 		args_refuse(args,

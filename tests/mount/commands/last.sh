@@ -31,6 +31,12 @@ done
 code 1 guard hours -- false
 code 2 last good --within 3600 hours
 told "hours: overdue"
+code 1 guard 1h -- false
+code 1 guard 5m -- false
+for names in '1h 5m' '1h 10m' '2h 5m'; do
+	# shellcheck disable=SC2086
+	code 2 last --within 1d $names good
+done
 
 # ---- somebody else's run hides no failure ----
 code 0 guard bad --shared --owner reader -- true
