@@ -16,10 +16,13 @@
 #include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "base/system.h"
 #include "core/base/idle.h"
 #include "core/base/outcome.h"
 #include "core/base/ioctls.h"
 #include "mount.h"
+
+#define LOAD_LOOK_MS 50 /* between two looks at a hold whose host is loading */
 
 /* Reads the line of the hold, with its token and TTL, into `line` too. As hold_look(). */
 static int hold_read(struct hold *hold, char line[HOLD_LINE])
@@ -234,7 +237,11 @@ int hold_look(struct hold *hold)
 int hold_slots(struct hold *hold, char out[SLOTS_TEXT])
 {
 	char text[HOLD_LINE];
-	const int err = hold_read(hold, text);
+	int err;
+
+	/* A host that is loading its state leaves the slots out, with the pid. */
+	while ((err = hold_read(hold, text)) == 0 && !strstr(text, "\"pid\":"))
+		sleep_ms(LOAD_LOOK_MS);
 	cJSON *line = err ? NULL : json_parse(text);
 
 	slots_list(out, line);

@@ -68,7 +68,7 @@ int hold_glance(const struct hold *hold);
 /* Looks at it, changing nothing. As above. */
 int hold_look(struct hold *hold);
 
-/* Writes the slots of the hold, as slots_list() does. Returns as hold_look(). */
+/* Writes the slots of the hold, as slots_list() does. It waits while the host is loading. Returns as hold_look(). */
 int hold_slots(struct hold *hold, char out[SLOTS_TEXT]);
 
 /* Writes the slot of a holder, a hold's line or an event, or "" if it has none. Commas separate the slots of one name, and
