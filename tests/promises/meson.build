@@ -2,7 +2,7 @@
 test('promises-surface', bash, args: [files('surface.sh'), meson.project_build_root()], suite: ['mount', 'once'],
   priority: 1, kwargs: on_mount)
 foreach name, sample : {'state': 'format-1.tgz', 'files': 'format-2.tgz', 'file-locks': 'format-3.tgz',
-    'cooldowns': 'format-4.tgz', 'take': 'format-5.tgz', 'latest': 'format-6.tgz'}
+    'cooldowns': 'format-4.tgz', 'take': 'format-5.tgz', 'latest': 'format-6.tgz', 'jobs': 'format-7.tgz'}
   test('promises-' + name, bash, args: [files('state.sh'), meson.project_build_root(), files(sample)],
     suite: 'mount', kwargs: on_mount)
 endforeach

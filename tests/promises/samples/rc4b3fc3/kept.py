@@ -8,8 +8,9 @@ from ..mount import pick
 # Runs a command as an ordinary user.
 NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups env HOME=/mnt/home"
 
-# The sample of version 4 of the rules also has retries.
-RETRIES = os.environ.get("LOKT_SAMPLE") == "rules-4"
+# The sample of version 4 of the rules also has retries, and that of version 5 the records of jobs too.
+WATCHES = os.environ.get("LOKT_SAMPLE") == "rules-5"
+RETRIES = WATCHES or os.environ.get("LOKT_SAMPLE") == "rules-4"
 
 
 def fill(n: int) -> None:
@@ -28,6 +29,17 @@ lokt freeze frozen{n} 30d --reason 'Don’t — “db”…'; flock m/files/Ada�
         sh(f"""
 for end in 0 5; do ! lokt guard retry{n}-$end --every 30d -- false; lokt guard retry{n}-$end --every 1h --retry 1ms -- sh -c "exit $end" || :; done
 : <m/locks/retry{n}-untold@every=720h""")
+    if WATCHES:
+        sh(f"""
+for end in 0 3; do sh -c "exec 9>m/locks/watched{n}+paired{n}@overdue=39${{end}}d; echo exit $end >&9"; done
+! cat m/locks/frozen{n}@overdue=26h; : <m/locks/retired{n}@overdue=1h; sleep 0.5; rm m/jobs/retired{n}""")
+
+
+def watches(point: str) -> dict[str, Any]:
+    """Returns the members of the watched jobs that do not depend on the time of day."""
+    return {job["name"]: pick(job, "uid runs failures last_success_ts last") |
+            pick(job["watch"], "overdue_ms changed_ts refused_ts refusal")
+            for job in load(f"{point}/jobs.json")["jobs"] if job["watch"]}
 
 
 def contents(point: str, outcomes: bool = True) -> dict[str, Any]:
@@ -46,7 +58,7 @@ def contents(point: str, outcomes: bool = True) -> dict[str, Any]:
         "freezes": {freeze["name"]: freeze["reason"] for freeze in status["freezes"]},
         "files": sorted(os.listdir(f"{point}/files")),
         "counts": [len(leases), len(cooldowns)],
-    }
+    } | ({"watches": watches(point)} if WATCHES else {})
 
 
 def jobs() -> dict[str, Any]:
