@@ -6,7 +6,8 @@
 #include "core/state/state.h"
 #include "queue.h"
 
-#define AGAIN_MS 10 /* between two checks of a claim whose deadline has passed */
+#define AGAIN_MS 10   /* between two checks of a claim whose deadline has passed */
+#define AHEAD_MAX 128 /* waiters that one check follows, since each refused try pays for it */
 
 void orphan_vacate(struct engine *engine, const struct event *event)
 {
@@ -39,14 +40,33 @@ static bool meets_vacancy(const struct claim *claim)
 	return false;
 }
 
-/* Returns true if a queue of this waiter begins with a group that waits for a vacant hold at another name. */
+/* A waiter, the first waiters of its queues, the first waiters of their queues, and so on. */
+struct ahead {
+	const struct claim *claims[AHEAD_MAX];
+	size_t count;
+};
+
+static void ahead_add(struct ahead *ahead, const struct claim *claim)
+{
+	for (size_t i = 0; i < ahead->count; i++)
+		if (ahead->claims[i] == claim)
+			return;
+	if (claim && ahead->count < AHEAD_MAX)
+		ahead->claims[ahead->count++] = claim;
+}
+
+/* Returns true if a waiter meets a vacant hold, itself or through a chain of groups that wait before it. */
 static bool follows_vacancy(const struct claim *claim)
 {
-	for (uint32_t i = 0; i < claim->links; i++) {
-		const struct claim *first = lock_first_waiting(claim->link[i].lock);
+	struct ahead ahead = {.claims = {claim}, .count = 1};
 
-		if (first && meets_vacancy(first))
+	for (size_t at = 0; at < ahead.count; at++) {
+		const struct claim *waiter = ahead.claims[at];
+
+		if (meets_vacancy(waiter))
 			return true;
+		for (uint32_t i = 0; i < waiter->links; i++)
+			ahead_add(&ahead, lock_first_waiting(waiter->link[i].lock));
 	}
 	return false;
 }
@@ -73,7 +93,7 @@ bool vacancy_spares(const struct claim *claim)
 {
 	if (claim->state != CLAIM_WAITING)
 		return claim->orphan == ORPHAN_VACANT;
-	if (!meets_vacancy(claim) && !follows_vacancy(claim))
+	if (!follows_vacancy(claim))
 		return false;
 	for (uint32_t i = 0; i < claim->links; i++)
 		if (!fits_beside_rest(claim->link[i].lock, claim))

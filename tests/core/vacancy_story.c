@@ -83,6 +83,26 @@ static void a_try_behind_a_group_waits_with_it(void)
 	world_destroy(w);
 }
 
+static void a_try_behind_a_chain_of_groups_waits_with_it(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "a");
+	world_orphan(w);
+	vacates(w, 1);
+	const uint64_t first = opens(w, "bob", "a+b");
+	const uint64_t second = opens(w, "carol", "b+c@try");
+	const uint64_t third = opens(w, "dave", "c+d@shared");
+	const uint64_t last = opens(w, "erin", "d@shared,try");
+
+	advance(w, 500);
+	CHECK(pending(w, second) && pending(w, last));
+	ends(w, 1, OUTCOME_NONE);
+	CHECK(got(w, first, OK) && got(w, second, ERR_WOULD_WAIT));
+	CHECK(got(w, third, OK) && got(w, last, OK));
+	world_destroy(w);
+}
+
 static void a_try_that_waited_in_vain_holds_nobody_back(void)
 {
 	struct world *w = world_create();
@@ -147,6 +167,8 @@ int main(void)
 		{"a request that its end cannot help does not wait",
 			a_request_that_its_end_cannot_help_does_not_wait},
 		{"a try behind a group waits with it", a_try_behind_a_group_waits_with_it},
+		{"a try behind a chain of groups waits with it",
+			a_try_behind_a_chain_of_groups_waits_with_it},
 		{"a try that waited in vain holds nobody back",
 			a_try_that_waited_in_vain_holds_nobody_back},
 		{"a timeout that is nearly due keeps its time",

@@ -11,6 +11,7 @@
 #define DOUBT_NS (12000 * MS)
 #define AWAIT_NS (1001 * MS) /* a server's first second */
 #define NOTICE_NS (11 * MS)  /* until it fails a request that waited in vain */
+#define CHAIN_MAX 2          /* the longest chain of groups in specs.c: a+b and b+d */
 
 /* Returns true if the server may keep a hold of an earlier mount only for its outcome, or has just ended it. */
 static bool is_vacant(const struct hold *hold)
@@ -33,14 +34,15 @@ static bool meets_vacancy(const struct wish *wish)
 	return false;
 }
 
-/* Returns true if a request may outlast its time: it, or another for one of its names, meets such a hold. */
-static bool awaits_vacancy(const struct request *request)
+/* Returns true if a request may outlast its time: it meets such a hold, itself or through a chain of at most `groups` groups. */
+static bool awaits_vacancy(const struct request *request, unsigned groups)
 {
-	for (size_t i = 0; i < world->kernel.n_requests; i++) {
+	for (size_t i = 0; groups > 0 && i < world->kernel.n_requests; i++) {
 		const struct request *other = &world->kernel.requests[i];
 
-		if (other->used && other->waits && wishes_meet(&other->wish, &request->wish) &&
-			meets_vacancy(&other->wish))
+		if (other->used && other->waits && other != request && other->wish.n_names > 1 &&
+			wishes_meet(&other->wish, &request->wish) &&
+			awaits_vacancy(other, groups - 1))
 			return true;
 	}
 	return meets_vacancy(&request->wish);
@@ -49,7 +51,7 @@ static bool awaits_vacancy(const struct request *request)
 /* The server notices a moment later that a request has no such reason any more. */
 static bool may_outlast(struct request *request)
 {
-	if (awaits_vacancy(request))
+	if (awaits_vacancy(request, CHAIN_MAX))
 		request->spared_ns = NONE;
 	else if (request->spared_ns == NONE)
 		request->spared_ns = world->mono_ns + NOTICE_NS;
