@@ -265,6 +265,7 @@ static void a_watch_is_imported_once(void)
 	struct world *w = world_limited(LIMIT_JOBS, 1, 4);
 
 	CHECK_EQUAL(import_rules(&(struct event){.line = line, .line_len = strlen(line)}), 5);
+	CHECK_EQUAL(import_rules(&(struct event){.line = line, .line_len = 9}), 1);
 	CHECK_EQUAL(imports(w, "root", WATCH "0,\"name\":\"a\"", 0), ERR_INVALID);
 	CHECK_EQUAL(imports(w, "root", WATCH "34560000001,\"name\":\"a\"", 0), ERR_INVALID);
 	CHECK_EQUAL(imports(w, "root", WATCH "1,\"names\":[\"a\",\"b\"]", 0), ERR_INVALID);

@@ -1,4 +1,5 @@
 /* Stories about the records of jobs: what counts as a run, what a watch calls trouble, and what is kept. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -331,6 +332,36 @@ static void a_waiter_sets_its_watch_again_after_a_crash(void)
 	world_destroy(w);
 }
 
+static int part_replays(struct engine *engine, const char *members)
+{
+	char line[512];
+	const int len = snprintf(line, sizeof(line),
+		"{\"event\":\"checkpoint\",\"next_token\":1,\"token_limit\":9,\"jobs\":[{%s}]}",
+		members);
+
+	return journal_line(engine, line, (size_t)len, true);
+}
+
+static void an_impossible_record_is_refused(void)
+{
+	static const char *const impossible[] = {"\"name\":\"b\"",
+		"\"name\":\"a\",\"overdue_ms\":1", "\"name\":\"b+c\",\"overdue_ms\":1",
+		"\"name\":\"b\",\"overdue_ms\":34560000001",
+		"\"name\":\"b\",\"runs\":\"x\",\"ended\":\"release\"",
+		"\"name\":\"b\",\"runs\":\"sssssssssssssssss\",\"ended\":\"release\"",
+		"\"name\":\"b\",\"runs\":\"s\",\"ended\":\"thaw\""};
+	struct engine *engine = engine_create();
+
+	CHECK(engine);
+	CHECK_EQUAL(
+		part_replays(engine,
+			"\"name\":\"a\",\"runs\":\"s\",\"ended\":\"release\",\"ran_on\":\"h1\""),
+		OK);
+	for (size_t i = 0; i < sizeof(impossible) / sizeof(impossible[0]); i++)
+		CHECK_EQUAL(part_replays(engine, impossible[i]), ERR_CORRUPT);
+	engine_destroy(engine);
+}
+
 static void older_rules_remember_nothing(void)
 {
 	struct world *w = world_create();
@@ -365,6 +396,7 @@ int main(void)
 		{"records follow the log when it fails", records_follow_the_log_when_it_fails},
 		{"a waiter sets its watch again after a crash",
 			a_waiter_sets_its_watch_again_after_a_crash},
+		{"an impossible record is refused", an_impossible_record_is_refused},
 		{"older rules remember nothing", older_rules_remember_nothing},
 	};
 

@@ -84,6 +84,13 @@ static void a_replay_of_any_life_fails_cleanly(void)
 	while (replay_all_with(&w->journal.text, n))
 		n++;
 	CHECK(n > 200);
+	world_checkpoint(w);
+	const struct text last = {.data = w->journal.text.data + w->journal.checkpoint,
+		.len = w->journal.text.len - w->journal.checkpoint};
+
+	for (n = 1; replay_all_with(&last, n);)
+		n++;
+	CHECK(n > 10);
 	world_destroy(w);
 }
 
