@@ -21,13 +21,20 @@ static bool is_year(long number)
 	return number >= 1970 && number <= 2099;
 }
 
-/* Returns true for eight digits that begin or end with a year. Whole hours stay seconds: 20736000 is 240 days. */
+/* Returns true for four digits that may be a month and a day, in either order. */
+static bool is_month_and_day(long number)
+{
+	return number / 100 >= 1 && number / 100 <= 31 && number % 100 >= 1 && number % 100 <= 31;
+}
+
+/* Returns true for eight digits that look like a date. Whole hours stay seconds: 20736000 is 240 days. */
 static bool is_date_number(const char *text, size_t len)
 {
 	const long number = strtol(text, NULL, 10);
 
 	return len == 8 && strspn(text, DIGITS) == 8 && number % 3600 != 0 &&
-		(is_year(number / 10000) || is_year(number % 10000));
+		((is_year(number / 10000) && is_month_and_day(number % 10000)) ||
+			(is_year(number % 10000) && is_month_and_day(number / 10000)));
 }
 
 /* Reads `10m`, or `10m ago`. Returns false if it is neither. */

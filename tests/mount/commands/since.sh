@@ -65,6 +65,9 @@ means 2025-01-28T20:15:12 20250128T201512Z
 means 2024-02-28T23:00:00 2024-02-29
 means 2025-01-28T20:15:12 @1738095312
 same "a number of seconds" 240 "$("$LOKT" stats --json --since 20736000 | jq '[.now, .since | .[:19] + "Z" | fromdate] | (.[0] - .[1]) / 86400 | round')"
+for seconds in 20000000 10002000; do
+	code 0 stats --since $seconds
+done
 export TZ='<+05>-5'
 means 2025-01-28T15:15:12 2025-01-28 20:15:12 +05
 export TZ='<-03>3'
