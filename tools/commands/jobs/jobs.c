@@ -211,7 +211,8 @@ static int question_answer(const struct question *question)
 	}
 	job_rows_finish(&rows);
 	sample_finish(&sample);
-	return output_end(code == CODE_ERROR && question->trouble ? CODE_NOT_FOUND : code);
+	code = output_end(code);
+	return code == CODE_ERROR && question->trouble ? CODE_NOT_FOUND : code;
 }
 
 int jobs_main(int argc, char **argv)

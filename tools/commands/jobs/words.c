@@ -241,7 +241,7 @@ static const char *runs_explain(char out[JOB_TEXT], const struct job_row *row)
 	if (!last || row->now_ms - record_time_ms(last, "ended_ts") > overdue_ms)
 		return NULL;
 	if (json_is(last, "result", "untold")) {
-		clause_add(out, "no outcome; use unlock --exit");
+		clause_add(out, "its last run told no outcome");
 		return "untold";
 	}
 	failures_add(out, row);
@@ -311,7 +311,7 @@ static void now_spell(char out[JOB_TEXT], const struct job_row *row)
 	waiters_add(out, row);
 	freeze_add(out, row, false);
 	if (row->watched && !*out)
-		strcpy(out, row->health == HEALTH_UNTOLD ? "use unlock --exit" : "watched");
+		strcpy(out, "watched");
 }
 
 static struct brief lateness(const struct job_row *row)
