@@ -22,33 +22,33 @@ rows() {
 
 # ---- another user's success hides no failure ----
 code 1 guard backup --overdue-after 1h -- false
-code_as $ada 0 guard backup -- true
+code_as "$ada" 0 guard backup -- true
 same "the watch names its user" "backup (root) failed (1) x never failed N ago" "$(rows backup)"
-code_as $bob 0 guard backup --overdue-after 1h -- true
+code_as "$bob" 0 guard backup --overdue-after 1h -- true
 same "a row for each watch" "backup (root) failed (1) x never failed N ago
 backup ($bob) ok . N ago watched" "$(rows backup)"
-code_as $ada 2 jobs --trouble backup
+code_as "$ada" 2 jobs --trouble backup
 
 # ---- a name without a watch has one row ----
-code_as $bob 0 guard deploy -- true
-code_as $ada 0 guard deploy -- true
-code_as $ada 5 guard deploy -- sh -c 'exit 5'
+code_as "$bob" 0 guard deploy -- true
+code_as "$ada" 0 guard deploy -- true
+code_as "$ada" 5 guard deploy -- sh -c 'exit 5'
 same "the last run, and anybody's success" "deploy failed (5) x N ago not watched; failed N ago" "$(rows deploy)"
 
 # ---- a stranger's freeze excuses nothing ----
-code_as $ada 0 guard report --overdue-after 1ms -- true
-code_as $bob 0 lock report 1h --owner bob
-code_as $bob 0 freeze report 90m --reason mine
+code_as "$ada" 0 guard report --overdue-after 1ms -- true
+code_as "$bob" 0 lock report 1h --owner bob
+code_as "$bob" 0 freeze report 90m --reason mine
 code 2 jobs --trouble report
 told "frozen by $bob for 1h more: mine"
 
-code_as $bob 2 why report
+code_as "$bob" 2 why report
 refute "a stranger is not told to end the watch" grep -e --forget "$T/said"
 
 # ---- --forget ----
-code_as $carol 4 jobs --forget backup
+code_as "$carol" 4 jobs --forget backup
 told "not yours to forget"
-code_as $ada 0 jobs --forget backup
+code_as "$ada" 0 jobs --forget backup
 same "a user learns which watches remain" "backup (root) is still watched
 forgot backup ($ada)
 backup ($bob) is still watched" "$(<"$T/said")"

@@ -10,21 +10,21 @@ gid=$(getent group staff | cut -d: -f3)
 admin=$dave:$gid
 
 lokt_start allow_other,admins=staff,max_jobs=2/4
-run_as $ada backup@overdue=1h "exit 1"
-run_as $bob backup "exit 0"
+run_as "$ada" backup@overdue=1h "exit 1"
+run_as "$bob" backup "exit 0"
 same "two records" "$ada f true $bob s false" "$(record backup '.uid, .runs, .trouble')"
 same "one file" backup "$(remembered)"
-same "anybody reads it" 2 "$(as $carol cat "$M/jobs/backup" | jq '.jobs | length')"
+same "anybody reads it" 2 "$(as "$carol" cat "$M/jobs/backup" | jq '.jobs | length')"
 
-said=$(as $carol sh -c '"$1" "unlink:$2/jobs/backup"; cat "$2/why"' - "$TRY" "$M")
+said=$(as "$carol" sh -c '"$1" "unlink:$2/jobs/backup"; cat "$2/why"' - "$TRY" "$M")
 [[ $said = "unlink EPERM"*"jobs/backup: only the job's user, the mount's owner or an admin may forget it" ]] ||
 	fail "a stranger's rm: $said"
-expect_as $bob 'unlink OK' "unlink:$M/jobs/backup"
-same "a user forgets only its own" $ada "$(record backup .uid)"
-expect_as $bob 'unlink EPERM' "unlink:$M/jobs/backup"
+expect_as "$bob" 'unlink OK' "unlink:$M/jobs/backup"
+same "a user forgets only its own" "$ada" "$(record backup .uid)"
+expect_as "$bob" 'unlink EPERM' "unlink:$M/jobs/backup"
 for who in "$admin" 0; do
-	run_as $ada backup "exit 0"
-	run_as $bob backup "exit 0"
+	run_as "$ada" backup "exit 0"
+	run_as "$bob" backup "exit 0"
 	expect_as "$who" 'unlink OK' "unlink:$M/jobs/backup"
 	same "$who forgets all" "" "$(remembered)"
 done
@@ -38,14 +38,14 @@ excused_by() {
 	let_go "$holder"
 	rm "$M/freezes/late"
 }
-run_as $ada late@overdue=1ms
+run_as "$ada" late@overdue=1ms
 is_overdue late
-same "another user's freeze" "false true" "$(excused_by $bob)"
-same "the user's own" "true false" "$(excused_by $ada)"
+same "another user's freeze" "false true" "$(excused_by "$bob")"
+same "the user's own" "true false" "$(excused_by "$ada")"
 same "root's" "true false" "$(excused_by 0)"
 
-run_as $ada a+a2@overdue=1h
-run_as $bob b+b2@overdue=1h
-run_as $carol c@overdue=1h
+run_as "$ada" a+a2@overdue=1h
+run_as "$bob" b+b2@overdue=1h
+run_as "$carol" c@overdue=1h
 run root@overdue=1h
 same "the limit of a user, and the total, which does not bind root" "a, b, b2, late, root" "$(remembered)"
