@@ -340,7 +340,6 @@ static void act_disk(void)
 	struct disk_faults *faults = &world->faults;
 
 	if (faults->full || faults->sync_bad) {
-		world->judge.failed_ns = world->mono_ns; /* the server may not try again at once */
 		*faults = (struct disk_faults){.filled = faults->filled};
 		say("the disk is well again");
 	} else if (below(3) == 0) {

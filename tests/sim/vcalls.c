@@ -183,6 +183,12 @@ static bool uses_reserve(const struct vfile *vfile, const char *data)
 	return vfile->log_start != NONE ? data[0] == ' ' : strncmp(vfile->name, "reserve.", 8) == 0;
 }
 
+/* Returns true if a write puts lines into a file of the reserve, which then becomes the next segment. */
+static bool begins_segment(const struct vfile *vfile, const char *data)
+{
+	return strncmp(vfile->name, "reserve.", 8) == 0 && data[0] != ' ';
+}
+
 /* A write may be cut short: by a signal that kills, or because the disk is full. */
 static ssize_t write_at(struct vfile *vfile, uint32_t at, const char *data, size_t len)
 {
@@ -204,7 +210,7 @@ static ssize_t write_at(struct vfile *vfile, uint32_t at, const char *data, size
 		if (world->faults.full)
 			part = dice_once(&dice, 2) ? dice_below(&dice, (uint32_t)len) : 0;
 		say("the disk is full: %zu of %zu bytes are written to %s", part, len, vfile->name);
-		if (is_log)
+		if (is_log || begins_segment(vfile, data))
 			log_fails();
 		if ((world->faults.full && uses_reserve(vfile, data)) || outgrows_aside(vfile))
 			world->judge.reserve_failed = true;
