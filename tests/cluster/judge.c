@@ -201,7 +201,7 @@ void judge_answer(const struct request *request)
 	bool logged = KIND(request) == EVENT_TICK || KIND(request) == EVENT_UNLOCK ||
 		KIND(request) == EVENT_CATCH_UP;
 
-	logged |= KIND(request) == EVENT_RENEW && host_is(request->process->host, CLUSTER_LOADING);
+	logged |= KIND(request) == EVENT_RENEW && request->blind;
 	for (int i = 0; i < 2; i++)
 		logged |= fates[i].ok && (!numbered || fates[i].value == answer->token);
 	must(answer->err != OK || logged || request->process->host->faulty,

@@ -109,6 +109,7 @@ void request_propose(struct request *request)
 		request->proposal.event.commits |= proposal.event.commits;
 	}
 	request->read = true;
+	request->blind = host_is(host, CLUSTER_LOADING);
 	do
 		SERVER(host, err = cluster_propose(host->cluster, &proposal));
 	while (err == ERR_NO_MEMORY && (!proposal.event.request || KIND(request) == EVENT_UNLOCK));

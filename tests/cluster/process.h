@@ -24,6 +24,7 @@ struct request {
 	struct label *label;   /* of a request about a lease */
 	bool read, interrupted, done;
 	bool starved;   /* an allocation failed as a server read it */
+	bool blind;     /* that server was loading the state then */
 	uint64_t asked; /* true time */
 	uint64_t due;   /* on its host's clock: for its answer, or for the end of its hold's TTL */
 	uint64_t count; /* of the batches in etcd when it was made */
