@@ -29,7 +29,8 @@ void waits_end(struct engine *engine, const struct event *event)
 	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n)) {
 		struct claim *claim = container_of(n, struct claim, index);
 
-		if (claim->state != CLAIM_WAITING || claim->process.host != event->who.process.host)
+		if (claim->state != CLAIM_WAITING ||
+			(!event->everywhere && claim->process.host != event->who.process.host))
 			continue;
 		claim->leaves = true;
 		index_unblock(claim);

@@ -81,7 +81,7 @@ enum event_kind {
 	EVENT_READMIT, /* limit, amount: in use since before the restart, so the limit is not checked */
 	EVENT_SETTINGS, /* settings: replace the current ones */
 	EVENT_TICK, /* fires deadlines up to now, and continues what did not fit into an earlier step */
-	EVENT_STOP, /* who: ends all waits on its host, and logs the denials counted so far */
+	EVENT_STOP, /* who, everywhere: ends all waits on its host, and logs the denials counted so far */
 	EVENT_RECOVER, /* after a single host's log was replayed. trusted: all of it is valid; token: the lowest to grant;
 			* keep: open holds stay, and the host watches them */
 	EVENT_REQUEUE, /* id, spec, hold, request, since_ns: a waiter from before the restart. until_ns: 0, or how long an
@@ -138,8 +138,9 @@ struct event {
 	int32_t signal;
 	uint32_t outcome; /* that the holder has reported, as in outcome.h */
 	bool trusted, same_boot, keep;
-	bool commits;  /* the host's own events must be committed too */
-	bool unlogged; /* its host cannot write the log: whatever must be logged gets ERR_LOG */
+	bool everywhere; /* the waits of all hosts end */
+	bool commits;    /* the host's own events must be committed too */
+	bool unlogged;   /* its host cannot write the log: whatever must be logged gets ERR_LOG */
 };
 
 /* How a request ended. It may be sent once record number `record` is in the log; -1: at once. */

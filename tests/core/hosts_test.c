@@ -192,6 +192,17 @@ static void a_session_ends_all_but_leases_and_freezes(void)
 	CHECK_EQUAL(hosts_settings(engine)->rules, RULES);
 }
 
+/* If the group's wait ended alone, the lease behind it would be granted. */
+static void the_waits_of_all_hosts_end_at_once(void)
+{
+	begin();
+	claim(1, HOLD_OPEN, "a");
+	claim(2, HOLD_OPEN, "a+b");
+	claim(3, HOLD_LEASE, "b@ttl=1m,timeout=1m");
+	step(2, (struct event){.kind = EVENT_STOP, .everywhere = true});
+	CHECK(engine_totals(engine).waiters == 0 && !engine_lease(engine, "b"));
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -201,6 +212,7 @@ int main(void)
 		{"a withdrawal leaves another thread's lock",
 			a_withdrawal_leaves_another_threads_lock},
 		{"a withdrawal ends the cooldown", a_withdrawal_ends_the_cooldown_of_its_grant},
+		{"the waits of all hosts end at once", the_waits_of_all_hosts_end_at_once},
 		{"a session ends its waiting leases", a_session_ends_its_waiting_leases},
 		{"a session ends all but leases and freezes",
 			a_session_ends_all_but_leases_and_freezes},

@@ -216,6 +216,8 @@ static void restore_apply(struct machine *machine, const struct session *reporte
 	sessions_each(session, machine)
 		if (session != reporter)
 			session_close(machine, session, "restored");
+	if (rules_of(machine)->joint_stops) /* the end of one wait could let another host's in */
+		machine_step(machine, &(struct event){.kind = EVENT_STOP, .everywhere = true});
 	for (int pass = 0; pass < 2; pass++)
 		sessions_all(session, machine)
 			if (session->ended == machine->count)
