@@ -10,7 +10,7 @@ mkdir samples
 
 # sample NAME [PATTERN]: keeps what the mount and lokt last print, once a line of the mount matches.
 sample() {
-	wait_until 30 eval "cp '$M/metrics' copy && grep -q '${2:-^lokt_log_writable 1}' copy" || fail "no sample $1: $(<copy)"
+	wait_until 30 eval "cat '$M/metrics' >copy && grep -q '${2:-^lokt_log_writable 1}' copy" || fail "no sample $1: $(<copy)"
 	{ cat copy && "$LOKT" last --metrics backup 2>/dev/null; } >"samples/$1"
 }
 
