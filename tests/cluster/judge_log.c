@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "core/rules/hosts.h"
+#include "fs/cluster/host/host.h"
 #include "fs/cluster/machine/machine.h"
 #include "judge.h"
 
@@ -197,6 +198,14 @@ static void observer_create(void)
 	observer->checkpoint_work = hash_bits(cluster_meta.value + 16 + CHAIN_KEY);
 }
 
+/* Returns true if the log has left nothing that a new server of this host could compare with what it remembers. */
+static bool is_overtaken(const struct host *host)
+{
+	return (!host->cluster || host_is(host, CLUSTER_LOADING)) &&
+		store_pointer().older.count > host->membership.count &&
+		machine_next_token(observer) > host->config.token;
+}
+
 void judge_commit(const struct put *put)
 {
 	static const char *const kinds[] = {"events", "join", "leave", "gone", "ask", "stored"};
@@ -228,7 +237,8 @@ void judge_commit(const struct put *put)
 	jobs_judge_batch();
 	judge_checkpoint();
 	hosts_each(host) {
-		if (host->witness == observer->history) /* late copies have undone the restore */
+		/* Late copies may have undone the restore. */
+		if (host->witness == observer->history || (host->witness && is_overtaken(host)))
 			host->witness = 0;
 	}
 }
