@@ -16,11 +16,10 @@
 #include "client/process.h"
 #include "client/request.h"
 #include "client/timed_call.h"
+#include "courier.h"
 #include "reenter.h"
 #include "report.h"
 #include "warden.h"
-
-#define RESTART_MS 10000 /* an outcome waits at least this long for the next daemon */
 
 #define STEP(loop, ...) step(loop, &(struct warden_event){.kind = __VA_ARGS__})
 
@@ -86,22 +85,6 @@ static void channel_close(struct loop *loop)
 	loop->watchdog->guard = 0;
 }
 
-/* Tries until this daemon or the next has the outcome. A daemon that only hangs takes it through the descriptor. That is closed
- * once the mount is dead, unless the daemon is so old that it would then end the hold without waiting for the outcome. */
-static _Noreturn void courier_run(struct loop *loop)
-{
-	const int64_t grace_ms = loop->duty->grace_ms, start_ms = boot_ms();
-	const int64_t until_ms = start_ms + (grace_ms > RESTART_MS ? grace_ms : RESTART_MS);
-
-	channel_close(loop);
-	do {
-		watchdog_deliver(loop->watchdog);
-		if (loop->watchdog->orphan && loop->watchdog->awaited)
-			hold_drop(&loop->watchdog->hold);
-	} while (loop->watchdog->undelivered && boot_ms() < until_ms && retry_nap(start_ms));
-	_exit(0);
-}
-
 /* Waits until the daemon has the outcome. If the daemon hangs, the wait ends when guard exits, or after a limit if guard is
  * gone. A new process then waits for the daemon, as for one that is down. */
 static _Noreturn void loop_exit(struct loop *loop)
@@ -115,8 +98,10 @@ static _Noreturn void loop_exit(struct loop *loop)
 	while (!hopeless && watchdog_is_reporting(watchdog) && !fds[1].revents &&
 		poll(fds, 2, loop->channel < 0 ? TIMED_CALL_MS : -1) != 0)
 		eventfd_read(watchdog->news, &count);
-	if ((watchdog->undelivered || watchdog_is_reporting(watchdog)) && fork() == 0)
-		courier_run(loop);
+	if ((watchdog->undelivered || watchdog_is_reporting(watchdog)) && fork() == 0) {
+		close(loop->channel);
+		courier_run(loop->watchdog, loop->duty->grace_ms);
+	}
 	/* Guard asks the renewer as soon as the channel closes, so the pipe must close first. */
 	if (loop->duty->renewer.tenure && !watchdog->closed)
 		close(loop->duty->hold.fd);

@@ -1,0 +1,10 @@
+/* The courier: a process that brings a job's outcome to a single host's daemon that hangs or is down. It outlives guard. */
+#ifndef TOOLS_COURIER_H
+#define TOOLS_COURIER_H
+
+#include "watchdog.h"
+
+/* Becomes the courier, in a new process. It tries for 10 s, or for a longer `grace_ms`. */
+_Noreturn void courier_run(struct watchdog *watchdog, int64_t grace_ms);
+
+#endif
