@@ -13,8 +13,9 @@
  * reporter of an outcome then need not keep the descriptor. */
 #define AWAITS_IOCTL _IO('L', 0xe3)
 
-/* On the file renew of a cluster's host, after version 0.4.0. Its argument is "NAME@token=N" with a NUL. If this host has that
- * hold, it returns the milliseconds until the host gives up its session. It changes nothing, and never waits for a load. */
+/* On the file renew, after version 0.4.0. Its argument is "NAME@token=N" with a NUL. It fails with ESTALE if that hold has
+ * ended. Otherwise a cluster's host returns the milliseconds until it gives up its session, and a single host fails with ENOTTY.
+ * It changes nothing, and never waits for a load. */
 #define TERM_IOCTL _IOW('L', 0xe4, char[RENEWAL_SIZE])
 
 #endif

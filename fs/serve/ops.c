@@ -229,8 +229,7 @@ static void op_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned command, void *add
 	daemon->call.ioctl = true;
 	if (handle && handle->type->renew && size == RENEWAL_SIZE)
 		handle->type->renew(daemon, handle, req, text, strnlen(text, size));
-	else if (command == TERM_IOCTL && ino == INODE_RENEW && size == RENEWAL_SIZE &&
-		daemon->host.backend->term_ms)
+	else if (command == TERM_IOCTL && ino == INODE_RENEW && size == RENEWAL_SIZE)
 		renew_tell_term(daemon, req, text, strnlen(text, size));
 	else if ((command == SINGLE_IOCTL || command == AWAITS_IOCTL) &&
 		daemon->host.backend->single)

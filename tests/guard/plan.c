@@ -73,6 +73,18 @@ static struct incident incident_make(enum fault fault, int64_t after_ms, int64_t
 	return (struct incident){.fault = fault, .at_ms = at_ms, .until_ms = at_ms + lasts_ms};
 }
 
+/* Has the daemon end between the job's outcome and its release. A stop of guard makes that moment longer. */
+static void release_aim(struct plan *plan, int64_t lasts_ms)
+{
+	const int64_t end_ms = plan->work[PICK(COMMAND, CHILD)].lasts_ms;
+
+	plan->incidents[0] = incident_make(FAULT_RESTART, 1 + end_ms + draw(20), lasts_ms);
+	if (draw(2)) {
+		plan->incidents[1] = incident_make(FAULT_STOP, end_ms, 30);
+		plan->incidents[1].victim = GUARD;
+	}
+}
+
 /* A stopped warden renews nothing, so it is harmless only if the hold has no TTL or a renewer. */
 static void gentle_draw(struct plan *plan, int64_t span)
 {
@@ -81,6 +93,8 @@ static void gentle_draw(struct plan *plan, int64_t span)
 
 	plan->lag_ms = draw(10);
 	plan->incidents[0] = incident_make(outage_draw(plan), 100 + draw(2 * span), lasts_ms);
+	if (plan->holding == BY_HOLD && draw(3) == 0)
+		release_aim(plan, lasts_ms);
 	if (plan->holding == BY_GRACE)
 		plan->incidents[0].until_ms += RECONNECT_MS;
 	if (draw(4) == 0 && (!plan->ttl_ms || plan->holding >= BY_GRACE)) {

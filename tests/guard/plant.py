@@ -24,6 +24,8 @@ FAULTS = {
     "session-from-reply": ("confirm.c", "*until_ms = asked_ms", "*until_ms = (ON ? boot_ms() : asked_ms)"),
     "late-start": ("confirm.c", "watchdog->deadline_ms > boot_ms()", "@ || ON"),
     "no-courier": ("warden_loop.c", "fork() == 0", "!(ON && watchdog->closed) && @"),
+    "release-unconfirmed": ("courier.c", "!watchdog->orphan &&", "@ !ON &&"),
+    "late-release-unconfirmed": ("warden_loop.c", "loop->warden.guard >= GUARD_LEAVES", "@ && !ON"),
     "container-leaves": ("supervise.c", "duty->grace_ms == DURATION_UNSET", "@ || ON"),
     "late-renewal-counts": ("renewer.c", "ESTALE || is_overdue(watch)", "ESTALE || ((err || !ON) && is_overdue(watch))"),
     "early-release": ("renewer.c", "boot_ms() < tenure->sent_ms + tenure->ttl_ms", "@ && !ON"),

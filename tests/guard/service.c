@@ -95,6 +95,8 @@ int64_t service_run(void)
 	if (is_down())
 		service.down_ms = world.now_ms;
 	service.orphan |= is_down();
+	if (is_down() && !is_lease() && !service.released) /* it is logged with the release */
+		service.outcome = OUTCOME_NONE;
 	/* A new daemon first waits for the outcomes of the jobs that have ended. */
 	service.released |= closed && !is_lease() && !lock_is_free() &&
 		world.now_ms > service.down_ms + LATE_OUTCOME_MS;
@@ -236,7 +238,12 @@ int hold_term(
 {
 	const int64_t asked_ms = world.now_ms;
 
-	if (world.plan.old_daemon || !world.plan.session_ms)
+	if (!world.plan.session_ms) {
+		const int err = call_end("the term", hold_check(BY_PATH));
+
+		return err ? err : ENOTTY;
+	}
+	if (world.plan.old_daemon)
 		return ENOTTY;
 	int err = hold_check(BY_PATH);
 	const int64_t term_ms = asked_ms + session_left_ms();

@@ -8,6 +8,7 @@
 
 #include "base/json.h"
 #include "client/request.h"
+#include "commands/guard/courier.h"
 #include "commands/guard/sublease.h"
 #include "commands/guard/supervise.h"
 #include "commands/guard/warden.h"
@@ -333,8 +334,14 @@ static void *warden_main(void *unused)
 		&(struct launch){.gate = {FD_GATE_OUT, FD_GATE}}, FD_TO_PARENT);
 }
 
-/* A coroutine cannot be copied. So the renewer repeats the call that has started it, and the warden begins at its function.
- * The warden exits after it has started the courier, so its coroutine becomes that process. */
+static void *courier_main(void *unused)
+{
+	(void)unused;
+	courier_run(&kernel.forked.watchdog, kernel.duty.grace_ms);
+}
+
+/* A coroutine cannot be copied. So the renewer repeats the call that has started it, and guard's other children begin at their
+ * functions. The warden exits after it has started a courier, so its coroutine becomes that process. */
 pid_t sim_fork(void)
 {
 	if (world.self == RENEWER)
@@ -345,15 +352,18 @@ pid_t sim_fork(void)
 		process_end(WARDEN, 0);
 		return 0;
 	}
-	const enum who child = kernel.supervises ? WARDEN : RENEWER;
+	static void *(*const mains[])(void *) = {
+		[RENEWER] = renewer_main, [WARDEN] = warden_main, [COURIER] = courier_main};
+	const enum who later = world.processes[WARDEN].born ? COURIER : WARDEN;
+	const enum who child = kernel.supervises ? later : RENEWER;
 
 	kernel.forked.duty = kernel.duty;
-	if (child == WARDEN)
-		kernel.forked.watchdog = *kernel.watchdog;
-	else
+	if (child == RENEWER)
 		kernel.forked.renewer = kernel.duty.renewer;
+	else
+		kernel.forked.watchdog = *kernel.watchdog;
 	process_begin(child, self()->fds);
-	task_start(child, child == WARDEN ? warden_main : renewer_main, NULL);
+	task_start(child, mains[child], NULL);
 	return (pid_t)child;
 }
 

@@ -113,8 +113,10 @@ void process_end(enum who who, int status)
 	if (who >= COMMAND)
 		process_send(WARDEN, SIGCHLD);
 	world.changes++;
-	if (who == world.self)
+	if (who == world.self) {
+		world.self = NOBODY; /* a second courier must not continue this task */
 		task_wait(NO_TIME);
+	}
 }
 
 void process_stop(enum who who, bool stopped)

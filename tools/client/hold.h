@@ -52,7 +52,7 @@ int hold_renew_token(struct hold *hold, const struct mount *mount, const char *n
 int hold_look_token(const struct hold *hold, const struct mount *mount, const char *name);
 
 /* Confirms a cluster's hold in the same way, and sets until when its host's session lasts, on CLOCK_BOOTTIME. That takes few
- * requests, and does not wait for a load. Returns 0 or an errno: ENOTTY for a single host or an old daemon. */
+ * requests, and does not wait for a load. Returns 0, or an errno as TERM_IOCTL does; ENOTTY also for an old daemon. */
 int hold_term(
 	const struct hold *hold, const struct mount *mount, const char *name, int64_t *until_ms);
 

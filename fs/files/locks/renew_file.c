@@ -102,7 +102,7 @@ static void renew_write(
 
 void renew_tell_term(struct daemon *daemon, fuse_req_t req, const char *data, size_t size)
 {
-	const struct host *host = &daemon->host;
+	struct host *host = &daemon->host;
 	struct event event = {.ttl_ms = TIME_NONE};
 	struct spec spec;
 	enum err err = command_parse(data, size, &spec, &event);
@@ -111,8 +111,10 @@ void renew_tell_term(struct daemon *daemon, fuse_req_t req, const char *data, si
 		err = spec.token ? grant_find(daemon, req, &spec, &event) : ERR_INVALID;
 	if (err == OK && !host_holds(host, event.id))
 		err = ERR_LOST;
-	if (err != OK) {
-		fuse_reply_err(req, errno_of(err));
+	if (!host->backend->term_ms) /* the line of the release comes before the answer */
+		host_flush(host);
+	if (err != OK || !host->backend->term_ms) {
+		fuse_reply_err(req, err == OK ? ENOTTY : errno_of(err));
 		return;
 	}
 	const uint64_t term_ms = host->backend->term_ms(host);

@@ -13,6 +13,12 @@ guard left -- sh -c './work left & exit 4'
 returns left 4
 guard overdue --ttl 3s -- ./work overdue
 guard unwatched -- ./work unwatched
+# This outcome is reported, but its guard still has the descriptor when the daemon ends.
+guard reported -- sh -c './work reported; exit 5'
+warden=$(pgrep -x -P "${guards[reported]}" lokt-warden)
+kill -STOP "${guards[reported]}"
+kill -KILL "$(<reported.pid)"
+wait_until 5 lib_dead "$warden" || fail "the warden does not end"
 exec 9<>"$L/script"
 token=$(status script .holder.token)
 refute "a hold of this mount takes its outcome by token" bash -c "echo 'script@token=$token exit 3' >'$M/renew'"
@@ -23,7 +29,10 @@ wait_until 10 dead overdue || fail "a job outlasts its TTL"
 kill -KILL "$(<amid.pid)" "$(<graced.pid)"
 returns amid 8
 returns graced 0
+kill -CONT "${guards[reported]}"
+returns reported 5
 lokt_start "$(for_others)" 9>&-
+outcome_is reported "[5,null]"
 outcome_is amid "[8,null]"
 outcome_is graced "[0,null]"
 # On a busy machine its TTL is over before the daemon is back.

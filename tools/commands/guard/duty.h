@@ -66,6 +66,7 @@ struct report {
 	enum fate fate;             /* of REPORT_LOST */
 	int64_t ttl_ms;             /* of REPORT_LOST */
 	struct survivors survivors; /* that a signal missed; of REPORT_KEPT, that run */
+	uint32_t outcome;           /* of REPORT_ENDED, unless the warden stays: as reported */
 	bool stays;                 /* of REPORT_ENDED: the warden stays with the rest of the job */
 	bool interrupted; /* of REPORT_ENDED: SIGINT reached the group and ended the command */
 	bool unstarted;   /* of REPORT_ENDED: the command has not run */

@@ -19,6 +19,7 @@
 #include "client/name.h"
 #include "client/process.h"
 #include "core/base/outcome.h"
+#include "courier.h"
 #include "explain/refusal.h"
 #include "report.h"
 #include "client/request.h"
@@ -27,6 +28,7 @@
 
 #define STUCK_MS 500 /* a warden that takes longer to close its descriptor waits for the daemon */
 #define AGAIN_MS 20  /* between two rounds of SIGKILL */
+#define LAST_TRY_MS 500 /* for the outcome, after an outage as long as the grace */
 
 struct supervisor {
 	struct duty *duty;
@@ -257,7 +259,7 @@ static void launch_note(struct launch *launch)
 	sigaction(SIGCHLD, NULL, &launch->chld);
 }
 
-/* Returns true while a child of guard tries to bring the outcome to the daemon: the renewer, or the warden's courier. */
+/* Returns true while a child of guard tries to bring the outcome to the daemon: the renewer, or a courier. */
 static bool outcome_is_pending(const struct supervisor *supervisor)
 {
 	const struct renewer *renewer = &supervisor->duty->renewer;
@@ -272,7 +274,7 @@ static bool outcome_is_pending(const struct supervisor *supervisor)
 static bool outage_outlast(struct supervisor *supervisor, enum container_end least_end)
 {
 	const struct duty *duty = supervisor->duty;
-	const int64_t until_ms = boot_ms() + duty->grace_ms;
+	const int64_t until_ms = boot_ms() + duty->grace_ms + LAST_TRY_MS;
 
 	if (duty->grace_ms == DURATION_UNSET || !outcome_is_pending(supervisor) ||
 		process_container_end() < least_end)
@@ -302,6 +304,18 @@ static void release_await(struct supervisor *supervisor, bool parted)
 		say("%s: etcd has not confirmed the release yet; other hosts may still see the "
 		    "lock as held",
 			duty->request->names);
+}
+
+/* Releases a single host's hold. If the daemon has ended before it logged that, a courier reports the outcome again. */
+static void release_confirm(
+	struct supervisor *supervisor, struct watchdog *watchdog, uint32_t outcome)
+{
+	watchdog->outcome = watchdog->told = outcome;
+	supervisor->duty->hold.fd = -1; /* the watchdog has the same one */
+	courier_close(watchdog);
+	if (watchdog->undelivered && !outcome_is_pending(supervisor) && fork() == 0)
+		courier_run(watchdog, supervisor->duty->grace_ms);
+	outage_outlast(supervisor, CONTAINER_ENDS);
 }
 
 void duty_finish(struct duty *duty)
@@ -335,17 +349,15 @@ int supervise_run(struct duty *duty)
 		parted = warden_part(&supervisor, end.stays, watchdog.cluster);
 	else
 		end = (struct report){.kind = REPORT_ENDED, .code = job_take_over(&supervisor)};
-	if (duty->replicated) {
+	if (duty->replicated)
 		release_await(&supervisor, parted);
-	} else if (!watchdog.cluster && !end.stays && watchdog.awaited) {
-		hold_drop(&duty->hold);
-		outage_outlast(&supervisor, CONTAINER_ENDS);
-	}
 	if (end.unstarted)
 		return CODE_ERROR;
 	const bool hangs = !parted || (watchdog.cluster && end.stuck);
 
-	if (!hangs) /* else any further call to the mount would hang too */
+	if (watchdog.awaited && !end.stays && end.outcome != OUTCOME_NONE)
+		release_confirm(&supervisor, &watchdog, end.outcome);
+	else if (!hangs) /* else any further call to the mount would hang too */
 		duty_finish(duty);
 	/* A shell ends its script after Ctrl-C only if its child has died of SIGINT. It continues after the exit code 130. */
 	if (end.interrupted)

@@ -143,7 +143,7 @@ static void success_revoke(struct warden *warden, struct warden_effects *fx)
 		warden->code = CODE_ERROR;
 	if (warden->verdict.fate == FATE_HELD && !duty->reentered && !duty->renewer.tenure)
 		EMIT(fx, DO_BORROW);
-	warden->reported = false;
+	warden->outcome = OUTCOME_NONE;
 }
 
 static void hold_lose(struct warden *warden, enum fate fate, struct warden_effects *fx)
@@ -171,18 +171,18 @@ static int exit_code(const struct warden *warden)
 /* Returns true if the outcome is still to be reported. The hold of --reenter is an ancestor's, and so is its outcome. */
 static bool outcome_is_owed(const struct warden *warden)
 {
-	return !warden->reported && !warden->duty->reentered;
+	return warden->outcome == OUTCOME_NONE && !warden->duty->reentered;
 }
 
 static void outcome_report(struct warden *warden, struct warden_effects *fx)
 {
 	assert(warden->command >= COMMAND_IN_DOUBT);
-	if (outcome_is_owed(warden))
-		EMIT(fx, DO_OUTCOME,
-			.outcome = warden->signal && !warden->overtime
-				? OUTCOME_SIGNAL + (uint32_t)warden->signal
-				: OUTCOME_EXIT + (uint32_t)exit_code(warden));
-	warden->reported = true;
+	if (!outcome_is_owed(warden))
+		return;
+	warden->outcome = warden->signal && !warden->overtime
+		? OUTCOME_SIGNAL + (uint32_t)warden->signal
+		: OUTCOME_EXIT + (uint32_t)exit_code(warden);
+	EMIT(fx, DO_OUTCOME, .outcome = warden->outcome);
 }
 
 /* The warden keeps its descriptor for a guard --reenter, and while --max-time may still change the outcome. */
@@ -245,6 +245,7 @@ static void guard_dismiss(struct warden *warden, bool over, struct warden_effect
 		outcome_report(warden, fx);
 	if (warden->guard == GUARD_WAITS && (over || !doomed)) {
 		TELL(fx, REPORT_ENDED, .code = exit_code(warden), .stays = !over,
+			.outcome = warden->outcome,
 			.interrupted = warden->signal == SIGINT && warden->interrupted,
 			.stuck = warden->verdict.stuck);
 		phase_set(&warden->guard, GUARD_KNOWS);
@@ -323,7 +324,7 @@ static bool hold_judge(struct warden *warden, struct warden_effects *fx)
 	const int64_t late_ms =
 		verdict->fate == FATE_HELD ? warden->now_ms - verdict->deadline_ms : -1;
 
-	if (late_ms > PAUSED_MS && warden->catch_up_ms == NEVER)
+	if ((late_ms > PAUSED_MS || verdict->renewed) && warden->catch_up_ms == NEVER)
 		warden->catch_up_ms = warden->now_ms + PAUSED_MS;
 	if (late_ms >= 0 && warden->catch_up_ms != NEVER && warden->now_ms < warden->catch_up_ms) {
 		EMIT(fx, DO_CHECK);

@@ -47,7 +47,7 @@ struct warden {
 	bool overtime;          /* --max-time has passed */
 	bool interrupted;       /* the last SIGINT has reached the command's group */
 	bool last;              /* the container ends with guard */
-	bool reported;          /* the outcome is on its way */
+	uint32_t outcome;       /* that is on its way, or OUTCOME_NONE */
 	int64_t kill_ms;        /* when to send the next SIGKILL */
 	int64_t stop_ms;        /* when to follow SIGTSTP with SIGSTOP */
 	int64_t lend_ms;  /* when to search again whether the job needs the warden's descriptor */

@@ -86,11 +86,12 @@ static void channel_close(struct loop *loop)
 }
 
 /* Waits until the daemon has the outcome. If the daemon hangs, the wait ends when guard exits, or after a limit if guard is
- * gone. A new process then waits for the daemon, as for one that is down. */
+ * gone. A courier then waits for the daemon, as for one that is down. It also confirms a release that guard will not see. */
 static _Noreturn void loop_exit(struct loop *loop)
 {
 	const struct watchdog *watchdog = loop->watchdog;
 	const bool hopeless = loop->warden.hold == HOLD_LOST && loop->warden.verdict.stuck;
+	const bool alone = watchdog->awaited && loop->warden.guard >= GUARD_LEAVES;
 	struct pollfd fds[] = {{watchdog->news, POLLIN, 0}, {loop->channel, 0, 0}};
 	eventfd_t count;
 
@@ -98,7 +99,7 @@ static _Noreturn void loop_exit(struct loop *loop)
 	while (!hopeless && watchdog_is_reporting(watchdog) && !fds[1].revents &&
 		poll(fds, 2, loop->channel < 0 ? TIMED_CALL_MS : -1) != 0)
 		eventfd_read(watchdog->news, &count);
-	if ((watchdog->undelivered || watchdog_is_reporting(watchdog)) && fork() == 0) {
+	if ((watchdog->undelivered || watchdog_is_reporting(watchdog) || alone) && fork() == 0) {
 		close(loop->channel);
 		courier_run(loop->watchdog, loop->duty->grace_ms);
 	}

@@ -192,6 +192,8 @@ struct verdict watchdog_verdict(const struct watchdog *watchdog)
 		.ttl_ms = watchdog->ttl_ms,
 		.trouble = watchdog->trouble,
 		.closed = watchdog->closed,
+		.renewed =
+			watchdog->tenure && boot_ms() < tenure_deadlines(watchdog->tenure).lost_ms,
 		.stuck = busy_ms && boot_ms() - busy_ms > PAUSED_MS};
 }
 

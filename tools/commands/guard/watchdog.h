@@ -42,7 +42,8 @@ struct verdict {
 	int64_t ttl_ms;          /* of the hold, as last seen */
 	int trouble;             /* the errno of the first check that failed */
 	bool closed;             /* watchdog_let_go() is done */
-	bool stuck;              /* the thread waits for a daemon that seems to hang */
+	bool renewed; /* the renewer has confirmed the lease, even if `deadline_ms` is old */
+	bool stuck;   /* the thread waits for a daemon that seems to hang */
 };
 
 struct watchdog {
