@@ -161,13 +161,13 @@ static void a_new_server_brings_no_credited_time_back(void)
 }
 
 /* h0 is back first, and cannot measure the outage because its clock was set. h1 reports it after a new grant. */
-static void granted_after_an_unmeasured_outage(void)
+static void granted_after_an_unmeasured_outage(enum blow blow)
 {
 	uint64_t began;
 
 	for (int i = 0; i < 3; i++)
 		beats(i, 1);
-	host_strike(&hosts[0], BLOW_SERVER, 4 * SECOND);
+	host_strike(&hosts[0], blow, 4 * SECOND);
 	host_strike(&hosts[1], BLOW_SERVER, 6 * SECOND);
 	host_strike(&hosts[2], BLOW_SERVER, 6 * SECOND);
 	hosts[0].wall_lead_ms -= HOUR / MS;
@@ -179,6 +179,7 @@ static void granted_after_an_unmeasured_outage(void)
 	hosts[0].wall_lead_ms += HOUR / MS;
 	pass(2 * SECOND);
 	job_runs(1, "f@every=20s,try");
+	pass(20 * SECOND);
 }
 
 static void a_cooldown_runs_on_in_an_outage(void)
@@ -197,7 +198,8 @@ static void a_cooldown_runs_on_in_an_outage(void)
 	next_run_is_on_time("d@every=1m,try", began);
 
 	a_new_server_brings_no_credited_time_back();
-	granted_after_an_unmeasured_outage();
+	granted_after_an_unmeasured_outage(BLOW_SERVER);
+	granted_after_an_unmeasured_outage(BLOW_MOUNT);
 	granted_after_a_stall();
 	granted_before_an_idle_host_commits();
 	one_session_outlasts();

@@ -355,6 +355,9 @@ void wall_hear(struct machine *machine, struct session *sender, const struct bat
 void wall_agree(struct machine *machine, struct session *sender, const struct batch *batch,
 	struct now before);
 
+/* Notes that time may have been lost that no host has measured. A later report of it then shortens no later cooldown. */
+void unmeasured_note(struct machine *machine);
+
 /* Estimates the cluster's current wall time between batches. `own` is this host's session, and `local` has this host's clocks.
  * The estimate may be too early if one of those clocks has jumped. */
 int64_t wall_estimate(const struct machine *machine, const struct session *own, struct now local);

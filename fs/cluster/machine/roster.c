@@ -283,4 +283,5 @@ void rules_raise(struct machine *machine)
 	}
 	settings.rules = known;
 	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
+	unmeasured_note(machine); /* older rules have overlooked some outages */
 }

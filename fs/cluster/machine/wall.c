@@ -149,15 +149,21 @@ static uint64_t dated_for(const struct machine *machine, const struct session *l
 								: machine->dated;
 }
 
-/* Notes a batch whose host has had a jump of a clock, if its CLOCK_BOOTTIME says that time was lost. Rule "credit". */
-static void unmeasured_note(
-	struct machine *machine, const struct session *sender, const struct batch *batch)
+/* Returns true if a host's CLOCK_BOOTTIME says that time was lost since its last report. */
+static bool boot_clock_is_ahead(
+	const struct machine *machine, const struct session *last, const struct batch *batch)
 {
-	const int64_t counted_ms = ms_of(machine->now.mono_ns) - ms_of(sender->last_ns);
+	const int64_t counted_ms = ms_of(machine->now.mono_ns) - ms_of(last->last_ns);
+
+	return passed_ms(last, batch) + batch->waited_ms - counted_ms > SLACK_MS;
+}
+
+/* Rule "credit". */
+void unmeasured_note(struct machine *machine)
+{
 	uint64_t dated = machine->dated;
 
-	if (!rules_of(machine)->unmeasured ||
-		passed_ms(sender, batch) + batch->waited_ms - counted_ms <= SLACK_MS)
+	if (!rules_of(machine)->unmeasured)
 		return;
 	sessions_each(session, machine)
 		if (dated_for(machine, session) < dated)
@@ -188,11 +194,14 @@ static void join_measure(struct machine *machine, struct session *joiner, const 
 	const struct session *last = measured_last(machine, joiner);
 	const int64_t lost_ms = last ? loss_of(machine, last, batch) : 0;
 
-	if (!last || !clocks_agree(last, batch) || lost_ms < -drift_of(last, batch))
-		joiner->doubt_ns =
-			machine->now.mono_ns + joiner->card.ttl_ms * MS / JOIN_SYNC_DIVISOR;
-	else if (lost_ms > 0)
-		loss_note(machine, last, lost_ms, ALL);
+	if (last && clocks_agree(last, batch) && lost_ms >= -drift_of(last, batch)) {
+		if (lost_ms > 0)
+			loss_note(machine, last, lost_ms, ALL);
+		return;
+	}
+	joiner->doubt_ns = machine->now.mono_ns + joiner->card.ttl_ms * MS / JOIN_SYNC_DIVISOR;
+	if (llabs(batch->report.wall_ms + batch->waited_ms - machine->now.wall_ms) > JITTER_MS)
+		unmeasured_note(machine);
 }
 
 /* A host that has kept its session may bring lost time back. That undoes a shift, and no more. Returns false if the batch
@@ -203,8 +212,8 @@ static bool batch_measure(struct machine *machine, const struct session *sender,
 	const bool current = batch->report.applied >= machine->shifted;
 	const int64_t lost_ms = loss_of(machine, sender, batch);
 
-	if (!clocks_agree(sender, batch))
-		unmeasured_note(machine, sender, batch);
+	if (!clocks_agree(sender, batch) && boot_clock_is_ahead(machine, sender, batch))
+		unmeasured_note(machine);
 	if (sender->doubt_ns || !clocks_agree(sender, batch))
 		return true;
 	const bool is_loss = lost_ms > drift_of(sender, batch);
