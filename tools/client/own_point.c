@@ -97,6 +97,7 @@ bool own_systemd_is_usable(void)
 void own_point_advise(char *out, size_t room, const char *point)
 {
 	char instance[INSTANCE_MAX + 1], wanted[PATH_MAX];
+	char name[WORD_QUOTED], first[WORD_QUOTED + 128] = "";
 	const char *lokt = remount_words("lokt", false);
 	struct stat st;
 
@@ -105,10 +106,13 @@ void own_point_advise(char *out, size_t room, const char *point)
 		return;
 	snprintf(wanted, sizeof(wanted), OWN_WANTS "/" OWN_PREFIX "%s.service", setup_home(),
 		instance);
+	if (!own_systemd_lingers())
+		snprintf(first, sizeof(first),
+			"first run " OWN_LINGER ", then: ", word_quote(name, own_user_name()));
 	text_append_whole(out, room,
-		", or move the mount: %s unmount ~" SETUP_OWN_POINT " && rmdir ~" SETUP_OWN_POINT
+		", or move the mount: %s%s unmount ~" SETUP_OWN_POINT " && rmdir ~" SETUP_OWN_POINT
 		" ~/.local/mnt; %s mount%s",
-		lokt, lokt, lstat(wanted, &st) == 0 ? " --boot" : "");
+		first, lokt, lokt, lstat(wanted, &st) == 0 ? " --boot" : "");
 }
 
 /* A backup that failed in the mount has only some of its folders. A mount refuses a malformed name with another errno, also if

@@ -20,6 +20,9 @@
 #define OWN_IN_HOME "the mount lies in your home, where it makes backups fail"
 #define POINT_COPY "is a restored copy of a mount, whose locks exclude nobody"
 
+/* The step that turns on lingering, for a user's name. Without polkit only root may do that. */
+#define OWN_LINGER "loginctl enable-linger %s (with sudo if that is denied)"
+
 /* Writes the path of ~/.local/mnt. Returns false for root, and for a user without a home. */
 bool own_point_link(char link[PATH_MAX]);
 

@@ -5,6 +5,8 @@
 
 at_home 0 lokt mount
 told "exclude ~/.local/mnt"
+at_home 0 lokt mount
+same "a repeated call" "Lokt already serves you at $own" "$(<"$T/said")"
 refute "a link without systemd" test -L "${own%/*}"
 at_home 0 sh -c 'lokt doctor | grep "^note  *backup .*exclude ~/.local/mnt"'
 at_home 0 lokt lock kept
@@ -30,4 +32,17 @@ at_home 0 sh -c "$(sed -n 's/.*: lokt mount /lokt mount /p' "$T/said"); lokt gua
 at_home 0 rm "${own%/*}"
 at_home 0 lokt mount
 at_home 0 lokt exists kept
+at_home 0 lokt unmount
+
+# ---- with systemd but without polkit, the user may not turn on lingering ----
+echo "ada:x:$user:$user::$T/home:/bin/sh" >"$T/passwd"
+check "an account with this home" mount --bind "$T/passwd" /etc/passwd
+mkdir -p /run/systemd/system
+ln -s /bin/false "$T/bin/loginctl"
+ln -s /bin/false "$T/bin/systemctl"
+at_home 0 rm -r "$T/home/.local"
+at_home 0 lokt mount
+mapfile -t lines <"$T/said"
+[[ ${#lines[@]} = 2 && ${lines[0]} = "Lokt now serves you"* && ${lines[1]} = *"enable-linger ada"*"lokt unmount"*"lokt mount" ]] ||
+	fail "the first mount says: $(<"$T/said")"
 at_home 0 lokt unmount

@@ -23,6 +23,8 @@
 #include "own_unit.h"
 #include "service.h"
 
+#define ENDS_AT_LOGOUT "without lingering the mount ends at your logout"
+
 /* Of two commands at once, the second must not take the first one's new mount for the dead one. The lock ends with this
  * process. Where it cannot be had, loktfs still refuses a second daemon. */
 static void turn_await(void)
@@ -197,17 +199,29 @@ static void outcome_print(const struct launch *launch, bool started)
 			mounts.others);
 }
 
-/* Says if the mount point is a restored copy, or lies in the way of a backup. */
-static void point_advise(const char *point, bool serves)
+/* Says if a mount point that does not serve is a restored copy. */
+static void copy_advise(const char *point)
 {
 	char advice[REMOUNT_TEXT];
 
-	if (!serves && point_is_copy(point)) {
-		point_copy_advise(advice, sizeof(advice), point);
-		say("%s " POINT_COPY "; %s", point, advice);
-	} else if (serves && own_point_is_in_home(point)) {
+	if (!point_is_copy(point))
+		return;
+	point_copy_advise(advice, sizeof(advice), point);
+	say("%s " POINT_COPY "; %s", point, advice);
+}
+
+/* Says in one message if a new mount lies in the way of a backup, or will not last. */
+static void start_advise(const char *point)
+{
+	const bool ends = own_unit_ends_at_logout(point);
+	char advice[REMOUNT_TEXT], name[WORD_QUOTED];
+
+	if (own_point_is_in_home(point)) {
 		own_point_advise(advice, sizeof(advice), point);
-		say(OWN_IN_HOME "; %s", advice);
+		say("%s" OWN_IN_HOME "; %s", ends ? ENDS_AT_LOGOUT ", and " : "", advice);
+	} else if (ends) {
+		say(ENDS_AT_LOGOUT "; to keep it, run " OWN_LINGER,
+			word_quote(name, own_user_name()));
 	}
 }
 
@@ -226,7 +240,7 @@ static int mount_provide(struct launch *launch, bool named, bool boot)
 	if (setup_find(&setup, launch->point))
 		strcpy(launch->point, setup.point);
 	if (point_is_copy(launch->point) && access(launch->point, W_OK) != 0)
-		return CODE_ERROR; /* point_advise() has the message */
+		return CODE_ERROR; /* copy_advise() has the message */
 	return is_refused(launch, &setup, named) ? CODE_ERROR : mount_start(launch, &setup, boot);
 }
 
@@ -263,7 +277,10 @@ static int mount_run(struct launch *launch, const char *where, bool boot)
 			puts("It comes back after a reboot.");
 	}
 	code = output_end(code);
-	point_advise(launch->point, launch->state == POINT_SERVING);
+	if (launch->state != POINT_SERVING)
+		copy_advise(launch->point);
+	else if (started)
+		start_advise(launch->point);
 	return code;
 }
 

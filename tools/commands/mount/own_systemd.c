@@ -17,24 +17,26 @@
 #define START_MS 30000 /* for the user's systemd */
 
 /* Without a name, loginctl means the user of the login session, which su does not change. */
-bool own_systemd_linger(const char *failed)
+bool own_systemd_linger(void)
 {
-	char name[WORD_QUOTED];
-
 	if (own_systemd_lingers())
 		return true;
 	const bool on = program_call(ARGV("loginctl", "--no-ask-password", "enable-linger",
 					     own_user_name()),
 				NULL, 0, true) == 0;
 
-	word_quote(name, own_user_name());
 	if (on)
 		say("turned on lingering, so that your systemd runs the mount without a login");
-	else
-		say("%s: your services may not run without a login; an admin can allow that with: "
-		    "sudo loginctl enable-linger %s",
-			failed, name);
 	return on;
+}
+
+void own_systemd_refusal_say(const char *failed)
+{
+	char name[WORD_QUOTED];
+
+	say("%s: your services may not run without a login; an admin can allow that with: sudo "
+	    "loginctl enable-linger %s",
+		failed, word_quote(name, own_user_name()));
 }
 
 /* systemctl finds the private socket of the user's systemd by this variable, and then needs no bus. */
@@ -89,8 +91,7 @@ bool own_point_provide(char point[PATH_MAX])
 		return true;
 	snprintf(target, sizeof(target), OWN_TARGET, geteuid());
 	const bool usable = own_systemd_is_usable();
-	const bool lasts = usable && own_systemd_linger("cannot keep a mount outside your home") &&
-		own_systemd_await();
+	const bool lasts = usable && own_systemd_linger() && own_systemd_await();
 	const bool filled = (is_new ? lasts : usable) && target_fill(target, point);
 
 	if (is_new && (!filled || symlink(target, link) != 0))
@@ -98,6 +99,8 @@ bool own_point_provide(char point[PATH_MAX])
 	path_resolve(point, own_point_spell(known, point));
 	if (filled && mounts_is_within(point, target))
 		return true;
+	if (usable && !own_systemd_lingers())
+		own_systemd_refusal_say("cannot keep a mount outside your home");
 	say("cannot mount at %s: the link %s leads to no runtime directory of yours; remove the "
 	    "link, and repeat this; if another machine shares this home, keep the link, and name "
 	    "another folder: lokt mount ~/.local/lokt",

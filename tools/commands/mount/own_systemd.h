@@ -5,8 +5,11 @@
 #include <limits.h>
 #include <stdbool.h>
 
-/* Turns lingering on if it is off, and says so. Returns false after a message that begins with `failed`. */
-bool own_systemd_linger(const char *failed);
+/* Turns lingering on if it is off, and says so. Returns false, silently, if that is refused. */
+bool own_systemd_linger(void);
+
+/* Reports that refusal, in a message that begins with `failed`. */
+void own_systemd_refusal_say(const char *failed);
 
 /* Runs `systemctl --user VERB UNIT`, silently. `unit` may be NULL. */
 bool own_systemd_do(const char *verb, const char *unit);

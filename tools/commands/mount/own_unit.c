@@ -143,11 +143,13 @@ int own_unit_launch(struct launch *launch, bool boot)
 	}
 	if (unit_locate(&unit, launch->point) && unit_provide(&unit, boot))
 		code = unit_request(&unit, launch);
-	if (code < 0 && (code = launch_run(launch)) == CODE_OK && !boot &&
-		file_has(CGROUP, "/user@") && !own_systemd_lingers())
-		say("this terminal belongs to your systemd, so the mount ends at your logout; to "
-		    "keep it: loginctl enable-linger");
-	return code;
+	return code < 0 ? launch_run(launch) : code;
+}
+
+bool own_unit_ends_at_logout(const char *point)
+{
+	return own_systemd_is_usable() && !own_systemd_lingers() &&
+		(file_has(CGROUP, "/user@") || own_point_is_linked(point));
 }
 
 bool own_unit_answer(struct launch *launch, const char *point, int *code)
@@ -181,7 +183,11 @@ bool own_unit_add(const char *point)
 			word_quote(words[0], unit.self), word_quote(words[1], unit.point));
 		return false;
 	}
-	if (!own_systemd_linger("cannot mount at boot") || !unit_write(&unit))
+	if (!own_systemd_linger()) {
+		own_systemd_refusal_say("cannot mount at boot");
+		return false;
+	}
+	if (!unit_write(&unit))
 		return false;
 	snprintf(wants, sizeof(wants), OWN_WANTS, setup_home());
 	folder_make(wants, 0755);

@@ -14,6 +14,9 @@ bool own_unit_is_caller(void);
  * (`boot`) or from before. Returns an exit code, after a message unless it is CODE_OK. */
 int own_unit_launch(struct launch *launch, bool boot);
 
+/* Returns true if a mount that the caller has just started ends with the user's systemd, at the logout. It prints nothing. */
+bool own_unit_ends_at_logout(const char *point);
+
 /* Serves the own_unit_launch() that has started the caller's unit, and writes its exit code. Returns false, silently, if no such
  * call waits. */
 bool own_unit_answer(struct launch *launch, const char *point, int *code);
