@@ -65,6 +65,7 @@ static int mount_search(struct mount *mount)
 			mounts.first.point, mounts.passed);
 	strcpy(mount->root, mounts.first.point);
 	mount->listed = mounts.count > 0;
+	mount->preferred = *mounts.passed;
 	return mount->listed ? 0 : ENOENT;
 }
 

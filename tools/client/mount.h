@@ -10,6 +10,7 @@
 struct mount {
 	char root[PATH_MAX]; /* the mount point, without a slash at the end */
 	bool listed;         /* a search found it in the table of mounts, with Lokt's type */
+	bool preferred;      /* that search passed over a private mount of this user */
 	bool idle_flags;     /* its daemon knows IDLE_FLAGS of core/base/idle.h */
 };
 

@@ -185,17 +185,50 @@ static void point_append(char *list, size_t room, const char *point)
 /* The kernel escapes blanks in paths, so only the type and the source can match. */
 #define SOURCE_IS(line, source) (strstr(line, " - " MOUNT_TYPE " " source " ") != NULL)
 
-/* Returns true if root has a mount for all users, or has set one up. */
-static bool system_has_mount(void)
+/* Returns true for a mount of root for all users. */
+static bool is_roots(const struct mount_walk *walk)
+{
+	return strcmp(walk->at.type, MOUNT_TYPE) == 0 && walk->at.owner == 0 &&
+		walk->at.allow_other && !is_part(&walk->at) && !SOURCE_IS(walk->line, MOUNT_DEMO);
+}
+
+/* Returns true if the system has a mount, and `other` is not that one: root has one for all users, or has set one up. A mount that root
+ * has set up may run as any user. */
+static bool yields_to_system(const struct mount_walk *other)
 {
 	struct setup setup;
 
+	if (is_roots(other))
+		return false;
+	if (setup_find(&setup, NULL) && setup.kind <= SETUP_NOTED && setup.needs_root)
+		return !other->at.allow_other || strcmp(other->at.point, setup.point) != 0;
 	mounts_each(walk)
-		if (strcmp(walk.at.type, MOUNT_TYPE) == 0 && walk.at.owner == 0 &&
-			walk.at.allow_other && !is_part(&walk.at) &&
-			!SOURCE_IS(walk.line, MOUNT_DEMO) && !is_covered(&walk.at))
+		if (is_roots(&walk) && !is_covered(&walk.at))
 			return true;
-	return setup_find(&setup, NULL) && setup.kind <= SETUP_NOTED && setup.needs_root;
+	return false;
+}
+
+/* What a mount is to a command that names none. All but the first have a list in struct mounts. */
+enum role { ROLE_NONE, ROLE_OTHERS, ROLE_DEMO, ROLE_PASSED, ROLE_USABLE };
+
+static enum role role_find(const struct mount_walk *walk)
+{
+	const struct mount_line *mounted = &walk->at;
+
+	if (strcmp(mounted->type, MOUNT_TYPE) != 0 || is_part(mounted))
+		return ROLE_NONE;
+	const bool private = SOURCE_IS(walk->line, MOUNT_PRIVATE);
+	const bool demo = SOURCE_IS(walk->line, MOUNT_DEMO);
+
+	if (mounted->owner != geteuid() && private && !mounted->allow_other)
+		return ROLE_OTHERS;
+	if (mounted->owner != geteuid() && mounted->owner != 0 && yields_to_system(walk))
+		return demo ? ROLE_NONE : ROLE_OTHERS;
+	if (is_covered(mounted)) /* not first: another user's home may hang */
+		return ROLE_NONE;
+	if (demo)
+		return ROLE_DEMO;
+	return private && yields_to_system(walk) ? ROLE_PASSED : ROLE_USABLE;
 }
 
 void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
@@ -204,26 +237,32 @@ void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
 	mounts_each(walk) {
 		const struct mount_line *next = &walk.at;
 
-		if (strcmp(next->type, MOUNT_TYPE) != 0 || is_part(next) ||
-			strcmp(next->device, mounts->first.device) == 0)
-			continue;
 		/* The table changes while it is read, and so can have a mount and its successor. */
-		if (strcmp(next->point, mounts->first.point) == 0)
+		if (strcmp(next->device, mounts->first.device) == 0 ||
+			strcmp(next->point, mounts->first.point) == 0)
 			continue;
-		const bool private = SOURCE_IS(walk.line, MOUNT_PRIVATE) && !next->allow_other;
+		const enum role role = role_find(&walk);
 
-		if (private && next->owner != geteuid()) {
+		if (role == ROLE_OTHERS) {
 			point_append(mounts->others, sizeof(mounts->others), next->point);
-		} else if (is_covered(next)) { /* not first: another user's home may hang */
-			continue;
-		} else if (SOURCE_IS(walk.line, MOUNT_DEMO)) {
+		} else if (role == ROLE_DEMO) {
 			point_append(mounts->demos, sizeof(mounts->demos), next->point);
-		} else if (private && system_has_mount()) {
+		} else if (role == ROLE_PASSED) {
 			point_append(mounts->passed, sizeof(mounts->passed), next->point);
-		} else if (!accept || accept(next->point)) {
+		} else if (role == ROLE_USABLE && (!accept || accept(next->point))) {
 			if (mounts->count++ == 0)
 				mounts->first = *next;
 			point_append(mounts->points, sizeof(mounts->points), next->point);
 		}
 	}
+}
+
+bool mounts_passed(size_t index, char point[PATH_MAX])
+{
+	mounts_each(walk)
+		if (role_find(&walk) == ROLE_PASSED && index-- == 0) {
+			strcpy(point, walk.at.point);
+			return true;
+		}
+	return false;
 }

@@ -48,10 +48,13 @@ struct mounts {
 	char demos[512];  /* the same for the mounts of demos, which the other members omit */
 	char passed
 		[512]; /* the same for this user's private mounts, if they yield to the system's */
-	char others[512]; /* the same for other users' private mounts */
+	char others[512]; /* the same for other users' mounts that are private, or yield too */
 };
 
 /* Searches for lokt mounts whose mount point `accept` returns true for (NULL: all). Covered mounts do not count. */
 void mounts_search(struct mounts *mounts, bool (*accept)(const char *point));
+
+/* Writes the mount point at `index` in mounts::passed, counted from 0. Returns false if there are fewer. */
+bool mounts_passed(size_t index, char point[PATH_MAX]);
 
 #endif

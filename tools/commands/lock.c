@@ -259,9 +259,13 @@ int lock_main(int argc, char **argv)
 
 	if (!lock_parse(&wish, argc, argv, &code))
 		return code;
+	request_adapt(&wish.request);
+	code = requeue_heed_private(&wish.mount, &wish.request, wish.request.timeout_ms > 0,
+		wish.request.reenter, wish.quiet);
+	if (code != CODE_OK)
+		return code;
 	const int64_t asked = monotonic_ms();
 
-	request_adapt(&wish.request);
 	overdue_prepare(&wish.mount, &wish.request, true, wish.quiet);
 	err = acquire_lease(&lease, &wish.mount, &wish.request, DEED_LEASE, wish.quiet);
 	old = err == EINVAL && mount_is_old(&wish.mount);

@@ -19,6 +19,7 @@
 #include "client/request.h"
 #include "core/base/spec.h"
 #include "explain/event.h"
+#include "private.h"
 
 #define OUTAGE_MS 60000 /* how long a waiter waits for the daemon */
 #define LOOK_MS 100     /* between two looks for it */
@@ -250,6 +251,49 @@ int requeue_find_mount(struct mount *mount, const char *flag, struct request *re
 	if (err > 0) /* the unit may just have started; otherwise this says what is wrong */
 		err = mount_find(mount, flag);
 	return err == 0 && mount_accept(mount) ? CODE_OK : CODE_ERROR;
+}
+
+/* Waits while a name is held on a private mount, as `text` says. If that mount then dies or hangs, its job may still run.
+ * Returns an exit code. */
+static int private_await(struct requeue *requeue, char text[PRIVATE_TEXT], bool under_lease)
+{
+	if (requeue->request->latest) { /* only a queue knows which waiter is the latest */
+		say("%s, and --latest cannot wait for that; repeat this after its release", text);
+		return CODE_ERROR;
+	}
+	if (!requeue->quiet)
+		say("%s; waiting", text);
+	timeout_resolve(requeue);
+	while (timeout_left_ms(requeue) > 0) {
+		usleep(LOOK_MS * 1000);
+		if (private_look(text, requeue->mount, requeue->request, under_lease) ==
+			PRIVATE_FREE) {
+			timeout_shorten(requeue);
+			return CODE_OK;
+		}
+	}
+	if (!requeue->quiet)
+		say("%s; gave up", text);
+	return CODE_HELD;
+}
+
+int requeue_heed_private(const struct mount *mount, struct request *request, bool waits,
+	bool under_lease, bool quiet)
+{
+	struct requeue requeue = {.mount = mount,
+		.request = request,
+		.quiet = quiet,
+		.timeout_ms = request->timeout_ms,
+		.began_ms = monotonic_ms()};
+	char text[PRIVATE_TEXT];
+
+	if (!mount->preferred || private_look(text, mount, request, under_lease) != PRIVATE_HELD)
+		return CODE_OK;
+	if (waits)
+		return private_await(&requeue, text, under_lease);
+	if (!quiet)
+		say("%s", text);
+	return CODE_HELD;
 }
 
 /* Waits for the next daemon. Returns 0 if the request is to be made again, or else its errno. */

@@ -31,6 +31,12 @@ struct requeue {
  * expected, waits up to a minute for it, and shortens the request's timeout. Returns CODE_OK, or CODE_ERROR after a message. */
 int requeue_find_mount(struct mount *mount, const char *flag, struct request *request, bool quiet);
 
+/* If `mount` was preferred to a private mount of the caller, treats the names that are in use there as held: see private.h.
+ * With `waits` it waits for their release, and shortens the request's timeout. Returns CODE_OK, or else CODE_HELD or CODE_ERROR
+ * after a message, which `quiet` omits for CODE_HELD. */
+int requeue_heed_private(const struct mount *mount, struct request *request, bool waits,
+	bool under_lease, bool quiet);
+
 /* Notes which log the mount serves. Call it before the first request. */
 void requeue_begin(struct requeue *requeue);
 

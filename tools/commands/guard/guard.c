@@ -161,8 +161,12 @@ int guard_main(int argc, char **argv)
 		code = reenter_await(&guard.mount, guard.where, &guard.request, guard.quiet);
 	if (code == CODE_OK)
 		code = requeue_find_mount(&guard.mount, guard.where, &guard.request, guard.quiet);
+	if (code == CODE_OK)
+		code = requeue_heed_private(&guard.mount, &guard.request,
+			!guard.request.try && guard.request.timeout_ms != 0, guard.under_lease,
+			guard.quiet);
 	if (code != CODE_OK)
-		return code;
+		return code == CODE_HELD ? (int)guard.refused : code;
 	overdue_prepare(&guard.mount, &guard.request, false, guard.quiet);
 	const int err = guard_take(&guard);
 

@@ -122,6 +122,11 @@ static bool is_inherited(const cJSON *holder, const char *name, bool strict)
 	return false;
 }
 
+bool reenter_is_inherited(const cJSON *holder, const char *name)
+{
+	return is_inherited(holder, name, false);
+}
+
 static bool is_suitable(const cJSON *holder, const struct request *request)
 {
 	return json_is(holder, "mode", "shared") == request->shared &&

@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <cjson/cJSON.h>
+
 #include "duty.h"
 
 #define MARKER_TEXT 64
@@ -21,6 +23,9 @@ int reenter_await(struct mount *mount, const char *flag, struct request *request
  * It then fills in duty::hold, without a descriptor, and `slots`, and opens the marker. For a lease it also
  * sets the label and the TTL of duty::renewer. With `lease` it looks for the lease of the request's label instead. */
 bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease);
+
+/* Returns true if this process or an ancestor has the hold that `holder` describes in the status of `name`. */
+bool reenter_is_inherited(const cJSON *holder, const char *name);
 
 /* Writes the name of the marker of a hold, as the link of its descriptor ends. */
 void marker_name(char out[MARKER_TEXT], uint64_t token);

@@ -1,0 +1,129 @@
+/* See private.h. */
+#include "private.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "base/spelling.h"
+#include "client/caller.h"
+#include "client/cluster.h"
+#include "client/mount.h"
+#include "client/mounts.h"
+#include "client/request.h"
+#include "client/timed_call.h"
+#include "core/base/spec.h"
+#include "explain/obstacle.h"
+#include "guard/reenter.h"
+
+struct look {
+	struct mount own;
+	const struct mount *system;
+	const struct request *request;
+	bool under_lease;
+};
+
+/* Returns true if the caller runs under a hold of this name. It would wait for itself. */
+static bool is_entered(const struct look *look, const cJSON *status, const char *name)
+{
+	struct caller caller;
+
+	json_each(holder, status, "holders")
+		if (reenter_is_inherited(holder, name))
+			return true;
+	caller_find(&caller, &look->own, look->request->owner);
+	return look->under_lease && caller_lease(&caller, status);
+}
+
+/* Shared holders admit another, unless a waiter would follow them. A pool admits none, since both mounts number from 0. */
+static bool is_shared(const struct look *look, const cJSON *status)
+{
+	return look->request->shared && json_is(json_object(status, "holder"), "mode", "shared") &&
+		waiters_ahead(status, NULL) == 0;
+}
+
+/* Two mounts of one cluster do exclude each other. */
+static bool is_same_cluster(const struct look *look)
+{
+	cJSON *own = cluster_read(&look->own), *system = own ? cluster_read(look->system) : NULL;
+	const char *id = json_text(own, "id");
+	const bool same = *id && json_is(system, "id", id);
+
+	cJSON_Delete(own);
+	cJSON_Delete(system);
+	return same;
+}
+
+/* Runs in timed_call(). Returns "NAME is held by …" for the first name in use, or "". */
+static char *obstacle_read(const void *data)
+{
+	const struct look *look = data;
+	char name[NAME_MAX_LEN + 1], obstacle[REFUSAL_TEXT], *text;
+
+	for (const char *names = look->request->names; names_next(&names, name);) {
+		cJSON *status = mount_status(&look->own, name);
+
+		if (!status)
+			return NULL;
+		const bool blocks = obstacle_spell(obstacle, status) && !is_shared(look, status) &&
+			!is_entered(look, status, name) && !is_same_cluster(look);
+
+		cJSON_Delete(status);
+		if (blocks)
+			return asprintf(&text, "%s is %s", name, obstacle) < 0 ? NULL : text;
+	}
+	return strdup("");
+}
+
+static void unread_warn(const char *point, int err)
+{
+	static bool warned;
+	char word[WORD_QUOTED];
+
+	if (!warned)
+		say("cannot read your own mount at %s, where a job may still hold the lock: %s; "
+		    "check it with: lokt doctor --mount %s",
+			point, strerror(err), word_quote(word, point));
+	warned = true;
+}
+
+/* The job must still inherit the caller's handling of SIGCHLD. */
+static enum private_state state_read(char text[PRIVATE_TEXT], const struct look *look)
+{
+	struct sigaction chld;
+
+	sigaction(SIGCHLD, NULL, &chld);
+	char *obstacle = timed_call(obstacle_read, look);
+	enum private_state state = PRIVATE_FREE;
+
+	if (!obstacle) {
+		unread_warn(look->own.root, errno);
+		state = PRIVATE_UNREAD;
+	} else if (*obstacle) {
+		snprintf(
+			text, PRIVATE_TEXT, "%s on your own mount at %s", obstacle, look->own.root);
+		state = PRIVATE_HELD;
+	}
+	sigaction(SIGCHLD, &chld, NULL);
+	free(obstacle);
+	return state;
+}
+
+enum private_state private_look(char text[PRIVATE_TEXT], const struct mount *system,
+	const struct request *request, bool under_lease)
+{
+	struct look look = {.system = system, .request = request, .under_lease = under_lease};
+	enum private_state worst = PRIVATE_FREE;
+
+	for (size_t i = 0; worst != PRIVATE_HELD && mounts_passed(i, look.own.root); i++) {
+		const enum private_state state = state_read(text, &look);
+
+		if (state != PRIVATE_FREE)
+			worst = state;
+	}
+	return worst;
+}
