@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
@@ -10,6 +11,8 @@
 #include "base/args.h"
 #include "base/output.h"
 #include "core/base/run_label.h"
+
+#define HASH_DIGITS 10
 
 static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 			      "0123456789._:-";
@@ -22,14 +25,55 @@ static const char *variable(const char *name)
 	return text && *text ? text : NULL;
 }
 
-/* Copies text into `room` bytes, with '_' for each character that a label cannot have. */
-static void label_make(char *out, size_t room, const char *text)
+/* Returns the text that the environment has for the label, or "". */
+static const char *environment_text(void)
+{
+	const char *text = variable("LOKT_OWNER");
+
+	if (!text)
+		text = variable("LOKT_AGENT_ID");
+	return text ? text : "";
+}
+
+/* Copies text into `room` bytes, with '_' for each character that a label cannot have. Up to 0.4.0 that was the label. */
+static void label_cut(char *out, size_t room, const char *text)
 {
 	const size_t len = strnlen(text, room - 1);
 
 	*(char *)mempcpy(out, text, len) = '\0';
 	for (char *at = out; *(at += strspn(at, allowed));)
 		*at = '_';
+}
+
+/* Returns FNV-1a, folded to HASH_DIGITS. It needs no libcrypto, which guard runs without. Each step of a pipeline must get the
+ * same label from any release, so this never changes. */
+static uint64_t text_hash(const char *text)
+{
+	const unsigned bits = 4 * HASH_DIGITS;
+	uint64_t hash = 0xcbf29ce484222325;
+
+	for (; *text; text++)
+		hash = (hash ^ (unsigned char)*text) * 0x100000001b3;
+	return (hash ^ hash >> bits) & ((1ULL << bits) - 1);
+}
+
+static bool is_ascii(const char *text)
+{
+	for (; *text; text++)
+		if ((unsigned char)*text > 0x7f)
+			return false;
+	return true;
+}
+
+/* Does what label_cut() does. But a text that is too long or not ASCII ends with a hash, so that two such texts stay apart. */
+static void label_make(char *out, size_t room, const char *text)
+{
+	if (strlen(text) < room && is_ascii(text)) {
+		label_cut(out, room, text);
+		return;
+	}
+	label_cut(out, room - 1 - HASH_DIGITS, text);
+	text_append(out, room, "-%0*" PRIx64, HASH_DIGITS, text_hash(text));
 }
 
 bool label_is_valid(const char *text)
@@ -41,17 +85,22 @@ bool label_is_valid(const char *text)
 
 bool label_choose(const struct args *args, const char *flag, char out[LABEL_ROOM])
 {
-	const char *from = flag ? flag : variable("LOKT_OWNER");
-
-	if (!from)
-		from = variable("LOKT_AGENT_ID");
 	if (flag && !label_is_valid(flag)) {
 		args_refuse(args, "--owner takes 1 to %d of A-Z a-z 0-9 . _ : -, not '%s'",
 			LABEL_ROOM - 1, flag);
 		return false;
 	}
-	label_make(out, LABEL_ROOM, from ? from : "");
+	label_make(out, LABEL_ROOM, flag ? flag : environment_text());
 	return true;
+}
+
+bool label_former(char out[LABEL_ROOM], const char *label)
+{
+	char made[LABEL_ROOM];
+
+	label_make(made, LABEL_ROOM, environment_text());
+	label_cut(out, LABEL_ROOM, environment_text());
+	return strcmp(label, made) == 0 && strcmp(label, out) != 0;
 }
 
 int label_for_run(char out[LABEL_ROOM], const char *base)
@@ -68,13 +117,16 @@ int label_for_run(char out[LABEL_ROOM], const char *base)
 
 bool label_is_run(const char *label, const char *base)
 {
-	const size_t len = strlen(label);
-	char own[LABEL_ROOM];
+	char front[LABEL_ROOM], made[LABEL_ROOM], former[LABEL_ROOM];
 
 	if (!label_has_run(label))
 		return false;
-	label_make(own, LABEL_ROOM - RUN_LEN, base ? base : "");
-	return !base || (strlen(own) == len - RUN_LEN && strncmp(label, own, len - RUN_LEN) == 0);
+	if (!base)
+		return true;
+	snprintf(front, sizeof(front), "%.*s", (int)(strlen(label) - RUN_LEN), label);
+	label_make(made, LABEL_ROOM - RUN_LEN, base);
+	label_cut(former, LABEL_ROOM - RUN_LEN, base);
+	return strcmp(front, made) == 0 || strcmp(front, former) == 0;
 }
 
 size_t label_base_len(const char *label)

@@ -14,14 +14,17 @@ bool label_is_valid(const char *text);
 
 /* Chooses it: `flag` (--owner) if not NULL, else LOKT_OWNER, else LOKT_AGENT_ID, else "", which is
  * the user's name. What a label cannot have becomes '_' where it comes from the environment, and is
- * refused where it comes from the flag: false, having said so. */
+ * refused where it comes from the flag: false, having said so. A variable that is too long or not ASCII gets a hash at its end. */
 bool label_choose(const struct args *args, const char *flag, char out[LABEL_ROOM]);
 
-/* Makes the label of one run of guard --grace: `base`, cut to fit, then ":grace-" and random digits. Under a common label one
- * run would renew and release the lease of the next. Returns 0 or an errno. */
+/* Returns true if `label` is the environment's and has such a hash. `out` then has the label that 0.4.0 chose instead. */
+bool label_former(char out[LABEL_ROOM], const char *label);
+
+/* Makes the label of one run of guard --grace: `base`, shortened with a hash if need be, then ":grace-" and random digits. Under a
+ * common label one run would renew and release the lease of the next. Returns 0 or an errno. */
 int label_for_run(char out[LABEL_ROOM], const char *base);
 
-/* Returns true if label_for_run() can have made this label from `base`, or with NULL from any. */
+/* Returns true if label_for_run(), or that of 0.4.0, can have made this label from `base`, or with NULL from any. */
 bool label_is_run(const char *label, const char *base);
 
 /* Returns the length of a label without what label_for_run() has added. */

@@ -9,6 +9,7 @@
 #include "base/spelling.h"
 #include "client/caller.h"
 #include "client/cluster.h"
+#include "client/label.h"
 #include "client/lease.h"
 #include "client/mount.h"
 #include "client/name.h"
@@ -66,12 +67,16 @@ static void doubt_say(const struct mount *mount, const char *names, int err)
 bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
 	const char *label, int *err)
 {
+	char former[LABEL_ROOM];
+
 	*err = lease_open(lease, mount, names, label);
 	if (*err == ENOENT && mount_is_old(mount)) {
 		if (cluster_confirm(mount, names) == CURRENT_UNKNOWN)
 			return false;
 		*err = lease_open(lease, mount, names, label);
 	}
+	if (*err == EPERM && label_former(former, label))
+		*err = lease_open(lease, mount, names, former);
 	if (*err != EIO && *err != EINVAL)
 		return true;
 	doubt_say(mount, names, *err);

@@ -18,7 +18,7 @@ bool status_is_pool(const cJSON *status);
 void foreign_spell(
 	char out[REFUSAL_TEXT], const struct mount *mount, const cJSON *status, const char *deed);
 
-/* Calls lease_open(), and sets `*err` to its result. Returns false after a message if the mount could not decide. */
+/* Calls lease_open(), also with label_former(), and sets `*err` to its result. Returns false after a message if the mount could not decide. */
 bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
 	const char *label, int *err);
 

@@ -54,12 +54,14 @@ finished $first $last
 same "the order" $'1\n2' "$(<order)"
 
 # ---- a pool admits several runs of one label ----
-guard pool --slots 2 --owner ci "${grace[@]}" -- ./work pool
-same "the second slot" 1 "$("$LOKT" guard pool -n --slots 2 --owner ci "${grace[@]}" -- printenv LOKT_SLOT)"
+ci=$(printf 'c%.0s' {1..50}) # too long for a run's label
+guard pool --slots 2 --owner "$ci-41" "${grace[@]}" -- ./work pool
+same "the second slot" 1 "$("$LOKT" guard pool -n --slots 2 --owner "$ci-41" "${grace[@]}" -- printenv LOKT_SLOT)"
 same "the first run keeps its lease" 1 "$(status pool '.holders | length')"
 
 # ---- a break ----
-code 0 unlock pool --force --owner ci
+code 3 unlock pool --force --owner "$ci-42"
+code 0 unlock pool --force --owner "$ci-41"
 told "guard kills the job"
 returns pool 137
 says pool "broken by"

@@ -44,10 +44,9 @@ code 0 unlock r --owner stage-1
 LOKT_OWNER=stage-3 LOKT_AGENT_ID=nobody code 0 lock r
 same "by the variable" stage-3 "$(status r .holder.owner)"
 LOKT_OWNER=stage-4 code 0 unlock --owner stage-3 r
-long=$(printf 'a%.0s' {1..70})
-LOKT_OWNER='' LOKT_AGENT_ID="an agent/ü$long" code 0 lock r
-same "what a label can be" "an_agent___$(printf 'a%.0s' {1..53})" "$(status r .holder.owner)"
-LOKT_AGENT_ID="an agent/ü$long" code 0 unlock r
+LOKT_OWNER='' LOKT_AGENT_ID="an agent/7" code 0 lock r
+same "what a label can be" an_agent_7 "$(status r .holder.owner)"
+LOKT_AGENT_ID="an agent/7" code 0 unlock r
 
 # ---- held by others ----
 hold holder x@owner=ada,ttl=30m
