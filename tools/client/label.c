@@ -3,13 +3,16 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 
 #include "base/args.h"
+#include "base/json.h"
 #include "base/output.h"
+#include "base/user.h"
 #include "core/base/run_label.h"
 
 #define HASH_DIGITS 10
@@ -132,4 +135,26 @@ bool label_is_run(const char *label, const char *base)
 size_t label_base_len(const char *label)
 {
 	return strlen(label) - (label_is_run(label, NULL) ? RUN_LEN : 0);
+}
+
+struct who label_who(const char *label, int64_t uid)
+{
+	char base[LABEL_ROOM], user[USER_TEXT];
+	struct who who;
+
+	snprintf(base, sizeof(base), "%.*s", (int)label_base_len(label), label);
+	const struct passwd *named = uid >= 0 ? getpwnam(base) : NULL;
+
+	if (named && named->pw_uid != uid) {
+		user_spell(user, uid);
+		snprintf(who.text, sizeof(who.text), "%s [label %.64s]", user, label);
+	} else {
+		snprintf(who.text, sizeof(who.text), "%.128s", label);
+	}
+	return who;
+}
+
+struct who who_of(const cJSON *item)
+{
+	return label_who(json_text(item, "owner"), json_int(item, "uid", -1));
 }

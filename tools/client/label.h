@@ -4,6 +4,9 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
+
+#include <cjson/cJSON.h>
 
 #define LABEL_ROOM 65 /* 64 characters of A-Z a-z 0-9 . _ : - */
 
@@ -29,6 +32,18 @@ bool label_is_run(const char *label, const char *base);
 
 /* Returns the length of a label without what label_for_run() has added. */
 size_t label_base_len(const char *label);
+
+/* The words for a holder in a sentence. */
+struct who {
+	char text[160];
+};
+
+/* Returns the label, or "ada [label root]" if it is the name of another user than `uid`. Any user can choose any label.
+ * `uid` is -1 if it is not known. */
+struct who label_who(const char *label, int64_t uid);
+
+/* Does the same for a holder, waiter, freeze, cooldown or event. */
+struct who who_of(const cJSON *item);
 
 #define FLAG_OWNER(value)                                                                          \
 	{                                                                                          \

@@ -77,7 +77,7 @@ static void share_advise(struct advice *advice, const cJSON *status, const char 
 /* Says whom to ask, and for what. */
 static void ask_advise(struct advice *advice, const cJSON *whom, const char *what)
 {
-	snprintf(advice->ask, sizeof(advice->ask), "ask %.64s", json_text(whom, "owner"));
+	snprintf(advice->ask, sizeof(advice->ask), "ask %.64s", who_of(whom).text);
 	host_append(advice->ask, sizeof(advice->ask), whom);
 	text_append(advice->ask, sizeof(advice->ask), " %s", what);
 }

@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "client/cluster.h"
+#include "client/label.h"
 #include "client/mount.h"
 #include "client/request.h"
 
@@ -136,8 +137,7 @@ void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown)
 	char age[DURATION_TEXT];
 
 	duration_spell(age, run_age_ms(cooldown));
-	snprintf(out, REFUSAL_TEXT, "in a cooldown (last run by %.128s",
-		json_text(cooldown, "owner"));
+	snprintf(out, REFUSAL_TEXT, "in a cooldown (last run by %s", who_of(cooldown).text);
 	host_append(out, REFUSAL_TEXT, cooldown);
 	text_append(out, REFUSAL_TEXT, " %s ago", age);
 	outcome_append(out, REFUSAL_TEXT, ", ", cooldown);

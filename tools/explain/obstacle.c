@@ -11,6 +11,7 @@
 #include "base/prose.h"
 #include "client/cluster.h"
 #include "client/keeper.h"
+#include "client/label.h"
 #include "client/request.h"
 #include "cooldown.h"
 #include "ranges.h"
@@ -145,7 +146,7 @@ void holder_spell(char out[REFUSAL_TEXT], const cJSON *holder)
 	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT], slots[SLOTS_TEXT];
 
 	duration_spell(age, json_int(holder, "age_ms", 0));
-	snprintf(out, REFUSAL_TEXT, "held by %.128s (", json_text(holder, "owner"));
+	snprintf(out, REFUSAL_TEXT, "held by %s (", who_of(holder).text);
 	process_add(out, holder);
 	if (slots_spell(slots, holder))
 		text_append(out, REFUSAL_TEXT, ", %.128s", slots);
@@ -196,7 +197,7 @@ bool obstacle_spell(char out[REFUSAL_TEXT], const cJSON *status)
 	if (holder) {
 		holder_spell(out, holder);
 	} else if (more >= 0) {
-		snprintf(out, REFUSAL_TEXT, "free, but %.128s (", json_text(first, "owner"));
+		snprintf(out, REFUSAL_TEXT, "free, but %s (", who_of(first).text);
 		process_add(out, first);
 		text_append(out, REFUSAL_TEXT, ")");
 	} else {
@@ -265,7 +266,8 @@ void lost_print(const cJSON *status, const char *indent)
 
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope)
 {
-	const char *owner = json_text(freeze, "owner"), *reason = json_text(freeze, "reason");
+	const struct who who = who_of(freeze);
+	const char *owner = who.text, *reason = json_text(freeze, "reason");
 	int64_t remaining = json_int(freeze, "remaining_ms", -1);
 	char left[DURATION_TEXT] = "";
 

@@ -174,7 +174,7 @@ static void who_print(const cJSON *item)
 	char host[80] = "";
 
 	host_append(host, sizeof(host), item);
-	prose("%s", json_text(item, "owner"));
+	prose("%s", who_of(item).text);
 	if (pid > 0)
 		prose(" (pid %" PRId64 "%s%s%s)", pid, host, *command ? ": " : "", command);
 	else

@@ -134,7 +134,7 @@ answers 3 never --owner u1
 answers 3 never --user 2
 answers 0 ok --user 1
 check "the run is whole" jq -e '.names[0] | .last == .last_success and .last == {"state": "released",
-	"ts": "2026-01-28T09:59:59.000Z", "token": 71, "owner": "u1", "held_ms": 1000, "exit": 0}' "$T/said"
+	"ts": "2026-01-28T09:59:59.000Z", "token": 71, "owner": "u1", "uid": 1, "held_ms": 1000, "exit": 0}' "$T/said"
 
 records "$(record 1 s 28T10 28T10 "$good")" "$(record 2 sf 27T10 28T12 "$bad")"
 answers 0 ok --user 1

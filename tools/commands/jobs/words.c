@@ -59,13 +59,13 @@ static struct brief moment(int64_t ms, int64_t now_ms)
 	return brief;
 }
 
-static struct brief owner_of(const cJSON *item)
+static struct who owner_of(const cJSON *item)
 {
 	const char *label = json_text(item, "owner");
-	struct brief brief;
+	char base[LABEL_ROOM];
 
-	snprintf(brief.text, sizeof(brief.text), "%.*s", (int)label_base_len(label), label);
-	return brief;
+	snprintf(base, sizeof(base), "%.*s", (int)label_base_len(label), label);
+	return label_who(base, json_int(item, "uid", -1));
 }
 
 /* Appends a clause, with a semicolon after any earlier one. */

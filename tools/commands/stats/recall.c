@@ -64,8 +64,10 @@ static void record_add(struct recall *recall, const cJSON *record, bool cluster)
 	const int64_t ended_ms = record_time_ms(last, "ended_ts");
 	const char *runs = json_text(record, "runs"), *success = strrchr(runs, 's');
 
-	if (ended_ms > run_end_ms(&recall->last))
+	if (ended_ms > run_end_ms(&recall->last)) {
 		run_fill(&recall->last, last, cluster);
+		recall->last.uid = (uint32_t)json_int(record, "uid", 0);
+	}
 	if (strchr(success ? success : runs, 'u'))
 		recall->untold_ms = MAX(recall->untold_ms, ended_ms);
 	recall->success_ms = MAX(recall->success_ms, record_time_ms(record, "last_success_ts"));

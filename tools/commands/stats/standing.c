@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <sys/param.h>
 
 #include "base/output.h"
@@ -139,9 +140,13 @@ static void age_spell(struct text *text, const char *title, int64_t ended_ms, in
 
 static void run_spell(struct text *text, const char *title, const struct run *run, int64_t now_ms)
 {
+	char base[sizeof(run->owner)];
+
+	snprintf(base, sizeof(base), "%.*s", (int)label_base_len(run->owner), run->owner);
 	age_spell(text, title, run_end_ms(run), now_ms);
-	text_printf(text, " by %.*s%s", (int)label_base_len(run->owner), run->owner,
-		*run->host ? "@" : "");
+	text_put(text, " by ");
+	text_put(text, label_who(base, run->uid).text);
+	text_put(text, *run->host ? "@" : "");
 	text_put(text, run->host);
 }
 
