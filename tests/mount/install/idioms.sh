@@ -157,6 +157,12 @@ for i in "${!idioms[@]}"; do
 done
 within "idioms that take something" 20 99 ${#takers[@]}
 
+# Without BUILD_ID, all pipelines would have one label.
+mapfile -t pipelines < <(for i in "${!idioms[@]}"; do [[ ${idioms[i]} != *BUILD_ID* ]] || echo "$i"; done)
+within "idioms with BUILD_ID" 4 99 ${#pipelines[@]}
+BUILD_ID='' launch "${pipelines[@]}"
+stop "without BUILD_ID"
+
 # An error of `lokt wait` does not mean "free".
 within "idioms with lokt wait" 1 99 ${#pollers[@]}
 BROKEN='wait' launch "${pollers[@]}"

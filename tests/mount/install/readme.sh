@@ -32,7 +32,7 @@ lines() {
 	awk -v fence="\`\`\`$1" '/^```/ { inside = $0 == fence; next } inside' "$lib_tree/README.md"
 }
 
-refute "a line that closes the terminal" grep -w 'exit' <(lines sh)
+refute "a line that closes the terminal" grep -E '(^|[^-])\bexit\b' <(lines sh)
 mapfile -t commands < <(lines sh)
 lokt_start
 shell "${commands[0]}" >installed 2>&1 || fail "${commands[0]}: $(<installed)"
