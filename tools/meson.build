@@ -18,7 +18,7 @@ lokt_sources = files(
   'commands/overdue.c', 'commands/private.c', 'commands/requeue.c', 'commands/since.c',
   'commands/status.c', 'commands/status_table.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',
-  'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c', 'commands/doctor/people.c',
+  'commands/doctor/limits.c', 'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c', 'commands/doctor/people.c',
   'commands/doctor/rights.c', 'commands/doctor/settings.c', 'commands/doctor/state.c',
   'commands/guard/courier.c', 'commands/guard/flags.c', 'commands/guard/rewrite.c',
   'commands/guard/child.c', 'commands/guard/confirm.c', 'commands/guard/grace.c', 'commands/guard/guard.c', 'commands/guard/job.c', 'commands/guard/reenter.c',

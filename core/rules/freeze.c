@@ -206,7 +206,8 @@ static bool may_freeze_more(const struct engine *engine, uint32_t uid)
 		own += container_of(n, struct freeze, timer.node)->uid == uid;
 		all++;
 	}
-	return own < limits->user[LIMIT_FREEZES] && all < limits->total[LIMIT_FREEZES];
+	return own < limits->user[LIMIT_FREEZES] &&
+		all < settings_total(&engine->settings, uid, LIMIT_FREEZES);
 }
 
 void freeze_set(struct engine *engine, const struct event *event, struct effects *fx)

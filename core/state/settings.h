@@ -15,7 +15,7 @@ struct text;
 /* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots,
  * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial,
  * escapes fewer letters, and adds `take` and outcomes. Version 4 logs that a grant had `latest`, and the wait of a timeout.
- * Version 5 remembers jobs. fs/cluster/machine/rules.h has what each adds to a cluster. */
+ * Version 5 exempts root from the totals on locks, and remembers jobs. fs/cluster/machine/rules.h has what each adds to a cluster. */
 #define RULES 5
 
 /* The default of max_jobs for one user, and for all. A cluster begins with them when it gets version 5. */
@@ -68,6 +68,14 @@ static inline bool settings_are_narrow(const struct settings *settings)
 static inline bool settings_have_jobs(const struct settings *settings)
 {
 	return settings->rules >= 5;
+}
+
+/* Returns the total that binds a request of this user. From version 5 on none binds root, so that others cannot stop its jobs.
+ * Files and imports are checked against `limits.total` itself. */
+static inline uint32_t settings_total(
+	const struct settings *settings, uint32_t uid, enum limit limit)
+{
+	return uid == 0 && settings->rules >= 5 ? UINT32_MAX : settings->limits.total[limit];
 }
 
 #endif

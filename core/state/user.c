@@ -54,10 +54,10 @@ void user_add(struct engine *engine, struct user *user, enum limit limit, int co
 bool user_may(
 	const struct engine *engine, const struct user *user, enum limit limit, uint32_t count)
 {
-	const struct limits *limits = &engine->settings.limits;
+	const struct settings *settings = &engine->settings;
 
-	return (uint64_t)user->has[limit] + count <= limits->user[limit] &&
-		(uint64_t)engine->has[limit] + count <= limits->total[limit];
+	return (uint64_t)user->has[limit] + count <= settings->limits.user[limit] &&
+		(uint64_t)engine->has[limit] + count <= settings_total(settings, user->uid, limit);
 }
 
 void user_admit(struct engine *engine, const struct event *event, struct effects *fx)

@@ -10,6 +10,13 @@
 /* A shorter hold gets no series, so that passing names do not fill Prometheus. */
 #define LONG_HOLD_MS (10 * 60 * 1000)
 
+/* A user gets a series from this share of its limit on, so only a few users have one. */
+#define HEAVY_PERCENT 50
+
+/* The limits at which a request fails. Each host counts its own readers and views, and a job's record makes room for the next. */
+static const enum limit shown_limits[] = {LIMIT_HOLDS, LIMIT_WAITERS, LIMIT_LEASES, LIMIT_FREEZES,
+	LIMIT_NAMES, LIMIT_FILES, LIMIT_SPACE, LIMITS};
+
 static bool ends_with(const char *name, const char *end)
 {
 	const char *last = strrchr(name, '_');
@@ -147,6 +154,46 @@ static void long_holds_write(const struct view *view, struct text *text)
 	}
 }
 
+static uint64_t percent_of(uint64_t used, uint32_t most)
+{
+	return used < most ? 100 * used / most : 100;
+}
+
+static void total_limits_write(const struct engine *engine, uint64_t freezes, struct text *text)
+{
+	metric_begin(
+		text, "limit_used_percent", "Use of a limit by all users together." OF_CLUSTER);
+	for (const enum limit *limit = shown_limits; *limit != LIMITS; limit++) {
+		const struct room room = change_room(engine, 0, *limit);
+		const uint64_t used = *limit == LIMIT_FREEZES ? freezes : room.total - room.free;
+
+		text_printf(text, "lokt_limit_used_percent{limit=\"%s\"} ", limit_name(*limit));
+		value_write(text, percent_of(used, room.total), false);
+	}
+}
+
+/* A user's freezes are not counted, see freeze.c. */
+static void user_limits_write(const struct engine *engine, struct text *text)
+{
+	metric_begin(text, "user_limit_used_percent",
+		"Use of a limit by one user, from 50 on." OF_CLUSTER);
+	for (struct tree_node *n = tree_first(&engine->users); n; n = tree_next(n)) {
+		const uint32_t uid = container_of(n, struct user, by_uid)->uid;
+
+		for (const enum limit *limit = shown_limits; *limit != LIMITS; limit++) {
+			const uint32_t most = engine->settings.limits.user[*limit];
+			const uint64_t percent =
+				percent_of(most - change_room(engine, uid, *limit).share, most);
+
+			if (percent < HEAVY_PERCENT)
+				continue;
+			text_printf(text, "lokt_user_limit_used_percent{limit=\"%s\",uid=\"%u\"} ",
+				limit_name(*limit), uid);
+			value_write(text, percent, false);
+		}
+	}
+}
+
 void view_metrics(const struct view *view, struct text *text)
 {
 	const struct totals totals = engine_totals(view->engine);
@@ -158,6 +205,8 @@ void view_metrics(const struct view *view, struct text *text)
 	metric_write(text, "leases", "Leases." OF_CLUSTER, totals.leases);
 	metric_write(text, "waiters", "Waiters." OF_CLUSTER, totals.waiters);
 	metric_write(text, "freezes", "Freezes." OF_CLUSTER, totals.freezes);
+	total_limits_write(view->engine, totals.freezes, text);
+	user_limits_write(view->engine, text);
 	ages_write(view, text);
 	long_holds_write(view, text);
 	view_job_metrics(view, text);

@@ -111,17 +111,19 @@ bool obstacle_shortage(const struct engine *engine, const struct spec *spec, str
 }
 
 void obstacle_limit(const struct engine *engine, uint32_t uid, const enum limit *limits,
-	uint32_t count, struct obstacle *found)
+	uint32_t names, uint32_t leases, struct obstacle *found)
 {
 	const struct limits *set = &engine->settings.limits;
 	const struct tree_node *node = tree_find(&engine->users, &uid);
-	const struct user nobody = {0};
+	const struct user nobody = {.uid = uid};
 	const struct user *user = node ? container_of(node, const struct user, by_uid) : &nobody;
 
 	*found = (struct obstacle){.kind = OBSTACLE_LIMIT};
 	for (; *limits != LIMITS; limits++) {
-		const uint32_t more = *limits == LIMIT_NAMES ? count : 1;
+		uint32_t more = *limits == LIMIT_NAMES ? names : 1;
 
+		if (*limits == LIMIT_LEASES)
+			more = leases;
 		found->limit = *limits;
 		if (user_may(engine, user, *limits, more))
 			continue;

@@ -48,10 +48,10 @@ bool obstacle_user(const struct engine *engine, const char *names, struct obstac
 bool obstacle_shortage(
 	const struct engine *engine, const struct spec *spec, struct obstacle *found);
 
-/* The limit that denied this user `count` more names, or one more of something else. `limits` are those that it can have
- * been, ended by LIMITS; the last of them was it if no other is reached. */
+/* The limit that denied this user so many more `names` or `leases`, or one more of something else. `limits` are those that
+ * it can have been, ended by LIMITS; the last of them was it if no other is reached. */
 void obstacle_limit(const struct engine *engine, uint32_t uid, const enum limit *limits,
-	uint32_t count, struct obstacle *found);
+	uint32_t names, uint32_t leases, struct obstacle *found);
 
 /* The last deadlock that was found, as "pid 12 waits for a, pid 17 waits for b"; "" if there was none. */
 const char *engine_circle(const struct engine *engine);

@@ -287,6 +287,50 @@ static void others_are_not_harmed(void)
 	world_destroy(w);
 }
 
+/* Returns how many of root's requests are denied once Alice has filled the total of one limit. */
+static uint64_t root_denials(enum limit limit, uint32_t user, uint32_t rules)
+{
+	struct world *w = world_limited(limit, user, 1);
+
+	w->settings.rules = rules;
+	world_configure(w);
+	if (limit == LIMIT_LEASES) {
+		takes(w, "alice", "a", "1m");
+		takes(w, "root", "b", "1m");
+		takes(w, "root", "c", "1m");
+	} else if (limit == LIMIT_FREEZES) {
+		opens(w, "alice", "a");
+		freezes(w, "alice", "a", "1m");
+		freezes(w, "root", "b", "1m");
+		freezes(w, "root", "c", "1m");
+	} else if (limit == LIMIT_WAITERS) {
+		opens(w, "bob", "a");
+		opens(w, "alice", "a");
+		opens(w, "root", "a");
+		opens(w, "root", "a");
+	} else {
+		opens(w, "alice", "a");
+		opens(w, "root", "b");
+		opens(w, "root", "c");
+	}
+	const uint64_t denials = engine_counters(w->engine)->denials[REASON_LIMIT];
+
+	world_destroy(w);
+	return denials;
+}
+
+static void totals_do_not_bind_root(void)
+{
+	static const enum limit limits[] = {
+		LIMIT_HOLDS, LIMIT_WAITERS, LIMIT_LEASES, LIMIT_FREEZES, LIMIT_NAMES};
+
+	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
+		CHECK_EQUAL(root_denials(limits[i], 2, 5), 0);
+		CHECK_EQUAL(root_denials(limits[i], 1, 5), 1); /* its own limit does */
+		CHECK_EQUAL(root_denials(limits[i], 2, 4), 2);
+	}
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -299,6 +343,7 @@ int main(void)
 		{"readers of the audit stream", readers},
 		{"names", names},
 		{"others are not harmed", others_are_not_harmed},
+		{"from version 5 on the totals do not bind root", totals_do_not_bind_root},
 	};
 
 	return CHECK_RUN(cases);

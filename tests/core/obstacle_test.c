@@ -78,23 +78,37 @@ static void a_limit(void)
 	struct world *w = world_limited(LIMIT_HOLDS, 2, 3);
 	struct obstacle found;
 
-	obstacle_limit(w->engine, ALICE, limits, 1, &found); /* none is reached: it was the last */
+	obstacle_limit(
+		w->engine, ALICE, limits, 1, 1, &found); /* none is reached: it was the last */
 	CHECK_EQUAL(found.limit, LIMIT_HOLDS);
 	CHECK_EQUAL(found.count, 0);
 	opens(w, "alice", "a");
 	opens(w, "alice", "b");
-	obstacle_limit(w->engine, ALICE, limits, 1, &found);
+	obstacle_limit(w->engine, ALICE, limits, 1, 1, &found);
 	CHECK_EQUAL(found.kind, OBSTACLE_LIMIT);
 	CHECK(!found.of_all);
 	CHECK_EQUAL(found.count, 2);
 	CHECK_STRING(limit_name(found.limit), "max_holds");
 	opens(w, "bob", "c");
-	obstacle_limit(w->engine, BOB, limits, 1, &found);
+	obstacle_limit(w->engine, BOB, limits, 1, 1, &found);
 	CHECK(found.of_all);
 	CHECK_EQUAL(found.count, 3);
 	closes(w, "alice", "a");
 	closes(w, "alice", "b");
 	closes(w, "bob", "c");
+	world_destroy(w);
+}
+
+/* The user has nothing yet, and needs a lease and a cooldown. */
+static void a_limit_with_room_for_one(void)
+{
+	static const enum limit limits[] = {LIMIT_LEASES, LIMITS};
+	struct world *w = world_limited(LIMIT_LEASES, 2, 1);
+	struct obstacle found;
+
+	obstacle_limit(w->engine, ALICE, limits, 1, 2, &found);
+	CHECK(found.of_all);
+	CHECK_EQUAL(found.count, 1);
 	world_destroy(w);
 }
 
@@ -120,6 +134,7 @@ int main(void)
 		{"a freeze, with its reason", a_freeze},
 		{"another number of slots", other_slots},
 		{"a limit, of the user or of all", a_limit},
+		{"a limit with room for one lease", a_limit_with_room_for_one},
 		{"a circle of waiters", a_deadlock},
 	};
 

@@ -177,6 +177,28 @@ static void numbers(void)
 	world_destroy(w);
 }
 
+static void use_of_limits(void)
+{
+	struct world *w = world_limited(LIMIT_HOLDS, 4, 10);
+	const struct view view = world_view(w, w->engine);
+	struct text metrics = {0};
+
+	w->settings.limits.total[LIMIT_FREEZES] = 1;
+	world_configure(w);
+	opens(w, "alice", "a");
+	opens(w, "alice", "b");
+	opens(w, "bob", "c");
+	freezes(w, "root", "d", "1m");
+	view_metrics(&view, &metrics);
+	string_of(&metrics);
+	CHECK(strstr(metrics.data, "\nlokt_limit_used_percent{limit=\"max_holds\"} 30\n"));
+	CHECK(strstr(metrics.data, "\nlokt_limit_used_percent{limit=\"max_freezes\"} 100\n"));
+	CHECK(strstr(metrics.data, "_percent{limit=\"max_holds\",uid=\"1001\"} 50\n"));
+	CHECK(!strstr(metrics.data, "uid=\"1002\""));
+	text_finish(&metrics);
+	world_destroy(w);
+}
+
 /* What the holder's descriptor reads; who waits or has gone reads nothing. */
 static void one_hold(void)
 {
@@ -256,6 +278,7 @@ int main(void)
 		{"the names that are used, and those that are frozen", all_names},
 		{"owners and times for ls", owners},
 		{"totals and metrics", numbers},
+		{"the use of limits", use_of_limits},
 		{"what a descriptor reads", one_hold},
 		{"a cluster names hosts, and checks only local processes", hosts},
 	};

@@ -112,7 +112,8 @@ static int deadlock_say(const struct mount *mount, const struct request *request
 	return held_say(mount, request, EDEADLK, how);
 }
 
-static int limit_say(const struct mount *mount, const char *names, enum deed deed)
+/* For a daemon that does not say whose limit it is. */
+static void limit_guess(const struct mount *mount, const char *names, enum deed deed)
 {
 	static const char *const limits[] = {
 		[DEED_HOLD] = "max_holds=, max_waiters= or max_names",
@@ -127,6 +128,18 @@ static int limit_say(const struct mount *mount, const char *names, enum deed dee
 	    "-o %s=",
 		names, *limit ? limit : limits[deed]);
 	cJSON_Delete(event);
+}
+
+static int limit_say(const struct mount *mount, const char *names, enum deed deed)
+{
+	char *why = mount_why(mount);
+	const char *reason = why ? strstr(why, ": ") : NULL;
+
+	if (reason && strstr(reason, " reached the limit "))
+		say("%s%s", names, reason);
+	else
+		limit_guess(mount, names, deed);
+	free(why);
 	return CODE_ERROR;
 }
 

@@ -71,6 +71,7 @@ static void limit_note(const struct engine *engine, struct refusal *refusal, con
 				of_freeze[] = {LIMIT_FREEZES, LIMITS},
 				of_log[] = {LIMIT_READERS, LIMITS},
 				of_view[] = {LIMIT_VIEWS, LIMITS};
+	const uint32_t leases = refusal->dir == INODE_LEASES && spec->every_ms ? 2 : 1;
 	const enum limit *limits = of_view;
 	uint32_t count = 1;
 
@@ -86,7 +87,7 @@ static void limit_note(const struct engine *engine, struct refusal *refusal, con
 		limits = of_log;
 	for (; *names; names++)
 		count += *names == '+';
-	obstacle_limit(engine, refusal->by.uid, limits, count, &refusal->obstacle);
+	obstacle_limit(engine, refusal->by.uid, limits, count, leases, &refusal->obstacle);
 }
 
 /* Finds the cooldown, the holder or the waiter that was in the way. */

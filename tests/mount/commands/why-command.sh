@@ -142,7 +142,7 @@ for name in 1 2 3 4 5 6; do
 	hold "limit$name" "l$name"
 done
 code 1 guard l7 -- true
-told '^lokt: l7: a limit of the mount is reached, .*; raise it with: loktfs -o max_holds=$'
+told '^lokt: l7: you have reached the limit max_holds=6; .* a higher max_holds$'
 let_go "$limit1" "$limit2" "$limit3" "$limit4" "$limit5" "$limit6"
 
 # ---- without a name: what the mount knows of the caller's last request ----

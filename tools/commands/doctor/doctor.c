@@ -122,6 +122,7 @@ int doctor_main(int argc, char **argv)
 	log_check(&doctor);
 	cluster_check(&doctor);
 	people_check(&doctor);
+	limits_near_check(&doctor);
 	rights_check(&doctor);
 	if (json)
 		json_print(&doctor);

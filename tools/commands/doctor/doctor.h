@@ -51,6 +51,7 @@ void state_check(struct doctor *doctor);                     /* its directory */
 void log_check(struct doctor *doctor);                       /* the log's head, and the clock */
 void cluster_check(struct doctor *doctor);                   /* etcd and the other hosts */
 void people_check(struct doctor *doctor);                    /* holders and freezes */
+void limits_near_check(struct doctor *doctor);               /* limits that are nearly used up */
 void rights_check(struct doctor *doctor);                    /* what the caller may do */
 
 /* What the daemon's process `pid` shows of its limits, options and state directory. */

@@ -1,0 +1,52 @@
+/* The limits of the mount that are nearly used up. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/json.h"
+#include "base/user.h"
+#include "doctor.h"
+
+#define WARN_PERCENT 80
+
+/* Reports the use of one limit. `uid` is -1 for all users together. */
+static void use_report(struct doctor *doctor, const char *limit, int64_t uid, int percent)
+{
+	const cJSON *settings = json_object(json_object(doctor->status, "log"), "settings");
+	const char *value = json_text(settings, limit); /* N/TOTAL */
+	const char *slash = strchr(value, '/');
+	const enum level level = percent >= WARN_PERCENT ? LEVEL_WARN : LEVEL_NOTE;
+	char user[USER_TEXT], todo[FINDING_TEXT];
+
+	if (!slash)
+		return;
+	snprintf(todo, sizeof(todo),
+		"requests fail at the limit; free some, or mount with a higher %s", limit);
+	if (uid >= 0) {
+		user_spell(user, uid);
+		doctor_add(doctor, level, "limits", todo, "user %s has used %d%% of %s=%.*s", user,
+			percent, limit, (int)(slash - value), value);
+	} else if (level == LEVEL_WARN) {
+		doctor_add(doctor, level, "limits", todo,
+			"all users together have used %d%% of %s=%s", percent, limit, slash + 1);
+	}
+}
+
+void limits_near_check(struct doctor *doctor)
+{
+	char *metrics = doctor->status ? doctor_metrics(doctor) : NULL, *rest = metrics;
+	char limit[32];
+	unsigned uid;
+	int percent;
+
+	for (const char *line; (line = strsep(&rest, "\n"));) {
+		if (sscanf(line, "lokt_limit_used_percent{limit=\"%31[a-z_]\"} %d", limit,
+			    &percent) == 2)
+			use_report(doctor, limit, -1, percent);
+		else if (sscanf(line,
+				 "lokt_user_limit_used_percent{limit=\"%31[a-z_]\",uid=\"%u\"} %d",
+				 limit, &uid, &percent) == 3)
+			use_report(doctor, limit, uid, percent);
+	}
+	free(metrics);
+}
