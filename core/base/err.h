@@ -33,6 +33,7 @@ enum err {
 	/* A cluster stores these numbers, so new ones go last. */
 	ERR_SUPERSEDED, /* a later request with `latest` has replaced this one */
 	ERR_OLD_HOST,   /* a host of the cluster does not know the rule for this request */
+	ERR_DECLARED,   /* a declaration does not let this user take the name */
 };
 
 #endif

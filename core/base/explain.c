@@ -1,6 +1,8 @@
 /* See explain.h. */
 #include "explain.h"
 
+#include <string.h>
+
 #include "err.h"
 #include "option.h"
 #include "text.h"
@@ -108,6 +110,9 @@ static bool option_explain(
 			option = &spec_options[i];
 	if (!option)
 		unknown_explain(word, folder, why);
+	else if (!(option->folders & folder) && folder == IN_DECLARED)
+		text_printf(why, "%s cannot be declared; the terms are slots and overdue",
+			option->word);
 	else if (!(option->folders & folder))
 		text_printf(why, "%s is only for %s/; leave it out", option->word,
 			folder == IN_LOCKS ? "leases" : "locks");
@@ -164,20 +169,11 @@ static bool whole_explain(const char *text, size_t len, bool lease, struct text 
 	return conflict != NULL;
 }
 
-bool spec_explain(const char *text, size_t len, bool lease, struct text *why)
+static bool options_explain(struct piece rest, unsigned folder, struct text *why)
 {
-	const unsigned folder = lease ? IN_LEASES : IN_LOCKS;
-	struct piece rest, names = piece_cut((struct piece){text, len}, '@', &rest);
 	const char *start = rest.at;
 	unsigned set = 0;
 
-	if (len > SPEC_MAX) {
-		text_printf(why, "names and options have %zu bytes; at most %d are allowed", len,
-			SPEC_MAX);
-		return true;
-	}
-	if (names_explain(names, why))
-		return true;
 	while (rest.at) {
 		const struct piece option = piece_cut(rest, ',', &rest);
 
@@ -185,5 +181,45 @@ bool spec_explain(const char *text, size_t len, bool lease, struct text *why)
 			    folder, &set, why))
 			return true;
 	}
-	return whole_explain(text, len, lease, why);
+	return false;
+}
+
+bool pattern_explain(const char *text, size_t len, struct text *why)
+{
+	const char *star = memchr(text, '*', len);
+
+	if (pattern_check(text, len) == OK)
+		return false;
+	if (star && star != text + len - 1)
+		text_put(why, "a * stands only at the end; write a prefix such as prod-*");
+	else if (!name_explain(text, star ? len - 1 : len, why))
+		text_printf(why, "a prefix has at most %d bytes", NAME_MAX_LEN - 1);
+	return true;
+}
+
+bool terms_explain(const char *text, size_t len, struct text *why)
+{
+	struct piece rest, pattern = piece_cut((struct piece){text, len}, '@', &rest);
+	struct terms terms;
+
+	if (terms_parse(text, len, &terms) == OK)
+		return false;
+	if (!pattern_explain(pattern.at, pattern.len, why) &&
+		!options_explain(rest, IN_DECLARED, why))
+		text_put(why, "a prefix cannot be watched; declare each name with overdue");
+	return true;
+}
+
+bool spec_explain(const char *text, size_t len, bool lease, struct text *why)
+{
+	struct piece rest, names = piece_cut((struct piece){text, len}, '@', &rest);
+
+	if (len > SPEC_MAX) {
+		text_printf(why, "names and options have %zu bytes; at most %d are allowed", len,
+			SPEC_MAX);
+		return true;
+	}
+	return names_explain(names, why) ||
+		options_explain(rest, lease ? IN_LEASES : IN_LOCKS, why) ||
+		whole_explain(text, len, lease, why);
 }

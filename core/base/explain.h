@@ -14,6 +14,10 @@ bool name_explain(const char *text, size_t len, struct text *why);
 /* The same for spec_parse(), and with `lease` for lease_parse(). */
 bool spec_explain(const char *text, size_t len, bool lease, struct text *why);
 
+/* The same for pattern_check(), and for terms_parse(). */
+bool pattern_explain(const char *text, size_t len, struct text *why);
+bool terms_explain(const char *text, size_t len, struct text *why);
+
 /* Appends bytes of a stranger's for a line that people read: control characters become '?'. */
 void text_plain(struct text *text, const char *data, size_t len);
 

@@ -34,6 +34,9 @@ struct option {
 /* Reads the value of `token=`. Returns OK or ERR_INVALID. */
 int token_parse(struct piece value, struct spec *spec);
 
+/* Reads the options after the '@' for one of the folders below. `rest.at` is NULL if there are none. */
+int spec_options_read(struct piece rest, unsigned folder, struct spec *spec);
+
 /* Reads a spec for one of the folders below. Unlike spec_parse(), it accepts options that conflict. */
 int spec_read(const char *text, size_t len, unsigned folder, const struct spec_defaults *defaults,
 	struct spec *spec);
@@ -43,6 +46,7 @@ int spec_read(const char *text, size_t len, unsigned folder, const struct spec_d
 #define IN_LOCKS 1U
 #define IN_LEASES 2U
 #define IN_BOTH (IN_LOCKS | IN_LEASES)
+#define IN_DECLARED 4U
 
 extern const struct option spec_options[OPTIONS];
 

@@ -222,14 +222,15 @@ const struct option spec_options[OPTIONS] = {
 	{"timeout", "a time such as 30s or 10m, or none", 2, IN_BOTH, timeout_parse},
 	{"try", NULL, 2, IN_BOTH, try_parse},
 	{"shared", NULL, 16, IN_BOTH, shared_parse},
-	{"slots", "a number from 1", 16, IN_BOTH, slots_parse},
+	{"slots", "a number from 1", 16, IN_BOTH | IN_DECLARED, slots_parse},
 	{"take", "a number from 1 to that of slots", 512, IN_BOTH, take_parse},
 	{"owner", "1 to 64 of A-Z a-z 0-9 . _ - :", 4, IN_BOTH, owner_parse},
 	{"frozen", "wait", 8, IN_BOTH, frozen_parse},
 	{"bind", "pid or fd", 32, IN_LOCKS, bind_parse},
 	{"every", "a time such as 30s or 10m", 64, IN_BOTH, every_parse},
 	{"retry", "a time such as 30s or 10m", 2048, IN_BOTH, retry_parse},
-	{"overdue", "a time such as 26h, at most 400 days", 4096, IN_BOTH, overdue_parse},
+	{"overdue", "a time such as 26h, at most 400 days", 4096, IN_BOTH | IN_DECLARED,
+		overdue_parse},
 	{"latest", NULL, 128, IN_BOTH, latest_parse},
 	{"idle", NULL, 2, IN_LOCKS, idle_parse},
 	{"reenter", NULL, 256, IN_LEASES, reenter_parse},
@@ -256,6 +257,16 @@ static int option_parse(struct piece text, unsigned folder, unsigned *set, struc
 		return option->parse(value, spec);
 	}
 	return ERR_INVALID;
+}
+
+int spec_options_read(struct piece rest, unsigned folder, struct spec *spec)
+{
+	unsigned set = 0;
+	int err = OK;
+
+	while (rest.at && err == OK)
+		err = option_parse(piece_cut(rest, ',', &rest), folder, &set, spec);
+	return err;
 }
 
 int piece_compare(const void *a, const void *b)
@@ -297,7 +308,6 @@ int spec_read(const char *text, size_t len, unsigned folder, const struct spec_d
 	struct spec *spec)
 {
 	struct piece rest, names = piece_cut((struct piece){text, len}, '@', &rest);
-	unsigned set = 0;
 	int err;
 
 	if (len > SPEC_MAX)
@@ -305,15 +315,8 @@ int spec_read(const char *text, size_t len, unsigned folder, const struct spec_d
 	*spec = (struct spec){.mode = MODE_EXCLUSIVE, .slots = 1, .take = 1};
 	spec->ttl_ms = defaults->ttl_ms;
 	spec->timeout_ms = defaults->timeout_ms;
-	if ((err = names_parse(names, spec->names)) != OK)
-		return err;
-	while (rest.at) {
-		struct piece option = piece_cut(rest, ',', &rest);
-
-		if ((err = option_parse(option, folder, &set, spec)) != OK)
-			return err;
-	}
-	return OK;
+	err = names_parse(names, spec->names);
+	return err == OK ? spec_options_read(rest, folder, spec) : err;
 }
 
 const char *spec_conflict(const struct spec *spec, bool lease)

@@ -48,6 +48,13 @@ struct spec {
 	enum bind bind;
 };
 
+/* What the name of a file in declared/ says: `<name>[@<term>[,<term>]]`, or the same with `<prefix>*`. */
+struct terms {
+	char pattern[NAME_MAX_LEN + 1]; /* the name, or the prefix with its '*' */
+	uint32_t slots;                 /* 0: any size */
+	uint64_t overdue_ms;            /* 0: no watch */
+};
+
 /* Returns how many slots a `take` stands for. Specs and records may have 0 in place of 1. */
 static inline uint32_t take_count(uint32_t take)
 {
@@ -57,6 +64,16 @@ static inline uint32_t take_count(uint32_t take)
 /* Whether `text[0..len)` is a name: [A-Za-z0-9._-]{1,128}, not beginning with '.' or '-'.
  * OK, ERR_INVALID, or ERR_TOO_LONG. */
 int name_check(const char *text, size_t len);
+
+/* Does the same for a pattern: a name, `PREFIX*` for all names that begin so, or `*`. */
+int pattern_check(const char *text, size_t len);
+
+/* Return whether a pattern ends with '*', and whether it stands for a name. `name` may be a longer pattern too. */
+bool pattern_is_prefix(const char *pattern);
+bool pattern_matches(const char *pattern, const char *name);
+
+/* Reads the name of a declaration. Returns as spec_parse() does. */
+int terms_parse(const char *text, size_t len, struct terms *terms);
 
 /* Reads the spec `text[0..len)`. OK, ERR_INVALID or ERR_TOO_LONG; `*spec` counts only after OK. */
 int spec_parse(

@@ -122,13 +122,16 @@ void files_write(const struct engine *engine, struct text *text)
 	text_put(text, "[");
 	tree_write(&engine->run, text);
 	tree_write(&engine->files, text);
-	for (const struct node *node = &engine->files; (node = node_after(engine, node->number));)
+	tree_write(&engine->declared, text);
+	for (const struct node *node = &engine->declared;
+		(node = node_after(engine, node->number));)
 		if (node_is_nameless(node))
 			node_write(node, NULL, text);
 	text_put(text, "]");
 	text_key(text, "links");
 	text_put(text, "[");
-	for (const struct node *node = &engine->files; (node = node_after(engine, node->number));)
+	for (const struct node *node = &engine->declared;
+		(node = node_after(engine, node->number));)
 		names_write(node, text);
 	text_put(text, "]");
 }

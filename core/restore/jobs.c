@@ -17,6 +17,7 @@ static void job_write(const struct job *job, struct text *text)
 	record_set_outcome(&part, job->last.outcome);
 	part.overdue_ms = job->overdue_ms;
 	part.since_ms = job->changed_ms;
+	part.next_token = job->first_token;
 	part.past = job->past;
 	record_write_part(&part, text);
 }
@@ -62,6 +63,7 @@ int job_restore(struct engine *engine, const struct record *part)
 	if (part->overdue_ms)
 		job_watch(engine, job, part->overdue_ms);
 	job->changed_ms = part->since_ms;
+	job->first_token = part->next_token;
 	job->past = part->past;
 	job->last.ended_ms = part->wall_ms;
 	job->last.token = part->token;

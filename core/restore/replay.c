@@ -141,6 +141,12 @@ bool record_can_be_undone(enum record_kind kind)
 		kind == RECORD_CONVERT || kind == RECORD_WRITE || record_is_change(kind);
 }
 
+static bool record_is_declaration(const struct record *record)
+{
+	return record_is_change(record->kind) && record->change.at.path &&
+		strncmp(record->change.at.path, "declared/", strlen("declared/")) == 0;
+}
+
 bool record_outlives_machine(const struct record *record)
 {
 	switch (record->kind) {
@@ -156,7 +162,7 @@ bool record_outlives_machine(const struct record *record)
 	case RECORD_RENEW:
 	case RECORD_RELEASE:
 	case RECORD_FORCE_BREAK: return record->hold == HOLD_LEASE;
-	default: return false;
+	default: return record_is_declaration(record);
 	}
 }
 

@@ -5,6 +5,8 @@
 
 #include "core/state/node.h"
 #include "core/state/state.h"
+#include "declare.h"
+#include "jobs.h"
 
 /* What a change refers to in the current state. NULL: it does not exist. */
 struct sight {
@@ -76,7 +78,7 @@ static enum err link_check(const struct sight *sight, const struct change *chang
 		return ERR_PERMISSION;
 	const struct dentry *name = container_of(sight->node->names.next, struct dentry, same);
 
-	return node_is_in_run(name->folder) == node_is_in_run(sight->folder) ? OK : ERR_CROSSING;
+	return node_root(name->folder) == node_root(sight->folder) ? OK : ERR_CROSSING;
 }
 
 /* Checks whether unlink(2) may remove a file, or rmdir(2) a folder. */
@@ -104,7 +106,7 @@ static enum err rename_check(const struct sight *sight, const struct change *cha
 		return ERR_ABSENT;
 	if (!name_ok(change->to.name) || lies_in(sight->to, sight->at->node))
 		return ERR_INVALID;
-	if (node_is_in_run(sight->folder) != node_is_in_run(sight->to))
+	if (node_root(sight->folder) != node_root(sight->to))
 		return ERR_CROSSING;
 	if (change->exchange)
 		return exchange_check(sight);
@@ -172,6 +174,10 @@ static enum err change_allow(
 	const struct change *change = event->change;
 	enum err err = OK;
 
+	if (change->at.folder == NODE_DECLARED)
+		return declare_check(engine, event, sight->at, sight->over);
+	if (sight->node && node_is_declared(sight->node))
+		return OK;
 	if ((event->record == RECORD_REMOVE || event->record == RECORD_RENAME) &&
 		(!entry_is_open_to(sight->at, &event->who) ||
 			!entry_is_open_to(sight->over, &event->who)))
@@ -234,6 +240,8 @@ static void change_log(struct engine *engine, const struct sight *sight, const s
 		change->at.path = change_path(fx, sight->node);
 	if (sight->to)
 		change->to.path = path_note(fx, sight->to, change->to.name);
+	if (change->at.folder == NODE_DECLARED)
+		record->next_token = engine->next_token;
 	record->id = change->node;
 }
 
@@ -241,6 +249,8 @@ static void change_log(struct engine *engine, const struct sight *sight, const s
 static bool change_reserve(
 	struct engine *engine, enum record_kind kind, const struct change *change, uint32_t uid)
 {
+	if (change->at.folder == NODE_DECLARED && !job_reserve(engine))
+		return false;
 	switch (kind) {
 	case RECORD_CREATE: return node_reserve(engine, change->at.name) && user_get(engine, uid);
 	case RECORD_LINK: return node_reserve(engine, change->at.name);
@@ -274,6 +284,8 @@ enum err change_may_write(const struct engine *engine, uint64_t number, uint64_t
 
 	if (!node || node->type == NODE_FOLDER)
 		return ERR_LOST;
+	if (node_is_declared(node))
+		return size > DECLARED_SIZE_MAX ? ERR_TOO_BIG : OK;
 	if (size > node->size && (size > engine->settings.max_file || size > NODE_SIZE_MAX))
 		return ERR_TOO_BIG;
 	return kib > node->charged ? room_check(engine, node->uid, LIMIT_SPACE, kib - node->charged)
@@ -431,5 +443,7 @@ int change_replay(struct engine *engine, const struct record *record)
 	case RECORD_FORGET: node_destroy(engine, sight.node); break;
 	default: node_clear(engine, &engine->run); break;
 	}
+	if (record->next_token) /* a file of a checkpoint has none, since its watch comes as a job */
+		watches_declare(engine, record);
 	return OK;
 }

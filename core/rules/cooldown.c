@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/base/duration.h"
+#include "core/state/declared.h"
 #include "core/state/denial.h"
 #include "core/state/state.h"
 #include "queue.h"
@@ -285,7 +286,8 @@ void cooldown_break(struct engine *engine, const struct event *event, struct eff
 
 	if (!cooldown) {
 		effects_answer(fx, event->request, event->id, ERR_LOST);
-	} else if (!event->who.privileged && cooldown->user->uid != event->who.uid) {
+	} else if (cooldown->user->uid != event->who.uid &&
+		!actor_governs(engine, &event->who, event->name)) {
 		deny(engine, event->name, &event->who, REASON_PERMISSION, NULL, fx);
 		effects_answer(fx, event->request, event->id, ERR_PERMISSION);
 	} else if (event->unlogged) { /* after a crash the log would bring it back */

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "core/state/declared.h"
 #include "core/state/denial.h"
 #include "core/base/duration.h"
 #include "core/base/path.h"
@@ -189,6 +190,19 @@ static bool holds(const struct engine *engine, const char *name, const struct ac
 	return false;
 }
 
+/* Returns true if a user may set a freeze on a name, or change the one that is `present`. */
+static bool may_freeze(const struct engine *engine, const char *name, const struct freeze *present,
+	const struct actor *who)
+{
+	struct declaration found;
+
+	if (actor_governs(engine, who, name))
+		return true;
+	if (!declaration_of(engine, name, &found))
+		return holds(engine, name, who);
+	return right_to_freeze(&found, who) == RIGHT_YES && (!present || present->uid == who->uid);
+}
+
 /* Denies a request about freezes. */
 static void refuse(struct engine *engine, const struct event *event, struct effects *fx)
 {
@@ -212,7 +226,7 @@ static bool may_freeze_more(const struct engine *engine, uint32_t uid)
 
 void freeze_set(struct engine *engine, const struct event *event, struct effects *fx)
 {
-	if (!event->who.privileged && !holds(engine, event->name, &event->who)) {
+	if (!may_freeze(engine, event->name, freeze_find(engine, event->name), &event->who)) {
 		refuse(engine, event, fx);
 		return;
 	}
@@ -257,8 +271,8 @@ void freeze_lift(struct engine *engine, const struct event *event, struct effect
 		effects_answer(fx, event->request, event->id, freeze ? ERR_LOG : ERR_ABSENT);
 		return;
 	}
-	if (!event->who.privileged && freeze->uid != event->who.uid &&
-		!holds(engine, event->name, &event->who)) {
+	if (freeze->uid != event->who.uid &&
+		!may_freeze(engine, event->name, freeze, &event->who)) {
 		refuse(engine, event, fx);
 		return;
 	}

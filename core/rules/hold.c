@@ -2,6 +2,7 @@
 #include "hold.h"
 
 #include "cooldown.h"
+#include "core/state/declared.h"
 #include "core/state/denial.h"
 #include "core/state/index.h"
 #include "lease.h"
@@ -243,7 +244,8 @@ void hold_break(struct engine *engine, const struct event *event, struct effects
 			any_held(engine, event->name) ? ERR_HELD : ERR_ABSENT);
 	} else if (!claim) {
 		effects_answer(fx, event->request, event->id, ERR_LOST);
-	} else if (!event->who.privileged && claim->user->uid != event->who.uid) {
+	} else if (claim->user->uid != event->who.uid &&
+		!actor_governs(engine, &event->who, event->name)) {
 		deny(engine, event->name, &event->who, REASON_PERMISSION, NULL, fx);
 		effects_answer(fx, event->request, event->id, ERR_PERMISSION);
 	} else if (claim->kind == HOLD_LEASE && event->unlogged) {

@@ -4,6 +4,7 @@
 #include "cooldown.h"
 #include "hold.h"
 #include "range_change.h"
+#include "core/state/denial.h"
 #include "core/state/state.h"
 #include "wait.h"
 
@@ -32,6 +33,17 @@ static void grant_withdraw(
 		fx);
 }
 
+/* Logs that the host has refused a grant, because its user lacks the right. */
+static void grant_deny(struct engine *engine, const struct claim *claim, struct effects *fx)
+{
+	const struct actor who = {
+		.process = claim->process, .uid = claim->user->uid, .owner = claim->owner};
+	char names[SPEC_MAX + 1];
+
+	claim_names(claim, names);
+	deny(engine, names, &who, REASON_DECLARED, NULL, fx);
+}
+
 /* The claim may have been granted meanwhile. The hold then ends, unless another request has been answered with the same
  * lease or lock on a file. A conversion has left no claim: see range_change.h. */
 void claim_withdraw(struct engine *engine, const struct event *event, struct effects *fx)
@@ -42,6 +54,8 @@ void claim_withdraw(struct engine *engine, const struct event *event, struct eff
 		gain_withdraw(engine, event->id);
 	if (!claim)
 		return;
+	if (claim->state != CLAIM_WAITING && event->reason == REASON_DECLARED)
+		grant_deny(engine, claim, fx);
 	if (claim->state == CLAIM_WAITING && event->reason == REASON_NONE)
 		interrupt(engine, event, fx);
 	else if (claim->state == CLAIM_WAITING)

@@ -6,6 +6,7 @@
 
 #include "core/base/path.h"
 #include "core/base/run_label.h"
+#include "core/state/declared.h"
 #include "core/state/state.h"
 
 /* The memory for the records that one line may begin, one for each of its names. */
@@ -64,6 +65,12 @@ static void past_add(struct job_past *past, char run, int64_t ended_ms)
 	}
 }
 
+/* Returns the record of the watch that is declared for a name, or NULL. */
+static struct job *declared_job(const struct engine *engine, const char *name)
+{
+	return engine->declared.entries.root ? job_find(engine, name, JOB_DECLARED) : NULL;
+}
+
 static void run_add(struct engine *engine, struct job *job, const struct news *news)
 {
 	const struct record *end = news->record;
@@ -82,13 +89,56 @@ static void run_add(struct engine *engine, struct job *job, const struct news *n
 	job_touch(engine, job);
 }
 
-static void watch_set(struct engine *engine, struct job *job, const struct record *record)
+static void watch_set(struct engine *engine, struct job *job, uint64_t overdue_ms, int64_t now_ms)
 {
-	if (job->overdue_ms == record->overdue_ms)
+	if (job->overdue_ms == overdue_ms)
 		return;
-	job_watch(engine, job, record->overdue_ms);
+	job_watch(engine, job, overdue_ms);
 	if (!job->changed_ms)
-		job->changed_ms = record->wall_ms;
+		job->changed_ms = now_ms;
+}
+
+/* Ends the watches that users have set on a name. Their runs stay. */
+static void watches_end(struct engine *engine, const char *name)
+{
+	for (struct job *job = job_after(engine, name, NULL), *next; job; job = next) {
+		next = job_after(engine, name, job);
+		job->changed_ms = job->past.refused_ms = 0;
+		job->past.refusal = REASON_NONE;
+		if (!*job->past.runs)
+			job_destroy(engine, job);
+		else if (job->overdue_ms)
+			job_watch(engine, job, 0);
+	}
+}
+
+/* Makes the declared watch of the name in a file's name agree with declared/. */
+static void watch_declare(struct engine *engine, const char *file, const struct record *record)
+{
+	struct declaration now;
+	struct terms named;
+
+	if (terms_parse(file, strlen(file), &named) != OK)
+		return;
+	struct job *job = job_find(engine, named.pattern, JOB_DECLARED);
+
+	if (!declaration_named(engine, named.pattern, &now) || !now.terms.overdue_ms) {
+		if (job)
+			job_destroy(engine, job);
+		return;
+	}
+	if (!job && job_reserve(engine)) {
+		watches_end(engine, named.pattern);
+		job = job_declare(engine, named.pattern, record->next_token);
+	}
+	if (job)
+		watch_set(engine, job, now.terms.overdue_ms, record->wall_ms);
+}
+
+void watches_declare(struct engine *engine, const struct record *record)
+{
+	watch_declare(engine, record->change.to.name, record);
+	watch_declare(engine, record->change.at.name, record);
 }
 
 /* Removes the stale records of a line's names. Returns true if a name has no record then. */
@@ -159,13 +209,18 @@ static int news_apply(struct engine *engine, const struct news *news)
 		err = spares_fill(engine, &spares, record);
 	for (size_t i = 0; err == OK && names_next(&names, name); i++) {
 		struct job *job = job_find(engine, name, record->uid);
+		struct job *declared = declared_job(engine, name);
 
+		if (declared && !news->run)
+			continue;
+		if (declared && record->token >= declared->first_token)
+			run_add(engine, declared, news);
 		if (!job && spares.user)
 			job = spare_enter(engine, &spares, i, record->wall_ms);
 		if (job && news->run)
 			run_add(engine, job, news);
 		else if (job && (job->overdue_ms || job_has_room(engine, record->uid)))
-			watch_set(engine, job, record);
+			watch_set(engine, job, record->overdue_ms, record->wall_ms);
 	}
 	spares_finish(engine, &spares);
 	return err;
@@ -188,7 +243,7 @@ static bool watch_ok(const struct record *record)
 		record->overdue_ms <= OVERDUE_MAX_MS;
 }
 
-/* Only an unlock, a renewal or a freeze is refused for lack of permission. */
+/* Only an unlock, a renewal or a freeze is refused for lack of permission. A stranger's try is no news for a declared watch. */
 static void refusal_note(struct engine *engine, const struct record *denial)
 {
 	const char *names = denial->names;
@@ -197,8 +252,11 @@ static void refusal_note(struct engine *engine, const struct record *denial)
 	if (denial->cooldown || denial->reason == REASON_PERMISSION)
 		return;
 	while (names_next(&names, name)) {
-		struct job *job = job_find(engine, name, denial->uid);
+		struct job *job =
+			denial->reason == REASON_DECLARED ? NULL : declared_job(engine, name);
 
+		if (!job)
+			job = job_find(engine, name, denial->uid);
 		if (!job || !job->overdue_ms)
 			continue;
 		job->past.refused_ms = denial->wall_ms;
@@ -266,6 +324,8 @@ static bool watch_differs(const struct engine *engine, const struct spec *spec, 
 	while (names_next(&names, name)) {
 		const struct job *job = job_find(engine, name, uid);
 
+		if (declared_job(engine, name))
+			continue;
 		if (job && job->overdue_ms ? job->overdue_ms != spec->overdue_ms
 					   : job_has_room(engine, uid))
 			return true;
@@ -289,7 +349,7 @@ enum err watch_import(struct engine *engine, const struct record *record, struct
 	if (!settings_have_jobs(&engine->settings) || !watch_ok(record) ||
 		names_are_group(record->names))
 		return ERR_INVALID;
-	if (job && job->overdue_ms)
+	if ((job && job->overdue_ms) || declared_job(engine, record->names))
 		return OK;
 	if (!job_has_room(engine, record->uid))
 		return ERR_LIMIT;
@@ -299,14 +359,17 @@ enum err watch_import(struct engine *engine, const struct record *record, struct
 
 void job_forget(struct engine *engine, const struct event *event, struct effects *fx)
 {
+	const bool admin = actor_governs(engine, &event->who, event->name);
+
 	if (!job_after(engine, event->name, NULL)) {
 		effects_answer(fx, event->request, event->id, ERR_ABSENT);
-	} else if (!event->who.privileged && !job_find(engine, event->name, event->who.uid)) {
+	} else if (declared_job(engine, event->name) ||
+		(!admin && !job_find(engine, event->name, event->who.uid))) {
 		effects_answer(fx, event->request, event->id, ERR_PERMISSION);
 	} else if (event->unlogged) { /* after a crash the log would bring it back */
 		effects_answer(fx, event->request, event->id, ERR_LOG);
 	} else {
-		line_add(event, RECORD_JOB_FORGET, event->name, fx)->all = event->who.privileged;
+		line_add(event, RECORD_JOB_FORGET, event->name, fx)->all = admin;
 		effects_answer_logged(fx, event->request, event->id, OK);
 	}
 }

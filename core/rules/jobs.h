@@ -6,7 +6,8 @@
  *   the end of a hold  is a run, unless its grant was given back. It begins a record if it has an outcome or the hold is lost
  *   watch              begins a record, or changes its watch
  *   deny               is the last refusal of a watched job, unless a cooldown caused it
- *   job-forget         removes the record of its user, or with `all` those of all users */
+ *   job-forget         removes the record of its user, or with `all` those of all users
+ *   a name in declared/ begins, changes or ends the record of a declared watch, which replaces the users' watches */
 #ifndef CORE_RULES_JOBS_H
 #define CORE_RULES_JOBS_H
 
@@ -18,6 +19,9 @@ struct engine;
  * Returns OK. Otherwise nothing has changed, and it returns ERR_NO_MEMORY or ERR_CORRUPT. */
 int jobs_note(
 	struct engine *engine, const struct record *record, enum hold_kind hold, const char *host);
+
+/* Follows a change in declared/ that was just applied. Call job_reserve() before that change. */
+void watches_declare(struct engine *engine, const struct record *record);
 
 /* Logs the watch that a request asks for, if that changes anything. The line is owed if the log cannot take it. */
 void watch_ask(struct engine *engine, const struct event *event, struct effects *fx);

@@ -1,6 +1,7 @@
 /* See lease.h. Taking one is acquire() in queue.c. */
 #include "lease.h"
 
+#include "core/state/declared.h"
 #include "core/state/denial.h"
 #include "core/state/index.h"
 #include "hold.h"
@@ -96,9 +97,9 @@ static struct claim *lease_to_break(const struct engine *engine, const struct ev
 {
 	const char *label = *event->spec->owner ? event->spec->owner : NULL;
 	struct claim *claim = NULL, *found = NULL;
+	const bool admin = actor_governs(engine, &event->who, event->spec->names);
 
-	while (event->who.privileged &&
-		(claim = lease_after_labelled(engine, event->spec->names, label, claim))) {
+	while (admin && (claim = lease_after_labelled(engine, event->spec->names, label, claim))) {
 		if (found || claim->user->uid == event->who.uid)
 			return NULL;
 		found = claim;

@@ -4,7 +4,9 @@
 #include <string.h>
 
 #include "cooldown.h"
+#include "core/base/path.h"
 #include "core/state/denial.h"
+#include "declare.h"
 #include "file_lock.h"
 #include "freeze.h"
 #include "hold.h"
@@ -411,13 +413,38 @@ static void claim_arrive(struct engine *engine, struct claim *claim, struct effe
 		wait_or_deny(engine, claim, fx);
 }
 
+/* Refuses a request that has no claim, for REASON_DECLARED or REASON_SLOTS. */
+static void request_deny(
+	struct engine *engine, const struct event *event, enum reason reason, struct effects *fx)
+{
+	const enum err err = reason == REASON_DECLARED ? ERR_DECLARED : ERR_INVALID;
+
+	if (deny(engine, event->spec->names, &event->who, reason, NULL, fx))
+		effects_answer_logged(fx, event->request, event->id, err);
+	else
+		effects_answer(fx, event->request, event->id, err);
+}
+
+/* Returns true for the request with which `lokt` learns that a name is a declared pool. It asks again, so this is no refusal. */
+static bool asks_for_size(const struct spec *spec)
+{
+	return spec->slots == 1 && spec->mode == MODE_EXCLUSIVE && !names_are_group(spec->names);
+}
+
 void acquire(struct engine *engine, const struct event *event, struct effects *fx)
 {
+	const enum reason refusal = declared_refusal(engine, event);
 	struct claim *claim = claim_paused_as(engine, event);
 	enum err err = event->unlogged ? ERR_LOG : OK;
 
-	if (err == OK)
+	if (err == OK && refusal != REASON_DECLARED)
 		watch_ask(engine, event, fx);
+	if (refusal == REASON_SLOTS && asks_for_size(event->spec))
+		effects_answer(fx, event->request, event->id, ERR_INVALID);
+	else if (refusal != REASON_NONE)
+		request_deny(engine, event, refusal, fx);
+	if (refusal != REASON_NONE)
+		return;
 	if (range_is_part(range_of(&event->locker, MODE_SHARED)) && engine->settings.rules == 1)
 		err = ERR_OLD_HOST;
 	if (err == OK && claim)
@@ -426,10 +453,12 @@ void acquire(struct engine *engine, const struct event *event, struct effects *f
 		err = claim_from(engine, event, &claim);
 	if (err == ERR_INVALID && event->kind == EVENT_LEASE_TAKE && lease_is_plain(event->spec))
 		err = lease_refuse(engine, event, fx);
-	if (err != OK) {
+	if (err == ERR_INVALID && settings_have_jobs(&engine->settings))
+		request_deny(engine, event, REASON_SLOTS, fx);
+	else if (err != OK)
 		effects_answer(fx, event->request, event->id, err);
+	if (err != OK)
 		return;
-	}
 	claim->request = event->request;
 	claim_index(engine, claim, event->id);
 	if (hold_is_on_file(claim->kind))
@@ -452,7 +481,9 @@ void requeue(struct engine *engine, const struct event *event, struct effects *f
 	claim->wait_until_ns = deadline_after(event->since_ns, event->spec->timeout_ms);
 	claim->request = event->request;
 	claim_index(engine, claim, event->id);
-	if (waits) /* the previous server may have crashed before it logged the watch */
+	if (waits &&
+		!event->who
+			 .barred) /* the previous server may have crashed before it logged the watch */
 		watch_ask(engine, event, fx);
 	if (waits && lease_reenter(engine, claim, fx))
 		return;

@@ -51,12 +51,20 @@ static inline uint64_t claim_number(uint64_t id)
 	return id & (claim_id(1, 0) - 1);
 }
 
+/* Whether a user is in one group, as its host has found. See state/declared.h. */
+struct group_note {
+	uint32_t gid;
+	bool known, member;
+};
+
 /* Who asks. */
 struct actor {
 	struct process_id process;
 	int32_t tid; /* 0: not known */
 	uint32_t uid;
-	bool privileged;   /* the mount's owner, an admin, or root */
+	bool privileged; /* the mount's owner, an admin, or root */
+	bool barred;     /* its host has found that a declaration keeps it out */
+	struct group_note group;
 	const char *owner; /* the label: the user's name where nothing was chosen */
 };
 

@@ -38,6 +38,7 @@ void jobs_finish(struct engine *engine)
 
 	while ((job = job_after(engine, NULL, NULL)))
 		job_destroy(engine, job);
+	free(engine->jobs.spare);
 }
 
 struct job *job_find(const struct engine *engine, const char *name, uint32_t uid)
@@ -93,16 +94,36 @@ void jobs_evict(struct engine *engine, const struct job *newest, int64_t now_ms)
 		job_destroy(engine, oldest_of_all(engine));
 }
 
-struct job *job_alloc(struct engine *engine, const char *name)
+static struct job *job_init(struct job *job, const char *name)
 {
-	struct job *job = engine_alloc(engine, sizeof(*job) + strlen(name) + 1);
-
-	if (!job)
-		return NULL;
 	*job = (struct job){0};
 	strcpy(job->name, name);
 	list_init(&job->of_all);
 	list_init(&job->of_user);
+	return job;
+}
+
+struct job *job_alloc(struct engine *engine, const char *name)
+{
+	struct job *job = engine_alloc(engine, sizeof(*job) + strlen(name) + 1);
+
+	return job ? job_init(job, name) : NULL;
+}
+
+bool job_reserve(struct engine *engine)
+{
+	if (!engine->jobs.spare)
+		engine->jobs.spare = engine_alloc(engine, sizeof(struct job) + NAME_MAX_LEN + 1);
+	return engine->jobs.spare && user_get(engine, JOB_DECLARED);
+}
+
+struct job *job_declare(struct engine *engine, const char *name, uint64_t first_token)
+{
+	struct job *job = job_init(engine->jobs.spare, name);
+
+	engine->jobs.spare = NULL;
+	job->first_token = first_token;
+	job_enter(engine, job, user_get(engine, JOB_DECLARED));
 	return job;
 }
 
@@ -132,21 +153,18 @@ void job_touch(struct engine *engine, struct job *job)
 
 void job_watch(struct engine *engine, struct job *job, uint64_t overdue_ms)
 {
-	assert(overdue_ms > 0);
-	if (!job->overdue_ms) {
-		job_unlist(job);
-		job->user->watches++;
-		engine->jobs.watches++;
-	}
+	const uint32_t more = (uint32_t)((overdue_ms > 0) - (job->overdue_ms > 0));
+
+	job->user->watches += more;
+	engine->jobs.watches += more;
 	job->overdue_ms = overdue_ms;
+	job_unlist(job);
+	job_touch(engine, job);
 }
 
 void job_destroy(struct engine *engine, struct job *job)
 {
-	if (job->overdue_ms) {
-		job->user->watches--;
-		engine->jobs.watches--;
-	}
+	job_watch(engine, job, 0);
 	job_unlist(job);
 	tree_remove(&engine->jobs.by_key, &job->by_key);
 	user_add(engine, job->user, LIMIT_JOBS, -1);

@@ -12,6 +12,9 @@ struct user;
 /* How long a record without a watch stays after its last run. */
 #define JOB_KEEP_MS (30LL * 24 * 3600 * 1000)
 
+/* The user in the key of a declared watch. That record has the runs of all users. */
+#define JOB_DECLARED UINT32_MAX
+
 /* The letters of job_past::runs. */
 #define RUN_SUCCEEDED 's'
 #define RUN_FAILED 'f'
@@ -22,8 +25,9 @@ struct job {
 	struct tree_node by_key;
 	struct list of_all, of_user; /* jobs::unwatched and user::unwatched; alone with a watch */
 	struct user *user;
-	uint64_t overdue_ms; /* the watch: the longest time without a success; 0: none */
-	int64_t changed_ms;  /* the first change of the watch since the last success */
+	uint64_t overdue_ms;  /* the watch: the longest time without a success; 0: none */
+	int64_t changed_ms;   /* the first change of the watch since the last success */
+	uint64_t first_token; /* of a declared watch: earlier grants do not count; else 0 */
 	struct job_past past;
 	struct {
 		int64_t ended_ms;
@@ -39,6 +43,7 @@ struct jobs {
 	struct tree by_key;    /* of struct job, by name and then by user */
 	struct list unwatched; /* of struct job, in the order of their last runs */
 	uint32_t watches;
+	struct job *spare; /* owned, from job_reserve(); or NULL */
 	/* The settings as of the last line that was applied. Those of the engine may be ahead. */
 	bool kept; /* the rules have jobs */
 	uint32_t user_max, total_max;
@@ -66,13 +71,19 @@ void jobs_evict(struct engine *engine, const struct job *newest, int64_t now_ms)
 /* Returns an empty record that is not in the table, to be entered or passed to free(3). Returns NULL without memory. */
 struct job *job_alloc(struct engine *engine, const char *name);
 
+/* Allocates all that one declared watch needs, so that job_declare() cannot fail. Returns false without memory. */
+bool job_reserve(struct engine *engine);
+
+/* Enters the record of a declared watch, which must get its job_watch() next. */
+struct job *job_declare(struct engine *engine, const char *name, uint64_t first_token);
+
 /* Enters such a record as the newest. The job must have none. */
 void job_enter(struct engine *engine, struct job *job, struct user *user);
 
 /* Makes a record the newest, after a run. */
 void job_touch(struct engine *engine, struct job *job);
 
-/* Sets job::overdue_ms, which must not be 0. */
+/* Sets job::overdue_ms. With 0 it ends the watch. */
 void job_watch(struct engine *engine, struct job *job, uint64_t overdue_ms);
 
 /* Removes and frees a record. */

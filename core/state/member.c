@@ -181,6 +181,9 @@ const struct member record_members[] = {
 		.kinds = BIT(RECORD_CHECKPOINT), .optional = true},
 	{KEY("next_token"), .type = TYPE_U64, .offset = AT(next_token),
 		.kinds = BIT(RECORD_CHECKPOINT) | BIT(RECORD_TOKEN_JUMP)},
+	{KEY("next_token"), .type = TYPE_U64, .offset = AT(next_token),
+		.kinds = BIT(RECORD_CREATE) | BIT(RECORD_REMOVE) | BIT(RECORD_RENAME) | JOB,
+		.optional = true},
 	{KEY("token_limit"), .type = TYPE_U64, .offset = AT(token_limit),
 		.kinds = BIT(RECORD_CHECKPOINT)},
 	{KEY("settings"), .type = TYPE_SETTINGS, .offset = AT(settings),
@@ -234,7 +237,7 @@ const struct member record_members[] = {
 #define MEMBERS (sizeof(record_members) / sizeof(record_members[0]))
 
 const size_t member_count = MEMBERS, line_member_count = MEMBERS - 20,
-	     lock_member_count = MEMBERS - 20 - 23;
+	     lock_member_count = MEMBERS - 20 - 24;
 
 const char *hold_word(enum hold_kind kind)
 {

@@ -56,13 +56,26 @@ struct node *node_after(const struct engine *engine, uint64_t number)
 	return node ? container_of(node, struct node, by_number) : NULL;
 }
 
-bool node_is_in_run(const struct node *folder)
+const char *node_root_name(uint64_t number)
+{
+	static const char *const names[NODE_ROOTS + 1] = {
+		[NODE_RUN] = "run", [NODE_FILES] = "files", [NODE_DECLARED] = "declared"};
+
+	return names[number];
+}
+
+uint64_t node_root(const struct node *folder)
 {
 	const struct node *parent;
 
 	while ((parent = node_parent(folder)))
 		folder = parent;
-	return folder->number == NODE_RUN;
+	return folder->number;
+}
+
+bool node_is_in_run(const struct node *folder)
+{
+	return node_root(folder) == NODE_RUN;
 }
 
 uint32_t node_links(const struct node *node)
@@ -99,7 +112,7 @@ size_t node_path(const struct node *folder, const char *name, char path[PATH_ROO
 			at = part_write(path, at,
 				container_of(folder->names.next, struct dentry, same)->name);
 		else if (folder->number < NODE_FIRST)
-			at = part_write(path, at, folder->number == NODE_RUN ? "run" : "files");
+			at = part_write(path, at, node_root_name(folder->number));
 	}
 	if (at == path)
 		memcpy(path, "...", 3); /* the beginning is missing */
@@ -186,7 +199,9 @@ void nodes_init(struct engine *engine)
 	tree_init(&engine->nodes, node_compare);
 	node_init(engine, &engine->run, NODE_RUN, NODE_FOLDER);
 	node_init(engine, &engine->files, NODE_FILES, NODE_FOLDER);
+	node_init(engine, &engine->declared, NODE_DECLARED, NODE_FOLDER);
 	engine->run.mode = engine->files.mode = 0777;
+	engine->declared.mode = 0755;
 	engine->next_node = NODE_FIRST;
 }
 
@@ -194,11 +209,12 @@ void nodes_finish(struct engine *engine)
 {
 	struct node *node;
 
-	for (node = &engine->files; (node = node_after(engine, node->number));)
+	for (node = &engine->declared; (node = node_after(engine, node->number));)
 		node->kept.keep = NULL; /* the file is not removed: another engine may have it */
 	node_clear(engine, &engine->run);
 	node_clear(engine, &engine->files);
-	while ((node = node_after(engine, NODE_FILES)))
+	node_clear(engine, &engine->declared);
+	while ((node = node_after(engine, NODE_ROOTS)))
 		node_destroy(engine, node);
 	free(engine->spare_node);
 	free(engine->spare_entry);

@@ -1,4 +1,4 @@
-/* The tree of files and folders in run/ and files/. rules/change.h has the operations on this tree. The host, which is
+/* The tree of files and folders in run/, files/ and declared/. rules/change.h has the operations on this tree. The host, which is
  * the program that runs the engine, stores the files' contents.
  *
  * A node is an inode, and an entry is a directory entry. "File" below includes folders and symbolic links. */
@@ -18,9 +18,11 @@ struct engine;
 struct record;
 struct user;
 
-/* The node numbers of run/ and files/, and the lowest number of any other file. Numbers are never reused. */
+/* The node numbers of run/, files/ and declared/, and the lowest number of any other file. Numbers are never reused. */
 #define NODE_RUN 1
 #define NODE_FILES 2
+#define NODE_DECLARED 3
+#define NODE_ROOTS 3
 #define NODE_FIRST 16
 /* The highest node number accepted in a log. The daemon's inode numbers have room for twice as many nodes. */
 #define NODE_LAST (1ULL << 43)
@@ -116,6 +118,12 @@ uint64_t node_next(const struct engine *engine);
 /* Returns the file with the lowest number above `number`, or NULL. */
 struct node *node_after(const struct engine *engine, uint64_t number);
 
+/* Returns the name of one of the three roots. */
+const char *node_root_name(uint64_t number);
+
+/* Returns the number of the root that a folder lies in. */
+uint64_t node_root(const struct node *folder);
+
 /* Returns true if the folder is run/ or lies below run/. A reboot removes the files there. */
 bool node_is_in_run(const struct node *folder);
 
@@ -137,7 +145,7 @@ static inline uint32_t node_tame_mode(const struct node *node)
 /* Returns the link count for stat(2). */
 uint32_t node_links(const struct node *node);
 
-/* Returns the parent of a folder. Returns NULL for run/, files/ and a removed folder. */
+/* Returns the folder that has a file's first name. Returns NULL for a root and for a removed file. */
 struct node *node_parent(const struct node *folder);
 
 /* Writes the path of `name` in `folder`, such as "run/a/b.lock", and returns the path's length. If the path is too
@@ -155,7 +163,7 @@ void node_lock_name(const struct node *node, char name[NAME_MAX_LEN + 1]);
 /* Returns the file whose path is the lock name `name`, or NULL. Does not follow symbolic links. */
 const struct node *node_at(const struct engine *engine, const char *name);
 
-/* nodes_init() creates run/ and files/ in a new engine. nodes_finish() frees all files when the engine is destroyed. */
+/* nodes_init() creates the roots in a new engine. nodes_finish() frees all files when the engine is destroyed. */
 void nodes_init(struct engine *engine);
 void nodes_finish(struct engine *engine);
 

@@ -62,6 +62,8 @@ const char *const reason_words[REASONS] = {
 	[REASON_UNKNOWN] = "unknown",
 	[REASON_GONE] = "gone",
 	[REASON_SUPERSEDED] = "superseded",
+	[REASON_DECLARED] = "declared",
+	[REASON_SLOTS] = "slots",
 };
 
 void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)

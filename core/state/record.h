@@ -124,6 +124,8 @@ enum reason {
 	REASON_UNKNOWN,
 	REASON_GONE, /* the session of its host has ended */
 	REASON_SUPERSEDED,
+	REASON_DECLARED, /* a declaration keeps the user out */
+	REASON_SLOTS,    /* the name has another size */
 	REASONS
 };
 
@@ -240,7 +242,9 @@ struct record {
 	uint32_t attempt, after_ms; /* as in struct last_run */
 	uint64_t cooldown; /* of a denial: the token of the cooldown that caused it; 0: none did */
 	int64_t since_ms;  /* when an imported lease or cooldown was granted, since 1970 */
-	uint64_t next_token, token_limit;
+	uint64_t
+		next_token; /* of a change in declared/ too: its watch counts the grants from here */
+	uint64_t token_limit;
 	uint32_t format; /* of a checkpoint: RECORD_FORMAT; 0: it does not say */
 
 	/* Written only by engine_save(). */

@@ -44,7 +44,7 @@ struct engine {
 		int32_t signal;
 	} ending;
 	struct jobs jobs;
-	struct node run, files;
+	struct node run, files, declared;
 	uint64_t next_node;
 	struct node *spare_node;    /* owned, from node_reserve(); or NULL */
 	struct dentry *spare_entry; /* likewise */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "core/rules/freeze.h"
+#include "core/state/declared.h"
 #include "core/state/state.h"
 #include "metrics.h"
 
@@ -17,6 +18,16 @@ struct health {
 	bool trouble;
 };
 
+/* The user of a declared watch is the owner of its file. */
+static uint32_t uid_of(const struct view *view, const struct job *job)
+{
+	struct declaration found;
+
+	return job->first_token && declaration_named(view->engine, job->name, &found)
+		? found.entry->node->uid
+		: job->user->uid;
+}
+
 /* Any holder may freeze a name, and must not hide the trouble of another user's job that way. */
 static bool freeze_excuses(const struct view *view, const struct job *job, const char *name)
 {
@@ -24,7 +35,7 @@ static bool freeze_excuses(const struct view *view, const struct job *job, const
 
 	return freeze &&
 		(freeze->uid == 0 || freeze->uid == view->mount_uid ||
-			freeze->uid == job->user->uid);
+			freeze->uid == uid_of(view, job));
 }
 
 static struct health health_of(const struct view *view, const struct job *job)
@@ -121,7 +132,9 @@ static void job_write(const struct view *view, const struct job *job, struct tex
 
 	text_put(text, "{");
 	text_key_string(text, "name", job->name);
-	text_key_u64(text, "uid", job->user->uid);
+	text_key_u64(text, "uid", uid_of(view, job));
+	if (job->first_token)
+		flag_write(text, "declared", true);
 	flag_write(text, "trouble", health.trouble);
 	text_key_string(text, "runs", job->past.runs);
 	text_key_u64(text, "failures", job->past.failures);
@@ -164,18 +177,18 @@ bool view_job_owner(const struct view *view, const char *name, uint32_t *uid)
 
 	if (!job)
 		return false;
-	*uid = job->user->uid;
+	*uid = uid_of(view, job);
 	return true;
 }
 
 /* A name needs no escapes. */
-static void series_write(
-	const struct job *job, const char *metric, uint64_t value, struct text *text)
+static void series_write(const struct view *view, const struct job *job, const char *metric,
+	uint64_t value, struct text *text)
 {
 	char labels[NAME_MAX_LEN + 32];
 
 	snprintf(labels, sizeof(labels), "{name=\"%s\",uid=\"%" PRIu32 "\"}", job->name,
-		job->user->uid);
+		uid_of(view, job));
 	metric_sample(text, metric, labels, value);
 }
 
@@ -188,9 +201,9 @@ void view_job_metrics(const struct view *view, struct text *text)
 		"1 if a watched job is overdue, or has failed since its last success." OF_CLUSTER);
 	while ((job = job_after(view->engine, NULL, job)))
 		if (job->overdue_ms)
-			series_write(job, trouble, health_of(view, job).trouble, text);
+			series_write(view, job, trouble, health_of(view, job).trouble, text);
 	metric_begin(text, success, "When a watched job last succeeded, or 0." OF_CLUSTER);
 	while ((job = job_after(view->engine, NULL, job)))
 		if (job->overdue_ms)
-			series_write(job, success, (uint64_t)job->past.success_ms, text);
+			series_write(view, job, success, (uint64_t)job->past.success_ms, text);
 }

@@ -59,7 +59,7 @@ static void denials_write(const struct counters *counters, struct text *text)
 {
 	metric_begin(text, "denials_total", "Requests denied, by reason." OF_CLUSTER);
 	for (enum reason reason = REASON_HELD; reason < REASONS; reason++) {
-		if (reason > REASON_CANCELLED && reason != REASON_SUPERSEDED) /* it ends a hold */
+		if (reason > REASON_CANCELLED && reason < REASON_SUPERSEDED) /* it ends a hold */
 			continue;
 		text_printf(text, "lokt_denials_total{reason=\"%s\"} ", reason_word(reason));
 		text_u64(text, counters->denials[reason]);

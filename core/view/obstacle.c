@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/rules/declare.h"
 #include "core/rules/freeze.h"
 #include "core/rules/queue.h"
 #include "core/state/state.h"
@@ -49,18 +50,39 @@ bool obstacle_cooldown(const struct engine *engine, const char *names, struct ob
 	return false;
 }
 
+bool obstacle_declared(const struct engine *engine, const char *name, struct obstacle *found)
+{
+	struct declaration declaration;
+
+	if (!declaration_of(engine, name, &declaration))
+		return false;
+	*found = (struct obstacle){.kind = OBSTACLE_DECLARED, .count = declaration.terms.slots};
+	strcpy(found->name, declaration.terms.pattern);
+	return true;
+}
+
 bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found)
 {
 	const char *names = spec->names;
 	char name[NAME_MAX_LEN + 1];
+	struct declaration declaration;
 
+	if (declaration_resizes(engine, spec, &declaration))
+		return obstacle_declared(engine, declaration.terms.pattern, found);
 	while (names_next(&names, name)) {
 		const struct lock *lock = lock_find(engine, name);
 
 		if (!lock || lock->waiting + lock->holding == 0 || lock->slots == spec->slots)
 			continue;
-		*found = (struct obstacle){.kind = OBSTACLE_SLOTS, .count = lock->slots};
+		const struct claim *first =
+			claim_at(lock->holding ? lock->holders.next : lock->waiters.next);
+
+		*found = (struct obstacle){.kind = OBSTACLE_SLOTS,
+			.count = lock->slots,
+			.pid = first->process.pid,
+			.host = first->process.host};
 		strcpy(found->name, name);
+		strcpy(found->owner, first->owner);
 		return true;
 	}
 	return false;

@@ -12,7 +12,8 @@ enum obstacle_kind {
 	OBSTACLE_WAITER, /* it came earlier */
 	OBSTACLE_FREEZE,
 	OBSTACLE_COOLDOWN,
-	OBSTACLE_SLOTS, /* the name is in use with another number of slots */
+	OBSTACLE_SLOTS,    /* the name is in use with another number of slots */
+	OBSTACLE_DECLARED, /* `name` is that of a declaration, and `count` its size or 0 */
 	OBSTACLE_LIMIT,
 };
 
@@ -40,6 +41,9 @@ struct obstacle {
 bool obstacle_freeze(const struct engine *engine, const char *names, struct obstacle *found);
 bool obstacle_cooldown(const struct engine *engine, const char *names, struct obstacle *found);
 bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found);
+
+/* The declaration that governs a name. obstacle_slots() finds one too, if that has another size. */
+bool obstacle_declared(const struct engine *engine, const char *name, struct obstacle *found);
 
 /* The first holder, or the first waiter of a name that nobody holds. */
 bool obstacle_user(const struct engine *engine, const char *names, struct obstacle *found);

@@ -7,6 +7,7 @@
 #include "core/rules/lease.h"
 #include "core/base/path.h"
 #include "core/state/state.h"
+#include "declared.h"
 #include "ranges.h"
 
 static const char *mode_word(enum mode mode)
@@ -272,6 +273,7 @@ static void lock_write(
 		text_put(text, "null");
 	if (lock && lock->cooldown)
 		cooldown_write(view, lock->cooldown, text);
+	view_declaration(view, name, text);
 }
 
 /* Writes the file at a path, with the process that created it. */

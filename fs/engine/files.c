@@ -58,7 +58,7 @@ void files_compare(struct host *host, bool unseen)
 	struct loss loss = {0};
 
 	for (const struct node *node = NULL;
-		(node = node_after(engine, node ? node->number : NODE_FILES));)
+		(node = node_after(engine, node ? node->number : NODE_ROOTS));)
 		if (node->type != NODE_FOLDER)
 			contents_compare(host, node, unseen, &loss);
 	if (loss.count == 0)
@@ -153,7 +153,7 @@ int files_join(struct host *host, struct host *other, uint64_t raise, struct fil
 {
 	int err = OK;
 
-	for (uint64_t root = NODE_RUN; root <= NODE_FILES; root++) {
+	for (uint64_t root = NODE_RUN; root <= NODE_ROOTS; root++) {
 		struct node *folder = node_find(other->engine, root);
 		const struct dentry *entry = NULL;
 

@@ -157,7 +157,7 @@ void removed_forget(struct host *host, uint64_t number, uint64_t lookups)
 /* A removal on this host follows a lookup, which is counted. A removal on another host does not. */
 void removed_reload(struct host *host, bool known)
 {
-	struct node *node = node_find(host->engine, NODE_FILES);
+	struct node *node = node_find(host->engine, NODE_ROOTS);
 
 	while ((node = node_after(host->engine, node->number))) {
 		struct node *removed = removed_find(host, node->number);

@@ -152,7 +152,7 @@ static void runners_leave_nothing_behind(void)
 	CHECK(checkpoint_size() < early + TOMBSTONES * sizeof(struct tombstone));
 	seconds_pass(61);
 	CHECK(checkpoint_size() < early + early / 2);
-	CHECK(!node_after(machine->engine, NODE_FILES));
+	CHECK(!node_after(machine->engine, NODE_ROOTS));
 }
 
 static void a_file_keeps_its_host_until_it_is_removed(void)
@@ -163,7 +163,7 @@ static void a_file_keeps_its_host_until_it_is_removed(void)
 	runners_run(1, RUNNERS - 1000, false);
 	runners_run(RUNNERS - 999, RUNNERS, false);
 	checkpoint_size();
-	first = node_after(machine->engine, NODE_FILES);
+	first = node_after(machine->engine, NODE_ROOTS);
 	CHECK(strcmp(session_numbered(machine, first->maker.host)->card.name,
 		      "runner-0000000001") == 0);
 	for (uint64_t mount = 1; mount <= RUNNERS; mount++)

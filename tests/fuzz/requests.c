@@ -110,7 +110,7 @@ static void holds_check(const struct daemon *daemon)
 /* Checks that a file without a name exists exactly as long as it is open. */
 static void nameless_check(const struct daemon *daemon)
 {
-	const struct node *node = node_after(daemon->host.engine, NODE_FILES);
+	const struct node *node = node_after(daemon->host.engine, NODE_ROOTS);
 
 	for (; node; node = node_after(daemon->host.engine, node->number))
 		CHECK(!node_is_nameless(node));

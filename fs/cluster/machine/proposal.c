@@ -7,6 +7,7 @@
 
 #include "core/base/duration.h"
 #include "core/rules/freeze.h"
+#include "core/state/node.h"
 #include "rules.h"
 
 /* The parts of an event. */
@@ -69,6 +70,7 @@ static const struct form {
 	{EVENT_ACQUIRE, WHO | SPEC | TERMS | TAKE | RETRY | LOCKER | FAMILY, 4},
 	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS | TAKE | RETRY, 4},
 	{EVENT_FORGET, WHO | NAME, 5},
+	{EVENT_CHANGE, WHO | CHANGE | EDIT, 5},
 };
 
 #define FORMS (sizeof(forms) / sizeof(forms[0]))
@@ -93,6 +95,11 @@ uint32_t event_rules(const struct event *event)
 	case EVENT_COOLDOWN_BREAK:
 	case EVENT_IMPORT: return 2;
 	case EVENT_FORGET: return 5;
+	case EVENT_CHANGE:
+		return event->change->at.folder == NODE_DECLARED ||
+				event->change->to.folder == NODE_DECLARED
+			? 5
+			: 1;
 	default: return 1;
 	}
 }
@@ -285,17 +292,34 @@ static void parts_pack(
 	lists_pack(pack, parts, event, room);
 }
 
-/* Packs the members that earlier versions skip, as far as these rules know them. Rules "job-outcome" and "jobs". */
+static void rights_pack(struct pack *pack, struct actor *who)
+{
+	PACK(pack, who->barred);
+	PACK(pack, who->group.known);
+	PACK(pack, who->group.member);
+	PACK(pack, who->group.gid);
+}
+
+/* Returns true if the next member of a tail is there. A writer leaves out those at the end that are not `set`. */
+static bool tail_has(const struct pack *pack, bool set)
+{
+	return pack->out ? set : pack_has_more(pack);
+}
+
+/* Packs the members that earlier versions skip, as far as these rules know them. Rules "job-outcome", "jobs" and "rights". */
 static void tail_pack(struct pack *pack, const struct form *form, const struct rules *rules,
 	struct event *event, struct proposal_room *room)
 {
-	const bool reads = !pack->out && pack_has_more(pack);
+	const bool rights = event->who.barred || event->who.group.known;
 
-	if ((form->parts & OUTCOME) && rules->job_outcomes && (reads || event->outcome))
+	if ((form->parts & OUTCOME) && rules->job_outcomes && tail_has(pack, event->outcome))
 		PACK_UP_TO(pack, event->outcome, OUTCOME_MAX);
-	if (event_is_claim(event) && rules->jobs && (reads || room->spec.overdue_ms))
+	if (event_is_claim(event) && rules->jobs && tail_has(pack, room->spec.overdue_ms || rights))
 		PACK_UP_TO(pack, room->spec.overdue_ms, OVERDUE_MAX_MS);
-	if ((form->parts & SETTINGS) && rules->jobs && (reads || pack->out))
+	if ((event_is_claim(event) || (form->parts & NAME)) && rules->declarations &&
+		tail_has(pack, rights))
+		rights_pack(pack, &event->who);
+	if ((form->parts & SETTINGS) && rules->jobs && tail_has(pack, true))
 		limit_pack(pack, &room->settings.limits, LIMIT_JOBS);
 }
 

@@ -41,7 +41,7 @@ static void authors_use(struct machine *machine)
 {
 	array_each(recall, &machine->recalls)
 		session_use(machine, recall->host);
-	for (const struct node *node = node_after(machine->engine, NODE_FILES); node;
+	for (const struct node *node = node_after(machine->engine, NODE_ROOTS); node;
 		node = node_after(machine->engine, node->number))
 		if (node->changes)
 			session_use(machine, node->writer.host);

@@ -9,7 +9,8 @@
 	VERSION_2, .confirmations = true, .credits = true, .punctuation = true, .takes = true,     \
 		   .job_outcomes = true
 #define VERSION_4 VERSION_3
-#define VERSION_5 VERSION_4, .unmeasured = true, .joint_stops = true, .jobs = true
+#define VERSION_5                                                                                  \
+	VERSION_4, .unmeasured = true, .joint_stops = true, .jobs = true, .declarations = true
 
 static const struct rules rows[RULES + 1] = {
 	[1] = {0},         /* 0.1.0 */

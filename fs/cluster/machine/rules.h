@@ -32,9 +32,10 @@ struct rules {
 	/* Version 4. The engine logs that a grant had `latest`, and has `retry`. */
 
 	/* Version 5 */
-	bool unmeasured;  /* an outage that a host could not measure shortens no later cooldown */
-	bool joint_stops; /* a restore ends the waits of all hosts in one step */
-	bool jobs;        /* the engine remembers jobs, and has max_jobs */
+	bool unmeasured;   /* an outage that a host could not measure shortens no later cooldown */
+	bool joint_stops;  /* a restore ends the waits of all hosts in one step */
+	bool jobs;         /* the engine remembers jobs, and has max_jobs */
+	bool declarations; /* there is declared/, and a request says what its host knows of rights */
 };
 
 /* Returns the row of a version. A version that this host does not know gets the newest row. */

@@ -164,7 +164,7 @@ static void ranges_merge(struct machine *machine)
 static void all_take(struct machine *machine)
 {
 	machine->series.moving.number = 0;
-	for (const struct node *node = node_after(machine->engine, NODE_FILES); node;
+	for (const struct node *node = node_after(machine->engine, NODE_ROOTS); node;
 		node = node_after(machine->engine, node->number)) {
 		range_add(machine, (struct dirty){node->number, 0, node->size});
 		machine->starved |=

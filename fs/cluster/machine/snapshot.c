@@ -150,14 +150,15 @@ static void contents_pack(struct pack *pack, struct node *node)
 
 static void files_pack(struct pack *pack, struct machine *machine, bool delta)
 {
-	const uint64_t last = delta ? NODE_FILES : NODE_LAST;
+	const uint64_t last = delta ? NODE_ROOTS : NODE_LAST;
 
 	for (struct node *node = NULL;
 		(node = node_after(machine->engine, node ? node->number : 0)) &&
 		node->number <= last;) {
+		if (node->number == NODE_DECLARED && !rules_of(machine)->declarations)
+			continue;
 		contents_pack(pack, node);
-		if (node->number <
-			NODE_FIRST) /* the engine does not save run/ and files/ themselves */
+		if (node->number < NODE_FIRST) /* the engine does not save the roots themselves */
 			node->ctime_ns = PACK(pack, node->mtime_ns);
 	}
 	array_pack(pack, &machine->delete_pending);
@@ -219,7 +220,7 @@ static void series_pack(struct pack *pack, struct series *series)
 /* Returns true if the loaded files are those of the series. The engine's saved state must not bring further ones. */
 static bool files_are_traced(const struct machine *machine)
 {
-	for (const struct node *node = node_after(machine->engine, NODE_FILES); node;
+	for (const struct node *node = node_after(machine->engine, NODE_ROOTS); node;
 		node = node_after(machine->engine, node->number))
 		if (!trace_find(&machine->series, node->number))
 			return false;

@@ -34,6 +34,7 @@ int errno_of(enum err err)
 		[ERR_CORRUPT] = EIO,
 		[ERR_SUPERSEDED] = ECANCELED,
 		[ERR_OLD_HOST] = EOPNOTSUPP,
+		[ERR_DECLARED] = EACCES,
 	};
 
 	return table[err];

@@ -13,6 +13,7 @@
 #include "daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/process.h"
+#include "rights.h"
 
 #define REFUSALS 256
 #define KEEP_NS 600000000000 /* ten minutes */
@@ -110,8 +111,21 @@ static void old_host_note(const struct host *host, struct refusal *refusal)
 	text_keep(refusal->said, SAID_MAX, name, strlen(name));
 }
 
+/* Finds the declaration that keeps the caller from one of these names. */
+static void bar_note(
+	const struct daemon *daemon, fuse_req_t req, const char *names, struct obstacle *found)
+{
+	struct actor who = {.uid = fuse_req_ctx(req)->uid};
+	char name[NAME_MAX_LEN + 1];
+
+	while (!who.barred && names_next(&names, name))
+		rights_note(daemon, req, name, &who);
+	if (who.barred)
+		obstacle_declared(daemon->host.engine, name, found);
+}
+
 /* Finds what was in the way: it may be gone when somebody asks. */
-static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
+static void obstacle_note(const struct daemon *daemon, fuse_req_t req, struct refusal *refusal)
 {
 	const struct engine *engine = daemon->host.engine;
 	struct obstacle *found = &refusal->obstacle;
@@ -127,7 +141,12 @@ static void obstacle_note(const struct daemon *daemon, struct refusal *refusal)
 	strcpy(names, refusal->dir == INODE_ROOT ? refusal->said : refusal->name); /* "renew" */
 	if (refusal->dir == INODE_ROOT || !name_is_path(names))
 		names[strcspn(names, "@ \n")] = '\0';
+	if (refusal->error == EPERM &&
+		(refusal->dir == INODE_FREEZES || refusal->dir == INODE_JOBS) &&
+		obstacle_declared(engine, names, found))
+		return;
 	switch (refusal->error) {
+	case EACCES: bar_note(daemon, req, spec.names, found); break;
 	case EINVAL:
 		if (valid)
 			obstacle_slots(engine, &spec, found);
@@ -171,8 +190,9 @@ static void host_note(const struct daemon *daemon, struct obstacle *found)
 }
 
 static void refusal_note(
-	struct daemon *daemon, const struct fuse_ctx *ctx, int error, const struct asked *asked)
+	struct daemon *daemon, fuse_req_t req, int error, const struct asked *asked)
 {
+	const struct fuse_ctx *ctx = fuse_req_ctx(req);
 	struct refusal *refusal = refusal_of(daemon, ctx->pid);
 	const uint64_t now_ns = clock_mono(); /* of two refusals, the later one counts */
 
@@ -194,12 +214,13 @@ static void refusal_note(
 	text_keep(refusal->name, sizeof(refusal->name), asked->name, refusal->name_len);
 	text_keep(refusal->said, SAID_MAX, asked->said, asked->said ? asked->size : 0);
 	refusal->range = asked->range;
-	obstacle_note(daemon, refusal);
+	obstacle_note(daemon, req, refusal);
 	if (asked->blocker && refusal->obstacle.kind == OBSTACLE_HOLD)
 		blocker_note(asked->blocker, &refusal->obstacle);
 	if (daemon->host.backend->host_name &&
 		(refusal->obstacle.kind == OBSTACLE_HOLD ||
 			refusal->obstacle.kind == OBSTACLE_WAITER ||
+			refusal->obstacle.kind == OBSTACLE_SLOTS ||
 			refusal->obstacle.kind == OBSTACLE_COOLDOWN))
 		host_note(daemon, &refusal->obstacle);
 }
@@ -207,7 +228,7 @@ static void refusal_note(
 void refuse(fuse_req_t req, int error, const struct asked *asked)
 {
 	if (error) /* before the reply: the process may end with it */
-		refusal_note(fuse_req_userdata(req), fuse_req_ctx(req), error, asked);
+		refusal_note(fuse_req_userdata(req), req, error, asked);
 	fuse_reply_err(req, error);
 }
 

@@ -3,6 +3,7 @@
 #define FS_REFUSAL_H
 
 #include "core/view/obstacle.h"
+#include "fs/carry/inode.h"
 #include "fs/system/fuse.h"
 
 #define SAID_MAX 160 /* bytes that are kept of what was written */
@@ -19,12 +20,13 @@ enum deed {
 };
 
 #define DIR_FILES 0 /* run/ or files/ */
+#define DIR_DECLARED (INODE_FIRST - 1)
 
 /* What a request asked for. */
 struct asked {
 	enum deed deed;
-	uint32_t dir;      /* INODE_LOCKS, …; INODE_ROOT; DIR_FILES */
-	const char *name;  /* of the file in it; NULL: the directory; for DIR_FILES the path */
+	uint32_t dir;      /* INODE_LOCKS, …; INODE_ROOT; DIR_FILES, DIR_DECLARED */
+	const char *name;  /* of the file in it; NULL: the directory; for the last two the path */
 	const char *said;  /* what was written, up to SAID_MAX bytes; NULL: unknown */
 	size_t size;       /* of what was written */
 	uint64_t since_ns; /* when the wait began (CLOCK_MONOTONIC); 0: it did not wait */

@@ -289,7 +289,10 @@ void request_command(
 	}
 	request_init(&command->request, req, &command_type);
 	command->unique = daemon->call.unique;
+	const struct group_note group = event->who.group;
+
 	event->who = request_actor(req, &process);
+	event->who.group = group;
 	event->who.privileged = request_privileged(daemon, req);
 	if (event->spec && event->spec->owner[0])
 		event->who.owner = event->spec->owner;

@@ -72,7 +72,7 @@ bool request_in_group(fuse_req_t req, gid_t gid);
 bool request_privileged(const struct daemon *daemon, fuse_req_t req);
 
 /* Steps `event`, whose answer is the whole reply: an error, or that asked->size bytes are written (0: none to say).
- * `event->who` is filled in, by the label that event->spec says. */
+ * `event->who` is filled in, by the label that event->spec says. Its `group` stays. */
 struct asked;
 void request_command(
 	struct daemon *daemon, fuse_req_t req, struct event *event, const struct asked *asked);

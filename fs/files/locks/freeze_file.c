@@ -14,6 +14,7 @@
 #include "fs/files/common/request.h"
 #include "fs/files/common/sizes.h"
 #include "fs/files/common/text_file.h"
+#include "fs/files/common/rights.h"
 
 struct freeze_file {
 	struct handle handle;
@@ -54,7 +55,10 @@ static struct freeze_file *freeze_file_create(
 static struct carry_file freeze_filled(
 	const struct daemon *daemon, fuse_req_t req, const struct inode *inode, bool pending)
 {
+	const struct group_note group = rights_to_freeze(daemon, req, inode->text);
+
 	return (struct carry_file){.kind = CARRY_FREEZE,
+		.member_of = group.member ? group.gid + 1ULL : 0,
 		.inode = inode->number,
 		.uid = fuse_req_ctx(req)->uid,
 		.tid = fuse_req_ctx(req)->pid,
@@ -127,6 +131,7 @@ static void freeze_write(
 	struct event event = {.kind = EVENT_FREEZE,
 		.name = file->name,
 		.ttl_ms = daemon->options.freeze_ttl_ms,
+		.who.group = rights_to_freeze(daemon, req, file->name),
 		.why = reason};
 	size_t len = blanks_trim(&data, size);
 
@@ -151,6 +156,8 @@ static void freeze_begin(
 
 	event.who = actor_of(kept->uid, kept->tid, &process);
 	event.who.privileged = kept->privileged;
+	if (kept->member_of)
+		event.who.group = (struct group_note){(uint32_t)(kept->member_of - 1), true, true};
 	host_step(&daemon->host, &event);
 	process_put(process);
 }

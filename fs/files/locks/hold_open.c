@@ -16,6 +16,7 @@
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/request.h"
 #include "fs/files/common/wait.h"
+#include "fs/files/common/rights.h"
 
 /* Gives back the entry of the request. */
 static void hold_unwait(struct daemon *daemon, struct hold *hold)
@@ -85,6 +86,7 @@ static void hold_ask(struct daemon *daemon, struct request *request, const struc
 		hold->process = process;
 	if (spec->owner[0])
 		event.who.owner = spec->owner;
+	rights_note(daemon, request->req, spec->names, &event.who);
 	if (spec->bind == BIND_PID && !hold_bind(daemon, hold)) {
 		hold_refuse(daemon, hold, hold_take(hold), hold->process ? ENOLCK : EINVAL);
 		return;
@@ -104,15 +106,29 @@ static struct entrant hold_entrant(struct hold *hold, const struct spec *spec)
 		.ask = hold_ask};
 }
 
+/* Reads the spec of an open again. Returns false if its file is gone. */
+static bool hold_respec(struct daemon *daemon, const struct hold *hold, struct spec *spec)
+{
+	const struct inode *inode = inode_find(&daemon->inodes, hold->handle.asked.inode);
+
+	return inode && daemon_spec(daemon, INODE_LOCKS, inode->text, spec) == OK;
+}
+
+/* Returns true if the opener has no right to the grant `claim`. It has then been given back. */
+static bool hold_is_barred(struct daemon *daemon, const struct hold *hold, uint64_t claim)
+{
+	struct spec spec;
+
+	return rights_matter(daemon) && hold_respec(daemon, hold, &spec) &&
+		rights_return(daemon, hold->request.req, &spec, claim);
+}
+
 /* Returns true if the gate has taken an open back in place of this answer. */
 static bool hold_is_retaken(struct daemon *daemon, struct hold *hold, enum err err)
 {
-	if (!gate_may_retake(daemon, &hold->request, err))
-		return false;
-	const struct inode *inode = inode_find(&daemon->inodes, hold->handle.asked.inode);
 	struct spec spec;
 
-	if (!inode || daemon_spec(daemon, INODE_LOCKS, inode->text, &spec) != OK)
+	if (!gate_may_retake(daemon, &hold->request, err) || !hold_respec(daemon, hold, &spec))
 		return false;
 	const struct entrant entrant = hold_entrant(hold, &spec);
 
@@ -123,6 +139,8 @@ static void hold_done(struct daemon *daemon, struct request *request, enum err e
 {
 	struct hold *hold = container_of(request, struct hold, request);
 
+	if (err == OK && hold_is_barred(daemon, hold, daemon->call.claim))
+		err = ERR_DECLARED;
 	if (hold_is_retaken(daemon, hold, err))
 		return;
 	fuse_req_t req = hold_take(hold);
@@ -214,6 +232,10 @@ static struct hold *hold_create(
 static void hold_grant_again(struct daemon *daemon, struct hold *hold, uint64_t token)
 {
 	hold->id = engine_replayed(token);
+	if (hold_is_barred(daemon, hold, hold->id)) {
+		hold_refuse(daemon, hold, hold_take(hold), EACCES);
+		return;
+	}
 	engine_adopt(daemon->host.engine, hold->id, &hold->request);
 	hold_rewatch(daemon, hold, OUTCOME_NONE);
 	hold_reply(daemon, hold, hold_take(hold), token);

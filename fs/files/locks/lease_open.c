@@ -14,6 +14,7 @@
 #include "fs/system/users.h"
 #include "hold_file.h"
 #include "lease_file.h"
+#include "fs/files/common/rights.h"
 
 /* Replies that the file is open. */
 static void lease_reply(struct daemon *daemon, struct lease_file *file, fuse_req_t req)
@@ -85,6 +86,7 @@ static void lease_send(struct daemon *daemon, struct request *request, const str
 	if (file->taking) {
 		event.hold = HOLD_LEASE;
 		event.id = file->id;
+		rights_note(daemon, request->req, spec->names, &event.who);
 	}
 	if (file->wait)
 		wait_ask(daemon, file->wait, file->inode, &event);
@@ -116,11 +118,22 @@ static bool lease_is_retaken(struct daemon *daemon, struct lease_file *file, enu
 	return gate_retake(daemon, &entrant, err);
 }
 
+/* Returns true if the taker has no right to the grant that is being answered. It has then been given back. */
+static bool lease_is_barred(struct daemon *daemon, const struct lease_file *file)
+{
+	struct spec spec;
+
+	return file->taking && lease_parse(file->text, strlen(file->text), &spec) == OK &&
+		rights_return(daemon, file->request.req, &spec, daemon->call.claim);
+}
+
 /* The engine has answered whether the opener has the lease. */
 static void lease_done(struct daemon *daemon, struct request *request, enum err err)
 {
 	struct lease_file *file = container_of(request, struct lease_file, request);
 
+	if (err == OK && lease_is_barred(daemon, file))
+		err = ERR_DECLARED;
 	if (lease_is_retaken(daemon, file, err))
 		return;
 	fuse_req_t req = request_take(request);
@@ -205,7 +218,10 @@ static void lease_take(
 	lease_complete(daemon, spec);
 	if (promise && promise->token) { /* it was taken, and the server died before it said so */
 		file->id = engine_replayed(promise->token);
-		lease_grant(daemon, file, req);
+		if (rights_return(daemon, req, spec, file->id))
+			lease_refuse(daemon, file, req, EACCES);
+		else
+			lease_grant(daemon, file, req);
 	} else if (spec_conflict(spec, true)) {
 		lease_refuse(daemon, file, req, EINVAL);
 	} else if (lease_may_wait(daemon, spec) && !(file->wait = wait_enter(daemon))) {

@@ -35,7 +35,7 @@ struct node *inode_node(const struct daemon *daemon, uint64_t inode);
 /* Does the same, but also finds a removed file that is kept for the kernel, see fs/engine/removed.h. */
 struct node *inode_known(const struct daemon *daemon, uint64_t inode);
 
-/* Returns run/ or files/ for its name in the root directory, or NULL for any other name. */
+/* Returns run/, files/ or declared/ for its name in the root directory, or NULL for any other name. */
 struct node *plain_root(const struct daemon *daemon, const char *name);
 
 /* Return the file with this name in a folder, or NULL; and write the names of all files there, each with its NUL. */

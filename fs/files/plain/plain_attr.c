@@ -32,9 +32,10 @@ struct node *inode_known(const struct daemon *daemon, uint64_t inode)
 
 struct node *plain_root(const struct daemon *daemon, const char *name)
 {
-	if (strcmp(name, "run") == 0)
-		return node_find(daemon->host.engine, NODE_RUN);
-	return strcmp(name, "files") == 0 ? node_find(daemon->host.engine, NODE_FILES) : NULL;
+	for (uint64_t root = NODE_RUN; root <= NODE_ROOTS; root++)
+		if (strcmp(name, node_root_name(root)) == 0)
+			return node_find(daemon->host.engine, root);
+	return NULL;
 }
 
 static mode_t type_of(enum node_type type)
@@ -57,7 +58,7 @@ static struct timespec time_of(int64_t ns)
 	return time;
 }
 
-/* run/ and files/ belong to the daemon's user. Their times are those of the mount until something in them changes. */
+/* The roots belong to the daemon's user. Their times are those of the mount until something in them changes. */
 static void root_stat(const struct daemon *daemon, struct stat *st)
 {
 	const struct timespec started = time_of(daemon->carry.head->started_wall_ms * 1000000);

@@ -11,8 +11,10 @@
 #define EXCHANGE 2  /* RENAME_EXCHANGE */
 
 /* Returns true if an error needs an explanation. The others are known from every disk. */
-static bool needs_reason(int err)
+static bool needs_reason(int err, const struct node *folder)
 {
+	if (folder->number == NODE_DECLARED && err != ENOENT)
+		return true;
 	return err == EFBIG || err == ENOSPC || err == EDQUOT || err == EXDEV || err == EPERM ||
 		err == EIO || err == EACCES;
 }
@@ -29,14 +31,14 @@ void plain_refuse(
 		folder = entry->folder;
 		name = entry->name;
 	}
-	if (!folder || !name || !needs_reason(err)) {
+	if (!folder || !name || !needs_reason(err, folder)) {
 		fuse_reply_err(req, err);
 		return;
 	}
 	node_path(folder, name, path);
 	refuse(req, err,
 		&(struct asked){.deed = entry_find(folder, name) ? DEED_CHANGE : DEED_OPEN,
-			.dir = DIR_FILES,
+			.dir = folder->number == NODE_DECLARED ? DIR_DECLARED : DIR_FILES,
 			.name = path});
 }
 

@@ -27,7 +27,7 @@ static void writes_recover(struct daemon *daemon)
  * logged. */
 static void disk_recover(struct daemon *daemon)
 {
-	const struct node *node = node_after(daemon->host.engine, NODE_FILES);
+	const struct node *node = node_after(daemon->host.engine, NODE_ROOTS);
 
 	files_compare(&daemon->host, true);
 	for (; node; node = node_after(daemon->host.engine, node->number))
@@ -38,7 +38,7 @@ static void disk_recover(struct daemon *daemon)
 void plain_recover(struct daemon *daemon, bool again)
 {
 	const struct file_backend *files = host_files(&daemon->host);
-	struct node *node = node_after(daemon->host.engine, NODE_FILES), *next;
+	struct node *node = node_after(daemon->host.engine, NODE_ROOTS), *next;
 
 	for (; node; node = next) {
 		next = node_after(daemon->host.engine, node->number);

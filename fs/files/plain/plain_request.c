@@ -14,6 +14,14 @@ const struct file_backend *plain_files(const struct daemon *daemon, const struct
 	return node->kept.removed ? &files_removed : host_files(&daemon->host);
 }
 
+/* Returns true if a create has found its name taken, and may open that file. In declared/ another name can be in the way. */
+static bool has_rival(const struct daemon *daemon, const struct plain_request *request)
+{
+	return !(request->flags & O_EXCL) &&
+		(plain_number(request->inode) != NODE_DECLARED ||
+			plain_named(daemon, request->inode, request->name));
+}
+
 /* Opens the file that another host created first. After ESTALE the kernel looks the name up again. */
 static void rival_open(struct daemon *daemon, fuse_req_t req, struct plain_request *request)
 {
@@ -86,7 +94,7 @@ static void request_done(struct file_request *file, int error)
 		node->kept.shown++; /* the kernel knows of its own write */
 	if (err == OK && error == 0)
 		success_reply(daemon, req, request, node);
-	else if (err == ERR_EXISTS && reply == REPLY_CREATE && !(request->flags & O_EXCL))
+	else if (err == ERR_EXISTS && reply == REPLY_CREATE && has_rival(daemon, request))
 		rival_open(daemon, req, request);
 	else if (err == ERR_LOST && (reply == REPLY_OPEN || reply == REPLY_ATTR) &&
 		!inode_node(daemon, request->inode) && inode_known(daemon, request->inode))
@@ -174,6 +182,8 @@ void plain_change(struct daemon *daemon, fuse_req_t req, struct plain_request *r
 	proposal->event.kind = EVENT_CHANGE;
 	proposal->event.change = change;
 	strcpy(request->name, change->at.name);
+	if (change->at.folder == NODE_DECLARED && change->to.folder == NODE_DECLARED)
+		strcpy(request->name, change->to.name); /* that is the one to be refused */
 	if (!(request = request_begin(daemon, req, request, node, &proposal->event)))
 		return;
 	if (promise && !request->files->waits) {

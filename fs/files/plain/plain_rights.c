@@ -4,11 +4,19 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "core/state/declared.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/request.h"
 #include "plain.h"
 
 #define FOR_EXEC 0x20u /* a flag of open(2) that the kernel sets for execve(2) */
+
+/* Returns true if the calling process may do all that root may with this file. */
+static bool is_root_of(const struct daemon *daemon, fuse_req_t req, const struct node *node)
+{
+	return fuse_req_ctx(req)->uid == 0 ||
+		(node_is_declared(node) && request_privileged(daemon, req));
+}
 
 int plain_may(const struct daemon *daemon, fuse_req_t req, uint64_t inode, unsigned rights)
 {
@@ -18,10 +26,13 @@ int plain_may(const struct daemon *daemon, fuse_req_t req, uint64_t inode, unsig
 	if (!node)
 		return 0;
 	/* Root may do everything, except execute a file that nobody may execute. */
-	if (uid == 0)
+	if (is_root_of(daemon, req, node))
 		return (rights & MAY_SEARCH) && node->type == NODE_FILE && !(node->mode & 0111)
 			? EACCES
 			: 0;
+	/* The write bits of a declaration are about its lock. */
+	if (node_is_declared(node) && (rights & MAY_WRITE))
+		return uid == node->uid ? 0 : EACCES;
 	const unsigned group = node->mode >> 3 & rights, others = node->mode & rights;
 	unsigned has = others;
 
@@ -64,7 +75,7 @@ int plain_may_set(const struct daemon *daemon, fuse_req_t req, uint64_t inode, s
 	const struct node *node = inode_known(daemon, inode);
 	const bool touches = (to_set & times) && (to_set & now) == now;
 
-	if (fuse_req_ctx(req)->uid == 0 || !node)
+	if (!node || is_root_of(daemon, req, node))
 		return 0;
 	if ((to_set & owners) || ((to_set & times) && !touches && !(to_set & FUSE_SET_ATTR_SIZE))) {
 		if (!owner_may(req, node, attr, to_set))

@@ -60,8 +60,8 @@ static void dir_render(struct daemon *daemon, struct text_file *file)
 	for (uint64_t n = INODE_LOCKS; number == INODE_ROOT && inode_fixed_name(n); n++)
 		if (n != INODE_AUDIT) /* it never ends: what reads every file would hang */
 			text_add(names, inode_fixed_name(n), strlen(inode_fixed_name(n)) + 1);
-	if (number == INODE_ROOT)
-		text_add(names, "run\0files", sizeof("run\0files"));
+	for (uint64_t root = NODE_RUN; number == INODE_ROOT && root <= NODE_ROOTS; root++)
+		text_add(names, node_root_name(root), strlen(node_root_name(root)) + 1);
 }
 
 /* Fills in what a directory entry has besides its name. */

@@ -7,6 +7,7 @@
 
 #include "fs/files/common/attr.h"
 #include "core/rules/hosts.h"
+#include "core/view/declared.h"
 #include "core/view/jobs.h"
 #include "core/view/metrics.h"
 #include "fs/files/common/daemon.h"
@@ -137,6 +138,10 @@ static void jobs_render(
 		text_put(text, "null,\"unknown\":\"old-host\"");
 	else
 		view_jobs(view, name, text);
+	if (!name && !host_standing(&daemon->host).loading) {
+		text_key(text, "declared");
+		view_declarations(view, text);
+	}
 	text_put(text, "}\n");
 }
 

@@ -129,11 +129,15 @@ static void invalid_write(const struct refusal *refusal, struct text *text)
 		return;
 	else if (strstr(refusal->name, "exit=") || strstr(refusal->name, "signal="))
 		text_put(text, "exit and signal are for rm alone; leave them out");
-	else if (found->kind == OBSTACLE_SLOTS && found->count > 1)
-		text_printf(text, "%s is in use with slots=%u; use the same value", found->name,
+	else if (found->kind == OBSTACLE_DECLARED)
+		text_printf(text, "%s is declared with slots=%u; use the same value", found->name,
 			found->count);
+	else if (found->kind == OBSTACLE_SLOTS && found->count > 1)
+		text_printf(text, "%s is in use with slots=%u, as set by %s; use the same value",
+			found->name, found->count, found->owner);
 	else if (found->kind == OBSTACLE_SLOTS)
-		text_printf(text, "%s is in use without slots; leave slots out", found->name);
+		text_printf(text, "%s is in use without slots, as set by %s; leave slots out",
+			found->name, found->owner);
 	else if (strstr(refusal->name, "token="))
 		text_put(text, "token is for rm alone; leave it out");
 	else if (strstr(refusal->name, "cooldown="))
@@ -253,6 +257,15 @@ static void permission_write(const struct refusal *refusal, struct text *text)
 		text_put(text,
 			"files here cannot be made, changed, renamed or removed; "
 			"open locks/NAME to take a lock");
+	else if (refusal->obstacle.kind == OBSTACLE_DECLARED && refusal->dir == INODE_JOBS)
+		text_put(text,
+			"a declared watch cannot be forgotten, nor another user's job; see "
+			"declared/");
+	else if (refusal->obstacle.kind == OBSTACLE_DECLARED)
+		text_printf(text,
+			"%s is declared, so only its owner and admins may change any freeze, and "
+			"its group their own",
+			refusal->obstacle.name);
 	else if (refusal->dir == INODE_FREEZES)
 		text_put(text,
 			"only a holder, the mount's owner or an admin may freeze and thaw it");
@@ -268,7 +281,12 @@ static void permission_write(const struct refusal *refusal, struct text *text)
 
 static void access_write(const struct refusal *refusal, struct text *text)
 {
-	if (refusal->dir == INODE_LOCKS)
+	if (refusal->obstacle.kind == OBSTACLE_DECLARED)
+		text_printf(text,
+			"the declaration %s does not let you take it; ls -l declared/ shows who "
+			"may",
+			refusal->obstacle.name);
+	else if (refusal->dir == INODE_LOCKS)
 		text_put(text,
 			"copying and searching do not acquire a lock; open it without O_NOFOLLOW");
 	else if (refusal->dir == INODE_ROOT && strcmp(refusal->name, "renew") == 0)

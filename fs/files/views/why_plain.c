@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/base/explain.h"
+#include "core/state/declared.h"
 #include "fs/engine/backend.h"
 
 /* Explains why a host of a cluster cannot lock a part of a file. */
@@ -63,6 +64,43 @@ static void file_write(const struct refusal *refusal, struct text *text)
 	}
 }
 
+/* Explains a refusal in declared/. Returns false if its error needs no words of its own. */
+static bool declared_write(const struct refusal *refusal, struct text *text)
+{
+	const char *name = strchr(refusal->name, '/') + 1;
+
+	switch (refusal->error) {
+	case EINVAL:
+	case ENAMETOOLONG: return terms_explain(name, strlen(name), text);
+	case EEXIST:
+		text_put(text, "this name has a declaration already; rename that file instead");
+		break;
+	case EBUSY:
+		text_put(text,
+			"a lock is in use with another size; try again when nobody holds it or "
+			"waits");
+		break;
+	case EFBIG:
+		text_printf(
+			text, "a description has at most %d bytes; shorten it", DECLARED_SIZE_MAX);
+		break;
+	case EOPNOTSUPP:
+		text_put(text, "host ");
+		text_plain(text, refusal->said, strlen(refusal->said));
+		text_put(text, " runs a loktfs that would ignore declarations; upgrade it");
+		break;
+	case EXDEV: text_put(text, "declared/ is like a disk of its own; copy the file"); break;
+	case EACCES:
+	case EPERM:
+		text_put(text,
+			"the mount's owner and admins make, rename and remove ordinary files here; "
+			"a file's owner may also change its mode and contents");
+		break;
+	default: return false;
+	}
+	return true;
+}
+
 static void lost_lock_write(const struct refusal *refusal, struct text *text)
 {
 	text_put(text, "a process");
@@ -81,6 +119,8 @@ bool why_plain_write(const struct refusal *refusal, struct text *text)
 		lost_lock_write(refusal, text);
 		return true;
 	}
+	if (refusal->dir == DIR_DECLARED)
+		return declared_write(refusal, text);
 	if (refusal->deed == DEED_LOCK_MORE) {
 		text_put(text,
 			"your lock on this file is lost, so it cannot be changed; unlock the "

@@ -45,7 +45,7 @@ case $(cat "$M/why") in
 *) fail "a timeout: $(cat "$M/why")" ;;
 esac
 no "$TRY" "open:rw:$L/w+x@slots=2"
-why "locks/w+x@slots=2: x is in use without slots; leave slots out"
+why "locks/w+x@slots=2: x is in use without slots, as set by $(id -un)$host; leave slots out"
 no rm "$L/x"
 why "locks/x: x is held by $me$host (pid N); close it there, or remove x@token=$(status x .holder.token) to break the hold"
 no rm "$L/x@token=999"

@@ -20,28 +20,14 @@ struct question {
 	int count;
 };
 
-static bool is_prefix(const char *pattern)
-{
-	return *pattern && pattern[strlen(pattern) - 1] == '*';
-}
-
-static bool pattern_matches(const char *pattern, const char *name)
-{
-	if (is_prefix(pattern))
-		return strncmp(pattern, name, strlen(pattern) - 1) == 0;
-	return strcmp(pattern, name) == 0;
-}
-
 /* Returns CODE_OK, or CODE_USAGE after a message. */
-static int pattern_check(const struct args *args, const char *pattern, bool forget)
+static int pattern_accept(const struct args *args, const char *pattern, bool forget)
 {
 	if (!strchr(pattern, '*'))
 		return name_accept(pattern) ? CODE_OK : CODE_USAGE;
 	if (forget)
 		return args_refuse(args, "--forget takes whole names, not '%s'", pattern);
-	const size_t len = strlen(pattern) - 1;
-
-	if (!is_prefix(pattern) || (len > 0 && name_check(pattern, len) != 0))
+	if (pattern_check(pattern, strlen(pattern)) != 0)
 		return args_refuse(args,
 			"'%s' is no pattern: only the beginning of a name may have a * after it",
 			pattern);
@@ -59,7 +45,7 @@ static int question_check(struct question *question, const struct args *args)
 	if (question->all && question->trouble)
 		return args_refuse(args, "--trouble checks all watches anyway; leave out --all");
 	for (int i = 0; i < question->count; i++)
-		if (pattern_check(args, question->patterns[i], question->forget) != CODE_OK)
+		if (pattern_accept(args, question->patterns[i], question->forget) != CODE_OK)
 			return CODE_USAGE;
 	return CODE_OK;
 }
@@ -104,7 +90,7 @@ static void unmatched_say(const struct job_rows *rows, const char *pattern)
 {
 	struct known known = {0};
 
-	for (size_t i = 0; !is_prefix(pattern) && i < rows->count; i++)
+	for (size_t i = 0; !pattern_is_prefix(pattern) && i < rows->count; i++)
 		known_add(&known, rows->all[i].name);
 	const char *nearest = known_nearest(&known, pattern);
 

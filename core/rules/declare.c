@@ -1,0 +1,102 @@
+/* See declare.h. */
+#include "declare.h"
+
+#include <string.h>
+
+#include "core/base/path.h"
+#include "core/state/state.h"
+
+/* Returns true if a new declaration would govern a name in place of `old`. Of two prefixes the longer one wins. */
+static bool takes_over(const struct terms *new, const char *name, const struct terms *old)
+{
+	if (!pattern_matches(new->pattern, name))
+		return false;
+	return !old || !pattern_is_prefix(new->pattern) ||
+		(pattern_is_prefix(old->pattern) && strlen(new->pattern) > strlen(old->pattern));
+}
+
+/* Returns the size that is declared for a name after a change, or 0. `added` is NULL if the change adds no declaration. */
+static uint32_t size_after(const struct engine *engine, const char *name,
+	const struct dentry *const gone[2], const struct terms *added)
+{
+	struct declaration left;
+	const bool is_left = declaration_without(engine, name, gone, &left);
+
+	if (added && takes_over(added, name, is_left ? &left.terms : NULL))
+		return added->slots;
+	return is_left ? left.terms.slots : 0;
+}
+
+static bool resizes_lock(
+	const struct engine *engine, const struct dentry *const gone[2], const struct terms *added)
+{
+	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n)) {
+		const struct lock *lock = container_of(n, struct lock, by_name);
+		const bool used = lock->waiting + lock->holding > 0 && !name_is_path(lock->name);
+		const uint32_t size = used ? size_after(engine, lock->name, gone, added) : 0;
+
+		if (size && size != lock->slots)
+			return true;
+	}
+	return false;
+}
+
+enum err declare_check(const struct engine *engine, const struct event *event,
+	const struct dentry *at, const struct dentry *over)
+{
+	const struct change *change = event->change;
+	const char *name = event->record == RECORD_RENAME ? change->to.name : change->at.name;
+	const bool adds = event->record != RECORD_REMOVE && *name != '.';
+	const struct dentry *const gone[2] = {at, over};
+	struct declaration rival;
+	struct terms terms;
+	enum err err;
+
+	if (!event->who.privileged || event->record == RECORD_LINK || change->exchange ||
+		(event->record == RECORD_CREATE && change->type != NODE_FILE))
+		return ERR_PERMISSION;
+	if (adds && (err = terms_parse(name, strlen(name), &terms)) != OK)
+		return err;
+	if (adds && declaration_named(engine, terms.pattern, &rival) && rival.entry != at &&
+		rival.entry != over)
+		return ERR_EXISTS;
+	return resizes_lock(engine, gone, adds ? &terms : NULL) ? ERR_HELD : OK;
+}
+
+bool declaration_resizes(
+	const struct engine *engine, const struct spec *spec, struct declaration *found)
+{
+	const char *names = spec->names;
+	char name[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name))
+		if (declaration_of(engine, name, found) && found->terms.slots &&
+			found->terms.slots != spec->slots)
+			return true;
+	return false;
+}
+
+static bool is_stranger(const struct engine *engine, const struct actor *who, const char *names)
+{
+	char name[NAME_MAX_LEN + 1];
+	struct declaration found;
+
+	while (names_next(&names, name))
+		if (declaration_of(engine, name, &found) && right_to_take(&found, who) == RIGHT_NO)
+			return true;
+	return false;
+}
+
+enum reason declared_refusal(const struct engine *engine, const struct event *event)
+{
+	const struct spec *spec = event->spec;
+	const struct actor *who = &event->who;
+	struct declaration found;
+
+	if (!engine->declared.entries.root ||
+		(spec->reenter && engine_own_lease(engine, spec->names, who->uid, who->owner)))
+		return REASON_NONE;
+	if (who->barred && is_stranger(engine, who, spec->names))
+		return REASON_DECLARED;
+	return declaration_resizes(engine, spec, &found) ? REASON_SLOTS : REASON_NONE;
+}

@@ -1,0 +1,41 @@
+/* See declared.h. */
+#include "declared.h"
+
+#include "core/state/declared.h"
+
+static void declaration_write(const struct declaration *declaration, struct text *text)
+{
+	const struct node *file = declaration->entry->node;
+
+	text_put(text, "{");
+	text_key_string(text, "name", declaration->terms.pattern);
+	text_key_string(text, "file", declaration->entry->name);
+	text_key_u64(text, "uid", file->uid);
+	text_key_u64(text, "gid", file->gid);
+	text_printf(text, ",\"mode\":\"%04o\"", file->mode);
+	if (declaration->terms.slots)
+		text_key_u64(text, "slots", declaration->terms.slots);
+	if (declaration->terms.overdue_ms)
+		text_key_u64(text, "overdue_ms", declaration->terms.overdue_ms);
+	text_put(text, "}");
+}
+
+void view_declaration(const struct view *view, const char *name, struct text *text)
+{
+	struct declaration found;
+
+	if (!declaration_of(view->engine, name, &found))
+		return;
+	text_key(text, "declared");
+	declaration_write(&found, text);
+}
+
+void view_declarations(const struct view *view, struct text *text)
+{
+	text_put(text, "[");
+	for (struct declaration each = {0}; declaration_next(view->engine, &each);) {
+		text_element(text);
+		declaration_write(&each, text);
+	}
+	text_put(text, "]");
+}
