@@ -7,7 +7,7 @@ base_sources = files(
 base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core_base, cjson]),
   dependencies: [core_base, cjson], include_directories: include_directories('.'))
 lokt_sources = files(
-  'client/boot.c', 'client/caller.c', 'client/children.c', 'client/cluster.c',
+  'client/boot.c', 'client/caller.c', 'client/children.c', 'client/cluster.c', 'client/declared.c',
   'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/job_command.c', 'client/keeper.c',
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/own_point.c',
   'client/place.c', 'client/records.c',

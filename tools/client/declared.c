@@ -1,0 +1,121 @@
+/* See declared.h. */
+#include "declared.h"
+
+#include <grp.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "caller.h"
+#include "mount.h"
+
+#define BLANKS " \t\r\n"
+
+const cJSON *declared_find(const cJSON *records, const char *name)
+{
+	const cJSON *longest = NULL;
+
+	json_each(declared, records, "declared") {
+		const char *pattern = json_text(declared, "name");
+		const size_t len = strcspn(pattern, "*");
+
+		if (strcmp(pattern, name) == 0)
+			return declared;
+		if (pattern[len] && strncmp(pattern, name, len) == 0 &&
+			len >= strlen(json_text(longest, "name")))
+			longest = declared;
+	}
+	return longest;
+}
+
+unsigned declared_mode(const cJSON *declared)
+{
+	return (unsigned)strtoul(json_text(declared, "mode"), NULL, 8);
+}
+
+static void group_append(struct who *who, const char *joint, const cJSON *declared)
+{
+	const int64_t gid = json_int(declared, "gid", 0);
+	const struct group *group = getgrgid((gid_t)gid);
+
+	if (group)
+		text_append(who->text, sizeof(who->text), " %s group %s", joint, group->gr_name);
+	else
+		text_append(who->text, sizeof(who->text), " %s group %" PRId64, joint, gid);
+	text_clean(who->text);
+}
+
+struct who declared_freezers(const cJSON *declared)
+{
+	struct who who;
+
+	user_spell(who.text, json_int(declared, "uid", -1));
+	if (declared_mode(declared) & S_IWGRP)
+		group_append(&who, "and", declared);
+	return who;
+}
+
+struct who declared_takers(const cJSON *declared)
+{
+	struct who who = {"everyone"};
+
+	if (!(declared_mode(declared) & S_IWOTH))
+		return declared_freezers(declared);
+	if (!(declared_mode(declared) & S_IWGRP))
+		group_append(&who, "but", declared);
+	return who;
+}
+
+struct who declared_owner_clause(const cJSON *declared)
+{
+	struct who who = {""};
+
+	if (declared)
+		user_spell(stpcpy(who.text, ", the declaration's owner "),
+			json_int(declared, "uid", -1));
+	return who;
+}
+
+bool declared_admits(const cJSON *declared, const struct caller *caller)
+{
+	const gid_t gid = (gid_t)json_int(declared, "gid", 0);
+
+	if (!declared || caller->admin || caller_is_user(caller, declared))
+		return true;
+	return declared_mode(declared) &
+		(getegid() == gid || group_member(gid) ? S_IWGRP : S_IWOTH);
+}
+
+void declared_description(
+	char out[DESCRIPTION_TEXT], const struct mount *mount, const cJSON *declared)
+{
+	char path[PATH_MAX], *text = NULL, *rest;
+
+	if (declared && mount_path(mount, "declared", json_text(declared, "file"), path) == 0)
+		text = json_slurp(path);
+	*out = '\0';
+	for (rest = text; rest;) {
+		const char *word = strsep(&rest, BLANKS);
+
+		text_append(out, DESCRIPTION_TEXT, "%s%s", *out && *word ? " " : "", word);
+	}
+	text_clean(out);
+	free(text);
+}
+
+int64_t declared_size(const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX];
+	cJSON *status = mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
+
+	if (!status)
+		return -1;
+	const int64_t size = json_int(json_object(status, "declared"), "slots", 0);
+
+	cJSON_Delete(status);
+	return size;
+}

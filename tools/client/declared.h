@@ -1,0 +1,42 @@
+/* Declarations, as the mount shows them: the object "declared" of a name's status, and each one of that array in jobs.json. */
+#ifndef TOOLS_DECLARED_H
+#define TOOLS_DECLARED_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <cjson/cJSON.h>
+
+#include "label.h"
+
+struct caller;
+struct mount;
+
+#define DESCRIPTION_TEXT 1025 /* room for any description */
+
+/* Returns the declaration in jobs.json that governs a name: its own, or else that of its longest prefix, or NULL. */
+const cJSON *declared_find(const cJSON *records, const char *name);
+
+/* Returns the permission bits of a declaration's file. */
+unsigned declared_mode(const cJSON *declared);
+
+/* Returns who may take its names, besides admins: "root", "maria and group web", "everyone", "everyone but group web". */
+struct who declared_takers(const cJSON *declared);
+
+/* Returns who may freeze them: "root", or "maria and group web". */
+struct who declared_freezers(const cJSON *declared);
+
+/* Returns ", the declaration's owner maria", for a list of those who have an admin's rights. Returns "" for NULL. */
+struct who declared_owner_clause(const cJSON *declared);
+
+/* Returns true if the caller may take its names, or if `declared` is NULL. This is a hint: the daemon decides. */
+bool declared_admits(const cJSON *declared, const struct caller *caller);
+
+/* Reads its description as one line that is safe to print. Writes "" if there is none, or the caller may not read it. */
+void declared_description(
+	char out[DESCRIPTION_TEXT], const struct mount *mount, const cJSON *declared);
+
+/* Asks the mount for the size that is declared for one name. Returns 0 if there is none, or -1 with errno set. */
+int64_t declared_size(const struct mount *mount, const char *name);
+
+#endif
