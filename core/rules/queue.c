@@ -425,26 +425,12 @@ static void request_deny(
 		effects_answer(fx, event->request, event->id, err);
 }
 
-/* Returns true for the request with which `lokt` learns that a name is a declared pool. It asks again, so this is no refusal. */
-static bool asks_for_size(const struct spec *spec)
+/* Gives a request its claim, which is new or was interrupted. */
+static void request_admit(struct engine *engine, const struct event *event, struct effects *fx)
 {
-	return spec->slots == 1 && spec->mode == MODE_EXCLUSIVE && !names_are_group(spec->names);
-}
-
-void acquire(struct engine *engine, const struct event *event, struct effects *fx)
-{
-	const enum reason refusal = declared_refusal(engine, event);
 	struct claim *claim = claim_paused_as(engine, event);
 	enum err err = event->unlogged ? ERR_LOG : OK;
 
-	if (err == OK && refusal != REASON_DECLARED)
-		watch_ask(engine, event, fx);
-	if (refusal == REASON_SLOTS && asks_for_size(event->spec))
-		effects_answer(fx, event->request, event->id, ERR_INVALID);
-	else if (refusal != REASON_NONE)
-		request_deny(engine, event, refusal, fx);
-	if (refusal != REASON_NONE)
-		return;
 	if (range_is_part(range_of(&event->locker, MODE_SHARED)) && engine->settings.rules == 1)
 		err = ERR_OLD_HOST;
 	if (err == OK && claim)
@@ -466,6 +452,26 @@ void acquire(struct engine *engine, const struct event *event, struct effects *f
 	claim_arrive(engine, claim, fx);
 }
 
+/* Returns true for the request with which `lokt` learns that a name is a declared pool. It asks again, so this is no refusal. */
+static bool asks_for_size(const struct spec *spec)
+{
+	return spec->slots == 1 && spec->mode == MODE_EXCLUSIVE && !names_are_group(spec->names);
+}
+
+void acquire(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	const enum reason refusal = declared_refusal(engine, event);
+
+	if (!event->unlogged && refusal != REASON_DECLARED)
+		watch_ask(engine, event, fx);
+	if (refusal == REASON_NONE)
+		request_admit(engine, event, fx);
+	else if (refusal == REASON_SLOTS && asks_for_size(event->spec))
+		effects_answer(fx, event->request, event->id, ERR_INVALID);
+	else
+		request_deny(engine, event, refusal, fx);
+}
+
 void requeue(struct engine *engine, const struct event *event, struct effects *fx)
 {
 	const bool waits = event->until_ns == 0;
@@ -481,9 +487,8 @@ void requeue(struct engine *engine, const struct event *event, struct effects *f
 	claim->wait_until_ns = deadline_after(event->since_ns, event->spec->timeout_ms);
 	claim->request = event->request;
 	claim_index(engine, claim, event->id);
-	if (waits &&
-		!event->who
-			 .barred) /* the previous server may have crashed before it logged the watch */
+	/* The previous server may have crashed before it logged the watch. */
+	if (waits && !event->who.barred)
 		watch_ask(engine, event, fx);
 	if (waits && lease_reenter(engine, claim, fx))
 		return;
