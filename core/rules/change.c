@@ -176,7 +176,7 @@ static enum err change_allow(
 
 	if (change->at.folder == NODE_DECLARED)
 		return declare_check(engine, event, sight->at, sight->over);
-	if (sight->node && node_is_declared(sight->node))
+	if (event->record == RECORD_CHANGE && node_is_declared(sight->node))
 		return OK;
 	if ((event->record == RECORD_REMOVE || event->record == RECORD_RENAME) &&
 		(!entry_is_open_to(sight->at, &event->who) ||

@@ -27,15 +27,25 @@ static uint32_t size_after(const struct engine *engine, const char *name,
 	return is_left ? left.terms.slots : 0;
 }
 
+/* Returns true if a change gives a name a size that is new, and not the one in use. An imported lease may have had another one. */
+static bool resizes(const struct engine *engine, const struct lock *lock,
+	const struct dentry *const gone[2], const struct terms *added)
+{
+	const uint32_t size = size_after(engine, lock->name, gone, added);
+	struct declaration now;
+
+	return size && size != lock->slots &&
+		!(declaration_of(engine, lock->name, &now) && now.terms.slots == size);
+}
+
 static bool resizes_lock(
 	const struct engine *engine, const struct dentry *const gone[2], const struct terms *added)
 {
 	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n)) {
 		const struct lock *lock = container_of(n, struct lock, by_name);
 		const bool used = lock->waiting + lock->holding > 0 && !name_is_path(lock->name);
-		const uint32_t size = used ? size_after(engine, lock->name, gone, added) : 0;
 
-		if (size && size != lock->slots)
+		if (used && resizes(engine, lock, gone, added))
 			return true;
 	}
 	return false;
