@@ -7,7 +7,7 @@
 
 #define SLOTS 3 /* the most that a name has here */
 
-static struct terms {
+static struct known_terms {
 	struct request *cooling[128]; /* by name: its last grant with `every` */
 	uint64_t slots[128][SLOTS];   /* by name and number: the token of the holder, or 0 */
 	uint64_t latest,
@@ -28,7 +28,7 @@ static ARRAY(struct ending) endings;
 
 void terms_forget(void)
 {
-	terms = (struct terms){0};
+	terms = (struct known_terms){0};
 }
 
 static bool has_new_rules(void)

@@ -20,7 +20,11 @@ struct process *process_create(struct host *host)
 
 	*process = (struct process){.next = processes,
 		.host = host,
-		.who = {{pid, 0, 1}, pid, (uint32_t)(1000 * (host - hosts) + pid), true, "user"}};
+		.who = {.process = {pid, 0, 1},
+			.tid = pid,
+			.uid = (uint32_t)(1000 * (host - hosts) + pid),
+			.privileged = true,
+			.owner = "user"}};
 	return processes = process;
 }
 

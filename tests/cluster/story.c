@@ -106,6 +106,7 @@ static void story_tell(uint64_t rule)
 		{56, load_stories},
 		{58, retry_stories},
 		{59, record_stories},
+		{60, rights_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)
@@ -124,7 +125,7 @@ static uint32_t old_rules(uint64_t rule)
 		return 1;
 	if ((rule >= 51 && rule <= 53) || rule == 58)
 		return 2;
-	return rule == 59 ? 4 : 0;
+	return rule >= 59 ? 4 : 0;
 }
 
 void rule_run(uint64_t rule)

@@ -26,6 +26,7 @@ extern void (*const rate_stories[])(void);     /* 54 and 55 */
 extern void (*const load_stories[])(void);     /* 56 and 57 */
 extern void (*const retry_stories[])(void);    /* 58 */
 extern void (*const record_stories[])(void);   /* 59 */
+extern void (*const rights_stories[])(void);   /* 60 */
 
 /* Returns a new process on a host. */
 struct process *on(int host);
