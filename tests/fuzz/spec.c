@@ -156,6 +156,31 @@ static void explanation_check(const char *text, size_t len, bool lease, int err)
 	text_finish(&why);
 }
 
+/* The name of a declaration is explained exactly if it is refused. Without a '*' it is a spec with the same terms. */
+static void terms_check(const char *text, size_t len)
+{
+	static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
+	struct text why = {0};
+	struct terms terms;
+	struct spec spec;
+	const int err = terms_parse(text, len, &terms);
+
+	CHECK(terms_explain(text, len, &why) == (err != OK) && (why.len > 0) == (err != OK));
+	text_finish(&why);
+	if (err != OK)
+		return;
+	CHECK(pattern_check(terms.pattern, strlen(terms.pattern)) == OK);
+	CHECK(pattern_matches(terms.pattern, terms.pattern));
+	if (pattern_is_prefix(terms.pattern)) {
+		CHECK(terms.overdue_ms == 0);
+	} else if (len <= SPEC_MAX) {
+		CHECK(spec_parse(text, len, &none, &spec) == OK);
+		CHECK(strcmp(spec.names, terms.pattern) == 0 &&
+			spec.overdue_ms == terms.overdue_ms);
+		CHECK(spec.slots == (terms.slots ? terms.slots : 1));
+	}
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const struct spec_defaults defaults = {
@@ -179,5 +204,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	}
 	if (name_check(text, size) == OK)
 		CHECK(lease_err == OK && size <= NAME_MAX_LEN && strlen(lease.names) == size);
+	terms_check(text, size);
 	return 0;
 }
