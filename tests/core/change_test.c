@@ -57,7 +57,7 @@ static void a_replaced_file_stays_for_those_who_have_it_open(void)
 	CHECK_EQUAL(does(host, RECORD_RENAME, &change), OK);
 	CHECK(node_is_nameless(node_find(host->engine, old)));
 	CHECK_EQUAL(node_links(node_find(host->engine, old)), 0);
-	CHECK_EQUAL(entry_find(node_find(host->engine, NODE_ROOTS), "state")->node->number, new);
+	CHECK_EQUAL(entry_find(node_find(host->engine, NODE_FILES), "state")->node->number, new);
 	check_replay(host);
 	journal_checkpoint(&host->journal, host->engine, host->now.wall_ms);
 	check_replay(host);
@@ -288,7 +288,7 @@ static void a_reboot_empties_run(void)
 	engine_step(host->engine, &event, &host->fx);
 	host_flush(host);
 	CHECK(!entry_next(node_find(host->engine, NODE_RUN), ""));
-	CHECK(entry_find(node_find(host->engine, NODE_ROOTS), "kept"));
+	CHECK(entry_find(node_find(host->engine, NODE_FILES), "kept"));
 	CHECK_EQUAL(node_find(host->engine, NODE_RUN)->links, 0);
 	check_replay(host);
 	host_destroy(host);

@@ -99,6 +99,32 @@ static void refused_specs(void)
 	}
 }
 
+static void refused_declarations(void)
+{
+	static const char *const files[][2] = {
+		{"a*@slots=2", ""},
+		{"a*b", "a * stands only at the end; write a prefix such as prod-*"},
+		{"my db*", "'my db' " NAMES "my_db"},
+		{X64 X64 "*", "a prefix has at most 127 bytes"},
+		{"@slots=2", "a name is missing; write one such as db"},
+		{"a@try", "try cannot be declared; the terms are slots and overdue"},
+		{"a@slot=2",
+			"unknown option slot, the nearest is slots; options are slots, overdue"},
+		{"a@slots=0", "slots=0 is not understood; slots takes a number from 1"},
+		{"*@overdue=1h", "a prefix cannot be watched; declare each name with overdue"},
+	};
+
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+		struct text said = {0};
+
+		CHECK_EQUAL(terms_explain(files[i][0], strlen(files[i][0]), &said),
+			*files[i][1] != '\0');
+		text_add(&said, "", 1);
+		CHECK_STRING(said.data, files[i][1]);
+		text_finish(&said);
+	}
+}
+
 /* Whatever is refused is explained, and nothing else. */
 static void random_specs(void)
 {
@@ -128,6 +154,7 @@ int main(void)
 {
 	static const struct check_case cases[] = {
 		{"a refused spec has its explanation", refused_specs},
+		{"so has a refused declaration", refused_declarations},
 		{"exactly the refused specs have one", random_specs},
 	};
 

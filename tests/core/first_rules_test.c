@@ -61,8 +61,11 @@ static struct actor actor_choose(const struct spec *spec)
 {
 	const uint32_t host = 1 + below(3), uid = below(3);
 
-	return (struct actor){{7 + (int32_t)uid, host, 1}, 7 + (int32_t)uid, uid, uid == 0,
-		spec->owner[0] ? spec->owner : "user"};
+	return (struct actor){.process = {7 + (int32_t)uid, host, 1},
+		.tid = 7 + (int32_t)uid,
+		.uid = uid,
+		.privileged = uid == 0,
+		.owner = spec->owner[0] ? spec->owner : "user"};
 }
 
 /* Sends a random event that a host of the release can propose. A lease's id is not among `opens`. */

@@ -30,7 +30,8 @@ static void begin(void)
 static void step(uint32_t host, struct event event)
 {
 	event.now = now;
-	event.who = (struct actor){{pid, host, 1}, 7, 0, true, "root"};
+	event.who = (struct actor){
+		.process = {pid, host, 1}, .tid = 7, .privileged = true, .owner = "root"};
 	fx.n_records = fx.n_answers = fx.n_paths = 0;
 	engine_step(engine, &event, &fx);
 	while (engine_deadline(engine) <= now.mono_ns)

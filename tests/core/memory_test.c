@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "harness/any_change.h"
+#include "harness/declared_deed.h"
 #include "harness/memory.h"
 
 static struct world *world; /* whose step it is */
@@ -104,6 +105,34 @@ static void no_memory_denies_all_and_breaks_nothing(void)
 	CHECK_EQUAL(live_with(1, true, &hit), 22);
 }
 
+/* Makes a declaration while the n-th allocation fails. Returns true if one did. */
+static bool declare_with(long n)
+{
+	const long blocks = memory.blocks;
+
+	world = world_create();
+	memory_watch(world);
+	memory_fail(n, false);
+	const enum err err = declares(world, "job@overdue=1h", 0644);
+	const bool failed = memory.failed > 0;
+
+	CHECK_EQUAL(err, failed ? ERR_NO_MEMORY : OK);
+	CHECK_EQUAL(engine_totals(world->engine).watches, !failed);
+	CHECK_STRING(governor_of(world, "job"), failed ? "" : "job@overdue=1h");
+	world_destroy(world);
+	CHECK_EQUAL(memory.blocks, blocks);
+	return failed;
+}
+
+static void a_declaration_has_its_watch_or_fails(void)
+{
+	long n = 1;
+
+	while (declare_with(n))
+		n++;
+	CHECK(n > 4);
+}
+
 static const struct {
 	const char *line;
 	uint64_t names; /* that are in use afterwards */
@@ -115,6 +144,9 @@ static const struct {
 	 "\"token\":1}],\"freezes\":[]}",
 		1},
 	{"{\"event\":\"create\",\"path\":\"f\",\"folder\":1,\"node\":16}", 0},
+	{"{\"event\":\"create\",\"path\":\"declared/a@overdue=1h\",\"folder\":3,\"node\":16,"
+	 "\"next_token\":1}",
+		0},
 	{"{\"event\":\"checkpoint\",\"next_token\":2,\"token_limit\":9,\"holds\":[],\"freezes\":"
 	 "[{\"name\":\"@all\",\"ttl_ms\":1000,\"until_ns\":9}]}",
 		0},
@@ -165,6 +197,7 @@ static void a_state_is_read_or_not(void)
 	opens(world, "carol", "a@try");
 	reads(world, "carol");
 	freezes(world, "root", "e", "1h");
+	declares(world, "f@overdue=1h", 0644);
 	advance(world, 600);
 	engine_save(world->engine, &text);
 	CHECK(memmem(text.data, text.len, "\"keeps\"", 7));
@@ -285,6 +318,7 @@ int main(void)
 		{"one failure denies one request and leaves no trace", one_failure_denies_one},
 		{"no memory at all denies all and breaks nothing",
 			no_memory_denies_all_and_breaks_nothing},
+		{"a declaration has its watch or fails", a_declaration_has_its_watch_or_fails},
 		{"a replay fails cleanly", a_replay_fails_cleanly},
 		{"a whole state is read or not", a_state_is_read_or_not},
 		{"text remembers that something is missing", text_remembers},

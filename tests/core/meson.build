@@ -1,12 +1,13 @@
 # The engine with a clock that only the tests move, and tables against hostile input.
 core_story = static_library('story', files(
-  'harness/any_change.c', 'harness/any_lock.c', 'harness/check.c', 'harness/daemon.c', 'harness/deed.c',
+  'harness/any_change.c', 'harness/any_lock.c', 'harness/check.c', 'harness/daemon.c', 'harness/declared_deed.c', 'harness/deed.c',
   'harness/file_deed.c', 'harness/journal.c', 'harness/lease_deed.c', 'harness/life.c', 'harness/lock_deed.c',
   'harness/model.c', 'harness/model_act.c', 'harness/model_job.c', 'harness/model_time.c', 'harness/picture.c', 'harness/sight.c',
   'harness/replicas.c', 'harness/story.c', 'harness/survive.c', 'harness/teller.c',
 ), dependencies: core)
 foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock_story', 'contradiction_table', 'cooldown_story',
     'crowd_story', 'deadlock_cost_test', 'deadlock_none_story', 'deadlock_story', 'deadlock_test', 'denial_story', 'duration_table', 'explain_table',
+    'declared_story', 'declared_test', 'declared_watch_story', 'rights_story',
     'fence_story', 'file_lock_story', 'file_lock_test', 'file_queue_story', 'first_rules_test', 'freeze_story',
     'group_story', 'hosts_test', 'import_story', 'job_story',
     'interrupt_story', 'language_view_test', 'latest_story', 'lease_owner_story', 'lease_queue_story',

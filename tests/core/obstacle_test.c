@@ -66,6 +66,7 @@ static void other_slots(void)
 	CHECK_EQUAL(found.kind, OBSTACLE_SLOTS);
 	CHECK_EQUAL(found.count, 4);
 	CHECK_STRING(found.name, "gpu");
+	CHECK_STRING(found.owner, "alice");
 	spec.slots = 4;
 	CHECK(!obstacle_slots(w->engine, &spec, &found));
 	closes(w, "alice", "gpu");

@@ -138,6 +138,8 @@ static const char *const metrics_lines[] = {"\nlokt_names 2\n", "\nlokt_holders 
 	"\nlokt_denials_total{reason=\"timeout\"} 0\n",
 	"\nlokt_denials_total{reason=\"frozen\"} 1\n",
 	"\nlokt_denials_total{reason=\"permission\"} 0\n",
+	"\nlokt_denials_total{reason=\"declared\"} 0\n",
+	"\nlokt_denials_total{reason=\"slots\"} 0\n",
 	"\nlokt_denials_total{reason=\"cancelled\"} 0\n", "# TYPE lokt_names gauge\nlokt_names ",
 	"# TYPE lokt_grants_total counter\nlokt_grants_total "};
 
