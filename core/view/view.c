@@ -6,6 +6,7 @@
 #include "core/rules/freeze.h"
 #include "core/rules/lease.h"
 #include "core/base/path.h"
+#include "core/state/declared.h"
 #include "core/state/state.h"
 #include "declared.h"
 #include "ranges.h"
@@ -360,6 +361,16 @@ void view_totals(const struct view *view, struct text *text)
 	text_put(text, "}");
 }
 
+/* The engine numbers no holder of a lock with one slot. The job of a declared pool needs its number all the same. */
+static bool is_pool_of_one(const struct view *view, const struct claim *claim)
+{
+	struct declaration found;
+
+	return claim->links == 1 && claim->mode == MODE_EXCLUSIVE && !claim->numbered &&
+		declaration_of(view->engine, claim->link[0].lock->name, &found) &&
+		found.terms.slots == 1;
+}
+
 /* What a claim that holds, or held, says of itself: one line. */
 static void hold_write(const struct view *view, const struct claim *claim, struct text *text)
 {
@@ -369,6 +380,8 @@ static void hold_write(const struct view *view, const struct claim *claim, struc
 	group_write(claim, text);
 	text_key_u64(text, "token", claim->token);
 	slots_write(claim, NULL, text);
+	if (is_pool_of_one(view, claim))
+		text_key_u64(text, "slot", 0);
 	text_key_string(text, "mode", mode_word(claim->mode));
 	text_key_string(text, "owner", claim->owner);
 	text_key_u64(text, "uid", claim->user->uid);

@@ -12,6 +12,7 @@
 #include "base/output.h"
 #include "caller.h"
 #include "mount.h"
+#include "request.h"
 
 #define BLANKS " \t\r\n"
 
@@ -118,4 +119,14 @@ int64_t declared_size(const struct mount *mount, const char *name)
 
 	cJSON_Delete(status);
 	return size;
+}
+
+bool declared_size_adopt(const struct mount *mount, struct request *request)
+{
+	const int64_t size = request->adapts ? declared_size(mount, request->names) : 0;
+
+	if (size < 1 || (uint64_t)size == request->slots)
+		return false;
+	request->slots = (uint64_t)size;
+	return true;
 }

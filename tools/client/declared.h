@@ -11,6 +11,7 @@
 
 struct caller;
 struct mount;
+struct request;
 
 #define DESCRIPTION_TEXT 1025 /* room for any description */
 
@@ -38,5 +39,8 @@ void declared_description(
 
 /* Asks the mount for the size that is declared for one name. Returns 0 if there is none, or -1 with errno set. */
 int64_t declared_size(const struct mount *mount, const char *name);
+
+/* Gives a request that adapts the declared size of its name. Returns true if that has changed its size. */
+bool declared_size_adopt(const struct mount *mount, struct request *request);
 
 #endif

@@ -16,6 +16,7 @@ struct request {
 	int64_t every_ms, retry_ms; /* 0: not said */
 	int64_t overdue_ms;         /* the watch; 0: not said */
 	uint64_t slots;             /* 0: not said */
+	bool adapts;                /* `slots` is not the user's, and follows a declaration */
 	uint64_t take;              /* how many of the slots; 0: not said */
 	uint32_t outcome;           /* for the removal of a lease, as in core/base/outcome.h */
 	const char *owner;          /* the label; NULL or "": the user's name */

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -11,6 +12,8 @@
 #include "base/args.h"
 #include "base/duration.h"
 #include "base/output.h"
+#include "client/cluster.h"
+#include "client/declared.h"
 #include "client/hold.h"
 #include "client/lease.h"
 #include "explain/refusal.h"
@@ -78,15 +81,16 @@ static void teller_stop(pid_t teller)
 		waitpid(teller, NULL, 0);
 }
 
-int acquire_check(const struct args *args, const struct request *request)
+int acquire_check(const struct args *args, struct request *request)
 {
+	request->adapts = !request->slots && !request->shared && !strchr(request->names, '+');
 	if (request->try && (request->thaw || request->timeout_ms != DURATION_UNSET))
 		return args_refuse(args, "--try does not wait; leave out --wait and --timeout");
 	if (request->shared && request->slots)
 		return args_refuse(args, "--shared and --slots exclude each other");
-	if (request->take > 1 && !request->slots)
+	if (request->take > 1 && !request->slots && !request->adapts)
 		return args_refuse(args, "--take needs the size of the pool; add --slots N");
-	if (request->take > 1 && request->take > request->slots)
+	if (request->slots && request->take > request->slots)
 		return args_refuse(args,
 			"--take %" PRIu64 " can never be granted: it is more than --slots %" PRIu64,
 			request->take, request->slots);
@@ -98,15 +102,49 @@ int acquire_check(const struct args *args, const struct request *request)
 	return CODE_OK;
 }
 
-int acquire_idle(struct hold *hold, const struct mount *mount, const struct request *request)
+/* Returns the exit code for a request with --take that has no size from the user. */
+static int take_check(const struct request *request)
+{
+	if (request->take <= request->slots)
+		return CODE_OK;
+	if (request->slots)
+		say("--take %" PRIu64 " can never be granted: %s is declared with --slots %" PRIu64,
+			request->take, request->names, request->slots);
+	else
+		say("--take needs the size of the pool; add --slots N, or declare it for %s",
+			request->names);
+	return CODE_USAGE;
+}
+
+int acquire_size(const struct mount *mount, struct request *request, bool reenters, int code)
+{
+	const bool takes = request->adapts && request->take > 1;
+
+	if (code != CODE_OK) /* --take without a size is a usage error, also without a mount */
+		return takes ? take_check(request) : code;
+	if (takes || reenters)
+		declared_size_adopt(mount, request);
+	if (takes && request->take > request->slots) { /* this host may be behind, or loading */
+		if (cluster_confirm(mount, request->names) == CURRENT_UNKNOWN)
+			return CODE_ERROR;
+		declared_size_adopt(mount, request);
+	}
+	return takes ? take_check(request) : CODE_OK;
+}
+
+int acquire_idle(struct hold *hold, const struct mount *mount, struct request *request)
 {
 	char text[REQUEST_ROOM];
+	int err;
 
 	if (request->latest || request->thaw)
 		return EAGAIN;
 	orphans_reap();
-	request_write(request, text);
-	return hold_take_idle(hold, mount, text);
+	do {
+		request_write(request, text);
+		err = hold_take_idle(hold, mount, text);
+	} while (err == EINVAL && declared_size_adopt(mount, request));
+	return err;
 }
 
 int acquire_hold(struct hold *hold, const struct mount *mount, struct request *request, bool quiet)

@@ -47,15 +47,20 @@ struct request;
 			"replace your earlier waiter that also has --latest")                      \
 	}
 
-/* Returns CODE_OK, or CODE_USAGE after a message if the flags of a request make no sense together. */
-int acquire_check(const struct args *args, const struct request *request);
+/* Returns CODE_OK, or CODE_USAGE after a message if the flags of a request make no sense together. The request must
+ * have its names. This decides whether it adapts to a declared size. */
+int acquire_check(const struct args *args, struct request *request);
+
+/* Looks up the declared size where the first request needs it: with --take, or if it `reenters`. Any other request learns the
+ * size from its refusal. `code` is the result of the search for the mount. Returns it, or another code after a message. */
+int acquire_size(const struct mount *mount, struct request *request, bool reenters, int code);
 
 /* Takes the hold if the mount is a single host's and nobody uses the names. That needs none of the preparations for a wait.
  * Returns as acquire_hold(), or EAGAIN if that function is to be called; the log then has no trace of this one. */
-int acquire_idle(struct hold *hold, const struct mount *mount, const struct request *request);
+int acquire_idle(struct hold *hold, const struct mount *mount, struct request *request);
 
 /* Takes the hold that `request` asks for. If that takes longer than a second, reports once what is in the way, unless
- * `quiet`. After a restart of the daemon it asks again, with the rest of the timeout in `request`. Returns 0 or an errno
+ * `quiet`. After a restart of the daemon it asks again, with the rest of the timeout in `request`. It does the same with a declared size. Returns 0 or an errno
  * of lokt(5), or EXDEV if another log has taken the mount's place. */
 int acquire_hold(struct hold *hold, const struct mount *mount, struct request *request, bool quiet);
 

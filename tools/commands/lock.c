@@ -47,11 +47,11 @@ static int lock_check(struct request *request, const struct args *args, const ch
 {
 	if (args->noperands != 1)
 		return args_refuse(args, "it takes one NAME");
+	request->names = args->operands[0];
 	if (acquire_check(args, request) != CODE_OK)
 		return CODE_USAGE;
 	if (request->latest && !request->thaw && request->timeout_ms == DURATION_UNSET)
 		return args_refuse(args, "--latest is for waiters; add --wait or --timeout");
-	request->names = args->operands[0];
 	if (target_redirect("lock", request->names, where) || !name_accept_group(request->names))
 		return CODE_USAGE;
 	return CODE_OK;
@@ -156,6 +156,7 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		return false;
 	wish->descriptor = descriptor_is_meant(request->names, request->try);
 	*code = requeue_find_mount(&wish->mount, where, request, wish->quiet);
+	*code = acquire_size(&wish->mount, request, request->reenter, *code);
 	return *code == CODE_OK;
 }
 

@@ -14,6 +14,7 @@
 #include "client/boot.h"
 #include "client/caller.h"
 #include "client/cluster.h"
+#include "client/declared.h"
 #include "client/mount.h"
 #include "client/name.h"
 #include "client/request.h"
@@ -320,6 +321,16 @@ static int outage_await(struct requeue *requeue)
 	return EXDEV;
 }
 
+/* Gives a request that has adopted a size the rest of its timeout. Returns 0. */
+static int resize_end(struct requeue *requeue)
+{
+	if (requeue->waits) {
+		timeout_resolve(requeue);
+		timeout_shorten(requeue);
+	}
+	return 0;
+}
+
 bool requeue_wanted(struct requeue *requeue, int *err)
 {
 	const bool gone = is_gone(*err) || (*err == ENOENT && requeue->outage_ms);
@@ -329,6 +340,8 @@ bool requeue_wanted(struct requeue *requeue, int *err)
 		*err = pause_end(requeue);
 	else if (gone && !requeue->request->latest && requeue->bookmark.seq)
 		*err = outage_await(requeue);
+	else if (*err == EINVAL && declared_size_adopt(requeue->mount, requeue->request))
+		*err = resize_end(requeue);
 	else
 		return false;
 	requeue->asked_ms = monotonic_ms();

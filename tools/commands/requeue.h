@@ -1,5 +1,5 @@
 /* Decides whether a waiter of `lokt guard` or `lokt lock` asks again, after a pause or a restart of the daemon has ended its
- * request. A command that finds no daemon at its start waits for one in the same way. */
+ * request, or with the size of a declared pool. A command that finds no daemon at its start waits for one in the same way. */
 #ifndef TOOLS_REQUEUE_H
 #define TOOLS_REQUEUE_H
 

@@ -30,6 +30,11 @@ code 0 guard daily -n --every 1h "${grace[@]}" -- true
 code 9 guard daily --mount "$T/b" -n -E 9 --every 1h "${grace[@]}" -- true
 told cooldown
 
+# ---- a declared pool ----
+: >"$M/declared/pool@slots=2"
+code 0 guard pool "${grace[@]}" -- "$LOKT" guard pool --mount "$T/b" -n "${grace[@]}" -- printenv LOKT_SLOT
+same "a lease gets the declared size" 1 "$(<"$T/said")"
+
 # ---- the queue ----
 guard q "${grace[@]}" -- ./work q
 code 2 why q

@@ -156,14 +156,15 @@ static int guard_check(struct guard *guard, const struct args *args)
 	if (target_redirect("guard", args->operands[0], guard->where) ||
 		command_choose(guard, args) != CODE_OK)
 		return CODE_USAGE;
-	if (guard->exclusive && (request->shared || request->slots > 1))
+	if (guard->exclusive && (request->shared || request->slots > 1 || request->take > 1))
 		return args_refuse(args, "--exclusive admits one holder; leave out --%s",
-			request->shared ? "shared" : "slots");
+			request->shared ? "shared" : "slots and --take");
+	request->names = args->operands[0];
 	if (acquire_check(args, request) != CODE_OK)
 		return CODE_USAGE;
+	request->adapts &= !guard->exclusive;
 	if (guard->duty.grace_ms != DURATION_UNSET && grace_check(guard, args) != CODE_OK)
 		return CODE_USAGE;
-	request->names = args->operands[0];
 	request->owner = guard->label;
 	return name_accept_group(request->names) ? CODE_OK : CODE_USAGE;
 }

@@ -106,13 +106,15 @@ int grace_take(struct duty *duty, struct request *request, bool quiet, char slot
 
 	renewer->mount = duty->mount;
 	renewer->borrowed = duty->reentered;
-	renewer->sole = !request->shared && request->slots <= 1;
 	name_first(renewer->name, sizeof(renewer->name), request->names);
 	err = renewer_start(renewer, &duty->hold.fd);
 	if (err == 0 && !duty->reentered)
 		err = lease_acquire(duty, request, quiet, slots);
 	duty->granted_ms = boot_ms();
-	return err ? err : renewer_begin(renewer);
+	if (err)
+		return err;
+	renewer->tenure->sole = !request->shared && request->slots <= 1;
+	return renewer_begin(renewer);
 }
 
 bool grace_refusal_say(const struct duty *duty, int err)

@@ -64,7 +64,8 @@ static int environment_set(const struct guard *guard, char slots[SLOTS_TEXT])
 {
 	char token[32];
 
-	if (guard->request.slots == 1) /* the mount numbers no holder of a lock with one slot */
+	/* The mount numbers no holder of a lock with one slot, unless that is declared. */
+	if (guard->request.slots == 1 && !*slots)
 		for (size_t i = 0; i < names_count(guard->request.names); i++)
 			text_append(slots, SLOTS_TEXT, i > 0 ? " 0" : "0");
 	snprintf(token, sizeof(token), "%" PRIu64, guard->duty.hold.token);
@@ -87,7 +88,9 @@ static int descriptor_take(struct guard *guard, char slots[SLOTS_TEXT])
 	if (err == EAGAIN)
 		err = acquire_hold(&duty->hold, &guard->mount, &guard->request, guard->quiet);
 	duty->granted_ms = boot_ms();
-	return err == 0 && guard->request.slots > 1 ? hold_slots(&duty->hold, slots) : err;
+	if (err == 0 && (guard->request.slots > 1 || duty->hold.has_slot))
+		err = hold_slots(&duty->hold, slots);
+	return err;
 }
 
 /* Takes the lock, or finds an ancestor's hold or the label's lease of it. That hold decides whether there is a grace.
@@ -161,6 +164,7 @@ int guard_main(int argc, char **argv)
 		code = reenter_await(&guard.mount, guard.where, &guard.request, guard.quiet);
 	if (code == CODE_OK)
 		code = requeue_find_mount(&guard.mount, guard.where, &guard.request, guard.quiet);
+	code = acquire_size(&guard.mount, &guard.request, guard.reenter || guard.under_lease, code);
 	if (code == CODE_OK)
 		code = requeue_heed_private(&guard.mount, &guard.request,
 			!guard.request.try && guard.request.timeout_ms != 0, guard.under_lease,

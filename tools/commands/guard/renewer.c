@@ -95,7 +95,8 @@ static bool is_overdue(const struct watch *watch)
 static int look(struct watch *watch)
 {
 	const struct renewer *renewer = watch->renewer;
-	const int64_t ms = renewer->sole ? lease_granted_ms(renewer->mount, renewer->name) : 0;
+	const int64_t ms =
+		watch->tenure->sole ? lease_granted_ms(renewer->mount, renewer->name) : 0;
 
 	if (ms && ms == watch->granted_ms)
 		return 0;

@@ -21,9 +21,10 @@
 #include "client/label.h"
 #include "watchdog.h"
 
-/* What the renewer publishes, in shared memory. Only `outcome` goes the other way. */
+/* What the renewer publishes, in shared memory. Only `sole` and `outcome` go the other way. */
 struct tenure {
 	bool variable;            /* the owner of the lease may change the TTL at any time */
+	_Atomic bool sole;        /* the lock admits no second holder; set before renewer_begin() */
 	_Atomic int64_t ttl_ms;   /* of the lease; it is written after sent_ms */
 	_Atomic int64_t sent_ms;  /* CLOCK_BOOTTIME before the last request that was confirmed */
 	_Atomic enum fate fate;   /* why the pipe has no reader, once that is so */
@@ -35,7 +36,6 @@ struct renewer {
 	char name[NAME_MAX + 1]; /* one of the lease's */
 	char label[LABEL_ROOM];
 	int64_t ttl_ms;
-	bool sole;       /* the lock admits no second holder */
 	bool borrowed;   /* the lease is not this guard's, so it is renewed and never released */
 	uint64_t token;  /* of the lease of --under-lease, see sublease.h; else 0 */
 	int64_t sent_ms; /* with `token`: when guard sent its own renewal */
