@@ -74,10 +74,15 @@ bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON
 
 const cJSON *records_find(const cJSON *records, const char *name, int64_t uid)
 {
-	json_each(record, records, "jobs")
-		if (json_is(record, "name", name) && json_int(record, "uid", -1) == uid)
+	const cJSON *own = NULL;
+
+	json_each(record, records, "jobs") {
+		if (json_is(record, "name", name) && json_true(record, "declared"))
 			return record;
-	return NULL;
+		if (json_is(record, "name", name) && json_int(record, "uid", -1) == uid)
+			own = record;
+	}
+	return own;
 }
 
 int64_t record_time_ms(const cJSON *object, const char *key)

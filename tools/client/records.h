@@ -26,7 +26,7 @@ bool records_are_kept(const cJSON *status);
 bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *records,
 	const cJSON *cluster);
 
-/* Returns the record of one job in `records`, or NULL. */
+/* Returns the record that has the watch of one job, if there is one: that of a declared watch, or else the user's own, or NULL. */
 const cJSON *records_find(const cJSON *records, const char *name, int64_t uid);
 
 /* Returns a member that is a time, in milliseconds since 1970, or 0 if it is null or missing. */

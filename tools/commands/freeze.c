@@ -8,6 +8,7 @@
 
 #include "base/args.h"
 #include "client/cluster.h"
+#include "client/declared.h"
 #include "core/base/duration.h"
 #include "base/duration.h"
 #include "client/freeze.h"
@@ -80,13 +81,34 @@ static int waiters_count(const struct mount *mount, const char *name)
 	return count;
 }
 
+/* Says who may `verb` a declared name, or change its freeze. Returns false if it is not declared. */
+static bool declared_say(const struct mount *mount, const char *name, const char *verb)
+{
+	cJSON *status = strcmp(name, EVERYTHING) == 0 ? NULL : mount_status(mount, name);
+	const cJSON *declared = json_object(status, "declared");
+	const cJSON *freeze = json_object(status, "freeze");
+	const bool found = declared != NULL;
+
+	if (found && json_is(freeze, "name", name))
+		say("%s is not yours to %s: %s has frozen it; only that user%s or an admin can "
+		    "lift "
+		    "that freeze",
+			name, verb, who_of(freeze).text, declared_owner_clause(declared).text);
+	else if (found)
+		say("%s is not yours to %s: the declaration %s leaves that to %s", name, verb,
+			json_text(declared, "name"), declared_freezers(declared).text);
+	cJSON_Delete(status);
+	return found;
+}
+
 /* Says why `name` was not frozen; returns the exit code. */
 static int freeze_refuse(const struct mount *mount, const char *name, int err)
 {
 	if (err != EPERM && err != EACCES)
 		return refusal_say(mount, DEED_FREEZE, name, err, 0);
-	say("%s is not yours to freeze; only its holder, the mount's owner or an admin can",
-		freeze_what(name));
+	if (!declared_say(mount, name, "freeze"))
+		say("%s is not yours to freeze; only its holder, the mount's owner or an admin can",
+			freeze_what(name));
 	return CODE_NOT_YOURS;
 }
 
@@ -199,9 +221,11 @@ int unfreeze_main(int argc, char **argv)
 		return CODE_ERROR;
 	err = target_thaw(&target);
 	if (err == EPERM || err == EACCES) {
-		say("%s is not yours to unfreeze; only the user who froze it, its holder, the "
-		    "mount's owner or an admin can",
-			freeze_what(target.name));
+		if (!declared_say(&target.mount, target.name, "unfreeze"))
+			say("%s is not yours to unfreeze; only the user who froze it, its holder, "
+			    "the "
+			    "mount's owner or an admin can",
+				freeze_what(target.name));
 		return CODE_NOT_YOURS;
 	}
 	if (err && err != ENOENT)

@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "client/caller.h"
+#include "client/declared.h"
 #include "client/mount.h"
 #include "client/records.h"
 #include "client/request.h"
@@ -49,7 +50,8 @@ static void watches_announce(const struct mount *mount, const struct request *re
 
 	caller_find(&caller, mount, NULL);
 	for (const char *names = request->names; known && names_next(&names, name);)
-		if (!watch_ms(records_find(records, name, caller.uid)))
+		if (!watch_ms(records_find(records, name, caller.uid)) &&
+			declared_admits(declared_find(records, name), &caller))
 			begin_say(name, request, lease);
 	cJSON_Delete(records);
 }
@@ -78,7 +80,8 @@ static bool watches_are_full(const cJSON *records, const cJSON *summary, int64_t
 
 	json_each(record, records, "jobs") {
 		all += watch_ms(record) > 0;
-		own += watch_ms(record) > 0 && json_int(record, "uid", -1) == uid;
+		own += watch_ms(record) > 0 && json_int(record, "uid", -1) == uid &&
+			!json_true(record, "declared");
 	}
 	return slash && (own >= atol(limits) || (uid != 0 && all >= atol(slash + 1)));
 }

@@ -64,6 +64,7 @@ static const char after[] =
 	"- Exit 3, or \"No such file\" from a renewal: your lease is over. Another may have been\n"
 	"  there: take it again, and look at what changed before you go on.\n"
 	"- Exit 4, or \"Operation not permitted\": it is another's. Leave it alone.\n"
+	"- A declared name is only for some users: `lokt why NAME` says for whom.\n"
 	"- Exit 1: the lock service is in trouble (`lokt doctor` says why). Stop and ask; never "
 	"go\n"
 	"  on without the lock. `guard` ends its command when the lock is lost.\n"

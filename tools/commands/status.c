@@ -21,6 +21,7 @@
 #include "client/target.h"
 #include "explain/near.h"
 #include "explain/ranges.h"
+#include "explain/reasons.h"
 #include "status_table.h"
 
 enum person_column {
@@ -144,6 +145,7 @@ static void one_print(const cJSON *status)
 			state);
 	else
 		printf("%s is %s\n", name, state);
+	declaration_print(status, "");
 	holder_rows(&table, status);
 	waiter_rows(&table, status);
 	table_print(&table, colour);
@@ -172,6 +174,7 @@ static int status_print(const struct target *target)
 	next_runs_note(&target->mount, status, NULL);
 	if (*target->name) {
 		cluster_warn_mount(&target->mount);
+		declaration_note(&target->mount, status);
 		one_print(status);
 	} else {
 		cluster_warn(json_object(status, "cluster"));

@@ -8,6 +8,7 @@
 #include "base/args.h"
 #include "client/caller.h"
 #include "client/cluster.h"
+#include "client/declared.h"
 #include "base/duration.h"
 #include "client/hold.h"
 #include "base/json.h"
@@ -245,8 +246,9 @@ static int holders_break(const struct wish *wish, const cJSON *status, cJSON *to
 
 		holder_spell(text, holder);
 		if (err == EPERM || err == EACCES) {
-			say("%s is %s; only its user or an admin can break that", wish->target.name,
-				text);
+			say("%s is %s; only its user%s or an admin can break that",
+				wish->target.name, text,
+				declared_owner_clause(json_object(status, "declared")).text);
 			return CODE_NOT_YOURS;
 		}
 		if (err && err != ESTALE && err != ENOENT)
@@ -275,7 +277,8 @@ static int cooldown_break(const struct wish *wish, const cJSON *status, bool *cl
 		&target->mount, target->name, (uint64_t)json_int(cooldown, "token", 0));
 	cooldown_spell(text, cooldown);
 	if (err == EPERM || err == EACCES) {
-		say("%s is %s; only its user or an admin can clear that", target->name, text);
+		say("%s is %s; only its user%s or an admin can clear that", target->name, text,
+			declared_owner_clause(json_object(status, "declared")).text);
 		return CODE_NOT_YOURS;
 	}
 	if (err && err != ESTALE && err != ENOENT)

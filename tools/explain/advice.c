@@ -13,6 +13,7 @@
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/caller.h"
+#include "client/declared.h"
 #include "base/output.h"
 #include "base/processes.h"
 #include "client/label.h"
@@ -306,34 +307,48 @@ static void lost_advise(struct advice *advice, const cJSON *status)
 			"for it");
 }
 
-void advice_find(struct advice *advice, const cJSON *status, const struct caller *caller)
+static void take_advise(struct advice *advice, const cJSON *status, const char *name)
 {
-	const char *name = json_text(status, "name");
-	bool frozen = json_object(status, "freeze"), held = json_object(status, "holder");
-	int64_t slots = json_int(json_object(status, "holder"), "slots", 1);
+	const cJSON *holder = json_object(status, "holder");
+	const int64_t slots = json_int(holder, "slots", 1);
 	char same[32] = "";
 
-	*advice = (struct advice){0};
 	if (slots > 1)
 		snprintf(same, sizeof(same), " --slots %" PRId64, slots);
-	lost_advise(advice, status);
 	share_advise(advice, status, name);
-	if (frozen)
+	if (json_object(status, "freeze"))
 		advice_add(advice, "waits for the thaw and its turn; --timeout DUR limits the wait",
 			"lokt guard %s%s --wait -- COMMAND", name, same);
-	else if (held || waiters_ahead(status, NULL) > 0 || json_count(status, "lost_locks") > 0)
+	else if (holder || waiters_ahead(status, NULL) > 0 || json_count(status, "lost_locks") > 0)
 		advice_add(advice, "waits for its turn; --timeout DUR limits the wait",
 			"lokt guard %s%s -- COMMAND", name, same);
 	else
 		advice_add(
 			advice, "takes it and runs the command", "lokt guard %s -- COMMAND", name);
+}
+
+void advice_find(struct advice *advice, const cJSON *status, const struct caller *caller)
+{
+	const char *name = json_text(status, "name");
+	const cJSON *declared = json_object(status, "declared");
+	const bool held = json_object(status, "holder"),
+		   stranger = !declared_admits(declared, caller);
+
+	*advice = (struct advice){0};
+	lost_advise(advice, status);
+	if (!stranger)
+		take_advise(advice, status, name);
 	if (!held)
 		cooldown_advise(advice, status, name, caller);
-	if (!held && !frozen)
-		return;
-	advice_add(advice, "follows its events", "lokt audit --tail --name %s", name);
-	release_advise(advice, status, name, caller);
-	thaw_advise(advice, status, name, caller);
+	if (held || json_object(status, "freeze")) {
+		advice_add(advice, "follows its events", "lokt audit --tail --name %s", name);
+		release_advise(advice, status, name, caller);
+		thaw_advise(advice, status, name, caller);
+	}
+	if (stranger)
+		snprintf(advice->ask, sizeof(advice->ask),
+			"you may not take it; ask%s or an admin for the right",
+			declared_owner_clause(declared).text + strlen(","));
 }
 
 /* Offers to remove a stale file. rmdir(1) fails if a folder has got other files meanwhile. */

@@ -41,6 +41,13 @@ bool event_ends(const char *kind)
 		strcmp(kind, "auto-prune") == 0 || strcmp(kind, "force-break") == 0;
 }
 
+const char *refusal_of_terms(const char *reason)
+{
+	if (strcmp(reason, "declared") == 0)
+		return "declared for others";
+	return strcmp(reason, "slots") == 0 ? "wrong --slots" : NULL;
+}
+
 /* Appends two blanks and the formatted text, cutting it at the end of the room. */
 static void out_add(char *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
@@ -144,6 +151,8 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	if (json_int(event, "cooldown", 0) > 0)
 		out_add(out, "%scooldown",
 			json_is(event, "reason", "held") ? "" : "timeout in the ");
+	else if (refusal_of_terms(json_text(event, "reason")))
+		out_add(out, "%s", refusal_of_terms(json_text(event, "reason")));
 	else if (*json_text(event, "reason"))
 		out_add(out, "%.64s", json_text(event, "reason"));
 	if (*json_text(event, "limit"))

@@ -23,4 +23,7 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event);
 /* The escape sequence for the colour of a kind of event; "" for none. */
 const char *event_colour(const char *kind);
 
+/* Returns words for the reasons "declared" and "slots", which no wait can overcome. Returns NULL for any other reason. */
+const char *refusal_of_terms(const char *reason);
+
 #endif

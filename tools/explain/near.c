@@ -82,7 +82,8 @@ static bool mount_knows(const struct mount *mount, const char *name)
 	cJSON *status = mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
 	const bool knows = !status || json_object(status, "holder") ||
 		json_count(status, "waiters") > 0 || json_object(status, "cooldown") ||
-		json_is(json_object(status, "freeze"), "name", name);
+		json_is(json_object(status, "freeze"), "name", name) ||
+		json_is(json_object(status, "declared"), "name", name);
 
 	cJSON_Delete(status);
 	return knows;

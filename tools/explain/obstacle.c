@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/duration.h"
 #include "base/json.h"
@@ -293,28 +294,42 @@ bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event)
 	return *out != '\0';
 }
 
-/* How many may hold the lock together, by those who use it now; 0 where that is one, and not said. */
-static int64_t slots_in_use(const cJSON *status)
+/* Writes the text after "NAME is" if a request does not have the declared size. Returns false otherwise. */
+static bool size_spell(char out[REFUSAL_TEXT], const cJSON *declared, const struct request *request)
 {
-	const cJSON *waiters = cJSON_GetObjectItemCaseSensitive(status, "waiters");
-	int64_t slots = json_int(json_object(status, "holder"), "slots", 0);
+	const int64_t slots = json_int(declared, "slots", 0);
 
-	return slots ? slots : json_int(waiters ? waiters->child : NULL, "slots", 0);
+	if (!slots || (uint64_t)slots == (request->slots ? request->slots : 1))
+		return false;
+	snprintf(out, REFUSAL_TEXT, "a pool of %" PRId64 " by the declaration %s; ", slots,
+		json_text(declared, "name"));
+	if (request->shared)
+		text_append(out, REFUSAL_TEXT, "leave out --shared");
+	else if (request->slots > 1 || strchr(request->names, '+'))
+		text_append(out, REFUSAL_TEXT, "use --slots %" PRId64, slots);
+	else
+		text_append(out, REFUSAL_TEXT, "to be its only holder, use --take %" PRId64, slots);
+	return true;
 }
 
-/* The text after "NAME is …" when its users do not agree on how many may hold it. False if nobody
- * uses it by now, or if they agree with the request. */
-static bool mismatch_spell(char out[REFUSAL_TEXT], const cJSON *status, int64_t asked)
+/* Does the same for the size that its present users have. Returns false if nobody uses it by now, or if they agree with the
+ * request. */
+static bool mismatch_spell(char out[REFUSAL_TEXT], const cJSON *status, uint64_t asked)
 {
-	int64_t slots = slots_in_use(status);
+	const cJSON *holder = json_object(status, "holder");
+	const cJSON *first =
+		holder ? holder : cJSON_GetArrayItem(cJSON_GetObjectItem(status, "waiters"), 0);
+	const int64_t slots = json_int(first, "slots", 1);
 
-	if (slots ? slots == asked : (asked < 2 || !obstacle_spell(out, status)))
+	if (!first || (uint64_t)slots == (asked ? asked : 1))
 		return false;
-	if (slots)
-		snprintf(out, REFUSAL_TEXT, "in use with --slots %" PRId64 "; use the same value",
-			slots);
+	if (slots > 1)
+		snprintf(out, REFUSAL_TEXT, "in use with --slots %" PRId64, slots);
 	else
-		snprintf(out, REFUSAL_TEXT, "in use without --slots; leave it out");
+		strcpy(out, "in use without --slots");
+	text_append(out, REFUSAL_TEXT, ", as set by %s (", who_of(first).text);
+	process_add(out, first);
+	text_append(out, REFUSAL_TEXT, "); %s", slots > 1 ? "use the same value" : "leave it out");
 	return true;
 }
 
@@ -347,7 +362,8 @@ bool reason_spell(
 	const cJSON *freeze = json_object(status, "freeze");
 
 	if (err == EINVAL)
-		return mismatch_spell(out, status, (int64_t)request->slots);
+		return size_spell(out, json_object(status, "declared"), request) ||
+			mismatch_spell(out, status, request->slots);
 	if (freeze && (err == EBUSY || !json_object(status, "holder")))
 		freeze_spell(out, freeze, true);
 	else if (err != EBUSY && request->every_ms && json_object(status, "cooldown"))

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "client/cluster.h"
+#include "client/declared.h"
 #include "base/duration.h"
 #include "event.h"
 #include "client/history.h"
@@ -121,6 +122,37 @@ static void job_note(cJSON *holder, const char *name)
 		cJSON_AddStringToObject(holder, "job", list);
 }
 
+void declaration_note(const struct mount *mount, cJSON *status)
+{
+	cJSON *declared = cJSON_GetObjectItemCaseSensitive(status, "declared");
+	char text[DESCRIPTION_TEXT];
+
+	declared_description(text, mount, declared);
+	if (*text)
+		cJSON_AddStringToObject(declared, "description", text);
+}
+
+void declaration_print(const cJSON *status, const char *indent)
+{
+	const cJSON *declared = json_object(status, "declared");
+	const int64_t slots = json_int(declared, "slots", 0);
+	const int64_t overdue_ms = json_int(declared, "overdue_ms", 0);
+	char time[DURATION_TEXT];
+
+	if (!declared)
+		return;
+	prose("%srights  declared as %s for %s", indent, json_text(declared, "name"),
+		declared_takers(declared).text);
+	if (slots > 0)
+		prose("; %" PRId64 " slot%s", slots, slots > 1 ? "s" : "");
+	duration_spell(time, overdue_ms);
+	if (overdue_ms > 0)
+		prose("; overdue after %s", time);
+	prose("\n");
+	if (*json_text(declared, "description"))
+		prose("%sabout   %s\n", indent, json_text(declared, "description"));
+}
+
 int reasons_ask(struct reasons *reasons, const struct target *target)
 {
 	const struct mount *mount = &target->mount;
@@ -134,6 +166,7 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	if (!reasons->status)
 		return errno;
 	next_runs_note(mount, reasons->status, NULL);
+	declaration_note(mount, reasons->status);
 	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "holders")) {
 		command_add(holder);
@@ -153,6 +186,8 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	cJSON_DeleteItemFromObjectCaseSensitive(reasons->status, "daemon");
 	label_choose(NULL, NULL, label);
 	caller_find(&reasons->caller, mount, label);
+	reasons->caller.admin |=
+		caller_is_user(&reasons->caller, json_object(reasons->status, "declared"));
 	return 0;
 }
 
@@ -279,6 +314,7 @@ static void denial_print(const cJSON *event, bool cools)
 	const bool held = json_is(event, "reason", "held");
 	const int64_t cooldown = json_int(event, "cooldown", 0);
 	int64_t count = json_int(event, "count", 1);
+	const char *terms = refusal_of_terms(json_text(event, "reason"));
 	char cycle[REFUSAL_TEXT];
 
 	prose("  denied  ");
@@ -287,7 +323,7 @@ static void denial_print(const cJSON *event, bool cools)
 	if (cooldown)
 		prose(": %sin the cooldown after token %" PRId64, held ? "" : "timeout ", cooldown);
 	else
-		prose(": %s%s", held ? "already " : "", json_text(event, "reason"));
+		prose(": %s%s", held ? "already " : "", terms ? terms : json_text(event, "reason"));
 	if (held && cools && !cooldown)
 		prose(", or in the cooldown");
 	if (json_is(event, "reason", "superseded"))
@@ -358,6 +394,7 @@ void reasons_print(const struct reasons *reasons)
 	if (freeze && lockfile_blocks(&reasons->lockfile))
 		verdict_print(reasons);
 	cooldown_print(json_object(reasons->status, "cooldown"));
+	declaration_print(reasons->status, "  ");
 	list_print(reasons->status, "holders", holder_print);
 	list_print(reasons->status, "waiters", waiter_print);
 	lost_print(reasons->status, "  lost    ");

@@ -7,7 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "client/caller.h"
 #include "client/cluster.h"
+#include "client/declared.h"
 #include "base/duration.h"
 #include "event.h"
 #include "client/history.h"
@@ -71,6 +73,7 @@ static bool denial_see(cJSON *event, void *data)
 	struct recent *recent = data;
 
 	recent->found |= json_is(event, "event", "deny") && !json_is(event, "reason", "limit") &&
+		!refusal_of_terms(json_text(event, "reason")) &&
 		event_concerns(event, recent->name) &&
 		moment_age_ms(json_text(event, "ts")) <= recent->reach_ms;
 	return false;
@@ -230,6 +233,42 @@ static int trouble_say(const struct mount *mount, const char *names, int err)
 	return CODE_ERROR;
 }
 
+/* Names the declaration that keeps the caller out. Returns false if there seems to be none. */
+static bool stranger_say(const struct mount *mount, const char *names)
+{
+	char name[NAME_MAX_LEN + 1];
+	struct caller caller;
+	bool found = false;
+
+	caller_find(&caller, mount, NULL);
+	while (!found && names_next(&names, name)) {
+		cJSON *status = mount_status(mount, name);
+		const cJSON *declared = json_object(status, "declared");
+
+		found = !declared_admits(declared, &caller);
+		if (found)
+			say("%s is not yours to take: the declaration %s admits %s", name,
+				json_text(declared, "name"), declared_takers(declared).text);
+		cJSON_Delete(status);
+	}
+	return found;
+}
+
+/* The mount may see other groups than the caller does, or the declaration may have changed again. It then has the reason. */
+static int permission_say(const struct mount *mount, enum deed deed, const char *names, int err)
+{
+	const bool barred = err == EACCES && (deed == DEED_HOLD || deed == DEED_LEASE);
+
+	if (barred && stranger_say(mount, names))
+		return CODE_NOT_YOURS;
+	char *why = barred ? mount_why(mount) : NULL;
+	const char *reason = why ? strstr(why, "the declaration ") : NULL;
+
+	say("%s: not yours: %s", names, reason ? reason : strerror(err));
+	free(why);
+	return CODE_NOT_YOURS;
+}
+
 static int request_explain(const struct mount *mount, enum deed deed, const struct request *request,
 	int err, int64_t waited_ms)
 {
@@ -256,7 +295,7 @@ static int request_explain(const struct mount *mount, enum deed deed, const stru
 	case EINVAL: return invalid_say(mount, request);
 	case ENOLCK: return limit_say(mount, names, deed);
 	case EACCES:
-	case EPERM: say("%s: not yours: %s", names, strerror(err)); return CODE_NOT_YOURS;
+	case EPERM: return permission_say(mount, deed, names, err);
 	default: return trouble_say(mount, names, err);
 	}
 }

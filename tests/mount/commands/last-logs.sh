@@ -161,6 +161,12 @@ records "$(record 1 suf 27T10 28T12 "$bad")"
 answers 3 untold --within 9h
 answers 2 overdue --within 7h
 
+# The record of a declared watch has the runs of all users. Its uid is only the owner's.
+records "$(record 1 s 28T10 28T10 "$good" | sed 's/"uid"/"declared":true,&/')"
+answers 0 ok
+check "the run has no user" jq -e '.names[0].last | has("uid") | not' "$T/said"
+answers 3 never --user 1
+
 # A gap of the log takes nothing from the records, but a restore does. Nor do they have each run without an outcome.
 records "$(record 1 s 28T10 28T10 "$good")"
 seq=60

@@ -87,7 +87,7 @@ let_go "$one" "$two"
 hold one gpu@slots=3
 hold two gpu@slots=3
 code 1 guard gpu --slots 2 -- true
-told '^lokt: gpu is in use with --slots 3; use the same value$'
+told '^lokt: gpu is in use with --slots 3, as set by [^ ]+ \(pid [0-9]+\); use the same value$'
 code 1 guard gpu -- true
 told 'with --slots 3'
 code 2 why gpu
@@ -96,7 +96,7 @@ told '^  lokt guard gpu --slots 3 -- COMMAND +takes a free slot'
 let_go "$one" "$two"
 hold one plain
 code 1 guard plain --slots 2 -- true
-told '^lokt: plain is in use without --slots; leave it out$'
+told '^lokt: plain is in use without --slots, as set by [^ ]+ \(pid [0-9]+\); leave it out$'
 let_go "$one"
 
 # ---- groups ----

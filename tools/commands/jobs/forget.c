@@ -8,6 +8,7 @@
 #include "base/output.h"
 #include "base/user.h"
 #include "client/cluster.h"
+#include "client/declared.h"
 #include "client/mount.h"
 #include "client/records.h"
 #include "explain/refusal.h"
@@ -47,17 +48,29 @@ static void outcome_print(const char *name, const cJSON *before, const cJSON *af
 	}
 }
 
+static int permission_explain(const struct mount *mount, const char *name)
+{
+	cJSON *status = mount_status(mount, name);
+	const cJSON *declared = json_object(status, "declared");
+
+	if (json_int(declared, "overdue_ms", 0) > 0)
+		say("cannot forget %s: its watch is declared; an admin can end it with %s declare",
+			name, advice_lokt());
+	else
+		say("%s is not yours to forget; only its user%s, the mount's owner or an admin can",
+			name, declared_owner_clause(declared).text);
+	cJSON_Delete(status);
+	return CODE_NOT_YOURS;
+}
+
 static int refusal_explain(const struct mount *mount, const char *name, int err)
 {
 	if (err == ENOENT) {
 		say("the mount remembers no job %s; %s jobs --all lists them", name, advice_lokt());
 		return CODE_NOT_FOUND;
 	}
-	if (err == EPERM) {
-		say("%s is not yours to forget; only its user, the mount's owner or an admin can",
-			name);
-		return CODE_NOT_YOURS;
-	}
+	if (err == EPERM)
+		return permission_explain(mount, name);
 	return refusal_say(mount, DEED_READ, name, err, 0);
 }
 

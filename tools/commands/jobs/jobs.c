@@ -64,7 +64,7 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 	};
 	struct args args = {.command = "jobs",
 		.synopsis = "[NAME | 'PREFIX*']… [--all | --trouble] [--json]",
-		.about = "Shows the jobs that are watched, in use or frozen, or ran in the last "
+		.about = "Shows what is watched, declared, in use or frozen, or ran in the last "
 			 "day.\n"
 			 "guard --overdue-after DUR watches a job. It is in trouble if it has "
 			 "failed\n"

@@ -157,6 +157,7 @@ static bool row_write(cJSON *array, const struct job_row *row)
 		member_copy(item, row->record, "last") && member_copy(item, row->record, "watch") &&
 		cJSON_AddNumberToObject(item, "holders", json_count(row->lock, "holders")) &&
 		cJSON_AddNumberToObject(item, "waiters", json_count(row->lock, "waiters")) &&
+		cJSON_AddBoolToObject(item, "declared", row->declared != NULL) &&
 		cJSON_AddBoolToObject(item, "frozen", row->freeze != NULL);
 }
 

@@ -8,7 +8,9 @@
 
 #include "base/json.h"
 #include "base/spelling.h"
+#include "client/declared.h"
 #include "client/records.h"
+#include "core/base/spec.h"
 
 #define CURRENT_MS (24LL * 3600 * 1000)
 
@@ -66,22 +68,36 @@ static struct job_row row_merge(const cJSON *first, const cJSON *end)
 	return row;
 }
 
-/* Adds the rows of the name of `first`. Its records follow each other. Returns the first record of the next name. */
-static const cJSON *name_add(struct job_rows *rows, const cJSON *first)
+static int row_rank(const struct job_row *row)
+{
+	if (row->trouble)
+		return row->health == HEALTH_OVERDUE ? 0 : 1;
+	return row->health == HEALTH_FAILED ? 2 : 3;
+}
+
+/* Adds the rows of the name of `first`. Its records follow each other. A declared name gets only the row of its worst watch.
+ * Returns the first record of the next name. */
+static const cJSON *name_add(struct job_rows *rows, const cJSON *first, const cJSON *records)
 {
 	const char *name = json_text(first, "name");
+	const bool single = declared_find(records, name);
 	const size_t before = rows->count;
 	const cJSON *end = first;
 
 	do {
-		if (json_object(end, "watch"))
-			rows->all[rows->count++] = row_of(name, end);
+		const struct job_row row = row_of(name, end);
+
+		if (row.watched && (!single || rows->count == before))
+			rows->all[rows->count++] = row;
+		else if (row.watched && row_rank(&row) < row_rank(&rows->all[before]))
+			rows->all[before] = row;
 		end = end->next;
 	} while (json_is(end, "name", name));
 	if (rows->count == before)
 		rows->all[rows->count++] = row_merge(first, end);
 	for (size_t i = before; i < rows->count; i++)
-		rows->all[i].ambiguous = first->next != end;
+		rows->all[i].ambiguous =
+			first->next != end && !json_true(rows->all[i].record, "declared");
 	return end;
 }
 
@@ -90,6 +106,22 @@ static int name_compare(const void *left, const void *right)
 	const struct job_row *a = left, *b = right;
 
 	return strcmp(a->name, b->name);
+}
+
+/* Adds a row for each declared name that has no record, and sorts all rows by name. A prefix is no job. */
+static void declarations_add(struct job_rows *rows, const cJSON *records)
+{
+	const size_t sorted = rows->count;
+
+	qsort(rows->all, sorted, sizeof(*rows->all), name_compare);
+	json_each(declared, records, "declared") {
+		const struct job_row row = row_of(json_text(declared, "name"), NULL);
+
+		if (!pattern_is_prefix(row.name) &&
+			!bsearch(&row, rows->all, sorted, sizeof(row), name_compare))
+			rows->all[rows->count++] = row;
+	}
+	qsort(rows->all, rows->count, sizeof(*rows->all), name_compare);
 }
 
 /* Gives a lock to the rows of its name, or adds a row for it. The first `sorted` rows are in the order of their names. */
@@ -117,13 +149,6 @@ static const cJSON *mount_freeze(const cJSON *status)
 	return NULL;
 }
 
-static int row_rank(const struct job_row *row)
-{
-	if (row->trouble)
-		return row->health == HEALTH_OVERDUE ? 0 : 1;
-	return row->health == HEALTH_FAILED ? 2 : 3;
-}
-
 static int row_compare(const void *left, const void *right)
 {
 	const struct job_row *a = left, *b = right;
@@ -136,8 +161,8 @@ static int row_compare(const void *left, const void *right)
 
 bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *status)
 {
-	const size_t most =
-		(size_t)json_count(records, "jobs") + (size_t)json_count(status, "locks") + 1;
+	const size_t most = (size_t)json_count(records, "jobs") +
+		(size_t)json_count(records, "declared") + (size_t)json_count(status, "locks") + 1;
 	const cJSON *record = cJSON_GetArrayItem(cJSON_GetObjectItem(records, "jobs"), 0);
 	const cJSON *whole = mount_freeze(status);
 	const int64_t now_ms = record_time_ms(records, "now");
@@ -146,10 +171,10 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 	if (!rows->all)
 		return false;
 	while (record)
-		record = name_add(rows, record);
+		record = name_add(rows, record, records);
+	declarations_add(rows, records);
 	const size_t sorted = rows->count;
 
-	qsort(rows->all, sorted, sizeof(*rows->all), name_compare);
 	json_each(lock, status, "locks")
 		if (!spelling_is_path(json_text(lock, "name")))
 			lock_add(rows, sorted, lock);
@@ -160,6 +185,7 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 		const cJSON *own = json_object(row->lock, "freeze");
 
 		row->freeze = own ? own : whole;
+		row->declared = declared_find(records, row->name);
 		row->now_ms = now_ms;
 	}
 	qsort(rows->all, rows->count, sizeof(*rows->all), row_compare);
@@ -177,6 +203,6 @@ bool job_row_is_current(const struct job_row *row)
 	const bool frozen = json_is(row->freeze, "name", row->name);
 	const bool used = json_count(row->lock, "holders") + json_count(row->lock, "waiters") > 0;
 
-	return row->watched || used || frozen ||
+	return row->watched || used || frozen || json_is(row->declared, "name", row->name) ||
 		row->now_ms - record_end_ms(row->record) <= CURRENT_MS;
 }

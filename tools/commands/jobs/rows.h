@@ -19,15 +19,16 @@ enum health {
 	HEALTH_NONE,    /* the name has no record */
 };
 
-/* One user's watch of a name, or else a name that nobody watches. Its pointers lead into the two files. */
+/* One user's watch of an undeclared name, or else a name. Its pointers lead into the two files. */
 struct job_row {
 	const char *name;
-	const cJSON *record; /* of the watch, or else of the user who ran last; NULL: none */
-	const cJSON *lock;   /* in the status; NULL if the name is not in use */
-	const cJSON *freeze; /* of the name, or else of the whole mount; NULL: none */
-	const char *runs;    /* oldest first: s succeeded, f failed, u told no outcome */
-	int64_t success_ms;  /* when the last success ended, since 1970; 0: never */
-	int64_t now_ms;      /* the mount's time */
+	const cJSON *record;   /* of the watch, or else of the user who ran last; NULL: none */
+	const cJSON *declared; /* the declaration that governs the name; NULL: none */
+	const cJSON *lock;     /* in the status; NULL if the name is not in use */
+	const cJSON *freeze;   /* of the name, or else of the whole mount; NULL: none */
+	const char *runs;      /* oldest first: s succeeded, f failed, u told no outcome */
+	int64_t success_ms;    /* when the last success ended, since 1970; 0: never */
+	int64_t now_ms;        /* the mount's time */
 	enum health health;
 	bool watched, trouble;
 	bool ambiguous; /* other users have records of this name too */
@@ -44,7 +45,7 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 
 void job_rows_finish(struct job_rows *rows);
 
-/* Returns true if the name is watched, in use or frozen, or ran in the last day. */
+/* Returns true if the name is watched, in use, frozen or declared by itself, or ran in the last day. */
 bool job_row_is_current(const struct job_row *row);
 
 #endif

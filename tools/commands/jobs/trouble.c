@@ -68,7 +68,8 @@ static bool may_be_retired(const struct job_row *row, const struct caller *calle
 	struct job_words words;
 
 	job_words_make(&words, row);
-	return alone && words.cause && strcmp(words.cause, CAUSE_NOT_STARTED) == 0;
+	return alone && !json_true(row->record, "declared") && words.cause &&
+		strcmp(words.cause, CAUSE_NOT_STARTED) == 0;
 }
 
 void trouble_advise(

@@ -13,9 +13,11 @@
 #include "base/output.h"
 #include "base/user.h"
 #include "client/caller.h"
+#include "client/declared.h"
 #include "client/hold.h"
 #include "client/label.h"
 #include "client/records.h"
+#include "explain/event.h"
 
 #define WEEKDAY_MS (6LL * 24 * 3600 * 1000) /* a weekday names one day within this time */
 
@@ -162,11 +164,13 @@ static void failures_add(char out[JOB_TEXT], const struct job_row *row)
 
 /* ---- why a job is overdue: each function returns the word of the cause, or NULL if it has none ---- */
 
-/* Returns the first of the lock's "holders" or "waiters" that is of the job's user, or NULL. */
+/* Returns the first of the lock's "holders" or "waiters" that is of the job's user, or NULL. A declared watch is of all
+ * users. */
 static const cJSON *own_find(const struct job_row *row, const char *key)
 {
 	json_each(item, row->lock, key)
-		if (json_int(item, "uid", -1) == json_int(row->record, "uid", 0))
+		if (json_true(row->record, "declared") ||
+			json_int(item, "uid", -1) == json_int(row->record, "uid", 0))
 			return item;
 	return NULL;
 }
@@ -211,7 +215,13 @@ static const char *refusal_phrase(const char *reason)
 	for (size_t i = 0; i < sizeof(phrases) / sizeof(phrases[0]); i++)
 		if (strcmp(reason, phrases[i][0]) == 0)
 			return phrases[i][1];
-	return reason;
+	return refusal_of_terms(reason) ? refusal_of_terms(reason) : reason;
+}
+
+/* Returns true if the job was last refused for its right or its size. The next request will be refused too. */
+static bool refusal_lasts(const struct job_row *row)
+{
+	return refusal_of_terms(json_text(json_object(row->record, "watch"), "refusal"));
 }
 
 /* A refusal counts only if no run has ended since. */
@@ -222,7 +232,8 @@ static const char *skip_explain(char out[JOB_TEXT], const struct job_row *row)
 
 	if (refused_ms(row) <= record_time_ms(json_object(row->record, "last"), "ended_ts"))
 		return NULL;
-	if (holder && record_time_ms(holder, "acquired_ts") <= refused_ms(row)) {
+	if (holder && !refusal_lasts(row) &&
+		record_time_ms(holder, "acquired_ts") <= refused_ms(row)) {
 		clause_add(out, "skipped");
 		holders_add(out, row, true);
 	} else {
@@ -307,11 +318,15 @@ static void now_spell(char out[JOB_TEXT], const struct job_row *row)
 		clause_add(out, "not watched");
 	if (row->health == HEALTH_FAILED)
 		failure_explain(out, row);
+	if (refusal_lasts(row))
+		skip_explain(out, row);
 	holders_add(out, row, false);
 	waiters_add(out, row);
 	freeze_add(out, row, false);
 	if (row->watched && !*out)
 		strcpy(out, "watched");
+	if (row->declared && !*out)
+		clause_add(out, "declared for %s", declared_takers(row->declared).text);
 }
 
 static struct brief lateness(const struct job_row *row)

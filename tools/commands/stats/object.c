@@ -44,8 +44,8 @@ void run_write(struct text *text, const struct run *run)
 	if (run->token)
 		text_key_u64(text, "token", run->token);
 	string_write(text, "owner", run->owner);
-	if (run->token) /* a series of refusals can have several users */
-		text_key_u64(text, "uid", run->uid);
+	if (run->token && run->uid >= 0) /* a series of refusals can have several users */
+		text_key_u64(text, "uid", (uint64_t)run->uid);
 	if (run->pid)
 		text_key_u64(text, "pid", run->pid);
 	string_write(text, "host", run->host);

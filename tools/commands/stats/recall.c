@@ -66,24 +66,36 @@ static void record_add(struct recall *recall, const cJSON *record, bool cluster)
 
 	if (ended_ms > run_end_ms(&recall->last)) {
 		run_fill(&recall->last, last, cluster);
-		recall->last.uid = (uint32_t)json_int(record, "uid", 0);
+		recall->last.uid = json_true(record, "declared") ? -1 : json_int(record, "uid", 0);
 	}
 	if (strchr(success ? success : runs, 'u'))
 		recall->untold_ms = MAX(recall->untold_ms, ended_ms);
 	recall->success_ms = MAX(recall->success_ms, record_time_ms(record, "last_success_ts"));
-	recall->whole_ms = MAX(recall->whole_ms, record_since_ms(record));
 }
 
+/* A declared watch has the runs of all users, and does not know whose they were. Its record comes last, so a user's own
+ * wins for the same run. */
 void recall_make(
 	struct recall *recall, const cJSON *records, const char *name, int64_t uid, bool cluster)
 {
+	int64_t declared_ms = INT64_MAX;
+
 	*recall = (struct recall){0};
-	json_each(record, records, "jobs")
-		if (json_is(record, "name", name) &&
-			(uid == RECALL_ANYBODY || json_int(record, "uid", -1) == uid))
-			record_add(recall, record, cluster);
+	json_each(record, records, "jobs") {
+		const bool declared = json_true(record, "declared");
+
+		if (!json_is(record, "name", name) ||
+			(uid != RECALL_ANYBODY && (declared || json_int(record, "uid", -1) != uid)))
+			continue;
+		record_add(recall, record, cluster);
+		if (declared)
+			declared_ms = record_since_ms(record);
+		else
+			recall->whole_ms = MAX(recall->whole_ms, record_since_ms(record));
+	}
 	if (!recall->whole_ms)
 		recall->whole_ms = INT64_MAX;
 	if (uid == RECALL_ANYBODY) /* another user's record may have gone */
 		recall->whole_ms = MAX(recall->whole_ms, record_time_ms(records, "now") - KEPT_MS);
+	recall->whole_ms = MIN(recall->whole_ms, declared_ms);
 }

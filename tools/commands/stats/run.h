@@ -35,7 +35,8 @@ struct run {
 	int64_t expires_ms; /* of a freeze, since 1970; 0: unknown */
 	uint64_t count;     /* of refusals */
 	uint32_t outcome;   /* see core/base/outcome.h */
-	uint32_t pid, uid, take;
+	int64_t uid;        /* -1: unknown */
+	uint32_t pid, take;
 	bool shared, group;
 	bool lease; /* only the line of the grant says so */
 	bool lost;  /* a job's hold was broken, ran out or went with its host, without an outcome */

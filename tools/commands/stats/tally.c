@@ -7,7 +7,7 @@
 #include "core/base/list.h"
 
 const char *const tally_reasons[TALLY_REASONS] = {"held", "timeout", "cooldown", "frozen",
-	"deadlock", "limit", "permission", "cancelled", "superseded"};
+	"deadlock", "limit", "permission", "cancelled", "superseded", "declared", "slots"};
 
 static void figures_finish(struct figures *figures)
 {

@@ -13,7 +13,7 @@
 #include "histogram.h"
 
 #define TALLY_ROWS 10000
-#define TALLY_REASONS 9
+#define TALLY_REASONS 11
 
 /* The reasons for which a request can be refused: the values of `reason` in the log, and "cooldown". */
 extern const char *const tally_reasons[TALLY_REASONS];
