@@ -19,9 +19,9 @@
 #include "explain/refusal.h"
 #include "base/table.h"
 #include "client/target.h"
+#include "explain/declaration.h"
 #include "explain/near.h"
 #include "explain/ranges.h"
-#include "explain/reasons.h"
 #include "status_table.h"
 
 enum person_column {

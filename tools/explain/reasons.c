@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "client/cluster.h"
-#include "client/declared.h"
+#include "declaration.h"
 #include "base/duration.h"
 #include "event.h"
 #include "client/history.h"
@@ -120,37 +120,6 @@ static void job_note(cJSON *holder, const char *name)
 		job.warned);
 	if (*list)
 		cJSON_AddStringToObject(holder, "job", list);
-}
-
-void declaration_note(const struct mount *mount, cJSON *status)
-{
-	cJSON *declared = cJSON_GetObjectItemCaseSensitive(status, "declared");
-	char text[DESCRIPTION_TEXT];
-
-	declared_description(text, mount, declared);
-	if (*text)
-		cJSON_AddStringToObject(declared, "description", text);
-}
-
-void declaration_print(const cJSON *status, const char *indent)
-{
-	const cJSON *declared = json_object(status, "declared");
-	const int64_t slots = json_int(declared, "slots", 0);
-	const int64_t overdue_ms = json_int(declared, "overdue_ms", 0);
-	char time[DURATION_TEXT];
-
-	if (!declared)
-		return;
-	prose("%srights  declared as %s for %s", indent, json_text(declared, "name"),
-		declared_takers(declared).text);
-	if (slots > 0)
-		prose("; %" PRId64 " slot%s", slots, slots > 1 ? "s" : "");
-	duration_spell(time, overdue_ms);
-	if (overdue_ms > 0)
-		prose("; overdue after %s", time);
-	prose("\n");
-	if (*json_text(declared, "description"))
-		prose("%sabout   %s\n", indent, json_text(declared, "description"));
 }
 
 int reasons_ask(struct reasons *reasons, const struct target *target)

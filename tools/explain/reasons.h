@@ -30,10 +30,4 @@ void reasons_finish(struct reasons *reasons);
 /* Prints them for a person. */
 void reasons_print(const struct reasons *reasons);
 
-/* Adds the "description" to the declaration in a name's status, if it has one. */
-void declaration_note(const struct mount *mount, cJSON *status);
-
-/* Prints who may take the name of such a status, its terms and its description. Prints nothing unless it is declared. */
-void declaration_print(const cJSON *status, const char *indent);
-
 #endif
