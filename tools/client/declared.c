@@ -52,7 +52,7 @@ static void group_append(struct who *who, const char *joint, const cJSON *declar
 
 struct who declared_freezers(const cJSON *declared)
 {
-	struct who who;
+	struct who who = {""};
 
 	user_spell(who.text, json_int(declared, "uid", -1));
 	if (declared_mode(declared) & S_IWGRP)
