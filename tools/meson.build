@@ -17,6 +17,7 @@ lokt_sources = files(
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',
   'commands/overdue.c', 'commands/private.c', 'commands/requeue.c', 'commands/since.c',
   'commands/status.c', 'commands/status_table.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',
+  'commands/declare/declare.c', 'commands/declare/file.c', 'commands/declare/list.c', 'commands/declare/losers.c',
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',
   'commands/doctor/limits.c', 'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c', 'commands/doctor/people.c',
   'commands/doctor/rights.c', 'commands/doctor/settings.c', 'commands/doctor/state.c',

@@ -17,6 +17,7 @@ int stats_main(int argc, char **argv);
 int last_main(int argc, char **argv);
 int freeze_main(int argc, char **argv);
 int unfreeze_main(int argc, char **argv);
+int declare_main(int argc, char **argv);
 int export_main(int argc, char **argv);
 int import_main(int argc, char **argv);
 int top_main(int argc, char **argv);

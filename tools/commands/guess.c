@@ -36,6 +36,8 @@ static const struct guess {
 	{" check test held locked ", "test whether a lock is held", "exists", "NAME"},
 	{" thaw resume ", "lift a freeze", "unfreeze", "NAME"},
 	{" pause suspend ", "keep new holders out", "freeze", "NAME"},
+	{" own chown acl restrict reserve permit allow define ", "say who may take a lock",
+		"declare", ""},
 	{" init start setup serve server daemon up install ", "start a lock service", "mount", ""},
 	{" stop down umount shutdown quit ", "end the lock service", "unmount", ""},
 	{" verify ", "check the log", "audit verify", ""},

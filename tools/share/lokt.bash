@@ -21,9 +21,9 @@ _lokt_list() {
 		timeout 1 ls -p -- "$mount/../$1/" 2>/dev/null # it is a directory inside the mount
 }
 
-# The names that are in use, and the jobs that the mount remembers.
+# The names that are in use or declared, and the jobs that the mount remembers.
 _lokt_names() {
-	{ _lokt_list locks; _lokt_list jobs; } | sort -u
+	{ _lokt_list locks; _lokt_list jobs; _lokt_list declared | sed 's/@.*//; /[*]/d'; } | sort -u
 }
 
 # _lokt_locks CURRENT [WORD]: names, and once their beginning is typed, paths.
@@ -62,6 +62,8 @@ _lokt_value() {
 		COMPREPLY=($(compgen -P "${2%"${2##*+}"}" -W "$(_lokt_names)" -- "${2##*+}"))
 		;;
 	LOCK) _lokt_locks "$2" ;;
+	USER) COMPREPLY=($(compgen -u -- "$2")) ;;
+	GROUP) COMPREPLY=($(compgen -g -- "$2")) ;;
 	DUR) words='10s 1m 10m 1h' ;;
 	WHAT) words='kill term warn' ;;
 	MODE) words='lokt nolock broken' ;;
@@ -84,7 +86,7 @@ _lokt_operand() {
 	audit) _lokt_locks "$2" verify ;;
 	mount | unmount) _lokt_value DIR "$2" ;;
 	'audit verify' | import) _lokt_value FILE "$2" ;;
-	jobs) COMPREPLY=($(compgen -W "$(_lokt_names)" -- "$2")) ;;
+	jobs | declare) COMPREPLY=($(compgen -W "$(_lokt_names)" -- "$2")) ;;
 	guard | run | lock | renew) _lokt_value NAME "$2" ;;
 	unlock) if [[ $2 = *+* && $2 != */* ]]; then _lokt_value NAME "$2"; else _lokt_locks "$2"; fi ;;
 	status | list | ls | exists | wait | why | stats | last) _lokt_locks "$2" ;;

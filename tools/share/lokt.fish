@@ -15,10 +15,11 @@ function __lokt_list --argument-names dir
 	or timeout 1 ls -p -- $mount/../$dir/ 2>/dev/null # it is a directory inside the mount
 end
 
-# The names that are in use, and the jobs that the mount remembers.
+# The names that are in use or declared, and the jobs that the mount remembers.
 function __lokt_known
 	__lokt_list locks
 	__lokt_list jobs
+	__lokt_list declared | sed 's/@.*//; /[*]/d'
 end
 
 function __lokt_names
@@ -52,6 +53,10 @@ function __lokt_value --argument-names kind
 			__lokt_names
 		case LOCK
 			__lokt_locks
+		case USER
+			__fish_complete_users
+		case GROUP
+			__fish_complete_groups
 		case DUR
 			string split ' ' '10s 1m 10m 1h'
 		case WHAT
@@ -90,7 +95,7 @@ function __lokt_operand --argument-names command
 			__lokt_value DIR
 		case 'audit verify' import
 			__lokt_value FILE
-		case jobs
+		case jobs declare
 			__lokt_known
 		case guard run lock renew
 			__lokt_names

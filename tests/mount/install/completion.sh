@@ -8,6 +8,7 @@ share=$lib_tree/tools/share
 lokt_start
 exec 7>"$L/db" 8>"$L/deploy"
 "$LOKT" guard nightly+cold --mount "$M" -- true
+touch "$M/declared/zone@slots=2" "$M/declared/zone-*"
 echo 1h >"$M/freezes/cold"
 echo 1h >"$M/freezes/run%2Fx.lock"
 echo 1h >"$M/freezes/run%2F\$(touch expanded)"
@@ -32,14 +33,17 @@ lokt run d|db deploy
 lokt run x -- mountpoin|mountpoint
 lokt ls c|cold
 lokt freeze --rea|--reason
-lokt guard |cold db deploy nightly
+lokt guard |cold db deploy nightly zone
 lokt guard d|db deploy
-lokt guard db+|db+cold db+db db+deploy db+nightly
+lokt guard db+|db+cold db+db db+deploy db+nightly db+zone
 lokt unlock db+d|db+db db+deploy
-lokt jobs |cold db deploy nightly
+lokt jobs |cold db deploy nightly zone
 lokt jobs --forget n|nightly
 lokt jobs --t|--trouble
 lokt why n|nightly
+lokt declare z|zone
+lokt declare zone --user roo|root
+lokt declare zone --group roo|root
 lokt lock --ov|--overdue-after
 lokt guard --|$("$LOKT" guard --help | sed -nE 's/^  (-., )?(--[a-z-]+).*/\2/p' | one_line)
 lokt guard --ttl |10m 10s 1h 1m
@@ -51,7 +55,7 @@ lokt status --mount dir |
 lokt status --mount $M d|db deploy
 lokt status --mount di|dir
 lokt status --mount $M/leases d|db deploy
-lokt freeze |@all cold db deploy nightly
+lokt freeze |@all cold db deploy nightly zone
 lokt unfreeze co|cold
 lokt unfreeze run/x|run/x.lock
 lokt why fil|files

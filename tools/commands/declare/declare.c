@@ -1,0 +1,257 @@
+/* lokt declare: makes, changes, lists and removes the files of declared/. */
+#include "base/commands.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/args.h"
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/output.h"
+#include "client/cluster.h"
+#include "client/mount.h"
+#include "client/mounts.h"
+#include "client/records.h"
+#include "core/base/explain.h"
+#include "core/base/text.h"
+#include "file.h"
+#include "report.h"
+
+/* The command line. A text is NULL if it is not given. */
+struct wish {
+	const char *pattern, *where, *user, *group, *size, *description;
+	uint32_t uid, gid, slots; /* the numbers for `user`, `group` and `size` */
+	int64_t overdue_ms;       /* or DURATION_UNSET, or DURATION_NONE */
+	bool everyone, remove, json;
+};
+
+static bool is_none(const char *text)
+{
+	return text && strcmp(text, "none") == 0;
+}
+
+static bool number_read(const char *text, uint32_t *number)
+{
+	const unsigned long long value = strtoull(text, NULL, 10);
+
+	*number = (uint32_t)value;
+	return *text && !text[strspn(text, "0123456789")] && value < UINT32_MAX;
+}
+
+/* Looks up the user and the group, as chown(1) does. Returns false after a message. */
+static bool ids_find(struct wish *wish)
+{
+	const struct passwd *user = wish->user ? getpwnam(wish->user) : NULL;
+	const struct group *group = wish->group ? getgrnam(wish->group) : NULL;
+
+	wish->uid = user ? user->pw_uid : 0;
+	wish->gid = group ? group->gr_gid : 0;
+	if (wish->user && !user && !number_read(wish->user, &wish->uid))
+		say("there is no user '%s'; give --user a name or a number", wish->user);
+	else if (wish->group && !group && !is_none(wish->group) &&
+		!number_read(wish->group, &wish->gid))
+		say("there is no group '%s'; give --group a name, a number or none", wish->group);
+	else
+		return true;
+	return false;
+}
+
+/* Returns an exit code, after a message unless that is CODE_OK. */
+static int wish_check(struct wish *wish, const struct args *args)
+{
+	const bool changes = wish->user || wish->group || wish->everyone || wish->size ||
+		wish->description || wish->overdue_ms != DURATION_UNSET;
+	const bool watches =
+		wish->overdue_ms != DURATION_UNSET && wish->overdue_ms != DURATION_NONE;
+	struct text why = {0};
+
+	if (args->noperands > 1)
+		return args_refuse(args, "give one NAME, and quote a prefix, as in 'prod-*'");
+	if (!wish->pattern)
+		return changes || wish->remove ? args_refuse(args, "missing NAME") : CODE_OK;
+	if (wish->remove && (changes || wish->json))
+		return args_refuse(args, "--remove takes only a NAME; leave out the other flags");
+	if (pattern_explain(wish->pattern, strlen(wish->pattern), &why)) {
+		args_refuse(args, "%.*s", (int)why.len, why.data);
+		text_finish(&why);
+		return CODE_USAGE;
+	}
+	if (watches && pattern_is_prefix(wish->pattern))
+		return args_refuse(args, "a prefix takes no --overdue-after; declare each name");
+	if (wish->size && !is_none(wish->size) &&
+		!(number_read(wish->size, &wish->slots) && wish->slots > 0))
+		return args_refuse(
+			args, "--slots takes a number from 1 or none, not '%s'", wish->size);
+	if (wish->description && strlen(wish->description) >= DESCRIPTION_MAX)
+		return args_refuse(args, "--description takes up to %d bytes", DESCRIPTION_MAX - 1);
+	return ids_find(wish) ? CODE_OK : CODE_ERROR;
+}
+
+static bool wish_parse(struct wish *wish, int argc, char **argv, int *code)
+{
+	const struct flag flags[] = {
+		{FLAG("user", FLAG_TEXT, &wish->user, "USER",
+			"the user who owns it (default: you)")},
+		{FLAG("group", FLAG_TEXT, &wish->group, "GROUP",
+			"open it to this group alone, or to none")},
+		{FLAG("everyone", FLAG_ON, &wish->everyone, NULL, "open it to all users")},
+		{FLAG("slots", FLAG_TEXT, &wish->size, "N", "the size of its pool, or none")},
+		{FLAG("overdue-after", FLAG_LIMIT, &wish->overdue_ms, "DUR",
+			 "watch it, even if it never runs; none ends that"),
+			.least = 1, .limit = OVERDUE_MAX_MS},
+		{FLAG("description", FLAG_TEXT, &wish->description, "TEXT",
+			"what the lock is for")},
+		{FLAG("remove", FLAG_ON, &wish->remove, NULL, "remove the declaration")},
+		{FLAG("json", FLAG_ON, &wish->json, NULL, "print the declarations as JSON")},
+		FLAG_MOUNT(&wish->where),
+	};
+	struct args args = {.command = "declare",
+		.synopsis = "[NAME|'PREFIX*'] [flags]",
+		.about =
+			"Says who may take the lock NAME, or each that begins with PREFIX. A flag\n"
+			"that is not given keeps its value. Admins may always take the lock.\n"
+			"Without a NAME it lists the declarations.\n",
+		FLAGS(flags)};
+
+	if (!args_parse(&args, argc, argv, code))
+		return false;
+	wish->pattern = args.noperands ? args.operands[0] : NULL;
+	*code = wish_check(wish, &args);
+	return *code == CODE_OK;
+}
+
+static void rights_apply(const struct wish *wish, struct declared_file *file)
+{
+	if (wish->user)
+		file->uid = wish->uid;
+	if (wish->group)
+		file->mode &= ~(uint32_t)(S_IWGRP | S_IWOTH);
+	if (wish->group && !is_none(wish->group)) {
+		file->gid = wish->gid;
+		file->mode |= S_IWGRP;
+	}
+	if (wish->everyone && !(file->mode & S_IWGRP))
+		file->gid = 0; /* a group that may write may also freeze */
+	if (wish->everyone)
+		file->mode |= S_IWGRP | S_IWOTH;
+}
+
+static void wish_apply(const struct wish *wish, struct declared_file *file)
+{
+	rights_apply(wish, file);
+	if (wish->size)
+		file->terms.slots = wish->slots;
+	if (wish->overdue_ms != DURATION_UNSET)
+		file->terms.overdue_ms =
+			wish->overdue_ms == DURATION_NONE ? 0 : (uint64_t)wish->overdue_ms;
+	if (!wish->description)
+		return;
+	file->len = strlen(wish->description);
+	memcpy(file->description, wish->description, file->len);
+	if (file->len)
+		file->description[file->len++] = '\n';
+}
+
+/* The other hosts of a cluster may have other users. */
+static bool has_many_users(const struct mount *mount)
+{
+	struct mount_line mounted;
+	bool cluster;
+
+	return !mounts_find(mount->root, &mounted) || mounted.allow_other ||
+		cluster_detect(mount, &cluster) != 0 || cluster;
+}
+
+/* Makes, changes or removes the file. Returns an exit code, after a message unless that is CODE_OK. */
+static int wish_fulfil(
+	const struct wish *wish, const struct mount *mount, int dir, const cJSON *jobs)
+{
+	const cJSON *there = declared_named(jobs, wish->pattern);
+	struct declared_file old = {.uid = geteuid(), .mode = 0644}, new;
+
+	strcpy(old.terms.pattern, wish->pattern);
+	if (there)
+		declared_load(&old, dir, there); /* a description that it cannot read stays */
+	if (!there && wish->remove) {
+		say("%s has no declaration of its own; %s declare lists them", wish->pattern,
+			advice_lokt());
+		return CODE_NOT_FOUND;
+	}
+	if (!there && !wish->user && !wish->group && !wish->everyone && has_many_users(mount)) {
+		say("%s is not declared yet; say who may take it with --user, --group or "
+		    "--everyone",
+			wish->pattern);
+		return CODE_USAGE;
+	}
+	if (wish->remove)
+		return unlinkat(dir, old.name, 0) < 0 ? declared_refuse(mount, wish->pattern, errno)
+						      : CODE_OK;
+	new = old;
+	wish_apply(wish, &new);
+	return declared_put(mount, dir, there ? &old : NULL, &new);
+}
+
+/* Returns jobs.json, which the caller deletes, or NULL after a message. */
+static cJSON *jobs_read(const struct mount *mount)
+{
+	cJSON *jobs = records_read(mount, NULL);
+	char why[RECORDS_TEXT];
+
+	if (cJSON_HasObjectItem(jobs, "declared"))
+		return jobs;
+	if (!jobs && errno != ENOENT)
+		mount_failure_say(mount, errno);
+	else if (records_lack(why, mount, json_is(jobs, "unknown", "loading") ? jobs : NULL, NULL))
+		say("the mount knows no declarations: %s", why);
+	cJSON_Delete(jobs);
+	return NULL;
+}
+
+static int declare_run(
+	const struct wish *wish, const struct mount *mount, int dir, const cJSON *before)
+{
+	const int code = wish->pattern ? wish_fulfil(wish, mount, dir, before) : CODE_OK;
+	cJSON *after = code == CODE_OK ? jobs_read(mount) : NULL;
+
+	if (!after)
+		return code == CODE_OK ? CODE_ERROR : code;
+	if (wish->remove)
+		printf("removed the declaration of %s\n", wish->pattern);
+	else
+		declared_print(mount, after, wish->pattern, wish->json);
+	fflush(stdout);
+	if (wish->pattern)
+		losers_say(mount, before, after);
+	cJSON_Delete(after);
+	return output_end(CODE_OK);
+}
+
+int declare_main(int argc, char **argv)
+{
+	struct wish wish = {.overdue_ms = DURATION_UNSET};
+	char path[PATH_MAX];
+	struct mount mount;
+	cJSON *jobs;
+	int code;
+
+	if (!wish_parse(&wish, argc, argv, &code))
+		return code;
+	if (mount_find(&mount, wish.where) != 0 ||
+		cluster_confirm(&mount, "@all") == CURRENT_UNKNOWN || !(jobs = jobs_read(&mount)))
+		return CODE_ERROR;
+	const int err = mount_path(&mount, "", "declared", path);
+	const int dir = err ? -1 : open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (dir < 0)
+		mount_failure_say(&mount, err ? err : errno);
+	code = dir < 0 ? CODE_ERROR : declare_run(&wish, &mount, dir, jobs);
+	if (dir >= 0)
+		close(dir);
+	cJSON_Delete(jobs);
+	return code;
+}

@@ -1,0 +1,174 @@
+/* See file.h. */
+#include "file.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "client/declared.h"
+#include "client/mount.h"
+
+int declared_load(struct declared_file *file, int dir, const cJSON *json)
+{
+	const int fd = openat(dir, json_text(json, "file"), O_RDONLY | O_CLOEXEC);
+
+	*file = (struct declared_file){.uid = (uint32_t)json_int(json, "uid", 0),
+		.gid = (uint32_t)json_int(json, "gid", 0),
+		.mode = declared_mode(json),
+		.terms.slots = (uint32_t)json_int(json, "slots", 0),
+		.terms.overdue_ms = (uint64_t)json_int(json, "overdue_ms", 0)};
+	const ssize_t len = fd < 0 ? -1 : read(fd, file->description, DESCRIPTION_MAX);
+	const int err = len < 0 ? errno : 0;
+
+	file->len = err ? 0 : (size_t)len;
+	text_append(file->name, sizeof(file->name), "%s", json_text(json, "file"));
+	text_append(
+		file->terms.pattern, sizeof(file->terms.pattern), "%s", json_text(json, "name"));
+	if (fd >= 0)
+		close(fd);
+	return err;
+}
+
+const cJSON *declared_named(const cJSON *jobs, const char *pattern)
+{
+	json_each(json, jobs, "declared")
+		if (json_is(json, "name", pattern))
+			return json;
+	return NULL;
+}
+
+static bool terms_equal(const struct declared_file *a, const struct declared_file *b)
+{
+	assert(strcmp(a->terms.pattern, b->terms.pattern) == 0);
+	return a->terms.slots == b->terms.slots && a->terms.overdue_ms == b->terms.overdue_ms;
+}
+
+static bool descriptions_equal(const struct declared_file *a, const struct declared_file *b)
+{
+	return a->len == b->len && memcmp(a->description, b->description, a->len) == 0;
+}
+
+bool declared_equal(const struct declared_file *a, const struct declared_file *b)
+{
+	return terms_equal(a, b) && descriptions_equal(a, b) && a->uid == b->uid &&
+		a->gid == b->gid && a->mode == b->mode;
+}
+
+void overdue_spell(char out[32], uint64_t ms)
+{
+	static const struct {
+		uint64_t ms;
+		const char *word;
+	} units[] = {{86400000, "d"}, {3600000, "h"}, {60000, "m"}, {1000, "s"}, {1, "ms"}};
+	size_t i = 0;
+
+	while (ms % units[i].ms)
+		i++;
+	snprintf(out, 32, "%" PRIu64 "%s", ms / units[i].ms, units[i].word);
+}
+
+static void name_spell(char name[NAME_MAX + 1], const struct terms *terms)
+{
+	char time[32];
+
+	strcpy(name, terms->pattern);
+	overdue_spell(time, terms->overdue_ms);
+	if (terms->slots)
+		text_append(name, NAME_MAX + 1, "@slots=%" PRIu32, terms->slots);
+	if (terms->overdue_ms)
+		text_append(name, NAME_MAX + 1, "%coverdue=%s", terms->slots ? ',' : '@', time);
+}
+
+/* Sets the owners, the mode and the contents where they differ. Returns false with errno set. */
+static bool file_change(int fd, const struct declared_file *old, const struct declared_file *new)
+{
+	/* The old group would be shut out between the next two steps. */
+	if ((old->mode & S_IWGRP) && (new->mode &S_IWOTH) && old->gid != new->gid &&
+		fchmod(fd, new->mode) < 0)
+		return false;
+	if ((old->uid != new->uid || old->gid != new->gid) && fchown(fd, new->uid, new->gid) < 0)
+		return false;
+	if (old->mode != new->mode && fchmod(fd, new->mode) < 0)
+		return false;
+	return descriptions_equal(old, new) ||
+		(pwrite(fd, new->description, new->len, 0) ==
+				(ssize_t) new->len &&ftruncate(fd, (off_t) new->len) == 0 &&
+			fsync(fd) == 0);
+}
+
+int declared_refuse(const struct mount *mount, const char *pattern, int err)
+{
+	if (err == EPERM || err == EACCES) {
+		say("cannot change the declaration of %s: permission denied; ask root, the mount's "
+		    "owner or an admin. Its own user may only describe it, and open it to that "
+		    "user's groups or to everyone",
+			pattern);
+		return CODE_NOT_YOURS;
+	}
+	char *why = err == ENOENT ? NULL : mount_why(mount);
+	const char *reason = why && strncmp(why, "declared/", 9) == 0 ? strstr(why, ": ") : NULL;
+
+	if (err == ENOENT || err == EEXIST)
+		say("cannot declare %s: another program has just changed it; try again", pattern);
+	else
+		say("cannot change the declaration of %s: %s", pattern,
+			reason ? reason + 2 : strerror(err));
+	free(why);
+	return err == EBUSY ? CODE_HELD : CODE_ERROR;
+}
+
+/* A name with a leading dot declares nothing, so the file is complete before it takes effect. */
+static int file_create(const struct mount *mount, int dir, const struct declared_file *new)
+{
+	const struct declared_file blank = {.uid = UINT32_MAX, .mode = UINT32_MAX & ~S_IWGRP};
+	char draft[32], name[NAME_MAX + 1];
+	uint64_t random;
+
+	if (getentropy(&random, sizeof(random)) < 0)
+		return declared_refuse(mount, new->terms.pattern, errno);
+	snprintf(draft, sizeof(draft), ".lokt-declare.%016" PRIx64, random);
+	name_spell(name, &new->terms);
+	const int fd = openat(dir, draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	const bool ok = fd >= 0 && file_change(fd, &blank, new) &&
+		renameat2(dir, draft, dir, name, RENAME_NOREPLACE) == 0;
+	const int code = ok ? CODE_OK : declared_refuse(mount, new->terms.pattern, errno);
+
+	if (fd >= 0 && !ok)
+		unlinkat(dir, draft, 0);
+	if (fd >= 0)
+		close(fd);
+	return code;
+}
+
+/* The terms come first, since the mount refuses those most often. */
+int declared_put(const struct mount *mount, int dir, const struct declared_file *old,
+	const struct declared_file *new)
+{
+	char name[NAME_MAX + 1];
+
+	if (!old)
+		return file_create(mount, dir, new);
+	if (declared_equal(old, new))
+		return CODE_OK;
+	name_spell(name, &new->terms);
+	const int fd = openat(dir, old->name, O_WRONLY | O_CLOEXEC);
+	const bool renamed = fd >= 0 &&
+		(terms_equal(old, new) ||
+			renameat2(dir, old->name, dir, name, RENAME_NOREPLACE) == 0);
+	const int code = renamed && file_change(fd, old, new)
+		? CODE_OK
+		: declared_refuse(mount, new->terms.pattern, errno);
+
+	if (fd >= 0)
+		close(fd);
+	return code;
+}

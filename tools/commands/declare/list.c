@@ -1,0 +1,69 @@
+/* Declarations as a table and as JSON. See report.h. */
+#include "base/json.h"
+#include "base/output.h"
+#include "base/table.h"
+#include "client/declared.h"
+#include "file.h"
+#include "report.h"
+
+static const struct column columns[] = {{.head = "NAME"}, {.head = "MAY TAKE"},
+	{.head = "MAY FREEZE", .rank = 2}, {.head = "SLOTS", .optional = true},
+	{.head = "OVERDUE", .optional = true},
+	{.head = "DESCRIPTION", .rank = 1, .cut = 20, .optional = true}};
+
+static void row_add(struct table *table, const cJSON *declared, const char *description)
+{
+	const int64_t overdue_ms = json_int(declared, "overdue_ms", 0);
+	char time[32] = "-";
+
+	if (overdue_ms)
+		overdue_spell(time, (uint64_t)overdue_ms);
+	table_row(table);
+	table_cell(table, 0, json_text(declared, "name"), BOLD);
+	table_cell(table, 1, declared_takers(declared).text, NULL);
+	table_cell(table, 2, declared_freezers(declared).text, NULL);
+	table_number(table, 3, json_int(declared, "slots", 0));
+	table_cell(table, 4, time, NULL);
+	if (*description)
+		table_cell(table, 5, description, NULL);
+}
+
+static void object_print(const cJSON *json, const char *description, bool first)
+{
+	cJSON *copy = cJSON_Duplicate(json, true);
+
+	cJSON_AddStringToObject(copy, "description", description);
+	char *text = cJSON_PrintUnformatted(copy);
+
+	printf("%s%s", first ? "" : ",", text ? text : "null");
+	cJSON_free(text);
+	cJSON_Delete(copy);
+}
+
+void declared_print(const struct mount *mount, const cJSON *jobs, const char *pattern, bool json)
+{
+	char description[DESCRIPTION_TEXT];
+	struct table table;
+	size_t count = 0;
+
+	table_init(&table, columns, sizeof(columns) / sizeof(*columns));
+	if (json)
+		printf("{\"version\":1,\"declared\":[");
+	json_each(item, jobs, "declared") {
+		if (pattern && !json_is(item, "name", pattern))
+			continue;
+		declared_description(description, mount, item);
+		if (json)
+			object_print(item, description, count == 0);
+		else
+			row_add(&table, item, description);
+		count++;
+	}
+	if (json)
+		puts("]}");
+	else if (count)
+		table_print(&table, output_colour(stdout));
+	else
+		puts("no name is declared");
+	table_finish(&table);
+}

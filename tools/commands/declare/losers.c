@@ -1,0 +1,130 @@
+/* The users whom a change of declared/ has shut out. See report.h.
+ *
+ * This is only a hint. The daemon asks for the groups of a process, and it alone knows the group of admins. */
+#include <grp.h>
+#include <pwd.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "base/user.h"
+#include "client/declared.h"
+#include "client/history.h"
+#include "client/label.h"
+#include "client/mount.h"
+#include "core/base/spec.h"
+#include "report.h"
+
+struct search {
+	const cJSON *before, *after;
+	uid_t mount_uid;
+	cJSON *verdicts; /* an object with a Boolean for each "UID NAME" that was looked at */
+};
+
+static bool is_member(uid_t uid, gid_t gid)
+{
+	const struct passwd *user = getpwuid(uid);
+	const struct group *group = user ? getgrgid(gid) : NULL;
+
+	for (size_t i = 0; group && group->gr_mem[i]; i++)
+		if (strcmp(group->gr_mem[i], user->pw_name) == 0)
+			return true;
+	return user && user->pw_gid == gid;
+}
+
+static bool may_take(const cJSON *jobs, const char *name, uid_t uid)
+{
+	const cJSON *declared = declared_find(jobs, name);
+
+	if (!declared || json_int(declared, "uid", -1) == uid)
+		return true;
+	return declared_mode(declared) &
+		(is_member(uid, (gid_t)json_int(declared, "gid", 0)) ? S_IWGRP : S_IWOTH);
+}
+
+/* Returns true if the user of an item loses the right to a name, and says so the first time. */
+static bool user_check(struct search *search, const char *name, const cJSON *item)
+{
+	const uid_t uid = (uid_t)json_int(item, "uid", 0);
+	char key[NAME_MAX_LEN + 16], user[USER_TEXT];
+
+	if (uid == 0 || uid == search->mount_uid || strpbrk(name, "/@"))
+		return false;
+	snprintf(key, sizeof(key), "%u %s", uid, name);
+	if (cJSON_GetObjectItemCaseSensitive(search->verdicts, key))
+		return json_true(search->verdicts, key);
+	const bool loses =
+		!may_take(search->after, name, uid) && may_take(search->before, name, uid);
+
+	cJSON_AddBoolToObject(search->verdicts, key, loses);
+	user_spell(user, uid);
+	if (loses)
+		say("%s: its recent user %s loses the right to it (admins keep theirs)", name,
+			user);
+	return loses;
+}
+
+/* Without the label, unlock --force would also break the holds of rightful users. */
+static void remnant_say(
+	struct search *search, const char *name, const cJSON *item, const char *kind)
+{
+	const char *label = json_text(item, "owner");
+	char user[USER_TEXT];
+
+	if (!item || !user_check(search, name, item))
+		return;
+	user_spell(user, json_int(item, "uid", 0));
+	if (strcmp(kind, "freeze") == 0)
+		say("%s: %s still has a freeze; to end it: %s unfreeze %s", name, user,
+			advice_lokt(), name);
+	else if (label_is_valid(label))
+		say("%s: %s still has a %s; to end it: %s unlock %s --force --owner %s", name, user,
+			kind, advice_lokt(), name, label);
+	else
+		say("%s: %s still has a %s; see %s why %s", name, user, kind, advice_lokt(), name);
+}
+
+static void lock_check(struct search *search, const cJSON *lock)
+{
+	const char *name = json_text(lock, "name");
+
+	json_each(holder, lock, "holders")
+		remnant_say(
+			search, name, holder, json_is(holder, "kind", "lease") ? "lease" : "hold");
+	remnant_say(search, name, json_object(lock, "cooldown"), "cooldown");
+	json_each(waiter, lock, "waiters")
+		user_check(search, name, waiter);
+}
+
+/* A bare open leaves no record of a job, so only the log has its user. */
+static bool grant_see(cJSON *event, void *search)
+{
+	char names[SPEC_MAX + 1], name[NAME_MAX_LEN + 1];
+
+	json_names(names, sizeof(names), event);
+	if (json_is(event, "event", "acquire") && names_ok(names))
+		for (const char *rest = names; names_next(&rest, name);)
+			user_check(search, name, event);
+	return false;
+}
+
+void losers_say(const struct mount *mount, const cJSON *before, const cJSON *after)
+{
+	struct search search = {before, after, 0, cJSON_CreateObject()};
+	cJSON *status = mount_status(mount, NULL);
+	struct stat root;
+
+	if (stat(mount->root, &root) == 0)
+		search.mount_uid = root.st_uid;
+	json_each(lock, status, "locks")
+		lock_check(&search, lock);
+	json_each(freeze, status, "freezes")
+		remnant_say(&search, json_text(freeze, "name"), freeze, "freeze");
+	json_each(job, before, "jobs")
+		if (!json_true(job, "declared"))
+			user_check(&search, json_text(job, "name"), job);
+	history_each(mount, "\"acquire\"", grant_see, &search);
+	cJSON_Delete(status);
+	cJSON_Delete(search.verdicts);
+}

@@ -1,0 +1,17 @@
+/* What lokt declare prints. `jobs`, `before` and `after` are jobs.json. */
+#ifndef TOOLS_DECLARE_REPORT_H
+#define TOOLS_DECLARE_REPORT_H
+
+#include <stdbool.h>
+
+#include <cjson/cJSON.h>
+
+struct mount;
+
+/* Prints the declaration of a name or prefix, or with NULL all. */
+void declared_print(const struct mount *mount, const cJSON *jobs, const char *pattern, bool json);
+
+/* Names the recent users whom a change has shut out, and what they still hold. */
+void losers_say(const struct mount *mount, const cJSON *before, const cJSON *after);
+
+#endif
