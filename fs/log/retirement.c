@@ -100,7 +100,8 @@ static bool log_is_idle(int dir, const char *state, const char *cluster, uint64_
 			"cannot join %s: %s has the leases and files of a single host (holds "
 			"%" PRIu64 ", leases %" PRIu64 ", freezes %" PRIu64 ", cooldowns %" PRIu64
 			", files %" PRIu64 ", watches %" PRIu64
-			"); mount it without cluster= and end or remove those, or "
+			"); mount it without cluster= and end or remove those, also in declared/, "
+			"or "
 			"run lokt export, then join with another state= and run lokt import",
 			cluster, state, live.holders - live.leases, live.leases, live.freezes,
 			live.cooldowns, live.files, live.watches);

@@ -23,5 +23,7 @@ same "the leases of version 2" '[["farm",200,null],["gpu",3,[0,1,2]],["gpu",2,[3
 
 single p
 code 0 import "${sample%1.json}3.json"
-same "the watches of version 3" '[["backup",0,93600000],["backup",1000,259200000],["yearly",0,34560000000]]' \
+same "the watches of version 3" '[["backup",0,93600000],["backup",1000,259200000],["dump",1000,93600000],["yearly",0,34560000000]]' \
 	"$(jq -c '[.jobs[] | [.name, .uid, .watch.overdue_ms]]' "$M/jobs.json")"
+same "its declarations" "dump@overdue=26h 644 1000 0|prod-* 664 0 2000|render@slots=4 666 0 0|the farm" \
+	"$(find "$M/declared" -type f -printf '%f %m %U %G|\n' | sort | tr -d '\n')$(cat "$M"/declared/*)"

@@ -62,6 +62,10 @@ if release_is_before 0.5.0; then
 	told "nothing was imported: the export has watches of jobs, and a host of the cluster is too old"
 	code 1 import "$sample" --mount "$T/early"
 	told "the running daemon is too old"
+	code 1 declare backup --everyone
+	told "host early runs a loktfs that would ignore declarations"
+	code 1 declare backup --everyone --mount "$T/early"
+	told "the daemon of this mount is too old"
 	release_is_early || check "the release refuses version 3" says "version 3 of the format" "$OLD/lokt" import "$sample"
 	release_is_early || same "a new lokt exports from the release" 1 "$("$LOKT" export --mount "$T/early" | jq .version)"
 fi
@@ -83,5 +87,6 @@ release_is_early || code 2 guard nightly --every 1h --retry 1ms -n -- true # it 
 imports "$T/saved" early
 says_awaited "3 watches" "$LOKT" import "$sample"
 catch_up early
-same "the watches on the upgraded host" "$(jq -c .watches "$sample")" "$("$LOKT" export --mount "$T/early" | jq -c .watches)"
+same "the watches and declarations on the upgraded host" "$(jq -c '.watches, .declarations' "$sample")" \
+	"$("$LOKT" export --mount "$T/early" | jq -c '.watches, .declarations')"
 wait_until 5 logs_agree early late || fail "the logs differ: $(diff early/audit.jsonl late/audit.jsonl)"

@@ -76,7 +76,7 @@ static const struct command {
 	{.name = "doctor", .run = doctor_main, .help = "check a mount, and say how to fix it"},
 	{.name = "export",
 		.run = export_main,
-		.help = "write leases, freezes, files and the next token as JSON",
+		.help = "write leases, freezes, declarations, files and tokens as JSON",
 		.release = 1},
 	{.name = "import",
 		.run = import_main,

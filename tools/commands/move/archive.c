@@ -30,6 +30,7 @@ void archive_finish(struct archive *archive)
 	free(archive->files);
 	free(archive->terms);
 	free(archive->watches);
+	free(archive->declarations);
 	*archive = (struct archive){0};
 }
 
@@ -65,9 +66,17 @@ struct watch *archive_add_watch(struct archive *archive)
 	return &archive->watches[archive->n_watches++];
 }
 
+struct declared_file *archive_add_declaration(struct archive *archive)
+{
+	archive->declarations = array_grow(
+		archive->declarations, archive->n_declarations, sizeof(struct declared_file));
+	archive->declarations[archive->n_declarations] = (struct declared_file){0};
+	return &archive->declarations[archive->n_declarations++];
+}
+
 size_t archive_items(const struct archive *archive)
 {
-	return archive->n_terms + archive->n_watches + archive->n_files;
+	return archive->n_terms + archive->n_watches + archive->n_declarations + archive->n_files;
 }
 
 size_t term_numbers(const struct term *term)
@@ -116,8 +125,26 @@ static int watch_compare(const void *x, const void *y)
 	return strcmp(a->name, b->name);
 }
 
+/* A '*' sorts before each byte of a name, so the falling order has the longer prefix first. */
+int pattern_compare(const char *a, const char *b)
+{
+	if (pattern_is_prefix(a) != pattern_is_prefix(b))
+		return pattern_is_prefix(a) ? 1 : -1;
+	return pattern_is_prefix(a) ? strcmp(b, a) : strcmp(a, b);
+}
+
+static int declaration_compare(const void *x, const void *y)
+{
+	const struct declared_file *a = x, *b = y;
+
+	return pattern_compare(a->terms.pattern, b->terms.pattern);
+}
+
 void archive_sort(struct archive *archive)
 {
+	if (archive->n_declarations)
+		qsort(archive->declarations, archive->n_declarations, sizeof(struct declared_file),
+			declaration_compare);
 	if (archive->n_watches)
 		qsort(archive->watches, archive->n_watches, sizeof(struct watch), watch_compare);
 	if (archive->n_files)

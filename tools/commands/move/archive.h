@@ -9,12 +9,13 @@
 #include <cjson/cJSON.h>
 
 #include "client/freeze.h"
+#include "commands/declare/file.h"
 #include "core/base/spec.h"
 #include "core/base/text.h"
 
 #define ARCHIVE_FORMAT "lokt-export"
 /* The newest version. An export gets the lowest that has all its members, so an older lokt imports all of it or nothing.
- * Version 2 adds "take", and version 3 "watches". */
+ * Version 2 adds "take", and version 3 "watches" and "declarations". */
 #define ARCHIVE_VERSION 3
 #define ARCHIVE_BYTES (1UL << 30)            /* the largest export */
 #define ARCHIVE_ITEMS 262144                 /* the most items in one; see archive_items() */
@@ -67,10 +68,11 @@ struct file {
 
 struct archive {
 	int64_t next_token, exported_ms;
-	struct term *terms;    /* owned */
-	struct file *files;    /* owned; sorted by path */
-	struct watch *watches; /* owned; sorted as by archive_sort() */
-	size_t n_terms, n_files, n_watches;
+	struct term *terms;                 /* owned */
+	struct file *files;                 /* owned; sorted by path */
+	struct watch *watches;              /* owned; sorted as by archive_sort() */
+	struct declared_file *declarations; /* owned; sorted by pattern_compare() */
+	size_t n_terms, n_files, n_watches, n_declarations;
 };
 
 /* The words for the kinds. */
@@ -88,8 +90,9 @@ void *array_grow(void *array, size_t count, size_t size);
 struct term *archive_add_term(struct archive *archive, enum term_kind kind);
 struct file *archive_add_file(struct archive *archive);
 struct watch *archive_add_watch(struct archive *archive);
+struct declared_file *archive_add_declaration(struct archive *archive);
 
-/* Returns the number of its freezes, leases, cooldowns, watches and files. */
+/* Returns the number of its freezes, leases, cooldowns, watches, declarations and files. */
 size_t archive_items(const struct archive *archive);
 
 /* Returns how many slot numbers a lease has. It has none outside a pool, or if term::slot has no room for all. */
@@ -104,7 +107,10 @@ bool watch_is_skipped(const struct watch *watch);
 /* Puts a NUL behind a text. Ends the program if an allocation for the text has failed. */
 void text_end(struct text *text);
 
-/* Sorts the files by path, so that each folder comes before the names in it. Sorts the watches by falling uid and by name.
+/* Orders the names and prefixes of declarations. Of those that match a name, the first one governs it. */
+int pattern_compare(const char *a, const char *b);
+
+/* Sorts the declarations, and the files by path, so that each folder comes before the names in it. Sorts the watches by falling uid and by name.
  * Root's watches then come last, and leave the total of max_jobs to the users that it binds. */
 void archive_sort(struct archive *archive);
 

@@ -18,8 +18,8 @@
 #define SECONDS_MAX 9223372035 /* of a file's time: the mount keeps nanoseconds in 63 bits */
 #define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
-/* The arrays of an export, after those of enum term_kind. */
-enum { ARRAY_FILES = TERM_KINDS, ARRAY_WATCHES, ARRAYS };
+/* The arrays of an export, after those of enum term_kind. The last two are optional. */
+enum { ARRAY_FILES = TERM_KINDS, ARRAY_WATCHES, ARRAY_DECLARATIONS, ARRAYS };
 
 /* An object that is being read. */
 struct item {
@@ -183,12 +183,17 @@ static void contents_read(struct item *item, struct text *data)
 			pad;
 }
 
-static void stat_read(struct item *item, struct stat *stat)
+static mode_t mode_read(struct item *item)
 {
 	const char *mode = json_text(item->json, "mode");
 
 	require(item, "mode", strlen(mode) == 4 && strspn(mode, "01234567") == 4);
-	stat->st_mode = (mode_t)strtol(mode, NULL, 8);
+	return (mode_t)strtol(mode, NULL, 8);
+}
+
+static void stat_read(struct item *item, struct stat *stat)
+{
+	stat->st_mode = mode_read(item);
 	stat->st_uid = id_read(item, "uid");
 	stat->st_gid = id_read(item, "gid");
 	stat->st_atim.tv_sec = (time_t)number_read(item, "atime", -SECONDS_MAX, SECONDS_MAX);
@@ -226,12 +231,37 @@ static void watch_read(struct item *item, struct watch *watch)
 	watch->overdue_ms = number_read(item, "overdue_ms", 1, OVERDUE_MAX_MS);
 }
 
+static void declaration_read(struct item *item, struct declared_file *file)
+{
+	struct terms *terms = &file->terms;
+	struct text description = {0};
+
+	bytes_read(item, "name", terms->pattern, sizeof(terms->pattern));
+	require(item, "name", pattern_check(terms->pattern, strlen(terms->pattern)) == OK);
+	file->mode = mode_read(item);
+	file->uid = id_read(item, "uid");
+	file->gid = id_read(item, "gid");
+	if (member(item, "slots"))
+		terms->slots = (uint32_t)number_read(item, "slots", 1, UINT32_MAX);
+	if (member(item, "overdue_ms"))
+		terms->overdue_ms = (uint64_t)number_read(item, "overdue_ms", 1, OVERDUE_MAX_MS);
+	require(item, "overdue_ms", !terms->overdue_ms || !pattern_is_prefix(terms->pattern));
+	contents_read(item, &description);
+	text_end(&description);
+	require(item, "base64", description.len <= DESCRIPTION_MAX);
+	file->len = item->bad ? 0 : description.len;
+	memcpy(file->description, description.data, file->len);
+	text_finish(&description);
+}
+
 static void item_read(struct item *item, struct archive *archive, int kind)
 {
 	if (kind == ARRAY_FILES)
 		file_read(item, archive_add_file(archive));
 	else if (kind == ARRAY_WATCHES)
 		watch_read(item, archive_add_watch(archive));
+	else if (kind == ARRAY_DECLARATIONS)
+		declaration_read(item, archive_add_declaration(archive));
 	else
 		term_read(
 			item, archive_add_term(archive, (enum term_kind)kind), archive->next_token);
@@ -241,12 +271,12 @@ static void item_read(struct item *item, struct archive *archive, int kind)
 static bool items_read(struct archive *archive, const cJSON *json, int kind, const char *name)
 {
 	static const char *const keys[ARRAYS] = {
-		"freezes", "leases", "cooldowns", "files", "watches"};
+		"freezes", "leases", "cooldowns", "files", "watches", "declarations"};
 	const cJSON *array = cJSON_GetObjectItemCaseSensitive(json, keys[kind]);
 	struct item item = {0};
 	size_t index = 0;
 
-	if (!array && kind == ARRAY_WATCHES)
+	if (!array && kind >= ARRAY_WATCHES)
 		return true;
 	if (!cJSON_IsArray(array)) {
 		say("cannot import %s: .%s is missing or no array; export again", name, keys[kind]);
@@ -295,6 +325,20 @@ static bool watches_check(const struct archive *archive, const char *name)
 			say("cannot import %s: the watch %s of uid %" PRIu32
 			    " is there twice; see EXPORTS in lokt(5)",
 				name, watch->name, watch->uid);
+			return false;
+		}
+	}
+	return true;
+}
+
+static bool declarations_check(const struct archive *archive, const char *name)
+{
+	for (size_t i = 1; i < archive->n_declarations; i++) {
+		const struct declared_file *file = &archive->declarations[i];
+
+		if (strcmp(file->terms.pattern, file[-1].terms.pattern) == 0) {
+			say("cannot import %s: %s is declared twice; see EXPORTS in lokt(5)", name,
+				file->terms.pattern);
 			return false;
 		}
 	}
@@ -390,5 +434,6 @@ bool archive_read(struct archive *archive, int fd, const char *name)
 	if (!ok)
 		return false;
 	archive_sort(archive);
-	return watches_check(archive, name) && files_check(archive, name);
+	return watches_check(archive, name) && declarations_check(archive, name) &&
+		files_check(archive, name);
 }

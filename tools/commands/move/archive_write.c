@@ -75,13 +75,13 @@ static void term_write(const struct term *term, struct text *text)
 		bytes_write(text, "reason", term->reason);
 }
 
-static void contents_write(const struct text *data, struct text *text)
+static void contents_write(const char *data, size_t len, struct text *text)
 {
 	text_key(text, "base64");
 	text_put(text, "\"");
-	if (text_reserve(text, data->len / 3 * 4 + 5))
+	if (text_reserve(text, len / 3 * 4 + 5))
 		text->len += (size_t)EVP_EncodeBlock((unsigned char *)text->data + text->len,
-			(const unsigned char *)data->data, (int)data->len);
+			(const unsigned char *)data, (int)len);
 	text_put(text, "\"");
 }
 
@@ -103,7 +103,7 @@ static void file_write(const struct file *file, struct text *text)
 		time_write(text, "mtime", &file->stat.st_mtim);
 	}
 	if (file->kind == FILE_PLAIN)
-		contents_write(&file->data, text);
+		contents_write(file->data.data, file->data.len, text);
 	else if (file->kind != FILE_FOLDER)
 		bytes_write(text, "target", file->data.data);
 }
@@ -130,9 +130,36 @@ static void watches_write(const struct archive *archive, struct text *text)
 	text_put(text, "]");
 }
 
+static void declaration_write(const struct declared_file *file, struct text *text)
+{
+	text_key_string(text, "name", file->terms.pattern);
+	text_printf(text, ",\"mode\":\"%04o\"", file->mode);
+	text_key_u64(text, "uid", file->uid);
+	text_key_u64(text, "gid", file->gid);
+	if (file->terms.slots)
+		text_key_u64(text, "slots", file->terms.slots);
+	if (file->terms.overdue_ms)
+		text_key_u64(text, "overdue_ms", file->terms.overdue_ms);
+	contents_write(file->description, file->len, text);
+}
+
+static void declarations_write(const struct archive *archive, struct text *text)
+{
+	if (!archive->n_declarations)
+		return;
+	text_put(text, ",\n\"declarations\":[");
+	for (size_t i = 0; i < archive->n_declarations; i++) {
+		text_element(text);
+		text_put(text, "\n{");
+		declaration_write(&archive->declarations[i], text);
+		text_put(text, "}");
+	}
+	text_put(text, "]");
+}
+
 static int version_of(const struct archive *archive)
 {
-	if (archive->n_watches)
+	if (archive->n_watches || archive->n_declarations)
 		return 3;
 	return archive_find_take(archive) ? 2 : 1;
 }
@@ -155,6 +182,7 @@ void archive_write(const struct archive *archive, struct text *text)
 		text_put(text, "]");
 	}
 	watches_write(archive, text);
+	declarations_write(archive, text);
 	text_put(text, ",\n\"files\":[");
 	for (size_t i = 0; i < archive->n_files; i++) {
 		text_element(text);

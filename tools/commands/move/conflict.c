@@ -254,8 +254,10 @@ static void watches_mark(const struct site *site, struct archive *archive)
 	site_watches(site, &has);
 	for (size_t i = 0; i < archive->n_watches; i++) {
 		const struct watch *there = archive_find_watch(&has, &archive->watches[i]);
+		const cJSON *declared = declared_named(site->jobs, archive->watches[i].name);
 
-		archive->watches[i].present_ms = there ? there->overdue_ms : 0;
+		archive->watches[i].present_ms =
+			json_int(declared, "overdue_ms", there ? there->overdue_ms : 0);
 	}
 	archive_finish(&has);
 }
@@ -323,17 +325,54 @@ static bool takes_check(const struct site *site, const struct archive *archive)
 	return false;
 }
 
-/* Returns false after a message if the import has a watch, and the mount keeps none. */
+/* Returns false after a message if the import has a watch or a declaration, and the mount keeps none. */
 static bool watches_check(const struct site *site, const struct archive *archive)
 {
-	if (!archive->n_watches || cJSON_IsArray(site_member(site->jobs, "jobs")))
+	if (archive->n_watches + archive->n_declarations == 0 ||
+		cJSON_IsArray(site_member(site->jobs, "jobs")))
 		return true;
-	say("nothing was imported: the export has watches of jobs, and %s, or leave them out with "
-	    "jq 'del(.sha256, .watches)'",
+	say("nothing was imported: the export has %s, and %s, or leave them out with "
+	    "jq 'del(.sha256, .watches, .declarations)'",
+		archive->n_watches ? "watches of jobs" : "declarations",
 		site->jobs
 			? "a host of the cluster is too old for them; upgrade loktfs on all hosts"
 			: "the running daemon is too old for them; upgrade loktfs");
 	return false;
+}
+
+/* Returns true if a new declaration would give another size to a lock that is held. */
+static bool lock_is_resized(
+	const cJSON *lock, const struct archive *archive, const struct declared_file *file)
+{
+	const cJSON *holder = json_object(lock, "holder"),
+		    *declared = json_object(lock, "declared");
+	const char *name = json_text(lock, "name");
+	const struct declared_file *first = archive->declarations;
+
+	if (!holder || !file->terms.slots || strchr(name, '/') ||
+		!pattern_matches(file->terms.pattern, name))
+		return false;
+	while (!pattern_matches(first->terms.pattern, name))
+		first++;
+	return first == file && json_int(holder, "slots", 1) != file->terms.slots &&
+		(!declared ||
+			pattern_compare(file->terms.pattern, json_text(declared, "name")) < 0);
+}
+
+/* Returns why a declaration cannot be imported, or NULL. */
+static const char *declaration_conflict(
+	const struct site *site, const struct archive *archive, const struct declared_file *file)
+{
+	const cJSON *json = declared_named(site->jobs, file->terms.pattern);
+	struct declared_file there;
+
+	if (json &&
+		(declared_load(&there, site->declared, json) != 0 || !declared_equal(&there, file)))
+		return "the mount declares it differently; remove that with lokt declare --remove";
+	json_each(lock, site->status, "locks")
+		if (lock_is_resized(lock, archive, file))
+			return "it is held with another size";
+	return NULL;
 }
 
 int conflicts_find(const struct site *site, struct archive *archive)
@@ -351,6 +390,13 @@ int conflicts_find(const struct site *site, struct archive *archive)
 
 		if (why && ++found <= TOLD_MAX)
 			say("cannot import files/%.256s: %s", archive->files[i].path, why);
+	}
+	for (size_t i = 0; i < archive->n_declarations; i++) {
+		const struct declared_file *file = &archive->declarations[i];
+		const char *why = declaration_conflict(site, archive, file);
+
+		if (why && ++found <= TOLD_MAX)
+			say("cannot import the declaration %s: %s", file->terms.pattern, why);
 	}
 	if (!found)
 		return limits_check(site, archive) ? CODE_OK : CODE_ERROR;

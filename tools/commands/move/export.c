@@ -1,4 +1,4 @@
-/* lokt export: writes the leases, cooldowns, freezes, watches, files and next token of a mount. */
+/* lokt export: writes the leases, cooldowns, freezes, watches, declarations, files and next token of a mount. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -48,7 +48,8 @@ static void links_find(struct archive *archive)
 /* The status comes last, so that the next token is above every token in a file. Returns false after a message. */
 static bool archive_fill(struct site *site, struct archive *archive)
 {
-	if (!tree_list(site->files, archive, true) || !site_read(site))
+	if (!tree_list(site->files, archive, true) || !site_read(site) ||
+		!site_declarations(site, archive))
 		return false;
 	links_find(archive);
 	site_terms(site, archive);
@@ -117,10 +118,9 @@ int export_main(int argc, char **argv)
 	const struct flag flags[] = {FLAG_MOUNT(&where)};
 	struct args args = {.command = "export",
 		.synopsis = ">FILE",
-		.about =
-			"Writes the leases, cooldowns, freezes, watches, files/ and next token of\n"
-			"the mount as JSON, for lokt import on another mount or as a backup.\n"
-			"It needs an admin.\n",
+		.about = "Writes the leases, cooldowns, freezes, watches, declarations, files/\n"
+			 "and next token of the mount as JSON, for lokt import on another mount\n"
+			 "or as a backup. It needs an admin.\n",
 		FLAGS(flags)};
 	struct archive archive = {0};
 	struct text text = {0};

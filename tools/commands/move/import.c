@@ -134,6 +134,19 @@ static bool watches_send(const struct site *site, const struct archive *archive)
 	return true;
 }
 
+/* They come last, since no limit binds them but they count towards some. In their order none governs a name only for a moment. */
+static bool declarations_put(const struct site *site, const struct archive *archive)
+{
+	for (size_t i = 0; i < archive->n_declarations; i++) {
+		const struct declared_file *file = &archive->declarations[i];
+
+		if (!declared_named(site->jobs, file->terms.pattern) &&
+			declared_put(&site->mount, site->declared, NULL, file) != CODE_OK)
+			return false;
+	}
+	return true;
+}
+
 static void watch_report(const struct watch *watch)
 {
 	char user[USER_TEXT];
@@ -175,7 +188,7 @@ static int import_run(const struct site *site, struct archive *archive)
 	if (!tokens_send(site, token_after(site, archive)))
 		return CODE_ERROR;
 	if (!terms_send(site, archive) || !watches_send(site, archive) ||
-		!tree_put(site->files, archive)) {
+		!tree_put(site->files, archive) || !declarations_put(site, archive)) {
 		say("the import is incomplete; remove the cause, and run it again");
 		return CODE_ERROR;
 	}
@@ -205,10 +218,10 @@ int import_main(int argc, char **argv)
 	const struct flag flags[] = {FLAG_MOUNT(&where)};
 	struct args args = {.command = "import",
 		.synopsis = "FILE|-",
-		.about = "Adds the leases, cooldowns, freezes, watches and files that lokt export\n"
-			 "has written to the mount, and makes its tokens jump ahead. A damaged\n"
-			 "FILE or a conflict changes nothing. An interrupted import can be\n"
-			 "repeated. It needs an admin.\n",
+		.about = "Adds the leases, cooldowns, freezes, watches, declarations and files\n"
+			 "that lokt export has written to the mount, and makes its tokens jump\n"
+			 "ahead. A damaged FILE or a conflict changes nothing. An interrupted\n"
+			 "import can be repeated. It needs an admin.\n",
 		FLAGS(flags)};
 	struct archive archive = {0};
 	struct site site;

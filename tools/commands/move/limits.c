@@ -118,11 +118,15 @@ static void site_charge(struct bill *bill, const struct site *site, bool files)
 		claims_charge(bill, site_member(lock, "holders"));
 		claims_charge(bill, site_member(lock, "waiters"));
 	}
+	json_each(job, site->jobs, "jobs")
+		if (json_true(job, "declared")) /* it counts for no user */
+			charge(bill, (struct charge){.uid = UINT32_MAX}, "max_jobs", 1);
 	site_terms(site, &has);
 	site_watches(site, &has);
 	if (run >= 0) {
 		tree_list(site->files, &has, false);
 		tree_list(run, &has, false);
+		tree_list(site->declared, &has, false);
 		close(run);
 	}
 	terms_charge(bill, &has, false);

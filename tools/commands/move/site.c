@@ -46,13 +46,15 @@ static int rights_check(const struct site *site, int err)
 
 int site_open(struct site *site, const char *verb, const char *flag)
 {
-	*site = (struct site){.verb = verb, .renew = -1, .files = -1};
+	*site = (struct site){.verb = verb, .renew = -1, .files = -1, .declared = -1};
 	if (mount_find(&site->mount, flag) != 0)
 		return CODE_ERROR;
 	if ((site->renew = site_file(site, "renew", O_WRONLY)) < 0 ||
 		write(site->renew, "{}", 2) < 0 ||
 		(site->files = site_file(site, "files", O_RDONLY | O_DIRECTORY)) < 0)
 		return rights_check(site, errno);
+	site->declared =
+		site_file(site, "declared", O_RDONLY | O_DIRECTORY); /* an old daemon has none */
 	return site_read(site) ? CODE_OK : CODE_ERROR;
 }
 
@@ -62,6 +64,8 @@ void site_close(struct site *site)
 		close(site->renew);
 	if (site->files >= 0)
 		close(site->files);
+	if (site->declared >= 0)
+		close(site->declared);
 	cJSON_Delete(site->status);
 	cJSON_Delete(site->jobs);
 }
@@ -198,12 +202,27 @@ void site_terms(const struct site *site, struct archive *archive)
 	free(parts.at);
 }
 
+bool site_declarations(const struct site *site, struct archive *archive)
+{
+	json_each(json, site->jobs, "declared") {
+		const int err =
+			declared_load(archive_add_declaration(archive), site->declared, json);
+
+		if (err) {
+			say("cannot %s: cannot read declared/%s: %s; try again", site->verb,
+				json_text(json, "file"), strerror(err));
+			return false;
+		}
+	}
+	return true;
+}
+
 void site_watches(const struct site *site, struct archive *archive)
 {
 	json_each(job, site->jobs, "jobs") {
 		const int64_t overdue_ms = json_int(json_object(job, "watch"), "overdue_ms", 0);
 
-		if (!overdue_ms)
+		if (!overdue_ms || json_true(job, "declared"))
 			continue;
 		struct watch *watch = archive_add_watch(archive);
 
@@ -228,6 +247,9 @@ void counts_spell(char out[128], const struct archive *archive)
 			term_words[kind], counts[kind] == 1 ? "" : "s");
 	if (archive->n_watches)
 		text_append(out, 128, ", %zu watch%s", watches, watches == 1 ? "" : "es");
+	if (archive->n_declarations)
+		text_append(out, 128, ", %zu declaration%s", archive->n_declarations,
+			archive->n_declarations == 1 ? "" : "s");
 	text_append(
 		out, 128, " and %zu file%s", archive->n_files, archive->n_files == 1 ? "" : "s");
 }

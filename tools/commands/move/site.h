@@ -7,10 +7,10 @@
 
 struct site {
 	struct mount mount;
-	const char *verb; /* "export" or "import", for messages */
-	int renew, files; /* descriptors of these two, or -1; owned */
-	cJSON *status;    /* status.json, with the bytes of its texts unchanged; owned */
-	cJSON *jobs;      /* jobs.json; NULL: the daemon is too old for it; owned */
+	const char *verb;           /* "export" or "import", for messages */
+	int renew, files, declared; /* descriptors of these three, or -1; owned */
+	cJSON *status;              /* status.json, with the bytes of its texts unchanged; owned */
+	cJSON *jobs;                /* jobs.json; NULL: the daemon is too old for it; owned */
 };
 
 /* site.c */
@@ -29,10 +29,14 @@ const cJSON *site_member(const cJSON *object, const char *key);
 /* Adds the leases, cooldowns and freezes in the status to an archive. */
 void site_terms(const struct site *site, struct archive *archive);
 
-/* Adds the watches of the mount to an archive, and sorts it. */
+/* Adds the mount's declarations to an archive. Returns false after a message. */
+bool site_declarations(const struct site *site, struct archive *archive);
+
+/* Adds the watches that users have set to an archive, and sorts it. */
 void site_watches(const struct site *site, struct archive *archive);
 
-/* Writes "1 freeze, 3 leases, 0 cooldowns and 7 files", for the items that are not skipped. Watches appear if there are any. */
+/* Writes "1 freeze, 3 leases, 0 cooldowns and 7 files", for the items that are not skipped. Watches and declarations
+ * appear if there are any. */
 void counts_spell(char out[128], const struct archive *archive);
 
 /* conflict.c */
