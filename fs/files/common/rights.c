@@ -43,9 +43,6 @@ bool rights_return(struct daemon *daemon, fuse_req_t req, const struct spec *spe
 {
 	struct actor who = {.uid = fuse_req_ctx(req)->uid};
 
-	/* A request that has renewed a lease has no claim. */
-	if (spec->reenter && !engine_token(daemon->host.engine, claim))
-		return false;
 	rights_note(daemon, req, spec->names, &who);
 	if (!who.barred)
 		return false;

@@ -20,7 +20,8 @@ struct lease_file {
 	uint64_t inode;  /* 0: the kernel waits for an entry too */
 	uint32_t wait;   /* the entry of a request that may wait, see carry_wait; else 0 */
 	unsigned writes; /* that are on their way */
-	bool taking; /* this descriptor took the lease: a command that is refused gives it back */
+	bool taking;   /* this descriptor took the lease: a command that is refused gives it back */
+	bool reenters; /* it has `reenter`, and its lease was there when the engine was asked */
 	bool readable;
 	struct text line; /* what a reader sees: the lease as it was at the open */
 	char text[];      /* the file's name */

@@ -79,7 +79,7 @@ static void lease_refuse(struct daemon *daemon, struct lease_file *file, fuse_re
 /* Sends the request of an open to the engine. */
 static void lease_send(struct daemon *daemon, struct request *request, const struct spec *spec)
 {
-	const struct lease_file *file = container_of(request, struct lease_file, request);
+	struct lease_file *file = container_of(request, struct lease_file, request);
 	struct event event = {.kind = file->taking ? EVENT_LEASE_TAKE : EVENT_LEASE_OPEN};
 	struct process *process = lease_actor(&event, spec, request);
 
@@ -87,6 +87,9 @@ static void lease_send(struct daemon *daemon, struct request *request, const str
 		event.hold = HOLD_LEASE;
 		event.id = file->id;
 		rights_note(daemon, request->req, spec->names, &event.who);
+		file->reenters = spec->reenter &&
+			engine_own_lease(
+				daemon->host.engine, spec->names, event.who.uid, event.who.owner);
 	}
 	if (file->wait)
 		wait_ask(daemon, file->wait, file->inode, &event);
@@ -118,12 +121,18 @@ static bool lease_is_retaken(struct daemon *daemon, struct lease_file *file, enu
 	return gate_retake(daemon, &entrant, err);
 }
 
-/* Returns true if the taker has no right to the grant that is being answered. It has then been given back. */
+/* Returns true if the taker has no right to the grant that is being answered. It has then been given back.
+ *
+ * A request that has renewed a lease has no claim. It needs no right only if that lease is older than the request. A later one may
+ * be the grant of another waiter with the same label, which is given back too. */
 static bool lease_is_barred(struct daemon *daemon, const struct lease_file *file)
 {
 	struct spec spec;
 
-	return file->taking && lease_parse(file->text, strlen(file->text), &spec) == OK &&
+	if (!file->taking ||
+		(file->reenters && !engine_token(daemon->host.engine, daemon->call.claim)))
+		return false;
+	return rights_matter(daemon) && lease_parse(file->text, strlen(file->text), &spec) == OK &&
 		rights_return(daemon, file->request.req, &spec, daemon->call.claim);
 }
 
