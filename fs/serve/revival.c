@@ -11,6 +11,7 @@
 #include "fs/files/common/daemon.h"
 #include "fs/files/plain/file_lock.h"
 #include "fs/files/common/handle.h"
+#include "fs/files/common/rights.h"
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/plain/lost_lock.h"
 #include "fs/files/plain/plain.h"
@@ -76,7 +77,8 @@ static void files_revive(struct daemon *daemon, const struct revival *revival)
 	for (uint64_t i = 1; i < carry->head->n_files; i++) {
 		struct carry_file *file = &carry->entries[i].file;
 
-		if (file->kind == CARRY_NONE || carry_is_note(&carry->entries[i]))
+		if (file->kind == CARRY_NONE || carry_is_note(&carry->entries[i]) ||
+			rights_is_return(file))
 			continue;
 		/* An open that nobody got is none, and one that comes again is made again. */
 		if (file->undelivered ||
@@ -88,6 +90,20 @@ static void files_revive(struct daemon *daemon, const struct revival *revival)
 		} else if (file->locked) {
 			file_lock_revive(daemon, file);
 		}
+	}
+}
+
+/* Takes back the grants whose takers the previous server has refused for lack of the right. */
+static void returns_finish(struct daemon *daemon)
+{
+	for (uint64_t i = 1; i < daemon->carry.head->n_files; i++) {
+		struct carry_file *file = &daemon->carry.entries[i].file;
+
+		if (!rights_is_return(file))
+			continue;
+		grant_withdraw(daemon, file->token);
+		host_flush(&daemon->host);
+		carry_file_remove(&daemon->carry, file);
 	}
 }
 
@@ -189,6 +205,7 @@ void revival_finish(struct daemon *daemon)
 {
 	struct revival *revival = daemon->revival;
 
+	returns_finish(daemon);
 	holds_rewatch(daemon);
 	if (revival->incomplete)
 		requests_abandon(daemon, &revival->requests);

@@ -12,6 +12,7 @@
  *    lost meanwhile, with a hold that is lost. A lock or a lease that was denied by a line of the log is denied, even
  *    if it is free by now. Removing, thawing and renewing that are in the log are answered that they are done.
  *    If their lines needed a sync that neither server could do, they fail with EIO, and a grant is taken back.
+ *    So is the grant of a user who lacks the right, whether or not it was refused before the crash.
  * 3. What is not in the log did not happen. Half a line at the end of the log is none: it is set aside.
  * 4. A close that was read and not answered comes again. If its line is in the log, it is answered and no more.
  * 5. A grant that was neither answered nor comes again is nobody's: its process was killed before it was told.

@@ -1,6 +1,9 @@
 /* See rights.h. */
 #include "rights.h"
 
+#include <stdlib.h>
+
+#include "fs/files/common/handle.h"
 #include "fs/files/common/request.h"
 
 /* It takes system calls to read the groups, so this is done only where the mode makes them matter. */
@@ -39,6 +42,35 @@ bool rights_matter(const struct daemon *daemon)
 	return entry_next(node_find(daemon->host.engine, NODE_DECLARED), "") != NULL;
 }
 
+static void return_release(struct daemon *daemon, struct handle *handle)
+{
+	(void)daemon;
+	free(handle);
+}
+
+/* The refusal is sent before the end of the grant is logged. Until then an entry among the open files names the grant for the
+ * next server. It counts as undelivered, so it is removed after the next append. */
+static void return_note(struct daemon *daemon, uint64_t token)
+{
+	static const struct handle_type type = {.release = return_release};
+	const struct carry_file filled = {.kind = CARRY_LEASE, .token = token, .undelivered = true};
+	struct handle *handle = malloc(sizeof(*handle));
+	struct carry_file *file = handle ? carry_file_add(&daemon->carry, &filled, 0) : NULL;
+
+	if (!file) {
+		free(handle);
+		return;
+	}
+	handle_init(handle, &type);
+	handle_revive(handle, file);
+	daemon->undelivered++;
+}
+
+bool rights_is_return(const struct carry_file *file)
+{
+	return file->kind == CARRY_LEASE && !file->inode;
+}
+
 bool rights_return(struct daemon *daemon, fuse_req_t req, const struct spec *spec, uint64_t claim)
 {
 	struct actor who = {.uid = fuse_req_ctx(req)->uid};
@@ -46,6 +78,8 @@ bool rights_return(struct daemon *daemon, fuse_req_t req, const struct spec *spe
 	rights_note(daemon, req, spec->names, &who);
 	if (!who.barred)
 		return false;
+	if (daemon->host.backend->single)
+		return_note(daemon, engine_token(daemon->host.engine, claim));
 	host_step(&daemon->host,
 		&(struct event){.kind = EVENT_WITHDRAW, .id = claim, .reason = REASON_DECLARED});
 	host_step(&daemon->host, &(struct event){.kind = EVENT_CLOSE, .id = claim});

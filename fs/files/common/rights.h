@@ -16,6 +16,9 @@ struct group_note rights_to_freeze(const struct daemon *daemon, fuse_req_t req, 
  * behind. Returns false if the answer stands. Otherwise it has given the claim back, and the request must fail with EACCES. */
 bool rights_return(struct daemon *daemon, fuse_req_t req, const struct spec *spec, uint64_t claim);
 
+/* Returns true if an entry is no open file, but has the token of a grant that a crashed server was giving back. */
+bool rights_is_return(const struct carry_file *file);
+
 /* Returns true if anything is declared. Otherwise a caller need not read its spec again for rights_return(). */
 bool rights_matter(const struct daemon *daemon);
 
