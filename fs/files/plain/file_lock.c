@@ -8,6 +8,7 @@
 
 #include "core/rules/file_lock.h"
 #include "core/base/path.h"
+#include "core/state/declared.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
 #include "fs/system/process.h"
@@ -248,6 +249,8 @@ void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_ca
 void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
 {
 	const struct handle *handle = call->inode ? handle_find(daemon, call->fh) : NULL;
+	const struct node *node =
+		inode_is_node(call->inode) ? inode_node(daemon, call->inode) : NULL;
 	const bool refused = range_is_part(call->part) && !mount_has_parts(daemon);
 
 	if (!handle || daemon->stopping) {
@@ -256,6 +259,9 @@ void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call
 	} else if (handle->file->kind == CARRY_HOLD || (refused && call->type == F_UNLCK)) {
 		/* An open of locks/NAME holds already. Without parts the whole lock stays, and keeps others out. */
 		fuse_reply_err(req, 0);
+	} else if (node && node_is_declared(node) && call->type != F_UNLCK) {
+		/* It would pass for the declared lock, and exclude none of its holders. */
+		plain_refuse(daemon, req, ENOLCK, call->inode, NULL);
 	} else if (refused) {
 		lock_refuse(daemon, req, ENOLCK, DEED_LOCK_PART, call->inode);
 	} else if (call->type == F_UNLCK) {

@@ -89,6 +89,9 @@ static bool declared_write(const struct refusal *refusal, struct text *text)
 		text_plain(text, refusal->said, strlen(refusal->said));
 		text_put(text, " runs a loktfs that would ignore declarations; upgrade it");
 		break;
+	case ENOLCK:
+		text_put(text, "a declaration cannot be locked; open locks/NAME to take its lock");
+		break;
 	case EXDEV: text_put(text, "declared/ is like a disk of its own; copy the file"); break;
 	case EACCES:
 	case EPERM:
