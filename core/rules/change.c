@@ -284,8 +284,12 @@ enum err change_may_write(const struct engine *engine, uint64_t number, uint64_t
 
 	if (!node || node->type == NODE_FOLDER)
 		return ERR_LOST;
-	if (node_is_declared(node))
-		return size > DECLARED_SIZE_MAX ? ERR_TOO_BIG : OK;
+	if (node_is_declared(node) && size <= DECLARED_SIZE_MAX)
+		return OK;
+	/* An editor's file may be longer, within the usual limits. */
+	if (node_is_declared(node) &&
+		*container_of(node->names.next, struct dentry, same)->name != '.')
+		return ERR_TOO_BIG;
 	if (size > node->size && (size > engine->settings.max_file || size > NODE_SIZE_MAX))
 		return ERR_TOO_BIG;
 	return kib > node->charged ? room_check(engine, node->uid, LIMIT_SPACE, kib - node->charged)

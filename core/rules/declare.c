@@ -67,6 +67,8 @@ enum err declare_check(const struct engine *engine, const struct event *event,
 		return ERR_PERMISSION;
 	if (adds && (err = terms_parse(name, strlen(name), &terms)) != OK)
 		return err;
+	if (adds && at && at->node->size > DECLARED_SIZE_MAX)
+		return ERR_TOO_BIG;
 	if (adds && declaration_named(engine, terms.pattern, &rival) && rival.entry != at &&
 		rival.entry != over)
 		return ERR_EXISTS;

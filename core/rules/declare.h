@@ -5,8 +5,8 @@
 #include "core/state/declared.h"
 
 /* Checks an EVENT_CHANGE that creates, links, renames or removes a name in declared/. `at` and `over` are the entries at its two
- * locations, or NULL. Returns OK, ERR_PERMISSION, ERR_INVALID or ERR_TOO_LONG; ERR_EXISTS for a second declaration of a name; or
- * ERR_HELD for a new size of a name that is in use. */
+ * locations, or NULL. Returns OK, ERR_PERMISSION, ERR_INVALID, ERR_TOO_LONG or ERR_TOO_BIG; ERR_EXISTS for a second declaration of a
+ * name; or ERR_HELD for a new size of a name that is in use. */
 enum err declare_check(const struct engine *engine, const struct event *event,
 	const struct dentry *at, const struct dentry *over);
 

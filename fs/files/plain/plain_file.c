@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "fs/files/common/daemon.h"
 #include "fs/system/restart.h"
@@ -122,6 +123,14 @@ void plain_open(struct daemon *daemon, fuse_req_t req, uint64_t unique, uint64_t
 		plain_reply_open(daemon, req, unique, node, false);
 }
 
+/* Returns true for the file with which vim tests a folder. If that can be created, vim moves the old file away before it writes.
+ * A name would be open to all meanwhile, and its watch would begin again. Otherwise vim writes in place. */
+static bool is_vims_test(const struct change *change, int flags)
+{
+	return change->at.folder == NODE_DECLARED && strcmp(change->at.name, "4913") == 0 &&
+		(flags & O_EXCL) && (flags & O_NOFOLLOW);
+}
+
 void plain_create_open(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	mode_t mode, int flags)
 {
@@ -130,7 +139,9 @@ void plain_create_open(struct daemon *daemon, fuse_req_t req, uint64_t folder, c
 		.reply = REPLY_CREATE, .unique = daemon->call.unique, .flags = flags};
 	const int err = plain_prepare(daemon, req, folder, name, &change);
 
-	if (err == 0)
+	if (err == 0 && is_vims_test(&change, flags))
+		fuse_reply_err(req, EPERM);
+	else if (err == 0)
 		plain_change(daemon, req, &request, &change,
 			&(struct proposal){.event.record = RECORD_CREATE});
 	else
