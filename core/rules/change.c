@@ -167,6 +167,17 @@ static enum err room_check(
 	return count > room.share ? ERR_QUOTA : OK;
 }
 
+/* Returns true if a change leaves the rights of a declaration alone, or its user may change them. The host has checked that too,
+ * but it may not have known of a new owner yet. */
+static bool declaration_is_open_to(const struct node *file, const struct event *event)
+{
+	const struct change *change = event->change;
+
+	return event->who.privileged || event->who.uid == file->uid ||
+		(change->owner == file->uid && change->gid == file->gid &&
+			(change->mode & 0777) == (file->mode & 0777));
+}
+
 /* Checks the user's rights and limits. */
 static enum err change_allow(
 	const struct engine *engine, const struct sight *sight, const struct event *event)
@@ -177,7 +188,7 @@ static enum err change_allow(
 	if (change->at.folder == NODE_DECLARED)
 		return declare_check(engine, event, sight->at, sight->over);
 	if (event->record == RECORD_CHANGE && node_is_declared(sight->node))
-		return OK;
+		return declaration_is_open_to(sight->node, event) ? OK : ERR_PERMISSION;
 	if ((event->record == RECORD_REMOVE || event->record == RECORD_RENAME) &&
 		(!entry_is_open_to(sight->at, &event->who) ||
 			!entry_is_open_to(sight->over, &event->who)))
