@@ -28,6 +28,7 @@ static bool word_parse(struct attempt *a, const char *word)
 		{"nonblock", O_NONBLOCK},
 		{"creat", O_CREAT},
 		{"excl", O_EXCL},
+		{"nofollow", O_NOFOLLOW},
 		{"trunc", O_TRUNC},
 		{"append", O_APPEND},
 		{"retry", 0},

@@ -4,7 +4,7 @@
  *
  *	lokt-try STEP…     each prints "VERB RESULT…": OK, a number, or an errno's name
  *
- *	open:FLAGS:FILE     FLAGS joined by '+': rd wr rw path nonblock creat excl trunc append,
+ *	open:FLAGS:FILE     FLAGS joined by '+': rd wr rw path nonblock creat excl nofollow trunc append,
  *	                    retry (again after EINTR), thread (by a second thread), later (by a
  *	                    second thread while the steps go on). Prints the milliseconds and the
  *	                    EINTRs too. Steps that need a descriptor use the newest; a failed

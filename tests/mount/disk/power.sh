@@ -27,10 +27,20 @@ rm "$M/freezes/f"
 cut
 check "lifted" state_is f free
 
+# A declaration that is changed is synced too. Its description is not, and the loss of that lifts nothing.
+echo described >"$M/declared/d@overdue=1h"
+cut
+same "a declaration is there" "0644 3600000" "$(status d '.declared | "\(.mode) \(.overdue_ms)"')"
+check "with its watch" grep -q '"declared":true' "$M/jobs/d"
+chmod 600 "$M/declared/d@overdue=1h"
+cut
+same "its new mode" 0600 "$(status d .declared.mode)"
+
 # What ended does not come back.
 : >"$M/leases/released"
-rm "$M/leases/released"
+rm "$M/leases/released" "$M/declared/d@overdue=1h"
 cut
+same "a declaration is removed" null "$(status d .declared)"
 check "released" state_is released free
 : >"$M/leases/broken"
 rm "$L/broken@token=$(status broken .holder.token)"

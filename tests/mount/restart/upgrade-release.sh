@@ -15,6 +15,7 @@ if ! release_is_early; then
 fi
 holds_kept x
 exec 9<>"$L/own@ttl=1h" 8>"$M/files/open"
+refute "the release has declared/" ls "$M/declared"
 token=$(jq .token <&9)
 echo before >&8
 cat "$M/audit" >stream 8>&- 9>&- &
@@ -35,9 +36,11 @@ exec 8>&- 9>&-
 waiter_add x
 PATH=$NEW:$PATH code 0 doctor
 told "lokt and loktfs are "
+check "a declaration" touch "$M/declared/pool@slots=2"
 
 # The next server finds the shared memory as this version left it.
 lokt_die
+expect 'open EINVAL' "open:rw:$L/pool"
 if ! release_is_early; then
 	part_take beside 20 10 && part_end beside
 	part_waits rival
