@@ -292,6 +292,7 @@ static void parts_pack(
 	lists_pack(pack, parts, event, room);
 }
 
+/* Rule "rights". */
 static void rights_pack(struct pack *pack, struct actor *who)
 {
 	PACK(pack, who->barred);
@@ -306,7 +307,7 @@ static bool tail_has(const struct pack *pack, bool set)
 	return pack->out ? set : pack_has_more(pack);
 }
 
-/* Packs the members that earlier versions skip, as far as these rules know them. Rules "job-outcome", "jobs" and "rights". */
+/* Packs the members that earlier versions skip, as far as these rules know them. Rules "job-outcome" and "jobs". */
 static void tail_pack(struct pack *pack, const struct form *form, const struct rules *rules,
 	struct event *event, struct proposal_room *room)
 {
