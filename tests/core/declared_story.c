@@ -99,6 +99,21 @@ static void the_folder_has_only_files_of_its_own(void)
 	world_destroy(w);
 }
 
+static void only_a_dot_file_may_be_longer(void)
+{
+	struct world *w = world_create();
+	const struct change longer = {.node = node_next(w->engine), .size = DECLARED_SIZE_MAX + 1};
+	struct event write = {.kind = EVENT_WRITE, .change = &longer};
+
+	declares(w, ".a.swp", 0644);
+	CHECK_EQUAL(change_may_write(w->engine, longer.node, longer.size), OK);
+	write.id = request_add(w, &write, "root", "file");
+	world_step(w, &write);
+	CHECK_EQUAL(redeclares(w, ".a.swp", "a"), ERR_TOO_BIG);
+	CHECK_EQUAL(redeclares(w, ".a.swp", ".b"), OK);
+	world_destroy(w);
+}
+
 static void full_limits_keep_no_declaration_out(void)
 {
 	struct world *w = world_limited(LIMIT_FILES, 1, 1);
@@ -246,6 +261,30 @@ static void the_views_show_them(void)
 	world_destroy(w);
 }
 
+static bool reads_a_slot(struct world *w, const char *spec)
+{
+	const uint64_t id = opens(w, "alice", spec);
+	const struct view view = world_view(w, w->engine);
+	struct text text = {0};
+
+	CHECK(view_hold(&view, id, &text));
+	const bool has = memmem(text.data, text.len, "\"slot\":0,", strlen("\"slot\":0,"));
+
+	text_finish(&text);
+	return has;
+}
+
+static void a_declared_pool_of_one_has_a_slot(void)
+{
+	struct world *w = world_create();
+
+	declares(w, "gpu*@slots=1", 0666);
+	declares(w, "job", 0666);
+	CHECK(reads_a_slot(w, "gpu1"));
+	CHECK(!reads_a_slot(w, "gpu2@shared") && !reads_a_slot(w, "job"));
+	world_destroy(w);
+}
+
 static void a_refusal_names_the_declaration(void)
 {
 	struct world *w = world_create();
@@ -270,6 +309,7 @@ int main(void)
 		{"locks on files are not governed", locks_on_files_are_not_governed},
 		{"a wrong or second name is refused", a_wrong_or_second_name_is_refused},
 		{"the folder has only files of its own", the_folder_has_only_files_of_its_own},
+		{"only a dot file may be longer", only_a_dot_file_may_be_longer},
 		{"full limits keep no declaration out", full_limits_keep_no_declaration_out},
 		{"a change counts once it is synced", a_change_counts_once_it_is_synced},
 		{"another size is refused", another_size_is_refused},
@@ -278,6 +318,7 @@ int main(void)
 		{"a lease of another size blocks no other change",
 			a_lease_of_another_size_blocks_no_other_change},
 		{"the views show them", the_views_show_them},
+		{"a declared pool of one has a slot", a_declared_pool_of_one_has_a_slot},
 		{"a refusal names the declaration", a_refusal_names_the_declaration},
 	};
 

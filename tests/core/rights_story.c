@@ -186,6 +186,24 @@ static void a_note_about_another_group_decides_nothing(void)
 	world_destroy(w);
 }
 
+/* Its host may not know of the new owner yet. */
+static void a_former_owner_changes_no_rights(void)
+{
+	struct world *w = world_create();
+	struct change change = {
+		.node = node_next(w->engine), .owner = 1002, .gid = TEAM, .mode = 0644};
+
+	declares(w, "a", 0644);
+	gives(w, "a", "bob", 0644);
+	CHECK_EQUAL(changes_as(w, "alice", RECORD_CHANGE, change), OK); /* only the times */
+	change.mode = 0666;
+	CHECK_EQUAL(changes_as(w, "alice", RECORD_CHANGE, change), ERR_PERMISSION);
+	CHECK_EQUAL(changes_as(w, "bob", RECORD_CHANGE, change), OK);
+	change.gid++;
+	CHECK_EQUAL(changes_as(w, "alice", RECORD_CHANGE, change), ERR_PERMISSION);
+	world_destroy(w);
+}
+
 static void host_refuses(struct world *w, uint64_t id)
 {
 	world_step(w, &(struct event){.kind = EVENT_WITHDRAW, .id = id, .reason = REASON_DECLARED});
@@ -241,6 +259,7 @@ int main(void)
 		{"a declaration ends nothing", a_declaration_ends_nothing},
 		{"a note about another group decides nothing",
 			a_note_about_another_group_decides_nothing},
+		{"a former owner changes no rights", a_former_owner_changes_no_rights},
 		{"a waiter that lost the right starts no run",
 			a_waiter_that_lost_the_right_starts_no_run},
 		{"a re-entered lease is not taken back", a_reentered_lease_is_not_taken_back},
