@@ -145,6 +145,11 @@ cJSON *archive_parse(int fd, const char *name);
 /* Says that the input `name` is no export. Returns false. */
 bool foreign_refuse(const char *name);
 
+/* archive_check.c */
+
+/* Checks that the items of a sorted archive fit together. Returns false after a message that calls it `name`. */
+bool archive_check(const struct archive *archive, const char *name);
+
 /* archive_read.c */
 
 /* Reads an export from a descriptor, and checks all of it. Returns false after a message that calls it `name`. */

@@ -298,67 +298,6 @@ static bool items_read(struct archive *archive, const cJSON *json, int kind, con
 	return true;
 }
 
-/* Returns why a file does not fit to the others, or NULL. No path may lead through a link. */
-static const char *file_misfit(const struct archive *archive, const struct file *file)
-{
-	const struct file *other;
-	char folder[PATH_MAX];
-
-	if (file > archive->files && strcmp(file[-1].path, file->path) == 0)
-		return "is there twice";
-	tree_split(file->path, folder);
-	if (*folder && (!(other = archive_find(archive, folder)) || other->kind != FILE_FOLDER))
-		return "is in no folder of the export";
-	if (file->kind == FILE_HARDLINK &&
-		(!(other = archive_find(archive, file->data.data)) || other->kind == FILE_FOLDER ||
-			other->kind == FILE_HARDLINK))
-		return "is a hard link to no file of the export";
-	return NULL;
-}
-
-static bool watches_check(const struct archive *archive, const char *name)
-{
-	for (size_t i = 1; i < archive->n_watches; i++) {
-		const struct watch *watch = &archive->watches[i];
-
-		if (watch->uid == watch[-1].uid && strcmp(watch->name, watch[-1].name) == 0) {
-			say("cannot import %s: the watch %s of uid %" PRIu32
-			    " is there twice; see EXPORTS in lokt(5)",
-				name, watch->name, watch->uid);
-			return false;
-		}
-	}
-	return true;
-}
-
-static bool declarations_check(const struct archive *archive, const char *name)
-{
-	for (size_t i = 1; i < archive->n_declarations; i++) {
-		const struct declared_file *file = &archive->declarations[i];
-
-		if (strcmp(file->terms.pattern, file[-1].terms.pattern) == 0) {
-			say("cannot import %s: %s is declared twice; see EXPORTS in lokt(5)", name,
-				file->terms.pattern);
-			return false;
-		}
-	}
-	return true;
-}
-
-static bool files_check(const struct archive *archive, const char *name)
-{
-	for (size_t i = 0; i < archive->n_files; i++) {
-		const char *why = file_misfit(archive, &archive->files[i]);
-
-		if (why) {
-			say("cannot import %s: files/%.256s %s; see EXPORTS in lokt(5)", name,
-				archive->files[i].path, why);
-			return false;
-		}
-	}
-	return true;
-}
-
 /* Writes the times in an export as lokt export has. Another spelling of the same moment is no damage. */
 static void times_restore(cJSON *json)
 {
@@ -434,6 +373,5 @@ bool archive_read(struct archive *archive, int fd, const char *name)
 	if (!ok)
 		return false;
 	archive_sort(archive);
-	return watches_check(archive, name) && declarations_check(archive, name) &&
-		files_check(archive, name);
+	return archive_check(archive, name);
 }

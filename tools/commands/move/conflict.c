@@ -340,41 +340,6 @@ static bool watches_check(const struct site *site, const struct archive *archive
 	return false;
 }
 
-/* Returns true if a new declaration would give another size to a lock that is held. */
-static bool lock_is_resized(
-	const cJSON *lock, const struct archive *archive, const struct declared_file *file)
-{
-	const cJSON *holder = json_object(lock, "holder"),
-		    *declared = json_object(lock, "declared");
-	const char *name = json_text(lock, "name");
-	const struct declared_file *first = archive->declarations;
-
-	if (!holder || !file->terms.slots || strchr(name, '/') ||
-		!pattern_matches(file->terms.pattern, name))
-		return false;
-	while (!pattern_matches(first->terms.pattern, name))
-		first++;
-	return first == file && json_int(holder, "slots", 1) != file->terms.slots &&
-		(!declared ||
-			pattern_compare(file->terms.pattern, json_text(declared, "name")) < 0);
-}
-
-/* Returns why a declaration cannot be imported, or NULL. */
-static const char *declaration_conflict(
-	const struct site *site, const struct archive *archive, const struct declared_file *file)
-{
-	const cJSON *json = declared_named(site->jobs, file->terms.pattern);
-	struct declared_file there;
-
-	if (json &&
-		(declared_load(&there, site->declared, json) != 0 || !declared_equal(&there, file)))
-		return "the mount declares it differently; remove that with lokt declare --remove";
-	json_each(lock, site->status, "locks")
-		if (lock_is_resized(lock, archive, file))
-			return "it is held with another size";
-	return NULL;
-}
-
 int conflicts_find(const struct site *site, struct archive *archive)
 {
 	size_t found = 0, names;

@@ -134,19 +134,6 @@ static bool watches_send(const struct site *site, const struct archive *archive)
 	return true;
 }
 
-/* They come last, since no limit binds them but they count towards some. In their order none governs a name only for a moment. */
-static bool declarations_put(const struct site *site, const struct archive *archive)
-{
-	for (size_t i = 0; i < archive->n_declarations; i++) {
-		const struct declared_file *file = &archive->declarations[i];
-
-		if (!declared_named(site->jobs, file->terms.pattern) &&
-			declared_put(&site->mount, site->declared, NULL, file) != CODE_OK)
-			return false;
-	}
-	return true;
-}
-
 static void watch_report(const struct watch *watch)
 {
 	char user[USER_TEXT];

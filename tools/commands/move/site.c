@@ -202,21 +202,6 @@ void site_terms(const struct site *site, struct archive *archive)
 	free(parts.at);
 }
 
-bool site_declarations(const struct site *site, struct archive *archive)
-{
-	json_each(json, site->jobs, "declared") {
-		const int err =
-			declared_load(archive_add_declaration(archive), site->declared, json);
-
-		if (err) {
-			say("cannot %s: cannot read declared/%s: %s; try again", site->verb,
-				json_text(json, "file"), strerror(err));
-			return false;
-		}
-	}
-	return true;
-}
-
 void site_watches(const struct site *site, struct archive *archive)
 {
 	json_each(job, site->jobs, "jobs") {

@@ -29,15 +29,25 @@ const cJSON *site_member(const cJSON *object, const char *key);
 /* Adds the leases, cooldowns and freezes in the status to an archive. */
 void site_terms(const struct site *site, struct archive *archive);
 
-/* Adds the mount's declarations to an archive. Returns false after a message. */
-bool site_declarations(const struct site *site, struct archive *archive);
-
 /* Adds the watches that users have set to an archive, and sorts it. */
 void site_watches(const struct site *site, struct archive *archive);
 
 /* Writes "1 freeze, 3 leases, 0 cooldowns and 7 files", for the items that are not skipped. Watches and declarations
  * appear if there are any. */
 void counts_spell(char out[128], const struct archive *archive);
+
+/* declarations.c */
+
+/* Adds the mount's declarations to an archive. Returns false after a message. */
+bool site_declarations(const struct site *site, struct archive *archive);
+
+/* Returns why one of an archive's declarations cannot be imported, or NULL. */
+const char *declaration_conflict(
+	const struct site *site, const struct archive *archive, const struct declared_file *file);
+
+/* Creates those that the mount lacks. Call it last, since no limit binds them but they count towards some. Returns false after a
+ * message. */
+bool declarations_put(const struct site *site, const struct archive *archive);
 
 /* conflict.c */
 

@@ -1,0 +1,66 @@
+/* The declarations of an export or an import. See site.h. */
+#include "base/json.h"
+#include "base/output.h"
+#include "site.h"
+
+bool site_declarations(const struct site *site, struct archive *archive)
+{
+	json_each(json, site->jobs, "declared") {
+		const int err =
+			declared_load(archive_add_declaration(archive), site->declared, json);
+
+		if (err) {
+			say("cannot %s: cannot read declared/%s: %s; try again", site->verb,
+				json_text(json, "file"), strerror(err));
+			return false;
+		}
+	}
+	return true;
+}
+
+/* Returns true if a new declaration would give another size to a lock that is held. */
+static bool lock_is_resized(
+	const cJSON *lock, const struct archive *archive, const struct declared_file *file)
+{
+	const cJSON *holder = json_object(lock, "holder"),
+		    *declared = json_object(lock, "declared");
+	const char *name = json_text(lock, "name");
+	const struct declared_file *first = archive->declarations;
+
+	if (!holder || !file->terms.slots || strchr(name, '/') ||
+		!pattern_matches(file->terms.pattern, name))
+		return false;
+	while (!pattern_matches(first->terms.pattern, name))
+		first++;
+	return first == file && json_int(holder, "slots", 1) != file->terms.slots &&
+		(!declared ||
+			pattern_compare(file->terms.pattern, json_text(declared, "name")) < 0);
+}
+
+const char *declaration_conflict(
+	const struct site *site, const struct archive *archive, const struct declared_file *file)
+{
+	const cJSON *json = declared_named(site->jobs, file->terms.pattern);
+	struct declared_file there;
+
+	if (json &&
+		(declared_load(&there, site->declared, json) != 0 || !declared_equal(&there, file)))
+		return "the mount declares it differently; remove that with lokt declare --remove";
+	json_each(lock, site->status, "locks")
+		if (lock_is_resized(lock, archive, file))
+			return "it is held with another size";
+	return NULL;
+}
+
+/* In their order no declaration governs a name only for a moment. */
+bool declarations_put(const struct site *site, const struct archive *archive)
+{
+	for (size_t i = 0; i < archive->n_declarations; i++) {
+		const struct declared_file *file = &archive->declarations[i];
+
+		if (!declared_named(site->jobs, file->terms.pattern) &&
+			declared_put(&site->mount, site->declared, NULL, file) != CODE_OK)
+			return false;
+	}
+	return true;
+}
