@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes altered copies of the engine's sources, with faults that the environment wakes.
+"""Writes altered copies of the daemon's sources, with faults that the environment wakes.
 
     plant.py OUT-DIRECTORY SOURCE…
 
@@ -92,6 +92,10 @@ FAULTS = {
         "\t\tjob->past.failures--;\n"
         "\t\t*strrchr(job->past.runs, RUN_FAILED) = RUN_UNTOLD;\n"
         "\t}\n"),
+    "rights": (  # a grant is answered although its waiter has lost the right
+        "rights.c",
+        "\tif (!who.barred)\n",
+        "\tif (!who.barred || planted(\"rights\", 1))\n"),
 }
 
 

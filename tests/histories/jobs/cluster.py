@@ -87,7 +87,7 @@ class Cluster(Lab):
 
     def options(self, host: str, members: list[str]) -> str:
         addresses = [BALANCER] if host == self.balanced else [self.network.addresses[member] for member in members]
-        return f"cluster=lab,etcd={','.join(addresses)},ca={self.etcd.ca},user=lokt,password_file={self.etcd.password}" + \
+        return f"allow_other,cluster=lab,etcd={','.join(addresses)},ca={self.etcd.ca},user=lokt,password_file={self.etcd.password}" + \
             ("" if self.ttl == DEFAULT_TTL else f",session_ttl={self.ttl}s")
 
     def start_host(self, host: Host) -> None:

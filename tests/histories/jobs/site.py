@@ -80,7 +80,7 @@ class Site:
 
     def start_host(self, old: Optional[str]) -> None:
         os.mkdir(f"{self.directory}/h1")
-        self.all["h1"] = mount = Mount(old or f"{self.build}/loktfs", f"{self.directory}/h1", "audit_max=64M", self.diary, "h1")
+        self.all["h1"] = mount = Mount(old or f"{self.build}/loktfs", f"{self.directory}/h1", "audit_max=64M,allow_other", self.diary, "h1")
         mount.state = f"{self.directory}/states/h1"
         mount.start()
         favour(mount.server)

@@ -3,6 +3,7 @@
 import concurrent.futures
 import contextlib
 import itertools
+import os
 import random
 import threading
 import time
@@ -20,6 +21,7 @@ from .records import Referee
 from .rules import LANES
 from .score import Score
 from .site import Site
+from .strangers import Strangers
 from .table import AIMED, Answer, Loss
 
 ATTEMPTS = 4  # for a kind of fault that has not proved its cells
@@ -169,6 +171,12 @@ class Storm:
         self.referee.begin()
         return Passage(self.site, self.faults, self.referee) if passes else None
 
+    def begin_strangers(self) -> Optional[Strangers]:
+        if not os.path.isdir(f"{self.site.mounts[self.host].path}/declared"):
+            print("the stranger is left out, since this build has no declarations")
+            return None
+        return Strangers(self.site, self.score, self.random.getrandbits(60))
+
     def close_lanes(self, passage: Optional[Passage]) -> None:
         """The log is rotated and a host joins while jobs still work."""
         if passage:
@@ -200,6 +208,7 @@ class Storm:
         if any(recipe.name == "every" for recipe in self.score.recipes):
             self.cron = Cron(self.site, self.score, self.patience)
         passage, steps = self.begin_records(passes), itertools.count(1)
+        strangers = self.begin_strangers()
         for kind in itertools.islice(kinds, GAP if rolls else 0):
             self.step(kind)
         while (made := self.score.faults.total()) < faults or time.monotonic() < end:
@@ -217,3 +226,5 @@ class Storm:
                 if self.score.gaps(kind) and not (attempt and self.score.violations):
                     self.step(kind)
         self.conclude(passage)
+        if strangers:
+            strangers.judge()

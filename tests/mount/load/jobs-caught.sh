@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The proof of whole jobs (tests/histories/jobs) fails on a wrong table, on a fault in the records, and on the releases 8bc865d, 9477774 and c4b3fc3.
+# The proof of whole jobs (tests/histories/jobs) fails on a wrong table, on faults in the records and the rights, and on the releases 8bc865d, 9477774 and c4b3fc3.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 need python3 node
@@ -62,6 +62,7 @@ ln -s "$LOKT" planted/lokt
 ln -s "$LOKT_BUILD/loktfs-planted" planted/loktfs
 LOKT_PLANT=record caught 1 'VIOLATION: wrong record: after a reboot, regular' --build planted --recipes guard \
 	--without signal kill-server upgrade kill-daemon restart
+LOKT_PLANT=rights caught 1 'VIOLATION: stranger: it was granted' --build planted --recipes guard --only kill-server
 
 release 8bc865d
 caught 1 'VIOLATION: overlap: .* lock guard-python.*SIGTERM' --build "$old" --only signal --recipes guard-python close
