@@ -33,14 +33,19 @@ static const struct dentry *entry_with(const struct engine *engine, const char *
 
 bool declaration_named(const struct engine *engine, const char *pattern, struct declaration *found)
 {
-	const struct dentry *entry = entry_find(&engine->declared, pattern);
+	const size_t len = strlen(pattern);
+	const struct dentry *entry = entry_with(engine, pattern, len);
 	char key[NAME_MAX_LEN + 2];
 
-	strcpy(stpcpy(key, pattern), "@");
-	return declaration_read(entry ? entry : entry_with(engine, key, strlen(key)), found);
+	if (entry && entry->name[len]) {
+		strcpy(stpcpy(key, pattern), "@");
+		entry = entry_with(engine, key, len + 1);
+	}
+	return declaration_read(entry, found);
 }
 
-/* A '*' sorts before each byte of a name. So the entry after `PREFIX*` shows whether a longer prefix can be declared. */
+/* A '*' sorts before each byte of a name. So the entry after `PREFIX*` shows whether a longer prefix can be declared, and that
+ * none ends within the bytes that it shares with the name. */
 bool declaration_without(const struct engine *engine, const char *name,
 	const struct dentry *const gone[2], struct declaration *found)
 {
@@ -52,10 +57,12 @@ bool declaration_without(const struct engine *engine, const char *name,
 	if (declaration_named(engine, name, found) && found->entry != gone[0] &&
 		found->entry != gone[1])
 		return true;
-	for (size_t len = 0; len <= strcspn(name, "*"); len++) {
+	for (size_t len = 0, end = strcspn(name, "*"); len <= end; len++) {
 		strcpy(mempcpy(key, name, len), "*");
 		if (!(entry = entry_with(engine, key, len)))
 			break;
+		while (len < end && entry->name[len] == name[len] && entry->name[len + 1])
+			len++;
 		if (entry->name[len] == '*' && entry != gone[0] && entry != gone[1])
 			longest = entry;
 	}

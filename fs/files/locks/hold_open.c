@@ -135,11 +135,19 @@ static bool hold_is_retaken(struct daemon *daemon, struct hold *hold, enum err e
 	return gate_retake(daemon, &entrant, err);
 }
 
+/* Returns true if the check on arrival still stands: a single host knows all declarations, and the request has not waited. */
+static bool hold_is_checked(const struct daemon *daemon, const struct hold *hold)
+{
+	return daemon->host.backend->single &&
+		!(daemon->carry.waits[hold->handle.asked.wait].since_ns & CARRY_WAITS);
+}
+
 static void hold_done(struct daemon *daemon, struct request *request, enum err err)
 {
 	struct hold *hold = container_of(request, struct hold, request);
 
-	if (err == OK && hold_is_barred(daemon, hold, daemon->call.claim))
+	if (err == OK && !hold_is_checked(daemon, hold) &&
+		hold_is_barred(daemon, hold, daemon->call.claim))
 		err = ERR_DECLARED;
 	if (hold_is_retaken(daemon, hold, err))
 		return;
