@@ -18,7 +18,8 @@ ask_as() {
 	: >"$out"
 	start_as "$1" "$TRY" "${@:3}" >"$out"
 	printf -v "$2" %s "$started"
-	lib_out[started]=$out
+	# shellcheck disable=SC2004 # the array is associative
+	lib_out[$started]=$out
 }
 
 # wait_as WHO VAR FILE: opens a file of locks/ or leases/ in the background, and waits until that stands in the queue.

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # A host that is behind, or that is loading, obeys the declarations that it does not know yet.
+# shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/rights-lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs each cell of the table of rights in lokt(5), with real users. It does so on one host, and then across two: the declaration and
 # another user's holds and freezes are made on $M, and the user of the cell asks on $asked.
+# shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/rights-lib.sh" || exit 1
 
@@ -75,9 +76,9 @@ row_name() {
 table_run() {
 	local -a columns row
 	local i person who answer name
-	read -ra columns <<<"$(head -n 1 table | tr -d '|')"
+	read -ra columns <<<"$(head -n 1 rights | tr -d '|')"
 	same "the columns" "${#people[@]}" "${#columns[@]}"
-	same "the rows" "${#rows[@]}" $(($(wc -l <table) - 1))
+	same "the rows" "${#rows[@]}" $(($(wc -l <rights) - 1))
 	while IFS=$'\t' read -ra row; do
 		for i in "${!columns[@]}"; do
 			for person in ${people[${columns[i]}]:?}; do
@@ -86,10 +87,10 @@ table_run() {
 				"${rows[${row[0]}]:?}"
 			done
 		done
-	done < <(tail -n +2 table)
+	done < <(tail -n +2 rights)
 }
 
-"$MANUAL" table lokt.5 Rights >table || fail "lokt(5) has no table of rights"
+"$MANUAL" table lokt.5 Rights >rights || fail "lokt(5) has no table of rights"
 lokt_start allow_other,admins=$admins
 asked=$M table_run
 lokt_stop

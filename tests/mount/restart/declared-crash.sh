@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The server dies at each point of giving a grant back to which a waiter has lost the right. The waiter is refused, and leaves nothing.
+# shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/rights-lib.sh" || exit 1
 
