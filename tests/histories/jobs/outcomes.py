@@ -4,6 +4,7 @@ import contextlib
 import dataclasses
 import json
 import math
+import os
 import subprocess
 import time
 from collections import Counter
@@ -75,6 +76,13 @@ class Outcomes:
                                                   capture_output=True, timeout=PATIENCE).stdout))
         return {}
 
+    def catches_up(self, host: str) -> bool:
+        """`stats` reads the host's copy of the log, and only warns if that is behind. A listing waits for all earlier commits."""
+        with contextlib.suppress(OSError):
+            os.listdir(f"{self.site.all[host].path}/freezes")
+            return True
+        return False
+
     def ask_last(self, host: str, locks: list[Lock]) -> None:
         asked = {lock.name: Question(lock) for lock in locks if lock.runs}
         answers = self.query(host, "last", *asked).get("names", []) if asked else []
@@ -83,7 +91,7 @@ class Outcomes:
     def ask_stats(self, host: str, locks: list[Lock]) -> bool:
         """Returns false unless the host has a whole log. Of very many names, `stats` has a row for only some."""
         asked = {lock.name: Question(lock) for lock in locks if lock.runs}
-        stats = self.query(host, "stats", *(asked if len(asked) == 1 else [])) if asked else {}
+        stats = self.query(host, "stats", *(asked if len(asked) == 1 else [])) if asked and self.catches_up(host) else {}
         if not stats or stats["history"].get("first_seq") != 1 or stats["history"]["gaps"]:
             return False
         self.rows += [(asked[row["name"]], row) for row in stats["names"] if row["name"] in asked]
