@@ -7,9 +7,9 @@
 
 admins=4243 other=61005:4243 cells=0
 
-# The users of each column, each with the mode of the file. Its owner is ada.
+# The users of each column, each with the mode of the file. Its owner is ada. Across hosts only the first user asks.
 declare -A people=(
-	[admin]="0/664 $dave:$dave:7,$admins/664"
+	[admin]="$dave:$dave:7,$admins/664 0/664"
 	[owner]="$ada/464"
 	[member]="$bob:$bob:7,$team/664 $bob:$team/666"
 	[guest]="$carol/666"
@@ -85,6 +85,7 @@ table_run() {
 				who=${person%/*} answer=${row[i + 1]} name=${columns[i]}-$((++cells))
 				install -m "${person#*/}" -o $ada -g $team /dev/null "$M/declared/$name" || fail "cannot declare $name"
 				"${rows[${row[0]}]:?}"
+				[ "$asked" = "$M" ] || break
 			done
 		done
 	done < <(tail -n +2 rights)
