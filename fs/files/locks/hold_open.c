@@ -117,8 +117,12 @@ static bool hold_respec(struct daemon *daemon, const struct hold *hold, struct s
 /* Returns true if the opener has no right to the grant `claim`. It has then been given back. */
 static bool hold_is_barred(struct daemon *daemon, const struct hold *hold, uint64_t claim)
 {
+	const bool waited = daemon->carry.waits[hold->handle.asked.wait].since_ns & CARRY_WAITS;
 	struct spec spec;
 
+	/* A single host has checked the right in the step of such a grant. */
+	if (!waited && !daemon->revival && daemon->host.backend->single)
+		return false;
 	return rights_matter(daemon) && hold_respec(daemon, hold, &spec) &&
 		rights_return(daemon, hold->request.req, &spec, claim);
 }
