@@ -15,6 +15,7 @@
 #include "core/rules/jobs.h"
 #include "core/rules/lease.h"
 #include "core/rules/queue.h"
+#include "core/rules/reason.h"
 #include "core/rules/restart.h"
 #include "core/state/state.h"
 #include "core/rules/vacancy.h"
@@ -198,6 +199,7 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_GONE: host_gone(engine, event); break;
 	case EVENT_IMPORT: import_apply(engine, event, fx); break;
 	case EVENT_FORGET: job_forget(engine, event, fx); break;
+	case EVENT_REASON: reason_give(engine, event, fx); break;
 	case EVENT_CATCH_UP: break;
 	case EVENT_STOP:
 		waits_end(engine, event);
@@ -323,8 +325,7 @@ uint64_t engine_queued_ns(const struct engine *engine, uint64_t id)
 
 struct totals engine_totals(const struct engine *engine)
 {
-	struct totals totals = {.freezes = engine->freeze_all ? 1 : 0,
-		.waiters = engine->has[LIMIT_WAITERS],
+	struct totals totals = {.waiters = engine->has[LIMIT_WAITERS],
 		.readers = engine->has[LIMIT_READERS],
 		.files = engine->has[LIMIT_FILES],
 		.watches = engine->jobs.watches};
@@ -333,7 +334,6 @@ struct totals engine_totals(const struct engine *engine)
 		const struct lock *lock = container_of(n, struct lock, by_name);
 
 		totals.names += lock_in_use(lock);
-		totals.freezes += lock->freeze != NULL;
 		totals.cooldowns += lock->cooldown != NULL;
 	}
 	for (struct tree_node *n = tree_first(&engine->claims); n; n = tree_next(n)) {
@@ -342,6 +342,8 @@ struct totals engine_totals(const struct engine *engine)
 		totals.holders += claim->state == CLAIM_HELD;
 		totals.leases += claim->state == CLAIM_HELD && claim->kind == HOLD_LEASE;
 	}
+	for (struct tree_node *n = tree_first(&engine->thaws.armed); n; n = tree_next(n))
+		totals.freezes++;
 	return totals;
 }
 

@@ -210,6 +210,20 @@ bool terms_explain(const char *text, size_t len, struct text *why)
 	return true;
 }
 
+bool freeze_key_explain(const char *text, struct text *why)
+{
+	const size_t all = strlen(FREEZE_ALL);
+	const bool everything = strncmp(text, FREEZE_ALL, all) == 0;
+	struct freeze_key key;
+
+	if (freeze_key_parse(text, &key) == OK)
+		return false;
+	if (everything || !pattern_explain(text, strcspn(text, "@"), why))
+		text_put(why,
+			"only " FREEZE_LABEL " may follow, with 1 to 64 of A-Z a-z 0-9 . _ - :");
+	return true;
+}
+
 bool spec_explain(const char *text, size_t len, bool lease, struct text *why)
 {
 	struct piece rest, names = piece_cut((struct piece){text, len}, '@', &rest);

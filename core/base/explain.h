@@ -18,6 +18,9 @@ bool spec_explain(const char *text, size_t len, bool lease, struct text *why);
 bool pattern_explain(const char *text, size_t len, struct text *why);
 bool terms_explain(const char *text, size_t len, struct text *why);
 
+/* The same for freeze_key_parse(), if the text is no path. */
+bool freeze_key_explain(const char *text, struct text *why);
+
 /* Appends bytes of a stranger's for a line that people read: control characters become '?'. */
 void text_plain(struct text *text, const char *data, size_t len);
 

@@ -41,7 +41,7 @@ int spec_options_read(struct piece rest, unsigned folder, struct spec *spec);
 int spec_read(const char *text, size_t len, unsigned folder, const struct spec_defaults *defaults,
 	struct spec *spec);
 
-#define OPTIONS 19
+#define OPTIONS 20
 #define SETS_OUTCOME 1024U /* in option::sets of each option that is only for rm */
 #define IN_LOCKS 1U
 #define IN_LEASES 2U

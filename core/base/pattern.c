@@ -1,8 +1,9 @@
-/* Patterns, and the names of declarations. See spec.h. */
+/* Patterns, and the names of declarations and of freezes. See spec.h. */
 #include <string.h>
 
 #include "err.h"
 #include "option.h"
+#include "path.h"
 
 int pattern_check(const char *text, size_t len)
 {
@@ -36,4 +37,30 @@ int terms_parse(const char *text, size_t len, struct terms *terms)
 	*terms = (struct terms){.slots = spec.slots, .overdue_ms = spec.overdue_ms};
 	memcpy(terms->pattern, pattern.at, pattern.len);
 	return terms->overdue_ms && pattern_is_prefix(terms->pattern) ? ERR_INVALID : OK;
+}
+
+int freeze_key_parse(const char *text, struct freeze_key *key)
+{
+	const char *label = name_is_path(text) ? NULL : strstr(text, FREEZE_LABEL);
+	const struct piece name = {text, label ? (size_t)(label - text) : strlen(text)};
+	int err =
+		piece_is(name, FREEZE_ALL) || path_ok(text) ? OK : pattern_check(name.at, name.len);
+
+	label = label ? label + strlen(FREEZE_LABEL) : NULL;
+	if (err != OK || (label && (err = label_check(label, strlen(label))) != OK))
+		return err;
+	*key = (struct freeze_key){0};
+	memcpy(key->name, name.at, name.len);
+	strcpy(key->label, label ? label : "");
+	return OK;
+}
+
+void freeze_key_write(const struct freeze_key *key, char text[SPEC_MAX + 1])
+{
+	strcpy(stpcpy(stpcpy(text, key->name), *key->label ? FREEZE_LABEL : ""), key->label);
+}
+
+bool freeze_key_is_plain(const struct freeze_key *key)
+{
+	return !*key->label && (name_is_path(key->name) || !pattern_is_prefix(key->name));
 }

@@ -74,18 +74,33 @@ static int idle_parse(struct piece value, struct spec *spec)
 	return try_parse(value, spec);
 }
 
+int label_check(const char *text, size_t len)
+{
+	for (size_t i = 0; i < len; i++)
+		if (!is_name_byte(text[i]) && text[i] != ':')
+			return ERR_INVALID;
+	if (len == 0)
+		return ERR_INVALID;
+	return len > OWNER_MAX ? ERR_TOO_LONG : OK;
+}
+
+static int label_parse(struct piece value, char label[OWNER_MAX + 1])
+{
+	const int err = label_check(value.at, value.len);
+
+	if (err == OK)
+		*(char *)mempcpy(label, value.at, value.len) = '\0';
+	return err;
+}
+
 static int owner_parse(struct piece value, struct spec *spec)
 {
-	if (value.len == 0)
-		return ERR_INVALID;
-	for (size_t i = 0; i < value.len; i++)
-		if (!is_name_byte(value.at[i]) && value.at[i] != ':')
-			return ERR_INVALID;
-	if (value.len > OWNER_MAX)
-		return ERR_TOO_LONG;
-	memcpy(spec->owner, value.at, value.len);
-	spec->owner[value.len] = '\0';
-	return OK;
+	return label_parse(value, spec->owner);
+}
+
+static int ignore_parse(struct piece value, struct spec *spec)
+{
+	return label_parse(value, spec->ignore);
 }
 
 static int frozen_parse(struct piece value, struct spec *spec)
@@ -226,6 +241,7 @@ const struct option spec_options[OPTIONS] = {
 	{"take", "a number from 1 to that of slots", 512, IN_BOTH, take_parse},
 	{"owner", "1 to 64 of A-Z a-z 0-9 . _ - :", 4, IN_BOTH, owner_parse},
 	{"frozen", "wait", 8, IN_BOTH, frozen_parse},
+	{"ignore", "the label of a freeze", 8192, IN_BOTH, ignore_parse},
 	{"bind", "pid or fd", 32, IN_LOCKS, bind_parse},
 	{"every", "a time such as 30s or 10m", 64, IN_BOTH, every_parse},
 	{"retry", "a time such as 30s or 10m", 2048, IN_BOTH, retry_parse},

@@ -28,8 +28,9 @@ struct spec_defaults {
 };
 
 struct spec {
-	char names[SPEC_MAX + 1];  /* one name; of a group, the sorted names joined by '+' */
-	char owner[OWNER_MAX + 1]; /* empty: the user's name */
+	char names[SPEC_MAX + 1];   /* one name; of a group, the sorted names joined by '+' */
+	char owner[OWNER_MAX + 1];  /* empty: the user's name */
+	char ignore[OWNER_MAX + 1]; /* the label of the freezes that it passes; empty: none */
 	enum mode mode;
 	uint32_t slots;      /* how many may hold at once, each exclusively */
 	uint32_t take;       /* how many of those it takes at each name; see take_count() */
@@ -55,6 +56,15 @@ struct terms {
 	uint64_t overdue_ms;            /* 0: no watch */
 };
 
+#define FREEZE_ALL "@all" /* the name that stands for every name */
+#define FREEZE_LABEL "@label="
+
+/* What the name of a file in freezes/ says: a pattern or FREEZE_ALL, perhaps with `@label=<label>`; or a path. */
+struct freeze_key {
+	char name[NAME_MAX_LEN + 1];
+	char label[OWNER_MAX + 1]; /* empty: none */
+};
+
 /* Returns how many slots a `take` stands for. Specs and records may have 0 in place of 1. */
 static inline uint32_t take_count(uint32_t take)
 {
@@ -74,6 +84,18 @@ bool pattern_matches(const char *pattern, const char *name);
 
 /* Reads the name of a declaration. Returns as spec_parse() does. */
 int terms_parse(const char *text, size_t len, struct terms *terms);
+
+/* Does the same as name_check() for a label: [A-Za-z0-9._:-]{1,64}. */
+int label_check(const char *text, size_t len);
+
+/* Reads a key, and returns as spec_parse() does. A path is not escaped here. */
+int freeze_key_parse(const char *text, struct freeze_key *key);
+
+/* Writes a key as that function reads it. */
+void freeze_key_write(const struct freeze_key *key, char text[SPEC_MAX + 1]);
+
+/* Returns true if a key has neither a label nor a prefix. Versions before 0.5.0 know only those. */
+bool freeze_key_is_plain(const struct freeze_key *key);
 
 /* Reads the spec `text[0..len)`. OK, ERR_INVALID or ERR_TOO_LONG; `*spec` counts only after OK. */
 int spec_parse(

@@ -1,4 +1,5 @@
 /* The engine's state into the log. See engine.h; the way back is replay.c. */
+#include <string.h>
 
 #include "core/engine.h"
 #include "core/rules/cooldown.h"
@@ -15,6 +16,7 @@ void hold_record(const struct claim *claim, struct record *record)
 	record->until_ns = claim->timer.deadline_ns;
 	record->until_wall_ms = claim->until_wall_ms;
 	record->renewals = claim->renewals;
+	strcpy(record->detail, claim->reason ? claim->reason : "");
 	record->lost = claim->state == CLAIM_LOST;
 	record->partial = claim->partial;
 	record->locker.start = record->locker.tail = 0;

@@ -7,6 +7,7 @@
 #include "core/rules/freeze.h"
 #include "core/rules/import.h"
 #include "core/rules/jobs.h"
+#include "core/rules/reason.h"
 #include "core/state/state.h"
 #include "core/rules/write.h"
 
@@ -60,6 +61,15 @@ static int renew_replay(struct engine *engine, const struct record *record)
 	return OK;
 }
 
+static int reason_replay(struct engine *engine, const struct record *record)
+{
+	struct claim *claim = replayed_hold(engine, record->token);
+
+	if (!claim)
+		return ERR_CORRUPT;
+	return reason_set(engine, claim, record->detail) ? OK : ERR_NO_MEMORY;
+}
+
 /* Whether the holder may have its descriptor still, and is to be told that it lost the hold. */
 static bool leaves_descriptor(const struct claim *claim, const struct record *end)
 {
@@ -98,7 +108,8 @@ static int unfence_replay(struct engine *engine, const struct record *record)
 
 static int thaw_replay(struct engine *engine, const struct record *record)
 {
-	struct freeze *freeze = freeze_find(engine, record->names);
+	struct freeze_key key;
+	struct freeze *freeze = record_key(record, &key) ? freeze_find(engine, &key) : NULL;
 
 	if (!freeze)
 		return ERR_CORRUPT;
@@ -130,6 +141,7 @@ bool record_is_state(enum record_kind kind)
 	case RECORD_TOKEN_JUMP:
 	case RECORD_WATCH:
 	case RECORD_JOB_FORGET:
+	case RECORD_REASON:
 	case RECORD_SETTINGS: return true;
 	default: return kind >= RECORD_CREATE;
 	}
@@ -138,7 +150,8 @@ bool record_is_state(enum record_kind kind)
 bool record_can_be_undone(enum record_kind kind)
 {
 	return kind == RECORD_ACQUIRE || kind == RECORD_RENEW || kind == RECORD_FREEZE ||
-		kind == RECORD_CONVERT || kind == RECORD_WRITE || record_is_change(kind);
+		kind == RECORD_CONVERT || kind == RECORD_REASON || kind == RECORD_WRITE ||
+		record_is_change(kind);
 }
 
 static bool record_is_declaration(const struct record *record)
@@ -172,7 +185,8 @@ static bool end_of_undone(const struct record *records, const struct record *end
 	for (const struct record *before = end; before-- > records;) {
 		if (end->token && before->kind == RECORD_ACQUIRE && before->token == end->token)
 			return true;
-		if (end->token || strcmp(before->names, end->names) != 0)
+		if (end->token || strcmp(before->names, end->names) != 0 ||
+			strcmp(before->label, end->label) != 0)
 			continue;
 		if (before->kind == RECORD_FREEZE && before->old_ns == NEVER)
 			return true;
@@ -219,6 +233,7 @@ int engine_replay(struct engine *engine, const struct record *record)
 	switch (record->kind) {
 	case RECORD_ACQUIRE: return acquire_replay(engine, record);
 	case RECORD_RENEW: return renew_replay(engine, record);
+	case RECORD_REASON: return reason_replay(engine, record);
 	case RECORD_RELEASE:
 	case RECORD_STALE_BREAK:
 	case RECORD_AUTO_PRUNE:
@@ -287,11 +302,20 @@ static void conversion_undo(struct engine *engine, const struct record *record)
 		extent_undo(engine, claim);
 }
 
+static void reason_undo(struct engine *engine, const struct record *record)
+{
+	struct claim *claim = claim_find(engine, record->id);
+
+	if (claim)
+		reason_set(engine, claim, "");
+}
+
 void engine_undo(struct engine *engine, const struct record *record)
 {
 	switch (record->kind) {
 	case RECORD_ACQUIRE: grant_undo(engine, record); break;
 	case RECORD_RENEW: renewal_undo(engine, record); break;
+	case RECORD_REASON: reason_undo(engine, record); break;
 	case RECORD_CONVERT: conversion_undo(engine, record); break;
 	case RECORD_FREEZE: freeze_undo(engine, record); break;
 	case RECORD_WRITE: write_undo(engine, record); break;

@@ -27,6 +27,13 @@ static void waiter_write(const struct claim *claim, struct text *text)
 	part.latest = claim->latest;
 	part.reenter = claim->reenter;
 	part.superseded = claim->superseded;
+	if (claim->has_pass) {
+		const struct pass *pass = claim_pass(claim);
+
+		strcpy(part.label, pass->label);
+		part.privileged = pass->privileged;
+		part.member_of = pass->group.member ? pass->group.gid + 1ULL : 0;
+	}
 	record_write_part(&part, text);
 }
 

@@ -443,6 +443,8 @@ int change_replay(struct engine *engine, const struct record *record)
 {
 	const struct change *change = &record->change;
 	const struct sight sight = sight_of(engine, change);
+	const bool declares = change->at.folder == NODE_DECLARED ||
+		(record->kind == RECORD_CHANGE && sight.node && node_is_declared(sight.node));
 
 	if (!numbers_ok(record->kind, change) || change_check(&sight, record->kind, change) != OK)
 		return ERR_CORRUPT;
@@ -460,5 +462,7 @@ int change_replay(struct engine *engine, const struct record *record)
 	}
 	if (record->next_token) /* a file of a checkpoint has none, since its watch comes as a job */
 		watches_declare(engine, record);
+	if (declares && engine->thaws.armed.root) /* what a freeze spares, and who may pass it */
+		freeze_touch(engine, NULL);
 	return OK;
 }

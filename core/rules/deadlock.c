@@ -112,6 +112,7 @@ static enum lead holders_lead(struct search *search, const struct link *link, ui
 static enum lead link_lead(struct search *search, const struct link *link)
 {
 	const struct lock *lock = link->lock;
+	const bool passes = claim_passes(search->engine, link_claim(link));
 	bool blocked = !lock_compatible(lock, link_claim(link));
 	uint32_t take = link_claim(link)->take;
 	enum lead worst = LEAD_OUT;
@@ -125,7 +126,8 @@ static enum lead link_lead(struct search *search, const struct link *link)
 			return LEAD_OUT;
 		search->steps--;
 		if (earlier->state != CLAIM_WAITING ||
-			earlier->every_ms) /* it may be passed over */
+			earlier->every_ms || /* it may be passed over */
+			(passes && claim_frozen(search->engine, earlier)))
 			continue;
 		blocked |= !lock_compatible(lock, earlier);
 		if (take < earlier->take)

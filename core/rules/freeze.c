@@ -64,93 +64,11 @@ int freeze_parse(const char *text, size_t len, uint64_t *ttl_ms, char reason[DET
 	return OK;
 }
 
-const char *freeze_name(const struct freeze *freeze)
-{
-	return freeze->lock ? freeze->lock->name : FREEZE_ALL;
-}
-
-struct freeze *freeze_find(const struct engine *engine, const char *name)
-{
-	if (strcmp(name, FREEZE_ALL) == 0)
-		return engine->freeze_all;
-	struct lock *lock = lock_find(engine, name);
-
-	return lock ? lock->freeze : NULL;
-}
-
-/* A file is frozen by any of its paths. Locks on files outside run/ and files/ are never frozen. */
-static struct freeze *freeze_of_file(const struct engine *engine, const struct lock *lock)
-{
-	if (!engine->thaws.armed.root || !lock_is_on_node(lock))
-		return NULL;
-	const struct node *node = node_find(engine, lock->file);
-	struct freeze *freeze = freeze_find(engine, lock->name);
-	char name[NAME_MAX_LEN + 1];
-
-	if (node)
-		for (struct list *at = node->names.next; !freeze && at != &node->names;
-			at = at->next) {
-			entry_lock_name(container_of(at, struct dentry, same), name);
-			freeze = freeze_find(engine, name);
-		}
-	return freeze ? freeze : engine->freeze_all;
-}
-
-struct freeze *freeze_of(const struct engine *engine, const struct lock *lock)
-{
-	if (lock->file)
-		return freeze_of_file(engine, lock);
-	return lock->freeze ? lock->freeze : engine->freeze_all;
-}
-
-/* Has every queue looked at that this freeze is about. */
-static void freeze_touch(struct engine *engine, const struct freeze *freeze)
-{
-	if (freeze->lock && !name_is_path(freeze->lock->name)) {
-		lock_touch(engine, freeze->lock);
-		return;
-	}
-	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n))
-		lock_touch(engine, container_of(n, struct lock, by_name));
-}
-
-/* The freeze of this name, made if it is not there; NULL when there is no memory. */
-static struct freeze *freeze_get(struct engine *engine, const char *name)
-{
-	struct freeze *freeze = freeze_find(engine, name);
-	struct lock *lock = NULL;
-
-	if (freeze)
-		return freeze;
-	freeze = engine_alloc(engine, sizeof(*freeze));
-	if (!freeze)
-		return NULL;
-	*freeze = (struct freeze){0};
-	if (strcmp(name, FREEZE_ALL) != 0 && !(lock = lock_get(engine, name))) {
-		free(freeze);
-		return NULL;
-	}
-	timer_init(&freeze->timer);
-	freeze->lock = lock;
-	*(lock ? &lock->freeze : &engine->freeze_all) = freeze;
-	return freeze;
-}
-
-void freeze_remove(struct engine *engine, struct freeze *freeze)
-{
-	struct lock *lock = freeze->lock;
-
-	freeze_touch(engine, freeze);
-	timer_set(&engine->thaws, &freeze->timer, NEVER);
-	*(lock ? &lock->freeze : &engine->freeze_all) = NULL;
-	free(freeze);
-	if (lock)
-		lock_put(engine, lock);
-}
-
 void freeze_record(const struct freeze *freeze, struct record *record)
 {
-	strcpy(record->names, freeze_name(freeze));
+	strcpy(record->names, freeze->key.name);
+	strcpy(record->label, freeze->key.label);
+	record->spares = freeze->spares;
 	strcpy(record->owner, freeze->owner);
 	strcpy(record->detail, freeze->reason);
 	record->uid = freeze->uid;
@@ -169,6 +87,7 @@ static void freeze_keep(const struct freeze *freeze, struct record *record)
 	record->old_ttl_ms = freeze->ttl_ms;
 	record->old_since_ms = freeze->since_wall_ms;
 	record->old_until_ms = freeze->until_wall_ms;
+	record->old_spares = freeze->spares;
 	record->by_uid = freeze->uid;
 	record->by_pid = freeze->pid;
 	record->by_host = freeze->host;
@@ -190,23 +109,33 @@ static bool holds(const struct engine *engine, const char *name, const struct ac
 	return false;
 }
 
-/* Returns true if a user may set a freeze on a name, or change the one that is `present`. */
-static bool may_freeze(const struct engine *engine, const char *name, const struct freeze *present,
-	const struct actor *who)
+/* Returns true if a user may change or lift another user's freeze. An admin's prefix may cover names that it does not govern. */
+static bool may_overrule(
+	const struct engine *engine, const struct freeze *freeze, const struct actor *who)
 {
+	const char *name = freeze->key.name;
 	struct declaration found;
 
 	if (actor_governs(engine, who, name))
-		return true;
-	if (!declaration_of(engine, name, &found))
-		return holds(engine, name, who);
-	return right_to_freeze(&found, who) == RIGHT_YES && (!present || present->uid == who->uid);
+		return who->privileged || freeze->spares || !declaration_within(engine, name);
+	return freeze_key_is_plain(&freeze->key) && !declaration_of(engine, name, &found) &&
+		holds(engine, name, who);
+}
+
+static bool may_freeze(const struct engine *engine, const char *name, const struct actor *who)
+{
+	struct declaration found;
+
+	if (declaration_of(engine, name, &found))
+		return right_to_freeze(&found, who) == RIGHT_YES;
+	return who->privileged || holds(engine, name, who);
 }
 
 /* Denies a request about freezes. */
-static void refuse(struct engine *engine, const struct event *event, struct effects *fx)
+static void refuse(
+	struct engine *engine, const struct event *event, const char *name, struct effects *fx)
 {
-	deny(engine, event->name, &event->who, REASON_PERMISSION, NULL, fx);
+	deny(engine, name, &event->who, REASON_PERMISSION, NULL, fx);
 	effects_answer(fx, event->request, event->id, ERR_PERMISSION);
 }
 
@@ -224,19 +153,15 @@ static bool may_freeze_more(const struct engine *engine, uint32_t uid)
 		all < settings_total(&engine->settings, uid, LIMIT_FREEZES);
 }
 
-void freeze_set(struct engine *engine, const struct event *event, struct effects *fx)
+void freeze_put(struct engine *engine, const struct event *event, const struct freeze_key *key,
+	bool spares, struct effects *fx)
 {
-	if (!may_freeze(engine, event->name, freeze_find(engine, event->name), &event->who)) {
-		refuse(engine, event, fx);
-		return;
-	}
-	if (!freeze_find(engine, event->name) && !may_freeze_more(engine, event->who.uid)) {
-		deny(engine, event->name, &event->who, REASON_LIMIT, limit_member(LIMIT_FREEZES),
-			fx);
+	if (!freeze_find(engine, key) && !may_freeze_more(engine, event->who.uid)) {
+		deny(engine, key->name, &event->who, REASON_LIMIT, limit_member(LIMIT_FREEZES), fx);
 		effects_answer(fx, event->request, event->id, ERR_LIMIT);
 		return;
 	}
-	struct freeze *freeze = event->unlogged ? NULL : freeze_get(engine, event->name);
+	struct freeze *freeze = event->unlogged ? NULL : freeze_get(engine, key);
 
 	if (!freeze) {
 		effects_answer(
@@ -246,6 +171,7 @@ void freeze_set(struct engine *engine, const struct event *event, struct effects
 	struct record *record = effects_record(fx, RECORD_FREEZE, event->now.wall_ms);
 
 	freeze_keep(freeze, record);
+	freeze->spares = spares && !freeze->lock;
 	freeze->uid = event->who.uid;
 	freeze->pid = event->who.process.pid;
 	freeze->host = event->who.process.host;
@@ -263,22 +189,40 @@ void freeze_set(struct engine *engine, const struct event *event, struct effects
 	effects_answer_logged(fx, event->request, event->id, OK);
 }
 
+void freeze_set(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	const struct actor *who = &event->who;
+	struct freeze_key key;
+
+	if (freeze_key_parse(event->name, &key) != OK) {
+		effects_answer(fx, event->request, event->id, ERR_INVALID);
+		return;
+	}
+	const struct freeze *present = freeze_find(engine, &key);
+
+	if (may_freeze(engine, key.name, who) &&
+		(!present || present->uid == who->uid || may_overrule(engine, present, who)))
+		freeze_put(engine, event, &key, !who->privileged, fx);
+	else
+		refuse(engine, event, key.name, fx);
+}
+
 void freeze_lift(struct engine *engine, const struct event *event, struct effects *fx)
 {
-	struct freeze *freeze = freeze_find(engine, event->name);
+	struct freeze *freeze = freeze_named(engine, event->name);
 
 	if (!freeze || event->unlogged) {
 		effects_answer(fx, event->request, event->id, freeze ? ERR_LOG : ERR_ABSENT);
 		return;
 	}
-	if (freeze->uid != event->who.uid &&
-		!may_freeze(engine, event->name, freeze, &event->who)) {
-		refuse(engine, event, fx);
+	if (freeze->uid != event->who.uid && !may_overrule(engine, freeze, &event->who)) {
+		refuse(engine, event, freeze->key.name, fx);
 		return;
 	}
 	struct record *record = effects_record(fx, RECORD_UNFREEZE, event->now.wall_ms);
 
-	strcpy(record->names, event->name);
+	strcpy(record->names, freeze->key.name);
+	strcpy(record->label, freeze->key.label);
 	strcpy(record->owner, event->who.owner);
 	record->uid = event->who.uid;
 	record->pid = event->who.process.pid;
@@ -296,29 +240,29 @@ void freeze_thaw(struct engine *engine, struct freeze *freeze, struct effects *f
 	freeze_remove(engine, freeze);
 }
 
-bool freeze_name_ok(const char *text)
+bool record_key(const struct record *record, struct freeze_key *key)
 {
+	const bool path = name_is_path(record->names);
 	char name[NAME_MAX_LEN + 1];
 
-	return strcmp(text, FREEZE_ALL) == 0 || (path_ok(text) && path_name(text, name)) ||
-		name_check(text, strlen(text)) == OK;
-}
-
-/* Whether the record is of a freeze that somebody can have set, and that ends. */
-static bool freeze_ok(const struct record *record)
-{
-	return freeze_name_ok(record->names) && record->ttl_ms <= DURATION_MAX_MS &&
-		record->until_ns != NEVER;
+	if (freeze_key_parse(record->names, key) != OK || *key->label ||
+		(path && !path_name(record->names, name)))
+		return false;
+	strcpy(key->label, record->label);
+	return !*key->label || (!path && label_check(key->label, strlen(key->label)) == OK);
 }
 
 int freeze_replay(struct engine *engine, const struct record *record)
 {
+	struct freeze_key key;
 	struct freeze *freeze;
 
-	if (!freeze_ok(record))
+	if (!record_key(record, &key) || record->ttl_ms > DURATION_MAX_MS ||
+		record->until_ns == NEVER)
 		return ERR_CORRUPT;
-	if (!(freeze = freeze_get(engine, record->names)))
+	if (!(freeze = freeze_get(engine, &key)))
 		return ERR_NO_MEMORY;
+	freeze->spares = record->spares;
 	freeze->uid = record->uid;
 	freeze->pid = record->pid;
 	freeze->host = record->host;
@@ -333,7 +277,8 @@ int freeze_replay(struct engine *engine, const struct record *record)
 
 void freeze_undo(struct engine *engine, const struct record *record)
 {
-	struct freeze *freeze = freeze_find(engine, record->names);
+	struct freeze_key key;
+	struct freeze *freeze = record_key(record, &key) ? freeze_find(engine, &key) : NULL;
 
 	engine->counters.freezes--;
 	if (!freeze)
@@ -342,6 +287,7 @@ void freeze_undo(struct engine *engine, const struct record *record)
 		freeze_remove(engine, freeze);
 		return;
 	}
+	freeze->spares = record->old_spares;
 	freeze->uid = record->by_uid;
 	freeze->pid = record->by_pid;
 	freeze->host = record->by_host;
@@ -353,21 +299,17 @@ void freeze_undo(struct engine *engine, const struct record *record)
 	timer_set(&engine->thaws, &freeze->timer, record->old_ns);
 }
 
-static void freeze_by_wall(struct engine *engine, struct freeze *freeze)
+static void list_by_wall(struct engine *engine, struct freeze *first)
 {
-	timer_set(&engine->thaws, &freeze->timer,
-		deadline_by_wall(engine->now.boot_ns, engine->now.wall_ms, freeze->until_wall_ms,
-			freeze->ttl_ms));
+	for (struct freeze *freeze = first; freeze; freeze = freeze->next)
+		timer_set(&engine->thaws, &freeze->timer,
+			deadline_by_wall(engine->now.boot_ns, engine->now.wall_ms,
+				freeze->until_wall_ms, freeze->ttl_ms));
 }
 
 void freezes_by_wall(struct engine *engine)
 {
-	if (engine->freeze_all)
-		freeze_by_wall(engine, engine->freeze_all);
-	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n)) {
-		struct lock *lock = container_of(n, struct lock, by_name);
-
-		if (lock->freeze)
-			freeze_by_wall(engine, lock->freeze);
-	}
+	list_by_wall(engine, engine->wide);
+	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n))
+		list_by_wall(engine, container_of(n, struct lock, by_name)->freeze);
 }

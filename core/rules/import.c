@@ -44,6 +44,8 @@ static int lease_replay(struct engine *engine, const struct record *record)
 	if (!lease_ok(record) || record->until_ns == NEVER)
 		return ERR_CORRUPT;
 	hold.wall_ms = record->since_ms;
+	if (!settings_have_jobs(&engine->settings)) /* older hosts keep no reason */
+		hold.detail[0] = '\0';
 	if (!same)
 		return hold_restore(engine, &hold, engine_replayed(record->token));
 	same->ttl_ms = record->ttl_ms;
@@ -154,26 +156,34 @@ static enum err cooldown_import(struct engine *engine, struct record *record, st
 	return err == OK ? import_log(engine, record, fx) : err;
 }
 
+static bool freeze_ok(const struct engine *engine, const struct record *record)
+{
+	struct freeze_key key;
+
+	return record_key(record, &key) && term_ok(record->ttl_ms) &&
+		(freeze_key_is_plain(&key) || settings_have_jobs(&engine->settings));
+}
+
 /* Sets the freeze as its user would, for the time that is left. Returns false if it has given no answer. */
 static bool freeze_import(struct engine *engine, const struct event *event,
 	const struct record *record, struct effects *fx)
 {
-	const struct freeze *present = freeze_find(engine, record->names);
 	struct event freeze = *event;
+	struct freeze_key key;
+
+	record_key(record, &key);
+	const struct freeze *present = freeze_find(engine, &key);
 
 	if (record->until_wall_ms <= engine->now.wall_ms ||
 		(present && record->until_wall_ms <= present->until_wall_ms))
 		return false;
-	freeze.who = (struct actor){.process.host = record->host,
-		.uid = record->uid,
-		.privileged = true,
-		.owner = record->owner};
-	freeze.name = record->names;
+	freeze.who = (struct actor){
+		.process.host = record->host, .uid = record->uid, .owner = record->owner};
 	freeze.why = record->detail;
 	freeze.ttl_ms =
 		(end_of(engine, record->until_wall_ms, record->ttl_ms) - engine->now.boot_ns) /
 		1000000;
-	freeze_set(engine, &freeze, fx);
+	freeze_put(engine, &freeze, &key, record->spares && pattern_is_prefix(key.name), fx);
 	return true;
 }
 
@@ -195,11 +205,14 @@ static bool line_scan(const struct event *event, struct record *said)
 
 uint32_t import_rules(const struct event *event)
 {
+	struct freeze_key key;
 	struct record said;
 
 	if (!line_scan(event, &said))
 		return 1;
-	if (said.kind == RECORD_WATCH)
+	if (said.kind == RECORD_WATCH ||
+		(said.kind == RECORD_FREEZE && record_key(&said, &key) &&
+			!freeze_key_is_plain(&key)))
 		return 5;
 	return said.take > 1 ? 3 : 1;
 }
@@ -246,6 +259,10 @@ static enum err line_read(
 		record->after_ms = said.after_ms;
 		record->run_token = said.run_token;
 	}
+	if (settings_have_jobs(&engine->settings) && said.kind == RECORD_FREEZE) {
+		strcpy(record->label, said.label);
+		record->spares = said.spares;
+	}
 	return OK;
 }
 
@@ -256,8 +273,7 @@ static enum err record_import(struct engine *engine, struct record *record, stru
 	case RECORD_IMPORT: return lease_import(engine, record, fx);
 	case RECORD_COOLDOWN_IMPORT: return cooldown_import(engine, record, fx);
 	case RECORD_WATCH: return watch_import(engine, record, fx);
-	case RECORD_FREEZE:
-		return freeze_name_ok(record->names) && term_ok(record->ttl_ms) ? OK : ERR_INVALID;
+	case RECORD_FREEZE: return freeze_ok(engine, record) ? OK : ERR_INVALID;
 	default: return ERR_INVALID;
 	}
 }

@@ -42,28 +42,37 @@ const struct claim *lock_first_waiting(const struct lock *lock)
 	return NULL;
 }
 
-bool claim_admissible(const struct claim *claim)
+/* Returns true if no earlier waiter holds a claim back at one of its names. With `passes` a frozen one does not. */
+static bool is_next(const struct engine *engine, const struct link *link, bool passes)
 {
+	if (!passes)
+		return lock_first_waiting(link->lock) == link_claim(link);
+	for (const struct list *at = link->lock->waiters.next; at != &link->place; at = at->next) {
+		const struct claim *earlier = claim_at(at);
+
+		if (earlier->state == CLAIM_WAITING && !claim_cools(earlier) &&
+			!claim_frozen(engine, earlier))
+			return false;
+	}
+	return true;
+}
+
+bool claim_admissible(const struct engine *engine, const struct claim *claim)
+{
+	const bool passes = claim_passes(engine, claim);
+
 	if (claim_cools(claim))
 		return false;
 	for (uint32_t i = 0; i < claim->links; i++) {
 		const struct lock *lock = claim->link[i].lock;
 
 		if (!lock_compatible(lock, claim) ||
-			(lock_first_waiting(lock) != claim && !file_passes(claim)) ||
+			(!is_next(engine, &claim->link[i], passes) && !file_passes(claim)) ||
 			(claim->kind == HOLD_LEASE &&
 				lease_labelled(lock, claim->user->uid, claim->owner)))
 			return false;
 	}
 	return true;
-}
-
-static bool claim_frozen(const struct engine *engine, const struct claim *claim)
-{
-	for (uint32_t i = 0; i < claim->links; i++)
-		if (freeze_of(engine, claim->link[i].lock))
-			return true;
-	return false;
 }
 
 static void grant(struct engine *engine, struct claim *claim, struct effects *fx)
@@ -87,6 +96,8 @@ static void grant(struct engine *engine, struct claim *claim, struct effects *fx
 	record->waited_ms = waited_ns / 1000000;
 	record->at_ns = claim->acquired_ns;
 	record->latest = claim->latest && engine->settings.rules >= 4;
+	if (claim_passes(engine, claim))
+		strcpy(record->label, claim_pass(claim)->label);
 	record->every_ms = claim->every_ms;
 	if (claim->every_ms)
 		cooldown_granted(engine, claim->link[0].lock->cooldown, record);
@@ -172,13 +183,22 @@ bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx
 		claim_deny(engine, claim, ERR_FENCED, REASON_NONE, NULL, fx);
 	else if (frozen && !claim->frozen_wait)
 		claim_deny(engine, claim, ERR_FROZEN, REASON_FROZEN, NULL, fx);
-	else if (frozen || !claim_admissible(claim))
+	else if (frozen || !claim_admissible(engine, claim))
 		return false;
 	else if (own)
 		file_convert(engine, own, claim, fx);
 	else
 		grant_or_deny(engine, claim, fx);
 	return true;
+}
+
+/* Returns true if nothing can change for those behind a claim that goes on waiting. A freeze of the name may refuse them, and a
+ * pass may lead past a frozen group. */
+static bool ends_run(
+	const struct engine *engine, const struct lock *lock, const struct claim *claim)
+{
+	return !freeze_of(engine, lock) && !claim_cools(claim) &&
+		!(engine->passes && claim_frozen(engine, claim));
 }
 
 /* Settles the waiters of one queue in order. Returns false if the effects are full; the queue must then run again. */
@@ -193,9 +213,7 @@ static bool lock_run(struct engine *engine, struct lock *lock, struct effects *f
 			continue;
 		if (!effects_room(fx))
 			return false;
-		/* Who waits for a thaw of this name holds nobody back: all of them are frozen. */
-		if (!claim_settle(engine, claim, fx) && !freeze_of(engine, lock) &&
-			!claim_cools(claim))
+		if (!claim_settle(engine, claim, fx) && ends_run(engine, lock, claim))
 			break;
 	}
 	return !lock->leased || reentries_run(engine, lock, fx);
@@ -227,11 +245,27 @@ void queue_run(struct engine *engine, struct effects *fx)
 	}
 }
 
+/* Only the group of a member matters to a pass. */
+static struct pass pass_of(const struct event *event)
+{
+	struct pass pass = {.privileged = event->who.privileged};
+
+	if (event->who.group.member)
+		pass.group = event->who.group;
+	strcpy(pass.label, event->spec->ignore);
+	return pass;
+}
+
 /* A claim as the event asks for it, at the end of its queues. An error of claim_create(). */
 static enum err claim_from(struct engine *engine, const struct event *event, struct claim **created)
 {
 	const struct spec *spec = event->spec;
+	struct pass pass;
+
+	if (*spec->ignore)
+		pass = pass_of(event);
 	const struct claim_form form = {.names = spec->names,
+		.pass = *spec->ignore ? &pass : NULL,
 		.owner = event->who.owner,
 		.uid = event->who.uid,
 		.slots = spec->slots,
@@ -301,7 +335,7 @@ void claim_deny_overdue(struct engine *engine, struct claim *claim, struct effec
 		claim_deny(engine, claim, ERR_EXISTS, REASON_HELD, NULL, fx);
 	else if (tries)
 		claim_deny(engine, claim, ERR_WOULD_WAIT,
-			claim_admissible(claim) ? REASON_FROZEN : REASON_HELD, NULL, fx);
+			claim_admissible(engine, claim) ? REASON_FROZEN : REASON_HELD, NULL, fx);
 	else
 		claim_deny(engine, claim, ERR_TIMEOUT, REASON_TIMEOUT, NULL, fx);
 }
@@ -334,6 +368,8 @@ static enum err lease_refuse(struct engine *engine, const struct event *event, s
 static void claim_resume(struct engine *engine, struct claim *claim, const struct event *event)
 {
 	claim_set_state(engine, claim, CLAIM_WAITING);
+	if (claim->has_pass)
+		*claim_pass(claim) = pass_of(event);
 	if (!hold_is_on_file(claim->kind))
 		return;
 	claim->kind = event->hold;

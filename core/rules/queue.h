@@ -24,7 +24,7 @@ const struct claim *lock_first_waiting(const struct lock *lock);
 void holders_notice(struct engine *engine, const struct claim *claim);
 
 /* Whether nobody who holds, and nobody who came earlier, stands in the claim's way. */
-bool claim_admissible(const struct claim *claim);
+bool claim_admissible(const struct engine *engine, const struct claim *claim);
 
 /* Grants or refuses the claim if the moment has come; false while it goes on waiting. */
 bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx);

@@ -1,6 +1,9 @@
 /* Creates claims from records, for a replay, a load or an import. See state/state.h. */
+#include <string.h>
+
 #include "core/state/state.h"
 #include "queue.h"
+#include "reason.h"
 #include "slot.h"
 
 #define REPLAYED (1ULL << 63) /* in the ids of claims from the log, which the host never chooses */
@@ -13,7 +16,12 @@ uint64_t engine_replayed(uint64_t token)
 int claim_restore(
 	struct engine *engine, const struct record *record, uint64_t id, struct claim **restored)
 {
+	const bool has_pass = record->kind == PART_WAITER && *record->label;
+	const bool member = record->member_of > 0;
+	struct pass pass = {.group = {(uint32_t)(record->member_of - member), member, member},
+		.privileged = record->privileged};
 	const struct claim_form form = {.names = record->names,
+		.pass = has_pass && !hold_is_on_file(record->hold) ? &pass : NULL,
 		.owner = record->owner,
 		.uid = record->uid,
 		.slots = record->slots ? record->slots : 1,
@@ -22,6 +30,7 @@ int claim_restore(
 	struct claim *claim;
 	int err;
 
+	strcpy(pass.label, record->label);
 	if (!(form.locker ? form.locker->file && path_ok(record->names)
 			  : names_ok(record->names)) ||
 		(form.take > 1 &&
@@ -71,10 +80,14 @@ int hold_restore(struct engine *engine, const struct record *record, uint64_t id
 
 	if (err != OK)
 		return err;
-	if ((!record->lost && !record->partial && !claim_admissible(claim)) ||
+	if ((!record->lost && !record->partial && !claim_admissible(engine, claim)) ||
 		!slots_restore(claim, record)) {
 		claim_destroy(engine, claim);
 		return ERR_CORRUPT;
+	}
+	if (!reason_set(engine, claim, record->detail)) {
+		claim_destroy(engine, claim);
+		return ERR_NO_MEMORY;
 	}
 	claim_set_state(engine, claim, CLAIM_HELD);
 	grant_restore(engine, claim, record);

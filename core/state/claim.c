@@ -73,6 +73,8 @@ static void claim_free(struct engine *engine, struct claim *claim)
 	for (uint32_t i = 0; i < claim->links; i++)
 		link_finish(engine, &claim->link[i]);
 	user_put(engine, claim->user);
+	engine->passes -= claim->has_pass;
+	free(claim->reason);
 	free(claim);
 }
 
@@ -91,7 +93,8 @@ static size_t links_size(const struct claim_form *form)
  * before 2.41), malloc(3) takes what was just freed. */
 static struct claim *claim_alloc(struct engine *engine, const struct claim_form *form)
 {
-	size_t size = sizeof(struct claim) + links_size(form);
+	size_t size =
+		sizeof(struct claim) + links_size(form) + (form->pass ? sizeof(struct pass) : 0);
 	size_t owner_len = strlen(form->owner) + 1;
 	struct claim *claim = engine_alloc(engine, size + owner_len);
 
@@ -101,6 +104,8 @@ static struct claim *claim_alloc(struct engine *engine, const struct claim_form 
 	claim->owner = memcpy((char *)claim + size, form->owner, owner_len);
 	if (form->locker)
 		*claim_locker(claim) = *form->locker;
+	if ((claim->has_pass = form->pass != NULL))
+		*claim_pass(claim) = *form->pass;
 	timer_init(&claim->timer);
 	list_init(&claim->attention);
 	return claim;
@@ -154,6 +159,7 @@ enum err claim_create(struct engine *engine, const struct claim_form *form, stru
 		free(claim);
 		return ERR_NO_MEMORY;
 	}
+	engine->passes += claim->has_pass;
 	while (err == OK && names_next(&names, name))
 		err = link_init(claim,
 			form->locker ? lock_get_file(engine, form->locker->file, name)
@@ -305,6 +311,7 @@ static bool asks_for(const struct event *event, const struct claim *claim)
 		claim->take == take_count(spec->take) && claim->ttl_ms == spec->ttl_ms &&
 		claim->every_ms == spec->every_ms && claim->retry_ms == spec->retry_ms &&
 		(claim->kind == HOLD_LEASE) == (event->kind == EVENT_LEASE_TAKE) &&
+		strcmp(claim->has_pass ? claim_pass(claim)->label : "", spec->ignore) == 0 &&
 		claim->latest == spec->latest && claim->reenter == spec->reenter &&
 		claim->wait_until_ns == deadline_after(claim->queued_ns, spec->timeout_ms) &&
 		claim->frozen_wait == spec->frozen_wait && claim->bind == spec->bind &&

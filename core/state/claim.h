@@ -32,6 +32,13 @@ enum orphan {
 	ORPHAN_VACANT, /* no process has it, and the host will close it: see rules/vacancy.h */
 };
 
+/* What lets a waiter through the freezes with one label: the spec's `ignore`, and the rights of its user. */
+struct pass {
+	struct group_note group;
+	bool privileged;
+	char label[OWNER_MAX + 1];
+};
+
 struct claim {
 	struct tree_node index;     /* engine::claims; while paused, engine::paused */
 	struct timer timer;         /* engine::timers; of a held lease, engine::lapses */
@@ -47,12 +54,13 @@ struct claim {
 	bool numbered : 1;            /* its links have slots */
 	bool watched : 1;             /* its host wants to be told when it is lost or waited for */
 	enum orphan orphan : 2;
-	bool keeps : 1;   /* a struct kept belongs to it */
-	bool leaves : 1;  /* its host is stopping, so its wait ends */
-	bool ends : 1;    /* it is in engine::ending */
-	bool partial : 1; /* it is on a file, and not on all of it in one mode */
-	bool ripe : 1;    /* its retry_ms have passed, see retry_await() */
-	uint8_t looks;    /* deadlock checks since its wait began or resumed */
+	bool keeps : 1;    /* a struct kept belongs to it */
+	bool leaves : 1;   /* its host is stopping, so its wait ends */
+	bool ends : 1;     /* it is in engine::ending */
+	bool partial : 1;  /* it is on a file, and not on all of it in one mode */
+	bool ripe : 1;     /* its retry_ms have passed, see retry_await() */
+	bool has_pass : 1; /* see claim_pass() */
+	uint8_t looks;     /* deadlock checks since its wait began or resumed */
 	uint16_t links;
 	uint32_t slots, renewals;
 	uint32_t take;     /* slots at each of its names; at least 1 */
@@ -76,6 +84,7 @@ struct claim {
 		};
 	};
 	uint64_t token;    /* 0: it was not granted yet */
+	char *reason;      /* of a hold; owned, or NULL */
 	const char *owner; /* behind the links */
 	struct link link[];
 };
@@ -114,6 +123,12 @@ static inline struct extent *claim_extent(const struct claim *claim)
 	return (struct extent *)(claim_locker(claim) + 1);
 }
 
+/* Returns the pass of a claim with claim::has_pass. It lies just before the owner. */
+static inline struct pass *claim_pass(const struct claim *claim)
+{
+	return (struct pass *)(uintptr_t)claim->owner - 1;
+}
+
 /* Returns true for a lease that may be one of several on its name. Only its label tells it from the others. */
 static inline bool claim_needs_label(const struct claim *claim)
 {
@@ -146,6 +161,7 @@ struct claim_form {
 	const char *names, *owner;   /* names as in spec::names */
 	uint32_t uid, slots, take;   /* take as claim::take; 1 on a file */
 	const struct locker *locker; /* of a claim on a file; else NULL */
+	const struct pass *pass;     /* or NULL */
 };
 
 /* Makes a claim in every queue of its names; it is WAITING and has no deadline. OK, or with nothing

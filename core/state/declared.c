@@ -86,6 +86,15 @@ bool declaration_next(const struct engine *engine, struct declaration *declarati
 	return entry != NULL;
 }
 
+bool declaration_within(const struct engine *engine, const char *pattern)
+{
+	for (struct declaration each = {0}; declaration_next(engine, &each);)
+		if (pattern_matches(pattern, each.terms.pattern) &&
+			strcmp(pattern, each.terms.pattern) != 0)
+			return true;
+	return false;
+}
+
 /* The owner of the file and privileged users have every right. */
 static enum right right_of(
 	const struct node *file, const struct actor *who, bool members_may, bool others_may)

@@ -33,6 +33,9 @@ bool declaration_of(const struct engine *engine, const char *name, struct declar
 bool declaration_without(const struct engine *engine, const char *name,
 	const struct dentry *const gone[2], struct declaration *found);
 
+/* Returns true if another declaration than the one that covers `PREFIX*` governs some of its names. */
+bool declaration_within(const struct engine *engine, const char *pattern);
+
 /* Steps through all declarations. Begin with an `entry` of NULL. Returns false at the end. */
 bool declaration_next(const struct engine *engine, struct declaration *declaration);
 

@@ -81,7 +81,7 @@ enum event_kind {
 	EVENT_LEASE_RENEW,    /* spec, ttl_ms (TIME_NONE: the last one again) */
 	EVENT_LEASE_REMOVE,   /* spec, outcome */
 	EVENT_COOLDOWN_BREAK, /* name, token: of the grant that began it */
-	EVENT_FREEZE,         /* name ("@all": everything), ttl_ms, why */
+	EVENT_FREEZE,         /* name: a struct freeze_key as text; ttl_ms, why */
 	EVENT_UNFREEZE,       /* name */
 	EVENT_SUSPECT,        /* id: of a waiter; holds, complete: the holds found in its process */
 	EVENT_ADMIT,   /* limit, amount, name: a user wants this much more of a limited resource */
@@ -102,6 +102,7 @@ enum event_kind {
 	EVENT_UNLOCK, /* unlock, hold, locker; reason, signal: how its process ended */
 	EVENT_IMPORT, /* line: see rules/import.h */
 	EVENT_FORGET, /* name: removes the record of a job, see rules/jobs.h */
+	EVENT_REASON, /* id: of a hold or a lease; why */
 	/* Only in a cluster. */
 	EVENT_WITHDRAW, /* id: of a request that its host has refused itself; reason: REASON_NONE keeps its place */
 	EVENT_YIELD, /* id: of a hold whose host has told its process that it is lost; who: broke it, else its TTL passed */
@@ -124,7 +125,8 @@ struct event {
 	uint64_t id;   /* of a claim: chosen by the host and never reused, see claim_id() */
 	const struct spec *spec;
 	const char *name; /* or names, as in spec::names */
-	const char *why;  /* the reason of a freeze, at most DETAIL_MAX bytes; NULL or "": none */
+	const char *
+		why; /* the reason of a freeze or a hold, at most DETAIL_MAX bytes; NULL or "": none */
 	const char *line; /* one JSON object, not terminated */
 	size_t line_len;
 	uint64_t token, ttl_ms;

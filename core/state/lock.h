@@ -12,6 +12,7 @@
 
 struct claim;
 struct engine;
+struct freeze;
 struct index;
 struct node;
 
@@ -31,7 +32,7 @@ struct lock {
 	struct list waiters, holders; /* of struct link, first come first */
 	struct list dirty;            /* engine::dirty: its queue has to be looked at */
 	struct list reached;          /* alone, except during a walk of rules/dependents.c */
-	struct freeze *freeze;        /* of this name, or NULL; owned */
+	struct freeze *freeze;        /* the first of this name, or NULL; owned */
 	struct cooldown *cooldown;    /* or NULL; shared by the names of a group */
 	struct index *index;          /* owned, or NULL */
 	uint64_t orders;              /* the next link::order */
@@ -49,18 +50,6 @@ struct lock {
 	struct tree_node by_file; /* engine::file_locks */
 	struct list lost;         /* of struct link, by token */
 	char name[];
-};
-
-struct freeze {
-	struct timer timer; /* engine::thaws */
-	struct lock *lock;  /* NULL: everything */
-	uint32_t uid;       /* of who set it last */
-	int32_t pid;
-	uint32_t host; /* the host of `pid`, as process_id::host */
-	uint64_t ttl_ms;
-	int64_t since_wall_ms, until_wall_ms;
-	char owner[OWNER_MAX + 1];
-	char reason[DETAIL_MAX + 1]; /* as its owner wrote it; "" for none */
 };
 
 /* The time after a grant with `every`. See rules/cooldown.h. */

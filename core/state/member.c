@@ -28,6 +28,7 @@ static const char *const type_words[] = {"file", "folder", "symlink"};
 #define BYTES                                                                                      \
 	(BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | BIT(RECORD_UNLOCK) | BIT(PART_WAITER) |       \
 		BIT(PART_RANGE))
+#define FREEZING (BIT(RECORD_FREEZE) | BIT(RECORD_UNFREEZE) | BIT(RECORD_THAW))
 #define JOB BIT(PART_JOB)
 #define WORDS(table) .word = table, .words = sizeof(table) / sizeof((table)[0])
 #define KEY(word)                                                                                  \
@@ -43,10 +44,12 @@ const struct member record_members[] = {
 		.optional = true},
 	{KEY("names"), .type = TYPE_NAMES, .offset = AT(names), .kinds = ALL | NAMED,
 		.optional = true},
+	{KEY("label"), .type = TYPE_STRING, .offset = AT(label), .kinds = FREEZING | FREEZE,
+		.optional = true},
 	{KEY("token"), .type = TYPE_U64, .offset = AT(token),
 		.kinds = LOCKING | BIT(RECORD_RENEW) | BIT(RECORD_CONVERT) | BIT(RECORD_UNFENCE) |
 			BIT(RECORD_RECOVER) | HOLD | COOLING | BREAKING | BIT(RECORD_COOLDOWN_END) |
-			LEASE | BIT(RECORD_UNLOCK) | EXTENT | JOB,
+			LEASE | BIT(RECORD_UNLOCK) | BIT(RECORD_REASON) | EXTENT | JOB,
 		.optional = true},
 	{KEY("owner"), .type = TYPE_STRING, .offset = AT(owner), .kinds = ALL | OWNED | JOB,
 		.optional = true},
@@ -141,9 +144,13 @@ const struct member record_members[] = {
 	{KEY("until_ns"), .type = TYPE_U64, .offset = AT(until_ns),
 		.kinds = BIT(RECORD_FREEZE) | OWNED | WRITE | BIT(PART_DEADLINE) | LEASE,
 		.optional = true},
+	{KEY("spares"), .type = TYPE_U32, .offset = AT(spares),
+		.kinds = BIT(RECORD_FREEZE) | FREEZE, .optional = true},
+	{KEY("passed"), .type = TYPE_STRING, .offset = AT(label),
+		.kinds = BIT(RECORD_ACQUIRE) | BIT(PART_WAITER), .optional = true},
 	{KEY("boot"), .type = TYPE_STRING, .offset = AT(boot), .kinds = COMING, .optional = true},
 	{KEY("mount"), .type = TYPE_STRING, .offset = AT(mount), .kinds = COMING, .optional = true},
-	{KEY("detail"), .type = TYPE_STRING, .offset = AT(detail), .kinds = ALL | FREEZE,
+	{KEY("detail"), .type = TYPE_STRING, .offset = AT(detail), .kinds = ALL | FREEZE | HOLD,
 		.optional = true},
 	/* No kind before RECORD_CHECKPOINT has the members from here on: see lock_member_count. */
 	{KEY("type"), .type = TYPE_WORD, .offset = AT(change.type),
@@ -225,6 +232,10 @@ const struct member record_members[] = {
 		.optional = true},
 	{KEY("superseded"), .type = TYPE_U32, .offset = AT(superseded), .kinds = BIT(PART_WAITER),
 		.optional = true},
+	{KEY("privileged"), .type = TYPE_U32, .offset = AT(privileged), .kinds = BIT(PART_WAITER),
+		.optional = true},
+	{KEY("member_of"), .type = TYPE_U64, .offset = AT(member_of), .kinds = BIT(PART_WAITER),
+		.optional = true},
 	{KEY("paused"), .type = TYPE_U32, .offset = AT(paused), .kinds = BIT(PART_DEADLINE),
 		.optional = true},
 	{KEY("orphan"), .type = TYPE_U32, .offset = AT(orphan), .kinds = HOLD, .optional = true},
@@ -236,8 +247,8 @@ const struct member record_members[] = {
 
 #define MEMBERS (sizeof(record_members) / sizeof(record_members[0]))
 
-const size_t member_count = MEMBERS, line_member_count = MEMBERS - 20,
-	     lock_member_count = MEMBERS - 20 - 24;
+const size_t member_count = MEMBERS, line_member_count = MEMBERS - 22,
+	     lock_member_count = MEMBERS - 22 - 24;
 
 const char *hold_word(enum hold_kind kind)
 {

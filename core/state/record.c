@@ -45,6 +45,7 @@ const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_UNLOCK] = "unlock",
 	[RECORD_WATCH] = "watch",
 	[RECORD_JOB_FORGET] = "job-forget",
+	[RECORD_REASON] = "reason",
 };
 
 const char *const reason_words[REASONS] = {
@@ -76,7 +77,7 @@ void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)
 	record->settings.rules = 0;
 	record->slot.count = 0;
 	record->names[0] = record->owner[0] = record->boot[0] = record->mount[0] = '\0';
-	record->detail[0] = record->old_owner[0] = record->old_detail[0] = '\0';
+	record->label[0] = record->detail[0] = record->old_owner[0] = record->old_detail[0] = '\0';
 	if (kind >= RECORD_CHECKPOINT)
 		record->change = (struct change){0};
 	if (kind >= RECORD_KINDS)

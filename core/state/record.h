@@ -41,6 +41,7 @@ enum record_kind {
 	RECORD_UNLOCK, /* a lock on a file has fewer bytes */
 	RECORD_WATCH,  /* a job has a new watch */
 	RECORD_JOB_FORGET,
+	RECORD_REASON, /* a hold says why */
 	/* For run/ and files/: see struct change. */
 	RECORD_CREATE,
 	RECORD_LINK,
@@ -230,6 +231,7 @@ struct record {
 	uint32_t
 		told; /* 1: the signal of a RECORD_AUTO_PRUNE is an outcome, not what killed the holder */
 	uint32_t returned;   /* 1: the hold ends before its process has learned of the grant */
+	uint32_t spares;     /* as in struct freeze */
 	uint32_t all;        /* 1: a RECORD_JOB_FORGET is about the records of all users */
 	uint64_t overdue_ms; /* of a watch */
 	uint64_t count;
@@ -242,9 +244,8 @@ struct record {
 	uint32_t attempt, after_ms; /* as in struct last_run */
 	uint64_t cooldown; /* of a denial: the token of the cooldown that caused it; 0: none did */
 	int64_t since_ms;  /* when an imported lease or cooldown was granted, since 1970 */
-	uint64_t
-		next_token; /* of a change in declared/ too: its watch counts the grants from here */
-	uint64_t token_limit;
+	/* The watch of a change in declared/ counts the grants from `next_token` on. */
+	uint64_t next_token, token_limit;
 	uint32_t format; /* of a checkpoint: RECORD_FORMAT; 0: it does not say */
 
 	/* Written only by engine_save(). */
@@ -254,12 +255,15 @@ struct record {
 	uint32_t frozen_wait, paused, orphan; /* as in struct claim */
 	uint32_t reenter, superseded;         /* likewise */
 	uint32_t retry_ms, ripe;              /* likewise */
+	uint32_t privileged;                  /* of a waiter's pass */
+	uint64_t member_of;                   /* likewise: 1 + the group that it is in, or 0 */
 	uint32_t readers, views;              /* usage of LIMIT_READERS and LIMIT_VIEWS */
 
 	/* Not written. */
 	uint64_t old_ns; /* what a renewal or a freeze replaced, to take it back */
 	uint64_t old_ttl_ms;
 	int64_t old_since_ms, old_until_ms;
+	bool old_spares;
 
 	/* Members for readers alone, as they are written: `,"key":value`; NULL for none. Not owned: it
 	 * has to last until the record is written. */
@@ -271,9 +275,11 @@ struct record {
 	/* Texts; empty if there is none. */
 	char names[SPEC_MAX + 1]; /* as spec::names; the daemon's own events have none */
 	char owner[OWNER_MAX + 1];
-	char boot[DETAIL_MAX + 1];     /* the machine's boot id */
-	char mount[DETAIL_MAX + 1];    /* which mount the daemon serves, see host.h */
-	char detail[DETAIL_MAX + 1];   /* what an operator should know; the reason of a freeze */
+	char label[OWNER_MAX + 1];  /* of a freeze; of those that a grant or a waiter passes */
+	char boot[DETAIL_MAX + 1];  /* the machine's boot id */
+	char mount[DETAIL_MAX + 1]; /* which mount the daemon serves, see host.h */
+	char detail[DETAIL_MAX +
+		1]; /* what an operator should know; the reason of a freeze or a hold */
 	char old_owner[OWNER_MAX + 1]; /* not written, as above */
 	char old_detail[DETAIL_MAX + 1];
 	struct last_run old_run; /* likewise: the run that a retry replaced */

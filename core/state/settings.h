@@ -15,8 +15,8 @@ struct text;
 /* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots,
  * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial,
  * escapes fewer letters, and adds `take` and outcomes. Version 4 logs that a grant had `latest`, and the wait of a timeout.
- * Version 5 remembers jobs, has declarations, logs a refusal for another size, and exempts root from the totals on locks.
- * fs/cluster/machine/rules.h has what each adds to a cluster. */
+ * Version 5 remembers jobs, has declarations, labels and reasons, logs a refusal for another size, and exempts root from the
+ * totals on locks. fs/cluster/machine/rules.h has what each adds to a cluster. */
 #define RULES 5
 
 /* The default of max_jobs for one user, and for all. A cluster begins with them when it gets version 5. */

@@ -5,6 +5,7 @@
 #include "claim.h"
 #include "core/engine.h"
 #include "core/base/list.h"
+#include "freeze.h"
 #include "job.h"
 #include "lock.h"
 #include "node.h"
@@ -48,7 +49,8 @@ struct engine {
 	uint64_t next_node;
 	struct node *spare_node;    /* owned, from node_reserve(); or NULL */
 	struct dentry *spare_entry; /* likewise */
-	struct freeze *freeze_all;  /* owned */
+	struct freeze *wide;        /* the first freeze on a prefix or on everything; owned */
+	uint32_t passes;            /* claims with claim::has_pass */
 	struct now now;             /* of the last event */
 	uint64_t next_token, token_limit;
 	uint64_t withdrawn;  /* the id of the hold that gain_return() works on, or 0 */

@@ -29,13 +29,13 @@ static uint32_t uid_of(const struct view *view, const struct job *job)
 }
 
 /* Any holder may freeze a name, and must not hide the trouble of another user's job that way. */
-static bool freeze_excuses(const struct view *view, const struct job *job, const char *name)
+static bool freeze_excuses(const struct view *view, const struct job *job)
 {
-	const struct freeze *freeze = freeze_find(view->engine, name);
-
-	return freeze &&
-		(freeze->uid == 0 || freeze->uid == view->mount_uid ||
-			freeze->uid == uid_of(view, job));
+	for (const struct freeze *each = NULL; (each = freeze_next(view->engine, job->name, each));)
+		if (each->uid == 0 || each->uid == view->mount_uid ||
+			each->uid == uid_of(view, job))
+			return true;
+	return false;
 }
 
 static struct health health_of(const struct view *view, const struct job *job)
@@ -47,8 +47,7 @@ static struct health health_of(const struct view *view, const struct job *job)
 	if (!job->overdue_ms)
 		return health;
 	health.overdue = view->now.wall_ms > health.due_ms;
-	health.excused = health.overdue &&
-		(freeze_excuses(view, job, job->name) || freeze_excuses(view, job, FREEZE_ALL));
+	health.excused = health.overdue && freeze_excuses(view, job);
 	health.trouble = job->past.failures > 0 || (health.overdue && !health.excused);
 	return health;
 }

@@ -11,7 +11,7 @@
 static bool listed(const struct engine *engine, const struct lock *lock, enum listing listing)
 {
 	switch (listing) {
-	case LISTING_FROZEN: return lock->freeze != NULL;
+	case LISTING_FROZEN: return false;
 	case LISTING_LEASED: return lease_after(engine, lock->name, NULL) != NULL;
 	case LISTING_USED: return lock_in_use(lock) && !name_is_path(lock->name);
 	default:
@@ -20,14 +20,29 @@ static bool listed(const struct engine *engine, const struct lock *lock, enum li
 	}
 }
 
+static void keys_write(const struct freeze *first, struct text *text)
+{
+	char file[SPEC_MAX + 1];
+
+	for (const struct freeze *freeze = first; freeze; freeze = freeze->next) {
+		if (name_is_path(freeze->key.name))
+			path_escape(freeze->key.name, file);
+		else
+			freeze_key_write(&freeze->key, file);
+		text_add(text, file, strlen(file) + 1);
+	}
+}
+
 void view_names(const struct engine *engine, enum listing listing, struct text *text)
 {
-	if (listing == LISTING_FROZEN && engine->freeze_all)
-		text_add(text, FREEZE_ALL, sizeof(FREEZE_ALL));
+	if (listing == LISTING_FROZEN)
+		keys_write(engine->wide, text);
 	for (struct tree_node *n = tree_first(&engine->locks); n; n = tree_next(n)) {
 		const struct lock *lock = container_of(n, struct lock, by_name);
 		char file[NAME_MAX_LEN + 1];
 
+		if (listing == LISTING_FROZEN)
+			keys_write(lock->freeze, text);
 		if (!listed(engine, lock, listing))
 			continue;
 		path_escape(lock->name, file);
@@ -59,7 +74,7 @@ bool view_owner(const struct engine *engine, const char *names, uint32_t *uid, i
 bool view_freeze_owner(
 	const struct engine *engine, const char *name, uint32_t *uid, int64_t *wall_ms)
 {
-	const struct freeze *freeze = freeze_find(engine, name);
+	const struct freeze *freeze = freeze_named(engine, name);
 
 	if (!freeze)
 		return false;

@@ -8,19 +8,24 @@
 #include "core/rules/queue.h"
 #include "core/state/state.h"
 
-bool obstacle_freeze(const struct engine *engine, const char *names, struct obstacle *found)
+bool obstacle_freeze(
+	const struct engine *engine, const char *names, const char *ignore, struct obstacle *found)
 {
 	const struct freeze *freeze = NULL;
 	char name[NAME_MAX_LEN + 1];
 
-	while (!freeze && names_next(&names, name))
-		freeze = freeze_find(engine, name);
-	if (!freeze && !(freeze = engine->freeze_all))
+	while (names_next(&names, name))
+		for (const struct freeze *each = NULL; (each = freeze_next(engine, name, each));)
+			if ((!*ignore || strcmp(each->key.label, ignore) != 0) &&
+				(!freeze || each->timer.deadline_ns > freeze->timer.deadline_ns))
+				freeze = each;
+	if (!freeze)
 		return false;
 	*found = (struct obstacle){.kind = OBSTACLE_FREEZE,
 		.pid = freeze->pid,
 		.until_wall_ms = freeze->until_wall_ms};
-	strcpy(found->name, freeze_name(freeze));
+	strcpy(found->name, freeze->key.name);
+	strcpy(found->label, freeze->key.label);
 	strcpy(found->owner, freeze->owner);
 	strcpy(found->reason, freeze->reason);
 	return true;
@@ -108,6 +113,7 @@ bool obstacle_user(const struct engine *engine, const char *names, struct obstac
 			.token = claim->token};
 		strcpy(found->name, name);
 		strcpy(found->owner, claim->owner);
+		strcpy(found->reason, claim->reason ? claim->reason : "");
 		return true;
 	}
 	return false;

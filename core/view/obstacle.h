@@ -33,14 +33,18 @@ struct obstacle {
 	int64_t since_wall_ms;       /* when a cooldown began */
 	char name[NAME_MAX_LEN + 1]; /* which of the names; FREEZE_ALL: every name is frozen */
 	char owner[OWNER_MAX + 1];
-	char reason[DETAIL_MAX + 1]; /* OBSTACLE_FREEZE: as its owner wrote it; "" for none */
+	char label[OWNER_MAX + 1];   /* OBSTACLE_FREEZE */
+	char reason[DETAIL_MAX + 1]; /* of a freeze or a hold, as its owner wrote it; "" for none */
 };
 
 /* Each of these finds one kind of obstacle to a request for `names`, which are joined by '+'. They return false, with
  * `found` as it was, if there is none. */
-bool obstacle_freeze(const struct engine *engine, const char *names, struct obstacle *found);
 bool obstacle_cooldown(const struct engine *engine, const char *names, struct obstacle *found);
 bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found);
+
+/* The freeze that ends last, among those without the label `ignore`. That may be "". */
+bool obstacle_freeze(
+	const struct engine *engine, const char *names, const char *ignore, struct obstacle *found);
 
 /* The declaration that governs a name. obstacle_slots() finds one too, if that has another size. */
 bool obstacle_declared(const struct engine *engine, const char *name, struct obstacle *found);

@@ -142,6 +142,8 @@ static void holder_write(const struct view *view, const struct list *place, stru
 	group_write(claim, text);
 	ranges_write(claim, text);
 	orphan_write(view, claim, text);
+	if (claim->reason)
+		text_key_string(text, "reason", claim->reason);
 	text_put(text, "}");
 }
 
@@ -174,6 +176,8 @@ static void terms_write(const struct claim *claim, struct text *text)
 		text_key_u64(text, "retry_ms", claim->retry_ms);
 	if (claim->latest)
 		text_put(text, ",\"latest\":true");
+	if (claim->has_pass)
+		text_key_string(text, "ignore", claim_pass(claim)->label);
 }
 
 static void waiters_write(const struct view *view, const struct lock *lock, struct text *text)
@@ -207,7 +211,11 @@ static void waiters_write(const struct view *view, const struct lock *lock, stru
 static void freeze_write(const struct view *view, const struct freeze *freeze, struct text *text)
 {
 	text_put(text, "{");
-	text_key_string(text, "name", freeze_name(freeze));
+	text_key_string(text, "name", freeze->key.name);
+	if (*freeze->key.label)
+		text_key_string(text, "label", freeze->key.label);
+	if (freeze->spares)
+		text_put(text, ",\"spares\":true");
 	text_key_string(text, "owner", freeze->owner);
 	text_key_u64(text, "uid", freeze->uid);
 	text_key_u64(text, "pid", (uint64_t)freeze->pid);
@@ -220,6 +228,21 @@ static void freeze_write(const struct view *view, const struct freeze *freeze, s
 	if (*freeze->reason)
 		text_key_string(text, "reason", freeze->reason);
 	text_put(text, "}");
+}
+
+/* The freeze that is `shown` comes first. It may be on another path of a file. */
+static void all_freezes_write(
+	const struct view *view, const char *name, const struct freeze *shown, struct text *text)
+{
+	text_put(text, ",\"all_freezes\":[");
+	freeze_write(view, shown, text);
+	for (const struct freeze *each = NULL; (each = freeze_next(view->engine, name, each));) {
+		if (each == shown)
+			continue;
+		text_element(text);
+		freeze_write(view, each, text);
+	}
+	text_put(text, "]");
 }
 
 static void cooldown_write(
@@ -258,7 +281,7 @@ static void lock_write(
 	const struct view *view, const char *name, const struct lock *lock, struct text *text)
 {
 	const struct freeze *freeze =
-		lock ? freeze_of(view->engine, lock) : view->engine->freeze_all;
+		lock ? freeze_of(view->engine, lock) : freeze_shown(view->engine, name);
 
 	text_key_string(text, "name", name);
 	text_key_string(text, "state", lock && lock->holding ? "held" : freeze ? "frozen" : "free");
@@ -272,6 +295,8 @@ static void lock_write(
 		freeze_write(view, freeze, text);
 	else
 		text_put(text, "null");
+	if (freeze)
+		all_freezes_write(view, name, freeze, text);
 	if (lock && lock->cooldown)
 		cooldown_write(view, lock->cooldown, text);
 	view_declaration(view, name, text);
@@ -327,13 +352,15 @@ void view_locks(const struct view *view, struct text *text)
 	}
 }
 
-void view_freezes(const struct view *view, struct text *text)
+void view_freezes(const struct view *view, bool all, struct text *text)
 {
-	const struct tree *armed = &view->engine->thaws.armed;
+	for (struct tree_node *n = tree_first(&view->engine->thaws.armed); n; n = tree_next(n)) {
+		const struct freeze *freeze = container_of(n, struct freeze, timer.node);
 
-	for (struct tree_node *n = tree_first(armed); n; n = tree_next(n)) {
+		if (!all && !freeze_key_is_plain(&freeze->key))
+			continue;
 		text_element(text);
-		freeze_write(view, container_of(n, struct freeze, timer.node), text);
+		freeze_write(view, freeze, text);
 	}
 }
 
@@ -390,6 +417,8 @@ static void hold_write(const struct view *view, const struct claim *claim, struc
 		host_write(view, claim->process.host, text);
 	text_key_time(text, "acquired_ts", claim->acquired_wall_ms);
 	ttl_write(view, claim, text);
+	if (claim->reason)
+		text_key_string(text, "reason", claim->reason);
 	text_key_string(text, "state", claim->state == CLAIM_HELD ? "held" : "lost");
 	text_put(text, "}\n");
 }
@@ -419,7 +448,7 @@ bool view_lease(const struct view *view, const struct spec *spec, struct text *t
 
 bool view_freeze(const struct view *view, const char *name, struct text *text)
 {
-	const struct freeze *freeze = freeze_find(view->engine, name);
+	const struct freeze *freeze = freeze_named(view->engine, name);
 
 	if (!freeze)
 		return false;

@@ -27,9 +27,10 @@ struct view {
 /* The contract's object for one name, used or not; `version` puts {"version":1 first. */
 void view_name(const struct view *view, const char *name, bool version, struct text *text);
 
-/* Elements of the arrays "locks" and "freezes", with commas between them. */
+/* Elements of the arrays "locks" and "freezes", with commas between them. Without `all` it leaves out the freezes
+ * with a label or a prefix. */
 void view_locks(const struct view *view, struct text *text);
-void view_freezes(const struct view *view, struct text *text);
+void view_freezes(const struct view *view, bool all, struct text *text);
 
 /* The object of counts for "totals". */
 void view_totals(const struct view *view, struct text *text);
@@ -40,13 +41,13 @@ bool view_hold(const struct view *view, uint64_t id, struct text *text);
 /* The leases on the names of a spec, likewise, a line each. If some have its label, it writes only those. */
 bool view_lease(const struct view *view, const struct spec *spec, struct text *text);
 
-/* The freeze set on this very name as one line; false if there is none. */
+/* The freeze with this key as one line; false if there is none. */
 bool view_freeze(const struct view *view, const char *name, struct text *text);
 
 /* Counters and gauges in Prometheus's text format. */
 void view_metrics(const struct view *view, struct text *text);
 
-/* The names in use, only the frozen ones ("@all" first), the leased ones, or those in use including paths. Each is written
+/* The names in use, the keys of the freezes, the leased ones, or those in use including paths. Each is written
  * as a file name and ended by a NUL. */
 enum listing { LISTING_USED, LISTING_FROZEN, LISTING_LEASED, LISTING_ALL };
 void view_names(const struct engine *engine, enum listing listing, struct text *text);

@@ -65,8 +65,8 @@ struct carry_file {
 		uint64_t token; /* of a hold, or of the lease that writing renews; 0: none */
 		uint64_t len; /* of a text that was made at the open, and is gone with its server */
 		uint64_t base; /* of a reader of the log: see audit_reader.h */
-		uint64_t
-			member_of; /* of a freeze: 1 + the group of its opener that may set it; or 0 */
+		/* Of a freeze: 1 + the group that lets its opener set it; or 0. */
+		uint64_t member_of;
 	};
 	uint64_t skipped, from, expected; /* of the same */
 	union {

@@ -31,7 +31,7 @@ enum err name_accept(
 	case INODE_LEASES: return lease_parse(text, len, spec);
 	case INODE_JOBS: return name_check(text, len);
 	case INODE_FREEZES:
-		if (strcmp(text, FREEZE_ALL) == 0)
+		if (freeze_key_parse(text, &(struct freeze_key){0}) == OK)
 			return OK;
 		err = name_read(text, len, spec);
 		break;
@@ -63,7 +63,7 @@ bool name_exists(const struct daemon *daemon, uint64_t dir, const char *name)
 	if (dir == INODE_JOBS)
 		return job_exists(daemon, name);
 	if (dir == INODE_FREEZES)
-		return freeze_find(daemon->host.engine, name) != NULL;
+		return freeze_named(daemon->host.engine, name) != NULL;
 	if (dir == INODE_LEASES)
 		return lease_parse(name, strlen(name), &spec) == OK &&
 			(spec.timeout_ms > 0 || engine_lease(daemon->host.engine, spec.names) != 0);

@@ -71,6 +71,8 @@ static const struct form {
 	{EVENT_LEASE_TAKE, WHO | SPEC | TERMS | TAKE | RETRY, 4},
 	{EVENT_FORGET, WHO | NAME, 5},
 	{EVENT_CHANGE, WHO | CHANGE | EDIT, 5},
+	{EVENT_FREEZE, WHO | NAME | TTL, 5},
+	{EVENT_REASON, CLAIM | NAME, 5},
 };
 
 #define FORMS (sizeof(forms) / sizeof(forms[0]))
@@ -79,6 +81,14 @@ static bool has_range(const struct event *event)
 {
 	return (event->kind == EVENT_ACQUIRE || event->kind == EVENT_UNLOCK) &&
 		(event->locker.start || event->locker.tail);
+}
+
+/* Rule "labels". */
+static bool is_new_freeze(const char *name)
+{
+	struct freeze_key key;
+
+	return freeze_key_parse(name, &key) == OK && !freeze_key_is_plain(&key);
 }
 
 uint32_t event_rules(const struct event *event)
@@ -94,6 +104,8 @@ uint32_t event_rules(const struct event *event)
 	case EVENT_LEASE_TAKE: return lease_is_plain(event->spec) ? 1 : 2;
 	case EVENT_COOLDOWN_BREAK:
 	case EVENT_IMPORT: return 2;
+	case EVENT_FREEZE: return is_new_freeze(event->name) ? 5 : 1;
+	case EVENT_REASON:
 	case EVENT_FORGET: return 5;
 	case EVENT_CHANGE:
 		return event->change->at.folder == NODE_DECLARED ||
@@ -311,7 +323,8 @@ static bool tail_has(const struct pack *pack, bool set)
 static void tail_pack(struct pack *pack, const struct form *form, const struct rules *rules,
 	struct event *event, struct proposal_room *room)
 {
-	const bool rights = event->who.barred || event->who.group.known;
+	const bool passes = event_is_claim(event) && *room->spec.ignore;
+	const bool rights = event->who.barred || event->who.group.known || passes;
 
 	if ((form->parts & OUTCOME) && rules->job_outcomes && tail_has(pack, event->outcome))
 		PACK_UP_TO(pack, event->outcome, OUTCOME_MAX);
@@ -320,6 +333,8 @@ static void tail_pack(struct pack *pack, const struct form *form, const struct r
 	if ((event_is_claim(event) || (form->parts & NAME)) && rules->declarations &&
 		tail_has(pack, rights))
 		rights_pack(pack, &event->who);
+	if (event_is_claim(event) && rules->labels && tail_has(pack, passes))
+		pack_string(pack, room->spec.ignore, sizeof(room->spec.ignore));
 	if ((form->parts & SETTINGS) && rules->jobs && tail_has(pack, true))
 		limit_pack(pack, &room->settings.limits, LIMIT_JOBS);
 }
@@ -385,7 +400,8 @@ static bool event_ok(const struct event *event)
 	case EVENT_ACQUIRE:
 		if (hold_is_on_file(event->hold))
 			return event->locker.file && spec->slots == 1 && path_ok(spec->names) &&
-				!spec->every_ms && !spec->latest && !spec->overdue_ms;
+				!spec->every_ms && !spec->latest && !spec->overdue_ms &&
+				!*spec->ignore;
 		return event->hold == HOLD_OPEN && !event->locker.file && spec->slots > 0 &&
 			names_ok(spec->names);
 	case EVENT_LEASE_TAKE:
@@ -394,10 +410,10 @@ static bool event_ok(const struct event *event)
 	case EVENT_LEASE_RENEW:
 	case EVENT_LEASE_REMOVE: return names_ok(spec->names);
 	case EVENT_FORGET: return name_ok(event->name);
+	case EVENT_REASON: return *event->why;
 	case EVENT_FREEZE:
 		return event->ttl_ms != TIME_NONE &&
-			(strcmp(event->name, FREEZE_ALL) == 0 || name_ok(event->name) ||
-				path_ok(event->name));
+			freeze_key_parse(event->name, &(struct freeze_key){0}) == OK;
 	default: return true;
 	}
 }

@@ -10,7 +10,8 @@
 		   .job_outcomes = true
 #define VERSION_4 VERSION_3
 #define VERSION_5                                                                                  \
-	VERSION_4, .unmeasured = true, .joint_stops = true, .jobs = true, .declarations = true
+	VERSION_4, .unmeasured = true, .joint_stops = true, .jobs = true, .declarations = true,    \
+		   .labels = true
 
 static const struct rules rows[RULES + 1] = {
 	[1] = {0},         /* 0.1.0 */

@@ -36,6 +36,7 @@ struct rules {
 	bool joint_stops;  /* a restore ends the waits of all hosts in one step */
 	bool jobs;         /* the engine remembers jobs, and has max_jobs */
 	bool declarations; /* there is declared/, and a request says what its host knows of rights */
+	bool labels; /* a freeze may have a label or a prefix, a claim a pass, and a hold a reason */
 };
 
 /* Returns the row of a version. A version that this host does not know gets the newest row. */

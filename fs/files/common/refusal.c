@@ -104,6 +104,14 @@ static void user_note(const struct engine *engine, struct refusal *refusal, cons
 		obstacle_user(engine, names, found);
 }
 
+/* A request that was refused as frozen may have lacked the right to its `ignore`. */
+static bool freeze_note(const struct engine *engine, struct refusal *refusal, const char *names,
+	const struct spec *spec)
+{
+	return obstacle_freeze(engine, names, spec->ignore, &refusal->obstacle) ||
+		(refusal->error == EBUSY && obstacle_freeze(engine, names, "", &refusal->obstacle));
+}
+
 static void old_host_note(const struct host *host, struct refusal *refusal)
 {
 	const char *name = host->backend->oldest_host ? host->backend->oldest_host(host) : "";
@@ -154,7 +162,7 @@ static void obstacle_note(const struct daemon *daemon, fuse_req_t req, struct re
 	case EBUSY:
 	case EAGAIN:
 	case ETIMEDOUT:
-		if (refusal->deed != DEED_REMOVE && obstacle_freeze(engine, names, found))
+		if (refusal->deed != DEED_REMOVE && freeze_note(engine, refusal, names, &spec))
 			break;
 		/* fall through */
 	case EEXIST:

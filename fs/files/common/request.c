@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "core/rules/reason.h"
 #include "daemon.h"
 #include "errors.h"
 #include "fs/carry/promise.h"
@@ -299,4 +300,15 @@ void request_command(
 	event->request = &command->request;
 	host_step(&daemon->host, event);
 	process_put(process);
+}
+
+void request_reason(struct daemon *daemon, fuse_req_t req, uint64_t id, const struct asked *asked)
+{
+	char reason[DETAIL_MAX + 1];
+
+	if (reason_parse(asked->said, asked->size, reason) != OK)
+		refuse(req, EINVAL, asked);
+	else
+		request_command(daemon, req,
+			&(struct event){.kind = EVENT_REASON, .id = id, .why = reason}, asked);
 }

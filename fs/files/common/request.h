@@ -77,4 +77,7 @@ struct asked;
 void request_command(
 	struct daemon *daemon, fuse_req_t req, struct event *event, const struct asked *asked);
 
+/* Handles `reason TEXT`, which was written to the hold or lease with the claim `id`. A refusal ends neither. */
+void request_reason(struct daemon *daemon, fuse_req_t req, uint64_t id, const struct asked *asked);
+
 #endif

@@ -4,6 +4,9 @@
 #include <stdlib.h>
 
 #include "fs/files/common/handle.h"
+#include <string.h>
+
+#include "core/state/freeze.h"
 #include "fs/files/common/request.h"
 
 /* It takes system calls to read the groups, so this is done only where the mode makes them matter. */
@@ -32,9 +35,33 @@ void rights_note(const struct daemon *daemon, fuse_req_t req, const char *names,
 struct group_note rights_to_freeze(const struct daemon *daemon, fuse_req_t req, const char *name)
 {
 	struct declaration found;
+	struct freeze_key key;
 
-	return declaration_of(daemon->host.engine, name, &found) ? group_look_up(req, &found)
-								 : (struct group_note){0};
+	if (freeze_key_parse(name, &key) != OK ||
+		!declaration_of(daemon->host.engine, key.name, &found))
+		return (struct group_note){0};
+	return group_look_up(req, &found);
+}
+
+/* A pass has room for one group. It takes the first that the caller is in: that of a freeze with its label, or of a name. */
+void rights_ask(
+	const struct daemon *daemon, fuse_req_t req, const struct spec *spec, struct actor *who)
+{
+	const char *names = spec->names;
+	char name[NAME_MAX_LEN + 1];
+
+	rights_note(daemon, req, names, who);
+	if (who->barred || !*spec->ignore)
+		return;
+	who->privileged = request_privileged(daemon, req);
+	who->group = (struct group_note){0};
+	while (!who->group.member && names_next(&names, name))
+		for (const struct freeze *each = NULL; !who->group.member &&
+			(each = freeze_next(daemon->host.engine, name, each));)
+			if (strcmp(each->key.label, spec->ignore) == 0)
+				who->group = rights_to_freeze(daemon, req, each->key.name);
+	for (names = spec->names; !who->group.member && names_next(&names, name);)
+		who->group = rights_to_freeze(daemon, req, name);
 }
 
 bool rights_matter(const struct daemon *daemon)

@@ -9,7 +9,11 @@
 /* Fills in what the engine needs to refuse a stranger's request for these names. */
 void rights_note(const struct daemon *daemon, fuse_req_t req, const char *names, struct actor *who);
 
-/* Returns actor::group for a freeze of this name, or for its end. */
+/* Does the same for a spec, and adds the rights that its `ignore` needs. */
+void rights_ask(
+	const struct daemon *daemon, fuse_req_t req, const struct spec *spec, struct actor *who);
+
+/* Returns actor::group for the freeze with this key. */
 struct group_note rights_to_freeze(const struct daemon *daemon, fuse_req_t req, const char *name);
 
 /* Checks the right once more before a grant is answered, since the declarations may have changed, or this host may have been

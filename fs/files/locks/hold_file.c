@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "core/base/duration.h"
+#include "core/rules/reason.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/lost/lost_hold.h"
 #include "fs/system/process.h"
@@ -360,8 +361,9 @@ static void hold_write(
 		.said = data,
 		.size = size};
 	const uint32_t outcome = outcome_parse(data, size);
+	const bool reason = reason_is_meant(data, size);
 
-	if (outcome == OUTCOME_NONE && !renew_parse(data, size, &event.ttl_ms)) {
+	if (outcome == OUTCOME_NONE && !reason && !renew_parse(data, size, &event.ttl_ms)) {
 		refuse(req, EINVAL, &asked);
 		return;
 	}
@@ -369,6 +371,8 @@ static void hold_write(
 	handle->file->expected = 0; /* what is read next is a fresh line */
 	if (outcome != OUTCOME_NONE)
 		outcome_keep(daemon, hold, req, outcome, &asked);
+	else if (reason)
+		request_reason(daemon, req, hold->id, &asked);
 	else
 		request_command(daemon, req, &event, &asked);
 }

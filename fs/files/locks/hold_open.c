@@ -86,7 +86,7 @@ static void hold_ask(struct daemon *daemon, struct request *request, const struc
 		hold->process = process;
 	if (spec->owner[0])
 		event.who.owner = spec->owner;
-	rights_note(daemon, request->req, spec->names, &event.who);
+	rights_ask(daemon, request->req, spec, &event.who);
 	if (spec->bind == BIND_PID && !hold_bind(daemon, hold)) {
 		hold_refuse(daemon, hold, hold_take(hold), hold->process ? ENOLCK : EINVAL);
 		return;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "core/base/duration.h"
+#include "core/rules/reason.h"
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
@@ -147,10 +148,9 @@ static enum err ttl_parse(const char *data, size_t size, uint64_t *ttl_ms)
 	return OK;
 }
 
-static void lease_write(
-	struct daemon *daemon, struct handle *handle, fuse_req_t req, const char *data, size_t size)
+static void ttl_write(struct daemon *daemon, struct lease_file *file, fuse_req_t req,
+	const char *data, size_t size)
 {
-	struct lease_file *file = container_of(handle, struct lease_file, handle);
 	struct event event = {.kind = EVENT_RENEW, .id = file->id};
 	struct lease_write *write = calloc(1, sizeof(*write));
 	enum err err = ttl_parse(data, size, &event.ttl_ms);
@@ -175,6 +175,22 @@ static void lease_write(
 	}
 	event.request = &write->request;
 	host_step(&daemon->host, &event);
+}
+
+static void lease_write(
+	struct daemon *daemon, struct handle *handle, fuse_req_t req, const char *data, size_t size)
+{
+	struct lease_file *file = container_of(handle, struct lease_file, handle);
+	const struct asked asked = {.deed = DEED_WRITE,
+		.dir = INODE_LEASES,
+		.name = file->text,
+		.said = data,
+		.size = size};
+
+	if (reason_is_meant(data, size))
+		request_reason(daemon, req, file->id, &asked);
+	else
+		ttl_write(daemon, file, req, data, size);
 }
 
 static void lease_release(struct daemon *daemon, struct handle *handle)

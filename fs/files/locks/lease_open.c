@@ -86,7 +86,7 @@ static void lease_send(struct daemon *daemon, struct request *request, const str
 	if (file->taking) {
 		event.hold = HOLD_LEASE;
 		event.id = file->id;
-		rights_note(daemon, request->req, spec->names, &event.who);
+		rights_ask(daemon, request->req, spec, &event.who);
 		file->reenters = spec->reenter &&
 			engine_own_lease(
 				daemon->host.engine, spec->names, event.who.uid, event.who.owner);

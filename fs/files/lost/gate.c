@@ -60,7 +60,8 @@ static bool needs_no_grant(const struct daemon *daemon, const struct entrant *en
 	const uint32_t uid = uid_of(entrant);
 	struct obstacle freeze;
 
-	return (!spec->frozen_wait && obstacle_freeze(engine, spec->names, &freeze)) ||
+	return (!spec->frozen_wait &&
+		       obstacle_freeze(engine, spec->names, spec->ignore, &freeze)) ||
 		(spec->reenter &&
 			engine_own_lease(engine, spec->names, uid,
 				spec->owner[0] ? spec->owner : user_name(uid)));

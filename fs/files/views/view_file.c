@@ -49,13 +49,16 @@ struct view daemon_view(const struct daemon *daemon)
 static void state_render(const struct daemon *daemon, const struct view *view, struct text *text)
 {
 	if (host_standing(&daemon->host).loading) {
-		text_put(text, ",\"locks\":null,\"freezes\":null,\"totals\":null");
+		text_put(text,
+			",\"locks\":null,\"freezes\":null,\"all_freezes\":null,\"totals\":null");
 		return;
 	}
 	text_put(text, ",\"locks\":[");
 	view_locks(view, text);
 	text_put(text, "],\"freezes\":[");
-	view_freezes(view, text);
+	view_freezes(view, false, text);
+	text_put(text, "],\"all_freezes\":[");
+	view_freezes(view, true, text);
 	text_put(text, "],\"totals\":");
 	view_totals(view, text);
 }

@@ -7,6 +7,7 @@
 
 #include "core/base/explain.h"
 #include "core/rules/freeze.h"
+#include "core/rules/reason.h"
 #include "core/base/path.h"
 #include "fs/carry/inode.h"
 #include "fs/engine/backend.h"
@@ -16,6 +17,16 @@
 #include "why_plain.h"
 
 #define FRESH_MS 10000 /* an older refusal is shown with its age */
+
+/* " (the migration)"; nothing without a reason. */
+static void given_write(const char *reason, struct text *text)
+{
+	if (!*reason)
+		return;
+	text_put(text, " (");
+	text_plain(text, reason, strlen(reason));
+	text_put(text, ")");
+}
 
 /* "db is held by ada (pid 4123)"; nothing if nobody was in the way. Returns whether somebody was. */
 static bool user_write(const struct obstacle *found, struct text *text)
@@ -29,6 +40,7 @@ static bool user_write(const struct obstacle *found, struct text *text)
 		text_put(text, " (a lease)");
 	else if (found->pid > 0)
 		text_printf(text, " (pid %d)", found->pid);
+	given_write(found->reason, text);
 	if (found->slots)
 		text_printf(text, ", and has %u of %u slots free", found->free, found->slots);
 	return true;
@@ -71,11 +83,9 @@ static bool freeze_write(const struct obstacle *found, struct text *text)
 	else
 		text_plain(text, found->name, strlen(found->name));
 	text_printf(text, " is frozen by %s", found->owner);
-	if (found->reason[0]) {
-		text_put(text, " (");
-		text_plain(text, found->reason, strlen(found->reason));
-		text_put(text, ")");
-	}
+	if (found->label[0])
+		text_printf(text, " under the label %s", found->label);
+	given_write(found->reason, text);
 	text_put(text, " until ");
 	time_write(found->until_wall_ms, text);
 	return true;
@@ -91,6 +101,11 @@ static void duration_write(uint64_t ms, struct text *text)
 		text_printf(text, "%llu min", (unsigned long long)ms / 60000);
 }
 
+static bool is_reason(const struct refusal *refusal)
+{
+	return refusal->deed == DEED_WRITE && reason_is_meant(refusal->said, strlen(refusal->said));
+}
+
 /* A written text that is no command of this file. */
 static void write_explain(const struct refusal *refusal, struct text *text)
 {
@@ -100,6 +115,8 @@ static void write_explain(const struct refusal *refusal, struct text *text)
 	if (refusal->dir == INODE_LOCKS &&
 		(strstr(refusal->said, "exit") || strstr(refusal->said, "signal")))
 		text_put(text, "exit and a number from 0 to 255, or signal and one from 1 to 64");
+	else if (refusal->dir != INODE_FREEZES && is_reason(refusal))
+		text_printf(text, "reason, a blank, and up to %d bytes", DETAIL_MAX);
 	else if (refusal->dir == INODE_LOCKS)
 		text_put(text, "renew, or renew and a time, as in renew 10m");
 	else if (refusal->dir == INODE_ROOT)
@@ -122,6 +139,8 @@ static void invalid_write(const struct refusal *refusal, struct text *text)
 			SPEC_MAX);
 	else if (!named && path_unescape(refusal->name, refusal->name_len, name) == OK)
 		text_put(text, "this is the name of a file; lock the file itself, with flock(1)");
+	else if (refusal->dir == INODE_FREEZES && freeze_key_explain(refusal->name, text))
+		return;
 	else if (named && name_explain(refusal->name, refusal->name_len, text))
 		return;
 	else if (!named &&
@@ -181,6 +200,10 @@ static void range_write(const struct range *range, struct text *text)
 /* EAGAIN, EEXIST and ETIMEDOUT: it was held, or somebody came first. */
 static void held_write(const struct refusal *refusal, struct text *text)
 {
+	if (is_reason(refusal)) {
+		text_put(text, "the hold has a reason already, and keeps it");
+		return;
+	}
 	if (refusal->error == ETIMEDOUT) {
 		text_put(text, "waited ");
 		duration_write(refusal->waited_ms, text);
@@ -261,6 +284,11 @@ static void permission_write(const struct refusal *refusal, struct text *text)
 		text_put(text,
 			"a declared watch cannot be forgotten, nor another user's job; see "
 			"declared/");
+	else if (refusal->dir == INODE_FREEZES && refusal->obstacle.kind != OBSTACLE_DECLARED &&
+		!name_is_path(refusal->name) && strpbrk(refusal->name, "*="))
+		text_put(text,
+			"a holder may add a label to its name; other users' labels and a prefix "
+			"are for the mount's owner and admins");
 	else if (refusal->obstacle.kind == OBSTACLE_DECLARED)
 		text_printf(text,
 			"%s is declared, so only its owner and admins may change any freeze, and "

@@ -1,0 +1,56 @@
+/* See reason.h. */
+#include "reason.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/duration.h"
+#include "core/state/state.h"
+
+#define WORD "reason"
+
+bool reason_is_meant(const char *text, size_t len)
+{
+	return blanks_trim(&text, len) >= strlen(WORD) && memcmp(text, WORD, strlen(WORD)) == 0;
+}
+
+int reason_parse(const char *text, size_t len, char reason[DETAIL_MAX + 1])
+{
+	const size_t whole = blanks_trim(&text, len);
+	const char *rest = text + strlen(WORD);
+
+	len = blanks_trim(&rest, whole - strlen(WORD));
+	if (len == 0 || len > DETAIL_MAX || rest == text + strlen(WORD) || memchr(rest, '\0', len))
+		return ERR_INVALID;
+	*(char *)mempcpy(reason, rest, len) = '\0';
+	return OK;
+}
+
+bool reason_set(struct engine *engine, struct claim *claim, const char *reason)
+{
+	char *copy = *reason ? engine_alloc(engine, strlen(reason) + 1) : NULL;
+
+	if (*reason && !copy)
+		return false;
+	free(claim->reason);
+	claim->reason = copy ? strcpy(copy, reason) : NULL;
+	return true;
+}
+
+void reason_give(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	struct claim *claim = claim_find(engine, event->id);
+
+	if (!claim || claim->state != CLAIM_HELD) {
+		effects_answer(fx, event->request, event->id, ERR_LOST);
+	} else if (claim->reason) {
+		effects_answer(fx, event->request, event->id,
+			strcmp(claim->reason, event->why) == 0 ? OK : ERR_EXISTS);
+	} else if (event->unlogged || !reason_set(engine, claim, event->why)) {
+		effects_answer(
+			fx, event->request, event->id, event->unlogged ? ERR_LOG : ERR_NO_MEMORY);
+	} else {
+		strcpy(claim_record(claim, fx, RECORD_REASON, &engine->now)->detail, event->why);
+		effects_answer_logged(fx, event->request, event->id, OK);
+	}
+}
