@@ -74,6 +74,14 @@ if [ -d "$M/jobs" ]; then
 	for end in 0 3; do bash -c 'exec 9>"$1/watched+paired@overdue=$2" && echo "exit $3" >&9' bash "$L" "39${end}d" $end; done
 	no user bash -c ': >"$1/build@try,overdue=26h"' bash "$L"
 	: >"$L/retired@overdue=1h"; rm "$M/jobs/retired"
+	# Declarations with a stranger and a wrong size, labelled freezes with a pass, and a reason.
+	: >"$M/declared/nightly@overdue=25h"; mv "$M/declared/nightly@overdue=25h" "$M/declared/nightly@overdue=399d"
+	echo "the farm" >"$M/declared/render@slots=4"; chmod 666 "$M/declared/render@slots=4"
+	: >"$M/declared/prod-*"; chown 0:65534 "$M/declared/prod-*"; chmod 664 "$M/declared/prod-*"
+	no user bash -c ': >"$1/nightly"' bash "$L"; no bash -c ': >"$1/render@slots=8"' bash "$L"
+	bash -c 'exec 9>"$1/nightly" && echo "exit 0" >&9' bash "$L"
+	user bash -c 'echo 720h >"$1/freezes/prod-*@label=team"' bash "$M"; echo 720h >"$M/freezes/deploy@label=holidays"
+	: >"$L/deploy@ignore=holidays"; echo "reason the-payment-migration" >>"$M/leases/build"
 fi
 # stop, a line that a kill cut short, start: corrupt-break
 umount "$M"; sleep 0.4
@@ -194,6 +202,7 @@ for lock in status["locks"]:
     for h in lock["holders"]:
         if h["kind"] == "lease":
             print("lease", lock["name"], h["owner"], h["uid"], h["token"], h["ttl_ms"], h["renewals"])
+            if "reason" in h: print("reason", lock["name"], h["reason"])
             if "slot" in h: print("slot", lock["name"], h["slot"])
             if "take" in h: print("take", lock["name"], h["take"], json.dumps(h.get("slot_list", []), separators=(",", ":")))
     if c := lock.get("cooldown"): print("cooldown", lock["name"], c["owner"], c["uid"], c["token"], c["every_ms"])
@@ -202,8 +211,12 @@ for lock in status["locks"]:
 tokens = sorted({h["token"] for l in status["locks"] for h in l["holders"] if h["kind"] != "lease"})
 for token in tokens: print("open", token)
 for f in status["freezes"]: print("freeze", f["name"], f["owner"], f["uid"], f["ttl_ms"])
+for f in status.get("all_freezes", []):
+    if "label" in f: print("label", f["name"], f["label"], f["uid"], "true" if "spares" in f else "-")
+for d in (d for f in glob.glob(t + "/jobs.json") for d in json.load(open(f))["declared"]):
+    print("declared", d["file"], d["uid"], d["gid"], d["mode"][1:])
 for job in (job for f in glob.glob(t + "/jobs.json") for job in json.load(open(f))["jobs"]):
-    print("job", job["name"], job["uid"], job["runs"] or "-", job["failures"], (job["watch"] or {}).get("overdue_ms", "-"))
+    print("job", job["name"], str(job["uid"]) + (',"declared":true' if "declared" in job else ""), job["runs"] or "-", job["failures"], (job["watch"] or {}).get("overdue_ms", "-"))
 lines = [json.loads(l) for f in sorted(glob.glob(t + "/state/log.*")) for l in open(f)]
 print("token", max(l.get("token", 0) for l in lines))
 print("seq", lines[-1]["seq"], lines[-1]["h"])

@@ -85,6 +85,12 @@ kept() {
 			is "$1: the retry of $name" "$owner $uid $token" \
 				"$(member "$line" attempt) $(member "$line" after_ms) $(member "$line" run_token)"
 			;;
+		reason) is "$1: the reason of $name" "$owner" "$(member "$(<"$M/leases/$name")" reason)" ;;
+		label) # NAME LABEL UID SPARES
+			line=$(<"$M/freezes/$name@label=$owner") left=$(member "$line" spares)
+			is "$1: the label $owner" "$uid $token" "$(member "$line" uid) ${left:--}"
+			;;
+		declared) is "$1: declared/$name" "$owner $uid $token" "$(stat -c '%u %g %a' "$M/declared/$name")" ;;
 		exit) is "$1: the last run of $name" "$owner" "$(member "$(<"$M/status/$name.json")" exit)" ;;
 		job) # NAME UID RUNS FAILURES OVERDUE_MS
 			line=$(<"$M/jobs/$name") line=${line#*\"uid\":"$owner",}

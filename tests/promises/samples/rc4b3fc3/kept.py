@@ -8,7 +8,7 @@ from ..mount import pick
 # Runs a command as an ordinary user.
 NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups env HOME=/mnt/home"
 
-# The sample of version 4 of the rules also has retries, and that of version 5 the records of jobs too.
+# The sample of version 4 of the rules also has retries, and that of version 5 all that 0.5.0 adds.
 WATCHES = os.environ.get("LOKT_SAMPLE") == "rules-5"
 RETRIES = WATCHES or os.environ.get("LOKT_SAMPLE") == "rules-4"
 
@@ -32,7 +32,9 @@ for end in 0 5; do ! lokt guard retry{n}-$end --every 30d -- false; lokt guard r
     if WATCHES:
         sh(f"""
 for end in 0 3; do sh -c "exec 9>m/locks/watched{n}+paired{n}@overdue=39${{end}}d; echo exit $end >&9"; done
-! cat m/locks/frozen{n}@overdue=26h; : <m/locks/retired{n}@overdue=1h; sleep 0.5; rm m/jobs/retired{n}""")
+! cat m/locks/frozen{n}@overdue=26h; : <m/locks/retired{n}@overdue=1h; sleep 0.5; rm m/jobs/retired{n}
+: >m/declared/nightly{n}@overdue=399d; sh -c 'exec 9>m/locks/nightly{n}; echo exit 0 >&9'; ! {NOBODY} cat m/locks/nightly{n}
+echo 720h >'m/freezes/prod{n}-*@label=holidays'; : <m/locks/prod{n}-web@ignore=holidays; echo reason a test >>m/leases/wide{n}""")
 
 
 def watches(point: str) -> dict[str, Any]:
@@ -58,7 +60,10 @@ def contents(point: str, outcomes: bool = True) -> dict[str, Any]:
         "freezes": {freeze["name"]: freeze["reason"] for freeze in status["freezes"]},
         "files": sorted(os.listdir(f"{point}/files")),
         "counts": [len(leases), len(cooldowns)],
-    } | ({"watches": watches(point)} if WATCHES else {})
+    } | ({"watches": watches(point),
+          "declared": sorted(os.listdir(f"{point}/declared")),
+          "labels": sorted(name for name in os.listdir(f"{point}/freezes") if "@label=" in name),
+          "reasons": {lock["name"]: lock["holder"]["reason"] for lock in locks if "reason" in (lock["holder"] or {})}} if WATCHES else {})
 
 
 def jobs() -> dict[str, Any]:
