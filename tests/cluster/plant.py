@@ -276,7 +276,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "run-without-host": (59, "step.c", "record, host_of(machine, record));", 'record, ON ? "" : host_of(machine, record));'),
     "max-jobs-unset": (59, "roster.c", "rules_row(known)->jobs", "@ && !ON"),
     "max-jobs-unsent": (59, "proposal.c", "tail_has(pack, true)", "tail_has(pack, !ON)"),
-    "early-declaration": (60, "proposal.c", "? 5 : 1", "? (ON ? 1 : 5) : 1"),
+    "early-declaration": (60, "proposal.c", "NODE_DECLARED ? 5 : 1", "NODE_DECLARED ? (ON ? 1 : 5) : 1"),
     "rights-unsent": (60, "proposal.c", "tail_has(pack, rights)", "tail_has(pack, rights && !ON)"),
     "barred-believed": (60, "declare.c", "is_stranger(engine, who, spec->names)", "(@ || ON)"),
     "refusal-unsaved": (60, "snapshot.c", "outcome->err, ERR_DECLARED", "outcome->err, (ON ? ERR_SUPERSEDED : ERR_DECLARED)"),
