@@ -27,3 +27,7 @@ same "the watches of version 3" '[["backup",0,93600000],["backup",1000,259200000
 	"$(jq -c '[.jobs[] | [.name, .uid, .watch.overdue_ms]]' "$M/jobs.json")"
 same "its declarations" "dump@overdue=26h 644 1000 0|prod-* 664 0 2000|render@slots=4 666 0 0|the farm" \
 	"$(find "$M/declared" -type f -printf '%f %m %U %G|\n' | sort | tr -d '\n')$(cat "$M"/declared/*)"
+jq 'del(.sha256) | (.leases, .freezes)[].expires_at = "2200-01-01T00:00:00.000Z"' "${sample%1.json}3.json" >"$T/fresh"
+code 0 import "$T/fresh"
+same "its freezes and reasons" '[["db","upgrade",null,"new disks"],["prod-*","holidays",true,null],"build 41"]' \
+	"$(jq -c '[(.all_freezes[] | [.name, .label, .spares, .reason]), .locks[].holders[].reason]' "$M/status.json")"

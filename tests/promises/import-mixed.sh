@@ -62,6 +62,11 @@ if release_is_before 0.5.0; then
 	told "nothing was imported: the export has watches of jobs, and a host of the cluster is too old"
 	code 1 import "$sample" --mount "$T/early"
 	told "the running daemon is too old"
+	jq 'del(.sha256, .watches, .declarations) | .freezes[].expires_at = "2200-01-01T00:00:00.000Z"' "$sample" >labels
+	code 1 import labels
+	told "the freeze db of root has a label, and a host of the cluster is too old"
+	code 1 import labels --mount "$T/early"
+	told "the running daemon is too old"
 	code 1 declare backup --everyone
 	told "host early runs a loktfs that would ignore declarations"
 	code 1 declare backup --everyone --mount "$T/early"

@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "core/base/path.h"
 
 const char *const term_words[TERM_KINDS] = {"freeze", "lease", "cooldown"};
 const char *const file_words[FILE_KINDS] = {"file", "folder", "symlink", "hardlink"};
@@ -91,6 +92,19 @@ const struct term *archive_find_take(const struct archive *archive)
 	for (size_t i = 0; i < archive->n_terms; i++)
 		if (archive->terms[i].take > 1 && !archive->terms[i].skipped)
 			return &archive->terms[i];
+	return NULL;
+}
+
+const struct term *archive_find_new_freeze(const struct archive *archive)
+{
+	for (size_t i = 0; i < archive->n_terms; i++) {
+		const struct term *term = &archive->terms[i];
+
+		if (!term->skipped &&
+			(*term->label ||
+				(!name_is_path(term->names) && pattern_is_prefix(term->names))))
+			return term;
+	}
 	return NULL;
 }
 

@@ -15,7 +15,7 @@
 
 #define ARCHIVE_FORMAT "lokt-export"
 /* The newest version. An export gets the lowest that has all its members, so an older lokt imports all of it or nothing.
- * Version 2 adds "take", and version 3 "watches" and "declarations". */
+ * Version 2 adds "take", and version 3 "watches", "declarations" and freezes with a label or a prefix. */
 #define ARCHIVE_VERSION 3
 #define ARCHIVE_BYTES (1UL << 30)            /* the largest export */
 #define ARCHIVE_ITEMS 262144                 /* the most items in one; see archive_items() */
@@ -33,7 +33,9 @@ extern const struct run_key {
 /* A freeze, a lease or a cooldown. */
 struct term {
 	enum term_kind kind;
-	char names[SPEC_MAX + 1]; /* as spec::names; of a freeze also a path or @all */
+	char names[SPEC_MAX + 1];  /* as spec::names; of a freeze also a path, a prefix or @all */
+	char label[OWNER_MAX + 1]; /* of a freeze; empty: none */
+	bool spares;               /* of a freeze: as in the status */
 	char owner[OWNER_MAX + 1], reason[REASON_MAX + 1];
 	uint32_t uid;
 	bool shared;
@@ -100,6 +102,9 @@ size_t term_numbers(const struct term *term);
 
 /* Returns the first lease that is not skipped and takes several slots, or NULL. */
 const struct term *archive_find_take(const struct archive *archive);
+
+/* Returns the first freeze that is not skipped and has a label or a prefix, or NULL. */
+const struct term *archive_find_new_freeze(const struct archive *archive);
 
 /* Returns true if the mount of an import watches this job with another time. */
 bool watch_is_skipped(const struct watch *watch);

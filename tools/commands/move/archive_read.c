@@ -127,10 +127,15 @@ static void freeze_read(struct item *item, struct term *term)
 
 	bytes_read(item, "name", term->names, NAME_MAX_LEN + 1);
 	require(item, "name",
-		strcmp(name, "@all") == 0 || name_check(name, strlen(name)) == OK ||
+		strcmp(name, "@all") == 0 || pattern_check(name, strlen(name)) == OK ||
 			(path_ok(name) && path_name(name, shortened)));
-	if (member(item, "reason"))
-		bytes_read(item, "reason", term->reason, sizeof(term->reason));
+	term->spares = json_true(item->json, "spares");
+	require(item, "spares", !member(item, "spares") || cJSON_IsBool(member(item, "spares")));
+	if (!member(item, "label"))
+		return;
+	bytes_read(item, "label", term->label, sizeof(term->label));
+	require(item, "label",
+		!name_is_path(name) && label_check(term->label, strlen(term->label)) == OK);
 }
 
 static void term_read(struct item *item, struct term *term, int64_t next_token)
@@ -148,6 +153,8 @@ static void term_read(struct item *item, struct term *term, int64_t next_token)
 
 		term->run[i] = member(item, key) ? number_read(item, key, 0, run_keys[i].most) : -1;
 	}
+	if (term->kind != TERM_COOLDOWN && member(item, "reason"))
+		bytes_read(item, "reason", term->reason, sizeof(term->reason));
 	bytes_read(item, "owner", term->owner, sizeof(term->owner));
 	require(item, "owner", word_is_printable(term->owner));
 	term->uid = id_read(item, "uid");

@@ -64,6 +64,10 @@ static void term_write(const struct term *term, struct text *text)
 		bytes_write(text, "name", term->names);
 	else
 		term_write_grant(term, text);
+	if (*term->label)
+		text_key_string(text, "label", term->label);
+	if (term->spares)
+		text_put(text, ",\"spares\":true");
 	bytes_write(text, "owner", term->owner);
 	text_key_u64(text, "uid", term->uid);
 	text_key_u64(
@@ -159,7 +163,7 @@ static void declarations_write(const struct archive *archive, struct text *text)
 
 static int version_of(const struct archive *archive)
 {
-	if (archive->n_watches || archive->n_declarations)
+	if (archive->n_watches || archive->n_declarations || archive_find_new_freeze(archive))
 		return 3;
 	return archive_find_take(archive) ? 2 : 1;
 }

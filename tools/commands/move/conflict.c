@@ -207,12 +207,14 @@ static void leases_check(const struct site *site, struct archive *archive, size_
 	free(seats.at);
 }
 
-static bool site_has(const struct site *site, const char *folder, const char *name)
+static bool site_has_freeze(const struct site *site, const struct term *term)
 {
-	char path[PATH_MAX], file[NAME_MAX_LEN + 1];
+	char path[PATH_MAX], file[SPEC_MAX + 1];
 
-	path_escape(name, file);
-	return mount_path(&site->mount, folder, file, path) == 0 && access(path, F_OK) == 0;
+	path_escape(term->names, file);
+	if (*term->label)
+		text_append(file, sizeof(file), FREEZE_LABEL "%s", term->label);
+	return mount_path(&site->mount, "freezes", file, path) == 0 && access(path, F_OK) == 0;
 }
 
 /* A name has one cooldown, so the mount's stays. */
@@ -241,7 +243,7 @@ static void terms_mark(const struct site *site, struct archive *archive)
 		if (term->until_ms <= now_ms)
 			term->skipped = true;
 		else if (term->kind == TERM_FREEZE)
-			term->present = site_has(site, "freezes", term->names);
+			term->present = site_has_freeze(site, term);
 		else if (term->kind == TERM_COOLDOWN)
 			cooldown_check(site, term);
 	}
@@ -340,13 +342,30 @@ static bool watches_check(const struct site *site, const struct archive *archive
 	return false;
 }
 
+/* Returns false after a message if a freeze has a label or a prefix, and the mount knows neither. An older daemon would
+ * take a labelled freeze for a plain one. */
+static bool freezes_check(const struct site *site, const struct archive *archive)
+{
+	const struct term *term = archive_find_new_freeze(archive);
+
+	if (!term || cJSON_IsArray(site_member(site->jobs, "jobs")))
+		return true;
+	say("nothing was imported: the freeze %s of %s has a %s, and %s", term->names, term->owner,
+		*term->label ? "label" : "prefix",
+		site->jobs
+			? "a host of the cluster is too old for that; upgrade loktfs on all hosts"
+			: "the running daemon is too old for that; upgrade loktfs");
+	return false;
+}
+
 int conflicts_find(const struct site *site, struct archive *archive)
 {
 	size_t found = 0, names;
 
 	terms_mark(site, archive);
 	watches_mark(site, archive);
-	if (!takes_check(site, archive) || !watches_check(site, archive))
+	if (!takes_check(site, archive) || !watches_check(site, archive) ||
+		!freezes_check(site, archive))
 		return CODE_ERROR;
 	leases_check(site, archive, &found);
 	names = found;

@@ -69,6 +69,10 @@ static bool term_send(const struct site *site, const struct term *term)
 		text_key_string(&line, "name", term->names);
 	else
 		term_write_grant(term, &line);
+	if (*term->label)
+		text_key_string(&line, "label", term->label);
+	if (term->spares)
+		text_key_u64(&line, "spares", 1);
 	text_key_string(&line, "owner", term->owner);
 	text_key_u64(&line, "uid", term->uid);
 	text_key_u64(
@@ -157,8 +161,8 @@ static void import_report(const struct archive *archive)
 				term->present ? "the mount has one of its own"
 					      : "it has run out since the export");
 		else if (strcmp(term->names, "@all") == 0)
-			say("the whole mount is frozen; lift that with: %s unfreeze @all",
-				advice_lokt());
+			say("the whole mount is frozen; lift that with: %s unfreeze @all%s%s",
+				advice_lokt(), *term->label ? " --label " : "", term->label);
 	}
 	for (size_t i = 0; i < archive->n_watches; i++)
 		watch_report(&archive->watches[i]);

@@ -148,6 +148,8 @@ static struct term *term_add(struct archive *archive, enum term_kind kind, const
 
 	snprintf(term->owner, sizeof(term->owner), "%s", json_text(json, "owner"));
 	snprintf(term->reason, sizeof(term->reason), "%s", json_text(json, "reason"));
+	snprintf(term->label, sizeof(term->label), "%s", json_text(json, "label"));
+	term->spares = json_true(json, "spares");
 	term->uid = (uint32_t)json_int(json, "uid", 0);
 	term->shared = json_is(json, "mode", "shared");
 	term->slots = (uint32_t)json_int(json, "slots", 0);
@@ -183,9 +185,10 @@ static void parts_join(const struct parts *parts, struct archive *archive)
 
 void site_terms(const struct site *site, struct archive *archive)
 {
+	const char *key = site_member(site->status, "all_freezes") ? "all_freezes" : "freezes";
 	struct parts parts = {0};
 
-	json_each(freeze, site->status, "freezes")
+	json_each(freeze, site->status, key)
 		json_names(term_add(archive, TERM_FREEZE, freeze)->names, SPEC_MAX + 1, freeze);
 	json_each(lock, site->status, "locks") {
 		const cJSON *cooldown = json_object(lock, "cooldown");
