@@ -15,7 +15,7 @@ lokt_sources = files(
   'client/target.c', 'client/timed_call.c',
   'commands/acquire.c', 'commands/audit.c', 'commands/exists.c', 'commands/freeze.c',
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',
-  'commands/overdue.c', 'commands/private.c', 'commands/requeue.c', 'commands/since.c',
+  'commands/overdue.c', 'commands/private.c', 'commands/reason.c', 'commands/requeue.c', 'commands/since.c',
   'commands/status.c', 'commands/status_table.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',
   'commands/declare/declare.c', 'commands/declare/file.c', 'commands/declare/list.c', 'commands/declare/losers.c',
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',

@@ -1,15 +1,17 @@
 #!/usr/bin/env bash
-# A daemon or a host of a release keeps no jobs. So --overdue-after only warns, and lokt jobs --trouble gives no verdict.
+# A daemon or a host of a release keeps no jobs. So --overdue-after and --reason only warn, and lokt jobs --trouble gives no verdict.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 
 # without_jobs REASON: on $M.
 without_jobs() {
-	code 7 guard backup -q --overdue-after 1h -- sh -c 'exit 7'
+	code 7 guard backup -q --overdue-after 1h --reason nightly -- sh -c 'exit 7'
 	told "backup: --overdue-after has no effect: $1"
-	code 0 lock backup 1h --overdue-after 1h
-	told "has no effect: $1"
+	told "backup: --reason has no effect: $1"
+	code 0 lock backup 1h --overdue-after 1h --reason nightly
+	told "--overdue-after has no effect: $1"
+	told "--reason has no effect: $1"
 	code 2 guard backup -n --overdue-after 1h -- true
 	code 0 unlock backup
 	code 3 jobs --trouble

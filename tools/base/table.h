@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define TABLE_COLUMNS 12
+#define TABLE_COLUMNS 13
 
 /* Styles of cells. */
 #define BOLD "1"

@@ -130,6 +130,14 @@ int hold_renew(struct hold *hold)
 	return err;
 }
 
+int hold_give_reason(const struct hold *hold, const char *reason)
+{
+	char text[RENEWAL_SIZE] = "";
+
+	snprintf(text, sizeof(text), "reason %s", reason);
+	return command_send(hold->fd, text);
+}
+
 int hold_report(const struct hold *hold, uint32_t outcome)
 {
 	char text[RENEWAL_SIZE] = "";

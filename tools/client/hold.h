@@ -36,6 +36,9 @@ int hold_take_idle(struct hold *hold, const struct mount *mount, const char *spe
 /* Writes `renew`. Returns 0, ESTALE if the hold is lost, or another errno: not known. */
 int hold_renew(struct hold *hold);
 
+/* Says why the lock is held. Returns 0 or an errno: EEXIST if the hold has another reason, EOPNOTSUPP if a host is too old. */
+int hold_give_reason(const struct hold *hold, const char *reason);
+
 /* Reports how the job has ended, as in core/base/outcome.h. The mount logs that at the release. Returns 0 or an errno: EINVAL
  * if the daemon is too old. */
 int hold_report(const struct hold *hold, uint32_t outcome);

@@ -28,6 +28,7 @@
 #include "client/target.h"
 #include "guard/flags.h"
 #include "overdue.h"
+#include "reason.h"
 #include "requeue.h"
 
 /* A hold that only stands in the queue for a lease: over soon, should this process be stopped. */
@@ -38,6 +39,7 @@ struct wish {
 	struct mount mount;
 	struct request request;
 	char label[LABEL_ROOM];
+	const char *reason; /* or NULL */
 	bool json, quiet;
 	bool descriptor; /* the name may be meant as one, as in `flock -n 9` */
 };
@@ -115,6 +117,7 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 			 "how long it lasts (default: the mount's)"),
 			.least = 1},
 		FLAG_OWNER(&owner),
+		FLAG_REASON(&wish->reason),
 		{FLAG("wait", FLAG_ON, &request->thaw, NULL,
 			"wait for its turn, also while NAME is frozen")},
 		{FLAG("timeout", FLAG_LIMIT, &request->timeout_ms, "DUR", "wait for at most DUR"),
@@ -203,6 +206,23 @@ static int lock_take_old(const struct wish *wish, struct lease *lease, int64_t s
 	}
 }
 
+/* Gives the lease its reason, and updates its line for --json. */
+static void lock_give_reason(const struct wish *wish, struct lease *lease)
+{
+	struct grant grant = {
+		.mount = &wish->mount, .names = wish->request.names, .label = wish->label};
+	uint64_t ttl_ms = 0;
+	struct lease again;
+
+	json_u64(lease->line, "ttl_ms", &ttl_ms);
+	grant.ttl_ms = (int64_t)ttl_ms;
+	if (!reason_attach(&grant, wish->reason) || !wish->json)
+		return;
+	if (lease_open(&again, grant.mount, grant.names, grant.label) == 0 && *again.line)
+		strcpy(lease->line, again.line);
+	lease_close(&again);
+}
+
 /* Prints what was got, as the mount has it. */
 static void lock_report(const struct wish *wish, const struct lease *lease)
 {
@@ -275,6 +295,8 @@ int lock_main(int argc, char **argv)
 	else if (old)
 		return refusal_say_old(&wish.mount, wish.request.names);
 	lease_close(&lease);
+	if (err == 0)
+		lock_give_reason(&wish, &lease);
 	overdue_confirm(&wish.mount, &wish.request, true, err);
 	if (err == EEXIST && !wish.quiet && own_say(&wish))
 		return CODE_HELD;

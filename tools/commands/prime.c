@@ -52,6 +52,8 @@ static const char after[] =
 	"which\n"
 	"  ends by itself when its time passes. Keep that short (10 minutes) and renew it before\n"
 	"  half of it is gone.\n"
+	"- Give each lock a `--reason`: a few words about your task, in place of `my task`.\n"
+	"  Others see it when they are refused. It stays in the log, so leave out secrets.\n"
 	"- Keep each `|| exit`: without it a shell continues after a failure, and works without\n"
 	"  the lock. If you run the commands one by one, check each exit code instead.\n"
 	"- `LOKT_AGENT_ID` is who you are. The first two lines make an id that no other agent has\n"
@@ -71,8 +73,9 @@ static const char after[] =
 	"- \"The mount is read-only here\": your sandbox forbids writes to it. Ask your user to "
 	"make\n"
 	"  the folder in `LOKT_MOUNT` writable in the sandbox's settings.\n"
-	"- Never use `lokt unlock --force`, `lokt unfreeze` or `lokt jobs --forget`, and delete\n"
-	"  nothing under the mount, unless your user tells you to.\n"
+	"- Never use `lokt unlock --force`, `lokt unfreeze`, `--ignore-freeze` or\n"
+	"  `lokt jobs --forget`, and delete nothing under the mount, unless your user tells you "
+	"to.\n"
 	"- `lokt jobs` shows what runs, waits, has failed or is overdue. Leave `--overdue-after`\n"
 	"  to scheduled jobs: it reports trouble once a name is no longer used.\n"
 	"- Two things at once: `lokt guard a+b` or `lokt lock a+b`, never one lock inside "
@@ -115,10 +118,12 @@ static void block_print(const char *root)
 	       "echo \"$LOKT_AGENT_ID\" # your id\n",
 		word);
 	printf("lokt why %s # who has this checkout, or that it is free\n", name);
-	printf("lokt guard %s --ttl 1m --timeout 5m -- ./deploy.sh || exit # one command under the "
+	printf("lokt guard %s --ttl 1m --timeout 5m --reason 'my task' -- ./deploy.sh || exit # "
+	       "one command under the "
 	       "lock\n",
 		name);
-	printf("lokt lock %s --owner \"$LOKT_AGENT_ID\" --ttl 10m --timeout 5m || exit # now it is "
+	printf("lokt lock %s --owner \"$LOKT_AGENT_ID\" --ttl 10m --timeout 5m --reason 'my task' "
+	       "|| exit # now it is "
 	       "yours\n",
 		name);
 	printf("echo 10m >> %s/leases/%s@owner=\"$LOKT_AGENT_ID\" || exit # 10 more minutes\n",

@@ -32,6 +32,7 @@ enum person_column {
 	PERSON_TERMS,
 	PERSON_GRANT,
 	PERSON_COMMAND,
+	PERSON_REASON,
 	PERSON_COLUMNS
 };
 
@@ -42,6 +43,7 @@ static const struct column person_columns[PERSON_COLUMNS] = {
 	[PERSON_TERMS] = {.rank = 3, .spills = true},
 	[PERSON_GRANT] = {.rank = 4, .spills = true},
 	[PERSON_COMMAND] = {.rank = 5, .spills = true},
+	[PERSON_REASON] = {.rank = 6, .spills = true},
 };
 
 /* All that is told of a holder in one cell: how it holds, by which grant, who and where it is. */
@@ -83,6 +85,15 @@ static void cell_command(struct table *table, const cJSON *person)
 	table_cell(table, PERSON_COMMAND, text, NULL);
 }
 
+static void cell_reason(struct table *table, const cJSON *holder)
+{
+	char text[REFUSAL_TEXT] = "";
+
+	holder_reason_append(text, sizeof(text), "", holder);
+	if (*text)
+		table_cell(table, PERSON_REASON, text, NULL);
+}
+
 static void holder_rows(struct table *table, const cJSON *status)
 {
 	char text[64];
@@ -104,6 +115,7 @@ static void holder_rows(struct table *table, const cJSON *status)
 			left < 0 ? DIM : YELLOW);
 		cell_grant(table, PERSON_GRANT, holder);
 		cell_command(table, holder);
+		cell_reason(table, holder);
 	}
 }
 

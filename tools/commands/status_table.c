@@ -29,6 +29,7 @@ enum lock_column {
 	LOCK_SLOT,
 	LOCK_PLACE,
 	LOCK_COMMAND,
+	LOCK_REASON,
 	LOCK_COLUMNS
 };
 
@@ -45,6 +46,7 @@ static const struct column piped_columns[LOCK_COLUMNS] = {
 	[LOCK_THAW] = {.head = "THAWS IN"},
 	[LOCK_SLOT] = {.head = "SLOT", .optional = true},
 	[LOCK_PLACE] = {.head = "RUNS IN", .optional = true},
+	[LOCK_REASON] = {.head = "REASON", .optional = true},
 };
 
 /* LEFT is also the time of a freeze or a cooldown. */
@@ -60,6 +62,7 @@ static const struct column shown_columns[LOCK_COLUMNS] = {
 	[LOCK_SLOT] = {.head = "SLOT", .rank = 8, .optional = true},
 	[LOCK_PLACE] = {.head = "RUNS IN", .rank = 9, .cut = 22, .optional = true},
 	[LOCK_COMMAND] = {.head = "COMMAND", .rank = 5, .cut = 10, .optional = true},
+	[LOCK_REASON] = {.head = "REASON", .rank = 4, .cut = 16, .optional = true},
 };
 
 static bool is_shown(const struct table *table)
@@ -141,6 +144,7 @@ static void holder_cells(struct table *table, const cJSON *holder, const char *n
 	table_number(table, LOCK_WAITING, 0);
 	cell_slot(table, holder, name);
 	table_cell(table, LOCK_PLACE, place_spell(place, holder), NULL);
+	table_cell(table, LOCK_REASON, json_text(holder, "reason"), NULL);
 	if (is_shown(table))
 		table_cell(table, LOCK_COMMAND, job_command(command, holder), NULL);
 }

@@ -84,6 +84,12 @@ void outcome_append(char *out, size_t room, const char *before, const cJSON *ite
 		text_append(out, room, "%sexited with %" PRId64, before, code);
 }
 
+void holder_reason_append(char *out, size_t room, const char *before, const cJSON *holder)
+{
+	if (*json_text(holder, "reason"))
+		text_append(out, room, "%sreason \"%s\"", before, json_text(holder, "reason"));
+}
+
 /* "pid 4123", or what is known in its place. */
 static void process_add(char out[REFUSAL_TEXT], const cJSON *item)
 {
@@ -157,6 +163,7 @@ void holder_spell(char out[REFUSAL_TEXT], const cJSON *holder)
 		duration_spell(left, remaining);
 		text_append(out, REFUSAL_TEXT, ", expires in %s", left);
 	}
+	holder_reason_append(out, REFUSAL_TEXT, ", ", holder);
 	json_names(names, sizeof(names), holder);
 	keeper_spell(keeper, holder);
 	text_append(out, REFUSAL_TEXT, "%s%s%s%s)", *names ? ", as " : "", names,

@@ -48,6 +48,9 @@ bool slots_spell(char out[SLOTS_TEXT], const cJSON *item);
 /* Appends `before` and "exited with 3" or "killed by signal 9", if an event or a cooldown says how its job ended. */
 void outcome_append(char *out, size_t room, const char *before, const cJSON *item);
 
+/* Appends `before` and `reason "TEXT"`, if a holder has given one. */
+void holder_reason_append(char *out, size_t room, const char *before, const cJSON *holder);
+
 /* Returns "flock" or "fcntl" for the holder of a file, or for its event. Returns NULL for any other. */
 const char *holder_call(const cJSON *holder);
 

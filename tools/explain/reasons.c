@@ -220,6 +220,8 @@ static void holder_print(const cJSON *holder)
 		prose(", with %s%s%s", holder_call(holder), *bytes ? " on " : "", bytes);
 	if (lease)
 		prose(", as a lease");
+	if (*json_text(holder, "reason"))
+		prose(", reason \"%s\"", json_text(holder, "reason"));
 	if (*json_text(holder, "job"))
 		prose("; a job runs under it: %s", json_text(holder, "job"));
 	if ((!lease || holder_has_grace(holder)) && is_above(holder))

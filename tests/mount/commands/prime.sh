@@ -78,6 +78,7 @@ same "the guarded one ran under the lock each time" 3 "$(wc -l <tokens)"
 same "each run has an id of its own" 3 "$(events '.name == "checkout"' -r | jq -r .owner | sort -u | grep -c '^agent-[0-9a-f]\{8\}$')"
 same "holds and leases" "3 3" "$(count '.event == "acquire" and .kind == "open"') $(
 	count '.event == "acquire" and .kind == "lease"')"
+same "each has a reason" 6 "$(count '.event == "reason"')"
 check "all given back" state_is checkout free
 check "the text names a command" grep -q '`lokt [a-z]' "$T/plain"
 for command in $(grep -o '`lokt [a-z]*' "$T/plain" | cut -d' ' -f2 | sort -u); do

@@ -14,6 +14,7 @@ check "a job runs" inside "$LOKT" guard plain -n -- "$LOKT" exists plain
 # shellcheck disable=SC2016
 check "its TTL is renewed" inside "$LOKT" guard long --ttl 3s -- sh -c \
 	'until [ "$(grep -c "\"event\":\"renew\"" "$LOKT_MOUNT/audit.jsonl")" -ge 3 ]; do sleep 0.2; done'
+check "a reason is given" inside "$LOKT" guard told --reason "in a sandbox" -- grep -q "in a sandbox" "$M/status/told.json"
 check "a job renews by name" inside "$LOKT" guard named --ttl 1m -- "$LOKT" renew named --ttl 1h
 # shellcheck disable=SC2016
 check "a watch is set and read" inside sh -c ': <"$LOKT_MOUNT/locks/watched@overdue=1h" && grep 3600000 "$LOKT_MOUNT/jobs/watched"'

@@ -12,6 +12,7 @@
 #include "client/target.h"
 #include "commands/acquire.h"
 #include "commands/overdue.h"
+#include "commands/reason.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "grace.h"
@@ -233,6 +234,7 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		FLAG_LATEST(request),
 		FLAG_OVERDUE(request, "watch the job: lokt jobs reports DUR without a success"),
 		FLAG_OWNER(&guard->owner),
+		FLAG_REASON(&guard->reason),
 		{FLAG("on-lost", FLAG_TEXT, &guard->on_lost, "WHAT",
 			"when the hold is lost: kill (default), term or warn")},
 		{FLAG("grace", FLAG_TIME, &guard->duty.grace_ms, "DUR",

@@ -13,7 +13,8 @@
 /* What the user asked for, and the mount that serves it. */
 struct guard {
 	const char *where, *owner,
-		*on_lost; /* the values of --mount, --owner and --on-lost, or NULL */
+		*on_lost;   /* the values of --mount, --owner and --on-lost, or NULL */
+	const char *reason; /* or NULL */
 	struct mount mount;
 	struct request request;
 	char label[LABEL_ROOM];

@@ -11,6 +11,7 @@
 
 #include "commands/acquire.h"
 #include "commands/overdue.h"
+#include "commands/reason.h"
 #include "commands/requeue.h"
 #include "core/base/spec.h"
 #include "base/duration.h"
@@ -118,6 +119,21 @@ static int guard_take(struct guard *guard)
 	return err ? err : environment_set(guard, slots);
 }
 
+/* An ancestor's hold or the label's lease outlasts the command, so it does not get the command's reason. */
+static void guard_give_reason(const struct guard *guard)
+{
+	const struct duty *duty = &guard->duty;
+	const bool lease = duty->renewer.tenure != NULL;
+	const struct grant grant = {.mount = &guard->mount,
+		.names = guard->request.names,
+		.hold = lease ? NULL : &duty->hold,
+		.label = duty->renewer.label,
+		.ttl_ms = lease ? duty->renewer.ttl_ms : duty->hold.ttl_ms};
+
+	if (!duty->reentered)
+		reason_attach(&grant, guard->reason);
+}
+
 /* Says why the lock was not taken. Returns the exit code. */
 static int guard_refuse(struct guard *guard, int err, int64_t waited_ms)
 {
@@ -174,6 +190,8 @@ int guard_main(int argc, char **argv)
 	overdue_prepare(&guard.mount, &guard.request, false, guard.quiet);
 	const int err = guard_take(&guard);
 
+	if (err == 0)
+		guard_give_reason(&guard);
 	overdue_confirm(&guard.mount, &guard.request, false, err);
 	if (err)
 		code = guard_refuse(&guard, err, monotonic_ms() - start);

@@ -93,6 +93,7 @@ static void holders_add(char out[JOB_TEXT], const struct job_row *row, bool obst
 	const cJSON *holder = json_object(row->lock, "holder");
 	const int64_t slots = json_int(holder, "slots", 1);
 	const int count = json_count(row->lock, "holders");
+	const char *reason = json_text(holder, "reason");
 
 	if (slots > 1)
 		clause_add(out, "%" PRId64 " of %" PRId64 " slots%s", slots_used(row->lock), slots,
@@ -100,8 +101,9 @@ static void holders_add(char out[JOB_TEXT], const struct job_row *row, bool obst
 	else if (count > 1)
 		clause_add(out, "%d share it", count);
 	else if (holder)
-		clause_add(out, "%s%s for %s", owner_of(holder).text, obstacle ? " holds it" : "",
-			span_of(holder, "age_ms").text);
+		clause_add(out, "%s%s for %s%s%s", owner_of(holder).text,
+			obstacle ? " holds it" : "", span_of(holder, "age_ms").text,
+			*reason ? ": " : "", reason);
 }
 
 static void waiters_add(char out[JOB_TEXT], const struct job_row *row)

@@ -26,6 +26,7 @@ const struct column names_columns[NAMES_COLUMNS] = {
 	[NAMES_THAW] = {.head = "THAW", .least = 6, .right = true, .rank = 8},
 	[NAMES_PLACE] = {.head = "RUNS IN", .least = 9, .cut = 22, .optional = true, .rank = 10},
 	[NAMES_COMMAND] = {.head = "COMMAND", .least = 7, .cut = 10, .optional = true, .rank = 5},
+	[NAMES_REASON] = {.head = "REASON", .least = 6, .cut = 16, .optional = true, .rank = 4},
 };
 
 const struct column people_columns[PEOPLE_COLUMNS] = {
@@ -40,6 +41,7 @@ const struct column people_columns[PEOPLE_COLUMNS] = {
 	[PEOPLE_UID] = {.head = "UID", .least = 6, .right = true, .rank = 9},
 	[PEOPLE_PLACE] = {.head = "RUNS IN", .least = 22, .cut = 22, .optional = true, .rank = 7},
 	[PEOPLE_COMMAND] = {.head = "COMMAND", .least = 7, .cut = 10, .optional = true, .rank = 6},
+	[PEOPLE_REASON] = {.head = "REASON", .least = 6, .cut = 16, .optional = true, .rank = 3},
 };
 
 static void number_put(char *cell, int64_t number)
@@ -93,6 +95,7 @@ void names_cells(struct cells *cells, const struct row *row)
 	duration_abridge(text[NAMES_LONGEST], GRID_CELL, row->longest_ms);
 	duration_abridge(text[NAMES_THAW], GRID_CELL, json_int(row->freeze, "remaining_ms", -1));
 	place_spell(text[NAMES_PLACE], row->holder);
+	snprintf(text[NAMES_REASON], GRID_CELL, "%s", json_text(row->holder, "reason"));
 	job_command(text[NAMES_COMMAND], output_width() > 0 ? row->holder : NULL);
 }
 
@@ -144,4 +147,5 @@ void people_cells(struct cells *cells, const cJSON *person)
 	snprintf(text[PEOPLE_UID], GRID_CELL, "%" PRId64, json_int(person, "uid", -1));
 	place_spell(text[PEOPLE_PLACE], person);
 	job_command(text[PEOPLE_COMMAND], person);
+	snprintf(text[PEOPLE_REASON], GRID_CELL, "%s", json_text(person, "reason"));
 }

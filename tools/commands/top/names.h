@@ -17,6 +17,7 @@ enum names_column {
 	NAMES_THAW,
 	NAMES_PLACE,
 	NAMES_COMMAND,
+	NAMES_REASON,
 	NAMES_COLUMNS
 };
 
@@ -32,6 +33,7 @@ enum people_column {
 	PEOPLE_UID,
 	PEOPLE_PLACE,
 	PEOPLE_COMMAND,
+	PEOPLE_REASON,
 	PEOPLE_COLUMNS
 };
 

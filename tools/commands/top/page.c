@@ -225,6 +225,7 @@ static const char *const help[] = {
 	"THAW     time left of the freeze",
 	"RUNS IN  its container, pod or service",
 	"COMMAND  the holder's job",
+	"REASON   what it gave as --reason",
 };
 
 #define HELP_LINES ((int)(sizeof(help) / sizeof(*help)))

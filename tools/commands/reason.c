@@ -1,0 +1,121 @@
+/* See reason.h. */
+#include "reason.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/output.h"
+#include "client/cluster.h"
+#include "client/freeze.h"
+#include "client/lease.h"
+#include "client/name.h"
+#include "client/records.h"
+#include "client/timed_call.h"
+#include "core/base/duration.h"
+
+#define PATIENCE_MS 2000
+
+struct delivery {
+	const struct grant *grant;
+	char reason[REASON_MAX + 1];
+};
+
+/* Returns the length of a longer text after a cut between two characters. A character has up to three further bytes. */
+static size_t cut_find(const char *text)
+{
+	size_t len = REASON_MAX;
+
+	while (len > REASON_MAX - 3 && (text[len] & 0xc0) == 0x80)
+		len--;
+	return len;
+}
+
+/* A refused write can release a lease only through the descriptor that took it, so this opens another. */
+static int lease_give(const struct grant *grant, const char *reason)
+{
+	char name[NAME_MAX + 1];
+	struct lease lease;
+
+	name_first(name, sizeof(name), grant->names);
+	int err = lease_open(&lease, grant->mount, name, grant->label);
+
+	if (err == 0)
+		err = hold_give_reason(&(struct hold){.fd = lease.fd}, reason);
+	lease_close(&lease);
+	return err;
+}
+
+/* For timed_call(). Returns "", or why the daemon or a host is too old. */
+static char *delivery_run(const void *data)
+{
+	const struct delivery *delivery = data;
+	const struct grant *grant = delivery->grant;
+	char why[RECORDS_TEXT] = "";
+
+	if (!records_are_offered(grant->mount))
+		errno = EOPNOTSUPP;
+	else if (grant->hold)
+		errno = hold_give_reason(grant->hold, delivery->reason);
+	else
+		errno = lease_give(grant, delivery->reason);
+	if (errno && errno != EOPNOTSUPP)
+		return NULL;
+	if (errno &&
+		!records_lack(why, grant->mount, records_read(grant->mount, NULL),
+			cluster_read(grant->mount)))
+		strcpy(why, "a host of the cluster ran an older loktfs");
+	return strdup(why);
+}
+
+/* Nothing renews a new hold yet, and a write may hang in an outage. Returns as timed_call(). */
+static char *delivery_await(const struct delivery *delivery)
+{
+	const int64_t share_ms = delivery->grant->ttl_ms / 4;
+	const int ms =
+		delivery->grant->ttl_ms && share_ms < PATIENCE_MS ? (int)share_ms : PATIENCE_MS;
+	struct sigaction chld;
+
+	sigaction(SIGCHLD, NULL, &chld); /* the job inherits it, and timed_call() changes it */
+	char *why = timed_call_for(ms, delivery_run, delivery);
+
+	sigaction(SIGCHLD, &chld, NULL);
+	return why;
+}
+
+/* Returns true if the reason has arrived, or false after a warning. */
+static bool delivery_make(const struct delivery *delivery)
+{
+	char *why = delivery_await(delivery);
+	const char *names = delivery->grant->names;
+	const bool arrived = why && !*why;
+
+	if (!why && errno == EEXIST)
+		say("%s: --reason has no effect: the lease keeps its first reason", names);
+	else if (!why && errno == ETIMEDOUT)
+		say("%s: the reason may be missing: the mount has not confirmed it in time", names);
+	else if (!arrived)
+		say("%s: --reason has no effect: %s", names, why ? why : strerror(errno));
+	free(why);
+	return arrived;
+}
+
+bool reason_attach(const struct grant *grant, const char *text)
+{
+	const size_t whole = text ? blanks_trim(&text, strlen(text)) : 0;
+	const size_t len = whole > REASON_MAX ? cut_find(text) : whole;
+	struct delivery delivery = {.grant = grant};
+
+	assert(grant->hold || grant->label);
+	if (len == 0)
+		return false;
+	if (len < whole)
+		say("%s: the reason is cut: it has %zu bytes, and the limit is %d", grant->names,
+			whole, REASON_MAX);
+	memcpy(delivery.reason, text, len);
+	return delivery_make(&delivery);
+}
