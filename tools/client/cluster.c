@@ -13,6 +13,7 @@
 #include "base/json.h"
 #include "core/base/ioctls.h"
 #include "hold.h"
+#include "freeze.h"
 #include "mount.h"
 #include "name.h"
 #include "base/output.h"
@@ -221,7 +222,7 @@ int cluster_catch_up(const struct mount *mount, const char *names)
 	int err;
 
 	name_first(name, sizeof(name), names);
-	err = mount_status_path(mount, *name == '@' ? NULL : name, syncing.path);
+	err = mount_status_path(mount, freeze_is_wide(name) ? NULL : name, syncing.path);
 	if (err)
 		return err;
 	done = timed_call(status_sync, &syncing);

@@ -5,9 +5,13 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/duration.h"
+#include "base/json.h"
+#include "core/base/spec.h"
+#include "hold.h"
 #include "mount.h"
 
 int reason_write(const struct mount *mount, const char *name, int64_t ttl_ms, const char *reason)
@@ -42,4 +46,61 @@ int freeze_lift(const struct mount *mount, const char *name)
 	int err = mount_entry(mount, "freezes", name, "", path);
 
 	return err == 0 && unlink(path) < 0 ? errno : err;
+}
+
+bool freezes_are_old(const struct mount *mount)
+{
+	return spec_is_unknown(mount, "x@ignore=x");
+}
+
+/* An old daemon has only "freezes", or the one "freeze" of a name. That is a member, unlike an array's element. */
+const cJSON *freezes_next(const cJSON *status, const cJSON *freeze)
+{
+	if (freeze)
+		return freeze->string ? NULL : freeze->next;
+	const cJSON *all = cJSON_GetObjectItemCaseSensitive(status, "all_freezes");
+
+	if (!all)
+		all = cJSON_GetObjectItemCaseSensitive(status, "freezes");
+	return all ? all->child : json_object(status, "freeze");
+}
+
+const cJSON *freezes_last(const cJSON *status, const char *ignore)
+{
+	const cJSON *last = NULL;
+
+	freezes_each(freeze, status)
+		if (!ignore || !json_is(freeze, "label", ignore))
+			last = freeze_later(last, freeze);
+	return last;
+}
+
+bool freezes_have(const cJSON *status, const char *name)
+{
+	freezes_each(freeze, status)
+		if (json_is(freeze, "name", name))
+			return true;
+	return false;
+}
+
+const cJSON *freeze_later(const cJSON *a, const cJSON *b)
+{
+	return !a || json_int(b, "remaining_ms", -1) > json_int(a, "remaining_ms", -1) ? b : a;
+}
+
+bool freeze_is_prefix(const char *name)
+{
+	return !strchr(name, '/') && pattern_is_prefix(name);
+}
+
+bool freeze_is_wide(const char *name)
+{
+	return strcmp(name, FREEZE_ALL) == 0 || freeze_is_prefix(name);
+}
+
+bool freeze_covers(const char *pattern, const char *name)
+{
+	if (strcmp(pattern, FREEZE_ALL) == 0 || strcmp(pattern, name) == 0)
+		return true;
+	return freeze_is_prefix(pattern) && !strpbrk(name, "/@") && pattern_matches(pattern, name);
 }

@@ -46,6 +46,8 @@ void request_write(const struct request *request, char out[REQUEST_ROOM])
 		option_add(out, "shared");
 	if (request->thaw)
 		option_add(out, "frozen=wait");
+	if (request->ignore)
+		option_add(out, "ignore=%s", request->ignore);
 	if (request->slots)
 		option_add(out, "slots=%" PRIu64, request->slots);
 	if (request->take > 1)

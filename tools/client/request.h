@@ -19,6 +19,7 @@ struct request {
 	bool adapts;                /* `slots` is not the user's, and follows a declaration */
 	uint64_t take;              /* how many of the slots; 0: not said */
 	uint32_t outcome;           /* for the removal of a lease, as in core/base/outcome.h */
+	const char *ignore;         /* the label of the freezes that it passes; NULL: none */
 	const char *owner;          /* the label; NULL or "": the user's name */
 };
 

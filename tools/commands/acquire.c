@@ -15,6 +15,7 @@
 #include "client/cluster.h"
 #include "client/declared.h"
 #include "client/hold.h"
+#include "client/label.h"
 #include "client/lease.h"
 #include "explain/refusal.h"
 #include "client/request.h"
@@ -86,6 +87,9 @@ int acquire_check(const struct args *args, struct request *request)
 	request->adapts = !request->slots && !request->shared && !strchr(request->names, '+');
 	if (request->try && (request->thaw || request->timeout_ms != DURATION_UNSET))
 		return args_refuse(args, "--try does not wait; leave out --wait and --timeout");
+	if (request->ignore && !label_is_valid(request->ignore))
+		return args_refuse(
+			args, "--ignore-freeze takes a label: 1 to 64 of A-Z a-z 0-9 . _ - :");
 	if (request->shared && request->slots)
 		return args_refuse(args, "--shared and --slots exclude each other");
 	if (request->take > 1 && !request->slots && !request->adapts)
@@ -143,7 +147,7 @@ int acquire_idle(struct hold *hold, const struct mount *mount, struct request *r
 	do {
 		request_write(request, text);
 		err = hold_take_idle(hold, mount, text);
-	} while (err == EINVAL && declared_size_adopt(mount, request));
+	} while (err == EINVAL && requeue_amend(mount, request));
 	return err;
 }
 

@@ -46,6 +46,12 @@ struct request;
 		FLAG("latest", FLAG_ON, &(request)->latest, NULL,                                  \
 			"replace your earlier waiter that also has --latest")                      \
 	}
+#define FLAG_IGNORE(request)                                                                       \
+	{                                                                                          \
+		FLAG("ignore-freeze", FLAG_TEXT, &(request)->ignore, "LABEL",                      \
+			"pass the freezes with this label"),                                       \
+			.release = 5                                                               \
+	}
 
 /* Returns CODE_OK, or CODE_USAGE after a message if the flags of a request make no sense together. The request must
  * have its names. This decides whether it adapts to a declared size. */

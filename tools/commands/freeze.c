@@ -5,11 +5,15 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/args.h"
+#include "client/caller.h"
 #include "client/cluster.h"
 #include "client/declared.h"
 #include "core/base/duration.h"
+#include "core/base/err.h"
+#include "core/base/spec.h"
 #include "base/duration.h"
 #include "client/freeze.h"
 #include "base/json.h"
@@ -21,16 +25,150 @@
 #include "explain/refusal.h"
 #include "client/target.h"
 
-#define EVERYTHING "@all"
+#define FLAG_LABEL(order, text)                                                                    \
+	{                                                                                          \
+		FLAG("label", FLAG_TEXT, &(order)->label, "LABEL", text), .release = 5             \
+	}
+
+/* The freeze that a command is about. */
+struct order {
+	struct target target;
+	const char *label;            /* NULL: none */
+	char key[SPELLING_ROOM + 80]; /* the name and the label, as in freezes/ */
+};
 
 static bool freeze_name_check(const char *name)
 {
-	return strcmp(name, EVERYTHING) == 0 || name_accept(name);
+	if (strcmp(name, FREEZE_ALL) == 0 || pattern_check(name, strlen(name)) == OK)
+		return true;
+	if (strstr(name, FREEZE_LABEL))
+		say("'%s' is not a name; give the label with --label", name);
+	else if (name_classify(name) == MISNAME_PATTERN)
+		say("'%s' is not a prefix: give the beginning of a name and one *, as in 'prod-*'",
+			name);
+	else
+		return name_accept(name);
+	return false;
 }
 
-static const char *freeze_what(const char *name)
+static bool is_file_here(const char *word)
 {
-	return strcmp(name, EVERYTHING) == 0 ? "the whole mount" : name;
+	return !strchr(word, '/') && access(word, F_OK) == 0;
+}
+
+/* Returns true, after a message, if the shell seems to have replaced a prefix with several files. */
+static bool expansion_refuse(const struct args *args)
+{
+	uint64_t ms;
+
+	if (args->noperands < 2 ||
+		duration_parse(args->operands[1], strlen(args->operands[1]), &ms) == OK ||
+		!is_file_here(args->operands[0]) || !is_file_here(args->operands[1]))
+		return false;
+	args_refuse(args,
+		"the shell seems to have expanded a * to %s and other files; quote a prefix, as in "
+		"'prod-*'",
+		args->operands[0]);
+	return true;
+}
+
+/* Finds the mount and the key. Returns CODE_OK, or the exit code after a message. */
+static int order_settle(struct order *order, const struct args *args, const char *where)
+{
+	const char *label = order->label;
+
+	if (label && !label_is_valid(label))
+		return args_refuse(args, "--label takes 1 to 64 of A-Z a-z 0-9 . _ - :");
+	const int code = target_settle(&order->target, args, freeze_name_check, where);
+
+	if (code != CODE_OK)
+		return code;
+	if (label && *order->target.path)
+		return args_refuse(args, "a path takes no label; leave out --label");
+	snprintf(order->key, sizeof(order->key), "%s%s%s", order->target.name,
+		label ? FREEZE_LABEL : "", label ? label : "");
+	if ((label || freeze_is_prefix(order->target.name)) &&
+		freezes_are_old(&order->target.mount))
+		return refusal_say_old(&order->target.mount, order->target.name);
+	return CODE_OK;
+}
+
+/* Returns the freeze with this key, which the caller deletes, or NULL. */
+static cJSON *freeze_read(const struct mount *mount, const char *key)
+{
+	char path[PATH_MAX];
+
+	return mount_entry(mount, "freezes", key, "", path) == 0 ? json_read(path) : NULL;
+}
+
+/* Returns a status with the freezes and waiters of a target. That of the mount also has others. */
+static cJSON *status_read(const struct target *target)
+{
+	return mount_status(&target->mount, freeze_is_wide(target->name) ? NULL : target->name);
+}
+
+/* Reports that the caller has changed `before`, if that was another user's freeze. `done` is "lifted" or "shortened". */
+static void overruling_say(const struct target *target, const cJSON *before, const char *done)
+{
+	char text[REFUSAL_TEXT];
+	struct caller caller;
+
+	caller_find(&caller, &target->mount, NULL);
+	if (!before || caller_is_user(&caller, before))
+		return;
+	freeze_spell(text, before, false);
+	say("you have %s another user's freeze: %s was %s", done, freeze_what(target->name), text);
+}
+
+/* Reports the freezes on all of the target that end after `own`, or all of them for NULL. Returns false if there is none. */
+static bool others_say(const struct target *target, const cJSON *own)
+{
+	const char *name = target->name;
+	cJSON *status = status_read(target);
+	char text[REFUSAL_TEXT];
+	bool found = false;
+
+	freezes_each(freeze, status) {
+		if (freeze_later(own, freeze) == own ||
+			(freeze_is_wide(name) && !freeze_covers(json_text(freeze, "name"), name)))
+			continue;
+		found = true;
+		freeze_spell(text, freeze, !json_is(freeze, "name", name));
+		if (own)
+			say("after that %s is still %s", freeze_what(name), text);
+		else
+			say("%s is still %s; lift that with: %s unfreeze %s", freeze_what(name),
+				text, advice_lokt(), freeze_operands(freeze));
+	}
+	cJSON_Delete(status);
+	return found;
+}
+
+/* Says who may `verb` the target. Returns CODE_NOT_YOURS. */
+static int right_say(const struct order *order, const cJSON *before, const char *verb)
+{
+	const char *name = order->target.name;
+	cJSON *status = freeze_is_wide(name) ? NULL : status_read(&order->target);
+	const cJSON *declared = json_object(status, "declared");
+
+	if (before && (declared || order->label || freeze_is_prefix(name)))
+		say("%s is not yours to %s: %s has frozen it; only that user%s or an admin can "
+		    "lift that freeze",
+			freeze_what(name), verb, who_of(before).text,
+			declared_owner_clause(declared).text);
+	else if (declared)
+		say("%s is not yours to %s: the declaration %s leaves that to %s", name, verb,
+			json_text(declared, "name"), declared_freezers(declared).text);
+	else if (freeze_is_prefix(name))
+		say("%s is not yours to %s: it takes an admin, or the right to freeze under a "
+		    "declaration that covers the whole prefix",
+			name, verb);
+	else
+		say("%s is not yours to %s; only %sits holder, the mount's owner or an admin can",
+			freeze_what(name), verb,
+			strcmp(verb, "unfreeze") == 0 ? "the user who froze it, " : "");
+	cJSON_Delete(status);
+	return CODE_NOT_YOURS;
 }
 
 /* Reads --until into a TTL. Returns false after a message if it is no time to come. */
@@ -51,94 +189,112 @@ static bool until_parse(const struct args *args, const char *text, int64_t *ttl_
 }
 
 /* Says how long it is frozen, as the mount has it, and with `until` the time when that ends. */
-static void freeze_report(const struct mount *mount, const char *name, bool as_json, bool until)
+static void freeze_report(const struct order *order, const cJSON *before, bool as_json, bool until)
 {
 	char path[PATH_MAX], text[DURATION_TEXT], end[MOMENT_TEXT];
-	int err = mount_entry(mount, "freezes", name, "", path);
-	cJSON *freeze = err || as_json ? NULL : json_read(path);
-	int64_t left = json_int(freeze, "remaining_ms", 0);
+	const struct target *target = &order->target;
+	cJSON *freeze = freeze_read(&target->mount, order->key);
+	const int64_t left = json_int(freeze, "remaining_ms", 0);
 
-	if (!err && as_json)
+	if (as_json && mount_entry(&target->mount, "freezes", order->key, "", path) == 0)
 		json_copy(path);
 	duration_spell(text, left < 1000 ? left : (left + 500) / 1000 * 1000);
 	moment_spell(end, moment_now_ms() + left);
-	if (freeze)
-		printf("%s is frozen for %s%s%s\n", freeze_what(name), text,
+	if (freeze && !as_json)
+		printf("%s is frozen for %s%s%s%s%s\n", freeze_what(target->name), text,
+			order->label ? " under the label " : "", order->label ? order->label : "",
 			until ? ", until " : "", until ? end : "");
+	fflush(stdout);
+	if (left < json_int(before, "remaining_ms", 0))
+		overruling_say(target, before, "shortened");
+	others_say(target, freeze); /* it has less time left by now, so it is not among them */
 	cJSON_Delete(freeze);
 }
 
-/* Counts the waiters for `name`, or for all locks. There a group counts at its first name only. */
-static int waiters_count(const struct mount *mount, const char *name)
+/* Counts the waiters for the target. Among several locks a group counts at its first name only. */
+static int waiters_count(const struct target *target)
 {
-	const bool all = strcmp(name, EVERYTHING) == 0;
-	cJSON *status = mount_status(mount, all ? NULL : name);
-	int count = cJSON_GetArraySize(cJSON_GetObjectItem(status, "waiters"));
+	cJSON *status = status_read(target);
+	int count = json_count(status, "waiters");
 
 	json_each(lock, status, "locks")
-		count += (int)waiters_once(lock);
+		if (freeze_covers(target->name, json_text(lock, "name")))
+			count += (int)waiters_once(lock);
 	cJSON_Delete(status);
 	return count;
 }
 
-/* Says who may `verb` a declared name, or change its freeze. Returns false if it is not declared. */
-static bool declared_say(const struct mount *mount, const char *name, const char *verb)
+/* Warns of a valid name that the user may have meant for many. A shell replaces a prefix with the one file that matches it. */
+static void meaning_warn(const struct order *order)
 {
-	cJSON *status = strcmp(name, EVERYTHING) == 0 ? NULL : mount_status(mount, name);
-	const cJSON *declared = json_object(status, "declared");
-	const cJSON *freeze = json_object(status, "freeze");
-	const bool found = declared != NULL;
+	const char *name = order->target.name;
 
-	if (found && json_is(freeze, "name", name))
-		say("%s is not yours to %s: %s has frozen it; only that user%s or an admin can "
-		    "lift "
-		    "that freeze",
-			name, verb, who_of(freeze).text, declared_owner_clause(declared).text);
-	else if (found)
-		say("%s is not yours to %s: the declaration %s leaves that to %s", name, verb,
-			json_text(declared, "name"), declared_freezers(declared).text);
-	cJSON_Delete(status);
-	return found;
+	if (strcmp(name, "all") == 0)
+		say("only the lock named all is frozen; to freeze the whole mount: lokt "
+		    "freeze " FREEZE_ALL);
+	else if (*order->target.path && name[strlen(name) - 1] == '*')
+		say("only the file named %s is frozen: a path takes no prefix; freeze each file, "
+		    "or " FREEZE_ALL,
+			name);
+	else if ((order->label || isatty(STDERR_FILENO)) && !freeze_is_wide(name) &&
+		is_file_here(name))
+		say("only the name %s is frozen; if the shell has expanded a * to that file, quote "
+		    "the prefix",
+			name);
 }
 
-/* Says why `name` was not frozen; returns the exit code. */
-static int freeze_refuse(const struct mount *mount, const char *name, int err)
+/* Sets the freeze, and reports it. Returns the exit code. */
+static int order_freeze(
+	const struct order *order, int64_t ttl_ms, const char *reason, bool json, bool until)
 {
-	if (err != EPERM && err != EACCES)
-		return refusal_say(mount, DEED_FREEZE, name, err, 0);
-	if (!declared_say(mount, name, "freeze"))
-		say("%s is not yours to freeze; only its holder, the mount's owner or an admin can",
-			freeze_what(name));
-	return CODE_NOT_YOURS;
+	const struct target *target = &order->target;
+	cJSON *before = freeze_read(&target->mount, order->key);
+	int refused = waiters_count(target), code = CODE_OK;
+	const int err = reason_write(&target->mount, order->key, ttl_ms, reason);
+
+	if (err == EPERM || err == EACCES) {
+		code = right_say(order, before, "freeze");
+	} else if (err) {
+		code = refusal_say(&target->mount, DEED_FREEZE, target->name, err, 0);
+	} else {
+		if (refused > 0 && (refused -= waiters_count(target)) > 0)
+			say("the freeze has refused %d waiter%s", refused, refused == 1 ? "" : "s");
+		freeze_report(order, before, json, until);
+		meaning_warn(order);
+	}
+	cJSON_Delete(before);
+	return code;
 }
 
 int freeze_main(int argc, char **argv)
 {
 	const char *where = NULL, *until = NULL, *reason = "";
 	int64_t ttl_ms = DURATION_UNSET;
+	struct order order = {0};
 	bool json = false;
 	const struct flag flags[] = {
 		{FLAG("ttl", FLAG_TIME, &ttl_ms, "DUR", "how long it lasts (default: the mount's)"),
 			.least = 1},
 		{FLAG("until", FLAG_TEXT, &until, "TIME", "until a time: 18:00, 2026-01-28T20:15")},
+		FLAG_LABEL(&order, "make it a freeze of its own, beside any others"),
 		{FLAG("reason", FLAG_TEXT, &reason, "TEXT", "the reason, which denied users see")},
 		{FLAG("json", FLAG_ON, &json, NULL, "print the freeze as JSON")},
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {.command = "freeze",
-		.synopsis = "NAME|PATH [DUR | --until TIME] [--reason TEXT] [--json]",
+		.synopsis = "NAME|'PREFIX*'|PATH [DUR | --until TIME] [flags]",
 		.about = "Denies every new hold on NAME until DUR has passed or lokt unfreeze "
 			 "lifts\n"
 			 "the freeze. Present holders keep theirs. Freezing again changes the "
 			 "time.\n"
-			 "The NAME @all freezes the whole mount.\n" TARGET_HELP,
+			 "'prod-*' freezes each name that begins so, and @all the whole "
+			 "mount.\n" TARGET_HELP,
 		FLAGS(flags)};
-	struct target target;
-	int code, err, refused;
+	int code;
 
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
-	if (!args_take_time(&args, &ttl_ms))
+	if (expansion_refuse(&args) || !args_take_time(&args, &ttl_ms))
 		return CODE_USAGE;
 	if (until && ttl_ms != DURATION_UNSET)
 		return args_refuse(&args, "give --ttl or --until, not both");
@@ -146,94 +302,99 @@ int freeze_main(int argc, char **argv)
 		return CODE_USAGE;
 	if (strlen(reason) > REASON_MAX)
 		return args_refuse(&args, "--reason takes up to %d bytes", REASON_MAX);
-	code = target_settle(&target, &args, freeze_name_check, where);
+	code = order_settle(&order, &args, where);
 	if (code != CODE_OK)
 		return code;
-	near_say(&target.mount, target.name); /* the freeze will make the name known */
-	refused = waiters_count(&target.mount, target.name);
-	err = reason_write(&target.mount, target.name, ttl_ms, reason);
-	if (err)
-		return freeze_refuse(&target.mount, target.name, err);
-	if (refused > 0 && (refused -= waiters_count(&target.mount, target.name)) > 0)
-		say("the freeze has refused %d waiter%s", refused, refused == 1 ? "" : "s");
-	freeze_report(&target.mount, target.name, json, until);
-	if (strcmp(target.name, "all") == 0)
-		say("only the lock named all is frozen; to freeze the whole mount: lokt "
-		    "freeze " EVERYTHING);
-	return CODE_OK;
+	if (!freeze_is_wide(order.target.name)) /* the freeze will make the name known */
+		near_say(&order.target.mount, order.target.name);
+	return order_freeze(&order, ttl_ms, reason, json, until);
 }
 
-/* What to say when `name` itself is not frozen, or not any more: the freeze of all may be left. */
-static void unfreeze_report(const struct mount *mount, const char *name, bool lifted)
+/* Lifts the freeze, and stores what it was. A path may have been frozen before it became a symbolic link. Returns 0 or an errno. */
+static int order_thaw(struct order *order, cJSON **before)
 {
-	cJSON *status = strcmp(name, EVERYTHING) == 0 ? NULL : mount_status(mount, name);
-	const cJSON *freeze = json_object(status, "freeze");
-	char text[REFUSAL_TEXT], word[WORD_QUOTED];
+	struct target *target = &order->target;
 
-	if (freeze) {
-		freeze_spell(text, freeze, true);
-		word_quote(word, json_text(freeze, "name"));
-		say("%s is still %s; lift that with: %s unfreeze %s", name, text, advice_lokt(),
-			word);
-	} else if (!lifted) {
-		say("%s is not frozen", freeze_what(name));
-		near_say(mount, name);
-	}
-	cJSON_Delete(status);
-}
-
-/* Lifts the freeze. A path may have been frozen before it became a symbolic link. */
-static int target_thaw(struct target *target)
-{
-	int err = freeze_lift(&target->mount, target->name);
+	*before = freeze_read(&target->mount, order->key);
+	int err = freeze_lift(&target->mount, order->key);
 
 	if (err != ENOENT || !*target->link)
 		return err;
+	cJSON_Delete(*before);
+	*before = freeze_read(&target->mount, target->link);
 	err = freeze_lift(&target->mount, target->link);
 	if (err != ENOENT)
 		strcpy(target->name, target->link);
 	return err;
 }
 
+static void absence_say(const struct order *order)
+{
+	const struct target *target = &order->target;
+
+	if (order->label)
+		say("%s has no freeze with the label %s", freeze_what(target->name), order->label);
+	if (others_say(target, NULL))
+		return;
+	if (!order->label)
+		say("%s is not frozen", freeze_what(target->name));
+	if (!freeze_is_wide(target->name))
+		near_say(&target->mount, target->name);
+}
+
+/* Reports the result of order_thaw(). Returns the exit code. */
+static int unfreeze_report(const struct order *order, const cJSON *before, int err, bool json)
+{
+	const struct target *target = &order->target;
+
+	if (err == EPERM || err == EACCES)
+		return right_say(order, before, "unfreeze");
+	if (err == ENOENT) {
+		absence_say(order);
+		return CODE_NOT_FOUND;
+	}
+	if (err)
+		return refusal_say(&target->mount, DEED_FREEZE, target->name, err, 0);
+	overruling_say(target, before, "lifted");
+	others_say(target, NULL);
+	if (json) {
+		json_begin("unfrozen", target->name);
+		if (order->label)
+			printf(",\"label\":\"%s\"", order->label);
+		puts("}");
+	}
+	return CODE_OK;
+}
+
 int unfreeze_main(int argc, char **argv)
 {
 	const char *where = NULL;
+	struct order order = {0};
 	bool json = false;
 	const struct flag flags[] = {
+		FLAG_LABEL(&order, "lift the freeze with this label"),
 		{FLAG("json", FLAG_ON, &json, NULL, "print the result as JSON")},
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {.command = "unfreeze",
-		.synopsis = "NAME|PATH [--json]",
-		.about = "Lifts the freeze of NAME, or with @all that of the whole mount. Exits "
-			 "with 3\n"
-			 "if it is not frozen.\n" TARGET_HELP,
+		.synopsis = "NAME|'PREFIX*'|PATH [--label LABEL] [--json]",
+		.about = "Lifts one freeze: that of NAME, of a prefix, or with @all of the whole "
+			 "mount.\n"
+			 "Exits with 3 if there is no such freeze.\n" TARGET_HELP,
 		FLAGS(flags)};
-	struct target target;
-	int code, err;
+	cJSON *before;
+	int code;
 
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
-	code = target_settle(&target, &args, freeze_name_check, where);
+	code = expansion_refuse(&args) ? CODE_USAGE : order_settle(&order, &args, where);
 	if (code != CODE_OK)
 		return code;
-	if (cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
+	if (cluster_confirm(&order.target.mount, order.target.name) == CURRENT_UNKNOWN)
 		return CODE_ERROR;
-	err = target_thaw(&target);
-	if (err == EPERM || err == EACCES) {
-		if (!declared_say(&target.mount, target.name, "unfreeze"))
-			say("%s is not yours to unfreeze; only the user who froze it, its holder, "
-			    "the "
-			    "mount's owner or an admin can",
-				freeze_what(target.name));
-		return CODE_NOT_YOURS;
-	}
-	if (err && err != ENOENT)
-		return refusal_say(&target.mount, DEED_FREEZE, target.name, err, 0);
-	unfreeze_report(&target.mount, target.name, err == 0);
-	if (err == 0 && json) {
-		json_begin("unfrozen", target.name);
-		puts("}");
-	}
-	return err == 0 ? CODE_OK : CODE_NOT_FOUND;
+	const int err = order_thaw(&order, &before);
+
+	code = unfreeze_report(&order, before, err, json);
+	cJSON_Delete(before);
+	return code;
 }

@@ -135,6 +135,7 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		FLAG_EVERY(request),
 		FLAG_RETRY(request),
 		FLAG_LATEST(request),
+		FLAG_IGNORE(request),
 		FLAG_OVERDUE(request, "watch the job; only unlock --exit 0 is a success"),
 		{FLAG("json", FLAG_ON, &wish->json, NULL, "print the lease as JSON")},
 		FLAG_MOUNT(&where),

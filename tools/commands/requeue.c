@@ -15,6 +15,7 @@
 #include "client/caller.h"
 #include "client/cluster.h"
 #include "client/declared.h"
+#include "client/freeze.h"
 #include "client/mount.h"
 #include "client/name.h"
 #include "client/request.h"
@@ -321,7 +322,15 @@ static int outage_await(struct requeue *requeue)
 	return EXDEV;
 }
 
-/* Gives a request that has adopted a size the rest of its timeout. Returns 0. */
+bool requeue_amend(const struct mount *mount, struct request *request)
+{
+	if (!request->ignore || !freezes_are_old(mount))
+		return declared_size_adopt(mount, request);
+	request->ignore = NULL;
+	return true;
+}
+
+/* Gives an amended request the rest of its timeout. Returns 0. */
 static int resize_end(struct requeue *requeue)
 {
 	if (requeue->waits) {
@@ -340,7 +349,7 @@ bool requeue_wanted(struct requeue *requeue, int *err)
 		*err = pause_end(requeue);
 	else if (gone && !requeue->request->latest && requeue->bookmark.seq)
 		*err = outage_await(requeue);
-	else if (*err == EINVAL && declared_size_adopt(requeue->mount, requeue->request))
+	else if (*err == EINVAL && requeue_amend(requeue->mount, requeue->request))
 		*err = resize_end(requeue);
 	else
 		return false;

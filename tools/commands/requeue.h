@@ -45,4 +45,8 @@ void requeue_begin(struct requeue *requeue);
  * reach this function for a request that waits. */
 bool requeue_wanted(struct requeue *requeue, int *err);
 
+/* Changes a request that got EINVAL: it adopts a declared size, or drops `ignore` for an old daemon, which has no freeze with a
+ * label. Returns true if the request is to be made again. */
+bool requeue_amend(const struct mount *mount, struct request *request);
+
 #endif

@@ -10,11 +10,14 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/prose.h"
+#include "client/freeze.h"
 #include "client/cluster.h"
 #include "client/keeper.h"
 #include "client/label.h"
 #include "client/request.h"
 #include "cooldown.h"
+#include "core/base/spec.h"
+#include "core/base/word.h"
 #include "ranges.h"
 
 bool holder_is_lease(const cJSON *item)
@@ -36,6 +39,9 @@ void terms_append(char *out, size_t room, const cJSON *waiter)
 		text_append(out, room, "%severy %s", *out ? ", " : "", every);
 	if (json_int(waiter, "retry_ms", 0) > 0)
 		text_append(out, room, ", retry %s", retry);
+	if (*json_text(waiter, "ignore"))
+		text_append(
+			out, room, "%signores %s", *out ? ", " : "", json_text(waiter, "ignore"));
 	if (json_true(waiter, "latest"))
 		text_append(out, room, "%slatest", *out ? ", " : "");
 	ranges_append(out, room, waiter);
@@ -275,15 +281,46 @@ void lost_print(const cJSON *status, const char *indent)
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope)
 {
 	const struct who who = who_of(freeze);
-	const char *owner = who.text, *reason = json_text(freeze, "reason");
-	int64_t remaining = json_int(freeze, "remaining_ms", -1);
-	char left[DURATION_TEXT] = "";
+	const char *name = json_text(freeze, "name"), *label = json_text(freeze, "label");
+	const char *reason = json_text(freeze, "reason");
+	const int64_t remaining = json_int(freeze, "remaining_ms", -1);
+	char left[DURATION_TEXT];
 
+	snprintf(out, REFUSAL_TEXT, "frozen%s%.128s", *who.text ? " by " : "", who.text);
+	if (*label)
+		text_append(out, REFUSAL_TEXT, " under the label %s", label);
+	if (*reason)
+		text_append(out, REFUSAL_TEXT, " (%.254s)", reason);
+	duration_spell(left, remaining);
 	if (remaining >= 0)
-		duration_spell(left, remaining);
-	snprintf(out, REFUSAL_TEXT, "frozen%s%.128s%s%.254s%s%s%s%s", *owner ? " by " : "", owner,
-		*reason ? " (" : "", reason, *reason ? ")" : "", *left ? ", thaws in " : "", left,
-		scope && json_is(freeze, "name", "@all") ? " (the whole mount is frozen)" : "");
+		text_append(out, REFUSAL_TEXT, ", thaws in %s", left);
+	if (scope && freeze_is_wide(name))
+		text_append(out, REFUSAL_TEXT, " (%s is frozen)", freeze_what(name));
+}
+
+const char *freeze_what(const char *name)
+{
+	return strcmp(name, FREEZE_ALL) == 0 ? "the whole mount" : name;
+}
+
+void freeze_line_print(const cJSON *freeze)
+{
+	char text[REFUSAL_TEXT];
+
+	freeze_spell(text, freeze, false);
+	prose("%s is %s%s\n", freeze_what(json_text(freeze, "name")), text,
+		json_true(freeze, "spares") ? "; it spares the names of other declarations" : "");
+}
+
+const char *freeze_operands(const cJSON *freeze)
+{
+	static char words[WORD_QUOTED + 80];
+	const char *label = json_text(freeze, "label");
+
+	word_quote(words, json_text(freeze, "name"));
+	if (*label)
+		text_append(words, sizeof(words), " --label %s", label);
+	return words;
 }
 
 bool cycle_spell(char out[REFUSAL_TEXT], const cJSON *event)
@@ -363,16 +400,37 @@ static void shortage_add(char out[REFUSAL_TEXT], const cJSON *status, uint64_t t
 			left, take);
 }
 
+/* Returns the last of the freezes that stop a request. The status does not say whether the request has the right to its
+ * `ignore`. It lacks that right if it was refused as frozen, or if it waits for a name that nothing else keeps from it. */
+static const cJSON *freeze_blame(const cJSON *status, const struct request *request, int err)
+{
+	const cJSON *freeze = freezes_last(status, request->ignore);
+	const bool cooling = request->every_ms && json_object(status, "cooldown");
+	const bool stopped =
+		err == EBUSY || (request->thaw && !cooling && !strchr(request->names, '+'));
+
+	if (err != EBUSY && json_object(status, "holder"))
+		return NULL;
+	return freeze || !stopped ? freeze : freezes_last(status, NULL);
+}
+
+static void frozen_spell(char out[REFUSAL_TEXT], const cJSON *freeze, const char *ignore)
+{
+	freeze_spell(out, freeze, true);
+	if (ignore && json_is(freeze, "label", ignore))
+		text_append(out, REFUSAL_TEXT, "; you lack the right to ignore that freeze");
+}
+
 bool reason_spell(
 	char out[REFUSAL_TEXT], const cJSON *status, const struct request *request, int err)
 {
-	const cJSON *freeze = json_object(status, "freeze");
+	const cJSON *freeze = freeze_blame(status, request, err);
 
 	if (err == EINVAL)
 		return size_spell(out, json_object(status, "declared"), request) ||
 			mismatch_spell(out, status, request->slots);
-	if (freeze && (err == EBUSY || !json_object(status, "holder")))
-		freeze_spell(out, freeze, true);
+	if (freeze)
+		frozen_spell(out, freeze, request->ignore);
 	else if (err != EBUSY && request->every_ms && json_object(status, "cooldown"))
 		cooling_spell(out, status);
 	else if (err == EBUSY || (!obstacle_spell(out, status) && !lost_spell(out, status)))

@@ -64,8 +64,17 @@ void lost_print(const cJSON *status, const char *indent);
 bool lost_spell(char out[REFUSAL_TEXT], const cJSON *status);
 
 /* "frozen by ada (new disks), thaws in 7 s" of a freeze as status/<name>.json has it; with `scope`, it says so
- * when that is a freeze of the whole mount. */
+ * when that is a freeze of a prefix or of the whole mount. */
 void freeze_spell(char out[REFUSAL_TEXT], const cJSON *freeze, bool scope);
+
+/* Returns a freeze's name as the subject of a sentence: "the whole mount" for @all. */
+const char *freeze_what(const char *name);
+
+/* Prints a freeze as a sentence: "prod-* is frozen by ada, thaws in 7 s". */
+void freeze_line_print(const cJSON *freeze);
+
+/* Returns the words after `lokt unfreeze` that lift a freeze, quoted for a shell. They last until the next call. */
+const char *freeze_operands(const cJSON *freeze);
 
 /* "pid 12 waits for a, pid 17 waits for b": the cycle of a denial for a deadlock. False if the
  * event has none. */

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "client/freeze.h"
 #include "client/caller.h"
 #include "client/cluster.h"
 #include "client/declared.h"
@@ -24,6 +25,26 @@
 
 #define DENIALS_MERGED_MS 1000 /* the log has one line for equal denials within this time */
 
+/* Writes the name of a group whose freeze ends last, among those that the request does not ignore. Without one it writes nothing. */
+static void frozen_choose(
+	char out[REFUSAL_TEXT], const struct mount *mount, const struct request *request)
+{
+	char name[NAME_MAX_LEN + 1];
+	int64_t longest_ms = -1;
+
+	for (const char *names = request->names; names_next(&names, name);) {
+		cJSON *status = mount_status(mount, name);
+		const int64_t ms =
+			json_int(freezes_last(status, request->ignore), "remaining_ms", -1);
+
+		if (ms > longest_ms) {
+			longest_ms = ms;
+			strcpy(out, name);
+		}
+		cJSON_Delete(status);
+	}
+}
+
 /* Says what is in the way of the first of the names that has something; `how` follows it. With NULL for `how` it only
  * looks. Returns false if nothing is in the way by now. */
 static bool reason_say(
@@ -34,6 +55,8 @@ static bool reason_say(
 	bool found = false;
 
 	snprintf(list, sizeof(list), "%s", names);
+	if (err == EBUSY && strchr(names, '+') && !strchr(names, '/'))
+		frozen_choose(list, mount, request);
 	while (!found && (name = strsep(&rest, strchr(names, '/') ? "" : "+"))) {
 		cJSON *status = mount_status(mount, name);
 

@@ -232,6 +232,7 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		FLAG_EVERY(request),
 		FLAG_RETRY(request),
 		FLAG_LATEST(request),
+		FLAG_IGNORE(request),
 		FLAG_OVERDUE(request, "watch the job: lokt jobs reports DUR without a success"),
 		FLAG_OWNER(&guard->owner),
 		FLAG_REASON(&guard->reason),
