@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/args.h"
+#include "client/freeze.h"
 #include "client/cluster.h"
 #include "explain/event.h"
 #include "base/follow.h"
@@ -109,7 +110,10 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 
 static bool is_about(const cJSON *event, const struct target *target)
 {
+	const char *name = json_text(event, "name");
+
 	return event_concerns(event, target->name) ||
+		(freeze_is_prefix(name) && freeze_covers(name, target->name)) ||
 		(*target->link && event_concerns(event, target->link));
 }
 

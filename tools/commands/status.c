@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/args.h"
+#include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/duration.h"
 #include "hosts.h"
@@ -146,7 +147,6 @@ static void one_print(const cJSON *status)
 	const bool lost = json_is(status, "state", "free") && json_count(status, "lost_locks") > 0;
 	const char *name = json_text(status, "name");
 	const char *state = lost ? "in use on this host" : json_text(status, "state");
-	const cJSON *freeze = json_object(status, "freeze");
 	bool colour = output_colour(stdout);
 	struct table table;
 	char text[REFUSAL_TEXT];
@@ -169,7 +169,7 @@ static void one_print(const cJSON *status)
 			json_text(json_object(status, "file"), "type"));
 	removed_print(status, "");
 	status_cooldown_print(status);
-	if (freeze) {
+	freezes_each(freeze, status) {
 		freeze_spell(text, freeze, true);
 		fputs(colour ? "\033[" CYAN "m" : "", stdout);
 		prose("%s\n", text);

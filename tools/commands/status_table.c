@@ -10,6 +10,7 @@
 #include "base/output.h"
 #include "base/prose.h"
 #include "base/spelling.h"
+#include "client/freeze.h"
 #include "client/cluster.h"
 #include "client/job_command.h"
 #include "client/keeper.h"
@@ -167,7 +168,7 @@ static void cell_state(struct table *table, const cJSON *lock)
 /* Fills the cells that only the first row of a lock has. */
 static void lock_cells(struct table *table, const cJSON *lock)
 {
-	const cJSON *freeze = json_object(lock, "freeze");
+	const cJSON *freeze = freezes_last(lock, NULL);
 	const int64_t thaw_ms = json_int(freeze, "remaining_ms", -1);
 	char name[SPELLING_ROOM + 16];
 
@@ -198,20 +199,11 @@ static void lock_rows(struct table *table, const cJSON *lock, bool cluster)
 	}
 }
 
-static void freeze_print(const cJSON *freeze)
-{
-	char text[REFUSAL_TEXT];
-
-	freeze_spell(text, freeze, false);
-	prose("%s is %s\n",
-		json_is(freeze, "name", "@all") ? "the whole mount" : json_text(freeze, "name"),
-		text);
-}
-
 /* Returns true if no table says all about a freeze. */
 static bool freeze_needs_line(const cJSON *freeze)
 {
-	return json_is(freeze, "name", "@all") || *json_text(freeze, "reason");
+	return freeze_is_wide(json_text(freeze, "name")) || *json_text(freeze, "label") ||
+		*json_text(freeze, "reason");
 }
 
 /* Prints what a lock's row on a terminal has no place for. */
@@ -222,21 +214,19 @@ static void notes_print(const cJSON *lock)
 	const bool held = json_object(lock, "holder");
 
 	if (held && freeze && !freeze_needs_line(freeze))
-		freeze_print(freeze);
+		freeze_line_print(freeze);
 	if (held ? !json_true(cooldown, "running") : freeze || cooldown_allows_retry(cooldown))
 		status_cooldown_print(lock);
 }
 
 void status_table_print(const cJSON *status)
 {
-	bool frozen = false;
 	struct table table;
 
 	table_init(&table, output_width() > 0 ? shown_columns : piped_columns, LOCK_COLUMNS);
-	json_each(freeze, status, "freezes") {
+	freezes_each(freeze, status) {
 		if (freeze_needs_line(freeze))
-			freeze_print(freeze);
-		frozen |= json_is(freeze, "name", "@all");
+			freeze_line_print(freeze);
 	}
 	json_each(lock, status, "locks") {
 		if (is_shown(&table))
@@ -247,7 +237,7 @@ void status_table_print(const cJSON *status)
 	}
 	if (table.rows > 1)
 		table_print(&table, output_colour(stdout));
-	else if (!frozen)
+	else if (!freezes_next(status, NULL))
 		puts("nothing is held, waited for or frozen");
 	table_finish(&table);
 }

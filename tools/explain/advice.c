@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/caller.h"
@@ -265,21 +266,40 @@ static void release_advise(
 	force_advise(advice, status, "for an admin: force-releases it, if the holder is stuck");
 }
 
-static void thaw_advise(
-	struct advice *advice, const cJSON *status, const char *name, const struct caller *caller)
+/* The owner of a declaration may lift the freezes that reach no further than it does. */
+static const char *thaw_effect(
+	const cJSON *status, const cJSON *freeze, const struct caller *caller)
 {
-	const cJSON *freeze = json_object(status, "freeze");
+	const cJSON *declared = json_object(status, "declared");
 
-	if (!freeze)
-		return;
-	if (!caller_is_user(caller, freeze))
-		ask_advise(advice, freeze, "to lift the freeze");
-	if (caller_is_user(caller, freeze) || caller->admin)
-		advice_add(advice,
-			caller_is_user(caller, freeze)
-				? "lifts your freeze"
-				: "for an admin: lifts another user's freeze",
-			"lokt unfreeze %s", json_is(freeze, "name", "@all") ? "@all" : name);
+	if (caller_is_user(caller, freeze))
+		return "lifts your freeze";
+	if (caller->admin)
+		return "for an admin: lifts another user's freeze";
+	if (declared && caller_is_user(caller, declared) &&
+		(json_true(freeze, "spares") || json_is(freeze, "name", json_text(status, "name"))))
+		return "for the declaration's owner: lifts another user's freeze";
+	return NULL;
+}
+
+/* `word` stands for a freeze on a path. */
+static void thaw_advise(
+	struct advice *advice, const cJSON *status, const char *word, const struct caller *caller)
+{
+	const cJSON *foreign = NULL;
+
+	freezes_each(freeze, status) {
+		const char *does = thaw_effect(status, freeze, caller);
+		const bool path = spelling_is_path(json_text(freeze, "name"));
+
+		if (!caller_is_user(caller, freeze))
+			foreign = freeze_later(foreign, freeze);
+		if (does)
+			advice_add(advice, does, "lokt unfreeze %s",
+				path ? word : freeze_operands(freeze));
+	}
+	if (foreign)
+		ask_advise(advice, foreign, "to lift the freeze");
 }
 
 /* For a lock that nobody holds: the same command would break a hold too. */

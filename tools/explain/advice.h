@@ -11,7 +11,7 @@
 struct caller;
 struct reasons;
 
-#define ADVICE_MAX 9
+#define ADVICE_MAX 32 /* each freeze has a line */
 
 /* A line has any length, because a command that is cut may do harm. */
 struct advice {

@@ -107,6 +107,8 @@ static void grant_add(char *out, const cJSON *event)
 	if (slots_spell(slots, event))
 		out_add(out, "%.70s", slots);
 	time_add(out, event, "every_ms", "every");
+	if (*json_text(event, "passed"))
+		out_add(out, "passed the freeze %.64s", json_text(event, "passed"));
 }
 
 /* A signal is the outcome of a job, or it has killed the holder or the server. */
@@ -139,6 +141,8 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 
 	*out = '\0';
 	names_add(out, event);
+	if (*json_text(event, "label"))
+		out_add(out, "label %.64s", json_text(event, "label"));
 	if (*json_text(event, "owner"))
 		out_add(out, "%.128s", json_text(event, "owner"));
 	if (!host_of(event) || json_int(event, "pid", 0) > 0) {

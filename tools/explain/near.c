@@ -11,6 +11,7 @@
 
 #include "base/json.h"
 #include "base/output.h"
+#include "client/freeze.h"
 #include "client/mount.h"
 #include "client/name.h"
 #include "core/base/word.h"
@@ -82,7 +83,7 @@ static bool mount_knows(const struct mount *mount, const char *name)
 	cJSON *status = mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
 	const bool knows = !status || json_object(status, "holder") ||
 		json_count(status, "waiters") > 0 || json_object(status, "cooldown") ||
-		json_is(json_object(status, "freeze"), "name", name) ||
+		freezes_have(status, name) ||
 		json_is(json_object(status, "declared"), "name", name);
 
 	cJSON_Delete(status);

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/freeze.h"
 #include "client/cluster.h"
 #include "declaration.h"
 #include "base/duration.h"
@@ -340,7 +341,7 @@ static void verdict_print(const struct reasons *reasons)
 
 void reasons_print(const struct reasons *reasons)
 {
-	const cJSON *freeze = json_object(reasons->status, "freeze");
+	const cJSON *freeze = freezes_last(reasons->status, NULL);
 	const char *state = json_text(reasons->status, "state");
 	char text[REFUSAL_TEXT];
 
@@ -361,6 +362,11 @@ void reasons_print(const struct reasons *reasons)
 	if (freeze && strcmp(state, "frozen") != 0) {
 		freeze_spell(text, freeze, true);
 		prose("  and is  %s: no new holders until then\n", text);
+	}
+	freezes_each(other, reasons->status) {
+		freeze_spell(text, other, true);
+		if (other != freeze)
+			prose("  also    %s\n", text);
 	}
 	if (freeze && lockfile_blocks(&reasons->lockfile))
 		verdict_print(reasons);

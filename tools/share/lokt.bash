@@ -48,8 +48,8 @@ _lokt_frozen() {
 	while IFS= read -r entry; do
 		entry=${entry//%2F//} entry=${entry//%25/%}
 		[[ $entry != "${1//\\/}"* ]] || COMPREPLY+=("$entry")
-	done < <(_lokt_list freezes)
-	[[ ${COMPREPLY[*]} != */* ]] || compopt -o filenames 2>/dev/null
+	done < <(_lokt_list freezes | sed '/%2F/!s/@label=.*//' | sort -u)
+	[[ ${COMPREPLY[*]} != *[/*]* ]] || compopt -o filenames 2>/dev/null
 }
 
 # _lokt_value KIND CURRENT: candidates for what the help calls KIND.
@@ -130,7 +130,9 @@ _lokt() {
 	flags=$(_lokt_help $command | sed -n 's/^  -., /  /; s/^  --/--/p' |
 		awk '{ print $1, $2 ~ /^[A-Z]+$/ ? $2 : "" }')
 	kind=$(awk -v flag="$before" '$1 == flag { print $2 }' <<<"$flags")
-	if [[ $kind ]]; then
+	if [[ $kind = LABEL && $before != --owner ]]; then
+		COMPREPLY=($(compgen -W "$(_lokt_list freezes | sed -n '/%2F/!s/.*@label=//p')" -- "$cur"))
+	elif [[ $kind ]]; then
 		_lokt_value "$kind" "$cur"
 	elif [[ $cur = -* ]]; then
 		COMPREPLY=($(compgen -W "$(awk '{ print $1 }' <<<"$flags")" -- "$cur"))

@@ -83,7 +83,7 @@ function __lokt_operand --argument-names command
 			__lokt_locks
 			echo @all
 		case unfreeze
-			__lokt_list freezes | string replace -a %2F / | string replace -a %25 %
+			__lokt_list freezes | string replace -r '^([^%]*)@label=.*' '$1' | string replace -a %2F / | string replace -a %25 %
 		case demo
 			string split ' ' 'mosaic playground'
 		case 'demo playground'
@@ -126,7 +126,9 @@ function __lokt_candidates
 	test "$words[2..4]" = 'demo playground bench'; and set command $words[2..4]
 	set -l flags ($words[1] $command --help 2>/dev/null | string replace -rf -- '^  (-., )?--' --)
 	set -l kind (string replace -rf "^$words[-1] ([A-Z]+) .*" '$1' -- $flags)
-	if set -q kind[1]
+	if test "$kind" = LABEL; and test "$words[-1]" != --owner
+		__lokt_list freezes | string replace -rf '^[^%]*@label=' ''
+	else if set -q kind[1]
 		__lokt_value $kind
 	else if string match -q -- '-*' (commandline -ct)
 		string replace -r '^(--[a-z-]+)(?: [A-Z]+)? +' '$1\t' -- $flags

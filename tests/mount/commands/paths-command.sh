@@ -174,7 +174,7 @@ for file in 'a b+c' $'d\n\xff'; do
 	sees '^run(/a b\+c|%2Fd%0A%FF) is frozen for'
 	check "the freeze" test -e "$M/freezes/run%2F$file"
 	press j u y
-	sees 'no longer frozen'
+	sees 'is lifted'
 	press b
 	sees "pid $old\)\? y/n"
 	press y

@@ -150,7 +150,7 @@ sees '^deploy is frozen for 10 min'
 press u
 sees "^unfreeze deploy frozen by $me\\? y/n"
 press y
-sees '^deploy is no longer frozen'
+sees '^the freeze of deploy is lifted'
 same "thawed" null "$(status deploy .freeze)"
 
 # ---- pause ----

@@ -9,12 +9,14 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/user.h"
+#include "client/freeze.h"
 #include "client/declared.h"
 #include "client/history.h"
 #include "client/label.h"
 #include "client/mount.h"
 #include "core/base/spec.h"
 #include "report.h"
+#include "explain/obstacle.h"
 
 struct search {
 	const cJSON *before, *after;
@@ -77,7 +79,7 @@ static void remnant_say(
 	user_spell(user, json_int(item, "uid", 0));
 	if (strcmp(kind, "freeze") == 0)
 		say("%s: %s still has a freeze; to end it: %s unfreeze %s", name, user,
-			advice_lokt(), name);
+			advice_lokt(), freeze_operands(item));
 	else if (label_is_valid(label))
 		say("%s: %s still has a %s; to end it: %s unlock %s --force --owner %s", name, user,
 			kind, advice_lokt(), name, label);
@@ -119,7 +121,7 @@ void losers_say(const struct mount *mount, const cJSON *before, const cJSON *aft
 		search.mount_uid = root.st_uid;
 	json_each(lock, status, "locks")
 		lock_check(&search, lock);
-	json_each(freeze, status, "freezes")
+	freezes_each(freeze, status)
 		remnant_say(&search, json_text(freeze, "name"), freeze, "freeze");
 	json_each(job, before, "jobs")
 		if (!json_true(job, "declared"))

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "explain/advice.h"
+#include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/keeper.h"
@@ -104,22 +105,22 @@ static void holders_check(struct doctor *doctor)
 
 static void freezes_check(struct doctor *doctor)
 {
-	const cJSON *freezes = cJSON_GetObjectItemCaseSensitive(doctor->status, "freezes");
-	char text[REFUSAL_TEXT];
+	char text[REFUSAL_TEXT], lift[REFUSAL_TEXT];
 	int count = 0;
 
-	json_each_in(freeze, freezes) {
+	freezes_each(freeze, doctor->status) {
 		const char *name = json_text(freeze, "name");
 		bool all = strcmp(name, "@all") == 0;
 
 		if (!all && json_int(freeze, "remaining_ms", SOON_MS) >= SOON_MS)
 			continue;
 		freeze_spell(text, freeze, false);
+		snprintf(lift, sizeof(lift), "to lift it run lokt unfreeze %.300s",
+			freeze_operands(freeze));
 		if (count++ < EACH)
 			doctor_add(doctor, LEVEL_NOTE, "freezes",
-				all ? "to lift it run lokt unfreeze @all"
-				    : "to extend it run lokt freeze again",
-				"%.128s is %.300s", all ? "the whole mount" : name, text);
+				all ? lift : "to extend it run lokt freeze again",
+				"%.128s is %.300s", freeze_what(name), text);
 	}
 }
 

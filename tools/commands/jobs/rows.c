@@ -8,6 +8,7 @@
 
 #include "base/json.h"
 #include "base/spelling.h"
+#include "client/freeze.h"
 #include "client/declared.h"
 #include "client/records.h"
 #include "core/base/spec.h"
@@ -141,12 +142,22 @@ static void lock_add(struct job_rows *rows, size_t sorted, const cJSON *lock)
 		row->lock = lock;
 }
 
-static const cJSON *mount_freeze(const cJSON *status)
+/* Returns the freeze that ends last. A name that is not in use has no entry in the status, and only the wide freezes. */
+static const cJSON *row_freeze(const struct job_row *row, const cJSON *records, const cJSON *status)
 {
-	json_each(freeze, status, "freezes")
-		if (json_is(freeze, "name", "@all"))
-			return freeze;
-	return NULL;
+	const cJSON *last = NULL;
+
+	if (row->lock)
+		return freezes_last(row->lock, NULL);
+	freezes_each(freeze, status) {
+		const char *pattern = json_text(freeze, "name");
+
+		if (freeze_covers(pattern, row->name) &&
+			(!json_true(freeze, "spares") ||
+				declared_find(records, pattern) == row->declared))
+			last = freeze_later(last, freeze);
+	}
+	return last;
 }
 
 static int row_compare(const void *left, const void *right)
@@ -164,7 +175,6 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 	const size_t most = (size_t)json_count(records, "jobs") +
 		(size_t)json_count(records, "declared") + (size_t)json_count(status, "locks") + 1;
 	const cJSON *record = cJSON_GetArrayItem(cJSON_GetObjectItem(records, "jobs"), 0);
-	const cJSON *whole = mount_freeze(status);
 	const int64_t now_ms = record_time_ms(records, "now");
 
 	*rows = (struct job_rows){.all = calloc(most, sizeof(*rows->all))};
@@ -182,10 +192,8 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 		lock_add(rows, sorted, status);
 	assert(rows->count <= most);
 	for (struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
-		const cJSON *own = json_object(row->lock, "freeze");
-
-		row->freeze = own ? own : whole;
 		row->declared = declared_find(records, row->name);
+		row->freeze = row_freeze(row, records, status);
 		row->now_ms = now_ms;
 	}
 	qsort(rows->all, rows->count, sizeof(*rows->all), row_compare);
@@ -200,7 +208,7 @@ void job_rows_finish(struct job_rows *rows)
 
 bool job_row_is_current(const struct job_row *row)
 {
-	const bool frozen = json_is(row->freeze, "name", row->name);
+	const bool frozen = freezes_have(row->lock, row->name);
 	const bool used = json_count(row->lock, "holders") + json_count(row->lock, "waiters") > 0;
 
 	return row->watched || used || frozen || json_is(row->declared, "name", row->name) ||

@@ -25,7 +25,7 @@ struct job_row {
 	const cJSON *record;   /* of the watch, or else of the user who ran last; NULL: none */
 	const cJSON *declared; /* the declaration that governs the name; NULL: none */
 	const cJSON *lock;     /* in the status; NULL if the name is not in use */
-	const cJSON *freeze;   /* of the name, or else of the whole mount; NULL: none */
+	const cJSON *freeze;   /* the one that ends last; NULL: none */
 	const char *runs;      /* oldest first: s succeeded, f failed, u told no outcome */
 	int64_t success_ms;    /* when the last success ended, since 1970; 0: never */
 	int64_t now_ms;        /* the mount's time */

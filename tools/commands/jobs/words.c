@@ -119,6 +119,8 @@ static void freeze_add(char out[JOB_TEXT], const struct job_row *row, bool blame
 {
 	const char *reason = json_text(row->freeze, "reason");
 
+	if (!*reason)
+		reason = json_text(row->freeze, "label");
 	if (row->freeze)
 		clause_add(out, "frozen%s%s for %s more%s%s", blame ? " by " : "",
 			blame ? owner_of(row->freeze).text : "",

@@ -14,6 +14,7 @@
 #include "base/output.h"
 #include "base/processes.h"
 #include "base/system.h"
+#include "client/freeze.h"
 #include "client/caller.h"
 #include "client/cluster.h"
 #include "client/mount.h"
@@ -78,7 +79,7 @@ static int locks_print(const struct mount *mount, const cJSON *status, bool in_u
 	int count = 0;
 
 	json_each(lock, status, "locks") {
-		const cJSON *freeze = json_object(lock, "freeze");
+		const cJSON *freeze = freezes_last(lock, NULL);
 
 		if (in_use && !is_in_use(mount, lock))
 			continue;

@@ -79,6 +79,8 @@ static bool text_member_read(struct scan *scan, const char *key, struct run *run
 		clean_read(scan, run->reason, sizeof(run->reason));
 	} else if (is(key, "detail")) {
 		clean_read(scan, run->detail, sizeof(run->detail));
+	} else if (is(key, "label")) {
+		clean_read(scan, run->label, sizeof(run->label));
 	} else if (is(key, "mode")) {
 		scan_string(scan, word, sizeof(word));
 		run->shared = is(word, "shared");

@@ -5,6 +5,7 @@
 
 #include "base/json.h"
 #include "base/moment.h"
+#include "client/freeze.h"
 #include "client/cluster.h"
 
 static int64_t duration_of(const cJSON *item, const char *key)
@@ -60,11 +61,12 @@ void present_each(const cJSON *status, int64_t now_ms, present_visit *see, void 
 {
 	struct run run;
 
-	json_each(item, status, "freezes") {
+	freezes_each(item, status) {
 		run_fill(&run, RUN_FROZEN, item);
 		run.at_ms = time_of(item, "since", now_ms);
 		run.held_ms = now_ms > run.at_ms ? now_ms - run.at_ms : 0;
 		snprintf(run.detail, sizeof(run.detail), "%s", json_text(item, "reason"));
+		snprintf(run.label, sizeof(run.label), "%s", json_text(item, "label"));
 		see(run.names, &run, data);
 	}
 	json_each(item, status, "locks")

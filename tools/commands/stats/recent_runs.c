@@ -22,9 +22,10 @@ static struct recent_run *pending_find(struct recent_runs *recent, const struct 
 	for (size_t i = 0; i < recent->npending; i++) {
 		const struct run *own = &recent->pending[i].run;
 
-		if (run_is_freeze(run)
-				? own->state == RUN_FREEZING && strcmp(own->names, run->names) == 0
-				: own->state == RUN_GRANTED && own->token == run->token)
+		if (run_is_freeze(run) ? own->state == RUN_FREEZING &&
+					strcmp(own->names, run->names) == 0 &&
+					strcmp(own->label, run->label) == 0
+				       : own->state == RUN_GRANTED && own->token == run->token)
 			return &recent->pending[i];
 	}
 	return NULL;

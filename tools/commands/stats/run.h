@@ -43,6 +43,7 @@ struct run {
 	bool returned;         /* the line ends a grant that was given back before any job had it */
 	char reason[RUN_WORD]; /* of a refusal or a prune */
 	char owner[OWNER_MAX + 1];
+	char label[OWNER_MAX + 1]; /* of a freeze */
 	char host[256];            /* only in a cluster */
 	char detail[128];          /* why the lock was frozen */
 	char names[SPELLING_ROOM]; /* a name, a path's spelling, or a group joined by '+' */

@@ -14,6 +14,7 @@
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/moment.h"
+#include "client/freeze.h"
 #include "client/label.h"
 #include "core/base/outcome.h"
 #include "line.h"
@@ -109,7 +110,7 @@ static void name_note(
 	}
 	if (*target->name) {
 		if (strcmp(name, target->name) != 0 && strcmp(name, target->link) != 0 &&
-			!(run_is_freeze(run) && strcmp(name, "@all") == 0))
+			!(run_is_freeze(run) && freeze_covers(name, target->name)))
 			return;
 		name = target->name;
 		recent_runs_add(&query->recent, run, early);

@@ -10,6 +10,7 @@
 #include "base/prose.h"
 #include "base/statusline.h"
 #include "cell.h"
+#include "client/freeze.h"
 #include "client/label.h"
 #include "report.h"
 
@@ -54,9 +55,13 @@ static void note_write(char out[LABEL_TEXT], const struct run *run)
 {
 	*out = '\0';
 	if (run_is_freeze(run)) {
-		text_append(out, LABEL_TEXT, "%s%s%s%s", *run->names == '@' ? "all " : "",
+		const char *why = *run->detail ? run->detail : run->label;
+
+		if (freeze_is_wide(run->names))
+			text_append(out, LABEL_TEXT, "%s ", run->names + (*run->names == '@'));
+		text_append(out, LABEL_TEXT, "%s%s%s",
 			run->state == RUN_THAWED && run->held_ms < 0 ? "thawed" : "frozen",
-			*run->detail ? ": " : "", run->detail);
+			*why ? ": " : "", why);
 	} else if (run->state == RUN_REFUSED) {
 		if (run->count > 1)
 			text_append(out, LABEL_TEXT, "%" PRIu64 " ", run->count);

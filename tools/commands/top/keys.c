@@ -9,6 +9,9 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "top.h"
+#include "base/output.h"
+#include "core/base/spec.h"
+#include "explain/obstacle.h"
 
 #define ESCAPE 27
 #define FREEZE_DEFAULT "10m"
@@ -66,20 +69,24 @@ static void freeze_ask(struct top *top)
 		"freeze %s for how long (" FREEZE_DEFAULT ")? ", row->name);
 }
 
-/* Of the chosen row, or of the whole mount. */
+/* Offers one freeze: of the chosen row, or else of the whole mount or of a prefix. */
 static void unfreeze_ask(struct top *top)
 {
 	const struct row *row = top_chosen(top);
-	const cJSON *freeze = row && row->freeze ? row->freeze : top->rows.frozen_all;
-	const char *name = json_text(freeze, "name");
+	const cJSON *wide = top->rows.frozen_all ? top->rows.frozen_all : top->rows.frozen_prefix;
+	const cJSON *freeze = row && row->freeze ? json_object(row->lock, "freeze") : wide;
+	const char *name = json_text(freeze, "name"), *label = json_text(freeze, "label");
 
 	if (!freeze) {
 		top_say(top, "%s is not frozen", row ? row->name : "it");
 		return;
 	}
 	ask_begin(top, ASK_UNFREEZE, name);
-	snprintf(top->question, sizeof(top->question), "unfreeze %s frozen by %.64s? y/n",
-		strcmp(name, "@all") == 0 ? "the whole mount" : name, json_text(freeze, "owner"));
+	if (*label)
+		text_append(top->target, sizeof(top->target), FREEZE_LABEL "%s", label);
+	snprintf(top->question, sizeof(top->question), "unfreeze %s frozen by %.64s%s%.64s? y/n",
+		freeze_what(name), json_text(freeze, "owner"), *label ? " under the label " : "",
+		label);
 }
 
 static void filter_ask(struct top *top)

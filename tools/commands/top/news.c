@@ -156,7 +156,7 @@ static void done_say(struct top *top, const char *text)
 	else if (strcmp(verb, "freeze") == 0)
 		top_say(top, "%s is frozen for %s", name, spelt);
 	else
-		top_say(top, "%s is no longer frozen", name);
+		top_say(top, "the freeze of %s is lifted", name);
 }
 
 int top_news(struct top *top, enum news kind, char *text)

@@ -3,8 +3,10 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/json.h"
+#include "client/freeze.h"
 #include "client/keeper.h"
 #include "explain/refusal.h"
 #include "base/statusline.h"
@@ -108,6 +110,8 @@ static void names_draw(struct top *top, int y, int lines)
 			rows->names ? "nothing matches the filter"
 				: !json_object(rows->status, "totals")
 				? "the state of the cluster is not known yet"
+				: freezes_next(rows->status, NULL)
+				? "nothing is held or waited for"
 				: "nothing is held, waited for or frozen");
 }
 
@@ -163,9 +167,10 @@ static int one_title_draw(const struct top *top, const struct row *row, int y)
 			: spelling_is_path(top->chosen) ? "free, renamed or removed by now"
 							: "free by now");
 	text_draw(y, 0, COLS, A_BOLD, text);
-	if (row && row->freeze) {
-		freeze_spell(note, row->freeze, true);
-		text_draw(y + lines++, 0, COLS, screen_tint(TINT_FROZEN), note);
+	freezes_each(freeze, row ? row->lock : NULL) {
+		freeze_spell(note, freeze, true);
+		if (lines <= MAX(LINES / 3, 1))
+			text_draw(y + lines++, 0, COLS, screen_tint(TINT_FROZEN), note);
 	}
 	if (row && row->cooldown) {
 		cooldown_spell(note, row->cooldown);

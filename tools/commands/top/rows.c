@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/hold.h"
@@ -52,7 +53,7 @@ static struct row row_make(const cJSON *lock)
 		.lock = lock,
 		.name = json_text(lock, "name"),
 		.holder = holders ? holders->child : NULL,
-		.freeze = json_object(lock, "freeze"),
+		.freeze = freezes_last(lock, NULL),
 		.cooldown = json_object(lock, "cooldown"),
 		.holders = (size_t)cJSON_GetArraySize(holders),
 		.longest_ms = -1,
@@ -95,12 +96,15 @@ static int by_waiters(const void *a, const void *b)
 	return left == right ? by_age(a, b) : left < right ? 1 : -1;
 }
 
-static const cJSON *freeze_of_all(const cJSON *status)
+static void wide_freezes_find(struct rows *rows)
 {
-	json_each(freeze, status, "freezes")
+	rows->frozen_all = rows->frozen_prefix = NULL;
+	freezes_each(freeze, rows->status) {
 		if (json_is(freeze, "name", "@all"))
-			return freeze;
-	return NULL;
+			rows->frozen_all = freeze_later(rows->frozen_all, freeze);
+		else if (freeze_is_prefix(json_text(freeze, "name")))
+			rows->frozen_prefix = freeze_later(rows->frozen_prefix, freeze);
+	}
 }
 
 bool rows_again(struct rows *rows, const char *filter, enum order order)
@@ -116,7 +120,7 @@ bool rows_again(struct rows *rows, const char *filter, enum order order)
 	rows->all = all;
 	rows->names = room;
 	rows->count = rows->held = rows->waiting = rows->frozen = 0;
-	rows->frozen_all = freeze_of_all(rows->status);
+	wide_freezes_find(rows);
 	json_each_in(lock, locks) {
 		struct row row = row_make(lock);
 

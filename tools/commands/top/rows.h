@@ -24,7 +24,8 @@ struct rows {
 	struct row *all;                   /* those that pass the filter; owned */
 	size_t count, names, held, frozen; /* `count` of `names` pass; the rest count all names */
 	size_t waiting;                    /* jobs that wait for any name */
-	const cJSON *frozen_all;           /* the freeze of the whole mount; NULL: none */
+	const cJSON *frozen_all;           /* the last freeze of the whole mount; NULL: none */
+	const cJSON *frozen_prefix;        /* likewise, of any prefix */
 };
 
 void rows_finish(struct rows *rows);

@@ -118,6 +118,10 @@ static void frozen_add(struct statusline *bar, const struct rows *rows)
 	else
 		statusline_add(bar, 1, rows->frozen ? screen_tint(TINT_FROZEN) : A_NORMAL, "",
 			"frozen %zu", rows->frozen);
+	duration_abridge(left, sizeof(left), json_int(rows->frozen_prefix, "remaining_ms", -1));
+	if (rows->frozen_prefix)
+		statusline_add(bar, 1, screen_tint(TINT_FROZEN), "", "%s FROZEN for %s",
+			json_text(rows->frozen_prefix, "name"), left);
 }
 
 static void summary_draw(const struct top *top)

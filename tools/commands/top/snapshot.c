@@ -1,6 +1,7 @@
 /* lokt top without a terminal: the table once, as text. */
 #include <errno.h>
 
+#include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/mount.h"
@@ -8,7 +9,6 @@
 #include "commands/jobs/words.h"
 #include "base/output.h"
 #include "explain/refusal.h"
-#include "base/prose.h"
 #include "names.h"
 #include "top.h"
 
@@ -46,7 +46,6 @@ int snapshot_print(const struct mount *mount, const char *filter)
 {
 	cJSON *status = mount_status(mount, NULL);
 	struct rows rows = {0};
-	char text[REFUSAL_TEXT];
 
 	if (!status)
 		return refusal_say(mount, DEED_READ, "status", errno, 0);
@@ -54,10 +53,9 @@ int snapshot_print(const struct mount *mount, const char *filter)
 	if (!rows_set(&rows, status, filter, ORDER_NAME))
 		return refusal_say(mount, DEED_READ, "status", ENOMEM, 0);
 	cluster_warn(json_object(status, "cluster"));
-	if (rows.frozen_all) {
-		freeze_spell(text, rows.frozen_all, false);
-		prose("the whole mount is %s\n", text);
-	}
+	freezes_each(freeze, status)
+		if (freeze_is_wide(json_text(freeze, "name")))
+			freeze_line_print(freeze);
 	rows_print(&rows);
 	trouble_say(mount, status, filter);
 	rows_finish(&rows);
