@@ -11,8 +11,8 @@
 
 #define X64 "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
 #define OPTIONS                                                                                    \
-	"options are ttl, timeout, try, shared, slots, take, owner, frozen, bind, every, retry, "  \
-	"overdue, latest, idle"
+	"options are ttl, timeout, try, shared, slots, take, owner, frozen, ignore, bind, every, " \
+	"retry, overdue, latest, idle"
 #define NAMES "is not a name; use A-Z a-z 0-9 . _ - and no leading . or -, as in "
 
 static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
@@ -61,7 +61,8 @@ static const struct {
 	  {"db@bind=pid", "bind is only for locks/; leave it out"},
 	  {"db@ownr=1",
 		  "unknown option ownr, the nearest is owner; options are ttl, timeout, try, "
-		  "shared, slots, take, owner, frozen, every, retry, overdue, latest, reenter"},
+		  "shared, slots, take, owner, frozen, ignore, every, retry, overdue, latest, "
+		  "reenter"},
 	  {"db@exit=256", "exit=256 is not understood; exit takes a number from 0 to 255"},
 	  {"db@signal=0", "signal=0 is not understood; signal takes a number from 1 to 64"},
 	  {"db@exit=0,signal=1", "exit and signal exclude each other; leave one out"},

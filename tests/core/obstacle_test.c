@@ -41,17 +41,17 @@ static void a_freeze(void)
 	struct world *w = world_create();
 	struct obstacle found;
 
-	CHECK(!obstacle_freeze(w->engine, "a+b", &found));
+	CHECK(!obstacle_freeze(w->engine, "a+b", "", &found));
 	freezes(w, "root", "@all", "1h");
-	CHECK(obstacle_freeze(w->engine, "a", &found));
+	CHECK(obstacle_freeze(w->engine, "a", "", &found));
 	CHECK_STRING(found.name, FREEZE_ALL);
-	freezes(w, "root", "b", "10m new disks");
-	CHECK(obstacle_freeze(w->engine, "a+b", &found));
+	freezes(w, "root", "b", "2h new disks");
+	CHECK(obstacle_freeze(w->engine, "a+b", "", &found));
 	CHECK_EQUAL(found.kind, OBSTACLE_FREEZE);
 	CHECK_STRING(found.name, "b");
 	CHECK_STRING(found.owner, "root");
 	CHECK_STRING(found.reason, "new disks");
-	CHECK_EQUAL(found.until_wall_ms, w->now.wall_ms + 600000);
+	CHECK_EQUAL(found.until_wall_ms, w->now.wall_ms + 7200000);
 	world_destroy(w);
 }
 

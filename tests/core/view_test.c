@@ -47,8 +47,9 @@ static void one_name(void)
 		"1002,\"pid\":1002,\"mode\":\"exclusive\",\"waited_ms\":41},{\"position\":2,"
 		"\"owner\":\"ci\",\"uid\":1004,\"pid\":1004,\"mode\":\"exclusive\",\"waited_ms\":"
 		"12}],\"freeze\":null}";
-	static const char frozen[] = "{\"name\":\"build\",\"state\":\"frozen\",\"holder\":null,"
-				     "\"holders\":[],\"waiters\":[],\"freeze\":" FREEZE "}";
+	static const char frozen[] =
+		"{\"name\":\"build\",\"state\":\"frozen\",\"holder\":null,"
+		"\"holders\":[],\"waiters\":[],\"freeze\":" FREEZE ",\"all_freezes\":[" FREEZE "]}";
 	static const char unused[] = "{\"name\":\"test\",\"state\":\"free\",\"holder\":null,"
 				     "\"holders\":[],\"waiters\":[],\"freeze\":null}";
 	struct world *w = busy();
@@ -83,7 +84,7 @@ static void states(void)
 	view_name(&view, "test", true, &b);
 	CHECK(strstr(string_of(&b), "\"state\":\"frozen\""));
 	CHECK(strstr(b.data, "\"freeze\":{\"name\":\"@all\""));
-	view_freezes(&view, &c);
+	view_freezes(&view, false, &c);
 	CHECK(strstr(string_of(&c), "},{\"name\":\"@all\"") && c.data[0] == '{');
 	text_finish(&a);
 	text_finish(&b);
@@ -262,10 +263,10 @@ static void hosts(void)
 		view.cluster = &self;
 		view_name(&view, "run/x", true, &text);
 		json = string_of(&text);
-		/* the holder twice, the waiter, the freeze and the file's creator */
-		CHECK_EQUAL(occurrences(json, "\"host\":"), 5);
-		CHECK_EQUAL(occurrences(json, "\"host\":\"two\",\"host_id\":2,"), 5);
-		CHECK_EQUAL(occurrences(json, self == 2 ? "\"local\":true" : "\"local\":false"), 5);
+		/* the holder twice, the waiter, the freeze twice and the file's creator */
+		CHECK_EQUAL(occurrences(json, "\"host\":"), 6);
+		CHECK_EQUAL(occurrences(json, "\"host\":\"two\",\"host_id\":2,"), 6);
+		CHECK_EQUAL(occurrences(json, self == 2 ? "\"local\":true" : "\"local\":false"), 6);
 		CHECK_EQUAL(occurrences(json, self == 2 ? "\"alive\"" : "\"unknown\""), 3);
 		free(json);
 	}

@@ -23,7 +23,7 @@ static struct text views(const struct world *world, const struct engine *engine)
 
 	view_locks(&view, &text);
 	text_put(&text, "\n");
-	view_freezes(&view, &text);
+	view_freezes(&view, true, &text);
 	text_put(&text, "\n");
 	return text;
 }
