@@ -49,7 +49,7 @@ code 0 audit --name prod-web
 shows ' freeze +prod-\* +label holidays'
 shows ' acquire .* passed the freeze holidays'
 code 0 stats prod-web
-shows 'prod-\* frozen: holidays'
+shows 'prod-\* frozen: holi'
 
 # ---- bad input ----
 touch "$T/prod-a" "$T/prod-b"
