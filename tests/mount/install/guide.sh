@@ -26,7 +26,7 @@ follow() {
 }
 
 # The sentences name flags too.
-for command in guard lock unlock freeze wait stats jobs last audit mount declare; do "$LOKT" $command --help; done >help
+for command in guard lock unlock freeze unfreeze wait stats jobs last audit mount declare; do "$LOKT" $command --help; done >help
 while read -r flag; do
 	check "lokt has no flag $flag" grep -qE -e "$flag([ ,]|$)" help
 done < <(grep -oE -e '--[a-z][a-z-]+' "$guide" | sort -u)
