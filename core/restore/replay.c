@@ -173,6 +173,7 @@ bool record_outlives_machine(const struct record *record)
 	case RECORD_COOLDOWN_BREAK: return true;
 	case RECORD_ACQUIRE: return record->hold == HOLD_LEASE || record->every_ms;
 	case RECORD_RENEW:
+	case RECORD_REASON:
 	case RECORD_RELEASE:
 	case RECORD_FORCE_BREAK: return record->hold == HOLD_LEASE;
 	default: return record_is_declaration(record);

@@ -297,6 +297,7 @@ void freeze_undo(struct engine *engine, const struct record *record)
 	strcpy(freeze->owner, record->old_owner);
 	strcpy(freeze->reason, record->old_detail);
 	timer_set(&engine->thaws, &freeze->timer, record->old_ns);
+	freeze_touch(engine, freeze); /* it may spare more names, or open for another pass */
 }
 
 static void list_by_wall(struct engine *engine, struct freeze *first)

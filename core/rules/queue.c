@@ -75,6 +75,15 @@ bool claim_admissible(const struct engine *engine, const struct claim *claim)
 	return true;
 }
 
+/* Notes in the line of a grant whether it passed a freeze. A hold has no pass, as on a host that loads it. */
+static void pass_spend(struct engine *engine, struct claim *claim, struct record *record)
+{
+	if (claim_passes(engine, claim))
+		strcpy(record->label, claim_pass(claim)->label);
+	engine->passes -= claim->has_pass;
+	claim->has_pass = false;
+}
+
 static void grant(struct engine *engine, struct claim *claim, struct effects *fx)
 {
 	const uint64_t now_ns = engine->now.mono_ns;
@@ -96,8 +105,7 @@ static void grant(struct engine *engine, struct claim *claim, struct effects *fx
 	record->waited_ms = waited_ns / 1000000;
 	record->at_ns = claim->acquired_ns;
 	record->latest = claim->latest && engine->settings.rules >= 4;
-	if (claim_passes(engine, claim))
-		strcpy(record->label, claim_pass(claim)->label);
+	pass_spend(engine, claim, record);
 	record->every_ms = claim->every_ms;
 	if (claim->every_ms)
 		cooldown_granted(engine, claim->link[0].lock->cooldown, record);

@@ -30,7 +30,7 @@ static const struct {
 	[RECORD_TOKEN_JUMP] = {true, false, true, true},
 	[RECORD_WATCH] = {true, false, true, true},
 	[RECORD_JOB_FORGET] = {true, false, true, true},
-	[RECORD_REASON] = {true, true, false, false},
+	[RECORD_REASON] = {true, true, false, true},
 	[RECORD_CREATE] = {true, true, false, false},
 	[RECORD_LINK] = {true, true, false, false},
 	[RECORD_REMOVE] = {true, true, false, false},
