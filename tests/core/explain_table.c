@@ -13,6 +13,7 @@
 #define OPTIONS                                                                                    \
 	"options are ttl, timeout, try, shared, slots, take, owner, frozen, ignore, bind, every, " \
 	"retry, overdue, latest, idle"
+#define LABEL "only @label= may follow, with 1 to 64 of A-Z a-z 0-9 . _ - :"
 #define NAMES "is not a name; use A-Z a-z 0-9 . _ - and no leading . or -, as in "
 
 static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
@@ -37,6 +38,7 @@ static const struct {
 			"take is more than the pool has; give slots, with at least that number"},
 		{"db@shared,take=2",
 			"take is more than the pool has; give slots, with at least that number"},
+		{"db@ignore=", "ignore= is not understood; ignore takes the label of a freeze"},
 		{"db@exit=1", "exit is only for leases/; leave it out"},
 		{"db@try=1", "try takes no value; write try alone"},
 		{"db@try,ttl=1,timeout=1", "try and timeout exclude each other; leave one out"},
@@ -126,6 +128,29 @@ static void refused_declarations(void)
 	}
 }
 
+static void refused_freezes(void)
+{
+	static const char *const files[][2] = {
+		{"a*@label=x:1", ""},
+		{"@all@label=" X64, ""},
+		{"a*b@label=x", "a * stands only at the end; write a prefix such as prod-*"},
+		{"@label=x", "a name is missing; write one such as db"},
+		{"a@label=", LABEL},
+		{"a@label=x" X64, LABEL},
+		{"a@label=x@label=y", LABEL},
+		{"@all@try", LABEL},
+	};
+
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+		struct text said = {0};
+
+		CHECK_EQUAL(freeze_key_explain(files[i][0], &said), *files[i][1] != '\0');
+		text_add(&said, "", 1);
+		CHECK_STRING(said.data, files[i][1]);
+		text_finish(&said);
+	}
+}
+
 /* Whatever is refused is explained, and nothing else. */
 static void random_specs(void)
 {
@@ -156,6 +181,7 @@ int main(void)
 	static const struct check_case cases[] = {
 		{"a refused spec has its explanation", refused_specs},
 		{"so has a refused declaration", refused_declarations},
+		{"and a refused freeze", refused_freezes},
 		{"exactly the refused specs have one", random_specs},
 	};
 

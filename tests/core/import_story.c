@@ -212,7 +212,8 @@ static void invalid_objects_change_nothing(void)
 		LEASE ",\"name\":\"a\",\"token\":7,\"slots\":2",
 		LEASE ",\"name\":\"a\",\"token\":7,\"slot\":0",
 		LEASE ",\"name\":\"a\",\"token\":7,\"slots\":2,\"slot\":0,\"mode\":\"shared\"",
-		COOLDOWN ",\"name\":\"a\"", FREEZE ",\"name\":\"files/../a\""};
+		COOLDOWN ",\"name\":\"a\"", FREEZE ",\"name\":\"files/../a\"",
+		FREEZE ",\"name\":\"a\",\"label\":\"x y\""};
 	struct world *w = world_jumped(world_create());
 	const size_t logged = w->journal.text.len;
 
@@ -228,16 +229,16 @@ static void invalid_objects_change_nothing(void)
 
 #define POOL LEASE ",\"name\":\"gpu\",\"slots\":4,\"take\":2"
 
-static bool takes_several(const char *line)
+static uint32_t rules_of(const char *line)
 {
-	return import_rules(&(struct event){.line = line, .line_len = strlen(line)}) == 3;
+	return import_rules(&(struct event){.line = line, .line_len = strlen(line)});
 }
 
 static void take_and_outcomes_need_the_third_rules(void)
 {
 	struct world *w = world_jumped(world_create());
 
-	CHECK(takes_several("{" POOL "}") && !takes_several("{" LEASE "}"));
+	CHECK(rules_of("{" POOL "}") == 3 && rules_of("{" LEASE "}") == 1);
 	w->settings.rules = 2;
 	world_configure(w);
 	CHECK_EQUAL(imports(w, "root", POOL ",\"token\":7,\"slot_list\":[1,3]", 3000), ERR_INVALID);
@@ -279,9 +280,47 @@ static void a_watch_is_imported_once(void)
 	world_destroy(w);
 }
 
+static void labels_prefixes_and_reasons_come_along(void)
+{
+	struct world *w = world_jumped(world_create());
+
+	freezes(w, "root", "a", "1h");
+	CHECK_EQUAL(imports(w, "root", FREEZE ",\"name\":\"a\",\"label\":\"x\"", 3000), OK);
+	CHECK_EQUAL(imports(w, "root", FREEZE ",\"name\":\"b*\",\"spares\":1", 3000), OK);
+	CHECK_EQUAL(imports(w, "root", FREEZE ",\"name\":\"@all\",\"spares\":1", 3000), OK);
+	CHECK_EQUAL(
+		imports(w, "root", LEASE ",\"name\":\"c\",\"token\":7,\"detail\":\"why\"", 3000),
+		OK);
+	world_restart(w, false, true);
+	CHECK(status_has(w, "\"b*\",\"spares\":true") && status_has(w, "\"@all\",\"owner\""));
+	CHECK(status_has(w, "\"reason\":\"why\""));
+	CHECK(got(w, unfreezes(w, "alice", "a@label=x"), OK));
+	CHECK_EQUAL(engine_totals(w->engine).freezes, 3);
+	world_destroy(w);
+}
+
+static void they_need_the_fifth_rules(void)
+{
+	struct world *w = world_jumped(world_create());
+
+	CHECK_EQUAL(rules_of("{" FREEZE ",\"name\":\"a\",\"label\":\"x\"}"), 5);
+	CHECK_EQUAL(rules_of("{" FREEZE ",\"name\":\"a*\"}"), 5);
+	CHECK_EQUAL(rules_of("{" FREEZE ",\"name\":\"run/a*\"}"), 1);
+	w->settings.rules = 4;
+	world_configure(w);
+	CHECK_EQUAL(imports(w, "root", FREEZE ",\"name\":\"a*\"", 3000), ERR_INVALID);
+	CHECK_EQUAL(
+		imports(w, "root", LEASE ",\"name\":\"c\",\"token\":7,\"detail\":\"why\"", 3000),
+		OK);
+	CHECK(engine_lease(w->engine, "c") && !status_has(w, "why"));
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
+		{"labels, prefixes and reasons come along", labels_prefixes_and_reasons_come_along},
+		{"they need the fifth rules", they_need_the_fifth_rules},
 		{"a watch is imported once", a_watch_is_imported_once},
 		{"take and outcomes need the third rules", take_and_outcomes_need_the_third_rules},
 		{"tokens only jump ahead", tokens_only_jump_ahead},

@@ -133,6 +133,18 @@ static void a_declaration_has_its_watch_or_fails(void)
 	CHECK(n > 4);
 }
 
+static void a_reason_without_memory_leaves_the_hold(void)
+{
+	world = world_create();
+	const uint64_t hold = opens(world, "alice", "a");
+
+	memory_watch(world);
+	memory_fail(1, false);
+	CHECK(got(world, explains(world, hold, "first"), ERR_NO_MEMORY));
+	CHECK(got(world, explains(world, hold, "second"), OK));
+	world_destroy(world);
+}
+
 static const struct {
 	const char *line;
 	uint64_t names; /* that are in use afterwards */
@@ -142,6 +154,9 @@ static const struct {
 	{"{\"event\":\"freeze\",\"name\":\"c\",\"ttl_ms\":1000,\"until_ns\":9}", 1},
 	{"{\"event\":\"checkpoint\",\"next_token\":2,\"token_limit\":9,\"holds\":[{\"name\":\"d\","
 	 "\"token\":1}],\"freezes\":[]}",
+		1},
+	{"{\"event\":\"checkpoint\",\"next_token\":2,\"token_limit\":9,\"holds\":[{\"name\":\"d\","
+	 "\"token\":1,\"detail\":\"why\"}],\"freezes\":[]}",
 		1},
 	{"{\"event\":\"create\",\"path\":\"f\",\"folder\":1,\"node\":16}", 0},
 	{"{\"event\":\"create\",\"path\":\"declared/a@overdue=1h\",\"folder\":3,\"node\":16,"
@@ -192,7 +207,9 @@ static void a_state_is_read_or_not(void)
 	world = world_suspicious();
 	opens(world, "alice", "a");
 	opens(world, "bob", "b+c@every=1h");
-	opens(world, "bob", "d");
+	explains(world, opens(world, "bob", "d"), "why");
+	opens(world, "root", "d@ignore=x");
+	freezes(world, "root", "d*@label=x", "1h");
 	opens(world, "bob", "a@ttl=1s");
 	opens(world, "carol", "a@try");
 	reads(world, "carol");
@@ -319,6 +336,8 @@ int main(void)
 		{"no memory at all denies all and breaks nothing",
 			no_memory_denies_all_and_breaks_nothing},
 		{"a declaration has its watch or fails", a_declaration_has_its_watch_or_fails},
+		{"a reason without memory leaves the hold",
+			a_reason_without_memory_leaves_the_hold},
 		{"a replay fails cleanly", a_replay_fails_cleanly},
 		{"a whole state is read or not", a_state_is_read_or_not},
 		{"text remembers that something is missing", text_remembers},

@@ -58,7 +58,7 @@ static void check_answers(const struct world *w, const struct model *model, size
 	CHECK_EQUAL(answered(w) - before, model->n_answers);
 }
 
-static void check_slots(const struct world *w, const struct asker *a)
+static void check_hold(const struct world *w, const struct asker *a)
 {
 	struct record hold;
 	uint32_t n = 0;
@@ -70,6 +70,7 @@ static void check_slots(const struct world *w, const struct asker *a)
 			if (a->slots[i] >> slot & 1)
 				CHECK_EQUAL(hold.slot.numbers[n++], slot);
 	CHECK_EQUAL(hold.slot.count, n);
+	CHECK_STRING(hold.detail, a->reason ? a->reason : "");
 }
 
 /* Checks that everybody is where the model has him. */
@@ -83,7 +84,7 @@ static void check_stages(const struct world *w, const struct model *model)
 		const struct asker *a = &model->askers[i];
 
 		if (a->stage == STAGE_HOLDS)
-			check_slots(w, a);
+			check_hold(w, a);
 		if (is_leased(a))
 			leased |= a->names;
 		else
@@ -166,7 +167,7 @@ static void live(uint64_t seed)
 			check_stages(w, model);
 		}
 	}
-	CHECK(model->evictions > 20);
+	CHECK(model->evictions > 20 && log_has(w, "\"passed\""));
 	world_destroy(w);
 	free(model);
 }

@@ -144,6 +144,8 @@ static void every_checkpoint_leads_to_the_same_end(void)
 		struct world *w = run.world;
 
 		unfreezes(w, "root", "@all");
+		unfreezes(w, "root", "@all@label=x");
+		unfreezes(w, "root", "@all@label=y");
 		opens(w, "alice", "a+b");
 		opens(w, "bob", "c@shared,bind=pid");
 		opens(w, "carol", "d@slots=7,ttl=1h");
@@ -192,6 +194,8 @@ static void a_life_is_full(void)
 	CHECK(counters->grants > 100 && counters->expired > 10 && counters->pruned > 10);
 	CHECK(log_has(run.world, "cooldown-end") && log_has(run.world, "cooldown-break"));
 	CHECK(log_has(run.world, "slot_list"));
+	CHECK(log_has(run.world, "\"passed\"") && log_has(run.world, "\"lock*\",\"label\""));
+	CHECK(log_has(run.world, "\"event\":\"reason\""));
 	CHECK(log_has(run.world, "\"watch\"") && log_has(run.world, "job-forget"));
 	world_destroy(run.world);
 }

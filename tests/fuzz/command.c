@@ -164,6 +164,14 @@ static int freeze_expected(const char *text, size_t len)
 	return EINVAL;
 }
 
+/* What the daemon has to say of the text after the word `reason`. */
+static int reason_expected(char *text, size_t len)
+{
+	if (strlen(text) != len || plain_trim(text, &len) == text)
+		return EINVAL;
+	return len > 0 && len <= 127 ? 0 : EINVAL;
+}
+
 /* What the daemon has to say of this command, an errno; `ttl_ms`: what it sets, NO_TTL for none said. */
 static int expected(enum file file, const char *data, size_t size, uint64_t *ttl_ms)
 {
@@ -174,6 +182,8 @@ static int expected(enum file file, const char *data, size_t size, uint64_t *ttl
 	memcpy(copy, data, len);
 	copy[len] = '\0';
 	rest = text = plain_trim(copy, &len);
+	if ((file == FILE_LOCK || file == FILE_LEASE) && strncmp(text, "reason", 6) == 0)
+		return reason_expected(text + 6, len - 6);
 	if (file == FILE_RENEW) {
 		int err = name_check(text, strcspn(text, " "));
 

@@ -98,6 +98,8 @@ static size_t spec_write(const struct spec *spec, bool lease, char *text)
 		spec->mode == MODE_SHARED ? "" : value);
 	if (spec->owner[0])
 		at = option_write(at, &first, "owner=", spec->owner);
+	if (spec->ignore[0])
+		at = option_write(at, &first, "ignore=", spec->ignore);
 	if (spec->frozen_wait)
 		at = option_write(at, &first, "frozen=", "wait");
 	if (spec->every_ms)
@@ -122,7 +124,7 @@ static void same_check(const struct spec *a, const struct spec *b)
 	CHECK(a->token == b->token && a->frozen_wait == b->frozen_wait);
 	CHECK(a->every_ms == b->every_ms && a->cooldown == b->cooldown);
 	CHECK(a->retry_ms == b->retry_ms && (a->every_ms || !a->retry_ms));
-	CHECK(a->overdue_ms == b->overdue_ms);
+	CHECK(a->overdue_ms == b->overdue_ms && strcmp(a->ignore, b->ignore) == 0);
 	CHECK(a->take == b->take && a->outcome == b->outcome);
 	CHECK(a->latest == b->latest && a->reenter == b->reenter);
 	CHECK(a->token || (a->ttl_ms == b->ttl_ms && a->timeout_ms == b->timeout_ms));
@@ -181,6 +183,24 @@ static void terms_check(const char *text, size_t len)
 	}
 }
 
+/* The key of a freeze is explained exactly if it is refused, and is written as it was read. */
+static void key_check(const char *data, size_t len)
+{
+	char text[SPEC_MAX + 1] = "", again[SPEC_MAX + 1];
+	struct freeze_key key;
+	struct text why = {0};
+
+	memcpy(text, data, len < SPEC_MAX ? len : SPEC_MAX);
+	const int err = freeze_key_parse(text, &key);
+
+	CHECK(strchr(text, '/') || freeze_key_explain(text, &why) == (err != OK));
+	text_finish(&why);
+	if (err != OK)
+		return;
+	freeze_key_write(&key, again);
+	CHECK(strcmp(again, text) == 0);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const struct spec_defaults defaults = {
@@ -205,5 +225,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (name_check(text, size) == OK)
 		CHECK(lease_err == OK && size <= NAME_MAX_LEN && strlen(lease.names) == size);
 	terms_check(text, size);
+	key_check(text, size);
 	return 0;
 }

@@ -207,6 +207,15 @@ uint64_t forgets(struct world *world, const char *who, const char *name)
 	return asks(world, &event, who, name);
 }
 
+uint64_t explains(struct world *world, uint64_t id, const char *reason)
+{
+	const struct request hold = world->requests[id - 1];
+	struct event event = {.kind = EVENT_REASON, .id = hold.id, .why = reason};
+
+	tell(world, "%s > reason %s", hold.who, reason);
+	return asks(world, &event, hold.who, hold.name);
+}
+
 void reports(struct world *world, uint64_t id, uint32_t outcome)
 {
 	world->requests[id - 1].outcome = outcome;

@@ -41,8 +41,9 @@ static const unsigned chances[ACTS] = {
 	[ACT_CLOSE] = 18,
 	[ACT_DIE] = 3,
 	[ACT_PRUNE] = 1,
-	[ACT_RENEW] = 6,
+	[ACT_RENEW] = 4,
 	[ACT_RENEW_NAME] = 2,
+	[ACT_REASON] = 2,
 	[ACT_INTERRUPT] = 6,
 	[ACT_BREAK] = 3,
 	[ACT_CLEAR] = 1,
@@ -137,6 +138,28 @@ static void options_choose(struct life *life, char spec[SPEC_ROOM], bool lease)
 		strcat(spec, lease ? ANY(life, lease_options) : ANY(life, options));
 }
 
+/* Lets some requests ask to pass a label. Most of those are root's, since few others have the right. */
+static void pass_choose(struct life *life, struct act *act)
+{
+	if (below(life, 4))
+		return;
+	strcat(strcat(act->spec, strchr(act->spec, '@') ? "," : "@"), "ignore=x");
+	if (below(life, 3))
+		snprintf(act->who, sizeof(act->who), "root/%u", 1 + (unsigned)below(life, 4));
+}
+
+/* Turns the name of a freeze into its key. */
+static void key_choose(struct life *life, char spec[SPEC_ROOM])
+{
+	static const char *const wide[] = {"@all", "lock*", "lock3*"};
+	static const char *const labels[] = {
+		"", "", "@label=x", "@label=x", "@label=x", "@label=y"};
+
+	if (spec[0] == '@')
+		strcpy(spec, ANY(life, wide));
+	strcat(spec, ANY(life, labels));
+}
+
 /* Repeats a request. */
 static void again_choose(const struct request *request, struct act *act)
 {
@@ -179,6 +202,7 @@ static void open_choose(struct life *life, const struct world *world, struct act
 	snprintf(act->who, sizeof(act->who), "u%u/%u", person, thread);
 	names_choose(life, act->spec);
 	options_choose(life, act->spec, false);
+	pass_choose(life, act);
 }
 
 /* Somebody wants something of a lease: mostly of one that is his. */
@@ -195,6 +219,7 @@ static void lease_choose(struct life *life, const struct world *world, struct ac
 			return;
 		names_choose(life, act->spec);
 		options_choose(life, act->spec, true);
+		pass_choose(life, act);
 	} else if (id && world->requests[id - 1].lease && below(life, 4)) {
 		strcpy(act->spec, world->requests[id - 1].spec);
 		if (below(life, 4))
@@ -224,11 +249,12 @@ static void job_choose(struct act *act)
 		snprintf(act->spec + len, SPEC_ROOM - len, "%coverdue=%cs",
 			strchr(act->spec, '@') ? ',' : '@', last);
 	if ((act->kind == ACT_UNFREEZE || act->kind == ACT_REOPEN) && act->ms % 2 &&
-		!strchr(act->spec, '@') && !strchr(act->spec, '+'))
+		!strpbrk(act->spec, "@+*"))
 		act->kind = ACT_FORGET;
 }
 
-struct act life_choose(struct life *life, const struct world *world)
+/* Returns an act with all that most kinds need. */
+static struct act act_begin(struct life *life, const struct world *world)
 {
 	struct act act = {.kind = kind_choose(life, world)};
 
@@ -241,13 +267,22 @@ struct act life_choose(struct life *life, const struct world *world)
 		strcpy(act.spec, "@all");
 	act.ttl = ttls[below(life, 4)];
 	act.ms = below(life, 40);
+	act.reason = act.ms % 2 ? "backup" : "restore";
 	act.outcome = ANY(life, outcomes);
+	return act;
+}
+
+struct act life_choose(struct life *life, const struct world *world)
+{
+	struct act act = act_begin(life, world);
+
 	switch (act.kind) {
 	case ACT_OPEN: open_choose(life, world, &act); break;
 	case ACT_CLOSE:
 	case ACT_DIE:
 	case ACT_PRUNE:
 	case ACT_RENEW:
+	case ACT_REASON:
 	case ACT_INTERRUPT:
 		if (!(act.id = request_choose(life, world, act.kind)))
 			act.kind = ACT_ADVANCE;
@@ -265,6 +300,8 @@ struct act life_choose(struct life *life, const struct world *world)
 	case ACT_SUSPEND: act.ms *= 20; break;
 	default: break;
 	}
+	if (act.kind == ACT_FREEZE || act.kind == ACT_UNFREEZE)
+		key_choose(life, act.spec);
 	if (!life->watchless)
 		job_choose(&act);
 	return act;
@@ -293,6 +330,7 @@ void life_do(struct world *world, const struct act *act)
 	case ACT_PRUNE: survived_id(world, act->id, act->ms % 2 ? 9 : 0); break;
 	case ACT_RENEW: renews_id(world, act->id, act->ttl); break;
 	case ACT_RENEW_NAME: renews_name(world, act->who, act->parent, act->spec, act->ttl); break;
+	case ACT_REASON: explains(world, act->id, act->reason); break;
 	case ACT_INTERRUPT: interrupted_id(world, act->id); break;
 	case ACT_BREAK: breaks(world, act->who, act->spec, act->token); break;
 	case ACT_CLEAR: clears(world, act->who, act->spec, act->token); break;

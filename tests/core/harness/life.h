@@ -11,6 +11,7 @@ enum act_kind {
 	ACT_PRUNE,
 	ACT_RENEW,
 	ACT_RENEW_NAME,
+	ACT_REASON,
 	ACT_INTERRUPT,
 	ACT_BREAK,
 	ACT_CLEAR,
@@ -31,8 +32,9 @@ enum act_kind {
 struct act {
 	enum act_kind kind;
 	char who[16], parent[16];
-	char spec[SPEC_ROOM]; /* the names alone, but for ACT_OPEN and leases */
+	char spec[SPEC_ROOM]; /* the names alone, but for ACT_OPEN, leases and freezes */
 	const char *ttl;      /* of a freeze, a lease or a renewal, or NULL */
+	const char *reason;   /* of an ACT_REASON */
 	uint64_t id;          /* of a request, which can be closed, interrupted or renewed */
 	uint64_t token, ms;
 	uint32_t outcome; /* with which a hold or a lease ends */

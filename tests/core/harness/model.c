@@ -7,7 +7,7 @@
 void model_init(struct model *model)
 {
 	memset(model, 0, sizeof(*model));
-	for (int i = 0; i <= MODEL_NAMES; i++)
+	for (int i = 0; i < MODEL_FREEZES; i++)
 		model->frozen[i].thaws = NEVER;
 	for (int i = 0; i < MODEL_NAMES; i++)
 		model->cooling[i].ends = NEVER;
@@ -67,12 +67,26 @@ uint64_t model_after(const struct model *model, bool boot, uint64_t ms)
 	return ms == TIME_NONE ? NEVER : model->now + (boot ? model->slept : 0) + ms;
 }
 
-bool model_frozen(const struct model *model, unsigned names)
+static bool may_pass(const struct asker *asker, const struct frozen *frozen)
 {
-	for (int i = 0; i < MODEL_NAMES; i++)
-		if ((names & 1U << i) && model->frozen[i].thaws != NEVER)
+	return asker && *frozen->label && strcmp(frozen->label, asker->asked.ignore) == 0 &&
+		(same_user(asker->who, "root") || same_user(asker->who, frozen->by));
+}
+
+bool model_frozen(const struct model *model, unsigned names, const struct asker *asker)
+{
+	for (const struct frozen *f = model->frozen; f < model->frozen + MODEL_FREEZES; f++)
+		if (f->thaws != NEVER && (f->names & names) && !may_pass(asker, f))
 			return true;
-	return model->frozen[MODEL_NAMES].thaws != NEVER;
+	return false;
+}
+
+/* Returns true if an asker that is not frozen owes that to its pass, and so goes before an earlier one that is. */
+static bool overtakes(
+	const struct model *model, const struct asker *asker, const struct asker *earlier)
+{
+	return model_frozen(model, asker->names, NULL) &&
+		model_frozen(model, earlier->names, earlier);
 }
 
 void model_cool(struct model *model, uint64_t id)
@@ -183,7 +197,8 @@ static bool has_room(const struct model *model, const struct asker *asker, unsig
 	for (const struct asker *a = model->askers; a < model->askers + model->count; a++) {
 		if (!(a->names & name))
 			continue;
-		if (a->stage == STAGE_WAITS && a < asker && !cools(model, a))
+		if (a->stage == STAGE_WAITS && a < asker && !cools(model, a) &&
+			!overtakes(model, asker, a))
 			return false;
 		if (a->stage != STAGE_HOLDS)
 			continue;
@@ -205,7 +220,7 @@ static bool can_have_all(const struct model *model, const struct asker *asker)
 /* Grants or refuses what one asks for, if the moment has come. */
 static bool settle_one(struct model *model, struct asker *asker)
 {
-	bool frozen = model_frozen(model, asker->names);
+	bool frozen = model_frozen(model, asker->names, asker);
 
 	if (model_reenter(model, asker))
 		return true;
@@ -261,7 +276,7 @@ static void orphans_end(struct model *model, char run)
 void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 {
 	const uint64_t boot = model->now + model->slept;
-	uint64_t *until[MODEL_ASKERS + 2 * MODEL_NAMES + 1];
+	uint64_t *until[MODEL_ASKERS + MODEL_NAMES + MODEL_FREEZES];
 	int n = 0;
 
 	model->n_answers = 0;
@@ -272,7 +287,7 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 			model_remove(model, &model->askers[i]);
 	for (; n < model->count; n++)
 		until[n] = &model->askers[n].until;
-	for (int i = 0; i <= MODEL_NAMES; i++)
+	for (int i = 0; i < MODEL_FREEZES; i++)
 		until[n++] = &model->frozen[i].thaws;
 	for (int i = 0; i < MODEL_NAMES; i++)
 		until[n++] = &model->cooling[i].ends;

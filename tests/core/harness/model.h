@@ -11,6 +11,7 @@
 #include "life.h"
 
 #define MODEL_NAMES 5
+#define MODEL_FREEZES 24  /* keys that a life uses */
 #define MODEL_ASKERS 1000 /* more than ever wait or hold at a time */
 #define MODEL_ANSWERS 1000
 
@@ -33,7 +34,8 @@ struct asker {
 	unsigned slots[MODEL_NAMES]; /* a bit for each number that it has there */
 	unsigned names;              /* a bit for each */
 	char who[16], spec[SPEC_ROOM];
-	struct spec asked; /* `owner` is never empty */
+	const char *reason; /* or NULL */
+	struct spec asked;  /* `owner` is never empty */
 };
 
 struct model {
@@ -41,8 +43,9 @@ struct model {
 	int count;
 	struct frozen {
 		uint64_t thaws, armed; /* NEVER: not frozen */
-		char by[16];
-	} frozen[MODEL_NAMES + 1]; /* the last: everything */
+		unsigned names;
+		char key[SPEC_ROOM], label[2], by[16];
+	} frozen[MODEL_FREEZES];
 	struct cooling {
 		uint64_t ends, armed; /* NEVER: none. Each name of a group has a copy */
 		uint64_t id, token;
@@ -124,8 +127,8 @@ static inline bool ripens(const struct asker *asker)
 	return asker->stage == STAGE_WAITS && asker->asked.retry_ms && !asker->ripe;
 }
 
-/* Whether one of these names is frozen, or everything. */
-bool model_frozen(const struct model *model, unsigned names);
+/* Returns true if one of these names has a freeze that `asker` does not pass. NULL passes none. */
+bool model_frozen(const struct model *model, unsigned names, const struct asker *asker);
 
 /* `ms` from now on the clock that stands still in sleep, or on CLOCK_BOOTTIME. */
 uint64_t model_after(const struct model *model, bool boot, uint64_t ms);

@@ -105,7 +105,7 @@ static enum err misfit(struct model *model, const struct asker *asker)
 {
 	if (!asker->lease || !lease_is_plain(&asker->asked))
 		return ERR_INVALID;
-	return model_frozen(model, asker->names) ? ERR_FROZEN : impatient(model, asker);
+	return model_frozen(model, asker->names, NULL) ? ERR_FROZEN : impatient(model, asker);
 }
 
 static void model_ask(struct model *model, const struct act *act, uint64_t id)
@@ -125,7 +125,8 @@ static void model_ask(struct model *model, const struct act *act, uint64_t id)
 	model_wait(model, asker);
 	if (!asker->replaced && model_reenter(model, asker))
 		return;
-	if (asker->asked.latest && (asker->asked.frozen_wait || !model_frozen(model, asker->names)))
+	if (asker->asked.latest &&
+		(asker->asked.frozen_wait || !model_frozen(model, asker->names, asker)))
 		asker = earlier_replace(model, asker);
 	if (!asker->replaced)
 		model_settle(model);
@@ -322,24 +323,59 @@ static bool user_holds(const struct model *model, const char *who, unsigned name
 	return false;
 }
 
+/* Returns the place of the freeze with this key, whether it is set or not. */
+static struct frozen *frozen_of(struct model *model, const char *key)
+{
+	struct frozen *frozen = model->frozen;
+
+	while (*frozen->key && strcmp(frozen->key, key) != 0)
+		CHECK(++frozen < model->frozen + MODEL_FREEZES);
+	strcpy(frozen->key, key);
+	strcpy(frozen->label, strchr(key, '=') ? strchr(key, '=') + 1 : "");
+	frozen->names = key[0] == '@' || key[4] == '*' ? ~0U : model_names(key);
+	return frozen;
+}
+
+static bool may_freeze(
+	const struct model *model, const struct act *act, const struct frozen *frozen)
+{
+	const bool wide = act->spec[0] == '@' || strchr(act->spec, '*');
+	const bool holds = !wide && user_holds(model, act->who, frozen->names);
+	const bool own = frozen->thaws == NEVER || same_user(act->who, frozen->by);
+
+	if (same_user(act->who, "root") || (own && act->kind == ACT_UNFREEZE))
+		return true;
+	return holds && (own || !*frozen->label);
+}
+
 static void model_freeze(struct model *model, const struct act *act, uint64_t id)
 {
-	const bool all = act->spec[0] == '@';
-	struct frozen *frozen = &model->frozen[all ? MODEL_NAMES : act->spec[4] - '0'];
-	bool may = strcmp(act->who, "root") == 0 ||
-		user_holds(model, act->who, model_names(act->spec));
+	struct frozen *frozen = frozen_of(model, act->spec);
+	const bool may = may_freeze(model, act, frozen);
 
 	if (act->kind == ACT_UNFREEZE && frozen->thaws == NEVER) {
 		model_answer(model, id, ERR_ABSENT, 0);
 		return;
 	}
-	may |= act->kind == ACT_UNFREEZE && same_user(act->who, frozen->by);
 	model_answer(model, id, may ? OK : ERR_PERMISSION, 0);
 	if (!may)
 		return;
 	frozen->thaws = act->kind == ACT_FREEZE ? model_after(model, true, ms_of(act->ttl)) : NEVER;
 	frozen->armed = ++model->arms;
 	strcpy(frozen->by, act->who);
+}
+
+static void model_reason(struct model *model, const struct act *act, uint64_t id)
+{
+	struct asker *asker = model_find(model, act->id);
+
+	if (!asker) {
+		model_answer(model, id, ERR_LOST, 0);
+		return;
+	}
+	if (!asker->reason)
+		asker->reason = act->reason;
+	model_answer(model, id, strcmp(asker->reason, act->reason) == 0 ? OK : ERR_EXISTS, 0);
 }
 
 void model_do(struct model *model, const struct act *act, uint64_t id)
@@ -353,6 +389,7 @@ void model_do(struct model *model, const struct act *act, uint64_t id)
 	case ACT_PRUNE: model_end(model, act); break;
 	case ACT_RENEW: model_renew(model, act, id); break;
 	case ACT_RENEW_NAME: model_renew_name(model, act, id); break;
+	case ACT_REASON: model_reason(model, act, id); break;
 	case ACT_INTERRUPT: model_interrupt(model, act->id); break;
 	case ACT_BREAK: model_break(model, act, id); break;
 	case ACT_CLEAR: model_clear(model, act, id); break;

@@ -26,7 +26,7 @@ static struct due due_find(struct model *model)
 	const uint64_t boot = model->now + model->slept;
 	struct due due = {0};
 
-	for (int i = 0; i <= MODEL_NAMES; i++) {
+	for (int i = 0; i < MODEL_FREEZES; i++) {
 		struct frozen *f = &model->frozen[i];
 
 		if (f->thaws <= boot)
@@ -85,7 +85,7 @@ void model_fire(struct model *model)
 /* The next deadline as it is on the clock that stands still in sleep, but not after `end`. */
 static uint64_t next_of(const struct model *model, uint64_t end)
 {
-	for (int i = 0; i <= MODEL_NAMES; i++)
+	for (int i = 0; i < MODEL_FREEZES; i++)
 		if (model->frozen[i].thaws != NEVER && model->frozen[i].thaws - model->slept < end)
 			end = model->frozen[i].thaws - model->slept;
 	for (int i = 0; i < MODEL_NAMES; i++)

@@ -14,7 +14,7 @@
 #include "core/view/view.h"
 #include "journal.h"
 
-#define SPEC_ROOM 80 /* bytes for a spec in a story */
+#define SPEC_ROOM 96 /* bytes for a spec in a story */
 
 /* What somebody asked for. Its number, from 1, is the claim's id when it was for a lock; until a
  * restart, which gives a hold the id of its grant. */
@@ -119,6 +119,9 @@ void dies_id(struct world *world, uint64_t id, int signal);
 void survived_id(struct world *world, uint64_t id, int signal);
 void interrupted_id(struct world *world, uint64_t id);
 uint64_t renews_id(struct world *world, uint64_t id, const char *ttl);
+
+/* The holder of a request gives its reason. Returns the number of that request. */
+uint64_t explains(struct world *world, uint64_t id, const char *reason);
 
 /* The holder of a request reports an outcome. The host keeps it until the hold ends. */
 void reports(struct world *world, uint64_t id, uint32_t outcome);

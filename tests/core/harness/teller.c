@@ -85,6 +85,7 @@ static void tell_hold(struct world *world, const struct record *r)
 		tell(world, "%s: token %" PRIu64 " unlocked%s", name, r->token,
 			bytes_told(&r->locker));
 		break;
+	case RECORD_REASON: tell(world, "%s: held for %s", name, r->detail); break;
 	case RECORD_UNFENCE: tell(world, "%s: token %" PRIu64 " unfenced", name, r->token); break;
 	case RECORD_STALE_BREAK: tell(world, "%s: expired under %s", name, owner); break;
 	case RECORD_AUTO_PRUNE:
