@@ -74,8 +74,10 @@ static bool reason_say(
 static int held_say(
 	const struct mount *mount, const struct request *request, int err, const char *how)
 {
-	const bool said = reason_say(mount, request, err, how);
+	bool said = reason_say(mount, request, err, how);
 
+	if (!said && err == ETIMEDOUT && request->thaw && request->ignore) /* see freeze_blame() */
+		said = reason_say(mount, request, EBUSY, how);
 	if (!said)
 		say("%s was %s until a moment ago%s", request->names,
 			err == EBUSY ? "frozen" : "held", how);

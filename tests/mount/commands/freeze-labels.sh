@@ -75,6 +75,8 @@ other() {
 
 other 2 guard prod-db --ignore-freeze holidays -- true
 shows 'you lack the right to ignore that freeze'
+other 2 guard prod-db+x --wait -w 100ms --ignore-freeze holidays -- true
+shows 'you lack the right to ignore that freeze; gave up'
 other 4 unfreeze 'prod-*' --label holidays
 shows 'root has frozen it'
 other 4 freeze 'test-*'
