@@ -259,7 +259,7 @@ static struct pass pass_of(const struct event *event)
 	struct pass pass = {.privileged = event->who.privileged};
 
 	if (event->who.group.member)
-		pass.group = event->who.group;
+		pass.group = (struct group_note){event->who.group.gid, true, true};
 	strcpy(pass.label, event->spec->ignore);
 	return pass;
 }
