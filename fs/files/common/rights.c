@@ -2,11 +2,10 @@
 #include "rights.h"
 
 #include <stdlib.h>
-
-#include "fs/files/common/handle.h"
 #include <string.h>
 
 #include "core/state/freeze.h"
+#include "fs/files/common/handle.h"
 #include "fs/files/common/request.h"
 
 /* It takes system calls to read the groups, so this is done only where the mode makes them matter. */
