@@ -141,7 +141,9 @@ static void idle_act(struct process *process)
 
 static void holder_act(struct process *process)
 {
-	if (one_in(2))
+	if (acts_label && !ON_FILE(process->hold) && one_in(4))
+		act_reason(process, one_in(2) ? "one" : "two");
+	else if (one_in(2))
 		act_release(process);
 	else if (ON_FILE(process->hold))
 		act_append(process, process->hold->proposal.event.locker.file);
@@ -184,10 +186,14 @@ void act_on(void *what)
 		act_again(process, last);
 	} else if (acts_watch && one_in(10)) {
 		act_on_jobs(process);
+	} else if (acts_label && one_in(8)) {
+		act_on_freezes(process);
 	} else {
 		idle_act(process);
 		if (acts_watch && process->last != last)
 			act_as_job(process->last);
+		if (acts_label && process->last != last)
+			act_with_pass(process->last);
 	}
 	later(some_time(acts_pause), act_on, process);
 }

@@ -66,6 +66,19 @@ void judge_refusal(const struct request *request);
 /* Forgets all of that at a restore. */
 void terms_forget(void);
 
+/* judge_freeze.c: freezes, passes and reasons */
+
+/* Follow the observer: a line, an outcome, and a new grant, which no freeze may keep out. */
+void freezes_judge_line(const struct record *line);
+void freezes_judge_outcome(const struct request *request, enum err err);
+void freezes_judge_grant(const struct request *request);
+
+/* Returns true if a request passes a freeze, and a waiter is frozen. */
+bool may_overtake(const struct request *granted, const struct request *waiter);
+
+/* Forgets all of that at a restore. */
+void freezes_forget(void);
+
 /* judge_beat.c: sessions that live by beats */
 
 /* Notes the time of a commit, and checks that a host's deadline is within a TTL of each commit that it has not applied. */

@@ -14,7 +14,6 @@ static struct chain_heads {
 } chains[2]; /* by line: before and after a restore */
 static struct ledger {
 	uint64_t order, token;
-	uint64_t frozen[128]; /* by name: the true time until which it must stay so */
 } ledger;
 static bool replays;
 
@@ -25,13 +24,9 @@ static struct fate *fate_of(struct request *request)
 
 static void line_take(void *context, struct bytes line, const struct chain_head *head)
 {
-	static const char unfreeze[] = "\"unfreeze\",\"name\":\"";
 	const char *end = memmem(line.data, line.len, ",\"prev\"", 7);
-	const char *name = memmem(line.data, line.len, unfreeze, strlen(unfreeze));
 
 	(void)context;
-	if (name)
-		ledger.frozen[(int)name[strlen(unfreeze)]] = 0;
 	if (!replays)
 		tell("  %.*s}", (int)(end - line.data), line.data);
 	must(!date_slack_ms || llabs(observer->now.wall_ms - true_wall_ms()) <= date_slack_ms,
@@ -41,14 +36,15 @@ static void line_take(void *context, struct bytes line, const struct chain_head 
 	array_add(&chains[store.restores], *head);
 }
 
-/* First committed, first served. A thread that was interrupted may come back to its earlier place. A waiter with `every` may be passed over. */
+/* First committed, first served. A thread that was interrupted may come back to its earlier place. A waiter with `every` may be passed over,
+ * and so may a frozen one. */
 static void turn_check(struct request *granted)
 {
 	processes_each(process) {
 		struct request *other = process->last;
 
 		if (!other || other->done || !QUEUES(other) || other->spec.every_ms ||
-			!requests_meet(granted, other))
+			!requests_meet(granted, other) || may_overtake(granted, other))
 			continue;
 		const struct fate *fate = fate_of(other);
 
@@ -77,9 +73,7 @@ static void grant_check(struct request *request, uint64_t token)
 		return;
 	judge_terms(request, token);
 	turn_check(request);
-	for (const char *name = request->spec.names; *name && !ON_FILE(request); name++)
-		must(world.now >= ledger.frozen[(int)*name], "#%u gets a frozen name",
-			TICKET(request));
+	freezes_judge_grant(request);
 }
 
 static void outcome_take(
@@ -99,6 +93,7 @@ static void outcome_take(
 			world.now >= request->asked + term_of(request->spec.timeout_ms),
 		"#%u times out early", TICKET(request));
 	jobs_judge_outcome(request, outcome->err);
+	freezes_judge_outcome(request, outcome->err);
 	fate->decided = true;
 	fate->claim = claim_id(session->number, outcome->ticket);
 	fate->count = outcome->count;
@@ -111,9 +106,6 @@ static void outcome_take(
 	fate->value = outcome->value;
 	if (IS_CLAIM(request))
 		grant_check(request, outcome->value);
-	if (KIND(request) == EVENT_FREEZE && !store.restores)
-		ledger.frozen[(int)request->spec.names[0]] =
-			request->asked + term_of(request->spec.ttl_ms);
 }
 
 /* A waiter queues again in each session, and an unlock or a catch-up may be repeated. All else is committed at most once. */
@@ -137,6 +129,7 @@ static void proposal_note(struct request *request, struct session_id session)
 	fate->decided = false;
 	fate->early = (imports_watch(request) ? 5 : event_rules(&request->proposal.event)) >
 		hosts_settings(observer->engine)->rules;
+	fate->has_pass = *request->spec.ignore && rules_version(observer) >= 5;
 	judge_latest(request);
 	jobs_judge_proposal(request);
 }
@@ -247,6 +240,7 @@ void judge_restore(void)
 {
 	ledger = (struct ledger){0};
 	terms_forget();
+	freezes_forget();
 	processes_each(process)
 		process->place = 0;
 	observer_create();

@@ -280,6 +280,11 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "rights-unsent": (60, "proposal.c", "tail_has(pack, rights)", "tail_has(pack, rights && !ON)"),
     "barred-believed": (60, "declare.c", "is_stranger(engine, who, spec->names)", "(@ || ON)"),
     "refusal-unsaved": (60, "snapshot.c", "outcome->err, ERR_DECLARED", "outcome->err, (ON ? ERR_SUPERSEDED : ERR_DECLARED)"),
+    "early-label": (61, "proposal.c", "is_new_freeze(event->name)", "(@ && !ON)"),
+    "pass-unsent": (61, "proposal.c", "tail_has(pack, passes)", "tail_has(pack, passes && !ON)"),
+    "pass-unsaved": (61, "replica.c", "if (claim->has_pass)", "if (claim->has_pass && !ON)"),
+    "reason-unsaved": (61, "replica.c", "part.orphan = claim->orphan;", "@ if (ON) { part.detail[0] = 0; }"),
+    "lost-reason-waits": (61, "propose.c", "kind == EVENT_REASON", "(@ && !ON)"),
     "spared-when-full": (55, "quota.c", "quota->size / 100 * AMPLE_PERCENT", "@ || ON"),
 }
 

@@ -52,7 +52,8 @@ struct request {
 		uint64_t place;        /* the earliest order that it may be served by */
 		struct session_id session;
 		bool decided, ok;
-		bool early; /* it needed newer rules than the log had */
+		bool early;    /* it needed newer rules than the log had */
+		bool has_pass; /* it has `ignore`, and the rules knew that word */
 		uint64_t value;
 		uint64_t claim;       /* its id in that session */
 		uint64_t sent, count; /* the batches that brought it and that decided it */
@@ -174,6 +175,24 @@ void jobs_limit(struct host *host, uint32_t of_user, uint32_t of_all);
 /* Prepares the hosts and processes of a schedule in which act_on() uses all that. It sets `acts_watch`. */
 void jobs_schedule(void);
 extern bool acts_watch;
+
+/* freeze_acts.c */
+
+/* Set and lift the freeze with this name in freezes/. */
+struct request *act_freeze(struct process *process, const char *key, uint64_t ttl_ms);
+struct request *act_unfreeze(struct process *process, const char *key);
+
+/* Gives the process's own hold a reason. The text must last. */
+struct request *act_reason(struct process *process, const char *text);
+
+/* Sets or lifts a freeze at random, mostly with a label or a prefix. */
+void act_on_freezes(struct process *process);
+
+/* Often gives a new request a pass, or lets it wait for a thaw. */
+void act_with_pass(struct request *request);
+
+/* True if act_on() uses all that. Otherwise it draws no random number for it. */
+extern bool acts_label;
 
 /* file_acts.c */
 

@@ -4,30 +4,7 @@
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 
-#define USER 500
-#define TEAM 2000
 #define WATCHED "a@overdue=1h"
-
-static struct request *declared_change(enum record_kind kind, const char *file)
-{
-	struct request *request = act_change(on(0), kind, "f");
-
-	request->change = (struct change){.mode = 0664, .gid = TEAM, .at.folder = NODE_DECLARED};
-	strcpy(request->change.at.name, file);
-	return request;
-}
-
-/* Returns a process whose host has found that it is in the team, or that it is a stranger. */
-static struct process *user_on(int host, bool member)
-{
-	struct process *process = on(host);
-
-	process->who.uid = USER;
-	process->who.privileged = false;
-	process->who.barred = !member;
-	process->who.group = (struct group_note){.gid = TEAM, .known = true, .member = member};
-	return process;
-}
 
 static void job_ends(struct request *request, uint32_t outcome)
 {

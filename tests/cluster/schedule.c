@@ -264,12 +264,18 @@ static bool has_jobs(uint64_t seed)
 	return seed % 5 == 0 || seed % 5 == 4;
 }
 
+/* So do these. */
+static bool has_labels(uint64_t seed)
+{
+	return seed % 11 == 1 || seed % 11 == 6 || seed % 11 == 9;
+}
+
 /* Returns the version of the rules with which one host begins, or 0 for the newest. */
 static uint32_t old_rules(uint64_t seed)
 {
 	if (seed % 8 == 3)
 		return seed % 16 == 3 ? 1 : 2 + (uint32_t)(seed / 16 % 2);
-	return has_jobs(seed) && seed % 8 != 0 && seed % 3 == 1 ? 4 : 0;
+	return (has_jobs(seed) || has_labels(seed)) && seed % 8 != 0 && seed % 3 == 1 ? 4 : 0;
 }
 
 void schedule_run(uint64_t seed)
@@ -286,6 +292,7 @@ void schedule_run(uint64_t seed)
 	plan.gap = mild ? 2 * SECOND : 250 * MS << dice(5);
 	plan.length = net.lateness = mild ? SECOND / 2 : ttl_ms * MS * (1 + dice(6)) / 2;
 	acts_end = STORM;
+	acts_label = has_labels(seed);
 	acts_pause = 200 * MS << dice(5);
 	hosts_create(3 + (int)dice(5), ttl_ms);
 	if (old_rules(seed)) {

@@ -1,6 +1,11 @@
 /* See story.h. */
 #include "story.h"
 
+#include "core/state/node.h"
+
+#define USER 500
+#define TEAM 2000
+
 struct process *on(int host)
 {
 	return process_create(&hosts[host]);
@@ -64,6 +69,26 @@ void all_serve(void)
 		await(3 * TTL, host_is(host, CLUSTER_SERVING));
 }
 
+struct request *declared_change(enum record_kind kind, const char *file)
+{
+	struct request *request = act_change(on(0), kind, "f");
+
+	request->change = (struct change){.mode = 0664, .gid = TEAM, .at.folder = NODE_DECLARED};
+	strcpy(request->change.at.name, file);
+	return request;
+}
+
+struct process *user_on(int host, bool member)
+{
+	struct process *process = on(host);
+
+	process->who.uid = USER;
+	process->who.privileged = false;
+	process->who.barred = !member;
+	process->who.group = (struct group_note){.gid = TEAM, .known = true, .member = member};
+	return process;
+}
+
 void corrupt(struct host *host)
 {
 	struct record record = record_new(RECORD_CHECKPOINT, 0);
@@ -107,6 +132,7 @@ static void story_tell(uint64_t rule)
 		{58, retry_stories},
 		{59, record_stories},
 		{60, rights_stories},
+		{61, label_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)

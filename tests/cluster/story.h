@@ -27,6 +27,7 @@ extern void (*const load_stories[])(void);     /* 56 and 57 */
 extern void (*const retry_stories[])(void);    /* 58 */
 extern void (*const record_stories[])(void);   /* 59 */
 extern void (*const rights_stories[])(void);   /* 60 */
+extern void (*const label_stories[])(void);    /* 61 */
 
 /* Returns a new process on a host. */
 struct process *on(int host);
@@ -50,6 +51,12 @@ void compaction_passes(void);
 
 /* Creates files/f. Returns its number. */
 uint64_t file_create(void);
+
+/* Creates or removes a file in declared/. Its mode lets a team take and freeze the name. */
+struct request *declared_change(enum record_kind kind, const char *file);
+
+/* Returns a process whose host has found that it is in that team, or that it is a stranger. */
+struct process *user_on(int host, bool member);
 
 /* Makes a host number its grants in its own way. */
 void corrupt(struct host *host);

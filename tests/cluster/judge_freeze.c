@@ -1,0 +1,143 @@
+/* Freezes, passes and reasons, according to the observer's lines. See judge.h. */
+#include "judge.h"
+
+struct seen {
+	struct freeze_key key;
+	uint32_t uid;
+	bool stands;    /* no line has ended it */
+	uint64_t until; /* the true time until which it must stand, unless it is lifted */
+};
+static ARRAY(struct seen) freezes;
+
+struct given {
+	uint64_t token;
+	char text[DETAIL_MAX + 1];
+};
+static ARRAY(struct given) reasons;
+
+void freezes_forget(void)
+{
+	freezes.count = reasons.count = 0;
+}
+
+static struct seen *seen_get(const char *name, const char *label)
+{
+	struct seen fresh = {0};
+
+	array_each(seen, &freezes)
+		if (strcmp(seen->key.name, name) == 0 && strcmp(seen->key.label, label) == 0)
+			return seen;
+	strcpy(fresh.key.name, name);
+	strcpy(fresh.key.label, label);
+	array_add(&freezes, fresh);
+	return &freezes.at[freezes.count - 1];
+}
+
+static const char *reason_of(uint64_t token)
+{
+	array_each(given, &reasons)
+		if (given->token == token)
+			return given->text;
+	return NULL;
+}
+
+static void reason_note(const struct record *line)
+{
+	struct given given = {.token = line->token};
+
+	must(!reason_of(line->token), "token %llu gets a second reason",
+		(unsigned long long)line->token);
+	strcpy(given.text, line->detail);
+	array_add(&reasons, given);
+}
+
+void freezes_judge_line(const struct record *line)
+{
+	if (line->kind == RECORD_REASON)
+		reason_note(line);
+	if (line->kind != RECORD_FREEZE && line->kind != RECORD_UNFREEZE &&
+		line->kind != RECORD_THAW)
+		return;
+	struct seen *seen = seen_get(line->names, line->label);
+
+	must(seen->stands || line->kind == RECORD_FREEZE, "%s was not frozen", line->names);
+	seen->stands = line->kind == RECORD_FREEZE;
+	if (line->kind == RECORD_FREEZE)
+		seen->uid = line->uid;
+	if (line->kind != RECORD_THAW)
+		seen->until = 0;
+}
+
+/* Names are single letters. */
+static bool covers(const struct seen *seen, const struct request *request)
+{
+	const char *pattern = seen->key.name;
+
+	if (strcmp(pattern, "@all") == 0 || strcmp(pattern, "*") == 0)
+		return true;
+	return (!pattern[1] || pattern[1] == '*') && strchr(request->spec.names, *pattern);
+}
+
+/* Only a story has members of a group, and there they may freeze what they ask for. */
+static bool opens(const struct seen *seen, const struct request *request)
+{
+	const struct actor *who = &request->proposal.event.who;
+
+	return request->fates[store.restores].has_pass &&
+		strcmp(request->spec.ignore, seen->key.label) == 0 &&
+		(who->privileged || who->uid == seen->uid || who->group.member);
+}
+
+/* Returns true if a request meets a freeze that its pass opens, or with `opened` false one that it does not. */
+static bool meets(const struct request *request, bool opened)
+{
+	array_each(seen, &freezes)
+		if (seen->stands && covers(seen, request) && opens(seen, request) == opened)
+			return true;
+	return false;
+}
+
+bool may_overtake(const struct request *granted, const struct request *waiter)
+{
+	return meets(granted, true) && meets(waiter, false);
+}
+
+void freezes_judge_grant(const struct request *request)
+{
+	if (ON_FILE(request))
+		return;
+	array_each(seen, &freezes)
+		must((!seen->stands && world.now >= seen->until) || !covers(seen, request) ||
+				opens(seen, request),
+			"#%u gets a frozen name", TICKET(request));
+}
+
+static void freeze_check(const struct request *request)
+{
+	struct freeze_key key;
+
+	freeze_key_parse(request->spec.names, &key);
+	if (!store.restores)
+		seen_get(key.name, key.label)->until =
+			request->asked + term_of(request->spec.ttl_ms);
+}
+
+/* After a restore a token may stand for another hold. */
+static void reason_check(const struct request *request, enum err err)
+{
+	const char *text = reason_of(request->under->answer.token);
+
+	must(store.restores || (err != OK && err != ERR_EXISTS) ||
+			(text && (strcmp(text, request->proposal.event.why) == 0) == (err == OK)),
+		"#%u gives a reason with error %d", TICKET(request), err);
+}
+
+void freezes_judge_outcome(const struct request *request, enum err err)
+{
+	must(err != ERR_FROZEN || ON_FILE(request) || meets(request, false),
+		"#%u is refused, but no freeze keeps it out", TICKET(request));
+	if (KIND(request) == EVENT_FREEZE && err == OK)
+		freeze_check(request);
+	if (KIND(request) == EVENT_REASON)
+		reason_check(request, err);
+}
