@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "kernel.h"
+#include "labels.h"
 #include "people.h"
 #include "records.h"
 #include "schedule.h"
@@ -82,13 +83,13 @@ static bool returns(struct process *process, struct thread *thread)
 static void act_open(struct process *process, struct thread *thread)
 {
 	enum place place = AT_LOCKS;
-	char text[TEXT];
+	char text[TEXT], longer[TEXT];
 
 	if (returns(process, thread))
 		return;
 	const char *spec = specs_are_for_jobs() ? spec_of_job(&place) : spec_of_lock();
 
-	spec = spec_with_watch(spec, text);
+	spec = spec_with_pass(spec_with_watch(spec, text), place, longer);
 	thread_open(
 		process, thread, place, spec, asking_flags(place) | (below(12) ? 0 : O_NONBLOCK));
 }
@@ -242,8 +243,9 @@ static bool sibling_busy(const struct process *process, const struct thread *thr
 static void begins(void)
 {
 	const uint32_t uid = below(3) ? 1000 : below(2) ? 1001 : 0;
+	const bool root = labels_are_used() && below(2); /* few others may freeze or pass */
 
-	process_fork(NULL, uid, below(6) ? 1 : 2);
+	process_fork(NULL, root ? 0 : uid, below(6) ? 1 : 2);
 }
 
 static void act_call(void)
@@ -256,7 +258,7 @@ static void act_call(void)
 		begins();
 	else if (sibling_busy(process, thread))
 		act_beside(process, thread);
-	else if (records_act(process, thread))
+	else if (labels_act(process, thread) || records_act(process, thread))
 		return;
 	else if (tree_is_busy() && below(2))
 		tree_act(process, thread);

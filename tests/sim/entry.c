@@ -172,12 +172,28 @@ static void freezes_note(struct log_entry *entry, const char *at, const char *en
 	entry->freezes_len = (size_t)(end - at);
 }
 
-bool entry_has_freeze(const struct log_entry *entry, const char *name)
+bool entry_has_freeze(const struct log_entry *entry, const struct freeze_seen *freeze)
 {
-	char member[32];
-	const int len = snprintf(member, sizeof(member), "\"name\":\"%s\"", name);
+	char member[64];
+	const int len = freeze->label[0]
+		? sprintf(member, "\"name\":\"%s\",\"label\":\"%s\"", freeze->name, freeze->label)
+		: sprintf(member, "\"name\":\"%s\",\"owner\"", freeze->name);
 
 	return entry->freezes && memmem(entry->freezes, entry->freezes_len, member, (size_t)len);
+}
+
+/* Reads a member about freezes or reasons. */
+static void label_read(
+	struct log_entry *entry, const char *key, size_t len, const char *at, const char *end)
+{
+	if (is(key, len, "freezes"))
+		freezes_note(entry, at, end);
+	else if (is(key, len, "label"))
+		text_copy(entry->label, sizeof(entry->label), at, end);
+	else if (is(key, len, "passed"))
+		text_copy(entry->wish.ignore, sizeof(entry->wish.ignore), at, end);
+	else if (is(key, len, "detail"))
+		text_copy(entry->detail, sizeof(entry->detail), at, end);
 }
 
 static void member_read(
@@ -215,10 +231,10 @@ static void member_read(
 		tokens_read(&entry->holds, at, end);
 	else if (is(key, len, "cooldowns"))
 		tokens_read(&entry->cooldowns, at, end);
-	else if (is(key, len, "freezes"))
-		freezes_note(entry, at, end);
 	else if (is(key, len, "slot_list"))
 		slots_read(entry, at);
+	else
+		label_read(entry, key, len, at, end);
 }
 
 bool entry_read(const char *line, size_t len, struct log_entry *entry)

@@ -17,6 +17,8 @@ struct log_entry {
 	int64_t wall_ms;
 	struct wish wish; /* names, mode, slots, kind, user and every */
 	char event[16], reason[16], prev[72], h[72];
+	char label[8];  /* of a freeze */
+	char detail[8]; /* its beginning */
 	int32_t pid, by_pid;
 	uint32_t uid;
 	unsigned slots[SLOT_NUMBERS], n_slots;
@@ -38,7 +40,7 @@ bool entry_read(const char *line, size_t len, struct log_entry *entry);
 /* Returns true if this token is among them. */
 bool tokens_have(const struct tokens *tokens, uint64_t token);
 
-/* Returns true if a checkpoint has a freeze of this name. */
-bool entry_has_freeze(const struct log_entry *entry, const char *name);
+/* Returns true if a checkpoint has a freeze with this name and label. */
+bool entry_has_freeze(const struct log_entry *entry, const struct freeze_seen *freeze);
 
 #endif

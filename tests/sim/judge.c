@@ -235,6 +235,7 @@ static void hold_read(
 	if (strtoull(token + 8, NULL, 10) != hold->token)
 		fail("%d has the %s and reads another token", process->pid, hold_shown(hold));
 	slot_read(process, hold, data, len);
+	reason_read(process, hold, data, len);
 	if (thread->was_lost && !lost)
 		fail("%d has lost the %s and reads that it is held", process->pid,
 			hold_shown(hold));
@@ -328,7 +329,7 @@ static void command_answered(const struct process *process, const struct thread 
 	enum place place = thread->file ? thread->file->place : thread->place;
 	const bool fleeting = place == AT_LOCKS && !thread->wish.cooldown;
 
-	if (!must_be_logged(thread))
+	if (!must_be_logged(thread) || reason_written(thread))
 		return;
 	if (thread->op == OP_WRITE && place == AT_LEASES && err)
 		lease_dropped(process, thread->file->text);
@@ -373,6 +374,8 @@ void judge_answered(struct process *process, struct thread *thread, const struct
 		wait_failed(process, thread, request, err);
 	} else if (request && request->waits && request->wish.lease) {
 		lease_answered(request);
+	} else if (reason_written(thread)) {
+		reason_answered(process, thread, err);
 	} else if (thread->op == OP_READ && strncmp(thread->file->text, "audit", 5) == 0) {
 		if (err == 0)
 			judge_stream(thread->file, data, len);

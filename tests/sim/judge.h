@@ -125,6 +125,21 @@ bool hold_bars(const struct hold *hold, const struct wish *wish);
 bool holds_bar(const struct wish *wish);
 bool freezes_bar(const struct wish *wish);
 
+/* Returns true if the `ignore` of a wish opens a freeze on one of its names. */
+bool freezes_passed(const struct wish *wish);
+
+/* Returns true if a wish passed a freeze at this line (NONE: now), while an earlier one was frozen. */
+bool may_overtake(const struct wish *wish, const struct wish *earlier, uint64_t seq);
+
+/* Returns the reason that a thread is writing, or NULL. */
+const char *reason_written(const struct thread *thread);
+
+/* Judge the line of a reason, the answer to its write, and the text that the holder reads. */
+void reason_logged(const struct log_entry *entry);
+void reason_answered(const struct process *process, const struct thread *thread, int err);
+void reason_read(
+	const struct process *process, const struct hold *hold, const char *data, size_t len);
+
 /* Whether the log cannot be written, or could not since then (CLOCK_MONOTONIC). */
 bool log_failed(uint64_t since_ns);
 

@@ -70,6 +70,8 @@ static void acquired(const struct log_entry *entry)
 				entry->pid, hold_shown(&judge->holds[i]));
 	if (freezes_bar(&entry->wish))
 		fail("%s was granted to %d, but it is frozen", entry->wish.names[0], entry->pid);
+	if (entry->wish.ignore[0] && !freezes_passed(&entry->wish))
+		fail("the grant to %d has passed a freeze that is not there", entry->pid);
 	for (size_t i = 0; i < world->kernel.n_requests; i++)
 		if (world->kernel.requests[i].used && world->kernel.requests[i].waits &&
 			wishes_meet(&world->kernel.requests[i].wish, &entry->wish))
@@ -210,10 +212,20 @@ static void renewed(const struct log_entry *entry)
 		}
 }
 
-static struct freeze_seen *freeze_of(const char *name)
+/* Returns the name in freezes/ that a line is about. It lasts until the next call. */
+static const char *key_of(const struct log_entry *entry)
+{
+	static char key[32];
+
+	snprintf(key, sizeof(key), "%s%s%s", entry->wish.names[0], entry->label[0] ? "@label=" : "",
+		entry->label);
+	return key;
+}
+
+static struct freeze_seen *freeze_of(const struct log_entry *entry)
 {
 	for (unsigned i = world->judge.n_freezes; i-- > 0;)
-		if (strcmp(world->judge.freezes[i].name, name) == 0 &&
+		if (strcmp(world->judge.freezes[i].key, key_of(entry)) == 0 &&
 			!world->judge.freezes[i].ended)
 			return &world->judge.freezes[i];
 	return NULL;
@@ -226,14 +238,14 @@ static bool is_written(const struct log_entry *entry)
 
 	for (unsigned t = 0; process && t < process->n_threads; t++)
 		if (process->threads[t].op == OP_WRITE && process->threads[t].file &&
-			strcmp(process->threads[t].file->text, entry->wish.names[0]) == 0)
+			strcmp(process->threads[t].file->text, key_of(entry)) == 0)
 			return true;
 	return false;
 }
 
 static void frozen(const struct log_entry *entry)
 {
-	struct freeze_seen *freeze = freeze_of(entry->wish.names[0]);
+	struct freeze_seen *freeze = freeze_of(entry);
 
 	if (freeze) {
 		freeze->ended = true;
@@ -244,9 +256,12 @@ static void frozen(const struct log_entry *entry)
 		return;
 	}
 	freeze = &world->judge.freezes[world->judge.n_freezes++];
-	*freeze = (struct freeze_seen){.term = term_of(entry), .seq = entry->seq};
+	*freeze =
+		(struct freeze_seen){.uid = entry->uid, .term = term_of(entry), .seq = entry->seq};
 	freeze->term.until_ns = entry->until_ns;
 	strcpy(freeze->name, entry->wish.names[0]);
+	strcpy(freeze->label, entry->label);
+	strcpy(freeze->key, key_of(entry));
 	for (size_t i = 0; i < world->kernel.n_requests; i++) {
 		const struct request *request = &world->kernel.requests[i];
 
@@ -259,17 +274,17 @@ static void frozen(const struct log_entry *entry)
 
 static void thawed(const struct log_entry *entry)
 {
-	struct freeze_seen *freeze = freeze_of(entry->wish.names[0]);
+	struct freeze_seen *freeze = freeze_of(entry);
 	bool lifted = strcmp(entry->event, "unfreeze") == 0;
 
 	if (!freeze) {
-		fail("the log thaws %s, which is not frozen", entry->wish.names[0]);
+		fail("the log thaws %s, which is not frozen", key_of(entry));
 		return;
 	}
 	if (!lifted &&
 		world->boot_ns + (freeze->term.by_wall ? WALL_SLACK_MS * MS : 0) <
 			freeze->term.until_ns)
-		fail("the freeze of %s thawed before its time", freeze->name);
+		fail("the freeze of %s thawed before its time", freeze->key);
 	freeze->ended = true;
 	freeze->ended_seq = entry->seq;
 	if (lifted)
@@ -291,6 +306,8 @@ void line_judge(const struct log_entry *entry)
 		ended(entry);
 	else if (strcmp(event, "renew") == 0)
 		renewed(entry);
+	else if (strcmp(event, "reason") == 0)
+		reason_logged(entry);
 	else if (strcmp(event, "freeze") == 0)
 		frozen(entry);
 	else if (strcmp(event, "unfreeze") == 0 || strcmp(event, "thaw") == 0)

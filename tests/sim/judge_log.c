@@ -47,10 +47,11 @@ static void line_read(const char *line, size_t len, uint64_t end, bool gap)
 		fail("this is no line of a log: %s", shown(line, len));
 		return;
 	}
-	say("  log: %llu %s %s%s%s%s %s", (unsigned long long)entry.seq, entry.event,
+	say("  log: %llu %s %s%s%s%s %s%s%s%s", (unsigned long long)entry.seq, entry.event,
 		entry.wish.n_names ? entry.wish.names[0] : "", entry.wish.n_names > 1 ? "+" : "",
 		entry.wish.n_names > 1 ? entry.wish.names[1] : "", entry.token ? " token" : "",
-		entry.reason);
+		entry.reason, entry.label, entry.wish.ignore[0] ? "passed " : "",
+		entry.wish.ignore);
 	if (!gap && (entry.seq != judge->seq + 1 || strcmp(entry.prev, judge->h) != 0))
 		fail("line %llu does not follow line %llu", (unsigned long long)entry.seq,
 			(unsigned long long)judge->seq);
@@ -95,6 +96,8 @@ static void roll_back(uint64_t end)
 			hold->ended = false;
 		if (hold->cooldown.ended_seq > seq)
 			hold->cooldown.running = true;
+		if (hold->reason_seq > seq)
+			hold->reason_seq = 0;
 	}
 	while (judge->n_freezes > 0 && judge->freezes[judge->n_freezes - 1].seq > seq)
 		judge->n_freezes--;
@@ -212,10 +215,10 @@ static void freezes_checkpointed(const struct log_entry *entry)
 	for (unsigned i = 0; i < world->judge.n_freezes; i++) {
 		struct freeze_seen *freeze = &world->judge.freezes[i];
 
-		if (freeze->ended || entry_has_freeze(entry, freeze->name))
+		if (freeze->ended || entry_has_freeze(entry, freeze))
 			continue;
 		if (!world->judge.failed_ns)
-			fail("a checkpoint lacks the freeze of %s", freeze->name);
+			fail("a checkpoint lacks the freeze of %s", freeze->key);
 		freeze->ended = true;
 		freeze->ended_seq = entry->seq;
 	}

@@ -51,7 +51,8 @@ static void order_check(const struct request *request, const struct hold *hold)
 		if (other != hold && other->mount_id == hold->mount_id &&
 			other->order > request->order && wishes_meet(&other->wish, &hold->wish) &&
 			!was_refused(request, other) && !may_have_hit_limit(request, other) &&
-			!was_cooling(&request->wish, other->seq))
+			!was_cooling(&request->wish, other->seq) &&
+			!may_overtake(&other->wish, &request->wish, other->seq))
 			fail("request %llu was overtaken: the %s answers request %llu",
 				(unsigned long long)request->order, hold_shown(other),
 				(unsigned long long)other->order);
@@ -63,6 +64,7 @@ static bool is_as_asked(const struct hold *hold, const struct wish *wish)
 {
 	return same_wish(wish, &hold->wish) && wish->lease == hold->lease &&
 		wish->every_ms == hold->wish.every_ms && same_label(wish->uid, wish, hold) &&
+		(!hold->wish.ignore[0] || strcmp(wish->ignore, hold->wish.ignore) == 0) &&
 		(wish->ttl_ms == NONE || wish->ttl_ms == hold->term.ttl_ms);
 }
 
@@ -138,6 +140,7 @@ static bool is_ahead(const struct request *other, const struct request *request)
 	return (other->order < request->order || other->returning || other->renewed_seq ||
 		       request->renewed_seq) &&
 		wishes_meet(&other->wish, &request->wish) &&
+		!may_overtake(&request->wish, &other->wish, NONE) &&
 		(other->wish.retry_ms || !cooldowns_bar(&other->wish, NONE));
 }
 

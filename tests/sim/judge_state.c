@@ -1,4 +1,4 @@
-/* See judge.h: what the judge knows of holds and freezes. */
+/* See judge.h: what the judge knows of holds. */
 #include <stdio.h>
 #include <string.h>
 
@@ -89,22 +89,6 @@ bool holds_bar(const struct wish *wish)
 	for (unsigned i = 0; i < world->judge.n_holds; i++)
 		if (hold_bars(&world->judge.holds[i], wish))
 			return true;
-	return false;
-}
-
-bool freezes_bar(const struct wish *wish)
-{
-	for (unsigned i = 0; i < world->judge.n_freezes; i++) {
-		const struct freeze_seen *freeze = &world->judge.freezes[i];
-
-		if (freeze->ended)
-			continue;
-		if (strcmp(freeze->name, "@all") == 0)
-			return true;
-		for (unsigned n = 0; n < wish->n_names; n++)
-			if (strcmp(freeze->name, wish->names[n]) == 0)
-				return true;
-	}
 	return false;
 }
 

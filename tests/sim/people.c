@@ -195,6 +195,9 @@ static void option_add(struct wish *wish, const char *text)
 	else if (strncmp(text, "owner=", 6) == 0)
 		snprintf(wish->owner, sizeof(wish->owner), "%.*s", (int)strcspn(text + 6, ","),
 			text + 6);
+	else if (strncmp(text, "ignore=", 7) == 0)
+		snprintf(wish->ignore, sizeof(wish->ignore), "%.*s", (int)strcspn(text + 7, ","),
+			text + 7);
 	wish->try |= strncmp(text, "try", 3) == 0;
 	wish->shared |= strncmp(text, "shared", 6) == 0;
 	wish->frozen_wait |= strncmp(text, "frozen=wait", 11) == 0;

@@ -1,6 +1,8 @@
 /* See specs.h. */
 #include "specs.h"
 
+#include "labels.h"
+
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static const char *const specs[] = {
@@ -119,7 +121,7 @@ static uint32_t index_pick(uint32_t count, uint32_t most)
 
 const char *spec_of_lock(void)
 {
-	return specs[index_pick(COUNT(specs), COUNT(specs))];
+	return specs[index_pick(COUNT(specs), labels_are_used() ? 10 : COUNT(specs))];
 }
 
 const char *spec_of_job(enum place *place)

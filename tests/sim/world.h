@@ -67,6 +67,7 @@ struct wish {
 	uint64_t every_ms, retry_ms;        /* 0 likewise */
 	uint64_t overdue_ms;                /* 0 likewise */
 	char owner[16];
+	char ignore[8]; /* in a line of the log: only if the grant has passed a freeze */
 };
 
 /* The outcomes of a job. */
@@ -329,7 +330,9 @@ struct hold {
 	struct file *file;       /* of an open hold that was answered; NULL once it is released */
 	bool released; /* RELEASE was sent, or its mount is gone and its last descriptor with it */
 	uint64_t released_ns;
-	uint64_t mount_id; /* it was granted under */
+	uint64_t mount_id;   /* it was granted under */
+	uint64_t reason_seq; /* the line that gave it a reason; 0: none did */
+	char reason[8];
 };
 
 /* A renewal, and what was before it. */
@@ -340,7 +343,9 @@ struct renewal {
 };
 
 struct freeze_seen {
-	char name[16];
+	char name[16], label[8];
+	char key[32]; /* its name in freezes/ */
+	uint32_t uid;
 	struct term term;
 	bool ended;
 	uint64_t seq, ended_seq;
