@@ -1,4 +1,5 @@
 /* Freezes, passes and reasons, according to the observer's lines. See judge.h. */
+#include "fs/cluster/machine/machine.h"
 #include "judge.h"
 
 struct seen {
@@ -6,8 +7,11 @@ struct seen {
 	uint32_t uid;
 	bool stands;    /* no line has ended it */
 	uint64_t until; /* the true time until which it must stand, unless it is lifted */
+	/* The last token before its end, and the batch of that. Outcomes follow all lines of a step, also its thaws. */
+	uint64_t last_token, last_batch;
 };
 static ARRAY(struct seen) freezes;
+static uint64_t last_token; /* of the last grant in the log */
 
 struct given {
 	uint64_t token;
@@ -18,6 +22,7 @@ static ARRAY(struct given) reasons;
 void freezes_forget(void)
 {
 	freezes.count = reasons.count = 0;
+	last_token = 0;
 }
 
 static struct seen *seen_get(const char *name, const char *label)
@@ -53,6 +58,8 @@ static void reason_note(const struct record *line)
 
 void freezes_judge_line(const struct record *line)
 {
+	if (line->kind == RECORD_ACQUIRE)
+		last_token = line->token;
 	if (line->kind == RECORD_REASON)
 		reason_note(line);
 	if (line->kind != RECORD_FREEZE && line->kind != RECORD_UNFREEZE &&
@@ -62,6 +69,8 @@ void freezes_judge_line(const struct record *line)
 
 	must(seen->stands || line->kind == RECORD_FREEZE, "%s was not frozen", line->names);
 	seen->stands = line->kind == RECORD_FREEZE;
+	seen->last_token = last_token;
+	seen->last_batch = observer->count;
 	if (line->kind == RECORD_FREEZE)
 		seen->uid = line->uid;
 	if (line->kind != RECORD_THAW)
@@ -88,26 +97,36 @@ static bool opens(const struct seen *seen, const struct request *request)
 		(who->privileged || who->uid == seen->uid || who->group.member);
 }
 
-/* Returns true if a request meets a freeze that its pass opens, or with `opened` false one that it does not. */
-static bool meets(const struct request *request, bool opened)
+/* Returns true if a freeze stood at the grant of a token. For 0 any moment of this batch will do. */
+static bool stood(const struct seen *seen, uint64_t token)
+{
+	return seen->stands || (seen->last_batch == observer->count && seen->last_token >= token);
+}
+
+/* Returns true if a request then met a freeze that its pass opens, or with `opened` false one that it does not. */
+static bool meets(const struct request *request, uint64_t token, bool opened)
 {
 	array_each(seen, &freezes)
-		if (seen->stands && covers(seen, request) && opens(seen, request) == opened)
+		if (stood(seen, token) && covers(seen, request) && opens(seen, request) == opened)
 			return true;
 	return false;
 }
 
 bool may_overtake(const struct request *granted, const struct request *waiter)
 {
-	return meets(granted, true) && meets(waiter, false);
+	const uint64_t token = granted->fates[store.restores].value;
+
+	return meets(granted, token, true) && meets(waiter, token, false);
 }
 
 void freezes_judge_grant(const struct request *request)
 {
+	const uint64_t token = request->fates[store.restores].value;
+
 	if (ON_FILE(request))
 		return;
 	array_each(seen, &freezes)
-		must((!seen->stands && world.now >= seen->until) || !covers(seen, request) ||
+		must((!stood(seen, token) && world.now >= seen->until) || !covers(seen, request) ||
 				opens(seen, request),
 			"#%u gets a frozen name", TICKET(request));
 }
@@ -134,7 +153,7 @@ static void reason_check(const struct request *request, enum err err)
 
 void freezes_judge_outcome(const struct request *request, enum err err)
 {
-	must(err != ERR_FROZEN || ON_FILE(request) || meets(request, false),
+	must(err != ERR_FROZEN || ON_FILE(request) || meets(request, 0, false),
 		"#%u is refused, but no freeze keeps it out", TICKET(request));
 	if (KIND(request) == EVENT_FREEZE && err == OK)
 		freeze_check(request);

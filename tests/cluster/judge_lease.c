@@ -10,9 +10,8 @@
 static struct known_terms {
 	struct request *cooling[128]; /* by name: its last grant with `every` */
 	uint64_t slots[128][SLOTS];   /* by name and number: the token of the holder, or 0 */
-	uint64_t latest,
-		next_latest; /* fate::place of the newest `latest`, before and with this batch */
-	uint64_t granted;    /* the token of the last grant in the log */
+	uint64_t latest;              /* fate::place of the newest `latest` before this batch */
+	uint64_t granted;             /* the token of the last grant in the log */
 	struct ended {
 		uint64_t token, granted; /* of a cooldown, and of the last grant before its end */
 	} ended[128];                    /* by the cooldown's first name */
@@ -25,6 +24,8 @@ struct ending {
 	bool by_name; /* it removes whichever lease its owner has by then */
 };
 static ARRAY(struct ending) endings;
+
+static ARRAY(const struct fate *) rivals; /* the requests with `latest` in the current batch */
 
 void terms_forget(void)
 {
@@ -135,10 +136,17 @@ void judge_line(struct bytes line)
 
 void judge_latest(const struct request *request)
 {
-	const struct fate *fate = &request->fates[store.restores];
+	if (request->spec.latest)
+		array_add(&rivals, &request->fates[store.restores]);
+}
 
-	if (request->spec.latest && terms.next_latest < fate->place)
-		terms.next_latest = fate->place;
+/* A request that a freeze refuses at once replaces nobody. */
+static void rivals_count(void)
+{
+	array_each(rival, &rivals)
+		if (!(*rival)->frozen && terms.latest < (*rival)->place)
+			terms.latest = (*rival)->place;
+	rivals.count = 0;
 }
 
 /* Returns true if a grant may have been withdrawn with its cooldown. Its process must then never get it. */
@@ -247,7 +255,7 @@ void judge_lease(const struct request *hold)
 
 void judge_leases(const struct batch *batch)
 {
-	terms.latest = terms.next_latest;
+	rivals_count();
 	endings.count = 0;
 	processes_each(process)
 		if (process->hold)

@@ -95,6 +95,7 @@ static void outcome_take(
 	jobs_judge_outcome(request, outcome->err);
 	freezes_judge_outcome(request, outcome->err);
 	fate->decided = true;
+	fate->frozen = outcome->err == ERR_FROZEN;
 	fate->claim = claim_id(session->number, outcome->ticket);
 	fate->count = outcome->count;
 	if (outcome->err == ERR_INTERRUPTED)
@@ -126,7 +127,7 @@ static void proposal_note(struct request *request, struct session_id session)
 	fate->sent = observer->count + 1;
 	fate->place = process->place ? process->place : fate->order;
 	fate->session = session;
-	fate->decided = false;
+	fate->decided = fate->frozen = false;
 	fate->early = (imports_watch(request) ? 5 : event_rules(&request->proposal.event)) >
 		hosts_settings(observer->engine)->rules;
 	fate->has_pass = *request->spec.ignore && rules_version(observer) >= 5;

@@ -52,6 +52,7 @@ struct request {
 		uint64_t place;        /* the earliest order that it may be served by */
 		struct session_id session;
 		bool decided, ok;
+		bool frozen;   /* a freeze has refused it */
 		bool early;    /* it needed newer rules than the log had */
 		bool has_pass; /* it has `ignore`, and the rules knew that word */
 		uint64_t value;
