@@ -24,12 +24,12 @@ static struct {
 	unsigned renewals;     /* service::renewals at that time */
 } seen;
 
-static bool is_alive(enum who who)
+static bool is_alive(enum actor who)
 {
 	return world.processes[who].alive;
 }
 
-static bool was_killed(enum who who)
+static bool was_killed(enum actor who)
 {
 	return incident_find(FAULT_KILL, who) != NULL;
 }
@@ -263,7 +263,7 @@ static void outcome_judge(int status)
 
 void judge_end(void)
 {
-	for (enum who who = GUARD; who < PROCESSES; who++)
+	for (enum actor who = GUARD; who < PROCESSES; who++)
 		demand(!is_alive(who), "%s never ends", name_of(who));
 	if (!world.processes[COMMAND].born)
 		return;

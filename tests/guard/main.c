@@ -25,7 +25,7 @@ int64_t draw(int64_t limit)
 	return (int64_t)((z ^ (z >> 31)) % (uint64_t)limit);
 }
 
-const char *name_of(enum who who)
+const char *name_of(enum actor who)
 {
 	static const char *const names[] = {"", "init", "guard", "the renewer", "the warden",
 		"the courier", "the command", "its child"};
@@ -64,7 +64,7 @@ void demand(bool holds, const char *format, ...)
 
 static bool anyone_runs(void)
 {
-	for (enum who who = GUARD; who < PROCESSES; who++)
+	for (enum actor who = GUARD; who < PROCESSES; who++)
 		if (world.processes[who].alive)
 			return true;
 	return false;
@@ -85,7 +85,7 @@ static int64_t moment_run(void)
 		more_ms = least(more_ms, workers_run());
 		more_ms = least(more_ms, tasks_run());
 		if (world.plan.container && !world.processes[GUARD].alive)
-			for (enum who who = GUARD; who < PROCESSES; who++)
+			for (enum actor who = GUARD; who < PROCESSES; who++)
 				process_end(who, SIGKILL);
 	} while (world.changes != changes);
 	judge_rest();

@@ -147,7 +147,7 @@ static void rough_draw(struct plan *plan, int64_t span)
 	*other = incident_make((enum fault)(FAULT_BREAK + draw(FAULTS - FAULT_BREAK)),
 		1 + draw(2 * span), 1 + draw(2 * span));
 	if (other->fault == FAULT_STOP || other->fault == FAULT_KILL)
-		other->victim = (enum who)PICK(GUARD, WARDEN, RENEWER);
+		other->victim = (enum actor)PICK(GUARD, WARDEN, RENEWER);
 	if (other->fault == FAULT_NEW_TTL) { /* a host must be able to hear of that */
 		other->fault = plan->holding == BY_SUBLEASE ? FAULT_NEW_TTL : FAULT_NONE;
 		plan->lag_ms = draw(10);
@@ -181,7 +181,7 @@ void plan_draw(void)
 		plan->container);
 }
 
-const struct incident *incident_find(enum fault fault, enum who victim)
+const struct incident *incident_find(enum fault fault, enum actor victim)
 {
 	for (const struct incident *it = world.plan.incidents;
 		it < world.plan.incidents + INCIDENTS; it++)

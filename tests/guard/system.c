@@ -354,8 +354,8 @@ pid_t sim_fork(void)
 	}
 	static void *(*const mains[])(void *) = {
 		[RENEWER] = renewer_main, [WARDEN] = warden_main, [COURIER] = courier_main};
-	const enum who later = world.processes[WARDEN].born ? COURIER : WARDEN;
-	const enum who child = kernel.supervises ? later : RENEWER;
+	const enum actor later = world.processes[WARDEN].born ? COURIER : WARDEN;
+	const enum actor child = kernel.supervises ? later : RENEWER;
 
 	kernel.forked.duty = kernel.duty;
 	if (child == RENEWER)
@@ -392,6 +392,7 @@ static int duty_prepare(struct duty *duty)
 {
 	const struct plan *plan = &world.plan;
 	char slots[SLOTS_TEXT];
+	bool sole;
 	int err;
 
 	duty->hold = (struct hold){.fd = -1, .token = TOKEN};
@@ -404,10 +405,13 @@ static int duty_prepare(struct duty *duty)
 	duty->renewer = (struct renewer){.mount = duty->mount, .ttl_ms = plan->ttl_ms};
 	if (plan->holding == BY_SUBLEASE)
 		return (err = sublease_take(duty, slots)) || duty->reentered ? err : ESTALE;
-	duty->renewer.sole = draw(2);
+	sole = draw(2);
 	err = renewer_start(&duty->renewer, &duty->hold.fd);
 	task_sleep(plan->lag_ms / 2); /* the reply with the grant */
-	return err ? err : renewer_begin(&duty->renewer);
+	if (err)
+		return err;
+	duty->renewer.tenure->sole = sole;
+	return renewer_begin(&duty->renewer);
 }
 
 static void *guard_main(void *unused)

@@ -9,7 +9,7 @@
 #define STACK_SIZE (256 << 10)
 
 static struct task {
-	enum who who; /* NOBODY: it has ended */
+	enum actor who; /* NOBODY: it has ended */
 	void *(*run)(void *);
 	void *data;
 	int64_t until_ms;
@@ -27,7 +27,7 @@ static void task_main(void)
 	running->who = NOBODY;
 }
 
-void task_start(enum who who, void *(*run)(void *), void *data)
+void task_start(enum actor who, void *(*run)(void *), void *data)
 {
 	assert(n_tasks < TASKS);
 	struct task *task = &tasks[n_tasks++];
@@ -94,14 +94,14 @@ int64_t tasks_run(void)
 	return next_ms;
 }
 
-void process_begin(enum who who, uint32_t fds)
+void process_begin(enum actor who, uint32_t fds)
 {
 	tell("%s begins", name_of(who));
 	world.processes[who] = (struct process){.born = true, .alive = true, .fds = fds};
 	world.changes++;
 }
 
-void process_end(enum who who, int status)
+void process_end(enum actor who, int status)
 {
 	struct process *process = &world.processes[who];
 
@@ -119,7 +119,7 @@ void process_end(enum who who, int status)
 	}
 }
 
-void process_stop(enum who who, bool stopped)
+void process_stop(enum actor who, bool stopped)
 {
 	struct process *process = &world.processes[who];
 
@@ -133,7 +133,7 @@ void process_stop(enum who who, bool stopped)
 	world.changes++;
 }
 
-void process_send(enum who who, int sig)
+void process_send(enum actor who, int sig)
 {
 	/* Each of these two discards the other. */
 	if (sig == SIGCONT || sig == SIGTSTP)
@@ -147,7 +147,7 @@ void process_send(enum who who, int sig)
 
 bool fd_is_open(enum fd fd)
 {
-	for (enum who who = GUARD; who < PROCESSES; who++)
+	for (enum actor who = GUARD; who < PROCESSES; who++)
 		if (world.processes[who].fds & (1U << fd))
 			return true;
 	return false;

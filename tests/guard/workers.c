@@ -18,12 +18,12 @@ static struct {
 	uint64_t witnessed;     /* a bit for each signal that the process group got */
 } job = {.ends_ms = {[COMMAND] = NO_TIME, [CHILD] = NO_TIME}};
 
-static bool is_alive(enum who who)
+static bool is_alive(enum actor who)
 {
 	return world.processes[who].alive;
 }
 
-static bool has_descriptor(enum who who)
+static bool has_descriptor(enum actor who)
 {
 	return world.processes[who].fds & (1U << FD_HOLD);
 }
@@ -41,7 +41,7 @@ pid_t child_start(char **argv, int fd, const struct launch *launch)
 }
 
 /* A signal that came before the gate opened still ends the process. */
-static void work_begin(enum who who)
+static void work_begin(enum actor who)
 {
 	job.ends_ms[who] = least(job.ends_ms[who], world.now_ms + world.plan.work[who].lasts_ms);
 }
@@ -62,7 +62,7 @@ static void command_start(void)
 }
 
 /* Ends a process at its time, or by the signal that is on its way. */
-static void worker_end(enum who who)
+static void worker_end(enum actor who)
 {
 	const int sig = job.ends_by[who];
 
@@ -83,7 +83,7 @@ int64_t workers_run(void)
 		process_end(COMMAND, SIGKILL);
 	if (is_alive(COMMAND) && !job.started && !fd_is_open(FD_GATE))
 		command_start();
-	for (enum who who = CHILD; who >= COMMAND; who--) {
+	for (enum actor who = CHILD; who >= COMMAND; who--) {
 		if (!is_alive(who) || world.processes[who].stopped)
 			continue;
 		if (world.now_ms >= job.ends_ms[who])
@@ -103,7 +103,7 @@ int workers_reap(int *status)
 		*status = command->stopped ? W_STOPCODE(SIGSTOP) : __W_CONTINUED;
 		return COMMAND;
 	}
-	for (enum who who = COMMAND; who <= CHILD && !command->alive; who++) {
+	for (enum actor who = COMMAND; who <= CHILD && !command->alive; who++) {
 		struct process *process = &world.processes[who];
 
 		if (process->born && !process->alive && !process->reaped) {
@@ -115,10 +115,10 @@ int workers_reap(int *status)
 	return command->alive || is_alive(CHILD) ? 0 : -1;
 }
 
-static void worker_signal(enum who who, int sig)
+static void worker_signal(enum actor who, int sig)
 {
 	const bool relays = who == COMMAND && world.plan.sudo;
-	const enum who ending = relays ? CHILD : who;
+	const enum actor ending = relays ? CHILD : who;
 
 	if (!is_alive(who) || (sig == SIGTSTP && world.plan.work[ending].deaf))
 		return;

@@ -13,7 +13,7 @@
 #define TOKEN 7
 
 /* The processes. The number of each is also its pid. CHILD is a process that the command has started. */
-enum who { NOBODY, INIT, GUARD, RENEWER, WARDEN, COURIER, COMMAND, CHILD, PROCESSES };
+enum actor { NOBODY, INIT, GUARD, RENEWER, WARDEN, COURIER, COMMAND, CHILD, PROCESSES };
 
 /* The descriptors, which have the same number in each process. The two ends of a channel differ in their lowest bit. */
 enum fd {
@@ -65,7 +65,7 @@ enum fault {
 /* A fault at a time. It lasts until `until_ms`, if it is of a kind that lasts. */
 struct incident {
 	enum fault fault;
-	enum who victim;
+	enum actor victim;
 	int64_t at_ms, until_ms;
 };
 
@@ -100,7 +100,7 @@ struct world {
 	int64_t now_ms;     /* CLOCK_BOOTTIME */
 	int64_t granted_ms; /* from when --max-time counts, or 0 */
 	uint64_t changes;   /* rises with each change that a task may wait for */
-	enum who self;      /* the process of the task that runs */
+	enum actor self;    /* the process of the task that runs */
 	struct process processes[PROCESSES];
 };
 
@@ -118,7 +118,7 @@ void tell(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void demand(bool holds, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Returns the name of a process. */
-const char *name_of(enum who who);
+const char *name_of(enum actor who);
 
 /* ---- plan.c ---- */
 
@@ -126,7 +126,7 @@ const char *name_of(enum who who);
 void plan_draw(void);
 
 /* Returns such a fault if it has begun by now, or NULL. `victim` NOBODY matches each. */
-const struct incident *incident_find(enum fault fault, enum who victim);
+const struct incident *incident_find(enum fault fault, enum actor victim);
 
 /* Returns true if such a fault lasts now. */
 bool fault_lasts(enum fault fault);
@@ -137,7 +137,7 @@ int64_t faults_run(void);
 /* ---- task.c ---- */
 
 /* Starts a thread in a process. */
-void task_start(enum who who, void *(*run)(void *), void *data);
+void task_start(enum actor who, void *(*run)(void *), void *data);
 
 /* Lets the other tasks run, until something has changed or that time has come. */
 void task_wait(int64_t until_ms);
@@ -147,16 +147,16 @@ void task_sleep(int64_t ms);
 int64_t tasks_run(void);
 
 /* Creates a process with these descriptors. */
-void process_begin(enum who who, uint32_t fds);
+void process_begin(enum actor who, uint32_t fds);
 
 /* Ends a process with this status of waitpid(2). Does not return if it is the caller's. */
-void process_end(enum who who, int status);
+void process_end(enum actor who, int status);
 
 /* Stops or continues a process. */
-void process_stop(enum who who, bool stopped);
+void process_stop(enum actor who, bool stopped);
 
 /* Makes a signal pending for one of guard's processes. */
-void process_send(enum who who, int sig);
+void process_send(enum actor who, int sig);
 
 /* Returns true if a process has this descriptor open. */
 bool fd_is_open(enum fd fd);
