@@ -21,7 +21,8 @@ bool release_can_wait(const struct daemon *daemon);
 /* Makes a close take effect that was put off. `opener` is a thread that has sent an open since, or 0. */
 void release_apply(struct daemon *daemon, int32_t opener);
 
-/* Replies to the closes. They must be in the log, since the kernel does not resend one that was answered. */
+/* Replies to the closes. They must be in the log, since the kernel does not resend one that was answered. In a cluster the next
+ * server ends a hold that nobody has, so only a close with an outcome waits for its commit. Call it in each turn. */
 void releases_reply(struct daemon *daemon);
 
 #endif

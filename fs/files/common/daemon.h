@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "core/base/array.h"
 #include "core/base/list.h"
 #include "core/base/timer.h"
 #include "core/view/view.h"
@@ -68,6 +69,13 @@ struct refresh {
 	bool warned;       /* a failure was logged, and nothing has succeeded since */
 };
 
+/* The last close of a file, until it is answered. See releases.h. */
+struct release {
+	struct fuse_req *req;
+	struct carry_file *file; /* to be forgotten; NULL: it was */
+	uint32_t copy;           /* in the spool, if the reply may outlast the batch; else 0 */
+};
+
 struct daemon {
 	struct options options;
 	struct call call;
@@ -116,24 +124,22 @@ struct daemon {
 	struct carry carry;       /* state for the next server */
 	struct contents contents; /* of the files in run/ and files/ */
 	struct revival *revival;  /* what the previous server left to do; NULL once that is done */
-	const struct promises *promises; /* of that one; NULL too */
-	struct {
-		struct fuse_req *req;
-		struct carry_file *file; /* to be forgotten; NULL: it was */
-	} releases[RELEASES_MAX];        /* to be answered after the batch's answers */
+	const struct promises *promises;       /* of that one; NULL too */
+	struct release releases[RELEASES_MAX]; /* to be answered after the batch's answers */
 	size_t n_releases;
-	struct handle *closed;     /* the last of them, if it has not taken effect yet */
-	struct refusals *refusals; /* see refusal.c; owned, NULL before the first */
-	unsigned undelivered;      /* opened for somebody who was gone by then, and to be closed */
-	uint64_t woken;            /* journal::sealed when the readers of the log were last woken */
-	int64_t logged_ms;         /* when the log last grew, since 1970 */
-	uint64_t next_id;          /* of the next claim */
-	uint64_t came_ns;          /* the stamp of the last request for a lock, see wait.c */
-	uint64_t doubt_ns;         /* when doubts_settle() is due; NEVER */
-	uint64_t loading_ns;       /* when a request in `loading` is due; NEVER */
-	uint64_t log_began;        /* journal_end() when this server opened the log */
-	uint64_t requests;         /* read from the kernel */
-	unsigned closing;          /* closed freezes that wait for their commit */
+	struct handle *closed;             /* the last of them, if it has not taken effect yet */
+	ARRAY(struct release) uncommitted; /* closes whose outcome is not in a cluster's log yet */
+	struct refusals *refusals;         /* see refusal.c; owned, NULL before the first */
+	unsigned undelivered; /* opened for somebody who was gone by then, and to be closed */
+	uint64_t woken;       /* journal::sealed when the readers of the log were last woken */
+	int64_t logged_ms;    /* when the log last grew, since 1970 */
+	uint64_t next_id;     /* of the next claim */
+	uint64_t came_ns;     /* the stamp of the last request for a lock, see wait.c */
+	uint64_t doubt_ns;    /* when doubts_settle() is due; NEVER */
+	uint64_t loading_ns;  /* when a request in `loading` is due; NEVER */
+	uint64_t log_began;   /* journal_end() when this server opened the log */
+	uint64_t requests;    /* read from the kernel */
+	unsigned closing;     /* closed freezes that wait for their commit */
 	/* file_lock_release(), for handle_release(), which lies below it */
 	void (*locks_release)(struct daemon *daemon, struct carry_file *file);
 	bool ready;    /* the kernel has said hello */
