@@ -286,6 +286,8 @@ static void lock_write(
 	text_key_string(text, "name", name);
 	text_key_string(text, "state", lock && lock->holding ? "held" : freeze ? "frozen" : "free");
 	holders_write(view, lock, text);
+	if (freeze) /* the mosaic of 0.4.0 takes the waiters for the last array */
+		all_freezes_write(view, name, freeze, text);
 	if (lock)
 		waiters_write(view, lock, text);
 	else
@@ -295,8 +297,6 @@ static void lock_write(
 		freeze_write(view, freeze, text);
 	else
 		text_put(text, "null");
-	if (freeze)
-		all_freezes_write(view, name, freeze, text);
 	if (lock && lock->cooldown)
 		cooldown_write(view, lock->cooldown, text);
 	view_declaration(view, name, text);

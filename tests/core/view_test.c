@@ -49,7 +49,7 @@ static void one_name(void)
 		"12}],\"freeze\":null}";
 	static const char frozen[] =
 		"{\"name\":\"build\",\"state\":\"frozen\",\"holder\":null,"
-		"\"holders\":[],\"waiters\":[],\"freeze\":" FREEZE ",\"all_freezes\":[" FREEZE "]}";
+		"\"holders\":[],\"all_freezes\":[" FREEZE "],\"waiters\":[],\"freeze\":" FREEZE "}";
 	static const char unused[] = "{\"name\":\"test\",\"state\":\"free\",\"holder\":null,"
 				     "\"holders\":[],\"waiters\":[],\"freeze\":null}";
 	struct world *w = busy();

@@ -131,7 +131,7 @@ static void watch_line(struct watch *watch, const char *line)
 static uint64_t waiters_cut(char *text)
 {
 	static const char list[] = "\"waiters\":[", one[] = "\"position\":";
-	char *from = strstr(text, list), *to = from ? strrchr(from, ']') : NULL;
+	char *from = strstr(text, list), *to = from ? strstr(from, "],\"freeze\":") : NULL;
 	uint64_t count = 0;
 
 	if (!to)
