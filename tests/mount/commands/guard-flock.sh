@@ -114,12 +114,13 @@ advised guard -n -s run/x.lock true
 follow 0
 exec 9>&-
 
-for text in ./x.lock srv/x.lock .lock locks/x "$L/x@shared" 'prod-*' 'a+b c' a@ttl=1s; do
+for text in ./x.lock srv/x.lock .lock locks/x "$L/x@shared" 'pro*d' 'a+b c' a@ttl=1s; do
 	for command in freeze lock status pause; do
 		code 64 "$command" "$text"
 		refute "$command advises another lock for $text" grep 'lokt name' "$T/said"
 	done
 done
+code 64 lock 'prod-*'
 code 64 freeze a+b
 refute "a group is made a name" grep 'lokt name' "$T/said"
 for text in 'prod-*' 'a+b c' a@ttl=1s "$L/x@shared"; do

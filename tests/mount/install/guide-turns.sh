@@ -21,7 +21,7 @@ order() {
 	install -m 666 /dev/null ran
 	hold holder build
 	for start; do
-		start_as "${start%:*}" sh -c "$(grep "^lokt guard.*/${start#*:}.sh" "$lib_tree/tools/docs/README.md")" >>said 2>&1
+		start_as "${start%:*}" sh -c "$(grep "^lokt guard.*build -- ./${start#*:}.sh" "$lib_tree/tools/docs/README.md")" >>said 2>&1
 		wait_until 5 waiters_are $((++count)) || fail "$start does not wait: $(<said)"
 	done
 	let_go "$holder"

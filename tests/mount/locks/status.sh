@@ -64,7 +64,7 @@ check "status.json" jq -e --arg h "$(hostname)" --argjson d "$D" '
 	and (.totals | type == "object")' "$M/status.json"
 [[ $("$LOKTFS" --version) = "loktfs $(jq -r '.daemon | "\(.version) (\(.commit)"' "$M/status.json"), "* ]] ||
 	fail "status.json and --version name different builds: $(jq -c .daemon "$M/status.json")"
-same "its members" "version host now daemon log locks freezes totals$cluster" \
+same "its members" "version host now daemon log locks freezes all_freezes totals$cluster" \
 	"$(jq -r 'keys_unsorted | join(" ")' "$M/status.json")"
 check "one lock there is the same as in its own file" jq -s -e '
 	def still: del(.. | .age_ms?, .remaining_ms?, .waited_ms?);

@@ -161,6 +161,17 @@ after_frozen() {
 	let_go "$waiter"
 }
 
+before_ignore() {
+	echo 1h >"$M/freezes/ignore@label=work"
+	lease ignore@ignore=work
+	await ignore@ignore=work
+}
+after_ignore() {
+	awaited ignore .ignore work
+	opening ignore@try,ignore=other EBUSY
+	opening ignore@try,ignore=work EAGAIN
+}
+
 before_latest() {
 	lease latest+latest.other@timeout=1h,latest
 	await latest.other@latest
