@@ -93,7 +93,7 @@ kept() {
 		declared) is "$1: declared/$name" "$owner $uid $token" "$(stat -c '%u %g %a' "$M/declared/$name")" ;;
 		exit) is "$1: the last run of $name" "$owner" "$(member "$(<"$M/status/$name.json")" exit)" ;;
 		job) # NAME UID RUNS FAILURES OVERDUE_MS
-			line=$(<"$M/jobs/$name") line=${line#*\"uid\":"$owner",}
+			line=$(<"$M/jobs/$name") line=${line#*\"uid\":"$owner",} line=${line%%\"uid\":*}
 			left=$(member "$line" overdue_ms) renewals=$(member "$line" runs)
 			is "$1: the job $name" "$uid $token $ttl" "${renewals:--} $(member "$line" failures) ${left:--}"
 			;;
@@ -183,6 +183,9 @@ while read -r kind name owner uid token _; do
 		fi
 		rm "$M/leases/$name@owner=$owner"
 		is "lease $name can be released" 0 $? ;;
+	label)
+		rm "$M/freezes/$name@label=$owner"
+		is "label $owner can be lifted" 0 $? ;;
 	freeze)
 		[[ $name != */* ]] || { flock -n "$M/$name" true; is "$name is frozen" 1 $?; }
 		[ "$name" = @all ] || { rm "$M/freezes/${name//\//%2F}"; is "freeze $name can be lifted" 0 $?; } ;;

@@ -97,9 +97,15 @@ sees '^lokt top .* waiting 1 '
 requests() {
 	awk '$1 == "lokt_requests_total" { print $2 }' "$M/metrics"
 }
-before=$(requests)
-sleep 2
-within "requests in two seconds" 1 100 $(($(requests) - before))
+# The first seconds may still have the quicker looks that follow a change.
+calm() {
+	local before
+	before=$(requests)
+	sleep 2
+	asked=$(($(requests) - before))
+	((asked >= 1 && asked <= 100))
+}
+wait_until 10 calm || fail "$asked requests in two seconds"
 
 # ---- sort and filter ----
 press s

@@ -46,6 +46,7 @@ guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log"
 # ---- the trial, with two homes in place of two machines ----
 mapfile -t trial < <(block 'cluster=trial' | sed 's/one:/e1:/')
 check "the trial's etcd" admin "export HOME=/root; ${trial[1]% &} >&2 & echo \$! >trial.pid"
+wait_until 60 inside etcdctl --endpoints=http://e1:12379 endpoint health || fail "the trial's etcd does not answer"
 for home in /srv/one /srv/two; do
 	check "the trial's mount" admin "HOME=$home; ${trial[2]}"
 done
