@@ -45,11 +45,11 @@ ran_is() {
 }
 
 # ---- maintenance: the holder freezes and thaws, and a deploy waits ----
-hold_as $ada holder deploy
-waits 1 $bob "lokt guard deploy --wait -- ./deploy.sh"
+hold_as "$ada" holder deploy
+waits 1 "$bob" "lokt guard deploy --wait -- ./deploy.sh"
 waits 2 0 "$(recipe 'lokt freeze deploy 30m --label')"
-check "the holder's own freeze" as $ada sh -c 'lokt freeze deploy 10m && lokt unfreeze deploy'
-refute "the holder lifts root's" as $ada lokt unfreeze deploy --label upgrade
+check "the holder's own freeze" as "$ada" sh -c 'lokt freeze deploy 10m && lokt unfreeze deploy'
+refute "the holder lifts root's" as "$ada" lokt unfreeze deploy --label upgrade
 let_go "$holder"
 exec 8>gate # the work has begun
 code 0 unfreeze deploy --label upgrade
@@ -59,13 +59,13 @@ echo 0 >&8 && exec 8>&-
 ran_is "maintenance" "upgrade deploy"
 
 # ---- a pool: one slot is in use, a colleague has a longer freeze, and then the work fails ----
-hold_as $ada holder gpu@slots=4
-check "the colleague's freeze" as $ada lokt freeze gpu 10d
+hold_as "$ada" holder gpu@slots=4
+check "the colleague's freeze" as "$ada" lokt freeze gpu 10d
 waits 1 0 "$(recipe 'lokt freeze gpu')"
 let_go "$holder"
 wait_until 5 state_is gpu frozen || fail "the work passes the colleague's freeze"
 within "its hours" 239 240 $(($(jq .remaining_ms "$M/freezes/gpu") / 3600000))
-check "its end" as $ada lokt unfreeze gpu
+check "its end" as "$ada" lokt unfreeze gpu
 exec 8>gate
 same "the slots of the work" 4 "$(status gpu .holder.take)"
 echo 1 >&8 && exec 8>&-
@@ -74,46 +74,46 @@ code 2 guard gpu --slots 4 -n -- true # the failed work has left its freeze
 told "new drivers"
 
 # ---- the holidays and a hotfix ----
-gives 4 $bob "lokt freeze 'prod-*'"
+gives 4 "$bob" "lokt freeze 'prod-*'"
 gives 0 0 "lokt freeze 'prod-*'"
-waits 1 $bob "lokt guard prod-web --wait -- ./deploy.sh"
-gives 2 $bob "lokt guard prod-web --ignore-freeze"
-gives 4 $bob "lokt unfreeze 'prod-*'"
+waits 1 "$bob" "lokt guard prod-web --wait -- ./deploy.sh"
+gives 2 "$bob" "lokt guard prod-web --ignore-freeze"
+gives 4 "$bob" "lokt unfreeze 'prod-*'"
 gives 0 0 "lokt guard prod-web --ignore-freeze"
 check "the deploy still waits" waiters_are 1
 gives 0 0 "lokt unfreeze 'prod-*'"
 ran_is "the holidays" "hotfix deploy"
 
 # ---- reboots: the same label of another user is another lease ----
-gives 0 $ada "lokt lock reboot"
-gives 0 $bob "lokt lock reboot"
-waits 1 $carol "$(recipe 'lokt lock reboot')"
-gives 0 $ada "lokt unlock reboot"
+gives 0 "$ada" "lokt lock reboot"
+gives 0 "$bob" "lokt lock reboot"
+waits 1 "$carol" "$(recipe 'lokt lock reboot')"
+gives 0 "$ada" "lokt unlock reboot"
 ran_is "reboots" "systemctl systemctl systemctl"
 same "who is rebooting" "[$bob,$carol]" "$(status reboot '[.holders[].uid] | sort' -c)"
 
 # ---- a reason, and a pipeline whose label another user has too ----
-gives 0 $ada "lokt lock staging 2h"
-gives 2 $bob "lokt guard staging --try"
+gives 0 "$ada" "lokt lock staging 2h"
+gives 2 "$bob" "lokt guard staging --try"
 told "testing the payment migration"
-waits 1 $bob "$(recipe 'lokt lock staging 30m --owner "ci')"
-check "the tester is done" as $ada lokt unlock staging
+waits 1 "$bob" "$(recipe 'lokt lock staging 30m --owner "ci')"
+check "the tester is done" as "$ada" lokt unlock staging
 wait
-gives 4 $ada "lokt renew staging"
-gives 4 $ada 'lokt unlock staging --owner "ci'
-waits 1 $ada "$(recipe 'lokt guard staging --owner')"
-gives 0 $bob 'lokt guard staging --owner'
+gives 4 "$ada" "lokt renew staging"
+gives 4 "$ada" 'lokt unlock staging --owner "ci'
+waits 1 "$ada" "$(recipe 'lokt guard staging --owner')"
+gives 0 "$bob" 'lokt guard staging --owner'
 check "the other user's step still waits" waiters_are 1
-gives 0 $bob 'lokt unlock staging --owner "ci'
+gives 0 "$bob" 'lokt unlock staging --owner "ci'
 ran_is "the pipeline" "deploy deploy"
 
 # ---- --latest supersedes no other user's deploy, and a group waits for each name ----
 hold holder deploy
-waits 1 $ada "$(recipe 'lokt guard deploy --latest --conflict')"
-waits 2 $bob "$(recipe 'lokt guard deploy --latest --conflict')"
+waits 1 "$ada" "$(recipe 'lokt guard deploy --latest --conflict')"
+waits 2 "$bob" "$(recipe 'lokt guard deploy --latest --conflict')"
 let_go "$holder"
 ran_is "--latest" "deploy deploy"
-hold_as $bob holder cache@shared
-waits 1 $ada "$(recipe 'lokt guard db+cache')"
+hold_as "$bob" holder cache@shared
+waits 1 "$ada" "$(recipe 'lokt guard db+cache')"
 let_go "$holder"
 ran_is "the group" migrate

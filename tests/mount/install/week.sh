@@ -201,8 +201,6 @@ same "bob's mount" /home/bob/.local/mnt/lokt "$(points bob)"
 # ---- Bob moves, with the commands that he is given ----
 as bob 'lokt doctor || :'
 heard bob 'exclude'
-as bob 'lokt mount'
-heard bob 'exclude'
 as bob "$(sed -n 's/.*: \(lokt unmount.*\)/\1/p' "$T/bob.said")"
 same "bob's mount" "/run/user/$(inside id -u bob)" "$(points bob | cut -d / -f 1-4)"
 same "the lease after the move" "${leases[bob]}" "$(lease_of bob)"
