@@ -53,22 +53,6 @@ static size_t runs_fit(const struct job_rows *rows, const struct job_words words
 	return room > others + RUNS_LEAST ? room - others : RUNS_LEAST;
 }
 
-static const char *run_mark(char run, bool utf8)
-{
-	if (run == 's')
-		return utf8 ? "·" : ".";
-	if (run == 'f')
-		return utf8 ? "✗" : "x";
-	return "?";
-}
-
-static void runs_spell(char out[JOB_TEXT], const char *runs, size_t most, bool utf8)
-{
-	*out = '\0';
-	for (runs += strlen(runs) - MIN(strlen(runs), most); *runs; runs++)
-		text_append_whole(out, JOB_TEXT, "%s", run_mark(*runs, utf8));
-}
-
 static const char *state_style(const struct job_row *row)
 {
 	if (row->trouble)
@@ -109,7 +93,7 @@ bool job_rows_print(const struct job_rows *rows)
 
 	table_init(&table, columns, COLUMNS);
 	for (size_t i = 0; i < rows->count; i++) {
-		runs_spell(runs, rows->all[i].runs, most, utf8);
+		job_runs_spell(runs, rows->all[i].runs, most, utf8);
 		row_add(&table, &rows->all[i], &words[i], runs);
 	}
 	const bool whole = !table.failed;

@@ -142,6 +142,13 @@ static void lock_add(struct job_rows *rows, size_t sorted, const cJSON *lock)
 		row->lock = lock;
 }
 
+bool job_row_is_covered(
+	const struct job_row *row, const cJSON *records, const char *pattern, bool spares)
+{
+	return freeze_covers(pattern, row->name) &&
+		(!spares || declared_find(records, pattern) == row->declared);
+}
+
 /* Returns the freeze that ends last. A name that is not in use has no entry in the status, and only the wide freezes. */
 static const cJSON *row_freeze(const struct job_row *row, const cJSON *records, const cJSON *status)
 {
@@ -149,14 +156,10 @@ static const cJSON *row_freeze(const struct job_row *row, const cJSON *records, 
 
 	if (row->lock)
 		return freezes_last(row->lock, NULL);
-	freezes_each(freeze, status) {
-		const char *pattern = json_text(freeze, "name");
-
-		if (freeze_covers(pattern, row->name) &&
-			(!json_true(freeze, "spares") ||
-				declared_find(records, pattern) == row->declared))
+	freezes_each(freeze, status)
+		if (job_row_is_covered(
+			    row, records, json_text(freeze, "name"), json_true(freeze, "spares")))
 			last = freeze_later(last, freeze);
-	}
 	return last;
 }
 
@@ -213,4 +216,9 @@ bool job_row_is_current(const struct job_row *row)
 
 	return row->watched || used || frozen || json_is(row->declared, "name", row->name) ||
 		row->now_ms - record_end_ms(row->record) <= CURRENT_MS;
+}
+
+bool job_row_ran_since(const struct job_row *row, int64_t since_ms)
+{
+	return row->record && record_end_ms(row->record) >= since_ms;
 }

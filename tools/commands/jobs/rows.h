@@ -48,4 +48,11 @@ void job_rows_finish(struct job_rows *rows);
 /* Returns true if the name is watched, in use, frozen or declared by itself, or ran in the last day. */
 bool job_row_is_current(const struct job_row *row);
 
+/* Returns true if the row's last run ended at or after this time, in ms since 1970. */
+bool job_row_ran_since(const struct job_row *row, int64_t since_ms);
+
+/* Returns true if a freeze on `pattern` applies to the row. With `spares` it skips the names of other declarations. */
+bool job_row_is_covered(
+	const struct job_row *row, const cJSON *records, const char *pattern, bool spares);
+
 #endif

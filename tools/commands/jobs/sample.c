@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "base/lines.h"
 #include "base/output.h"
 #include "client/cluster.h"
 #include "client/mount.h"
@@ -18,6 +19,7 @@
 
 #define PATIENCE_MS (2 * TIMED_CALL_MS) /* cluster_confirm() alone may take half of it */
 #define SAID ECANCELED                  /* the errno of a reader that has printed the cause */
+#define PREFIX "lokt: "                 /* of each message */
 
 struct reader {
 	const char *where;
@@ -71,41 +73,59 @@ static char *reader_run(const void *data)
 	return text;
 }
 
-static void messages_relay(int messages)
+/* Prints the reader's messages, and keeps them in sample::said. Closes the descriptor. */
+static void messages_relay(struct sample *sample, int messages)
 {
-	char buffer[4096];
-	ssize_t n;
+	struct lines lines;
+	char *line;
+	size_t len;
 
-	for (off_t at = 0; (n = pread(messages, buffer, sizeof(buffer), at)) > 0; at += n)
-		fwrite(buffer, 1, (size_t)n, stderr);
+	lseek(messages, 0, SEEK_SET);
+	lines_init(&lines, messages);
+	while (lines_next(&lines, &line, &len) > 0) {
+		fprintf(stderr, "%s\n", line);
+		if (strncmp(line, PREFIX, strlen(PREFIX)) == 0)
+			line += strlen(PREFIX);
+		text_append(sample->said, SAMPLE_SAID, "%s%s", *sample->said ? "; " : "", line);
+	}
+	lines_finish(&lines);
+	close(messages);
+}
+
+static void failure_say(struct sample *sample, int err)
+{
+	if (err == ETIMEDOUT)
+		snprintf(sample->said, SAMPLE_SAID,
+			"cannot read the jobs: the mount has not answered in %d s; run %.1024s "
+			"doctor",
+			PATIENCE_MS / 1000, advice_lokt());
+	else
+		snprintf(sample->said, SAMPLE_SAID, "cannot read the jobs: %s", strerror(err));
+	say("%s", sample->said);
 }
 
 /* Returns the text of sample_write(), which the caller frees, or NULL after a message. */
-static char *reader_await(const char *where)
+static char *reader_await(struct sample *sample, const char *where)
 {
 	const struct reader reader = {where, memfd_create("messages", MFD_CLOEXEC)};
 	char *text = reader.messages < 0 ? NULL : timed_call_for(PATIENCE_MS, reader_run, &reader);
 	const int err = text ? 0 : errno;
 
-	if (reader.messages >= 0) {
-		messages_relay(reader.messages);
-		close(reader.messages);
-	}
-	if (err == ETIMEDOUT)
-		say("cannot read the jobs: the mount has not answered in %d s; run %s doctor",
-			PATIENCE_MS / 1000, advice_lokt());
-	else if (err && err != SAID)
-		say("cannot read the jobs: %s", strerror(err));
+	if (reader.messages >= 0)
+		messages_relay(sample, reader.messages);
+	if (err && err != SAID)
+		failure_say(sample, err);
 	return text;
 }
 
 bool sample_take(struct sample *sample, const char *where)
 {
-	char *text = reader_await(where);
+	*sample = (struct sample){0};
+	char *text = reader_await(sample, where);
 	cJSON *all = text ? json_parse(text) : NULL;
 
 	if (text && !all)
-		say("cannot read the jobs: %s", strerror(EBADMSG));
+		failure_say(sample, EBADMSG);
 	sample->status = cJSON_DetachItemFromObjectCaseSensitive(all, "status");
 	sample->records = cJSON_DetachItemFromObjectCaseSensitive(all, "records");
 	sample->current = json_true(all, "current");

@@ -6,9 +6,12 @@
 
 #include <cjson/cJSON.h>
 
+#define SAMPLE_SAID 2048
+
 struct sample {
 	cJSON *status, *records; /* status.json and jobs.json; owned */
 	bool current;            /* false: this host is cut off, and shows its last state */
+	char said[SAMPLE_SAID];  /* the messages of sample_take(), as one line */
 };
 
 /* Finds the mount (`where`: --mount) and reads it. Returns false, after a message, if the mount is down, stuck, loading or

@@ -379,6 +379,22 @@ void job_words_make(struct job_words *words, const struct job_row *row)
 		now_spell(words->now, row);
 }
 
+static const char *run_mark(char run, bool utf8)
+{
+	if (run == 's')
+		return utf8 ? "·" : ".";
+	if (run == 'f')
+		return utf8 ? "✗" : "x";
+	return "?";
+}
+
+void job_runs_spell(char out[JOB_TEXT], const char *runs, size_t most, bool utf8)
+{
+	*out = '\0';
+	for (runs += strlen(runs) - MIN(strlen(runs), most); *runs; runs++)
+		text_append_whole(out, JOB_TEXT, "%s", run_mark(*runs, utf8));
+}
+
 void job_trouble_spell(char out[JOB_SENTENCE], const struct job_row *row)
 {
 	char title[JOB_TEXT], text[JOB_TEXT] = "";

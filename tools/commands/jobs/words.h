@@ -21,6 +21,9 @@ struct job_words {
 /* Writes the texts of a row's columns. */
 void job_words_make(struct job_words *words, const struct job_row *row);
 
+/* Writes a mark for each of the last `most` of job_row::runs. Without `utf8` the marks are ASCII. */
+void job_runs_spell(char out[JOB_TEXT], const char *runs, size_t most, bool utf8);
+
 /* Writes a sentence about a job in trouble: "backup is overdue by 2d: never started". */
 void job_trouble_spell(char out[JOB_SENTENCE], const struct job_row *row);
 

@@ -133,6 +133,7 @@ static void members_read(struct scan *scan, struct run *run)
 		clustered |= is(key, "host_id");
 		cooling |= is(key, "cooldown");
 		run->returned |= is(key, "returned");
+		run->spares |= is(key, "spares");
 		scan_skip(scan);
 	}
 	if (!clustered)

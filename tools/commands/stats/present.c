@@ -63,6 +63,7 @@ void present_each(const cJSON *status, int64_t now_ms, present_visit *see, void 
 
 	freezes_each(item, status) {
 		run_fill(&run, RUN_FROZEN, item);
+		run.spares = json_true(item, "spares");
 		run.at_ms = time_of(item, "since", now_ms);
 		run.held_ms = now_ms > run.at_ms ? now_ms - run.at_ms : 0;
 		snprintf(run.detail, sizeof(run.detail), "%s", json_text(item, "reason"));

@@ -40,6 +40,7 @@ struct run {
 	bool shared, group;
 	bool lease; /* only the line of the grant says so */
 	bool lost;  /* a job's hold was broken, ran out or went with its host, without an outcome */
+	bool spares;           /* a wide freeze skips the names of other declarations */
 	bool returned;         /* the line ends a grant that was given back before any job had it */
 	char reason[RUN_WORD]; /* of a refusal or a prune */
 	char owner[OWNER_MAX + 1];
