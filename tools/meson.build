@@ -28,6 +28,8 @@ lokt_sources = files(
   'commands/guard/warden_loop.c', 'commands/guard/watchdog.c', 'commands/guard/witness.c',
   'commands/jobs/forget.c', 'commands/jobs/jobs.c', 'commands/jobs/print.c', 'commands/jobs/rows.c',
   'commands/jobs/sample.c', 'commands/jobs/trouble.c', 'commands/jobs/words.c',
+  'commands/jobs/page/cards.c', 'commands/jobs/page/chart.c', 'commands/jobs/page/lanes.c',
+  'commands/jobs/page/markup.c', 'commands/jobs/page/page.c', 'commands/jobs/page/ticks.c',
   'commands/mount/launch.c', 'commands/mount/mount.c', 'commands/mount/operand.c',
   'commands/mount/own_systemd.c', 'commands/mount/own_unit.c', 'commands/mount/service.c',
   'commands/mount/unit_file.c', 'commands/mount/unmount.c',
@@ -45,6 +47,9 @@ lokt_sources = files(
   'explain/declaration.c', 'explain/obstacle.c', 'explain/ranges.c',
   'explain/reasons.c', 'explain/refusal.c', 'explain/victims.c', 'explain/waiting.c',
 )
+# The page of lokt jobs --html is part of the program. Meson itself needs Python.
+lokt_sources += custom_target('page_parts.c', output: 'page_parts.c', command: [find_program('python3'), '@INPUT@', '@OUTPUT@'],
+  input: ['commands/jobs/page/embed.py', 'commands/jobs/page/page.html', 'commands/jobs/page/style.css', 'commands/jobs/page/script.js'])
 mosaic_sources = files(
   'mosaic/board.c', 'mosaic/colour.c', 'mosaic/crew.c', 'mosaic/demo.c', 'mosaic/escape.c', 'mosaic/findings.c',
   'mosaic/hooks.c', 'mosaic/hosts.c', 'mosaic/mosaic.c', 'mosaic/order.c', 'mosaic/padlock.c', 'mosaic/plan.c',

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs eslint on all JavaScript of the tree, and checks the JSDoc types of the playground's page.
+# Runs eslint on all JavaScript of the tree, and checks the JSDoc types of the two web pages.
 # Exit: 0 nothing was found · 1 something was · 77 npm is missing.
 set -u
 command -v npm >/dev/null || {

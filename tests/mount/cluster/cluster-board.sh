@@ -21,6 +21,10 @@ code 0 jobs --forget blocked
 code 0 guard billing -- true
 on a
 code 0 jobs --trouble
+code 0 jobs --html
+told '<bdi>a</bdi> <b class="badge">live</b> <small>made this page'
+told '<bdi>b</bdi>'
+told '<b>maria on a</b>'
 
 # ---- cut off ----
 etcd_pause 0
@@ -29,6 +33,10 @@ told "the state of the mount is unknown"
 code 1 jobs --json
 told '"current":false'
 told '"name":"billing"'
+code 3 jobs --html
+told '<title>This host is cut off'
+told '<h3>billing</h3>'
+told '1 ok, 1 failed'
 
 # ---- loading ----
 at b

@@ -6,7 +6,7 @@
 
 user=()
 ! is_root || user=(setpriv --reuid 61001 --regid 61001 --clear-groups)
-mkdir -p home/.local/bin srv && mkdir -m 777 work && cp "$LOKT" home/.local/bin
+mkdir -p home/.local/bin srv && mkdir -m 777 work home/www && cp "$LOKT" home/.local/bin
 for program in srv/{backup,dump,photos,rotate,invoices}.sh home/.local/bin/curl; do
 	printf '#!/bin/sh\necho "${0##*/}" >>ran\nexit $STATUS\n' | install /dev/stdin "$program"
 done
@@ -20,6 +20,12 @@ cron() {
 	rm -f work/ran
 	"${user[@]}" env -C work HOME="$T/home" PATH="$T/home/.local/bin:$PATH" STATUS="$2" sh -c "$line" >said 2>&1
 	cat work/ran 2>/dev/null
+}
+
+# published: starts the line of the web page. Prints the files in its folder, and the page's headline.
+published() {
+	cron html 0
+	echo "$(ls home/www): $(grep -oP '<h1[^>]*>\K[^<]*' home/www/jobs.html)"
 }
 
 # watch_of NAME: the hours from its last success until it is overdue.
@@ -44,6 +50,7 @@ recipes() {
 	same "its next try is silent" "" "$(cron photos 0 && cat said)"
 	code 2 jobs --trouble
 	told photos
+	same "the page in trouble" "jobs.html: 1 job in trouble" "$(published)"
 	same "a ping in trouble" "" "$(cron curl 0)"
 	same "its try after an hour" photos.sh "$(cron photos 0 's/retry 1h/retry 1ms/; s/--try/-w 1m/')"
 	same "its try after a success" "" "$(cron photos 0 's/retry 1h/retry 1ms/')"
@@ -64,6 +71,9 @@ recipes alone alone
 same "a ping for all" curl "$(cron curl 0)"
 lokt_stop
 same "a ping without the daemon" "" "$(cron curl 0)"
+same "the page without the daemon" "jobs.html: The mount is down or not ready" "$(published)"
+cron html 0 's/^/ulimit -c 0; ulimit -f 1; /'
+check "a page that was cut short is not published" grep -q '</html>' home/www/jobs.html
 
 etcd_start 1 --unsafe-no-fsync
 host_start a "$(for_others session_ttl=1m)"

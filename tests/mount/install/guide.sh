@@ -12,7 +12,7 @@ node=$(type -P node) || rules+=(--skip 'require\(')
 # follow NAME [ARGUMENT…]: the user of this name follows the guide, in a new home. The arguments are for transcript.py.
 follow() {
 	local home=$T/$1 count
-	mkdir -p "$home/.local/bin" "$T/srv"
+	mkdir -p "$home/.local/bin" "$home/www" "$T/srv"
 	cp "$LOKT" "$LOKTFS" "$home/.local/bin"
 	printf '#!/bin/sh\n[ "$*" = reboot ]\n' | install /dev/stdin "$home/.local/bin/systemctl" # never the real one
 	printf '#!/bin/sh\n' | install /dev/stdin "$home/.local/bin/curl"

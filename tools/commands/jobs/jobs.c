@@ -6,17 +6,22 @@
 #include <string.h>
 
 #include "base/args.h"
+#include "base/moment.h"
 #include "base/output.h"
 #include "client/name.h"
+#include "commands/since.h"
 #include "core/base/spec.h"
 #include "explain/near.h"
 #include "forget.h"
+#include "page/page.h"
 #include "print.h"
 
 struct question {
 	const char *where;
-	bool all, json, forget, trouble;
-	char **patterns; /* names, and prefixes that end with '*' */
+	bool all, json, html, forget, trouble;
+	const char *since; /* the flag's first word, or NULL */
+	int64_t since_ms;  /* its value, since 1970 */
+	char **patterns;   /* names, and prefixes that end with '*' */
 	int count;
 };
 
@@ -34,11 +39,32 @@ static int pattern_accept(const struct args *args, const char *pattern, bool for
 	return CODE_OK;
 }
 
-static int question_check(struct question *question, const struct args *args)
+/* Checks --html, and parses --since. Returns CODE_OK, or CODE_USAGE after a message. */
+static int html_check(struct question *question, struct args *args)
 {
+	if (question->html && (question->json || question->trouble))
+		return args_refuse(args, "--html prints the whole board as a page; leave out --%s",
+			question->json ? "json" : "trouble");
+	if (!question->since)
+		return CODE_OK;
+	if (!question->html)
+		return args_refuse(
+			args, "--since sets where the page's timeline begins; add --html");
+	if (!since_take(args, question->where, &question->since_ms))
+		return CODE_USAGE;
+	if (question->since_ms > moment_now_ms())
+		return args_refuse(args, "--since is in the future; give a past time, such as 7d");
+	return CODE_OK;
+}
+
+static int question_check(struct question *question, struct args *args)
+{
+	if (html_check(question, args) != CODE_OK)
+		return CODE_USAGE;
 	question->patterns = args->operands;
 	question->count = args->noperands;
-	if (question->forget && (question->all || question->json || question->trouble))
+	if (question->forget &&
+		(question->all || question->json || question->html || question->trouble))
 		return args_refuse(args, "--forget takes only names, and no other flag");
 	if (question->forget && question->count == 0)
 		return args_refuse(args, "missing NAME after --forget");
@@ -60,10 +86,14 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		{FLAG("forget", FLAG_ON, &question->forget, NULL,
 			"end the watch of each NAME, and forget its runs")},
 		{FLAG("json", FLAG_ON, &question->json, NULL, "print the rows as JSON")},
+		{FLAG("html", FLAG_ON, &question->html, NULL,
+			 "print a web page with the board and a timeline"),
+			.release = 5},
+		FLAG_SINCE(&question->since),
 		FLAG_MOUNT(&question->where),
 	};
 	struct args args = {.command = "jobs",
-		.synopsis = "[NAME | 'PREFIX*']… [--all | --trouble] [--json]",
+		.synopsis = "[NAME | 'PREFIX*']… [--all | --trouble] [--json | --html]",
 		.about = "Shows what is watched, declared, in use or frozen, or ran in the last "
 			 "day.\n"
 			 "guard --overdue-after DUR watches a job. It is in trouble if it has "
@@ -143,7 +173,8 @@ static size_t rows_select(const struct question *question, struct job_rows *rows
 	for (const struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
 		if (!row_is_asked(question, row))
 			continue;
-		if (all || job_row_is_current(row))
+		if (all || job_row_is_current(row) ||
+			(question->since && job_row_ran_since(row, question->since_ms)))
 			rows->all[kept++] = *row;
 		else
 			more++;
@@ -201,6 +232,31 @@ static int question_answer(const struct question *question)
 	return code == CODE_ERROR && question->trouble ? CODE_NOT_FOUND : code;
 }
 
+/* Prints a page even if the mount is down, so that a published page says so. */
+static int page_answer(const struct question *question)
+{
+	struct job_rows rows = {0};
+	struct sample sample;
+	struct page page = {.where = question->where,
+		.sample = &sample,
+		.rows = &rows,
+		.since_ms = question->since ? &question->since_ms : NULL};
+	const bool taken = sample_take(&sample, question->where);
+	int code = CODE_ERROR;
+
+	if (!taken || job_rows_make(&rows, sample.records, sample.status)) {
+		const bool found = taken && patterns_confirm(question, &rows);
+
+		page.more = taken ? rows_select(question, &rows) : 0;
+		code = page_print(&page) && found ? CODE_OK : CODE_NOT_FOUND;
+	} else {
+		say("cannot show the jobs: %s", strerror(ENOMEM));
+	}
+	job_rows_finish(&rows);
+	sample_finish(&sample);
+	return output_end(code);
+}
+
 int jobs_main(int argc, char **argv)
 {
 	struct question question = {0};
@@ -210,5 +266,5 @@ int jobs_main(int argc, char **argv)
 		return code;
 	if (question.forget)
 		return jobs_forget(question.where, question.patterns, question.count);
-	return question_answer(&question);
+	return question.html ? page_answer(&question) : question_answer(&question);
 }

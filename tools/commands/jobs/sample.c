@@ -29,7 +29,7 @@ struct reader {
 /* Says why the texts of the two files have no jobs. `records` is NULL if the daemon has no such file. */
 static void lack_say(const struct mount *mount, const char *status, const char *records)
 {
-	char why[RECORDS_TEXT];
+	char why[RECORDS_TEXT] = "its jobs.json has an unknown form";
 
 	records_lack(why, mount, records ? json_parse(records) : NULL,
 		json_object(json_parse(status), "cluster"));

@@ -1,0 +1,199 @@
+/* See chart.h. */
+#include "chart.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/moment.h"
+#include "base/output.h"
+#include "client/label.h"
+#include "commands/jobs/words.h"
+#include "commands/stats/cell.h"
+#include "ticks.h"
+
+/* A lane is 26 units high, from the top down. */
+#define FLOOR 20 /* on which the bars stand */
+#define BAR_LEAST 4
+#define BAR_MOST 14
+#define SCALE_LEAST_MS                                                                             \
+	1000 /* the bars of a quicker job stay low, so that its jitter does not show */
+#define PATH_TEXT (LANE_COLUMNS * sizeof("M720 20v-14h720v14z"))
+#define NOTE_TEXT 512
+
+/* A scaled bar is the higher, the longer its longest run took. */
+enum shape { BAR, SCALED_BAR, LINE, DOT };
+
+/* The paths of a lane, from the back to the front. style.css has their classes. */
+static const struct layer {
+	const char *style;
+	enum mark mark;
+	enum shape shape;
+	int y, height;
+} layers[] = {
+	{"frozen", MARK_FROZEN, BAR, 26, 26},
+	{"held", MARK_HELD, BAR, FLOOR, BAR_MOST},
+	{"untold", MARK_UNTOLD, SCALED_BAR, FLOOR, 0},
+	{"ok", MARK_OK, SCALED_BAR, FLOOR, 0},
+	{"wait", MARK_WAIT, LINE, 23, 0},
+	{"refused", MARK_REFUSED, LINE, 23, 0},
+	{"failed", MARK_FAILED, BAR, FLOOR, 12},
+	{"pin", MARK_FAILED, DOT, 4, 0},
+};
+
+/* A lane at one resolution. */
+struct drawing {
+	const struct lane *lane;
+	size_t width;      /* the columns that are merged into one */
+	uint32_t scale_ms; /* the run that gets the highest bar */
+};
+
+/* Returns the height of a layer in the merged column at `x`, or -1 if it has no mark there. */
+static int height_at(const struct drawing *drawing, const struct layer *layer, size_t x)
+{
+	uint64_t longest_ms = 0;
+	unsigned marks = 0;
+
+	for (size_t i = x; i < x + drawing->width; i++) {
+		marks |= drawing->lane->marks[i];
+		longest_ms = MAX(longest_ms, drawing->lane->longest_ms[i]);
+	}
+	if (!(marks & 1U << layer->mark))
+		return -1;
+	if (layer->shape != SCALED_BAR)
+		return layer->height;
+	return BAR_LEAST +
+		(int)((longest_ms * (BAR_MOST - BAR_LEAST) + drawing->scale_ms / 2) /
+			drawing->scale_ms);
+}
+
+/* Writes a shape for each stretch of columns that look the same. */
+static void path_write(
+	char path[PATH_TEXT], const struct drawing *drawing, const struct layer *layer)
+{
+	*path = '\0';
+	for (size_t x = 0, end; x < LANE_COLUMNS; x = end) {
+		const int height = height_at(drawing, layer, x);
+
+		end = x + drawing->width;
+		while (end < LANE_COLUMNS && height_at(drawing, layer, end) == height)
+			end += drawing->width;
+		if (height >= 0 && layer->shape == LINE)
+			path += sprintf(path, "M%zu %dh%zu", x, layer->y, end - x);
+		else if (height >= 0 && layer->shape == DOT)
+			path += sprintf(path, "M%g %dh0", (double)(x + end) / 2, layer->y);
+		else if (height >= 0)
+			path += sprintf(
+				path, "M%zu %dv-%dh%zuv%dz", x, layer->y, height, end - x, height);
+	}
+}
+
+/* Returns the bytes that it has printed. */
+static size_t paths_put(struct markup *markup, const struct drawing *drawing)
+{
+	const size_t before = markup->size;
+	char path[PATH_TEXT];
+	unsigned marks = 0;
+
+	assert(LANE_COLUMNS % drawing->width == 0);
+	for (size_t i = 0; i < LANE_COLUMNS; i++)
+		marks |= drawing->lane->marks[i];
+	for (size_t i = 0; i < sizeof(layers) / sizeof(*layers); i++) {
+		if (!(marks & 1U << layers[i].mark))
+			continue;
+		path_write(path, drawing, &layers[i]);
+		MARKUP(markup, "path", {"class", layers[i].style}, {"path", path});
+	}
+	return markup->size - before;
+}
+
+/* Returns the finest drawing that fits, or else the coarsest. */
+static struct drawing drawing_fit(const struct lane *lane, size_t bytes)
+{
+	static const size_t widths[] = {1, 2, 4, 8, 16, 24, 48, 144};
+	struct drawing drawing = {.lane = lane, .scale_ms = SCALE_LEAST_MS};
+	struct markup counter = {0};
+
+	for (size_t i = 0; i < LANE_COLUMNS; i++)
+		drawing.scale_ms = MAX(drawing.scale_ms, lane->longest_ms[i]);
+	for (size_t i = 0; bytes > 0 && i < sizeof(widths) / sizeof(*widths); i++) {
+		drawing.width = widths[i];
+		if (paths_put(&counter, &drawing) <= bytes)
+			return drawing;
+	}
+	drawing.width = LANE_COLUMNS;
+	return drawing;
+}
+
+/* Writes a lane in words: "12 ok, 1 failed". */
+static void summary_spell(char out[NOTE_TEXT], const struct lane *lane)
+{
+	static const char *const words[MARKS] = {[MARK_HELD] = "running",
+		[MARK_UNTOLD] = "without outcome",
+		[MARK_OK] = "ok",
+		[MARK_FAILED] = "failed",
+		[MARK_WAIT] = "waited",
+		[MARK_REFUSED] = "refused"};
+
+	*out = '\0';
+	for (size_t i = 0; i < MARKS; i++)
+		if (lane->counts[i] > 0)
+			text_append(out, NOTE_TEXT, "%s%" PRIu64 " %s", *out ? ", " : "",
+				lane->counts[i], words[i]);
+	if (!*out)
+		strcpy(out, "no runs");
+}
+
+static void notes_put(struct markup *markup, const struct lane *lane)
+{
+	const struct party *blocker = &lane->blocker;
+	char time[CELL_TEXT], usual[CELL_TEXT];
+	int64_t now_ms, usual_ms;
+
+	if (lane_is_slower(lane, &now_ms, &usual_ms)) {
+		cell_duration(time, now_ms);
+		cell_duration(usual, usual_ms);
+		MARKUP(markup, "slower", {"time", time}, {"usual", usual});
+	}
+	if (!blocker->token)
+		return;
+	cell_duration(time, lane->blocked_ms);
+	MARKUP(markup, lane->blocked_ms > 0 ? "waited" : "refused", {"time", time},
+		{"who", label_who(blocker->owner, blocker->uid).text}, {"group", blocker->group});
+}
+
+static void lane_put(struct markup *markup, const struct lane *lane, size_t bytes)
+{
+	const struct drawing drawing = drawing_fit(lane, bytes);
+	char summary[NOTE_TEXT];
+
+	summary_spell(summary, lane);
+	MARKUP(markup, "lane", {"index", numeral_of(lane->index).text}, {"name", lane->row->name},
+		{"health", lane->row->trouble ? "trouble" : health_word(lane->row->health)},
+		{"summary", summary});
+	paths_put(markup, &drawing);
+	markup_put(markup, "notes", NULL);
+	notes_put(markup, lane);
+	markup_put(markup, "lane-end", NULL);
+}
+
+void chart_put(struct markup *markup, const struct lanes *lanes, size_t lane_bytes)
+{
+	const struct coverage *coverage = &lanes->query.coverage;
+	char time[MOMENT_TEXT];
+
+	moment_spell(time, lanes->from_ms);
+	MARKUP(markup, "timeline", {"since", time});
+	ticks_put(markup, "tick", lanes->from_ms, lanes->to_ms);
+	markup_put(markup, "grid", NULL);
+	ticks_put(markup, "grid-line", lanes->from_ms, lanes->to_ms);
+	markup_put(markup, "lanes", NULL);
+	for (size_t i = 0; i < lanes->count; i++)
+		lane_put(markup, &lanes->all[i], lane_bytes);
+	markup_put(markup, "legend", NULL);
+	moment_spell(time, coverage->complete_ms);
+	if (coverage->complete_ms > lanes->from_ms)
+		MARKUP(markup, "coverage", {"since", time});
+	markup_put(markup, "timeline-end", NULL);
+}

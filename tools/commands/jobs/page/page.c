@@ -1,0 +1,228 @@
+/* See page.h. */
+#include "page.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "base/moment.h"
+#include "base/output.h"
+#include "cards.h"
+#include "chart.h"
+#include "client/declared.h"
+#include "client/mount.h"
+#include "client/records.h"
+#include "client/timed_call.h"
+
+#define DAY_MS (24LL * 3600 * 1000)
+#define PAGE_BYTES 1900000 /* a page that would be larger loses detail */
+#define PATIENCE_MS 120000 /* for the log and the descriptions */
+#define LINE_TEXT 256
+
+/* One way to print a page. */
+struct edition {
+	const struct page *page;
+	const struct lanes *lanes; /* NULL: there is no timeline */
+	const char *failure;       /* why the log could not be read, or NULL */
+	size_t lane_bytes;         /* for the marks of each lane */
+	bool brief;                /* as for cards_put() */
+};
+
+struct counts {
+	size_t trouble, watched, held, waiting, frozen; /* rows */
+};
+
+static struct counts counts_of(const struct job_rows *rows)
+{
+	struct counts counts = {0};
+
+	for (size_t i = 0; i < rows->count; i++) {
+		const struct job_row *row = &rows->all[i];
+
+		counts.trouble += row->trouble;
+		counts.watched += row->watched;
+		counts.held += json_count(row->lock, "holders") > 0;
+		counts.waiting += json_count(row->lock, "waiters") > 0;
+		counts.frozen += row->freeze != NULL;
+	}
+	return counts;
+}
+
+/* Writes the headline. Returns its tone for the style. */
+static const char *verdict_spell(
+	char out[LINE_TEXT], const struct page *page, const struct counts *counts)
+{
+	if (!page->sample->records) {
+		strcpy(out, "The mount is down or not ready");
+	} else if (!page->sample->current) {
+		strcpy(out, "This host is cut off");
+	} else if (counts->trouble > 0) {
+		snprintf(out, LINE_TEXT, "%zu job%s in trouble", counts->trouble,
+			counts->trouble == 1 ? "" : "s");
+	} else if (counts->watched > 0) {
+		strcpy(out, "All watched jobs are well");
+		return "good";
+	} else {
+		strcpy(out, page->rows->count > 0 ? "No job is watched" : "No jobs to show");
+		return "plain";
+	}
+	return "bad";
+}
+
+static void head_put(struct markup *markup, const struct page *page, const struct counts *counts)
+{
+	const cJSON *status = page->sample->status, *cluster = json_object(status, "cluster");
+	const char *place = cluster ? json_text(cluster, "name") : json_text(status, "host");
+	char verdict[LINE_TEXT], made[MOMENT_TEXT], stamp[MOMENT_STAMP];
+	const char *tone = verdict_spell(verdict, page, counts);
+	const int64_t now_ms = moment_now_ms();
+
+	moment_spell(made, now_ms);
+	moment_stamp(stamp, now_ms);
+	MARKUP(markup, "head", {"verdict", verdict}, {"tone", tone}, {"place", place},
+		{"made", made}, {"stamp", stamp});
+	if (page->rows->count > 0)
+		MARKUP(markup, "counts", {"jobs", numeral_of(page->rows->count).text},
+			{"watched", numeral_of(counts->watched).text},
+			{"held", numeral_of(counts->held).text},
+			{"waiting", numeral_of(counts->waiting).text},
+			{"frozen", numeral_of(counts->frozen).text});
+	markup_put(markup, "head-end", NULL);
+}
+
+static void hosts_put(struct markup *markup, const cJSON *cluster)
+{
+	char silent[DURATION_TEXT], note[LINE_TEXT];
+
+	markup_put(markup, "hosts", NULL);
+	json_each(host, cluster, "hosts") {
+		duration_spell(silent, json_int(host, "silent_ms", 0));
+		*note = '\0';
+		if (json_true(host, "self"))
+			strcpy(note, "made this page");
+		else if (json_is(host, "state", "silent") || json_is(host, "state", "gone"))
+			snprintf(note, sizeof(note), "for %s", silent);
+		MARKUP(markup, "host", {"name", json_text(host, "name")},
+			{"state", json_text(host, "state")}, {"note", note});
+	}
+	markup_put(markup, "hosts-end", NULL);
+}
+
+static void edition_put(struct markup *markup, const struct edition *edition)
+{
+	const struct page *page = edition->page;
+	const struct sample *sample = page->sample;
+	const struct counts counts = counts_of(page->rows);
+	struct cards cards = {markup, sample, page->rows, edition->brief};
+
+	head_put(markup, page, &counts);
+	if (!sample->current)
+		MARKUP(markup, sample->records ? "cut-off" : "notice", {"text", sample->said});
+	if (edition->failure)
+		MARKUP(markup, "notice", {"text", edition->failure});
+	cards_put(&cards, "trouble", 0, counts.trouble);
+	if (json_object(sample->status, "cluster"))
+		hosts_put(markup, json_object(sample->status, "cluster"));
+	if (edition->lanes)
+		chart_put(markup, edition->lanes, edition->lane_bytes);
+	cards_put(
+		&cards, counts.trouble > 0 ? "others" : "jobs", counts.trouble, page->rows->count);
+	if (sample->current && page->rows->count == 0)
+		MARKUP(markup, "empty", {"lokt", advice_lokt()});
+	if (page->more > 0)
+		MARKUP(markup, "more", {"count", numeral_of(page->more).text},
+			{"lokt", advice_lokt()});
+	markup_put(markup, "end", NULL);
+}
+
+static size_t edition_size(const struct edition *edition)
+{
+	struct markup counter = {0};
+
+	edition_put(&counter, edition);
+	return counter.size;
+}
+
+/* Returns the page, which the caller frees, or NULL with errno set. The lanes share the bytes that the texts leave. */
+static char *page_write(const struct page *page, const struct lanes *lanes)
+{
+	struct edition edition = {.page = page, .lanes = lanes};
+	size_t size = edition_size(&edition);
+	char *text = NULL;
+
+	if (size > PAGE_BYTES * 3 / 4) {
+		edition.brief = true;
+		size = edition_size(&edition);
+	}
+	edition.lane_bytes = (PAGE_BYTES - MIN(size, PAGE_BYTES)) / lanes->count;
+	struct markup markup = {.out = open_memstream(&text, &size)};
+
+	if (!markup.out)
+		return NULL;
+	edition_put(&markup, &edition);
+	if (fclose(markup.out) == 0 && text && size >= markup.size)
+		return text;
+	free(text);
+	errno = ENOMEM;
+	return NULL;
+}
+
+/* Adds a member "description" to each declaration of jobs.json. */
+static void descriptions_read(cJSON *records, const struct mount *mount)
+{
+	char text[DESCRIPTION_TEXT];
+	cJSON *declared;
+
+	cJSON_ArrayForEach(declared, cJSON_GetObjectItemCaseSensitive(records, "declared")) {
+		declared_description(text, mount, declared);
+		cJSON_AddStringToObject(declared, "description", text);
+	}
+}
+
+/* For timed_call(), as in sample.c: the writer ends without freeing anything, and keeps no pipe of the command open. */
+static char *writer_run(const void *data)
+{
+	static struct lanes lanes; /* too large for a small stack */
+	const struct page *page = data;
+	struct mount mount;
+
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		close(fd);
+	if (mount_look(&mount, page->where) != 0) {
+		errno = ENOTCONN;
+		return NULL;
+	}
+	if (page->sample->current)
+		descriptions_read(page->sample->records, &mount);
+	lanes.to_ms = record_time_ms(page->sample->status, "now");
+	lanes.from_ms = page->since_ms ? *page->since_ms : lanes.to_ms - DAY_MS;
+	lanes.from_ms = MIN(lanes.from_ms, lanes.to_ms - LANE_COLUMNS);
+	errno = lanes_read(&lanes, &mount, page->rows, page->sample->records);
+	return errno ? NULL : page_write(page, &lanes);
+}
+
+bool page_print(const struct page *page)
+{
+	struct edition bare = {.page = page};
+	struct markup markup = {.out = stdout};
+	char failure[LINE_TEXT];
+	char *text = page->rows->count > 0 ? timed_call_for(PATIENCE_MS, writer_run, page) : NULL;
+
+	if (page->rows->count > 0 && !text) {
+		snprintf(failure, sizeof(failure),
+			"cannot read the log for the timeline: %s; run lokt doctor",
+			strerror(errno));
+		say("%s", failure);
+		bare.failure = failure;
+	}
+	if (text)
+		fputs(text, stdout);
+	else
+		edition_put(&markup, &bare);
+	free(text);
+	return page->sample->current && !bare.failure;
+}

@@ -1,0 +1,23 @@
+/* lokt jobs --html: the board as one web page. Start reading the page here.
+ *
+ * cards.h prints the rows. lanes.h sorts the log into a lane for each name, and chart.h draws those. All of them print the
+ * parts of page.html through markup.h. */
+#ifndef TOOLS_PAGE_PAGE_H
+#define TOOLS_PAGE_PAGE_H
+
+#include "commands/jobs/rows.h"
+#include "commands/jobs/sample.h"
+
+struct page {
+	const char *where;           /* --mount */
+	const struct sample *sample; /* without records if the mount is down */
+	const struct job_rows *rows; /* those to show */
+	size_t more;                 /* the number of rows that only --all shows */
+	const int64_t *since_ms;     /* where the timeline begins, since 1970; NULL: a day ago */
+};
+
+/* Prints a whole page in any case. Returns false if the mount is down or cut off, or its log cannot be read. The page
+ * then says so. */
+bool page_print(const struct page *page);
+
+#endif
