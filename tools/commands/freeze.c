@@ -20,9 +20,11 @@
 #include "base/moment.h"
 #include "client/mount.h"
 #include "client/name.h"
+#include "client/records.h"
 #include "base/output.h"
 #include "explain/near.h"
 #include "explain/refusal.h"
+#include "explain/spared.h"
 #include "client/target.h"
 
 #define FLAG_LABEL(order, text)                                                                    \
@@ -208,6 +210,10 @@ static void freeze_report(const struct order *order, const cJSON *before, bool a
 	if (left < json_int(before, "remaining_ms", 0))
 		overruling_say(target, before, "shortened");
 	others_say(target, freeze); /* it has less time left by now, so it is not among them */
+	cJSON *jobs = json_true(freeze, "spares") ? records_read(&target->mount, NULL) : NULL;
+
+	spared_say(freeze, jobs, NULL);
+	cJSON_Delete(jobs);
 	cJSON_Delete(freeze);
 }
 

@@ -53,3 +53,14 @@ for flag in --remove "--slots 2" "--user $bob" "--group $web"; do
 done
 code_as "$bob:$bob:61101" 4 declare 'prod-*' --description mine
 same "the file" "666 $ada 61101 ours" "$(stat -c '%a %u %g' "$M/declared/prod-*") $(<"$M/declared/prod-*")"
+
+# ---- a team's freeze spares the names of other declarations, and both commands say so ----
+code 0 declare 'shop-*' --group $web
+code 0 declare shop-web --group $web --overdue-after 26h
+code_as "$bob:$bob:$web" 0 freeze 'shop-*' 1h --label holidays
+told "does not reach shop-web"
+code 0 declare shop-api --group $web
+told "does not reach shop-api"
+refute "an earlier declaration is named" grep shop-web said
+code 0 freeze 'shop-*' 1h
+refute "an admin's freeze spares a name" grep "does not reach" said

@@ -17,6 +17,7 @@
 #include "core/base/spec.h"
 #include "report.h"
 #include "explain/obstacle.h"
+#include "explain/spared.h"
 
 struct search {
 	const cJSON *before, *after;
@@ -121,8 +122,10 @@ void losers_say(const struct mount *mount, const cJSON *before, const cJSON *aft
 		search.mount_uid = root.st_uid;
 	json_each(lock, status, "locks")
 		lock_check(&search, lock);
-	freezes_each(freeze, status)
+	freezes_each(freeze, status) {
 		remnant_say(&search, json_text(freeze, "name"), freeze, "freeze");
+		spared_say(freeze, after, before);
+	}
 	json_each(job, before, "jobs")
 		if (!json_true(job, "declared"))
 			user_check(&search, json_text(job, "name"), job);

@@ -11,7 +11,7 @@ struct mount;
 /* Prints the declaration of a name or prefix, or with NULL all. */
 void declared_print(const struct mount *mount, const cJSON *jobs, const char *pattern, bool json);
 
-/* Names the recent users whom a change has shut out, and what they still hold. */
+/* Names the recent users whom a change has shut out, and what they still hold. Also names what it takes out of a freeze. */
 void losers_say(const struct mount *mount, const cJSON *before, const cJSON *after);
 
 #endif
