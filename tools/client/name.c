@@ -111,7 +111,7 @@ static bool name_refuse(const char *text)
 	static const char *const hints[] = {
 		[MISNAME_TEXT] = "; to make one of it, write: ",
 		[MISNAME_PATH] = "",
-		[MISNAME_PATTERN] = "; there are no patterns, so name each lock",
+		[MISNAME_PATTERN] = "; this takes no pattern, so name each lock",
 		[MISNAME_GROUP] = "; + joins names, and each must be one",
 		[MISNAME_OPTIONS] = "; options are flags here, and only a freeze takes @all",
 		[MISNAME_EMPTY] = "",
