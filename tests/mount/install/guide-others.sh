@@ -9,7 +9,8 @@ lokt_start allow_other
 export LOKT_MOUNT=$M PATH=$T/bin:$PATH BUILD_ID=7
 install -m 666 /dev/null ran
 mkfifo -m 666 gate
-for job in {deploy,hotfix,migrate}.sh bin/systemctl; do # never the real systemctl
+# The jobs, and never the real systemctl.
+for job in {deploy,hotfix,migrate,search,rebuild,backup,dump,ping,photos,rotate,invoices}.sh indexer scheduler bin/systemctl; do
 	printf '#!/bin/sh\nbasename "$0" .sh >>ran\n' | install /dev/stdin "$job"
 done
 printf '#!/bin/sh\necho upgrade >>ran\nexit "$(cat gate)"\n' | install /dev/stdin upgrade.sh
@@ -117,3 +118,43 @@ hold_as "$bob" holder cache@shared
 waits 1 "$ada" "$(recipe 'lokt guard db+cache')"
 let_go "$holder"
 ran_is "the group" migrate
+
+# ---- readers of two users run together, and a writer waits for the other user's ----
+hold_as "$ada" holder index@shared
+check "the second reader" as "$bob" sh -c "$(recipe 'lokt guard index --shared') wait"
+waits 1 "$bob" "$(recipe 'lokt guard index -- ./rebuild.sh')"
+let_go "$holder"
+ran_is "readers and a writer" "search rebuild"
+
+# lines PATTERN: prints the guide's guards that follow this pattern, with the test's programs.
+lines() {
+	sed -nE "s,^$1(lokt guard .*),\1,p" "$lib_tree/tools/docs/README.md" | sed 's,/srv/,./,g'
+}
+
+# hold_name LINE: Ada holds the name of that guard.
+hold_name() {
+	hold_as "$ada" holder "$(sh -c "echo $(cut -d ' ' -f 3 <<<"$1")")"
+}
+
+# ---- a line of cron skips its job while another user has the name, and runs it the next time ----
+mapfile -t entries < <(lines '[0-9*][^~]*~/.local/bin/')
+within "lines of cron" 8 99 ${#entries[@]}
+for line in "${entries[@]}"; do
+	hold_name "$line"
+	as "$bob" sh -c "$line" >said 2>&1
+	same "runs of $line" "" "$(<ran)"
+	let_go "$holder"
+	check "$line" as "$bob" sh -c "$line"
+	check "a run of $line" test -s ran
+	: >ran
+done
+
+# ---- a service waits for another user's ----
+mapfile -t entries < <(lines ExecStart=)
+within "services" 2 99 ${#entries[@]}
+for line in "${entries[@]}"; do
+	hold_name "$line"
+	waits 1 "$bob" "$line"
+	let_go "$holder"
+	ran_is "$line" "${line##*/}"
+done
