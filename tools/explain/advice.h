@@ -20,7 +20,7 @@ struct advice {
 		char *does;    /* owned */
 	} lines[ADVICE_MAX];
 	size_t count;
-	char ask[160];     /* whom to ask for what only somebody else may do; "": nobody */
+	char ask[256];     /* whom to ask for what only somebody else may do; "": nobody */
 	char warning[320]; /* why no kill is suggested; "": there is no such reason */
 };
 
