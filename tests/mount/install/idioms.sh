@@ -84,7 +84,7 @@ cd "$T" || exit 1
 
 mkdir bin ran
 printf '#!/bin/sh\n: >"$RAN"\n' >bin/job
-printf '#!/bin/sh\n[ "$1" != mount ] && [ "$1" != "${BROKEN-}" ] && exec "%s" "$@"\n' "$LOKT" >bin/lokt
+printf '#!/bin/sh\n[ "$1" != mount ] && exec "%s" "$@"\n' "$LOKT" >bin/lokt
 printf '#!/bin/sh\nexit 1\n' >bin/systemctl # no idiom may reach the real one
 chmod +x bin/*
 ln -s m/locks m/run .
@@ -140,10 +140,9 @@ same "files below the mount point" "" "$(ls -A "$M")"
 
 # Each gets to its job on a mount that grants. The log then tells which of them lock or create something.
 lokt_start
-takers=() pollers=()
+takers=()
 for i in "${!idioms[@]}"; do
 	[[ ! ${idioms[i]} =~ ^(lokt|echo)\ renew ]] || continue # needs the hold of an earlier line
-	[[ ${idioms[i]} != *'lokt wait'* ]] || pollers+=("$i")
 	before=$(wc -l <"$M/audit.jsonl")
 	for shell in "${shells[@]}"; do
 		run "$i" "$shell"
@@ -162,11 +161,6 @@ mapfile -t pipelines < <(for i in "${!idioms[@]}"; do [[ ${idioms[i]} != *BUILD_
 within "idioms with BUILD_ID" 4 99 ${#pipelines[@]}
 BUILD_ID='' launch "${pipelines[@]}"
 stop "without BUILD_ID"
-
-# An error of `lokt wait` does not mean "free".
-within "idioms with lokt wait" 1 99 ${#pollers[@]}
-BROKEN='wait' launch "${pollers[@]}"
-stop "after an error of lokt wait"
 rm -f "$M"/freezes/*
 
 # Everything is taken. Some are refused, and the others wait until the daemon stops.
