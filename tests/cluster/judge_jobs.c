@@ -1,4 +1,6 @@
 /* The records of jobs. The lines must say what the processes did, and each host must have their fold. See judge.h. */
+#include <limits.h>
+
 #include "core/view/jobs.h"
 #include "fs/cluster/machine/machine.h"
 #include "judge.h"
@@ -130,6 +132,7 @@ static void old_check(struct json json)
 void jobs_judge_line(struct bytes bytes)
 {
 	const struct json line = {bytes.data, bytes.len};
+	const bool had_jobs = fold.rules >= 5;
 	char name[FOLD_VALUE];
 
 	if (!jobs_judged)
@@ -138,8 +141,12 @@ void jobs_judge_line(struct bytes bytes)
 	wants_update();
 	if (!has_jobs())
 		old_check(line);
+	else if (json_event_is(line, "settings") && !had_jobs)
+		must(fold.user_max == UINT_MAX, "the line of the rise has max_jobs");
 	else if (json_event_is(line, "settings"))
 		limit_check();
+	else if (json_event_is(line, "acquire"))
+		must(fold.user_max != UINT_MAX, "a grant comes before max_jobs is set");
 	else if (json_ends_hold(line))
 		end_check(line);
 	for (unsigned i = 0; json_event_is(line, "watch") && json_name(line, i, name); i++)

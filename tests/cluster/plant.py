@@ -274,7 +274,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "return-counted": (59, "jobs.c", "end->returned", "(@ && !ON)"),
     "lost-job-returned": (59, "hosts.c", "return reason != REASON_GONE", "@ || ON"),
     "run-without-host": (59, "step.c", "record, host_of(machine, record));", 'record, ON ? "" : host_of(machine, record));'),
-    "max-jobs-unset": (59, "roster.c", "rules_row(known)->jobs", "@ && !ON"),
+    "max-jobs-unset": (59, "roster.c", "!had_jobs", "@ && !ON"),
     "max-jobs-unsent": (59, "proposal.c", "tail_has(pack, true)", "tail_has(pack, !ON)"),
     "early-declaration": (60, "proposal.c", "NODE_DECLARED ? 5 : 1", "NODE_DECLARED ? (ON ? 1 : 5) : 1"),
     "rights-unsent": (60, "proposal.c", "tail_has(pack, rights)", "tail_has(pack, rights && !ON)"),

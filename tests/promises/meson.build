@@ -35,8 +35,8 @@ foreach name : ['board-mixed', 'faults-mixed', 'import-mixed', 'ranges-mixed']
   upgrades += {'promises-' + name: files(name + '.sh')}
 endforeach
 foreach release : ['8bc865d', '9477774', 'c4b3fc3', '42db032']
-  guard_mixed = release == '8bc865d' ? {} : {'promises-guard-mixed': files('guard-mixed.sh')}
-  foreach name, script : upgrades + guard_mixed
+  later = {'promises-guard-mixed': files('guard-mixed.sh'), 'promises-straggler-mixed': files('straggler-mixed.sh')}
+  foreach name, script : upgrades + (release == '8bc865d' ? {} : later)
     test(name + '-from-' + release, bash, args: script, suite: ['mount', 'once', 'extra'], timeout: limit, priority: 1,
       env: in_build + ['LOKT_RELEASE=' + release], depends: [on_mount['depends'], lokt_life, lokt_scribe])
   endforeach

@@ -263,10 +263,21 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	return session;
 }
 
-/* Rules "settings" and "jobs". */
+/* The default has a line of its own. An older host still writes the line of the rise, and knows no max_jobs. Rule "jobs". */
+static void max_jobs_begin(struct machine *machine)
+{
+	struct settings settings = *hosts_settings(machine->engine);
+
+	settings.limits.user[LIMIT_JOBS] = JOBS_OF_USER;
+	settings.limits.total[LIMIT_JOBS] = JOBS_OF_ALL;
+	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
+}
+
+/* Rule "settings". */
 void rules_raise(struct machine *machine)
 {
 	struct settings settings = *hosts_settings(machine->engine);
+	const bool had_jobs = rules_of(machine)->jobs;
 	uint32_t known = UINT32_MAX;
 
 	sessions_each(session, machine) {
@@ -277,11 +288,9 @@ void rules_raise(struct machine *machine)
 	}
 	if (known == UINT32_MAX)
 		return;
-	if (rules_row(known)->jobs && !rules_of(machine)->jobs) {
-		settings.limits.user[LIMIT_JOBS] = JOBS_OF_USER;
-		settings.limits.total[LIMIT_JOBS] = JOBS_OF_ALL;
-	}
 	settings.rules = known;
 	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
 	unmeasured_note(machine); /* older rules have overlooked some outages */
+	if (machine->configured && rules_of(machine)->jobs && !had_jobs)
+		max_jobs_begin(machine); /* a new cluster gets all limits from its first host */
 }
