@@ -493,6 +493,7 @@ lib_as=() # what makes somebody else of the processes of take; see others.sh
 take() {
 	local -n lib_var=$1
 	lib_count=$((lib_count + 1))
+	: >"$T/out.$lib_count" # an earlier subshell may have left its answer there
 	"${lib_as[@]}" "$TRY" "open:${3:-rw}:$L/$2" pause close "settle:$M" >"$T/out.$lib_count" 2>&1 \
 		3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 	lib_var=$!
