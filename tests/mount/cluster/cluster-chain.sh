@@ -9,8 +9,8 @@ certificate() {
 	local signer=(-signkey "$1.key") kind=subjectAltName=IP:127.0.0.1
 	[ -z "${3-}" ] || signer=(-CA "$3.pem" -CAkey "$3.key")
 	[[ $1 != *-ca ]] || kind=basicConstraints=critical,CA:TRUE
-	openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/O=$1" -keyout "$1.key" -addext $kind |
-		openssl x509 -req "${signer[@]}" -days "$2" -copy_extensions copy -out "$1.pem" || fail "openssl cannot make $1.pem"
+	openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/O=$1" -keyout "$1.key" -addext $kind -out "$1.csr" &&
+		openssl x509 -req -in "$1.csr" "${signer[@]}" -days "$2" -copy_extensions copy -out "$1.pem" || fail "openssl cannot make $1.pem"
 	[[ ${3-} != *-sub-ca ]] || cat "$3.pem" >>"$1.pem"
 } 2>/dev/null
 
