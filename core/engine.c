@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "core/rules/arrival.h"
 #include "core/rules/change.h"
 #include "core/rules/cooldown.h"
 #include "core/rules/deadlock.h"

@@ -1,4 +1,4 @@
-/* See lease.h. Taking one is acquire() in queue.c. */
+/* See lease.h. Taking one is acquire() in arrival.c. */
 #include "lease.h"
 
 #include "core/state/declared.h"

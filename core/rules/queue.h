@@ -1,18 +1,13 @@
-/* Who goes next: a request's way from its arrival to its grant or its refusal. */
+/* Who goes next: a claim's way from its place in the queues to its grant or its refusal. */
 #ifndef CORE_QUEUE_H
 #define CORE_QUEUE_H
 
 #include "core/state/event.h"
+#include "core/state/user.h"
 
 struct claim;
 struct engine;
 struct lock;
-
-/* Grants, denies or queues a new request, or puts an interrupted one back into its place. */
-void acquire(struct engine *engine, const struct event *event, struct effects *fx);
-
-/* Puts somebody who waited before a restart into the queue again. */
-void requeue(struct engine *engine, const struct event *event, struct effects *fx);
 
 /* Whether this lock's holders leave room for the claim. */
 bool lock_compatible(const struct lock *lock, const struct claim *claim);
@@ -28,6 +23,10 @@ bool claim_admissible(const struct engine *engine, const struct claim *claim);
 
 /* Grants or refuses the claim if the moment has come; false while it goes on waiting. */
 bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx);
+
+/* Denies a claim for a limit that its user has reached. */
+void claim_deny_limit(
+	struct engine *engine, struct claim *claim, enum limit limit, struct effects *fx);
 
 /* Denies a waiter whose time is over: as held or frozen if it was a try, else for its timeout. */
 void claim_deny_overdue(struct engine *engine, struct claim *claim, struct effects *fx);

@@ -68,7 +68,7 @@ FAULTS = {
         "\tif (!claim || planted(\"release\", 20))\n\t\treturn;\n"
         "\thold_end("),
     "order": (  # after a restart the last are the first
-        "queue.c",
+        "arrival.c",
         "\t\tfor (uint32_t i = 0; i < claim->links; i++)\n"
         "\t\t\tlock_touch(engine, claim->link[i].lock);\n",
         "\t\tfor (uint32_t i = 0; i < claim->links; i++) {\n"
@@ -79,7 +79,7 @@ FAULTS = {
         "\t\t\tlock_touch(engine, link->lock);\n"
         "\t\t}\n"),
     "forget": (  # a restart is seen by somebody who waits
-        "queue.c",
+        "arrival.c",
         "\tif (waits) {\n",
         "\tif (waits && planted(\"forget\", 3)) {\n"
         "\t\tclaim_deny(engine, claim, ERR_INTERRUPTED, REASON_CANCELLED, NULL, fx);\n"
