@@ -4,8 +4,8 @@
 
 #include "rows.h"
 
-#define JOB_TEXT 384                     /* room for each text */
-#define JOB_SENTENCE (2 * JOB_TEXT + 64) /* room for job_trouble_spell() */
+#define JOB_TEXT 384                      /* room for each text */
+#define JOB_SENTENCE (2 * JOB_TEXT + 128) /* room for job_trouble_spell() */
 
 /* The job_words::cause of a job that has stopped asking for its lock. */
 #define CAUSE_NOT_STARTED "not-started"
