@@ -3,7 +3,7 @@
 #
 #	lint.sh TREE BUILD
 #
-# Compiler warnings are errors already (tools/test --all). Exit: 0 nothing was found · 1 something was, with a line for each ·
+# Compiler warnings are errors already (tools/test --ci). Exit: 0 nothing was found · 1 something was, with a line for each ·
 # 77 a linter is missing.
 set -u
 export LC_ALL=C

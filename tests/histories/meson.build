@@ -16,8 +16,10 @@ endforeach
 # Five hosts with their contenders need most of two CPUs, or they lose their sessions. So that test runs alone, near the end.
 # It leaves out two faults that have a longer one in their column, one of the two slow loads, and the signals, which one host covers.
 foreach hosts, args : {'1': ['--seconds=15'], '5': ['--without', 'kill-etcd', 'restart', 'slow-crash', 'signal']}
-  test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, args], suite: ['mount', 'proof'],
+  test('jobs-' + hosts, histories_run, args: ['--jobs', '--hosts', hosts, args], suite: ['mount', 'proof'] + (hosts == '5' ? ['release'] : []),
     priority: hosts == '1' ? 2 : -1, is_parallel: hosts == '1', kwargs: on_mount)
 endforeach
-test('jobs-caught', bash, args: mount_scripts['jobs-caught'], suite: ['mount', 'proof', 'extra'], priority: 2,
-  kwargs: on_mount + {'depends': [on_mount['depends'], loktfs_planted]})
+foreach part, suites : {'planted': [], 'releases': ['release']}
+  test('jobs-caught-' + part, bash, args: [mount_scripts['jobs-caught'], part], suite: ['mount', 'proof', 'extra'] + suites,
+    priority: 2, kwargs: on_mount + {'depends': [on_mount['depends'], loktfs_planted]})
+endforeach

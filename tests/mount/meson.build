@@ -8,6 +8,8 @@ mount_once = ['alerts', 'boot', 'boot-early', 'busy', 'cluster-example', 'cluste
   'unit', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-odd', 'upgrade-unfit', 'week']
 # Only tools/test --all runs these.
 mount_extra = ['boot', 'boot-early', 'busy', 'cluster-manual', 'cluster-records-mixed', 'cluster-renewal', 'guard-compare', 'late-disk', 'mosaic-scale', 'mosaic-scenes', 'own-unit', 'package', 'readme', 'root-install', 'services', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-unfit', 'week']
+# CI leaves these to the long runs of a release, since each builds a release before the last one.
+mount_release = ['cluster-records-mixed', 'week']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-grace', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-slow-load', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-compare', 'guard-job', 'idioms', 'mosaic',
@@ -33,6 +35,7 @@ foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_
   suites = name in mount_once ? ['once'] : []
   suites += name in mount_once + mount_both ? [] : ['checked']
   suites += name in mount_extra ? ['extra'] : []
+  suites += name in mount_release ? ['release'] : []
   how = {
     'args': script,
     'depends': [on_mount['depends'], pages, loktfs_counted],
@@ -49,5 +52,5 @@ foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_
 endforeach
 
 # It runs a whole tools/test, so it runs alone.
-test('debian', bash, args: mount_scripts['debian'], suite: ['mount', 'extra', 'once'], env: in_build, timeout: 2500,
+test('debian', bash, args: mount_scripts['debian'], suite: ['mount', 'extra', 'once', 'release'], env: in_build, timeout: 2500,
   is_parallel: false, priority: -2)

@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
-# The proof of whole jobs (tests/histories/jobs) fails on a wrong table, on faults in the records and the rights, and on the releases 8bc865d, 9477774 and c4b3fc3.
+# The proof of whole jobs (tests/histories/jobs) fails where it should.
+#
+#	jobs-caught.sh [planted|releases]
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 need python3 node
@@ -38,39 +40,48 @@ release() {
 	esac
 }
 
-# This run mostly waits for its faults to end, so the others run meanwhile.
-release 9477774
-"$lib_tree/tests/histories/run" --jobs --dir "$T" --build "$old" --hosts 3 --only stall-disk stop-etcd \
-	--recipes guard every subshell --patience 15 >"$T/cluster" 2>&1 &
-cluster=$!
+# planted: it catches a wrong table, and faults in the records and the rights.
+planted() {
+	answer RECIPE 'these two, via Python or Node' yes
+	caught 1 'VIOLATION: overlap: .* lock flock-python' --manual "$T/manual" --only signal --recipes flock-python
+	answer RECIPE 'lokt guard, via docker, ssh or sudo' yes
+	caught 1 'VIOLATION: overlap: .* lock guard-outside' --manual "$T/manual" --only signal --recipes guard-outside
+	answer RECIPE 'flock run/x' no
+	caught 1 "NOT PROVED: the table says no for 'flock run/x'" --manual "$T/manual" --only signal --recipes flock --patience 1
+	answer JOB 'lokt guard --ttl' yes 2
+	caught 1 'VIOLATION: killed: .* lock guard-ttl.*restart' --manual "$T/manual" --only restart --recipes guard-ttl --ttl 3
+	answer JOB 'flock run/x' yes 2
+	caught 1 'VIOLATION: skipped: .* lock flock.*restart' --manual "$T/manual" --only restart --recipes flock --ttl 1
+	answer RECIPE 'flock run/x' perhaps
+	caught 64 'run: cannot read the table' --manual "$T/manual"
 
-answer RECIPE 'these two, via Python or Node' yes
-caught 1 'VIOLATION: overlap: .* lock flock-python' --manual "$T/manual" --only signal --recipes flock-python
-answer RECIPE 'lokt guard, via docker, ssh or sudo' yes
-caught 1 'VIOLATION: overlap: .* lock guard-outside' --manual "$T/manual" --only signal --recipes guard-outside
-answer RECIPE 'flock run/x' no
-caught 1 "NOT PROVED: the table says no for 'flock run/x'" --manual "$T/manual" --only signal --recipes flock --patience 1
-answer JOB 'lokt guard --ttl' yes 2
-caught 1 'VIOLATION: killed: .* lock guard-ttl.*restart' --manual "$T/manual" --only restart --recipes guard-ttl --ttl 3
-answer JOB 'flock run/x' yes 2
-caught 1 'VIOLATION: skipped: .* lock flock.*restart' --manual "$T/manual" --only restart --recipes flock --ttl 1
-answer RECIPE 'flock run/x' perhaps
-caught 64 'run: cannot read the table' --manual "$T/manual"
+	mkdir planted
+	ln -s "$LOKT" planted/lokt
+	ln -s "$LOKT_BUILD/loktfs-planted" planted/loktfs
+	LOKT_PLANT=record caught 1 'VIOLATION: wrong record: after a reboot, regular' --build planted --recipes guard \
+		--without signal kill-server upgrade kill-daemon restart
+	LOKT_PLANT=rights caught 1 'VIOLATION: stranger: it was granted' --build planted --recipes guard --only kill-server
+}
 
-mkdir planted
-ln -s "$LOKT" planted/lokt
-ln -s "$LOKT_BUILD/loktfs-planted" planted/loktfs
-LOKT_PLANT=record caught 1 'VIOLATION: wrong record: after a reboot, regular' --build planted --recipes guard \
-	--without signal kill-server upgrade kill-daemon restart
-LOKT_PLANT=rights caught 1 'VIOLATION: stranger: it was granted' --build planted --recipes guard --only kill-server
+# releases: it catches the faults of 8bc865d, 9477774 and c4b3fc3.
+releases() {
+	# This run mostly waits for its faults to end, so the others run meanwhile.
+	release 9477774
+	"$lib_tree/tests/histories/run" --jobs --dir "$T" --build "$old" --hosts 3 --only stall-disk stop-etcd \
+		--recipes guard every subshell --patience 15 >"$T/cluster" 2>&1 &
+	cluster=$!
 
-release 8bc865d
-caught 1 'VIOLATION: overlap: .* lock guard-python.*SIGTERM' --build "$old" --only signal --recipes guard-python close
-grep '^NOT PROVED: close is left out' "$T/out" || fail "a flag that the release lacks is not named: $(<"$T/out")"
+	release 8bc865d
+	caught 1 'VIOLATION: overlap: .* lock guard-python.*SIGTERM' --build "$old" --only signal --recipes guard-python close
+	grep '^NOT PROVED: close is left out' "$T/out" || fail "a flag that the release lacks is not named: $(<"$T/out")"
 
-release c4b3fc3
-caught 1 'VIOLATION: wrong outcome: stats has .* lock guard' --build "$old" --only break --recipes guard
+	release c4b3fc3
+	caught 1 'VIOLATION: wrong outcome: stats has .* lock guard' --build "$old" --only break --recipes guard
 
-wait $cluster
-judge $? "$T/cluster" 1 'VIOLATION: skipped: .*cron.* stop-etcd' 'VIOLATION: overlap: .* on their own host .* lock subshell' \
-	'(VIOLATION: killed: .* lock guard.*stall-disk|stall-disk is left out)'
+	wait $cluster
+	judge $? "$T/cluster" 1 'VIOLATION: skipped: .*cron.* stop-etcd' 'VIOLATION: overlap: .* on their own host .* lock subshell' \
+		'(VIOLATION: killed: .* lock guard.*stall-disk|stall-disk is left out)'
+}
+
+[ "${1-}" = releases ] || planted
+[ "${1-}" = planted ] || releases
