@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "core/base/run_label.h"
 #include "label.h"
 #include "mount.h"
 #include "mounts.h"
@@ -52,27 +53,32 @@ bool caller_is_user(const struct caller *caller, const cJSON *item)
 	return json_int(item, "uid", -1) == caller->uid;
 }
 
-bool caller_owns(const struct caller *caller, const cJSON *item)
+static enum label_match caller_match(const struct caller *caller, const cJSON *holder)
 {
-	return caller_is_user(caller, item) && json_is(item, "owner", caller->owner);
+	if (!caller_is_user(caller, holder))
+		return MATCH_NONE;
+	return label_match(caller->owner, json_text(holder, "owner"));
 }
 
 bool caller_runs(const struct caller *caller, const cJSON *holder)
 {
-	return caller_owns(caller, holder) ||
-		(caller_is_user(caller, holder) &&
-			label_is_run(json_text(holder, "owner"), caller->owner));
+	return caller_match(caller, holder) >= MATCH_RUN;
 }
 
 const cJSON *caller_lease(const struct caller *caller, const cJSON *status)
 {
-	json_each(holder, status, "holders")
-		if (json_is(holder, "kind", "lease") && caller_owns(caller, holder))
-			return holder;
-	return NULL;
+	const cJSON *found = NULL;
+
+	json_each(holder, status, "holders") {
+		if (!json_is(holder, "kind", "lease") || caller_match(caller, holder) != MATCH_SAME)
+			continue;
+		if (!found || json_is(holder, "owner", caller->owner))
+			found = holder;
+	}
+	return found;
 }
 
 bool holder_has_grace(const cJSON *holder)
 {
-	return json_is(holder, "kind", "lease") && label_is_run(json_text(holder, "owner"), NULL);
+	return json_is(holder, "kind", "lease") && label_has_run(json_text(holder, "owner"));
 }

@@ -23,13 +23,12 @@ void caller_find(struct caller *caller, const struct mount *mount, const char *l
 /* Returns true if a holder, freeze, cooldown or file of the status belongs to the caller's user. */
 bool caller_is_user(const struct caller *caller, const cJSON *item);
 
-/* Returns true if it also has the caller's label. Agents share a user, so a hold under another label is not the caller's. */
-bool caller_owns(const struct caller *caller, const cJSON *item);
-
-/* Returns true if the caller owns a hold, or if that is the lease of its guard --grace. */
+/* Returns true if a hold also has the caller's label, or is the lease of its guard --grace. Agents share a user, so a hold
+ * under another label is not the caller's. */
 bool caller_runs(const struct caller *caller, const cJSON *holder);
 
-/* Returns the caller's lease among the holders in the status of a name, or NULL. */
+/* Returns the caller's lease among the holders in the status of a name, or NULL. A pool may have one under each spelling
+ * of the label, and then the caller's own spelling counts. */
 const cJSON *caller_lease(const struct caller *caller, const cJSON *status);
 
 /* Returns true if a holder or a waiter is the lease of a guard --grace. Its pid is that of the guard. */

@@ -16,6 +16,7 @@
 #include "core/base/run_label.h"
 
 #define HASH_DIGITS 10
+#define HASH_LEN (1 + HASH_DIGITS) /* with its dash */
 
 static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 			      "0123456789._:-";
@@ -75,7 +76,7 @@ static void label_make(char *out, size_t room, const char *text)
 		label_cut(out, room, text);
 		return;
 	}
-	label_cut(out, room - 1 - HASH_DIGITS, text);
+	label_cut(out, room - HASH_LEN, text);
 	text_append(out, room, "-%0*" PRIx64, HASH_DIGITS, text_hash(text));
 }
 
@@ -97,13 +98,14 @@ bool label_choose(const struct args *args, const char *flag, char out[LABEL_ROOM
 	return true;
 }
 
-bool label_former(char out[LABEL_ROOM], const char *label)
+bool label_is_respelled(const char *label)
 {
-	char made[LABEL_ROOM];
+	char made[LABEL_ROOM], former[LABEL_ROOM];
 
 	label_make(made, LABEL_ROOM, environment_text());
-	label_cut(out, LABEL_ROOM, environment_text());
-	return strcmp(label, made) == 0 && strcmp(label, out) != 0;
+	label_cut(former, LABEL_ROOM, environment_text());
+	return strcmp(made, former) != 0 &&
+		(strcmp(label, made) == 0 || strcmp(label, former) == 0);
 }
 
 int label_for_run(char out[LABEL_ROOM], const char *base)
@@ -118,23 +120,64 @@ int label_for_run(char out[LABEL_ROOM], const char *base)
 	return 0;
 }
 
-bool label_is_run(const char *label, const char *base)
-{
-	char front[LABEL_ROOM], made[LABEL_ROOM], former[LABEL_ROOM];
-
-	if (!label_has_run(label))
-		return false;
-	if (!base)
-		return true;
-	snprintf(front, sizeof(front), "%.*s", (int)(strlen(label) - RUN_LEN), label);
-	label_make(made, LABEL_ROOM - RUN_LEN, base);
-	label_cut(former, LABEL_ROOM - RUN_LEN, base);
-	return strcmp(front, made) == 0 || strcmp(front, former) == 0;
-}
-
 size_t label_base_len(const char *label)
 {
-	return strlen(label) - (label_is_run(label, NULL) ? RUN_LEN : 0);
+	return strlen(label) - (label_has_run(label) ? RUN_LEN : 0);
+}
+
+static bool label_has_hash(const char *label)
+{
+	const size_t len = strlen(label);
+
+	return len > HASH_LEN && label[len - HASH_LEN] == '-' &&
+		strspn(label + len - HASH_DIGITS, "0123456789abcdef") == HASH_DIGITS;
+}
+
+/* Returns true if 0.4.0 can have made this label from a text that gets a hash now. A letter beyond ASCII has at least two
+ * bytes in UTF-8. So "ci" is not the former spelling of "ci-1767225600". */
+static bool label_may_be_former(const char *label)
+{
+	return !label_has_hash(label) && (strlen(label) == LABEL_ROOM - 1 || strstr(label, "__"));
+}
+
+/* Compares a former spelling with a label that label_make() may have written into `room` bytes. */
+static enum label_match hashed_match(const char *former, const char *hashed, size_t room)
+{
+	char front[LABEL_ROOM];
+
+	if (!label_may_be_former(former) || !label_has_hash(hashed))
+		return MATCH_NONE;
+	label_cut(front, room - HASH_LEN, former);
+	const size_t len = strlen(front);
+
+	if (strlen(hashed) != len + HASH_LEN || strncmp(hashed, front, len) != 0)
+		return MATCH_NONE;
+	return former[len] ? MATCH_FRONT : MATCH_HASHED;
+}
+
+/* Returns true if label_for_run() begins with `base` for this label, or did so in 0.4.0. */
+static bool base_is_of(const char *base, const char *label)
+{
+	const char *text = label_is_respelled(label) ? environment_text() : label;
+	char made[LABEL_ROOM], former[LABEL_ROOM];
+
+	label_make(made, LABEL_ROOM - RUN_LEN, label);
+	label_cut(former, LABEL_ROOM - RUN_LEN, text);
+	return strcmp(base, made) == 0 || strcmp(base, former) == 0;
+}
+
+enum label_match label_match(const char *label, const char *owner)
+{
+	char base[LABEL_ROOM];
+
+	if (strcmp(label, owner) == 0 || (label_is_respelled(label) && label_is_respelled(owner)))
+		return MATCH_SAME;
+	if (!label_has_run(owner))
+		return hashed_match(label, owner, LABEL_ROOM);
+	snprintf(base, sizeof(base), "%.*s", (int)label_base_len(owner), owner);
+	if (base_is_of(base, label))
+		return MATCH_RUN;
+	return hashed_match(label, base, LABEL_ROOM - RUN_LEN);
 }
 
 struct who label_who(const char *label, int64_t uid)

@@ -20,18 +20,33 @@ bool label_is_valid(const char *text);
  * refused where it comes from the flag: false, having said so. A variable that is too long or not ASCII gets a hash at its end. */
 bool label_choose(const struct args *args, const char *flag, char out[LABEL_ROOM]);
 
-/* Returns true if `label` is the environment's and has such a hash. `out` then has the label that 0.4.0 chose instead. */
-bool label_former(char out[LABEL_ROOM], const char *label);
+/* Returns true if the environment's label has such a hash, and `label` is that label or its former spelling. Up to 0.4.0 the
+ * label had no hash. */
+bool label_is_respelled(const char *label);
 
 /* Makes the label of one run of guard --grace: `base`, shortened with a hash if need be, then ":grace-" and random digits. Under a
  * common label one run would renew and release the lease of the next. Returns 0 or an errno. */
 int label_for_run(char out[LABEL_ROOM], const char *base);
 
-/* Returns true if label_for_run(), or that of 0.4.0, can have made this label from `base`, or with NULL from any. */
-bool label_is_run(const char *label, const char *base);
-
 /* Returns the length of a label without what label_for_run() has added. */
 size_t label_base_len(const char *label);
+
+/* How closely a stored owner matches a label, from least to most. */
+enum label_match {
+	MATCH_NONE,
+	/* The owner can be a hashed form of the label, but the hash hides the label's end. */
+	MATCH_FRONT,
+	/* The owner is the whole label with a hash, so 0.4.0 would have stored the label. */
+	MATCH_HASHED,
+	/* label_for_run() has made the owner from the label, in this release or in 0.4.0. */
+	MATCH_RUN,
+	/* They are equal, or they are the two spellings of the environment's label. */
+	MATCH_SAME,
+};
+
+/* Compares a label that the user has chosen with the owner of a hold, a cooldown or a logged run. Two labels with different
+ * hashes never match. */
+enum label_match label_match(const char *label, const char *owner);
 
 /* The words for a holder in a sentence. */
 struct who {

@@ -264,7 +264,8 @@ static bool own_say(const struct wish *wish)
 					: *wish->label ? "add --reenter, or renew"
 						       : "renew",
 				advice_lokt(), wish->request.reenter ? "unlock" : "renew", name,
-				*wish->label ? " --owner " : "", wish->label);
+				*wish->label ? " --owner " : "",
+				*wish->label ? json_text(lease, "owner") : "");
 		}
 		cJSON_Delete(status);
 	}
@@ -286,6 +287,8 @@ int lock_main(int argc, char **argv)
 		wish.request.reenter, wish.quiet);
 	if (code != CODE_OK)
 		return code;
+	if (wish.request.reenter)
+		lease_respell(wish.label, &wish.mount, wish.request.names, wish.label);
 	const int64_t asked = monotonic_ms();
 
 	overdue_prepare(&wish.mount, &wish.request, true, wish.quiet);

@@ -209,11 +209,11 @@ static int break_await(const struct target *target, const cJSON *holder)
 	}
 }
 
-/* Only the flag selects. An agent has its label in the environment, and still means all holds by --force. */
+/* Only the flag selects. An agent has its label in the environment, and still means all holds by --force. MATCH_FRONT is not
+ * enough, since it could kill the job of another pipeline. */
 static bool is_selected(const struct wish *wish, const cJSON *item)
 {
-	return !wish->only || json_is(item, "owner", wish->only) ||
-		label_is_run(json_text(item, "owner"), wish->only);
+	return !wish->only || label_match(wish->only, json_text(item, "owner")) >= MATCH_HASHED;
 }
 
 /* Breaks a hold, and names the processes that its guard kills for that. Returns 0 or an errno. */

@@ -9,7 +9,6 @@
 #include "base/spelling.h"
 #include "client/caller.h"
 #include "client/cluster.h"
-#include "client/label.h"
 #include "client/lease.h"
 #include "client/mount.h"
 #include "client/name.h"
@@ -63,11 +62,29 @@ static void doubt_say(const struct mount *mount, const char *names, int err)
 	cJSON_Delete(cluster);
 }
 
+bool lease_respell(
+	char out[LABEL_ROOM], const struct mount *mount, const char *names, const char *label)
+{
+	struct caller caller;
+
+	if (!label_is_respelled(label) || cluster_catch_up(mount, names) != 0)
+		return false;
+	caller_find(&caller, mount, label);
+	cJSON *status = leases_status(mount, names);
+	const cJSON *lease = caller_lease(&caller, status);
+	const bool found = lease != NULL;
+
+	if (found)
+		snprintf(out, LABEL_ROOM, "%s", json_text(lease, "owner"));
+	cJSON_Delete(status);
+	return found;
+}
+
 /* An old daemon says that there is no lease without catching up. */
 bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
 	const char *label, int *err)
 {
-	char former[LABEL_ROOM];
+	char stored[LABEL_ROOM];
 
 	*err = lease_open(lease, mount, names, label);
 	if (*err == ENOENT && mount_is_old(mount)) {
@@ -75,8 +92,8 @@ bool lease_find(struct lease *lease, const struct mount *mount, const char *name
 			return false;
 		*err = lease_open(lease, mount, names, label);
 	}
-	if (*err == EPERM && label_former(former, label))
-		*err = lease_open(lease, mount, names, former);
+	if (*err == EPERM && lease_respell(stored, mount, names, label))
+		*err = lease_open(lease, mount, names, stored);
 	if (*err != EIO && *err != EINVAL)
 		return true;
 	doubt_say(mount, names, *err);

@@ -1,7 +1,8 @@
-/* The search for one's own lease, and its messages, which `lokt unlock` and `lokt renew` share. */
+/* The search for one's own lease, and its messages, which `lokt lock`, `lokt unlock` and `lokt renew` share. */
 #ifndef TOOLS_LEASES_H
 #define TOOLS_LEASES_H
 
+#include "client/label.h"
 #include "obstacle.h"
 
 struct lease;
@@ -18,7 +19,12 @@ bool status_is_pool(const cJSON *status);
 void foreign_spell(
 	char out[REFUSAL_TEXT], const struct mount *mount, const cJSON *status, const char *deed);
 
-/* Calls lease_open(), also with label_former(), and sets `*err` to its result. Returns false after a message if the mount could not decide. */
+/* The daemon compares labels byte by byte. If `label` has two spellings and the caller has a lease on `names` under one of
+ * them, this copies that spelling to `out` and returns true. `out` may be `label`. */
+bool lease_respell(
+	char out[LABEL_ROOM], const struct mount *mount, const char *names, const char *label);
+
+/* Calls lease_open(), also after lease_respell(), and sets `*err` to its result. Returns false after a message if the mount could not decide. */
 bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
 	const char *label, int *err);
 

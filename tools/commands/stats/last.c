@@ -127,7 +127,7 @@ static void run_see(const char *name, const struct run *run, void *data)
 
 	name_note(question, standing, name);
 	if (standing && (!question->user || run->uid == question->uid) &&
-		(!owner || strcmp(run->owner, owner) == 0 || label_is_run(run->owner, owner)))
+		(!owner || label_match(owner, run->owner) != MATCH_NONE))
 		standing_add(standing, run, &question->query.coverage);
 }
 

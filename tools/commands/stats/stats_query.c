@@ -15,7 +15,7 @@
 #include "base/lines.h"
 #include "base/moment.h"
 #include "client/freeze.h"
-#include "client/label.h"
+#include "core/base/run_label.h"
 #include "core/base/outcome.h"
 #include "line.h"
 
@@ -88,8 +88,7 @@ static void loss_note(struct pass *pass, struct run *run)
 		pass->query->tally.failed = true;
 	if (run->state >= RUN_ENDS)
 		return;
-	const bool job =
-		tdelete(token, &pass->jobs, token_compare) || label_is_run(run->owner, NULL);
+	const bool job = tdelete(token, &pass->jobs, token_compare) || label_has_run(run->owner);
 
 	if (run->state == RUN_EXPIRED || run->state == RUN_BROKEN)
 		run->lost = job;
