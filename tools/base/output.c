@@ -70,6 +70,11 @@ void say(const char *format, ...)
 	free(text);
 }
 
+bool hints_are_wanted(void)
+{
+	return isatty(STDERR_FILENO);
+}
+
 void advice_set_mount(const char *mount)
 {
 	advised_mount = mount;

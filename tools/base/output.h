@@ -31,6 +31,10 @@ bool text_append_whole(char *text, size_t room, const char *format, ...)
 /* Prints "lokt: …" as one cleaned line to standard error. */
 void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
+/* Returns true if standard error is a terminal. A command that succeeds prints guesses and hints only then, since cron mails
+ * all that a job prints. */
+bool hints_are_wanted(void);
+
 /* Notes the value of --mount, which suggested commands must repeat. */
 void advice_set_mount(const char *mount);
 

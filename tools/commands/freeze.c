@@ -128,19 +128,21 @@ static bool others_say(const struct target *target, const cJSON *own)
 	const char *name = target->name;
 	cJSON *status = status_read(target);
 	char text[REFUSAL_TEXT];
+	struct caller caller;
 	bool found = false;
 
+	caller_find(&caller, &target->mount, NULL);
 	freezes_each(freeze, status) {
 		if (freeze_later(own, freeze) == own ||
 			(freeze_is_wide(name) && !freeze_covers(json_text(freeze, "name"), name)))
 			continue;
 		found = true;
 		freeze_spell(text, freeze, !json_is(freeze, "name", name));
-		if (own)
-			say("after that %s is still %s", freeze_what(name), text);
-		else
+		if (!own)
 			say("%s is still %s; lift that with: %s unfreeze %s", freeze_what(name),
 				text, advice_lokt(), freeze_operands(freeze));
+		else if (hints_are_wanted() || !caller_is_user(&caller, freeze))
+			say("after that %s is still %s", freeze_what(name), text);
 	}
 	cJSON_Delete(status);
 	return found;
@@ -242,8 +244,7 @@ static void meaning_warn(const struct order *order)
 		say("only the file named %s is frozen: a path takes no prefix; freeze each file, "
 		    "or " FREEZE_ALL,
 			name);
-	else if ((order->label || isatty(STDERR_FILENO)) && !freeze_is_wide(name) &&
-		is_file_here(name))
+	else if (!freeze_is_wide(name) && is_file_here(name))
 		say("only the name %s is frozen; if the shell has expanded a * to that file, quote "
 		    "the prefix",
 			name);
@@ -266,7 +267,8 @@ static int order_freeze(
 		if (refused > 0 && (refused -= waiters_count(target)) > 0)
 			say("the freeze has refused %d waiter%s", refused, refused == 1 ? "" : "s");
 		freeze_report(order, before, json, until);
-		meaning_warn(order);
+		if (hints_are_wanted())
+			meaning_warn(order);
 	}
 	cJSON_Delete(before);
 	return code;

@@ -101,11 +101,14 @@ static bool line_is_refused(const struct args *args, int argc, char **argv)
 	return true;
 }
 
-/* A number is a valid name. It is suspect after flock's -n, which `lock` does not need, or if that descriptor is open. */
+/* A number is a valid name. It is suspect if that descriptor is open. flock's -n, which `lock` does not need, is only a hint. */
 static bool descriptor_is_meant(const char *name, bool try)
 {
-	return name_is_descriptor(name) &&
-		(try || (atoi(name) > STDERR_FILENO && fcntl(atoi(name), F_GETFD) == 0));
+	if (!name_is_descriptor(name))
+		return false;
+	const int fd = atoi(name);
+
+	return (fd > STDERR_FILENO && fcntl(fd, F_GETFD) == 0) || (try && hints_are_wanted());
 }
 
 static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/duration.h"
 #include "base/json.h"
@@ -66,7 +65,7 @@ void overdue_prepare(const struct mount *mount, struct request *request, bool le
 		records_lack(why, mount, NULL, NULL);
 		ignored_say(request->names, why);
 		request->overdue_ms = 0;
-	} else if (!quiet && isatty(STDERR_FILENO) && request_has_watch(request)) {
+	} else if (!quiet && hints_are_wanted() && request_has_watch(request)) {
 		watches_announce(mount, request, lease);
 	}
 }

@@ -144,7 +144,7 @@ const char *known_nearest(const struct known *known, const char *name)
 
 void known_near_say(struct known *known, const struct mount *mount, const char *name)
 {
-	if (!is_plain(name) || mount_knows(mount, name))
+	if (!hints_are_wanted() || !is_plain(name) || mount_knows(mount, name))
 		return;
 	if (!known->listed) {
 		folder_add(known, mount, "jobs");

@@ -22,8 +22,8 @@ void known_add(struct known *known, const char *name);
 /* Returns the known name that is spelt almost like `name`, or NULL. It lasts as long as the set. */
 const char *known_nearest(const struct known *known, const char *name);
 
-/* Says on standard error which known name is nearest to `name`. Says nothing if none is near, if `name` is a path, or if it is
- * in use, frozen, in a cooldown or a remembered job. */
+/* Says which known name is nearest to `name`, if hints_are_wanted(). Says nothing if none is near, if `name` is a path, or if it
+ * is in use, frozen, in a cooldown or a remembered job. */
 void known_near_say(struct known *known, const struct mount *mount, const char *name);
 
 /* Does the same with the names of the mount alone. */

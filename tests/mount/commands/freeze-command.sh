@@ -55,9 +55,8 @@ same "the default" 600000 "$(status x .freeze.ttl_ms)"
 same "the reason" other "$(status x .freeze.reason)"
 check "lifted" "$LOKT" unfreeze x
 
-# `all` is a name like any other: who froze it may have meant another.
-"$LOKT" freeze all 1m >"$T/out" 2>&1 || fail "all cannot be frozen"
-check "it says what freezes all" grep -q "only the lock named all is frozen.*lokt freeze @all" "$T/out"
+# `all` is a name like any other.
+code 0 freeze all 1m
 expect 'open EBUSY' "open:rw:$L/all"
 expect 'open OK' "open:rw:$L/y"
 check "lifted" "$LOKT" unfreeze all

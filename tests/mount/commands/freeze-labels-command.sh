@@ -16,7 +16,6 @@ code 0 guard prod-db -- true
 code 0 freeze 'prod-*' 10d --label holidays
 code 0 freeze prod-web 30m --label upgrade
 shows '^prod-web is frozen for 30 min under the label upgrade$'
-shows 'after that prod-web is still frozen .* label holidays'
 code 0 freeze prod-web 1h
 code 0 freeze app 2h
 code 2 guard app+prod-web -- true

@@ -133,8 +133,6 @@ for command in guard flock; do
 	code 64 $command -n 9
 	told "locks no descriptor"
 done
-code 0 lock -n 9
-told "leased the name '9', not a descriptor"
 code 0 lock 8 8>x.lock
 told "leased the name '8', not a descriptor"
 code 0 lock 77

@@ -17,7 +17,8 @@ mkfifo -m 666 "$T/end"
 lib_at_home lokt guard backup -- sh -c 'read -r _ <"$0" && lokt guard backup --reenter -n -- true' "$T/end" &
 first=$!
 wait_until 5 "$LOKT" exists backup >/dev/null || fail "the first backup gets no lock"
-code 0 mount /mnt/lokt -o allow_other,timeout=300ms
+need script
+script -qec "$LOKT mount /mnt/lokt -o allow_other,timeout=300ms" /dev/null </dev/null >"$T/said" || fail "no mount"
 told "prefer this mount to their own"
 
 # ---- the user's next runs are kept out ----

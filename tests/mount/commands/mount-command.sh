@@ -83,7 +83,7 @@ wait $job
 mkdir -m 700 /var/lib/lokt # as a plain loktfs leaves it
 (umask 077 && code 0 mount)
 told "now serves all users at /mnt/lokt"
-told "prefer this mount to their own"
+refute "a hint without a terminal" grep "prefer this mount" "$T/said"
 user 3 exists kept
 told "do not exclude those of your own at $own"
 told "end yours: lokt unmount $own"
@@ -117,9 +117,7 @@ echo $$ >/mnt/lokt/run/job.pid
 code 2 unmount
 told "run/job.pid is in use"
 rm /mnt/lokt/run/job.pid
-code 0 guard backup --overdue-after 1d -- true
 code 0 unmount
-told "this mount watched 1 job;"
 mkdir /etc/systemd/system/multi-user.target.wants
 ln -s nowhere /etc/systemd/system/multi-user.target.wants/loktfs@mnt-lokt.service
 user 1 guard build -- true

@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
-# status, freeze and last name the nearest known name to an unknown one, on standard error alone.
+# status, freeze and last name the nearest known name to an unknown one, if standard error is a terminal.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 # notes CODE NEAREST COMMAND NAME [ARG…]: the command exits so, and suggests NEAREST, or nothing for "".
 notes() {
-	"$LOKT" "${@:3}" >"$T/out" 2>"$T/err"
+	script -qec "$LOKT ${*:3} >$T/out" /dev/null </dev/null >"$T/err"
 	same "the code of ${*:3}" "$1" $?
-	same "the note of ${*:3}" "${2:+lokt: $4 is not a known name; the nearest is $2}" "$(grep nearest "$T/err")"
+	same "the note of ${*:3}" "${2:+lokt: $4 is not a known name; the nearest is $2}" "$(grep nearest "$T/err" | tr -d '\r')"
 	refute "standard output has the note" grep -q nearest "$T/out"
 }
 
+need script
 lokt_start
 export LOKT_MOUNT=$M
 long=terraform-state-production-europe-west-network-peering

@@ -193,7 +193,8 @@ static void outcome_print(const struct launch *launch, bool started)
 			word_quote(word, launch->point));
 	else if (alone && started && !named && (geteuid() != 0 || launch->allow_other))
 		setup_note(launch->point);
-	if (started && geteuid() == 0 && launch->allow_other && *mounts.others)
+	if (started && geteuid() == 0 && launch->allow_other && *mounts.others &&
+		hints_are_wanted())
 		say("users' commands now prefer this mount to their own, whose locks it does not "
 		    "have: %s",
 			mounts.others);

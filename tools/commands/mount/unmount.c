@@ -220,7 +220,7 @@ static int serving_end(struct launch *launch, bool force)
 			mount.root, remount_words("lokt", false), word_quote(word, mount.root));
 	} else {
 		const int left = locks_print(&mount, status, false);
-		const int watched = watches_count(&mount, status);
+		const int watched = hints_are_wanted() ? watches_count(&mount, status) : 0;
 
 		boot_remove(mount.root);
 		code = daemon_end(launch, status, server) ? CODE_OK : CODE_ERROR;
