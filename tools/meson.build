@@ -12,7 +12,7 @@ lokt_sources = files(
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/own_point.c',
   'client/place.c', 'client/records.c',
   'client/process.c', 'client/remount.c', 'client/request.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
-  'client/target.c', 'client/timed_call.c',
+  'client/target.c', 'client/timed_call.c', 'client/vacancy.c',
   'commands/acquire.c', 'commands/audit.c', 'commands/exists.c', 'commands/freeze.c',
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',
   'commands/overdue.c', 'commands/private.c', 'commands/reason.c', 'commands/requeue.c', 'commands/since.c',

@@ -16,6 +16,7 @@
 #include "base/output.h"
 #include "explain/refusal.h"
 #include "client/target.h"
+#include "client/vacancy.h"
 #include "core/base/word.h"
 
 #define PAUSE_MAX_MS 500 /* between two looks of lokt wait */
@@ -57,6 +58,7 @@ int exists_main(int argc, char **argv)
 	code = target_settle(&target, &args, name_accept, where);
 	if (code != CODE_OK)
 		return code;
+	vacancies_await(&target.mount, target.name);
 	code = held_ask(&target, &held);
 	if (code != CODE_OK)
 		return code;
@@ -75,6 +77,7 @@ static int free_await(const struct target *target, int64_t timeout_ms)
 	bool held = false;
 	int code;
 
+	vacancies_await(&target->mount, target->name);
 	while ((code = held_ask(target, &held)) == CODE_OK && held) {
 		const int64_t waited_ms = monotonic_ms() - start_ms;
 

@@ -22,6 +22,7 @@
 #include "explain/refusal.h"
 #include "explain/victims.h"
 #include "client/target.h"
+#include "client/vacancy.h"
 
 #define NO_EXIT UINT64_MAX
 
@@ -322,6 +323,7 @@ static int unlock_force(const struct wish *wish, cJSON *tokens, bool *cleared)
 
 	if (cluster_confirm(&target->mount, target->name) == CURRENT_UNKNOWN)
 		return CODE_ERROR;
+	vacancies_await(&target->mount, target->name);
 	if (!(status = target_status(target)))
 		return refusal_say(&target->mount, DEED_READ, target->name, errno, 0);
 	code = status_break(wish, status, tokens, cleared);

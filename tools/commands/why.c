@@ -21,6 +21,7 @@
 #include "explain/reasons.h"
 #include "explain/refusal.h"
 #include "client/target.h"
+#include "client/vacancy.h"
 #include "client/records.h"
 #include "client/remount.h"
 #include "jobs/print.h"
@@ -205,5 +206,6 @@ int why_main(int argc, char **argv)
 		return code;
 	if (cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
 		return CODE_ERROR;
+	vacancies_await(&target.mount, target.name);
 	return target_explain(&target, json);
 }

@@ -53,3 +53,13 @@ lokt_die
 for spec in "${!asks[@]}"; do
 	wait "${asks[$spec]}" || fail "$spec is refused"
 done
+
+# The commands that test a lock wait as well.
+for line in '3 exists ended' '0 wait ended -w 0' '0 why ended' '3 unlock ended --force' '0 unmount'; do
+	exec 5<>"$L/ended"
+	lokt_stop
+	exec 5>&-
+	lokt_launch
+	# shellcheck disable=SC2086 # the code and the arguments
+	code $line
+done

@@ -25,6 +25,7 @@
 #include "client/remount.h"
 #include "client/setup.h"
 #include "client/target.h"
+#include "client/vacancy.h"
 #include "explain/obstacle.h"
 #include "explain/reasons.h"
 #include "explain/refusal.h"
@@ -205,6 +206,8 @@ static int serving_end(struct launch *launch, bool force)
 	int code = CODE_HELD;
 
 	strcpy(mount.root, launch->point);
+	if (launch->state == POINT_SERVING)
+		vacancies_await(&mount, NULL);
 	cJSON *status = launch->state == POINT_SERVING ? mount_status(&mount, NULL) : NULL;
 	const pid_t server = launch->state == POINT_SERVING ? launch_server(launch) : 0;
 	int users = 0;

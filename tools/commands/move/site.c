@@ -12,6 +12,7 @@
 #include "client/cluster.h"
 #include "client/hold.h"
 #include "client/remount.h"
+#include "client/vacancy.h"
 #include "core/base/word.h"
 
 _Static_assert(SLOTS_MOST == GROUP_MAX, "slots_read() fills term::slot");
@@ -55,6 +56,7 @@ int site_open(struct site *site, const char *verb, const char *flag)
 		return rights_check(site, errno);
 	site->declared =
 		site_file(site, "declared", O_RDONLY | O_DIRECTORY); /* an old daemon has none */
+	vacancies_await(&site->mount, NULL);
 	return site_read(site) ? CODE_OK : CODE_ERROR;
 }
 
