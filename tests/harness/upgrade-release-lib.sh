@@ -4,10 +4,11 @@
 #	$RELEASE   its commit: LOKT_RELEASE, or the newest release
 #	$OLD       the directory with that release's loktfs and lokt; lokt_start uses this loktfs
 #	$NEW       the directory with this build's
+#	$RULES     the version of the cluster's rules in this tree
 #
 # The functions are about the mount $M. PREFIX begins the names of their locks and files.
 need flock python3
-RELEASE=${LOKT_RELEASE:-42db032}
+RELEASE=${LOKT_RELEASE:-31f1912}
 OLD=$("$lib_tree/tests/promises/build-release.sh" "$RELEASE") || {
 	code=$?
 	echo "$OLD"
@@ -16,6 +17,8 @@ OLD=$("$lib_tree/tests/promises/build-release.sh" "$RELEASE") || {
 NEW=$(realpath "$LOKT_BUILD")
 OLD=$(realpath "$OLD")
 LOKTFS=$OLD/loktfs
+RULES=$(sed -n 's/^#define RULES //p' "$lib_tree/core/state/settings.h")
+[[ $RULES =~ ^[0-9]+$ ]] || fail "cannot find the version of the rules in core/state/settings.h"
 
 # release_is_early: the release is 8bc865d. It has neither byte ranges nor cooldowns, and the first rules of a cluster.
 release_is_early() {
@@ -80,9 +83,9 @@ shows() {
 	jq -e "$1" "$M/status.json"
 }
 
-# rules_awaited: waits until this host of a cluster follows version 5 of the rules.
+# rules_awaited: waits until this host of a cluster follows the rules of this tree.
 rules_awaited() {
-	wait_until 10 shows '.cluster.rules >= 5' || fail "the rules stay old on $M"
+	wait_until 10 shows ".cluster.rules >= $RULES" || fail "the rules stay old on $M"
 }
 
 # says TEXT COMMAND…: the command prints the text, with any exit code. Its output is in $T/said.

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A daemon or a host of a release keeps no jobs. So --overdue-after and --reason only warn, and lokt jobs --trouble gives no verdict.
+# A daemon or a host of a release before 0.5.0 keeps no jobs. So --overdue-after and --reason only warn, and lokt jobs --trouble
+# gives no verdict. A later release shares the records with this build, and its upgrade keeps them.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
@@ -24,10 +25,41 @@ without_jobs() {
 	code 0 top
 }
 
+jobs_are_refused() {
+	without_jobs "the daemon of this mount is too old; upgrade it with: "
+
+	LOKTFS=$NEW/loktfs host_start late session_ttl=1m
+	says_awaited "host early" "$LOKT" jobs
+	without_jobs "host early runs an older loktfs"
+}
+
+# runs_are RUNS CODE: on both hosts the job has these runs, and the lokt of each version gives this verdict.
+runs_are() {
+	local host version
+	catch_up early late
+	for host in early late; do
+		says_awaited "\"$1\"" jq '.jobs[].runs' "$T/$host/jobs/backup"
+		for version in "$OLD" "$NEW"; do
+			LOKT=$version/lokt code "$2" jobs --trouble --mount "$T/$host"
+		done
+	done
+}
+
+jobs_are_shared() {
+	code 7 guard backup -q --overdue-after 1h --reason nightly -- sh -c 'exit 7'
+	same "warnings on the release" "" "$(<"$T/said")"
+
+	LOKTFS=$NEW/loktfs host_start late session_ttl=1m
+	runs_are f 2
+	code 0 guard backup -- true
+	runs_are fs 0
+
+	on early
+	upgrade
+	code 7 guard backup -q -- sh -c 'exit 7'
+	runs_are fsf 2
+}
+
 etcd_start 1 --unsafe-no-fsync
 host_start early session_ttl=1m
-without_jobs "the daemon of this mount is too old; upgrade it with: "
-
-LOKTFS=$NEW/loktfs host_start late session_ttl=1m
-says_awaited "host early" "$LOKT" jobs
-without_jobs "host early runs an older loktfs"
+if release_is_before 0.5.0; then jobs_are_refused; else jobs_are_shared; fi

@@ -4,7 +4,7 @@
 flights shared
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 
-RELEASE=${LOKT_RELEASE:-42db032}
+RELEASE=${LOKT_RELEASE:-31f1912}
 old=$("$lib_tree/tests/promises/build-release.sh" "$RELEASE") || { code=$?; echo "$old"; exit $code; }
 export LOKT_MOUNT=$M
 ttl=$((${LOKT_TEST_PATIENCE:-3} * 1000))ms

@@ -13,6 +13,7 @@ foreach release, parts : {
   '9477774': ['single', 'cluster', 'export', 'export-cluster', 'playground', 'surface', 'surface-cluster'],
   'c4b3fc3': ['single', 'cluster', 'export', 'export-cluster', 'notes', 'names', 'surface', 'surface-cluster'],
   '42db032': ['single', 'cluster', 'export', 'export-cluster', 'notes', 'machines', 'surface', 'surface-cluster'],
+  '31f1912': ['single', 'cluster', 'export', 'export-cluster', 'flags', 'surface', 'surface-cluster'],
 }
   foreach part : parts
     test('promises-@0@-@1@'.format(release, part), bash, args: [files('check-' + release), part], suite: ['mount', 'once'],
@@ -26,7 +27,8 @@ foreach sample : ['rules-4', 'rules-5']
     env: in_build + ['LOKT_SAMPLE=' + sample], depends: on_mount['depends'])
 endforeach
 
-# A live upgrade from each release. These tests build it, so only tools/test --all runs them.
+# A live upgrade from each release. These tests build it, so they are in the suite extra. CI runs only those from the last one.
+releases = ['8bc865d', '9477774', 'c4b3fc3', '42db032', '31f1912']
 upgrades = {}
 foreach name : mount_upgrades
   upgrades += {name: mount_scripts[name]}
@@ -34,10 +36,11 @@ endforeach
 foreach name : ['board-mixed', 'faults-mixed', 'import-mixed', 'ranges-mixed']
   upgrades += {'promises-' + name: files(name + '.sh')}
 endforeach
-foreach release : ['8bc865d', '9477774', 'c4b3fc3', '42db032']
+foreach release : releases
+  suites = ['mount', 'once', 'extra'] + (release == releases[-1] ? [] : ['release'])
   later = {'promises-guard-mixed': files('guard-mixed.sh'), 'promises-straggler-mixed': files('straggler-mixed.sh')}
   foreach name, script : upgrades + (release == '8bc865d' ? {} : later)
-    test(name + '-from-' + release, bash, args: script, suite: ['mount', 'once', 'extra'], timeout: limit, priority: 1,
+    test(name + '-from-' + release, bash, args: script, suite: suites, timeout: limit, priority: 1,
       env: in_build + ['LOKT_RELEASE=' + release], depends: [on_mount['depends'], lokt_life, lokt_scribe])
   endforeach
 endforeach

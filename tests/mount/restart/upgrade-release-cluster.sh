@@ -106,6 +106,7 @@ for host in a b c; do
 	host_start $host session_ttl=1m
 	holds_begin $host
 done
+old_rules=$(jq .cluster.rules a/status.json)
 echo 0 >a/files/n
 workers=()
 for host in a b c; do
@@ -162,8 +163,14 @@ migrated() {
 }
 wait_until 10 migrated || fail "the cluster still needs etcd's history"
 catch_up c
-"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
-told "version 5 of the rules"
+if ((old_rules < RULES)); then
+	"$OLD/loktfs" --upgrade "$M" >said 2>&1 && fail "the release has taken $M back"
+	told "version $RULES of the rules"
+else # the rules have not risen, so a host can still go back
+	downgrade
+	all_work
+	upgrade
+fi
 check "this build still serves" served_by "$NEW"
 
 touch enough

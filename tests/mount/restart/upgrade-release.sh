@@ -15,7 +15,11 @@ if ! release_is_early; then
 fi
 holds_kept x
 exec 9<>"$L/own@ttl=1h" 8>"$M/files/open"
-refute "the release has declared/" ls "$M/declared"
+if release_is_before 0.5.0; then
+	refute "the release has declared/" ls "$M/declared"
+else
+	check "a declaration in the release" touch "$M/declared/early@slots=2"
+fi
 token=$(jq .token <&9)
 echo before >&8
 cat "$M/audit" >stream 8>&- 9>&- &
@@ -41,6 +45,7 @@ check "a declaration" touch "$M/declared/pool@slots=2"
 # The next server finds the shared memory as this version left it.
 lokt_die
 expect 'open EINVAL' "open:rw:$L/pool"
+release_is_before 0.5.0 || expect 'open EINVAL' "open:rw:$L/early"
 if ! release_is_early; then
 	part_take beside 20 10 && part_end beside
 	part_waits rival

@@ -11,7 +11,8 @@ from typing import Any
 
 from .harness import RELEASE, load, read, same, sh, sh_json, tally
 
-YEAR_2099 = 4070995200  # seconds since 1970
+YEAR_2001 = 979516800  # seconds since 1970
+YEAR_2099 = 4070995200
 TOP = os.environ.get("SAMPLE_TOP", ".")  # the paths in an archive begin there
 
 
@@ -36,10 +37,18 @@ def pack(name: str, want: dict[str, Any], paths: str) -> None:
        f"-cJf {path_of(name)} -C {TOP} {os.path.relpath('expected.json', TOP)} {paths}")
 
 
+def with_clock(seconds: int) -> str:
+    """Returns a command that runs its arguments with the clock within a day of that time."""
+    days = int((seconds - time.time()) / 86400)
+    return f'env LD_PRELOAD="$FAKETIME_LIB" FAKETIME={days:+}d DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1'
+
+
+def in_past() -> str:
+    return with_clock(YEAR_2001)
+
+
 def in_future() -> str:
-    """Returns a command that runs its arguments with the clock in 2099."""
-    days = int((YEAR_2099 - time.time()) / 86400)
-    return f'env LD_PRELOAD="$FAKETIME_LIB" FAKETIME=+{days}d DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1'
+    return with_clock(YEAR_2099)
 
 
 def history(log: bytes) -> dict[str, Any]:

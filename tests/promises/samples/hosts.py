@@ -11,6 +11,7 @@ def single(options: str = "rw", point: str = "m", prefix: str = "") -> AbstractC
     return mounted(f"state=$PWD/{point}.state,allow_other,{options}", point, prefix)
 
 
-def host(cluster: str, options: str, point: str = "m", ready: Callable[[str], bool] = serves) -> AbstractContextManager[None]:
+def host(cluster: str, options: str, point: str = "m", ready: Callable[[str], bool] = serves,
+         prefix: str = "") -> AbstractContextManager[None]:
     """`cluster` is what etcd() yields."""
-    return mounted(f"state=$PWD/{point}.state,{cluster},session_ttl=8s,{options}", point, ready=ready)
+    return mounted(f"state=$PWD/{point}.state,{cluster},session_ttl=8s,{options}", point, prefix, ready)

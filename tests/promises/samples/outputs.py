@@ -3,6 +3,7 @@ import contextlib
 import json
 import re
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 from servers import Timeout
@@ -71,13 +72,23 @@ def leaves(paths: set[str]) -> list[str]:
     return sorted(path for path in paths if not any(other.startswith((path + ":", path + ".", path + "[")) for other in paths))
 
 
-def record(parts: list[Part]) -> None:
-    """Writes the members that three runs of these parts have in common."""
+def common_members(parts: list[Part]) -> dict[str, set[str]]:
+    """Returns the members of each output that three runs of these parts have in common."""
     common: dict[str, set[str]] = {}
     for part in parts * 3:
         work_anew()
         for name, value in part().items():
             common[name] = common.get(name, members(value)) & members(value)
-    lines = [f"{json.dumps(name)}:{json.dumps(leaves(paths))}" for name, paths in common.items()]
+    return common
+
+
+def write(path: Path, promised: dict[str, Any]) -> None:
+    """Writes an object with one member on each line, unless a comparison has failed."""
+    lines = [f"{json.dumps(name)}:{json.dumps(value)}" for name, value in promised.items()]
     if not tally["failed"]:
-        PROMISED.write_text("{" + ",\n".join(lines) + "}\n")
+        path.write_text("{" + ",\n".join(lines) + "}\n")
+
+
+def record(parts: list[Part]) -> None:
+    """Writes surface-RELEASE.json with all the common members of these parts."""
+    write(PROMISED, {name: leaves(paths) for name, paths in common_members(parts).items()})
