@@ -5,6 +5,7 @@ import dataclasses
 import functools
 import math
 import os
+import subprocess
 import time
 from pathlib import Path
 from typing import Iterator, Optional
@@ -48,6 +49,11 @@ class Episode:
     ended: float = math.inf
 
 
+def keeps_jobs(loktfs: str) -> bool:
+    """Returns true if that daemon keeps records of jobs, as all do since 0.5.0."""
+    return "max_jobs" in subprocess.run([loktfs, "--help"], capture_output=True, text=True, check=False).stdout
+
+
 class Site:
     def __init__(self, directory: str, build: str, hosts: int, ttl: int, old: Optional[str]) -> None:
         """The hosts begin on the daemon `old`, if there is one."""
@@ -59,7 +65,7 @@ class Site:
         self.all: dict[str, Mount] = {}
         self.episodes: list[Episode] = []
         self.outdated: set[str] = set()  # the hosts that still run an older release
-        self.is_mixed = bool(old)  # some do, or the older rules are still in force
+        self.is_mixed = bool(old and not keeps_jobs(old))  # the rules of a release without records are still in force
         self.diary = Diary(f"{directory}/diary")
         self.memory = [tmpfs(f"{directory}/{name}") for name in ("referee", "states")]  # a busy disk must not kill a job
         favour(os.getpid())
