@@ -9,7 +9,7 @@ mount_once = ['alerts', 'boot', 'boot-early', 'busy', 'cluster-example', 'cluste
 # Only tools/test --all runs these.
 mount_extra = ['boot', 'boot-early', 'busy', 'cluster-manual', 'cluster-records-mixed', 'cluster-renewal', 'guard-compare', 'late-disk', 'mosaic-scale', 'mosaic-scenes', 'own-unit', 'package', 'readme', 'root-install', 'services', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-unfit', 'week']
 # CI leaves these to the long runs of a release, since each builds a release before the last one.
-mount_release = ['cluster-records-mixed', 'week']
+mount_release = ['cluster-records-mixed', 'upgrade-unfit', 'week']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-grace', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-slow-load', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-compare', 'guard-job', 'idioms', 'mosaic',

@@ -8,9 +8,9 @@ speed_programs = [cycles, executable('paced', 'paced.c', speed_crew, dependencie
   executable('handover', 'handover.c', speed_crew), executable('turns', 'turns.c')]
 programs += speed_programs
 alias_target('bench-programs', speed_programs, loktfs_exe, lokt_exe, helpers)
-test('cycles of a lock', cycles, args: ['flock', meson.current_build_dir(), '8', 'one', '0.2', '0.1'], suite: ['speed', 'extra'])
+test('cycles of a lock', cycles, args: ['flock', meson.current_build_dir(), '8', 'one', '0.2', '0.1'], suite: ['speed', 'extra', 'once'])
 test('cycles without a lock are noticed', cycles, args: ['none', '-', '8', 'one', '0.2', '0.1'],
-  suite: ['speed', 'extra'], should_fail: true)
+  suite: ['speed', 'extra', 'once'], should_fail: true)
 
 # A moment of each benchmark.
 foreach name : ['tables', 'before', 'jobs', 'cluster', 'fleet', 'distance', 'profile', 'recovery', 'revival']
