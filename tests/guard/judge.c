@@ -5,13 +5,16 @@
 #include "core/base/outcome.h"
 #include "world.h"
 
-#define CATCH_UP_MS 300 /* that a warden may take after a pause, with the time that sudo needs */
+#define CATCH_UP_MS 350 /* for a warden after a pause: 250 to confirm the hold, and 100 for sudo */
+#define AGAIN_MS 100    /* from one SIGKILL to the next */
 #define SUDO_MS 1000    /* that sudo gets to pass SIGTERM on */
 #define NOTICE_MS 1000  /* in which a break ends the job, if the daemon answers at once */
 
 static struct {
 	int64_t began_ms;      /* when the job began, or 0 */
 	int64_t terminated_ms; /* when guard sent SIGTERM, or 0 */
+	int64_t killed_ms;     /* when guard first sent SIGKILL, or 0 */
+	bool abandoned;        /* guard was killed before its command had ended */
 	bool unconfirmed;      /* a deadline has passed before guard had a confirmation */
 	bool ended;            /* guard has sent SIGTERM or SIGKILL on its own */
 	bool ended_command;    /* and the command still ran */
@@ -109,6 +112,18 @@ static bool is_doomed(void)
 		!world.plan.sudo && job_works();
 }
 
+/* Judges that a job dies with its guard, and that a process which has escaped one SIGKILL gets another. */
+static void survival_judge(void)
+{
+	const bool paused = incident_find(FAULT_STOP, NOBODY) != NULL;
+
+	if (!job_works() || is_helpless() || paused || world.plan.sudo)
+		return;
+	demand(!seen.abandoned || seen.killed_ms, "the job outlives a guard that was killed");
+	demand(!seen.killed_ms || world.now_ms <= seen.killed_ms + AGAIN_MS,
+		"a process of the job survives SIGKILL");
+}
+
 /* Judges what a warden that runs must have done before this millisecond. */
 static void delay_judge(void)
 {
@@ -116,7 +131,7 @@ static void delay_judge(void)
 
 	if (incident_find(FAULT_STOP, NOBODY) || was_killed(NOBODY))
 		return;
-	demand(!is_doomed() || world.now_ms <= seen.terminated_ms + patience_ms(),
+	demand(!is_doomed() || seen.killed_ms || world.now_ms <= seen.terminated_ms + patience_ms(),
 		"the job has outlasted --kill-after");
 	if (seen.lost || !is_alive(COMMAND) || !job_works())
 		return;
@@ -136,6 +151,7 @@ void judge_moment(void)
 	const int64_t ms = world.now_ms + slack_ms + 1;
 
 	delay_judge();
+	survival_judge();
 	seen.unconfirmed |= service.ttl_ms && ms >= service.renewed_ms + service.ttl_ms * 9 / 10;
 	seen.unconfirmed |= service.session_ms && ms >= service.session_ms;
 }
@@ -144,6 +160,7 @@ void judge_rest(void)
 {
 	if (is_alive(WARDEN))
 		seen.orphaned = !is_alive(GUARD) || seen.dismissed;
+	seen.abandoned |= was_killed(GUARD) && is_alive(COMMAND);
 	overlap_judge();
 	demand(!seen.lost || world.plan.holding != BY_GRACE ||
 			service.renewals <= seen.renewals + 1,
@@ -179,6 +196,8 @@ void judge_ending(int sig)
 			"the job is killed before --kill-after");
 	if (sig == SIGTERM && !seen.terminated_ms)
 		seen.terminated_ms = world.now_ms;
+	if (sig == SIGKILL && !seen.killed_ms)
+		seen.killed_ms = world.now_ms;
 	seen.overtime |= sig == SIGTERM && is_overtime(0) && job_works() && !seen.ended;
 	seen.ended_command |= is_alive(COMMAND);
 	seen.ended_rest |= !is_alive(COMMAND) && job_works() && !asked;

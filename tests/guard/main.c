@@ -1,12 +1,14 @@
-/* lokt-guard-sim --seeds A-B | --seed N [--story]: see README.md. Exit: 0 no violation, 1 some, 64 usage. */
+/* The main loop of lokt-guard-sim: see README.md. Exit: 0 no violation, 1 some, 64 usage. */
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "core/base/duration.h"
 #include "world.h"
 
 #define START_MS 1000000
@@ -118,19 +120,33 @@ static bool schedule_passes(uint64_t seed)
 	return status == 0;
 }
 
+static int usage(void)
+{
+	fputs("usage: lokt-guard-sim --seeds A-B | --seeds A- --for DURATION | --seed N "
+	      "[--story]\n",
+		stderr);
+	return 64;
+}
+
 int main(int argc, char **argv)
 {
-	uint64_t first = 0, last = 0, failures = 0, seed;
+	const bool timed = argc == 5 && strcmp(argv[3], "--for") == 0;
+	const time_t start = time(NULL);
+	uint64_t first = 0, last = timed ? UINT64_MAX : 0, failures = 0, seed;
+	uint64_t limit_ms = UINT64_MAX;
 
 	world.tells = argc == 4 && strcmp(argv[3], "--story") == 0;
-	if (argc != 3 + world.tells || strncmp(argv[1], "--seed", strlen("--seed")) != 0 ||
-		sscanf(argv[2], "%" SCNu64 "-%" SCNu64, &first, &last) < 1) {
-		fputs("usage: lokt-guard-sim --seeds A-B | --seed N [--story]\n", stderr);
-		return 64;
-	}
+	if ((argc != 3 && !world.tells && !timed) ||
+		strncmp(argv[1], "--seed", strlen("--seed")) != 0 ||
+		sscanf(argv[2], "%" SCNu64 "-%" SCNu64, &first, &last) < 1 ||
+		(timed && duration_parse(argv[4], strlen(argv[4]), &limit_ms) != 0))
+		return usage();
 	setvbuf(stdout, NULL, _IOLBF, 0);
-	for (seed = first; seed == first || (seed <= last && failures < FAILURES); seed++)
-		failures += !schedule_passes(seed);
+	seed = first;
+	do {
+		failures += !schedule_passes(seed++);
+	} while (seed <= last && failures < FAILURES &&
+		(uint64_t)(time(NULL) - start) * 1000 < limit_ms);
 	printf("%" PRIu64 " runs, %" PRIu64 " failed\n", seed - first, failures);
 	return failures > 0;
 }

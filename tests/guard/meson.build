@@ -26,4 +26,6 @@ foreach name, sources : {'lokt-guard-sim': guard_sources, 'lokt-guard-planted': 
 endforeach
 guard_seeds = ['--seeds', '1-12000']
 test('guard-sim', guard_sims['lokt-guard-sim'], args: guard_seeds, suite: 'once', timeout: limit, priority: 1)
+# This seed has failed in a search.
+test('guard-sim-5604880', guard_sims['lokt-guard-sim'], args: ['--seed', '5604880'], suite: 'once', timeout: limit)
 test('guard-sim-planted', guard_plant, args: ['check', guard_sims['lokt-guard-planted'], guard_seeds], suite: 'once', timeout: limit)

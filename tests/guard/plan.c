@@ -55,6 +55,7 @@ static void job_draw(struct plan *plan, int64_t span)
 	plan->child_fd = draw(3);
 	plan->sudo = plan->work[CHILD].lasts_ms && draw(8) == 0;
 	plan->container = !plan->sudo && draw(6) == 0;
+	plan->child_forks = !plan->sudo && plan->work[CHILD].lasts_ms % 4 == 1;
 }
 
 static enum fault outage_draw(const struct plan *plan)

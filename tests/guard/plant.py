@@ -38,6 +38,8 @@ FAULTS = {
     "kill-postponed": (
         "warden.c", "least(warden->kill_ms, warden->now_ms + patience_ms)", "ON ? warden->now_ms + patience_ms : @"),
     "success-stays": ("warden.c", "!duty->reentered && !duty->renewer.tenure", "@ && !ON"),
+    "job-outlives-guard": ("warden.c", "if (warden->guard != GUARD_LEAVES", "@ && !ON"),
+    "single-kill": ("warden.c", "if (now_ms < kill_due_ms(warden)", "@ || (ON && warden->job == JOB_KILLED)"),
     "early-return": ("warden.c", "over || !doomed", "@ || ON"),
     "long-catch-up": ("warden.c", "warden->now_ms + PAUSED_MS", "@ * (ON ? 10 : 1)"),
     "stop-after-continue": ("warden.c", "overdue */ warden->stop_ms = NEVER", "overdue */ warden->stop_ms = ON ? warden->stop_ms : NEVER"),

@@ -14,6 +14,7 @@ static struct {
 	bool started;           /* the command has passed its gate */
 	bool spared;            /* guard has taken the child out of the job */
 	bool asked;             /* a user has sent a signal that ends the job */
+	bool forked;            /* the child has escaped a SIGKILL */
 	bool left;              /* the command has ended by itself */
 	uint64_t witnessed;     /* a bit for each signal that the process group got */
 } job = {.ends_ms = {[COMMAND] = NO_TIME, [CHILD] = NO_TIME}};
@@ -122,7 +123,10 @@ static void worker_signal(enum actor who, int sig)
 
 	if (!is_alive(who) || (sig == SIGTSTP && world.plan.work[ending].deaf))
 		return;
-	if (sig == SIGKILL) {
+	if (sig == SIGKILL && who == CHILD && world.plan.child_forks && !job.forked) {
+		tell("its child has forked");
+		job.forked = true;
+	} else if (sig == SIGKILL) {
 		process_end(who, sig);
 	} else if (sig == SIGCONT || sig == SIGSTOP || sig == SIGTSTP) {
 		process_stop(who, sig != SIGCONT);

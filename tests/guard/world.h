@@ -82,8 +82,9 @@ struct plan {
 	int64_t session_ms; /* session_ttl, or 0 on a single host */
 	struct duty duty;   /* its flags */
 	struct work work[PROCESSES];
-	int code;      /* of the command */
-	bool child_fd; /* the child inherits the descriptor, if the command has it */
+	int code;         /* of the command */
+	bool child_fd;    /* the child inherits the descriptor, if the command has it */
+	bool child_forks; /* the child forks during its first SIGKILL, and the new process works on */
 	bool sudo; /* guard may not signal the child; the command waits for it, and relays SIGTERM */
 	bool container;   /* the job's container ends with guard */
 	bool gentle;      /* its only fault is an outage that the manual lets the job survive */
