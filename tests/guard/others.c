@@ -11,6 +11,7 @@
 #include "commands/guard/child.h"
 #include "commands/guard/reenter.h"
 #include "commands/guard/report.h"
+#include "commands/guard/warden_log.h"
 #include "explain/refusal.h"
 #include "world.h"
 
@@ -47,6 +48,15 @@ void report_spell(
 	if (world.self == WARDEN) /* guard is gone */
 		judge_report(report);
 	snprintf(out, REPORT_TEXT, "report %d", (int)report->kind);
+}
+
+void warden_log(const char *text)
+{
+	tell("the warden logs: %s", text);
+}
+
+void warden_log_flush(void)
+{
 }
 
 char process_state(int64_t pid)

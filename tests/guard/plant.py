@@ -37,9 +37,9 @@ FAULTS = {
     "sudo-past-deadline": ("warden.c", "least(last_ms, now_ms + ASKED_MS)", "(ON ? now_ms + ASKED_MS : @)"),
     "kill-postponed": (
         "warden.c", "least(warden->kill_ms, warden->now_ms + patience_ms)", "ON ? warden->now_ms + patience_ms : @"),
-    "success-stays": ("warden.c", "!duty->reentered && !duty->renewer.tenure", "@ && !ON"),
+    "success-stays": ("warden.c", "warden->verdict.deadline_ms != NEVER", "@ && !ON"),
     "job-outlives-guard": ("warden.c", "if (warden->guard != GUARD_LEAVES", "@ && !ON"),
-    "single-kill": ("warden.c", "if (now_ms < kill_due_ms(warden)", "@ || (ON && warden->job == JOB_KILLED)"),
+    "single-kill": ("warden.c", "survivors->count; warden->kill_ms = now_ms + AGAIN_MS", "@ * (ON ? 100000 : 1)"),
     "early-return": ("warden.c", "over || !doomed", "@ || ON"),
     "long-catch-up": ("warden.c", "warden->now_ms + PAUSED_MS", "@ * (ON ? 10 : 1)"),
     "stop-after-continue": ("warden.c", "overdue */ warden->stop_ms = NEVER", "overdue */ warden->stop_ms = ON ? warden->stop_ms : NEVER"),

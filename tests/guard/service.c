@@ -89,8 +89,7 @@ static int64_t session_run(void)
 
 int64_t service_run(void)
 {
-	const bool closed =
-		world.processes[WARDEN].born && !fd_is_open(FD_HOLD) && !fd_is_open(FD_COPY);
+	const bool closed = world.processes[WARDEN].born && !fd_is_open(FD_HOLD);
 
 	if (is_down())
 		service.down_ms = world.now_ms;

@@ -382,9 +382,7 @@ __typeof__(json_slurp) __wrap_json_slurp;
 
 char *__wrap_json_slurp(const char *path)
 {
-	return strdup(kernel.listens && (fd_is_open(FD_HOLD) || fd_is_open(FD_COPY))
-			? "tfd: 1\ntfd: 2\n"
-			: "tfd: 1\n");
+	return strdup(kernel.listens && fd_is_open(FD_HOLD) ? "tfd: 1\ntfd: 2\n" : "tfd: 1\n");
 }
 
 /* Does what guard.c and grace.c do after the grant. Returns 0 or an errno. */

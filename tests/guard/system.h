@@ -17,7 +17,6 @@
 #include <sys/stat.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
-#include <syslog.h>
 #include <unistd.h>
 
 /* Each does what the system call of that name does, as far as guard uses it. */
@@ -84,7 +83,6 @@ int sim_nothing(int first, ...);
 #define sigpending(set) sim_sigpending(set)
 #define sigprocmask(...) sim_nothing(__VA_ARGS__)
 #define socketpair(domain, type, protocol, ends) sim_pair("socket", ends)
-#define syslog(...) sim_nothing(__VA_ARGS__)
 #define timerfd_create(clock, flags) sim_open("timerfd")
 #define timerfd_settime(fd, flags, when, old) sim_timerfd_settime(when)
 #define usleep(us) sim_usleep(us)

@@ -232,14 +232,6 @@ bool job_has_lock(const struct job *unused, const char *spec)
 	return has_descriptor(COMMAND) || (has_child() && has_descriptor(CHILD));
 }
 
-int job_copy_lock(const struct job *own, const char *spec)
-{
-	if (!job_has_lock(own, spec))
-		return -1;
-	world.processes[world.self].fds |= 1U << FD_COPY;
-	return FD_COPY;
-}
-
 /* Before the warden begins, guard spares its renewer. */
 void job_spare(struct job *own, const char *spec)
 {

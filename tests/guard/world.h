@@ -31,7 +31,6 @@ enum fd {
 	FD_WAKE,
 	FD_EPOLL,
 	FD_ROOT,
-	FD_COPY, /* of the hold, which the warden has taken from the job */
 	FDS
 };
 

@@ -81,36 +81,27 @@ int64_t process_self(void)
 	return readlink("/proc/self", self, sizeof(self) - 1) > 0 ? atoi(self) : getpid();
 }
 
-int process_find_link(
+int process_has_link(
 	int64_t pid, bool (*wanted)(const char *link, const void *context), const void *context)
 {
 	char path[PATH_MAX];
 	const struct dirent *entry;
-	int found = LINK_NONE;
+	bool found = false;
 
 	snprintf(path, sizeof(path), "/proc/%" PRId64 "/fd", pid);
 	DIR *folder = opendir(path);
 
 	if (!folder)
-		return process_runs(pid) ? LINK_HIDDEN : LINK_NONE;
-	while (found < 0 && (entry = readdir(folder))) {
+		return process_runs(pid) ? -1 : 0;
+	while (!found && (entry = readdir(folder))) {
 		const ssize_t len =
 			readlinkat(dirfd(folder), entry->d_name, path, sizeof(path) - 1);
 
 		path[len > 0 ? len : 0] = '\0';
-		if (wanted(path, context))
-			found = atoi(entry->d_name);
+		found = wanted(path, context);
 	}
 	closedir(folder);
 	return found;
-}
-
-int process_has_link(
-	int64_t pid, bool (*wanted)(const char *link, const void *context), const void *context)
-{
-	const int fd = process_find_link(pid, wanted, context);
-
-	return fd == LINK_HIDDEN ? -1 : fd >= 0;
 }
 
 /* The name of a lock's file begins with names that are joined by '+'. */

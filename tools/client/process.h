@@ -29,14 +29,8 @@ int64_t process_start_ns(int64_t pid);
 /* Returns the caller's number in /proc. That is not its pid after `unshare --pid` without a new /proc. */
 int64_t process_self(void);
 
-enum { LINK_NONE = -1, LINK_HIDDEN = -2 };
-
-/* Returns the number of a process's descriptor whose link `wanted` accepts, LINK_NONE, or LINK_HIDDEN if the process hides its
- * descriptors. No file system is asked. */
-int process_find_link(
-	int64_t pid, bool (*wanted)(const char *link, const void *context), const void *context);
-
-/* Returns 1 if there is such a descriptor, 0 if there is none, and -1 if they are hidden. */
+/* Returns 1 if a process has a descriptor whose link `wanted` accepts, 0 if it has none, and -1 if it hides its descriptors.
+ * No file system is asked. */
 int process_has_link(
 	int64_t pid, bool (*wanted)(const char *link, const void *context), const void *context);
 

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <linux/mount.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -13,6 +14,7 @@
 
 #include "base/output.h"
 #include "base/processes.h"
+#include "probe.h"
 
 /* What is looked at. */
 struct below {
@@ -87,28 +89,29 @@ static int below_open(const struct below *below)
 	return dir;
 }
 
-/* Names the files there. Returns how many; -1 if they cannot be seen. */
-static int files_find(const struct below *below, char *names, size_t room)
+/* For probe_run(): returns the names of the files there, as one line. */
+static char *files_list(const void *below)
 {
-	int fd = below_open(below), count = 0;
-	DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
+	char names[FINDING_TEXT / 2] = "";
 	const struct dirent *entry;
+	const int fd = below_open(below);
+	DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
 
 	if (!dir)
-		return -1;
+		return NULL;
 	while ((entry = readdir(dir)))
 		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
-			text_append(names, room, "%s%s", count++ ? ", " : "", entry->d_name);
+			text_append(
+				names, sizeof(names), "%s%s", *names ? ", " : "", entry->d_name);
 	closedir(dir);
-	return count;
+	return strdup(names);
 }
 
 void hidden_check(struct doctor *doctor)
 {
 	struct below below = {.root = doctor->mount.root};
-	char processes[FINDING_TEXT / 2] = "", files[FINDING_TEXT / 2] = "";
+	char processes[FINDING_TEXT / 2] = "";
 	const char *slash = strrchr(below.root, '/');
-	int count;
 
 	if (!slash)
 		return;
@@ -116,17 +119,19 @@ void hidden_check(struct doctor *doctor)
 		below.parent, sizeof(below.parent), "%.*s/", (int)(slash - below.root), below.root);
 	if (statx(AT_FDCWD, below.parent, AT_STATX_DONT_SYNC, 0, &below.parent_st) != 0)
 		return;
-	count = files_find(&below, files, sizeof(files));
+	char *files = probe_run(files_list, &below);
+
 	if (processes_find(&below, processes, sizeof(processes)) > 0)
 		doctor_add(doctor, LEVEL_FAIL, "hidden",
 			"restart them; locks that they took there have no effect",
 			"processes have files open below the mount, from before it was there: %s",
 			processes);
-	else if (count > 0)
+	else if (files && *files)
 		doctor_add(doctor, LEVEL_WARN, "hidden",
 			"start jobs after the mount; to remove the files, unmount first",
 			"the mount hides files that were there before: %s", files);
 	else
 		doctor_add(doctor, LEVEL_OK, "hidden", "", "no %s below the mount",
-			count == 0 ? "files are" : "process of yours has files open");
+			files ? "files are" : "process of yours has files open");
+	free(files);
 }

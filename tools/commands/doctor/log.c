@@ -18,6 +18,7 @@
 #include "base/moment.h"
 #include "client/seal.h"
 #include "client/timed_call.h"
+#include "probe.h"
 
 #define LATE_MS 2000 /* how far the log may be ahead of the clock */
 #define WINDOW (64 * 1024)
@@ -80,16 +81,32 @@ static void clock_check(struct doctor *doctor, const cJSON *line)
 		doctor_add(doctor, LEVEL_OK, "clock", "", "the wall clock is not behind the log");
 }
 
-static void ntp_check(struct doctor *doctor)
+/* For probe_run(): returns "yes" if the kernel's clock is synchronised, and "no" if it is not. */
+static char *ntp_ask(const void *unused)
 {
 	struct timex now = {0};
+	const int state = adjtimex(&now);
 
-	if (adjtimex(&now) == TIME_ERROR || (now.status & STA_UNSYNC))
+	(void)unused;
+	if (state < 0)
+		return NULL;
+	return strdup(state == TIME_ERROR || (now.status & STA_UNSYNC) ? "no" : "yes");
+}
+
+static void ntp_check(struct doctor *doctor)
+{
+	char *synchronised = probe_run(ntp_ask, NULL);
+
+	if (!synchronised)
+		doctor_add(doctor, LEVEL_NOTE, "ntp", "",
+			"this process may not ask whether the clock is synchronised");
+	else if (strcmp(synchronised, "no") == 0)
 		doctor_add(doctor, doctor->guest ? LEVEL_NOTE : LEVEL_WARN, "ntp",
 			"run chrony or systemd-timesyncd",
 			"the kernel reports that the clock is not synchronised");
 	else
 		doctor_add(doctor, LEVEL_OK, "ntp", "", "the clock is synchronised");
+	free(synchronised);
 }
 
 static void head_check(struct doctor *doctor, const cJSON *log, const char *line)

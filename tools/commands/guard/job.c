@@ -231,24 +231,6 @@ bool job_has_lock(const struct job *job, const char *spec)
 	return job_has(job, is_lock, spec);
 }
 
-int job_copy_lock(const struct job *job, const char *spec)
-{
-	const struct family pids = job_list(job);
-	int copy = -1;
-
-	for (size_t i = 0; i < pids.count && copy < 0 && process_self() == getpid(); i++) {
-		const int fd = process_find_link(pids.all[i], is_lock, spec);
-		const int pidfd = fd < 0 ? -1 : (int)syscall(SYS_pidfd_open, pids.all[i], 0);
-
-		if (pidfd < 0)
-			continue;
-		copy = (int)syscall(SYS_pidfd_getfd, pidfd, fd, 0);
-		close(pidfd);
-	}
-	free(pids.all);
-	return copy;
-}
-
 /* A process that does not show its descriptors may have any. */
 static bool family_may_have(pid_t eldest, const char *spec)
 {

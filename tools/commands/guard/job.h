@@ -65,9 +65,6 @@ bool job_has_memfd(const struct job *job, const char *name);
 /* Returns true if a process of the job is seen to have the hold open. `spec` is as for job_spare(). */
 bool job_has_lock(const struct job *job, const char *spec);
 
-/* Returns a copy of such a process's descriptor, or -1. pidfd_getfd(2) needs Linux 5.6, and the right to trace that process. */
-int job_copy_lock(const struct job *job, const char *spec);
-
 /* Takes children out of the job, with their descendants. With `spec` NULL that is every present child. Otherwise a child
  * stays if it or a descendant may have locks/`spec` open, or the pipe whose link is `spec`. */
 void job_spare(struct job *job, const char *spec);

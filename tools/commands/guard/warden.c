@@ -13,7 +13,10 @@
 #define ASKED_MS 1000 /* from SIGTERM to SIGKILL, for a parent such as sudo */
 #define STOP_MS 500   /* from SIGTSTP to SIGSTOP */
 #define LEAVE_MS 250  /* how long guard waits for the rest of a job that was cut short */
-#define LEND_MS 250   /* between two searches for a process that needs the warden's descriptor */
+
+/* The pause between two searches for a process that needs the warden's descriptor doubles from the first to the last. */
+#define FIRST_PAUSE_MS 5
+#define LAST_PAUSE_MS 250
 
 #define EMIT(fx, ...) emit(fx, &(struct warden_effect){.kind = __VA_ARGS__})
 #define TELL(fx, ...) EMIT(fx, DO_TELL, .report = {.kind = __VA_ARGS__})
@@ -134,15 +137,11 @@ static void overtime_begin(struct warden *warden, struct warden_effects *fx)
 }
 
 /* The command may have succeeded, but the job has not. If only guard's own deadline has passed, the job's end may still release
- * the hold. So the warden takes a descriptor back, and keeps it until it has corrected the outcome. */
-static void success_revoke(struct warden *warden, struct warden_effects *fx)
+ * the hold. So the warden reports the outcome again, through the descriptor that it has kept for this. */
+static void success_revoke(struct warden *warden)
 {
-	const struct duty *duty = warden->duty;
-
 	if (warden->code == CODE_OK)
 		warden->code = CODE_ERROR;
-	if (warden->verdict.fate == FATE_HELD && !duty->reentered && !duty->renewer.tenure)
-		EMIT(fx, DO_BORROW);
 	warden->outcome = OUTCOME_NONE;
 }
 
@@ -150,7 +149,7 @@ static void hold_lose(struct warden *warden, enum fate fate, struct warden_effec
 {
 	bystanders_spare(warden, fx);
 	if (warden->command >= COMMAND_IN_DOUBT && warden->duty->on_lost != LOST_WARN)
-		success_revoke(warden, fx);
+		success_revoke(warden);
 	if (warden->duty->on_lost == LOST_KILL)
 		job_finish(warden, fx);
 	else if (warden->duty->on_lost == LOST_TERM)
@@ -185,11 +184,26 @@ static void outcome_report(struct warden *warden, struct warden_effects *fx)
 	EMIT(fx, DO_OUTCOME, .outcome = warden->outcome);
 }
 
-/* The warden keeps its descriptor for a guard --reenter, and while --max-time may still change the outcome. */
+/* Returns true if --max-time, or the deadline of the hold, may still make the job a failure. The warden then needs its descriptor
+ * to report that. A renewer needs none. */
+static bool outcome_may_change(const struct warden *warden)
+{
+	const struct duty *duty = warden->duty;
+
+	if (outcome_is_owed(warden) && overtime_ms(warden) != NEVER)
+		return true;
+	return warden->verdict.deadline_ms != NEVER && duty->on_lost != LOST_WARN &&
+		!duty->reentered && !duty->renewer.tenure;
+}
+
+/* The warden keeps its descriptor for a guard --reenter, and beside the job's own while the outcome may change. A daemon closes
+ * the descriptor soon after its start, so the first searches follow each other quickly. */
 static void descriptor_offer(struct warden *warden, struct warden_effects *fx)
 {
-	warden->lend_ms = warden->now_ms + LEND_MS;
-	EMIT(fx, DO_SEARCH, .lock = outcome_is_owed(warden) && overtime_ms(warden) != NEVER);
+	warden->pause_ms =
+		warden->pause_ms ? least(2 * warden->pause_ms, LAST_PAUSE_MS) : FIRST_PAUSE_MS;
+	warden->lend_ms = warden->now_ms + warden->pause_ms;
+	EMIT(fx, DO_SEARCH, .lock = outcome_may_change(warden));
 }
 
 static void descriptor_close(struct warden *warden, struct warden_effects *fx)

@@ -3,7 +3,8 @@
  *	the command ends                      the warden
  *	by itself                             closes its descriptor, and watches the hold while descendants have theirs
  *	  beside a guard --reenter            does so once that guard has ended
- *	  before its --max-time               does so once no descendant is seen to have one
+ *	  before its --max-time, or if the    does so once no descendant is seen to have one, since the outcome may still change
+ *	  hold has a deadline
  *	by a signal, or after one to end it   keeps its descriptor until all descendants have ended
  *	and the container ends with guard     kills all descendants, so that the lock is free before guard returns
  *	because guard is killed               kills all descendants, and keeps its descriptor until they have ended
@@ -51,6 +52,7 @@ struct warden {
 	int64_t kill_ms;        /* when to send the next SIGKILL */
 	int64_t stop_ms;        /* when to follow SIGTSTP with SIGSTOP */
 	int64_t lend_ms;  /* when to search again whether the job needs the warden's descriptor */
+	int64_t pause_ms; /* between that search and the one before it */
 	int64_t leave_ms; /* when guard stops waiting for the rest of the job */
 	int64_t catch_up_ms; /* until when the watchdog may confirm the hold after a pause */
 };
@@ -83,7 +85,6 @@ struct warden_effect {
 		DO_TERMINATE, /* job_ask_to_end() */
 		DO_KILL,      /* ask, pause: job_kill(), while the whole container pauses */
 		DO_SPARE,     /* take the processes without the hold's descriptor out of the job */
-		DO_BORROW,    /* copy the hold's descriptor from the job, for another outcome */
 		DO_SEARCH,    /* lock: for a guard --reenter, and for the hold's descriptor too */
 		DO_TELL,      /* report: with the survivors of this step's signals */
 		DO_WARN,      /* the same, if there are survivors */

@@ -1,5 +1,5 @@
 /* The warden's process. It turns what happens into events for warden_step(), and the effects into system calls. Its main
- * thread never calls the mount and never writes to a pipe, so nothing can make it miss a deadline. */
+ * thread never calls the mount and prints nothing while the job runs, so nothing can make it miss a deadline. */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
@@ -8,7 +8,6 @@
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-#include <syslog.h>
 #include <unistd.h>
 
 #include "base/duration.h"
@@ -20,6 +19,7 @@
 #include "reenter.h"
 #include "report.h"
 #include "warden.h"
+#include "warden_log.h"
 
 #define STEP(loop, ...) step(loop, &(struct warden_event){.kind = __VA_ARGS__})
 
@@ -46,8 +46,7 @@ static void report_send(const struct loop *loop, struct report report, struct su
 		send(loop->channel, &report, sizeof(report), MSG_NOSIGNAL | MSG_DONTWAIT);
 	} else if (report.kind != REPORT_STOPPED) {
 		report_spell(text, loop->duty, &report, false);
-		say("%s", text);
-		syslog(LOG_WARNING, "%s", text);
+		warden_log(text);
 	}
 }
 
@@ -99,6 +98,7 @@ static _Noreturn void loop_exit(struct loop *loop)
 	while (!hopeless && watchdog_is_reporting(watchdog) && !fds[1].revents &&
 		poll(fds, 2, loop->channel < 0 ? TIMED_CALL_MS : -1) != 0)
 		eventfd_read(watchdog->news, &count);
+	warden_log_flush();
 	if ((watchdog->undelivered || watchdog_is_reporting(watchdog) || alone) && fork() == 0) {
 		close(loop->channel);
 		courier_run(loop->watchdog, loop->duty->grace_ms);
@@ -121,7 +121,6 @@ static void effect_do(
 	case DO_TERMINATE: results->survivors = job_ask_to_end(job); break;
 	case DO_KILL: kill_do(loop, effect, results); break;
 	case DO_SPARE: job_spare(job, loop->duty->close ? NULL : loop->spec); break;
-	case DO_BORROW: loop->watchdog->copy = job_copy_lock(job, loop->spec); break;
 	case DO_SEARCH: search_do(loop, effect->lock, results); break;
 	case DO_TELL:
 	case DO_WARN:

@@ -92,9 +92,8 @@ static bool outcome_deliver(struct watchdog *watchdog, uint32_t outcome)
 void watchdog_deliver(struct watchdog *watchdog)
 {
 	const uint32_t outcome = watchdog->outcome;
-	const struct hold way = {
-		.fd = watchdog_has_descriptor(watchdog) ? watchdog->hold.fd : watchdog->copy};
-	const int err = outcome != watchdog->told && way.fd >= 0 ? hold_report(&way, outcome) : 0;
+	const bool due = outcome != watchdog->told && watchdog_has_descriptor(watchdog);
+	const int err = due ? hold_report(&watchdog->hold, outcome) : 0;
 
 	if (!watchdog->cluster && (is_dead(err) || err == ESHUTDOWN))
 		watchdog->orphan = true;
@@ -149,7 +148,6 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 
 	*watchdog = (struct watchdog){.last_ms = NEVER,
 		.deadline_ms = NEVER,
-		.copy = -1,
 		.mount = *mount,
 		.hold = *hold,
 		.tenure = tenure,

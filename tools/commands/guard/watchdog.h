@@ -54,8 +54,6 @@ struct watchdog {
 	_Atomic bool closed;      /* as in the verdict */
 	_Atomic bool undelivered; /* the outcome waits for the next daemon */
 	_Atomic pid_t guard; /* the hold is not renewed while this process is stopped; 0: none */
-	_Atomic int
-		copy; /* of the job's descriptor, for an outcome once its own is closed; or -1 */
 
 	/* The rest is private. */
 	_Atomic enum fate fate, overdue;

@@ -1,0 +1,41 @@
+#!/usr/bin/env python3
+"""Runs a command under a restriction that sandboxes use.
+
+    sandbox.py landlock FOLDER COMMAND…   it may write only below FOLDER, and to /dev/null
+    sandbox.py seccomp CALL COMMAND…      the system call with this number kills it, as under systemd's SystemCallFilter=
+
+Exit: that of the command · 77 the kernel lacks the restriction.
+"""
+
+import ctypes
+import os
+import struct
+import sys
+
+PR_SET_SECCOMP, PR_SET_NO_NEW_PRIVS, SECCOMP_MODE_FILTER = 22, 38, 2
+CREATE_RULESET, ADD_RULE, RESTRICT_SELF, RULE_PATH_BENEATH = 444, 445, 446, 1
+WRITE_FILE, ALL_WRITES = 0x2, 0x1FF2
+
+libc = ctypes.CDLL(None)
+
+
+def landlock(folder):
+    rules = libc.syscall(CREATE_RULESET, struct.pack("Q", ALL_WRITES), 8, 0)
+    for path, rights in (folder, ALL_WRITES), ("/dev/null", WRITE_FILE):
+        libc.syscall(ADD_RULE, rules, RULE_PATH_BENEATH, struct.pack("=Qi", rights, os.open(path, os.O_PATH)), 0)
+    return libc.syscall(RESTRICT_SELF, rules, 0)
+
+
+def seccomp(call):
+    load_number, jump_if_equal, answer = 0x20, 0x15, 0x06
+    kill, allow = 0x80000000, 0x7FFF0000
+    steps = [(load_number, 0, 0, 0), (jump_if_equal, 0, 1, int(call)), (answer, 0, 0, kill), (answer, 0, 0, allow)]
+    code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
+    program = struct.pack("HP", len(steps), ctypes.addressof(code))
+    return libc.prctl(PR_SET_SECCOMP, ctypes.c_ulong(SECCOMP_MODE_FILTER), program)
+
+
+libc.prctl(PR_SET_NO_NEW_PRIVS, *map(ctypes.c_ulong, (1, 0, 0, 0)))
+if {"landlock": landlock, "seccomp": seccomp}[sys.argv[1]](sys.argv[2]) != 0:
+    sys.exit(77)
+os.execvp(sys.argv[3], sys.argv[3:])
