@@ -23,7 +23,7 @@ int reason_write(const struct mount *mount, const char *name, int64_t ttl_ms, co
 		return err;
 	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 	if (fd < 0)
-		return errno;
+		return mount_write_error(mount, errno);
 	snprintf(ttl, sizeof(ttl), ttl_ms == DURATION_UNSET ? "default" : "%" PRId64 "ms", ttl_ms);
 	if (*reason)
 		len = snprintf(text, sizeof(text), "%s %s\n", ttl, reason);
@@ -45,7 +45,7 @@ int freeze_lift(const struct mount *mount, const char *name)
 	char path[PATH_MAX];
 	int err = mount_entry(mount, "freezes", name, "", path);
 
-	return err == 0 && unlink(path) < 0 ? errno : err;
+	return err == 0 && unlink(path) < 0 ? mount_write_error(mount, errno) : err;
 }
 
 bool freezes_are_old(const struct mount *mount)

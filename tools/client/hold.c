@@ -60,12 +60,15 @@ static int64_t grant_age_ms(const char *line, int64_t start_ms)
 	return age >= 0 && age < most ? age : most;
 }
 
-/* Opens a file for reading and writing, or only for reading in a read-only view of the mount. */
-static int view_open(const char *path, int flags)
+/* Opens a file for reading and writing, or only for reading where the mount is read-only. Returns -1 with errno set. */
+static int view_open(const struct mount *mount, const char *path, int flags)
 {
 	const int fd = open(path, O_RDWR | O_CLOEXEC | flags);
 
-	return fd < 0 && errno == EROFS ? open(path, O_RDONLY | O_CLOEXEC | flags) : fd;
+	if (fd >= 0)
+		return fd;
+	errno = mount_write_error(mount, errno);
+	return errno == EROFS ? open(path, O_RDONLY | O_CLOEXEC | flags) : -1;
 }
 
 /* Sends a command to such a file. Returns 0 or an errno: EROFS if the daemon is too old for the view. */
@@ -89,7 +92,7 @@ static int hold_open(struct hold *hold, const struct mount *mount, const char *s
 	if (err)
 		return err;
 	do {
-		hold->fd = view_open(path, flags);
+		hold->fd = view_open(mount, path, flags);
 	} while (hold->fd < 0 && errno == EINTR && !(stop && *stop));
 	if (hold->fd < 0)
 		return errno;
@@ -154,7 +157,7 @@ static int renew_send(const struct mount *mount, const char text[RENEWAL_SIZE])
 
 	if (err)
 		return err;
-	if ((fd = view_open(path, 0)) < 0)
+	if ((fd = view_open(mount, path, 0)) < 0)
 		return errno;
 	err = command_send(fd, text);
 	close(fd);
@@ -357,7 +360,7 @@ static int grant_remove(
 
 	snprintf(suffix, sizeof(suffix), "@%s=%" PRIu64, word, token);
 	err = mount_entry(mount, "locks", name, suffix, path);
-	return err == 0 && unlink(path) < 0 ? errno : err;
+	return err == 0 && unlink(path) < 0 ? mount_write_error(mount, errno) : err;
 }
 
 int hold_break(const struct mount *mount, const char *name, uint64_t token)

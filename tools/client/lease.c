@@ -47,7 +47,7 @@ static int file_open(
 		lease->fd = open(path, flags | O_CLOEXEC, 0644);
 	} while (lease->fd < 0 && errno == EINTR && request->timeout_ms <= 0);
 	if (lease->fd < 0)
-		return errno;
+		return flags & O_RDWR ? mount_write_error(mount, errno) : errno;
 	while (pread(lease->fd, lease->line, sizeof(lease->line) - 1, 0) < 0 && errno == EINTR)
 		continue;
 	return 0;
@@ -119,7 +119,7 @@ static int lease_remove(
 		int err = lease_path(mount, &request, path);
 
 		if (err == 0 && unlink(path) < 0)
-			err = errno;
+			err = mount_write_error(mount, errno);
 		if (*outcome == OUTCOME_NONE || (err != EINVAL && err != ENAMETOOLONG))
 			return err;
 	}

@@ -228,6 +228,28 @@ int mount_path(const struct mount *mount, const char *folder, const char *file, 
 	return ENAMETOOLONG;
 }
 
+/* Returns 0 if the file opens with these flags, or else the errno. */
+static int open_error(const char *path, int flags)
+{
+	const int fd = open(path, flags | O_CLOEXEC);
+
+	if (fd < 0)
+		return errno;
+	close(fd);
+	return 0;
+}
+
+/* The daemon lets every user open the file renew for writing. */
+int mount_write_error(const struct mount *mount, int err)
+{
+	char path[PATH_MAX];
+
+	if (err != EACCES || mount_path(mount, "", "renew", path) != 0)
+		return err;
+	return open_error(path, O_WRONLY) == EACCES && open_error(path, O_RDONLY) == 0 ? EROFS
+										       : err;
+}
+
 int mount_entry(const struct mount *mount, const char *folder, const char *name, const char *suffix,
 	char path[PATH_MAX])
 {

@@ -39,6 +39,10 @@ void mount_blindness_say(const struct mount *mount);
 /* Says why the mount does not serve, and what to do. `err` is the errno of an access to its status. */
 void mount_failure_say(const struct mount *mount, int err);
 
+/* Returns the errno `err` of a failed write to the mount, but EROFS in place of EACCES if a sandbox such as Landlock forbids
+ * all writes there. The daemon has then not seen the request. */
+int mount_write_error(const struct mount *mount, int err);
+
 /* Writes the path of `file` under `folder` ("" for the root). Returns 0, or ENAMETOOLONG. */
 int mount_path(
 	const struct mount *mount, const char *folder, const char *file, char path[PATH_MAX]);

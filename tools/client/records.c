@@ -101,5 +101,5 @@ int records_forget(const struct mount *mount, const char *name)
 	char path[PATH_MAX];
 	const int err = mount_path(mount, "jobs", name, path);
 
-	return err == 0 && unlink(path) < 0 ? errno : err;
+	return err == 0 && unlink(path) < 0 ? mount_write_error(mount, errno) : err;
 }

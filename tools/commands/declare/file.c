@@ -107,6 +107,7 @@ static bool file_change(int fd, const struct declared_file *old, const struct de
 
 int declared_refuse(const struct mount *mount, const char *pattern, int err)
 {
+	err = mount_write_error(mount, err);
 	if (err == EPERM || err == EACCES) {
 		say("cannot change the declaration of %s: permission denied; use sudo, or ask an "
 		    "admin. A declaration's owner may only describe it, or open it to one of their "

@@ -53,7 +53,7 @@ int site_open(struct site *site, const char *verb, const char *flag)
 	if ((site->renew = site_file(site, "renew", O_WRONLY)) < 0 ||
 		write(site->renew, "{}", 2) < 0 ||
 		(site->files = site_file(site, "files", O_RDONLY | O_DIRECTORY)) < 0)
-		return rights_check(site, errno);
+		return rights_check(site, mount_write_error(&site->mount, errno));
 	site->declared =
 		site_file(site, "declared", O_RDONLY | O_DIRECTORY); /* an old daemon has none */
 	vacancies_await(&site->mount, NULL);

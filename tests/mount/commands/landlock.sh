@@ -1,0 +1,38 @@
+#!/usr/bin/env bash
+# In a Landlock sandbox that forbids writes to the mount, lokt works as in a read-only view.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/others.sh" || exit 1
+
+need python3
+mkdir work
+cp "$lib_tree/tests/harness/sandbox.py" "$LOKT" .
+sandbox=(python3 sandbox.py landlock work)
+"${sandbox[@]}" true || skip "this kernel has no Landlock"
+lokt_start "$(for_others)"
+export LOKT_MOUNT=$M
+
+"${sandbox[@]}" "$LOKT" guard tests -- sh -c 'exit 7'
+same "the job's exit code" 7 $?
+check "its outcome is logged" wait_until 5 happened '.name == "tests" and .exit == 7'
+check "a job renews by name" "${sandbox[@]}" "$LOKT" guard named --ttl 1m -- "$LOKT" renew named --ttl 1h
+same "denials" 0 "$(count '.event == "deny"')"
+
+code 0 lock leased 1h
+code 0 freeze frozen 1h
+for line in "lock lease 1m" "unlock leased" "unlock --force leased" "freeze db 1h" "unfreeze frozen" export; do
+	# shellcheck disable=SC2086 # words
+	"${sandbox[@]}" "$LOKT" $line 2>&1 | cat >said
+	same "the exit code of $line, which says: $(<said)" 1 "${PIPESTATUS[0]}"
+	told "make $M writable"
+done
+
+is_root || exit 0
+others_ready
+code 0 declare prod --user root --group none
+as "$ada" ./lokt guard prod -- true 2>said
+same "a stranger's exit code" 4 $?
+same "a stranger's denials" 1 "$(count '.event == "deny"')"
+as "$bob" "${sandbox[@]}" ./lokt guard prod -- true 2>&1 | cat >said
+same "a stranger's exit code in the sandbox" 4 "${PIPESTATUS[0]}"
+told "not yours to take"
+same "the denials after both" 2 "$(count '.event == "deny"')"
