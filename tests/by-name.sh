@@ -52,6 +52,6 @@ grep -qx test asked || fail "a test in extra does not get its packages"
 ends 0 '1 passed, 0 failed, 0 skipped' proof
 grep -qx test asked || fail "a proof does not get its packages"
 
-ends 64 '.*the linters' --all hold
+ends 64 '.*the long runs' --all hold
 "$runner" --list >said 2>/dev/null
 [ "$(paste -sd , said)" = 'fails,hold,hold-on-cluster,long,skips,two words,unbuilt' ] || fail "the list is wrong"
