@@ -26,7 +26,7 @@ void tree_judge(const struct process *process, struct thread *thread, int err, c
 	size_t len);
 
 /* A checkpoint must have just the holds that there are. After a failure of the log the lines of those that ended
- * meanwhile may be missing: it is what the checkpoint says. */
+ * meanwhile may be missing, so it may lack a hold for which may_have_ended() is true. */
 void judge_checkpoint(const struct log_entry *entry);
 
 /* The server rests: whatever it could do by now must be done. */
@@ -145,6 +145,13 @@ bool log_failed(uint64_t since_ns);
 
 /* Whether somebody has asked for the end of a hold. */
 bool asked_to_break(const struct hold *hold);
+
+/* Notes the holds that a thread has tried to end by removing a file. */
+void removal_answered(const struct thread *thread);
+
+/* Returns true if a hold has a reason to be over: it has expired, a process has tried to end it, or its holder has left it or has
+ * never got it. */
+bool may_have_ended(const struct hold *hold);
 
 /* Whether somebody who asked for this, as this user, has the label of the hold. */
 bool same_label(uint32_t uid, const struct wish *wish, const struct hold *hold);
