@@ -61,6 +61,24 @@ wait "$started" && fail "the former owner has changed the mode"
 catch_up a b
 same "the declaration" "$bob 644" "$(stat -c '%u %a' a/declared/sold)"
 
+# A user loses both a lease and the right. `reenter` gets no new lease from a host that still shows the old one.
+declaration revoked 666
+catch_up b
+at b
+ask_as $ada lease "$LEASE:b/leases/revoked@owner=job,ttl=1h"
+granted "$lease"
+catch_up a
+ls b/leases >/dev/null # commits the closes of b, which would delay the next request
+kill -STOP "$link"
+chmod 644 a/declared/revoked
+"$LOKT" unlock revoked --force --mount "$T/a" &>/dev/null || fail "cannot break the lease"
+ask_as $ada lease "$LEASE:b/leases/revoked@owner=job,ttl=1h,timeout=1m,reenter"
+sent "$lease"
+kill -CONT "$link"
+refused "$lease" EACCES
+leaves_nothing revoked
+on a
+
 # A waiter loses the right, and its server crashes before its turn.
 declaration queued 666
 hold holder queued

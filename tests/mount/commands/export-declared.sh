@@ -44,6 +44,7 @@ for turn in first second; do
 done
 let_go "$holder"
 refused "the declaration backup: the mount declares it differently" '.declarations[0].mode = "0666"'
+refused "the declaration gpu-1: the mount declares it differently" '.declarations[1].gid = 61200'
 
 jq 'del(.sha256) | .watches = [{name: "backup", uid: 5, overdue_ms: 1}]' saved >edited
 code 0 import edited
