@@ -180,6 +180,7 @@ static void a_host_stands_in(void)
 	wait = waiter(6, "a");
 	pass(TTL);
 	batches = batches_of(5) + batches_of(6);
+	host_drift(&hosts[4], -2); /* h4 is 10 ms late, so only their turns hold h5 and h6 back */
 	for (int i = 0; i <= ELDERS; i++)
 		host_strike(&hosts[i], BLOW_MACHINE, 3 * TTL);
 	pass(TTL / 3 * 2);

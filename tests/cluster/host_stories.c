@@ -163,7 +163,10 @@ static void etcd_stop(uint64_t time)
 		net.members[i].down = world.now + time;
 }
 
-/* The host with the wrong clock is back first. Then etcd holds the calls that it got, and then it takes none. */
+/* The host with the wrong clock is back first. Then etcd holds the calls that it got, and then it takes none.
+ *
+ * A full etcd answers reads, so the first host that is back ends the other sessions at once. The wrong clock is then
+ * outvoted only if its host comes last. */
 static void all_sessions_are_lost(void)
 {
 	holder(0, "b");
@@ -177,14 +180,15 @@ static void all_sessions_are_lost(void)
 	store.ballast = store.quota;
 	pass(2 * TTL + TTL / 4);
 	store.ballast = 0;
+	net.hosts[2].cut = world.now + TTL / 4;
 	all_are_on_time();
 }
 
-/* The lease is asked for as etcd stops, and must still last its TTL. */
+/* The lease is asked for as etcd stops, and must still last its TTL. A retry comes before the request would fail. */
 static void etcd_stalls(void)
 {
-	etcd_stop(TTL / 5 * 2);
-	succeeds(act_lease(on(0), "c@ttl=4s"));
+	etcd_stop(3 * SECOND);
+	succeeds(act_lease(on(0), "c@ttl=3s"));
 	all_are_on_time();
 	holder(1, "c");
 }

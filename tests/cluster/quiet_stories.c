@@ -42,15 +42,17 @@ static void newcomer_make(struct host *host, uint64_t time)
 	host_strike(host, BLOW_MACHINE, time);
 }
 
+/* The join may make a checkpoint due. The elders confirm that later, so their batches are counted before. */
 static void only_elders_answer(void)
 {
 	hosts_grow(6);
 	pass(100 * MS);
-	const uint64_t before = batches_of(ELDERS, 6), count = observer->count;
+	const uint64_t before = batches_of(ELDERS, 6), elders = batches_of(0, ELDERS);
 
 	hosts_grow(7);
+	expect(batches_of(0, ELDERS) == elders + ELDERS);
 	pass(100 * MS);
-	expect(batches_of(ELDERS, 6) == before && observer->count <= count + 6);
+	expect(batches_of(ELDERS, 6) == before);
 }
 
 /* The last elder gets a moment to report a restore. */
