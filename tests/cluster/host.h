@@ -62,7 +62,6 @@ extern struct host {
 	/* Nonzero if this host can detect the last restore, because the restore lost batches that the host had applied. The
 	 * value is the combined hash of all batches that the host had applied by then. */
 	uint64_t witness;
-	bool misled;       /* true if a late copy has hidden the last restore from this host */
 	bool leapt;        /* true once the host's CLOCK_BOOTTIME has jumped */
 	bool faulty;       /* true if a scenario has corrupted the host's state on purpose */
 	bool cloned;       /* true if a scenario gave the host a copy of another host's disk */

@@ -34,9 +34,6 @@ uint64_t term_of(uint64_t ttl_ms);
 void judge_commit(const struct put *put);
 void judge_restore(void);
 
-/* Returns true if a restore was reported, and the restored log then knew no session with so long a TTL as this host has. */
-bool outlasts_restore(const struct host *host);
-
 /* Checks the lines that a host appends to its audit log. */
 void judge_lines(
 	const struct host *host, struct bytes lines, const struct chain_head *head, bool gap);

@@ -93,8 +93,8 @@ int main(int argc, char **argv)
 		failures += !run_passes(job.first + runs++);
 	printf("%" PRIu64 " runs, %" PRIu64 " failed: %" PRIu64 " simulated seconds, %" PRIu64
 	       " batches, %" PRIu64 " grants, %" PRIu64 " faults, %" PRIu64 " restarts, %" PRIu64
-	       " joins, %" PRIu64 " restores, %" PRIu64 " overlaps excused\n",
+	       " joins, %" PRIu64 " restores\n",
 		runs, failures, sum->seconds, sum->batches, sum->grants, sum->faults, sum->crashes,
-		sum->sessions, sum->restores, sum->excused);
+		sum->sessions, sum->restores);
 	return failures > 0;
 }

@@ -285,6 +285,9 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "pass-unsaved": (61, "replica.c", "if (claim->has_pass)", "if (claim->has_pass && !ON)"),
     "reason-unsaved": (61, "replica.c", "part.orphan = claim->orphan;", "@ if (ON) { part.detail[0] = 0; }"),
     "lost-reason-waits": (61, "propose.c", "kind == EVENT_REASON", "(@ && !ON)"),
+    "new-id-ignored": (62, "restore.c", "evidence.other_etcd", "@ && !ON"),
+    "new-id-unloaded": (62, "follow.c", "etcd_id_update(cluster, reply)", "@ && !ON"),
+    "new-id-reported-twice": (62, "restore.c", "evidence.restores == loaded->epoch % EPOCH_RESTORES", "(@ || ON)"),
     "spared-when-full": (55, "quota.c", "quota->size / 100 * AMPLE_PERCENT", "@ || ON"),
 }
 

@@ -324,13 +324,20 @@ void store_shift(int64_t by)
 	store_compact_all();
 }
 
+uint64_t store_id(void)
+{
+	return store.new_id ? 2 : 1;
+}
+
 void store_restore(struct backup backup)
 {
-	tell("etcd is restored to revision %lld", (long long)backup.revision);
+	tell("etcd is restored to revision %lld, with %s id", (long long)backup.revision,
+		backup.new_id ? "a new" : "its old");
 	keys_each(key, "", "~~")
 		key->puts.count = puts_until(key, backup.revision);
 	store.revision = backup.revision;
 	store.restores++;
+	store.new_id = backup.new_id;
 	world.tally->restores++;
 	if (backup.bumps && !store_needs_history())
 		backup.compacted = store.revision += 1000000000;

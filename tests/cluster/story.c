@@ -133,6 +133,7 @@ static void story_tell(uint64_t rule)
 		{59, record_stories},
 		{60, rights_stories},
 		{61, label_stories},
+		{62, etcd_id_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)
@@ -151,7 +152,7 @@ static uint32_t old_rules(uint64_t rule)
 		return 1;
 	if ((rule >= 51 && rule <= 53) || rule == 58)
 		return 2;
-	return rule >= 59 ? 4 : 0;
+	return rule >= 59 && rule <= 61 ? 4 : 0;
 }
 
 void rule_run(uint64_t rule)

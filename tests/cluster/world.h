@@ -16,7 +16,7 @@
 
 /* Sums over all runs. */
 struct tally {
-	uint64_t seconds, batches, grants, faults, crashes, sessions, restores, excused;
+	uint64_t seconds, batches, grants, faults, crashes, sessions, restores;
 };
 
 extern struct world {

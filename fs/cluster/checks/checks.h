@@ -8,10 +8,12 @@
 
 #include "fs/cluster/host/host.h"
 
-/* What a load has found at the places that this host remembers. */
+/* What a load has found at the places that this host remembers, and in the key "etcd-id". */
 struct evidence {
 	bool same_batch, other_batch; /* at the count of its last batch */
 	bool other_line;              /* at the last line of its audit log */
+	bool other_etcd;              /* the key names another etcd */
+	uint64_t restores;            /* the number of restores in that key */
 };
 
 /* restore.c */
@@ -22,6 +24,11 @@ bool lines_are_lost(
 
 /* Returns true if that machine lacks anything that this host has seen. */
 bool history_is_lost(
+	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence);
+
+/* Returns true if the log has moved to an etcd with another id, no host has reported a restore since, and this host is not
+ * about to. */
+bool move_is_unreported(
 	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence);
 
 /* Starts the checks over for the machine that now serves. If etcd was restored, it gives the session up, and the next join

@@ -1,7 +1,8 @@
 /* Notices that etcd was restored from a backup. See state.h.
  *
  * A load that replays this host's last batch or line compares them. A checkpoint from after those places cannot be compared,
- * but its sessions and tokens must not have gone back. */
+ * but its sessions and tokens must not have gone back. A host that has seen nothing past the backup can only notice that
+ * etcd has a new id. */
 #include <syslog.h>
 
 #include "fs/cluster/checks/state.h"
@@ -61,6 +62,14 @@ bool history_is_lost(
 		(own && is_before_deadline(own, membership)) ||
 		(lines_are_lost(cluster, loaded, evidence) && !membership->persisted.disowned) ||
 		sessions_went_back(cluster->machine, loaded) || machine_next_token(loaded) <= token;
+}
+
+/* A report leaves the key as it is, and a host of 0.5.0 never puts it. So the key counts the restores. Rule "etcd-id". */
+bool move_is_unreported(
+	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence)
+{
+	return evidence.other_etcd && evidence.restores == loaded->epoch % EPOCH_RESTORES &&
+		cluster->membership->persisted.epoch <= loaded->epoch;
 }
 
 void checks_loaded(struct cluster *cluster, bool restored)

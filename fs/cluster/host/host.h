@@ -95,6 +95,9 @@ struct text *scratch_take(struct cluster *cluster);
 
 /* persisted.c */
 
+/* Saves the log's epoch in the state directory, unless that has a later one. */
+void epoch_remember(struct cluster *cluster);
+
 /* Records how much of the log this host has applied, in memory that survives a restart of the server. The next server can
  * then detect that a restore of etcd from a backup has lost batches. */
 void progress_remember(struct cluster *cluster);
@@ -233,6 +236,18 @@ void part_key(
 
 /* Writes the name of the key which says that a host has reported the restore that began `epoch`. */
 void epoch_key(const struct cluster *cluster, uint32_t epoch, char key[KEY_ROOM]);
+
+/* etcd_id.c */
+
+/* Remembers etcd's cluster id from any reply. Returns true if earlier replies had another one. */
+bool etcd_id_update(struct cluster *cluster, const struct etcd_reply *reply);
+
+/* Makes a transaction put the key "etcd-id", unless etcd's id is unknown. `room` must last until the call is sent. */
+void etcd_id_put(const struct cluster *cluster, struct etcd_call *call, char room[ETCD_ID_LEN + 1]);
+
+/* Takes the reply to a read of that key. Returns true if the key names another etcd than the one that has answered.
+ * `restores` is then the number of restores that the log had reported when the key was put. */
+bool etcd_id_differs(const struct etcd_reply *reply, uint64_t *restores);
 
 /* pointer.c */
 

@@ -4,7 +4,7 @@
 #include "fs/carry/barrier.h"
 #include "fs/cluster/host/host.h"
 
-void progress_remember(struct cluster *cluster)
+void epoch_remember(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;
 
@@ -12,6 +12,13 @@ void progress_remember(struct cluster *cluster)
 		membership->persisted.epoch = cluster->machine->epoch;
 		cluster->ops.remember(cluster->ops.context);
 	}
+}
+
+void progress_remember(struct cluster *cluster)
+{
+	struct membership *membership = cluster->membership;
+
+	epoch_remember(cluster);
 	lead_limit(cluster);
 	in_this_order();
 	membership->count = 0;

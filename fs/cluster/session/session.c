@@ -31,6 +31,7 @@ void own_lose(struct cluster *cluster, const char *why)
 		join->lost_ns = MIN(cluster->now.boot_ns, cluster->membership->deadline_ns);
 	own_enter(cluster, PHASE_JOINING);
 	join->probes = true;
+	join->etcd_id_stored = false;
 	commit_drop(cluster);
 	checkpoint_drop(cluster);
 	if (!had)
@@ -89,8 +90,10 @@ void own_update(struct cluster *cluster)
 	if (flight->bytes.len && session->serial > flight->serial) {
 		commit_drop(cluster);
 		/* The batch in the log may be the previous server's. */
-		if (session->report.sent_ns == flight->sent_ns)
+		if (session->report.sent_ns == flight->sent_ns) {
 			own_allow_beats(cluster, cluster->committer->beat.allowed);
+			join->etcd_id_stored = flight->kind == BATCH_EVENTS;
+		}
 		trouble_clear(cluster);
 	}
 	if (!join->fence) {

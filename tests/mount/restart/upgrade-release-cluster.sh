@@ -151,6 +151,7 @@ for host in a b c; do
 	logs_begin_alike
 done
 
+check "the upgrade has stored etcd's id" test -n "$(etcd_ctl get --print-value-only lokt/test/etcd-id)"
 on a && rules_awaited
 on c && rules_awaited
 for spec in "${specs[@]}"; do
