@@ -38,4 +38,6 @@ daemon_sources = files(
   'system/mountinfo.c', 'system/patron.c', 'system/proc.c', 'system/process.c', 'system/restart.c', 'system/sample.c',
   'system/prober.c', 'system/thread.c', 'system/users.c', 'system/wire.c', 'system/worker.c',
 )
+daemon_sources += custom_target('readme.c', output: 'readme.c', command: [find_program('python3'), '@INPUT@', '@OUTPUT@'],
+  input: ['files/views/embed.py', 'files/views/readme.txt'])
 daemon_lib = static_library('daemon', daemon_sources, link_with: cluster_lib, dependencies: [core, fuse, net])

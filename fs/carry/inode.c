@@ -23,6 +23,7 @@ static const struct fixed {
 	{INODE_WHY, "why"},
 	{INODE_JOBS, "jobs"},
 	{INODE_JOBS_JSON, "jobs.json"},
+	{INODE_README, "README"},
 };
 
 #define FIXED (sizeof(fixed) / sizeof(fixed[0]))

@@ -30,6 +30,7 @@ enum {
 	INODE_WHY,
 	INODE_JOBS,
 	INODE_JOBS_JSON,
+	INODE_README,
 	INODE_FIRST = 1000, /* of the others */
 };
 
@@ -111,7 +112,7 @@ static inline bool inode_lists_state(uint64_t number)
 static inline bool inode_is_text(uint64_t number)
 {
 	return number == INODE_STATUS_JSON || number == INODE_METRICS || number == INODE_WHY ||
-		number == INODE_JOBS_JSON;
+		number == INODE_JOBS_JSON || number == INODE_README;
 }
 
 #endif

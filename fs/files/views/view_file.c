@@ -1,4 +1,4 @@
-/* status.json, status/<name>.json, jobs.json, jobs/<name>, metrics and why: text made at the open, one moment each; and the sizes of all such texts. */
+/* status.json, status/<name>.json, jobs.json, jobs/<name>, metrics, why and README: text made at the open, one moment each; and the sizes of all such texts. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -16,6 +16,7 @@
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/text_file.h"
 #include "lost_view.h"
+#include "readme.h"
 #include "why_file.h"
 
 /* An open, or a question for the size, that waits for the answers of its batch: rendering must not hold those up. */
@@ -197,6 +198,8 @@ static void node_render(struct daemon *daemon, fuse_req_t req, uint64_t number, 
 		status_render(daemon, &view, text);
 	} else if (number == INODE_METRICS) {
 		metrics_render(daemon, &view, text);
+	} else if (number == INODE_README) {
+		text_put(text, readme_text);
 	} else if (number == INODE_JOBS_JSON) {
 		jobs_render(daemon, &view, NULL, text);
 	} else if (inode && inode->dir == INODE_JOBS) {

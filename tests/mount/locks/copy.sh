@@ -8,7 +8,7 @@ lokt_start
 echo 10m >"$M/leases/leased"
 echo 1h >"$M/freezes/frozen"
 : >"$M/leases/watched@overdue=1h"
-files=(status.json jobs.json jobs/watched metrics audit.jsonl leases/leased freezes/frozen status/leased.json status/unused.json)
+files=(README status.json jobs.json jobs/watched metrics audit.jsonl leases/leased freezes/frozen status/leased.json status/unused.json)
 
 cat >"$T/copy.py" <<'EOF'
 import mmap, os, sys
