@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "core/base/duration.h"
 #include "core/base/explain.h"
 #include "core/rules/freeze.h"
 #include "core/rules/reason.h"
@@ -106,6 +107,31 @@ static bool is_reason(const struct refusal *refusal)
 	return refusal->deed == DEED_WRITE && reason_is_meant(refusal->said, strlen(refusal->said));
 }
 
+/* Writes the line that takes the same lock as a lease, for the refused time if there was one. */
+static void lease_advise(const struct refusal *refusal, struct text *text)
+{
+	const struct spec_defaults defaults = {TIME_NONE, TIME_NONE};
+	const size_t len = strspn(refusal->said, "0123456789.smhdw");
+	struct spec spec;
+	uint64_t ms = 0;
+
+	if (spec_parse(refusal->name, strlen(refusal->name), &defaults, &spec) != OK)
+		return;
+	text_put(text, ". But this lock lasts only while it is open; to keep it longer: echo ");
+	if (len == strcspn(refusal->said, "\n") && duration_parse(refusal->said, len, &ms) == OK &&
+		ms > 0)
+		text_add(text, refusal->said, len);
+	else
+		text_put(text, "10m");
+	text_printf(text, " >leases/%s", spec.names);
+	if (spec.mode == MODE_SHARED)
+		text_put(text, "@shared");
+	else if (spec.slots > 1)
+		text_printf(text, "@slots=%u", spec.slots);
+	if (spec.take > 1)
+		text_printf(text, ",take=%u", spec.take);
+}
+
 /* A written text that is no command of this file. */
 static void write_explain(const struct refusal *refusal, struct text *text)
 {
@@ -123,6 +149,8 @@ static void write_explain(const struct refusal *refusal, struct text *text)
 		text_put(text, "a name, or a name and a time, as in db 10m");
 	else
 		text_put(text, "a time such as 30s or 10m, at most 30 days");
+	if (refusal->dir == INODE_LOCKS)
+		lease_advise(refusal, text);
 }
 
 static void invalid_write(const struct refusal *refusal, struct text *text)
