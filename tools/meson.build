@@ -53,7 +53,7 @@ lokt_sources += custom_target('page_parts.c', output: 'page_parts.c', command: [
 mosaic_sources = files(
   'mosaic/board.c', 'mosaic/colour.c', 'mosaic/crew.c', 'mosaic/demo.c', 'mosaic/escape.c', 'mosaic/findings.c',
   'mosaic/hooks.c', 'mosaic/hosts.c', 'mosaic/mosaic.c', 'mosaic/order.c', 'mosaic/padlock.c', 'mosaic/plan.c',
-  'mosaic/play.c', 'mosaic/private.c', 'mosaic/reports.c', 'mosaic/run.c', 'mosaic/summary.c', 'mosaic/tail.c',
+  'mosaic/play.c', 'mosaic/private.c', 'mosaic/records.c', 'mosaic/reports.c', 'mosaic/run.c', 'mosaic/summary.c', 'mosaic/tail.c',
   'mosaic/verdict.c', 'mosaic/verify.c', 'mosaic/watch.c',
   'mosaic/paint/claims.c', 'mosaic/paint/fence.c', 'mosaic/paint/ledger.c', 'mosaic/paint/next.c',
   'mosaic/paint/picture.c', 'mosaic/paint/single.c', 'mosaic/paint/tile.c', 'mosaic/paint/twophase.c',

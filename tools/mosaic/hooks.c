@@ -14,6 +14,7 @@
 #include "client/freeze.h"
 #include "base/json.h"
 #include "mosaic/mosaic.h"
+#include "mosaic/paint/twophase.h"
 #include "mosaic/plan.h"
 #include "mosaic/private.h"
 #include "mosaic/run.h"
@@ -88,7 +89,7 @@ static bool name_choose(const struct mosaic *mosaic, char name[NAME_MAX])
 	claims = json_slurp(path);
 	at = claims ? strchr(claims, 'c') : NULL;
 	if (at)
-		snprintf(name, NAME_MAX, "%s.tile-%td", mosaic->name, at - claims);
+		twophase_tile_name(name, mosaic, (uint64_t)(at - claims));
 	free(claims);
 	return at;
 }

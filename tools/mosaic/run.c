@@ -17,6 +17,7 @@
 #include "mosaic/mosaic.h"
 #include "mosaic/plan.h"
 #include "mosaic/private.h"
+#include "mosaic/records.h"
 #include "mosaic/screen/plain.h"
 #include "mosaic/screen/view.h"
 #include "mosaic/summary.h"
@@ -226,6 +227,7 @@ int run_mosaic(
 		.board.fd = -1,
 		.reports.fd = -1,
 		.start_ms = monotonic_ms()};
+	cJSON *records = private ? NULL : mosaic_records_read(mosaic);
 	struct ears ears;
 	struct view view;
 	int code = CODE_ERROR;
@@ -237,11 +239,13 @@ int run_mosaic(
 		crew_finish(&run.crew);
 		run_settle(&run);
 		view_close(&view);
+		mosaic_records_forget(mosaic, records);
 		summary_write(&run);
 		plain_picture(&run);
 		summary_print(&run);
 		code = run.stopped ? run.stopped : run_verdict(&run, seen);
 	}
 	run_close(&run, &ears);
+	cJSON_Delete(records);
 	return code;
 }

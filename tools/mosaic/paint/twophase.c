@@ -31,6 +31,8 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/claims.h"
@@ -41,9 +43,24 @@
 #include "mosaic/paint/worker.h"
 #include "mosaic/reports.h"
 
-static void tile_name(char out[NAME_MAX], const struct worker *worker, uint64_t i)
+#define CLAIM_SUFFIX ".claim"
+
+void twophase_tile_name(char out[NAME_MAX], const struct mosaic *mosaic, uint64_t i)
 {
-	snprintf(out, NAME_MAX, "%s.tile-%" PRIu64, worker->mosaic->name, i);
+	snprintf(out, NAME_MAX, "%s.tile-%" PRIu64, mosaic->name, i);
+}
+
+bool twophase_uses(const struct mosaic *mosaic, const char *name)
+{
+	const size_t len = strlen(mosaic->name);
+	const char *dash = strrchr(name, '-');
+	const uint64_t i = dash ? strtoull(dash + 1, NULL, 10) : UINT64_MAX;
+	char tile[NAME_MAX];
+
+	if (strncmp(name, mosaic->name, len) == 0 && strcmp(name + len, CLAIM_SUFFIX) == 0)
+		return true;
+	twophase_tile_name(tile, mosaic, i);
+	return i < mosaic_total(mosaic) && strcmp(name, tile) == 0;
 }
 
 /* What is to be done with tile `i` now that this worker has its lock: `*paint` it, or nothing.
@@ -91,13 +108,13 @@ static int twophase_claim(struct worker *worker, uint64_t *i, bool *paint)
 	char name[NAME_MAX];
 	int err;
 
-	snprintf(name, sizeof(name), "%s.claim", worker->mosaic->name);
+	snprintf(name, sizeof(name), "%s" CLAIM_SUFFIX, worker->mosaic->name);
 	err = wait_take(worker, &worker->hold, name, NULL);
 	if (err)
 		return err;
 	err = twophase_next(worker, i);
 	if (err == 0 && *i < mosaic_total(worker->mosaic)) {
-		tile_name(name, worker, *i);
+		twophase_tile_name(name, worker->mosaic, *i);
 		err = wait_try(worker, &worker->tile, name);
 		if (err == 0)
 			err = twophase_judge(worker, *i, false, paint);
@@ -117,7 +134,7 @@ static int twophase_inherit(struct worker *worker, uint64_t *i, bool *paint)
 
 	if (err || *i == total)
 		return err;
-	tile_name(name, worker, *i);
+	twophase_tile_name(name, worker->mosaic, *i);
 	err = wait_idle(worker, &worker->tile, name);
 	return err ? err : twophase_judge(worker, *i, true, paint);
 }
