@@ -246,6 +246,21 @@ enum setup_kind setup_find_default(struct setup *setup)
 	return setup->kind;
 }
 
+/* Returns true if this user has mounted at SETUP_POINT with loktfs itself, and lokt mount has no other place to return to. */
+static bool was_mounted_by_hand(const char *home)
+{
+	char path[PATH_MAX];
+	struct statx st;
+
+	if (statx(AT_FDCWD, SETUP_POINT, AT_STATX_DONT_SYNC, STATX_UID, &st) != 0 ||
+		st.stx_uid != geteuid() || note_read(path, false))
+		return false;
+	snprintf(path, sizeof(path), "%s" SETUP_OWN_POINT, home);
+	return access(path, F_OK) != 0 &&
+		program_call(ARGV("loktfs", "--options", SETUP_POINT), path, sizeof(path), true) ==
+		0;
+}
+
 bool setup_default_point(char point[PATH_MAX])
 {
 	const char *home = geteuid() != 0 ? setup_home() : NULL;
@@ -253,7 +268,7 @@ bool setup_default_point(char point[PATH_MAX])
 
 	if (setup_find_default(&setup))
 		strcpy(point, setup.point);
-	else if (!home)
+	else if (!home || was_mounted_by_hand(home))
 		strcpy(point, SETUP_POINT);
 	else if (note_read(point, false) != IN_USE)
 		snprintf(point, PATH_MAX, "%s" SETUP_OWN_POINT, home);

@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# A user who has mounted /mnt/lokt with loktfs gets that mount from lokt mount, also after it has gone, and no second one.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/home-lib.sh" || exit 1
+
+trap 'umount -l /mnt/lokt 2>/dev/null' EXIT
+install -d -o "$user" /mnt/lokt
+
+# afresh: ends the mount, and forgets all that the user has done.
+afresh() {
+	at_home 0 lokt unmount
+	rm -r "$T/home/.local"
+}
+
+at_home 0 lokt mount
+told "now serves you at $own" # the folder alone does not count
+afresh
+
+at_home 0 loktfs /mnt/lokt
+at_home 0 sh -c 'echo 1h >/mnt/lokt/leases/kept'
+at_home 0 lokt mount
+told "already serves you at /mnt/lokt"
+at_home 0 fusermount3 -u /mnt/lokt
+at_home 0 lokt mount
+told "now serves you at /mnt/lokt"
+at_home 0 lokt exists kept
+at_home 0 lokt unmount
+
+at_home 0 lokt mount
+told "now serves you at $own" # the other one has ended on purpose
+at_home 0 lokt unmount
