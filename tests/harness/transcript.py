@@ -106,11 +106,19 @@ class Shell:
         if JOB.search(self.command) and not self.ran.read_text():
             self.fail("its job did not run")
 
+    def sudo(self, command):
+        with self.screen.open("a") as screen:
+            return subprocess.call(["bash", "-c", command[5:]], env=self.environment, stdout=screen, stderr=screen)
+
     def script(self, language, text):
         self.begin(text, ["…"])
-        self.type(f"{INTERPRETERS[language]} {shlex.quote(text)} </dev/null")
-        if self.code() or "lokt: " in self.shown():
-            self.fail(f"it complains or fails, and exits with {self.code()}")
+        if text.startswith("sudo "):
+            code = self.sudo(text)
+        else:
+            self.type(f"{INTERPRETERS[language]} {shlex.quote(text)} </dev/null")
+            code = self.code()
+        if code or "lokt: " in self.shown():
+            self.fail(f"it complains or fails, and exits with {code}")
         self.check_job()
         self.seen += len(self.shown())
 
@@ -118,8 +126,7 @@ class Shell:
         is_interrupted = wanted[-1:] == ["^C"]
         self.begin(command, wanted[:-1] if is_interrupted else wanted)
         if command.startswith("sudo "):
-            with self.screen.open("a") as screen:
-                code = subprocess.call(["bash", "-c", command[5:]], env=self.environment, stdout=screen, stderr=screen)
+            code = self.sudo(command)
         elif command.endswith("&"):
             self.type(f'GATE="{self.gate}" {command}')
             self.wait("its job does not start", lambda: self.shown() or self.ran.read_text())
@@ -180,12 +187,11 @@ def main():
     parser.add_argument("--replace", nargs=2, action="append", default=[], metavar=("REGEX", "TEXT"), help="in the page")
     parser.add_argument("--skip", action="append", default=[], metavar="REGEX", help="commands that are not run")
     parser.add_argument("--ignore", default="(?!)", metavar="REGEX", help="the start of printed lines that do not count")
-    parser.add_argument("--only", metavar="LANGUAGE", help="leave out the other blocks")
     args = parser.parse_args()
     page = args.page.read_text(encoding="utf-8")
     for pattern, text in args.replace:
         page = re.sub(pattern, text, page)
-    blocks = [block for block in re.findall(r"(?ms)^ *```(\w*)\n(.*?)^ *```$", page) if args.only in (None, block[0])]
+    blocks = re.findall(r"(?ms)^ *```(\w*)\n(.*?)^ *```$", page)
     for job in set(JOB.findall("".join(text for _, text in blocks))):
         Path(job).unlink(missing_ok=True)
         Path(job).write_text(STAND_IN)

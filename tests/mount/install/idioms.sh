@@ -48,7 +48,7 @@ from_transcripts() {
 	local line
 	while IFS= read -r line; do
 		add "$1" "$line"
-	done < <(sed -nE '\, /run/lock/| guard -xn ,d; s/ &$//; s,^\$ (.* (\./|/srv/).*),\1,p' "$1" | sort -u)
+	done < <(sed -nE '\, /run/lock/| guard -xn ,d; s/ &$//; s,^\$ ((.* )?(\./|/srv/).*),\1,p' "$1" | sort -u)
 }
 
 # from_prose FILE: each piece of code in a sentence that opens or locks a descriptor.
@@ -89,6 +89,7 @@ printf '#!/bin/sh\nexit 1\n' >bin/systemctl # no idiom may reach the real one
 chmod +x bin/*
 ln -s m/locks m/run .
 ln -s m a
+ln -s m trial
 : >rows.csv
 export PATH=$T/bin:$PATH LOKT_MOUNT=$M mount=$M host=web BUILD_ID=1 BRANCH=feature/login
 

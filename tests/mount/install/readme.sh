@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The README's blocks, as they stand, for an ordinary user with a blank in the home's path. Its transcripts must print what they show.
-# tools/install is real. tools/quickstart and tools/test are not run again from here.
+# tools/install is real, and the test stands in for sudo. tools/quickstart and tools/test are not run again from here.
 # cluster-manual.sh runs the line that joins a cluster.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
@@ -15,7 +15,7 @@ done
 home="$T/home/a user" tree=$T/home/lokt
 mkdir "$home" "$tree"
 git -C "$lib_tree" ls-files -z | tar -C "$lib_tree" --null -T - -c | tar -C "$tree" -x || skip "this is no checkout"
-for job in "$tree"/tools/{quickstart,test} /srv/backup.sh; do
+for job in "$tree"/tools/{quickstart,test}; do
 	printf '#!/bin/sh\necho "${0##*/}" >>"$HOME/ran"\n' | install /dev/stdin "$job"
 done
 chown -R "$user" "$T/home"
@@ -38,24 +38,23 @@ check "a user's install names the upgrade of root's mount" grep -xF "    sudo '$
 lokt_stop
 path=$(grep 'export PATH=' installed) || fail "it prints no line for the PATH: $(<installed)"
 removal=${commands[-1]}
-unset 'commands[-1]'
-for command in "${commands[@]:1}"; do
-	check "$command" shell "$path; $command"
-done
 check "the manual" test -s "$home/.local/share/man/man1/lokt.1"
+
+# All between the install and the removal, from top to bottom. The mosaic is smaller, so that it ends soon.
+name=$(id -un "$user")
+typed=$(env -i -C "$tree" HOME="$home" USER="$name" PATH="$(shell "$path; echo \"\$PATH\"")" TMPDIR="$T" PYTHONUTF8=1 \
+	python3 "$lib_tree/tests/harness/transcript.py" "$lib_tree/README.md" --skip '^tools/install|cluster=prod' \
+	--replace '(\$ lokt demo mosaic)' '\1 --grid 8x8 --workers 8' --replace '2304 tiles' '64 tiles' \
+	--replace '\bada\b' "$name" --launcher "setpriv --reuid=$user --regid=$user --clear-groups") || fail "the README is wrong"
+same "commands that were typed" 11 "$typed"
+same "what has run" "quickstart test" "$(xargs <"$home/ran")"
+check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
 
 entry=$(lines crontab)
 check "the guide has the same crontab line" grep -qxF -e "$entry" "$lib_tree/tools/docs/README.md"
-check "$entry" shell "${entry#*  }"
-same "what has run" "backup.sh quickstart test" "$(sort -u "$home/ran" | xargs)"
+same "what cron would mail" "" "$(shell "RAN=/dev/null ${entry#*  }" 2>&1 || echo "exit $?")"
 check "the board has the job" grep -E '^backup +ok ' <(shell "$path; lokt jobs")
-
-name=$(id -un "$user")
-typed=$(env -i -C "$tree" HOME="$home" USER="$name" PATH="$home/.local/bin:/usr/bin:/bin" TMPDIR="$T" PYTHONUTF8=1 \
-	python3 "$lib_tree/tests/harness/transcript.py" "$lib_tree/README.md" --only console --skip cluster=prod \
-	--replace '\bada\b' "$name" --launcher "setpriv --reuid=$user --regid=$user --clear-groups")
-same "commands of the session" 7 "$typed"
-refute "the session leaves its mount behind" test -e "$tree/demo/locks"
+same "lokt mount starts no second mount" "Lokt already serves you at /mnt/lokt" "$(shell "$path; lokt mount" 2>&1)"
 
 check "$removal" shell "$removal"
 check "the logs stay" test -d "$home/.local/state/lokt"
