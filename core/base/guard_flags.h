@@ -1,0 +1,10 @@
+/* How `lokt guard` marks a request as a run that will report its outcome. If such a hold ends without one, its job is in
+ * trouble. The mark needs no further request and keeps the path. Users include <fcntl.h>. */
+#ifndef CORE_GUARD_FLAGS_H
+#define CORE_GUARD_FLAGS_H
+
+/* These flags of open(2) together are the mark. No other program asks for both, neither has an effect on a lock's descriptor,
+ * and a daemon before version 0.6.0 ignores them. With O_NONBLOCK they include IDLE_FLAGS of idle.h. */
+#define GUARD_FLAGS (O_DSYNC | O_ASYNC)
+
+#endif
