@@ -13,7 +13,7 @@
 #include "core/rules/hold.h"
 #include "core/rules/hosts.h"
 #include "core/rules/import.h"
-#include "core/rules/jobs.h"
+#include "core/rules/job_command.h"
 #include "core/rules/lease.h"
 #include "core/rules/queue.h"
 #include "core/rules/reason.h"
@@ -63,6 +63,11 @@ struct engine *engine_create(void)
 uint64_t engine_losses(const struct engine *engine)
 {
 	return engine->losses;
+}
+
+uint64_t engine_alarms(const struct engine *engine)
+{
+	return engine->jobs.alarms;
 }
 
 void engine_destroy(struct engine *engine)
@@ -200,6 +205,8 @@ void engine_step(struct engine *engine, const struct event *event, struct effect
 	case EVENT_GONE: host_gone(engine, event); break;
 	case EVENT_IMPORT: import_apply(engine, event, fx); break;
 	case EVENT_FORGET: job_forget(engine, event, fx); break;
+	case EVENT_ACK: job_ack(engine, event, fx); break;
+	case EVENT_OUTCOME: hold_report(engine, event, fx); break;
 	case EVENT_REASON: reason_give(engine, event, fx); break;
 	case EVENT_CATCH_UP: break;
 	case EVENT_STOP:

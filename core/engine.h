@@ -165,6 +165,13 @@ struct newest engine_newest(const struct engine *engine, const char *names, uint
 enum err engine_renewable(const struct engine *engine, const char *name, uint64_t token,
 	const struct actor *who, uint64_t *id);
 
+/* Does the same for an EVENT_OUTCOME, which a lease of any host takes too. */
+enum err engine_reportable(const struct engine *engine, const char *name, uint64_t token,
+	const struct actor *who, uint64_t *id);
+
+/* Returns how many lines have put a watched job in trouble, also in a replay. The host syncs those soon, but no answer waits. */
+uint64_t engine_alarms(const struct engine *engine);
+
 /* Returns how many holds this engine has seen become lost, for example by a TTL or a break. */
 uint64_t engine_losses(const struct engine *engine);
 

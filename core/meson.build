@@ -1,15 +1,15 @@
 # The lock engine, and base/, which is all that the tools link of it.
 core_base_sources = files(
-  'base/chain.c', 'base/duration.c', 'base/explain.c', 'base/linux.c', 'base/path.c', 'base/pattern.c', 'base/protobuf.c', 'base/scan.c',
+  'base/chain.c', 'base/duration.c', 'base/explain.c', 'base/job_key.c', 'base/linux.c', 'base/path.c', 'base/pattern.c', 'base/protobuf.c', 'base/scan.c',
   'base/spec.c', 'base/text.c', 'base/timer.c', 'base/tree.c', 'base/utf8.c', 'base/word.c',
 )
 core_engine_sources = files(
   'engine.c',
   'restore/checkpoint.c', 'restore/jobs.c', 'restore/ranges.c', 'restore/replay.c', 'restore/replica.c',
-  'rules/change.c', 'rules/cooldown.c', 'rules/deadlock.c', 'rules/declare.c', 'rules/dependents.c', 'rules/file_lock.c', 'rules/freeze.c', 'rules/hold.c',
-  'rules/arrival.c', 'rules/hosts.c', 'rules/import.c', 'rules/jobs.c', 'rules/lease.c', 'rules/file_owner.c', 'rules/queue.c', 'rules/reason.c', 'rules/rebuild.c',
-  'rules/range_change.c', 'rules/restart.c', 'rules/slot.c', 'rules/vacancy.c', 'rules/wait.c', 'rules/write.c',
-  'state/claim.c', 'state/declared.c', 'state/denial.c', 'state/effects.c', 'state/extent.c', 'state/freeze.c', 'state/index.c', 'state/job.c', 'state/lock.c', 'state/member.c',
+  'rules/change.c', 'rules/cooldown.c', 'rules/deadlock.c', 'rules/declare.c', 'rules/declared_watch.c', 'rules/dependents.c', 'rules/file_lock.c', 'rules/freeze.c', 'rules/hold.c',
+  'rules/arrival.c', 'rules/hosts.c', 'rules/import.c', 'rules/job_command.c', 'rules/jobs.c', 'rules/lease.c', 'rules/file_owner.c', 'rules/queue.c', 'rules/reason.c', 'rules/rebuild.c',
+  'rules/range_change.c', 'rules/restart.c', 'rules/slot.c', 'rules/vacancy.c', 'rules/wait.c', 'rules/watch.c', 'rules/write.c',
+  'state/claim.c', 'state/declared.c', 'state/denial.c', 'state/effects.c', 'state/extent.c', 'state/freeze.c', 'state/health.c', 'state/index.c', 'state/job.c', 'state/lock.c', 'state/member.c',
   'state/node.c', 'state/range.c', 'state/record.c', 'state/settings.c', 'state/state.c', 'state/user.c',
   'view/declared.c', 'view/jobs.c', 'view/listing.c', 'view/metrics.c', 'view/obstacle.c', 'view/ranges.c', 'view/view.c',
 )

@@ -31,4 +31,7 @@ static inline uint32_t outcome_number(uint32_t outcome)
 /* Reads `exit N` or `signal N`, with or without blanks around it. Returns OUTCOME_NONE for any other text. */
 uint32_t outcome_parse(const char *text, size_t len);
 
+/* Does the same for `outcome exit N` and `outcome signal N`, which are logged at once. */
+uint32_t outcome_parse_early(const char *text, size_t len);
+
 #endif

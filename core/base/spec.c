@@ -183,6 +183,15 @@ uint32_t outcome_parse(const char *text, size_t len)
 	return OUTCOME_NONE;
 }
 
+uint32_t outcome_parse_early(const char *text, size_t len)
+{
+	const size_t trimmed = blanks_trim(&text, len);
+	struct piece rest, word = piece_cut((struct piece){text, trimmed}, ' ', &rest);
+
+	return piece_is(word, "outcome") && rest.len > 0 ? outcome_parse(rest.at, rest.len)
+							 : OUTCOME_NONE;
+}
+
 static int bind_parse(struct piece value, struct spec *spec)
 {
 	spec->bind = piece_is(value, "pid") ? BIND_PID : BIND_FD;

@@ -45,7 +45,8 @@ struct spec {
 	bool frozen_wait;    /* wait for the thaw in place of failing */
 	bool latest;         /* supersedes its user's earlier waiter that said the same */
 	bool reenter;        /* of a lease: renews it if its label has it already */
-	bool idle; /* as `try`; while a name is in use, the host refuses it without a record */
+	bool idle;  /* as `try`; while a name is in use, the host refuses it without a record */
+	bool guard; /* the open has GUARD_FLAGS of guard_flags.h; no text says it */
 	enum bind bind;
 };
 
@@ -63,6 +64,15 @@ struct terms {
 struct freeze_key {
 	char name[NAME_MAX_LEN + 1];
 	char label[OWNER_MAX + 1]; /* empty: none */
+};
+
+#define JOB_USER "@uid="
+
+/* What the name of a file in jobs/ says: a name, perhaps with `@uid=<number>`. */
+struct job_key {
+	char name[NAME_MAX_LEN + 1];
+	bool has_uid;
+	uint32_t uid;
 };
 
 /* Returns how many slots a `take` stands for. Specs and records may have 0 in place of 1. */
@@ -93,6 +103,9 @@ int freeze_key_parse(const char *text, struct freeze_key *key);
 
 /* Writes a key as that function reads it. */
 void freeze_key_write(const struct freeze_key *key, char text[SPEC_MAX + 1]);
+
+/* Reads the name of a file in jobs/, and returns as spec_parse() does. */
+int job_key_parse(const char *text, struct job_key *key);
 
 /* Returns true if a key has neither a label nor a prefix. Versions before 0.5.0 know only those. */
 bool freeze_key_is_plain(const struct freeze_key *key);

@@ -16,6 +16,7 @@ void hold_record(const struct claim *claim, struct record *record)
 	record->until_ns = claim->timer.deadline_ns;
 	record->until_wall_ms = claim->until_wall_ms;
 	record->renewals = claim->renewals;
+	record_set_outcome(record, claim->outcome);
 	strcpy(record->detail, claim->reason ? claim->reason : "");
 	record->lost = claim->state == CLAIM_LOST;
 	record->partial = claim->partial;

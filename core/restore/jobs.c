@@ -41,11 +41,17 @@ void jobs_write(const struct engine *engine, struct text *text)
 static bool part_ok(const struct record *part)
 {
 	static const char letters[] = {RUN_SUCCEEDED, RUN_FAILED, RUN_UNTOLD, '\0'};
-	const char *runs = part->past.runs;
+	const struct job_past *past = &part->past;
 
-	return name_check(part->names, strlen(part->names)) == OK &&
-		part->overdue_ms <= OVERDUE_MAX_MS && runs[strspn(runs, letters)] == '\0' &&
-		(*runs ? record_ends_hold(part->past.ended) : part->overdue_ms > 0);
+	if (name_check(part->names, strlen(part->names)) != OK ||
+		part->overdue_ms > OVERDUE_MAX_MS || past->former_ms > OVERDUE_MAX_MS ||
+		past->runs[strspn(past->runs, letters)] != '\0')
+		return false;
+	if (past->former_ms && (part->overdue_ms || part->uid != JOB_DECLARED))
+		return false;
+	if (!*past->runs)
+		return part->overdue_ms || past->former_ms;
+	return record_ends_hold(past->ended) || past->ended == RECORD_OUTCOME;
 }
 
 int job_restore(struct engine *engine, const struct record *part)

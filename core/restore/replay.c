@@ -84,7 +84,7 @@ static bool leaves_descriptor(const struct claim *claim, const struct record *en
 static int end_replay(struct engine *engine, const struct record *record)
 {
 	struct claim *claim = replayed_hold(engine, record->token);
-	const int err = claim ? jobs_note(engine, record, claim->kind, "") : ERR_CORRUPT;
+	const int err = claim ? jobs_note(engine, record, claim, "") : ERR_CORRUPT;
 
 	if (err != OK)
 		return err;
@@ -94,6 +94,20 @@ static int end_replay(struct engine *engine, const struct record *record)
 	else
 		claim_destroy(engine, claim);
 	return OK;
+}
+
+static int outcome_replay(struct engine *engine, const struct record *record)
+{
+	struct claim *claim = replayed_hold(engine, record->token);
+	const uint32_t outcome = record_outcome(record);
+
+	if (!claim || claim->outcome != OUTCOME_NONE || outcome == OUTCOME_NONE)
+		return ERR_CORRUPT;
+	const int err = jobs_note(engine, record, claim, "");
+
+	if (err == OK)
+		claim_conclude(claim, outcome, record->wall_ms);
+	return err;
 }
 
 static int unfence_replay(struct engine *engine, const struct record *record)
@@ -114,7 +128,7 @@ static int thaw_replay(struct engine *engine, const struct record *record)
 	if (!freeze)
 		return ERR_CORRUPT;
 	freeze_remove(engine, freeze);
-	return OK;
+	return jobs_note(engine, record, NULL, "");
 }
 
 /* What is replayed and logged as state; the rest tells a reader something. */
@@ -142,6 +156,8 @@ bool record_is_state(enum record_kind kind)
 	case RECORD_WATCH:
 	case RECORD_JOB_FORGET:
 	case RECORD_REASON:
+	case RECORD_OUTCOME:
+	case RECORD_ACK:
 	case RECORD_SETTINGS: return true;
 	default: return kind >= RECORD_CREATE;
 	}
@@ -170,6 +186,7 @@ bool record_outlives_machine(const struct record *record)
 	case RECORD_TOKEN_JUMP:
 	case RECORD_WATCH:
 	case RECORD_JOB_FORGET:
+	case RECORD_ACK:
 	case RECORD_COOLDOWN_BREAK: return true;
 	case RECORD_ACQUIRE: return record->hold == HOLD_LEASE || record->every_ms;
 	case RECORD_RENEW:
@@ -213,7 +230,7 @@ static int settings_replay(struct engine *engine, const struct record *record)
 {
 	if (record->settings.rules)
 		engine->settings = record->settings;
-	return jobs_note(engine, record, HOLD_OPEN, "");
+	return jobs_note(engine, record, NULL, "");
 }
 
 static int checkpoint_replay(struct engine *engine, const struct record *record)
@@ -235,6 +252,7 @@ int engine_replay(struct engine *engine, const struct record *record)
 	case RECORD_ACQUIRE: return acquire_replay(engine, record);
 	case RECORD_RENEW: return renew_replay(engine, record);
 	case RECORD_REASON: return reason_replay(engine, record);
+	case RECORD_OUTCOME: return outcome_replay(engine, record);
 	case RECORD_RELEASE:
 	case RECORD_STALE_BREAK:
 	case RECORD_AUTO_PRUNE:
@@ -256,7 +274,8 @@ int engine_replay(struct engine *engine, const struct record *record)
 	case RECORD_SETTINGS: return settings_replay(engine, record);
 	case RECORD_DENY:
 	case RECORD_WATCH:
-	case RECORD_JOB_FORGET: return jobs_note(engine, record, HOLD_OPEN, "");
+	case RECORD_ACK:
+	case RECORD_JOB_FORGET: return jobs_note(engine, record, NULL, "");
 	case PART_JOB: return job_restore(engine, record);
 	default: return record->kind >= RECORD_CREATE ? change_replay(engine, record) : OK;
 	}
@@ -266,7 +285,7 @@ int engine_logged(struct engine *engine, const struct record *record, const char
 {
 	if (record_is_change(record->kind))
 		return change_replay(engine, record);
-	return jobs_note(engine, record, record->hold, host);
+	return jobs_note(engine, record, NULL, host);
 }
 
 static void grant_undo(struct engine *engine, const struct record *record)

@@ -11,12 +11,12 @@
 #include "file_lock.h"
 #include "freeze.h"
 #include "hold.h"
-#include "jobs.h"
 #include "lease.h"
 #include "queue.h"
 #include "range_change.h"
 #include "slot.h"
 #include "vacancy.h"
+#include "watch.h"
 
 /* Only the group of a member matters to a pass. */
 static struct pass pass_of(const struct event *event)
@@ -27,6 +27,11 @@ static struct pass pass_of(const struct event *event)
 		pass.group = (struct group_note){event->who.group.gid, true, true};
 	strcpy(pass.label, event->spec->ignore);
 	return pass;
+}
+
+static bool is_marked(const struct engine *engine, const struct event *event)
+{
+	return event->spec->guard && settings_have_version_6(&engine->settings);
 }
 
 /* A claim as the event asks for it, at the end of its queues. An error of claim_create(). */
@@ -54,6 +59,7 @@ static enum err claim_from(struct engine *engine, const struct event *event, str
 	claim->mode = spec->mode;
 	claim->bind = spec->bind;
 	claim->frozen_wait = spec->frozen_wait;
+	claim->guard = is_marked(engine, event);
 	claim->latest = spec->latest;
 	claim->reenter = spec->reenter;
 	claim->every_ms = (uint32_t)spec->every_ms;
@@ -107,6 +113,7 @@ static enum err lease_refuse(struct engine *engine, const struct event *event, s
 static void claim_resume(struct engine *engine, struct claim *claim, const struct event *event)
 {
 	claim_set_state(engine, claim, CLAIM_WAITING);
+	claim->guard = is_marked(engine, event);
 	if (claim->has_pass)
 		*claim_pass(claim) = pass_of(event);
 	if (!hold_is_on_file(claim->kind))

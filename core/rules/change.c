@@ -6,7 +6,7 @@
 #include "core/state/node.h"
 #include "core/state/state.h"
 #include "declare.h"
-#include "jobs.h"
+#include "declared_watch.h"
 
 /* What a change refers to in the current state. NULL: it does not exist. */
 struct sight {

@@ -78,6 +78,8 @@ void freeze_record(const struct freeze *freeze, struct record *record)
 	record->until_ns = freeze->timer.deadline_ns;
 	record->until_wall_ms = freeze->until_wall_ms;
 	record->wall_ms = freeze->since_wall_ms;
+	if (freeze->began_ms != freeze->since_wall_ms)
+		record->since_ms = freeze->began_ms;
 }
 
 /* Keeps in the record what it is about to replace. */
@@ -154,7 +156,7 @@ static bool may_freeze_more(const struct engine *engine, uint32_t uid)
 }
 
 void freeze_put(struct engine *engine, const struct event *event, const struct freeze_key *key,
-	bool spares, struct effects *fx)
+	bool spares, int64_t began_ms, struct effects *fx)
 {
 	if (!freeze_find(engine, key) && !may_freeze_more(engine, event->who.uid)) {
 		deny(engine, key->name, &event->who, REASON_LIMIT, limit_member(LIMIT_FREEZES), fx);
@@ -177,6 +179,10 @@ void freeze_put(struct engine *engine, const struct event *event, const struct f
 	freeze->host = event->who.process.host;
 	freeze->ttl_ms = event->ttl_ms;
 	freeze->since_wall_ms = event->now.wall_ms;
+	if (!settings_have_version_6(&engine->settings))
+		freeze->began_ms = freeze->since_wall_ms;
+	else if (record->old_ns == NEVER)
+		freeze->began_ms = began_ms;
 	freeze->until_wall_ms = event->now.wall_ms + (int64_t)event->ttl_ms;
 	strcpy(freeze->owner, event->who.owner);
 	if (event->why && *event->why)
@@ -202,9 +208,28 @@ void freeze_set(struct engine *engine, const struct event *event, struct effects
 
 	if (may_freeze(engine, key.name, who) &&
 		(!present || present->uid == who->uid || may_overrule(engine, present, who)))
-		freeze_put(engine, event, &key, !who->privileged, fx);
+		freeze_put(engine, event, &key, !who->privileged, event->now.wall_ms, fx);
 	else
 		refuse(engine, event, key.name, fx);
+}
+
+/* Adds the line that ends a freeze. While jobs are watched, it has what rules/watch.h needs to know of the freeze. */
+static struct record *end_record(const struct engine *engine, const struct freeze *freeze,
+	enum record_kind kind, struct effects *fx)
+{
+	struct record *record = effects_record(fx, kind, engine->now.wall_ms);
+
+	strcpy(record->names, freeze->key.name);
+	strcpy(record->label, freeze->key.label);
+	if (engine->jobs.watches > 0 && settings_have_version_6(&engine->settings)) {
+		record->since_ms = freeze->began_ms;
+		record->spares = freeze->spares;
+		if (kind == RECORD_THAW)
+			record->until_wall_ms = freeze->until_wall_ms;
+		else
+			record->freeze_user = freeze->uid + 1;
+	}
+	return record;
 }
 
 void freeze_lift(struct engine *engine, const struct event *event, struct effects *fx)
@@ -219,10 +244,8 @@ void freeze_lift(struct engine *engine, const struct event *event, struct effect
 		refuse(engine, event, freeze->key.name, fx);
 		return;
 	}
-	struct record *record = effects_record(fx, RECORD_UNFREEZE, event->now.wall_ms);
+	struct record *record = end_record(engine, freeze, RECORD_UNFREEZE, fx);
 
-	strcpy(record->names, freeze->key.name);
-	strcpy(record->label, freeze->key.label);
 	strcpy(record->owner, event->who.owner);
 	record->uid = event->who.uid;
 	record->pid = event->who.process.pid;
@@ -233,10 +256,13 @@ void freeze_lift(struct engine *engine, const struct event *event, struct effect
 
 void freeze_thaw(struct engine *engine, struct freeze *freeze, struct effects *fx)
 {
-	struct record *record = effects_record(fx, RECORD_THAW, 0);
+	struct record *record = end_record(engine, freeze, RECORD_THAW, fx);
 
-	freeze_record(freeze, record);
-	record->wall_ms = engine->now.wall_ms;
+	strcpy(record->owner, freeze->owner);
+	strcpy(record->detail, freeze->reason);
+	record->uid = freeze->uid;
+	record->pid = freeze->pid;
+	record->host = freeze->host;
 	freeze_remove(engine, freeze);
 }
 
@@ -268,6 +294,7 @@ int freeze_replay(struct engine *engine, const struct record *record)
 	freeze->host = record->host;
 	freeze->ttl_ms = record->ttl_ms;
 	freeze->since_wall_ms = record->wall_ms;
+	freeze->began_ms = record->since_ms ? record->since_ms : record->wall_ms;
 	freeze->until_wall_ms = record->until_wall_ms;
 	strcpy(freeze->owner, record->owner);
 	strcpy(freeze->reason, record->detail);
@@ -293,6 +320,8 @@ void freeze_undo(struct engine *engine, const struct record *record)
 	freeze->host = record->by_host;
 	freeze->ttl_ms = record->old_ttl_ms;
 	freeze->since_wall_ms = record->old_since_ms;
+	if (!settings_have_version_6(&engine->settings))
+		freeze->began_ms = freeze->since_wall_ms;
 	freeze->until_wall_ms = record->old_until_ms;
 	strcpy(freeze->owner, record->old_owner);
 	strcpy(freeze->reason, record->old_detail);

@@ -18,9 +18,10 @@ bool record_key(const struct record *record, struct freeze_key *key);
 void freeze_set(struct engine *engine, const struct event *event, struct effects *fx);
 void freeze_lift(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Sets a freeze without a look at the user's rights, as for an import. */
+/* Sets a freeze without a look at the user's rights, as for an import.
+ * `began_ms` is freeze::began_ms of a new one. */
 void freeze_put(struct engine *engine, const struct event *event, const struct freeze_key *key,
-	bool spares, struct effects *fx);
+	bool spares, int64_t began_ms, struct effects *fx);
 
 /* Ends a freeze whose time has come. */
 void freeze_thaw(struct engine *engine, struct freeze *freeze, struct effects *fx);

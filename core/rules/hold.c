@@ -41,6 +41,24 @@ void hold_end(
 	claim_destroy(engine, claim);
 }
 
+void hold_report(struct engine *engine, const struct event *event, struct effects *fx)
+{
+	struct claim *claim = claim_find(engine, event->id);
+
+	if (!settings_have_version_6(&engine->settings)) {
+		effects_answer(fx, event->request, event->id, ERR_OLD_HOST);
+	} else if (!claim || claim->state != CLAIM_HELD) {
+		effects_answer(fx, event->request, event->id, ERR_LOST);
+	} else if (claim->outcome != OUTCOME_NONE) {
+		effects_answer(fx, event->request, event->id, OK);
+	} else {
+		record_set_outcome(
+			claim_record(claim, fx, RECORD_OUTCOME, &engine->now), event->outcome);
+		claim_conclude(claim, event->outcome, engine->now.wall_ms);
+		effects_answer_logged(fx, event->request, event->id, OK);
+	}
+}
+
 void hold_end_soon(struct engine *engine, struct claim *claim, const struct event *event)
 {
 	claim->ends = true;
@@ -172,18 +190,32 @@ void hold_renew_name(struct engine *engine, const struct event *event, struct ef
 			lock && lock->holding ? ERR_PERMISSION : ERR_ABSENT);
 }
 
-enum err engine_renewable(const struct engine *engine, const char *name, uint64_t token,
-	const struct actor *who, uint64_t *id)
+/* Does what engine_renewable() does. With `leases` it accepts those too. */
+static enum err grant_find(
+	const struct claim *claim, const struct actor *who, bool leases, uint64_t *id)
 {
-	const struct claim *claim = lock_hold(lock_find(engine, name), token);
-
 	if (!claim)
 		return ERR_LOST;
-	if (claim->kind != HOLD_OPEN || claim->process.host != who->process.host ||
-		(!who->privileged && claim->user->uid != who->uid))
+	const bool local = claim->kind == HOLD_OPEN && claim->process.host == who->process.host;
+
+	if (!local && !(leases && claim->kind == HOLD_LEASE))
+		return ERR_PERMISSION;
+	if (!who->privileged && claim->user->uid != who->uid)
 		return ERR_PERMISSION;
 	*id = claim->id;
 	return OK;
+}
+
+enum err engine_renewable(const struct engine *engine, const char *name, uint64_t token,
+	const struct actor *who, uint64_t *id)
+{
+	return grant_find(lock_hold(lock_find(engine, name), token), who, false, id);
+}
+
+enum err engine_reportable(const struct engine *engine, const char *name, uint64_t token,
+	const struct actor *who, uint64_t *id)
+{
+	return grant_find(lock_hold(lock_find(engine, name), token), who, true, id);
 }
 
 /* The same at a name. A path also stands for the files that were removed from it. */

@@ -16,6 +16,9 @@ struct parting {
 	bool returned; /* as record::returned */
 };
 
+/* Applies an EVENT_OUTCOME, and answers it. Only the first one of a hold gets a line, which is owed if the log cannot take it. */
+void hold_report(struct engine *engine, const struct event *event, struct effects *fx);
+
 /* Ends a hold, lost or not, with its record. A lost one takes no outcome. */
 void hold_end(
 	struct engine *engine, struct claim *claim, struct parting parting, struct effects *fx);

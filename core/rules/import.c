@@ -2,12 +2,13 @@
 #include "import.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "cooldown.h"
 #include "core/base/duration.h"
 #include "core/state/state.h"
 #include "freeze.h"
-#include "jobs.h"
+#include "watch.h"
 
 /* Returns the lease that a record describes, if it is here already. Its token may differ, but not the time of its grant. */
 static struct claim *lease_same(const struct engine *engine, const struct record *record)
@@ -183,7 +184,8 @@ static bool freeze_import(struct engine *engine, const struct event *event,
 	freeze.ttl_ms =
 		(end_of(engine, record->until_wall_ms, record->ttl_ms) - engine->now.boot_ns) /
 		1000000;
-	freeze_put(engine, &freeze, &key, record->spares && pattern_is_prefix(key.name), fx);
+	freeze_put(engine, &freeze, &key, record->spares && pattern_is_prefix(key.name),
+		MIN(record->until_wall_ms - (int64_t)record->ttl_ms, engine->now.wall_ms), fx);
 	return true;
 }
 
@@ -263,6 +265,8 @@ static enum err line_read(
 		strcpy(record->label, said.label);
 		record->spares = said.spares;
 	}
+	if (settings_have_version_6(&engine->settings) && said.kind == RECORD_WATCH)
+		record->past = said.past;
 	return OK;
 }
 

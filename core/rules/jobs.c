@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/base/path.h"
 #include "core/base/run_label.h"
-#include "core/state/declared.h"
 #include "core/state/state.h"
+#include "job_command.h"
+#include "watch.h"
 
 /* The memory for the records that one line may begin, one for each of its names. */
 struct spares {
@@ -20,8 +20,10 @@ struct spares {
 struct news {
 	const struct record *record;
 	const char *host;
-	char run;    /* a letter of job_past::runs; 0: the line is a watch */
-	bool begins; /* a name without a record gets one */
+	char run;              /* a letter of job_past::runs; 0: the line is a watch */
+	bool begins;           /* a name without a record gets one */
+	bool alarms;           /* the run is trouble */
+	struct run_note early; /* of the hold */
 };
 
 /* Returns the outcome of a run. The signal that killed its holder counts as one. */
@@ -40,16 +42,19 @@ static bool is_lost(const struct record *end, enum hold_kind hold)
 	return end->reason == REASON_GONE || end->reason == REASON_REBOOT;
 }
 
-static char run_of(const struct record *end, enum hold_kind hold)
+/* An early failure has counted before, so `early` is a success or none. */
+static char run_of(const struct record *end, enum hold_kind hold, uint32_t early)
 {
 	const uint32_t outcome = outcome_of(end);
 
 	if (outcome == OUTCOME_EXIT)
 		return RUN_SUCCEEDED;
-	return outcome != OUTCOME_NONE || is_lost(end, hold) ? RUN_FAILED : RUN_UNTOLD;
+	if (outcome != OUTCOME_NONE || is_lost(end, hold))
+		return RUN_FAILED;
+	return early == OUTCOME_EXIT ? RUN_SUCCEEDED : RUN_UNTOLD;
 }
 
-static void past_add(struct job_past *past, char run, int64_t ended_ms)
+static void letter_add(struct job_past *past, char run)
 {
 	size_t count = strlen(past->runs);
 
@@ -57,88 +62,67 @@ static void past_add(struct job_past *past, char run, int64_t ended_ms)
 		memmove(past->runs, past->runs + 1, --count);
 	past->runs[count] = run;
 	past->runs[count + 1] = '\0';
-	if (run == RUN_FAILED && past->failures < UINT32_MAX)
-		past->failures++;
-	if (run == RUN_SUCCEEDED) {
-		past->failures = 0;
-		past->success_ms = ended_ms;
-	}
 }
 
-/* Returns the record of the watch that is declared for a name, or NULL. */
-static struct job *declared_job(const struct engine *engine, const char *name)
+static void success_add(struct job *job, int64_t now_ms)
 {
-	return engine->declared.entries.root ? job_find(engine, name, JOB_DECLARED) : NULL;
+	struct job_past *past = &job->past;
+
+	past->success_ms = now_ms;
+	past->failures = past->acked_uid = past->respite_uid = 0;
+	past->failed_ms = past->due_ms = past->acked_ms = past->stopped_ms = past->respite_ms = 0;
+	job->changed_ms = 0;
+}
+
+/* Adds the success of a command that ended longer ago than the watch's time. It ends nothing that has happened since. */
+static void old_success_add(struct job *job, int64_t success_ms, int64_t now_ms)
+{
+	struct job_past *past = &job->past;
+
+	if (past->success_ms < success_ms || past->success_ms > now_ms)
+		past->success_ms = success_ms;
+	if (past->failed_ms < success_ms) {
+		past->failures = 0;
+		past->failed_ms = 0;
+	}
+	if (job->changed_ms < success_ms)
+		job->changed_ms = past->due_ms = 0;
+}
+
+static void alarm_add(struct engine *engine, struct job *job, const struct news *news)
+{
+	if (news->run == RUN_FAILED && job->past.failures < UINT32_MAX)
+		job->past.failures++;
+	if (engine->jobs.version_6)
+		job->past.failed_ms = news->record->wall_ms;
+	job->past.acked_ms = job->past.acked_uid = 0;
+	engine->jobs.alarms += job->overdue_ms || job_is_hidden(job);
 }
 
 static void run_add(struct engine *engine, struct job *job, const struct news *news)
 {
 	const struct record *end = news->record;
+	const int64_t time_ms =
+		(int64_t)(job_is_hidden(job) ? job->past.former_ms : job->overdue_ms);
+	const int64_t early_ms = news->early.outcome_ms;
+	const bool old = early_ms && time_ms && end->wall_ms - early_ms > time_ms;
 
-	past_add(&job->past, news->run, end->wall_ms);
-	if (news->run == RUN_SUCCEEDED)
-		job->changed_ms = 0;
+	letter_add(&job->past, news->run);
+	if (news->run == RUN_SUCCEEDED && old)
+		old_success_add(job, early_ms, end->wall_ms);
+	else if (news->run == RUN_SUCCEEDED)
+		success_add(job, end->wall_ms);
+	else if (news->alarms)
+		alarm_add(engine, job, news);
 	job->past.ended = end->kind;
 	strcpy(job->past.host, news->host);
 	job->last.ended_ms = end->wall_ms;
 	job->last.token = end->token;
 	job->last.held_ms = end->held_ms;
-	job->last.outcome = outcome_of(end);
+	job->last.outcome = news->run == RUN_SUCCEEDED ? OUTCOME_EXIT : outcome_of(end);
 	job->last.reason = end->reason;
 	strcpy(job->last.owner, end->owner);
 	job_touch(engine, job);
-}
-
-static void watch_set(struct engine *engine, struct job *job, uint64_t overdue_ms, int64_t now_ms)
-{
-	if (job->overdue_ms == overdue_ms)
-		return;
-	job_watch(engine, job, overdue_ms);
-	if (!job->changed_ms)
-		job->changed_ms = now_ms;
-}
-
-/* Ends the watches that users have set on a name. Their runs stay. */
-static void watches_end(struct engine *engine, const char *name)
-{
-	for (struct job *job = job_after(engine, name, NULL), *next; job; job = next) {
-		next = job_after(engine, name, job);
-		job->changed_ms = job->past.refused_ms = 0;
-		job->past.refusal = REASON_NONE;
-		if (!*job->past.runs)
-			job_destroy(engine, job);
-		else if (job->overdue_ms)
-			job_watch(engine, job, 0);
-	}
-}
-
-/* Makes the declared watch of the name in a file's name agree with declared/. */
-static void watch_declare(struct engine *engine, const char *file, const struct record *record)
-{
-	struct declaration now;
-	struct terms named;
-
-	if (terms_parse(file, strlen(file), &named) != OK)
-		return;
-	struct job *job = job_find(engine, named.pattern, JOB_DECLARED);
-
-	if (!declaration_named(engine, named.pattern, &now) || !now.terms.overdue_ms) {
-		if (job)
-			job_destroy(engine, job);
-		return;
-	}
-	if (!job && job_reserve(engine)) {
-		watches_end(engine, named.pattern);
-		job = job_declare(engine, named.pattern, record->next_token);
-	}
-	if (job)
-		watch_set(engine, job, now.terms.overdue_ms, record->wall_ms);
-}
-
-void watches_declare(struct engine *engine, const struct record *record)
-{
-	watch_declare(engine, record->change.to.name, record);
-	watch_declare(engine, record->change.at.name, record);
 }
 
 /* Removes the stale records of a line's names. Returns true if a name has no record then. */
@@ -209,68 +193,50 @@ static int news_apply(struct engine *engine, const struct news *news)
 		err = spares_fill(engine, &spares, record);
 	for (size_t i = 0; err == OK && names_next(&names, name); i++) {
 		struct job *job = job_find(engine, name, record->uid);
-		struct job *declared = declared_job(engine, name);
+		struct job *declared = job_find(engine, name, JOB_DECLARED);
 
-		if (declared && !news->run)
+		if (declared && !news->run && !job_is_hidden(declared)) {
+			trouble_import(declared, record);
 			continue;
-		if (declared && record->token >= declared->first_token)
+		}
+		if (declared && news->run && record->token >= declared->first_token)
 			run_add(engine, declared, news);
 		if (!job && spares.user)
 			job = spare_enter(engine, &spares, i, record->wall_ms);
 		if (job && news->run)
 			run_add(engine, job, news);
 		else if (job && (job->overdue_ms || job_has_room(engine, record->uid)))
-			watch_set(engine, job, record->overdue_ms, record->wall_ms);
+			watch_note(engine, job, record);
 	}
 	spares_finish(engine, &spares);
 	return err;
 }
 
-static int end_note(
-	struct engine *engine, const struct record *end, enum hold_kind hold, const char *host)
+/* Returns true if a run should have reported its outcome. */
+static bool is_guarded(const struct engine *engine, const struct record *end, enum hold_kind hold,
+	const struct run_note *note)
 {
-	const char run = run_of(end, hold);
+	return note->guard ||
+		(engine->jobs.version_6 && hold == HOLD_LEASE && label_has_run(end->owner));
+}
 
-	if (end->returned || hold_is_on_file(hold) ||
-		(run == RUN_UNTOLD && !engine->has[LIMIT_JOBS]))
+/* Applies the end of a hold, or its RECORD_OUTCOME. Only one of the two is its run. */
+static int run_note(struct engine *engine, const struct record *end, const struct claim *claim,
+	const char *host)
+{
+	const enum hold_kind hold = claim ? claim->kind : end->hold;
+	struct news news = {
+		.record = end, .host = host, .early = claim ? claim_run(claim) : end->run};
+
+	if (end->returned || hold_is_on_file(hold) || news.early.outcome > OUTCOME_EXIT)
 		return OK;
-	return news_apply(engine, &(struct news){end, host, run, run != RUN_UNTOLD});
-}
-
-static bool watch_ok(const struct record *record)
-{
-	return names_ok(record->names) && record->overdue_ms > 0 &&
-		record->overdue_ms <= OVERDUE_MAX_MS;
-}
-
-/* Only an unlock, a renewal or a freeze is refused for lack of permission. A stranger's try is no news for a declared watch. */
-static void refusal_note(struct engine *engine, const struct record *denial)
-{
-	const char *names = denial->names;
-	char name[NAME_MAX_LEN + 1];
-
-	if (denial->cooldown || denial->reason == REASON_PERMISSION)
-		return;
-	while (names_next(&names, name)) {
-		struct job *job =
-			denial->reason == REASON_DECLARED ? NULL : declared_job(engine, name);
-
-		if (!job)
-			job = job_find(engine, name, denial->uid);
-		if (!job || !job->overdue_ms)
-			continue;
-		job->past.refused_ms = denial->wall_ms;
-		job->past.refusal = denial->reason;
-	}
-}
-
-static void records_remove(struct engine *engine, const struct record *record)
-{
-	for (struct job *job = job_after(engine, record->names, NULL), *next; job; job = next) {
-		next = job_after(engine, record->names, job);
-		if (record->all || job->user->uid == record->uid)
-			job_destroy(engine, job);
-	}
+	news.run = run_of(end, hold, news.early.outcome);
+	if (end->kind == RECORD_OUTCOME && news.run == RUN_SUCCEEDED)
+		return OK;
+	news.alarms = news.run == RUN_FAILED ||
+		(news.run == RUN_UNTOLD && is_guarded(engine, end, hold, &news.early));
+	news.begins = news.alarms || news.run == RUN_SUCCEEDED;
+	return news.begins || engine->has[LIMIT_JOBS] ? news_apply(engine, &news) : OK;
 }
 
 static void settings_note(struct jobs *jobs, const struct settings *settings)
@@ -278,31 +244,36 @@ static void settings_note(struct jobs *jobs, const struct settings *settings)
 	if (!settings->rules)
 		return;
 	jobs->kept = settings_have_jobs(settings);
+	jobs->version_6 = settings_have_version_6(settings);
 	jobs->user_max = settings->limits.user[LIMIT_JOBS];
 	jobs->total_max = settings->limits.total[LIMIT_JOBS];
 }
 
-int jobs_note(
-	struct engine *engine, const struct record *record, enum hold_kind hold, const char *host)
+int jobs_note(struct engine *engine, const struct record *record, const struct claim *claim,
+	const char *host)
 {
 	if (record->kind == RECORD_SETTINGS || record->kind == RECORD_CHECKPOINT)
 		settings_note(&engine->jobs, &record->settings);
 	if (!engine->jobs.kept)
 		return OK;
-	if (record_ends_hold(record->kind))
-		return end_note(engine, record, hold, host);
-	if (record->kind == RECORD_WATCH && !watch_ok(record))
-		return ERR_CORRUPT;
-	if (record->kind == RECORD_WATCH)
+	if (record_ends_hold(record->kind) || record->kind == RECORD_OUTCOME)
+		return run_note(engine, record, claim, host);
+	switch (record->kind) {
+	case RECORD_WATCH:
+		if (!watch_ok(record))
+			return ERR_CORRUPT;
 		return news_apply(engine, &(struct news){.record = record, .begins = true});
-	if (record->kind == RECORD_DENY)
-		refusal_note(engine, record);
-	if (record->kind == RECORD_JOB_FORGET)
-		records_remove(engine, record);
+	case RECORD_DENY: refusal_note(engine, record); break;
+	case RECORD_UNFREEZE:
+	case RECORD_THAW: thaw_note(engine, record); break;
+	case RECORD_ACK: ack_note(engine, record); break;
+	case RECORD_JOB_FORGET: forget_note(engine, record); break;
+	default: break;
+	}
 	return OK;
 }
 
-static struct record *line_add(
+struct record *job_line(
 	const struct event *event, enum record_kind kind, const char *names, struct effects *fx)
 {
 	struct record *record = effects_record(fx, kind, event->now.wall_ms);
@@ -313,63 +284,4 @@ static struct record *line_add(
 	record->pid = event->who.process.pid;
 	record->host = event->who.process.host;
 	return record;
-}
-
-/* Returns true if one of the names has another watch, or has none and room for one. */
-static bool watch_differs(const struct engine *engine, const struct spec *spec, uint32_t uid)
-{
-	const char *names = spec->names;
-	char name[NAME_MAX_LEN + 1];
-
-	while (names_next(&names, name)) {
-		const struct job *job = job_find(engine, name, uid);
-
-		if (declared_job(engine, name))
-			continue;
-		if (job && job->overdue_ms ? job->overdue_ms != spec->overdue_ms
-					   : job_has_room(engine, uid))
-			return true;
-	}
-	return false;
-}
-
-void watch_ask(struct engine *engine, const struct event *event, struct effects *fx)
-{
-	const struct spec *spec = event->spec;
-
-	if (spec->overdue_ms && settings_have_jobs(&engine->settings) &&
-		watch_differs(engine, spec, event->who.uid))
-		line_add(event, RECORD_WATCH, spec->names, fx)->overdue_ms = spec->overdue_ms;
-}
-
-enum err watch_import(struct engine *engine, const struct record *record, struct effects *fx)
-{
-	const struct job *job = job_find(engine, record->names, record->uid);
-
-	if (!settings_have_jobs(&engine->settings) || !watch_ok(record) ||
-		names_are_group(record->names))
-		return ERR_INVALID;
-	if ((job && job->overdue_ms) || declared_job(engine, record->names))
-		return OK;
-	if (!job_has_room(engine, record->uid))
-		return ERR_LIMIT;
-	*effects_record(fx, RECORD_WATCH, 0) = *record;
-	return OK;
-}
-
-void job_forget(struct engine *engine, const struct event *event, struct effects *fx)
-{
-	const bool admin = actor_governs(engine, &event->who, event->name);
-
-	if (!job_after(engine, event->name, NULL)) {
-		effects_answer(fx, event->request, event->id, ERR_ABSENT);
-	} else if (declared_job(engine, event->name) ||
-		(!admin && !job_find(engine, event->name, event->who.uid))) {
-		effects_answer(fx, event->request, event->id, ERR_PERMISSION);
-	} else if (event->unlogged) { /* after a crash the log would bring it back */
-		effects_answer(fx, event->request, event->id, ERR_LOG);
-	} else {
-		line_add(event, RECORD_JOB_FORGET, event->name, fx)->all = admin;
-		effects_answer_logged(fx, event->request, event->id, OK);
-	}
 }

@@ -43,6 +43,7 @@ int claim_restore(
 	claim->kind = record->hold;
 	claim->mode = record->mode;
 	claim->bind = record->bind;
+	claim->guard = record->run.guard;
 	claim->process = (struct process_id){
 		.pid = record->pid, .host = record->host, .start_ns = record->start_ns};
 	claim->ttl_ms = record->ttl_ms;
@@ -66,6 +67,8 @@ static void grant_restore(struct engine *engine, struct claim *claim, const stru
 	claim->acquired_wall_ms = record->wall_ms;
 	claim->until_wall_ms = record->until_wall_ms;
 	claim->renewals = record->renewals;
+	if (record->run.outcome_ms)
+		claim_conclude(claim, record_outcome(record), record->run.outcome_ms);
 	if (!claim->until_wall_ms && claim->ttl_ms != TIME_NONE)
 		claim->until_wall_ms = record->wall_ms + (int64_t)record->ttl_ms;
 	claim_expire_at(engine, claim,

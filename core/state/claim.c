@@ -425,6 +425,7 @@ void claim_describe(const struct claim *claim, struct record *record)
 	if (hold_is_on_file(claim->kind))
 		record->locker = *claim_locker(claim);
 	record->bind = claim->bind;
+	record->run = claim_run(claim);
 	record->slots = claim->slots > 1 ? claim->slots : 0;
 	record->take = claim->take > 1 ? claim->take : 0;
 	claim_slots(claim, &record->slot);

@@ -60,6 +60,7 @@ struct claim {
 	bool partial : 1;  /* it is on a file, and not on all of it in one mode */
 	bool ripe : 1;     /* its retry_ms have passed, see retry_await() */
 	bool has_pass : 1; /* see claim_pass() */
+	bool guard : 1;    /* as in struct run_note */
 	uint8_t looks;     /* deadlock checks since its wait began or resumed */
 	uint16_t links;
 	uint32_t slots, renewals;
@@ -83,9 +84,10 @@ struct claim {
 			int64_t acquired_wall_ms;
 		};
 	};
-	uint64_t token;    /* 0: it was not granted yet */
-	char *reason;      /* of a hold; owned, or NULL */
-	const char *owner; /* behind the links */
+	uint64_t outcome : 16, outcome_ms : 48; /* as in struct run_note */
+	uint64_t token;                         /* 0: it was not granted yet */
+	char *reason;                           /* of a hold; owned, or NULL */
+	const char *owner;                      /* behind the links */
 	struct link link[];
 };
 
@@ -224,6 +226,19 @@ enum limit claim_limit(const struct claim *claim);
 
 /* Fills in the numbers of a hold's slots. */
 void claim_slots(const struct claim *claim, struct slot_list *list);
+
+/* Returns what a claim has said about its run. */
+static inline struct run_note claim_run(const struct claim *claim)
+{
+	return (struct run_note){claim->guard, claim->outcome, claim->outcome_ms};
+}
+
+/* Keeps the outcome of a RECORD_OUTCOME, and the time of that line. */
+static inline void claim_conclude(struct claim *claim, uint32_t outcome, int64_t wall_ms)
+{
+	claim->outcome = outcome;
+	claim->outcome_ms = (uint64_t)wall_ms;
+}
 
 /* Fills in what every record of a claim that was granted says of it. */
 void claim_describe(const struct claim *claim, struct record *record);

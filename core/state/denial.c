@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "health.h"
 #include "state.h"
 
 #define WINDOW_MS 1000
@@ -73,6 +74,8 @@ static struct record *denial_record(
 	record->uid = key->uid;
 	record->reason = key->reason;
 	record->cooldown = key->cooldown;
+	if (key->reason == REASON_FROZEN && settings_have_version_6(&engine->settings))
+		record->running = jobs_are_running(engine, key->names, key->uid);
 	return record;
 }
 

@@ -96,13 +96,15 @@ enum event_kind {
 			* interrupted one may still come back */
 	EVENT_KEEP, /* id, name: an orphan stays, and why */
 	EVENT_VACATE, /* id: of an orphan that no process has, and whose EVENT_CLOSE follows shortly */
-	EVENT_CHANGE, /* record, change: a request to change run/ or files/ */
-	EVENT_WRITE,  /* change: the contents of a file there have changed */
-	EVENT_SETTLE, /* logs at once what is otherwise logged once a second */
-	EVENT_UNLOCK, /* unlock, hold, locker; reason, signal: how its process ended */
-	EVENT_IMPORT, /* line: see rules/import.h */
-	EVENT_FORGET, /* name: removes the record of a job, see rules/jobs.h */
-	EVENT_REASON, /* id: of a hold or a lease; why */
+	EVENT_CHANGE,  /* record, change: a request to change run/ or files/ */
+	EVENT_WRITE,   /* change: the contents of a file there have changed */
+	EVENT_SETTLE,  /* logs at once what is otherwise logged once a second */
+	EVENT_UNLOCK,  /* unlock, hold, locker; reason, signal: how its process ended */
+	EVENT_IMPORT,  /* line: see rules/import.h */
+	EVENT_FORGET,  /* name: a struct job_key as text; see rules/job_command.h */
+	EVENT_ACK,     /* name: likewise; mount_uid */
+	EVENT_OUTCOME, /* id: of a hold or a lease; outcome */
+	EVENT_REASON,  /* id: of a hold or a lease; why */
 	/* Only in a cluster. */
 	EVENT_WITHDRAW, /* id: of a request that its host has refused itself; reason: REASON_NONE keeps its place */
 	EVENT_YIELD, /* id: of a hold whose host has told its process that it is lost; who: broke it, else its TTL passed */
@@ -146,7 +148,8 @@ struct event {
 	bool complete; /* and none but these for as long as it waits: it runs a single thread */
 	enum reason reason;
 	int32_t signal;
-	uint32_t outcome; /* that the holder has reported, as in outcome.h */
+	uint32_t mount_uid; /* the owner of the mount that asks */
+	uint32_t outcome;   /* that the holder has reported, as in outcome.h */
 	bool trusted, same_boot, keep;
 	bool everywhere; /* the waits of all hosts end */
 	bool commits;    /* the host's own events must be committed too */

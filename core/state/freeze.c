@@ -106,6 +106,13 @@ static bool wide_covers(const struct engine *engine, const struct freeze *freeze
 		(!freeze->spares || governor_of(engine, name) == governor_of(engine, pattern));
 }
 
+bool freeze_covers(const struct engine *engine, const struct freeze *freeze, const char *name)
+{
+	if (key_is_wide(&freeze->key))
+		return wide_covers(engine, freeze, name);
+	return strcmp(freeze->key.name, name) == 0;
+}
+
 const struct freeze *freeze_next(
 	const struct engine *engine, const char *name, const struct freeze *freeze)
 {

@@ -18,6 +18,7 @@ struct freeze {
 	uint32_t host; /* the host of `pid`, as process_id::host */
 	uint64_t ttl_ms;
 	int64_t since_wall_ms, until_wall_ms;
+	int64_t began_ms; /* since_wall_ms, but from version 6 on a renewal does not move it */
 	char owner[OWNER_MAX + 1];
 	char reason[DETAIL_MAX + 1]; /* as its owner wrote it; "" for none */
 };
@@ -36,6 +37,9 @@ void freeze_remove(struct engine *engine, struct freeze *freeze);
 
 /* Has each queue looked at in which a freeze may change something. NULL stands for all freezes on prefixes. */
 void freeze_touch(struct engine *engine, const struct freeze *freeze);
+
+/* Returns true if a freeze applies to a name. Only its key and freeze::spares count, so it may have ended. */
+bool freeze_covers(const struct engine *engine, const struct freeze *freeze, const char *name);
 
 /* Steps through the freezes that apply to a name or a path. Begin with NULL. Returns NULL at the end. */
 const struct freeze *freeze_next(

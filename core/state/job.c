@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "declared.h"
 #include "state.h"
 
 struct key {
@@ -46,6 +47,32 @@ struct job *job_find(const struct engine *engine, const char *name, uint32_t uid
 	return job_at(tree_find(&engine->jobs.by_key, &(struct key){name, uid}));
 }
 
+struct job *job_declared(const struct engine *engine, const char *name)
+{
+	struct job *job =
+		engine->declared.entries.root ? job_find(engine, name, JOB_DECLARED) : NULL;
+
+	return job && !job_is_hidden(job) ? job : NULL;
+}
+
+struct job *job_watched(const struct engine *engine, const char *name, uint32_t uid)
+{
+	struct job *job = job_declared(engine, name);
+
+	if (!job)
+		job = job_find(engine, name, uid);
+	return job && job->overdue_ms ? job : NULL;
+}
+
+uint32_t job_uid(const struct engine *engine, const struct job *job)
+{
+	struct declaration found;
+
+	if (job->first_token && declaration_named(engine, job->name, &found))
+		return found.entry->node->uid;
+	return job->user->uid;
+}
+
 struct job *job_after(const struct engine *engine, const char *name, const struct job *job)
 {
 	const struct key first = {name ? name : "", 0};
@@ -55,8 +82,22 @@ struct job *job_after(const struct engine *engine, const char *name, const struc
 	return next && (!name || strcmp(next->name, name) == 0) ? next : NULL;
 }
 
+struct job *job_shown_after(const struct engine *engine, const struct job_key *key,
+	const struct job *job, int64_t now_ms)
+{
+	struct job *next;
+
+	for (; (next = job_after(engine, key ? key->name : NULL, job)); job = next)
+		if (!job_is_hidden(next) && !job_is_stale(next, now_ms) &&
+			(!key || !key->has_uid || job_uid(engine, next) == key->uid))
+			break;
+	return next;
+}
+
 bool job_is_stale(const struct job *job, int64_t now_ms)
 {
+	if (job_is_hidden(job))
+		return now_ms - job->past.removed_ms > JOB_REMOVED_MS;
 	return !job->overdue_ms && now_ms - job->last.ended_ms > JOB_KEEP_MS;
 }
 

@@ -12,6 +12,9 @@ struct user;
 /* How long a record without a watch stays after its last run. */
 #define JOB_KEEP_MS (30LL * 24 * 3600 * 1000)
 
+/* How long the record of a declared watch waits for the next declaration of its name. */
+#define JOB_REMOVED_MS 60000
+
 /* The user in the key of a declared watch. That record has the runs of all users. */
 #define JOB_DECLARED UINT32_MAX
 
@@ -43,9 +46,11 @@ struct jobs {
 	struct tree by_key;    /* of struct job, by name and then by user */
 	struct list unwatched; /* of struct job, in the order of their last runs */
 	uint32_t watches;
+	uint64_t alarms;   /* see engine_alarms() */
 	struct job *spare; /* owned, from job_reserve(); or NULL */
 	/* The settings as of the last line that was applied. Those of the engine may be ahead. */
-	bool kept; /* the rules have jobs */
+	bool kept;      /* the rules have jobs */
+	bool version_6; /* see settings_have_version_6() */
 	uint32_t user_max, total_max;
 };
 
@@ -56,10 +61,29 @@ void jobs_finish(struct engine *engine);
 /* Returns the record of a job, or NULL. */
 struct job *job_find(const struct engine *engine, const char *name, uint32_t uid);
 
+/* Returns the record of the watch that is declared for a name, or NULL. */
+struct job *job_declared(const struct engine *engine, const char *name);
+
+/* Returns the record whose watch is over the runs of this user: the declared one, or its own. Returns NULL if there is no watch. */
+struct job *job_watched(const struct engine *engine, const char *name, uint32_t uid);
+
+/* Returns the user of a job. That of a declared watch is the owner of its file. */
+uint32_t job_uid(const struct engine *engine, const struct job *job);
+
+/* Returns true for the record of a declared watch that was removed. It has no watch, and no user sees it. */
+static inline bool job_is_hidden(const struct job *job)
+{
+	return job->past.former_ms != 0;
+}
+
 /* Steps through the records of a name, or with NULL of all names. Begin with a `job` of NULL. Returns NULL at the end. */
 struct job *job_after(const struct engine *engine, const char *name, const struct job *job);
 
-/* Returns true if a record has no watch, and its last run is too long ago. It then counts as gone. */
+/* Does the same as job_after() for the records that users see at this time. A NULL `key` stands for all names. */
+struct job *job_shown_after(const struct engine *engine, const struct job_key *key,
+	const struct job *job, int64_t now_ms);
+
+/* Returns true if a record has no watch, and its last run or its removal is too long ago. It then counts as gone. */
 bool job_is_stale(const struct job *job, int64_t now_ms);
 
 /* Returns true if a user can have one more record, if need be in place of one without a watch. */

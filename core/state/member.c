@@ -17,7 +17,9 @@ static const char *const type_words[] = {"file", "folder", "symlink"};
 #define WRITE BIT(PART_WRITE)
 #define COOLING (BIT(RECORD_ACQUIRE) | BIT(PART_COOLDOWN) | BIT(RECORD_COOLDOWN_IMPORT))
 #define LEASE BIT(RECORD_IMPORT)
-#define OUTCOME (BIT(RECORD_RELEASE) | BIT(RECORD_AUTO_PRUNE) | (COOLING & ~BIT(RECORD_ACQUIRE)))
+#define OUTCOME                                                                                    \
+	(BIT(RECORD_OUTCOME) | HOLD | BIT(RECORD_RELEASE) | BIT(RECORD_AUTO_PRUNE) |               \
+		(COOLING & ~BIT(RECORD_ACQUIRE)))
 #define IMPORTING (LEASE | BIT(RECORD_COOLDOWN_IMPORT) | BIT(RECORD_TOKEN_JUMP))
 #define BREAKING (BIT(RECORD_FORCE_BREAK) | BIT(RECORD_COOLDOWN_BREAK))
 #define PART (FILES | HOLD | FREEZE | BIT(PART_COOLDOWN))
@@ -30,6 +32,7 @@ static const char *const type_words[] = {"file", "folder", "symlink"};
 		BIT(PART_RANGE))
 #define FREEZING (BIT(RECORD_FREEZE) | BIT(RECORD_UNFREEZE) | BIT(RECORD_THAW))
 #define JOB BIT(PART_JOB)
+#define WATCH (BIT(RECORD_WATCH) | JOB)
 #define WORDS(table) .word = table, .words = sizeof(table) / sizeof((table)[0])
 #define KEY(word)                                                                                  \
 	.key = word, .written = ",\"" word "\":", .written_len = sizeof(",\"" word "\":") - 1
@@ -49,7 +52,8 @@ const struct member record_members[] = {
 	{KEY("token"), .type = TYPE_U64, .offset = AT(token),
 		.kinds = LOCKING | BIT(RECORD_RENEW) | BIT(RECORD_CONVERT) | BIT(RECORD_UNFENCE) |
 			BIT(RECORD_RECOVER) | HOLD | COOLING | BREAKING | BIT(RECORD_COOLDOWN_END) |
-			LEASE | BIT(RECORD_UNLOCK) | BIT(RECORD_REASON) | EXTENT | JOB,
+			LEASE | BIT(RECORD_UNLOCK) | BIT(RECORD_REASON) | BIT(RECORD_OUTCOME) |
+			EXTENT | JOB,
 		.optional = true},
 	{KEY("owner"), .type = TYPE_STRING, .offset = AT(owner), .kinds = ALL | OWNED | JOB,
 		.optional = true},
@@ -60,7 +64,8 @@ const struct member record_members[] = {
 	{KEY("host_id"), .type = TYPE_U32, .offset = AT(host), .kinds = ALL | OWNED | WRITE,
 		.optional = true},
 	{KEY("waited_ms"), .type = TYPE_U64, .offset = AT(waited_ms), .kinds = BIT(RECORD_ACQUIRE)},
-	{KEY("held_ms"), .type = TYPE_U64, .offset = AT(held_ms), .kinds = ENDING | JOB},
+	{KEY("held_ms"), .type = TYPE_U64, .offset = AT(held_ms),
+		.kinds = ENDING | BIT(RECORD_OUTCOME) | JOB},
 	{KEY("mode"), .type = TYPE_WORD, .offset = AT(mode),
 		.kinds =
 			BIT(RECORD_ACQUIRE) | BIT(RECORD_CONVERT) | CLAIM | LEASE | BIT(PART_RANGE),
@@ -101,6 +106,8 @@ const struct member record_members[] = {
 	/* A waiter has this member further on, where earlier versions save it. */
 	{KEY("latest"), .type = TYPE_U32, .offset = AT(latest), .kinds = BIT(RECORD_ACQUIRE),
 		.optional = true},
+	{KEY("guard"), .type = TYPE_FLAG, .offset = AT(run.guard),
+		.kinds = BIT(RECORD_ACQUIRE) | CLAIM, .optional = true},
 	{KEY("reason"), .type = TYPE_WORD, .offset = AT(reason),
 		.kinds = BIT(RECORD_DENY) | BIT(RECORD_AUTO_PRUNE) | BIT(PART_DENIAL) | JOB,
 		.optional = true, WORDS(reason_words)},
@@ -108,6 +115,8 @@ const struct member record_members[] = {
 		.kinds = BIT(RECORD_DENY) | BIT(PART_DENIAL), .optional = true},
 	{KEY("waited_ms"), .type = TYPE_U64, .offset = AT(waited_ms),
 		.kinds = BIT(RECORD_DENY) | BIT(PART_DENIAL), .optional = true},
+	{KEY("running"), .type = TYPE_FLAG, .offset = AT(running), .kinds = BIT(RECORD_DENY),
+		.optional = true},
 	{KEY("exit"), .type = TYPE_EXIT, .offset = AT(exit), .kinds = OUTCOME | JOB,
 		.optional = true},
 	{KEY("signal"), .type = TYPE_U32, .offset = AT(signal),
@@ -137,15 +146,17 @@ const struct member record_members[] = {
 	{KEY("renewals"), .type = TYPE_U32, .offset = AT(renewals), .kinds = HOLD,
 		.optional = true},
 	{KEY("lost"), .type = TYPE_U32, .offset = AT(lost), .kinds = HOLD, .optional = true},
-	{KEY("since"), .type = TYPE_TIME, .offset = AT(since_ms), .kinds = IMPORTING | JOB,
-		.optional = true},
+	{KEY("since"), .type = TYPE_TIME, .offset = AT(since_ms),
+		.kinds = IMPORTING | JOB | FREEZING | FREEZE, .optional = true},
 	{KEY("expires_at"), .type = TYPE_TIME, .offset = AT(until_wall_ms),
-		.kinds = BIT(RECORD_FREEZE) | PART | LEASE, .optional = true},
+		.kinds = BIT(RECORD_FREEZE) | BIT(RECORD_THAW) | PART | LEASE, .optional = true},
 	{KEY("until_ns"), .type = TYPE_U64, .offset = AT(until_ns),
 		.kinds = BIT(RECORD_FREEZE) | OWNED | WRITE | BIT(PART_DEADLINE) | LEASE,
 		.optional = true},
-	{KEY("spares"), .type = TYPE_U32, .offset = AT(spares),
-		.kinds = BIT(RECORD_FREEZE) | FREEZE, .optional = true},
+	{KEY("spares"), .type = TYPE_U32, .offset = AT(spares), .kinds = FREEZING | FREEZE,
+		.optional = true},
+	{KEY("freeze_uid"), .type = TYPE_USER, .offset = AT(freeze_user),
+		.kinds = BIT(RECORD_UNFREEZE), .optional = true},
 	{KEY("passed"), .type = TYPE_STRING, .offset = AT(label),
 		.kinds = BIT(RECORD_ACQUIRE) | BIT(PART_WAITER), .optional = true},
 	{KEY("boot"), .type = TYPE_STRING, .offset = AT(boot), .kinds = COMING, .optional = true},
@@ -195,9 +206,24 @@ const struct member record_members[] = {
 		.kinds = BIT(RECORD_CHECKPOINT)},
 	{KEY("settings"), .type = TYPE_SETTINGS, .offset = AT(settings),
 		.kinds = BIT(RECORD_SETTINGS) | BIT(RECORD_CHECKPOINT), .optional = true},
-	{KEY("overdue_ms"), .type = TYPE_U64, .offset = AT(overdue_ms),
-		.kinds = BIT(RECORD_WATCH) | JOB, .optional = true},
+	{KEY("overdue_ms"), .type = TYPE_U64, .offset = AT(overdue_ms), .kinds = WATCH,
+		.optional = true},
 	{KEY("all"), .type = TYPE_U32, .offset = AT(all), .kinds = BIT(RECORD_JOB_FORGET),
+		.optional = true},
+	{KEY("job_uid"), .type = TYPE_USER, .offset = AT(job_user),
+		.kinds = BIT(RECORD_ACK) | BIT(RECORD_JOB_FORGET), .optional = true},
+	/* A job has this member further on, where earlier versions save it. */
+	{KEY("failures"), .type = TYPE_U32, .offset = AT(past.failures), .kinds = BIT(RECORD_WATCH),
+		.optional = true},
+	{KEY("failed_ts"), .type = TYPE_TIME, .offset = AT(past.failed_ms), .kinds = WATCH,
+		.optional = true},
+	{KEY("due_ts"), .type = TYPE_TIME, .offset = AT(past.due_ms), .kinds = WATCH,
+		.optional = true},
+	{KEY("acked_ts"), .type = TYPE_TIME, .offset = AT(past.acked_ms), .kinds = WATCH,
+		.optional = true},
+	{KEY("acked_uid"), .type = TYPE_U32, .offset = AT(past.acked_uid), .kinds = WATCH,
+		.optional = true},
+	{KEY("stopped_ts"), .type = TYPE_TIME, .offset = AT(past.stopped_ms), .kinds = WATCH,
 		.optional = true},
 	/* No line has the members from here on: see line_member_count. */
 	{KEY("runs"), .type = TYPE_STRING, .offset = AT(past.runs), .kinds = JOB, .optional = true},
@@ -213,6 +239,16 @@ const struct member record_members[] = {
 		.optional = true},
 	{KEY("refusal"), .type = TYPE_WORD, .offset = AT(past.refusal), .kinds = JOB,
 		.optional = true, WORDS(reason_words)},
+	{KEY("respite_ts"), .type = TYPE_TIME, .offset = AT(past.respite_ms), .kinds = JOB,
+		.optional = true},
+	{KEY("respite_uid"), .type = TYPE_U32, .offset = AT(past.respite_uid), .kinds = JOB,
+		.optional = true},
+	{KEY("removed_ts"), .type = TYPE_TIME, .offset = AT(past.removed_ms), .kinds = JOB,
+		.optional = true},
+	{KEY("former_ms"), .type = TYPE_U64, .offset = AT(past.former_ms), .kinds = JOB,
+		.optional = true},
+	{KEY("outcome_ts"), .type = TYPE_TIME, .offset = AT(run.outcome_ms), .kinds = HOLD,
+		.optional = true},
 	{KEY("id"), .type = TYPE_U64, .offset = AT(id),
 		.kinds = CLAIM | BIT(PART_PLACE) | BIT(PART_DEADLINE) | BIT(PART_KEPT) | EXTENT,
 		.optional = true},
@@ -247,8 +283,8 @@ const struct member record_members[] = {
 
 #define MEMBERS (sizeof(record_members) / sizeof(record_members[0]))
 
-const size_t member_count = MEMBERS, line_member_count = MEMBERS - 22,
-	     lock_member_count = MEMBERS - 22 - 24;
+const size_t member_count = MEMBERS, line_member_count = MEMBERS - 27,
+	     lock_member_count = MEMBERS - 27 - 31;
 
 const char *hold_word(enum hold_kind kind)
 {

@@ -46,6 +46,8 @@ const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_WATCH] = "watch",
 	[RECORD_JOB_FORGET] = "job-forget",
 	[RECORD_REASON] = "reason",
+	[RECORD_OUTCOME] = "outcome",
+	[RECORD_ACK] = "ack",
 };
 
 const char *const reason_words[REASONS] = {
@@ -80,7 +82,7 @@ void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)
 	record->label[0] = record->detail[0] = record->old_owner[0] = record->old_detail[0] = '\0';
 	if (kind >= RECORD_CHECKPOINT)
 		record->change = (struct change){0};
-	if (kind >= RECORD_KINDS)
+	if (kind >= RECORD_KINDS || kind == RECORD_WATCH)
 		record->past = (struct job_past){0};
 }
 
@@ -168,6 +170,8 @@ static void member_write(
 	case TYPE_END: text_u64(text, INT64_MAX - *(const uint64_t *)at); break;
 	case TYPE_U32: text_u64(text, *(const uint32_t *)at); break;
 	case TYPE_EXIT: text_u64(text, outcome_number(*(const uint32_t *)at)); break;
+	case TYPE_USER: text_u64(text, *(const uint32_t *)at - 1); break;
+	case TYPE_FLAG: text_put(text, "true"); break;
 	case TYPE_TIME: text_time(text, *(const int64_t *)at); break;
 	case TYPE_STRING:
 	case TYPE_NAME: text_string(text, at); break;
@@ -292,6 +296,14 @@ static uint32_t exit_read(struct scan *scan)
 	return code <= 255 ? OUTCOME_EXIT + code : OUTCOME_NONE;
 }
 
+/* Only `true` is ever written. */
+static uint32_t flag_read(struct scan *scan)
+{
+	for (const char *letter = "true"; *letter; letter++)
+		scan_expect(scan, *letter);
+	return 1;
+}
+
 static size_t string_room(const struct member *member)
 {
 	if (member->offset == AT(names))
@@ -327,6 +339,8 @@ static void member_read(struct scan *scan, const struct member *member, void *at
 	case TYPE_SETTINGS: settings_read(scan, at); break;
 	case TYPE_U32: *(uint32_t *)at = scan_u32(scan); break;
 	case TYPE_EXIT: *(uint32_t *)at = exit_read(scan); break;
+	case TYPE_USER: *(uint32_t *)at = scan_u32(scan) + 1; break;
+	case TYPE_FLAG: *(uint32_t *)at = flag_read(scan); break;
 	}
 }
 

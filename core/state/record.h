@@ -41,7 +41,9 @@ enum record_kind {
 	RECORD_UNLOCK, /* a lock on a file has fewer bytes */
 	RECORD_WATCH,  /* a job has a new watch */
 	RECORD_JOB_FORGET,
-	RECORD_REASON, /* a hold says why */
+	RECORD_REASON,  /* a hold says why */
+	RECORD_OUTCOME, /* the command of a hold has ended, and other processes keep the hold */
+	RECORD_ACK,     /* a person has dealt with the trouble of a job */
 	/* For run/ and files/: see struct change. */
 	RECORD_CREATE,
 	RECORD_LINK,
@@ -161,7 +163,7 @@ struct range {
  * An older program must find the version before it touches anything, whatever else has changed. So in every format
  * the first line of a file begins with `{"seq":N,"ts":"…","event":"…","format":N`, is a line as chain.h has it, and is in
  * a file that is named as segment.h says. */
-#define RECORD_FORMAT 7
+#define RECORD_FORMAT 8
 #define RECORD_FORMAT_ROOM 192 /* bytes of a line that are enough for record_format() */
 
 #define DETAIL_MAX 127 /* bytes of a free text for operators */
@@ -193,14 +195,33 @@ struct last_run {
 #define JOB_RUNS 16 /* how many results a job keeps */
 #define JOB_HOST_MAX 64
 
-/* The members of a job's record that no line has. Times are since 1970, and 0 stands for never. */
+/* The members of a job's record that its last line does not have. Times are since 1970, and 0 stands for never.
+ * The line of an imported watch has `failures`, and the members from `failed_ms` to `stopped_ms`. */
 struct job_past {
 	int64_t success_ms, refused_ms;
+	/* From version 6 of the rules on. A success clears these. */
+	int64_t failed_ms; /* the last run that failed, or that `lokt guard` left without an outcome */
+	int64_t due_ms;    /* a deadline that it has missed, and that a new time must not move */
+	int64_t acked_ms;
+	uint32_t acked_uid;
+	int64_t stopped_ms;   /* the last start that a freeze refused while the job did not run */
+	int64_t respite_ms;   /* such a start, if the job's time ran out during that freeze */
+	uint32_t respite_uid; /* the user of that freeze */
+	/* Of a declared watch whose file was removed: when, and its job::overdue_ms. */
+	int64_t removed_ms;
+	uint64_t former_ms;
 	enum reason refusal;
 	enum record_kind ended;      /* the line that ended the last run */
 	uint32_t failures;           /* since the last success */
 	char runs[JOB_RUNS + 1];     /* a letter for each, the oldest first: see job.h */
 	char host[JOB_HOST_MAX + 1]; /* of the last run; empty on a single host */
+};
+
+/* What a hold has said about its run before its end. */
+struct run_note {
+	uint32_t guard;     /* 1: `lokt guard` has marked the grant */
+	uint32_t outcome;   /* of its RECORD_OUTCOME, as in outcome.h */
+	int64_t outcome_ms; /* the time of that line, or 0 */
 };
 
 struct record {
@@ -230,10 +251,14 @@ struct record {
 	uint32_t exit; /* OUTCOME_EXIT plus the code; 0: none */
 	uint32_t
 		told; /* 1: the signal of a RECORD_AUTO_PRUNE is an outcome, not what killed the holder */
-	uint32_t returned;   /* 1: the hold ends before its process has learned of the grant */
-	uint32_t spares;     /* as in struct freeze */
-	uint32_t all;        /* 1: a RECORD_JOB_FORGET is about the records of all users */
-	uint64_t overdue_ms; /* of a watch */
+	uint32_t returned;    /* 1: the hold ends before its process has learned of the grant */
+	uint32_t spares;      /* as in struct freeze */
+	uint32_t all;         /* 1: a RECORD_JOB_FORGET is about the records of all users */
+	uint32_t running;     /* 1: a freeze refuses a job whose last run still has the lock */
+	uint32_t job_user;    /* 1 + the user of the job that a command is about; 0: none */
+	uint32_t freeze_user; /* 1 + the user of the freeze that is lifted; 0: it does not say */
+	struct run_note run;  /* a line that ends a hold does not write it */
+	uint64_t overdue_ms;  /* of a watch */
 	uint64_t count;
 	uint32_t by_uid;
 	int32_t by_pid;
@@ -243,7 +268,8 @@ struct record {
 	uint64_t run_token;         /* last_run::token if that is a retry, else 0 */
 	uint32_t attempt, after_ms; /* as in struct last_run */
 	uint64_t cooldown; /* of a denial: the token of the cooldown that caused it; 0: none did */
-	int64_t since_ms;  /* when an imported lease or cooldown was granted, since 1970 */
+	/* When an imported lease or cooldown was granted, or a freeze began; since 1970. */
+	int64_t since_ms;
 	/* The watch of a change in declared/ counts the grants from `next_token` on. */
 	uint64_t next_token, token_limit;
 	uint32_t format; /* of a checkpoint: RECORD_FORMAT; 0: it does not say */
@@ -285,7 +311,7 @@ struct record {
 	struct last_run old_run; /* likewise: the run that a retry replaced */
 
 	struct change change; /* for RECORD_CREATE and the kinds after it */
-	struct job_past past; /* for PART_JOB */
+	struct job_past past; /* for PART_JOB and RECORD_WATCH */
 };
 
 /* Returns true for the last line of a hold. */

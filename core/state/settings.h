@@ -16,8 +16,9 @@ struct text;
  * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial,
  * escapes fewer letters, and adds `take` and outcomes. Version 4 logs that a grant had `latest`, and the wait of a timeout.
  * Version 5 remembers jobs, has declarations, labels and reasons, logs a refusal for another size, and exempts root from the
- * totals on locks. fs/cluster/machine/rules.h has what each adds to a cluster. */
-#define RULES 5
+ * totals on locks. Version 6 logs early outcomes, the mark of `lokt guard` and acknowledgements, and keeps a job in trouble until
+ * it succeeds. fs/cluster/machine/rules.h has what each adds to a cluster. */
+#define RULES 6
 
 /* The default of max_jobs for one user, and for all. A cluster begins with them when it gets version 5. */
 #define JOBS_OF_USER 256
@@ -69,6 +70,12 @@ static inline bool settings_are_narrow(const struct settings *settings)
 static inline bool settings_have_jobs(const struct settings *settings)
 {
 	return settings->rules >= 5;
+}
+
+/* Returns true if the rules have all that version 6 adds. */
+static inline bool settings_have_version_6(const struct settings *settings)
+{
+	return settings->rules >= 6;
 }
 
 /* Returns the total that binds a request of this user. From version 5 on none binds root, so that others cannot stop its jobs.

@@ -5,61 +5,23 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "core/rules/freeze.h"
-#include "core/state/declared.h"
-#include "core/state/state.h"
+#include "core/state/health.h"
 #include "metrics.h"
-
-/* How a job stands at one moment. Without a watch all is false. */
-struct health {
-	int64_t due_ms; /* it is overdue after this time */
-	bool overdue;
-	bool excused; /* a freeze keeps it from running, and being overdue is no trouble */
-	bool trouble;
-};
-
-/* The user of a declared watch is the owner of its file. */
-static uint32_t uid_of(const struct view *view, const struct job *job)
-{
-	struct declaration found;
-
-	return job->first_token && declaration_named(view->engine, job->name, &found)
-		? found.entry->node->uid
-		: job->user->uid;
-}
-
-/* Any holder may freeze a name, and must not hide the trouble of another user's job that way. */
-static bool freeze_excuses(const struct view *view, const struct job *job)
-{
-	for (const struct freeze *each = NULL; (each = freeze_next(view->engine, job->name, each));)
-		if (each->uid == 0 || each->uid == view->mount_uid ||
-			each->uid == uid_of(view, job))
-			return true;
-	return false;
-}
 
 static struct health health_of(const struct view *view, const struct job *job)
 {
-	const int64_t from_ms =
-		job->changed_ms > job->past.success_ms ? job->changed_ms : job->past.success_ms;
-	struct health health = {.due_ms = from_ms + (int64_t)job->overdue_ms};
-
-	if (!job->overdue_ms)
-		return health;
-	health.overdue = view->now.wall_ms > health.due_ms;
-	health.excused = health.overdue && freeze_excuses(view, job);
-	health.trouble = job->past.failures > 0 || (health.overdue && !health.excused);
-	return health;
+	return job_health(view->engine, job, view->now.wall_ms, view->mount_uid);
 }
 
-/* As job_after(), without the stale records. */
+/* Steps through the records in a file of jobs/, or with NULL through all. */
 static const struct job *shown_after(
-	const struct view *view, const char *name, const struct job *job)
+	const struct view *view, const char *file, const struct job *job)
 {
-	do
-		job = job_after(view->engine, name, job);
-	while (job && job_is_stale(job, view->now.wall_ms));
-	return job;
+	struct job_key key;
+
+	if (file && job_key_parse(file, &key) != OK)
+		return NULL;
+	return job_shown_after(view->engine, file ? &key : NULL, job, view->now.wall_ms);
 }
 
 static void flag_write(struct text *text, const char *key, bool value)
@@ -110,6 +72,15 @@ static void last_write(const struct view *view, const struct job *job, struct te
 	text_put(text, "}");
 }
 
+static void ack_write(const struct job_past *past, struct text *text)
+{
+	text_key(text, "acked");
+	text_put(text, "{");
+	text_key_u64(text, "uid", past->acked_uid);
+	text_key_time(text, "ts", past->acked_ms);
+	text_put(text, "}");
+}
+
 static void watch_write(const struct job *job, const struct health *health, struct text *text)
 {
 	text_key(text, "watch");
@@ -119,6 +90,10 @@ static void watch_write(const struct job *job, const struct health *health, stru
 	text_key_time(text, "due_ts", health->due_ms);
 	flag_write(text, "overdue", health->overdue);
 	flag_write(text, "excused", health->excused);
+	if (health->acked)
+		ack_write(&job->past, text);
+	else
+		null_write(text, "acked");
 	moment_write(text, "refused_ts", job->past.refused_ms);
 	if (job->past.refused_ms)
 		text_key_string(text, "refusal", reason_word(job->past.refusal));
@@ -131,12 +106,14 @@ static void job_write(const struct view *view, const struct job *job, struct tex
 
 	text_put(text, "{");
 	text_key_string(text, "name", job->name);
-	text_key_u64(text, "uid", uid_of(view, job));
+	text_key_u64(text, "uid", job_uid(view->engine, job));
 	if (job->first_token)
 		flag_write(text, "declared", true);
 	flag_write(text, "trouble", health.trouble);
 	text_key_string(text, "runs", job->past.runs);
 	text_key_u64(text, "failures", job->past.failures);
+	if (job_has_failed(job) && job->past.failures == 0)
+		flag_write(text, "untold", true);
 	moment_write(text, "last_success_ts", job->past.success_ms);
 	if (*job->past.runs)
 		last_write(view, job, text);
@@ -176,7 +153,7 @@ bool view_job_owner(const struct view *view, const char *name, uint32_t *uid)
 
 	if (!job)
 		return false;
-	*uid = uid_of(view, job);
+	*uid = job_uid(view->engine, job);
 	return true;
 }
 
@@ -187,7 +164,7 @@ static void series_write(const struct view *view, const struct job *job, const c
 	char labels[NAME_MAX_LEN + 32];
 
 	snprintf(labels, sizeof(labels), "{name=\"%s\",uid=\"%" PRIu32 "\"}", job->name,
-		uid_of(view, job));
+		job_uid(view->engine, job));
 	metric_sample(text, metric, labels, value);
 }
 

@@ -20,6 +20,10 @@ struct host {
 	struct effects *fx;    /* of the batch; owned */
 	struct effects *spare; /* for the next batch; owned, or NULL */
 	struct clock_watch clocks;
+	struct {
+		uint64_t synced;  /* engine_alarms() when the last such sync began */
+		uint64_t next_ns; /* the next one does not begin earlier; CLOCK_MONOTONIC */
+	} alarms;      /* a single host syncs the failures of watched jobs in the background */
 	bool stopping; /* new waits and new holds are refused */
 	/* Gives an answer. Before the records that answers wait for are appended, `promise` is told which, and the
 	 * `seq` of the first. */

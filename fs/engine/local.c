@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <syslog.h>
 
 #include "files.h"
@@ -15,6 +16,8 @@
 #include "fs/system/mount_id.h"
 #include "host.h"
 #include "takeover.h"
+
+#define ALARM_SYNC_NS 200000000 /* between two syncs for failed jobs */
 
 static bool local_open(struct host *host, const struct host_setup *setup)
 {
@@ -63,6 +66,21 @@ static void log_retry(struct host *host)
 	findings_aside(&host->journal, host->fx);
 }
 
+static bool alarms_are_unsynced(const struct host *host)
+{
+	return host->alarms.synced != engine_alarms(host->engine);
+}
+
+/* Keeps a power failure from hiding that a watched job has failed. */
+static void alarms_sync(struct host *host, uint64_t now_ns)
+{
+	if (!alarms_are_unsynced(host) || now_ns < host->alarms.next_ns)
+		return;
+	host->alarms.next_ns = now_ns + ALARM_SYNC_NS;
+	if (journal_sync_behind(&host->journal))
+		host->alarms.synced = engine_alarms(host->engine);
+}
+
 /* A batch that overran the margin of a full disk fails alone: the log is tried again at once. */
 static void local_flush(struct host *host)
 {
@@ -85,6 +103,8 @@ static void local_look(struct host *host)
 
 static void local_step(struct host *host, struct event *event)
 {
+	if (event->kind == EVENT_ACK) /* it needs the verdict after all earlier lines */
+		host_flush(host);
 	if (event->now.mono_ns == 0)
 		event->now = clock_now();
 	event->unlogged = !journal_writable(&host->journal);
@@ -122,11 +142,14 @@ static void local_tick(struct host *host, const struct now *now)
 		host_step(host, &event);
 	} while (engine_deadline(host->engine) <= now->mono_ns);
 	host_flush(host);
+	alarms_sync(host, now->mono_ns);
 }
 
 static uint64_t local_deadline(const struct host *host)
 {
-	return engine_deadline(host->engine);
+	const uint64_t next_ns = engine_deadline(host->engine);
+
+	return alarms_are_unsynced(host) ? MIN(next_ns, host->alarms.next_ns) : next_ns;
 }
 
 static struct standing local_standing(const struct host *host)
@@ -276,6 +299,8 @@ static void local_stop(struct host *host)
 	journal_record(&host->journal, host->fx, RECORD_STOP)->count =
 		engine_totals(host->engine).holders;
 	host_flush(host);
+	if (alarms_are_unsynced(host) && journal_writable(&host->journal))
+		journal_sync(&host->journal);
 	files_sweep(host);
 	journal_note_end(&host->journal);
 }

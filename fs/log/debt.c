@@ -18,7 +18,8 @@ void journal_debt_add(struct journal *journal, const struct record *record)
 	struct debt *debt = journal->debt;
 	struct text *line = &journal->batch;
 
-	if (!debt || !record->token || record->hold == HOLD_LEASE || !record_is_state(record->kind))
+	if (!debt || !record->token || !record_is_state(record->kind) ||
+		(record->hold == HOLD_LEASE && record->kind != RECORD_OUTCOME))
 		return;
 	if (!debt_is_current(journal)) {
 		debt->len = 0;

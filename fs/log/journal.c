@@ -326,6 +326,11 @@ int journal_sync(struct journal *journal)
 	return err;
 }
 
+bool journal_sync_behind(struct journal *journal)
+{
+	return journal_writable(journal) && disk_sync_behind(&journal->disk);
+}
+
 void journal_note_end(struct journal *journal)
 {
 	note_end_write(journal->disk.dir, &journal->chain.head);

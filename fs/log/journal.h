@@ -120,6 +120,9 @@ int journal_rotate_if_due(struct journal *journal);
 /* Syncs everything in the log. Returns 0, or an errno if the log cannot be written any more. */
 int journal_sync(struct journal *journal);
 
+/* Begins to do so in the background. Returns false if it cannot begin yet. */
+bool journal_sync_behind(struct journal *journal);
+
 /* Notes where the log ends, so that a start notices when lines are missing. */
 void journal_note_end(struct journal *journal);
 

@@ -29,7 +29,7 @@ enum err name_accept(
 		err = spec_parse(text, len, &daemon->options.defaults, spec);
 		return err == OK || path_grant_parse(text, len, spec) == OK ? OK : err;
 	case INODE_LEASES: return lease_parse(text, len, spec);
-	case INODE_JOBS: return name_check(text, len);
+	case INODE_JOBS: return job_key_parse(text, &(struct job_key){0});
 	case INODE_FREEZES:
 		if (freeze_key_parse(text, &(struct freeze_key){0}) == OK)
 			return OK;

@@ -29,7 +29,8 @@ enum {
 	RANGE = 16384,
 	TAKE = 32768,
 	OUTCOME = 65536,
-	RETRY = 131072
+	RETRY = 131072,
+	MOUNT = 262144
 };
 
 /* The events that a host may propose. A row's place is its number in the log, so new ones go last. An older host
@@ -73,6 +74,9 @@ static const struct form {
 	{EVENT_CHANGE, WHO | CHANGE | EDIT, 5},
 	{EVENT_FREEZE, WHO | NAME | TTL, 5},
 	{EVENT_REASON, CLAIM | NAME, 5},
+	{EVENT_OUTCOME, CLAIM | OUTCOME, 6},
+	{EVENT_ACK, WHO | NAME | MOUNT, 6},
+	{EVENT_FORGET, WHO | NAME, 6},
 };
 
 #define FORMS (sizeof(forms) / sizeof(forms[0]))
@@ -105,8 +109,10 @@ uint32_t event_rules(const struct event *event)
 	case EVENT_COOLDOWN_BREAK:
 	case EVENT_IMPORT: return 2;
 	case EVENT_FREEZE: return is_new_freeze(event->name) ? 5 : 1;
-	case EVENT_REASON:
-	case EVENT_FORGET: return 5;
+	case EVENT_REASON: return 5;
+	case EVENT_FORGET: return strstr(event->name, JOB_USER) ? 6 : 5;
+	case EVENT_OUTCOME:
+	case EVENT_ACK: return 6;
 	case EVENT_CHANGE:
 		return event->change->at.folder == NODE_DECLARED ||
 				event->change->to.folder == NODE_DECLARED
@@ -283,6 +289,8 @@ static void parts_pack(
 		PACK_UP_TO(pack, room->spec.retry_ms, DURATION_MAX_MS);
 	if (parts & NAME)
 		name_pack(pack, event, room);
+	if (parts & MOUNT)
+		PACK(pack, event->mount_uid);
 	if (parts & TTL)
 		duration_pack(pack, &event->ttl_ms);
 	if (parts & END) {
@@ -319,11 +327,12 @@ static bool tail_has(const struct pack *pack, bool set)
 	return pack->out ? set : pack_has_more(pack);
 }
 
-/* Packs the members that earlier versions skip, as far as these rules know them. Rules "job-outcome" and "jobs". */
+/* Packs the members that earlier versions skip, as far as these rules know them. Rules "job-outcome", "jobs" and "trouble". */
 static void tail_pack(struct pack *pack, const struct form *form, const struct rules *rules,
 	struct event *event, struct proposal_room *room)
 {
-	const bool passes = event_is_claim(event) && *room->spec.ignore;
+	const bool marked = event_is_claim(event) && room->spec.guard;
+	const bool passes = marked || (event_is_claim(event) && *room->spec.ignore);
 	const bool rights = event->who.barred || event->who.group.known || passes;
 
 	if ((form->parts & OUTCOME) && rules->job_outcomes && tail_has(pack, event->outcome))
@@ -335,6 +344,8 @@ static void tail_pack(struct pack *pack, const struct form *form, const struct r
 		rights_pack(pack, &event->who);
 	if (event_is_claim(event) && rules->labels && tail_has(pack, passes))
 		pack_string(pack, room->spec.ignore, sizeof(room->spec.ignore));
+	if (event->kind == EVENT_ACQUIRE && rules->marks && tail_has(pack, marked))
+		PACK(pack, room->spec.guard);
 	if ((form->parts & SETTINGS) && rules->jobs && tail_has(pack, true))
 		limit_pack(pack, &room->settings.limits, LIMIT_JOBS);
 }
@@ -382,11 +393,6 @@ void proposal_write(const struct proposal *proposal, struct text *out)
 	tail_pack(&pack, &forms[form], rules_row(RULES), &copy.event, &room);
 }
 
-static bool name_ok(const char *name)
-{
-	return name_check(name, strlen(name)) == OK;
-}
-
 /* Returns true if the state that an event leads to can be saved and loaded again. */
 static bool event_ok(const struct event *event)
 {
@@ -401,7 +407,7 @@ static bool event_ok(const struct event *event)
 		if (hold_is_on_file(event->hold))
 			return event->locker.file && spec->slots == 1 && path_ok(spec->names) &&
 				!spec->every_ms && !spec->latest && !spec->overdue_ms &&
-				!*spec->ignore;
+				!*spec->ignore && !spec->guard;
 		return event->hold == HOLD_OPEN && !event->locker.file && spec->slots > 0 &&
 			names_ok(spec->names);
 	case EVENT_LEASE_TAKE:
@@ -409,7 +415,9 @@ static bool event_ok(const struct event *event)
 	case EVENT_LEASE_OPEN:
 	case EVENT_LEASE_RENEW:
 	case EVENT_LEASE_REMOVE: return names_ok(spec->names);
-	case EVENT_FORGET: return name_ok(event->name);
+	case EVENT_ACK:
+	case EVENT_FORGET: return job_key_parse(event->name, &(struct job_key){0}) == OK;
+	case EVENT_OUTCOME: return event->outcome != OUTCOME_NONE;
 	case EVENT_REASON: return *event->why;
 	case EVENT_FREEZE:
 		return event->ttl_ms != TIME_NONE &&

@@ -67,6 +67,12 @@ static inline bool event_queues(const struct event *event)
 		(event->kind == EVENT_LEASE_TAKE && event->spec->timeout_ms > 0);
 }
 
+/* Returns true if an event is a command to a hold, which fails once that hold is lost. */
+static inline bool event_needs_hold(enum event_kind kind)
+{
+	return kind == EVENT_RENEW || kind == EVENT_REASON || kind == EVENT_OUTCOME;
+}
+
 /* Returns the oldest version of the cluster's protocol that supports the event. */
 uint32_t event_rules(const struct event *event);
 

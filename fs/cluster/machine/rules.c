@@ -12,6 +12,7 @@
 #define VERSION_5                                                                                  \
 	VERSION_4, .unmeasured = true, .joint_stops = true, .jobs = true, .declarations = true,    \
 		   .labels = true
+#define VERSION_6 VERSION_5, .marks = true
 
 static const struct rules rows[RULES + 1] = {
 	[1] = {0},         /* 0.1.0 */
@@ -19,6 +20,7 @@ static const struct rules rows[RULES + 1] = {
 	[3] = {VERSION_3}, /* 0.3.0 */
 	[4] = {VERSION_4}, /* 0.4.0 */
 	[5] = {VERSION_5}, /* 0.5.0 */
+	[6] = {VERSION_6}, /* 0.6.0 */
 };
 
 const struct rules *rules_row(uint32_t version)

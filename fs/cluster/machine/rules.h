@@ -37,6 +37,9 @@ struct rules {
 	bool jobs;         /* the engine remembers jobs, and has max_jobs */
 	bool declarations; /* there is declared/, and a request says what its host knows of rights */
 	bool labels; /* a freeze may have a label or a prefix, a claim a pass, and a hold a reason */
+
+	/* Version 6. The engine also has early outcomes and acknowledgements, and keeps trouble. */
+	bool marks; /* a claim may say that it is a run of `lokt guard` */
 };
 
 /* Returns the row of a version. A version that this host does not know gets the newest row. */

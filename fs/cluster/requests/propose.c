@@ -74,8 +74,7 @@ static enum err proposal_check(const struct cluster *cluster, const struct propo
 {
 	const enum event_kind kind = proposal->event.kind;
 
-	if ((kind == EVENT_RENEW || kind == EVENT_REASON) &&
-		ticket_of_hold(cluster, proposal->event.id) &&
+	if (event_needs_hold(kind) && ticket_of_hold(cluster, proposal->event.id) &&
 		!cluster_holds(cluster, proposal->event.id))
 		return ERR_LOST;
 	if (kind == EVENT_WRITE && proposal->relies && proposal->relies != cluster_session(cluster))

@@ -155,7 +155,7 @@ static void ticket_outlive(struct cluster *cluster, struct ticket *ticket)
 {
 	if (ticket->state >= TICKET_HOLDING)
 		ticket_lose(cluster, ticket);
-	else if ((ticket->kind == EVENT_RENEW || ticket->kind == EVENT_REASON) && ticket->relies)
+	else if (event_needs_hold(ticket->kind) && ticket->relies)
 		ticket_abort(cluster, ticket, ERR_LOST);
 	else if (ticket->relies)
 		ticket_abort(cluster, ticket,

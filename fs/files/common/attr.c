@@ -49,6 +49,7 @@ static void inode_fill(const struct daemon *daemon, const struct inode *inode, s
 	if (inode->dir == INODE_JOBS) {
 		const struct view view = daemon_view(daemon);
 
+		st->st_mode = S_IFREG | 0644;
 		times_fill(st, inode->found_ms);
 		view_job_owner(&view, inode->text, &st->st_uid);
 		return;

@@ -37,7 +37,8 @@ struct handle {
 		struct carry_file *file; /* once it is open: what the next server would need */
 		struct {                 /* before that, of a lock: what is opened, and … */
 			uint64_t inode : 40;
-			uint64_t wait : 24; /* … the entry of its request, see carry_wait */
+			uint64_t wait : 23; /* … the entry of its request, see carry_wait */
+			uint64_t guard : 1; /* as in struct spec */
 		} asked;
 	};
 };

@@ -363,7 +363,9 @@ static void hold_write(
 	const uint32_t outcome = outcome_parse(data, size);
 	const bool reason = reason_is_meant(data, size);
 
-	if (outcome == OUTCOME_NONE && !reason && !renew_parse(data, size, &event.ttl_ms)) {
+	if ((event.outcome = outcome_parse_early(data, size)) != OUTCOME_NONE) {
+		event.kind = EVENT_OUTCOME;
+	} else if (outcome == OUTCOME_NONE && !reason && !renew_parse(data, size, &event.ttl_ms)) {
 		refuse(req, EINVAL, &asked);
 		return;
 	}

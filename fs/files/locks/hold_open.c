@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/guard_flags.h"
 #include "core/base/idle.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
@@ -111,7 +112,10 @@ static bool hold_respec(struct daemon *daemon, const struct hold *hold, struct s
 {
 	const struct inode *inode = inode_find(&daemon->inodes, hold->handle.asked.inode);
 
-	return inode && daemon_spec(daemon, INODE_LOCKS, inode->text, spec) == OK;
+	if (!inode || daemon_spec(daemon, INODE_LOCKS, inode->text, spec) != OK)
+		return false;
+	spec->guard = hold->handle.asked.guard;
+	return true;
 }
 
 /* Returns true if the opener has no right to the grant `claim`. It has then been given back. */
@@ -216,6 +220,7 @@ static enum err hold_spec(const struct daemon *daemon, const struct inode *inode
 		spec->timeout_ms = 0;
 	if (err == OK && (fi->flags & IDLE_FLAGS) == IDLE_FLAGS)
 		spec->idle = true;
+	spec->guard = (fi->flags & GUARD_FLAGS) == GUARD_FLAGS;
 	return err == OK && spec_conflict(spec, false) ? ERR_INVALID : err;
 }
 
@@ -282,6 +287,7 @@ void hold_open(
 		return;
 	const struct entrant entrant = hold_entrant(hold, &spec);
 
+	hold->handle.asked.guard = spec.guard;
 	if (promise)
 		hold_grant_again(daemon, hold, promise->token);
 	else

@@ -1,5 +1,5 @@
 /* renew: writing "<name> [ttl]" renews what the writer, or an ancestor of it, holds. "<name>@token=N" renews that grant
- * and no other, or takes its outcome if it is an orphan. An admin may also write a JSON object, to import it. Reading finds the file empty. */
+ * and no other, or takes its outcome: an early one, or the last one of an orphan. An admin may also write a JSON object, to import it. Reading finds the file empty. */
 #include <errno.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -20,7 +20,8 @@
 #define FAMILY_MAX 64 /* generations looked at */
 #define TOKEN "@token="
 
-/* Reads "NAME[@token=N] [TTL]" or "NAME@token=N OUTCOME" into `spec`, event::ttl_ms and event::outcome. */
+/* Reads "NAME[@token=N] [TTL]" or "NAME@token=N OUTCOME" into `spec`, event::ttl_ms and event::outcome. An early outcome
+ * also sets event::kind. */
 static enum err command_parse(const char *data, size_t size, struct spec *spec, struct event *event)
 {
 	static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
@@ -33,7 +34,9 @@ static enum err command_parse(const char *data, size_t size, struct spec *spec, 
 	if (err == OK)
 		err = memchr(data, ',', spec_len) ? ERR_INVALID
 						  : spec_parse(data, spec_len, &none, spec);
-	if (token && space)
+	if (token && space && (event->outcome = outcome_parse_early(space, len - spec_len)))
+		event->kind = EVENT_OUTCOME;
+	else if (token && space)
 		event->outcome = outcome_parse(space, len - spec_len);
 	if (err == OK && space && event->outcome == OUTCOME_NONE)
 		err = duration_parse(space + 1, len - spec_len - 1, &event->ttl_ms);
@@ -55,7 +58,7 @@ static enum err grant_recall(const struct carry *carry, uint64_t token, struct e
 	return ERR_LOG;
 }
 
-/* Makes the event that renews the grant which `spec` names, as its own descriptor would. */
+/* Makes the event for the grant which `spec` names, as its own descriptor would. */
 static enum err grant_find(
 	const struct daemon *daemon, fuse_req_t req, const struct spec *spec, struct event *event)
 {
@@ -64,9 +67,12 @@ static enum err grant_find(
 		.uid = fuse_req_ctx(req)->uid,
 		.privileged = request_privileged(daemon, req)};
 
-	event->kind = EVENT_RENEW;
+	if (event->kind != EVENT_OUTCOME)
+		event->kind = EVENT_RENEW;
 	if (host_standing(host).loading)
 		return grant_recall(&daemon->carry, spec->token, event);
+	if (event->kind == EVENT_OUTCOME)
+		return engine_reportable(host->engine, spec->names, spec->token, &who, &event->id);
 	return engine_renewable(host->engine, spec->names, spec->token, &who, &event->id);
 }
 
@@ -92,7 +98,7 @@ static void renew_write(
 		return;
 	}
 	handle->file->told = true;
-	if (event.outcome == OUTCOME_NONE)
+	if (event.outcome == OUTCOME_NONE || event.kind == EVENT_OUTCOME)
 		request_command(daemon, req, &event, &asked);
 	else if (!daemon->stopping && orphan_conclude(&daemon->orphans, event.id, event.outcome))
 		command_confirm(daemon, req, size);

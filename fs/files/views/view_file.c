@@ -1,4 +1,5 @@
-/* status.json, status/<name>.json, jobs.json, jobs/<name>, metrics, why and README: text made at the open, one moment each; and the sizes of all such texts. */
+/* status.json, status/<name>.json, jobs.json, jobs/<name>, metrics, why and README: text made at the open, one moment each; and the sizes of all such texts.
+ * Writing `ack` to jobs/<name> acknowledges its trouble. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -14,6 +15,7 @@
 #include "fs/system/clock.h"
 #include "fs/system/process.h"
 #include "fs/files/common/refusal.h"
+#include "fs/files/common/rights.h"
 #include "fs/files/common/text_file.h"
 #include "lost_view.h"
 #include "readme.h"
@@ -239,7 +241,9 @@ static void opening_add(struct daemon *daemon, fuse_req_t req, uint64_t number, 
 
 void view_open(struct daemon *daemon, fuse_req_t req, uint64_t number, struct fuse_file_info *fi)
 {
-	if ((fi->flags & O_ACCMODE) != O_RDONLY)
+	const struct inode *inode = inode_find(&daemon->inodes, number);
+
+	if ((fi->flags & O_ACCMODE) != O_RDONLY && !(inode && inode->dir == INODE_JOBS))
 		refuse_inode(req, EACCES, DEED_OPEN, number);
 	else
 		opening_add(daemon, req, number, false);
@@ -332,6 +336,30 @@ static void view_read(struct daemon *daemon, struct handle *handle, fuse_req_t r
 		reply_part(req, &file->text, size, offset);
 }
 
+/* Only a file in jobs/ can be open for writing. */
+static void view_write(
+	struct daemon *daemon, struct handle *handle, fuse_req_t req, const char *data, size_t size)
+{
+	const struct inode *inode = inode_find(&daemon->inodes, handle->file->inode);
+	const struct asked asked = {.deed = DEED_WRITE,
+		.dir = INODE_JOBS,
+		.name = inode ? inode->text : "",
+		.said = data,
+		.size = size};
+	struct event event = {.kind = EVENT_ACK, .name = asked.name, .mount_uid = geteuid()};
+	const size_t len = blanks_trim(&data, size);
+	struct job_key key;
+
+	if (len != strlen("ack") || memcmp(data, "ack", len) != 0 ||
+		job_key_parse(asked.name, &key) != OK) {
+		refuse(req, EINVAL, &asked);
+		return;
+	}
+	handle->file->told = true;
+	event.who.group = rights_to_freeze(daemon, req, key.name);
+	request_command(daemon, req, &event, &asked);
+}
+
 bool view_revive(struct daemon *daemon, struct carry_file *file)
 {
 	text_file_revive(daemon, &view_type, file);
@@ -344,4 +372,4 @@ static size_t view_len(const struct handle *handle)
 }
 
 static const struct handle_type view_type = {
-	.read = view_read, .release = view_release, .text_len = view_len};
+	.read = view_read, .write = view_write, .release = view_release, .text_len = view_len};

@@ -138,7 +138,9 @@ static void write_explain(const struct refusal *refusal, struct text *text)
 	text_put(text, "'");
 	text_plain(text, refusal->said, strcspn(refusal->said, "\n"));
 	text_put(text, "' is not understood; write ");
-	if (refusal->dir == INODE_LOCKS &&
+	if (refusal->dir == INODE_JOBS)
+		text_put(text, "ack");
+	else if (refusal->dir == INODE_LOCKS &&
 		(strstr(refusal->said, "exit") || strstr(refusal->said, "signal")))
 		text_put(text, "exit and a number from 0 to 255, or signal and one from 1 to 64");
 	else if (refusal->dir != INODE_FREEZES && is_reason(refusal))
@@ -169,6 +171,8 @@ static void invalid_write(const struct refusal *refusal, struct text *text)
 		text_put(text, "this is the name of a file; lock the file itself, with flock(1)");
 	else if (refusal->dir == INODE_FREEZES && freeze_key_explain(refusal->name, text))
 		return;
+	else if (refusal->dir == INODE_JOBS && strstr(refusal->name, JOB_USER))
+		text_put(text, "it is no name with a user; write it as in backup" JOB_USER "1000");
 	else if (named && name_explain(refusal->name, refusal->name_len, text))
 		return;
 	else if (!named &&
@@ -230,6 +234,11 @@ static void held_write(const struct refusal *refusal, struct text *text)
 {
 	if (is_reason(refusal)) {
 		text_put(text, "the hold has a reason already, and keeps it");
+		return;
+	}
+	if (refusal->dir == INODE_JOBS) {
+		text_put(text,
+			"too many jobs of this name were in trouble; write ack again for the rest");
 		return;
 	}
 	if (refusal->error == ETIMEDOUT) {
@@ -308,6 +317,10 @@ static void permission_write(const struct refusal *refusal, struct text *text)
 		text_put(text,
 			"files here cannot be made, changed, renamed or removed; "
 			"open locks/NAME to take a lock");
+	else if (refusal->dir == INODE_JOBS && refusal->deed == DEED_WRITE)
+		text_put(text,
+			"only the job's user, an admin, or the owner and the group of its "
+			"declaration may acknowledge it");
 	else if (refusal->obstacle.kind == OBSTACLE_DECLARED && refusal->dir == INODE_JOBS)
 		text_put(text,
 			"a declared watch cannot be forgotten, nor another user's job; see "
@@ -401,6 +414,18 @@ static bool import_write(const struct refusal *refusal, struct text *text)
 	return true;
 }
 
+/* After a write, refusal::said has the host in place of the command. */
+static void old_host_write(const struct refusal *refusal, struct text *text)
+{
+	text_put(text, "host ");
+	text_plain(text, refusal->said, strlen(refusal->said));
+	text_put(text, " runs a loktfs that is too old for ");
+	if (refusal->dir == INODE_JOBS && refusal->deed == DEED_WRITE)
+		text_put(text, "an acknowledgement; upgrade it");
+	else
+		text_put(text, "these options; upgrade it, or leave them out");
+}
+
 static void reason_write(const struct refusal *refusal, struct text *text)
 {
 	switch (refusal->error) {
@@ -420,13 +445,7 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 			"a later request of yours with latest has replaced it; leave latest out to "
 			"wait in any case");
 		break;
-	case EOPNOTSUPP:
-		text_put(text, "host ");
-		text_plain(text, refusal->said, strlen(refusal->said));
-		text_put(text,
-			" runs a loktfs that is too old for these options; upgrade it, or leave "
-			"them out");
-		break;
+	case EOPNOTSUPP: old_host_write(refusal, text); break;
 	case ENOLCK: limit_write(refusal, text); break;
 	case ENOENT: absent_write(refusal, text); break;
 	case EPERM: permission_write(refusal, text); break;

@@ -110,6 +110,9 @@ int disk_append(struct disk *disk, const char *data, size_t len);
 /* Waits until everything that was written would outlive the machine. 0, or an errno. */
 int disk_sync(struct disk *disk);
 
+/* Has a thread sync everything that was written. Returns false if it cannot begin yet. disk_settle() reports a failure. */
+bool disk_sync_behind(struct disk *disk);
+
 /* Notes whether the file before the last has become safe; with `wait`, waits for that. Returns the errno of a sync that
  * failed: the log is DISK_DOUBTED then. */
 int disk_settle(struct disk *disk, bool wait);

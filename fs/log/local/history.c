@@ -1,5 +1,6 @@
 /* Makes the log safe from a crash of the machine. See disk.h. */
 #include <errno.h>
+#include <fcntl.h>
 #include <unistd.h>
 
 #include "disk.h"
@@ -40,4 +41,17 @@ int disk_sync(struct disk *disk)
 	else if (disk->state != DISK_GONE)
 		disk->state = DISK_DOUBTED;
 	return err;
+}
+
+bool disk_sync_behind(struct disk *disk)
+{
+	if (disk->synced == disk->end)
+		return true;
+	if (disk->syncer.running)
+		return false;
+	const int copy = fcntl(disk->fd, F_DUPFD_CLOEXEC, 0);
+
+	if (copy >= 0)
+		syncer_start(&disk->syncer, copy, -1, disk->dir);
+	return copy >= 0;
 }

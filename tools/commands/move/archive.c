@@ -31,6 +31,7 @@ void archive_finish(struct archive *archive)
 	free(archive->files);
 	free(archive->terms);
 	free(archive->watches);
+	free(archive->declared_watches);
 	free(archive->declarations);
 	*archive = (struct archive){0};
 }
@@ -65,6 +66,14 @@ struct watch *archive_add_watch(struct archive *archive)
 	archive->watches = array_grow(archive->watches, archive->n_watches, sizeof(struct watch));
 	archive->watches[archive->n_watches] = (struct watch){0};
 	return &archive->watches[archive->n_watches++];
+}
+
+struct watch *archive_add_declared_watch(struct archive *archive)
+{
+	archive->declared_watches = array_grow(
+		archive->declared_watches, archive->n_declared_watches, sizeof(struct watch));
+	archive->declared_watches[archive->n_declared_watches] = (struct watch){0};
+	return &archive->declared_watches[archive->n_declared_watches++];
 }
 
 struct declared_file *archive_add_declaration(struct archive *archive)

@@ -49,12 +49,23 @@ struct term {
 	bool present;               /* of an import: the mount has it already */
 };
 
+/* The optional members about a watched job that has failed or is overdue. An older lokt skips them.
+ * Times are since 1970, and 0 stands for none. */
+struct setback {
+	uint32_t failures, acked_uid;
+	int64_t failed_ms; /* also set after a run of guard without an outcome */
+	int64_t due_ms;    /* the deadline that it has missed */
+	int64_t acked_ms;
+	int64_t stopped_ms; /* the last start that a freeze has refused, while that excuses it */
+};
+
 /* The watch of a job. An export has none of its runs. */
 struct watch {
 	char name[NAME_MAX_LEN + 1];
 	uint32_t uid;
 	int64_t overdue_ms;
 	int64_t present_ms; /* of an import: the overdue_ms that the mount has for this job, or 0 */
+	struct setback setback;
 };
 
 enum file_kind { FILE_PLAIN, FILE_FOLDER, FILE_SYMLINK, FILE_HARDLINK, FILE_KINDS };
@@ -74,7 +85,8 @@ struct archive {
 	struct file *files;                 /* owned; sorted by path */
 	struct watch *watches;              /* owned; sorted as by archive_sort() */
 	struct declared_file *declarations; /* owned; sorted by pattern_compare() */
-	size_t n_terms, n_files, n_watches, n_declarations;
+	struct watch *declared_watches;     /* owned; those of `declarations` that have a setback */
+	size_t n_terms, n_files, n_watches, n_declarations, n_declared_watches;
 };
 
 /* The words for the kinds. */
@@ -92,6 +104,7 @@ void *array_grow(void *array, size_t count, size_t size);
 struct term *archive_add_term(struct archive *archive, enum term_kind kind);
 struct file *archive_add_file(struct archive *archive);
 struct watch *archive_add_watch(struct archive *archive);
+struct watch *archive_add_declared_watch(struct archive *archive);
 struct declared_file *archive_add_declaration(struct archive *archive);
 
 /* Returns the number of its freezes, leases, cooldowns, watches, declarations and files. */
@@ -105,6 +118,12 @@ const struct term *archive_find_take(const struct archive *archive);
 
 /* Returns the first freeze that is not skipped and has a label or a prefix, or NULL. */
 const struct term *archive_find_new_freeze(const struct archive *archive);
+
+/* Returns true if the job has failed or is overdue. */
+static inline bool setback_is_set(const struct setback *setback)
+{
+	return setback->failed_ms || setback->due_ms;
+}
 
 /* Returns true if the mount of an import watches this job with another time. */
 bool watch_is_skipped(const struct watch *watch);

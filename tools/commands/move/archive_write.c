@@ -112,11 +112,28 @@ static void file_write(const struct file *file, struct text *text)
 		bytes_write(text, "target", file->data.data);
 }
 
+static void setback_write(const struct setback *setback, struct text *text)
+{
+	if (setback->failed_ms) {
+		text_key_u64(text, "failures", setback->failures);
+		text_key_time(text, "failed_ts", setback->failed_ms);
+	}
+	if (setback->due_ms)
+		text_key_time(text, "due_ts", setback->due_ms);
+	if (setback->stopped_ms)
+		text_key_time(text, "stopped_ts", setback->stopped_ms);
+	if (setback->acked_ms) {
+		text_key_time(text, "acked_ts", setback->acked_ms);
+		text_key_u64(text, "acked_uid", setback->acked_uid);
+	}
+}
+
 void watch_write(const struct watch *watch, struct text *text)
 {
 	text_key_string(text, "name", watch->name);
 	text_key_u64(text, "uid", watch->uid);
 	text_key_u64(text, "overdue_ms", (uint64_t)watch->overdue_ms);
+	setback_write(&watch->setback, text);
 }
 
 /* Without a watch there is no such member, as in the earlier versions. */
@@ -134,7 +151,8 @@ static void watches_write(const struct archive *archive, struct text *text)
 	text_put(text, "]");
 }
 
-static void declaration_write(const struct declared_file *file, struct text *text)
+static void declaration_write(
+	const struct archive *archive, const struct declared_file *file, struct text *text)
 {
 	text_key_string(text, "name", file->terms.pattern);
 	text_printf(text, ",\"mode\":\"%04o\"", file->mode);
@@ -144,6 +162,9 @@ static void declaration_write(const struct declared_file *file, struct text *tex
 		text_key_u64(text, "slots", file->terms.slots);
 	if (file->terms.overdue_ms)
 		text_key_u64(text, "overdue_ms", file->terms.overdue_ms);
+	for (size_t i = 0; i < archive->n_declared_watches; i++)
+		if (strcmp(archive->declared_watches[i].name, file->terms.pattern) == 0)
+			setback_write(&archive->declared_watches[i].setback, text);
 	contents_write(file->description, file->len, text);
 }
 
@@ -155,7 +176,7 @@ static void declarations_write(const struct archive *archive, struct text *text)
 	for (size_t i = 0; i < archive->n_declarations; i++) {
 		text_element(text);
 		text_put(text, "\n{");
-		declaration_write(&archive->declarations[i], text);
+		declaration_write(archive, &archive->declarations[i], text);
 		text_put(text, "}");
 	}
 	text_put(text, "]");

@@ -120,14 +120,15 @@ static bool terms_send(const struct site *site, const struct archive *archive)
 	return true;
 }
 
-static bool watches_send(const struct site *site, const struct archive *archive)
+/* The mount keeps the time of a watch that it has already, and takes only its setback. */
+static bool watches_send(const struct site *site, const struct watch *watches, size_t count)
 {
-	for (size_t i = 0; i < archive->n_watches; i++) {
-		const struct watch *watch = &archive->watches[i];
+	for (size_t i = 0; i < count; i++) {
+		const struct watch *watch = &watches[i];
 		char what[NAME_MAX_LEN + 32];
 		struct text line = {0};
 
-		if (watch->present_ms)
+		if (watch->present_ms && !setback_is_set(&watch->setback))
 			continue;
 		text_put(&line, "{\"event\":\"watch\"");
 		watch_write(watch, &line);
@@ -178,8 +179,10 @@ static int import_run(const struct site *site, struct archive *archive)
 		return code;
 	if (!tokens_send(site, token_after(site, archive)))
 		return CODE_ERROR;
-	if (!terms_send(site, archive) || !watches_send(site, archive) ||
-		!tree_put(site->files, archive) || !declarations_put(site, archive)) {
+	if (!terms_send(site, archive) ||
+		!watches_send(site, archive->watches, archive->n_watches) ||
+		!tree_put(site->files, archive) || !declarations_put(site, archive) ||
+		!watches_send(site, archive->declared_watches, archive->n_declared_watches)) {
 		say("the import is incomplete; remove the cause, and run it again");
 		return CODE_ERROR;
 	}

@@ -207,18 +207,43 @@ void site_terms(const struct site *site, struct archive *archive)
 	free(parts.at);
 }
 
+/* Reads what a job's record says of its trouble. After an import it has no last run, so its failure gets the present time. */
+static struct setback setback_of(const struct site *site, const cJSON *job)
+{
+	const cJSON *watch = json_object(job, "watch"), *acked = json_object(watch, "acked");
+	const cJSON *last = json_object(job, "last");
+	struct setback setback = {.failures = (uint32_t)json_int(job, "failures", 0)};
+
+	if (setback.failures > 0 || json_true(job, "untold"))
+		setback.failed_ms =
+			last ? json_time(last, "ended_ts") : json_time(site->jobs, "now");
+	if (json_true(watch, "overdue"))
+		setback.due_ms = json_time(watch, "due_ts");
+	if (json_true(watch, "excused") && json_is(watch, "refusal", "frozen"))
+		setback.stopped_ms = json_time(watch, "refused_ts");
+	if (acked) {
+		setback.acked_ms = json_time(acked, "ts");
+		setback.acked_uid = (uint32_t)json_int(acked, "uid", 0);
+	}
+	return setback;
+}
+
 void site_watches(const struct site *site, struct archive *archive)
 {
 	json_each(job, site->jobs, "jobs") {
 		const int64_t overdue_ms = json_int(json_object(job, "watch"), "overdue_ms", 0);
+		const struct setback setback = setback_of(site, job);
+		const bool declared = json_true(job, "declared");
 
-		if (!overdue_ms || json_true(job, "declared"))
+		if (!overdue_ms || (declared && !setback_is_set(&setback)))
 			continue;
-		struct watch *watch = archive_add_watch(archive);
+		struct watch *watch =
+			declared ? archive_add_declared_watch(archive) : archive_add_watch(archive);
 
 		snprintf(watch->name, sizeof(watch->name), "%s", json_text(job, "name"));
 		watch->uid = (uint32_t)json_int(job, "uid", 0);
 		watch->overdue_ms = overdue_ms;
+		watch->setback = setback;
 	}
 	archive_sort(archive);
 }
