@@ -44,7 +44,7 @@ lokt_sources = files(
   'commands/top/page.c', 'commands/top/recent.c', 'commands/top/rows.c', 'commands/top/screen.c',
   'commands/top/snapshot.c', 'commands/top/source.c', 'commands/top/top.c', 'commands/top/trouble_pane.c',
   'explain/advice.c', 'explain/clues.c', 'explain/cooldown.c', 'explain/event.c', 'explain/leases.c', 'explain/lockfile.c', 'explain/near.c',
-  'explain/declaration.c', 'explain/obstacle.c', 'explain/ranges.c', 'explain/spared.c',
+  'explain/awaited.c', 'explain/declaration.c', 'explain/obstacle.c', 'explain/ranges.c', 'explain/spared.c',
   'explain/reasons.c', 'explain/refusal.c', 'explain/victims.c', 'explain/waiting.c',
 )
 # The page of lokt jobs --html is part of the program. Meson itself needs Python.

@@ -162,6 +162,9 @@ static int target_explain(const struct target *target, bool json)
 		trouble_find(&trouble, reasons.status, name_equals, target->name);
 		reasons.trouble = trouble.rows.count > 0;
 		advice_find(&advice, reasons.status, &reasons.caller);
+		if (*reasons.awaited)
+			advice_add(
+				&advice, "shows why its job waits", "lokt why %s", reasons.awaited);
 		trouble_advise(&trouble, &advice, &reasons.caller);
 	}
 	is_free = json_is(reasons.status, "state", "free") && !lockfile_blocks(&reasons.lockfile) &&

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "awaited.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
 #include "declaration.h"
@@ -108,6 +109,19 @@ static void command_add(cJSON *holder)
 	place_note(holder);
 }
 
+/* Replaces "lokt, running lokt" if that inner lokt waits. */
+static void wait_note(struct reasons *reasons, const struct mount *mount, cJSON *holder)
+{
+	char command[NAME_MAX_LEN + 32];
+
+	if (!awaited_find(reasons->awaited, mount, holder))
+		return;
+	snprintf(command, sizeof(command), "lokt, waiting for %s%s", reasons->awaited,
+		process_state(keeper_local(holder)) == 'T' ? ", stopped" : "");
+	cJSON_DeleteItemFromObjectCaseSensitive(holder, "command");
+	cJSON_AddStringToObject(holder, "command", command);
+}
+
 /* Sets a lease's "job" to the processes that run under it by guard --under-lease. */
 static void job_note(cJSON *holder, const char *name)
 {
@@ -138,10 +152,13 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	next_runs_note(mount, reasons->status, NULL);
 	declaration_note(mount, reasons->status);
 	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
+	wait_note(reasons, mount, cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "holders")) {
 		command_add(holder);
-		if (shown++ < SHOWN)
+		if (shown++ < SHOWN) {
 			job_note(holder, name);
+			wait_note(reasons, mount, holder);
+		}
 	}
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "waiters"))
 		place_note(holder);

@@ -50,6 +50,16 @@ told '^  before  job-1 \(pid [0-9]+\) held it until .* ago: '
 code 2 guard x -- "$LOKT" why x
 told 'lokt, running lokt\) .*; this command runs under it$'
 
+# ---- a job that waits for a lock inside its own ----
+hold holder repo
+"$LOKT" guard x -- "$LOKT" guard middle -- "$LOKT" guard free+repo -q -- true &
+wait_until 10 eval '[ "$(status repo ".waiters | length")" = 1 ]' || fail "the inner guard does not wait"
+code 2 why x
+told "^  held    by $me \(pid $!: lokt, waiting for repo\)"
+told '^  lokt why repo +shows why its job waits$'
+let_go "$holder"
+wait $! || fail "the job fails"
+
 # ---- a lease ----
 check "a lease" "$LOKT" lock x --owner stage-1
 code 2 why x
