@@ -9,6 +9,30 @@ groups:
         annotations:
           summary: The mount is gone or hangs, or its metrics are not copied; run lokt doctor.
 
+      # node_exporter leaves out a file that it cannot read or parse, and does not say which. A file that is gone counts for a day.
+      - alert: LoktMetricsMissing
+        expr: >-
+          group by (job, instance) (node_textfile_scrape_error == 1
+          or ((max_over_time(node_textfile_mtime_seconds{file=~".*lokt(-last)?[.]prom"}[1d]) unless node_textfile_mtime_seconds)
+          and on (job, instance) node_textfile_scrape_error))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A file of metrics is gone or unreadable, so Lokt's alerts may be silent; check lokt.prom and node_exporter's log.
+
+      # If a target has a label name, uid or state, Prometheus gives Lokt's own label the prefix exported_. These series undo that.
+      - record: lokt:job_trouble
+        expr: >-
+          label_replace(label_replace(lokt_job_trouble, "name", "$1", "exported_name", "(.+)"), "uid", "$1", "exported_uid", "(.+)")
+      - record: lokt:last_status
+        expr: label_replace(lokt_last_status, "name", "$1", "exported_name", "(.+)")
+      - record: lokt:last_success:host
+        expr: label_replace(lokt_last_success_timestamp_seconds, "name", "$1", "exported_name", "(.+)")
+      - record: lokt:long_hold:seconds
+        expr: label_replace(lokt_long_hold_seconds, "name", "$1", "exported_name", "(.+)")
+      - record: lokt:cluster_serving
+        expr: lokt_cluster_state{exported_state="serving"} or lokt_cluster_state{state="serving", exported_state=""}
+
       # For the scrape job of Kubernetes.
       - alert: LoktMountDown
         expr: up{app="lokt-metrics"} == 0
@@ -18,7 +42,7 @@ groups:
           summary: This node has no mount, or cannot be scraped; read the logs of its loktfs and lokt-metrics pods.
 
       - alert: LoktNotServing
-        expr: min by (instance) (lokt_log_writable or lokt_cluster_state{state="serving"}) == 0
+        expr: min by (instance) (lokt_log_writable or lokt:cluster_serving) == 0
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -41,8 +65,8 @@ groups:
       # The second line is for daemons before 0.4.0, which name no lock.
       - alert: LoktHolderStuck
         expr: >-
-          (lokt_long_hold_seconds{name!~"worker|leader"}
-          or (lokt_oldest_hold_seconds unless ignoring (name) lokt_long_hold_seconds)) > 6 * 3600
+          (lokt:long_hold:seconds{name!~"worker|leader"}
+          or (lokt_oldest_hold_seconds unless ignoring (name, exported_name) lokt_long_hold_seconds)) > 6 * 3600
         labels: {severity: warning}
         annotations:
           summary: '{{ or $labels.name "A lock" }} is held for over 6 hours; run lokt status, and lokt why with its name.'
@@ -55,15 +79,15 @@ groups:
       # Such a host that knows the present. It is not cut off, and its metrics are no old copy: each read is a request.
       - record: lokt:cluster_host:current
         expr: >-
-          group by (job, instance, lokt_cluster) (lokt_cluster_state{state="serving"} == 1)
+          group by (job, instance, lokt_cluster) (lokt:cluster_serving == 1)
           and on (job, instance) changes(lokt_requests_total[5m]) > 0
 
       # For each job with --overdue-after. It needs no list of names. In a cluster all current hosts must agree, since one may lag.
       - alert: LoktJobTrouble
         expr: >-
-          (lokt_job_trouble == 1 unless on (job, instance) lokt:cluster_host)
+          (lokt:job_trouble == 1 unless on (job, instance) lokt:cluster_host)
           or min by (lokt_cluster, name, uid) (
-            lokt_job_trouble * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current) == 1
+            lokt:job_trouble * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -82,18 +106,18 @@ groups:
       # They need `lokt last --metrics NAME...` in lokt-last.prom, or LOKT_JOBS in kubernetes/metrics.yaml.
       - alert: LoktLastRunFailed
         expr: >-
-          (lokt_last_status == 2 unless on (job, instance) lokt:cluster_host)
+          (lokt:last_status == 2 unless on (job, instance) lokt:cluster_host)
           or min by (lokt_cluster, name) (
-            lokt_last_status * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current) == 2
+            lokt:last_status * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current) == 2
         labels: {severity: warning}
         annotations:
           summary: The last run of {{ $labels.name }} has failed; run lokt last with that name.
 
       - record: lokt:last_success:timestamp_seconds
         expr: >-
-          (lokt_last_success_timestamp_seconds unless on (job, instance) lokt:cluster_host)
+          (lokt:last_success:host unless on (job, instance) lokt:cluster_host)
           or max by (lokt_cluster, name) (
-            lokt_last_success_timestamp_seconds * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current)
+            lokt:last_success:host * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current)
 
       # Set both times above the period of your jobs. A job without a known success has 0, and fires too.
       # A success still counts while the daemon is down, and after the host that knew of it has gone.

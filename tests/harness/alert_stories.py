@@ -7,6 +7,8 @@ FOLDER has samples, which are files of metrics that mounts have just printed. A 
     ab~REGEX=1x9;0  on these hosts the series that match have these values, in promtool's notation with ; for a blank
     +27             the samples' timestamps are so many hours older
     LoktX LoktY@a   exactly these alerts fire at some time, each once, for a cluster or for that host
+
+Each story is told twice. The second time each target has labels of its own that Lokt uses too.
 """
 
 import json
@@ -16,6 +18,7 @@ import time
 from pathlib import Path
 
 MINUTES = 30
+CLASHING = ("name", "uid", "state")
 FIRED = 'count by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[1h]))'
 
 
@@ -41,12 +44,15 @@ def host_series(folder: Path, plot: str, hours: int) -> dict[str, str]:
             for series in set().union(*samples)}
 
 
-def labelled(series: str, host: str) -> str:
+def labelled(series: str, host: str, target_labels: tuple[str, ...]) -> str:
+    """Prometheus renames a series' label if the target has that label too."""
     name, _, labels = series.rstrip("}").partition("{")
+    for label in target_labels:
+        labels = f'{label}="of-{host}",' + re.sub(rf"\b{label}=", f"exported_{label}=", labels)
     return f'{name}{{job="node",instance="{host}",{labels}}}'
 
 
-def story(folder: Path, rules: str, line: str) -> dict[str, object]:
+def story(folder: Path, rules: str, line: str, target_labels: tuple[str, ...]) -> dict[str, object]:
     hours = sum(map(int, re.findall(r"(?<!\S)\+(\d+)", line)))
     hosts = {host: host_series(folder, plot, hours) for host, plot in re.findall(r"(?<!\S)(\w)=(\S+)", line)}
     for letters, pattern, values in re.findall(r"(?<!\S)(\w+)~([^=]+)=(\S+)", line):
@@ -54,17 +60,18 @@ def story(folder: Path, rules: str, line: str) -> dict[str, object]:
             edited = {series: values.replace(";", " ") for series in hosts[host] if re.search(pattern, series)}
             assert edited, f"no series matches {pattern}"
             hosts[host].update(edited)
-    inputs = [{"series": labelled(series, host), "values": values}
+    inputs = [{"series": labelled(series, host, target_labels), "values": values}
               for host in hosts for series, values in hosts[host].items() if series.partition("{")[0] in rules]
     alerts = [{"labels": f'{{alertname="{alert}",instance="{host}"}}' if host else f'{{alertname="{alert}"}}', "value": 1}
               for alert, host in re.findall(r"(Lokt\w+)@?(\w?)", line)]
     return {"name": line, "interval": "1m", "input_series": inputs,
-            "promql_expr_test": [{"expr": f"{FIRED} # {line}", "eval_time": f"{MINUTES}m", "exp_samples": alerts}]}
+            "promql_expr_test": [{"expr": f"{FIRED} # {line} {target_labels}", "eval_time": f"{MINUTES}m", "exp_samples": alerts}]}
 
 
 def main(rules: Path, folder: Path) -> None:
     lines = [line.strip() for line in sys.stdin if line.strip() and not line.startswith("#")]
-    json.dump({"rule_files": [str(rules)], "tests": [story(folder, rules.read_text(), line) for line in lines]}, sys.stdout)
+    tests = [story(folder, rules.read_text(), line, labels) for labels in ((), CLASHING) for line in lines]
+    json.dump({"rule_files": [str(rules)], "tests": tests}, sys.stdout)
 
 
 main(Path(sys.argv[1]), Path(sys.argv[2]))

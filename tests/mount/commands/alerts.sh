@@ -43,15 +43,21 @@ wait $!
 sed -i -E 's/^(lokt_etcd_members_healthy\S*) .*/\1 1/' samples/*
 sed -i -E 's/^(lokt_log_writable|lokt_cluster_state\S*serving\S*) .*/\1 1/' samples/{new,ok,bad}
 
-# Other programs print the first three. The others take TLS, or a hold of ten minutes.
+# Other programs print the first four. The others take TLS, or a hold of ten minutes.
 cat samples/ok - >samples/more <<'END'
 up{app="lokt-metrics"} 1
+node_textfile_scrape_error 0
 node_textfile_mtime_seconds{file="/var/lib/prometheus/node-exporter/lokt.prom"} 1800
 node_textfile_mtime_seconds{file="/var/lib/prometheus/node-exporter/lokt-last.prom"} 1800
 lokt_etcd_certificate_expiry_timestamp_seconds{lokt_cluster="test"} 1300000
 lokt_long_hold_seconds{name="worker"} 90000
 lokt_long_hold_seconds{name="backup"} 3600
 END
+
+# Only the second job has failed. node_exporter has a file that it cannot read, or none.
+{ cat samples/ok && sed -n '/^lokt_\(job\|last\)_/s/backup/other/p' samples/bad | grep -v '^lokt_last_success'; } >samples/two
+echo node_textfile_scrape_error 1 >samples/unreadable
+echo node_textfile_scrape_error 0 >samples/removed
 
 cat >stories <<'END'
 a=more b=more c=more s=sok +25
@@ -60,6 +66,7 @@ a=more b=more c=more s=sok +25
 a=ok*10,bad b=ok*12,bad c=ok*10,bad*3,none s=sok LoktJobFailed LoktJobTrouble LoktLastRunFailed
 a=ok s=sok*10,sbad t=sok LoktJobFailed@s LoktJobTrouble@s LoktLastRunFailed@s
 a=ok s=slate t=slate u=sok LoktJobTrouble@s LoktJobTrouble@t
+a=two b=two LoktJobTrouble LoktLastRunFailed
 s=slate*3,sok s~failed_total=1x30
 
 # A host that lags, is cut off or has left an old copy raises no alert about a job, and hides none.
@@ -80,6 +87,10 @@ a=ok s=snew t=sok LoktJobMissing@s
 
 a=more a~lokt[.]prom=0x30 LoktMetricsStale@a
 a=more a~last[.]prom=0x30 LoktMetricsStale@a
+a=unreadable LoktMetricsMissing@a
+a=more*10,unreadable LoktMetricsMissing@a
+a=more*10,removed LoktMetricsMissing@a
+a=more*10,unreadable*2,more b=removed c=more*10,none
 a=more a~^up=1x25;0x4 LoktMountDown@a
 a=more a~^up=1x29;0
 a=ok a~serving=1x25;0x4 LoktNotServing@a
