@@ -115,6 +115,8 @@ static void verdict_keep(const struct engine *engine, struct job *job, int64_t n
 		past->due_ms = MIN(job_due(engine, job, now_ms, 0), now_ms - 1);
 	if (!job_is_within(job, past->acked_ms, now_ms))
 		past->acked_ms = past->acked_uid = 0;
+	if (!job_is_within(job, past->stopped_ms, now_ms))
+		past->stopped_ms = 0;
 	if (!job_is_within(job, past->respite_ms, now_ms))
 		past->respite_ms = past->respite_uid = 0;
 }
@@ -156,14 +158,7 @@ void refusal_note(struct engine *engine, const struct record *denial)
 	}
 }
 
-/* Returns when a job's time runs out, or that of its acknowledgement. Whether the freezes of `uid` count is decided later. */
-static int64_t deadline_of(
-	const struct engine *engine, const struct job *job, int64_t now_ms, uint32_t uid)
-{
-	return MAX(
-		job_due(engine, job, now_ms, uid), job->past.acked_ms + (int64_t)job->overdue_ms);
-}
-
+/* Only a view knows whether the freeze's user is the mount's owner. If it is not, the time that is given here does not count. */
 void thaw_note(struct engine *engine, const struct record *record)
 {
 	const uint32_t uid = record->freeze_user ? record->freeze_user - 1 : record->uid;
@@ -175,12 +170,8 @@ void thaw_note(struct engine *engine, const struct record *record)
 	if (record->until_wall_ms) /* a thaw is late if the daemon was away */
 		end_ms = MIN(end_ms, record->until_wall_ms);
 	for (struct job *job = NULL; (job = job_after(engine, NULL, job));) {
-		if (job->past.stopped_ms < record->since_ms ||
-			!freeze_covers(engine, &freeze, job->name))
-			continue;
-		const int64_t deadline_ms = deadline_of(engine, job, record->wall_ms, uid);
-
-		if (deadline_ms >= record->since_ms && deadline_ms <= end_ms) {
+		if (job_was_stopped(engine, job, record->since_ms, end_ms, uid) &&
+			freeze_covers(engine, &freeze, job->name)) {
 			job->past.respite_ms = job->past.stopped_ms;
 			job->past.respite_uid = uid;
 		}

@@ -36,4 +36,9 @@ int64_t job_due(
 bool job_is_overdue(
 	const struct engine *engine, const struct job *job, int64_t now_ms, uint32_t mount_uid);
 
+/* Returns true if a freeze between these moments has refused a start, and the job's time or that of its acknowledgement ran out
+ * between them. */
+bool job_was_stopped(const struct engine *engine, const struct job *job, int64_t began_ms,
+	int64_t end_ms, uint32_t mount_uid);
+
 #endif

@@ -106,7 +106,7 @@ const struct member record_members[] = {
 	/* A waiter has this member further on, where earlier versions save it. */
 	{KEY("latest"), .type = TYPE_U32, .offset = AT(latest), .kinds = BIT(RECORD_ACQUIRE),
 		.optional = true},
-	{KEY("guard"), .type = TYPE_FLAG, .offset = AT(run.guard),
+	{KEY("guard"), .type = TYPE_U32, .offset = AT(run.guard),
 		.kinds = BIT(RECORD_ACQUIRE) | CLAIM, .optional = true},
 	{KEY("reason"), .type = TYPE_WORD, .offset = AT(reason),
 		.kinds = BIT(RECORD_DENY) | BIT(RECORD_AUTO_PRUNE) | BIT(PART_DENIAL) | JOB,
@@ -115,7 +115,7 @@ const struct member record_members[] = {
 		.kinds = BIT(RECORD_DENY) | BIT(PART_DENIAL), .optional = true},
 	{KEY("waited_ms"), .type = TYPE_U64, .offset = AT(waited_ms),
 		.kinds = BIT(RECORD_DENY) | BIT(PART_DENIAL), .optional = true},
-	{KEY("running"), .type = TYPE_FLAG, .offset = AT(running), .kinds = BIT(RECORD_DENY),
+	{KEY("running"), .type = TYPE_U32, .offset = AT(running), .kinds = BIT(RECORD_DENY),
 		.optional = true},
 	{KEY("exit"), .type = TYPE_EXIT, .offset = AT(exit), .kinds = OUTCOME | JOB,
 		.optional = true},

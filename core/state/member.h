@@ -9,14 +9,14 @@
 /* TYPE_NAMES: an array, which replaces the member before it if there are several names. TYPE_PATH: a path, of which only
  * the last name is read. TYPE_MODE: a mode as chmod(1) takes it. TYPE_SLOTS replaces TYPE_SLOT if there are several.
  * TYPE_END: locker::tail, written as the number of the last byte. TYPE_EXIT: record::exit, written as the code.
- * TYPE_USER: 1 + a uid, written as the uid. TYPE_FLAG: 1, written as `true`. */
+ * TYPE_USER: 1 + a uid, written as the uid.
+ * No type is written as `true` or `false`, since released programs cannot skip those. */
 enum type {
 	TYPE_U64,
 	TYPE_U32,
 	TYPE_END,
 	TYPE_EXIT,
 	TYPE_USER,
-	TYPE_FLAG,
 	TYPE_TIME,
 	TYPE_STRING,
 	TYPE_NAME,

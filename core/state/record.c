@@ -171,7 +171,6 @@ static void member_write(
 	case TYPE_U32: text_u64(text, *(const uint32_t *)at); break;
 	case TYPE_EXIT: text_u64(text, outcome_number(*(const uint32_t *)at)); break;
 	case TYPE_USER: text_u64(text, *(const uint32_t *)at - 1); break;
-	case TYPE_FLAG: text_put(text, "true"); break;
 	case TYPE_TIME: text_time(text, *(const int64_t *)at); break;
 	case TYPE_STRING:
 	case TYPE_NAME: text_string(text, at); break;
@@ -296,14 +295,6 @@ static uint32_t exit_read(struct scan *scan)
 	return code <= 255 ? OUTCOME_EXIT + code : OUTCOME_NONE;
 }
 
-/* Only `true` is ever written. */
-static uint32_t flag_read(struct scan *scan)
-{
-	for (const char *letter = "true"; *letter; letter++)
-		scan_expect(scan, *letter);
-	return 1;
-}
-
 static size_t string_room(const struct member *member)
 {
 	if (member->offset == AT(names))
@@ -340,7 +331,6 @@ static void member_read(struct scan *scan, const struct member *member, void *at
 	case TYPE_U32: *(uint32_t *)at = scan_u32(scan); break;
 	case TYPE_EXIT: *(uint32_t *)at = exit_read(scan); break;
 	case TYPE_USER: *(uint32_t *)at = scan_u32(scan) + 1; break;
-	case TYPE_FLAG: *(uint32_t *)at = flag_read(scan); break;
 	}
 }
 
