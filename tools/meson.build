@@ -21,7 +21,7 @@ lokt_sources = files(
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',
   'commands/doctor/limits.c', 'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c', 'commands/doctor/probe.c', 'commands/doctor/people.c',
   'commands/doctor/rights.c', 'commands/doctor/settings.c', 'commands/doctor/state.c',
-  'commands/guard/courier.c', 'commands/guard/flags.c', 'commands/guard/rewrite.c',
+  'commands/guard/courier.c', 'commands/guard/early.c', 'commands/guard/flags.c', 'commands/guard/rewrite.c',
   'commands/guard/child.c', 'commands/guard/confirm.c', 'commands/guard/grace.c', 'commands/guard/guard.c', 'commands/guard/job.c', 'commands/guard/reenter.c',
   'commands/guard/margin.c', 'commands/guard/relay.c', 'commands/guard/renewer.c', 'commands/guard/report.c', 'commands/guard/sublease.c',
   'commands/guard/supervise.c', 'commands/guard/warden.c',

@@ -9,11 +9,15 @@
 #define AGAIN_MS 100    /* from one SIGKILL to the next */
 #define SUDO_MS 1000    /* that sudo gets to pass SIGTERM on */
 #define NOTICE_MS 1000  /* in which a break ends the job, if the daemon answers at once */
+#define EARLY_MS 1000   /* in which the log has the outcome of a command whose job keeps the lock */
 
 static struct {
 	int64_t began_ms;      /* when the job began, or 0 */
 	int64_t terminated_ms; /* when guard sent SIGTERM, or 0 */
 	int64_t killed_ms;     /* when guard first sent SIGKILL, or 0 */
+	int64_t owed_ms;       /* since when the daemon could have had an early outcome, or 0 */
+	bool outlived;         /* the child has outlived the command */
+	bool returned;         /* guard has returned */
 	bool abandoned;        /* guard was killed before its command had ended */
 	bool unconfirmed;      /* a deadline has passed before guard had a confirmation */
 	bool ended;            /* guard has sent SIGTERM or SIGKILL on its own */
@@ -144,6 +148,53 @@ static void delay_judge(void)
 		"no loss is reported after the end of the cluster's daemon");
 }
 
+/* Returns true if the command has ended, its child keeps the lock, and a daemon that answers at once lacks the outcome. */
+static bool owes_early(void)
+{
+	const struct plan *plan = &world.plan;
+	const bool ready = !plan->old_daemon && plan->lag_ms <= 10 && !plan->queue_ms &&
+		!fault_lasts(plan->incidents[0].fault);
+
+	return ready && service.early == OUTCOME_NONE && plan->holding != BY_SUBLEASE &&
+		!is_alive(COMMAND) && job_works() && is_alive(WARDEN) && !plan->container &&
+		!incident_find(FAULT_STOP, WARDEN) && !seen.lost && !service_has_lost();
+}
+
+/* Judges that the outcome is logged at once. A container may end with guard, so that is before guard returns. */
+static void early_judge(void)
+{
+	const bool returns = !is_alive(GUARD) && !seen.returned && !was_killed(GUARD);
+	const struct incident *outage = &world.plan.incidents[0];
+
+	seen.returned = !is_alive(GUARD);
+	if (!owes_early())
+		seen.owed_ms = 0;
+	else if (!seen.owed_ms)
+		seen.owed_ms = world.now_ms;
+	demand(!seen.owed_ms || !returns || (outage->fault && world.now_ms >= outage->at_ms),
+		"guard returns before the outcome is logged");
+}
+
+static uint32_t outcome_of(int status)
+{
+	return WIFSIGNALED(status) ? OUTCOME_SIGNAL + (uint32_t)WTERMSIG(status)
+				   : OUTCOME_EXIT + (uint32_t)WEXITSTATUS(status);
+}
+
+void judge_early(uint32_t outcome)
+{
+	const uint32_t truth = outcome_of(world.processes[COMMAND].status);
+
+	demand(world.plan.holding != BY_SUBLEASE, "guard reports on another's lease");
+	demand(!is_alive(COMMAND), "an outcome is reported while the command runs");
+	demand(seen.outlived || is_alive(CHILD), "a job that leaves nothing costs a request");
+	demand(world.processes[CHILD].fds || !is_alone(FAULT_NONE) || seen.ended || job_works() ||
+			!is_alive(CHILD) || truth > OUTCOME_EXIT + 128,
+		"a process without the lock costs a request");
+	demand(outcome == truth || ((seen.ended || is_overtime(0)) && outcome != OUTCOME_EXIT),
+		"the early outcome is %" PRIu32 ", not %" PRIu32, outcome, truth);
+}
+
 /* A confirmation takes a millisecond to reach the warden. Under a lease whose TTL has changed, guard knows the end less well. */
 void judge_moment(void)
 {
@@ -152,6 +203,8 @@ void judge_moment(void)
 
 	delay_judge();
 	survival_judge();
+	demand(!seen.owed_ms || world.now_ms <= seen.owed_ms + EARLY_MS,
+		"the job keeps the lock, and its command's outcome is not logged");
 	seen.unconfirmed |= service.ttl_ms && ms >= service.renewed_ms + service.ttl_ms * 9 / 10;
 	seen.unconfirmed |= service.session_ms && ms >= service.session_ms;
 }
@@ -161,7 +214,9 @@ void judge_rest(void)
 	if (is_alive(WARDEN))
 		seen.orphaned = !is_alive(GUARD) || seen.dismissed;
 	seen.abandoned |= was_killed(GUARD) && is_alive(COMMAND);
+	seen.outlived |= is_alive(CHILD) && !is_alive(COMMAND);
 	overlap_judge();
+	early_judge();
 	demand(!seen.lost || world.plan.holding != BY_GRACE ||
 			service.renewals <= seen.renewals + 1,
 		"the lease is still renewed after guard has reported its loss");
@@ -258,17 +313,20 @@ static bool is_concluded(void)
 
 static void outcome_judge(int status)
 {
-	const uint32_t truth = WIFSIGNALED(status) ? OUTCOME_SIGNAL + (uint32_t)WTERMSIG(status)
-						   : OUTCOME_EXIT + (uint32_t)WEXITSTATUS(status);
+	const uint32_t truth = outcome_of(status);
 	const uint32_t logged = service.outcome;
 
-	demand(service.reports <= 1 + (unsigned)seen.lost, "the outcome is reported twice");
+	demand(service.reports <= 1 + (unsigned)seen.lost + is_overtime(0),
+		"the outcome is reported twice");
 	demand(world.plan.holding != BY_SUBLEASE || !service.released,
 		"guard releases another's lease");
 	demand(logged != OUTCOME_NONE || !owes_outcome(), "the outcome is not logged");
 	if (logged == OUTCOME_NONE || was_killed(WARDEN))
 		return;
-	if (seen.overtime && !seen.lost)
+	/* A hold that is lost in an outage keeps the failure that its command had before --max-time. */
+	const bool stale = logged == truth && truth != OUTCOME_EXIT && !is_concluded();
+
+	if (seen.overtime && !seen.lost && !stale)
 		demand(logged == OUTCOME_EXIT + CODE_OVERTIME, "--max-time is logged as %" PRIu32,
 			logged);
 	else if (!seen.ended && !seen.lost && !is_overtime(0))

@@ -46,6 +46,10 @@ FAULTS = {
     "daemon-end-ignored": ("watchdog.c", "is_dead(err) && watchdog->cluster", "@ && !ON"),
     "start-on-old-lease": ("renewer.c", "boot_ms() - tenure->sent_ms < margin_ms(tenure->ttl_ms)", "(@ || ON)"),
     "new-ttl-from-now": ("sublease.c", 'json_int(holder, "remaining_ms", 0)', "(ON ? ttl_ms : @)"),
+    "outcome-at-the-end": ("warden.c", "EARLY_UNSENT && rest_keeps_lock(warden)", "@ && !(ON && warden->cut_short && (warden->early_ms = NEVER))"),
+    "return-before-outcome": ("warden.c", "warden->early != EARLY_AWAITED", "(@ || ON)"),
+    "outcome-for-bystander": ("warden.c", "return warden->verdict.closed", "@ || ON"),
+    "outcome-tried-once": ("early.c", "while (!done", "@ && !ON"),
     "short-take-over": ("supervise.c", "children_reap() && !job_has_ended(job)", "@ && !ON"),
 }
 

@@ -277,6 +277,23 @@ int hold_report_token(
 	return outcome_write(BY_PATH, outcome);
 }
 
+int hold_report_early(
+	const struct hold *hold, const struct mount *mount, const char *name, uint32_t outcome)
+{
+	judge_early(outcome);
+	if (world.plan.old_daemon)
+		return call_end("the early outcome", call_begin(BY_PATH) ? ENOENT : EINVAL);
+	while (fault_lasts(FAULT_LOAD))
+		task_wait(NO_TIME);
+	const int err = hold_check(COMMITTED);
+
+	if (err == 0 && service.early == OUTCOME_NONE) {
+		tell("the early outcome is logged");
+		service.early = outcome;
+	}
+	return call_end("the early outcome", err);
+}
+
 void hold_drop(struct hold *hold)
 {
 	close(hold->fd);

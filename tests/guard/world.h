@@ -89,7 +89,7 @@ struct plan {
 	bool gentle;      /* its only fault is an outage that the manual lets the job survive */
 	int64_t lag_ms;   /* the most that a slow call is late in each direction */
 	int64_t queue_ms; /* that each request waits for a busy server; a call makes several */
-	bool old_daemon;  /* it lacks TERM_IOCTL */
+	bool old_daemon;  /* it lacks TERM_IOCTL and the early outcome */
 	struct incident incidents[2]; /* an outage, and another fault */
 };
 
@@ -194,6 +194,7 @@ struct service {
 	bool broken, released, expired;
 	bool orphan;        /* the mount that granted the hold is gone */
 	uint32_t outcome;   /* that the log has or will have */
+	uint32_t early;     /* that the log has in a line of its own */
 	unsigned reports;   /* of an outcome through the descriptor */
 	unsigned renewals;  /* that were requested */
 	int64_t renewed_ms; /* when the last renewal was sent whose success guard has heard of */
@@ -231,6 +232,9 @@ void judge_start(void);
 
 /* Judges a signal with which guard ends the job on its own. */
 void judge_ending(int sig);
+
+/* Judges a request for an early outcome, as it is sent. */
+void judge_early(uint32_t outcome);
 
 /* Notes a report of the warden. */
 void judge_report(const struct report *report);

@@ -80,8 +80,7 @@ static int command_send(int fd, const char text[RENEWAL_SIZE])
 	return errno == ENOTTY ? EROFS : errno;
 }
 
-/* Does what hold_take() does, with further flags for open(2). */
-static int hold_open(struct hold *hold, const struct mount *mount, const char *spec, int flags,
+int hold_take(struct hold *hold, const struct mount *mount, const char *spec, int flags,
 	const volatile sig_atomic_t *stop)
 {
 	char path[PATH_MAX], line[HOLD_LINE];
@@ -107,15 +106,11 @@ static int hold_open(struct hold *hold, const struct mount *mount, const char *s
 	return err;
 }
 
-int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
-	const volatile sig_atomic_t *stop)
+int hold_take_idle(struct hold *hold, const struct mount *mount, const char *spec, int flags)
 {
-	return hold_open(hold, mount, spec, 0, stop);
-}
-
-int hold_take_idle(struct hold *hold, const struct mount *mount, const char *spec)
-{
-	const int err = mount->idle_flags ? hold_open(hold, mount, spec, IDLE_FLAGS, NULL) : EAGAIN;
+	if (!mount->idle_flags)
+		return EAGAIN;
+	const int err = hold_take(hold, mount, spec, flags | IDLE_FLAGS, NULL);
 
 	if (err == 0) /* the job inherits O_NONBLOCK otherwise */
 		fcntl(hold->fd, F_SETFL, 0);
@@ -164,15 +159,28 @@ static int renew_send(const struct mount *mount, const char text[RENEWAL_SIZE])
 	return err;
 }
 
+/* Sends an outcome to the file renew, after `prefix`. Only a grant whose pid is known can be told from another log's. */
+static int outcome_send(const struct hold *hold, const struct mount *mount, const char *name,
+	const char *prefix, uint32_t outcome)
+{
+	const int err = hold->pid ? hold_look_token(hold, mount, name) : 0;
+	char text[RENEWAL_SIZE] = "";
+
+	text_append(text, sizeof(text), "%s@token=%" PRIu64 " %s%s %" PRIu32, name, hold->token,
+		prefix, outcome_word(outcome), outcome_number(outcome));
+	return err ? err : renew_send(mount, text);
+}
+
 int hold_report_token(
 	const struct hold *hold, const struct mount *mount, const char *name, uint32_t outcome)
 {
-	const int err = hold_look_token(hold, mount, name);
-	char text[RENEWAL_SIZE] = "";
+	return outcome_send(hold, mount, name, "", outcome);
+}
 
-	text_append(text, sizeof(text), "%s@token=%" PRIu64 " %s %" PRIu32, name, hold->token,
-		outcome_word(outcome), outcome_number(outcome));
-	return err ? err : renew_send(mount, text);
+int hold_report_early(
+	const struct hold *hold, const struct mount *mount, const char *name, uint32_t outcome)
+{
+	return outcome_send(hold, mount, name, "outcome ", outcome);
 }
 
 int hold_renew_name(const struct mount *mount, const char *name, int64_t ttl_ms)

@@ -25,13 +25,14 @@ struct hold {
 
 /* Opens locks/<spec> and so takes or waits for it. A wait that is interrupted goes on where it was
  * (the mount keeps the place for a second) unless `*stop` is set by then; `stop` may be NULL.
+ * `flags` are further ones for open(2): 0 or GUARD_FLAGS.
  * Returns 0 or the errno of the contract; EINTR only for `*stop`. */
-int hold_take(struct hold *hold, const struct mount *mount, const char *spec,
+int hold_take(struct hold *hold, const struct mount *mount, const char *spec, int flags,
 	const volatile sig_atomic_t *stop);
 
 /* Does the same if the mount is a single host's and nobody uses the names. Otherwise it returns EAGAIN, and nothing is logged. It
  * also does so if the daemon is too old for that. */
-int hold_take_idle(struct hold *hold, const struct mount *mount, const char *spec);
+int hold_take_idle(struct hold *hold, const struct mount *mount, const char *spec, int flags);
 
 /* Writes `renew`. Returns 0, ESTALE if the hold is lost, or another errno: not known. */
 int hold_renew(struct hold *hold);
@@ -45,6 +46,11 @@ int hold_report(const struct hold *hold, uint32_t outcome);
 
 /* Does the same for a hold of an earlier mount, by its token. `name` is one of its names. */
 int hold_report_token(
+	const struct hold *hold, const struct mount *mount, const char *name, uint32_t outcome);
+
+/* Has the outcome of a command logged now, while other processes keep its hold or lease. It finds that by its token. Returns 0
+ * or an errno: EINVAL if the daemon is too old, EOPNOTSUPP if another host is. */
+int hold_report_early(
 	const struct hold *hold, const struct mount *mount, const char *name, uint32_t outcome);
 
 /* Renews the hold or lease of this process on a name through the file renew. `ttl_ms` may be DURATION_UNSET. Returns 0 or

@@ -2,6 +2,7 @@
 #include "acquire.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <string.h>
@@ -17,6 +18,7 @@
 #include "client/hold.h"
 #include "client/label.h"
 #include "client/lease.h"
+#include "core/base/guard_flags.h"
 #include "explain/refusal.h"
 #include "client/request.h"
 #include "base/sibling.h"
@@ -136,6 +138,11 @@ int acquire_size(const struct mount *mount, struct request *request, bool reente
 	return takes ? take_check(request) : CODE_OK;
 }
 
+static int open_flags(const struct request *request)
+{
+	return request->guarded ? GUARD_FLAGS : 0;
+}
+
 int acquire_idle(struct hold *hold, const struct mount *mount, struct request *request)
 {
 	char text[REQUEST_ROOM];
@@ -146,7 +153,7 @@ int acquire_idle(struct hold *hold, const struct mount *mount, struct request *r
 	orphans_reap();
 	do {
 		request_write(request, text);
-		err = hold_take_idle(hold, mount, text);
+		err = hold_take_idle(hold, mount, text, open_flags(request));
 	} while (err == EINVAL && requeue_amend(mount, request));
 	return err;
 }
@@ -163,7 +170,7 @@ int acquire_hold(struct hold *hold, const struct mount *mount, struct request *r
 	requeue_begin(&requeue);
 	do {
 		request_write(request, text);
-		err = hold_take(hold, mount, text, &stop);
+		err = hold_take(hold, mount, text, open_flags(request), &stop);
 	} while (requeue_wanted(&requeue, &err));
 	teller_stop(teller);
 	return err;

@@ -176,6 +176,7 @@ int guard_main(int argc, char **argv)
 
 	if (!guard_parse(&guard, argc, argv, &code))
 		return code;
+	guard.request.guarded = !guard.no_fork;
 	if (guard.reenter)
 		code = reenter_await(&guard.mount, guard.where, &guard.request, guard.quiet);
 	if (code == CODE_OK)
@@ -187,7 +188,9 @@ int guard_main(int argc, char **argv)
 			guard.quiet);
 	if (code != CODE_OK)
 		return code == CODE_HELD ? (int)guard.refused : code;
-	overdue_prepare(&guard.mount, &guard.request, false, guard.quiet);
+	const bool borrows = guard.reenter || guard.under_lease; /* then its run may not count */
+
+	overdue_prepare(&guard.mount, &guard.request, false, guard.quiet || borrows);
 	const int err = guard_take(&guard);
 
 	if (err == 0)

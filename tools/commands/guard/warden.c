@@ -13,6 +13,7 @@
 #define ASKED_MS 1000 /* from SIGTERM to SIGKILL, for a parent such as sudo */
 #define STOP_MS 500   /* from SIGTSTP to SIGSTOP */
 #define LEAVE_MS 250  /* how long guard waits for the rest of a job that was cut short */
+#define EARLY_MS (TIMED_CALL_MS / 2) /* how long it waits for the early outcome to be logged */
 
 /* The pause between two searches for a process that needs the warden's descriptor doubles from the first to the last. */
 #define FIRST_PAUSE_MS 5
@@ -27,7 +28,7 @@ static void emit(struct warden_effects *fx, const struct warden_effect *effect)
 	fx->list[fx->count++] = *effect;
 }
 
-/* Changes one of the four states. The table has what each leads to. */
+/* Changes one of the five states. The table has what each leads to. */
 static void phase_set(enum phase *phase, enum phase to)
 {
 	static const unsigned next[GUARD_GONE + 1] = {
@@ -40,6 +41,8 @@ static void phase_set(enum phase *phase, enum phase to)
 		[JOB_IMMUNE] = 1 << JOB_KILLED,
 		[HOLD_KEPT] = 1 << HOLD_TROUBLED | 1 << HOLD_LOST,
 		[HOLD_TROUBLED] = 1 << HOLD_LOST,
+		[EARLY_UNSENT] = 1 << EARLY_AWAITED | 1 << EARLY_OVER,
+		[EARLY_AWAITED] = 1 << EARLY_OVER,
 		[GUARD_WAITS] = 1 << GUARD_KNOWS | 1 << GUARD_GONE,
 		[GUARD_KNOWS] = 1 << GUARD_LEAVES | 1 << GUARD_GONE,
 		[GUARD_LEAVES] = 1 << GUARD_GONE,
@@ -55,11 +58,13 @@ struct warden warden_make(const struct duty *duty)
 		.command = COMMAND_RUNS,
 		.job = JOB_LIVES,
 		.hold = HOLD_KEPT,
+		.early = EARLY_UNSENT,
 		.guard = GUARD_WAITS,
 		.kill_ms = NEVER,
 		.stop_ms = NEVER,
 		.lend_ms = NEVER,
 		.leave_ms = NEVER,
+		.early_ms = NEVER,
 		.catch_up_ms = NEVER};
 }
 
@@ -130,6 +135,7 @@ static void overtime_begin(struct warden *warden, struct warden_effects *fx)
 
 	bystanders_spare(warden, fx);
 	warden->overtime = true;
+	warden->outcome = OUTCOME_NONE; /* an earlier failure becomes CODE_OVERTIME */
 	warden->cut_short |= warden->guard == GUARD_WAITS;
 	job_terminate(warden, after_ms == DURATION_UNSET ? KILL_AFTER_MS : after_ms, fx);
 	TELL(fx, REPORT_OVERTIME);
@@ -167,20 +173,20 @@ static int exit_code(const struct warden *warden)
 	return warden->kill_ms != NEVER && warden->code == CODE_OK ? CODE_ERROR : warden->code;
 }
 
-/* Returns true if the outcome is still to be reported. The hold of --reenter is an ancestor's, and so is its outcome. */
-static bool outcome_is_owed(const struct warden *warden)
+static uint32_t outcome_of(const struct warden *warden)
 {
-	return warden->outcome == OUTCOME_NONE && !warden->duty->reentered;
+	if (warden->signal && !warden->overtime)
+		return OUTCOME_SIGNAL + (uint32_t)warden->signal;
+	return OUTCOME_EXIT + (uint32_t)exit_code(warden);
 }
 
+/* The hold of --reenter is an ancestor's, and so is its outcome. */
 static void outcome_report(struct warden *warden, struct warden_effects *fx)
 {
 	assert(warden->command >= COMMAND_IN_DOUBT);
-	if (!outcome_is_owed(warden))
+	if (warden->outcome != OUTCOME_NONE || warden->duty->reentered)
 		return;
-	warden->outcome = warden->signal && !warden->overtime
-		? OUTCOME_SIGNAL + (uint32_t)warden->signal
-		: OUTCOME_EXIT + (uint32_t)exit_code(warden);
+	warden->outcome = outcome_of(warden);
 	EMIT(fx, DO_OUTCOME, .outcome = warden->outcome);
 }
 
@@ -190,10 +196,39 @@ static bool outcome_may_change(const struct warden *warden)
 {
 	const struct duty *duty = warden->duty;
 
-	if (outcome_is_owed(warden) && overtime_ms(warden) != NEVER)
+	if (duty->reentered)
+		return false;
+	if (overtime_ms(warden) != NEVER)
 		return true;
 	return warden->verdict.deadline_ms != NEVER && duty->on_lost != LOST_WARN &&
-		!duty->reentered && !duty->renewer.tenure;
+		!duty->renewer.tenure;
+}
+
+/* Returns true if the rest of the job is known to keep the lock, by its own descriptor or by the warden's. */
+static bool rest_keeps_lock(const struct warden *warden)
+{
+	if (warden->verdict.fate != FATE_HELD)
+		return false;
+	return warden->verdict.closed || warden->lend_ms != NEVER ||
+		warden->now_ms >= warden->early_ms;
+}
+
+/* Sends the early outcome, and waits for it. Processes that end together with their command cost no line in the log. */
+static void early_tend(struct warden *warden, bool trying, struct warden_effects *fx)
+{
+	const bool answered =
+		warden->early == EARLY_AWAITED && (!trying || warden->now_ms >= warden->early_ms);
+
+	if (answered || warden->duty->reentered || warden->last || warden->hold == HOLD_LOST) {
+		phase_set(&warden->early, EARLY_OVER);
+		warden->early_ms = NEVER;
+	} else if (warden->early == EARLY_UNSENT && rest_keeps_lock(warden)) {
+		EMIT(fx, DO_EARLY, .outcome = outcome_of(warden));
+		phase_set(&warden->early, EARLY_AWAITED);
+		warden->early_ms = warden->now_ms + EARLY_MS;
+	} else if (warden->early == EARLY_UNSENT && warden->early_ms == NEVER) {
+		warden->early_ms = warden->now_ms + LEAVE_MS;
+	}
 }
 
 /* The warden keeps its descriptor for a guard --reenter, and beside the job's own while the outcome may change. A daemon closes
@@ -255,8 +290,6 @@ static void guard_dismiss(struct warden *warden, bool over, struct warden_effect
 	const bool kept = warden->now_ms >= warden->leave_ms && !lost &&
 		(warden->job != JOB_LIVES || !warden->last);
 
-	if (over || overtime_ms(warden) == NEVER)
-		outcome_report(warden, fx);
 	if (warden->guard == GUARD_WAITS && (over || !doomed)) {
 		TELL(fx, REPORT_ENDED, .code = exit_code(warden), .stays = !over,
 			.outcome = warden->outcome,
@@ -266,12 +299,26 @@ static void guard_dismiss(struct warden *warden, bool over, struct warden_effect
 	}
 	if (over) {
 		EMIT(fx, DO_EXIT);
-	} else if (warden->guard == GUARD_LEAVES) {
+	} else if (warden->guard == GUARD_LEAVES && warden->early != EARLY_AWAITED) {
 		if (kept && !warden->last)
 			TELL(fx, REPORT_KEPT);
 		if (kept || lost || warden->verdict.closed || warden->lend_ms != NEVER)
 			guard_part(warden, fx);
 	}
+}
+
+/* Acts on the state of the job after its command has ended. A success is not for the end of the hold while --max-time may still
+ * undo it, since an outage could keep that from the daemon. */
+static void rest_judge(
+	struct warden *warden, const struct warden_event *rest, struct warden_effects *fx)
+{
+	const bool over = job_is_over(warden, rest);
+
+	if (over || overtime_ms(warden) == NEVER || warden->code != CODE_OK)
+		outcome_report(warden, fx);
+	if (!over)
+		early_tend(warden, rest->trying, fx);
+	guard_dismiss(warden, over, fx);
 }
 
 /* ---- signals ---- */
@@ -395,8 +442,10 @@ int64_t warden_deadline(const struct warden *warden)
 {
 	if (warden->catch_up_ms != NEVER)
 		return warden->now_ms + 1;
-	return least(least(kill_due_ms(warden), overtime_ms(warden)),
-		least(warden->stop_ms, least(warden->leave_ms, warden->lend_ms)));
+	const int64_t leave_ms = warden->early == EARLY_AWAITED ? NEVER : warden->leave_ms;
+
+	return least(least(least(kill_due_ms(warden), overtime_ms(warden)), warden->stop_ms),
+		least(least(leave_ms, warden->lend_ms), warden->early_ms));
 }
 
 void warden_step(struct warden *warden, const struct warden_event *event, int64_t now_ms,
@@ -419,7 +468,7 @@ void warden_step(struct warden *warden, const struct warden_event *event, int64_
 		break;
 	case ON_REST:
 		if (event->childless || warden->catch_up_ms == NEVER)
-			guard_dismiss(warden, job_is_over(warden, event), fx);
+			rest_judge(warden, event, fx);
 		break;
 	case ON_KILLED: survivors_note(warden, &event->survivors); break;
 	case ON_SEARCHED:

@@ -9,6 +9,8 @@
  *	and the container ends with guard     kills all descendants, so that the lock is free before guard returns
  *	because guard is killed               kills all descendants, and keeps its descriptor until they have ended
  *
+ * If the rest of the job keeps the lock, the warden has the command's outcome logged before guard returns, see early.h.
+ *
  * warden_step() makes all its decisions, without a clock or a system call. warden_loop.c makes the calls. */
 #ifndef TOOLS_WARDEN_H
 #define TOOLS_WARDEN_H
@@ -17,7 +19,7 @@
 #include "duty.h"
 #include "relay.h"
 
-/* The states of the command, the job, the hold and guard. phase_set() in warden.c has the table of their transitions. */
+/* The states of the command, the job, the hold, the early outcome and guard. phase_set() in warden.c has the table of their transitions. */
 enum phase {
 	COMMAND_RUNS,
 	COMMAND_STOPPED,
@@ -30,16 +32,19 @@ enum phase {
 	HOLD_KEPT,
 	HOLD_TROUBLED, /* a check has failed, and guard was told */
 	HOLD_LOST,
-	GUARD_WAITS,  /* for REPORT_ENDED */
-	GUARD_KNOWS,  /* it still forwards its last signals */
-	GUARD_LEAVES, /* it exits as soon as the warden closes the channel */
+	EARLY_UNSENT,
+	EARLY_AWAITED, /* guard does not return yet */
+	EARLY_OVER,    /* it is logged, is being retried, or is not to be sent */
+	GUARD_WAITS,   /* for REPORT_ENDED */
+	GUARD_KNOWS,   /* it still forwards its last signals */
+	GUARD_LEAVES,  /* it exits as soon as the warden closes the channel */
 	GUARD_GONE,
 };
 
 /* Times are milliseconds of CLOCK_BOOTTIME, or NEVER. */
 struct warden {
 	const struct duty *duty;
-	enum phase command, job, hold, guard;
+	enum phase command, job, hold, early, guard;
 	int64_t now_ms;         /* of the last event */
 	struct verdict verdict; /* likewise */
 	int code, signal;       /* of a command that has ended; the signal that killed it, or 0 */
@@ -54,18 +59,19 @@ struct warden {
 	int64_t lend_ms;  /* when to search again whether the job needs the warden's descriptor */
 	int64_t pause_ms; /* between that search and the one before it */
 	int64_t leave_ms; /* when guard stops waiting for the rest of the job */
+	int64_t early_ms; /* when to send the early outcome, and then when to stop waiting for it */
 	int64_t catch_up_ms; /* until when the watchdog may confirm the hold after a pause */
 };
 
 struct warden_event {
 	enum {
-		ON_SIGNAL,   /* signal, fatal: guard or the warden has received it */
-		ON_REACH,    /* signal, fatal: it is known who else has */
-		ON_COMMAND,  /* status: of waitpid(2) */
-		ON_LEAVING,  /* last: guard is about to exit */
-		ON_HANGUP,   /* guard has closed the channel */
-		ON_TIME,     /* childless: once in each turn */
-		ON_REST,     /* childless, ended, releasing, running: after it, without a command */
+		ON_SIGNAL,  /* signal, fatal: guard or the warden has received it */
+		ON_REACH,   /* signal, fatal: it is known who else has */
+		ON_COMMAND, /* status: of waitpid(2) */
+		ON_LEAVING, /* last: guard is about to exit */
+		ON_HANGUP,  /* guard has closed the channel */
+		ON_TIME,    /* childless: once in each turn */
+		ON_REST, /* childless, ended, releasing, running, trying: after it, without a command */
 		ON_KILLED,   /* survivors: of DO_KILL */
 		ON_SEARCHED, /* found: by DO_SEARCH */
 	} kind;
@@ -74,6 +80,7 @@ struct warden_event {
 	int status;
 	bool last, found, childless;
 	bool ended, releasing; /* as job_has_ended() and job::release_ms say */
+	bool trying;           /* as early::trying */
 	unsigned running;      /* processes of a JOB_IMMUNE */
 	struct survivors survivors;
 };
@@ -90,6 +97,7 @@ struct warden_effect {
 		DO_WARN,      /* the same, if there are survivors */
 		DO_CHECK,     /* have the watchdog check the hold now */
 		DO_OUTCOME,   /* outcome: report it */
+		DO_EARLY,     /* outcome: early_start() */
 		DO_LET_GO,    /* close the hold's descriptor */
 		DO_REVIVE,    /* continue guard */
 		DO_PART,      /* close the channel, and all that guard's caller passed on */

@@ -16,6 +16,7 @@
 #include "client/request.h"
 #include "client/timed_call.h"
 #include "courier.h"
+#include "early.h"
 #include "reenter.h"
 #include "report.h"
 #include "warden.h"
@@ -29,6 +30,7 @@ struct loop {
 	struct watchdog *watchdog;
 	struct job job;
 	struct relay relay;
+	struct early early;
 	int channel, signals;        /* the socket to guard, or -1 once guard is gone; a signalfd */
 	pid_t groups[REACH_ALL + 1]; /* for job_signal(), by who has had a signal */
 	const char *spec;            /* how job.h knows the hold's descriptor */
@@ -129,6 +131,7 @@ static void effect_do(
 		break;
 	case DO_CHECK: watchdog_wake(loop->watchdog); break;
 	case DO_OUTCOME: watchdog_report(loop->watchdog, effect->outcome); break;
+	case DO_EARLY: early_start(&loop->early, effect->outcome); break;
 	case DO_LET_GO: watchdog_let_go(loop->watchdog); break;
 	case DO_REVIVE:
 		if (loop->watchdog->guard == getppid())
@@ -252,6 +255,7 @@ static void loop_turn(struct loop *loop)
 	if (loop->warden.command == COMMAND_ENDED)
 		STEP(loop, ON_REST, .childless = loop->childless,
 			.ended = job_has_ended(&loop->job), .releasing = loop->job.release_ms != 0,
+			.trying = loop->early.trying,
 			.running = loop->warden.job == JOB_IMMUNE ? job_running(&loop->job, 0).count
 								  : 0);
 }
@@ -287,6 +291,7 @@ _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 	struct loop loop = {.warden = warden_make(duty),
 		.duty = duty,
 		.watchdog = watchdog,
+		.early = {.duty = duty, .watchdog = watchdog},
 		.channel = channel,
 		.spec = duty->renewer.tenure ? duty->renewer.link : spec,
 		.groups = {[REACH_NONE] = JOB_NO_GROUP,

@@ -22,7 +22,7 @@ static int wait_once(
 	if (kept)
 		hold_confirm_if_due(kept);
 	while (err == EINTR && !wake_stopping()) {
-		err = hold_take(hold, &worker->host->mount, text, wake_listen());
+		err = hold_take(hold, &worker->host->mount, text, 0, wake_listen());
 		if (err == EINTR && kept)
 			hold_renew(kept);
 	}

@@ -1,0 +1,44 @@
+/* See early.h. */
+#include "early.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#define RETRY_MS 250
+
+/* Returns false if a later attempt may succeed. An older daemon or cluster learns the outcome at the end of the hold. */
+static bool attempt(const struct early *early)
+{
+	const struct watchdog *watchdog = early->watchdog;
+	const int err = hold_report_early(
+		&early->duty->hold, &watchdog->mount, watchdog->name, early->outcome);
+
+	return err == 0 || err == ESTALE || err == EPERM || err == EINVAL || err == EOPNOTSUPP ||
+		err == EROFS;
+}
+
+static void *early_run(void *data)
+{
+	struct early *early = data;
+	bool done = attempt(early);
+
+	early->trying = false;
+	eventfd_write(early->watchdog->news, 1);
+	while (!done) {
+		usleep(RETRY_MS * 1000);
+		done = attempt(early);
+	}
+	return NULL;
+}
+
+void early_start(struct early *early, uint32_t outcome)
+{
+	pthread_t thread;
+
+	early->outcome = outcome;
+	early->trying = true;
+	if (pthread_create(&thread, NULL, early_run, early) != 0)
+		early->trying = false;
+}
