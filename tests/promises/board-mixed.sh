@@ -45,12 +45,27 @@ runs_are() {
 	done
 }
 
+# acks_are_refused: on each host. A job with leftovers is recorded at the end of its hold, without a warning.
+acks_are_refused() {
+	local host
+	for host in early late; do
+		code 1 jobs --ack backup --mount "$T/$host"
+		told "cannot use --ack: host early runs an older loktfs"
+		code 1 jobs --forget backup --user 0 --mount "$T/$host"
+		told "cannot use --user: host early runs an older loktfs"
+		code 7 guard "left-$host" --mount "$T/$host" -- sh -c 'sleep 0.2 & exit 7'
+		same "warnings about leftovers" "" "$(<"$T/said")"
+		says_awaited "left-$host: failed" "$LOKT" last "left-$host" --mount "$T/$host"
+	done
+}
+
 jobs_are_shared() {
 	code 7 guard backup -q --overdue-after 1h --reason nightly -- sh -c 'exit 7'
 	same "warnings on the release" "" "$(<"$T/said")"
 
 	LOKTFS=$NEW/loktfs host_start late session_ttl=1m
 	runs_are f 2
+	if release_is_before 0.6.0; then acks_are_refused; fi
 	code 0 guard backup -- true
 	runs_are fs 0
 

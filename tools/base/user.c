@@ -4,7 +4,10 @@
 #include <inttypes.h>
 #include <pwd.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
+#include "args.h"
 #include "output.h"
 
 void user_spell(char out[USER_TEXT], int64_t uid)
@@ -16,4 +19,16 @@ void user_spell(char out[USER_TEXT], int64_t uid)
 	else
 		snprintf(out, USER_TEXT, "%" PRId64, uid);
 	text_clean(out);
+}
+
+bool user_take(const struct args *args, const char *text, int64_t *uid)
+{
+	const struct passwd *user = getpwnam(text);
+	const unsigned long long number = strtoull(text, NULL, 10);
+
+	*uid = user ? user->pw_uid : (uint32_t)number;
+	if (user || (*text && !text[strspn(text, "0123456789")] && number < UINT32_MAX))
+		return true;
+	args_refuse(args, "there is no user '%s'; give a name or a uid", text);
+	return false;
 }

@@ -2,6 +2,8 @@
 #include "records.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -14,6 +16,7 @@
 #include "remount.h"
 
 #define JOBS_RULES 5 /* the first version of the cluster's rules that has jobs */
+#define ACKS_RULES 6 /* the first that has acknowledgements */
 
 cJSON *records_read(const struct mount *mount, const char *name)
 {
@@ -32,20 +35,31 @@ bool records_are_offered(const struct mount *mount)
 		errno != ENOENT;
 }
 
-bool records_are_kept(const cJSON *status)
+static int64_t rules_of(const cJSON *status)
 {
-	const cJSON *settings = json_object(json_object(status, "log"), "settings");
-
-	return json_int(settings, "rules", 0) >= JOBS_RULES;
+	return json_int(json_object(json_object(status, "log"), "settings"), "rules", 0);
 }
 
-static void old_host_spell(char out[RECORDS_TEXT], const cJSON *cluster)
+bool records_are_kept(const cJSON *status)
+{
+	return rules_of(status) >= JOBS_RULES;
+}
+
+static void old_daemon_spell(char out[RECORDS_TEXT], const struct mount *mount)
+{
+	char root[WORD_QUOTED];
+
+	strcpy(out, "the daemon of this mount is too old");
+	text_append_whole(out, RECORDS_TEXT, "; upgrade it with: %s --upgrade %s",
+		remount_program(mount->root), word_quote(root, mount->root));
+}
+
+static void old_host_spell(char out[RECORDS_TEXT], const cJSON *cluster, int64_t rules)
 {
 	const char *name = NULL;
 
 	json_each(host, cluster, "hosts")
-		if (!name && !json_is(host, "state", "gone") &&
-			json_int(host, "rules", 0) < JOBS_RULES)
+		if (!name && !json_is(host, "state", "gone") && json_int(host, "rules", 0) < rules)
 			name = json_text(host, "name");
 	snprintf(out, RECORDS_TEXT, "%s%s runs an older loktfs; upgrade all hosts",
 		name ? "host " : "a host of the cluster", name ? name : "");
@@ -54,21 +68,28 @@ static void old_host_spell(char out[RECORDS_TEXT], const cJSON *cluster)
 bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *records,
 	const cJSON *cluster)
 {
-	char root[WORD_QUOTED];
-
 	if (cJSON_IsArray(cJSON_GetObjectItemCaseSensitive(records, "jobs")))
 		return false;
 	if (!records) {
-		strcpy(out, "the daemon of this mount is too old");
-		text_append_whole(out, RECORDS_TEXT, "; upgrade it with: %s --upgrade %s",
-			remount_program(mount->root), word_quote(root, mount->root));
+		old_daemon_spell(out, mount);
 	} else if (json_is(records, "unknown", "old-host")) {
-		old_host_spell(out, cluster);
+		old_host_spell(out, cluster, JOBS_RULES);
 	} else {
 		snprintf(out, RECORDS_TEXT,
 			"this host has not read the cluster's state from etcd yet; run %s doctor",
 			advice_lokt());
 	}
+	return true;
+}
+
+bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *status)
+{
+	if (rules_of(status) >= ACKS_RULES)
+		return false;
+	if (json_object(status, "cluster"))
+		old_host_spell(out, json_object(status, "cluster"), ACKS_RULES);
+	else
+		old_daemon_spell(out, mount);
 	return true;
 }
 
@@ -96,10 +117,36 @@ int64_t record_time_ms(const cJSON *object, const char *key)
 	return scan.bad ? 0 : ms;
 }
 
-int records_forget(const struct mount *mount, const char *name)
+/* Writes the path of jobs/NAME, or of jobs/NAME@uid=N. Returns 0 or an errno. */
+static int record_path(
+	const struct mount *mount, const char *name, int64_t uid, char path[PATH_MAX])
+{
+	char suffix[32] = "";
+
+	if (uid != RECORDS_ANY_USER)
+		snprintf(suffix, sizeof(suffix), "@uid=%" PRId64, uid);
+	return mount_entry(mount, "jobs", name, suffix, path);
+}
+
+int records_forget(const struct mount *mount, const char *name, int64_t uid)
 {
 	char path[PATH_MAX];
-	const int err = mount_path(mount, "jobs", name, path);
+	const int err = record_path(mount, name, uid, path);
 
 	return err == 0 && unlink(path) < 0 ? mount_write_error(mount, errno) : err;
+}
+
+int records_ack(const struct mount *mount, const char *name, int64_t uid)
+{
+	static const char command[] = "ack\n";
+	char path[PATH_MAX];
+	int err = record_path(mount, name, uid, path), fd;
+
+	if (err)
+		return err;
+	if ((fd = open(path, O_WRONLY | O_CLOEXEC)) < 0)
+		return mount_write_error(mount, errno);
+	err = write(fd, command, strlen(command)) < 0 ? errno : 0;
+	close(fd);
+	return err;
 }

@@ -10,6 +10,7 @@
 struct mount;
 
 #define RECORDS_TEXT 1024 /* room for records_lack() */
+#define RECORDS_ANY_USER (-1)
 
 /* Returns jobs.json, or with a name jobs/NAME. The caller deletes it. Returns NULL with errno set: ENOENT if the daemon is
  * too old, or if the name has no record. Only in that last case does a cluster's host wait for etcd. */
@@ -26,6 +27,9 @@ bool records_are_kept(const cJSON *status);
 bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *records,
 	const cJSON *cluster);
 
+/* Does the same for acknowledgements, and for changes to one user's record. `status` is that of the mount. */
+bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *status);
+
 /* Returns the record that has the watch of one job, if there is one: that of a declared watch, or else the user's own, or NULL. */
 const cJSON *records_find(const cJSON *records, const char *name, int64_t uid);
 
@@ -33,7 +37,10 @@ const cJSON *records_find(const cJSON *records, const char *name, int64_t uid);
 int64_t record_time_ms(const cJSON *object, const char *key);
 
 /* Removes the caller's record of a name, or for an admin all. Returns 0 or an errno: ENOENT if the name has none, EPERM if
- * only other users have one. */
-int records_forget(const struct mount *mount, const char *name);
+ * only other users have one. Any `uid` but RECORDS_ANY_USER limits it to that user's record. */
+int records_forget(const struct mount *mount, const char *name, int64_t uid);
+
+/* Acknowledges the trouble of the same records, and returns in the same way. */
+int records_ack(const struct mount *mount, const char *name, int64_t uid);
 
 #endif

@@ -114,13 +114,14 @@ static void grant_add(char *out, const cJSON *event)
 /* A signal is the outcome of a job, or it has killed the holder or the server. */
 static void end_add(char *out, const cJSON *event)
 {
-	const bool outcome = json_is(event, "event", "release") || json_int(event, "told", 0) > 0;
+	const bool outcome = json_is(event, "event", "release") ||
+		json_is(event, "event", "outcome") || json_int(event, "told", 0) > 0;
 
 	number_add(out, event, "exit", "exit");
 	number_add(out, event, "signal", outcome ? "signal" : "by signal");
 }
 
-/* The words of a watch, of a forgotten job, and of a grant that was no run. */
+/* The words of a watch, of a forgotten or acknowledged job, and of a grant that was no run. */
 static void job_add(char *out, const cJSON *event)
 {
 	char user[USER_TEXT];
@@ -128,11 +129,14 @@ static void job_add(char *out, const cJSON *event)
 	time_add(out, event, "overdue_ms", "overdue after");
 	if (json_int(event, "returned", 0) > 0)
 		out_add(out, "given back unused");
-	if (!json_is(event, "event", "job-forget"))
+	if (!json_is(event, "event", "job-forget") && !json_is(event, "event", "ack"))
 		return;
-	user_spell(user, json_int(event, "uid", -1));
-	out_add(out, "the watch and the runs of %s",
-		json_int(event, "all", 0) ? "all users" : user);
+	user_spell(user, json_int(event, "job_uid", json_int(event, "uid", -1)));
+	if (json_is(event, "event", "ack"))
+		out_add(out, "the trouble of %s", user);
+	else
+		out_add(out, "the watch and the runs of %s",
+			json_int(event, "all", 0) ? "all users" : user);
 }
 
 void event_spell(char out[EVENT_TEXT], const cJSON *event)
@@ -185,6 +189,8 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 		out_add(out, "%s", json_text(event, "kind"));
 	if (cycle_spell(cycle, event))
 		out_add(out, "%s", cycle);
+	if (json_is(event, "event", "outcome"))
+		out_add(out, "its job keeps the lock");
 	if (*json_text(event, "detail"))
 		out_add(out, "%.128s", json_text(event, "detail"));
 }
@@ -211,6 +217,8 @@ const char *event_colour(const char *kind)
 		{"thaw", "\033[34m"},
 		{"watch", "\033[36m"},
 		{"job-forget", "\033[36m"},
+		{"ack", "\033[36m"},
+		{"outcome", "\033[36m"},
 		{"cooldown-end", "\033[2m"},
 		{"cooldown-break", "\033[31m"},
 	};

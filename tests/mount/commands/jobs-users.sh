@@ -43,7 +43,20 @@ code 2 jobs --trouble report
 told "frozen by $bob for 1h more: mine"
 
 code_as "$bob" 2 why report
-refute "a stranger is not told to end the watch" grep -e --forget "$T/said"
+refute "a stranger is not told to end the watch" grep -e --forget -e --ack "$T/said"
+
+# ---- --ack and --user ----
+code_as "$bob" 1 guard backup -- false
+code 0 why backup
+told "lokt jobs --ack backup --user $bob"
+code_as "$carol" 4 jobs --ack backup
+told "not yours to acknowledge"
+code_as "$bob" 4 jobs --ack backup --user root
+code 0 jobs --ack backup --user "$bob"
+same "an admin learns which trouble remains" "backup (root) is still in trouble
+acknowledged backup ($bob)" "$(<"$T/said")"
+code 0 jobs --forget deploy --user "$bob"
+same "only that user's job is forgotten" "forgot deploy ($bob)" "$(<"$T/said")"
 
 # ---- --forget ----
 code_as "$carol" 4 jobs --forget backup

@@ -71,6 +71,28 @@ answers 0 ok --within 8h
 code 0 last x --metrics
 told 'lokt_last_success_timestamp_seconds{name="x"} 1769601600'
 
+# ---- an early failure counts at its line, and not again after a later success ----
+begin 1
+line 10 acquire "$x"',"token":1'
+line 11 outcome "$x"',"token":1,"held_ms":3600000,"exit":3'
+answers 2 failed
+line 12 release "$x"',"token":2,"exit":0'
+line 13 force-break "$x"',"token":1,"held_ms":10800000'
+answers 0 ok
+code 0 stats x --json
+told '"failures":1,"failed":1,'
+
+# ---- an early success stands, unless the end of its hold reports a failure ----
+for end in '0 ok release' '2 failed force-break' '2 failed release ,"exit":124'; do
+	read -r code verdict event members <<<"$end"
+	begin 1
+	line 10 acquire "$x"',"token":1'
+	line 11 outcome "$x"',"token":1,"exit":0'
+	answers 3 never
+	line 12 "$event" "$x"',"token":1'"$members"
+	answers "$code" "$verdict"
+done
+
 # ---- a whole log is never too short, but a rotated one is ----
 begin 1
 line 10 release "$x"',"token":1,"exit":1'
@@ -166,6 +188,13 @@ records "$(record 1 s 28T10 28T10 "$good" | sed 's/"uid"/"declared":true,&/')"
 answers 0 ok
 check "the run has no user" jq -e '.names[0].last | has("uid") | not' "$T/said"
 answers 3 never --user 1
+
+# Only the record knows that the command of this hold has ended long before it.
+records "$(record 1 s 20T10 28T19 "$good")"
+line 19 release "$x"',"token":71,"uid":1,"exit":0'
+answers 2 overdue --within 1h
+code 0 last x
+told "exit 0; last success 8.4d ago"
 
 # A gap of the log takes nothing from the records, but a restore does. Nor do they have each run without an outcome.
 records "$(record 1 s 28T10 28T10 "$good")"

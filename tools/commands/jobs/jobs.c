@@ -8,16 +8,19 @@
 #include "base/args.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "base/user.h"
+#include "change.h"
 #include "client/name.h"
+#include "client/records.h"
 #include "commands/since.h"
 #include "core/base/spec.h"
 #include "explain/near.h"
-#include "forget.h"
 #include "page/page.h"
 #include "print.h"
 
 struct question {
-	const char *where;
+	const char *where, *user;
+	struct job_change change;
 	bool all, json, html, forget, trouble;
 	const char *since; /* the flag's first word, or NULL */
 	int64_t since_ms;  /* its value, since 1970 */
@@ -26,12 +29,10 @@ struct question {
 };
 
 /* Returns CODE_OK, or CODE_USAGE after a message. */
-static int pattern_accept(const struct args *args, const char *pattern, bool forget)
+static int pattern_accept(const struct args *args, const char *pattern)
 {
 	if (!strchr(pattern, '*'))
 		return name_accept(pattern) ? CODE_OK : CODE_USAGE;
-	if (forget)
-		return args_refuse(args, "--forget takes whole names, not '%s'", pattern);
 	if (pattern_check(pattern, strlen(pattern)) != 0)
 		return args_refuse(args,
 			"'%s' is no pattern: only the beginning of a name may have a * after it",
@@ -57,21 +58,41 @@ static int html_check(struct question *question, struct args *args)
 	return CODE_OK;
 }
 
+/* Checks --ack and --forget, and parses --user. Returns CODE_OK, or CODE_USAGE after a message. */
+static int change_check(struct question *question, const struct args *args)
+{
+	const bool ack = question->change.ack;
+	const char *flag = ack ? "--ack" : "--forget";
+
+	if (!ack && !question->forget)
+		return question->user ? args_refuse(args, "--user is for --ack and --forget")
+				      : CODE_OK;
+	if (question->all || question->json || question->html || question->trouble ||
+		(ack && question->forget))
+		return args_refuse(args, "%s takes only names, and no other flag but --user", flag);
+	if (question->count == 0)
+		return args_refuse(args, "missing NAME after %s", flag);
+	for (int i = 0; i < question->count; i++)
+		if (strchr(question->patterns[i], '*'))
+			return args_refuse(args, "%s takes whole names, not '%s'", flag,
+				question->patterns[i]);
+	if (question->user && !user_take(args, question->user, &question->change.uid))
+		return CODE_USAGE;
+	return CODE_OK;
+}
+
 static int question_check(struct question *question, struct args *args)
 {
 	if (html_check(question, args) != CODE_OK)
 		return CODE_USAGE;
 	question->patterns = args->operands;
 	question->count = args->noperands;
-	if (question->forget &&
-		(question->all || question->json || question->html || question->trouble))
-		return args_refuse(args, "--forget takes only names, and no other flag");
-	if (question->forget && question->count == 0)
-		return args_refuse(args, "missing NAME after --forget");
+	if (change_check(question, args) != CODE_OK)
+		return CODE_USAGE;
 	if (question->all && question->trouble)
 		return args_refuse(args, "--trouble checks all watches anyway; leave out --all");
 	for (int i = 0; i < question->count; i++)
-		if (pattern_accept(args, question->patterns[i], question->forget) != CODE_OK)
+		if (pattern_accept(args, question->patterns[i]) != CODE_OK)
 			return CODE_USAGE;
 	return CODE_OK;
 }
@@ -83,8 +104,14 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 			"also show the jobs that have not run for a day")},
 		{FLAG("trouble", FLAG_ON, &question->trouble, NULL,
 			"show only trouble; exit with 2 for any, 3 if unknown")},
+		{FLAG("ack", FLAG_ON, &question->change.ack, NULL,
+			 "end the trouble of each NAME, until there is more"),
+			.release = 6},
 		{FLAG("forget", FLAG_ON, &question->forget, NULL,
 			"end the watch of each NAME, and forget its runs")},
+		{FLAG("user", FLAG_TEXT, &question->user, "USER",
+			 "limit --ack or --forget to this user's job"),
+			.release = 6},
 		{FLAG("json", FLAG_ON, &question->json, NULL, "print the rows as JSON")},
 		{FLAG("html", FLAG_ON, &question->html, NULL,
 			 "print a web page with the board and a timeline"),
@@ -210,6 +237,8 @@ static int rows_answer(
 		return CODE_ERROR;
 	if (question->trouble && rows->count > 0)
 		return CODE_HELD;
+	if (question->trouble && sample->refuses)
+		return CODE_ERROR;
 	return found ? CODE_OK : CODE_NOT_FOUND;
 }
 
@@ -259,12 +288,13 @@ static int page_answer(const struct question *question)
 
 int jobs_main(int argc, char **argv)
 {
-	struct question question = {0};
+	struct question question = {.change.uid = RECORDS_ANY_USER};
 	int code;
 
 	if (!question_parse(&question, argc, argv, &code))
 		return code;
-	if (question.forget)
-		return jobs_forget(question.where, question.patterns, question.count);
+	if (question.change.ack || question.forget)
+		return jobs_change(
+			&question.change, question.where, question.patterns, question.count);
 	return question.html ? page_answer(&question) : question_answer(&question);
 }

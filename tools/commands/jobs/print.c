@@ -57,6 +57,8 @@ static const char *state_style(const struct job_row *row)
 {
 	if (row->trouble)
 		return BOLD ";" RED;
+	if (row->acked)
+		return YELLOW;
 	switch (row->health) {
 	case HEALTH_OK: return GREEN;
 	case HEALTH_EXCUSED: return CYAN;

@@ -30,6 +30,8 @@ static enum health health_of(const cJSON *record)
 		return HEALTH_OVERDUE;
 	if (json_int(record, "failures", 0) > 0)
 		return HEALTH_FAILED;
+	if (watch && json_true(record, "untold"))
+		return HEALTH_UNTOLD;
 	if (json_true(watch, "excused"))
 		return HEALTH_EXCUSED;
 	if (!last)
@@ -42,6 +44,7 @@ static struct job_row row_of(const char *name, const cJSON *record)
 {
 	return (struct job_row){.name = name,
 		.record = record,
+		.acked = json_object(json_object(record, "watch"), "acked"),
 		.runs = json_text(record, "runs"),
 		.success_ms = record_time_ms(record, "last_success_ts"),
 		.health = health_of(record),
@@ -73,7 +76,7 @@ static int row_rank(const struct job_row *row)
 {
 	if (row->trouble)
 		return row->health == HEALTH_OVERDUE ? 0 : 1;
-	return row->health == HEALTH_FAILED ? 2 : 3;
+	return row->health == HEALTH_FAILED || row->acked ? 2 : 3;
 }
 
 /* Adds the rows of the name of `first`. Its records follow each other. A declared name gets only the row of its worst watch.

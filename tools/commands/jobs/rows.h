@@ -14,7 +14,7 @@ enum health {
 	HEALTH_FAILED,  /* a run has failed since the last success */
 	HEALTH_EXCUSED, /* overdue during a freeze that excuses it */
 	HEALTH_OK,      /* the last run succeeded */
-	HEALTH_UNTOLD,  /* the last run told no outcome */
+	HEALTH_UNTOLD,  /* the last run told no outcome, or one of guard since the last success */
 	HEALTH_NEW,     /* watched, and no run has ended yet */
 	HEALTH_NONE,    /* the name has no record */
 };
@@ -26,6 +26,7 @@ struct job_row {
 	const cJSON *declared; /* the declaration that governs the name; NULL: none */
 	const cJSON *lock;     /* in the status; NULL if the name is not in use */
 	const cJSON *freeze;   /* the one that ends last; NULL: none */
+	const cJSON *acked;    /* the acknowledgement in force; NULL: none */
 	const char *runs;      /* oldest first: s succeeded, f failed, u told no outcome */
 	int64_t success_ms;    /* when the last success ended, since 1970; 0: never */
 	int64_t now_ms;        /* the mount's time */
@@ -35,7 +36,8 @@ struct job_row {
 };
 
 struct job_rows {
-	struct job_row *all; /* trouble first, then other failures; each part by name */
+	struct job_row *
+		all; /* trouble first, then other failures and acknowledged jobs; each part by name */
 	size_t count;
 };
 

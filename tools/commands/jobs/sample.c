@@ -36,6 +36,20 @@ static void lack_say(const struct mount *mount, const char *status, const char *
 	say("the mount knows no jobs: %s", why);
 }
 
+/* Returns true, after a message, if the mount grants no lock. */
+static bool mount_refuses(const struct mount *mount)
+{
+	char path[PATH_MAX];
+	char *metrics = mount_path(mount, "", "metrics", path) == 0 ? json_slurp(path) : NULL;
+	const bool refuses = metrics && strstr(metrics, "\nlokt_log_writable 0");
+
+	if (refuses)
+		say("no job can start: the mount cannot write its log; run %s doctor",
+			advice_lokt());
+	free(metrics);
+	return refuses;
+}
+
 /* Returns the sample as one JSON text, or NULL after a message. It reads the status first: a run that ends in between then
  * shows in both files, and not in neither. */
 static char *sample_write(const struct mount *mount)
@@ -50,8 +64,9 @@ static char *sample_write(const struct mount *mount)
 		refusal_say(mount, DEED_READ, "jobs", errno, 0);
 	else if (!records || !strstr(records, "\"jobs\":["))
 		lack_say(mount, status, records);
-	else if (asprintf(&text, "{\"current\":%s,\"status\":%s,\"records\":%s}",
-			 current ? "true" : "false", status, records) < 0)
+	else if (asprintf(&text, "{\"current\":%s,\"refuses\":%s,\"status\":%s,\"records\":%s}",
+			 current ? "true" : "false",
+			 current && mount_refuses(mount) ? "true" : "false", status, records) < 0)
 		refusal_say(mount, DEED_READ, "jobs", ENOMEM, 0);
 	else
 		return text;
@@ -128,6 +143,7 @@ bool sample_take(struct sample *sample, const char *where)
 		failure_say(sample, EBADMSG);
 	sample->status = cJSON_DetachItemFromObjectCaseSensitive(all, "status");
 	sample->records = cJSON_DetachItemFromObjectCaseSensitive(all, "records");
+	sample->refuses = json_true(all, "refuses");
 	sample->current = json_true(all, "current");
 	cJSON_Delete(all);
 	free(text);

@@ -1,4 +1,4 @@
-/* Reads the two files of the board. Another process does that, since a check for trouble must not hang with its mount. */
+/* Reads the files of the board. Another process does that, since a check for trouble must not hang with its mount. */
 #ifndef TOOLS_JOBS_SAMPLE_H
 #define TOOLS_JOBS_SAMPLE_H
 
@@ -11,11 +11,12 @@
 struct sample {
 	cJSON *status, *records; /* status.json and jobs.json; owned */
 	bool current;            /* false: this host is cut off, and shows its last state */
+	bool refuses;            /* the mount is current, but grants no lock */
 	char said[SAMPLE_SAID];  /* the messages of sample_take(), as one line */
 };
 
 /* Finds the mount (`where`: --mount) and reads it. Returns false, after a message, if the mount is down, stuck, loading or
- * too old. A sample that is not current has had a message too. Call sample_finish() in either case. */
+ * too old. A sample that is not current or `refuses` has had a message too. Call sample_finish() in either case. */
 bool sample_take(struct sample *sample, const char *where);
 
 void sample_finish(struct sample *sample);

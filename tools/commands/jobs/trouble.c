@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/prose.h"
 #include "client/caller.h"
+#include "core/base/word.h"
 #include "explain/advice.h"
 #include "words.h"
 
@@ -53,7 +54,9 @@ void trouble_print(const struct trouble *trouble)
 		job_trouble_spell(sentence, row);
 		duration_spell(limit, json_int(json_object(row->record, "watch"), "overdue_ms", 0));
 		prose("%s\n", sentence);
-		if (row->success_ms)
+		if (row->success_ms > row->now_ms)
+			prose("  watch   expects a success every %s\n", limit);
+		else if (row->success_ms)
 			prose("  watch   expects a success every %s; the last was %s\n", limit,
 				words.last_ok);
 		else
@@ -72,6 +75,23 @@ static bool may_be_retired(const struct job_row *row, const struct caller *calle
 		strcmp(words.cause, CAUSE_NOT_STARTED) == 0;
 }
 
+/* Only the daemon knows a declaration's members. Without --user an admin would acknowledge the jobs of all users. */
+static void ack_advise(
+	const struct job_row *row, struct advice *advice, const struct caller *caller)
+{
+	static const char does[] = "ends the alert until it fails again";
+	const bool governs =
+		caller->admin || (row->declared && caller_is_user(caller, row->declared));
+	char user[USER_TEXT], word[WORD_QUOTED];
+
+	user_spell(user, json_int(row->record, "uid", -1));
+	if (governs && row->ambiguous)
+		advice_add(advice, does, "lokt jobs --ack %s --user %s", row->name,
+			word_quote(word, user));
+	else if (governs || caller_is_user(caller, row->record))
+		advice_add(advice, does, "lokt jobs --ack %s", row->name);
+}
+
 void trouble_advise(
 	const struct trouble *trouble, struct advice *advice, const struct caller *caller)
 {
@@ -80,6 +100,8 @@ void trouble_advise(
 	if (rows->count > 0)
 		advice_add(advice, "shows its last runs and refusals", "lokt stats %s",
 			rows->all->name);
+	for (size_t i = 0; i < rows->count; i++)
+		ack_advise(&rows->all[i], advice, caller);
 	for (size_t i = 0; i < rows->count; i++)
 		if (may_be_retired(&rows->all[i], caller))
 			advice_add(advice, "ends the watch, if the job is retired",

@@ -23,7 +23,8 @@ void trouble_finish(struct trouble *trouble);
 /* Prints a sentence about each job, and its watch below that. */
 void trouble_print(const struct trouble *trouble);
 
-/* Adds the commands that show the runs of these jobs of one name, and that end the watch of one that no longer starts. */
+/* Adds the commands that show the runs of these jobs of one name, that acknowledge them, and that end the watch of one
+ * that no longer starts. */
 void trouble_advise(
 	const struct trouble *trouble, struct advice *advice, const struct caller *caller);
 

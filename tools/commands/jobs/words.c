@@ -166,6 +166,17 @@ static void failures_add(char out[JOB_TEXT], const struct job_row *row)
 		clause_add(out, "failed %s ago", span(row->now_ms - ended_ms).text);
 }
 
+static void untold_add(char out[JOB_TEXT], const struct job_row *row)
+{
+	const cJSON *last = json_object(row->record, "last");
+
+	if (json_is(last, "result", "untold"))
+		clause_add(out, "ended without an outcome %s ago",
+			span(row->now_ms - record_time_ms(last, "ended_ts")).text);
+	else
+		clause_add(out, "an earlier run ended without an outcome");
+}
+
 /* ---- why a job is overdue: each function returns the word of the cause, or NULL if it has none ---- */
 
 /* Returns the first of the lock's "holders" or "waiters" that is of the job's user, or NULL. A declared watch is of all
@@ -191,12 +202,41 @@ static bool holder_is_run(const struct job_row *row, const cJSON *holder)
 		refused_ms(row) < record_time_ms(holder, "acquired_ts");
 }
 
+/* Returns true if a moment lies in the future by more than the watch's time. */
+static bool is_ahead(const struct job_row *row, int64_t ms)
+{
+	return row->watched &&
+		ms - row->now_ms > json_int(json_object(row->record, "watch"), "overdue_ms", 0);
+}
+
+/* Returns when the watch's time began to run. */
+static int64_t start_ms(const struct job_row *row)
+{
+	return MAX(
+		row->success_ms, record_time_ms(json_object(row->record, "watch"), "changed_ts"));
+}
+
+static const char *clock_explain(char out[JOB_TEXT], const struct job_row *row)
+{
+	if (!is_ahead(row, start_ms(row)))
+		return NULL;
+	clause_add(out, "check the clock: %s is %s ahead",
+		start_ms(row) == row->success_ms ? "last success" : "its watch",
+		span(start_ms(row) - row->now_ms).text);
+	return "clock";
+}
+
 static const char *present_explain(char out[JOB_TEXT], const struct job_row *row)
 {
 	const cJSON *holder = own_find(row, "holders"), *waiter = own_find(row, "waiters");
 
 	if (holder && holder_is_run(row, holder)) {
-		clause_add(out, "still running after %s", span_of(holder, "age_ms").text);
+		const cJSON *last = json_object(row->record, "last");
+		const bool failed = json_int(last, "token", -1) == json_int(holder, "token", 0);
+
+		clause_add(out, "%s after %s",
+			failed ? "failed, but still holds it" : "still running",
+			span_of(holder, "age_ms").text);
 		return "running";
 	}
 	if (row->freeze) {
@@ -259,6 +299,8 @@ static const char *runs_explain(char out[JOB_TEXT], const struct job_row *row)
 		clause_add(out, "its last run told no outcome");
 		return "untold";
 	}
+	if (json_int(row->record, "failures", 0) == 0)
+		return NULL;
 	failures_add(out, row);
 	ending_add(out, last);
 	return "failing";
@@ -283,6 +325,8 @@ static const char *silence_explain(char out[JOB_TEXT], const struct job_row *row
 
 	if (last)
 		clause_add(out, "not started since %s", moment(began_ms, row->now_ms).text);
+	else if (row->success_ms || json_int(row->record, "failures", 0) > 0)
+		clause_add(out, "not started since its import");
 	else
 		clause_add(out, "never started");
 	ending_add(out, last);
@@ -292,7 +336,8 @@ static const char *silence_explain(char out[JOB_TEXT], const struct job_row *row
 static const char *overdue_explain(char out[JOB_TEXT], const struct job_row *row)
 {
 	static const char *(*const steps[])(char out[JOB_TEXT], const struct job_row *row) = {
-		present_explain, skip_explain, runs_explain, cooldown_explain, silence_explain};
+		clock_explain, present_explain, skip_explain, runs_explain, cooldown_explain,
+		silence_explain};
 	const char *cause = NULL;
 
 	for (size_t i = 0; !cause; i++)
@@ -322,6 +367,8 @@ static void now_spell(char out[JOB_TEXT], const struct job_row *row)
 		clause_add(out, "not watched");
 	if (row->health == HEALTH_FAILED)
 		failure_explain(out, row);
+	if (row->health == HEALTH_UNTOLD && row->watched && json_true(row->record, "untold"))
+		untold_add(out, row);
 	if (refusal_lasts(row))
 		skip_explain(out, row);
 	holders_add(out, row, false);
@@ -342,7 +389,9 @@ static void state_spell(char out[JOB_TEXT], const struct job_row *row)
 {
 	const int64_t code = json_int(json_object(row->record, "last"), "exit", 0);
 
-	if (row->health == HEALTH_OVERDUE)
+	if (row->acked)
+		strcpy(out, "acked");
+	else if (row->health == HEALTH_OVERDUE && !is_ahead(row, start_ms(row)))
 		snprintf(out, JOB_TEXT, "overdue %s", lateness(row).text);
 	else if (row->health == HEALTH_FAILED && code > 0)
 		snprintf(out, JOB_TEXT, "failed (%" PRId64 ")", code);
@@ -363,16 +412,30 @@ static void title_spell(char out[JOB_TEXT], const struct job_row *row)
 	text_append(out, JOB_TEXT, " (%s)", user);
 }
 
+static void ack_add(char out[JOB_TEXT], const struct job_row *row)
+{
+	char user[USER_TEXT];
+
+	user_spell(user, json_int(row->acked, "uid", -1));
+	clause_add(out, "acked by %s %s ago", user,
+		span(row->now_ms - record_time_ms(row->acked, "ts")).text);
+}
+
 void job_words_make(struct job_words *words, const struct job_row *row)
 {
 	*words = (struct job_words){0};
 	title_spell(words->title, row);
 	state_spell(words->state, row);
-	if (row->success_ms)
+	if (is_ahead(row, row->success_ms))
+		snprintf(words->last_ok, JOB_TEXT, "in %s",
+			span(row->success_ms - row->now_ms).text);
+	else if (row->success_ms)
 		snprintf(words->last_ok, JOB_TEXT, "%s ago",
 			span(row->now_ms - row->success_ms).text);
 	else
 		strcpy(words->last_ok, row->record ? "never" : "-");
+	if (row->acked)
+		ack_add(words->now, row);
 	if (row->health == HEALTH_OVERDUE)
 		words->cause = overdue_explain(words->now, row);
 	else
@@ -403,13 +466,17 @@ void job_trouble_spell(char out[JOB_SENTENCE], const struct job_row *row)
 	title_spell(title, row);
 	if (row->health == HEALTH_OVERDUE) {
 		overdue_explain(text, row);
+	} else if (row->health == HEALTH_UNTOLD) {
+		untold_add(text, row);
+	} else {
+		failures_add(text, row);
+		ending_add(text, json_object(row->record, "last"));
+	}
+	if (row->health == HEALTH_OVERDUE && !is_ahead(row, start_ms(row)))
 		snprintf(out, JOB_SENTENCE, "%s is overdue by %s: %s", title, lateness(row).text,
 			text);
-		return;
-	}
-	failures_add(text, row);
-	ending_add(text, json_object(row->record, "last"));
-	snprintf(out, JOB_SENTENCE, "%s is in trouble: %s", title, text);
+	else
+		snprintf(out, JOB_SENTENCE, "%s is in trouble: %s", title, text);
 }
 
 const char *health_word(enum health health)

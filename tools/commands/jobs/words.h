@@ -12,7 +12,7 @@
 
 struct job_words {
 	char title[JOB_TEXT];   /* "backup", or "backup (root)" */
-	char state[JOB_TEXT];   /* "overdue 3h", "failed (3)", "ok" */
+	char state[JOB_TEXT];   /* "overdue 3h", "failed (3)", "acked", "ok" */
 	char last_ok[JOB_TEXT]; /* "29h ago", "never", or "-" without a record */
 	char now[JOB_TEXT];     /* why it is overdue, or else how it failed and who uses the name */
 	const char *cause;      /* why it is overdue, as one word for programs; NULL if it is not */

@@ -2,12 +2,12 @@
 #include "base/commands.h"
 
 #include <errno.h>
-#include <pwd.h>
 #include <stdlib.h>
 
 #include "base/args.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "base/user.h"
 #include "client/cluster.h"
 #include "client/label.h"
 #include "client/name.h"
@@ -20,7 +20,7 @@
 
 struct question {
 	const char *where, *owner, *user;
-	uint32_t uid; /* of `user` */
+	int64_t uid; /* of `user` */
 	int64_t within_ms;
 	bool json, metrics;
 	struct standing *names;
@@ -39,16 +39,6 @@ static struct standing *name_find(const struct question *question, const char *n
 	return NULL;
 }
 
-/* Returns false if the text is neither the name nor the number of a user. */
-static bool user_parse(const char *text, uint32_t *uid)
-{
-	const struct passwd *user = getpwnam(text);
-	const unsigned long long number = strtoull(text, NULL, 10);
-
-	*uid = user ? user->pw_uid : (uint32_t)number;
-	return user || (*text && !text[strspn(text, "0123456789")] && number < UINT32_MAX);
-}
-
 /* Returns CODE_OK, or the exit code after a message. A name counts once, since Prometheus refuses a repeated sample. */
 static int question_check(struct question *question, struct args *args)
 {
@@ -60,9 +50,8 @@ static int question_check(struct question *question, struct args *args)
 		return args_refuse(args, "it takes --json or --metrics, not both");
 	if (question->owner && !label_choose(args, question->owner, (char[LABEL_ROOM]){0}))
 		return CODE_USAGE;
-	if (question->user && !user_parse(question->user, &question->uid))
-		return args_refuse(
-			args, "there is no user '%s'; give a name or a uid", question->user);
+	if (question->user && !user_take(args, question->user, &question->uid))
+		return CODE_USAGE;
 	if (!(question->names = calloc((size_t)args->noperands, sizeof(*question->names)))) {
 		say("cannot read the log: %s", strerror(errno));
 		return CODE_ERROR;
@@ -156,15 +145,20 @@ static bool runs_read(struct question *question)
 	return current;
 }
 
-/* An older daemon has no records, so the log's verdict stays. */
-static void records_ask(struct question *question, struct standing *standing)
+/* Returns jobs.json. An older daemon has none, and the log's verdict then stays. */
+static const cJSON *records_get(struct question *question)
 {
-	const int64_t uid = question->user ? (int64_t)question->uid : RECALL_ANYBODY;
-	struct recall recall;
-
 	if (!question->records)
 		question->records = records_read(&question->query.target.mount, NULL);
-	recall_make(&recall, question->records, standing->name, uid,
+	return question->records;
+}
+
+static void records_ask(struct question *question, struct standing *standing)
+{
+	const int64_t uid = question->user ? question->uid : RECALL_ANYBODY;
+	struct recall recall;
+
+	recall_make(&recall, records_get(question), standing->name, uid,
 		question->currency == CURRENT_CONFIRMED);
 	standing_recall(standing, &recall, &question->query, question->within_ms);
 }
@@ -177,6 +171,8 @@ static int question_answer(struct question *question)
 
 	for (struct standing *one = question->names; one < question->names + question->count;
 		one++) {
+		if (one->success.lingered)
+			standing_backdate(one, records_get(question));
 		standing_judge(one, &question->query, question->within_ms, current);
 		if (standing_is_open(one) &&
 			!question->owner) /* a record mixes its user's labels */

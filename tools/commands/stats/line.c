@@ -16,7 +16,8 @@ static const struct {
 	enum run_state state;
 } events[] = {{"acquire", RUN_GRANTED}, {"release", RUN_RELEASED}, {"deny", RUN_REFUSED},
 	{"stale-break", RUN_EXPIRED}, {"force-break", RUN_BROKEN}, {"auto-prune", RUN_PRUNED},
-	{"freeze", RUN_FREEZING}, {"unfreeze", RUN_THAWED}, {"thaw", RUN_THAWED}};
+	{"freeze", RUN_FREEZING}, {"unfreeze", RUN_THAWED}, {"thaw", RUN_THAWED},
+	{"outcome", RUN_OUTCOME}};
 
 static bool is(const char *key, const char *word)
 {
@@ -140,7 +141,7 @@ static void members_read(struct scan *scan, struct run *run)
 		*run->host = '\0';
 	if (cooling)
 		strcpy(run->reason, "cooldown");
-	if (run->state < RUN_ENDS && run->held_ms > 0)
+	if ((run->state < RUN_ENDS || run->state == RUN_OUTCOME) && run->held_ms > 0)
 		run->at_ms -= run->held_ms;
 }
 

@@ -13,6 +13,8 @@
 
 static enum run_state state_of(const cJSON *last)
 {
+	if (json_is(last, "event", "outcome"))
+		return RUN_OUTCOME;
 	if (json_is(last, "event", "stale-break"))
 		return RUN_EXPIRED;
 	if (json_is(last, "event", "force-break"))

@@ -150,6 +150,7 @@ void recent_runs_add(struct recent_runs *recent, const struct run *run, bool ear
 			pending_add(recent, run, true);
 		break;
 	case RUN_GRANTED: pending_add(recent, run, true); break;
+	case RUN_OUTCOME: break; /* the next report of the hold repeats it */
 	case RUN_FREEZING: freeze_add(recent, run); break;
 	case RUN_HELD:
 	case RUN_FROZEN: present_add(recent, run); break;

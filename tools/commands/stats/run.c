@@ -14,6 +14,7 @@ const char *run_state_word(enum run_state state)
 		[RUN_BROKEN] = "broken",
 		[RUN_PRUNED] = "pruned",
 		[RUN_GRANTED] = "unknown",
+		[RUN_OUTCOME] = "held",
 		[RUN_HELD] = "held",
 		[RUN_WAITING] = "waiting",
 		[RUN_REFUSED] = "refused",
@@ -28,6 +29,13 @@ const char *run_state_word(enum run_state state)
 bool run_failed(const struct run *run)
 {
 	return run->outcome > OUTCOME_EXIT || run->lost;
+}
+
+bool run_counts(const struct run *run)
+{
+	if (run->state == RUN_OUTCOME)
+		return run_failed(run);
+	return run->state < RUN_ENDS && !run->returned && !run->counted;
 }
 
 int64_t run_end_ms(const struct run *run)

@@ -17,6 +17,7 @@ enum run_state {
 	RUN_PRUNED,
 	RUN_ENDS,               /* the number of ways in which a hold ends */
 	RUN_GRANTED = RUN_ENDS, /* its end has not been read, nor does the status show it */
+	RUN_OUTCOME,            /* its command has ended, and other processes keep the hold */
 	RUN_HELD,
 	RUN_WAITING,
 	RUN_REFUSED,
@@ -40,8 +41,10 @@ struct run {
 	bool shared, group;
 	bool lease; /* only the line of the grant says so */
 	bool lost;  /* a job's hold was broken, ran out or went with its host, without an outcome */
-	bool spares;           /* a wide freeze skips the names of other declarations */
-	bool returned;         /* the line ends a grant that was given back before any job had it */
+	bool counted;  /* an earlier line has reported this failure */
+	bool lingered; /* the hold has outlasted its command, or the log lacks its beginning */
+	bool spares;   /* a wide freeze skips the names of other declarations */
+	bool returned; /* the line ends a grant that was given back before any job had it */
 	char reason[RUN_WORD]; /* of a refusal or a prune */
 	char owner[OWNER_MAX + 1];
 	char label[OWNER_MAX + 1]; /* of a freeze */
@@ -56,7 +59,10 @@ const char *run_state_word(enum run_state state);
 /* Returns true if the job ended with an exit code other than 0 or by a signal, or has lost its hold. */
 bool run_failed(const struct run *run);
 
-/* Returns the time at which a hold ended, since 1970. */
+/* Returns true if this report decides how a run went: an early failure, or else the end of its hold. */
+bool run_counts(const struct run *run);
+
+/* Returns the time at which a hold ended, since 1970. With RUN_OUTCOME that is the end of its command. */
 int64_t run_end_ms(const struct run *run);
 
 /* Returns true for a freeze. */

@@ -6,9 +6,11 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+#include "base/json.h"
 #include "base/output.h"
 #include "cell.h"
 #include "client/label.h"
+#include "client/records.h"
 #include "core/base/outcome.h"
 #include "report.h"
 
@@ -25,7 +27,7 @@ void standing_add(struct standing *standing, const struct run *run, const struct
 	standing->running += run->state == RUN_HELD;
 	if (run->state == RUN_HELD && run->held_ms > standing->held_ms)
 		standing->held_ms = run->held_ms;
-	if (run->state >= RUN_ENDS || run->returned)
+	if (!run_counts(run))
 		return;
 	standing->last = *run;
 	standing->gaps = coverage->gaps;
@@ -34,6 +36,18 @@ void standing_add(struct standing *standing, const struct run *run, const struct
 		standing->success_ms = run_end_ms(run);
 	} else if (!run_failed(run)) {
 		standing->untold_ms = run_end_ms(run);
+	}
+}
+
+void standing_backdate(struct standing *standing, const cJSON *records)
+{
+	json_each(record, records, "jobs") {
+		const int64_t success_ms = record_time_ms(record, "last_success_ts");
+		const bool own = json_true(record, "declared") ||
+			json_int(record, "uid", -1) == standing->success.uid;
+
+		if (own && success_ms && json_is(record, "name", standing->name))
+			standing->success_ms = MIN(standing->success_ms, success_ms);
 	}
 }
 
@@ -163,7 +177,7 @@ void standings_spell(struct text *text, const struct standing *all, size_t count
 		}
 		if (!one->success_ms)
 			text_put(text, "; no known success");
-		else if (!one->success.token)
+		else if (!one->success.token || one->success_ms < run_end_ms(&one->success))
 			age_spell(text, "last success", one->success_ms, now_ms);
 		else if (one->last.outcome != OUTCOME_EXIT)
 			run_spell(text, "last success", &one->success, now_ms);

@@ -29,6 +29,9 @@ struct standing {
 void standing_add(
 	struct standing *standing, const struct run *run, const struct coverage *coverage);
 
+/* Gives a success with run::lingered the date that it has in jobs.json, which may be that of its command's end. */
+void standing_backdate(struct standing *standing, const cJSON *records);
+
 /* Sets the verdict. `within_ms` is --within, or 0. `current` is false if the query may lack the newest runs. */
 void standing_judge(struct standing *standing, const struct stats_query *query, int64_t within_ms,
 	bool current);

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <search.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -15,8 +14,7 @@
 #include "base/lines.h"
 #include "base/moment.h"
 #include "client/freeze.h"
-#include "core/base/run_label.h"
-#include "core/base/outcome.h"
+#include "holds.h"
 #include "line.h"
 
 #define PROGRESS_AFTER_MS 500
@@ -32,7 +30,7 @@ struct pass {
 	uint64_t lines, bytes, size;
 	int64_t progress_ms; /* when to show the progress next, on CLOCK_MONOTONIC */
 	bool progress_shown;
-	void *jobs; /* for tsearch(3): the tokens of the holds that have not ended, without leases */
+	struct holds holds;
 };
 
 static void progress_show(struct pass *pass)
@@ -69,34 +67,6 @@ static void coverage_note(struct coverage *coverage, const struct line *line, en
 	coverage->last_seq = line->seq;
 }
 
-static int token_compare(const void *left, const void *right)
-{
-	return ((uintptr_t)left > (uintptr_t)right) - ((uintptr_t)left < (uintptr_t)right);
-}
-
-static void token_keep(void *token)
-{
-	(void)token;
-}
-
-/* Sets run::lost. The line that ends a hold does not say if it was a plain lease, which is no job. */
-static void loss_note(struct pass *pass, struct run *run)
-{
-	const void *token = (const void *)(uintptr_t)run->token;
-
-	if (run->state == RUN_GRANTED && !run->lease && !tsearch(token, &pass->jobs, token_compare))
-		pass->query->tally.failed = true;
-	if (run->state >= RUN_ENDS)
-		return;
-	const bool job = tdelete(token, &pass->jobs, token_compare) || label_has_run(run->owner);
-
-	if (run->state == RUN_EXPIRED || run->state == RUN_BROKEN)
-		run->lost = job;
-	else
-		run->lost = strcmp(run->reason, "gone") == 0 || strcmp(run->reason, "reboot") == 0;
-	run->lost &= run->outcome == OUTCOME_NONE;
-}
-
 /* Notes a run at one of its names. `early` is as for recent_runs_add(). */
 static void name_note(
 	struct stats_query *query, const char *name, const struct run *run, bool early)
@@ -118,9 +88,13 @@ static void name_note(
 		tally_add(&query->tally, name, run);
 }
 
-static void present_see(const char *name, const struct run *run, void *query)
+static void present_see(const char *name, const struct run *run, void *data)
 {
-	name_note(query, name, run, false);
+	struct pass *pass = data;
+	struct run known = *run;
+
+	holds_note(&pass->holds, &known);
+	name_note(pass->query, name, &known, false);
 }
 
 /* Returns true if a line is too early to count. The return of a grant counts only if the grant did. */
@@ -142,7 +116,7 @@ static bool line_take(struct pass *pass, const char *text, size_t len)
 	if (kind == LINE_RUN) {
 		const bool early = line_is_early(pass->query, &line);
 
-		loss_note(pass, &line.run);
+		pass->query->tally.failed |= !holds_note(&pass->holds, &line.run);
 		strcpy(names, line.run.names);
 		for (const char *name; (name = strsep(&rest, line.run.group ? "+" : ""));)
 			if (*name)
@@ -173,7 +147,6 @@ static int log_read(struct pass *pass)
 		continue;
 	more = more < 0 ? errno : 0;
 	progress_erase(pass);
-	tdestroy(pass->jobs, token_keep);
 	lines_finish(&lines);
 	close(fd);
 	return more;
@@ -189,11 +162,12 @@ static int pass_run(struct stats_query *query, const cJSON *status)
 	int err;
 
 	query->coverage = (struct coverage){0};
-	if ((err = log_read(&pass)) != 0)
-		return err;
+	err = log_read(&pass);
 	query->coverage.broken |= query->coverage.last_seq < pass.last_seq;
-	present_each(status, query->now_ms, present_see, query);
-	return query->tally.failed ? ENOMEM : 0;
+	if (err == 0)
+		present_each(status, query->now_ms, present_see, &pass);
+	holds_finish(&pass.holds);
+	return err == 0 && query->tally.failed ? ENOMEM : err;
 }
 
 int stats_query_run(struct stats_query *query)

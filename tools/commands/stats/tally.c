@@ -55,6 +55,9 @@ static bool figures_add(struct figures *figures, const struct run *run)
 		grant_uncount(figures, run);
 		return true;
 	}
+	figures->failed += run_counts(run) && run_failed(run);
+	if (run->state == RUN_OUTCOME)
+		return true;
 	if (run->state <= RUN_HELD)
 		last_note(figures, run);
 	if (run->state != RUN_WAITING && run->waited_ms >= 0 &&
@@ -73,7 +76,6 @@ static bool figures_add(struct figures *figures, const struct run *run)
 			histogram_add(&figures->wait, (uint64_t)run->waited_ms);
 	default:
 		figures->ended[run->state]++;
-		figures->failed += run_failed(run);
 		figures->lost += run->lost;
 		return run->held_ms < 0 || histogram_add(&figures->hold, (uint64_t)run->held_ms);
 	}

@@ -181,7 +181,8 @@ static void end_see(struct sorter *sorter, struct lane *lane, const struct run *
 		return;
 	party_set(&lane->leaver, run);
 	lane->left_ms = run_end_ms(run);
-	lane->counts[mark] += lane_paint(sorter->lanes, lane, mark, run->at_ms, run_end_ms(run));
+	if (lane_paint(sorter->lanes, lane, mark, run->at_ms, run_end_ms(run)))
+		lane->counts[mark] += !run->counted;
 	if (mark == MARK_OK && run->held_ms >= 0) {
 		lane->recent_ms[lane->successes.count % LANE_RECENT] = run->held_ms;
 		sorter->failed |= !histogram_add(&lane->successes, (uint64_t)run->held_ms);
@@ -197,6 +198,11 @@ static void lane_see(struct sorter *sorter, struct lane *lane, const struct run 
 		wait_see(lanes, lane, run,
 			lane->left_ms > run->at_ms - run->waited_ms ? &lane->leaver : NULL);
 		party_set(&lane->holder, run);
+		break;
+	case RUN_OUTCOME:
+		if (run_counts(run))
+			lane->counts[MARK_FAILED] +=
+				lane_paint(lanes, lane, MARK_FAILED, run->at_ms, run_end_ms(run));
 		break;
 	case RUN_HELD:
 		lane->counts[MARK_HELD] +=

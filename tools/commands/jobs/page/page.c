@@ -33,7 +33,7 @@ struct edition {
 };
 
 struct counts {
-	size_t trouble, watched, held, waiting, frozen; /* rows */
+	size_t trouble, acked, watched, held, waiting, frozen; /* rows */
 };
 
 static struct counts counts_of(const struct job_rows *rows)
@@ -44,6 +44,7 @@ static struct counts counts_of(const struct job_rows *rows)
 		const struct job_row *row = &rows->all[i];
 
 		counts.trouble += row->trouble;
+		counts.acked += row->acked != NULL;
 		counts.watched += row->watched;
 		counts.held += json_count(row->lock, "holders") > 0;
 		counts.waiting += json_count(row->lock, "waiters") > 0;
@@ -60,9 +61,14 @@ static const char *verdict_spell(
 		strcpy(out, "The mount is down or not ready");
 	} else if (!page->sample->current) {
 		strcpy(out, "This host is cut off");
+	} else if (page->sample->refuses) {
+		strcpy(out, "No job can start");
 	} else if (counts->trouble > 0) {
 		snprintf(out, LINE_TEXT, "%zu job%s in trouble", counts->trouble,
 			counts->trouble == 1 ? "" : "s");
+	} else if (counts->acked > 0) {
+		snprintf(out, LINE_TEXT, "No job in trouble, %zu acknowledged", counts->acked);
+		return "plain";
 	} else if (counts->watched > 0) {
 		strcpy(out, "All watched jobs are well");
 		return "good";
@@ -122,6 +128,8 @@ static void edition_put(struct markup *markup, const struct edition *edition)
 	head_put(markup, page, &counts);
 	if (!sample->current)
 		MARKUP(markup, sample->records ? "cut-off" : "notice", {"text", sample->said});
+	if (sample->refuses)
+		MARKUP(markup, "notice", {"text", sample->said});
 	if (edition->failure)
 		MARKUP(markup, "notice", {"text", edition->failure});
 	cards_put(&cards, "trouble", 0, counts.trouble);

@@ -1,0 +1,162 @@
+/* See change.h. */
+#include "change.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "base/user.h"
+#include "client/cluster.h"
+#include "client/declared.h"
+#include "client/mount.h"
+#include "client/records.h"
+#include "explain/refusal.h"
+
+/* Returns false after a message if the mount keeps no records, or does not know them now. */
+static bool records_accept(const struct mount *mount)
+{
+	cJSON *records = records_read(mount, NULL);
+	const int err = records ? 0 : errno;
+	cJSON *cluster = cluster_read(mount);
+	char why[RECORDS_TEXT];
+	const bool lack = records_lack(why, mount, records, cluster);
+
+	if (err && err != ENOENT)
+		refusal_say(mount, DEED_READ, "jobs", err, 0);
+	else if (lack)
+		say("the mount knows no jobs: %s", why);
+	cJSON_Delete(cluster);
+	cJSON_Delete(records);
+	return !lack;
+}
+
+/* Returns false after a message if the daemon or a host is too old for the change. Without a status the daemon decides. */
+static bool change_accept(const struct job_change *change, const struct mount *mount)
+{
+	if (!change->ack && change->uid == RECORDS_ANY_USER)
+		return true;
+	char *text = mount_summary(mount), why[RECORDS_TEXT];
+	cJSON *status = text ? json_parse(text) : NULL;
+	const bool lack = status && records_lack_acks(why, mount, status);
+
+	if (lack)
+		say("cannot use %s: %s", change->ack ? "--ack" : "--user", why);
+	cJSON_Delete(status);
+	free(text);
+	return !lack;
+}
+
+/* Says whose trouble has ended, and whose remains. */
+static void acks_print(const char *name, int64_t asked, const cJSON *before, const cJSON *after)
+{
+	char user[USER_TEXT];
+	bool trouble = false;
+
+	json_each(record, before, "jobs") {
+		const int64_t uid = json_int(record, "uid", -1);
+
+		if (!json_true(record, "trouble"))
+			continue;
+		trouble |= asked == RECORDS_ANY_USER || asked == uid;
+		user_spell(user, uid);
+		if (json_true(records_find(after, name, uid), "trouble"))
+			printf("%s (%s) is still in trouble\n", name, user);
+		else
+			printf("acknowledged %s (%s)\n", name, user);
+	}
+	if (trouble)
+		return;
+	user_spell(user, asked);
+	if (asked == RECORDS_ANY_USER)
+		printf("%s is not in trouble\n", name);
+	else
+		printf("%s (%s) is not in trouble\n", name, user);
+}
+
+/* An admin also ends the watches of other users, and must learn that. Anybody else must learn which remain. */
+static void forgotten_print(const char *name, const cJSON *before, const cJSON *after)
+{
+	char user[USER_TEXT];
+
+	json_each(record, before, "jobs") {
+		const int64_t uid = json_int(record, "uid", -1);
+		const bool watched = json_object(record, "watch");
+
+		user_spell(user, uid);
+		if (!records_find(after, name, uid))
+			printf("forgot %s (%s)%s\n", name, user, watched ? " and its watch" : "");
+		else if (watched)
+			printf("%s (%s) is still watched\n", name, user);
+	}
+}
+
+static int permission_explain(const struct mount *mount, const char *name, bool ack)
+{
+	cJSON *status = mount_status(mount, name);
+	const cJSON *declared = json_object(status, "declared");
+
+	if (ack)
+		say("%s is not yours to acknowledge; only its user%s, the mount's owner or an "
+		    "admin can",
+			name, declared ? ", the declaration's owner or members" : "");
+	else if (json_int(declared, "overdue_ms", 0) > 0)
+		say("cannot forget %s: its watch is declared; an admin can end it with %s declare",
+			name, advice_lokt());
+	else
+		say("%s is not yours to forget; only its user%s, the mount's owner or an admin can",
+			name, declared_owner_clause(declared).text);
+	cJSON_Delete(status);
+	return CODE_NOT_YOURS;
+}
+
+static int refusal_explain(
+	const struct job_change *change, const struct mount *mount, const char *name, int err)
+{
+	char user[USER_TEXT] = "";
+
+	if (err == EPERM)
+		return permission_explain(mount, name, change->ack);
+	if (err != ENOENT)
+		return refusal_say(mount, DEED_READ, name, err, 0);
+	if (change->uid != RECORDS_ANY_USER)
+		user_spell(user, change->uid);
+	say("the mount remembers no job %s%s%s; %s jobs --all lists them", name,
+		*user ? " of " : "", user, advice_lokt());
+	return CODE_NOT_FOUND;
+}
+
+static int name_change(const struct job_change *change, const struct mount *mount, const char *name)
+{
+	cJSON *before = records_read(mount, name);
+	const int err = before
+		? (change->ack ? records_ack : records_forget)(mount, name, change->uid)
+		: errno;
+	cJSON *after = err ? NULL : records_read(mount, NULL);
+
+	if (err == 0 && change->ack)
+		acks_print(name, change->uid, before, after);
+	else if (err == 0)
+		forgotten_print(name, before, after);
+	cJSON_Delete(before);
+	cJSON_Delete(after);
+	return err ? refusal_explain(change, mount, name, err) : CODE_OK;
+}
+
+int jobs_change(const struct job_change *change, const char *where, char *const names[], int count)
+{
+	struct mount mount;
+	int code = CODE_OK;
+
+	if (mount_find(&mount, where) < 0 || !records_accept(&mount) ||
+		!change_accept(change, &mount))
+		return CODE_ERROR;
+	for (int i = 0; i < count; i++) {
+		const int own = name_change(change, &mount, names[i]);
+
+		if (code == CODE_OK)
+			code = own;
+	}
+	return output_end(code);
+}
