@@ -17,7 +17,8 @@ kill -STOP "$D"
 wait_until 10 dead filtered || fail "the work outlives its hold"
 kill -CONT "$D"
 wait_until 5 state_is filtered free || fail "the lock is still held"
-same "logged successes" 0 "$(count '.name == "filtered" and .exit == 0')"
+same "logged successes" 0 "$(count '.name == "filtered" and .event != "outcome" and .exit == 0')"
+code 2 last filtered
 
 # ---- the warden's standard error hangs, since it is a file of the stopped daemon ----
 "$LOKT" guard mute --ttl 2s --on-lost term --kill-after 50ms -- sh -c './deaf mute 2>/dev/null &' 2>>"$M/files/messages"
