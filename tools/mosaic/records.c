@@ -55,7 +55,7 @@ static void host_forget(const struct mosaic *mosaic, const struct host *host, co
 
 		if (is_of_run(mosaic, name) && !is_recorded(before, name) &&
 			!is_wanted(records, name))
-			records_forget(&host->mount, name);
+			records_forget(&host->mount, name, RECORDS_ANY_USER);
 	}
 	cJSON_Delete(records);
 }
