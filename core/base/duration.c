@@ -12,6 +12,8 @@
 #define HOUR (60 * MINUTE)
 #define DAY (24 * HOUR)
 #define WEEK (7 * DAY)
+#define MONTH (32 * DAY) /* the longest month and year, and a day for a late run */
+#define YEAR (367 * DAY)
 #define SCALE_MAX 1000000000 /* of a fraction: nine digits count */
 
 /* Upper and lower case are the same. */
@@ -25,6 +27,8 @@ static const struct unit {
 	{HOUR, {"h", "hr", "hrs", "hour", "hours"}},
 	{DAY, {"d", "day", "days"}},
 	{WEEK, {"w", "week", "weeks"}},
+	{MONTH, {"mo", "month", "months"}},
+	{YEAR, {"y", "year", "years"}},
 };
 
 /* The rest of the text, which is not read yet. */
@@ -88,6 +92,15 @@ static bool number_read(struct rest *rest, struct number *number)
 	return true;
 }
 
+/* Rounds to the nearest. It divides first, since nine digits times a year would overflow. */
+static uint64_t number_times(const struct number *number, uint64_t unit)
+{
+	const uint64_t times = unit / number->scale, rest = unit % number->scale;
+
+	return number->whole * unit + number->part * times +
+		(number->part * rest + number->scale / 2) / number->scale;
+}
+
 static void blanks_skip(struct rest *rest)
 {
 	while (rest->at < rest->end && is_blank(*rest->at))
@@ -122,7 +135,8 @@ static uint64_t unit_read(struct rest *rest, size_t most)
 	return 0;
 }
 
-int duration_parse_up_to(const char *text, size_t len, uint64_t most_ms, uint64_t *ms)
+/* Reads a duration whose units are at most `largest`. */
+static int parse(const char *text, size_t len, uint64_t largest, uint64_t most_ms, uint64_t *ms)
 {
 	const size_t trimmed = blanks_trim(&text, len);
 	struct rest rest = {text, text + trimmed};
@@ -139,16 +153,28 @@ int duration_parse_up_to(const char *text, size_t len, uint64_t most_ms, uint64_
 			return ERR_INVALID;
 		if (rest.at < rest.end || below != UINT64_MAX || iso)
 			unit = unit_read(&rest, iso ? 1 : SIZE_MAX);
-		if (unit < least || unit >= below || number.whole > most_ms / unit)
+		if (unit == MINUTE && least == DAY)
+			unit = MONTH;
+		if (unit < least || unit > largest || unit >= below ||
+			number.whole > most_ms / unit)
 			return ERR_INVALID;
-		total += number.whole * unit +
-			(number.part * unit + number.scale / 2) / number.scale;
+		total += number_times(&number, unit);
 		below = unit;
 	} while (rest.at < rest.end && total <= most_ms);
 	if (total > most_ms)
 		return ERR_INVALID;
 	*ms = total;
 	return OK;
+}
+
+int duration_parse_up_to(const char *text, size_t len, uint64_t most_ms, uint64_t *ms)
+{
+	return parse(text, len, WEEK, most_ms, ms);
+}
+
+int duration_parse_watch(const char *text, size_t len, uint64_t most_ms, uint64_t *ms)
+{
+	return parse(text, len, YEAR, most_ms, ms);
 }
 
 int duration_parse(const char *text, size_t len, uint64_t *ms)

@@ -20,4 +20,7 @@ int duration_parse(const char *text, size_t len, uint64_t *ms);
 /* Does the same with another limit than thirty days. */
 int duration_parse_up_to(const char *text, size_t len, uint64_t most_ms, uint64_t *ms);
 
+/* Does the same for the time of a watch, which also has months of 32 days and years of 367. */
+int duration_parse_watch(const char *text, size_t len, uint64_t most_ms, uint64_t *ms);
+
 #endif

@@ -216,7 +216,7 @@ static int retry_parse(struct piece value, struct spec *spec)
 static int overdue_parse(struct piece value, struct spec *spec)
 {
 	const int err =
-		duration_parse_up_to(value.at, value.len, OVERDUE_MAX_MS, &spec->overdue_ms);
+		duration_parse_watch(value.at, value.len, OVERDUE_MAX_MS, &spec->overdue_ms);
 
 	return err == OK && spec->overdue_ms > 0 ? OK : ERR_INVALID;
 }

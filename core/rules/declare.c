@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/base/duration.h"
 #include "core/base/path.h"
 #include "core/state/state.h"
 
@@ -51,6 +52,19 @@ static bool resizes_lock(
 	return false;
 }
 
+/* Each host of a cluster reads the file's name itself. Before version 6 a host knows no months or years. */
+static bool units_are_known(const struct engine *engine, const char *name)
+{
+	static const char key[] = "overdue=";
+	const char *time = strstr(name, key);
+	uint64_t ms;
+
+	if (!time || settings_have_version_6(&engine->settings))
+		return true;
+	time += strlen(key);
+	return duration_parse_up_to(time, strcspn(time, ","), OVERDUE_MAX_MS, &ms) == OK;
+}
+
 enum err declare_check(const struct engine *engine, const struct event *event,
 	const struct dentry *at, const struct dentry *over)
 {
@@ -67,6 +81,8 @@ enum err declare_check(const struct engine *engine, const struct event *event,
 		return ERR_PERMISSION;
 	if (adds && (err = terms_parse(name, strlen(name), &terms)) != OK)
 		return err;
+	if (adds && !units_are_known(engine, name))
+		return ERR_INVALID;
 	if (adds && at && at->node->size > DECLARED_SIZE_MAX)
 		return ERR_TOO_BIG;
 	if (adds && declaration_named(engine, terms.pattern, &rival) && rival.entry != at &&

@@ -188,6 +188,22 @@ static void older_rules_log_no_other_size(void)
 	world_destroy(w);
 }
 
+static void older_rules_know_no_months(void)
+{
+	struct world *w = world_create();
+
+	CHECK_EQUAL(declares(w, "new@overdue=1mo", 0666), OK);
+	world_destroy(w);
+	w = world_create();
+	w->settings.rules = 5;
+	world_configure(w);
+	CHECK_EQUAL(declares(w, "job@overdue=1mo", 0666), ERR_INVALID);
+	CHECK_EQUAL(declares(w, "job@overdue=32d,slots=2", 0666), OK);
+	CHECK_EQUAL(
+		redeclares(w, "job@overdue=32d,slots=2", "job@slots=2,overdue=1y"), ERR_INVALID);
+	world_destroy(w);
+}
+
 static void a_name_in_use_keeps_its_size(void)
 {
 	struct world *w = world_create();
@@ -314,6 +330,7 @@ int main(void)
 		{"a change counts once it is synced", a_change_counts_once_it_is_synced},
 		{"another size is refused", another_size_is_refused},
 		{"older rules log no other size", older_rules_log_no_other_size},
+		{"older rules know no months", older_rules_know_no_months},
 		{"a name in use keeps its size", a_name_in_use_keeps_its_size},
 		{"a lease of another size blocks no other change",
 			a_lease_of_another_size_blocks_no_other_change},

@@ -134,6 +134,28 @@ static void others_are_refused(void)
 	}
 }
 
+/* Returns the time of a watch, or 0 if the text is refused. */
+static uint64_t watch(const char *text)
+{
+	uint64_t ms;
+
+	return duration_parse_watch(text, strlen(text), 400 * D, &ms) == OK ? ms : 0;
+}
+
+static void only_a_watch_has_months_and_years(void)
+{
+	uint64_t ms;
+
+	CHECK(watch("1mo") == 32 * D && watch("1 month") == 32 * D && watch("P1M") == 32 * D);
+	CHECK(watch("1y") == 367 * D && watch("1 Year") == 367 * D && watch("P1Y") == 367 * D);
+	CHECK(watch("3 months 1w") == 103 * D && watch("1y1mo1d") == 400 * D);
+	CHECK(watch("1M") == M && watch("PT1M") == M && watch("P1MT1M") == 32 * D + M);
+	CHECK(watch("0.750000000y") == 367 * D / 4 * 3);
+	CHECK(!watch("13mo") && !watch("2y") && !watch("1d1mo") && !watch("PT1Y"));
+	CHECK(duration_parse("0.5mo", 5, &ms) == ERR_INVALID);
+	CHECK(duration_parse_up_to("1y", 2, 400 * D, &ms) == ERR_INVALID);
+}
+
 static void bytes_that_no_string_has(void)
 {
 	static const char nul[] = "1s\0", inside[] = "1\0s", before[] = "\0001s";
@@ -169,6 +191,7 @@ int main(void)
 	static const struct check_case cases[] = {
 		{"each duration is as long as it says", each_is_as_long_as_it_says},
 		{"anything else is refused", others_are_refused},
+		{"only a watch has months and years", only_a_watch_has_months_and_years},
 		{"the length counts, and no NUL", bytes_that_no_string_has},
 		{"random text is refused or in range", random_text},
 	};
