@@ -77,12 +77,19 @@ static uint64_t time_limit_ms(const struct flag *flag)
 static bool time_parse(const struct flag *flag, const char *text, int64_t *ms)
 {
 	uint64_t read;
+	int err;
 
 	if (flag->kind == FLAG_LIMIT && strcmp(text, "none") == 0) {
 		*ms = DURATION_NONE;
 		return true;
 	}
-	if (duration_parse_up_to(text, strlen(text), time_limit_ms(flag), &read) != OK)
+	if (flag->watch_text) {
+		*flag->watch_text = text;
+		err = duration_parse_watch(text, strlen(text), time_limit_ms(flag), &read);
+	} else {
+		err = duration_parse_up_to(text, strlen(text), time_limit_ms(flag), &read);
+	}
+	if (err != OK)
 		return false;
 	*ms = (int64_t)read;
 	return read >= flag->least;

@@ -27,7 +27,9 @@ struct flag {
 	const char *hint; /* what the value is called in the help; NULL for FLAG_ON */
 	const char *help;
 	unsigned long long least, limit; /* of a number, or of a duration in ms */
-	const char *alias;               /* a second long name, or NULL */
+	/* Only for the time of a watch, which may have months and years: where to put its text. */
+	const char **watch_text;
+	const char *alias; /* a second long name, or NULL */
 	/* Needed if the name begins as an older flag does: how many releases came before this flag. An abbreviation keeps
 	 * the meaning of the first release that knew it. */
 	unsigned release;

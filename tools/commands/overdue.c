@@ -1,6 +1,7 @@
 /* See overdue.h. */
 #include "overdue.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +16,8 @@
 #include "client/request.h"
 #include "core/base/spec.h"
 #include "explain/refusal.h"
+
+const char *overdue_text = "";
 
 static void ignored_say(const char *names, const char *why)
 {
@@ -39,8 +42,57 @@ static void begin_say(const char *name, const struct request *request, bool leas
 	say("to end the watch: %s jobs --forget %s", advice_lokt(), name);
 }
 
-/* This comes before the request, since the watch stays if the user interrupts the wait. */
-static void watches_announce(const struct mount *mount, const struct request *request, bool lease)
+/* The user may take the name for a mere lock, and hide the watched job's failure with another command. */
+static void counts_say(const char *name, int64_t old_ms, int64_t new_ms)
+{
+	char old[DURATION_TEXT], new[DURATION_TEXT];
+
+	duration_spell(old, old_ms);
+	duration_spell(new, new_ms);
+	if (new_ms != old_ms)
+		say("changing the watch of %s from %s to %s", name, old, new);
+	say("%s is watched, and this run counts as that job; give any other job its own name",
+		name);
+}
+
+/* An M after a shorter unit than a month, or in ISO 8601, has only one meaning. */
+static bool unit_is_ambiguous(void)
+{
+	const char *unit = strpbrk(overdue_text, "MPpWwDdHh");
+
+	return unit && *unit == 'M' && !isalpha((unsigned char)unit[1]);
+}
+
+void overdue_unit_warn(const char *name, int64_t ms)
+{
+	char time[DURATION_TEXT];
+
+	duration_spell(time, ms);
+	if (unit_is_ambiguous())
+		say("%s: --overdue-after %s is %s; write mo for months, or m for minutes", name,
+			overdue_text, time);
+}
+
+/* `record` has the name's watch, or is NULL. No request changes a declared watch. */
+static void watch_announce(const char *name, const cJSON *record, const struct request *request,
+	bool lease, bool hints)
+{
+	const int64_t old_ms = watch_ms(record);
+	const bool sets = request_has_watch(request) && !json_true(record, "declared");
+	const int64_t new_ms = sets ? request->overdue_ms : old_ms;
+
+	if (new_ms != old_ms)
+		overdue_unit_warn(name, new_ms);
+	if (hints && !old_ms && new_ms)
+		begin_say(name, request, lease);
+	if (hints && old_ms && old_ms != request->overdue_ms && !lease)
+		counts_say(name, old_ms, new_ms);
+}
+
+/* This comes before the request, since the watch stays if the user interrupts the wait. It reads all records, because a
+ * cluster's host would wait for etcd before it says that one name has none. */
+static void watches_announce(
+	const struct mount *mount, const struct request *request, bool lease, bool hints)
 {
 	cJSON *records = records_read(mount, NULL);
 	const bool known = records && !*json_text(records, "unknown");
@@ -49,24 +101,23 @@ static void watches_announce(const struct mount *mount, const struct request *re
 
 	caller_find(&caller, mount, NULL);
 	for (const char *names = request->names; known && names_next(&names, name);)
-		if (!watch_ms(records_find(records, name, caller.uid)) &&
-			declared_admits(declared_find(records, name), &caller))
-			begin_say(name, request, lease);
+		if (declared_admits(declared_find(records, name), &caller))
+			watch_announce(name, records_find(records, name, caller.uid), request,
+				lease, hints);
 	cJSON_Delete(records);
 }
 
 void overdue_prepare(const struct mount *mount, struct request *request, bool lease, bool quiet)
 {
+	const bool hints = !quiet && hints_are_wanted() && (request->overdue_ms || !lease);
 	char why[RECORDS_TEXT];
 
-	if (!request->overdue_ms)
-		return;
-	if (!records_are_offered(mount)) {
+	if (request->overdue_ms && !records_are_offered(mount)) {
 		records_lack(why, mount, NULL, NULL);
 		ignored_say(request->names, why);
 		request->overdue_ms = 0;
-	} else if (!quiet && hints_are_wanted() && request_has_watch(request)) {
-		watches_announce(mount, request, lease);
+	} else if (hints || unit_is_ambiguous()) {
+		watches_announce(mount, request, lease, hints);
 	}
 }
 

@@ -66,6 +66,20 @@ lokt: watching leased: it is overdue after 1 h without a success
 lokt: only this counts as a success: lokt unlock leased --exit 0 --owner me
 lokt: to end the watch: lokt jobs --forget leased" "$(screen | grep ^lokt:)"
 
+# ---- a terminal learns that a run counts for a watch that it lacks or changes ----
+code 0 guard new -- true
+silent
+shows 120x20 bash -c '"$0" guard new -- echo lacks && "$0" guard other+new --overdue-after 8d -q -- true &&
+	"$0" guard new --overdue-after 26h -- echo changes && "$0" jobs --forget other >/dev/null &&
+	"$0" guard other -- true && "$0" guard new -q -- true &&
+	"$0" lock new --owner me >/dev/null && "$0" guard new --owner me --under-lease -- true' "$LOKT"
+sees '^code 0'
+same "the hints" "lokt: new is watched, and this run counts as that job; give any other job its own name
+lacks
+lokt: changing the watch of new from 8 d to 26 h
+lokt: new is watched, and this run counts as that job; give any other job its own name
+changes" "$(screen | grep -E '^(lokt:|lacks|changes)')"
+
 # ---- the job runs without its watch ----
 printf -v long %0120d 0
 code 7 guard "a$long+b$long" -q --overdue-after 1h -- sh -c 'exit 7'

@@ -17,6 +17,7 @@
 #include "client/mount.h"
 #include "client/mounts.h"
 #include "client/records.h"
+#include "commands/overdue.h"
 #include "core/base/explain.h"
 #include "core/base/text.h"
 #include "file.h"
@@ -103,7 +104,7 @@ static bool wish_parse(struct wish *wish, int argc, char **argv, int *code)
 		{FLAG("slots", FLAG_TEXT, &wish->size, "N", "the size of its pool, or none")},
 		{FLAG("overdue-after", FLAG_LIMIT, &wish->overdue_ms, "DUR",
 			 "watch it, even if it never runs; none ends that"),
-			.least = 1, .limit = OVERDUE_MAX_MS},
+			.least = 1, .limit = OVERDUE_MAX_MS, .watch_text = &overdue_text},
 		{FLAG("description", FLAG_TEXT, &wish->description, "TEXT",
 			"what the lock is for")},
 		{FLAG("remove", FLAG_ON, &wish->remove, NULL, "remove the declaration")},
@@ -193,7 +194,11 @@ static int wish_fulfil(
 						      : CODE_OK;
 	new = old;
 	wish_apply(wish, &new);
-	return declared_put(mount, dir, there ? &old : NULL, &new);
+	const int code = declared_put(mount, dir, there ? &old : NULL, &new);
+
+	if (code == CODE_OK && new.terms.overdue_ms &&new.terms.overdue_ms != old.terms.overdue_ms)
+		overdue_unit_warn(wish->pattern, wish->overdue_ms);
+	return code;
 }
 
 /* Returns jobs.json, which the caller deletes, or NULL after a message. */
