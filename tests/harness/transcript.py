@@ -22,7 +22,7 @@ import time
 from pathlib import Path
 
 TRIES = 3000 * int(os.environ.get("LOKT_TEST_PATIENCE", "3"))  # of 20 ms each
-JOB = re.compile(r"(?<!\S)(?:\./|/\S*srv/)[a-z.]+")
+JOB = re.compile(r"(?<![^\s'])(?:\./|/\S*srv/)[a-z.]+")
 STAND_IN = '#!/bin/sh\necho "$0" >>"$RAN"\n[ -z "$GATE" ] || read -r _ <"$GATE"\n'
 INTERPRETERS = {"sh": "bash -c", "crontab": "sh -c", "python": "python3 -c", "js": "node -e"}
 MASKS = [
@@ -167,7 +167,8 @@ def steps(language, text):
     if language == "console":
         return [(part.splitlines()[0], part.splitlines()[1:]) for part in re.split(r"(?m)^\$ ", text)[1:]]
     if language == "crontab":
-        return [(line.split(None, 5)[5], []) for line in text.splitlines()]
+        variables = "".join(f"export {line}; " for line in text.splitlines() if line[0].isalpha())
+        return [(variables + line.split(None, 5)[5], []) for line in text.splitlines() if not line[0].isalpha()]
     if language == "ini":  # a unit needs a booted system
         return []
     if language != "sh":

@@ -36,9 +36,9 @@ watch_of() {
 # recipes FIRST SECOND: the starts take turns on these hosts.
 recipes() {
 	on "$1"
-	same "a ping without a watch" "" "$(cron curl 0)"
-	same "the watched line" backup.sh "$(cron 'backup.*26h' 0)"
-	same "a ping when all is well" curl "$(cron curl 0)"
+	same "a ping without a watch" "" "$(cron 'trouble && curl' 0)"
+	same "the watched line" backup.sh "$(cron 'backup.*26h -- /srv' 0)"
+	same "a ping when all is well" curl "$(cron 'trouble && curl' 0)"
 
 	same "the night's first start" dump.sh "$(cron dump 1)"
 	on "$2"
@@ -51,7 +51,7 @@ recipes() {
 	code 2 jobs --trouble
 	told photos
 	same "the page in trouble" "jobs.html: 1 job in trouble" "$(published)"
-	same "a ping in trouble" "" "$(cron curl 0)"
+	same "a ping in trouble" "" "$(cron 'trouble && curl' 0)"
 	same "its try after an hour" photos.sh "$(cron photos 0 's/retry 1h/retry 1ms/; s/--try/-w 1m/')"
 	same "its try after a success" "" "$(cron photos 0 's/retry 1h/retry 1ms/')"
 	code 0 jobs --trouble
@@ -68,9 +68,9 @@ recipes() {
 
 single alone "$(for_others)"
 recipes alone alone
-same "a ping for all" curl "$(cron curl 0)"
+same "a ping for all" curl "$(cron 'trouble && curl' 0)"
 lokt_stop
-same "a ping without the daemon" "" "$(cron curl 0)"
+same "a ping without the daemon" "" "$(cron 'trouble && curl' 0)"
 same "the page without the daemon" "jobs.html: The mount is down or not ready" "$(published)"
 cron html 0 's/^/ulimit -c 0; ulimit -f 1; /'
 check "a page that was cut short is not published" grep -q '</html>' home/www/jobs.html

@@ -8,11 +8,13 @@ cp "$LOKT" "$T/bin/lokt"
 lokt_start allow_other
 export LOKT_MOUNT=$M PATH=$T/bin:$PATH BUILD_ID=7
 install -m 666 /dev/null ran
+install -m 666 /dev/null db.gz
 mkfifo -m 666 gate
 # The jobs, and never the real systemctl.
-for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotate,invoices}.sh indexer scheduler bin/systemctl; do
+for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotate,invoices,export,upload,copy,thumbs}.sh indexer scheduler bin/systemctl; do
 	printf '#!/bin/sh\nbasename "$0" .sh >>ran\n' | install /dev/stdin "$job"
 done
+printf '#!/bin/sh\n' | install /dev/stdin bin/git # guide-truth.sh has the real one
 printf '#!/bin/sh\necho upgrade >>ran\nexit "$(cat gate)"\n' | install /dev/stdin upgrade.sh
 
 # recipe TEXT: prints the guide's first statement that begins so, with its further lines.
@@ -62,7 +64,7 @@ ran_is "maintenance" "upgrade deploy"
 # ---- a pool: one slot is in use, a colleague has a longer freeze, and then the work fails ----
 hold_as "$ada" holder gpu@slots=4
 check "the colleague's freeze" as "$ada" lokt freeze gpu 10d
-waits 1 0 "$(recipe 'lokt freeze deploy 30m --label' | sed 's/ deploy / gpu /; s/--ignore-freeze/--slots 4 --take 4 &/')"
+waits 1 0 "$(recipe 'lokt freeze deploy 30m --label' | sed 's/ deploy / gpu /; s/--ignore-freeze\|--under-lease/--slots 4 --take 4 &/')"
 let_go "$holder"
 wait_until 5 state_is gpu frozen || fail "the work passes the colleague's freeze"
 within "its hours" 239 240 $(($(jq .remaining_ms "$M/freezes/gpu") / 3600000))
@@ -71,6 +73,7 @@ exec 8>gate
 same "the slots of the work" 4 "$(status gpu .holder.take)"
 echo 1 >&8 && exec 8>&-
 ran_is "the pool" upgrade
+code 0 unlock gpu --owner upgrade     # in place of its expiry
 code 2 guard gpu --slots 4 -n -- true # the failed work has left its freeze
 told "database upgrade"
 code 0 unfreeze gpu --label upgrade

@@ -21,13 +21,14 @@ follow() {
 	cp "$LOKT" "$LOKTFS" "$home/.local/bin"
 	printf '#!/bin/sh\n[ "$*" = reboot ]\n' | install /dev/stdin "$home/.local/bin/systemctl" # never the real one
 	printf '#!/bin/sh\n' | install /dev/stdin "$home/.local/bin/curl"
+	cp "$home"/.local/bin/{curl,git} # guide-truth.sh has the real git
 	[ -z "$node" ] || ln -s "$node" "$home/.local/bin"
 	: >"$home/rows.csv"
 	chown -R "$1" "$home"
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
 		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login BUILD_ID=7 python3 "$lib_tree/tests/harness/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
-	within "commands that $1 has run" 45 120 "$count"
+	within "commands that $1 has run" 45 140 "$count"
 }
 
 # The sentences name flags too.
@@ -70,8 +71,8 @@ forget() {
 
 # Root's mount is the system's from the start, so the guide mounts it a second time.
 forget
-follow root --replace 'serves you' 'serves all users' --replace '(~|/home/ada)/\.local/mnt' /mnt --replace '\bada\b' root \
-	--replace '(sudo lokt mount)\n' '\1\nloktfs: read the log in …\n'
+follow root --replace 'serves you' 'serves all users' --replace '(~|/home/ada)/\.local/mnt' /mnt --replace /home/ada "$T/root" \
+	--replace '\bada\b' root --replace '(sudo lokt mount)\n' '\1\nloktfs: read the log in …\n'
 code 0 unmount
 
 forget

@@ -26,7 +26,7 @@ add() {
 	local text
 	text=$(sed -E "s,^([0-9*/-]+ +){5},,; s,^ExecStart=,,; s,^[^ ]*/bin/lokt,lokt,; s,^sudo ,,; s, +# .*,,; s,(~/\.local)?/mnt/lokt,$M,g
 		s,(\./|/srv/)[a-z.]+|\.\.\.|systemctl [a-z]+|make$|echo it works|sleep 30,job,g; s, --mount ~/trial,," <<<"$2")
-	[[ $text =~ (^|\ )job($|[\ \'\;]) ]] || text+=$'\njob'
+	[[ $text =~ (^|[\ \'])job($|[\ \'\;]) ]] || text+=$'\njob'
 	idioms+=("$text") origins+=("$1")
 }
 
@@ -86,6 +86,7 @@ mkdir bin ran
 printf '#!/bin/sh\n: >"$RAN"\n' >bin/job
 printf '#!/bin/sh\n[ "$1" != mount ] && exec "%s" "$@"\n' "$LOKT" >bin/lokt
 printf '#!/bin/sh\nexit 1\n' >bin/systemctl # no idiom may reach the real one
+printf '#!/bin/sh\n' >bin/git
 chmod +x bin/*
 ln -s m/locks m/run .
 ln -s m a

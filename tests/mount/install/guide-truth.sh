@@ -1,0 +1,224 @@
+#!/usr/bin/env bash
+# The guide's recipes give no false "ok", on one host and on a cluster. Root's test runs them as two ordinary users.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/move-lib.sh" || exit 1
+. "$lib_tree/tests/harness/others.sh" || exit 1
+
+need git gzip
+! is_root || others_ready
+mkdir -p home/.local/bin srv && cp "$LOKT" home/.local/bin
+
+# job PATH: a stand-in that notes its run, and then does what the file NAME.does says.
+job() {
+	printf '#!/bin/sh\nname=$(basename "$0" .sh)\necho "$name" >>ran\n[ ! -e "$name.does" ] || . "./$name.does"\n' |
+		install /dev/stdin "$1"
+}
+for program in srv/{backup,prune,export,upload,copy,mirror,thumbs,upgrade,deploy}.sh home/.local/bin/curl; do
+	job "$program"
+done
+
+# does NAME SCRIPT: from now on that stand-in runs this script.
+does() {
+	echo "$2" >"work/$1.does"
+}
+
+# by WHO LINE: this user runs the line. Without root each user is the test's own.
+by() {
+	local user=()
+	! is_root || user=(as "$1")
+	"${user[@]}" env -C work HOME="$T/home" PATH="$T/home/.local/bin:$PATH" sh -c "umask 0; $2"
+}
+
+# recipe TEXT [EDIT]: prints the guide's only block with this text. Of a crontab it prints the variables and that line.
+recipe() {
+	local block
+	block=$("$lib_tree/tests/harness/manual" block README "$1") || fail "the guide has no single block with $1"
+	awk -v text="$1" '!/^[0-9*]/ || index($0, text)' <<<"$block" |
+		sed -E "s/^[0-9*]\S* +(\S+ +){4}//; s,(/srv|\.)/([a-z]+\.sh),$T/srv/\2,g; s,/home/ada,$T/home,; ${2-}"
+}
+
+# runs WHO TEXT [EDIT]: the user runs that recipe. Prints the stand-ins that have run.
+runs() {
+	local line
+	line=$(recipe "${@:2}") || exit
+	install -m 666 /dev/null work/ran
+	by "$1" "$line" >said 2>&1 </dev/null
+	xargs <work/ran
+}
+
+# trouble_is DESCRIPTION NAMES: these jobs are in trouble, as the second host sees it.
+trouble_is() {
+	catch_up "$first" "$second"
+	same "$1" "$2" "$("$LOKT" jobs --trouble --json --mount "$T/$second" | jq -r '.jobs[].name' | sort | xargs)"
+}
+
+has_waiters() {
+	[ "$(status "$1" '.waiters | length')" = "$2" ]
+}
+
+nightly='backup --try --overdue-after 26h -- lokt' weekly='guard prune' ping='trouble && curl'
+
+shared_lock() {
+	does backup 'exit 1'
+	same "the backup" backup "$(runs "$ada" "$nightly")"
+	same "the prune" prune "$(on "$second" && runs "$ada" "$weekly")"
+	check "work by hand" by "$ada" 'lokt guard repo -- true'
+	trouble_is "other work hides no failed backup" backup
+	if is_root; then
+		does backup true
+		same "a colleague's backup" backup "$(runs "$bob" "$nightly")"
+		trouble_is "a colleague hides none" backup
+		same "a stranger's --ack" 4 "$(by "$carol" 'lokt jobs --ack backup' 2>said; echo $?)"
+		check "the colleague's watch ends" by "$bob" 'lokt jobs --forget backup'
+		trouble_is "it stays" backup
+	fi
+
+	does backup true
+	hold holder repo
+	runs "$ada" "$nightly" >ran &
+	local backup=$!
+	wait_until 10 has_waiters repo 1 || fail "the backup does not wait: $(<said)"
+	check "why" grep -q 'lokt, waiting for repo' <(by "$ada" 'lokt why backup')
+	trouble_is "a wait is no success" backup
+	let_go "$holder"
+	wait $backup
+	trouble_is "a success" ""
+}
+
+maintenance() {
+	local recipe='--under-lease --close -- ./upgrade.sh' edit='s/ deploy / backup /'
+	does backup 'exit 1'
+	same "the backup" backup "$(runs "$ada" "$nightly")"
+	check "Ada may freeze her job" "$LOKT" declare backup --user "$(by "$ada" 'id -u')" --group none
+	same "the maintenance" upgrade "$(runs "$ada" "$recipe" "$edit")"
+	check "it leaves no lease or freeze" state_is backup free
+	trouble_is "maintenance hides no failed backup" backup
+	check "the declaration gets the watch" "$LOKT" declare backup --overdue-after 26h
+	trouble_is "a declaration hides none" backup
+	same "more maintenance" upgrade "$(runs "$ada" "$recipe" "$edit")"
+	trouble_is "nor does maintenance of a declared job" backup
+}
+
+# message: prints what the guide's line sends, if it sends anything.
+message() {
+	rm -f work/sent
+	runs "$ada" chat.example >/dev/null
+	[ ! -e work/sent ] || cat work/sent
+}
+
+# The backup has failed.
+alerts() {
+	does curl '[ "$4" != -d ] || cat "${5#@}" >sent'
+	same "the first message" "backup exit=2" "$(message)"
+	same "the same list" "" "$(message)"
+	same "a ping in trouble" "" "$(runs "$ada" "$ping")"
+	check "--ack" by "$ada" 'lokt jobs --ack backup'
+	same "a ping after --ack" curl "$(runs "$ada" "$ping")"
+	same "the message after --ack" "exit=0" "$(message)"
+
+	does prune 'exit 1'
+	same "a second job fails" prune "$(runs "$bob" "$weekly")"
+	same "a ping after that" "" "$(runs "$ada" "$ping")"
+	check "its message" grep -qE '^exit=2 prune( \(\S+\))?$' <(message)
+	same "the first fails again" backup "$(runs "$ada" "$nightly")"
+	mv work/curl.does sends && does curl 'exit 22'
+	same "a message that is not delivered" "" "$(message)"
+	mv sends work/curl.does
+	check "it is sent again" grep -q '^backup exit=2 prune' <(message)
+	same "the message without a mount" "exit=3" "$(LOKT_MOUNT=$T/srv message)"
+	code 0 jobs --ack backup prune
+}
+
+# The script leaves a helper, which ends when the test closes descriptor 8.
+helper() {
+	mkfifo -m 666 work/agent && exec 8<>work/agent
+	does backup 'cat 8>&- <agent >/dev/null 2>&1 & exit 1'
+	same "a script that fails" backup "$(runs "$ada" 'backup --try --overdue-after 26h -- /srv' 's/backup/agent/' 8>&-)"
+	check "its helper keeps the lock" state_is agent held
+	trouble_is "the failure shows at once" agent
+	exec 8>&-
+	wait_until 10 state_is agent free || fail "the helper does not end"
+	trouble_is "the helper's end is no success" agent
+	code 0 jobs --forget agent
+}
+
+exit_codes() {
+	does export 'exit 1'
+	same "a pipe that fails" export "$(runs "$ada" pipefail)"
+	trouble_is "gzip hides no failure" export
+	does export true && does upload 'exit 1'
+	same "both commands" "export upload" "$(runs "$ada" pipefail)"
+	trouble_is "the first command hides none" export
+	does upload true
+	same "both succeed" "export upload" "$(runs "$ada" pipefail)"
+	does copy 'exit 23'
+	same "an error" copy "$(runs "$ada" '= 24')"
+	trouble_is "an error is a failure" copy
+	does copy 'exit 24'
+	same "a warning" copy "$(runs "$ada" '= 24')"
+	trouble_is "a warning is none" ""
+}
+
+flaky() {
+	does mirror 'exit 1'
+	same "a failure" mirror "$(runs "$ada" 'guard mirror')"
+	same "a ping without any success" "" "$(runs "$ada" 'last mirror')"
+	does mirror true
+	if is_root; then
+		same "a colleague's success" mirror "$(runs "$bob" 'guard mirror')"
+		same "a ping after that" "" "$(runs "$ada" 'last mirror')"
+	fi
+	same "a success" mirror "$(runs "$ada" 'guard mirror')"
+	does mirror 'exit 1'
+	same "another failure" mirror "$(runs "$ada" 'guard mirror')"
+	same "a ping after a recent success" curl "$(runs "$ada" 'last mirror')"
+	same "a ping after an old one" "" "$(runs "$ada" 'last mirror' 's/within 2h/within 1ms/')"
+}
+
+pool() {
+	same "a run in the pool" thumbs "$(runs "$ada" thumbs)"
+	does thumbs 'exec sleep 1000'
+	runs "$ada" thumbs 's/max-time 1h/max-time 100ms/' >/dev/null
+	trouble_is "a run that hangs" thumbs
+}
+
+# The pipeline of the older commit arrives last, and supersedes that of the newer one.
+latest() {
+	local commit='git -C origin -c user.name=ada -c user.email=ada@example.org commit -q --allow-empty -m' line newer
+	check "two commits" by "$ada" "git init -q -b main origin && $commit old && git clone -q origin old && $commit new && git clone -q origin new"
+	line=$(recipe '--latest -E 0')
+	does deploy 'git log -1 --format=%s >>../deployed' && cp work/deploy.does work/old && cp work/deploy.does work/new
+	hold holder deploy
+	by "$ada" "cd new && $line" >>output 2>&1 &
+	newer=$!
+	wait_until 10 has_waiters deploy 1 || fail "the deploy does not wait: $(<output)"
+	(on "$second" && by "$ada" "cd old && $line") >>output 2>&1 &
+	wait $newer || fail "the superseded pipeline fails: $(<output)"
+	let_go "$holder"
+	wait $! || fail "the last pipeline fails: $(<output)"
+	same "what is deployed" new "$(<work/deployed)"
+}
+
+# recipes FIRST SECOND: the jobs start on the first host, and a few on the second.
+recipes() {
+	first=$1 second=$2
+	rm -rf work && mkdir -m 777 work
+	on "$first"
+	shared_lock
+	maintenance
+	alerts
+	helper
+	exit_codes
+	flaky
+	pool
+	latest
+}
+
+single alone "$(for_others)"
+recipes alone alone
+lokt_stop
+
+etcd_start 1 --unsafe-no-fsync
+host_start a "$(for_others session_ttl=1m)"
+host_start b "$(for_others session_ttl=1m)"
+recipes a b
