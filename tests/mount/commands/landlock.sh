@@ -26,6 +26,9 @@ for line in "lock lease 1m" "unlock leased" "unlock --force leased" "freeze db 1
 	told "make $M writable"
 done
 
+"${sandbox[@]}" "$LOKT" doctor 2>&1 | cat >said
+told "mount outside this sandbox"
+
 is_root || exit 0
 others_ready
 code 0 declare prod --user root --group none

@@ -37,8 +37,12 @@ static void device_check(struct doctor *doctor)
 		doctor_add(doctor, LEVEL_OK, "fuse", "", "/dev/fuse opens");
 		return;
 	}
-	doctor_add(doctor, unless_mounted(doctor), "fuse", ADVICE_DEVICE, "/dev/fuse: %s",
-		strerror(errno));
+	const int err = errno;
+	const bool sandboxed = err == EACCES && access("/dev/fuse", R_OK | W_OK) == 0;
+
+	doctor_add(doctor, unless_mounted(doctor), "fuse",
+		sandboxed ? "mount outside this sandbox" : ADVICE_DEVICE, "/dev/fuse: %s",
+		strerror(err));
 }
 
 /* Reports what forbids mount(2) although the device opens. The rules of a profile are not read, so it gets a note. */
