@@ -133,14 +133,14 @@ static bool label_has_hash(const char *label)
 		strspn(label + len - HASH_DIGITS, "0123456789abcdef") == HASH_DIGITS;
 }
 
-/* Returns true if 0.4.0 can have made this label from a text that gets a hash now. A letter beyond ASCII has at least two
- * bytes in UTF-8. So "ci" is not the former spelling of "ci-1767225600". */
+/* Returns true if this may be the label of 0.4.0 for a text that gets a hash now. Such a label has the full length, or "__" in
+ * place of a letter in UTF-8. So "ci" does not match "ci-1767225600", whose end only looks like a hash. */
 static bool label_may_be_former(const char *label)
 {
 	return !label_has_hash(label) && (strlen(label) == LABEL_ROOM - 1 || strstr(label, "__"));
 }
 
-/* Compares a former spelling with a label that label_make() may have written into `room` bytes. */
+/* Checks whether `hashed` can be the new form of the label `former` of 0.4.0. `room` is the size that label_make() was given. */
 static enum label_match hashed_match(const char *former, const char *hashed, size_t room)
 {
 	char front[LABEL_ROOM];
@@ -155,7 +155,7 @@ static enum label_match hashed_match(const char *former, const char *hashed, siz
 	return former[len] ? MATCH_FRONT : MATCH_HASHED;
 }
 
-/* Returns true if label_for_run() begins with `base` for this label, or did so in 0.4.0. */
+/* Returns true if `base` is the prefix that label_for_run() makes from `label`, or that 0.4.0 made. */
 static bool base_is_of(const char *base, const char *label)
 {
 	const char *text = label_is_respelled(label) ? environment_text() : label;

@@ -20,8 +20,7 @@ bool label_is_valid(const char *text);
  * refused where it comes from the flag: false, having said so. A variable that is too long or not ASCII gets a hash at its end. */
 bool label_choose(const struct args *args, const char *flag, char out[LABEL_ROOM]);
 
-/* Returns true if the environment's label has such a hash, and `label` is that label or its former spelling. Up to 0.4.0 the
- * label had no hash. */
+/* Returns true if the label in the environment needs such a hash, and `label` is its hashed form or its form of 0.4.0. */
 bool label_is_respelled(const char *label);
 
 /* Makes the label of one run of guard --grace: `base`, shortened with a hash if need be, then ":grace-" and random digits. Under a
@@ -36,7 +35,7 @@ enum label_match {
 	MATCH_NONE,
 	/* The owner can be a hashed form of the label, but the hash hides the label's end. */
 	MATCH_FRONT,
-	/* The owner is the whole label with a hash, so 0.4.0 would have stored the label. */
+	/* The owner is the whole label and a hash. 0.4.0 stored the same owner without the hash. */
 	MATCH_HASHED,
 	/* label_for_run() has made the owner from the label, in this release or in 0.4.0. */
 	MATCH_RUN,

@@ -239,7 +239,7 @@ static int open_error(const char *path, int flags)
 	return 0;
 }
 
-/* The daemon lets every user open the file renew for writing. */
+/* The daemon lets every user open the file renew for writing. If that open gets EACCES too, a sandbox has denied it. */
 int mount_write_error(const struct mount *mount, int err)
 {
 	char path[PATH_MAX];

@@ -246,7 +246,7 @@ enum setup_kind setup_find_default(struct setup *setup)
 	return setup->kind;
 }
 
-/* Returns true if this user has mounted at SETUP_POINT with loktfs itself, and lokt mount has no other place to return to. */
+/* Returns true if this user has mounted at SETUP_POINT by running loktfs, and lokt mount has no mount point in the home. */
 static bool was_mounted_by_hand(const char *home)
 {
 	char path[PATH_MAX];

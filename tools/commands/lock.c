@@ -101,7 +101,8 @@ static bool line_is_refused(const struct args *args, int argc, char **argv)
 	return true;
 }
 
-/* A number is a valid name. It is suspect if that descriptor is open. flock's -n, which `lock` does not need, is only a hint. */
+/* Returns true if the user probably means a descriptor, as in `flock 9`. Either that descriptor is open, or the user has typed
+ * flock's -n on a terminal. */
 static bool descriptor_is_meant(const char *name, bool try)
 {
 	if (!name_is_descriptor(name))

@@ -210,8 +210,8 @@ static int break_await(const struct target *target, const cJSON *holder)
 	}
 }
 
-/* Only the flag selects. An agent has its label in the environment, and still means all holds by --force. MATCH_FRONT is not
- * enough, since it could kill the job of another pipeline. */
+/* Only --owner limits the holds that --force breaks; a label in the environment does not. MATCH_FRONT does not count, since
+ * it could select the job of another pipeline. */
 static bool is_selected(const struct wish *wish, const cJSON *item)
 {
 	return !wish->only || label_match(wish->only, json_text(item, "owner")) >= MATCH_HASHED;

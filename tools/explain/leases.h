@@ -24,7 +24,8 @@ void foreign_spell(
 bool lease_respell(
 	char out[LABEL_ROOM], const struct mount *mount, const char *names, const char *label);
 
-/* Calls lease_open(), also after lease_respell(), and sets `*err` to its result. Returns false after a message if the mount could not decide. */
+/* Opens the caller's lease, under the label's other spelling if need be, and sets `*err` to the result. Returns false after a
+ * message if the mount could not decide. */
 bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
 	const char *label, int *err);
 

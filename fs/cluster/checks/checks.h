@@ -8,7 +8,7 @@
 
 #include "fs/cluster/host/host.h"
 
-/* What a load has found at the places that this host remembers, and in the key "etcd-id". */
+/* Evidence of a restore: how the loaded log compares with this host's last batch and last line, and what the key "etcd-id" has. */
 struct evidence {
 	bool same_batch, other_batch; /* at the count of its last batch */
 	bool other_line;              /* at the last line of its audit log */
@@ -26,8 +26,8 @@ bool lines_are_lost(
 bool history_is_lost(
 	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence);
 
-/* Returns true if the log has moved to an etcd with another id, no host has reported a restore since, and this host is not
- * about to. */
+/* Returns true if etcd's cluster id has changed, and the restore still needs a report. Returns false if a host has reported it,
+ * or if this host's saved epoch will cause a report anyway. */
 bool move_is_unreported(
 	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence);
 

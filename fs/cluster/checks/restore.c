@@ -64,7 +64,8 @@ bool history_is_lost(
 		sessions_went_back(cluster->machine, loaded) || machine_next_token(loaded) <= token;
 }
 
-/* A report leaves the key as it is, and a host of 0.5.0 never puts it. So the key counts the restores. Rule "etcd-id". */
+/* Reporting a restore does not update the key "etcd-id", and 0.5.0 never writes it. So the key also has the number of restores.
+ * If the log has another number, a host has reported this move already. Rule "etcd-id". */
 bool move_is_unreported(
 	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence)
 {

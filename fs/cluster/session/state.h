@@ -31,7 +31,7 @@ struct join {
 	/* True if the server started without an audit log and has not served yet. Such a host cannot detect a restore of
 	 * etcd by itself, so it waits for the other hosts' answers without a timeout. */
 	bool newcomer;
-	/* True once the log has a batch of this server and session that has put the key "etcd-id". */
+	/* True once this server has committed a batch in this session that writes the key "etcd-id". */
 	bool etcd_id_stored;
 	uint64_t losses;  /* number of sessions that this server has lost */
 	uint64_t lost_ns; /* when the last session was lost, or else when the server started */

@@ -107,7 +107,7 @@ static bool is_reason(const struct refusal *refusal)
 	return refusal->deed == DEED_WRITE && reason_is_meant(refusal->said, strlen(refusal->said));
 }
 
-/* Writes the line that takes the same lock as a lease, for the refused time if there was one. */
+/* Adds the advice "echo TIME >leases/NAME". TIME is the text that the user wrote, if that is a duration. */
 static void lease_advise(const struct refusal *refusal, struct text *text)
 {
 	const struct spec_defaults defaults = {TIME_NONE, TIME_NONE};

@@ -15,7 +15,7 @@
 #define LEAVE_MS 250  /* how long guard waits for the rest of a job that was cut short */
 #define EARLY_MS (TIMED_CALL_MS / 2) /* how long it waits for the early outcome to be logged */
 
-/* The pause between two searches for a process that needs the warden's descriptor doubles from the first to the last. */
+/* The warden polls for processes that still need its descriptor. The interval doubles between these two. */
 #define FIRST_PAUSE_MS 5
 #define LAST_PAUSE_MS 250
 
@@ -231,8 +231,8 @@ static void early_tend(struct warden *warden, bool trying, struct warden_effects
 	}
 }
 
-/* The warden keeps its descriptor for a guard --reenter, and beside the job's own while the outcome may change. A daemon closes
- * the descriptor soon after its start, so the first searches follow each other quickly. */
+/* Searches for a reason to keep the warden's descriptor: a nested guard --reenter or, while the outcome may change, any process
+ * that has the lock open. A background helper often closes the lock as it starts, so the first intervals are short. */
 static void descriptor_offer(struct warden *warden, struct warden_effects *fx)
 {
 	warden->pause_ms =
