@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# The referee can fail: on 0.5.0 each of these events leads to a wrong verdict, and the plain events alone lead to none.
+set -u
+here=$(dirname "$0")
+[ "$(id -u)" = 0 ] || { echo "SKIP: the referee needs root" && exit 77; }
+old=$("$here/../promises/build-release.sh" 31f1912) || { code=$? && echo "$old" && exit $code; }
+
+# expect CODE TEXT EVENT…: with these events the referee exits with CODE, and its summary has the text.
+expect() {
+	local said code
+	said=$("$here/run" --programs "$old" --verdicts 300 --only "${@:3}" 2>&1)
+	code=$?
+	[ $code != 77 ] || { echo "$said" && exit 77; }
+	[[ $code = "$1" && $said = *$2*" verdicts, "* ]] || { printf 'FAIL: no "%s" with: %s\n%s\n' "$2" "${*:3}" "$said" && exit 1; }
+}
+
+expect 0 "events: "
+for event in agent container kill future read_only move declare; do
+	expect 1 "false ok after $event" $event
+done
+expect 1 "false ok after agent_end" agent agent_end
+expect 1 "false ok after retime" retime hang
+expect 1 "false ok after waiting" freeze_all
+expect 1 "false alarm after thaw" freeze refused thaw
