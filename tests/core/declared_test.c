@@ -63,7 +63,7 @@ static void check_name(const struct world *w, const char *name)
 	CHECK_STRING(governor_of(w, name), file);
 	if (slots && lock && lock->holding + lock->waiting > 0)
 		CHECK_EQUAL(lock->slots, atoi(slots + strlen("slots=")));
-	CHECK_EQUAL(job_find(w->engine, name, JOB_DECLARED) != NULL, watched);
+	CHECK_EQUAL(job_declared(w->engine, name) != NULL, watched);
 	for (const struct job *job = NULL; watched && (job = job_after(w->engine, name, job));)
 		CHECK_EQUAL(job->overdue_ms > 0, job->user->uid == JOB_DECLARED);
 }

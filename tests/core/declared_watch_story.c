@@ -3,32 +3,22 @@
 
 #include "core/view/jobs.h"
 #include "harness/declared_deed.h"
+#include "harness/job_deed.h"
 
-#define HOUR (3600 * 1000ULL)
-#define SUCCESS OUTCOME_EXIT
-#define FAILURE (OUTCOME_EXIT + 3)
-#define TROUBLE "\"trouble\":true"
 #define DECLARED "\"declared\":true"
 
-static void ends(struct world *w, uint64_t id, uint32_t outcome)
-{
-	CHECK(got(w, id, OK));
-	reports(w, id, outcome);
-	closes_id(w, id);
-}
-
 /* Returns true if the records of all jobs, or their metrics, contain this text. */
-static bool shows(const struct world *w, const char *wanted)
+static bool has(const struct world *w, const char *wanted)
 {
 	const struct view view = world_view(w, w->engine);
 	struct text text = {0};
 
 	view_jobs(&view, NULL, &text);
 	view_job_metrics(&view, &text);
-	const bool has = memmem(text.data, text.len, wanted, strlen(wanted));
+	const bool found = memmem(text.data, text.len, wanted, strlen(wanted));
 
 	text_finish(&text);
-	return has;
+	return found;
 }
 
 static void it_finds_a_job_that_never_ran(void)
@@ -38,15 +28,15 @@ static void it_finds_a_job_that_never_ran(void)
 	declares(w, "job@overdue=1h", 0666);
 	gives(w, "job@overdue=1h", "alice", 0666);
 	advance(w, HOUR);
-	CHECK(shows(w, "\"uid\":1001," DECLARED ",\"trouble\":false,\"runs\":\"\""));
+	CHECK(has(w, "\"uid\":1001," DECLARED ",\"trouble\":false,\"runs\":\"\""));
 	advance(w, 1);
-	CHECK(shows(w, "lokt_job_trouble{name=\"job\",uid=\"1001\"} 1\n"));
+	CHECK(has(w, "lokt_job_trouble{name=\"job\",uid=\"1001\"} 1\n"));
 	freezes(w, "alice", "job", "1m");
-	CHECK(!shows(w, TROUBLE));
+	CHECK(!has(w, TROUBLE));
 	advance(w, 60000);
-	CHECK(shows(w, TROUBLE));
+	CHECK(has(w, TROUBLE));
 	ends(w, opens(w, "bob", "job"), SUCCESS);
-	CHECK(!shows(w, TROUBLE));
+	CHECK(!has(w, TROUBLE));
 	world_destroy(w);
 }
 
@@ -61,8 +51,8 @@ static void it_counts_the_runs_of_all_that_were_granted_since(void)
 	world_survive(w);
 	ends(w, earlier, SUCCESS);
 	ends(w, opens(w, "carol", "job"), OUTCOME_NONE);
-	CHECK(shows(w, DECLARED "," TROUBLE ",\"runs\":\"fu\""));
-	CHECK(shows(w, "\"uid\":1001,\"trouble\":false,\"runs\":\"s\""));
+	CHECK(has(w, DECLARED "," TROUBLE ",\"runs\":\"fu\""));
+	CHECK(has(w, "\"uid\":1001,\"trouble\":false,\"runs\":\"s\""));
 	world_destroy(w);
 }
 
@@ -76,9 +66,9 @@ static void repeating_it_moves_no_clock(void)
 	declares(w, ".tmp", 0644);
 	CHECK_EQUAL(redeclares(w, ".tmp", "job@overdue=1h"), OK);
 	CHECK_EQUAL(redeclares(w, "job@overdue=1h", "job@slots=2,overdue=60m"), OK);
-	CHECK(shows(w, DECLARED "," TROUBLE ",\"runs\":\"s\""));
+	CHECK(has(w, DECLARED "," TROUBLE ",\"runs\":\"s\""));
 	world_restart(w, false, true);
-	CHECK(shows(w, DECLARED "," TROUBLE ",\"runs\":\"s\""));
+	CHECK(has(w, DECLARED "," TROUBLE ",\"runs\":\"s\""));
 	world_destroy(w);
 }
 
@@ -92,9 +82,9 @@ static void another_time_keeps_the_runs(void)
 	advance(w, 5 * HOUR);
 	redeclares(w, "job@overdue=9h", "job@overdue=2h");
 	advance(w, HOUR + 1);
-	CHECK(shows(w, DECLARED ",\"trouble\":false,\"runs\":\"s\""));
+	CHECK(has(w, DECLARED ",\"trouble\":false,\"runs\":\"s\""));
 	redeclares(w, "job@overdue=2h", "job@overdue=1h");
-	CHECK(shows(w, TROUBLE));
+	CHECK(has(w, TROUBLE));
 	world_destroy(w);
 }
 
@@ -107,12 +97,12 @@ static void it_ends_with_its_term(void)
 	CHECK(got(w, forgets(w, "root", "a"), ERR_PERMISSION));
 	CHECK(got(w, forgets(w, "bob", "a"), ERR_PERMISSION));
 	redeclares(w, "a@overdue=1h", "b@overdue=1h");
-	CHECK(shows(w, "\"b\",\"uid\":0," DECLARED) && !shows(w, TROUBLE));
+	CHECK(has(w, "\"b\",\"uid\":0," DECLARED) && !has(w, TROUBLE));
 	CHECK(got(w, forgets(w, "bob", "a"), OK));
 	redeclares(w, "b@overdue=1h", "b");
-	CHECK(!shows(w, DECLARED));
+	CHECK(!has(w, DECLARED));
 	redeclares(w, "b", "b@overdue=1h");
-	CHECK(shows(w, DECLARED));
+	CHECK(has(w, DECLARED));
 	undeclares(w, "b@overdue=1h");
 	CHECK_EQUAL(engine_totals(w->engine).watches, 0);
 	world_destroy(w);
@@ -125,7 +115,7 @@ static void it_replaces_the_watches_of_users(void)
 	ends(w, opens(w, "alice", "job@overdue=1s"), FAILURE);
 	opens(w, "bob", "job@overdue=1s");
 	declares(w, "job@overdue=1h", 0666);
-	CHECK(shows(w, "\"uid\":1001,\"trouble\":false,\"runs\":\"f\"") && !shows(w, "1002"));
+	CHECK(has(w, "\"uid\":1001,\"trouble\":false,\"runs\":\"f\"") && !has(w, "1002"));
 	expect_from_here(w);
 	opens(w, "carol", "job@try,overdue=1s");
 	expect(w,
@@ -134,7 +124,7 @@ static void it_replaces_the_watches_of_users(void)
 		"[     0] carol < ERR_WOULD_WAIT\n");
 	CHECK_EQUAL(engine_totals(w->engine).watches, 1);
 	opens(w, "carol", "job+other@try,overdue=1s");
-	CHECK(shows(w, "\"other\",\"uid\":1003") && !shows(w, "\"job\",\"uid\":1003"));
+	CHECK(has(w, "\"other\",\"uid\":1003") && !has(w, "\"job\",\"uid\":1003"));
 	world_destroy(w);
 }
 
@@ -146,7 +136,7 @@ static void a_stranger_is_not_its_last_refusal(void)
 	opens(w, "root", "job");
 	opens(w, "maria", "job@try");
 	CHECK(got(w, opens(w, "bob", "job"), ERR_DECLARED));
-	CHECK(shows(w, "\"refusal\":\"held\""));
+	CHECK(has(w, "\"refusal\":\"held\""));
 	world_destroy(w);
 }
 
@@ -172,7 +162,7 @@ static void no_limit_binds_it(void)
 	declares(w, "c@overdue=1h", 0666);
 	CHECK_EQUAL(engine_totals(w->engine).watches, 3);
 	ends(w, opens(w, "bob", "b"), FAILURE);
-	CHECK(shows(w, DECLARED "," TROUBLE));
+	CHECK(has(w, DECLARED "," TROUBLE));
 	world_destroy(w);
 }
 

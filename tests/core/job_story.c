@@ -5,22 +5,7 @@
 
 #include "core/view/jobs.h"
 #include "harness/deed.h"
-
-#define HOUR (3600 * 1000ULL)
-#define DAY (24 * HOUR)
-#define SUCCESS OUTCOME_EXIT
-#define FAILURE (OUTCOME_EXIT + 3)
-#define TROUBLE "\"trouble\":true"
-#define MOUNT_OWNER 1015 /* ops */
-
-static void runs(struct world *w, const char *who, const char *spec, uint32_t outcome)
-{
-	const uint64_t id = opens(w, who, spec);
-
-	CHECK(got(w, id, OK));
-	reports(w, id, outcome);
-	closes_id(w, id);
-}
+#include "harness/job_deed.h"
 
 static bool text_has(struct text *text, const char *wanted)
 {
@@ -28,17 +13,6 @@ static bool text_has(struct text *text, const char *wanted)
 
 	text_finish(text);
 	return has;
-}
-
-/* Returns true if the records of a name, or with NULL of all, contain this text. */
-static bool shows(const struct world *w, const char *name, const char *wanted)
-{
-	struct view view = world_view(w, w->engine);
-	struct text text = {0};
-
-	view.mount_uid = MOUNT_OWNER;
-	view_jobs(&view, name, &text);
-	return text_has(&text, wanted);
 }
 
 static bool measures(const struct world *w, const char *wanted)
@@ -203,7 +177,8 @@ static void a_refused_request_sets_the_watch(void)
 		"\"last\":null,\"watch\":{\"overdue_ms\":3600000,"
 		"\"changed_ts\":\"2026-01-28T20:15:12.123Z\",\"due_ts\":\"2026-01-28T21:15:12."
 		"123Z\","
-		"\"overdue\":false,\"excused\":false,\"refused_ts\":\"2026-01-28T20:15:12.123Z\","
+		"\"overdue\":false,\"excused\":false,\"acked\":null,"
+		"\"refused_ts\":\"2026-01-28T20:15:12.123Z\","
 		"\"refusal\":\"held\"}"));
 	CHECK(got(w, opens(w, "carol", "job@slots=2,overdue=1h"), ERR_INVALID));
 	CHECK(shows(w, "job", "\"uid\":1003"));
@@ -219,8 +194,10 @@ static bool excuses(const char *who, const char *name)
 	struct world *w = world_create();
 
 	runs(w, "alice", "job@overdue=1h", SUCCESS);
-	opens(w, who, "job");
+	const uint64_t id = opens(w, who, "job");
+
 	CHECK(got(w, freezes(w, who, name, "2h"), OK));
+	closes_id(w, id);
 	advance(w, 2 * HOUR - 1);
 	const bool excused = !shows(w, "job", TROUBLE);
 

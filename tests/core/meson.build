@@ -1,7 +1,7 @@
 # The engine with a clock that only the tests move, and tables against hostile input.
 core_story = static_library('story', files(
   'harness/any_change.c', 'harness/any_lock.c', 'harness/check.c', 'harness/daemon.c', 'harness/declared_deed.c', 'harness/deed.c',
-  'harness/file_deed.c', 'harness/journal.c', 'harness/lease_deed.c', 'harness/life.c', 'harness/lock_deed.c',
+  'harness/file_deed.c', 'harness/job_deed.c', 'harness/journal.c', 'harness/lease_deed.c', 'harness/life.c', 'harness/lock_deed.c',
   'harness/model.c', 'harness/model_act.c', 'harness/model_job.c', 'harness/model_time.c', 'harness/picture.c', 'harness/sight.c',
   'harness/replicas.c', 'harness/story.c', 'harness/survive.c', 'harness/teller.c',
 ), dependencies: core)
@@ -9,7 +9,7 @@ foreach name : ['bind_story', 'break_story', 'chain_test', 'change_test', 'clock
     'crowd_story', 'deadlock_cost_test', 'deadlock_none_story', 'deadlock_story', 'deadlock_test', 'denial_story', 'duration_table', 'explain_table',
     'declared_story', 'declared_test', 'declared_watch_story', 'rights_story', 'label_story', 'pass_story', 'reason_story',
     'fence_story', 'file_lock_story', 'file_lock_test', 'file_queue_story', 'first_rules_test', 'freeze_story',
-    'group_story', 'hosts_test', 'import_story', 'job_story',
+    'group_story', 'hosts_test', 'import_story', 'job_story', 'ack_story', 'early_outcome_story', 'excuse_story', 'fifth_rules_test', 'trouble_story',
     'interrupt_story', 'language_view_test', 'latest_story', 'lease_owner_story', 'lease_queue_story',
     'lease_restart_story', 'lease_story', 'limit_count_story', 'limit_story', 'lines_story', 'log_story', 'model_test', 'name_table',
     'obstacle_test', 'outcome_story', 'owed_table', 'path_story', 'path_table', 'permission_story', 'queue_story', 'range_story', 'record_test',

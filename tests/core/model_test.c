@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/state/job.h"
+#include "core/state/health.h"
 #include "core/view/obstacle.h"
 #include "harness/deed.h"
 #include "harness/model.h"
@@ -124,6 +124,9 @@ static void check_jobs(const struct world *w, const struct model *model)
 		CHECK_EQUAL(job->past.success_ms, m->success_ms);
 		CHECK_EQUAL(job->overdue_ms, m->overdue_ms);
 		CHECK_EQUAL(job->changed_ms, m->changed_ms);
+		CHECK_EQUAL(job->past.failed_ms, m->failed_ms);
+		if (m->overdue_ms && m->failed_ms && !m->acked)
+			CHECK(job_health(w->engine, job, w->now.wall_ms, 0).trouble);
 	}
 }
 
@@ -168,6 +171,7 @@ static void live(uint64_t seed)
 		}
 	}
 	CHECK(model->evictions > 20 && log_has(w, "\"passed\""));
+	CHECK(log_has(w, "\"outcome\"") && log_has(w, "\"ack\"") && log_has(w, "\"guard\""));
 	world_destroy(w);
 	free(model);
 }

@@ -31,6 +31,8 @@ static const struct {
 	[RECORD_WATCH] = {true, false, true, true},
 	[RECORD_JOB_FORGET] = {true, false, true, true},
 	[RECORD_REASON] = {true, true, false, true},
+	[RECORD_OUTCOME] = {true, false, false, false},
+	[RECORD_ACK] = {true, false, true, true},
 	[RECORD_CREATE] = {true, true, false, false},
 	[RECORD_LINK] = {true, true, false, false},
 	[RECORD_REMOVE] = {true, true, false, false},

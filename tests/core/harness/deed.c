@@ -33,6 +33,11 @@ struct actor actor_of(const char *who, char owner[OWNER_MAX + 1])
 	return actor;
 }
 
+bool is_guard(const char *who)
+{
+	return strstr(who, "/g") != NULL;
+}
+
 uint64_t request_add(struct world *world, struct event *event, const char *who, const char *name)
 {
 	if (world->n_requests == world->room) {
@@ -90,6 +95,7 @@ uint64_t opens(struct world *world, const char *who, const char *text)
 	struct event event = {.kind = EVENT_ACQUIRE, .who = actor_of(who, owner)};
 
 	event.spec = spec_of(text, &spec);
+	spec.guard = is_guard(who);
 	comes_back(world, who, text, 0);
 	if (spec.owner[0])
 		event.who.owner = spec.owner;
@@ -205,6 +211,23 @@ uint64_t forgets(struct world *world, const char *who, const char *name)
 
 	tell(world, "%s > forget %s", who, name);
 	return asks(world, &event, who, name);
+}
+
+uint64_t acks(struct world *world, const char *who, const char *name)
+{
+	struct event event = {.kind = EVENT_ACK};
+
+	tell(world, "%s > ack %s", who, name);
+	return asks(world, &event, who, name);
+}
+
+uint64_t concludes(struct world *world, uint64_t id, uint32_t outcome)
+{
+	const struct request hold = world->requests[id - 1];
+	struct event event = {.kind = EVENT_OUTCOME, .id = hold.id, .outcome = outcome};
+
+	tell(world, "%s > outcome %s %u", hold.who, outcome_word(outcome), outcome_number(outcome));
+	return asks(world, &event, hold.who, hold.name);
 }
 
 uint64_t explains(struct world *world, uint64_t id, const char *reason)

@@ -9,6 +9,9 @@
  * and `ops`, an admin, are privileged. */
 struct actor actor_of(const char *who, char owner[OWNER_MAX + 1]);
 
+/* Returns true if the opens of `who` have the mark of `lokt guard`. */
+bool is_guard(const char *who);
+
 /* Notes who asks for what; the event's request is the number of it, and the result. */
 uint64_t request_add(struct world *world, struct event *event, const char *who, const char *name);
 

@@ -237,11 +237,12 @@ static void break_choose(struct life *life, const struct world *world, struct ac
 		act->spec[5] = '\0'; /* one of its names is enough */
 }
 
-/* Lets some threads ask for a watch, and turns some thaws into the end of a record. A thread always asks for the same watch,
- * so that it is recognized when it comes back. */
+/* Lets some threads ask for a watch or be a guard. Turns some thaws into commands about a job, and some renewals into outcomes.
+ * A thread always asks for the same watch, so that it is recognized when it comes back. */
 static void job_choose(struct act *act)
 {
-	const char last = act->who[strlen(act->who) - 1];
+	char *thread = &act->who[strlen(act->who) - 1];
+	const char last = *thread;
 	const size_t len = strlen(act->spec);
 
 	if ((act->kind == ACT_OPEN || act->kind == ACT_TAKE) && (last == '1' || last == '2') &&
@@ -250,7 +251,11 @@ static void job_choose(struct act *act)
 			strchr(act->spec, '@') ? ',' : '@', last);
 	if ((act->kind == ACT_UNFREEZE || act->kind == ACT_REOPEN) && act->ms % 2 &&
 		!strpbrk(act->spec, "@+*"))
-		act->kind = ACT_FORGET;
+		act->kind = act->ms % 4 == 1 ? ACT_FORGET : ACT_ACK;
+	if (act->kind == ACT_OPEN && last == '3' && thread[-1] == '/')
+		*thread = 'g';
+	if (act->kind == ACT_RENEW && act->ms % 2 && act->outcome != OUTCOME_NONE)
+		act->kind = ACT_OUTCOME;
 }
 
 /* Returns an act with all that most kinds need. */
@@ -341,6 +346,8 @@ void life_do(struct world *world, const struct act *act)
 	case ACT_FREEZE: freezes(world, act->who, act->spec, act->ttl); break;
 	case ACT_UNFREEZE: unfreezes(world, act->who, act->spec); break;
 	case ACT_FORGET: forgets(world, act->who, act->spec); break;
+	case ACT_ACK: acks(world, act->who, act->spec); break;
+	case ACT_OUTCOME: concludes(world, act->id, act->outcome); break;
 	case ACT_ADVANCE: advance(world, act->ms); break;
 	case ACT_STALL: stall(world, act->ms); break;
 	case ACT_SUSPEND: suspended(world, act->ms); break;

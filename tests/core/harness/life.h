@@ -22,6 +22,8 @@ enum act_kind {
 	ACT_FREEZE,
 	ACT_UNFREEZE,
 	ACT_FORGET,
+	ACT_ACK,
+	ACT_OUTCOME,
 	ACT_ADVANCE, /* from here on time passes */
 	ACT_STALL,
 	ACT_SUSPEND,
@@ -43,7 +45,7 @@ struct act {
 struct life {
 	uint64_t seed;
 	uint64_t again; /* the request that was interrupted last; 0: none */
-	bool watchless; /* no request has `overdue`, and no record is forgotten */
+	bool watchless; /* no request has `overdue`, and there are no marks, early outcomes or commands about jobs */
 };
 
 /* What is done next: something that the kernel could do to a daemon. */

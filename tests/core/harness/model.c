@@ -281,6 +281,8 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 
 	model->n_answers = 0;
 	model->failed = 0;
+	if (!same_boot)
+		model->epoch_ms += away_ms;
 	orphans_end(model, same_boot ? 'u' : 'f');
 	for (int i = model->count; i-- > 0;)
 		if (!is_leased(&model->askers[i]))
@@ -297,7 +299,7 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 				? *until[i] - boot - (uint64_t)away_ms
 				: 0;
 	if (!same_boot) {
-		model->epoch_ms += (int64_t)boot + away_ms;
+		model->epoch_ms += (int64_t)boot;
 		model->now = model->slept = 0;
 	}
 	model_fire(model);

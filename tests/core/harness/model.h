@@ -35,7 +35,9 @@ struct asker {
 	unsigned names;              /* a bit for each */
 	char who[16], spec[SPEC_ROOM];
 	const char *reason; /* or NULL */
-	struct spec asked;  /* `owner` is never empty */
+	uint32_t outcome;   /* that it has reported early */
+	int64_t outcome_ms;
+	struct spec asked; /* `owner` is never empty */
 };
 
 struct model {
@@ -61,6 +63,8 @@ struct model {
 		uint32_t failures;
 		uint64_t overdue_ms;
 		int64_t success_ms, changed_ms;
+		int64_t failed_ms; /* of the last run since a success that is trouble */
+		bool acked;        /* a person has answered that run */
 	} memories[MODEL_JOBS_OF_ALL + MODEL_JOBS_OF_USER]; /* in the order of their last runs */
 	int n_memories, evictions;
 	int64_t epoch_ms;          /* the time of day at which the clocks began */
@@ -104,10 +108,11 @@ void model_cool(struct model *model, uint64_t id);
 /* Answers a waiter with `reenter` by renewing the lease of its label. Returns false if it has none. */
 bool model_reenter(struct model *model, struct asker *asker);
 
-/* Remember the end of a hold, as 's', 'f' or 'u'; the watch that a request asks for; and an ACT_FORGET. */
+/* Remember the end of a hold, as 's', 'f' or 'u'; the watch that a request asks for; an ACT_FORGET or ACT_ACK; and an ACT_OUTCOME. */
 void model_ran(struct model *model, const struct asker *asker, char run);
 void model_watch(struct model *model, const struct asker *asker);
-void model_forget(struct model *model, const struct act *act, uint64_t id);
+void model_command(struct model *model, const struct act *act, uint64_t id);
+void model_outcome(struct model *model, const struct act *act, uint64_t id);
 
 /* Ends a hold by its TTL or a break. */
 void model_lose(struct model *model, struct asker *asker);

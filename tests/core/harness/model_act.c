@@ -398,7 +398,9 @@ void model_do(struct model *model, const struct act *act, uint64_t id)
 	case ACT_REMOVE: model_lease(model, act, id); break;
 	case ACT_FREEZE:
 	case ACT_UNFREEZE: model_freeze(model, act, id); break;
-	case ACT_FORGET: model_forget(model, act, id); break;
+	case ACT_ACK:
+	case ACT_FORGET: model_command(model, act, id); break;
+	case ACT_OUTCOME: model_outcome(model, act, id); break;
 	case ACT_ADVANCE: model_advance(model, act->ms); break;
 	case ACT_STALL: model->now += act->ms; return;
 	case ACT_SUSPEND: model->slept += act->ms; break;

@@ -1,6 +1,7 @@
 /* See model.h: what is remembered of jobs. */
 #include <string.h>
 
+#include "deed.h"
 #include "model.h"
 
 static int64_t wall_of(const struct model *model)
@@ -64,7 +65,27 @@ static struct memory *memory_add(struct model *model, int name, const char *who)
 	return memory;
 }
 
-static void run_note(struct model *model, struct memory *memory, char run)
+static void success_note(struct memory *memory, const struct asker *asker, int64_t now_ms)
+{
+	const bool old = asker->outcome && memory->overdue_ms &&
+		now_ms - asker->outcome_ms > (int64_t)memory->overdue_ms;
+	const int64_t date_ms = old ? asker->outcome_ms : now_ms;
+
+	if (memory->success_ms < date_ms)
+		memory->success_ms = date_ms;
+	if (!old || memory->failed_ms < date_ms)
+		memory->failed_ms = memory->failures = 0;
+	if (!old || memory->changed_ms < date_ms)
+		memory->changed_ms = 0;
+}
+
+static bool is_alarm(const struct asker *asker, char run)
+{
+	return run == 'f' || (run == 'u' && !asker->lease && is_guard(asker->who));
+}
+
+static void run_note(
+	struct model *model, struct memory *memory, const struct asker *asker, char run)
 {
 	struct memory newest = *memory;
 	const size_t count = strlen(newest.runs);
@@ -72,10 +93,12 @@ static void run_note(struct model *model, struct memory *memory, char run)
 
 	memmove(newest.runs, newest.runs + count - kept, kept);
 	newest.runs[kept] = run;
-	newest.failures = run == 's' ? 0 : newest.failures + (run == 'f');
-	if (run == 's') {
-		newest.success_ms = wall_of(model);
-		newest.changed_ms = 0;
+	newest.failures += run == 'f';
+	if (run == 's')
+		success_note(&newest, asker, wall_of(model));
+	if (is_alarm(asker, run)) {
+		newest.failed_ms = wall_of(model);
+		newest.acked = false;
 	}
 	memory_remove(model, memory);
 	model->memories[model->n_memories++] = newest;
@@ -83,15 +106,19 @@ static void run_note(struct model *model, struct memory *memory, char run)
 
 void model_ran(struct model *model, const struct asker *asker, char run)
 {
+	if (asker->outcome > OUTCOME_EXIT) /* it has counted */
+		return;
+	if (asker->outcome && run == 'u')
+		run = 's';
 	for (int name = 0; name < MODEL_NAMES; name++) {
 		if (!(asker->names & 1U << name))
 			continue;
 		struct memory *memory = memory_find(model, name, asker->who);
 
-		if (!memory && run != 'u')
+		if (!memory && (run == 's' || is_alarm(asker, run)))
 			memory = memory_add(model, name, asker->who);
 		if (memory)
-			run_note(model, memory, run);
+			run_note(model, memory, asker, run);
 	}
 }
 
@@ -113,7 +140,20 @@ void model_watch(struct model *model, const struct asker *asker)
 	}
 }
 
-void model_forget(struct model *model, const struct act *act, uint64_t id)
+void model_outcome(struct model *model, const struct act *act, uint64_t id)
+{
+	struct asker *asker = model_find(model, act->id);
+
+	model_answer(model, id, asker ? OK : ERR_LOST, 0);
+	if (!asker || asker->outcome)
+		return;
+	if (act->outcome != OUTCOME_EXIT)
+		model_ran(model, asker, 'f');
+	asker->outcome = act->outcome;
+	asker->outcome_ms = wall_of(model);
+}
+
+void model_command(struct model *model, const struct act *act, uint64_t id)
 {
 	enum err err = ERR_ABSENT;
 
@@ -121,7 +161,10 @@ void model_forget(struct model *model, const struct act *act, uint64_t id)
 		if (m->name != act->spec[4] - '0')
 			continue;
 		if (same_user(act->who, "root") || same_user(act->who, m->who)) {
-			memory_remove(model, m);
+			if (act->kind == ACT_FORGET)
+				memory_remove(model, m);
+			else if (m->overdue_ms)
+				m->acked = true;
 			err = OK;
 		} else if (err != OK) {
 			err = ERR_PERMISSION;

@@ -52,7 +52,8 @@ static void replica_step(struct replica *replica, const struct event *event)
 	const struct event tick = {.kind = EVENT_TICK, .now = event->now};
 	const size_t most = EFFECTS_MAX - EFFECTS_STEP;
 	const size_t spread = check_random(&seed) % 2 ? most : 2; /* often almost full */
-	const size_t used = most - check_random(&seed) % (spread + 1);
+	const size_t taken = most - check_random(&seed) % (spread + 1);
+	const size_t used = event->kind == EVENT_ACK ? 0 : taken; /* see job_ack() */
 	struct effects *fx = &replica->fx;
 	struct event own = *event;
 

@@ -93,7 +93,8 @@ static void check_answers(const struct effects *fx)
 			CHECK(record_is_state(fx->records[one->record].kind));
 			owing++;
 		} else {
-			CHECK(fx->records[one->record].kind == RECORD_DENY);
+			CHECK(fx->records[one->record].kind == RECORD_DENY ||
+				fx->records[one->record].kind == RECORD_ACK);
 		}
 	}
 	for (size_t i = 0; i < fx->n_records; i++)

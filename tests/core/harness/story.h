@@ -1,7 +1,7 @@
 /* A story: people, an engine, a clock that only the test moves, and the lines of what happened.
  *
  * Who asks is written `alice`, `alice/2` (another thread of hers) or `alice/0` (the process cannot
- * be told). `root` is privileged. Times are milliseconds since the story began. */
+ * be told). `alice/g` is her `lokt guard`, which marks its opens. `root` is privileged. Times are milliseconds since the story began. */
 #ifndef TESTS_CORE_STORY_H
 #define TESTS_CORE_STORY_H
 
@@ -89,6 +89,7 @@ uint64_t clears(struct world *world, const char *who, const char *name, uint64_t
 uint64_t freezes(struct world *world, const char *who, const char *name, const char *ttl);
 uint64_t unfreezes(struct world *world, const char *who, const char *name);
 uint64_t forgets(struct world *world, const char *who, const char *name);
+uint64_t acks(struct world *world, const char *who, const char *name);
 
 /* The same with leases: one is taken, renewed by name, opened to be renewed, removed. A TTL in the spec comes first. */
 uint64_t takes(struct world *world, const char *who, const char *spec, const char *ttl);
@@ -125,6 +126,9 @@ uint64_t explains(struct world *world, uint64_t id, const char *reason);
 
 /* The holder of a request reports an outcome. The host keeps it until the hold ends. */
 void reports(struct world *world, uint64_t id, uint32_t outcome);
+
+/* The command of a request has ended, and other processes keep its hold. Returns the number of that report. */
+uint64_t concludes(struct world *world, uint64_t id, uint32_t outcome);
 
 /* What the host sees of a process from now on: that it has a descriptor of request `id`, or has
  * not. Else it has what it opened, until that is closed. */

@@ -62,6 +62,7 @@ static void requeue(struct world *world, const struct request *request)
 		spec.ttl_ms = request->ttl_ms;
 	} else {
 		spec_of(request->spec, &spec);
+		spec.guard = is_guard(request->who);
 	}
 	locker_fill(request, &event, &spec);
 	if (spec.owner[0])

@@ -123,6 +123,10 @@ void tell_record(struct world *world, const struct record *r)
 	case RECORD_WATCH:
 		tell(world, "%s: watched by %s for %" PRIu64, r->names, r->owner, r->overdue_ms);
 		break;
+	case RECORD_ACK:
+		tell(world, "%s: uid %u acknowledged by %s", r->names, r->job_user - 1, r->owner);
+		break;
+	case RECORD_OUTCOME:
 	case RECORD_JOB_FORGET:
 	case RECORD_IMPORT:
 	case RECORD_COOLDOWN_IMPORT:

@@ -1,0 +1,203 @@
+/* Stories about the jobs that a freeze excuses, and the time that they get at its end. */
+#include "harness/declared_deed.h"
+#include "harness/job_deed.h"
+
+/* Returns a world in which alice's nightly job has just succeeded. */
+static struct world *world_nightly(void)
+{
+	struct world *w = world_create();
+
+	runs(w, "alice", "job@overdue=26h", SUCCESS);
+	return w;
+}
+
+/* Lets time pass, and then has a freeze refuse the job. */
+static void is_stopped(struct world *w, uint64_t ms)
+{
+	advance(w, ms);
+	CHECK(got(w, opens(w, "alice", "job"), ERR_FROZEN));
+}
+
+static void a_hang_is_not_excused(void)
+{
+	struct world *w = world_nightly();
+
+	opens(w, "alice", "job");
+	freezes(w, "root", "*", "30h");
+	is_stopped(w, DAY);
+	advance(w, 3 * HOUR);
+	CHECK(log_has(w, "\"running\":1") && in_trouble(w, "job"));
+	advance(w, 3 * HOUR);
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void a_plain_lease_or_another_user_is_no_run(void)
+{
+	struct world *w = world_nightly();
+
+	takes(w, "alice", "job@shared", "3d");
+	opens(w, "bob", "job@shared");
+	takes(w, "alice", "job@shared,owner=a:grace-0123456789", "3d");
+	freezes(w, "root", "job", "3d");
+	advance(w, 2 * DAY);
+	CHECK(in_trouble(w, "job"));
+	removes(w, "alice", "job@owner=a:grace-0123456789,exit=0");
+	wall_jumps(w, 2 * DAY);
+	CHECK(!in_trouble(w, "job") && shows(w, "job", "\"excused\":true"));
+	world_destroy(w);
+}
+
+static void the_thaw_raises_no_alarm(void)
+{
+	struct world *w = world_nightly();
+
+	freezes(w, "root", "j*", "58h");
+	is_stopped(w, DAY);
+	is_stopped(w, DAY);
+	advance(w, 26 * HOUR);
+	opens(w, "alice", "job");
+	CHECK(!in_trouble(w, "job") && shows(w, "job", "\"overdue\":false"));
+	advance(w, 1);
+	CHECK(in_trouble(w, "job"));
+	opens(w, "alice", "job@try,overdue=9d");
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void a_run_that_passes_has_the_earned_time(void)
+{
+	struct world *w = world_create();
+
+	runs(w, "root", "job@overdue=26h", SUCCESS);
+	freezes(w, "root", "job@label=x", "9d");
+	advance(w, DAY);
+	CHECK(got(w, opens(w, "root", "job"), ERR_FROZEN));
+	advance(w, 26 * HOUR);
+	CHECK(got(w, opens(w, "root", "job@ignore=x"), OK));
+	CHECK(!in_trouble(w, "job"));
+	advance(w, 1);
+	CHECK(in_trouble(w, "job"));
+	opens(w, "root", "job@overdue=9d");
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void a_job_that_never_starts_gets_no_time(void)
+{
+	struct world *w = world_nightly();
+
+	freezes(w, "root", "job", "30h");
+	advance(w, 30 * HOUR);
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void a_nightly_freeze_hides_nothing(void)
+{
+	struct world *w = world_nightly();
+
+	for (int night = 1; night <= 3; night++) {
+		advance(w, 23 * HOUR);
+		freezes(w, "root", "job", "12h");
+		is_stopped(w, HOUR / 2);
+		advance(w, HOUR / 2);
+		unfreezes(w, "root", "job");
+		CHECK_EQUAL(in_trouble(w, "job"), night > 1);
+	}
+	world_destroy(w);
+}
+
+static void a_renewed_freeze_is_one_freeze(void)
+{
+	struct world *w = world_nightly();
+
+	freezes(w, "ops", "job", "25h");
+	is_stopped(w, DAY);
+	freezes(w, "ops", "job", "4h");
+	advance(w, 3 * HOUR);
+	CHECK(!in_trouble(w, "job"));
+	freezes(w, "ops", "job", "4h");
+	CHECK(!in_trouble(w, "job"));
+	unfreezes(w, "root", "job");
+	CHECK(!in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void a_late_thaw_gives_no_time(void)
+{
+	struct world *w = world_nightly();
+
+	freezes(w, "root", "job", "25h");
+	is_stopped(w, DAY);
+	suspended(w, 3 * HOUR);
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void a_freeze_on_another_name_gives_no_time(void)
+{
+	struct world *w = world_nightly();
+
+	freezes(w, "root", "other", "30h");
+	freezes(w, "root", "job", "25h");
+	is_stopped(w, DAY);
+	advance(w, 6 * HOUR);
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void the_freeze_of_a_holder_counts_on_a_declared_name(void)
+{
+	struct world *w = world_nightly();
+	const uint64_t id = opens(w, "bob", "job");
+
+	freezes(w, "bob", "job", "30h");
+	closes_id(w, id);
+	is_stopped(w, DAY);
+	advance(w, 3 * HOUR);
+	CHECK(in_trouble(w, "job"));
+	advance(w, 3 * HOUR);
+	CHECK(in_trouble(w, "job"));
+	declares(w, "j*", 0666);
+	gives(w, "j*", "bob", 0666);
+	advance(w, DAY);
+	freezes(w, "bob", "job", "1h");
+	CHECK(!in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void an_acknowledgement_can_run_out_in_a_freeze(void)
+{
+	struct world *w = world_nightly();
+
+	advance(w, 2 * DAY);
+	acks(w, "alice", "job");
+	freezes(w, "root", "job", "30h");
+	is_stopped(w, DAY);
+	advance(w, 6 * HOUR);
+	CHECK(!in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+int main(void)
+{
+	static const struct check_case cases[] = {
+		{"a hang is not excused", a_hang_is_not_excused},
+		{"a plain lease or another user is no run",
+			a_plain_lease_or_another_user_is_no_run},
+		{"the thaw raises no alarm", the_thaw_raises_no_alarm},
+		{"a run that passes has the earned time", a_run_that_passes_has_the_earned_time},
+		{"a job that never starts gets no time", a_job_that_never_starts_gets_no_time},
+		{"a nightly freeze hides nothing", a_nightly_freeze_hides_nothing},
+		{"a renewed freeze is one freeze", a_renewed_freeze_is_one_freeze},
+		{"a late thaw gives no time", a_late_thaw_gives_no_time},
+		{"a freeze on another name gives no time", a_freeze_on_another_name_gives_no_time},
+		{"the freeze of a holder counts on a declared name",
+			the_freeze_of_a_holder_counts_on_a_declared_name},
+		{"an acknowledgement can run out in a freeze",
+			an_acknowledgement_can_run_out_in_a_freeze},
+	};
+
+	return CHECK_RUN(cases);
+}
