@@ -68,11 +68,19 @@ jobs_are_shared() {
 	if release_is_before 0.6.0; then acks_are_refused; fi
 	code 0 guard backup -- true
 	runs_are fs 0
+	if release_is_before 0.6.0; then
+		echo outcome exit 3 >"$L/other" && fail "an early outcome is accepted"
+		echo ack >"$M/jobs/backup" && fail "an ack is accepted"
+		check "why names the older host" grep -q "host early" "$M/why"
+	fi
 
 	on early
 	upgrade
 	code 7 guard backup -q -- sh -c 'exit 7'
 	runs_are fsf 2
+	rules_awaited
+	echo ack >"$M/jobs/backup" || fail "an ack after the upgrade is refused"
+	runs_are fsf 0
 }
 
 etcd_start 1 --unsafe-no-fsync

@@ -31,3 +31,8 @@ jq 'del(.sha256) | (.leases, .freezes)[].expires_at = "2200-01-01T00:00:00.000Z"
 code 0 import "$T/fresh"
 same "its freezes and reasons" '[["db","upgrade",null,"new disks"],["prod-*","holidays",true,null],"build 41"]' \
 	"$(jq -c '[(.all_freezes[] | [.name, .label, .spares, .reason]), .locks[].holders[].reason]' "$M/status.json")"
+
+single q
+code 0 import "${sample%1.json}3-trouble.json"
+same "the trouble in version 3" '[["acked",1,null],["declared",1,null],["failed",2,null],["late",0,null],["silent",0,true]] true' \
+	"$(jq -c '[.jobs[] | [.name, .failures, .untold]]' "$M/jobs.json") $(jq '.jobs[].watch.overdue' "$M/jobs/late")"

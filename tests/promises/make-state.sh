@@ -83,6 +83,17 @@ if [ -d "$M/jobs" ]; then
 	user bash -c 'echo 720h >"$1/freezes/prod-*@label=team"' bash "$M"; echo 720h >"$M/freezes/deploy@label=holidays"
 	: >"$L/deploy@ignore=holidays"; echo "reason the-payment-migration" >>"$M/leases/build"
 fi
+# Since format 8: early outcomes, a silent run, acknowledgements, imported trouble, and a thaw that gives a job more time.
+if echo outcome exit 4 2>/dev/null >"$L/early@overdue=399d"; then
+	for name in acked dropped; do echo outcome signal 9 >"$L/$name@overdue=399d"; done
+	echo ack >"$M/jobs/acked"; rm "$M/jobs/dropped@uid=0"
+	python3 -c 'import os, sys; os.close(os.open(sys.argv[1], os.O_DSYNC | os.O_ASYNC))' "$L/silent@overdue=399d"
+	echo '{"event":"watch","name":"moved","uid":7,"overdue_ms":1000,"failures":2,"failed_ts":"2020-01-01T00:00:00.000Z"}' >"$M/renew"
+	echo 1h >"$M/freezes/spared"; no bash -c ': >"$1/spared@overdue=1ms"' bash "$L"; sleep 0.05
+	echo 2h >"$M/freezes/spared"; rm "$M/freezes/spared"
+	: >"$M/declared/hidden@overdue=1h"; rm "$M/declared/hidden@overdue=1h"
+	echo "build@token=$(grep -o '"token":[0-9]*' "$M/leases/build" | cut -d : -f 2) outcome exit 0" >"$M/renew"
+fi
 # stop, a line that a kill cut short, start: corrupt-break
 umount "$M"; sleep 0.4
 logs=("$S"/log.*)
@@ -217,6 +228,7 @@ for d in (d for f in glob.glob(t + "/jobs.json") for d in json.load(open(f))["de
     print("declared", d["file"], d["uid"], d["gid"], d["mode"][1:])
 for job in (job for f in glob.glob(t + "/jobs.json") for job in json.load(open(f))["jobs"]):
     print("job", job["name"], str(job["uid"]) + (',"declared":true' if "declared" in job else ""), job["runs"] or "-", job["failures"], (job["watch"] or {}).get("overdue_ms", "-"))
+    if job.get("untold"): print("untold", job["name"])
 lines = [json.loads(l) for f in sorted(glob.glob(t + "/state/log.*")) for l in open(f)]
 print("token", max(l.get("token", 0) for l in lines))
 print("seq", lines[-1]["seq"], lines[-1]["h"])

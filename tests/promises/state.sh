@@ -91,6 +91,7 @@ kept() {
 			is "$1: the label $owner" "$uid $token" "$(member "$line" uid) ${left:--}"
 			;;
 		declared) is "$1: declared/$name" "$owner $uid $token" "$(stat -c '%u %g %a' "$M/declared/$name")" ;;
+		untold) is "$1: the silent run of $name" true "$(member "$(<"$M/jobs/$name")" untold)" ;;
 		exit) is "$1: the last run of $name" "$owner" "$(member "$(<"$M/status/$name.json")" exit)" ;;
 		job) # NAME UID RUNS FAILURES OVERDUE_MS
 			line=$(<"$M/jobs/$name") line=${line#*\"uid\":"$owner",} line=${line%%\"uid\":*}

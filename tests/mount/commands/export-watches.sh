@@ -33,6 +33,7 @@ refused ".watches[0].name is missing or invalid" '.watches[0].name = "a+b"'
 refused ".watches[0].uid is missing or invalid" 'del(.watches[0].uid)'
 refused ".watches[0].overdue_ms is missing or invalid" '.watches[0].overdue_ms = 0'
 refused ".watches[0].overdue_ms is missing or invalid" '.watches[0].overdue_ms += 1'
+refused ".watches[2].failed_ts is missing or invalid" '.watches[2].failed_ts = 1'
 refused "the watch a of uid $EUID is there twice" '.watches += [.watches[0]]'
 refused "max_jobs=4, and the limit is 3" '.watches += [.watches[0] | .name = "c"]'
 refused "all users together would need max_jobs=5" '.watches = [.watches[0] | .uid = range(1; 6)]'
@@ -46,7 +47,7 @@ for turn in first second; do
 	told "0 cooldowns, 2 watches and 0 files"
 	jobs_are "after the $turn import" "a:34560000000: b:3600000:s backup:93600000:"
 done
-same "trouble after an import" false "$(jq 'any(.jobs[]; .trouble)' "$M/jobs.json")"
+same "trouble after an import" backup "$(jq -r '.jobs[] | select(.trouble).name' "$M/jobs.json")"
 refused "max_jobs=4, and the limit is 3" '.watches[0].name = "c"'
 
 # The total does not bind root, so a mount can have more watches than that.

@@ -30,7 +30,7 @@ refuses() {
 	listing >"$T/before"
 	said=$("$LOKTFS" -o "state=$S" "$M" 2>&1 </dev/null)
 	same "$1: the exit code" 1 $?
-	[[ $said = *"$S: it has format 8, "*" reads formats up to 7; use the newer loktfs"* ]] ||
+	[[ $said = *"$S: it has format 9, "*" reads formats up to 8; use the newer loktfs"* ]] ||
 		fail "$1: it says: $said"
 	same "$1: one line" 1 "$(wc -l <<<"$said")"
 	! mounted || fail "$1: it is mounted"
@@ -39,12 +39,12 @@ refuses() {
 
 lokt_start
 echo 1h >"$M/leases/kept@owner=ada"
-same "a checkpoint names its format" 7 "$(head -n 1 "$M/audit.jsonl" | jq .format)"
+same "a checkpoint names its format" 8 "$(head -n 1 "$M/audit.jsonl" | jq .format)"
 lokt_stop
 file=$(lib_stored | tail -n 1)
 cp -a "$S" "$T/good"
 
-later "$file" 8
+later "$file" 9
 refuses "a newer log"
 mkdir "$S/new.jsonl" # all that a start sets aside by its name, and removes
 mkdir "$S/tokens.d" && mv "$S/tokens" "$S/tokens.d" && ln -s nowhere "$S/tokens"
@@ -58,16 +58,16 @@ refuses "a newer log whose last file is empty"
 rm -rf "$S" && cp -a "$T/good" "$S"
 lokt_start
 next=$S/log.00000000000099999999.jsonl
-cp "$file" "$next" && later "$next" 8
+cp "$file" "$next" && later "$next" 9
 said=$("$LOKTFS" --upgrade -o "state=$S" "$M" 2>&1)
 same "an upgrade to an older program: the exit code" 1 $?
-[[ $said = *"$S: it has format 8, "*"use the newer loktfs"* ]] || fail "an upgrade to an older program: $said"
+[[ $said = *"$S: it has format 9, "*"use the newer loktfs"* ]] || fail "an upgrade to an older program: $said"
 rm "$next"
 lokt_stop
 
 # A format that only damage made newer is damage.
 rm -rf "$S" && cp -a "$T/good" "$S"
-sed -i '1s/"format":7/"format":8/' "$file"
+sed -i '1s/"format":8/"format":9/' "$file"
 lokt_start
 check "damage is set aside" happened '.event == "corrupt-break"'
 lokt_stop
@@ -87,5 +87,5 @@ lokt_forget
 lokt_start
 same "the lease is kept" held "$(status kept .state)"
 same "nothing is damaged" 0 "$(count '.event == "corrupt-break"')"
-same "the new file names its format" '[null,7]' "$(events '.event == "checkpoint"' | jq -sc 'map(.format)')"
+same "the new file names its format" '[null,8]' "$(events '.event == "checkpoint"' | jq -sc 'map(.format)')"
 lokt_stop

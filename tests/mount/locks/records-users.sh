@@ -34,8 +34,9 @@ excused_by() {
 	local holder
 	hold_as "$1" holder late
 	expect_as "$1" 'write OK' "open:wr+creat+trunc:$M/freezes/late" write:1h
-	record late "select(.uid == $ada) | .watch.excused, .trouble"
 	let_go "$holder"
+	settled
+	record late "select(.uid == $ada) | .watch.excused, .trouble"
 	rm "$M/freezes/late"
 }
 run_as "$ada" late@overdue=1ms

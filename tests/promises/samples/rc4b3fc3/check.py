@@ -1,5 +1,6 @@
 """Opens the samples, and compares what is found with the expected.json of each."""
 import glob
+import contextlib
 import os
 import sys
 from typing import Any
@@ -71,7 +72,10 @@ def others_are_gone() -> bool:
 def cluster() -> Outputs:
     want = unpack("cluster")
     etcd_restore()
-    with etcd() as options, hosts.host(options, "host=a"):
+    # This etcd has other ports, and so another cluster id. With the sample's id the hosts would see a restore.
+    with etcd() as options, contextlib.ExitStack() as stack:
+        sh("etcdctl --endpoints $CLIENT_URL del lokt/sample/etcd-id")
+        stack.enter_context(hosts.host(options, "host=a"))
         until("the other hosts are gone", others_are_gone)
         all_is_there("cluster", want)
         # A grant that its host never confirmed leaves no lease and no cooldown.

@@ -8,8 +8,9 @@ from ..mount import pick
 # Runs a command as an ordinary user.
 NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups env HOME=/mnt/home"
 
-# The sample of version 4 of the rules also has retries, and that of version 5 all that 0.5.0 adds.
-WATCHES = os.environ.get("LOKT_SAMPLE") == "rules-5"
+# The sample of version 4 of the rules also has retries, and those of versions 5 and 6 all that 0.5.0 and 0.6.0 add.
+TROUBLE = os.environ.get("LOKT_SAMPLE") == "rules-6"
+WATCHES = TROUBLE or os.environ.get("LOKT_SAMPLE") == "rules-5"
 RETRIES = WATCHES or os.environ.get("LOKT_SAMPLE") == "rules-4"
 
 
@@ -35,12 +36,21 @@ for end in 0 3; do sh -c "exec 9>m/locks/watched{n}+paired{n}@overdue=39${{end}}
 ! cat m/locks/frozen{n}@overdue=26h; : <m/locks/retired{n}@overdue=1h; sleep 0.5; rm m/jobs/retired{n}
 : >m/declared/nightly{n}@overdue=399d; sh -c 'exec 9>m/locks/nightly{n}; echo exit 0 >&9'; ! {NOBODY} cat m/locks/nightly{n}
 echo 720h >'m/freezes/prod{n}-*@label=holidays'; : <m/locks/prod{n}-web@ignore=holidays; echo reason a test >>m/leases/wide{n}""")
+    if TROUBLE:
+        sh(f"""
+for name in early acked gone; do sh -c "exec 9>m/locks/${{name}}{n}@overdue=399d; echo outcome exit 4 >&9"; done
+echo ack >m/jobs/acked{n}; rm m/jobs/gone{n}@uid=0
+python3 -c 'import os; os.close(os.open("m/locks/silent{n}@overdue=399d", os.O_DSYNC | os.O_ASYNC))'
+echo '{{"event":"watch","name":"moved{n}","uid":7,"overdue_ms":1000,"failures":2,"failed_ts":"2020-01-01T00:00:00.000Z"}}' >m/renew
+: <m/locks/late{n}@overdue=1ms; sleep 0.1; : <m/locks/late{n}@overdue=399d
+echo 1h >m/freezes/late{n}; echo 2h >m/freezes/late{n}; rm m/freezes/late{n}""")
 
 
 def watches(point: str) -> dict[str, Any]:
     """Returns the members of the watched jobs that do not depend on the time of day."""
     return {job["name"]: pick(job, "uid runs failures last_success_ts last") |
-            pick(job["watch"], "overdue_ms changed_ts refused_ts refusal")
+            pick(job["watch"], "overdue_ms changed_ts refused_ts refusal") |
+            (pick(job, "untold") | pick(job["watch"], "due_ts") if TROUBLE else {})
             for job in load(f"{point}/jobs.json")["jobs"] if job["watch"]}
 
 

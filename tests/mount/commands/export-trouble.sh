@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# A job in trouble stays so when its watch is declared, when install(1) replaces that file, and through an export and import.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/move-lib.sh" || exit 1
+. "$lib_tree/tests/harness/records-lib.sh" || exit 1
+
+# verdicts: each watched job, and whether it is in trouble.
+verdicts() {
+	jq -r '[.jobs[] | select(.watch) | "\(.name):\(.trouble)"] | join(" ")' "$M/jobs.json"
+}
+
+single old
+for name in acked declared failed; do
+	run $name@overdue=1h 'exit 3'
+done
+run well@overdue=1h 'exit 0'
+run late@overdue=1ms
+is_overdue late
+run late@overdue=1h
+echo ack >"$M/jobs/acked"
+: >"$M/declared/declared@overdue=2h"
+echo nightly >description
+check "install replaces the declaration" install -m 644 description "$M/declared/declared@overdue=2h"
+wanted="acked:false declared:true failed:true late:true well:false"
+same "before the export" "$wanted" "$(verdicts)"
+
+for next in new newer; do
+	"$LOKT" export >saved || fail "cannot export"
+	single $next
+	run failed@overdue=1h
+	code 0 import saved
+	same "after the import into $next" "$wanted" "$(verdicts)"
+done
+run failed 'exit 0'
+code 0 import saved
+same "a later success counts" false "$(record failed .trouble)"

@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# The failure of a watched job is synced although no request waits for that. A disk whose syncs fail shows the attempt.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/records-lib.sh" || exit 1
+
+with_library fault
+printf '%12d' 0 0 >"$T/fault"
+lokt_start
+run backup@overdue=1h 'exit 0'
+
+printf '%12d' 0 5 >"$T/fault"
+echo exit 3 >"$L/backup" || fail "the job does not run"
+wait_until 10 grep -qx 'lokt_log_writable 0' "$M/metrics" || fail "the failure is not synced"
+printf '%12d' 0 0 >"$T/fault"
+wait_until 10 grep -qx 'lokt_log_writable 1' "$M/metrics" || fail "the log does not recover"
+same "the record" true "$(record backup .trouble)"
