@@ -11,6 +11,11 @@ lokt_start
 early() {
 	events ".event == \"outcome\" and .name == \"$1\"" | jq -cs 'map(.exit // -.signal)'
 }
+# marks NAME: guard's mark in each grant of this name.
+marks() {
+	events ".event == \"acquire\" and .name == \"$1\"" | jq -cs 'map(.guard)'
+}
+# early_is NAME LIST: waits until those are the early outcomes.
 early_is() {
 	wait_until 10 eval "[ \"\$(early $1)\" = '$2' ]" || fail "the early outcomes of $1 are $(early "$1"), not $2"
 }
@@ -60,8 +65,6 @@ same "the old success" "$(events '.event == "outcome" and .name == "old"' | jq -
 
 # ---- there is no such line without leftovers, or under another's hold ----
 code 3 guard none -- sh -c 'exit 3'
-guard none -F -- sh -c './work none & exit 3'
-finish none
 guard inner -- sh -c "'$LOKT' guard inner --reenter -- sh -c './work inner & exit 3'; exit 0"
 early_is inner '[0]'
 finish inner
@@ -71,17 +74,33 @@ returns leased 3
 same "other early outcomes" '[][]' "$(early none)$(early leased)"
 kill -KILL "$(<leased.pid)"
 
-# ---- each grant has guard's mark, except with -F ----
-same "the marks" '[1,null]' "$(events '.event == "acquire" and .name == "none"' | jq -cs 'map(.guard)')"
+# ---- each grant has guard's mark ----
+same "the mark" '[1]' "$(marks none)"
 hold holder queued
 "$LOKT" guard queued -q -- true &
 wait_until 10 lib_waits $! queued || fail "guard does not wait"
 let_go "${holder:?}"
 wait $! || fail "the waiter fails"
-same "the mark after a wait" '[null,1]' "$(events '.event == "acquire" and .name == "queued"' | jq -cs 'map(.guard)')"
+same "the mark after a wait" '[null,1]' "$(marks queued)"
 
-# ---- a single host's next daemon learns of a command that has failed meanwhile ----
+# ---- guard needs no write to the mount, and does not return before the line, since a container may end then ----
+if unshare -mpf --mount-proc true 2>/dev/null; then
+	mkdir view
+	# shellcheck disable=SC2016 # the inner shell expands it
+	unshare -mpf --mount-proc sh -c 'mount --bind "$LOKT_MOUNT" view && mount -o remount,bind,ro view &&
+		"$0" guard boxed --mount view --max-time 1h --overdue-after 1h -- sh -c "sleep 100 & exit 3"; exit' "$LOKT"
+	early_is boxed '[3]'
+	wait_until 5 state_is boxed free || fail "the hold outlasts its container"
+	failed_once boxed
+fi
+
+# ---- the rest is for a single host: -F has neither a mark nor an outcome ----
 [ "$(jq 'has("cluster")' "$M/status.json")" = false ] || exit 0
+guard bare -F -- sh -c './work bare & exit 3'
+finish bare
+same "the lines of -F" '[null][]' "$(marks bare)$(early bare)"
+
+# ---- the next daemon learns of a command that has failed meanwhile ----
 guard orphan --overdue-after 1h -- sh -c './work orphan & ./work command; exit 3'
 works command
 lokt_stop

@@ -105,7 +105,7 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		{FLAG("trouble", FLAG_ON, &question->trouble, NULL,
 			"show only trouble; exit with 2 for any, 3 if unknown")},
 		{FLAG("ack", FLAG_ON, &question->change.ack, NULL,
-			 "end the trouble of each NAME, until there is more"),
+			 "end the alert of each NAME until it fails again"),
 			.release = 6},
 		{FLAG("forget", FLAG_ON, &question->forget, NULL,
 			"end the watch of each NAME, and forget its runs")},
