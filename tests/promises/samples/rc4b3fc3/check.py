@@ -1,6 +1,6 @@
 """Opens the samples, and compares what is found with the expected.json of each."""
-import glob
 import contextlib
+import glob
 import os
 import sys
 from typing import Any
