@@ -169,6 +169,7 @@ static bool freeze_ok(const struct engine *engine, const struct record *record)
 static bool freeze_import(struct engine *engine, const struct event *event,
 	const struct record *record, struct effects *fx)
 {
+	int64_t began_ms = engine->now.wall_ms;
 	struct event freeze = *event;
 	struct freeze_key key;
 
@@ -181,11 +182,13 @@ static bool freeze_import(struct engine *engine, const struct event *event,
 	freeze.who = (struct actor){
 		.process.host = record->host, .uid = record->uid, .owner = record->owner};
 	freeze.why = record->detail;
+	if (record->since_ms)
+		began_ms = MIN(record->since_ms, began_ms);
 	freeze.ttl_ms =
 		(end_of(engine, record->until_wall_ms, record->ttl_ms) - engine->now.boot_ns) /
 		1000000;
-	freeze_put(engine, &freeze, &key, record->spares && pattern_is_prefix(key.name),
-		MIN(record->until_wall_ms - (int64_t)record->ttl_ms, engine->now.wall_ms), fx);
+	freeze_put(
+		engine, &freeze, &key, record->spares && pattern_is_prefix(key.name), began_ms, fx);
 	return true;
 }
 

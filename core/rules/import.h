@@ -15,12 +15,12 @@ struct engine;
  *   token-jump       next_token
  *   import           name, token, owner, uid, mode, slots, take, slot or slot_list, ttl_ms, since, expires_at
  *   cooldown-import  name, token, owner, uid, every_ms, since, attempt, after_ms, run_token, exit or signal
- *   freeze           name, owner, uid, ttl_ms, expires_at, detail
+ *   freeze           name, owner, uid, ttl_ms, since, expires_at, detail
  *   watch            name, uid, overdue_ms. Its time runs from the import, unless it brings trouble: failures,
  *                    failed_ts, due_ts, acked_ts, acked_uid and stopped_ts, as in struct job_past
  *
  * Before version 3 of the rules it skips take, exit and signal, and before version 4 attempt, after_ms and run_token.
- * Before version 6 it skips the trouble.
+ * Before version 6 it skips the trouble, and a freeze's since.
  * The answer is OK also if the thing has ended by now, or is here already. */
 void import_apply(struct engine *engine, const struct event *event, struct effects *fx);
 

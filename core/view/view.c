@@ -221,6 +221,8 @@ static void freeze_write(const struct view *view, const struct freeze *freeze, s
 	text_key_u64(text, "pid", (uint64_t)freeze->pid);
 	host_write(view, freeze->host, text);
 	text_key_time(text, "since", freeze->since_wall_ms);
+	if (freeze->began_ms != freeze->since_wall_ms)
+		text_key_time(text, "began_ts", freeze->began_ms);
 	text_key_u64(text, "ttl_ms", freeze->ttl_ms);
 	text_key_time(text, "expires_at",
 		wall_of(view, freeze->timer.deadline_ns, view->now.boot_ns, freeze->until_wall_ms));

@@ -34,3 +34,14 @@ done
 run failed 'exit 0'
 code 0 import saved
 same "a later success counts" false "$(record failed .trouble)"
+
+# A move keeps the time that a refused start has earned, even if the freeze got another TTL since.
+echo 1h >"$M/freezes/stopped"
+expect 'open EBUSY' "open:rd:$L/stopped@overdue=1ms"
+is_overdue stopped
+echo 2h >"$M/freezes/stopped"
+"$LOKT" export | jq 'del(.sha256) | (.watches[] | select(.name == "stopped").overdue_ms) = 3600000' >saved
+single last
+code 0 import saved
+rm "$M/freezes/stopped"
+same "after the thaw" false "$(record stopped .trouble)"

@@ -43,7 +43,7 @@ struct term {
 	uint32_t slot[GROUP_MAX]; /* `take` numbers for each name; see term_numbers() */
 	int64_t token;
 	int64_t ttl_ms;             /* of a cooldown: its length */
-	int64_t since_ms, until_ms; /* since 1970; only a lease has the first */
+	int64_t since_ms, until_ms; /* since 1970; only a lease or a freeze has the first */
 	int64_t run[RUN_KEYS];      /* of a cooldown: the values of run_keys; -1: none */
 	bool skipped;               /* of an import: it has ended, or the mount has a substitute */
 	bool present;               /* of an import: the mount has it already */

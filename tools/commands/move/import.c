@@ -77,8 +77,8 @@ static bool term_send(const struct site *site, const struct term *term)
 	text_key_u64(&line, "uid", term->uid);
 	text_key_u64(
 		&line, term->kind == TERM_COOLDOWN ? "every_ms" : "ttl_ms", (uint64_t)term->ttl_ms);
-	text_key_time(&line, "since",
-		term->kind == TERM_LEASE ? term->since_ms : term->until_ms - term->ttl_ms);
+	text_key_time(
+		&line, "since", term->since_ms ? term->since_ms : term->until_ms - term->ttl_ms);
 	text_key_time(&line, "expires_at", term->until_ms);
 	text_key_string(&line, "detail", term->reason);
 	snprintf(what, sizeof(what), "the %s %s", term_words[term->kind], term->names);

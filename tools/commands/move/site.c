@@ -159,6 +159,9 @@ static struct term *term_add(struct archive *archive, enum term_kind kind, const
 	term->token = json_int(json, "token", 0);
 	term->ttl_ms = json_int(json, kind == TERM_COOLDOWN ? "every_ms" : "ttl_ms", 0);
 	term->since_ms = json_time(json, "acquired_ts");
+	if (kind == TERM_FREEZE)
+		term->since_ms = json_time(
+			json, cJSON_HasObjectItem(json, "began_ts") ? "began_ts" : "since");
 	term->until_ms = json_time(json, "expires_at");
 	for (size_t i = 0; i < RUN_KEYS; i++)
 		term->run[i] = json_int(json, run_keys[i].key, -1);
