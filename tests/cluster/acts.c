@@ -143,6 +143,8 @@ static void holder_act(struct process *process)
 {
 	if (acts_label && !ON_FILE(process->hold) && one_in(4))
 		act_reason(process, one_in(2) ? "one" : "two");
+	else if (acts_trouble && !ON_FILE(process->hold) && one_in(4))
+		act_outcome(process, OUTCOME_EXIT + (uint32_t)dice(2));
 	else if (one_in(2))
 		act_release(process);
 	else if (ON_FILE(process->hold))

@@ -105,7 +105,7 @@ extern bool jobs_judged;
 void jobs_judge_begin(void);
 void jobs_judge_proposal(const struct request *request);
 void jobs_judge_line(struct bytes bytes);
-void jobs_judge_outcome(const struct request *request, enum err err);
+void jobs_judge_outcome(const struct request *request, enum err err, uint64_t value);
 void jobs_judge_batch(void);
 
 /* Checks the records of a host that has applied all batches, if host::jobs_due has come. */
@@ -116,6 +116,23 @@ void jobs_judge_rest(void);
 
 /* Returns a member of the record that a job should have, or NULL if it should have none. */
 const char *job_field(const char *name, uint32_t uid, enum field field);
+
+/* judge_trouble.c: marks, early outcomes and acknowledgements. judge_jobs.c calls these. */
+
+/* Follow the observer: its creation, a line before it is folded, and an outcome. */
+void trouble_judge_begin(void);
+void trouble_judge_line(struct fold *fold, struct json line);
+void trouble_judge_outcome(
+	const struct fold *fold, const struct request *request, enum err err, uint64_t value);
+
+/* Checks that a line or a saved state has nothing that needs newer rules than the observer's. */
+void rules_check(struct json json);
+
+/* Returns true if a job is among those that the file of an acknowledgement or a forget names. */
+bool job_is_named(const struct folded *job, const struct request *request);
+
+/* Returns true if the user of such a request may change a job. */
+bool job_is_own(const struct folded *job, const struct request *request);
 
 /* judge_rest.c: the end */
 

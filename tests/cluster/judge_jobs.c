@@ -47,7 +47,8 @@ static void wants_update(void)
 
 void jobs_judge_begin(void)
 {
-	fold.rules = fold.n_leases = fold.n_jobs = 0;
+	fold.rules = fold.n_holds = fold.n_jobs = 0;
+	trouble_judge_begin();
 }
 
 void jobs_judge_proposal(const struct request *request)
@@ -120,15 +121,6 @@ static void limit_check(void)
 	must(known, "max_jobs is %lu/%lu", fold.user_max, fold.total_max);
 }
 
-static void old_check(struct json json)
-{
-	static const char *const words[] = {"overdue", "returned", "jobs\"", "job-forget"};
-
-	for (size_t i = 0; i < COUNT(words); i++)
-		must(!memmem(json.at, json.len, words[i], strlen(words[i])), "older rules show %s",
-			words[i]);
-}
-
 void jobs_judge_line(struct bytes bytes)
 {
 	const struct json line = {bytes.data, bytes.len};
@@ -137,11 +129,13 @@ void jobs_judge_line(struct bytes bytes)
 
 	if (!jobs_judged)
 		return;
+	trouble_judge_line(&fold, line);
 	fold_line(&fold, line);
 	wants_update();
+	rules_check(line);
 	if (!has_jobs())
-		old_check(line);
-	else if (json_event_is(line, "settings") && !had_jobs)
+		return;
+	if (json_event_is(line, "settings") && !had_jobs)
 		must(fold.user_max == UINT_MAX, "the line of the rise has max_jobs");
 	else if (json_event_is(line, "settings"))
 		limit_check();
@@ -156,18 +150,22 @@ void jobs_judge_line(struct bytes bytes)
 
 static void forget_check(const struct request *request, enum err err)
 {
-	const bool any = fold_has_name(&fold, request->spec.names),
-		   left = request->proposal.event.who.privileged
-		? any
-		: fold_find(&fold, request->spec.names, uid_of(request)) != NULL;
+	bool any = false, left = false;
+
+	for (const struct folded *job = fold.jobs; job < fold.jobs + fold.n_jobs; job++) {
+		any |= job_is_named(job, request);
+		left |= job_is_named(job, request) && job_is_own(job, request);
+	}
 	const enum err right = forgot ? OK : any ? ERR_PERMISSION : ERR_ABSENT;
 
 	must(!left && err == right, "#%u forgets a job with error %d", TICKET(request), err);
 }
 
-void jobs_judge_outcome(const struct request *request, enum err err)
+void jobs_judge_outcome(const struct request *request, enum err err, uint64_t value)
 {
-	if (KIND(request) == EVENT_FORGET && has_jobs())
+	if (jobs_judged)
+		trouble_judge_outcome(&fold, request, err, value);
+	if (KIND(request) == EVENT_FORGET && !request->fates[store.restores].early)
 		forget_check(request, err);
 	else
 		must(!forgot, "nobody asked to forget a job");
@@ -193,15 +191,17 @@ static void engine_check(const struct engine *engine, const char *whose)
 	const struct view view = {.engine = engine, .now = observer->now, .host_name = host_name};
 	struct text text = {0};
 
-	text_put(&text, "{\"jobs\":");
+	text_put(&text, "{");
+	text_key_time(&text, "now", view.now.wall_ms);
+	text_key(&text, "jobs");
 	view_jobs(&view, NULL, &text);
 	const char *differs = fold_differs_from_view(&fold, json_of(&text));
 
 	must(!differs, "in the jobs of %s %s", whose, differs);
 	text.len = 0;
-	if (!has_jobs()) {
+	if (rules_version(observer) < RULES) {
 		engine_save(engine, &text);
-		old_check(json_of(&text));
+		rules_check(json_of(&text));
 	}
 	text_finish(&text);
 }

@@ -72,7 +72,8 @@ void judge_ending(const struct event *event)
 					      event->who.uid, event->who.owner)
 				    : event->id;
 
-	if (event->outcome != OUTCOME_NONE && rules_version(observer) >= 3)
+	if (event->kind != EVENT_OUTCOME && event->outcome != OUTCOME_NONE &&
+		rules_version(observer) >= 3)
 		array_add(&endings,
 			((struct ending){
 				engine_token(observer->engine, id), event->outcome, by_name}));

@@ -55,6 +55,7 @@ struct request {
 		bool frozen;   /* a freeze has refused it */
 		bool early;    /* it needed newer rules than the log had */
 		bool has_pass; /* it has `ignore`, and the rules knew that word */
+		bool has_mark; /* likewise for the mark of `lokt guard` */
 		uint64_t value;
 		uint64_t claim;       /* its id in that session */
 		uint64_t sent, count; /* the batches that brought it and that decided it */
@@ -154,9 +155,13 @@ void act_on_queues(struct process *process);
 
 /* job_acts.c */
 
-/* Forget a job as this user, of whom only root is an admin, and import the watch in a spec for one. */
-struct request *act_forget(struct process *process, const char *name, uint32_t uid);
+/* Forget and acknowledge a file in jobs/ as this user, of whom only root is an admin, and import the watch in a spec for one. */
+struct request *act_forget(struct process *process, const char *file, uint32_t uid);
+struct request *act_ack(struct process *process, const char *file, uint32_t uid);
 struct request *act_import_watch(struct process *process, const char *spec, uint32_t uid);
+
+/* Reports the early outcome of the process's own hold. */
+struct request *act_outcome(struct process *process, uint32_t outcome);
 
 /* Returns true for the request of such an import. */
 static inline bool imports_watch(const struct request *request)
@@ -164,10 +169,10 @@ static inline bool imports_watch(const struct request *request)
 	return KIND(request) == EVENT_IMPORT && request->spec.overdue_ms;
 }
 
-/* Forgets a job or imports a watch, at random. */
+/* Forgets or acknowledges a job, or imports a watch, at random. */
 void act_on_jobs(struct process *process);
 
-/* Sometimes gives a new request a watch, and its lease the label of a run. */
+/* Sometimes gives a new request a watch or a mark, and its lease the label of a run. */
 void act_as_job(struct request *request);
 
 /* Gives a host the option max_jobs. */
@@ -176,6 +181,9 @@ void jobs_limit(struct host *host, uint32_t of_user, uint32_t of_all);
 /* Prepares the hosts and processes of a schedule in which act_on() uses all that. It sets `acts_watch`. */
 void jobs_schedule(void);
 extern bool acts_watch;
+
+/* True if that includes marks, early outcomes and acknowledgements. Otherwise no random number is drawn for them. */
+extern bool acts_trouble;
 
 /* freeze_acts.c */
 

@@ -83,7 +83,7 @@ static void a_checkpoint_has_a_refusal(void)
 
 static bool has_runs(int host, const char *name, const char *runs)
 {
-	const struct job *job = job_find(cluster_engine(hosts[host].cluster), name, JOB_DECLARED);
+	const struct job *job = job_declared(cluster_engine(hosts[host].cluster), name);
 
 	return job && strcmp(job->past.runs, runs) == 0;
 }

@@ -134,6 +134,7 @@ static void story_tell(uint64_t rule)
 		{60, rights_stories},
 		{61, label_stories},
 		{62, etcd_id_stories},
+		{63, trouble_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)
@@ -152,12 +153,15 @@ static uint32_t old_rules(uint64_t rule)
 		return 1;
 	if ((rule >= 51 && rule <= 53) || rule == 58)
 		return 2;
+	if (rule == 63)
+		return 5;
 	return rule >= 59 && rule <= 61 ? 4 : 0;
 }
 
 void rule_run(uint64_t rule)
 {
 	hosts_create(3, TTL / MS);
+	jobs_judged = old_rules(rule) == 5; /* those rules have records from the start */
 	if (old_rules(rule))
 		host_make_old(&hosts[2], old_rules(rule));
 	all_serve();

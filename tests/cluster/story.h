@@ -29,6 +29,7 @@ extern void (*const record_stories[])(void);   /* 59 */
 extern void (*const rights_stories[])(void);   /* 60 */
 extern void (*const label_stories[])(void);    /* 61 */
 extern void (*const etcd_id_stories[])(void);  /* 62 */
+extern void (*const trouble_stories[])(void);  /* 63 */
 
 /* Returns a new process on a host. */
 struct process *on(int host);

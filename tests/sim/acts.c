@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/base/guard_flags.h"
 #include "kernel.h"
 #include "labels.h"
 #include "people.h"
@@ -14,6 +15,7 @@
 #include "specs.h"
 #include "story.h"
 #include "tree.h"
+#include "trouble.h"
 #include "vdisk.h"
 
 static uint32_t below(uint32_t n)
@@ -62,9 +64,11 @@ static const char *name(void)
 }
 
 /* Returns the flags of an open that asks for a lock or a lease. */
-static int asking_flags(enum place place)
+static int asking_flags(const struct process *process, enum place place)
 {
-	return place == AT_LOCKS ? O_RDWR : O_RDWR | O_CREAT | O_TRUNC;
+	if (place != AT_LOCKS)
+		return O_RDWR | O_CREAT | O_TRUNC;
+	return process_marks(process->pid) ? O_RDWR | GUARD_FLAGS : O_RDWR;
 }
 
 /* Who was interrupted mostly comes back. */
@@ -75,8 +79,8 @@ static bool returns(struct process *process, struct thread *thread)
 	char text[TEXT];
 
 	strcpy(text, thread->wanted);
-	thread_open(
-		process, thread, thread->wanted_place, text, asking_flags(thread->wanted_place));
+	thread_open(process, thread, thread->wanted_place, text,
+		asking_flags(process, thread->wanted_place));
 	return true;
 }
 
@@ -90,8 +94,11 @@ static void act_open(struct process *process, struct thread *thread)
 	const char *spec = specs_are_for_jobs() ? spec_of_job(&place) : spec_of_lock();
 
 	spec = spec_with_pass(spec_with_watch(spec, text), place, longer);
-	thread_open(
-		process, thread, place, spec, asking_flags(place) | (below(12) ? 0 : O_NONBLOCK));
+	const bool blocks =
+		below(12) || process_marks(process->pid); /* or the flags would mean idle */
+
+	thread_open(process, thread, place, spec,
+		asking_flags(process, place) | (blocks ? 0 : O_NONBLOCK));
 }
 
 /* Does something with a descriptor. */
@@ -258,7 +265,8 @@ static void act_call(void)
 		begins();
 	else if (sibling_busy(process, thread))
 		act_beside(process, thread);
-	else if (labels_act(process, thread) || records_act(process, thread))
+	else if (labels_act(process, thread) || trouble_act(process, thread) ||
+		records_act(process, thread))
 		return;
 	else if (tree_is_busy() && below(2))
 		tree_act(process, thread);

@@ -11,6 +11,7 @@
 #include "records.h"
 #include "story.h"
 #include "tree.h"
+#include "trouble.h"
 
 static const char *const dir_names[PLACES] = {[AT_LOCKS] = "locks",
 	[AT_LEASES] = "leases",
@@ -166,6 +167,8 @@ void thread_write(struct process *process, struct thread *thread, int fd, const 
 	strcpy(body.text, text);
 	strcpy(thread->text, text);
 	use(process, thread, OP_WRITE, fd);
+	if (ack_is_written(thread))
+		records_asked(process, thread);
 	thread->file->told |= strcmp(text, "\n") != 0;
 	ask(process, thread, FUSE_WRITE, file->node, &body, sizeof(body.in) + strlen(text));
 }
@@ -318,4 +321,5 @@ void thread_answered(struct request *request, int err, const char *data, size_t 
 	}
 	thread_idle(process, thread);
 	records_continue(process, thread);
+	trouble_continue(process, thread);
 }

@@ -7,31 +7,6 @@
 
 #include "people.h"
 
-static int digits(const char *text, int count)
-{
-	int number = 0;
-
-	while (count-- > 0)
-		number = number * 10 + *text++ - '0';
-	return number;
-}
-
-/* Milliseconds since 1970 of "2026-01-28T20:15:12.123Z". */
-static int64_t moment(const char *text)
-{
-	int y = digits(text, 4), mo = digits(text + 5, 2), d = digits(text + 8, 2);
-
-	y -= mo <= 2;
-	int64_t era = y / 400, yoe = y - era * 400;
-	int64_t doy = (153 * (mo + (mo > 2 ? -3 : 9)) + 2) / 5 + d - 1;
-	int64_t days = era * 146097 + yoe * 365 + yoe / 4 - yoe / 100 + doy - 719468;
-
-	return (((days * 24 + digits(text + 11, 2)) * 60 + digits(text + 14, 2)) * 60 +
-		       digits(text + 17, 2)) *
-		1000 +
-		digits(text + 20, 3);
-}
-
 /* The end of the value that begins at `at`. */
 static const char *value_end(const char *at, const char *end)
 {
@@ -226,7 +201,7 @@ static void member_read(
 	else if (is(key, len, "bind"))
 		entry->wish.bind = at[1] == 'p';
 	else if (is(key, len, "ts"))
-		entry->wall_ms = moment(at + 1);
+		entry->wall_ms = json_moment(at + 1);
 	else if (is(key, len, "holds"))
 		tokens_read(&entry->holds, at, end);
 	else if (is(key, len, "cooldowns"))

@@ -7,8 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RUNS 16       /* that a record keeps */
-#define FIRST_RULES 5 /* that have records */
+#define RUNS 16         /* that a record keeps */
+#define FIRST_RULES 5   /* that have records */
+#define TROUBLE_RULES 6 /* that have marks, early outcomes and acknowledgements */
 #define ANYBODY UINT_MAX
 
 #define jobs_each(each, fold)                                                                      \
@@ -99,29 +100,25 @@ static struct folded *job_begin(struct fold *fold, const char *name, unsigned ui
 	return job_append(fold, fresh);
 }
 
-static void lease_begin(struct fold *fold, struct json line)
+bool fold_is_acked(const struct folded *job, const char *ts)
 {
-	char kind[FOLD_VALUE];
-
-	if (!json_value(line, "kind", kind) || strcmp(kind, "lease") != 0)
-		return;
-	assert(fold->n_leases < FOLD_LEASES);
-	fold->leases[fold->n_leases++] = json_number(line, "token");
+	return job->is[FIELD_ACKED][0] &&
+		llabs(json_moment(ts) - json_moment(job->is[FIELD_ACKED])) <=
+		atoll(job->is[FIELD_OVERDUE]);
 }
 
-/* Returns true if a hold that ends was a lease. */
-static bool lease_end(struct fold *fold, unsigned long long token)
+bool fold_has_failed(const struct folded *job)
 {
-	for (unsigned i = 0; i < fold->n_leases; i++)
-		if (fold->leases[i] == token) {
-			fold->leases[i] = fold->leases[--fold->n_leases];
-			return true;
-		}
-	return false;
+	return is_watched(job) && (atoi(job->is[FIELD_FAILURES]) || job->is[FIELD_FAILED][0]);
 }
 
-/* Returns the letter for the run that a line ends. An ordinary lease is not lost when it expires or is broken. */
-static char result_of(struct json line, bool lease)
+static void ack_end(struct folded *job)
+{
+	job->is[FIELD_ACKED][0] = job->is[FIELD_ACKER][0] = '\0';
+}
+
+/* Returns the letter of the outcome that a line reports, or 0. */
+static char outcome_of(struct json line)
 {
 	char value[FOLD_VALUE];
 
@@ -129,62 +126,185 @@ static char result_of(struct json line, bool lease)
 		return 'f';
 	if (json_value(line, "exit", value))
 		return strcmp(value, "0") == 0 ? 's' : 'f';
-	if (json_value(line, "reason", value))
-		return strcmp(value, "gone") == 0 || strcmp(value, "reboot") == 0 ? 'f' : 'u';
-	json_value(line, "owner", value);
-	return json_event_is(line, "release") || (lease && !strstr(value, ":grace-")) ? 'u' : 'f';
+	return 0;
 }
 
-static void run_add(struct folded *job, struct json line, char result)
+void fold_hold_begin(struct fold *fold, struct json object)
+{
+	char kind[FOLD_VALUE];
+
+	assert(fold->n_holds < FOLD_HOLDS);
+	struct fold_hold *hold = &fold->holds[fold->n_holds++];
+
+	hold->token = json_number(object, "token");
+	hold->lease = json_value(object, "kind", kind) && strcmp(kind, "lease") == 0;
+	hold->marked = json_number(object, "guard");
+	hold->early = outcome_of(object);
+	json_value(object, "outcome_ts", hold->early_ts);
+}
+
+/* Returns the hold that a line is about, or NULL. */
+static struct fold_hold *hold_of(struct fold *fold, struct json line)
+{
+	const unsigned long long token = json_number(line, "token");
+
+	for (unsigned i = 0; i < fold->n_holds; i++)
+		if (fold->holds[i].token == token)
+			return &fold->holds[i];
+	return NULL;
+}
+
+/* Returns true if the line that ends a hold says that it was lost. An ordinary lease is not lost when it expires or is broken. */
+static bool is_lost(struct json line, bool plain_lease)
+{
+	char reason[FOLD_VALUE];
+
+	if (json_value(line, "reason", reason))
+		return strcmp(reason, "gone") == 0 || strcmp(reason, "reboot") == 0;
+	return !json_event_is(line, "release") && !plain_lease;
+}
+
+/* One run of a job. */
+struct run {
+	struct json line;
+	const char *early_ts; /* of the outcome line of its hold; empty without one */
+	char letter;
+	bool alarms; /* it is trouble */
+};
+
+static struct run run_of(const struct fold *fold, struct json line, const struct fold_hold *hold)
+{
+	struct run run = {line, hold->early_ts, outcome_of(line), false};
+	char owner[FOLD_VALUE];
+
+	json_value(line, "owner", owner);
+	const bool grace = hold->lease && strstr(owner, ":grace-");
+
+	if (!run.letter && is_lost(line, hold->lease && !grace))
+		run.letter = 'f';
+	if (!run.letter)
+		run.letter = hold->early == 's' ? 's' : 'u';
+	run.alarms = run.letter == 'f' ||
+		(run.letter == 'u' && fold->rules >= TROUBLE_RULES && (hold->marked || grace));
+	return run;
+}
+
+/* The success of a command that ended longer ago than the watch's time ends only what came before it. */
+static void old_success_add(struct folded *job, const char *ts)
+{
+	char *success = job->is[FIELD_SUCCESS];
+
+	if (strcmp(success, ts) < 0 || strcmp(success, job->is[FIELD_ENDED]) > 0)
+		strcpy(success, ts);
+	if (strcmp(job->is[FIELD_FAILED], ts) < 0) {
+		strcpy(job->is[FIELD_FAILURES], "0");
+		job->is[FIELD_FAILED][0] = '\0';
+	}
+	if (strcmp(job->is[FIELD_CHANGED], ts) < 0)
+		job->is[FIELD_CHANGED][0] = '\0';
+}
+
+static void success_add(struct folded *job, const struct run *run)
+{
+	strcpy(job->is[FIELD_EXIT], "0");
+	if (is_watched(job) && *run->early_ts &&
+		json_moment(job->is[FIELD_ENDED]) - json_moment(run->early_ts) >
+			atoll(job->is[FIELD_OVERDUE])) {
+		old_success_add(job, run->early_ts);
+		return;
+	}
+	json_value(run->line, "ts", job->is[FIELD_SUCCESS]);
+	strcpy(job->is[FIELD_FAILURES], "0");
+	job->is[FIELD_CHANGED][0] = job->is[FIELD_FAILED][0] = '\0';
+	ack_end(job);
+}
+
+static void alarm_add(struct fold *fold, struct folded *job, const struct run *run)
+{
+	char *failures = job->is[FIELD_FAILURES];
+
+	snprintf(failures, FOLD_VALUE, "%d", atoi(failures) + (run->letter == 'f'));
+	if (fold->rules >= TROUBLE_RULES)
+		json_value(run->line, "ts", job->is[FIELD_FAILED]);
+	ack_end(job);
+	fold->alarms += is_watched(job);
+}
+
+static void run_add(struct fold *fold, struct folded *job, const struct run *run)
 {
 	static const char *const keys[] = {
 		"ts", "held_ms", "event", "reason", "exit", "signal", "token", "owner", "host"};
-	char *runs = job->is[FIELD_RUNS], *failures = job->is[FIELD_FAILURES];
+	char *runs = job->is[FIELD_RUNS];
 
-	strncat(runs, &result, 1);
+	strncat(runs, &run->letter, 1);
 	if (strlen(runs) > RUNS)
 		memmove(runs, runs + 1, RUNS + 1);
 	for (enum field field = FIELD_ENDED; field <= FIELD_HOST; field++)
-		json_value(line, keys[field - FIELD_ENDED], job->is[field]);
-	snprintf(failures, FOLD_VALUE, "%d", result == 's' ? 0 : atoi(failures) + (result == 'f'));
-	if (result != 's')
-		return;
-	json_value(line, "ts", job->is[FIELD_SUCCESS]);
-	job->is[FIELD_CHANGED][0] = '\0';
+		json_value(run->line, keys[field - FIELD_ENDED], job->is[field]);
+	if (run->letter == 's')
+		success_add(job, run);
+	else if (run->alarms)
+		alarm_add(fold, job, run);
 }
 
-static void end_fold(struct fold *fold, struct json line, unsigned uid)
+static void run_fold(struct fold *fold, struct run run, unsigned uid)
 {
-	const char result = result_of(line, lease_end(fold, json_number(line, "token")));
+	const bool begins = run.alarms || run.letter == 's';
 	char name[FOLD_VALUE];
 
-	if (fold->rules < FIRST_RULES || json_number(line, "returned"))
-		return;
-	for (unsigned i = 0; json_name(line, i, name) && !strchr(name, '/'); i++) {
+	for (unsigned i = 0; json_name(run.line, i, name) && !strchr(name, '/'); i++) {
 		struct folded *job =
-			result == 'u' ? fold_find(fold, name, uid) : job_begin(fold, name, uid);
+			begins ? job_begin(fold, name, uid) : fold_find(fold, name, uid);
 
 		if (!job)
 			continue;
 		const struct folded before = *job;
 
 		job_remove(fold, job);
-		run_add(job_append(fold, before), line, result);
+		run_add(fold, job_append(fold, before), &run);
 	}
 }
 
+/* A failure counts at once, and a success when its hold ends. */
+static void outcome_fold(struct fold *fold, struct json line, unsigned uid)
+{
+	struct fold_hold *hold = hold_of(fold, line);
+
+	if (!hold)
+		return;
+	hold->early = outcome_of(line);
+	json_value(line, "ts", hold->early_ts);
+	if (hold->early == 'f')
+		run_fold(fold, run_of(fold, line, hold), uid);
+}
+
+static void end_fold(struct fold *fold, struct json line, unsigned uid)
+{
+	struct fold_hold *found = hold_of(fold, line);
+	const struct fold_hold hold = found ? *found : (struct fold_hold){0};
+
+	if (found)
+		*found = fold->holds[--fold->n_holds];
+	if (fold->rules >= FIRST_RULES && !json_number(line, "returned") && hold.early != 'f')
+		run_fold(fold, run_of(fold, line, &hold), uid);
+}
+
+/* An acknowledgement that has run out does not come back with a longer time. */
 static void watch_fold(struct fold *fold, struct json line, unsigned uid)
 {
-	char name[FOLD_VALUE];
+	char name[FOLD_VALUE], ts[FOLD_VALUE];
 
+	json_value(line, "ts", ts);
 	for (unsigned i = 0; json_name(line, i, name); i++) {
 		if (fold_watches(fold, name, uid, json_number(line, "overdue_ms")))
 			continue;
 		struct folded *job = job_begin(fold, name, uid);
 
+		if (!fold_is_acked(job, ts))
+			ack_end(job);
 		json_value(line, "overdue_ms", job->is[FIELD_OVERDUE]);
 		if (!job->is[FIELD_CHANGED][0])
-			json_value(line, "ts", job->is[FIELD_CHANGED]);
+			strcpy(job->is[FIELD_CHANGED], ts);
 	}
 }
 
@@ -205,11 +325,29 @@ static void denial_fold(struct fold *fold, struct json line, unsigned uid)
 	}
 }
 
-static void forget_fold(struct fold *fold, struct json line, unsigned uid)
+/* A checkpoint leaves out a user of 0. */
+static void ack_fold(struct fold *fold, struct json line, unsigned uid)
 {
 	char name[FOLD_VALUE];
 
 	json_name(line, 0, name);
+	struct folded *job = fold_find(fold, name, (unsigned)json_number(line, "job_uid"));
+
+	if (!is_watched(job))
+		return;
+	ack_end(job);
+	json_value(line, "ts", job->is[FIELD_ACKED]);
+	if (uid != 0)
+		json_value(line, "uid", job->is[FIELD_ACKER]);
+}
+
+static void forget_fold(struct fold *fold, struct json line, unsigned uid)
+{
+	char name[FOLD_VALUE], user[FOLD_VALUE];
+
+	json_name(line, 0, name);
+	if (json_value(line, "job_uid", user))
+		uid = (unsigned)atoi(user);
 	for (struct folded *job;
 		(job = fold_find(fold, name, json_number(line, "all") ? ANYBODY : uid));)
 		job_remove(fold, job);
@@ -232,7 +370,11 @@ void fold_line(struct fold *fold, struct json line)
 	const unsigned uid = (unsigned)json_number(line, "uid");
 
 	if (json_event_is(line, "acquire"))
-		lease_begin(fold, line);
+		fold_hold_begin(fold, line);
+	else if (json_event_is(line, "outcome"))
+		outcome_fold(fold, line, uid);
+	else if (json_event_is(line, "ack"))
+		ack_fold(fold, line, uid);
 	else if (json_ends_hold(line))
 		end_fold(fold, line, uid);
 	else if (json_event_is(line, "watch"))

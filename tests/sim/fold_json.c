@@ -27,7 +27,34 @@ static const char *const keys[FIELDS][FORMS] = {
 	[FIELD_CHANGED] = {"changed_ts", "since"},
 	[FIELD_REFUSED] = {"refused_ts", "refused"},
 	[FIELD_REFUSAL] = {"refusal", "refusal"},
+	[FIELD_FAILED] = {"failed_ts", "failed_ts"},
+	[FIELD_ACKED] = {"acked_ts", "acked_ts"},
+	[FIELD_ACKER] = {"acked_uid", "acked_uid"},
 };
+
+static int digits(const char *text, int count)
+{
+	int number = 0;
+
+	while (count-- > 0)
+		number = number * 10 + *text++ - '0';
+	return number;
+}
+
+long long json_moment(const char *text)
+{
+	int y = digits(text, 4), mo = digits(text + 5, 2), d = digits(text + 8, 2);
+
+	y -= mo <= 2;
+	long long era = y / 400, yoe = y - era * 400;
+	long long doy = (153 * (mo + (mo > 2 ? -3 : 9)) + 2) / 5 + d - 1;
+	long long days = era * 146097 + yoe * 365 + yoe / 4 - yoe / 100 + doy - 719468;
+
+	return (((days * 24 + digits(text + 11, 2)) * 60 + digits(text + 14, 2)) * 60 +
+		       digits(text + 17, 2)) *
+		1000 +
+		digits(text + 20, 3);
+}
 
 /* Returns where the first value with this key begins, or NULL. */
 static const char *value_find(struct json json, const char *key)
@@ -102,10 +129,10 @@ bool json_name(struct json line, unsigned index, char name[FOLD_VALUE])
 	return *at != ']';
 }
 
-/* Steps through the objects of the array "jobs". Begin with an empty `object`. Returns false at the end. */
-static bool object_next(struct json whole, struct json *object)
+/* Steps through the objects of an array. Begin with an empty `object`. Returns false at the end. */
+static bool object_next(struct json whole, const char *key, struct json *object)
 {
-	const char *at = object->at ? object->at + object->len : value_find(whole, "jobs");
+	const char *at = object->at ? object->at + object->len : value_find(whole, key);
 	int depth = 0;
 
 	if (!at || *at == ']' || at[1] != '{')
@@ -136,30 +163,62 @@ static struct folded job_read(struct json whole, struct json object, enum form f
 	return job;
 }
 
-static const char *job_differs(struct fold *fold, const struct folded *job)
+static const char *job_differs(struct fold *fold, const struct folded *job, enum form form)
 {
 	static char words[256];
 	const char *name = job->is[FIELD_NAME], *uid = job->is[FIELD_UID];
 	const struct folded *right = fold_find(fold, name, (unsigned)atoi(uid));
+	const enum field end = form == IN_VIEW ? FIELD_FAILED : FIELDS;
 	enum field field = 0;
 
-	while (right && field < FIELDS && strcmp(job->is[field], right->is[field]) == 0)
+	while (right && field < end && strcmp(job->is[field], right->is[field]) == 0)
 		field++;
-	if (field == FIELDS)
+	if (field == end)
 		return NULL;
 	snprintf(words, sizeof(words), "%s of user %s has %s '%s' instead of '%s'", name, uid,
 		keys[field][IN_VIEW], job->is[field], right ? right->is[field] : "no record");
 	return words;
 }
 
+static bool is_true(struct json object, const char *key)
+{
+	char value[FOLD_VALUE];
+
+	return json_value(object, key, value) && strcmp(value, "true") == 0;
+}
+
+/* Only a success or an acknowledgement ends trouble. The only `ts` in a record is that of the acknowledgement. */
+static const char *verdict_differs(struct fold *fold, struct json view, struct json object)
+{
+	char name[FOLD_VALUE], now[FOLD_VALUE], acked_ts[FOLD_VALUE];
+
+	json_value(view, "now", now);
+	json_value(object, "name", name);
+	json_value(object, "ts", acked_ts);
+	const struct folded *job = fold_find(fold, name, (unsigned)json_number(object, "uid"));
+	const bool acked = fold_is_acked(job, now);
+	const bool late = is_true(object, "overdue") && !is_true(object, "excused");
+
+	if (strcmp(acked_ts, acked ? job->is[FIELD_ACKED] : "") != 0)
+		return "a record has a wrong `acked`";
+	if (is_true(object, "untold") !=
+		(job->is[FIELD_FAILED][0] && !json_number(object, "failures")))
+		return "a record has a wrong `untold`";
+	if (is_true(object, "trouble") != (!acked && (late || fold_has_failed(job))))
+		return "a record has a wrong `trouble`";
+	return NULL;
+}
+
 static const char *jobs_differ(struct fold *fold, struct json whole, enum form form)
 {
 	unsigned count = 0;
 
-	for (struct json object = {0}; object_next(whole, &object); count++) {
+	for (struct json object = {0}; object_next(whole, "jobs", &object); count++) {
 		const struct folded job = job_read(whole, object, form);
-		const char *words = job_differs(fold, &job);
+		const char *words = job_differs(fold, &job, form);
 
+		if (!words && form == IN_VIEW)
+			words = verdict_differs(fold, whole, object);
 		if (words)
 			return words;
 	}
@@ -180,8 +239,10 @@ const char *fold_differs_from_checkpoint(struct fold *fold, struct json line)
 
 void fold_adopt(struct fold *fold, struct json line)
 {
-	fold->n_jobs = 0;
-	for (struct json object = {0}; object_next(line, &object);) {
+	fold->n_jobs = fold->n_holds = 0;
+	for (struct json object = {0}; object_next(line, "holds", &object);)
+		fold_hold_begin(fold, object);
+	for (struct json object = {0}; object_next(line, "jobs", &object);) {
 		assert(fold->n_jobs < FOLD_JOBS);
 		fold->jobs[fold->n_jobs++] = job_read(line, object, IN_CHECKPOINT);
 	}

@@ -6,11 +6,12 @@
 #include "people.h"
 #include "records.h"
 #include "story.h"
+#include "trouble.h"
 
 /* What comes before each line in records::lines. */
 struct kept_line {
 	uint64_t seq, len;
-	bool adopted; /* it is a checkpoint that stands for lines which the log has missed */
+	bool adopted; /* it is a checkpoint that may stand for lines which the log has missed */
 };
 
 /* Makes the fold that of the lines up to `seq`. Returns the bytes of records::lines that these take. */
@@ -20,7 +21,7 @@ static size_t fold_until(uint64_t seq)
 	struct kept_line kept;
 
 	if (seq < records->folded_seq)
-		records->folded = records->folded_seq = records->fold.n_leases =
+		records->folded = records->folded_seq = records->fold.n_holds =
 			records->fold.n_jobs = 0;
 	for (; records->folded < records->len; records->folded += sizeof(kept) + kept.len) {
 		memcpy(&kept, records->lines + records->folded, sizeof(kept));
@@ -53,7 +54,11 @@ static void line_keep(struct json line, struct kept_line kept)
 	memcpy(records->lines + records->len, &kept, sizeof(kept));
 	memcpy(records->lines + records->len + sizeof(kept), line.at, line.len);
 	records->len += sizeof(kept) + line.len;
+	const unsigned alarms = records->fold.alarms;
+
 	fold_until(NONE);
+	if (records->fold.alarms != alarms)
+		alarm_logged(kept.seq);
 }
 
 /* Notes what the records allow a call to be told at this moment. */
@@ -63,10 +68,13 @@ static void call_update(const struct process *process, struct thread *thread, ui
 	struct job_call *call = &thread->job;
 	const struct wish *wish = &thread->wish;
 
-	if (thread->place == AT_JOBS) {
-		call->was_absent |= !fold_has_name(fold, thread->text);
-		call->was_foreign |=
-			process->uid != 0 && !fold_find(fold, thread->text, process->uid);
+	if (ack_is_written(thread))
+		ack_update(process, thread);
+	if (ack_is_written(thread) || thread->place == AT_JOBS) {
+		const char *name = thread->op == OP_WRITE ? thread->file->text : thread->text;
+
+		call->was_absent |= !fold_has_name(fold, name);
+		call->was_foreign |= process->uid != 0 && !fold_find(fold, name, process->uid);
 	}
 	for (unsigned i = 0; wish->overdue_ms && i < wish->n_names; i++) {
 		if ((call->watched & 1U << i) ||
@@ -116,14 +124,14 @@ static void forget_judge(struct json line, uint64_t seq)
 		fail("line %llu forgets a job, but nobody asked for it", (unsigned long long)seq);
 }
 
-/* Returns true if a checkpoint has other records, which it may only after the log has failed. */
+/* Returns true if a checkpoint may have other records and outcomes, since the log has failed. */
 static bool checkpoint_judge(struct json line)
 {
 	const char *differs = fold_differs_from_checkpoint(&world->records.fold, line);
 
 	if (differs && !world->records.owing)
 		fail("in a checkpoint %s", differs);
-	return differs != NULL;
+	return world->records.owing;
 }
 
 /* Returns true for a line that comes only after all that the server has owed to the log. */
@@ -145,6 +153,7 @@ void records_line(struct json line, uint64_t seq)
 	else if (json_event_is(line, "watch") && !caller_of(line, OP_OPEN) &&
 		!world->judge.failed_ns)
 		fail("line %llu sets a watch, but nobody asked for it", (unsigned long long)seq);
+	trouble_line(line, seq);
 	line_keep(line, kept);
 	world->records.owing &= world->judge.log_failed || disk_is_failing() || !follows_debt(line);
 	for (struct process *process = world->people; process < world->people + PEOPLE; process++)

@@ -6,6 +6,7 @@
 #include "people.h"
 #include "records.h"
 #include "story.h"
+#include "trouble.h"
 
 #define UNSEEN_NS (5000 * MS)
 #define DOUBT_NS (12000 * MS)
@@ -169,6 +170,7 @@ void judge_rest(void)
 	judge->behind = false;
 	if (log_failed(world->mono_ns) || !world->kernel.greeted)
 		return;
+	alarms_rest();
 	for (size_t i = 0; i < world->kernel.n_requests; i++)
 		rest_of_request(&world->kernel.requests[i]);
 	for (unsigned i = 0; i < judge->n_holds; i++)

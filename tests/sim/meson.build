@@ -35,7 +35,7 @@ sim_sources = files(
   'kernel.c', 'life.c', 'memory.c', 'people.c', 'run.c', 'schedule.c', 'shrink.c', 'sim.c', 'specs.c', 'state.c',
   'stores.c', 'story.c', 'tree.c', 'vcalls.c', 'vdisk.c', 'vlook.c', 'vmount.c', 'vprocess.c', 'vsystem.c', 'vthread.c',
 )
-sim_sources += files('fold.c', 'fold_json.c', 'judge_records.c', 'records.c', 'judge_label.c', 'labels.c')
+sim_sources += files('fold.c', 'fold_json.c', 'judge_records.c', 'records.c', 'judge_label.c', 'labels.c', 'judge_trouble.c', 'trouble.c')
 lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_args: sim_calls,
   dependencies: [core, fuse, crypto], override_options: 'b_lto=false', build_by_default: sim_plain)
 programs += lokt_sim

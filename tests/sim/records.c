@@ -7,6 +7,7 @@
 
 #include "judge.h"
 #include "people.h"
+#include "trouble.h"
 
 static uint32_t below(uint32_t n)
 {
@@ -16,7 +17,7 @@ static uint32_t below(uint32_t n)
 /* These remainders spare the seeds in meson.build that failed for other reasons. */
 bool records_are_used(void)
 {
-	return world->seed % 15 == 1 || world->seed % 15 == 3;
+	return world->seed % 15 == 1 || world->seed % 15 == 3 || trouble_is_used();
 }
 
 const char *records_options(void)
@@ -28,11 +29,14 @@ const char *records_options(void)
 	return records_are_used() ? options[dice_below(&dice, 4)] : "";
 }
 
-/* Failures are frequent and short, so that the log is often owed the end of a run. */
+/* Failures are frequent and short, so that the log is often owed the end of a run. Many schedules with trouble have none,
+ * since a failure excuses a late sync. */
 bool records_want_disk(void)
 {
+	const uint32_t rarity = trouble_is_used() ? 40 : 12;
+
 	return records_are_used() && world->judge.n_holds > 0 &&
-		below(disk_is_failing() ? 5 : 12) == 0;
+		below(disk_is_failing() ? 5 : rarity) == 0;
 }
 
 const char *spec_with_watch(const char *spec, char text[TEXT])

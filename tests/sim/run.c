@@ -136,7 +136,7 @@ static void world_clear(void)
 	memset(world, 0, offsetof(struct world, files));
 	memset(&world->kernel, 0, offsetof(struct kernel, nodes));
 	memset(&world->judge, 0, offsetof(struct judge, freezes));
-	memset(&world->records, 0, offsetof(struct records, fold.leases));
+	memset(&world->records, 0, offsetof(struct records, fold.holds));
 	memcpy(world->skip, skip, sizeof(skip));
 	world->saved_len = 0;
 }

@@ -25,6 +25,9 @@ const char *name_in(int dir, const char *name, char room[TEXT]);
 /* Reads an ordinary file where it stands. */
 ssize_t vfile_read(struct vfd *vfd, void *data, size_t len);
 
+/* Lets the server's thread end by itself after 100 ms, in the schedules that judge when a failure is synced. */
+void thread_progress(void);
+
 /* What the linker puts in the place of the C library's functions, and those themselves. */
 int __wrap_open64(const char *path, int flags, ...);
 int __wrap_openat64(int dir, const char *name, int flags, ...);

@@ -4,6 +4,7 @@
 #include "vcalls.h"
 
 #include <errno.h>
+#include <linux/fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/signalfd.h>
@@ -74,6 +75,7 @@ int __wrap_poll(struct pollfd *fds, nfds_t count, int timeout)
 		time_pass(1000);
 		if ((ready = look(fds, count)) > 0)
 			break; /* a timer that was set to the very next moment */
+		thread_progress();
 		judge_rest();
 		point("while it sleeps");
 		if (timeout > 0) {
@@ -126,8 +128,14 @@ int fcntl(int fd, int command, ...) __attribute__((alias("fcntl64")));
 
 int fcntl64(int fd, int command, ...)
 {
-	(void)fd, (void)command;
-	return 0;
+	const struct vfd *vfd = command == F_DUPFD_CLOEXEC ? vfd_of(fd) : NULL;
+	struct vfd *copy;
+
+	if (!vfd)
+		return 0;
+	if ((fd = vfd_open(vfd->kind, &copy)) >= 0)
+		*copy = *vfd;
+	return fd;
 }
 
 int __wrap_timerfd_create(int clock, int flags)

@@ -6,7 +6,10 @@
 
 #include "fs/system/inspect.h"
 #include "story.h"
-#include "world.h"
+#include "vcalls.h"
+#include "trouble.h"
+
+#define WORK_NS (100 * MS)
 
 int __wrap_pthread_create(
 	pthread_t *thread, const pthread_attr_t *attr, void *(*work)(void *), void *context);
@@ -24,6 +27,7 @@ int __wrap_pthread_create(
 	*thread = 0;
 	world->work = work;
 	world->work_context = context;
+	world->work_ns = world->mono_ns;
 	return 0;
 }
 
@@ -32,6 +36,8 @@ int __wrap_pthread_join(pthread_t thread, void **result)
 	void *(*work)(void *) = world->work;
 
 	(void)thread, (void)result;
+	if (!work)
+		return 0;
 	world->work = NULL;
 	world->in_thread = true;
 	work(world->work_context);
@@ -39,12 +45,19 @@ int __wrap_pthread_join(pthread_t thread, void **result)
 	return 0;
 }
 
+void thread_progress(void)
+{
+	if (trouble_is_used() && world->mono_ns >= world->work_ns + WORK_NS)
+		__wrap_pthread_join(0, NULL);
+}
+
 /* The disk takes its time: once in eight calls it is done. */
 int __wrap_pthread_tryjoin_np(pthread_t thread, void **result)
 {
 	struct dice dice = dice_of(world->seed, world->points, 8);
 
-	return dice_once(&dice, 8) ? __wrap_pthread_join(thread, result) : EBUSY;
+	thread_progress();
+	return !world->work || dice_once(&dice, 8) ? __wrap_pthread_join(thread, result) : EBUSY;
 }
 
 /* The file is deleted, so it makes no difference when it is closed. */

@@ -1,0 +1,95 @@
+/* Rule 63: marks, early outcomes and acknowledgements. h2 begins with version 5. See story.h. */
+#include "fs/cluster/machine/machine.h"
+#include "story.h"
+
+#define USER 5
+
+/* Asks for a lock as `lokt guard` does. */
+static struct request *guard_asks(int host, const char *spec)
+{
+	struct process *process = on(host);
+
+	process->who.uid = USER;
+	struct request *request = ask(process, EVENT_ACQUIRE, spec);
+
+	request->spec.guard = true;
+	return request;
+}
+
+/* Afterwards the judge looks at the records of each host. */
+static void hold_ends(const struct request *hold, uint32_t outcome)
+{
+	act_release_with(hold->process, outcome);
+	pass(10 * MS);
+	hosts_each(host) {
+		host->jobs_due = 0;
+		succeeds(ask(on((int)(host - hosts)), EVENT_CATCH_UP, NULL));
+	}
+}
+
+static bool has(const char *name, enum field field, const char *value)
+{
+	const char *found = job_field(name, USER, field);
+
+	return found && strcmp(found, value) == 0;
+}
+
+static void an_old_host_keeps_version_5(void)
+{
+	const struct request *hold = succeeds(guard_asks(0, "a@overdue=1h"));
+
+	ends(act_outcome(hold->process, OUTCOME_EXIT + 3), ERR_OLD_HOST);
+	hold_ends(hold, OUTCOME_NONE);
+	hold_ends(succeeds(guard_asks(1, "b@overdue=1h")), OUTCOME_EXIT + 3);
+	ends(act_ack(on(0), "b", USER), ERR_OLD_HOST);
+	ends(act_forget(on(0), "b@uid=5", 0), ERR_OLD_HOST);
+	checkpoints_pass(1);
+	host_upgrade(&hosts[2]);
+	await(TTL, rules_version(observer) == RULES);
+	all_serve();
+	expect(has("a", FIELD_RUNS, "u") && has("a", FIELD_FAILED, ""));
+}
+
+static void a_person_ends_trouble(void)
+{
+	ends(act_ack(on(0), "b", USER + 1), ERR_PERMISSION);
+	ends(act_ack(on(0), "b@uid=6", 0), ERR_ABSENT);
+	succeeds(act_ack(on(2), "b", USER));
+	expect(has("b", FIELD_ACKER, "5") && has("b", FIELD_FAILURES, "1"));
+}
+
+/* A newcomer loads a marked hold, a marked waiter, an early failure and an early success. */
+static void a_newcomer_knows_what_holds_have_said(void)
+{
+	const struct request *silent = succeeds(guard_asks(0, "a"));
+	const struct request *failed = succeeds(guard_asks(1, "c@overdue=1h"));
+	const struct request *good = succeeds(guard_asks(2, "d@overdue=1h"));
+	struct request *waiter = guard_asks(1, "a");
+
+	succeeds(act_outcome(failed->process, OUTCOME_EXIT + 3));
+	succeeds(act_outcome(failed->process, OUTCOME_EXIT));
+	succeeds(act_outcome(good->process, OUTCOME_EXIT));
+	expect(has("c", FIELD_RUNS, "f") && has("d", FIELD_RUNS, ""));
+	checkpoints_pass(3);
+	hosts_create(4, TTL / MS);
+	all_serve();
+	hold_ends(silent, OUTCOME_NONE);
+	hold_ends(succeeds(waiter), OUTCOME_NONE);
+	hold_ends(failed, OUTCOME_EXIT + 3);
+	hold_ends(good, OUTCOME_NONE);
+	expect(has("a", FIELD_RUNS, "uuu") && !has("a", FIELD_FAILED, ""));
+	expect(has("c", FIELD_RUNS, "f") && has("d", FIELD_RUNS, "s"));
+	succeeds(act_forget(on(3), "c@uid=5", 0));
+}
+
+static void only_a_success_or_a_person_ends_trouble(void)
+{
+	an_old_host_keeps_version_5();
+	a_person_ends_trouble();
+	a_newcomer_knows_what_holds_have_said();
+}
+
+void (*const trouble_stories[])(void) = {
+	only_a_success_or_a_person_ends_trouble,
+	NULL,
+};
