@@ -30,6 +30,7 @@ class Run:
     host: str
     launched: float  # when its wrapper began
     older: bool  # an older daemon or older rules were in force, which may drop an outcome
+    marked: bool  # its grant has the mark of `guard` for sure, since all hosts were upgraded before it asked
     begun: float = dataclasses.field(default_factory=time.monotonic)
     ending: str = ""  # the last word of the working process: an exit code or KILL. It is empty if the process was killed.
     signalled: bool = False  # a signal may have hit `guard` or a script, even after the work

@@ -15,7 +15,7 @@ from servers import until
 
 from .outcomes import Json, Lock, Outcomes, Question, Run
 from .recipes import WATCH_MS
-from .regulars import KEPT, RESULTS, Regulars, seconds, stored
+from .regulars import KEPT, RESULTS, Regulars, plain_due, seconds, stored
 from .score import Score
 from .site import Site
 
@@ -35,17 +35,21 @@ class Sample:
 
 
 def contradiction(record: Json, now: float) -> str:
-    """Returns the member that does not follow from the others."""
+    """Returns the member that does not follow from the others. Nobody acknowledges a job here, and only regular jobs change their time."""
     runs, watch, success = record["runs"], record["watch"], record["last_success_ts"]
     is_whole, failures = "s" in runs or len(runs) < KEPT, runs.rpartition("s")[2].count("f")
+    has_failed = record["failures"] or record.get("untold")
     wrong = {"failures": record["failures"] != failures if is_whole else record["failures"] < failures,
              "last_success_ts": is_whole and bool(success) != ("s" in runs),
              "last": (record["last"] or {}).get("result") != RESULTS.get(runs[-1:]),
-             "trouble": record["trouble"] != bool(watch and (record["failures"] or watch["overdue"] and not watch["excused"]))}
+             "untold": record.get("untold") and (record["failures"] or is_whole and "u" not in runs.rpartition("s")[2]),
+             "trouble": record["trouble"] != bool(watch and (has_failed or watch["overdue"] and not watch["excused"]))}
     if watch:
-        due = max(seconds(stamp) for stamp in (success, watch["changed_ts"]) if stamp) + watch["overdue_ms"] / 1000
-        wrong["due_ts"] = abs(seconds(watch["due_ts"]) - due) > 0.0005
-        wrong["overdue"] = watch["overdue"] != (now > seconds(watch["due_ts"]))
+        due = plain_due(record)
+        is_future = round(due - now, 3) > 2 * watch["overdue_ms"] / 1000
+        wrong["acked"] = watch.get("acked")
+        wrong["due_ts"] = seconds(watch["due_ts"]) != due and not record["name"].startswith("regular.")  # regulars.py predicts those
+        wrong["overdue"] = watch["overdue"] != (now > seconds(watch["due_ts"]) or is_future)
     return next((member for member, is_wrong in wrong.items() if is_wrong), "")
 
 
@@ -177,6 +181,8 @@ class Referee:
         self.seen["last runs"] += 1
         if sample.record["runs"][-1] not in self.letters(lock, run) or (self.site.lab and last["host"] != run.host):
             return f"the last run is {last}, but its work on {run.host} ended with {run.ending or 'a kill'}"
+        if last["result"] == "untold" and run.marked and not (sample.record["failures"] or sample.record.get("untold")):
+            return f"the last run is {last}, and its silence is no trouble"
         return ""
 
     def judge_watch(self, sample: Sample) -> str:

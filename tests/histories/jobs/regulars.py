@@ -5,6 +5,7 @@ import dataclasses
 import datetime
 import itertools
 import json
+import math
 import os
 import random
 import subprocess
@@ -32,6 +33,7 @@ class Ending:
 
 
 SUCCESS, FAILURE, KILLED = Ending("s", "exit 0", exit=0), Ending("f", "exit 7", 7, exit=7), Ending("f", "kill -KILL $$", 137, signal=9)
+LEAVING = Ending("f", "sleep 0.1 >/dev/null & exit 7", 7, exit=7)  # its outcome has a line of its own, and must count once
 UNTOLD, LOST = Ending("u"), Ending("f")
 RESULTS = {"s": "ok", "f": "failed", "u": "untold"}
 
@@ -41,11 +43,17 @@ def seconds(stamp: str) -> float:
 
 
 def stored(record: Optional[Json]) -> Json:
-    """Returns a record without the members that depend on the time of the reading."""
+    """Returns a record without the members that depend on the time of the reading, or on the release of the host."""
     lasting = {key: value for key, value in (record or {}).items() if key != "trouble"}
     if lasting.get("watch"):
-        lasting["watch"] = {key: value for key, value in lasting["watch"].items() if key not in ("overdue", "excused")}
+        lasting["watch"] = {key: value for key, value in lasting["watch"].items() if key not in ("overdue", "excused", "acked")}
     return lasting
+
+
+def plain_due(record: Json) -> float:
+    """Returns the deadline of a watched job, unless it has missed one before its time was changed."""
+    watch = record["watch"]
+    return round(max(seconds(stamp) for stamp in (record["last_success_ts"], watch["changed_ts"]) if stamp) + watch["overdue_ms"] / 1000, 3)
 
 
 def facts(record: Json) -> Json:
@@ -53,6 +61,7 @@ def facts(record: Json) -> Json:
     last, watch = record.get("last") or {}, record.get("watch") or {}
     return {"runs": record.get("runs", ""), "failures": record.get("failures", 0), "success": record.get("last_success_ts"),
             "overdue_ms": watch.get("overdue_ms", 0), "changed": watch.get("changed_ts"),
+            "due": seconds(watch["due_ts"]) if watch else None, "untold": record.get("untold", False),
             **{key: last.get(key) for key in ("result", "ended_ts", "exit", "signal", "token", "owner", "host")}}
 
 
@@ -64,6 +73,7 @@ class Attempt:
     ending: Ending
     overdue_ms: int
     label: str
+    older: bool  # version 5 of the rules is in force, under which a new time moves a missed deadline
     token: int = 0
     begun: float = dataclasses.field(default_factory=time.time)
 
@@ -71,18 +81,21 @@ class Attempt:
         """Accepts the daemon's time for an event of this run, if it lies within the run."""
         return stamp if stamp and self.begun - SKEW <= seconds(stamp) <= time.time() + SKEW else "a time during the run"
 
-    def predict(self, before: Json, found: Json, host: str) -> Json:
-        """Returns the facts after this run. It takes only times from `found`."""
-        after, ending = dict(before), self.ending
+    def predict(self, before: Json, record: Json, host: str) -> Json:
+        """Returns the facts after this run. It takes only times from `record`."""
+        after, ending, found = dict(before), self.ending, facts(record)
+        fresh_due = plain_due(record) if record.get("watch") else None
         if self.overdue_ms not in (0, before["overdue_ms"]):
             after.update(overdue_ms=self.overdue_ms, changed=before["changed"] or self.moment(found["changed"]))
+            if self.older or not before["due"] or before["due"] > time.time() + SKEW:
+                after.update(due=fresh_due)
         if ending is UNTOLD and not (after["runs"] or after["overdue_ms"]):
             return after
         after.update(runs=(before["runs"] + ending.letter)[-KEPT:], failures=before["failures"] + (ending.letter == "f"),
                      result=RESULTS[ending.letter], ended_ts=self.moment(found["ended_ts"]), exit=ending.exit, signal=ending.signal,
                      token=self.token, owner=self.label, host=host)
         if ending is SUCCESS:
-            after.update(failures=0, success=after["ended_ts"], changed=None)
+            after.update(failures=0, success=after["ended_ts"], changed=None, due=fresh_due)
         return after
 
 
@@ -100,7 +113,7 @@ class Regulars:
         return name
 
     def begin(self) -> None:
-        for endings, overdue_ms in ([SUCCESS, FAILURE, KILLED], 0), ([SUCCESS], 1), ([UNTOLD], 3600_000):
+        for endings, overdue_ms in ([SUCCESS, FAILURE, LEAVING, KILLED], 0), ([SUCCESS], 1), ([UNTOLD], 3600_000):
             name = self.enrol()
             for ending in endings:
                 self.run(name, ending, overdue_ms)
@@ -111,7 +124,7 @@ class Regulars:
             if self.records[name] and self.random.random() < 0.03:
                 self.forget(name)
                 self.records[name] = {}
-            ending = self.random.choice([SUCCESS, SUCCESS, FAILURE, KILLED, UNTOLD])
+            ending = self.random.choice([SUCCESS, SUCCESS, FAILURE, KILLED, LEAVING, UNTOLD])
             self.run(name, ending, 0 if self.site.is_mixed and ending is UNTOLD else self.random.choice(WATCHES))
         self.busy = [name if name in self.records else self.enrol() for name in self.busy]
 
@@ -140,7 +153,7 @@ class Regulars:
         return job
 
     def attempt(self, ending: Ending, overdue_ms: int) -> Attempt:
-        return Attempt(self.random.choice(list(self.site.mounts)), ending, overdue_ms, f"run{next(self.numbers)}")
+        return Attempt(self.random.choice(list(self.site.mounts)), ending, overdue_ms, f"run{next(self.numbers)}", self.site.upgraded == math.inf)
 
     def run(self, name: str, ending: Ending, overdue_ms: int) -> None:
         """A job whose host was starved meanwhile is given up, since the proof cannot know its record."""
@@ -181,7 +194,7 @@ class Regulars:
         """A run under an older daemon or older rules leaves nothing."""
         wanted, found = facts(self.records[name]), facts(record)
         if not self.site.is_mixed:
-            wanted = attempt.predict(wanted, found, attempt.host if self.site.lab else os.uname().nodename)
+            wanted = attempt.predict(wanted, record, attempt.host if self.site.lab else os.uname().nodename)
             self.judged += 1
         self.site.diary.write(f"{name} {attempt.ending.letter} token {attempt.token} on {attempt.host}")
         self.complaints += [f"{name} has {key} {found[key]!r} after its run on {attempt.host}, and not {wanted[key]!r}"

@@ -4,6 +4,7 @@ import contextlib
 import dataclasses
 import functools
 import math
+import math
 import os
 import subprocess
 import time
@@ -65,6 +66,7 @@ class Site:
         self.all: dict[str, Mount] = {}
         self.episodes: list[Episode] = []
         self.outdated: set[str] = set()  # the hosts that still run an older release
+        self.upgraded = math.inf if old else -math.inf  # since when today's rules are in force
         self.is_mixed = bool(old and not keeps_jobs(old))  # the rules of a release without records are still in force
         self.diary = Diary(f"{directory}/diary")
         self.memory = [tmpfs(f"{directory}/{name}") for name in ("referee", "states")]  # a busy disk must not kill a job

@@ -157,7 +157,7 @@ class Storm:
         print(f"hosts upgraded after {', '.join(made)} faults", flush=True)
         if self.site.lab:
             self.await_rules()
-        self.site.is_mixed = False
+        self.site.is_mixed, self.site.upgraded = False, time.monotonic()
 
     def await_rules(self) -> None:
         newest = max(host["rules"] for host in status(self.site.mounts[self.host].path)["cluster"]["hosts"])
