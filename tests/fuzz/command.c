@@ -12,6 +12,7 @@
 #include "kernel.h"
 
 #define NO_TTL UINT64_MAX
+#define ANY_ERROR (-1)
 #define COMMAND_MAX 4000
 #define BLANKS " \t\n\v\f\r"
 
@@ -172,6 +173,36 @@ static int reason_expected(char *text, size_t len)
 	return len > 0 && len <= 127 ? 0 : EINVAL;
 }
 
+/* Returns true if a text is this word, a space, and a number in a range without leading zeros. */
+static bool is_numbered(const char *text, const char *word, int least, int most)
+{
+	char right[32];
+
+	for (int number = least; number <= most; number++) {
+		snprintf(right, sizeof(right), "%s %d", word, number);
+		if (strcmp(text, right) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool is_outcome(const char *text)
+{
+	if (strncmp(text, "outcome ", 8) == 0)
+		text += 8 + strspn(text + 8, BLANKS);
+	return is_numbered(text, "exit", 0, 255) || is_numbered(text, "signal", 1, 64);
+}
+
+/* What the daemon has to say of a command to `renew` with a token. This reads only the early outcome of the story's own hold. */
+static int grant_expected(const char *text, size_t len)
+{
+	static const char own[] = "a@token=1 outcome ";
+
+	if (strncmp(text, own, strlen(own)) != 0)
+		return ANY_ERROR;
+	return strlen(text) == len && is_outcome(strchr(text, ' ') + 1) ? 0 : EINVAL;
+}
+
 /* What the daemon has to say of this command, an errno; `ttl_ms`: what it sets, NO_TTL for none said. */
 static int expected(enum file file, const char *data, size_t size, uint64_t *ttl_ms)
 {
@@ -184,6 +215,10 @@ static int expected(enum file file, const char *data, size_t size, uint64_t *ttl
 	rest = text = plain_trim(copy, &len);
 	if ((file == FILE_LOCK || file == FILE_LEASE) && strncmp(text, "reason", 6) == 0)
 		return reason_expected(text + 6, len - 6);
+	if (file == FILE_LOCK && strlen(text) == len && is_outcome(text))
+		return 0;
+	if (file == FILE_RENEW && memmem(text, strcspn(text, " "), "@token=", 7))
+		return grant_expected(text, len);
 	if (file == FILE_RENEW) {
 		int err = name_check(text, strcspn(text, " "));
 
@@ -283,7 +318,7 @@ static void write_check(const struct kernel *kernel, const struct story *story)
 		CHECK(story->asked->error == 0 || story->asked->error == ENOENT ||
 			story->asked->error == EPERM);
 	else
-		CHECK(story->asked->error == error);
+		CHECK(story->asked->error == error || error == ANY_ERROR);
 	if (story->asked->error == 0) {
 		struct fuse_write_out out;
 

@@ -1,4 +1,5 @@
 /* Specs: what is accepted keeps the contract's rules, and says the same when it is written anew. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "core/base/duration.h"
@@ -201,6 +202,30 @@ static void key_check(const char *data, size_t len)
 	CHECK(strcmp(again, text) == 0);
 }
 
+/* The key of a job is a name, perhaps with the digits of a user. */
+static void job_key_check(const char *data, size_t len)
+{
+	char text[SPEC_MAX + 1] = "";
+	struct job_key key;
+
+	memcpy(text, data, len < SPEC_MAX ? len : SPEC_MAX);
+	const int err = job_key_parse(text, &key);
+
+	CHECK(err == OK || name_check(text, strlen(text)) != OK);
+	if (err != OK)
+		return;
+	const char *rest = text + strlen(key.name);
+
+	CHECK(name_check(key.name, strlen(key.name)) == OK &&
+		strncmp(text, key.name, strlen(key.name)) == 0);
+	CHECK(key.has_uid == (*rest != '\0'));
+	if (!key.has_uid)
+		return;
+	CHECK(strncmp(rest, "@uid=", 5) == 0 && rest[5] &&
+		strspn(rest + 5, "0123456789") == strlen(rest + 5));
+	CHECK(strtoull(rest + 5, NULL, 10) == key.uid);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const struct spec_defaults defaults = {
@@ -226,5 +251,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		CHECK(lease_err == OK && size <= NAME_MAX_LEN && strlen(lease.names) == size);
 	terms_check(text, size);
 	key_check(text, size);
+	job_key_check(text, size);
 	return 0;
 }

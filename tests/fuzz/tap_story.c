@@ -137,6 +137,28 @@ static void jobs_commit(struct machine *machine)
 	commit(machine, &(struct event){.kind = EVENT_FORGET, .who = who, .name = "b"});
 }
 
+/* A marked hold fails early, an import brings trouble, and root acknowledges it. */
+static void trouble_commit(struct machine *machine)
+{
+	static const char line[] =
+		"{\"event\":\"watch\",\"name\":\"w\",\"uid\":5,\"overdue_ms\":9,\"failures\":1,"
+		"\"failed_ts\":\"2026-01-28T20:15:00.000Z\",\"due_ts\":\"2026-01-28T20:14:00."
+		"000Z\"}";
+	const struct actor who = {.privileged = true, .owner = "root"};
+	const struct spec spec = {
+		.names = "a", .slots = 1, .ttl_ms = TIME_NONE, .overdue_ms = 1000, .guard = true};
+	const uint64_t id = claim_id(1, machine->count);
+
+	commit(machine, &(struct event){.kind = EVENT_ACQUIRE, .who = who, .spec = &spec});
+	commit(machine,
+		&(struct event){.kind = EVENT_OUTCOME, .id = id, .outcome = OUTCOME_EXIT + 3});
+	commit(machine,
+		&(struct event){
+			.kind = EVENT_IMPORT, .who = who, .line = line, .line_len = strlen(line)});
+	commit(machine, &(struct event){.kind = EVENT_ACK, .who = who, .name = "w"});
+	commit(machine, &(struct event){.kind = EVENT_FORGET, .who = who, .name = "a@uid=0"});
+}
+
 static void story_run(uint32_t version, void (*begin)(struct machine *machine))
 {
 	struct machine *machine = machine_new(), *later = machine_new();
@@ -160,5 +182,6 @@ int main(void)
 	story_run(2, imports_commit);
 	story_run(2, ranges_commit);
 	story_run(5, jobs_commit);
+	story_run(6, trouble_commit);
 	return 0;
 }

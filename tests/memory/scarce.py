@@ -282,8 +282,11 @@ def jobs():
     """A watch that finds no memory is left out, like one that finds no room."""
     with held("j+k@overdue=1h") as fd:
         os.write(fd.fileno(), b"exit 3")
+    with held("l@overdue=1h") as fd:
+        os.write(fd.fileno(), b"outcome exit 3")
     assert json.loads(read("jobs.json"))["jobs"] is not None
     for name in os.listdir(path("jobs")):
+        write(b"ack\n", "jobs", name)
         with open(os.path.join(path("jobs"), name), "rb") as file:
             assert json.load(file)["jobs"]
         os.unlink(os.path.join(path("jobs"), name))
