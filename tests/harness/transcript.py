@@ -61,9 +61,10 @@ class Shell:
             file.chmod(0o666)
         self.command, self.wanted, self.seen, self.typed = "", [], 0, 0
         self.environment = dict(os.environ, RAN=str(self.ran))
+        # The shell leads a session, as in a terminal. The file `why` needs one that the daemon can see.
         with self.screen.open("a") as screen:
             self.process = subprocess.Popen(["env", "--default-signal", *launcher, "bash"], env=self.environment, bufsize=0,
-                                            stdin=subprocess.PIPE, stdout=screen, stderr=screen)
+                                            stdin=subprocess.PIPE, stdout=screen, stderr=screen, start_new_session=True)
 
     def shown(self):
         return re.sub(f"(?m)^{self.ignored}.*\n", "", self.screen.read_text())[self.seen:]
