@@ -46,12 +46,6 @@ def slay(mark):
     until(f"the processes of {mark} have ended", lambda: not marked(mark))
 
 
-def faults_write(path, hours, error=0):
-    """Sets the clock and the disk's error for lokt-fault.so, in one write."""
-    with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o644), "w") as file:
-        file.write("".join(f"{number:12}" for number in (error, 0, 0, hours * 3600)))
-
-
 def free_url():
     with socket.socket() as listener:
         listener.bind(("127.0.0.1", 0))
@@ -62,7 +56,7 @@ class Lab:
     """What all stories share: the programs, the clock, the boot id and etcd."""
 
     def __init__(self, folder, programs, build, cluster):
-        self.folder, self.hours, self.bin = folder, 0, folder / "bin"
+        self.folder, self.bin = folder, folder / "bin"
         self.bin.mkdir()
         for program in (programs / "lokt", programs / "loktfs", build / "lokt-fault.so", build / "lokt-referee.so"):
             shutil.copy(program, self.bin)
@@ -70,10 +64,15 @@ class Lab:
         (self.bin / "hidden-sleep").chmod(0o711)  # a program that its user cannot read hides its descriptors, as ssh-agent does
         self.env = {"PATH": f"{self.bin}:/usr/bin:/bin", "HOME": str(folder), "TZ": "UTC", "LD_PRELOAD": f"{self.bin}/lokt-fault.so",
                     "LOKT_FAULT": str(folder / "clock")}
-        faults_write(folder / "clock", 0)
+        self.wall = self.uptime = 0  # the seconds by which the time of day and the daemons' CLOCK_BOOTTIME are ahead
         self.boot()
         servers.command("mount", "--bind", str(folder / "boot_id"), "/proc/sys/kernel/random/boot_id")
         self.etcd = self.etcd_start() if cluster else None
+
+    def faults_write(self, path, error=0, uptime=0):
+        """Sets the clocks and the disk's error for lokt-fault.so, in one write."""
+        with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o644), "w") as file:
+            file.write("".join(f"{number:12}" for number in (error, 0, 0, self.wall, uptime)))
 
     def boot(self):
         (self.folder / "boot_id").write_text(f"{uuid.uuid4()}\n")
@@ -101,7 +100,7 @@ class Host:
         self.start()
 
     def faults(self, error=0):
-        faults_write(self.folder / "faults", self.lab.hours, error)
+        self.lab.faults_write(self.folder / "faults", error, self.lab.uptime)
 
     def start(self):
         with open(self.folder / "daemon.log", "ab") as log:
@@ -140,6 +139,9 @@ class Host:
         """Takes a lock that no job uses. In a cluster that also reports the host's clock."""
         os.close(os.open(self.point / f"locks/tick@shared,ignore={LABEL}", os.O_RDONLY))
         return True
+
+    def sees_session(self, other):
+        return any(each["name"] == other.folder.name and each["state"] != "gone" for each in self.read("status.json")["cluster"]["hosts"])
 
     def held(self, name):
         return any(lock["name"] == name and lock["holders"] for lock in self.read("status.json")["locks"])

@@ -56,6 +56,7 @@ def restart(story, _judge):
     host.stop(crash)
     for job in ending:
         job_events.command_finish(story, job)
+    story.session_end(host)
     host.start()
     for job in ending:
         story.hold_ends(job, seen=False)
@@ -66,6 +67,7 @@ def start_after_kill(story, host):
     jobs = running(story, host)
     for job in jobs:
         story.kill(job.run)
+    story.session_end(host)
     host.start()
     for job in jobs:
         story.killed(job)

@@ -8,11 +8,12 @@ import time
 from typing import Any, Optional
 
 import servers
-from machines import Host, faults_write, slay, until
+from machines import Host, slay, until
 from truth import ADA, LABEL, ROOT, Freeze, Name
 
 LIMITS = (8.5, 14.5, 26.5)
 REFUSED = 99
+SESSION_TTL = 60  # seconds; so long that a slow machine loses no session
 SHARED_LINE = 1.2  # seconds. Refusals within one second share a line of the log, and so would lose their hours.
 marks = itertools.count()
 
@@ -43,7 +44,7 @@ class Job(Name):
         self.limits = dict.fromkeys(users, limit)  # each user's --overdue-after
         self.run: Optional[Run] = None
         self.lease: Optional[int] = None  # the user of a plain lease
-        self.refused_at = 0.0  # the last refusal during a freeze, by time.monotonic()
+        self.refused_at = {ROOT: 0.0, ADA: 0.0}  # each user's last refusal during a freeze, by time.monotonic()
         self.diary: list[str] = []
 
     @property
@@ -56,6 +57,7 @@ class Story:
         self.lab, self.seed, self.size, self.random = lab, seed, hosts, random.Random(seed)
         self.now, self.mounts, self.old_kernel = 0, 0, seed % 2 == 1
         self.hosts: list[Host] = []
+        lab.uptime = 0
         self.clock(0)
         self.mount()
         users = itertools.cycle([(ROOT,), (ADA,), (ROOT, ADA)])
@@ -68,7 +70,7 @@ class Story:
         """Starts a new lock service."""
         self.mounts += 1
         service = f"s{self.seed}-{self.mounts}"
-        cluster = f",cluster={service},etcd={self.lab.etcd},session_ttl=10m,host=h{{}}" if self.lab.etcd else ""
+        cluster = f",cluster={service},etcd={self.lab.etcd},session_ttl={SESSION_TTL}s,host=h{{}}" if self.lab.etcd else ""
         self.hosts = [Host(self.lab, self.lab.folder / service / f"h{number}", cluster.format(number), self.old_kernel)
                       for number in range(self.size)]
 
@@ -91,13 +93,30 @@ class Story:
         return self.host().run("lokt", *words, user=user, codes=codes)[0]
 
     def clock(self, hours):
-        """Sets the time of day on all hosts. A cluster has the median of their last reports."""
-        self.lab.hours = hours
-        faults_write(self.lab.folder / "clock", hours)
+        """Sets the time of day on all hosts."""
+        self.hours, self.lab.wall = hours, hours * 3600
+        self.clocks_show(self.hosts)
+
+    def clocks_show(self, living):
+        """Passes the lab's clocks on. A cluster has the median of the last reports of its hosts."""
+        self.lab.faults_write(self.lab.folder / "clock")
         for host in self.hosts:
             host.faults()
-        for host in self.hosts * 2 if self.lab.etcd else []:
+        for host in living * 2 if self.lab.etcd else []:
             host.grants()
+
+    def session_end(self, dead):
+        """Lets time pass until a cluster has ended a dead host's session. The others commit meanwhile, and so keep theirs."""
+        living = [host for host in self.hosts if host is not dead]
+
+        def gone():
+            self.lab.wall += SESSION_TTL // 10
+            self.lab.uptime += SESSION_TTL // 10
+            self.clocks_show(living)
+            return not any(host.sees_session(dead) for host in living)
+
+        if self.lab.etcd:
+            until(f"the session of {dead.folder.name} has ended", gone)
 
     def wait(self, hours):
         self.now += hours
@@ -120,7 +139,7 @@ class Story:
         host, mark = self.host(), f"run{next(marks)}"
         self.note(f"user {user} on {host.folder.name}: {' '.join(words)}{'' if free else '  (refused)'}", job)
         if job.freezes and not free:
-            time.sleep(max(0, job.refused_at + SHARED_LINE - time.monotonic()))
+            time.sleep(max(0, job.refused_at[user] + SHARED_LINE - time.monotonic()))
         with open(self.lab.folder / "guard.log", "a") as log:
             process = host.popen(words, user, mark, stdin=subprocess.PIPE, stderr=log)
         said = process.stdout.readline()
@@ -129,7 +148,8 @@ class Story:
         if watched and not job.declared:
             job.watch(user, job.limits[user])
         if not free:
-            job.refused_at = time.monotonic() if job.freezes else job.refused_at
+            if job.freezes:
+                job.refused_at[user] = time.monotonic()
             job.refuse(user, passes)
             return None
         job.run, job.holder = Run(user, host, mark, process, said.strip(), "--grace" in flags and bool(self.lab.etcd)), user
@@ -140,7 +160,7 @@ class Story:
         run = job.run
         if run.process.wait(servers.PATIENCE) != code:
             raise RuntimeError(f"guard of {job.name} exited with {run.process.returncode}, not {code}")
-        run.code, run.ended = code, self.lab.hours
+        run.code, run.ended = code, self.hours
         if code != 0:
             job.fail(run.user)
 

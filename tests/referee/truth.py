@@ -30,7 +30,7 @@ class Reading:
     limit: float
     start: float  # its time counts from here
     due: float
-    changed: Optional[float]  # the first change of its time since the last success
+    changed: bool  # its time was set or changed since the last success
     failed: bool = False
     acked: bool = False
     acked_failure: bool = False
@@ -43,8 +43,12 @@ class Reading:
             return True
         return now > self.due and (not excused or self.acked_failure and not self.lenient)
 
+    def rank(self, now):
+        """Sorts the job first whose record a declared watch continues. The rules do not choose between two overdue jobs."""
+        return self.due != IN_THE_FUTURE, now < self.due, not self.acked, -self.due if self.lenient else self.due
+
     def restart(self, now):
-        self.start, self.due, self.changed, self.hung = now, now + self.limit, None, False
+        self.start, self.due, self.changed, self.hung = now, now + self.limit, False, False
         self.ran_out.clear()
 
     def succeed(self, now, date):
@@ -68,19 +72,18 @@ class Reading:
         self.limit = limit
         if now > self.due:
             return
-        if self.changed is None and (self.lenient or not self.acked):
-            self.start = self.changed = now
+        if not self.changed and not self.acked:
+            self.start, self.changed = now, True
         self.due = self.start + limit
 
     def hand_over(self, now, limit):
-        """A declaration or an import takes the job over. If it is not overdue, its time may count from then."""
+        """A declaration or an import takes the job over. If it is well, its time counts from then."""
         self.limit = limit
         if now > self.due:
             return
-        if self.lenient:
+        if not self.acked:
             self.restart(now)
-        else:
-            self.changed, self.due = now, self.start + limit
+        self.changed, self.due = True, self.start + limit
 
     def key(self, freeze):
         """Freezes that overlap may count as one."""
@@ -152,7 +155,7 @@ class Name:
 
     def watch(self, job, limit):
         """A request or a declaration has named the job's time."""
-        new = [Reading(lenient, limit, self.now, self.now + limit, self.now) for lenient in (False, True)]
+        new = [Reading(lenient, limit, self.now, self.now + limit, True) for lenient in (False, True)]
         for reading in self.watches.setdefault(job, new):
             reading.change(self.now, limit)
         self.settle(self.now)
@@ -190,7 +193,7 @@ class Name:
         """The declared watch replaces the users' own, and inherits the worst of them."""
         heirs = []
         for readings in zip(*self.watches.values()):
-            heir = copy.deepcopy(min(readings, key=lambda reading: reading.due))
+            heir = copy.deepcopy(min(readings, key=lambda reading: reading.rank(self.now)))
             heir.failed = self.unwatched_failure or any(reading.failed for reading in readings)
             heir.acked_failure = any(reading.acked_failure for reading in readings)
             heir.hand_over(self.now, limit)
