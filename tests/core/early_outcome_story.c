@@ -1,4 +1,6 @@
 /* Stories about a command that ends before its hold, and about a run of `lokt guard` that reports no outcome. */
+#include <string.h>
+
 #include "core/state/job.h"
 #include "harness/deed.h"
 #include "harness/job_deed.h"
@@ -177,6 +179,21 @@ static void an_outcome_without_its_hold_is_corrupt(void)
 	world_destroy(w);
 }
 
+static void only_its_own_words_are_an_early_outcome(void)
+{
+	static const struct {
+		const char *text;
+		uint32_t outcome;
+	} rows[] = {{"outcome exit 3\n", FAILURE}, {" outcome signal 9", OUTCOME_SIGNAL + 9},
+		{"exit 3", OUTCOME_NONE}, {"outcome", OUTCOME_NONE}, {"outcome exit", OUTCOME_NONE},
+		{"outcome exit 256", OUTCOME_NONE}, {"outcomes exit 3", OUTCOME_NONE},
+		{"", OUTCOME_NONE}};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
+		CHECK_EQUAL(
+			outcome_parse_early(rows[i].text, strlen(rows[i].text)), rows[i].outcome);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -193,6 +210,8 @@ int main(void)
 			the_lease_of_a_run_is_known_by_its_label},
 		{"older rules know neither", older_rules_know_neither},
 		{"an outcome without its hold is corrupt", an_outcome_without_its_hold_is_corrupt},
+		{"only its own words are an early outcome",
+			only_its_own_words_are_an_early_outcome},
 	};
 
 	return CHECK_RUN(cases);

@@ -180,6 +180,23 @@ static void an_acknowledgement_can_run_out_in_a_freeze(void)
 	world_destroy(w);
 }
 
+static void older_rules_do_not_keep_the_beginning(void)
+{
+	struct world *w = world_nightly();
+
+	w->settings.rules = 5;
+	world_configure(w);
+	freezes(w, "root", "job", "1h");
+	advance(w, 1);
+	freezes(w, "root", "job", "2h");
+	advance(w, 1);
+	log_fails(w);
+	CHECK(got(w, freezes(w, "root", "job", "3h"), ERR_LOG));
+	log_works(w);
+	CHECK(status_has(w, "\"ttl_ms\":7200000") && !status_has(w, "began_ts"));
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -197,6 +214,7 @@ int main(void)
 			the_freeze_of_a_holder_counts_on_a_declared_name},
 		{"an acknowledgement can run out in a freeze",
 			an_acknowledgement_can_run_out_in_a_freeze},
+		{"older rules do not keep the beginning", older_rules_do_not_keep_the_beginning},
 	};
 
 	return CHECK_RUN(cases);

@@ -1,4 +1,6 @@
 /* Stories about trouble that outlasts a new time, a declaration, an import and a wrong clock. */
+#include <string.h>
+
 #include "core/state/job.h"
 #include "harness/declared_deed.h"
 #include "harness/deed.h"
@@ -180,6 +182,17 @@ static void an_import_keeps_an_acknowledgement(void)
 	world_destroy(w);
 }
 
+static void only_a_declared_watch_can_be_hidden(void)
+{
+	struct world *w = world_create();
+	struct record part = record_new(PART_JOB, 0);
+
+	strcpy(part.names, "job");
+	part.past.former_ms = HOUR;
+	CHECK_EQUAL(engine_replay(w->engine, &part), ERR_CORRUPT);
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -196,6 +209,7 @@ int main(void)
 		{"an import reaches a watch that is there",
 			an_import_reaches_a_watch_that_is_there},
 		{"an import keeps an acknowledgement", an_import_keeps_an_acknowledgement},
+		{"only a declared watch can be hidden", only_a_declared_watch_can_be_hidden},
 	};
 
 	return CHECK_RUN(cases);
