@@ -4,7 +4,6 @@ import contextlib
 import dataclasses
 import functools
 import math
-import math
 import os
 import subprocess
 import time
