@@ -2,16 +2,29 @@
 #include "explain.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "err.h"
 #include "option.h"
 #include "text.h"
+#include "utf8.h"
 #include "word.h"
 
 void text_plain(struct text *text, const char *data, size_t len)
 {
-	for (size_t i = 0; i < len; i++)
-		text_add(text, (unsigned char)data[i] < ' ' || data[i] == 0x7f ? "?" : &data[i], 1);
+	for (size_t at = 0; at < len;) {
+		char letter[5] = ""; /* `data` has no NUL that would stop the decoder */
+		const char *end = letter;
+
+		memcpy(letter, data + at, MIN(len - at, sizeof(letter) - 1));
+		const int32_t code = utf8_next(&end);
+
+		if ((code >= ' ' && code < 0x7f) || letter_is_safe(code))
+			text_add(text, letter, (size_t)(end - letter));
+		else
+			text_put(text, "?");
+		at += (size_t)(end - letter);
+	}
 }
 
 /* Writes a name like the one that was refused: each byte that is not allowed becomes '_'. */

@@ -28,6 +28,8 @@ static const struct {
 		{"db@patience=1", "unknown option patience; " OPTIONS},
 		{"db@", "unknown option ; " OPTIONS},
 		{"db@\033[1m", "unknown option ?[1m; " OPTIONS},
+		{"db@\302\2331m\233\303\274", "unknown option ?1m?\303\274; " OPTIONS},
+		{"db@\342\200\256ab\342\200", "unknown option ?ab?; " OPTIONS},
 		{"db@ttl", "ttl has no value; write ttl= and a time such as 30s or 10m, or none"},
 		{"db@ttl=soon",
 			"ttl=soon is not understood; ttl takes a time such as 30s or 10m, or none"},
