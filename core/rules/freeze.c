@@ -111,13 +111,15 @@ static bool holds(const struct engine *engine, const char *name, const struct ac
 	return false;
 }
 
-/* Returns true if a user may change or lift another user's freeze. An admin's prefix may cover names that it does not govern. */
-static bool may_overrule(
+/* An admin's prefix may cover names that the owner of its declaration does not govern. */
+bool freeze_may_lift(
 	const struct engine *engine, const struct freeze *freeze, const struct actor *who)
 {
 	const char *name = freeze->key.name;
 	struct declaration found;
 
+	if (freeze->uid == who->uid)
+		return true;
 	if (actor_governs(engine, who, name))
 		return who->privileged || freeze->spares || !declaration_within(engine, name);
 	return freeze_key_is_plain(&freeze->key) && !declaration_of(engine, name, &found) &&
@@ -129,7 +131,7 @@ static bool may_freeze(const struct engine *engine, const char *name, const stru
 	struct declaration found;
 
 	if (declaration_of(engine, name, &found))
-		return right_to_freeze(&found, who) == RIGHT_YES;
+		return right_to_freeze(engine, &found, who) == RIGHT_YES;
 	return who->privileged || holds(engine, name, who);
 }
 
@@ -207,7 +209,7 @@ void freeze_set(struct engine *engine, const struct event *event, struct effects
 	const struct freeze *present = freeze_find(engine, &key);
 
 	if (may_freeze(engine, key.name, who) &&
-		(!present || present->uid == who->uid || may_overrule(engine, present, who)))
+		(!present || freeze_may_lift(engine, present, who)))
 		freeze_put(engine, event, &key, !who->privileged, event->now.wall_ms, fx);
 	else
 		refuse(engine, event, key.name, fx);
@@ -240,7 +242,7 @@ void freeze_lift(struct engine *engine, const struct event *event, struct effect
 		effects_answer(fx, event->request, event->id, freeze ? ERR_LOG : ERR_ABSENT);
 		return;
 	}
-	if (freeze->uid != event->who.uid && !may_overrule(engine, freeze, &event->who)) {
+	if (!freeze_may_lift(engine, freeze, &event->who)) {
 		refuse(engine, event, freeze->key.name, fx);
 		return;
 	}

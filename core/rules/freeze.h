@@ -13,6 +13,10 @@ int freeze_parse(const char *text, size_t len, uint64_t *ttl_ms, char reason[DET
 /* Reads the key of the freeze that a record is about. Returns false if no freeze can have it. */
 bool record_key(const struct record *record, struct freeze_key *key);
 
+/* Returns true if a user may lift a freeze. Changing it also needs the right to freeze. */
+bool freeze_may_lift(
+	const struct engine *engine, const struct freeze *freeze, const struct actor *who);
+
 /* Sets, moves and lifts a freeze for `event`, whose answer they give. Moving it without a reason keeps the
  * one it has. */
 void freeze_set(struct engine *engine, const struct event *event, struct effects *fx);

@@ -18,7 +18,8 @@ static bool may_ack_all(const struct engine *engine, const struct actor *who, co
 	struct declaration found;
 
 	return who->privileged ||
-		(declaration_of(engine, name, &found) && right_to_freeze(&found, who) == RIGHT_YES);
+		(declaration_of(engine, name, &found) &&
+			right_to_freeze(engine, &found, who) == RIGHT_YES);
 }
 
 /* Reads the jobs that an EVENT_ACK is about, as far as its user has the right. Returns OK, or the answer. */

@@ -95,6 +95,37 @@ bool declaration_within(const struct engine *engine, const char *pattern)
 	return false;
 }
 
+bool declaration_is_public(const struct engine *engine, const struct declaration *declaration)
+{
+	const struct node *file = declaration->entry->node;
+
+	return settings_have_version_6(&engine->settings) && file->gid == 0 &&
+		(file->mode & OTHERS_WRITE);
+}
+
+uint32_t declaration_team(const struct engine *engine, const struct declaration *declaration)
+{
+	const struct node *file = declaration->entry->node;
+
+	if (!(file->mode & GROUP_WRITES) || declaration_is_public(engine, declaration))
+		return TEAM_NONE;
+	return file->gid;
+}
+
+bool governors_agree(const struct engine *engine, const char *a, const char *b)
+{
+	struct declaration of_a, of_b;
+	const bool has_a = declaration_of(engine, a, &of_a),
+		   has_b = declaration_of(engine, b, &of_b);
+
+	if (!has_a || !has_b)
+		return has_a == has_b;
+	if (!settings_have_version_6(&engine->settings))
+		return of_a.entry == of_b.entry;
+	return of_a.entry->node->uid == of_b.entry->node->uid &&
+		declaration_team(engine, &of_a) == declaration_team(engine, &of_b);
+}
+
 /* The owner of the file and privileged users have every right. */
 static enum right right_of(
 	const struct node *file, const struct actor *who, bool members_may, bool others_may)
@@ -113,11 +144,14 @@ enum right right_to_take(const struct declaration *declaration, const struct act
 	return right_of(file, who, file->mode & GROUP_WRITES, file->mode & OTHERS_WRITE);
 }
 
-enum right right_to_freeze(const struct declaration *declaration, const struct actor *who)
+enum right right_to_freeze(
+	const struct engine *engine, const struct declaration *declaration, const struct actor *who)
 {
 	const struct node *file = declaration->entry->node;
+	const bool members_may =
+		(file->mode & GROUP_WRITES) && !declaration_is_public(engine, declaration);
 
-	return right_of(file, who, file->mode & GROUP_WRITES, false);
+	return right_of(file, who, members_may, false);
 }
 
 bool actor_governs(const struct engine *engine, const struct actor *who, const char *names)

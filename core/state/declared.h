@@ -7,6 +7,7 @@
 #include "node.h"
 
 #define DECLARED_SIZE_MAX 1024 /* bytes of a description */
+#define TEAM_NONE UINT32_MAX   /* no group has this number */
 
 struct declaration {
 	const struct dentry *entry;
@@ -39,9 +40,21 @@ bool declaration_within(const struct engine *engine, const char *pattern);
 /* Steps through all declarations. Begin with an `entry` of NULL. Returns false at the end. */
 bool declaration_next(const struct engine *engine, struct declaration *declaration);
 
+/* Returns true if the file's group counts for nothing. From version 6 on that is group 0 where others may write, since `lokt
+ * declare --everyone` leaves that group, and containers give it to any user. */
+bool declaration_is_public(const struct engine *engine, const struct declaration *declaration);
+
+/* Returns the group whose members may freeze the names of a declaration, or TEAM_NONE. */
+uint32_t declaration_team(const struct engine *engine, const struct declaration *declaration);
+
+/* Returns true if one declaration governs both patterns, or none governs either. From version 6 on, two declarations with the
+ * same owner and team count as one. */
+bool governors_agree(const struct engine *engine, const char *a, const char *b);
+
 /* Return whether a user may take the names of a declaration, and whether it may freeze them. */
 enum right right_to_take(const struct declaration *declaration, const struct actor *who);
-enum right right_to_freeze(const struct declaration *declaration, const struct actor *who);
+enum right right_to_freeze(const struct engine *engine, const struct declaration *declaration,
+	const struct actor *who);
 
 /* Returns true if a user has an admin's rights over all these names: it is privileged, or owns their declarations. */
 bool actor_governs(const struct engine *engine, const struct actor *who, const char *names);

@@ -89,13 +89,6 @@ void freeze_touch(struct engine *engine, const struct freeze *freeze)
 		lock_touch(engine, container_of(n, struct lock, by_name));
 }
 
-static const struct dentry *governor_of(const struct engine *engine, const char *pattern)
-{
-	struct declaration found;
-
-	return declaration_of(engine, pattern, &found) ? found.entry : NULL;
-}
-
 static bool wide_covers(const struct engine *engine, const struct freeze *freeze, const char *name)
 {
 	const char *pattern = freeze->key.name;
@@ -103,7 +96,7 @@ static bool wide_covers(const struct engine *engine, const struct freeze *freeze
 	if (strcmp(pattern, FREEZE_ALL) == 0)
 		return true;
 	return !name_is_path(name) && pattern_matches(pattern, name) &&
-		(!freeze->spares || governor_of(engine, name) == governor_of(engine, pattern));
+		(!freeze->spares || governors_agree(engine, name, pattern));
 }
 
 bool freeze_covers(const struct engine *engine, const struct freeze *freeze, const char *name)
@@ -164,19 +157,24 @@ const struct freeze *freeze_of(const struct engine *engine, const struct lock *l
 	return freeze;
 }
 
-/* A pass needs the right to lift the freeze, or to freeze under a declaration that covers all its names. */
+bool freeze_may_pass(
+	const struct engine *engine, const struct freeze *freeze, const struct actor *who)
+{
+	struct declaration found;
+
+	return who->privileged || who->uid == freeze->uid ||
+		(declaration_of(engine, freeze->key.name, &found) &&
+			right_to_freeze(engine, &found, who) == RIGHT_YES);
+}
+
 static bool pass_opens(
 	const struct engine *engine, const struct claim *claim, const struct freeze *freeze)
 {
 	const struct pass *pass = claim_pass(claim);
 	const struct actor who = {
 		.uid = claim->user->uid, .privileged = pass->privileged, .group = pass->group};
-	struct declaration found;
 
-	return strcmp(pass->label, freeze->key.label) == 0 &&
-		(who.privileged || who.uid == freeze->uid ||
-			(declaration_of(engine, freeze->key.name, &found) &&
-				right_to_freeze(&found, &who) == RIGHT_YES));
+	return strcmp(pass->label, freeze->key.label) == 0 && freeze_may_pass(engine, freeze, &who);
 }
 
 /* Returns true if one of the freezes on a waiter's names is opened by its pass, or with `opens` false if one is not. */

@@ -7,12 +7,14 @@
 
 #include "lock.h"
 
+struct actor;
+
 struct freeze {
 	struct timer timer;  /* engine::thaws */
 	struct freeze *next; /* in lock::freeze or engine::wide, sorted by name and label */
 	struct lock *lock;   /* NULL: it is on a prefix, or on everything */
 	struct freeze_key key;
-	bool spares;  /* it leaves out the names of declarations below its prefix */
+	bool spares;  /* it leaves out the names of other teams, see governors_agree() */
 	uint32_t uid; /* of who set it last */
 	int32_t pid;
 	uint32_t host; /* the host of `pid`, as process_id::host */
@@ -50,6 +52,11 @@ const struct freeze *freeze_shown(const struct engine *engine, const char *name)
 
 /* Does the same for a lock. One on a file is frozen by any of its paths. */
 const struct freeze *freeze_of(const struct engine *engine, const struct lock *lock);
+
+/* Returns true if a user's `ignore` passes a freeze with that label. It needs the right to lift the freeze, or to freeze under
+ * a declaration that covers all its names. */
+bool freeze_may_pass(
+	const struct engine *engine, const struct freeze *freeze, const struct actor *who);
 
 /* Returns true if a freeze keeps a waiter from its grant. */
 bool claim_frozen(const struct engine *engine, const struct claim *claim);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/base/duration.h"
+#include "freeze.h"
 #include "state.h"
 
 void settings_init(struct settings *settings)
@@ -27,6 +28,9 @@ void settings_change(struct engine *engine, const struct event *event, struct ef
 
 	if (settings_same(&engine->settings, event->settings))
 		return;
+	if (engine->thaws.armed.root && !settings_have_version_6(&engine->settings) &&
+		settings_have_version_6(event->settings))
+		freeze_touch(engine, NULL); /* the teams of declarations change */
 	engine->settings = *event->settings;
 	record = effects_record(fx, RECORD_SETTINGS, event->now.wall_ms);
 	record->uid = event->who.uid;

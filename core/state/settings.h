@@ -17,7 +17,7 @@ struct text;
  * escapes fewer letters, and adds `take` and outcomes. Version 4 logs that a grant had `latest`, and the wait of a timeout.
  * Version 5 remembers jobs, has declarations, labels and reasons, logs a refusal for another size, and exempts root from the
  * totals on locks. Version 6 logs early outcomes, the mark of `lokt guard` and acknowledgements, and keeps a job in trouble until
- * it succeeds. fs/cluster/machine/rules.h has what each adds to a cluster. */
+ * it succeeds. It also knows the teams of declarations. fs/cluster/machine/rules.h has what each adds to a cluster. */
 #define RULES 6
 
 /* The default of max_jobs for one user, and for all. A cluster begins with them when it gets version 5. */

@@ -2,8 +2,25 @@
 #include "declared.h"
 
 #include "core/state/declared.h"
+#include "core/state/state.h"
+#include "reader.h"
 
-static void declaration_write(const struct declaration *declaration, struct text *text)
+/* The member is missing under older rules, where a freeze spares every other declaration. */
+static void team_write(
+	const struct engine *engine, const struct declaration *declaration, struct text *text)
+{
+	const uint32_t team = declaration_team(engine, declaration);
+
+	if (!settings_have_version_6(&engine->settings))
+		return;
+	if (team == TEAM_NONE)
+		text_put(text, ",\"team\":null");
+	else
+		text_key_u64(text, "team", team);
+}
+
+static void declaration_write(
+	const struct view *view, const struct declaration *declaration, struct text *text)
 {
 	const struct node *file = declaration->entry->node;
 
@@ -17,6 +34,8 @@ static void declaration_write(const struct declaration *declaration, struct text
 		text_key_u64(text, "slots", declaration->terms.slots);
 	if (declaration->terms.overdue_ms)
 		text_key_u64(text, "overdue_ms", declaration->terms.overdue_ms);
+	team_write(view->engine, declaration, text);
+	view_role(view, declaration, text);
 	text_put(text, "}");
 }
 
@@ -27,7 +46,7 @@ void view_declaration(const struct view *view, const char *name, struct text *te
 	if (!declaration_of(view->engine, name, &found))
 		return;
 	text_key(text, "declared");
-	declaration_write(&found, text);
+	declaration_write(view, &found, text);
 }
 
 void view_declarations(const struct view *view, struct text *text)
@@ -35,7 +54,7 @@ void view_declarations(const struct view *view, struct text *text)
 	text_put(text, "[");
 	for (struct declaration each = {0}; declaration_next(view->engine, &each);) {
 		text_element(text);
-		declaration_write(&each, text);
+		declaration_write(view, &each, text);
 	}
 	text_put(text, "]");
 }

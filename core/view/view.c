@@ -10,6 +10,7 @@
 #include "core/state/state.h"
 #include "declared.h"
 #include "ranges.h"
+#include "reader.h"
 
 static const char *mode_word(enum mode mode)
 {
@@ -208,9 +209,9 @@ static void waiters_write(const struct view *view, const struct lock *lock, stru
 	text_put(text, "]");
 }
 
-static void freeze_write(const struct view *view, const struct freeze *freeze, struct text *text)
+static void freeze_members_write(
+	const struct view *view, const struct freeze *freeze, struct text *text)
 {
-	text_put(text, "{");
 	text_key_string(text, "name", freeze->key.name);
 	if (*freeze->key.label)
 		text_key_string(text, "label", freeze->key.label);
@@ -229,6 +230,22 @@ static void freeze_write(const struct view *view, const struct freeze *freeze, s
 	text_key_u64(text, "remaining_ms", ms_since(view->now.boot_ns, freeze->timer.deadline_ns));
 	if (*freeze->reason)
 		text_key_string(text, "reason", freeze->reason);
+}
+
+static void freeze_write(const struct view *view, const struct freeze *freeze, struct text *text)
+{
+	text_put(text, "{");
+	freeze_members_write(view, freeze, text);
+	text_put(text, "}");
+}
+
+/* Writes an element of a name's "all_freezes". */
+static void freeze_list(const struct view *view, const struct freeze *freeze, struct text *text)
+{
+	text_element(text);
+	text_put(text, "{");
+	freeze_members_write(view, freeze, text);
+	view_may(view, freeze, text);
 	text_put(text, "}");
 }
 
@@ -237,13 +254,10 @@ static void all_freezes_write(
 	const struct view *view, const char *name, const struct freeze *shown, struct text *text)
 {
 	text_put(text, ",\"all_freezes\":[");
-	freeze_write(view, shown, text);
-	for (const struct freeze *each = NULL; (each = freeze_next(view->engine, name, each));) {
-		if (each == shown)
-			continue;
-		text_element(text);
-		freeze_write(view, each, text);
-	}
+	freeze_list(view, shown, text);
+	for (const struct freeze *each = NULL; (each = freeze_next(view->engine, name, each));)
+		if (each != shown)
+			freeze_list(view, each, text);
 	text_put(text, "]");
 }
 

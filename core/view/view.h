@@ -8,6 +8,8 @@
 
 #include "core/engine.h"
 
+struct reader;
+
 /* What only the host knows of what is shown. */
 struct view {
 	const struct engine *engine;
@@ -22,6 +24,7 @@ struct view {
 	/* In a cluster: returns the name of a host, and stores whether its processes are this machine's. NULL on a single host. */
 	const char *(*host_name)(const void *cluster, uint32_t host, bool *local);
 	const void *cluster;
+	const struct reader *reader; /* see reader.h; NULL: the text is the same for all users */
 };
 
 /* The contract's object for one name, used or not; `version` puts {"version":1 first. */

@@ -252,10 +252,10 @@ static void a_lease_of_another_size_blocks_no_other_change(void)
 
 #define GPU                                                                                        \
 	"{\"name\":\"gpu*\",\"file\":\"gpu*@slots=4\",\"uid\":1001,\"gid\":2000,"                  \
-	"\"mode\":\"0664\",\"slots\":4}"
+	"\"mode\":\"0664\",\"slots\":4,\"team\":2000}"
 #define JOB                                                                                        \
 	"{\"name\":\"job\",\"file\":\"job@overdue=1s\",\"uid\":0,\"gid\":2000,"                    \
-	"\"mode\":\"0600\",\"overdue_ms\":1000}"
+	"\"mode\":\"0600\",\"overdue_ms\":1000,\"team\":null}"
 
 static void the_views_show_them(void)
 {

@@ -37,7 +37,8 @@ struct group_note rights_to_freeze(const struct daemon *daemon, fuse_req_t req, 
 	struct freeze_key key;
 
 	if (freeze_key_parse(name, &key) != OK ||
-		!declaration_of(daemon->host.engine, key.name, &found))
+		!declaration_of(daemon->host.engine, key.name, &found) ||
+		declaration_is_public(daemon->host.engine, &found))
 		return (struct group_note){0};
 	return group_look_up(req, &found);
 }

@@ -11,6 +11,7 @@
 #include "core/view/declared.h"
 #include "core/view/jobs.h"
 #include "core/view/metrics.h"
+#include "core/view/reader.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/process.h"
@@ -119,11 +120,25 @@ static void status_render(const struct daemon *daemon, const struct view *view, 
 	text_put(text, "}\n");
 }
 
-/* Writes status/NAME.json: the engine's object, with one more member that only this host knows. */
-static void name_render(
-	const struct daemon *daemon, const struct view *view, const char *name, struct text *text)
+static bool reader_in_group(void *req, uint32_t gid)
 {
-	view_name(view, name, true, text);
+	return request_in_group(req, gid);
+}
+
+/* Writes status/NAME.json: the engine's object, with the members that only this host knows. `req` is NULL if the file is
+ * read again after a restart, and its reader is then unknown. */
+static void name_render(
+	const struct daemon *daemon, fuse_req_t req, const char *name, struct text *text)
+{
+	struct view view = daemon_view(daemon);
+	struct reader reader = {.in_group = reader_in_group, .context = req};
+
+	if (req) {
+		reader.uid = fuse_req_ctx(req)->uid;
+		reader.privileged = request_privileged(daemon, req);
+		view.reader = &reader;
+	}
+	view_name(&view, name, true, text);
 	if (text->failed)
 		return;
 	text->len--; /* its closing brace */
@@ -214,7 +229,7 @@ static void node_render(struct daemon *daemon, fuse_req_t req, uint64_t number, 
 	} else if (inode && strcmp(inode->text, STATUS_MOUNT) == 0) {
 		summary_render(daemon, &view, text);
 	} else if (inode) {
-		name_render(daemon, &view, inode->text, text);
+		name_render(daemon, req, inode->text, text);
 	}
 }
 

@@ -37,8 +37,10 @@ same "the deploy still waits" "$deploy" "$(status prod-web '.waiters[0].pid')"
 rm "$F/$holidays"
 granted "$deploy"
 
-# A team's prefix spares the name of another declaration. A holder can add a label, but cannot pass or lift another user's.
+# A team's prefix spares the name of another team. A holder can add a label, but cannot pass or lift another user's.
 expect_as $member 'write OK' "$LEASE:$F/prod-*" write:1h
+expect 'open EBUSY' "open:rw:$L/prod-api"
+declaration prod-api@overdue=7d 664
 expect 'open EBUSY' "open:rw:$L/prod-api"
 expect 'open OK' "open:rw:$L/prod-db"
 expect_as $carol 'write EPERM' "$LEASE:$F/free*" write:1h
@@ -50,9 +52,25 @@ check "it lifts its own" as $carol rm -f "$F/free@label=mine"
 expect_as $carol 'open EBUSY' "open:rw:$L/free@ignore=upgrade"
 expect 'open EINVAL' "$LEASE:$F/free@label="
 
+# Group 0 is no team where everyone may take the name. The status tells each reader its rights.
+rights_of() {
+	as "$1" cat "$M/status/gpu.json" | jq -r '"\(.declared.team) \(.declared.role) \(.all_freezes[0].may)"'
+}
+declaration gpu 666
+echo 1h >"$F/gpu@label=drivers"
+same "a member's rights" "$team member pass" "$(rights_of $member)"
+chgrp 0 "$M/declared/gpu"
+expect_as $carol:0 'open EBUSY' "open:rw:$L/gpu@ignore=drivers"
+expect_as $carol:0 'write EPERM' "$LEASE:$F/gpu" write:1h
+same "the rights of group 0" "null guest none" "$(rights_of $carol:0)"
+same "root's rights" "null admin lift" "$(rights_of 0)"
+
 # A reason is given once, and a refused one ends no lease.
 same "the reason" "the payment migration" "$(status staging .holder.reason)"
 check "why has it" bash -c ': >"$0/locks/staging@try"; grep -F "(the payment migration)" "$0/why"' "$M"
+echo 1h >"$E/shady"
+printf 'reason \302\2332J \2332J \303\274\n' >>"$E/shady"
+check "why has no controls" bash -c ': >"$0/locks/shady@try"; grep -F "(?2J ?2J ü)" "$0/why"' "$M"
 expect 'write EEXIST' "open:wr+append:$E/staging" "write:reason another"
 expect 'write EINVAL' "$LEASE:$E/new" "write:reason $(printf %0128d 0)"
 check "the new lease stays" state_is new held
