@@ -2,7 +2,7 @@
 base_sources = files(
   'base/args.c', 'base/duration.c', 'base/follow.c', 'base/json.c', 'base/library.c', 'base/lines.c', 'base/moment.c',
   'base/interrupter.c', 'base/output.c', 'base/processes.c', 'base/prose.c',
-  'base/sibling.c', 'base/spelling.c', 'base/statusline.c', 'base/system.c', 'base/table.c', 'base/user.c',
+  'base/sibling.c', 'base/spelling.c', 'base/statusline.c', 'base/str.c', 'base/system.c', 'base/table.c', 'base/user.c',
 )
 base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core_base, cjson]),
   dependencies: [core_base, cjson], include_directories: include_directories('.'))
@@ -10,9 +10,9 @@ lokt_sources = files(
   'client/boot.c', 'client/caller.c', 'client/children.c', 'client/cluster.c', 'client/declared.c',
   'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/job_command.c', 'client/keeper.c',
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/own_point.c',
-  'client/place.c', 'client/records.c',
+  'client/place.c', 'client/policy.c', 'client/records.c',
   'client/process.c', 'client/remount.c', 'client/request.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
-  'client/target.c', 'client/timed_call.c', 'client/vacancy.c',
+  'client/target.c', 'client/timed_call.c', 'client/vacancy.c', 'client/view.c',
   'commands/acquire.c', 'commands/audit.c', 'commands/exists.c', 'commands/freeze.c',
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',
   'commands/overdue.c', 'commands/private.c', 'commands/reason.c', 'commands/requeue.c', 'commands/since.c',
@@ -26,7 +26,7 @@ lokt_sources = files(
   'commands/guard/margin.c', 'commands/guard/relay.c', 'commands/guard/renewer.c', 'commands/guard/report.c', 'commands/guard/sublease.c',
   'commands/guard/supervise.c', 'commands/guard/warden.c',
   'commands/guard/warden_log.c', 'commands/guard/warden_loop.c', 'commands/guard/watchdog.c', 'commands/guard/witness.c',
-  'commands/jobs/change.c', 'commands/jobs/jobs.c', 'commands/jobs/print.c', 'commands/jobs/rows.c',
+  'commands/jobs/cause.c', 'commands/jobs/change.c', 'commands/jobs/clauses.c', 'commands/jobs/jobs.c', 'commands/jobs/print.c', 'commands/jobs/rows.c',
   'commands/jobs/sample.c', 'commands/jobs/trouble.c', 'commands/jobs/words.c',
   'commands/jobs/page/cards.c', 'commands/jobs/page/chart.c', 'commands/jobs/page/lanes.c',
   'commands/jobs/page/markup.c', 'commands/jobs/page/page.c', 'commands/jobs/page/ticks.c',
@@ -44,7 +44,7 @@ lokt_sources = files(
   'commands/top/page.c', 'commands/top/recent.c', 'commands/top/rows.c', 'commands/top/screen.c',
   'commands/top/snapshot.c', 'commands/top/source.c', 'commands/top/top.c', 'commands/top/trouble_pane.c',
   'explain/advice.c', 'explain/clues.c', 'explain/cooldown.c', 'explain/event.c', 'explain/leases.c', 'explain/lockfile.c', 'explain/near.c',
-  'explain/awaited.c', 'explain/declaration.c', 'explain/obstacle.c', 'explain/ranges.c', 'explain/spared.c',
+  'explain/awaited.c', 'explain/declaration.c', 'explain/frozen.c', 'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/spared.c',
   'explain/reasons.c', 'explain/refusal.c', 'explain/victims.c', 'explain/waiting.c',
 )
 # The page of lokt jobs --html is part of the program. Meson itself needs Python.

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "str.h"
+
 /* Writes "3 min 20 s", or "3 min" if the rest is 0. */
 static void pair_spell(
 	char out[DURATION_TEXT], int64_t big, const char *unit, int64_t small, const char *subunit)
@@ -56,6 +58,27 @@ void duration_abridge(char *out, size_t room, int64_t ms)
 		snprintf(out, room, "%lldd%lldh", d, h % 24);
 	else
 		snprintf(out, room, "%lldd", d);
+}
+
+const char *duration_text(int64_t ms)
+{
+	char text[DURATION_TEXT];
+
+	duration_spell(text, ms);
+	return str("%s", text);
+}
+
+const char *duration_coarse(int64_t ms)
+{
+	const int64_t s = ms > 0 ? ms / 1000 : 0;
+
+	if (s < 60)
+		return str("%" PRId64 "s", s);
+	if (s < 3600)
+		return str("%" PRId64 "m", s / 60);
+	if (s < 48 * 3600)
+		return str("%" PRId64 "h", s / 3600);
+	return str("%" PRId64 "d", s / 86400);
 }
 
 int64_t monotonic_us(void)

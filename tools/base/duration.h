@@ -16,6 +16,12 @@ void duration_spell(char out[DURATION_TEXT], int64_t ms);
 /* Writes milliseconds in six columns: "120ms", "4.2s", "41s", "3m20s", "1h30m", "2d4h"; "-" below 0. */
 void duration_abridge(char *out, size_t room, int64_t ms);
 
+/* Returns duration_spell() as a string of str.h, for a sentence. */
+const char *duration_text(int64_t ms);
+
+/* Returns milliseconds in one unit as such a string, for the board: "45s", "2m", "29h", "3d". */
+const char *duration_coarse(int64_t ms);
+
 /* The current CLOCK_MONOTONIC, for measuring durations, in microseconds and in milliseconds. */
 int64_t monotonic_us(void);
 int64_t monotonic_ms(void);

@@ -17,23 +17,6 @@
 
 #define BLANKS " \t\r\n"
 
-const cJSON *declared_find(const cJSON *records, const char *name)
-{
-	const cJSON *longest = NULL;
-
-	json_each(declared, records, "declared") {
-		const char *pattern = json_text(declared, "name");
-		const size_t len = strcspn(pattern, "*");
-
-		if (strcmp(pattern, name) == 0)
-			return declared;
-		if (pattern[len] && strncmp(pattern, name, len) == 0 &&
-			len >= strlen(json_text(longest, "name")))
-			longest = declared;
-	}
-	return longest;
-}
-
 unsigned declared_mode(const cJSON *declared)
 {
 	return (unsigned)strtoul(json_text(declared, "mode"), NULL, 8);

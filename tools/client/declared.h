@@ -16,9 +16,6 @@ struct request;
 
 #define DESCRIPTION_TEXT 1025 /* room for any description */
 
-/* Returns the declaration in jobs.json that governs a name: its own, or else that of its longest prefix, or NULL. */
-const cJSON *declared_find(const cJSON *records, const char *name);
-
 /* Returns the permission bits of a declaration's file. */
 unsigned declared_mode(const cJSON *declared);
 

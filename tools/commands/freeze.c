@@ -112,14 +112,13 @@ static cJSON *status_read(const struct target *target)
 /* Reports that the caller has changed `before`, if that was another user's freeze. `done` is "lifted" or "shortened". */
 static void overruling_say(const struct target *target, const cJSON *before, const char *done)
 {
-	char text[REFUSAL_TEXT];
 	struct caller caller;
 
 	caller_find(&caller, &target->mount, NULL);
 	if (!before || caller_is_user(&caller, before))
 		return;
-	freeze_spell(text, before, false);
-	say("you have %s another user's freeze: %s was %s", done, freeze_what(target->name), text);
+	say("you have %s another user's freeze: %s was %s", done, freeze_what(target->name),
+		freeze_text(before, false));
 }
 
 /* Reports the freezes on all of the target that end after `own`, or all of them for NULL. Returns false if there is none. */
@@ -127,7 +126,6 @@ static bool others_say(const struct target *target, const cJSON *own)
 {
 	const char *name = target->name;
 	cJSON *status = status_read(target);
-	char text[REFUSAL_TEXT];
 	struct caller caller;
 	bool found = false;
 
@@ -136,8 +134,9 @@ static bool others_say(const struct target *target, const cJSON *own)
 		if (freeze_later(own, freeze) == own ||
 			(freeze_is_wide(name) && !freeze_covers(json_text(freeze, "name"), name)))
 			continue;
+		const char *text = freeze_text(freeze, !json_is(freeze, "name", name));
+
 		found = true;
-		freeze_spell(text, freeze, !json_is(freeze, "name", name));
 		if (!own)
 			say("%s is still %s; lift that with: %s unfreeze %s", freeze_what(name),
 				text, advice_lokt(), freeze_operands(freeze));

@@ -11,6 +11,7 @@
 #include "acquire.h"
 #include "base/args.h"
 #include "base/duration.h"
+#include "base/str.h"
 #include "client/caller.h"
 #include "client/cluster.h"
 #include "client/hold.h"
@@ -232,23 +233,21 @@ static void lock_give_reason(const struct wish *wish, struct lease *lease)
 static void lock_report(const struct wish *wish, const struct lease *lease)
 {
 	cJSON *line = json_parse(lease->line);
-	char ttl[DURATION_TEXT], slots[SLOTS_TEXT], names[REFUSAL_TEXT];
+	const struct party holder = party_of(line);
 
-	duration_spell(ttl, json_int(line, "ttl_ms", 0));
-	slots_spell(slots, line);
-	json_names(names, sizeof(names), line);
 	if (line && wish->json)
 		fputs(lease->line, stdout);
 	else if (line && !wish->quiet)
-		printf("%s is leased to %s for %s%s%s\n", names, json_text(line, "owner"), ttl,
-			*slots ? ", " : "", slots);
+		printf("%s is leased to %s for %s%s\n", names_text(line), holder.owner,
+			duration_text(json_int(line, "ttl_ms", 0)),
+			str_opt(", ", slots_text(&holder)));
 	cJSON_Delete(line);
 }
 
 /* Reports the caller's own lease on a name of the request. Returns false if there is none. */
 static bool own_say(const struct wish *wish)
 {
-	char list[REQUEST_ROOM], text[REFUSAL_TEXT], *rest = list, *name;
+	char list[REQUEST_ROOM], *rest = list, *name;
 	struct caller caller;
 	bool found = false;
 
@@ -261,8 +260,7 @@ static bool own_say(const struct wish *wish)
 		/* Without a label, the same user's jobs on all hosts have the same one. */
 		found = lease && (*wish->label || !host_is_other(&wish->mount, lease));
 		if (found) {
-			holder_spell(text, lease);
-			say("%s is already %s; %s it with: %s %s %s%s%s", name, text,
+			say("%s is already %s; %s it with: %s %s %s%s%s", name, holder_text(lease),
 				wish->request.reenter  ? "--reenter needs the same names and mode, "
 							 "slots and take; release"
 					: *wish->label ? "add --reenter, or renew"

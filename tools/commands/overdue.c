@@ -12,6 +12,7 @@
 #include "client/caller.h"
 #include "client/declared.h"
 #include "client/mount.h"
+#include "client/policy.h"
 #include "client/records.h"
 #include "client/request.h"
 #include "core/base/spec.h"
@@ -101,7 +102,8 @@ static void watches_announce(
 
 	caller_find(&caller, mount, NULL);
 	for (const char *names = request->names; known && names_next(&names, name);)
-		if (declared_admits(declared_find(records, name), &caller))
+		if (declared_admits(
+			    policy_declared(&(struct policy){.records = records}, name), &caller))
 			watch_announce(name, records_find(records, name, caller.uid), request,
 				lease, hints);
 	cJSON_Delete(records);

@@ -43,7 +43,7 @@ static bool is_entered(const struct look *look, const cJSON *status, const char 
 static bool is_shared(const struct look *look, const cJSON *status)
 {
 	return look->request->shared && json_is(json_object(status, "holder"), "mode", "shared") &&
-		waiters_ahead(status, NULL) == 0;
+		lock_of(status).ahead == 0;
 }
 
 /* Two mounts of one cluster do exclude each other. */
@@ -62,14 +62,15 @@ static bool is_same_cluster(const struct look *look)
 static char *obstacle_read(const void *data)
 {
 	const struct look *look = data;
-	char name[NAME_MAX_LEN + 1], obstacle[REFUSAL_TEXT], *text;
+	char name[NAME_MAX_LEN + 1], *text;
 
 	for (const char *names = look->request->names; names_next(&names, name);) {
 		cJSON *status = mount_status(&look->own, name);
 
 		if (!status)
 			return NULL;
-		const bool blocks = obstacle_spell(obstacle, status) && !is_shared(look, status) &&
+		const char *obstacle = obstacle_text(status);
+		const bool blocks = *obstacle && !is_shared(look, status) &&
 			!is_entered(look, status, name) && !is_same_cluster(look);
 
 		cJSON_Delete(status);

@@ -32,7 +32,6 @@ struct wish {
 static int renew_refuse(const struct wish *wish, int err)
 {
 	cJSON *status = leases_status(&wish->mount, wish->names);
-	char text[REFUSAL_TEXT];
 	int code = CODE_NOT_YOURS;
 
 	if (!status) {
@@ -44,8 +43,8 @@ static int renew_refuse(const struct wish *wish, int err)
 			wish->names);
 		code = CODE_NOT_FOUND;
 	} else {
-		foreign_spell(text, &wish->mount, status, " to renew");
-		say("%s is %s; only its holder and the commands under it can", wish->names, text);
+		say("%s is %s; only its holder and the commands under it can", wish->names,
+			foreign_text(&wish->mount, status, " to renew"));
 	}
 	cJSON_Delete(status);
 	return code;

@@ -7,9 +7,11 @@
 #include <string.h>
 
 #include "base/args.h"
+#include "base/str.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/duration.h"
+#include "client/place.h"
 #include "hosts.h"
 #include "base/json.h"
 #include "client/job_command.h"
@@ -47,132 +49,113 @@ static const struct column person_columns[PERSON_COLUMNS] = {
 	[PERSON_REASON] = {.rank = 6, .spills = true},
 };
 
-/* All that is told of a holder in one cell: how it holds, by which grant, who and where it is. */
-static void cell_grant(struct table *table, size_t column, const cJSON *holder)
+/* Returns how a holder holds: "exclusive", "shared flock, byte 7", "one of 4 slots, slot 2". */
+static const char *manner_text(const struct party *holder)
 {
-	const int64_t slots = json_int(holder, "slots", 1);
-	const size_t take = slots_taken(holder);
-	char text[REFUSAL_TEXT], names[REFUSAL_TEXT], keeper[REFUSAL_TEXT],
-		numbers[SLOTS_TEXT] = "";
+	const char *numbers = numbers_text(holder, NULL);
+	const char *manner = str_join(
+		", ", str_join(" ", holder->mode, holder->call), ranges_text(holder->json));
 
-	json_names(names, sizeof(names), holder);
-	keeper_spell(keeper, holder);
-	snprintf(text, sizeof(text), "%.32s", json_text(holder, "mode"));
-	if (holder_call(holder))
-		text_append(text, sizeof(text), " %s", holder_call(holder));
-	ranges_append(text, sizeof(text), holder);
-	if (take > 1)
-		snprintf(text, sizeof(text), "%zu of %" PRId64 " slots", take, slots);
-	else if (slots > 1)
-		snprintf(text, sizeof(text), "one of %" PRId64 " slots", slots);
-	if (slots_append(numbers, sizeof(numbers), holder, NULL) > 0)
-		text_append(text, sizeof(text), ", slot%s %.128s", take > 1 ? "s" : "", numbers);
-	text_append(text, sizeof(text), ", token %" PRId64 ", uid %" PRId64,
-		json_int(holder, "token", 0), json_int(holder, "uid", 0));
-	if (!host_of(holder))
-		text_append(text, sizeof(text), " on %.64s", json_text(holder, "host"));
-	text_append(text, sizeof(text), "%s%s%s%s", *names ? ", as " : "", names,
-		*keeper ? ", " : "", keeper);
-	table_cell(table, column, text, DIM);
+	if (holder->take > 1)
+		manner = str("%" PRId64 " of %" PRId64 " slots", holder->take, holder->slots);
+	else if (holder->slots > 1)
+		manner = str("one of %" PRId64 " slots", holder->slots);
+	return str_join(
+		", ", manner, str_if(*numbers, "slot%s %s", str_plural(holder->take), numbers));
 }
 
-static void cell_command(struct table *table, const cJSON *person)
+/* Returns how it holds, by which grant, and who and where it is. */
+static const char *grant_text(const struct party *holder)
 {
-	char command[PROCESS_COMMAND], text[PROCESS_COMMAND + 16];
-
-	if (output_width() == 0 || !*job_command(command, person))
-		return;
-	snprintf(text, sizeof(text), "runs %s", command);
-	table_cell(table, PERSON_COMMAND, text, NULL);
+	return str_join(", ", manner_text(holder),
+		str("token %" PRId64 ", uid %" PRId64 "%s", holder->token, holder->uid,
+			str_if(!*holder->host, " on %s", json_text(holder->json, "host"))),
+		str_opt("as ", names_text(holder->json)), keeper_text(holder));
 }
 
-static void cell_reason(struct table *table, const cJSON *holder)
+/* Adds a row with the cells that holders and waiters share. */
+static void person_row(struct table *table, const char *role, const struct party *person)
 {
-	char text[REFUSAL_TEXT] = "";
+	const bool waits = person->position > 0;
+	char place[PLACE_TEXT];
+	const char *process = str("%s%s%s", status_process_text(person, "pid "), host_text(person),
+		str_opt(" in ", place_spell(place, person->json)));
 
-	holder_reason_append(text, sizeof(text), "", holder);
-	if (*text)
-		table_cell(table, PERSON_REASON, text, NULL);
+	table_row(table);
+	table_cell(table, PERSON_ROLE, role, DIM);
+	table_cell(table, PERSON_OWNER, person->owner, waits ? NULL : BOLD);
+	table_cell(table, PERSON_PROCESS, process, *process == '-' ? DIM : NULL);
+	table_cell(table, PERSON_AGE,
+		str("for %s", duration_text(waits ? person->waited_ms : person->age_ms)), NULL);
 }
 
-static void holder_rows(struct table *table, const cJSON *status)
+static void holder_row(struct table *table, const cJSON *item)
 {
-	char text[64];
+	const struct party holder = party_of(item);
+	char command[PROCESS_COMMAND];
 
-	json_each(holder, status, "holders") {
-		int64_t left = json_int(holder, "remaining_ms", -1);
-		char age[DURATION_TEXT], expires[DURATION_TEXT];
-
-		duration_spell(age, json_int(holder, "age_ms", 0));
-		duration_spell(expires, left);
-		table_row(table);
-		table_cell(table, PERSON_ROLE, "holder", DIM);
-		table_cell(table, PERSON_OWNER, json_text(holder, "owner"), BOLD);
-		status_cell_process(table, PERSON_PROCESS, holder, "pid ");
-		snprintf(text, sizeof(text), "for %s", age);
-		table_cell(table, PERSON_AGE, text, NULL);
-		snprintf(text, sizeof(text), "expires in %s", expires);
-		table_cell(table, PERSON_TERMS, left < 0 ? "does not expire" : text,
-			left < 0 ? DIM : YELLOW);
-		cell_grant(table, PERSON_GRANT, holder);
-		cell_command(table, holder);
-		cell_reason(table, holder);
-	}
+	person_row(table, "holder", &holder);
+	if (holder.left_ms < 0)
+		table_cell(table, PERSON_TERMS, "does not expire", DIM);
+	else
+		table_cell(table, PERSON_TERMS, str("expires in %s", duration_text(holder.left_ms)),
+			YELLOW);
+	table_cell(table, PERSON_GRANT, grant_text(&holder), DIM);
+	if (output_width() > 0 && *job_command(command, item))
+		table_cell(table, PERSON_COMMAND, str("runs %s", command), NULL);
+	if (*holder.reason)
+		table_cell(table, PERSON_REASON, holder_reason_text(&holder), NULL);
 }
 
-static void waiter_rows(struct table *table, const cJSON *status)
+static void waiter_row(struct table *table, const cJSON *item)
 {
-	char text[64], waited[DURATION_TEXT], names[REFUSAL_TEXT];
+	const struct party waiter = party_of(item);
+	const char *terms = names_text(item);
 
-	json_each(waiter, status, "waiters") {
-		table_row(table);
-		snprintf(text, sizeof(text), "waiter %" PRId64, json_int(waiter, "position", 0));
-		table_cell(table, PERSON_ROLE, text, DIM);
-		table_cell(table, PERSON_OWNER, json_text(waiter, "owner"), NULL);
-		status_cell_process(table, PERSON_PROCESS, waiter, "pid ");
-		duration_spell(waited, json_int(waiter, "waited_ms", 0));
-		snprintf(text, sizeof(text), "for %s", waited);
-		table_cell(table, PERSON_AGE, text, NULL);
-		json_names(names, sizeof(names), waiter);
-		if (!*names && !json_is(waiter, "mode", "exclusive"))
-			text_append(names, sizeof(names), "%s", json_text(waiter, "mode"));
-		terms_append(names, sizeof(names), waiter);
-		if (*names)
-			table_cell(table, PERSON_TERMS, names, DIM);
-	}
+	if (!*terms && waiter.shared)
+		terms = waiter.mode;
+	terms = str_join(", ", terms, terms_text(&waiter));
+	person_row(table, str("waiter %" PRId64, waiter.position), &waiter);
+	if (*terms)
+		table_cell(table, PERSON_TERMS, terms, DIM);
+}
+
+static void people_print(const cJSON *status, bool colour)
+{
+	struct table table;
+
+	table_init(&table, person_columns, PERSON_COLUMNS);
+	json_each(holder, status, "holders")
+		holder_row(&table, holder);
+	json_each(waiter, status, "waiters")
+		waiter_row(&table, waiter);
+	table_print(&table, colour);
+	table_finish(&table);
 }
 
 static void one_print(const cJSON *status)
 {
-	const bool lost = json_is(status, "state", "free") && json_count(status, "lost_locks") > 0;
-	const char *name = json_text(status, "name");
-	const char *state = lost ? "in use on this host" : json_text(status, "state");
-	bool colour = output_colour(stdout);
-	struct table table;
-	char text[REFUSAL_TEXT];
+	const struct lock_view lock = lock_of(status);
+	const bool lost = strcmp(lock.state, "free") == 0 && lock.lost > 0;
+	const char *state = lost ? "in use on this host" : lock.state;
+	const bool colour = output_colour(stdout);
 
-	table_init(&table, person_columns, PERSON_COLUMNS);
 	if (colour)
-		printf("\033[" BOLD "m%s\033[0m is \033[%sm%s\033[0m\n", name, status_style(state),
-			state);
+		printf("\033[" BOLD "m%s\033[0m is \033[%sm%s\033[0m\n", lock.name,
+			status_style(state), state);
 	else
-		printf("%s is %s\n", name, state);
+		printf("%s is %s\n", lock.name, state);
 	declaration_print(status, "");
-	holder_rows(&table, status);
-	waiter_rows(&table, status);
-	table_print(&table, colour);
-	table_finish(&table);
+	people_print(status, colour);
 	lost_print(status, "");
-	if (json_object(status, "file") && !json_object(status, "holder") &&
-		json_count(status, "lost_locks") == 0)
+	if (json_object(status, "file") && !lock.holder.json && lock.lost == 0)
 		prose("the %s exists and is not locked; lokt why says whether it is in use\n",
 			json_text(json_object(status, "file"), "type"));
 	removed_print(status, "");
-	status_cooldown_print(status);
+	status_cooldown_print(&lock);
 	freezes_each(freeze, status) {
-		freeze_spell(text, freeze, true);
 		fputs(colour ? "\033[" CYAN "m" : "", stdout);
-		prose("%s\n", text);
+		prose("%s\n", freeze_text(freeze, true));
 		fputs(colour ? "\033[0m" : "", stdout);
 	}
 }

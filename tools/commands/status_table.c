@@ -9,11 +9,9 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/prose.h"
-#include "base/spelling.h"
+#include "base/str.h"
 #include "client/freeze.h"
-#include "client/cluster.h"
 #include "client/job_command.h"
-#include "client/keeper.h"
 #include "client/place.h"
 #include "explain/refusal.h"
 
@@ -83,46 +81,33 @@ static void cell_time(struct table *table, size_t column, int64_t ms)
 	table_cell(table, column, ms < 0 ? "-" : text, ms < 0 ? DIM : NULL);
 }
 
-void status_cell_process(struct table *table, size_t column, const cJSON *item, const char *word)
+const char *status_process_text(const struct party *party, const char *word)
 {
-	const bool orphan = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(item, "orphan"));
-	const int64_t keeper = keeper_first(item);
-	const int64_t pid = keeper ? keeper : json_int(item, orphan ? "kept_by" : "pid", 0);
-	char text[128 + PLACE_TEXT] = "-", place[PLACE_TEXT];
+	const bool adopted = party->orphan && !party->inherited;
+	const int64_t pid = adopted ? json_int(party->json, "kept_by", 0) : party->pid;
 
-	if (holder_is_lease(item))
-		strcpy(text, "lease");
-	else if (pid > 0)
-		snprintf(text, sizeof(text), "%s%" PRId64 "%s", word, pid,
-			orphan ? " (orphan)" : "");
-	else if (orphan)
-		strcpy(text, "orphan");
-	if (*word)
-		host_append(text, sizeof(text), item);
-	if (*word && *place_spell(place, item))
-		text_append(text, sizeof(text), " in %s", place);
-	table_cell(table, column, text, *text == '-' ? DIM : NULL);
+	if (party->lease)
+		return "lease";
+	if (pid > 0)
+		return str("%s%" PRId64 "%s", word, pid, party->orphan ? " (orphan)" : "");
+	return party->orphan ? "orphan" : "-";
 }
 
 /* The table has this column only while a holder has a slot. */
-static void cell_slot(struct table *table, const cJSON *holder, const char *name)
+static void cell_slot(struct table *table, const struct party *holder, const char *name)
 {
-	char text[SLOTS_TEXT] = "";
+	const char *text = numbers_text(holder, name);
 
-	if (slots_append(text, sizeof(text), holder, name) == 0 && !slots_spell(text, holder))
-		return;
-	text_append(text, sizeof(text), " (of %" PRId64 ")", json_int(holder, "slots", 1));
-	table_cell(table, LOCK_SLOT, text, NULL);
+	if (!*text)
+		text = slots_text(holder);
+	if (*text)
+		table_cell(table, LOCK_SLOT, str("%s (of %" PRId64 ")", text, holder->slots), NULL);
 }
 
-void status_cooldown_print(const cJSON *lock)
+void status_cooldown_print(const struct lock_view *lock)
 {
-	char text[REFUSAL_TEXT];
-
-	if (!json_object(lock, "cooldown"))
-		return;
-	cooldown_spell(text, json_object(lock, "cooldown"));
-	prose("%s is %s\n", json_text(lock, "name"), text);
+	if (lock->cooldown)
+		prose("%s is %s\n", lock->name, cooldown_text(lock->cooldown));
 }
 
 const char *status_style(const char *state)
@@ -130,69 +115,62 @@ const char *status_style(const char *state)
 	return strcmp(state, "held") == 0 ? YELLOW : strcmp(state, "frozen") == 0 ? CYAN : GREEN;
 }
 
-static void holder_cells(struct table *table, const cJSON *holder, const char *name, bool cluster)
+static void holder_cells(struct table *table, const cJSON *item, const char *name, bool cluster)
 {
+	const struct party holder = party_of(item);
+	const char *style = item ? NULL : DIM, *process = status_process_text(&holder, "");
 	char place[PLACE_TEXT], command[PROCESS_COMMAND];
 
-	table_cell(
-		table, LOCK_OWNER, holder ? json_text(holder, "owner") : "-", holder ? NULL : DIM);
+	table_cell(table, LOCK_OWNER, item ? holder.owner : "-", style);
 	if (cluster)
-		table_cell(table, LOCK_HOST, host_of(holder) ? host_of(holder) : "-",
-			holder ? NULL : DIM);
-	status_cell_process(table, LOCK_PID, holder, "");
-	cell_time(table, LOCK_AGE, json_int(holder, "age_ms", -1));
-	cell_time(table, LOCK_LEFT, json_int(holder, "remaining_ms", -1));
+		table_cell(table, LOCK_HOST, *holder.host ? holder.host : "-", style);
+	table_cell(table, LOCK_PID, process, *process == '-' ? DIM : NULL);
+	cell_time(table, LOCK_AGE, holder.age_ms);
+	cell_time(table, LOCK_LEFT, holder.left_ms);
 	table_number(table, LOCK_WAITING, 0);
-	cell_slot(table, holder, name);
-	table_cell(table, LOCK_PLACE, place_spell(place, holder), NULL);
-	table_cell(table, LOCK_REASON, json_text(holder, "reason"), NULL);
+	cell_slot(table, &holder, name);
+	table_cell(table, LOCK_PLACE, place_spell(place, item), NULL);
+	table_cell(table, LOCK_REASON, holder.reason, NULL);
 	if (is_shown(table))
-		table_cell(table, LOCK_COMMAND, job_command(command, holder), NULL);
+		table_cell(table, LOCK_COMMAND, job_command(command, item), NULL);
 }
 
 /* On a terminal the state also says what a cooldown or a pool is. */
-static void cell_state(struct table *table, const cJSON *lock)
+static void cell_state(struct table *table, const struct lock_view *lock)
 {
-	const char *state = json_text(lock, "state"), *style = status_style(state);
-	const int64_t slots = json_int(json_object(lock, "holder"), "slots", 1);
-	char pool[48];
+	const char *state = lock->state;
 
-	snprintf(pool, sizeof(pool), "%" PRId64 " of %" PRId64, slots_used(lock), slots);
-	if (is_shown(table) && strcmp(state, "free") == 0 && json_object(lock, "cooldown"))
+	if (is_shown(table) && strcmp(state, "free") == 0 && lock->cooldown)
 		state = "cooldown";
-	else if (is_shown(table) && strcmp(state, "held") == 0 && slots > 1)
-		state = pool;
-	table_cell(table, LOCK_STATE, state, style);
+	else if (is_shown(table) && lock->holder.slots > 1)
+		state = str("%" PRId64 " of %" PRId64, lock->used, lock->holder.slots);
+	table_cell(table, LOCK_STATE, state, status_style(lock->state));
 }
 
 /* Fills the cells that only the first row of a lock has. */
-static void lock_cells(struct table *table, const cJSON *lock)
+static void lock_cells(struct table *table, const struct lock_view *lock)
 {
-	const cJSON *freeze = freezes_last(lock, NULL);
-	const int64_t thaw_ms = json_int(freeze, "remaining_ms", -1);
-	char name[SPELLING_ROOM + 16];
-
-	snprintf(name, sizeof(name), "%s%s", json_text(lock, "name"),
-		json_true(lock, "deleted") ? " (removed)" : "");
-	table_cell(table, LOCK_NAME, name, BOLD);
+	table_cell(
+		table, LOCK_NAME, str("%s%s", lock->name, lock->removed ? " (removed)" : ""), BOLD);
 	cell_state(table, lock);
-	table_number(table, LOCK_WAITING, json_count(lock, "waiters"));
+	table_number(table, LOCK_WAITING, lock->waiters);
 	if (!is_shown(table))
-		cell_time(table, LOCK_THAW, thaw_ms);
-	else if (!json_object(lock, "holder"))
+		cell_time(table, LOCK_THAW, lock->freeze.left_ms);
+	else if (!lock->holder.json)
 		cell_time(table, LOCK_LEFT,
-			freeze ? thaw_ms : cooldown_next_ms(json_object(lock, "cooldown")));
+			lock->freeze.json ? lock->freeze.left_ms
+					  : cooldown_next_ms(lock->cooldown));
 }
 
 /* One line for a lock; more below it when several hold. */
-static void lock_rows(struct table *table, const cJSON *lock, bool cluster)
+static void lock_rows(struct table *table, const struct lock_view *lock, bool cluster)
 {
 	const cJSON *holder =
-		cJSON_GetArrayItem(cJSON_GetObjectItemCaseSensitive(lock, "holders"), 0);
+		cJSON_GetArrayItem(cJSON_GetObjectItemCaseSensitive(lock->json, "holders"), 0);
 
 	for (bool first = true; first || holder; first = false) {
 		table_row(table);
-		holder_cells(table, holder, json_text(lock, "name"), cluster);
+		holder_cells(table, holder, lock->name, cluster);
 		if (first)
 			lock_cells(table, lock);
 		holder = holder ? holder->next : NULL;
@@ -200,40 +178,43 @@ static void lock_rows(struct table *table, const cJSON *lock, bool cluster)
 }
 
 /* Returns true if no table says all about a freeze. */
-static bool freeze_needs_line(const cJSON *freeze)
+static bool freeze_needs_line(const cJSON *item)
 {
-	return freeze_is_wide(json_text(freeze, "name")) || *json_text(freeze, "label") ||
-		*json_text(freeze, "reason");
+	const struct freeze_view freeze = freeze_of(item);
+
+	return freeze.wide || *freeze.label || *freeze.reason;
 }
 
 /* Prints what a lock's row on a terminal has no place for. */
-static void notes_print(const cJSON *lock)
+static void notes_print(const struct lock_view *lock)
 {
-	const cJSON *freeze = json_object(lock, "freeze"),
-		    *cooldown = json_object(lock, "cooldown");
-	const bool held = json_object(lock, "holder");
+	const cJSON *freeze = json_object(lock->json, "freeze"), *cooldown = lock->cooldown;
+	const bool held = lock->holder.json;
 
 	if (held && freeze && !freeze_needs_line(freeze))
-		freeze_line_print(freeze);
+		prose("%s\n", freeze_sentence(freeze));
 	if (held ? !json_true(cooldown, "running") : freeze || cooldown_allows_retry(cooldown))
 		status_cooldown_print(lock);
 }
 
 void status_table_print(const cJSON *status)
 {
+	const void *mark = str_mark();
 	struct table table;
 
 	table_init(&table, output_width() > 0 ? shown_columns : piped_columns, LOCK_COLUMNS);
-	freezes_each(freeze, status) {
+	freezes_each(freeze, status)
 		if (freeze_needs_line(freeze))
-			freeze_line_print(freeze);
-	}
-	json_each(lock, status, "locks") {
+			prose("%s\n", freeze_sentence(freeze));
+	json_each(item, status, "locks") {
+		const struct lock_view lock = lock_of(item);
+
 		if (is_shown(&table))
-			notes_print(lock);
+			notes_print(&lock);
 		else
-			status_cooldown_print(lock);
-		lock_rows(&table, lock, json_object(status, "cluster"));
+			status_cooldown_print(&lock);
+		lock_rows(&table, &lock, json_object(status, "cluster"));
+		str_release(mark);
 	}
 	if (table.rows > 1)
 		table_print(&table, output_colour(stdout));

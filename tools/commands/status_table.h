@@ -5,16 +5,16 @@
 #include <cjson/cJSON.h>
 
 #include "base/table.h"
+#include "client/view.h"
 
 /* Prints all names of status.json, with lines about freezes and cooldowns above them. */
 void status_table_print(const cJSON *status);
 
-/* Puts the process that has a hold now, or waits, into a cell. A lease has none. If `word` is not "" it comes before the pid,
- * and the host and place follow. */
-void status_cell_process(struct table *table, size_t column, const cJSON *item, const char *word);
+/* Returns the cell for the process that has a hold now, or waits: `word` and its pid, "lease", "orphan" or "-". */
+const char *status_process_text(const struct party *party, const char *word);
 
 /* Prints a line about a lock's cooldown, if it has one. */
-void status_cooldown_print(const cJSON *lock);
+void status_cooldown_print(const struct lock_view *lock);
 
 /* Returns the style of a cell for a lock's state. */
 const char *status_style(const char *state);

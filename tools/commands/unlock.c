@@ -78,9 +78,9 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 /* Says that there is no lease, and what there is. */
 static int absent_say(const struct wish *wish, const cJSON *status)
 {
-	char text[REFUSAL_TEXT];
+	const char *text = obstacle_text(status);
 
-	if (obstacle_spell(text, status))
+	if (*text)
 		say("there is no lease on %s: it is %s%s", wish->target.name, text,
 			json_object(status, "holder") ? "; " ASK : "");
 	else if (json_object(status, "cooldown"))
@@ -96,7 +96,6 @@ static int unlock_refuse(const struct wish *wish, int err)
 {
 	const struct target *target = &wish->target;
 	cJSON *status = leases_status(&target->mount, target->name);
-	char text[REFUSAL_TEXT];
 	int code = CODE_NOT_YOURS;
 
 	if (!status && (err == ENOENT || err == EPERM)) {
@@ -104,12 +103,11 @@ static int unlock_refuse(const struct wish *wish, int err)
 	} else if (err == ENOENT) {
 		code = absent_say(wish, status);
 	} else if (err == EPERM && status_is_pool(status)) {
-		obstacle_spell(text, status);
-		say("you have no lease on %s under this label: it is %s", target->name, text);
+		say("you have no lease on %s under this label: it is %s", target->name,
+			obstacle_text(status));
 		code = CODE_NOT_FOUND;
 	} else if (err == EPERM) {
-		foreign_spell(text, &target->mount, status, "");
-		say("%s is %s; " ASK, target->name, text);
+		say("%s is %s; " ASK, target->name, foreign_text(&target->mount, status, ""));
 	} else {
 		code = refusal_say(&target->mount, DEED_LEASE, target->name, err, 0);
 	}
@@ -237,15 +235,13 @@ static int holder_break(const struct target *target, const cJSON *holder)
 /* Breaks every selected hold that `status` has. */
 static int holders_break(const struct wish *wish, const cJSON *status, cJSON *tokens)
 {
-	char text[REFUSAL_TEXT];
-
 	json_each(holder, status, "holders") {
 		if (!is_selected(wish, holder))
 			continue;
 		const int64_t token = json_int(holder, "token", 0);
 		const int err = holder_break(&wish->target, holder);
+		const char *text = holder_text(holder);
 
-		holder_spell(text, holder);
 		if (err == EPERM || err == EACCES) {
 			say("%s is %s; only its user%s or an admin can break that",
 				wish->target.name, text,
@@ -269,14 +265,13 @@ static int cooldown_break(const struct wish *wish, const cJSON *status, bool *cl
 {
 	const struct target *target = &wish->target;
 	const cJSON *cooldown = json_object(status, "cooldown");
-	char text[REFUSAL_TEXT];
+	const char *text = cooldown_text(cooldown);
 	int err;
 
 	if (!cooldown || !is_selected(wish, cooldown))
 		return CODE_OK;
 	err = cooldown_clear(
 		&target->mount, target->name, (uint64_t)json_int(cooldown, "token", 0));
-	cooldown_spell(text, cooldown);
 	if (err == EPERM || err == EACCES) {
 		say("%s is %s; only its user%s or an admin can clear that", target->name, text,
 			declared_owner_clause(json_object(status, "declared")).text);
@@ -294,7 +289,6 @@ static int cooldown_break(const struct wish *wish, const cJSON *status, bool *cl
 static int status_break(const struct wish *wish, const cJSON *status, cJSON *tokens, bool *cleared)
 {
 	int code = holders_break(wish, status, tokens);
-	char text[REFUSAL_TEXT];
 
 	json_each(lock, status, "removed")
 		if (code == CODE_OK)
@@ -303,9 +297,9 @@ static int status_break(const struct wish *wish, const cJSON *status, cJSON *tok
 		code = cooldown_break(wish, status, cleared);
 	if (code != CODE_OK || *cleared || cJSON_GetArraySize(tokens) > 0)
 		return code;
-	if (wish->only && obstacle_spell(text, status)) {
+	if (wish->only && *obstacle_text(status)) {
 		say("no hold on %s has the label %s: it is %s; without --owner, --force breaks all",
-			wish->target.name, wish->only, text);
+			wish->target.name, wish->only, obstacle_text(status));
 		return CODE_NOT_FOUND;
 	}
 	say("nobody holds %s%s", wish->target.name,

@@ -66,12 +66,12 @@ static void share_advise(struct advice *advice, const cJSON *status, const char 
 	const cJSON *holder = json_object(status, "holder");
 	int64_t slots = json_int(holder, "slots", 1);
 
-	if (!holder || json_object(status, "freeze") || waiters_ahead(status, NULL) > 0)
+	if (!holder || json_object(status, "freeze") || lock_of(status).ahead > 0)
 		return;
 	if (json_is(holder, "mode", "shared"))
 		advice_add(advice, "shares it with its holders at once",
 			"lokt guard %s --shared -- COMMAND", name);
-	if (slots > slots_used(status))
+	if (slots > lock_of(status).used)
 		advice_add(advice, "takes a free slot at once",
 			"lokt guard %s --slots %" PRId64 " -- COMMAND", name, slots);
 }
@@ -339,7 +339,7 @@ static void take_advise(struct advice *advice, const cJSON *status, const char *
 	if (json_object(status, "freeze"))
 		advice_add(advice, "waits for the thaw and its turn; --timeout DUR limits the wait",
 			"lokt guard %s%s --wait -- COMMAND", name, same);
-	else if (holder || waiters_ahead(status, NULL) > 0 || json_count(status, "lost_locks") > 0)
+	else if (holder || lock_of(status).ahead > 0 || json_count(status, "lost_locks") > 0)
 		advice_add(advice, "waits for its turn; --timeout DUR limits the wait",
 			"lokt guard %s%s -- COMMAND", name, same);
 	else

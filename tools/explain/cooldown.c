@@ -7,11 +7,10 @@
 
 #include "base/duration.h"
 #include "base/json.h"
-#include "base/output.h"
-#include "client/cluster.h"
-#include "client/label.h"
+#include "base/str.h"
 #include "client/mount.h"
 #include "client/request.h"
+#include "party.h"
 
 #define NEXT_RUN "next_run_ms"
 
@@ -40,7 +39,7 @@ static int64_t run_age_ms(const cJSON *cooldown)
 /* Returns true if the cooldown is on exactly these names, which are joined by '+'. */
 static bool cooldown_covers(struct sources *sources, const cJSON *cooldown, const char *names)
 {
-	char list[REFUSAL_TEXT], *rest = list;
+	char list[REQUEST_ROOM], *rest = list;
 	int unmatched = 0;
 
 	if (!sources->all)
@@ -76,7 +75,6 @@ static void lock_note(struct sources *sources, cJSON *lock, const struct request
 {
 	cJSON *cooldown = cJSON_GetObjectItemCaseSensitive(lock, "cooldown");
 	int64_t next_ms = INT64_MAX;
-	char names[REFUSAL_TEXT];
 
 	if (!cJSON_IsObject(cooldown))
 		return;
@@ -85,7 +83,7 @@ static void lock_note(struct sources *sources, cJSON *lock, const struct request
 	json_each(waiter, lock, "waiters") {
 		if (request || json_int(waiter, "retry_ms", 0) == 0)
 			continue;
-		json_names(names, sizeof(names), waiter);
+		const char *names = names_text(waiter);
 		const int64_t own_ms = next_run_ms(sources, cooldown,
 			*names ? names : json_text(lock, "name"), json_int(waiter, "retry_ms", 0));
 
@@ -112,35 +110,27 @@ int64_t cooldown_next_ms(const cJSON *cooldown)
 	return json_int(cooldown, NEXT_RUN, json_int(cooldown, "remaining_ms", -1));
 }
 
-static void next_run_append(char out[REFUSAL_TEXT], const cJSON *cooldown)
+static const char *next_run_text(const cJSON *cooldown)
 {
 	const int64_t left_ms = json_int(cooldown, "remaining_ms", 0);
 	const int64_t next_ms = json_int(cooldown, NEXT_RUN, -1);
-	char left[DURATION_TEXT], next[DURATION_TEXT + 3] = "at once";
+	const char *left = str("in %s", duration_text(left_ms));
+	const char *next = next_ms > 0 ? str("in %s", duration_text(next_ms)) : "at once";
 
-	duration_spell(left, left_ms);
-	if (next_ms > 0)
-		duration_spell(stpcpy(next, "in "), next_ms);
 	if (next_ms < 0 && cooldown_allows_retry(cooldown))
-		text_append(out, REFUSAL_TEXT, ", next run in %s, or sooner with --retry", left);
-	else if (next_ms < 0 || next_ms >= left_ms)
-		text_append(out, REFUSAL_TEXT, ", next run in %s", left);
-	else if (json_true(cooldown, "running"))
-		text_append(
-			out, REFUSAL_TEXT, ", next run in %s, or %s if this one fails", left, next);
-	else
-		text_append(out, REFUSAL_TEXT, ", next run %s", next);
+		return str("%s, or sooner with --retry", left);
+	if (next_ms < 0 || next_ms >= left_ms)
+		return left;
+	if (json_true(cooldown, "running"))
+		return str("%s, or %s if this one fails", left, next);
+	return next;
 }
 
-void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown)
+const char *cooldown_text(const cJSON *cooldown)
 {
-	char age[DURATION_TEXT];
+	const struct party last = party_of(cooldown);
 
-	duration_spell(age, run_age_ms(cooldown));
-	snprintf(out, REFUSAL_TEXT, "in a cooldown (last run by %s", who_of(cooldown).text);
-	host_append(out, REFUSAL_TEXT, cooldown);
-	text_append(out, REFUSAL_TEXT, " %s ago", age);
-	outcome_append(out, REFUSAL_TEXT, ", ", cooldown);
-	next_run_append(out, cooldown);
-	text_append(out, REFUSAL_TEXT, ")");
+	return str("in a cooldown (last run by %s%s %s ago%s, next run %s)", who_text(&last),
+		host_text(&last), duration_text(run_age_ms(cooldown)),
+		str_opt(", ", outcome_text(cooldown)), next_run_text(cooldown));
 }

@@ -8,8 +8,6 @@
 
 #include <cjson/cJSON.h>
 
-#include "obstacle.h"
-
 struct mount;
 struct request;
 
@@ -24,8 +22,8 @@ int64_t cooldown_next_ms(const cJSON *cooldown);
 /* Returns true if the last run of a cooldown has not succeeded, or not yet. */
 bool cooldown_allows_retry(const cJSON *cooldown);
 
-/* "in a cooldown (last run by ada 12 s ago, exited with 0, next run in 48 s)" of a cooldown as status/<name>.json
- * has it, with or without next_runs_note(). */
-void cooldown_spell(char out[REFUSAL_TEXT], const cJSON *cooldown);
+/* Returns "in a cooldown (last run by ada 12 s ago, exited with 0, next run in 48 s)" of a cooldown as status/<name>.json
+ * has it, with or without next_runs_note(). It is a string of base/str.h. */
+const char *cooldown_text(const cJSON *cooldown);
 
 #endif

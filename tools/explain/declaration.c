@@ -6,6 +6,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/prose.h"
+#include "base/str.h"
 #include "client/declared.h"
 
 void declaration_note(const struct mount *mount, cJSON *status)
@@ -23,18 +24,13 @@ void declaration_print(const cJSON *status, const char *indent)
 	const cJSON *declared = json_object(status, "declared");
 	const int64_t slots = json_int(declared, "slots", 0);
 	const int64_t overdue_ms = json_int(declared, "overdue_ms", 0);
-	char time[DURATION_TEXT];
 
 	if (!declared)
 		return;
-	prose("%srights  declared as %s for %s", indent, json_text(declared, "name"),
-		declared_takers(declared).text);
-	if (slots > 0)
-		prose("; %" PRId64 " slot%s", slots, slots > 1 ? "s" : "");
-	duration_spell(time, overdue_ms);
-	if (overdue_ms > 0)
-		prose("; overdue after %s", time);
-	prose("\n");
+	prose("%srights  declared as %s for %s%s%s\n", indent, json_text(declared, "name"),
+		declared_takers(declared).text,
+		str_if(slots > 0, "; %" PRId64 " slot%s", slots, str_plural(slots)),
+		str_if(overdue_ms > 0, "; overdue after %s", duration_text(overdue_ms)));
 	if (*json_text(declared, "description"))
 		prose("%sabout   %s\n", indent, json_text(declared, "description"));
 }

@@ -6,13 +6,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/str.h"
 #include "client/cluster.h"
 #include "base/duration.h"
-#include "client/hold.h"
 #include "base/json.h"
-#include "refusal.h"
 #include "base/spelling.h"
 #include "base/user.h"
+#include "obstacle.h"
 #include "ranges.h"
 
 bool event_has_path(const cJSON *event, const char *key, const char *name)
@@ -67,9 +67,8 @@ static void out_add(char *out, const char *format, ...)
 
 static void names_add(char *out, const cJSON *event)
 {
-	char names[REFUSAL_TEXT];
+	const char *names = names_text(event);
 
-	json_names(names, sizeof(names), event);
 	if (*names)
 		out_add(out, "%-16s", names);
 	if (*json_text(event, "path"))
@@ -80,13 +79,10 @@ static void names_add(char *out, const cJSON *event)
 
 static void time_add(char *out, const cJSON *event, const char *key, const char *word)
 {
-	int64_t ms = json_int(event, key, -1);
-	char text[DURATION_TEXT];
+	const int64_t ms = json_int(event, key, -1);
 
-	if (ms < 0)
-		return;
-	duration_spell(text, ms);
-	out_add(out, "%s %s", word, text);
+	if (ms >= 0)
+		out_add(out, "%s %s", word, duration_text(ms));
 }
 
 static void number_add(char *out, const cJSON *event, const char *key, const char *word)
@@ -99,12 +95,13 @@ static void number_add(char *out, const cJSON *event, const char *key, const cha
 
 static void grant_add(char *out, const cJSON *event)
 {
-	char slots[SLOTS_TEXT];
+	const struct party party = party_of(event);
+	const char *slots = slots_text(&party);
 
 	number_add(out, event, "token", "token");
 	if (json_is(event, "event", "token-jump"))
 		number_add(out, event, "next_token", "to");
-	if (slots_spell(slots, event))
+	if (*slots)
 		out_add(out, "%.70s", slots);
 	time_add(out, event, "every_ms", "every");
 	if (*json_text(event, "passed"))
@@ -139,23 +136,26 @@ static void job_add(char *out, const cJSON *event)
 			json_int(event, "all", 0) ? "all users" : user);
 }
 
-void event_spell(char out[EVENT_TEXT], const cJSON *event)
+/* Adds the lock, and who has acted on it. */
+static void actor_add(char *out, const cJSON *event)
 {
-	char cycle[REFUSAL_TEXT], user[USER_TEXT], bytes[RANGES_TEXT] = "";
+	const struct party party = party_of(event);
 
-	*out = '\0';
 	names_add(out, event);
 	if (*json_text(event, "label"))
 		out_add(out, "label %.64s", json_text(event, "label"));
-	if (*json_text(event, "owner"))
-		out_add(out, "%.128s", json_text(event, "owner"));
-	if (!host_of(event) || json_int(event, "pid", 0) > 0) {
+	if (*party.owner)
+		out_add(out, "%.128s", party.owner);
+	if (!*party.host || party.pid > 0) {
 		number_add(out, event, "pid", "pid");
 		host_append(out, EVENT_TEXT, event);
 	} else {
-		out_add(out, "host %s", host_of(event));
+		out_add(out, "host %s", party.host);
 	}
-	grant_add(out, event);
+}
+
+static void reason_add(char *out, const cJSON *event)
+{
 	if (json_int(event, "cooldown", 0) > 0)
 		out_add(out, "%scooldown",
 			json_is(event, "reason", "held") ? "" : "timeout in the ");
@@ -165,6 +165,32 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 		out_add(out, "%.64s", json_text(event, "reason"));
 	if (*json_text(event, "limit"))
 		out_add(out, "%.64s", json_text(event, "limit"));
+}
+
+/* Adds the bytes, the mode and the kind of a lock. */
+static void manner_add(char *out, const cJSON *event)
+{
+	const struct party party = party_of(event);
+
+	if (*range_text(event))
+		out_add(out, "%s", range_text(event));
+	if (json_is(event, "event", "convert"))
+		out_add(out, "to %s", party.shared ? "shared" : "exclusive");
+	else if (party.shared)
+		out_add(out, "shared");
+	if (json_is(event, "kind", "lease") || *party.call)
+		out_add(out, "%s", json_text(event, "kind"));
+}
+
+void event_spell(char out[EVENT_TEXT], const cJSON *event)
+{
+	const void *mark = str_mark();
+	char user[USER_TEXT];
+
+	*out = '\0';
+	actor_add(out, event);
+	grant_add(out, event);
+	reason_add(out, event);
 	end_add(out, event);
 	job_add(out, event);
 	number_add(out, event, "size", "bytes");
@@ -178,21 +204,14 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	number_add(out, event, "by_pid", "by pid");
 	if (json_int(event, "count", 1) != 1)
 		number_add(out, event, "count", "times");
-	range_append(bytes, sizeof(bytes), event);
-	if (*bytes)
-		out_add(out, "%s", bytes);
-	if (json_is(event, "event", "convert"))
-		out_add(out, "to %s", json_is(event, "mode", "shared") ? "shared" : "exclusive");
-	else if (json_is(event, "mode", "shared"))
-		out_add(out, "shared");
-	if (json_is(event, "kind", "lease") || holder_call(event))
-		out_add(out, "%s", json_text(event, "kind"));
-	if (cycle_spell(cycle, event))
-		out_add(out, "%s", cycle);
+	manner_add(out, event);
+	if (*cycle_text(event))
+		out_add(out, "%.512s", cycle_text(event));
 	if (json_is(event, "event", "outcome"))
 		out_add(out, "its job keeps the lock");
 	if (*json_text(event, "detail"))
 		out_add(out, "%.128s", json_text(event, "detail"));
+	str_release(mark);
 }
 
 const char *event_colour(const char *kind)

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/spelling.h"
+#include "base/str.h"
 #include "client/caller.h"
 #include "client/cluster.h"
 #include "client/lease.h"
@@ -37,15 +38,15 @@ bool status_is_pool(const cJSON *status)
 	return json_is(holder, "mode", "shared") || json_int(holder, "slots", 1) > 1;
 }
 
-void foreign_spell(
-	char out[REFUSAL_TEXT], const struct mount *mount, const cJSON *status, const char *deed)
+const char *foreign_text(const struct mount *mount, const cJSON *status, const char *deed)
 {
+	const char *state = "free by now, but the last lease was another's";
 	struct caller caller;
 
 	caller_find(&caller, mount, NULL);
-	if (!json_object(status, "holder") || !obstacle_spell(out, status))
-		snprintf(out, REFUSAL_TEXT, "free by now, but the last lease was another's");
-	text_append(out, REFUSAL_TEXT, ": not yours%s%s", deed,
+	if (json_object(status, "holder"))
+		state = obstacle_text(status);
+	return str("%s: not yours%s%s", state, deed,
 		has_other_label(&caller, status) ? ", it has another label" : "");
 }
 
@@ -104,12 +105,10 @@ void lease_host_warn(
 	const struct mount *mount, const struct lease *lease, const char *label, const char *done)
 {
 	cJSON *line = *label ? NULL : json_parse(lease->line);
-	char names[REFUSAL_TEXT];
 
-	json_names(names, sizeof(names), line);
 	if (host_is_other(mount, line))
 		say("%s: %s a lease that was taken on %s; to keep the leases of hosts apart, give "
 		    "each a label with --owner",
-			names, done, host_of(line));
+			names_text(line), done, host_of(line));
 	cJSON_Delete(line);
 }

@@ -2,7 +2,7 @@
 #include "ranges.h"
 
 #include "base/json.h"
-#include "base/output.h"
+#include "base/str.h"
 
 #define SHOWN 3
 
@@ -15,41 +15,38 @@ static double offset_of(const cJSON *range, const char *key)
 }
 
 /* A rounded offset gets an exponent, so that it does not look exact. */
-static void offset_append(char *out, size_t room, const char *before, double offset)
+static const char *offset_text(double offset)
 {
-	text_append(out, room, offset < 0x1p53 ? "%s%.0f" : "%s%.6g", before, offset);
+	return str(offset < 0x1p53 ? "%.0f" : "%.6g", offset);
 }
 
-void range_append(char *out, size_t room, const cJSON *range)
+const char *range_text(const cJSON *range)
 {
 	const double start = offset_of(range, "start"), last = offset_of(range, "end");
 	const double first = start < 0 ? 0 : start;
-	const bool one = first == last && last < 0x1p53;
 
 	if (start < 0 && last < 0)
-		return;
-	offset_append(out, room, one ? "byte " : "bytes ", first);
-	if (last < 0)
-		text_append(out, room, "-end");
-	else if (!one)
-		offset_append(out, room, "-", last);
+		return "";
+	if (first == last && last < 0x1p53)
+		return str("byte %s", offset_text(first));
+	return str("bytes %s-%s", offset_text(first), last < 0 ? "end" : offset_text(last));
 }
 
-void ranges_append(char *out, size_t room, const cJSON *claim)
+const char *ranges_text(const cJSON *claim)
 {
 	const int count = json_count(claim, "ranges");
+	const char *text = "";
 	int shown = 0;
 
 	json_each(range, claim, "ranges") {
-		if (shown == SHOWN) {
-			text_append(out, room, " and %d more", count - shown);
-			break;
-		}
+		const char *mode = json_text(range, "mode");
+
+		if (shown == SHOWN)
+			return str("%s and %d more", text, count - shown);
 		shown++;
-		if (*out)
-			text_append(out, room, shown > 1 && shown == count ? " and " : ", ");
-		range_append(out, room, range);
-		if (!json_is(claim, "mode", json_text(range, "mode")))
-			text_append(out, room, " (%.16s)", json_text(range, "mode"));
+		text = str_join(shown == count ? " and " : ", ", text,
+			str("%s%s", range_text(range),
+				str_if(!json_is(claim, "mode", mode), " (%s)", mode)));
 	}
+	return text;
 }

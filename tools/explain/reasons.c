@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "awaited.h"
+#include "base/str.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
 #include "declaration.h"
@@ -112,12 +113,11 @@ static void command_add(cJSON *holder)
 /* Replaces "lokt, running lokt" if that inner lokt waits. */
 static void wait_note(struct reasons *reasons, const struct mount *mount, cJSON *holder)
 {
-	char command[NAME_MAX_LEN + 32];
-
 	if (!awaited_find(reasons->awaited, mount, holder))
 		return;
-	snprintf(command, sizeof(command), "lokt, waiting for %s%s", reasons->awaited,
+	const char *command = str("lokt, waiting for %s%s", reasons->awaited,
 		process_state(keeper_local(holder)) == 'T' ? ", stopped" : "");
+
 	cJSON_DeleteItemFromObjectCaseSensitive(holder, "command");
 	cJSON_AddStringToObject(holder, "command", command);
 }
@@ -125,16 +125,13 @@ static void wait_note(struct reasons *reasons, const struct mount *mount, cJSON 
 /* Sets a lease's "job" to the processes that run under it by guard --under-lease. */
 static void job_note(cJSON *holder, const char *name)
 {
-	char list[2 * VICTIMS_TEXT + 2];
 	struct lease_job job;
 
 	if (!json_is(holder, "kind", "lease") || holder_has_grace(holder))
 		return;
 	lease_job_find(&job, holder, name);
-	snprintf(list, sizeof(list), "%s%s%s", job.killed, *job.killed && *job.warned ? ", " : "",
-		job.warned);
-	if (*list)
-		cJSON_AddStringToObject(holder, "job", list);
+	if (*job.killed || *job.warned)
+		cJSON_AddStringToObject(holder, "job", str_join(", ", job.killed, job.warned));
 }
 
 int reasons_ask(struct reasons *reasons, const struct target *target)
@@ -187,22 +184,19 @@ void reasons_finish(struct reasons *reasons)
 	*reasons = (struct reasons){0};
 }
 
-/* "ada (pid 4123: backup.sh) in unit backup.service" */
-static void who_print(const cJSON *item)
+/* Returns "ada (pid 4123: backup.sh) in unit backup.service". */
+static const char *party_text(const cJSON *item)
 {
-	int64_t keeper = keeper_first(item), pid = keeper ? keeper : json_int(item, "pid", 0);
-	const char *command = json_text(item, "command");
+	const struct party party = party_of(item);
 	const cJSON *place = json_object(item, "runs_in");
-	char host[80] = "";
+	const char *process = host_text(&party);
 
-	host_append(host, sizeof(host), item);
-	prose("%s", who_of(item).text);
-	if (pid > 0)
-		prose(" (pid %" PRId64 "%s%s%s)", pid, host, *command ? ": " : "", command);
-	else
-		prose("%s", host);
-	if (place && place_is_shown(json_text(place, "name")))
-		prose(" in %s %s", json_text(place, "kind"), json_text(place, "name"));
+	if (party.pid > 0)
+		process = str(" (pid %" PRId64 "%s%s)", party.pid, process,
+			str_opt(": ", json_text(item, "command")));
+	return str("%s%s%s", who_text(&party), process,
+		str_if(place && place_is_shown(json_text(place, "name")), " in %s %s",
+			json_text(place, "kind"), json_text(place, "name")));
 }
 
 /* Whether the caller is below this hold: guard tells its command the token. */
@@ -213,63 +207,38 @@ static bool is_above(const cJSON *holder)
 	return token && strtoll(token, NULL, 10) == json_int(holder, "token", -1);
 }
 
-static void holder_print(const cJSON *holder)
+static void holder_print(const cJSON *item)
 {
-	bool lease = json_is(holder, "kind", "lease");
-	int64_t renewals = json_int(holder, "renewals", 0);
-	const char *until = json_text(holder, "expires_at");
-	char names[REFUSAL_TEXT], keeper[REFUSAL_TEXT], bytes[RANGES_TEXT] = "", slots[SLOTS_TEXT];
+	const struct party holder = party_of(item);
+	const int64_t renewals = json_int(item, "renewals", 0);
+	const bool has_process = !holder.lease || holder_has_grace(item);
+	const char *terms = str_join(", ",
+		str_if(renewals > 0, "renewed %" PRId64 " time%s", renewals, str_plural(renewals)),
+		str_if(holder.shared, "shared"), str_opt("in ", slots_text(&holder)),
+		str_opt("in the group ", names_text(item)),
+		str_if(*holder.call, "with %s%s", holder.call, str_opt(" on ", ranges_text(item))),
+		str_if(holder.lease, "as a lease"), holder_reason_text(&holder));
+	const char *notes = str_join("; ", str_opt("a job runs under it: ", json_text(item, "job")),
+		str_if(has_process && is_above(item), "this command runs under it"),
+		keeper_text(&holder));
 
-	ranges_append(bytes, sizeof(bytes), holder);
-	json_names(names, sizeof(names), holder);
-	keeper_spell(keeper, holder);
-	prose("  held    by ");
-	who_print(holder);
-	prose(" since %s%s%s", json_text(holder, "acquired_ts"), *until ? " until " : "", until);
-	if (renewals > 0)
-		prose(", renewed %" PRId64 " time%s", renewals, renewals == 1 ? "" : "s");
-	if (json_is(holder, "mode", "shared"))
-		prose(", shared");
-	if (slots_spell(slots, holder))
-		prose(", in %s", slots);
-	if (*names)
-		prose(", in the group %s", names);
-	if (holder_call(holder))
-		prose(", with %s%s%s", holder_call(holder), *bytes ? " on " : "", bytes);
-	if (lease)
-		prose(", as a lease");
-	if (*json_text(holder, "reason"))
-		prose(", reason \"%s\"", json_text(holder, "reason"));
-	if (*json_text(holder, "job"))
-		prose("; a job runs under it: %s", json_text(holder, "job"));
-	if ((!lease || holder_has_grace(holder)) && is_above(holder))
-		prose("; this command runs under it");
-	if (*keeper)
-		prose("; %s", keeper);
-	prose("\n");
+	prose("  held    by %s since %s%s%s%s\n", party_text(item), json_text(item, "acquired_ts"),
+		str_opt(" until ", json_text(item, "expires_at")), str_opt(", ", terms),
+		str_opt("; ", notes));
 }
 
-static void waiter_print(const cJSON *waiter)
+static void waiter_print(const cJSON *item)
 {
-	char text[REFUSAL_TEXT];
+	const struct party waiter = party_of(item);
 
-	duration_spell(text, json_int(waiter, "waited_ms", 0));
-	if (json_is(waiter, "mode", "shared"))
-		text_append(text, sizeof(text), ", shared");
-	terms_append(text, sizeof(text), waiter);
-	prose("  queue   %" PRId64 ". ", json_int(waiter, "position", 0));
-	who_print(waiter);
-	prose(" for %s\n", text);
+	prose("  queue   %" PRId64 ". %s for %s\n", waiter.position, party_text(item),
+		str_join(", ", duration_text(waiter.waited_ms), str_if(waiter.shared, "shared"),
+			terms_text(&waiter)));
 }
 
 static void cooldown_print(const cJSON *cooldown)
 {
-	char text[REFUSAL_TEXT];
-
-	if (!cooldown)
-		return;
-	cooldown_spell(text, cooldown);
-	prose("  and is  %s: no grants with --every until %s%s\n", text,
+	prose("  and is  %s: no grants with --every until %s%s\n", cooldown_text(cooldown),
 		json_text(cooldown, "expires_at"),
 		cooldown_allows_retry(cooldown) ? ", except a retry" : "");
 }
@@ -288,64 +257,51 @@ static void list_print(const cJSON *status, const char *key, void (*print)(const
 		prose("          and %d more\n", cJSON_GetArraySize(list) - SHOWN);
 }
 
-/* "12 s ago", of an event. */
-static void ago_print(const cJSON *event)
+static const char *age_text(const cJSON *event)
 {
-	char text[DURATION_TEXT];
-
-	duration_spell(text, moment_age_ms(json_text(event, "ts")));
-	prose(" %s ago", text);
+	return duration_text(moment_age_ms(json_text(event, "ts")));
 }
 
 /* A denial for a cooldown has the reason "held" too. `cools`: it may be one, although the log does not say so. */
-static void denial_print(const cJSON *event, bool cools)
+static const char *denial_text(const cJSON *event, bool cools)
 {
-	const bool held = json_is(event, "reason", "held");
+	const char *reason = json_text(event, "reason"), *terms = refusal_of_terms(reason);
 	const int64_t cooldown = json_int(event, "cooldown", 0);
-	int64_t count = json_int(event, "count", 1);
-	const char *terms = refusal_of_terms(json_text(event, "reason"));
-	char cycle[REFUSAL_TEXT];
+	const bool held = strcmp(reason, "held") == 0;
 
-	prose("  denied  ");
-	who_print(event);
-	ago_print(event);
 	if (cooldown)
-		prose(": %sin the cooldown after token %" PRId64, held ? "" : "timeout ", cooldown);
-	else
-		prose(": %s%s", held ? "already " : "", terms ? terms : json_text(event, "reason"));
-	if (held && cools && !cooldown)
-		prose(", or in the cooldown");
-	if (json_is(event, "reason", "superseded"))
-		prose(" by a later request with --latest");
-	if (cycle_spell(cycle, event))
-		prose(": %s", cycle);
-	if (count > 1)
-		prose(", %" PRId64 " times", count);
-	prose("\n");
+		return str(
+			"%sin the cooldown after token %" PRId64, held ? "" : "timeout ", cooldown);
+	if (held)
+		return cools ? "already held, or in the cooldown" : "already held";
+	if (strcmp(reason, "superseded") == 0)
+		return "superseded by a later request with --latest";
+	return terms ? terms : reason;
 }
 
-static void end_print(const cJSON *event)
+static void denial_print(const cJSON *event, bool cools)
 {
-	const char *kind = json_text(event, "event"), *reason = json_text(event, "reason");
-	char user[USER_TEXT], outcome[REFUSAL_TEXT] = "";
+	const int64_t count = json_int(event, "count", 1);
 
-	outcome_append(outcome, sizeof(outcome), ": ", event);
+	prose("  denied  %s %s ago: %s%s%s\n", party_text(event), age_text(event),
+		denial_text(event, cools), str_opt(": ", cycle_text(event)),
+		str_if(count > 1, ", %" PRId64 " times", count));
+}
+
+static const char *end_text(const cJSON *event)
+{
+	char user[USER_TEXT];
+
 	user_spell(user, json_int(event, "by_uid", -1));
-	prose("  before  ");
-	who_print(event);
-	prose(" held it until");
-	ago_print(event);
-	if (strcmp(kind, "stale-break") == 0)
-		prose(": its TTL expired");
-	else if (strcmp(kind, "force-break") == 0)
-		prose(": broken by %s", user);
-	else if (*outcome)
-		prose("%s", outcome);
-	else if (strcmp(reason, "gone") == 0)
-		prose(": the session of its host ended");
-	else if (*reason)
-		prose(": %s", reason);
-	prose("\n");
+	if (json_is(event, "event", "stale-break"))
+		return "its TTL expired";
+	if (json_is(event, "event", "force-break"))
+		return str("broken by %s", user);
+	if (*outcome_text(event))
+		return outcome_text(event);
+	if (json_is(event, "reason", "gone"))
+		return "the session of its host ended";
+	return json_text(event, "reason");
 }
 
 static void verdict_print(const struct reasons *reasons)
@@ -356,47 +312,52 @@ static void verdict_print(const struct reasons *reasons)
 	prose("%s %s: %s\n", reasons->name, uses[reasons->lockfile.use], reasons->lockfile.because);
 }
 
-void reasons_print(const struct reasons *reasons)
+/* Prints the first line, and the freezes. */
+static void state_print(const struct reasons *reasons, const struct lock_view *lock)
 {
-	const cJSON *freeze = freezes_last(reasons->status, NULL);
-	const char *state = json_text(reasons->status, "state");
-	char text[REFUSAL_TEXT];
+	const cJSON *freeze = lock->freeze.json;
+	const bool frozen = freeze && strcmp(lock->state, "frozen") == 0;
+	const char *obstacle = obstacle_text(lock->json);
 
-	if (freeze)
-		freeze_spell(text, freeze, true);
-	if (freeze && strcmp(state, "frozen") == 0)
-		prose("%s is %s: no new holders until then\n", reasons->name, text);
-	else if (obstacle_spell(text, reasons->status))
-		prose("%s is %s\n", reasons->name, text);
+	if (frozen)
+		prose("%s is %s: no new holders until then\n", reasons->name,
+			freeze_text(freeze, true));
+	else if (*obstacle)
+		prose("%s is %s\n", reasons->name, obstacle);
 	else if (*reasons->lockfile.because)
 		verdict_print(reasons);
-	else if (json_count(reasons->status, "lost_locks") > 0)
+	else if (lock->lost > 0)
 		prose("%s is in use on this host\n", reasons->name);
 	else if (reasons->trouble)
 		prose("  lock    nobody holds it\n");
 	else
 		prose("%s is free\n", reasons->name);
-	if (freeze && strcmp(state, "frozen") != 0) {
-		freeze_spell(text, freeze, true);
-		prose("  and is  %s: no new holders until then\n", text);
-	}
-	freezes_each(other, reasons->status) {
-		freeze_spell(text, other, true);
+	if (freeze && !frozen)
+		prose("  and is  %s: no new holders until then\n", freeze_text(freeze, true));
+	freezes_each(other, lock->json)
 		if (other != freeze)
-			prose("  also    %s\n", text);
-	}
+			prose("  also    %s\n", freeze_text(other, true));
 	if (freeze && lockfile_blocks(&reasons->lockfile))
 		verdict_print(reasons);
-	cooldown_print(json_object(reasons->status, "cooldown"));
-	declaration_print(reasons->status, "  ");
-	list_print(reasons->status, "holders", holder_print);
-	list_print(reasons->status, "waiters", waiter_print);
-	lost_print(reasons->status, "  lost    ");
-	lockfile_print(&reasons->lockfile, reasons->status);
-	removed_print(reasons->status, "  beware  ");
+}
+
+void reasons_print(const struct reasons *reasons)
+{
+	const struct lock_view lock = lock_of(reasons->status);
+
+	state_print(reasons, &lock);
+	if (lock.cooldown)
+		cooldown_print(lock.cooldown);
+	declaration_print(lock.json, "  ");
+	list_print(lock.json, "holders", holder_print);
+	list_print(lock.json, "waiters", waiter_print);
+	lost_print(lock.json, "  lost    ");
+	lockfile_print(&reasons->lockfile, lock.json);
+	removed_print(lock.json, "  beware  ");
 	for (int i = 0; i < DENIALS; i++)
 		if (reasons->denials[i])
-			denial_print(reasons->denials[i], json_object(reasons->status, "cooldown"));
-	if (reasons->end && strcmp(state, "held") != 0)
-		end_print(reasons->end);
+			denial_print(reasons->denials[i], lock.cooldown);
+	if (reasons->end && strcmp(lock.state, "held") != 0)
+		prose("  before  %s held it until %s ago%s\n", party_text(reasons->end),
+			age_text(reasons->end), str_opt(": ", end_text(reasons->end)));
 }

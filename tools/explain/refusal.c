@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/str.h"
 #include "client/freeze.h"
 #include "client/caller.h"
 #include "client/cluster.h"
@@ -27,7 +28,7 @@
 
 /* Writes the name of a group whose freeze ends last, among those that the request does not ignore. Without one it writes nothing. */
 static void frozen_choose(
-	char out[REFUSAL_TEXT], const struct mount *mount, const struct request *request)
+	char out[REQUEST_ROOM], const struct mount *mount, const struct request *request)
 {
 	char name[NAME_MAX_LEN + 1];
 	int64_t longest_ms = -1;
@@ -51,7 +52,7 @@ static bool reason_say(
 	const struct mount *mount, const struct request *request, int err, const char *how)
 {
 	const char *names = request->names;
-	char list[REFUSAL_TEXT], text[REFUSAL_TEXT], *rest = list, *name;
+	char list[REQUEST_ROOM], *rest = list, *name;
 	bool found = false;
 
 	snprintf(list, sizeof(list), "%s", names);
@@ -61,7 +62,9 @@ static bool reason_say(
 		cJSON *status = mount_status(mount, name);
 
 		next_runs_note(mount, status, request);
-		found = status && reason_spell(text, status, request, err);
+		const char *text = reason_text(status, request, err);
+
+		found = *text;
 		if (found && how && strcmp(name, names) != 0)
 			say("%s: %s is %s%s", names, name, text, how);
 		else if (found && how)
@@ -88,7 +91,7 @@ static int held_say(
 
 /* What denial_see() looks for: a denial in the last `reach_ms`. One name of a group is enough to find it. */
 struct recent {
-	char name[REFUSAL_TEXT];
+	char name[REQUEST_ROOM];
 	int64_t reach_ms;
 	bool found;
 };
@@ -128,16 +131,14 @@ static bool timeout_confirm(
 
 static int deadlock_say(const struct mount *mount, const struct request *request)
 {
-	char how[REFUSAL_TEXT + 64], cycle[REFUSAL_TEXT];
 	cJSON *event = history_last(mount, "deny", "deadlock", "pid", getpid());
-	bool known = cycle_spell(cycle, event);
+	const char *cycle = cycle_text(event);
 
 	if (json_count(event, "cycle") == 1)
-		snprintf(cycle, sizeof(cycle), "this command runs under that hold");
-	snprintf(how, sizeof(how), "; waiting would deadlock%s%s%s", known ? " (" : "",
-		known ? cycle : "", known ? ")" : "");
+		cycle = "this command runs under that hold";
 	cJSON_Delete(event);
-	return held_say(mount, request, EDEADLK, how);
+	return held_say(mount, request, EDEADLK,
+		str("; waiting would deadlock%s", str_if(*cycle, " (%s)", cycle)));
 }
 
 /* For a daemon that does not say whose limit it is. */
@@ -303,7 +304,6 @@ static int request_explain(const struct mount *mount, enum deed deed, const stru
 	int err, int64_t waited_ms)
 {
 	const char *names = request->names;
-	char waited[DURATION_TEXT], how[DURATION_TEXT + 32];
 
 	switch (err) {
 	case EAGAIN:
@@ -312,9 +312,8 @@ static int request_explain(const struct mount *mount, enum deed deed, const stru
 	case ETIMEDOUT:
 		if (!timeout_confirm(mount, request, waited_ms))
 			return CODE_ERROR;
-		duration_spell(waited, waited_ms);
-		snprintf(how, sizeof(how), "; gave up after %s", waited);
-		return held_say(mount, request, err, how);
+		return held_say(
+			mount, request, err, str("; gave up after %s", duration_text(waited_ms)));
 	case ECANCELED:
 		say("%s was not granted: a later request of yours with --latest has superseded "
 		    "this "

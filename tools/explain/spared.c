@@ -5,14 +5,16 @@
 #include "base/output.h"
 #include "client/declared.h"
 #include "client/freeze.h"
-#include "obstacle.h"
+#include "client/policy.h"
+#include "frozen.h"
 
 static bool is_spared(const cJSON *freeze, const cJSON *jobs, const char *name)
 {
 	const char *prefix = json_text(freeze, "name");
 
-	return json_true(freeze, "spares") && freeze_covers(prefix, name) &&
-		declared_find(jobs, name) != declared_find(jobs, prefix);
+	return freeze_covers(prefix, name) &&
+		!policy_reaches(&(struct policy){.records = jobs}, prefix,
+			json_true(freeze, "spares"), name);
 }
 
 void spared_say(const cJSON *freeze, const cJSON *jobs, const cJSON *before)

@@ -33,14 +33,13 @@ static bool wait_say(const struct mount *mount, enum deed deed, const struct req
 	const char *name, pid_t waiter)
 {
 	cJSON *status = mount_status(mount, name);
-	char text[REFUSAL_TEXT];
 	struct caller caller;
-	bool found;
 
 	queue_cut(status, waiter);
 	caller_find(&caller, mount, request->owner);
 	next_runs_note(mount, status, request);
-	found = status && reason_spell(text, status, request, EAGAIN);
+	const char *text = reason_text(status, request, EAGAIN);
+	const bool found = *text;
 	const cJSON *own = caller_lease(&caller, status);
 
 	if (found && (!own || (!*request->owner && host_is_other(mount, own))))
@@ -90,14 +89,13 @@ static bool ancestor_say(const struct mount *mount, enum deed deed, const char *
 {
 	cJSON *status = mount_status(mount, name);
 	const int64_t ancestor = ancestor_find(status, waiter);
-	char text[REFUSAL_TEXT];
 
 	queue_cut(status, waiter);
-	if (ancestor && obstacle_spell(text, status))
+	if (ancestor)
 		say("%s is %s; waiting, but this command's own ancestor (pid %" PRId64
 		    ") holds the "
 		    "lock, and may be waiting for this command%s",
-			name, text, ancestor,
+			name, obstacle_text(status), ancestor,
 			deed == DEED_HOLD ? "; guard --reenter runs under that hold, given the "
 					    "same mode and enough slots"
 					  : "");
@@ -108,7 +106,7 @@ static bool ancestor_say(const struct mount *mount, enum deed deed, const char *
 void waiting_say(
 	const struct mount *mount, enum deed deed, const struct request *request, pid_t waiter)
 {
-	char list[REFUSAL_TEXT], *rest = list, *name;
+	char list[REQUEST_ROOM], *rest = list, *name;
 	bool said = false;
 
 	snprintf(list, sizeof(list), "%s", request->names);

@@ -12,6 +12,7 @@
 #include "client/history.h"
 #include "client/label.h"
 #include "client/mount.h"
+#include "client/policy.h"
 #include "core/base/spec.h"
 #include "report.h"
 #include "explain/obstacle.h"
@@ -25,7 +26,8 @@ struct search {
 
 static bool may_take(const cJSON *jobs, const char *name, uid_t uid)
 {
-	return declared_admits_account(declared_find(jobs, name), uid);
+	return declared_admits_account(
+		policy_declared(&(struct policy){.records = jobs}, name), uid);
 }
 
 /* Returns true if the user of an item loses the right to a name, and says so the first time. */

@@ -1,4 +1,5 @@
 /* Holders, freezes and cooldowns that somebody may want to know of. */
+#include "base/str.h"
 #include "doctor.h"
 
 #include <inttypes.h>
@@ -19,25 +20,23 @@
 #define SOON_MS 60000
 #define EACH 8 /* at most so many lines */
 
-/* What is odd about a hold; NULL: nothing. `text` has room for it. */
-static const char *hold_odd(const cJSON *holder, char text[REFUSAL_TEXT])
+/* What is odd about a hold; NULL: nothing. */
+static const char *hold_odd(const cJSON *holder)
 {
+	const struct party party = party_of(holder);
 	const char *process = json_text(holder, "pid_status");
-	bool lease = json_is(holder, "kind", "lease");
 
 	if (cJSON_GetObjectItemCaseSensitive(holder, "keepers"))
 		return strcmp(process, "dead") == 0
 			? "its process has ended, another inherited the lock"
 			: "its process closed it, another inherited the lock";
-	if (holder_call(holder) && strcmp(process, "dead") == 0)
+	if (*party.call && party.dead)
 		return "the lock lasts until that process closes the file";
-	keeper_spell(text, holder);
-	if (*text)
-		return text;
-	if (!lease && !host_is_remote(holder) && strcmp(process, "unknown") == 0)
+	if (*keeper_text(&party))
+		return keeper_text(&party);
+	if (!party.lease && !host_is_remote(holder) && strcmp(process, "unknown") == 0)
 		return "the daemon cannot see its process";
-	if (!holder_call(holder) && json_int(holder, "age_ms", 0) > DAY_MS &&
-		json_int(holder, "ttl_ms", -1) < 0)
+	if (!*party.call && party.age_ms > DAY_MS && json_int(holder, "ttl_ms", -1) < 0)
 		return "held for over a day without a TTL";
 	return NULL;
 }
@@ -61,23 +60,23 @@ static void break_append(
 /* One line for a hold that is odd. */
 static void hold_note(struct doctor *doctor, const char *name, const cJSON *holder, const char *odd)
 {
-	char text[REFUSAL_TEXT], todo[FINDING_TEXT] = "", word[WORD_QUOTED];
+	char todo[FINDING_TEXT] = "", word[WORD_QUOTED];
 	int64_t parent;
 	char *command = keeper_first(holder) ? advice_kill(holder, &parent) : NULL;
 
-	holder_spell(text, holder);
 	if (command) /* a long one leaves room for the rest; lokt why prints it */
 		text_append_whole(todo, sizeof(todo) / 2, "%s ends what keeps it; ", command);
 	free(command);
 	word_quote(word, name);
 	if (spelling_is_path(name))
 		text_append_whole(todo, sizeof(todo), "for details run lokt why %s", word);
-	else if (holder_call(holder))
+	else if (*party_of(holder).call)
 		text_append(todo, sizeof(todo),
 			"if it is stuck, end the process that has the file open");
 	else
 		break_append(todo, &doctor->mount, name, holder);
-	doctor_add(doctor, LEVEL_NOTE, "holders", todo, "%.128s is %.256s: %s", name, text, odd);
+	doctor_add(doctor, LEVEL_NOTE, "holders", todo, "%.128s is %.256s: %s", name,
+		holder_text(holder), odd);
 }
 
 static void holders_check(struct doctor *doctor)
@@ -86,10 +85,9 @@ static void holders_check(struct doctor *doctor)
 
 	json_each(lock, doctor->status, "locks") {
 		json_each(holder, lock, "holders") {
-			char text[REFUSAL_TEXT];
 			const char *what = json_true(lock, "deleted")
 				? "its file was removed, so it does not lock a new one"
-				: hold_odd(holder, text);
+				: hold_odd(holder);
 
 			all++;
 			if (what && odd++ < EACH)
@@ -105,7 +103,6 @@ static void holders_check(struct doctor *doctor)
 
 static void freezes_check(struct doctor *doctor)
 {
-	char text[REFUSAL_TEXT], lift[REFUSAL_TEXT];
 	int count = 0;
 
 	freezes_each(freeze, doctor->status) {
@@ -114,32 +111,31 @@ static void freezes_check(struct doctor *doctor)
 
 		if (!all && json_int(freeze, "remaining_ms", SOON_MS) >= SOON_MS)
 			continue;
-		freeze_spell(text, freeze, false);
-		snprintf(lift, sizeof(lift), "to lift it run lokt unfreeze %.300s",
-			freeze_operands(freeze));
+		const char *lift = str("to lift it run lokt unfreeze %s", freeze_operands(freeze));
+
 		if (count++ < EACH)
 			doctor_add(doctor, LEVEL_NOTE, "freezes",
 				all ? lift : "to extend it run lokt freeze again",
-				"%.128s is %.300s", freeze_what(name), text);
+				"%.128s is %.300s", freeze_what(name), freeze_text(freeze, false));
 	}
 }
 
 /* Notes the cooldowns that hold up a waiter, since their locks look free. */
 static void cooldowns_check(struct doctor *doctor)
 {
-	char text[REFUSAL_TEXT], todo[FINDING_TEXT];
+	char todo[FINDING_TEXT];
 	int count = 0;
 
 	json_each(lock, doctor->status, "locks") {
-		const int waiting = json_count(lock, "waiters") - waiters_ahead(lock, NULL);
+		const int waiting = json_count(lock, "waiters") - lock_of(lock).ahead;
 		const char *name = json_text(lock, "name");
 
 		if (waiting == 0 || json_object(lock, "holder") || count++ >= EACH)
 			continue;
-		cooldown_spell(text, json_object(lock, "cooldown"));
 		snprintf(todo, sizeof(todo), "to clear it run lokt unlock --force %.128s", name);
 		doctor_add(doctor, LEVEL_NOTE, "cooldowns", todo,
-			"%.128s is %.300s; %d wait%s for its end", name, text, waiting,
+			"%.128s is %.300s; %d wait%s for its end", name,
+			cooldown_text(json_object(lock, "cooldown")), waiting,
 			waiting > 1 ? "" : "s");
 	}
 }

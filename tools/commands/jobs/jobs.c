@@ -138,7 +138,7 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 static bool rows_match(const struct job_rows *rows, const char *pattern, bool watched)
 {
 	for (const struct job_row *row = rows->all; row < rows->all + rows->count; row++)
-		if ((row->watched || !watched) && pattern_matches(pattern, row->name))
+		if ((row->watch || !watched) && pattern_matches(pattern, row->name))
 			return true;
 	return false;
 }

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
 #include "base/statusline.h"
@@ -36,7 +35,7 @@ static size_t runs_fit(const struct job_rows *rows, const struct job_words words
 	const size_t room = output_width();
 
 	if (room == 0)
-		return JOB_TEXT;
+		return SIZE_MAX;
 	setlocale(LC_CTYPE, "C.UTF-8"); /* as table_print() does */
 	for (size_t i = 0; i < rows->count; i++) {
 		const size_t wanted = text_width(words[i].now);
@@ -84,20 +83,18 @@ bool job_rows_print(const struct job_rows *rows)
 {
 	struct job_words *words = calloc(rows->count + 1, sizeof(*words));
 	const bool utf8 = output_is_utf8();
-	char runs[JOB_TEXT];
 	struct table table;
 
 	if (!words)
 		return false;
 	for (size_t i = 0; i < rows->count; i++)
-		job_words_make(&words[i], &rows->all[i]);
+		words[i] = job_words_of(&rows->all[i]);
 	const size_t most = runs_fit(rows, words);
 
 	table_init(&table, columns, COLUMNS);
-	for (size_t i = 0; i < rows->count; i++) {
-		job_runs_spell(runs, rows->all[i].runs, most, utf8);
-		row_add(&table, &rows->all[i], &words[i], runs);
-	}
+	for (size_t i = 0; i < rows->count; i++)
+		row_add(&table, &rows->all[i], &words[i],
+			job_runs_text(rows->all[i].runs, most, utf8));
 	const bool whole = !table.failed;
 
 	if (whole && rows->count > 0)
@@ -128,10 +125,9 @@ static bool member_copy(cJSON *object, const cJSON *record, const char *key)
 static bool row_write(cJSON *array, const struct job_row *row)
 {
 	cJSON *item = cJSON_CreateObject();
+	const struct job_words words = job_words_of(row);
 	char success[MOMENT_STAMP];
-	struct job_words words;
 
-	job_words_make(&words, row);
 	moment_stamp(success, row->success_ms);
 	return cJSON_AddItemToArray(array, item) && text_add(item, "name", row->name) &&
 		member_copy(item, row->record, "uid") &&
@@ -141,10 +137,10 @@ static bool row_write(cJSON *array, const struct job_row *row)
 		text_add(item, "runs", row->runs) && member_copy(item, row->record, "failures") &&
 		text_add(item, "last_success_ts", row->success_ms ? success : NULL) &&
 		member_copy(item, row->record, "last") && member_copy(item, row->record, "watch") &&
-		cJSON_AddNumberToObject(item, "holders", json_count(row->lock, "holders")) &&
-		cJSON_AddNumberToObject(item, "waiters", json_count(row->lock, "waiters")) &&
+		cJSON_AddNumberToObject(item, "holders", row->lock.holders) &&
+		cJSON_AddNumberToObject(item, "waiters", row->lock.waiters) &&
 		cJSON_AddBoolToObject(item, "declared", row->declared != NULL) &&
-		cJSON_AddBoolToObject(item, "frozen", row->freeze != NULL);
+		cJSON_AddBoolToObject(item, "frozen", row->lock.freeze.json != NULL);
 }
 
 bool job_rows_add_json(cJSON *object, const char *key, const struct job_rows *rows)

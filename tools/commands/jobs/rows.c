@@ -9,7 +9,6 @@
 #include "base/json.h"
 #include "base/spelling.h"
 #include "client/freeze.h"
-#include "client/declared.h"
 #include "client/records.h"
 #include "core/base/spec.h"
 
@@ -44,11 +43,14 @@ static struct job_row row_of(const char *name, const cJSON *record)
 {
 	return (struct job_row){.name = name,
 		.record = record,
+		.watch = json_object(record, "watch"),
+		.last = json_object(record, "last"),
+		.lock = lock_of(NULL),
 		.acked = json_object(json_object(record, "watch"), "acked"),
 		.runs = json_text(record, "runs"),
 		.success_ms = record_time_ms(record, "last_success_ts"),
+		.ended_ms = record_end_ms(record),
 		.health = health_of(record),
-		.watched = json_object(record, "watch"),
 		.trouble = json_true(record, "trouble")};
 }
 
@@ -81,19 +83,19 @@ static int row_rank(const struct job_row *row)
 
 /* Adds the rows of the name of `first`. Its records follow each other. A declared name gets only the row of its worst watch.
  * Returns the first record of the next name. */
-static const cJSON *name_add(struct job_rows *rows, const cJSON *first, const cJSON *records)
+static const cJSON *name_add(struct job_rows *rows, const cJSON *first)
 {
 	const char *name = json_text(first, "name");
-	const bool single = declared_find(records, name);
+	const bool single = policy_declared(&rows->policy, name);
 	const size_t before = rows->count;
 	const cJSON *end = first;
 
 	do {
 		const struct job_row row = row_of(name, end);
 
-		if (row.watched && (!single || rows->count == before))
+		if (row.watch && (!single || rows->count == before))
 			rows->all[rows->count++] = row;
-		else if (row.watched && row_rank(&row) < row_rank(&rows->all[before]))
+		else if (row.watch && row_rank(&row) < row_rank(&rows->all[before]))
 			rows->all[before] = row;
 		end = end->next;
 	} while (json_is(end, "name", name));
@@ -136,34 +138,13 @@ static void lock_add(struct job_rows *rows, size_t sorted, const cJSON *lock)
 
 	if (!row) {
 		rows->all[rows->count] = key;
-		rows->all[rows->count++].lock = lock;
+		rows->all[rows->count++].lock = lock_of(lock);
 		return;
 	}
 	while (row > rows->all && name_compare(row - 1, &key) == 0)
 		row--;
 	for (; row < rows->all + sorted && name_compare(row, &key) == 0; row++)
-		row->lock = lock;
-}
-
-bool job_row_is_covered(
-	const struct job_row *row, const cJSON *records, const char *pattern, bool spares)
-{
-	return freeze_covers(pattern, row->name) &&
-		(!spares || declared_find(records, pattern) == row->declared);
-}
-
-/* Returns the freeze that ends last. A name that is not in use has no entry in the status, and only the wide freezes. */
-static const cJSON *row_freeze(const struct job_row *row, const cJSON *records, const cJSON *status)
-{
-	const cJSON *last = NULL;
-
-	if (row->lock)
-		return freezes_last(row->lock, NULL);
-	freezes_each(freeze, status)
-		if (job_row_is_covered(
-			    row, records, json_text(freeze, "name"), json_true(freeze, "spares")))
-			last = freeze_later(last, freeze);
-	return last;
+		row->lock = lock_of(lock);
 }
 
 static int row_compare(const void *left, const void *right)
@@ -183,11 +164,12 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 	const cJSON *record = cJSON_GetArrayItem(cJSON_GetObjectItem(records, "jobs"), 0);
 	const int64_t now_ms = record_time_ms(records, "now");
 
-	*rows = (struct job_rows){.all = calloc(most, sizeof(*rows->all))};
+	*rows = (struct job_rows){
+		.all = calloc(most, sizeof(*rows->all)), .policy = {records, status}};
 	if (!rows->all)
 		return false;
 	while (record)
-		record = name_add(rows, record, records);
+		record = name_add(rows, record);
 	declarations_add(rows, records);
 	const size_t sorted = rows->count;
 
@@ -198,8 +180,9 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 		lock_add(rows, sorted, status);
 	assert(rows->count <= most);
 	for (struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
-		row->declared = declared_find(records, row->name);
-		row->freeze = row_freeze(row, records, status);
+		row->declared = policy_declared(&rows->policy, row->name);
+		if (!row->lock.json)
+			row->lock.freeze = freeze_of(policy_freeze(&rows->policy, row->name));
 		row->now_ms = now_ms;
 	}
 	qsort(rows->all, rows->count, sizeof(*rows->all), row_compare);
@@ -214,14 +197,14 @@ void job_rows_finish(struct job_rows *rows)
 
 bool job_row_is_current(const struct job_row *row)
 {
-	const bool frozen = freezes_have(row->lock, row->name);
-	const bool used = json_count(row->lock, "holders") + json_count(row->lock, "waiters") > 0;
+	const bool frozen = freezes_have(row->lock.json, row->name);
+	const bool used = row->lock.holders + row->lock.waiters > 0;
 
-	return row->watched || used || frozen || json_is(row->declared, "name", row->name) ||
-		row->now_ms - record_end_ms(row->record) <= CURRENT_MS;
+	return row->watch || used || frozen || json_is(row->declared, "name", row->name) ||
+		row->now_ms - row->ended_ms <= CURRENT_MS;
 }
 
 bool job_row_ran_since(const struct job_row *row, int64_t since_ms)
 {
-	return row->record && record_end_ms(row->record) >= since_ms;
+	return row->record && row->ended_ms >= since_ms;
 }

@@ -1,5 +1,5 @@
 /* The rows of the board, from jobs.json and status.json. Start reading the command here. This file decides which rows there
- * are and how each job stands, words.h has their texts, and jobs.c prints them. Neither of the first two uses the mount. */
+ * are and how each job stands, words.h has their texts (from clauses.h and cause.h), and jobs.c prints them. Neither of the first two uses the mount. */
 #ifndef TOOLS_JOBS_ROWS_H
 #define TOOLS_JOBS_ROWS_H
 
@@ -8,6 +8,9 @@
 #include <stdint.h>
 
 #include <cjson/cJSON.h>
+
+#include "client/policy.h"
+#include "client/view.h"
 
 enum health {
 	HEALTH_OVERDUE, /* watched, and too long without a success; its last run may have failed too */
@@ -24,14 +27,16 @@ struct job_row {
 	const char *name;
 	const cJSON *record;   /* of the watch, or else of the user who ran last; NULL: none */
 	const cJSON *declared; /* the declaration that governs the name; NULL: none */
-	const cJSON *lock;     /* in the status; NULL if the name is not in use */
-	const cJSON *freeze;   /* the one that ends last; NULL: none */
+	const cJSON *watch;    /* of the record; NULL: the job is not watched */
+	const cJSON *last;     /* its last run; NULL: none */
+	struct lock_view lock; /* a name that is not in use has only a freeze */
 	const cJSON *acked;    /* the acknowledgement in force; NULL: none */
 	const char *runs;      /* oldest first: s succeeded, f failed, u told no outcome */
 	int64_t success_ms;    /* when the last success ended, since 1970; 0: never */
+	int64_t ended_ms;      /* when the last run ended; 0: never */
 	int64_t now_ms;        /* the mount's time */
 	enum health health;
-	bool watched, trouble;
+	bool trouble;
 	bool ambiguous; /* other users have records of this name too */
 };
 
@@ -39,6 +44,7 @@ struct job_rows {
 	struct job_row *
 		all; /* trouble first, then other failures and acknowledged jobs; each part by name */
 	size_t count;
+	struct policy policy;
 };
 
 /* Makes the rows of all names. `records` is jobs.json, and `status` is that of the mount or of one name. Both must
@@ -52,9 +58,5 @@ bool job_row_is_current(const struct job_row *row);
 
 /* Returns true if the row's last run ended at or after this time, in ms since 1970. */
 bool job_row_ran_since(const struct job_row *row, int64_t since_ms);
-
-/* Returns true if a freeze on `pattern` applies to the row. With `spares` it skips the names of other declarations. */
-bool job_row_is_covered(
-	const struct job_row *row, const cJSON *records, const char *pattern, bool spares);
 
 #endif

@@ -1,11 +1,11 @@
 /* See trouble.h. */
 #include "trouble.h"
 
-#include <string.h>
-
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/prose.h"
+#include "base/str.h"
+#include "cause.h"
 #include "client/caller.h"
 #include "core/base/word.h"
 #include "explain/advice.h"
@@ -44,23 +44,16 @@ void trouble_finish(struct trouble *trouble)
 
 void trouble_print(const struct trouble *trouble)
 {
-	char sentence[JOB_SENTENCE], limit[DURATION_TEXT];
-	struct job_words words;
-
 	for (size_t i = 0; i < trouble->rows.count; i++) {
 		const struct job_row *row = &trouble->rows.all[i];
+		const char *last = "it has seen none";
 
-		job_words_make(&words, row);
-		job_trouble_spell(sentence, row);
-		duration_spell(limit, json_int(json_object(row->record, "watch"), "overdue_ms", 0));
-		prose("%s\n", sentence);
-		if (row->success_ms > row->now_ms)
-			prose("  watch   expects a success every %s\n", limit);
-		else if (row->success_ms)
-			prose("  watch   expects a success every %s; the last was %s\n", limit,
-				words.last_ok);
-		else
-			prose("  watch   expects a success every %s; it has seen none\n", limit);
+		if (row->success_ms)
+			last = str_if(row->success_ms <= row->now_ms, "the last was %s",
+				job_words_of(row).last_ok);
+		prose("%s\n", job_trouble_text(row));
+		prose("  watch   expects a success every %s%s\n",
+			duration_text(json_int(row->watch, "overdue_ms", 0)), str_opt("; ", last));
 	}
 }
 
@@ -68,11 +61,9 @@ void trouble_print(const struct trouble *trouble)
 static bool may_be_retired(const struct job_row *row, const struct caller *caller)
 {
 	const bool alone = caller->admin ? !row->ambiguous : caller_is_user(caller, row->record);
-	struct job_words words;
 
-	job_words_make(&words, row);
-	return alone && !json_true(row->record, "declared") && words.cause &&
-		strcmp(words.cause, CAUSE_NOT_STARTED) == 0;
+	return alone && !json_true(row->record, "declared") && row->health == HEALTH_OVERDUE &&
+		cause_find(row).kind == CAUSE_NOT_STARTED;
 }
 
 /* Only the daemon knows a declaration's members. Without --user an admin would acknowledge the jobs of all users. */

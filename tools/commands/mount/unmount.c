@@ -77,19 +77,17 @@ static bool is_in_use(const struct mount *mount, const cJSON *lock)
 /* Prints the locks, or only those in use. Returns their number. */
 static int locks_print(const struct mount *mount, const cJSON *status, bool in_use)
 {
-	char text[REFUSAL_TEXT];
 	int count = 0;
 
 	json_each(lock, status, "locks") {
 		const cJSON *freeze = freezes_last(lock, NULL);
+		const bool frozen = freeze && json_is(lock, "state", "frozen");
 
 		if (in_use && !is_in_use(mount, lock))
 			continue;
-		if (json_is(lock, "state", "frozen") && freeze)
-			freeze_spell(text, freeze, true);
-		else if (!obstacle_spell(text, lock))
-			continue;
-		if (count++ < SHOWN)
+		const char *text = frozen ? freeze_text(freeze, true) : obstacle_text(lock);
+
+		if (*text && count++ < SHOWN)
 			printf("%s is %s\n", json_text(lock, "name"), text);
 	}
 	if (count > SHOWN)

@@ -34,26 +34,26 @@ static void ask_begin(struct top *top, enum ask ask, const char *name)
 static void break_ask(struct top *top)
 {
 	const struct row *row = top_chosen(top);
-	const cJSON *person = row ? row_person(row, top->page == PAGE_ONE ? top->person : 0) : NULL;
-	char names[ROW_NAMES], process[ROW_PROCESS];
+	const size_t number = top->page == PAGE_ONE ? top->person : 0;
+	const struct party person = party_of(row ? row_person(row, number) : NULL);
+	const char *names = names_text(person.json);
 
-	if (row && row->holders > 1 && top->page == PAGE_NAMES) {
+	if (row && row->lock.holders > 1 && top->page == PAGE_NAMES) {
 		top->page = PAGE_ONE;
 		top->person = 0;
-		top_say(top, "%s has %zu holders: choose one, then b", row->name, row->holders);
+		top_say(top, "%s has %d holders: choose one, then b", row->lock.name,
+			row->lock.holders);
 		return;
 	}
-	top->token = json_int(person, "token", 0);
-	if (top->token <= 0) {
+	top->token = person.token;
+	if (!row || top->token <= 0) {
 		top_say(top, "there is no hold to break here");
 		return;
 	}
-	ask_begin(top, ASK_BREAK, row->name);
-	row_names(names, row, person);
-	row_process(process, person);
+	ask_begin(top, ASK_BREAK, row->lock.name);
 	snprintf(top->question, sizeof(top->question),
-		"break token %" PRId64 " of %s held by %.64s (%s)? y/n", top->token, names,
-		json_text(person, "owner"), process);
+		"break token %" PRId64 " of %s held by %s (%s)? y/n", top->token,
+		*names ? names : row->lock.name, who_text(&person), process_text(&person));
 }
 
 static void freeze_ask(struct top *top)
@@ -64,9 +64,9 @@ static void freeze_ask(struct top *top)
 		top_say(top, "there is no name to freeze here");
 		return;
 	}
-	ask_begin(top, ASK_FREEZE, row->name);
+	ask_begin(top, ASK_FREEZE, row->lock.name);
 	snprintf(top->question, sizeof(top->question),
-		"freeze %s for how long (" FREEZE_DEFAULT ")? ", row->name);
+		"freeze %s for how long (" FREEZE_DEFAULT ")? ", row->lock.name);
 }
 
 /* Offers one freeze: of the chosen row, or else of the whole mount or of a prefix. */
@@ -74,19 +74,19 @@ static void unfreeze_ask(struct top *top)
 {
 	const struct row *row = top_chosen(top);
 	const cJSON *wide = top->rows.frozen_all ? top->rows.frozen_all : top->rows.frozen_prefix;
-	const cJSON *freeze = row && row->freeze ? json_object(row->lock, "freeze") : wide;
+	const cJSON *freeze =
+		row && row->lock.freeze.json ? json_object(row->lock.json, "freeze") : wide;
 	const char *name = json_text(freeze, "name"), *label = json_text(freeze, "label");
 
 	if (!freeze) {
-		top_say(top, "%s is not frozen", row ? row->name : "it");
+		top_say(top, "%s is not frozen", row ? row->lock.name : "it");
 		return;
 	}
 	ask_begin(top, ASK_UNFREEZE, name);
 	if (*label)
 		text_append(top->target, sizeof(top->target), FREEZE_LABEL "%s", label);
-	snprintf(top->question, sizeof(top->question), "unfreeze %s frozen by %.64s%s%.64s? y/n",
-		freeze_what(name), json_text(freeze, "owner"), *label ? " under the label " : "",
-		label);
+	snprintf(top->question, sizeof(top->question), "unfreeze %s %s? y/n", freeze_what(name),
+		freeze_by_text(freeze));
 }
 
 static void filter_ask(struct top *top)
@@ -161,8 +161,7 @@ static void move_by(struct top *top, long by)
 {
 	const struct row *row = top_chosen(top);
 	size_t *at = top->page == PAGE_ONE ? &top->person : &top->at;
-	size_t count =
-		top->page == PAGE_ONE ? (row ? row->holders + row->waiters : 0) : top->rows.count;
+	size_t count = top->page == PAGE_ONE ? row_people(row) : top->rows.count;
 	long to = (long)*at + by, last = count > 0 ? (long)count - 1 : 0;
 
 	if (top->page == PAGE_HELP) {

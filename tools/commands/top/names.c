@@ -3,13 +3,12 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
+#include "base/str.h"
 #include "client/cluster.h"
 #include "base/duration.h"
 #include "base/json.h"
 #include "client/job_command.h"
-#include "client/keeper.h"
 #include "client/place.h"
 #include "base/output.h"
 #include "explain/refusal.h"
@@ -44,108 +43,102 @@ const struct column people_columns[PEOPLE_COLUMNS] = {
 	[PEOPLE_REASON] = {.head = "REASON", .least = 6, .cut = 16, .optional = true, .rank = 3},
 };
 
+static void cell_put(char *cell, const char *text)
+{
+	snprintf(cell, GRID_CELL, "%s", text);
+}
+
 static void number_put(char *cell, int64_t number)
 {
-	if (number > 0)
-		snprintf(cell, GRID_CELL, "%" PRId64, number);
-	else
-		strcpy(cell, "-");
+	cell_put(cell, number > 0 ? str("%" PRId64, number) : "-");
 }
 
 /* The process that has the hold now. A lease is of none. */
-static void pid_put(char *cell, const cJSON *person)
+static void pid_put(char *cell, const struct party *person)
 {
-	bool lease = holder_is_lease(person);
-	int64_t keeper = keeper_first(person);
-
-	number_put(cell, lease ? 0 : keeper ? keeper : json_int(person, "pid", 0));
+	number_put(cell, person->lease ? 0 : person->pid);
 }
 
 /* "ada", or "ada@web1" on a cluster. */
-static void owner_put(char *cell, const cJSON *person)
+static void owner_put(char *cell, const struct party *person)
 {
-	const char *host = host_of(person);
-
-	snprintf(cell, GRID_CELL, "%s%s%s", person ? json_text(person, "owner") : "-",
-		host ? "@" : "", host ? host : "");
+	cell_put(cell, person->json ? str_join("@", person->owner, person->host) : "-");
 }
 
 /* Returns the time that the hold has left, or else that until the next run of a cooldown. A terminal may have no room for
  * THAW, so there a freeze has its time here too. */
-static int64_t ttl_find(const struct row *row)
+static int64_t ttl_find(const struct lock_view *lock)
 {
-	if (row->holder)
-		return json_int(row->holder, "remaining_ms", -1);
-	if (row->freeze)
-		return output_width() > 0 ? json_int(row->freeze, "remaining_ms", -1) : -1;
-	return cooldown_next_ms(row->cooldown);
+	if (lock->holder.json)
+		return lock->holder.left_ms;
+	if (lock->freeze.json)
+		return output_width() > 0 ? lock->freeze.left_ms : -1;
+	return cooldown_next_ms(lock->cooldown);
 }
 
 void names_cells(struct cells *cells, const struct row *row)
 {
 	char(*text)[GRID_CELL] = cells->text;
+	const struct lock_view *lock = &row->lock;
+	const struct party *holder = &lock->holder;
 
-	snprintf(text[NAMES_NAME], GRID_CELL, "%s", row->name);
-	row_state(text[NAMES_STATE], row);
-	owner_put(text[NAMES_HOLDER], row->holder);
-	pid_put(text[NAMES_PID], row->holder);
-	duration_abridge(text[NAMES_AGE], GRID_CELL, row->age_ms);
-	duration_abridge(text[NAMES_TTL], GRID_CELL, ttl_find(row));
-	number_put(text[NAMES_WAIT], (int64_t)row->waiters);
+	cell_put(text[NAMES_NAME], lock->name);
+	cell_put(text[NAMES_STATE], row_state(row));
+	owner_put(text[NAMES_HOLDER], holder);
+	pid_put(text[NAMES_PID], holder);
+	duration_abridge(text[NAMES_AGE], GRID_CELL, holder->age_ms);
+	duration_abridge(text[NAMES_TTL], GRID_CELL, ttl_find(lock));
+	number_put(text[NAMES_WAIT], lock->waiters);
 	duration_abridge(text[NAMES_LONGEST], GRID_CELL, row->longest_ms);
-	duration_abridge(text[NAMES_THAW], GRID_CELL, json_int(row->freeze, "remaining_ms", -1));
-	place_spell(text[NAMES_PLACE], row->holder);
-	snprintf(text[NAMES_REASON], GRID_CELL, "%s", json_text(row->holder, "reason"));
-	job_command(text[NAMES_COMMAND], output_width() > 0 ? row->holder : NULL);
+	duration_abridge(text[NAMES_THAW], GRID_CELL, lock->freeze.left_ms);
+	place_spell(text[NAMES_PLACE], holder->json);
+	cell_put(text[NAMES_REASON], holder->reason);
+	job_command(text[NAMES_COMMAND], output_width() > 0 ? holder->json : NULL);
 }
 
-/* "exclusive", "shared", "1 of 4", or of a group, all its names. */
-static void mode_put(char *cell, const cJSON *person)
+/* Returns "exclusive", "shared", "1 of 4", or all names of a group. */
+static const char *mode_text(const struct party *person)
 {
-	const char *mode = json_text(person, "mode");
-	int64_t slots = json_int(person, "slots", 1);
-	char names[GRID_CELL / 2];
+	const char *names = names_text(person->json);
 
-	json_names(names, sizeof(names), person);
 	if (*names)
-		snprintf(cell, GRID_CELL, "%s%s", strcmp(mode, "shared") == 0 ? "shared " : "",
-			names);
-	else if (holder_call(person))
-		snprintf(cell, GRID_CELL, "%s %s", mode, holder_call(person));
-	else if (slots > 1)
-		snprintf(cell, GRID_CELL, "%zu of %" PRId64, slots_taken(person), slots);
-	else
-		snprintf(cell, GRID_CELL, "%s", mode);
+		return str("%s%s", person->shared ? "shared " : "", names);
+	if (person->slots > 1 && !*person->call)
+		return str("%" PRId64 " of %" PRId64, person->take, person->slots);
+	return str_join(" ", person->mode, person->call);
 }
 
-void people_cells(struct cells *cells, const cJSON *person)
+static const char *process_state_text(const struct party *person)
+{
+	const char *status = json_text(person->json, "pid_status");
+
+	if (person->inherited)
+		return "inherited";
+	if (host_is_remote(person->json))
+		return "remote";
+	return *status ? status : "-";
+}
+
+void people_cells(struct cells *cells, const cJSON *item)
 {
 	char(*text)[GRID_CELL] = cells->text;
-	int64_t position = json_int(person, "position", 0);
-	const char *status = host_is_remote(person) ? "remote" : json_text(person, "pid_status");
-	char numbers[GRID_CELL] = "";
+	const struct party person = party_of(item);
+	const char *numbers = numbers_text(&person, NULL);
+	const bool waits = person.position > 0;
 
-	if (position > 0)
-		snprintf(text[PEOPLE_ROLE], GRID_CELL, "%" PRId64, position);
-	else
-		strcpy(text[PEOPLE_ROLE], "holds");
-	owner_put(text[PEOPLE_OWNER], person);
-	pid_put(text[PEOPLE_PID], person);
-	duration_abridge(text[PEOPLE_FOR], GRID_CELL,
-		json_int(person, position > 0 ? "waited_ms" : "age_ms", -1));
-	duration_abridge(text[PEOPLE_LEFT], GRID_CELL, json_int(person, "remaining_ms", -1));
-	number_put(text[PEOPLE_TOKEN], json_int(person, "token", 0));
-	mode_put(text[PEOPLE_MODE], person);
-	if (slots_append(numbers, sizeof(numbers), person, NULL) > 0)
-		text_append(text[PEOPLE_MODE], GRID_CELL, ", slot%s %s",
-			slots_taken(person) > 1 ? "s" : "", numbers);
-	terms_append(text[PEOPLE_MODE], GRID_CELL, person);
-	snprintf(text[PEOPLE_STATUS], GRID_CELL, "%s",
-		keeper_first(person) ? "inherited"
-			: *status    ? status
-				     : "-");
-	snprintf(text[PEOPLE_UID], GRID_CELL, "%" PRId64, json_int(person, "uid", -1));
-	place_spell(text[PEOPLE_PLACE], person);
-	job_command(text[PEOPLE_COMMAND], person);
-	snprintf(text[PEOPLE_REASON], GRID_CELL, "%s", json_text(person, "reason"));
+	cell_put(text[PEOPLE_ROLE], waits ? str("%" PRId64, person.position) : "holds");
+	owner_put(text[PEOPLE_OWNER], &person);
+	pid_put(text[PEOPLE_PID], &person);
+	duration_abridge(text[PEOPLE_FOR], GRID_CELL, waits ? person.waited_ms : person.age_ms);
+	duration_abridge(text[PEOPLE_LEFT], GRID_CELL, person.left_ms);
+	number_put(text[PEOPLE_TOKEN], person.token);
+	cell_put(text[PEOPLE_MODE],
+		str_join(", ", mode_text(&person),
+			str_if(*numbers, "slot%s %s", str_plural(person.take), numbers),
+			terms_text(&person)));
+	cell_put(text[PEOPLE_STATUS], process_state_text(&person));
+	cell_put(text[PEOPLE_UID], str("%" PRId64, person.uid));
+	place_spell(text[PEOPLE_PLACE], item);
+	job_command(text[PEOPLE_COMMAND], item);
+	cell_put(text[PEOPLE_REASON], person.reason);
 }

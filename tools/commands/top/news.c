@@ -18,7 +18,7 @@
 
 static bool is_chosen(const struct top *top, const struct row *row)
 {
-	return strcmp(row->name, top->chosen) == 0 && row->removed == top->chosen_removed;
+	return strcmp(row->lock.name, top->chosen) == 0 && row->removed == top->chosen_removed;
 }
 
 const struct row *top_chosen(const struct top *top)
@@ -30,11 +30,12 @@ const struct row *top_chosen(const struct top *top)
 
 const cJSON *row_person(const struct row *row, size_t number)
 {
-	bool holder = number < row->holders;
+	const size_t holders = (size_t)row->lock.holders;
+	const bool holder = number < holders;
 	const cJSON *people =
-		cJSON_GetObjectItemCaseSensitive(row->lock, holder ? "holders" : "waiters");
+		cJSON_GetObjectItemCaseSensitive(row->lock.json, holder ? "holders" : "waiters");
 
-	return cJSON_GetArrayItem(people, (int)(holder ? number : number - row->holders));
+	return cJSON_GetArrayItem(people, (int)(holder ? number : number - holders));
 }
 
 void top_choose(struct top *top, size_t at)
@@ -45,7 +46,7 @@ void top_choose(struct top *top, size_t at)
 	if (top->at >= rows->count)
 		return;
 	top->chosen_removed = rows->all[top->at].removed;
-	snprintf(top->chosen, sizeof(top->chosen), "%s", rows->all[top->at].name);
+	snprintf(top->chosen, sizeof(top->chosen), "%s", rows->all[top->at].lock.name);
 }
 
 void top_say(struct top *top, const char *format, ...)
@@ -70,7 +71,7 @@ static void chosen_find(struct top *top)
 		if (!is_chosen(top, &rows->all[i]))
 			continue;
 		top->at = i;
-		people = rows->all[i].holders + rows->all[i].waiters;
+		people = row_people(&rows->all[i]);
 		if (top->person >= people)
 			top->person = people > 0 ? people - 1 : 0;
 		return;

@@ -6,8 +6,8 @@
 #include <sys/param.h>
 
 #include "base/json.h"
+#include "base/str.h"
 #include "client/freeze.h"
-#include "client/keeper.h"
 #include "explain/refusal.h"
 #include "base/statusline.h"
 #include "names.h"
@@ -68,13 +68,13 @@ static size_t window_move(struct top *top, size_t at, size_t count, size_t lines
 
 static void name_attrs(attr_t attrs[GRID_COLUMNS], const struct row *row)
 {
-	bool dead = json_is(row->holder, "pid_status", "dead") && !keeper_first(row->holder);
+	const bool dead = row->lock.holder.dead && !row->lock.holder.inherited;
 
 	for (size_t i = 0; i < GRID_COLUMNS; i++)
 		attrs[i] = A_NORMAL;
-	if (row->freeze)
+	if (row->lock.freeze.json)
 		attrs[NAMES_STATE] = attrs[NAMES_THAW] = screen_tint(TINT_FROZEN);
-	if (row->waiters > 0)
+	if (row->lock.waiters > 0)
 		attrs[NAMES_WAIT] = attrs[NAMES_LONGEST] = screen_tint(TINT_WAIT);
 	if (row->removed)
 		attrs[NAMES_STATE] = screen_tint(TINT_BAD);
@@ -158,24 +158,23 @@ void events_draw(const struct top *top, int y, int lines)
 /* What is to be said of the name above its people. Returns the lines that it took. */
 static int one_title_draw(const struct top *top, const struct row *row, int y)
 {
-	char text[TOP_TEXT], note[REFUSAL_TEXT];
+	const char *state = "free by now";
 	int lines = 1;
 
-	snprintf(text, sizeof(text), "%s%s is %s", top->chosen,
-		top->chosen_removed ? " (removed)" : "",
-		row                                     ? json_text(row->lock, "state")
-			: spelling_is_path(top->chosen) ? "free, renamed or removed by now"
-							: "free by now");
-	text_draw(y, 0, COLS, A_BOLD, text);
-	freezes_each(freeze, row ? row->lock : NULL) {
-		freeze_spell(note, freeze, true);
+	if (row)
+		state = row->lock.state;
+	else if (spelling_is_path(top->chosen))
+		state = "free, renamed or removed by now";
+	text_draw(y, 0, COLS, A_BOLD,
+		str("%s%s is %s", top->chosen, top->chosen_removed ? " (removed)" : "", state));
+	if (!row)
+		return lines;
+	freezes_each(freeze, row->lock.json)
 		if (lines <= MAX(LINES / 3, 1))
-			text_draw(y + lines++, 0, COLS, screen_tint(TINT_FROZEN), note);
-	}
-	if (row && row->cooldown) {
-		cooldown_spell(note, row->cooldown);
-		text_draw(y + lines++, 0, COLS, A_NORMAL, note);
-	}
+			text_draw(y + lines++, 0, COLS, screen_tint(TINT_FROZEN),
+				freeze_text(freeze, true));
+	if (row->lock.cooldown)
+		text_draw(y + lines++, 0, COLS, A_NORMAL, cooldown_text(row->lock.cooldown));
 	return lines;
 }
 
@@ -186,7 +185,7 @@ static void one_draw(struct top *top, int y, int lines)
 	const attr_t attrs[GRID_COLUMNS] = {0};
 	const struct row *row = top_chosen(top);
 	int title = one_title_draw(top, row, y), room = lines - title - 1;
-	size_t count = row ? row->holders + row->waiters : 0;
+	size_t count = row_people(row);
 	size_t first = window_move(top, top->person, count, room > 0 ? (size_t)room : 0);
 	struct cells cells;
 

@@ -2,16 +2,14 @@
 #include "rows.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "base/str.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/json.h"
-#include "client/hold.h"
-#include "client/keeper.h"
-#include "explain/obstacle.h"
 
 void rows_finish(struct rows *rows)
 {
@@ -48,34 +46,19 @@ static bool lock_passes(const cJSON *lock, const char *filter)
 
 static struct row row_make(const cJSON *lock)
 {
-	const cJSON *holders = list(lock, "holders");
-	struct row row = {
-		.lock = lock,
-		.name = json_text(lock, "name"),
-		.holder = holders ? holders->child : NULL,
-		.freeze = freezes_last(lock, NULL),
-		.cooldown = json_object(lock, "cooldown"),
-		.holders = (size_t)cJSON_GetArraySize(holders),
-		.longest_ms = -1,
-	};
+	struct row row = {.lock = lock_of(lock), .longest_ms = -1};
 
-	if (json_true(lock, "deleted"))
-		row.removed = json_int(row.holder, "token", -1);
-	row.age_ms = json_int(row.holder, "age_ms", -1);
-	json_each(waiter, lock, "waiters") {
-		int64_t ms = json_int(waiter, "waited_ms", 0);
-
-		row.waiters++;
-		if (ms > row.longest_ms)
-			row.longest_ms = ms;
-	}
+	if (row.lock.removed)
+		row.removed = row.lock.holder.json ? row.lock.holder.token : -1;
+	json_each(waiter, lock, "waiters")
+		row.longest_ms = MAX(row.longest_ms, json_int(waiter, "waited_ms", 0));
 	return row;
 }
 
 static int by_name(const void *a, const void *b)
 {
 	const struct row *left = a, *right = b;
-	const int order = strcmp(left->name, right->name);
+	const int order = strcmp(left->lock.name, right->lock.name);
 
 	return order ? order : (left->removed > right->removed) - (left->removed < right->removed);
 }
@@ -83,7 +66,8 @@ static int by_name(const void *a, const void *b)
 /* The longest held first. */
 static int by_age(const void *a, const void *b)
 {
-	int64_t left = ((const struct row *)a)->age_ms, right = ((const struct row *)b)->age_ms;
+	const int64_t left = ((const struct row *)a)->lock.holder.age_ms;
+	const int64_t right = ((const struct row *)b)->lock.holder.age_ms;
 
 	return left == right ? by_name(a, b) : left < right ? 1 : -1;
 }
@@ -91,7 +75,8 @@ static int by_age(const void *a, const void *b)
 /* The most waited for first. */
 static int by_waiters(const void *a, const void *b)
 {
-	size_t left = ((const struct row *)a)->waiters, right = ((const struct row *)b)->waiters;
+	const int left = ((const struct row *)a)->lock.waiters;
+	const int right = ((const struct row *)b)->lock.waiters;
 
 	return left == right ? by_age(a, b) : left < right ? 1 : -1;
 }
@@ -124,9 +109,9 @@ bool rows_again(struct rows *rows, const char *filter, enum order order)
 	json_each_in(lock, locks) {
 		struct row row = row_make(lock);
 
-		rows->held += row.holders > 0;
+		rows->held += row.lock.holders > 0;
 		rows->waiting += waiters_once(lock);
-		rows->frozen += row.freeze != NULL;
+		rows->frozen += row.lock.freeze.json != NULL;
 		if (lock_passes(lock, filter))
 			all[rows->count++] = row;
 	}
@@ -148,45 +133,27 @@ bool rows_set(struct rows *rows, cJSON *status, const char *filter, enum order o
 	return false;
 }
 
-void row_state(char out[ROW_STATE], const struct row *row)
+const char *row_state(const struct row *row)
 {
-	const cJSON *holder = row->holder;
-	int64_t slots = json_int(holder, "slots", json_int(row->lock, "slots", 1));
+	const struct lock_view *lock = &row->lock;
+	const struct party *holder = &lock->holder;
 
 	if (row->removed)
-		snprintf(out, ROW_STATE, "removed");
-	else if (!holder)
-		snprintf(out, ROW_STATE, "%s",
-			row->freeze             ? "frozen"
-				: row->cooldown ? "cooldown"
-						: "waited");
-	else if (slots > 1)
-		snprintf(
-			out, ROW_STATE, "slots %" PRId64 "/%" PRId64, slots_used(row->lock), slots);
-	else if (json_is(holder, "mode", "shared"))
-		snprintf(out, ROW_STATE, "shared %s%zu", MB_CUR_MAX > 1 ? "×" : "x", row->holders);
-	else if (json_is(holder, "kind", "lease"))
-		snprintf(out, ROW_STATE, "lease");
-	else
-		snprintf(out, ROW_STATE, "%s", list(holder, "names") ? "group" : "held");
+		return "removed";
+	if (!holder->json && lock->freeze.json)
+		return "frozen";
+	if (!holder->json)
+		return lock->cooldown ? "cooldown" : "waited";
+	if (holder->slots > 1)
+		return str("slots %" PRId64 "/%" PRId64, lock->used, holder->slots);
+	if (holder->shared)
+		return str("shared %s%d", MB_CUR_MAX > 1 ? "×" : "x", lock->holders);
+	if (holder->lease)
+		return "lease";
+	return list(holder->json, "names") ? "group" : "held";
 }
 
-void row_names(char out[ROW_NAMES], const struct row *row, const cJSON *person)
+size_t row_people(const struct row *row)
 {
-	json_names(out, ROW_NAMES, person);
-	if (!*out)
-		snprintf(out, ROW_NAMES, "%s", row->name);
-}
-
-void row_process(char out[ROW_PROCESS], const cJSON *person)
-{
-	int64_t keeper = keeper_first(person), pid = keeper ? keeper : json_int(person, "pid", 0);
-
-	if (holder_is_lease(person))
-		snprintf(out, ROW_PROCESS, "lease");
-	else if (pid > 0)
-		snprintf(out, ROW_PROCESS, "pid %" PRId64, pid);
-	else
-		snprintf(out, ROW_PROCESS, "pid unknown");
-	host_append(out, ROW_PROCESS, person);
+	return row ? (size_t)(row->lock.holders + row->lock.waiters) : 0;
 }

@@ -8,13 +8,12 @@
 
 #include <cjson/cJSON.h>
 
+#include "client/view.h"
+
 struct row {
-	const cJSON *lock, *holder, *freeze; /* in rows::status; the first holder; NULL: none */
-	const cJSON *cooldown;               /* likewise */
-	const char *name;
-	int64_t removed; /* tells removed files of one name apart; 0: it is not removed */
-	size_t holders, waiters;
-	int64_t age_ms, longest_ms; /* of the first hold and the longest wait; -1: none */
+	struct lock_view lock; /* it leads into rows::status */
+	int64_t removed;       /* tells removed files of one name apart; 0: it is not removed */
+	int64_t longest_ms;    /* the longest wait; -1: none */
 };
 
 enum order { ORDER_NAME, ORDER_AGE, ORDER_WAITERS, ORDERS };
@@ -40,16 +39,11 @@ bool name_passes(const char *name, const char *filter);
 /* The same status by another filter or in another order. */
 bool rows_again(struct rows *rows, const char *filter, enum order order);
 
-/* "held", "shared ×3", "slots 2/4", "lease", "group", "removed", "frozen", "cooldown", "waited": what a row's name is. */
-#define ROW_STATE 32
-void row_state(char out[ROW_STATE], const struct row *row);
+/* Returns "held", "shared ×3", "slots 2/4", "lease", "group", "removed", "frozen", "cooldown" or "waited", as a string of
+ * base/str.h. */
+const char *row_state(const struct row *row);
 
-/* "deploy", or "a+b" of a holder or waiter that is of a group. */
-#define ROW_NAMES 256
-void row_names(char out[ROW_NAMES], const struct row *row, const cJSON *person);
-
-/* "pid 4123", "pid unknown" or "lease", and on a cluster its host. */
-#define ROW_PROCESS 100
-void row_process(char out[ROW_PROCESS], const cJSON *person);
+/* Returns the number of its holders and waiters, or 0 for NULL. */
+size_t row_people(const struct row *row);
 
 #endif

@@ -112,13 +112,13 @@ static void frozen_add(struct statusline *bar, const struct rows *rows)
 {
 	char left[DURATION_TEXT];
 
-	duration_abridge(left, sizeof(left), json_int(rows->frozen_all, "remaining_ms", -1));
+	duration_abridge(left, sizeof(left), freeze_of(rows->frozen_all).left_ms);
 	if (rows->frozen_all)
 		statusline_add(bar, 0, screen_tint(TINT_FROZEN), "", "ALL FROZEN for %s", left);
 	else
 		statusline_add(bar, 1, rows->frozen ? screen_tint(TINT_FROZEN) : A_NORMAL, "",
 			"frozen %zu", rows->frozen);
-	duration_abridge(left, sizeof(left), json_int(rows->frozen_prefix, "remaining_ms", -1));
+	duration_abridge(left, sizeof(left), freeze_of(rows->frozen_prefix).left_ms);
 	if (rows->frozen_prefix)
 		statusline_add(bar, 1, screen_tint(TINT_FROZEN), "", "%s FROZEN for %s",
 			json_text(rows->frozen_prefix, "name"), left);

@@ -1,6 +1,7 @@
 /* lokt top without a terminal: the table once, as text. */
 #include <errno.h>
 
+#include "base/prose.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/json.h"
@@ -32,13 +33,10 @@ static void rows_print(const struct rows *rows)
 static void trouble_say(const struct mount *mount, const cJSON *status, const char *filter)
 {
 	struct trouble trouble = {.records = records_read(mount, NULL)};
-	char sentence[JOB_SENTENCE];
 
 	trouble_find(&trouble, status, name_passes, filter);
-	for (size_t i = 0; i < trouble.rows.count; i++) {
-		job_trouble_spell(sentence, &trouble.rows.all[i]);
-		say("%s", sentence);
-	}
+	for (size_t i = 0; i < trouble.rows.count; i++)
+		say("%s", job_trouble_text(&trouble.rows.all[i]));
 	trouble_finish(&trouble);
 }
 
@@ -55,7 +53,7 @@ int snapshot_print(const struct mount *mount, const char *filter)
 	cluster_warn(json_object(status, "cluster"));
 	freezes_each(freeze, status)
 		if (freeze_is_wide(json_text(freeze, "name")))
-			freeze_line_print(freeze);
+			prose("%s\n", freeze_sentence(freeze));
 	rows_print(&rows);
 	trouble_say(mount, status, filter);
 	rows_finish(&rows);

@@ -9,6 +9,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "base/str.h"
 #include "base/terminal.h"
 #include "base/args.h"
 #include "base/duration.h"
@@ -75,6 +76,7 @@ static int news_read(struct top *top)
 static int top_run(struct top *top, const sigset_t *waiting)
 {
 	const struct timespec tick = {TICK_MS / 1000, 0};
+	const void *mark = str_mark();
 	int err = 0;
 
 	while (!top->done && !stopped && err == 0) {
@@ -82,6 +84,7 @@ static int top_run(struct top *top, const sigset_t *waiting)
 			{isatty(STDIN_FILENO) ? STDIN_FILENO : -1, POLLIN, 0}};
 
 		screen_draw(top);
+		str_release(mark);
 		if (ppoll(ends, 2, &tick, waiting) < 0 && errno != EINTR)
 			return errno;
 		if ((ends[1].revents & (POLLHUP | POLLERR)) ||

@@ -29,10 +29,9 @@ int trouble_pane_lines(const struct top *top, int room)
 
 static void widths_find(size_t widths[PANE_COLUMNS], const struct job_rows *rows, size_t count)
 {
-	struct job_words words;
-
 	for (size_t i = 0; i < count; i++) {
-		job_words_make(&words, &rows->all[i]);
+		const struct job_words words = job_words_of(&rows->all[i]);
+
 		widths[PANE_JOB] = MAX(widths[PANE_JOB], text_width(words.title));
 		widths[PANE_STATE] = MAX(widths[PANE_STATE], text_width(words.state));
 		widths[PANE_NOW] = MAX(widths[PANE_NOW], text_width(words.now));
@@ -42,15 +41,16 @@ static void widths_find(size_t widths[PANE_COLUMNS], const struct job_rows *rows
 
 static void row_draw(const struct job_row *row, const size_t widths[PANE_COLUMNS], int y)
 {
-	struct job_words words;
-	char *const texts[PANE_COLUMNS] = {words.title, words.state, words.now};
+	const struct job_words words = job_words_of(row);
+	const char *const texts[PANE_COLUMNS] = {words.title, words.state, words.now};
+	char text[TOP_TEXT];
 	int x = 0;
 
-	job_words_make(&words, row);
 	for (size_t i = 0; i < PANE_COLUMNS && widths[i] > 0; i++) {
-		column_cut(&columns[i], texts[i], widths[i]);
+		snprintf(text, sizeof(text), "%s", texts[i]);
+		column_cut(&columns[i], text, widths[i]);
 		text_draw(y, x, (int)widths[i], i == PANE_STATE ? screen_tint(TINT_BAD) : A_NORMAL,
-			texts[i]);
+			text);
 		x += (int)widths[i] + GAP;
 	}
 }

@@ -2,17 +2,18 @@
 #include "cards.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/json.h"
 #include "base/output.h"
-#include "client/cluster.h"
+#include "base/str.h"
 #include "client/declared.h"
 #include "client/freeze.h"
-#include "client/label.h"
 #include "commands/jobs/words.h"
 #include "commands/stats/cell.h"
 #include "core/base/word.h"
+#include "explain/party.h"
 
 #define LISTED 8 /* holders of a card, and as many waiters and freezes */
 #define BRIEF_LISTED 1
@@ -21,7 +22,6 @@
 /* One of a card's three lists. */
 struct list {
 	const char *part; /* that prints an item */
-	const char *time; /* the item's member with its duration */
 	size_t count;     /* of the items so far, also those left out */
 };
 
@@ -30,22 +30,20 @@ static size_t listed_most(const struct cards *cards)
 	return cards->brief ? BRIEF_LISTED : LISTED;
 }
 
-static void item_put(const struct cards *cards, struct list *list, const cJSON *item)
+static void item_put(const struct cards *cards, struct list *list, const cJSON *item, int64_t ms)
 {
-	const char *reason = json_text(item, "reason"), *label = json_text(item, "label");
-	char who[JOB_TEXT], time[CELL_TEXT], scope[JOB_TEXT] = "";
+	const struct party party = party_of(item);
+	const bool named = json_count(item, "names") > 1 || freeze_of(item).wide;
+	char time[CELL_TEXT];
 
 	if (list->count++ >= listed_most(cards))
 		return;
-	snprintf(who, sizeof(who), "%s", who_of(item).text);
-	host_append(who, sizeof(who), item);
-	cell_duration(time, json_int(item, list->time, 0));
-	if (json_count(item, "names") > 1 || freeze_is_wide(json_text(item, "name")))
-		json_names(scope, sizeof(scope), item);
-	if (*label)
-		text_append(scope, sizeof(scope), "%s%s", *scope ? ", " : "", label);
+	cell_duration(time, ms);
+	const char *who = str("%s%s", who_text(&party), host_text(&party));
+	const char *scope = str_join(", ", named ? names_text(item) : "", json_text(item, "label"));
+
 	MARKUP(cards->markup, list->part, {"who", who}, {"time", time}, {"scope", scope},
-		{"reason", reason}, {"place", numeral_of(list->count).text});
+		{"reason", party.reason}, {"place", numeral_of(list->count).text});
 }
 
 static void list_end(const struct cards *cards, const struct list *list)
@@ -57,27 +55,31 @@ static void list_end(const struct cards *cards, const struct list *list)
 
 static void claims_put(const struct cards *cards, const struct job_row *row)
 {
-	struct list holders = {"holder", "age_ms", 0}, waiters = {"waiter", "waited_ms", 0};
+	struct list holders = {"holder", 0}, waiters = {"waiter", 0};
 
-	json_each(holder, row->lock, "holders")
-		item_put(cards, &holders, holder);
+	json_each(holder, row->lock.json, "holders")
+		item_put(cards, &holders, holder, party_of(holder).age_ms);
 	list_end(cards, &holders);
-	json_each(waiter, row->lock, "waiters")
-		item_put(cards, &waiters, waiter);
+	json_each(waiter, row->lock.json, "waiters")
+		item_put(cards, &waiters, waiter, party_of(waiter).waited_ms);
 	list_end(cards, &waiters);
 }
 
 /* A name that is not in use has no entry in the status, and only the wide freezes. */
+static const cJSON *freeze_next(
+	const struct cards *cards, const struct job_row *row, const cJSON *freeze)
+{
+	if (row->lock.json)
+		return freezes_next(row->lock.json, freeze);
+	return policy_freeze_next(&cards->rows->policy, row->name, freeze);
+}
+
 static void freezes_put(const struct cards *cards, const struct job_row *row)
 {
-	const cJSON *status = row->lock ? row->lock : cards->sample->status;
-	struct list freezes = {"freeze", "remaining_ms", 0};
+	struct list freezes = {"freeze", 0};
 
-	freezes_each(freeze, status)
-		if (row->lock ||
-			job_row_is_covered(row, cards->sample->records, json_text(freeze, "name"),
-				json_true(freeze, "spares")))
-			item_put(cards, &freezes, freeze);
+	for (const cJSON *freeze = NULL; (freeze = freeze_next(cards, row, freeze));)
+		item_put(cards, &freezes, freeze, freeze_of(freeze).left_ms);
 	list_end(cards, &freezes);
 }
 
@@ -96,20 +98,21 @@ static void description_spell(char out[DESCRIPTION_TEXT], const struct job_row *
 static void card_put(const struct cards *cards, size_t index)
 {
 	const struct job_row *row = &cards->rows->all[index];
-	char description[DESCRIPTION_TEXT], runs[JOB_TEXT], name[WORD_QUOTED];
-	struct job_words words;
+	const void *mark = str_mark();
+	const struct job_words words = job_words_of(row);
+	const char *runs = job_runs_text(row->runs, SIZE_MAX, true);
+	char description[DESCRIPTION_TEXT], name[WORD_QUOTED];
 
-	job_words_make(&words, row);
-	job_runs_spell(runs, row->runs, JOB_TEXT, true);
 	description_spell(description, row, cards->brief);
 	MARKUP(cards->markup, "card", {"index", numeral_of(index).text},
 		{"health", health_word(row->health)}, {"title", words.title},
 		{"state", words.state}, {"description", description}, {"now", words.now});
 	claims_put(cards, row);
-	if (row->freeze)
+	if (row->lock.freeze.json)
 		freezes_put(cards, row);
 	MARKUP(cards->markup, "card-end", {"runs", runs}, {"last_ok", words.last_ok},
 		{"lokt", advice_lokt()}, {"name", word_quote(name, row->name)});
+	str_release(mark);
 }
 
 void cards_put(const struct cards *cards, const char *heading, size_t first, size_t end)

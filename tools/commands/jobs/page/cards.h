@@ -3,13 +3,11 @@
 #define TOOLS_PAGE_CARDS_H
 
 #include "commands/jobs/rows.h"
-#include "commands/jobs/sample.h"
 #include "markup.h"
 
 struct cards {
 	struct markup *markup;
-	const struct sample *sample; /* its declarations may have a member "description" */
-	const struct job_rows *rows;
+	const struct job_rows *rows; /* their declarations may have a member "description" */
 	bool brief; /* cut the descriptions and the lists, to keep the page small */
 };
 

@@ -147,7 +147,7 @@ static void summary_spell(char out[NOTE_TEXT], const struct lane *lane)
 
 static void notes_put(struct markup *markup, const struct lane *lane)
 {
-	const struct party *blocker = &lane->blocker;
+	const struct runner *blocker = &lane->blocker;
 	char time[CELL_TEXT], usual[CELL_TEXT];
 	int64_t now_ms, usual_ms;
 

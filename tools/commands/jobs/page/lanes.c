@@ -16,7 +16,7 @@
 /* One reading of the log. */
 struct sorter {
 	struct lanes *lanes;
-	const cJSON *records;
+	const struct policy *policy;
 	struct lane **by_name;
 	struct run *freezes; /* those whose end has not been read */
 	size_t nfreezes;
@@ -81,7 +81,7 @@ static void freeze_paint(const struct sorter *sorter, const struct run *freeze, 
 	if (!freeze_is_wide(freeze->names) || end_ms < lanes->from_ms)
 		return;
 	for (struct lane *lane = lanes->all; lane < lanes->all + lanes->count; lane++)
-		if (job_row_is_covered(lane->row, sorter->records, freeze->names, freeze->spares))
+		if (policy_reaches(sorter->policy, freeze->names, freeze->spares, lane->row->name))
 			lane_paint(lanes, lane, MARK_FROZEN, freeze->at_ms, end_ms);
 }
 
@@ -129,18 +129,18 @@ static void freeze_see(struct sorter *sorter, const struct run *run)
 
 /* ---- runs, waits and refusals ---- */
 
-static void party_set(struct party *party, const struct run *run)
+static void runner_set(struct runner *runner, const struct run *run)
 {
-	party->token = run->token;
-	party->uid = run->uid;
-	strcpy(party->owner, run->owner);
-	*(char *)mempcpy(party->group, run->names, run->group ? strnlen(run->names, SPEC_MAX) : 0) =
-		'\0';
+	runner->token = run->token;
+	runner->uid = run->uid;
+	strcpy(runner->owner, run->owner);
+	*(char *)mempcpy(
+		runner->group, run->names, run->group ? strnlen(run->names, SPEC_MAX) : 0) = '\0';
 }
 
 /* `blocker` was in the way, unless it is NULL or has no token. */
 static void wait_see(const struct lanes *lanes, struct lane *lane, const struct run *run,
-	const struct party *blocker)
+	const struct runner *blocker)
 {
 	if (run->waited_ms <= 0 ||
 		!lane_paint(lanes, lane, MARK_WAIT, run->at_ms - run->waited_ms, run->at_ms))
@@ -179,7 +179,7 @@ static void end_see(struct sorter *sorter, struct lane *lane, const struct run *
 		lane->holder.token = 0;
 	if (run->returned)
 		return;
-	party_set(&lane->leaver, run);
+	runner_set(&lane->leaver, run);
 	lane->left_ms = run_end_ms(run);
 	if (lane_paint(sorter->lanes, lane, mark, run->at_ms, run_end_ms(run)))
 		lane->counts[mark] += !run->counted;
@@ -197,7 +197,7 @@ static void lane_see(struct sorter *sorter, struct lane *lane, const struct run 
 	case RUN_GRANTED: /* a group may have waited for another of its names */
 		wait_see(lanes, lane, run,
 			lane->left_ms > run->at_ms - run->waited_ms ? &lane->leaver : NULL);
-		party_set(&lane->holder, run);
+		runner_set(&lane->holder, run);
 		break;
 	case RUN_OUTCOME:
 		if (run_counts(run))
@@ -207,7 +207,7 @@ static void lane_see(struct sorter *sorter, struct lane *lane, const struct run 
 	case RUN_HELD:
 		lane->counts[MARK_HELD] +=
 			lane_paint(lanes, lane, MARK_HELD, run->at_ms, lanes->to_ms);
-		party_set(&lane->holder, run);
+		runner_set(&lane->holder, run);
 		break;
 	case RUN_WAITING: wait_see(lanes, lane, run, &lane->holder); break;
 	case RUN_REFUSED: refusal_see(lanes, lane, run); break;
@@ -252,11 +252,10 @@ static void lanes_make(struct sorter *sorter, const struct job_rows *rows)
 	qsort(sorter->by_name, lanes->count, sizeof(*sorter->by_name), lane_compare);
 }
 
-int lanes_read(struct lanes *lanes, const struct mount *mount, const struct job_rows *rows,
-	const cJSON *records)
+int lanes_read(struct lanes *lanes, const struct mount *mount, const struct job_rows *rows)
 {
 	struct sorter sorter = {.lanes = lanes,
-		.records = records,
+		.policy = &rows->policy,
 		.by_name = calloc(rows->count, sizeof(struct lane *))};
 	int err = ENOMEM;
 

@@ -21,7 +21,7 @@ enum mark {
 };
 
 /* The holder of one run. */
-struct party {
+struct runner {
 	uint64_t token; /* 0: there is none */
 	int64_t uid;
 	char owner[OWNER_MAX + 1];
@@ -36,13 +36,13 @@ struct lane {
 	uint8_t marks[LANE_COLUMNS];       /* a bit for each enum mark */
 	uint32_t longest_ms[LANE_COLUMNS]; /* of the column's runs with MARK_OK or MARK_UNTOLD */
 	uint64_t counts[MARKS];
-	struct party blocker; /* caused the longest wait, or else the last refusal */
-	int64_t blocked_ms;   /* that wait; 0 for a refusal */
+	struct runner blocker; /* caused the longest wait, or else the last refusal */
+	int64_t blocked_ms;    /* that wait; 0 for a refusal */
 
 	/* Of the whole log. */
 	struct histogram successes;     /* their durations */
 	int64_t recent_ms[LANE_RECENT]; /* those of the last ones, as a ring */
-	struct party holder, leaver;    /* the last grant until it ends; the last hold that ended */
+	struct runner holder, leaver;   /* the last grant until it ends; the last hold that ended */
 	int64_t left_ms;                /* when that ended */
 };
 
@@ -53,10 +53,9 @@ struct lanes {
 	struct stats_query query; /* has the log's coverage */
 };
 
-/* Fills in lanes that have only their two times set. `rows` is not empty, and `records` is jobs.json. Returns 0 or an errno.
+/* Fills in lanes that have only their two times set. `rows` is not empty. Returns 0 or an errno.
  * The lanes last until the process ends. */
-int lanes_read(struct lanes *lanes, const struct mount *mount, const struct job_rows *rows,
-	const cJSON *records);
+int lanes_read(struct lanes *lanes, const struct mount *mount, const struct job_rows *rows);
 
 /* Returns true if a job has become slower. Sets the median of its last successes, and that of all. */
 bool lane_is_slower(const struct lane *lane, int64_t *now_ms, int64_t *usual_ms);

@@ -45,10 +45,10 @@ static struct counts counts_of(const struct job_rows *rows)
 
 		counts.trouble += row->trouble;
 		counts.acked += row->acked != NULL;
-		counts.watched += row->watched;
-		counts.held += json_count(row->lock, "holders") > 0;
-		counts.waiting += json_count(row->lock, "waiters") > 0;
-		counts.frozen += row->freeze != NULL;
+		counts.watched += row->watch != NULL;
+		counts.held += row->lock.holders > 0;
+		counts.waiting += row->lock.waiters > 0;
+		counts.frozen += row->lock.freeze.json != NULL;
 	}
 	return counts;
 }
@@ -123,7 +123,7 @@ static void edition_put(struct markup *markup, const struct edition *edition)
 	const struct page *page = edition->page;
 	const struct sample *sample = page->sample;
 	const struct counts counts = counts_of(page->rows);
-	struct cards cards = {markup, sample, page->rows, edition->brief};
+	struct cards cards = {markup, page->rows, edition->brief};
 
 	head_put(markup, page, &counts);
 	if (!sample->current)
@@ -209,7 +209,7 @@ static char *writer_run(const void *data)
 	lanes.to_ms = record_time_ms(page->sample->status, "now");
 	lanes.from_ms = page->since_ms ? *page->since_ms : lanes.to_ms - DAY_MS;
 	lanes.from_ms = MIN(lanes.from_ms, lanes.to_ms - LANE_COLUMNS);
-	errno = lanes_read(&lanes, &mount, page->rows, page->sample->records);
+	errno = lanes_read(&lanes, &mount, page->rows);
 	return errno ? NULL : page_write(page, &lanes);
 }
 

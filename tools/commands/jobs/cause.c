@@ -1,0 +1,149 @@
+/* See cause.h. Each function for a cause returns its text, or "" if it does not apply. */
+#include "cause.h"
+
+#include <sys/param.h>
+#include <time.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "clauses.h"
+#include "client/caller.h"
+#include "client/records.h"
+
+#define WEEKDAY_MS (6LL * 24 * 3600 * 1000) /* a weekday names one day within this time */
+
+/* Returns a past moment in local time: "Mon 03:00", or its date if it is older than a week. */
+static const char *moment_text(int64_t ms, int64_t now_ms)
+{
+	const time_t seconds = ms / 1000;
+	char text[64] = "";
+	struct tm local;
+
+	if (localtime_r(&seconds, &local))
+		strftime(text, sizeof(text), now_ms - ms < WEEKDAY_MS ? "%a %H:%M" : "%Y-%m-%d",
+			&local);
+	return str("%s", text);
+}
+
+/* Returns the first of the lock's "holders" or "waiters" that is of the job's user. A declared watch is of all users. */
+static struct party own_find(const struct job_row *row, const char *key)
+{
+	json_each(item, row->lock.json, key)
+		if (json_true(row->record, "declared") ||
+			json_int(item, "uid", -1) == json_int(row->record, "uid", 0))
+			return party_of(item);
+	return party_of(NULL);
+}
+
+bool moment_is_ahead(const struct job_row *row, int64_t ms)
+{
+	return row->watch && ms - row->now_ms > json_int(row->watch, "overdue_ms", 0);
+}
+
+static const char *clock_text(const struct job_row *row)
+{
+	const int64_t start_ms = MAX(row->success_ms, record_time_ms(row->watch, "changed_ts"));
+
+	return str_if(moment_is_ahead(row, start_ms), "check the clock: %s is %s ahead",
+		start_ms == row->success_ms ? "last success" : "its watch",
+		duration_coarse(start_ms - row->now_ms));
+}
+
+/* A lease that has turned the job away is rather a lock for maintenance than a run. */
+static bool holder_is_run(const struct job_row *row, const struct party *holder)
+{
+	return !holder->lease || holder_has_grace(holder->json) ||
+		record_time_ms(row->watch, "refused_ts") <
+		record_time_ms(holder->json, "acquired_ts");
+}
+
+static const char *running_text(const struct job_row *row)
+{
+	const struct party holder = own_find(row, "holders");
+	const bool failed = json_int(row->last, "token", -1) == holder.token;
+
+	return str_if(holder.json && holder_is_run(row, &holder), "%s after %s",
+		failed ? "failed, but still holds it" : "still running",
+		duration_coarse(holder.age_ms));
+}
+
+static const char *frozen_text(const struct job_row *row)
+{
+	return freeze_clause(row, true);
+}
+
+static const char *waiting_text(const struct job_row *row)
+{
+	const struct party waiter = own_find(row, "waiters");
+
+	if (!waiter.json)
+		return "";
+	return clauses(
+		str("waits for %s", duration_coarse(waiter.waited_ms)), holders_clause(row, true));
+}
+
+static bool still_starts(const struct job_row *row)
+{
+	return row->last && row->now_ms - row->ended_ms <= json_int(row->watch, "overdue_ms", 0);
+}
+
+static const char *untold_text(const struct job_row *row)
+{
+	const bool untold = still_starts(row) && json_is(row->last, "result", "untold");
+
+	return untold ? "its last run told no outcome" : "";
+}
+
+static const char *failing_text(const struct job_row *row)
+{
+	if (!still_starts(row) || json_int(row->record, "failures", 0) == 0)
+		return "";
+	return clauses(failures_clause(row), ending_clause(row));
+}
+
+/* The record has no refusals by a cooldown, so it cannot tell whether the job starts meanwhile. */
+static const char *cooling_text(const struct job_row *row)
+{
+	const char *left = duration_coarse(json_int(row->lock.cooldown, "remaining_ms", 0));
+
+	if (!row->lock.cooldown)
+		return "";
+	return clauses(str("in a cooldown for %s more", left), ending_clause(row));
+}
+
+static const char *silence_text(const struct job_row *row)
+{
+	const int64_t began_ms = row->ended_ms - json_int(row->last, "held_ms", 0);
+
+	if (row->last)
+		return clauses(str("not started since %s", moment_text(began_ms, row->now_ms)),
+			ending_clause(row));
+	if (row->success_ms || json_int(row->record, "failures", 0) > 0)
+		return "not started since its import";
+	return "never started";
+}
+
+struct cause cause_find(const struct job_row *row)
+{
+	static const struct {
+		const char *word;
+		const char *(*text)(const struct job_row *row);
+	} causes[] = {
+		[CAUSE_CLOCK] = {"clock", clock_text},
+		[CAUSE_RUNNING] = {"running", running_text},
+		[CAUSE_FROZEN] = {"frozen", frozen_text},
+		[CAUSE_WAITING] = {"waiting", waiting_text},
+		[CAUSE_SKIPPED] = {"skipped", skip_clause},
+		[CAUSE_UNTOLD] = {"untold", untold_text},
+		[CAUSE_FAILING] = {"failing", failing_text},
+		[CAUSE_COOLDOWN] = {"cooldown", cooling_text},
+		[CAUSE_NOT_STARTED] = {"not-started", silence_text},
+	};
+
+	for (enum cause_kind kind = CAUSE_CLOCK;; kind++) {
+		const char *text = causes[kind].text(row);
+
+		if (*text || kind == CAUSE_NOT_STARTED)
+			return (struct cause){kind, causes[kind].word, text};
+	}
+}

@@ -1,0 +1,126 @@
+/* See clauses.h. */
+#include "clauses.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/duration.h"
+#include "base/json.h"
+#include "client/label.h"
+#include "client/records.h"
+#include "explain/event.h"
+
+const char *since_text(const struct job_row *row, int64_t ms)
+{
+	return duration_coarse(row->now_ms - ms);
+}
+
+/* The board leaves out what guard --grace adds to a label. */
+static const char *owner_text(const char *label, int64_t uid)
+{
+	return str("%s", label_who(str("%.*s", (int)label_base_len(label), label), uid).text);
+}
+
+const char *holders_clause(const struct job_row *row, bool obstacle)
+{
+	const struct lock_view *lock = &row->lock;
+	const struct party *holder = &lock->holder;
+
+	if (holder->slots > 1)
+		return str("%" PRId64 " of %" PRId64 " slots%s", lock->used, holder->slots,
+			obstacle ? " in use" : "");
+	if (lock->holders > 1)
+		return str("%d share it", lock->holders);
+	return str_if(holder->json, "%s%s for %s%s", owner_text(holder->owner, holder->uid),
+		obstacle ? " holds it" : "", duration_coarse(holder->age_ms),
+		str_opt(": ", holder->reason));
+}
+
+const char *waiters_clause(const struct job_row *row)
+{
+	const int count = row->lock.waiters;
+
+	return str_if(count > 0, "%d %s", count, count == 1 ? "waits" : "wait");
+}
+
+const char *freeze_clause(const struct job_row *row, bool blame)
+{
+	const struct freeze_view *freeze = &row->lock.freeze;
+
+	return str_if(freeze->json, "frozen%s for %s more%s",
+		str_if(blame, " by %s", owner_text(freeze->owner, freeze->uid)),
+		duration_coarse(freeze->left_ms),
+		str_opt(": ", *freeze->reason ? freeze->reason : freeze->label));
+}
+
+/* Returns how a failed run without an outcome lost its hold. */
+static const char *loss_text(const cJSON *last)
+{
+	if (json_is(last, "reason", "gone"))
+		return "its host was lost";
+	if (json_is(last, "reason", "reboot"))
+		return "ended by a reboot";
+	return json_is(last, "event", "force-break") ? "its hold was broken" : "its hold expired";
+}
+
+const char *ending_clause(const struct job_row *row)
+{
+	const cJSON *last = row->last;
+
+	if (json_is(last, "result", "untold"))
+		return "no outcome told";
+	if (json_int(last, "exit", 0) > 0)
+		return str("exit %" PRId64, json_int(last, "exit", 0));
+	if (json_int(last, "signal", 0) > 0)
+		return str("killed by signal %" PRId64, json_int(last, "signal", 0));
+	return json_is(last, "result", "failed") ? loss_text(last) : "";
+}
+
+const char *failures_clause(const struct job_row *row)
+{
+	const int64_t failures = json_int(row->record, "failures", 0);
+	const char *since = since_text(row, row->ended_ms);
+
+	if (!json_is(row->last, "result", "failed"))
+		return "an earlier run failed";
+	if (failures > 1)
+		return str("failed %" PRId64 " times, last %s ago", failures, since);
+	return str("failed %s ago", since);
+}
+
+const char *untold_clause(const struct job_row *row)
+{
+	if (json_is(row->last, "result", "untold"))
+		return str("ended without an outcome %s ago", since_text(row, row->ended_ms));
+	return "an earlier run ended without an outcome";
+}
+
+static const char *refusal_phrase(const char *reason)
+{
+	static const char *const phrases[][2] = {{"held", "it was held"},
+		{"frozen", "it was frozen"}, {"timeout", "its wait timed out"},
+		{"cancelled", "its wait was cancelled"}, {"limit", "a limit was reached"}};
+
+	for (size_t i = 0; i < sizeof(phrases) / sizeof(phrases[0]); i++)
+		if (strcmp(reason, phrases[i][0]) == 0)
+			return phrases[i][1];
+	return refusal_of_terms(reason) ? refusal_of_terms(reason) : reason;
+}
+
+bool refusal_lasts(const struct job_row *row)
+{
+	return refusal_of_terms(json_text(row->watch, "refusal"));
+}
+
+const char *skip_clause(const struct job_row *row)
+{
+	const int64_t refused_ms = record_time_ms(row->watch, "refused_ts");
+	const cJSON *holder = row->lock.holder.json;
+
+	if (refused_ms <= row->ended_ms)
+		return "";
+	if (holder && !refusal_lasts(row) && record_time_ms(holder, "acquired_ts") <= refused_ms)
+		return clauses("skipped", holders_clause(row, true));
+	return str("skipped %s ago: %s", since_text(row, refused_ms),
+		refusal_phrase(json_text(row->watch, "refusal")));
+}

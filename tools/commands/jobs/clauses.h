@@ -1,0 +1,38 @@
+/* The clauses from which words.c and cause.c make the texts of a row. Each is a string of base/str.h, or "" for nothing. */
+#ifndef TOOLS_JOBS_CLAUSES_H
+#define TOOLS_JOBS_CLAUSES_H
+
+#include "base/str.h"
+#include "rows.h"
+
+/* Joins the clauses that are not empty. */
+#define clauses(...) str_join("; ", __VA_ARGS__)
+
+/* Returns the time since a moment, which is in ms since 1970: "2h". */
+const char *since_text(const struct job_row *row, int64_t ms);
+
+/* Returns "ada for 2m", "3 share it" or "2 of 4 slots". With `obstacle` the holders are in the way of the row's job. */
+const char *holders_clause(const struct job_row *row, bool obstacle);
+
+/* Returns "2 wait". */
+const char *waiters_clause(const struct job_row *row);
+
+/* Returns "frozen for 2d more: holidays". With `blame` it names the freeze's owner. */
+const char *freeze_clause(const struct job_row *row, bool blame);
+
+/* Returns how the last run ended, unless it succeeded: "exit 3", "its hold expired". */
+const char *ending_clause(const struct job_row *row);
+
+/* Returns "failed 3 times, last 1h ago", for a job that has failed since its last success. */
+const char *failures_clause(const struct job_row *row);
+
+/* Returns "ended without an outcome 1h ago", for a job with such a run since its last success. */
+const char *untold_clause(const struct job_row *row);
+
+/* Returns "skipped 2h ago: it was held", if the job was refused and no run has ended since. */
+const char *skip_clause(const struct job_row *row);
+
+/* Returns true if the job was last refused for its right or its size. The next request will be refused too. */
+bool refusal_lasts(const struct job_row *row);
+
+#endif
