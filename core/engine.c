@@ -65,6 +65,11 @@ uint64_t engine_losses(const struct engine *engine)
 	return engine->losses;
 }
 
+uint64_t engine_redeclared(const struct engine *engine)
+{
+	return engine->redeclared;
+}
+
 uint64_t engine_alarms(const struct engine *engine)
 {
 	return engine->jobs.alarms;
@@ -260,6 +265,21 @@ bool engine_waits(const struct engine *engine, uint64_t id)
 	const struct claim *claim = claim_find(engine, id);
 
 	return claim && claim->state == CLAIM_WAITING;
+}
+
+void *engine_waiter_after(const struct engine *engine, uint64_t *id)
+{
+	const uint64_t from = *id + 1;
+
+	for (struct tree_node *n = tree_from(&engine->claims, &from); n; n = tree_next(n)) {
+		const struct claim *claim = container_of(n, struct claim, index);
+
+		if (claim->state == CLAIM_WAITING) {
+			*id = claim->id;
+			return claim->request;
+		}
+	}
+	return NULL;
 }
 
 bool engine_holds(const struct engine *engine, uint64_t id)

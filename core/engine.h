@@ -123,6 +123,9 @@ bool engine_settled(const struct engine *engine);
 bool engine_waits(const struct engine *engine, uint64_t id);
 bool engine_holds(const struct engine *engine, uint64_t id);
 
+/* Returns the request of the next waiter after the claim `*id`, and stores its id. Returns NULL at the end. For a single host. */
+void *engine_waiter_after(const struct engine *engine, uint64_t *id);
+
 /* Whether what it holds ends with its process. */
 bool engine_bound(const struct engine *engine, uint64_t id);
 
@@ -174,6 +177,9 @@ uint64_t engine_alarms(const struct engine *engine);
 
 /* Returns how many holds this engine has seen become lost, for example by a TTL or a break. */
 uint64_t engine_losses(const struct engine *engine);
+
+/* Returns how many changes in declared/ this engine has applied. */
+uint64_t engine_redeclared(const struct engine *engine);
 
 /* The next who has waited long enough to be suspected of being in a deadlock; 0: nobody. The host looks at
  * its process and says by EVENT_SUSPECT what it saw. */

@@ -14,6 +14,10 @@ void interrupt(struct engine *engine, const struct event *event, struct effects 
 
 	if (!claim || claim->state != CLAIM_WAITING)
 		return;
+	if (event->reason == REASON_DECLARED) {
+		claim_deny(engine, claim, ERR_DECLARED, REASON_DECLARED, NULL, fx);
+		return;
+	}
 	if (claim->tid == 0) { /* nobody could be recognised on coming back */
 		claim_deny(engine, claim, ERR_INTERRUPTED, REASON_CANCELLED, NULL, fx);
 		return;

@@ -7,7 +7,8 @@
 struct claim;
 struct engine;
 
-/* Answers a waiter whose wait was interrupted and keeps its place for a while. */
+/* Answers a waiter whose wait was interrupted and keeps its place for a while. A waiter that has lost the right
+ * gets ERR_DECLARED instead, and keeps no place. */
 void interrupt(struct engine *engine, const struct event *event, struct effects *fx);
 
 /* Ends all waits on a host that is stopping, at the next tick. */

@@ -70,7 +70,7 @@ struct actor {
 
 enum event_kind {
 	EVENT_ACQUIRE, /* id, spec, request; on a file also hold, locker, and family for a shared lock */
-	EVENT_INTERRUPT, /* id: of a claim that waits */
+	EVENT_INTERRUPT, /* id: of a claim that waits; reason: REASON_DECLARED ends its wait for good */
 	EVENT_CLOSE, /* id: of a claim that holds or lost; reason, signal, outcome: how it ended */
 	EVENT_PRUNE, /* id: of a claim whose process ended, though not its descriptor; the same */
 	EVENT_RENEW, /* id, ttl_ms (TIME_NONE: the last one again) */

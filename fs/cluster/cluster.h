@@ -191,6 +191,10 @@ uint32_t cluster_host(const struct cluster *cluster);
  * to check that the session has not expired. */
 bool cluster_holds(const struct cluster *cluster, uint64_t id);
 
+/* Returns the next request after the claim `*id` that may wait for a lock and has no outcome yet, and stores the id of its
+ * claim. Returns NULL at the end. */
+void *cluster_waiter_after(const struct cluster *cluster, uint64_t *id);
+
 /* Returns true if the engine may still show a lock that a local process has released. That is so while an event without a
  * request, such as a close, is not yet applied. It is also so after a restart of the server, until the host has released
  * the claims that no process has any more. */

@@ -34,6 +34,9 @@ struct backend {
 	struct standing (*standing)(const struct host *host);
 	bool (*holds)(const struct host *host, uint64_t id);
 
+	/* Returns the next request of this host that waits for a lock, or is on its way to a queue. Begin with an `*id` of 0. It
+	 * stores the id of the request's claim, and returns NULL at the end. */
+	void *(*waiter_after)(const struct host *host, uint64_t *id);
 	/* Returns the milliseconds until the host gives up its session. It is NULL if the backend has no sessions. */
 	uint64_t (*term_ms)(const struct host *host);
 	/* Fires the deadlines that are not after `now`, flushing as it goes. */

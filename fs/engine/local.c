@@ -162,6 +162,11 @@ static bool local_holds(const struct host *host, uint64_t id)
 	return engine_holds(host->engine, id);
 }
 
+static void *local_waiter_after(const struct host *host, uint64_t *id)
+{
+	return engine_waiter_after(host->engine, id);
+}
+
 static void local_notify(struct host *host)
 {
 	void *request;
@@ -315,6 +320,7 @@ const struct backend backend_local = {
 	.deadline = local_deadline,
 	.standing = local_standing,
 	.holds = local_holds,
+	.waiter_after = local_waiter_after,
 	.tick = local_tick,
 	.adopt = local_adopt,
 	.resume = unclaimed_prune,

@@ -132,6 +132,11 @@ static bool uplink_holds(const struct host *host, uint64_t id)
 	return cluster_holds(host->uplink->cluster, id);
 }
 
+static void *uplink_waiter_after(const struct host *host, uint64_t *id)
+{
+	return cluster_waiter_after(host->uplink->cluster, id);
+}
+
 static uint64_t uplink_term_ms(const struct host *host)
 {
 	return cluster_figures(host->uplink->cluster).deadline_ms;
@@ -234,6 +239,7 @@ const struct backend backend_cluster = {
 	.deadline = uplink_deadline,
 	.standing = uplink_standing,
 	.holds = uplink_holds,
+	.waiter_after = uplink_waiter_after,
 	.term_ms = uplink_term_ms,
 	.tick = uplink_tick,
 	.adopt = uplink_adopt,

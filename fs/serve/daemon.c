@@ -28,6 +28,7 @@ static void engine_reloaded(void *context)
 	plain_recount(daemon);
 	removed_reload(&daemon->host, daemon->carry.head->init_len > 0);
 	daemon->reloaded = true;
+	daemon->strangers.redeclared = UINT64_MAX;
 	daemon->notes.broken =
 		UINT64_MAX; /* the counter lacks the breaks that this host has missed */
 	daemon->refresh.searched = false;

@@ -19,6 +19,7 @@
 #include "fs/files/locks/deadlock.h"
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"
+#include "fs/files/locks/strangers.h"
 #include "fs/files/plain/file_lock.h"
 #include "fs/files/lost/parking.h"
 #include "fs/files/plain/refresh.h"
@@ -157,6 +158,7 @@ static uint64_t deadline(const struct daemon *daemon)
 	next = next < parking_deadline(daemon) ? next : parking_deadline(daemon);
 	next = next < daemon->loading_ns ? next : daemon->loading_ns;
 	next = next < refresh_deadline(daemon) ? next : refresh_deadline(daemon);
+	next = next < strangers_deadline(daemon) ? next : strangers_deadline(daemon);
 	return next < daemon->doubt_ns ? next : daemon->doubt_ns;
 }
 
@@ -339,6 +341,10 @@ static void chores_do(struct daemon *daemon, uint64_t now_ns)
 	}
 	if (parking_deadline(daemon) <= now_ns)
 		requests_settle(daemon);
+	if (strangers_deadline(daemon) <= now_ns) {
+		strangers_check(daemon);
+		requests_settle(daemon);
+	}
 	if (refresh_deadline(daemon) <= now_ns) {
 		refresh_expire(daemon);
 		requests_settle(daemon);

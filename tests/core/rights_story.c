@@ -233,6 +233,30 @@ static void a_waiter_that_lost_the_right_starts_no_run(void)
 	world_destroy(w);
 }
 
+static void a_host_refuses_a_waiter_that_blocks_a_free_lock(void)
+{
+	struct world *w = world_wary(world_create());
+	uint64_t id = 0;
+
+	opens(w, "root", "a");
+	const uint64_t stranger = opens(w, "bob", "a+b");
+
+	declares(w, "b", 0664);
+	CHECK_EQUAL(engine_redeclared(w->engine), 1);
+	const uint64_t member = opens(w, "maria", "b");
+
+	CHECK(engine_waiter_after(w->engine, &id) && id == stranger && pending(w, member));
+	expect_from_here(w);
+	world_step(
+		w, &(struct event){.kind = EVENT_INTERRUPT, .id = id, .reason = REASON_DECLARED});
+	expect(w,
+		"[     0] a+b: denied to bob, declared\n"
+		"[     0] b: granted to maria, token 2\n"
+		"[     0] bob < ERR_DECLARED\n");
+	CHECK(!engine_waiter_after(w->engine, &id));
+	world_destroy(w);
+}
+
 /* The second request has been answered, and its job relies on the lease. */
 static void a_reentered_lease_is_not_taken_back(void)
 {
@@ -262,6 +286,8 @@ int main(void)
 		{"a former owner changes no rights", a_former_owner_changes_no_rights},
 		{"a waiter that lost the right starts no run",
 			a_waiter_that_lost_the_right_starts_no_run},
+		{"a host refuses a waiter that blocks a free lock",
+			a_host_refuses_a_waiter_that_blocks_a_free_lock},
 		{"a re-entered lease is not taken back", a_reentered_lease_is_not_taken_back},
 	};
 

@@ -27,14 +27,23 @@ static bool is_withdrawable(const struct cluster *cluster, const struct ticket *
 				rules_of(cluster->machine)->withdrawals));
 }
 
+/* Returns the reason that the log gets for a request which this host fails with `err`. */
+static enum reason withdrawal_reason(enum err err)
+{
+	switch (err) {
+	case ERR_INTERRUPTED: return REASON_NONE;
+	case ERR_TIMEOUT: return REASON_TIMEOUT;
+	case ERR_DECLARED: return REASON_DECLARED;
+	default: return REASON_CANCELLED;
+	}
+}
+
 void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err)
 {
 	const bool unlocks = ticket->kind == EVENT_UNLOCK;
 	const struct answer answer =
 		answer_of(cluster, ticket, unlocks || ticket->kind == EVENT_TICK ? OK : err);
-	const enum reason reason = err == ERR_INTERRUPTED ? REASON_NONE
-		: err == ERR_TIMEOUT                      ? REASON_TIMEOUT
-							  : REASON_CANCELLED;
+	const enum reason reason = withdrawal_reason(err);
 
 	if (is_withdrawable(cluster, ticket))
 		tickets_push(cluster,
@@ -241,6 +250,18 @@ void tickets_refuse(struct cluster *cluster, enum err err, bool all)
 	tickets_each(ticket, cluster)
 		if (ticket->state < TICKET_HOLDING && (all || ticket->queues))
 			ticket_abort(cluster, ticket, err);
+}
+
+void *cluster_waiter_after(const struct cluster *cluster, uint64_t *id)
+{
+	const struct ticket *ticket = ticket_after(cluster, claim_number(*id));
+
+	while (ticket && (!ticket->queues || ticket->state > TICKET_SENT))
+		ticket = ticket_after(cluster, ticket->number);
+	if (!ticket)
+		return NULL;
+	*id = claim_id(cluster->own.number, ticket->number);
+	return ticket->request;
 }
 
 /* Rule "fence". */

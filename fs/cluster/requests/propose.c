@@ -39,8 +39,9 @@ static void patience_set(struct cluster *cluster, struct ticket *ticket, const s
 
 /* The next cluster_run() answers a waiter. A killed process must not hang while etcd is away. Other requests
  * cannot be withdrawn, and a process would repeat them after EINTR. */
-static void interrupt_note(struct cluster *cluster, uint64_t number)
+static void interrupt_note(struct cluster *cluster, const struct event *event)
 {
+	const uint64_t number = claim_number(event->id);
 	struct ticket *ticket = ticket_find(cluster, number);
 	const bool waits =
 		engine_waits(cluster->machine->engine, claim_id(cluster->own.number, number));
@@ -49,7 +50,7 @@ static void interrupt_note(struct cluster *cluster, uint64_t number)
 	if (!ticket || !ticket->queues || ticket->state >= TICKET_HOLDING ||
 		ticket->timer.deadline_ns < due_ns)
 		return;
-	ticket->late = ERR_INTERRUPTED;
+	ticket->late = event->reason == REASON_DECLARED ? ERR_DECLARED : ERR_INTERRUPTED;
 	timer_set(&cluster->requests->timers, &ticket->timer, due_ns);
 }
 
@@ -121,7 +122,7 @@ enum err tickets_propose(
 	enum err err;
 
 	if (event->kind == EVENT_INTERRUPT) {
-		interrupt_note(cluster, claim_number(event->id));
+		interrupt_note(cluster, event);
 		return OK;
 	}
 	if (event->kind == EVENT_SUSPECT && rules_of(cluster->machine)->quiet_waiters &&

@@ -113,17 +113,22 @@ struct daemon {
 		bool checked;                   /* this server has made that check */
 	} notes;                                /* see lost/note.h */
 	struct {
-		uint64_t ns;      /* no hold was granted earlier */
-		int64_t uses;     /* left until it is computed again */
-		bool fcntl;       /* an open file may have a lock of fcntl(2) */
-	} oldest;                 /* see files/locks/deadlock.c */
-	struct orphans orphans;   /* holds from earlier mounts */
-	struct kept *kept;        /* descriptors that outlive this server */
-	int supervisor_fd;        /* readable once the supervisor has died; -1: there is none */
-	uint64_t supervisor_ns;   /* when to start another supervisor; 0: one is running */
-	struct carry carry;       /* state for the next server */
-	struct contents contents; /* of the files in run/ and files/ */
-	struct revival *revival;  /* what the previous server left to do; NULL once that is done */
+		uint64_t ns;  /* no hold was granted earlier */
+		int64_t uses; /* left until it is computed again */
+		bool fcntl;   /* an open file may have a lock of fcntl(2) */
+	} oldest;             /* see files/locks/deadlock.c */
+	struct {
+		uint64_t redeclared; /* engine_redeclared() at the last check */
+		uint64_t next_ns;    /* the next check is not earlier; CLOCK_MONOTONIC */
+		bool any;            /* a waiter may have request::barred */
+	} strangers;                 /* see files/locks/strangers.h */
+	struct orphans orphans;      /* holds from earlier mounts */
+	struct kept *kept;           /* descriptors that outlive this server */
+	int supervisor_fd;           /* readable once the supervisor has died; -1: there is none */
+	uint64_t supervisor_ns;      /* when to start another supervisor; 0: one is running */
+	struct carry carry;          /* state for the next server */
+	struct contents contents;    /* of the files in run/ and files/ */
+	struct revival *revival; /* what the previous server left to do; NULL once that is done */
 	const struct promises *promises;       /* of that one; NULL too */
 	struct release releases[RELEASES_MAX]; /* to be answered after the batch's answers */
 	size_t n_releases;

@@ -17,6 +17,8 @@ struct request_type {
 	uint64_t (*unique)(const struct daemon *daemon, const struct request *request);
 	/* The kernel wants it back: requests_interrupt() calls it, from the loop. NULL: it cannot wait. */
 	void (*interrupt)(struct daemon *daemon, struct request *request);
+	/* Returns true if a declaration keeps its user from the names that it waits for. NULL: no declaration can. */
+	bool (*lacks_right)(const struct daemon *daemon, const struct request *request);
 	/* Its grant outlives its process, so no later request of the batch may cause one after an interrupt. */
 	bool outlives;
 };
@@ -28,7 +30,8 @@ struct request {
 	uint32_t copy;        /* in the spool; 0: it has none */
 	bool marked;          /* it is in daemon::interrupted */
 	bool interrupted;     /* it has been in there */
-	bool waits; /* see lost/gate.h: it may wait, and is parked when the session ends */
+	bool waits;     /* see lost/gate.h: it may wait, and is parked when the session ends */
+	uint8_t barred; /* see locks/strangers.h: 1 + its checks in a row without the right; else 0 */
 };
 
 /* Makes a request of the kernel's, or of nobody (NULL). */

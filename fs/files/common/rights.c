@@ -31,6 +31,14 @@ void rights_note(const struct daemon *daemon, fuse_req_t req, const char *names,
 	}
 }
 
+bool rights_lack(const struct daemon *daemon, fuse_req_t req, const char *names)
+{
+	struct actor who = {.uid = fuse_req_ctx(req)->uid};
+
+	rights_note(daemon, req, names, &who);
+	return who.barred;
+}
+
 struct group_note rights_to_freeze(const struct daemon *daemon, fuse_req_t req, const char *name)
 {
 	struct declaration found;
@@ -100,10 +108,7 @@ bool rights_is_return(const struct carry_file *file)
 
 bool rights_return(struct daemon *daemon, fuse_req_t req, const struct spec *spec, uint64_t claim)
 {
-	struct actor who = {.uid = fuse_req_ctx(req)->uid};
-
-	rights_note(daemon, req, spec->names, &who);
-	if (!who.barred)
+	if (!rights_lack(daemon, req, spec->names))
 		return false;
 	if (daemon->host.backend->single)
 		return_note(daemon, engine_token(daemon->host.engine, claim));

@@ -9,7 +9,10 @@
 /* Fills in what the engine needs to refuse a stranger's request for these names. */
 void rights_note(const struct daemon *daemon, fuse_req_t req, const char *names, struct actor *who);
 
-/* Does the same for a spec, and adds the rights that its `ignore` needs. */
+/* Returns true if a declaration keeps the caller from one of these names. */
+bool rights_lack(const struct daemon *daemon, fuse_req_t req, const char *names);
+
+/* Does the same as rights_note() for a spec, and adds the rights that its `ignore` needs. */
 void rights_ask(
 	const struct daemon *daemon, fuse_req_t req, const struct spec *spec, struct actor *who);
 

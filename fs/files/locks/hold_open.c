@@ -18,6 +18,7 @@
 #include "fs/files/common/request.h"
 #include "fs/files/common/wait.h"
 #include "fs/files/common/rights.h"
+#include "strangers.h"
 
 /* Gives back the entry of the request. */
 static void hold_unwait(struct daemon *daemon, struct hold *hold)
@@ -88,6 +89,8 @@ static void hold_ask(struct daemon *daemon, struct request *request, const struc
 	if (spec->owner[0])
 		event.who.owner = spec->owner;
 	rights_ask(daemon, request->req, spec, &event.who);
+	if (event.who.barred)
+		stranger_note(daemon, request);
 	if (spec->bind == BIND_PID && !hold_bind(daemon, hold)) {
 		hold_refuse(daemon, hold, hold_take(hold), hold->process ? ENOLCK : EINVAL);
 		return;
@@ -108,7 +111,7 @@ static struct entrant hold_entrant(struct hold *hold, const struct spec *spec)
 }
 
 /* Reads the spec of an open again. Returns false if its file is gone. */
-static bool hold_respec(struct daemon *daemon, const struct hold *hold, struct spec *spec)
+static bool hold_respec(const struct daemon *daemon, const struct hold *hold, struct spec *spec)
 {
 	const struct inode *inode = inode_find(&daemon->inodes, hold->handle.asked.inode);
 
@@ -185,8 +188,18 @@ static uint64_t hold_unique(const struct daemon *daemon, const struct request *r
 	return daemon->carry.waits[hold->handle.asked.wait].unique;
 }
 
-static const struct request_type hold_request = {
-	.done = hold_done, .unique = hold_unique, .interrupt = hold_interrupt};
+static bool hold_lacks_right(const struct daemon *daemon, const struct request *request)
+{
+	struct spec spec;
+
+	return hold_respec(daemon, container_of(request, const struct hold, request), &spec) &&
+		rights_lack(daemon, request->req, spec.names);
+}
+
+static const struct request_type hold_request = {.done = hold_done,
+	.unique = hold_unique,
+	.interrupt = hold_interrupt,
+	.lacks_right = hold_lacks_right};
 
 /* Returns true if the kernel opens the file for itself, to ask for the flags that lsattr(1) shows: a look, and
  * looking never acquires. It does so without O_LARGEFILE, as only 32-bit programs can. */
