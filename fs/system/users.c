@@ -17,14 +17,19 @@
 #include "core/base/tree.h"
 #include "thread.h"
 
-#define PATIENCE_NS 5000000000ULL /* how long a user waits for his name */
+#define PATIENCE_NS 5000000000ULL /* how long a user waits for its first lookup */
+#define RETRY_NS 100000000ULL     /* how long a user without a name waits for a later one */
+#define FRESH_NS 10000000000ULL   /* how long an answer lasts */
 
 struct account {
 	struct tree_node by_uid;
-	struct list asked; /* in `asked` until the name is settled */
-	uint64_t until_ns; /* when it settles on the number */
+	struct list asked;   /* in `asked` until the name is settled */
+	uint64_t until_ns;   /* when it settles on the number */
+	uint64_t expires_ns; /* of the last answer; NEVER during a lookup */
 	uint32_t uid;
-	char name[OWNER_MAX + 1];
+	char number[sizeof("4294967295")];
+	char name[OWNER_MAX + 1];   /* "": it has none, and its label is the number */
+	char former[OWNER_MAX + 1]; /* "": it was not renamed */
 };
 
 /* What a lookup writes into the pipe, in one piece. */
@@ -42,7 +47,7 @@ static int uid_compare(const void *key, const struct tree_node *node)
 }
 
 static struct tree accounts = {.compare = uid_compare};
-static struct list asked = {&asked, &asked}; /* of struct account, the oldest lookup first */
+static struct list asked = {&asked, &asked}; /* of struct account, sorted by until_ns */
 static struct account *latest; /* the last one looked for: most requests do so twice */
 static int ends[2] = {-1, -1}; /* of the pipe; it lasts as long as the process */
 
@@ -81,6 +86,18 @@ static struct account *account_find(uint32_t uid)
 	return node ? latest : NULL;
 }
 
+/* Has the requests of a user wait for the lookup that has just started. */
+static void account_await(struct account *account, uint64_t patience_ns)
+{
+	struct list *place = &asked;
+
+	account->until_ns = clock_mono() + patience_ns;
+	while (place->prev != &asked &&
+		container_of(place->prev, struct account, asked)->until_ns > account->until_ns)
+		place = place->prev;
+	list_add_before(place, &account->asked);
+}
+
 /* Adds a user whose name is being looked up. Returns NULL if there is no memory. */
 static struct account *account_add(uint32_t uid)
 {
@@ -91,11 +108,21 @@ static struct account *account_add(uint32_t uid)
 		return NULL;
 	}
 	account->uid = uid;
-	account->until_ns = clock_mono() + PATIENCE_NS;
-	snprintf(account->name, sizeof(account->name), "%u", uid);
+	account->expires_ns = NEVER;
+	snprintf(account->number, sizeof(account->number), "%u", uid);
 	tree_insert(&accounts, &uid, &account->by_uid);
-	list_add_before(&asked, &account->asked);
+	account_await(account, PATIENCE_NS);
 	return account;
+}
+
+/* Starts another lookup if the answer has expired. Without memory for that, the old answer stays. */
+static void account_refresh(struct account *account)
+{
+	if (account->expires_ns > clock_mono_coarse() || !lookup_start(account->uid))
+		return;
+	account->expires_ns = NEVER;
+	if (!*account->name)
+		account_await(account, RETRY_NS);
 }
 
 static void account_forget(struct account *account)
@@ -108,10 +135,11 @@ static void account_forget(struct account *account)
 
 int user_ask(uint32_t uid)
 {
-	const struct account *account = account_find(uid);
+	struct account *account = account_find(uid);
 
 	if (!account && !(account = account_add(uid)))
 		return ENOMEM;
+	account_refresh(account);
 	return list_empty(&account->asked) ? 0 : EINPROGRESS;
 }
 
@@ -121,7 +149,21 @@ const char *user_name(uint32_t uid)
 
 	if (!account)
 		account = account_add(uid);
-	return account ? account->name : "unknown";
+	if (!account)
+		return "unknown";
+	return *account->name ? account->name : account->number;
+}
+
+/* Root's name needs no directory. Its label 0 is one that a job has chosen, such as the first worker of a pool. */
+const char *user_alias(uint32_t uid, unsigned index)
+{
+	const struct account *account = account_find(uid);
+
+	if (!account || uid == 0)
+		return NULL;
+	if (index == 0)
+		return account->number;
+	return index == 1 && *account->former ? account->former : NULL;
 }
 
 int users_fd(void)
@@ -139,12 +181,11 @@ static void account_settle(const struct found *found)
 {
 	struct account *account = account_find(found->uid);
 
-	if (found->name[0])
+	if (*found->name && strcmp(account->name, found->name) != 0) {
+		strcpy(account->former, account->name);
 		strcpy(account->name, found->name);
-	else if (list_empty(&account->asked)) { /* the directory failed after a long time */
-		account_forget(account);
-		return;
 	}
+	account->expires_ns = clock_mono() + FRESH_NS;
 	list_remove(&account->asked);
 }
 

@@ -14,6 +14,7 @@
 #include "fs/system/proc.h"
 #include "fs/system/process.h"
 #include "fs/system/users.h"
+#include "label.h"
 #include "refusal.h"
 
 /* Returns the link in daemon::interrupted that leads to a request, or the last link for NULL. The list is short. */
@@ -295,8 +296,8 @@ void request_command(
 	event->who = request_actor(req, &process);
 	event->who.group = group;
 	event->who.privileged = request_privileged(daemon, req);
-	if (event->spec && event->spec->owner[0])
-		event->who.owner = event->spec->owner;
+	if (event->spec)
+		event->who.owner = lease_label(daemon, event->spec, event->who.uid);
 	event->request = &command->request;
 	host_step(&daemon->host, event);
 	process_put(process);

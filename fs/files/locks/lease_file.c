@@ -10,6 +10,7 @@
 #include "fs/files/common/attr.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
+#include "fs/files/common/label.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/sizes.h"
 #include "fs/files/common/text_file.h"
@@ -52,8 +53,7 @@ struct process *lease_actor(struct event *event, const struct spec *spec, struct
 	event->spec = spec;
 	event->request = request;
 	event->who = request_actor(request->req, &process);
-	if (spec->owner[0])
-		event->who.owner = spec->owner;
+	event->who.owner = lease_label(fuse_req_userdata(request->req), spec, event->who.uid);
 	return process;
 }
 

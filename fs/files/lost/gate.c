@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "fs/system/users.h"
+#include "fs/files/common/label.h"
 #include "lost_hold.h"
 #include "parking.h"
 
@@ -63,8 +63,7 @@ static bool needs_no_grant(const struct daemon *daemon, const struct entrant *en
 	return (!spec->frozen_wait &&
 		       obstacle_freeze(engine, spec->names, spec->ignore, &freeze)) ||
 		(spec->reenter &&
-			engine_own_lease(engine, spec->names, uid,
-				spec->owner[0] ? spec->owner : user_name(uid)));
+			engine_own_lease(engine, spec->names, uid, lease_label(daemon, spec, uid)));
 }
 
 static bool is_blocked(
