@@ -94,8 +94,8 @@ FAULTS = {
         "\t}\n"),
     "rights": (  # a grant is answered although its waiter has lost the right
         "rights.c",
-        "\tif (!who.barred)\n",
-        "\tif (!who.barred || planted(\"rights\", 1))\n"),
+        "\tif (!rights_lack(daemon, req, spec->names))\n",
+        "\tif (!rights_lack(daemon, req, spec->names) || planted(\"rights\", 1))\n"),
 }
 
 
