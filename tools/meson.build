@@ -11,7 +11,7 @@ lokt_sources = files(
   'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/job_command.c', 'client/keeper.c',
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/own_point.c',
   'client/place.c', 'client/policy.c', 'client/records.c',
-  'client/process.c', 'client/remount.c', 'client/request.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
+  'client/process.c', 'client/remount.c', 'client/request.c', 'client/rights.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
   'client/target.c', 'client/timed_call.c', 'client/vacancy.c', 'client/view.c',
   'commands/acquire.c', 'commands/audit.c', 'commands/exists.c', 'commands/freeze.c',
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',
@@ -43,7 +43,7 @@ lokt_sources = files(
   'commands/top/feed.c', 'commands/top/grid.c', 'commands/top/keys.c', 'commands/top/names.c', 'commands/top/news.c',
   'commands/top/page.c', 'commands/top/recent.c', 'commands/top/rows.c', 'commands/top/screen.c',
   'commands/top/snapshot.c', 'commands/top/source.c', 'commands/top/top.c', 'commands/top/trouble_pane.c',
-  'explain/advice.c', 'explain/clues.c', 'explain/cooldown.c', 'explain/event.c', 'explain/leases.c', 'explain/lockfile.c', 'explain/near.c',
+  'explain/advice.c', 'explain/clues.c', 'explain/cooldown.c', 'explain/event.c', 'explain/heirs.c', 'explain/leases.c', 'explain/lockfile.c', 'explain/near.c',
   'explain/awaited.c', 'explain/declaration.c', 'explain/frozen.c', 'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/spared.c',
   'explain/reasons.c', 'explain/refusal.c', 'explain/victims.c', 'explain/waiting.c',
 )

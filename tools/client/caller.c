@@ -40,7 +40,7 @@ void caller_find(struct caller *caller, const struct mount *mount, const char *l
 		known && mounts_find(mount->root, &mounted) && mounted.owner != root.st_uid;
 
 	caller->uid = nested ? uid_outside(getuid()) : getuid();
-	caller->admin = caller->uid == 0 ||
+	caller->owns_mount = caller->uid == 0 ||
 		(known && caller->uid == (nested ? mounted.owner : root.st_uid));
 	if (label && *label)
 		snprintf(caller->owner, sizeof(caller->owner), "%s", label);

@@ -1,4 +1,4 @@
-/* The user of this command, as the daemon names it in the status. This is for hints only: the daemon decides what is allowed. */
+/* The user of this command, as the daemon names it in the status. rights.h has what it may do. */
 #ifndef TOOLS_CALLER_H
 #define TOOLS_CALLER_H
 
@@ -14,7 +14,7 @@ struct mount;
 struct caller {
 	int64_t uid;           /* differs from getuid() in a user namespace */
 	char owner[USER_TEXT]; /* the label, or else the user's name */
-	bool admin;            /* it is root, or the mount's owner */
+	bool owns_mount;       /* it is root, or the mount's owner */
 };
 
 /* Identifies the caller. `label` is NULL or "" if it has none. */

@@ -7,13 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/json.h"
 #include "base/output.h"
-#include "caller.h"
+#include "base/user.h"
 #include "mount.h"
 #include "request.h"
+#include "rights.h"
 
 #define BLANKS " \t\r\n"
 
@@ -34,14 +34,25 @@ static void group_append(struct who *who, const char *joint, const cJSON *declar
 	text_clean(who->text);
 }
 
-struct who declared_freezers(const cJSON *declared)
+/* Returns the owner, and with `group` its group. */
+static struct who owners_of(const cJSON *declared, bool group)
 {
 	struct who who = {""};
 
 	user_spell(who.text, json_int(declared, "uid", -1));
-	if (declared_mode(declared) & S_IWGRP)
+	if (group)
 		group_append(&who, "and", declared);
 	return who;
+}
+
+/* Before version 6 of the rules there is no "team", and each group that may write is one. */
+struct who declared_freezers(const cJSON *declared)
+{
+	const cJSON *team = cJSON_GetObjectItemCaseSensitive(declared, "team");
+
+	if (team)
+		return owners_of(declared, cJSON_IsNumber(team));
+	return owners_of(declared, declared_mode(declared) & S_IWGRP);
 }
 
 struct who declared_takers(const cJSON *declared)
@@ -49,7 +60,7 @@ struct who declared_takers(const cJSON *declared)
 	struct who who = {"everyone"};
 
 	if (!(declared_mode(declared) & S_IWOTH))
-		return declared_freezers(declared);
+		return owners_of(declared, declared_mode(declared) & S_IWGRP);
 	if (!(declared_mode(declared) & S_IWGRP))
 		group_append(&who, "but", declared);
 	return who;
@@ -63,16 +74,6 @@ struct who declared_owner_clause(const cJSON *declared)
 		user_spell(stpcpy(who.text, ", the declaration's owner "),
 			json_int(declared, "uid", -1));
 	return who;
-}
-
-bool declared_admits(const cJSON *declared, const struct caller *caller)
-{
-	const gid_t gid = (gid_t)json_int(declared, "gid", 0);
-
-	if (!declared || caller->admin || caller_is_user(caller, declared))
-		return true;
-	return declared_mode(declared) &
-		(getegid() == gid || group_member(gid) ? S_IWGRP : S_IWOTH);
 }
 
 static bool is_member(uid_t uid, gid_t gid)
@@ -111,10 +112,26 @@ void declared_description(
 	free(text);
 }
 
-int64_t declared_size(const struct mount *mount, const char *name)
+/* Unlike mount_status(), this does not search /proc for keepers. */
+static cJSON *status_read(const struct mount *mount, const char *name)
 {
 	char path[PATH_MAX];
-	cJSON *status = mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
+
+	return mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
+}
+
+bool declared_bars(const struct mount *mount, const char *name)
+{
+	cJSON *status = status_read(mount, name);
+	const bool bars = rights_lack(json_object(status, "declared"));
+
+	cJSON_Delete(status);
+	return bars;
+}
+
+int64_t declared_size(const struct mount *mount, const char *name)
+{
+	cJSON *status = status_read(mount, name);
 
 	if (!status)
 		return -1;

@@ -10,7 +10,6 @@
 
 #include "label.h"
 
-struct caller;
 struct mount;
 struct request;
 
@@ -28,15 +27,16 @@ struct who declared_freezers(const cJSON *declared);
 /* Returns ", the declaration's owner maria", for a list of those who have an admin's rights. Returns "" for NULL. */
 struct who declared_owner_clause(const cJSON *declared);
 
-/* Returns true if the caller may take its names, or if `declared` is NULL. This is a hint: the daemon decides. */
-bool declared_admits(const cJSON *declared, const struct caller *caller);
-
-/* The same for any user, by the groups of the user database. A running process may have other groups. */
+/* Returns true if the groups of the user database let a user take its names, or if `declared` is NULL. The daemon answers only
+ * for the process that asks, whose groups may be others. */
 bool declared_admits_account(const cJSON *declared, uid_t uid);
 
 /* Reads its description as one line that is safe to print. Writes "" if there is none, or the caller may not read it. */
 void declared_description(
 	char out[DESCRIPTION_TEXT], const struct mount *mount, const cJSON *declared);
+
+/* Asks the mount about one name. Returns true if it says that the caller may not take it. */
+bool declared_bars(const struct mount *mount, const char *name);
 
 /* Asks the mount for the size that is declared for one name. Returns 0 if there is none, or -1 with errno set. */
 int64_t declared_size(const struct mount *mount, const char *name);

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "base/str.h"
 #include "core/base/idle.h"
 #include "keeper.h"
 #include "mounts.h"
@@ -323,6 +324,24 @@ char *mount_why(const struct mount *mount)
 		text_clean(text);
 	}
 	return text;
+}
+
+/* The line is "FOLDER/NAME: reason". One about an earlier request has words before the folder. */
+const char *mount_reason(const struct mount *mount, const char *file)
+{
+	char *line = mount_why(mount);
+	const char *colon = line ? strstr(line, ": ") : NULL, *reason = "";
+
+	if (colon) {
+		const char *slash = line + strcspn(line, "/ ");
+		const size_t len = strlen(file);
+
+		if (strncmp(line, file, len) == 0 ||
+			(*slash == '/' && strncmp(slash + 1, file, len) == 0))
+			reason = str("%s", colon + strlen(": "));
+	}
+	free(line);
+	return reason;
 }
 
 /* Requests are answered in the order in which they come, and this open comes after the releases. */

@@ -72,6 +72,10 @@ bool mount_is_old(const struct mount *mount);
  * caller frees it. Returns NULL with errno set if it cannot be read. */
 char *mount_why(const struct mount *mount);
 
+/* Returns only the reason in that line, as a string of base/str.h, if the refused file's name or path begins with `file`.
+ * Otherwise it returns "", as when the line is about another request. */
+const char *mount_reason(const struct mount *mount, const char *file);
+
 /* Returns once the mount has seen what this process closed before. close(2) does not wait for it,
  * and a holder that ends right after closing would look like one that died with the lock. */
 void mount_settle(const struct mount *mount);

@@ -23,10 +23,21 @@ const cJSON *policy_declared(const struct policy *policy, const char *name)
 	return longest;
 }
 
+/* Before version 6 of the rules there is no "team", and no two declarations have the same. */
+static bool have_one_team(const cJSON *a, const cJSON *b)
+{
+	return a == b ||
+		(cJSON_HasObjectItem(a, "team") &&
+			json_int(a, "uid", -1) == json_int(b, "uid", -1) &&
+			json_int(a, "team", -1) == json_int(b, "team", -1));
+}
+
 bool policy_reaches(const struct policy *policy, const char *pattern, bool spares, const char *name)
 {
-	return freeze_covers(pattern, name) &&
-		(!spares || policy_declared(policy, pattern) == policy_declared(policy, name));
+	if (!freeze_covers(pattern, name))
+		return false;
+	return !spares ||
+		have_one_team(policy_declared(policy, pattern), policy_declared(policy, name));
 }
 
 const cJSON *policy_freeze_next(const struct policy *policy, const char *name, const cJSON *freeze)

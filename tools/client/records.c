@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -82,15 +83,19 @@ bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON
 	return true;
 }
 
-bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *status)
+bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount)
 {
-	if (rules_of(status) >= ACKS_RULES)
-		return false;
-	if (json_object(status, "cluster"))
+	char *text = mount_summary(mount);
+	cJSON *status = text ? json_parse(text) : NULL;
+	const bool lack = status && rules_of(status) < ACKS_RULES;
+
+	if (lack && json_object(status, "cluster"))
 		old_host_spell(out, json_object(status, "cluster"), ACKS_RULES);
-	else
+	else if (lack)
 		old_daemon_spell(out, mount);
-	return true;
+	cJSON_Delete(status);
+	free(text);
+	return lack;
 }
 
 const cJSON *records_find(const cJSON *records, const char *name, int64_t uid)

@@ -27,8 +27,9 @@ bool records_are_kept(const cJSON *status);
 bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *records,
 	const cJSON *cluster);
 
-/* Does the same for acknowledgements, and for changes to one user's record. `status` is that of the mount. */
-bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *status);
+/* Does the same for acknowledgements, and for changes to one user's record. It asks the mount, and returns false if that
+ * does not answer. */
+bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount);
 
 /* Returns the record that has the watch of one job, if there is one: that of a declared watch, or else the user's own, or NULL. */
 const cJSON *records_find(const cJSON *records, const char *name, int64_t uid);

@@ -97,13 +97,13 @@ static void watches_announce(
 {
 	cJSON *records = records_read(mount, NULL);
 	const bool known = records && !*json_text(records, "unknown");
+	const struct policy policy = {.records = records};
 	char name[NAME_MAX_LEN + 1];
 	struct caller caller;
 
 	caller_find(&caller, mount, NULL);
 	for (const char *names = request->names; known && names_next(&names, name);)
-		if (declared_admits(
-			    policy_declared(&(struct policy){.records = records}, name), &caller))
+		if (!policy_declared(&policy, name) || !declared_bars(mount, name))
 			watch_announce(name, records_find(records, name, caller.uid), request,
 				lease, hints);
 	cJSON_Delete(records);

@@ -2,10 +2,12 @@
 #include "base/commands.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "base/args.h"
+#include "base/str.h"
 #include "client/caller.h"
 #include "client/cluster.h"
 #include "client/declared.h"
@@ -31,6 +33,7 @@ struct wish {
 	struct target target;
 	char label[LABEL_ROOM];
 	const char *only; /* with `force`, the label whose holds are broken; NULL: all */
+	uint64_t token;   /* with `force`, the one hold that is broken; 0: all */
 	uint64_t exit;    /* the job's exit code, or NO_EXIT */
 	bool force, json;
 };
@@ -42,6 +45,9 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 		{FLAG("force", FLAG_ON, &wish->force, NULL,
 			"break the holds on NAME (all, or --owner's) and its cooldown")},
 		FLAG_OWNER(&owner),
+		{FLAG("token", FLAG_NUMBER, &wish->token, "N",
+			 "limit --force to the hold with this token"),
+			.least = 1, .release = 6},
 		{FLAG("exit", FLAG_NUMBER, &wish->exit, "CODE",
 			 "log CODE as the exit code of the lease's job"),
 			.limit = 255},
@@ -64,6 +70,8 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 	wish->only = owner;
 	if (wish->force && wish->exit != NO_EXIT)
 		return !args_refuse(&args, "--exit is for your own lease; leave out --force");
+	if (wish->token && !wish->force)
+		return !args_refuse(&args, "--token chooses the hold to break; add --force");
 	if (args.noperands == 1 && !wish->force &&
 		target_redirect("unlock", args.operands[0], where))
 		return false;
@@ -208,10 +216,13 @@ static int break_await(const struct target *target, const cJSON *holder)
 	}
 }
 
-/* Only --owner limits the holds that --force breaks; a label in the environment does not. MATCH_FRONT does not count, since
- * it could select the job of another pipeline. */
+/* Only --token and --owner limit what --force breaks; a label in the environment does not. MATCH_FRONT does not count, since
+ * it could select the job of another pipeline. A cooldown has the token of the run that began it, and that of a retry. */
 static bool is_selected(const struct wish *wish, const cJSON *item)
 {
+	if (wish->token && (uint64_t)json_int(item, "token", 0) != wish->token &&
+		(uint64_t)json_int(item, "run_token", 0) != wish->token)
+		return false;
 	return !wish->only || label_match(wish->only, json_text(item, "owner")) >= MATCH_HASHED;
 }
 
@@ -297,6 +308,12 @@ static int status_break(const struct wish *wish, const cJSON *status, cJSON *tok
 		code = cooldown_break(wish, status, cleared);
 	if (code != CODE_OK || *cleared || cJSON_GetArraySize(tokens) > 0)
 		return code;
+	if (wish->token) {
+		say("no hold on %s has the token %" PRIu64 "%s%s", wish->target.name, wish->token,
+			str_if(wish->only, " and the label %s", wish->only),
+			str_opt(": it is ", obstacle_text(status)));
+		return CODE_NOT_FOUND;
+	}
 	if (wish->only && *obstacle_text(status)) {
 		say("no hold on %s has the label %s: it is %s; without --owner, --force breaks all",
 			wish->target.name, wish->only, obstacle_text(status));

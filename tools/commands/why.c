@@ -58,9 +58,9 @@ static void advice_print(const struct advice *advice)
 			prose("      %s\n", advice->lines[i].does);
 		}
 	}
-	if (*advice->warning)
+	if (advice->warning)
 		prose("  %s\n", advice->warning);
-	if (*advice->ask)
+	if (advice->ask)
 		prose("  %s\n", advice->ask);
 }
 
@@ -161,11 +161,11 @@ static int target_explain(const struct target *target, bool json)
 		trouble.records = records_read(&target->mount, NULL);
 		trouble_find(&trouble, reasons.status, name_equals, target->name);
 		reasons.trouble = trouble.rows.count > 0;
-		advice_find(&advice, reasons.status, &reasons.caller);
+		advice_find(&advice, &reasons);
 		if (*reasons.awaited)
 			advice_add(
 				&advice, "shows why its job waits", "lokt why %s", reasons.awaited);
-		trouble_advise(&trouble, &advice, &reasons.caller);
+		trouble_advise(&trouble, &advice, &reasons, &target->mount);
 	}
 	is_free = json_is(reasons.status, "state", "free") && !lockfile_blocks(&reasons.lockfile) &&
 		json_count(reasons.status, "lost_locks") == 0;
@@ -174,7 +174,6 @@ static int target_explain(const struct target *target, bool json)
 	else
 		text_print(target, &reasons, &trouble, &advice);
 	trouble_finish(&trouble);
-	advice_finish(&advice);
 	reasons_finish(&reasons);
 	return output_end(is_free ? CODE_OK : CODE_HELD);
 }

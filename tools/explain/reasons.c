@@ -170,8 +170,8 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	cJSON_DeleteItemFromObjectCaseSensitive(reasons->status, "daemon");
 	label_choose(NULL, NULL, label);
 	caller_find(&reasons->caller, mount, label);
-	reasons->caller.admin |=
-		caller_is_user(&reasons->caller, json_object(reasons->status, "declared"));
+	reasons->role =
+		rights_role(mount, &reasons->caller, json_object(reasons->status, "declared"));
 	return 0;
 }
 

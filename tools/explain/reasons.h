@@ -7,6 +7,7 @@
 #include <cjson/cJSON.h>
 
 #include "client/caller.h"
+#include "client/rights.h"
 #include "core/base/spec.h"
 #include "lockfile.h"
 
@@ -18,6 +19,7 @@ struct reasons {
 	cJSON *denials[DENIALS]; /* events, the last is the latest; NULL in front if fewer */
 	cJSON *end;              /* the event that ended the last hold; NULL: not known */
 	struct caller caller;    /* under the label of its environment */
+	enum role role;          /* the caller's, for this name */
 	bool trouble; /* the caller has printed a job's trouble, so "is free" would mislead */
 	int64_t node; /* the number of the file in the log; 0: not known */
 	char awaited[NAME_MAX_LEN + 1]; /* a lock that a holder's job waits for, or "" */

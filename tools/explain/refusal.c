@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -13,6 +12,7 @@
 #include "client/cluster.h"
 #include "client/declared.h"
 #include "base/duration.h"
+#include "client/rights.h"
 #include "event.h"
 #include "client/history.h"
 #include "client/hold.h"
@@ -161,14 +161,12 @@ static void limit_guess(const struct mount *mount, const char *names, enum deed 
 
 static int limit_say(const struct mount *mount, const char *names, enum deed deed)
 {
-	char *why = mount_why(mount);
-	const char *reason = why ? strstr(why, ": ") : NULL;
+	const char *reason = mount_reason(mount, names);
 
-	if (reason && strstr(reason, " reached the limit "))
-		say("%s%s", names, reason);
+	if (*reason)
+		say("%s: %s", names, reason);
 	else
 		limit_guess(mount, names, deed);
-	free(why);
 	return CODE_ERROR;
 }
 
@@ -186,11 +184,10 @@ int refusal_say_old(const struct mount *mount, const char *names)
 /* Passes on the mount's own reason, which follows the name of the file. */
 static void why_say(const struct mount *mount, const char *names, int err)
 {
-	char *text = mount_why(mount);
-	const char *reason = text ? strstr(text, ": ") : NULL;
+	const char *reason = mount_reason(mount, "");
 
-	if (reason)
-		say("%s%s", names, reason);
+	if (*reason)
+		say("%s: %s", names, reason);
 	else if (err == EOPNOTSUPP)
 		say("%s: a host of the cluster is too old for these options; upgrade loktfs on all "
 		    "hosts",
@@ -199,7 +196,6 @@ static void why_say(const struct mount *mount, const char *names, int err)
 		say("%s: the mount does not support this request; upgrade loktfs to the version of "
 		    "lokt",
 			names);
-	free(text);
 }
 
 static int invalid_say(const struct mount *mount, const struct request *request)
@@ -262,7 +258,7 @@ static int trouble_say(const struct mount *mount, const char *names, int err)
 #define LOGIN_IS_OLD                                                                               \
 	"; your account has that right, but this process has older groups; log in again"
 
-/* Names the declaration that keeps the caller out. Returns false if there seems to be none. */
+/* Names the declaration that keeps the caller out. Returns false if the daemon names none. */
 static bool stranger_say(const struct mount *mount, const char *names)
 {
 	char name[NAME_MAX_LEN + 1];
@@ -274,7 +270,7 @@ static bool stranger_say(const struct mount *mount, const char *names)
 		cJSON *status = mount_status(mount, name);
 		const cJSON *declared = json_object(status, "declared");
 
-		found = !declared_admits(declared, &caller);
+		found = rights_lack(declared);
 		if (found)
 			say("%s is not yours to take: the declaration %s admits %s%s", name,
 				json_text(declared, "name"), declared_takers(declared).text,
@@ -285,18 +281,16 @@ static bool stranger_say(const struct mount *mount, const char *names)
 	return found;
 }
 
-/* The mount may see other groups than the caller does, or the declaration may have changed again. It then has the reason. */
+/* The daemon may be older, or the declaration may have changed again. Its `why` then has the reason. */
 static int permission_say(const struct mount *mount, enum deed deed, const char *names, int err)
 {
 	const bool barred = err == EACCES && (deed == DEED_HOLD || deed == DEED_LEASE);
 
 	if (barred && stranger_say(mount, names))
 		return CODE_NOT_YOURS;
-	char *why = barred ? mount_why(mount) : NULL;
-	const char *reason = why ? strstr(why, "the declaration ") : NULL;
+	const char *reason = barred ? mount_reason(mount, names) : "";
 
-	say("%s: not yours: %s", names, reason ? reason : strerror(err));
-	free(why);
+	say("%s: not yours: %s", names, *reason ? reason : strerror(err));
 	return CODE_NOT_YOURS;
 }
 

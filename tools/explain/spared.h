@@ -1,4 +1,4 @@
-/* Warns of names that a team's freeze of a prefix does not reach, since another declaration governs them. */
+/* Warns of names that a team's freeze of a prefix does not reach, since another team governs them. */
 #ifndef TOOLS_SPARED_H
 #define TOOLS_SPARED_H
 

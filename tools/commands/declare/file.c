@@ -115,15 +115,13 @@ int declared_refuse(const struct mount *mount, const char *pattern, int err)
 			pattern);
 		return CODE_NOT_YOURS;
 	}
-	char *why = err == ENOENT ? NULL : mount_why(mount);
-	const char *reason = why && strncmp(why, "declared/", 9) == 0 ? strstr(why, ": ") : NULL;
+	const char *reason = mount_reason(mount, "declared/");
 
 	if (err == ENOENT || err == EEXIST)
 		say("cannot declare %s: another program has just changed it; try again", pattern);
 	else
 		say("cannot change the declaration of %s: %s", pattern,
-			reason ? reason + 2 : strerror(err));
-	free(why);
+			*reason ? reason : strerror(err));
 	return err == EBUSY ? CODE_HELD : CODE_ERROR;
 }
 

@@ -1,6 +1,7 @@
 /* The users whom a change of declared/ has shut out. See report.h.
  *
  * This is only a hint. The daemon asks for the groups of a process, and it alone knows the group of admins. */
+#include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -10,12 +11,11 @@
 #include "client/freeze.h"
 #include "client/declared.h"
 #include "client/history.h"
-#include "client/label.h"
 #include "client/mount.h"
 #include "client/policy.h"
 #include "core/base/spec.h"
 #include "report.h"
-#include "explain/obstacle.h"
+#include "explain/frozen.h"
 #include "explain/spared.h"
 
 struct search {
@@ -52,11 +52,10 @@ static bool user_check(struct search *search, const char *name, const cJSON *ite
 	return loses;
 }
 
-/* Without the label, unlock --force would also break the holds of rightful users. */
+/* Without the token, unlock --force would also break the holds of rightful users. They may have the same label. */
 static void remnant_say(
 	struct search *search, const char *name, const cJSON *item, const char *kind)
 {
-	const char *label = json_text(item, "owner");
 	char user[USER_TEXT];
 
 	if (!item || !user_check(search, name, item))
@@ -65,11 +64,9 @@ static void remnant_say(
 	if (strcmp(kind, "freeze") == 0)
 		say("%s: %s still has a freeze; to end it: %s unfreeze %s", name, user,
 			advice_lokt(), freeze_operands(item));
-	else if (label_is_valid(label))
-		say("%s: %s still has a %s; to end it: %s unlock %s --force --owner %s", name, user,
-			kind, advice_lokt(), name, label);
 	else
-		say("%s: %s still has a %s; see %s why %s", name, user, kind, advice_lokt(), name);
+		say("%s: %s still has a %s; to end it: %s unlock %s --force --token %" PRId64, name,
+			user, kind, advice_lokt(), name, json_int(item, "token", 0));
 }
 
 static void lock_check(struct search *search, const cJSON *lock)

@@ -35,7 +35,6 @@ struct doctor {
 	uid_t uid;            /* whose that is */
 	bool guest;           /* the caller is in a container, and a daemon outside it serves */
 	char state[PATH_MAX]; /* the state directory; "": not known */
-	char admins[64];      /* -o admins=; "": not given, or not known */
 };
 
 /* Adds a finding; `todo` is what to do about it, "" for nothing. */

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "explain/advice.h"
+#include "explain/heirs.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/json.h"
@@ -49,8 +49,9 @@ static void break_append(
 
 	snprintf(suffix, sizeof(suffix), "@token=%" PRId64, json_int(holder, "token", 0));
 	if (!text_append_whole(todo, FINDING_TEXT,
-		    "if it is stuck, its user or an admin can break it: lokt unlock --force %s",
-		    name) ||
+		    "if it is stuck, its user or an admin can break it: lokt unlock --force %s "
+		    "--token %" PRId64,
+		    name, party_of(holder).token) ||
 		mount_entry(mount, "locks", name, suffix, path) != 0)
 		return;
 	word_quote(word, path);
@@ -62,7 +63,7 @@ static void hold_note(struct doctor *doctor, const char *name, const cJSON *hold
 {
 	char todo[FINDING_TEXT] = "", word[WORD_QUOTED];
 	int64_t parent;
-	char *command = keeper_first(holder) ? advice_kill(holder, &parent) : NULL;
+	char *command = keeper_first(holder) ? heirs_kill_command(holder, &parent) : NULL;
 
 	if (command) /* a long one leaves room for the rest; lokt why prints it */
 		text_append_whole(todo, sizeof(todo) / 2, "%s ends what keeps it; ", command);
@@ -132,7 +133,9 @@ static void cooldowns_check(struct doctor *doctor)
 
 		if (waiting == 0 || json_object(lock, "holder") || count++ >= EACH)
 			continue;
-		snprintf(todo, sizeof(todo), "to clear it run lokt unlock --force %.128s", name);
+		snprintf(todo, sizeof(todo),
+			"to clear it run lokt unlock --force %.128s --token %" PRId64, name,
+			json_int(json_object(lock, "cooldown"), "token", 0));
 		doctor_add(doctor, LEVEL_NOTE, "cooldowns", todo,
 			"%.128s is %.300s; %d wait%s for its end", name,
 			cooldown_text(json_object(lock, "cooldown")), waiting,

@@ -1,31 +1,14 @@
 /* What the caller may do, and how the daemon sees it. */
+#include "client/rights.h"
 #include "doctor.h"
 
-#include <grp.h>
 #include <pwd.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "client/caller.h"
 #include "client/mounts.h"
-
-/* Whether the caller is of the group that breaks and freezes everything. */
-static bool admin(const struct doctor *doctor)
-{
-	const struct group *group = *doctor->admins ? getgrnam(doctor->admins) : NULL;
-	int count = getgroups(0, NULL);
-	gid_t *groups = count > 0 ? calloc((size_t)count, sizeof(*groups)) : NULL;
-	bool found = group && group->gr_gid == getegid();
-
-	if (groups)
-		count = getgroups(count, groups);
-	for (int i = 0; group && groups && i < count; i++)
-		found = found || groups[i] == group->gr_gid;
-	free(groups);
-	return found;
-}
 
 /* Names of processes mean the same to both of us only in one pid namespace. */
 static void namespace_check(struct doctor *doctor)
@@ -87,7 +70,7 @@ void rights_check(struct doctor *doctor)
 		what = "everything", why = ": you are root";
 	else if (uid == doctor->owner)
 		what = "everything", why = ": the mount is yours";
-	else if (admin(doctor))
+	else if (rights_are_admins(&doctor->mount, &caller))
 		what = "everything", why = ": you are an admin";
 	doctor_add(doctor, LEVEL_OK, "rights", "",
 		"%.64s (uid %d) can acquire locks, and break and freeze %s%s",

@@ -40,8 +40,6 @@ static void option_take(struct doctor *doctor, const char *name, const char *val
 {
 	if (strcmp(name, "state") == 0 && *value == '/')
 		snprintf(doctor->state, sizeof(doctor->state), "%s", value);
-	else if (strcmp(name, "admins") == 0)
-		snprintf(doctor->admins, sizeof(doctor->admins), "%s", value);
 }
 
 /* The options on its command line, which is for all to see: `state=DIR,…`, or in pieces when it was

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "base/json.h"
 #include "base/output.h"
@@ -35,17 +34,12 @@ static bool records_accept(const struct mount *mount)
 /* Returns false after a message if the daemon or a host is too old for the change. Without a status the daemon decides. */
 static bool change_accept(const struct job_change *change, const struct mount *mount)
 {
-	if (!change->ack && change->uid == RECORDS_ANY_USER)
-		return true;
-	char *text = mount_summary(mount), why[RECORDS_TEXT];
-	cJSON *status = text ? json_parse(text) : NULL;
-	const bool lack = status && records_lack_acks(why, mount, status);
+	char why[RECORDS_TEXT];
 
-	if (lack)
-		say("cannot use %s: %s", change->ack ? "--ack" : "--user", why);
-	cJSON_Delete(status);
-	free(text);
-	return !lack;
+	if ((!change->ack && change->uid == RECORDS_ANY_USER) || !records_lack_acks(why, mount))
+		return true;
+	say("cannot use %s: %s", change->ack ? "--ack" : "--user", why);
+	return false;
 }
 
 /* Says whose trouble has ended, and whose remains. */

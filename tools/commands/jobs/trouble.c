@@ -5,10 +5,13 @@
 #include "base/json.h"
 #include "base/prose.h"
 #include "base/str.h"
+#include "base/user.h"
 #include "cause.h"
 #include "client/caller.h"
+#include "client/records.h"
 #include "core/base/word.h"
 #include "explain/advice.h"
+#include "explain/reasons.h"
 #include "words.h"
 
 static bool records_have_trouble(const cJSON *records)
@@ -57,44 +60,57 @@ void trouble_print(const struct trouble *trouble)
 	}
 }
 
-/* An admin's --forget would also end the watches of other users, so it is advised only for a name with one user. */
-static bool may_be_retired(const struct job_row *row, const struct caller *caller)
+static const char *user_text(const struct job_row *row)
 {
-	const bool alone = caller->admin ? !row->ambiguous : caller_is_user(caller, row->record);
-
-	return alone && !json_true(row->record, "declared") && row->health == HEALTH_OVERDUE &&
-		cause_find(row).kind == CAUSE_NOT_STARTED;
-}
-
-/* Only the daemon knows a declaration's members. Without --user an admin would acknowledge the jobs of all users. */
-static void ack_advise(
-	const struct job_row *row, struct advice *advice, const struct caller *caller)
-{
-	static const char does[] = "ends the alert until it fails again";
-	const bool governs =
-		caller->admin || (row->declared && caller_is_user(caller, row->declared));
-	char user[USER_TEXT], word[WORD_QUOTED];
+	char user[USER_TEXT];
 
 	user_spell(user, json_int(row->record, "uid", -1));
-	if (governs && row->ambiguous)
+	return str("%s", user);
+}
+
+/* The --forget of an admin or an owner ends the watches of all users, so they get the advice only for a name with one user. */
+static void forget_advise(
+	const struct job_row *row, struct advice *advice, const struct reasons *reasons)
+{
+	const bool own = caller_is_user(&reasons->caller, row->record);
+	const bool alone = reasons->role >= ROLE_OWNER ? !row->ambiguous : own;
+
+	if (alone && !json_true(row->record, "declared") && row->health == HEALTH_OVERDUE &&
+		cause_find(row).kind == CAUSE_NOT_STARTED)
+		advice_add(advice,
+			str("ends the watch%s, if the job is retired",
+				str_if(!own, " of %s", user_text(row))),
+			"lokt jobs --forget %s", row->name);
+}
+
+/* Without --user, a member would acknowledge the jobs of all users. */
+static void ack_advise(
+	const struct job_row *row, struct advice *advice, const struct reasons *reasons)
+{
+	static const char does[] = "ends the alert until it fails again";
+	const bool any = reasons->role >= ROLE_MEMBER;
+	char word[WORD_QUOTED];
+
+	if (any && row->ambiguous)
 		advice_add(advice, does, "lokt jobs --ack %s --user %s", row->name,
-			word_quote(word, user));
-	else if (governs || caller_is_user(caller, row->record))
+			word_quote(word, user_text(row)));
+	else if (any || caller_is_user(&reasons->caller, row->record))
 		advice_add(advice, does, "lokt jobs --ack %s", row->name);
 }
 
-void trouble_advise(
-	const struct trouble *trouble, struct advice *advice, const struct caller *caller)
+void trouble_advise(const struct trouble *trouble, struct advice *advice,
+	const struct reasons *reasons, const struct mount *mount)
 {
 	const struct job_rows *rows = &trouble->rows;
+	char why[RECORDS_TEXT];
 
-	if (rows->count > 0)
-		advice_add(advice, "shows its last runs and refusals", "lokt stats %s",
-			rows->all->name);
+	if (rows->count == 0)
+		return;
+	const bool acks = !records_lack_acks(why, mount);
+
+	advice_add(advice, "shows its last runs and refusals", "lokt stats %s", rows->all->name);
+	for (size_t i = 0; acks && i < rows->count; i++)
+		ack_advise(&rows->all[i], advice, reasons);
 	for (size_t i = 0; i < rows->count; i++)
-		ack_advise(&rows->all[i], advice, caller);
-	for (size_t i = 0; i < rows->count; i++)
-		if (may_be_retired(&rows->all[i], caller))
-			advice_add(advice, "ends the watch, if the job is retired",
-				"lokt jobs --forget %s", rows->all[i].name);
+		forget_advise(&rows->all[i], advice, reasons);
 }

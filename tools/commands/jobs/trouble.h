@@ -5,7 +5,8 @@
 #include "rows.h"
 
 struct advice;
-struct caller;
+struct mount;
+struct reasons;
 
 /* It begins as zeros. */
 struct trouble {
@@ -25,7 +26,7 @@ void trouble_print(const struct trouble *trouble);
 
 /* Adds the commands that show the runs of these jobs of one name, that acknowledge them, and that end the watch of one
  * that no longer starts. */
-void trouble_advise(
-	const struct trouble *trouble, struct advice *advice, const struct caller *caller);
+void trouble_advise(const struct trouble *trouble, struct advice *advice,
+	const struct reasons *reasons, const struct mount *mount);
 
 #endif

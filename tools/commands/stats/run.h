@@ -43,7 +43,7 @@ struct run {
 	bool lost;  /* a job's hold was broken, ran out or went with its host, without an outcome */
 	bool counted;  /* an earlier line has reported this failure */
 	bool lingered; /* the hold has outlasted its command, or the log lacks its beginning */
-	bool spares;   /* a wide freeze skips the names of other declarations */
+	bool spares;   /* a wide freeze skips the names of other teams */
 	bool returned; /* the line ends a grant that was given back before any job had it */
 	char reason[RUN_WORD]; /* of a refusal or a prune */
 	char owner[OWNER_MAX + 1];

@@ -1,0 +1,83 @@
+/* See heirs.h. */
+#include "heirs.h"
+
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "base/processes.h"
+#include "client/process.h"
+
+static bool pids_have(const cJSON *pids, int64_t pid)
+{
+	json_each_in(item, pids)
+		if (item->valuedouble == (double)pid)
+			return true;
+	return false;
+}
+
+/* Returns true if the process, or an ancestor, is a guard among the keepers. */
+static bool is_guarded(const cJSON *keepers, int64_t pid)
+{
+	for (; pid > 1; pid = process_parent(pid))
+		if (pids_have(keepers, pid) && process_is_guard(pid))
+			return true;
+	return false;
+}
+
+/* Returns a keeper with a child that has no descriptor and no guard, or 0. Python and Node start children so. */
+static int64_t parent_find(const cJSON *keepers)
+{
+	processes_each(process) {
+		const int64_t pid = process.pid, parent = process_parent(pid);
+
+		if (parent && pid != getpid() && pids_have(keepers, parent) &&
+			!pids_have(keepers, pid) && process_runs(pid) &&
+			!is_guarded(keepers, parent))
+			return parent;
+	}
+	return 0;
+}
+
+/* Returns "kill PID…" for the keepers, or NULL. It leaves out those that a guard ends. */
+static char *kill_spell(const cJSON *keepers)
+{
+	const size_t room =
+		sizeof("kill") + sizeof(" 2147483647") * (size_t)cJSON_GetArraySize(keepers);
+	char *command = calloc(1, room);
+	bool allowed = true;
+
+	if (!command)
+		return NULL;
+	json_each_in(keeper, keepers) {
+		const pid_t pid = keeper->valueint;
+
+		if (pid == getpid() || !process_runs(pid) ||
+			is_guarded(keepers, process_parent(pid)))
+			continue;
+		allowed = allowed && kill(pid, 0) == 0;
+		text_append(command, room, "%s %d", *command ? "" : "kill", (int)pid);
+	}
+	if (allowed && *command)
+		return command;
+	free(command);
+	return NULL;
+}
+
+char *heirs_kill_command(const cJSON *holder, int64_t *parent)
+{
+	const int orphan = (int)json_int(holder, "kept_by", 0);
+	cJSON *keepers = orphan > 0
+		? cJSON_CreateIntArray(&orphan, 1)
+		: cJSON_Duplicate(cJSON_GetObjectItemCaseSensitive(holder, "keepers"), true);
+	char *command = kill_spell(keepers);
+
+	*parent = command ? parent_find(keepers) : 0;
+	cJSON_Delete(keepers);
+	if (!*parent)
+		return command;
+	free(command);
+	return NULL;
+}
